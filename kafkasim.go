@@ -64,7 +64,7 @@ func Run(ctx context.Context, spec *scenario.Spec, o Options) (*result.Set, erro
 	*o.Replayer = replay.Replayer{Spec: spec, ModelName: o.Plane, IncidentCache: o.Cache}
 	set, err := simulateUntilPrecisionReached(ctx, o.Simulator.WithAlerts(o.Alerts), spec, models.Options{
 		Plane: o.Plane, Workers: o.Workers, Version: Version, Progress: o.Progress,
-		Cache: o.Cache, OnYearlyStudy: o.Replayer.SetYearStudy,
+		Cache: o.Cache, OnYearlyStudy: o.Replayer.SetYearlyIncidents,
 	})
 	if set == nil || set.Replications == 0 {
 		return set, err

@@ -49,7 +49,7 @@ func TestLoadPrefersAFileToABuiltInScenario(t *testing.T) {
 	if got := mustLoad(t, "frozen-leader").Name; got != "orders" {
 		t.Errorf("got scenario %s, want the one in the file", got)
 	}
-	mustLoad(t, "leader-crash-acks-1") // a directory with the same name does not hide a built-in scenario
+	mustLoad(t, "leader-crash-acks-1") // The built-in scenario must still load, although a directory has the same name.
 }
 
 func TestLoadRejectsBadFilesAndOverrides(t *testing.T) {

@@ -22,7 +22,7 @@ func simulateUntilPrecisionReached(ctx context.Context, simulate models.Simulato
 	if model, err := models.ChooseModel(spec, options.Plane); err == nil && model == "years" {
 		return runYearlyModelUntilPrecisionReached(ctx, deadlineCtx, simulate, spec, options)
 	}
-	var last *result.Set // result from just before the run count was last doubled
+	var last *result.Set // result of the latest completed round of runs; each round doubles the number of runs
 	options.DesiredRunCount = func(done *result.Set) int {
 		last = done
 		if done.RelativeError(precision.Metric) <= precision.RelativeError {
@@ -34,7 +34,7 @@ func simulateUntilPrecisionReached(ctx context.Context, simulate models.Simulato
 	if ctx.Err() != nil || !errors.Is(err, context.DeadlineExceeded) {
 		return set, err
 	}
-	if set == nil || last != nil && set.Replications < last.Replications { // the flow model starts over when the run count doubles, so last may have more runs
+	if set == nil || last != nil && set.Replications < last.Replications { // Fall back to the last completed round if it has more runs; the flow model starts each round from scratch.
 		set = last
 	}
 	if set == nil || set.Replications == 0 {
@@ -60,7 +60,7 @@ func runYearlyModelUntilPrecisionReached(ctx, deadlineCtx context.Context, simul
 	}
 	set, err := simulate(ctx, spec, options)
 	if set == nil {
-		set = last // a later round of runs was interrupted, so use the previous round's result
+		set = last // The latest round of runs was interrupted, so use the result of the round before it.
 	}
 	if set != nil {
 		set.Partial = err != nil || timedOut && set.RelativeError(spec.Precision.Metric) > spec.Precision.RelativeError

@@ -10,9 +10,10 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 )
 
-// TestMaxLagMatchesDownstreamSlowdownDuration checks that records which start processing after a slow
-// database recovers are fast again, for any poll size. The maximum lag is the 10 s of the slowdown,
-// give or take a second for the 100 records processed during it.
+// TestMaxLagMatchesDownstreamSlowdownDuration slows down a consumer's database for 10 s. Records
+// whose processing starts after the slowdown must be fast again, for any max.poll.records. The
+// maximum lag is therefore 10 s, give or take a second for the 100 records processed during the
+// slowdown.
 func TestMaxLagMatchesDownstreamSlowdownDuration(t *testing.T) {
 	effort.SkipIfShort(t)
 	for _, records := range []string{"500", "1"} {
@@ -40,13 +41,13 @@ func TestAddedPartitionsSkipRecordsWithResetLatest(t *testing.T) {
 			t.Fatal(err)
 		}
 		firstWrite, firstPosition := log.EndTime, log.EndTime
-		for i := range log.Appends {
-			if a := &log.Appends[i]; a.Partition >= added && log.Batches[a.Batch].Producer != eventlog.NoIndex {
+		for i := range log.LeaderAppends {
+			if a := &log.LeaderAppends[i]; a.Partition >= added && log.Batches[a.Batch].Producer != eventlog.NoIndex {
 				firstWrite = min(firstWrite, a.At)
 			}
 		}
-		for i := range log.PositionChanges {
-			if p := &log.PositionChanges[i]; p.Partition >= added {
+		for i := range log.ConsumerPositionChanges {
+			if p := &log.ConsumerPositionChanges[i]; p.Partition >= added {
 				firstPosition = min(firstPosition, p.At)
 			}
 		}
@@ -105,7 +106,7 @@ func TestColdReadsAreLimitedByDiskThroughput(t *testing.T) {
 		}
 	}
 	for _, drain := range metricValuesPerRun(t, simulateWithModel(t, loadTestdataScenario(t, "backlog-in-a-quiet-night"), "flow", nil), "lag.drain") {
-		if drain < 600 || drain > 720 { // time to read 270 GB, less what is cached, at 393 MB/s
+		if drain < 600 || drain > 720 { // Expect the time to read 270 GB, less the cached part, from disk at 393 MB/s.
 			t.Errorf("it is level after %.0f s", drain)
 		}
 	}
@@ -120,7 +121,7 @@ func TestConsumerRestartLagDependsOnClientFramework(t *testing.T) {
 	for _, c := range []struct {
 		framework string
 		lag       [2]float64
-		downtime  float64 // lag and downtime are in seconds
+		downtime  float64 // expected downtime of the consumer; it and the lag range are in seconds
 	}{{"streams", [2]float64{44, 50}, 5}, {"spring", [2]float64{0, 4}, 5}, {"connect", [2]float64{0, 4}, 300}} {
 		for _, model := range []string{"batch", "flow"} {
 			set := simulateWithModel(t, loadTestdataScenario(t, "member-of-a-framework", "replications=1", "consumers.sums.framework="+c.framework), model, nil)

@@ -26,7 +26,8 @@ func TestFlowModelReportsCommittedLagSeries(t *testing.T) {
 				}
 			}
 		}
-		// 1,000 records arrive in the 5 s between two commits.
+		// Expect a peak of about 240,000 uncommitted records. Without the fault, expect at most the
+		// 1,000 records that arrive in the 5 s between two commits.
 		if peak, baseline := slices.Max(sum), sum[len(sum)/10]; peak < 234_000 || peak > 242_000 || baseline <= 0 || baseline > 1000 {
 			t.Errorf("%s partitions: %.0f records are not committed at most, want 240,000; %.0f while all is well", partitions, peak, baseline)
 		}
@@ -64,14 +65,14 @@ func TestFlowModelGivesNoVerdictOnOverloadedDisks(t *testing.T) {
 		}
 	}
 	set := simulateWithModel(t, loadTestdataScenario(t, "disks-write-half", "duration=2 min", "replications=1"), "batch", nil)
-	if lost := metricValuesPerRun(t, set, "records.lost.buffer")[0]; lost < 20_000 { // out of 120,000 records
+	if lost := metricValuesPerRun(t, set, "records.lost.buffer")[0]; lost < 20_000 { // Expect at least 20,000 of the 120,000 records to be dropped.
 		t.Errorf("batch by batch %.0f records find no room, want a quarter", lost)
 	}
 }
 
-// TestPreferredLeadersReturnWithDelay checks both models. If leaderships returned immediately after
-// a restart, no broker would lead more than its own ten partitions plus a share of those of the
-// stopped broker.
+// TestPreferredLeadersReturnWithDelay checks, in the batch and flow models, that leaderships pile
+// up on some brokers during a rolling restart. If leaderships returned immediately, a broker would
+// lead only its own ten partitions plus a share of the stopped broker's.
 func TestPreferredLeadersReturnWithDelay(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()

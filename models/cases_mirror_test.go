@@ -84,7 +84,7 @@ func TestMirrorMakerWaitsForOfflinePartition(t *testing.T) {
 	}{
 		{"batch", brokerCrash, 19, 25},
 		{"flow", brokerCrash, 19, 25},
-		{"batch", brokerCrash + ", {at: 15 s, kind: consumer_crash, target: member 1 of mirror, duration: 1 s}", 45, 65}, // the lag includes session.timeout.ms
+		{"batch", brokerCrash + ", {at: 15 s, kind: consumer_crash, target: member 1 of mirror, duration: 1 s}", 45, 65}, // The lag is longer because the group first waits for session.timeout.ms.
 	} {
 		set := simulateWithModel(t, loadTestdataScenario(t, "mirror-of-a-dead-partition", "faults=["+c.faults+"]"), c.model, nil)
 		generated := metricValuesPerRun(t, set, "records.generated")

@@ -25,7 +25,7 @@ func TestGracefulRestartWhileOtherBrokersAreDown(t *testing.T) {
 	sum := 0.0
 	for i := range stalls {
 		sum += stalls[i]
-		if unclean[i] != 0 || lost[i] > 12 { // at most 0.2 s of traffic at 60 records/s may be lost
+		if unclean[i] != 0 || lost[i] > 12 { // Allow the loss of 12 records, which is 0.2 s of traffic at 60 records/s.
 			t.Errorf("replication %d: %v unclean elections and %v records lost", i+1, unclean[i], lost[i])
 		}
 	}

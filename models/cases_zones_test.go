@@ -45,7 +45,7 @@ func TestLostQuorumStopsAllWrites(t *testing.T) {
 		}
 		const want = 50 * (6 - 2) * 60
 		for i, expired := range metricValuesPerRun(t, set, "records.lost.expired") {
-			if expired < 0.9*want || expired > 1.1*want { // 10 % tolerance, because the brokers take up to 20 s to restart
+			if expired < 0.9*want || expired > 1.1*want { // Allow 10 %, because the brokers take up to 20 s to restart.
 				t.Errorf("%s, replication %d: %v records expired, want %v", model, i+1, expired, want)
 			}
 		}

@@ -81,7 +81,7 @@ faults: [{at: 20 s, kind: broker_stop, target: broker 4}, {at: 20 s, kind: consu
 	for _, model := range []string{"batch", "flow"} {
 		set := simulateWithModel(t, spec, model, &cache)
 		for _, name := range []string{"leaderless.time", "produce.stall", "rebalance.pause"} {
-			if got := metricValuesPerRun(t, set, name); len(got) == 0 || !(got[0] > 38 && got[0] < 46) { // may include the 5 s after the producers stop
+			if got := metricValuesPerRun(t, set, name); len(got) == 0 || !(got[0] > 38 && got[0] < 46) { // Allow up to 45 s, because the metric may include the 5 s after the producers stop.
 				t.Errorf("%s: %s is %v s, want 40 to 45 s", model, name, got)
 			}
 		}
@@ -99,7 +99,7 @@ faults: [{at: 20 s, kind: broker_stop, target: broker 4}, {at: 20 s, kind: consu
 func TestLogRecoveryInTheFlowModel(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
-	const cached, cold = (86400 - 9664) / 131.072, 86400 / 131.072 // log recovery times in seconds: MB to read divided by MB/s
+	const cached, cold = (86400 - 9664) / 131.072, 86400 / 131.072 // Expected log recovery times in seconds, with and without page cache: MB to read divided by MB/s.
 	for _, c := range []struct {
 		name      string
 		want      float64
@@ -184,7 +184,8 @@ faults: [{at: 150 s, kind: replace_broker, target: broker 1, duration: 20 s}]
 	}
 }
 
-// TestPartitionerAvoidsPartitionBelowMinISR expects only the records of the first seconds to
+// TestPartitionerAvoidsPartitionBelowMinISR checks that the avoid_under_replicated partitioner
+// stops writing to a partition below min.insync.replicas. Only the records of the first seconds may
 // expire: 200 per second until the brokers are fenced after 9 s. The batch model loses about 1,600.
 func TestPartitionerAvoidsPartitionBelowMinISR(t *testing.T) {
 	effort.SkipIfShort(t)

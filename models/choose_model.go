@@ -56,17 +56,17 @@ func checkFlowModelSupport(spec *scenario.Spec) error {
 	if unsupported := spec.UnsupportedBy(scenario.FlowModel); len(unsupported) > 0 {
 		return fmt.Errorf("scenario %s: %s", spec.Name, unsupported[0].Message)
 	}
-	if feature, line := flow.FindUnsupported(spec); feature != "" {
+	if feature, line := flow.FindUnsupportedFault(spec); feature != "" {
 		return fmt.Errorf("%s:%d: not yet supported: a day with %s; leave it out, or simulate a few minutes around it with --plane batch", spec.Source, line, feature)
 	}
 	return nil
 }
 
-// noSuitableModelError explains why no model can be chosen automatically for a scenario that the
-// flow model does not support. The scenario either also needs a flow-only feature, fails with
-// batchErr, or is too large for the batch model.
+// noSuitableModelError returns the error for a scenario that the flow model does not support and
+// for which the batch model is not chosen either. The batch model may lack a feature, reject the
+// scenario with batchErr, or be too slow for its size.
 func noSuitableModelError(spec *scenario.Spec, batchErr error, exceededLimit string) error {
-	feature, line := flow.FindUnsupported(spec)
+	feature, line := flow.FindUnsupportedFault(spec)
 	unsupported := spec.UnsupportedBy(scenario.BatchModel)
 	switch {
 	case feature != "" && len(unsupported) > 0:
@@ -76,7 +76,7 @@ func noSuitableModelError(spec *scenario.Spec, batchErr error, exceededLimit str
 		return p
 	case batchErr != nil:
 		return batchErr
-	case feature == "": // the unsupported feature is a scenario key that the parser flagged
+	case feature == "": // Take the unsupported feature and its line from the problem that the parser reported.
 		p := spec.UnsupportedBy(scenario.FlowModel)[0]
 		feature, _, _ = strings.Cut(strings.TrimPrefix(p.Message, "not yet supported: a day with "), "; ")
 		line = p.Line
@@ -134,5 +134,5 @@ func TimeSeriesGrid(spec *scenario.Spec) (result.Grid, error) {
 	if err != nil {
 		return result.Grid{}, err
 	}
-	return batchModel.Grid(), nil
+	return batchModel.TimeSeriesGrid(), nil
 }

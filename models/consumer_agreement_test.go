@@ -68,8 +68,9 @@ faults:
 	}
 }
 
-// TestRetentionLossAgreesBetweenModels stops all members for a minute while records are retained
-// for only 15 s.
+// TestRetentionLossAgreesBetweenModels stops all consumers for a minute while records are retained
+// for only 15 s. The batch and flow models must agree within 10 % on how many records are never
+// consumed.
 func TestRetentionLossAgreesBetweenModels(t *testing.T) {
 	effort.SkipIfShort(t)
 	const text = `scenario: retention

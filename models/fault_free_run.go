@@ -18,15 +18,15 @@ type faultFreeRunner func(ctx context.Context, number int) (*scrape.Run, error)
 
 // newFaultFreeRunner returns a faultFreeRunner that prepares its model lazily, on the first call.
 func newFaultFreeRunner(spec *scenario.Spec, model string, options Options) faultFreeRunner {
-	options.SamplingProgress = nil // the fault-free run reports no sampling progress
-	prepare := sync.OnceValues(func() (func() runner, error) {
+	options.SamplingProgress = nil // Do not report progress for the extra run without faults.
+	prepare := sync.OnceValues(func() (func() modelRunner, error) {
 		faultless := withoutFaults(spec)
 		if model == "flow" {
 			sampler, flowModel := newSampler(faultless, options), flow.New(faultless)
-			return func() runner { return flowModel.NewRunner(sampler) }, nil
+			return func() modelRunner { return flowModel.NewRunner(sampler) }, nil
 		}
 		p, err := batch.New(faultless)
-		return func() runner { return p.NewRunner() }, err
+		return func() modelRunner { return p.NewRunner() }, err
 	})
 	return func(ctx context.Context, number int) (*scrape.Run, error) {
 		var scrapes *scrape.Run

@@ -22,7 +22,7 @@ var differenceTableFlag = registerDifferenceTableFlag() //nolint:gochecknoglobal
 // A modelDifference is the error of the flow model's mean for one metric and scenario, and the
 // uncertainty of that error. Both are fractions of the batch model's mean.
 type modelDifference struct {
-	metric, scenario           string
+	metricName, scenarioName   string
 	relativeError, uncertainty float64
 }
 
@@ -43,7 +43,7 @@ func writeModelDifferenceTable(t *testing.T, all []modelDifference) {
 	for _, m := range comparedMetrics() {
 		var ofMetric []modelDifference
 		for _, d := range all {
-			if d.metric == m.name && d.uncertainty < maxUncertaintyInAccuracyTable {
+			if d.metricName == m.name && d.uncertainty < maxUncertaintyInAccuracyTable {
 				ofMetric = append(ofMetric, d)
 			}
 		}
@@ -56,7 +56,7 @@ func writeModelDifferenceTable(t *testing.T, all []modelDifference) {
 		largest := "none"
 		for _, d := range slices.Backward(ofMetric) {
 			if math.Abs(d.relativeError) > d.uncertainty {
-				largest = fmt.Sprintf("%+.0f ± %.0f %% (`%s`)", 100*d.relativeError, 100*d.uncertainty, d.scenario)
+				largest = fmt.Sprintf("%+.0f ± %.0f %% (`%s`)", 100*d.relativeError, 100*d.uncertainty, d.scenarioName)
 				break
 			}
 		}

@@ -111,18 +111,18 @@ func TestFlowModelAccuracy(t *testing.T) {
 	writeModelDifferenceTable(t, found)
 }
 
-// consumersKeepUp reports whether the peak lag averages less than a second. So small a lag depends
-// on the timing of just one or two polls.
+// consumersKeepUp reports whether the peak consumer lag averages less than a second. Such a small
+// lag depends on the timing of one or two polls, so it is not compared with a relative tolerance.
 func consumersKeepUp(set *result.Set) bool { return stat.Mean(valuesPerRun(set, "lag.time"), nil) < 1 }
 
-// lagDrainsWithinTwoPolls reports whether consumers catch up within two polls, which is less than the
-// flow model resolves.
+// lagDrainsWithinTwoPolls reports whether consumers catch up within two polls on average. The flow
+// model cannot resolve such short times, so they are not compared.
 func lagDrainsWithinTwoPolls(set *result.Set) bool {
 	return stat.Mean(valuesPerRun(set, "lag.drain"), nil) < 2*maxPollSeconds
 }
 
-// maxPollSeconds is the longest time spent processing one poll. The consumer's position advances
-// only at its end.
+// maxPollSeconds is the longest time that a consumer spends processing the records of one poll. Its
+// position advances only when it has finished them.
 const maxPollSeconds = 0.25
 
 // compareSteadyStateLag compares the lag of consumers that keep up, using an absolute tolerance in
@@ -141,7 +141,7 @@ func compareSteadyStateLag(t *testing.T, batchResult, flowResult *result.Set) {
 // too long, and checks that the comparison detects the difference.
 func checkDetectsWrongSessionTimeout(t *testing.T, file string, batchResult *result.Set) {
 	t.Helper()
-	wrong := []scenario.Override{{Path: "cluster.config.broker.session.timeout.ms", Value: "11250"}} // the default is 9 s
+	wrong := []scenario.Override{{Path: "cluster.config.broker.session.timeout.ms", Value: "11250"}} // Use 11.25 s, which is 25 % more than the default of 9 s.
 	flowResult := runFileWithModel(t, "flow", file, batchResult.Replications, 2002, wrong)
 	if v := compareMeans(valuesPerRun(batchResult, "leader.failover"), valuesPerRun(flowResult, "leader.failover"), 0.1); !v.exceedsTolerance {
 		t.Errorf("leader.failover with a wrong price: %s; that was to be found", v.summary)
@@ -206,26 +206,27 @@ func valuesPerRun(set *result.Set, name string) []float64 {
 	return result.DropNaN(m.PerRunValues(column))
 }
 
-// A sampleComparison is the result of testing whether two samples differ by more than a tolerance.
-type sampleComparison struct {
+// A statisticalComparison is the result of testing whether two samples differ by more than a
+// tolerance.
+type statisticalComparison struct {
 	exceedsTolerance           bool
 	summary                    string
-	relativeError, uncertainty float64 // the difference and its confidence half-width, as fractions of the batch value
+	relativeError, uncertainty float64 // difference and its confidence half-width, as fractions of the batch model's value
 }
 
 // compareMeans tests whether the means of the two models differ by more than the tolerance, using
 // Welch's 99.9 % confidence interval. With about a hundred comparisons, at most one test run in ten
 // fails by chance, and only if the true difference is at the tolerance.
-func compareMeans(batchResult, flowResult []float64, relativeTolerance float64) sampleComparison {
+func compareMeans(batchResult, flowResult []float64, relativeTolerance float64) statisticalComparison {
 	if len(batchResult) < 2 || len(flowResult) < 2 {
-		return sampleComparison{
+		return statisticalComparison{
 			exceedsTolerance: len(batchResult) > 10 != (len(flowResult) > 10), relativeError: math.NaN(), uncertainty: math.Inf(1),
 			summary: fmt.Sprintf("%d and %d runs have a value", len(batchResult), len(flowResult)),
 		}
 	}
 	a, va := stat.MeanVariance(batchResult, nil)
 	b, vb := stat.MeanVariance(flowResult, nil)
-	ea, eb := va/float64(len(batchResult)), vb/float64(len(flowResult)/2) // halved, because every two flow runs share one simulated incident
+	ea, eb := va/float64(len(batchResult)), vb/float64(len(flowResult)/2) // Count only half of the flow model's runs, because every two share one simulated incident.
 	halfWidth := 0.0
 	if ea+eb > 0 {
 		nu := (ea + eb) * (ea + eb) / (ea*ea/float64(len(batchResult)-1) + eb*eb/float64(max(1, len(flowResult)/2-1)))
@@ -238,9 +239,9 @@ func compareMeans(batchResult, flowResult []float64, relativeTolerance float64) 
 // interval contains 99.9 % of the bootstrapped differences (the percentile interval of Efron and
 // Tibshirani, An Introduction to the Bootstrap, 1993, 13.3). A normal interval would not fit,
 // because the worst tenth of the runs often forms a separate mode.
-func compare90thPercentiles(batchResult, flowResult []float64) sampleComparison {
+func compare90thPercentiles(batchResult, flowResult []float64) statisticalComparison {
 	if len(batchResult) < minRunsForP90 || len(flowResult) < minRunsForP90 {
-		return sampleComparison{summary: fmt.Sprintf("%d and %d runs have a value", len(batchResult), len(flowResult)), relativeError: math.NaN(), uncertainty: math.Inf(1)}
+		return statisticalComparison{summary: fmt.Sprintf("%d and %d runs have a value", len(batchResult), len(flowResult)), relativeError: math.NaN(), uncertainty: math.Inf(1)}
 	}
 	const tail, resamples = 0.9, 4000
 	draws := rng.New(1, "tails", "bootstrap")
@@ -251,13 +252,13 @@ func compare90thPercentiles(batchResult, flowResult []float64) sampleComparison 
 		return stats.Quantile(sample, tail)
 	}
 	a, b := stats.Quantile(batchResult, tail), stats.Quantile(flowResult, tail)
-	batchSample, flowSample := make([]float64, len(batchResult)), make([]float64, len(flowResult)/2) // halved, because every two flow runs share one simulated incident
+	batchSample, flowSample := make([]float64, len(batchResult)), make([]float64, len(flowResult)/2) // Resample only half of the flow model's runs, because every two share one simulated incident.
 	differences := make([]float64, resamples)
 	for i := range differences {
 		differences[i] = resample(flowResult, flowSample) - resample(batchResult, batchSample)
 	}
 	low, high, allowed := stats.Quantile(differences, 0.0005), stats.Quantile(differences, 0.9995), p90RelativeTolerance*math.Abs(a)
-	return sampleComparison{
+	return statisticalComparison{
 		exceedsTolerance: low > allowed || high < -allowed,
 		summary:          fmt.Sprintf("truth %.4g, day %.4g (by %.3g to %.3g)", a, b, low, high),
 		relativeError:    (b - a) / a, uncertainty: (high - low) / 2 / math.Abs(a),
@@ -273,9 +274,9 @@ const minRunsForP90 = 20
 
 // compareWithTolerance compares the flow model's value b with the batch model's value a, given the
 // half-width of the confidence interval of their difference.
-func compareWithTolerance(a, b, halfWidth, relativeTolerance float64) sampleComparison {
+func compareWithTolerance(a, b, halfWidth, relativeTolerance float64) statisticalComparison {
 	difference, allowed := b-a, relativeTolerance*math.Abs(a)
-	return sampleComparison{
+	return statisticalComparison{
 		exceedsTolerance: difference-halfWidth > allowed || difference+halfWidth < -allowed,
 		summary:          fmt.Sprintf("truth %.4g, day %.4g (%+.0f %% ± %.0f %%)", a, b, 100*difference/a, 100*halfWidth/math.Abs(a)),
 		relativeError:    difference / a, uncertainty: halfWidth / math.Abs(a),

@@ -44,7 +44,7 @@ func TestZoneLossAddsLittleLoadToSurvivingBrokers(t *testing.T) {
 	}
 	for _, c := range []struct {
 		series       string
-		before, lost float64 // MB/s per live broker, before and during the outage
+		before, lost float64 // expected MB/s per live broker, before and during the zone outage
 	}{{"disk.write", 100, 100}, {"network.in", 100, 100}, {"network.out", 400. / 3, 150}} {
 		before, during := meanOverLiveBrokers(set, c.series, 20*time.Minute, 50*time.Minute), meanOverLiveBrokers(set, c.series, 75*time.Minute, 105*time.Minute)
 		if math.Abs(before/c.before-1) > 0.1 || math.Abs(during/c.lost-1) > 0.1 {

@@ -22,7 +22,7 @@ import (
 // docs/days.md has the tolerances and the approximations.
 func TestFlowModelAgreesWithBatchModel(t *testing.T) {
 	kinds := faultKindsSupportedByBothModels()
-	features := slices.Concat(clusterFeatures(), producerFeatures(), consumerFeatures())
+	features := slices.Concat(clusterScenarioFeatures(), producerScenarioFeatures(), consumerScenarioFeatures())
 	// In the default test mode, the seeds cover every kind of fault and every scenario feature at
 	// least once.
 	for seed := range effort.ByTestMode(1, max(len(kinds), len(features)), 160) {
@@ -42,10 +42,11 @@ func TestGeneratorCoversTheFaultsOfTheFlowModel(t *testing.T) {
 	generated := faultKindsSupportedByBothModels()
 	for _, kind := range scenario.AllFaultKinds() {
 		fault := scenario.Fault{Kind: kind}
-		unsupported, _ := flow.FindUnsupported(&scenario.Spec{Faults: []scenario.Fault{fault}})
-		// An evacuation needs two clusters, and the batch model simulates one.
+		unsupported, _ := flow.FindUnsupportedFault(&scenario.Spec{Faults: []scenario.Fault{fault}})
+		// Exempt cluster evacuation, because it needs two clusters and the batch model simulates
+		// only one.
 		if unsupported == "" && kind != scenario.ClusterEvacuation && !slices.Contains(generated, kind) {
-			t.Errorf("the flow model accepts %s, but addSharedFault does not generate it", kind)
+			t.Errorf("the flow model accepts %s, but addFaultSupportedByBothModels does not generate it", kind)
 		}
 	}
 }
@@ -169,7 +170,8 @@ func (c *modelComparison) describeDifference(batch, flow *result.Metric, statist
 	return fmt.Sprintf("is too %s: %.4g in the flow model, %.4g in the batch model", bias, got, want)
 }
 
-// isReportedAsApproximate reports whether the flow result lists a statistic as approximate in this direction.
+// isReportedAsApproximate reports whether the flow model's result lists a statistic of the named
+// metric as approximate. The listed bias must be unspecified or equal to bias ("low" or "high").
 func (c *modelComparison) isReportedAsApproximate(name, statistic, bias string) bool {
 	return slices.ContainsFunc(c.approximations, func(a reportedApproximation) bool {
 		return slices.Contains(a.Metrics, name) && (a.Bias == "" || a.Bias == bias) &&
@@ -223,9 +225,9 @@ func toleranceOf(m *result.Metric, statistic string, batch *result.Set) (toleran
 	case "ratio":
 		return tolerance{0, 0.03}, true
 	case "nines":
-		return tolerance{0, 0.5}, true // half a nine is a factor of 3 in lost records, of which there may be few
+		return tolerance{0, 0.5}, true // Allow half a nine, a factor of 3 in lost records, because few records may be lost.
 	case "", "members":
-		return tolerance{0.2, 1}, true // counts may differ by one event that falls just before or after the run's end
+		return tolerance{0.2, 1}, true // Allow one more or fewer event, because it may fall just before or after the end of the run.
 	case "records/s":
 		return tolerance{0.1, 1}, true
 	}
@@ -235,11 +237,11 @@ func toleranceOf(m *result.Metric, statistic string, batch *result.Set) (toleran
 func timeTolerance(m *result.Metric, statistic string) tolerance {
 	switch {
 	case statistic == "p50":
-		return tolerance{0.25, 0.02} // the median is a fault-free latency, which depends on batch and poll timing
+		return tolerance{0.25, 0.02} // Allow 20 ms, because the median is a fault-free latency that depends on batch and poll timing.
 	case statistic == "mean":
-		return tolerance{0.25, 0.1} // the 0.1 s allows a tenth of the records to be delayed by one more second
+		return tolerance{0.25, 0.1} // Allow 0.1 s, which equals a tenth of the records being delayed by one more second.
 	case m.Kind == result.Distribution, strings.HasPrefix(m.Name, "produce.stall"):
 		return tolerance{0.2, 1}
 	}
-	return tolerance{0.2, 3} // other durations end on a heartbeat (every 2 or 3 s) or are sums over partitions
+	return tolerance{0.2, 3} // Allow 3 s, because other durations end on a heartbeat (every 2 or 3 s) or sum over partitions.
 }

@@ -13,7 +13,7 @@ type generatedScenarioFeature struct {
 	addToScenario func(d *scenarioDraft)
 }
 
-func clusterFeatures() []generatedScenarioFeature {
+func clusterScenarioFeatures() []generatedScenarioFeature {
 	return []generatedScenarioFeature{
 		{"plain", func(*scenarioDraft) {}},
 		{"combined-controllers", func(d *scenarioDraft) { d.clusterEntries = append(d.clusterEntries, "controllers: 0") }},
@@ -37,7 +37,7 @@ func addSecondTopic(d *scenarioDraft) {
 	d.extraConsumerGroups = append(d.extraConsumerGroups, "{group: archivers, topics: [audit], members: 1, processing: {time: 1 ms}}")
 }
 
-func producerFeatures() []generatedScenarioFeature {
+func producerScenarioFeatures() []generatedScenarioFeature {
 	config := func(entries ...string) func(*scenarioDraft) {
 		return func(d *scenarioDraft) {
 			d.useJavaClients()
@@ -71,7 +71,7 @@ func producerFeatures() []generatedScenarioFeature {
 	}
 }
 
-func consumerFeatures() []generatedScenarioFeature {
+func consumerScenarioFeatures() []generatedScenarioFeature {
 	key := func(entry string) func(*scenarioDraft) {
 		return func(d *scenarioDraft) { d.consumerGroupEntries = append(d.consumerGroupEntries, entry) }
 	}

@@ -58,8 +58,8 @@ func checkPropertyOnGeneratedScenarios(t *testing.T, models []string, count int,
 
 func batchAndFlowModelNames() []string { return []string{"batch", "flow"} }
 
-// simulatePair runs two variants of a scenario, each given by its overrides.
-func (g generatedScenarioRunner) simulatePair(first, second []string) (a, b *result.Set, err error) {
+// simulateTwoVariants runs two variants of a scenario, each given by its overrides.
+func (g generatedScenarioRunner) simulateTwoVariants(first, second []string) (a, b *result.Set, err error) {
 	if a, err = g.simulate(first...); err != nil {
 		return nil, nil, err
 	}
@@ -139,7 +139,7 @@ func checkOtherClientsAreUnaffected(g generatedScenarioRunner, spec *scenario.Sp
 		return nil, errNotApplicable
 	}
 	labels := labelsOfUnaffectedClients(spec, &spec.Faults[0])
-	healthy, faulty, err := g.simulatePair([]string{"faults=[]"}, nil)
+	healthy, faulty, err := g.simulateTwoVariants([]string{"faults=[]"}, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -155,9 +155,9 @@ func checkOtherClientsAreUnaffected(g generatedScenarioRunner, spec *scenario.Sp
 		want, got, allowed := firstRunValue(healthy, m.Name), firstRunValue(faulty, m.Name), 0.0
 		switch {
 		case base == "consumers.time", base == "nodes.time":
-			continue // these include the time after the load ends, until the last group catches up
+			continue // Skip these times, because they last until the slowest group has caught up.
 		case base == "records.delivered", base == "records.in_flight_at_end", strings.HasPrefix(base, "durability.end_to_end"), base == "records.lost.skipped":
-			continue // a producer's records count as delivered only when every group has them
+			continue // Skip these metrics, because a record counts as delivered only when every group has consumed it.
 		case m.Unit == "s":
 			allowed = 0.5 + 0.2*want
 		case m.Kind == result.Distribution && m.Unit == "records":
@@ -209,7 +209,7 @@ func TestLongerRunNeverReducesAccumulatedOutageTime(t *testing.T) {
 		d := newScenarioDraft("longer run", seed)
 		d.replicationFactor, d.consumerCount = randomChoice(d, 3, 3, 2), 0
 		d.topicConfig = append(d.topicConfig, fmt.Sprint("min.insync.replicas: ", randomChoice(d, 1, 2)))
-		slow := fmt.Sprintf("%d B/s", d.recordsPerSecond*d.recordSizeBytes/d.brokerCount) // a throttle below the broker's incoming traffic
+		slow := fmt.Sprintf("%d B/s", d.recordsPerSecond*d.recordSizeBytes/d.brokerCount) // Use a replication throttle below the broker's incoming traffic.
 		d.addFault("at: 20 s, kind: %s, target: leader of events-0, duration: %d s", strings.ReplaceAll(faults[seed%len(faults)], "SLOW", slow), randomChoice(d, 20, 30))
 		return d
 	}, checkOutageTimesNeverDecrease)
@@ -388,7 +388,7 @@ func checkReassignmentTimeFollowsThrottle(g generatedScenarioRunner, spec *scena
 	if len(spec.Faults) != 1 || spec.Faults[0].Move == nil {
 		return nil, errNotApplicable
 	}
-	withConsumers, withoutConsumers, err := g.simulatePair(nil, []string{"consumers=[]"})
+	withConsumers, withoutConsumers, err := g.simulateTwoVariants(nil, []string{"consumers=[]"})
 	if err != nil {
 		return nil, err
 	}

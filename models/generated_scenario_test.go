@@ -22,13 +22,13 @@ import (
 type scenarioDraft struct {
 	random rng.Stream
 
-	durationSeconds, drainSeconds    int // in seconds
+	durationSeconds, drainSeconds    int
 	brokerCount, partitionCount      int
 	replicationFactor, consumerCount int
-	recordsPerSecond                 int     // records/s
-	rateOverrideYAML                 string  // if not empty, used as the producer's rate instead of recordsPerSecond
-	recordSizeBytes                  int     // in bytes
-	consumerUtilization              float64 // fraction of the consumers' capacity in use
+	recordsPerSecond                 int
+	rateOverrideYAML                 string // if not empty, used as the producer's rate instead of recordsPerSecond
+	recordSizeBytes                  int
+	consumerUtilization              float64 // fraction of the consumers' processing capacity that the load uses
 	threadsPerConsumer               int
 	hardware, acks                   string
 
@@ -128,7 +128,7 @@ func (d *scenarioDraft) toYAML() string {
 type generatedScenarioRunner struct {
 	scenarioYAML, modelName string
 	runCount                int
-	cache                   *Cache // incidents that the flow model has simulated; may be nil
+	cache                   *Cache // cache of incidents simulated for the flow model; may be nil
 }
 
 // parse parses the scenario with overrides of the form "path=value".

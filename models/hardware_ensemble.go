@@ -22,7 +22,7 @@ func SimulateOnHardwareProfiles(ctx context.Context, simulate Simulator, machine
 	sets := make([]*result.Set, 0, len(machines))
 	for i := range machines {
 		variant := spec.WithHardware(&machines[i])
-		variant.SHA256 = spec.SHA256 // same scenario; only the hardware estimate differs
+		variant.SHA256 = spec.SHA256 // Keep the original hash, because only the hardware estimate differs.
 		variant.Replications, variant.Seed = runsPerMachine, rng.DeriveSeed(spec.Seed, uint64(i))
 		variant.Precision = nil
 		if progress != nil {

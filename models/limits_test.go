@@ -25,7 +25,7 @@ faults: [{at: 2 min, kind: broker_crash, target: broker 1}]
 `
 	for _, c := range []struct {
 		name, path, value string
-		pendingAtEnd      bool // records are still in flight when the run ends
+		pendingAtEnd      bool // whether records are still in flight when the run ends
 	}{
 		{"no copy is left", "topics.t.assignment", "[[1], [2], [3], [4], [5], [6], [1], [2], [3], [4], [5], [6]]", true},
 		{"too few are left", "topics.t.config.min.insync.replicas", "3", true},
@@ -40,7 +40,7 @@ faults: [{at: 2 min, kind: broker_crash, target: broker 1}]
 			batchSet, flowSet := runYAMLInBatchAndFlowModels(t, text, 1, overrides...)
 			for _, m := range []struct {
 				name              string
-				relativeTolerance float64 // allows for key distribution and the first seconds of the fault
+				relativeTolerance float64 // allowed difference between the models, due to key distribution and fault timing
 			}{{"records.lost.expired", 0.1}, {"records.in_flight_at_end", 0.15}, {"produce.stall", 0.02}, {"records.delivered", 0.02}} {
 				want, got := valuesPerRun(batchSet, m.name)[0], valuesPerRun(flowSet, m.name)[0]
 				if math.Abs(got-want) > m.relativeTolerance*want+1 {

@@ -43,7 +43,7 @@ func TestEstimateMemory(t *testing.T) {
 // heapInUse returns the size of all reachable objects, in bytes.
 func heapInUse() int64 {
 	runtime.GC()
-	runtime.GC() // objects in a sync.Pool survive one collection
+	runtime.GC() // Collect a second time, because objects in a sync.Pool survive one collection.
 	var m runtime.MemStats
 	runtime.ReadMemStats(&m)
 	return int64(m.HeapAlloc)

@@ -123,9 +123,10 @@ func TestQuotasAndSharedPodNodesMatchHandCalculations(t *testing.T) {
 	}
 }
 
-// TestBackfillEvictsPageCacheOfOtherGroups checks that a group 21 s behind is served from a page
-// cache that holds 28 s, and catches up in about a second. During a backfill it reads from disk
-// instead, and needs at least 3 s for its 525 MB.
+// TestBackfillEvictsPageCacheOfOtherGroups uses a consumer group that is 21 s behind, and a page
+// cache that holds 28 s of records. Normally the group catches up from the cache in about a second.
+// While another group reads old data (a backfill), it reads from disk instead and needs at least 3
+// s for its 525 MB.
 func TestBackfillEvictsPageCacheOfOtherGroups(t *testing.T) {
 	t.Parallel()
 	var cache impact.Cache

@@ -12,7 +12,7 @@ import (
 // SimulateRunRange simulates a range of a scenario's runs, so that the work can be split across
 // machines and combined later by part.Merge. If ctx ends early, it returns the runs finished so far
 // together with the error of ctx.
-func SimulateRunRange(ctx context.Context, spec *scenario.Spec, options Options, span part.RunRange) (*part.Recorder, error) {
+func SimulateRunRange(ctx context.Context, spec *scenario.Spec, options Options, span part.RunRange) (*part.PartialResultRecorder, error) {
 	name, err := ChooseModel(spec, options.Plane)
 	if err != nil {
 		return nil, err
@@ -25,7 +25,7 @@ func SimulateRunRange(ctx context.Context, spec *scenario.Spec, options Options,
 		return nil, err
 	}
 	recorder, err := part.NewRecorder(part.Run{
-		Header: prepared.header(spec, name, options), Warnings: result.ScenarioWarnings(spec),
+		Header: prepared.resultHeader(spec, name, options), Warnings: result.ScenarioWarnings(spec),
 		Files: spec.Files, Replications: spec.Replications,
 	}, span)
 	if err != nil {

@@ -185,7 +185,8 @@ func TestLagDiagnosisAfterConsumerRescaling(t *testing.T) {
 		want      string
 	}{
 		"a handover": {"streams-scale-out", nil, "while rebalances moved them"},
-		// Two instances process 4,000 records/s, and three 6,000.
+		// Two instances can process 4,000 records/s and three can process 6,000, so a load of 5,000
+		// records/s builds up lag until the third has warmed up.
 		"slow warm-ups": {"streams-scale-out", []string{"producers.crm.rate={shape: steps, steps: [{at: 0 s, rate: 500/s}, {at: 1 h, rate: 5000/s}]}"}, "only after it has warmed up"},
 		"a restore":     {"streams-scale-out", []string{"consumers.view.protocol=consumer"}, "to restore the state"},
 		"too few pods":  {"listener-concurrency", []string{"consumers.g.autoscaler.maxReplicaCount=4"}, "maximum of 4 pods (12 consumers)"},

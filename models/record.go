@@ -29,7 +29,7 @@ func RecordEventLog(ctx context.Context, spec *scenario.Spec, options Options, n
 	}
 	replay := &impact.Replay{Spec: spec, SpecWithOriginalNames: spec, RunIndex: number}
 	if name == "flow" {
-		if replay, err = firstDrawnIncident(ctx, spec, options, number); err != nil {
+		if replay, err = replayOfFirstIncident(ctx, spec, options, number); err != nil {
 			return nil, result.Replication{}, err
 		}
 	}
@@ -48,8 +48,8 @@ func recordReplay(ctx context.Context, replay *impact.Replay) (*eventlog.Log, re
 	replication, log, err := batchModel.NewRunner().Record(ctx, replay.RunIndex)
 	if log != nil && replay.SpecWithOriginalNames != replay.Spec {
 		log.Spec = replay.SpecWithOriginalNames
-		for i := range log.Partitions { // replace the scaled-down scenario's generic topic name with the original
-			if p := &log.Partitions[i]; !p.Internal {
+		for i := range log.Partitions { // Replace the scaled-down scenario's generic topic name with the original name.
+			if p := &log.Partitions[i]; !p.IsInternalTopic {
 				p.Name = replay.SpecWithOriginalNames.Topics[p.Topic].Name + strings.TrimPrefix(p.Name, replay.Spec.Topics[p.Topic].Name)
 			}
 		}
@@ -78,8 +78,8 @@ func (y *YearlyStudy) RecordTypicalIncident(ctx context.Context, metric string) 
 	return log, IncidentCause{replay.Cause, replay.ExpectedCountPerRun}, err
 }
 
-// firstDrawnIncident returns the replay of the first incident that a run of the flow model sampled.
-func firstDrawnIncident(ctx context.Context, spec *scenario.Spec, options Options, number int) (*impact.Replay, error) {
+// replayOfFirstIncident returns the replay of the first incident that a run of the flow model sampled.
+func replayOfFirstIncident(ctx context.Context, spec *scenario.Spec, options Options, number int) (*impact.Replay, error) {
 	sampler := newSampler(spec, options)
 	drawn, err := flow.New(spec).NewRunner(sampler).FirstIncident(ctx, number)
 	switch {
@@ -88,5 +88,5 @@ func firstDrawnIncident(ctx context.Context, spec *scenario.Spec, options Option
 	case drawn == nil:
 		return nil, fmt.Errorf("%s: %w", spec.Name, ErrNoIncident)
 	}
-	return sampler.Replay(ctx, drawn.Incident, drawn.Draw)
+	return sampler.Replay(ctx, drawn.Incident, drawn.SampleIndex)
 }

@@ -26,8 +26,8 @@ objectives: [records.generated > 0]
 		t.Fatalf("%d faults began or ended, want some six of each", len(log.Faults))
 	}
 	for _, f := range log.Faults {
-		if int(f.SpecIndex) >= len(log.Spec.Faults) {
-			t.Errorf("fault %d has no name: the scenario has %d", f.SpecIndex, len(log.Spec.Faults))
+		if int(f.ScenarioFaultIndex) >= len(log.Spec.Faults) {
+			t.Errorf("fault %d has no name: the scenario has %d", f.ScenarioFaultIndex, len(log.Spec.Faults))
 		}
 	}
 }

@@ -35,12 +35,12 @@ func RerunCountsOnly(ctx context.Context, spec *scenario.Spec, options Options, 
 		return Rerun(ctx, spec, options, number)
 	}
 	flowModel := flow.New(spec)
-	counts, err := flowModel.NewRunner(newSampler(spec, options)).Tally(ctx, number)
+	counts, err := flowModel.NewRunner(newSampler(spec, options)).SimulateRecordCounts(ctx, number)
 	if err != nil {
 		return nil, err
 	}
-	builder := result.NewBuilder(newHeader(spec, name, options, flowModel.Grid()))
-	if err := builder.Add(result.Replication{Index: number, Observations: counts.Observations()}); err != nil {
+	builder := result.NewBuilder(newHeader(spec, name, options, flowModel.TimeGrid()))
+	if err := builder.Add(result.Replication{Index: number, Observations: counts.MetricObservations()}); err != nil {
 		return nil, err
 	}
 	return builder.Build(), nil

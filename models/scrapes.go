@@ -11,7 +11,7 @@ import (
 
 // runAndAnnotateScrapes simulates one run and returns its Prometheus scrapes, annotated with
 // whether a disk filled up, records were dropped or the cluster was overloaded.
-func runAndAnnotateScrapes(ctx context.Context, r runner, number int) (result.Replication, *scrape.Run, error) {
+func runAndAnnotateScrapes(ctx context.Context, r modelRunner, number int) (result.Replication, *scrape.Run, error) {
 	out, run, err := r.RunWithScrapes(ctx, number)
 	if err != nil {
 		return out, run, err
@@ -25,19 +25,19 @@ func runAndAnnotateScrapes(ctx context.Context, r runner, number int) (result.Re
 			run.HasDroppedRecords = run.HasDroppedRecords || o.Value > 0
 		}
 	}
-	run.Overloaded = slices.ContainsFunc(out.Warnings, result.IsOverloadWarning) ||
-		slices.ContainsFunc(run.Nodes, func(n scrape.Node) bool { return hasBusyThreads(&n, run.Count) })
+	run.HasOverloadedBroker = slices.ContainsFunc(out.Warnings, result.IsOverloadWarning) ||
+		slices.ContainsFunc(run.Nodes, func(n scrape.Node) bool { return hasBusyThreads(&n, run.ScrapeCount) })
 	return out, run, nil
 }
 
 // hasBusyThreads reports whether a broker's I/O or network threads had too little idle time twice
 // in a row. It checks about 100 evenly spaced scrapes of the run.
 func hasBusyThreads(n *scrape.Node, scrapes int) bool {
-	const minIdleRatio = 0.3 // Kafka's documentation, "Monitoring": both idle ratios are "ideally > 0.3"
+	const minIdleRatio = 0.3 // Kafka's "Monitoring" documentation recommends thread idle ratios above 0.3.
 	const samples = 100
 	wasBusy := false
 	for k := 1; n.IsBroker && k < scrapes; k += 1 + scrapes/samples {
-		isBusy := n.Up.At(k) == 1 && (n.RequestHandlerIdleFraction.At(k) < minIdleRatio || n.NetworkThreadIdleFraction.At(k) < minIdleRatio)
+		isBusy := n.UpSeries.At(k) == 1 && (n.RequestHandlerIdleFraction.At(k) < minIdleRatio || n.NetworkThreadIdleFraction.At(k) < minIdleRatio)
 		if isBusy && wasBusy {
 			return true
 		}

@@ -73,7 +73,7 @@ func simulate(t *testing.T, spec *scenario.Spec, workers int) *result.Set {
 // replication exceeds the scenario's closed-form bounds. In make test, one scenario in eight has
 // enough replications for conclusive verdicts; in make long, all do.
 func TestShippedScenarios(t *testing.T) {
-	var cache impact.Cache // similar scenarios share their simulated incidents
+	var cache impact.Cache // Share one cache, so that similar scenarios reuse each other's simulated incidents.
 	for i, e := range scenarios.Embedded() {
 		t.Run(e.Name, func(t *testing.T) {
 			t.Parallel()
@@ -81,12 +81,12 @@ func TestShippedScenarios(t *testing.T) {
 			if spec.Name != e.Name {
 				t.Errorf("scenario: %s in the file %s/%s.yaml", spec.Name, e.Folder, e.Name)
 			}
-			if e.Folder == "verify" { // these scenarios list the expected simulation results as their objectives
+			if e.Folder == "verify" { // Check the objectives as expectations, because these scenarios list their expected results there.
 				spec.Expectations, spec.Objectives = spec.Objectives, nil
 			} else if len(spec.Objectives) == 0 {
 				t.Error("it has no objectives")
 			}
-			if e.Name == "follower-kill-acks-1" { // see TestDeadFollowerDelaysConsumersUntilItIsFenced
+			if e.Name == "follower-kill-acks-1" { // Drop the objective that TestDeadFollowerDelaysConsumersUntilItIsFenced checks instead.
 				spec.Expectations = slices.DeleteFunc(spec.Expectations, func(o scenario.Objective) bool { return o.Expression == "max(delivery.latency) < 11 s" })
 			}
 			if len(spec.Expectations) == 0 {
@@ -140,7 +140,7 @@ func TestDeadFollowerDelaysConsumersUntilItIsFenced(t *testing.T) {
 			t.Errorf("run %d: a record took %.1f s to be delivered, although the group did not rebalance", run+1, longest)
 		}
 	}
-	if late > set.Replications/3 { // the dead broker is the coordinator in one run out of three
+	if late > set.Replications/3 { // Allow a third of the runs to be late, because the dead broker is the coordinator that often.
 		t.Errorf("delivery took more than 11 s in %d of %d runs", late, set.Replications)
 	}
 }
@@ -171,10 +171,10 @@ func fasterSubstituteForSlowScenario(name string) string {
 // mayEndBeforeBrokerRejoinsISR reports whether a scenario's load ends so soon after a broker returns that a run can end before
 // the broker is back in the ISR.
 func mayEndBeforeBrokerRejoinsISR(spec *scenario.Spec) bool {
-	const rejoin = 20 * time.Second // time to start, register after the old session expires, and catch up
+	const rejoin = 20 * time.Second // time for a broker to start, register after its old session expires, and catch up
 	return slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool {
 		returnsLate := f.Duration < spec.Duration && f.At+f.Duration+rejoin > spec.Duration
-		return f.Kind.AffectsServers() && (returnsLate || f.Process != nil) // a random fault can occur at any time
+		return f.Kind.AffectsServers() && (returnsLate || f.Process != nil) // Include every random fault, because it can occur at any time.
 	})
 }
 
@@ -208,7 +208,7 @@ func runAndCheckExpectations(t *testing.T, e scenarios.EmbeddedScenario, spec *s
 		n = max(n, min(spec.Replications, 6))
 	}
 	if model, err := models.ChooseModel(spec, "auto"); err == nil && model != "batch" {
-		n = spec.Replications // flow and yearly runs are cheap, because they share simulated incidents
+		n = spec.Replications // Use all runs, because flow and yearly runs share simulated incidents and are cheap.
 	}
 	set, err := models.Simulate(t.Context(), mustParse(t, e.Name, e.Source, fmt.Sprintf("replications=%d", n)), models.Options{Workers: 1, Version: "test", SamplesPerIncident: minIncidentSamples, Cache: cache})
 	if err != nil {
@@ -217,7 +217,7 @@ func runAndCheckExpectations(t *testing.T, e scenarios.EmbeddedScenario, spec *s
 	verdicts := objectives.EvaluateExpectations(set, spec)
 	isInconclusive := func(o result.ObjectiveResult) bool { return o.Verdict == result.Inconclusive }
 	if n < spec.Replications && conclusive && slices.ContainsFunc(verdicts, isInconclusive) {
-		set = simulate(t, spec, runtime.GOMAXPROCS(0)) // use all cores, since the other subtests may have finished
+		set = simulate(t, spec, runtime.GOMAXPROCS(0)) // Use all cores, because the other subtests may have finished.
 		verdicts = objectives.EvaluateExpectations(set, spec)
 	}
 	for _, o := range verdicts {
@@ -238,7 +238,7 @@ func checkObjectiveVerdicts(t *testing.T, spec *scenario.Spec, set *result.Set) 
 	const exitInconclusive = 98
 	code := objectives.ExitCode(objectives.Evaluate(set, spec))
 	if code == exitInconclusive && set.Replications < spec.Replications {
-		set = simulate(t, spec, runtime.GOMAXPROCS(0)) // use all cores, since the other subtests may have finished
+		set = simulate(t, spec, runtime.GOMAXPROCS(0)) // Use all cores, because the other subtests may have finished.
 		code = objectives.ExitCode(objectives.Evaluate(set, spec))
 	}
 	if code == exitInconclusive {
@@ -247,7 +247,7 @@ func checkObjectiveVerdicts(t *testing.T, spec *scenario.Spec, set *result.Set) 
 		}
 		t.Errorf("%d replications do not settle its objectives", set.Replications)
 	}
-	if code != 0 || len(spec.Objectives) == 0 || set.Years != nil { // yearly scenarios state their acceptable loss in their objectives
+	if code != 0 || len(spec.Objectives) == 0 || set.Years != nil { // Skip the loss check if an objective failed, there are none, or a yearly scenario accepts some loss.
 		return
 	}
 	for _, name := range result.LostRecordMetricNames() {

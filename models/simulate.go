@@ -21,13 +21,13 @@ import (
 // Options holds the settings of a run that are not part of the scenario.
 type Options struct {
 	Plane    string                // model to use: "auto", "batch", "flow" or "years"
-	Workers  int                   // number of concurrent replications, at least 1
+	Workers  int                   // number of runs to simulate concurrently, at least 1
 	Version  string                // program version to record in the result
-	Progress func(done, total int) // called after each replication, never concurrently; may be nil
+	Progress func(done, total int) // callback after each finished run; never called concurrently; may be nil
 	// SamplingProgress, if not nil, is called as incidents are simulated for the flow and yearly
 	// models.
 	SamplingProgress   func(what string, done, total int)
-	SamplesPerIncident int // simulations per kind of incident; 0 selects the default
+	SamplesPerIncident int // number of simulations per kind of incident; 0 selects the default
 	// Cache lets several simulations share their simulated incidents. If it is nil, each simulation
 	// has its own.
 	Cache *Cache
@@ -64,7 +64,7 @@ func Simulate(ctx context.Context, spec *scenario.Spec, options Options) (*resul
 		return nil, err
 	}
 	for total := spec.Replications; ; {
-		set, err := run.runUpTo(ctx, total)
+		set, err := run.runUntilCount(ctx, total)
 		if err != nil || options.DesiredRunCount == nil {
 			return set, err
 		}
@@ -73,7 +73,7 @@ func Simulate(ctx context.Context, spec *scenario.Spec, options Options) (*resul
 			return set, nil
 		}
 		total = wanted
-		if name == "flow" { // start over with more incident samples, or new runs would reuse the old ones
+		if name == "flow" { // Start over with more incident samples, because the new runs would otherwise reuse the old ones.
 			options.SamplesPerIncident = total
 			if run, err = newSimulation(spec, name, options); err != nil {
 				return nil, err
@@ -95,7 +95,7 @@ func newSimulation(spec *scenario.Spec, name string, options Options) (*simulati
 	if err != nil {
 		return nil, err
 	}
-	builder := result.NewBuilder(model.header(spec, name, options))
+	builder := result.NewBuilder(model.resultHeader(spec, name, options))
 	builder.AddScenarioWarnings(spec)
 	return &simulation{model: model, options: options, builder: builder}, nil
 }
@@ -108,8 +108,8 @@ func newHeader(spec *scenario.Spec, model string, options Options, grid result.G
 	}
 }
 
-// runUpTo runs further replications until total are done, and returns the result of all of them.
-func (s *simulation) runUpTo(ctx context.Context, total int) (*result.Set, error) {
+// runUntilCount runs further replications until total are done, and returns the result of all of them.
+func (s *simulation) runUntilCount(ctx context.Context, total int) (*result.Set, error) {
 	err := runInParallel(ctx, s.model, s.completedRunCount, total, s.options, s.builder.Add)
 	set := s.builder.BuildWith(ParallelFor)
 	s.completedRunCount = set.Replications
@@ -129,8 +129,8 @@ type preparedModel struct {
 	sampledIncidents func() []result.Incident
 }
 
-// header returns the header of a result of this model.
-func (p *preparedModel) header(spec *scenario.Spec, name string, options Options) result.Header {
+// resultHeader returns the header of a result of this model.
+func (p *preparedModel) resultHeader(spec *scenario.Spec, name string, options Options) result.Header {
 	h := newHeader(spec, name, options, p.timeSeriesGrid)
 	h.Approximations = p.approximations
 	return h
@@ -138,13 +138,13 @@ func (p *preparedModel) header(spec *scenario.Spec, name string, options Options
 
 func prepareModel(spec *scenario.Spec, name string, options Options) (preparedModel, error) {
 	if options.Cache == nil {
-		options.Cache = &Cache{} // shared with the fault-free runs that detect false alerts
+		options.Cache = &Cache{} // Create a cache to share with the fault-free runs that detect false alerts.
 	}
 	runControl := newFaultFreeRunner(spec, name, options)
 	if name == "flow" {
 		sampler, flowModel := newSampler(spec, options), flow.New(spec)
 		return preparedModel{
-			timeSeriesGrid: flowModel.Grid(), approximations: flowModel.Approximations(),
+			timeSeriesGrid: flowModel.TimeGrid(), approximations: flowModel.Approximations(),
 			newRunFunc: func() func(context.Context, int) (result.Replication, error) {
 				return withAlerts(flowModel.NewRunner(sampler), runControl, &options)
 			},
@@ -156,7 +156,7 @@ func prepareModel(spec *scenario.Spec, name string, options Options) (preparedMo
 		return preparedModel{}, err
 	}
 	return preparedModel{
-		timeSeriesGrid: p.Grid(),
+		timeSeriesGrid: p.TimeSeriesGrid(),
 		newRunFunc: func() func(context.Context, int) (result.Replication, error) {
 			return withAlerts(p.NewRunner(), runControl, &options)
 		},
@@ -164,15 +164,15 @@ func prepareModel(spec *scenario.Spec, name string, options Options) (preparedMo
 	}, nil
 }
 
-// A runner runs replications in the batch or flow model.
-type runner interface {
+// A modelRunner runs replications in the batch or flow model.
+type modelRunner interface {
 	Run(ctx context.Context, number int) (result.Replication, error)
 	RunWithScrapes(ctx context.Context, number int) (result.Replication, *scrape.Run, error)
 }
 
 // withAlerts returns a function that runs a replication and, if Options.EvaluateAlerts is set,
 // evaluates its alerts.
-func withAlerts(r runner, runControl faultFreeRunner, options *Options) func(context.Context, int) (result.Replication, error) {
+func withAlerts(r modelRunner, runControl faultFreeRunner, options *Options) func(context.Context, int) (result.Replication, error) {
 	if options.EvaluateAlerts == nil {
 		return r.Run
 	}
@@ -227,8 +227,8 @@ func runInParallel(ctx context.Context, model preparedModel, first, total int, o
 	defer cancel()
 	workers := max(1, min(options.Workers, total-first))
 	numbers := make(chan int)
-	pendingRunTokens := make(chan struct{}, maxPendingRunsPerWorker*workers) // one token per replication started but not yet added
-	outcomes := make(chan runOutcome, cap(pendingRunTokens))                 // large enough that workers never block
+	pendingRunTokens := make(chan struct{}, maxPendingRunsPerWorker*workers) // This semaphore holds one token for each run that has started but has not been collected.
+	outcomes := make(chan runOutcome, cap(pendingRunTokens))                 // The buffer holds all pending runs, so that workers never block.
 	go func() {
 		defer close(numbers)
 		for i := first; i < total; i++ {
@@ -257,7 +257,7 @@ func runInParallel(ctx context.Context, model preparedModel, first, total int, o
 			}
 		}()
 	}
-	c := orderedCollector{addResult: add, pendingRunTokens: pendingRunTokens, totalRunCount: total, progress: options.Progress, outOfOrderOutcomes: map[int]runOutcome{}, nextRunIndex: first}
+	c := orderedRunCollector{addResult: add, pendingRunTokens: pendingRunTokens, totalRunCount: total, progress: options.Progress, outOfOrderOutcomes: map[int]runOutcome{}, nextRunIndex: first}
 	for c.nextRunIndex < total {
 		select {
 		case o := <-outcomes:
@@ -271,19 +271,20 @@ func runInParallel(ctx context.Context, model preparedModel, first, total int, o
 	return nil
 }
 
-// An orderedCollector receives run results in any order and passes them to addResult in order of
+// An orderedRunCollector receives run results in any order and passes them to addResult in order of
 // run index.
-type orderedCollector struct {
+type orderedRunCollector struct {
 	addResult          func(result.Replication) error
 	pendingRunTokens   <-chan struct{}
 	totalRunCount      int
 	progress           func(done, total int)
-	outOfOrderOutcomes map[int]runOutcome // outcomes that wait for an earlier replication
+	outOfOrderOutcomes map[int]runOutcome // finished runs that wait for an earlier run, by run index
 	nextRunIndex       int
 }
 
-// collect stores an outcome and adds all replications that are now next in order.
-func (c *orderedCollector) collect(o runOutcome) error {
+// collect stores the outcome of one run. It then passes on, in run order, every stored result that
+// no longer waits for an earlier run.
+func (c *orderedRunCollector) collect(o runOutcome) error {
 	c.outOfOrderOutcomes[o.runIndex] = o
 	for {
 		o, ok := c.outOfOrderOutcomes[c.nextRunIndex]
@@ -307,7 +308,7 @@ func (c *orderedCollector) collect(o runOutcome) error {
 
 // collectFinished adds the replications that had already finished when ctx ended, and returns the
 // error of ctx.
-func (c *orderedCollector) collectFinished(ctx context.Context, outcomes <-chan runOutcome) error {
+func (c *orderedRunCollector) collectFinished(ctx context.Context, outcomes <-chan runOutcome) error {
 	for {
 		select {
 		case o := <-outcomes:

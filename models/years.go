@@ -51,7 +51,7 @@ func checkYearlyModelSupport(spec *scenario.Spec) error {
 		return fmt.Errorf("%s: years know neither disks that fill nor an operator that replaces brokers; leave disk and replace_after out, or simulate a day", spec.Source)
 	}
 	for i := range spec.Groups {
-		if g := &spec.Groups[i]; !spec.Clusters[g.Cluster].CanCreateOffsetsTopic() { // incident impact cannot be measured for a group that never consumes
+		if g := &spec.Groups[i]; !spec.Clusters[g.Cluster].CanCreateOffsetsTopic() { // Reject a group that can never start, because the impact of incidents on it cannot be measured.
 			return fmt.Errorf("%s: group %s never starts, and reads nothing for years; set offsets.topic.replication.factor: %d in the cluster's config, or leave the group out",
 				spec.Source, g.Name, len(spec.Clusters[g.Cluster].Brokers))
 		}
@@ -83,7 +83,7 @@ func simulateYearlyModelWithSamples(ctx context.Context, spec *scenario.Spec, op
 	builder := result.NewBuilder(newHeader(spec, "years", options, result.Grid{}))
 	builder.AddScenarioWarnings(spec)
 	for i := range spec.Replications {
-		if err := builder.Add(study.DrawRun(i)); err != nil {
+		if err := builder.Add(study.SampleRunResult(i)); err != nil {
 			return nil, err
 		}
 		if options.Progress != nil {

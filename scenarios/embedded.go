@@ -23,7 +23,7 @@ func Starter() []byte { return slices.Clone(starterScenarioYAML) }
 // An EmbeddedScenario is a scenario file that is compiled into the program.
 type EmbeddedScenario struct {
 	Name     string // file name without .yaml
-	Folder   string // seeds, services, verify, capacity, autoscaling, operations, tenants or durability
+	Folder   string // name of the folder that contains the file, such as "seeds" or "verify"
 	Question string // the user question that the scenario answers; one of Questions()
 	Source   []byte
 }

@@ -101,13 +101,14 @@ func TestOverridesSuggestedInCommentsAreValid(t *testing.T) {
 	}
 }
 
-// Scenarios that are meant to be compared must have the same seed and names, which determine all
-// random numbers, and the same cluster, faults and load. Any difference in their results is then
-// caused by the producers, the keys or the length of the pause.
+// Two scenarios that are meant to be compared must have the same seed and names, because these
+// determine all random numbers. They must also have the same cluster, faults and load. Only the
+// intended change (the producers, the record keys or the length of the pause) can then affect the
+// results.
 func TestPairedScenariosDifferOnlyInIntendedKeys(t *testing.T) {
 	for _, pair := range []struct {
 		a, b            string
-		allowedPrefixes []string // prefixes of the lines that may differ
+		allowedPrefixes []string // prefixes of the YAML lines that may differ between the two scenarios
 	}{
 		{"netflix-incident", "netflix-incident-cured", []string{"partitioner:", "config: {acks:"}},
 		{"hot-partition-keyed", "hot-partition-spread", []string{"keys:"}},

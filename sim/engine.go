@@ -14,7 +14,7 @@ type Event struct {
 	At     Time
 	Kind   Kind
 	Entity Entity // index of the model object that the event applies to; included in the engine's fingerprint
-	Arg    int64  // model-defined data; not included in the fingerprint
+	Arg    int64  // argument whose meaning depends on the event's Kind; not hashed into the engine's fingerprint
 }
 
 // An Engine holds the clock and the pending events of one run. Events fire in time order, and
@@ -89,7 +89,7 @@ func (e *Engine) PendingEvents(yield func(Event) bool) {
 		}
 	}
 	if q.heap.ensureRoot() {
-		for _, k := range q.heap.keys[rootIndex:] {
+		for _, k := range q.heap.keys[heapRootIndex:] {
 			if !yield(q.heap.payloads[k.payloadIndex()].toEvent(k)) {
 				return
 			}

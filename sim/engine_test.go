@@ -46,9 +46,9 @@ func TestEngineMatchesReferenceEngine(t *testing.T) {
 		r := rand.New(rand.NewPCG(seed, 1))
 		var e Engine
 		var ref referenceEngine
-		spread := 1 + r.IntN(1000) // number of distinct delays; if it is small, many events have equal times
-		// tick is the unit of the delays. Depending on its size, events go to the queue's sorted
-		// list until the list is full, to both the list and the heap, or mostly to the heap.
+		spread := 1 + r.IntN(1000) // number of distinct event delays; the fewer there are, the more events share a time
+		// tick is the time unit of the event delays. It varies by seed, so that events go mainly to
+		// the queue's sorted list, to both the list and the heap, or mainly to the heap.
 		tick := time.Duration([]Time{1, imminentEventHorizon / 500, imminentEventHorizon / 4}[seed%3])
 		for step := range 4000 {
 			pushProbability := 0.5 + 0.25*float64(1-2*(step/500%2))
@@ -73,7 +73,7 @@ func TestEngineMatchesReferenceEngine(t *testing.T) {
 			}
 			due, ok := e.NextEventTime()
 			if ok != (len(ref.pending) > 0) || ok && due != ref.pending[0].At || !ok && due != Never {
-				t.Fatalf("seed %d, step %d: PeekTime = %v, %v", seed, step, due, ok)
+				t.Fatalf("seed %d, step %d: NextEventTime = %v, %v", seed, step, due, ok)
 			}
 		}
 	}
@@ -89,7 +89,7 @@ func TestEqualTimesFireInOrderOfScheduling(t *testing.T) {
 		if got, _ := e.Next(); got.Entity != Entity(i) {
 			t.Fatalf("event %d fired as number %d", got.Entity, i)
 		}
-		if i < n/2 { // an event scheduled for now fires after those already pending
+		if i < n/2 { // Schedule another event for the current time; it must fire after those already pending.
 			e.Schedule(5, 1, Entity(n+i), 0)
 		}
 	}

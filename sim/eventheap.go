@@ -16,20 +16,21 @@ import "math/bits"
 type eventHeap struct {
 	keys         []eventKey
 	payloads     []eventPayload
-	freeListHead int32 // 1 + the index of the first unused entry of payloads, or 0 if none; each unused entry's arg links to the next
+	freeListHead int32 // head of the free list of payloads, as index + 1; 0 if the list is empty
 	isRootVacant bool  // the root event was popped and has not been replaced yet
 }
 
-const rootIndex = 3
+const heapRootIndex = 3
 
 // An eventKey orders events by time, and by scheduling order for equal times. sequenceAndPayloadIndex holds
 // the sequence number in its high bits and the index of the event's payload in its low bits.
 type eventKey struct {
-	at                      uint64 // times are never negative
+	at                      uint64 // time at which the event fires; unsigned, because simulated times are never negative
 	sequenceAndPayloadIndex uint64
 }
 
-// Limits of an eventHeap: 2²⁴ pending events, and 2⁴⁰ events per run (days of CPU time).
+// These constants limit an eventHeap to 2²⁴ pending events and 2⁴⁰ events per run. Firing 2⁴⁰
+// events would take days of CPU time.
 const (
 	payloadIndexBits       = 24
 	maxPendingEvents       = 1 << payloadIndexBits
@@ -58,7 +59,7 @@ func firesBefore(a, b eventKey) uint64 {
 }
 
 func (h *eventHeap) len() int {
-	n := max(len(h.keys)-rootIndex, 0)
+	n := max(len(h.keys)-heapRootIndex, 0)
 	if h.isRootVacant {
 		n--
 	}
@@ -66,12 +67,12 @@ func (h *eventHeap) len() int {
 }
 
 // ensureRoot fills a vacant root with the last event, and reports whether the heap has any events.
-// keys[rootIndex] may be read only after it returns true.
+// keys[heapRootIndex] may be read only after it returns true.
 func (h *eventHeap) ensureRoot() bool {
 	if h.isRootVacant {
 		h.fillVacantRoot()
 	}
-	return len(h.keys) > rootIndex
+	return len(h.keys) > heapRootIndex
 }
 
 func (h *eventHeap) fillVacantRoot() {
@@ -79,7 +80,7 @@ func (h *eventHeap) fillVacantRoot() {
 	last := len(h.keys) - 1
 	x := h.keys[last]
 	h.keys = h.keys[:last]
-	if last > rootIndex {
+	if last > heapRootIndex {
 		siftDown(h.keys, x)
 	}
 }
@@ -111,8 +112,8 @@ func (h *eventHeap) appendPayload(p eventPayload) int32 {
 	if len(h.payloads) == maxPendingEvents {
 		panic("sim: more than 2^24 events pending")
 	}
-	if len(h.keys) < rootIndex {
-		h.keys = append(h.keys, make([]eventKey, rootIndex)...)
+	if len(h.keys) < heapRootIndex {
+		h.keys = append(h.keys, make([]eventKey, heapRootIndex)...)
 	}
 	h.payloads = append(h.payloads, p)
 	return int32(len(h.payloads) - 1)
@@ -121,7 +122,7 @@ func (h *eventHeap) appendPayload(p eventPayload) int32 {
 // siftUp inserts x by moving the vacancy at the end of keys up to x's position in the heap.
 func siftUp(keys []eventKey, x eventKey) {
 	hole := len(keys) - 1
-	for hole > rootIndex {
+	for hole > heapRootIndex {
 		parent := hole/4 + 2
 		if firesBefore(x, keys[parent]) == 0 {
 			break
@@ -134,8 +135,8 @@ func siftUp(keys []eventKey, x eventKey) {
 
 // pop removes and returns the earliest event. ensureRoot must have returned true.
 func (h *eventHeap) pop() Event {
-	slot := h.keys[rootIndex].payloadIndex()
-	event := h.payloads[slot].toEvent(h.keys[rootIndex])
+	slot := h.keys[heapRootIndex].payloadIndex()
+	event := h.payloads[slot].toEvent(h.keys[heapRootIndex])
 	h.payloads[slot].arg = int64(h.freeListHead)
 	h.freeListHead = int32(slot) + 1
 	h.isRootVacant = true
@@ -145,7 +146,7 @@ func (h *eventHeap) pop() Event {
 // siftDown inserts x by moving the vacancy at the root down along the earliest children to x's
 // position in the heap.
 func siftDown(keys []eventKey, x eventKey) {
-	hole := rootIndex
+	hole := heapRootIndex
 	for {
 		first := 4*hole - 8
 		if first+4 > len(keys) {
@@ -162,7 +163,7 @@ func siftDown(keys []eventKey, x eventKey) {
 		keys[hole] = c[best&3]
 		hole = first + int(best)
 	}
-	// Only the last parent can have fewer than four children.
+	// Finish with a plain loop, because the node reached here has fewer than four children.
 	best, earliest := hole, x
 	for i := 4*hole - 8; i < len(keys); i++ {
 		if firesBefore(keys[i], earliest) != 0 {
@@ -175,5 +176,5 @@ func siftDown(keys []eventKey, x eventKey) {
 
 // reset empties the heap and keeps its allocated memory.
 func (h *eventHeap) reset() {
-	*h = eventHeap{keys: h.keys[:min(rootIndex, len(h.keys))], payloads: h.payloads[:0]}
+	*h = eventHeap{keys: h.keys[:min(heapRootIndex, len(h.keys))], payloads: h.payloads[:0]}
 }

@@ -12,10 +12,10 @@ type eventQueue struct {
 	nextSequence       uint64 // sequence number of the next pushed event
 }
 
-// Limits of the sorted list of imminent events: how far ahead an event may be, and how many events
-// fit. At 10,000 records/s on three brokers, 97 % of events are scheduled less than 3 ms ahead,
-// with fewer than 14 events before them. Runs were 1 % slower with a horizon of 2 ms, and 2 %
-// slower with 0.5 ms.
+// These constants limit the sorted list of imminent events: how far in the future an event may be,
+// and how many events the list holds. They are based on measurements at 10,000 records/s on three
+// brokers. There, 97% of events are scheduled less than 3 ms ahead, with fewer than 14 events
+// before them. Runs were 1% slower with a horizon of 2 ms, and 2% slower with 0.5 ms.
 const (
 	imminentEventHorizon = Time(10 * time.Millisecond)
 	maxImminentEvents    = 16
@@ -50,7 +50,7 @@ func (q *eventQueue) push(now, at Time, p eventPayload) {
 // isEarliestInHeap reports whether the earliest event is in the heap rather than in the sorted
 // list.
 func (q *eventQueue) isEarliestInHeap() bool {
-	return q.heap.ensureRoot() && (q.imminentEventCount == 0 || firesBefore(q.heap.keys[rootIndex], q.imminentEvents[q.imminentEventCount-1].eventKey) != 0)
+	return q.heap.ensureRoot() && (q.imminentEventCount == 0 || firesBefore(q.heap.keys[heapRootIndex], q.imminentEvents[q.imminentEventCount-1].eventKey) != 0)
 }
 
 // pop removes and returns the earliest event, or returns false if the queue is empty.
@@ -70,7 +70,7 @@ func (q *eventQueue) pop() (Event, bool) {
 func (q *eventQueue) peek() Time {
 	switch {
 	case q.isEarliestInHeap():
-		return Time(q.heap.keys[rootIndex].at)
+		return Time(q.heap.keys[heapRootIndex].at)
 	case q.imminentEventCount == 0:
 		return Never
 	}

@@ -21,7 +21,7 @@ type mm1Queue struct {
 	meanInterarrival                   time.Duration // mean time between arrivals
 	arrivalTimes                       []Time        // ring buffer with the arrival time of each customer in the system
 	oldestCustomerIndex, customerCount int
-	customerCountIntegral              float64 // ∫ customerCount dt, in ns
+	customerCountIntegral              float64 // integral of customerCount over time, in customer-nanoseconds
 	lastEventAt                        Time
 }
 
@@ -89,7 +89,7 @@ func TestMM1QueueMatchesClosedForm(t *testing.T) {
 	var e Engine
 	m := newMM1Queue(1, 0.9)
 	m.start(&e)
-	for range size / 10 { // warm up from an empty queue to the steady state
+	for range size / 10 { // Warm up the queue, so that the measurement starts in the steady state.
 		m.runUntilDeparture(&e)
 	}
 	from := e.Now()
@@ -119,7 +119,7 @@ func TestMM1QueueMatchesClosedForm(t *testing.T) {
 		t.Errorf("standard error = %.4f service times, theory %.4f", standardError, want)
 	}
 	meanCustomers := m.customerCountIntegral / float64(e.Now()-from)
-	if math.Abs(meanCustomers-9) > 4*0.9*standardError*1.2 { // Little's law, L = λW; the factor 1.2 allows for noise in λ
+	if math.Abs(meanCustomers-9) > 4*0.9*standardError*1.2 { // The tolerance follows from Little's law, L = λW, with a factor of 1.2 for noise in the arrival rate λ.
 		t.Errorf("mean number in the system = %.3f, closed form 9", meanCustomers)
 	}
 }

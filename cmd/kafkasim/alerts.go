@@ -46,7 +46,7 @@ func (s *session) alertsCommand() *cobra.Command {
 	flags.StringArrayVar(&s.alertRuleFiles, "alerts", nil, "judge the rules of a rule `FILE` or a PrometheusRule; repeatable")
 	flags.BoolVar(&o.shouldEvaluateRules, "judge", false, "judge the rules that the scenario names under alerts:")
 	flags.StringVar(&o.detectWithin, "within", "5min", "the `TIME` within which a failure is to be detected")
-	flags.IntVar(&o.HealthyDays, "days", 0, "how many healthy days are simulated, a `NUMBER`, instead of 30, or fewer of a large cluster")
+	flags.IntVar(&o.HealthyDayCount, "days", 0, "how many healthy days are simulated, a `NUMBER`, instead of 30, or fewer of a large cluster")
 	flags.IntVar(&o.RunsPerFailure, "replications", 3, "how often each failure is run, a `NUMBER`")
 	flags.StringVar(&o.jsonPath, "json", "", "write how good the rules are as JSON to `FILE`, or to stdout if that is -")
 	flags.BoolVar(&o.quiet, "quiet", false, "print the result and errors, and nothing else")
@@ -57,7 +57,7 @@ func (s *session) alertsCommand() *cobra.Command {
 // validate parses --within and returns a usage error if the flags are invalid for spec.
 func (o *alertsOptions) validate(spec *scenario.Spec) (err error) {
 	o.DetectionDeadline, err = quantity.ParseDuration(o.detectWithin)
-	if parsed, parseErr := time.ParseDuration(o.detectWithin); parseErr == nil { // also accept Prometheus-style durations such as 5m
+	if parsed, parseErr := time.ParseDuration(o.detectWithin); parseErr == nil { // Also accept Prometheus-style durations such as 5m.
 		o.DetectionDeadline, err = parsed, nil
 	}
 	switch step := spec.Scrape.EffectiveInterval(); {
@@ -65,8 +65,8 @@ func (o *alertsOptions) validate(spec *scenario.Spec) (err error) {
 		return usageError(fmt.Errorf("--within %s %w", o.detectWithin, err))
 	case o.DetectionDeadline < step || o.DetectionDeadline > 6*time.Hour:
 		return usageError(fmt.Errorf("--within %s: write a time from %v, which is between two scrapes, to 6h", o.detectWithin, step))
-	case o.HealthyDays < 0 || o.HealthyDays > 3660:
-		return usageError(fmt.Errorf("--days %d: write a number from 1 to 3660", o.HealthyDays))
+	case o.HealthyDayCount < 0 || o.HealthyDayCount > 3660:
+		return usageError(fmt.Errorf("--days %d: write a number from 1 to 3660", o.HealthyDayCount))
 	case o.RunsPerFailure < 1 || o.RunsPerFailure > 1000:
 		return usageError(fmt.Errorf("--runs %d: write a number from 1 to 1000", o.RunsPerFailure))
 	case o.shouldEvaluateRules && len(spec.Alerts) == 0:
@@ -95,7 +95,7 @@ func (s *session) runAlerts(ctx context.Context, names []string, o *alertsOption
 	}
 	if !o.quiet {
 		lastProgress := time.Now()
-		o.Progress = func(stage string, done, total int) {
+		o.ReportProgress = func(stage string, done, total int) {
 			if time.Since(lastProgress) > 5*time.Second {
 				s.logf("%s: %s, %d of %d", spec.Name, stage, done, total)
 				lastProgress = time.Now()
@@ -137,7 +137,7 @@ func (o *alertsOptions) generateOrEvaluateRules(ctx context.Context, spec *scena
 	if !o.shouldEvaluateRules {
 		return d.GenerateRules(ctx)
 	}
-	rules, _ := alerts.Read(spec.Alerts) // rule errors were reported when the scenario was parsed
+	rules, _ := alerts.Read(spec.Alerts) // Ignore problems in the rules, because they were reported when the scenario was parsed.
 	q, err = d.EvaluateRules(ctx, rules)
 	return "", q, err
 }

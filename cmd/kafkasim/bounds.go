@@ -57,9 +57,9 @@ func (s *session) runBounds(names, overrides []string, jsonPath string) error {
 	return errors.Join(writeErr, s.print(report.Text(s.outputWidth())))
 }
 
-// parseForBounds parses a scenario for `kafkasim bounds`. If the scenario has several clusters,
-// problems that only prevent simulation are ignored, because the command can sum the clusters'
-// traffic without simulating them.
+// parseForBounds parses a scenario for `kafkasim bounds`. For a scenario with several clusters, it
+// ignores problems that only prevent simulation. The command can still calculate the traffic of
+// those clusters.
 func (t scenarioText) parseForBounds() (*scenario.Spec, []scenario.Problem) {
 	spec, problems := t.parse()
 	switch {
@@ -68,5 +68,5 @@ func (t scenarioText) parseForBounds() (*scenario.Spec, []scenario.Problem) {
 	case len(spec.Clusters) > 1:
 		return spec, nil
 	}
-	return spec, spec.UnsupportedBy(scenario.BatchModel) // the upper bounds are derived from the batch model
+	return spec, spec.UnsupportedBy(scenario.BatchModel) // Require the batch model to support the scenario, because the upper bounds are derived from that model.
 }

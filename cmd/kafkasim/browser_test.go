@@ -197,7 +197,7 @@ func TestReportsRenderInBrowser(t *testing.T) {
 	}
 	for _, c := range []struct {
 		name       string
-		minFigures int // minimum number of figures
+		minFigures int // minimum number of figures that the HTML report must contain
 		args       []string
 	}{
 		{"loss", 15, []string{"run", "leader-pause-15s", "--replications", "3"}},

@@ -25,9 +25,9 @@ type measureHealthyClusterFunc func(ctx context.Context, spec *scenario.Spec, o 
 
 // calibrateFlags holds the flags of `kafkasim calibrate`.
 type calibrateFlags struct {
-	profilePath, plotPath, jsonPath string   // output files; "-" for stdout, "" for none
-	measurementPaths                []string // files with earlier measurements
-	baseProfile                     string
+	profilePath, plotPath, jsonPath string   // output files for the hardware profile, its plot and the measurement; "" if not requested
+	measurementPaths                []string // files with earlier measurements to fit the hardware profile to (--from)
+	initialHardwareProfile          string
 	repetitions                     int
 	seed                            uint64
 	kafkaImage, artifactDir         string
@@ -61,7 +61,7 @@ func (s *session) calibrateCommand() *cobra.Command {
 	flags.StringVar(&o.plotPath, "plot", "", "draw fitted against measured latencies into `FILE`, an SVG or a PNG by its name")
 	flags.StringVar(&o.jsonPath, "json", "", "write what was measured as JSON to `FILE`")
 	flags.StringArrayVar(&o.measurementPaths, "from", nil, "fit to earlier measurements instead of measuring: a `FILE` from --json (repeatable), or one profile.yaml to fit again")
-	flags.StringVar(&o.baseProfile, "base", "container", "the profile that the fit begins with, a `NAME` or a file: what is not found stays as in it")
+	flags.StringVar(&o.initialHardwareProfile, "base", "container", "the profile that the fit begins with, a `NAME` or a file: what is not found stays as in it")
 	flags.IntVar(&o.repetitions, "repetitions", calibrationRepetitions, "how often the cluster is measured, a `NUMBER`, each time a new one")
 	flags.Uint64Var(&o.seed, "seed", 1, "the seed of the load and of the simulations, a `NUMBER`")
 	flags.StringVar(&o.kafkaImage, "image", "", "the `IMAGE` to run Kafka from, instead of kafkasim/kafka or apache/kafka")
@@ -95,7 +95,7 @@ func (s *session) runCalibrate(ctx context.Context, o *calibrateFlags) error {
 	if err := o.validate(); err != nil {
 		return err
 	}
-	base, err := s.loadProfile(o.baseProfile)
+	base, err := s.loadProfile(o.initialHardwareProfile)
 	if err != nil {
 		return err
 	}
@@ -122,7 +122,7 @@ func (s *session) runCalibrate(ctx context.Context, o *calibrateFlags) error {
 		}
 	}
 	if !o.quiet {
-		options.Progress = func(n int) {
+		options.ReportProgress = func(n int) {
 			if n%10 < 2 {
 				s.logf("calibration: %d simulations so far", n)
 			}
@@ -244,16 +244,16 @@ func (s *session) hardwareForVerify(ctx context.Context, o verifyCalibrationOpti
 		if err != nil {
 			return nil, err
 		}
-		return drawHardwareSamples(p, o, o.hardwareProfile), nil
+		return sampleHardwareFromProfile(p, o, o.hardwareProfile), nil
 	}
 	base, err := s.loadProfile("container")
 	if err != nil {
 		return nil, err
 	}
-	options := profileFitOptions(base.Hardware, s.simulate, o.seed, o.parallelism, o.image)
+	options := profileFitOptions(base.Hardware, s.simulate, o.seed, o.parallelism, o.kafkaImage)
 	o.reportProgress("measuring a healthy cluster")
 	m, err := s.measureHealthyCluster(ctx, calibrate.HealthyScenario(), realKafkaOptions{
-		image: o.image, repetitions: calibrationRepetitions, seed: o.seed, includeJavaClients: o.includeJavaClients, artifactDir: o.artifactDir, progressLog: io.Discard, engineLog: logFuncWriter(o.reportProgress),
+		image: o.kafkaImage, repetitions: calibrationRepetitions, seed: o.seed, includeJavaClients: o.includeJavaClients, artifactDir: o.artifactDir, progressLog: io.Discard, engineLog: logFuncWriter(o.reportProgress),
 	})
 	if err != nil {
 		return nil, err
@@ -266,7 +266,7 @@ func (s *session) hardwareForVerify(ctx context.Context, o verifyCalibrationOpti
 	for _, warning := range p.Warnings {
 		o.reportProgress("warning: " + warning)
 	}
-	return drawHardwareSamples(p, o, "measured here"), s.saveProfile(p, o.artifactDir)
+	return sampleHardwareFromProfile(p, o, "measured here"), s.saveProfile(p, o.artifactDir)
 }
 
 // A logFuncWriter adapts a logging function to io.Writer. Each write becomes one message.
@@ -288,12 +288,12 @@ func (s *session) saveProfile(p *calibrate.Profile, dir string) error {
 	return s.writeFile(filepath.Join(dir, "profile.yaml"), p.Write)
 }
 
-// drawHardwareSamples returns the hardware configurations that `kafkasim verify` simulates. They
+// sampleHardwareFromProfile returns the hardware configurations that `kafkasim verify` simulates. They
 // are drawn at random according to the uncertainty of the parameters in the hardware profile p.
-func drawHardwareSamples(p *calibrate.Profile, o verifyCalibrationOptions, source string) *calibratedHardware {
+func sampleHardwareFromProfile(p *calibrate.Profile, o verifyCalibrationOptions, source string) *calibratedHardware {
 	draws := o.hardwareSampleCount
 	if len(p.Parameters) == 0 {
-		draws = 1 // a profile without fitted parameters is treated as exact
+		draws = 1 // Use a single sample, because a profile without fitted parameters has no uncertainty.
 	}
 	return &calibratedHardware{
 		hardwareSamples: p.SampleHardware(draws, o.seed),

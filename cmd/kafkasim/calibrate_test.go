@@ -63,7 +63,7 @@ func fakeSlowMachineMeasurement(_ context.Context, spec *scenario.Spec, o realKa
 	measured.Replications, measured.Seed = o.repetitions, o.seed+100
 	set, err := syntheticLatencies(&measured, &h, result.Measured)
 	starts := []time.Duration{2 * time.Second, 2200 * time.Millisecond, 2100 * time.Millisecond}
-	return calibrate.Measurement{Spec: spec, Results: set, Readings: calibrate.DirectReadings{StartToFirstFetch: starts}, BackgroundCPUUtilization: 0.05}, err
+	return calibrate.Measurement{Spec: spec, Results: set, HardwareReadings: calibrate.HardwareReadings{BrokerStartToFirstFetchTimes: starts}, BackgroundCPUUtilization: 0.05}, err
 }
 
 func executeCalibrate(healthy measureHealthyClusterFunc, args ...string) commandResult {
@@ -128,8 +128,8 @@ func TestCalibrateWritesFittedProfile(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if relativeError := float64(q.Hardware.CPUPerRequest)/float64(p.Hardware.CPUPerRequest) - 1; math.Abs(relativeError) > 0.05 || len(q.Comparisons) != len(p.Comparisons) {
-		t.Errorf("from a profile: cpu_per_request %v with %d points, was %v with %d", q.Hardware.CPUPerRequest, len(q.Comparisons), p.Hardware.CPUPerRequest, len(p.Comparisons))
+	if relativeError := float64(q.Hardware.CPUPerRequest)/float64(p.Hardware.CPUPerRequest) - 1; math.Abs(relativeError) > 0.05 || len(q.MetricComparisons) != len(p.MetricComparisons) {
+		t.Errorf("from a profile: cpu_per_request %v with %d points, was %v with %d", q.Hardware.CPUPerRequest, len(q.MetricComparisons), p.Hardware.CPUPerRequest, len(p.MetricComparisons))
 	}
 }
 

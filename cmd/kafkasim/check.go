@@ -29,10 +29,10 @@ type checkOptions struct {
 	junitPath          string
 	summaryPath        string
 	faultSetName       string
-	guaranteesOnly     bool // compare guarantees without simulating
+	guaranteesOnly     bool // if true, only compare the configuration's guarantees with the baseline, without simulating
 	failOnVersionDrift bool
 	maxTime            time.Duration
-	model              string
+	modelName          string
 	quiet              bool
 	parallelism        int
 }
@@ -71,7 +71,7 @@ func (s *session) checkCommand() *cobra.Command {
 	flags.BoolVar(&o.failOnVersionDrift, "figures", false, "fail also where only another version of kafkasim changed the figures")
 	flags.DurationVar(&o.maxTime, "max-time", time.Minute, "add runs until every verdict is settled, for at most this `TIME` in all")
 	flags.Uint64Var(&seed, "seed", 0, "the seed, a `NUMBER`, instead of the scenarios'")
-	addSimulationFlags(cmd, &o.model, &o.quiet)
+	addSimulationFlags(cmd, &o.modelName, &o.quiet)
 	flags.IntVar(&o.parallelism, "parallel", runtime.GOMAXPROCS(0), "at most a `NUMBER` of runs at a time, fewer where memory is short")
 	return cmd
 }
@@ -92,7 +92,7 @@ func (o *checkOptions) validate() error {
 	case o.updateBaseline && o.faultSetName == "standard":
 		return usageError(errors.New("--update-baseline keeps the scenarios; --faults standard takes its faults from no baseline, so leave one of them out"))
 	}
-	return (&runOptions{model: o.model, parallelism: o.parallelism}).validate(1)
+	return (&runOptions{modelName: o.modelName, parallelism: o.parallelism}).validate(1)
 }
 
 // A checkedScenario is a scenario that `kafkasim check` evaluates, together with its version in the
@@ -100,8 +100,8 @@ func (o *checkOptions) validate() error {
 type checkedScenario struct {
 	text               scenarioText
 	spec               *scenario.Spec
-	baselineSpec       *scenario.Spec // nil if the baseline file has no earlier version of the scenario
-	changeFromBaseline *gate.Change   // nil if the scenario is not in the baseline
+	baselineSpec       *scenario.Spec       // earlier version of the scenario from the baseline file; nil if there is none
+	changeFromBaseline *gate.ScenarioChange // how the scenario differs from its version in the baseline file; nil if it has none
 }
 
 // runCheck evaluates the named scenarios, compares them with the baseline if there is one, and
@@ -143,7 +143,7 @@ func (s *session) runCheck(ctx context.Context, names []string, o *checkOptions)
 	}
 	entries, err := s.evaluateScenarios(ctx, candidates, o, report)
 	if err != nil {
-		if ctx.Err() != nil && len(report.Scenarios) > 0 { // report the finished scenarios, but do not update the baseline
+		if ctx.Err() != nil && len(report.Scenarios) > 0 { // After an interrupt, report the finished scenarios but do not update the baseline.
 			s.files.setResultPartial(true)
 			report.Notes = append(report.Notes, fmt.Sprintf("interrupted: %d of %s were judged", len(report.Scenarios), result.FormatCount(len(candidates), "scenario")))
 			return errors.Join(s.writeCheckReport(report, out), err)
@@ -151,10 +151,10 @@ func (s *session) runCheck(ctx context.Context, names []string, o *checkOptions)
 		return err
 	}
 	if o.updateBaseline {
-		return s.updateBaseline(removed.obsoleteNames, entries, o, report, out)
+		return s.updateBaseline(removed.namesToDropFromBaseline, entries, o, report, out)
 	}
 	removed.addToReport(report)
-	if o.baselinePath != "" && report.CountInState(gate.StateRegressed) > 0 {
+	if o.baselinePath != "" && report.CountScenariosInState(gate.StateRegressed) > 0 {
 		report.Notes = append(report.Notes, "If the change is intended, run check with --update-baseline and commit "+o.baselinePath+".")
 	}
 	return errors.Join(s.writeCheckReport(report, out), silentExitError(report.ExitCode()))
@@ -190,7 +190,7 @@ func parseCheckedScenarios(texts []scenarioText) (candidates []checkedScenario, 
 func (s *session) evaluateScenarios(ctx context.Context, candidates []checkedScenario, o *checkOptions, report *gate.Report) ([]gate.BaselineEntry, error) {
 	changed := 0
 	for i := range candidates {
-		if b := &candidates[i]; b.baselineSpec != nil && !gate.IsUnchanged(b.baselineSpec, b.spec) {
+		if b := &candidates[i]; b.baselineSpec != nil && !gate.IsScenarioUnchanged(b.baselineSpec, b.spec) {
 			changed++
 		}
 	}
@@ -203,7 +203,7 @@ func (s *session) evaluateScenarios(ctx context.Context, candidates []checkedSce
 			return nil, err
 		}
 		b := &candidates[i]
-		for i := range reports { // a scenario is marked as new only if a baseline was given
+		for i := range reports { // Mark a scenario as new only if a baseline file was given.
 			reports[i].IsNew = (reports[i].IsNew || b.baselineSpec == nil) && o.baselinePath != ""
 			reports[i].SetFindingLocations(b.baselineSpec, b.spec)
 		}
@@ -216,18 +216,18 @@ func (s *session) evaluateScenarios(ctx context.Context, candidates []checkedSce
 
 // checkOutputs holds the output files of `kafkasim check`, which are created before the simulation
 // starts. A file is nil if it was not requested.
-type checkOutputs struct{ baseline, junit, summary *outputFile }
+type checkOutputs struct{ baselineFile, junitFile, summaryFile *outputFile }
 
 func (s *session) createCheckOutputs(o *checkOptions) (out checkOutputs, err error) {
 	if o.updateBaseline {
-		if out.baseline, err = s.files.createOutput(o.baselinePath); err != nil {
+		if out.baselineFile, err = s.files.createOutput(o.baselinePath); err != nil {
 			return out, err
 		}
 	}
-	if out.junit, err = s.files.createOutput(o.junitPath); err != nil {
+	if out.junitFile, err = s.files.createOutput(o.junitPath); err != nil {
 		return out, err
 	}
-	out.summary, err = s.files.createOutput(o.summaryPath)
+	out.summaryFile, err = s.files.createOutput(o.summaryPath)
 	return out, err
 }
 
@@ -238,13 +238,13 @@ func (s *session) writeCheckReport(r *gate.Report, out checkOutputs) error {
 	for _, format := range []struct {
 		file  *outputFile
 		write func(io.Writer, *gate.Report) error
-	}{{out.junit, render.WriteJUnit}, {out.summary, render.WriteCheckMarkdown}} {
+	}{{out.junitFile, render.WriteJUnit}, {out.summaryFile, render.WriteCheckMarkdown}} {
 		writeErr = errors.Join(writeErr, format.file.commitWith(func(w io.Writer) error { return format.write(w, r) }))
 	}
 	if s.getenv("GITHUB_ACTIONS") == "true" {
 		writeErr = errors.Join(writeErr, render.WriteGitHubAnnotations(s.stdout, r))
 	}
-	return errors.Join(writeErr, render.WriteCheckReport(s.stdout, r, render.TerminalOptions{Width: s.outputWidth(), Colour: s.shouldUseColour()}))
+	return errors.Join(writeErr, render.WriteCheckReport(s.stdout, r, render.TerminalOptions{Width: s.outputWidth(), UseColour: s.shouldUseColour()}))
 }
 
 // updateBaseline rewrites the baseline file with the new entries and without the removed scenarios,
@@ -256,13 +256,13 @@ func (s *session) updateBaseline(removed []string, entries []gate.BaselineEntry,
 		return errors.Join(s.writeCheckReport(report, out), silentExitError(report.ExitCode()))
 	}
 	var next *gate.Baseline
-	if err := out.baseline.withLock(func() error {
+	if err := out.baselineFile.withLock(func() error {
 		current, err := s.readBaseline(o.baselinePath, true)
 		if err != nil {
 			return err
 		}
 		next = mergeBaseline(current, removed, entries)
-		return out.baseline.commitWith(next.Write)
+		return out.baselineFile.commitWith(next.Write)
 	}); err != nil {
 		return err
 	}

@@ -32,8 +32,8 @@ func (ck *scenarioChecker) evaluateStandardFaults(ctx context.Context, b *checke
 			variant.baselineSpec = baselineCases[k].Spec
 		}
 		ck.remainingEvaluationCount = len(cases) - i + len(cases)*ck.remainingScenarioCount
-		input := gate.Input{Source: in.Source, Current: gate.ScenarioResult{Spec: c.Spec}, SignificanceLevel: ck.significanceLevel / float64(len(cases)), ReportOnly: true, Scope: in.Scope}
-		input.IsUnchanged = variant.baselineSpec != nil && gate.IsUnchanged(variant.baselineSpec, c.Spec)
+		input := gate.Input{ScenarioPath: in.ScenarioPath, Current: gate.ScenarioResult{Spec: c.Spec}, SignificanceLevel: ck.significanceLevel / float64(len(cases)), ReportOnly: true, ComparisonScope: in.ComparisonScope}
+		input.IsUnchanged = variant.baselineSpec != nil && gate.IsScenarioUnchanged(variant.baselineSpec, c.Spec)
 		err := ck.simulateCurrentAndBaseline(ctx, &variant, &input)
 		var outcome gate.ScenarioReport
 		switch {
@@ -42,7 +42,7 @@ func (ck *scenarioChecker) evaluateStandardFaults(ctx context.Context, b *checke
 		case err != nil:
 			return nil, err
 		default:
-			input.RefutedGuarantee = standard.DescribeGuaranteeViolation(c.Spec, input.Current.Set)
+			input.ViolatedGuarantee = standard.DescribeGuaranteeViolation(c.Spec, input.Current.Set)
 			if outcome, err = gate.Evaluate(&input); err != nil {
 				return nil, err
 			}

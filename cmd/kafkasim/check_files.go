@@ -40,8 +40,8 @@ func (s *session) findScenarios(names []string, baseline string) (found []string
 			}
 			source, err := s.files.readUnprotected(path)
 			switch {
-			case errors.Is(err, fs.ErrNotExist): // a dangling symlink, such as an editor's lock file
-			case err != nil && exitCode(err) != exitInvalidInput: // exitInvalidInput: the file is too large to be a scenario, so it is skipped
+			case errors.Is(err, fs.ErrNotExist): // Skip a dangling symlink, such as an editor's lock file.
+			case err != nil && exitCode(err) != exitInvalidInput: // Fail on a read error, unless it only means that the file is too large to be a scenario.
 				return err
 			case isScenario(source):
 				found = append(found, path)
@@ -107,7 +107,7 @@ func (s *session) readBaseline(path string, update bool) (*gate.Baseline, error)
 
 // baselineEntrySpec parses the scenario stored in a baseline entry.
 func baselineEntrySpec(e *gate.BaselineEntry) (*scenario.Spec, error) {
-	spec, err := parseStoredSpec(e.Source, e.ScenarioText, e.Overrides, e.Files)
+	spec, err := parseStoredSpec(e.ScenarioPath, e.ScenarioText, e.Overrides, e.Files)
 	if err != nil {
 		return nil, fmt.Errorf("the baseline's scenario cannot be read any more (%w); write it again with --update-baseline", err)
 	}

@@ -13,23 +13,24 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 
-// A scenarioFileState describes what happened to the source file of a scenario in the baseline. It
-// is determined only if none of the scenarios being checked has that scenario's name.
+// A scenarioFileState describes whether the source file of a scenario in the baseline still exists,
+// was moved or was deleted. `kafkasim check` needs it for baseline entries whose name matches none
+// of the scenarios being checked.
 type scenarioFileState uint8
 
 const (
 	fileNotInArguments scenarioFileState = iota // the scenario file exists, but is not among the command's arguments
 	fileNotFound                                // the file and its folder are missing; the baseline may have been written in another directory
 	filePossiblyMoved                           // the file is missing, but the scenario may have moved to a file outside the arguments
-	fileDeleted                                 // the file is missing, and the arguments cover every scenario in its folder
+	fileDeleted                                 // the scenario was deleted: it is in none of the checked files, which cover its old location
 )
 
 // removedScenarios lists the baseline's scenarios that no longer exist under their stored name.
 type removedScenarios struct {
-	obsoleteNames          []string              // scenarios to remove when the baseline file is updated
-	deletedNames           []string              // scenarios that were deleted rather than renamed
-	notFoundNames          []string              // scenarios whose file was not found; it may be in another directory
-	deletedScenarioReports []gate.ScenarioReport // reports for deleted scenarios that had objectives
+	namesToDropFromBaseline []string              // scenarios to remove when the baseline file is updated
+	deletedNames            []string              // scenarios that were deleted rather than renamed
+	notFoundNames           []string              // scenarios whose file was not found; it may be in another directory
+	deletedScenarioReports  []gate.ScenarioReport // reports for deleted scenarios that had objectives
 }
 
 func (r *removedScenarios) addToReport(report *gate.Report) {
@@ -52,10 +53,10 @@ func (s *session) matchBaseline(baseline *gate.Baseline, o *checkOptions, args [
 	}
 	current := make([]gate.CurrentScenario, len(candidates))
 	for i := range candidates {
-		current[i] = gate.CurrentScenario{Source: filepath.ToSlash(candidates[i].text.name), Spec: candidates[i].spec}
+		current[i] = gate.CurrentScenario{FilePath: filepath.ToSlash(candidates[i].text.name), Spec: candidates[i].spec}
 	}
 	var stored []gate.StoredScenario
-	states := map[string]scenarioFileState{} // by scenario name; only for baseline entries that match no current scenario's name
+	states := map[string]scenarioFileState{} // file state of each baseline entry that matches no checked scenario, keyed by scenario name
 	for i := range baseline.Scenarios {
 		e := &baseline.Scenarios[i]
 		nameMatches := slices.ContainsFunc(current, func(c gate.CurrentScenario) bool { return c.Spec.Name == e.Name })
@@ -68,11 +69,11 @@ func (s *session) matchBaseline(baseline *gate.Baseline, o *checkOptions, args [
 		switch {
 		case err == nil:
 			stored = append(stored, gate.StoredScenario{Entry: e, Spec: spec})
-		case nameMatches && !o.updateBaseline: // with --update-baseline, an unreadable entry is simply replaced
+		case nameMatches && !o.updateBaseline: // An unreadable baseline entry is an error, unless --update-baseline is about to replace it.
 			return nil, usageError(fmt.Errorf("%s: %s: %w", o.baselinePath, e.Name, err))
 		}
 	}
-	changes, deleted := gate.Match(stored, current)
+	changes, deleted := gate.MatchWithBaseline(stored, current)
 	hasSuccessor := attachBaselineChanges(candidates, changes)
 	for i := range baseline.Scenarios {
 		name := baseline.Scenarios[i].Name
@@ -88,12 +89,12 @@ func (s *session) matchBaseline(baseline *gate.Baseline, o *checkOptions, args [
 
 // attachBaselineChanges stores changes[i], the difference from the baseline, in candidates[i]. It
 // returns the names of the baseline scenarios that some current scenario was matched with.
-func attachBaselineChanges(candidates []checkedScenario, changes []*gate.Change) map[string]bool {
+func attachBaselineChanges(candidates []checkedScenario, changes []*gate.ScenarioChange) map[string]bool {
 	hasSuccessor := map[string]bool{}
 	for i, c := range changes {
 		if c != nil {
 			candidates[i].changeFromBaseline, candidates[i].baselineSpec = c, c.Spec
-			for _, name := range c.OriginScenarios {
+			for _, name := range c.MatchedBaselineNames {
 				hasSuccessor[name] = true
 			}
 		}
@@ -105,11 +106,11 @@ func (r *removedScenarios) addScenario(name string, state scenarioFileState, has
 	switch {
 	case state == fileNotInArguments:
 	case hasSuccessor:
-		r.obsoleteNames = append(r.obsoleteNames, name)
+		r.namesToDropFromBaseline = append(r.namesToDropFromBaseline, name)
 	case state == fileNotFound:
 		r.notFoundNames = append(r.notFoundNames, name)
 	default:
-		r.obsoleteNames, r.deletedNames = append(r.obsoleteNames, name), append(r.deletedNames, name)
+		r.namesToDropFromBaseline, r.deletedNames = append(r.namesToDropFromBaseline, name), append(r.deletedNames, name)
 	}
 }
 
@@ -118,19 +119,19 @@ func (r *removedScenarios) addScenario(name string, state scenarioFileState, has
 // scenario file is also looked up in the baseline's directory and relative to each parent
 // directory.
 func (s *session) baselineFileState(e *gate.BaselineEntry, baseline string, args []string, current []gate.CurrentScenario) scenarioFileState {
-	source := filepath.FromSlash(e.Source)
+	source := filepath.FromSlash(e.ScenarioPath)
 	paths := []string{source}
 	for dir := absolutePath(filepath.Dir(baseline)); !filepath.IsAbs(source); dir = filepath.Dir(dir) {
 		if paths = append(paths, filepath.Join(dir, source)); dir == filepath.Dir(dir) {
 			break
 		}
 	}
-	_, embedded := scenarios.ByName(e.Source)
+	_, embedded := scenarios.ByName(e.ScenarioPath)
 	found := slices.IndexFunc(paths, pathExists)
 	sibling := filepath.Join(filepath.Dir(baseline), filepath.Base(source))
 	switch {
 	case found >= 0 && isCoveredByArguments(paths[found], args):
-		return fileDeleted // the file exists but no longer contains this scenario
+		return fileDeleted // The file exists and is being checked, so the scenario must have been removed from it.
 	case found >= 0 || embedded:
 		return fileNotInArguments
 	case pathExists(sibling) && !isCoveredByArguments(sibling, args):
@@ -151,7 +152,7 @@ func isCoveredByArguments(path string, args []string) bool {
 	return slices.ContainsFunc(args, func(arg string) bool {
 		rel, err := filepath.Rel(absolutePath(arg), absolutePath(path))
 		dir := filepath.ToSlash(filepath.Dir(rel))
-		hidden := dir != "." && strings.Contains("/"+dir, "/.") // findScenarios skips hidden folders
+		hidden := dir != "." && strings.Contains("/"+dir, "/.") // Hidden folders do not count as covered, because findScenarios skips them.
 		return err == nil && filepath.IsLocal(rel) && !hidden
 	})
 }
@@ -162,7 +163,7 @@ func isCoveredByArguments(path string, args []string) bool {
 func (s *session) areAllScenariosInFolderChecked(dir string, current []gate.CurrentScenario) bool {
 	files, _, err := s.findScenarios([]string{dir}, "")
 	return err == nil && !slices.ContainsFunc(files, func(file string) bool {
-		return !slices.ContainsFunc(current, func(c gate.CurrentScenario) bool { return absolutePath(c.Source) == absolutePath(file) })
+		return !slices.ContainsFunc(current, func(c gate.CurrentScenario) bool { return absolutePath(c.FilePath) == absolutePath(file) })
 	})
 }
 

@@ -34,7 +34,7 @@ type scenarioChecker struct {
 	opts                     *checkOptions
 	deadline                 time.Time
 	significanceLevel        float64
-	remainingEvaluationCount int // evaluations left to run, including the current one
+	remainingEvaluationCount int // simulations left that share the time limit (one per scenario or standard fault), including the current one
 	remainingScenarioCount   int // number of scenarios after the one being evaluated
 	reportNotes              []string
 }
@@ -43,11 +43,11 @@ type scenarioChecker struct {
 // baseline file. The entry is empty if not all runs finished.
 func (ck *scenarioChecker) evaluateScenario(ctx context.Context, b *checkedScenario) ([]gate.ScenarioReport, gate.BaselineEntry, error) {
 	start := time.Now()
-	in := gate.Input{Source: b.text.name, Current: gate.ScenarioResult{Spec: b.spec}, SignificanceLevel: ck.significanceLevel, FailOnVersionDrift: ck.opts.failOnVersionDrift}
+	in := gate.Input{ScenarioPath: b.text.name, Current: gate.ScenarioResult{Spec: b.spec}, SignificanceLevel: ck.significanceLevel, FailOnVersionDrift: ck.opts.failOnVersionDrift}
 	if b.baselineSpec != nil {
-		in.WeakenedGuarantees, in.StrengthenedGuarantees, in.Notes, in.Scope = b.changeFromBaseline.WeakenedGuarantees, b.changeFromBaseline.StrengthenedGuarantees, b.changeFromBaseline.Notes, b.changeFromBaseline.Scope
-		in.IsUnchanged, in.BaselineFigures = gate.IsUnchanged(b.baselineSpec, b.spec), b.changeFromBaseline.Entry.KeyFiguresByName
-		if ck.opts.faultSetName != "standard" { // --faults standard does not run the scenario's own faults
+		in.WeakenedGuarantees, in.StrengthenedGuarantees, in.Notes, in.ComparisonScope = b.changeFromBaseline.WeakenedGuarantees, b.changeFromBaseline.StrengthenedGuarantees, b.changeFromBaseline.Notes, b.changeFromBaseline.ComparisonScope
+		in.IsUnchanged, in.BaselineKeyMetrics = gate.IsScenarioUnchanged(b.baselineSpec, b.spec), b.changeFromBaseline.Entry.KeyMetricsByName
+		if ck.opts.faultSetName != "standard" { // Treat injected faults that are no longer tested as a regression, unless --faults standard replaces them anyway.
 			in.WeakenedGuarantees = slices.Concat(in.WeakenedGuarantees, b.changeFromBaseline.UntestedFaults)
 		}
 	}
@@ -65,10 +65,10 @@ func (ck *scenarioChecker) evaluateScenario(ctx context.Context, b *checkedScena
 	}
 	c, err := gate.Evaluate(&in)
 	c.ElapsedSeconds = time.Since(start).Seconds()
-	if in.Current.Set.Partial { // metrics from a partial set of runs are not reproducible
+	if in.Current.Set.Partial { // Return no baseline entry, because metrics from a partial set of runs are not reproducible.
 		return []gate.ScenarioReport{c}, gate.BaselineEntry{}, err
 	}
-	return []gate.ScenarioReport{c}, gate.NewEntry(filepath.ToSlash(b.text.name), b.spec, gate.GuaranteeLines(b.spec), in.CurrentFigures), err
+	return []gate.ScenarioReport{c}, gate.NewEntry(filepath.ToSlash(b.text.name), b.spec, gate.GuaranteeLines(b.spec), in.CurrentKeyMetrics), err
 }
 
 // simulateCurrentAndBaseline simulates a scenario and stores the results in the in parameter. If
@@ -80,7 +80,7 @@ func (ck *scenarioChecker) simulateCurrentAndBaseline(ctx context.Context, b *ch
 	if err != nil {
 		return err
 	}
-	in.Current.Set, in.CurrentFigures = set, gate.KeyFigures(first)
+	in.Current.Set, in.CurrentKeyMetrics = set, gate.KeyMetricValues(first)
 	if b.baselineSpec == nil {
 		return nil
 	}
@@ -134,7 +134,7 @@ func withVerdicts(set *result.Set, spec *scenario.Spec) *result.Set {
 // covers only the number of runs that the scenario configures.
 func (ck *scenarioChecker) simulateUntilConclusive(ctx context.Context, spec *scenario.Spec, paired bool) (set, first *result.Set, err error) {
 	start := time.Now()
-	deadline := start.Add(time.Until(ck.deadline) / time.Duration(ck.remainingEvaluationCount)) // divide the remaining time equally among the remaining evaluations
+	deadline := start.Add(time.Until(ck.deadline) / time.Duration(ck.remainingEvaluationCount)) // Give this scenario an equal share of the time that is left for all remaining simulations.
 	nextRunCount := func(done *result.Set) int {
 		objectives.Evaluate(done, spec)
 		set = done
@@ -161,7 +161,7 @@ func (ck *scenarioChecker) simulateUntilConclusive(ctx context.Context, spec *sc
 	if err != nil {
 		return nil, nil, err
 	}
-	if set == nil { // time ran out before the configured number of runs finished
+	if set == nil { // Time ran out before the configured number of runs finished, so use the partial result.
 		set, first = last, last
 	}
 	return set, first, nil
@@ -182,14 +182,14 @@ func areVerdictsFinal(objectives []result.ObjectiveResult, n int) bool {
 // nextRunCount is not nil, it is called with the results so far and returns the total number of
 // runs wanted.
 func (ck *scenarioChecker) simulateWithDeadline(ctx context.Context, spec *scenario.Spec, displayName string, nextRunCount func(*result.Set) int) (*result.Set, error) {
-	if err := checkModelSupport([]*scenario.Spec{spec}, ck.opts.model); err != nil {
+	if err := checkModelSupport([]*scenario.Spec{spec}, ck.opts.modelName); err != nil {
 		return nil, err
 	}
 	limited, cancel := context.WithDeadline(ctx, ck.deadline)
 	defer cancel()
 	displayed := *spec
 	displayed.Name = displayName
-	options := kafkasim.Options{Plane: ck.opts.model, Workers: ck.opts.parallelism}
+	options := kafkasim.Options{Plane: ck.opts.modelName, Workers: ck.opts.parallelism}
 	set, err := ck.simulateForVerdicts(limited, spec, options, ck.newProgressDisplay(&displayed, ck.opts.quiet), func(o *models.Options) { o.DesiredRunCount = nextRunCount })
 	switch {
 	case ctx.Err() != nil:

@@ -22,16 +22,16 @@ import (
 // compareOptions holds the flags of `kafkasim compare`.
 type compareOptions struct {
 	overrides, overridesA, overridesB []string
-	seed                              *uint64 // nil means use the seed of the first input (A)
-	replications                      int     // 0 means the larger run count of the two inputs, at least minCompareRuns
-	model                             string
-	years                             yearsFlag
-	jsonPath                          string // "-" for stdout, "" for none
-	markdownPath                      string // "-" for stdout, "" for none
+	seed                              *uint64 // random seed for both inputs (--seed); nil to use the seed of the first input
+	runCount                          int     // runs per input (--runs); 0 to use the larger count of the two inputs, at least minCompareRuns
+	modelName                         string
+	yearsToSimulate                   yearsFlag
+	jsonPath                          string // output file for --json; "-" for stdout, "" if not requested
+	markdownPath                      string // output file for --markdown; "-" for stdout, "" if not requested
 	varyFlagValues                    []string
 	metricGlobs                       []string
 	significanceLevel                 float64
-	regressionThreshold               string // --fail-on-regression in percent; "" if not set
+	regressionThreshold               string // percentage by which a metric may worsen before --fail-on-regression fails; "" if not set
 	quiet, shouldCompareTenants       bool
 	parallelism                       int
 	measuredDayOptions                measuredDayOptions
@@ -65,16 +65,16 @@ func (s *session) compareCommand() *cobra.Command {
 			if cmd.Flags().Changed("seed") {
 				o.seed = &seed
 			}
-			if cmd.Flags().Changed("replications") && o.replications < 1 {
-				return usageError(fmt.Errorf("--runs %d: at least 1 is needed", o.replications))
+			if cmd.Flags().Changed("replications") && o.runCount < 1 {
+				return usageError(fmt.Errorf("--runs %d: at least 1 is needed", o.runCount))
 			}
 			if o.shouldCompareTenants {
 				return s.compareTenants(cmd.Context(), args, &o)
 			}
 			if len(o.varyFlagValues) > 0 {
-				return s.compareVariants(cmd.Context(), args, &o)
+				return s.compareScenarioVariants(cmd.Context(), args, &o)
 			}
-			if len(args) == 1 && len(o.measuredDayOptions.measurementFiles) == 0 && len(o.overridesA)+len(o.overridesB) > 0 { // compare the scenario with a modified copy
+			if len(args) == 1 && len(o.measuredDayOptions.measurementFiles) == 0 && len(o.overridesA)+len(o.overridesB) > 0 { // With one scenario and --set-a or --set-b, compare the scenario with a modified copy of itself.
 				args = append(args, args[0])
 			}
 			if err := o.measuredDayOptions.validate(args, &o); err != nil {
@@ -97,15 +97,15 @@ func (s *session) compareCommand() *cobra.Command {
 	flags.StringArrayVar(&o.overridesA, "set-a", nil, "as --set, of A alone, `PATH=VALUE`; repeatable")
 	flags.StringArrayVar(&o.overridesB, "set-b", nil, "as --set, of B alone, `PATH=VALUE`; repeatable")
 	flags.Uint64Var(&seed, "seed", 0, "the seed of both, a `NUMBER`, instead of A's")
-	flags.IntVar(&o.replications, "replications", 0, "how many runs of both, a `NUMBER`, instead of the greater one of theirs and at least 12")
+	flags.IntVar(&o.runCount, "replications", 0, "how many runs of both, a `NUMBER`, instead of the greater one of theirs and at least 12")
 	flags.StringArrayVar(&o.metricGlobs, "metric", nil, "compare only metrics whose name with labels, or rows whose title, fits `GLOB`, in which * stands for anything; repeatable")
 	flags.Float64Var(&o.significanceLevel, "alpha", 0.05, "the level of the tests, a `NUMBER`: how often a difference may be seen where there is none")
 	flags.StringVar(&o.regressionThreshold, "fail-on-regression", "", "end with 99 if a metric that has a better side is worse in B, by more than `PERCENT` where that is given")
 	flags.Lookup("fail-on-regression").NoOptDefVal = "0"
 	flags.StringVar(&o.jsonPath, "json", "", "write the comparison as JSON to `FILE`, or to stdout if that is -")
 	flags.StringVar(&o.markdownPath, "markdown", "", "write the comparison as Markdown to `FILE`, or to stdout if that is -")
-	addSimulationFlags(cmd, &o.model, &o.quiet)
-	o.years.addFlags(cmd)
+	addSimulationFlags(cmd, &o.modelName, &o.quiet)
+	o.yearsToSimulate.addFlags(cmd)
 	flags.IntVar(&o.parallelism, "parallel", runtime.GOMAXPROCS(0), "at most a `NUMBER` of runs at a time, fewer where memory is short; the result does not depend on it")
 	s.addFullOutputFlag(cmd)
 	return cmd
@@ -113,7 +113,7 @@ func (s *session) compareCommand() *cobra.Command {
 
 // validate checks the flags and returns the --fail-on-regression threshold in percent.
 func (o *compareOptions) validate(names []string) (percent float64, err error) {
-	if err := (&runOptions{model: o.model, parallelism: o.parallelism}).validate(1); err != nil {
+	if err := (&runOptions{modelName: o.modelName, parallelism: o.parallelism}).validate(1); err != nil {
 		return 0, err
 	}
 	switch {
@@ -140,7 +140,7 @@ func (s *session) compareResults(ctx context.Context, names []string, o *compare
 	if err != nil {
 		return err
 	}
-	s.printAllTables = s.printAllTables || len(o.metricGlobs) > 0 // rows selected with --metric are always shown
+	s.printAllTables = s.printAllTables || len(o.metricGlobs) > 0 // Print the full tables if --metric is given, so that the selected rows are always shown.
 	sides, err := s.readComparisonInputs(names, o)
 	if err != nil {
 		return err
@@ -155,7 +155,7 @@ func (s *session) compareResults(ctx context.Context, names []string, o *compare
 		}
 	}
 	c, err := compare.Compare(sides[0].Input, sides[1].Input, compare.Options{
-		Version: version, Alpha: o.significanceLevel, MetricPatterns: o.metricGlobs, FailOnRegression: o.regressionThreshold != "", TolerancePercent: percent,
+		KafkasimVersion: version, SignificanceLevel: o.significanceLevel, MetricPatterns: o.metricGlobs, FailOnRegression: o.regressionThreshold != "", TolerancePercent: percent,
 	})
 	if errors.Is(err, compare.ErrNoMetric) {
 		return usageError(err)
@@ -185,10 +185,10 @@ func (s *session) simulateComparisonInput(ctx context.Context, side *comparisonI
 	displayed := *side.spec
 	displayed.Name = cmp.Or(side.progressLabel, displayed.Name)
 	p := s.newProgressDisplay(&displayed, o.quiet)
-	replayer := replay.Replayer{Spec: side.spec, ModelName: o.model, IncidentCache: &s.incidentCache}
-	options := s.modelOptions(&runOptions{model: o.model, parallelism: o.parallelism}, p)
-	options.OnYearlyStudy = replayer.SetYearStudy
-	set, err := s.simulate.WithAlerts(loadAlerts)(ctx, side.spec, options) // a comparison does not evaluate objectives
+	replayer := replay.Replayer{Spec: side.spec, ModelName: o.modelName, IncidentCache: &s.incidentCache}
+	options := s.modelOptions(&runOptions{modelName: o.modelName, parallelism: o.parallelism}, p)
+	options.OnYearlyStudy = replayer.SetYearlyIncidents
+	set, err := s.simulate.WithAlerts(loadAlerts)(ctx, side.spec, options) // Call the simulator directly, because a comparison does not evaluate objectives.
 	p.finish()
 	if err != nil {
 		return wrapIfInterrupted(ctx, fmt.Errorf("%s: %w", side.spec.Name, err))
@@ -198,7 +198,7 @@ func (s *session) simulateComparisonInput(ctx context.Context, side *comparisonI
 		return nil
 	}
 	replayer.Results = set
-	return wrapIfInterrupted(ctx, replayer.FindRootCause(ctx)) // the HTML report shows the root cause
+	return wrapIfInterrupted(ctx, replayer.FindRootCause(ctx)) // Find the root cause, because the HTML report shows it.
 }
 
 // createCompareOutputs creates the files for --json and --markdown and returns them keyed by path.

@@ -17,8 +17,8 @@ import (
 // A comparisonInput is one of the two inputs of a comparison: a saved result or a scenario to simulate.
 type comparisonInput struct {
 	compare.Input
-	text          scenarioText   // set only if the input is a scenario rather than a saved result
-	spec          *scenario.Spec // nil for a saved result
+	text          scenarioText   // unparsed scenario; unset if the input is a saved result
+	spec          *scenario.Spec // parsed scenario; nil if the input is a saved result
 	progressLabel string         // name shown in progress output; "" for the scenario's name
 }
 
@@ -48,22 +48,22 @@ func (s *session) readComparisonInputs(names []string, o *compareOptions) ([]com
 	if _, err := s.parseComparisonInputs(sides); err != nil {
 		return nil, err
 	}
-	specs, err := o.years.applyToComparisonInputs(sides)
+	specs, err := o.yearsToSimulate.applyToComparisonInputs(sides)
 	if err != nil {
 		return nil, err
 	}
-	for i := range sides { // drop the seed and run count overrides, which the report would list as differences
+	for i := range sides { // Drop the added seed and run count overrides, or the report would list them as differences.
 		if sides[i].spec != nil {
 			sides[i].Overrides = sides[i].Overrides[len(sides[i].Overrides)-len(o.overrides)-len(sideOverrides[i]):]
 		}
 	}
-	return sides, checkModelSupport(specs, o.model)
+	return sides, checkModelSupport(specs, o.modelName)
 }
 
 // readComparisonInput reads the named input as a saved result if it is a JSON object with a "metrics" key, and
 // as a scenario otherwise.
 func (s *session) readComparisonInput(name string) (comparisonInput, error) {
-	data, err := s.readInput(name, noSizeLimit) // a result may exceed the size limit for scenarios
+	data, err := s.readInput(name, noSizeLimit) // Read without a size limit, because a result may be larger than any scenario.
 	if errors.Is(err, fs.ErrNotExist) {
 		t, err := s.readScenarioText(name)
 		return comparisonInput{text: s.withAlertRules(t), Input: compare.Input{Source: name}}, err
@@ -101,7 +101,7 @@ func rejectOverridesOnResults(sides []comparisonInput, sideOverrides [][]string,
 			return usageError(fmt.Errorf("--set-%s: %s is a result, which nothing can change; give its scenario", letter, sides[i].Source))
 		}
 	}
-	if results == len(sides) && (len(o.overrides) > 0 || o.seed != nil || o.replications > 0) {
+	if results == len(sides) && (len(o.overrides) > 0 || o.seed != nil || o.runCount > 0) {
 		return usageError(errors.New("--set, --seed and --runs are for scenarios; A and B are results, which nothing can change"))
 	}
 	return nil
@@ -130,7 +130,7 @@ func (s *session) parseComparisonInputs(sides []comparisonInput) ([]*scenario.Sp
 	}
 	for i, side := range toRun {
 		side.spec = specs[i]
-		for k, o := range side.spec.Overrides[:len(side.Overrides)] { // the parsed overrides mask passwords
+		for k, o := range side.spec.Overrides[:len(side.Overrides)] { // Replace each override with its parsed form, which masks passwords.
 			side.Overrides[k] = o.String()
 		}
 	}
@@ -154,7 +154,7 @@ func (o *compareOptions) alignSeedAndRunCount(sides []comparisonInput) {
 		if !ok {
 			continue
 		}
-		isSaved := sides[i].Set != nil // a saved result's seed and run count are fixed
+		isSaved := sides[i].Set != nil // A saved result takes precedence, because its seed and run count cannot be changed.
 		if seed == nil || isSaved {
 			seed = &sideSeed
 		}
@@ -168,8 +168,8 @@ func (o *compareOptions) alignSeedAndRunCount(sides []comparisonInput) {
 		seed = o.seed
 	}
 	switch {
-	case o.replications > 0:
-		replications = o.replications
+	case o.runCount > 0:
+		replications = o.runCount
 	case !fixed:
 		replications = max(replications, minCompareRuns)
 	}

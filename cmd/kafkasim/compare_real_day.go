@@ -21,8 +21,8 @@ const maxMeasurementFileBytes = 128 << 20
 // measuredDayOptions holds the flags of `kafkasim compare` that compare a result with a day of
 // measurements from a real cluster.
 type measuredDayOptions struct {
-	measurementFiles []string // values of --with
-	startTime        string   // time of day as hh:mm
+	measurementFiles []string // files with measurements from a real cluster (--with)
+	startTime        string   // time of day at which the simulated run begins (--starts), such as "14:30"
 	report           reportFlag
 }
 
@@ -61,7 +61,7 @@ func (o *measuredDayOptions) validate(names []string, other *compareOptions) err
 // compareWithMeasuredDay compares a result with a day of measurements from a real cluster, and writes
 // the comparison to every requested output. If name is a scenario, it is simulated first.
 func (s *session) compareWithMeasuredDay(ctx context.Context, name string, o *compareOptions) error {
-	if err := (&runOptions{model: o.model, parallelism: o.parallelism}).validate(1); err != nil {
+	if err := (&runOptions{modelName: o.modelName, parallelism: o.parallelism}).validate(1); err != nil {
 		return err
 	}
 	simulated, err := s.readSimulatedInput(name, o)
@@ -103,13 +103,13 @@ func (s *session) readSimulatedInput(name string, o *compareOptions) (comparison
 	if o.seed != nil {
 		simulated.Overrides = append(simulated.Overrides, fmt.Sprintf("seed=%d", *o.seed))
 	}
-	if o.replications > 0 {
-		simulated.Overrides = append(simulated.Overrides, fmt.Sprintf("replications=%d", o.replications))
+	if o.runCount > 0 {
+		simulated.Overrides = append(simulated.Overrides, fmt.Sprintf("replications=%d", o.runCount))
 	}
 	sides := []comparisonInput{simulated}
 	specs, err := s.parseComparisonInputs(sides)
 	if err == nil {
-		err = checkModelSupport(specs, o.model)
+		err = checkModelSupport(specs, o.modelName)
 	}
 	return sides[0], err
 }
@@ -149,7 +149,7 @@ func (s *session) readMeasurementFiles(args, groups []string) ([]realday.Measure
 		}
 		all = append(all, *m)
 	}
-	if err := realday.CheckNoDuplicates(all); err != nil {
+	if err := realday.CheckNoDuplicateQuantities(all); err != nil {
 		return nil, usageError(err)
 	}
 	return all, nil

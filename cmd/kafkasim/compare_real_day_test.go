@@ -15,7 +15,7 @@ func TestCompareRejectsOversizedMeasurementFile(t *testing.T) {
 	if err := os.WriteFile(path, nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.Truncate(path, maxMeasurementFileBytes+1); err != nil { // a sparse file, which uses no disk space
+	if err := os.Truncate(path, maxMeasurementFileBytes+1); err != nil { // Truncating creates an oversized sparse file, which uses no disk space.
 		t.Fatal(err)
 	}
 	var stdout, stderr strings.Builder

@@ -26,14 +26,14 @@ func (s *session) compareTenants(ctx context.Context, names []string, o *compare
 	if n := len(all); n < 2 || n > maxScenarioVariants {
 		return usageError(fmt.Errorf("--tenants: %s has %d, and 2 to %d are compared; a tenant is topics with all who write and read them", spec.Name, n, maxScenarioVariants))
 	}
-	model, err := models.ChooseModel(spec, o.model) // use one model for all variants, since only the batch model simulates queueing at brokers
+	model, err := models.ChooseModel(spec, o.modelName) // Choose one model for all cluster layouts, because only the batch model simulates queueing at brokers.
 	if err != nil {
 		return &exitError{exitInvalidInput, err}
 	}
-	if o.model = model; model == "years" {
+	if o.modelName = model; model == "years" {
 		return usageError(errors.New("--tenants compares minutes or days; give the scenario a shorter duration"))
 	}
-	runs, notes := tenancyVariants(base, spec, all)
+	runs, notes := tenantClusterLayouts(base, spec, all)
 	if model == "flow" {
 		notes = append(notes, "A day does not count what waits for an overloaded broker; simulate the minutes around a burst with --plane batch.")
 	}
@@ -68,7 +68,7 @@ func (s *session) readMultiTenantScenario(names []string, o *compareOptions) (sc
 	switch {
 	case len(names) > 1:
 		return scenarioText{}, nil, usageError(fmt.Errorf("unexpected argument %s: --tenants takes the place of B", names[1]))
-	case len(o.varyFlagValues)+len(o.measuredDayOptions.measurementFiles)+len(o.metricGlobs)+len(o.overridesA)+len(o.overridesB) > 0 || o.regressionThreshold != "" || o.measuredDayOptions.startTime != "" || o.years != 0:
+	case len(o.varyFlagValues)+len(o.measuredDayOptions.measurementFiles)+len(o.metricGlobs)+len(o.overridesA)+len(o.overridesB) > 0 || o.regressionThreshold != "" || o.measuredDayOptions.startTime != "" || o.yearsToSimulate != 0:
 		return scenarioText{}, nil, usageError(errors.New("--tenants does not go with --vary, --with, --starts, --years, --metric, --fail-on-regression, --set-a and --set-b"))
 	}
 	if err := o.validateVaryFlags(names); err != nil {
@@ -88,9 +88,9 @@ func (s *session) readMultiTenantScenario(names []string, o *compareOptions) (sc
 	return texts[0], specs[0], nil
 }
 
-// tenancyVariants returns the configurations to simulate (shared, shared with quotas, and one
+// tenantClusterLayouts returns the configurations to simulate (shared, shared with quotas, and one
 // dedicated cluster per tenant) and explanatory notes for the report.
-func tenancyVariants(base scenarioText, spec *scenario.Spec, all []scenario.Tenant) (runs []tenants.ClusterRun, notes []string) {
+func tenantClusterLayouts(base scenarioText, spec *scenario.Spec, all []scenario.Tenant) (runs []tenants.ClusterRun, notes []string) {
 	runs = []tenants.ClusterRun{{Layout: tenants.LayoutShared, Spec: spec.WithoutQuotas()}}
 	notes = []string{"An island has the same machines and faults, and as many brokers as its tenant's peak takes with one of them lost."}
 	if spec.HasQuotas() {

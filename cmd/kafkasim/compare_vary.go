@@ -51,7 +51,7 @@ func (o *compareOptions) validateVaryFlags(names []string) error {
 	case o.jsonPath == "-" && o.markdownPath == "-":
 		return usageError(errors.New("--json - and --markdown - cannot both have stdout"))
 	}
-	return (&runOptions{model: o.model, parallelism: o.parallelism}).validate(1)
+	return (&runOptions{modelName: o.modelName, parallelism: o.parallelism}).validate(1)
 }
 
 // expandVaryFlags parses the --vary flags and returns their keys and the Cartesian product of their
@@ -95,9 +95,9 @@ func expandVaryFlags(varyFlagValues []string) (keys []string, out []scenarioVari
 	return keys, out, nil
 }
 
-// compareVariants simulates a scenario with every combination of the --vary values and writes the
+// compareScenarioVariants simulates a scenario with every combination of the --vary values and writes the
 // table to every requested output.
-func (s *session) compareVariants(ctx context.Context, names []string, o *compareOptions) error {
+func (s *session) compareScenarioVariants(ctx context.Context, names []string, o *compareOptions) error {
 	if err := o.validateVaryFlags(names); err != nil {
 		return err
 	}
@@ -117,7 +117,7 @@ func (s *session) compareVariants(ctx context.Context, names []string, o *compar
 	if err != nil {
 		return err
 	}
-	if err := s.parseVariants(input.text, commonOverrides, variants, o); err != nil {
+	if err := s.parseScenarioVariants(input.text, commonOverrides, variants, o); err != nil {
 		return err
 	}
 	out, err := s.createCompareOutputs(o)
@@ -128,7 +128,7 @@ func (s *session) compareVariants(ctx context.Context, names []string, o *compar
 	for i := range variants {
 		values[i] = variants[i].variedValues
 	}
-	runs, interrupted, err := s.runVariants(ctx, variants, vary.RunNames(keys, values), o)
+	runs, interrupted, err := s.simulateScenarioVariants(ctx, variants, vary.VariantNames(keys, values), o)
 	if err != nil {
 		return err
 	}
@@ -150,24 +150,24 @@ func (o *compareOptions) commonOverrides() []string {
 	if o.seed != nil {
 		overrides = append(overrides, "seed="+strconv.FormatUint(*o.seed, 10))
 	}
-	if o.replications > 0 {
-		overrides = append(overrides, "replications="+strconv.Itoa(o.replications))
+	if o.runCount > 0 {
+		overrides = append(overrides, "replications="+strconv.Itoa(o.runCount))
 	}
 	return overrides
 }
 
-// runVariants simulates and evaluates the variants in order, showing their labels in the progress
-// output. After an interrupt it returns the finished variants, provided that there are at least two
-// to compare.
-func (s *session) runVariants(ctx context.Context, variants []scenarioVariant, labels []string, o *compareOptions) (runs []vary.OptionRun, interrupted, err error) {
-	runs = make([]vary.OptionRun, 0, len(variants))
+// simulateScenarioVariants simulates and evaluates a scenario once for each combination of --vary
+// values. Progress output shows the label of each combination. After an interrupt it returns the
+// finished simulations, provided that there are at least two to compare.
+func (s *session) simulateScenarioVariants(ctx context.Context, variants []scenarioVariant, labels []string, o *compareOptions) (runs []vary.VariantRun, interrupted, err error) {
+	runs = make([]vary.VariantRun, 0, len(variants))
 	for i := range variants {
 		if len(variants[i].label) <= maxProgressLabelLen {
 			labels[i] = variants[i].label
 		}
 		spec, displayed := variants[i].spec, *variants[i].spec
 		displayed.Name = fmt.Sprintf("%s (%d of %d)", labels[i], i+1, len(variants))
-		set, err := s.simulateForVerdicts(ctx, spec, kafkasim.Options{Plane: o.model, Workers: o.parallelism}, s.newProgressDisplay(&displayed, o.quiet), nil)
+		set, err := s.simulateForVerdicts(ctx, spec, kafkasim.Options{Plane: o.modelName, Workers: o.parallelism}, s.newProgressDisplay(&displayed, o.quiet), nil)
 		if err != nil {
 			if ctx.Err() == nil || len(runs) < 2 {
 				return nil, nil, wrapIfInterrupted(ctx, fmt.Errorf("%s: %w", spec.Name, err))
@@ -175,15 +175,15 @@ func (s *session) runVariants(ctx context.Context, variants []scenarioVariant, l
 			interrupted = &exitError{exitInterrupted, fmt.Errorf("interrupted; these are the first %d of %d", len(runs), len(variants))}
 			break
 		}
-		runs = append(runs, vary.OptionRun{VariedValues: variants[i].variedValues, Spec: spec, Set: set, MonthlyPriceUSD: monthlyClusterPrice(spec)})
+		runs = append(runs, vary.VariantRun{VariedValues: variants[i].variedValues, Spec: spec, Set: set, MonthlyPriceUSD: monthlyClusterPrice(spec)})
 	}
 	return runs, interrupted, nil
 }
 
-// addAutoscalerSwitchOverrides finds the variants that switch to another kind of autoscaler, and
-// adds the overrides that the new autoscaler requires. It returns notes that describe these
-// overrides. Settings common to the old and new autoscaler are copied from the base scenario, so it
-// does nothing if the base scenario is invalid.
+// addAutoscalerSwitchOverrides handles --vary values that switch a consumer group to another kind
+// of autoscaler. It adds the overrides that the new autoscaler requires, and returns notes that
+// describe them. It does nothing if the base scenario is invalid, because settings that both
+// autoscalers share are copied from that scenario.
 func addAutoscalerSwitchOverrides(base scenarioText, commonOverrides, keys []string, variants []scenarioVariant) (notes []string, err error) {
 	if base.overrides, err = parseOverrides(commonOverrides); err != nil {
 		return nil, err
@@ -194,7 +194,7 @@ func addAutoscalerSwitchOverrides(base scenarioText, commonOverrides, keys []str
 	}
 	for i := range variants {
 		t := &variants[i]
-		var first, rest []string // overrides that replace the autoscaler must precede those that modify it
+		var first, rest []string // Put the overrides that replace an autoscaler first, so that the others modify the new one.
 		for k, key := range keys {
 			changes, note := vary.AutoscalerOverrides(spec, key, t.variedValues[k])
 			if first = append(first, changes...); len(changes) == 0 {
@@ -209,9 +209,10 @@ func addAutoscalerSwitchOverrides(base scenarioText, commonOverrides, keys []str
 	return notes, nil
 }
 
-// parseVariants parses the scenario once per variant. A problem common to all variants is printed
-// once; other problems are printed with the variant's values.
-func (s *session) parseVariants(base scenarioText, commonOverrides []string, variants []scenarioVariant, o *compareOptions) error {
+// parseScenarioVariants parses the scenario once for each combination of --vary values. A problem
+// that all combinations have is printed once. Other problems are printed with the values that cause
+// them.
+func (s *session) parseScenarioVariants(base scenarioText, commonOverrides []string, variants []scenarioVariant, o *compareOptions) error {
 	messages := make([]string, len(variants))
 	anyInvalid := false
 	for i := range variants {
@@ -223,9 +224,9 @@ func (s *session) parseVariants(base scenarioText, commonOverrides []string, var
 		spec, problems := base.parse()
 		messages[i] = parse.RenderProblems(base.source, problems)
 		if len(problems) == 0 {
-			err := o.years.applyToSpec(&spec)
+			err := o.yearsToSimulate.applyToSpec(&spec)
 			if err == nil {
-				_, err = models.ChooseModel(spec, o.model)
+				_, err = models.ChooseModel(spec, o.modelName)
 			}
 			if err != nil {
 				messages[i] = err.Error() + "\n"

@@ -69,14 +69,14 @@ func TestCompareYearsShowsDurabilityTradeOffs(t *testing.T) {
 		t.Fatalf("there is no %s in %+v", name, decoded.Columns)
 		return 0
 	}
-	if two, three := cell(0, vary.PriceColumn), cell(1, vary.PriceColumn); two <= 0 || three < two*1.1 { // a third replica adds storage and traffic costs
+	if two, three := cell(0, vary.PriceColumnName), cell(1, vary.PriceColumnName); two <= 0 || three < two*1.1 { // Three replicas must cost at least 10 % more than two, because of the extra storage and traffic.
 		t.Errorf("two copies cost %.0f a month, three %.0f", two, three)
 	}
 	// The price is for the scenario's own 6 brokers, which alone cost 6 × $0.904 per hour.
-	if price := cell(0, vary.PriceColumn); price < 6*0.904*720 {
+	if price := cell(0, vary.PriceColumnName); price < 6*0.904*720 {
 		t.Errorf("6 brokers of type i3en.2xlarge cost $%.0f per month", price)
 	}
-	if one, all := cell(0, vary.LatencyColumn), cell(2, vary.LatencyColumn); one != 0.005 || all != 0.009 {
+	if one, all := cell(0, vary.LatencyColumnName), cell(2, vary.LatencyColumnName); one != 0.005 || all != 0.009 {
 		t.Errorf("acks=1 takes %g s, acks=all %g s", one, all)
 	}
 	html := mustReadFile(t, page)

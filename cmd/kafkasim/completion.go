@@ -24,7 +24,7 @@ func (s *session) registerCompletions(root *cobra.Command) {
 		}
 		switch {
 		case strings.Contains(c.Use, "FILE|NAME"), c.Name() == "compare":
-			c.ValidArgsFunction = completeScenarioNames(cobra.ShellCompDirectiveDefault) // also complete file names
+			c.ValidArgsFunction = completeScenarioNames(cobra.ShellCompDirectiveDefault) // The default directive makes the shell complete file names as well.
 		case c.Name() == "show":
 			c.ValidArgsFunction = completeScenarioNames(cobra.ShellCompDirectiveNoFileComp)
 		}

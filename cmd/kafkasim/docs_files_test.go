@@ -20,9 +20,9 @@ func TestDocsShowValidFiles(t *testing.T) {
 	fullScenario := mustReadFile(t, "testdata/docs/whole.yaml")
 	for _, p := range readDocPages(t) {
 		dir := p.newWorkDir(t)
-		for _, b := range p.blocks {
+		for _, b := range p.codeBlocks {
 			if problem := b.validationProblem(t, dir, fullScenario); problem != "" {
-				t.Errorf("%s:%d: %s", p.name, b.line, problem)
+				t.Errorf("%s:%d: %s", p.name, b.lineNumber, problem)
 			}
 		}
 	}
@@ -38,7 +38,7 @@ func (b codeBlock) validationProblem(t *testing.T, dir, fullScenario string) str
 		if !json.Valid([]byte(b.text)) {
 			return "this is no JSON"
 		}
-	case "go": // Go examples must appear in example_test.go, which compiles and runs them
+	case "go": // A Go example must appear in example_test.go, where it is compiled and run.
 		unindented := strings.NewReplacer("\t", "").Replace
 		if !strings.Contains(unindented(mustReadFile(t, repoRoot+"/example_test.go")), unindented(b.text)) {
 			return "this code is not in example_test.go"
@@ -55,7 +55,7 @@ func (b codeBlock) validationProblem(t *testing.T, dir, fullScenario string) str
 			return err.Error()
 		}
 		if b.fileName() != "" && keys["scenario"] == nil || keys["apiVersion"] != nil {
-			return "" // the YAML is for another tool, not a scenario
+			return "" // Skip YAML that is not a scenario, such as a CI workflow or a Kubernetes manifest.
 		}
 		writeFileUnder(t, dir, "part.yaml", completeScenarioFragment(b.text, keys, fullScenario))
 		if got := executeCommand(nil, "validate", filepath.Join(dir, "part.yaml")); got.exitCode != exitOK {
@@ -118,7 +118,7 @@ func TestDocsLinksResolve(t *testing.T) {
 			}
 		}
 		for _, file := range regexp.MustCompile("`((?:\\.ci|cmd|docs|harness|internal|models|reports|scenarios|sim)/[\\w./-]+)`").FindAllStringSubmatch(p.text, -1) {
-			if _, err := os.Stat(filepath.Join(repoRoot, file[1])); err != nil && p.name != kafkaRulesDoc { // docs/kafka.md names files in Apache Kafka's repository
+			if _, err := os.Stat(filepath.Join(repoRoot, file[1])); err != nil && p.name != kafkaRulesDoc { // Exempt docs/kafka.md, because it names files in Apache Kafka's repository.
 				t.Errorf("%s names %s: %v", p.name, file[1], err)
 			}
 		}
@@ -140,7 +140,7 @@ func TestCitedKafkaRuleSectionsExist(t *testing.T) {
 			}
 			for _, citation := range regexp.MustCompile(`kafka\.md ([0A-K])(\.\d+)?`).FindAllStringSubmatch(mustReadFile(t, filepath.Join(repoRoot, folder, path)), -1) {
 				heading := "\n## " + citation[1] + ". "
-				if strings.Contains("0ABCK", citation[1]) && citation[2] != "" { // only sections 0, A, B, C and K of docs/kafka.md have numbered subheadings
+				if strings.Contains("0ABCK", citation[1]) && citation[2] != "" { // Look for a subheading only in sections 0, A, B, C and K of docs/kafka.md; the others have no numbered ones.
 					heading = "\n### " + citation[1] + citation[2] + " "
 				}
 				if cited++; !strings.Contains(text, heading) {

@@ -14,17 +14,17 @@ const repoRoot = "../.."
 
 // A docPage is README.md or a Markdown file in docs/.
 type docPage struct {
-	name   string // path relative to the repository root
-	text   string
-	blocks []codeBlock
+	name       string // path relative to the repository root
+	text       string
+	codeBlocks []codeBlock
 }
 
 // A codeBlock is a fenced code block in a Markdown page.
 type codeBlock struct {
 	language       string
-	line           int    // line number of the block's first line in the page
-	offset         int    // byte offset of the block's text in the page
-	text           string // includes the final newline
+	lineNumber     int    // line number of the block's first line in the page
+	byteOffset     int    // byte offset of the block's text in the page
+	text           string // content of the code block, including the final newline
 	precedingProse string // text between the previous block and this one
 }
 
@@ -46,9 +46,9 @@ func readDocPages(t *testing.T) []docPage {
 func parseDocPage(name, text string) docPage {
 	p, end := docPage{name: name, text: text}, 0
 	for _, m := range regexp.MustCompile("(?ms)^```([a-z]*)\n(.*?)^```$").FindAllStringSubmatchIndex(text, -1) {
-		p.blocks = append(p.blocks, codeBlock{
-			language: text[m[2]:m[3]], text: text[m[4]:m[5]], offset: m[4],
-			line: strings.Count(text[:m[4]], "\n") + 1, precedingProse: strings.TrimSpace(text[end:m[0]]),
+		p.codeBlocks = append(p.codeBlocks, codeBlock{
+			language: text[m[2]:m[3]], text: text[m[4]:m[5]], byteOffset: m[4],
+			lineNumber: strings.Count(text[:m[4]], "\n") + 1, precedingProse: strings.TrimSpace(text[end:m[0]]),
 		})
 		end = m[1]
 	}
@@ -64,12 +64,12 @@ func (b codeBlock) shellCommands() []docCommand {
 		return nil
 	}
 	var all []docCommand
-	line := b.line
+	line := b.lineNumber
 	for text := range strings.SplitSeq(strings.TrimSuffix(b.text, "\n"), "\n") {
 		if n := len(all); n > 0 && strings.HasSuffix(all[n-1].text, "\\") {
 			all[n-1].text += "\n" + text
 		} else if strings.TrimSpace(text) != "" {
-			all = append(all, docCommand{text: text, line: line})
+			all = append(all, docCommand{text: text, lineNumber: line})
 		}
 		line++
 	}

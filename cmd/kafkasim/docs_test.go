@@ -31,7 +31,7 @@ func TestDocs(t *testing.T) {
 	t.Parallel()
 	var allCommands []string
 	for _, p := range readDocPages(t) {
-		for _, b := range p.blocks {
+		for _, b := range p.codeBlocks {
 			for _, c := range append(b.shellCommands(), b.workflowSteps()...) {
 				allCommands = append(allCommands, c.text)
 			}
@@ -78,9 +78,9 @@ func TestDocsCheckerDetectsBrokenPages(t *testing.T) {
 // together with its output.
 type docCommand struct {
 	text           string
-	line           int  // line number in the page
-	isWorkflowStep bool // a CI workflow step, which stops at the first failing command
-	isOutputShown  bool // the page shows the command's output
+	lineNumber     int  // line of the documentation page on which the command appears
+	isWorkflowStep bool // true for a CI workflow step, which stops at the first failing command
+	isOutputShown  bool // true if the documentation page shows the command's output
 
 	stdout, stderr, exitCode string
 }
@@ -121,8 +121,8 @@ func (p docPage) runCommandsAndCheckOutput(t *testing.T, update bool) []string {
 	}
 	installed := strings.Contains(p.text, "[installed](install.md)") || p.name == "docs/install.md"
 	var all []*docCommand
-	last := make([]*docCommand, len(p.blocks)) // for each code block, the last command in or before it
-	for i, b := range p.blocks {
+	last := make([]*docCommand, len(p.codeBlocks)) // for each code block, the last command in or before it
+	for i, b := range p.codeBlocks {
 		for _, c := range append(b.shellCommands(), b.workflowSteps()...) {
 			for _, s := range commandStubs() {
 				if regexp.MustCompile(s.pattern).MatchString(c.text) {
@@ -130,11 +130,11 @@ func (p docPage) runCommandsAndCheckOutput(t *testing.T, update bool) []string {
 				}
 			}
 			if placeholder.MatchString(c.text) {
-				addProblem(c.line, "nobody has filled in what is left open: %s", c.text)
+				addProblem(c.lineNumber, "nobody has filled in what is left open: %s", c.text)
 			} else if strings.HasPrefix(c.text, "kafkasim ") && !installed && !c.isWorkflowStep {
-				addProblem(c.line, "a clone has bin/kafkasim, and the page does not say to install it: %s", c.text)
+				addProblem(c.lineNumber, "a clone has bin/kafkasim, and the page does not say to install it: %s", c.text)
 			} else if c.text != "" {
-				c.isOutputShown = i+1 < len(p.blocks) && p.isOutputBlock(i+1)
+				c.isOutputShown = i+1 < len(p.codeBlocks) && p.isOutputBlock(i+1)
 				all = append(all, &c)
 			}
 		}
@@ -149,7 +149,7 @@ func (p docPage) runCommandsAndCheckOutput(t *testing.T, update bool) []string {
 		// valid outcomes for a documented command.
 		isVerdict := regexp.MustCompile(`kafkasim (run|verify) `).MatchString(c.text) && (c.exitCode == "99" || c.exitCode == "98")
 		if c.exitCode != "0" && !isVerdict {
-			addProblem(c.line, "%s\nends with %s: %s%s", c.text, cmp.Or(c.exitCode, "the shell"), c.stderr, c.stdout)
+			addProblem(c.lineNumber, "%s\nends with %s: %s%s", c.text, cmp.Or(c.exitCode, "the shell"), c.stderr, c.stdout)
 		}
 	}
 	return append(problems, p.compareOutputs(t, dir, last, update)...)
@@ -157,7 +157,7 @@ func (p docPage) runCommandsAndCheckOutput(t *testing.T, update bool) []string {
 
 // isOutputBlock reports whether block i shows program output rather than commands or a file.
 func (p docPage) isOutputBlock(i int) bool {
-	return p.blocks[i].language == "" && p.blocks[i].shellCommands() == nil
+	return p.codeBlocks[i].language == "" && p.codeBlocks[i].shellCommands() == nil
 }
 
 // compareOutputs compares the output blocks of a page with what its commands printed or wrote to
@@ -166,7 +166,7 @@ func (p docPage) compareOutputs(t *testing.T, dir string, last []*docCommand, up
 	t.Helper()
 	var problems []string
 	text := p.text
-	for i, b := range slices.Backward(p.blocks) {
+	for i, b := range slices.Backward(p.codeBlocks) {
 		c := last[i]
 		switch {
 		case !p.isOutputBlock(i):
@@ -174,8 +174,8 @@ func (p docPage) compareOutputs(t *testing.T, dir string, last []*docCommand, up
 			if b.text == c.stdout {
 				continue
 			}
-			if text = text[:b.offset] + c.stdout + text[b.offset+len(b.text):]; !update {
-				problems = append(problems, fmt.Sprintf("%s:%d: %s prints (GOLDEN=update writes it into the page):\n%s", p.name, b.line, c.text, c.stdout))
+			if text = text[:b.byteOffset] + c.stdout + text[b.byteOffset+len(b.text):]; !update {
+				problems = append(problems, fmt.Sprintf("%s:%d: %s prints (GOLDEN=update writes it into the page):\n%s", p.name, b.lineNumber, c.text, c.stdout))
 			}
 		default:
 			printed := readRegularFiles(t, dir, repoRoot+"/"+strings.TrimSuffix(p.name, ".md"))
@@ -183,7 +183,7 @@ func (p docPage) compareOutputs(t *testing.T, dir string, last []*docCommand, up
 				printed = append(printed, c.stdout)
 			}
 			if !slices.ContainsFunc(printed, func(output string) bool { return containsLinesInOrder(output, b.text) }) {
-				problems = append(problems, fmt.Sprintf("%s:%d: no command above prints this, and no file has it:\n%s", p.name, b.line, b.text))
+				problems = append(problems, fmt.Sprintf("%s:%d: no command above prints this, and no file has it:\n%s", p.name, b.lineNumber, b.text))
 			}
 		}
 	}
@@ -214,7 +214,7 @@ func readRegularFiles(t *testing.T, folders ...string) []string {
 	t.Helper()
 	var all []string
 	for _, folder := range folders {
-		entries, _ := os.ReadDir(folder) // most doc pages have no directory of example files
+		entries, _ := os.ReadDir(folder) // Ignore the error, because most documentation pages have no directory of example files.
 		for _, e := range entries {
 			if e.Type().IsRegular() {
 				all = append(all, mustReadFile(t, filepath.Join(folder, e.Name())))
@@ -241,17 +241,17 @@ func (p docPage) newWorkDir(t *testing.T) string {
 			}
 		}
 	}
-	writeFileUnder(t, dir, "bin/kafkasim", "#!/bin/sh\nexec kafkasim \"$@\"\n") // stands in for the output of make build
+	writeFileUnder(t, dir, "bin/kafkasim", "#!/bin/sh\nexec kafkasim \"$@\"\n") // This wrapper script replaces the binary that `make build` would create.
 	if err := os.Chmod(dir+"/bin/kafkasim", 0o700); err != nil {
 		t.Fatal(err)
 	}
 	userFiles := txtar.Parse([]byte(mustReadFile(t, "testdata/docs/reader.txtar")))
 	for _, f := range userFiles.Files {
-		if !strings.Contains(p.text, "init --from server.properties "+f.Name) { // skip files that the page itself creates
+		if !strings.Contains(p.text, "init --from server.properties "+f.Name) { // Skip example files that a command on the documentation page creates itself.
 			writeFileUnder(t, dir, f.Name, string(f.Data))
 		}
 	}
-	for _, b := range p.blocks {
+	for _, b := range p.codeBlocks {
 		if b.fileName() != "" {
 			writeFileUnder(t, dir, b.fileName(), b.text)
 		}
@@ -295,7 +295,7 @@ func runInShell(t *testing.T, dir string, commands []*docCommand) {
 	}
 	for i, c := range commands {
 		read := func(suffix string) string {
-			text, _ := os.ReadFile(fmt.Sprintf("%s/%d.%s", out, i, suffix)) // the file is missing if the shell exited early
+			text, _ := os.ReadFile(fmt.Sprintf("%s/%d.%s", out, i, suffix)) // Ignore the error, because the output file is missing if the shell exited early.
 			return string(text)
 		}
 		c.stdout, c.stderr, c.exitCode = read("stdout"), read("stderr"), read("code")

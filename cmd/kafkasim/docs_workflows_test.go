@@ -15,12 +15,12 @@ import (
 // order.
 func (b codeBlock) workflowSteps() []docCommand {
 	var workflow yaml.MapSlice
-	if b.language != "yaml" || yaml.UnmarshalWithOptions([]byte(b.text), &workflow, yaml.UseOrderedMap()) != nil { // TestDocsShowValidFiles reports the parse error
+	if b.language != "yaml" || yaml.UnmarshalWithOptions([]byte(b.text), &workflow, yaml.UseOrderedMap()) != nil { // Skip YAML that does not parse; TestDocsShowValidFiles reports it.
 		return nil
 	}
 	var all []docCommand
 	for _, script := range extractScripts(workflow) {
-		all = append(all, docCommand{line: b.line, text: strings.TrimSpace(script), isWorkflowStep: true})
+		all = append(all, docCommand{lineNumber: b.lineNumber, text: strings.TrimSpace(script), isWorkflowStep: true})
 	}
 	return all
 }
@@ -79,7 +79,7 @@ func expandCITemplate(file, placeholderFormat string, inputValues any) []string 
 	if err != nil {
 		return []string{"echo 'there is no " + file + "'; false"}
 	}
-	head, body, hasHeader := strings.Cut(string(source), "\n---\n") // GitLab declares the inputs in a separate YAML document
+	head, body, hasHeader := strings.Cut(string(source), "\n---\n") // Split off the header, because a GitLab template declares its inputs in a separate YAML document.
 	if !hasHeader {
 		body = head
 	}
@@ -178,9 +178,9 @@ func TestDocumentedWorkflowsAlwaysReportStatus(t *testing.T) {
 		}
 	}
 	for _, p := range readDocPages(t) {
-		for _, b := range p.blocks {
+		for _, b := range p.codeBlocks {
 			if reason := mergeBlockReason(b.text); b.language == "yaml" && reason != "" {
-				t.Errorf("%s:%d: %s", p.name, b.line, reason)
+				t.Errorf("%s:%d: %s", p.name, b.lineNumber, reason)
 			}
 		}
 	}
@@ -195,11 +195,11 @@ func mergeBlockReason(text string) string {
 	}
 	on := fmt.Sprint(workflow.On)
 	switch {
-	case strings.Contains(on, "pull_request") && strings.Contains(on, "paths"): // docs.github.com, "Troubleshooting required status checks"
+	case strings.Contains(on, "pull_request") && strings.Contains(on, "paths"): // A path filter can skip a required check; see "Troubleshooting required status checks" on docs.github.com.
 		return "GitHub waits for ever for a required check that paths leave out"
-	case strings.Contains(on, "pull_request") && !strings.Contains(on, "merge_group"): // docs.github.com, "Managing a merge queue"
+	case strings.Contains(on, "pull_request") && !strings.Contains(on, "merge_group"): // A merge queue needs the merge_group trigger; see "Managing a merge queue" on docs.github.com.
 		return "a merge queue waits for a check that does not run on merge_group"
-	case strings.Contains(text, "rules:") && strings.Contains(text, "changes:"): // docs.gitlab.com, "Auto-merge"
+	case strings.Contains(text, "rules:") && strings.Contains(text, "changes:"): // A "changes" rule can leave a merge request without a pipeline; see "Auto-merge" on docs.gitlab.com.
 		return "GitLab merges nothing without a pipeline, and changes may leave none"
 	}
 	return ""

@@ -17,7 +17,7 @@ const (
 // has already been printed.
 type exitError struct {
 	code int
-	err  error // nil if there is no message to print
+	err  error // underlying error; nil if there is no message to print
 }
 
 // Error returns the message of the wrapped error, or "" if there is none.

@@ -18,9 +18,9 @@ import (
 // replayOptions holds the flags of `kafkasim run` that replay one replication in detail: --trace,
 // --explain and --run.
 type replayOptions struct {
-	tracePath        string // "" if no trace is requested
+	tracePath        string // output file for --trace; "" if no trace is requested
 	metricsToExplain string // value of --explain; "" if the flag is not set
-	runNumber        int    // 1-based; 0 selects the first run that shows the loss, stall or lag to explain
+	runNumber        int    // run to replay, counted from 1; 0 selects the first run with the loss, stall or lag to explain
 }
 
 // addFlags registers --trace, --explain and --run on cmd.
@@ -67,8 +67,8 @@ func (o *replayOptions) replayRequest() replay.ExplainRequest {
 // explainAndTrace prints the explanation for --explain, and writes the trace for --trace if file is
 // not nil.
 func (s *session) explainAndTrace(ctx context.Context, replayer *replay.Replayer, o *runOptions, file *outputFile) error {
-	if o.replay.metricsToExplain != "" {
-		text, err := replayer.Explain(ctx, o.replay.replayRequest(), s.outputWidth())
+	if o.replayFlags.metricsToExplain != "" {
+		text, err := replayer.Explain(ctx, o.replayFlags.replayRequest(), s.outputWidth())
 		if err != nil {
 			return err
 		}
@@ -79,7 +79,7 @@ func (s *session) explainAndTrace(ctx context.Context, replayer *replay.Replayer
 	if file == nil {
 		return nil
 	}
-	events, err := replayer.EventLog(ctx, o.replay.replayRequest())
+	events, err := replayer.EventLogForTrace(ctx, o.replayFlags.replayRequest())
 	if err != nil || events == nil {
 		return err
 	}
@@ -99,7 +99,7 @@ func (s *session) writeTrace(eventLog *eventlog.Log, file *outputFile, quiet boo
 	}
 	if !quiet {
 		s.logf("trace of run %d: %s events, %s in %s; open it at ui.perfetto.dev", eventLog.RunIndex+1,
-			result.FormatNumber(float64(events)), result.FormatQuantity(float64(text.Len()), "bytes"), file.name)
+			result.FormatNumber(float64(events)), result.FormatQuantity(float64(text.Len()), "bytes"), file.displayName)
 		if eventLog.Incomplete {
 			s.logf("the run had more events than were written down: the trace lacks the traffic of its end")
 		}

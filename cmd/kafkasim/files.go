@@ -23,13 +23,13 @@ var errInterrupted = errors.New("interrupted before the file was written")
 // which is then renamed.
 type fileManager struct {
 	logf             func(format string, args ...any)
-	appendOnlyPath   string // a file shared with other programs; appended to, never replaced
+	appendOnlyPath   string // path of a file that other programs also write; output is appended to it instead of replacing it
 	mutex            sync.Mutex
 	uncommittedFiles map[*outputFile]bool
-	closed           bool // no more files may be created or committed
+	closed           bool // true after shutdown has begun, when no more files may be created or committed
 	protectedFiles   []protectedFile
-	stdStreams       []*os.File // stdout and stderr
-	isResultPartial  bool       // the outputs hold an incomplete result
+	stdStreams       []*os.File // files behind stdout and stderr
+	isResultPartial  bool       // true if the output files hold an incomplete result, as after an interrupt
 	// skipSync disables fsync after an interrupt, when the user is waiting for the program to exit.
 	// The operating system flushes the files shortly afterwards; a power failure before then may
 	// lose a file.
@@ -81,7 +81,7 @@ func (m *fileManager) read(path string, maxBytes int64) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = f.Close() }() // read-only, so a close error is harmless
+	defer func() { _ = f.Close() }() // Ignore the close error, because the file was only read.
 	info, err := f.Stat()
 	m.protectFromOverwrite(info, err, fileIsInputMessage)
 	if err == nil && info.Size() > maxBytes {
@@ -97,13 +97,13 @@ func (m *fileManager) readUnprotected(path string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = f.Close() }() // read-only, so a close error is harmless
+	defer func() { _ = f.Close() }() // Ignore the close error, because the file was only read.
 	return readAtMost(maxInputBytes, path, f)
 }
 
 // Size limits for input files, in bytes.
 const (
-	maxInputBytes = 16 << 20 // for all inputs except results; bounds memory use
+	maxInputBytes = 16 << 20 // size limit for scenarios and most other input files, to bound memory use
 	noSizeLimit   = 1 << 62
 )
 
@@ -145,11 +145,11 @@ func (m *fileManager) setResultPartial(partial bool) {
 // An outputFile is a file that is being written and has not been committed yet.
 type outputFile struct {
 	manager          *fileManager
-	name             string // the name shown in messages
+	displayName      string // the name shown in messages
 	targetPath       string // the final path, with symlinks resolved
 	handle           *os.File
 	isWrittenInPlace bool // true for a device, pipe or append-only file, which needs no temporary file
-	isStdStream      bool // stdout or stderr, which must stay open
+	isStdStream      bool // true if the file is stdout or stderr, which must stay open
 }
 
 // createOutput opens an output file for path. Call it before a long simulation, so that an unwritable
@@ -167,7 +167,7 @@ func (m *fileManager) createOutput(path string) (*outputFile, error) {
 	if err != nil {
 		return nil, err
 	}
-	f.manager, f.name = m, path
+	f.manager, f.displayName = m, path
 	if m.uncommittedFiles == nil {
 		m.uncommittedFiles = map[*outputFile]bool{}
 	}
@@ -197,7 +197,7 @@ func (m *fileManager) openOutput(path string) (*outputFile, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		to, err := os.Readlink(path)
 		switch {
-		case err != nil: // path is not a symlink
+		case err != nil: // The path does not exist and is not a symlink, so create a new file.
 			return m.createTemp(path, path)
 		case filepath.IsAbs(to):
 			return m.openOutput(to)
@@ -210,7 +210,7 @@ func (m *fileManager) openOutput(path string) (*outputFile, error) {
 	if info.IsDir() {
 		return nil, wrapWriteError(fmt.Errorf("%s is a directory", path))
 	}
-	if strings.HasPrefix(path, "/dev/") { // such as /dev/stdout, which may point to a regular file
+	if strings.HasPrefix(path, "/dev/") { // Reuse the open stream for a path such as /dev/stdout, even if it is redirected to a regular file.
 		for _, stream := range m.stdStreams {
 			if to, err := stream.Stat(); err == nil && os.SameFile(to, info) {
 				return &outputFile{handle: stream, isWrittenInPlace: true, isStdStream: true}, nil
@@ -253,21 +253,21 @@ func wrapWriteError(err error) error {
 }
 
 // createTemp creates a temporary file with an unused name next to target. It returns an error if
-// another output has the same target, even under a differently spelled path. It detects this
-// because both outputs would use the same temporary file name.
+// another output has the same target, even under a differently spelled path. Such a clash is
+// detected when both outputs try to use the same temporary file name.
 func (m *fileManager) createTemp(name, target string) (*outputFile, error) {
 	dir, base := filepath.Split(target)
 	for attempt := 0; ; attempt++ {
 		tempPath := filepath.Join(dir, fmt.Sprintf(".%s.%d-%d.tmp", base, os.Getpid(), attempt))
-		created, err := os.OpenFile(tempPath, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666) // the umask reduces the mode
+		created, err := os.OpenFile(tempPath, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666) // The umask reduces the permissions 0o666, as for any new file.
 		switch path := (*fs.PathError)(nil); {
 		case err == nil:
 			return &outputFile{targetPath: target, handle: created}, nil
 		case errors.Is(err, fs.ErrExist) && m.isUncommittedOutput(tempPath):
 			return nil, usageError(fmt.Errorf("%s %s", name, fileIsOutputMessage))
-		case errors.Is(err, fs.ErrExist) && attempt < 100: // left behind by a killed process
+		case errors.Is(err, fs.ErrExist) && attempt < 100: // Try the next name, because a killed process left this temporary file behind.
 		case errors.As(err, &path):
-			return nil, wrapWriteError(&fs.PathError{Op: "create", Path: target, Err: path.Err}) // hide the temporary name
+			return nil, wrapWriteError(&fs.PathError{Op: "create", Path: target, Err: path.Err}) // Name the target in the error instead of the temporary file.
 		default:
 			return nil, wrapWriteError(err)
 		}
@@ -325,21 +325,21 @@ func (f *outputFile) commitWith(write func(w io.Writer) error) error {
 	if exitCode(err) == exitUsage {
 		return err
 	}
-	return fmt.Errorf("cannot write %s: %w", f.name, err)
+	return fmt.Errorf("cannot write %s: %w", f.displayName, err)
 }
 
 // moveIntoPlace renames the temporary file to its target. A partial result gets a ".partial" name
 // instead if the target is a non-empty file.
 func (f *outputFile) moveIntoPlace() error {
-	originalName := f.name
+	originalName := f.displayName
 	if info, err := os.Stat(f.targetPath); err == nil && info.Size() > 0 && f.manager.isResultPartial {
-		f.name, f.targetPath = partialResultPath(f.name), partialResultPath(f.targetPath)
+		f.displayName, f.targetPath = partialResultPath(f.displayName), partialResultPath(f.targetPath)
 	}
-	if err := f.manager.checkReplaceable(f.name, f.targetPath); err != nil { // the command may have read the target as an input since the output was created
+	if err := f.manager.checkReplaceable(f.displayName, f.targetPath); err != nil { // Check again, because the command may have read the target as an input since the output was created.
 		return err
 	}
 	err := os.Rename(f.handle.Name(), f.targetPath)
-	if errors.Is(err, syscall.EBUSY) { // a file bind-mounted into a container cannot be replaced
+	if errors.Is(err, syscall.EBUSY) { // Overwrite in place, because a file that is bind-mounted into a container cannot be replaced.
 		err = f.overwriteTarget()
 	}
 	if err != nil {
@@ -348,8 +348,8 @@ func (f *outputFile) moveIntoPlace() error {
 	if info, err := os.Stat(f.targetPath); err == nil {
 		f.manager.protectedFiles = append(f.manager.protectedFiles, protectedFile{info, fileIsOutputMessage})
 	}
-	if f.name != originalName {
-		f.manager.logf("%s stays as it was; what is done so far is in %s", originalName, f.name)
+	if f.displayName != originalName {
+		f.manager.logf("%s stays as it was; what is done so far is in %s", originalName, f.displayName)
 	}
 	return nil
 }
@@ -414,7 +414,7 @@ func (f *outputFile) withLock(work func() error) error {
 		case statErr == nil && !info.ModTime().Equal(lockedAt):
 			lockedAt, since = info.ModTime(), time.Now()
 		case time.Since(since) < staleLockTimeout:
-		case statErr == nil: // the lock is stale: its holder was killed
+		case statErr == nil: // Remove the stale lock file; the process that held it was probably killed.
 			_ = os.Remove(name)
 		default:
 			return wrapWriteError(err)
@@ -422,8 +422,8 @@ func (f *outputFile) withLock(work func() error) error {
 	}
 }
 
-// holdLockFile calls work and then removes the lock file f. The file is registered as pending, so
-// it is also removed if the program is interrupted.
+// holdLockFile calls work and then removes the lock file f. The file is registered as uncommitted,
+// so it is also removed if the program is interrupted.
 func (m *fileManager) holdLockFile(f *outputFile, work func() error) error {
 	m.mutex.Lock()
 	if m.closed {

@@ -194,7 +194,8 @@ func TestUnwritablePathFailsOnCreate(t *testing.T) {
 	}
 }
 
-// Windows editors and shells start files with a byte order mark, or write UTF-16.
+// A saved result must be readable even if it starts with a byte order mark, which Windows editors
+// and shells add.
 func TestResultWithByteOrderMarkIsRead(t *testing.T) {
 	got := executeCommand(func(_ context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
 		return emptyPartialResult(spec, 2), nil

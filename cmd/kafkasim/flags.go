@@ -35,7 +35,7 @@ func (s *session) addFullOutputFlag(cmd *cobra.Command) {
 
 // terminalOptions returns the width, color and verbosity for printing a result.
 func (s *session) terminalOptions() render.TerminalOptions {
-	return render.TerminalOptions{Width: s.outputWidth(), Colour: s.shouldUseColour(), ShowAllTables: s.printAllTables, Footer: "All numbers: --full."}
+	return render.TerminalOptions{Width: s.outputWidth(), UseColour: s.shouldUseColour(), ShowAllTables: s.printAllTables, Footer: "All numbers: --full."}
 }
 
 // rewriteFlagError replaces pflag's message for an invalid flag value with one that describes the

@@ -38,13 +38,13 @@ func (g *scenarioGenerator) randomFaultKindAndArgs() (kind, args string) {
 	case "slow_downstream":
 		return kind, "target: " + g.randomConsumerTarget() + ", factor: " + g.pickString("1.5", "10", "100000")
 	case "producer_crash":
-		return kind, "target: producer " + g.pickString(append(g.producers, "p0")...)
+		return kind, "target: producer " + g.pickString(append(g.producerNames, "p0")...)
 	case "rolling_restart":
 		return kind, "target: " + g.pickString("each", g.randomConsumerTarget()) + ", pause: " + g.pickString("0 s", "30 s")
 	case "config_change":
-		return kind, "topic: " + g.pickString(g.topics...) + ", config: {" + g.pickString("min.insync.replicas: 1", "min.insync.replicas: 3", "retention.ms: 1000", "unclean.leader.election.enable: true") + "}"
+		return kind, "topic: " + g.pickString(g.topicNames...) + ", config: {" + g.pickString("min.insync.replicas: 1", "min.insync.replicas: 3", "retention.ms: 1000", "unclean.leader.election.enable: true") + "}"
 	case "add_partitions":
-		return kind, "topic: " + g.pickString(g.topics...) + ", partitions: " + g.pickString("12", "600")
+		return kind, "topic: " + g.pickString(g.topicNames...) + ", partitions: " + g.pickString("12", "600")
 	case "evacuation":
 		return kind, "target: cluster main, to: cluster other"
 	case "slow_disk":

@@ -18,14 +18,14 @@ import (
 // time and keeps the entry only if the scenario stays valid.
 type scenarioGenerator struct {
 	rng.Stream
-	text strings.Builder
+	scenarioYAML strings.Builder
 
-	timeScale                     string // "seconds", "a day" or "years"
-	brokerCount, rackCount        int
-	clusters                      []string // nil for a single unnamed cluster
-	topics, partitionNames        []string
-	producers, consumerGroupNames []string
-	settingsBySection             map[string][][]string // by config section; each setting is {row of the docs table, name, default value}
+	timeScale                         string // rough duration of the generated scenario: "seconds", "a day" or "years"
+	brokerCount, rackCount            int
+	clusterNames                      []string // names of the generated clusters; nil if the scenario has a single unnamed cluster
+	topicNames, partitionNames        []string
+	producerNames, consumerGroupNames []string
+	settingsBySection                 map[string][][]string // documented Kafka settings by config section; each is {docs table row, name, default value}
 }
 
 // generatorInputFiles returns the CSV files that generated scenarios may reference.
@@ -47,11 +47,11 @@ func generateScenario(seed uint64) string {
 	g.writeLine("replications: %s", g.pickByTimeScale([]string{"1", "2", "2", "5"}, []string{"1", "2"}, []string{"1", "2"}))
 	g.maybeWriteLine(0.2, "seed: %d", g.Uint64())
 	g.writeTopology()
-	if warmup := "warmup: " + g.pickString("1 ms", "5 s", "10 min") + "\n"; g.withProbability(0.2) && g.isValid(g.text.String()+warmup) {
-		g.text.WriteString(warmup)
+	if warmup := "warmup: " + g.pickString("1 ms", "5 s", "10 min") + "\n"; g.withProbability(0.2) && g.isValid(g.scenarioYAML.String()+warmup) {
+		g.scenarioYAML.WriteString(warmup)
 	}
 	faults := 7
-	if g.timeScale == "years" { // use fewer faults, because the yearly model also simulates every pair of faults
+	if g.timeScale == "years" { // Use fewer faults, because the yearly model also simulates every pair of faults.
 		faults = 3
 	}
 	g.writeList("faults", g.IntN(faults), g.randomFault)
@@ -59,11 +59,11 @@ func generateScenario(seed uint64) string {
 		return g.pickString("records.lost.acked == 0", "max(lag.time) < 1 min", "p99(produce.latency) < 50 ms", "durability.acked.nines >= 5",
 			"P(records.lost.acked > 0) <= 1 %", "max(produce.stall) < 10 s", "lag.drain < 5 min")
 	})
-	return g.text.String()
+	return g.scenarioYAML.String()
 }
 
 func (g *scenarioGenerator) writeLine(format string, args ...any) {
-	fmt.Fprintf(&g.text, format+"\n", args...)
+	fmt.Fprintf(&g.scenarioYAML, format+"\n", args...)
 }
 
 func (g *scenarioGenerator) withProbability(p float64) bool { return g.Float64() < p }
@@ -93,9 +93,9 @@ func (g *scenarioGenerator) maybeWriteLine(p float64, format string, args ...any
 func (g *scenarioGenerator) writeTopology() {
 	g.brokerCount, g.rackCount = g.pickInt(1, 3, 3, 3, 6, 6, 12, 30), g.pickInt(1, 2, 3, 3)
 	if g.withProbability(0.15) {
-		g.clusters = []string{"main", "other"}
+		g.clusterNames = []string{"main", "other"}
 		g.writeLine("clusters:")
-		for _, name := range g.clusters {
+		for _, name := range g.clusterNames {
 			g.writeLine("  %s: %s", name, g.randomCluster())
 		}
 	} else {
@@ -114,7 +114,7 @@ func (g *scenarioGenerator) pickInt(choices ...int) int { return choices[g.IntN(
 // writeList generates n entries for the list under key, and writes those that keep the scenario
 // valid.
 func (g *scenarioGenerator) writeList(key string, n int, entry func(i int) string) {
-	before := g.text.String()
+	before := g.scenarioYAML.String()
 	kept := ""
 	for i := range n {
 		if extended := kept + "  - " + entry(i) + "\n"; g.isValid(before + key + ":\n" + extended) {
@@ -122,7 +122,7 @@ func (g *scenarioGenerator) writeList(key string, n int, entry func(i int) strin
 		}
 	}
 	if kept != "" {
-		g.text.WriteString(key + ":\n" + kept)
+		g.scenarioYAML.WriteString(key + ":\n" + kept)
 	}
 }
 
@@ -137,7 +137,7 @@ func (g *scenarioGenerator) isValid(text string) bool {
 	if len(problems) > 0 || len(problemsPreventingRun(spec)) > 0 {
 		return false
 	}
-	model, _ := models.ChooseModel(spec, "auto") // cannot fail: the scenario is runnable
+	model, _ := models.ChooseModel(spec, "auto") // Ignore the error, because the check above showed that a model can run the scenario.
 	return model != "batch" || batch.EstimateEvents(spec)*float64(spec.Replications) < maxGeneratedEvents
 }
 
@@ -217,7 +217,7 @@ func (g *scenarioGenerator) unusualSettingValue(defaultValue string) string {
 	if err != nil {
 		return "x"
 	}
-	if g.timeScale != "seconds" { // extreme values would make long scenarios take hours
+	if g.timeScale != "seconds" { // Only halve or double the default in long scenarios, because extreme values would take hours to simulate.
 		return g.pickString(fmt.Sprint(n/2), fmt.Sprint(2*n))
 	}
 	return g.pickString("0", "1", "2", fmt.Sprint(n/10), fmt.Sprint(n/2), fmt.Sprint(2*n), fmt.Sprint(10*n), "2147483647")
@@ -227,17 +227,17 @@ func (g *scenarioGenerator) writeTopic(i int) {
 	name := fmt.Sprintf("t%d", i)
 	partitions, replicationFactor := g.pickInt(1, 3, 6, 12, 12, 60, 300), min(g.brokerCount, g.pickInt(1, 2, 3, 3, 3, 3, 4))
 	entry := fmt.Sprintf("name: %s, partitions: %d, replication_factor: %d", name, partitions, replicationFactor)
-	if len(g.clusters) > 0 {
-		entry += ", cluster: " + g.clusters[i%len(g.clusters)]
+	if len(g.clusterNames) > 0 {
+		entry += ", cluster: " + g.clusterNames[i%len(g.clusterNames)]
 	}
-	before := g.text.String()
+	before := g.scenarioYAML.String()
 	g.writeLine("  - {%s%s}", entry, g.randomConfig("topics.config", func(config string) string { return before + "  - {" + entry + config + "}\n" }))
-	g.topics, g.partitionNames = append(g.topics, name), append(g.partitionNames, fmt.Sprintf("%s-%d", name, g.IntN(partitions)))
+	g.topicNames, g.partitionNames = append(g.topicNames, name), append(g.partitionNames, fmt.Sprintf("%s-%d", name, g.IntN(partitions)))
 }
 
 func (g *scenarioGenerator) randomProducer(i int) string {
 	name := fmt.Sprintf("p%d", i)
-	entry := fmt.Sprintf("name: %s, topic: %s, rate: %s, record_size: %s", name, g.pickString(g.topics...), g.randomRate(), g.pickString("1 B", "100 B", "1 KiB", "1 KiB", "20 KiB", "{mean: 1 KiB, p99: 8 KiB}"))
+	entry := fmt.Sprintf("name: %s, topic: %s, rate: %s, record_size: %s", name, g.pickString(g.topicNames...), g.randomRate(), g.pickString("1 B", "100 B", "1 KiB", "1 KiB", "20 KiB", "{mean: 1 KiB, p99: 8 KiB}"))
 	if g.withProbability(0.5) {
 		entry += ", instances: " + g.pickString("1", "3", "20", "200")
 	}
@@ -252,17 +252,17 @@ func (g *scenarioGenerator) randomProducer(i int) string {
 	if g.withProbability(0.3) {
 		entry += ", client: franz-go"
 	}
-	if len(g.clusters) > 0 && g.withProbability(0.4) {
-		entry += ", standby: {topic: " + g.pickString(g.topics...) + ", after: " + g.pickString("0 s", "30 s") + ", back: " + g.pickString("0 s", "10 min") + "}"
+	if len(g.clusterNames) > 0 && g.withProbability(0.4) {
+		entry += ", standby: {topic: " + g.pickString(g.topicNames...) + ", after: " + g.pickString("0 s", "30 s") + ", back: " + g.pickString("0 s", "10 min") + "}"
 	}
-	g.producers = append(g.producers, name)
+	g.producerNames = append(g.producerNames, name)
 	return g.entryWithConfig("producers", entry)
 }
 
 // entryWithConfig adds random Kafka settings to an entry of the list under key and returns it in
 // braces.
 func (g *scenarioGenerator) entryWithConfig(key, entry string) string {
-	before := g.text.String()
+	before := g.scenarioYAML.String()
 	return "{" + entry + g.randomConfig(key+".config", func(config string) string { return before + key + ":\n  - {" + entry + config + "}\n" }) + "}"
 }
 
@@ -285,8 +285,8 @@ func (g *scenarioGenerator) randomRate() string {
 
 func (g *scenarioGenerator) randomConsumerGroup(i int) string {
 	name := fmt.Sprintf("g%d", i)
-	topics := g.pickString(g.topics...)
-	if other := g.pickString(g.topics...); other != topics && g.withProbability(0.4) {
+	topics := g.pickString(g.topicNames...)
+	if other := g.pickString(g.topicNames...); other != topics && g.withProbability(0.4) {
 		topics += ", " + other
 	}
 	entry := fmt.Sprintf("group: %s, topics: [%s], processing: {time: %s, distribution: %s, threads: %s}", name, topics,
@@ -305,7 +305,7 @@ func (g *scenarioGenerator) randomConsumerGroup(i int) string {
 		}
 	}
 	if g.withProbability(0.1) {
-		entry += ", forward: " + g.pickString(g.topics...)
+		entry += ", forward: " + g.pickString(g.topicNames...)
 	}
 	if g.withProbability(0.1) {
 		entry += ", state: {size: " + g.pickString("1 MB", "20 GB") + "}"

@@ -46,7 +46,7 @@ func TestGeneratedPairs(t *testing.T) {
 					continue
 				}
 				commands := tester.commandLines(row)
-				if name == "years" && row%8 != 0 { // mostly skip `compare`, which repeats the 9 s simulation that `run` does
+				if name == "years" && row%8 != 0 { // Run `compare` for only every eighth scenario, because it repeats the 9 s simulation that `run` does.
 					commands = commands[:2]
 				}
 				t.Run(fmt.Sprint(row), func(t *testing.T) { tester.checkAccepted(t, s, commands) })
@@ -79,7 +79,7 @@ type scenarioTester struct {
 	modelName         string // the model to test (a value of --plane), or "plan" for `kafkasim plan --cluster`
 	featureCatalog    *generate.FeatureCatalog
 	generatorTarget   generate.TestTarget
-	minimizedFailures sync.Map // keyed by error message, so that each distinct failure is minimized only once
+	minimizedFailures sync.Map // set of error messages whose failing scenario has already been shrunk to a minimal example
 }
 
 func newScenarioTester(t *testing.T, name string) *scenarioTester {
@@ -98,7 +98,7 @@ func newScenarioTester(t *testing.T, name string) *scenarioTester {
 				return errors.New(problems[0].Message)
 			}
 			var err error
-			if len(spec.Producers) > 0 { // without producers, `kafkasim plan` assumes a default write rate
+			if len(spec.Producers) > 0 { // Check the load only if there are producers; otherwise `kafkasim plan` assumes a default write rate.
 				err = new(plan.Demand).SetLoadFromScenario(spec)
 			}
 			return cmp.Or(err, checkSameHardware(&spec.Clusters[0]))
@@ -127,7 +127,7 @@ func (s *scenarioTester) commandLines(row int) [][]string {
 // checkRejected checks that each command rejects an unsupported scenario and names the reason.
 func (s *scenarioTester) checkRejected(t *testing.T, scenario generate.Scenario) {
 	t.Helper()
-	dir := writeScenario(t, s.featureCatalog.Files, scenario.Text)
+	dir := writeScenario(t, s.featureCatalog.Files, scenario.YAMLText)
 	reason := regexp.MustCompile(`^(generated.yaml[:\d]*|scenario generated:) `).ReplaceAllString(scenario.RejectionError.Error(), "")
 	for _, args := range s.commandLines(1) {
 		for i, arg := range args {
@@ -148,15 +148,15 @@ func (s *scenarioTester) checkRejected(t *testing.T, scenario generate.Scenario)
 func (s *scenarioTester) checkAccepted(t *testing.T, scenario generate.Scenario, commands [][]string) {
 	t.Helper()
 	t.Parallel()
-	t.Log(scenario.Text)
+	t.Log(scenario.YAMLText)
 	for _, args := range commands {
-		output, err := runInSubprocess(t, s.featureCatalog.Files, scenario.Text, args...)
+		output, err := runInSubprocess(t, s.featureCatalog.Files, scenario.YAMLText, args...)
 		if err == nil {
 			continue
 		}
 		text := ""
 		if _, seen := s.minimizedFailures.LoadOrStore(err.Error(), true); !seen && !errors.Is(err, errResourceLimit) && effort.ByTestMode(false, false, true) {
-			text = "Shrunk:\n" + shrink.MinimizeYAML(scenario.Text, func(smaller string) bool {
+			text = "Shrunk:\n" + shrink.MinimizeYAML(scenario.YAMLText, func(smaller string) bool {
 				if s.featureCatalog.CheckScenario(s.generatorTarget, smaller) != nil {
 					return false
 				}
@@ -207,15 +207,15 @@ func runInSubprocess(t *testing.T, files []scenario.File, text string, args ...s
 	// The limit on address space stops a runaway process before the machine runs out of memory.
 	cmd := exec.CommandContext(t.Context(), "sh", append([]string{"-c", `ulimit -v 4000000; ulimit -t 120; exec kafkasim-measured "$@"`, "sh"}, args...)...)
 	cmd.Dir = writeScenario(t, files, text)
-	cmd.Env = append(os.Environ(), "GOGC=100") // Go's default; the Makefile raises it for the tests themselves
-	printed, _ := cmd.CombinedOutput()         // the exit code is checked below
+	cmd.Env = append(os.Environ(), "GOGC=100") // Restore Go's default GC setting, because the Makefile raises GOGC for the tests themselves.
+	printed, _ := cmd.CombinedOutput()         // Ignore the error, because the exit code is checked below.
 	output = string(printed)
 	state := cmd.ProcessState
-	status, _ := os.ReadFile(filepath.Join(cmd.Dir, processStatusFile)) // missing after a crash, and without /proc
+	status, _ := os.ReadFile(filepath.Join(cmd.Dir, processStatusFile)) // Ignore the error, because the status file is missing after a crash or on a system without /proc.
 	var peak int64
 	if _, rest, found := strings.Cut(string(status), "VmHWM:"); found {
 		peak, _ = strconv.ParseInt(strings.Fields(rest)[0], 10, 64)
-		peak <<= 10 // convert KiB to bytes
+		peak <<= 10 // Convert the peak memory use from KiB to bytes.
 	}
 	t.Logf("%s: exit code %d, %.2f s, %d MB", args[0], state.ExitCode(), (state.UserTime() + state.SystemTime()).Seconds(), peak/1e6)
 	// Detect badly formatted numbers in the output. Nine consecutive zeros or nines in a fraction

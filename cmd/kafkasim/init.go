@@ -36,7 +36,7 @@ func (s *session) initCommand() *cobra.Command {
 			"    --prometheus http://prometheus:9090 --past 7d mine.yaml",
 		Args: argCountBetween(0, 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if len(args) == 1 && args[0] == "-" { // "-" means stdout, as in other commands
+			if len(args) == 1 && args[0] == "-" { // Treat "-" as stdout, as other commands do.
 				args = nil
 			}
 			if len(args) == 1 {
@@ -47,7 +47,7 @@ func (s *session) initCommand() *cobra.Command {
 					return err
 				}
 			}
-			target := strings.Join(args, "") // args has at most one element
+			target := strings.Join(args, "") // The target is the only argument, or "" for stdout.
 			text, file := scenarios.Starter(), cmp.Or(settings, properties)
 			var err error
 			switch {

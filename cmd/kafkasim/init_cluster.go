@@ -28,11 +28,11 @@ type fromClusterFlags struct {
 	offsetSampleInterval time.Duration // time between two samples of the log end offsets; 0 takes one sample
 	timeout              time.Duration // time limit for all requests to the cluster, on top of offsetSampleInterval
 
-	prometheusURL       string // source of the cluster's metric history; "" for none
-	prometheusLoginPath string // file with a bearer token or NAME:PASSWORD
-	prometheusTenant    string // sent as X-Scope-OrgID
-	prometheusLabels    string // label matchers that select the cluster's series
-	lookback            string // how much history to query, such as "7d"
+	prometheusURL             string // URL of the Prometheus server with the cluster's metric history; "" for none
+	prometheusCredentialsPath string // file with a bearer token or NAME:PASSWORD
+	prometheusTenant          string // tenant ID that is sent to Prometheus in the X-Scope-OrgID header
+	prometheusLabels          string // label matchers that select the cluster's series
+	historyLookback           string // how much history to query, such as "7d"
 }
 
 func (f *fromClusterFlags) addFlags(cmd *cobra.Command) {
@@ -40,10 +40,10 @@ func (f *fromClusterFlags) addFlags(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.commandConfigPath, "command-config", "", "log in as Kafka's own tools do with this `FILE`: TLS, SASL")
 	cmd.Flags().DurationVar(&f.offsetSampleInterval, "look", 0, "take rates from two looks at the ends of the logs, this long apart, as in 10s")
 	cmd.Flags().StringVar(&f.prometheusURL, "prometheus", "", "take rates, lag and members from the Prometheus at `URL`, into a table beside the scenario")
-	cmd.Flags().StringVar(&f.prometheusLoginPath, "prometheus-login", "", "log in to Prometheus with what `FILE` has: a bearer token, or NAME:PASSWORD")
+	cmd.Flags().StringVar(&f.prometheusCredentialsPath, "prometheus-login", "", "log in to Prometheus with what `FILE` has: a bearer token, or NAME:PASSWORD")
 	cmd.Flags().StringVar(&f.prometheusTenant, "prometheus-tenant", "", "send this tenant `ID` in the X-Scope-OrgID header, as Mimir and Cortex require")
 	cmd.Flags().StringVar(&f.prometheusLabels, "prometheus-labels", "", "take only series with these `LABELS`, as in 'cluster=\"orders\"'")
-	cmd.Flags().StringVar(&f.lookback, "past", "", "how much of the past to ask Prometheus for: `TIME` from 1h to 14d, by default a day")
+	cmd.Flags().StringVar(&f.historyLookback, "past", "", "how much of the past to ask Prometheus for: `TIME` from 1h to 14d, by default a day")
 	cmd.Flags().DurationVar(&f.timeout, "timeout", 30*time.Second, "how long the cluster may take to answer all that it is asked")
 }
 
@@ -68,7 +68,7 @@ func (f *fromClusterFlags) validate() error {
 		return fmt.Errorf("--look %v is out of range; it must be from 0s to 24h", f.offsetSampleInterval)
 	case f.timeout <= 0:
 		return fmt.Errorf("--timeout %v is out of range; it must be more than 0s", f.timeout)
-	case f.prometheusURL == "" && f.prometheusLoginPath+f.prometheusTenant+f.prometheusLabels+f.lookback != "":
+	case f.prometheusURL == "" && f.prometheusCredentialsPath+f.prometheusTenant+f.prometheusLabels+f.historyLookback != "":
 		return errors.New("--prometheus-tenant, --prometheus-login, --prometheus-labels and --past belong to --prometheus URL")
 	}
 	return nil
@@ -112,7 +112,7 @@ func (s *session) scenarioFromCluster(ctx context.Context, flags *fromClusterFla
 	}
 	cluster, err := describe.Fetch(limited, flags.brokerAddress, credentials, flags.offsetSampleInterval)
 	if err == nil && history != nil {
-		cluster.HistoryFile = filepath.Base(history.csvPath)
+		cluster.MetricHistoryCSVPath = filepath.Base(history.csvPath)
 		err = cluster.FetchHistory(limited, history.prometheus, flags.prometheusLabels, history.lookback)
 	}
 	if ctx.Err() != nil {
@@ -124,7 +124,7 @@ func (s *session) scenarioFromCluster(ctx context.Context, flags *fromClusterFla
 	for _, text := range cluster.FetchProblems {
 		s.logf("unknown: %s", text)
 	}
-	for _, text := range cluster.HistoryWarnings {
+	for _, text := range cluster.MetricHistoryWarnings {
 		s.logf("warning: %s", text)
 	}
 	text, err := cluster.ScenarioYAML()
@@ -160,12 +160,12 @@ func (s *session) newMetricHistoryQuery(flags *fromClusterFlags, target string) 
 		return nil, err
 	}
 	var err error
-	if p.lookback, err = quantity.ParseDuration(cmp.Or(flags.lookback, "1d")); err != nil || p.lookback < time.Hour || p.lookback > 14*24*time.Hour {
-		return nil, usageError(fmt.Errorf("--past %q is no time from 1h to 14d", flags.lookback))
+	if p.lookback, err = quantity.ParseDuration(cmp.Or(flags.historyLookback, "1d")); err != nil || p.lookback < time.Hour || p.lookback > 14*24*time.Hour {
+		return nil, usageError(fmt.Errorf("--past %q is no time from 1h to 14d", flags.historyLookback))
 	}
 	var token []byte
-	if flags.prometheusLoginPath != "" {
-		if token, err = s.files.read(flags.prometheusLoginPath, maxInputBytes); err != nil {
+	if flags.prometheusCredentialsPath != "" {
+		if token, err = s.files.read(flags.prometheusCredentialsPath, maxInputBytes); err != nil {
 			return nil, usageError(fmt.Errorf("cannot read the login: %w", err))
 		}
 	}

@@ -88,7 +88,7 @@ func startFakePrometheus(t *testing.T, token string) (address string) {
 		for at := from; at <= to; at += step {
 			value := 200
 			if from == to {
-				value = 1 // kafkasim uses single-instant queries to count series, so report one series
+				value = 1 // Report one series, because kafkasim uses single-instant queries to count series.
 			}
 			values = append(values, fmt.Sprintf(`[%d, "%d"]`, at, value))
 		}

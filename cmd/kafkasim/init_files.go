@@ -20,7 +20,7 @@ func (s *session) scenarioFromConfigFile(configPath, target string) ([]byte, err
 	if err != nil {
 		return nil, usageError(fmt.Errorf("cannot read the settings: %w", err))
 	}
-	settingPattern := regexp.MustCompile(`(?m)^\s*(export\s+)?([a-z]+\.[a-z.]+|listeners|KAFKA_\w+)\s*[=: ]`) // matches a broker setting
+	settingPattern := regexp.MustCompile(`(?m)^\s*(export\s+)?([a-z]+\.[a-z.]+|listeners|KAFKA_\w+)\s*[=: ]`) // The pattern matches a line that sets a broker property or a KAFKA_ environment variable.
 	if !draft.IsManifest(source) && !settingPattern.Match(yamltree.NormalizeText(source)) {
 		return nil, usageError(fmt.Errorf("%s has no settings of a broker; --from takes server.properties or Strimzi's manifests", configPath))
 	}
@@ -29,7 +29,7 @@ func (s *session) scenarioFromConfigFile(configPath, target string) ([]byte, err
 		return text, nil
 	}
 	messages := make([]string, len(problems))
-	for i := range problems { // omit positions: they refer to a scenario that was never written
+	for i := range problems { // Keep only the messages, because line numbers would refer to a scenario file that was never written.
 		messages[i] = problems[i].Message
 	}
 	return nil, &exitError{exitInvalidInput, errors.New("no scenario comes of that:\n" + strings.Join(slices.Compact(messages), "\n"))}

@@ -23,8 +23,8 @@ func watchSignals(parent context.Context) (ctx context.Context, secondSignal <-c
 	ctx, cancel := context.WithCancel(parent)
 	signals := make(chan os.Signal, 2)
 	watched := []os.Signal{os.Interrupt, syscall.SIGTERM}
-	if !signal.Ignored(syscall.SIGHUP) { // keep ignoring SIGHUP when running under nohup
-		watched = append(watched, syscall.SIGHUP) // SIGHUP is sent when the terminal is closed
+	if !signal.Ignored(syscall.SIGHUP) { // Leave SIGHUP ignored if the program runs under nohup.
+		watched = append(watched, syscall.SIGHUP) // Treat SIGHUP as an interrupt, because it is sent when the terminal is closed.
 	}
 	signal.Notify(signals, watched...)
 	second, quit, exited := make(chan struct{}), make(chan struct{}), make(chan struct{})

@@ -15,10 +15,10 @@ import (
 
 // A scenarioListing describes one embedded scenario in `kafkasim list --json`.
 type scenarioListing struct {
-	Name        string `json:"name"`
-	Folder      string `json:"folder"`
-	Question    string `json:"question"`
-	Description string `json:"description"`
+	Name             string `json:"name"`
+	Folder           string `json:"folder"`
+	QuestionAnswered string `json:"question"`
+	Description      string `json:"description"`
 }
 
 func (s *session) listCommand() *cobra.Command {
@@ -49,7 +49,7 @@ func embeddedScenarios() []scenarioListing {
 	}
 	questions := scenarios.Questions()
 	slices.SortStableFunc(all, func(a, b scenarioListing) int {
-		return cmp.Compare(slices.Index(questions, a.Question), slices.Index(questions, b.Question))
+		return cmp.Compare(slices.Index(questions, a.QuestionAnswered), slices.Index(questions, b.QuestionAnswered))
 	})
 	return all
 }
@@ -64,11 +64,11 @@ func formatScenarioList(all []scenarioListing, width int) []byte {
 	}
 	question := ""
 	for _, l := range all {
-		if l.Question != question {
+		if l.QuestionAnswered != question {
 			if question != "" {
 				out.WriteString("\n")
 			}
-			question = l.Question
+			question = l.QuestionAnswered
 			fmt.Fprintf(&out, "%s\n", question)
 		}
 		render.WriteHangingIndent(&out, fmt.Sprintf("  %-*s  ", nameWidth, l.Name), firstSentence(l.Description), width)

@@ -19,11 +19,11 @@ type measureKafkaFunc func(ctx context.Context, spec *scenario.Spec, o realKafka
 
 // realKafkaOptions holds the options shared by all commands that run real Kafka.
 type realKafkaOptions struct {
-	image              string // container image; "" for the default
+	image              string // container image to run Kafka from; "" for the default
 	repetitions        int
 	maxRetries         int // how many repetitions may be rerun because of outside interference on the host
 	seed               uint64
-	includeJavaClients bool      // also calibrate Java clients, if the image has them
+	includeJavaClients bool      // whether a calibration also measures Java clients, if the container image has them
 	artifactDir        string    // directory for raw observations; "" to discard them
 	progressLog        io.Writer // receives progress messages, one line for each stage of the measurement
 	engineLog          io.Writer // receives container engine messages; nil means use progressLog
@@ -107,7 +107,7 @@ func (s *session) measureScenario(ctx context.Context, name string, o measureOpt
 	}
 	objectives.Evaluate(set, spec)
 	s.files.setResultPartial(set.Partial)
-	err = errors.Join(s.writeResult(set, o.jsonPath, file), o.report.write(s, o.quiet, htmlWriter(set)))
+	err = errors.Join(s.writeResult(set, o.jsonPath, file), o.report.write(s, o.quiet, resultHTMLWriteFunc(set)))
 	switch {
 	case err != nil:
 		return errors.Join(runError, err)

@@ -19,21 +19,21 @@ import (
 // fit in memory. The result does not depend on the parallelism.
 func withMemoryLimit(simulate models.Simulator) models.Simulator {
 	return func(ctx context.Context, spec *scenario.Spec, options models.Options) (*result.Set, error) {
-		options.Workers = workerCount(spec, options)
+		options.Workers = memoryLimitedWorkerCount(spec, options)
 		return simulate(ctx, spec, options)
 	}
 }
 
 // simulateRunRangeWithMemoryLimit calls models.SimulateRunRange with the parallelism limited to what fits
 // in memory.
-func simulateRunRangeWithMemoryLimit(ctx context.Context, spec *scenario.Spec, options models.Options, runRange part.RunRange) (*part.Recorder, error) {
-	options.Workers = workerCount(spec, options)
+func simulateRunRangeWithMemoryLimit(ctx context.Context, spec *scenario.Spec, options models.Options, runRange part.RunRange) (*part.PartialResultRecorder, error) {
+	options.Workers = memoryLimitedWorkerCount(spec, options)
 	return models.SimulateRunRange(ctx, spec, options, runRange)
 }
 
-func workerCount(spec *scenario.Spec, options models.Options) int {
+func memoryLimitedWorkerCount(spec *scenario.Spec, options models.Options) int {
 	if model, err := models.ChooseModel(spec, options.Plane); err == nil && model != "batch" {
-		return options.Workers // the flow and yearly models need little memory: they store no individual records
+		return options.Workers // Do not limit the flow and yearly models, which store no individual records and need little memory.
 	}
 	return workersThatFitInMemory(options.Workers, batch.EstimateMemory(spec), freeMemory(os.ReadFile))
 }
@@ -54,14 +54,14 @@ func freeMemory(read func(name string) ([]byte, error)) unit.Bytes {
 		n, err := strconv.ParseInt(strings.TrimSpace(text), 10, 64)
 		return unit.Bytes(n), err == nil
 	}
-	if text, err := read("/proc/meminfo"); err == nil { // see proc_meminfo(5)
+	if text, err := read("/proc/meminfo"); err == nil { // Read the kernel's estimate of available memory; see proc_meminfo(5).
 		_, rest, _ := strings.Cut(string(text), "MemAvailable:")
 		kibibytes, _, _ := strings.Cut(rest, "kB")
 		if n, ok := parseBytes(kibibytes); ok {
 			free = n << 10
 		}
 	}
-	if text, err := read("/sys/fs/cgroup/memory.max"); err == nil { // cgroup v2; contains "max" if unlimited
+	if text, err := read("/sys/fs/cgroup/memory.max"); err == nil { // Apply the cgroup v2 memory limit. The file contains "max" if there is no limit.
 		if limit, limited := parseBytes(string(text)); limited {
 			free = min(free, limit)
 		}

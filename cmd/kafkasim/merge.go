@@ -33,7 +33,7 @@ func (s *session) mergeCommand() *cobra.Command {
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&o.jsonPath, "json", "", "write the result as JSON to `FILE`, or to stdout if that is -")
-	o.metrics.addFlags(cmd)
+	o.openMetricsOutput.addFlags(cmd)
 	o.report.addFlags(cmd)
 	flags.BoolVar(&o.quiet, "quiet", false, "print the result and errors, and no progress")
 	s.addFullOutputFlag(cmd)
@@ -43,14 +43,14 @@ func (s *session) mergeCommand() *cobra.Command {
 // runMerge merges the partial results written by `kafkasim run --part` into one result, and reports
 // it in the same formats as `kafkasim run`.
 func (s *session) runMerge(ctx context.Context, names []string, o *runOptions) error {
-	if err := o.metrics.validate(1); err != nil {
+	if err := o.openMetricsOutput.validate(1); err != nil {
 		return err
 	}
 	parts, err := s.readPartialResults(names)
 	if err != nil {
 		return err
 	}
-	spec, err := specFromPartialResults(&parts[0].Run)
+	spec, err := specFromPartialResults(&parts[0].SharedRunInfo)
 	if err != nil {
 		return err
 	}

@@ -12,11 +12,11 @@ import (
 
 // A metricListing describes one metric in `kafkasim metrics --json`.
 type metricListing struct {
-	Name    string   `json:"name"`
-	Unit    string   `json:"unit"`
-	Kind    string   `json:"kind"`
-	Labels  []string `json:"labels"`
-	Meaning string   `json:"meaning"`
+	Name        string   `json:"name"`
+	Unit        string   `json:"unit"`
+	Kind        string   `json:"kind"`
+	LabelNames  []string `json:"labels"`
+	Description string   `json:"meaning"`
 }
 
 func (s *session) metricsCommand() *cobra.Command {
@@ -41,7 +41,7 @@ func (s *session) metricsCommand() *cobra.Command {
 func listMetrics() []metricListing {
 	var all []metricListing
 	for _, m := range scenario.Metrics() {
-		all = append(all, metricListing{m.Name, m.Unit, m.Kind.String(), m.Labels, m.Description})
+		all = append(all, metricListing{m.Name, m.Unit, m.Kind.String(), m.AllowedLabels, m.Description})
 	}
 	return all
 }
@@ -54,9 +54,9 @@ func formatMetricList(all []metricListing, width int) []byte {
 	}
 	var out bytes.Buffer
 	row := func(m metricListing) {
-		render.WriteHangingIndent(&out, fmt.Sprintf("%-*s  %-*s  %-*s  ", name, m.Name, unit, m.Unit, kind, m.Kind), m.Meaning, width)
+		render.WriteHangingIndent(&out, fmt.Sprintf("%-*s  %-*s  %-*s  ", name, m.Name, unit, m.Unit, kind, m.Kind), m.Description, width)
 	}
-	row(metricListing{Name: "METRIC", Unit: "UNIT", Kind: "KIND", Meaning: "MEANING"})
+	row(metricListing{Name: "METRIC", Unit: "UNIT", Kind: "KIND", Description: "MEANING"})
 	for _, m := range all {
 		row(m)
 	}

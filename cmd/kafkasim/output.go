@@ -15,7 +15,7 @@ type stickyErrorWriter struct {
 	dest         io.Writer
 	mutex        sync.Mutex
 	err          error
-	isDestClosed bool // the pipe or terminal has been closed
+	isDestClosed bool // true once the pipe or terminal that receives the output has been closed
 }
 
 // Write writes p, or returns the first error that occurred earlier. If the pipe has been closed (as

@@ -163,7 +163,7 @@ func TestPartialResultDoesNotOverwriteCompleteResult(t *testing.T) {
 	if got, want := listDir(t, "."), []string{"empty", "page.html", "page.partial.html", "result.json", "result.partial.json"}; !slices.Equal(got, want) {
 		t.Errorf("the folder holds %v, want %v", got, want)
 	}
-	if mustReadFile(t, "empty") == "" { // an empty file, such as mktemp creates, may be replaced
+	if mustReadFile(t, "empty") == "" { // A partial result must replace an empty file, such as one that mktemp creates.
 		t.Error("an empty file is nothing to keep")
 	}
 }
@@ -183,7 +183,7 @@ func TestConcurrentBaselineUpdatesKeepAllEntries(t *testing.T) {
 		done.Go(func() {
 			got := executeCommand(func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
 				barrier.Done()
-				barrier.Wait() // wait until all checks have read the baseline
+				barrier.Wait() // Wait until all concurrent `kafkasim check` commands have read the baseline file.
 				return simulateEmptyResult(ctx, spec, o)
 			}, "check", name+".yaml", "--baseline", "baseline.yaml", "--update-baseline", "--quiet")
 			if got.exitCode != exitOK {

@@ -18,7 +18,7 @@ import (
 
 // A runRangeFlag holds the --part flag of `kafkasim run`, which selects a range of replications.
 type runRangeFlag struct {
-	rawValue string // "" if the flag is not set
+	rawValue string // value of --part as typed, such as "201..400"; "" if the flag is not set
 	runRange part.RunRange
 }
 
@@ -33,7 +33,7 @@ func (f *runRangeFlag) validate(o *runOptions) error {
 	}
 	match := regexp.MustCompile(`^(\d{1,9})\.\.(\d{1,9})$`).FindStringSubmatch(f.rawValue)
 	if match != nil {
-		f.runRange.First, _ = strconv.Atoi(match[1]) // cannot fail: at most nine digits
+		f.runRange.First, _ = strconv.Atoi(match[1]) // Atoi cannot fail here, because the pattern allows at most nine digits.
 		f.runRange.Last, _ = strconv.Atoi(match[2])
 	}
 	switch {
@@ -43,11 +43,11 @@ func (f *runRangeFlag) validate(o *runOptions) error {
 		return usageError(errors.New("--part needs --json PART.json, the file for `kafkasim merge`"))
 	case o.report.path != "":
 		return usageError(errors.New("--report shows the whole result, and a part is none; give --report to `kafkasim merge`"))
-	case o.metrics.path != "":
+	case o.openMetricsOutput.path != "":
 		return usageError(errors.New("--metrics is of the whole result, and a part is none; give --metrics to `kafkasim merge`"))
-	case o.replay.metricsToExplain != "":
+	case o.replayFlags.metricsToExplain != "":
 		return usageError(errors.New("--explain looks for what happened in the whole result, and a part is none; do a few runs with --explain and without --part"))
-	case o.replay.tracePath != "":
+	case o.replayFlags.tracePath != "":
 		return usageError(errors.New("--trace looks for what happened in the whole result, and a part is none; do a few runs with --trace and without --part"))
 	}
 	return nil
@@ -88,7 +88,7 @@ func (s *session) runReplicationRange(ctx context.Context, spec *scenario.Spec, 
 	switch {
 	case runError != nil && !interrupted:
 		return runError
-	case recorder == nil || recorder.Count() == 0:
+	case recorder == nil || recorder.RunCount() == 0:
 		return interruptedBeforeFirstRun(spec)
 	}
 	write := func(w io.Writer) error { return recorder.Write(w, o.rerunCommand(name)) }
@@ -102,7 +102,7 @@ func (s *session) runReplicationRange(ctx context.Context, spec *scenario.Spec, 
 	case err != nil:
 		return err
 	case interrupted:
-		return &exitError{exitInterrupted, fmt.Errorf("%s: interrupted; the part has %s, and has to be run again", spec.Name, formatRunCount(recorder.Count(), runRange.Count()))}
+		return &exitError{exitInterrupted, fmt.Errorf("%s: interrupted; the part has %s, and has to be run again", spec.Name, formatRunCount(recorder.RunCount(), runRange.Count()))}
 	case !o.quiet:
 		s.logf("part: %s, runs %s of %d", o.jsonPath, runRange, spec.Replications)
 	}
@@ -116,8 +116,8 @@ func (o *runOptions) rerunCommand(name string) string {
 	for _, change := range o.overrides {
 		words = append(words, "--set", result.ShellQuote(change))
 	}
-	if o.model != "auto" {
-		words = append(words, "--plane", o.model)
+	if o.modelName != "auto" {
+		words = append(words, "--plane", o.modelName)
 	}
 	return strings.Join(words, " ")
 }

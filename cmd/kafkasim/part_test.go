@@ -20,7 +20,7 @@ import (
 func TestMergeRejectsInterruptedPartialResult(t *testing.T) {
 	effort.SkipIfShort(t)
 	path := filepath.Join(t.TempDir(), "part.json")
-	p := program{getenv: func(string) string { return "" }, simulateRunRange: func(ctx context.Context, spec *scenario.Spec, o models.Options, span part.RunRange) (*part.Recorder, error) {
+	p := program{getenv: func(string) string { return "" }, simulateRunRange: func(ctx context.Context, spec *scenario.Spec, o models.Options, span part.RunRange) (*part.PartialResultRecorder, error) {
 		o.Progress = func(done, _ int) {
 			if done == 2 {
 				sendInterrupt(t)

@@ -24,26 +24,26 @@ import (
 
 // planOptions holds the flags of `kafkasim plan`.
 type planOptions struct {
-	ingressRate, retention, localRetention, failureToSurvive, recordSize, consumerRate, catchUpTimes, reReplicationTime string
-	consumerGroupCount, replicationFactor                                                                               int
-	peakToTroughRatio, monthlyGrowthPercent                                                                             float64
-	objectives                                                                                                          []string
-	autoscale                                                                                                           bool
+	ingressRate, retention, localRetention, failureToSurvive, recordSize, throughputPerConsumer, consumerDowntimeAndCatchUpTime, reReplicationTime string
+	consumerGroupCount, replicationFactor                                                                                                          int
+	peakToTroughRatio, monthlyGrowthPercent                                                                                                        float64
+	objectives                                                                                                                                     []string
+	autoscale                                                                                                                                      bool
 
-	cataloguePath, machineGlob, clusterScenario, diskSize string
-	addedWorkloadPath                                     string
-	scenarioOutPath, jsonPath                             string
-	overrides                                             []string
-	skipSimulation, quiet                                 bool
-	maxTime                                               time.Duration // time limit for simulating all candidate clusters
-	report                                                reportFlag
+	cataloguePath, instanceTypeGlob, existingClusterScenario, diskSize string
+	addedWorkloadPath                                                  string
+	scenarioOutPath, jsonPath                                          string
+	overrides                                                          []string
+	skipSimulation, quiet                                              bool
+	maxTime                                                            time.Duration // time limit for simulating all candidate clusters
+	report                                                             reportFlag
 }
 
 // defaultPlanOptions returns the default values of the `kafkasim plan` flags.
 func defaultPlanOptions() planOptions {
 	return planOptions{
-		retention: "7d", failureToSurvive: "zone", recordSize: "1KiB", consumerRate: "10MB/s", catchUpTimes: "10min/30min", reReplicationTime: "2d",
-		consumerGroupCount: 1, peakToTroughRatio: 1, monthlyGrowthPercent: 5, machineGlob: "*", maxTime: 55 * time.Second,
+		retention: "7d", failureToSurvive: "zone", recordSize: "1KiB", throughputPerConsumer: "10MB/s", consumerDowntimeAndCatchUpTime: "10min/30min", reReplicationTime: "2d",
+		consumerGroupCount: 1, peakToTroughRatio: 1, monthlyGrowthPercent: 5, instanceTypeGlob: "*", maxTime: 55 * time.Second,
 	}
 }
 
@@ -70,15 +70,15 @@ func (s *session) planCommand() *cobra.Command {
 	f.IntVar(&o.replicationFactor, "copies", 0, "the replication factor, a `NUMBER`; without it as many replicas as --survive and objectives of durability take")
 	f.StringVar(&o.failureToSurvive, "survive", o.failureToSurvive, "what may be lost at the peak: `nothing|broker|zone`")
 	f.StringVar(&o.recordSize, "record", o.recordSize, "mean `SIZE` of a record")
-	f.StringVar(&o.consumerRate, "member", o.consumerRate, "what one consumer processes, a `RATE` in bytes or, as in 2500/s, in records")
-	f.StringVar(&o.catchUpTimes, "catch-up", o.catchUpTimes, "consumers that were all down for the first time have caught up after the second: `AWAY/LEVEL`")
+	f.StringVar(&o.throughputPerConsumer, "member", o.throughputPerConsumer, "what one consumer processes, a `RATE` in bytes or, as in 2500/s, in records")
+	f.StringVar(&o.consumerDowntimeAndCatchUpTime, "catch-up", o.consumerDowntimeAndCatchUpTime, "consumers that were all down for the first time have caught up after the second: `AWAY/LEVEL`")
 	f.BoolVar(&o.autoscale, "autoscale", false, "consumers come and go with the load, by KEDA")
 	f.StringVar(&o.reReplicationTime, "refill", o.reReplicationTime, "a disk that is lost for good has its data back within this `TIME`; 0s: whenever")
 	f.StringArrayVar(&o.objectives, "objective", nil, "what must hold, an `OBJECTIVE` as in a scenario, such as 'p99(produce.latency) < 50 ms' (repeatable)")
 	f.Float64Var(&o.monthlyGrowthPercent, "growth", o.monthlyGrowthPercent, "how much the load grows in a month, in `PERCENT`")
 	f.StringVar(&o.cataloguePath, "catalogue", "", "machines, volumes and prices of your own, a `FILE`; docs/planning.md has its form")
-	f.StringVar(&o.machineGlob, "machines", o.machineGlob, "choose among machines whose names match `GLOB`, as in 'm7g.*'")
-	f.StringVar(&o.clusterScenario, "cluster", "", "say what the cluster of the scenario `FILE` carries, how long that lasts, and what more brokers bring")
+	f.StringVar(&o.instanceTypeGlob, "machines", o.instanceTypeGlob, "choose among machines whose names match `GLOB`, as in 'm7g.*'")
+	f.StringVar(&o.existingClusterScenario, "cluster", "", "say what the cluster of the scenario `FILE` carries, how long that lasts, and what more brokers bring")
 	f.StringVar(&o.addedWorkloadPath, "add", "", "with --cluster: say whether it carries the topics, producers and consumers of `FILE` too; ends with 99 if not")
 	f.StringVar(&o.diskSize, "disk", "", "with --cluster: the `SIZE` of each broker's disks, such as 2TB")
 	f.StringVar(&o.scenarioOutPath, "write", "", "write the cheapest plan as a scenario to `FILE`, for run, check and compare")
@@ -95,17 +95,17 @@ func (s *session) planCommand() *cobra.Command {
 // workload to plan for.
 type capacityPlanningState struct {
 	capacity.Planner
-	workloadScenario *scenarioText // nil if the workload is given by flags
+	workloadScenario *scenarioText // scenario that defines the workload; nil if the workload is given by flags
 }
 
 // runPlan finds the cheapest clusters for the load, verifies them by simulation and writes the
 // result. With --cluster it reports the capacity of an existing cluster instead.
 func (s *session) runPlan(ctx context.Context, isFlagSet func(flag string) bool, args []string, o *planOptions) error {
-	if o.clusterScenario != "" {
+	if o.existingClusterScenario != "" {
 		if len(args) > 0 {
 			return usageError(errors.New("--cluster asks what the cluster of a scenario carries, and no other load"))
 		}
-		if o.scenarioOutPath != "" { // only warn: released versions silently accepted --write here
+		if o.scenarioOutPath != "" { // Warn instead of failing, because released versions accepted --write together with --cluster.
 			s.logf("kafkasim: --write: nothing is written, as --cluster plans no other cluster; `kafkasim plan FILE --write NEW` does")
 		}
 		return s.reportClusterCapacity(isFlagSet, o)
@@ -116,7 +116,7 @@ func (s *session) runPlan(ctx context.Context, isFlagSet func(flag string) bool,
 	p := &capacityPlanningState{}
 	p.OutputPath, p.ParseScenario = cmp.Or(o.scenarioOutPath, capacity.PlaceholderOutputPath), p.parsePlannedScenario
 	var err error
-	if p.Catalogue, err = s.loadMachineCatalogue(o); err != nil {
+	if p.InstanceCatalogue, err = s.loadMachineCatalogue(o); err != nil {
 		return err
 	}
 	if err := s.fillPlanRequest(p, isFlagSet, args, o); err != nil {
@@ -126,16 +126,16 @@ func (s *session) runPlan(ctx context.Context, isFlagSet func(flag string) bool,
 	if err != nil {
 		return err
 	}
-	p.Recommendation = p.Catalogue.Recommend(p.Request)
-	if err := s.printPlanText(o, p.Text(s.outputWidth())); err != nil {
+	p.Recommendation = p.InstanceCatalogue.Recommend(p.Request)
+	if err := s.printPlanText(o, p.TextReport(s.outputWidth())); err != nil {
 		return err
 	}
 	if len(p.Recommendation.Plans) == 0 {
-		return errors.Join(s.writePlanJSON(o, out.json, p.JSON()), silentExitError(exitObjectiveFailed))
+		return errors.Join(s.writePlanJSON(o, out.jsonFile, p.JSON()), silentExitError(exitObjectiveFailed))
 	}
 	ctx, cancel := context.WithTimeout(ctx, o.maxTime)
 	defer cancel()
-	var exitErr error // determines the exit code once all outputs are written
+	var exitErr error // error that sets the exit code; it is returned after all outputs are written
 	if !o.skipSimulation {
 		if exitErr, err = s.verifyPlans(ctx, p, o); err != nil {
 			return err
@@ -145,11 +145,11 @@ func (s *session) runPlan(ctx context.Context, isFlagSet func(flag string) bool,
 		return err
 	}
 	s.files.setResultPartial(exitCode(exitErr) == exitInterrupted)
-	if err := out.scenario.commit([]byte(p.bestPlanScenario(o.scenarioOutPath))); err != nil {
+	if err := out.scenarioFile.commit([]byte(p.bestPlanScenario(o.scenarioOutPath))); err != nil {
 		return err
 	}
 	writePage := func(w io.Writer) error { return p.WriteHTML(w, version) }
-	return errors.Join(s.writePlanJSON(o, out.json, p.JSON()), o.report.write(s, o.quiet, writePage), exitErr)
+	return errors.Join(s.writePlanJSON(o, out.jsonFile, p.JSON()), o.report.write(s, o.quiet, writePage), exitErr)
 }
 
 // validate returns a usage error if a flag is invalid for planning a new cluster, that is, without
@@ -174,13 +174,13 @@ func (o *planOptions) validate(args []string) error {
 }
 
 // planOutputs holds the output files of `kafkasim plan`. A file is nil if it was not requested.
-type planOutputs struct{ json, scenario *outputFile }
+type planOutputs struct{ jsonFile, scenarioFile *outputFile }
 
 func (s *session) createPlanOutputs(o *planOptions) (out planOutputs, err error) {
-	if out.json, err = s.files.createOutput(o.jsonPath); err != nil {
+	if out.jsonFile, err = s.files.createOutput(o.jsonPath); err != nil {
 		return out, err
 	}
-	if out.scenario, err = s.files.createOutput(o.scenarioOutPath); err != nil {
+	if out.scenarioFile, err = s.files.createOutput(o.scenarioOutPath); err != nil {
 		return out, err
 	}
 	return out, o.report.createFile(s)
@@ -190,11 +190,11 @@ func (s *session) createPlanOutputs(o *planOptions) (out planOutputs, err error)
 // if args is empty.
 func (s *session) fillPlanRequest(p *capacityPlanningState, isFlagSet func(flag string) bool, args []string, o *planOptions) (err error) {
 	if len(args) == 0 {
-		p.Objectives = o.objectives
+		p.ObjectiveExpressions = o.objectives
 		if isFlagSet("copies") && o.replicationFactor < 1 {
 			return usageError(fmt.Errorf("--copies %d: there are 1 to 9", o.replicationFactor))
 		}
-		p.Request, p.Load, p.ReplicationFactorReason, err = o.planRequestFromFlags()
+		p.Request, p.DailyLoad, p.ReplicationFactorReason, err = o.planRequestFromFlags()
 		return usageError(err)
 	}
 	for _, flag := range []string{"swing", "groups", "retention", "local-retention", "copies", "objective", "autoscale"} {
@@ -246,15 +246,15 @@ func (s *session) loadMachineCatalogue(o *planOptions) (*plan.Catalogue, error) 
 	for i := range c.Machines {
 		names = append(names, c.Machines[i].Name)
 	}
-	if _, err := path.Match(o.machineGlob, ""); err != nil {
-		return nil, usageError(fmt.Errorf("--machines %s: %w", o.machineGlob, err))
+	if _, err := path.Match(o.instanceTypeGlob, ""); err != nil {
+		return nil, usageError(fmt.Errorf("--machines %s: %w", o.instanceTypeGlob, err))
 	}
-	c.Machines = slices.DeleteFunc(c.Machines, func(m plan.Machine) bool {
-		matches, _ := path.Match(o.machineGlob, m.Name)
+	c.Machines = slices.DeleteFunc(c.Machines, func(m plan.InstanceType) bool {
+		matches, _ := path.Match(o.instanceTypeGlob, m.Name)
 		return !matches
 	})
 	if len(c.Machines) == 0 {
-		return nil, usageError(fmt.Errorf("--machines %s: there are %s", o.machineGlob, strings.Join(names, ", ")))
+		return nil, usageError(fmt.Errorf("--machines %s: there are %s", o.instanceTypeGlob, strings.Join(names, ", ")))
 	}
 	return c, nil
 }
@@ -270,7 +270,7 @@ func (e *flagErrors) add(flag string, err error) {
 
 // planRequestFromFlags builds the planning request and the load from the flags, and reports all invalid
 // flags together. If it chooses the replication factor itself, replicasReason explains the choice.
-func (o *planOptions) planRequestFromFlags() (q *plan.Request, l plan.DailyLoad, replicasReason string, err error) {
+func (o *planOptions) planRequestFromFlags() (q *plan.SizingRequest, l plan.DailyLoad, replicasReason string, err error) {
 	var errs flagErrors
 	recordSize, err := quantity.ParseSize(o.recordSize)
 	errs.add("record", err)
@@ -317,7 +317,7 @@ func (o *planOptions) planRequestFromFlags() (q *plan.Request, l plan.DailyLoad,
 }
 
 // planRequestFromSpec builds the planning request for the load and objectives of a scenario.
-func (o *planOptions) planRequestFromSpec(spec *scenario.Spec) (*plan.Request, error) {
+func (o *planOptions) planRequestFromSpec(spec *scenario.Spec) (*plan.SizingRequest, error) {
 	var errs flagErrors
 	q := o.basePlanRequest(unit.KiB, &errs)
 	if len(errs) > 0 {
@@ -326,7 +326,7 @@ func (o *planOptions) planRequestFromSpec(spec *scenario.Spec) (*plan.Request, e
 	if err := q.Demand.SetLoadFromScenario(spec); err != nil {
 		return nil, fmt.Errorf("%s: %w", spec.Name, err)
 	}
-	if q.Demand.ReplicationFactor < 2 { // data with one replica survives no failure
+	if q.Demand.ReplicationFactor < 2 { // Plan for no failures, because data with a single replica cannot survive any.
 		q.Demand.ToleratedFailure = plan.Healthy
 	}
 	q.Demand.ApplyObjectives(spec.Objectives)
@@ -335,13 +335,13 @@ func (o *planOptions) planRequestFromSpec(spec *scenario.Spec) (*plan.Request, e
 
 // basePlanRequest returns a planning request with the flags that apply whether the load comes from
 // flags or from a scenario. It appends invalid flags to errs.
-func (o *planOptions) basePlanRequest(recordSize unit.Bytes, errs *flagErrors) *plan.Request {
-	q := &plan.Request{LowLoadFactor: 1, HighLoadFactor: 1, MonthlyGrowth: o.monthlyGrowthPercent / 100, Demand: plan.Demand{RecordSize: recordSize, Zones: 3}}
+func (o *planOptions) basePlanRequest(recordSize unit.Bytes, errs *flagErrors) *plan.SizingRequest {
+	q := &plan.SizingRequest{LowLoadFactor: 1, HighLoadFactor: 1, MonthlyGrowth: o.monthlyGrowthPercent / 100, Demand: plan.Demand{RecordSize: recordSize, Zones: 3}}
 	d := &q.Demand
 	var err error
-	d.ConsumerThroughput, err = parseRate(o.consumerRate, recordSize)
+	d.ConsumerThroughput, err = parseRate(o.throughputPerConsumer, recordSize)
 	errs.add("member", err)
-	d.ToleratedConsumerOutage, d.MaxCatchUpTime, err = parseCatchUpTimes(o.catchUpTimes)
+	d.ToleratedConsumerOutage, d.MaxCatchUpTime, err = parseCatchUpTimes(o.consumerDowntimeAndCatchUpTime)
 	errs.add("catch-up", err)
 	d.MaxRereplicationTime, err = quantity.ParseDuration(o.reReplicationTime)
 	errs.add("refill", err)
@@ -353,9 +353,9 @@ func (o *planOptions) basePlanRequest(recordSize unit.Bytes, errs *flagErrors) *
 	return q
 }
 
-// parseObjectives parses the --objective values. It embeds them in a minimal scenario whose topic,
-// producer and group names match those of the scenario that `kafkasim plan` generates, so that
-// objectives can refer to these names.
+// parseObjectives parses the --objective values by embedding them in a minimal scenario. That
+// scenario has the same topic, producer and group names as the one that `kafkasim plan` generates.
+// Objectives can therefore refer to those names.
 func parseObjectives(list []string, groups int) ([]scenario.Objective, error) {
 	if len(list) == 0 {
 		return nil, nil

@@ -14,7 +14,7 @@ import (
 // reportClusterCapacity implements `kafkasim plan --cluster`: it reports how much load the
 // scenario's existing cluster can handle.
 func (s *session) reportClusterCapacity(isFlagSet func(flag string) bool, o *planOptions) error {
-	l, err := s.readPlanWorkload(o.clusterScenario, isFlagSet, o)
+	l, err := s.readPlanWorkload(o.existingClusterScenario, isFlagSet, o)
 	if err != nil {
 		return err
 	}

@@ -14,7 +14,7 @@ import (
 
 // A planWorkload is the scenario that defines the load for `kafkasim plan`.
 type planWorkload struct {
-	scenarioText    scenarioText // includes the --set overrides
+	scenarioText    scenarioText // unparsed scenario, including the --set overrides
 	spec            *scenario.Spec
 	minLoadFactor   float64 // lowest expected write rate, as a fraction of the most likely rate
 	maxLoadFactor   float64

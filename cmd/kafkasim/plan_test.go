@@ -53,8 +53,8 @@ func TestOverloadedCapacityPlanGetsMoreBrokers(t *testing.T) {
 	if err := json.Unmarshal(text, &decoded); err != nil {
 		t.Fatal(err)
 	}
-	if first := decoded.Plans[0]; first.Brokers != 12 || !first.Simulation.Passed || len(first.Simulation.FailedSmallerClusters) != 2 {
-		t.Errorf("the JSON has %d brokers, proof %+v", first.Brokers, first.Simulation)
+	if first := decoded.Plans[0]; first.BrokerCount != 12 || !first.Simulation.Passed || len(first.Simulation.FailedSmallerClusters) != 2 {
+		t.Errorf("the JSON has %d brokers, proof %+v", first.BrokerCount, first.Simulation)
 	}
 	source, err := os.ReadFile(written)
 	if err != nil {
@@ -169,7 +169,7 @@ func TestPlanStopsAddingBrokersIfLagDoesNotImprove(t *testing.T) {
 func TestVerifiedPlanPassesWithAnotherSeed(t *testing.T) {
 	effort.SkipIfShort(t)
 	cluster := filepath.Join(t.TempDir(), "cluster.yaml")
-	// Large records mean fewer records, which are cheaper to simulate.
+	// Use large records, because fewer records at the same byte rate are faster to simulate.
 	if got := executeCommand(models.Simulate, "plan", "--in", "20MB/s", "--record", "400KB", "--machines", "m7g.large", "--quiet", "--write", cluster); got.exitCode != exitOK {
 		t.Fatalf("exit code %d, stdout:\n%s\nstderr: %s", got.exitCode, got.stdout, got.stderr)
 	}

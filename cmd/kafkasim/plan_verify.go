@@ -39,7 +39,7 @@ func (s *session) verifyPlans(ctx context.Context, p *capacityPlanningState, o *
 	p.noteUnverifiedPlans(ctx, p.Recommendation.Plans[len(verifications):], o)
 	if len(verifications) > 0 {
 		if exitCode(exitErr) == exitInconclusive {
-			exitErr = nil // the best plan was simulated in time, so the result is conclusive
+			exitErr = nil // Clear the timeout error, because the best plan was simulated before --max-time expired.
 		}
 		if err := s.rankVerifiedPlans(ctx, p, verifications); err != nil {
 			return nil, err

@@ -16,7 +16,7 @@ import (
 // exitObjectiveFailed, as in `kafkasim run`.
 func (s *session) verifyYearlyObjectives(ctx context.Context, p *capacityPlanningState, o *planOptions, priorErr error) (exitErr, err error) {
 	spec, err := p.SpecForPlan(&p.Recommendation.Plans[0])
-	if err != nil { // verifyPlans has already reported this error
+	if err != nil { // Ignore the error here, because verifyPlans reports it.
 		return priorErr, nil
 	}
 	yearlyObjectives := capacity.DurabilityObjectives(spec)
@@ -24,7 +24,7 @@ func (s *session) verifyYearlyObjectives(ctx context.Context, p *capacityPlannin
 		return priorErr, nil
 	}
 	exitErr = priorErr
-	if len(p.SimulationOutcomes) > 0 && p.SimulationOutcomes[0].Results.Plane == "years" { // the plan was already verified with the yearly model
+	if len(p.SimulationOutcomes) > 0 && p.SimulationOutcomes[0].Results.Plane == "years" { // Reuse the verdicts if the plan was already simulated with the yearly model.
 		p.DurabilityVerdicts = slices.DeleteFunc(slices.Clone(p.SimulationOutcomes[0].Results.Objectives), func(o result.ObjectiveResult) bool { return !plan.IsDurabilityMetric(o.Metric) })
 	} else if !o.skipSimulation && priorErr == nil {
 		year := p.OneYearDurabilitySpec(spec)

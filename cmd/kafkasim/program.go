@@ -19,7 +19,7 @@ import (
 )
 
 // A simulateRunRangeFunc simulates a range of a scenario's replications. See models.SimulateRunRange.
-type simulateRunRangeFunc func(context.Context, *scenario.Spec, models.Options, part.RunRange) (*part.Recorder, error)
+type simulateRunRangeFunc func(context.Context, *scenario.Spec, models.Options, part.RunRange) (*part.PartialResultRecorder, error)
 
 // A program holds the external dependencies of kafkasim, so that tests can replace them.
 type program struct {
@@ -27,7 +27,7 @@ type program struct {
 	simulateRunRange      simulateRunRangeFunc
 	measureOnRealKafka    measureKafkaFunc           // runs a scenario on real Kafka
 	checkMeasurable       func(*scenario.Spec) error // returns an error if real Kafka cannot run the scenario
-	calibrate             calibrateFunc              // finds the local machine's hardware profile
+	calibrateHardware     calibrateFunc              // finds the local machine's hardware profile
 	measureHealthyCluster measureHealthyClusterFunc  // measures a healthy cluster for a calibration
 	getenv                func(string) string
 }
@@ -37,12 +37,12 @@ type program struct {
 type session struct {
 	program
 	stdin          io.Reader
-	stdout         *stickyErrorWriter // receives results
-	stderr         *stickyErrorWriter // receives progress and messages
+	stdout         *stickyErrorWriter // standard output, which receives the results
+	stderr         *stickyErrorWriter // standard error, which receives progress and error messages
 	files          *fileManager       // tracks input and output files
 	incidentCache  models.Cache       // simulated incident impacts, reused between runs of the flow model
-	alertRuleFiles []string           // values of --alerts
-	printAllTables bool               // value of --full
+	alertRuleFiles []string           // Prometheus alert rule files given with --alerts
+	printAllTables bool               // whether --full was given, which prints all result tables
 }
 
 // run executes the command line in args and returns the exit code. The first interrupt cancels the
@@ -124,7 +124,7 @@ func (s *session) rootCommand() *cobra.Command {
 		SilenceUsage:               true,
 		DisableFlagsInUseLine:      true,
 		CompletionOptions:          cobra.CompletionOptions{HiddenDefaultCmd: true},
-		SuggestionsMinimumDistance: 2, // edit distance in characters
+		SuggestionsMinimumDistance: 2, // Suggest commands that are at most two character edits away from a mistyped one.
 		Args:                       rejectUnknownSubcommand,
 		Version:                    version,
 		RunE: func(cmd *cobra.Command, _ []string) error {

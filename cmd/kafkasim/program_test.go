@@ -99,7 +99,7 @@ func TestSecondInterruptExitsImmediately(t *testing.T) {
 		sendInterrupt(t)
 		<-ctx.Done()
 		sendInterrupt(t)
-		<-release // block without checking the context
+		<-release // Block without checking the context, so that only the second interrupt can end the command.
 		return nil, ctx.Err()
 	}, "run", "leader-crash-acks-1", "--json", filepath.Join(dir, "result.json"), "--quiet")
 	if got.exitCode != exitInterrupted {

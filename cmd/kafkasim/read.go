@@ -25,7 +25,7 @@ import (
 type scenarioText struct {
 	name           string // the name shown in messages
 	source         []byte
-	readFile       parse.ReadFile      // reads referenced files; nil if none are allowed
+	readFile       parse.ReadFile      // reads the files that the scenario references; nil if it may not reference any
 	overrides      []scenario.Override // values that replace those in the scenario source
 	alertOverrides []scenario.Override // overrides that add the --alerts rule files
 }

@@ -47,8 +47,8 @@ func measureHealthy(ctx context.Context, spec *scenario.Spec, o realKafkaOptions
 	}
 	busy := calibrate.AwaitIdle(ctx, idleWaitTimeout)
 	set, readings, err := measure.MeasureHealthy(ctx, spec, options)
-	direct := calibrate.DirectReadings{StartToFirstFetch: readings.BrokerStartTimes, ClientCPUPerRequest: readings.ClientCPUPerRequest, JavaClientCPUPerRequest: readings.JavaClientCPUPerRequest, IdleBrokerCores: readings.IdleBrokerCoresUsed, BackgroundCores: readings.OverheadCoresUsed, GCIntervals: readings.GCIntervals, GCPauses: readings.GCPauses}
-	return calibrate.Measurement{Spec: spec, Results: set, Readings: direct, BackgroundCPUUtilization: busy}, err
+	direct := calibrate.HardwareReadings{BrokerStartToFirstFetchTimes: readings.BrokerStartTimes, ClientCPUPerRequest: readings.ClientCPUPerRequest, JavaClientCPUPerRequest: readings.JavaClientCPUPerRequest, IdleBrokerCoresUsed: readings.IdleBrokerCoresUsed, BackgroundCoresUsed: readings.OverheadCoresUsed, GCIntervals: readings.GCIntervals, GCPauses: readings.GCPauses}
+	return calibrate.Measurement{Spec: spec, Results: set, HardwareReadings: direct, BackgroundCPUUtilization: busy}, err
 }
 
 // harnessOptions connects to the container engine, resolves the Kafka image and returns the options

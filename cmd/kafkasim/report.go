@@ -19,9 +19,9 @@ import (
 
 // reportOptions holds the flags of `kafkasim report`.
 type reportOptions struct {
-	htmlPath     string // "" for no HTML output
-	markdownPath string // "-" for stdout, "" for none
-	pngDir       string // "" for no PNG output
+	htmlPath     string // output file for --html; "" if not requested
+	markdownPath string // output file for --markdown; "-" for stdout, "" if not requested
+	pngDir       string // output directory for PNG figures (--png); "" if not requested
 	quiet        bool
 }
 
@@ -60,7 +60,7 @@ type reportRenderers struct {
 
 // A figureFolder is a group of figures that are written to one directory.
 type figureFolder struct {
-	name    string // subdirectory of --png; "" for the directory itself
+	name    string // subdirectory of the --png directory; "" for the --png directory itself
 	figures []*plot.Figure
 }
 
@@ -161,7 +161,7 @@ func (s *session) parseSavedReport(text []byte) (*reportRenderers, error) {
 		return nil, err
 	}
 	return &reportRenderers{
-		writeHTML:     htmlWriter(set),
+		writeHTML:     resultHTMLWriteFunc(set),
 		writeMarkdown: func(w io.Writer) error { return render.WriteMarkdown(w, set) },
 		writeTerminal: func(w io.Writer, _ render.TerminalOptions) error { return s.renderResult(w, set) },
 		figureFolders: []figureFolder{{figures: render.ReportFigures(set)}},

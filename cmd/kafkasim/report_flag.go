@@ -15,7 +15,7 @@ import (
 // A reportFlag holds the --report flag of a subcommand and the HTML file that it names.
 type reportFlag struct {
 	path string
-	file *outputFile // created before the simulation; nil if the flag is not set
+	file *outputFile // HTML output file, created before the simulation starts; nil if --report is not set
 }
 
 func (f *reportFlag) addFlags(cmd *cobra.Command) {
@@ -49,13 +49,13 @@ func (f *reportFlag) write(s *session, quiet bool, writePage func(io.Writer) err
 		return err
 	}
 	if !quiet {
-		s.logf("report: %s", f.file.name)
+		s.logf("report: %s", f.file.displayName)
 	}
 	return nil
 }
 
-// htmlWriter returns a function that renders set as an HTML report.
-func htmlWriter(set *result.Set) func(io.Writer) error {
+// resultHTMLWriteFunc returns a function that renders set as an HTML report.
+func resultHTMLWriteFunc(set *result.Set) func(io.Writer) error {
 	return func(w io.Writer) error { return render.WriteHTML(w, set) }
 }
 

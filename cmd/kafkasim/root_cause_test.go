@@ -18,7 +18,7 @@ func TestSummaryAndExplainGiveSameRootCause(t *testing.T) {
 	unwrapped := func(text string) string { return strings.Join(strings.Fields(text), " ") }
 	for _, c := range []struct {
 		file, model string
-		causes      int // root causes to compare; 2 if the output ends with an autoscaler section
+		causes      int // number of root causes in the output to check; 2 if it ends with an autoscaler section
 		isLongTest  bool
 	}{
 		{"autoscaler-at-maximum", "flow", 2, false},

@@ -24,18 +24,18 @@ import (
 
 // runOptions holds the flags of `kafkasim run`.
 type runOptions struct {
-	overrides    []string
-	seed         uint64
-	replications int
-	model        string
-	runRange     runRangeFlag
-	jsonPath     string // "-" for stdout, "" for none
-	metrics      metricsFlag
-	report       reportFlag
-	quiet        bool
-	years        yearsFlag
-	parallelism  int
-	replay       replayOptions
+	overrides         []string
+	seed              uint64
+	runCount          int
+	modelName         string
+	runRange          runRangeFlag
+	jsonPath          string // output file for --json; "-" for stdout, "" if not requested
+	openMetricsOutput metricsFlag
+	report            reportFlag
+	quiet             bool
+	yearsToSimulate   yearsFlag
+	parallelism       int
+	replayFlags       replayOptions
 }
 
 func (s *session) runCommand() *cobra.Command {
@@ -54,10 +54,10 @@ func (s *session) runCommand() *cobra.Command {
 				o.overrides = append(o.overrides, "seed="+strconv.FormatUint(o.seed, 10))
 			}
 			if cmd.Flags().Changed("replications") {
-				if o.replications < 1 {
-					return usageError(fmt.Errorf("--runs %d: at least 1 is needed", o.replications))
+				if o.runCount < 1 {
+					return usageError(fmt.Errorf("--runs %d: at least 1 is needed", o.runCount))
 				}
-				o.overrides = append(o.overrides, "replications="+strconv.Itoa(o.replications))
+				o.overrides = append(o.overrides, "replications="+strconv.Itoa(o.runCount))
 			}
 			return s.runScenarios(cmd.Context(), args, o)
 		},
@@ -66,15 +66,15 @@ func (s *session) runCommand() *cobra.Command {
 	s.addAlertsFlag(cmd)
 	flags := cmd.Flags()
 	flags.Uint64Var(&o.seed, "seed", 0, "the seed, a `NUMBER`, instead of the scenario's")
-	flags.IntVar(&o.replications, "replications", 0, "how often the scenario is run, each time with other random numbers, a `NUMBER`, instead of the scenario's")
+	flags.IntVar(&o.runCount, "replications", 0, "how often the scenario is run, each time with other random numbers, a `NUMBER`, instead of the scenario's")
 	flags.StringVar(&o.jsonPath, "json", "", "write the result as JSON to `FILE`, or to stdout if that is -")
 	o.runRange.addFlags(cmd)
-	o.metrics.addFlags(cmd)
+	o.openMetricsOutput.addFlags(cmd)
 	o.report.addFlags(cmd)
-	addSimulationFlags(cmd, &o.model, &o.quiet)
-	o.years.addFlags(cmd)
+	addSimulationFlags(cmd, &o.modelName, &o.quiet)
+	o.yearsToSimulate.addFlags(cmd)
 	flags.IntVar(&o.parallelism, "parallel", runtime.GOMAXPROCS(0), "at most a `NUMBER` of runs at a time, fewer where memory is short; the result does not depend on it")
-	o.replay.addFlags(cmd)
+	o.replayFlags.addFlags(cmd)
 	s.addFullOutputFlag(cmd)
 	return cmd
 }
@@ -82,10 +82,10 @@ func (s *session) runCommand() *cobra.Command {
 // validate returns a usage error if the flags are invalid. It is called before any scenario is
 // read.
 func (o *runOptions) validate(scenarioCount int) error {
-	switch o.model {
+	switch o.modelName {
 	case "auto", "batch", "flow", "years":
 	default:
-		return usageError(fmt.Errorf("--plane %s: there are auto, batch, flow and years", o.model))
+		return usageError(fmt.Errorf("--plane %s: there are auto, batch, flow and years", o.modelName))
 	}
 	if o.parallelism < 1 {
 		return usageError(fmt.Errorf("--parallel %d: at least 1 is needed", o.parallelism))
@@ -96,13 +96,13 @@ func (o *runOptions) validate(scenarioCount int) error {
 	if err := o.runRange.validate(o); err != nil {
 		return err
 	}
-	return errors.Join(o.metrics.validate(scenarioCount), o.report.validate(scenarioCount))
+	return errors.Join(o.openMetricsOutput.validate(scenarioCount), o.report.validate(scenarioCount))
 }
 
 // runScenarios reads all named scenarios and then runs them in order. If any is invalid, nothing is
 // run or written.
 func (s *session) runScenarios(ctx context.Context, names []string, o runOptions) error {
-	if err := errors.Join(o.validate(len(names)), o.replay.validate(names, o.jsonPath)); err != nil {
+	if err := errors.Join(o.validate(len(names)), o.replayFlags.validate(names, o.jsonPath)); err != nil {
 		return err
 	}
 	var specs []*scenario.Spec
@@ -112,17 +112,17 @@ func (s *session) runScenarios(ctx context.Context, names []string, o runOptions
 	}); err != nil {
 		return err
 	}
-	if err := o.years.applyToSpecs(specs); err != nil {
+	if err := o.yearsToSimulate.applyToSpecs(specs); err != nil {
 		return err
 	}
-	if err := checkModelSupport(specs, o.model); err != nil {
+	if err := checkModelSupport(specs, o.modelName); err != nil {
 		return err
 	}
 	if o.runRange.rawValue != "" {
 		return s.runReplicationRange(ctx, specs[0], names[0], &o)
 	}
 	for _, spec := range specs {
-		if n := o.replay.runNumber; n > spec.Replications {
+		if n := o.replayFlags.runNumber; n > spec.Replications {
 			return usageError(fmt.Errorf("--run %d: %s has %d", n, spec.Name, spec.Replications))
 		}
 	}
@@ -141,7 +141,7 @@ func (s *session) runScenarios(ctx context.Context, names []string, o runOptions
 		if err != nil {
 			return err
 		}
-		code = max(code, scenarioCode) // keep the worst outcome: success < inconclusive < failed
+		code = max(code, scenarioCode) // Keep the worst exit code; the codes increase from success to inconclusive to failed.
 	}
 	return silentExitError(code)
 }
@@ -155,17 +155,17 @@ func (s *session) createRunOutputs(o *runOptions) (out runOutputs, err error) {
 	if out.jsonFile, err = s.files.createOutput(o.jsonPath); err != nil {
 		return out, err
 	}
-	if out.traceFile, err = s.files.createOutput(o.replay.tracePath); err != nil {
+	if out.traceFile, err = s.files.createOutput(o.replayFlags.tracePath); err != nil {
 		return out, err
 	}
-	return out, errors.Join(o.metrics.createFile(s), o.report.createFile(s))
+	return out, errors.Join(o.openMetricsOutput.createFile(s), o.report.createFile(s))
 }
 
 // runScenario simulates one scenario, reports the result and returns the exit code for its
 // objectives. After an interrupt, it reports the finished runs and returns an error.
 func (s *session) runScenario(ctx context.Context, spec *scenario.Spec, o runOptions, out runOutputs) (int, error) {
 	var replayer replay.Replayer
-	options := kafkasim.Options{Plane: o.model, Workers: o.parallelism, Replayer: &replayer}
+	options := kafkasim.Options{Plane: o.modelName, Workers: o.parallelism, Replayer: &replayer}
 	set, runError := s.simulateWithProgress(ctx, spec, options, s.newProgressDisplay(spec, o.quiet), nil)
 	interrupted := ctx.Err() != nil && errors.Is(runError, ctx.Err())
 	if runError != nil && !interrupted {
@@ -180,7 +180,7 @@ func (s *session) runScenario(ctx context.Context, spec *scenario.Spec, o runOpt
 	if interrupted {
 		return exitInterrupted, &exitError{exitInterrupted, fmt.Errorf("%s: interrupted; the result is of %s", spec.Name, formatRunCount(set.Replications, spec.Replications))}
 	}
-	if o.replay.isRequested() {
+	if o.replayFlags.isRequested() {
 		if err := runInterruptibly(ctx, func() error { return s.explainAndTrace(ctx, &replayer, &o, out.traceFile) }); err != nil {
 			return exitRuntimeError, err
 		}
@@ -193,13 +193,13 @@ func interruptedBeforeFirstRun(spec *scenario.Spec) error {
 }
 
 func (s *session) modelOptions(o *runOptions, p progressDisplay) models.Options {
-	return models.Options{Plane: o.model, Workers: o.parallelism, Version: version, Progress: p.setRunProgress, SamplingProgress: p.setIncidentProgress, Cache: &s.incidentCache}
+	return models.Options{Plane: o.modelName, Workers: o.parallelism, Version: version, Progress: p.setRunProgress, SamplingProgress: p.setIncidentProgress, Cache: &s.incidentCache}
 }
 
 // writeRunOutputs writes a result in every requested format.
 func (s *session) writeRunOutputs(set *result.Set, o *runOptions, out runOutputs) error {
 	s.files.setResultPartial(set.Partial)
-	return errors.Join(s.writeResult(set, o.jsonPath, out.jsonFile), o.metrics.write(set), o.report.write(s, o.quiet, htmlWriter(set)))
+	return errors.Join(s.writeResult(set, o.jsonPath, out.jsonFile), o.openMetricsOutput.write(set), o.report.write(s, o.quiet, resultHTMLWriteFunc(set)))
 }
 
 // newProgressDisplay returns a progress display for stderr: a bar on a terminal, plain lines otherwise,
@@ -217,7 +217,7 @@ func (s *session) newProgressDisplay(spec *scenario.Spec, quiet bool) progressDi
 // renderResult writes the result to w as text for the terminal.
 func (s *session) renderResult(w io.Writer, set *result.Set) error {
 	options := s.terminalOptions()
-	uneventful := set.Plane == "flow" && len(set.Incidents)+len(set.Decisions) == 0 && set.Cause == nil // no broker fault, autoscaling decision or root cause to explain
+	uneventful := set.Plane == "flow" && len(set.Incidents)+len(set.Decisions) == 0 && set.Cause == nil // Omit the --explain hint if a flow model result has no incident, autoscaler decision or root cause.
 	if set.Origin == result.Simulated && !uneventful {
 		options.Footer += " Root cause, step by step: kafkasim run --explain."
 	}
@@ -231,7 +231,7 @@ func (s *session) writeResult(set *result.Set, jsonPath string, file *outputFile
 		return set.WriteJSON(s.stdout)
 	}
 	jsonErr := make(chan error, 1)
-	go func() { // write the JSON concurrently: a large file takes longer than the table
+	go func() { // Write the JSON concurrently, because a large file takes longer than the table.
 		jsonErr <- bug.Catch(func() error { return file.commitWith(set.WriteJSON) })
 	}()
 	var table bytes.Buffer

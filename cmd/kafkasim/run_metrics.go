@@ -17,7 +17,7 @@ type metricsFlag struct {
 	path          string
 	startTimeText string
 	startTime     time.Time   // the wall-clock time of simulated time 0
-	file          *outputFile // created before the simulation; nil if the flag is not set
+	file          *outputFile // OpenMetrics output file, created before the simulation starts; nil if --metrics is not set
 }
 
 // defaultMetricsStartTime is the default wall-clock time of simulated time 0. It is a fixed date that is easy

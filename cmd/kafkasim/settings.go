@@ -39,7 +39,7 @@ func (s *session) runSettings(name string, filters, overrides []string, asJSON b
 		return err
 	}
 	specs, err := s.parseScenarios(texts, func(t scenarioText) (*scenario.Spec, []scenario.Problem) {
-		return parse.Scenario(t.name, t.source, parse.Options{Overrides: t.overrides, ReadFile: t.readFile}) // the scenario need not be runnable by any model
+		return parse.Scenario(t.name, t.source, parse.Options{Overrides: t.overrides, ReadFile: t.readFile}) // Only parse the scenario, because listing its settings does not require that a model can run it.
 	})
 	if err != nil {
 		return err

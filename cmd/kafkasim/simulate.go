@@ -26,7 +26,7 @@ func (s *session) simulateWithProgress(ctx context.Context, spec *scenario.Spec,
 		return set, err
 	}
 	set, err := kafkasim.Run(ctx, spec, o)
-	end() // also finish the progress display if invalid alert rules prevented the simulation
+	end() // Finish the progress display even if the simulator was never called, as with invalid alert rules.
 	return set, err
 }
 

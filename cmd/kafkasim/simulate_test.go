@@ -16,7 +16,7 @@ func TestRunCommandAndLibraryGiveTheSameJSON(t *testing.T) {
 		name, file  string
 		set         []string
 		options     kafkasim.Options
-		wantJSONKey string // must appear in the JSON result
+		wantJSONKey string // key that must appear in the JSON result
 	}{
 		{"zero options", "orders.yaml", nil, kafkasim.Options{}, `"cures"`},
 		{"precision", "orders.yaml", []string{"replications=2", "precision={metric: produce.stall, relative_error: 1 %, max_time: 5 min}"}, kafkasim.Options{}, `"verdict"`},

@@ -97,7 +97,7 @@ func TestSavedMeasurementsMatchTheirScenarios(t *testing.T) {
 	for _, path := range paths[:effort.ByTestMode(5, len(paths), len(paths))] {
 		name := filepath.Base(filepath.Dir(path))
 		if strings.Contains(path, "2026-12-01-sitting-1/restart-after-sigkill/") {
-			continue // the embedded scenario was changed after this measurement was taken
+			continue // Skip this measurement, because its built-in scenario was changed after it was taken.
 		}
 		embedded, ok := scenarios.ByName(name)
 		if !ok {
@@ -118,8 +118,8 @@ func TestStoredBaselineCanBeParsed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	entry := b.Find("payments")
-	if entry == nil || len(entry.Guarantees) == 0 || entry.KeyFiguresByName["produce.stall"] == "" {
+	entry := b.FindEntry("payments")
+	if entry == nil || len(entry.Guarantees) == 0 || entry.KeyMetricsByName["produce.stall"] == "" {
 		t.Fatalf("the entry came back as %+v", entry)
 	}
 	spec, err := baselineEntrySpec(entry)
@@ -135,7 +135,7 @@ func TestStoredBaselineCanBeParsed(t *testing.T) {
 // still yields the counts, distribution, time series and warnings that it was written with.
 func TestStoredPartialResultMergesToSameResult(t *testing.T) {
 	got := executeCommand(nil, "merge", "testdata/part-1.json", "--json", "-")
-	if got.exitCode != exitInconclusive { // two runs are too few to decide an objective
+	if got.exitCode != exitInconclusive { // Expect an inconclusive verdict, because the file's two runs are too few to decide an objective.
 		t.Fatalf("exit code %d\n%s", got.exitCode, got.stderr)
 	}
 	set, err := result.Read(strings.NewReader(got.stdout))

@@ -53,8 +53,8 @@ func (s *session) shouldUseColour() bool {
 // A progressDisplay shows the progress of a simulation on stderr.
 type progressDisplay struct {
 	setRunProgress      func(done, total int)
-	setIncidentProgress func(incidentName string, done, total int) // progress of the batch simulations that estimate an incident's impact
-	finish              func()                                     // called after the last update, even if the run is incomplete
+	setIncidentProgress func(incidentName string, done, total int) // updates the progress of the batch model runs that estimate an incident's impact
+	finish              func()                                     // ends the progress display; called after the last update, even if the simulation is incomplete
 }
 
 // silentProgress returns a progressDisplay that shows nothing.
@@ -99,7 +99,7 @@ func (s *session) newPlainTextProgress(name string, total int) progressDisplay {
 	start := time.Now()
 	last := start
 	done := 0
-	var mu sync.Mutex // incident and run updates come from different goroutines
+	var mu sync.Mutex // The mutex is needed because incident and run updates come from different goroutines.
 	return progressDisplay{
 		setIncidentProgress: func(incidentName string, done, total int) {
 			mu.Lock()
@@ -120,7 +120,7 @@ func (s *session) newPlainTextProgress(name string, total int) progressDisplay {
 		},
 		finish: func() {
 			if done == 0 {
-				return // no run finished; the caller reports the error
+				return // Print nothing if no run finished, because the caller reports the error.
 			}
 			s.logf("%s: %s in %.1f s", name, formatRunCount(done, total), time.Since(start).Seconds())
 		},

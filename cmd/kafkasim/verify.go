@@ -25,19 +25,19 @@ import (
 // verifyOptions holds the flags of `kafkasim verify`.
 type verifyOptions struct {
 	overrides               []string
-	suiteName               string // "short", "java" or "all"; "" to verify the named scenarios
+	suiteName               string // scenario suite to verify: "short", "java" or "all"; "" to verify the scenarios in the arguments
 	seed                    uint64
 	measuredRepetitions     int
 	maxRetries              int
 	simulatedRunCount       int
-	image                   string
+	kafkaImage              string
 	hardwareProfile         string
 	savedMeasurementDir     string // directory of measurements saved by --keep; "" to measure on real Kafka
 	requiredCoveragePercent string // --pooled: percentage of measured values that must lie in their prediction intervals; "" if not set
-	jsonPath                string // "-" for stdout, "" for none
+	jsonPath                string // output file for --json; "-" for stdout, "" if not requested
 	report                  reportFlag
-	plotDir                 string // "" for no plots
-	artifactDir             string // "" to discard raw results
+	plotDir                 string // output directory for --plots; "" if not requested
+	artifactDir             string // directory in which --keep saves the raw results; "" to discard them
 	quiet                   bool
 	parallelism             int
 }
@@ -53,7 +53,7 @@ type verifyOptions struct {
 const (
 	defaultMeasuredRepetitions   = 2
 	defaultVerifyRunCount        = 250
-	singleScenarioVerifyRunCount = 160 // used when only one scenario is verified
+	singleScenarioVerifyRunCount = 160 // default number of simulated runs if only one scenario is verified
 	hardwareSampleCount          = 40
 )
 
@@ -108,7 +108,7 @@ func (s *session) verifyCommand() *cobra.Command {
 	flags.IntVar(&o.maxRetries, "repeat-disturbed", 2, "repeat at most a `NUMBER` of a scenario's repetitions that something else on the machine disturbed")
 	flags.IntVar(&o.simulatedRunCount, "replications", 0, fmt.Sprintf("how many runs predict each scenario, a `NUMBER`; by default %d, or %d for one scenario alone", defaultVerifyRunCount, singleScenarioVerifyRunCount))
 	flags.Uint64Var(&o.seed, "seed", 0, "the seed, a `NUMBER`, instead of the scenario's")
-	flags.StringVar(&o.image, "image", "", "the `IMAGE` to run Kafka from, instead of kafkasim/kafka or apache/kafka")
+	flags.StringVar(&o.kafkaImage, "image", "", "the `IMAGE` to run Kafka from, instead of kafkasim/kafka or apache/kafka")
 	flags.StringVar(&o.hardwareProfile, "hardware", "", "the calibrated profile of this machine, a `FILE`, instead of calibrating it now")
 	flags.StringVar(&o.savedMeasurementDir, "measured", "", "what was measured before, a `DIR` that --keep wrote, instead of measuring now")
 	flags.StringVar(&o.requiredCoveragePercent, "pooled", "", "judge only overall coverage: at least `PERCENT` of all measured values must lie in their intervals; by default 95")
@@ -185,7 +185,7 @@ func (s *session) verifyScenarios(ctx context.Context, names []string, o *verify
 		return err
 	}
 	hardware, err := s.resolveHardware(ctx, verifyCalibrationOptions{
-		hardwareProfile: o.hardwareProfile, hardwareSampleCount: hardwareSampleCount, seed: specs[0].Seed, parallelism: o.parallelism, image: o.image,
+		hardwareProfile: o.hardwareProfile, hardwareSampleCount: hardwareSampleCount, seed: specs[0].Seed, parallelism: o.parallelism, kafkaImage: o.kafkaImage,
 		includeJavaClients: slices.ContainsFunc(specs, func(s *scenario.Spec) bool { return s.UsesClient(scenario.Java) }),
 		artifactDir:        joinOptionalDir(o.artifactDir, "calibration"), reportProgress: func(stage string) { o.logProgress(s, "calibration: %s", stage) },
 	})
@@ -282,9 +282,9 @@ type predictionVerifier struct {
 	*session
 	options                    *verifyOptions
 	hardware                   *calibratedHardware
-	savedMeasurements          map[string]*result.Set // by scenario name; nil unless --measured is set
+	savedMeasurements          map[string]*result.Set // measurements read from the --measured directory, keyed by scenario name; nil without that flag
 	specs                      []*scenario.Spec       // specs[i] is the scenario of predictionsAndMeasurements[i]
-	predictionsAndMeasurements []verify.Input
+	predictionsAndMeasurements []verify.ScenarioInput
 }
 
 // predictAndMeasure simulates one scenario, measures it on real Kafka and appends both results to
@@ -315,8 +315,8 @@ func (v *predictionVerifier) measureOrReuse(ctx context.Context, spec *scenario.
 		return v.savedMeasurements[spec.Name], nil
 	}
 	kafka := realKafkaOptions{
-		image: v.options.image, repetitions: v.options.measuredRepetitions, maxRetries: v.options.maxRetries, artifactDir: joinOptionalDir(v.options.artifactDir, sanitizeFileName(spec.Name)), progressLog: v.stderr,
-		seed: rng.DeriveSeed(spec.Seed, math.MaxUint64), // derive a seed that differs from that of every simulated run
+		image: v.options.kafkaImage, repetitions: v.options.measuredRepetitions, maxRetries: v.options.maxRetries, artifactDir: joinOptionalDir(v.options.artifactDir, sanitizeFileName(spec.Name)), progressLog: v.stderr,
+		seed: rng.DeriveSeed(spec.Seed, math.MaxUint64), // Give the measurement a seed that differs from that of every simulated run.
 	}
 	if v.options.quiet {
 		kafka.progressLog = io.Discard

@@ -12,12 +12,12 @@ type calibrateFunc func(context.Context, verifyCalibrationOptions) (*calibratedH
 
 // verifyCalibrationOptions configures the calibration step of `kafkasim verify`.
 type verifyCalibrationOptions struct {
-	hardwareProfile     string // profile to read instead of measuring; "" to measure
+	hardwareProfile     string // hardware profile to use, as a file or a built-in name; "" to calibrate the local machine
 	hardwareSampleCount int    // number of hardware configurations to draw from the profile
 	seed                uint64 // seed for drawing hardware configurations from the profile
 	parallelism         int    // number of concurrent simulations
-	image               string // Kafka container image; "" for the default
-	includeJavaClients  bool   // the scenarios to verify use Java clients
+	kafkaImage          string // Kafka container image; "" for the default
+	includeJavaClients  bool   // whether to calibrate Java clients too, because a scenario to verify uses them
 	artifactDir         string
 	reportProgress      func(stage string)
 }
@@ -28,14 +28,14 @@ type calibratedHardware struct {
 	// hardwareSamples holds hardware configurations that are equally likely given the calibration
 	// measurements. It has one element if the hardware profile is treated as exact.
 	hardwareSamples []scenario.Hardware
-	provenance      verify.Calibration // origin of the hardware profile; its Draws field is set when the report is written
+	provenance      verify.Calibration // origin of the hardware profile; its HardwareProfileCount is set when the report is written
 }
 
 // resolveHardware returns the hardware that a verification simulates. It uses the injected
 // calibrateFunc if there is one.
 func (s *session) resolveHardware(ctx context.Context, o verifyCalibrationOptions) (*calibratedHardware, error) {
-	if s.calibrate != nil {
-		return s.calibrate(ctx, o)
+	if s.calibrateHardware != nil {
+		return s.calibrateHardware(ctx, o)
 	}
 	return s.hardwareForVerify(ctx, o)
 }

@@ -17,7 +17,7 @@ import (
 // verifyOutputs holds the output files of `kafkasim verify`. They are created before anything runs,
 // so that an unwritable path is reported before the long measurement starts.
 type verifyOutputs struct {
-	jsonFile *outputFile // nil if --json is not set or is "-"
+	jsonFile *outputFile // output file for --json; nil if the flag is not set or is "-"
 }
 
 func (s *session) createVerifyOutputs(o *verifyOptions) (*verifyOutputs, error) {
@@ -31,7 +31,7 @@ func (s *session) createVerifyOutputs(o *verifyOptions) (*verifyOutputs, error) 
 	}
 	path := o.jsonPath
 	if o.artifactDir != "" && filepath.Clean(path) == filepath.Join(o.artifactDir, "verification.json") {
-		path = "" // saveArtifacts writes the same JSON to this path
+		path = "" // Skip the --json file, because saveArtifacts writes the same JSON to the same path.
 	}
 	jsonFile, err := s.files.createOutput(path)
 	if err != nil {
@@ -53,7 +53,7 @@ func (v *predictionVerifier) writeReport(out *verifyOutputs, scenarioCount int) 
 	provenance := v.hardware.provenance
 	provenance.HardwareProfileCount = len(v.hardware.hardwareSamples)
 	compared.Calibration = &provenance
-	compared.Environment = &verify.Environment{Image: v.options.image}
+	compared.Environment = &verify.Environment{Image: v.options.kafkaImage}
 	for _, spec := range v.specs {
 		if release := image.DefaultKafkaVersion(spec.Clusters[0].Version); !slices.Contains(compared.Environment.KafkaVersions, release) {
 			compared.Environment.KafkaVersions = append(compared.Environment.KafkaVersions, release)
@@ -73,7 +73,7 @@ func (v *predictionVerifier) writeReport(out *verifyOutputs, scenarioCount int) 
 		return compared.ExitCode(), errors.Join(writeErr, err)
 	}
 	writeErr = errors.Join(writeErr, out.jsonFile.commit(asJSON.Bytes()))
-	if err := render.WriteVerification(&table, compared, render.TerminalOptions{Width: v.outputWidth(), Colour: v.shouldUseColour()}); err != nil {
+	if err := render.WriteVerification(&table, compared, render.TerminalOptions{Width: v.outputWidth(), UseColour: v.shouldUseColour()}); err != nil {
 		return exitRuntimeError, err
 	}
 	_, err = v.stdout.Write(table.Bytes())
@@ -106,13 +106,13 @@ func (v *predictionVerifier) saveArtifacts(compared *verify.Verification) error 
 		if err := makeOutputDir(dir); err != nil {
 			return err
 		}
-		if v.savedMeasurements == nil || filepath.Clean(v.options.artifactDir) != filepath.Clean(v.options.savedMeasurementDir) { // do not overwrite the measurement that was read
+		if v.savedMeasurements == nil || filepath.Clean(v.options.artifactDir) != filepath.Clean(v.options.savedMeasurementDir) { // Save the measurement, unless it was read from this same directory.
 			v.files.setResultPartial(in.Measured.Partial)
 			if err := v.writeFile(filepath.Join(dir, "measured.json"), in.Measured.WriteJSON); err != nil {
 				return err
 			}
 		}
-		v.files.setResultPartial(false) // predictions finish before measuring starts, so they are complete
+		v.files.setResultPartial(false) // Predictions are never partial, because they finish before the measurement starts.
 		for d, set := range in.Predicted {
 			if err := v.writeFile(filepath.Join(dir, fmt.Sprintf("predicted-%02d.json", d+1)), set.WriteJSON); err != nil {
 				return err

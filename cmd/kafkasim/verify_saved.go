@@ -51,7 +51,7 @@ func (s *session) readSavedMeasurements(names []string, o *verifyOptions) ([]*sc
 	}
 	saved := map[string]*result.Set{}
 	for i, spec := range specs {
-		spec.SHA256 = sets[i].SpecSHA256 // copy the measurement's scenario hash, so that the prediction matches it despite --set
+		spec.SHA256 = sets[i].SpecSHA256 // Copy the measurement's scenario hash, so that the prediction is matched with it even if --set changed the scenario.
 		saved[spec.Name] = sets[i]
 	}
 	return specs, saved, checkModelSupport(specs, "auto")

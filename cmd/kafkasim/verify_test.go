@@ -123,7 +123,7 @@ func rejectTransactionalProducers(spec *scenario.Spec) error {
 // the simulator wrong: it fences brokers after 6 s instead of 9 s.
 func fakeProgram() program {
 	p := program{
-		simulate: fakeLeaderCrashSimulator(9), measureOnRealKafka: fakeKafkaMeasurement, checkMeasurable: rejectTransactionalProducers, calibrate: fakeCalibration, getenv: os.Getenv,
+		simulate: fakeLeaderCrashSimulator(9), measureOnRealKafka: fakeKafkaMeasurement, checkMeasurable: rejectTransactionalProducers, calibrateHardware: fakeCalibration, getenv: os.Getenv,
 	}
 	if os.Getenv("MODEL") == "hasty" {
 		p.simulate = fakeLeaderCrashSimulator(6)
@@ -280,7 +280,7 @@ func TestVerifySimulatesEveryDrawnHardwareConfig(t *testing.T) {
 		}
 		return fakeLeaderCrashSimulator(9)(ctx, spec, o)
 	}
-	p.calibrate = func(ctx context.Context, o verifyCalibrationOptions) (*calibratedHardware, error) {
+	p.calibrateHardware = func(ctx context.Context, o verifyCalibrationOptions) (*calibratedHardware, error) {
 		if o.hardwareProfile != "profile.yaml" || o.hardwareSampleCount != hardwareSampleCount {
 			t.Errorf("calibration of %q with %d draws", o.hardwareProfile, o.hardwareSampleCount)
 		}
@@ -443,7 +443,7 @@ func TestVerifyRejectsInvalidInput(t *testing.T) {
 func TestVerifyReportsMissingContainerEngine(t *testing.T) {
 	t.Parallel()
 	p := fakeProgram()
-	p.calibrate = func(context.Context, verifyCalibrationOptions) (*calibratedHardware, error) {
+	p.calibrateHardware = func(context.Context, verifyCalibrationOptions) (*calibratedHardware, error) {
 		return nil, errors.New("no container engine answers")
 	}
 	got, _ := executeVerify(t, p, "--quiet")

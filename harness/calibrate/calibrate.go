@@ -66,20 +66,20 @@ func healthyScenarioByHash(sha256 string) *scenario.Spec {
 type Measurement struct {
 	Spec                     *scenario.Spec
 	Results                  *result.Set // measured results, with at least one repetition
-	Readings                 DirectReadings
+	HardwareReadings         HardwareReadings
 	BackgroundCPUUtilization float64 // CPU utilization before the run (0 to 1), from AwaitIdle
 }
 
 // Options configures a calibration.
 type Options struct {
-	InitialHardware scenario.Hardware // starting point of the fit; supplies all parameters that are not estimated
+	InitialHardware scenario.Hardware // hardware profile that the fit starts from; supplies all parameters that are not estimated
 	Simulate        SimulateFunc
 	Seed            uint64
-	Workers         int        // concurrent simulations, at least 1; does not affect the result
+	Workers         int        // number of concurrent simulations, at least 1; does not affect the result
 	Provenance      Provenance // machine and version details; Fit adds the details of the fit
-	// Progress, if not nil, is called with the number of completed simulations. It is never called
-	// concurrently.
-	Progress func(simulations int)
+	// ReportProgress, if not nil, is called with the number of completed simulations. It is never
+	// called concurrently.
+	ReportProgress func(simulations int)
 }
 
 // Fit returns the hardware profile that best matches measurements of fault-free scenarios. The same
@@ -88,22 +88,22 @@ func Fit(ctx context.Context, measurements []Measurement, o Options) (*Profile, 
 	if len(measurements) == 0 {
 		return nil, errors.New("there is nothing to fit a profile to")
 	}
-	if o.Progress == nil {
-		o.Progress = func(int) {}
+	if o.ReportProgress == nil {
+		o.ReportProgress = func(int) {}
 	}
 	p := &Profile{Hardware: o.InitialHardware, Provenance: o.Provenance}
 	p.Provenance.InitialProfileName, p.Provenance.Seed = o.InitialHardware.Name, o.Seed
 	if p.Provenance.Date == "" {
 		p.Provenance.Date = today()
 	}
-	var readings DirectReadings
+	var readings HardwareReadings
 	for _, m := range measurements {
 		if err := checkHealthy(m.Spec, m.Results); err != nil {
 			return nil, err
 		}
-		readings.merge(m.Readings)
+		readings.merge(m.HardwareReadings)
 		p.Provenance.Machine.BackgroundCPUUtilization = max(p.Provenance.Machine.BackgroundCPUUtilization, m.BackgroundCPUUtilization)
-		p.Provenance.Measurements = append(p.Provenance.Measurements, describeMeasurement(m))
+		p.Provenance.Measurements = append(p.Provenance.Measurements, newMeasurementInfo(m))
 	}
 	directParams := readings.applyToHardware(&p.Hardware)
 	s := newProfileSearch(o, p.Hardware, directParams)
@@ -121,11 +121,11 @@ func Fit(ctx context.Context, measurements []Measurement, o Options) (*Profile, 
 
 // newProfileSearch returns a search for the best hardware profile, starting from base. The
 // parameters in directParams were measured directly and are not fitted.
-func newProfileSearch(o Options, base scenario.Hardware, directParams []Parameter) *hardwareProfileSearch {
+func newProfileSearch(o Options, base scenario.Hardware, directParams []EstimatedParameter) *hardwareProfileSearch {
 	s := &hardwareProfileSearch{
-		simulate: o.Simulate, workers: o.Workers, seed: o.Seed, initialHardware: base, reportProgress: o.Progress,
-		fittedParams: slices.DeleteFunc(fittedLogParameters(), func(c logParameter) bool {
-			return slices.ContainsFunc(directParams, func(p Parameter) bool { return p.Name == c.name })
+		simulate: o.Simulate, workers: o.Workers, seed: o.Seed, initialHardware: base, reportProgress: o.ReportProgress,
+		fittedParams: slices.DeleteFunc(fittedLogScaleParameters(), func(c logScaleParameter) bool {
+			return slices.ContainsFunc(directParams, func(p EstimatedParameter) bool { return p.Name == c.name })
 		}),
 	}
 	s.priorLogMeans = hardwareToLogValues(&s.initialHardware, s.fittedParams)
@@ -135,7 +135,7 @@ func newProfileSearch(o Options, base scenario.Hardware, directParams []Paramete
 // fitHardwareProfile completes p by fitting all hardware parameters that are not in directParams.
 // For each compared statistic, before holds the logarithm of the initial profile's prediction, and
 // stdErrors holds the standard error of the measurement.
-func (s *hardwareProfileSearch) fitHardwareProfile(ctx context.Context, p *Profile, directParams []Parameter, before, stdErrors []float64) (*Profile, error) {
+func (s *hardwareProfileSearch) fitHardwareProfile(ctx context.Context, p *Profile, directParams []EstimatedParameter, before, stdErrors []float64) (*Profile, error) {
 	found, jacobian, err := s.findBestCandidate(ctx)
 	if err != nil {
 		return nil, err
@@ -155,14 +155,14 @@ func (s *hardwareProfileSearch) fitHardwareProfile(ctx context.Context, p *Profi
 		return nil, err
 	}
 	p.Provenance.SimulationCount = s.simulationCount
-	p.addMetricComparisons(s, before, s.logTargetValues(final), stdErrors)
+	p.addMetricComparisons(s, before, s.concatLogFitTargetValues(final), stdErrors)
 	p.addMeasurementWarnings()
 	p.addFitWarnings()
 	return p, nil
 }
 
-// describeMeasurement returns the provenance entry for a measurement.
-func describeMeasurement(m Measurement) MeasurementInfo {
+// newMeasurementInfo returns the provenance entry for a measurement.
+func newMeasurementInfo(m Measurement) MeasurementInfo {
 	r := MeasurementInfo{Scenario: m.Spec.Name, SpecSHA256: m.Spec.SHA256, Repetitions: m.Results.Replications, Warnings: m.Results.Warnings}
 	var text bytes.Buffer
 	if err := m.Results.WriteJSON(&text); err == nil {
@@ -185,26 +185,26 @@ func (s *hardwareProfileSearch) estimateTargetWeights(ctx context.Context, measu
 		repetitions := float64(m.Results.Replications)
 		for _, f := range fitTargets(m.Spec) {
 			sd := f.runToRunLogStdDev(sets[i])
-			// A few measured repetitions may agree by chance and so understate the variation. Use
-			// their standard deviation only if it is at least as large as the simulated standard
-			// deviation.
+			// Use the standard deviation of the measured repetitions only if it is at least as
+			// large as the simulated one. A few repetitions may agree by chance and so understate
+			// the variation.
 			if measuredSD := f.runToRunLogStdDev(m.Results); m.Results.Replications >= 3 && !(measuredSD < sd) {
 				sd = measuredSD
 			}
 			if math.IsNaN(sd) {
-				sd = 1 // the variation is unknown, so give this statistic very little weight
+				sd = 1 // Assume a large variation when it is unknown, so that this statistic gets very little weight.
 			}
 			stdErrors = append(stdErrors, sd/math.Sqrt(repetitions))
 			s.addTargetWeight(i, f, sd)
 		}
 	}
-	return s.logTargetValues(sets), stdErrors, s.checkEnoughMeasuredValues()
+	return s.concatLogFitTargetValues(sets), stdErrors, s.checkEnoughMeasuredValues()
 }
 
 // addTargetWeight appends the residual standard deviation and the weight of statistic f in
 // measurement i. sd is the standard deviation of the statistic's logarithm between single runs.
 func (s *hardwareProfileSearch) addTargetWeight(i int, f fitTarget, sd float64) {
-	measurementCount := 0.0 // how often this scenario was measured; repeats share one model error
+	measurementCount := 0.0 // Count the measurements of this scenario; they share one model error and so split one weight.
 	for k := range s.specs {
 		if s.firstIndexOfSameScenario(k) == s.firstIndexOfSameScenario(i) {
 			measurementCount++
@@ -236,7 +236,7 @@ const minPriorVarianceReduction = 0.75
 
 // addParameters stores the parameters and their covariance in the profile, with the fitted
 // parameters first.
-func (p *Profile) addParameters(s *hardwareProfileSearch, x []float64, covariance *mat.SymDense, directParams []Parameter) {
+func (p *Profile) addParameters(s *hardwareProfileSearch, x []float64, covariance *mat.SymDense, directParams []EstimatedParameter) {
 	fittedCount := len(s.fittedParams)
 	p.Covariance = make([][]float64, fittedCount+len(directParams))
 	for i := range p.Covariance {
@@ -244,7 +244,7 @@ func (p *Profile) addParameters(s *hardwareProfileSearch, x []float64, covarianc
 	}
 	for i, c := range s.fittedParams {
 		variance := covariance.At(i, i)
-		p.Parameters = append(p.Parameters, Parameter{
+		p.Parameters = append(p.Parameters, EstimatedParameter{
 			Name: c.name, InitialValue: math.Exp(s.priorLogMeans[i]), Value: math.Exp(x[i]), LogStdError: math.Sqrt(variance), Source: SourceFitted,
 			DeterminedByData: 1-variance/(c.priorStdDev*c.priorStdDev) >= minPriorVarianceReduction,
 		})
@@ -265,7 +265,7 @@ func (p *Profile) addMetricComparisons(s *hardwareProfileSearch, before, fitted,
 	for _, spec := range s.specs {
 		for _, f := range fitTargets(spec) {
 			if !math.IsNaN(s.measuredLogValues[i]) && !math.IsNaN(fitted[i]) {
-				p.Comparisons = append(p.Comparisons, MetricComparison{
+				p.MetricComparisons = append(p.MetricComparisons, MetricComparison{
 					Scenario: spec.Name, Metric: f.metric, Statistic: f.statistic,
 					Measured: math.Exp(s.measuredLogValues[i]), InitialPrediction: math.Exp(before[i]), FittedPrediction: math.Exp(fitted[i]), LogStdError: stdErrors[i],
 				})
@@ -312,9 +312,9 @@ func (p *Profile) addMeasurementWarnings() {
 // addCPUContentionWarning adds a warning if the machine is too slow for the calibration load.
 func (p *Profile) addCPUContentionWarning() {
 	peakCores, cores := 0.0, float64(p.Provenance.Machine.Cores)
-	for i := range p.Comparisons {
-		if p.Comparisons[i].Metric == coresInUseMetric {
-			peakCores = max(peakCores, p.Comparisons[i].Measured)
+	for i := range p.MetricComparisons {
+		if p.MetricComparisons[i].Metric == coresInUseMetric {
+			peakCores = max(peakCores, p.MetricComparisons[i].Measured)
 		}
 	}
 	if peakCores > cpuContentionThreshold*cores {
@@ -328,18 +328,18 @@ func (p *Profile) addCPUContentionWarning() {
 func (p *Profile) addFitWarnings() {
 	p.addCPUContentionWarning()
 	poorCount, worst := 0, 0
-	for i := range p.Comparisons {
-		if math.Abs(p.Comparisons[i].RelativeError()) > poorFitRelativeError {
+	for i := range p.MetricComparisons {
+		if math.Abs(p.MetricComparisons[i].RelativeError()) > poorFitRelativeError {
 			poorCount++
 		}
-		if math.Abs(p.Comparisons[i].RelativeError()) > math.Abs(p.Comparisons[worst].RelativeError()) {
+		if math.Abs(p.MetricComparisons[i].RelativeError()) > math.Abs(p.MetricComparisons[worst].RelativeError()) {
 			worst = i
 		}
 	}
 	if poorCount > 0 {
-		w := &p.Comparisons[worst]
+		w := &p.MetricComparisons[worst]
 		p.Warnings = append(p.Warnings, fmt.Sprintf("the fit is poor: %d of %d figures are more than %.0f %% off, most of all the %s of %s, "+
-			"measured %s and simulated %s", poorCount, len(p.Comparisons), 100*poorFitRelativeError, w.Statistic, w.Metric, w.formatValue(w.Measured), w.formatValue(w.FittedPrediction)))
+			"measured %s and simulated %s", poorCount, len(p.MetricComparisons), 100*poorFitRelativeError, w.Statistic, w.Metric, w.formatValue(w.Measured), w.formatValue(w.FittedPrediction)))
 	}
 	for i := range p.Parameters {
 		a := &p.Parameters[i]

@@ -105,7 +105,7 @@ func centerColumns(rows [][]float64) *mat.Dense {
 			}
 		}
 		if math.IsInf(columnMax, -1) {
-			continue // the whole column is missing, so its slope stays zero
+			continue // Leave a column without any values at zero, so that its estimated slope is zero.
 		}
 		for j := range column {
 			if math.IsNaN(column[j]) {

@@ -44,13 +44,13 @@ type hardwareProfileSearch struct {
 	seed              uint64
 	specs             []*scenario.Spec // the measured scenarios, set to run on initialHardware
 	initialHardware   scenario.Hardware
-	fittedParams      []logParameter
+	fittedParams      []logScaleParameter
 	priorLogMeans     []float64 // logarithms of the fitted parameters in initialHardware
-	repetitionsBySpec []int     // number of measured repetitions of each spec
+	repetitionsBySpec []int     // number of measured repetitions of each scenario in specs
 	measuredLogValues []float64 // logarithms of the measured statistics; NaN if missing
-	residualStdDevs   []float64 // expected standard deviation of simulated minus measured, per statistic
+	residualStdDevs   []float64 // expected standard deviation of (simulated - measured) for the logarithm of each statistic
 	targetWeights     []float64 // weight of each measured statistic in the loss function
-	runsPerSimulation int       // runs with different seeds per simulation, in the current search phase
+	runsPerSimulation int       // number of runs with different seeds per simulated candidate, in the current search phase
 	reportProgress    func(simulations int)
 	simulationCount   int
 }
@@ -82,7 +82,7 @@ func (s *hardwareProfileSearch) standardizedResidual(i int, simulated float64) f
 	case math.IsNaN(s.measuredLogValues[i]):
 		return 0
 	case math.IsNaN(simulated):
-		return 2 * huberThreshold // the simulated hardware is so slow that no request completed
+		return 2 * huberThreshold // Return a large residual, because NaN means that no request completed on such slow hardware.
 	}
 	return (simulated - s.measuredLogValues[i]) / s.residualStdDevs[i]
 }
@@ -120,9 +120,9 @@ func (s *hardwareProfileSearch) firstIndexOfSameScenario(i int) int {
 	return slices.IndexFunc(s.specs, func(o *scenario.Spec) bool { return o.SHA256 == s.specs[i].SHA256 })
 }
 
-// logTargetValues returns the logarithms of the statistics that the fit compares, concatenated over
+// concatLogFitTargetValues returns the logarithms of the statistics that the fit compares, concatenated over
 // all scenarios.
-func (s *hardwareProfileSearch) logTargetValues(sets []*result.Set) []float64 {
+func (s *hardwareProfileSearch) concatLogFitTargetValues(sets []*result.Set) []float64 {
 	var x []float64
 	for i, set := range sets {
 		x = append(x, logFitTargetValues(s.specs[i], set)...)
@@ -142,7 +142,7 @@ func (s *hardwareProfileSearch) simulateCandidates(ctx context.Context, points [
 			for i := range next {
 				var sets []*result.Set
 				if sets, errs[i] = s.simulateScenarios(ctx, points[i], s.runsPerSimulation, s.seed); errs[i] == nil {
-					found[i] = s.logTargetValues(sets)
+					found[i] = s.concatLogFitTargetValues(sets)
 				}
 			}
 		})
@@ -284,8 +284,8 @@ func (s *hardwareProfileSearch) solveTrustRegionStep(x, simulated []float64, jac
 		},
 	}
 	start := make([]float64, len(x))
-	// Minimize also returns an error when its line search cannot improve further, but the result is
-	// then still the best point.
+	// Ignore the error from Minimize if the result is no worse than the starting point. Minimize
+	// also returns an error when its line search cannot improve further.
 	found, err := optimize.Minimize(linear, start, nil, &optimize.BFGS{})
 	if found == nil || !(found.F <= linear.Func(start)) {
 		return nil, errors.Join(errors.New("no step: the simulations gave no slopes"), err)

@@ -17,8 +17,8 @@ import (
 type MetricComparison struct {
 	Scenario          string  `json:"scenario"`
 	Metric            string  `json:"metric"`    // metric name with labels, such as produce.latency{producer=light-all}
-	Statistic         string  `json:"statistic"` // "p50", "mean", "p90" or "p99"
-	Measured          float64 `json:"measured"`  // in seconds for latencies, or in cores for CPU usage
+	Statistic         string  `json:"statistic"` // name of the compared statistic: "p50", "mean", "p90" or "p99"
+	Measured          float64 `json:"measured"`  // measured value, in seconds for latencies or in cores for CPU usage
 	InitialPrediction float64 `json:"before"`    // value simulated with the hardware profile that the fit started from
 	FittedPrediction  float64 `json:"fitted"`
 	// LogStdError is the sampling uncertainty of Measured, as the standard error of its logarithm.
@@ -48,8 +48,8 @@ type fitTarget struct {
 	modelErrorLogStdDev float64
 	// weight discounts correlated statistics in the fit. The p50, mean, p90 and p99 of one
 	// distribution move together, so each has a weight of 0.5.
-	weight    float64
-	valueFrom func(set *result.Set) float64 // extracts the statistic from a result; NaN if the metric is missing
+	weight       float64
+	extractValue func(set *result.Set) float64 // extracts the statistic from a result; NaN if the metric is missing
 	// runToRunLogStdDev returns the standard deviation of the statistic's logarithm across the runs
 	// in a result, or NaN if it is unknown.
 	runToRunLogStdDev func(set *result.Set) float64
@@ -73,14 +73,14 @@ func fitTargets(spec *scenario.Spec) []fitTarget {
 	}
 	return append(all, fitTarget{
 		metric: coresInUseMetric, statistic: "mean", modelErrorLogStdDev: 0.1, weight: 1,
-		valueFrom:         func(set *result.Set) float64 { return coresInUse(spec, set) },
-		runToRunLogStdDev: func(*result.Set) float64 { return 0.02 }, // CPU usage varies little, being a mean over all requests of a run
+		extractValue:      func(set *result.Set) float64 { return coresInUse(spec, set) },
+		runToRunLogStdDev: func(*result.Set) float64 { return 0.02 }, // Assume 2% variation, because CPU usage is a mean over all requests of a run and varies little.
 	})
 }
 
-// statisticNames returns the statistics of a latency distribution that are compared, in display
+// latencyStatisticNames returns the statistics of a latency distribution that are compared, in display
 // order.
-func statisticNames() []string { return []string{"p50", "mean", "p90", "p99"} }
+func latencyStatisticNames() []string { return []string{"p50", "mean", "p90", "p99"} }
 
 func latencyFitTargets(metric string) []fitTarget {
 	quantile := func(p float64) func(*result.Set) float64 {
@@ -113,7 +113,7 @@ func latencyFitTargets(metric string) []fitTarget {
 	// run-to-run variation of the 90th percentile as the geometric mean of the variations of the
 	// median and the 99th percentile.
 	p90Scatter := func(set *result.Set) float64 { return math.Sqrt(scatterOf("p50")(set) * scatterOf("p99")(set)) }
-	kinds := statisticNames()
+	kinds := latencyStatisticNames()
 	return []fitTarget{
 		{metric, kinds[0], 0.05, 0.5, quantile(0.5), scatterOf("p50")},
 		{metric, kinds[1], 0.08, 0.5, mean, scatterOf("mean")},
@@ -149,7 +149,7 @@ func coresInUse(spec *scenario.Spec, set *result.Set) float64 {
 func logFitTargetValues(spec *scenario.Spec, set *result.Set) []float64 {
 	var all []float64
 	for _, f := range fitTargets(spec) {
-		v := f.valueFrom(set)
+		v := f.extractValue(set)
 		if !(v > 0) {
 			v = math.NaN()
 		}

@@ -47,9 +47,9 @@ func groundTruthHardware(t *testing.T) scenario.Hardware {
 	return h
 }
 
-// shortScenario returns the calibration scenario with every load level shortened to two fifths of
+// shortCalibrationScenario returns the calibration scenario with every load level shortened to two fifths of
 // its duration.
-func shortScenario(t *testing.T) *scenario.Spec {
+func shortCalibrationScenario(t *testing.T) *scenario.Spec {
 	t.Helper()
 	shorten := func(d time.Duration) time.Duration { return d * 2 / 5 }
 	spec := *HealthyScenario()
@@ -83,7 +83,7 @@ func simulateMeasurement(t *testing.T, simulate SimulateFunc, spec *scenario.Spe
 func TestCoresInUseForMeasuredAndSimulatedResults(t *testing.T) {
 	t.Parallel()
 	h := containerHardware(t)
-	spec := HealthyScenario().WithHardware(&h) // the hardware has 2 cores
+	spec := HealthyScenario().WithHardware(&h) // containerHardware has 2 cores, which the expected values below assume.
 	header := resulttest.NewExampleHeader()
 	header.Origin = result.Measured
 	run := resulttest.NewRunBuilder().WithValue("broker.utilization{broker=1}", 0.2).WithValue("broker.utilization{broker=2}", 0.25).
@@ -113,7 +113,7 @@ func fakeSimulate(_ context.Context, spec *scenario.Spec, _ models.Options) (*re
 	wakeup, rtt, client, replica := sampler(h.Wakeup), sampler(h.RTTSameRack), sampler(h.ClientDelay), sampler(h.ReplicaDelay)
 	for r := range spec.Replications {
 		run := resulttest.NewRunBuilder()
-		for i, name := range latencyMetrics(spec) {
+		for i, name := range latencyMetricNames(spec) {
 			stream := rng.New(rng.DeriveSeed(spec.Seed, uint64(r)), name, "imagined")
 			values := make([]int64, 100)
 			for k := range values {
@@ -132,8 +132,8 @@ func fakeSimulate(_ context.Context, spec *scenario.Spec, _ models.Options) (*re
 	return b.Build(), nil
 }
 
-// latencyMetrics returns the names of the latency distributions that the fit compares.
-func latencyMetrics(spec *scenario.Spec) (names []string) {
+// latencyMetricNames returns the names of the latency distributions that the fit compares.
+func latencyMetricNames(spec *scenario.Spec) (names []string) {
 	for _, f := range fitTargets(spec) {
 		if f.metric != coresInUseMetric && !slices.Contains(names, f.metric) {
 			names = append(names, f.metric)
@@ -164,7 +164,7 @@ func mustFit(t *testing.T, o Options, m ...Measurement) *Profile {
 func checkFitMatchesGroundTruth(t *testing.T, p *Profile, truth scenario.Hardware) {
 	t.Helper()
 	for _, q := range p.Parameters {
-		c, _ := logParameterByName(q.Name)
+		c, _ := logScaleParameterByName(q.Name)
 		want := c.getLogValue(&truth)
 		if zScore := (math.Log(q.Value) - want) / q.LogStdError; math.Abs(zScore) > 4 {
 			t.Errorf("%s is %s where it was %s: %.1f standard errors off", q.Name, formatParameter(q.Name, q.Value), formatParameter(q.Name, math.Exp(want)), zScore)
@@ -179,13 +179,13 @@ func TestFitRecoversSimulatedHardware(t *testing.T) {
 	effort.SkipUnlessLong(t, "fits to imagined measurements, and TestCalibrateWritesFittedProfile")
 	t.Parallel()
 	truth := groundTruthHardware(t)
-	p := mustFit(t, testOptions(t, models.Simulate, 2), simulateMeasurement(t, models.Simulate, shortScenario(t), truth))
+	p := mustFit(t, testOptions(t, models.Simulate, 2), simulateMeasurement(t, models.Simulate, shortCalibrationScenario(t), truth))
 	checkFitMatchesGroundTruth(t, p, truth)
-	// Broker thread wake-up and client delay are both part of every latency, so their sum is better
-	// determined than either one. Check only the CPU costs.
+	// Check only the CPU costs. The broker thread wake-up and the client delay are both part of
+	// every latency, so the fit determines their sum better than either one.
 	for _, name := range []string{"cpu_per_request", "cpu_per_mb"} {
-		q := p.Parameters[slices.IndexFunc(p.Parameters, func(q Parameter) bool { return q.Name == name })]
-		c, _ := logParameterByName(name)
+		q := p.Parameters[slices.IndexFunc(p.Parameters, func(q EstimatedParameter) bool { return q.Name == name })]
+		c, _ := logScaleParameterByName(name)
 		// The initial and true values differ by a factor of 2. After the fit, the 95% uncertainty
 		// must be at most a factor of 1.5, and the estimate must be closer to the true value than
 		// to the initial one.
@@ -196,12 +196,13 @@ func TestFitRecoversSimulatedHardware(t *testing.T) {
 	if before := containerHardware(t); p.Hardware.CleanLoad != before.CleanLoad || p.Hardware.DiskWrite != before.DiskWrite || p.Hardware.Cores != 2 {
 		t.Errorf("a figure that nothing was fitted to was changed: %+v", p.Hardware)
 	}
-	if len(p.Comparisons) != 61 {
-		t.Errorf("%d points of 10 producers and 5 topics with 4 figures each and the processors", len(p.Comparisons))
+	if len(p.MetricComparisons) != 61 {
+		t.Errorf("%d points of 10 producers and 5 topics with 4 figures each and the processors", len(p.MetricComparisons))
 	}
-	for _, q := range p.Comparisons {
-		// Just under three seconds at 50 records/s give 140 records, of which one or two lie above
-		// the 99th percentile. The sampling error of that percentile alone is 10 to 20%.
+	for _, q := range p.MetricComparisons {
+		// Allow an error of 10% plus four standard errors. Just under three seconds at 50 records/s
+		// give 140 records, of which one or two lie above the 99th percentile. The sampling error
+		// of that percentile alone is 10 to 20%.
 		limit := 0.1 + 4*q.LogStdError
 		if q.Statistic == "p99" {
 			// Allow more error for the p99. On busy shared CPUs, about one request in a hundred
@@ -237,14 +238,14 @@ func TestFitIsDeterministicAndSampledHardwareMatchesStdErrors(t *testing.T) {
 		t.Error("another seed gave the same draw")
 	}
 	for i, q := range one.Parameters {
-		c, _ := logParameterByName(q.Name)
+		c, _ := logScaleParameterByName(q.Name)
 		x := make([]float64, len(samples))
 		for k := range samples {
 			x[k] = c.getLogValue(&samples[k])
 		}
 		mean, sd := meanAndStdDev(x)
 		deviation := q.LogStdError
-		if variesBetweenRuns(q.Name) {
+		if parameterVariesBetweenRuns(q.Name) {
 			deviation = math.Hypot(deviation, one.predictionLogStdDev())
 		}
 		// The tolerances are five standard errors of the mean and of the standard deviation of 4000
@@ -270,11 +271,11 @@ func TestFitIsDeterministicAndSampledHardwareMatchesStdErrors(t *testing.T) {
 // be simulated only once.
 func TestFitCombinesRepeatedMeasurements(t *testing.T) {
 	t.Parallel()
-	const logOffset = 0.2 // the slow run is e^0.2 times slower, the fast run e^0.2 times faster
+	const logOffset = 0.2 // CPU-bound times are e^0.2 times longer in the slow run and e^0.2 times shorter in the fast run.
 	measureRun := func(x float64) Measurement {
 		h := groundTruthHardware(t)
-		for _, c := range fittedLogParameters() {
-			if variesBetweenRuns(c.name) {
+		for _, c := range fittedLogScaleParameters() {
+			if parameterVariesBetweenRuns(c.name) {
 				c.setLogValue(&h, c.getLogValue(&h)+x)
 			}
 		}
@@ -287,7 +288,7 @@ func TestFitCombinesRepeatedMeasurements(t *testing.T) {
 	}
 	slow, fast := measureRun(logOffset), measureRun(-logOffset)
 	one, both := mustFit(t, testOptions(t, fakeSimulate, 2), slow), mustFit(t, testOptions(t, counting, 2), slow, fast)
-	if extra := simulated.Load() - int64(both.Provenance.SimulationCount); extra != 2 { // the two uncounted simulations: variance estimate and final prediction
+	if extra := simulated.Load() - int64(both.Provenance.SimulationCount); extra != 2 { // SimulationCount excludes two simulations: the variance estimate and the final prediction.
 		t.Errorf("%d simulations for %d places", simulated.Load(), both.Provenance.SimulationCount)
 	}
 	if off := float64(both.Hardware.CPUPerRequest)/float64(groundTruthHardware(t).CPUPerRequest) - 1; math.Abs(off) > 0.1 {
@@ -336,7 +337,7 @@ func TestPoorFitProducesWarning(t *testing.T) {
 		for i := range set.Metrics {
 			if q := &set.Metrics[i]; q.Name == "produce.latency{producer=large-all}" {
 				for k := range q.Quantiles {
-					q.Quantiles[k].Value *= 4 // an error that no hardware profile can compensate for
+					q.Quantiles[k].Value *= 4 // Quadruple this one latency metric, an error that no hardware profile can compensate for.
 				}
 				q.Mean *= 4
 			}
@@ -348,7 +349,7 @@ func TestPoorFitProducesWarning(t *testing.T) {
 		!strings.Contains(p.Warnings[0], "of produce.latency{producer=large-all}, measured") {
 		t.Errorf("warnings %q", p.Warnings)
 	}
-	checkFitMatchesGroundTruth(t, p, groundTruthHardware(t)) // one outlier must not distort the estimated parameters
+	checkFitMatchesGroundTruth(t, p, groundTruthHardware(t)) // The one outlying metric must not distort the estimated parameters.
 	goodFit := mustFit(t, testOptions(t, fakeSimulate, 2), m)
 	if p.Parameters[0].LogStdError <= goodFit.Parameters[0].LogStdError {
 		t.Error("a poor fit is as certain as a good one")
@@ -382,11 +383,11 @@ func TestCPUContentionProducesWarning(t *testing.T) {
 		wantWarning bool
 	}{{2, true}, {4, false}} {
 		p := Profile{
-			Comparisons: []MetricComparison{{Metric: coresInUseMetric, Measured: 0.9, FittedPrediction: 0.9}, {Metric: coresInUseMetric, Measured: 1.4, FittedPrediction: 1.4}},
-			Provenance:  Provenance{Machine: Machine{Cores: test.cores}},
+			MetricComparisons: []MetricComparison{{Metric: coresInUseMetric, Measured: 0.9, FittedPrediction: 0.9}, {Metric: coresInUseMetric, Measured: 1.4, FittedPrediction: 1.4}},
+			Provenance:        Provenance{Machine: Machine{Cores: test.cores}},
 		}
 		p.addFitWarnings()
-		if wantWarning := len(p.Warnings) == 1 && strings.HasPrefix(p.Warnings[0], wantPrefix); wantWarning != test.wantWarning {
+		if gotWarning := len(p.Warnings) == 1 && strings.HasPrefix(p.Warnings[0], wantPrefix); gotWarning != test.wantWarning {
 			t.Errorf("%d cores: warnings %q", test.cores, p.Warnings)
 		}
 	}
@@ -420,16 +421,16 @@ func TestDirectlyMeasuredParametersAreNotFitted(t *testing.T) {
 	t.Parallel()
 	truth := groundTruthHardware(t)
 	m := simulateMeasurement(t, fakeSimulate, HealthyScenario(), truth)
-	m.Readings = DirectReadings{
-		StartToFirstFetch:       []time.Duration{2730 * time.Millisecond, 3640 * time.Millisecond, 4550 * time.Millisecond}, // 91% of full startup times of 3, 4 and 5 s
-		MetadataApplyDelays:     []time.Duration{10 * time.Millisecond, 20 * time.Millisecond, 40 * time.Millisecond, 20 * time.Millisecond},
-		FsyncDurations:          []time.Duration{time.Millisecond}, // too few readings, so fsync keeps its initial value
-		IdleBrokerCores:         []float64{0.12, 0.14, 0.14, 0.16},
-		JavaClientCPUPerRequest: []time.Duration{time.Millisecond, 2 * time.Millisecond, 4 * time.Millisecond},
-		BackgroundCores:         []float64{0.08, 0.12},
-		GCIntervals:             []time.Duration{time.Second, 2 * time.Second, 3 * time.Second},
-		GCPauses:                []time.Duration{10 * time.Millisecond, 20 * time.Millisecond, 40 * time.Millisecond},
-		RoundTripTimes:          []time.Duration{60 * time.Microsecond, 60 * time.Microsecond, 50 * time.Microsecond, 72 * time.Microsecond},
+	m.HardwareReadings = HardwareReadings{
+		BrokerStartToFirstFetchTimes: []time.Duration{2730 * time.Millisecond, 3640 * time.Millisecond, 4550 * time.Millisecond}, // The first fetches come at 91% of full startup times of 3, 4 and 5 s.
+		MetadataApplyDelays:          []time.Duration{10 * time.Millisecond, 20 * time.Millisecond, 40 * time.Millisecond, 20 * time.Millisecond},
+		FsyncDurations:               []time.Duration{time.Millisecond}, // One reading is too few, so the fsync parameter must keep its initial value.
+		IdleBrokerCoresUsed:          []float64{0.12, 0.14, 0.14, 0.16},
+		JavaClientCPUPerRequest:      []time.Duration{time.Millisecond, 2 * time.Millisecond, 4 * time.Millisecond},
+		BackgroundCoresUsed:          []float64{0.08, 0.12},
+		GCIntervals:                  []time.Duration{time.Second, 2 * time.Second, 3 * time.Second},
+		GCPauses:                     []time.Duration{10 * time.Millisecond, 20 * time.Millisecond, 40 * time.Millisecond},
+		RoundTripTimes:               []time.Duration{60 * time.Microsecond, 60 * time.Microsecond, 50 * time.Microsecond, 72 * time.Microsecond},
 	}
 	p := mustFit(t, testOptions(t, fakeSimulate, 2), m)
 	var read, fitted []string
@@ -457,10 +458,10 @@ func TestDirectlyMeasuredParametersAreNotFitted(t *testing.T) {
 	if off := h.MetadataApply.Median - 20*time.Millisecond; off.Abs() > time.Microsecond || h.MetadataApply.P99.Round(time.Millisecond) != 75*time.Millisecond {
 		t.Errorf("metadata_apply %v", h.MetadataApply)
 	}
-	if math.Abs(h.CPUIdle-0.139) > 0.001 { // geometric mean: (0.12·0.14·0.14·0.16)^(1/4)
+	if math.Abs(h.CPUIdle-0.139) > 0.001 { // Expect the geometric mean of the readings, (0.12·0.14·0.14·0.16)^(1/4).
 		t.Errorf("cpu_idle %v", h.CPUIdle)
 	}
-	if math.Abs(h.CPUOther-0.1) > 1e-9 { // arithmetic mean of the readings
+	if math.Abs(h.CPUOther-0.1) > 1e-9 { // Expect the arithmetic mean of the two background CPU readings.
 		t.Errorf("cpu_other %v", h.CPUOther)
 	}
 	if h.Fsync != containerHardware(t).Fsync || h.RTTSameRack != h.RTTCrossRack || h.RTTSameRack.Median.Round(time.Microsecond) != 60*time.Microsecond {

@@ -8,10 +8,10 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// A logParameter reads and writes one hardware parameter as a logarithm, so that the search can
-// vary it without bounds. The parameter is a duration, a number of cores or the sigma of a
+// A logScaleParameter reads and writes one hardware parameter as a logarithm, so that the search
+// can vary it without bounds. The parameter is a duration, a number of cores or the sigma of a
 // lognormal latency distribution.
-type logParameter struct {
+type logScaleParameter struct {
 	name string
 	// priorStdDev is the standard deviation of the prior distribution of the parameter's logarithm,
 	// centered on the initial hardware profile. The prior determines the result if the measurements
@@ -30,14 +30,14 @@ const (
 	narrowPriorUncertaintyFactor = 1.6
 )
 
-// fittedLogParameters returns the parameters that affect the latencies of a healthy cluster. A fit
+// fittedLogScaleParameters returns the parameters that affect the latencies of a healthy cluster. A fit
 // may change all of them.
-func fittedLogParameters() []logParameter {
+func fittedLogScaleParameters() []logScaleParameter {
 	wakeup := func(h *scenario.Hardware) *scenario.Latency { return &h.Wakeup }
 	client := func(h *scenario.Hardware) *scenario.Latency { return &h.ClientDelay }
 	replica := func(h *scenario.Hardware) *scenario.Latency { return &h.ReplicaDelay }
 	wide, narrow := math.Log(widePriorUncertaintyFactor), math.Log(narrowPriorUncertaintyFactor)
-	return []logParameter{
+	return []logScaleParameter{
 		newDurationParameter("cpu_per_request", wide, func(h *scenario.Hardware) *time.Duration { return &h.CPUPerRequest }),
 		newDurationParameter("cpu_per_mb", wide, func(h *scenario.Hardware) *time.Duration { return &h.CPUPerMB }),
 		newMedianParameter("wakeup", wide, wakeup),
@@ -52,15 +52,15 @@ func fittedLogParameters() []logParameter {
 	}
 }
 
-// directlyMeasuredLogParameters returns the parameters that can be measured directly on a healthy cluster.
-func directlyMeasuredLogParameters() []logParameter {
+// directlyMeasuredLogScaleParameters returns the parameters that can be measured directly on a healthy cluster.
+func directlyMeasuredLogScaleParameters() []logScaleParameter {
 	load := func(h *scenario.Hardware) *scenario.Latency { return &h.CleanLoad }
 	apply := func(h *scenario.Hardware) *scenario.Latency { return &h.MetadataApply }
 	fsync := func(h *scenario.Hardware) *scenario.Latency { return &h.Fsync }
 	every := func(h *scenario.Hardware) *scenario.Latency { return &h.GCEvery }
 	pause := func(h *scenario.Hardware) *scenario.Latency { return &h.GCPause }
 	wide, narrow := math.Log(widePriorUncertaintyFactor), math.Log(narrowPriorUncertaintyFactor)
-	return []logParameter{
+	return []logScaleParameter{
 		newMedianParameter("clean_load", wide, load),
 		newLognormalSigmaParameter("clean_load_spread", narrow, load),
 		{
@@ -89,23 +89,24 @@ func directlyMeasuredLogParameters() []logParameter {
 	}
 }
 
-// logParameterByName returns the fitted or directly measured coordinate with the given name.
-func logParameterByName(name string) (logParameter, bool) {
-	for _, c := range append(fittedLogParameters(), directlyMeasuredLogParameters()...) {
+// logScaleParameterByName returns the fitted or directly measured hardware parameter with the given
+// name, and whether it exists.
+func logScaleParameterByName(name string) (logScaleParameter, bool) {
+	for _, c := range append(fittedLogScaleParameters(), directlyMeasuredLogScaleParameters()...) {
 		if c.name == name {
 			return c, true
 		}
 	}
-	return logParameter{}, false
+	return logScaleParameter{}, false
 }
 
-// sameRackRTT selects the round-trip time between two brokers. During a calibration all racks are
-// on one machine.
+// sameRackRTT returns a pointer to the round-trip time between two brokers in the same rack. A
+// calibration gives the cross-rack time the same value, because all its racks are on one machine.
 func sameRackRTT(h *scenario.Hardware) *scenario.Latency  { return &h.RTTSameRack }
 func crossRackRTT(h *scenario.Hardware) *scenario.Latency { return &h.RTTCrossRack }
 
-func newDurationParameter(name string, priorSD float64, field func(*scenario.Hardware) *time.Duration) logParameter {
-	return logParameter{
+func newDurationParameter(name string, priorSD float64, field func(*scenario.Hardware) *time.Duration) logScaleParameter {
+	return logScaleParameter{
 		name: name, priorStdDev: priorSD,
 		getLogValue: func(h *scenario.Hardware) float64 { return logDuration(*field(h)) },
 		setLogValue: func(h *scenario.Hardware, x float64) { *field(h) = durationFromLog(x) },
@@ -114,8 +115,8 @@ func newDurationParameter(name string, priorSD float64, field func(*scenario.Har
 
 // newMedianParameter returns a parameter that changes the median of a lognormal latency
 // distribution and keeps its sigma. The parameter is read from fields[0] and written to all fields.
-func newMedianParameter(name string, priorSD float64, fields ...func(*scenario.Hardware) *scenario.Latency) logParameter {
-	return logParameter{
+func newMedianParameter(name string, priorSD float64, fields ...func(*scenario.Hardware) *scenario.Latency) logScaleParameter {
+	return logScaleParameter{
 		name: name, priorStdDev: priorSD,
 		getLogValue: func(h *scenario.Hardware) float64 { return logDuration(fields[0](h).Median) },
 		setLogValue: func(h *scenario.Hardware, x float64) {
@@ -129,8 +130,8 @@ func newMedianParameter(name string, priorSD float64, fields ...func(*scenario.H
 
 // newLognormalSigmaParameter returns a parameter that changes the sigma of a lognormal latency
 // distribution and keeps its median.
-func newLognormalSigmaParameter(name string, priorSD float64, fields ...func(*scenario.Hardware) *scenario.Latency) logParameter {
-	return logParameter{
+func newLognormalSigmaParameter(name string, priorSD float64, fields ...func(*scenario.Hardware) *scenario.Latency) logScaleParameter {
+	return logScaleParameter{
 		name: name, priorStdDev: priorSD,
 		getLogValue: func(h *scenario.Hardware) float64 { return math.Log(lognormalSigma(*fields[0](h))) },
 		setLogValue: func(h *scenario.Hardware, x float64) {
@@ -145,10 +146,10 @@ func newLognormalSigmaParameter(name string, priorSD float64, fields ...func(*sc
 // These bounds limit the values of calibrated hardware parameters.
 const (
 	minParameterDuration     = time.Microsecond
-	maxParameterDuration     = time.Minute // the scenario format's limit for hardware durations
+	maxParameterDuration     = time.Minute // upper bound, equal to the longest hardware duration that a scenario file accepts
 	minIdleCores             = 1e-4        // lower bound on idle and background CPU use, in cores
-	maxIdleCPUFraction       = 0.25        // cap on a broker's idle CPU use; leaves enough for three brokers to work
-	maxBackgroundCPUFraction = 0.2         // cap on CPU use by other processes; leaves enough for the brokers
+	maxIdleCPUFraction       = 0.25        // largest fraction of the cores that an idle broker may use; leaves enough for three brokers
+	maxBackgroundCPUFraction = 0.2         // largest fraction of the cores that other processes may use; leaves enough for the brokers
 	minLognormalSigma        = 0.01
 	maxLognormalSigma        = 3.0
 )
@@ -179,7 +180,7 @@ func durationFromLog(x float64) time.Duration {
 }
 
 // hardwareToLogValues returns the logarithm of each of the given parameters of hardware profile h.
-func hardwareToLogValues(h *scenario.Hardware, params []logParameter) []float64 {
+func hardwareToLogValues(h *scenario.Hardware, params []logScaleParameter) []float64 {
 	x := make([]float64, len(params))
 	for i, c := range params {
 		x[i] = c.getLogValue(h)
@@ -189,7 +190,7 @@ func hardwareToLogValues(h *scenario.Hardware, params []logParameter) []float64 
 
 // hardwareWithLogValues returns a copy of h in which the logarithm of params[i] is x[i]. For each
 // latency distribution, the median must precede the sigma in params.
-func hardwareWithLogValues(h scenario.Hardware, params []logParameter, x []float64) scenario.Hardware {
+func hardwareWithLogValues(h scenario.Hardware, params []logScaleParameter, x []float64) scenario.Hardware {
 	for i, c := range params {
 		c.setLogValue(&h, x[i])
 	}

@@ -12,9 +12,9 @@ import (
 
 // measurementFile is the JSON form of a Measurement.
 type measurementFile struct {
-	BackgroundCPUUtilization float64         `json:"busy"`
-	Readings                 DirectReadings  `json:"direct"`
-	Result                   json.RawMessage `json:"measured"` // a result in the format that the measure command writes
+	BackgroundCPUUtilization float64          `json:"busy"`
+	Readings                 HardwareReadings `json:"direct"`
+	Result                   json.RawMessage  `json:"measured"` // the measured result, in the JSON format that the measure command writes
 }
 
 // WriteJSON writes the measurement as JSON in the format that ReadMeasurement reads. The output
@@ -26,7 +26,7 @@ func (m *Measurement) WriteJSON(w io.Writer) error {
 	}
 	encoder := json.NewEncoder(w)
 	encoder.SetIndent("", "  ")
-	return encoder.Encode(measurementFile{m.BackgroundCPUUtilization, m.Readings, set.Bytes()})
+	return encoder.Encode(measurementFile{m.BackgroundCPUUtilization, m.HardwareReadings, set.Bytes()})
 }
 
 // ReadMeasurement parses a measurement of the calibration scenario written by WriteJSON. It returns
@@ -49,5 +49,5 @@ func ReadMeasurement(text []byte) (Measurement, error) {
 	case spec == nil:
 		return Measurement{}, errors.New("this was measured by another version of kafkasim, whose calibration had another scenario")
 	}
-	return Measurement{Spec: spec, Results: set, Readings: k.Readings, BackgroundCPUUtilization: k.BackgroundCPUUtilization}, nil
+	return Measurement{Spec: spec, Results: set, HardwareReadings: k.Readings, BackgroundCPUUtilization: k.BackgroundCPUUtilization}, nil
 }

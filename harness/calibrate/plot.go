@@ -10,15 +10,15 @@ import (
 // Plot returns a plot of the profile's predicted latencies against the measured ones, or nil if
 // there are no measurements.
 func (p *Profile) Plot() *plot.Figure {
-	var pairs []plot.FitPoint
-	for _, s := range statisticNames() {
-		for i := range p.Comparisons {
-			q := &p.Comparisons[i]
+	var pairs []plot.CalibrationPoint
+	for _, s := range latencyStatisticNames() {
+		for i := range p.MetricComparisons {
+			q := &p.MetricComparisons[i]
 			if q.Statistic != s || q.Metric == coresInUseMetric {
 				continue
 			}
 			kind, _, _ := strings.Cut(q.Metric, "{")
-			pairs = append(pairs, plot.FitPoint{Category: kind + " " + q.Statistic, Measured: q.Measured, Fitted: q.FittedPrediction, LogStdErr: q.LogStdError})
+			pairs = append(pairs, plot.CalibrationPoint{Category: kind + " " + q.Statistic, Measured: q.Measured, Fitted: q.FittedPrediction, LogStdErr: q.LogStdError})
 		}
 	}
 	title := "Latencies of a healthy cluster: measured, and simulated with the fitted profile"

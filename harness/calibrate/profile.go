@@ -13,28 +13,29 @@ import (
 // A Profile is the result of calibrating a machine: its hardware parameters and their uncertainty.
 type Profile struct {
 	Hardware   scenario.Hardware
-	Parameters []Parameter
+	Parameters []EstimatedParameter
 	// Covariance is the covariance matrix of the logarithms of Parameters, in the same order.
-	Covariance  [][]float64
-	Comparisons []MetricComparison
+	Covariance        [][]float64
+	MetricComparisons []MetricComparison
 	// RunToRunLogStdDev is how much one run of a cluster differs from the next, as the standard
-	// deviation of the logarithm of the CPU-bound parameters (see variesBetweenRuns).
+	// deviation of the logarithm of the CPU-bound parameters (see parameterVariesBetweenRuns).
 	RunToRunLogStdDev float64
 	Provenance        Provenance
 	Warnings          []string
 }
 
-// A Parameter is a hardware parameter that the calibration estimated. Its value is a duration in
-// nanoseconds, with two exceptions. Names that end in _spread hold the standard deviation of the
-// logarithms of a latency distribution, and cpu_idle and cpu_other hold numbers of cores.
-type Parameter struct {
+// An EstimatedParameter is a hardware parameter that the calibration estimated. Its value is a
+// duration in nanoseconds, with two exceptions. Names that end in _spread hold the standard
+// deviation of the logarithms of a latency distribution, and cpu_idle and cpu_other hold numbers of
+// cores.
+type EstimatedParameter struct {
 	Name         string  `json:"name"`
-	InitialValue float64 `json:"before"` // 0 if the initial profile did not have this parameter
+	InitialValue float64 `json:"before"` // value in the hardware profile that the fit started from; 0 if it had none
 	Value        float64 `json:"after"`
 	// LogStdError is the standard error of the logarithm of Value.
 	LogStdError  float64         `json:"deviation"`
 	Source       ParameterSource `json:"source"`
-	ReadingCount int             `json:"readings,omitempty"` // set only for directly measured parameters
+	ReadingCount int             `json:"readings,omitempty"` // number of direct measurements behind Value; 0 for a fitted parameter
 	// DeterminedByData reports whether the value is determined by the measurements rather than by
 	// the prior. This requires the measurements to remove at least three quarters of the prior
 	// variance.
@@ -46,16 +47,16 @@ type ParameterSource string
 
 // A hardware parameter is either fitted by simulation or measured directly.
 const (
-	SourceFitted           ParameterSource = "fitted" // fitted to the latencies of a healthy cluster by simulation
-	SourceMeasuredDirectly ParameterSource = "read"   // measured directly on the cluster, without a model
+	SourceFitted           ParameterSource = "fitted" // the value was fitted so that simulated latencies match those of a healthy cluster
+	SourceMeasuredDirectly ParameterSource = "read"   // the value was measured directly on the cluster, without a model
 )
 
 // UncertaintyFactor returns the half-width of the parameter's 95% confidence interval as a factor.
 // A value of 1.2 means 20% in either direction.
-func (p *Parameter) UncertaintyFactor() float64 { return math.Exp(1.96 * p.LogStdError) }
+func (p *EstimatedParameter) UncertaintyFactor() float64 { return math.Exp(1.96 * p.LogStdError) }
 
 // formatReadingCount returns the number of readings as text, such as "read 3 times".
-func (p *Parameter) formatReadingCount() string {
+func (p *EstimatedParameter) formatReadingCount() string {
 	if p.ReadingCount == 1 {
 		return "read once"
 	}
@@ -74,9 +75,9 @@ const maxSampledStdErrors = 3
 // equals p.Hardware.
 func (p *Profile) SampleHardware(n int, seed uint64) []scenario.Hardware {
 	samples := make([]scenario.Hardware, n)
-	params := make([]logParameter, len(p.Parameters))
+	params := make([]logScaleParameter, len(p.Parameters))
 	for i := range p.Parameters {
-		c, found := logParameterByName(p.Parameters[i].Name)
+		c, found := logScaleParameterByName(p.Parameters[i].Name)
 		if !found {
 			panic("calibrate: a profile with the unknown parameter " + p.Parameters[i].Name)
 		}
@@ -93,7 +94,7 @@ func (p *Profile) SampleHardware(n int, seed uint64) []scenario.Hardware {
 		runOffset := p.predictionLogStdDev() * min(max(stream.Norm(), -maxSampledStdErrors), maxSampledStdErrors)
 		for k := range x {
 			x[k] = math.Log(p.Parameters[k].Value)
-			if variesBetweenRuns(p.Parameters[k].Name) {
+			if parameterVariesBetweenRuns(p.Parameters[k].Name) {
 				x[k] += runOffset
 			}
 			for l := 0; l <= k; l++ {

@@ -17,12 +17,12 @@ import (
 // calibrationData is the part of a profile file that follows the hardware parameters. It is stored
 // as JSON in a YAML text block, which the scenario parser ignores.
 type calibrationData struct {
-	Parameters        []Parameter        `json:"parameters"`
-	Covariance        [][]float64        `json:"covariance"` // covariance of the parameters' logarithms
-	Comparisons       []MetricComparison `json:"points"`
-	RunToRunLogStdDev float64            `json:"life_spread"`
-	Provenance        Provenance         `json:"provenance"`
-	Warnings          []string           `json:"warnings"`
+	Parameters        []EstimatedParameter `json:"parameters"`
+	Covariance        [][]float64          `json:"covariance"` // covariance of the parameters' logarithms
+	Comparisons       []MetricComparison   `json:"points"`
+	RunToRunLogStdDev float64              `json:"life_spread"`
+	Provenance        Provenance           `json:"provenance"`
+	Warnings          []string             `json:"warnings"`
 }
 
 // Write writes the profile in the format that parse.ParseHardware and Read accept. The hardware
@@ -36,7 +36,7 @@ func (p *Profile) Write(w io.Writer) error {
 	provenance := &p.Provenance
 	comment("A machine as kafkasim %s calibrated it on %s, from healthy runs only.", provenance.ProgramVersion, provenance.Date)
 	comment("%s", provenance.Machine)
-	if kafka := provenance.describeKafka(); kafka != "" {
+	if kafka := provenance.formatKafkaSetup(); kafka != "" {
 		comment("%s", kafka)
 	}
 	comment("What was not found is as in %s. Factors are 95 %% intervals to both sides.", p.Provenance.InitialProfileName)
@@ -77,7 +77,7 @@ func (p *Profile) calibrationJSON() (string, error) {
 	}
 	writeList("{", "parameters", toAnySlice(p.Parameters)...)
 	writeList(",\n", "covariance", toAnySlice(p.Covariance)...)
-	writeList(",\n", "points", toAnySlice(p.Comparisons)...)
+	writeList(",\n", "points", toAnySlice(p.MetricComparisons)...)
 	writeList(",\n", "warnings", toAnySlice(p.Warnings)...)
 	provenance, err := json.Marshal(p.Provenance)
 	fmt.Fprintf(&out, ",\n\"life_spread\": %g,\n\"provenance\": %s}\n", p.RunToRunLogStdDev, provenance)
@@ -140,14 +140,14 @@ func Read(name string, source []byte) (*Profile, error) {
 	if text == "" {
 		return p, nil
 	}
-	c := calibrationData{RunToRunLogStdDev: priorRunToRunLogStdDev} // default for files written before this field existed
+	c := calibrationData{RunToRunLogStdDev: priorRunToRunLogStdDev} // Default to the prior estimate, because older files lack this field.
 	if err := json.Unmarshal([]byte(text), &c); err != nil {
 		return nil, fmt.Errorf("%s: the calibration is not as kafkasim writes it: %w; calibrate again, or remove it", name, err)
 	}
 	if err := c.validate(h); err != nil {
 		return nil, fmt.Errorf("%s: the calibration: %w; calibrate again, or remove it", name, err)
 	}
-	p.Parameters, p.Covariance, p.Comparisons, p.RunToRunLogStdDev = c.Parameters, c.Covariance, c.Comparisons, c.RunToRunLogStdDev
+	p.Parameters, p.Covariance, p.MetricComparisons, p.RunToRunLogStdDev = c.Parameters, c.Covariance, c.Comparisons, c.RunToRunLogStdDev
 	p.Provenance, p.Warnings = c.Provenance, c.Warnings
 	return p, nil
 }
@@ -171,7 +171,7 @@ func (c *calibrationData) validate(h *scenario.Hardware) error {
 	}
 	for i := range c.Parameters {
 		q := &c.Parameters[i]
-		coord, found := logParameterByName(q.Name)
+		coord, found := logScaleParameterByName(q.Name)
 		switch {
 		case !found:
 			return fmt.Errorf("there is no parameter %s", q.Name)
@@ -201,7 +201,7 @@ func formatParameter(parameter string, value float64) string {
 
 // formatNanoseconds formats a duration in nanoseconds with three significant digits.
 func formatNanoseconds(ns float64) string {
-	const roundUpThreshold = 0.9995 // values this close to the next unit are printed in that unit
+	const roundUpThreshold = 0.9995 // A value that would round up to 1000 of one unit is printed in the next larger unit.
 	switch {
 	case ns >= roundUpThreshold*float64(time.Second):
 		return fmt.Sprintf("%.3g s", ns/1e9)

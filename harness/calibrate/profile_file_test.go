@@ -85,12 +85,12 @@ func TestReadRejectsInvalidProfiles(t *testing.T) {
 func TestWriteTextFormatsCalibrationReport(t *testing.T) {
 	t.Parallel()
 	p := &Profile{
-		Parameters: []Parameter{
+		Parameters: []EstimatedParameter{
 			{Name: "cpu_per_request", InitialValue: 120e3, Value: 250e3, LogStdError: 0.05, Source: SourceFitted, DeterminedByData: true},
 			{Name: "rtt_spread", InitialValue: 0.3, Value: 0.31, LogStdError: 0.4, Source: SourceFitted},
 			{Name: "clean_load", InitialValue: 2e9, Value: 3.5e9, LogStdError: 0.2, Source: SourceMeasuredDirectly, ReadingCount: 4, DeterminedByData: true},
 		},
-		Comparisons: []MetricComparison{
+		MetricComparisons: []MetricComparison{
 			{Scenario: "s", Metric: "produce.latency{producer=a}", Statistic: "p50", Measured: 1e-3, FittedPrediction: 1.1e-3},
 			{Scenario: "s", Metric: "produce.latency{producer=a}", Statistic: "p99", Measured: 4e-3, FittedPrediction: 3e-3},
 			{Scenario: "s", Metric: "delivery.latency{topic=b}", Statistic: "mean", Measured: 200e-6, FittedPrediction: 200e-6},

@@ -56,7 +56,7 @@ func (p *Profile) SummaryLines() []string {
 		fmt.Sprintf("calibrated on %s by kafkasim %s, from healthy runs only", provenance.Date, provenance.ProgramVersion),
 		provenance.Machine.String(),
 	}
-	if kafka := provenance.describeKafka(); kafka != "" {
+	if kafka := provenance.formatKafkaSetup(); kafka != "" {
 		lines = append(lines, kafka)
 	}
 	for i := range provenance.Measurements {
@@ -83,9 +83,9 @@ func (m Machine) String() string {
 	return strings.Join(nonEmpty(m.CPUModel, fmt.Sprintf("%d cores", m.Cores), m.Memory, m.Kernel, m.OSArch, m.ContainerEngine), ", ")
 }
 
-// describeKafka returns the Kafka version, image and JVM options on one line, or "" if none is
+// formatKafkaSetup returns the Kafka version, image and JVM options on one line, or "" if none is
 // known.
-func (p *Provenance) describeKafka() string {
+func (p *Provenance) formatKafkaSetup() string {
 	kafka := nonEmpty(p.KafkaVersion, p.Image, p.JVMOptions)
 	if len(kafka) == 0 {
 		return ""

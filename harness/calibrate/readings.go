@@ -11,14 +11,15 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// DirectReadings holds the values that can be measured on a healthy cluster without a model. If a
-// list is empty, its parameter keeps the value from the initial profile.
-type DirectReadings struct {
-	// StartToFirstFetch holds the time from the start of a broker process until it fetches from the
+// HardwareReadings holds the timings and CPU usage that can be measured directly on a healthy
+// cluster, without fitting a model. Each list determines a hardware parameter. If a list is empty,
+// its parameter keeps the value from the initial hardware profile.
+type HardwareReadings struct {
+	// BrokerStartToFirstFetchTimes holds the time from the start of a broker process until it fetches from the
 	// leaders of its partitions. There is one reading per start with clean logs on an otherwise
 	// idle machine. This time equals batch.FetchStartFraction times the hardware parameter
 	// clean_load, which is the full startup time.
-	StartToFirstFetch []time.Duration `json:"follows_ns,omitempty"`
+	BrokerStartToFirstFetchTimes []time.Duration `json:"follows_ns,omitempty"`
 	// ClientCPUPerRequest holds the CPU time per request of each client process that ran on the brokers'
 	// machine, including all other work of the process.
 	ClientCPUPerRequest []time.Duration `json:"client_cpu_ns,omitempty"`
@@ -34,20 +35,20 @@ type DirectReadings struct {
 	MetadataApplyDelays []time.Duration `json:"metadata_apply_ns,omitempty"`
 	// FsyncDurations holds the durations of fdatasync calls for a few KiB on the brokers' disk.
 	FsyncDurations []time.Duration `json:"fsync_ns,omitempty"`
-	// IdleBrokerCores holds the number of CPU cores that a broker uses while it receives no requests,
+	// IdleBrokerCoresUsed holds the number of CPU cores that a broker uses while it receives no requests,
 	// with one reading per broker or time period.
-	IdleBrokerCores []float64 `json:"cpu_idle,omitempty"`
-	// BackgroundCores holds the number of CPU cores used by everything except brokers and clients, with
+	IdleBrokerCoresUsed []float64 `json:"cpu_idle,omitempty"`
+	// BackgroundCoresUsed holds the number of CPU cores used by everything except brokers and clients, with
 	// one reading per cluster run.
-	BackgroundCores []float64 `json:"cpu_other,omitempty"`
+	BackgroundCoresUsed []float64 `json:"cpu_other,omitempty"`
 	// RoundTripTimes holds network round-trip times between two cluster nodes. They are taken from
 	// exchanges that the remote kernel answers by itself, such as TCP handshakes.
 	RoundTripTimes []time.Duration `json:"rtt_ns,omitempty"`
 }
 
 // merge appends the readings from another measurement of the same machine.
-func (d *DirectReadings) merge(o DirectReadings) {
-	d.StartToFirstFetch = append(d.StartToFirstFetch, o.StartToFirstFetch...)
+func (d *HardwareReadings) merge(o HardwareReadings) {
+	d.BrokerStartToFirstFetchTimes = append(d.BrokerStartToFirstFetchTimes, o.BrokerStartToFirstFetchTimes...)
 	d.ClientCPUPerRequest = append(d.ClientCPUPerRequest, o.ClientCPUPerRequest...)
 	d.JavaClientCPUPerRequest = append(d.JavaClientCPUPerRequest, o.JavaClientCPUPerRequest...)
 	d.GCIntervals = append(d.GCIntervals, o.GCIntervals...)
@@ -55,55 +56,56 @@ func (d *DirectReadings) merge(o DirectReadings) {
 	d.MetadataApplyDelays = append(d.MetadataApplyDelays, o.MetadataApplyDelays...)
 	d.FsyncDurations = append(d.FsyncDurations, o.FsyncDurations...)
 	d.RoundTripTimes = append(d.RoundTripTimes, o.RoundTripTimes...)
-	d.IdleBrokerCores = append(d.IdleBrokerCores, o.IdleBrokerCores...)
-	d.BackgroundCores = append(d.BackgroundCores, o.BackgroundCores...)
+	d.IdleBrokerCoresUsed = append(d.IdleBrokerCoresUsed, o.IdleBrokerCoresUsed...)
+	d.BackgroundCoresUsed = append(d.BackgroundCoresUsed, o.BackgroundCoresUsed...)
 }
 
-// backgroundCoresLogStdDev is the uncertainty of one reading in DirectReadings.BackgroundCores, as
-// the standard deviation of its logarithm. The estimate is high because each reading is a small
-// difference between large CPU times.
+// backgroundCoresLogStdDev is the uncertainty of one reading in
+// HardwareReadings.BackgroundCoresUsed, as the standard deviation of its logarithm. The estimate is
+// high because each reading is a small difference between large CPU times.
 const backgroundCoresLogStdDev = 0.3
 
 // minReadingsForStdDev is the smallest number of readings from which a standard deviation is
 // estimated.
 const minReadingsForStdDev = 3
 
-// applyToHardware sets the directly measured parameters in h and returns the parameters that it changed.
+// applyToHardware sets the directly measured parameters in h and returns the parameters that it
+// changed.
 //
-// The uncertainty of a distribution is that of the moments of a normal sample: sd/√n for the mean
-// and 1/√(2(n−1)) for the logarithm of the standard deviation.
-func (d *DirectReadings) applyToHardware(h *scenario.Hardware) []Parameter {
-	var params []Parameter
+// Standard errors are those of a normal sample of n readings with standard deviation sd. They are
+// sd/√n for the mean, and 1/√(2(n−1)) for the logarithm of the standard deviation.
+func (d *HardwareReadings) applyToHardware(h *scenario.Hardware) []EstimatedParameter {
+	var params []EstimatedParameter
 	hadGC, hadJavaCPU := h.GCEvery.Median > 0, h.JavaClientCPU > 0
 	addParameter := func(name string, before, sd float64, readings int) {
-		c, _ := logParameterByName(name)
+		c, _ := logScaleParameterByName(name)
 		if !hadGC && strings.HasPrefix(name, "gc_") || !hadJavaCPU && name == "java_client_cpu" {
-			before = math.Inf(-1) // the initial profile did not have this parameter
+			before = math.Inf(-1) // Report an initial value of 0 (logarithm -Inf), because the initial profile lacked this parameter.
 		}
-		params = append(params, Parameter{
+		params = append(params, EstimatedParameter{
 			Name: name, InitialValue: math.Exp(before), Value: math.Exp(c.getLogValue(h)), LogStdError: sd, Source: SourceMeasuredDirectly, ReadingCount: readings, DeterminedByData: true,
 		})
 	}
 	for _, param := range []struct {
 		name     string
 		readings []float64
-	}{{"cpu_idle", d.IdleBrokerCores}, {"client_cpu", toNanoseconds(d.ClientCPUPerRequest)}, {"java_client_cpu", toNanoseconds(d.JavaClientCPUPerRequest)}} {
+	}{{"cpu_idle", d.IdleBrokerCoresUsed}, {"client_cpu", toNanoseconds(d.ClientCPUPerRequest)}, {"java_client_cpu", toNanoseconds(d.JavaClientCPUPerRequest)}} {
 		mean, sd, known := logMoments(param.readings)
 		if !known {
 			continue
 		}
-		c, _ := logParameterByName(param.name)
+		c, _ := logScaleParameterByName(param.name)
 		before := c.getLogValue(h)
 		c.setLogValue(h, mean)
 		addParameter(c.name, before, sd/math.Sqrt(float64(len(param.readings))), len(param.readings))
 	}
-	if n := len(d.BackgroundCores); n > 0 {
-		c, _ := logParameterByName("cpu_other")
-		before := math.Inf(-1) // stays -Inf if the initial profile did not have this parameter
+	if n := len(d.BackgroundCoresUsed); n > 0 {
+		c, _ := logScaleParameterByName("cpu_other")
+		before := math.Inf(-1) // The initial value is reported as 0 (logarithm -Inf) if the initial profile lacked this parameter.
 		if h.CPUOther > 0 {
 			before = c.getLogValue(h)
 		}
-		c.setLogValue(h, math.Log(max(stat.Mean(d.BackgroundCores, nil), minIdleCores)))
+		c.setLogValue(h, math.Log(max(stat.Mean(d.BackgroundCoresUsed, nil), minIdleCores)))
 		addParameter(c.name, before, backgroundCoresLogStdDev/math.Sqrt(float64(n)), n)
 	}
 	for _, dist := range []struct {
@@ -121,13 +123,13 @@ func (d *DirectReadings) applyToHardware(h *scenario.Hardware) []Parameter {
 		if !known {
 			continue
 		}
-		if dist.name == "gc_every" { // match the arithmetic mean, which determines the GC frequency
+		if dist.name == "gc_every" { // Fit the distribution to the arithmetic mean of the intervals, which determines the GC frequency.
 			sd = min(sd, maxLognormalSigma)
 			mean = math.Log(stat.Mean(toNanoseconds(dist.readings), nil)) - sd*sd/2
 		}
 		n := float64(len(dist.readings))
-		median, _ := logParameterByName(dist.name)
-		spread, _ := logParameterByName(dist.name + "_spread")
+		median, _ := logScaleParameterByName(dist.name)
+		spread, _ := logScaleParameterByName(dist.name + "_spread")
 		before, beforeSpread := median.getLogValue(h), spread.getLogValue(h)
 		median.setLogValue(h, mean)
 		spread.setLogValue(h, math.Log(max(sd, minLognormalSigma)))
@@ -137,10 +139,10 @@ func (d *DirectReadings) applyToHardware(h *scenario.Hardware) []Parameter {
 	return params
 }
 
-// cleanStartupTimes extrapolates the full broker startup times from the StartToFirstFetch readings.
-func (d *DirectReadings) cleanStartupTimes() []time.Duration {
+// cleanStartupTimes extrapolates the full broker startup times from the BrokerStartToFirstFetchTimes readings.
+func (d *HardwareReadings) cleanStartupTimes() []time.Duration {
 	var times []time.Duration
-	for _, t := range d.StartToFirstFetch {
+	for _, t := range d.BrokerStartToFirstFetchTimes {
 		times = append(times, time.Duration(float64(t)/batch.FetchStartFraction))
 	}
 	return times

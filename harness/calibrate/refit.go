@@ -12,22 +12,22 @@ import (
 // error if the profile has no calibration data or was calibrated with an unknown version of the
 // calibration scenario.
 func Refit(ctx context.Context, old *Profile, o Options) (*Profile, error) {
-	if len(old.Comparisons) == 0 {
+	if len(old.MetricComparisons) == 0 {
 		return nil, errors.New("the profile does not say what it was fitted to")
 	}
-	if o.Progress == nil {
-		o.Progress = func(int) {}
+	if o.ReportProgress == nil {
+		o.ReportProgress = func(int) {}
 	}
 	p := &Profile{Hardware: old.Hardware, Provenance: old.Provenance}
 	p.Provenance.ProgramVersion, p.Provenance.Seed = o.Provenance.ProgramVersion, o.Seed
-	var directParams []Parameter
+	var directParams []EstimatedParameter
 	for _, q := range old.Parameters {
-		c, _ := logParameterByName(q.Name)
+		c, _ := logScaleParameterByName(q.Name)
 		if q.Source == SourceMeasuredDirectly {
 			directParams = append(directParams, q)
 			continue
 		}
-		c.setLogValue(&p.Hardware, math.Log(q.InitialValue)) // setting parameters in order is safe: each median precedes its sigma
+		c.setLogValue(&p.Hardware, math.Log(q.InitialValue)) // Reset the fitted parameter to its initial value. Each median precedes its sigma, as required.
 	}
 	s := newProfileSearch(o, p.Hardware, directParams)
 	stdErrors, err := s.loadMeasuredTargets(old)
@@ -38,10 +38,10 @@ func Refit(ctx context.Context, old *Profile, o Options) (*Profile, error) {
 	if err != nil {
 		return nil, err
 	}
-	return s.fitHardwareProfile(ctx, p, directParams, s.logTargetValues(before), stdErrors)
+	return s.fitHardwareProfile(ctx, p, directParams, s.concatLogFitTargetValues(before), stdErrors)
 }
 
-// loadMeasuredTargets restores the measured statistics from old.Comparisons and returns the
+// loadMeasuredTargets restores the measured statistics from old.MetricComparisons and returns the
 // standard error of each. The comparisons are ordered by measurement, and within a measurement as
 // in fitTargets.
 func (s *hardwareProfileSearch) loadMeasuredTargets(old *Profile) (stdErrors []float64, err error) {
@@ -53,7 +53,7 @@ func (s *hardwareProfileSearch) loadMeasuredTargets(old *Profile) (stdErrors []f
 		s.specs = append(s.specs, spec.WithHardware(&s.initialHardware))
 		s.repetitionsBySpec = append(s.repetitionsBySpec, run.Repetitions)
 	}
-	points := old.Comparisons
+	points := old.MetricComparisons
 	for i := range s.specs {
 		for _, f := range fitTargets(s.specs[i]) {
 			measured, deviation := math.NaN(), 1.0

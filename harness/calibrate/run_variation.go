@@ -19,9 +19,9 @@ const (
 	priorWeightInRuns      = 4
 )
 
-// variesBetweenRuns reports whether the named parameter changes from one cluster run to the next.
+// parameterVariesBetweenRuns reports whether the named parameter changes from one cluster run to the next.
 // This is true of the parameters that depend on CPU speed.
-func variesBetweenRuns(name string) bool {
+func parameterVariesBetweenRuns(name string) bool {
 	switch name {
 	case "cpu_per_request", "cpu_per_mb", "wakeup", "client_delay", "client_cpu", "java_client_cpu", "replica_delay", "clean_load":
 		return true
@@ -81,7 +81,7 @@ func (s *hardwareProfileSearch) logSlowdownByMeasurement(simulated []float64, ja
 // hardware parameters grow by the same factor. Both are on the logarithmic scale.
 func (s *hardwareProfileSearch) sensitivityToCPUSpeed(jacobian *mat.Dense, targetIndex int) (slope float64) {
 	for c := range s.fittedParams {
-		if variesBetweenRuns(s.fittedParams[c].name) {
+		if parameterVariesBetweenRuns(s.fittedParams[c].name) {
 			slope += jacobian.At(targetIndex, c)
 		}
 	}

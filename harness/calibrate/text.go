@@ -44,18 +44,18 @@ func (p *Profile) WriteText(w io.Writer) error {
 // relativeErrorTable returns a table of the measured values and the fitted profile's relative
 // errors, with one row per metric of each measurement.
 func (p *Profile) relativeErrorTable() [][]string {
-	kinds := statisticNames()
+	kinds := latencyStatisticNames()
 	head := []string{"measured, simulated more"}
 	for _, k := range kinds {
 		head = append(head, k, "")
 	}
 	rows := [][]string{head}
-	for i := 0; i < len(p.Comparisons); {
-		first := &p.Comparisons[i]
+	for i := 0; i < len(p.MetricComparisons); {
+		first := &p.MetricComparisons[i]
 		row := []string{first.Metric}
 		for _, k := range kinds {
-			if i < len(p.Comparisons) && p.Comparisons[i].Metric == first.Metric && p.Comparisons[i].Scenario == first.Scenario && p.Comparisons[i].Statistic == k {
-				row = append(row, p.Comparisons[i].formatValue(p.Comparisons[i].Measured), fmt.Sprintf("%+.0f %%", 100*p.Comparisons[i].RelativeError()))
+			if i < len(p.MetricComparisons) && p.MetricComparisons[i].Metric == first.Metric && p.MetricComparisons[i].Scenario == first.Scenario && p.MetricComparisons[i].Statistic == k {
+				row = append(row, p.MetricComparisons[i].formatValue(p.MetricComparisons[i].Measured), fmt.Sprintf("%+.0f %%", 100*p.MetricComparisons[i].RelativeError()))
 				i++
 			} else {
 				row = append(row, "–", "")

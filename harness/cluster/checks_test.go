@@ -78,28 +78,28 @@ func (s *clusterFixture) checkELRFeatureLevel(want int16) {
 func (s *clusterFixture) checkResourceUsageGrows() {
 	s.Helper()
 	n := s.node(1)
-	before := s.usage(n)
-	for range 20 { // each readiness check sends two requests to the broker
+	before := s.resourceUsageOf(n)
+	for range 20 { // Generate client traffic; each readiness check sends two requests to the broker.
 		if err := n.checkReady(s.Context()); err != nil {
 			s.Fatal(err)
 		}
 	}
-	after := s.usage(n)
+	after := s.resourceUsageOf(n)
 	if after.ClientBytesIn <= before.ClientBytesIn || after.ClientBytesOut <= before.ClientBytesOut || after.CPUTime <= 0 || after.DiskBytesWritten <= 0 ||
 		after.InternalBytesIn < before.InternalBytesIn || after.InternalBytesOut < before.InternalBytesOut {
 		s.Errorf("used %+v, and after 40 requests %+v", before, after)
 	}
 	pid := n.sidecarPID
-	n.sidecarPID = 0 // simulate an engine on another machine
-	fromEngine := s.usage(n)
+	n.sidecarPID = 0 // Hide the local PID, so that the usage is read from the container engine instead of /proc.
+	fromEngine := s.resourceUsageOf(n)
 	n.sidecarPID = pid
-	last := s.usage(n)
+	last := s.resourceUsageOf(n)
 	if fromEngine.ClientBytesIn < after.ClientBytesIn || fromEngine.ClientBytesIn > last.ClientBytesIn || fromEngine.InternalBytesOut < after.InternalBytesOut || fromEngine.InternalBytesOut > last.InternalBytesOut {
 		s.Errorf("the engine says %+v, between %+v and %+v", fromEngine, after, last)
 	}
 }
 
-func (s *clusterFixture) usage(n *Node) ResourceUsage {
+func (s *clusterFixture) resourceUsageOf(n *Node) ResourceUsage {
 	s.Helper()
 	u, err := n.ResourceUsage(s.Context())
 	if err != nil {
@@ -111,7 +111,7 @@ func (s *clusterFixture) usage(n *Node) ResourceUsage {
 func (s *clusterFixture) checkKillAndStart() {
 	s.Helper()
 	n, peer := s.node(3), s.node(1)
-	used := s.usage(n)
+	used := s.resourceUsageOf(n)
 	before := time.Now()
 	at, err := n.Kill(s.Context())
 	s.checkReportedActionTime("the kill", before, at, err)
@@ -139,7 +139,7 @@ func (s *clusterFixture) checkKillAndStart() {
 		s.Error("a running broker was started")
 	}
 	s.awaitReady()
-	if now := s.usage(n); now.CPUTime <= used.CPUTime || now.DiskBytesWritten < used.DiskBytesWritten {
+	if now := s.resourceUsageOf(n); now.CPUTime <= used.CPUTime || now.DiskBytesWritten < used.DiskBytesWritten {
 		s.Errorf("a process that started again has used %+v, the one before it %+v", now, used)
 	}
 	text := s.nodeLog(n)
@@ -172,7 +172,7 @@ func (s *clusterFixture) checkPauseAndResume() {
 	}
 	at, err = n.Kill(s.Context())
 	s.checkReportedActionTime("the kill of a frozen process", at, at, err)
-	if _, err := n.Start(s.Context()); err != nil { // no wait is needed: Start waits for the killed process to exit
+	if _, err := n.Start(s.Context()); err != nil { // Restart immediately, because Start itself waits for the killed process to exit.
 		s.Fatal(err)
 	}
 	s.awaitReady()
@@ -182,7 +182,7 @@ func (s *clusterFixture) checkNetworkPartitions() {
 	s.Helper()
 	one, two, three := s.node(1), s.node(2), s.node(3)
 	before := time.Now()
-	partition, err := s.cluster.PartitionNetwork(s.Context(), []Endpoint{{NodeID: 1}}, []Endpoint{{NodeID: 2}})
+	partition, err := s.cluster.PartitionNetwork(s.Context(), []FaultEndpoint{{NodeID: 1}}, []FaultEndpoint{{NodeID: 2}})
 	if err != nil {
 		s.Fatal(err)
 	}
@@ -194,7 +194,7 @@ func (s *clusterFixture) checkNetworkPartitions() {
 	if err := s.dial(one); err != nil {
 		s.Errorf("clients are cut off from %s by a cut between brokers: %v", one, err)
 	}
-	clients, err := s.cluster.PartitionNetwork(s.Context(), []Endpoint{{NodeID: 1}}, []Endpoint{{AllClients: true}})
+	clients, err := s.cluster.PartitionNetwork(s.Context(), []FaultEndpoint{{NodeID: 1}}, []FaultEndpoint{{AllClients: true}})
 	if err != nil {
 		s.Fatal(err)
 	}
@@ -218,10 +218,10 @@ func (s *clusterFixture) checkNetworkPartitions() {
 
 func (s *clusterFixture) checkPacketLoss() {
 	s.Helper()
-	if _, err := s.cluster.InjectPacketLoss(s.Context(), []Endpoint{{NodeID: 1}}, nil, 1.5); err == nil {
+	if _, err := s.cluster.InjectPacketLoss(s.Context(), []FaultEndpoint{{NodeID: 1}}, nil, 1.5); err == nil {
 		s.Error("more than all packets were lost")
 	}
-	lossy, err := s.cluster.InjectPacketLoss(s.Context(), []Endpoint{{NodeID: 1}}, nil, 0.25)
+	lossy, err := s.cluster.InjectPacketLoss(s.Context(), []FaultEndpoint{{NodeID: 1}}, nil, 0.25)
 	if err != nil {
 		s.Fatal(err)
 	}

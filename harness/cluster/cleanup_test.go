@@ -41,7 +41,7 @@ func resourceNamesWithClusterPrefix(t *testing.T, c *Cluster) []string {
 // mustCurrentOwner returns the identity of the test process.
 func mustCurrentOwner(t *testing.T) ownerProcess {
 	t.Helper()
-	process, err := currentOwner()
+	process, err := currentOwnerProcess()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -53,7 +53,7 @@ func mustCurrentOwner(t *testing.T) ownerProcess {
 func newClusterWithNetworks(t *testing.T, o Options, process ownerProcess) *Cluster {
 	t.Helper()
 	c := newUnstartedCluster(t)
-	c.engine, c.options, c.ownerProcess, c.runID = o.Engine, o, process, randomRunID()
+	c.engine, c.options, c.ownerProcess, c.runID = o.ContainerEngine, o, process, randomRunID()
 	t.Cleanup(func() {
 		if err := c.Close(); err != nil {
 			t.Error(err)
@@ -65,8 +65,8 @@ func newClusterWithNetworks(t *testing.T, o Options, process ownerProcess) *Clus
 	return c
 }
 
-// ownedResources lists the container engine resources that the test process owns.
-func ownedResources(t *testing.T, e *engine.Engine) *labeledResources {
+// resourcesOwnedByTestProcess lists the container engine resources that the test process owns.
+func resourcesOwnedByTestProcess(t *testing.T, e *engine.Engine) *labeledContainerResources {
 	t.Helper()
 	found, err := listResources(context.WithoutCancel(t.Context()), e, ownerLabel+"="+mustCurrentOwner(t).String())
 	if err != nil {
@@ -82,7 +82,7 @@ func TestRealFailedStartLeavesNoResources(t *testing.T) {
 	if err == nil || !strings.Contains(err.Error(), "did not start; its last lines are") || !strings.Contains(err.Error(), "NoSuchOption") {
 		t.Errorf("a broker that cannot start: %v", err)
 	}
-	if left := ownedResources(t, o.Engine); !left.isEmpty() {
+	if left := resourcesOwnedByTestProcess(t, o.ContainerEngine); !left.isEmpty() {
 		t.Errorf("left behind: %+v", left)
 	}
 	o.JavaOptions, o.ReadyTimeout = nil, time.Second
@@ -90,7 +90,7 @@ func TestRealFailedStartLeavesNoResources(t *testing.T) {
 	if err == nil || !strings.Contains(err.Error(), "the cluster was not ready within 1s") {
 		t.Errorf("a cluster that takes too long: %v", err)
 	}
-	if left := ownedResources(t, o.Engine); !left.isEmpty() {
+	if left := resourcesOwnedByTestProcess(t, o.ContainerEngine); !left.isEmpty() {
 		t.Errorf("left behind: %+v", left)
 	}
 }
@@ -106,7 +106,7 @@ func TestRealCanceledStartLeavesNoResources(t *testing.T) {
 		if !errors.Is(err, context.DeadlineExceeded) {
 			t.Errorf("after %d ms: %v", after, err)
 		}
-		if left := ownedResources(t, o.Engine); !left.isEmpty() {
+		if left := resourcesOwnedByTestProcess(t, o.ContainerEngine); !left.isEmpty() {
 			t.Errorf("after %d ms left behind: %+v", after, left)
 		}
 	}
@@ -127,14 +127,14 @@ func TestRealRemoveOrphansKeepsLiveClusters(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if _, err := o.Engine.Client().ContainerPause(t.Context(), clusters[1].nodes[0].sidecar.GetContainerID(), client.ContainerPauseOptions{}); err != nil {
+	if _, err := o.ContainerEngine.Client().ContainerPause(t.Context(), clusters[1].nodes[0].sidecar.GetContainerID(), client.ContainerPauseOptions{}); err != nil {
 		t.Fatal(err)
 	}
-	if err := RemoveOrphans(t.Context(), o.Engine, o.ProgressLog); err != nil {
+	if err := RemoveOrphanedClusters(t.Context(), o.ContainerEngine, o.ProgressLog); err != nil {
 		t.Fatal(err)
 	}
-	for i, want := range []int{4, 0} { // the live cluster keeps a container, two networks and a volume
-		found, err := listResources(t.Context(), o.Engine, runIDLabel+"="+clusters[i].runID)
+	for i, want := range []int{4, 0} { // The live cluster must keep its container, two networks and volume; the orphaned one keeps nothing.
+		found, err := listResources(t.Context(), o.ContainerEngine, runIDLabel+"="+clusters[i].runID)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -153,17 +153,17 @@ func TestRealUnremovableNetworkIsLogged(t *testing.T) {
 	if err := other.nodes[0].startSidecar(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := o.Engine.Client().NetworkConnect(t.Context(), c.networks[0].ID, client.NetworkConnectOptions{Container: other.nodes[0].sidecar.GetContainerID()}); err != nil {
+	if _, err := o.ContainerEngine.Client().NetworkConnect(t.Context(), c.networks[0].ID, client.NetworkConnectOptions{Container: other.nodes[0].sidecar.GetContainerID()}); err != nil {
 		t.Fatal(err)
 	}
 	var logOutput strings.Builder
-	if err := removeRunResources(t.Context(), o.Engine, c.runID, &logOutput); err != nil || !strings.Contains(logOutput.String(), "stays behind until the engine is started again") {
+	if err := removeRunResources(t.Context(), o.ContainerEngine, c.runID, &logOutput); err != nil || !strings.Contains(logOutput.String(), "stays behind until the engine is started again") {
 		t.Errorf("a network that cannot go: %v, and in words %q", err, logOutput.String())
 	}
 	if err := errors.Join(other.Close(), c.Close()); err != nil {
 		t.Error(err)
 	}
-	if left := ownedResources(t, o.Engine); !left.isEmpty() {
+	if left := resourcesOwnedByTestProcess(t, o.ContainerEngine); !left.isEmpty() {
 		t.Errorf("left behind: %+v", left)
 	}
 }
@@ -173,11 +173,11 @@ func TestRealUnremovableNetworkIsLogged(t *testing.T) {
 func TestRealSubnetConflictIsRecognized(t *testing.T) {
 	o := realKafkaOptions(t)
 	c := newClusterWithNetworks(t, o, mustCurrentOwner(t))
-	inspected, err := o.Engine.Client().NetworkInspect(t.Context(), c.networks[0].ID, client.NetworkInspectOptions{})
+	inspected, err := o.ContainerEngine.Client().NetworkInspect(t.Context(), c.networks[0].ID, client.NetworkInspectOptions{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, err = o.Engine.Client().NetworkCreate(t.Context(), c.resourceName("again"), client.NetworkCreateOptions{Labels: c.labels(), IPAM: &inspected.Network.IPAM})
+	_, err = o.ContainerEngine.Client().NetworkCreate(t.Context(), c.resourceName("again"), client.NetworkCreateOptions{Labels: c.labels(), IPAM: &inspected.Network.IPAM})
 	if !engine.IsSubnetConflict(err) {
 		t.Errorf("a subnet that another network has: %v", err)
 	}

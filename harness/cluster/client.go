@@ -22,7 +22,7 @@ import (
 type JavaClient struct {
 	cluster    *Cluster
 	container  testcontainers.Container
-	process    *os.Process // nil unless the process is local and can be signaled directly
+	process    *os.Process // the client's OS process; nil unless it is local and can be signaled directly
 	outputDone chan error
 }
 
@@ -74,7 +74,7 @@ func (c *Cluster) StartJavaClient(ctx context.Context, file string, stderr io.Wr
 	out, in := io.Pipe()
 	go func() {
 		_, err := stdcopy.StdCopy(in, stderr, streams.Reader)
-		_ = in.Close() // closing a pipe writer never fails
+		_ = in.Close() // The error is ignored because closing a pipe writer never fails.
 		j.outputDone <- err
 	}()
 	context.AfterFunc(ctx, func() { _ = j.Signal(syscall.SIGKILL) })

@@ -58,8 +58,9 @@ func (c *Cluster) removeContainersAndNetworks(ctx context.Context) {
 	}
 }
 
-// RemoveOrphans removes the resources of clusters whose owning process no longer exists.
-func RemoveOrphans(ctx context.Context, e *engine.Engine, log io.Writer) error {
+// RemoveOrphanedClusters removes the containers, networks and volumes of clusters whose owning
+// process no longer exists.
+func RemoveOrphanedClusters(ctx context.Context, e *engine.Engine, log io.Writer) error {
 	orphans, err := orphanedRunIDs(ctx, e)
 	if err != nil {
 		return err
@@ -87,7 +88,7 @@ func orphanedRunIDs(ctx context.Context, e *engine.Engine) ([]string, error) {
 	seen := make(map[string]bool)
 	for _, labels := range found.labelsByResource {
 		runID := labels[runIDLabel]
-		process, ok := parseOwner(labels[ownerLabel])
+		process, ok := parseOwnerLabel(labels[ownerLabel])
 		if runID == "" || seen[runID] || !ok || !process.hasExited() {
 			continue
 		}
@@ -97,8 +98,8 @@ func orphanedRunIDs(ctx context.Context, e *engine.Engine) ([]string, error) {
 	return orphans, nil
 }
 
-// labeledResources holds the containers, networks and volumes that match a label.
-type labeledResources struct {
+// labeledContainerResources holds the containers, networks and volumes that match a label.
+type labeledContainerResources struct {
 	containers       []container.Summary
 	networkIDs       []string
 	volumeNames      []string
@@ -106,14 +107,14 @@ type labeledResources struct {
 }
 
 // isEmpty reports whether there are no containers, networks or volumes.
-func (r *labeledResources) isEmpty() bool {
+func (r *labeledContainerResources) isEmpty() bool {
 	return len(r.containers) == 0 && len(r.networkIDs) == 0 && len(r.volumeNames) == 0
 }
 
 // listResources returns all containers, networks and volumes with a label, given as NAME or
 // NAME=VALUE.
-func listResources(ctx context.Context, e *engine.Engine, label string) (*labeledResources, error) {
-	var found labeledResources
+func listResources(ctx context.Context, e *engine.Engine, label string) (*labeledContainerResources, error) {
+	var found labeledContainerResources
 	filter := make(client.Filters).Add("label", label)
 	containers, err := e.Client().ContainerList(ctx, client.ContainerListOptions{All: true, Filters: filter})
 	if err != nil {
@@ -179,12 +180,12 @@ func removeRunResources(ctx context.Context, e *engine.Engine, runID string, log
 }
 
 // removeResources removes the containers first and then the networks and volumes that they used.
-func removeResources(ctx context.Context, e *engine.Engine, found *labeledResources) error {
+func removeResources(ctx context.Context, e *engine.Engine, found *labeledContainerResources) error {
 	removed := make([]error, len(found.containers))
 	var wg bug.WaitGroup
 	for i := range found.containers {
 		wg.Go(func() {
-			if found.containers[i].State == container.StatePaused { // some engines cannot kill a paused container
+			if found.containers[i].State == container.StatePaused { // Unpause the container first, because some engines cannot kill a paused container.
 				_, _ = e.Client().ContainerUnpause(ctx, found.containers[i].ID, client.ContainerUnpauseOptions{})
 			}
 			resource, err := e.ContainerFromType(ctx, found.containers[i])

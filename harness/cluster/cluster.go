@@ -40,15 +40,15 @@ var log4jProperties string
 
 // Options configures where and how a cluster runs.
 type Options struct {
-	Engine       *engine.Engine
-	Image        image.Image
-	ProgressLog  io.Writer     // receives progress messages; nil discards them
-	JavaOptions  []string      // JVM options for every node; they override the defaults
-	ReadyTimeout time.Duration // how long to wait for the cluster to be ready; 0 means 2 minutes
+	ContainerEngine *engine.Engine
+	Image           image.Image
+	ProgressLog     io.Writer     // receives progress messages; nil discards them
+	JavaOptions     []string      // JVM options for every node; they override the default JVM options
+	ReadyTimeout    time.Duration // how long to wait for the cluster to be ready; 0 means 2 minutes
 	// SecurityProtocol, if not empty, is the security.protocol of an additional listener named
 	// SECURED on each broker.
 	SecurityProtocol      string
-	ExtraServerProperties map[string]string // extra server.properties for all nodes, beyond the scenario's
+	ExtraServerProperties map[string]string // server.properties entries for all nodes, in addition to the scenario's settings
 }
 
 // A Cluster is a Kafka cluster running in containers.
@@ -56,7 +56,7 @@ type Cluster struct {
 	engine        *engine.Engine
 	options       Options
 	layout        *clusterLayout
-	runID         string // random ID used in all resource names and labels
+	runID         string // random ID used in the names and labels of the cluster's containers, networks and volumes
 	ownerProcess  ownerProcess
 	clusterID     string // Kafka's cluster ID
 	nodes         []*Node
@@ -90,11 +90,11 @@ func Start(ctx context.Context, spec *scenario.Spec, clusterIndex int, o Options
 	if o.ReadyTimeout == 0 {
 		o.ReadyTimeout = 2 * time.Minute
 	}
-	process, err := currentOwner()
+	process, err := currentOwnerProcess()
 	if err != nil {
 		return nil, err
 	}
-	c := &Cluster{engine: o.Engine, options: o, layout: lay, ownerProcess: process, runID: randomRunID(), clusterID: randomClusterID()}
+	c := &Cluster{engine: o.ContainerEngine, options: o, layout: lay, ownerProcess: process, runID: randomRunID(), clusterID: randomClusterID()}
 	if err := c.start(ctx); err != nil {
 		return nil, errors.Join(err, c.Close())
 	}
@@ -104,7 +104,7 @@ func Start(ctx context.Context, spec *scenario.Spec, clusterIndex int, o Options
 // start creates the networks and containers and waits until the cluster is ready.
 func (c *Cluster) start(ctx context.Context) error {
 	began := time.Now()
-	if err := RemoveOrphans(ctx, c.engine, c.options.ProgressLog); err != nil {
+	if err := RemoveOrphanedClusters(ctx, c.engine, c.options.ProgressLog); err != nil {
 		return err
 	}
 	if err := c.createNetworks(ctx); err != nil {
@@ -211,6 +211,6 @@ func randomClusterID() string {
 
 func randomBytes(n int) []byte {
 	b := make([]byte, n)
-	_, _ = rand.Read(b) // crypto/rand.Read never returns an error
+	_, _ = rand.Read(b) // The error is ignored because crypto/rand.Read never returns one.
 	return b
 }

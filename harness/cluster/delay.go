@@ -23,7 +23,7 @@ type delayQueueKey struct {
 // and delays all traffic leaving an interface regardless of its destination. Instead, iptables
 // rules send the packets to queues that this process reads (see delayQueue). If this process dies,
 // the kernel lets all packets through.
-func (c *Cluster) InjectDelay(ctx context.Context, a, b []Endpoint, delay, jitter time.Duration) (*NetworkFault, error) {
+func (c *Cluster) InjectDelay(ctx context.Context, a, b []FaultEndpoint, delay, jitter time.Duration) (*NetworkFault, error) {
 	if delay <= 0 || jitter < 0 || jitter > delay {
 		return nil, fmt.Errorf("packets cannot be held back for %v ± %v", delay, jitter)
 	}
@@ -47,15 +47,16 @@ func (c *Cluster) InjectDelay(ctx context.Context, a, b []Endpoint, delay, jitte
 	if err != nil {
 		return nil, errors.Join(err, c.releaseDelayQueues(queues))
 	}
-	// The iptables rules were installed one after another and so far add no delay. Set the delay on
-	// all queues now, so that it starts everywhere at the same time. It is removed in the same way.
+	// Set the delay on all queues now, so that it starts on all nodes at the same time. The
+	// iptables rules were installed one after another and add no delay by themselves. Healing
+	// likewise clears the delay before it removes the rules.
 	added := packetDelay{delay, jitter}
 	at := time.Now()
 	for _, q := range queues {
 		q.updateDelay(added.plus)
 	}
 	var endedAt time.Time
-	return &NetworkFault{StartedAt: at, FullyAppliedAt: at, undo: func(ctx context.Context) (time.Time, error) {
+	return &NetworkFault{StartedAt: at, FullyAppliedAt: at, removeFault: func(ctx context.Context) (time.Time, error) {
 		if endedAt.IsZero() {
 			endedAt = time.Now()
 			for _, q := range queues {
@@ -72,7 +73,7 @@ func (c *Cluster) CheckDelaySupported() error {
 	if err := c.CheckNetworkTools(); err != nil {
 		return err
 	}
-	const probeQueueNumber = 0 // real delay queues are numbered from 1
+	const probeQueueNumber = 0 // Test with NFQUEUE number 0, which is free because real delay queues are numbered from 1.
 	q, err := c.nodes[0].openDelayQueue(probeQueueNumber, "")
 	if err != nil {
 		return err
@@ -139,7 +140,7 @@ func (c *Cluster) closeDelayQueues() {
 	c.delayMu.Lock()
 	defer c.delayMu.Unlock()
 	for _, q := range c.delayQueues {
-		_ = q.close() // the network namespaces are about to be removed anyway
+		_ = q.close() // Ignore the error, because the network namespaces are about to be removed.
 	}
 	c.delayQueues = nil
 }

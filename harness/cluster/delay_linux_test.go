@@ -141,10 +141,10 @@ func TestRealDelayAffectsExistingAndNewConnections(t *testing.T) {
 	checkRoundTripTime(t, "from a client, before", client, 0)
 
 	s := &clusterFixture{T: t, cluster: c}
-	delay := func(target Endpoint, by time.Duration) *NetworkFault {
+	delay := func(target FaultEndpoint, by time.Duration) *NetworkFault {
 		t.Helper()
 		before := time.Now()
-		fault, err := c.InjectDelay(t.Context(), []Endpoint{{NodeID: 1}}, []Endpoint{target}, by, 0)
+		fault, err := c.InjectDelay(t.Context(), []FaultEndpoint{{NodeID: 1}}, []FaultEndpoint{target}, by, 0)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -157,7 +157,7 @@ func TestRealDelayAffectsExistingAndNewConnections(t *testing.T) {
 		at, err := fault.Heal(t.Context())
 		s.checkReportedActionTime("the healing", before, at, err)
 	}
-	between := delay(Endpoint{NodeID: 2}, 60*time.Millisecond)
+	between := delay(FaultEndpoint{NodeID: 2}, 60*time.Millisecond)
 	checkRoundTripTime(t, "between nodes, 60 ms each way", peer, 120*time.Millisecond)
 	checkRoundTripTime(t, "from a client, when nodes are far apart", client, 0)
 	began := time.Now()
@@ -167,7 +167,7 @@ func TestRealDelayAffectsExistingAndNewConnections(t *testing.T) {
 	}
 	checkRoundTripTime(t, "on a new connection", fresh, 120*time.Millisecond)
 
-	extra, clients := delay(Endpoint{NodeID: 2}, 20*time.Millisecond), delay(Endpoint{AllClients: true}, 100*time.Millisecond)
+	extra, clients := delay(FaultEndpoint{NodeID: 2}, 20*time.Millisecond), delay(FaultEndpoint{AllClients: true}, 100*time.Millisecond)
 	checkRoundTripTime(t, "between nodes, 60 and 20 ms", peer, 160*time.Millisecond)
 	checkRoundTripTime(t, "from a client, 100 ms each way", client, 200*time.Millisecond)
 	// A delayed response must not wait for earlier responses to arrive. If it did, as happens when
@@ -204,7 +204,7 @@ func TestRealDelayReportsQueueFailureOnHeal(t *testing.T) {
 	c := startSidecarsOnly(t, 2)
 	startEchoServer(t, c.nodes[1], interBrokerPort)
 	peer := dialFrom(t, c.nodes[0], internalAddress(c.nodes[1]))
-	fault, err := c.InjectDelay(t.Context(), []Endpoint{{NodeID: 1}}, []Endpoint{{NodeID: 2}}, 50*time.Millisecond, 10*time.Millisecond)
+	fault, err := c.InjectDelay(t.Context(), []FaultEndpoint{{NodeID: 1}}, []FaultEndpoint{{NodeID: 2}}, 50*time.Millisecond, 10*time.Millisecond)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -21,9 +21,9 @@ import (
 // These constants size the kernel side of a delay queue. The limits are not reached as long as this
 // process keeps reading. The kernel drops and counts packets that exceed them.
 const (
-	maxQueuedPackets   = 1 << 20   // packets held at one time
-	netlinkBufferBytes = 16 << 20  // buffer for packet notifications that have not been read yet
-	headerCopyBytes    = 64        // enough to identify a TCP connection: the longest IPv4 header and two ports
+	maxQueuedPackets   = 1 << 20   // maximum number of packets that the kernel queue holds at one time
+	netlinkBufferBytes = 16 << 20  // size of the buffer for packet notifications that have not been read yet
+	headerCopyBytes    = 64        // bytes copied per packet to identify its TCP connection: the longest IPv4 header and two ports
 	maxPacketBytes     = 1<<16 - 1 // size of the largest IP packet
 )
 
@@ -42,11 +42,11 @@ type delayQueue struct {
 	node          *Node
 	match         string // chain and match at the start of the iptables rule
 	queueNumber   uint16
-	refCount      int // number of delays using the queue; guarded by Cluster.delayMu
+	refCount      int // number of injected delays that use the queue; guarded by Cluster.delayMu
 	kernelQueue   *nfqueue.Nfqueue
-	rawSocketFD   int // sends copies of outbound packets; -1 for inbound queues
+	rawSocketFD   int // raw socket that sends copies of outbound packets; -1 for inbound queues
 	releaseTimer  *timer.Alarm
-	stop          context.CancelFunc
+	stopReceiving context.CancelFunc
 	releaseLoopWG bug.WaitGroup
 
 	mu             sync.Mutex
@@ -62,7 +62,7 @@ type delayQueue struct {
 func (n *Node) openDelayQueue(number uint16, match string) (*delayQueue, error) {
 	ctx, stop := context.WithCancel(context.Background())
 	q := &delayQueue{
-		node: n, match: match, queueNumber: number, rawSocketFD: -1, stop: stop,
+		node: n, match: match, queueNumber: number, rawSocketFD: -1, stopReceiving: stop,
 		random: rand.New(rand.NewChaCha8([32]byte(randomBytes(32)))),
 	}
 	if err := q.open(ctx); err != nil {
@@ -86,7 +86,7 @@ func (q *delayQueue) open(ctx context.Context) (err error) {
 	outbound := q.match == outboundClientTrafficMatch
 	config := nfqueue.Config{
 		NfQueue: q.queueNumber, MaxQueueLen: maxQueuedPackets, Copymode: nfqueue.NfQnlCopyPacket, MaxPacketLen: headerCopyBytes,
-		Flags: nfqueue.NfQaCfgFlagGSO, // do not split GSO packets into segments
+		Flags: nfqueue.NfQaCfgFlagGSO, // Queue generic segmentation offload (GSO) packets whole instead of splitting them.
 	}
 	if outbound {
 		config.MaxPacketLen, config.Flags = maxPacketBytes, 0
@@ -106,7 +106,7 @@ func (q *delayQueue) open(ctx context.Context) (err error) {
 	if err := q.kernelQueue.Con.SetReadBuffer(netlinkBufferBytes); err != nil {
 		return err
 	}
-	return q.kernelQueue.RegisterWithErrorFunc(ctx, q.onPacket, q.onError)
+	return q.kernelQueue.RegisterWithErrorFunc(ctx, q.handleQueuedPacket, q.handleQueueError)
 }
 
 // openRawSocket opens a socket for sending complete IP packets. It sets reinjectedPacketMark on them, so
@@ -119,18 +119,18 @@ func openRawSocket() (int, error) {
 	return s, os.NewSyscallError("setsockopt", unix.SetsockoptInt(s, unix.SOL_SOCKET, unix.SO_MARK, reinjectedPacketMark))
 }
 
-// onPacket is the nfqueue callback that schedules a packet for release. It returns 0 to keep
+// handleQueuedPacket is the nfqueue callback that schedules a packet for release. It returns 0 to keep
 // receiving.
-func (q *delayQueue) onPacket(a nfqueue.Attribute) int {
+func (q *delayQueue) handleQueuedPacket(a nfqueue.Attribute) int {
 	now := time.Now()
 	if a.PacketID == nil || a.Payload == nil {
-		return q.onError(errors.New("the kernel told of a packet without its number or its header"))
+		return q.handleQueueError(errors.New("the kernel told of a packet without its number or its header"))
 	}
 	p := delayedPacket{id: *a.PacketID, flow: tcpFlowKeyOf(*a.Payload)}
 	if q.rawSocketFD >= 0 {
 		p.data = *a.Payload
 		if err := q.kernelQueue.SetVerdict(p.id, nfqueue.NfDrop); err != nil {
-			return q.onError(err)
+			return q.handleQueueError(err)
 		}
 	}
 	q.mu.Lock()
@@ -151,7 +151,7 @@ func (q *delayQueue) releaseLoop() {
 		q.mu.Unlock()
 		for i := range due {
 			if err := q.releasePacket(&due[i]); err != nil {
-				q.onError(err)
+				q.handleQueueError(err)
 			}
 		}
 	}
@@ -164,15 +164,15 @@ func (q *delayQueue) releasePacket(p *delayedPacket) error {
 	}
 	const destinationOffset = 16 // offset of the destination address in an IPv4 header
 	err := unix.Sendto(q.rawSocketFD, p.data, 0, &unix.SockaddrInet4{Addr: [4]byte(p.data[destinationOffset:])})
-	if errors.Is(err, unix.EPERM) { // an iptables rule dropped the packet: the link is partitioned
+	if errors.Is(err, unix.EPERM) { // Ignore EPERM, which means that an injected network fault dropped the packet.
 		return nil
 	}
 	return os.NewSyscallError("sendto", err)
 }
 
-// onError records the error that stops the queue and returns 1 to stop receiving. ENOBUFS is
+// handleQueueError records the error that stops the queue and returns 1 to stop receiving. ENOBUFS is
 // ignored, because the kernel counts the packets lost that way and deliveryError reports them.
-func (q *delayQueue) onError(err error) int {
+func (q *delayQueue) handleQueueError(err error) int {
 	if errors.Is(err, unix.ENOBUFS) {
 		return 0
 	}
@@ -244,7 +244,7 @@ func (q *delayQueue) close() error {
 	q.mu.Lock()
 	q.closed = true
 	q.mu.Unlock()
-	q.stop()
+	q.stopReceiving()
 	var failures []error
 	if q.kernelQueue != nil {
 		failures = append(failures, q.kernelQueue.Close())

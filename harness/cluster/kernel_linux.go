@@ -24,7 +24,7 @@ func (n *Node) runInNetNamespace(work func() error) error {
 	defer func() { _ = namespace.Close() }()
 	done := make(chan error)
 	go func() {
-		runtime.LockOSThread() // never unlocked, so that the thread exits instead of being reused in the wrong namespace
+		runtime.LockOSThread() // Never unlock the thread, so that it exits instead of being reused in the wrong namespace.
 		err := os.NewSyscallError("setns", unix.Setns(int(namespace.Fd()), unix.CLONE_NEWNET))
 		if err == nil {
 			err = bug.Catch(work)

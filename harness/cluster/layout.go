@@ -49,7 +49,7 @@ type nodeConfig struct {
 	isBroker        bool
 	isController    bool
 	rack            string
-	hostPort        int // client port on the host's loopback; 0 for a dedicated controller
+	hostPort        int // port on the host's loopback interface at which clients reach the broker; 0 for a dedicated controller
 	securedHostPort int // port of the SECURED listener on the host's loopback
 }
 

@@ -27,10 +27,10 @@ const (
 	iptablesFilterTable = "filter"
 )
 
-// An Endpoint is one side of a network fault: either a node or all clients.
-type Endpoint struct {
-	NodeID     int  // ignored if AllClients is set
-	AllClients bool // all clients on the host that use the published ports
+// A FaultEndpoint is one side of a network fault: either a node or all clients.
+type FaultEndpoint struct {
+	NodeID     int  // ID of the Kafka node; ignored if AllClients is set
+	AllClients bool // true if the endpoint is all clients instead of one Kafka node
 }
 
 // A NetworkFault is an injected partition, packet loss or delay. It lasts until Heal is called.
@@ -38,11 +38,11 @@ type NetworkFault struct {
 	StartedAt      time.Time // when the fault took effect on the first node
 	FullyAppliedAt time.Time // when the fault had taken effect on all nodes
 
-	// undo removes the network fault and returns the time at which it ended, or the zero time if
-	// the removal failed.
-	undo   func(ctx context.Context) (time.Time, error)
-	healMu sync.Mutex
-	healed bool
+	// removeFault removes the network fault and returns the time at which it ended, or the zero
+	// time if the removal failed.
+	removeFault func(ctx context.Context) (time.Time, error)
+	healMu      sync.Mutex
+	healed      bool
 }
 
 // PartitionNetwork silently drops every packet between the endpoints in a and those in b, in both
@@ -56,7 +56,7 @@ type NetworkFault struct {
 //
 // A node does not treat packets dropped by its own rules as sent. Its TCP stack therefore waits on
 // the probe timer instead of the retransmission timer, but both timers behave alike.
-func (c *Cluster) PartitionNetwork(ctx context.Context, a, b []Endpoint) (*NetworkFault, error) {
+func (c *Cluster) PartitionNetwork(ctx context.Context, a, b []FaultEndpoint) (*NetworkFault, error) {
 	rules, err := c.iptablesMatchesOnOneSide(a, b)
 	if err != nil {
 		return nil, err
@@ -66,7 +66,7 @@ func (c *Cluster) PartitionNetwork(ctx context.Context, a, b []Endpoint) (*Netwo
 
 // InjectPacketLoss drops packets between the endpoints in a and those in b with probability loss,
 // independently for each packet and direction. An empty b means all other nodes and the clients.
-func (c *Cluster) InjectPacketLoss(ctx context.Context, a, b []Endpoint, loss float64) (*NetworkFault, error) {
+func (c *Cluster) InjectPacketLoss(ctx context.Context, a, b []FaultEndpoint, loss float64) (*NetworkFault, error) {
 	if loss <= 0 || loss > 1 {
 		return nil, fmt.Errorf("a loss of %v is not a probability above 0", loss)
 	}
@@ -81,10 +81,10 @@ func (c *Cluster) InjectPacketLoss(ctx context.Context, a, b []Endpoint, loss fl
 }
 
 // endpointsExcept returns the clients and all nodes that are not in a.
-func (c *Cluster) endpointsExcept(a []Endpoint) []Endpoint {
-	rest := []Endpoint{{AllClients: true}}
+func (c *Cluster) endpointsExcept(a []FaultEndpoint) []FaultEndpoint {
+	rest := []FaultEndpoint{{AllClients: true}}
 	for _, n := range c.nodes {
-		if p := (Endpoint{NodeID: n.config.id}); !slices.Contains(a, p) {
+		if p := (FaultEndpoint{NodeID: n.config.id}); !slices.Contains(a, p) {
 			rest = append(rest, p)
 		}
 	}
@@ -102,7 +102,7 @@ func (c *Cluster) installDropRules(ctx context.Context, rules map[*Node][]string
 			matches[i] += " " + verdict
 		}
 	}
-	f := &NetworkFault{undo: func(ctx context.Context) (time.Time, error) {
+	f := &NetworkFault{removeFault: func(ctx context.Context) (time.Time, error) {
 		_, last, err := c.applyIptablesRules(ctx, iptablesFilterTable, rules, "-D")
 		if err != nil {
 			return time.Time{}, err
@@ -129,7 +129,7 @@ func (c *Cluster) CheckNetworkTools() error {
 
 // iptablesMatchesOnOneSide returns, by node, the iptables chains and matches for the packets between a and
 // b. Both directions are matched on the side that has fewer endpoints.
-func (c *Cluster) iptablesMatchesOnOneSide(a, b []Endpoint) (map[*Node][]string, error) {
+func (c *Cluster) iptablesMatchesOnOneSide(a, b []FaultEndpoint) (map[*Node][]string, error) {
 	if len(b) < len(a) {
 		a, b = b, a
 	}
@@ -142,7 +142,7 @@ func (c *Cluster) iptablesMatchesOnOneSide(a, b []Endpoint) (map[*Node][]string,
 
 // iptablesMatchesAtReceivers returns, by node, the iptables chains and matches for the packets between a and b.
 // Packets between nodes are matched at the receiver, so the sender sees them as sent.
-func (c *Cluster) iptablesMatchesAtReceivers(a, b []Endpoint) (map[*Node][]string, error) {
+func (c *Cluster) iptablesMatchesAtReceivers(a, b []FaultEndpoint) (map[*Node][]string, error) {
 	return c.buildIptablesMatches(a, b, func(add func(*Node, string), one, other *Node) {
 		add(one, fmt.Sprintf("INPUT -s %v", nodeAddress(c.layout.internalSubnet, other.ID())))
 		add(other, fmt.Sprintf("INPUT -s %v", nodeAddress(c.layout.internalSubnet, one.ID())))
@@ -152,7 +152,7 @@ func (c *Cluster) iptablesMatchesAtReceivers(a, b []Endpoint) (map[*Node][]strin
 // buildIptablesMatches calls addPair for each pair of a node in a and a node in b, and returns the
 // collected iptables matches by node. Client traffic is always matched at the Kafka node, because
 // the harness does not control the clients' end.
-func (c *Cluster) buildIptablesMatches(a, b []Endpoint, addPair func(add func(*Node, string), one, other *Node)) (map[*Node][]string, error) {
+func (c *Cluster) buildIptablesMatches(a, b []FaultEndpoint, addPair func(add func(*Node, string), one, other *Node)) (map[*Node][]string, error) {
 	matches := make(map[*Node][]string)
 	add := func(n *Node, match string) {
 		if !slices.Contains(matches[n], match) {
@@ -180,15 +180,15 @@ func (c *Cluster) buildIptablesMatches(a, b []Endpoint, addPair func(add func(*N
 
 // endpointPairs returns every pair of distinct endpoints from a and b. The AllClients endpoint is
 // always the second element of its pair.
-func endpointPairs(a, b []Endpoint) (all [][2]Endpoint) {
+func endpointPairs(a, b []FaultEndpoint) (all [][2]FaultEndpoint) {
 	for _, p := range a {
 		for _, q := range b {
 			switch {
 			case p == q:
 			case p.AllClients:
-				all = append(all, [2]Endpoint{q, p})
+				all = append(all, [2]FaultEndpoint{q, p})
 			default:
-				all = append(all, [2]Endpoint{p, q})
+				all = append(all, [2]FaultEndpoint{p, q})
 			}
 		}
 	}
@@ -196,7 +196,7 @@ func endpointPairs(a, b []Endpoint) (all [][2]Endpoint) {
 }
 
 // nodeOf returns the node that an endpoint refers to.
-func (c *Cluster) nodeOf(p Endpoint) (*Node, error) {
+func (c *Cluster) nodeOf(p FaultEndpoint) (*Node, error) {
 	if n, ok := c.Node(p.NodeID); ok {
 		return n, nil
 	}
@@ -259,7 +259,7 @@ func (f *NetworkFault) Heal(ctx context.Context) (time.Time, error) {
 	if f.healed {
 		return time.Time{}, nil
 	}
-	at, err := f.undo(ctx)
+	at, err := f.removeFault(ctx)
 	f.healed = !at.IsZero()
 	return at, err
 }

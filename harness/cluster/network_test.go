@@ -45,31 +45,31 @@ func TestDetectPortProxy(t *testing.T) {
 
 func TestIptablesMatchesBetweenEndpoints(t *testing.T) {
 	t.Parallel()
-	one, two, controller, clients := Endpoint{NodeID: 1}, Endpoint{NodeID: 2}, Endpoint{NodeID: 101}, Endpoint{AllClients: true}
+	one, two, controller, clients := FaultEndpoint{NodeID: 1}, FaultEndpoint{NodeID: 2}, FaultEndpoint{NodeID: 101}, FaultEndpoint{AllClients: true}
 	for _, c := range []struct {
 		name                   string
-		a, b                   []Endpoint
+		a, b                   []FaultEndpoint
 		wantMatchesAtReceivers map[int][]string // expected iptables matches at the receiving nodes, by node ID
-		wantMatchesOnOneSide   map[int][]string // expected iptables matches for both directions on one side, by node ID
+		wantMatchesOnOneSide   map[int][]string // expected iptables matches when one side of the fault filters both directions, by node ID
 	}{
 		{
 			"a broker from a peer",
-			[]Endpoint{one},
-			[]Endpoint{two},
+			[]FaultEndpoint{one},
+			[]FaultEndpoint{two},
 			map[int][]string{1: {"INPUT -s 10.213.2.12"}, 2: {"INPUT -s 10.213.2.11"}},
 			map[int][]string{1: {"INPUT -s 10.213.2.12", "OUTPUT -d 10.213.2.12"}},
 		},
 		{
 			"a broker from its clients, either way round",
-			[]Endpoint{clients},
-			[]Endpoint{one},
+			[]FaultEndpoint{clients},
+			[]FaultEndpoint{one},
 			map[int][]string{1: {"INPUT -i eth0", "OUTPUT -o eth0"}},
 			map[int][]string{1: {"INPUT -i eth0", "OUTPUT -o eth0"}},
 		},
 		{
 			"two brokers from the controller",
-			[]Endpoint{one, two},
-			[]Endpoint{controller},
+			[]FaultEndpoint{one, two},
+			[]FaultEndpoint{controller},
 			map[int][]string{
 				1: {"INPUT -s 10.213.2.101"}, 2: {"INPUT -s 10.213.2.101"},
 				101: {"INPUT -s 10.213.2.11", "INPUT -s 10.213.2.12"},
@@ -78,12 +78,12 @@ func TestIptablesMatchesBetweenEndpoints(t *testing.T) {
 		},
 		{
 			"what is on both sides is not cut from itself, nor twice from another",
-			[]Endpoint{one, two},
-			[]Endpoint{two, one},
+			[]FaultEndpoint{one, two},
+			[]FaultEndpoint{two, one},
 			map[int][]string{1: {"INPUT -s 10.213.2.12"}, 2: {"INPUT -s 10.213.2.11"}},
 			map[int][]string{1: {"INPUT -s 10.213.2.12", "OUTPUT -d 10.213.2.12"}, 2: {"INPUT -s 10.213.2.11", "OUTPUT -d 10.213.2.11"}},
 		},
-		{"clients from clients", []Endpoint{clients}, []Endpoint{clients}, map[int][]string{}, map[int][]string{}},
+		{"clients from clients", []FaultEndpoint{clients}, []FaultEndpoint{clients}, map[int][]string{}, map[int][]string{}},
 	} {
 		cluster := newUnstartedCluster(t)
 		byNode := func(matches map[*Node][]string, err error) map[int][]string {
@@ -103,11 +103,11 @@ func TestIptablesMatchesBetweenEndpoints(t *testing.T) {
 			t.Errorf("%s, at one end (-want +got):\n%s", c.name, diff)
 		}
 	}
-	if _, err := newUnstartedCluster(t).iptablesMatchesAtReceivers([]Endpoint{one}, []Endpoint{{NodeID: 7}}); err == nil || err.Error() != "there is no node 7" {
+	if _, err := newUnstartedCluster(t).iptablesMatchesAtReceivers([]FaultEndpoint{one}, []FaultEndpoint{{NodeID: 7}}); err == nil || err.Error() != "there is no node 7" {
 		t.Errorf("a cut from a node that is not there: %v", err)
 	}
-	want := []Endpoint{{AllClients: true}, {NodeID: 3}, {NodeID: 101}}
-	if diff := cmp.Diff(want, newUnstartedCluster(t).endpointsExcept([]Endpoint{one, two})); diff != "" {
+	want := []FaultEndpoint{{AllClients: true}, {NodeID: 3}, {NodeID: 101}}
+	if diff := cmp.Diff(want, newUnstartedCluster(t).endpointsExcept([]FaultEndpoint{one, two})); diff != "" {
 		t.Errorf("all but two brokers (-want +got):\n%s", diff)
 	}
 }

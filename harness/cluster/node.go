@@ -32,7 +32,7 @@ type Node struct {
 	process        *os.Process // the Kafka process; nil unless it is local and can be signaled
 	pid            int         // PID of the Kafka process if it is local, otherwise 0
 	sidecarPID     int         // PID of the sidecar process if it is local, otherwise 0
-	killSignalSent bool        // SIGKILL was sent, but the process may not have exited yet
+	killSignalSent bool        // true if SIGKILL was sent since the last start; the process may not have exited yet
 	cpuUsage       cpuMeter
 }
 
@@ -237,7 +237,7 @@ func findLocalProcess(pid int, container string) (*os.Process, int) {
 	if pid <= 0 {
 		return nil, 0
 	}
-	process, err := os.FindProcess(pid) // uses a pidfd where available, which is safe against PID reuse
+	process, err := os.FindProcess(pid) // FindProcess uses a pidfd where available, so later signals cannot hit a process that reuses the PID.
 	if err != nil {
 		return nil, 0
 	}

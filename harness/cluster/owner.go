@@ -10,14 +10,14 @@ import (
 // An ownerProcess identifies the process that started a cluster. It is stored in a label on all of the
 // cluster's resources, so that orphaned resources can be distinguished from those in use.
 type ownerProcess struct {
-	host           string // host name; liveness can be checked only for processes on this host
-	bootID         string // changes whenever the host reboots
+	host           string // name of the owner's host; only processes on the current host can be checked for liveness
+	bootID         string // the kernel's boot ID, which changes whenever the host reboots
 	pid            string
 	startTimeTicks string // process start time in clock ticks; guards against PID reuse
 }
 
-// currentOwner returns the identity of the current process.
-func currentOwner() (ownerProcess, error) {
+// currentOwnerProcess returns the identity of the current process.
+func currentOwnerProcess() (ownerProcess, error) {
 	host, err := os.Hostname()
 	if err != nil {
 		return ownerProcess{}, fmt.Errorf("this machine's name cannot be had: %w", err)
@@ -31,8 +31,8 @@ func (o ownerProcess) String() string {
 	return strings.Join([]string{o.host, o.bootID, o.pid, o.startTimeTicks}, " ")
 }
 
-// parseOwner parses an owner label written by owner.String.
-func parseOwner(text string) (ownerProcess, bool) {
+// parseOwnerLabel parses the value of an owner label, as written by ownerProcess.String.
+func parseOwnerLabel(text string) (ownerProcess, bool) {
 	parts := strings.Split(text, " ")
 	if len(parts) != 4 {
 		return ownerProcess{}, false
@@ -42,14 +42,14 @@ func parseOwner(text string) (ownerProcess, bool) {
 
 // hasExited reports whether the owning process is known to have exited.
 func (o ownerProcess) hasExited() bool {
-	current, err := currentOwner()
+	current, err := currentOwnerProcess()
 	if err != nil || current.host != o.host {
 		return false
 	}
 	if current.bootID != o.bootID {
 		return true
 	}
-	if current.bootID == "" { // without /proc, there is no way to check whether the process is alive
+	if current.bootID == "" { // Assume that the owner is alive, because that cannot be checked without /proc.
 		return false
 	}
 	return processStartTime(o.pid) != o.startTimeTicks

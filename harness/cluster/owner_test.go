@@ -10,7 +10,7 @@ import (
 
 func TestOwnerHasExitedOnlyForDeadProcesses(t *testing.T) {
 	t.Parallel()
-	current, err := currentOwner()
+	current, err := currentOwnerProcess()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -41,7 +41,7 @@ func TestOwnerHasExitedOnlyForDeadProcesses(t *testing.T) {
 			t.Fatal("a killed process that nobody waited for is not gone")
 		}
 	}
-	_ = child.Wait() // Wait fails because the child was killed
+	_ = child.Wait() // Reap the child and ignore the error, which only reports that it was killed.
 	if !other.hasExited() {
 		t.Error("a process that has ended is not gone")
 	}
@@ -55,7 +55,7 @@ func TestOwnerHasExitedOnlyForDeadProcesses(t *testing.T) {
 	if !previousBoot.hasExited() {
 		t.Error("a process from before the machine's last start is not gone")
 	}
-	read, ok := parseOwner(current.String())
+	read, ok := parseOwnerLabel(current.String())
 	if !ok || read != current {
 		t.Errorf("%+v is read back as %+v", current, read)
 	}

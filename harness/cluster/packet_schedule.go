@@ -77,7 +77,7 @@ func (s *packetSchedule) add(p delayedPacket) bool {
 		if h.releaseAt.After(due) {
 			return 1
 		}
-		return -1 // packets with equal release times keep their arrival order
+		return -1 // Insert after packets with the same release time, so that they keep their arrival order.
 	})
 	s.packets = slices.Insert(s.packets, at, p)
 	return at == 0

@@ -69,8 +69,8 @@ func TestPacketScheduleKeepsOrderWithinTCPConnection(t *testing.T) {
 		isFirst bool
 	}{
 		{one, 30, true},
-		{one, 20, false}, // waits for the earlier packet of the same TCP connection
-		{two, 20, true},  // belongs to another connection, so it overtakes both earlier packets
+		{one, 20, false}, // This packet must wait for the earlier packet of the same TCP connection.
+		{two, 20, true},  // This packet belongs to another connection, so it overtakes both earlier packets.
 		{two, 40, false},
 		{one, 40, false},
 		{two, 50, false},
@@ -94,7 +94,8 @@ func TestPacketScheduleKeepsOrderWithinTCPConnection(t *testing.T) {
 			t.Errorf("at %d ms packets %v go on, want %v", want.at, ids, want.ids)
 		}
 	}
-	// The first TCP connection has no queued packets left, but the second still has one.
+	// Add a packet to each TCP connection. Only the second connection still has a queued packet,
+	// due at 50 ms, so only its new packet must wait.
 	schedule.add(delayedPacket{id: 6, flow: one, releaseAt: at(45)})
 	schedule.add(delayedPacket{id: 7, flow: two, releaseAt: at(45)})
 	if due := schedule.popDuePackets(at(45)); len(due) != 1 || due[0].id != 6 {

@@ -20,9 +20,9 @@ import (
 
 // Label keys on the resources of a cluster.
 const (
-	runIDLabel  = "kafkasim.run"   // the cluster's random run ID
-	ownerLabel  = "kafkasim.owner" // the process that started the cluster
-	nodeIDLabel = "kafkasim.node"  // the Kafka node ID
+	runIDLabel  = "kafkasim.run"   // label key for the cluster's random run ID
+	ownerLabel  = "kafkasim.owner" // label key for the process that started the cluster
+	nodeIDLabel = "kafkasim.node"  // label key for the Kafka node ID
 )
 
 // detachedContext returns a context that ignores the cancellation of ctx and times out after a
@@ -115,7 +115,7 @@ func (n *Node) sidecarContainerRequest() testcontainers.ContainerRequest {
 	}
 	request.LifecycleHooks = []testcontainers.ContainerLifecycleHooks{{
 		PreCreates: []testcontainers.ContainerRequestHook{func(context.Context, testcontainers.ContainerRequest) error {
-			host.PortBindings = ports // testcontainers would bind to all interfaces and, if no port is named, publish all that the image exposes
+			host.PortBindings = ports // Override the port bindings, because testcontainers binds to all interfaces and by default publishes every exposed port.
 			return nil
 		}},
 		PostStarts: []testcontainers.ContainerHook{func(ctx context.Context, created testcontainers.Container) error {

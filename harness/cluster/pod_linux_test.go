@@ -32,7 +32,7 @@ func TestRealOnlyBrokerPortsArePublished(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.options.Image.SidecarImage = exposing.ID
-	for i, want := range map[int]string{1: "[9092/tcp 127.0.0.1]", 3: "[]"} { // node index 1 is a broker, and index 3 is a dedicated controller
+	for i, want := range map[int]string{1: "[9092/tcp 127.0.0.1]", 3: "[]"} { // Expect a published port for the broker at index 1, and none for the controller at index 3.
 		n := &Node{cluster: c, config: &c.layout.nodes[i]}
 		c.nodes = append(c.nodes, n)
 		if err := n.startSidecar(t.Context()); err != nil {

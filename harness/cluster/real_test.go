@@ -23,7 +23,7 @@ func realKafkaOptions(t *testing.T) Options {
 		t.Fatal(err)
 	}
 	t.Cleanup(release)
-	return Options{Engine: e, Image: found, ProgressLog: testLogWriter{t}}
+	return Options{ContainerEngine: e, Image: found, ProgressLog: testLogWriter{t}}
 }
 
 // testLogWriter is an io.Writer that writes to a test's log.
@@ -155,7 +155,7 @@ func (s *clusterFixture) probePort(from, to *Node, port int) string {
 		return "open"
 	case strings.Contains(text, "refused"):
 		return "refused"
-	case strings.HasSuffix(text, "124"): // exit status of timeout(1) when the time limit is reached
+	case strings.HasSuffix(text, "124"): // The timeout(1) command exits with status 124 when the time limit is reached.
 		return "silence"
 	}
 	return text

@@ -99,7 +99,7 @@ func readInterfaceBytes(pid int, u *ResourceUsage) error {
 		in, errIn := strconv.ParseInt(fields[received], 10, 64)
 		out, errOut := strconv.ParseInt(fields[sent], 10, 64)
 		if err := errors.Join(errIn, errOut); err != nil {
-			continue // skip the header lines
+			continue // Skip lines without numeric counters, such as the table header.
 		}
 		switch name {
 		case clientInterface:
@@ -114,7 +114,7 @@ func readInterfaceBytes(pid int, u *ResourceUsage) error {
 // readProcessCPU returns the CPU time of the Kafka process from fields 14 and 15 of /proc/PID/stat.
 // They count ticks of 10 ms on every Linux that Go supports.
 func (n *Node) readProcessCPU() (cpu time.Duration, err error) {
-	if n.process == nil || n.process.Signal(syscall.Signal(0)) != nil { // once Kafka has exited, its PID may belong to another process
+	if n.process == nil || n.process.Signal(syscall.Signal(0)) != nil { // Check that Kafka is still running, because after its exit the PID may belong to another process.
 		return 0, errProcessGone
 	}
 	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", n.pid))
@@ -122,7 +122,7 @@ func (n *Node) readProcessCPU() (cpu time.Duration, err error) {
 		return 0, err
 	}
 	fields := strings.Fields(string(stat[bytes.LastIndexByte(stat, ')')+1:]))
-	const user, system = 11, 12 // field indexes after the command name
+	const user, system = 11, 12 // indexes of the user and system CPU time among the fields after the command name
 	if len(fields) <= system {
 		return 0, errProcessGone
 	}
@@ -131,11 +131,11 @@ func (n *Node) readProcessCPU() (cpu time.Duration, err error) {
 	return time.Duration(userTicks+systemTicks) * 10 * time.Millisecond, errors.Join(errUser, errSystem)
 }
 
-// engineStats holds the fields of the engine's container stats response that this package uses.
-type engineStats struct {
+// containerStatsResponse holds the fields of the engine's container stats response that this package uses.
+type containerStatsResponse struct {
 	CPU struct {
 		Usage struct {
-			Total int64 `json:"total_usage"` // in nanoseconds
+			Total int64 `json:"total_usage"` // cumulative CPU time of the container, in nanoseconds
 		} `json:"cpu_usage"`
 	} `json:"cpu_stats"`
 	Networks map[string]struct {
@@ -147,9 +147,9 @@ type engineStats struct {
 // usageFromEngine queries the container engine for the usage of both containers of the pod.
 func (n *Node) usageFromEngine(ctx context.Context) (ResourceUsage, error) {
 	u := ResourceUsage{At: time.Now()}
-	var pod, kafka *engineStats
+	var pod, kafka *containerStatsResponse
 	var podErr, kafkaErr error
-	var wg bug.WaitGroup // query concurrently, as each response can take half a second
+	var wg bug.WaitGroup // Query both containers concurrently, because each response can take half a second.
 	wg.Go(func() { pod, podErr = n.containerStats(ctx, n.sidecar) })
 	wg.Go(func() { kafka, kafkaErr = n.containerStats(ctx, n.kafkaContainer) })
 	wg.Wait()
@@ -165,7 +165,7 @@ func (n *Node) usageFromEngine(ctx context.Context) (ResourceUsage, error) {
 
 // containerStats returns the engine's statistics for one container. All values are 0 if the
 // container has stopped.
-func (n *Node) containerStats(ctx context.Context, target testcontainers.Container) (*engineStats, error) {
+func (n *Node) containerStats(ctx context.Context, target testcontainers.Container) (*containerStatsResponse, error) {
 	response, err := n.dockerClient().ContainerStats(ctx, target.GetContainerID(), client.ContainerStatsOptions{})
 	if err != nil {
 		return nil, fmt.Errorf("the engine does not say what %s uses: %w", n, engine.ExplainError(err))
@@ -174,7 +174,7 @@ func (n *Node) containerStats(ctx context.Context, target testcontainers.Contain
 	if err := errors.Join(err, response.Body.Close()); err != nil {
 		return nil, fmt.Errorf("the engine does not say what %s uses: %w", n, engine.ExplainError(err))
 	}
-	var stats engineStats
+	var stats containerStatsResponse
 	if err := json.Unmarshal(text, &stats); err != nil {
 		return nil, fmt.Errorf("the engine does not say what %s uses: %w", n, err)
 	}

@@ -63,9 +63,9 @@ func (f *clusterFetcher) fetchBrokerConfigs(ctx context.Context) error {
 	for i := range f.cluster.Brokers {
 		ids = append(ids, f.cluster.Brokers[i].ID)
 	}
-	resp, firstErr := f.admin.DescribeBrokerConfigs(ctx, ids...) // the response may hold some brokers' configs despite the error
+	resp, firstErr := f.admin.DescribeBrokerConfigs(ctx, ids...) // Continue after an error, because the response may still hold the configs of some brokers.
 	if ctx.Err() != nil {
-		return timeoutOrCancelError(ctx, f.cluster.Address)
+		return timeoutOrCancelError(ctx, f.cluster.BootstrapAddress)
 	}
 	var unanswered []int32
 	for i := range f.cluster.Brokers {
@@ -75,7 +75,7 @@ func (f *clusterFetcher) fetchBrokerConfigs(ctx context.Context) error {
 			b.SettingsUnknown, unanswered, firstErr = true, append(unanswered, b.ID), cmp.Or(firstErr, err)
 			continue
 		}
-		b.Settings = settingsFromSources(r.Configs, kmsg.ConfigSourceDynamicBrokerConfig, kmsg.ConfigSourceDynamicDefaultBrokerConfig, kmsg.ConfigSourceStaticBrokerConfig)
+		b.Settings = filterByConfigSource(r.Configs, kmsg.ConfigSourceDynamicBrokerConfig, kmsg.ConfigSourceDynamicDefaultBrokerConfig, kmsg.ConfigSourceStaticBrokerConfig)
 	}
 	if len(unanswered) > 0 {
 		f.recordUnavailable("the settings of brokers "+formatIDs(unanswered), firstErr)
@@ -97,19 +97,20 @@ func (f *clusterFetcher) fetchTopicConfigs(ctx context.Context) error {
 		t := &f.cluster.Topics[i]
 		r, err := resp.On(t.Name, nil)
 		if err != nil {
-			continue // the topic is internal or has been deleted
+			continue // Skip a topic that is missing from the response: it is internal or has been deleted.
 		}
 		if r.Err != nil {
 			f.recordUnavailable("the settings of topic "+t.Name, r.Err)
 			continue
 		}
-		t.Settings = settingsFromSources(r.Configs, kmsg.ConfigSourceDynamicTopicConfig)
+		t.Settings = filterByConfigSource(r.Configs, kmsg.ConfigSourceDynamicTopicConfig)
 	}
 	return nil
 }
 
-// settingsFromSources returns the configs whose value comes from one of the given sources.
-func settingsFromSources(all []kadm.Config, sources ...kmsg.ConfigSource) (settings []Setting) {
+// filterByConfigSource returns the configs whose Kafka config source, such as a static broker
+// config or a dynamic topic config, is in sources.
+func filterByConfigSource(all []kadm.Config, sources ...kmsg.ConfigSource) (settings []Setting) {
 	for _, c := range all {
 		if slices.Contains(sources, c.Source) {
 			settings = append(settings, Setting{Name: c.Key, Value: c.MaybeValue(), Sensitive: c.Sensitive || c.Value == nil})
@@ -173,7 +174,7 @@ func (f *clusterFetcher) fetchLogSizes(ctx context.Context) error {
 	}
 	for i := range f.cluster.Topics {
 		t := &f.cluster.Topics[i]
-		for _, dirs := range resp { // map order does not matter, because only the maximum size is kept
+		for _, dirs := range resp { // Visit the brokers in any order, because only the largest replica size is kept.
 			for p := range t.Partitions {
 				if d, found := dirs.LookupPartition(t.Name, int32(p)); found {
 					t.Partitions[p].SizeBytes = max(t.Partitions[p].SizeBytes, d.Size)
@@ -208,7 +209,7 @@ func (f *clusterFetcher) fetchClassicGroups(ctx context.Context) error {
 		g := &f.cluster.Groups[i]
 		d, found := resp[g.Name]
 		if !found || d.Err != nil {
-			continue // may be a KIP-848 group; fetchConsumerProtocolGroups retries it
+			continue // Skip the group for now. It may use KIP-848, so fetchConsumerProtocolGroups tries it again.
 		}
 		g.State, g.Assignor = d.State, d.Protocol
 		for _, m := range d.Members {
@@ -231,9 +232,9 @@ func (f *clusterFetcher) fetchConsumerProtocolGroups(ctx context.Context) error 
 		resp, err := f.admin.DescribeConsumerGroups(ctx, g.Name)
 		if err != nil {
 			if ctx.Err() != nil {
-				return timeoutOrCancelError(ctx, f.cluster.Address)
+				return timeoutOrCancelError(ctx, f.cluster.BootstrapAddress)
 			}
-			continue // the brokers do not support KIP-848
+			continue // Skip the group, because the brokers may not support the KIP-848 describe request.
 		}
 		d, found := resp[g.Name]
 		if !found || d.Err != nil {
@@ -271,7 +272,7 @@ func (f *clusterFetcher) fetchGroupLag(ctx context.Context) error {
 				continue
 			}
 			g.Topics = append(g.Topics, o.Topic)
-			g.Lag = append(g.Lag, PartitionLag{Topic: o.Topic, Partition: o.Partition, LagRecords: max(0, end-o.At)})
+			g.PartitionLags = append(g.PartitionLags, PartitionLag{Topic: o.Topic, Partition: o.Partition, LagRecords: max(0, end-o.At)})
 		}
 		slices.Sort(g.Topics)
 		g.Topics = slices.Compact(g.Topics)

@@ -13,9 +13,9 @@ import (
 
 // A Cluster describes a running Kafka cluster.
 type Cluster struct {
-	Address   string    // bootstrap address passed to Fetch
-	FetchedAt time.Time // when the cluster was queried
-	ID        string    // cluster ID; "" if there is none
+	BootstrapAddress string    // bootstrap address passed to Fetch
+	FetchedAt        time.Time // when the cluster was queried
+	ID               string    // cluster ID; "" if there is none
 
 	// SoftwareVersion is the Kafka release that the brokers appear to run, such as "v4.3" or "at
 	// least v4.4". It is guessed from the API versions that they support, and is "" if no guess was
@@ -28,17 +28,17 @@ type Cluster struct {
 	// is off and Unknown if the cluster did not report it.
 	ELRVersion int16
 
-	Brokers        []Broker // sorted by ID
+	Brokers        []Broker // the live brokers, sorted by ID
 	QuorumVoterIDs []int32  // node IDs of the controller quorum; nil if unknown
-	Topics         []Topic  // sorted by name
-	Groups         []Group  // sorted by name
+	Topics         []Topic  // the cluster's topics, including internal ones, sorted by name
+	Groups         []Group  // the cluster's consumer groups, sorted by name
 
 	OffsetSampleInterval time.Duration // time between the two readings of the log end offsets; 0 if read once
 	FetchProblems        []string      // one message per detail that could not be fetched, with the reason
 
-	MetricHistory   *monitor.History // metrics from Prometheus; nil if it was not queried
-	HistoryWarnings []string         // warnings that the Prometheus metrics are incomplete
-	HistoryFile     string           // path of the metric history CSV file, relative to the scenario file
+	MetricHistory         *monitor.History // metrics from Prometheus; nil if it was not queried
+	MetricHistoryWarnings []string         // warnings that the Prometheus metrics are incomplete
+	MetricHistoryCSVPath  string           // path of the metric history CSV file, relative to the scenario file
 }
 
 // Unknown is the value of a number that the cluster did not report.
@@ -47,15 +47,15 @@ const Unknown = -1
 // A Broker describes one broker and its non-default settings.
 type Broker struct {
 	ID              int32
-	Rack            string // "" if the broker has no rack
+	Rack            string // the broker's rack (broker.rack), or "" if it has none
 	Settings        []Setting
-	SettingsUnknown bool // the broker's settings could not be read
+	SettingsUnknown bool // true if the broker's settings could not be read
 }
 
 // A Setting is a Kafka configuration property and its value.
 type Setting struct {
 	Name, Value string
-	Sensitive   bool // the value is secret, so the broker does not return it
+	Sensitive   bool // true if the value is secret, in which case the broker does not return it
 }
 
 // A Topic describes one topic and its topic-level config overrides.
@@ -69,7 +69,7 @@ type Topic struct {
 // A Partition describes one partition of a topic. Offsets and sizes that the cluster did not report
 // are Unknown.
 type Partition struct {
-	Replicas               []int32 // broker IDs in assignment order
+	Replicas               []int32 // IDs of the brokers that host a replica, in assignment order
 	StartOffset, EndOffset int64   // log start and end offsets
 	SecondEndOffset        int64   // log end offset read again later to measure traffic; Unknown if read once
 	SizeBytes              int64   // size of the leader's log
@@ -78,12 +78,12 @@ type Partition struct {
 // A Group describes a consumer group.
 type Group struct {
 	Name                 string
-	UsesConsumerProtocol bool   // the group uses the consumer protocol (KIP-848)
+	UsesConsumerProtocol bool   // true if the group uses the consumer rebalance protocol (KIP-848)
 	Assignor             string // partition assignor, such as "range"
 	State                string
 	Members              []Member
 	Topics               []string       // subscribed topics and topics with committed offsets, sorted
-	Lag                  []PartitionLag // sorted by topic and partition
+	PartitionLags        []PartitionLag // the group's lag in each partition, sorted by topic and partition
 }
 
 // A Member describes one member of a consumer group.

@@ -44,7 +44,7 @@ func Fetch(ctx context.Context, address string, credentials login.Login, sampleI
 	defer client.Close()
 	f := &clusterFetcher{
 		client: client, admin: kadm.NewClient(client), credentials: credentials, brokerAddresses: map[int32]string{},
-		cluster: &Cluster{Address: address, FetchedAt: time.Now(), ELRVersion: Unknown},
+		cluster: &Cluster{BootstrapAddress: address, FetchedAt: time.Now(), ELRVersion: Unknown},
 	}
 	if err := f.fetchMetadata(ctx); err != nil {
 		return nil, err
@@ -72,7 +72,7 @@ func Fetch(ctx context.Context, address string, credentials login.Login, sampleI
 func checkReachable(ctx context.Context, address string, credentials login.Login) error {
 	conn, err := credentials.Dial(ctx, "tcp", address)
 	if err == nil {
-		_ = conn.Close() // the broker may have closed the connection already
+		_ = conn.Close() // Ignore a close error, because the broker may have closed the connection already.
 		return nil
 	}
 	if ctx.Err() != nil {
@@ -108,7 +108,7 @@ type clusterFetcher struct {
 	admin                 *kadm.Client
 	credentials           login.Login
 	cluster               *Cluster
-	brokerAddresses       map[int32]string // HOST:PORT by broker ID
+	brokerAddresses       map[int32]string // HOST:PORT address of each broker, keyed by broker ID
 	endOffsetsFirstReadAt time.Time        // when the log end offsets were first requested
 	// clusterAccessDenied is set if ACLs do not allow the user to describe the cluster. In that
 	// case topics and groups may be hidden too, because brokers silently omit unauthorized ones
@@ -150,7 +150,7 @@ func (f *clusterFetcher) fetchMetadata(ctx context.Context) error {
 		c.Topics = append(c.Topics, topic)
 	}
 	if len(c.Brokers) == 0 {
-		return fmt.Errorf("%s names no brokers", c.Address)
+		return fmt.Errorf("%s names no brokers", c.BootstrapAddress)
 	}
 	return f.fetchVersions(ctx)
 }
@@ -159,17 +159,17 @@ func (f *clusterFetcher) fetchMetadata(ctx context.Context) error {
 // broker, or it requires different credentials.
 func (f *clusterFetcher) explainFirstRequestError(ctx context.Context, err error) error {
 	if ctx.Err() != nil {
-		return timeoutOrCancelError(ctx, f.cluster.Address)
+		return timeoutOrCancelError(ctx, f.cluster.BootstrapAddress)
 	}
 	var netErr net.Error
 	if errors.As(err, &netErr) && netErr.Timeout() || errors.Is(err, context.DeadlineExceeded) {
-		return fmt.Errorf("what listens at %s did not answer a request of Kafka's within %v: is it a broker?", f.cluster.Address, brokerTimeout)
+		return fmt.Errorf("what listens at %s did not answer a request of Kafka's within %v: is it a broker?", f.cluster.BootstrapAddress, brokerTimeout)
 	}
 	if why := login.ExplainAuthError(err); why != "" {
-		return fmt.Errorf("what answers at %s %s", f.cluster.Address, why)
+		return fmt.Errorf("what answers at %s %s", f.cluster.BootstrapAddress, why)
 	}
 	return fmt.Errorf("what answers at %s does not speak Kafka's protocol, or wants another security.protocol than %s, which --command-config FILE says as for Kafka's own tools (%w)",
-		f.cluster.Address, f.credentials.SecurityProtocol(), err)
+		f.cluster.BootstrapAddress, f.credentials.SecurityProtocol(), err)
 }
 
 // fetchVersions reads each broker's API versions and finalized feature levels.
@@ -192,7 +192,7 @@ func (f *clusterFetcher) fetchVersions(ctx context.Context) error {
 		if raw == nil || raw.FinalizedFeaturesEpoch < 0 {
 			continue
 		}
-		c.ELRVersion = 0 // ELR is off unless listed: brokers omit features at level 0
+		c.ELRVersion = 0 // Assume that ELR is off unless it is listed, because brokers omit features at level 0.
 		for _, feature := range raw.FinalizedFeatures {
 			switch feature.Name {
 			case "metadata.version":
@@ -209,7 +209,7 @@ func (f *clusterFetcher) fetchVersions(ctx context.Context) error {
 // respond, typically because its advertised address is meant for another network.
 func (f *clusterFetcher) unreachableBrokerError(ctx context.Context, id int32, err error) error {
 	if ctx.Err() != nil {
-		return timeoutOrCancelError(ctx, f.cluster.Address)
+		return timeoutOrCancelError(ctx, f.cluster.BootstrapAddress)
 	}
 	return fmt.Errorf("the cluster says that broker %d is at %s, where it does not answer from here: %w", id, f.brokerAddresses[id], err)
 }
@@ -218,7 +218,7 @@ func (f *clusterFetcher) unreachableBrokerError(ctx context.Context, id int32, e
 // It returns an error only if ctx is done.
 func (f *clusterFetcher) handleRequestError(ctx context.Context, what string, err error) error {
 	if ctx.Err() != nil {
-		return timeoutOrCancelError(ctx, f.cluster.Address)
+		return timeoutOrCancelError(ctx, f.cluster.BootstrapAddress)
 	}
 	f.recordUnavailable(what, err)
 	return nil
@@ -243,7 +243,7 @@ func (f *clusterFetcher) recordUnavailable(what string, err error) {
 func (f *clusterFetcher) resampleEndOffsets(ctx context.Context, sampleInterval time.Duration) error {
 	select {
 	case <-ctx.Done():
-		return timeoutOrCancelError(ctx, f.cluster.Address)
+		return timeoutOrCancelError(ctx, f.cluster.BootstrapAddress)
 	case <-time.After(sampleInterval - time.Since(f.endOffsetsFirstReadAt)):
 	}
 	elapsed := time.Since(f.endOffsetsFirstReadAt)

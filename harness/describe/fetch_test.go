@@ -80,7 +80,7 @@ func TestFetchDescribesTopicsAndGroups(t *testing.T) {
 		t.Errorf("the group is %+v", g)
 	}
 	totalLag := int64(0)
-	for _, l := range g.Lag {
+	for _, l := range g.PartitionLags {
 		totalLag += l.LagRecords
 	}
 	if totalLag != 5 {
@@ -193,7 +193,7 @@ func TestFetchExplainsConnectionErrors(t *testing.T) {
 		t.Fatal(err)
 	}
 	web := startTCPServer(t, func(conn net.Conn) { _, _ = conn.Write([]byte("HTTP/1.1 400 Bad Request\r\n\r\n")) })
-	closing := startTCPServer(t, func(conn net.Conn) { _ = conn.Close() }) // closes at once, as a TLS listener does for a plaintext client
+	closing := startTCPServer(t, func(conn net.Conn) { _ = conn.Close() }) // This server closes each connection at once, as a TLS listener does for a plaintext client.
 	silent := startTCPServer(t, func(conn net.Conn) { _, _ = io.Copy(io.Discard, conn) })
 	for _, c := range []struct{ name, address, want string }{
 		{"nobody listens", closed, "no broker answers at " + closed + ": the connection is refused"},

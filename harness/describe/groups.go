@@ -113,18 +113,18 @@ func rebalanceProtocolOf(g *Group) (protocol, remark string) {
 // describeLag describes a group's lag in words. It returns "" if the group has no committed
 // offsets.
 func describeLag(g *Group) string {
-	if len(g.Lag) == 0 {
+	if len(g.PartitionLags) == 0 {
 		return ""
 	}
-	total, largest := int64(0), g.Lag[0]
-	for _, l := range g.Lag {
+	total, largest := int64(0), g.PartitionLags[0]
+	for _, l := range g.PartitionLags {
 		total += l.LagRecords
 		if l.LagRecords > largest.LagRecords {
 			largest = l
 		}
 	}
 	text := fmt.Sprintf("its commits are %d records behind", total)
-	if total > 0 && len(g.Lag) > 1 {
+	if total > 0 && len(g.PartitionLags) > 1 {
 		text += fmt.Sprintf(", %d of them in %s-%d", largest.LagRecords, largest.Topic, largest.Partition)
 	}
 	return text

@@ -35,7 +35,7 @@ func (c *Cluster) FetchHistory(ctx context.Context, p *monitor.Prometheus, label
 	if err != nil {
 		return err
 	}
-	c.MetricHistory, c.FetchProblems, c.HistoryWarnings = history, append(c.FetchProblems, history.MissingData...), history.Warnings
+	c.MetricHistory, c.FetchProblems, c.MetricHistoryWarnings = history, append(c.FetchProblems, history.MissingMetricDescriptions...), history.Warnings
 	return nil
 }
 
@@ -52,7 +52,7 @@ func (c *Cluster) HistoryCSV() []byte {
 	add("lag", "consumergroup", c.MetricHistory.LagPerStep())
 	add("members", "consumergroup", c.MetricHistory.MemberCountByGroup)
 	var out bytes.Buffer
-	w := csv.NewWriter(&out) // writes to a bytes.Buffer cannot fail
+	w := csv.NewWriter(&out) // Write errors are ignored below, because writing to a bytes.Buffer cannot fail.
 	_ = w.Write(header)
 	for i := range c.MetricHistory.Len() {
 		row := []string{c.MetricHistory.Start.Add(time.Duration(i) * c.MetricHistory.Step).UTC().Format(time.RFC3339)}
@@ -81,8 +81,9 @@ func meanIgnoringNaN(values []float64) (m float64, known bool) {
 	return m / float64(max(1, n)), n > 0
 }
 
-// rateLineFromHistory returns the YAML rate line for a topic, based on Prometheus data. hasHistory is
-// false if there is no data for the topic, and rate is "" if there is no data or no traffic.
+// rateLineFromHistory returns the YAML line that sets a topic's produce rate, based on Prometheus
+// data. The line is "" if the topic had no traffic. If Prometheus has no data for the topic, the
+// line is "" and hasHistory is false.
 func (w *scenarioWriter) rateLineFromHistory(t *Topic) (rate string, hasHistory bool) {
 	if w.cluster.MetricHistory == nil {
 		return "", false
@@ -94,7 +95,7 @@ func (w *scenarioWriter) rateLineFromHistory(t *Topic) (rate string, hasHistory 
 	case average <= 0:
 		return "", true
 	case slices.Contains(w.busiestTopics(), t.Name):
-		return fmt.Sprintf("rate: {shape: trace, file: %q, column: 'topic=%q'}  # %s on average", w.cluster.HistoryFile, t.Name, formatRate(average)), true
+		return fmt.Sprintf("rate: {shape: trace, file: %q, column: 'topic=%q'}  # %s on average", w.cluster.MetricHistoryCSVPath, t.Name, formatRate(average)), true
 	default:
 		return "rate: " + formatRate(average) + "         # on average", true
 	}
@@ -129,7 +130,7 @@ func (w *scenarioWriter) processingTimeYAMLLine(g *Group, topics []string) strin
 		return guess + "; its lag never fell for long enough to tell"
 	}
 	return fmt.Sprintf("processing: {time: %s, distribution: exponential}  # from %s in which its lag fell: %s to %s",
-		formatDuration(estimate.Median), formatDuration(estimate.ObservedFor), formatDuration(estimate.P5), formatDuration(estimate.P95))
+		formatDuration(estimate.Median), formatDuration(estimate.FallingLagDuration), formatDuration(estimate.P5), formatDuration(estimate.P95))
 }
 
 // formatDuration formats a duration with three significant digits in scenario syntax.

@@ -27,13 +27,13 @@ func (s *securedCluster) checkLogins() {
 		wantTopicCount        int
 		wantFetchProblem      string
 	}{
-		{"PLAIN", s.clientProperties("PLAIN", "admin", password), "", 6, ""},
-		{"SCRAM-SHA-256", s.clientProperties("SCRAM-SHA-256", "admin", password), "", 6, ""},
-		{"SCRAM-SHA-512", s.clientProperties("SCRAM-SHA-512", "admin", password), "", 6, ""},
+		{"PLAIN", s.clientProperties("PLAIN", "admin", testUserPassword), "", 6, ""},
+		{"SCRAM-SHA-256", s.clientProperties("SCRAM-SHA-256", "admin", testUserPassword), "", 6, ""},
+		{"SCRAM-SHA-512", s.clientProperties("SCRAM-SHA-512", "admin", testUserPassword), "", 6, ""},
 		{"OAUTHBEARER with claims", s.tlsProperties + bearer + "unsecuredLoginStringClaim_sub=admin;", "", 6, ""},
 		{"OAUTHBEARER with an endpoint", s.tlsProperties + bearer + "clientId=kafkasim clientSecret=hunter2;\nsasl.oauthbearer.token.endpoint.url=" + endpoint.URL, "", 6, ""},
-		{"one topic alone", s.clientProperties("SCRAM-SHA-512", "viewer", password), "", 1, "the settings of brokers 1, 2, 3: no ACL lets this user describe the cluster"},
-		{"all but a topic", s.clientProperties("SCRAM-SHA-512", "keeper", password), "", 1, "the topics audit, clicks, invoices, parcels, payments: no ACL lets this user describe them"},
+		{"one topic alone", s.clientProperties("SCRAM-SHA-512", "viewer", testUserPassword), "", 1, "the settings of brokers 1, 2, 3: no ACL lets this user describe the cluster"},
+		{"all but a topic", s.clientProperties("SCRAM-SHA-512", "keeper", testUserPassword), "", 1, "the topics audit, clicks, invoices, parcels, payments: no ACL lets this user describe them"},
 		{"a wrong password", s.clientProperties("SCRAM-SHA-512", "viewer", "hunter3"), "refuses the login", 0, ""},
 		{"no login", strings.Replace(s.tlsProperties, "SASL_SSL", "SSL", 1), "wants another security.protocol than SSL", 0, ""},
 		{"no TLS", "", "wants another security.protocol than PLAINTEXT", 0, ""},
@@ -60,8 +60,8 @@ func (s *securedCluster) checkLogins() {
 			if len(found.userTopics()) != c.wantTopicCount || len(found.Brokers) != 3 || strings.Contains(string(text), "hunter2") {
 				t.Errorf("%d brokers, topics %v in\n%s", len(found.Brokers), found.userTopics(), text)
 			}
-			if wantFetchProblem := strings.Join(found.FetchProblems, "\n"); (wantFetchProblem == "") != (c.wantFetchProblem == "") || !strings.Contains(wantFetchProblem, c.wantFetchProblem) {
-				t.Errorf("unknown: %s", wantFetchProblem)
+			if gotFetchProblem := strings.Join(found.FetchProblems, "\n"); (gotFetchProblem == "") != (c.wantFetchProblem == "") || !strings.Contains(gotFetchProblem, c.wantFetchProblem) {
+				t.Errorf("unknown: %s", gotFetchProblem)
 			}
 		})
 	}

@@ -30,7 +30,7 @@ func (c *Cluster) ScenarioYAML() ([]byte, error) {
 	measured := func(string) ([]byte, error) { return c.HistoryCSV(), nil }
 	if _, problems := parse.Scenario("found", filled, parse.Options{ReadFile: measured}); len(problems) > 0 {
 		p := problems[0]
-		return nil, fmt.Errorf("what was found at %s cannot be written as a scenario: %s", c.Address, p.Message)
+		return nil, fmt.Errorf("what was found at %s cannot be written as a scenario: %s", c.BootstrapAddress, p.Message)
 	}
 	return w.out.Bytes(), nil
 }
@@ -39,7 +39,7 @@ func (c *Cluster) ScenarioYAML() ([]byte, error) {
 type scenarioWriter struct {
 	cluster        *Cluster
 	out            bytes.Buffer
-	brokerIDs      []int32 // brokers that are live or host a replica, ascending
+	brokerIDs      []int32 // IDs of the brokers that are live or host a replica, in ascending order
 	usedGroupNames map[string]bool
 }
 
@@ -74,17 +74,17 @@ func (w *scenarioWriter) writeHeader() {
 	if c.ID != "" {
 		idText = ", id " + sanitizeLine(c.ID) + ","
 	}
-	w.writeLine("# The Kafka cluster at %s%s as it was on %s.", c.Address, idText, c.FetchedAt.UTC().Format("2006-01-02 at 15:04 UTC"))
+	w.writeLine("# The Kafka cluster at %s%s as it was on %s.", c.BootstrapAddress, idText, c.FetchedAt.UTC().Format("2006-01-02 at 15:04 UTC"))
 	w.writeLine("# No cluster tells everything: check what is marked as a guess, and fill in what is")
 	w.writeLine("# marked to be filled in; then `kafkasim run` predicts what it would do.")
 	for _, text := range c.FetchProblems {
 		w.writeLine("# Unknown: %s.", sanitizeLine(text))
 	}
-	for _, text := range c.HistoryWarnings {
+	for _, text := range c.MetricHistoryWarnings {
 		w.writeLine("# Warning: %s.", sanitizeLine(text))
 	}
 	w.writeLine("scenario: found")
-	w.writeLine("description: The cluster at %s.", c.Address)
+	w.writeLine("description: The cluster at %s.", c.BootstrapAddress)
 	if c.MetricHistory != nil {
 		w.writeLine("duration: %s          # as Prometheus was asked for", formatDuration(c.MetricHistory.Duration()))
 	} else {
@@ -219,7 +219,7 @@ func (w *scenarioWriter) sanitizeName(kind, name string) string {
 	if legal == "" || legal == "." || legal == ".." {
 		legal = "_" + legal
 	}
-	if kind == "group" { // only groups need unique names: brokers share racks
+	if kind == "group" { // Make group names unique. Rack names may repeat, because brokers share racks.
 		if w.usedGroupNames == nil {
 			w.usedGroupNames = map[string]bool{}
 		}

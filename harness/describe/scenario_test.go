@@ -33,13 +33,13 @@ func roundRobinTopic(name string, n, rf int, ids ...int32) Topic {
 // typicalCluster returns an ordinary cluster for which every detail is known.
 func typicalCluster() *Cluster {
 	c := &Cluster{
-		Address: "kafka.example:9092", FetchedAt: time.Date(2026, 11, 21, 12, 30, 0, 0, time.UTC), ID: "abc",
+		BootstrapAddress: "kafka.example:9092", FetchedAt: time.Date(2026, 11, 21, 12, 30, 0, 0, time.UTC), ID: "abc",
 		SoftwareVersion: "v4.3", MetadataVersion: 30, ELRVersion: 1,
 		Brokers: []Broker{{ID: 1}, {ID: 2}, {ID: 3}}, QuorumVoterIDs: []int32{101},
 		Topics: []Topic{roundRobinTopic("events", 3, 3, 1, 2, 3)},
 		Groups: []Group{{
 			Name: "billing", Assignor: "range", State: "Stable", Members: []Member{{ClientID: "app-1"}, {ClientID: "app-2"}},
-			Topics: []string{"events"}, Lag: []PartitionLag{{"events", 0, 0}, {"events", 1, 12}, {"events", 2, 3}},
+			Topics: []string{"events"}, PartitionLags: []PartitionLag{{"events", 0, 0}, {"events", 1, 12}, {"events", 2, 3}},
 		}},
 		OffsetSampleInterval: 10 * time.Second,
 	}
@@ -71,7 +71,7 @@ func unusualCluster() *Cluster {
 	offsets := roundRobinTopic("__consumer_offsets", 5, 1, 7, 12)
 	offsets.Internal = true
 	return &Cluster{
-		Address: "10.0.0.1:9092", FetchedAt: time.Date(2026, 11, 21, 12, 30, 0, 0, time.UTC),
+		BootstrapAddress: "10.0.0.1:9092", FetchedAt: time.Date(2026, 11, 21, 12, 30, 0, 0, time.UTC),
 		SoftwareVersion: "at least v4.4", MetadataVersion: 31, ELRVersion: Unknown,
 		Brokers: []Broker{
 			{ID: 7, Rack: "zone a", Settings: settings("4")}, {ID: 12, Settings: settings("4")}, {ID: 1001, Rack: "b", Settings: settings("8")},
@@ -80,7 +80,7 @@ func unusualCluster() *Cluster {
 		Groups: []Group{
 			{Name: "a b", Assignor: "roundrobin", State: "PreparingRebalance", Members: []Member{{ClientID: "kgo", IsStatic: true}}, Topics: []string{"1.of-many"}},
 			{Name: "a_b", UsesConsumerProtocol: true, Assignor: "uniform", State: "Stable", Members: []Member{{}}, Topics: []string{"1.of-many", "moving"}},
-			{Name: "left\nlong ago", State: "Empty", Topics: []string{"moving"}, Lag: []PartitionLag{{"moving", 0, 77}}},
+			{Name: "left\nlong ago", State: "Empty", Topics: []string{"moving"}, PartitionLags: []PartitionLag{{"moving", 0, 77}}},
 			{Name: "elsewhere", State: "Stable", Assignor: "range", Members: []Member{{}}, Topics: []string{"of-another"}},
 		},
 		FetchProblems: []string{"the controllers: CLUSTER_AUTHORIZATION_FAILED: no\nway"},
@@ -92,12 +92,12 @@ func unusualCluster() *Cluster {
 func clusterWithMetricHistory() *Cluster {
 	c := typicalCluster()
 	c.Topics = append(c.Topics, roundRobinTopic("idle", 3, 3, 1, 2, 3))
-	c.HistoryFile, c.MetricHistory = "mine.measured.csv", &monitor.History{Start: c.FetchedAt.Add(-24 * time.Hour), Step: 5 * time.Minute}
+	c.MetricHistoryCSVPath, c.MetricHistory = "mine.measured.csv", &monitor.History{Start: c.FetchedAt.Add(-24 * time.Hour), Step: 5 * time.Minute}
 	rates, none, lag := make([]float64, c.MetricHistory.Len()), make([]float64, c.MetricHistory.Len()), make([]float64, 5*c.MetricHistory.Len())
 	for i := range rates {
 		rates[i] = 600
 	}
-	for i := range 60 { // one lag sample per minute
+	for i := range 60 { // Fill in one hour of steadily falling lag, with one sample per minute.
 		lag[300+i] = float64(60-i) * 400 * 60
 	}
 	c.MetricHistory.RecordRateByTopic = map[string][]float64{"events": rates, "idle": none}
@@ -109,7 +109,7 @@ func clusterWithMetricHistory() *Cluster {
 // rewrites them). It also checks that the scenarios have no validation errors other than the rates
 // left for the user to fill in.
 func TestScenarioMatchesGoldenFiles(t *testing.T) {
-	empty := &Cluster{Address: "localhost:9092", FetchedAt: time.Date(2026, 11, 21, 12, 30, 0, 0, time.UTC), SoftwareVersion: "v4.0", MetadataVersion: 25, Brokers: []Broker{{ID: 0}}, QuorumVoterIDs: []int32{0}}
+	empty := &Cluster{BootstrapAddress: "localhost:9092", FetchedAt: time.Date(2026, 11, 21, 12, 30, 0, 0, time.UTC), SoftwareVersion: "v4.0", MetadataVersion: 25, Brokers: []Broker{{ID: 0}}, QuorumVoterIDs: []int32{0}}
 	for _, c := range []struct {
 		name             string
 		cluster          *Cluster

@@ -53,7 +53,7 @@ func (w *scenarioWriter) brokerSettingNames() []string {
 // brokerSettingYAMLLines returns the YAML lines for one broker setting, or nil if its value is
 // sensitive.
 func (w *scenarioWriter) brokerSettingYAMLLines(name string) []string {
-	values := make([]string, len(w.cluster.Brokers)) // per broker; "" means Kafka's default
+	values := make([]string, len(w.cluster.Brokers)) // the setting's value on each broker; "" means Kafka's default
 	counts := map[string]int{}
 	for i := range w.cluster.Brokers {
 		b := &w.cluster.Brokers[i]

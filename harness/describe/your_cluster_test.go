@@ -36,11 +36,11 @@ type securedCluster struct {
 	kafka           *cluster.Cluster
 	tlsProperties   string // TLS section of a client.properties file
 	binaryPath      string // path of the kafkasim binary
-	releaseHostLock func() // releases the lock that allows one measurement per host
+	releaseHostLock func() // releases the lock that keeps other real Kafka measurements from running on this host
 }
 
-// password is shared by all test users. It must not appear in any output.
-const password = "hunter2 = /;"
+// testUserPassword is the password of all test users. It must not appear in any output.
+const testUserPassword = "hunter2 = /;"
 
 // clientProperties returns the contents of a client.properties file for a user.
 func (s *securedCluster) clientProperties(mechanism, user, password string) string {
@@ -49,7 +49,7 @@ func (s *securedCluster) clientProperties(mechanism, user, password string) stri
 
 // adminProperties returns the client.properties of a user who may describe everything.
 func (s *securedCluster) adminProperties() []byte {
-	return []byte(s.clientProperties("SCRAM-SHA-512", "admin", password))
+	return []byte(s.clientProperties("SCRAM-SHA-512", "admin", testUserPassword))
 }
 
 // startSecuredCluster starts a cluster with mutual TLS and SCRAM authentication.
@@ -62,7 +62,7 @@ func startSecuredCluster(t *testing.T, o cluster.Options) *securedCluster {
 	release = sync.OnceFunc(release)
 	t.Cleanup(release)
 	authority := logintest.NewCertificateAuthority(t)
-	o.SecurityProtocol, o.ExtraServerProperties, o.ProgressLog = "SASL_SSL", authority.BrokerSettings(password), t.Output()
+	o.SecurityProtocol, o.ExtraServerProperties, o.ProgressLog = "SASL_SSL", authority.BrokerSettings(testUserPassword), t.Output()
 	spec, problems := scenarios.Parse("shop", []byte(`{scenario: shop, duration: 1 s, topics: [{name: x, partitions: 1, replication_factor: 3}],
   cluster: {kafka: "4.3", brokers: 3, controllers: 1, racks: [a, b, c], features: {eligible_leader_replicas: true}, config: {num.replica.fetchers: 2, broker.session.timeout.ms: 3000, broker.heartbeat.interval.ms: 500, offsets.topic.num.partitions: 3}}}`), nil)
 	if len(problems) > 0 {
@@ -91,11 +91,11 @@ func startSecuredCluster(t *testing.T, o cluster.Options) *securedCluster {
 	if _, err := admin.CreateTopics(t.Context(), 3, 3, map[string]*string{"min.insync.replicas": &two}, "orders", "payments", "parcels", "clicks", "audit", "invoices"); err != nil {
 		t.Fatal(err)
 	}
-	for _, user := range []kadm.UpsertSCRAM{ // one request per entry: Kafka accepts one change per user per request
-		{User: "admin", Mechanism: kadm.ScramSha256, Iterations: 4096, Password: password},
-		{User: "admin", Mechanism: kadm.ScramSha512, Iterations: 4096, Password: password},
-		{User: "viewer", Mechanism: kadm.ScramSha512, Iterations: 4096, Password: password},
-		{User: "keeper", Mechanism: kadm.ScramSha512, Iterations: 4096, Password: password},
+	for _, user := range []kadm.UpsertSCRAM{ // Send each credential in its own request, because Kafka accepts only one change per user in a request.
+		{User: "admin", Mechanism: kadm.ScramSha256, Iterations: 4096, Password: testUserPassword},
+		{User: "admin", Mechanism: kadm.ScramSha512, Iterations: 4096, Password: testUserPassword},
+		{User: "viewer", Mechanism: kadm.ScramSha512, Iterations: 4096, Password: testUserPassword},
+		{User: "keeper", Mechanism: kadm.ScramSha512, Iterations: 4096, Password: testUserPassword},
 	} {
 		altered, err := admin.AlterUserSCRAMs(t.Context(), nil, []kadm.UpsertSCRAM{user})
 		if err != nil || altered.Error() != nil {
@@ -172,7 +172,7 @@ func (s *securedCluster) runWithClientTraffic(during func()) {
 		}
 	}()
 	admin := kadm.NewClient(producer)
-	for stable := 0; stable < 3; { // groups take a few seconds to stabilize
+	for stable := 0; stable < 3; { // Wait until all three consumer groups are stable, which takes a few seconds.
 		time.Sleep(200 * time.Millisecond)
 		groups, err := admin.DescribeGroups(s.Context(), "billing", "shipping", "reports")
 		if stable = 0; err == nil {
@@ -198,7 +198,7 @@ func (s *securedCluster) runWithClientTraffic(during func()) {
 // a killed leader fails over in the predicted time.
 func TestRealYourCluster(t *testing.T) {
 	e, found := imagetest.RequireEngineAndImage(t)
-	s := startSecuredCluster(t, cluster.Options{Engine: e, Image: found})
+	s := startSecuredCluster(t, cluster.Options{ContainerEngine: e, Image: found})
 	s.checkLogins()
 	path, config := filepath.Join(t.TempDir(), "mine.yaml"), logintest.WriteTempFile(t, "client.properties", s.adminProperties())
 	s.runWithClientTraffic(func() {
@@ -213,7 +213,7 @@ func TestRealYourCluster(t *testing.T) {
 	if t.Logf("%s", text); strings.Contains(string(text), "hunter2") {
 		t.Error("it tells a password")
 	}
-	for _, want := range []string{ // the settings that the cluster was started with
+	for _, want := range []string{ // Check that the generated scenario has the settings that the cluster was started with.
 		`kafka: "4.3"  # by the requests that the brokers answer; metadata.version is 30, of 4.3`,
 		"    - {rack: a}\n    - {rack: b}\n    - {rack: c}\n", "controllers: 1  # dedicated ones: 101",
 		"features: {eligible_leader_replicas: true}", "    num.replica.fetchers: 2\n", "{min.insync.replicas: 2}",
@@ -254,7 +254,7 @@ func (s *securedCluster) checkFailoverMatchesPrediction(text []byte, o measure.O
 		if mismatches == "" {
 			return
 		}
-		if t.Log(mismatches); o.Seed == 3 { // try up to three times, because a busy host can delay the brokers
+		if t.Log(mismatches); o.Seed == 3 { // Fail only after the third mismatch, because a busy host can delay the brokers.
 			t.Fatal("three times the cluster did something else than its scenario")
 		}
 	}
@@ -270,7 +270,7 @@ func (s *securedCluster) measureAndCompare(spec *scenario.Spec, predicted *resul
 	if err != nil {
 		s.Fatal(err)
 	}
-	v, err := verify.Compare([]verify.Input{verify.NewInput([]*result.Set{predicted}, measured)})
+	v, err := verify.Compare([]verify.ScenarioInput{verify.NewInput([]*result.Set{predicted}, measured)})
 	if err != nil {
 		s.Fatal(err)
 	}

@@ -44,13 +44,13 @@ func Connect(ctx context.Context, out io.Writer) (*Engine, error) {
 	if checkErr != nil && (os.Getenv("DOCKER_HOST") != "" || !client.IsErrConnectionFailed(checkErr)) {
 		return nil, checkErr
 	}
-	if checkErr == nil { // the Ryuk cleanup image can be checked only if an engine responded
+	if checkErr == nil { // Check for the image of Ryuk, testcontainers' cleanup container, only if an engine responded.
 		if err := disableReaperIfUnavailable(ctx, docker, out); err != nil {
 			return nil, err
 		}
 	}
-	log.SetDefault(logger{out})
-	provider, err := testcontainers.NewDockerProvider(testcontainers.WithLogger(logger{out}))
+	log.SetDefault(testcontainersLogger{out})
+	provider, err := testcontainers.NewDockerProvider(testcontainers.WithLogger(testcontainersLogger{out}))
 	if err != nil {
 		return nil, cmp.Or(checkErr, ExplainError(err))
 	}
@@ -86,9 +86,9 @@ func EnsureImage(ctx context.Context, docker client.APIClient, name string) (cli
 	return inspectOrPullImage(ctx, docker, name, func() string {
 		_, auth, err := testcontainers.DockerImageAuth(ctx, name)
 		if err != nil {
-			return "" // no stored credentials, which is the usual case
+			return "" // Pull anonymously, because no credentials are stored for the registry.
 		}
-		encoded, _ := authconfig.Encode(auth) // encoding plain strings cannot fail
+		encoded, _ := authconfig.Encode(auth) // The error is ignored because encoding plain strings cannot fail.
 		return encoded
 	})
 }
@@ -109,12 +109,12 @@ func inspectOrPullImage(ctx context.Context, docker client.APIClient, name strin
 	return found, ExplainError(err)
 }
 
-// A logger writes testcontainers' log messages to out. It omits the container lifecycle messages,
-// which start with an emoji, because a cluster produces dozens of them.
-type logger struct{ out io.Writer }
+// A testcontainersLogger writes testcontainers' log messages to out. It omits the container
+// lifecycle messages, which start with an emoji, because a cluster produces dozens of them.
+type testcontainersLogger struct{ out io.Writer }
 
 // Printf implements testcontainers' log.Logger.
-func (l logger) Printf(format string, args ...any) {
+func (l testcontainersLogger) Printf(format string, args ...any) {
 	if first, _ := utf8.DecodeRuneInString(format); first <= unicode.MaxASCII {
 		_, _ = fmt.Fprintln(l.out, strings.TrimSpace(fmt.Sprintf(format, args...)))
 	}

@@ -23,7 +23,7 @@ func disableReaperIfUnavailable(ctx context.Context, docker client.APIClient, ou
 		return nil
 	}
 	name := path.Join(os.Getenv("TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX"), testcontainers.ReaperDefaultImage) //nolint:staticcheck // only this deprecated constant has the reaper's image name
-	noAuth := func() string { return "" }                                                                   // looking up credentials would load testcontainers' configuration too early
+	noAuth := func() string { return "" }                                                                   // Pull without credentials, because looking them up would load testcontainers' configuration too early.
 	if _, err := inspectOrPullImage(ctx, docker, name, noAuth); err == nil || ctx.Err() != nil {
 		return ctx.Err()
 	}

@@ -66,8 +66,8 @@ func (e *Executor) targetClients(t *scenario.Target) (refs []ClientRef) {
 }
 
 // rollingRestartConsumers restarts the pods of a consumer group one at a time. A pod is a fixed
-// number of consumer processes that are stopped and started together. The pause before the next pod
-// starts once all consumers of the restarted pod have rejoined the group.
+// number of consumer processes that are stopped and started together. After each restart, it waits
+// for the pod's consumers to rejoin the group, and then sleeps for the configured pause.
 func (e *Executor) rollingRestartConsumers(ctx context.Context, i int, f *scenario.Fault) error {
 	for k, refs := range slices.Collect(slices.Chunk(e.targetClients(&f.Target), e.spec.Groups[f.Target.Group].ConsumersPerPod())) {
 		pod, at, err := e.stopPod(refs)

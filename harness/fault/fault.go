@@ -17,10 +17,11 @@ import (
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
-// An Endpoint is one side of a network fault: a cluster node or all clients.
-type Endpoint struct {
-	NodeID     int // broker IDs start at 1, dedicated controller IDs at 101
-	AllClients bool
+// A NetworkEndpoint is one end of a connection that an injected network fault affects. It is either
+// a single broker or controller, or all clients together.
+type NetworkEndpoint struct {
+	NodeID       int // ID of the node; brokers are numbered from 1, dedicated controllers from 101
+	IsAllClients bool
 }
 
 // A Testbed is the real cluster and the client processes that faults are injected into. Methods
@@ -47,9 +48,9 @@ type Testbed interface {
 	// IsServing reports whether a broker is registered and not fenced.
 	IsServing(ctx context.Context, node int) (bool, error)
 
-	BlockTraffic(ctx context.Context, a, b []Endpoint) (NetworkFault, error)
-	DropPackets(ctx context.Context, a, b []Endpoint, loss float64) (NetworkFault, error)
-	DelayPackets(ctx context.Context, a, b []Endpoint, delay, jitter time.Duration) (NetworkFault, error)
+	BlockTraffic(ctx context.Context, a, b []NetworkEndpoint) (NetworkFault, error)
+	DropPackets(ctx context.Context, a, b []NetworkEndpoint, loss float64) (NetworkFault, error)
+	DelayPackets(ctx context.Context, a, b []NetworkEndpoint, delay, jitter time.Duration) (NetworkFault, error)
 	AlterTopicConfig(ctx context.Context, topic int, values []scenario.ConfigChangeValue) (time.Time, error)
 
 	ClientProcess(c ClientRef) (Process, error)
@@ -61,7 +62,7 @@ type ClientRef struct {
 	IsProducer         bool
 	IsService          bool
 	IsRequestGenerator bool
-	SpecIndex          int // index into Spec.Producers, Services or Requests, as the Is fields select; else Spec.Groups
+	SpecIndex          int // the client's index in Spec.Producers, Spec.Services, Spec.Requests or, for a consumer, Spec.Groups
 	MemberNumber       int // 1-based number of the consumer group member or service instance
 }
 
@@ -91,7 +92,7 @@ type NetworkFault interface {
 type InjectionOutcome struct {
 	FaultIndex        int         // index into Spec.Faults
 	InjectedAt        time.Time   // when the fault took effect; zero if skipped or not yet due
-	HealedAt          time.Time   // zero while the fault is active
+	HealedAt          time.Time   // when the fault ended; zero if it has not been healed
 	AffectedBrokerIDs []int       // IDs of the affected brokers
 	StopRequestedAt   []time.Time // for a rolling restart, when each broker was asked to stop
 	SkipReason        string      // why the fault was skipped; "" if it was not
@@ -142,17 +143,17 @@ type Executor struct {
 	randIntN  func(n int) int // returns a random integer in [0, n)
 	log       io.Writer
 
-	mutex         sync.Mutex
-	outcomes      []InjectionOutcome
-	nodeStates    map[int]nodeState
-	networkFaults []NetworkFault
-	errs          []error
+	mutex               sync.Mutex
+	injectionOutcomes   []InjectionOutcome
+	nodeStates          map[int]nodeState
+	activeNetworkFaults []NetworkFault
+	errs                []error
 
-	serviceFaults  []*scenario.Fault // active slowdown and error faults of services
-	goroutines     bug.WaitGroup
-	adminTasks     []AdminTask
-	removedBrokers []int              // IDs of decommissioned brokers
-	operator       *operator.Operator // nil if the cluster has no operator
+	activeServiceFaults []*scenario.Fault // active slowdown and error faults of services
+	goroutines          bug.WaitGroup
+	adminTasks          []AdminTask
+	removedBrokerIDs    []int              // IDs of decommissioned brokers
+	operator            *operator.Operator // the simulated Kubernetes operator, or nil if the cluster has none
 }
 
 // A nodeState is the process state of a broker or controller as a result of injected faults:
@@ -171,7 +172,7 @@ const (
 func New(spec *scenario.Spec, testbed Testbed, startTime time.Time, randIntN func(n int) int, log io.Writer) *Executor {
 	e := &Executor{spec: spec, testbed: testbed, startTime: startTime, randIntN: randIntN, log: log, nodeStates: map[int]nodeState{}}
 	for i := range spec.Faults {
-		e.outcomes = append(e.outcomes, InjectionOutcome{FaultIndex: i})
+		e.injectionOutcomes = append(e.injectionOutcomes, InjectionOutcome{FaultIndex: i})
 	}
 	return e
 }
@@ -208,7 +209,7 @@ func (e *Executor) runInBackground(ctx context.Context, what string, do func() e
 func (e *Executor) InjectionOutcomes() []InjectionOutcome {
 	e.mutex.Lock()
 	defer e.mutex.Unlock()
-	return append([]InjectionOutcome(nil), e.outcomes...)
+	return append([]InjectionOutcome(nil), e.injectionOutcomes...)
 }
 
 // RestoreCluster undoes all remaining faults so that every partition's log can be read: it heals
@@ -216,12 +217,12 @@ func (e *Executor) InjectionOutcomes() []InjectionOutcome {
 // returned.
 func (e *Executor) RestoreCluster(ctx context.Context) error {
 	var errs []error
-	for _, t := range e.networkFaults {
+	for _, t := range e.activeNetworkFaults {
 		if _, err := t.Heal(ctx); err != nil {
 			errs = append(errs, err)
 		}
 	}
-	e.networkFaults = nil
+	e.activeNetworkFaults = nil
 	for _, node := range append(e.testbed.Controllers(), e.testbed.Brokers()...) {
 		var err error
 		switch e.nodeStates[node] {
@@ -325,7 +326,7 @@ func (e *Executor) recordFaultSkipped(i int, why string) {
 func (e *Executor) updateOutcome(i int, change func(a *InjectionOutcome)) {
 	e.mutex.Lock()
 	defer e.mutex.Unlock()
-	change(&e.outcomes[i])
+	change(&e.injectionOutcomes[i])
 }
 
 func (e *Executor) setNodeState(node int, state nodeState) {

@@ -20,18 +20,18 @@ import (
 // time.
 type fakeTestbed struct {
 	fault.ClusterAdmin
-	startTime     time.Time
-	mutex         sync.Mutex
-	actions       []string
-	leaderID      int
-	clientProcess fakeProcess
+	startTime       time.Time
+	mutex           sync.Mutex
+	recordedActions []string
+	leaderID        int
+	clientProcess   fakeProcess
 }
 
 func (tb *fakeTestbed) recordAction(format string, args ...any) (time.Time, error) {
 	tb.mutex.Lock()
 	defer tb.mutex.Unlock()
 	now := time.Now()
-	tb.actions = append(tb.actions, fmt.Sprintf("%s ", now.Sub(tb.startTime))+fmt.Sprintf(format, args...))
+	tb.recordedActions = append(tb.recordedActions, fmt.Sprintf("%s ", now.Sub(tb.startTime))+fmt.Sprintf(format, args...))
 	return now, nil
 }
 
@@ -74,17 +74,17 @@ func (tb *fakeTestbed) DeleteData(_ context.Context, n int) error {
 }
 func (tb *fakeTestbed) IsServing(context.Context, int) (bool, error) { return true, nil }
 
-func (tb *fakeTestbed) BlockTraffic(_ context.Context, a, b []fault.Endpoint) (fault.NetworkFault, error) {
+func (tb *fakeTestbed) BlockTraffic(_ context.Context, a, b []fault.NetworkEndpoint) (fault.NetworkFault, error) {
 	at, err := tb.recordAction("cut %v from %v", a, b)
 	return &fakeNetworkFault{tb, at}, err
 }
 
-func (tb *fakeTestbed) DropPackets(_ context.Context, a, b []fault.Endpoint, loss float64) (fault.NetworkFault, error) {
+func (tb *fakeTestbed) DropPackets(_ context.Context, a, b []fault.NetworkEndpoint, loss float64) (fault.NetworkFault, error) {
 	at, err := tb.recordAction("lose %v between %v and %v", loss, a, b)
 	return &fakeNetworkFault{tb, at}, err
 }
 
-func (tb *fakeTestbed) DelayPackets(_ context.Context, a, b []fault.Endpoint, delay, jitter time.Duration) (fault.NetworkFault, error) {
+func (tb *fakeTestbed) DelayPackets(_ context.Context, a, b []fault.NetworkEndpoint, delay, jitter time.Duration) (fault.NetworkFault, error) {
 	at, err := tb.recordAction("delay by %s ± %s between %v and %v", delay, jitter, a, b)
 	return &fakeNetworkFault{tb, at}, err
 }
@@ -200,7 +200,7 @@ func runFaults(t *testing.T, testbed *fakeTestbed, faults string) (actions []str
 		}
 		outcomes = e.InjectionOutcomes()
 	})
-	return testbed.actions, outcomes
+	return testbed.recordedActions, outcomes
 }
 
 func TestEachFaultKindIssuesExpectedTestbedCalls(t *testing.T) {

@@ -34,7 +34,7 @@ func (e *Executor) runOperator(ctx context.Context) error {
 	for next := e.startTime; SleepUntil(ctx, next); next = time.Now().Add(operator.PollInterval) {
 		state, err := e.clusterState(ctx)
 		if err != nil {
-			continue // the cluster state is unavailable; retry at the next poll
+			continue // Retry at the next poll, because the cluster state could not be read.
 		}
 		e.mutex.Lock()
 		action := e.operator.Reconcile(time.Since(e.startTime), state)
@@ -60,7 +60,7 @@ func (e *Executor) applyOperatorAction(ctx context.Context, action operator.Acti
 			return e.replaceBroker(ctx, task, &scenario.ReplicaMove{Throttle: e.spec.Clusters[0].Operator.Throttle})
 		})
 	case operator.ElectLeaders:
-		_ = e.testbed.ElectPreferredLeaders(ctx) // on failure the operator sees non-preferred leaders and retries
+		_ = e.testbed.ElectPreferredLeaders(ctx) // Ignore a failed election, because the operator then sees non-preferred leaders and retries.
 	case operator.FinishRollingRestart:
 		e.endAdminTask(action.TargetID)
 	case operator.Wait:
@@ -137,7 +137,7 @@ func (e *Executor) addStrimziRestartConditions(ctx context.Context, s *operator.
 		for _, node := range c.VoterBrokerIndexes() {
 			s.ControllerVoterIDs = append(s.ControllerVoterIDs, node+1)
 		}
-		s.ActiveControllerID, _ = e.testbed.ActiveController(ctx) // 0 after an error, which delays the restart as in Strimzi
+		s.ActiveControllerID, _ = e.testbed.ActiveController(ctx) // Ignore the error. The controller ID is then 0, which delays the restart, as in Strimzi.
 	}
 }
 
@@ -148,7 +148,7 @@ func (e *Executor) minISR(p Partition, now time.Duration) int {
 	case p.TopicName == "__transaction_state":
 		return cluster.TransactionsMinISR
 	case p.TopicIndex >= len(e.spec.Topics):
-		return cluster.OffsetsMinInsyncReplicas // internal topics use the broker-level min.insync.replicas
+		return cluster.OffsetsMinInsyncReplicas // Other internal topics use the broker-level min.insync.replicas.
 	}
 	minISR, since := e.spec.Topics[p.TopicIndex].Config.MinInsyncReplicas, time.Duration(0)
 	for i := range e.spec.Faults {

@@ -27,11 +27,11 @@ type ClusterAdmin interface {
 
 // A Partition is the state of a partition as reported by the brokers.
 type Partition struct {
-	TopicName               string // topic name
-	TopicIndex, PartitionID int    // TopicIndex is an index into Spec.Topics, or larger for an internal topic
-	Leader                  int    // broker ID; 0 if there is no leader
+	TopicName               string
+	TopicIndex, PartitionID int // TopicIndex is an index into Spec.Topics, or larger for an internal topic
+	Leader                  int // broker ID; 0 if there is no leader
 	Replicas, ISR           []int
-	ReplicationFactor       int // replica count outside of a reassignment
+	ReplicationFactor       int // number of replicas that the partition has when it is not being reassigned
 }
 
 func (p Partition) withReplicas(replicas []int) Partition {
@@ -47,7 +47,7 @@ func (p Partition) isSamePartition(other Partition) bool {
 // replacement or a rolling restart by the Kubernetes operator.
 type AdminTask struct {
 	FaultIndex       int       // index into Spec.Faults; -1 for a replacement that the operator initiated
-	Start, End       time.Time // End is zero if the task has not finished
+	Start, End       time.Time // when the task started and finished; End is zero while it is running
 	replacedBrokerID int       // ID of the broker being replaced; 0 if none
 }
 
@@ -159,7 +159,7 @@ func (e *Executor) awaitPartitionStates(ctx context.Context, wanted []Partition,
 // decommissionBroker marks a broker as permanently removed and stops it if it is running.
 func (e *Executor) decommissionBroker(ctx context.Context, node int) error {
 	e.mutex.Lock()
-	e.removedBrokers = append(e.removedBrokers, node)
+	e.removedBrokerIDs = append(e.removedBrokerIDs, node)
 	e.mutex.Unlock()
 	if e.nodeStateOf(node) != nodeRunning {
 		return nil
@@ -171,7 +171,7 @@ func (e *Executor) decommissionBroker(ctx context.Context, node int) error {
 func (e *Executor) isBrokerRemoved(node int) bool {
 	e.mutex.Lock()
 	defer e.mutex.Unlock()
-	return slices.Contains(e.removedBrokers, node)
+	return slices.Contains(e.removedBrokerIDs, node)
 }
 
 // injectBrokerReplacement replaces the broker that a fault targets.
@@ -213,7 +213,7 @@ func (e *Executor) replaceBroker(ctx context.Context, task int, move *scenario.R
 		if e.setNodeState(node, nodeRunning); t.FaultIndex >= 0 {
 			e.updateOutcome(t.FaultIndex, func(a *InjectionOutcome) { a.HealedAt = at })
 		}
-		isFenced := func() (bool, error) { current, err := e.testbed.IsServing(ctx, node); return !current, err } // the broker's previous registration must be fenced first
+		isFenced := func() (bool, error) { current, err := e.testbed.IsServing(ctx, node); return !current, err } // Wait for the broker to be fenced first, so that its old registration is not mistaken for the new one.
 		if e.pollUntil(ctx, isFenced) && e.pollUntil(ctx, func() (bool, error) { return e.testbed.IsServing(ctx, node) }) &&
 			e.awaitPartitionStates(ctx, onBroker, func(current, _ Partition) bool {
 				return slices.Contains(current.ISR, node) || !slices.Contains(current.Replicas, node)

@@ -71,7 +71,7 @@ func (e *Executor) applyNodeFault(ctx context.Context, kind scenario.FaultKind, 
 func (e *Executor) recoverNodes(ctx context.Context, kind scenario.FaultKind, nodes []int, due time.Time) (last time.Time, err error) {
 	for _, n := range nodes {
 		switch {
-		case e.nodeStateOf(n) == nodeRunning: // the node has already been replaced
+		case e.nodeStateOf(n) == nodeRunning: // The node needs no recovery, because it is already running again, for example after a replacement.
 			last = time.Now()
 		case kind == scenario.BrokerPause:
 			last, err = e.testbed.Resume(ctx, n)
@@ -188,21 +188,21 @@ func (e *Executor) injectNetworkFault(ctx context.Context, i int, f *scenario.Fa
 		return nil, err
 	}
 	e.mutex.Lock()
-	e.networkFaults = append(e.networkFaults, networkFault)
+	e.activeNetworkFaults = append(e.activeNetworkFaults, networkFault)
 	e.mutex.Unlock()
 	e.recordFaultInjected(i, networkFault.ActiveSince(), brokerIDsOf(sides[0], e.testbed.Brokers()))
 	return func(ctx context.Context) (time.Time, error) {
 		e.mutex.Lock()
-		e.networkFaults = slices.DeleteFunc(e.networkFaults, func(o NetworkFault) bool { return o == networkFault })
+		e.activeNetworkFaults = slices.DeleteFunc(e.activeNetworkFaults, func(o NetworkFault) bool { return o == networkFault })
 		e.mutex.Unlock()
 		return networkFault.Heal(ctx)
 	}, nil
 }
 
 // brokerIDsOf returns the IDs of the endpoints that are brokers.
-func brokerIDsOf(endpoints []Endpoint, brokers []int) (nodes []int) {
+func brokerIDsOf(endpoints []NetworkEndpoint, brokers []int) (nodes []int) {
 	for _, p := range endpoints {
-		if !p.AllClients && slices.Contains(brokers, p.NodeID) {
+		if !p.IsAllClients && slices.Contains(brokers, p.NodeID) {
 			nodes = append(nodes, p.NodeID)
 		}
 	}
@@ -211,13 +211,13 @@ func brokerIDsOf(endpoints []Endpoint, brokers []int) (nodes []int) {
 
 // resolveNetworkFaultSides returns the endpoints on each side of a network fault. If the fault has a single
 // target, the other side is every other endpoint.
-func (e *Executor) resolveNetworkFaultSides(ctx context.Context, f *scenario.Fault) (sides [2][]Endpoint, skipReason string, err error) {
+func (e *Executor) resolveNetworkFaultSides(ctx context.Context, f *scenario.Fault) (sides [2][]NetworkEndpoint, skipReason string, err error) {
 	if len(f.Between[0]) == 0 {
 		sides[0], skipReason, err = e.resolveEndpoints(ctx, f, []scenario.Target{f.Target})
 		for _, n := range e.allNodeIDs() {
-			sides[1] = append(sides[1], Endpoint{NodeID: n})
+			sides[1] = append(sides[1], NetworkEndpoint{NodeID: n})
 		}
-		sides[1] = slices.DeleteFunc(append(sides[1], Endpoint{AllClients: true}), func(p Endpoint) bool { return slices.Contains(sides[0], p) })
+		sides[1] = slices.DeleteFunc(append(sides[1], NetworkEndpoint{IsAllClients: true}), func(p NetworkEndpoint) bool { return slices.Contains(sides[0], p) })
 		return sides, skipReason, err
 	}
 	for s := range sides {
@@ -229,10 +229,10 @@ func (e *Executor) resolveNetworkFaultSides(ctx context.Context, f *scenario.Fau
 }
 
 // resolveEndpoints returns the endpoints that a list of targets selects.
-func (e *Executor) resolveEndpoints(ctx context.Context, f *scenario.Fault, targets []scenario.Target) (list []Endpoint, skipReason string, err error) {
+func (e *Executor) resolveEndpoints(ctx context.Context, f *scenario.Fault, targets []scenario.Target) (list []NetworkEndpoint, skipReason string, err error) {
 	for k := range targets {
 		if targets[k].Kind == scenario.TargetClients {
-			list = append(list, Endpoint{AllClients: true})
+			list = append(list, NetworkEndpoint{IsAllClients: true})
 			continue
 		}
 		nodes, skipReason, err := e.resolveTargetNodes(ctx, f, &targets[k])
@@ -240,7 +240,7 @@ func (e *Executor) resolveEndpoints(ctx context.Context, f *scenario.Fault, targ
 			return nil, skipReason, err
 		}
 		for _, n := range nodes {
-			list = append(list, Endpoint{NodeID: n})
+			list = append(list, NetworkEndpoint{NodeID: n})
 		}
 	}
 	return list, "", nil

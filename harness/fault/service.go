@@ -36,13 +36,13 @@ func (e *Executor) injectServiceFault(i int, f *scenario.Fault) (healFunc, error
 func (e *Executor) updateServiceFaults(f *scenario.Fault, active bool) (time.Time, error) {
 	e.mutex.Lock()
 	defer e.mutex.Unlock()
-	e.serviceFaults = slices.DeleteFunc(e.serviceFaults, func(o *scenario.Fault) bool { return o == f })
+	e.activeServiceFaults = slices.DeleteFunc(e.activeServiceFaults, func(o *scenario.Fault) bool { return o == f })
 	if active {
-		e.serviceFaults = append(e.serviceFaults, f)
+		e.activeServiceFaults = append(e.activeServiceFaults, f)
 	}
 	for _, ref := range e.targetServiceInstances(&f.Target) {
 		var combined service.Degradation
-		for _, o := range e.serviceFaults {
+		for _, o := range e.activeServiceFaults {
 			if slices.Contains(e.targetServiceInstances(&o.Target), ref) {
 				combined = combined.Combine(service.Degradation{Slow: o.Factor, Errors: o.Share})
 			}

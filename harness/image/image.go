@@ -25,8 +25,8 @@ const (
 type Image struct {
 	Name            string // image reference, such as kafkasim/kafka:4.3.1
 	ID              string // the image's digest on the engine
-	KafkaVersion    string // such as 4.3.1; empty if unknown
-	HasNetworkTools bool   // SidecarImage contains ip, iptables and tc
+	KafkaVersion    string // Kafka version in the image, such as 4.3.1; empty if unknown
+	HasNetworkTools bool   // true if SidecarImage contains ip, iptables and tc, which network faults need
 	SidecarImage    string // image for the network sidecar: one with network tools if available, otherwise Name
 	JavaClientImage string // image that contains the Java clients; empty if there is none
 }

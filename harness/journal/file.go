@@ -21,18 +21,18 @@ const (
 
 // A Header identifies the process that wrote a journal.
 type Header struct {
-	Role           string            `json:"role"`   // one of the Role constants
+	Role           string            `json:"role"`   // the kind of client process, such as RoleProducer or RoleConsumer
 	SpecIndex      int               `json:"index"`  // index into Spec.Producers, Groups, Services or Requests, depending on Role
 	MemberNumber   int               `json:"member"` // 1-based number of the group member or service instance; 0 for other roles
-	Incarnation    int               `json:"life"`   // starts at 0 and increases with each restart
+	Incarnation    int               `json:"life"`   // number of times that the process has been restarted
 	PID            int               `json:"pid"`
-	ClientSettings map[string]string `json:"notes,omitempty"` // the effective client settings
+	ClientSettings map[string]string `json:"notes,omitempty"` // the Kafka client's effective settings, keyed by name
 }
 
 // A File is the parsed contents of a journal.
 type File struct {
 	Header  Header
-	Entries []Entry // in write order
+	Entries []Entry // the journal's entries, in the order in which they were written
 }
 
 // fileMagic is the first line of every journal. It is followed by a JSON header line and then the
@@ -160,9 +160,9 @@ func (e *Entry) encode(b *[entrySize]byte) {
 	order.PutUint32(b[12:], uint32(e.Partition))
 	order.PutUint32(b[16:], uint32(e.Count))
 	order.PutUint32(b[20:], uint32(e.GroupGeneration))
-	order.PutUint64(b[24:], uint64(e.At))
-	order.PutUint64(b[32:], e.RecordID.Sequence)
-	order.PutUint64(b[40:], uint64(e.ScheduledAt))
+	order.PutUint64(b[24:], uint64(e.AtUnixNanos))
+	order.PutUint64(b[32:], e.RecordID.SequenceNumber)
+	order.PutUint64(b[40:], uint64(e.ScheduledAtUnixNanos))
 	order.PutUint64(b[48:], uint64(e.Offset))
 	order.PutUint64(b[56:], uint64(e.LoadGeneratorDelayNanos))
 }
@@ -174,14 +174,14 @@ func decodeEntry(b *[entrySize]byte) Entry {
 		ErrorCode: int16(order.Uint16(b[2:])),
 		RecordID: RecordID{
 			ProducerIndex: order.Uint16(b[4:]), InstanceIndex: order.Uint16(b[6:]),
-			Sequence: order.Uint64(b[32:]),
+			SequenceNumber: order.Uint64(b[32:]),
 		},
 		TopicIndex:              order.Uint16(b[8:]),
 		Partition:               int32(order.Uint32(b[12:])),
 		Count:                   int32(order.Uint32(b[16:])),
 		GroupGeneration:         int32(order.Uint32(b[20:])),
-		At:                      int64(order.Uint64(b[24:])),
-		ScheduledAt:             int64(order.Uint64(b[40:])),
+		AtUnixNanos:             int64(order.Uint64(b[24:])),
+		ScheduledAtUnixNanos:    int64(order.Uint64(b[40:])),
 		Offset:                  int64(order.Uint64(b[48:])),
 		LoadGeneratorDelayNanos: int64(order.Uint64(b[56:])),
 	}

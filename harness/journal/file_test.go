@@ -15,7 +15,7 @@ import (
 func entryWithBoundaryValues() Entry {
 	return Entry{
 		Kind: ShutdownRequested, ErrorCode: math.MinInt16, TopicIndex: math.MaxUint16, Partition: -1, Count: math.MinInt32, GroupGeneration: math.MaxInt32,
-		At: math.MinInt64, RecordID: RecordID{ProducerIndex: math.MaxUint16, InstanceIndex: 1, Sequence: math.MaxUint64}, ScheduledAt: math.MaxInt64,
+		AtUnixNanos: math.MinInt64, RecordID: RecordID{ProducerIndex: math.MaxUint16, InstanceIndex: 1, SequenceNumber: math.MaxUint64}, ScheduledAtUnixNanos: math.MaxInt64,
 		Offset: -1, LoadGeneratorDelayNanos: 1 << 40,
 	}
 }
@@ -39,7 +39,7 @@ func TestJournalRoundTrip(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "journal")
 	want := File{
 		Header:  Header{Role: RoleConsumer, SpecIndex: 2, MemberNumber: 3, Incarnation: 1, PID: 7, ClientSettings: map[string]string{"acks": "1\n2"}},
-		Entries: []Entry{{Kind: ClientReady, At: 1}, entryWithBoundaryValues(), {Kind: ShutdownCompleted}},
+		Entries: []Entry{{Kind: ClientReady, AtUnixNanos: 1}, entryWithBoundaryValues(), {Kind: ShutdownCompleted}},
 	}
 	writeJournal(t, path, want.Header, want.Entries...)
 	got, err := Read(path)
@@ -113,7 +113,7 @@ func TestConcurrentAppendsAreAtomic(t *testing.T) {
 	for k := range writers {
 		all.Go(func() {
 			for i := range each {
-				w.Append(Entry{Kind: RecordSent, RecordID: RecordID{InstanceIndex: uint16(k), Sequence: uint64(i)}, Offset: int64(k * i)})
+				w.Append(Entry{Kind: RecordSent, RecordID: RecordID{InstanceIndex: uint16(k), SequenceNumber: uint64(i)}, Offset: int64(k * i)})
 			}
 		})
 	}
@@ -127,7 +127,7 @@ func TestConcurrentAppendsAreAtomic(t *testing.T) {
 	}
 	var next [writers]uint64
 	for _, e := range got.Entries {
-		if k := e.RecordID.InstanceIndex; e.RecordID.Sequence != next[k] || e.Offset != int64(k)*int64(next[k]) {
+		if k := e.RecordID.InstanceIndex; e.RecordID.SequenceNumber != next[k] || e.Offset != int64(k)*int64(next[k]) {
 			t.Fatalf("entry %+v, want sequence %d of writer %d", e, next[k], k)
 		}
 		next[e.RecordID.InstanceIndex]++
@@ -164,7 +164,7 @@ func TestKilledWriterLosesNothing(t *testing.T) {
 			t.Fatal(err)
 		}
 		for i := uint64(0); ; i++ {
-			w.Append(Entry{Kind: RecordSent, RecordID: RecordID{Sequence: i}})
+			w.Append(Entry{Kind: RecordSent, RecordID: RecordID{SequenceNumber: i}})
 			if _, err := os.Stdout.Write([]byte{'.'}); err != nil {
 				return
 			}
@@ -190,13 +190,13 @@ func TestKilledWriterLosesNothing(t *testing.T) {
 	if err := child.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}
-	_ = child.Wait() // the error is expected after the kill
+	_ = child.Wait() // Ignore the error from Wait, which only reports that the child was killed.
 	got, err := Read(path)
 	if err != nil || len(got.Entries) < confirmed {
 		t.Fatalf("%d entries and error %v after %d were told", len(got.Entries), err, confirmed)
 	}
 	for i, e := range got.Entries {
-		if e.RecordID.Sequence != uint64(i) {
+		if e.RecordID.SequenceNumber != uint64(i) {
 			t.Fatalf("entry %d is %+v", i, e)
 		}
 	}

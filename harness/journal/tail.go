@@ -12,7 +12,7 @@ import (
 type TailReader struct {
 	path           string
 	file           *os.File
-	undecodedBytes []byte // bytes read but not yet decoded
+	undecodedBytes []byte // bytes that have been read from the file but not yet decoded
 	headerSkipped  bool
 }
 

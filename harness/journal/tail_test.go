@@ -23,14 +23,14 @@ func TestTailReturnsNewEntries(t *testing.T) {
 			t.Error(diff)
 		}
 	}
-	next() // the file does not exist yet
+	next() // Expect no entries, because the journal file does not exist yet.
 	w, err := journal.Create(path, journal.Header{Role: journal.RoleProducer, PID: 1})
 	if err != nil {
 		t.Fatal(err)
 	}
 	next()
-	first := journal.Entry{Kind: journal.RecordSent, At: 1, RecordID: journal.RecordID{Sequence: 7}}
-	second := journal.Entry{Kind: journal.RecordAcked, At: 2, RecordID: journal.RecordID{Sequence: 7}, Offset: 40}
+	first := journal.Entry{Kind: journal.RecordSent, AtUnixNanos: 1, RecordID: journal.RecordID{SequenceNumber: 7}}
+	second := journal.Entry{Kind: journal.RecordAcked, AtUnixNanos: 2, RecordID: journal.RecordID{SequenceNumber: 7}, Offset: 40}
 	w.Append(first)
 	next(first)
 	next()

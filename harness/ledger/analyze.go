@@ -22,25 +22,25 @@ type scenarioTime = time.Duration
 // A runAnalyzer holds the intermediate state while the observations of one run are turned into a
 // result.
 type runAnalyzer struct {
-	observations *Observations
-	spec         *scenario.Spec
-	runEnd       scenarioTime // end of the run
-	loadEnd      scenarioTime // time at which load generation stops
-	warmupEnd    scenarioTime // end of the warm-up period
+	runObservations *RunObservations
+	spec            *scenario.Spec
+	runEnd          scenarioTime // end of the run
+	loadEnd         scenarioTime // time at which load generation stops
+	warmupEnd       scenarioTime // end of the warm-up period
 	// drainedAt is the first lag sampling time, after load generation stops, at which every record
 	// had a final outcome, such as delivered or lost. It is the end of the run if that never
 	// happened.
 	drainedAt scenarioTime
 
-	producers                []producerLedger
+	producerLedgers          []producerLedger
 	forwardedRecords         []*forwardedRecord
-	forwardedIndexByID       map[journal.RecordID]int // index into forwardedRecords; never iterated
-	topics                   []topicLedger
-	groups                   []groupLedger
-	services                 serviceLedger
+	forwardedIndexByID       map[journal.RecordID]int // maps a record ID to its index in forwardedRecords; never iterated
+	topicLedgers             []topicLedger
+	groupLedgers             []groupLedger
+	serviceHistory           serviceLedger
 	faults                   faultHistory
-	seriesLayout             tally.SeriesLayout
-	watermarkSamples         []watermarkSample // sorted by time
+	seriesLayout             tally.TimeSeriesLayout
+	watermarkSamples         []watermarkSample // high watermarks reported by partition leaders, sorted by time
 	nextWatermarkSampleIndex int               // index of the first unprocessed watermark sample
 	disturbanceWarnings      []string          // warnings about outside interference, such as clock jumps
 	warnings                 []string          // warnings not caused by outside interference
@@ -49,22 +49,22 @@ type runAnalyzer struct {
 // Analyze computes the result of one repetition on real Kafka from its observations. The result has
 // the same metrics and time series as the batch model produces for the Spec, with the same names
 // and in the same order. Metrics that cannot be measured, such as loss bounds, are marked as not
-// observed. External disturbances are reported as warnings that result.ParseDisturbedMeasurementWarning
-// recognizes.
+// observed. External disturbances are reported as warnings that
+// result.ParseDisturbedMeasurementWarning recognizes.
 //
 // Like a simulated run, the run ends at the first sample time after the load at which every record
-// has a final outcome, and no later than o.End. That is slightly before the harness detects that
-// the run is complete.
+// has a final outcome, and no later than o.RunEndTime. That is slightly before the harness detects
+// that the run is complete.
 //
 // Analyze returns an error if the observations are inconsistent, so that a record would have no
 // outcome or more than one. Examples are a record that no producer sent and a journal with a gap.
-func Analyze(o *Observations) (result.Replication, error) {
-	a := &runAnalyzer{observations: o, spec: o.Spec}
+func Analyze(o *RunObservations) (result.Replication, error) {
+	a := &runAnalyzer{runObservations: o, spec: o.Spec}
 	r, err := a.analyze()
 	if err == nil && a.drainedAt < a.runEnd {
 		trimmed := *o
-		trimmed.End = o.ScenarioStart.Add(a.drainedAt)
-		r, err = (&runAnalyzer{observations: &trimmed, spec: o.Spec}).analyze()
+		trimmed.RunEndTime = o.ScenarioStart.Add(a.drainedAt)
+		r, err = (&runAnalyzer{runObservations: &trimmed, spec: o.Spec}).analyze()
 	}
 	if err != nil {
 		return result.Replication{}, fmt.Errorf("account: %w", err)
@@ -72,15 +72,16 @@ func Analyze(o *Observations) (result.Replication, error) {
 	return r, nil
 }
 
-// analyze makes one pass over all observations and returns the result.
+// analyze computes the metrics, time series and warnings of the run from its journals, final logs
+// and metadata history.
 func (a *runAnalyzer) analyze() (result.Replication, error) {
-	a.runEnd, a.loadEnd = a.toScenarioTime(a.observations.End), min(a.toScenarioTime(a.observations.LoadEnd), a.toScenarioTime(a.observations.End))
+	a.runEnd, a.loadEnd = a.toScenarioTime(a.runObservations.RunEndTime), min(a.toScenarioTime(a.runObservations.LoadEnd), a.toScenarioTime(a.runObservations.RunEndTime))
 	a.warmupEnd, a.drainedAt = a.spec.Warmup, a.runEnd
 	if a.runEnd <= 0 {
 		return result.Replication{}, errors.New("the run was over before its time 0")
 	}
 	for _, step := range []func() error{
-		a.readServices, a.readProducers, a.readForwardedRecords, a.readFaultHistory, a.readPartitions, a.readLogs, a.readConsumerGroups,
+		a.readServices, a.readProducers, a.readForwardedRecords, a.readFaultHistory, a.readPartitions, a.indexFinalLogs, a.readConsumerGroups,
 	} {
 		if err := step(); err != nil {
 			return result.Replication{}, err
@@ -90,11 +91,11 @@ func (a *runAnalyzer) analyze() (result.Replication, error) {
 	if err := a.classifyRecords(); err != nil {
 		return result.Replication{}, err
 	}
-	counts := a.buildCounts()
-	a.warnings = append(a.warnings, counts.UnfinishedWarnings()...)
+	counts := a.collectRunCounts()
+	a.warnings = append(a.warnings, counts.UnfinishedActivityWarnings()...)
 	a.detectDisturbances()
 	out := result.Replication{
-		Index: a.observations.RepetitionIndex, Observations: counts.Observations(), Series: series,
+		Index: a.runObservations.RepetitionIndex, Observations: counts.MetricObservations(), Series: series,
 		Warnings: slices.Concat(a.disturbanceWarnings, a.warnings),
 	}
 	return out, result.CheckRecordConservation(out)
@@ -109,13 +110,13 @@ func (a *runAnalyzer) toScenarioTime(t time.Time) scenarioTime {
 // unixToScenarioTime converts a journal timestamp in Unix nanoseconds to a time relative to scenario
 // time 0.
 func (a *runAnalyzer) unixToScenarioTime(unix int64) scenarioTime {
-	return scenarioTime(unix - a.observations.ScenarioStart.UnixNano())
+	return scenarioTime(unix - a.runObservations.ScenarioStart.UnixNano())
 }
 
 // addDisturbance records a warning that something outside the scenario, such as a clock jump,
 // interfered with this run.
 func (a *runAnalyzer) addDisturbance(format string, args ...any) {
-	a.disturbanceWarnings = append(a.disturbanceWarnings, result.DisturbedMeasurementWarning(a.observations.RepetitionIndex+1, fmt.Sprintf(format, args...)))
+	a.disturbanceWarnings = append(a.disturbanceWarnings, result.DisturbedMeasurementWarning(a.runObservations.RepetitionIndex+1, fmt.Sprintf(format, args...)))
 }
 
 // partitionName formats a partition as Kafka's logs do, for example "events-0".
@@ -128,17 +129,17 @@ func (a *runAnalyzer) hasPartition(p Partition) bool {
 	return int(p.Topic) < len(a.spec.Topics) && p.Partition >= 0 && int(p.Partition) < a.spec.Topics[p.Topic].Partitions
 }
 
-// partition returns the recorded history and statistics of p, which must be one of the scenario's
+// partitionLedgerOf returns the recorded history and statistics of p, which must be one of the scenario's
 // partitions.
-func (a *runAnalyzer) partition(p Partition) *partitionLedger {
-	return &a.topics[p.Topic].partitions[p.Partition]
+func (a *runAnalyzer) partitionLedgerOf(p Partition) *partitionLedger {
+	return &a.topicLedgers[p.Topic].partitions[p.Partition]
 }
 
 // forEachPartition calls visit for every partition of the scenario.
 func (a *runAnalyzer) forEachPartition(visit func(at Partition, ledger *partitionLedger)) {
-	for t := range a.topics {
-		for p := range a.topics[t].partitions {
-			visit(Partition{uint16(t), int32(p)}, &a.topics[t].partitions[p])
+	for t := range a.topicLedgers {
+		for p := range a.topicLedgers[t].partitions {
+			visit(Partition{uint16(t), int32(p)}, &a.topicLedgers[t].partitions[p])
 		}
 	}
 }
@@ -146,10 +147,10 @@ func (a *runAnalyzer) forEachPartition(visit func(at Partition, ledger *partitio
 // journalsOf returns the journal files of the client processes with the given role, index and
 // member number, sorted by incarnation. If member is 0, it returns the journals of all members.
 func (a *runAnalyzer) journalsOf(role string, index, member int) (files []*journal.File) {
-	for i := range a.observations.Journals {
-		h := &a.observations.Journals[i].Header
+	for i := range a.runObservations.Journals {
+		h := &a.runObservations.Journals[i].Header
 		if h.Role == role && h.SpecIndex == index && (member == 0 || h.MemberNumber == member) {
-			files = append(files, &a.observations.Journals[i])
+			files = append(files, &a.runObservations.Journals[i])
 		}
 	}
 	slices.SortStableFunc(files, func(x, y *journal.File) int { return x.Header.Incarnation - y.Header.Incarnation })
@@ -157,15 +158,16 @@ func (a *runAnalyzer) journalsOf(role string, index, member int) (files []*journ
 }
 
 // findKillTime returns when an injected fault killed a client process, and whether such a fault
-// exists. It picks the earliest fault of the given kind whose target matches isTarget. The fault
-// must not precede last, the time of the process's final journal entry.
+// exists. The parameter last is the time of the process's final journal entry. Among the faults of
+// the given kind whose target matches isTarget, it picks the earliest one that does not precede
+// last.
 func (a *runAnalyzer) findKillTime(kind scenario.FaultKind, last scenarioTime, isTarget func(t *scenario.Target) bool) (scenarioTime, bool) {
-	// A journal entry that was being written when the fault was recorded can have a slightly later
-	// timestamp than the fault.
+	// Accept a fault that precedes the last journal entry by up to slack, because an entry that was
+	// being written when the fault was recorded can have a slightly later timestamp.
 	const slack = 100 * time.Millisecond
 	first, found := scenarioTime(0), false
-	for i := range a.observations.Faults {
-		f := &a.observations.Faults[i]
+	for i := range a.runObservations.Faults {
+		f := &a.runObservations.Faults[i]
 		s := &a.spec.Faults[f.FaultIndex]
 		if s.Kind != kind || f.At.IsZero() || !isTarget(&s.Target) {
 			continue
@@ -177,17 +179,17 @@ func (a *runAnalyzer) findKillTime(kind scenario.FaultKind, last scenarioTime, i
 	return first, found
 }
 
-// buildCounts collects the counts of all producers, topics, groups, services and brokers.
-func (a *runAnalyzer) buildCounts() *tally.Counts {
-	s := &tally.Counts{Spec: a.spec, LoadDuration: a.loadEnd, Fencings: a.countFencings(), Operations: a.observations.Operations}
-	for p := range a.producers {
-		s.Producers = append(s.Producers, tally.Producer{RecordCounts: a.producers[p].counts, Latency: &a.producers[p].latency})
+// collectRunCounts collects the counts of all producers, topics, groups, services and brokers.
+func (a *runAnalyzer) collectRunCounts() *tally.Counts {
+	s := &tally.Counts{Spec: a.spec, LoadPhaseDuration: a.loadEnd, BrokerFencingCount: a.countFencings(), ClusterOperations: a.runObservations.ClusterOperations}
+	for p := range a.producerLedgers {
+		s.Producers = append(s.Producers, tally.Producer{RecordCounts: a.producerLedgers[p].recordCounts, Latency: &a.producerLedgers[p].produceLatency})
 	}
-	for t := range a.topics {
-		s.Topics = append(s.Topics, a.topics[t].counts())
+	for t := range a.topicLedgers {
+		s.Topics = append(s.Topics, a.topicLedgers[t].topicStatistics())
 	}
-	for g := range a.groups {
-		s.Groups = append(s.Groups, a.groups[g].counts(a.spec.Groups[g].Topics))
+	for g := range a.groupLedgers {
+		s.Groups = append(s.Groups, a.groupLedgers[g].groupStatistics(a.spec.Groups[g].Topics))
 	}
 	a.addServiceCounts(s)
 	a.addBrokerResourceUsage(s)

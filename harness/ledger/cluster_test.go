@@ -19,7 +19,7 @@ func newPartitionRegistration(leader, epoch int32, isr ...int32) metadatalog.Par
 // addBrokerMetadataChange adds a broker metadata change that takes effect at the given time. Its
 // timestamp is 25 ms earlier, because the controller delays metadata writes by its append linger.
 func (s *syntheticRun) addBrokerMetadataChange(at time.Duration, kind metadatalog.ChangeKind, id int32, stopping bool) {
-	s.observations.MetadataHistory.Changes = append(s.observations.MetadataHistory.Changes, metadatalog.Change{
+	s.observations.MetadataHistory.Changes = append(s.observations.MetadataHistory.Changes, metadatalog.MetadataChange{
 		At: runStartTime().Add(at - 25*time.Millisecond), Kind: kind, NodeID: id, InControlledShutdown: stopping,
 	})
 }
@@ -32,18 +32,18 @@ func (s *syntheticRun) addFault(at, healed time.Duration, brokers ...int) {
 	s.observations.Faults = append(s.observations.Faults, f)
 }
 
-func (t testResult) checkAvailability(name string, unavailable time.Duration, totalSeconds float64) {
+func (t analysisResultChecker) checkAvailability(name string, unavailable time.Duration, totalSeconds float64) {
 	t.Helper()
-	o := t.observation(name)
+	o := t.metricByName(name)
 	if got := o.Denominator - o.Numerator; math.Abs(got-float64(unavailable)) > 1 || o.Denominator != totalSeconds*float64(time.Second) {
 		t.Errorf("%s: %v of %v away, want %v of %v s", name, time.Duration(got), time.Duration(o.Denominator), unavailable, totalSeconds)
 	}
 }
 
 // checkFailovers checks the count and the maximum of the leader.failover metric.
-func (t testResult) checkFailovers(count uint64, longest time.Duration) {
+func (t analysisResultChecker) checkFailovers(count uint64, longest time.Duration) {
 	t.Helper()
-	if d := t.observation("leader.failover").Distribution; d.Count() != count || d.Max() != int64(longest) {
+	if d := t.metricByName("leader.failover").Distribution; d.Count() != count || d.Max() != int64(longest) {
 		t.Errorf("%d failovers of up to %v, want %d of %v", d.Count(), time.Duration(d.Max()), count, longest)
 	}
 }
@@ -63,7 +63,8 @@ func TestLeaderCrashCausesFailover(t *testing.T) {
 			s.addPartitionChange(10500*time.Millisecond, 0, 1, newPartitionRegistration(2, 0, 1, 2, 3))
 			got := s.analyzeWithIdleClients()
 			got.checkFailovers(1, 4*time.Second)
-			// With acks=all, the unresponsive follower also blocks writes to partition 1.
+			// Check the unavailable time. With acks=all it is longer, because the crashed follower
+			// also blocks writes to partition 1.
 			got.checkAvailability("produce.availability{topic=events}", unavailable, 20)
 			got.checkMetricValues(map[string]float64{
 				"leaderless.time": 4, "under_replicated.time": 6 + 5.5, "under_min_isr.time": 0, "fencings": 1,
@@ -107,7 +108,7 @@ func TestShortLeaderPauseIsNotCountedAsFailover(t *testing.T) {
 	s.addFault(6*time.Second, 0, 1)
 	s.addPartitionChange(8*time.Second, 0, 0, newPartitionRegistration(3, 1, 3))
 	got := s.analyzeWithIdleClients()
-	got.checkFailovers(1, 2*time.Second) // the first pause ended before a new leader was elected
+	got.checkFailovers(1, 2*time.Second) // Only the second pause causes a failover, because the leader recovers from the first.
 	got.checkAvailability("produce.availability", 4*time.Second, 20)
 	got.checkMetricValues(map[string]float64{"leaderless.time": 0, "under_min_isr.time": 3, "elections.clean": 1})
 }
@@ -132,7 +133,7 @@ func TestCountsLeaderlessTimeAndUncleanElections(t *testing.T) {
 	s.addPartitionChange(3*time.Second, 0, 0, newPartitionRegistration(1, 2, 1))
 	s.addPartitionChange(4*time.Second, 0, 1, metadatalog.PartitionRegistration{Leader: -1, LeaderEpoch: 1, Replicas: []int32{1, 2, 3}, ISR: []int32{2}})
 	s.addPartitionChange(5*time.Second, 0, 1, newPartitionRegistration(3, 2, 3))
-	s.addPartitionChange(20*time.Second, 0, 1, newPartitionRegistration(1, 3, 1)) // this change comes after the end of the run, so it is ignored
+	s.addPartitionChange(20*time.Second, 0, 1, newPartitionRegistration(1, 3, 1)) // This change comes after the end of the run, so the analysis must ignore it.
 	got := s.analyzeWithIdleClients()
 	got.checkMetricValues(map[string]float64{"leaderless.time": 2, "elections.clean": 1, "elections.unclean": 1, "under_min_isr.time": 9 + 7})
 	got.checkAvailability("produce.availability", 2*time.Second, 20)
@@ -168,7 +169,7 @@ func TestRollingRestartFailoverStartsAtStopRequest(t *testing.T) {
 	s.addPartitionChange(5*time.Second, 0, 0, newPartitionRegistration(1, 2, 1, 3))
 	s.addPartitionChange(5*time.Second, 0, 1, newPartitionRegistration(3, 1, 1, 3))
 	got := s.analyzeWithIdleClients()
-	got.checkFailovers(3, 50*time.Millisecond) // failover time is measured from each broker's stop request
+	got.checkFailovers(3, 50*time.Millisecond) // Failover time is measured from each broker's stop request.
 	got.checkMetricValues(map[string]float64{"fencings": 0, "elections.clean": 3, "leaderless.time": 0})
 }
 
@@ -181,7 +182,7 @@ func TestAvailabilityWhenLeaderIsIsolatedFromBrokersButNotClients(t *testing.T) 
 		t.Run(acks, func(t *testing.T) {
 			t.Parallel()
 			s := newBasicRun(t, acks, networkPartition)
-			s.observations.MetadataHistory.Changes = append([]metadatalog.Change{{At: runStartTime().Add(-time.Minute), Kind: metadatalog.ControllerElected, NodeID: 101}},
+			s.observations.MetadataHistory.Changes = append([]metadatalog.MetadataChange{{At: runStartTime().Add(-time.Minute), Kind: metadatalog.ControllerElected, NodeID: 101}},
 				s.observations.MetadataHistory.Changes...)
 			s.addFault(time.Second, 9*time.Second, 1)
 			s.addPartitionChange(4*time.Second, 0, 0, newPartitionRegistration(2, 1, 2, 3))
@@ -219,7 +220,7 @@ func TestConsumerLagMetrics(t *testing.T) {
 		case at < 4*time.Second:
 			s.addWatermark(at, 0, 1, 8)
 		case at < 6*time.Second:
-			s.addWatermark(at, 0, 3, 5) // broker 3 wrongly considers itself the leader
+			s.addWatermark(at, 0, 3, 5) // Broker 3 is not the leader, so the analysis must ignore its high watermark.
 			s.addWatermark(at, 0, 1, 8)
 		default:
 			s.addWatermark(at, 0, 1, 8)
@@ -236,7 +237,7 @@ func TestConsumerLagMetrics(t *testing.T) {
 	got.checkRecordCounts(map[string]float64{"generated": 8, "acked": 8, "delivered": 8})
 	// The lag is 8 records from the first watermark sample after 1.1 s until 3.006 s, and then 2
 	// records until 8.002 s.
-	lag, age, committed := got.observation("lag.records{group=g}").Distribution, got.observation("lag.time").Distribution, got.observation("lag.committed").Distribution
+	lag, age, committed := got.metricByName("lag.records{group=g}").Distribution, got.metricByName("lag.time").Distribution, got.metricByName("lag.committed").Distribution
 	if sum := lag.Sum() / float64(millis(50)); sum != 8*38+2*100 {
 		t.Errorf("the lag sums up to %v samples of a record, want %d", sum, 8*38+2*100)
 	}
@@ -265,8 +266,10 @@ func TestConsumerLagMetrics(t *testing.T) {
 	}
 }
 
-// TestLagIsInferredFromPollsBetweenWatermarkSamples checks that a poll reveals a jump of the high
-// watermark before the next sample does, and that records served by a zombie leader are ignored.
+// TestLagIsInferredFromPollsBetweenWatermarkSamples checks that the offsets in a consumer's poll
+// raise the known high watermark before the next watermark sample arrives. It also checks that a
+// poll is ignored if the leader then reports a lower high watermark, because a former leader served
+// that poll.
 func TestLagIsInferredFromPollsBetweenWatermarkSamples(t *testing.T) {
 	t.Parallel()
 	for next, want := range map[int64]int64{3: 3, 2: 0} {
@@ -289,13 +292,13 @@ func TestLagIsInferredFromPollsBetweenWatermarkSamples(t *testing.T) {
 				hw = next
 			}
 			s.addWatermark(at, 0, 1, hw)
-			s.addWatermark(at+millis(1), 0, 3, 9) // broker 3 is not the leader
+			s.addWatermark(at+millis(1), 0, 3, 9) // Broker 3 is not the leader, so the analysis must ignore its high watermark.
 			s.addWatermark(at, 1, 2, 0)
 		}
 		p.shutDown()
 		m.shutDown()
 		s.setFinalLog(0, ids...)
-		if lag := s.analyzeWithIdleClients().observation("lag.records{group=g}").Distribution; lag.Max() != want {
+		if lag := s.analyzeWithIdleClients().metricByName("lag.records{group=g}").Distribution; lag.Max() != want {
 			t.Errorf("the lag was up to %d, want %d", lag.Max(), want)
 		}
 	}
@@ -343,14 +346,14 @@ func TestLagUsesSimultaneousWatermarkAndPosition(t *testing.T) {
 	s.observations.Watermarks = nil
 	p, m := s.addProducer(0), s.addConsumer(1, 0)
 	var ids []journal.RecordID
-	for i := range 800 { // one record every 10 ms, visible after 2 ms and processed after 8 ms
+	for i := range 800 { // Send a record every 10 ms. Each is visible after 2 ms and processed after 8 ms.
 		at := time.Second + millis(10*i)
 		id := p.send(at)
 		p.ackSend(at+millis(2), id, 0, int64(i))
 		m.consume(at+millis(7), 0, int64(i), 1, id)
 		ids = append(ids, id)
 	}
-	for at := time.Duration(0); at < 11*time.Second; at += millis(39) { // sampling every 39 ms hits every phase of the 10 ms record cycle
+	for at := time.Duration(0); at < 11*time.Second; at += millis(39) { // Sample every 39 ms, so that the samples fall on every phase of the 10 ms record interval.
 		visible := int64(0)
 		if at >= time.Second+millis(2) {
 			visible = min(800, int64((at-time.Second-millis(2))/millis(10))+1)
@@ -361,7 +364,7 @@ func TestLagUsesSimultaneousWatermarkAndPosition(t *testing.T) {
 	p.shutDown()
 	m.shutDown()
 	s.setFinalLog(0, ids...)
-	lag := s.analyzeWithIdleClients().observation("lag.records{group=g}").Distribution
+	lag := s.analyzeWithIdleClients().metricByName("lag.records{group=g}").Distribution
 	// A record is visible but unprocessed for 6 ms out of every 10 ms, so the mean lag is 0.6
 	// records during the load, which lasts 8 of the 11 s. Sampling every 39 ms gives 205 samples.
 	// The tolerance is 3 standard errors.

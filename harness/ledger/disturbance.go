@@ -35,8 +35,8 @@ const (
 // detectDisturbances adds a warning for each outside cause that made the measurement unreliable,
 // such as a late load generator or a clock jump.
 func (a *runAnalyzer) detectDisturbances() {
-	for p := range a.producers {
-		a.checkLoadGeneratorDelay("producer "+a.spec.Producers[p].Name, &a.producers[p].generatorDelay)
+	for p := range a.producerLedgers {
+		a.checkLoadGeneratorDelay("producer "+a.spec.Producers[p].Name, &a.producerLedgers[p].generatorDelay)
 	}
 	a.checkFaultInjectionDelays()
 	a.checkLateGroupAssignments()
@@ -60,7 +60,7 @@ func (a *runAnalyzer) checkLoadGeneratorDelay(clientName string, delays *stats.S
 // checkFaultInjectionDelays adds a disturbance warning for each injected fault that took effect
 // more than maxFaultInjectionDelay late.
 func (a *runAnalyzer) checkFaultInjectionDelays() {
-	for _, f := range a.observations.Faults {
+	for _, f := range a.runObservations.Faults {
 		if f.At.IsZero() {
 			continue
 		}
@@ -75,11 +75,11 @@ func (a *runAnalyzer) checkFaultInjectionDelays() {
 // end of the log misses the records produced before it joined.
 func (a *runAnalyzer) checkLateGroupAssignments() {
 	skipped := int64(0)
-	for p := range a.producers {
-		skipped += a.producers[p].counts.LostSkipped
+	for p := range a.producerLedgers {
+		skipped += a.producerLedgers[p].recordCounts.LostSkipped
 	}
-	for g := range a.groups {
-		if late := a.groups[g].fullyAssignedAt(); skipped > 0 && late > 0 {
+	for g := range a.groupLedgers {
+		if late := a.groupLedgers[g].fullyAssignedAt(); skipped > 0 && late > 0 {
 			a.addDisturbance("group %s had all its partitions only %s after the load had begun, and skipped what came before",
 				a.spec.Groups[g].Name, late.Round(time.Millisecond))
 		}
@@ -104,20 +104,20 @@ func (g *groupLedger) fullyAssignedAt() (last scenarioTime) {
 // unrelated processes used too much CPU during the run.
 func (a *runAnalyzer) checkClockSamples() {
 	jump, gap := time.Duration(0), time.Duration(0)
-	for i := 1; i < len(a.observations.ClockSamples); i++ {
-		x, y := &a.observations.ClockSamples[i-1], &a.observations.ClockSamples[i]
-		if at := a.toScenarioTime(y.Wall); at < 0 || a.toScenarioTime(x.Wall) > a.runEnd {
+	for i := 1; i < len(a.runObservations.ClockSamples); i++ {
+		x, y := &a.runObservations.ClockSamples[i-1], &a.runObservations.ClockSamples[i]
+		if at := a.toScenarioTime(y.WallTime); at < 0 || a.toScenarioTime(x.WallTime) > a.runEnd {
 			continue
 		}
-		skew := y.Wall.Sub(x.Wall) - (y.Monotonic - x.Monotonic)
+		skew := y.WallTime.Sub(x.WallTime) - (y.MonotonicTime - x.MonotonicTime)
 		if skew.Abs() > jump.Abs() {
 			jump = skew
 		}
-		gap = max(gap, y.Monotonic-x.Monotonic)
+		gap = max(gap, y.MonotonicTime-x.MonotonicTime)
 	}
-	if n := len(a.observations.ClockSamples); n > 1 {
-		first, last := &a.observations.ClockSamples[0], &a.observations.ClockSamples[n-1]
-		if externalCores := float64(last.ExternalCPU-first.ExternalCPU) / float64(last.Monotonic-first.Monotonic); externalCores > maxCoresUsedByOtherProcesses {
+	if n := len(a.runObservations.ClockSamples); n > 1 {
+		first, last := &a.runObservations.ClockSamples[0], &a.runObservations.ClockSamples[n-1]
+		if externalCores := float64(last.ExternalCPUTime-first.ExternalCPUTime) / float64(last.MonotonicTime-first.MonotonicTime); externalCores > maxCoresUsedByOtherProcesses {
 			a.addDisturbance("others had %.2f processors of the machine", externalCores)
 		}
 	}
@@ -132,7 +132,7 @@ func (a *runAnalyzer) checkClockSamples() {
 // checkWatermarkGaps reports a disturbance if a partition went too long without a high watermark
 // sample although its leader was responsive.
 func (a *runAnalyzer) checkWatermarkGaps() {
-	if len(a.observations.Watermarks) == 0 && len(a.groups) > 0 {
+	if len(a.runObservations.Watermarks) == 0 && len(a.groupLedgers) > 0 {
 		a.addDisturbance("nobody asked for high watermarks, so lags are not known")
 		return
 	}
@@ -149,10 +149,11 @@ func (a *runAnalyzer) checkWatermarkGaps() {
 }
 
 // longestWatermarkGap returns the length and start of the longest time without a high watermark
-// sample from a responsive leader. After a leader change or recovery, gaps count only from the
-// first sample that arrives. The reason is that a new leader rejects offset requests until its
-// followers have fetched in its epoch (kafka.md A.4), and that the client needs a moment to
-// reconnect to a recovered leader.
+// sample from a responsive leader.
+//
+// The wait for the first sample after a leader change or recovery does not count. A new leader
+// rejects offset requests until its followers have fetched in its epoch (kafka.md A.4). The client
+// also needs a moment to reconnect to a recovered leader.
 func (p *partitionLedger) longestWatermarkGap(end scenarioTime) (longest, from scenarioTime) {
 	for i := range p.stateIntervals {
 		s := &p.stateIntervals[i]
@@ -161,16 +162,16 @@ func (p *partitionLedger) longestWatermarkGap(end scenarioTime) (longest, from s
 		}
 		until := end
 		if i+1 < len(p.stateIntervals) {
-			until = p.stateIntervals[i+1].from
+			until = p.stateIntervals[i+1].startTime
 		}
-		last, hasSample := s.from, i == 0 || !p.stateIntervals[i-1].leaderUnresponsive && p.stateIntervals[i-1].leaderEpoch == s.leaderEpoch
+		last, hasSample := s.startTime, i == 0 || !p.stateIntervals[i-1].leaderUnresponsive && p.stateIntervals[i-1].leaderEpoch == s.leaderEpoch
 		addSample := func(at scenarioTime) {
 			if hasSample && at-last > longest {
 				longest, from = at-last, last
 			}
 			last, hasSample = at, true
 		}
-		k, _ := slices.BinarySearchFunc(p.watermarks, s.from, func(m observedWatermark, at scenarioTime) int { return compareTimes(m.at, at) })
+		k, _ := slices.BinarySearchFunc(p.watermarks, s.startTime, func(m observedWatermark, at scenarioTime) int { return compareTimes(m.at, at) })
 		for _, m := range p.watermarks[k:] {
 			if m.at < until && m.leader == s.leader && !m.inferredFromPoll {
 				addSample(m.at)

@@ -18,7 +18,7 @@ func TestExternalInterferenceProducesWarnings(t *testing.T) {
 		"repetition 1 was disturbed: the load generator of producer p was late by up to 250ms": func(s *syntheticRun) {
 			p := s.addProducer(0)
 			s.observations.RecordScheduledTimes[0][0] = []time.Duration{millis(5)}
-			p.addEntry(millis(300), journal.Entry{Kind: journal.RecordSent, ScheduledAt: runStartTime().Add(millis(5)).UnixNano(), LoadGeneratorDelayNanos: int64(millis(250))})
+			p.addEntry(millis(300), journal.Entry{Kind: journal.RecordSent, ScheduledAtUnixNanos: runStartTime().Add(millis(5)).UnixNano(), LoadGeneratorDelayNanos: int64(millis(250))})
 			p.shutDown()
 		},
 		"repetition 1 was disturbed: producer p was not there": func(s *syntheticRun) {
@@ -41,7 +41,7 @@ func TestExternalInterferenceProducesWarnings(t *testing.T) {
 		},
 		"repetition 1 was disturbed: the wall clock jumped by -30ms": func(s *syntheticRun) {
 			for i := range s.observations.ClockSamples[100:] {
-				s.observations.ClockSamples[100+i].Wall = s.observations.ClockSamples[100+i].Wall.Add(-millis(30))
+				s.observations.ClockSamples[100+i].WallTime = s.observations.ClockSamples[100+i].WallTime.Add(-millis(30))
 			}
 		},
 		"repetition 1 was disturbed: the machine stood still for 1.24s": func(s *syntheticRun) {
@@ -107,7 +107,7 @@ func TestBrokerUsageMetrics(t *testing.T) {
 	}
 	for n := int64(-1); n <= 11; n++ {
 		sample(time.Duration(n)*time.Second, 1, n)
-		if n < 4 || n > 8 { // broker 2 is down from 3 s to 9 s, which resets its counters
+		if n < 4 || n > 8 { // Omit broker 2's samples while it is down, from 3 s to 9 s, and then restart its counters.
 			k := n
 			if n > 8 {
 				k = n - 9
@@ -117,14 +117,14 @@ func TestBrokerUsageMetrics(t *testing.T) {
 		sample(time.Duration(n)*time.Second, 101, 100*n)
 	}
 	got := s.analyzeWithIdleClients()
-	in := got.observation("network.in{broker=1}").Distribution
-	if in.Count() != 9 || in.Min() != 1500 || in.Max() != 1500 { // one network usage sample per second, from 2 s to 10 s
+	in := got.metricByName("network.in{broker=1}").Distribution
+	if in.Count() != 9 || in.Min() != 1500 || in.Max() != 1500 { // Expect one network usage sample per second, from 2 s to 10 s.
 		t.Errorf("network.in of broker 1: %d of %d to %d", in.Count(), in.Min(), in.Max())
 	}
-	if out := got.observation("network.out{broker=1}").Distribution; out.Max() != 11 {
+	if out := got.metricByName("network.out{broker=1}").Distribution; out.Max() != 11 {
 		t.Errorf("network.out up to %d", out.Max())
 	}
-	if disk := got.observation("disk.write").Distribution; disk.Max() != 7 || disk.Min() != 0 || disk.Count() != 18 {
+	if disk := got.metricByName("disk.write").Distribution; disk.Max() != 7 || disk.Min() != 0 || disk.Count() != 18 {
 		t.Errorf("disk.write: %d of %d to %d", disk.Count(), disk.Min(), disk.Max())
 	}
 	got.checkMetricValues(map[string]float64{
@@ -147,10 +147,10 @@ func TestBrokerUsageMetrics(t *testing.T) {
 	if disk := got.seriesValues("disk.write{broker=1}"); disk[4] != 7 {
 		t.Errorf("disk.write over time: %v", disk)
 	}
-	if o := got.observation("broker.utilization{broker=3}"); o.Observed {
+	if o := got.metricByName("broker.utilization{broker=3}"); o.Observed {
 		t.Errorf("broker 3: %v", o.Value)
 	}
-	if o := got.observation("broker.utilization{resource=disk}"); o.Observed {
+	if o := got.metricByName("broker.utilization{resource=disk}"); o.Observed {
 		t.Errorf("disk: %v", o.Value)
 	}
 }

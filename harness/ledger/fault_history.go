@@ -14,17 +14,17 @@ const clientsNodeID = 0
 
 // A brokerOutage is a period in which a fault kept a broker process down or paused.
 type brokerOutage struct {
-	brokerID int
-	from, to scenarioTime
-	paused   bool // true if the process is paused, false if it is down
+	brokerID           int
+	startTime, endTime scenarioTime
+	paused             bool // true if the process is paused, false if it is down
 	// registeredAt is the time at which the restarted broker registered with the controllers again.
 	registeredAt scenarioTime
 }
 
 // A networkPartition is a period in which no traffic passes between two sets of nodes.
 type networkPartition struct {
-	nodeIDsBySide [2][]int
-	from, to      scenarioTime
+	nodeIDsBySide      [2][]int
+	startTime, endTime scenarioTime
 }
 
 // A minISRChange is a change to a topic's min.insync.replicas during the run.
@@ -48,7 +48,7 @@ type faultHistory struct {
 	outages           []brokerOutage
 	networkPartitions []networkPartition
 	minISRChanges     []minISRChange
-	healthChanges     []brokerHealthChange // sorted by time
+	healthChanges     []brokerHealthChange // broker failures and recoveries, sorted by time
 	stateChangeTimes  []scenarioTime
 }
 
@@ -57,21 +57,21 @@ type faultHistory struct {
 // the shutdown; the process exits shortly after that.
 func (a *runAnalyzer) readFaultHistory() error {
 	h := &a.faults
-	for i := range a.observations.Faults {
-		f := &a.observations.Faults[i]
+	for i := range a.runObservations.Faults {
+		f := &a.runObservations.Faults[i]
 		if f.FaultIndex < 0 || f.FaultIndex >= len(a.spec.Faults) {
 			return fmt.Errorf("fault %d is none of the scenario's %d", f.FaultIndex, len(a.spec.Faults))
 		}
 		if !f.At.IsZero() && f.SkipReason == "" {
-			a.readFault(f, &a.spec.Faults[f.FaultIndex])
+			a.addFaultToHistory(f, &a.spec.Faults[f.FaultIndex])
 		}
 	}
 	slices.SortStableFunc(h.healthChanges, func(x, y brokerHealthChange) int { return compareTimes(x.at, y.at) })
 	for _, c := range h.outages {
-		h.stateChangeTimes = append(h.stateChangeTimes, c.from, c.to, c.registeredAt)
+		h.stateChangeTimes = append(h.stateChangeTimes, c.startTime, c.endTime, c.registeredAt)
 	}
 	for _, c := range h.networkPartitions {
-		h.stateChangeTimes = append(h.stateChangeTimes, c.from, c.to)
+		h.stateChangeTimes = append(h.stateChangeTimes, c.startTime, c.endTime)
 	}
 	for _, s := range h.minISRChanges {
 		h.stateChangeTimes = append(h.stateChangeTimes, s.effectiveAt)
@@ -87,7 +87,7 @@ func (a *runAnalyzer) faultEndTime(f *AppliedFault) scenarioTime {
 	return min(a.toScenarioTime(f.HealedAt), a.runEnd)
 }
 
-func (a *runAnalyzer) readFault(f *AppliedFault, s *scenario.Fault) {
+func (a *runAnalyzer) addFaultToHistory(f *AppliedFault, s *scenario.Fault) {
 	switch s.Kind { //nolint:exhaustive // other faults are irrelevant to the history of brokers and networks
 	case scenario.BrokerCrash, scenario.MachineLoss, scenario.RackLoss, scenario.DiskLoss, scenario.ControllerCrash,
 		scenario.BrokerPause, scenario.BrokerStop:
@@ -117,28 +117,28 @@ func (a *runAnalyzer) readFault(f *AppliedFault, s *scenario.Fault) {
 // readBrokerFault records the effect of a crash, stop or pause on one broker.
 func (a *runAnalyzer) readBrokerFault(f *AppliedFault, kind scenario.FaultKind, node int) {
 	h := &a.faults
-	c := brokerOutage{brokerID: node, from: a.toScenarioTime(f.At), to: a.faultEndTime(f), paused: kind == scenario.BrokerPause}
-	h.healthChanges = append(h.healthChanges, brokerHealthChange{at: c.from, brokerID: node})
+	c := brokerOutage{brokerID: node, startTime: a.toScenarioTime(f.At), endTime: a.faultEndTime(f), paused: kind == scenario.BrokerPause}
+	h.healthChanges = append(h.healthChanges, brokerHealthChange{at: c.startTime, brokerID: node})
 	if c.paused && !f.HealedAt.IsZero() {
-		h.healthChanges = append(h.healthChanges, brokerHealthChange{at: c.to, brokerID: node, recovered: true})
+		h.healthChanges = append(h.healthChanges, brokerHealthChange{at: c.endTime, brokerID: node, recovered: true})
 	}
 	if kind == scenario.BrokerStop {
-		stoppedAt, approved := a.shutdownApprovalTime(node, c.from)
-		if !approved || stoppedAt >= c.to {
+		stoppedAt, approved := a.shutdownApprovalTime(node, c.startTime)
+		if !approved || stoppedAt >= c.endTime {
 			return
 		}
-		c.from = stoppedAt
+		c.startTime = stoppedAt
 	}
-	c.registeredAt = a.nextRegistrationTime(node, c.from)
-	c.to = min(c.to, c.registeredAt) // a new registration means that the broker has been replaced
+	c.registeredAt = a.nextRegistrationTime(node, c.startTime)
+	c.endTime = min(c.endTime, c.registeredAt) // The outage ends at the latest when a broker registers with this ID again.
 	h.outages = append(h.outages, c)
 }
 
 // nextRegistrationTime returns when a broker that went down at downAt registered again, or the end
 // of the run if it did not.
 func (a *runAnalyzer) nextRegistrationTime(node int, downAt scenarioTime) scenarioTime {
-	for i := range a.observations.MetadataHistory.Changes {
-		c := &a.observations.MetadataHistory.Changes[i]
+	for i := range a.runObservations.MetadataHistory.Changes {
+		c := &a.runObservations.MetadataHistory.Changes[i]
 		if c.Kind == metadatalog.BrokerRegistered && int(c.NodeID) == node && a.toScenarioTime(c.At) >= downAt {
 			return min(a.toScenarioTime(c.At)+a.spec.Clusters[0].Config.QuorumAppendLinger, a.runEnd)
 		}
@@ -150,8 +150,8 @@ func (a *runAnalyzer) nextRegistrationTime(node int, downAt scenarioTime) scenar
 // The controller fences the broker, which then stops
 // (ReplicationControlManager.processBrokerHeartbeat, SHUTDOWN_NOW).
 func (a *runAnalyzer) shutdownApprovalTime(node int, from scenarioTime) (scenarioTime, bool) {
-	for i := range a.observations.MetadataHistory.Changes {
-		c := &a.observations.MetadataHistory.Changes[i]
+	for i := range a.runObservations.MetadataHistory.Changes {
+		c := &a.runObservations.MetadataHistory.Changes[i]
 		if c.Kind == metadatalog.BrokerFenced && c.InControlledShutdown && int(c.NodeID) == node && a.toScenarioTime(c.At) >= from {
 			return a.toScenarioTime(c.At), true
 		}
@@ -165,8 +165,8 @@ func (a *runAnalyzer) shutdownApprovalTime(node int, from scenarioTime) (scenari
 func (a *runAnalyzer) readRollingRestart(f *AppliedFault) {
 	h := &a.faults
 	stoppedAt := map[int]scenarioTime{}
-	for i := range a.observations.MetadataHistory.Changes {
-		c := &a.observations.MetadataHistory.Changes[i]
+	for i := range a.runObservations.MetadataHistory.Changes {
+		c := &a.runObservations.MetadataHistory.Changes[i]
 		at, node := a.toScenarioTime(c.At), int(c.NodeID)
 		if at < a.toScenarioTime(f.At) || at > a.runEnd || !slices.Contains(f.BrokerIDs, node) {
 			continue
@@ -174,14 +174,14 @@ func (a *runAnalyzer) readRollingRestart(f *AppliedFault) {
 		switch c.Kind { //nolint:exhaustive // other metadata changes are not part of a restart
 		case metadatalog.BrokerInControlledShutdown:
 			if k := slices.Index(f.BrokerIDs, node); k < len(f.StopRequestTimes) {
-				at = a.toScenarioTime(f.StopRequestTimes[k]) // the stop request precedes the broker's announcement
+				at = a.toScenarioTime(f.StopRequestTimes[k]) // Date the shutdown from the stop request, which precedes the broker's announcement.
 			}
 			h.healthChanges = append(h.healthChanges, brokerHealthChange{at: at, brokerID: node})
 		case metadatalog.BrokerFenced:
 			stoppedAt[node] = at
 		case metadatalog.BrokerRegistered:
 			if from, stopped := stoppedAt[node]; stopped {
-				h.outages = append(h.outages, brokerOutage{brokerID: node, from: from, to: at, registeredAt: at})
+				h.outages = append(h.outages, brokerOutage{brokerID: node, startTime: from, endTime: at, registeredAt: at})
 				delete(stoppedAt, node)
 			}
 		}
@@ -192,18 +192,18 @@ func (a *runAnalyzer) readRollingRestart(f *AppliedFault) {
 // active controller counts as failed, because it will lose its partition leaderships.
 func (a *runAnalyzer) readNetworkPartition(f *AppliedFault, s *scenario.Fault) {
 	h := &a.faults
-	c := networkPartition{nodeIDsBySide: a.resolveNetworkFaultSides(f, s), from: a.toScenarioTime(f.At), to: a.faultEndTime(f)}
-	active, known := a.observations.MetadataHistory.ActiveControllerAt(f.At)
+	c := networkPartition{nodeIDsBySide: a.resolveNetworkFaultSides(f, s), startTime: a.toScenarioTime(f.At), endTime: a.faultEndTime(f)}
+	active, known := a.runObservations.MetadataHistory.ActiveControllerAt(f.At)
 	wasReachable := make([]bool, len(a.spec.Clusters[0].Brokers)+1)
 	for b := 1; known && b < len(wasReachable); b++ {
-		wasReachable[b] = h.isReachable(b, int(active), c.from)
+		wasReachable[b] = h.isReachable(b, int(active), c.startTime)
 	}
 	h.networkPartitions = append(h.networkPartitions, c)
 	for b := 1; known && b < len(wasReachable); b++ {
-		if wasReachable[b] && !h.isReachable(b, int(active), c.from) {
-			h.healthChanges = append(h.healthChanges, brokerHealthChange{at: c.from, brokerID: b})
+		if wasReachable[b] && !h.isReachable(b, int(active), c.startTime) {
+			h.healthChanges = append(h.healthChanges, brokerHealthChange{at: c.startTime, brokerID: b})
 			if !f.HealedAt.IsZero() {
-				h.healthChanges = append(h.healthChanges, brokerHealthChange{at: c.to, brokerID: b, recovered: true})
+				h.healthChanges = append(h.healthChanges, brokerHealthChange{at: c.endTime, brokerID: b, recovered: true})
 			}
 		}
 	}
@@ -246,7 +246,7 @@ func (a *runAnalyzer) resolveTargetNodeIDs(f *AppliedFault, t *scenario.Target) 
 	case scenario.TargetBroker, scenario.TargetController:
 		return []int{t.Node}
 	case scenario.TargetActiveController:
-		if active, known := a.observations.MetadataHistory.ActiveControllerAt(f.At); known {
+		if active, known := a.runObservations.MetadataHistory.ActiveControllerAt(f.At); known {
 			return []int{int(active)}
 		}
 		return nil
@@ -274,7 +274,7 @@ func (a *runAnalyzer) resolveTargetNodeIDs(f *AppliedFault, t *scenario.Target) 
 // resolveReplicaTarget returns the broker that a "leader of" or "follower of" target referred to:
 // the partition's leader or its first responsive follower.
 func (a *runAnalyzer) resolveReplicaTarget(f *AppliedFault, t *scenario.Target) []int {
-	state, known := a.observations.MetadataHistory.PartitionAt(f.At, a.spec.Topics[t.Topic].Name, int32(t.Partition))
+	state, known := a.runObservations.MetadataHistory.PartitionAt(f.At, a.spec.Topics[t.Topic].Name, int32(t.Partition))
 	if !known {
 		return nil
 	}
@@ -294,7 +294,7 @@ func (a *runAnalyzer) resolveReplicaTarget(f *AppliedFault, t *scenario.Target) 
 // lead until it has registered again.
 func (h *faultHistory) canLead(node int, at scenarioTime) bool {
 	for _, c := range h.outages {
-		if c.brokerID == node && !c.paused && c.from <= at && at < c.registeredAt {
+		if c.brokerID == node && !c.paused && c.startTime <= at && at < c.registeredAt {
 			return false
 		}
 	}
@@ -304,7 +304,7 @@ func (h *faultHistory) canLead(node int, at scenarioTime) bool {
 // isResponsive reports whether a broker's process is running and not paused.
 func (h *faultHistory) isResponsive(node int, at scenarioTime) bool {
 	for _, c := range h.outages {
-		if c.brokerID == node && c.from <= at && at < c.to {
+		if c.brokerID == node && c.startTime <= at && at < c.endTime {
 			return false
 		}
 	}
@@ -315,7 +315,7 @@ func (h *faultHistory) isResponsive(node int, at scenarioTime) bool {
 func (h *faultHistory) isReachable(x, y int, at scenarioTime) bool {
 	for i := range h.networkPartitions {
 		c := &h.networkPartitions[i]
-		if at < c.from || at >= c.to {
+		if at < c.startTime || at >= c.endTime {
 			continue
 		}
 		if slices.Contains(c.nodeIDsBySide[0], x) && slices.Contains(c.nodeIDsBySide[1], y) ||

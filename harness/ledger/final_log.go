@@ -13,7 +13,7 @@ import (
 // that were truncated from it.
 type finalLog struct {
 	startOffset int64
-	records     []*trackedRecord // indexed by offset - startOffset; nil if the harness wrote no record there
+	records     []*trackedRecord // records in the log, indexed by offset - startOffset; nil at offsets without a harness record
 	// truncatedByOffset holds the acknowledged records that were later truncated. The key is the
 	// acknowledged offset, which now holds a different record or none.
 	truncatedByOffset map[int64][]*trackedRecord
@@ -44,13 +44,13 @@ type pendingRecordEvent struct {
 	acked        bool
 }
 
-// readLogs indexes the records of all final logs and computes each partition's longest produce
+// indexFinalLogs indexes the records of all final logs and computes each partition's longest produce
 // stall.
-func (a *runAnalyzer) readLogs() error {
+func (a *runAnalyzer) indexFinalLogs() error {
 	var firstErr error
 	a.forEachPartition(func(at Partition, _ *partitionLedger) {
 		if firstErr == nil {
-			firstErr = a.readLog(at)
+			firstErr = a.indexFinalLog(at)
 		}
 	})
 	a.forEachRecord(a.addRecordToPartition)
@@ -71,7 +71,7 @@ func (a *runAnalyzer) addRecordToPartition(_ int, r *trackedRecord) {
 	if r.partition == unknownOffsetOrPartition || !a.hasPartition(Partition{r.topicIndex, r.partition}) {
 		return
 	}
-	b := a.partition(Partition{r.topicIndex, r.partition})
+	b := a.partitionLedgerOf(Partition{r.topicIndex, r.partition})
 	if r.status == sendAcked && r.offset >= 0 && b.log.recordAt(r.offset) != r {
 		if b.log.truncatedByOffset == nil {
 			b.log.truncatedByOffset = map[int64][]*trackedRecord{}
@@ -79,7 +79,7 @@ func (a *runAnalyzer) addRecordToPartition(_ int, r *trackedRecord) {
 		b.log.truncatedByOffset[r.offset] = append(b.log.truncatedByOffset[r.offset], r)
 	}
 	if !r.sentBeforeEnd || r.status == sendDropped || r.enqueuedAt >= a.runEnd {
-		return // the record never entered the client's buffer
+		return // The record never entered the client's buffer, so it never waited for a response.
 	}
 	b.pendingRecordEvents = append(b.pendingRecordEvents, pendingRecordEvent{at: r.enqueuedAt})
 	if r.status != sendPending {
@@ -87,10 +87,10 @@ func (a *runAnalyzer) addRecordToPartition(_ int, r *trackedRecord) {
 	}
 }
 
-func (a *runAnalyzer) readLog(at Partition) error {
-	log := &a.partition(at).log
-	log.startOffset, log.txnMarkerOffsets = a.observations.LogStartOffsets[at], a.observations.TransactionMarkerOffsets[at]
-	for _, l := range a.observations.Logs[at] {
+func (a *runAnalyzer) indexFinalLog(at Partition) error {
+	log := &a.partitionLedgerOf(at).log
+	log.startOffset, log.txnMarkerOffsets = a.runObservations.LogStartOffsets[at], a.runObservations.TransactionMarkerOffsets[at]
+	for _, l := range a.runObservations.FinalLogsByPartition[at] {
 		r := a.recordByID(l.ID)
 		if r == nil || r.topicIndex != at.Topic || !r.sent {
 			return fmt.Errorf("%s has at offset %d a record that nobody has sent there: %+v", a.partitionName(at), l.Offset, l.ID)
@@ -174,15 +174,16 @@ func longestProduceStall(changes []pendingRecordEvent, warmupEnd, end scenarioTi
 }
 
 // classifyRecords assigns every record exactly one final outcome, such as delivered, lost or still
-// in flight. It starts with the records that are in the final logs (design: the ledger).
+// in flight. It classifies the records found in the final logs first, and then the records missing
+// from them (design: the ledger).
 func (a *runAnalyzer) classifyRecords() error {
 	a.classifyForwardedRecords()
 	a.forEachPartition(func(at Partition, _ *partitionLedger) { a.classifyLoggedRecords(at) })
 	a.forEachRecord(a.classifyMissingRecord)
-	for p := range a.producers {
-		s := &a.producers[p].counts
-		classified := s.Delivered + s.LostAcked + s.LostBuffer + s.LostExpired + s.LostUnconfirmed + s.LostClientCrash +
-			s.LostRetention + s.LostSkipped + s.InFlight
+	for p := range a.producerLedgers {
+		s := &a.producerLedgers[p].recordCounts
+		classified := s.Delivered + s.LostAcked + s.LostToFullBuffer + s.LostExpired + s.LostUnconfirmed + s.LostToClientCrash +
+			s.LostToRetention + s.LostSkipped + s.InFlightAtEnd
 		if classified != s.Generated {
 			return errors.New("producer " + a.spec.Producers[p].Name + ": not every record has exactly one end")
 		}
@@ -192,10 +193,10 @@ func (a *runAnalyzer) classifyRecords() error {
 
 // classifyLoggedRecords counts the final outcome of each record in a partition's final log.
 func (a *runAnalyzer) classifyLoggedRecords(at Partition) {
-	log, mask := &a.partition(at).log, a.topics[at.Topic].consumerGroupMask
+	log, mask := &a.partitionLedgerOf(at).log, a.topicLedgers[at.Topic].consumerGroupMask
 	forwarders, atMostOnce := a.forwardingGroupMask(at.Topic)
 	for i, r := range log.records {
-		if r == nil || int(r.producerIndex) >= len(a.producers) {
+		if r == nil || int(r.producerIndex) >= len(a.producerLedgers) {
 			continue
 		}
 		s := a.producerCountsOf(r)
@@ -215,11 +216,11 @@ func (a *runAnalyzer) classifyLoggedRecords(at Partition) {
 		case missing == 0 && (r.forwardOutcome == forwardSkipped || atMostOnce):
 			s.LostSkipped++
 		case missing == 0:
-			s.InFlight++
+			s.InFlightAtEnd++
 		case a.isSkippedByAllGroups(at, log.startOffset+int64(i), missing):
 			s.LostSkipped++
 		default:
-			s.InFlight++
+			s.InFlightAtEnd++
 		}
 		if r.status == sendFailed {
 			s.WrittenButReportedFailed++
@@ -227,11 +228,11 @@ func (a *runAnalyzer) classifyLoggedRecords(at Partition) {
 	}
 }
 
-// isSkippedByAllGroups reports whether every consumer group in consumerGroupMask has moved past
-// offset, and so will never process the record there.
+// isSkippedByAllGroups reports whether every consumer group in groupMask has moved past offset, and
+// so will never process the record there.
 func (a *runAnalyzer) isSkippedByAllGroups(at Partition, offset int64, groupMask uint32) bool {
-	for g := range a.groups {
-		if groupMask&(1<<g) != 0 && a.groups[g].finalPosition(at) <= offset {
+	for g := range a.groupLedgers {
+		if groupMask&(1<<g) != 0 && a.groupLedgers[g].finalPosition(at) <= offset {
 			return false
 		}
 	}
@@ -244,10 +245,10 @@ func (a *runAnalyzer) classifyMissingRecord(p int, r *trackedRecord) {
 	if r.timesInLog > 0 {
 		return
 	}
-	s := &a.producers[p].counts
-	mask := a.topics[r.topicIndex].consumerGroupMask
+	s := &a.producerLedgers[p].recordCounts
+	mask := a.topicLedgers[r.topicIndex].consumerGroupMask
 	confirmed := r.status == sendAcked && a.spec.Producers[p].Config.Acks != scenario.AcksNone
-	deletedByRetention := r.offset >= 0 && r.partition != unknownOffsetOrPartition && r.offset < a.partition(Partition{r.topicIndex, r.partition}).log.startOffset
+	deletedByRetention := r.offset >= 0 && r.partition != unknownOffsetOrPartition && r.offset < a.partitionLedgerOf(Partition{r.topicIndex, r.partition}).log.startOffset
 	aborted := !deletedByRetention && a.isInAbortedTransaction(p, r)
 	if confirmed && r.offset >= 0 && !deletedByRetention && !aborted {
 		s.Truncated++
@@ -256,15 +257,15 @@ func (a *runAnalyzer) classifyMissingRecord(p int, r *trackedRecord) {
 	case mask != 0 && r.processedByGroupMask&mask == mask, deletedByRetention && mask == 0:
 		s.Delivered++
 	case deletedByRetention:
-		s.LostRetention++
+		s.LostToRetention++
 	case r.status == sendPending:
-		s.InFlight++
+		s.InFlightAtEnd++
 	case r.status == sendDropped:
-		s.LostBuffer++
+		s.LostToFullBuffer++
 	case r.status == sendFailed:
 		s.LostExpired++
 	case r.status == sendLostInCrash, aborted:
-		s.LostClientCrash++
+		s.LostToClientCrash++
 	case confirmed:
 		s.LostAcked++
 	default:
@@ -280,11 +281,11 @@ func (a *runAnalyzer) isInAbortedTransaction(p int, r *trackedRecord) bool {
 	if !a.spec.Producers[p].Config.Transactional || r.status != sendAcked || !a.hasPartition(at) {
 		return false
 	}
-	log := &a.partition(at).log
-	return r.offset >= 0 && r.offset < a.observations.LogEndOffsets[at] && log.recordAt(r.offset) == nil && log.skipTransactionMarkers(r.offset) == r.offset
+	log := &a.partitionLedgerOf(at).log
+	return r.offset >= 0 && r.offset < a.runObservations.LogEndOffsets[at] && log.recordAt(r.offset) == nil && log.skipTransactionMarkers(r.offset) == r.offset
 }
 
 // producerCountsOf returns the record counts of the producer that sent r.
 func (a *runAnalyzer) producerCountsOf(r *trackedRecord) *tally.RecordCounts {
-	return &a.producers[r.producerIndex].counts
+	return &a.producerLedgers[r.producerIndex].recordCounts
 }

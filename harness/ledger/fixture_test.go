@@ -36,7 +36,7 @@ func runStartTime() time.Time { return time.Unix(1_800_000_000, 0) }
 // the cluster.
 type syntheticRun struct {
 	*testing.T
-	observations *ledger.Observations
+	observations *ledger.RunObservations
 }
 
 // newBasicRun returns a run of basicScenario. Initially brokers 1 and 2 lead the two partitions,
@@ -53,10 +53,10 @@ func newRunFromYAML(t *testing.T, source string) *syntheticRun {
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	s := &syntheticRun{T: t, observations: &ledger.Observations{
+	s := &syntheticRun{T: t, observations: &ledger.RunObservations{
 		Spec: spec, TimeSeriesGrid: result.Grid{Step: 500 * time.Millisecond, Count: 40},
-		ScenarioStart: runStartTime(), LoadEnd: runStartTime().Add(spec.Duration), End: runStartTime().Add(spec.Duration + time.Second),
-		Logs: map[ledger.Partition][]ledger.LogRecord{}, LogStartOffsets: map[ledger.Partition]int64{},
+		ScenarioStart: runStartTime(), LoadEnd: runStartTime().Add(spec.Duration), RunEndTime: runStartTime().Add(spec.Duration + time.Second),
+		FinalLogsByPartition: map[ledger.Partition][]ledger.LogRecord{}, LogStartOffsets: map[ledger.Partition]int64{},
 		LogEndOffsets: map[ledger.Partition]int64{}, CommittedOffsetsByGroup: map[int]map[ledger.Partition]int64{},
 	}}
 	// Leave one offset of partition 1 unconsumed, so that the analysis does not end the run early.
@@ -72,7 +72,7 @@ func newRunFromYAML(t *testing.T, source string) *syntheticRun {
 		}
 	}
 	for at := -time.Second; at < spec.Duration+spec.Drain; at += 40 * time.Millisecond {
-		s.observations.ClockSamples = append(s.observations.ClockSamples, ledger.ClockSample{Wall: runStartTime().Add(at), Monotonic: at + time.Hour})
+		s.observations.ClockSamples = append(s.observations.ClockSamples, ledger.ClockSample{WallTime: runStartTime().Add(at), MonotonicTime: at + time.Hour})
 		for p := range spec.Topics[0].Partitions {
 			s.addWatermark(at, p, p%3+1, 0)
 		}
@@ -84,7 +84,7 @@ func newRunFromYAML(t *testing.T, source string) *syntheticRun {
 // timestamp is 25 ms earlier, because the controller delays metadata writes by its append linger.
 func (s *syntheticRun) addPartitionChange(at time.Duration, topic, partition int, r metadatalog.PartitionRegistration) {
 	h := &s.observations.MetadataHistory
-	c := metadatalog.Change{
+	c := metadatalog.MetadataChange{
 		At: runStartTime().Add(at - 25*time.Millisecond), Kind: metadatalog.PartitionRegistered, Topic: s.observations.Spec.Topics[topic].Name,
 		Partition: int32(partition), PartitionRegistration: r,
 	}
@@ -103,7 +103,7 @@ func (s *syntheticRun) addWatermark(at time.Duration, partition, leader int, hw 
 
 // A clientJournalBuilder writes the journal of one incarnation of a client process.
 type clientJournalBuilder struct {
-	run          *syntheticRun
+	syntheticRun *syntheticRun
 	journalIndex int
 }
 
@@ -129,17 +129,17 @@ func (s *syntheticRun) addConsumer(number int, owned ...int32) clientJournalBuil
 }
 
 func (j clientJournalBuilder) addEntry(at time.Duration, e journal.Entry) {
-	e.At = runStartTime().Add(at).UnixNano()
-	file := &j.run.observations.Journals[j.journalIndex]
+	e.AtUnixNanos = runStartTime().Add(at).UnixNano()
+	file := &j.syntheticRun.observations.Journals[j.journalIndex]
 	file.Entries = append(file.Entries, e)
 }
 
 // send schedules the producer's next record at the given time and sends it without delay.
 func (j clientJournalBuilder) send(at time.Duration) journal.RecordID {
-	list := &j.run.observations.RecordScheduledTimes[0][0]
+	list := &j.syntheticRun.observations.RecordScheduledTimes[0][0]
 	*list = append(*list, at)
-	id := journal.RecordID{Sequence: uint64(len(*list) - 1)}
-	j.addEntry(at, journal.Entry{Kind: journal.RecordSent, RecordID: id, ScheduledAt: runStartTime().Add(at).UnixNano()})
+	id := journal.RecordID{SequenceNumber: uint64(len(*list) - 1)}
+	j.addEntry(at, journal.Entry{Kind: journal.RecordSent, RecordID: id, ScheduledAtUnixNanos: runStartTime().Add(at).UnixNano()})
 	return id
 }
 
@@ -165,11 +165,11 @@ func (j clientJournalBuilder) consume(at time.Duration, partition int32, offset 
 // shutDown records a clean shutdown of the client after the run. A producer reports that it sent
 // all its scheduled records.
 func (j clientJournalBuilder) shutDown() {
-	at := j.run.observations.End.Sub(runStartTime()) + time.Second
+	at := j.syntheticRun.observations.RunEndTime.Sub(runStartTime()) + time.Second
 	j.addEntry(at, journal.Entry{Kind: journal.ShutdownRequested})
-	if h := j.run.observations.Journals[j.journalIndex].Header; h.Role == journal.RoleProducer {
-		for i, list := range j.run.observations.RecordScheduledTimes[h.SpecIndex] {
-			id := journal.RecordID{ProducerIndex: uint16(h.SpecIndex), InstanceIndex: uint16(i), Sequence: uint64(len(list))}
+	if h := j.syntheticRun.observations.Journals[j.journalIndex].Header; h.Role == journal.RoleProducer {
+		for i, list := range j.syntheticRun.observations.RecordScheduledTimes[h.SpecIndex] {
+			id := journal.RecordID{ProducerIndex: uint16(h.SpecIndex), InstanceIndex: uint16(i), SequenceNumber: uint64(len(list))}
 			j.addEntry(at, journal.Entry{Kind: journal.ShutdownCompleted, RecordID: id})
 		}
 		return
@@ -181,7 +181,7 @@ func (j clientJournalBuilder) shutDown() {
 func (s *syntheticRun) setFinalLog(partition int32, ids ...journal.RecordID) {
 	at := ledger.Partition{Partition: partition}
 	for i, id := range ids {
-		s.observations.Logs[at] = append(s.observations.Logs[at], ledger.LogRecord{Offset: s.observations.LogStartOffsets[at] + int64(i), ID: id})
+		s.observations.FinalLogsByPartition[at] = append(s.observations.FinalLogsByPartition[at], ledger.LogRecord{Offset: s.observations.LogStartOffsets[at] + int64(i), ID: id})
 	}
 	s.observations.LogEndOffsets[at] = s.observations.LogStartOffsets[at] + int64(len(ids))
 }
@@ -202,29 +202,29 @@ func (s *syntheticRun) addIdleClients() {
 
 // analyzeWithIdleClients adds idle clients where journals are missing and returns the result of the
 // run.
-func (s *syntheticRun) analyzeWithIdleClients() testResult {
+func (s *syntheticRun) analyzeWithIdleClients() analysisResultChecker {
 	s.Helper()
 	s.addIdleClients()
 	return s.analyze()
 }
 
-// A testResult is the result of a synthetic run, with helpers for assertions.
-type testResult struct {
+// A analysisResultChecker is the result of a synthetic run, with helpers for assertions.
+type analysisResultChecker struct {
 	*testing.T
 	result.Replication
 }
 
-func (s *syntheticRun) analyze() testResult {
+func (s *syntheticRun) analyze() analysisResultChecker {
 	s.Helper()
 	r, err := ledger.Analyze(s.observations)
 	if err != nil {
 		s.Fatal(err)
 	}
-	return testResult{s.T, r}
+	return analysisResultChecker{s.T, r}
 }
 
-// observation returns the result of the named metric, and fails the test if there is none.
-func (t testResult) observation(name string) result.Observation {
+// metricByName returns the result of the named metric, and fails the test if there is none.
+func (t analysisResultChecker) metricByName(name string) result.Observation {
 	t.Helper()
 	for _, o := range t.Observations {
 		if o.Name == name {
@@ -236,7 +236,7 @@ func (t testResult) observation(name string) result.Observation {
 }
 
 // seriesValues returns the values of the named time series, and fails the test if there is none.
-func (t testResult) seriesValues(name string) []float64 {
+func (t analysisResultChecker) seriesValues(name string) []float64 {
 	t.Helper()
 	for _, s := range t.Series {
 		if s.Name == name {
@@ -247,10 +247,10 @@ func (t testResult) seriesValues(name string) []float64 {
 	return nil
 }
 
-func (t testResult) checkMetricValues(values map[string]float64) {
+func (t analysisResultChecker) checkMetricValues(values map[string]float64) {
 	t.Helper()
 	for name, want := range values {
-		o := t.observation(name)
+		o := t.metricByName(name)
 		if math.IsNaN(want) {
 			if o.Observed {
 				t.Errorf("%s = %v, want nothing", name, o.Value)
@@ -265,7 +265,7 @@ func (t testResult) checkMetricValues(values map[string]float64) {
 
 // checkRecordCounts checks the total of every records.* metric. Metrics that are not in want must
 // be 0.
-func (t testResult) checkRecordCounts(want map[string]float64) {
+func (t analysisResultChecker) checkRecordCounts(want map[string]float64) {
 	t.Helper()
 	for _, o := range t.Observations {
 		short, found := strings.CutPrefix(o.Name, "records.")

@@ -22,7 +22,7 @@ type forwardedRecord struct {
 type forwardOutcome uint8
 
 const (
-	forwardPending forwardOutcome = iota // not yet forwarded, or not yet consumed downstream
+	forwardPending forwardOutcome = iota // the record has not yet been forwarded, or not yet been consumed downstream
 	forwardSkipped                       // downstream consumers skipped the forwarded record
 	forwardLost                          // the forwarded record was acknowledged but is in no log
 )
@@ -31,8 +31,8 @@ const (
 // to output topics.
 func (a *runAnalyzer) readForwardedRecords() error {
 	a.forwardedIndexByID = map[journal.RecordID]int{}
-	for i := range a.observations.Journals {
-		file := &a.observations.Journals[i]
+	for i := range a.runObservations.Journals {
+		file := &a.runObservations.Journals[i]
 		if file.Header.Role != journal.RoleConsumer || a.spec.Groups[file.Header.SpecIndex].Writer == nil {
 			continue
 		}
@@ -50,10 +50,10 @@ func (a *runAnalyzer) readForwarderJournal(file *journal.File) error {
 
 		offset int64
 	}
-	processed := map[logPosition]journal.RecordID{} // never iterated, so map order is irrelevant
+	processed := map[logPosition]journal.RecordID{} // Map each log position to the ID of the record that was processed there.
 	for k := range file.Entries {
 		e := &file.Entries[k]
-		at := a.unixToScenarioTime(e.At)
+		at := a.unixToScenarioTime(e.AtUnixNanos)
 		switch e.Kind { //nolint:exhaustive // other entries do not describe forwarded records
 		case journal.RecordProcessed:
 			processed[logPosition{partitionOf(e), e.Offset}] = e.RecordID
@@ -64,7 +64,7 @@ func (a *runAnalyzer) readForwarderJournal(file *journal.File) error {
 			}
 			a.forwardedIndexByID[e.RecordID] = len(a.forwardedRecords)
 			a.forwardedRecords = append(a.forwardedRecords, &forwardedRecord{groupIndex: file.Header.SpecIndex, sourceRecord: original, trackedRecord: trackedRecord{
-				scheduledAt: a.unixToScenarioTime(e.ScheduledAt), enqueuedAt: at, completedAt: a.runEnd, offset: unknownOffsetOrPartition, partition: unknownOffsetOrPartition,
+				scheduledAt: a.unixToScenarioTime(e.ScheduledAtUnixNanos), enqueuedAt: at, completedAt: a.runEnd, offset: unknownOffsetOrPartition, partition: unknownOffsetOrPartition,
 				producerIndex: e.RecordID.ProducerIndex, topicIndex: uint16(*a.spec.Groups[file.Header.SpecIndex].Forward), sent: true, sentBeforeEnd: at <= a.runEnd,
 			}})
 		case journal.RecordAcked, journal.RecordFailed:
@@ -85,11 +85,11 @@ func (a *runAnalyzer) readForwarderJournal(file *journal.File) error {
 func (a *runAnalyzer) classifyForwardedRecords() {
 	a.forEachPartition(func(at Partition, b *partitionLedger) {
 		for i, r := range b.log.records {
-			if r == nil || int(r.producerIndex) < len(a.producers) {
+			if r == nil || int(r.producerIndex) < len(a.producerLedgers) {
 				continue
 			}
 			r.timesInLog = 1
-			if missing := a.topics[at.Topic].consumerGroupMask &^ r.processedByGroupMask; missing != 0 {
+			if missing := a.topicLedgers[at.Topic].consumerGroupMask &^ r.processedByGroupMask; missing != 0 {
 				r.forwardOutcome = forwardSkipped
 				if !a.isSkippedByAllGroups(at, b.log.startOffset+int64(i), missing) {
 					r.forwardOutcome = forwardPending
@@ -106,7 +106,7 @@ func (a *runAnalyzer) classifyForwardedRecords() {
 			c.sourceRecord.forwardedByGroupMask |= 1 << c.groupIndex
 		case c.forwardOutcome == forwardSkipped:
 			c.sourceRecord.forwardOutcome = forwardSkipped
-		case c.timesInLog == 0 && c.status == sendAcked && !exactlyOnce: // with exactly-once, a missing record means an aborted transaction
+		case c.timesInLog == 0 && c.status == sendAcked && !exactlyOnce: // Exactly-once groups are excluded, because their missing records belong to aborted transactions.
 			c.sourceRecord.forwardOutcome = forwardLost
 		}
 	}
@@ -131,8 +131,9 @@ func (a *runAnalyzer) isExactlyOnce(b *groupLedger) bool {
 	return a.spec.Groups[b.groupIndex].Delivery == scenario.ExactlyOnce
 }
 
-// countCommittedRecords handles an offset commit of an exactly-once group. The records that the
-// group consumed in a transaction below the committed offset now count as processed.
+// countCommittedRecords handles an offset commit of an exactly-once group. It takes the records
+// that were waiting for their transaction to commit, and counts those below the committed offset as
+// processed.
 func (a *runAnalyzer) countCommittedRecords(b *groupLedger, s *partitionConsumptionState, committed int64, now scenarioTime) {
 	rest := s.uncommittedEntries[:0]
 	for _, e := range s.uncommittedEntries {

@@ -28,16 +28,16 @@ consumers:
 faults: [{at: 1 s, kind: consumer_crash, target: member 1 of g}]
 `
 
-// forward records that the consumer forwarded the input record at offset from, and that the output
+// forwardRecord records that the consumer forwarded the input record at offset from, and that the output
 // record was acknowledged at offset to.
-func (j clientJournalBuilder) forward(at time.Duration, sequence uint64, from, to int64) journal.RecordID {
-	id := journal.RecordID{ProducerIndex: 1, InstanceIndex: uint16(j.journalIndex), Sequence: sequence}
-	j.addEntry(at, journal.Entry{Kind: journal.RecordSent, RecordID: id, Offset: from, ScheduledAt: runStartTime().Add(at).UnixNano()})
+func (j clientJournalBuilder) forwardRecord(at time.Duration, sequence uint64, from, to int64) journal.RecordID {
+	id := journal.RecordID{ProducerIndex: 1, InstanceIndex: uint16(j.journalIndex), SequenceNumber: sequence}
+	j.addEntry(at, journal.Entry{Kind: journal.RecordSent, RecordID: id, Offset: from, ScheduledAtUnixNanos: runStartTime().Add(at).UnixNano()})
 	j.addEntry(at+millis(5), journal.Entry{Kind: journal.RecordAcked, RecordID: id, TopicIndex: 1, Offset: to})
 	return id
 }
 
-func (j clientJournalBuilder) commit(at time.Duration, offset int64) {
+func (j clientJournalBuilder) commitOffset(at time.Duration, offset int64) {
 	j.addEntry(at, journal.Entry{Kind: journal.OffsetCommitted, Offset: offset, GroupGeneration: 1})
 }
 
@@ -62,14 +62,14 @@ func TestForwarderCrashBeforeCommitDuplicatesUnlessExactlyOnce(t *testing.T) {
 
 			crashed, successor := s.addConsumer(1, 0), s.addConsumer(2)
 			crashed.consume(millis(110), 0, 0, 1, a)
-			first := crashed.forward(millis(112), 0, 0, 0)
-			crashed.commit(millis(200), 1) // writes a transaction marker at offset 1
+			first := crashed.forwardRecord(millis(112), 0, 0, 0)
+			crashed.commitOffset(millis(200), 1) // This commit writes a transaction marker at offset 1 of the output topic.
 			crashed.consume(millis(300), 0, 1, 1, b)
-			uncommitted := crashed.forward(millis(302), 1, 1, 2) // this output record is followed by a transaction marker at offset 3
+			uncommitted := crashed.forwardRecord(millis(302), 1, 1, 2) // This output record is at offset 2, followed by a transaction marker at offset 3.
 			successor.addEntry(5*time.Second, journal.Entry{Kind: journal.PartitionAssigned, GroupGeneration: 2})
 			successor.consume(millis(5010), 0, 1, 1, b)
-			second := successor.forward(millis(5012), 0, 1, 4)
-			successor.commit(millis(5100), 2) // writes a transaction marker at offset 5
+			second := successor.forwardRecord(millis(5012), 0, 1, 4)
+			successor.commitOffset(millis(5100), 2) // This commit writes a transaction marker at offset 5 of the output topic.
 			successor.shutDown()
 
 			downstream := s.addJournal(journal.RoleConsumer, 1, 1, 0)
@@ -83,15 +83,15 @@ func TestForwarderCrashBeforeCommitDuplicatesUnlessExactlyOnce(t *testing.T) {
 
 			s.setFinalLog(0, a, b)
 			output := ledger.Partition{Topic: 1}
-			s.observations.Logs[output] = []ledger.LogRecord{{Offset: 0, ID: first}, {Offset: 4, ID: second}}
+			s.observations.FinalLogsByPartition[output] = []ledger.LogRecord{{Offset: 0, ID: first}, {Offset: 4, ID: second}}
 			if c.delivery == "at_least_once" {
-				s.observations.Logs[output] = append(s.observations.Logs[output], ledger.LogRecord{Offset: 2, ID: uncommitted})
+				s.observations.FinalLogsByPartition[output] = append(s.observations.FinalLogsByPartition[output], ledger.LogRecord{Offset: 2, ID: uncommitted})
 			}
 			s.observations.TransactionMarkerOffsets = map[ledger.Partition][]int64{output: {1, 3, 5}}
 			s.observations.LogEndOffsets[output] = 6
 			got := s.analyze()
 			got.checkRecordCounts(map[string]float64{"generated": 2, "acked": 2, "delivered": 2, "duplicated.consumed": c.wantDuplicates})
-			if d := got.observation("delivery.latency{group=g}").Distribution; d.Max() != int64(c.wantLatencyMs)*int64(time.Millisecond) {
+			if d := got.metricByName("delivery.latency{group=g}").Distribution; d.Max() != int64(c.wantLatencyMs)*int64(time.Millisecond) {
 				t.Errorf("the second record counts as processed after %v, want %v ms", time.Duration(d.Max()), c.wantLatencyMs)
 			}
 		})

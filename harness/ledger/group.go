@@ -17,30 +17,30 @@ const noOwner = -1
 type groupLedger struct {
 	groupIndex            int
 	partitions            []Partition
-	indexByPartition      map[Partition]int           // index into partitions; never iterated
+	indexByPartition      map[Partition]int           // maps a partition to its index in partitions; never iterated
 	members               []consumerIncarnation       // one entry per incarnation of a consumer process
-	events                []groupEvent                // sorted by time
+	events                []groupEvent                // journal entries, finished polls, exits and pauses of the consumers, sorted by time
 	nextEventIndex        int                         // index of the first event not yet applied
-	partitionStates       []partitionConsumptionState // indexed like partitions
+	partitionStates       []partitionConsumptionState // consumption state of each partition, in the same order as partitions
 	initialGeneration     int32                       // highest group generation before the scenario starts
-	generationsAfterStart map[int32]bool              // generations begun after the scenario starts; counts rebalances
-	lastSequenceByKey     map[orderingKey]uint64      // sequence number of the latest delivered record; never iterated
+	generationsAfterStart map[int32]bool              // set of group generations begun after the scenario starts; its size is the rebalance count
+	lastSequenceByKey     map[orderingKey]uint64      // latest delivered sequence number per producer instance and partition; never iterated
 	groupMaskBit          uint32
 
-	lagRecords, lagTime, committedOffsetLag stats.Sketch
-	memberCount                             stats.Sketch
-	totalConsumerUptime, longestPause       scenarioTime
-	hasPaused                               bool
-	peakLag                                 tally.LagPeakTracker
-	consumptionByTopic                      []topicConsumptionStats // indexed like Spec.Topics
-	finalCommittedOffsets                   map[Partition]int64
+	lagRecords, lagTime, committedOffsetLag      stats.Sketch
+	memberCount                                  stats.Sketch
+	totalConsumerUptime, longestConsumptionPause scenarioTime
+	hasConsumptionPause                          bool
+	peakLag                                      tally.LagPeakTracker
+	consumptionByTopic                           []topicConsumptionStats // the group's consumption statistics per topic, indexed like Spec.Topics
+	finalCommittedOffsets                        map[Partition]int64
 }
 
 // An orderingKey identifies the records of one producer instance in one partition. Kafka guarantees
 // order only among the records that have the same orderingKey.
 type orderingKey struct {
-	partitionIndex     int
-	producer, instance uint16
+	partitionIndex               int
+	producerIndex, instanceIndex uint16
 }
 
 // A topicConsumptionStats holds the statistics of one consumer group's reads from one topic.
@@ -51,19 +51,19 @@ type topicConsumptionStats struct {
 
 // A partitionConsumptionState is the consumption state of one partition within a consumer group.
 type partitionConsumptionState struct {
-	ownerMemberIndex   int   // index into groupLedger.members, or noOwner
-	needsPosition      bool  // the partition's new consumer has not reported its position yet
-	position           int64 // offset of the next record to process
-	committedOffset    int64 // committed offset, or unknownOffsetOrPartition if there is none
-	stopped            bool  // the partition has not been consumed since stoppedAt
-	stoppedAt          scenarioTime
-	lastLagSample      lagSample        // group offsets when the high watermark was last sampled
-	uncommittedEntries []*journal.Entry // records processed in transactions that are still open
+	ownerMemberIndex     int   // index in groupLedger.members of the consumer that owns the partition, or noOwner
+	needsPosition        bool  // true until the partition's new consumer has reported its position
+	position             int64 // offset of the next record to process
+	committedOffset      int64 // committed offset, or unknownOffsetOrPartition if there is none
+	isConsumptionStopped bool  // true if the partition has not been consumed since stoppedAt
+	stoppedAt            scenarioTime
+	lastLagSample        lagSample        // the high watermark and the group's offsets at the latest watermark sample
+	uncommittedEntries   []*journal.Entry // records processed in transactions that are still open
 }
 
 // A consumerIncarnation describes one incarnation of a consumer process.
 type consumerIncarnation struct {
-	startedAt, endedAt scenarioTime // lifetime of the process
+	startedAt, endedAt scenarioTime // times at which the consumer process started and ended
 }
 
 // A groupEventKind identifies the type of a groupEvent.
@@ -71,7 +71,7 @@ type groupEventKind uint8
 
 const (
 	eventJournalEntry groupEventKind = iota + 1 // a consumer wrote a journal entry
-	eventPollDone
+	eventPollProcessed
 	eventMemberExit
 	eventMemberPause
 )
@@ -80,7 +80,7 @@ const (
 type groupEvent struct {
 	at          scenarioTime
 	kind        groupEventKind
-	memberIndex int // index into groupLedger.members
+	memberIndex int // index in groupLedger.members of the consumer that the event is about
 	// entry is the consumer's journal entry. It is set only for eventJournalEntry.
 	entry *journal.Entry
 	poll  *pollResult
@@ -100,13 +100,13 @@ type polledRange struct {
 
 // readConsumerGroups builds the event history of every consumer group from the journals of its members.
 func (a *runAnalyzer) readConsumerGroups() error {
-	a.groups = make([]groupLedger, len(a.spec.Groups))
-	for g := range a.groups {
+	a.groupLedgers = make([]groupLedger, len(a.spec.Groups))
+	for g := range a.groupLedgers {
 		spec := &a.spec.Groups[g]
-		b := &a.groups[g]
+		b := &a.groupLedgers[g]
 		*b = groupLedger{
 			groupIndex: g, indexByPartition: map[Partition]int{}, lastSequenceByKey: map[orderingKey]uint64{}, generationsAfterStart: map[int32]bool{}, groupMaskBit: 1 << g,
-			consumptionByTopic: make([]topicConsumptionStats, len(a.spec.Topics)), finalCommittedOffsets: a.observations.CommittedOffsetsByGroup[g],
+			consumptionByTopic: make([]topicConsumptionStats, len(a.spec.Topics)), finalCommittedOffsets: a.runObservations.CommittedOffsetsByGroup[g],
 		}
 		for _, t := range spec.Topics {
 			for p := range a.spec.Topics[t].Partitions {
@@ -149,7 +149,7 @@ func (a *runAnalyzer) readConsumerJournal(b *groupLedger, member int, file *jour
 	leaving := false
 	for k := range file.Entries {
 		e := &file.Entries[k]
-		at := a.unixToScenarioTime(e.At)
+		at := a.unixToScenarioTime(e.AtUnixNanos)
 		if k == 0 {
 			m.startedAt = at
 		}
@@ -160,7 +160,7 @@ func (a *runAnalyzer) readConsumerJournal(b *groupLedger, member int, file *jour
 		if e.Kind == journal.ShutdownCompleted {
 			m.endedAt = at
 		}
-		if err := r.trackPoll(e); err != nil {
+		if err := r.addEntryToCurrentPoll(e); err != nil {
 			return err
 		}
 		r.addEvent(groupEvent{at: at, kind: eventJournalEntry, entry: e})
@@ -181,8 +181,8 @@ func (r *consumerJournalReader) addEvent(e groupEvent) {
 	r.group.events = append(r.group.events, e)
 }
 
-// trackPoll adds a RecordsPolled or RecordProcessed journal entry to its poll.
-func (r *consumerJournalReader) trackPoll(e *journal.Entry) error {
+// addEntryToCurrentPoll adds a RecordsPolled or RecordProcessed journal entry to its poll.
+func (r *consumerJournalReader) addEntryToCurrentPoll(e *journal.Entry) error {
 	switch e.Kind { //nolint:exhaustive // other entries are not part of a poll
 	case journal.RecordsPolled:
 		if r.currentPoll != nil && r.currentPoll.isEndedBy(e) {
@@ -193,8 +193,8 @@ func (r *consumerJournalReader) trackPoll(e *journal.Entry) error {
 		}
 		next := e.Offset + int64(e.Count)
 		r.currentPoll.offsetRanges = append(r.currentPoll.offsetRanges, polledRange{partitionOf(e), e.Offset, next})
-		if at := r.unixToScenarioTime(e.At); at >= 0 && r.hasPartition(partitionOf(e)) {
-			b := r.partition(partitionOf(e))
+		if at := r.unixToScenarioTime(e.AtUnixNanos); at >= 0 && r.hasPartition(partitionOf(e)) {
+			b := r.partitionLedgerOf(partitionOf(e))
 			b.inferredWatermarks = append(b.inferredWatermarks, observedWatermark{at: at, highWatermark: next, inferredFromPoll: true})
 		}
 	case journal.RecordProcessed:
@@ -206,12 +206,12 @@ func (r *consumerJournalReader) trackPoll(e *journal.Entry) error {
 	return nil
 }
 
-// finishPoll ends the poll that is being read from the journal. If the poll processed any records,
-// it adds an eventPollDone at the time of the last one.
+// finishPoll ends the poll that is being read from the journal. If the consumer processed any of
+// the poll's records, it adds an eventPollProcessed event at the time of the last processed record.
 func (r *consumerJournalReader) finishPoll() {
 	if r.currentPoll != nil && len(r.currentPoll.processedEntries) > 0 {
 		last := r.currentPoll.processedEntries[len(r.currentPoll.processedEntries)-1]
-		r.addEvent(groupEvent{at: r.unixToScenarioTime(last.At), kind: eventPollDone, poll: r.currentPoll})
+		r.addEvent(groupEvent{at: r.unixToScenarioTime(last.AtUnixNanos), kind: eventPollProcessed, poll: r.currentPoll})
 	}
 	r.currentPoll = nil
 }
@@ -240,8 +240,8 @@ func (a *runAnalyzer) memberCrashTime(group, member int, file *journal.File) sce
 // readConsumerPauses adds an event for each injected fault that paused one of the group's
 // consumers.
 func (a *runAnalyzer) readConsumerPauses(b *groupLedger) {
-	for i := range a.observations.Faults {
-		f := &a.observations.Faults[i]
+	for i := range a.runObservations.Faults {
+		f := &a.runObservations.Faults[i]
 		s := &a.spec.Faults[f.FaultIndex]
 		if s.Kind != scenario.ConsumerPause || f.At.IsZero() || s.Target.Group != b.groupIndex {
 			continue
@@ -265,16 +265,16 @@ func (c *consumerIncarnation) isRunning(at scenarioTime) bool {
 	return c.startedAt <= at && at <= c.endedAt
 }
 
-// counts returns the group's statistics, including its reads from each of the given topics.
-func (g *groupLedger) counts(topics []int) tally.Group {
+// groupStatistics returns the group's statistics, including its reads from each of the given topics.
+func (g *groupLedger) groupStatistics(topics []int) tally.Group {
 	s := tally.Group{
-		Rebalances: int64(len(g.generationsAfterStart)), LongestRebalancePause: g.longestPause, HasRebalancePause: g.hasPaused, LagPeak: g.peakLag,
-		LagRecords: &g.lagRecords, LagTime: &g.lagTime, LagCommitted: &g.committedOffsetLag,
-		MemberCounts: &g.memberCount, MemberTime: g.totalConsumerUptime,
+		Rebalances: int64(len(g.generationsAfterStart)), LongestRebalancePause: g.longestConsumptionPause, HasRebalancePause: g.hasConsumptionPause, LagPeak: g.peakLag,
+		LagRecords: &g.lagRecords, LagTime: &g.lagTime, CommittedOffsetLag: &g.committedOffsetLag,
+		MemberCountDistribution: &g.memberCount, TotalMemberRunTime: g.totalConsumerUptime,
 	}
 	for _, t := range topics {
 		r := &g.consumptionByTopic[t]
-		s.ConsumptionByTopic = append(s.ConsumptionByTopic, tally.TopicConsumption{Duplicated: r.duplicateCount, OutOfOrder: r.outOfOrderCount, DeliveryLatency: &r.deliveryLatency})
+		s.ConsumptionByTopic = append(s.ConsumptionByTopic, tally.TopicConsumption{DuplicatedRecords: r.duplicateCount, OutOfOrderRecords: r.outOfOrderCount, DeliveryLatency: &r.deliveryLatency})
 	}
 	return s
 }

@@ -16,7 +16,7 @@ func (a *runAnalyzer) applyGroupEventsUntil(b *groupLedger, now scenarioTime) {
 		switch e.kind {
 		case eventJournalEntry:
 			a.applyJournalEntry(b, e)
-		case eventPollDone:
+		case eventPollProcessed:
 			a.completePoll(b, e.memberIndex, e.poll)
 		case eventMemberExit:
 			for partitionIndex := range b.partitionStates {
@@ -43,7 +43,7 @@ func (a *runAnalyzer) applyJournalEntry(b *groupLedger, e *groupEvent) {
 	switch e.entry.Kind { //nolint:exhaustive // other entries do not change a partition's consumption state
 	case journal.PartitionAssigned:
 		s.ownerMemberIndex, s.needsPosition = e.memberIndex, true
-		s.position = max(s.committedOffset, a.partition(b.partitions[partitionIndex]).log.startOffset)
+		s.position = max(s.committedOffset, a.partitionLedgerOf(b.partitions[partitionIndex]).log.startOffset)
 	case journal.PartitionRevoked, journal.PartitionLost:
 		b.releasePartition(partitionIndex, e.memberIndex, e.at)
 	case journal.RecordsPolled:
@@ -69,12 +69,12 @@ func (a *runAnalyzer) applyJournalEntry(b *groupLedger, e *groupEvent) {
 	case journal.OffsetCommitted:
 		s.committedOffset = e.entry.Offset
 		a.countCommittedRecords(b, s, s.committedOffset, e.at)
-		if a.spec.Groups[b.groupIndex].Commit != scenario.CommitBeforeProcessing { // the committed offset may be past transaction markers that were never polled
+		if a.spec.Groups[b.groupIndex].Commit != scenario.CommitBeforeProcessing { // Advance the position to the committed offset, which may be past transaction markers that polls never return.
 			s.position = max(s.position, s.committedOffset)
 		}
 	case journal.CommitFailed:
 		if s.ownerMemberIndex == e.memberIndex && a.isExactlyOnce(b) {
-			s.uncommittedEntries, s.needsPosition = s.uncommittedEntries[:0], true // everything after the last commit is consumed again
+			s.uncommittedEntries, s.needsPosition = s.uncommittedEntries[:0], true // Discard the uncommitted records, because the consumer reads them again after the failed commit.
 		}
 	}
 }
@@ -101,14 +101,14 @@ func (g *groupLedger) releasePartition(partitionIndex, memberIndex int, at scena
 
 // markStopped records that the partition is not being consumed from the given time on.
 func (s *partitionConsumptionState) markStopped(at scenarioTime) {
-	if !s.stopped {
-		s.stopped, s.stoppedAt = true, at
+	if !s.isConsumptionStopped {
+		s.isConsumptionStopped, s.stoppedAt = true, at
 	}
 }
 
-// completePoll counts the records of a poll that were processed before the poll finished or its
-// consumer died, and advances each position to the first unprocessed record. Like the batch model,
-// it handles a whole poll at a time, in log order.
+// completePoll counts the processed records of one poll. If the consumer died during the poll,
+// these are only some of the polled records. It then advances the position in each partition to the
+// first unprocessed record. Like the batch model, it handles a whole poll at a time, in log order.
 func (a *runAnalyzer) completePoll(b *groupLedger, memberIndex int, p *pollResult) {
 	slices.SortStableFunc(p.processedEntries, func(x, y *journal.Entry) int {
 		return cmp.Or(cmp.Compare(b.indexByPartition[partitionOf(x)], b.indexByPartition[partitionOf(y)]), cmp.Compare(x.Offset, y.Offset))
@@ -117,7 +117,7 @@ func (a *runAnalyzer) completePoll(b *groupLedger, memberIndex int, p *pollResul
 		if partitionIndex, subscribed := b.indexByPartition[partitionOf(e)]; subscribed && a.isExactlyOnce(b) {
 			b.partitionStates[partitionIndex].uncommittedEntries = append(b.partitionStates[partitionIndex].uncommittedEntries, e)
 		} else {
-			a.countProcessed(b, e, a.unixToScenarioTime(e.At))
+			a.countProcessed(b, e, a.unixToScenarioTime(e.AtUnixNanos))
 		}
 	}
 	for _, r := range p.offsetRanges {
@@ -125,7 +125,7 @@ func (a *runAnalyzer) completePoll(b *groupLedger, memberIndex int, p *pollResul
 		if !subscribed || b.partitionStates[partitionIndex].ownerMemberIndex != memberIndex {
 			continue
 		}
-		next, log := r.firstOffset, &a.partition(r.partition).log
+		next, log := r.firstOffset, &a.partitionLedgerOf(r.partition).log
 		for _, e := range p.processedEntries {
 			if partitionOf(e) == r.partition && e.Offset == next {
 				next = log.skipTransactionMarkers(next + 1)
@@ -158,14 +158,14 @@ func (a *runAnalyzer) countProcessed(b *groupLedger, e *journal.Entry, at scenar
 	r.deliveredAt = at
 	if r.scheduledAt >= a.warmupEnd {
 		read.deliveryLatency.Add(max(0, int64(at-r.scheduledAt)), 1)
-		a.services.recordRequestToProcessingTime(e.RecordID, at)
+		a.serviceHistory.recordRequestToProcessingTime(e.RecordID, at)
 	}
 	key := orderingKey{partitionIndex, e.RecordID.ProducerIndex, e.RecordID.InstanceIndex}
-	if last, found := b.lastSequenceByKey[key]; found && e.RecordID.Sequence < last {
+	if last, found := b.lastSequenceByKey[key]; found && e.RecordID.SequenceNumber < last {
 		read.outOfOrderCount++
 		return
 	}
-	b.lastSequenceByKey[key] = e.RecordID.Sequence
+	b.lastSequenceByKey[key] = e.RecordID.SequenceNumber
 }
 
 // finalPosition returns the offset that the group would process next in a partition at the end of
@@ -185,12 +185,12 @@ func (g *groupLedger) finalPosition(at Partition) int64 {
 
 // markResumed ends a partition's consumption pause, because its owner has received records from it.
 func (g *groupLedger) markResumed(s *partitionConsumptionState, at scenarioTime) {
-	if !s.stopped {
+	if !s.isConsumptionStopped {
 		return
 	}
-	s.stopped = false
+	s.isConsumptionStopped = false
 	if s.stoppedAt >= 0 {
-		g.hasPaused = true
-		g.longestPause = max(g.longestPause, at-s.stoppedAt)
+		g.hasConsumptionPause = true
+		g.longestConsumptionPause = max(g.longestConsumptionPause, at-s.stoppedAt)
 	}
 }

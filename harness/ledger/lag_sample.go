@@ -9,8 +9,8 @@ import (
 // every 50 ms, and the responses take some additional time.
 const maxLagSampleAge = 80 * time.Millisecond
 
-// A watermarkSample is a high watermark that was reported by the partition's leader according to
-// the cluster metadata.
+// A watermarkSample is a high watermark reported by the broker that the cluster metadata listed as
+// the partition's leader at that time.
 type watermarkSample struct {
 	at            scenarioTime
 	partition     Partition
@@ -33,7 +33,7 @@ func (a *runAnalyzer) collectWatermarkSamples() {
 		intervalIndex := 0
 		for i := range b.watermarks {
 			m := &b.watermarks[i]
-			for intervalIndex+1 < len(b.stateIntervals) && b.stateIntervals[intervalIndex+1].from <= m.at {
+			for intervalIndex+1 < len(b.stateIntervals) && b.stateIntervals[intervalIndex+1].startTime <= m.at {
 				intervalIndex++
 			}
 			if !m.inferredFromPoll && m.leader == b.stateIntervals[intervalIndex].leader {
@@ -49,8 +49,8 @@ func (a *runAnalyzer) collectWatermarkSamples() {
 func (a *runAnalyzer) updateLagSamples(now scenarioTime) {
 	for ; a.nextWatermarkSampleIndex < len(a.watermarkSamples) && a.watermarkSamples[a.nextWatermarkSampleIndex].at <= now; a.nextWatermarkSampleIndex++ {
 		l := &a.watermarkSamples[a.nextWatermarkSampleIndex]
-		for g := range a.groups {
-			b := &a.groups[g]
+		for g := range a.groupLedgers {
+			b := &a.groupLedgers[g]
 			if partitionIndex, subscribed := b.indexByPartition[l.partition]; subscribed {
 				a.applyGroupEventsUntil(b, l.at)
 				s := &b.partitionStates[partitionIndex]
@@ -67,5 +67,5 @@ func (a *runAnalyzer) lagSampleAt(b *groupLedger, partitionIndex int, now scenar
 	if s.lastLagSample.valid && now-s.lastLagSample.at <= maxLagSampleAge {
 		return s.lastLagSample
 	}
-	return lagSample{true, now, a.partition(b.partitions[partitionIndex]).highWatermark, s.position, max(s.committedOffset, 0)}
+	return lagSample{true, now, a.partitionLedgerOf(b.partitions[partitionIndex]).highWatermark, s.position, max(s.committedOffset, 0)}
 }

@@ -22,10 +22,10 @@ func TestConsumedRecordCountsAsDelivered(t *testing.T) {
 	s.setFinalLog(0, a)
 	got := s.analyzeWithIdleClients()
 	got.checkRecordCounts(map[string]float64{"generated": 1, "acked": 1, "delivered": 1})
-	if d := got.observation("produce.latency").Distribution; d.Count() != 1 || d.Max() != int64(millis(5)) {
+	if d := got.metricByName("produce.latency").Distribution; d.Count() != 1 || d.Max() != int64(millis(5)) {
 		t.Errorf("produce.latency: %d of up to %d ns", d.Count(), d.Max())
 	}
-	if d := got.observation("delivery.latency{group=g}").Distribution; d.Max() != int64(millis(11)) {
+	if d := got.metricByName("delivery.latency{group=g}").Distribution; d.Max() != int64(millis(11)) {
 		t.Errorf("delivery.latency up to %d ns", d.Max())
 	}
 	got.checkMetricValues(map[string]float64{"loss.bound.acked": math.NaN(), "lag.drain": math.NaN(), "rebalances": 0})
@@ -42,7 +42,7 @@ func TestTruncatedAckedRecordIsLostUnlessConsumed(t *testing.T) {
 	p.ackSend(millis(105), lost, 0, 1)
 	p.ackSend(millis(205), read, 0, 2)
 	p.ackSend(millis(305), kept, 0, 1)
-	m.consume(millis(210), 0, 2, 1, read) // consumed before the log was truncated
+	m.consume(millis(210), 0, 2, 1, read) // This record is consumed before it is truncated, so it still counts as delivered.
 	m.consume(millis(310), 0, 1, 1, kept)
 	p.shutDown()
 	m.shutDown()
@@ -90,17 +90,17 @@ func TestProducerCrashAndRestartLosesUnwrittenRecords(t *testing.T) {
 	s.observations.Faults = []ledger.AppliedFault{{At: runStartTime().Add(2 * time.Second), HealedAt: runStartTime().Add(5 * time.Second)}}
 	p := s.addProducer(0)
 	inMemory, written := p.send(millis(1998)), p.send(millis(1999))
-	s.observations.RecordScheduledTimes[0][0] = append(s.observations.RecordScheduledTimes[0][0], millis(3000), millis(4000)) // generated while the producer is down
+	s.observations.RecordScheduledTimes[0][0] = append(s.observations.RecordScheduledTimes[0][0], millis(3000), millis(4000)) // These two records are generated while the producer is down.
 	p = s.addProducer(1)
 	after := p.send(millis(6000))
 	p.ackSend(millis(6004), after, 0, 1)
-	s.observations.RecordScheduledTimes[0][0] = append(s.observations.RecordScheduledTimes[0][0], millis(9000)) // still queued in the application at the end
+	s.observations.RecordScheduledTimes[0][0] = append(s.observations.RecordScheduledTimes[0][0], millis(9000)) // This record is still queued in the application when the run ends.
 	p.addEntry(12*time.Second, journal.Entry{Kind: journal.ShutdownRequested})
-	p.addEntry(12*time.Second, journal.Entry{Kind: journal.ShutdownCompleted, RecordID: journal.RecordID{Sequence: 5}, Count: 1})
+	p.addEntry(12*time.Second, journal.Entry{Kind: journal.ShutdownCompleted, RecordID: journal.RecordID{SequenceNumber: 5}, Count: 1})
 	s.setFinalLog(0, written, after)
 	got := s.analyzeWithIdleClients()
 	got.checkRecordCounts(map[string]float64{"generated": 6, "acked": 1, "lost.client_crash": 3, "in_flight_at_end": 3})
-	if inMemory.Sequence != 0 || len(got.Warnings) > 0 {
+	if inMemory.SequenceNumber != 0 || len(got.Warnings) > 0 {
 		t.Errorf("warnings: %q", got.Warnings)
 	}
 }
@@ -148,7 +148,7 @@ func TestConsumerCrashAfterEarlyCommitSkipsRecords(t *testing.T) {
 	}
 	m.addEntry(millis(1990), journal.Entry{Kind: journal.OffsetCommitted, Partition: 0, Offset: 4, GroupGeneration: 1})
 	m.consume(millis(1990), 0, 0, 2, ids[:4]...)
-	successor.addEntry(millis(7000), journal.Entry{Kind: journal.PartitionAssigned, Partition: 0, GroupGeneration: 3}) // generation 2 had no members
+	successor.addEntry(millis(7000), journal.Entry{Kind: journal.PartitionAssigned, Partition: 0, GroupGeneration: 3}) // The group skips generation 2, which had no members and is not counted as a rebalance.
 	successor.addEntry(millis(7006), journal.Entry{Kind: journal.FirstFetchAfterAssignment, Partition: 0})
 	successor.consume(millis(7010), 0, 4, 1, ids[4:]...)
 	p.shutDown()
@@ -159,7 +159,7 @@ func TestConsumerCrashAfterEarlyCommitSkipsRecords(t *testing.T) {
 	got.checkMetricValues(map[string]float64{"rebalances": 1, "rebalance.pause{group=g}": 5.006})
 	// The consumer group has two members for the first 41 samples and one member afterwards. Each
 	// sample has a weight of 50 ms, the sampling interval.
-	if d := got.observation("consumers.members{group=g}").Distribution; d.Max() != 2 || d.Min() != 1 || d.Count() != 221*uint64(millis(50)) {
+	if d := got.metricByName("consumers.members{group=g}").Distribution; d.Max() != 2 || d.Min() != 1 || d.Count() != 221*uint64(millis(50)) {
 		t.Errorf("members from %d to %d, weight %d", d.Min(), d.Max(), d.Count())
 	}
 }
@@ -172,7 +172,7 @@ func TestCountsDuplicateAndOutOfOrderRecords(t *testing.T) {
 	for i, id := range []journal.RecordID{a, b, c} {
 		p.ackSend(millis(110+i), id, 0, 0)
 	}
-	m.consume(millis(200), 0, 0, 4, b, a, b, c) // record b was written twice, and record a arrived after it
+	m.consume(millis(200), 0, 0, 4, b, a, b, c) // The consumer reads record b twice, and record a out of order.
 	m.addEntry(millis(300), journal.Entry{Kind: journal.PartitionRevoked, Partition: 0, GroupGeneration: 1})
 	other.addEntry(millis(400), journal.Entry{Kind: journal.PartitionAssigned, Partition: 0, GroupGeneration: 2})
 	other.consume(millis(500), 0, 3, 1, c)
@@ -229,7 +229,7 @@ func TestRunEndsWhenAllRecordsAreConsumed(t *testing.T) {
 func TestInconsistentObservationsReturnError(t *testing.T) {
 	t.Parallel()
 	for want, change := range map[string]func(s *syntheticRun){
-		"a record that nobody has sent": func(s *syntheticRun) { s.setFinalLog(0, journal.RecordID{Sequence: 7}) },
+		"a record that nobody has sent": func(s *syntheticRun) { s.setFinalLog(0, journal.RecordID{SequenceNumber: 7}) },
 		"two records at offset 0": func(s *syntheticRun) {
 			p := s.addProducer(0)
 			a := p.send(millis(1))
@@ -268,7 +268,7 @@ func TestInconsistentObservationsReturnError(t *testing.T) {
 			s.addConsumer(1, 0).addEntry(millis(5), journal.Entry{Kind: journal.RecordProcessed})
 		},
 		"is missing":        func(s *syntheticRun) { s.addIdleClients(); s.observations.RecordScheduledTimes = nil },
-		"before its time 0": func(s *syntheticRun) { s.observations.End = runStartTime() },
+		"before its time 0": func(s *syntheticRun) { s.observations.RunEndTime = runStartTime() },
 		"fault 3 is none":   func(s *syntheticRun) { s.observations.Faults = []ledger.AppliedFault{{FaultIndex: 3}} },
 	} {
 		t.Run(want, func(t *testing.T) {

@@ -34,8 +34,8 @@ func TestMetricNamesMatchBatchModel(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			s.observations.TimeSeriesGrid = model.Grid()
-			s.observations.End = runStartTime().Add(2 * time.Second)
+			s.observations.TimeSeriesGrid = model.TimeSeriesGrid()
+			s.observations.RunEndTime = runStartTime().Add(2 * time.Second)
 			for p := range s.observations.Spec.Producers {
 				s.addJournal(journal.RoleProducer, p, 0, 0).shutDown()
 			}
@@ -57,7 +57,7 @@ func TestMetricNamesMatchBatchModel(t *testing.T) {
 			}
 			for i, series := range measured.Series {
 				got = append(got, "series "+series.Name)
-				if minPoints := len(simulated.Series[i].Values); len(series.Values) < minPoints { // the simulated run may end earlier
+				if minPoints := len(simulated.Series[i].Values); len(series.Values) < minPoints { // Allow a longer measured series, because the simulated run may end earlier.
 					t.Errorf("series %s has %d points, simulated %d", series.Name, len(series.Values), minPoints)
 				}
 			}

@@ -63,23 +63,23 @@ type ResourceUsageSample struct {
 // A ClockSample is a simultaneous reading of the machine's wall clock, monotonic clock and CPU
 // counters.
 type ClockSample struct {
-	Wall        time.Time     // the clock used for all journal and log timestamps
-	Monotonic   time.Duration // monotonic clock, with an arbitrary origin
-	TotalCPU    time.Duration // cumulative CPU time of all processes; 0 if unknown
-	ExternalCPU time.Duration // cumulative CPU time of processes outside this run, if known
+	WallTime        time.Time     // wall-clock time; all journal and log timestamps use this clock
+	MonotonicTime   time.Duration // monotonic clock, with an arbitrary origin
+	TotalCPUTime    time.Duration // cumulative CPU time of all processes; 0 if unknown
+	ExternalCPUTime time.Duration // cumulative CPU time of processes outside this run, if known
 }
 
-// Observations holds all the data collected during one run on real Kafka.
-type Observations struct {
+// RunObservations holds all the data collected during one run on real Kafka.
+type RunObservations struct {
 	Spec            *scenario.Spec
 	RepetitionIndex int         // zero-based repetition number
 	TimeSeriesGrid  result.Grid // sample times of the result's time series
 
 	ScenarioStart time.Time // wall-clock time of scenario time 0
 	LoadEnd       time.Time // end of load generation: ScenarioStart + Spec.Duration
-	// End is the time at which the run ended. Later client activity is part of the shutdown and is
-	// ignored.
-	End time.Time
+	// RunEndTime is the time at which the run ended. Later client activity is part of the shutdown
+	// and is ignored.
+	RunEndTime time.Time
 
 	Journals []journal.File // one journal per incarnation of each client process
 	// RecordScheduledTimes holds the time at which the scenario generates each record, relative to
@@ -88,7 +88,7 @@ type Observations struct {
 	// running to send it.
 	RecordScheduledTimes [][][]time.Duration
 
-	Logs                           map[Partition][]LogRecord // complete logs at the end of the run, in offset order
+	FinalLogsByPartition           map[Partition][]LogRecord // complete logs at the end of the run, in offset order
 	LogStartOffsets, LogEndOffsets map[Partition]int64
 	// TransactionMarkerOffsets holds the offsets of each partition's transaction markers, in ascending order.
 	TransactionMarkerOffsets map[Partition][]int64
@@ -96,7 +96,7 @@ type Observations struct {
 	MetadataHistory          metadatalog.History
 	Watermarks               []HighWatermarkReading
 	Faults                   []AppliedFault
-	Operations               tally.ClusterOperations
+	ClusterOperations        tally.ClusterOperations
 	UsageSamples             []ResourceUsageSample
 	ClockSamples             []ClockSample
 }

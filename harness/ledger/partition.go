@@ -21,7 +21,7 @@ func compareTimes(x, y scenarioTime) int { return cmp.Compare(x, y) }
 // A topicLedger holds the observed history and the statistics of one topic.
 type topicLedger struct {
 	partitions         []partitionLedger
-	hasAcksAllProducer bool   // at least one producer of the topic uses acks=all
+	hasAcksAllProducer bool   // true if at least one producer of the topic uses acks=all
 	consumerGroupMask  uint32 // bit mask of the groups that consume the topic
 	failoverTimes      stats.Sketch
 
@@ -30,28 +30,28 @@ type topicLedger struct {
 
 // A partitionLedger holds the observed history and the statistics of one partition.
 type partitionLedger struct {
-	stateIntervals      []partitionStateInterval // contiguous from the start to the end of the run
+	stateIntervals      []partitionStateInterval // the partition's leader and health over time; the intervals cover the run without gaps
 	longestProduceStall scenarioTime
 
 	leaderlessTime, underReplicatedTime, underMinISRTime, unavailableTime scenarioTime
 
-	log                 finalLog
-	watermarks          []observedWatermark // sorted by time
-	inferredWatermarks  []observedWatermark // derived from consumer polls; emptied by mergeInferredWatermarks
-	highWatermark       int64               // latest high watermark reported by the current leader
-	nextWatermarkIndex  int
-	intervalIndex       int
-	pendingRecordEvents []pendingRecordEvent
+	log                       finalLog
+	watermarks                []observedWatermark // observed high watermarks of the partition, sorted by time
+	inferredWatermarks        []observedWatermark // high watermarks inferred from consumer polls; emptied by mergeInferredWatermarks
+	highWatermark             int64               // latest high watermark reported by the current leader
+	nextWatermarkIndex        int
+	currentStateIntervalIndex int
+	pendingRecordEvents       []pendingRecordEvent
 }
 
 // A partitionStateInterval is a period in which a partition's leader and health did not change.
 type partitionStateInterval struct {
-	from        scenarioTime
+	startTime   scenarioTime
 	leader      int32
 	leaderEpoch int32
 
 	tally.PartitionHealth
-	leaderUnresponsive bool // the partition has no leader that responds to clients
+	leaderUnresponsive bool // true if the partition has no leader that responds to clients
 }
 
 // An observedWatermark is a high watermark that a broker reported or that was inferred from a
@@ -66,24 +66,24 @@ type observedWatermark struct {
 
 // A partitionChange is a change to a partition's metadata, with the time at which it was committed.
 type partitionChange struct {
-	at     scenarioTime
-	change *metadatalog.Change
+	at             scenarioTime
+	metadataChange *metadatalog.MetadataChange
 }
 
 // readPartitions reconstructs the state and the high watermarks of every partition over the run.
 func (a *runAnalyzer) readPartitions() error {
-	a.topics = make([]topicLedger, len(a.spec.Topics))
+	a.topicLedgers = make([]topicLedger, len(a.spec.Topics))
 	for t := range a.spec.Topics {
-		a.topics[t].partitions = make([]partitionLedger, a.spec.Topics[t].Partitions)
+		a.topicLedgers[t].partitions = make([]partitionLedger, a.spec.Topics[t].Partitions)
 	}
 	for p := range a.spec.Producers {
 		if a.spec.Producers[p].Config.Acks == scenario.AcksAll {
-			a.topics[a.spec.Producers[p].Topic].hasAcksAllProducer = true
+			a.topicLedgers[a.spec.Producers[p].Topic].hasAcksAllProducer = true
 		}
 	}
 	for g := range a.spec.Groups {
 		if w := a.spec.Groups[g].Writer; w != nil && w.Config.Acks == scenario.AcksAll {
-			a.topics[w.Topic].hasAcksAllProducer = true
+			a.topicLedgers[w.Topic].hasAcksAllProducer = true
 		}
 	}
 	if n := len(a.spec.Groups); n > maxConsumerGroups {
@@ -91,17 +91,17 @@ func (a *runAnalyzer) readPartitions() error {
 	}
 	for g := range a.spec.Groups {
 		for _, t := range a.spec.Groups[g].Topics {
-			a.topics[t].consumerGroupMask |= 1 << g
+			a.topicLedgers[t].consumerGroupMask |= 1 << g
 		}
 	}
 	changes := a.partitionChanges()
 	a.forEachPartition(func(at Partition, _ *partitionLedger) {
 		a.replayPartition(int(at.Topic), int(at.Partition), changes[at.Topic][at.Partition])
 	})
-	for i := range a.observations.Watermarks {
-		w := &a.observations.Watermarks[i]
+	for i := range a.runObservations.Watermarks {
+		w := &a.runObservations.Watermarks[i]
 		if a.hasPartition(w.Partition) {
-			pl := a.partition(w.Partition)
+			pl := a.partitionLedgerOf(w.Partition)
 			pl.watermarks = append(pl.watermarks, observedWatermark{at: a.toScenarioTime(w.At), leader: int32(w.LeaderID), highWatermark: w.HighWatermark})
 		}
 	}
@@ -122,8 +122,8 @@ func (a *runAnalyzer) partitionChanges() [][][]partitionChange {
 		index[a.spec.Topics[t].Name] = t
 		changes[t] = make([][]partitionChange, a.spec.Topics[t].Partitions)
 	}
-	for i := range a.observations.MetadataHistory.Changes {
-		c := &a.observations.MetadataHistory.Changes[i]
+	for i := range a.runObservations.MetadataHistory.Changes {
+		c := &a.runObservations.MetadataHistory.Changes[i]
 		if c.Kind != metadatalog.PartitionRegistered && c.Kind != metadatalog.PartitionChanged {
 			continue
 		}
@@ -139,22 +139,22 @@ func (a *runAnalyzer) partitionChanges() [][][]partitionChange {
 // replayPartition replays the metadata changes of partition p of topic t. It counts elections and
 // ISR changes and builds the partition's state intervals.
 func (a *runAnalyzer) replayPartition(t, p int, changes []partitionChange) {
-	pl, topic := &a.topics[t].partitions[p], &a.topics[t]
+	pl, topic := &a.topicLedgers[t].partitions[p], &a.topicLedgers[t]
 	for _, m := range changes {
 		if m.at < 0 {
 			continue
 		}
-		elected, unclean := m.change.IsElection()
+		elected, unclean := m.metadataChange.IsElection()
 		switch {
 		case unclean:
 			topic.uncleanElections++
 		case elected:
 			topic.cleanElections++
 		}
-		if m.change.ShrinksISR() {
+		if m.metadataChange.ShrinksISR() {
 			topic.isrShrinks++
 		}
-		if m.change.ExpandsISR() {
+		if m.metadataChange.ExpandsISR() {
 			topic.isrExpansions++
 		}
 	}
@@ -172,7 +172,7 @@ func (a *runAnalyzer) replayPartition(t, p int, changes []partitionChange) {
 			continue
 		}
 		for next < len(changes) && changes[next].at <= at {
-			state = changes[next].change.PartitionRegistration
+			state = changes[next].metadataChange.PartitionRegistration
 			next++
 		}
 		pl.stateIntervals = append(pl.stateIntervals, a.newStateInterval(t, at, &state))
@@ -180,7 +180,7 @@ func (a *runAnalyzer) replayPartition(t, p int, changes []partitionChange) {
 	for i := range pl.stateIntervals {
 		until := a.runEnd
 		if i+1 < len(pl.stateIntervals) {
-			until = pl.stateIntervals[i+1].from
+			until = pl.stateIntervals[i+1].startTime
 		}
 		pl.addUnhealthyTime(&pl.stateIntervals[i], until, a.loadEnd)
 	}
@@ -190,12 +190,12 @@ func (a *runAnalyzer) replayPartition(t, p int, changes []partitionChange) {
 // active at the given time.
 func (a *runAnalyzer) newStateInterval(topic int, at scenarioTime, r *metadatalog.PartitionRegistration) partitionStateInterval {
 	faults := &a.faults
-	s := partitionStateInterval{from: at, leader: r.Leader, leaderEpoch: r.LeaderEpoch, leaderUnresponsive: true}
-	state := tally.PartitionState{ReplicaCount: len(r.Replicas), AddingReplicaCount: len(r.AddingReplicas), ISRSize: len(r.ISR), MinISR: a.minISRAt(topic, at), AcksAll: a.topics[topic].hasAcksAllProducer}
+	s := partitionStateInterval{startTime: at, leader: r.Leader, leaderEpoch: r.LeaderEpoch, leaderUnresponsive: true}
+	state := tally.PartitionState{ReplicaCount: len(r.Replicas), AddingReplicaCount: len(r.AddingReplicas), ISRSize: len(r.ISR), MinISR: a.minISRAt(topic, at), UsesAcksAll: a.topicLedgers[topic].hasAcksAllProducer}
 	if leader := int(r.Leader); r.Leader != metadatalog.NoLeader && faults.canLead(leader, at) {
 		state.HasLeader = true
-		state.LeaderResponds = faults.isResponsive(leader, at) && faults.isReachable(clientsNodeID, leader, at)
-		s.leaderUnresponsive = !state.LeaderResponds
+		state.IsLeaderResponsive = faults.isResponsive(leader, at) && faults.isReachable(clientsNodeID, leader, at)
+		s.leaderUnresponsive = !state.IsLeaderResponsive
 		for _, b := range r.ISR {
 			if int(b) != leader && (!faults.isResponsive(int(b), at) || !faults.isReachable(int(b), leader, at)) {
 				state.HasUnresponsiveFollower = true
@@ -210,7 +210,7 @@ func (a *runAnalyzer) newStateInterval(topic int, at scenarioTime, r *metadatalo
 // under-min-ISR and unavailable times, where these states apply. Unavailability counts only until
 // loadEnd, because no writes are attempted after that.
 func (p *partitionLedger) addUnhealthyTime(s *partitionStateInterval, until, loadEnd scenarioTime) {
-	length := until - s.from
+	length := until - s.startTime
 	if s.Leaderless {
 		p.leaderlessTime += length
 	}
@@ -221,7 +221,7 @@ func (p *partitionLedger) addUnhealthyTime(s *partitionStateInterval, until, loa
 		p.underMinISRTime += length
 	}
 	if s.Unavailable {
-		p.unavailableTime += max(0, min(until, loadEnd)-s.from)
+		p.unavailableTime += max(0, min(until, loadEnd)-s.startTime)
 	}
 }
 
@@ -245,7 +245,7 @@ func (a *runAnalyzer) measureFailovers(topic *topicLedger, changes []partitionCh
 	}
 	for _, m := range changes {
 		applyTransitions(m.at)
-		c := m.change
+		c := m.metadataChange
 		if leaderFailed && c.Leader != metadatalog.NoLeader && c.LeaderEpoch != c.PreviousRegistration.LeaderEpoch {
 			topic.failoverTimes.Add(int64(m.at-failedAt), 1)
 			leaderFailed = false
@@ -258,8 +258,8 @@ func (a *runAnalyzer) measureFailovers(topic *topicLedger, changes []partitionCh
 // excludes the fencing that completes a controlled shutdown.
 func (a *runAnalyzer) countFencings() (n int64) {
 	linger := a.spec.Clusters[0].Config.QuorumAppendLinger
-	for i := range a.observations.MetadataHistory.Changes {
-		c := &a.observations.MetadataHistory.Changes[i]
+	for i := range a.runObservations.MetadataHistory.Changes {
+		c := &a.runObservations.MetadataHistory.Changes[i]
 		if at := a.toScenarioTime(c.At); c.Kind == metadatalog.BrokerFenced && !c.InControlledShutdown && at >= 0 && at+linger <= a.runEnd {
 			n++
 		}
@@ -267,13 +267,13 @@ func (a *runAnalyzer) countFencings() (n int64) {
 	return n
 }
 
-// intervalAt returns the state interval that contains now. Successive calls must not go back in
+// stateIntervalAt returns the state interval that contains now. Successive calls must not go back in
 // time.
-func (p *partitionLedger) intervalAt(now scenarioTime) *partitionStateInterval {
-	for p.intervalIndex+1 < len(p.stateIntervals) && p.stateIntervals[p.intervalIndex+1].from <= now {
-		p.intervalIndex++
+func (p *partitionLedger) stateIntervalAt(now scenarioTime) *partitionStateInterval {
+	for p.currentStateIntervalIndex+1 < len(p.stateIntervals) && p.stateIntervals[p.currentStateIntervalIndex+1].startTime <= now {
+		p.currentStateIntervalIndex++
 	}
-	return &p.stateIntervals[p.intervalIndex]
+	return &p.stateIntervals[p.currentStateIntervalIndex]
 }
 
 // advanceWatermark sets highWatermark to the latest value that the current leader had reported as
@@ -284,12 +284,12 @@ func (p *partitionLedger) advanceWatermark(now scenarioTime) {
 		switch {
 		case m.inferredFromPoll:
 			p.highWatermark = max(p.highWatermark, m.highWatermark)
-		case m.at < 0 || p.intervalAt(m.at).leader == m.leader:
+		case m.at < 0 || p.stateIntervalAt(m.at).leader == m.leader:
 			p.highWatermark = m.highWatermark
 		}
 		p.nextWatermarkIndex++
 	}
-	p.intervalAt(now)
+	p.stateIntervalAt(now)
 }
 
 // mergeInferredWatermarks adds the high watermarks inferred from consumer polls to those reported
@@ -302,7 +302,7 @@ func (p *partitionLedger) mergeInferredWatermarks() {
 	var accepted []observedWatermark
 	next, current := 0, 0
 	for _, r := range p.inferredWatermarks {
-		for current+1 < len(p.stateIntervals) && p.stateIntervals[current+1].from <= r.at {
+		for current+1 < len(p.stateIntervals) && p.stateIntervals[current+1].startTime <= r.at {
 			current++
 		}
 		for next < len(p.watermarks) && (p.watermarks[next].at < r.at || p.watermarks[next].leader != p.stateIntervals[current].leader) {
@@ -317,8 +317,8 @@ func (p *partitionLedger) mergeInferredWatermarks() {
 	p.inferredWatermarks = nil
 }
 
-// counts returns the topic's statistics, aggregated over its partitions.
-func (t *topicLedger) counts() tally.Topic {
+// topicStatistics returns the topic's statistics, aggregated over its partitions.
+func (t *topicLedger) topicStatistics() tally.Topic {
 	s := tally.Topic{CleanElections: t.cleanElections, UncleanElections: t.uncleanElections, ISRShrinks: t.isrShrinks, ISRExpands: t.isrExpansions, FailoverTimes: &t.failoverTimes}
 	for p := range t.partitions {
 		b := &t.partitions[p]

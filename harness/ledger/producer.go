@@ -15,10 +15,10 @@ import (
 type sendStatus uint8
 
 const (
-	sendPending     sendStatus = iota // still queued in the application or in the Kafka client
-	sendAcked                         // reported as sent; with acks=0, written to the network
+	sendPending     sendStatus = iota // the record is still queued in the application or in the Kafka client
+	sendAcked                         // the client reported success; with acks=0, the record was only written to the network
 	sendFailed                        // the client reported an error
-	sendDropped                       // dropped because the client's buffer was full
+	sendDropped                       // the record was dropped because the client's buffer was full
 	sendLostInCrash                   // the producer crashed before the send completed, or was not running
 )
 
@@ -30,58 +30,58 @@ type trackedRecord struct {
 	scheduledAt          scenarioTime
 	enqueuedAt           scenarioTime // when the record entered the client's buffer
 	completedAt          scenarioTime // when the send was acknowledged, failed or lost in a crash
-	deliveredAt          scenarioTime // when the last consumer group processed the record; valid once every group has
+	deliveredAt          scenarioTime // when the last consumer group processed the record; valid only after all groups have processed it
 	offset               int64        // offset from the acknowledgement or from a consumer, or unknownOffsetOrPartition
 	producerIndex        uint16
 	topicIndex           uint16
 	partition            int32 // partition number, or unknownOffsetOrPartition
 	status               sendStatus
-	sent                 bool   // the producer passed the record to the Kafka client
-	sentBeforeEnd        bool   // the record was passed to the client before the run ended
-	timesInLog           uint8  // occurrences in the final log, capped at 255
+	sent                 bool   // true if the producer passed the record to the Kafka client
+	sentBeforeEnd        bool   // true if the record was passed to the Kafka client before the run ended
+	timesInLog           uint8  // number of times that the record occurs in the final log, capped at 255
 	processedByGroupMask uint32 // bit mask of the groups that processed the record
-	forwardedByGroupMask uint32 // consumer groups whose forwarded version was consumed downstream; 1 on a consumed forwarded record
+	forwardedByGroupMask uint32 // bit mask of the groups that forwarded this record successfully; on a forwarded record, 1 once it is consumed
 	forwardOutcome       forwardOutcome
 }
 
 // A producerLedger holds the records and the statistics of one producer.
 type producerLedger struct {
-	recordsByInstance [][]trackedRecord // indexed by instance and sequence number
-	counts            tally.RecordCounts
-	latency           stats.Sketch
-	generatorDelay    stats.Sketch // delay added by the load generator itself
+	recordsByInstance [][]trackedRecord // all generated records, indexed by producer instance and sequence number
+	recordCounts      tally.RecordCounts
+	produceLatency    stats.Sketch
+	generatorDelay    stats.Sketch // distribution of the send delay caused by the load generator itself, in nanoseconds
 }
 
 // A sendProgress tracks the range of sequence numbers that one simulated producer instance sent
 // during one lifetime of its producer process.
 type sendProgress struct {
 	hasSent                     bool
-	firstSequence, nextSequence uint64 // the range [firstSequence, nextSequence) was sent
-	hasEndedEntry               bool
+	firstSequence, nextSequence uint64 // the sequence numbers in [firstSequence, nextSequence) were sent
+	hasShutdownCompletedEntry   bool
 	firstUnsentSequence         uint64 // first unsent sequence number, from the journal's ShutdownCompleted entry
 }
 
 // recordByID returns the record with the given ID, or nil if the run has no such record.
 func (a *runAnalyzer) recordByID(id journal.RecordID) *trackedRecord {
-	if int(id.ProducerIndex) >= len(a.producers) {
+	if int(id.ProducerIndex) >= len(a.producerLedgers) {
 		if c, known := a.forwardedIndexByID[id]; known {
 			return &a.forwardedRecords[c].trackedRecord
 		}
 		return nil
 	}
-	p := &a.producers[id.ProducerIndex]
-	if int(id.InstanceIndex) >= len(p.recordsByInstance) || id.Sequence >= uint64(len(p.recordsByInstance[id.InstanceIndex])) {
+	p := &a.producerLedgers[id.ProducerIndex]
+	if int(id.InstanceIndex) >= len(p.recordsByInstance) || id.SequenceNumber >= uint64(len(p.recordsByInstance[id.InstanceIndex])) {
 		return nil
 	}
-	return &p.recordsByInstance[id.InstanceIndex][id.Sequence]
+	return &p.recordsByInstance[id.InstanceIndex][id.SequenceNumber]
 }
 
 // readProducers reads the send status of every record from the producers' journals.
 func (a *runAnalyzer) readProducers() error {
-	if len(a.observations.RecordScheduledTimes) != len(a.spec.Producers) {
+	if len(a.runObservations.RecordScheduledTimes) != len(a.spec.Producers) {
 		return fmt.Errorf("what the scenario offers to its %d producers is missing", len(a.spec.Producers))
 	}
-	a.producers = make([]producerLedger, len(a.spec.Producers))
+	a.producerLedgers = make([]producerLedger, len(a.spec.Producers))
 	for p := range a.spec.Producers {
 		if err := a.readProducer(p); err != nil {
 			return fmt.Errorf("producer %s: %w", a.spec.Producers[p].Name, err)
@@ -91,8 +91,8 @@ func (a *runAnalyzer) readProducers() error {
 }
 
 func (a *runAnalyzer) readProducer(p int) error {
-	pl := &a.producers[p]
-	for _, times := range a.observations.RecordScheduledTimes[p] {
+	pl := &a.producerLedgers[p]
+	for _, times := range a.runObservations.RecordScheduledTimes[p] {
 		list := make([]trackedRecord, len(times))
 		for k, at := range times {
 			list[k] = trackedRecord{
@@ -141,7 +141,7 @@ func (a *runAnalyzer) readSentRecords(p int, file *journal.File, progress []send
 		}
 		l := &progress[e.RecordID.InstanceIndex]
 		if e.Kind == journal.ShutdownCompleted {
-			l.hasEndedEntry, l.firstUnsentSequence, leaving = true, e.RecordID.Sequence, true
+			l.hasShutdownCompletedEntry, l.firstUnsentSequence, leaving = true, e.RecordID.SequenceNumber, true
 			continue
 		}
 		if err := a.markSent(e, l); err != nil {
@@ -156,22 +156,22 @@ func (a *runAnalyzer) markSent(e *journal.Entry, l *sendProgress) error {
 	r := a.recordByID(e.RecordID)
 	switch {
 	case r == nil:
-		return fmt.Errorf("it sent record %d, which the scenario has not", e.RecordID.Sequence)
-	case a.unixToScenarioTime(e.ScheduledAt) != r.scheduledAt:
-		return fmt.Errorf("record %d was due at %s by its journal and at %s by the scenario", e.RecordID.Sequence, a.unixToScenarioTime(e.ScheduledAt), r.scheduledAt)
+		return fmt.Errorf("it sent record %d, which the scenario has not", e.RecordID.SequenceNumber)
+	case a.unixToScenarioTime(e.ScheduledAtUnixNanos) != r.scheduledAt:
+		return fmt.Errorf("record %d was due at %s by its journal and at %s by the scenario", e.RecordID.SequenceNumber, a.unixToScenarioTime(e.ScheduledAtUnixNanos), r.scheduledAt)
 	case r.sent:
-		return fmt.Errorf("it sent record %d twice", e.RecordID.Sequence)
-	case l.hasSent && e.RecordID.Sequence != l.nextSequence:
-		return fmt.Errorf("it sent record %d after record %d", e.RecordID.Sequence, l.nextSequence-1)
+		return fmt.Errorf("it sent record %d twice", e.RecordID.SequenceNumber)
+	case l.hasSent && e.RecordID.SequenceNumber != l.nextSequence:
+		return fmt.Errorf("it sent record %d after record %d", e.RecordID.SequenceNumber, l.nextSequence-1)
 	}
 	if !l.hasSent {
-		l.hasSent, l.firstSequence = true, e.RecordID.Sequence
+		l.hasSent, l.firstSequence = true, e.RecordID.SequenceNumber
 	}
-	l.nextSequence = e.RecordID.Sequence + 1
-	r.enqueuedAt = a.unixToScenarioTime(e.At)
+	l.nextSequence = e.RecordID.SequenceNumber + 1
+	r.enqueuedAt = a.unixToScenarioTime(e.AtUnixNanos)
 	r.sent, r.sentBeforeEnd = true, r.enqueuedAt <= a.runEnd
 	if r.sentBeforeEnd {
-		a.producers[e.RecordID.ProducerIndex].generatorDelay.Add(max(0, e.LoadGeneratorDelayNanos), 1)
+		a.producerLedgers[e.RecordID.ProducerIndex].generatorDelay.Add(max(0, e.LoadGeneratorDelayNanos), 1)
 	}
 	return nil
 }
@@ -185,9 +185,9 @@ func (a *runAnalyzer) readSendOutcomes(p int, file *journal.File) error {
 		}
 		r := a.recordByID(e.RecordID)
 		if r == nil || int(e.RecordID.ProducerIndex) != p || !r.sent {
-			return fmt.Errorf("record %d of instance %d was %s and never sent", e.RecordID.Sequence, e.RecordID.InstanceIndex, e.Kind)
+			return fmt.Errorf("record %d of instance %d was %s and never sent", e.RecordID.SequenceNumber, e.RecordID.InstanceIndex, e.Kind)
 		}
-		at := a.unixToScenarioTime(e.At)
+		at := a.unixToScenarioTime(e.AtUnixNanos)
 		if e.Kind == journal.RecordBuffered {
 			r.enqueuedAt = at
 			continue
@@ -196,10 +196,10 @@ func (a *runAnalyzer) readSendOutcomes(p int, file *journal.File) error {
 			r.partition = e.Partition
 		}
 		if at > a.runEnd {
-			continue // the record was still in flight when the run ended
+			continue // Ignore a result that arrived after the run ended, so that the record counts as in flight.
 		}
 		if r.status != sendPending {
-			return fmt.Errorf("record %d of instance %d ended twice", e.RecordID.Sequence, e.RecordID.InstanceIndex)
+			return fmt.Errorf("record %d of instance %d ended twice", e.RecordID.SequenceNumber, e.RecordID.InstanceIndex)
 		}
 		switch {
 		case e.Kind == journal.RecordAcked:
@@ -215,16 +215,17 @@ func (a *runAnalyzer) readSendOutcomes(p int, file *journal.File) error {
 	return nil
 }
 
-// finishIncarnation marks the pending records of a killed producer incarnation as lost in the
-// crash. After the last incarnation it also classifies the records that were never sent: they are
-// lost if they were generated while no process was running, and otherwise still queued in the
-// application.
+// finishIncarnation handles the end of one producer process. If the process was killed, its pending
+// records are marked as lost in the crash.
+//
+// After the last process, it also classifies the records that were never sent. Those generated
+// while no process was running are lost. The rest count as still queued in the application.
 func (a *runAnalyzer) finishIncarnation(p int, file *journal.File, progress []sendProgress, leaving, isLast bool) {
 	crashTime := a.runEnd
 	if !leaving {
 		crashTime = a.producerCrashTime(p, file)
 	}
-	for i, list := range a.producers[p].recordsByInstance {
+	for i, list := range a.producerLedgers[p].recordsByInstance {
 		l := &progress[i]
 		for k := l.firstSequence; k < l.nextSequence && !leaving; k++ {
 			if r := &list[k]; r.status == sendPending {
@@ -236,7 +237,7 @@ func (a *runAnalyzer) finishIncarnation(p int, file *journal.File, progress []se
 		}
 		firstUnsent := uint64(len(list))
 		switch {
-		case l.hasEndedEntry:
+		case l.hasShutdownCompletedEntry:
 			firstUnsent = min(l.firstUnsentSequence, firstUnsent)
 		case leaving:
 			firstUnsent = l.nextSequence
@@ -267,7 +268,7 @@ func (a *runAnalyzer) producerCrashTime(p int, file *journal.File) scenarioTime 
 // lastEntryTime returns the time of a journal's last entry, or 0 if the journal is empty.
 func (a *runAnalyzer) lastEntryTime(file *journal.File) scenarioTime {
 	if n := len(file.Entries); n > 0 {
-		return a.unixToScenarioTime(file.Entries[n-1].At)
+		return a.unixToScenarioTime(file.Entries[n-1].AtUnixNanos)
 	}
 	return 0
 }
@@ -276,17 +277,17 @@ func (a *runAnalyzer) lastEntryTime(file *journal.File) scenarioTime {
 // generated and acknowledged records, and the produce latency of records generated after the
 // warm-up.
 func (a *runAnalyzer) computeProducerStats(p int) {
-	pl := &a.producers[p]
+	pl := &a.producerLedgers[p]
 	for _, list := range pl.recordsByInstance {
-		pl.counts.Generated += int64(len(list))
+		pl.recordCounts.Generated += int64(len(list))
 		for k := range list {
 			r := &list[k]
 			if r.status != sendAcked {
 				continue
 			}
-			pl.counts.Acked++
+			pl.recordCounts.Acked++
 			if r.scheduledAt >= a.warmupEnd {
-				pl.latency.Add(max(0, int64(r.completedAt-r.scheduledAt)), 1)
+				pl.produceLatency.Add(max(0, int64(r.completedAt-r.scheduledAt)), 1)
 			}
 		}
 	}
@@ -294,8 +295,8 @@ func (a *runAnalyzer) computeProducerStats(p int) {
 
 // forEachRecord calls visit for every record of every producer.
 func (a *runAnalyzer) forEachRecord(visit func(p int, r *trackedRecord)) {
-	for p := range a.producers {
-		for _, list := range a.producers[p].recordsByInstance {
+	for p := range a.producerLedgers {
+		for _, list := range a.producerLedgers[p].recordsByInstance {
 			for k := range list {
 				visit(p, &list[k])
 			}
@@ -303,15 +304,15 @@ func (a *runAnalyzer) forEachRecord(visit func(p int, r *trackedRecord)) {
 	}
 }
 
-// recordTimes returns the times at which records were generated, acknowledged and delivered. Each
+// sortedRecordEventTimes returns the times at which records were generated, acknowledged and delivered. Each
 // list is sorted in ascending order.
-func (a *runAnalyzer) recordTimes() (generatedTimes, ackTimes, deliveryTimes []scenarioTime) {
+func (a *runAnalyzer) sortedRecordEventTimes() (generatedTimes, ackTimes, deliveryTimes []scenarioTime) {
 	a.forEachRecord(func(_ int, r *trackedRecord) {
 		generatedTimes = append(generatedTimes, r.scheduledAt)
 		if r.status == sendAcked {
 			ackTimes = append(ackTimes, r.completedAt)
 		}
-		if mask := a.topics[r.topicIndex].consumerGroupMask; mask != 0 && r.processedByGroupMask&mask == mask {
+		if mask := a.topicLedgers[r.topicIndex].consumerGroupMask; mask != 0 && r.processedByGroupMask&mask == mask {
 			deliveryTimes = append(deliveryTimes, r.deliveredAt)
 		}
 	})

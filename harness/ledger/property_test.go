@@ -52,9 +52,9 @@ func TestEveryRecordHasExactlyOneOutcome(t *testing.T) {
 	t.Parallel()
 	for seed := range effort.ByTestMode[uint64](30, 100, 3000) {
 		run := &randomRunGenerator{newRunFromYAML(t, randomRunScenario), rand.New(rand.NewPCG(seed, 1))}
-		run.generateProducers()
-		run.generateLogs()
-		run.generateGroups()
+		run.generateProducerJournals()
+		run.generateFinalLogs()
+		run.generateConsumerJournals()
 		r, err := ledger.Analyze(run.observations)
 		if err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
@@ -62,7 +62,7 @@ func TestEveryRecordHasExactlyOneOutcome(t *testing.T) {
 		if err := result.CheckRecordConservation(r); err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
-		run.checkInvariants(seed, testResult{t, r})
+		run.checkInvariants(seed, analysisResultChecker{t, r})
 		slices.Reverse(run.observations.Journals)
 		reversed, err := ledger.Analyze(run.observations)
 		if err != nil {
@@ -81,9 +81,9 @@ func TestEveryRecordHasExactlyOneOutcome(t *testing.T) {
 
 // checkInvariants checks that the per-topic and per-producer record counts add up to the totals. It
 // also checks the counts of generated, duplicated and lost records against the generated input.
-func (run *randomRunGenerator) checkInvariants(seed uint64, got testResult) {
+func (run *randomRunGenerator) checkInvariants(seed uint64, got analysisResultChecker) {
 	run.Helper()
-	value := func(name string) float64 { return got.observation(name).Value }
+	value := func(name string) float64 { return got.metricByName(name).Value }
 	for _, name := range append(result.LostRecordMetricNames(), "records.generated", "records.delivered", "records.in_flight_at_end", "records.acked", "records.truncated", "records.phantom", "records.duplicated.produced") {
 		byTopic := value(name+"{topic=a}") + value(name+"{topic=b}")
 		byProducer := value(name+"{producer=p}") + value(name+"{producer=q}") + value(name+"{producer=r}")
@@ -98,7 +98,7 @@ func (run *randomRunGenerator) checkInvariants(seed uint64, got testResult) {
 		}
 	}
 	logEntries, logged := 0, map[journal.RecordID]bool{}
-	for _, log := range run.observations.Logs {
+	for _, log := range run.observations.FinalLogsByPartition {
 		for _, r := range log {
 			logEntries++
 			logged[r.ID] = true
@@ -113,9 +113,9 @@ func (run *randomRunGenerator) checkInvariants(seed uint64, got testResult) {
 	}
 }
 
-// generateProducers generates one or two incarnations of each producer, with a random outcome for
+// generateProducerJournals generates one or two incarnations of each producer, with a random outcome for
 // each record.
-func (run *randomRunGenerator) generateProducers() {
+func (run *randomRunGenerator) generateProducerJournals() {
 	run.observations.Faults = []ledger.AppliedFault{
 		{FaultIndex: 0, At: runStartTime().Add(3 * time.Second), HealedAt: runStartTime().Add(5 * time.Second)},
 		{FaultIndex: 1, At: runStartTime().Add(5 * time.Second)},
@@ -154,7 +154,7 @@ func (run *randomRunGenerator) generateSends(l clientJournalBuilder, p int, from
 	for i, list := range run.observations.RecordScheduledTimes[p] {
 		next := uint64(0)
 		for k, due := range list {
-			id := journal.RecordID{ProducerIndex: uint16(p), InstanceIndex: uint16(i), Sequence: uint64(k)}
+			id := journal.RecordID{ProducerIndex: uint16(p), InstanceIndex: uint16(i), SequenceNumber: uint64(k)}
 			if due < from {
 				next++
 				continue
@@ -164,14 +164,14 @@ func (run *randomRunGenerator) generateSends(l clientJournalBuilder, p int, from
 			}
 			next++
 			topic := uint16(run.observations.Spec.Producers[p].Topic)
-			e := journal.Entry{Kind: journal.RecordSent, At: at(due + millis(1)), RecordID: id, ScheduledAt: at(due), TopicIndex: topic}
+			e := journal.Entry{Kind: journal.RecordSent, AtUnixNanos: at(due + millis(1)), RecordID: id, ScheduledAtUnixNanos: at(due), TopicIndex: topic}
 			entries = append(entries, e)
 			e.Partition, e.Offset = int32(run.rng.IntN(run.observations.Spec.Topics[topic].Partitions)), int64(run.rng.IntN(60))
 			answered := due + millis(2+run.rng.IntN(400))
 			if answered >= to || run.withProbability(15) {
 				continue
 			}
-			e.At, e.Kind = at(answered), journal.RecordAcked
+			e.AtUnixNanos, e.Kind = at(answered), journal.RecordAcked
 			if run.observations.Spec.Producers[p].Config.Acks == scenario.AcksNone {
 				e.Offset = -1
 			}
@@ -183,17 +183,17 @@ func (run *randomRunGenerator) generateSends(l clientJournalBuilder, p int, from
 		}
 		if !killed {
 			entries = append(entries, journal.Entry{
-				Kind: journal.ShutdownCompleted, At: at(13 * time.Second), Count: int32(uint64(len(list)) - next),
-				RecordID: journal.RecordID{ProducerIndex: uint16(p), InstanceIndex: uint16(i), Sequence: next},
+				Kind: journal.ShutdownCompleted, AtUnixNanos: at(13 * time.Second), Count: int32(uint64(len(list)) - next),
+				RecordID: journal.RecordID{ProducerIndex: uint16(p), InstanceIndex: uint16(i), SequenceNumber: next},
 			})
 		}
 	}
-	slices.SortStableFunc(entries, func(x, y journal.Entry) int { return int(x.At - y.At) })
+	slices.SortStableFunc(entries, func(x, y journal.Entry) int { return int(x.AtUnixNanos - y.AtUnixNanos) })
 	run.observations.Journals[l.journalIndex].Entries = entries
 }
 
-// generateLogs puts a random subset of the sent records into the final logs, some of them twice.
-func (run *randomRunGenerator) generateLogs() {
+// generateFinalLogs puts a random subset of the sent records into the final logs, some of them twice.
+func (run *randomRunGenerator) generateFinalLogs() {
 	for topic := range run.observations.Spec.Topics {
 		for p := range run.observations.Spec.Topics[topic].Partitions {
 			key := ledger.Partition{Topic: uint16(topic), Partition: int32(p)}
@@ -205,7 +205,7 @@ func (run *randomRunGenerator) generateLogs() {
 						continue
 					}
 					for range 1 + run.rng.IntN(10)/9 {
-						run.observations.Logs[key] = append(run.observations.Logs[key], ledger.LogRecord{Offset: offset, ID: e.RecordID})
+						run.observations.FinalLogsByPartition[key] = append(run.observations.FinalLogsByPartition[key], ledger.LogRecord{Offset: offset, ID: e.RecordID})
 						offset++
 					}
 				}
@@ -215,9 +215,9 @@ func (run *randomRunGenerator) generateLogs() {
 	}
 }
 
-// generateGroups generates random assignments, polls and commits for every consumer. One consumer
+// generateConsumerJournals generates random assignments, polls and commits for every consumer. One consumer
 // crashes during the run.
-func (run *randomRunGenerator) generateGroups() {
+func (run *randomRunGenerator) generateConsumerJournals() {
 	for g := range run.observations.Spec.Groups {
 		run.observations.CommittedOffsetsByGroup[g] = map[ledger.Partition]int64{}
 		for m := range run.observations.Spec.Groups[g].Members {
@@ -246,7 +246,7 @@ func (run *randomRunGenerator) generateGroups() {
 // partition to a consumer's journal.
 func (run *randomRunGenerator) generateConsumerAction(l clientJournalBuilder, now time.Duration, key ledger.Partition) {
 	e := journal.Entry{TopicIndex: key.Topic, Partition: key.Partition, GroupGeneration: int32(1 + (now+5*time.Second)/time.Second)}
-	log := run.observations.Logs[key]
+	log := run.observations.FinalLogsByPartition[key]
 	switch n := run.rng.IntN(10); {
 	case n < 2:
 		e.Kind = journal.PartitionAssigned

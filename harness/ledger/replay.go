@@ -8,13 +8,13 @@ import "github.com/kafkasim/kafkasim/models/result"
 func (a *runAnalyzer) replayTimeline() []result.Series {
 	series := a.newSeries()
 	a.collectWatermarkSamples()
-	point, last := 0, max(a.lastCompletionTime(), a.services.idleSince)
+	point, last := 0, max(a.lastCompletionTime(), a.serviceHistory.idleSince)
 	for now := scenarioTime(0); now <= a.runEnd; now += SampleInterval {
 		a.advanceStateTo(now)
-		for g := range a.groups {
-			a.sampleConsumerGroup(&a.groups[g], now)
+		for g := range a.groupLedgers {
+			a.sampleConsumerGroup(&a.groupLedgers[g], now)
 		}
-		if point < a.observations.TimeSeriesGrid.Count && now >= a.observations.TimeSeriesGrid.Start+scenarioTime(point)*a.observations.TimeSeriesGrid.Step {
+		if point < a.runObservations.TimeSeriesGrid.Count && now >= a.runObservations.TimeSeriesGrid.Start+scenarioTime(point)*a.runObservations.TimeSeriesGrid.Step {
 			a.sampleSeries(series, point, now)
 			point++
 		}
@@ -23,8 +23,8 @@ func (a *runAnalyzer) replayTimeline() []result.Series {
 		}
 	}
 	a.advanceStateTo(a.runEnd)
-	for g := range a.groups {
-		b := &a.groups[g]
+	for g := range a.groupLedgers {
+		b := &a.groupLedgers[g]
 		for partitionIndex := range b.partitionStates {
 			a.countCommittedRecords(b, &b.partitionStates[partitionIndex], b.finalCommittedOffsets[b.partitions[partitionIndex]], a.runEnd)
 		}
@@ -52,10 +52,10 @@ func (a *runAnalyzer) lastCompletionTime() (last scenarioTime) {
 func (a *runAnalyzer) isFullyConsumed(now scenarioTime) bool {
 	all := true
 	a.forEachPartition(func(_ Partition, b *partitionLedger) { all = all && b.hasLeader(now) })
-	for g := range a.groups {
-		b := &a.groups[g]
+	for g := range a.groupLedgers {
+		b := &a.groupLedgers[g]
 		for partitionIndex, at := range b.partitions {
-			all = all && a.partition(at).log.skipTransactionMarkers(b.partitionStates[partitionIndex].position) >= a.observations.LogEndOffsets[at]
+			all = all && a.partitionLedgerOf(at).log.skipTransactionMarkers(b.partitionStates[partitionIndex].position) >= a.runObservations.LogEndOffsets[at]
 		}
 	}
 	return all
@@ -64,8 +64,8 @@ func (a *runAnalyzer) isFullyConsumed(now scenarioTime) bool {
 func (a *runAnalyzer) advanceStateTo(now scenarioTime) {
 	a.updateLagSamples(now)
 	a.forEachPartition(func(_ Partition, b *partitionLedger) { b.advanceWatermark(now) })
-	for g := range a.groups {
-		a.applyGroupEventsUntil(&a.groups[g], now)
+	for g := range a.groupLedgers {
+		a.applyGroupEventsUntil(&a.groupLedgers[g], now)
 	}
 }
 
@@ -97,20 +97,20 @@ func (a *runAnalyzer) sampleConsumerGroup(b *groupLedger, now scenarioTime) {
 // committedLag returns the number of records between the group's committed offset and the
 // partition's high watermark.
 func (a *runAnalyzer) committedLag(b *groupLedger, partitionIndex int, now scenarioTime) int64 {
-	if s := a.lagSampleAt(b, partitionIndex, now); a.partition(b.partitions[partitionIndex]).hasLeader(now) && s.highWatermark > s.committedOffset {
-		return a.partition(b.partitions[partitionIndex]).log.countRecords(s.committedOffset, s.highWatermark)
+	if s := a.lagSampleAt(b, partitionIndex, now); a.partitionLedgerOf(b.partitions[partitionIndex]).hasLeader(now) && s.highWatermark > s.committedOffset {
+		return a.partitionLedgerOf(b.partitions[partitionIndex]).log.countRecords(s.committedOffset, s.highWatermark)
 	}
 	return 0
 }
 
 // hasLeader reports whether the partition has a registered leader at time now.
-func (p *partitionLedger) hasLeader(now scenarioTime) bool { return p.intervalAt(now).leader >= 0 }
+func (p *partitionLedger) hasLeader(now scenarioTime) bool { return p.stateIntervalAt(now).leader >= 0 }
 
 // groupLag returns a group's lag in records (high watermark minus position, summed over its
 // partitions) and the age of the oldest unprocessed record below the high watermark.
 func (a *runAnalyzer) groupLag(b *groupLedger, now scenarioTime) (lag int64, oldest scenarioTime) {
 	for partitionIndex := range b.partitions {
-		p := a.partition(b.partitions[partitionIndex])
+		p := a.partitionLedgerOf(b.partitions[partitionIndex])
 		s := a.lagSampleAt(b, partitionIndex, now)
 		if !p.hasLeader(now) || s.highWatermark <= s.position {
 			continue

@@ -11,9 +11,9 @@ import (
 
 // newSeries returns the same time series as the batch model produces, with every value set to NaN.
 func (a *runAnalyzer) newSeries() (series []result.Series) {
-	a.seriesLayout = tally.NewSeriesLayout(a.spec)
+	a.seriesLayout = tally.NewTimeSeriesLayout(a.spec)
 	for _, name := range a.seriesLayout.Names {
-		values := make([]float64, a.observations.TimeSeriesGrid.Count)
+		values := make([]float64, a.runObservations.TimeSeriesGrid.Count)
 		for i := range values {
 			values[i] = math.NaN()
 		}
@@ -29,7 +29,7 @@ func (a *runAnalyzer) sampleSeries(series []result.Series, point int, now scenar
 		series[a.seriesLayout.BrokerSeriesIndex(b, tally.SeriesLeaderCount)].Values[point] = 0
 	}
 	a.forEachPartition(func(_ Partition, b *partitionLedger) {
-		s := b.intervalAt(now)
+		s := b.stateIntervalAt(now)
 		if s.UnderReplicated {
 			underReplicated++
 		}
@@ -42,11 +42,11 @@ func (a *runAnalyzer) sampleSeries(series []result.Series, point int, now scenar
 			series[a.seriesLayout.BrokerSeriesIndex(leader, tally.SeriesLeaderCount)].Values[point]++
 		}
 	})
-	series[tally.SeriesLeaderless].Values[point] = float64(leaderless)
-	series[tally.SeriesUnderReplicated].Values[point] = float64(underReplicated)
+	series[tally.LeaderlessSeriesIndex].Values[point] = float64(leaderless)
+	series[tally.UnderReplicatedSeriesIndex].Values[point] = float64(underReplicated)
 	series[a.seriesLayout.UnderMinISRSeriesIndex()].Values[point] = float64(underMinISR)
-	for g := range a.groups {
-		lag, age := a.groupLag(&a.groups[g], now)
+	for g := range a.groupLedgers {
+		lag, age := a.groupLag(&a.groupLedgers[g], now)
 		series[a.seriesLayout.GroupSeriesIndex(g, tally.SeriesLagRecords)].Values[point] = float64(lag)
 		series[a.seriesLayout.GroupSeriesIndex(g, tally.SeriesLagTime)].Values[point] = age.Seconds()
 		a.sampleCommittedLag(series, point, g, now)
@@ -56,7 +56,7 @@ func (a *runAnalyzer) sampleSeries(series []result.Series, point int, now scenar
 // sampleCommittedLag adds the lag of a group's committed offsets to one point of the committed-lag
 // series.
 func (a *runAnalyzer) sampleCommittedLag(series []result.Series, point, group int, now scenarioTime) {
-	b := &a.groups[group]
+	b := &a.groupLedgers[group]
 	for partitionIndex, p := range b.partitions {
 		if seriesIndex, has := a.seriesLayout.CommittedLagSeriesIndex(group, int(p.Topic), int(p.Partition)); has {
 			tally.AddToSeries(&series[seriesIndex], point, a.committedLag(b, partitionIndex, now))
@@ -64,19 +64,19 @@ func (a *runAnalyzer) sampleCommittedLag(series []result.Series, point, group in
 	}
 }
 
-// fillRateSeries fills in the first points values of each rate series: generated, acknowledged and
-// delivered records, and each broker's network and disk bytes. Each value is the average rate over
-// the preceding time step.
+// fillRateSeries fills in the rate series: generated, acknowledged and delivered records, and each
+// broker's network and disk bytes. The parameter points is the number of values to fill in each
+// series. Each value is the average rate over the preceding time step.
 func (a *runAnalyzer) fillRateSeries(series []result.Series, points int) {
-	generatedTimes, ackTimes, deliveryTimes := a.recordTimes()
+	generatedTimes, ackTimes, deliveryTimes := a.sortedRecordEventTimes()
 	for _, l := range []struct {
 		seriesIndex int
 		times       []scenarioTime
-	}{{tally.SeriesGeneratedRate, generatedTimes}, {tally.SeriesAckedRate, ackTimes}, {a.seriesLayout.DeliveredSeriesIndex(), deliveryTimes}} {
+	}{{tally.GeneratedRateSeriesIndex, generatedTimes}, {tally.AckedRateSeriesIndex, ackTimes}, {a.seriesLayout.DeliveredSeriesIndex(), deliveryTimes}} {
 		a.fillEventRates(series[l.seriesIndex].Values[:points], l.times)
 	}
 	for b := range a.seriesLayout.BrokerCount() {
-		samples := a.usageSamples(b + 1)
+		samples := a.resourceUsageSamplesOfNode(b + 1)
 		for _, l := range []struct {
 			seriesIndex int
 			byteCount   func(s *ResourceUsageSample) int64
@@ -98,12 +98,12 @@ func (a *runAnalyzer) fillEventRates(values []float64, times []scenarioTime) {
 		for n < len(times) && times[n] <= a.seriesPointTime(point) {
 			n++
 		}
-		values[point], before = float64(n-before)/a.observations.TimeSeriesGrid.Step.Seconds(), n
+		values[point], before = float64(n-before)/a.runObservations.TimeSeriesGrid.Step.Seconds(), n
 	}
 }
 
 func (a *runAnalyzer) seriesPointTime(point int) scenarioTime {
-	return a.observations.TimeSeriesGrid.Start + scenarioTime(point)*a.observations.TimeSeriesGrid.Step
+	return a.runObservations.TimeSeriesGrid.Start + scenarioTime(point)*a.runObservations.TimeSeriesGrid.Step
 }
 
 // fillByteRates sets each element of values to a rate in bytes per second. It uses the two usage
@@ -113,7 +113,7 @@ func (a *runAnalyzer) seriesPointTime(point int) scenarioTime {
 func (a *runAnalyzer) fillByteRates(values []float64, samples []ResourceUsageSample, byteCount func(*ResourceUsageSample) int64) {
 	const maxSampleGap = 2500 * time.Millisecond
 	for point := range values {
-		middle := a.seriesPointTime(point) - a.observations.TimeSeriesGrid.Step/2
+		middle := a.seriesPointTime(point) - a.runObservations.TimeSeriesGrid.Step/2
 		next, _ := slices.BinarySearchFunc(samples, middle, func(s ResourceUsageSample, t scenarioTime) int { return compareTimes(a.toScenarioTime(s.At), t) })
 		if point == 0 || next == 0 || next == len(samples) {
 			continue

@@ -15,14 +15,14 @@ import (
 // A serviceLedger holds the observed history of the scenario's services and their callers.
 type serviceLedger struct {
 	requestCountsByCaller       []tally.RequestCounts
-	requestTimes, responseTimes []scenarioTime        // across all callers, in ascending order
-	threadChangesByService      [][]threadCountChange // indexed by service, then sorted by time
-	idleSince                   scenarioTime          // time after which no service handles a request
+	requestTimes, responseTimes []scenarioTime            // times of all callers' requests and successful responses, in ascending order
+	threadChangesByService      [][]busyThreadCountChange // changes in each service's number of busy threads, sorted by time
+	idleSince                   scenarioTime              // time after which no service handles a request
 	originByRecordID            map[journal.RecordID]recordOrigin
 }
 
-// A threadCountChange is a change in the number of busy threads of a service.
-type threadCountChange struct {
+// A busyThreadCountChange is a change in the number of busy threads of a service.
+type busyThreadCountChange struct {
 	at    scenarioTime
 	delta int
 }
@@ -35,7 +35,7 @@ type recordOrigin struct {
 
 // readServices reads the request outcomes and the services' thread usage from the journals.
 func (a *runAnalyzer) readServices() error {
-	b := &a.services
+	b := &a.serviceHistory
 	b.originByRecordID = map[journal.RecordID]recordOrigin{}
 	for i := range a.spec.Requests {
 		files := a.journalsOf(journal.RoleRequestGenerator, i, 0)
@@ -47,11 +47,11 @@ func (a *runAnalyzer) readServices() error {
 	slices.Sort(b.requestTimes)
 	slices.Sort(b.responseTimes)
 	for i := range a.spec.Services {
-		var steps []threadCountChange
+		var steps []busyThreadCountChange
 		for _, file := range a.journalsOf(journal.RoleService, i, 0) {
-			steps = a.readThreadChanges(file, steps)
+			steps = a.appendBusyThreadChanges(file, steps)
 		}
-		slices.SortStableFunc(steps, func(x, y threadCountChange) int { return compareTimes(x.at, y.at) })
+		slices.SortStableFunc(steps, func(x, y busyThreadCountChange) int { return compareTimes(x.at, y.at) })
 		if b.threadChangesByService = append(b.threadChangesByService, steps); len(steps) > 0 {
 			b.idleSince = max(b.idleSince, steps[len(steps)-1].at)
 		}
@@ -61,11 +61,11 @@ func (a *runAnalyzer) readServices() error {
 
 // readRequests counts the outcomes of the requests in one caller's journal.
 func (a *runAnalyzer) readRequests(name string, file *journal.File) (sum tally.RequestCounts) {
-	b := &a.services
+	b := &a.serviceHistory
 	var late stats.Sketch
 	for k := range file.Entries {
 		e := &file.Entries[k]
-		at, requestedAt := a.unixToScenarioTime(e.At), a.unixToScenarioTime(e.ScheduledAt)
+		at, requestedAt := a.unixToScenarioTime(e.AtUnixNanos), a.unixToScenarioTime(e.ScheduledAtUnixNanos)
 		switch {
 		case e.Kind == journal.RequestSent:
 			sum.Total++
@@ -94,18 +94,18 @@ func (a *runAnalyzer) readRequests(name string, file *journal.File) (sum tally.R
 	return sum
 }
 
-// readThreadChanges reads the journal of one service process and appends each change in its number
+// appendBusyThreadChanges reads the journal of one service process and appends each change in its number
 // of busy threads to changes. A crash frees all of the process's threads.
-func (a *runAnalyzer) readThreadChanges(file *journal.File, changes []threadCountChange) []threadCountChange {
+func (a *runAnalyzer) appendBusyThreadChanges(file *journal.File, changes []busyThreadCountChange) []busyThreadCountChange {
 	busyThreads, leaving := 0, false
 	for k := range file.Entries {
 		switch e := &file.Entries[k]; e.Kind { //nolint:exhaustive // other entries belong to the service's producer
 		case journal.ThreadAcquired:
-			busyThreads, changes = busyThreads+1, append(changes, threadCountChange{a.unixToScenarioTime(e.At), 1})
+			busyThreads, changes = busyThreads+1, append(changes, busyThreadCountChange{a.unixToScenarioTime(e.AtUnixNanos), 1})
 		case journal.ThreadReleased:
-			busyThreads, changes = busyThreads-1, append(changes, threadCountChange{a.unixToScenarioTime(e.At), -1})
+			busyThreads, changes = busyThreads-1, append(changes, busyThreadCountChange{a.unixToScenarioTime(e.AtUnixNanos), -1})
 		case journal.RecordPublishedForRequest:
-			a.services.originByRecordID[e.RecordID] = recordOrigin{int(e.Count), a.unixToScenarioTime(e.ScheduledAt)}
+			a.serviceHistory.originByRecordID[e.RecordID] = recordOrigin{int(e.Count), a.unixToScenarioTime(e.ScheduledAtUnixNanos)}
 		case journal.ShutdownRequested:
 			leaving = true
 		}
@@ -117,7 +117,7 @@ func (a *runAnalyzer) readThreadChanges(file *journal.File, changes []threadCoun
 	if !expected {
 		a.addDisturbance("instance %d of %s died unasked at %s", file.Header.MemberNumber, a.spec.Services[file.Header.SpecIndex].Name, at)
 	}
-	return append(changes, threadCountChange{at, -busyThreads})
+	return append(changes, busyThreadCountChange{at, -busyThreads})
 }
 
 // serviceInstanceCrashTime returns the time of death of a service instance that did not shut down
@@ -142,8 +142,8 @@ func (a *runAnalyzer) producerJournals(p int) []*journal.File {
 	return a.journalsOf(journal.RoleProducer, p, 0)
 }
 
-// recordRequestToProcessingTime records the delay between a service request and the processing of
-// the Kafka record that the request published. It ignores records that were not published for a
+// recordRequestToProcessingTime records the time from a service request until a consumer processes
+// the Kafka record published for that request. It ignores records that were not published for a
 // request.
 func (s *serviceLedger) recordRequestToProcessingTime(id journal.RecordID, at scenarioTime) {
 	if c, found := s.originByRecordID[id]; found {
@@ -153,26 +153,26 @@ func (s *serviceLedger) recordRequestToProcessingTime(id journal.RecordID, at sc
 
 // addServiceCounts adds the statistics of the services and their callers to s.
 func (a *runAnalyzer) addServiceCounts(s *tally.Counts) {
-	s.Requests = a.services.requestCountsByCaller
-	for i, steps := range a.services.threadChangesByService {
+	s.RequestCountsByCaller = a.serviceHistory.requestCountsByCaller
+	for i, steps := range a.serviceHistory.threadChangesByService {
 		busy := time.Duration(0)
 		for _, x := range steps {
 			busy += time.Duration(x.delta) * (a.loadEnd - min(max(x.at, 0), a.loadEnd))
 		}
 		v := &a.spec.Services[i]
-		s.Services = append(s.Services, tally.Service{ThreadSeconds: float64(v.Instances*v.Threads) * a.loadEnd.Seconds(), BusySeconds: busy.Seconds()})
+		s.Services = append(s.Services, tally.Service{AvailableThreadSeconds: float64(v.Instances*v.Threads) * a.loadEnd.Seconds(), BusyThreadSeconds: busy.Seconds()})
 	}
 }
 
-// fillServiceSeries fills in the first points values of the request rate, response rate and service
-// utilization series.
+// fillServiceSeries fills in the request rate, response rate and service utilization series. The
+// parameter points is the number of values to fill in each series.
 func (a *runAnalyzer) fillServiceSeries(series []result.Series, points int) {
 	if len(a.spec.Services) == 0 {
 		return
 	}
-	a.fillEventRates(series[a.seriesLayout.RequestRateSeriesIndex()].Values[:points], a.services.requestTimes)
-	a.fillEventRates(series[a.seriesLayout.RequestRateSeriesIndex()+1].Values[:points], a.services.responseTimes)
-	for i, steps := range a.services.threadChangesByService {
+	a.fillEventRates(series[a.seriesLayout.RequestRateSeriesIndex()].Values[:points], a.serviceHistory.requestTimes)
+	a.fillEventRates(series[a.seriesLayout.RequestRateSeriesIndex()+1].Values[:points], a.serviceHistory.responseTimes)
+	for i, steps := range a.serviceHistory.threadChangesByService {
 		busyThreads, v := 0, &a.spec.Services[i]
 		for at := range points {
 			for ; len(steps) > 0 && steps[0].at <= a.seriesPointTime(at); steps = steps[1:] {

@@ -20,24 +20,24 @@ requests: [{name: devices, to: api, rate: 10/s}]`,
 	devices, api := s.addJournal(journal.RoleRequestGenerator, 0, 0, 0), s.addJournal(journal.RoleService, 0, 1, 0)
 	request := func(at time.Duration) int64 {
 		requestedAt := runStartTime().Add(at).UnixNano()
-		devices.addEntry(at, journal.Entry{Kind: journal.RequestSent, ScheduledAt: requestedAt})
+		devices.addEntry(at, journal.Entry{Kind: journal.RequestSent, ScheduledAtUnixNanos: requestedAt})
 		return requestedAt
 	}
 	publish := func(at time.Duration, requestedAt int64) journal.RecordID {
 		api.addEntry(at, journal.Entry{Kind: journal.ThreadAcquired})
 		id := api.send(at + millis(100))
-		api.addEntry(at+millis(100), journal.Entry{Kind: journal.RecordPublishedForRequest, RecordID: id, ScheduledAt: requestedAt})
+		api.addEntry(at+millis(100), journal.Entry{Kind: journal.RecordPublishedForRequest, RecordID: id, ScheduledAtUnixNanos: requestedAt})
 		return id
 	}
 	first := request(time.Second)
 	a := publish(time.Second, first)
 	api.ackSend(millis(1500), a, 0, 0)
 	api.addEntry(millis(1500), journal.Entry{Kind: journal.ThreadReleased})
-	devices.addEntry(millis(1500), journal.Entry{Kind: journal.RequestCompleted, ScheduledAt: first})
+	devices.addEntry(millis(1500), journal.Entry{Kind: journal.RequestCompleted, ScheduledAtUnixNanos: first})
 	second := request(2 * time.Second)
-	publish(2*time.Second, second) // this request holds its thread until the instance crashes
-	devices.addEntry(3*time.Second, journal.Entry{Kind: journal.RequestCompleted, ScheduledAt: second, ErrorCode: journal.CodeRetriesExhausted})
-	devices.addEntry(4*time.Second, journal.Entry{Kind: journal.RequestCompleted, ScheduledAt: request(4 * time.Second), ErrorCode: journal.CodeBufferFull})
+	publish(2*time.Second, second) // This request holds its thread until the service instance crashes.
+	devices.addEntry(3*time.Second, journal.Entry{Kind: journal.RequestCompleted, ScheduledAtUnixNanos: second, ErrorCode: journal.CodeRetriesExhausted})
+	devices.addEntry(4*time.Second, journal.Entry{Kind: journal.RequestCompleted, ScheduledAtUnixNanos: request(4 * time.Second), ErrorCode: journal.CodeBufferFull})
 	request(5 * time.Second)
 	m := s.addConsumer(1, 0, 1)
 	m.consume(millis(2999), 0, 0, 1, a)
@@ -51,12 +51,12 @@ requests: [{name: devices, to: api, rate: 10/s}]`,
 		"requests.total": 4, "requests.answered": 1, "requests.failed": 1, "requests.dropped": 1, "requests.in_flight_at_end": 1,
 	})
 	for name, want := range map[string][2]float64{"requests.availability": {1, 3}, "service.busy{service=api}": {1.5, 20}} {
-		if o := got.observation(name); o.Numerator != want[0] || o.Denominator != want[1] {
+		if o := got.metricByName(name); o.Numerator != want[0] || o.Denominator != want[1] {
 			t.Errorf("%s is %v of %v, want %v", name, o.Numerator, o.Denominator, want)
 		}
 	}
 	for name, want := range map[string]time.Duration{"requests.latency": millis(500), "view.age": 2 * time.Second} {
-		if d := got.observation(name).Distribution; d.Count() != 1 || d.Max() != int64(want) {
+		if d := got.metricByName(name).Distribution; d.Count() != 1 || d.Max() != int64(want) {
 			t.Errorf("%s has %d values up to %d ns, want one of %s", name, d.Count(), d.Max(), want)
 		}
 	}

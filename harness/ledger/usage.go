@@ -24,8 +24,8 @@ func (a *runAnalyzer) addBrokerResourceUsage(s *tally.Counts) {
 	s.Brokers = make([]tally.Broker, len(a.spec.Clusters[0].Brokers))
 	for b := range s.Brokers {
 		broker := &s.Brokers[b]
-		broker.NetworkIn, broker.NetworkOut, broker.DiskWrite = new(stats.Sketch), new(stats.Sketch), new(stats.Sketch)
-		samples := a.usageSamples(b + 1)
+		broker.NetworkInBytesPerSecond, broker.NetworkOutBytesPerSecond, broker.DiskWriteBytesPerSecond = new(stats.Sketch), new(stats.Sketch), new(stats.Sketch)
+		samples := a.resourceUsageSamplesOfNode(b + 1)
 		for i := 1; i < len(samples); i++ {
 			a.addThroughputSample(broker, &samples[i-1], &samples[i])
 		}
@@ -37,7 +37,7 @@ func (a *runAnalyzer) addBrokerResourceUsage(s *tally.Counts) {
 			s.PeakUtilization = broker.PeakUtilization
 		}
 	}
-	s.Resources = []tally.ResourceUtilization{{Name: "cpu", MeanUtilization: s.MeanUtilization, PeakUtilization: s.PeakUtilization}, {Name: "network"}, {Name: "disk"}}
+	s.UtilizationByResource = []tally.ResourceUtilization{{Name: "cpu", MeanUtilization: s.MeanUtilization, PeakUtilization: s.PeakUtilization}, {Name: "network"}, {Name: "disk"}}
 }
 
 // cpuUtilization returns the fraction of its cores that a broker used during the load, on average
@@ -67,11 +67,11 @@ func (a *runAnalyzer) isDuringLoad(x, y *ResourceUsageSample) bool {
 	return at >= a.warmupEnd && at <= a.loadEnd && y.At.After(x.At)
 }
 
-// usageSamples returns the usage samples of a node during the run, sorted by time.
-func (a *runAnalyzer) usageSamples(node int) (list []ResourceUsageSample) {
-	for i := range a.observations.UsageSamples {
-		if at := a.toScenarioTime(a.observations.UsageSamples[i].At); a.observations.UsageSamples[i].NodeID == node && at >= 0 && at <= a.runEnd {
-			list = append(list, a.observations.UsageSamples[i])
+// resourceUsageSamplesOfNode returns the usage samples of a node during the run, sorted by time.
+func (a *runAnalyzer) resourceUsageSamplesOfNode(node int) (list []ResourceUsageSample) {
+	for i := range a.runObservations.UsageSamples {
+		if at := a.toScenarioTime(a.runObservations.UsageSamples[i].At); a.runObservations.UsageSamples[i].NodeID == node && at >= 0 && at <= a.runEnd {
+			list = append(list, a.runObservations.UsageSamples[i])
 		}
 	}
 	slices.SortStableFunc(list, func(x, y ResourceUsageSample) int { return x.At.Compare(y.At) })
@@ -90,9 +90,9 @@ func (a *runAnalyzer) addThroughputSample(b *tally.Broker, x, y *ResourceUsageSa
 	rate := func(before, after int64) int64 {
 		return int64(math.Round(float64(counterIncrease(before, after)) / length.Seconds()))
 	}
-	b.NetworkIn.Add(rate(x.ClientBytesIn, y.ClientBytesIn)+rate(x.InternalBytesIn, y.InternalBytesIn), seconds)
-	b.NetworkOut.Add(rate(x.ClientBytesOut, y.ClientBytesOut)+rate(x.InternalBytesOut, y.InternalBytesOut), seconds)
-	b.DiskWrite.Add(rate(x.DiskBytesWritten, y.DiskBytesWritten), seconds)
+	b.NetworkInBytesPerSecond.Add(rate(x.ClientBytesIn, y.ClientBytesIn)+rate(x.InternalBytesIn, y.InternalBytesIn), seconds)
+	b.NetworkOutBytesPerSecond.Add(rate(x.ClientBytesOut, y.ClientBytesOut)+rate(x.InternalBytesOut, y.InternalBytesOut), seconds)
+	b.DiskWriteBytesPerSecond.Add(rate(x.DiskBytesWritten, y.DiskBytesWritten), seconds)
 }
 
 // counterIncrease returns how much a cumulative counter grew from before to after. If after is

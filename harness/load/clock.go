@@ -15,7 +15,7 @@ const preciseSleepWindow = 3 * time.Millisecond
 
 // A preciseSleeper sleeps with sub-millisecond precision. It is not safe for concurrent use.
 type preciseSleeper struct {
-	alarm *timer.Alarm // created on first use; nil if unavailable
+	alarm *timer.Alarm // high-resolution timer; nil before its first use or if it is unavailable
 }
 
 // sleepUntil sleeps until the given time in Unix nanoseconds. On Linux it is accurate to 0.1 ms
@@ -46,7 +46,7 @@ func (s *preciseSleeper) sleepPrecisely(d time.Duration) {
 		var err error
 		if s.alarm, err = timer.New(); err != nil {
 			s.alarm = nil
-			time.Sleep(d) // less precise fallback
+			time.Sleep(d) // Fall back to the less precise time.Sleep, because no high-resolution timer is available.
 			return
 		}
 	}
@@ -57,6 +57,6 @@ func (s *preciseSleeper) sleepPrecisely(d time.Duration) {
 // close releases the sleeper's timer.
 func (s *preciseSleeper) close() {
 	if s.alarm != nil {
-		_ = s.alarm.Close() // an error from closing a timer is harmless
+		_ = s.alarm.Close() // Ignore the error, because a failure to close the timer is harmless.
 	}
 }

@@ -24,25 +24,25 @@ const leaveGroupTimeout = 12 * time.Second
 // it.
 type consumer struct {
 	*clientRunner
-	group            *scenario.Group
-	client           *kgo.Client
-	topicIndexByName map[string]uint16 // topic name to index into Spec.Topics
-	positions        positionTracker
-	processor        recordProcessor
-	forwarder        *forwarder      // nil if the consumer does not forward records
-	serviceClient    *service.Client // nil until the first service call
+	group              *scenario.Group
+	client             *kgo.Client
+	topicIndexByName   map[string]uint16 // index of each subscribed topic in Spec.Topics, keyed by topic name
+	partitionPositions positionTracker
+	processor          recordProcessor
+	forwarder          *forwarder      // produces the consumed records to an output topic; nil if the group has none
+	serviceClient      *service.Client // client for calls to application services; nil until the first call
 }
 
 // runConsumer runs this process as one member of a consumer group until it is shut down.
 func (r *clientRunner) runConsumer(ctx context.Context) error {
 	g := &r.processConfig.Spec.Groups[r.processConfig.Index]
-	m := &consumer{clientRunner: r, group: g, topicIndexByName: map[string]uint16{}, positions: newPositionTracker(), processor: newRecordProcessor(&r.processConfig, g), forwarder: newForwarder(r, g)}
+	m := &consumer{clientRunner: r, group: g, topicIndexByName: map[string]uint16{}, partitionPositions: newPositionTracker(), processor: newRecordProcessor(&r.processConfig, g), forwarder: newForwarder(r, g)}
 	for _, t := range g.Topics {
 		m.topicIndexByName[r.processConfig.Spec.Topics[t].Name] = uint16(t)
 	}
 	s, err := m.buildOptions()
 	if err == nil {
-		err = r.createJournal(s.descriptionByName)
+		err = r.createJournal(s.settingDescriptionsByName)
 	}
 	if err != nil {
 		return err
@@ -84,13 +84,13 @@ func (m *consumer) awaitStartDelay(ctx context.Context) {
 // startDelay returns how long a consumer process waits before it starts its Kafka client. A
 // restarted consumer waits for the group's startup time.
 //
-// At the beginning of a run, each consumer waits for a random time of up to one auto-commit
-// interval, but at most half of the time left before the load starts. kgo times its auto-commits
-// from client start (consumer_group.go loopCommit) and Java from the group join. Without the random
-// delay, an injected fault would hit the same point of the commit cycle in every repeated run.
+// At the beginning of a run, each consumer waits for a random time. Otherwise an injected fault
+// would hit the same point of the auto-commit cycle in every repeated run. The cycle begins at
+// client start in kgo (consumer_group.go loopCommit) and at the group join in Java. The wait is at
+// most one auto-commit interval, and at most half of the time left before the load starts.
 func (p *ClientProcessConfig) startDelay() time.Duration {
 	g := &p.Spec.Groups[p.Index]
-	if p.Life > 0 && g.Autoscaler == nil { // an autoscaler applies the startup time itself, before it starts the process
+	if p.Life > 0 && g.Autoscaler == nil { // Exclude autoscaled groups, because the autoscaler has already waited for the startup time.
 		return g.Startup
 	}
 	maxStagger := min(g.Config.AutoCommitInterval, time.Until(p.Zero)/2)
@@ -122,7 +122,7 @@ func (m *consumer) poll(ctx, pollCtx context.Context) error {
 		defer cancel()
 		pollCtx = limited
 	}
-	maxRecords := 0 // 0 means no limit
+	maxRecords := 0 // maximum number of records per poll; 0 means no limit
 	if m.group.Config.MaxPollRecords != scenario.Unbounded {
 		maxRecords = int(m.group.Config.MaxPollRecords)
 	}
@@ -130,15 +130,15 @@ func (m *consumer) poll(ctx, pollCtx context.Context) error {
 	fetches := m.client.PollRecords(pollCtx, maxRecords)
 	polledAt := nowNanos()
 	if polledAt-pollStart > int64(maxPollTimeWithBacklog) {
-		m.processor.oversleepInLastPoll = 0 // the consumer was idle, so it need not make up for earlier oversleeping
+		m.processor.oversleepInLastPoll = 0 // The consumer was idle, so do not shorten this poll's processing to make up for an earlier late wake-up.
 	}
 	m.reportFetchErrors(fetches)
-	advanced := m.positions.markPolled(fetches)
+	advanced := m.partitionPositions.markPolled(fetches)
 	records := m.collectRecords(fetches, polledAt)
 	if m.group.Delivery == scenario.AtMostOnce {
 		records = m.commitBeforeProcessing(ctx, pollCtx, advanced, records)
 	} else if m.group.Commit == scenario.CommitBeforeProcessing {
-		if at := m.positions.uncommittedOffsets(true); len(at) > 0 {
+		if at := m.partitionPositions.uncommittedOffsets(true); len(at) > 0 {
 			m.client.CommitOffsets(ctx, at, m.onCommit)
 		}
 	}
@@ -146,7 +146,7 @@ func (m *consumer) poll(ctx, pollCtx context.Context) error {
 	if err := m.forwardRecords(ctx, records); err != nil {
 		return err
 	}
-	m.positions.markProcessed(advanced)
+	m.partitionPositions.markProcessed(advanced)
 	switch {
 	case m.isTransactional() && nowNanos() >= m.forwarder.commitDeadlineNanos:
 		m.endTransaction(ctx)
@@ -162,7 +162,7 @@ func (m *consumer) poll(ctx, pollCtx context.Context) error {
 func (m *consumer) commitBeforeProcessing(ctx, pollCtx context.Context, advanced []*partitionPosition, records []polledRecord) []polledRecord {
 	for {
 		m.commit(ctx)
-		pending, owned := m.positions.pendingCommits(advanced)
+		pending, owned := m.partitionPositions.pendingCommits(advanced)
 		if owned && service.Sleep(pollCtx, m.group.Config.RetryBackoff) {
 			continue
 		}
@@ -183,7 +183,7 @@ func (m *consumer) collectRecords(fetches kgo.Fetches, polledAt int64) (records 
 		}
 		topic := m.topicIndexByName[f.Topic]
 		m.journal.Append(journal.Entry{
-			Kind: journal.RecordsPolled, At: polledAt, TopicIndex: topic, Partition: f.Partition,
+			Kind: journal.RecordsPolled, AtUnixNanos: polledAt, TopicIndex: topic, Partition: f.Partition,
 			Offset: f.Records[0].Offset, Count: int32(len(f.Records)),
 		})
 		for _, record := range f.Records {
@@ -196,7 +196,7 @@ func (m *consumer) collectRecords(fetches kgo.Fetches, polledAt int64) (records 
 // OnFetchBatchRead is a kgo hook that runs when a batch reaches the client. It records the first
 // fetch of each assigned partition in the journal.
 func (m *consumer) OnFetchBatchRead(_ kgo.BrokerMetadata, topic string, partition int32, _ kgo.FetchBatchMetrics) {
-	if m.positions.markFirstFetch(topic, partition) {
+	if m.partitionPositions.markFirstFetch(topic, partition) {
 		m.journalWithCurrentTime(journal.Entry{Kind: journal.FirstFetchAfterAssignment, TopicIndex: m.topicIndexByName[topic], Partition: partition})
 	}
 }
@@ -222,7 +222,7 @@ func (m *consumer) reportFetchErrors(fetches kgo.Fetches) {
 // commit synchronously commits the consumer's uncommitted positions.
 func (m *consumer) commit(ctx context.Context) {
 	early := m.group.Commit == scenario.CommitBeforeProcessing
-	if at := m.positions.uncommittedOffsets(early); len(at) > 0 {
+	if at := m.partitionPositions.uncommittedOffsets(early); len(at) > 0 {
 		m.client.CommitOffsetsSync(ctx, at, m.onCommit)
 	}
 }
@@ -236,7 +236,7 @@ func (m *consumer) onCommit(_ *kgo.Client, request *kmsg.OffsetCommitRequest, re
 		for k := range t.Partitions {
 			p := &t.Partitions[k]
 			e := journal.Entry{
-				Kind: journal.OffsetCommitted, At: at, TopicIndex: topic, Partition: p.Partition, Offset: p.Offset,
+				Kind: journal.OffsetCommitted, AtUnixNanos: at, TopicIndex: topic, Partition: p.Partition, Offset: p.Offset,
 				GroupGeneration: request.Generation,
 			}
 			if e.ErrorCode = journalErrorCode(err); err == nil {
@@ -245,7 +245,7 @@ func (m *consumer) onCommit(_ *kgo.Client, request *kmsg.OffsetCommitRequest, re
 			if e.ErrorCode != 0 {
 				e.Kind = journal.CommitFailed
 			} else {
-				m.positions.markCommitted(t.Topic, p.Partition, p.Offset)
+				m.partitionPositions.markCommitted(t.Topic, p.Partition, p.Offset)
 			}
 			m.journal.Append(e)
 		}
@@ -271,7 +271,7 @@ func commitErrorCode(response *kmsg.OffsetCommitResponse, index int, requested *
 
 // onAssigned is the rebalance callback for newly assigned partitions.
 func (m *consumer) onAssigned(_ context.Context, cl *kgo.Client, partitions map[string][]int32) {
-	m.positions.assign(partitions)
+	m.partitionPositions.assign(partitions)
 	m.journalAssignmentChange(journal.PartitionAssigned, cl, partitions)
 	m.reportStatus(statusJoinedGroup)
 }
@@ -282,11 +282,11 @@ func (m *consumer) onAssigned(_ context.Context, cl *kgo.Client, partitions map[
 func (m *consumer) onRevoked(ctx context.Context, cl *kgo.Client, partitions map[string][]int32) {
 	m.journalAssignmentChange(journal.PartitionRevoked, cl, partitions)
 	if m.isTransactional() {
-		m.forwarder.partitionsRevoked.Store(true) // the open transaction will be aborted
+		m.forwarder.partitionsRevoked.Store(true) // Do not commit here, because kgo aborts the open transaction after a revocation.
 	} else {
 		m.commit(ctx)
 	}
-	m.positions.unassign(partitions)
+	m.partitionPositions.unassign(partitions)
 }
 
 func (m *consumer) onLost(_ context.Context, cl *kgo.Client, partitions map[string][]int32) {
@@ -294,14 +294,14 @@ func (m *consumer) onLost(_ context.Context, cl *kgo.Client, partitions map[stri
 	if m.isTransactional() {
 		m.forwarder.partitionsRevoked.Store(true)
 	}
-	m.positions.unassign(partitions)
+	m.partitionPositions.unassign(partitions)
 }
 
 func (m *consumer) journalAssignmentChange(kind journal.EntryKind, cl *kgo.Client, partitions map[string][]int32) {
 	_, generation := cl.GroupMetadata()
 	at := nowNanos()
 	eachPartition(partitions, func(topic string, partition int32) {
-		m.journal.Append(journal.Entry{Kind: kind, At: at, TopicIndex: m.topicIndexByName[topic], Partition: partition, GroupGeneration: generation})
+		m.journal.Append(journal.Entry{Kind: kind, AtUnixNanos: at, TopicIndex: m.topicIndexByName[topic], Partition: partition, GroupGeneration: generation})
 	})
 }
 

@@ -15,7 +15,7 @@ import (
 func (m *consumer) buildOptions() (*clientOptions, error) {
 	c := &m.group.Config
 	s := &clientOptions{}
-	if m.forwarder != nil { // start from the producer options, so that consumer options override them
+	if m.forwarder != nil { // A forwarding consumer also produces. Add its producer options first, so that consumer options override them.
 		var err error
 		if s, err = m.forwarder.buildOptions(); err != nil {
 			return nil, err

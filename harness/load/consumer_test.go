@@ -34,7 +34,7 @@ func produceRecords(t *testing.T, c *kfake.Cluster, n int) {
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 	defer cancel()
 	for i := range n {
-		cl.Produce(ctx, &kgo.Record{Topic: "events", Value: EncodeRecordValue(journal.RecordID{InstanceIndex: 9, Sequence: uint64(i)}, int64(i), 100, 1)}, func(_ *kgo.Record, err error) {
+		cl.Produce(ctx, &kgo.Record{Topic: "events", Value: EncodeRecordValue(journal.RecordID{InstanceIndex: 9, SequenceNumber: uint64(i)}, int64(i), 100, 1)}, func(_ *kgo.Record, err error) {
 			if err != nil {
 				t.Error(err)
 			}
@@ -266,7 +266,7 @@ func TestProcessingTakesConfiguredTime(t *testing.T) {
 	}{
 		{"time: 0.05 ms", 2000, 100 * time.Millisecond},
 		{"time: 2 ms", 50, 100 * time.Millisecond},
-		{"time: 6 ms, threads: 3", 50, 102 * time.Millisecond}, // 50 records on 3 threads take 17 rounds
+		{"time: 6 ms, threads: 3", 50, 102 * time.Millisecond}, // Three threads process 50 records in 17 rounds of 6 ms each.
 	} {
 		t.Run(test.processing, func(t *testing.T) {
 			t.Parallel()
@@ -294,7 +294,7 @@ func TestProcessingTakesConfiguredTime(t *testing.T) {
 func makePolledRecords(n int) []polledRecord {
 	all := make([]polledRecord, n)
 	for i := range all {
-		all[i].record = &kgo.Record{Offset: int64(i), Value: EncodeRecordValue(journal.RecordID{Sequence: uint64(i)}, 0, 0, 1)}
+		all[i].record = &kgo.Record{Offset: int64(i), Value: EncodeRecordValue(journal.RecordID{SequenceNumber: uint64(i)}, 0, 0, 1)}
 	}
 	return all
 }

@@ -17,10 +17,10 @@ import (
 type forwarder struct {
 	producerInstance // the producer that writes this consumer's output records
 
-	commitInterval      time.Duration             // duration of each transaction
-	session             *kgo.GroupTransactSession // nil without transactions
-	commitDeadlineNanos int64                     // Unix ns at which the open transaction ends; 0 if none is open
-	partitionsRevoked   atomic.Bool               // partitions were revoked since the last transaction
+	commitInterval      time.Duration             // how long each transaction stays open before it is committed
+	transactionSession  *kgo.GroupTransactSession // the kgo session that runs the transactions; nil unless delivery is exactly-once
+	commitDeadlineNanos int64                     // when to commit the open transaction, in Unix nanoseconds; 0 if none is open
+	partitionsRevoked   atomic.Bool               // true if the consumer has had partitions revoked or lost since its last transaction ended
 	nextSequence        uint64                    // sequence number of the next output record
 }
 
@@ -44,8 +44,8 @@ func newForwarder(r *clientRunner, g *scenario.Group) *forwarder {
 func (m *consumer) createClient(options []kgo.Opt) (err error) {
 	if m.group.Delivery != scenario.ExactlyOnce {
 		m.client, err = kgo.NewClient(options...)
-	} else if m.forwarder.session, err = kgo.NewGroupTransactSession(options...); err == nil {
-		m.client = m.forwarder.session.Client()
+	} else if m.forwarder.transactionSession, err = kgo.NewGroupTransactSession(options...); err == nil {
+		m.client = m.forwarder.transactionSession.Client()
 	}
 	if m.forwarder != nil {
 		m.forwarder.client = m.client
@@ -60,8 +60,8 @@ func (m *consumer) forwardRecords(ctx context.Context, records []polledRecord) e
 	if f == nil || len(records) == 0 {
 		return nil
 	}
-	if f.session != nil && f.commitDeadlineNanos == 0 {
-		if err := f.session.Begin(); err != nil {
+	if f.transactionSession != nil && f.commitDeadlineNanos == 0 {
+		if err := f.transactionSession.Begin(); err != nil {
 			return fmt.Errorf("load: member %d of %s: %w", m.processConfig.Member, m.group.Name, err)
 		}
 		f.commitDeadlineNanos = nowNanos() + int64(f.commitInterval)
@@ -69,18 +69,18 @@ func (m *consumer) forwardRecords(ctx context.Context, records []polledRecord) e
 	for _, r := range records {
 		f.forward(r)
 	}
-	if f.session == nil {
-		return f.client.Flush(ctx) // output must be written before its input offset is committed
+	if f.transactionSession == nil {
+		return f.client.Flush(ctx) // Flush the output records, so that they are written before their input offsets are committed.
 	}
 	return nil
 }
 
 func (f *forwarder) forward(source polledRecord) {
-	id := journal.RecordID{ProducerIndex: uint16(len(f.processConfig.Spec.Producers) + f.processConfig.Index), InstanceIndex: uint16(f.instanceIndex), Sequence: f.nextSequence}
+	id := journal.RecordID{ProducerIndex: uint16(len(f.processConfig.Spec.Producers) + f.processConfig.Index), InstanceIndex: uint16(f.instanceIndex), SequenceNumber: f.nextSequence}
 	f.nextSequence++
 	at := nowNanos()
 	f.journal.Append(journal.Entry{
-		Kind: journal.RecordSent, At: at, RecordID: id, TopicIndex: source.topicIndex, Partition: source.record.Partition, Offset: source.record.Offset, ScheduledAt: at,
+		Kind: journal.RecordSent, AtUnixNanos: at, RecordID: id, TopicIndex: source.topicIndex, Partition: source.record.Partition, Offset: source.record.Offset, ScheduledAtUnixNanos: at,
 	})
 	forwarded := &kgo.Record{Topic: f.topicName(), Key: source.record.Key, Value: EncodeRecordValue(id, at, len(source.record.Value), f.incompressibleFraction), Partition: -1}
 	f.client.Produce(context.Background(), forwarded, func(r *kgo.Record, err error) { f.journalSendResult(id, at, r, err) })
@@ -101,25 +101,25 @@ func (m *consumer) endTransaction(ctx context.Context) {
 	f := m.forwarder
 	if f.commitDeadlineNanos == 0 {
 		if f.partitionsRevoked.Swap(false) {
-			_, _ = f.session.End(ctx, kgo.TryAbort) // resets the session so that it detects the next revocation
+			_, _ = f.transactionSession.End(ctx, kgo.TryAbort) // Abort even without an open transaction. This resets the session, so that it detects the next revocation.
 		}
 		return
 	}
 	f.partitionsRevoked.Store(false)
-	offsets := m.positions.uncommittedOffsets(false)
-	committed, err := f.session.End(ctx, kgo.TryCommit)
+	offsets := m.partitionPositions.uncommittedOffsets(false)
+	committed, err := f.transactionSession.End(ctx, kgo.TryCommit)
 	f.commitDeadlineNanos = 0
-	e := journal.Entry{Kind: journal.OffsetCommitted, At: nowNanos()}
+	e := journal.Entry{Kind: journal.OffsetCommitted, AtUnixNanos: nowNanos()}
 	if !committed {
 		e.Kind, e.ErrorCode = journal.CommitFailed, journalErrorCode(err)
-		m.positions.discardUncommittedProgress()
+		m.partitionPositions.discardUncommittedProgress()
 	}
 	_, e.GroupGeneration = m.client.GroupMetadata()
 	for topic, partitions := range offsets {
 		for partition, at := range partitions {
 			e.TopicIndex, e.Partition, e.Offset = m.topicIndexByName[topic], partition, at.Offset
 			if committed {
-				m.positions.markCommitted(topic, partition, at.Offset)
+				m.partitionPositions.markCommitted(topic, partition, at.Offset)
 			}
 			m.journal.Append(e)
 		}

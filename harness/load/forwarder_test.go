@@ -33,7 +33,7 @@ func forwardedCountBySourceOffset(t *testing.T, c *kfake.Cluster, n int, files .
 	for read := 0; read < n || !drained; {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		fetches := cl.PollFetches(ctx)
-		drained = ctx.Err() != nil // a poll timeout means that no records are left
+		drained = ctx.Err() != nil // Treat a poll timeout as the end of the topic.
 		cancel()
 		if drained && read < n {
 			t.Fatalf("%d of %d copies can be read", read, n)

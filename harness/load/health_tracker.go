@@ -13,10 +13,10 @@ import (
 )
 
 const (
-	// unavailableAfterNanos is how long a broker or partition may go without a response before the
+	// unavailabilityTimeoutNanos is how long a broker or partition may go without a response before the
 	// partitioner treats it as unavailable. It matches the simulation model
 	// (models/kafka/partitioner.go).
-	unavailableAfterNanos = int64(500 * time.Millisecond)
+	unavailabilityTimeoutNanos = int64(500 * time.Millisecond)
 	// metadataCacheUpdateDelay is how long to wait after a metadata response for kgo to cache it.
 	metadataCacheUpdateDelay = 5 * time.Millisecond
 	// unlimitedMetadataAge makes kgo return its cached metadata regardless of age.
@@ -28,26 +28,26 @@ const (
 type partitionHealthTracker struct {
 	topic         string
 	client        *kgo.Client
-	isAcksZero    bool  // with acks=0, produce requests get no response
-	maxStallNanos int64 // how long a partition with pending records may make no progress
+	isAcksZero    bool  // true if the producer uses acks=0, so that its produce requests get no response
+	maxStallNanos int64 // time without progress after which a partition with pending records counts as unavailable
 
 	mutex             sync.Mutex // guards the fields below
 	partitions        []partitionHealth
 	brokers           map[int32]*brokerHealth
-	isrRefreshPending bool // a call to refreshISRState is scheduled or running
+	isrRefreshPending bool // true while a call to refreshISRState is scheduled or running
 }
 
 type partitionHealth struct {
-	hasFullISR     bool
-	pendingRecords int   // records not yet acknowledged or failed
-	pendingBytes   int64 // total value size of the pending records
-	lastProgressAt int64 // Unix ns when a record last completed, or when records began to be pending
+	hasFullISR         bool
+	pendingRecordCount int   // number of the partition's records that are not yet acknowledged or failed
+	pendingBytes       int64 // total value size of the pending records
+	lastProgressAt     int64 // when a record last completed or the partition stopped being idle, in Unix nanoseconds
 }
 
 type brokerHealth struct {
-	disconnected                 bool    // the connection failed and has not been re-established
-	inFlightSendTimes            []int64 // Unix ns at which each unanswered produce request was written
-	responsesSeenBeforeWriteHook int     // responses that kgo reported before it reported writing their requests
+	disconnected                 bool    // true if the connection to the broker has failed and has not been re-established
+	inFlightSendTimes            []int64 // send time of each unanswered produce request, in Unix nanoseconds
+	responsesSeenBeforeWriteHook int     // number of produce responses that kgo reported before it called OnBrokerWrite for their requests
 }
 
 // clearInFlight discards the broker's in-flight requests.
@@ -57,7 +57,7 @@ func (b *brokerHealth) clearInFlight() {
 
 func newHealthTracker(topic string, partitions int, c *scenario.ProducerConfig) *partitionHealthTracker {
 	h := &partitionHealthTracker{
-		topic: topic, isAcksZero: c.Acks == scenario.AcksNone, maxStallNanos: unavailableAfterNanos + int64(c.Linger),
+		topic: topic, isAcksZero: c.Acks == scenario.AcksNone, maxStallNanos: unavailabilityTimeoutNanos + int64(c.Linger),
 		partitions: make([]partitionHealth, partitions), brokers: map[int32]*brokerHealth{},
 	}
 	for p := range h.partitions {
@@ -66,9 +66,12 @@ func newHealthTracker(topic string, partitions int, c *scenario.ProducerConfig) 
 	return h
 }
 
-// partitionStatus reports whether kgo has a leader for partition p, whether a record would be
-// acknowledged soon, whether all replicas are in sync, and how many bytes are pending. The caller
-// must hold the mutex.
+// partitionStatus returns the health of partition p. The caller must hold the mutex. The results
+// are:
+//   - usable: the kgo client has a leader for the partition;
+//   - available: a record sent now would probably be acknowledged soon;
+//   - inSync: all replicas are in the ISR;
+//   - bytes: the total value size of the pending records.
 func (h *partitionHealthTracker) partitionStatus(at int64, p int) (usable, available, inSync bool, bytes int64) {
 	leader, _, err := h.client.PartitionLeader(h.topic, int32(p))
 	usable = leader >= 0 && err == nil
@@ -76,9 +79,9 @@ func (h *partitionHealthTracker) partitionStatus(at int64, p int) (usable, avail
 		return usable, usable, true, 0
 	}
 	q := &h.partitions[p]
-	available = q.pendingRecords == 0 || at-q.lastProgressAt <= h.maxStallNanos // a longer time without progress means that the client is retrying
+	available = q.pendingRecordCount == 0 || at-q.lastProgressAt <= h.maxStallNanos // Treat a stalled partition as unavailable, because the client is probably retrying its records.
 	if b := h.brokers[leader]; b != nil {
-		available = available && !b.disconnected && (len(b.inFlightSendTimes) == 0 || at-b.inFlightSendTimes[0] <= unavailableAfterNanos)
+		available = available && !b.disconnected && (len(b.inFlightSendTimes) == 0 || at-b.inFlightSendTimes[0] <= unavailabilityTimeoutNanos)
 	}
 	return usable, available, q.hasFullISR, q.pendingBytes
 }
@@ -128,7 +131,7 @@ func (h *partitionHealthTracker) OnBrokerE2E(meta kgo.BrokerMetadata, key int16,
 	case int16(kmsg.Produce):
 		b := h.brokerHealthFor(meta.NodeID)
 		switch {
-		case e2e.Err() != nil: // one failure also fails the connection's other requests
+		case e2e.Err() != nil: // Discard all in-flight requests, because one failure also fails the connection's other requests.
 			b.disconnected = true
 			b.clearInFlight()
 		case len(b.inFlightSendTimes) > 0:
@@ -149,10 +152,10 @@ func (h *partitionHealthTracker) OnProduceRecordPartitioned(r *kgo.Record, _ int
 	h.mutex.Lock()
 	defer h.mutex.Unlock()
 	if q := h.partitionHealthFor(r); q != nil {
-		if q.pendingRecords == 0 {
+		if q.pendingRecordCount == 0 {
 			q.lastProgressAt = nowNanos()
 		}
-		q.pendingRecords++
+		q.pendingRecordCount++
 		q.pendingBytes += int64(len(r.Value))
 	}
 }
@@ -162,9 +165,9 @@ func (h *partitionHealthTracker) OnProduceRecordPartitioned(r *kgo.Record, _ int
 func (h *partitionHealthTracker) OnProduceRecordUnbuffered(r *kgo.Record, _ error) {
 	h.mutex.Lock()
 	defer h.mutex.Unlock()
-	if q := h.partitionHealthFor(r); q != nil && q.pendingRecords > 0 {
+	if q := h.partitionHealthFor(r); q != nil && q.pendingRecordCount > 0 {
 		q.lastProgressAt = nowNanos()
-		q.pendingRecords--
+		q.pendingRecordCount--
 		q.pendingBytes -= int64(len(r.Value))
 	}
 }

@@ -38,7 +38,7 @@ type javaClientConfig struct {
 	TransactionInterval   time.Duration         `json:"every,omitempty"`
 	ProcessingThreads     int                   `json:"threads"`
 	ProcessingTimesNanos  []int64               `json:"work"`
-	Forwarding            *javaForwardingConfig `json:"copies,omitempty"` // set only for a forwarding consumer
+	Forwarding            *javaForwardingConfig `json:"copies,omitempty"` // how a consumer forwards records to an output topic; nil if it does not
 }
 
 // javaForwardingConfig configures how a Java consumer forwards the records that it reads.
@@ -84,7 +84,7 @@ func (p *ClientProcessConfig) javaSettings(given []scenario.Setting, quota *scen
 	}
 	all["bootstrap.servers"] = strings.Join(p.Seeds, ",")
 	all["client.id"] = ClientID(quota, p.simulatedClientName(instance))
-	all["enable.metrics.push"] = "false" // telemetry adds requests that the models do not simulate
+	all["enable.metrics.push"] = "false" // Disable client telemetry, because it adds requests that the simulator does not model.
 	return all
 }
 
@@ -92,7 +92,7 @@ func (p *ClientProcessConfig) fillJavaProducerConfig(j *javaClientConfig) {
 	spec := &p.Spec.Producers[p.Index]
 	noise := incompressibleFractionFor(spec)
 	var records []journal.Entry
-	for i, s := range newRecordSources(p.Spec, p.Index, p.Seed) {
+	for i, s := range newRecordSchedules(p.Spec, p.Index, p.Seed) {
 		j.PropertiesPerClient = append(j.PropertiesPerClient, p.javaSettings(spec.Settings, &spec.Config.Quota, i))
 		if spec.Config.Transactional {
 			j.TransactionInterval, j.PropertiesPerClient[i]["transactional.id"] = spec.CommitEvery, j.PropertiesPerClient[i]["transactional.id"]+"-"+strconv.Itoa(i)
@@ -100,11 +100,11 @@ func (p *ClientProcessConfig) fillJavaProducerConfig(j *javaClientConfig) {
 		for o, more := s.next(); more; o, more = s.next() {
 			key, size := int64(-1), valueLengthForRecordSize(o.sizeBytes, len(o.key))
 			if o.key != nil {
-				key, _ = strconv.ParseInt(string(o.key), 10, 64) // cannot fail: generated keys are always decimal numbers
+				key, _ = strconv.ParseInt(string(o.key), 10, 64) // Ignore the error, because generated keys are always decimal numbers.
 			}
 			records = append(records, journal.Entry{
-				Kind: journal.RecordSent, RecordID: journal.RecordID{ProducerIndex: uint16(p.Index), InstanceIndex: uint16(i), Sequence: o.sequence},
-				TopicIndex: uint16(spec.Topic), ScheduledAt: p.unixNanosAt(o.dueAt), Offset: key, Count: int32(size), GroupGeneration: int32(randomBytesEnd(size, noise)),
+				Kind: journal.RecordSent, RecordID: journal.RecordID{ProducerIndex: uint16(p.Index), InstanceIndex: uint16(i), SequenceNumber: o.sequence},
+				TopicIndex: uint16(spec.Topic), ScheduledAtUnixNanos: p.unixNanosAt(o.dueAt), Offset: key, Count: int32(size), GroupGeneration: int32(randomBytesEnd(size, noise)),
 			})
 		}
 	}
@@ -123,7 +123,7 @@ func (p *ClientProcessConfig) fillJavaConsumerConfig(j *javaClientConfig) {
 	}
 	switch g.Protocol {
 	case scenario.Eager:
-		if _, given := settings[assignmentStrategyKey]; given { // without this setting, Kafka's default assignor is already eager
+		if _, given := settings[assignmentStrategyKey]; given { // Set the assignor class only if the scenario names one, because Kafka's default assignor is already eager.
 			settings[assignmentStrategyKey] = assignorPackage + [...]string{
 				scenario.RangeAssignor: "RangeAssignor", scenario.StickyAssignor: "StickyAssignor", scenario.RoundRobinAssignor: "RoundRobinAssignor",
 			}[g.Config.Assignor]

@@ -226,7 +226,7 @@ func processOnePoll(t *testing.T, spec *scenario.Spec, records int) (*consumer, 
 	ends := []int64{nowNanos()}
 	m.processRecords(t.Context(), ends[0], makePolledRecords(records))
 	for _, e := range readJournal(t, p.Journal).Entries {
-		ends = append(ends, e.At)
+		ends = append(ends, e.AtUnixNanos)
 	}
 	return m, ends
 }

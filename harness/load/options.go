@@ -16,26 +16,26 @@ import (
 
 // clientOptions collects a client's kgo options and their descriptions for the journal header.
 type clientOptions struct {
-	options           []kgo.Opt
-	descriptionByName map[string]string
+	options                   []kgo.Opt
+	settingDescriptionsByName map[string]string
 }
 
 // set adds a kgo option and records its value under its kgo name.
 func (s *clientOptions) set(name string, value any, o kgo.Opt) {
 	s.options = append(s.options, o)
-	if s.descriptionByName == nil {
-		s.descriptionByName = map[string]string{}
+	if s.settingDescriptionsByName == nil {
+		s.settingDescriptionsByName = map[string]string{}
 	}
-	s.descriptionByName[name] = fmt.Sprint(value)
+	s.settingDescriptionsByName[name] = fmt.Sprint(value)
 }
 
 // addJournalNote adds a named description of a client setting to the journal header, without adding
 // a kgo option.
 func (s *clientOptions) addJournalNote(name, text string) {
-	if s.descriptionByName == nil {
-		s.descriptionByName = map[string]string{}
+	if s.settingDescriptionsByName == nil {
+		s.settingDescriptionsByName = map[string]string{}
 	}
-	s.descriptionByName[name] = text
+	s.settingDescriptionsByName[name] = text
 }
 
 // setCommonOptions sets the options shared by producers and consumers. Everything else keeps kgo's
@@ -43,11 +43,11 @@ func (s *clientOptions) addJournalNote(name, text string) {
 func (s *clientOptions) setCommonOptions(p *ClientProcessConfig, clientID string) {
 	s.set("SeedBrokers", strings.Join(p.Seeds, ","), kgo.SeedBrokers(p.Seeds...))
 	s.set("ClientID", clientID, kgo.ClientID(clientID))
-	// Telemetry would add requests that the models do not simulate.
+	// Disable client telemetry, because it adds requests that the simulator does not model.
 	s.set("DisableClientMetrics", true, kgo.DisableClientMetrics())
-	// A connection may be accepted and closed immediately, by a broker that was just killed or by a
-	// proxy in front of a broker that is down. Treat that as a connection failure and retry,
-	// instead of failing the records (kafka.md J.10).
+	// Retry when a new connection is closed immediately, instead of failing the records. A broker
+	// that was just killed closes connections in this way, and so does a proxy in front of a broker
+	// that is down (kafka.md J.10).
 	s.set("AlwaysRetryEOF", true, kgo.AlwaysRetryEOF())
 	s.addJournalNote("client", "franz-go "+kgoVersion())
 }

@@ -20,7 +20,7 @@ func (in *producerInstance) setPartitioner(s *clientOptions, name string) {
 		return
 	}
 	w := newHealthTracker(in.topicName(), in.processConfig.Spec.Topics[in.spec.Topic].Partitions, &in.spec.Config)
-	avoid := &healthAwarePartitioner{health: w, avoidUnderReplicated: in.spec.Partitioner == scenario.AvoidUnderReplicated, batchSize: int64(in.spec.Config.BatchSize), random: rng.New(in.processConfig.Seed, name, "client")}
+	avoid := &healthAwarePartitioner{healthTracker: w, avoidUnderReplicated: in.spec.Partitioner == scenario.AvoidUnderReplicated, batchSizeBytes: int64(in.spec.Config.BatchSize), random: rng.New(in.processConfig.Seed, name, "client")}
 	label := "avoid_unavailable"
 	if avoid.avoidUnderReplicated {
 		label = "avoid_under_replicated"
@@ -61,9 +61,9 @@ func (p *probeRejectingTopicPartitioner) PartitionByBackup(r *kgo.Record, n int,
 // avoid_under_replicated mode it also prefers partitions whose replicas are all in sync and that
 // have no batch waiting.
 type healthAwarePartitioner struct {
-	health               *partitionHealthTracker
+	healthTracker        *partitionHealthTracker
 	avoidUnderReplicated bool
-	batchSize            int64
+	batchSizeBytes       int64
 	random               rng.Stream
 }
 
@@ -74,15 +74,15 @@ func (a *healthAwarePartitioner) ForTopic(string) kgo.TopicPartitioner {
 
 type healthAwareTopicPartitioner struct {
 	*healthAwarePartitioner
-	stickyPartition            int // current partition, or -1 if none is chosen
+	stickyPartition            int // the partition that currently receives all records, or -1 if none is chosen
 	stickyBytesSent            unit.Bytes
 	bufferedRecordsByPartition []int64 // number of records in the client's buffer, per partition
 	healthRankByPartition      []int   // health rank of each partition; 0 is healthiest
 }
 
-// RequiresConsistency returns true so that kgo offers all partitions, not only the writable ones.
-// The index that the partitioner returns then equals the partition number. Unwritable partitions
-// are avoided through their poor health rank instead.
+// RequiresConsistency returns true so that kgo lets the partitioner choose among all partitions,
+// not only the writable ones. The chosen index then equals the partition number. The partitioner
+// itself avoids unwritable partitions, because it ranks them as unhealthy.
 func (*healthAwareTopicPartitioner) RequiresConsistency(*kgo.Record) bool { return true }
 
 // Partition panics, because kgo calls PartitionByBackup instead.
@@ -137,8 +137,8 @@ func (t *healthAwareTopicPartitioner) updateHealthRanks(n int) int {
 		t.healthRankByPartition = make([]int, n)
 	}
 	t.healthRankByPartition = t.healthRankByPartition[:n]
-	t.health.mutex.Lock()
-	defer t.health.mutex.Unlock()
+	t.healthTracker.mutex.Lock()
+	defer t.healthTracker.mutex.Unlock()
 	at := nowNanos()
 	best := worstHealthRank
 	for p := range t.healthRankByPartition {
@@ -153,7 +153,7 @@ const worstHealthRank = 4
 
 // healthRankOf ranks a partition's health in the same way as the simulation model. Lower is better.
 func (t *healthAwareTopicPartitioner) healthRankOf(at int64, p int) int {
-	usable, available, inSync, bytes := t.health.partitionStatus(at, p)
+	usable, available, inSync, bytes := t.healthTracker.partitionStatus(at, p)
 	switch {
 	case !usable:
 		return worstHealthRank
@@ -163,7 +163,7 @@ func (t *healthAwareTopicPartitioner) healthRankOf(at int64, p int) int {
 		return 0
 	case !inSync:
 		return 2
-	case bytes > t.batchSize: // a full batch is waiting and another is being filled
+	case bytes > t.batchSizeBytes: // Rank the partition lower, because more than a full batch is already pending on it.
 		return 1
 	}
 	return 0

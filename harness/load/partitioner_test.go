@@ -32,7 +32,7 @@ func countAcksByBroker(c *kfake.Cluster, entries []journal.Entry, from int64) (b
 	pending := map[journal.RecordID]bool{}
 	for _, e := range entries {
 		switch {
-		case e.Kind == journal.RecordSent && e.At >= from:
+		case e.Kind == journal.RecordSent && e.AtUnixNanos >= from:
 			pending[e.RecordID] = true
 		case e.Kind == journal.RecordAcked && pending[e.RecordID]:
 			byBroker[c.LeaderFor("events", e.Partition)]++
@@ -46,7 +46,7 @@ func countAcksByBroker(c *kfake.Cluster, entries []journal.Entry, from int64) (b
 // may have treated every broker as unresponsive.
 func didLoadGeneratorStall(entries []journal.Entry) bool {
 	return slices.ContainsFunc(entries, func(e journal.Entry) bool {
-		return e.Kind == journal.RecordSent && e.LoadGeneratorDelayNanos > unavailableAfterNanos/2
+		return e.Kind == journal.RecordSent && e.LoadGeneratorDelayNanos > unavailabilityTimeoutNanos/2
 	})
 }
 
@@ -86,12 +86,12 @@ func checkRoutesAroundFailure(t *testing.T, failure string) bool {
 		c.ControlKey(int16(kmsg.Produce), func(kmsg.Request) (kmsg.Response, error, bool) {
 			c.KeepControl()
 			if c.CurrentNode() == 1 {
-				return nil, kerr.NetworkException, true // closes the connection
+				return nil, kerr.NetworkException, true // Returning an error makes the fake broker close the connection.
 			}
 			return nil, nil, false
 		})
 	}
-	detectedAt := nowNanos() + 2*unavailableAfterNanos
+	detectedAt := nowNanos() + 2*unavailabilityTimeoutNanos
 	new(preciseSleeper).sleepUntil(p.unixNanosAt(p.Spec.Duration), nil)
 	f := waitForJournal(t, p.Journal, "all but the records for broker 1 are acknowledged", func(entries []journal.Entry) bool {
 		// The partitioner may try each of the failed broker's two partitions once, which leaves at
@@ -216,7 +216,7 @@ func newPartitionerFixture(t *testing.T, kind string) *partitionerFixture {
 	}
 	w := newHealthTracker("events", 3, &spec.Producers[0].Config)
 	w.OnNewClient(in.client)
-	fixture = &partitionerFixture{healthAwareTopicPartitioner: (&healthAwarePartitioner{health: w, avoidUnderReplicated: kind == "avoid_under_replicated", batchSize: 1000}).ForTopic("events").(*healthAwareTopicPartitioner)}
+	fixture = &partitionerFixture{healthAwareTopicPartitioner: (&healthAwarePartitioner{healthTracker: w, avoidUnderReplicated: kind == "avoid_under_replicated", batchSizeBytes: 1000}).ForTopic("events").(*healthAwareTopicPartitioner)}
 	for k := range 3 {
 		fixture.leaderByPartition = append(fixture.leaderByPartition, c.LeaderFor("events", int32(k)))
 	}
@@ -251,8 +251,8 @@ func TestPartitionerRanksPartitionHealthLikeSimulator(t *testing.T) {
 	if got := fixture.countPicksByPartition(0, 1, 3); !isNearExpectedFraction(got[0], 4.0/7) || !isNearExpectedFraction(got[1], 2.0/7) || !isNearExpectedFraction(got[2], 1.0/7) {
 		t.Errorf("with 0, 1 and 3 records buffered the choices are %v, want weights of 1/(records+1)", got)
 	}
-	q := fixture.health.partitions
-	q[0].pendingBytes = 1001 // more than a full batch is pending on partition 0
+	q := fixture.healthTracker.partitions
+	q[0].pendingBytes = 1001 // Give partition 0 more than a full batch of pending bytes.
 	if got := fixture.countPicksByPartition(0, 0, 0); got[0] > 0 || !isNearExpectedFraction(got[1], 0.5) {
 		t.Errorf("%v choices, want none for a partition where a batch waits", got)
 	}
@@ -260,19 +260,19 @@ func TestPartitionerRanksPartitionHealthLikeSimulator(t *testing.T) {
 	if got := fixture.countPicksByPartition(0, 0, 0); got[2] != 3000 {
 		t.Errorf("%v choices, want all for the partition in sync without a queue", got)
 	}
-	q[2].pendingRecords, q[2].lastProgressAt = 1, nowNanos()-2*fixture.health.maxStallNanos // partition 2 has made no progress for too long
+	q[2].pendingRecordCount, q[2].lastProgressAt = 1, nowNanos()-2*fixture.healthTracker.maxStallNanos // Make partition 2 look stalled: it has a pending record but no recent progress.
 	if got := fixture.countPicksByPartition(0, 0, 0); got[0] != 3000 {
 		t.Errorf("%v choices, want all for the partition in sync", got)
 	}
-	fixture.health.brokerHealthFor(fixture.leaderByPartition[0]).disconnected = true
+	fixture.healthTracker.brokerHealthFor(fixture.leaderByPartition[0]).disconnected = true
 	if got := fixture.countPicksByPartition(0, 0, 0); got[1] != 3000 {
 		t.Errorf("%v choices, want all for the available partition", got)
 	}
-	fixture.health.brokerHealthFor(fixture.leaderByPartition[1]).inFlightSendTimes = []int64{nowNanos() - 2*unavailableAfterNanos}
+	fixture.healthTracker.brokerHealthFor(fixture.leaderByPartition[1]).inFlightSendTimes = []int64{nowNanos() - 2*unavailabilityTimeoutNanos}
 	if got := fixture.countPicksByPartition(0, 0, 0); !isNearExpectedFraction(got[0], 1.0/3) || !isNearExpectedFraction(got[1], 1.0/3) {
 		t.Errorf("%v choices, want all alike where none is available", got)
 	}
-	fixture.health.topic = "no such topic"
+	fixture.healthTracker.topic = "no such topic"
 	q[0].pendingBytes, q[1].hasFullISR = 0, true
 	if got := fixture.countPicksByPartition(0, 0, 0); !isNearExpectedFraction(got[0], 1.0/3) || !isNearExpectedFraction(got[1], 1.0/3) {
 		t.Errorf("%v choices, want all alike where none has a leader", got)
@@ -288,7 +288,7 @@ func TestStickyPartitionSwitchesToHealthierOne(t *testing.T) {
 			t.Fatalf("partition %d after %d before 64 KiB were written", got, first)
 		}
 	}
-	fixture.health.brokerHealthFor(fixture.leaderByPartition[first]).disconnected = true
+	fixture.healthTracker.brokerHealthFor(fixture.leaderByPartition[first]).disconnected = true
 	if got := fixture.pickPartition(0, 0, 0); got == first {
 		t.Error("the partition of a lost broker was kept")
 	}

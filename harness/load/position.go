@@ -14,14 +14,15 @@ type topicPartition struct {
 	partition int32
 }
 
-// A partitionPosition is a consumer's progress in one assigned partition. Each offset is that of the next
-// record, or -1 if there is none yet.
+// A partitionPosition is a consumer's progress in one assigned partition. Each offset points to the
+// next record to poll, process or commit. An offset is -1 if the consumer has made no such progress
+// yet.
 type partitionPosition struct {
 	key             topicPartition
 	polledOffset    kgo.EpochOffset // offset after the last record returned to the application
-	processedOffset kgo.EpochOffset // offset after the last poll that was fully processed
+	processedOffset kgo.EpochOffset // offset after the last record of the most recent fully processed poll
 	committedOffset int64
-	hasFetched      bool // the client has received records since the assignment
+	hasFetched      bool // true if the client has fetched records from the partition since it was assigned
 }
 
 // A positionTracker holds the positions of a consumer's assigned partitions. Records of a revoked

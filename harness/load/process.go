@@ -40,11 +40,11 @@ type Process struct {
 	stderr  *tailBuffer
 	ready   chan struct{} // closed when the process reports that it is ready
 	exited  chan struct{} // closed when the process has exited
-	exitErr error         // exit error; set before exited is closed
+	exitErr error         // the error with which the process exited; it is set before the exited channel is closed
 
 	hasJoinedGroup atomic.Bool
 
-	mutex       sync.Mutex // guards commands and killed
+	mutex       sync.Mutex // guards commandPipe and killed
 	commandPipe io.WriteCloser
 	killed      bool
 }
@@ -113,14 +113,14 @@ func (p *Process) readStatusUntilExit(out io.Reader, file string) {
 			p.hasJoinedGroup.Store(true)
 		}
 	}
-	_, _ = io.Copy(io.Discard, out) // drain the output until the child exits
+	_, _ = io.Copy(io.Discard, out) // Discard any remaining output until the child exits.
 	err := p.child.Wait()
-	_ = os.Remove(file) // the directory may already have been removed
+	_ = os.Remove(file) // Remove the configuration file. Ignore errors, because its directory may already be gone.
 	p.mutex.Lock()
 	if p.killed {
 		err = nil
 	}
-	_ = p.commandPipe.Close() // usually already closed by Wait
+	_ = p.commandPipe.Close() // Ignore the error, because Wait has usually closed the pipe already.
 	p.mutex.Unlock()
 	if err != nil {
 		p.exitErr = fmt.Errorf("load: %s ended: %w%s", p.name, err, p.stderr.errorSuffix())

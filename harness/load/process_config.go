@@ -26,17 +26,17 @@ import (
 // A ClientProcessConfig is the configuration of one client process.
 type ClientProcessConfig struct {
 	Spec    *scenario.Spec
-	Role    string // one of the journal.Role constants
+	Role    string // the kind of client process, such as journal.RoleProducer or journal.RoleConsumer
 	Index   int    // index into Spec.Producers, Groups, Services or Requests, depending on Role
 	Member  int    // 1-based number of the consumer group member or service instance
 	Life    int    // number of times that the process has been restarted
 	Seeds   []string
 	Zero    time.Time // wall-clock time at which the scenario starts
-	Seed    uint64    // random seed; the process derives its random generators as the simulator does
+	Seed    uint64    // random seed of the run; with the same seed, the process draws the same numbers as the simulator
 	Journal string    // path of the journal file, which must not exist
 	GroupID string    // overrides the consumer's group.id; "" uses the group's name in the scenario
 
-	Sockets   string              // directory of the services' Unix sockets
+	Sockets   string              // directory that holds the Unix sockets of the application services
 	Trouble   service.Degradation // injected slowdown and error rate that a service instance starts with
 	Published uint64              // number of records that a service instance produced before this restart
 }

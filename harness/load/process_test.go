@@ -103,7 +103,7 @@ func TestPausedProcessStopsAndResumes(t *testing.T) {
 	if _, err := proc.Pause(); err != nil {
 		t.Fatal(err)
 	}
-	time.Sleep(50 * time.Millisecond) // wait for the signal to be delivered
+	time.Sleep(50 * time.Millisecond) // Wait for SIGSTOP to reach the process.
 	before := countEntries(readJournal(t, p.Journal).Entries, journal.RecordProcessed)
 	time.Sleep(300 * time.Millisecond)
 	if after := countEntries(readJournal(t, p.Journal).Entries, journal.RecordProcessed); after != before {

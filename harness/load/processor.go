@@ -37,8 +37,8 @@ type polledRecord struct {
 type recordProcessor struct {
 	config              scenario.Processing
 	random              rng.Stream
-	oversleepInLastPoll time.Duration // how much longer than planned the last poll's processing took
-	threadFreeAtNanos   []int64       // Unix ns at which each thread becomes free
+	oversleepInLastPoll time.Duration // how much longer than planned the last poll's simulated processing took, because of late wake-ups
+	threadFreeAtNanos   []int64       // when each processing thread becomes free, in Unix nanoseconds
 	preciseSleeper
 }
 
@@ -76,7 +76,7 @@ func (w *recordProcessor) sampleLognormal() time.Duration {
 // A processingTask is a record that is being processed.
 type processingTask struct {
 	polledRecord
-	endNanos int64 // completion time in Unix ns
+	endNanos int64 // when the record's processing finishes, in Unix nanoseconds
 }
 
 // processRecords simulates the processing of polled records by sleeping. Each record goes, in
@@ -145,10 +145,10 @@ func earliestFreeThread(ends []int64) int {
 // end of processing or the current time, whichever is later.
 func (m *consumer) journalProcessedRecord(p polledRecord, end int64) {
 	e := journal.Entry{
-		Kind: journal.RecordProcessed, At: max(end, nowNanos()), TopicIndex: p.topicIndex, Partition: p.record.Partition, Offset: p.record.Offset,
+		Kind: journal.RecordProcessed, AtUnixNanos: max(end, nowNanos()), TopicIndex: p.topicIndex, Partition: p.record.Partition, Offset: p.record.Offset,
 	}
 	var err error
-	if e.RecordID, e.ScheduledAt, err = DecodeRecordValue(p.record.Value); err != nil {
+	if e.RecordID, e.ScheduledAtUnixNanos, err = DecodeRecordValue(p.record.Value); err != nil {
 		e.ErrorCode = journal.CodeUnrecognizedRecord
 	}
 	m.journal.Append(e)

@@ -31,15 +31,15 @@ type producerInstance struct {
 	spec                       *scenario.Producer
 	instanceIndex              int
 	client                     *kgo.Client
-	source                     *recordSource
+	recordSchedule             *recordSchedule
 	incompressibleFraction     float64 // fraction of each record value that is random bytes
 	metadataProbeRecord        *kgo.Record
-	recordsMissedBeforeRestart uint64 // records that were scheduled before this process was restarted
-	sentCount                  uint64 // records passed to the client
+	recordsMissedBeforeRestart uint64 // number of records that are skipped because they were due before this process was restarted
+	sentRecordCount            uint64 // number of records passed to the Kafka client
 	produceBlockedTime         blockedTimeTracker
-	inFlight                   sync.WaitGroup // records sent but not yet acknowledged or failed
-	commitDeadlineNanos        int64          // Unix ns at which to commit the open transaction; 0 if none is open
-	sleeper                    preciseSleeper // paces the load generator
+	inFlightRecords            sync.WaitGroup // counts the records that have been sent but not yet acknowledged or failed
+	commitDeadlineNanos        int64          // when to commit the open transaction, in Unix nanoseconds; 0 if none is open
+	sleeper                    preciseSleeper // sleeps until the next record is due
 }
 
 // runProducer runs a producer process, which hosts all instances of one producer.
@@ -47,10 +47,10 @@ func (r *clientRunner) runProducer(ctx context.Context) error {
 	startedAt := nowNanos()
 	spec := &r.processConfig.Spec.Producers[r.processConfig.Index]
 	instances := make([]*producerInstance, spec.Instances)
-	recordSources := newRecordSources(r.processConfig.Spec, r.processConfig.Index, r.processConfig.Seed)
+	recordSources := newRecordSchedules(r.processConfig.Spec, r.processConfig.Index, r.processConfig.Seed)
 	for i := range instances {
 		instances[i] = &producerInstance{
-			clientRunner: r, spec: spec, instanceIndex: i, source: recordSources[i], metadataProbeRecord: &kgo.Record{},
+			clientRunner: r, spec: spec, instanceIndex: i, recordSchedule: recordSources[i], metadataProbeRecord: &kgo.Record{},
 			incompressibleFraction: incompressibleFractionFor(spec),
 		}
 		if err := instances[i].createClient(); err != nil {
@@ -74,14 +74,14 @@ func (r *clientRunner) runProducer(ctx context.Context) error {
 	r.journalWithCurrentTime(journal.Entry{Kind: journal.ShutdownRequested})
 	flushAllProducers(ctx, instances)
 	if spec.Config.Transactional {
-		generating.Wait() // let the generators commit their last transactions
+		generating.Wait() // Wait for the record-generating goroutines to commit their last transactions.
 	}
 	for _, in := range instances {
-		in.client.Close() // unblocks pending produce calls
+		in.client.Close() // Close the client to unblock any pending produce calls.
 	}
 	generating.Wait()
 	for _, in := range instances {
-		in.inFlight.Wait() // closing the client fails its buffered records
+		in.inFlightRecords.Wait() // Wait for the callbacks of the buffered records, which failed when the client was closed.
 		in.journalShutdownCompleted()
 	}
 	return nil
@@ -92,7 +92,7 @@ func (r *clientRunner) runProducer(ctx context.Context) error {
 func (in *producerInstance) createClient() error {
 	s, err := in.buildOptions()
 	if err == nil && in.journal == nil {
-		err = in.clientRunner.createJournal(s.descriptionByName)
+		err = in.clientRunner.createJournal(s.settingDescriptionsByName)
 	}
 	if err == nil {
 		in.client, err = kgo.NewClient(append(s.options, kgo.WithHooks(&in.resourceMeter))...)
@@ -105,7 +105,7 @@ func (in *producerInstance) createClient() error {
 // generated at once and the client buffers them until it is connected.
 func (r *clientRunner) warmUpAndSignalReady(ctx context.Context, instances []*producerInstance) {
 	for _, in := range instances {
-		for in.warmUp(ctx) != nil {
+		for in.warmUpClient(ctx) != nil {
 			select {
 			case <-time.After(connectBackoff):
 			case <-ctx.Done():
@@ -117,9 +117,9 @@ func (r *clientRunner) warmUpAndSignalReady(ctx context.Context, instances []*pr
 	r.reportStatus(statusReady)
 }
 
-// warmUp brings the client to the state of a long-running one: it has its topic metadata, a
+// warmUpClient brings the client to the state of a long-running one: it has its topic metadata, a
 // producer ID and an open connection to each broker.
-func (in *producerInstance) warmUp(ctx context.Context) error {
+func (in *producerInstance) warmUpClient(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, flushTimeout)
 	defer cancel()
 	if err := in.client.Ping(ctx); err != nil {
@@ -130,7 +130,7 @@ func (in *producerInstance) warmUp(ctx context.Context) error {
 			return err
 		}
 	}
-	if in.spec.Config.Transactional { // skip the metadata probe record, which would need a transaction
+	if in.spec.Config.Transactional { // Do not produce a record to load the metadata, because a transactional producer would need a transaction.
 		return in.client.EnsureProduceConnectionIsOpen(ctx)
 	}
 	// Produce a probe record to make the client load the topic metadata. The partitioner rejects
@@ -147,10 +147,10 @@ func (in *producerInstance) warmUp(ctx context.Context) error {
 func (in *producerInstance) generateRecords(startedAt int64, quit <-chan struct{}) {
 	defer in.sleeper.close()
 	defer in.commitTransaction()
-	for o, more := in.source.next(); more; o, more = in.source.next() {
+	for o, more := in.recordSchedule.next(); more; o, more = in.recordSchedule.next() {
 		due := in.processConfig.unixNanosAt(o.dueAt)
 		if in.spec.Arrivals == scenario.SendAfterAck {
-			in.inFlight.Wait()
+			in.inFlightRecords.Wait()
 			if due = max(due, nowNanos()); due >= in.processConfig.unixNanosAt(in.processConfig.Spec.Duration) {
 				return
 			}
@@ -159,14 +159,14 @@ func (in *producerInstance) generateRecords(startedAt int64, quit <-chan struct{
 			in.recordsMissedBeforeRestart++
 			continue
 		}
-		id := journal.RecordID{ProducerIndex: uint16(in.processConfig.Index), InstanceIndex: uint16(in.instanceIndex), Sequence: o.sequence}
+		id := journal.RecordID{ProducerIndex: uint16(in.processConfig.Index), InstanceIndex: uint16(in.instanceIndex), SequenceNumber: o.sequence}
 		value := EncodeRecordValue(id, due, valueLengthForRecordSize(o.sizeBytes, len(o.key)), in.incompressibleFraction)
 		if !in.waitUntilDue(due, quit) || in.isShuttingDown() || in.journal.Err() != nil {
 			in.skipOverdueRecords(o)
 			return
 		}
-		in.send(id, due, &kgo.Record{Topic: in.topicName(), Key: o.key, Value: value, Partition: -1}, nil)
-		in.sentCount++
+		in.sendRecord(id, due, &kgo.Record{Topic: in.topicName(), Key: o.key, Value: value, Partition: -1}, nil)
+		in.sentRecordCount++
 	}
 }
 
@@ -214,26 +214,26 @@ func (in *producerInstance) beginTransaction() {
 	in.commitDeadlineNanos = nowNanos() + int64(in.spec.CommitEvery)
 }
 
-// send passes a record to the client and returns once the client has accepted it. The result is
+// sendRecord passes a record to the client and returns once the client has accepted it. The result is
 // delivered on outcome, which must be nil or have buffer space.
-func (in *producerInstance) send(id journal.RecordID, due int64, record *kgo.Record, outcome chan<- error) {
-	e := journal.Entry{Kind: journal.RecordSent, RecordID: id, TopicIndex: uint16(in.spec.Topic), ScheduledAt: due}
+func (in *producerInstance) sendRecord(id journal.RecordID, due int64, record *kgo.Record, outcome chan<- error) {
+	e := journal.Entry{Kind: journal.RecordSent, RecordID: id, TopicIndex: uint16(in.spec.Topic), ScheduledAtUnixNanos: due}
 	in.beginTransaction()
 	full := in.isBufferFull(record)
 	called := nowNanos()
-	e.At, e.LoadGeneratorDelayNanos = called, called-due-in.produceBlockedTime.blockedNanosSince(due)
+	e.AtUnixNanos, e.LoadGeneratorDelayNanos = called, called-due-in.produceBlockedTime.blockedNanosSince(due)
 	in.journal.Append(e)
-	in.inFlight.Add(1)
+	in.inFlightRecords.Add(1)
 	in.client.Produce(context.Background(), record, func(record *kgo.Record, err error) {
-		defer in.inFlight.Done()
+		defer in.inFlightRecords.Done()
 		in.journalSendResult(id, due, record, err)
 		if outcome != nil {
 			outcome <- err
 		}
 	})
 	if full {
-		e.Kind, e.At, e.LoadGeneratorDelayNanos = journal.RecordBuffered, nowNanos(), 0
-		in.produceBlockedTime.add(called, e.At)
+		e.Kind, e.AtUnixNanos, e.LoadGeneratorDelayNanos = journal.RecordBuffered, nowNanos(), 0
+		in.produceBlockedTime.add(called, e.AtUnixNanos)
 		in.journal.Append(e)
 	}
 }
@@ -252,8 +252,8 @@ func (in *producerInstance) isBufferFull(record *kgo.Record) bool {
 // journalSendResult writes a RecordAcked or RecordFailed journal entry for a record.
 func (in *producerInstance) journalSendResult(id journal.RecordID, due int64, record *kgo.Record, err error) {
 	e := journal.Entry{
-		Kind: journal.RecordAcked, At: nowNanos(), RecordID: id, TopicIndex: uint16(in.spec.Topic), Partition: record.Partition,
-		Offset: record.Offset, ScheduledAt: due,
+		Kind: journal.RecordAcked, AtUnixNanos: nowNanos(), RecordID: id, TopicIndex: uint16(in.spec.Topic), Partition: record.Partition,
+		Offset: record.Offset, ScheduledAtUnixNanos: due,
 	}
 	switch {
 	case err != nil:
@@ -268,23 +268,22 @@ func (in *producerInstance) topicName() string {
 	return in.processConfig.Spec.Topics[in.spec.Topic].Name
 }
 
-// skipOverdueRecords runs at shutdown. It advances the record source past the records that are
-// already due but will never be sent, so that the ShutdownCompleted journal entry counts them as
-// unsent.
+// skipOverdueRecords advances the record schedule past the records that are already due at shutdown
+// but will never be sent. The ShutdownCompleted journal entry then counts them as unsent.
 func (in *producerInstance) skipOverdueRecords(o scheduledRecord) {
-	for more := true; more; o, more = in.source.next() {
+	for more := true; more; o, more = in.recordSchedule.next() {
 		if in.processConfig.unixNanosAt(o.dueAt) > nowNanos() {
-			return // the remaining records are scheduled after the shutdown
+			return // Stop here, because the remaining records are scheduled after the shutdown.
 		}
 	}
 }
 
 // journalShutdownCompleted writes the instance's final journal entry.
 func (in *producerInstance) journalShutdownCompleted() {
-	first := in.recordsMissedBeforeRestart + in.sentCount
+	first := in.recordsMissedBeforeRestart + in.sentRecordCount
 	in.journalWithCurrentTime(journal.Entry{
-		Kind: journal.ShutdownCompleted, TopicIndex: uint16(in.spec.Topic), Count: int32(in.source.nextSequence - first),
-		RecordID: journal.RecordID{ProducerIndex: uint16(in.processConfig.Index), InstanceIndex: uint16(in.instanceIndex), Sequence: first},
+		Kind: journal.ShutdownCompleted, TopicIndex: uint16(in.spec.Topic), Count: int32(in.recordSchedule.nextSequence - first),
+		RecordID: journal.RecordID{ProducerIndex: uint16(in.processConfig.Index), InstanceIndex: uint16(in.instanceIndex), SequenceNumber: first},
 	})
 }
 
@@ -294,7 +293,7 @@ func flushAllProducers(ctx context.Context, instances []*producerInstance) {
 	defer cancel()
 	var flushing sync.WaitGroup
 	for _, in := range instances {
-		flushing.Go(func() { _ = in.client.Flush(ctx) }) // closing the client fails any remaining records
+		flushing.Go(func() { _ = in.client.Flush(ctx) }) // Ignore flush errors, because closing the client later fails any remaining records.
 	}
 	flushing.Wait()
 }

@@ -94,10 +94,10 @@ func (s *clientOptions) setCompression(name string, incompressibleFraction float
 	return nil
 }
 
-// incompressibleFractionFor returns the fraction of each record value that must be random bytes for
-// a producer's batches to compress at the ratio that the simulation assumes. The fraction is
-// slightly below that ratio, because the record headers and the zero padding still take a little
-// space after compression.
+// incompressibleFractionFor returns the fraction of each record value to fill with random bytes.
+// With this fraction, the producer's batches compress at the ratio that the simulation assumes. The
+// fraction is slightly below that ratio, because the record headers and the zero padding still take
+// a little space after compression.
 func incompressibleFractionFor(p *scenario.Producer) float64 {
 	ratio := p.Config.CompressionRatio
 	if ratio == 1 {

@@ -19,7 +19,7 @@ func scheduledTimesByID(p *ClientProcessConfig) map[journal.RecordID]int64 {
 	all := map[journal.RecordID]int64{}
 	for i, instance := range ScheduledSendTimes(p.Spec, p.Index, p.Seed) {
 		for k, at := range instance {
-			all[journal.RecordID{ProducerIndex: uint16(p.Index), InstanceIndex: uint16(i), Sequence: uint64(k)}] = p.unixNanosAt(at)
+			all[journal.RecordID{ProducerIndex: uint16(p.Index), InstanceIndex: uint16(i), SequenceNumber: uint64(k)}] = p.unixNanosAt(at)
 		}
 	}
 	return all
@@ -48,7 +48,7 @@ func TestEveryRecordIsSentAckedAndInTheLog(t *testing.T) {
 			for _, e := range f.Entries {
 				switch e.Kind { //nolint:exhaustive // other entries are irrelevant to this test
 				case journal.RecordSent:
-					if e.ScheduledAt != want[e.RecordID] || e.At < e.ScheduledAt || sent[e.RecordID] || e.At-e.ScheduledAt != e.LoadGeneratorDelayNanos {
+					if e.ScheduledAtUnixNanos != want[e.RecordID] || e.AtUnixNanos < e.ScheduledAtUnixNanos || sent[e.RecordID] || e.AtUnixNanos-e.ScheduledAtUnixNanos != e.LoadGeneratorDelayNanos {
 						t.Errorf("sent %+v; it is meant for %d, once, and nothing blocked", e, want[e.RecordID])
 					}
 					sent[e.RecordID] = true
@@ -82,7 +82,7 @@ func TestEncodedRecordSizeMatchesScenario(t *testing.T) {
 			if key != "" {
 				record.Key = []byte(key)
 			}
-			record.Value = EncodeRecordValue(journal.RecordID{Sequence: 3}, 5, valueLengthForRecordSize(size, len(key)), 1)
+			record.Value = EncodeRecordValue(journal.RecordID{SequenceNumber: 3}, 5, valueLengthForRecordSize(size, len(key)), 1)
 			record.Length = int32(size)
 			if got := len(record.AppendTo(nil)); got > size || got < size-2 {
 				t.Errorf("a record of %d bytes with the key %q takes %d", size, key, got)
@@ -102,10 +102,10 @@ func TestKeysMapToSamePartitionsAsInSimulator(t *testing.T) {
 	r := startInProcessClient(t, p)
 	waitForJournal(t, p.Journal, "every record is acknowledged", hasAtLeastEntries(len(want), journal.RecordAcked))
 	r.shutDown()
-	source := newRecordSources(spec, 0, p.Seed)[0]
+	source := newRecordSchedules(spec, 0, p.Seed)[0]
 	log := readCommittedRecords(t, c)
 	for o, more := source.next(); more; o, more = source.next() {
-		at := log[journal.RecordID{Sequence: o.sequence}]
+		at := log[journal.RecordID{SequenceNumber: o.sequence}]
 		key, err := strconv.Atoi(string(o.key))
 		if err != nil || len(at) != 1 || string(at[0].Key) != string(o.key) || at[0].Partition != workload.PartitionOfKey(int32(key), 6) {
 			t.Fatalf("record %d with key %q is in the log as %+v", o.sequence, o.key, at)
@@ -142,21 +142,21 @@ func TestTimeBlockedOnFullBufferIsNotCountedAsLoadGeneratorDelay(t *testing.T) {
 	admitted := map[journal.RecordID]int64{}
 	for _, e := range f.Entries {
 		if e.Kind == journal.RecordBuffered {
-			admitted[e.RecordID] = e.At
+			admitted[e.RecordID] = e.AtUnixNanos
 		}
 	}
 	waited, blocked := 0, &blockedTimeTracker{}
 	for _, e := range f.Entries {
 		switch e.Kind { //nolint:exhaustive // other entries are irrelevant to this test
 		case journal.RecordSent:
-			if want := e.At - e.ScheduledAt - blocked.blockedNanosSince(e.ScheduledAt); e.LoadGeneratorDelayNanos != want {
+			if want := e.AtUnixNanos - e.ScheduledAtUnixNanos - blocked.blockedNanosSince(e.ScheduledAtUnixNanos); e.LoadGeneratorDelayNanos != want {
 				t.Errorf("%+v: the generator is to blame for %d", e, want)
 			}
-			if e.At-e.ScheduledAt-e.LoadGeneratorDelayNanos > int64(100*time.Millisecond) {
+			if e.AtUnixNanos-e.ScheduledAtUnixNanos-e.LoadGeneratorDelayNanos > int64(100*time.Millisecond) {
 				waited++
 			}
 			if admitted[e.RecordID] > 0 {
-				blocked.add(e.At, admitted[e.RecordID])
+				blocked.add(e.AtUnixNanos, admitted[e.RecordID])
 			}
 		}
 	}
@@ -189,7 +189,7 @@ func TestFailedRecordsAreJournaledWithErrorCode(t *testing.T) {
 			r := startInProcessClient(t, p)
 			waitForJournal(t, p.Journal, "every record has failed", hasAtLeastEntries(len(want), journal.RecordFailed))
 			for _, e := range r.shutDown().Entries {
-				if e.Kind == journal.RecordAcked || e.Kind == journal.RecordFailed && (e.ErrorCode != test.want || e.ScheduledAt != want[e.RecordID]) {
+				if e.Kind == journal.RecordAcked || e.Kind == journal.RecordFailed && (e.ErrorCode != test.want || e.ScheduledAtUnixNanos != want[e.RecordID]) {
 					t.Fatalf("%+v, want the code %d", e, test.want)
 				}
 			}
@@ -228,7 +228,7 @@ func TestShutdownFailsBufferedAndCountsUnsentRecords(t *testing.T) {
 	if sent, failed := countEntries(f.Entries, journal.RecordSent), countEntries(f.Entries, journal.RecordFailed); sent != 21 || failed != sent {
 		t.Errorf("%d records were handed over and %d of them failed, want 21", sent, failed)
 	}
-	if last.Kind != journal.ShutdownCompleted || last.RecordID.Sequence != 21 || int(last.Count) != len(want)-21 {
+	if last.Kind != journal.ShutdownCompleted || last.RecordID.SequenceNumber != 21 || int(last.Count) != len(want)-21 {
 		t.Errorf("the last entry is %+v; %d records were offered and 21 handed over", last, len(want))
 	}
 }
@@ -257,7 +257,7 @@ func TestRestartedProducerSkipsMissedRecords(t *testing.T) {
 		if e.Kind != journal.RecordSent {
 			continue
 		}
-		if e.ScheduledAt < began {
+		if e.ScheduledAtUnixNanos < began {
 			t.Errorf("%+v came into being before this life", e)
 		}
 		delete(want, e.RecordID)

@@ -19,7 +19,7 @@ import (
 // A controlCommand is one JSON line that the parent writes to a client process's standard input.
 type controlCommand struct {
 	ShutDown       bool    `json:"leave,omitempty"`
-	SlowdownFactor float64 `json:"slow,omitempty"` // processing time multiplier; 0 leaves it unchanged
+	SlowdownFactor float64 `json:"slow,omitempty"` // new multiplier for a consumer's processing time per record; 0 means no change
 
 	ServiceFault *service.Degradation `json:"trouble,omitempty"` // injected slowdown and error rate for a service instance; nil means no change
 }
@@ -40,11 +40,11 @@ type clientRunner struct {
 	processConfig ClientProcessConfig
 	journal       *journal.Writer
 	reportStatus  func(status string)
-	stderr        io.Writer // receives non-fatal errors
+	stderr        io.Writer // where the process writes its non-fatal errors
 
 	shutdownRequested  chan struct{} // closed when a graceful shutdown is requested
 	shutdownOnce       sync.Once
-	slowdownFactorBits atomic.Uint64 // float64 bits of the processing time multiplier
+	slowdownFactorBits atomic.Uint64 // multiplier for the processing time per record, stored as math.Float64bits
 	serviceFault       atomic.Pointer[service.Degradation]
 	resourceMeter      resourceUsageMeter
 }
@@ -57,7 +57,7 @@ func Main(ctx context.Context, file string, commands io.Reader, out, stderr io.W
 		return err
 	}
 	debug.SetGCPercent(clientGCPercent)
-	return runClientProcess(ctx, p, commands, stderr, func(status string) { _, _ = fmt.Fprintln(out, status) }) // ignore write errors: EOF on the command input detects a dead parent
+	return runClientProcess(ctx, p, commands, stderr, func(status string) { _, _ = fmt.Fprintln(out, status) }) // Ignore write errors, because the process detects a dead parent by EOF on its command input.
 }
 
 // clientGCPercent is the GOGC value of a client process. It trades a few megabytes for fewer
@@ -145,7 +145,7 @@ func (r *clientRunner) createJournal(notes map[string]string) (err error) {
 
 // journalWithCurrentTime appends an entry to the journal, stamped with the current time.
 func (r *clientRunner) journalWithCurrentTime(e journal.Entry) {
-	e.At = nowNanos()
+	e.AtUnixNanos = nowNanos()
 	r.journal.Append(e)
 }
 

@@ -48,7 +48,7 @@ func (r *clientRunner) runService(ctx context.Context) error {
 		r.journalWithCurrentTime(journal.Entry{Kind: journal.ShutdownRequested})
 		flushAllProducers(ctx, producers)
 	}
-	closeProducersWithTimeout(producers) // unblocks threads that are waiting for Kafka
+	closeProducersWithTimeout(producers) // Close the producer before stopping the service, to unblock threads that are waiting for Kafka.
 	stop()
 	return nil
 }
@@ -75,7 +75,7 @@ type serviceProducer struct {
 	service             *scenario.Service
 	mutex               sync.Mutex // guards the fields below and keeps records in sequence order
 	nextSequence        uint64
-	keySampler          *workload.KeySampler   // nil if records have no key
+	keySampler          *workload.KeySampler   // picks a random key for each record; nil if records have no key
 	sizeSamplerByCaller []workload.SizeSampler // record size samplers: index 0 for calls from consumers, i+1 for Spec.Requests[i]
 	random              rng.Stream
 }
@@ -95,11 +95,11 @@ func (r *clientRunner) newServiceProducer(s *scenario.Service) (*serviceProducer
 }
 
 // publish produces the record for one service call and reports whether it succeeded. It waits for
-// the acknowledgement only if the service is configured to.
+// Kafka's acknowledgement only if the service is configured to respond after the acknowledgement.
 func (sp *serviceProducer) publish(from service.RequestOrigin) bool {
 	outcome := make(chan error, 1)
 	sp.mutex.Lock()
-	id, at := journal.RecordID{ProducerIndex: uint16(*sp.service.Publishes), InstanceIndex: uint16(sp.instanceIndex), Sequence: sp.nextSequence}, nowNanos()
+	id, at := journal.RecordID{ProducerIndex: uint16(*sp.service.Publishes), InstanceIndex: uint16(sp.instanceIndex), SequenceNumber: sp.nextSequence}, nowNanos()
 	sp.nextSequence++
 	record := &kgo.Record{Topic: sp.topicName(), Partition: -1}
 	if sp.keySampler != nil {
@@ -107,9 +107,9 @@ func (sp *serviceProducer) publish(from service.RequestOrigin) bool {
 	}
 	record.Value = EncodeRecordValue(id, at, valueLengthForRecordSize(int(sp.sizeSamplerByCaller[from.RequestGeneratorIndex+1].Next(&sp.random)), len(record.Key)), sp.incompressibleFraction)
 	if from.RequestGeneratorIndex >= 0 {
-		sp.journal.Append(journal.Entry{Kind: journal.RecordPublishedForRequest, At: at, RecordID: id, ScheduledAt: from.StartUnixNano, Count: int32(from.RequestGeneratorIndex)})
+		sp.journal.Append(journal.Entry{Kind: journal.RecordPublishedForRequest, AtUnixNanos: at, RecordID: id, ScheduledAtUnixNanos: from.StartUnixNano, Count: int32(from.RequestGeneratorIndex)})
 	}
-	sp.send(id, at, record, outcome)
+	sp.sendRecord(id, at, record, outcome)
 	sp.mutex.Unlock()
 	if !sp.service.Acknowledged && len(outcome) == 0 {
 		return true
@@ -129,7 +129,7 @@ func (r *clientRunner) runRequestGenerator(ctx context.Context) error {
 	defer g.client.Close()
 	r.journalWithCurrentTime(journal.Entry{Kind: journal.ClientReady})
 	r.reportStatus(statusReady)
-	arrivals := workload.NewArrivals(workload.NewCurve(q.Rate, p.Spec.Duration), q.Arrivals, 0, 1, rng.New(p.Seed, "requests/"+q.Name, "arrivals"))
+	arrivals := workload.NewArrivalGenerator(workload.NewCurve(q.Rate, p.Spec.Duration), q.Arrivals, 0, 1, rng.New(p.Seed, "requests/"+q.Name, "arrivals"))
 	callCtx, stop := context.WithCancel(ctx)
 	var inFlight sync.WaitGroup
 	var clock preciseSleeper
@@ -140,7 +140,7 @@ func (r *clientRunner) runRequestGenerator(ctx context.Context) error {
 		if !clock.sleepUntil(due, quit) {
 			break
 		}
-		r.journalWithCurrentTime(journal.Entry{Kind: journal.RequestSent, ScheduledAt: due, LoadGeneratorDelayNanos: nowNanos() - due})
+		r.journalWithCurrentTime(journal.Entry{Kind: journal.RequestSent, ScheduledAtUnixNanos: due, LoadGeneratorDelayNanos: nowNanos() - due})
 		inFlight.Go(func() { g.sendRequest(callCtx, due) })
 	}
 	<-quit
@@ -164,7 +164,7 @@ type requestGenerator struct {
 // sendRequest performs one request to a service, including its retries. A request that is still in
 // flight when ctx is done gets no RequestCompleted journal entry.
 func (g *requestGenerator) sendRequest(ctx context.Context, due int64) {
-	end := journal.Entry{Kind: journal.RequestCompleted, ScheduledAt: due, ErrorCode: journal.CodeRetriesExhausted}
+	end := journal.Entry{Kind: journal.RequestCompleted, ScheduledAtUnixNanos: due, ErrorCode: journal.CodeRetriesExhausted}
 	pause := func() bool {
 		if g.spec.Backoff == 0 {
 			return ctx.Err() == nil
@@ -176,7 +176,7 @@ func (g *requestGenerator) sendRequest(ctx context.Context, due int64) {
 		}
 		return service.Sleep(ctx, g.spec.Backoff)
 	}
-	if g.client.Call(ctx, g.spec.To, service.RequestOrigin{RequestGeneratorIndex: g.processConfig.Index, StartUnixNano: due}, service.RetryPolicy{Timeout: g.spec.Timeout, Retries: g.spec.Retries, WaitBeforeRetry: pause}) {
+	if g.client.Call(ctx, g.spec.To, service.RequestOrigin{RequestGeneratorIndex: g.processConfig.Index, StartUnixNano: due}, service.RetryPolicy{Timeout: g.spec.Timeout, MaxRetries: g.spec.Retries, WaitBeforeRetry: pause}) {
 		end.ErrorCode = 0
 	}
 	if ctx.Err() == nil {
@@ -190,7 +190,7 @@ func (m *consumer) processWithServiceCalls(ctx context.Context, records []polled
 	if m.serviceClient == nil {
 		m.serviceClient = service.NewClient(m.processConfig.Spec.Services, m.processConfig.Sockets, m.processConfig.Member)
 	}
-	retryPolicy := service.RetryPolicy{Timeout: scenario.Forever, Retries: math.MaxInt, WaitBeforeRetry: service.Backoff(ctx, scenario.DefaultServiceCallBackoff)}
+	retryPolicy := service.RetryPolicy{Timeout: scenario.Forever, MaxRetries: math.MaxInt, WaitBeforeRetry: service.Backoff(ctx, scenario.DefaultServiceCallBackoff)}
 	threads := make(chan struct{}, max(1, m.processor.config.Threads))
 	var working sync.WaitGroup
 	for _, record := range records {

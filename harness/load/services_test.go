@@ -45,19 +45,19 @@ consumers: [{group: g, topics: [events], members: 1, client: franz-go, config: {
 	answered := map[int64]int64{} // time of each successful response, keyed by the request's scheduled time
 	for _, e := range devices.shutDown().Entries {
 		if e.Kind == journal.RequestCompleted && e.ErrorCode == 0 {
-			answered[e.ScheduledAt] = e.At
+			answered[e.ScheduledAtUnixNanos] = e.AtUnixNanos
 		}
 	}
 	member.shutDown()
 	causes, next := map[journal.RecordID]int64{}, uint64(100)
 	for _, e := range api.shutDown().Entries {
 		switch {
-		case e.Kind == journal.RecordPublishedForRequest && e.RecordID.Sequence != next:
-			t.Fatalf("record %d where %d is next", e.RecordID.Sequence, next)
+		case e.Kind == journal.RecordPublishedForRequest && e.RecordID.SequenceNumber != next:
+			t.Fatalf("record %d where %d is next", e.RecordID.SequenceNumber, next)
 		case e.Kind == journal.RecordPublishedForRequest:
-			causes[e.RecordID], next = e.ScheduledAt, next+1
-		case e.Kind == journal.RecordAcked && answered[causes[e.RecordID]] < e.At:
-			t.Errorf("the request of record %d had its answer before Kafka had the record, or none", e.RecordID.Sequence)
+			causes[e.RecordID], next = e.ScheduledAtUnixNanos, next+1
+		case e.Kind == journal.RecordAcked && answered[causes[e.RecordID]] < e.AtUnixNanos:
+			t.Errorf("the request of record %d had its answer before Kafka had the record, or none", e.RecordID.SequenceNumber)
 		}
 	}
 	if calls := countEntries(store.shutDown().Entries, journal.ThreadReleased); len(answered) != 20 || len(causes) != 20 || calls != 20 {
@@ -91,9 +91,9 @@ func TestRequestsToFailingServiceExhaustRetriesOrAreDropped(t *testing.T) {
 					ends[e.ErrorCode]++
 				}
 			}
-			wantCalls := countEntries(api.shutDown().Entries, journal.ThreadAcquired)
-			if wantCalls != c.wantCalls || ends[journal.CodeRetriesExhausted] != c.wantFailed || ends[journal.CodeBufferFull] != c.wantDropped {
-				t.Errorf("%d calls, and ends by code %v", wantCalls, ends)
+			gotCalls := countEntries(api.shutDown().Entries, journal.ThreadAcquired)
+			if gotCalls != c.wantCalls || ends[journal.CodeRetriesExhausted] != c.wantFailed || ends[journal.CodeBufferFull] != c.wantDropped {
+				t.Errorf("%d calls, and ends by code %v", gotCalls, ends)
 			}
 		})
 	}

@@ -13,16 +13,17 @@ import (
 // A scheduledRecord is a record that the scenario schedules for a producer instance.
 type scheduledRecord struct {
 	sequence  uint64
-	dueAt     time.Duration // time since the start of the scenario
-	key       []byte        // nil if the record has no key
-	sizeBytes int           // serialized size in bytes
+	dueAt     time.Duration // when the record is due to be sent, measured from the start of the scenario
+	key       []byte        // the record's key, or nil if it has none
+	sizeBytes int           // serialized size of the record, in bytes
 }
 
-// A recordSource generates the scheduled records of one producer instance. It draws the same random
-// numbers in the same order as the simulator, so with the same seed both generate the same records.
-type recordSource struct {
+// A recordSchedule generates the send times, keys and sizes of one producer instance's records. It
+// draws the same random numbers in the same order as the simulator, so with the same seed both
+// generate the same records.
+type recordSchedule struct {
 	scenarioDuration time.Duration
-	arrivals         workload.Arrivals
+	arrivals         workload.ArrivalGenerator
 	keySampler       *workload.KeySampler
 	keyRNG           rng.Stream
 	sizeSampler      workload.SizeSampler
@@ -30,36 +31,36 @@ type recordSource struct {
 	nextSequence     uint64
 }
 
-// newRecordSource returns the record source of a producer instance. keys may be shared between
-// instances, and is nil for keyless records.
-func newRecordSource(spec *scenario.Spec, producer, instance int, seed uint64, curve *workload.Curve, keys *workload.KeySampler) *recordSource {
+// newRecordSchedule returns the record schedule of a producer instance. The key sampler may be
+// shared between instances, and is nil for keyless records.
+func newRecordSchedule(spec *scenario.Spec, producer, instance int, seed uint64, curve *workload.Curve, keys *workload.KeySampler) *recordSchedule {
 	p := &spec.Producers[producer]
 	name := simulatedProducerName(spec, producer, instance)
-	return &recordSource{
+	return &recordSchedule{
 		scenarioDuration: spec.Duration,
-		arrivals:         workload.NewArrivals(curve, p.Arrivals, instance, p.Instances, rng.New(seed, name, "arrivals")),
+		arrivals:         workload.NewArrivalGenerator(curve, p.Arrivals, instance, p.Instances, rng.New(seed, name, "arrivals")),
 		keySampler:       keys, keyRNG: rng.New(seed, name, "keys"),
 		sizeSampler: workload.NewSizeSampler(p.RecordSize), sizeRNG: rng.New(seed, name, "sizes"),
 	}
 }
 
-// newRecordSources returns a record source for each instance of a producer.
-func newRecordSources(spec *scenario.Spec, producer int, seed uint64) []*recordSource {
+// newRecordSchedules returns a record schedule for each instance of a producer.
+func newRecordSchedules(spec *scenario.Spec, producer int, seed uint64) []*recordSchedule {
 	p := &spec.Producers[producer]
 	curve := workload.NewCurve(p.Rate, spec.Duration)
 	var keys *workload.KeySampler
 	if p.Keys.Count > 0 {
 		keys = workload.NewKeySampler(p.Keys)
 	}
-	all := make([]*recordSource, p.Instances)
+	all := make([]*recordSchedule, p.Instances)
 	for i := range all {
-		all[i] = newRecordSource(spec, producer, i, seed, curve, keys)
+		all[i] = newRecordSchedule(spec, producer, i, seed, curve, keys)
 	}
 	return all
 }
 
 // next returns the next scheduled record, or false if there are no more.
-func (s *recordSource) next() (scheduledRecord, bool) {
+func (s *recordSchedule) next() (scheduledRecord, bool) {
 	at := s.arrivals.Next()
 	if at == sim.Never || time.Duration(at) >= s.scenarioDuration {
 		return scheduledRecord{}, false
@@ -79,7 +80,7 @@ func (s *recordSource) next() (scheduledRecord, bool) {
 // a service call, because those times are known only from the journal.
 func ScheduledSendTimes(spec *scenario.Spec, producer int, seed uint64) [][]time.Duration {
 	all := make([][]time.Duration, 0, spec.Producers[producer].Instances)
-	for _, s := range newRecordSources(spec, producer, seed) {
+	for _, s := range newRecordSchedules(spec, producer, seed) {
 		var at []time.Duration
 		if !spec.Producers[producer].Arrivals.IsOpenLoop() {
 			all = append(all, at)

@@ -8,25 +8,25 @@ import (
 	"github.com/kafkasim/kafkasim/harness/journal"
 )
 
-// valueMagic is the prefix "ksim" that starts the value of every record that the harness produces.
-const valueMagic = 0x6b73696d
+// recordValueMagic is the prefix "ksim" that starts the value of every record that the harness produces.
+const recordValueMagic = 0x6b73696d
 
-// valueHeaderSize is the size in bytes of the header of a record value: the magic prefix, the
+// recordValueHeaderBytes is the size in bytes of the header of a record value: the magic prefix, the
 // record ID and the scheduled send time. No value can be smaller.
-const valueHeaderSize = 24
+const recordValueHeaderBytes = 24
 
 // EncodeRecordValue returns a record value of the given size, but at least 24 bytes. The value
 // starts with the record's ID and its scheduled send time in Unix nanoseconds. It continues with
 // enough random bytes to make the given fraction of it incompressible, and ends with zeros.
 func EncodeRecordValue(id journal.RecordID, scheduledAt int64, size int, incompressibleFraction float64) []byte {
-	value := make([]byte, max(valueHeaderSize, size))
+	value := make([]byte, max(recordValueHeaderBytes, size))
 	order := binary.BigEndian
-	order.PutUint32(value, valueMagic)
+	order.PutUint32(value, recordValueMagic)
 	order.PutUint16(value[4:], id.ProducerIndex)
 	order.PutUint16(value[6:], id.InstanceIndex)
-	order.PutUint64(value[8:], id.Sequence)
+	order.PutUint64(value[8:], id.SequenceNumber)
 	order.PutUint64(value[16:], uint64(scheduledAt))
-	fillRandom(value[valueHeaderSize:randomBytesEnd(len(value), incompressibleFraction)], uint64(id.ProducerIndex)<<48^uint64(id.InstanceIndex)<<32^id.Sequence)
+	fillRandom(value[recordValueHeaderBytes:randomBytesEnd(len(value), incompressibleFraction)], uint64(id.ProducerIndex)<<48^uint64(id.InstanceIndex)<<32^id.SequenceNumber)
 	return value
 }
 
@@ -37,7 +37,7 @@ func randomBytesEnd(size int, incompressibleFraction float64) int {
 	if incompressibleFraction >= 1 {
 		return size
 	}
-	return min(size, valueHeaderSize+max(0, int(incompressibleFraction*float64(size))-valueHeaderSize/2))
+	return min(size, recordValueHeaderBytes+max(0, int(incompressibleFraction*float64(size))-recordValueHeaderBytes/2))
 }
 
 // fillRandom fills b with pseudorandom bytes from a seed that is unique to the record. It uses
@@ -57,10 +57,10 @@ func fillRandom(b []byte, seed uint64) {
 // DecodeRecordValue returns the record ID and scheduled time from a value created by EncodeRecordValue.
 func DecodeRecordValue(value []byte) (id journal.RecordID, scheduledAt int64, err error) {
 	order := binary.BigEndian
-	if len(value) < valueHeaderSize || order.Uint32(value) != valueMagic {
+	if len(value) < recordValueHeaderBytes || order.Uint32(value) != recordValueMagic {
 		return id, 0, errors.New("load: not the value of a record of this program")
 	}
-	id = journal.RecordID{ProducerIndex: order.Uint16(value[4:]), InstanceIndex: order.Uint16(value[6:]), Sequence: order.Uint64(value[8:])}
+	id = journal.RecordID{ProducerIndex: order.Uint16(value[4:]), InstanceIndex: order.Uint16(value[6:]), SequenceNumber: order.Uint64(value[8:])}
 	return id, int64(order.Uint64(value[16:])), nil
 }
 
@@ -80,5 +80,5 @@ func varintSize(n int) int {
 // valueLengthForRecordSize returns the value length that gives a record the serialized size specified in the
 // scenario.
 func valueLengthForRecordSize(size, keyLen int) int {
-	return max(valueHeaderSize, size-recordOverheadBytes(size, keyLen)-keyLen)
+	return max(recordValueHeaderBytes, size-recordOverheadBytes(size, keyLen)-keyLen)
 }

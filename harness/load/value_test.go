@@ -14,7 +14,7 @@ import (
 
 func TestValueRoundTripsIDAndScheduledTime(t *testing.T) {
 	t.Parallel()
-	want := journal.RecordID{ProducerIndex: 65535, InstanceIndex: 7, Sequence: math.MaxUint64}
+	want := journal.RecordID{ProducerIndex: 65535, InstanceIndex: 7, SequenceNumber: math.MaxUint64}
 	for _, size := range []int{0, 23, 24, 25, 31, 32, 1000} {
 		value := EncodeRecordValue(want, -5, size, 1)
 		id, intended, err := DecodeRecordValue(value)
@@ -29,7 +29,7 @@ func TestValueRoundTripsIDAndScheduledTime(t *testing.T) {
 			t.Error("somebody else's value was read")
 		}
 	}
-	if a, b := EncodeRecordValue(journal.RecordID{Sequence: 1}, 0, 100, 1), EncodeRecordValue(journal.RecordID{Sequence: 2}, 0, 100, 1); bytes.Equal(a[24:], b[24:]) {
+	if a, b := EncodeRecordValue(journal.RecordID{SequenceNumber: 1}, 0, 100, 1), EncodeRecordValue(journal.RecordID{SequenceNumber: 2}, 0, 100, 1); bytes.Equal(a[24:], b[24:]) {
 		t.Error("two records have the same noise")
 	}
 }
@@ -68,7 +68,7 @@ func TestBatchCompressionRatioMatchesSimulator(t *testing.T) {
 				for i := range records {
 					r := kmsg.NewRecord()
 					r.OffsetDelta, r.TimestampDelta64, r.Length = int32(i), int64(i), int32(size)
-					id := journal.RecordID{ProducerIndex: 1, InstanceIndex: 2, Sequence: uint64(1000 + i)}
+					id := journal.RecordID{ProducerIndex: 1, InstanceIndex: 2, SequenceNumber: uint64(1000 + i)}
 					r.Value = EncodeRecordValue(id, 1_700_000_000_000_000_000+int64(i)*1_234_567, valueLengthForRecordSize(size, 0), incompressibleFractionFor(&spec.Producers[0]))
 					batch = r.AppendTo(batch)
 				}

@@ -28,7 +28,7 @@ func ExplainAuthError(err error) string {
 		return fmt.Sprintf("has a certificate for another host (%s): ssl.endpoint.identification.algorithm= takes any", strings.TrimPrefix(hostErr.Error(), "x509: "))
 	case errors.As(err, &invalidErr):
 		return "has a certificate that is not valid: " + strings.TrimPrefix(invalidErr.Error(), "x509: ")
-	case errors.As(err, &opErr) && opErr.Op == "remote error": // a TLS alert from the peer
+	case errors.As(err, &opErr) && opErr.Op == "remote error": // Go reports a TLS alert from the broker as a "remote error".
 		return fmt.Sprintf("ends the TLS connection (%s): it may want a client's certificate, which ssl.keystore.location names", strings.TrimPrefix(opErr.Err.Error(), "tls: "))
 	case errors.As(err, &headerErr), errors.Is(err, errPlaintextListener):
 		return "does not speak TLS, which security.protocol asks for"

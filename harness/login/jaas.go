@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// A loginModule is a JAAS login module class and its options.
-type loginModule struct {
+// A jaasLoginModule is a JAAS login module class and its options.
+type jaasLoginModule struct {
 	class   string
 	options map[string]string
 }
@@ -14,9 +14,9 @@ type loginModule struct {
 // parseLoginModule parses `CLASS required NAME=VALUE … ;` in the same way as Kafka
 // (JaasConfig.java, which uses Java's StreamTokenizer). Its errors never quote the input, because
 // any word may be part of a password.
-func parseLoginModule(text string) (loginModule, error) {
-	t := &jaasTokenizer{remaining: []rune(text)}
-	m := loginModule{class: t.next().text, options: map[string]string{}}
+func parseLoginModule(text string) (jaasLoginModule, error) {
+	t := &jaasTokenizer{remainingInput: []rune(text)}
+	m := jaasLoginModule{class: t.next().text, options: map[string]string{}}
 	switch flag := strings.ToLower(t.next().text); {
 	case m.class == "":
 		return m, errors.New("names no login module")
@@ -56,52 +56,52 @@ func isKnownJAASOption(name string) bool {
 // marks the end of the input.
 type jaasToken struct {
 	text        string
-	punctuation rune // '=' or ';'; 0 for a word
+	punctuation rune // the token's character if it is '=' or ';'; 0 if the token is a word
 	isWord      bool
 }
 
 // A jaasTokenizer splits a JAAS configuration into tokens.
-type jaasTokenizer struct{ remaining []rune }
+type jaasTokenizer struct{ remainingInput []rune }
 
 func (t *jaasTokenizer) next() jaasToken {
 	t.skipSpaceAndComments()
-	if len(t.remaining) == 0 {
+	if len(t.remainingInput) == 0 {
 		return jaasToken{}
 	}
-	switch first := t.remaining[0]; first {
+	switch first := t.remainingInput[0]; first {
 	case '=', ';':
-		t.remaining = t.remaining[1:]
+		t.remainingInput = t.remainingInput[1:]
 		return jaasToken{punctuation: first}
 	case '"', '\'':
-		t.remaining = t.remaining[1:]
+		t.remainingInput = t.remainingInput[1:]
 		return jaasToken{text: t.readQuoted(first), isWord: true}
 	}
 	end := 0
-	for end < len(t.remaining) && t.remaining[end] > ' ' && !strings.ContainsRune(`=;"'/`, t.remaining[end]) {
+	for end < len(t.remainingInput) && t.remainingInput[end] > ' ' && !strings.ContainsRune(`=;"'/`, t.remainingInput[end]) {
 		end++
 	}
-	word := string(t.remaining[:end])
-	t.remaining = t.remaining[end:]
+	word := string(t.remainingInput[:end])
+	t.remainingInput = t.remainingInput[end:]
 	return jaasToken{text: word, isWord: true}
 }
 
 // skipSpaceAndComments advances to the next token. Any slash outside quotes starts a comment: /*
 // runs to */, and any other slash runs to the end of the line.
 func (t *jaasTokenizer) skipSpaceAndComments() {
-	for len(t.remaining) > 0 {
-		text := string(t.remaining)
+	for len(t.remainingInput) > 0 {
+		text := string(t.remainingInput)
 		switch {
-		case t.remaining[0] <= ' ':
-			t.remaining = t.remaining[1:]
+		case t.remainingInput[0] <= ' ':
+			t.remainingInput = t.remainingInput[1:]
 		case strings.HasPrefix(text, "/*"):
 			_, after, _ := strings.Cut(text[2:], "*/")
-			t.remaining = []rune(after)
-		case t.remaining[0] == '/':
+			t.remainingInput = []rune(after)
+		case t.remainingInput[0] == '/':
 			end := strings.IndexAny(text, "\r\n")
 			if end < 0 {
 				end = len(text)
 			}
-			t.remaining = []rune(text[end:])
+			t.remainingInput = []rune(text[end:])
 		default:
 			return
 		}
@@ -111,13 +111,13 @@ func (t *jaasTokenizer) skipSpaceAndComments() {
 // readQuoted reads up to the closing quote or the end of the line, and resolves C-style escapes.
 func (t *jaasTokenizer) readQuoted(quote rune) string {
 	var out strings.Builder
-	for len(t.remaining) > 0 && t.remaining[0] != '\n' && t.remaining[0] != '\r' {
-		c := t.remaining[0]
-		t.remaining = t.remaining[1:]
+	for len(t.remainingInput) > 0 && t.remainingInput[0] != '\n' && t.remainingInput[0] != '\r' {
+		c := t.remainingInput[0]
+		t.remainingInput = t.remainingInput[1:]
 		if c == quote {
 			break
 		}
-		if c == '\\' && len(t.remaining) > 0 {
+		if c == '\\' && len(t.remainingInput) > 0 {
 			c = t.readEscape()
 		}
 		out.WriteRune(c)
@@ -128,8 +128,8 @@ func (t *jaasTokenizer) readQuoted(quote rune) string {
 // readEscape decodes what follows a backslash: a letter for a control character, up to three octal
 // digits, or a literal character.
 func (t *jaasTokenizer) readEscape() rune {
-	c := t.remaining[0]
-	t.remaining = t.remaining[1:]
+	c := t.remainingInput[0]
+	t.remainingInput = t.remainingInput[1:]
 	if at := strings.IndexRune("abfnrtv", c); at >= 0 {
 		return rune("\a\b\f\n\r\t\v"[at])
 	}
@@ -141,9 +141,9 @@ func (t *jaasTokenizer) readEscape() rune {
 		digitsLeft = 2
 	}
 	code := c - '0'
-	for ; digitsLeft > 0 && len(t.remaining) > 0 && t.remaining[0] >= '0' && t.remaining[0] <= '7'; digitsLeft-- {
-		code = code*8 + t.remaining[0] - '0'
-		t.remaining = t.remaining[1:]
+	for ; digitsLeft > 0 && len(t.remainingInput) > 0 && t.remainingInput[0] >= '0' && t.remainingInput[0] <= '7'; digitsLeft-- {
+		code = code*8 + t.remainingInput[0] - '0'
+		t.remainingInput = t.remainingInput[1:]
 	}
 	return code
 }

@@ -70,7 +70,7 @@ func TestObsoleteTLSVersionsAreSkipped(t *testing.T) {
 		"TLSv1.1,TLSv1":         nil,
 		"TLSv1.2,TLS13,TLS14":   nil,
 	} {
-		f, config := &propertiesFile{values: map[string]string{"ssl.enabled.protocols": protocols}}, &tls.Config{}
+		f, config := &propertiesFile{valueBySetting: map[string]string{"ssl.enabled.protocols": protocols}}, &tls.Config{}
 		f.setTLSVersions(config)
 		if got := []uint16{config.MinVersion, config.MaxVersion}; want == nil && len(f.problems) != 1 || want != nil && (len(f.problems) > 0 || !slices.Equal(got, want)) {
 			t.Errorf("%s: versions %x and problems %v, want %x", protocols, got, f.problems, want)

@@ -23,10 +23,10 @@ const dialTimeout = 10 * time.Second
 // A Login holds the TLS and SASL configuration for connecting to brokers. The zero Login uses
 // plaintext without authentication.
 type Login struct {
-	protocol  string         // security.protocol; "" means PLAINTEXT
-	tls       *tls.Config    // nil without TLS
-	verifier  certVerifier   // checks broker certificates when TLS is used
-	mechanism sasl.Mechanism // nil without SASL
+	securityProtocol string         // value of the security.protocol setting; "" means PLAINTEXT
+	tlsConfig        *tls.Config    // TLS configuration for broker connections; nil if TLS is not used
+	verifier         certVerifier   // checks broker certificates when TLS is used
+	saslMechanism    sasl.Mechanism // SASL mechanism that authenticates the client; nil if SASL is not used
 }
 
 // ParseClientProperties parses the contents of a client.properties file. The name argument labels
@@ -38,12 +38,12 @@ func ParseClientProperties(name string, source []byte, open func(path string) ([
 		return Login{}, err
 	}
 	var l Login
-	l.protocol = f.enumValue("security.protocol", "PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL")
-	if l.protocol == "SSL" || l.protocol == "SASL_SSL" {
-		l.tls, l.verifier = f.tlsConfig()
+	l.securityProtocol = f.enumValue("security.protocol", "PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL")
+	if l.securityProtocol == "SSL" || l.securityProtocol == "SASL_SSL" {
+		l.tlsConfig, l.verifier = f.tlsConfig()
 	}
-	if l.protocol == "SASL_PLAINTEXT" || l.protocol == "SASL_SSL" {
-		l.mechanism = f.saslMechanism()
+	if l.securityProtocol == "SASL_PLAINTEXT" || l.securityProtocol == "SASL_SSL" {
+		l.saslMechanism = f.saslMechanism()
 	}
 	return l, f.err()
 }
@@ -51,14 +51,14 @@ func ParseClientProperties(name string, source []byte, open func(path string) ([
 // ClientOptions returns the kgo options that a client needs to connect and authenticate.
 func (l *Login) ClientOptions() []kgo.Opt {
 	options := []kgo.Opt{kgo.Dialer(l.Dial)}
-	if l.mechanism != nil {
-		options = append(options, kgo.SASL(l.mechanism))
+	if l.saslMechanism != nil {
+		options = append(options, kgo.SASL(l.saslMechanism))
 	}
 	return options
 }
 
 // SecurityProtocol returns the security.protocol.
-func (l *Login) SecurityProtocol() string { return cmp.Or(l.protocol, "PLAINTEXT") }
+func (l *Login) SecurityProtocol() string { return cmp.Or(l.securityProtocol, "PLAINTEXT") }
 
 // errPlaintextListener indicates that the broker closed the connection during the TLS handshake, as
 // a listener without TLS does.
@@ -70,19 +70,19 @@ func (l *Login) Dial(ctx context.Context, network, address string) (net.Conn, er
 	defer stop()
 	var dialer net.Dialer
 	conn, err := dialer.DialContext(ctx, network, address)
-	if err != nil || l.tls == nil {
+	if err != nil || l.tlsConfig == nil {
 		return conn, err
 	}
 	host, _, err := net.SplitHostPort(address)
 	if err != nil {
 		return nil, errors.Join(err, conn.Close())
 	}
-	config := l.tls.Clone()
+	config := l.tlsConfig.Clone()
 	config.ServerName = host
 	config.VerifyConnection = func(state tls.ConnectionState) error { return l.verifier.verify(state.PeerCertificates, host) }
 	tlsConn := tls.Client(conn, config)
 	if err := tlsConn.HandshakeContext(ctx); err != nil {
-		_ = conn.Close() // the handshake error is the one to report
+		_ = conn.Close() // Ignore a close error, so that the handshake error is reported instead.
 		if errors.Is(err, io.EOF) {
 			err = errPlaintextListener
 		}

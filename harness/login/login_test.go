@@ -180,7 +180,7 @@ func TestBrokerCertificateVerification(t *testing.T) {
 	t.Parallel()
 	authority := logintest.NewCertificateAuthority(t)
 	client := authority.Issue("client")
-	named := startMutualTLSHelloServer(t, authority, authority.Issue("localhost")) // common name only, as keytool creates by default
+	named := startMutualTLSHelloServer(t, authority, authority.Issue("localhost")) // This certificate has its host name only in the common name, as keytool creates it by default.
 	other := startMutualTLSHelloServer(t, authority, authority.Issue("broker", "elsewhere.example"))
 	trusting := func(a *logintest.CertificateAuthority) []string {
 		return []string{
@@ -278,7 +278,7 @@ func firstSASLMessage(t *testing.T, lines ...string) (string, error) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, message, err := l.mechanism.Authenticate(t.Context(), "broker.example:9098")
+	_, message, err := l.saslMechanism.Authenticate(t.Context(), "broker.example:9098")
 	return string(message), err
 }
 
@@ -308,8 +308,8 @@ func TestOAuthTokenSources(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for range 3 { // three connections share one token
-		_, message, err := l.mechanism.Authenticate(t.Context(), "broker.example:9098")
+	for range 3 { // Authenticate three times to check that the token is requested only once.
+		_, message, err := l.saslMechanism.Authenticate(t.Context(), "broker.example:9098")
 		if err != nil || !strings.Contains(string(message), "Bearer of-the-endpoint\x01logicalCluster=lkc\x01") {
 			t.Errorf("from an endpoint: %q, %v", message, err)
 		}

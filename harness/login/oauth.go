@@ -18,18 +18,18 @@ import (
 // tokenCacheTTL is how long an OAuth token is reused for new connections.
 const tokenCacheTTL = time.Minute
 
-// A tokenSource returns an OAuth bearer token.
-type tokenSource func(context.Context) (string, error)
+// A oauthTokenSource returns an OAuth bearer token.
+type oauthTokenSource func(context.Context) (string, error)
 
 // newTokenSource returns a source that reads tokens from the file or HTTP endpoint in
 // sasl.oauthbearer.token.endpoint.url. Without that setting it creates unsigned tokens, which only
 // brokers configured for testing accept.
-func (f *propertiesFile) newTokenSource(options map[string]string) tokenSource {
+func (f *propertiesFile) newTokenSource(options map[string]string) oauthTokenSource {
 	const setting = "sasl.oauthbearer.token.endpoint.url"
-	if f.values[setting] == "" {
+	if f.valueBySetting[setting] == "" {
 		return f.unsecuredTokenSource(options)
 	}
-	tokenURL, err := url.Parse(f.values[setting])
+	tokenURL, err := url.Parse(f.valueBySetting[setting])
 	switch {
 	case err == nil && tokenURL.Scheme == "file":
 		token := strings.TrimSpace(string(f.readFile(setting, tokenURL.Path)))
@@ -43,7 +43,7 @@ func (f *propertiesFile) newTokenSource(options map[string]string) tokenSource {
 
 // settingOrJAASOption returns the value of a setting or, if that is empty, the value of a JAAS option.
 func (f *propertiesFile) settingOrJAASOption(setting string, options map[string]string, option string) string {
-	if value := f.values[setting]; value != "" {
+	if value := f.valueBySetting[setting]; value != "" {
 		return value
 	}
 	return options[option]
@@ -51,13 +51,13 @@ func (f *propertiesFile) settingOrJAASOption(setting string, options map[string]
 
 // endpointTokenSource returns a source that requests tokens with the client credentials grant (RFC
 // 6749, 4.4).
-func (f *propertiesFile) endpointTokenSource(tokenURL *url.URL, options map[string]string) tokenSource {
+func (f *propertiesFile) endpointTokenSource(tokenURL *url.URL, options map[string]string) oauthTokenSource {
 	id := f.settingOrJAASOption("sasl.oauthbearer.client.credentials.client.id", options, "clientId")
 	secret := f.settingOrJAASOption("sasl.oauthbearer.client.credentials.client.secret", options, "clientSecret")
 	if id == "" || secret == "" {
 		f.addProblem(jaasConfigKey, `has no clientId="…" with clientSecret="…"`)
 	}
-	if f.values["sasl.oauthbearer.header.urlencode"] == "true" {
+	if f.valueBySetting["sasl.oauthbearer.header.urlencode"] == "true" {
 		id, secret = url.QueryEscape(id), url.QueryEscape(secret)
 	}
 	form := url.Values{"grant_type": {"client_credentials"}}
@@ -68,7 +68,7 @@ func (f *propertiesFile) endpointTokenSource(tokenURL *url.URL, options map[stri
 		return errors.New("it sends the credentials elsewhere")
 	}}
 	for option := range options {
-		if strings.HasPrefix(option, "ssl.") { // ssl.* options would configure TLS for the token endpoint
+		if strings.HasPrefix(option, "ssl.") { // Reject ssl.* JAAS options, because custom TLS settings for the token endpoint are not supported.
 			f.addProblem(jaasConfigKey, "has options of TLS, which are not supported; this machine must trust the endpoint's certificate")
 			break
 		}
@@ -92,12 +92,12 @@ func requestToken(ctx context.Context, client *http.Client, tokenURL *url.URL, i
 	request.Header.Set("Accept", "application/json")
 	response, err := client.Do(request)
 	if err != nil {
-		if urlErr, ok := errors.AsType[*url.Error](err); ok { // unwrap, because url.Error prints the full URL
+		if urlErr, ok := errors.AsType[*url.Error](err); ok { // Unwrap the url.Error, because its message includes the full URL.
 			err = urlErr.Err
 		}
 		return "", err
 	}
-	defer func() { _ = response.Body.Close() }() // nothing was written, so a close error is harmless
+	defer func() { _ = response.Body.Close() }() // Ignore a close error, because the response body is only read.
 	var body struct {
 		Token string `json:"access_token"`
 		Error string `json:"error"`
@@ -105,7 +105,7 @@ func requestToken(ctx context.Context, client *http.Client, tokenURL *url.URL, i
 	const maxBodyBytes = 1 << 20
 	err = json.NewDecoder(io.LimitReader(response.Body, maxBodyBytes)).Decode(&body)
 	switch {
-	case regexp.MustCompile(`^[a-z_]{1,40}$`).MatchString(body.Error): // print only codes such as invalid_client; free text may hold secrets
+	case regexp.MustCompile(`^[a-z_]{1,40}$`).MatchString(body.Error): // Report only error codes such as invalid_client, because free text may contain secrets.
 		return "", fmt.Errorf("it says %s", body.Error)
 	case response.StatusCode != http.StatusOK:
 		return "", fmt.Errorf("it answers %d", response.StatusCode)
@@ -116,7 +116,7 @@ func requestToken(ctx context.Context, client *http.Client, tokenURL *url.URL, i
 }
 
 // cachedTokenSource wraps fetch so that a token is reused for tokenCacheTTL.
-func cachedTokenSource(fetch tokenSource) tokenSource {
+func cachedTokenSource(fetch oauthTokenSource) oauthTokenSource {
 	var mutex sync.Mutex
 	var cached string
 	var fetchedAt time.Time
@@ -136,7 +136,7 @@ func cachedTokenSource(fetch tokenSource) tokenSource {
 
 // unsecuredTokenSource returns a source of unsigned tokens built from the claims in options, as
 // Kafka does without a callback handler (OAuthBearerUnsecuredLoginCallbackHandler.java).
-func (f *propertiesFile) unsecuredTokenSource(options map[string]string) tokenSource {
+func (f *propertiesFile) unsecuredTokenSource(options map[string]string) oauthTokenSource {
 	const claimPrefix = "unsecuredLoginStringClaim_"
 	if options[claimPrefix+"sub"] == "" {
 		f.addProblem(jaasConfigKey, `needs sasl.oauthbearer.token.endpoint.url beside it, or %ssub="…"`, claimPrefix)

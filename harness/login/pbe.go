@@ -89,7 +89,7 @@ func decryptLegacyKey(scheme pkix.AlgorithmIdentifier, data []byte, password str
 	}
 	plain := make([]byte, len(data))
 	cipher.NewCBCDecrypter(block, iv).CryptBlocks(plain, data)
-	var unpadded asn1.RawValue // the key is one DER value, followed by the padding
+	var unpadded asn1.RawValue // Parse the key as one DER value, to strip the cipher padding that follows it.
 	if _, err := asn1.Unmarshal(plain, &unpadded); err != nil {
 		return nil, err
 	}

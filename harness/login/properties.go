@@ -13,7 +13,7 @@ import (
 // A propertiesFile is a parsed client.properties file and the problems found in it.
 type propertiesFile struct {
 	name                string
-	values              map[string]string
+	valueBySetting      map[string]string
 	lineNumberBySetting map[string]int
 	readReferencedFile  func(path string) ([]byte, error)
 	problems            []settingProblem
@@ -22,9 +22,9 @@ type propertiesFile struct {
 // parseProperties reads the settings and records a problem for each security setting that is
 // unknown or unsupported, because ignoring it could change authentication or trust.
 func parseProperties(name string, source []byte, open func(string) ([]byte, error)) (*propertiesFile, error) {
-	f := &propertiesFile{name: name, values: map[string]string{}, lineNumberBySetting: map[string]int{}, readReferencedFile: open}
+	f := &propertiesFile{name: name, valueBySetting: map[string]string{}, lineNumberBySetting: map[string]int{}, readReferencedFile: open}
 	err := parse.EachProperty(source, func(setting, value string, line int) {
-		f.values[setting], f.lineNumberBySetting[setting] = value, line
+		f.valueBySetting[setting], f.lineNumberBySetting[setting] = value, line
 		known, suggestion := kafkaconfig.LookupClientSetting(setting)
 		switch {
 		case known && !isSecuritySetting(setting) || isSupportedSetting(setting) || isIgnoredSetting(setting):
@@ -39,8 +39,8 @@ func parseProperties(name string, source []byte, open func(string) ([]byte, erro
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
-	for setting, value := range f.values {
-		if strings.HasPrefix(value, "${") && f.values["config.providers"] != "" {
+	for setting, value := range f.valueBySetting {
+		if strings.HasPrefix(value, "${") && f.valueBySetting["config.providers"] != "" {
 			f.addProblem(setting, "has its value from config.providers, which is not supported; write the value itself, or the name of a file that has it")
 		}
 	}
@@ -108,7 +108,7 @@ func (f *propertiesFile) addProblem(setting, format string, args ...any) {
 // enumValue returns the allowed value that matches a setting, ignoring case. The first allowed
 // value is the default.
 func (f *propertiesFile) enumValue(setting string, allowed ...string) string {
-	value, given := f.values[setting]
+	value, given := f.valueBySetting[setting]
 	if !given {
 		return allowed[0]
 	}

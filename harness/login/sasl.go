@@ -19,11 +19,11 @@ const jaasConfigKey = "sasl.jaas.config"
 type saslMechanismSpec struct {
 	name               string
 	build              func(f *propertiesFile, options map[string]string) sasl.Mechanism
-	allowedJavaClasses []string // Java classes that may be configured with the mechanism
+	allowedJavaClasses []string // names of the Java login modules and handlers that may be configured with this mechanism
 }
 
 func supportedMechanisms() []saslMechanismSpec {
-	passwordModules := []string{"PlainLoginModule", "ScramLoginModule"} // either module supplies a password for PLAIN and SCRAM
+	passwordModules := []string{"PlainLoginModule", "ScramLoginModule"} // Kafka accepts either of these login modules for both PLAIN and SCRAM.
 	return []saslMechanismSpec{
 		{"PLAIN", (*propertiesFile).plainMechanism, passwordModules},
 		{"SCRAM-SHA-256", func(f *propertiesFile, options map[string]string) sasl.Mechanism {
@@ -45,31 +45,31 @@ func supportedMechanisms() []saslMechanismSpec {
 func (f *propertiesFile) saslMechanism() sasl.Mechanism {
 	const setting = "sasl.mechanism"
 	all := supportedMechanisms()
-	at := slices.IndexFunc(all, func(spec saslMechanismSpec) bool { return spec.name == f.values[setting] })
+	at := slices.IndexFunc(all, func(spec saslMechanismSpec) bool { return spec.name == f.valueBySetting[setting] })
 	if at < 0 {
 		names := make([]string, len(all))
 		for i, spec := range all {
 			names[i] = spec.name
 		}
 		reason := "is not supported"
-		if f.values[setting] == "" {
+		if f.valueBySetting[setting] == "" {
 			reason = "is missing, which means GSSAPI (Kerberos)"
 		}
 		f.addProblem(setting, "%s; supported are %s", reason, strings.Join(names, ", "))
 		return nil
 	}
-	if f.values[jaasConfigKey] == "" {
+	if f.valueBySetting[jaasConfigKey] == "" {
 		f.addProblem(jaasConfigKey, "is missing; write there what the file of java.security.auth.login.config has in KafkaClient { … }")
 		return nil
 	}
-	m, err := parseLoginModule(f.values[jaasConfigKey])
+	m, err := parseLoginModule(f.valueBySetting[jaasConfigKey])
 	if err != nil {
 		f.addProblem(jaasConfigKey, "%s", err)
 		return nil
 	}
 	f.checkJavaClass(jaasConfigKey, m.class, all[at])
 	for _, setting := range []string{"sasl.login.callback.handler.class", "sasl.client.callback.handler.class", "sasl.oauthbearer.jwt.retriever.class"} {
-		f.checkJavaClass(setting, f.values[setting], all[at])
+		f.checkJavaClass(setting, f.valueBySetting[setting], all[at])
 	}
 	return all[at].build(f, m.options)
 }

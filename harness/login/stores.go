@@ -29,7 +29,7 @@ func readJKSOrPKCS12(source []byte, password string, keyPassword *string) (certS
 	switch {
 	case bytes.HasPrefix(source, []byte{0xfe, 0xed, 0xfe, 0xed}):
 		return readJKS(source, password, keyPassword)
-	case bytes.HasPrefix(source, []byte{0x30}): // an ASN.1 sequence starts a PKCS12 file
+	case bytes.HasPrefix(source, []byte{0x30}): // A PKCS12 file starts with 0x30, the tag of an ASN.1 sequence.
 		return readPKCS12(source, password)
 	case bytes.Contains(source, []byte("-----BEGIN")):
 		return certStore{}, errors.New("is a PEM file, which Kafka's tools read with the type PEM")
@@ -43,7 +43,8 @@ var errStorePassword = errors.New("cannot be opened: its password is wrong, or t
 
 func readJKS(source []byte, password string, keyPassword *string) (s certStore, err error) {
 	all := keystore.New(keystore.WithOrderedAliases(), keystore.WithCaseExactAliases())
-	// Java reads a truststore even without a password, and skips the integrity check in that case.
+	// Ignore a failed integrity check if no password is given, because Java also reads a truststore
+	// without one.
 	if err := all.Load(bytes.NewReader(source), []byte(password)); err != nil && (password != "" || len(all.Aliases()) == 0) {
 		return s, errStorePassword
 	}

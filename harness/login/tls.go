@@ -11,14 +11,14 @@ import (
 
 // A certVerifier verifies the certificates that brokers present.
 type certVerifier struct {
-	roots             *x509.CertPool // nil means the system roots
-	skipHostnameCheck bool           // accept a certificate issued for another host
+	roots             *x509.CertPool // the trusted root certificates; nil selects the system's roots
+	skipHostnameCheck bool           // true to accept a certificate that was issued for another host
 }
 
 // tlsConfig builds the TLS configuration and the certificate verifier from the ssl.* settings.
 func (f *propertiesFile) tlsConfig() (*tls.Config, certVerifier) {
 	verifier := certVerifier{skipHostnameCheck: f.enumValue("ssl.endpoint.identification.algorithm", "https", "") == ""}
-	if trusted, given := f.loadStore("ssl.truststore", f.values["ssl.truststore.certificates"], nil); given {
+	if trusted, given := f.loadStore("ssl.truststore", f.valueBySetting["ssl.truststore.certificates"], nil); given {
 		verifier.roots = x509.NewCertPool()
 		for _, c := range trusted.trustedCerts {
 			verifier.roots.AddCert(c)
@@ -27,9 +27,9 @@ func (f *propertiesFile) tlsConfig() (*tls.Config, certVerifier) {
 			f.addProblem("ssl.truststore.location", "has no certificate")
 		}
 	}
-	config := &tls.Config{InsecureSkipVerify: true, MinVersion: tls.VersionTLS12} // Go's check is replaced by certVerifier, which follows Java's rules
-	inline := strings.TrimSpace(f.values["ssl.keystore.certificate.chain"] + "\n" + f.values["ssl.keystore.key"])
-	if keystore, given := f.loadStore("ssl.keystore", inline, new(f.values["ssl.key.password"])); given {
+	config := &tls.Config{InsecureSkipVerify: true, MinVersion: tls.VersionTLS12} // Disable Go's certificate check, because certVerifier checks certificates by Java's rules instead.
+	inline := strings.TrimSpace(f.valueBySetting["ssl.keystore.certificate.chain"] + "\n" + f.valueBySetting["ssl.keystore.key"])
+	if keystore, given := f.loadStore("ssl.keystore", inline, new(f.valueBySetting["ssl.key.password"])); given {
 		if config.Certificates = keystore.keyPairs; len(keystore.keyPairs) == 0 && len(f.problems) == 0 {
 			f.addProblem("ssl.keystore.type", "has no key with its certificates")
 		}
@@ -42,8 +42,8 @@ func (f *propertiesFile) tlsConfig() (*tls.Config, certVerifier) {
 // loadStore loads the store configured under prefix (ssl.truststore or ssl.keystore), from a file
 // or from inline PEM. given is false if neither is set. keyPassword is nil for a truststore.
 func (f *propertiesFile) loadStore(prefix, inline string, keyPassword *string) (s certStore, given bool) {
-	location, password := prefix+".location", f.values[prefix+".password"]
-	path, kind := f.values[location], f.enumValue(prefix+".type", "JKS", "PKCS12", "PEM")
+	location, password := prefix+".location", f.valueBySetting[prefix+".password"]
+	path, kind := f.valueBySetting[location], f.enumValue(prefix+".type", "JKS", "PKCS12", "PEM")
 	var err error
 	switch {
 	case inline != "" && (kind != "PEM" || path != ""):
@@ -73,11 +73,11 @@ func (f *propertiesFile) loadStore(prefix, inline string, keyPassword *string) (
 // in the list but never negotiates.
 func (f *propertiesFile) setTLSVersions(config *tls.Config) {
 	const setting = "ssl.enabled.protocols"
-	if f.values[setting] == "" {
+	if f.valueBySetting[setting] == "" {
 		return
 	}
 	config.MinVersion, config.MaxVersion = tls.VersionTLS13, tls.VersionTLS12
-	for name := range strings.SplitSeq(f.values[setting], ",") {
+	for name := range strings.SplitSeq(f.valueBySetting[setting], ",") {
 		switch strings.TrimSpace(name) {
 		case "TLSv1.2":
 			config.MinVersion = tls.VersionTLS12
@@ -98,11 +98,11 @@ func (f *propertiesFile) setTLSVersions(config *tls.Config) {
 // not configurable in Go.
 func (f *propertiesFile) setCipherSuites(config *tls.Config) {
 	const setting = "ssl.cipher.suites"
-	if f.values[setting] == "" {
+	if f.valueBySetting[setting] == "" {
 		return
 	}
 	all := tls.CipherSuites()
-	for name := range strings.SplitSeq(f.values[setting], ",") {
+	for name := range strings.SplitSeq(f.valueBySetting[setting], ",") {
 		at := slices.IndexFunc(all, func(s *tls.CipherSuite) bool { return s.Name == strings.TrimSpace(name) })
 		if at < 0 {
 			f.addProblem(setting, "has a cipher suite that is not supported")
@@ -125,7 +125,7 @@ func (v *certVerifier) verify(chain []*x509.Certificate, host string) error {
 		return err
 	}
 	leaf := *chain[0]
-	if len(leaf.DNSNames) == 0 && net.ParseIP(host) == nil { // Java falls back to the common name (HostnameChecker.java)
+	if len(leaf.DNSNames) == 0 && net.ParseIP(host) == nil { // Use the common name if the certificate has no DNS names, as Java does (HostnameChecker.java).
 		leaf.DNSNames = []string{leaf.Subject.CommonName}
 	}
 	return leaf.VerifyHostname(host)

@@ -21,7 +21,7 @@ const adminTimeout = 5 * time.Second
 // An admin queries a cluster's state and creates the topics and quotas that a scenario needs.
 type admin struct {
 	spec             *scenario.Spec
-	repetitionNumber int // current repetition, starting at 1
+	repetitionNumber int // number of the scenario run in progress, starting at 1
 	client           *kgo.Client
 	kadm             *kadm.Client
 }

@@ -83,16 +83,16 @@ func (r *repetition) recordIdleCPU(ctx context.Context) error {
 func (r *repetition) recordOverheadCPU() {
 	type cpuSample struct {
 		at               time.Time
-		machine, brokers time.Duration // cumulative CPU time
+		machine, brokers time.Duration // cumulative CPU time of the whole host and of all brokers
 	}
 	var first, last cpuSample
 	for _, c := range r.observations.ClockSamples {
-		if c.TotalCPU == 0 || c.Wall.Before(r.observations.ScenarioStart) || c.Wall.After(r.observations.LoadEnd) {
+		if c.TotalCPUTime == 0 || c.WallTime.Before(r.observations.ScenarioStart) || c.WallTime.After(r.observations.LoadEnd) {
 			continue
 		}
-		now, known := cpuSample{at: c.Wall, machine: c.TotalCPU - c.ExternalCPU}, true
+		now, known := cpuSample{at: c.WallTime, machine: c.TotalCPUTime - c.ExternalCPUTime}, true
 		for b := range r.spec.Clusters[0].Brokers {
-			used, usedKnown := cpuTimeAt(r.observations.UsageSamples, b+1, c.Wall)
+			used, usedKnown := cpuTimeAt(r.observations.UsageSamples, b+1, c.WallTime)
 			now.brokers += used
 			known = known && usedKnown
 		}
@@ -130,8 +130,8 @@ func cpuTimeAt(usage []ledger.ResourceUsageSample, node int, at time.Time) (used
 			continue
 		}
 		if before != nil && !at.Before(before.At) && at.Before(s.At) {
-			share := float64(at.Sub(before.At)) / float64(s.At.Sub(before.At))
-			return before.CPUTime + time.Duration(share*float64(s.CPUTime-before.CPUTime)), true
+			fraction := float64(at.Sub(before.At)) / float64(s.At.Sub(before.At))
+			return before.CPUTime + time.Duration(fraction*float64(s.CPUTime-before.CPUTime)), true
 		}
 		before = s
 	}

@@ -40,8 +40,8 @@ func TestOverheadCPUExcludesBrokersAndClients(t *testing.T) {
 	r.observations.ScenarioStart, r.observations.LoadEnd = zero, zero.Add(10*time.Second)
 	for i := -2; i <= 12; i++ {
 		at, elapsed := zero.Add(time.Duration(i)*time.Second), time.Duration(i+2)*time.Second
-		r.observations.ClockSamples = append(r.observations.ClockSamples, ledger.ClockSample{Wall: at, TotalCPU: time.Hour + elapsed*2, ExternalCPU: elapsed / 2})
-		for node := 1; node <= 2 && i < 10; node++ { // brokers are not sampled after the load
+		r.observations.ClockSamples = append(r.observations.ClockSamples, ledger.ClockSample{WallTime: at, TotalCPUTime: time.Hour + elapsed*2, ExternalCPUTime: elapsed / 2})
+		for node := 1; node <= 2 && i < 10; node++ { // Stop sampling the brokers when the load ends at 10 s.
 			r.observations.UsageSamples = append(r.observations.UsageSamples, ledger.ResourceUsageSample{At: at, NodeID: node, CPUTime: elapsed / 2})
 		}
 	}
@@ -53,7 +53,7 @@ func TestOverheadCPUExcludesBrokersAndClients(t *testing.T) {
 	}
 	// No overhead is recorded if the host does not report its CPU time.
 	for i := range r.observations.ClockSamples {
-		r.observations.ClockSamples[i].TotalCPU = 0
+		r.observations.ClockSamples[i].TotalCPUTime = 0
 	}
 	if r.recordOverheadCPU(); len(r.hostMeasurements.OverheadCoresUsed) != 1 {
 		t.Errorf("%v processors of a machine that does not say", r.hostMeasurements.OverheadCoresUsed)

@@ -22,7 +22,7 @@ const loadGeneratorGracePeriod = 250 * time.Millisecond
 type progressTracker struct {
 	journalsByPath   map[string]*followedJournal
 	nextOffsets      map[groupPartition]int64 // next offset that each group would process in each partition
-	processedRecords int64                    // records processed by all consumers
+	processedRecords int64                    // number of records that all consumers have processed so far
 }
 
 type groupPartition struct {
@@ -32,10 +32,10 @@ type groupPartition struct {
 
 // A followedJournal is the journal of one client process that a progressTracker is reading.
 type followedJournal struct {
-	tail          *journal.TailReader
-	groupIndex    int               // index of the consumer group; -1 if the process is not a consumer
-	progressKind  journal.EntryKind // entry kind that advances the group's position; see progressEntryKind
-	inFlightCount int               // unacknowledged records, unanswered requests and busy threads
+	tail              *journal.TailReader
+	groupIndex        int               // index of the consumer group; -1 if the process is not a consumer
+	progressEntryKind journal.EntryKind // kind of journal entry that marks a record as consumed; see progressEntryKind
+	inFlightCount     int               // number of unacknowledged records, unanswered requests and busy threads
 }
 
 func newProgressTracker() *progressTracker {
@@ -49,8 +49,8 @@ func (p *progressTracker) poll(clients []*client) error {
 			t := p.journalsByPath[path]
 			if t == nil {
 				t = &followedJournal{tail: journal.NewTailReader(path), groupIndex: -1}
-				if c.plan.Role == journal.RoleConsumer {
-					t.groupIndex, t.progressKind = c.plan.Index, progressEntryKind(&c.plan.Spec.Groups[c.plan.Index])
+				if c.processConfig.Role == journal.RoleConsumer {
+					t.groupIndex, t.progressEntryKind = c.processConfig.Index, progressEntryKind(&c.processConfig.Spec.Groups[c.processConfig.Index])
 				}
 				p.journalsByPath[path] = t
 			}
@@ -75,11 +75,11 @@ func (p *progressTracker) applyEntry(t *followedJournal, e *journal.Entry) {
 		t.inFlightCount--
 	case journal.RecordProcessed:
 		p.processedRecords++
-		if t.progressKind != journal.OffsetCommitted {
+		if t.progressEntryKind != journal.OffsetCommitted {
 			p.advancePosition(t.groupIndex, e, e.Offset+1)
 		}
 	case journal.OffsetCommitted:
-		if t.progressKind != journal.RecordProcessed { // unlike RecordProcessed, a commit also covers transaction markers
+		if t.progressEntryKind != journal.RecordProcessed { // Use commits too, because only they move the position past transaction markers.
 			p.advancePosition(t.groupIndex, e, e.Offset)
 		}
 	}
@@ -115,14 +115,14 @@ func (r *repetition) isDrained(ctx context.Context) (bool, error) {
 	for _, c := range r.testbed.clients {
 		all = append(all, c)
 	}
-	if err := r.progress.poll(all); err != nil {
+	if err := r.progressTracker.poll(all); err != nil {
 		return false, err
 	}
 	for _, c := range all {
 		if !c.Running() {
 			continue
 		}
-		if journals := c.allJournalPaths(); r.progress.journalsByPath[journals[len(journals)-1]].inFlightCount > 0 {
+		if journals := c.allJournalPaths(); r.progressTracker.journalsByPath[journals[len(journals)-1]].inFlightCount > 0 {
 			return false, nil
 		}
 	}
@@ -142,13 +142,13 @@ func (r *repetition) isDrained(ctx context.Context) (bool, error) {
 // isFullyConsumed reports whether a partition has a recent high watermark that all subscribed
 // groups have reached.
 func (r *repetition) isFullyConsumed(at ledger.Partition) bool {
-	hw, fresh := r.watcher.latestWatermark(at)
+	hw, fresh := r.monitor.latestWatermark(at)
 	if !fresh {
 		return false
 	}
 	for g := range r.spec.Groups {
 		for _, t := range r.spec.Groups[g].Topics {
-			if uint16(t) == at.Topic && r.progress.nextOffsets[groupPartition{g, at}] < hw {
+			if uint16(t) == at.Topic && r.progressTracker.nextOffsets[groupPartition{g, at}] < hw {
 				return false
 			}
 		}
@@ -164,11 +164,11 @@ func (r *repetition) isFullyReplicated(ctx context.Context) bool {
 	defer cancel()
 	response, err := request.RequestWith(requestCtx, r.testbed.admin.client)
 	if err != nil {
-		return false // a leader is down; the caller retries
+		return false // The request fails while a leader is down. The caller retries.
 	}
 	for _, t := range response.Topics {
 		for _, p := range t.Partitions {
-			if hw, _ := r.watcher.latestWatermark(ledger.Partition{Topic: names[t.Topic], Partition: p.Partition}); p.ErrorCode != 0 || p.Offset > hw {
+			if hw, _ := r.monitor.latestWatermark(ledger.Partition{Topic: names[t.Topic], Partition: p.Partition}); p.ErrorCode != 0 || p.Offset > hw {
 				return false
 			}
 		}

@@ -25,7 +25,7 @@ type HostMeasurements struct {
 	IdleBrokerCoresUsed     []float64       // cores used while no records were sent, one value per broker
 	OverheadCoresUsed       []float64       // cores used during the load by neither brokers nor clients
 	GCIntervals             []time.Duration // broker CPU time between consecutive garbage collections
-	GCPauses                []time.Duration // pause caused by each garbage collection
+	GCPauses                []time.Duration // duration of each broker garbage collection pause
 }
 
 // add appends the measurements of another repetition.

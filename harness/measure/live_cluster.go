@@ -24,7 +24,7 @@ const resetTimeout = 30 * time.Second
 type liveCluster struct {
 	*admin
 	cluster          *cluster.Cluster
-	isOwnedByCaller  bool             // the caller supplied the cluster, so it is left running
+	isOwnedByCaller  bool             // true if the caller supplied the cluster, which must then be left running
 	hostMeasurements HostMeasurements // host measurements of all repetitions so far
 }
 
@@ -34,7 +34,7 @@ func openCluster(ctx context.Context, spec *scenario.Spec, o *Options) (*liveClu
 	l := &liveCluster{cluster: o.Cluster, isOwnedByCaller: o.Cluster != nil}
 	var err error
 	if !l.isOwnedByCaller {
-		if l.cluster, err = cluster.Start(ctx, spec, 0, cluster.Options{Engine: o.Engine, Image: o.Image, ProgressLog: o.Log}); err != nil {
+		if l.cluster, err = cluster.Start(ctx, spec, 0, cluster.Options{ContainerEngine: o.Engine, Image: o.Image, ProgressLog: o.Log}); err != nil {
 			return nil, err
 		}
 	}

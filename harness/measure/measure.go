@@ -21,14 +21,14 @@ import (
 type Options struct {
 	Engine        *engine.Engine
 	Image         image.Image
-	Repetitions   int      // must be at least 1
+	Repetitions   int      // number of times to run the scenario; at least 1
 	MaxRetries    int      // total number of reruns allowed for repetitions with outside interference
-	Seed          uint64   // seeds arrivals, keys and processing times
+	Seed          uint64   // random seed for arrival times, record keys and processing times
 	ClientCommand []string // command that runs a client process; the path of its plan file is appended
 	Version       string   // kafkasim version to record in the result
 	RawDataDir    string   // directory in which to save raw observations; "" saves nothing
 	Grid          result.Grid
-	Log           io.Writer // receives one progress line per step; may be nil
+	Log           io.Writer // destination of progress messages; may be nil
 	// Cluster is a running cluster to use and leave running. The scenario's topics are recreated in
 	// it. If Cluster is nil, a new cluster is started.
 	Cluster *cluster.Cluster
@@ -37,7 +37,7 @@ type Options struct {
 	// cluster to measure the CPU time per request of Java clients.
 	JavaCalibrationSpec *scenario.Spec
 
-	specIncludesWarmup bool // the scenario warms up at full load; skip the harness's warm-up
+	specIncludesWarmup bool // true if the scenario warms up the brokers itself, so the harness skips its warm-up
 }
 
 // realKafkaPlaneName is the value of result.Header.Plane for results measured on real Kafka. In
@@ -69,7 +69,7 @@ func Check(spec *scenario.Spec) error {
 		}
 	}
 	reasons = append(reasons, unsupportedServiceReasons(spec)...)
-	for _, p := range spec.UnsupportedBy(scenario.BatchModel) { // what the batch model cannot run cannot be measured either
+	for _, p := range spec.UnsupportedBy(scenario.BatchModel) { // Features that the batch model does not support cannot be measured either.
 		reasons = append(reasons, p.Message)
 	}
 	if len(reasons) > 0 {
@@ -136,8 +136,8 @@ func measureWithFinalStep(ctx context.Context, spec *scenario.Spec, o Options, a
 type measurement struct {
 	spec        *scenario.Spec
 	options     *Options
-	cluster     *liveCluster // nil until a cluster has been started
-	retriesLeft int          // remaining reruns for disturbed repetitions
+	cluster     *liveCluster // cluster shared by the repetitions; nil until one has been started
+	retriesLeft int          // number of reruns left for repetitions with outside interference
 }
 
 // runWithRetries runs repetition i. It reruns the repetition while outside interference disturbs

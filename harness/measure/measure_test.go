@@ -58,7 +58,7 @@ func TestIsLatencyStable(t *testing.T) {
 		{[]time.Duration{10 * ms, 10 * ms}, false},
 		{[]time.Duration{900 * ms, 400 * ms, 100 * ms, 20 * ms}, false},
 		{[]time.Duration{900 * ms, 20 * ms, 16 * ms, 18 * ms}, true},
-		{[]time.Duration{20 * ms, 0, 18 * ms}, false}, // p95 is 0 for a window without acknowledged records
+		{[]time.Duration{20 * ms, 0, 18 * ms}, false}, // A p95 of 0 means that no record was acknowledged in that window, which is not stable.
 	} {
 		if got := isLatencyStable(c.windows); got != c.want {
 			t.Errorf("%v have settled: %v", c.windows, got)
@@ -74,8 +74,8 @@ func TestProgressTrackerFollowsJournals(t *testing.T) {
 	clients := []*client{
 		{journalPaths: []string{dir + "/producer"}}, {journalPaths: []string{dir + "/consumer-0", dir + "/consumer-1"}},
 	}
-	clients[0].plan.Role, clients[1].plan.Role = journal.RoleProducer, journal.RoleConsumer
-	clients[1].plan.Spec = mustParseScenario(t, leaderCrashScenario)
+	clients[0].processConfig.Role, clients[1].processConfig.Role = journal.RoleProducer, journal.RoleConsumer
+	clients[1].processConfig.Spec = mustParseScenario(t, leaderCrashScenario)
 	write := func(path, role string, entries ...journal.Entry) {
 		w, err := journal.Create(path, journal.Header{Role: role})
 		if err != nil {

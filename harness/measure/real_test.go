@@ -121,10 +121,10 @@ func TestRealLeaderCrash(t *testing.T) {
 		t.Errorf("origin %s, %d repetitions", set.Origin, set.Replications)
 	}
 	for name, want := range map[string]float64{
-		"records.lost.acked{producer=careful}": 0, // acks=all loses no acknowledged records
-		"records.lost.expired":                 0, // the producers never time out
+		"records.lost.acked{producer=careful}": 0, // The producer "careful" uses acks=all, so it must not lose acknowledged records.
+		"records.lost.expired":                 0, // No record may expire, because the outage is shorter than the delivery timeout.
 		"records.phantom":                      0,
-		"records.in_flight_at_end":             0, // the run waits long enough for outstanding records
+		"records.in_flight_at_end":             0, // The drain period is long enough for every outstanding record to complete.
 		"elections.unclean":                    0,
 		"fencings":                             1,
 	} {
@@ -168,7 +168,7 @@ func checkForwardedExactlyOnce(ctx context.Context, t *testing.T, l *liveCluster
 	}
 	type logPosition struct{ partition, offset int64 }
 	originals := map[journal.RecordID]logPosition{}
-	files, _ := filepath.Glob(rawDataDir + "/story/repetition-1/journals/consumer-2-*.journal") // Glob fails only on a malformed pattern
+	files, _ := filepath.Glob(rawDataDir + "/story/repetition-1/journals/consumer-2-*.journal") // The error is ignored, because Glob fails only on a malformed pattern.
 	for _, path := range files {
 		file, err := journal.Read(path)
 		if err != nil {

@@ -84,7 +84,7 @@ func (a *admin) ThrottleReplication(ctx context.Context, rate unit.ByteRate, lea
 	bytes := new(strconv.FormatInt(int64(rate), 10))
 	rates := []kadm.AlterConfig{{Name: "leader.replication.throttled.rate", Value: bytes}, {Name: "follower.replication.throttled.rate", Value: bytes}}
 	serving, _, err := a.DescribePartitions(ctx)
-	isDown := func(b int32) bool { return !slices.Contains(serving, int(b)) } // a broker's config can be altered only while it is up
+	isDown := func(b int32) bool { return !slices.Contains(serving, int(b)) } // Brokers that are down are skipped, because their config cannot be altered.
 	if brokers = slices.DeleteFunc(slices.Compact(brokers), isDown); len(brokers) > 0 {
 		err = errors.Join(err, alterConfigsError(a.kadm.AlterBrokerConfigs(ctx, rates, brokers...)))
 	}
@@ -120,7 +120,7 @@ func alterConfigsError(responses kadm.AlterConfigsResponses, err error) error {
 // ElectPreferredLeaders requests a preferred leader election for all partitions.
 func (a *admin) ElectPreferredLeaders(ctx context.Context) error {
 	request := kmsg.NewPtrElectLeadersRequest()
-	request.ElectionType = 0 // preferred leader election
+	request.ElectionType = 0 // Election type 0 is a preferred leader election.
 	request.TimeoutMillis = int32(adminTimeout.Milliseconds())
 	if _, err := request.RequestWith(ctx, a.client); err != nil {
 		return fmt.Errorf("elect preferred leaders: %w", err)
@@ -153,11 +153,11 @@ func (r *repetition) operationTimings(tasks []fault.AdminTask) (o tally.ClusterO
 		task, list := tally.NewBrokerReplacementTask(since(t.Start)), &o.Reassignments
 		if t.FaultIndex >= 0 {
 			if task = tally.NewTaskForFault(&r.spec.Faults[t.FaultIndex]); r.spec.Faults[t.FaultIndex].Move == nil {
-				list = &o.Restarts
+				list = &o.RollingRestarts
 			}
 		}
-		if task.From = since(t.Start); !t.End.IsZero() {
-			task.To = since(t.End)
+		if task.StartedAt = since(t.Start); !t.End.IsZero() {
+			task.FinishedAt = since(t.End)
 		}
 		*list = append(*list, task)
 	}

@@ -61,9 +61,9 @@ type repetition struct {
 	logProgress func(what string)
 
 	testbed          *testbed
-	watcher          *clusterMonitor
-	progress         *progressTracker
-	observations     ledger.Observations
+	monitor          *clusterMonitor
+	progressTracker  *progressTracker
+	observations     ledger.RunObservations
 	tempDir          string
 	warnings         []string
 	hostMeasurements HostMeasurements
@@ -120,7 +120,7 @@ func (r *repetition) run(ctx context.Context, l *liveCluster) (replication resul
 	if err := r.prepare(ctx); err != nil {
 		return replication, err
 	}
-	defer func() { _ = r.testbed.stopClients() }() // clients are still running only after an error
+	defer func() { _ = r.testbed.stopClients() }() // Stop any clients that an early error return leaves running.
 	if err := r.runLoad(ctx); err != nil {
 		return replication, err
 	}
@@ -150,7 +150,7 @@ const tempDirPrefix = "kafkasim-measure-"
 
 // removeStaleTempDirs removes the temporary directories of processes that no longer exist.
 func removeStaleTempDirs(log io.Writer) {
-	dirs, _ := filepath.Glob(filepath.Join(tempRootDir(), tempDirPrefix+"*-*")) // Glob fails only on a malformed pattern
+	dirs, _ := filepath.Glob(filepath.Join(tempRootDir(), tempDirPrefix+"*-*")) // The error is ignored, because Glob fails only on a malformed pattern.
 	for _, folder := range dirs {
 		id, _, _ := strings.Cut(strings.TrimPrefix(filepath.Base(folder), tempDirPrefix), "-")
 		pid, err := strconv.Atoi(id)
@@ -190,13 +190,13 @@ func (r *repetition) prepare(ctx context.Context) error {
 	if err := r.testbed.restorePreferredLeaders(ctx); err != nil {
 		return err
 	}
-	zero := time.Now().Add(r.timeBeforeLoadStart())
-	r.observations = ledger.Observations{Spec: r.spec, RepetitionIndex: r.index, ScenarioStart: zero, LoadEnd: zero.Add(r.spec.Duration), TimeSeriesGrid: r.options.Grid}
+	loadStart := time.Now().Add(r.timeBeforeLoadStart())
+	r.observations = ledger.RunObservations{Spec: r.spec, RepetitionIndex: r.index, ScenarioStart: loadStart, LoadEnd: loadStart.Add(r.spec.Duration), TimeSeriesGrid: r.options.Grid}
 	for p := range r.spec.Producers {
 		r.observations.RecordScheduledTimes = append(r.observations.RecordScheduledTimes, load.ScheduledSendTimes(r.spec, p, r.seed()))
 	}
 	r.logProgress("starting the clients")
-	return r.testbed.startClients(ctx, r, zero, r.tempDir)
+	return r.testbed.startClients(ctx, r, loadStart, r.tempDir)
 }
 
 // runWarmUp warms up the cluster and records a warning if latencies do not stabilize.
@@ -207,7 +207,7 @@ func (r *repetition) runWarmUp(ctx context.Context) error {
 		return fmt.Errorf("warm up: %w", err)
 	}
 	r.logProgress(fmt.Sprintf("warm after %.0f s, p95 by second %v", w.Duration.Seconds(), w.P95LatencyByWindow))
-	if !w.Stable {
+	if !w.IsLatencyStable {
 		reason := fmt.Sprintf("latencies had not settled after a warm-up of %.0f s", w.Duration.Seconds())
 		r.warnings = append(r.warnings, result.DisturbedMeasurementWarning(r.index+1, reason))
 	}
@@ -221,7 +221,7 @@ func (r *repetition) runLoad(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	r.watcher, r.progress = w, newProgressTracker()
+	r.monitor, r.progressTracker = w, newProgressTracker()
 	pick := rng.New(r.seed(), "measure", "random target")
 	faults := fault.New(r.spec, r.testbed, r.observations.ScenarioStart, pick.IntN, r.options.Log)
 	faultCtx, stopFaults := context.WithCancel(ctx)
@@ -234,7 +234,7 @@ func (r *repetition) runLoad(ctx context.Context) error {
 		r.logProgress("draining")
 		waited, err = r.waitForDrain(ctx)
 	}
-	r.observations.End = time.Now()
+	r.observations.RunEndTime = time.Now()
 	if waited && err == nil && r.options.specIncludesWarmup {
 		err = r.recordIdleCPU(ctx)
 	}
@@ -252,7 +252,7 @@ func (r *repetition) runLoad(ctx context.Context) error {
 			r.warnings = append(r.warnings, fmt.Sprintf("fault %d (line %d) was skipped: %s", f.FaultIndex+1, r.spec.Faults[f.FaultIndex].Line, f.SkipReason))
 		}
 	}
-	r.observations.Operations, r.operatorLog = r.operationTimings(faults.AdminTasks()), faults.OperatorLog()
+	r.observations.ClusterOperations, r.operatorLog = r.operationTimings(faults.AdminTasks()), faults.OperatorLog()
 	r.observations.Watermarks, r.observations.UsageSamples, r.observations.ClockSamples = w.watermarks, w.usageSamples, w.clockSamples
 	return r.collectObservations(ctx, faults)
 }
@@ -296,11 +296,11 @@ func (r *repetition) collectObservations(ctx context.Context, faults *fault.Exec
 		r.warnings = append(r.warnings, "the logs were read before the cluster was whole again: "+err.Error())
 	}
 	fault.SleepUntil(ctx, time.Now().Add(offsetPropagationDelay))
-	back, err := r.testbed.readFinalLogState(ctx, r.testbed.cluster.BootstrapServers())
+	logState, err := r.testbed.readFinalLogState(ctx, r.testbed.cluster.BootstrapServers())
 	if err != nil {
 		return err
 	}
-	r.observations.Logs, r.observations.TransactionMarkerOffsets, r.observations.LogStartOffsets, r.observations.LogEndOffsets, r.observations.CommittedOffsetsByGroup = back.recordsByPartition, back.txnMarkerOffsets, back.logStartOffsets, back.logEndOffsets, back.committedOffsetsByGroup
+	r.observations.FinalLogsByPartition, r.observations.TransactionMarkerOffsets, r.observations.LogStartOffsets, r.observations.LogEndOffsets, r.observations.CommittedOffsetsByGroup = logState.recordsByPartition, logState.txnMarkerOffsets, logState.logStartOffsets, logState.logEndOffsets, logState.committedOffsetsByGroup
 	r.observations.MetadataHistory, err = r.readMetadataLog(ctx)
 	return err
 }
@@ -315,7 +315,7 @@ func (r *repetition) recordClosedLoopArrivalTimes(file *journal.File) {
 	for i := range file.Entries {
 		if e := &file.Entries[i]; e.Kind == journal.RecordSent && !r.spec.Producers[e.RecordID.ProducerIndex].Arrivals.IsOpenLoop() {
 			at := &r.observations.RecordScheduledTimes[e.RecordID.ProducerIndex][e.RecordID.InstanceIndex]
-			*at = append(*at, time.Duration(e.ScheduledAt-r.observations.ScenarioStart.UnixNano()))
+			*at = append(*at, time.Duration(e.ScheduledAtUnixNanos-r.observations.ScenarioStart.UnixNano()))
 		}
 	}
 }

@@ -24,14 +24,14 @@ type groupAutoscaler struct {
 	testbed             *testbed
 	groupIndex          int
 	loadStart           time.Time
-	members             []*client // the group's consumers up to its maximum size, running or not
+	members             []*client // one client per consumer up to the group's maximum size, running or not
 	policy              autoscale.Scaler
 	startupDelay        time.Duration
-	desiredMembers      int         // target number of consumers; a multiple of the consumers per pod
+	desiredMemberCount  int         // target number of consumers; a multiple of the consumers per pod
 	scheduledStartTimes []time.Time // scheduled start time per member; zero if none is pending
 	decisions           autoscale.History
 
-	progress         *progressTracker
+	progressTracker  *progressTracker
 	previousProgress progressSample // records processed as of the autoscaler's previous evaluation
 }
 
@@ -50,7 +50,7 @@ func newGroupAutoscaler(s *testbed, group int, loadStart time.Time, seed uint64)
 	g := &s.spec.Groups[group]
 	x := &groupAutoscaler{
 		testbed: s, groupIndex: group, loadStart: loadStart, policy: autoscale.NewForGroup(g.Name, g.Autoscaler, seed),
-		startupDelay: g.Autoscaler.Startup, desiredMembers: g.Members, scheduledStartTimes: make([]time.Time, g.MaxMembers()), progress: newProgressTracker(), previousProgress: progressSample{at: loadStart},
+		startupDelay: g.Autoscaler.Startup, desiredMemberCount: g.Members, scheduledStartTimes: make([]time.Time, g.MaxMembers()), progressTracker: newProgressTracker(), previousProgress: progressSample{at: loadStart},
 	}
 	for m := range g.MaxMembers() {
 		x.members = append(x.members, s.clients[fault.ClientRef{SpecIndex: group, MemberNumber: m + 1}])
@@ -68,7 +68,7 @@ func (s *groupAutoscaler) run(ctx context.Context) error {
 			}
 			at := s.policy.NextEvaluationAt()
 			d := s.policy.Evaluate(&v)
-			s.decisions.Add(at, v.RequestedMembers, d)
+			s.decisions.AddIfChanged(at, v.RequestedMembers, d)
 			if err := s.scaleTo(min(d.Members*s.testbed.spec.Groups[s.groupIndex].ConsumersPerPod(), len(s.members))); err != nil {
 				return err
 			}
@@ -93,17 +93,17 @@ func (s *groupAutoscaler) nextWakeup() time.Time {
 
 // scaleTo schedules member starts or stops members to reach the given member count.
 func (s *groupAutoscaler) scaleTo(members int) error {
-	for ; s.desiredMembers < members; s.desiredMembers++ {
-		s.scheduledStartTimes[s.desiredMembers] = time.Now().Add(s.startupDelay)
+	for ; s.desiredMemberCount < members; s.desiredMemberCount++ {
+		s.scheduledStartTimes[s.desiredMemberCount] = time.Now().Add(s.startupDelay)
 	}
-	for s.desiredMembers > members {
-		s.desiredMembers--
-		if !s.scheduledStartTimes[s.desiredMembers].IsZero() {
-			s.scheduledStartTimes[s.desiredMembers] = time.Time{}
+	for s.desiredMemberCount > members {
+		s.desiredMemberCount--
+		if !s.scheduledStartTimes[s.desiredMemberCount].IsZero() {
+			s.scheduledStartTimes[s.desiredMemberCount] = time.Time{}
 			continue
 		}
-		if _, err := s.members[s.desiredMembers].Leave(); err != nil {
-			return fmt.Errorf("stop %s: %w", s.members[s.desiredMembers].name(), err)
+		if _, err := s.members[s.desiredMemberCount].Leave(); err != nil {
+			return fmt.Errorf("stop %s: %w", s.members[s.desiredMemberCount].name(), err)
 		}
 	}
 	return nil
@@ -130,7 +130,7 @@ func (s *groupAutoscaler) startDueMembers() error {
 // observeGroupState collects the metrics on which the autoscaler bases its decision.
 func (s *groupAutoscaler) observeGroupState(ctx context.Context) (autoscale.GroupState, error) {
 	g := &s.testbed.spec.Groups[s.groupIndex]
-	v := autoscale.GroupState{RequestedMembers: g.PodCountForConsumers(s.desiredMembers)}
+	v := autoscale.GroupState{RequestedMembers: g.PodCountForConsumers(s.desiredMemberCount)}
 	for _, c := range s.members {
 		if c.isReady() {
 			v.ReadyMembers++
@@ -138,11 +138,11 @@ func (s *groupAutoscaler) observeGroupState(ctx context.Context) (autoscale.Grou
 	}
 	v.ReadyMembers = g.PodCountForConsumers(v.ReadyMembers)
 	now := time.Now()
-	if err := s.progress.poll(s.members); err != nil {
+	if err := s.progressTracker.poll(s.members); err != nil {
 		return v, err
 	}
-	v.ProcessedRecordsPerSecond = float64(s.progress.processedRecords-s.previousProgress.processedRecords) / now.Sub(s.previousProgress.at).Seconds()
-	s.previousProgress = progressSample{now, s.progress.processedRecords}
+	v.ProcessedRecordsPerSecond = float64(s.progressTracker.processedRecords-s.previousProgress.processedRecords) / now.Sub(s.previousProgress.at).Seconds()
+	s.previousProgress = progressSample{now, s.progressTracker.processedRecords}
 	v.Partitions = s.testbed.groupOffsets(ctx, s.groupIndex)
 	return v, nil
 }
@@ -154,7 +154,7 @@ func (a *admin) groupOffsets(ctx context.Context, group int) []autoscale.Partiti
 	ctx, cancel := context.WithTimeout(ctx, adminTimeout)
 	defer cancel()
 	committed, err := a.kadm.FetchOffsets(ctx, a.groupID(group))
-	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) { // an unknown group has not committed yet
+	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) { // GroupIDNotFound only means that the group has not committed yet.
 		return nil
 	}
 	var names []string

@@ -74,7 +74,7 @@ func TestAutoscalerStartsAndStopsProcesses(t *testing.T) {
 	s := &testbed{admin: a, clients: map[fault.ClientRef]*client{}}
 	for m := 1; m <= 3; m++ {
 		plan := load.ClientProcessConfig{Spec: spec, Role: journal.RoleConsumer, Member: m, Seeds: cluster.ListenAddrs(), Zero: time.Now(), GroupID: a.groupID(0)}
-		s.clients[fault.ClientRef{MemberNumber: m}] = &client{ctx: t.Context(), launcher: load.CommandLauncher([]string{os.Args[0], "client-process"}), plan: plan, journalDir: t.TempDir()}
+		s.clients[fault.ClientRef{MemberNumber: m}] = &client{ctx: t.Context(), launcher: load.CommandLauncher([]string{os.Args[0], "client-process"}), processConfig: plan, journalDir: t.TempDir()}
 	}
 	if err := s.clients[fault.ClientRef{MemberNumber: 1}].start(); err != nil {
 		t.Fatal(err)

@@ -50,7 +50,7 @@ func unsupportedServiceReasons(spec *scenario.Spec) []string {
 func (c *client) SetServiceFault(t service.Degradation) error {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	if c.plan.Trouble = t; c.stopped {
+	if c.processConfig.Trouble = t; c.stopped {
 		return nil
 	}
 	return c.process.SetServiceFault(t)
@@ -59,14 +59,14 @@ func (c *client) SetServiceFault(t service.Degradation) error {
 // updatePublishedRecordCount counts the records that a service instance published before its
 // restart, so that the new process continues the record numbering.
 func (c *client) updatePublishedRecordCount() error {
-	if c.plan.Role != journal.RoleService || len(c.journalPaths) == 0 {
+	if c.processConfig.Role != journal.RoleService || len(c.journalPaths) == 0 {
 		return nil
 	}
-	last := journal.NewTailReader(c.journalPaths[len(c.journalPaths)-1]) // the process may have been killed before it created a journal
+	last := journal.NewTailReader(c.journalPaths[len(c.journalPaths)-1]) // The tail reader tolerates a missing file, in case the process was killed before creating it.
 	entries, err := last.ReadNewEntries()
 	for i := range entries {
 		if entries[i].Kind == journal.RecordSent {
-			c.plan.Published++
+			c.processConfig.Published++
 		}
 	}
 	return errors.Join(err, last.Close())

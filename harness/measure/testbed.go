@@ -31,15 +31,15 @@ type testbed struct {
 // A client is one producer, consumer, service instance or request generator. It outlives restarts
 // of its process.
 type client struct {
-	ctx        context.Context
-	launcher   load.ProcessLauncher
-	plan       load.ClientProcessConfig
-	journalDir string
+	ctx           context.Context
+	launcher      load.ProcessLauncher
+	processConfig load.ClientProcessConfig
+	journalDir    string
 
 	mutex        sync.Mutex    // guards the fields below
-	process      *load.Process // nil if the client has never been started
-	journalPaths []string      // one journal file for each start of the process
-	stopped      bool          // the process was killed or stopped on purpose
+	process      *load.Process // the client's latest process; nil if it has never been started
+	journalPaths []string      // paths of the client's journal files, one for each start of the process
+	stopped      bool          // true if the process was killed or stopped on purpose
 }
 
 // start starts a new process for the client, with a new journal.
@@ -49,33 +49,33 @@ func (c *client) start() error {
 	if err := c.updatePublishedRecordCount(); err != nil {
 		return err
 	}
-	c.plan.Life = len(c.journalPaths)
-	c.plan.Journal = filepath.Join(c.journalDir, fmt.Sprintf("%s-%d-%d-%d.journal", c.plan.Role, c.plan.Index, c.plan.Member, c.plan.Life))
-	if c.plan.Role == journal.RoleConsumer && time.Since(c.plan.Zero) >= c.plan.Spec.ProtocolMigrationTime(c.plan.Index) {
-		spec := *c.plan.Spec
+	c.processConfig.Life = len(c.journalPaths)
+	c.processConfig.Journal = filepath.Join(c.journalDir, fmt.Sprintf("%s-%d-%d-%d.journal", c.processConfig.Role, c.processConfig.Index, c.processConfig.Member, c.processConfig.Life))
+	if c.processConfig.Role == journal.RoleConsumer && time.Since(c.processConfig.Zero) >= c.processConfig.Spec.ProtocolMigrationTime(c.processConfig.Index) {
+		spec := *c.processConfig.Spec
 		spec.Groups = slices.Clone(spec.Groups)
-		spec.Groups[c.plan.Index] = spec.GroupAfterProtocolMigration(c.plan.Index)
-		c.plan.Spec = &spec
+		spec.Groups[c.processConfig.Index] = spec.GroupAfterProtocolMigration(c.processConfig.Index)
+		c.processConfig.Spec = &spec
 	}
-	process, err := load.Start(c.ctx, c.launcher, c.plan)
+	process, err := load.Start(c.ctx, c.launcher, c.processConfig)
 	if err != nil {
 		return fmt.Errorf("start %s: %w", c.name(), err)
 	}
 	c.process, c.stopped = process, false
-	c.journalPaths = append(c.journalPaths, c.plan.Journal)
+	c.journalPaths = append(c.journalPaths, c.processConfig.Journal)
 	return nil
 }
 
 func (c *client) name() string {
-	switch c.plan.Role {
+	switch c.processConfig.Role {
 	case journal.RoleProducer:
-		return "producer " + c.plan.Spec.Producers[c.plan.Index].Name
+		return "producer " + c.processConfig.Spec.Producers[c.processConfig.Index].Name
 	case journal.RoleService:
-		return fmt.Sprintf("instance %d of %s", c.plan.Member, c.plan.Spec.Services[c.plan.Index].Name)
+		return fmt.Sprintf("instance %d of %s", c.processConfig.Member, c.processConfig.Spec.Services[c.processConfig.Index].Name)
 	case journal.RoleRequestGenerator:
-		return "the caller " + c.plan.Spec.Requests[c.plan.Index].Name
+		return "the caller " + c.processConfig.Spec.Requests[c.processConfig.Index].Name
 	}
-	return fmt.Sprintf("member %d of %s", c.plan.Member, c.plan.Spec.Groups[c.plan.Index].Name)
+	return fmt.Sprintf("member %d of %s", c.processConfig.Member, c.processConfig.Spec.Groups[c.processConfig.Index].Name)
 }
 
 // allJournalPaths returns the journal paths of all incarnations of the client so far.
@@ -157,9 +157,9 @@ func (s *testbed) startClients(ctx context.Context, r *repetition, loadStart tim
 		if role == journal.RoleConsumer {
 			plan.GroupID = s.groupID(ref.SpecIndex)
 		}
-		c := &client{ctx: ctx, launcher: load.CommandLauncher(r.options.ClientCommand), plan: plan, journalDir: dir}
+		c := &client{ctx: ctx, launcher: load.CommandLauncher(r.options.ClientCommand), processConfig: plan, journalDir: dir}
 		if plan.ClientLibrary() == scenario.Java {
-			c.launcher, c.plan.Seeds = s.launchJava, s.cluster.ContainerBootstrapServers()
+			c.launcher, c.processConfig.Seeds = s.launchJava, s.cluster.ContainerBootstrapServers()
 		}
 		s.clients[ref] = c
 		return c
@@ -169,7 +169,7 @@ func (s *testbed) startClients(ctx context.Context, r *repetition, loadStart tim
 		for m := range group.MaxMembers() {
 			c := add(fault.ClientRef{SpecIndex: g, MemberNumber: m + 1}, journal.RoleConsumer)
 			if m >= group.Members {
-				continue // the autoscaler may start this member later
+				continue // Do not start members beyond the initial group size. The autoscaler may start them later.
 			}
 			if err := c.start(); err != nil {
 				return err
@@ -193,7 +193,7 @@ type clientWithRole struct {
 // nonConsumerClients lists the scenario's producers, service instances and request generators.
 func nonConsumerClients(spec *scenario.Spec) (all []clientWithRole) {
 	for p := range spec.Producers {
-		if spec.ServiceOwningProducer(p) < 0 { // a service's producer runs inside the service's instances
+		if spec.ServiceOwningProducer(p) < 0 { // Skip producers that belong to a service, because they run inside its instances.
 			all = append(all, clientWithRole{fault.ClientRef{IsProducer: true, SpecIndex: p}, journal.RoleProducer})
 		}
 	}
@@ -242,7 +242,7 @@ func (s *testbed) stopProcesses(services bool) error {
 	var failures []error
 	for ref, c := range s.clients {
 		if ref.IsService == services && c.Running() {
-			_, _ = c.Resume() // a paused process cannot receive the request to leave
+			_, _ = c.Resume() // Resume the process first, because a paused process cannot handle the shutdown request.
 			_ = c.currentProcess().RequestShutdown()
 		}
 	}
@@ -340,24 +340,24 @@ func (s *testbed) DeleteData(ctx context.Context, id int) error {
 	return n.WipeData(ctx)
 }
 
-func (s *testbed) BlockTraffic(ctx context.Context, a, b []fault.Endpoint) (fault.NetworkFault, error) {
+func (s *testbed) BlockTraffic(ctx context.Context, a, b []fault.NetworkEndpoint) (fault.NetworkFault, error) {
 	t, err := s.cluster.PartitionNetwork(ctx, toClusterEndpoints(a), toClusterEndpoints(b))
 	return networkFault{t}, err
 }
 
-func (s *testbed) DropPackets(ctx context.Context, a, b []fault.Endpoint, loss float64) (fault.NetworkFault, error) {
+func (s *testbed) DropPackets(ctx context.Context, a, b []fault.NetworkEndpoint, loss float64) (fault.NetworkFault, error) {
 	t, err := s.cluster.InjectPacketLoss(ctx, toClusterEndpoints(a), toClusterEndpoints(b), loss)
 	return networkFault{t}, err
 }
 
-func (s *testbed) DelayPackets(ctx context.Context, a, b []fault.Endpoint, delay, jitter time.Duration) (fault.NetworkFault, error) {
+func (s *testbed) DelayPackets(ctx context.Context, a, b []fault.NetworkEndpoint, delay, jitter time.Duration) (fault.NetworkFault, error) {
 	t, err := s.cluster.InjectDelay(ctx, toClusterEndpoints(a), toClusterEndpoints(b), delay, jitter)
 	return networkFault{t}, err
 }
 
-func toClusterEndpoints(list []fault.Endpoint) (out []cluster.Endpoint) {
+func toClusterEndpoints(list []fault.NetworkEndpoint) (out []cluster.FaultEndpoint) {
 	for _, p := range list {
-		out = append(out, cluster.Endpoint{NodeID: p.NodeID, AllClients: p.AllClients})
+		out = append(out, cluster.FaultEndpoint{NodeID: p.NodeID, AllClients: p.IsAllClients})
 	}
 	return out
 }

@@ -23,7 +23,7 @@ const (
 	// warmupRecordsPerSecond is the produce rate of the warm-up. It exceeds the rate of most
 	// scenarios because JIT compilation is triggered by call counts.
 	warmupRecordsPerSecond = 1000
-	warmupRecordBytes      = 512 // bytes per record
+	warmupRecordBytes      = 512 // size of the value of each warm-up record, in bytes
 	// warmupWindow is the interval over which the warm-up computes each p95 latency. Consecutive
 	// intervals are compared to detect when latency is stable.
 	warmupWindow = time.Second
@@ -46,7 +46,7 @@ const (
 // A warmupResult describes how a warm-up ended.
 type warmupResult struct {
 	Duration           time.Duration
-	Stable             bool
+	IsLatencyStable    bool
 	P95LatencyByWindow []time.Duration // 95th percentile of the produce latency in each window
 }
 
@@ -202,8 +202,8 @@ func runWarmupLoad(ctx context.Context, producers []*kgo.Client, consumer *kgo.C
 		if now := time.Now(); now.After(next) {
 			next = next.Add(warmupWindow)
 			w.P95LatencyByWindow = append(w.P95LatencyByWindow, window.takeP95())
-			w.Duration, w.Stable = now.Sub(begin), consumed.Load() > 0 && isLatencyStable(w.P95LatencyByWindow)
-			if w.Duration >= maxWarmup || w.Duration >= minWarmup && w.Stable {
+			w.Duration, w.IsLatencyStable = now.Sub(begin), consumed.Load() > 0 && isLatencyStable(w.P95LatencyByWindow)
+			if w.Duration >= maxWarmup || w.Duration >= minWarmup && w.IsLatencyStable {
 				return w
 			}
 		}

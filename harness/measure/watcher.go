@@ -118,7 +118,7 @@ func (m *clusterMonitor) watchBroker(ctx context.Context, client *kgo.Client, id
 		response, err := client.SeedBrokers()[0].Request(requestCtx, request)
 		cancel()
 		if err != nil {
-			continue // the broker is down, paused or unreachable
+			continue // Skip this poll, because the broker is down, paused or unreachable.
 		}
 		// Timestamp the sample at the midpoint between request and response.
 		m.recordWatermarks(response.(*kmsg.ListOffsetsResponse), topicIndexes, id, sentAt.Add(time.Since(sentAt)/2))
@@ -159,7 +159,7 @@ func (m *clusterMonitor) watchResourceUsage(ctx context.Context) {
 		for _, n := range m.cluster.Nodes() {
 			u, err := n.ResourceUsage(ctx)
 			if err != nil {
-				continue // the node is down, so it has no usage
+				continue // Skip a node that is down, because it has no counters to read.
 			}
 			m.mutex.Lock()
 			m.usageSamples = append(m.usageSamples, ledger.ResourceUsageSample{
@@ -191,7 +191,7 @@ func (m *clusterMonitor) watchClock(ctx context.Context) {
 		now := time.Now()
 		busy, external := readHostCPUTime()
 		m.mutex.Lock()
-		m.clockSamples = append(m.clockSamples, ledger.ClockSample{Wall: now.Round(0), Monotonic: now.Sub(begin), TotalCPU: busy, ExternalCPU: external})
+		m.clockSamples = append(m.clockSamples, ledger.ClockSample{WallTime: now.Round(0), MonotonicTime: now.Sub(begin), TotalCPUTime: busy, ExternalCPUTime: external})
 		m.mutex.Unlock()
 	}
 }

@@ -61,7 +61,7 @@ func matchLines(log []byte, pattern *regexp.Regexp, phrase string) (found [][][]
 func parseTimestamp(m [][]byte) time.Time {
 	at, err := time.Parse(timestampLayout, string(m[1])+" "+string(m[2]))
 	if err != nil {
-		return time.Time{} // an invalid time such as 24:61
+		return time.Time{} // Return the zero time for an invalid timestamp, such as 24:61.
 	}
 	fraction := string(m[3]) + "000000000"
 	return at.Add(time.Duration(parseInt([]byte(fraction[:9]))))

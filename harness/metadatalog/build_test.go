@@ -14,19 +14,19 @@ import (
 // testTimeAtMillis returns the time n milliseconds after the start of the test logs.
 func testTimeAtMillis(n int64) time.Time { return time.UnixMilli(1_700_000_000_000 + n) }
 
-// A logBuilder builds the bytes of a metadata log.
-type logBuilder struct {
+// A metadataLogBuilder builds the bytes of a metadata log.
+type metadataLogBuilder struct {
 	data       []byte
 	nextOffset int64
 }
 
 // appendRecords appends metadata records as one batch with a single timestamp.
-func (l *logBuilder) appendRecords(at int64, values ...[]byte) {
+func (l *metadataLogBuilder) appendRecords(at int64, values ...[]byte) {
 	l.appendBatch(at, 0, nil, values...)
 }
 
 // appendBatch appends a record batch in which every record has the given key.
-func (l *logBuilder) appendBatch(at int64, attributes int16, key []byte, values ...[]byte) {
+func (l *metadataLogBuilder) appendBatch(at int64, attributes int16, key []byte, values ...[]byte) {
 	b := kmsg.RecordBatch{
 		FirstOffset: l.nextOffset, PartitionLeaderEpoch: 1, Magic: 2, Attributes: attributes,
 		LastOffsetDelta: int32(len(values) - 1), FirstTimestamp: testTimeAtMillis(at).UnixMilli(), MaxTimestamp: testTimeAtMillis(at).UnixMilli(),
@@ -147,7 +147,7 @@ func registerBrokerRecord(version uint64, id int32, epoch int64, fenced bool) []
 	m.uuid(metadatalog.TopicID{7}).int64(epoch)
 	m.uvarint(2).compactString("CLIENTS").compactString("127.0.0.1").int16(9092).int16(0).uvarint(0)
 	m.uvarint(2).compactString("metadata.version").int16(7).int16(30).uvarint(0)
-	m.uvarint(0) // no rack
+	m.uvarint(0) // Write a null string for the broker's rack.
 	if fenced {
 		m.int8(1)
 	} else {

@@ -79,7 +79,7 @@ func (d *decoder) decodeBatch(b []byte) (int, error) {
 	order := binary.BigEndian
 	length := int64(int32(order.Uint32(b[batchLengthOffset:])))
 	if length == 0 && order.Uint64(b) == 0 && b[batchMagicOffset] == 0 {
-		return 0, errEndOfLog // preallocated space that has not been written yet
+		return 0, errEndOfLog // An all-zero header is preallocated space that has not been written yet, so the log ends here.
 	}
 	if length < batchHeaderSize-offsetAndLengthSize {
 		return 0, fmt.Errorf("a length of %d", length)
@@ -106,7 +106,7 @@ func (d *decoder) decodeBatch(b []byte) (int, error) {
 	if batch.isLogAppendTime {
 		batch.timestampMillis = int64(order.Uint64(b[baseTimestampOffset+8:])) // with LogAppendTime, the batch's max timestamp applies to every record
 	}
-	r := reader{data: b[batchHeaderSize:]}
+	r := protocolReader{data: b[batchHeaderSize:]}
 	for range int32(order.Uint32(b[recordCountOffset:])) {
 		if err := d.decodeRecord(&r, batch); err != nil {
 			return 0, err
@@ -118,19 +118,19 @@ func (d *decoder) decodeBatch(b []byte) (int, error) {
 // A batchHeader holds the fields that all records of a batch share.
 type batchHeader struct {
 	baseOffset      int64
-	timestampMillis int64 // Unix time
-	isLogAppendTime bool  // all records have the batch's timestamp
+	timestampMillis int64 // timestamp of the batch, in Unix milliseconds
+	isLogAppendTime bool  // true if the batch uses LogAppendTime, so that all its records have the same timestamp
 	isControl       bool
 }
 
 // decodeRecord decodes one record of a batch (DefaultRecord.java).
-func (d *decoder) decodeRecord(r *reader, batch batchHeader) error {
+func (d *decoder) decodeRecord(r *protocolReader, batch batchHeader) error {
 	size := r.varint()
-	body := reader{data: r.bytes(size)}
+	body := protocolReader{data: r.bytes(size)}
 	if r.failed {
 		return errors.New("a record is longer than its batch")
 	}
-	body.int8() // record attributes, unused
+	body.int8() // Skip the record's attributes byte, which Kafka does not use.
 	timestampDelta := body.varlong()
 	offset := batch.baseOffset + body.varint()
 	key := body.bytes(body.varint())
@@ -147,22 +147,22 @@ func (d *decoder) decodeRecord(r *reader, batch batchHeader) error {
 	}
 	d.lastTimestamp = at
 	if batch.isControl {
-		return d.decodeControlRecord(key, value, Change{At: at, Offset: offset})
+		return d.decodeControlRecord(key, value, MetadataChange{At: at, Offset: offset})
 	}
-	if err := d.decodeMetadataRecord(value, Change{At: at, Offset: offset}); err != nil {
+	if err := d.decodeMetadataRecord(value, MetadataChange{At: at, Offset: offset}); err != nil {
 		return fmt.Errorf("record at offset %d: %w", offset, err)
 	}
 	return nil
 }
 
 // decodeControlRecord decodes a control record. All types except leader changes are ignored.
-func (d *decoder) decodeControlRecord(key, value []byte, c Change) error {
-	k := reader{data: key}
-	k.int16() // key version
+func (d *decoder) decodeControlRecord(key, value []byte, c MetadataChange) error {
+	k := protocolReader{data: key}
+	k.int16() // Skip the version field of the control record's key.
 	if kind := k.int16(); k.failed || kind != leaderChangeControlType {
 		return nil
 	}
-	v := reader{data: value}
+	v := protocolReader{data: value}
 	v.int16() // skip the version of the leader change message
 	c.Kind, c.NodeID = ControllerElected, v.int32()
 	if v.failed {
@@ -172,4 +172,4 @@ func (d *decoder) decodeControlRecord(key, value []byte, c Change) error {
 	return nil
 }
 
-func (d *decoder) addChange(c Change) { d.history.Changes = append(d.history.Changes, c) }
+func (d *decoder) addChange(c MetadataChange) { d.history.Changes = append(d.history.Changes, c) }

@@ -47,7 +47,7 @@ func TestDecodeCapturedLogMatchesGolden(t *testing.T) {
 }
 
 // describeChange formats the fields of a change for the golden file.
-func describeChange(c *metadatalog.Change) string {
+func describeChange(c *metadatalog.MetadataChange) string {
 	switch c.Kind {
 	case metadatalog.TopicCreated, metadatalog.TopicRemoved:
 		return " " + c.Topic

@@ -14,20 +14,20 @@ const NoLeader int32 = -1
 // ChangeKind identifies what a record in the KRaft metadata log changed.
 type ChangeKind uint8
 
-// Kinds of changes. The comment beside each kind lists the Change fields that it sets in addition
-// to At, Offset and Kind.
+// Kinds of metadata changes. The comment beside each kind lists the MetadataChange fields that it
+// sets in addition to At, Offset and Kind.
 const (
-	TopicCreated               ChangeKind = iota + 1 // a topic was created; the Change has Topic and TopicID
-	TopicRemoved                                     // a topic was deleted; the Change has Topic and TopicID
-	PartitionRegistered                              // a partition was created; the Change has Topic, TopicID, Partition and PartitionRegistration
-	PartitionChanged                                 // the Change has Topic, TopicID, Partition, PartitionRegistration and PreviousRegistration
-	BrokerRegistered                                 // a broker registered; the Change has NodeID, BrokerEpoch and Fenced
-	BrokerUnregistered                               // a broker was unregistered; the Change has NodeID and BrokerEpoch
-	BrokerFenced                                     // a broker was fenced; the Change has NodeID, BrokerEpoch and InControlledShutdown
-	BrokerUnfenced                                   // a broker was unfenced; the Change has NodeID and BrokerEpoch
-	BrokerInControlledShutdown                       // a broker began to shut down; the Change has NodeID and BrokerEpoch
-	ControllerElected                                // Change.NodeID is the new active controller
-	FeatureLevelSet                                  // a feature level was set; the Change has Feature and FeatureLevel
+	TopicCreated               ChangeKind = iota + 1 // a topic was created; the change has Topic and TopicID
+	TopicRemoved                                     // a topic was deleted; the change has Topic and TopicID
+	PartitionRegistered                              // a partition was created; the change has Topic, TopicID, Partition and PartitionRegistration
+	PartitionChanged                                 // a partition's leader, ISR, ELR or replicas changed; the change has the old and new registration
+	BrokerRegistered                                 // a broker registered; the change has NodeID, BrokerEpoch and Fenced
+	BrokerUnregistered                               // a broker was unregistered; the change has NodeID and BrokerEpoch
+	BrokerFenced                                     // a broker was fenced; the change has NodeID, BrokerEpoch and InControlledShutdown
+	BrokerUnfenced                                   // a broker was unfenced; the change has NodeID and BrokerEpoch
+	BrokerInControlledShutdown                       // a broker began a controlled shutdown; the change has NodeID and BrokerEpoch
+	ControllerElected                                // a new active controller was elected; the change has its NodeID
+	FeatureLevelSet                                  // a feature level was set; the change has Feature and FeatureLevel
 )
 
 // String returns a human-readable name for the kind.
@@ -65,20 +65,20 @@ type TopicID [16]byte
 // A PartitionRegistration is the controller's state of a partition. Its slices hold broker IDs and
 // must not be modified.
 type PartitionRegistration struct {
-	Leader             int32 // broker ID, or NoLeader
+	Leader             int32 // broker ID of the partition's leader, or NoLeader
 	LeaderEpoch        int32
 	PartitionEpoch     int32
-	Replicas           []int32 // in leader preference order
+	Replicas           []int32 // IDs of the brokers that host a replica; the first is the preferred leader
 	ISR                []int32
 	ELR                []int32 // eligible leader replicas (KIP-966)
 	LastKnownELR       []int32
 	RemovingReplicas   []int32
 	AddingReplicas     []int32
-	IsLeaderRecovering bool // the leader is recovering from an unclean election
+	IsLeaderRecovering bool // true while the leader is recovering from an unclean election
 }
 
-// A Change is one record of the metadata log.
-type Change struct {
+// A MetadataChange describes one change to the cluster that the KRaft metadata log records.
+type MetadataChange struct {
 	// At is when the active controller accepted the record, with millisecond precision. It is the
 	// timestamp of the record's batch, but never earlier than the previous change. The record is
 	// written and visible to other nodes one append linger later (BatchAccumulator.startNewBatch,
@@ -103,11 +103,13 @@ type Change struct {
 }
 
 // IsElection reports whether the change elected a new partition leader, and whether the election
-// was unclean, meaning that the leader came from outside the ISR and the ELR (Kafka's
-// PartitionRegistration.electionWasClean). Keeping the same leader is not an election, even with a
-// new epoch. Electing a replica that a reassignment is adding counts as clean, because it may join
-// the ISR and become leader in the same record (KAFKA-19212).
-func (c *Change) IsElection() (elected, unclean bool) {
+// was unclean. An election is unclean if the leader came from outside the ISR and the ELR (Kafka's
+// PartitionRegistration.electionWasClean).
+//
+// Keeping the same leader is not an election, even with a new epoch. Electing a replica that a
+// reassignment is adding counts as clean, because it may join the ISR and become leader in the same
+// record (KAFKA-19212).
+func (c *MetadataChange) IsElection() (elected, unclean bool) {
 	if c.Kind != PartitionChanged || c.Leader == NoLeader || c.Leader == c.PreviousRegistration.Leader {
 		return false, false
 	}
@@ -116,12 +118,12 @@ func (c *Change) IsElection() (elected, unclean bool) {
 }
 
 // ShrinksISR reports whether a replica left the ISR.
-func (c *Change) ShrinksISR() bool {
+func (c *MetadataChange) ShrinksISR() bool {
 	return c.Kind == PartitionChanged && isMissingAnyOf(c.ISR, c.PreviousRegistration.ISR)
 }
 
 // ExpandsISR reports whether a replica joined the ISR.
-func (c *Change) ExpandsISR() bool {
+func (c *MetadataChange) ExpandsISR() bool {
 	return c.Kind == PartitionChanged && isMissingAnyOf(c.PreviousRegistration.ISR, c.ISR)
 }
 
@@ -138,7 +140,7 @@ func isMissingAnyOf(list, others []int32) bool {
 
 // A History is the sequence of changes decoded from a metadata log.
 type History struct {
-	Changes []Change // in log order, which is also time order
+	Changes []MetadataChange // the decoded changes in log order, which is also time order
 }
 
 // PartitionAt returns a partition's registration at the given time, including changes made at

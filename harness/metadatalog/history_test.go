@@ -15,8 +15,8 @@ func topicID(n byte) metadatalog.TopicID { return metadatalog.TopicID{n} }
 
 // leaderFailoverMetadataLog returns the metadata log of a cluster in which broker 1, the leader of events-0,
 // fails.
-func leaderFailoverMetadataLog() *logBuilder {
-	l := &logBuilder{}
+func leaderFailoverMetadataLog() *metadataLogBuilder {
+	l := &metadataLogBuilder{}
 	l.appendBatch(0, 1<<5, (&messageBuilder{}).int16(0).int16(2).data, (&messageBuilder{}).int16(0).int32(101).compactInt32Array().compactInt32Array().finishWithTags())
 	l.appendRecords(1, newMetadataRecord(12, 0).compactString("metadata.version").int16(30).finishWithTags(), newMetadataRecord(20, 0).finishWithTags())
 	for b := int32(1); b <= 3; b++ {
@@ -143,15 +143,15 @@ func TestPartitionChangeRecordUpdatesOnlyItsPresentFields(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			l := &logBuilder{}
+			l := &metadataLogBuilder{}
 			l.appendRecords(0, topicRecord("events", topicID(1)), partitionRecord(topicID(1), 0, 1, 1, 2, 3))
 			l.appendRecords(5, partitionChangeRecord(topicID(1), 0, c.fields...))
 			h := mustDecode(t, l.data)
-			applyWantedChanges := metadatalog.PartitionRegistration{
+			want := metadatalog.PartitionRegistration{
 				Leader: 1, Replicas: []int32{1, 2, 3}, ISR: []int32{1, 2, 3}, RemovingReplicas: []int32{}, AddingReplicas: []int32{}, PartitionEpoch: 1,
 			}
-			c.applyWantedChanges(&applyWantedChanges)
-			if diff := cmp.Diff(applyWantedChanges, h.Changes[2].PartitionRegistration); diff != "" {
+			c.applyWantedChanges(&want)
+			if diff := cmp.Diff(want, h.Changes[2].PartitionRegistration); diff != "" {
 				t.Error(diff)
 			}
 		})
@@ -173,7 +173,7 @@ func TestCleanAndUncleanElectionsAreDistinguished(t *testing.T) {
 	} {
 		b := before
 		b.Leader = c.previousLeader
-		change := metadatalog.Change{Kind: metadatalog.PartitionChanged, PartitionRegistration: metadatalog.PartitionRegistration{Leader: c.leader}, PreviousRegistration: b}
+		change := metadatalog.MetadataChange{Kind: metadatalog.PartitionChanged, PartitionRegistration: metadatalog.PartitionRegistration{Leader: c.leader}, PreviousRegistration: b}
 		if elected, unclean := change.IsElection(); elected != c.elected || unclean != c.unclean {
 			t.Errorf("from %d to %d: elected %v, unclean %v", c.previousLeader, c.leader, elected, unclean)
 		}
@@ -183,18 +183,18 @@ func TestCleanAndUncleanElectionsAreDistinguished(t *testing.T) {
 func TestDecodeOlderRecordVersions(t *testing.T) {
 	t.Parallel()
 	for version := uint64(0); version <= 4; version++ {
-		l := &logBuilder{}
+		l := &metadataLogBuilder{}
 		l.appendRecords(0, registerBrokerRecord(version, 5, 77, true))
-		l.appendRecords(1, newMetadataRecord(8, 0).int32(5).int64(77).finishWithTags()) // UnfenceBrokerRecord
-		l.appendRecords(2, newMetadataRecord(7, 0).int32(5).int64(77).finishWithTags()) // FenceBrokerRecord
+		l.appendRecords(1, newMetadataRecord(8, 0).int32(5).int64(77).finishWithTags()) // API key 8 is an UnfenceBrokerRecord.
+		l.appendRecords(2, newMetadataRecord(7, 0).int32(5).int64(77).finishWithTags()) // API key 7 is a FenceBrokerRecord.
 		h := mustDecode(t, l.data)
 		if len(h.Changes) != 3 || h.Changes[0].BrokerEpoch != 77 || !h.Changes[0].Fenced ||
 			h.Changes[1].Kind != metadatalog.BrokerUnfenced || h.Changes[2].Kind != metadatalog.BrokerFenced {
 			t.Errorf("registration of version %d: %+v", version, h.Changes)
 		}
 	}
-	// A version 0 PartitionRecord has no log directories and no ELR.
-	l := &logBuilder{}
+	// Decode a version 0 PartitionRecord, which has no log directories and no ELR.
+	l := &metadataLogBuilder{}
 	l.appendRecords(0, topicRecord("old", topicID(2)),
 		newMetadataRecord(3, 0).int32(0).uuid(topicID(2)).compactInt32Array(1, 2).compactInt32Array(1).compactInt32Array().compactInt32Array().int32(1).int32(4).int32(9).finishWithTags(newTaggedField(0, int8Field(1))))
 	old := mustDecode(t, l.data)
@@ -207,9 +207,9 @@ func TestDecodeControlledShutdown(t *testing.T) {
 	t.Parallel()
 	l := leaderFailoverMetadataLog()
 	l.appendRecords(9100, newMetadataRecord(17, 3).int32(2).int64(102).finishWithTags(newTaggedField(1, int8Field(1))))
-	l.appendRecords(9200, newMetadataRecord(17, 3).int32(2).int64(102).finishWithTags(newTaggedField(1, int8Field(1)))) // a second controlled shutdown record changes nothing
+	l.appendRecords(9200, newMetadataRecord(17, 3).int32(2).int64(102).finishWithTags(newTaggedField(1, int8Field(1)))) // Repeat the controlled shutdown record, which must not add another change.
 	l.appendRecords(9300, newMetadataRecord(17, 3).int32(2).int64(102).finishWithTags(newTaggedField(0, int8Field(1))))
-	l.appendRecords(9400, newMetadataRecord(1, 0).int32(3).int64(103).finishWithTags()) // UnregisterBrokerRecord
+	l.appendRecords(9400, newMetadataRecord(1, 0).int32(3).int64(103).finishWithTags()) // API key 1 is an UnregisterBrokerRecord.
 	h := mustDecode(t, l.data)
 	last := h.Changes[len(h.Changes)-3:]
 	if last[0].Kind != metadatalog.BrokerInControlledShutdown || last[1].Kind != metadatalog.BrokerFenced || !last[1].InControlledShutdown || last[2].Kind != metadatalog.BrokerUnregistered {
@@ -225,7 +225,7 @@ func TestDecodeControlledShutdown(t *testing.T) {
 
 func TestDecodeTopicRemovalAndClearELR(t *testing.T) {
 	t.Parallel()
-	l := &logBuilder{}
+	l := &metadataLogBuilder{}
 	l.appendRecords(0, topicRecord("a", topicID(1)), partitionRecord(topicID(1), 0, 1, 1, 2), topicRecord("b", topicID(2)), partitionRecord(topicID(2), 0, 1, 1, 2))
 	for _, topic := range []byte{1, 2} {
 		l.appendRecords(1, partitionChangeRecord(topicID(topic), 0, newTaggedField(6, int32ArrayField(2)), newTaggedField(0, int32ArrayField(1))))
@@ -270,15 +270,15 @@ func TestDecodeIgnoresIncompleteLastBatch(t *testing.T) {
 
 func TestDecodeReportsCorruption(t *testing.T) {
 	t.Parallel()
-	change := &logBuilder{}
+	change := &metadataLogBuilder{}
 	change.appendRecords(0, partitionChangeRecord(topicID(1), 0, newTaggedField(1, int32Field(2))))
-	fence := &logBuilder{}
+	fence := &metadataLogBuilder{}
 	fence.appendRecords(0, newMetadataRecord(17, 3).int32(1).int64(1).finishWithTags(newTaggedField(0, int8Field(1))))
-	short := &logBuilder{}
+	short := &metadataLogBuilder{}
 	short.appendRecords(0, newMetadataRecord(2, 0).compactString("x").data)
-	frame := &logBuilder{}
+	frame := &metadataLogBuilder{}
 	frame.appendRecords(0, []byte{2, 2, 0})
-	compressed := &logBuilder{}
+	compressed := &metadataLogBuilder{}
 	compressed.appendBatch(0, 1, nil, topicRecord("x", topicID(1)))
 	flipped := leaderFailoverMetadataLog().data
 	flipped[len(flipped)-1] ^= 1
@@ -304,9 +304,9 @@ func TestDecodeReportsCorruption(t *testing.T) {
 
 func TestChangeTimestampsAreMonotonic(t *testing.T) {
 	t.Parallel()
-	l := &logBuilder{}
+	l := &metadataLogBuilder{}
 	l.appendRecords(50, topicRecord("a", topicID(1)))
-	l.appendRecords(20, topicRecord("b", topicID(2))) // written by a controller whose clock is behind
+	l.appendRecords(20, topicRecord("b", topicID(2))) // This record has an earlier timestamp, as if the controller's clock were behind.
 	if h := mustDecode(t, l.data); h.Changes[1].At.Before(h.Changes[0].At) {
 		t.Errorf("%v after %v", h.Changes[1].At, h.Changes[0].At)
 	}

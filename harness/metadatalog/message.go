@@ -26,23 +26,23 @@ const (
 	apiKeyClearELR                 = 28
 )
 
-// frameVersion is the version of the envelope around every metadata record
+// metadataRecordFrameVersion is the version of the envelope around every metadata record
 // (AbstractApiMessageSerde.DEFAULT_FRAME_VERSION).
-const frameVersion = 1
+const metadataRecordFrameVersion = 1
 
 // noLeaderChange is the leader value of a PartitionChangeRecord that leaves the leader unchanged
 // (LeaderConstants.NO_LEADER_CHANGE).
 const noLeaderChange int32 = -2
 
 // decodeMetadataRecord decodes and applies one metadata record. The caller has set c.At and c.Offset.
-func (d *decoder) decodeMetadataRecord(value []byte, c Change) error {
-	r := &reader{data: value}
+func (d *decoder) decodeMetadataRecord(value []byte, c MetadataChange) error {
+	r := &protocolReader{data: value}
 	frame, key, version := r.uvarint(), r.uvarint(), r.uvarint()
 	if r.failed {
 		return errors.New("it has no envelope")
 	}
-	if frame != frameVersion {
-		return fmt.Errorf("envelope version %d, not %d", frame, frameVersion)
+	if frame != metadataRecordFrameVersion {
+		return fmt.Errorf("envelope version %d, not %d", frame, metadataRecordFrameVersion)
 	}
 	var err error
 	switch key {
@@ -72,7 +72,7 @@ func (d *decoder) decodeMetadataRecord(value []byte, c Change) error {
 	return err
 }
 
-func (d *decoder) applyRemoveTopic(r *reader, c Change) error {
+func (d *decoder) applyRemoveTopic(r *protocolReader, c MetadataChange) error {
 	c.Kind, c.TopicID = TopicRemoved, r.uuid()
 	t, known := d.topics[c.TopicID]
 	if !known {
@@ -85,7 +85,7 @@ func (d *decoder) applyRemoveTopic(r *reader, c Change) error {
 }
 
 // applyPartitionRecord decodes a PartitionRecord and registers the partition.
-func (d *decoder) applyPartitionRecord(r *reader, version uint64, c Change) error {
+func (d *decoder) applyPartitionRecord(r *protocolReader, version uint64, c MetadataChange) error {
 	const recoveringTag, elrTag, lastKnownTag = 0, 1, 2
 	c.Kind, c.Partition, c.TopicID = PartitionRegistered, r.int32(), r.uuid()
 	s := &PartitionRegistration{Replicas: r.compactInt32Array(), ISR: r.compactInt32Array(), RemovingReplicas: r.compactInt32Array(), AddingReplicas: r.compactInt32Array(), Leader: r.int32()}
@@ -95,7 +95,7 @@ func (d *decoder) applyPartitionRecord(r *reader, version uint64, c Change) erro
 			r.uuid() // skip the log directory ID of each replica
 		}
 	}
-	r.readTaggedFields(func(tag uint64, field *reader) {
+	r.readTaggedFields(func(tag uint64, field *protocolReader) {
 		switch tag {
 		case recoveringTag:
 			s.IsLeaderRecovering = field.int8() == 1
@@ -119,7 +119,7 @@ func (d *decoder) applyPartitionRecord(r *reader, version uint64, c Change) erro
 // registration (PartitionRegistration.merge). Each field that is present replaces the old value. A
 // leader field increments the leader epoch even if the leader is unchanged, and every change
 // increments the partition epoch.
-func (d *decoder) applyPartitionChange(r *reader, c Change) error {
+func (d *decoder) applyPartitionChange(r *protocolReader, c MetadataChange) error {
 	c.Kind, c.Partition, c.TopicID = PartitionChanged, r.int32(), r.uuid()
 	t, known := d.topics[c.TopicID]
 	if !known {
@@ -130,7 +130,7 @@ func (d *decoder) applyPartitionChange(r *reader, c Change) error {
 		return fmt.Errorf("it changes a partition that the log has not introduced: %s-%d", t.name, c.Partition)
 	}
 	before := *s
-	r.readTaggedFields(func(tag uint64, field *reader) { applyPartitionChangeField(s, tag, field) })
+	r.readTaggedFields(func(tag uint64, field *protocolReader) { applyPartitionChangeField(s, tag, field) })
 	s.PartitionEpoch++
 	c.Topic, c.PreviousRegistration, c.PartitionRegistration = t.name, before, *s
 	d.addChange(c)
@@ -139,7 +139,7 @@ func (d *decoder) applyPartitionChange(r *reader, c Change) error {
 
 // applyPartitionChangeField applies one tagged field of a PartitionChangeRecord to s. Tag 8, the log directories,
 // is ignored.
-func applyPartitionChangeField(s *PartitionRegistration, tag uint64, field *reader) {
+func applyPartitionChangeField(s *PartitionRegistration, tag uint64, field *protocolReader) {
 	switch tag {
 	case 0:
 		replaceUnlessNull(&s.ISR, field)
@@ -166,7 +166,7 @@ func applyPartitionChangeField(s *PartitionRegistration, tag uint64, field *read
 }
 
 // replaceUnlessNull overwrites list with the field's value. A null field means no change.
-func replaceUnlessNull(list *[]int32, field *reader) {
+func replaceUnlessNull(list *[]int32, field *protocolReader) {
 	if ids := field.compactInt32Array(); ids != nil {
 		*list = ids
 	}
@@ -174,7 +174,7 @@ func replaceUnlessNull(list *[]int32, field *reader) {
 
 // clearELR clears the ELRs of a topic, or of all topics if name is "". Kafka does this when
 // min.insync.replicas changes (TopicDelta.maybeClearElr).
-func (d *decoder) clearELR(name string, c Change) {
+func (d *decoder) clearELR(name string, c MetadataChange) {
 	c.Kind = PartitionChanged
 	byID := func(a, b TopicID) int { return bytes.Compare(a[:], b[:]) }
 	for _, id := range slices.SortedFunc(maps.Keys(d.topics), byID) {
@@ -197,22 +197,22 @@ func (d *decoder) clearELR(name string, c Change) {
 }
 
 // applyRegisterBroker decodes a RegisterBrokerRecord and registers the broker.
-func (d *decoder) applyRegisterBroker(r *reader, version uint64, c Change) {
+func (d *decoder) applyRegisterBroker(r *protocolReader, version uint64, c MetadataChange) {
 	c.Kind, c.NodeID = BrokerRegistered, r.int32()
 	if version >= 2 {
 		r.int8() // skip the IsMigratingZkBroker flag
 	}
 	r.uuid() // skip the broker's incarnation ID
 	c.BrokerEpoch = r.int64()
-	skip := func(uint64, *reader) {}
-	for range max(0, r.compactLength()) { // skip the endpoints
+	skip := func(uint64, *protocolReader) {}
+	for range max(0, r.compactLength()) { // Skip the broker's listener endpoints, which the decoder does not need.
 		r.compactString() // skip the listener name
 		r.compactString() // skip the listener's host
 		r.int16()         // skip the listener's port
 		r.int16()         // skip the listener's security protocol
 		r.readTaggedFields(skip)
 	}
-	for range max(0, r.compactLength()) { // skip the supported features
+	for range max(0, r.compactLength()) { // Skip the list of features that the broker supports.
 		r.compactString()
 		r.int16()
 		r.int16()
@@ -229,7 +229,7 @@ func (d *decoder) applyRegisterBroker(r *reader, version uint64, c Change) {
 
 // applyBrokerChange decodes and applies a record that changes a broker's registration. Records with
 // other keys are skipped.
-func (d *decoder) applyBrokerChange(key uint64, r *reader, c Change) error {
+func (d *decoder) applyBrokerChange(key uint64, r *protocolReader, c MetadataChange) error {
 	const fencedTag, stoppingTag = 0, 1
 	fenced, stopping := int8(0), int8(0)
 	switch key {
@@ -253,7 +253,7 @@ func (d *decoder) applyBrokerChange(key uint64, r *reader, c Change) error {
 	case apiKeyUnfenceBroker:
 		fenced = -1
 	case apiKeyBrokerRegistrationChange:
-		r.readTaggedFields(func(tag uint64, field *reader) {
+		r.readTaggedFields(func(tag uint64, field *protocolReader) {
 			switch tag {
 			case fencedTag:
 				fenced = field.int8()
@@ -268,7 +268,8 @@ func (d *decoder) applyBrokerChange(key uint64, r *reader, c Change) error {
 		stop.Kind = BrokerInControlledShutdown
 		d.addChange(stop)
 	}
-	// The value 1 means fence and -1 means unfence (BrokerRegistrationFencingChange).
+	// In a fencing change, 1 fences the broker and -1 unfences it
+	// (BrokerRegistrationFencingChange).
 	switch {
 	case fenced == 1 && !b.Fenced:
 		b.Fenced = true

@@ -27,13 +27,13 @@ type HistoryRequest struct {
 
 // A History holds a cluster's metrics from Prometheus. Missing values are NaN.
 type History struct {
-	Start              time.Time
-	Step               time.Duration        // interval between record rate and member count values
-	RecordRateByTopic  map[string][]float64 // records per second, by topic
-	MemberCountByGroup map[string][]float64 // member count, by consumer group
-	LagByGroup         map[string][]float64 // lag in records, by consumer group; lagSamplesPerStep values per Step
-	MissingData        []string             // descriptions of the metrics that Prometheus does not have
-	Warnings           []string             // signs that the data is incomplete
+	Start                     time.Time
+	Step                      time.Duration        // time between consecutive values in RecordRateByTopic and MemberCountByGroup
+	RecordRateByTopic         map[string][]float64 // records per second, by topic
+	MemberCountByGroup        map[string][]float64 // member count, by consumer group
+	LagByGroup                map[string][]float64 // lag in records by consumer group, with lagSamplesPerStep values per Step
+	MissingMetricDescriptions []string             // descriptions of the metrics that Prometheus does not have
+	Warnings                  []string             // messages about gaps in the samples, and warnings that Prometheus returned
 }
 
 const (
@@ -67,7 +67,7 @@ func FetchHistory(ctx context.Context, p *Prometheus, q HistoryRequest) (*Histor
 	for _, item := range []struct {
 		description string
 		metrics     []exporterMetric
-		maxSeries   int // maximum number of time series per topic or group
+		maxSeries   int // most time series that one cluster exports for a single topic or consumer group
 		queryFormat string
 		times       timeRange
 		knownNames  []string
@@ -87,7 +87,7 @@ func FetchHistory(ctx context.Context, p *Prometheus, q HistoryRequest) (*Histor
 		covered := sampleCoverage(found)
 		if covered == 0 {
 			if len(item.knownNames) > 0 {
-				history.MissingData = append(history.MissingData, item.description+": Prometheus has none of this cluster under a name of the usual exporters")
+				history.MissingMetricDescriptions = append(history.MissingMetricDescriptions, item.description+": Prometheus has none of this cluster under a name of the usual exporters")
 			}
 			continue
 		}
@@ -152,11 +152,11 @@ func sampleCoverage(series map[string][]float64) float64 {
 // cluster exports, which would inflate their sum. Duplicates occur when two clusters have a topic
 // of the same name, or when two exporters monitor one cluster.
 func (p *Prometheus) checkNoDuplicateSeries(ctx context.Context, over timeRange, m exporterMetric, labels string, known []string, maxSeries int) error {
-	by, quantile := m.topicOrGroupLabel, 0.99 // two exporters overlap briefly when one replaces the other
+	by, quantile := m.topicOrGroupLabel, 0.99 // Use the p99 of the series count, to ignore the brief overlap when an exporter is replaced.
 	if m.partitionLabels != "" {
 		by, maxSeries = by+", "+m.partitionLabels, 1
 	} else if maxSeries > 1 {
-		quantile = 0.5 // the cluster may temporarily have had more brokers
+		quantile = 0.5 // Use the median for per-broker series, because the cluster may briefly have had more brokers.
 	}
 	query := fmt.Sprintf("max by (%s) (quantile_over_time(%g, count by (%s) (%s)[%.0fs:%.0fs]))",
 		m.topicOrGroupLabel, quantile, by, m.selector(labels), over.to.Sub(over.from).Seconds(), over.step.Seconds())

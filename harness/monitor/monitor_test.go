@@ -85,7 +85,7 @@ scrape_configs: [{job_name: kafka, static_configs: [{targets: ["`+exporter.Liste
 	}
 	t.Cleanup(func() {
 		stop()
-		_ = process.Wait() // Wait returns an error because the process was killed
+		_ = process.Wait() // Ignore the error, which only reports that the process was killed.
 	})
 	return "http://" + address
 }
@@ -101,7 +101,7 @@ func TestRealPrometheus(t *testing.T) {
 	}
 	q := HistoryRequest{Until: now, Duration: 24 * time.Hour, Topics: []string{"events", "other"}, Groups: []string{"billing"}, BrokerCount: 3, LabelMatchers: `cluster="a"`}
 	var history *History
-	for history == nil || len(history.MissingData) > 0 { // poll until the first scrape is done
+	for history == nil || len(history.MissingMetricDescriptions) > 0 { // Poll until Prometheus has finished its first scrape.
 		if history, err = FetchHistory(t.Context(), p, q); err != nil {
 			t.Log(err)
 			history = nil
@@ -112,7 +112,7 @@ func TestRealPrometheus(t *testing.T) {
 		case <-time.After(300 * time.Millisecond):
 		}
 	}
-	for i := 2; i < history.Len(); i++ { // a rate needs earlier samples, so skip the first two
+	for i := 2; i < history.Len(); i++ { // Skip the first two values, because computing a rate needs earlier samples.
 		// A five-minute rate equals the instantaneous rate at the middle of the window.
 		at := history.Start.Add(time.Duration(i)*history.Step - history.Step/2)
 		if got, want := history.RecordRateByTopic["events"][i], recordRateAt(at); math.Abs(got/want-1) > 0.01 {

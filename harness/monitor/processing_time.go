@@ -6,12 +6,12 @@ import (
 	"time"
 )
 
-// A ProcessingTime is the time that a group's consumers need per record, estimated from the group's
-// lag.
-type ProcessingTime struct {
-	Median      time.Duration // median of the estimated processing times per record
-	P5, P95     time.Duration // 5th and 95th percentiles of the estimated times per record
-	ObservedFor time.Duration // total time during which the lag was falling
+// A ProcessingTimeEstimate is the time that a group's consumers need per record, estimated from the
+// group's lag.
+type ProcessingTimeEstimate struct {
+	Median             time.Duration // median of the estimated processing times per record
+	P5, P95            time.Duration // 5th and 95th percentiles of the estimated times per record
+	FallingLagDuration time.Duration // total time during which the lag was falling
 }
 
 // EstimateProcessingTime estimates a group's processing time per record from the periods in which
@@ -19,9 +19,9 @@ type ProcessingTime struct {
 // plus the rate at which the lag falls. The members argument is used where the history has no
 // member count, and the number of busy members is capped at partitions. It returns false if the lag
 // never fell for long enough.
-func (h *History) EstimateProcessingTime(group string, topics []string, members, partitions int) (w ProcessingTime, ok bool) {
+func (h *History) EstimateProcessingTime(group string, topics []string, members, partitions int) (w ProcessingTimeEstimate, ok bool) {
 	lag, step := h.LagByGroup[group], h.Step/lagSamplesPerStep
-	var estimates []float64 // consumer seconds per record
+	var estimates []float64 // estimates of one consumer's processing time per record, in seconds
 	for i := 2; i < len(lag)-1; i++ {
 		// Use only intervals in the middle of a decline in lag. Skip the interval in which the lag
 		// starts to fall, and intervals in which some members may already have caught up and be
@@ -30,7 +30,7 @@ func (h *History) EstimateProcessingTime(group string, topics []string, members,
 		if !(lagDrop > 0 && lag[i-2] > lag[i-1] && lag[i+1] < lag[i] && lag[i] > lagDrop) {
 			continue
 		}
-		consumeRate, stepIndex := lagDrop/step.Seconds(), (i+lagSamplesPerStep-1)/lagSamplesPerStep // a rate describes the interval that ends at its timestamp
+		consumeRate, stepIndex := lagDrop/step.Seconds(), (i+lagSamplesPerStep-1)/lagSamplesPerStep // Round the index up, because each record rate covers the interval that ends at its timestamp.
 		for _, t := range topics {
 			if rate := valueAt(h.RecordRateByTopic[t], stepIndex); rate > 0 {
 				consumeRate += rate
@@ -47,10 +47,10 @@ func (h *History) EstimateProcessingTime(group string, topics []string, members,
 		return w, false
 	}
 	slices.Sort(estimates)
-	at := func(share float64) time.Duration {
-		return time.Duration(estimates[int(math.Round(share*float64(len(estimates)-1)))] * float64(time.Second))
+	at := func(fraction float64) time.Duration {
+		return time.Duration(estimates[int(math.Round(fraction*float64(len(estimates)-1)))] * float64(time.Second))
 	}
-	return ProcessingTime{Median: at(0.5), P5: at(0.05), P95: at(0.95), ObservedFor: time.Duration(len(estimates)) * step}, true
+	return ProcessingTimeEstimate{Median: at(0.5), P5: at(0.05), P95: at(0.95), FallingLagDuration: time.Duration(len(estimates)) * step}, true
 }
 
 // valueAt returns all[i], or NaN if i is past the end.

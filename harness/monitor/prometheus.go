@@ -25,7 +25,7 @@ const queryPath = "api/v1/query_range"
 type Prometheus struct {
 	baseURL     *url.URL
 	credentials string // bearer token or NAME:PASSWORD; "" for no authentication
-	tenant      string // sent as X-Scope-OrgID; "" for none
+	tenant      string // tenant ID to send in the X-Scope-OrgID header; "" for none
 
 	warnings []string // distinct warnings from all responses so far
 }
@@ -71,7 +71,7 @@ func (p *Prometheus) queryRange(ctx context.Context, s timeRange, query string) 
 		}
 		return nil, fmt.Errorf("no Prometheus answers at %s: %w", p.baseURL.Host, err)
 	}
-	defer func() { _ = response.Body.Close() }() // closing a body that was only read cannot lose data
+	defer func() { _ = response.Body.Close() }() // The error is ignored, because the body was only read.
 	text, err := io.ReadAll(io.LimitReader(response.Body, maxResponseBytes))
 	switch {
 	case response.StatusCode/100 != 2:

@@ -24,7 +24,7 @@ func (p *Prometheus) statusError(response *http.Response, body []byte) error {
 	code, reason := response.StatusCode, p.sanitizeServerText(errorTextFromBody(body))
 	status := strings.TrimSpace(fmt.Sprintf("Prometheus at %s returned HTTP %d %s", p.baseURL.Host, code, http.StatusText(code)))
 	if target, err := response.Location(); err == nil && code/100 == 3 {
-		shown := url.URL{Scheme: target.Scheme, Host: target.Host, Path: target.Path} // omit user info and query, which may contain credentials
+		shown := url.URL{Scheme: target.Scheme, Host: target.Host, Path: target.Path} // Omit the user info and query from the displayed URL, because they may contain credentials.
 		if base, isAPI := strings.CutSuffix(shown.String(), "/"+queryPath); isAPI {
 			return fmt.Errorf("%s, a redirect to %s; use --prometheus %s", status, p.sanitizeServerText(shown.String()), p.sanitizeServerText(base))
 		}
@@ -34,7 +34,7 @@ func (p *Prometheus) statusError(response *http.Response, body []byte) error {
 		status += ": " + reason
 	}
 	switch denied := code == http.StatusUnauthorized || code == http.StatusForbidden; {
-	case p.tenant == "" && strings.Contains(strings.ToLower(reason), "no org id"): // error text of Mimir and Cortex
+	case p.tenant == "" && strings.Contains(strings.ToLower(reason), "no org id"): // Mimir and Cortex return "no org id" if the tenant header is missing.
 		return fmt.Errorf("%s; it requires a tenant, so add --prometheus-tenant ID", status)
 	case denied && p.tenant == "":
 		return fmt.Errorf("Prometheus at %s refuses the login (%d); --prometheus-login names a file with a bearer token, or with NAME:PASSWORD. "+

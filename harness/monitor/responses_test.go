@@ -139,7 +139,7 @@ func TestHTTPErrorMessages(t *testing.T) {
 		{403, "", "", "refuses the login (403)"},
 		{301, "/prom/api/v1/query_range", "", "/prom/api/v1/query_range; use --prometheus http://127.0.0.1:"},
 		{302, "/login?state=hunter2", "", "HTTP 302 Found, a redirect to http://127.0.0.1:"},
-		{307, "/api/v1/query_range", "", "HTTP 307 Temporary Redirect, a redirect to"}, // a redirect loop
+		{307, "/api/v1/query_range", "", "HTTP 307 Temporary Redirect, a redirect to"}, // This response redirects to itself, causing a redirect loop.
 		{200, "", "<html>sign in</html>", "returned HTTP 200, but not JSON"},
 	} {
 		_, err := fetchFromMock(t, "ops:hunter2", "", func(w http.ResponseWriter, _ *http.Request) {

@@ -20,10 +20,10 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// An RequestOrigin identifies the external request that caused a call.
+// A RequestOrigin identifies the external request that caused a call to a service.
 type RequestOrigin struct {
 	RequestGeneratorIndex int   // index into Spec.Requests; -1 if a consumed record caused the call
-	StartUnixNano         int64 // time of the request's first attempt
+	StartUnixNano         int64 // time of the request's first attempt, in Unix nanoseconds
 }
 
 // originHeader is the HTTP header that propagates a RequestOrigin through nested calls.
@@ -44,14 +44,14 @@ func instanceName(service, instance int) string {
 type Client struct {
 	services           []scenario.Service
 	http               *http.Client
-	roundRobinCounters []atomic.Uint64 // round-robin counter for each service
+	roundRobinCounters []atomic.Uint64 // per service, a counter that selects the instance to call next
 }
 
 // NewClient returns a client for the sockets in socketDir. Clients with different numbers start
 // their round-robin at different instances.
 func NewClient(services []scenario.Service, socketDir string, number int) *Client {
 	dial := func(ctx context.Context, _, address string) (net.Conn, error) {
-		name, _, _ := net.SplitHostPort(address) // strip the default HTTP port
+		name, _, _ := net.SplitHostPort(address) // Strip the port that net/http adds, because the host name alone names the socket.
 		return new(net.Dialer).DialContext(ctx, "unix", filepath.Join(socketDir, name))
 	}
 	c := &Client{
@@ -69,8 +69,8 @@ func (c *Client) Close() { c.http.CloseIdleConnections() }
 
 // A RetryPolicy holds a caller's timeout and retry settings.
 type RetryPolicy struct {
-	Timeout time.Duration // timeout per attempt; may be scenario.Forever
-	Retries int
+	Timeout    time.Duration // timeout per attempt; may be scenario.Forever
+	MaxRetries int
 	// WaitBeforeRetry waits before the next attempt and reports whether to make it.
 	WaitBeforeRetry func() bool
 }
@@ -84,7 +84,7 @@ func Backoff(ctx context.Context, d time.Duration) func() bool {
 // the call succeeded.
 func (c *Client) Call(ctx context.Context, service int, origin RequestOrigin, p RetryPolicy) bool {
 	for retries := 0; !c.tryCall(ctx, service, origin, p.Timeout); retries++ {
-		if retries >= p.Retries || !p.WaitBeforeRetry() {
+		if retries >= p.MaxRetries || !p.WaitBeforeRetry() {
 			return false
 		}
 	}
@@ -109,7 +109,7 @@ func (c *Client) tryCall(ctx context.Context, service int, origin RequestOrigin,
 	if err != nil {
 		return false
 	}
-	_ = response.Body.Close() // the response body is empty
+	_ = response.Body.Close() // There is nothing to read, because services respond without a body.
 	return response.StatusCode == http.StatusNoContent
 }
 

@@ -21,7 +21,7 @@ import (
 // means that the instance is healthy.
 type Degradation struct {
 	Slow   float64 `json:",omitempty"` // multiplier for the instance's own processing time; 0 means unchanged
-	Errors float64 `json:",omitempty"` // fraction of calls that fail
+	Errors float64 `json:",omitempty"` // fraction of calls to the instance that fail
 }
 
 // Combine returns the joint effect of two simultaneous degradations.
@@ -54,7 +54,7 @@ type Instance struct {
 // threads are free.
 func (in *Instance) Listen(ctx context.Context) (stop func(), err error) {
 	path := filepath.Join(in.SocketDir, instanceName(in.ServiceIndex, in.InstanceIndex))
-	if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) { // a killed instance leaves its socket behind
+	if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) { // Remove the socket file that a killed instance may have left behind.
 		return nil, fmt.Errorf("service: %w", err)
 	}
 	listener, err := new(net.ListenConfig).Listen(ctx, "unix", path)
@@ -66,9 +66,9 @@ func (in *Instance) Listen(ctx context.Context) (stop func(), err error) {
 	// Calls run in the instance's context, not the request's, so work continues after a caller
 	// times out.
 	server := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { w.WriteHeader(in.handleCall(ctx, r)) })}
-	go func() { _ = server.Serve(listener) }() // returns when the server is closed
+	go func() { _ = server.Serve(listener) }() // Serve returns when the stop function closes the server.
 	return func() {
-		_ = server.Close() // waiting callers get a connection error
+		_ = server.Close() // Closing the server gives waiting callers a connection error.
 		cancel()
 		for range cap(in.threadSemaphore) {
 			in.threadSemaphore <- struct{}{}
@@ -106,7 +106,7 @@ func (in *Instance) handleCall(ctx context.Context, r *http.Request) (status int
 // downstream calls and publishing. It reports whether all of them succeeded.
 func (in *Instance) process(ctx context.Context, origin RequestOrigin) bool {
 	s := &in.Services[in.ServiceIndex]
-	nanos, errorDraw := in.drawProcessingTimeAndError(&s.Time)
+	nanos, errorDraw := in.sampleProcessingTimeAndError(&s.Time)
 	if !Sleep(ctx, time.Duration(nanos*max(1, in.CurrentDegradation().Slow))) || errorDraw < in.CurrentDegradation().Errors {
 		return false
 	}
@@ -118,16 +118,17 @@ func (in *Instance) process(ctx context.Context, origin RequestOrigin) bool {
 	return s.Publishes == nil || in.Publish(origin)
 }
 
-// drawProcessingTimeAndError draws a call's own processing time in nanoseconds, and a uniform number between 0 and
-// 1 that decides whether the call fails.
-func (in *Instance) drawProcessingTimeAndError(dist *scenario.ServiceTime) (nanos, errorDraw float64) {
+// sampleProcessingTimeAndError returns two random values for one call to the service. nanos is the
+// processing time in nanoseconds, excluding downstream calls. errorDraw is uniform between 0 and 1;
+// the call fails if it is below the injected error rate.
+func (in *Instance) sampleProcessingTimeAndError(dist *scenario.ServiceTime) (nanos, errorDraw float64) {
 	in.mutex.Lock()
 	defer in.mutex.Unlock()
 	nanos = float64(dist.Time)
 	switch dist.Distribution {
 	case scenario.ExponentialDistribution:
 		nanos = float64(in.Rand.ExpDuration(dist.Time))
-	case scenario.LognormalDistribution: // a normal draw of 0 gives the median, and rng.StdNormalP99 gives the p99
+	case scenario.LognormalDistribution: // Scale the median so that a standard normal draw of rng.StdNormalP99 yields dist.P99.
 		nanos *= math.Pow(float64(dist.P99)/nanos, in.Rand.Norm()/rng.StdNormalP99)
 	case scenario.FixedDistribution:
 	}

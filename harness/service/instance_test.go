@@ -67,7 +67,7 @@ func TestWorkContinuesAfterCallerTimesOut(t *testing.T) {
 	}
 	// The first attempt goes to the instance that is not listening, and the retry waits for the
 	// busy thread.
-	if b.client.Call(t.Context(), 0, RequestOrigin{RequestGeneratorIndex: 4}, RetryPolicy{Timeout: time.Second, Retries: 1, WaitBeforeRetry: always}) {
+	if b.client.Call(t.Context(), 0, RequestOrigin{RequestGeneratorIndex: 4}, RetryPolicy{Timeout: time.Second, MaxRetries: 1, WaitBeforeRetry: always}) {
 		t.Error("a call was answered while the only thread was taken")
 	}
 	close(b.unblockCalls)
@@ -84,7 +84,7 @@ func TestServiceTimesFollowLognormalDistribution(t *testing.T) {
 	dist := scenario.ServiceTime{Distribution: scenario.LognormalDistribution, Time: 2 * time.Millisecond, P99: 20 * time.Millisecond}
 	median, tail := 0, 0
 	for range draws {
-		nanos, _ := in.drawProcessingTimeAndError(&dist)
+		nanos, _ := in.sampleProcessingTimeAndError(&dist)
 		if nanos > float64(dist.Time) {
 			median++
 		}

@@ -31,9 +31,9 @@ func New() (*Alarm, error) {
 func (a *Alarm) Set(at time.Time) {
 	var when unix.ItimerSpec
 	if !at.IsZero() {
-		when.Value = unix.NsecToTimespec(max(1, time.Until(at).Nanoseconds())) // a value of 0 would disarm the timerfd
+		when.Value = unix.NsecToTimespec(max(1, time.Until(at).Nanoseconds())) // Use at least 1 ns, because a value of 0 would disarm the timerfd.
 	}
-	_ = a.rawConn.Control(func(fd uintptr) { // Control fails only after Close, when no goroutine is waiting
+	_ = a.rawConn.Control(func(fd uintptr) { // Ignore the error, because Control fails only after Close, when no goroutine is waiting.
 		_ = unix.TimerfdSettime(int(fd), 0, &when, nil)
 	})
 }

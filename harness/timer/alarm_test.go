@@ -20,7 +20,7 @@ func TestAlarmSetWaitAndClose(t *testing.T) {
 	if !a.Wait() || time.Now().Before(at) {
 		t.Errorf("it rang %v early", time.Until(at))
 	}
-	a.Set(time.Now().Add(-time.Second)) // a time in the past fires immediately
+	a.Set(time.Now().Add(-time.Second)) // An alarm set to a time in the past must fire immediately.
 	if !a.Wait() {
 		t.Error("a time that has passed never rings")
 	}

@@ -25,8 +25,8 @@ type yamlMapping = map[string]any
 // A scenarioFeature is a named YAML patch that enables one feature or fault when it is merged into
 // the base scenario.
 type scenarioFeature struct {
-	name  string
-	patch yamlMapping
+	name      string
+	yamlPatch yamlMapping
 }
 
 // An enumFeatureTemplate generates one scenario feature for each value of an enum in the scenario
@@ -40,14 +40,14 @@ type enumFeatureTemplate struct {
 // A FeatureCatalog holds the features from which test scenarios are generated. It is safe for
 // concurrent use.
 type FeatureCatalog struct {
-	// Files are the files that generated scenarios refer to.
+	// Files are the auxiliary files that the generated test scenarios import.
 	Files []scenario.File
 
 	baseScenario           yamlMapping
 	variableChoicesByModel map[string]map[string][]any // possible values of each $variable, keyed by model (or "all") and then by variable name
 	features               []scenarioFeature
-	conflictsByFeaturePair map[[2]int]bool // whether two features set a key to different values, keyed by their indexes
-	vocabulary             schemaVocabulary
+	conflictsByFeaturePair map[[2]int]bool // for each pair of feature indexes, whether the two features set some key to different values
+	schemaKeysAndEnums     schemaVocabulary
 }
 
 // NewFeatureCatalog reads features.yaml and expands it with the schema of the scenario language.
@@ -63,7 +63,7 @@ func NewFeatureCatalog() (*FeatureCatalog, error) {
 		Enums     map[string]enumFeatureTemplate
 		Files     map[string]string
 	}
-	var document any // decode into a generic value first, because YAML aliases refer to anchors in other top-level keys
+	var document any // Decode the whole file generically first, because YAML aliases refer to anchors under other top-level keys.
 	if err := yaml.Unmarshal(featuresYAML, &document); err != nil {
 		return nil, fmt.Errorf("features.yaml: %w", err)
 	}
@@ -72,9 +72,9 @@ func NewFeatureCatalog() (*FeatureCatalog, error) {
 	}
 	c := &FeatureCatalog{
 		baseScenario: file.Base, variableChoicesByModel: file.Variables,
-		vocabulary: schemaVocabulary{keyPaths: map[string]bool{}, enumValuesByPath: map[string][]string{}, keyAliasesByPath: map[string][]string{}},
+		schemaKeysAndEnums: schemaVocabulary{keyPaths: map[string]bool{}, enumValuesByPath: map[string][]string{}, keyAliasesByPath: map[string][]string{}},
 	}
-	c.vocabulary.addFromSchema("", &root)
+	c.schemaKeysAndEnums.addFromSchema("", &root)
 	for _, name := range slices.Sorted(maps.Keys(file.Files)) {
 		c.Files = append(c.Files, scenario.File{Name: name, Text: file.Files[name]})
 	}
@@ -82,7 +82,7 @@ func NewFeatureCatalog() (*FeatureCatalog, error) {
 		c.features = append(c.features, scenarioFeature{name, file.Features[name]})
 	}
 	for _, path := range slices.Sorted(maps.Keys(file.Enums)) {
-		for _, value := range c.vocabulary.enumValuesByPath[path] {
+		for _, value := range c.schemaKeysAndEnums.enumValuesByPath[path] {
 			c.features = append(c.features, scenarioFeature{path + "=" + value, file.Enums[path].patchForValue(value)})
 		}
 	}
@@ -95,7 +95,7 @@ func (c *FeatureCatalog) setFeatures(features []scenarioFeature) {
 	c.features, c.conflictsByFeaturePair = features, map[[2]int]bool{}
 	for i, a := range features {
 		for j, b := range features[:i] {
-			c.conflictsByFeaturePair[sortedPair(i, j)] = patchesConflict(a.patch, b.patch)
+			c.conflictsByFeaturePair[sortedPair(i, j)] = patchesConflict(a.yamlPatch, b.yamlPatch)
 		}
 	}
 }
@@ -109,7 +109,7 @@ func (e enumFeatureTemplate) patchForValue(value string) yamlMapping {
 	var patch yamlMapping
 	text := strings.NewReplacer(replacements...).Replace(encodeJSONLine(mergeMappings(e.Each, e.With[value])))
 	if err := json.Unmarshal([]byte(text), &patch); err != nil {
-		panic(err) // unreachable: encode writes valid JSON
+		panic(err) // This is unreachable, because encodeJSONLine writes valid JSON.
 	}
 	return patch
 }
@@ -152,7 +152,7 @@ func encodeJSONLine(value any) string {
 	encoder := json.NewEncoder(&text)
 	encoder.SetEscapeHTML(false)
 	if err := encoder.Encode(value); err != nil {
-		panic(err) // unreachable: all values were read from YAML
+		panic(err) // This is unreachable, because all values were decoded from YAML and can be encoded as JSON.
 	}
 	return strings.TrimSpace(text.String())
 }

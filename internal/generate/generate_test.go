@@ -57,17 +57,17 @@ func TestEveryKeyAndEnumValueIsGenerated(t *testing.T) {
 	c := newCatalog(t)
 	seen := map[string]bool{}
 	for i, f := range c.features {
-		for seed := range uint64(3) { // three seeds try every spelling of a key, because no key has more than three
+		for seed := range uint64(3) { // Three seeds cover every alias of a YAML key, because no key has more than three spellings.
 			s := c.scenarioWithFeatures(targetForModel("batch"), seed, []int{i})
-			if _, problems := parse.Scenario(f.name, []byte(s.Text), parse.Options{ReadFile: parse.ReadFiles(c.Files)}); len(problems) > 0 {
+			if _, problems := parse.Scenario(f.name, []byte(s.YAMLText), parse.Options{ReadFile: parse.ReadFiles(c.Files)}); len(problems) > 0 {
 				t.Errorf("the feature %q is not valid: %s", f.name, problems[0].Message)
 				break
 			}
-			collectKeysAndValues(seen, "", s.document)
+			collectKeysAndValues(seen, "", s.yamlDocument)
 		}
 	}
-	wanted := slices.Collect(maps.Keys(c.vocabulary.keyPaths))
-	for path, values := range c.vocabulary.enumValuesByPath {
+	wanted := slices.Collect(maps.Keys(c.schemaKeysAndEnums.keyPaths))
+	for path, values := range c.schemaKeysAndEnums.enumValuesByPath {
 		for _, value := range values {
 			wanted = append(wanted, path+"="+value)
 		}
@@ -89,7 +89,7 @@ func TestRemovingAnyKeyDoesNotCrashTheParser(t *testing.T) {
 	t.Parallel()
 	c := newCatalog(t)
 	for i := 0; i < len(c.features); i += effort.ByTestMode(20, 20, 1) {
-		shrink.MinimizeYAML(c.scenarioWithFeatures(targetForModel("batch"), 0, []int{i}).Text, func(text string) bool { // the callback always returns false, so shrink.MinimizeYAML tries removing each key once
+		shrink.MinimizeYAML(c.scenarioWithFeatures(targetForModel("batch"), 0, []int{i}).YAMLText, func(text string) bool { // Always return false, so that MinimizeYAML tries removing each key once.
 			if err := bug.Catch(func() error {
 				parse.Scenario("generated.yaml", []byte(text), parse.Options{ReadFile: parse.ReadFiles(c.Files)})
 				return nil
@@ -105,7 +105,7 @@ func TestPairwiseScenariosCoverEveryFeaturePair(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	c := newCatalog(t)
-	if every := effort.ByTestMode(6, 6, 1); every > 1 { // testing a subset of the features is much faster
+	if every := effort.ByTestMode(6, 6, 1); every > 1 { // Use only a subset of the features to save time, except in long test mode.
 		var kept []scenarioFeature
 		for i := 0; i < len(c.features); i += every {
 			kept = append(kept, c.features[i])
@@ -130,7 +130,7 @@ func TestPairwiseScenariosCoverEveryFeaturePair(t *testing.T) {
 		}
 		for i, a := range c.features {
 			for _, b := range c.features[:i] {
-				if !together[[2]string{a.name, b.name}] && !rejectedAlone[a.name] && !rejectedAlone[b.name] && !patchesConflict(a.patch, b.patch) {
+				if !together[[2]string{a.name, b.name}] && !rejectedAlone[a.name] && !rejectedAlone[b.name] && !patchesConflict(a.yamlPatch, b.yamlPatch) {
 					t.Errorf("%s: %q and %q are never combined", model, a.name, b.name)
 				}
 			}

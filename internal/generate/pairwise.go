@@ -22,10 +22,11 @@ func maxFaultsPerScenario(model string) int {
 	return 5
 }
 
-// PairwiseScenarios yields scenarios that together cover every pair of non-conflicting features (a
-// covering array). Each pair is either part of a scenario that the target accepts, or is yielded
-// alone with its RejectionError set. A single feature that the target rejects is yielded once, with
-// its RejectionError set, and is not paired.
+// PairwiseScenarios yields test scenarios that together cover every pair of non-conflicting
+// features (a covering array). The target is the model or command under test. If the target rejects
+// a pair of features, the pair is yielded as a scenario of its own with RejectionError set. If it
+// rejects a single feature, that feature is yielded once with RejectionError set, and is never
+// paired.
 //
 // Scenarios are built greedily, as in AETG (Cohen, Dalal, Fredman and Patton, 1997): start from an
 // uncovered pair, then keep adding the feature that covers the most new pairs.
@@ -39,7 +40,7 @@ func (c *FeatureCatalog) PairwiseScenarios(target TestTarget) iter.Seq[Scenario]
 				return
 			}
 		}
-		covered := pairCoverage{}
+		covered := coveredFeaturePairs{}
 		for seed, pair := range c.shuffledCompatiblePairs(target.Model, usable) {
 			if covered[pair] {
 				continue
@@ -53,12 +54,12 @@ func (c *FeatureCatalog) PairwiseScenarios(target TestTarget) iter.Seq[Scenario]
 	}
 }
 
-// A pairCoverage is the set of feature pairs that the scenarios generated so far contain.
-type pairCoverage map[[2]int]bool
+// A coveredFeaturePairs is the set of feature pairs that the scenarios generated so far contain.
+type coveredFeaturePairs map[[2]int]bool
 
-// countNewPairs returns how many uncovered feature pairs would be covered by adding the candidate
-// to the features in row.
-func (c pairCoverage) countNewPairs(row []int, candidate int) (pairs int) {
+// countNewPairs returns how many feature pairs would be covered for the first time if the candidate
+// feature were added to a scenario. row holds the indexes of the scenario's current features.
+func (c coveredFeaturePairs) countNewPairs(row []int, candidate int) (pairs int) {
 	for _, i := range row {
 		if !c[sortedPair(i, candidate)] {
 			pairs++
@@ -67,7 +68,7 @@ func (c pairCoverage) countNewPairs(row []int, candidate int) (pairs int) {
 	return pairs
 }
 
-func (c pairCoverage) markPairsCovered(row []int) {
+func (c coveredFeaturePairs) markPairsCovered(row []int) {
 	for _, i := range row {
 		for _, j := range row {
 			c[sortedPair(i, j)] = true
@@ -82,7 +83,7 @@ func (c *FeatureCatalog) RandomScenario(target TestTarget, seed uint64) Scenario
 	order, priority := make([]int, len(c.features)), make([]int, len(c.features))
 	for i := range order {
 		order[i], priority[i] = i, 1+random.IntN(1<<30)
-		if c.features[i].patch["faults"] != nil { // favour faults: they are a sixth of all features but should be a third of those chosen
+		if c.features[i].yamlPatch["faults"] != nil { // Raise the priority of faults, which are a sixth of all features but should be a third of those chosen.
 			priority[i] = max(priority[i], 1+random.IntN(1<<30))
 		}
 	}
@@ -109,9 +110,10 @@ func (c *FeatureCatalog) shuffledCompatiblePairs(model string, features []int) [
 	return pairs
 }
 
-// addFeaturesGreedily adds candidates to row, the list of a scenario's features, in order of
-// decreasing gain. It skips candidates that would make the target reject the scenario, and stops at
-// limit features. If the target rejects the initial row, the row is returned unchanged.
+// addFeaturesGreedily extends row, the feature indexes of one scenario, to at most limit features.
+// It always adds the candidate for which the gain function returns the highest score. It skips a
+// candidate if the tested model or command would then reject the scenario. If the initial row is
+// already rejected, it is returned unchanged.
 func (c *FeatureCatalog) addFeaturesGreedily(target TestTarget, seed uint64, row, candidates []int, limit int, gain func(row []int, candidate int) int) ([]int, Scenario) {
 	best := c.scenarioWithFeatures(target, seed, row)
 	candidates = slices.Clone(candidates)
@@ -141,9 +143,9 @@ func (c *FeatureCatalog) canAddFeature(model string, row []int, candidate int) b
 		if i == candidate || c.conflictsByFeaturePair[sortedPair(i, candidate)] {
 			return false
 		}
-		if c.features[i].patch["faults"] != nil {
+		if c.features[i].yamlPatch["faults"] != nil {
 			faults++
 		}
 	}
-	return faults < maxFaultsPerScenario(model) || c.features[candidate].patch["faults"] == nil
+	return faults < maxFaultsPerScenario(model) || c.features[candidate].yamlPatch["faults"] == nil
 }

@@ -14,7 +14,7 @@ import (
 
 // A TestTarget is the simulation model or command for which test scenarios are generated.
 type TestTarget struct {
-	Model string // "batch", "flow" or "years": selects the sizes and times in features.yaml
+	Model string // simulation model ("batch", "flow" or "years") whose sizes and times are taken from features.yaml
 	// CheckSupported returns nil if the model or command can run a valid scenario, and otherwise
 	// the reason why it cannot.
 	CheckSupported func(*scenario.Spec) error
@@ -23,12 +23,12 @@ type TestTarget struct {
 // A Scenario is a generated scenario file.
 type Scenario struct {
 	FeatureNames []string
-	Text         string
+	YAMLText     string
 	// RejectionError explains why the parser or the tested model rejects the scenario. It is nil if
 	// both accept it.
 	RejectionError error
 
-	document yamlMapping
+	yamlDocument yamlMapping
 }
 
 // scenarioWithFeatures generates the scenario that has the features with the given indexes.
@@ -37,26 +37,26 @@ func (c *FeatureCatalog) scenarioWithFeatures(target TestTarget, seed uint64, fe
 	patch := yamlMapping{}
 	for _, i := range features {
 		s.FeatureNames = append(s.FeatureNames, c.features[i].name)
-		patch = mergeMappings(patch, c.features[i].patch)
+		patch = mergeMappings(patch, c.features[i].yamlPatch)
 	}
 	document := mergeMappings(c.baseScenario, patch)
-	if target.Model == "years" && document["faults"] == nil { // the yearly model needs random faults
+	if target.Model == "years" && document["faults"] == nil { // Add random broker crashes, because the yearly model needs random faults.
 		document["faults"] = yamlMapping{"crashes": yamlMapping{"process": "exponential", "mtbf": "$mtbf", "each": "broker", "kind": "broker_crash", "duration": "$outage"}}
 	}
 	r := templateResolver{c, target.Model, seed}
-	s.document, _ = r.resolve("", "", convertNamedMapsToLists(document)).(yamlMapping)
-	if clusters, several := s.document["clusters"].(yamlMapping); several {
-		clusters["main"] = s.document["cluster"]
-		delete(s.document, "cluster")
+	s.yamlDocument, _ = r.resolve("", "", convertNamedMapsToLists(document)).(yamlMapping)
+	if clusters, several := s.yamlDocument["clusters"].(yamlMapping); several {
+		clusters["main"] = s.yamlDocument["cluster"]
+		delete(s.yamlDocument, "cluster")
 	}
-	s.Text = "# " + strings.Join(s.FeatureNames, "; ") + "\n" + formatScenarioYAML(s.document)
-	s.RejectionError = c.CheckScenario(target, s.Text)
+	s.YAMLText = "# " + strings.Join(s.FeatureNames, "; ") + "\n" + formatScenarioYAML(s.yamlDocument)
+	s.RejectionError = c.CheckScenario(target, s.YAMLText)
 	return s
 }
 
 // CheckScenario returns why the parser or the target does not accept a scenario, or nil.
 func (c *FeatureCatalog) CheckScenario(target TestTarget, text string) (rejection error) {
-	defer func() { _ = recover() }() // ignore panics here; the test that later runs the scenario reports them
+	defer func() { _ = recover() }() // Ignore panics here, because the test that later runs the scenario reports them.
 	spec, problems := parse.Scenario("generated.yaml", []byte(text), parse.Options{ReadFile: parse.ReadFiles(c.Files)})
 	if len(problems) > 0 {
 		return errors.New(problems[0].Message)
@@ -110,7 +110,7 @@ func (r templateResolver) resolve(path, entry string, value any) any {
 		resolved := yamlMapping{}
 		for key, nested := range value {
 			name, below := key, joinPath(path, key)
-			if names := r.vocabulary.keyAliasesByPath[below]; names != nil {
+			if names := r.schemaKeysAndEnums.keyAliasesByPath[below]; names != nil {
 				name = names[r.seed%uint64(len(names))]
 			}
 			if nested != nil {

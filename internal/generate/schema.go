@@ -30,13 +30,13 @@ func (s *jsonSchema) UnmarshalJSON(text []byte) error {
 // and omits list indexes and the names of services and clusters, as in "consumers.processing.time".
 type schemaVocabulary struct {
 	keyPaths         map[string]bool
-	enumValuesByPath map[string][]string // enum values, keyed by path
+	enumValuesByPath map[string][]string // valid values of each enum key, by the key's dotted path
 	keyAliasesByPath map[string][]string // all spellings of a key, canonical name first, keyed by the key's path
 }
 
 // addFromSchema adds the keys, aliases and enum values that schema s defines at and below path.
 func (v *schemaVocabulary) addFromSchema(path string, s *jsonSchema) {
-	if s == nil || path == "clusters" { // each entry of clusters has the same keys as cluster
+	if s == nil || path == "clusters" { // Skip "clusters", because each of its entries has the same keys as "cluster".
 		return
 	}
 	if len(s.Enum) > 0 {

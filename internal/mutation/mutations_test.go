@@ -96,7 +96,7 @@ func mutations() []mutation {
 			description: "a diverging follower does not truncate its log",
 			file:        "models/batch/broker_follower_fetch.go",
 			old:         "\t\t\ts.truncateReplica(p.replica, truncateTo, p.logPosition)\n",
-			new:         "\t\t\t_ = truncateTo\n\t\t\ts.backOffReplica(now, p.replica)\n\t\t\trep.log.epochs.Assign(p.leaderEpoch, rep.log.endOffset)\n",
+			new:         "\t\t\t_ = truncateTo\n\t\t\ts.backOffReplica(now, p.replica)\n\t\t\trep.log.leaderEpochCache.Assign(p.leaderEpoch, rep.log.endOffset)\n",
 			pkg:         batchTestPackage, testPattern: swarmTestPattern, swarmHours: "4", firstSeed: 5,
 		},
 		{
@@ -193,7 +193,7 @@ func mutations() []mutation {
 		{
 			description: "an abandoned fetch request is never freed",
 			file:        "models/batch/broker_follower_fetch.go",
-			old:         "		s.net.freeMessage(id) // the follower has abandoned this request\n",
+			old:         "		s.net.freeMessage(id) // Discard the fetch request, because the follower has abandoned it.\n",
 			new:         "",
 			pkg:         batchTestPackage, testPattern: swarmTestPattern, swarmHours: "4", firstSeed: 7,
 		},
@@ -249,8 +249,8 @@ func mutations() []mutation {
 		{
 			description: "the flow model counts under-replication from the broker failure instead of the ISR shrink",
 			file:        "models/flow/simulation.go",
-			old:         "{&o.UnderReplicated, o.ISRShrinkDelay}",
-			new:         "{&o.UnderReplicated, 0}",
+			old:         "{&o.UnderReplicatedTime, o.ISRShrinkDelay}",
+			new:         "{&o.UnderReplicatedTime, 0}",
 			pkg:         flowTestPackage, testPattern: flowVsBatchTestPattern + "broker-stays-away$",
 		},
 		{
@@ -284,8 +284,8 @@ func mutations() []mutation {
 		{
 			description: "the flow model lets a paused consumer keep partitions that were assigned to other members",
 			file:        "models/flow/ownership.go",
-			old:         "if v.Assigned && x.owner != noOwner && g",
-			new:         "if !v.Assigned && x.owner != noOwner && g",
+			old:         "if v.IsAssignment && x.ownerIndex != noOwner && g",
+			new:         "if !v.IsAssignment && x.ownerIndex != noOwner && g",
 			pkg:         flowTestPackage, testPattern: flowVsBatchTestPattern + "java-member-frozen$",
 		},
 		{

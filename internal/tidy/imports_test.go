@@ -12,7 +12,8 @@ func architectureLayers() []string {
 	return []string{"sim", "scenarios", "models", "reports", "", "harness", "cmd"}
 }
 
-// layerIndexOf returns the index in layers of a package, or -1 if it belongs to no layer.
+// layerIndexOf returns the index in architectureLayers of the layer that contains a package, or -1
+// if the package belongs to no layer.
 func layerIndexOf(importPath string) int {
 	if importPath != modulePath && !strings.HasPrefix(importPath, modulePath+"/") {
 		return -1
@@ -25,7 +26,7 @@ func TestNoPackageImportsAHigherLayer(t *testing.T) {
 	t.Parallel()
 	for _, p := range listModulePackages(t) {
 		if strings.HasPrefix(p.ImportPath, modulePath+"/internal/") {
-			continue // internal packages support tests and may import any layer
+			continue // Skip internal packages, which support tests and may import any layer.
 		}
 		layer := layerIndexOf(p.ImportPath)
 		if layer < 0 {

@@ -24,7 +24,7 @@ import (
 func TestCommandTypeChecksOnOtherPlatforms(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
-	for _, goos := range []string{"windows", "darwin"}[:effort.ByTestMode(1, 1, 2)] { // Windows suffices to catch Linux-only code
+	for _, goos := range []string{"windows", "darwin"}[:effort.ByTestMode(1, 1, 2)] { // Check macOS only in long test mode, because Windows suffices to catch Linux-only code.
 		t.Run(goos, func(t *testing.T) {
 			t.Parallel()
 			known := mapImporter{"unsafe": types.Unsafe}
@@ -83,7 +83,7 @@ func (p *commandPackage) typeCheck(t *testing.T, known mapImporter) *types.Packa
 	}
 	inModule := p.Module != nil && p.Module.Main
 	imports := maps.Clone(known)
-	for path, actualPath := range p.ImportMap { // resolves packages vendored in the standard library
+	for path, actualPath := range p.ImportMap { // Map the import paths of packages that the standard library vendors to their actual packages.
 		imports[path] = known[actualPath]
 	}
 	config := types.Config{Importer: imports, IgnoreFuncBodies: !inModule, Sizes: types.SizesFor("gc", "amd64"), Error: func(err error) {
@@ -91,6 +91,6 @@ func (p *commandPackage) typeCheck(t *testing.T, known mapImporter) *types.Packa
 			t.Error(err)
 		}
 	}}
-	checked, _ := config.Check(p.ImportPath, files, trees, nil) // config.Error has already reported any errors
+	checked, _ := config.Check(p.ImportPath, files, trees, nil) // Ignore the returned error, because the config.Error callback has already handled it.
 	return checked
 }

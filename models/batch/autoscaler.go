@@ -16,72 +16,72 @@ import (
 // not ready, and then those that have been ready for the shortest time
 // (pkg/controller/controller_utils.go, ActivePodsWithRanks).
 type groupScaler struct {
-	group              int
-	scaler             autoscale.Scaler // nil if the group has no autoscaler
+	groupIndex         int
+	autoscaler         autoscale.Scaler // decides the size of the consumer group; nil if the group has no autoscaler
 	desiredMemberCount int              // target number of consumers; always a multiple of the consumers per pod
-	startedAt          []sim.Time       // per member: when its process has finished starting
-	history            autoscale.History
+	readyAtByMember    []sim.Time       // per member: the time at which its process finishes starting
+	decisionHistory    autoscale.History
 
-	autoscalerInput  autoscale.GroupState
-	lastPollAt       sim.Time
-	totalsAtLastPoll processingTotals // the group's processing totals at lastPollAt
+	autoscalerInput        autoscale.GroupState
+	lastEvaluationAt       sim.Time
+	totalsAtLastEvaluation processingTotals // the group's processed records and busy time at the autoscaler's last evaluation
 }
 
 // processingTotals holds the records processed and the time spent processing since the run began.
 type processingTotals struct {
-	records  int64
-	busyTime time.Duration
+	recordCount int64
+	busyTime    time.Duration
 }
 
 // newGroupScaler returns the scaling state of a group at its initial size.
 func newGroupScaler(spec *scenario.Group, group int, seed uint64) groupScaler {
-	s := groupScaler{group: group, desiredMemberCount: spec.Members, startedAt: make([]sim.Time, spec.MaxMembers()), lastPollAt: sim.Time(prologueDuration)}
+	s := groupScaler{groupIndex: group, desiredMemberCount: spec.Members, readyAtByMember: make([]sim.Time, spec.MaxMembers()), lastEvaluationAt: sim.Time(prologueDuration)}
 	if a := spec.Autoscaler; a != nil {
-		s.scaler = autoscale.NewForGroup(spec.Name, a, seed)
+		s.autoscaler = autoscale.NewForGroup(spec.Name, a, seed)
 	}
 	return s
 }
 
-// schedulePoll schedules the autoscaler's next evaluation.
-func (s *groupScaler) schedulePoll(w *world) {
-	if s.scaler != nil {
-		w.engine.Schedule(sim.Time(prologueDuration).Add(s.scaler.NextEvaluationAt()), evAutoscalerPoll, sim.Entity(s.group), 0)
+// scheduleNextEvaluation schedules the autoscaler's next evaluation.
+func (s *groupScaler) scheduleNextEvaluation(w *world) {
+	if s.autoscaler != nil {
+		w.engine.Schedule(sim.Time(prologueDuration).Add(s.autoscaler.NextEvaluationAt()), evAutoscalerPoll, sim.Entity(s.groupIndex), 0)
 	}
 }
 
-// poll evaluates the autoscaler on the group's current metrics and applies its decision.
-func (s *groupScaler) poll(w *world, now sim.Time) {
+// evaluateAndScale evaluates the autoscaler on the group's current metrics and applies its decision.
+func (s *groupScaler) evaluateAndScale(w *world, now sim.Time) {
 	s.updateAutoscalerInput(w, now)
-	d := s.scaler.Evaluate(&s.autoscalerInput)
-	s.history.Add(now.Sub(sim.Time(prologueDuration)), s.autoscalerInput.RequestedMembers, d)
+	d := s.autoscaler.Evaluate(&s.autoscalerInput)
+	s.decisionHistory.AddIfChanged(now.Sub(sim.Time(prologueDuration)), s.autoscalerInput.RequestedMembers, d)
 	s.scaleTo(w, now, d.Members)
-	s.schedulePoll(w)
+	s.scheduleNextEvaluation(w)
 }
 
 // scaleTo sets the group's number of pods. A paused member reacts only when it resumes.
 func (s *groupScaler) scaleTo(w *world, now sim.Time, pods int) {
-	g := &w.topology.spec.Groups[s.group]
+	g := &w.topology.spec.Groups[s.groupIndex]
 	pods = min(pods, g.MaxPods())
 	before := g.PodCountForConsumers(s.desiredMemberCount)
 	s.desiredMemberCount = pods * g.ConsumersPerPod()
-	first := w.topology.firstMemberNode + w.topology.groups[s.group].firstMember
+	first := w.topology.firstMemberNode + w.topology.groups[s.groupIndex].firstMember
 	for n := before; n < pods; n++ {
-		m := nodes.PodID{GroupIndex: s.group, PodIndex: n}
-		w.injector.startPod(w.cluster.consumers.nodePools.Schedule(now, m), m)
+		m := nodes.PodID{GroupIndex: s.groupIndex, PodIndex: n}
+		w.injector.schedulePodStart(w.cluster.consumers.nodePools.SchedulePod(now, m), m)
 	}
 	for n := before - 1; n >= pods; n-- {
-		for i := range g.ConsumersOf(n) {
-			w.engine.Schedule(now, evReconcileMember, sim.Entity(first+i), 0)
+		for i := range g.ConsumersOfPod(n) {
+			w.engine.Schedule(now, evStartOrStopScaledMember, sim.Entity(first+i), 0)
 		}
-		if next, moved := w.cluster.consumers.nodePools.Release(now, nodes.PodID{GroupIndex: s.group, PodIndex: n}); moved {
-			w.injector.startPod(next.At, next.PodID)
+		if next, moved := w.cluster.consumers.nodePools.ReleasePod(now, nodes.PodID{GroupIndex: s.groupIndex, PodIndex: n}); moved {
+			w.injector.schedulePodStart(next.NodeReadyAt, next.PodID)
 		}
 	}
 }
 
-// shouldRun reports whether the member with the given number should be running at now.
-func (s *groupScaler) shouldRun(now sim.Time, number int) bool {
-	return number < s.desiredMemberCount && s.startedAt[number] <= now
+// shouldMemberRun reports whether the member with the given number should be running at now.
+func (s *groupScaler) shouldMemberRun(now sim.Time, number int) bool {
+	return number < s.desiredMemberCount && s.readyAtByMember[number] <= now
 }
 
 // reconcileMember starts or stops a member to match the desired size. A member that is still
@@ -89,7 +89,7 @@ func (s *groupScaler) shouldRun(now sim.Time, number int) bool {
 func (s *groupScaler) reconcileMember(w *world, now sim.Time, i memberID) {
 	m := &w.cluster.consumers.members[i]
 	switch {
-	case s.shouldRun(now, m.indexInGroup):
+	case s.shouldMemberRun(now, m.indexInGroup):
 		w.clients.startMemberUnlessScaledDown(now, i)
 	case m.indexInGroup >= s.desiredMemberCount:
 		m.restartAfterClose = false
@@ -100,29 +100,29 @@ func (s *groupScaler) reconcileMember(w *world, now sim.Time, i memberID) {
 // updateAutoscalerInput collects the autoscaler's inputs: the offsets that an admin client would see and the
 // metrics that the members report.
 func (s *groupScaler) updateAutoscalerInput(w *world, now sim.Time) {
-	v, g := &s.autoscalerInput, &w.topology.spec.Groups[s.group]
+	v, g := &s.autoscalerInput, &w.topology.spec.Groups[s.groupIndex]
 	v.RequestedMembers, v.ReadyMembers, v.ProcessedRecordsPerSecond, v.Utilization = g.PodCountForConsumers(s.desiredMemberCount), 0, 0, 0
-	_, v.OldestRecordAge = w.cluster.currentLag(now, s.group)
+	_, v.OldestRecordAge = w.cluster.currentLag(now, s.groupIndex)
 	s.collectOffsets(w)
 	var done processingTotals
 	uptime := time.Duration(0) // total running time of the members since the autoscaler's last evaluation
-	gp := &w.topology.groups[s.group]
+	gp := &w.topology.groups[s.groupIndex]
 	for n := range gp.maxMembers {
 		m := &w.cluster.consumers.members[gp.firstMember+n]
 		done.add(m.processingTotalsAt(now))
 		if !m.down && m.stopStage == notStopping {
 			v.ReadyMembers++
-			uptime += now.Sub(max(s.lastPollAt, s.startedAt[n]))
+			uptime += now.Sub(max(s.lastEvaluationAt, s.readyAtByMember[n]))
 		}
 	}
 	v.ReadyMembers = g.PodCountForConsumers(v.ReadyMembers)
-	if elapsed := now.Sub(s.lastPollAt); elapsed > 0 {
-		v.ProcessedRecordsPerSecond = float64(done.records-s.totalsAtLastPoll.records) / elapsed.Seconds()
+	if elapsed := now.Sub(s.lastEvaluationAt); elapsed > 0 {
+		v.ProcessedRecordsPerSecond = float64(done.recordCount-s.totalsAtLastEvaluation.recordCount) / elapsed.Seconds()
 	}
 	if uptime > 0 {
-		v.Utilization = min(1, float64(done.busyTime-s.totalsAtLastPoll.busyTime)/float64(uptime))
+		v.Utilization = min(1, float64(done.busyTime-s.totalsAtLastEvaluation.busyTime)/float64(uptime))
 	}
-	s.lastPollAt, s.totalsAtLastPoll = now, done
+	s.lastEvaluationAt, s.totalsAtLastEvaluation = now, done
 }
 
 // collectOffsets gathers the offsets that brokers report for the group. Leaderless partitions are
@@ -130,11 +130,11 @@ func (s *groupScaler) updateAutoscalerInput(w *world, now sim.Time) {
 func (s *groupScaler) collectOffsets(w *world) {
 	v := &s.autoscalerInput
 	v.Partitions = v.Partitions[:0]
-	g := &w.cluster.consumers.groups[s.group]
+	g := &w.cluster.consumers.groups[s.groupIndex]
 	if g.coordinator < 0 {
 		return
 	}
-	for partitionIndex, at := range w.topology.groups[s.group].partitions {
+	for partitionIndex, at := range w.topology.groups[s.groupIndex].partitions {
 		if rep, hasLeader := w.cluster.leaderOf(at.partition); hasLeader && !w.isPartitionNotYetCreated(at.partition) {
 			v.Partitions = append(v.Partitions, autoscale.PartitionOffsets{
 				LogStart: int64(rep.log.startOffset), LogEnd: int64(rep.highWatermark), Committed: int64(g.committedOffsets[partitionIndex]),
@@ -147,13 +147,13 @@ func (s *groupScaler) collectOffsets(w *world) {
 func scalingDecisions(spec *scenario.Spec, groups []groupScaler) []result.Decision {
 	histories := make([]autoscale.History, 0, len(groups))
 	for g := range groups {
-		histories = append(histories, groups[g].history)
+		histories = append(histories, groups[g].decisionHistory)
 	}
 	return result.CollectScalingDecisions(spec, histories)
 }
 
 func (t *processingTotals) add(o processingTotals) {
-	t.records += o.records
+	t.recordCount += o.recordCount
 	t.busyTime += o.busyTime
 }
 
@@ -164,7 +164,7 @@ func (m *memberState) processingTotalsAt(now sim.Time) processingTotals {
 		totals.busyTime += now.Sub(m.processingStart)
 		for k := range m.polledRecords {
 			if m.processingStart.Add(m.polledRecords[k].finishDelay) <= now && m.polledRecords[k].result != attemptPostponed {
-				totals.records++
+				totals.recordCount++
 			}
 		}
 	}

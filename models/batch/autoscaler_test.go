@@ -28,11 +28,11 @@ func requestedGroupSizes(decisions []result.Decision) []int {
 // records or leaving any unprocessed.
 func TestAutoscalerScalesUpAndDownWithLoad(t *testing.T) {
 	s := testScenario{
-		topics:   "  - {name: events, partitions: 12, replication_factor: 1}\n",
-		duration: "40 s",
-		producers: "  - {name: p, topic: events, record_size: 100 B, client: franz-go, config: {acks: 1}, " +
+		topicsYAML: "  - {name: events, partitions: 12, replication_factor: 1}\n",
+		duration:   "40 s",
+		producersYAML: "  - {name: p, topic: events, record_size: 100 B, client: franz-go, config: {acks: 1}, " +
 			"rate: {shape: steps, steps: [{at: 0 s, rate: 400/s}, {at: 10 s, rate: 1600/s}, {at: 20 s, rate: 400/s}]}}\n",
-		consumers: `  - group: g
+		consumersYAML: `  - group: g
     topics: [events]
     protocol: cooperative
     processing: {time: 2 ms}
@@ -58,21 +58,21 @@ func TestAutoscalerScalesUpAndDownWithLoad(t *testing.T) {
 // A scriptedScaler is a fake autoscaler that requests fixed group sizes at fixed times, regardless
 // of the metrics.
 type scriptedScaler struct {
-	steps               []autoscale.HistoryEntry
+	remainingDecisions  []autoscale.HistoryEntry
 	observedGroupStates []autoscale.GroupState
 }
 
 func (s *scriptedScaler) NextEvaluationAt() time.Duration {
-	if len(s.steps) == 0 {
+	if len(s.remainingDecisions) == 0 {
 		return time.Hour
 	}
-	return s.steps[0].At
+	return s.remainingDecisions[0].At
 }
 
 func (s *scriptedScaler) Evaluate(v *autoscale.GroupState) autoscale.Decision {
 	s.observedGroupStates = append(s.observedGroupStates, *v)
-	d := s.steps[0].Decision
-	s.steps = s.steps[1:]
+	d := s.remainingDecisions[0].Decision
+	s.remainingDecisions = s.remainingDecisions[1:]
 	return d
 }
 
@@ -81,13 +81,13 @@ func (s *scriptedScaler) Evaluate(v *autoscale.GroupState) autoscale.Decision {
 func (s *testRunner) runWithScriptedScaler(onEvent func(w *world, e *sim.Event), steps ...int) (runResult, *scriptedScaler) {
 	x := &scriptedScaler{}
 	for i := 0; i < len(steps); i += 2 {
-		x.steps = append(x.steps, autoscale.HistoryEntry{At: time.Duration(steps[i]) * time.Second, Decision: autoscale.Decision{Members: steps[i+1]}})
+		x.remainingDecisions = append(x.remainingDecisions, autoscale.HistoryEntry{At: time.Duration(steps[i]) * time.Second, Decision: autoscale.Decision{Members: steps[i+1]}})
 	}
 	installed := false
 	return s.runWithHooks(0, func(w *world, _ *sim.Event) {
 		if group := &w.cluster.consumers.scalerByGroup[0]; !installed {
-			installed, group.scaler = true, x
-			group.schedulePoll(w)
+			installed, group.autoscaler = true, x
+			group.scheduleNextEvaluation(w)
 		}
 	}, onEvent), x
 }
@@ -96,10 +96,10 @@ func (s *testRunner) runWithScriptedScaler(onEvent func(w *world, e *sim.Event),
 // partitions.
 func autoscaledScenario(config, autoscaler string) testScenario {
 	return testScenario{
-		topics:    "  - {name: events, partitions: 24, replication_factor: 1}\n",
-		duration:  "70 s",
-		producers: "  - {name: p, topic: events, rate: 240/s, keys: {count: 2400}, record_size: 100 B, client: franz-go, config: {acks: 1}}\n",
-		consumers: "  - {group: g, topics: [events], protocol: cooperative, processing: {time: 1 ms}, client: franz-go, " +
+		topicsYAML:    "  - {name: events, partitions: 24, replication_factor: 1}\n",
+		duration:      "70 s",
+		producersYAML: "  - {name: p, topic: events, rate: 240/s, keys: {count: 2400}, record_size: 100 B, client: franz-go, config: {acks: 1}}\n",
+		consumersYAML: "  - {group: g, topics: [events], protocol: cooperative, processing: {time: 1 ms}, client: franz-go, " +
 			"config: {" + config + "}, autoscaler: {kind: threshold, metric: cpu, scale_up_above: 1, scale_down_below: 0, max: 12, interval: 1 h, " + autoscaler + "}}\n",
 	}
 }
@@ -153,7 +153,7 @@ func TestRemovedStaticMembersStallPartitionsUntilSessionTimeout(t *testing.T) {
 // as new (GroupMetadataManager.tryCompleteInitialRebalanceElseSchedule).
 func TestInitialRebalanceDelayExtendsWhileMembersJoin(t *testing.T) {
 	for _, c := range []struct {
-		joinSeconds    []int // when each member joins
+		joinSeconds    []int // time at which each member joins the group, in seconds
 		wantAssignedAt float64
 	}{
 		{[]int{0}, 3},
@@ -163,7 +163,7 @@ func TestInitialRebalanceDelayExtendsWhileMembersJoin(t *testing.T) {
 	} {
 		a := autoscaledScenario("session.timeout.ms: 45000", "")
 		a.duration = "20 s"
-		a.consumers = strings.Replace(a.consumers, "kind: threshold, metric: cpu, scale_up_above: 1, scale_down_below: 0", "kind: keda", 1)
+		a.consumersYAML = strings.Replace(a.consumersYAML, "kind: threshold, metric: cpu, scale_up_above: 1, scale_down_below: 0", "kind: keda", 1)
 		var steps []int
 		for n, second := range c.joinSeconds {
 			steps = append(steps, second, n+1)

@@ -47,7 +47,7 @@ func runWorldUntil(tb testing.TB, text string, until time.Duration) *world {
 	}
 	w := &model.NewRunner().world
 	w.reset(model.prepared, 0)
-	for w.engine.Now() < sim.Time(prologueDuration).Add(until) && w.step() {
+	for w.engine.Now() < sim.Time(prologueDuration).Add(until) && w.dispatchNextEvent() {
 	}
 	return w
 }
@@ -61,7 +61,7 @@ func BenchmarkCostPerEvent(b *testing.B) {
 		b.ReportAllocs()
 		b.ResetTimer()
 		for range b.N {
-			w.step()
+			w.dispatchNextEvent()
 		}
 		b.ReportMetric(float64(b.N)/b.Elapsed().Seconds()/1e6, "Mevents/s")
 		b.ReportMetric(float64(w.engine.Len()), "pending")
@@ -84,7 +84,7 @@ func BenchmarkCostPerEvent(b *testing.B) {
 			n := min(chunk, b.N-done)
 			begin := time.Now()
 			for range n {
-				w.step()
+				w.dispatchNextEvent()
 			}
 			middle := time.Now()
 			for range n {
@@ -172,15 +172,15 @@ func TestNoAllocationInSteadyState(t *testing.T) {
 	}
 	perRun := testing.AllocsPerRun(1, func() {
 		for range events / 2 {
-			w.step()
+			w.dispatchNextEvent()
 		}
 	})
-	// The few remaining allocations happen once per second or less, for group records, commits and
-	// heartbeats.
+	// Allow a few allocations: group records, offset commits and heartbeats allocate, but at most
+	// once per second.
 	if perEvent := perRun / (events / 2); perEvent > 0.005 {
 		t.Errorf("%.4f allocations an event in steady state", perEvent)
 	}
-	if w.failure != nil {
-		t.Error(w.failure)
+	if w.invariantViolation != nil {
+		t.Error(w.invariantViolation)
 	}
 }

@@ -11,7 +11,7 @@ import (
 // sendAlterPartition sends a broker's queued ISR proposals to the controller in one request.
 func (s *servers) sendAlterPartition(now sim.Time, b nodeID) {
 	br := &s.net.brokers[b]
-	q := &br.alterQueue
+	q := &br.alterPartitionQueue
 	q.sendScheduled = false
 	if q.inFlight || len(q.proposals) == 0 {
 		return
@@ -20,7 +20,7 @@ func (s *servers) sendAlterPartition(now sim.Time, b nodeID) {
 		s.scheduleAlterPartition(now.Add(alterPartitionBackoff), b)
 		return
 	}
-	id := s.newControlRequest(b, controlAlterPartition)
+	id := s.newControllerRequest(b, controllerRequestAlterPartition)
 	m := &s.net.messages[id]
 	m.rngIndex = int32(b)
 	for _, r := range q.proposals {
@@ -38,7 +38,7 @@ func (s *servers) sendAlterPartition(now sim.Time, b nodeID) {
 		}
 		for i := range rep.leaderState.Followers {
 			epoch := rep.leaderState.Followers[i].BrokerEpochAtISRProposal
-			if kafka.ReplicaIndex(i) == rep.index {
+			if kafka.ReplicaIndex(i) == rep.indexInAssignment {
 				epoch = br.epoch
 			}
 			m.logEntries = append(m.logEntries, logEntry{baseOffset: kafka.Offset(max(epoch, kafka.NoBrokerEpoch))})
@@ -65,9 +65,9 @@ const alterPartitionBackoff = 50 * time.Millisecond
 // retryAlterPartition abandons the AlterPartition request in flight and resubmits all pending
 // proposals after a backoff.
 func (s *servers) retryAlterPartition(now sim.Time, b nodeID) {
-	s.net.brokers[b].alterQueue.inFlight = false
+	s.net.brokers[b].alterPartitionQueue.inFlight = false
 	s.scheduleAlterPartition(now.Add(alterPartitionBackoff), b)
-	for _, r := range s.cluster.brokerReplicas[b] {
+	for _, r := range s.cluster.replicasByBroker[b] {
 		if rep := &s.cluster.replicas[r]; rep.role == roleLeader && rep.leaderState.ISR.HasPendingChange {
 			s.queueAlterPartition(now, r)
 		}
@@ -77,22 +77,22 @@ func (s *servers) retryAlterPartition(now sim.Time, b nodeID) {
 // onAlterPartitionResponse handles the controller's response to an AlterPartition request.
 func (s *servers) onAlterPartitionResponse(now sim.Time, b nodeID, m *message) {
 	br := &s.net.brokers[b]
-	if q := &br.alterQueue; !q.inFlight || m.requestNumber != q.requestNumber {
+	if q := &br.alterPartitionQueue; !q.inFlight || m.requestNumber != q.requestNumber {
 		return
 	}
 	br.controllerChannelFailed[alterPartitionChannel] = false
-	if m.errorCode == controlNotController {
-		s.refreshController(b, alterPartitionChannel)
+	if m.errorCode == controllerResponseNotController {
+		s.switchChannelToActiveController(b, alterPartitionChannel)
 	}
-	if m.errorCode == controlNotController || controller.AlterPartitionError(m.partitions[0].errorCode) == controller.AlterStaleBrokerEpoch {
+	if m.errorCode == controllerResponseNotController || controller.AlterPartitionError(m.partitions[0].errorCode) == controller.AlterStaleBrokerEpoch {
 		s.retryAlterPartition(now, b)
 		return
 	}
-	br.alterQueue.inFlight = false
+	br.alterPartitionQueue.inFlight = false
 	for i := range m.partitions {
 		s.onISRProposalResult(now, m.partitions[i].replica, &m.partitions[i])
 	}
-	if len(br.alterQueue.proposals) > 0 {
+	if len(br.alterPartitionQueue.proposals) > 0 {
 		s.scheduleAlterPartition(now.Add(alterPartitionHandoffDelay), b)
 	}
 }
@@ -112,13 +112,13 @@ func (s *servers) onControllerRequestLost(id msgID) {
 		inc = m.toIncarnation
 	}
 	if s.net.processes[b].up && s.net.processes[b].incarnation == inc {
-		switch m.subtype {
-		case controlAlterPartition:
-			if q := &br.alterQueue; q.inFlight && m.requestNumber == q.requestNumber {
-				s.refreshController(b, alterPartitionChannel)
+		switch m.requestSubtype {
+		case controllerRequestAlterPartition:
+			if q := &br.alterPartitionQueue; q.inFlight && m.requestNumber == q.requestNumber {
+				s.switchChannelToActiveController(b, alterPartitionChannel)
 				s.retryAlterPartition(now, b)
 			}
-		case controlRegister, controlHeartbeat:
+		case controllerRequestRegistration, controllerRequestHeartbeat:
 			if br.heartbeatInFlight && m.requestNumber == int64(br.heartbeatNumber) {
 				s.onHeartbeatFailed(now, b)
 			}

@@ -17,10 +17,10 @@ func (s *servers) onConsumerFetch(now sim.Time, id msgID) {
 	member := &s.cluster.consumers.members[s.memberOf(m.from)]
 	src := &member.fetchStateByBroker[m.to]
 	if m.requestNumber != src.requestID {
-		s.net.freeMessage(id) // the consumer has abandoned this request
+		s.net.freeMessage(id) // Discard the fetch request, because the consumer has abandoned it.
 		return
 	}
-	if src.delayedFetchRequest != noMessage { // the consumer has abandoned its previous request
+	if src.delayedFetchRequest != noMessage { // Discard the previous delayed fetch, which the consumer has abandoned.
 		s.net.freeMessage(src.delayedFetchRequest)
 		src.delayedFetchRequest = noMessage
 	}
@@ -67,7 +67,7 @@ func (s *servers) checkConsumerFetchPartition(p *partitionData, b int, config *s
 		return
 	case positionLatest:
 		if rep.leaderState.HW < rep.leaderState.EpochStartOffset {
-			p.errorCode = fetchUnknownEpoch // OFFSET_NOT_AVAILABLE, which the client retries
+			p.errorCode = fetchUnknownEpoch // This code stands in for OFFSET_NOT_AVAILABLE, which the client also retries.
 			return
 		}
 		p.fromOffset, p.toOffset = s.cluster.readableEndOffset(rep, config), 1
@@ -76,7 +76,7 @@ func (s *servers) checkConsumerFetchPartition(p *partitionData, b int, config *s
 		s.findOffsetByTimestamp(rep, p)
 		return
 	}
-	verdict, d := rep.log.epochs.CheckFetch(p.lastFetchedEpoch, p.fromOffset, rep.log.startOffset, rep.log.endOffset)
+	verdict, d := rep.log.leaderEpochCache.CheckFetch(p.lastFetchedEpoch, p.fromOffset, rep.log.startOffset, rep.log.endOffset)
 	switch verdict {
 	case replication.FetchDiverges:
 		p.errorCode, p.lastFetchedEpoch, p.fromOffset = fetchDiverging, d.Epoch, min(d.EndOffset, p.fromOffset)
@@ -110,7 +110,7 @@ func (s *servers) readableBytes(p *partitionData, b int, config *scenario.Consum
 		return 0
 	}
 	if p.fromOffset < rep.log.startOffset {
-		return limit // the offset is out of range, and that error completes the fetch immediately
+		return limit // Report a full response, because an out-of-range offset completes the fetch immediately.
 	}
 	bytes := int64(0)
 	for at := rep.log.positionOf(p.fromOffset, p.logPosition); at < rep.log.endPosition() && bytes < limit; at++ {
@@ -213,26 +213,26 @@ func (s *servers) respondToConsumerFetch(now sim.Time, id msgID) {
 	config, client := &member.config.Config, s.cluster.quotas.groups[member.groupIndex]
 	bytes := 60 + 40*int64(len(m.partitions))
 	src := &member.fetchStateByBroker[m.to]
-	s.sessionRanks.sort(m.partitions, src.sessionPartitionOrder, len(s.topology.partitions))
+	s.fetchSessionRanks.sortIntoSessionOrder(m.partitions, src.sessionPartitionOrder, len(s.topology.partitions))
 	records, partialBytes, full := s.fillFetchResponse(m, config, min(int64(config.FetchMaxBytes), client.MaxFetchResponseBytes()-bytes))
 	ready := now
 	if client != nil && s.cluster.throttleFetch(now, client, m, records+partialBytes) {
 		records = 0
 	}
-	// The order of partitions in the fetch session matters only after a response has run out of
-	// room for a partition.
+	// Track the order of partitions in the fetch session only once a response has run out of room
+	// for a partition. Until then the order has no effect.
 	if full || len(src.sessionPartitionOrder) > 0 {
 		for k := range m.partitions {
 			s.consumerFetchOrder.add(m.partitions[k].partition, m.partitions[k].endEntryIndex > m.partitions[k].firstEntryIndex)
 		}
-		src.sessionPartitionOrder = s.consumerFetchOrder.finish(src.sessionPartitionOrder)
+		src.sessionPartitionOrder = s.consumerFetchOrder.buildAndReset(src.sessionPartitionOrder)
 	}
 	for k := range m.partitions {
 		if p := &m.partitions[k]; p.endEntryIndex > p.firstEntryIndex {
-			ready = max(ready, s.readBatches(now, &s.cluster.replicas[s.cluster.replicaOnBroker(p.partition, int(m.to))], m.logEntries[p.firstEntryIndex:p.endEntryIndex]))
+			ready = max(ready, s.loadBatchesIntoMemory(now, &s.cluster.replicas[s.cluster.replicaOnBroker(p.partition, int(m.to))], m.logEntries[p.firstEntryIndex:p.endEntryIndex]))
 		}
 	}
-	s.net.reply(id, msgConsumerFetchReply, bytes+records, ready)
+	s.net.replyToRequest(id, msgConsumerFetchReply, bytes+records, ready)
 }
 
 // fillFetchResponse adds batches to a response, up to limit bytes but at least one batch, and
@@ -251,11 +251,11 @@ func (s *servers) fillFetchResponse(m *message, config *scenario.ConsumerConfig,
 		if p.errorCode != fetchOK || p.toOffset == 1 {
 			continue
 		}
-		rep := s.leaderForFetch(p, int(m.to)) // leadership may have moved while the fetch was delayed
+		rep := s.leaderForFetch(p, int(m.to)) // Check leadership again, because it may have moved while the fetch was delayed.
 		if rep == nil {
 			continue
 		}
-		if p.fromOffset < rep.log.startOffset { // retention deleted the offset while the fetch was delayed
+		if p.fromOffset < rep.log.startOffset { // Retention has deleted the requested offset while the fetch was delayed.
 			p.errorCode, p.toOffset, p.highWatermark = fetchOutOfRange, rep.log.endOffset, rep.log.startOffset
 			continue
 		}
@@ -293,11 +293,11 @@ func (s *servers) fillPartitionData(m *message, p *partitionData, rep *replica, 
 	return bytes, 0
 }
 
-// readBatches returns when the given batches of a log are in memory and ready to send. Batches that
+// loadBatchesIntoMemory returns when the given batches of a log are in memory and ready to send. Batches that
 // have left the page cache are read from disk, in competition with writes. A consumer that closely
 // follows another one finds the data cached, on the assumption that all logs of a broker are read
 // at the same pace.
-func (s *servers) readBatches(now sim.Time, rep *replica, batches []logEntry) sim.Time {
+func (s *servers) loadBatchesIntoMemory(now sim.Time, rep *replica, batches []logEntry) sim.Time {
 	b, log, uncachedBytes := int(rep.broker), &rep.log, int64(0)
 	for i := 0; i < len(batches) && !s.net.machines.IsInPageCache(b, batches[i].diskBytePosition); i++ {
 		if at := batches[i].diskBytePosition; at > log.lastDiskReadPosition || at < log.lastDiskReadPosition-s.net.machines.PageCacheSize(b) {
@@ -341,7 +341,7 @@ func (s *servers) findOffsetByTimestamp(rep *replica, p *partitionData) {
 		if e.baseOffset >= rep.leaderState.HW {
 			break
 		}
-		if b.firstAppendAt < timestamp { // the batch was appended before the timestamp, so all its records are too old
+		if b.firstAppendAt < timestamp { // Skip a batch appended before the timestamp, because all its records are too old.
 			continue
 		}
 		offset := e.baseOffset
@@ -354,6 +354,6 @@ func (s *servers) findOffsetByTimestamp(rep *replica, p *partitionData) {
 		}
 	}
 	if rep.leaderState.HW < rep.leaderState.EpochStartOffset {
-		p.errorCode, p.toOffset = fetchUnknownEpoch, 0 // OFFSET_NOT_AVAILABLE, which the client retries
+		p.errorCode, p.toOffset = fetchUnknownEpoch, 0 // This code stands in for OFFSET_NOT_AVAILABLE, which the client also retries.
 	}
 }

@@ -25,13 +25,13 @@ func (s *servers) fetcherBetween(follower, leader nodeID, number int32) fetcherI
 func (s *servers) onFetcherSocketTimeout(now sim.Time, f fetcherID) {
 	thread := &s.net.fetchers[f]
 	thread.socketTimerSet = false
-	if !thread.inFlight {
+	if !thread.requestInFlight {
 		return
 	}
 	if thread.sessionEstablished {
 		thread.requestTimeout = s.topology.cluster.Config.ReplicaSocketTimeout
 	}
-	if due := thread.sentAt.Add(thread.requestTimeout); due > now {
+	if due := thread.requestSentAt.Add(thread.requestTimeout); due > now {
 		thread.socketTimerSet = true
 		s.engine.Schedule(due, evFetcherSocketTimeout, sim.Entity(f), 0)
 		return
@@ -55,15 +55,15 @@ func (s *servers) fetchRequestTimeout(thread *fetcher) time.Duration {
 // (AbstractFetcherThread.delayPartitions).
 func (s *servers) backOffReplica(now sim.Time, r replicaID) {
 	rep := &s.cluster.replicas[r]
-	rep.inBackoff, rep.recentlyBackedOff = true, true
+	rep.inPartitionErrorBackoff, rep.recentlyBackedOff = true, true
 	rep.backoffGeneration++
-	s.net.fetchers[rep.fetcher].backoffCount++
+	s.net.fetchers[rep.fetcher].replicasInBackoffCount++
 	s.includeInNextFetch(r)
 	s.engine.Schedule(now.Add(s.topology.cluster.Config.ReplicaFetchBackoff), evReplicaBackoffEnd, sim.Entity(r), int64(rep.backoffGeneration))
 }
 
 // isBackingOff reports whether a follower is left out of fetch requests after an error.
-func (rep *replica) isBackingOff() bool { return rep.inBackoff || rep.inFetcherBackoff }
+func (rep *replica) isBackingOff() bool { return rep.inPartitionErrorBackoff || rep.inFetcherBackoff }
 
 // endFetcherBackoff ends the backoff that follows a failed request, if it has expired.
 func (s *servers) endFetcherBackoff(now sim.Time, thread *fetcher) {
@@ -74,19 +74,19 @@ func (s *servers) endFetcherBackoff(now sim.Time, thread *fetcher) {
 	for _, r := range thread.replicas {
 		if rep := &s.cluster.replicas[r]; rep.inFetcherBackoff {
 			rep.inFetcherBackoff = false
-			thread.backoffCount--
+			thread.replicasInBackoffCount--
 		}
 	}
 }
 
-// onReplicaRetry ends a replica's fetch backoff, unless the timer is stale.
-func (s *servers) onReplicaRetry(now sim.Time, r replicaID, generation int64) {
+// onReplicaBackoffEnd ends a replica's fetch backoff, unless the timer is stale.
+func (s *servers) onReplicaBackoffEnd(now sim.Time, r replicaID, generation int64) {
 	rep := &s.cluster.replicas[r]
-	if int64(rep.backoffGeneration) != generation || !rep.inBackoff {
+	if int64(rep.backoffGeneration) != generation || !rep.inPartitionErrorBackoff {
 		return
 	}
-	rep.inBackoff = false
-	s.net.fetchers[rep.fetcher].backoffCount--
+	rep.inPartitionErrorBackoff = false
+	s.net.fetchers[rep.fetcher].replicasInBackoffCount--
 	s.maybeSendReplicaFetch(now, rep.fetcher)
 }
 
@@ -94,12 +94,12 @@ func (s *servers) onReplicaRetry(now sim.Time, r replicaID, generation int64) {
 func (s *servers) addToFetcher(now sim.Time, r replicaID, source nodeID) {
 	rep := &s.cluster.replicas[r]
 	s.removeFromFetcher(now, r)
-	rep.sourceBroker = source
+	rep.fetchSourceBroker = source
 	rep.fetcher = s.fetcherOf(rep.broker, source, rep.partition)
 	f := &s.net.fetchers[rep.fetcher]
 	rep.indexInFetcher = int32(len(f.replicas))
 	f.replicas = append(f.replicas, r)
-	f.outOfISRCount++ // the replica counts as outside the ISR until the leader next checks
+	f.outOfISRReplicaCount++ // Count the replica as outside the ISR, so that the leader checks it at the next fetch.
 	s.includeInNextFetch(r)
 	// Start fetching only after all partition changes at this simulated time have been applied.
 	// Kafka adds and removes a fetcher's partitions together
@@ -110,7 +110,7 @@ func (s *servers) addToFetcher(now sim.Time, r replicaID, source nodeID) {
 // closeFetchSession ends a fetcher's session. Any request or response still in flight is ignored.
 func (s *servers) closeFetchSession(thread *fetcher) {
 	thread.requestNumber++
-	thread.inFlight = false
+	thread.requestInFlight = false
 	thread.sessionEstablished = false
 	if thread.delayedFetch != noMessage {
 		s.net.freeMessage(thread.delayedFetch)
@@ -135,16 +135,16 @@ func (s *servers) removeFromFetcher(now sim.Time, r replicaID) {
 		s.cluster.replicas[other].indexInFetcher--
 	}
 	if rep.isBackingOff() {
-		f.backoffCount--
+		f.replicasInBackoffCount--
 	}
 	if len(f.replicas) == 0 {
-		s.engine.Schedule(now, evReplicaFetch, sim.Entity(rep.fetcher), 0) // shuts the thread down unless it gets another replica first
+		s.engine.Schedule(now, evReplicaFetch, sim.Entity(rep.fetcher), 0) // This event shuts the empty fetcher down unless it gets another replica first.
 	}
 	if rep.hasUpdateToFetch {
 		f.updatedReplicas = slices.DeleteFunc(f.updatedReplicas, func(id replicaID) bool { return id == r })
 	}
-	rep.fetcher, rep.sourceBroker = -1, -1
-	rep.hasUpdateToFetch, rep.inNextFetch, rep.inBackoff, rep.inFetcherBackoff, rep.recentlyBackedOff, rep.inFetchSession = false, false, false, false, false, false
+	rep.fetcher, rep.fetchSourceBroker = -1, -1
+	rep.hasUpdateToFetch, rep.inNextFetch, rep.inPartitionErrorBackoff, rep.inFetcherBackoff, rep.recentlyBackedOff, rep.inFetchSession = false, false, false, false, false, false
 	rep.caughtUp, rep.skippedByThrottle = false, false
 	rep.backoffGeneration++
 }
@@ -157,10 +157,10 @@ func (s *servers) failFetcher(now sim.Time, f fetcherID, wait time.Duration) {
 	s.closeFetchSession(thread)
 	for _, r := range thread.replicas {
 		rep := &s.cluster.replicas[r]
-		rep.inNextFetch, rep.inFetcherBackoff, rep.recentlyBackedOff, rep.inFetchSession = false, !rep.inBackoff, true, false
+		rep.inNextFetch, rep.inFetcherBackoff, rep.recentlyBackedOff, rep.inFetchSession = false, !rep.inPartitionErrorBackoff, true, false
 		s.includeInNextFetch(r)
 	}
-	thread.backoffCount = len(thread.replicas)
+	thread.replicasInBackoffCount = len(thread.replicas)
 	thread.retryAt = now.Add(wait)
 	s.engine.Schedule(thread.retryAt, evReplicaFetch, sim.Entity(f), 0)
 }

@@ -19,7 +19,7 @@ const (
 // completeReplicaFetches responds to the delayed follower fetches that now have data. Kafka does
 // this after responding to the request that appended the data (KafkaApis, tryCompleteActions).
 func (s *servers) completeReplicaFetches(now sim.Time) {
-	anyDataSuffices := s.topology.cluster.Config.ReplicaFetchMinBytes <= 1 && s.throttles == nil // any new data completes a fetch
+	anyDataSuffices := s.topology.cluster.Config.ReplicaFetchMinBytes <= 1 && s.replicationThrottles == nil // With no minimum size and no throttle, any new data completes a fetch.
 	for _, f := range s.fetchersToWake {
 		thread := &s.net.fetchers[f]
 		if thread.delayedFetch == noMessage || !anyDataSuffices && !s.hasMinFetchBytes(f) {
@@ -40,7 +40,7 @@ func (s *servers) onReplicaFetch(now sim.Time, id msgID) {
 	f := m.fetcher
 	thread := &s.net.fetchers[f]
 	if m.requestNumber != int64(thread.requestNumber) {
-		s.net.freeMessage(id) // the follower has abandoned this request
+		s.net.freeMessage(id) // Discard the fetch request, because the follower has abandoned it.
 		return
 	}
 	respondNow := false
@@ -57,7 +57,7 @@ func (s *servers) onReplicaFetch(now sim.Time, id msgID) {
 	}
 	thread.lastFetchAt = now
 	thread.sessionEstablished = true
-	if thread.outOfISRCount > 0 {
+	if thread.outOfISRReplicaCount > 0 {
 		s.maybeExpandISRsOfFetcher(now, f)
 	}
 	if respondNow || s.hasMinFetchBytes(f) {
@@ -66,8 +66,8 @@ func (s *servers) onReplicaFetch(now sim.Time, id msgID) {
 		config := &s.topology.cluster.Config
 		thread.delayedFetch = id
 		thread.fetchDeadline = now.Add(config.ReplicaFetchWaitMax)
-		if !thread.waitTimerSet {
-			thread.waitTimerSet = true
+		if !thread.fetchWaitTimerSet {
+			thread.fetchWaitTimerSet = true
 			s.engine.Schedule(thread.fetchDeadline, evReplicaFetchWait, sim.Entity(f), 0)
 		}
 	}
@@ -78,17 +78,17 @@ func (s *servers) onReplicaFetch(now sim.Time, id msgID) {
 // view of that follower. It reports whether the request must be answered immediately.
 func (s *servers) updateFollowerFetchState(now sim.Time, thread *fetcher, p *partitionData) bool {
 	follower := &s.cluster.replicas[p.replica]
-	follower.inFetchSession = false // set to true again below if the fetch is valid
+	follower.inFetchSession = false // Drop the replica from the fetch session until its fetch has passed validation below.
 	r := s.cluster.replicaOnBroker(p.partition, int(thread.leader))
 	if p.errorCode = s.leadershipError(r, p.leaderEpoch); p.errorCode != fetchOK {
 		return true
 	}
 	rep := &s.cluster.replicas[r]
-	if s.cluster.partitionStateOn(thread.leader, p.partition).AbsentReplicas.Has(follower.index) { // not an assigned replica (Partition.followerReplicaOrThrow)
+	if s.cluster.partitionStateOn(thread.leader, p.partition).AbsentReplicas.Has(follower.indexInAssignment) { // Reject a follower that is not an assigned replica (Partition.followerReplicaOrThrow).
 		p.errorCode = fetchUnknownEpoch
 		return true
 	}
-	verdict, d := rep.log.epochs.CheckFetch(p.lastFetchedEpoch, p.fromOffset, rep.log.startOffset, rep.log.endOffset)
+	verdict, d := rep.log.leaderEpochCache.CheckFetch(p.lastFetchedEpoch, p.fromOffset, rep.log.startOffset, rep.log.endOffset)
 	switch verdict {
 	case replication.FetchDiverges:
 		p.errorCode, p.lastFetchedEpoch, p.toOffset = fetchDiverging, d.Epoch, d.EndOffset
@@ -100,7 +100,7 @@ func (s *servers) updateFollowerFetchState(now sim.Time, thread *fetcher, p *par
 	case replication.FetchInRange:
 	}
 	follower.inFetchSession, follower.caughtUp = true, follower.caughtUp || p.fromOffset >= rep.highWatermark
-	followerState := &rep.leaderState.Followers[follower.index]
+	followerState := &rep.leaderState.Followers[follower.indexInAssignment]
 	isFirstFetch := followerState.LogEnd == replication.UnknownOffset
 	before := followerState.LogEnd
 	followerState.OnFetch(now, p.fromOffset, rep.log.endOffset, s.followerBrokerEpoch(thread))
@@ -108,7 +108,7 @@ func (s *servers) updateFollowerFetchState(now sim.Time, thread *fetcher, p *par
 		s.markReplicaUpdated(p.replica)
 	}
 	if before != p.fromOffset || isFirstFetch {
-		s.maybeExpandISR(now, r, follower.index)
+		s.maybeExpandISR(now, r, follower.indexInAssignment)
 		s.advanceHighWatermark(now, r)
 	}
 	return false
@@ -130,7 +130,7 @@ func (s *servers) hasMinFetchBytes(f fetcherID) bool {
 			continue
 		}
 		if leader := s.leaderReplica(thread, rep); leader != nil && rep.inFetchSession && !s.shouldLeaderThrottle(s.engine.Now(), leader, rep) {
-			followerEnd := leader.leaderState.Followers[rep.index].LogEnd
+			followerEnd := leader.leaderState.Followers[rep.indexInAssignment].LogEnd
 			missing -= s.logBytesFromOffset(leader, followerEnd, rep.log.endPosition(), min(missing, int64(config.ReplicaFetchMaxBytes)))
 		}
 	}
@@ -144,7 +144,7 @@ func (s *servers) logBytesFromOffset(leader *replica, from kafka.Offset, hint, l
 		return 0
 	}
 	if from < leader.log.startOffset {
-		return limit // the offset was deleted, and the error completes the fetch immediately
+		return limit // Report a full response, because a deleted offset causes an error that completes the fetch immediately.
 	}
 	bytes := int64(0)
 	for at := leader.log.positionOf(from, hint); at < leader.log.endPosition() && bytes < limit; at++ {
@@ -193,7 +193,7 @@ func (s *servers) respondToReplicaFetch(now sim.Time, f fetcherID, id msgID) {
 			rep.hasUpdateToFetch = false
 			continue
 		}
-		followerState := &leader.leaderState.Followers[rep.index]
+		followerState := &leader.leaderState.Followers[rep.indexInAssignment]
 		if followerState.LogEnd == replication.UnknownOffset {
 			rep.hasUpdateToFetch = false
 			continue
@@ -207,19 +207,19 @@ func (s *servers) respondToReplicaFetch(now sim.Time, f fetcherID, id msgID) {
 		n := s.addBatchesToResponse(m, followerID, leader, followerState.LogEnd, s.partitionFetchLimit(now, leader, rep, room-total))
 		total += n
 		throttled += n * int64(leader.throttleFlags&throttledLeader)
-		ready = max(ready, s.readBatches(now, leader, m.logEntries[m.partitions[len(m.partitions)-1].firstEntryIndex:]))
+		ready = max(ready, s.loadBatchesIntoMemory(now, leader, m.logEntries[m.partitions[len(m.partitions)-1].firstEntryIndex:]))
 		if m.partitions[len(m.partitions)-1].toOffset == leader.log.endOffset {
 			rep.hasUpdateToFetch = false
 		} else {
 			s.followerFetchOrder.add(followerID, n > 0)
 		}
 	}
-	thread.updatedReplicas = s.followerFetchOrder.finish(thread.updatedReplicas)
+	thread.updatedReplicas = s.followerFetchOrder.buildAndReset(thread.updatedReplicas)
 	if throttled > 0 {
-		s.throttles[thread.leader].leaderTraffic.RecordBytes(now, throttled)
+		s.replicationThrottles[thread.leader].leaderTraffic.RecordBytes(now, throttled)
 	}
 	bytes := 80 + 32*int64(len(m.partitions)) + total
-	s.net.reply(id, msgReplicaFetchReply, bytes, ready)
+	s.net.replyToRequest(id, msgReplicaFetchReply, bytes, ready)
 }
 
 // partitionFetchLimit returns the number of bytes of one partition that a follower may receive in a
@@ -234,7 +234,7 @@ func (s *servers) partitionFetchLimit(now sim.Time, leader, follower *replica, r
 // setOutOfRangeError fills p with an OFFSET_OUT_OF_RANGE error, the start and end offsets of the log,
 // and the log position at which the follower should continue.
 func (l *replicaLog) setOutOfRangeError(p *partitionData) {
-	p.errorCode, p.logStart, p.toOffset, p.logPosition = fetchOutOfRange, l.startOffset, l.endOffset, l.firstPosition
+	p.errorCode, p.logStartOffset, p.toOffset, p.logPosition = fetchOutOfRange, l.startOffset, l.endOffset, l.firstPosition
 	if p.fromOffset > l.endOffset {
 		p.logPosition = l.endPosition()
 	}
@@ -246,7 +246,7 @@ func (s *servers) addBatchesToResponse(m *message, followerID replicaID, leader 
 	log := &leader.log
 	p := partitionData{
 		partition: leader.partition, replica: followerID, fromOffset: from, toOffset: from, highWatermark: leader.leaderState.HW,
-		leaderEpoch: leader.leaderEpoch, firstEntryIndex: int32(len(m.logEntries)), logStart: log.startOffset,
+		leaderEpoch: leader.leaderEpoch, firstEntryIndex: int32(len(m.logEntries)), logStartOffset: log.startOffset,
 	}
 	hint := s.cluster.replicas[followerID].log.endPosition()
 	bytes := int64(0)
@@ -270,12 +270,12 @@ func (s *servers) addBatchesToResponse(m *message, followerID replicaID, leader 
 // elapsed.
 func (s *servers) onReplicaFetchWait(now sim.Time, f fetcherID) {
 	thread := &s.net.fetchers[f]
-	thread.waitTimerSet = false
+	thread.fetchWaitTimerSet = false
 	if thread.delayedFetch == noMessage {
 		return
 	}
 	if thread.fetchDeadline > now {
-		thread.waitTimerSet = true
+		thread.fetchWaitTimerSet = true
 		s.engine.Schedule(thread.fetchDeadline, evReplicaFetchWait, sim.Entity(f), 0)
 		return
 	}
@@ -299,7 +299,7 @@ func (s *servers) onReplicaFetchResponse(now sim.Time, id msgID) {
 		s.net.freeMessage(id)
 		return
 	}
-	thread.inFlight = false
+	thread.requestInFlight = false
 	done := now
 	for i := range m.partitions {
 		p := &m.partitions[i]
@@ -312,7 +312,7 @@ func (s *servers) onReplicaFetchResponse(now sim.Time, id msgID) {
 			rep.recentlyBackedOff = false
 			done = max(done, s.appendAsFollower(now, p.replica, m, p))
 		case fetchDiverging:
-			truncateTo := rep.log.epochs.TruncationOffset(replication.DivergingEpoch{Epoch: p.lastFetchedEpoch, EndOffset: p.toOffset}, rep.log.endOffset)
+			truncateTo := rep.log.leaderEpochCache.TruncationOffset(replication.DivergingEpoch{Epoch: p.lastFetchedEpoch, EndOffset: p.toOffset}, rep.log.endOffset)
 			s.truncateReplica(p.replica, truncateTo, p.logPosition)
 			if rep.recentlyBackedOff {
 				s.backOffReplica(now, p.replica)
@@ -321,10 +321,10 @@ func (s *servers) onReplicaFetchResponse(now sim.Time, id msgID) {
 			}
 		case fetchOutOfRange:
 			rep.recentlyBackedOff = false
-			s.onFollowerOutOfRange(p.replica, p.logStart, p.toOffset, p.logPosition)
+			s.onFollowerOutOfRange(p.replica, p.logStartOffset, p.toOffset, p.logPosition)
 			s.includeInNextFetch(p.replica)
 		case fetchFencedEpoch:
-			s.removeFromFetcher(now, p.replica) // fetching resumes when the new leader epoch arrives in the metadata
+			s.removeFromFetcher(now, p.replica) // Stop fetching until the new leader epoch arrives in the metadata.
 		default:
 			s.backOffReplica(now, p.replica)
 		}
@@ -350,7 +350,7 @@ func (s *servers) appendAsFollower(now sim.Time, r replicaID, m *message, p *par
 		p.fromOffset = min(p.fromOffset, m.logEntries[p.firstEntryIndex].baseOffset)
 		rep.log.reset(p.fromOffset, p.logPosition)
 	}
-	if p.fromOffset == rep.log.endOffset && (p.fromOffset == p.logStart || rep.log.startOffset == rep.log.endOffset) {
+	if p.fromOffset == rep.log.endOffset && (p.fromOffset == p.logStartOffset || rep.log.startOffset == rep.log.endOffset) {
 		// The leader or the follower has deleted all earlier batches, so a divergence among those
 		// batches could not have been detected. The follower adopts the leader's numbering of log
 		// positions.
@@ -371,7 +371,7 @@ func (s *servers) appendAsFollower(now sim.Time, r replicaID, m *message, p *par
 		}
 		s.logFollowerAppend(now, rep, p.fromOffset)
 		if rep.caughtUp = rep.log.endOffset >= p.highWatermark; rep.throttleFlags&throttledFollower != 0 {
-			s.throttles[rep.broker].followerTraffic.RecordBytes(now, bytes)
+			s.replicationThrottles[rep.broker].followerTraffic.RecordBytes(now, bytes)
 		}
 		if bytes > 0 {
 			done = s.net.machines.AppendToPageCache(int(rep.broker), now, bytes)
@@ -380,8 +380,8 @@ func (s *servers) appendAsFollower(now sim.Time, r replicaID, m *message, p *par
 		}
 	}
 	rep.highWatermark = max(rep.log.startOffset, min(rep.log.endOffset, p.highWatermark))
-	if p.logStart > rep.log.startOffset {
-		s.advanceLogStart(rep, p.logStart)
+	if p.logStartOffset > rep.log.startOffset {
+		s.advanceLogStart(rep, p.logStartOffset)
 	}
 	return done
 }

@@ -21,7 +21,7 @@ const (
 const (
 	groupRequestBytes         = 300
 	offsetRecordBytes         = 120
-	commitBatchBytes          = 70
+	offsetsBatchOverheadBytes = 70
 	coordinatorRetryBackoff   = 100 * time.Millisecond
 	offsetsLoadBytesPerSecond = 100e6 // rate at which a new coordinator reads its offsets partition
 	offsetsLoadFixedTime      = 5 * time.Millisecond
@@ -30,9 +30,9 @@ const (
 // newGroupPayload allocates the payload for a group request and its response.
 func (s *servers) newGroupPayload() groupCallID {
 	c := &s.cluster.consumers
-	if n := len(c.freeCallIDs); n > 0 {
-		id := c.freeCallIDs[n-1]
-		c.freeCallIDs = c.freeCallIDs[:n-1]
+	if n := len(c.freeCoordinatorCallIDs); n > 0 {
+		id := c.freeCoordinatorCallIDs[n-1]
+		c.freeCoordinatorCallIDs = c.freeCoordinatorCallIDs[:n-1]
 		return id
 	}
 	c.coordinatorCalls = append(c.coordinatorCalls, coordinatorCall{})
@@ -40,7 +40,7 @@ func (s *servers) newGroupPayload() groupCallID {
 }
 
 func (s *servers) freeGroupPayload(id groupCallID) {
-	s.cluster.consumers.freeCallIDs = append(s.cluster.consumers.freeCallIDs, id)
+	s.cluster.consumers.freeCoordinatorCallIDs = append(s.cluster.consumers.freeCoordinatorCallIDs, id)
 }
 
 // freeGroupMessage frees a group message and its payload.
@@ -55,9 +55,9 @@ func (s *servers) onGroupRequest(now sim.Time, id msgID) {
 	i := s.memberOf(m.from)
 	group := s.cluster.consumers.members[i].groupIndex
 	g := &s.cluster.consumers.groups[group]
-	if m.subtype == groupFindCoordinator {
-		m.coordinator = s.coordinatorFor(m.to, group)
-		s.net.reply(id, msgGroupReply, 100, now)
+	if m.requestSubtype == groupFindCoordinator {
+		m.coordinator = s.groupCoordinatorSeenBy(m.to, group)
+		s.net.replyToRequest(id, msgGroupReply, 100, now)
 		return
 	}
 	call := &s.cluster.consumers.coordinatorCalls[m.groupPayloadID]
@@ -66,7 +66,7 @@ func (s *servers) onGroupRequest(now sim.Time, id msgID) {
 		if call.request.Kind == groups.GroupHeartbeat && s.isStaleCoordinator(m.to, group) {
 			call.response.Error = groups.NoGroupError
 		}
-		s.net.reply(id, msgGroupReply, 100, now)
+		s.net.replyToRequest(id, msgGroupReply, 100, now)
 		return
 	}
 	g.pendingRequests = append(g.pendingRequests, id)
@@ -82,9 +82,9 @@ func notCoordinatorResponse(r *groups.GroupRequest) groups.GroupResponse {
 	}
 }
 
-// coordinatorFor returns a group's coordinator according to broker b, which is the leader of the
+// groupCoordinatorSeenBy returns a group's coordinator according to broker b, which is the leader of the
 // group's offsets partition in b's metadata, or -1 if there is none (KafkaApis.getCoordinator).
-func (s *servers) coordinatorFor(b nodeID, group int) nodeID {
+func (s *servers) groupCoordinatorSeenBy(b nodeID, group int) nodeID {
 	p := s.cluster.consumers.groups[group].offsetsPartition
 	if p < 0 {
 		return -1
@@ -93,7 +93,7 @@ func (s *servers) coordinatorFor(b nodeID, group int) nodeID {
 	if state.Leader == kafka.NoReplica {
 		return -1
 	}
-	return nodeID(s.cluster.assignments[p][state.Leader]) - 1
+	return nodeID(s.cluster.replicaAssignments[p][state.Leader]) - 1
 }
 
 // isStaleCoordinator reports whether broker b still acts as a group's coordinator although another
@@ -109,8 +109,8 @@ func (s *servers) isStaleCoordinator(b nodeID, group int) bool {
 // runCoordinatorStateMachine passes an input to a group's coordinator state machine and applies the resulting
 // effects.
 func (s *servers) runCoordinatorStateMachine(now sim.Time, group int, input func(g *groups.Group, out []groups.GroupEffect) []groups.GroupEffect) {
-	out := input(s.cluster.consumers.groups[group].stateMachine, s.cluster.consumers.effects[:0])
-	s.cluster.consumers.effects = nil // applying an effect may call this function recursively
+	out := input(s.cluster.consumers.groups[group].stateMachine, s.cluster.consumers.groupEffectsBuffer[:0])
+	s.cluster.consumers.groupEffectsBuffer = nil // Detach the shared buffer, because applying an effect may call this function recursively.
 	rejectedVersion := int32(-1)
 	for k := range out {
 		e := &out[k]
@@ -128,7 +128,7 @@ func (s *servers) runCoordinatorStateMachine(now sim.Time, group int, input func
 			s.scheduleGroupTimer(group, e.Timer)
 		}
 	}
-	s.cluster.consumers.effects = out
+	s.cluster.consumers.groupEffectsBuffer = out
 	s.cluster.countRebalances(now, group)
 	s.logGroupState(now, group)
 }
@@ -164,7 +164,7 @@ func (s *servers) respondToGroupRequest(now sim.Time, group int, r *groups.Group
 			s.respondAfterPendingWrites(now, g, id)
 			return
 		}
-		s.net.reply(id, msgGroupReply, groupRequestBytes, now)
+		s.net.replyToRequest(id, msgGroupReply, groupRequestBytes, now)
 		return
 	}
 }
@@ -186,17 +186,17 @@ func (s *servers) sendDelayedGroupResponse(id msgID, ready sim.Time) {
 	if code := producer.ProduceError(m.partitions[0].errorCode); code != producer.ProduceOK {
 		s.cluster.consumers.coordinatorCalls[m.groupPayloadID].response.Error = groupErrorForAppend(code)
 	}
-	s.net.reply(id, msgGroupReply, groupRequestBytes, ready)
+	s.net.replyToRequest(id, msgGroupReply, groupRequestBytes, ready)
 }
 
 // onCoordinatorElected makes the new leader of an offsets partition the coordinator of that
 // partition's groups, and starts loading the partition.
 func (s *servers) onCoordinatorElected(now sim.Time, rep *replica) {
-	if s.topology.offsetsTopicIndex < 0 || s.topology.partitions[rep.partition].topic != s.topology.offsetsTopicIndex {
+	if s.topology.offsetsTopicIndex < 0 || s.topology.partitions[rep.partition].topicIndex != s.topology.offsetsTopicIndex {
 		return
 	}
 	if !s.net.isServing(rep.broker) {
-		return // the broker is still starting; onBrokerServing repeats this call if the broker is still the leader
+		return // Wait until the broker has started; onBrokerServing repeats this call if it is still the leader.
 	}
 	for k := range s.cluster.consumers.groups {
 		g := &s.cluster.consumers.groups[k]
@@ -247,7 +247,7 @@ func (s *servers) onGroupLoaded(now sim.Time, group int, load int64) {
 // onCoordinatorResigned unloads the groups of an offsets partition whose broker has lost leadership
 // or died.
 func (s *servers) onCoordinatorResigned(now sim.Time, rep *replica) {
-	if s.topology.offsetsTopicIndex < 0 || s.topology.partitions[rep.partition].topic != s.topology.offsetsTopicIndex {
+	if s.topology.offsetsTopicIndex < 0 || s.topology.partitions[rep.partition].topicIndex != s.topology.offsetsTopicIndex {
 		return
 	}
 	for k := range s.cluster.consumers.groups {
@@ -255,7 +255,7 @@ func (s *servers) onCoordinatorResigned(now sim.Time, rep *replica) {
 		if g.offsetsPartition != rep.partition {
 			continue
 		}
-		if g.coordinator != rep.broker { // a new coordinator has already taken over
+		if g.coordinator != rep.broker { // Another broker has already become the coordinator, so only fail the pending requests.
 			s.failPendingGroupRequests(now, g, rep.broker)
 			continue
 		}
@@ -285,7 +285,7 @@ func (s *servers) failPendingGroupRequests(now sim.Time, g *groupState, b nodeID
 		case s.net.processes[b].up:
 			call := &s.cluster.consumers.coordinatorCalls[m.groupPayloadID]
 			call.response = notCoordinatorResponse(&call.request)
-			s.net.reply(id, msgGroupReply, 100, now)
+			s.net.replyToRequest(id, msgGroupReply, 100, now)
 		default:
 			s.net.handler.dropMessage(now, id)
 		}
@@ -316,9 +316,9 @@ func (s *servers) storeGroupMetadata(now sim.Time, group int, e *groups.GroupEff
 	}
 	id := s.net.newMessage(msgGroupMetadataWrite, g.coordinator, g.coordinator)
 	m := &s.net.messages[id]
-	m.group, m.groupMetadataVersion = int32(group), e.RecordVersion
+	m.groupIndex, m.groupMetadataVersion = int32(group), e.RecordVersion
 	m.partitions = append(m.partitions, partitionData{partition: g.offsetsPartition})
-	s.appendToOffsetsTopic(now, r, commitRecord{groupIndex: int32(group), groupMetadataVersion: e.RecordVersion}, commitBatchBytes+offsetRecordBytes*e.MemberCount)
+	s.appendToOffsetsTopic(now, r, commitRecord{groupIndex: int32(group), groupMetadataVersion: e.RecordVersion}, offsetsBatchOverheadBytes+offsetRecordBytes*e.MemberCount)
 	s.awaitOffsetsReplication(now, r, id)
 	s.completeReplicaFetches(now)
 	return true
@@ -383,7 +383,7 @@ func (s *servers) onOffsetCommit(now sim.Time, id msgID) {
 		content.offsets = append(content.offsets, partitionOffset{m.partitions[k].groupPartition, m.partitions[k].fromOffset})
 		m.partitions[k].partition = g.offsetsPartition
 	}
-	s.appendToOffsetsTopic(now, r, content, commitBatchBytes+offsetRecordBytes*int32(len(m.partitions)))
+	s.appendToOffsetsTopic(now, r, content, offsetsBatchOverheadBytes+offsetRecordBytes*int32(len(m.partitions)))
 	s.awaitOffsetsReplication(now, r, id)
 	s.completeReplicaFetches(now)
 }
@@ -419,7 +419,7 @@ func (s *servers) completeOffsetsWrite(id msgID, ready sim.Time) {
 		code = groupErrorForAppend(producer.ProduceError(m.partitions[0].errorCode))
 	}
 	if m.kind == msgGroupMetadataWrite {
-		group, version := int(m.group), m.groupMetadataVersion
+		group, version := int(m.groupIndex), m.groupMetadataVersion
 		s.net.freeMessage(id)
 		s.onGroupMetadataStored(ready, group, version, code)
 		return
@@ -431,7 +431,7 @@ func (s *servers) completeOffsetsWrite(id msgID, ready sim.Time) {
 			g.committedOffsets[m.partitions[k].groupPartition] = m.partitions[k].fromOffset
 		}
 	}
-	s.net.reply(id, msgOffsetCommitReply, 100, ready)
+	s.net.replyToRequest(id, msgOffsetCommitReply, 100, ready)
 }
 
 // groupErrorForAppend maps a failed append to the error that the group coordinator returns
@@ -451,11 +451,11 @@ func (s *servers) onOffsetFetch(now sim.Time, id msgID) {
 	if g.coordinator != m.to || g.stateMachine.State() == groups.GroupDead {
 		m.errorCode = uint8(groups.NotCoordinator)
 	} else if s.hasUnstableOffsets(m) {
-		m.errorCode = uint8(groups.CoordinatorLoading) // stands in for UNSTABLE_OFFSET_COMMIT; clients retry both
+		m.errorCode = uint8(groups.CoordinatorLoading) // This code stands in for UNSTABLE_OFFSET_COMMIT; clients retry both errors.
 	} else {
 		for k := range m.partitions {
 			m.partitions[k].fromOffset = g.committedOffsets[m.partitions[k].groupPartition]
 		}
 	}
-	s.net.reply(id, msgOffsetFetchReply, 60+20*int64(len(m.partitions)), now)
+	s.net.replyToRequest(id, msgOffsetFetchReply, 60+20*int64(len(m.partitions)), now)
 }

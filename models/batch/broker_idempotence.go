@@ -15,10 +15,10 @@ func lastSequence(first, count int32) int32 {
 // not, it sets the response code in p, and the original offset if the batch is a duplicate.
 func (rep *replica) checkSequence(p *partitionData, count int32) bool {
 	state := rep.producers.GetOrCreate(p.kafkaProducerID)
-	verdict, offset := state.CheckSequence(p.producerEpoch, p.sequence, lastSequence(p.sequence, count))
+	verdict, offset := state.CheckSequence(p.producerEpoch, p.baseSequence, lastSequence(p.baseSequence, count))
 	switch verdict {
 	case replication.DedupAppend:
-		state.AddBatch(p.producerEpoch, p.sequence, lastSequence(p.sequence, count), rep.log.endOffset)
+		state.AddBatch(p.producerEpoch, p.baseSequence, lastSequence(p.baseSequence, count), rep.log.endOffset)
 		return true
 	case replication.DedupDuplicate:
 		p.errorCode, p.fromOffset = uint8(producer.ProduceOK), offset
@@ -37,7 +37,7 @@ func (s *servers) rebuildProducerState(rep *replica) {
 	s.rebuildOpenTransactions(rep)
 	for _, e := range rep.log.entries {
 		if b := &s.cluster.batches[e.batch]; b.outcome != batchFromGroupCoordinator && b.kafkaProducerID >= 0 {
-			rep.producers.GetOrCreate(b.kafkaProducerID).AddBatch(b.producerEpoch, b.sequence, lastSequence(b.sequence, b.recordCount), e.baseOffset)
+			rep.producers.GetOrCreate(b.kafkaProducerID).AddBatch(b.producerEpoch, b.baseSequence, lastSequence(b.baseSequence, b.recordCount), e.baseOffset)
 		}
 	}
 }

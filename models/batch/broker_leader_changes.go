@@ -24,19 +24,19 @@ const leaderChangeCPUFractionOfStartup = 1.0 / 5000
 type leaderChangeQueue struct {
 	lastMetadataBatch          int     // latest metadata batch for which unused __consumer_offsets partitions were queued
 	inProgress                 bool    // the broker is working through the queue
-	becomeLeaderChanges        []int32 // partitions that the broker will lead
-	resignLeaderChanges        []int32 // partitions that the broker keeps leading until their change is applied
-	followerChanges            []int32 // partitions for which the broker was already a follower
+	becomeLeaderChanges        []int32 // changes that make the broker a partition's leader, as metadata log indexes
+	resignLeaderChanges        []int32 // changes that end the broker's leadership of a partition, as metadata log indexes
+	followerChanges            []int32 // changes to partitions that the broker already follows, as metadata log indexes
 	pendingFollowerChangeCount int     // number of followerChanges that have not been processed yet
 	// Partitions of __consumer_offsets that no group uses are not simulated. They are counted here
 	// because each leadership change still takes CPU time.
 	unusedPartitionsToLead, unusedPartitionsToFollow int
-	formerLeaderReplicas                             []replicaID // former leaders whose delayed fetches fail when the queue is empty
+	formerLeaderReplicas                             []replicaID // replicas that lost leadership; their delayed consumer fetches fail once all queued changes are applied
 }
 
-// RunLeaderChange runs the metadata thread's work for one partition's leadership change and returns
-// its completion time.
-func (m *machines) RunLeaderChange(b int, at sim.Time) sim.Time {
+// SpendCPUOnLeaderChange occupies the metadata thread of broker b for the CPU time of one
+// partition's leadership change. It returns the completion time and does not apply the change.
+func (m *machines) SpendCPUOnLeaderChange(b int, at sim.Time) sim.Time {
 	work := time.Duration(leaderChangeCPUFractionOfStartup * float64(m.host.Hardware(b).CleanLoad.Median))
 	_, end := m.host.RunOnBackgroundThread(at, b, work)
 	m.chargeCPU(b, end, work)
@@ -59,7 +59,7 @@ func (s *servers) enqueueLeaderChange(now sim.Time, b nodeID, change int32, batc
 	r := s.cluster.replicaOnBroker(c.Partition, int(b))
 	rep := &s.cluster.replicas[r]
 	switch {
-	case c.State.Leader == rep.index:
+	case c.State.Leader == rep.indexInAssignment:
 		if rep.role != roleLeader {
 			s.removeFromFetcher(now, r)
 		}
@@ -101,14 +101,14 @@ func (s *servers) onLeaderChangeStep(now sim.Time, id msgID) {
 	queue, random := &s.net.brokers[b].leaderChanges, &s.net.machines.lifecycleRNGs[b]
 	if n := len(queue.becomeLeaderChanges) + queue.unusedPartitionsToLead; n > 0 {
 		if i := random.IntN(n); i < len(queue.becomeLeaderChanges) {
-			s.applyQueuedChange(now, b, &queue.becomeLeaderChanges, i)
+			s.applyQueuedLeaderChange(now, b, &queue.becomeLeaderChanges, i)
 		} else {
 			queue.unusedPartitionsToLead--
 		}
 	} else {
 		switch i := random.IntN(len(queue.resignLeaderChanges) + queue.pendingFollowerChangeCount + queue.unusedPartitionsToFollow); {
 		case i < len(queue.resignLeaderChanges):
-			s.applyQueuedChange(now, b, &queue.resignLeaderChanges, i)
+			s.applyQueuedLeaderChange(now, b, &queue.resignLeaderChanges, i)
 		case i < len(queue.resignLeaderChanges)+queue.pendingFollowerChangeCount:
 			queue.pendingFollowerChangeCount--
 		default:
@@ -118,8 +118,8 @@ func (s *servers) onLeaderChangeStep(now sim.Time, id msgID) {
 	s.scheduleNextLeaderChange(now, b)
 }
 
-// applyQueuedChange removes the change at index i from list and applies it.
-func (s *servers) applyQueuedChange(now sim.Time, b nodeID, list *[]int32, i int) {
+// applyQueuedLeaderChange removes the change at index i from list and applies it.
+func (s *servers) applyQueuedLeaderChange(now sim.Time, b nodeID, list *[]int32, i int) {
 	change := (*list)[i]
 	*list = slices.Delete(*list, i, i+1)
 	s.applyPartitionChange(now, b, change)

@@ -19,7 +19,7 @@ func (s *servers) startBroker(now sim.Time, b nodeID) {
 	inc := int64(s.net.processes[b].incarnation)
 	br.state = brokerStarting
 	br.epoch = kafka.NoBrokerEpoch
-	br.shutdownFileAtStart = br.shutdownFile // the marker file is read once and sent with every registration (BrokerServer.startup)
+	br.shutdownFileAtStart = br.shutdownFile // Read the clean-shutdown file once; every registration reports it (BrokerServer.startup).
 	br.logsLoaded, br.readyToUnfence, br.fenced, br.wantsShutdown = false, false, true, false
 	br.leaderChanges = leaderChangeQueue{lastMetadataBatch: -1, becomeLeaderChanges: br.leaderChanges.becomeLeaderChanges[:0], resignLeaderChanges: br.leaderChanges.resignLeaderChanges[:0], followerChanges: br.leaderChanges.followerChanges[:0], formerLeaderReplicas: br.leaderChanges.formerLeaderReplicas[:0]}
 	br.appliedMetadataOffset = -1
@@ -29,14 +29,14 @@ func (s *servers) startBroker(now sim.Time, b nodeID) {
 	br.knownControllerByChannel, br.controllerChannelFailed, br.heartbeatReconnectAt = [controllerChannelCount]nodeID{-1, -1}, [controllerChannelCount]bool{}, 0
 	br.nextHeartbeatAt, br.heartbeatQueued, br.metadataCaughtUp = sim.Never, false, false
 	br.heartbeatStartedAt = sim.Never
-	br.alterQueue.proposals, br.alterQueue.inFlight, br.alterQueue.sendScheduled = br.alterQueue.proposals[:0], false, false
-	br.produceTimeoutQueue, br.produceTimeoutHeadIndex, br.nextTimeoutAt = br.produceTimeoutQueue[:0], 0, sim.Never
-	br.startupSchedule, br.startupWorkDone, br.startupMilestonesReached, br.startupCheckedAt = s.drawBrokerStartup(b), 0, 0, now
+	br.alterPartitionQueue.proposals, br.alterPartitionQueue.inFlight, br.alterPartitionQueue.sendScheduled = br.alterPartitionQueue.proposals[:0], false, false
+	br.produceTimeoutQueue, br.produceTimeoutHeadIndex, br.nextProduceTimeoutAt = br.produceTimeoutQueue[:0], 0, sim.Never
+	br.startupSchedule, br.startupWorkDone, br.startupMilestonesReached, br.startupCheckedAt = s.drawStartupScheduleFromLogState(b), 0, 0, now
 	s.net.machines.resetHeap(now, int(b))
 	if !s.isVoter(b) {
 		br.startupMilestonesReached = 1
 	}
-	s.engine.Schedule(now, evStartupStep, b, inc)
+	s.engine.Schedule(now, evBrokerStartupStep, b, inc)
 	s.cluster.updateBrokerAvailability(now, b)
 }
 
@@ -58,39 +58,39 @@ func (s *servers) controllerFor(b nodeID, channel int) nodeID {
 	return *c
 }
 
-// refreshController marks a channel as failed and points it at the active controller, if there is
+// switchChannelToActiveController marks a channel as failed and points it at the active controller, if there is
 // one.
-func (s *servers) refreshController(b nodeID, channel int) {
+func (s *servers) switchChannelToActiveController(b nodeID, channel int) {
 	br := &s.net.brokers[b]
 	old := br.knownControllerByChannel[channel]
 	if s.cluster.controlPlane.activeController >= 0 {
 		br.knownControllerByChannel[channel] = s.cluster.controlPlane.activeController
 	}
 	if !br.controllerChannelFailed[channel] || br.knownControllerByChannel[channel] != old {
-		br.controllerChannelFailed[channel], br.reconnectingSince[channel], br.heartbeatReconnectAt = true, sim.Never, 0
+		br.controllerChannelFailed[channel], br.reconnectStartByChannel[channel], br.heartbeatReconnectAt = true, sim.Never, 0
 	}
 }
 
 // controllerChannelFor returns the channel on which a broker sends a control request of the given subtype.
 func controllerChannelFor(subtype uint8) int {
-	if subtype == controlAlterPartition {
+	if subtype == controllerRequestAlterPartition {
 		return alterPartitionChannel
 	}
 	return heartbeatChannel
 }
 
-// newControlRequest creates a request from broker b to the controller that the request's channel
+// newControllerRequest creates a request from broker b to the controller that the request's channel
 // points at.
-func (s *servers) newControlRequest(b nodeID, subtype uint8) msgID {
+func (s *servers) newControllerRequest(b nodeID, subtype uint8) msgID {
 	br := &s.net.brokers[b]
 	channel := controllerChannelFor(subtype)
 	id := s.net.newMessage(msgControllerRequest, b, br.knownControllerByChannel[channel])
 	m := &s.net.messages[id]
 	if br.controllerChannelFailed[channel] {
 		m.connectTimeout = connectionSetupTimeout
-		br.reconnectingSince[channel] = min(br.reconnectingSince[channel], s.engine.Now())
+		br.reconnectStartByChannel[channel] = min(br.reconnectStartByChannel[channel], s.engine.Now())
 	}
-	m.subtype = subtype
+	m.requestSubtype = subtype
 	m.bytes = 100
 	m.brokerEpoch = s.net.brokers[b].epoch
 	return id
@@ -107,7 +107,7 @@ func (s *servers) sendRegistration(now sim.Time, b nodeID) {
 		s.engine.Schedule(now.Add(controllerLookupBackoff), evRegisterBroker, b, int64(s.net.processes[b].incarnation))
 		return
 	}
-	s.sendOnHeartbeatChannel(now, b, s.newControlRequest(b, controlRegister))
+	s.sendOnHeartbeatChannel(now, b, s.newControllerRequest(b, controllerRequestRegistration))
 }
 
 // sendOnHeartbeatChannel sends a registration or heartbeat request. The request, including its
@@ -126,7 +126,7 @@ func (s *servers) sendOnHeartbeatChannel(now sim.Time, b nodeID, id msgID) {
 	deadline := br.heartbeatStartedAt.Add(s.topology.cluster.Config.HeartbeatInterval)
 	s.engine.Schedule(max(now, deadline), evControllerTimeout, b, int64(br.heartbeatNumber))
 	if now < br.heartbeatReconnectAt && deadline <= br.heartbeatReconnectAt {
-		s.net.freeMessage(id) // the request expires before the channel reconnects
+		s.net.freeMessage(id) // Discard the request, because it expires before the channel reconnects.
 		return
 	}
 	s.net.send(id, max(now, br.heartbeatReconnectAt))
@@ -143,14 +143,14 @@ func (s *servers) sendHeartbeat(now sim.Time, b nodeID) {
 		s.scheduleHeartbeat(now.Add(controllerLookupBackoff), b)
 		return
 	}
-	id := s.newControlRequest(b, controlHeartbeat)
+	id := s.newControllerRequest(b, controllerRequestHeartbeat)
 	m := &s.net.messages[id]
 	m.metadataOffset = br.appliedMetadataOffset
 	if br.state == brokerStarting && (!br.readyToUnfence || !br.metadataCaughtUp) {
-		m.heartbeatFlags |= flagWantFence
+		m.heartbeatFlags |= heartbeatFlagWantFence
 	}
 	if br.wantsShutdown {
-		m.heartbeatFlags |= flagWantShutdown
+		m.heartbeatFlags |= heartbeatFlagWantShutdown
 	}
 	s.sendOnHeartbeatChannel(now, b, id)
 }
@@ -160,8 +160,8 @@ func (s *servers) sendHeartbeat(now sim.Time, b nodeID) {
 func (s *servers) onControllerTimeout(now sim.Time, b nodeID, number int64) {
 	br := &s.net.brokers[b]
 	if number < 0 {
-		if q := &br.alterQueue; q.inFlight && q.requestNumber == -number && s.net.processes[b].up {
-			s.refreshController(b, alterPartitionChannel)
+		if q := &br.alterPartitionQueue; q.inFlight && q.requestNumber == -number && s.net.processes[b].up {
+			s.switchChannelToActiveController(b, alterPartitionChannel)
 			s.retryAlterPartition(now, b)
 		}
 		return
@@ -179,7 +179,7 @@ func (s *servers) onControllerTimeout(now sim.Time, b nodeID, number int64) {
 func (s *servers) onHeartbeatFailed(now sim.Time, b nodeID) {
 	br := &s.net.brokers[b]
 	br.heartbeatInFlight = false
-	s.refreshController(b, heartbeatChannel)
+	s.switchChannelToActiveController(b, heartbeatChannel)
 	wait := controllerLookupBackoff
 	if interval := s.topology.cluster.Config.HeartbeatInterval; now.Sub(br.heartbeatStartedAt) >= interval {
 		wait = interval
@@ -197,7 +197,7 @@ func (s *servers) onHeartbeatFailed(now sim.Time, b nodeID) {
 // (BrokerLifecycleManager.scheduleNextCommunication keeps a single deferred event).
 func (s *servers) scheduleHeartbeat(at sim.Time, b nodeID) {
 	s.net.brokers[b].nextHeartbeatAt = at
-	s.engine.Schedule(at, evHeartbeat, b, int64(s.net.processes[b].incarnation))
+	s.engine.Schedule(at, evBrokerHeartbeatDue, b, int64(s.net.processes[b].incarnation))
 }
 
 // onHeartbeatDue sends the scheduled heartbeat, unless it has been rescheduled.
@@ -207,26 +207,26 @@ func (s *servers) onHeartbeatDue(now sim.Time, b nodeID) {
 	}
 }
 
-// onControlReply handles a controller's response on the broker.
-func (s *servers) onControlReply(now sim.Time, id msgID) {
+// onControllerResponse handles a controller's response on the broker.
+func (s *servers) onControllerResponse(now sim.Time, id msgID) {
 	m := &s.net.messages[id]
 	b := m.to
-	switch m.subtype {
-	case controlAlterPartition:
+	switch m.requestSubtype {
+	case controllerRequestAlterPartition:
 		s.onAlterPartitionResponse(now, b, m)
-	case controlAssignDirectory:
-		if br := &s.net.brokers[b]; m.errorCode == controlOK && m.brokerEpoch == br.epoch {
+	case controllerRequestAssignReplicasToDirs:
+		if br := &s.net.brokers[b]; m.errorCode == controllerResponseOK && m.brokerEpoch == br.epoch {
 			br.diskWiped = false
 		}
-	case controlRegister, controlHeartbeat:
+	case controllerRequestRegistration, controllerRequestHeartbeat:
 		br := &s.net.brokers[b]
 		if br.heartbeatInFlight && m.requestNumber == int64(br.heartbeatNumber) {
 			br.heartbeatInFlight = false
 			br.controllerChannelFailed[heartbeatChannel] = false
 			switch {
-			case m.errorCode == controlNotController:
+			case m.errorCode == controllerResponseNotController:
 				s.onHeartbeatFailed(now, b)
-			case m.subtype == controlRegister:
+			case m.requestSubtype == controllerRequestRegistration:
 				br.heartbeatStartedAt = sim.Never
 				s.onRegistrationResponse(now, b, m)
 			default:
@@ -242,7 +242,7 @@ func (s *servers) onControlReply(now sim.Time, id msgID) {
 func (s *servers) onRegistrationResponse(now sim.Time, b nodeID, m *message) {
 	br := &s.net.brokers[b]
 	inc := int64(s.net.processes[b].incarnation)
-	if m.errorCode == controlRejected {
+	if m.errorCode == controllerResponseRejected {
 		s.engine.Schedule(now.Add(s.topology.cluster.Config.HeartbeatInterval), evRegisterBroker, b, inc)
 		return
 	}
@@ -257,7 +257,7 @@ func (s *servers) onRegistrationResponse(now sim.Time, b nodeID, m *message) {
 // controller. It is repeated after each heartbeat until the controller confirms it.
 func (s *servers) sendAssignReplicasToDirs(now sim.Time, b nodeID) {
 	if s.controllerFor(b, heartbeatChannel) >= 0 {
-		id := s.newControlRequest(b, controlAssignDirectory)
+		id := s.newControllerRequest(b, controllerRequestAssignReplicasToDirs)
 		s.net.messages[id].rngIndex = int32(b)
 		s.net.send(id, now)
 	}
@@ -269,16 +269,16 @@ func (s *servers) onHeartbeatResponse(now sim.Time, b nodeID, flags uint8) {
 	br := &s.net.brokers[b]
 	inc := int64(s.net.processes[b].incarnation)
 	next := s.topology.cluster.Config.HeartbeatInterval
-	if flags&flagStaleEpoch != 0 {
+	if flags&heartbeatFlagStaleEpoch != 0 {
 		s.scheduleHeartbeat(now.Add(next), b)
 		return
 	}
-	br.fenced = flags&flagFenced != 0
+	br.fenced = flags&heartbeatFlagFenced != 0
 	if br.diskWiped && br.logsLoaded {
 		s.sendAssignReplicasToDirs(now, b)
 	}
 	switch {
-	case br.wantsShutdown && flags&flagShouldShutdown != 0:
+	case br.wantsShutdown && flags&heartbeatFlagShouldShutdown != 0:
 		s.engine.Schedule(now.Add(socketCloseDelay), evBrokerExit, b, inc)
 		return
 	case br.wantsShutdown:
@@ -289,7 +289,7 @@ func (s *servers) onHeartbeatResponse(now sim.Time, b nodeID, flags uint8) {
 			next = 50 * time.Millisecond
 		}
 	case br.state == brokerStarting && !br.metadataCaughtUp:
-		br.metadataCaughtUp = flags&flagCaughtUp != 0
+		br.metadataCaughtUp = flags&heartbeatFlagCaughtUp != 0
 		next = startupHeartbeatInterval
 	case br.state == brokerStarting && !br.fenced && br.readyToUnfence:
 		br.state = brokerRunning
@@ -306,7 +306,7 @@ func (s *servers) onHeartbeatResponse(now sim.Time, b nodeID, flags uint8) {
 func (s *servers) onLogsLoaded(now sim.Time, b nodeID) {
 	br := &s.net.brokers[b]
 	br.logsLoaded = true
-	for _, r := range s.cluster.brokerReplicas[b] {
+	for _, r := range s.cluster.replicasByBroker[b] {
 		rep := &s.cluster.replicas[r]
 		rep.role, rep.leaderEpoch = roleNone, -1
 		rep.highWatermark = max(min(rep.checkpointedHW, rep.log.endOffset), rep.log.startOffset)
@@ -319,8 +319,8 @@ func (s *servers) onLogsLoaded(now sim.Time, b nodeID) {
 	config := &s.topology.cluster.Config
 	inc := int64(s.net.processes[b].incarnation)
 	s.engine.Schedule(now.Add(config.ReplicaLagTimeMax/2), evISRCheck, b, inc)
-	s.engine.Schedule(now.Add(checkpointInterval(config)), evHighWatermarkCheckpoint, b, inc)
-	s.engine.Schedule(now.Add(initialFlushCheckDelay), evFlushCheck, b, inc)
+	s.engine.Schedule(now.Add(highWatermarkCheckpointInterval(config)), evHighWatermarkCheckpoint, b, inc)
+	s.engine.Schedule(now.Add(initialFlushCheckDelay), evLogFlushCheck, b, inc)
 	s.scheduleRetentionCheck(now, b)
 }
 
@@ -328,24 +328,24 @@ func (s *servers) onLogsLoaded(now sim.Time, b nodeID) {
 func (s *servers) onBrokerServing(now sim.Time, b nodeID) {
 	s.logProcessEvent(now, b, eventlog.Serving)
 	s.cluster.updateBrokerAvailability(now, b)
-	for _, r := range s.cluster.brokerReplicas[b] {
+	for _, r := range s.cluster.replicasByBroker[b] {
 		if rep := &s.cluster.replicas[r]; rep.role == roleLeader {
 			s.onCoordinatorElected(now, rep)
 		}
 	}
 }
 
-// checkpointInterval returns the interval between a broker's high watermark checkpoints.
-func checkpointInterval(c *scenario.BrokerConfig) time.Duration {
+// highWatermarkCheckpointInterval returns the interval between a broker's high watermark checkpoints.
+func highWatermarkCheckpointInterval(c *scenario.BrokerConfig) time.Duration {
 	return max(c.HWCheckpointInterval, minLogTaskInterval)
 }
 
 // onHighWatermarkCheckpoint checkpoints the high watermarks of a broker's replicas.
 func (s *servers) onHighWatermarkCheckpoint(now sim.Time, b nodeID) {
-	for _, r := range s.cluster.brokerReplicas[b] {
+	for _, r := range s.cluster.replicasByBroker[b] {
 		s.cluster.replicas[r].checkpointedHW = s.cluster.replicas[r].highWatermark
 	}
-	s.engine.Schedule(now.Add(checkpointInterval(&s.topology.cluster.Config)), evHighWatermarkCheckpoint, b, int64(s.net.processes[b].incarnation))
+	s.engine.Schedule(now.Add(highWatermarkCheckpointInterval(&s.topology.cluster.Config)), evHighWatermarkCheckpoint, b, int64(s.net.processes[b].incarnation))
 }
 
 // controllerSocketTimeout is controller.socket.timeout.ms. After this long without a response, a
@@ -378,7 +378,7 @@ func (s *servers) crashBroker(now sim.Time, b nodeID, machineLost bool) {
 // dropBrokerState releases the requests, fetch sessions and roles that a dead broker process held.
 func (s *servers) dropBrokerState(now sim.Time, b nodeID) {
 	br := &s.net.brokers[b]
-	for _, r := range s.cluster.brokerReplicas[b] {
+	for _, r := range s.cluster.replicasByBroker[b] {
 		rep := &s.cluster.replicas[r]
 		s.onCoordinatorResigned(now, rep)
 		for at := rep.firstPendingWaitIndex; at < len(rep.produceWaits); at++ {
@@ -394,7 +394,7 @@ func (s *servers) dropBrokerState(now sim.Time, b nodeID) {
 		rep.produceWaits, rep.firstPendingWaitIndex = rep.produceWaits[:0], 0
 		rep.waitingConsumers = rep.waitingConsumers[:0]
 		s.removeFromFetcher(now, r)
-		s.cluster.closeLossWindows(now, r, s.cluster.controlPlane.committedPartitionStates[rep.partition].LeaderEpoch)
+		s.cluster.closeElectionLossWindows(now, r, s.cluster.controlPlane.committedPartitionStates[rep.partition].LeaderEpoch)
 		rep.role = roleNone
 		rep.alterPartitionQueued = false
 	}
@@ -404,11 +404,11 @@ func (s *servers) dropBrokerState(now sim.Time, b nodeID) {
 			s.net.dropQueuedRequests(now, c)
 		}
 	}
-	br.produceTimeoutQueue, br.produceTimeoutHeadIndex, br.nextTimeoutAt = br.produceTimeoutQueue[:0], 0, sim.Never
+	br.produceTimeoutQueue, br.produceTimeoutHeadIndex, br.nextProduceTimeoutAt = br.produceTimeoutQueue[:0], 0, sim.Never
 	for f := s.fetcherBetween(b, 0, 0); f < s.fetcherBetween(b+1, 0, 0); f++ {
 		thread := &s.net.fetchers[f]
 		thread.requestNumber++
-		thread.inFlight, thread.sessionEstablished = false, false
+		thread.requestInFlight, thread.sessionEstablished = false, false
 		thread.replicasToRequest = thread.replicasToRequest[:0]
 		thread.retryAt, thread.busyUntil = 0, 0
 		if thread.delayedFetch != noMessage {
@@ -430,7 +430,7 @@ func (s *servers) resetPeerConnections(now sim.Time, b nodeID) {
 			f := s.fetcherBetween(follower, b, i)
 			thread := &s.net.fetchers[f]
 			answered := thread.lastAnsweredRequest == thread.requestNumber && thread.responseSentAt < now
-			if thread.inFlight && !answered && s.net.canReach(b, follower) {
+			if thread.requestInFlight && !answered && s.net.canReach(b, follower) {
 				delay := s.net.drawOneWayDelay(b, follower, s.net.firstFetcherRNGIndex+int32(f))
 				s.engine.Schedule(now.Add(delay), evFetcherConnectionReset, sim.Entity(f), int64(thread.requestNumber))
 			}
@@ -438,7 +438,7 @@ func (s *servers) resetPeerConnections(now sim.Time, b nodeID) {
 	}
 	for i := range s.cluster.producers {
 		if node := s.producerNode(producerID(i)); s.cluster.producers[i].connectedIncarnationByBroker[b] >= 0 && s.net.canReach(b, node) {
-			// The reset arrives after the last response in transit to the client.
+			// Delay the connection reset until the last response in transit has reached the client.
 			arrive := max(now.Add(s.net.drawOneWayDelay(b, node, int32(node))), s.net.lastResponseArrival(s.net.connectionTo(node, b)))
 			s.engine.Schedule(arrive, evClientConnectionReset, node, int64(b)<<32|int64(s.cluster.producers[i].connectedIncarnationByBroker[b]))
 		}
@@ -495,10 +495,10 @@ func (s *servers) sendHeartbeatImmediately(now sim.Time, b nodeID) {
 func (s *servers) shutDownCleanly(now sim.Time, b nodeID) {
 	if br := &s.net.brokers[b]; br.logsLoaded {
 		br.shutdownFile = cleanShutdownFile{exists: true, epoch: br.epoch}
-		for _, r := range s.cluster.brokerReplicas[b] {
+		for _, r := range s.cluster.replicasByBroker[b] {
 			s.cluster.replicas[r].checkpointedHW = s.cluster.replicas[r].highWatermark
 		}
-		s.syncLogs(now, b)
+		s.flushAllLogs(now, b)
 	}
 	s.endBrokerProcess(now, b, now.Add(s.net.machines.DrawProcessExitDelay(int(b))))
 }

@@ -17,18 +17,18 @@ type logEntry struct {
 // A replicaLog is the log of one partition replica. Each entry has an absolute position, counted
 // from the first batch ever appended, so logs that agree hold the same batch at the same position.
 type replicaLog struct {
-	entries       []logEntry // entries[i] is at position firstPosition+i
-	firstPosition int64
-	startOffset   kafka.Offset // log start offset
-	endOffset     kafka.Offset // log end offset
-	epochs        replication.EpochCache
-	sizeBytes     int64 // current size of the log
+	entries          []logEntry // the log's batches; entries[i] is at the absolute position firstPosition+i
+	firstPosition    int64
+	startOffset      kafka.Offset // log start offset
+	endOffset        kafka.Offset // log end offset
+	leaderEpochCache replication.EpochCache
+	sizeBytes        int64 // current size of the log
 	// flushedOffset is the offset below which the broker has explicitly synced the log, regardless
 	// of the kernel's write-back (LocalLog.recoveryPoint, to the extent that flushes advance it).
 	flushedOffset          kafka.Offset
 	flushedAt              sim.Time // time of the last flush, or when the log was loaded
 	lastDiskReadPosition   int64    // diskBytePosition of the last batch that was read from disk
-	activeSegmentBytes     int64    // size of the active segment; too low after a truncation into an older segment
+	activeSegmentBytes     int64    // size of the active segment; underestimated after a truncation into an older segment
 	activeSegmentStartTime sim.Time // timestamp of the first batch in the active segment
 
 	deletedFiles deletedFiles // segment files that were removed from the log but still occupy the disk
@@ -50,7 +50,7 @@ func (l *replicaLog) offsetAfter(position int64) kafka.Offset {
 
 // append adds a batch of count records to the end of the log.
 func (l *replicaLog) append(epoch kafka.LeaderEpoch, id batchID, count int32, bytes, disk int64) {
-	l.epochs.Assign(epoch, l.endOffset)
+	l.leaderEpochCache.Assign(epoch, l.endOffset)
 	l.entries = append(l.entries, logEntry{l.endOffset, epoch, id, disk})
 	l.endOffset += kafka.Offset(count)
 	l.sizeBytes += bytes
@@ -80,7 +80,7 @@ func (l *replicaLog) positionOf(offset kafka.Offset, hint int64) int64 {
 		return l.endPosition()
 	}
 	low, high := max(0, len(l.entries)-1), len(l.entries)
-	for back := 4; low > 0 && l.entries[low].baseOffset > offset; back *= 4 { // most lookups are near the end of the log
+	for back := 4; low > 0 && l.entries[low].baseOffset > offset; back *= 4 { // Search backward from the end of the log in growing steps, because most lookups are near the end.
 		low, high = max(0, low-back), low
 	}
 	for low < high {
@@ -95,7 +95,7 @@ func (l *replicaLog) positionOf(offset kafka.Offset, hint int64) int64 {
 }
 
 // lastEpoch returns the latest leader epoch in the log's epoch cache.
-func (l *replicaLog) lastEpoch() kafka.LeaderEpoch { return l.epochs.Latest() }
+func (l *replicaLog) lastEpoch() kafka.LeaderEpoch { return l.leaderEpochCache.Latest() }
 
 // isMoreRecentThan reports whether the log's last batch has a higher leader epoch than that of
 // other, or the same epoch and a higher end offset.
@@ -121,15 +121,16 @@ func (l *replicaLog) lastBatchEpoch() kafka.LeaderEpoch {
 // the given position.
 func (l *replicaLog) truncate(to kafka.Offset, position int64) []logEntry {
 	if to >= l.endOffset {
-		// A leader that appended nothing may have left an epoch cache entry at the log end offset.
-		l.epochs.TruncateFromEnd(l.endOffset)
+		// Truncate the epoch cache anyway, because a leader that appended nothing may have left an
+		// entry at the log end offset.
+		l.leaderEpochCache.TruncateFromEnd(l.endOffset)
 		return nil
 	}
 	if to < l.startOffset {
 		removed := l.entries
 		l.entries, l.firstPosition = l.entries[:0], position
 		l.startOffset, l.endOffset, l.flushedOffset = to, to, to
-		l.epochs.Entries = l.epochs.Entries[:0]
+		l.leaderEpochCache.Entries = l.leaderEpochCache.Entries[:0]
 		return removed
 	}
 	keep := l.positionOf(to, l.firstPosition) - l.firstPosition
@@ -137,7 +138,7 @@ func (l *replicaLog) truncate(to kafka.Offset, position int64) []logEntry {
 	l.entries = l.entries[:keep]
 	l.endOffset = removed[0].baseOffset
 	l.flushedOffset = min(l.flushedOffset, l.endOffset)
-	l.epochs.TruncateFromEnd(l.endOffset)
+	l.leaderEpochCache.TruncateFromEnd(l.endOffset)
 	return removed
 }
 
@@ -152,7 +153,7 @@ func (l *replicaLog) removeOldestBatches(n int, bytes int64) {
 		l.startOffset, l.activeSegmentBytes = l.endOffset, 0
 	}
 	l.flushedOffset = max(l.flushedOffset, l.startOffset)
-	l.epochs.TruncateFromStart(l.startOffset)
+	l.leaderEpochCache.TruncateFromStart(l.startOffset)
 }
 
 // reset empties the log and restarts it at the given offset and position
@@ -161,6 +162,6 @@ func (l *replicaLog) reset(offset kafka.Offset, position int64) {
 	l.entries = l.entries[:0]
 	l.firstPosition = position
 	l.startOffset, l.endOffset, l.flushedOffset = offset, offset, offset
-	l.epochs.Entries = l.epochs.Entries[:0]
+	l.leaderEpochCache.Entries = l.leaderEpochCache.Entries[:0]
 	l.sizeBytes, l.activeSegmentBytes, l.deletedFiles.obsoleteBytes = 0, 0, 0
 }

@@ -29,7 +29,7 @@ func (s *servers) appendAsLeader(now sim.Time, r replicaID, id batchID) sim.Time
 	done := s.net.machines.AppendToPageCache(int(rep.broker), now, int64(batch.bytes))
 	done = s.flushIfDue(done, rep)
 	for i := range rep.leaderState.Followers {
-		if kafka.ReplicaIndex(i) != rep.index {
+		if kafka.ReplicaIndex(i) != rep.indexInAssignment {
 			s.notifyFollower(r, i, true)
 		}
 	}
@@ -59,7 +59,7 @@ func (s *servers) resetTimestampsOfDelayedForwardedRecords(now sim.Time, batch *
 func (s *servers) refreshCaughtUpFollowers(rep *replica) {
 	base := s.topology.partitions[rep.partition].firstReplica
 	for i := range rep.leaderState.Followers {
-		if kafka.ReplicaIndex(i) == rep.index {
+		if kafka.ReplicaIndex(i) == rep.indexInAssignment {
 			continue
 		}
 		f := &rep.leaderState.Followers[i]
@@ -67,7 +67,7 @@ func (s *servers) refreshCaughtUpFollowers(rep *replica) {
 			continue
 		}
 		follower := &s.cluster.replicas[base+i]
-		if follower.fetcher < 0 || follower.sourceBroker != rep.broker || !follower.inFetchSession {
+		if follower.fetcher < 0 || follower.fetchSourceBroker != rep.broker || !follower.inFetchSession {
 			continue
 		}
 		if thread := &s.net.fetchers[follower.fetcher]; thread.sessionEstablished && thread.lastFetchAt > f.LastFetchTime {
@@ -81,7 +81,7 @@ func (s *servers) refreshCaughtUpFollowers(rep *replica) {
 // (UnifiedLog.append, flush; LocalLog.unflushedMessages).
 func (s *servers) flushIfDue(at sim.Time, rep *replica) sim.Time {
 	log := &rep.log
-	flushMessages := s.topicConfig[s.topology.partitions[rep.partition].topic].FlushMessages
+	flushMessages := s.topicConfig[s.topology.partitions[rep.partition].topicIndex].FlushMessages
 	if flushMessages == scenario.Unbounded || log.endOffset-log.flushedOffset < kafka.Offset(flushMessages) {
 		return at
 	}

@@ -16,7 +16,7 @@ const initialFlushCheckDelay = 30 * time.Second
 // configured, Kafka checks only once after startup, so nothing is scheduled.
 func (s *servers) startFlushChecks(b nodeID, phase float64) {
 	if interval := s.topology.cluster.Config.FlushCheckInterval; interval != scenario.Forever {
-		s.engine.Schedule(sim.Time(phase*float64(interval)), evFlushCheck, b, int64(s.net.processes[b].incarnation))
+		s.engine.Schedule(sim.Time(phase*float64(interval)), evLogFlushCheck, b, int64(s.net.processes[b].incarnation))
 	}
 }
 
@@ -25,15 +25,15 @@ func (s *servers) startFlushChecks(b nodeID, phase float64) {
 // milliseconds. If flush.ms equals the check interval, a log is therefore often synced only at
 // every second check. Unless log.flush.scheduler.interval.ms is set, the check runs only once.
 func (s *servers) onFlushCheck(now sim.Time, b nodeID) {
-	for _, r := range s.cluster.brokerReplicas[b] {
+	for _, r := range s.cluster.replicasByBroker[b] {
 		rep := &s.cluster.replicas[r]
-		flushInterval := s.topicConfig[s.topology.partitions[rep.partition].topic].FlushTime
+		flushInterval := s.topicConfig[s.topology.partitions[rep.partition].topicIndex].FlushTime
 		if flushInterval != scenario.Forever && rep.log.flushedOffset < rep.log.endOffset && clockMillis(now)-clockMillis(rep.log.flushedAt) >= flushInterval.Milliseconds() {
 			s.flushLog(now, rep)
 		}
 	}
 	if interval := s.topology.cluster.Config.FlushCheckInterval; interval != scenario.Forever {
-		s.engine.Schedule(now.Add(interval), evFlushCheck, b, int64(s.net.processes[b].incarnation))
+		s.engine.Schedule(now.Add(interval), evLogFlushCheck, b, int64(s.net.processes[b].incarnation))
 	}
 }
 
@@ -48,7 +48,7 @@ func (s *servers) warnIfFlushMsIsIneffective() {
 	}
 	for i := range s.topology.spec.Topics {
 		if s.topology.spec.Topics[i].Config.FlushTime != scenario.Forever {
-			s.warn("flush.ms and log.flush.interval.ms sync nothing but once, 30 s after a broker's start: how often brokers look is log.flush.scheduler.interval.ms, which is not set")
+			s.addWarning("flush.ms and log.flush.interval.ms sync nothing but once, 30 s after a broker's start: how often brokers look is log.flush.scheduler.interval.ms, which is not set")
 			return
 		}
 	}

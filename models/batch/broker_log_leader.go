@@ -46,11 +46,11 @@ func (s *servers) advanceHighWatermark(now sim.Time, r replicaID) {
 	l.HW, rep.highWatermark = hw, hw
 	s.logHighWatermarkEvent(now, rep)
 	for i := range l.Followers {
-		if kafka.ReplicaIndex(i) != rep.index {
+		if kafka.ReplicaIndex(i) != rep.indexInAssignment {
 			s.notifyFollower(r, i, false)
 		}
 	}
-	s.completeProduceWaits(now, rep)
+	s.completeDelayedProduces(now, rep)
 	s.completeConsumerFetches(now, r)
 }
 
@@ -59,12 +59,12 @@ func (s *servers) advanceHighWatermark(now sim.Time, r replicaID) {
 // epoch or with none (Partition.isReplicaIsrEligible).
 func (s *servers) isrEligibleReplicas(rep *replica) kafka.ReplicaSet {
 	var set kafka.ReplicaSet
-	for i, id := range s.cluster.assignments[rep.partition] {
+	for i, id := range s.cluster.replicaAssignments[rep.partition] {
 		index := kafka.ReplicaIndex(i)
-		if index == rep.index {
+		if index == rep.indexInAssignment {
 			continue
 		}
-		peer := &s.cluster.brokerViews[int(rep.broker)*s.topology.brokerCount+int(id)-1]
+		peer := &s.cluster.registrationsSeenByBrokers[int(rep.broker)*s.topology.brokerCount+int(id)-1]
 		epoch := rep.leaderState.Followers[i].BrokerEpoch
 		if !peer.fenced && !peer.inControlledShutdown && (epoch == kafka.NoBrokerEpoch || epoch == peer.epoch) {
 			set = set.With(index)
@@ -96,34 +96,34 @@ func (s *servers) maybeExpandISRsOfFetcher(now sim.Time, f fetcherID) {
 			continue
 		}
 		rep := &s.cluster.replicas[r]
-		if rep.leaderState.ISR.Committed.Has(follower.index) {
+		if rep.leaderState.ISR.Committed.Has(follower.indexInAssignment) {
 			continue
 		}
 		outOfISR++
 		if !follower.inFetchSession {
 			continue
 		}
-		if followerState := &rep.leaderState.Followers[follower.index]; followerState.LogEnd != replication.UnknownOffset {
+		if followerState := &rep.leaderState.Followers[follower.indexInAssignment]; followerState.LogEnd != replication.UnknownOffset {
 			followerState.BrokerEpoch = s.followerBrokerEpoch(thread)
 			if followerState.LogEnd == rep.log.endOffset {
 				followerState.OnFetch(now, followerState.LogEnd, rep.log.endOffset, followerState.BrokerEpoch)
 			}
-			s.maybeExpandISR(now, r, follower.index)
+			s.maybeExpandISR(now, r, follower.indexInAssignment)
 		}
 	}
-	thread.outOfISRCount = outOfISR
+	thread.outOfISRReplicaCount = outOfISR
 }
 
 // onISRCheck proposes removing lagging followers from the ISRs that a broker leads. It runs every
 // replica.lag.time.max.ms / 2 (ReplicaManager.startup, "isr-expiration").
 func (s *servers) onISRCheck(now sim.Time, b nodeID) {
 	maxLag := s.topology.cluster.Config.ReplicaLagTimeMax
-	for _, r := range s.cluster.brokerReplicas[b] {
+	for _, r := range s.cluster.replicasByBroker[b] {
 		rep := &s.cluster.replicas[r]
 		if rep.role != roleLeader {
 			continue
 		}
-		s.refreshCaughtUpFollowers(rep) // keeps followers of idle partitions from appearing to lag
+		s.refreshCaughtUpFollowers(rep) // Apply the latest empty fetches first, so that followers of idle partitions do not appear to lag.
 		outOfSync := rep.leaderState.OutOfSyncReplicas(now, rep.log.endOffset, maxLag)
 		if outOfSync != 0 {
 			s.proposeISR(now, r, rep.leaderState.ISR.Committed&^outOfSync)
@@ -150,7 +150,7 @@ func (s *servers) queueAlterPartition(now sim.Time, r replicaID) {
 		return
 	}
 	rep.alterPartitionQueued = true
-	q := &s.net.brokers[rep.broker].alterQueue
+	q := &s.net.brokers[rep.broker].alterPartitionQueue
 	q.proposals = append(q.proposals, r)
 	if !q.inFlight {
 		// The short delay lets all ISR proposals made at the same simulated time share one request.
@@ -193,7 +193,7 @@ func (s *servers) requestISRRecheck(rep *replica) {
 	base := s.topology.partitions[rep.partition].firstReplica
 	for i := range rep.leaderState.Followers {
 		if f := s.cluster.replicas[base+i].fetcher; f >= 0 && !rep.leaderState.ISR.Committed.Has(kafka.ReplicaIndex(i)) {
-			s.net.fetchers[f].outOfISRCount++
+			s.net.fetchers[f].outOfISRReplicaCount++
 		}
 	}
 }
@@ -212,7 +212,7 @@ func (s *servers) updatePartitionMetadata(b nodeID, p kafka.PartitionID, state *
 		return false
 	}
 	*known = *state
-	s.cluster.metadataCache[int(b)*len(s.topology.topics)+s.topology.partitions[p].topic] = nil
+	s.cluster.metadataCache[int(b)*len(s.topology.topics)+s.topology.partitions[p].topicIndex] = nil
 	return true
 }
 
@@ -220,17 +220,17 @@ func (s *servers) updatePartitionMetadata(b nodeID, p kafka.PartitionID, state *
 // follower (ReplicaManager.applyDelta: makeLeader, makeFollower).
 func (s *servers) applyPartitionState(now sim.Time, b nodeID, p kafka.PartitionID, state *kafka.PartitionState) {
 	if !s.updatePartitionMetadata(b, p, state) {
-		return // a metadata catch-up has already applied a newer state
+		return // Ignore the partition state, because the broker already has a newer one.
 	}
 	r := s.cluster.replicaOnBroker(p, int(b))
 	if r < 0 {
 		return
 	}
-	s.cluster.closeLossWindows(now, r, state.LeaderEpoch)
+	s.cluster.closeElectionLossWindows(now, r, state.LeaderEpoch)
 	rep := &s.cluster.replicas[r]
-	isLeader := state.Leader == rep.index
+	isLeader := state.Leader == rep.indexInAssignment
 	switch {
-	case state.AbsentReplicas.Has(rep.index):
+	case state.AbsentReplicas.Has(rep.indexInAssignment):
 		s.deleteReplica(now, r, state)
 	case isLeader && rep.role == roleLeader && rep.leaderEpoch == state.LeaderEpoch:
 		rep.leaderState.MinISR = s.effectiveMinISR(b, p)
@@ -242,7 +242,7 @@ func (s *servers) applyPartitionState(now sim.Time, b nodeID, p kafka.PartitionI
 	case !isLeader && (state.LeaderEpoch > rep.leaderEpoch || rep.role == roleNone):
 		s.becomeFollower(now, r, state)
 	}
-	if !isLeader && s.net.brokers[b].wantsShutdown && (state.Leader == kafka.NoReplica || !state.ISR.Has(rep.index)) {
+	if !isLeader && s.net.brokers[b].wantsShutdown && (state.Leader == kafka.NoReplica || !state.ISR.Has(rep.indexInAssignment)) {
 		// A broker that is shutting down stops fetching partitions that have no leader or whose ISR
 		// it has left (ReplicaManager.applyLocalFollowersDelta, partitionsToStopFetching).
 		s.removeFromFetcher(now, r)
@@ -252,16 +252,16 @@ func (s *servers) applyPartitionState(now sim.Time, b nodeID, p kafka.PartitionI
 // effectiveMinISR returns a partition's effective min ISR according to the metadata of broker b,
 // which may lag behind the controller's (Partition.effectiveMinIsr).
 func (s *servers) effectiveMinISR(b nodeID, p kafka.PartitionID) int {
-	return scenario.EffectiveMinISR(s.cluster.minISR[int(b)*len(s.topology.topics)+s.topology.partitions[p].topic], len(s.cluster.assignments[p])-s.cluster.partitionStateOn(b, p).AbsentReplicas.Len())
+	return scenario.EffectiveMinISR(s.cluster.minISRByBrokerAndTopic[int(b)*len(s.topology.topics)+s.topology.partitions[p].topicIndex], len(s.cluster.replicaAssignments[p])-s.cluster.partitionStateOn(b, p).AbsentReplicas.Len())
 }
 
 // applyMinISR applies a topic's new min.insync.replicas on broker b. The change does not advance
 // any high watermark, so delayed produce requests keep waiting until the next append or fetch
 // (TopicConfigHandler.processConfigChanges).
 func (s *servers) applyMinISR(b nodeID, topic, minISR int) {
-	s.cluster.minISR[int(b)*len(s.topology.topics)+topic] = minISR
-	for _, r := range s.cluster.brokerReplicas[b] {
-		if rep := &s.cluster.replicas[r]; rep.role == roleLeader && s.topology.partitions[rep.partition].topic == topic {
+	s.cluster.minISRByBrokerAndTopic[int(b)*len(s.topology.topics)+topic] = minISR
+	for _, r := range s.cluster.replicasByBroker[b] {
+		if rep := &s.cluster.replicas[r]; rep.role == roleLeader && s.topology.partitions[rep.partition].topicIndex == topic {
 			rep.leaderState.MinISR = s.effectiveMinISR(b, rep.partition)
 		}
 	}
@@ -275,10 +275,10 @@ func (s *servers) becomeLeader(now sim.Time, r replicaID, state *kafka.Partition
 	rep.role, rep.leaderEpoch = roleLeader, state.LeaderEpoch
 	s.logRoleChange(now, r)
 	s.cluster.checkSingleLeaderPerEpoch(rep)
-	rep.log.epochs.Assign(state.LeaderEpoch, rep.log.endOffset)
+	rep.log.leaderEpochCache.Assign(state.LeaderEpoch, rep.log.endOffset)
 	rep.leaderState.HW = rep.highWatermark
 	rep.leaderState.MinISR = s.effectiveMinISR(rep.broker, rep.partition)
-	rep.leaderState.StartEpoch(now, rep.index, *state, rep.log.endOffset, !wasLeader)
+	rep.leaderState.StartEpoch(now, rep.indexInAssignment, *state, rep.log.endOffset, !wasLeader)
 	s.rebuildProducerState(rep)
 	s.advanceHighWatermark(now, r)
 	s.onCoordinatorElected(now, rep)
@@ -291,7 +291,7 @@ func (s *servers) becomeFollower(now sim.Time, r replicaID, state *kafka.Partiti
 	rep.role, rep.leaderEpoch = roleFollower, state.LeaderEpoch
 	s.logRoleChange(now, r)
 	if wasLeader {
-		s.failProduceWaits(now, rep)
+		s.failDelayedProduces(now, rep)
 		s.formerLeaderReplicas = append(s.formerLeaderReplicas, r) // failConsumerFetches later fails this replica's delayed consumer fetches
 		s.onCoordinatorResigned(now, rep)
 	}
@@ -299,7 +299,7 @@ func (s *servers) becomeFollower(now sim.Time, r replicaID, state *kafka.Partiti
 		s.removeFromFetcher(now, r)
 		return
 	}
-	s.addToFetcher(now, r, nodeID(s.cluster.assignments[rep.partition][state.Leader])-1)
+	s.addToFetcher(now, r, nodeID(s.cluster.replicaAssignments[rep.partition][state.Leader])-1)
 }
 
 // deleteReplica deletes a replica that a reassignment has removed from its broker
@@ -339,7 +339,7 @@ func (s *servers) onFollowerOutOfRange(r replicaID, leaderStart, leaderEnd kafka
 		s.truncateReplica(r, leaderEnd, position)
 	case leaderStart > rep.log.endOffset:
 		rep.log.deletedFiles.obsoleteBytes += rep.log.sizeBytes
-		delay := s.topicConfig[s.topology.partitions[rep.partition].topic].FileDeleteDelay // as in LocalLog.truncateFullyAndStartAt
+		delay := s.topicConfig[s.topology.partitions[rep.partition].topicIndex].FileDeleteDelay // Deleted segment files stay on disk for this long (LocalLog.truncateFullyAndStartAt).
 		rep.log.deletedFiles.scheduleObsoleteFileRemoval(s.engine.Now(), delay, int64(s.net.processes[rep.broker].incarnation))
 		rep.log.reset(leaderStart, position)
 		rep.highWatermark = leaderStart
@@ -354,7 +354,7 @@ func (s *servers) followerBrokerEpoch(thread *fetcher) kafka.BrokerEpoch {
 // scheduleAlterPartition schedules the sending of a broker's ISR proposals, unless it is already
 // scheduled.
 func (s *servers) scheduleAlterPartition(at sim.Time, b nodeID) {
-	if q := &s.net.brokers[b].alterQueue; !q.sendScheduled {
+	if q := &s.net.brokers[b].alterPartitionQueue; !q.sendScheduled {
 		q.sendScheduled = true
 		s.engine.Schedule(at, evSendAlterPartition, b, int64(s.net.processes[b].incarnation))
 	}

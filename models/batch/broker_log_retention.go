@@ -31,9 +31,9 @@ func (s *servers) scheduleRetentionCheck(now sim.Time, b nodeID) {
 // (LogManager.cleanupLogs, UnifiedLog.deleteOldSegments). Followers apply retention independently,
 // and also follow their leader's log start offset.
 func (s *servers) onRetentionCheck(now sim.Time, b nodeID) {
-	for _, r := range s.cluster.brokerReplicas[b] {
+	for _, r := range s.cluster.replicasByBroker[b] {
 		rep := &s.cluster.replicas[r]
-		topic := s.topology.partitions[rep.partition].topic
+		topic := s.topology.partitions[rep.partition].topicIndex
 		if !s.topology.topics[topic].internal {
 			s.deleteOldSegments(now, rep, &s.topicConfig[topic])
 			rep.log.deletedFiles.scheduleObsoleteFileRemoval(now, s.topicConfig[topic].FileDeleteDelay, int64(s.net.processes[b].incarnation))
@@ -138,7 +138,7 @@ func (s *servers) rollSegmentIfDue(now sim.Time, rep *replica, next *batchState)
 	log := &rep.log
 	timestamp := s.maxTimestamp(next)
 	if log.activeSegmentBytes > 0 {
-		if !shouldRollSegment(&s.topicConfig[s.topology.partitions[rep.partition].topic], log.activeSegmentBytes, log.activeSegmentStartTime, next, timestamp) {
+		if !shouldRollSegment(&s.topicConfig[s.topology.partitions[rep.partition].topicIndex], log.activeSegmentBytes, log.activeSegmentStartTime, next, timestamp) {
 			return
 		}
 		s.flushLog(now, rep)

@@ -7,12 +7,12 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// isTooLarge reports whether a batch exceeds its topic's max.message.bytes, counting the header and
+// isBatchTooLarge reports whether a batch exceeds its topic's max.message.bytes, counting the header and
 // after compression. Followers ignore the limit (UnifiedLog.analyzeAndValidateRecords,
 // appendAsFollower). An empty batch also counts as too large: the client has already split it, but
 // an earlier request that contains it can still arrive.
-func (s *servers) isTooLarge(b *batchState) bool {
-	topic := s.topology.partitions[b.partition].topic
+func (s *servers) isBatchTooLarge(b *batchState) bool {
+	topic := s.topology.partitions[b.partition].topicIndex
 	return b.recordCount == 0 || unit.Bytes(b.bytes) > s.topicConfig[topic].MaxMessageBytes
 }
 
@@ -54,7 +54,7 @@ func (s *servers) storeRecordSize(id recordID, size unit.Bytes) {
 		return
 	}
 	for len(s.cluster.recordSizes) < int(id) {
-		s.cluster.recordSizes = append(s.cluster.recordSizes, 0) // placeholder for a record that no running producer accepted
+		s.cluster.recordSizes = append(s.cluster.recordSizes, 0) // Pad the list, so that records that no running producer accepted have size 0.
 	}
 	s.cluster.recordSizes = append(s.cluster.recordSizes, size)
 }

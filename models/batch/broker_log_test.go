@@ -12,27 +12,27 @@ import (
 // A referenceLog is a simple log implementation that stores the batch and epoch of every record,
 // including deleted ones, so that a record's index is its offset.
 type referenceLog struct {
-	batchByOffset []batchID
-	epochByOffset []kafka.LeaderEpoch
-	start, end    kafka.Offset
-	bytes         int64
+	batchByOffset          []batchID
+	epochByOffset          []kafka.LeaderEpoch
+	startOffset, endOffset kafka.Offset
+	sizeBytes              int64
 }
 
 // testBatchSize returns a batch size that depends only on the batch's ID.
 func testBatchSize(id batchID) int64 { return 100 + int64(id)%7 }
 
 func (ref *referenceLog) append(epoch kafka.LeaderEpoch, id batchID, count int32) {
-	ref.batchByOffset, ref.epochByOffset = ref.batchByOffset[:ref.end], ref.epochByOffset[:ref.end]
+	ref.batchByOffset, ref.epochByOffset = ref.batchByOffset[:ref.endOffset], ref.epochByOffset[:ref.endOffset]
 	for range count {
 		ref.batchByOffset, ref.epochByOffset = append(ref.batchByOffset, id), append(ref.epochByOffset, epoch)
 	}
-	ref.end += kafka.Offset(count)
-	ref.bytes += testBatchSize(id)
+	ref.endOffset += kafka.Offset(count)
+	ref.sizeBytes += testBatchSize(id)
 }
 
 // batchBaseOffset returns the first offset of the batch that contains offset.
 func (ref *referenceLog) batchBaseOffset(offset kafka.Offset) kafka.Offset {
-	for offset > ref.start && ref.batchByOffset[offset-1] == ref.batchByOffset[offset] {
+	for offset > ref.startOffset && ref.batchByOffset[offset-1] == ref.batchByOffset[offset] {
 		offset--
 	}
 	return offset
@@ -40,7 +40,7 @@ func (ref *referenceLog) batchBaseOffset(offset kafka.Offset) kafka.Offset {
 
 // batchesFrom returns the batches from an offset onward, along with their base offsets.
 func (ref *referenceLog) batchesFrom(from kafka.Offset) (ids []batchID, bases []kafka.Offset) {
-	for at := from; at < ref.end; at++ {
+	for at := from; at < ref.endOffset; at++ {
 		if at == from || ref.batchByOffset[at] != ref.batchByOffset[at-1] {
 			ids, bases = append(ids, ref.batchByOffset[at]), append(bases, at)
 		}
@@ -52,10 +52,10 @@ func (ref *referenceLog) batchesFrom(from kafka.Offset) (ids []batchID, bases []
 // of every offset when looked up with a random hint.
 func (ref *referenceLog) checkMatches(t *testing.T, l *replicaLog, r *rand.Rand) {
 	t.Helper()
-	ids, bases := ref.batchesFrom(ref.start)
-	if l.startOffset != ref.start || l.endOffset != ref.end || l.sizeBytes != ref.bytes || len(l.entries) != len(ids) {
+	ids, bases := ref.batchesFrom(ref.startOffset)
+	if l.startOffset != ref.startOffset || l.endOffset != ref.endOffset || l.sizeBytes != ref.sizeBytes || len(l.entries) != len(ids) {
 		t.Fatalf("log [%d, %d) of %d batches and %d bytes; naively [%d, %d), %d, %d", l.startOffset, l.endOffset, len(l.entries), l.sizeBytes,
-			ref.start, ref.end, len(ids), ref.bytes)
+			ref.startOffset, ref.endOffset, len(ids), ref.sizeBytes)
 	}
 	if l.endPosition() != l.firstPosition+int64(len(ids)) {
 		t.Fatalf("end position %d, first %d, %d batches", l.endPosition(), l.firstPosition, len(ids))
@@ -65,7 +65,7 @@ func (ref *referenceLog) checkMatches(t *testing.T, l *replicaLog, r *rand.Rand)
 		if e := l.entryAt(at); e.batch != ids[i] || e.baseOffset != bases[i] || e.leaderEpoch != ref.epochByOffset[bases[i]] {
 			t.Fatalf("position %d holds %+v; naively batch %d at %d of epoch %d", at, *e, ids[i], bases[i], ref.epochByOffset[bases[i]])
 		}
-		next := ref.end
+		next := ref.endOffset
 		if i+1 < len(ids) {
 			next = bases[i+1]
 		}
@@ -88,13 +88,13 @@ func (ref *referenceLog) checkMatches(t *testing.T, l *replicaLog, r *rand.Rand)
 func (ref *referenceLog) checkEpochs(t *testing.T, l *replicaLog) {
 	t.Helper()
 	var want []replication.EpochEntry
-	for at := ref.start; at < ref.end; at++ {
-		if at == ref.start || ref.epochByOffset[at] != ref.epochByOffset[at-1] {
+	for at := ref.startOffset; at < ref.endOffset; at++ {
+		if at == ref.startOffset || ref.epochByOffset[at] != ref.epochByOffset[at-1] {
 			want = append(want, replication.EpochEntry{Epoch: ref.epochByOffset[at], StartOffset: at})
 		}
 	}
-	if !slices.Equal(l.epochs.Entries, want) {
-		t.Fatalf("epochs %v; naively %v", l.epochs.Entries, want)
+	if !slices.Equal(l.leaderEpochCache.Entries, want) {
+		t.Fatalf("epochs %v; naively %v", l.leaderEpochCache.Entries, want)
 	}
 }
 
@@ -109,24 +109,24 @@ func TestReplicaLogMatchesReferenceLog(t *testing.T) {
 		for range 120 {
 			switch r.IntN(12) {
 			case 0:
-				to := kafka.Offset(r.IntN(int(ref.end) + 3)) // may be below the log start or beyond the log end
+				to := kafka.Offset(r.IntN(int(ref.endOffset) + 3)) // Pick a truncation offset that may be below the log start or beyond the log end.
 				ref.truncate(l, to, int64(r.IntN(30)))
 			case 1:
 				if len(l.entries) > 1 {
-					k := r.IntN(len(l.entries)) // keep the last batch, like an active segment
+					k := r.IntN(len(l.entries)) // Delete fewer than all batches, so that the last one remains like an active segment.
 					bytes := int64(0)
 					for _, e := range l.entries[:k] {
 						bytes += testBatchSize(e.batch)
 					}
-					ref.start, ref.bytes = l.entries[k].baseOffset, ref.bytes-bytes
+					ref.startOffset, ref.sizeBytes = l.entries[k].baseOffset, ref.sizeBytes-bytes
 					l.removeOldestBatches(k, bytes)
 				}
 			case 2:
 				if r.IntN(8) == 0 {
-					to, position := ref.end+kafka.Offset(r.IntN(9)), l.endPosition()+int64(r.IntN(9))
+					to, position := ref.endOffset+kafka.Offset(r.IntN(9)), l.endPosition()+int64(r.IntN(9))
 					l.reset(to, position)
 					ref.batchByOffset, ref.epochByOffset = make([]batchID, to), make([]kafka.LeaderEpoch, to)
-					ref.start, ref.end, ref.bytes = to, to, 0
+					ref.startOffset, ref.endOffset, ref.sizeBytes = to, to, 0
 				}
 			case 3:
 				epoch++
@@ -146,18 +146,18 @@ func (ref *referenceLog) truncate(l *replicaLog, to kafka.Offset, position int64
 	for _, e := range l.truncate(to, position) {
 		l.sizeBytes -= testBatchSize(e.batch)
 	}
-	if to >= ref.end {
+	if to >= ref.endOffset {
 		return
 	}
 	end := to
-	if to >= ref.start {
+	if to >= ref.startOffset {
 		end = ref.batchBaseOffset(to)
 	}
-	removed, _ := ref.batchesFrom(max(end, ref.start))
+	removed, _ := ref.batchesFrom(max(end, ref.startOffset))
 	for _, id := range removed {
-		ref.bytes -= testBatchSize(id)
+		ref.sizeBytes -= testBatchSize(id)
 	}
-	ref.start, ref.end = min(ref.start, end), end
+	ref.startOffset, ref.endOffset = min(ref.startOffset, end), end
 }
 
 // TestTruncationRemovesEpochWithoutRecords covers a leader that appended nothing, whose epoch
@@ -166,7 +166,7 @@ func (ref *referenceLog) truncate(l *replicaLog, to kafka.Offset, position int64
 func TestTruncationRemovesEpochWithoutRecords(t *testing.T) {
 	l := &replicaLog{}
 	l.append(3, 0, 5, 100, 0)
-	l.epochs.Assign(4, l.endOffset)
+	l.leaderEpochCache.Assign(4, l.endOffset)
 	if l.lastEpoch() != 4 {
 		t.Fatalf("last epoch %d before", l.lastEpoch())
 	}
@@ -185,11 +185,11 @@ func TestFollowerLogResetKeepsLeaderBatchPositions(t *testing.T) {
 	leader.removeOldestBatches(4, 400)
 	p := partitionData{fromOffset: 0}
 	leader.setOutOfRangeError(&p)
-	if p.errorCode != fetchOutOfRange || p.logStart != 40 || p.toOffset != 60 {
+	if p.errorCode != fetchOutOfRange || p.logStartOffset != 40 || p.toOffset != 60 {
 		t.Fatalf("refused with %+v", p)
 	}
-	follower.reset(p.logStart, p.logPosition)
-	for at := leader.positionOf(p.logStart, 0); at < leader.endPosition(); at++ {
+	follower.reset(p.logStartOffset, p.logPosition)
+	for at := leader.positionOf(p.logStartOffset, 0); at < leader.endPosition(); at++ {
 		e := leader.entryAt(at)
 		follower.append(e.leaderEpoch, e.batch, 10, 100, 0)
 		if got := follower.entryAt(at); *got != *e {

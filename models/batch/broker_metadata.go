@@ -14,7 +14,7 @@ func (s *servers) publishMetadata(now sim.Time, b nodeID, batchIndex int) {
 	br := &s.net.brokers[b]
 	p := &s.net.processes[b]
 	if !p.up || !br.logsLoaded {
-		return // the broker reads the whole metadata log at startup
+		return // Skip a broker that is down or still starting; it reads the whole metadata log at startup.
 	}
 	if p.paused {
 		br.metadataStalled = true
@@ -27,17 +27,17 @@ func (s *servers) publishMetadata(now sim.Time, b nodeID, batchIndex int) {
 		return
 	}
 	if br.metadataStalled {
-		return // the broker receives this batch when it catches up with the metadata log
+		return // Skip a stalled broker; it receives this batch when it catches up with the metadata log.
 	}
-	f := &s.cluster.controlPlane.batches[batchIndex]
-	work := time.Duration(f.endChangeIndex-f.firstChangeIndex) * applyTimePerPartition
-	br.metadataApplyAt = max(now.Add(s.drawMetadataDelay(b)+work), br.metadataApplyAt)
+	f := &s.cluster.controlPlane.metadataBatches[batchIndex]
+	work := time.Duration(f.endChangeIndex-f.firstChangeIndex) * metadataApplyTimePerPartition
+	br.metadataApplyAt = max(now.Add(s.drawMetadataPropagationDelay(b)+work), br.metadataApplyAt)
 	s.engine.Schedule(br.metadataApplyAt, evMetadataApply, b, int64(batchIndex))
 }
 
-// drawMetadataDelay draws the time from the commit of a metadata batch until it is in a broker's
+// drawMetadataPropagationDelay draws the time from the commit of a metadata batch until it is in a broker's
 // metadata image.
-func (s *servers) drawMetadataDelay(b nodeID) time.Duration {
+func (s *servers) drawMetadataPropagationDelay(b nodeID) time.Duration {
 	rounds := time.Duration(0)
 	for range 3 {
 		rounds += s.net.drawOneWayDelay(s.cluster.controlPlane.activeController, b, int32(b))
@@ -53,16 +53,16 @@ func (s *servers) onMetadataApply(now sim.Time, b nodeID, batchIndex int) {
 	if !br.logsLoaded || br.metadataStalled {
 		return
 	}
-	f := &s.cluster.controlPlane.batches[batchIndex]
+	f := &s.cluster.controlPlane.metadataBatches[batchIndex]
 	for i := f.firstChangeIndex; i < f.endChangeIndex; i++ {
 		change := &s.cluster.controlPlane.metadataLog[i]
 		switch change.Kind {
 		case kafka.PartitionChanged:
 			s.updatePartitionMetadata(b, change.Partition, &change.State)
 		case kafka.MinISRChanged:
-			s.applyMinISR(b, s.topology.partitions[change.Partition].topic, change.MinISR)
+			s.applyMinISR(b, s.topology.partitions[change.Partition].topicIndex, change.MinISR)
 		case kafka.BrokerRegistered, kafka.BrokerFenced, kafka.BrokerUnfenced, kafka.BrokerInControlledShutdown:
-			applyBrokerChange(&s.cluster.brokerViews[int(b)*s.topology.brokerCount+int(change.Broker)-1], change)
+			applyBrokerChange(&s.cluster.registrationsSeenByBrokers[int(b)*s.topology.brokerCount+int(change.Broker)-1], change)
 			if nodeID(change.Broker)-1 != b {
 				s.onPeerRegistrationChanged(now, b, nodeID(change.Broker)-1)
 			}
@@ -78,7 +78,7 @@ func (s *servers) onMetadataApply(now sim.Time, b nodeID, batchIndex int) {
 			s.applyPartitionState(now, b, change.Partition, &change.State)
 		}
 	}
-	br.appliedMetadataOffset = max(br.appliedMetadataOffset, f.offset)
+	br.appliedMetadataOffset = max(br.appliedMetadataOffset, f.lastMetadataOffset)
 	s.failConsumerFetches(now)
 	s.completeReplicaFetches(now)
 }
@@ -86,7 +86,7 @@ func (s *servers) onMetadataApply(now sim.Time, b nodeID, batchIndex int) {
 // onPeerRegistrationChanged rechecks ISR eligibility and the high watermark of the partitions that broker b
 // leads and that have a replica on peer.
 func (s *servers) onPeerRegistrationChanged(now sim.Time, b, peer nodeID) {
-	for _, r := range s.cluster.brokerReplicas[b] {
+	for _, r := range s.cluster.replicasByBroker[b] {
 		rep := &s.cluster.replicas[r]
 		if rep.role == roleLeader && s.cluster.replicaOnBroker(rep.partition, int(peer)) >= 0 {
 			s.requestISRRecheck(rep)
@@ -100,8 +100,8 @@ func (s *servers) onPeerRegistrationChanged(now sim.Time, b, peer nodeID) {
 func (s *servers) catchUpMetadata(now sim.Time, b nodeID) {
 	br := &s.net.brokers[b]
 	br.metadataStalled = false
-	copy(s.cluster.brokerViews[int(b)*s.topology.brokerCount:(int(b)+1)*s.topology.brokerCount], s.cluster.controlPlane.brokerRegistrations)
-	copy(s.cluster.minISR[int(b)*len(s.topology.topics):], s.cluster.controlPlane.minISR)
+	copy(s.cluster.registrationsSeenByBrokers[int(b)*s.topology.brokerCount:(int(b)+1)*s.topology.brokerCount], s.cluster.controlPlane.brokerRegistrations)
+	copy(s.cluster.minISRByBrokerAndTopic[int(b)*len(s.topology.topics):], s.cluster.controlPlane.minISRByTopic)
 	for p := range s.cluster.controlPlane.committedPartitionStates {
 		state := s.cluster.controlPlane.committedPartitionStates[p]
 		s.applyPartitionState(now, b, kafka.PartitionID(p), &state)

@@ -16,11 +16,11 @@ import (
 // A startupSchedule holds the time after which a starting broker reaches each milestone, on
 // otherwise idle cores.
 type startupSchedule struct {
-	beginVotingAfter   time.Duration // in combined mode, the node's controller joins the quorum
-	registerAfter      time.Duration // the broker sends its first registration request
-	beginLogLoadAfter  time.Duration // the broker starts loading its logs
-	beginFetchingAfter time.Duration // the logs are loaded and the replica fetchers start
-	completeAfter      time.Duration // the broker asks to be unfenced
+	beginVotingAfter    time.Duration // time from process start until a combined node's controller joins the quorum
+	registerAfter       time.Duration // time from process start until the broker sends its first registration request
+	beginLogLoadAfter   time.Duration // time from process start until the broker begins to load its logs
+	beginFetchingAfter  time.Duration // time from process start until the logs are loaded and the replica fetchers run
+	readyToUnfenceAfter time.Duration // time from process start until the broker asks to be unfenced
 }
 
 // These fractions place the milestones of a clean startup within its total time (clean_load). A new
@@ -39,7 +39,7 @@ type startupSchedule struct {
 const (
 	registrationStartupFraction = 2.0 / 3
 	logLoadStartupFraction      = 0.8
-	FetchStartFraction          = 0.91 // fraction of startup after which the replica fetchers run
+	FetchStartFraction          = 0.91 // fraction of a clean broker startup after which the replica fetchers run
 )
 
 // recoveryPerLogStartupFraction is the extra time that one thread needs per log after an unclean shutdown,
@@ -79,10 +79,10 @@ const minStartupSpeedFraction = 0.25
 // A LogRecovery describes the work of a broker that starts after an unclean shutdown: it rereads
 // and validates the active segment of each log (LogLoader.recoverLog, docs/kafka.md A.11).
 type LogRecovery struct {
-	LogCount      int // 0 after a clean shutdown
-	Bytes         unit.Bytes
-	Threads       int  // num.recovery.threads.per.data.dir
-	PageCacheLost bool // the machine went down too, so the page cache is empty
+	LogCount       int // number of logs to recover; 0 after a clean shutdown
+	BytesToRecover unit.Bytes
+	ThreadCount    int  // number of log recovery threads (num.recovery.threads.per.data.dir)
+	PageCacheLost  bool // whether the machine went down with the broker, which leaves the page cache empty
 }
 
 // Duration returns the time that log recovery adds to a startup that would otherwise take
@@ -92,12 +92,12 @@ func (r LogRecovery) Duration(h *scenario.Hardware, cleanStartup time.Duration) 
 	if r.LogCount == 0 {
 		return 0
 	}
-	threads, uncached := max(1, min(r.Threads, r.LogCount)), r.Bytes
+	threads, uncached := max(1, min(r.ThreadCount, r.LogCount)), r.BytesToRecover
 	if !r.PageCacheLost {
-		uncached = max(0, r.Bytes-h.PageCache)
+		uncached = max(0, r.BytesToRecover-h.PageCache)
 	}
-	checkTime := (h.RecoveryRate * unit.ByteRate(min(threads, max(1, h.Cores)))).TimeFor(r.Bytes)
-	return time.Duration(recoveryPerLogStartupFraction*float64(r.LogCount)*float64(cleanStartup))/time.Duration(threads) + max(checkTime, h.DiskRead.TimeFor(uncached))
+	checkTime := (h.RecoveryRate * unit.ByteRate(min(threads, max(1, h.Cores)))).TransferTime(r.BytesToRecover)
+	return time.Duration(recoveryPerLogStartupFraction*float64(r.LogCount)*float64(cleanStartup))/time.Duration(threads) + max(checkTime, h.DiskRead.TransferTime(uncached))
 }
 
 // DrawStartupSchedule draws the startup schedule of broker b, including log recovery.
@@ -106,11 +106,11 @@ func (m *machines) DrawStartupSchedule(b int, r LogRecovery) startupSchedule {
 	total := m.lifecycleRNGs[b].LognormalDuration(h.CleanLoad.Median, h.CleanLoad.P99)
 	recovery := r.Duration(h, total)
 	return startupSchedule{
-		beginVotingAfter:   time.Duration(votingStartupFraction * float64(total)),
-		registerAfter:      time.Duration(registrationStartupFraction * float64(total)),
-		beginLogLoadAfter:  time.Duration(logLoadStartupFraction * float64(total)),
-		beginFetchingAfter: time.Duration(FetchStartFraction*float64(total)) + recovery,
-		completeAfter:      total + recovery,
+		beginVotingAfter:    time.Duration(votingStartupFraction * float64(total)),
+		registerAfter:       time.Duration(registrationStartupFraction * float64(total)),
+		beginLogLoadAfter:   time.Duration(logLoadStartupFraction * float64(total)),
+		beginFetchingAfter:  time.Duration(FetchStartFraction*float64(total)) + recovery,
+		readyToUnfenceAfter: total + recovery,
 	}
 }
 
@@ -135,30 +135,30 @@ func (s *servers) onStartupStep(now sim.Time, b nodeID, inc int64) {
 		}
 		speed = float64(idle-br.cpuIdleTimeAtStartupCheck) / float64(int64(threads*max(1, starting))*int64(now.Sub(br.startupCheckedAt)))
 		speed = min(max(speed, minStartupSpeedFraction), 1)
-		took := min(now.Sub(br.startupCheckedAt), startupStepInterval) // a paused process makes no progress
+		took := min(now.Sub(br.startupCheckedAt), startupStepInterval) // Count at most one step interval, so that the time during which the process was paused adds no progress.
 		br.startupWorkDone += time.Duration(math.Ceil(speed * float64(took)))
 	}
 	br.startupCheckedAt, br.cpuIdleTimeAtStartupCheck = now, idle
 	next := startupStepInterval
-	for i, at := range [startupMilestoneCount]time.Duration{br.startupSchedule.beginVotingAfter, br.startupSchedule.registerAfter, br.startupSchedule.beginLogLoadAfter, br.startupSchedule.beginFetchingAfter, br.startupSchedule.completeAfter} {
+	for i, at := range [startupMilestoneCount]time.Duration{br.startupSchedule.beginVotingAfter, br.startupSchedule.registerAfter, br.startupSchedule.beginLogLoadAfter, br.startupSchedule.beginFetchingAfter, br.startupSchedule.readyToUnfenceAfter} {
 		switch {
 		case br.startupMilestonesReached > i:
 		case at <= br.startupWorkDone && i == logLoadMilestoneIndex && !s.canReachController(b):
 			br.startupWorkDone = at
-			s.engine.Schedule(now.Add(controllerLookupBackoff), evStartupStep, b, inc)
+			s.engine.Schedule(now.Add(controllerLookupBackoff), evBrokerStartupStep, b, inc)
 			return
 		case at <= br.startupWorkDone:
 			br.startupMilestonesReached = i + 1
 			if i == 1 {
 				s.engine.Schedule(now.Add(s.topology.cluster.Config.RegistrationTimeout), evRegistrationTimeout, b, inc)
 			}
-			s.engine.Schedule(now, [startupMilestoneCount]sim.Kind{evBeginVoting, evRegisterBroker, evLoadLogs, evLogsLoaded, evStartupComplete}[i], b, inc)
+			s.engine.Schedule(now, [startupMilestoneCount]sim.Kind{evControllerJoinsQuorum, evRegisterBroker, evLoadLogs, evLogsLoaded, evStartupComplete}[i], b, inc)
 		default:
 			next = min(next, time.Duration(math.Ceil(float64(at-br.startupWorkDone)/speed)))
 		}
 	}
 	if br.startupMilestonesReached < startupMilestoneCount {
-		s.engine.Schedule(now.Add(next), evStartupStep, b, inc)
+		s.engine.Schedule(now.Add(next), evBrokerStartupStep, b, inc)
 	}
 }
 
@@ -182,7 +182,7 @@ func (s *servers) onRegistrationTimeout(now sim.Time, b nodeID) {
 	if br.epoch != kafka.NoBrokerEpoch {
 		return
 	}
-	s.warn(fmt.Sprintf("broker %d found no controller to register with for %s (initial.broker.registration.timeout.ms) and exited; nobody starts it again",
+	s.addWarning(fmt.Sprintf("broker %d found no controller to register with for %s (initial.broker.registration.timeout.ms) and exited; nobody starts it again",
 		b+1, s.topology.cluster.Config.RegistrationTimeout))
 	s.shutDownCleanly(now, b)
 	br.registrationFailed = true
@@ -234,17 +234,17 @@ func (m *machines) DrawProcessExitDelay(b int) time.Duration {
 	return m.lifecycleRNGs[b].LognormalDuration(latency.Median, latency.P99)
 }
 
-// drawBrokerStartup draws a broker's startup schedule from the state of its logs. After an unclean
+// drawStartupScheduleFromLogState draws a broker's startup schedule from the state of its logs. After an unclean
 // exit, recovery rereads every segment from the one that contains the recovery point. That point
 // advances when a segment rolls or the broker stops cleanly, so only the last segment is affected
 // (LogLoader.recoverLog, kafka.md A.11). Empty log directories need no recovery.
-func (s *servers) drawBrokerStartup(b nodeID) startupSchedule {
-	work := LogRecovery{Threads: s.topology.cluster.Config.RecoveryThreads}
+func (s *servers) drawStartupScheduleFromLogState(b nodeID) startupSchedule {
+	work := LogRecovery{ThreadCount: s.topology.cluster.Config.RecoveryThreads}
 	if br := &s.net.brokers[b]; !br.shutdownFile.exists && !br.diskWiped {
-		for _, r := range s.cluster.brokerReplicas[b] {
-			work.Bytes += unit.Bytes(s.cluster.replicas[r].log.activeSegmentBytes)
+		for _, r := range s.cluster.replicasByBroker[b] {
+			work.BytesToRecover += unit.Bytes(s.cluster.replicas[r].log.activeSegmentBytes)
 		}
-		work.LogCount = len(s.cluster.brokerReplicas[b]) + s.unusedOffsetsReplicasPerBroker()
+		work.LogCount = len(s.cluster.replicasByBroker[b]) + s.unusedOffsetsReplicasPerBroker()
 		work.PageCacheLost = !s.net.machines.host.IsCached(int(b), s.net.machines.host.BytesAppended(int(b))-1)
 	}
 	return s.net.machines.DrawStartupSchedule(int(b), work)
@@ -309,7 +309,7 @@ func (s *servers) restartBroker(now sim.Time, b nodeID) {
 func (s *servers) discardUnsyncedData(now sim.Time, b nodeID) {
 	durableUpTo := s.net.machines.powerOffMachine(int(b), now)
 	s.cluster.lostDataByBroker[b] = true
-	for _, r := range s.cluster.brokerReplicas[b] {
+	for _, r := range s.cluster.replicasByBroker[b] {
 		rep := &s.cluster.replicas[r]
 		n, first := len(rep.log.entries), now
 		for n > 0 && rep.log.entries[n-1].diskBytePosition > durableUpTo && rep.log.offsetAfter(rep.log.firstPosition+int64(n)-1) > rep.log.flushedOffset {
@@ -325,10 +325,10 @@ func (s *servers) discardUnsyncedData(now sim.Time, b nodeID) {
 	}
 }
 
-// syncLogs flushes all logs of a broker during a clean shutdown (LogManager.shutdown).
-func (s *servers) syncLogs(now sim.Time, b nodeID) {
+// flushAllLogs flushes all logs of a broker during a clean shutdown (LogManager.shutdown).
+func (s *servers) flushAllLogs(now sim.Time, b nodeID) {
 	s.net.machines.FsyncAllLogs(int(b), now)
-	for _, r := range s.cluster.brokerReplicas[b] {
+	for _, r := range s.cluster.replicasByBroker[b] {
 		s.cluster.replicas[r].log.flushedOffset = s.cluster.replicas[r].log.endOffset
 	}
 }
@@ -338,11 +338,11 @@ func (s *servers) syncLogs(now sim.Time, b nodeID) {
 func (s *servers) resetBrokers(previous []replica) {
 	p := s.topology
 	s.net.brokers = make([]broker, p.brokerCount)
-	s.cluster.brokerReplicas = make([][]replicaID, p.brokerCount)
+	s.cluster.replicasByBroker = make([][]replicaID, p.brokerCount)
 	s.cluster.replicas = make([]replica, p.replicaCount)
 	s.cluster.partitionStates = make([]kafka.PartitionState, p.brokerCount*len(p.partitions))
 	s.cluster.metadataCache = make([][]producer.PartitionMetadata, p.brokerCount*len(p.topics))
-	s.cluster.brokerViews = make([]brokerRegistration, p.brokerCount*p.brokerCount)
+	s.cluster.registrationsSeenByBrokers = make([]brokerRegistration, p.brokerCount*p.brokerCount)
 	k := p.cluster.Config.ReplicaFetchers
 	s.net.fetchers = make([]fetcher, p.brokerCount*p.brokerCount*k)
 	for i := range s.net.fetchers {
@@ -352,28 +352,28 @@ func (s *servers) resetBrokers(previous []replica) {
 	}
 	s.cluster.fetcherThreadByPartition = make([]int32, len(p.partitions))
 	for i := range p.partitions {
-		t := &p.topics[p.partitions[i].topic]
-		number := p.partitions[i].number
+		t := &p.topics[p.partitions[i].topicIndex]
+		number := p.partitions[i].numberInTopic
 		if t.usedInternalPartitions != nil {
 			number = t.usedInternalPartitions[number]
 		}
 		s.cluster.fetcherThreadByPartition[i] = ReplicaFetcherIndex(t.name, number, k)
-		for n, id := range s.cluster.assignments[i] {
+		for n, id := range s.cluster.replicaAssignments[i] {
 			r := p.partitions[i].firstReplica + n
 			s.cluster.replicas[r] = replica{
-				partition: kafka.PartitionID(i), broker: nodeID(id) - 1, index: kafka.ReplicaIndex(n),
-				leaderEpoch: -1, sourceBroker: -1, fetcher: -1,
-				leaderState: replication.Leader{Followers: make([]replication.Follower, len(s.cluster.assignments[i]))},
+				partition: kafka.PartitionID(i), broker: nodeID(id) - 1, indexInAssignment: kafka.ReplicaIndex(n),
+				leaderEpoch: -1, fetchSourceBroker: -1, fetcher: -1,
+				leaderState: replication.Leader{Followers: make([]replication.Follower, len(s.cluster.replicaAssignments[i]))},
 			}
 			if r < len(previous) {
 				s.cluster.replicas[r].log.entries = previous[r].log.entries[:0]
 			}
-			s.cluster.brokerReplicas[id-1] = append(s.cluster.brokerReplicas[id-1], replicaID(r))
+			s.cluster.replicasByBroker[id-1] = append(s.cluster.replicasByBroker[id-1], replicaID(r))
 		}
 	}
 	for b := range s.net.brokers {
 		s.net.brokers[b] = broker{
-			state: brokerRunning, epoch: s.cluster.controlPlane.brokerRegistrations[b].epoch, logsLoaded: true, readyToUnfence: true, appliedMetadataOffset: s.cluster.controlPlane.committedOffset, heartbeatStartedAt: sim.Never, nextTimeoutAt: sim.Never,
+			state: brokerRunning, epoch: s.cluster.controlPlane.brokerRegistrations[b].epoch, logsLoaded: true, readyToUnfence: true, appliedMetadataOffset: s.cluster.controlPlane.committedOffset, heartbeatStartedAt: sim.Never, nextProduceTimeoutAt: sim.Never,
 			leaderChanges: leaderChangeQueue{lastMetadataBatch: -1},
 		}
 		for channel := range s.net.brokers[b].knownControllerByChannel {

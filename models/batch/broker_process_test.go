@@ -13,7 +13,7 @@ import (
 // profile without variance gives a constant time.
 func TestStartupMilestonesAndRecoveryTime(t *testing.T) {
 	const load = "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: 1}}\n"
-	s := testScenario{duration: "2 s", producers: load}.newRunner(t)
+	s := testScenario{duration: "2 s", producersYAML: load}.newRunner(t)
 	s.run(0)
 	m := &s.runner.world.net.machines
 	h := m.host.Hardware(0)
@@ -21,28 +21,29 @@ func TestStartupMilestonesAndRecoveryTime(t *testing.T) {
 	const n = 2000
 	for range n {
 		b := m.DrawStartupSchedule(0, LogRecovery{})
-		assertBetween(t, "registration, of the start", float64(b.registerAfter)/float64(b.completeAfter), 0.66, 0.67)
-		assertBetween(t, "following, of the start", float64(b.beginFetchingAfter)/float64(b.completeAfter), 0.9, 0.92)
-		if b.completeAfter > h.CleanLoad.Median {
+		assertBetween(t, "registration, of the start", float64(b.registerAfter)/float64(b.readyToUnfenceAfter), 0.66, 0.67)
+		assertBetween(t, "following, of the start", float64(b.beginFetchingAfter)/float64(b.readyToUnfenceAfter), 0.9, 0.92)
+		if b.readyToUnfenceAfter > h.CleanLoad.Median {
 			aboveMedian++
 		}
 	}
-	assertBetween(t, "share of starts above the median", aboveMedian/n, 0.5-0.034, 0.5+0.034) // tolerance of three standard errors
+	assertBetween(t, "share of starts above the median", aboveMedian/n, 0.5-0.034, 0.5+0.034) // Half of the startup times must exceed the median, within three standard errors.
 	s = testScenario{
-		cluster:  `kafka: "4.3", brokers: 3, controllers: 1, hardware: {profile: container, clean_load: 2 s, clean_load_p99: 2 s}`,
-		duration: "2 s", producers: load,
+		clusterYAML: `kafka: "4.3", brokers: 3, controllers: 1, hardware: {profile: container, clean_load: 2 s, clean_load_p99: 2 s}`,
+		duration:    "2 s", producersYAML: load,
 	}.newRunner(t)
 	s.run(0)
 	m = &s.runner.world.net.machines
 	for range 3 {
-		if b := m.DrawStartupSchedule(1, LogRecovery{}); b.completeAfter != 2*time.Second {
-			t.Errorf("a start without a spread takes %v", b.completeAfter)
+		if b := m.DrawStartupSchedule(1, LogRecovery{}); b.readyToUnfenceAfter != 2*time.Second {
+			t.Errorf("a start without a spread takes %v", b.readyToUnfenceAfter)
 		}
 	}
-	// Each of the 60 logs takes 1/600 of the startup time, and each thread recovers 250 MB/s.
-	logs, bytes := m.DrawStartupSchedule(1, LogRecovery{LogCount: 60, Threads: 2}), m.DrawStartupSchedule(1, LogRecovery{LogCount: 60, Bytes: 500 * unit.MB, Threads: 2})
-	assertBetween(t, "seconds of recovery of 60 empty logs", (logs.completeAfter - 2*time.Second).Seconds(), 0.099, 0.101)
-	assertBetween(t, "seconds of recovery of 500 MB more", (bytes.completeAfter - logs.completeAfter).Seconds(), 0.999, 1.001)
+	// Check the recovery time: each log costs 1/600 of the startup time, and each recovery thread
+	// reads 250 MB/s.
+	logs, bytes := m.DrawStartupSchedule(1, LogRecovery{LogCount: 60, ThreadCount: 2}), m.DrawStartupSchedule(1, LogRecovery{LogCount: 60, BytesToRecover: 500 * unit.MB, ThreadCount: 2})
+	assertBetween(t, "seconds of recovery of 60 empty logs", (logs.readyToUnfenceAfter - 2*time.Second).Seconds(), 0.099, 0.101)
+	assertBetween(t, "seconds of recovery of 500 MB more", (bytes.readyToUnfenceAfter - logs.readyToUnfenceAfter).Seconds(), 0.999, 1.001)
 	assertBetween(t, "seconds until the registration of an unclean start", logs.registerAfter.Seconds(), 1.333, 1.334)
 }
 
@@ -51,11 +52,11 @@ func TestStartupMilestonesAndRecoveryTime(t *testing.T) {
 func TestUncleanStartupRecoversAllLogs(t *testing.T) {
 	start := func(fault, consumers string) float64 {
 		s := testScenario{
-			cluster:   `kafka: "4.3", brokers: 3, controllers: 1, hardware: {profile: container, clean_load: 2 s, clean_load_p99: 2 s}`,
-			duration:  "30 s",
-			producers: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
-			consumers: consumers,
-			faults:    "  - {at: 3 s, kind: " + fault + ", target: broker 1, duration: 20 s}\n",
+			clusterYAML:   `kafka: "4.3", brokers: 3, controllers: 1, hardware: {profile: container, clean_load: 2 s, clean_load_p99: 2 s}`,
+			duration:      "30 s",
+			producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
+			consumersYAML: consumers,
+			faultsYAML:    "  - {at: 3 s, kind: " + fault + ", target: broker 1, duration: 20 s}\n",
 		}.newRunner(t)
 		startedAt, readyAt := sim.Time(0), sim.Time(0)
 		s.runWithHook(0, func(w *world, e *sim.Event) {
@@ -73,8 +74,8 @@ func TestUncleanStartupRecoversAllLogs(t *testing.T) {
 	group := "  - {group: g, topics: [events], members: 1, protocol: eager, processing: {time: 0.5 ms}, client: java}\n"
 	assertBetween(t, "seconds of a clean start", start("broker_stop", group), 1.999, 2.01)
 	assertBetween(t, "seconds of an unclean start", start("broker_crash", ""), 2.001, 2.01)
-	// With replication factor 3 on three brokers, two threads recover 50 offsets partitions and one
-	// topic partition.
+	// Expect a longer startup with a consumer group, because the broker's two recovery threads must
+	// also recover all 50 __consumer_offsets partitions.
 	assertBetween(t, "seconds of an unclean start with a group", start("broker_crash", group), 2.084, 2.1)
 }
 
@@ -84,9 +85,9 @@ func TestUncleanStartupRecoversAllLogs(t *testing.T) {
 // linger later.
 func TestControlledShutdownSignalDelay(t *testing.T) {
 	s := testScenario{
-		duration:  "5 s",
-		producers: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
-		faults:    "  - {at: 2 s, kind: broker_stop, target: broker 1}\n",
+		duration:      "5 s",
+		producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
+		faultsYAML:    "  - {at: 2 s, kind: broker_stop, target: broker 1}\n",
 	}.newRunner(t)
 	var aboveMedian float64
 	const n = 60
@@ -96,22 +97,22 @@ func TestControlledShutdownSignalDelay(t *testing.T) {
 		if !failed {
 			t.Fatal("the leader did not move")
 		}
-		took := time.Duration(failover) - 25*time.Millisecond // subtract controller.quorum.append.linger.ms
+		took := time.Duration(failover) - 25*time.Millisecond // Subtract controller.quorum.append.linger.ms to get the time at which the record was written.
 		assertBetween(t, "seconds from SIGTERM to the record", took.Seconds(), 0.003, 2)
 		if took > shutdownSignalLatency(s.runner.world.net.machines.host.Hardware(0).CleanLoad.Median).Median {
 			aboveMedian++
 		}
 	}
-	assertBetween(t, "share above the median", aboveMedian/n, 0.5-0.2, 0.5+0.2) // tolerance of three standard errors
+	assertBetween(t, "share above the median", aboveMedian/n, 0.5-0.2, 0.5+0.2) // Half of the shutdown delays must exceed the median, within three standard errors.
 }
 
 // TestRestartWaitsForOldProcessToExit checks that an immediate restart waits until the old process
 // has exited, which is about 0.1 to 5 s after it closes its sockets.
 func TestRestartWaitsForOldProcessToExit(t *testing.T) {
 	s := testScenario{
-		duration:  "20 s",
-		producers: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
-		faults:    "  - {at: 2 s, kind: broker_stop, target: broker 1, duration: 10 ms}\n",
+		duration:      "20 s",
+		producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
+		faultsYAML:    "  - {at: 2 s, kind: broker_stop, target: broker 1, duration: 10 ms}\n",
 	}.newRunner(t)
 	for i := range runCountForTestMode(20) {
 		var closedAt, startedAt sim.Time

@@ -35,7 +35,7 @@ func (s *servers) onProduce(now sim.Time, id msgID) {
 		if i := s.producerOf(client); hasQuota && !s.net.connections.all[conn].closed {
 			s.notifier.applyProducerEffects(now, i, s.cluster.producers[i].stateMachine.OnRequestRead(now, kafka.BrokerID(b+1), throttle, nil))
 		}
-		s.net.unmute(conn, ready)
+		s.net.unmuteConnection(conn, ready)
 		s.completeReplicaFetches(now)
 		return
 	}
@@ -76,7 +76,7 @@ func (s *servers) appendProducedBatch(now sim.Time, b int, id msgID, i int32, ac
 		return now
 	}
 	batch := &s.cluster.batches[part.batch]
-	if s.isTooLarge(batch) {
+	if s.isBatchTooLarge(batch) {
 		part.errorCode = uint8(producer.ProduceMessageTooLarge)
 		return now
 	}
@@ -110,10 +110,10 @@ func (s *servers) appendProducedBatch(now sim.Time, b int, id msgID, i int32, ac
 // batches stay in the log.
 func (s *servers) onProduceTimeout(now sim.Time, b int) {
 	br := &s.net.brokers[b]
-	if now < br.nextTimeoutAt {
-		return // this timer has been superseded
+	if now < br.nextProduceTimeoutAt {
+		return // Ignore this timer, because the broker's timeout has since been rescheduled.
 	}
-	br.nextTimeoutAt = sim.Never
+	br.nextProduceTimeoutAt = sim.Never
 	for s.purgeCompletedRequests(br); br.produceTimeoutHeadIndex < len(br.produceTimeoutQueue); s.purgeCompletedRequests(br) {
 		t := br.produceTimeoutQueue[br.produceTimeoutHeadIndex]
 		if t.deadline > now {

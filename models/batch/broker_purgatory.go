@@ -47,7 +47,7 @@ func (s *servers) addToPurgatory(now sim.Time, b int, id msgID) {
 	s.net.lastRequestID++
 	m.purgatoryID = s.net.lastRequestID
 	if m.kind == msgProduce {
-		m.deadline = now.Add(m.timeout)
+		m.deadline = now.Add(m.produceTimeout)
 	}
 	s.purgeCompletedRequests(br)
 	at := len(br.produceTimeoutQueue)
@@ -55,7 +55,7 @@ func (s *servers) addToPurgatory(now sim.Time, b int, id msgID) {
 		at--
 	}
 	br.produceTimeoutQueue = slices.Insert(br.produceTimeoutQueue, at, purgatoryEntry{id, m.purgatoryID, m.deadline})
-	if m.deadline < br.nextTimeoutAt {
+	if m.deadline < br.nextProduceTimeoutAt {
 		s.schedulePurgatoryTimer(m.deadline, b)
 	}
 }
@@ -76,7 +76,7 @@ func (s *servers) purgeCompletedRequests(br *broker) {
 
 // schedulePurgatoryTimer sets the timer that expires a broker's delayed requests.
 func (s *servers) schedulePurgatoryTimer(at sim.Time, b int) {
-	s.net.brokers[b].nextTimeoutAt = at
+	s.net.brokers[b].nextProduceTimeoutAt = at
 	s.engine.Schedule(at, evProduceTimeout, sim.Entity(b), int64(s.net.processes[b].incarnation))
 }
 
@@ -107,13 +107,13 @@ func (s *servers) sendProduceResponse(id msgID, ready sim.Time) {
 		}
 	}
 	s.cluster.throttleProduce(m, ready)
-	s.net.reply(id, msgProduceReply, 64+int64(len(m.partitions))*16, ready)
+	s.net.replyToRequest(id, msgProduceReply, 64+int64(len(m.partitions))*16, ready)
 }
 
-// completeProduceWaits responds to the acks=all requests whose batches are now committed. A
+// completeDelayedProduces responds to the acks=all requests whose batches are now committed. A
 // partition gets NOT_ENOUGH_REPLICAS_AFTER_APPEND if the high watermark reached its batch but the
 // maximal ISR is below min ISR (Partition.checkEnoughReplicasReachOffset).
-func (s *servers) completeProduceWaits(now sim.Time, rep *replica) {
+func (s *servers) completeDelayedProduces(now sim.Time, rep *replica) {
 	for rep.firstPendingWaitIndex < len(rep.produceWaits) {
 		wait := rep.produceWaits[rep.firstPendingWaitIndex]
 		if wait.requiredHW > rep.leaderState.HW {
@@ -141,9 +141,9 @@ func (s *servers) completeProduceWaits(now sim.Time, rep *replica) {
 	}
 }
 
-// failProduceWaits fails the requests waiting on a replica that has lost leadership with
+// failDelayedProduces fails the requests waiting on a replica that has lost leadership with
 // NOT_LEADER_OR_FOLLOWER.
-func (s *servers) failProduceWaits(now sim.Time, rep *replica) {
+func (s *servers) failDelayedProduces(now sim.Time, rep *replica) {
 	for at := rep.firstPendingWaitIndex; at < len(rep.produceWaits); at++ {
 		wait := rep.produceWaits[at]
 		if wait.message == noMessage {
@@ -168,6 +168,6 @@ func (s *servers) setLeaderHint(p *partitionData, b int) {
 	state := &s.cluster.partitionStates[b*len(s.topology.partitions)+int(p.partition)]
 	p.leader, p.leaderEpoch = kafka.NoBroker, state.LeaderEpoch
 	if state.Leader != kafka.NoReplica {
-		p.leader = s.cluster.assignments[p.partition][state.Leader]
+		p.leader = s.cluster.replicaAssignments[p.partition][state.Leader]
 	}
 }

@@ -11,11 +11,11 @@ func (s *servers) notifyFollower(r replicaID, i int, hasData bool) {
 	rep := &s.cluster.replicas[r]
 	id := replicaID(s.topology.partitions[rep.partition].firstReplica + i)
 	follower := &s.cluster.replicas[id]
-	if follower.fetcher < 0 || follower.sourceBroker != rep.broker || follower.role != roleFollower {
+	if follower.fetcher < 0 || follower.fetchSourceBroker != rep.broker || follower.role != roleFollower {
 		return
 	}
 	if !follower.inFetchSession || rep.leaderState.Followers[i].LogEnd == replication.UnknownOffset {
-		return // the follower is not in the fetch session yet; its first fetch request will add it
+		return // Skip a follower that is not in the fetch session yet; its first fetch request will add it.
 	}
 	f := &s.net.fetchers[follower.fetcher]
 	if !follower.hasUpdateToFetch {
@@ -57,12 +57,12 @@ func (s *servers) includeInNextFetch(r replicaID) {
 // in flight (AbstractFetcherThread.doWork).
 func (s *servers) maybeSendReplicaFetch(now sim.Time, f fetcherID) {
 	thread := &s.net.fetchers[f]
-	if len(thread.replicas) == 0 { // an idle fetcher shuts down (AbstractFetcherManager.shutdownIdleFetcherThreads)
+	if len(thread.replicas) == 0 { // Shut down a fetcher that has no partitions (AbstractFetcherManager.shutdownIdleFetcherThreads).
 		s.closeFetchSession(thread)
 		thread.retryAt, thread.busyUntil = 0, 0
 		return
 	}
-	if thread.inFlight || now < thread.busyUntil {
+	if thread.requestInFlight || now < thread.busyUntil {
 		return
 	}
 	p := &s.net.processes[thread.follower]
@@ -70,10 +70,10 @@ func (s *servers) maybeSendReplicaFetch(now sim.Time, f fetcherID) {
 		return
 	}
 	s.endFetcherBackoff(now, thread)
-	if thread.backoffCount == len(thread.replicas) {
-		return // every partition is backing off (AbstractFetcherThread.maybeFetch)
+	if thread.replicasInBackoffCount == len(thread.replicas) {
+		return // Send no request while every partition is backing off (AbstractFetcherThread.maybeFetch).
 	}
-	if s.throttles != nil && !s.applyFollowerThrottle(now, thread) {
+	if s.replicationThrottles != nil && !s.applyFollowerThrottle(now, thread) {
 		s.scheduleThrottleRetry(now, f)
 		return
 	}
@@ -101,8 +101,8 @@ func (s *servers) maybeSendReplicaFetch(now sim.Time, f fetcherID) {
 	}
 	thread.replicasToRequest = rest
 	m.bytes = 120 + 40*int64(len(m.partitions))
-	thread.inFlight = true
-	thread.sentAt, thread.requestTimeout = now, s.fetchRequestTimeout(thread)
+	thread.requestInFlight = true
+	thread.requestSentAt, thread.requestTimeout = now, s.fetchRequestTimeout(thread)
 	if !thread.sessionEstablished {
 		m.connectTimeout = thread.requestTimeout
 	}
@@ -142,15 +142,15 @@ func (s *servers) releaseBlockedMessages(now sim.Time) {
 		case m.kind != msgControllerRequest || m.connectTimeout == 0:
 			timer := s.retransmitTimerFor(m)
 			resendAt = timer.firstRetransmitAfter(m.leftMachineAt, now)
-		case controllerChannelFor(m.subtype) == alterPartitionChannel:
-			resendAt = s.net.reconnectTime(m.rngIndex, m.from, br.reconnectingSince[alterPartitionChannel], now, 0)
+		case controllerChannelFor(m.requestSubtype) == alterPartitionChannel:
+			resendAt = s.net.reconnectTime(m.rngIndex, m.from, br.reconnectStartByChannel[alterPartitionChannel], now, 0)
 		case !br.heartbeatInFlight || m.requestNumber != int64(br.heartbeatNumber) || br.heartbeatStartedAt.Add(s.topology.cluster.Config.HeartbeatInterval) <= br.heartbeatReconnectAt:
-			s.net.freeMessage(id) // the request expired before it could be sent
+			s.net.freeMessage(id) // Discard the heartbeat request, because it expired before it could be sent.
 			continue
 		default:
 			resendAt = max(now, br.heartbeatReconnectAt)
 		}
-		s.net.scheduleArrival(resendAt.Add(s.net.drawLatency(m)), id)
+		s.net.scheduleArrival(resendAt.Add(s.net.drawMessageDelay(m)), id)
 	}
 	s.net.blockedMessages = kept
 }

@@ -14,14 +14,14 @@ import (
 // by a single thread on each broker.
 func MaxFetcherThroughput(leader, follower *scenario.Broker) unit.ByteRate {
 	a, b := leader.Hardware, follower.Hardware
-	window := max(host.RTT(a, b, leader.Rack == follower.Rack).Median, min(a.NetworkBurst, b.NetworkBurst).TimeFor(replicaSocketBufferBytes))
+	window := max(host.RTT(a, b, leader.Rack == follower.Rack).Median, min(a.NetworkBurst, b.NetworkBurst).TransferTime(replicaSocketBufferBytes))
 	return unit.ByteRate(1 / (window.Seconds()/replicaSocketBufferBytes + (a.CPUPerMB+b.CPUPerMB).Seconds()/host.RequestThreadCPUDivisor/1e6))
 }
 
 // A replicationThrottle holds a broker's replication rate limit and its measured traffic as leader
 // and as follower.
 type replicationThrottle struct {
-	rate                           unit.ByteRate // leader.replication.throttled.rate and follower.replication.throttled.rate
+	rate                           unit.ByteRate // replication rate limit, used for both leader.replication.throttled.rate and follower.replication.throttled.rate
 	leaderTraffic, followerTraffic quota.ReplicationThrottle
 }
 
@@ -36,10 +36,10 @@ const (
 // followers are never throttled, although their traffic counts toward the limit
 // (ReplicaManager.shouldLeaderThrottle).
 func (s *servers) shouldLeaderThrottle(now sim.Time, leader, follower *replica) bool {
-	if leader.throttleFlags&throttledLeader == 0 || leader.leaderState.ISR.Committed.Has(follower.index) {
+	if leader.throttleFlags&throttledLeader == 0 || leader.leaderState.ISR.Committed.Has(follower.indexInAssignment) {
 		return false
 	}
-	t := &s.throttles[leader.broker]
+	t := &s.replicationThrottles[leader.broker]
 	return t.leaderTraffic.IsExceeded(now, t.rate)
 }
 
@@ -48,7 +48,7 @@ func (s *servers) shouldLeaderThrottle(now sim.Time, leader, follower *replica) 
 // (RemoteLeaderEndPoint.shouldFollowerThrottle). It reports whether any replica remains to be
 // fetched.
 func (s *servers) applyFollowerThrottle(now sim.Time, thread *fetcher) (canFetch bool) {
-	t := &s.throttles[thread.follower]
+	t := &s.replicationThrottles[thread.follower]
 	exceeded := t.followerTraffic.IsExceeded(now, t.rate)
 	for _, r := range thread.replicas {
 		rep := &s.cluster.replicas[r]
@@ -65,7 +65,7 @@ func (s *servers) applyFollowerThrottle(now sim.Time, thread *fetcher) (canFetch
 // replica.fetch.backoff.ms (AbstractFetcherThread.maybeFetch).
 func (s *servers) scheduleThrottleRetry(now sim.Time, f fetcherID) {
 	if thread := &s.net.fetchers[f]; thread.throttleRetryAt <= now {
-		thread.throttleRetryAt = now.Add(max(s.topology.cluster.Config.ReplicaFetchBackoff, minRoundTrip))
+		thread.throttleRetryAt = now.Add(max(s.topology.cluster.Config.ReplicaFetchBackoff, minRequestInterval))
 		s.engine.Schedule(thread.throttleRetryAt, evReplicaFetch, sim.Entity(f), 0)
 	}
 }

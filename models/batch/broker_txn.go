@@ -20,24 +20,24 @@ import (
 // a coordinator is available, can log its decision and can write a marker. Request durations are
 // drawn from the machine and network models. Markers occupy no offsets in the logs.
 type transactionTable struct {
-	byProducer               []transaction       // per producer instance; empty if no producer is transactional
-	openTxnStartsByPartition [][]txnStart        // per partition: first offsets of open transactions, in ascending order
+	byProducer               []transaction       // transaction state of each producer instance; empty if no producer is transactional
+	openTxnStartsByPartition [][]txnFirstOffset  // per partition: first offsets of open transactions, in ascending order
 	leaderEpochs             []kafka.LeaderEpoch // per partition: leader epoch of the log that openTxnStartsByPartition refers to
 }
 
 // A transaction is the coordinator's state of one transactional producer instance.
 type transaction struct {
-	// epoch is the only producer epoch that brokers accept. Every commit and abort increments it (KIP-890), so an
+	// producerEpoch is the only producer epoch that brokers accept. Every commit and abort increments it (KIP-890), so an
 	// epoch identifies a transaction.
-	epoch                   int32
+	producerEpoch           int32
 	epochAtBegin            int32     // producer epoch in which the open transaction began
-	startedAt               sim.Time  // when the first partition was added; Never if no transaction is open
-	markersPending          bool      // committed or aborted, but some markers are not written yet
+	startedAt               sim.Time  // time at which the transaction's first partition was added; Never if none is open
+	markersPending          bool      // whether the transaction is committed or aborted but still has markers to write
 	batches                 []batchID // batches appended in the open transaction
 	partitions              []kafka.PartitionID
-	offsets                 []partitionOffset  // consumer offsets to be committed with the transaction
-	isCommitDecision        bool               // the decision was to commit rather than abort
-	offsetsLocation         txnOffsetsLocation // where the consumer offsets were written
+	consumerOffsets         []partitionOffset  // consumer offsets to be committed with the transaction
+	isCommitDecision        bool               // whether the coordinator decided to commit the transaction rather than abort it
+	offsetsLocation         txnOffsetsLocation // position in __consumer_offsets at which the transaction's consumer offsets were written
 	unresponsiveCoordinator nodeID             // coordinator with an unanswered request, or -1
 	unresponsiveSince       sim.Time           // when the unanswered request was sent
 }
@@ -46,7 +46,7 @@ type transaction struct {
 // partition, before anything is appended (TransactionMetadata.prepareAddPartitions).
 func (t *transaction) begin(now sim.Time) {
 	if t.startedAt == sim.Never {
-		t.startedAt, t.epochAtBegin, t.batches = now, t.epoch, t.batches[:0]
+		t.startedAt, t.epochAtBegin, t.batches = now, t.producerEpoch, t.batches[:0]
 	}
 }
 
@@ -54,11 +54,11 @@ func (t *transaction) begin(now sim.Time) {
 // written.
 type txnOffsetsLocation struct {
 	leaderEpoch kafka.LeaderEpoch
-	endOffset   kafka.Offset // 0 if the offsets are not written yet
+	endOffset   kafka.Offset // log end offset after the consumer offsets were written; 0 until then
 }
 
-// A txnStart is the first offset of a producer's open transaction in a partition.
-type txnStart struct {
+// A txnFirstOffset is the first offset of a producer's open transaction in a partition.
+type txnFirstOffset struct {
 	producer producerID
 	offset   kafka.Offset
 }
@@ -72,7 +72,7 @@ func (t *transactionTable) addPartition(producer producerID, p kafka.PartitionID
 			return
 		}
 	}
-	t.openTxnStartsByPartition[p] = append(t.openTxnStartsByPartition[p], txnStart{producer, offset})
+	t.openTxnStartsByPartition[p] = append(t.openTxnStartsByPartition[p], txnFirstOffset{producer, offset})
 	open.partitions = append(open.partitions, p)
 }
 
@@ -113,16 +113,16 @@ func (t *transactionTable) lastStableOffset(p kafka.PartitionID, hw kafka.Offset
 }
 
 // Timeouts and sizes of transactional requests between brokers. While the markers of a producer's
-// previous transaction are pending, adding a partition is retried every concurrentTxnBackoff for up
+// previous transaction are pending, adding a partition is retried every concurrentTxnRetryBackoff for up
 // to concurrentTxnTimeout (add.partitions.to.txn.retry.backoff.ms and its maximum).
 // txnRequestTimeout is request.timeout.ms, and txnRetryBackoff is the delay before a failed marker
 // is retried.
 const (
-	concurrentTxnBackoff = 20 * time.Millisecond
-	concurrentTxnTimeout = 100 * time.Millisecond
-	txnRequestTimeout    = 30 * time.Second
-	txnRetryBackoff      = 100 * time.Millisecond
-	txnRequestBytes      = 150
+	concurrentTxnRetryBackoff = 20 * time.Millisecond
+	concurrentTxnTimeout      = 100 * time.Millisecond
+	txnRequestTimeout         = 30 * time.Second
+	txnRetryBackoff           = 100 * time.Millisecond
+	txnRequestBytes           = 150
 )
 
 // resetTransactions initializes the transaction table and schedules the coordinators' periodic
@@ -134,13 +134,13 @@ func (s *servers) resetTransactions() {
 		}
 		if len(s.cluster.transactions.byProducer) == 0 {
 			partitions := len(s.topology.partitions)
-			s.cluster.transactions = transactionTable{make([]transaction, len(s.cluster.producers)), make([][]txnStart, partitions), make([]kafka.LeaderEpoch, partitions)}
+			s.cluster.transactions = transactionTable{make([]transaction, len(s.cluster.producers)), make([][]txnFirstOffset, partitions), make([]kafka.LeaderEpoch, partitions)}
 			for k := range s.cluster.transactions.byProducer {
 				s.cluster.transactions.byProducer[k].startedAt, s.cluster.transactions.byProducer[k].unresponsiveCoordinator = sim.Never, -1
 			}
 		}
 		pp := &s.topology.producers[i]
-		phases := rng.New(s.seed, entityName("producer/"+s.topology.spec.Producers[pp.specIndex].Name, pp.instance), "transaction timeouts")
+		phases := rng.New(s.seed, entityName("producer/"+s.topology.spec.Producers[pp.specIndex].Name, pp.instanceIndex), "transaction timeouts")
 		s.engine.Schedule(sim.Time(0).Add(phases.UniformDuration(0, s.topology.cluster.Config.TransactionCheckInterval)), evTxnTimeoutCheck, sim.Entity(i), 0)
 	}
 }
@@ -150,7 +150,7 @@ type txnCoordinatorStatus uint8
 
 const (
 	txnCoordinatorReady        txnCoordinatorStatus = iota
-	txnCoordinatorUnavailable                       // no coordinator, or __transaction_state is below min ISR
+	txnCoordinatorUnavailable                       // there is no transaction coordinator, or __transaction_state is below min ISR
 	txnCoordinatorUnresponsive                      // the coordinator or one of its in-sync followers does not respond
 )
 
@@ -176,7 +176,7 @@ func (s *servers) txnCoordinator(now sim.Time, i producerID, from nodeID) (*repl
 	}
 	base := s.topology.partitions[leader.partition].firstReplica
 	for k := range leader.leaderState.Followers {
-		if other := &s.cluster.replicas[base+k]; other != leader && leader.leaderState.ISR.Committed.Has(other.index) && (!s.cluster.isResponsive(other.broker) || !s.net.canReach(leader.broker, other.broker)) {
+		if other := &s.cluster.replicas[base+k]; other != leader && leader.leaderState.ISR.Committed.Has(other.indexInAssignment) && (!s.cluster.isUpAndNotPaused(other.broker) || !s.net.canReach(leader.broker, other.broker)) {
 			return nil, txnCoordinatorUnresponsive
 		}
 	}
@@ -193,15 +193,15 @@ func (s *servers) isUnresponsiveTo(b, from nodeID) bool {
 // canCommitWrites reports whether a leader is running, serving and has enough in-sync replicas to
 // commit writes.
 func (s *servers) canCommitWrites(leader *replica) bool {
-	return s.cluster.isResponsive(leader.broker) && s.net.isServing(leader.broker) && leader.role == roleLeader && leader.leaderState.HasMinISR()
+	return s.cluster.isUpAndNotPaused(leader.broker) && s.net.isServing(leader.broker) && leader.role == roleLeader && leader.leaderState.HasMinISR()
 }
 
 // drawRequestRoundTrip draws the time for a small request to reach a broker, pass through its
 // threads and return.
 func (s *servers) drawRequestRoundTrip(now sim.Time, from, to nodeID) time.Duration {
 	stream := int32(from)
-	wake := s.net.drawDelay(s.prepared.wakeupDelays[to], stream)
-	d := s.net.machines.HandleResponse(int(to), now, txnRequestBytes, wake).Sub(now) + 2*wake // the request passes through three threads
+	wake := s.net.drawDelayFromTable(s.preparedScenario.threadWakeupDelayByBroker[to], stream)
+	d := s.net.machines.SpendCPUHandlingResponse(int(to), now, txnRequestBytes, wake).Sub(now) + 2*wake // Add three wake-up delays in total, one for each broker thread that the request passes through.
 	d += s.net.drawOneWayDelay(from, to, stream) + s.net.drawOneWayDelay(to, from, stream) + s.net.drawRoundTripFaultDelay(from, to, stream)
 	if s.net.isClient(from) {
 		d += s.net.drawClientDelay(to, stream) + s.net.drawClientDelay(to, stream)
@@ -215,12 +215,12 @@ func (s *servers) drawReplicationDelay(leader *replica) time.Duration {
 	longest, base := time.Duration(0), s.topology.partitions[leader.partition].firstReplica
 	for k := range leader.leaderState.Followers {
 		f := &s.cluster.replicas[base+k]
-		if f == leader || !leader.leaderState.ISR.Committed.Has(f.index) {
+		if f == leader || !leader.leaderState.ISR.Committed.Has(f.indexInAssignment) {
 			continue
 		}
 		stream := int32(f.broker)
 		d := s.net.drawOneWayDelay(leader.broker, f.broker, stream) + s.net.drawOneWayDelay(f.broker, leader.broker, stream) + s.net.drawRoundTripFaultDelay(f.broker, leader.broker, stream) +
-			s.net.drawDelay(s.prepared.fetcherDelays[f.broker], stream) + s.net.drawDelay(s.prepared.wakeupDelays[f.broker], stream) + 3*s.net.drawDelay(s.prepared.wakeupDelays[leader.broker], stream)
+			s.net.drawDelayFromTable(s.preparedScenario.replicaFetcherDelayByBroker[f.broker], stream) + s.net.drawDelayFromTable(s.preparedScenario.threadWakeupDelayByBroker[f.broker], stream) + 3*s.net.drawDelayFromTable(s.preparedScenario.threadWakeupDelayByBroker[leader.broker], stream)
 		longest = max(longest, d)
 	}
 	return longest
@@ -246,8 +246,8 @@ func (s *servers) addPartitionsToTxn(now sim.Time, id msgID) bool {
 		}
 		s.sendProduceResponse(id, now)
 		return true
-	case s.cluster.transactions.byProducer[i].markersPending: // CONCURRENT_TRANSACTIONS: the previous transaction is completing
-		if wait = concurrentTxnBackoff; m.deadline == 0 {
+	case s.cluster.transactions.byProducer[i].markersPending: // Wait and retry, because the previous transaction is still completing (CONCURRENT_TRANSACTIONS).
+		if wait = concurrentTxnRetryBackoff; m.deadline == 0 {
 			m.deadline = now.Add(concurrentTxnTimeout)
 		}
 	default:
@@ -296,7 +296,7 @@ func (s *servers) addBatchToTxn(rep *replica, id batchID, offset kafka.Offset) {
 // hasStaleTxnEpoch reports whether the transaction in which a batch was sent has ended. Brokers
 // reject such a batch with INVALID_PRODUCER_EPOCH (ProducerAppendInfo.checkProducerEpoch).
 func (s *servers) hasStaleTxnEpoch(b *batchState) bool {
-	return s.cluster.producers[b.producer].config.Transactional && b.txnEpoch != s.cluster.transactions.byProducer[b.producer].epoch
+	return s.cluster.producers[b.producer].config.Transactional && b.txnEpoch != s.cluster.transactions.byProducer[b.producer].producerEpoch
 }
 
 // isAbandonedTxnBatch reports whether a transactional producer has given up on a batch, which
@@ -324,7 +324,7 @@ func (s *servers) commitTransaction(now sim.Time, i producerID) (respondAt sim.T
 func (s *servers) beginWritingMarkers(now, from sim.Time, i producerID, commit bool) {
 	t := &s.cluster.transactions.byProducer[i]
 	t.markersPending, t.isCommitDecision = true, commit
-	t.epoch++
+	t.producerEpoch++
 	longest := time.Duration(0)
 	if coordinator, known := s.cluster.leaderOf(s.topology.producers[i].txnStatePartition); known {
 		for _, p := range t.partitions {
@@ -333,7 +333,7 @@ func (s *servers) beginWritingMarkers(now, from sim.Time, i producerID, commit b
 			}
 		}
 	}
-	s.engine.Schedule(from.Add(longest), evTxnMarkers, sim.Entity(i), 0)
+	s.engine.Schedule(from.Add(longest), evWriteTxnMarkers, sim.Entity(i), 0)
 }
 
 // onTxnMarkers ends a transaction in each partition that can accept its marker, and retries the
@@ -350,15 +350,15 @@ func (s *servers) onTxnMarkers(now sim.Time, i producerID) {
 			continue
 		}
 		s.cluster.transactions.removePartition(i, p)
-		s.completeConsumerFetches(now, replicaID(s.topology.partitions[p].firstReplica+int(leader.index)))
+		s.completeConsumerFetches(now, replicaID(s.topology.partitions[p].firstReplica+int(leader.indexInAssignment)))
 	}
 	t.partitions = rest
 	retryDelay := txnRetryBackoff
-	if len(t.offsets) > 0 && status == txnCoordinatorReady {
+	if len(t.consumerOffsets) > 0 && status == txnCoordinatorReady {
 		retryDelay = s.completeTxnOffsets(now, i)
 	}
-	if len(rest)+len(t.offsets) > 0 {
-		s.engine.Schedule(now.Add(retryDelay), evTxnMarkers, sim.Entity(i), 0)
+	if len(rest)+len(t.consumerOffsets) > 0 {
+		s.engine.Schedule(now.Add(retryDelay), evWriteTxnMarkers, sim.Entity(i), 0)
 		return
 	}
 	t.startedAt, t.markersPending = sim.Never, false
@@ -374,7 +374,7 @@ func (s *servers) onTxnTimeoutCheck(now sim.Time, i producerID) {
 	if _, status := s.txnCoordinator(now, i, noNode); status == txnCoordinatorReady {
 		s.warnIfPollOutlastsTxn(i)
 		if r := s.recorder; r != nil {
-			r.TransactionTimeouts = append(r.TransactionTimeouts, eventlog.TransactionTimeout{At: timeSinceScenarioStart(now), Producer: int32(i), Epoch: s.cluster.transactions.byProducer[i].epochAtBegin})
+			r.TransactionTimeouts = append(r.TransactionTimeouts, eventlog.TransactionTimeout{At: timeSinceScenarioStart(now), Producer: int32(i), ProducerEpoch: s.cluster.transactions.byProducer[i].epochAtBegin})
 		}
 		s.abortTransaction(now, i)
 	}
@@ -383,12 +383,12 @@ func (s *servers) onTxnTimeoutCheck(now sim.Time, i producerID) {
 // warnIfPollOutlastsTxn warns if a transaction times out because its consumer, which commits
 // between polls, is still processing.
 func (s *servers) warnIfPollOutlastsTxn(i producerID) {
-	member := s.exactlyOnceMember(i)
+	member := s.exactlyOnceMemberOf(i)
 	if member < 0 {
 		return
 	}
 	if m := &s.cluster.consumers.members[member]; m.isTxnCommitDue && m.isProcessing && !s.net.processes[m.node].paused {
-		s.warn("group " + m.config.Name + " took longer than transaction.timeout.ms to process a poll, so its transaction was aborted " +
+		s.addWarning("group " + m.config.Name + " took longer than transaction.timeout.ms to process a poll, so its transaction was aborted " +
 			"and the records were processed again; lower max.poll.records or raise transaction.timeout.ms")
 	}
 }
@@ -405,11 +405,11 @@ func (s *servers) abortTransaction(now sim.Time, i producerID) {
 	s.beginWritingMarkers(now, now, i, false)
 }
 
-// exactlyOnceMember returns the consumer whose offsets and output a producer's transactions cover
+// exactlyOnceMemberOf returns the consumer whose offsets and output a producer's transactions cover
 // (delivery: exactly_once), or -1 if there is none.
-func (s *servers) exactlyOnceMember(i producerID) memberID {
+func (s *servers) exactlyOnceMemberOf(i producerID) memberID {
 	m := s.topology.producers[i].member
-	if m < 0 || s.topology.spec.Groups[s.topology.members[m].group].Delivery != scenario.ExactlyOnce {
+	if m < 0 || s.topology.spec.Groups[s.topology.members[m].groupIndex].Delivery != scenario.ExactlyOnce {
 		return -1
 	}
 	return m
@@ -435,7 +435,7 @@ func (p *topology) addTransactionStateTopic() {
 		pp := &p.producers[i]
 		pp.txnStatePartition = -1
 		if spec := &p.spec.Producers[pp.specIndex]; spec.Config.Transactional {
-			pp.txnStatePartition = kafka.PartitionID(len(p.partitions) + addUsedPartition(&usedPartitions, coordinatorPartitionFor(entityName(spec.Name, pp.instance), config.TransactionsPartitions)))
+			pp.txnStatePartition = kafka.PartitionID(len(p.partitions) + addUsedPartition(&usedPartitions, coordinatorPartitionFor(entityName(spec.Name, pp.instanceIndex), config.TransactionsPartitions)))
 		}
 	}
 	if len(usedPartitions) == 0 {

@@ -8,26 +8,26 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A txnOffsetResult is the group coordinator's response to a transactional offset commit.
-type txnOffsetResult uint8
+// A txnOffsetCommitResult is the group coordinator's response to a transactional offset commit.
+type txnOffsetCommitResult uint8
 
 const (
-	txnOffsetsAccepted txnOffsetResult = iota
-	txnOffsetsRetry                    // the coordinator is unavailable or the group is rebalancing
-	txnOffsetsRejected                 // the member has left the group, or its processing was incomplete
+	txnOffsetsAccepted txnOffsetCommitResult = iota
+	txnOffsetsRetry                          // the offset commit must be retried, for example because the group is rebalancing
+	txnOffsetsRejected                       // the offset commit failed, because the member left the group or did not finish processing
 )
 
 // sendOffsetsToTransaction sends the offsets that a member has consumed since its last commit to
 // the group coordinator, to be committed with the member's transaction
 // (KafkaProducer.sendOffsetsToTransaction, TxnOffsetCommit). A member that has since lost a
 // partition or been replaced is rejected (KIP-447).
-func (s *servers) sendOffsetsToTransaction(now sim.Time, i memberID) (wait time.Duration, outcome txnOffsetResult) {
+func (s *servers) sendOffsetsToTransaction(now sim.Time, i memberID) (wait time.Duration, outcome txnOffsetCommitResult) {
 	m := &s.cluster.consumers.members[i]
 	g := &s.cluster.consumers.groups[m.groupIndex]
-	backoff := max(m.config.Config.RetryBackoff, concurrentTxnBackoff)
+	backoff := max(m.config.Config.RetryBackoff, concurrentTxnRetryBackoff)
 	request, err := m.stateMachine.CommitRequest()
 	switch {
-	case m.mustAbortTxn || m.hasForwardingFailed || m.stateMachine.HasStaleAssignment(): // kgo's GroupTransactSession aborts when partitions are revoked
+	case m.mustAbortTxn || m.hasForwardingFailed || m.stateMachine.HasStaleAssignment(): // Reject the commit after a failure or revocation; kgo's GroupTransactSession aborts when partitions are revoked.
 		return 0, txnOffsetsRejected
 	case err == groups.RebalanceInProgress, err == groups.NoGroupError && (g.coordinator < 0 || s.isUnresponsiveTo(g.coordinator, m.node) || !s.net.processes[g.coordinator].up):
 		return backoff, txnOffsetsRetry
@@ -37,8 +37,8 @@ func (s *servers) sendOffsetsToTransaction(now sim.Time, i memberID) (wait time.
 	// The offsets partition is added to the transaction like any other partition
 	// (CoordinatorRuntime.maybeStartTransactionVerification).
 	t := &s.cluster.transactions.byProducer[m.forwardingProducer]
-	if t.markersPending { // CONCURRENT_TRANSACTIONS: the previous transaction is completing
-		return concurrentTxnBackoff, txnOffsetsRetry
+	if t.markersPending { // Retry later, because the previous transaction is still completing (CONCURRENT_TRANSACTIONS).
+		return concurrentTxnRetryBackoff, txnOffsetsRetry
 	}
 	if t.startedAt == sim.Never {
 		if _, status := s.txnCoordinator(now, m.forwardingProducer, g.coordinator); status != txnCoordinatorReady {
@@ -58,7 +58,7 @@ func (s *servers) sendOffsetsToTransaction(now sim.Time, i memberID) (wait time.
 	case err != groups.NoGroupError:
 		return 0, txnOffsetsRejected
 	}
-	t.offsets, t.offsetsLocation = append(t.offsets[:0], m.txnOffsets...), txnOffsetsLocation{}
+	t.consumerOffsets, t.offsetsLocation = append(t.consumerOffsets[:0], m.txnOffsets...), txnOffsetsLocation{}
 	return s.drawRequestRoundTrip(now, m.node, g.coordinator) + s.drawReplicationDelay(leader), txnOffsetsAccepted
 }
 
@@ -68,7 +68,7 @@ func (s *servers) sendOffsetsToTransaction(now sim.Time, i memberID) (wait time.
 func (s *servers) completeTxnOffsets(now sim.Time, i producerID) (retryDelay time.Duration) {
 	t := &s.cluster.transactions.byProducer[i]
 	if !t.isCommitDecision {
-		t.offsets = t.offsets[:0]
+		t.consumerOffsets = t.consumerOffsets[:0]
 		return 0
 	}
 	group := s.cluster.consumers.members[s.topology.producers[i].member].groupIndex
@@ -78,20 +78,20 @@ func (s *servers) completeTxnOffsets(now sim.Time, i producerID) (retryDelay tim
 	case !hasLeader || !s.canCommitWrites(leader):
 		return txnRetryBackoff
 	case t.offsetsLocation.endOffset == 0 || t.offsetsLocation.leaderEpoch != leader.leaderEpoch:
-		content := commitRecord{groupIndex: int32(group), offsets: slices.Clone(t.offsets), groupMetadataVersion: -1}
-		s.appendToOffsetsTopic(now, s.cluster.replicaOnBroker(g.offsetsPartition, int(leader.broker)), content, commitBatchBytes+offsetRecordBytes*int32(len(t.offsets)))
+		content := commitRecord{groupIndex: int32(group), offsets: slices.Clone(t.consumerOffsets), groupMetadataVersion: -1}
+		s.appendToOffsetsTopic(now, s.cluster.replicaOnBroker(g.offsetsPartition, int(leader.broker)), content, offsetsBatchOverheadBytes+offsetRecordBytes*int32(len(t.consumerOffsets)))
 		s.completeReplicaFetches(now)
 		t.offsetsLocation = txnOffsetsLocation{leader.leaderEpoch, leader.log.endOffset}
 		return s.drawReplicationDelay(leader)
 	case leader.leaderState.HW < t.offsetsLocation.endOffset:
-		return concurrentTxnBackoff
+		return concurrentTxnRetryBackoff
 	}
 	if g.coordinator == leader.broker {
-		for _, f := range t.offsets {
+		for _, f := range t.consumerOffsets {
 			g.committedOffsets[f.groupPartitionIndex] = f.offset
 		}
 	}
-	t.offsets = t.offsets[:0]
+	t.consumerOffsets = t.consumerOffsets[:0]
 	return 0
 }
 
@@ -106,7 +106,7 @@ func (s *servers) hasUnstableOffsets(m *message) bool {
 	gp := &s.topology.groups[requester.groupIndex]
 	for i := gp.firstMember; i < gp.firstMember+gp.maxMembers; i++ {
 		if producer := s.cluster.consumers.members[i].forwardingProducer; producer >= 0 {
-			for _, f := range s.cluster.transactions.byProducer[producer].offsets {
+			for _, f := range s.cluster.transactions.byProducer[producer].consumerOffsets {
 				if slices.ContainsFunc(m.partitions, func(p partitionData) bool { return p.groupPartition == f.groupPartitionIndex }) {
 					return true
 				}

@@ -24,7 +24,7 @@ func (cl *clients) sendGroupRequest(now sim.Time, i memberID, r *groups.GroupReq
 	cl.cluster.consumers.coordinatorCalls[call] = coordinatorCall{request: *r}
 	id := cl.net.newMessage(msgGroupRequest, m.node, m.coordinator)
 	msg := &cl.net.messages[id]
-	msg.subtype, msg.groupPayloadID, msg.bytes = groupMembershipRequest, call, groupRequestBytes
+	msg.requestSubtype, msg.groupPayloadID, msg.bytes = groupMembershipRequest, call, groupRequestBytes
 	cl.addressToCoordinator(m, msg)
 	if r.Kind != groups.JoinGroup && r.Kind != groups.SyncGroup { // franz-go sends JoinGroup and SyncGroup on a separate connection
 		cl.attachToKgoConn(now, i, id)

@@ -21,12 +21,12 @@ type javaClient struct {
 // A javaConn is the state of a Java consumer's connection to one broker.
 type javaConn struct {
 	incarnation           incarnation // incarnation of the connected broker, or notConnected
-	hasResponded          bool        // a response has arrived on this connection
-	isUnlisted            bool        // the broker is missing from the client's metadata
+	hasResponded          bool        // whether the broker has sent a response on this connection
+	isMissingFromMetadata bool        // whether the broker is missing from the client's metadata
 	lastAttemptAt         sim.Time    // time of the last connection attempt or disconnect
-	retryAt               sim.Time    // earliest time of the next connection attempt
-	reconnectBackoffCount int32       // consecutive connections that closed without a response
-	failedConnectCount    int32       // consecutive connection attempts that failed
+	nextConnectAttemptAt  sim.Time    // earliest time of the next connection attempt
+	reconnectBackoffCount int32       // number of consecutive connections that closed without a response
+	failedConnectCount    int32       // number of consecutive connection attempts that failed
 }
 
 // reset clears all connection state, as when the consumer's process starts.
@@ -57,7 +57,7 @@ func (j *javaClient) onDisconnect(now sim.Time, b nodeID, c *scenario.ConsumerCo
 		n.failedConnectCount++
 	}
 	n.incarnation, n.hasResponded, n.lastAttemptAt = notConnected, false, now
-	n.retryAt = now.Add(producer.ExponentialBackoff(&j.random, scenario.Java, c.ReconnectBackoff, c.ReconnectBackoffMax, n.reconnectBackoffCount))
+	n.nextConnectAttemptAt = now.Add(producer.ExponentialBackoff(&j.random, scenario.Java, c.ReconnectBackoff, c.ReconnectBackoffMax, n.reconnectBackoffCount))
 	n.reconnectBackoffCount++
 }
 
@@ -70,16 +70,16 @@ func (cl *clients) detectDisconnect(now sim.Time, m *memberState, b nodeID) {
 }
 
 // leastLoadedBroker returns the broker to which a Java consumer sends a request that any broker can
-// answer, or -1 if all brokers are unlisted or in reconnect backoff.
+// answer. It returns -1 if every broker is missing from the metadata or in reconnect backoff.
 func (cl *clients) leastLoadedBroker(now sim.Time, m *memberState) nodeID {
 	j := &m.java
 	return nodeID(kafka.LeastLoadedNode(len(j.conns), j.random.IntN(len(j.conns)), func(i int) kafka.NodeConnectionState {
 		cl.detectDisconnect(now, m, nodeID(i))
 		n := &j.conns[i]
-		if n.isUnlisted {
+		if n.isMissingFromMetadata {
 			return kafka.NodeConnectionState{Unavailable: true}
 		}
-		v := kafka.NodeConnectionState{Ready: n.hasResponded, Connecting: n.incarnation != notConnected && !n.hasResponded, LastConnectAttempt: n.lastAttemptAt, Unavailable: now < n.retryAt}
+		v := kafka.NodeConnectionState{Ready: n.hasResponded, Connecting: n.incarnation != notConnected && !n.hasResponded, LastConnectAttempt: n.lastAttemptAt, Unavailable: now < n.nextConnectAttemptAt}
 		if m.fetchStateByBroker[i].inFlight {
 			v.InFlightRequests = 1
 		}
@@ -132,9 +132,9 @@ func (cl *clients) onJavaConnLost(now sim.Time, i memberID, b nodeID) {
 	}
 }
 
-// updateJavaBrokers updates a Java consumer's broker list from the metadata response that the
-// broker responder sent. The first response comes from a bootstrap server, whose connection is not
-// reused as a broker connection.
+// updateJavaBrokers updates a Java consumer's broker list from a metadata response. responder is
+// the broker that sent the response. The first response also resets all connections, because it
+// comes from a bootstrap server, whose connection is not reused.
 func (cl *clients) updateJavaBrokers(m *memberState, responder nodeID) {
 	m.java.onResponse(responder)
 	m.java.metadataBroker = -1
@@ -143,7 +143,7 @@ func (cl *clients) updateJavaBrokers(m *memberState, responder nodeID) {
 	}
 	isBrokerListEmpty := cl.isBrokerListEmpty(responder)
 	for b := range m.java.conns {
-		m.java.conns[b].isUnlisted = !isBrokerListEmpty && !cl.isBrokerInMetadata(responder, nodeID(b))
+		m.java.conns[b].isMissingFromMetadata = !isBrokerListEmpty && !cl.isBrokerInMetadata(responder, nodeID(b))
 	}
 }
 

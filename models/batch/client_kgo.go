@@ -19,9 +19,9 @@ type kgoClient struct {
 	// fetches, produce requests and requests that may block at the broker.
 	conns []kgoConn
 
-	metadataBroker   nodeID   // broker with the pending Metadata request
-	metadataFailures int32    // failed attempts of the current Metadata request
-	firstAttemptAt   sim.Time // time of the first attempt of the current Metadata request
+	metadataBroker         nodeID   // broker with the pending Metadata request
+	failedMetadataAttempts int32    // number of failed attempts of the current Metadata request
+	firstMetadataAttemptAt sim.Time // time of the first attempt of the current Metadata request
 
 	retryBackoff, retryBackoffMax time.Duration
 	requestTimeout                time.Duration // how long the client waits for a response

@@ -13,7 +13,7 @@ import (
 type brokerConn struct {
 	broker         nodeID
 	incarnation    incarnation
-	connectionID   connID        // connection that keeps the client's requests in order, or -1
+	connectionID   connID        // ID of the connection that keeps the client's requests in order, or -1
 	readyAt        sim.Time      // earliest time at which the request can be written
 	requestTimeout time.Duration // how long the client waits for the response
 	dialTimeout    time.Duration // connect timeout to set on the message, or 0
@@ -26,7 +26,7 @@ const metadataRequestBytes = 100
 // broker that its state machine has chosen. All other clients pick a broker themselves.
 func (cl *clients) requestMetadata(now sim.Time, node nodeID, chosen kafka.BrokerID) {
 	if k := cl.kgoClientOf(node); k != nil {
-		k.metadataFailures, k.firstAttemptAt = 0, now
+		k.failedMetadataAttempts, k.firstMetadataAttemptAt = 0, now
 	}
 	cl.sendMetadataRequest(now, node, chosen)
 }
@@ -104,7 +104,7 @@ func (cl *clients) findCoordinator(now sim.Time, i memberID) {
 		b := cl.nextBootstrapBroker(m.node)
 		to = brokerConn{broker: b, incarnation: cl.net.incarnationOf(b), readyAt: now, requestTimeout: m.config.Config.ConnectTimeout}
 	} else {
-		if b := m.java.findCoordinatorBroker; b >= 0 { // the previous request got no response
+		if b := m.java.findCoordinatorBroker; b >= 0 { // The previous FindCoordinator request got no response, so drop its connection.
 			m.java.findCoordinatorBroker = -1
 			cl.onJavaConnLost(now, i, b)
 		}
@@ -119,7 +119,7 @@ func (cl *clients) findCoordinator(now sim.Time, i memberID) {
 	id := cl.net.newMessage(msgGroupRequest, m.node, to.broker)
 	msg := &cl.net.messages[id]
 	msg.toIncarnation, msg.connectTimeout = to.incarnation, to.dialTimeout
-	msg.subtype, msg.groupPayloadID, msg.bytes = groupFindCoordinator, cl.servers.newGroupPayload(), 100
+	msg.requestSubtype, msg.groupPayloadID, msg.bytes = groupFindCoordinator, cl.servers.newGroupPayload(), 100
 	msg.requestNumber = m.findCoordinatorID
 	cl.engine.Schedule(now.Add(to.requestTimeout), evFindCoordinatorRetry, m.node, m.findCoordinatorID)
 	cl.net.send(id, to.readyAt)
@@ -144,7 +144,7 @@ func (cl *clients) onMetadataRequest(now sim.Time, id msgID) {
 		partitions += len(view)
 		m.topicMetadata = append(m.topicMetadata, view)
 	}
-	cl.net.reply(id, msgMetadataReply, 60+30*int64(partitions), now)
+	cl.net.replyToRequest(id, msgMetadataReply, 60+30*int64(partitions), now)
 }
 
 // topicMetadata returns the partition metadata of a topic as broker b reports it to clients. The
@@ -170,10 +170,10 @@ func (cl *clients) topicMetadata(b, topic int) []producer.PartitionMetadata {
 func (cl *clients) requestedTopics(node nodeID) []int {
 	if int(node) < cl.topology.firstMemberNode {
 		p := &cl.cluster.producers[cl.producerOf(node)]
-		cl.singleTopicBuffer[0] = p.topic
+		cl.singleTopicBuffer[0] = p.topicIndex
 		return cl.singleTopicBuffer[:]
 	}
-	return cl.topology.spec.Groups[cl.topology.members[int(node)-cl.topology.firstMemberNode].group].Topics
+	return cl.topology.spec.Groups[cl.topology.members[int(node)-cl.topology.firstMemberNode].groupIndex].Topics
 }
 
 // onMetadataReply handles a metadata response at a producer or consumer.
@@ -184,7 +184,7 @@ func (cl *clients) onMetadataReply(now sim.Time, id msgID) {
 		cl.net.freeMessage(id)
 		return
 	}
-	cl.metadataRequestNumbers[node]++ // makes any later response or timeout stale
+	cl.metadataRequestNumbers[node]++ // Advance the request number so that a later response or timeout is ignored.
 	if k := cl.kgoClientOf(node); k != nil {
 		cl.updateKgoBrokers(k, from)
 	}
@@ -199,12 +199,12 @@ func (cl *clients) onMetadataReply(now sim.Time, id msgID) {
 	cl.cluster.producers[i].knownPartitionCount = len(view)
 	cl.updateProducerBrokers(i, from)
 	cl.closeUnlistedProducerConns(now, i, from)
-	cl.applyProducerEffects(now, i, cl.cluster.producers[i].stateMachine.OnMetadata(now, view, cl.effects[:0]))
+	cl.applyProducerEffects(now, i, cl.cluster.producers[i].stateMachine.OnMetadata(now, view, cl.producerEffectBuffer[:0]))
 }
 
-// updateKgoBrokers updates a franz-go client's broker list from the metadata response that the
-// broker responder sent, and closes the client's connections to unlisted brokers (client.go
-// updateBrokers).
+// updateKgoBrokers updates a franz-go client's broker list from a metadata response. responder is
+// the broker that sent the response. Connections to brokers that are missing from the response are
+// closed (client.go updateBrokers).
 func (cl *clients) updateKgoBrokers(k *kgoClient, responder nodeID) {
 	k.brokers = k.brokers[:0]
 	for b := range nodeID(cl.topology.brokerCount) {
@@ -217,8 +217,8 @@ func (cl *clients) updateKgoBrokers(k *kgoClient, responder nodeID) {
 	k.shuffle()
 }
 
-// updateProducerBrokers updates a producer's broker list from the metadata response that the broker
-// responder sent.
+// updateProducerBrokers updates a producer's broker list from a metadata response. responder is the
+// broker that sent the response.
 func (cl *clients) updateProducerBrokers(i producerID, responder nodeID) {
 	isListEmpty := cl.isBrokerListEmpty(responder)
 	for b := range nodeID(cl.topology.brokerCount) {
@@ -241,7 +241,7 @@ func (cl *clients) isBrokerListEmpty(responder nodeID) bool {
 // broker b. A broker is listed unless the responder has it marked as fenced
 // (KRaftMetadataCache.getAliveBrokerNodes).
 func (cl *clients) isBrokerInMetadata(responder, b nodeID) bool {
-	return !cl.cluster.brokerViews[int(responder)*cl.topology.brokerCount+int(b)].fenced
+	return !cl.cluster.registrationsSeenByBrokers[int(responder)*cl.topology.brokerCount+int(b)].fenced
 }
 
 // onMetadataFailed handles a Metadata request that failed or timed out.
@@ -264,7 +264,7 @@ func (cl *clients) onMetadataFailed(now sim.Time, node nodeID, number int64) {
 	}
 	i := cl.producerOf(node)
 	if p := &cl.cluster.producers[i]; !p.down {
-		cl.applyProducerEffects(now, i, p.stateMachine.OnMetadataFailed(now, cl.effects[:0]))
+		cl.applyProducerEffects(now, i, p.stateMachine.OnMetadataFailed(now, cl.producerEffectBuffer[:0]))
 	}
 }
 
@@ -276,9 +276,9 @@ const kgoMetadataRetries = 3
 // returns false if the retries are exhausted (client.go retryable.Request).
 func (cl *clients) scheduleMetadataRetry(now sim.Time, node nodeID, k *kgoClient) bool {
 	k.conns[k.metadataBroker].incarnation = notConnected
-	wait := producer.ExponentialBackoff(&k.random, scenario.FranzGo, k.retryBackoff, k.retryBackoffMax, k.metadataFailures)
-	k.metadataFailures++
-	if k.metadataFailures > kgoMetadataRetries || now.Add(wait).Sub(k.firstAttemptAt) > kgoRetryTimeout {
+	wait := producer.ExponentialBackoff(&k.random, scenario.FranzGo, k.retryBackoff, k.retryBackoffMax, k.failedMetadataAttempts)
+	k.failedMetadataAttempts++
+	if k.failedMetadataAttempts > kgoMetadataRetries || now.Add(wait).Sub(k.firstMetadataAttemptAt) > kgoRetryTimeout {
 		return false
 	}
 	cl.engine.Schedule(now.Add(wait), evMetadataRetry, node, cl.metadataRequestNumbers[node])

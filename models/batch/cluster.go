@@ -12,7 +12,7 @@ import (
 // replicaOnBroker returns the ID of a partition's replica on broker b (counted from 0), or -1 if it has
 // none there.
 func (c *cluster) replicaOnBroker(p kafka.PartitionID, b int) replicaID {
-	for i, id := range c.assignments[p] {
+	for i, id := range c.replicaAssignments[p] {
 		if int(id) == b+1 {
 			return replicaID(c.topology.partitions[p].firstReplica + i)
 		}
@@ -25,10 +25,10 @@ func (c *cluster) partitionStateOn(b nodeID, p kafka.PartitionID) *kafka.Partiti
 	return &c.partitionStates[int(b)*len(c.topology.partitions)+int(p)]
 }
 
-// isRegisteredProcess reports whether a broker's process is serving and is the incarnation that the
+// isServingWithRegisteredEpoch reports whether a broker's process is serving and is the incarnation that the
 // controller has registered. A dead or starting broker remains a nominal ISR member until its new
 // registration removes it.
-func (c *cluster) isRegisteredProcess(b nodeID) bool {
+func (c *cluster) isServingWithRegisteredEpoch(b nodeID) bool {
 	return c.net.processes[b].up && c.net.isServing(b) && c.net.brokers[b].epoch == c.controlPlane.brokerRegistrations[b].epoch
 }
 
@@ -37,12 +37,12 @@ func (c *cluster) isRegisteredProcess(b nodeID) bool {
 // leader learns of the broker's new registration.
 func (c *cluster) isFollowerStateCurrent(leader, follower *replica) bool {
 	b := follower.broker
-	return !c.lostDataByBroker[b] || (c.isRegisteredProcess(b) && c.brokerViews[int(leader.broker)*c.topology.brokerCount+int(b)].epoch == c.net.brokers[b].epoch &&
+	return !c.lostDataByBroker[b] || (c.isServingWithRegisteredEpoch(b) && c.registrationsSeenByBrokers[int(leader.broker)*c.topology.brokerCount+int(b)].epoch == c.net.brokers[b].epoch &&
 		leader.leaderState.ISR.PartitionEpoch >= c.controlPlane.committedPartitionStates[leader.partition].PartitionEpoch)
 }
 
-// isResponsive reports whether a broker's process is up and not paused.
-func (c *cluster) isResponsive(b nodeID) bool {
+// isUpAndNotPaused reports whether a broker's process is up and not paused.
+func (c *cluster) isUpAndNotPaused(b nodeID) bool {
 	return c.net.processes[b].up && !c.net.processes[b].paused
 }
 
@@ -67,9 +67,9 @@ func (c *cluster) readableEndOffset(rep *replica, config *scenario.ConsumerConfi
 
 // eventLogPartitionState converts a partition's state to its event log representation.
 func (c *cluster) eventLogPartitionState(p kafka.PartitionID, s *kafka.PartitionState) eventlog.PartitionState {
-	out := eventlog.PartitionState{Leader: eventlog.NoIndex, Epoch: int32(s.LeaderEpoch), ISR: uint32(s.ISR), ELR: uint32(s.ELR)}
+	out := eventlog.PartitionState{Leader: eventlog.NoIndex, LeaderEpoch: int32(s.LeaderEpoch), ISR: uint32(s.ISR), ELR: uint32(s.ELR)}
 	if s.Leader != kafka.NoReplica {
-		out.Leader = int32(c.assignments[p][s.Leader]) - 1
+		out.Leader = int32(c.replicaAssignments[p][s.Leader]) - 1
 	}
 	return out
 }
@@ -78,7 +78,7 @@ func (c *cluster) eventLogPartitionState(p kafka.PartitionID, s *kafka.Partition
 // successor is the first in-sync follower in assignment order.
 func (c *cluster) isNextLeader(p kafka.PartitionID, broker nodeID) bool {
 	s := &c.controlPlane.committedPartitionStates[p]
-	for i, id := range c.assignments[p] {
+	for i, id := range c.replicaAssignments[p] {
 		if r := kafka.ReplicaIndex(i); r != s.Leader && s.ISR.Has(r) {
 			return nodeID(id)-1 == broker
 		}

@@ -9,29 +9,31 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A electionLossWindow is a time span in which a leader may have acknowledged acks=1 records that its
-// successor does not have.
+// An electionLossWindow is a time span in which a leader may have acknowledged acks=1 records that
+// its successor does not have.
 type electionLossWindow struct {
-	from, to       sim.Time
-	oldLeader      replicaID         // replica that may still accept writes; -1 once the window is closed
-	successorEpoch kafka.LeaderEpoch // the old leader stops accepting writes when it learns of this epoch
+	from, to         sim.Time
+	oldLeaderReplica replicaID         // replica that may still accept writes; -1 once the window is closed
+	successorEpoch   kafka.LeaderEpoch // leader epoch of the new leader; the old leader stops accepting writes when it learns of this epoch
 }
 
-// An unboundedLagPeriod is a period in which replica.lag.time.max.ms does not limit how far a newly
+// An unboundedFollowerLagPeriod is a period in which replica.lag.time.max.ms does not limit how far a newly
 // elected leader can be behind the old one. That is the case while no controller is active. It is
 // also the case while a partition's committed ISR is below min ISR, because its high watermark
 // cannot advance (KAFKA-15583). The period still affects elections after it ends, until the
 // leader's ISR check has examined the replicas that rejoined.
-type unboundedLagPeriod struct {
-	startedAt sim.Time // Never if the period has not begun
-	endedAt   sim.Time // Never while the period is ongoing
+type unboundedFollowerLagPeriod struct {
+	startedAt sim.Time // start of the period of unbounded follower lag; Never if it has not begun
+	endedAt   sim.Time // end of the period of unbounded follower lag; Never while it is ongoing
 }
 
-func noUnboundedLagPeriod() unboundedLagPeriod { return unboundedLagPeriod{sim.Never, sim.Never} }
+func noUnboundedFollowerLagPeriod() unboundedFollowerLagPeriod {
+	return unboundedFollowerLagPeriod{sim.Never, sim.Never}
+}
 
-// update starts the period if degraded is true and ends it otherwise. If a period starts within
-// slack after the previous period ended, the two are merged.
-func (p *unboundedLagPeriod) update(now sim.Time, degraded bool, slack time.Duration) {
+// startOrEnd starts the period of unbounded follower lag if degraded is true, and ends it
+// otherwise. If a period starts within slack after the previous one ended, the two are merged.
+func (p *unboundedFollowerLagPeriod) startOrEnd(now sim.Time, degraded bool, slack time.Duration) {
 	ongoing := p.startedAt != sim.Never && p.endedAt == sim.Never
 	switch {
 	case degraded && !ongoing:
@@ -44,15 +46,16 @@ func (p *unboundedLagPeriod) update(now sim.Time, degraded bool, slack time.Dura
 	}
 }
 
-// affectsElection reports whether an election at now could be won by a replica that has only the
-// records committed before the period began.
-func (p *unboundedLagPeriod) affectsElection(now sim.Time, slack time.Duration) bool {
+// affectsElection reports whether the period of unbounded follower lag is ongoing at now or ended
+// at most slack ago. If so, the winner of an election may have only the records that were committed
+// before the period began.
+func (p *unboundedFollowerLagPeriod) affectsElection(now sim.Time, slack time.Duration) bool {
 	return p.startedAt != sim.Never && (p.endedAt == sim.Never || now.Sub(p.endedAt) <= slack)
 }
 
-// effectiveStart returns the start of the period if it still affects elections at now, and Never
-// otherwise.
-func (p *unboundedLagPeriod) effectiveStart(now sim.Time, slack time.Duration) sim.Time {
+// startIfAffectsElection returns the start of the period of unbounded follower lag if the period is
+// ongoing or ended at most slack ago. Otherwise it returns Never.
+func (p *unboundedFollowerLagPeriod) startIfAffectsElection(now sim.Time, slack time.Duration) sim.Time {
 	if p.affectsElection(now, slack) {
 		return p.startedAt
 	}
@@ -81,7 +84,7 @@ func (c *cluster) maxFollowerLag() time.Duration {
 	return guarantee.MaxFollowerLag(&c.topology.cluster.Config)
 }
 
-// openLossWindow opens a loss window when a partition's leader changes. Normally the window starts
+// openElectionLossWindow opens a loss window when a partition's leader changes. Normally the window starts
 // maxFollowerLag before the election. Below min ISR, however, replica.lag.time.max.ms does not
 // bound the winner's lag:
 //
@@ -104,26 +107,26 @@ func (c *cluster) maxFollowerLag() time.Duration {
 // The window closes when the old leader stops or learns that it has been replaced. If two elections
 // follow in quick succession, the old leader may only start accepting writes during the window,
 // because it had not yet learned of its own election.
-func (c *cluster) openLossWindow(now sim.Time, p kafka.PartitionID, before, after *kafka.PartitionState) {
+func (c *cluster) openElectionLossWindow(now sim.Time, p kafka.PartitionID, before, after *kafka.PartitionState) {
 	if before.Leader == kafka.NoReplica || before.Leader == after.Leader {
 		return
 	}
 	v := &c.metrics.partitions[p]
 	slack := c.maxFollowerLag()
-	from := min(now, v.underMinISRPeriod.effectiveStart(now, slack), c.controllerOutage.effectiveStart(now, slack), v.isrProposedAt)
+	from := min(now, v.underMinISRPeriod.startIfAffectsElection(now, slack), c.controllerOutage.startIfAffectsElection(now, slack), v.isrProposedAt)
 	v.isrProposedAt = sim.Never
 	old := replicaID(c.topology.partitions[p].firstReplica + int(before.Leader))
-	window := electionLossWindow{from: from - sim.Time(slack), to: now, oldLeader: old, successorEpoch: after.LeaderEpoch}
+	window := electionLossWindow{from: from - sim.Time(slack), to: now, oldLeaderReplica: old, successorEpoch: after.LeaderEpoch}
 	if !c.net.processes[c.replicas[old].broker].up {
-		window.oldLeader = -1
+		window.oldLeaderReplica = -1
 	}
-	v.lossWindows = append(v.lossWindows, window)
+	v.electionLossWindows = append(v.electionLossWindows, window)
 }
 
 // trackISRProposal stores the time since which a partition's current leader has been proposing an
 // ISR change.
 func (c *cluster) trackISRProposal(now sim.Time, rep *replica) {
-	if v := &c.metrics.partitions[rep.partition]; c.controlPlane.committedPartitionStates[rep.partition].Leader == rep.index {
+	if v := &c.metrics.partitions[rep.partition]; c.controlPlane.committedPartitionStates[rep.partition].Leader == rep.indexInAssignment {
 		v.isrProposedAt = min(v.isrProposedAt, now)
 		v.outOfSyncSince = min(v.outOfSyncSince, now)
 	}
@@ -136,7 +139,7 @@ func (c *cluster) trackISRProposal(now sim.Time, rep *replica) {
 func (c *cluster) trackUncleanElection(now sim.Time, p kafka.PartitionID) {
 	v := &c.metrics.partitions[p]
 	c.hadUncleanElection[p] = true
-	v.uncleanElectionLossRange.extend(min(v.outOfSyncSince, c.controllerOutage.effectiveStart(now, c.maxFollowerLag()), now)-sim.Time(c.maxFollowerLag()), now)
+	v.uncleanElectionLossRange.extend(min(v.outOfSyncSince, c.controllerOutage.startIfAffectsElection(now, c.maxFollowerLag()), now)-sim.Time(c.maxFollowerLag()), now)
 }
 
 // trackReplicaDataLoss notes that a replica has lost the records appended between from and now.
@@ -156,19 +159,19 @@ func (v *partitionMetrics) mayBeLostWithReplica(b *batchState) bool {
 // clearISRProposalTime clears the pending proposal time of a partition whose current leader has no
 // proposal in flight and has found all ISR members in sync.
 func (c *cluster) clearISRProposalTime(rep *replica) {
-	if c.controlPlane.committedPartitionStates[rep.partition].Leader == rep.index {
+	if c.controlPlane.committedPartitionStates[rep.partition].Leader == rep.indexInAssignment {
 		c.metrics.partitions[rep.partition].isrProposedAt = sim.Never
 	}
 }
 
-// closeLossWindows ends the periods in which former leader r could acknowledge records that its
+// closeElectionLossWindows ends the periods in which former leader r could acknowledge records that its
 // successor lacks. knownEpoch is the leader epoch that the broker of r has just learned. Only
 // windows whose successor epoch is at most knownEpoch are closed.
-func (c *cluster) closeLossWindows(now sim.Time, r replicaID, knownEpoch kafka.LeaderEpoch) {
+func (c *cluster) closeElectionLossWindows(now sim.Time, r replicaID, knownEpoch kafka.LeaderEpoch) {
 	v := &c.metrics.partitions[c.replicas[r].partition]
-	for i := range v.lossWindows {
-		if window := &v.lossWindows[i]; window.oldLeader == r && window.successorEpoch <= knownEpoch {
-			window.to, window.oldLeader = now, -1
+	for i := range v.electionLossWindows {
+		if window := &v.electionLossWindows[i]; window.oldLeaderReplica == r && window.successorEpoch <= knownEpoch {
+			window.to, window.oldLeaderReplica = now, -1
 		}
 	}
 }
@@ -183,8 +186,8 @@ func (c *cluster) maxAckedLossByProducer() []int64 {
 		if b.outcome != batchAcked || c.producers[b.producer].config.Acks == acksNone {
 			continue
 		}
-		if c.mayBeLost(now, b) {
-			c.topology.addRecordsToSourceProducers(bound, c.topology.producers[b.producer].specIndex, int64(b.recordCount))
+		if c.mayHaveLostBatch(now, b) {
+			c.topology.attributeRecordsToOriginalProducers(bound, c.topology.producers[b.producer].specIndex, int64(b.recordCount))
 		}
 	}
 	return bound
@@ -194,34 +197,35 @@ func (c *cluster) maxAckedLossByProducer() []int64 {
 // missing from the final log. It is the per-batch form of the check that total losses do not exceed
 // maxAckedLossByProducer.
 func (c *cluster) checkLossIsExplained(b *batchState) {
-	if !c.mayBeLost(c.engine.Now(), b) {
+	if !c.mayHaveLostBatch(c.engine.Now(), b) {
 		c.failInvariant("%d acknowledged records of %s, appended at %s, are gone, and no fault of the replication can have cost them",
 			b.recordCount, c.partitionName(b.partition), b.firstAppendAt.Sub(sim.Time(prologueDuration)))
 	}
 }
 
-// mayBeLost reports whether a fault in this replication could have caused the loss of a batch.
-func (c *cluster) mayBeLost(now sim.Time, b *batchState) bool {
+// mayHaveLostBatch reports whether a fault injected in this run could have caused the loss of a
+// batch.
+func (c *cluster) mayHaveLostBatch(now sim.Time, b *batchState) bool {
 	if b.appendCount == 0 {
 		// The batch was acknowledged without being appended: the broker mistook it for a duplicate
 		// of a batch that the client had abandoned (kgo reuses the sequence number).
 		return true
 	}
 	v, unclean := &c.metrics.partitions[b.partition], c.hadUncleanElection[b.partition]
-	fate := guarantee.RecordHistory{
-		UncleanElection: v.uncleanElectionLossRange.mayContain(b), ReplicaLost: v.mayBeLostWithReplica(b), AllCommittedReplicasLost: c.metrics.invariants.replicaLosses[b.partition].mayEverHaveLostCommittedRecords || unclean,
-		LeaderReplaced: c.isInLossWindow(now, b), AllElectionsClean: !unclean,
+	fate := guarantee.RecordReplicaHistory{
+		UncleanElection: v.uncleanElectionLossRange.mayContain(b), ReplicaLost: v.mayBeLostWithReplica(b), AllCommittedReplicasLost: c.metrics.invariantCheckState.replicaLosses[b.partition].mayEverHaveLostCommittedRecords || unclean,
+		LeaderReplaced: c.isInElectionLossWindow(now, b), AllElectionsClean: !unclean,
 	}
 	return fate.CanLoseAcked(c.producers[b.producer].config.Acks)
 }
 
-// isInLossWindow reports whether a batch may have been appended so close to a leader election that
+// isInElectionLossWindow reports whether a batch may have been appended so close to a leader election that
 // the new leader could lack it.
-func (c *cluster) isInLossWindow(now sim.Time, b *batchState) bool {
-	return slices.ContainsFunc(c.metrics.partitions[b.partition].lossWindows, func(window electionLossWindow) bool {
+func (c *cluster) isInElectionLossWindow(now sim.Time, b *batchState) bool {
+	return slices.ContainsFunc(c.metrics.partitions[b.partition].electionLossWindows, func(window electionLossWindow) bool {
 		to := window.to
-		if window.oldLeader >= 0 {
-			to = c.acceptsWritesUntil(now, window.oldLeader)
+		if window.oldLeaderReplica >= 0 {
+			to = c.acceptsWritesUntil(now, window.oldLeaderReplica)
 		}
 		return lossTimeRange{window.from, to}.mayContain(b)
 	})

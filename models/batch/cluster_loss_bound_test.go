@@ -32,12 +32,12 @@ func TestAckedLossBoundCoversElectionBelowMinISR(t *testing.T) {
 		{"elected from an ISR joined at a standing high watermark", "false", "kind: network_delay, between: [[broker 1], [broker 2]], delay: 300 ms", 1},
 	} {
 		s := testScenario{
-			cluster: `kafka: "4.3", brokers: 3, controllers: 1, hardware: container, features: {eligible_leader_replicas: ` + c.elr + `},
+			clusterYAML: `kafka: "4.3", brokers: 3, controllers: 1, hardware: container, features: {eligible_leader_replicas: ` + c.elr + `},
   config: {replica.lag.time.max.ms: 2000, broker.session.timeout.ms: 3000, replica.fetch.max.bytes: 1}`,
-			topics:    twoReplicaTopic,
-			duration:  "70 s",
-			producers: "  - {name: p, topic: events, rate: 100/s, arrivals: even, record_size: 100 B, client: java, config: {acks: 1, linger.ms: 0}}\n",
-			faults:    "  - {at: 20 s, " + c.fault + "}\n  - {at: 60 s, kind: broker_crash, target: broker 1}\n",
+			topicsYAML:    twoReplicaTopic,
+			duration:      "70 s",
+			producersYAML: "  - {name: p, topic: events, rate: 100/s, arrivals: even, record_size: 100 B, client: java, config: {acks: 1, linger.ms: 0}}\n",
+			faultsYAML:    "  - {at: 20 s, " + c.fault + "}\n  - {at: 60 s, kind: broker_crash, target: broker 1}\n",
 		}.newRunner(t)
 		elected := 0.0
 		for i := range runCountForRareEvents(10) {
@@ -53,8 +53,8 @@ func TestAckedLossBoundCoversElectionBelowMinISR(t *testing.T) {
 				continue
 			}
 			elected++
-			// The loss equals the records sent in the first 60 s and not replicated, to within 0.1
-			// s of load.
+			// Expect the loss to equal the records that were sent in the first 60 s and not
+			// replicated. The tolerance is 10 records, or 0.1 s of load.
 			assertBetween(t, c.name+": lost, less what was not copied", lost-(60*rate-float64(end)), -10, 10)
 			assertBetween(t, c.name+": seconds of records lost", lost/rate, 2*slack, 60)
 			// The ISR falls below min ISR no earlier than 2 s after the fault, at 22 s. The loss
@@ -77,12 +77,12 @@ func TestAckedLossBoundCoversElectionBelowMinISR(t *testing.T) {
 func TestAckedLossBoundCoversElectionDuringPendingISRShrink(t *testing.T) {
 	const rate, slack = 100.0, 13.625
 	s := testScenario{
-		cluster: `kafka: "4.3", brokers: 2, controllers: 1, hardware: container, features: {eligible_leader_replicas: false},
+		clusterYAML: `kafka: "4.3", brokers: 2, controllers: 1, hardware: container, features: {eligible_leader_replicas: false},
   config: {replica.lag.time.max.ms: 2000, broker.session.timeout.ms: 9000, broker.heartbeat.interval.ms: 500}`,
-		topics:    "  - {name: events, partitions: 1, replication_factor: 2, assignment: [[1, 2]], config: {min.insync.replicas: 1}}\n",
-		duration:  "90 s",
-		producers: "  - {name: p, topic: events, rate: 100/s, arrivals: even, record_size: 100 B, client: java, config: {acks: 1, linger.ms: 0}}\n",
-		faults: "  - {at: 20 s, kind: partition, between: [[broker 1], [broker 2]]}\n" +
+		topicsYAML:    "  - {name: events, partitions: 1, replication_factor: 2, assignment: [[1, 2]], config: {min.insync.replicas: 1}}\n",
+		duration:      "90 s",
+		producersYAML: "  - {name: p, topic: events, rate: 100/s, arrivals: even, record_size: 100 B, client: java, config: {acks: 1, linger.ms: 0}}\n",
+		faultsYAML: "  - {at: 20 s, kind: partition, between: [[broker 1], [broker 2]]}\n" +
 			"  - {at: 21 s, kind: network_loss, between: [[broker 1], [controller 101]], loss: 85 %}\n" +
 			"  - {at: 36 s, kind: partition, between: [[broker 1], [controller 101]]}\n",
 	}.newRunner(t)
@@ -96,7 +96,8 @@ func TestAckedLossBoundCoversElectionDuringPendingISRShrink(t *testing.T) {
 		})
 		lost := o.metricValue("records.lost.acked")
 		assertBetween(t, "bound", o.metricValue("loss.bound.acked"), lost, 90*rate)
-		// At least one second of the lost records is older than the lag limit allows.
+		// Count the runs in which the lost records reach back at least one second further than
+		// replica.lag.time.max.ms alone would allow.
 		if elected != sim.Never && lost > 0 && scenarioTime(elected).Seconds()-slack > 21 {
 			beyondLagLimit++
 		}
@@ -111,10 +112,10 @@ func TestAckedLossBoundCoversElectionDuringPendingISRShrink(t *testing.T) {
 // they were written after both elections. An invariant checks this for each batch.
 func TestLossBoundCoversLeaderWithDelayedMetadata(t *testing.T) {
 	s := testScenario{
-		cluster:   `kafka: "4.3", brokers: 3, controllers: 1, hardware: {profile: container, metadata_apply: 100 ms, metadata_apply_p99: 400 ms}`,
-		duration:  "12 s",
-		producers: "  - {name: p, topic: events, instances: 10, rate: 1000/s, arrivals: even, record_size: 100 B, client: java, config: {acks: 1, linger.ms: 0}}\n",
-		faults: "  - {at: 2 s, kind: broker_stop, target: broker 1}\n" +
+		clusterYAML:   `kafka: "4.3", brokers: 3, controllers: 1, hardware: {profile: container, metadata_apply: 100 ms, metadata_apply_p99: 400 ms}`,
+		duration:      "12 s",
+		producersYAML: "  - {name: p, topic: events, instances: 10, rate: 1000/s, arrivals: even, record_size: 100 B, client: java, config: {acks: 1, linger.ms: 0}}\n",
+		faultsYAML: "  - {at: 2 s, kind: broker_stop, target: broker 1}\n" +
 			"  - {at: 2020 ms, kind: broker_stop, target: broker 2}\n",
 	}.newRunner(t)
 	const second, third = 1, 2 // the leader epochs in which brokers 2 and 3 lead

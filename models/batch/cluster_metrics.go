@@ -11,53 +11,53 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// sampleInterval is the interval at which lag, group size and throughput are sampled. Sampling at
+// metricSampleInterval is the interval at which lag, group size and throughput are sampled. Sampling at
 // fixed intervals is unbiased for time-weighted distributions. A maximum between two samples is
 // underestimated by at most the growth in one interval.
-const sampleInterval = 50 * time.Millisecond
+const metricSampleInterval = 50 * time.Millisecond
 
 // runMetrics holds the measurements of one replication.
 type runMetrics struct {
 	warmupEnd sim.Time
 
-	producers                 []producerCounts
-	produceLatency            []stats.Sketch      // produce.latency, per producer
-	deliveryLatency           []stats.Sketch      // delivery.latency, per (group, topic) pair
-	consumptionBySubscription []consumptionCounts // per (group, topic) pair; see groupInfo.firstSubscriptionIndex
-	failoverTime              []stats.Sketch      // leader.failover, per topic
-	lagRecords                []stats.Sketch      // indexed by group
+	producers                 []producerRecordCounts
+	produceLatency            []stats.Sketch      // distribution of the time from a record's creation to its acknowledgement, per producer
+	deliveryLatency           []stats.Sketch      // distribution of the time from a record's creation to its processing, per (group, topic) pair
+	consumptionBySubscription []consumptionCounts // counts of duplicated, reordered and retried records, per (group, topic) pair
+	failoverTimeByTopic       []stats.Sketch      // distribution of the time from a leader's failure to the next election, per topic
+	lagRecords                []stats.Sketch      // distribution of each consumer group's lag, in records
 	lagTime                   []stats.Sketch
 	committedLag              []stats.Sketch
 	groupSize                 []stats.Sketch
 	memberUptimeByGroup       []time.Duration // per group: total running time of its members
-	bytesIn, bytesOut         []stats.Sketch  // per broker: bytes per second
+	bytesIn, bytesOut         []stats.Sketch  // distribution of each broker's network throughput, in bytes per second
 	bytesWritten              []stats.Sketch
 	utilization               utilizationMeter
-	lagPeak                   []lagPeak // indexed by group
+	lagPeakByGroup            []lagPeakTracker // tracks each consumer group's peak lag and the time to catch up
 	ackedRecords              int64
 	timeSeries                timeSeries
 	viewAgeByCaller           []stats.Sketch // per service caller: time from a request to the processing of its record (view.age)
 
-	partitions   []partitionMetrics
-	topics       []topicCounts
-	groups       []groupCounts
-	invariants   invariantState
-	fencingCount int64
-	tickCount    int64
+	partitions          []partitionMetrics
+	topics              []topicElectionAndISRCounts
+	groups              []groupRebalanceMetrics
+	invariantCheckState invariantState
+	brokerFencingCount  int64
+	samplingTickCount   int64
 }
 
-// producerCounts holds a producer's record counts, summed over its instances.
-type producerCounts struct {
+// producerRecordCounts holds a producer's record counts, summed over its instances.
+type producerRecordCounts struct {
 	generated, droppedByBuffer, tooLarge, lostInCrash int64
 }
 
-// topicCounts holds the number of leader elections and ISR changes in a topic.
-type topicCounts struct {
+// topicElectionAndISRCounts holds the number of leader elections and ISR changes in a topic.
+type topicElectionAndISRCounts struct {
 	cleanElections, uncleanElections, isrShrinks, isrExpansions int64
 }
 
-// groupCounts holds the rebalance metrics of a consumer group.
-type groupCounts struct {
+// groupRebalanceMetrics holds the rebalance metrics of a consumer group.
+type groupRebalanceMetrics struct {
 	rebalances            int64
 	longestRebalancePause time.Duration
 	hadRebalancePause     bool
@@ -69,29 +69,29 @@ type consumptionCounts struct {
 	duplicated, outOfOrder, retried, deadLettered int64
 }
 
-// A lagPeak tracks a consumer group's peak lag in order to measure how long the group takes to
+// A lagPeakTracker tracks a consumer group's peak lag in order to measure how long the group takes to
 // catch up.
-type lagPeak = tally.LagPeakTracker
+type lagPeakTracker = tally.LagPeakTracker
 
 // A partitionMetrics tracks the availability, stalls and possible data loss of one partition.
 type partitionMetrics struct {
-	leaderFailedAt  sim.Time // Never unless a failover is pending
-	healthUpdatedAt sim.Time // start of the interval to which the embedded health flags apply
+	leaderFailedAt  sim.Time // time at which the leader failed; Never unless a failover is pending
+	healthUpdatedAt sim.Time // time at which the embedded PartitionHealth was last recomputed
 
 	tally.PartitionHealth
 
 	leaderlessTime, underReplicatedTime, underMinISRTime, unavailableTime time.Duration
 
-	unackedRecords    int64    // records that are waiting for an acknowledgement
-	ackGapStart       sim.Time // time of the last acknowledgement, or when the first record began to wait
-	longestStall      time.Duration
-	longestStallStart sim.Time // start of the longest gap between acknowledgements
-	usesAcksAll       bool     // at least one producer of the topic uses acks=all
+	unackedRecords     int64    // records that are waiting for an acknowledgement
+	ackGapStart        sim.Time // start of the current wait for an acknowledgement: the last one, or the first record after an idle time
+	longestAckGap      time.Duration
+	longestAckGapStart sim.Time // start of the longest gap between acknowledgements
+	usesAcksAll        bool     // at least one producer of the topic uses acks=all
 
-	underMinISRPeriod        unboundedLagPeriod
+	underMinISRPeriod        unboundedFollowerLagPeriod
 	isrProposedAt            sim.Time // when the pending ISR proposal was first made, or Never
 	outOfSyncSince           sim.Time // earliest time at which replicas may have been out of sync, or Never
-	lossWindows              []electionLossWindow
+	electionLossWindows      []electionLossWindow
 	uncleanElectionLossRange lossTimeRange
 	replicaDataLossRanges    []lossTimeRange
 	lastAckedBatch           batchID // the batch with the highest offset acknowledged with acks=all
@@ -144,12 +144,12 @@ func (c *cluster) trackBatchCompleted(now sim.Time, id batchID) {
 	}
 }
 
-// closeAckGap ends the current interval without acknowledgements and updates the partition's
-// longest stall.
+// closeAckGap ends the current interval in which a partition acknowledged no records, and updates
+// the partition's longest such interval.
 func (c *cluster) closeAckGap(now sim.Time, v *partitionMetrics) {
 	from := max(v.ackGapStart, c.metrics.warmupEnd)
-	if gap := now.Sub(from); gap > v.longestStall {
-		v.longestStall, v.longestStallStart = gap, from
+	if gap := now.Sub(from); gap > v.longestAckGap {
+		v.longestAckGap, v.longestAckGapStart = gap, from
 	}
 	v.ackGapStart = now
 }
@@ -182,21 +182,21 @@ func (c *cluster) countProcessedRecord(at sim.Time, group int, p *polledRecord) 
 		return
 	}
 	r.processedByGroupMask |= bit
-	if mask := c.topology.topics[c.topology.partitions[c.batches[p.batch].partition].topic].subscriberGroupMask; r.processedByGroupMask&mask == mask && c.topology.producers[c.batches[p.batch].producer].member < 0 {
-		c.metrics.timeSeries.countDelivered(at)
+	if mask := c.topology.topics[c.topology.partitions[c.batches[p.batch].partition].topicIndex].subscriberGroupMask; r.processedByGroupMask&mask == mask && c.topology.producers[c.batches[p.batch].producer].member < 0 {
+		c.metrics.timeSeries.countDeliveredRecord(at)
 	}
 	if r.createdAt >= c.metrics.warmupEnd {
 		c.metrics.deliveryLatency[subscribed.subscriptionIndex].Add(int64(at.Sub(r.createdAt)), 1)
 		c.partitionMeter.onDelivered(group, p.groupPartitionIndex, r.createdAt, at)
 		if int(p.record) < len(c.servicePublishedRecords) {
 			if x := &c.servicePublishedRecords[p.record]; x.requestStartedAt > 0 {
-				c.metrics.viewAgeByCaller[x.requestLoadIndex].Add(int64(at.Sub(x.requestStartedAt)), 1)
+				c.metrics.viewAgeByCaller[x.requestWorkloadIndex].Add(int64(at.Sub(x.requestStartedAt)), 1)
 			}
 		}
 	}
 	c.inFlightMeter.onProcessed(group, p.batch, at)
 	g := &c.consumers.groups[group]
-	last := &g.lastDeliveredRecords[subscribed.firstProducerPairIndex+c.topology.producers[c.batches[p.batch].producer].indexInTopic]
+	last := &g.lastRecordByProducerPartition[subscribed.firstProducerPairIndex+c.topology.producers[c.batches[p.batch].producer].indexInTopic]
 	if p.record < *last {
 		counts.outOfOrder++
 		c.partitionMeter.onOutOfOrder(group, p.groupPartitionIndex)
@@ -209,7 +209,7 @@ func (c *cluster) countProcessedRecord(at sim.Time, group int, p *polledRecord) 
 // counted as ended when the change is committed. In a real metadata log, the record's timestamp is
 // earlier than the commit by the controller's append linger time.
 func (c *cluster) trackPartitionChange(now sim.Time, change *kafka.MetadataChange, before *kafka.PartitionState) {
-	topic := c.topology.partitions[change.Partition].topic
+	topic := c.topology.partitions[change.Partition].topicIndex
 	counts := &c.metrics.topics[topic]
 	after := &change.State
 	c.logMetadataChange(now, change, before)
@@ -217,7 +217,7 @@ func (c *cluster) trackPartitionChange(now sim.Time, change *kafka.MetadataChang
 	c.scraper.onPartitionChange(now, change, before)
 	c.checkPartitionChange(change.Partition, before, after)
 	if c.isPartitionNotYetCreated(change.Partition) {
-		counts = &topicCounts{}
+		counts = &topicElectionAndISRCounts{}
 	}
 	switch change.Election {
 	case kafka.CleanElection, kafka.PreferredElection:
@@ -225,7 +225,7 @@ func (c *cluster) trackPartitionChange(now sim.Time, change *kafka.MetadataChang
 	case kafka.UncleanElection, kafka.LastKnownLeaderElection:
 		counts.uncleanElections++
 		c.trackUncleanElection(now, change.Partition)
-		c.metrics.partitions[change.Partition].lastAckedBatch = noBatch // the new leader's log is now authoritative
+		c.metrics.partitions[change.Partition].lastAckedBatch = noBatch // Forget the last acknowledged batch, because an unclean election may lose it.
 	case kafka.NoElection:
 	}
 	if before.ISR&^after.ISR != 0 {
@@ -237,12 +237,12 @@ func (c *cluster) trackPartitionChange(now sim.Time, change *kafka.MetadataChang
 	}
 	v := &c.metrics.partitions[change.Partition]
 	if v.leaderFailedAt != sim.Never && !c.isPartitionNotYetCreated(change.Partition) && after.Leader != kafka.NoReplica && after.LeaderEpoch != before.LeaderEpoch {
-		c.metrics.failoverTime[topic].Add(int64(now.Sub(v.leaderFailedAt)), 1)
+		c.metrics.failoverTimeByTopic[topic].Add(int64(now.Sub(v.leaderFailedAt)), 1)
 		c.partitionMeter.onFailover(change.Partition, now.Sub(v.leaderFailedAt))
 		v.leaderFailedAt = sim.Never
 	}
 	if after.LeaderEpoch != before.LeaderEpoch {
-		c.openLossWindow(now, change.Partition, before, after)
+		c.openElectionLossWindow(now, change.Partition, before, after)
 	}
 	c.updateAvailability(now, change.Partition)
 }
@@ -252,10 +252,10 @@ func (c *cluster) trackBrokerFailure(now sim.Time, b nodeID) {
 	if int(b) >= c.topology.brokerCount {
 		return
 	}
-	for _, r := range c.brokerReplicas[b] {
+	for _, r := range c.replicasByBroker[b] {
 		rep := &c.replicas[r]
 		v := &c.metrics.partitions[rep.partition]
-		if c.controlPlane.committedPartitionStates[rep.partition].Leader == rep.index && v.leaderFailedAt == sim.Never {
+		if c.controlPlane.committedPartitionStates[rep.partition].Leader == rep.indexInAssignment && v.leaderFailedAt == sim.Never {
 			v.leaderFailedAt = now
 		}
 	}
@@ -264,9 +264,9 @@ func (c *cluster) trackBrokerFailure(now sim.Time, b nodeID) {
 // trackBrokerRecovery stops measuring the failover time of each partition that broker b still leads
 // after recovering.
 func (c *cluster) trackBrokerRecovery(b nodeID) {
-	for _, r := range c.brokerReplicas[b] {
+	for _, r := range c.replicasByBroker[b] {
 		rep := &c.replicas[r]
-		if c.controlPlane.committedPartitionStates[rep.partition].Leader == rep.index {
+		if c.controlPlane.committedPartitionStates[rep.partition].Leader == rep.indexInAssignment {
 			c.metrics.partitions[rep.partition].leaderFailedAt = sim.Never
 		}
 	}
@@ -275,7 +275,7 @@ func (c *cluster) trackBrokerRecovery(b nodeID) {
 // updateBrokerAvailability updates the availability metrics of every partition on a broker whose
 // state has changed.
 func (c *cluster) updateBrokerAvailability(now sim.Time, b nodeID) {
-	for _, r := range c.brokerReplicas[b] {
+	for _, r := range c.replicasByBroker[b] {
 		c.updateAvailability(now, c.replicas[r].partition)
 	}
 }
@@ -290,23 +290,23 @@ func (c *cluster) updateAvailability(now sim.Time, p kafka.PartitionID) {
 			v.unavailableTime += until.Sub(v.healthUpdatedAt)
 		}
 	}
-	v.healthUpdatedAt = max(now, sim.Time(prologueDuration)) // time before the scenario's start is not counted
+	v.healthUpdatedAt = max(now, sim.Time(prologueDuration)) // Start no earlier than the scenario's time 0, so that the setup phase is not counted.
 	s := &c.controlPlane.committedPartitionStates[p]
 	status := tally.PartitionState{
-		ReplicaCount: len(c.assignments[p]) - s.AbsentReplicas.Len(), AddingReplicaCount: s.AddingReplicas.Len(), ISRSize: s.ISR.Len(), MinISR: c.controlPlane.minISR[c.topology.partitions[p].topic], AcksAll: v.usesAcksAll,
+		ReplicaCount: len(c.replicaAssignments[p]) - s.AbsentReplicas.Len(), AddingReplicaCount: s.AddingReplicas.Len(), ISRSize: s.ISR.Len(), MinISR: c.controlPlane.minISRByTopic[c.topology.partitions[p].topicIndex], UsesAcksAll: v.usesAcksAll,
 	}
 	if s.Leader != kafka.NoReplica {
-		leader := nodeID(c.assignments[p][s.Leader]) - 1
+		leader := nodeID(c.replicaAssignments[p][s.Leader]) - 1
 		status.HasLeader = c.net.processes[leader].up && c.net.brokers[leader].epoch != kafka.NoBrokerEpoch
-		status.LeaderResponds = c.isResponsive(leader) && c.net.canProducersReach(c.topology.partitions[p].topic, leader)
-		for i, id := range c.assignments[p] {
-			if b := nodeID(id) - 1; s.ISR.Has(kafka.ReplicaIndex(i)) && b != leader && (!c.isResponsive(b) || !c.net.canReach(b, leader)) {
+		status.IsLeaderResponsive = c.isUpAndNotPaused(leader) && c.net.canProducersReach(c.topology.partitions[p].topicIndex, leader)
+		for i, id := range c.replicaAssignments[p] {
+			if b := nodeID(id) - 1; s.ISR.Has(kafka.ReplicaIndex(i)) && b != leader && (!c.isUpAndNotPaused(b) || !c.net.canReach(b, leader)) {
 				status.HasUnresponsiveFollower = true
 			}
 		}
 	}
 	v.PartitionHealth = status.Health()
-	v.underMinISRPeriod.update(now, v.UnderMinISR, c.maxFollowerLag())
+	v.underMinISRPeriod.startOrEnd(now, v.UnderMinISR, c.maxFollowerLag())
 }
 
 // addUnhealthyTime adds d to the timer of each unhealthy condition that the partition is in.
@@ -348,10 +348,10 @@ func (c *cluster) countRebalances(now sim.Time, group int) {
 func (c *cluster) trackLastAckedBatch(p *partitionData, epoch kafka.LeaderEpoch) {
 	v := &c.metrics.partitions[p.partition]
 	if c.batches[p.batch].appendCount == 0 {
-		return // the broker mistook the batch for a duplicate of an abandoned batch, so it is in no log
+		return // Ignore a batch that is in no log, because the broker mistook it for a duplicate of an abandoned one.
 	}
-	if (c.hadUncleanElection[p.partition] || c.metrics.invariants.replicaLosses[p.partition].mayEverHaveLostCommittedRecords) && epoch < c.controlPlane.committedPartitionStates[p.partition].LeaderEpoch {
-		return // acknowledged by a former leader, and the partition has lost data
+	if (c.hadUncleanElection[p.partition] || c.metrics.invariantCheckState.replicaLosses[p.partition].mayEverHaveLostCommittedRecords) && epoch < c.controlPlane.committedPartitionStates[p.partition].LeaderEpoch {
+		return // Ignore an acknowledgement by a former leader if the partition may have lost committed data.
 	}
 	if end := p.fromOffset + kafka.Offset(c.batches[p.batch].recordCount); v.lastAckedBatch == noBatch || end > v.lastAckedEndOffset {
 		v.lastAckedBatch, v.lastAckedEndOffset = p.batch, end
@@ -362,11 +362,11 @@ func (c *cluster) trackLastAckedBatch(p *partitionData, epoch kafka.LeaderEpoch)
 // replication.
 func (c *cluster) resetPartitionMetrics() {
 	c.resetInvariantState()
-	c.controllerOutage = noUnboundedLagPeriod()
+	c.controllerOutage = noUnboundedFollowerLagPeriod()
 	for i := range c.metrics.partitions {
 		v := &c.metrics.partitions[i]
 		v.leaderFailedAt = sim.Never
-		v.underMinISRPeriod = noUnboundedLagPeriod()
+		v.underMinISRPeriod = noUnboundedFollowerLagPeriod()
 		v.isrProposedAt, v.outOfSyncSince = sim.Never, sim.Never
 		v.uncleanElectionLossRange = emptyLossTimeRange()
 		v.healthUpdatedAt = sim.Time(prologueDuration)

@@ -12,7 +12,7 @@ import (
 // no quota.
 type clientQuotas struct {
 	manager   *quota.Manager
-	producers []*quota.Client // indexed like Spec.Producers
+	producers []*quota.Client // quota state of each producer, indexed like Spec.Producers; nil if it has no quota
 	groups    []*quota.Client
 }
 

@@ -20,9 +20,9 @@ import (
 const (
 	positionEarliest          kafka.Offset = -2
 	positionLatest            kafka.Offset = -1
-	positionUnknown           kafka.Offset = -3 // the committed offset is being fetched
-	positionAtTimestamp       kafka.Offset = -4 // the first record at or after the time in positionHint
-	positionAtAgeBeforeNewest kafka.Offset = -5 // the first record whose age, relative to the newest record, is at most positionHint
+	positionUnknown           kafka.Offset = -3 // position is unknown until the group's committed offset has been fetched
+	positionAtTimestamp       kafka.Offset = -4 // start at the first record at or after the time in positionHint
+	positionAtAgeBeforeNewest kafka.Offset = -5 // start at the first record that is at most positionHint older than the newest record
 )
 
 // consumers holds the state of all consumer groups and their members.
@@ -32,28 +32,28 @@ type consumers struct {
 	offsetsTopicRecords    []commitRecord
 	commitPartitionsBuffer []partitionData // reusable buffer for building an OffsetCommit
 	coordinatorCalls       []coordinatorCall
-	freeCallIDs            []groupCallID // indices of unused entries in coordinatorCalls
-	effects                []groups.GroupEffect
-	effectsPool            [][]groups.MemberEffect
-	scalerByGroup          []groupScaler // autoscaler state, indexed by group
-	nodePools              *nodes.Pools  // node pools that the consumers run on
+	freeCoordinatorCallIDs []groupCallID // indices of unused entries in coordinatorCalls
+	groupEffectsBuffer     []groups.GroupEffect
+	memberEffectBufferPool [][]groups.MemberEffect
+	scalerByGroup          []groupScaler    // autoscaler state, indexed by group
+	nodePools              *nodes.NodePools // node pools that the consumers run on
 }
 
 // A groupState holds one consumer group's coordinator state, and the committed and processed
 // offsets used to detect lost and duplicated records.
 type groupState struct {
-	stateMachine              *groups.Group
-	coordinator               nodeID // broker that coordinates the group, or -1
-	coordinatorLoadID         int64  // identifies the coordinator's current load of the group's state
-	offsetsPartition          kafka.PartitionID
-	pendingRequests           []msgID // requests that the coordinator has not answered yet
-	committedOffsets          []kafka.Offset
-	processedOffsets          []kafka.Offset // next offset to process, indexed by groupPartitionID
-	ownerByPartition          []memberID     // owning consumer, or -1, indexed by groupPartitionID
-	consumptionStoppedAt      []sim.Time     // when consumption of each partition stopped; Never while it is consumed
-	lastDeliveredRecords      []recordID     // latest record delivered, indexed by producer and partition pair
-	rebalancesBeforeLoadStart int            // number of rebalances before the producers started
-	failedRecords             map[recordID]failedRecordState
+	stateMachine                  *groups.Group
+	coordinator                   nodeID // broker that coordinates the group, or -1
+	coordinatorLoadID             int64  // ID of the coordinator's current attempt to load the group's state
+	offsetsPartition              kafka.PartitionID
+	pendingRequests               []msgID // requests that the coordinator has not answered yet
+	committedOffsets              []kafka.Offset
+	processedOffsets              []kafka.Offset // next offset to process, indexed by groupPartitionID
+	ownerByPartition              []memberID     // owning consumer, or -1, indexed by groupPartitionID
+	consumptionStoppedAt          []sim.Time     // when consumption of each partition stopped; Never while it is consumed
+	lastRecordByProducerPartition []recordID     // latest record delivered to the group, for each pair of producer and partition
+	rebalancesBeforeLoadStart     int            // number of rebalances before the producers started
+	failedRecords                 map[recordID]failedRecordState
 }
 
 // A commitRecord is the content of one record in __consumer_offsets: committed offsets or group
@@ -89,7 +89,7 @@ type memberState struct {
 	down                 bool
 	stopStage            shutdownStage
 	pendingLeaveSequence int64 // sequence number of the pending LeaveGroup, or 0
-	restartAfterClose    bool  // the consumer restarts as soon as it has closed
+	restartAfterClose    bool  // whether the consumer restarts as soon as it has closed
 
 	ownedPartitions       []ownedPartition
 	ownedIndexByPartition []int32  // index into ownedPartitions, or -1, for each groupPartitionID
@@ -99,22 +99,22 @@ type memberState struct {
 	fetchBuffer           []fetchedChunk
 	fetchBufferHead       int // index of the first unconsumed chunk in fetchBuffer
 
-	isWaitingInPoll                              bool // the application is blocked in poll, waiting for records
+	isWaitingInPoll                              bool // whether the application is blocked in poll, waiting for records
 	isProcessing                                 bool
-	isReturningRecords                           bool  // poll is in the middle of returning records
+	isReturningRecords                           bool  // whether a poll call is currently returning records to the application
 	pollGeneration                               int64 // identifies the current poll, so that stale events are ignored
 	polledRecords                                []polledRecord
-	nextServiceCallIndex, unfinishedServiceCalls int // for downstream service calls: next polled record to start, and number of unfinished records
-	firstPostponedRecordIndex                    int // polled records from this index on are postponed
-	backoff                                      retrySleep
+	nextServiceCallIndex, unfinishedServiceCalls int // index of the next polled record to send to the downstream service, and number of unfinished records
+	firstPostponedRecordIndex                    int // index of the first polled record whose processing is postponed
+	retryBackoffSleep                            retrySleep
 	processingStart                              sim.Time         // when processing of the current poll began
-	workBeforeCurrentPoll                        processingTotals // work completed before processingStart
-	downstream                                   downstreamDependency
+	workBeforeCurrentPoll                        processingTotals // totals of the processing that was completed before the current poll
+	downstreamDependency                         downstreamDependency
 	processingRandom                             rng.Stream
 	backoffRandom                                rng.Stream
 	nextAutoCommitAt                             sim.Time // when the next automatic commit is due
-	syncCommitID                                 int64    // ID of the commit that the application waits for, or 0
-	revokeCommitID                               int64    // ID of the commit that a revocation waits for, or 0
+	syncCommitID                                 int64    // ID of the offset commit that the application waits for, or 0
+	revokeCommitID                               int64    // ID of the offset commit that a partition revocation waits for, or 0
 	autoCommit                                   autoCommitState
 	groupRequestCount                            int64 // number of group requests sent
 	lastResponseSequence                         int64 // sequence number of the latest group response
@@ -123,24 +123,24 @@ type memberState struct {
 
 	coordinator             nodeID // broker that the client uses as coordinator, or -1
 	coordinatorIncarnation  incarnation
-	hasCoordinatorResponded bool  // the coordinator has responded on the current connection
+	hasCoordinatorResponded bool  // whether the coordinator has responded on the current connection
 	findCoordinatorID       int64 // ID of the pending coordinator lookup, or 0
 	findCoordinatorAttempts int64
 	kgo                     kgoClient
 	java                    javaClient
-	coordinatorLookup       coordinatorLookup // used only by franz-go
-	wakeAt                  sim.Time
+	coordinatorLookup       coordinatorLookup // retry state of a group request that has lost its coordinator (franz-go only)
+	stateMachineWakeAt      sim.Time
 
 	metadata            metadataState
 	knownPartitionCount int // number of partitions in the client's metadata
 
 	forwardingProducer  producerID        // producer that forwards the consumed records, or -1
-	forwardedRecords    []forwardedRecord // forwarded records, sorted by record ID
-	hasForwardingFailed bool              // a forwarded record failed permanently
+	forwardedRecords    []forwardedRecord // records passed to the forwarding producer, sorted by record ID
+	hasForwardingFailed bool              // whether producing a forwarded record has failed permanently
 
 	// The remaining fields are used only for exactly-once processing.
-	isTxnCommitDue        bool              // the transaction is committed after the current poll
-	mustAbortTxn          bool              // the consumer lost a partition with records in the open transaction
+	isTxnCommitDue        bool              // whether the transaction must be committed once the current poll is processed
+	mustAbortTxn          bool              // whether the transaction must be aborted because a partition was lost while it was open
 	txnOffsets            []partitionOffset // offsets that are committed with the transaction
 	txnRecords            []polledRecord    // records that are processed but not committed yet
 	committingRecordCount int               // number of txnRecords covered by the commit in progress
@@ -150,22 +150,22 @@ type memberState struct {
 type ownedPartition struct {
 	groupPartitionIndex  groupPartitionID
 	partition            kafka.PartitionID
-	fetchOffset          kafka.Offset            // next offset to fetch
-	polledOffset         kafka.Offset            // next offset that poll returns
-	processedOffset      kafka.Offset            // next offset to process
-	committedOffset      kafka.Offset            // offset last sent in a commit, or -1
-	firstUnackedOffset   kafka.Offset            // first offset whose forwarded copy was unacknowledged when last checked, or -1
-	fetchedEpoch         kafka.LeaderEpoch       // leader epoch of the last fetched batch
-	polledEpoch          kafka.LeaderEpoch       // leader epoch of the last record returned by poll
-	validation           positionValidationState // used only by franz-go
-	validationID         int64                   // ID of the pending OffsetForLeaderEpoch request
-	retryAt              sim.Time                // earliest time of the next fetch
-	positionHint         int64                   // hint for searching the leader's log, or the time argument of a time-based position
-	lastPolledRecord     recordID                // last record returned by poll
-	bufferedChunkCount   int32                   // number of this partition's chunks in the fetch buffer
-	pendingFetchBroker   nodeID                  // broker whose fetch response is expected, or -1
-	positionResetReason  eventlog.PositionSource // why the position is being reset
-	isConsumptionStopped bool                    // poll returns no more records, as during a revocation
+	fetchOffset          kafka.Offset               // next offset to fetch
+	polledOffset         kafka.Offset               // next offset that poll returns
+	processedOffset      kafka.Offset               // next offset to process
+	committedOffset      kafka.Offset               // offset last sent in a commit, or -1
+	firstUnackedOffset   kafka.Offset               // first offset whose forwarded copy was unacknowledged when last checked, or -1
+	fetchedEpoch         kafka.LeaderEpoch          // leader epoch of the last fetched batch
+	polledEpoch          kafka.LeaderEpoch          // leader epoch of the last record returned by poll
+	positionValidation   positionValidationState    // progress of checking the position for log truncation (franz-go only)
+	validationID         int64                      // ID of the pending OffsetForLeaderEpoch request
+	nextFetchAt          sim.Time                   // earliest time of the next fetch
+	positionHint         int64                      // hint for searching the leader's log, or the time argument of a time-based position
+	lastPolledRecord     recordID                   // last record returned by poll
+	bufferedChunkCount   int32                      // number of this partition's chunks in the fetch buffer
+	pendingFetchBroker   nodeID                     // broker whose fetch response is expected, or -1
+	positionResetReason  eventlog.StartOffsetSource // why the position is being reset
+	isConsumptionStopped bool                       // whether poll has stopped returning this partition's records, as during a revocation
 	assignmentID         int64
 }
 
@@ -176,10 +176,10 @@ type brokerFetchState struct {
 	hasTimer            bool
 	requestID           int64
 	sentAt              sim.Time
-	retryAt             sim.Time
+	nextFetchAt         sim.Time
 	consecutiveFailures int32         // number of consecutive failed fetches
 	timeoutAt           sim.Time      // time of the scheduled fetch timeout event, or Never
-	hasBufferedData     bool          // data from a partition that this broker leads is buffered
+	hasBufferedData     bool          // whether the fetch buffer holds data of a partition that this broker leads
 	requestTimeout      time.Duration // timeout of the fetch in flight
 	conn                kgoConn       // franz-go's fetch connection
 
@@ -190,7 +190,7 @@ type brokerFetchState struct {
 
 // A fetchedChunk is one partition's data from a fetch response, buffered until poll returns it.
 type fetchedChunk struct {
-	message             msgID
+	fetchResponseID     msgID
 	partitionDataIndex  int32
 	logEntryIndex       int32
 	nextRecord          recordID // next record to return, or -1 for the first record of the current log entry
@@ -203,15 +203,15 @@ type fetchedChunk struct {
 // effects.
 func (cl *clients) stepMemberStateMachine(now sim.Time, i memberID, input func(m *groups.Member, out []groups.MemberEffect) []groups.MemberEffect) {
 	var out []groups.MemberEffect
-	if n := len(cl.cluster.consumers.effectsPool); n > 0 {
-		out = cl.cluster.consumers.effectsPool[n-1][:0]
-		cl.cluster.consumers.effectsPool = cl.cluster.consumers.effectsPool[:n-1]
+	if n := len(cl.cluster.consumers.memberEffectBufferPool); n > 0 {
+		out = cl.cluster.consumers.memberEffectBufferPool[n-1][:0]
+		cl.cluster.consumers.memberEffectBufferPool = cl.cluster.consumers.memberEffectBufferPool[:n-1]
 	}
 	out = input(cl.cluster.consumers.members[i].stateMachine, out)
 	for k := range out {
 		cl.applyMemberEffect(now, i, &out[k])
 	}
-	cl.cluster.consumers.effectsPool = append(cl.cluster.consumers.effectsPool, out)
+	cl.cluster.consumers.memberEffectBufferPool = append(cl.cluster.consumers.memberEffectBufferPool, out)
 	cl.exitIfLeftGroup(now, i)
 }
 
@@ -234,11 +234,11 @@ func (cl *clients) applyMemberEffect(now sim.Time, i memberID, e *groups.MemberE
 		}
 	case groups.AssignPartitions:
 		cl.assignPartitions(now, i, e.Partitions)
-	case groups.WakeMember:
-		m.wakeAt = e.WakeAt
-		cl.engine.Schedule(max(now, e.WakeAt), evMemberWake, m.node, int64(e.WakeAt))
+	case groups.ScheduleMemberWakeUp:
+		m.stateMachineWakeAt = e.WakeAt
+		cl.engine.Schedule(max(now, e.WakeAt), evMemberTimer, m.node, int64(e.WakeAt))
 	case groups.MemberFailed:
-		cl.warn("a member of group " + m.config.Name + " left for good: " + e.Error.String())
+		cl.addWarning("a member of group " + m.config.Name + " left for good: " + e.Error.String())
 	}
 }
 
@@ -256,7 +256,7 @@ func (cl *clients) assignPartitions(now sim.Time, i memberID, partitionIndexes [
 		})
 		g.ownerByPartition[groupPartition] = i
 		cl.logOwnershipChange(now, i, cl.topology.groups[m.groupIndex].partitions[groupPartition].partition, true)
-		if m.leaderByPartition[groupPartition] < 0 && m.isFranzGo() { // a newly created partition that only the group leader has seen so far
+		if m.leaderByPartition[groupPartition] < 0 && m.isFranzGo() { // Refresh the metadata, because so far only the group leader has seen this new partition.
 			cl.refreshMetadata(now, i, refreshMetadataLater)
 		}
 	}
@@ -311,16 +311,17 @@ func (cl *clients) dropBufferedData(i memberID, groupPartition groupPartitionID)
 
 // releaseFetchedChunk releases a chunk, and frees its fetch response if no other chunk refers to it.
 func (cl *clients) releaseFetchedChunk(c fetchedChunk) {
-	msg := &cl.net.messages[c.message]
+	msg := &cl.net.messages[c.fetchResponseID]
 	msg.pendingPartitionCount--
 	if msg.pendingPartitionCount == 0 {
-		cl.net.freeMessage(c.message)
+		cl.net.freeMessage(c.fetchResponseID)
 	}
 }
 
-// maybeFetch sends one fetch per broker for all owned partitions that have a position and a leader,
-// and have neither buffered data nor a pending fetch to that leader. If leadership moved while the
-// old leader is unresponsive, the partition is fetched from the new leader.
+// maybeFetch sends at most one fetch request to each broker. A partition is included if its
+// position and leader are known, it has no buffered data, and no fetch for it is pending at that
+// leader. If leadership has moved away from an unresponsive broker, the partition is therefore
+// fetched from the new leader.
 //
 // Java fetches only inside poll (ConsumerNetworkClient, AbstractFetch.prepareFetchRequests),
 // whereas a franz-go source fetches as soon as its last fetch has been consumed
@@ -352,7 +353,7 @@ func (cl *clients) maybeFetch(now sim.Time, i memberID) {
 			missingLeader = true
 			continue
 		}
-		if s := &m.fetchStateByBroker[b]; !s.inFlight && !s.hasBufferedData && s.retryAt <= now {
+		if s := &m.fetchStateByBroker[b]; !s.inFlight && !s.hasBufferedData && s.nextFetchAt <= now {
 			cl.sendConsumerFetch(now, i, b)
 			m = &cl.cluster.consumers.members[i]
 		}
@@ -364,7 +365,7 @@ func (cl *clients) maybeFetch(now sim.Time, i memberID) {
 
 // isFetchable reports whether the partition may be included in a fetch at time now.
 func (o *ownedPartition) isFetchable(now sim.Time) bool {
-	return o.bufferedChunkCount == 0 && o.fetchOffset != positionUnknown && !o.isConsumptionStopped && o.validation == positionValidated && o.retryAt <= now
+	return o.bufferedChunkCount == 0 && o.fetchOffset != positionUnknown && !o.isConsumptionStopped && o.positionValidation == positionValidated && o.nextFetchAt <= now
 }
 
 // sendConsumerFetch sends one fetch request to broker b for all fetchable partitions that b leads.
@@ -398,8 +399,8 @@ func (cl *clients) sendConsumerFetch(now sim.Time, i memberID, b nodeID) {
 	cl.net.send(id, to.readyAt)
 }
 
-// scheduleFetchTimeout schedules a check at time at for whether broker b has answered a consumer's
-// fetch, unless an earlier check is already scheduled.
+// scheduleFetchTimeout schedules the timeout event of a consumer's fetch from broker b for the
+// given time. It does nothing if the event is already scheduled for that time or earlier.
 func (cl *clients) scheduleFetchTimeout(m *memberState, b nodeID, at sim.Time) {
 	if s := &m.fetchStateByBroker[b]; at < s.timeoutAt {
 		s.timeoutAt = at
@@ -422,7 +423,7 @@ func (cl *clients) onConsumerFetchTimeout(now sim.Time, i memberID, b nodeID) {
 	m := &cl.cluster.consumers.members[i]
 	s := &m.fetchStateByBroker[b]
 	if now != s.timeoutAt {
-		return // superseded by an earlier timeout event
+		return // Ignore this event, because the timeout has been rescheduled.
 	}
 	s.timeoutAt = sim.Never
 	if !s.inFlight || m.down {
@@ -463,14 +464,14 @@ func (cl *clients) backOffFetches(now sim.Time, i memberID, b nodeID) {
 	m := &cl.cluster.consumers.members[i]
 	s := &m.fetchStateByBroker[b]
 	c := &m.config.Config
-	s.retryAt = now.Add(producer.ExponentialBackoff(&m.backoffRandom, m.config.Client, c.RetryBackoff, c.RetryBackoffMax, s.consecutiveFailures))
+	s.nextFetchAt = now.Add(producer.ExponentialBackoff(&m.backoffRandom, m.config.Client, c.RetryBackoff, c.RetryBackoffMax, s.consecutiveFailures))
 	if !m.isFranzGo() && c.RetryBackoffMax < c.ReconnectBackoffMax {
 		// Java does not fetch from a broker before the reconnect backoff ends
 		// (AbstractFetch.prepareFetchRequests). This matters only if the maximum retry backoff is
 		// shorter than the maximum reconnect backoff.
-		s.retryAt = max(s.retryAt, m.java.conns[b].retryAt)
+		s.nextFetchAt = max(s.nextFetchAt, m.java.conns[b].nextConnectAttemptAt)
 	}
 	s.consecutiveFailures++
-	cl.engine.Schedule(s.retryAt, evConsumerFetchRetry, m.node, int64(b))
+	cl.engine.Schedule(s.nextFetchAt, evConsumerFetchRetry, m.node, int64(b))
 	cl.refreshMetadata(now, i, refreshMetadataIfOld)
 }

@@ -108,7 +108,7 @@ func (cl *clients) onConsumerTxnAborted(now sim.Time, i memberID) {
 	m.mustAbortTxn, m.isTxnCommitDue, m.committingRecordCount = false, false, 0
 	m.forwardedRecords = m.forwardedRecords[:0]
 	cl.discardUncommittedRecords(i)
-	if m.isProcessing && m.syncCommitID == 0 { // franz-go revokes during a poll: the application drops that poll and starts the next
+	if m.isProcessing && m.syncCommitID == 0 { // franz-go can revoke partitions mid-poll. Set a commit ID so that resumeAfterTxn starts a new poll.
 		cl.net.lastRequestID++
 		m.syncCommitID = cl.net.lastRequestID
 	}
@@ -174,19 +174,20 @@ func (cl *clients) commitBeforeProcessing(now sim.Time, i memberID) {
 		cl.onAtMostOnceCommitDone(now, i, err)
 		return
 	}
-	cl.engine.Schedule(now.Add(max(m.config.Config.RetryBackoff, concurrentTxnBackoff)), evCommitBeforeProcessing, m.node, m.pollGeneration)
+	cl.engine.Schedule(now.Add(max(m.config.Config.RetryBackoff, concurrentTxnRetryBackoff)), evCommitBeforeProcessing, m.node, m.pollGeneration)
 }
 
-// onAtMostOnceCommitRetry retries the commit that precedes processing, unless the poll has been
-// dropped.
+// onAtMostOnceCommitRetry retries the offset commit that an at-most-once consumer makes before it
+// processes polled records. It does nothing if those records have been discarded.
 func (cl *clients) onAtMostOnceCommitRetry(now sim.Time, i memberID, pollGeneration int64) {
 	if m := &cl.cluster.consumers.members[i]; !m.down && m.pollGeneration == pollGeneration && m.syncCommitID == 0 {
 		cl.commitBeforeProcessing(now, i)
 	}
 }
 
-// onAtMostOnceCommitDone handles the result of the commit that precedes processing. The consumer
-// processes the poll on success, retries on a coordinator error, and otherwise drops the poll.
+// onAtMostOnceCommitDone handles the result of the offset commit that an at-most-once consumer
+// makes before it processes polled records. On success, the consumer processes the records. On a
+// coordinator error, it retries the commit. On any other error, it discards the records.
 func (cl *clients) onAtMostOnceCommitDone(now sim.Time, i memberID, err groups.GroupError) {
 	m := &cl.cluster.consumers.members[i]
 	m.syncCommitID = 0
@@ -194,7 +195,7 @@ func (cl *clients) onAtMostOnceCommitDone(now sim.Time, i memberID, err groups.G
 	case groups.NoGroupError:
 		cl.startProcessing(now, i)
 	case groups.NotCoordinator, groups.CoordinatorNotAvailable, groups.CoordinatorLoading:
-		cl.engine.Schedule(now.Add(max(m.config.Config.RetryBackoff, concurrentTxnBackoff)), evCommitBeforeProcessing, m.node, m.pollGeneration)
+		cl.engine.Schedule(now.Add(max(m.config.Config.RetryBackoff, concurrentTxnRetryBackoff)), evCommitBeforeProcessing, m.node, m.pollGeneration)
 	default:
 		cl.rewindToCommitted(now, i)
 		cl.enterPoll(now, i)
@@ -208,7 +209,7 @@ func (cl *clients) commitTxnBeforeRevoke(now sim.Time, i memberID) {
 	cl.net.lastRequestID++
 	m.revokeCommitID = cl.net.lastRequestID
 	switch s := &cl.cluster.producers[m.forwardingProducer].txnProgress; {
-	case s.stage != txnWriting: // the commit in progress will complete the revocation
+	case s.stage != txnWriting: // Do nothing: the commit in progress completes the revocation when it ends.
 	case s.isOpen:
 		cl.startTxnCommit(now, i)
 	default:

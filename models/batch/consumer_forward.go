@@ -34,14 +34,14 @@ func (cl *clients) forwardPolledRecords(now sim.Time, i memberID) {
 		r := &m.polledRecords[k]
 		at := m.ownedIndexByPartition[r.groupPartitionIndex]
 		if at < 0 || m.isExactlyOnce() && !m.stillOwnsPartitionOf(r) {
-			continue // the partition now belongs to another consumer
+			continue // Skip the record, because its partition was revoked after the poll.
 		}
 		if r.result != forwardedResult {
 			continue
 		}
 		partition := producer.AnyPartition
-		if p.keys != nil {
-			partition = int32(cl.topology.partitions[m.ownedPartitions[at].partition].number % p.knownPartitionCount)
+		if p.keySampler != nil {
+			partition = int32(cl.topology.partitions[m.ownedPartitions[at].partition].numberInTopic % p.knownPartitionCount)
 		}
 		if r.result == attemptNeedsRetryTopic {
 			partition, r.result = cl.retryPartitionFor(m, r), attemptSentToRetryTopic
@@ -87,12 +87,13 @@ func (cl *clients) onForwardRejected(i memberID) {
 		return
 	}
 	m.hasForwardingFailed = true
-	cl.warn(cl.topology.spec.RejectedRecordMessage(m.config))
+	cl.addWarning(cl.topology.spec.RejectedRecordMessage(m.config))
 	cl.rewindToFirstUnackedOffsets(m)
 }
 
-// rewindToFirstUnackedOffsets stops a failed consumer's partitions and marks the records that it read but did
-// not forward successfully as unprocessed.
+// rewindToFirstUnackedOffsets stops consuming all partitions of a consumer whose forwarding has
+// failed. In each partition, the records from the first unacknowledged forwarded record onward
+// count as unprocessed again.
 func (cl *clients) rewindToFirstUnackedOffsets(m *memberState) {
 	m.updateUnackedOffsets()
 	for k := range m.ownedPartitions {

@@ -33,7 +33,7 @@ func (cl *clients) startMember(now sim.Time, i memberID) {
 	m.syncCommitID, m.revokeCommitID = 0, 0
 	m.metadata = metadataState{lastRequestEnd: -1, lastResponseAt: -1}
 	if now < sim.Time(prologueDuration) {
-		m.metadata.extraAge = cl.drawInitialMetadataAge(entityName("member/"+m.config.Name, m.indexInGroup), cl.topology.groups[m.groupIndex].gainsPartitions, m.config.Config.MetadataMaxAge)
+		m.metadata.initialAgeOffset = cl.drawInitialMetadataAge(entityName("member/"+m.config.Name, m.indexInGroup), cl.topology.groups[m.groupIndex].gainsPartitions, m.config.Config.MetadataMaxAge)
 	}
 	for b := range m.fetchStateByBroker {
 		m.fetchStateByBroker[b].conn.incarnation = notConnected
@@ -80,7 +80,7 @@ func (cl *clients) crashMember(now sim.Time, i memberID) {
 	if m.down {
 		return
 	}
-	if m.isProcessing && (m.config.Writer == nil || m.config.Delivery != scenario.AtMostOnce) { // an at-most-once consumer that forwards records loses its whole poll in a crash
+	if m.isProcessing && (m.config.Writer == nil || m.config.Delivery != scenario.AtMostOnce) { // Count finished records as processed, except in an at-most-once forwarding consumer, which loses them.
 		cl.markPolledRecordsProcessed(now, i)
 	}
 	cl.terminateMemberProcess(now, i)
@@ -154,7 +154,7 @@ func (cl *clients) resumeMember(now sim.Time, i memberID) {
 // onMemberTimer handles a timer of a consumer's group state machine.
 func (cl *clients) onMemberTimer(now sim.Time, i memberID, at int64) {
 	m := &cl.cluster.consumers.members[i]
-	if m.down || int64(m.wakeAt) != at {
+	if m.down || int64(m.stateMachineWakeAt) != at {
 		return
 	}
 	cl.stepMemberStateMachine(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
@@ -200,7 +200,7 @@ func (cl *clients) onCommitTimeout(now sim.Time, i memberID, requestID int64) {
 // number is still unanswered.
 func (cl *clients) onGroupRequestTimeout(now sim.Time, i memberID, sequence int64) {
 	m := &cl.cluster.consumers.members[i]
-	if m.down || m.lastResponseSequence >= sequence || m.coordinatorLookup.retryID != 0 { // no request is in flight during a coordinator lookup
+	if m.down || m.lastResponseSequence >= sequence || m.coordinatorLookup.retryID != 0 { // Ignore the timeout if the request was answered, or if a coordinator lookup has replaced it.
 		return
 	}
 	cl.onCoordinatorLost(now, i)

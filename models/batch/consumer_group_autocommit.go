@@ -9,20 +9,21 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// An autoCommitState tracks a consumer's automatic commit in progress. franz-go sends one at a
-// time: if the timer fires again, the new commit waits, with the positions captured at that tick
-// (groupConsumer.commit, "waiting for prior commit to finish before issuing another"). Java commits
-// do not wait for each other, so Java uses only requestID, for its latest commit, and
-// backoffGeneration.
+// An autoCommitState tracks a consumer's automatic offset commit in progress. franz-go sends one
+// commit at a time. If its timer fires again, the new commit is queued with the positions of that
+// moment (groupConsumer.commit, "waiting for prior commit to finish before issuing another").
+//
+// Java commits do not wait for each other. A Java consumer therefore uses only backoffGeneration
+// and requestID, which identifies its latest commit.
 type autoCommitState struct {
-	request             groups.GroupRequest
-	positions           []partitionData // positions being committed; empty if no commit is in progress
-	firstAttemptAt      sim.Time        // when the commit was first sent
-	attempts            int
-	requestID           int64 // ID of the unanswered request, or 0 during a backoff
-	backoffGeneration   int64 // identifies the current backoff timer
-	hasStaleCoordinator bool  // the next attempt goes to a coordinator found before the backoff
-	wasRejected         bool  // the last attempt failed, so the next one looks up the coordinator again
+	request                groups.GroupRequest
+	positions              []partitionData // positions being committed; empty if no commit is in progress
+	firstAttemptAt         sim.Time        // when the commit was first sent
+	attempts               int
+	requestID              int64 // ID of the unanswered request, or 0 during a backoff
+	backoffGeneration      int64 // identifies the current backoff timer
+	hasStaleCoordinator    bool  // whether the next attempt goes to an outdated coordinator, found before the backoff
+	needsCoordinatorLookup bool  // whether the next attempt must look up the coordinator, because the last one failed
 
 	queuedRequest   groups.GroupRequest
 	queuedPositions []partitionData // positions of the queued commit; empty if there is none
@@ -76,19 +77,21 @@ func (cl *clients) beginAutoCommit(now sim.Time, i memberID) {
 	if len(c.positions) == 0 {
 		return
 	}
-	c.firstAttemptAt, c.attempts, c.hasStaleCoordinator, c.wasRejected = now, 0, false, false
+	c.firstAttemptAt, c.attempts, c.hasStaleCoordinator, c.needsCoordinatorLookup = now, 0, false, false
 	cl.tryAutoCommit(now, i)
 }
 
-// tryAutoCommit makes one attempt to send an automatic commit. If no coordinator is known, the
-// first attempt fails with the connection, and later attempts look the coordinator up (see
-// lookUpCoordinator). This matches the log of franz-go 1.22, where commits arrived 7.5 s and 12.5 s
-// after their tick when the coordinator had died and its successor was elected after 5 s.
+// tryAutoCommit makes one attempt to send a franz-go automatic offset commit. If no coordinator is
+// known, the first attempt fails, and later attempts look up the coordinator (see
+// lookUpCoordinator).
+//
+// This matches a log of franz-go 1.22 in which the coordinator died and its successor was elected
+// after 5 s. Commits arrived 7.5 s and 12.5 s after their commit timer had fired.
 func (cl *clients) tryAutoCommit(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	c := &m.autoCommit
 	c.attempts++
-	if c.wasRejected && !c.hasStaleCoordinator && m.coordinator >= 0 {
+	if c.needsCoordinatorLookup && !c.hasStaleCoordinator && m.coordinator >= 0 {
 		found, stale, gaveUp := cl.lookUpCoordinator(now, i)
 		if gaveUp {
 			cl.endAutoCommit(now, i)
@@ -98,7 +101,7 @@ func (cl *clients) tryAutoCommit(now sim.Time, i memberID) {
 			cl.onAutoCommitFailed(now, i)
 			return
 		}
-		c.wasRejected = false
+		c.needsCoordinatorLookup = false
 		m.coordinator, m.coordinatorIncarnation = found, cl.net.incarnationOf(found)
 	}
 	switch {
@@ -158,7 +161,7 @@ func (cl *clients) onAutoCommitResponse(now sim.Time, i memberID, err groups.Gro
 			cl.retryJavaAutoCommit(now, i)
 			return
 		}
-		c.wasRejected = true // client.go maybeDeleteStaleCoordinator
+		c.needsCoordinatorLookup = true // Look up the coordinator again on retry (franz-go client.go maybeDeleteStaleCoordinator).
 		cl.onAutoCommitFailed(now, i)
 		return
 	case groups.NoGroupError:

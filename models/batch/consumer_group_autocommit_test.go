@@ -10,16 +10,16 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// kgoAutoCommitScenario has one franz-go consumer that auto-commits at the given interval, in ms,
-// while brokers crash. Its session outlasts the outage, because otherwise its heartbeat would fail
-// first and its pending commits would be discarded.
+// kgoAutoCommitScenario returns a scenario in which brokers crash while one franz-go consumer
+// auto-commits at the given interval, in ms. The session timeout is longer than the outage.
+// Otherwise the consumer's heartbeat would fail first, and its pending commits would be discarded.
 func kgoAutoCommitScenario(interval, crash string) testScenario {
 	return testScenario{
-		duration: "40 s", topics: defaultTopic,
-		producers: "  - {name: p, topic: events, rate: 100/s, arrivals: even, record_size: 100 B, client: franz-go, config: {acks: all}}\n",
-		consumers: "  - {group: g, topics: [events], members: 1, protocol: eager, client: franz-go, commit: after_processing, processing: {time: 0.1 ms},\n" +
+		duration: "40 s", topicsYAML: defaultTopic,
+		producersYAML: "  - {name: p, topic: events, rate: 100/s, arrivals: even, record_size: 100 B, client: franz-go, config: {acks: all}}\n",
+		consumersYAML: "  - {group: g, topics: [events], members: 1, protocol: eager, client: franz-go, commit: after_processing, processing: {time: 0.1 ms},\n" +
 			"     config: {auto.offset.reset: earliest, session.timeout.ms: 45000, auto.commit.interval.ms: " + interval + "}}\n",
-		faults: "  - {at: 12 s, kind: broker_crash, " + crash + "}\n",
+		faultsYAML: "  - {at: 12 s, kind: broker_crash, " + crash + "}\n",
 	}
 }
 
@@ -44,7 +44,7 @@ func TestKgoAutoCommitRetriesWhileCoordinatorIsDown(t *testing.T) {
 				coordinator = int32(g.coordinator)
 			case coordinator != 0 || finished:
 			case len(c.positions) == 0 || c.attempts < tries:
-				finished = tries > 1 // the commit was answered, or the queued one has started
+				finished = tries > 1 // The retried commit is over once it is answered or the queued commit has started.
 			default:
 				if elected == 0 && g.coordinator > 0 && m.coordinator > 0 {
 					elected = e.At
@@ -95,11 +95,11 @@ func TestAutoCommitsNeverMoveOffsetBackward(t *testing.T) {
 // interval, so a consumer that rejoins commits within two empty polls of the others.
 func TestJavaAutoCommitsAlignAfterRebalance(t *testing.T) {
 	s := testScenario{
-		duration:  "40 s",
-		topics:    "  - {name: events, partitions: 6, replication_factor: 3}\n",
-		producers: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B}\n",
-		consumers: "  - {group: g, topics: [events], members: 3, protocol: eager, processing: {time: 0.1 ms}}\n",
-		faults:    "  - {at: 12 s, kind: consumer_stop, target: member 3 of g, duration: 8.7 s}\n",
+		duration:      "40 s",
+		topicsYAML:    "  - {name: events, partitions: 6, replication_factor: 3}\n",
+		producersYAML: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B}\n",
+		consumersYAML: "  - {group: g, topics: [events], members: 3, protocol: eager, processing: {time: 0.1 ms}}\n",
+		faultsYAML:    "  - {at: 12 s, kind: consumer_stop, target: member 3 of g, duration: 8.7 s}\n",
 	}.newRunner(t)
 	for i := range runCountForTestMode(10) {
 		for _, when := range []sim.Time{simTime(11 * time.Second), simTime(39 * time.Second)} {
@@ -123,7 +123,7 @@ func TestJavaAutoCommitsAlignAfterRebalance(t *testing.T) {
 func TestJavaRetriesAutoCommitRightAfterOutage(t *testing.T) {
 	const (
 		interval = 30 * time.Second
-		outage   = 20 * time.Second // upper bound: 12 s, a TCP retransmission and a coordinator lookup
+		outage   = 20 * time.Second // upper bound on the outage: the 12 s fault, a TCP retransmission and a coordinator lookup
 	)
 	for name, fault := range map[string]string{
 		"a broker dies":      "kind: broker_crash, target: broker 2",
@@ -131,10 +131,10 @@ func TestJavaRetriesAutoCommitRightAfterOutage(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := testScenario{
-				duration:  "100 s",
-				producers: "  - {name: p, topic: events, rate: 5/s, record_size: 100 B}\n",
-				consumers: "  - {group: g, topics: [events], members: 1, processing: {time: 0.1 ms}, config: {auto.commit.interval.ms: 30000}}\n",
-				faults:    "  - {at: 35 s, " + fault + "}\n",
+				duration:      "100 s",
+				producersYAML: "  - {name: p, topic: events, rate: 5/s, record_size: 100 B}\n",
+				consumersYAML: "  - {group: g, topics: [events], members: 1, processing: {time: 0.1 ms}, config: {auto.commit.interval.ms: 30000}}\n",
+				faultsYAML:    "  - {at: 35 s, " + fault + "}\n",
 			}.newRunner(t)
 			var longest time.Duration
 			for i := range 12 {

@@ -8,13 +8,14 @@ import (
 
 // A coordinatorLookup tracks the retries of a franz-go group request (Heartbeat, JoinGroup or
 // SyncGroup) after the coordinator's process has exited (pkg/kgo/client.go retryable.Request,
-// handleReqWithCoordinator). The client's own lookup for commits and offsets (findCoordinator) runs
-// in parallel, and the group loop sees its result only when the next attempt is due.
+// handleReqWithCoordinator). A separate lookup for offset commits and fetches (findCoordinator)
+// runs in parallel. The group request uses the result of that lookup only when its own next attempt
+// is due.
 type coordinatorLookup struct {
 	retryID        int64    // ID of the next attempt, or 0 if no lookup is in progress
 	firstAttemptAt sim.Time // time of the request's first attempt
 	attempts       int32
-	hasDeadConn    bool   // the next attempt fails on a connection whose closure franz-go has not noticed
+	hasDeadConn    bool   // whether the next attempt fails on a connection whose closure franz-go has not noticed
 	targetBroker   nodeID // broker for the next attempt, or -1 to look up the coordinator first
 }
 
@@ -36,7 +37,7 @@ func (cl *clients) queryAnyBrokerForCoordinator(now sim.Time, i memberID) (coord
 	case !process.up || !cl.net.isServing(b):
 		return -1, true
 	}
-	return cl.servers.coordinatorFor(b, m.groupIndex), false
+	return cl.servers.groupCoordinatorSeenBy(b, m.groupIndex), false
 }
 
 // lookUpCoordinator simulates the coordinator lookup that precedes an attempt of a franz-go

@@ -16,7 +16,7 @@ func (cl *clients) onGroupReply(now sim.Time, id msgID) {
 		cl.servers.freeGroupMessage(id)
 		return
 	}
-	if msg.subtype == groupFindCoordinator {
+	if msg.requestSubtype == groupFindCoordinator {
 		number, b, from := msg.requestNumber, msg.coordinator, msg.from
 		cl.servers.freeGroupMessage(id)
 		if m.findCoordinatorID != number {
@@ -59,11 +59,11 @@ func (cl *clients) onCoordinatorLost(now sim.Time, i memberID) {
 	}
 	old, exited := m.coordinator, cl.hasBrokerExited(m.node, m.coordinator, m.coordinatorIncarnation)
 	m.coordinator, m.pendingLeaveSequence = -1, 0
-	m.kgo.conns[old].incarnation = notConnected // other requests on this connection fail too
+	m.kgo.conns[old].incarnation = notConnected // Close the shared connection, because other requests on it fail too.
 	cl.onCommitResult(now, i, m.revokeCommitID, groups.CoordinatorNotAvailable)
 	cl.onCommitResult(now, i, m.syncCommitID, groups.CoordinatorNotAvailable)
 	cl.onCommitResult(now, i, m.autoCommit.requestID, groups.CoordinatorNotAvailable)
-	if m.coordinatorLookup.retryID != 0 { // the group state machine has not been notified of this coordinator yet
+	if m.coordinatorLookup.retryID != 0 { // Only repeat the lookup, because the group state machine never learned of the lost coordinator.
 		cl.findCoordinator(now, i)
 		return
 	}
@@ -103,7 +103,7 @@ func (cl *clients) onCommitReply(now sim.Time, id msgID) {
 func (cl *clients) onCommitResult(now sim.Time, i memberID, requestID int64, err groups.GroupError) {
 	m := &cl.cluster.consumers.members[i]
 	switch {
-	case requestID == 0 || m.down || m.isExactlyOnce(): // exactly-once consumers commit through transactions
+	case requestID == 0 || m.down || m.isExactlyOnce(): // Nothing to resume. Exactly-once consumers commit offsets through transactions instead.
 	case requestID == m.autoCommit.requestID:
 		cl.onAutoCommitResponse(now, i, err)
 	case requestID == m.syncCommitID:
@@ -162,7 +162,7 @@ func (cl *clients) onOffsetFetchReply(now sim.Time, id msgID) {
 		if p.fromOffset >= 0 {
 			cl.setPosition(m, &m.ownedPartitions[at], p.fromOffset)
 			cl.logConsumerPosition(i, &m.ownedPartitions[at], p.fromOffset, eventlog.FromCommittedOffset)
-			if m.isFranzGo() { // franz-go also validates committed offsets (consumer.go assignPartitions)
+			if m.isFranzGo() { // Check the committed offset for log truncation, as franz-go does (consumer.go assignPartitions).
 				m.ownedPartitions[at].requireValidation()
 			}
 		} else {

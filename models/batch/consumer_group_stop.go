@@ -10,8 +10,8 @@ type shutdownStage uint8
 
 const (
 	notStopping       shutdownStage = iota
-	finishingLastPoll               // the application finishes its polled records
-	leavingGroup                    // the client commits and leaves the group
+	finishingLastPoll               // the application is processing its last polled records before it closes the client
+	leavingGroup                    // the client is committing its offsets and leaving the group
 )
 
 // stopMember shuts a consumer down gracefully. The application finishes its polled records and then
@@ -22,8 +22,9 @@ func (cl *clients) stopMember(now sim.Time, i memberID) {
 		return
 	}
 	m.stopStage = finishingLastPoll
-	// Spring interrupts a backoff sleep when its container stops (ListenerUtils.stoppableSleep).
-	if (!m.isProcessing || m.isSleeping() && len(m.backoff.remainingRecords) == 0) && m.syncCommitID == 0 {
+	// Close the consumer at once if it is idle or sleeping in a retry backoff. Spring Kafka
+	// interrupts such a sleep when its listener container stops (ListenerUtils.stoppableSleep).
+	if (!m.isProcessing || m.isSleeping() && len(m.retryBackoffSleep.remainingRecords) == 0) && m.syncCommitID == 0 {
 		cl.closeMember(now, i)
 	}
 }
@@ -35,7 +36,7 @@ func (cl *clients) stopMember(now sim.Time, i memberID) {
 func (cl *clients) closeMember(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	m.stopStage = leavingGroup
-	if m.coordinatorLookup.retryID != 0 { // LeaveGroup does its own coordinator lookup
+	if m.coordinatorLookup.retryID != 0 { // End the pending lookup, because LeaveGroup does its own coordinator lookup.
 		cl.endCoordinatorLookup(now, i)
 	}
 	m.isWaitingInPoll, m.isProcessing = false, false
@@ -84,7 +85,7 @@ func (m *memberState) clearPendingLeave(sequence int64) {
 func (cl *clients) restartMember(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	if startup := cl.topology.spec.Groups[m.groupIndex].Startup; startup > 0 {
-		cl.engine.Schedule(now.Add(startup), evReconcileMember, m.node, 0)
+		cl.engine.Schedule(now.Add(startup), evStartOrStopScaledMember, m.node, 0)
 		return
 	}
 	cl.startMemberUnlessScaledDown(now, i)
@@ -94,7 +95,7 @@ func (cl *clients) restartMember(now sim.Time, i memberID) {
 // that consumer. A consumer that is still closing restarts after it exits.
 func (cl *clients) startMemberUnlessScaledDown(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	if !cl.cluster.consumers.scalerByGroup[m.groupIndex].shouldRun(now, m.indexInGroup) {
+	if !cl.cluster.consumers.scalerByGroup[m.groupIndex].shouldMemberRun(now, m.indexInGroup) {
 		return
 	}
 	if m.down {

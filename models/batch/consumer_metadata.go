@@ -11,16 +11,17 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A metadataRefreshUrgency is how urgently a consumer needs new metadata. Java has only one level: the
-// request waits until retry.backoff.ms after the previous one (Metadata.timeToNextUpdate). franz-go
-// has three (pkg/kgo/metadata.go).
+// A metadataRefreshUrgency is how urgently a consumer needs new metadata. The Java client has only
+// one level of urgency: each request waits until retry.backoff.ms after the previous one
+// (Metadata.timeToNextUpdate). franz-go has three levels (pkg/kgo/metadata.go).
 type metadataRefreshUrgency uint8
 
 const (
 	noMetadataRefresh metadataRefreshUrgency = iota
-	// refreshMetadataIfOld is franz-go's triggerUpdateMetadata(false), used after a failed fetch. If the
-	// last response is younger than metadata_min_age, the refresh is dropped rather than deferred.
-	// Only the next failure triggers another one, and backoffs grow to 5 s.
+	// refreshMetadataIfOld requests a metadata refresh only if the last response is at least
+	// metadata_min_age old. It is franz-go's triggerUpdateMetadata(false), used after a failed
+	// fetch. A skipped refresh is not made up later. Only the next failed fetch triggers another
+	// one, after a backoff of up to 5 s.
 	refreshMetadataIfOld
 	// refreshMetadataLater is franz-go's triggerUpdateMetadata(true), used after a response without a
 	// leader. The refresh waits until metadata_min_age after the last request.
@@ -40,26 +41,26 @@ const (
 
 // minMetadataInterval is the shortest simulated interval between metadata requests triggered by
 // metadata.max.age.ms. If that setting is shorter, one simulated request represents all the
-// requests that a Java client would send in this interval. Almost none of them would return
-// anything new.
+// requests that a Java client would send in this interval. Little accuracy is lost, because almost
+// none of them would return new metadata.
 const minMetadataInterval = kgoMinRefreshInterval
 
 // A metadataState tracks a consumer's past and scheduled metadata requests.
 type metadataState struct {
-	inFlight           bool                   // a metadata request is in flight
+	inFlight           bool                   // whether a metadata request is in flight
 	scheduledRequestID int64                  // ID of the scheduled request, or 0
 	scheduledAt        sim.Time               // time of the scheduled request
 	lastRequestEnd     sim.Time               // when the last request completed or failed, or -1
 	lastResponseAt     sim.Time               // time of the last response, or -1
-	urgentRequestCount int                    // franz-go: requests made for the current refreshMetadataNow, or 0
-	queuedRefresh      metadataRefreshUrgency // franz-go: refresh triggered while a request was in flight
-	hasExpiryTimer     bool                   // a metadata expiry event is scheduled
-	extraAge           time.Duration          // added to the last response's age when checking metadata.max.age.ms
+	urgentRequestCount int                    // number of requests made for the current urgent refresh, or 0 (franz-go only)
+	queuedRefresh      metadataRefreshUrgency // urgency of a refresh that was triggered while a request was in flight (franz-go only)
+	hasExpiryTimer     bool                   // whether an event is scheduled for when the metadata reaches metadata.max.age.ms
+	initialAgeOffset   time.Duration          // random extra age of the metadata at the start of the scenario, counted toward metadata.max.age.ms
 }
 
 // metadataExpiresAt returns the time at which the consumer's metadata reaches metadata.max.age.ms.
 func (m *memberState) metadataExpiresAt() sim.Time {
-	return m.metadata.lastResponseAt.Add(max(m.config.Config.MetadataMaxAge, minMetadataInterval) - m.metadata.extraAge)
+	return m.metadata.lastResponseAt.Add(max(m.config.Config.MetadataMaxAge, minMetadataInterval) - m.metadata.initialAgeOffset)
 }
 
 // addSkippedMetadataRequestLoad adds load to the responding broker for the metadata requests that
@@ -71,7 +72,7 @@ func (cl *clients) addSkippedMetadataRequestLoad(now sim.Time, m *memberState, r
 	}
 	took, pause := now.Sub(s.scheduledAt), min(s.scheduledAt.Sub(s.lastRequestEnd), minMetadataInterval)
 	if skippedRequests := float64(took+pause)/float64(took+max(c.MetadataMaxAge, c.RetryBackoff)) - 1; skippedRequests > 0 {
-		cl.net.addRepeatedRequestLoad(now, int(response.from), skippedRequests, metadataRequestBytes, float64(response.bytes))
+		cl.net.chargeExtraRequestLoad(now, int(response.from), skippedRequests, metadataRequestBytes, float64(response.bytes))
 	}
 }
 
@@ -99,7 +100,7 @@ func (cl *clients) onMetadataMaxAge(now sim.Time, i memberID, inc int64) {
 		cl.scheduleMetadataExpiry(now, i)
 		return
 	}
-	s.extraAge = 0
+	s.initialAgeOffset = 0
 	cl.refreshMetadata(now, i, refreshMetadataLater)
 }
 
@@ -125,7 +126,7 @@ func (cl *clients) refreshMetadata(now sim.Time, i memberID, urgency metadataRef
 	case urgency == refreshMetadataNow && s.scheduledRequestID == 0:
 		s.urgentRequestCount = 1
 		cl.scheduleMetadataRequest(i, s.earliestRequestAt(now, kgoMinRefreshInterval))
-	case urgency == refreshMetadataNow && s.urgentRequestCount == 0: // skip the rest of the wait for metadata_min_age
+	case urgency == refreshMetadataNow && s.urgentRequestCount == 0: // Move an already scheduled request forward, because an urgent refresh does not wait for metadata_min_age.
 		if at := s.earliestRequestAt(now, kgoMinRefreshInterval); at < s.scheduledAt {
 			cl.scheduleMetadataRequest(i, at)
 		}
@@ -176,24 +177,24 @@ func (cl *clients) applyMemberMetadata(now sim.Time, node nodeID, msg *message) 
 	var incomplete, moved bool
 	if m.isFranzGo() {
 		cl.closeUnlistedFetchConns(m, msg.from)
-		incomplete, moved = updateKgoLeaders(m, cl.partitionMetadata(m.groupIndex, msg.topicMetadata))
+		incomplete, moved = updateKgoLeaders(m, cl.iteratePartitionMetadata(m.groupIndex, msg.topicMetadata))
 	} else {
-		incomplete = updateJavaLeaders(m, cl.partitionMetadata(m.groupIndex, msg.topicMetadata))
+		incomplete = updateJavaLeaders(m, cl.iteratePartitionMetadata(m.groupIndex, msg.topicMetadata))
 	}
-	cl.scheduleNextRefresh(now, i, incomplete)
+	cl.scheduleNextMetadataRefresh(now, i, incomplete)
 	if moved {
 		cl.restartKgoConsumerSession(now, i)
 	}
-	cl.sendPositionValidations(now, i) // validations may be waiting for this response or for a new leader
+	cl.sendPositionValidations(now, i) // Send the position validations that were waiting for fresh metadata or a new leader.
 	cl.scheduleMetadataExpiry(now, i)
 	cl.updatePartitionCounts(now, i, msg.topicMetadata)
 	cl.maybeFetch(now, i)
 }
 
-// partitionMetadata iterates over the partitions of a metadata response. The key is the partition's
+// iteratePartitionMetadata iterates over the partitions of a metadata response. The key is the partition's
 // index among all partitions that the group subscribes to. Both that index and the response follow
 // the order of the group's topics.
-func (cl *clients) partitionMetadata(group int, views [][]producer.PartitionMetadata) iter.Seq2[int32, *producer.PartitionMetadata] {
+func (cl *clients) iteratePartitionMetadata(group int, views [][]producer.PartitionMetadata) iter.Seq2[int32, *producer.PartitionMetadata] {
 	return func(yield func(int32, *producer.PartitionMetadata) bool) {
 		first := int32(0)
 		for i, t := range cl.topology.spec.Groups[group].Topics {
@@ -227,9 +228,10 @@ func updateJavaLeaders(m *memberState, views iter.Seq2[int32, *producer.Partitio
 	return incomplete
 }
 
-// updateKgoLeaders updates a franz-go consumer's leaders as mergeTopicPartitions does: a partition
-// without a leader keeps its old one. It reports whether any subscribed partition, owned or not,
-// has no current leader, and whether any leader changed.
+// updateKgoLeaders updates a franz-go consumer's partition leaders from a metadata response. A
+// partition without a leader keeps its old one, as in franz-go's mergeTopicPartitions. incomplete
+// is true if any subscribed partition, owned or not, has no current leader. moved is true if a
+// known leader or its epoch changed.
 func updateKgoLeaders(m *memberState, views iter.Seq2[int32, *producer.PartitionMetadata]) (incomplete, moved bool) {
 	for f, p := range views {
 		if p.Leader <= 0 || p.Epoch < m.leaderEpochs[f] {
@@ -241,9 +243,9 @@ func updateKgoLeaders(m *memberState, views iter.Seq2[int32, *producer.Partition
 	return incomplete, moved
 }
 
-// scheduleNextRefresh schedules another metadata request if the last response was incomplete, or if
+// scheduleNextMetadataRefresh schedules another metadata request if the last response was incomplete, or if
 // a refresh was triggered while the request was in flight.
-func (cl *clients) scheduleNextRefresh(now sim.Time, i memberID, incomplete bool) {
+func (cl *clients) scheduleNextMetadataRefresh(now sim.Time, i memberID, incomplete bool) {
 	m := &cl.cluster.consumers.members[i]
 	s := &m.metadata
 	next := s.queuedRefresh
@@ -268,7 +270,7 @@ func (cl *clients) onMemberMetadataFailed(now sim.Time, node nodeID) {
 	s.inFlight = false
 	s.lastRequestEnd = now
 	s.urgentRequestCount = 0
-	cl.scheduleNextRefresh(now, i, true)
+	cl.scheduleNextMetadataRefresh(now, i, true)
 }
 
 // updatePartitionCounts notifies a consumer's group state machine when a metadata response changes

@@ -24,10 +24,10 @@ func (cl *clients) onConsumerFetchReply(now sim.Time, id msgID) {
 	s.conn.lastUsedAt = now
 	m.java.onResponse(b)
 	if msg.throttleTime > 0 {
-		s.retryAt = now.Add(msg.throttleTime)
-		cl.engine.Schedule(s.retryAt, evConsumerFetchRetry, m.node, int64(b))
+		s.nextFetchAt = now.Add(msg.throttleTime)
+		cl.engine.Schedule(s.nextFetchAt, evConsumerFetchRetry, m.node, int64(b))
 	}
-	msg.pendingPartitionCount = 1 // hold a reference while the response is being read
+	msg.pendingPartitionCount = 1 // Hold one reference so that the response is not freed while it is being read.
 	var summary fetchSummary
 	for k := range msg.partitions {
 		p := &msg.partitions[k]
@@ -37,14 +37,14 @@ func (cl *clients) onConsumerFetchReply(now sim.Time, id msgID) {
 		}
 		o := &m.ownedPartitions[at]
 		if o.pendingFetchBroker != b {
-			continue // leadership moved, and the fetch went to another broker
+			continue // Ignore stale data: the partition's pending fetch was cancelled or went to a new leader.
 		}
 		o.pendingFetchBroker = -1
 		summary.partitionCount++
 		cl.handleFetchedPartition(now, id, int32(k), o, &summary)
 	}
-	cl.releaseFetchedChunk(fetchedChunk{message: id})
-	if summary.needsMetadata {
+	cl.releaseFetchedChunk(fetchedChunk{fetchResponseID: id})
+	if summary.needsMetadataRefresh {
 		cl.refreshMetadata(now, i, refreshMetadataNow)
 	}
 	// An error affects only its own partition. The consumer fetches from the broker again at once,
@@ -65,9 +65,9 @@ func (cl *clients) onConsumerFetchReply(now sim.Time, id msgID) {
 
 // A fetchSummary summarizes one fetch response over all of its partitions.
 type fetchSummary struct {
-	partitionCount, errorCount int  // partitions in the response, and how many of them failed
-	hasData                    bool // the response contains records
-	needsMetadata              bool // an error calls for a metadata refresh
+	partitionCount, errorCount int  // number of partitions in the response, and number of those with an error
+	hasData                    bool // whether the response contains records
+	needsMetadataRefresh       bool // whether an error in the response requires a metadata refresh
 }
 
 // handleFetchedPartition handles the result for one owned partition in a fetch response.
@@ -90,9 +90,9 @@ func (cl *clients) handleFetchedPartition(now sim.Time, id msgID, k int32, o *ow
 		cl.onLogTruncated(now, i, o, p)
 	case p.errorCode == fetchOutOfRange:
 		cl.onOffsetOutOfRange(now, i, o, p)
-	case p.fromOffset < 0: // the position has not been resolved to an offset yet
+	case p.fromOffset < 0: // The leader failed to resolve a position such as "earliest" to an offset, so retry the lookup.
 		cl.retryPositionLookup(now, i, o)
-		summary.needsMetadata = true
+		summary.needsMetadataRefresh = true
 	default:
 		m.handleFetchError(o, p, summary)
 	}
@@ -106,7 +106,7 @@ func (cl *clients) bufferFetchedData(now sim.Time, i memberID, o *ownedPartition
 	p := &msg.partitions[k]
 	cl.logConsumerFetch(now, i, msg.from, p)
 	msg.pendingPartitionCount++
-	m.fetchBuffer = append(m.fetchBuffer, fetchedChunk{message: id, partitionDataIndex: k, logEntryIndex: p.firstEntryIndex, nextRecord: -1, groupPartitionIndex: o.groupPartitionIndex, assignmentID: o.assignmentID})
+	m.fetchBuffer = append(m.fetchBuffer, fetchedChunk{fetchResponseID: id, partitionDataIndex: k, logEntryIndex: p.firstEntryIndex, nextRecord: -1, groupPartitionIndex: o.groupPartitionIndex, assignmentID: o.assignmentID})
 	o.bufferedChunkCount++
 	o.positionHint = p.logPosition
 	o.fetchedEpoch = msg.logEntries[p.endEntryIndex-1].leaderEpoch
@@ -128,14 +128,14 @@ func (m *memberState) handleFetchError(o *ownedPartition, p *partitionData, summ
 		if p.leader > 0 && p.leaderEpoch > m.leaderEpochs[p.groupPartition] {
 			m.leaderByPartition[p.groupPartition], m.leaderEpochs[p.groupPartition] = nodeID(p.leader)-1, p.leaderEpoch
 		}
-		summary.needsMetadata = summary.needsMetadata || p.errorCode != fetchUnknownEpoch
+		summary.needsMetadataRefresh = summary.needsMetadataRefresh || p.errorCode != fetchUnknownEpoch
 		return
 	case p.errorCode == fetchFencedEpoch:
 		o.requireValidation()
 	default:
 		summary.errorCount++
 	}
-	summary.needsMetadata = true
+	summary.needsMetadataRefresh = true
 }
 
 // enterPoll simulates the application calling poll.
@@ -157,7 +157,7 @@ func (cl *clients) enterPoll(now sim.Time, i memberID) {
 	cl.stepMemberStateMachine(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
 		return machine.OnPoll(now, out)
 	})
-	if m = &cl.cluster.consumers.members[i]; m.isProcessing { // a partition revocation with nothing to commit has already resumed polling
+	if m = &cl.cluster.consumers.members[i]; m.isProcessing { // Return if a partition revocation during OnPoll has already started the next poll's processing.
 		return
 	}
 	cl.maybeAutoCommit(now, i)
@@ -247,7 +247,7 @@ func (cl *clients) completePoll(now sim.Time, i memberID) {
 // reports whether the chunk is exhausted. A fetch returns whole batches, so records before the
 // consumer's position are skipped, as in real clients.
 func (cl *clients) moveChunkRecordsToPoll(m *memberState, c *fetchedChunk, o *ownedPartition, limit int64) bool {
-	msg := &cl.net.messages[c.message]
+	msg := &cl.net.messages[c.fetchResponseID]
 	p := &msg.partitions[c.partitionDataIndex]
 	for c.logEntryIndex < p.endEntryIndex {
 		e := &msg.logEntries[c.logEntryIndex]
@@ -298,7 +298,7 @@ func (cl *clients) onPollProcessingDone(now sim.Time, i memberID, pollGeneration
 		}
 		cl.markPolledRecordsProcessed(now, i)
 	}
-	if len(m.backoff.remainingRecords) > 0 && !m.hasForwardingFailed {
+	if len(m.retryBackoffSleep.remainingRecords) > 0 && !m.hasForwardingFailed {
 		m.startBackoffSleep(&cl.engine)
 		return
 	}

@@ -26,7 +26,7 @@ func (cl *clients) resetPosition(now sim.Time, i memberID, o *ownedPartition) {
 	switch {
 	case c.ResetNone:
 		o.isConsumptionStopped = true
-		cl.warn("a member of group " + m.config.Name + " stopped: the log has no position for it, and auto.offset.reset is none")
+		cl.addWarning("a member of group " + m.config.Name + " stopped: the log has no position for it, and auto.offset.reset is none")
 	case c.ResetDuration > 0 && m.isFranzGo():
 		o.fetchOffset, o.positionHint = positionAtAgeBeforeNewest, int64(c.ResetDuration)
 	case c.ResetDuration > 0:
@@ -51,7 +51,7 @@ func (cl *clients) onOffsetOutOfRange(now sim.Time, i memberID, o *ownedPartitio
 	cl.resetPosition(now, i, o)
 	switch {
 	case !m.isFranzGo() || c.ResetNone || o.polledEpoch == replication.NoEpoch:
-	case p.fromOffset < p.highWatermark: // in an out-of-range response, the hw field holds the log start offset
+	case p.fromOffset < p.highWatermark: // Retention deleted the position. In an out-of-range response, highWatermark holds the log start offset.
 		o.fetchOffset, o.positionResetReason = positionEarliest, eventlog.FromLogStart
 	case c.ResetRewind > 0:
 		o.fetchOffset, o.positionHint = positionAtTimestamp, int64(cl.cluster.records[o.lastPolledRecord].createdAt.Add(-c.ResetRewind))
@@ -82,7 +82,7 @@ func (cl *clients) onPositionResolved(now sim.Time, i memberID, o *ownedPartitio
 	at := p.fromOffset
 	if at < 0 && !m.isFranzGo() {
 		cl.delayFetch(now, m, o, m.config.Config.RequestTimeout)
-		o.positionHint = int64(o.retryAt.Add(-m.config.Config.ResetDuration))
+		o.positionHint = int64(o.nextFetchAt.Add(-m.config.Config.ResetDuration))
 		return
 	}
 	if at < 0 {
@@ -107,6 +107,6 @@ func (cl *clients) retryPositionLookup(now sim.Time, i memberID, o *ownedPartiti
 }
 
 func (cl *clients) delayFetch(now sim.Time, m *memberState, o *ownedPartition, wait time.Duration) {
-	o.retryAt = now.Add(wait)
-	cl.engine.Schedule(o.retryAt, evConsumerFetchRetry, m.node, 0)
+	o.nextFetchAt = now.Add(wait)
+	cl.engine.Schedule(o.nextFetchAt, evConsumerFetchRetry, m.node, 0)
 }

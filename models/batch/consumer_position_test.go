@@ -24,8 +24,8 @@ func TestOffsetResetWhenPositionIsBeyondLogEnd(t *testing.T) {
 		"client: franz-go": 10 * time.Second,
 	} {
 		s := testScenario{
-			duration: "71 s", producers: evenRateProducer,
-			consumers: "  - {group: g, topics: [events], members: 1, processing: {time: 0.1 ms}, " + config + "}\n",
+			duration: "71 s", producersYAML: evenRateProducer,
+			consumersYAML: "  - {group: g, topics: [events], members: 1, processing: {time: 0.1 ms}, " + config + "}\n",
 		}.newRunner(t)
 		checked := false
 		s.runWithHook(0, func(w *world, e *sim.Event) {
@@ -56,19 +56,19 @@ func TestOffsetResetWhenPositionIsBeyondLogEnd(t *testing.T) {
 func TestResetByDurationOnEmptyLog(t *testing.T) {
 	for client, skips := range map[string]bool{"java": true, "franz-go": false} {
 		s := testScenario{
-			duration: "40 s", producers: evenRateProducer,
-			consumers: "  - {group: g, topics: [events], members: 1, processing: {time: 0.1 ms}, client: " + client + ", config: {auto.offset.reset: 'by_duration:PT5S'}}\n",
+			duration: "40 s", producersYAML: evenRateProducer,
+			consumersYAML: "  - {group: g, topics: [events], members: 1, processing: {time: 0.1 ms}, client: " + client + ", config: {auto.offset.reset: 'by_duration:PT5S'}}\n",
 		}.newRunner(t)
 		_, eventLog, err := s.runner.Record(t.Context(), 0)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if len(eventLog.PositionChanges) != 1 || eventLog.PositionChanges[0].Source != eventlog.FromResetByDuration {
-			t.Fatalf("%s: positions %v", client, eventLog.PositionChanges)
+		if len(eventLog.ConsumerPositionChanges) != 1 || eventLog.ConsumerPositionChanges[0].Source != eventlog.FromResetByDuration {
+			t.Fatalf("%s: positions %v", client, eventLog.ConsumerPositionChanges)
 		}
-		p, want := &eventLog.PositionChanges[0], 0.0
+		p, want := &eventLog.ConsumerPositionChanges[0], 0.0
 		if skips {
-			assertBetween(t, "seconds until Java looks again", p.At.Seconds(), 20, 30) // the first lookup was when the group formed, up to 10 s before the load
+			assertBetween(t, "seconds until Java looks again", p.At.Seconds(), 20, 30) // Expect one request timeout after the first lookup, which happened up to 10 s before the load started.
 			want = p.At.Seconds() - 5
 		}
 		assertBetween(t, client+" begins with the record of second", float64(p.Offset)/100, want-0.1, want+0.1)

@@ -20,7 +20,7 @@ type polledRecord struct {
 	offset              kafka.Offset
 	batch               batchID
 	result              attemptResult
-	assignmentID        int64         // identifies the partition assignment under which the record was polled
+	assignmentID        int64         // ID of the partition assignment under which the record was polled
 	baseProcessingTime  time.Duration // processing time without any slowdown
 	startDelay          time.Duration
 	finishDelay         time.Duration
@@ -40,7 +40,8 @@ func (d *downstreamDependency) removeSlowdown(factor float64) {
 	}
 }
 
-// maxProcessingTime is longer than any run, yet can be doubled without overflowing a time.Duration.
+// maxProcessingTime caps a record's processing time. It is longer than any simulation run, yet can
+// be doubled without overflowing a time.Duration.
 const maxProcessingTime = 100 * 365 * 24 * time.Hour
 
 // slowedDuration returns how long the given work takes under the currently active slowdowns.
@@ -59,7 +60,8 @@ func (d *downstreamDependency) slowedDuration(work time.Duration) time.Duration 
 // measured from the start of a poll's processing.
 type threadFreeTimes []time.Duration
 
-// reset returns n idle threads, or at least one, reusing the receiver's memory.
+// reset returns the free times of n idle threads (at least one), all zero. It reuses the receiver's
+// memory.
 func (c threadFreeTimes) reset(n int) threadFreeTimes {
 	c = c[:0]
 	for range max(1, n) {
@@ -128,8 +130,8 @@ func (cl *clients) startProcessing(now sim.Time, i memberID) {
 		cl.startServiceCalls(i)
 		return
 	}
-	cl.threads = cl.threads.reset(p.Threads)
-	cl.threads.assignRecordsToThreads(m.polledRecords, &m.downstream)
+	cl.processingThreadFreeTimes = cl.processingThreadFreeTimes.reset(p.Threads)
+	cl.processingThreadFreeTimes.assignRecordsToThreads(m.polledRecords, &m.downstreamDependency)
 	cl.schedulePollDone(now, m)
 }
 
@@ -140,7 +142,7 @@ func (cl *clients) schedulePollDone(now sim.Time, m *memberState) {
 		end = max(end, m.polledRecords[k].finishDelay)
 	}
 	m.pollGeneration++
-	cl.engine.Schedule(max(now, m.processingStart.Add(end)), evPollDone, m.node, m.pollGeneration)
+	cl.engine.Schedule(max(now, m.processingStart.Add(end)), evPollProcessingDone, m.node, m.pollGeneration)
 }
 
 // rescheduleProcessing recomputes the finish times of a poll's remaining records. It is called
@@ -153,7 +155,7 @@ func (cl *clients) rescheduleProcessing(pausedAt, now sim.Time, i memberID) {
 		return
 	}
 	from, resumeDelay := pausedAt.Sub(m.processingStart), now.Sub(m.processingStart)
-	threads := cl.threads.reset(m.config.Processing.Threads)
+	threads := cl.processingThreadFreeTimes.reset(m.config.Processing.Threads)
 	begun := 0
 	for ; begun < len(m.polledRecords) && m.polledRecords[begun].startDelay < from; begun++ {
 		r := &m.polledRecords[begun]
@@ -165,16 +167,16 @@ func (cl *clients) rescheduleProcessing(pausedAt, now sim.Time, i memberID) {
 	for t := range threads {
 		threads[t] = max(threads[t], resumeDelay)
 	}
-	threads.assignRecordsToThreads(m.polledRecords[begun:], &m.downstream)
-	cl.threads = threads
+	threads.assignRecordsToThreads(m.polledRecords[begun:], &m.downstreamDependency)
+	cl.processingThreadFreeTimes = threads
 	cl.schedulePollDone(now, m)
 }
 
 // updateDownstreamSlowdown starts or ends a slowdown of a consumer's downstream dependency.
 func (cl *clients) updateDownstreamSlowdown(now sim.Time, i memberID, change func(d *downstreamDependency)) {
 	m := &cl.cluster.consumers.members[i]
-	change(&m.downstream)
-	if !cl.net.processes[m.node].paused { // a paused consumer is rescheduled when it resumes
+	change(&m.downstreamDependency)
+	if !cl.net.processes[m.node].paused { // Skip a paused consumer, because resumeMember reschedules its processing.
 		cl.rescheduleProcessing(now, now, i)
 	}
 }

@@ -14,12 +14,12 @@ type attemptResult uint8
 
 const (
 	attemptSucceeded        attemptResult = iota
-	attemptRetryInPlace                   // failed; blocks its partition until it is retried
-	attemptNeedsRetryTopic                // failed; must still be written to the retry topic
-	attemptSentToRetryTopic               // failed; has been passed to the retry topic's producer
-	attemptSkipped                        // failed; the consumer continues without it
-	attemptDeadLettered                   // failed; counted as a dead letter
-	attemptPostponed                      // not attempted, because the consumer thread is backing off after an earlier record failed
+	attemptRetryInPlace                   // processing failed, and the record blocks its partition until it is retried
+	attemptNeedsRetryTopic                // processing failed, and the record must still be written to the retry topic
+	attemptSentToRetryTopic               // processing failed, and the record has been passed to the retry topic's producer
+	attemptSkipped                        // processing failed, and the consumer skips the record
+	attemptDeadLettered                   // processing failed, and the record counts as a dead letter
+	attemptPostponed                      // processing was not attempted, because the consumer is backing off after an earlier failure
 )
 
 // attemptResultOf returns the result of a failed attempt under the given failure policy.
@@ -47,13 +47,15 @@ type failedRecordState struct {
 	originalRecord polledRecord // the record as polled from its source topic, not from a retry topic
 	firstFailureAt sim.Time     // time of the first failed attempt
 	failureCount   int
-	// failuresByNode counts each consumer's failed attempts on this record. It is used only if the
-	// consumer thread itself backs off. That count is kept in the thread's memory, so the
-	// partition's next owner starts again from zero.
+	// failuresByNode counts each consumer's failed attempts to process this record. It is used only
+	// if the retry backoff blocks the consumer thread. Such a thread keeps the count in memory, so
+	// the partition's next owner starts again from zero.
 	failuresByNode map[nodeID]int
 }
 
-// failureCountFor returns the number of failed attempts that determines a consumer's next backoff.
+// failureCountFor returns how many failed attempts on the record count toward the next backoff of
+// consumer m. This is m's own count if failures are counted per consumer, and otherwise the whole
+// group's count.
 func (x failedRecordState) failureCountFor(m *memberState) int {
 	if x.failuresByNode == nil {
 		return x.failureCount
@@ -65,8 +67,8 @@ func (x failedRecordState) failureCountFor(m *memberState) int {
 // copies made by the given consumer group, or by any group if group is -1. For a record that is not
 // a copy, it returns r.
 func (cl *clients) originalRecord(r recordID, group int32) recordID {
-	for int(r) < len(cl.cluster.forwardingLedger.sources) {
-		from := &cl.cluster.forwardingLedger.sources[r]
+	for int(r) < len(cl.cluster.forwardingLedger.sourceByRecordID) {
+		from := &cl.cluster.forwardingLedger.sourceByRecordID[r]
 		if from.record < 0 || group >= 0 && from.forwardingGroupIndex != group {
 			break
 		}
@@ -203,7 +205,7 @@ func (cl *clients) retryPartitionFor(m *memberState, r *polledRecord) int32 {
 	gp := &cl.topology.groups[m.groupIndex]
 	pauses := len(m.config.Processing.Failing.Pauses)
 	partitionsPerStage := (len(gp.partitions) - gp.nonRetryPartitionCount) / pauses
-	return int32((min(x.failureCount, pauses)-1)*partitionsPerStage + cl.topology.partitions[gp.partitions[x.originalRecord.groupPartitionIndex].partition].number%partitionsPerStage)
+	return int32((min(x.failureCount, pauses)-1)*partitionsPerStage + cl.topology.partitions[gp.partitions[x.originalRecord.groupPartitionIndex].partition].numberInTopic%partitionsPerStage)
 }
 
 // nextAttemptAt returns the time at which a consumer retries a record that blocks its partition.
@@ -232,18 +234,18 @@ func (cl *clients) resolveFailedPolledRecords(now sim.Time, i memberID) {
 		r := &m.polledRecords[k]
 		if r.result.blocksPartition() {
 			if r.result != attemptPostponed {
-				m.ownedPartitions[m.ownedIndexByPartition[r.groupPartitionIndex]].retryAt = cl.nextAttemptAt(now, m, r)
+				m.ownedPartitions[m.ownedIndexByPartition[r.groupPartitionIndex]].nextFetchAt = cl.nextAttemptAt(now, m, r)
 			}
 			r.finishDelay = maxProcessingTime
 		} else if at := m.processingStart.Add(r.finishDelay); at <= now {
-			cl.accountForFinishedRecord(at, i, r)
+			cl.countRetryOrDeadLetterOutcome(at, i, r)
 		}
 	}
 }
 
-// accountForFinishedRecord accounts for a record that was processed or dead-lettered. A record from a retry
-// topic is counted in its source topic.
-func (cl *clients) accountForFinishedRecord(at sim.Time, i memberID, r *polledRecord) {
+// countRetryOrDeadLetterOutcome updates the metrics for a record that was processed or
+// dead-lettered. A record from a retry topic is counted in its source topic.
+func (cl *clients) countRetryOrDeadLetterOutcome(at sim.Time, i memberID, r *polledRecord) {
 	m := &cl.cluster.consumers.members[i]
 	first := r
 	if int(r.groupPartitionIndex) >= cl.topology.groups[m.groupIndex].nonRetryPartitionCount {
@@ -265,7 +267,7 @@ func (cl *clients) seekToBlockedRecords(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	for k := range m.ownedPartitions {
 		if o := &m.ownedPartitions[k]; o.processedOffset >= 0 && o.processedOffset != o.polledOffset {
-			cl.seek(now, i, o, o.processedOffset, o.retryAt)
+			cl.seek(now, i, o, o.processedOffset, o.nextFetchAt)
 		}
 	}
 }
@@ -274,8 +276,8 @@ func (cl *clients) seekToBlockedRecords(now sim.Time, i memberID) {
 // until time at.
 func (cl *clients) seek(now sim.Time, i memberID, o *ownedPartition, to kafka.Offset, at sim.Time) {
 	cl.dropBufferedData(i, o.groupPartitionIndex)
-	o.bufferedChunkCount, o.pendingFetchBroker = 0, -1 // the fetch in flight is for the old position
-	o.fetchOffset, o.polledOffset, o.fetchedEpoch, o.retryAt = to, to, o.polledEpoch, at
+	o.bufferedChunkCount, o.pendingFetchBroker = 0, -1 // Abandon the fetch in flight, because it is for the old position.
+	o.fetchOffset, o.polledOffset, o.fetchedEpoch, o.nextFetchAt = to, to, o.polledEpoch, at
 	if at > now {
 		cl.engine.Schedule(at, evConsumerFetchRetry, cl.cluster.consumers.members[i].node, 0)
 	}

@@ -9,32 +9,32 @@ import (
 // The thread does not poll in the meantime, so the sleep counts against max.poll.interval.ms.
 type retrySleep struct {
 	endsAt           sim.Time
-	pollGeneration   int64 // the sleep is cancelled if the consumer's pollGeneration no longer matches, as after a crash
+	pollGeneration   int64 // poll that the sleep belongs to; a newer poll generation, as after a crash, cancels the sleep
 	asleep           bool
-	remainingRecords []polledRecord // with SleepInProcessing, the polled records to process after the sleep
+	remainingRecords []polledRecord // polled records to process after the sleep (only with SleepInProcessing)
 }
 
 // needsBackoff reports whether the consumer has to sleep before its next poll.
 func (m *memberState) needsBackoff(now sim.Time) bool {
-	return now < m.backoff.endsAt && m.backoff.pollGeneration == m.pollGeneration
+	return now < m.retryBackoffSleep.endsAt && m.retryBackoffSleep.pollGeneration == m.pollGeneration
 }
 
 // isSleeping reports whether the consumer's thread is sleeping before a retry.
 func (m *memberState) isSleeping() bool {
-	return m.backoff.asleep && m.backoff.pollGeneration == m.pollGeneration
+	return m.retryBackoffSleep.asleep && m.retryBackoffSleep.pollGeneration == m.pollGeneration
 }
 
 // setRetryBackoff sets the backoff that follows a poll in which a record has failed.
 func (cl *clients) setRetryBackoff(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	m.backoff = retrySleep{endsAt: now, pollGeneration: m.pollGeneration, remainingRecords: m.backoff.remainingRecords[:0]}
+	m.retryBackoffSleep = retrySleep{endsAt: now, pollGeneration: m.pollGeneration, remainingRecords: m.retryBackoffSleep.remainingRecords[:0]}
 	for k := range m.polledRecords {
 		r := &m.polledRecords[k]
 		if r.result == attemptRetryInPlace {
-			m.backoff.endsAt = max(m.backoff.endsAt, cl.nextAttemptAt(now, m, r))
+			m.retryBackoffSleep.endsAt = max(m.retryBackoffSleep.endsAt, cl.nextAttemptAt(now, m, r))
 		}
 		if r.result.blocksPartition() && m.config.Processing.Failing.Backoff == scenario.SleepInProcessing {
-			m.backoff.remainingRecords = append(m.backoff.remainingRecords, *r)
+			m.retryBackoffSleep.remainingRecords = append(m.retryBackoffSleep.remainingRecords, *r)
 		}
 	}
 }
@@ -43,21 +43,21 @@ func (cl *clients) setRetryBackoff(now sim.Time, i memberID) {
 // polls nor processes records in the meantime.
 func (m *memberState) startBackoffSleep(engine *sim.Engine) {
 	m.pollGeneration++
-	m.backoff.pollGeneration, m.backoff.asleep = m.pollGeneration, true
+	m.retryBackoffSleep.pollGeneration, m.retryBackoffSleep.asleep = m.pollGeneration, true
 	m.isProcessing, m.processingStart = true, sim.Never
-	engine.Schedule(m.backoff.endsAt, evPollDone, m.node, m.pollGeneration)
+	engine.Schedule(m.retryBackoffSleep.endsAt, evPollProcessingDone, m.node, m.pollGeneration)
 }
 
 // endBackoffSleep ends the consumer's backoff and reports whether records of the current poll remain to be
 // processed.
 func (m *memberState) endBackoffSleep() bool {
-	m.backoff.asleep = false
-	for k := range m.backoff.remainingRecords {
-		if r := &m.backoff.remainingRecords[k]; m.stillOwnsPartitionOf(r) {
+	m.retryBackoffSleep.asleep = false
+	for k := range m.retryBackoffSleep.remainingRecords {
+		if r := &m.retryBackoffSleep.remainingRecords[k]; m.stillOwnsPartitionOf(r) {
 			m.polledRecords = append(m.polledRecords, *r)
 		}
 	}
-	m.backoff.remainingRecords = m.backoff.remainingRecords[:0]
+	m.retryBackoffSleep.remainingRecords = m.retryBackoffSleep.remainingRecords[:0]
 	m.isProcessing = len(m.polledRecords) > 0
 	return m.isProcessing
 }

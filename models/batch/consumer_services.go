@@ -26,13 +26,13 @@ func (cl *clients) resetServices() {
 		if by := spec.Services[i].Publishes; by != nil {
 			p.firstProducer = producerID(slices.IndexFunc(cl.topology.producers, func(x producerInfo) bool { return x.specIndex == *by }))
 		}
-		cl.publishers = append(cl.publishers, p)
+		cl.servicePublishers = append(cl.servicePublishers, p)
 	}
 	for i := range spec.Requests {
 		cl.callerRecordSizes = append(cl.callerRecordSizes, recordSizeSampler{workload.NewSizeSampler(spec.Requests[i].RecordSize), rng.New(cl.seed, "requests/"+spec.Requests[i].Name, "sizes")})
 	}
 	cl.services = services.New(services.Options{
-		Services: spec.Services, Requests: spec.Requests, RequestRateCurves: cl.prepared.requestRates, ServicesCalledByGroup: calledServices, SkipsRetriesByGroup: stopsRetrying, Seed: cl.seed, Environment: cl,
+		Services: spec.Services, RequestSources: spec.Requests, RequestRateCurves: cl.preparedScenario.serviceRequestRates, ServicesCalledByGroup: calledServices, SkipsRetriesByGroup: stopsRetrying, Seed: cl.seed, Environment: cl,
 		Engine: &cl.engine, EventKind: evServiceEvent, Start: sim.Time(prologueDuration), WarmupEnd: cl.cluster.metrics.warmupEnd, End: cl.loadEndTime,
 	})
 }
@@ -58,19 +58,19 @@ func (cl *clients) startNextRecordServiceCalls(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	r := &m.polledRecords[m.nextServiceCallIndex]
 	r.startDelay = now.Sub(m.processingStart)
-	cl.services.CallFromConsumer(now.Add(m.downstream.slowedDuration(r.baseProcessingTime)), m.groupIndex, int32(i), m.pollGeneration<<32|int64(m.nextServiceCallIndex))
+	cl.services.CallFromConsumer(now.Add(m.downstreamDependency.slowedDuration(r.baseProcessingTime)), m.groupIndex, int32(i), m.pollGeneration<<32|int64(m.nextServiceCallIndex))
 	m.nextServiceCallIndex++
 }
 
-// failedCallFlag is set in the int64 tag that identifies a record's service calls if one of the
-// calls has failed.
-const failedCallFlag = 1 << 31
+// serviceCallFailedFlag is the bit that marks a failed downstream service call. It is set in the
+// int64 tag that identifies the polled record for which the call was made.
+const serviceCallFailedFlag = 1 << 31
 
 // OnResponse handles the completion of a record's service calls: either the last response or the
 // first error. For a paused consumer, the event is deferred until it resumes.
 func (cl *clients) OnResponse(now sim.Time, member int32, tag int64, ok bool) {
 	if !ok {
-		tag |= failedCallFlag
+		tag |= serviceCallFailedFlag
 	}
 	m := &cl.cluster.consumers.members[member]
 	if p := &cl.net.processes[m.node]; p.paused {
@@ -85,10 +85,10 @@ func (cl *clients) onServiceResponse(now sim.Time, i memberID, tag int64) {
 	if m.down || !m.isProcessing || m.pollGeneration != tag>>32 {
 		return
 	}
-	r := &m.polledRecords[tag&(failedCallFlag-1)]
-	if tag&failedCallFlag != 0 {
+	r := &m.polledRecords[tag&(serviceCallFailedFlag-1)]
+	if tag&serviceCallFailedFlag != 0 {
 		if retryAt := cl.onServiceCallFailed(now, i, r); retryAt != sim.Never {
-			cl.services.CallFromConsumer(max(retryAt, now.Add(scenario.DefaultServiceCallBackoff)).Add(m.downstream.slowedDuration(r.baseProcessingTime)), m.groupIndex, int32(i), tag&^failedCallFlag)
+			cl.services.CallFromConsumer(max(retryAt, now.Add(scenario.DefaultServiceCallBackoff)).Add(m.downstreamDependency.slowedDuration(r.baseProcessingTime)), m.groupIndex, int32(i), tag&^serviceCallFailedFlag)
 			return
 		}
 	}

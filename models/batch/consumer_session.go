@@ -21,7 +21,7 @@ const (
 	positionValidated positionValidationState = iota
 	validationDue
 	validationInFlight // the OffsetForLeaderEpoch request is in flight
-	validationBackoff  // the request failed and will be retried
+	validationBackoff  // the OffsetForLeaderEpoch request failed and will be retried after a backoff
 )
 
 // updateKgoPartitionLeader updates a franz-go consumer's leader and epoch for a partition, and reports whether
@@ -38,12 +38,12 @@ func (m *memberState) updateKgoPartitionLeader(groupPartition int32, leader node
 	return known
 }
 
-// requireValidation marks the partition's position, if it has one, for validation. Every position
-// has a leader epoch to validate, whether it came from consuming, from a commit or from
-// ListOffsets.
+// requireValidation marks the partition's position to be checked for log truncation
+// (OffsetForLeaderEpoch). It does nothing if the position is not an offset yet. Every offset has a
+// leader epoch to check, whether it came from consuming, from a commit or from ListOffsets.
 func (o *ownedPartition) requireValidation() {
 	if o.fetchOffset >= 0 {
-		o.validation = validationDue
+		o.positionValidation = validationDue
 	}
 }
 
@@ -57,7 +57,7 @@ func (cl *clients) restartKgoConsumerSession(now sim.Time, i memberID) {
 		if s.inFlight {
 			s.inFlight, s.requestID, s.conn.incarnation = false, 0, notConnected
 		}
-		s.retryAt = min(s.retryAt, now)
+		s.nextFetchAt = min(s.nextFetchAt, now)
 	}
 	for _, c := range m.fetchBuffer[m.fetchBufferHead:] {
 		cl.releaseFetchedChunk(c)
@@ -65,12 +65,12 @@ func (cl *clients) restartKgoConsumerSession(now sim.Time, i memberID) {
 	m.fetchBuffer, m.fetchBufferHead = m.fetchBuffer[:0], 0
 	for k := range m.ownedPartitions {
 		o := &m.ownedPartitions[k]
-		o.pendingFetchBroker, o.bufferedChunkCount, o.retryAt = -1, 0, min(o.retryAt, now)
+		o.pendingFetchBroker, o.bufferedChunkCount, o.nextFetchAt = -1, 0, min(o.nextFetchAt, now)
 		if o.fetchOffset >= 0 {
 			o.fetchOffset, o.fetchedEpoch = o.polledOffset, o.polledEpoch
 		}
-		if o.validation != positionValidated {
-			o.validation = validationDue
+		if o.positionValidation != positionValidated {
+			o.positionValidation = validationDue
 		}
 	}
 }
@@ -85,7 +85,7 @@ func (cl *clients) validatePositions(now sim.Time, i memberID) {
 		return
 	}
 	for k := range m.ownedPartitions {
-		if m.ownedPartitions[k].validation == validationDue {
+		if m.ownedPartitions[k].positionValidation == validationDue {
 			cl.refreshMetadata(now, i, refreshMetadataIfOld)
 			return
 		}
@@ -100,14 +100,14 @@ func (cl *clients) sendPositionValidations(now sim.Time, i memberID) {
 		id := noMessage
 		for k := range m.ownedPartitions {
 			o := &m.ownedPartitions[k]
-			if o.validation != validationDue || m.leaderByPartition[o.groupPartitionIndex] != b {
+			if o.positionValidation != validationDue || m.leaderByPartition[o.groupPartitionIndex] != b {
 				continue
 			}
 			if id == noMessage {
 				id = cl.net.newMessage(msgValidateOffset, m.node, b)
 				cl.net.lastRequestID++
 			}
-			o.validation, o.validationID = validationInFlight, cl.net.lastRequestID
+			o.positionValidation, o.validationID = validationInFlight, cl.net.lastRequestID
 			msg := &cl.net.messages[id]
 			msg.partitions = append(msg.partitions, partitionData{partition: o.partition, groupPartition: o.groupPartitionIndex, leaderEpoch: m.leaderEpochs[o.groupPartitionIndex]})
 		}
@@ -133,7 +133,7 @@ func (cl *clients) onValidationRequest(now sim.Time, id msgID) {
 	for k := range m.partitions {
 		cl.servers.leaderForFetch(&m.partitions[k], int(m.to))
 	}
-	cl.net.reply(id, msgValidateOffsetReply, 60+30*int64(len(m.partitions)), now)
+	cl.net.replyToRequest(id, msgValidateOffsetReply, 60+30*int64(len(m.partitions)), now)
 }
 
 // onValidationResponse handles an OffsetForLeaderEpoch response at a consumer.
@@ -144,11 +144,11 @@ func (cl *clients) onValidationResponse(now sim.Time, id msgID) {
 	m.kgo.conns[msg.from].lastUsedAt = now
 	for k := range msg.partitions {
 		at := m.ownedIndexByPartition[msg.partitions[k].groupPartition]
-		if at < 0 || m.ownedPartitions[at].validationID != requestID || m.ownedPartitions[at].validation != validationInFlight {
+		if at < 0 || m.ownedPartitions[at].validationID != requestID || m.ownedPartitions[at].positionValidation != validationInFlight {
 			continue
 		}
 		if msg.partitions[k].errorCode == fetchOK {
-			m.ownedPartitions[at].validation = positionValidated
+			m.ownedPartitions[at].positionValidation = positionValidated
 		}
 	}
 	cl.net.freeMessage(id)
@@ -162,8 +162,8 @@ func (cl *clients) scheduleValidationRetry(now sim.Time, i memberID, requestID i
 	m := &cl.cluster.consumers.members[i]
 	failed := false
 	for k := range m.ownedPartitions {
-		if o := &m.ownedPartitions[k]; o.validationID == requestID && o.validation == validationInFlight {
-			o.validation, failed = validationBackoff, true
+		if o := &m.ownedPartitions[k]; o.validationID == requestID && o.positionValidation == validationInFlight {
+			o.positionValidation, failed = validationBackoff, true
 		}
 	}
 	if failed {
@@ -180,8 +180,8 @@ func (cl *clients) onValidationTimer(now sim.Time, i memberID, requestID int64) 
 	}
 	wasBackingOff := false
 	for k := range m.ownedPartitions {
-		if o := &m.ownedPartitions[k]; o.validationID == requestID && o.validation == validationBackoff {
-			o.validation, wasBackingOff = validationDue, true
+		if o := &m.ownedPartitions[k]; o.validationID == requestID && o.positionValidation == validationBackoff {
+			o.positionValidation, wasBackingOff = validationDue, true
 		}
 	}
 	if wasBackingOff {

@@ -22,7 +22,7 @@ func (cl *clients) resetConsumers() {
 			coordinator:      -1,
 			offsetsPartition: -1,
 			committedOffsets: make([]kafka.Offset, n), processedOffsets: make([]kafka.Offset, n),
-			ownerByPartition: make([]memberID, n), consumptionStoppedAt: make([]sim.Time, n), lastDeliveredRecords: make([]recordID, gp.partitionProducerPairCount),
+			ownerByPartition: make([]memberID, n), consumptionStoppedAt: make([]sim.Time, n), lastRecordByProducerPartition: make([]recordID, gp.partitionProducerPairCount),
 		}
 		if p.offsetsTopicIndex >= 0 {
 			state.offsetsPartition = p.topics[p.offsetsTopicIndex].firstPartition + kafka.PartitionID(gp.offsetsPartitionIndex)
@@ -33,8 +33,8 @@ func (cl *clients) resetConsumers() {
 		for k := range n {
 			state.committedOffsets[k], state.ownerByPartition[k], state.consumptionStoppedAt[k] = -1, -1, sim.Never
 		}
-		for k := range state.lastDeliveredRecords {
-			state.lastDeliveredRecords[k] = -1
+		for k := range state.lastRecordByProducerPartition {
+			state.lastRecordByProducerPartition[k] = -1
 		}
 		c.groups = append(c.groups, state)
 		c.scalerByGroup = append(c.scalerByGroup, newGroupScaler(&p.spec.Groups[g], g, cl.seed))
@@ -89,12 +89,12 @@ func (cl *clients) currentPartitionCounts(group int) []groups.PartitionCount {
 func (cl *clients) addMember(i int) {
 	p := cl.topology
 	mp := &p.members[i]
-	spec := &p.spec.Groups[mp.group]
-	gp := &p.groups[mp.group]
+	spec := &p.spec.Groups[mp.groupIndex]
+	gp := &p.groups[mp.groupIndex]
 	config := &spec.Config
 	n := len(gp.partitions)
 	m := memberState{
-		groupIndex: mp.group, indexInGroup: mp.indexInGroup, node: nodeID(p.firstMemberNode + i), config: spec, down: true, coordinator: -1, forwardingProducer: mp.producer,
+		groupIndex: mp.groupIndex, indexInGroup: mp.indexInGroup, node: nodeID(p.firstMemberNode + i), config: spec, down: true, coordinator: -1, forwardingProducer: mp.producer,
 		ownedIndexByPartition: make([]int32, n), leaderByPartition: make([]nodeID, n), leaderEpochs: make([]kafka.LeaderEpoch, n),
 		fetchStateByBroker: make([]brokerFetchState, p.brokerCount),
 		processingRandom:   rng.New(cl.seed, entityName("member/"+spec.Name, mp.indexInGroup), "processing"),
@@ -105,10 +105,10 @@ func (cl *clients) addMember(i int) {
 			dialTimeout: config.ConnectTimeout,
 		},
 		java:         javaClient{conns: make([]javaConn, p.brokerCount), random: rng.New(cl.seed, entityName("member/"+spec.Name, mp.indexInGroup), "connections")},
-		stateMachine: groups.NewMember(groups.NewMemberConfig(spec, mp.indexInGroup, p.finalPartitionCounts(mp.group))),
+		stateMachine: groups.NewMember(groups.NewMemberConfig(spec, mp.indexInGroup, p.finalPartitionCounts(mp.groupIndex))),
 	}
 	for _, t := range spec.Topics {
-		m.knownPartitionCount += p.topics[t].partitionCount // corrected by the first metadata response
+		m.knownPartitionCount += p.topics[t].partitionCount // Start from the final partition count; the first metadata response corrects it.
 	}
 	for k := range m.ownedIndexByPartition {
 		m.ownedIndexByPartition[k] = -1

@@ -11,10 +11,10 @@ import (
 
 // Subtypes of msgControllerRequest, stored in message.subtype.
 const (
-	controlRegister uint8 = iota + 1
-	controlHeartbeat
-	controlAlterPartition
-	controlAssignDirectory
+	controllerRequestRegistration uint8 = iota + 1
+	controllerRequestHeartbeat
+	controllerRequestAlterPartition
+	controllerRequestAssignReplicasToDirs
 )
 
 // A broker's channels to the controllers. Each channel caches its own address of the active
@@ -27,9 +27,9 @@ const (
 
 // Error codes in a controller's response.
 const (
-	controlOK uint8 = iota
-	controlNotController
-	controlRejected
+	controllerResponseOK uint8 = iota
+	controllerResponseNotController
+	controllerResponseRejected
 )
 
 // Timing constants of the control plane.
@@ -40,19 +40,19 @@ const (
 	// startupHeartbeatInterval is the interval between the heartbeats of a starting broker until it
 	// has caught up with the metadata (BrokerLifecycleManager).
 	startupHeartbeatInterval = 10 * time.Millisecond
-	// applyTimePerPartition is the time that a broker takes to apply one changed partition: 20 ms
+	// metadataApplyTimePerPartition is the time that a broker takes to apply one changed partition: 20 ms
 	// for 6,667 topics after KAFKA-14735 (apache/kafka PR 13280).
-	applyTimePerPartition     = 3 * time.Microsecond
-	connectionSetupTimeout    = 10 * time.Second // a broker's socket.connection.setup.timeout.ms, before ±20 % jitter
-	maxConnectionSetupTimeout = 30 * time.Second // socket.connection.setup.timeout.max.ms
+	metadataApplyTimePerPartition = 3 * time.Microsecond
+	connectionSetupTimeout        = 10 * time.Second // a broker's socket.connection.setup.timeout.ms, before ±20 % jitter
+	maxConnectionSetupTimeout     = 30 * time.Second // upper limit of the connection setup timeout (socket.connection.setup.timeout.max.ms)
 )
 
 // A metadataBatch is one append to the metadata log. It consists of the changes with indexes in
 // [firstChangeIndex, endChangeIndex).
 type metadataBatch struct {
 	firstChangeIndex, endChangeIndex int
-	offset                           int64
-	hasBrokerChanges                 bool // at least one change concerns a broker
+	lastMetadataOffset               int64
+	hasBrokerChanges                 bool // whether at least one change in the batch concerns a broker's registration
 }
 
 // A controlPlane holds the controller quorum, the metadata log and the committed metadata image.
@@ -60,27 +60,27 @@ type controlPlane struct {
 	stateMachine     *controller.Controller
 	quorum           *controller.Quorum
 	activeController nodeID // node of the active controller, or -1
-	term             int64
+	controllerTerm   int64
 
-	metadataLog              []kafka.MetadataChange // all changes written, whether committed or not
+	metadataLog              []kafka.MetadataChange // all metadata changes that the controller has written, whether committed or not
 	committedChangeCount     int                    // number of committed changes in metadataLog
 	committedOffset          int64                  // offset of the last committed metadata record
 	commitDelay              time.Duration          // time to sync and replicate a batch after the append linger
 	requestCPUTime           time.Duration          // CPU time of one request, summed over broker and controller
-	batches                  []metadataBatch
-	lingerUntil              sim.Time // new records join the last batch until this time
+	metadataBatches          []metadataBatch
+	lingerUntil              sim.Time // end of the append linger; until then, new metadata records join the last batch
 	committedBatchCount      int      // number of committed metadata batches
-	deferredReplies          []deferredReply
+	deferredReplies          []deferredControllerReply
 	committedPartitionStates []kafka.PartitionState // committed state of each partition
-	minISR                   []int                  // committed min.insync.replicas of each topic
+	minISRByTopic            []int                  // committed min.insync.replicas of each topic
 	brokerRegistrations      []brokerRegistration   // committed registration of each broker
 }
 
-// A deferredReply is a controller response that is held until the preceding metadata records are
+// A deferredControllerReply is a controller response that is held until the preceding metadata records are
 // committed.
-type deferredReply struct {
+type deferredControllerReply struct {
 	message                  msgID
-	requiredCommittedChanges int // number of changes that must be committed first
+	requiredCommittedChanges int // number of metadata changes that must be committed before the response is sent
 }
 
 // appendToMetadataLog appends the controller's pending changes to the metadata log. They are
@@ -90,24 +90,24 @@ type deferredReply struct {
 // deferredEventQueue).
 func (s *servers) appendToMetadataLog(now sim.Time, reply msgID) {
 	c := &s.cluster.controlPlane
-	if len(s.pendingChanges) > 0 {
-		if now >= c.lingerUntil || c.committedBatchCount == len(c.batches) {
+	if len(s.pendingMetadataChanges) > 0 {
+		if now >= c.lingerUntil || c.committedBatchCount == len(c.metadataBatches) {
 			c.lingerUntil = now.Add(s.topology.cluster.Config.QuorumAppendLinger)
-			s.engine.Schedule(c.lingerUntil.Add(c.commitDelay), evMetadataCommit, max(c.activeController, 0), int64(len(c.batches)))
-			c.batches = append(c.batches, metadataBatch{firstChangeIndex: len(c.metadataLog)})
+			s.engine.Schedule(c.lingerUntil.Add(c.commitDelay), evMetadataCommit, max(c.activeController, 0), int64(len(c.metadataBatches)))
+			c.metadataBatches = append(c.metadataBatches, metadataBatch{firstChangeIndex: len(c.metadataLog)})
 		}
-		f := &c.batches[len(c.batches)-1]
-		f.hasBrokerChanges = f.hasBrokerChanges || slices.ContainsFunc(s.pendingChanges, isBrokerChange)
-		c.metadataLog = append(c.metadataLog, s.pendingChanges...)
-		s.pendingChanges = s.pendingChanges[:0]
-		f.endChangeIndex, f.offset = len(c.metadataLog), c.stateMachine.MetadataOffset()
+		f := &c.metadataBatches[len(c.metadataBatches)-1]
+		f.hasBrokerChanges = f.hasBrokerChanges || slices.ContainsFunc(s.pendingMetadataChanges, isBrokerChange)
+		c.metadataLog = append(c.metadataLog, s.pendingMetadataChanges...)
+		s.pendingMetadataChanges = s.pendingMetadataChanges[:0]
+		f.endChangeIndex, f.lastMetadataOffset = len(c.metadataLog), c.stateMachine.MetadataOffset()
 	}
 	switch {
 	case reply == noMessage:
 	case c.committedChangeCount < len(c.metadataLog):
-		c.deferredReplies = append(c.deferredReplies, deferredReply{reply, len(c.metadataLog)})
+		c.deferredReplies = append(c.deferredReplies, deferredControllerReply{reply, len(c.metadataLog)})
 	default:
-		s.sendControlReply(now, reply)
+		s.sendControllerResponse(now, reply)
 	}
 }
 
@@ -129,15 +129,15 @@ func (s *servers) drawCommitDelay(voters []kafka.BrokerID) time.Duration {
 // that were waiting for it.
 func (s *servers) onMetadataCommit(now sim.Time, batchIndex int64) {
 	c := &s.cluster.controlPlane
-	f := c.batches[batchIndex]
+	f := c.metadataBatches[batchIndex]
 	if f.endChangeIndex <= c.committedChangeCount || c.activeController < 0 {
-		return // the batch is already committed, or the next active controller will commit it
+		return // Do nothing if the batch is already committed, or if the next active controller must commit it.
 	}
 	s.commitBatchesThrough(now, int(batchIndex))
 	kept := c.deferredReplies[:0]
 	for _, r := range c.deferredReplies {
 		if r.requiredCommittedChanges <= c.committedChangeCount {
-			s.sendControlReply(now, r.message)
+			s.sendControllerResponse(now, r.message)
 		} else {
 			kept = append(kept, r)
 		}
@@ -149,12 +149,12 @@ func (s *servers) onMetadataCommit(now sim.Time, batchIndex int64) {
 func (s *servers) commitBatchesThrough(now sim.Time, batchIndex int) {
 	c := &s.cluster.controlPlane
 	for ; c.committedBatchCount <= batchIndex; c.committedBatchCount++ {
-		f := &c.batches[c.committedBatchCount]
+		f := &c.metadataBatches[c.committedBatchCount]
 		for i := f.firstChangeIndex; i < f.endChangeIndex; i++ {
 			s.commitMetadataChange(now, &c.metadataLog[i])
 		}
 		c.committedChangeCount = f.endChangeIndex
-		c.committedOffset = f.offset
+		c.committedOffset = f.lastMetadataOffset
 		for b := range s.net.brokers {
 			s.publishMetadata(now, nodeID(b), c.committedBatchCount)
 		}
@@ -170,8 +170,8 @@ func (s *servers) commitMetadataChange(now sim.Time, change *kafka.MetadataChang
 		c.committedPartitionStates[change.Partition] = change.State
 		s.cluster.trackPartitionChange(now, change, &before)
 	case kafka.MinISRChanged:
-		topic := s.topology.partitions[change.Partition].topic
-		c.minISR[topic] = change.MinISR
+		topic := s.topology.partitions[change.Partition].topicIndex
+		c.minISRByTopic[topic] = change.MinISR
 		for p := range s.topology.topics[topic].partitionCount {
 			s.cluster.updateAvailability(now, change.Partition+kafka.PartitionID(p))
 		}
@@ -202,47 +202,47 @@ func isBrokerChange(change kafka.MetadataChange) bool {
 	return change.Kind != kafka.PartitionChanged && change.Kind != kafka.MinISRChanged
 }
 
-// onControlRequest handles a broker's request on a controller.
-func (s *servers) onControlRequest(now sim.Time, id msgID) {
+// onControllerRequest handles a broker's request on a controller.
+func (s *servers) onControllerRequest(now sim.Time, id msgID) {
 	c := &s.cluster.controlPlane
 	m := &s.net.messages[id]
-	if br := &s.net.brokers[m.from]; (m.subtype == controlRegister || m.subtype == controlHeartbeat) &&
+	if br := &s.net.brokers[m.from]; (m.requestSubtype == controllerRequestRegistration || m.requestSubtype == controllerRequestHeartbeat) &&
 		m.fromIncarnation == s.net.incarnationOf(m.from) && m.requestNumber != int64(br.heartbeatNumber) {
-		s.net.freeMessage(id) // the broker abandoned the request and closed its connection
+		s.net.freeMessage(id) // Discard the request, because the broker has abandoned it and closed the connection.
 		return
 	}
 	if m.to != c.activeController {
-		m.errorCode = controlNotController
-		s.sendControlReply(now, id)
+		m.errorCode = controllerResponseNotController
+		s.sendControllerResponse(now, id)
 		return
 	}
-	m.errorCode = controlOK
+	m.errorCode = controllerResponseOK
 	broker := kafka.BrokerID(m.from + 1)
-	switch m.subtype {
-	case controlRegister:
+	switch m.requestSubtype {
+	case controllerRequestRegistration:
 		s.storeBrokerHeartbeatTime(now, m.from)
 		br := &s.net.brokers[m.from]
 		result, changes := c.stateMachine.Register(now, controller.RegisterRequest{
 			Broker: broker, Incarnation: int32(m.fromIncarnation), CleanShutdown: br.shutdownFileAtStart.exists, PreviousEpoch: br.shutdownFileAtStart.epoch, HasEmptyLogDirectory: br.diskWiped,
-		}, s.pendingChanges[:0])
-		s.pendingChanges = changes
+		}, s.pendingMetadataChanges[:0])
+		s.pendingMetadataChanges = changes
 		m.brokerEpoch = result.Epoch
 		if result.Rejected {
-			m.errorCode = controlRejected
+			m.errorCode = controllerResponseRejected
 		}
-	case controlHeartbeat:
+	case controllerRequestHeartbeat:
 		s.storeBrokerHeartbeatTime(now, m.from)
 		result, changes := c.stateMachine.Heartbeat(now, controller.HeartbeatRequest{
 			Broker: broker, Epoch: m.brokerEpoch, MetadataOffset: m.metadataOffset,
-			WantFence: m.heartbeatFlags&flagWantFence != 0, WantShutdown: m.heartbeatFlags&flagWantShutdown != 0,
-		}, s.pendingChanges[:0])
-		s.pendingChanges = changes
+			WantFence: m.heartbeatFlags&heartbeatFlagWantFence != 0, WantShutdown: m.heartbeatFlags&heartbeatFlagWantShutdown != 0,
+		}, s.pendingMetadataChanges[:0])
+		s.pendingMetadataChanges = changes
 		m.heartbeatFlags = heartbeatResponseFlags(result)
-	case controlAssignDirectory:
-		_, changes := c.stateMachine.AssignDirectory(broker, m.brokerEpoch, s.pendingChanges[:0])
-		s.pendingChanges = changes
-	case controlAlterPartition:
-		s.pendingChanges = s.pendingChanges[:0]
+	case controllerRequestAssignReplicasToDirs:
+		_, changes := c.stateMachine.AssignDirectory(broker, m.brokerEpoch, s.pendingMetadataChanges[:0])
+		s.pendingMetadataChanges = changes
+	case controllerRequestAlterPartition:
+		s.pendingMetadataChanges = s.pendingMetadataChanges[:0]
 		for i := range m.partitions {
 			s.alterPartition(m, &m.partitions[i], broker)
 		}
@@ -262,9 +262,9 @@ func (s *servers) alterPartition(m *message, p *partitionData, broker kafka.Brok
 	result, changes := c.stateMachine.AlterPartition(controller.AlterPartitionRequest{
 		Broker: broker, BrokerEpoch: m.brokerEpoch, Partition: p.partition,
 		LeaderEpoch: p.lastFetchedEpoch, PartitionEpoch: kafka.PartitionEpoch(p.toOffset), NewISR: kafka.ReplicaSet(p.fromOffset),
-		ISRBrokerEpochs: s.memberEpochs, // Recovering stays false: a leader's first request clears the recovery state
-	}, s.pendingChanges)
-	s.pendingChanges = changes
+		ISRBrokerEpochs: s.memberEpochs, // Recovering is left false, because a leader's first request clears the leader recovery state.
+	}, s.pendingMetadataChanges)
+	s.pendingMetadataChanges = changes
 	p.errorCode = uint8(result.Error)
 	if result.Error == controller.AlterOK {
 		p.fromOffset, p.toOffset = kafka.Offset(result.State.ISR), kafka.Offset(result.State.PartitionEpoch)
@@ -273,12 +273,12 @@ func (s *servers) alterPartition(m *message, p *partitionData, broker kafka.Brok
 
 // Flags of a broker heartbeat and its response, stored in message.heartbeatFlags.
 const (
-	flagWantFence uint8 = 1 << iota
-	flagWantShutdown
-	flagFenced
-	flagCaughtUp
-	flagShouldShutdown
-	flagStaleEpoch
+	heartbeatFlagWantFence uint8 = 1 << iota
+	heartbeatFlagWantShutdown
+	heartbeatFlagFenced
+	heartbeatFlagCaughtUp
+	heartbeatFlagShouldShutdown
+	heartbeatFlagStaleEpoch
 )
 
 func heartbeatResponseFlags(r controller.HeartbeatResult) uint8 {
@@ -286,7 +286,7 @@ func heartbeatResponseFlags(r controller.HeartbeatResult) uint8 {
 	for _, f := range []struct {
 		set bool
 		bit uint8
-	}{{r.Fenced, flagFenced}, {r.CaughtUp, flagCaughtUp}, {r.ShouldShutdown, flagShouldShutdown}, {r.StaleEpoch, flagStaleEpoch}} {
+	}{{r.Fenced, heartbeatFlagFenced}, {r.CaughtUp, heartbeatFlagCaughtUp}, {r.ShouldShutdown, heartbeatFlagShouldShutdown}, {r.StaleEpoch, heartbeatFlagStaleEpoch}} {
 		if f.set {
 			bits |= f.bit
 		}
@@ -294,22 +294,23 @@ func heartbeatResponseFlags(r controller.HeartbeatResult) uint8 {
 	return bits
 }
 
-// sendControlReply sends a controller's response to a broker.
-func (s *servers) sendControlReply(now sim.Time, id msgID) {
-	s.net.reply(id, msgControllerReply, 100, now.Add(s.cluster.controlPlane.requestCPUTime))
+// sendControllerResponse sends a controller's response to a broker.
+func (s *servers) sendControllerResponse(now sim.Time, id msgID) {
+	s.net.replyToRequest(id, msgControllerReply, 100, now.Add(s.cluster.controlPlane.requestCPUTime))
 }
 
 // activateController makes node the active controller.
 func (s *servers) activateController(now sim.Time, node nodeID) {
 	c := &s.cluster.controlPlane
 	c.activeController = node
-	c.term++
-	s.cluster.controllerOutage.update(now, false, s.cluster.maxFollowerLag())
+	c.controllerTerm++
+	s.cluster.controllerOutage.startOrEnd(now, false, s.cluster.maxFollowerLag())
 	s.logActiveController(now)
 	c.stateMachine.Activate(now)
-	// The new leader's log contains everything that the old leader had appended.
-	if len(c.batches) > 0 {
-		s.commitBatchesThrough(now, len(c.batches)-1)
+	// Commit all pending metadata batches, because the new active controller's log contains
+	// everything that the old one had appended.
+	if len(c.metadataBatches) > 0 {
+		s.commitBatchesThrough(now, len(c.metadataBatches)-1)
 	}
 	s.scheduleControllerTasks(now.Add(controllerActivationTime))
 }
@@ -325,29 +326,29 @@ const controllerActivationTime = time.Millisecond
 func (s *servers) scheduleControllerTasks(now sim.Time) {
 	config := &s.topology.cluster.Config
 	c := &s.cluster.controlPlane
-	s.engine.Schedule(now.Add(controller.StaleBrokerCheckPeriod(config.SessionTimeout)), evStaleBrokerCheck, c.activeController, c.term)
+	s.engine.Schedule(now.Add(controller.StaleBrokerCheckPeriod(config.SessionTimeout)), evStaleBrokerCheck, c.activeController, c.controllerTerm)
 	if config.AutoLeaderRebalance {
-		s.engine.Schedule(now.Add(config.LeaderImbalanceInterval), evPreferredElection, c.activeController, c.term)
+		s.engine.Schedule(now.Add(config.LeaderImbalanceInterval), evPreferredElection, c.activeController, c.controllerTerm)
 	}
-	s.engine.Schedule(now.Add(config.UncleanElectionInterval), evUncleanElection, c.activeController, c.term)
+	s.engine.Schedule(now.Add(config.UncleanElectionInterval), evUncleanElection, c.activeController, c.controllerTerm)
 }
 
 // onStaleBrokerCheck fences at most one broker whose session has expired.
 func (s *servers) onStaleBrokerCheck(now sim.Time, term int64) {
 	c := &s.cluster.controlPlane
-	if term != c.term || c.activeController < 0 {
+	if term != c.controllerTerm || c.activeController < 0 {
 		return
 	}
-	fenced, changes := c.stateMachine.FenceOneStaleBroker(now, s.pendingChanges[:0])
-	s.pendingChanges = changes
+	fenced, changes := c.stateMachine.FenceOneStaleBroker(now, s.pendingMetadataChanges[:0])
+	s.pendingMetadataChanges = changes
 	if fenced != kafka.NoBroker {
-		s.cluster.metrics.fencingCount++
+		s.cluster.metrics.brokerFencingCount++
 		s.logBrokerFencing(now, fenced)
 	}
 	s.appendToMetadataLog(now, noMessage)
 	next := controller.StaleBrokerCheckPeriod(s.topology.cluster.Config.SessionTimeout)
 	if fenced != kafka.NoBroker {
-		next = controller.TaskRepeatDelay
+		next = controller.PeriodicTaskRepeatDelay
 	}
 	s.engine.Schedule(now.Add(next), evStaleBrokerCheck, c.activeController, term)
 }
@@ -355,20 +356,20 @@ func (s *servers) onStaleBrokerCheck(now sim.Time, term int64) {
 // onElectionTask runs the controller's periodic task for preferred or unclean leader elections.
 func (s *servers) onElectionTask(now sim.Time, kind sim.Kind, term int64) {
 	c := &s.cluster.controlPlane
-	if term != c.term || c.activeController < 0 {
+	if term != c.controllerTerm || c.activeController < 0 {
 		return
 	}
 	var more bool
 	period := s.topology.cluster.Config.UncleanElectionInterval
 	if kind == evPreferredElection {
-		more, s.pendingChanges = c.stateMachine.ElectPreferredLeaders(s.pendingChanges[:0])
+		more, s.pendingMetadataChanges = c.stateMachine.ElectPreferredLeaders(s.pendingMetadataChanges[:0])
 		period = s.topology.cluster.Config.LeaderImbalanceInterval
 	} else {
-		more, s.pendingChanges = c.stateMachine.ElectUncleanLeaders(s.pendingChanges[:0])
+		more, s.pendingMetadataChanges = c.stateMachine.ElectUncleanLeaders(s.pendingMetadataChanges[:0])
 	}
 	s.appendToMetadataLog(now, noMessage)
 	if more {
-		period = controller.TaskRepeatDelay
+		period = controller.PeriodicTaskRepeatDelay
 	}
 	s.engine.Schedule(now.Add(period), kind, c.activeController, term)
 }
@@ -379,17 +380,18 @@ func (s *servers) applyQuorumEffect(now sim.Time, e controller.QuorumEffect) {
 	switch e.Change {
 	case controller.QuorumElecting:
 		s.deactivateController()
-		s.engine.Schedule(max(now, e.ActiveAt), evQuorumElection, sim.Entity(e.LeaderID), int64(e.ActiveAt))
+		s.engine.Schedule(max(now, e.LeaderActiveAt), evQuorumElection, sim.Entity(e.LeaderID), int64(e.LeaderActiveAt))
 	case controller.QuorumLost:
 		s.deactivateController()
 	case controller.QuorumResumed:
 		c.activeController = nodeID(e.LeaderID)
-		c.term++
-		s.cluster.controllerOutage.update(now, false, s.cluster.maxFollowerLag())
+		c.controllerTerm++
+		s.cluster.controllerOutage.startOrEnd(now, false, s.cluster.maxFollowerLag())
 		s.logActiveController(now)
-		// Batches that the controller had accumulated or appended are still committed.
-		if c.committedBatchCount < len(c.batches) {
-			s.engine.Schedule(now.Add(c.commitDelay), evMetadataCommit, c.activeController, int64(len(c.batches)-1))
+		// Schedule the commit of the metadata batches that the controller had accumulated or
+		// appended before the outage.
+		if c.committedBatchCount < len(c.metadataBatches) {
+			s.engine.Schedule(now.Add(c.commitDelay), evMetadataCommit, c.activeController, int64(len(c.metadataBatches)-1))
 		}
 		s.scheduleControllerTasks(now)
 	case controller.QuorumUnchanged:
@@ -401,8 +403,8 @@ func (s *servers) applyQuorumEffect(now sim.Time, e controller.QuorumEffect) {
 func (s *servers) deactivateController() {
 	c := &s.cluster.controlPlane
 	c.activeController = -1
-	c.term++
-	s.cluster.controllerOutage.update(s.engine.Now(), true, s.cluster.maxFollowerLag())
+	c.controllerTerm++
+	s.cluster.controllerOutage.startOrEnd(s.engine.Now(), true, s.cluster.maxFollowerLag())
 	s.logActiveController(s.engine.Now())
 	for _, r := range c.deferredReplies {
 		s.onControllerRequestLost(r.message)
@@ -439,17 +441,17 @@ func (s *servers) resetControlPlane() {
 	p := s.topology
 	infos := make([]controller.PartitionInfo, 0, len(p.partitions))
 	for i := range p.partitions {
-		t := &p.topics[p.partitions[i].topic]
+		t := &p.topics[p.partitions[i].topicIndex]
 		infos = append(infos, controller.PartitionInfo{
-			Replicas: s.cluster.assignments[i], AbsentReplicaCount: len(s.cluster.assignments[i]) - t.replicationFactor, MinInsyncReplicas: t.config.MinInsyncReplicas, UncleanElection: t.config.UncleanElection,
+			Replicas: s.cluster.replicaAssignments[i], AbsentReplicaCount: len(s.cluster.replicaAssignments[i]) - t.replicationFactor, MinInsyncReplicas: t.config.MinInsyncReplicas, UncleanElection: t.config.UncleanElection,
 		})
 	}
 	for i := range p.topics {
 		s.topicConfig = append(s.topicConfig, p.topics[i].config)
-		s.cluster.controlPlane.minISR = append(s.cluster.controlPlane.minISR, p.topics[i].config.MinInsyncReplicas)
+		s.cluster.controlPlane.minISRByTopic = append(s.cluster.controlPlane.minISRByTopic, p.topics[i].config.MinInsyncReplicas)
 	}
 	for range p.brokerCount {
-		s.cluster.minISR = append(s.cluster.minISR, s.cluster.controlPlane.minISR...)
+		s.cluster.minISRByBrokerAndTopic = append(s.cluster.minISRByBrokerAndTopic, s.cluster.controlPlane.minISRByTopic...)
 	}
 	c := &s.cluster.controlPlane
 	c.stateMachine = controller.New(controller.Config{

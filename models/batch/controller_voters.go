@@ -46,7 +46,7 @@ func (s *servers) warnIfQuorumLost(f *scenario.Fault) {
 		}
 	}
 	if 2*up <= len(s.topology.controllerNodeIDs) {
-		s.warn(fmt.Sprintf("rack_loss (line %d) left %d of %d controllers: no leader is elected until a majority is back",
+		s.addWarning(fmt.Sprintf("rack_loss (line %d) left %d of %d controllers: no leader is elected until a majority is back",
 			f.Line, up, len(s.topology.controllerNodeIDs)))
 	}
 }
@@ -89,7 +89,7 @@ func (s *servers) startController(now sim.Time, node nodeID) {
 	stream := rng.New(rng.DeriveSeed(s.seed, uint64(inc)), entityName("server", int(node)+1), "start")
 	latency := s.topology.cluster.Brokers[0].Hardware.CleanLoad
 	wait := time.Duration(votingStartupFraction * float64(stream.LognormalDuration(latency.Median, latency.P99)))
-	s.engine.Schedule(now.Add(wait), evBeginVoting, node, inc)
+	s.engine.Schedule(now.Add(wait), evControllerJoinsQuorum, node, inc)
 }
 
 // beginVoting lets a controller that has started take part in elections, provided that it can reach
@@ -97,8 +97,8 @@ func (s *servers) startController(now sim.Time, node nodeID) {
 func (s *servers) beginVoting(now sim.Time, node nodeID) {
 	s.net.processes[node].votesInQuorum = true
 	k := s.voterIndex(node)
-	s.cluster.voterIsolated[k] = s.isVoterIsolated(k)
-	if !s.cluster.voterIsolated[k] {
+	s.cluster.isVoterIsolated[k] = s.isVoterIsolated(k)
+	if !s.cluster.isVoterIsolated[k] {
 		s.onVoterUp(now, node)
 	}
 }

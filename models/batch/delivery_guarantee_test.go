@@ -11,10 +11,10 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// randomForwardingScenario returns a forwarding group whose consumers and brokers are crashed,
-// stopped and paused at random. No fault destroys written data, so any loss or duplicate is caused
-// by the group. Java producers have one request in flight, because with more a new leader may
-// reject batches permanently (KAFKA-14359).
+// randomForwardingScenario returns a scenario in which a consumer group forwards records to another
+// topic while consumers and brokers are crashed, stopped and paused at random. No fault destroys
+// written data, so any loss or duplicate is caused by the group. Java producers allow only one
+// request in flight, because with more a new leader may reject batches permanently (KAFKA-14359).
 func randomForwardingScenario(seed uint64, delivery string) testScenario {
 	s := rng.New(seed, "deliveries", "faults")
 	pick := func(words ...string) string { return words[s.IntN(len(words))] }
@@ -29,17 +29,17 @@ func randomForwardingScenario(seed uint64, delivery string) testScenario {
 	}
 	client, one := pick("java", "java", "franz-go"), "max.in.flight.requests.per.connection: 1, "
 	writes := one
-	if client == "franz-go" { // franz-go has no max.in.flight setting
+	if client == "franz-go" { // Omit the max.in.flight limit, because franz-go has no such setting.
 		writes = ""
 	}
 	return testScenario{
-		topics: "  - {name: events, partitions: 6, replication_factor: 3, config: {min.insync.replicas: 2}}\n" +
+		topicsYAML: "  - {name: events, partitions: 6, replication_factor: 3, config: {min.insync.replicas: 2}}\n" +
 			"  - {name: copies, partitions: 3, replication_factor: 3, config: {min.insync.replicas: 2}}\n",
-		producers: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, config: {" + one + "linger.ms: 5}}\n" +
+		producersYAML: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, config: {" + one + "linger.ms: 5}}\n" +
 			fmt.Sprintf("  - {name: g, config: {%stransaction.timeout.ms: %s}}\n", writes, pick("2000", "10000", "60000")),
-		consumers: fmt.Sprintf("  - {group: g, topics: [events], members: 3, forward: copies, delivery: %s, client: %s, protocol: %s, processing: {time: %s}, config: {session.timeout.ms: 6000, auto.offset.reset: earliest}}\n",
+		consumersYAML: fmt.Sprintf("  - {group: g, topics: [events], members: 3, forward: copies, delivery: %s, client: %s, protocol: %s, processing: {time: %s}, config: {session.timeout.ms: 6000, auto.offset.reset: earliest}}\n",
 			delivery, client, pick("eager", "cooperative"), pick("0.1 ms", "5 ms")),
-		faults: faults.String(), drainTime: "4 min",
+		faultsYAML: faults.String(), drainTime: "4 min",
 	}
 }
 
@@ -55,7 +55,7 @@ func committedCopyCounts(w *world) (copies map[recordID]int, maxCopies int) {
 				continue
 			}
 			for r := b.firstRecord; r >= 0; r = w.cluster.records[r].nextInBatch {
-				original := w.cluster.forwardingLedger.sources[r].record
+				original := w.cluster.forwardingLedger.sourceByRecordID[r].record
 				copies[original]++
 				maxCopies = max(maxCopies, copies[original])
 			}
@@ -83,12 +83,12 @@ func checkDeliveryGuarantee(t *testing.T, seed uint64, delivery string) (maxCopi
 // TestDeliveryGuaranteeRegressionSeeds reruns the seeds with which long random testing found bugs.
 func TestDeliveryGuaranteeRegressionSeeds(t *testing.T) {
 	t.Parallel()
-	checkDeliveryGuarantee(t, 563, "exactly_once")  // a batch is appended during a leader change
-	checkDeliveryGuarantee(t, 114, "exactly_once")  // a replaced coordinator holds JoinGroup requests
-	checkDeliveryGuarantee(t, 532, "exactly_once")  // the last transaction is aborted, so the run is not over
-	checkDeliveryGuarantee(t, 1592, "exactly_once") // one response fails several batches of a fenced franz-go producer
-	checkDeliveryGuarantee(t, 1799, "exactly_once") // a partition revocation completes within the poll that started it
-	checkDeliveryGuarantee(t, 1761, "at_most_once") // an offset commit overtakes the previous one
+	checkDeliveryGuarantee(t, 563, "exactly_once")  // In this seed, a batch is appended during a leader change.
+	checkDeliveryGuarantee(t, 114, "exactly_once")  // In this seed, a replaced group coordinator still holds JoinGroup requests.
+	checkDeliveryGuarantee(t, 532, "exactly_once")  // In this seed, the last transaction is aborted, so the run must not end yet.
+	checkDeliveryGuarantee(t, 1592, "exactly_once") // In this seed, one response fails several batches of a fenced franz-go producer.
+	checkDeliveryGuarantee(t, 1799, "exactly_once") // In this seed, a partition revocation completes within the poll that started it.
+	checkDeliveryGuarantee(t, 1761, "at_most_once") // In this seed, an offset commit overtakes the previous one.
 }
 
 // TestReplacedCoordinatorRejectsPendingJoins pauses the coordinator during a rebalance until it is
@@ -97,11 +97,11 @@ func TestDeliveryGuaranteeRegressionSeeds(t *testing.T) {
 func TestReplacedCoordinatorRejectsPendingJoins(t *testing.T) {
 	t.Parallel()
 	a := testScenario{
-		producers: "  - {name: app, topic: events, rate: 20/s, record_size: 100 B}\n",
-		consumers: "  - {group: g, topics: [events], members: 3, client: java, processing: {time: 1 ms}, config: {session.timeout.ms: 20000}}\n",
+		producersYAML: "  - {name: app, topic: events, rate: 20/s, record_size: 100 B}\n",
+		consumersYAML: "  - {group: g, topics: [events], members: 3, client: java, processing: {time: 1 ms}, config: {session.timeout.ms: 20000}}\n",
 	}
 	coordinator := runWorldUntil(t, a.yaml(), time.Second).cluster.consumers.groups[0].coordinator
-	a.faults = "  - {at: 4 s, kind: consumer_crash, target: member 3 of g}\n  - {at: 5 s, kind: consumer_stop, target: member 2 of g}\n" +
+	a.faultsYAML = "  - {at: 4 s, kind: consumer_crash, target: member 3 of g}\n  - {at: 5 s, kind: consumer_stop, target: member 2 of g}\n" +
 		fmt.Sprintf("  - {at: 10 s, kind: broker_pause, target: broker %d, duration: 15 s}\n", coordinator+1)
 	o := a.newRunner(t).run(0)
 	assertBetween(t, "records that wait at the end", o.metricValue("records.in_flight_at_end"), 0, 0)
@@ -112,8 +112,8 @@ func TestReplacedCoordinatorRejectsPendingJoins(t *testing.T) {
 func TestDelayedCommitDoesNotOverwriteNewerOffset(t *testing.T) {
 	t.Parallel()
 	w := runWorldUntil(t, testScenario{
-		producers: "  - {name: app, topic: events, rate: 20/s, record_size: 100 B}\n",
-		consumers: "  - {group: g, topics: [events], members: 1, client: java, processing: {time: 1 ms}}\n",
+		producersYAML: "  - {name: app, topic: events, rate: 20/s, record_size: 100 B}\n",
+		consumersYAML: "  - {group: g, topics: [events], members: 1, client: java, processing: {time: 1 ms}}\n",
 	}.yaml(), time.Second)
 	from := w.cluster.consumers.members[0].node
 	earlier := message{from: from, requestNumber: w.net.lastRequestID + 1, partitions: []partitionData{{groupPartition: 0, fromOffset: 10}, {groupPartition: 1, fromOffset: 7}}}
@@ -153,10 +153,10 @@ func TestAtMostOnceSurvivesCooperativeRebalance(t *testing.T) {
 	t.Parallel()
 	for _, client := range []string{"java", "franz-go"} {
 		o := testScenario{
-			producers: "  - {name: app, topic: events, rate: 220/s, record_size: 100 B, keys: {count: 1000}}\n",
-			consumers: "  - {group: readers, topics: [events], members: 2, protocol: cooperative, delivery: at_most_once, client: " + client +
+			producersYAML: "  - {name: app, topic: events, rate: 220/s, record_size: 100 B, keys: {count: 1000}}\n",
+			consumersYAML: "  - {group: readers, topics: [events], members: 2, protocol: cooperative, delivery: at_most_once, client: " + client +
 				", processing: {time: 10 ms}, config: {max.poll.records: 50, session.timeout.ms: 6000, heartbeat.interval.ms: 1000}}\n",
-			faults: "  - {at: 8 s, kind: consumer_crash, target: member 2 of readers}\n", duration: "20 s",
+			faultsYAML: "  - {at: 8 s, kind: consumer_crash, target: member 2 of readers}\n", duration: "20 s",
 		}.newRunner(t).run(0)
 		assertBetween(t, client+": records that wait at the end", o.metricValue("records.in_flight_at_end"), 0, 0)
 		assertBetween(t, client+": records processed twice", o.metricValue("records.duplicated.consumed"), 0, 0)

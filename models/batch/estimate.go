@@ -20,12 +20,12 @@ const (
 	eventsPerBatchPerConsumerGroup = 3
 	// eventsPerEmptyFetch is the number of events for a fetch that returns no records.
 	eventsPerEmptyFetch = 4
-	// minRoundTrip is the assumed interval between the requests of a client that does not wait at
-	// all.
-	minRoundTrip = time.Millisecond
-	// shortRetryBackoff is the retry backoff below which a producer's retries dominate the event
+	// minRequestInterval is the assumed time between two requests of a client that is configured
+	// with no wait or backoff.
+	minRequestInterval = time.Millisecond
+	// shortRetryBackoffThreshold is the retry backoff below which a producer's retries dominate the event
 	// count.
-	shortRetryBackoff = 10 * time.Millisecond
+	shortRetryBackoffThreshold = 10 * time.Millisecond
 )
 
 // estimateIdleFetchEvents estimates the events of a consumer or follower that fetches for the given number
@@ -34,15 +34,15 @@ func estimateIdleFetchEvents(seconds float64, minBytes unit.Bytes, wait time.Dur
 	if minBytes == 0 {
 		wait = 0
 	}
-	return eventsPerEmptyFetch * seconds / max(wait, minRoundTrip).Seconds()
+	return eventsPerEmptyFetch * seconds / max(wait, minRequestInterval).Seconds()
 }
 
 // estimateRetryEvents estimates the events of a producer that finds no leader. With a very short backoff,
 // retries make up most of the run. Otherwise, the estimate is one retry per second during the drain
 // period.
 func estimateRetryEvents(c *scenario.ProducerConfig, seconds float64, drain time.Duration) float64 {
-	if c.RetryBackoff < shortRetryBackoff {
-		return eventsPerEmptyFetch * seconds / max(c.RetryBackoff, minRoundTrip).Seconds()
+	if c.RetryBackoff < shortRetryBackoffThreshold {
+		return eventsPerEmptyFetch * seconds / max(c.RetryBackoff, minRequestInterval).Seconds()
 	}
 	return eventsPerEmptyFetch * drain.Seconds()
 }
@@ -50,11 +50,11 @@ func estimateRetryEvents(c *scenario.ProducerConfig, seconds float64, drain time
 // EstimateEvents returns the approximate number of simulation events in one run of spec in the
 // batch model. It is within a factor of two for ordinary scenarios.
 func EstimateEvents(spec *scenario.Spec) float64 {
-	seconds := (spec.Duration + 10*time.Second + spec.Drain).Seconds() // the run may last until the end of the drain period
+	seconds := (spec.Duration + 10*time.Second + spec.Drain).Seconds() // Assume the longest possible run, which lasts to the end of the drain period.
 	brokers := float64(len(spec.Clusters[0].Brokers))
 	config := &spec.Clusters[0].Config
 	fetchers := brokers * brokers * float64(config.ReplicaFetchers)
-	if spec.Clusters[0].Operator != nil { // operator-managed clusters are large and cannot use the flow model, so count only fetchers that have replicas to fetch
+	if spec.Clusters[0].Operator != nil { // Count only fetchers that have replicas to fetch. An overestimate would hurt operator-managed clusters, which are large and cannot use the flow model.
 		followers := len(spec.Groups) * config.OffsetsReplicationFactor
 		for i := range spec.Topics {
 			followers += spec.Topics[i].Partitions * (spec.Topics[i].ReplicationFactor - 1)
@@ -87,10 +87,11 @@ func EstimateEvents(spec *scenario.Spec) float64 {
 	return events + estimateServiceEvents(spec)
 }
 
-// estimateServiceEvents estimates the events of services: one for each request, and one for each call
-// caused by a request or a record.
+// estimateServiceEvents estimates the number of simulation events for the application services. It
+// counts one event for each incoming request, and one for each service call that a request or a
+// consumed record causes.
 func estimateServiceEvents(spec *scenario.Spec) (events float64) {
-	calls := make([]float64, len(spec.Services)) // calls caused by one call of each service, including itself; 0 if not computed yet
+	calls := make([]float64, len(spec.Services)) // by service, the total calls that one call to it causes, including itself; 0 until computed
 	var count func(service int) float64
 	count = func(service int) float64 {
 		if calls[service] == 0 {
@@ -135,7 +136,7 @@ func downstreamTopics(spec *scenario.Spec, topic int) []int {
 func estimateRecords(spec *scenario.Spec, p *scenario.Producer) (records, perBatch float64) {
 	records = workload.NewCurve(p.Rate, spec.Duration).Integral(sim.Time(spec.Duration))
 	if p.Arrivals == scenario.SendAfterAck {
-		records = min(records, float64(p.Instances)*spec.Duration.Seconds()/(p.Config.Linger+minRoundTrip).Seconds())
+		records = min(records, float64(p.Instances)*spec.Duration.Seconds()/(p.Config.Linger+minRequestInterval).Seconds())
 	}
 	rate := records / spec.Duration.Seconds() / float64(p.Instances)
 	perBatch = 1 + rate*p.Config.Linger.Seconds()
@@ -148,15 +149,15 @@ func estimateRecords(spec *scenario.Spec, p *scenario.Producer) (records, perBat
 // Approximate memory, in bytes, that a simulation run holds until it ends. The figures include
 // spare slice capacity and histogram sketches.
 const (
-	baseMemoryBytes             = 2 << 20
-	bytesPerRecord              = 20
-	bytesPerBatch               = 80 // excludes the batch's entry in each replica's log
-	bytesPerLogEntry            = 32
-	bytesPerReplica             = 500
-	bytesPerProducer            = 12 << 10
-	bytesPerGroup               = 20 << 10
-	bytesPerMember              = 8 << 10 // excludes the consumer's metadata for each subscribed partition
-	bytesPerSubscribedPartition = 12
+	baseMemoryBytes                   = 2 << 20
+	memoryBytesPerRecord              = 20
+	memoryBytesPerBatch               = 80 // memory per batch, excluding its entry in each replica's log
+	memoryBytesPerLogEntry            = 32
+	memoryBytesPerReplica             = 500
+	memoryBytesPerProducer            = 12 << 10
+	memoryBytesPerConsumerGroup       = 20 << 10
+	memoryBytesPerConsumer            = 8 << 10 // memory per consumer, excluding its metadata for each subscribed partition
+	memoryBytesPerSubscribedPartition = 12
 )
 
 // EstimateMemory returns the approximate memory that one simulation run of spec uses. It is within
@@ -164,24 +165,24 @@ const (
 func EstimateMemory(spec *scenario.Spec) unit.Bytes {
 	bytes := float64(baseMemoryBytes)
 	for i := range spec.Topics {
-		bytes += float64(bytesPerReplica * spec.Topics[i].Partitions * spec.Topics[i].ReplicationFactor)
+		bytes += float64(memoryBytesPerReplica * spec.Topics[i].Partitions * spec.Topics[i].ReplicationFactor)
 	}
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
 		records, perBatch := estimateRecords(spec, p)
-		bytes += float64(bytesPerProducer * p.Instances)
+		bytes += float64(memoryBytesPerProducer * p.Instances)
 		for _, t := range downstreamTopics(spec, p.Topic) {
-			batch := float64(bytesPerBatch + bytesPerLogEntry*spec.Topics[t].ReplicationFactor)
-			bytes += records * (bytesPerRecord + batch/perBatch)
+			batch := float64(memoryBytesPerBatch + memoryBytesPerLogEntry*spec.Topics[t].ReplicationFactor)
+			bytes += records * (memoryBytesPerRecord + batch/perBatch)
 		}
 	}
 	for i := range spec.Groups {
 		g := &spec.Groups[i]
 		partitionBytes := 0
 		for _, t := range g.Topics {
-			partitionBytes += bytesPerSubscribedPartition * spec.Topics[t].Partitions
+			partitionBytes += memoryBytesPerSubscribedPartition * spec.Topics[t].Partitions
 		}
-		bytes += float64(bytesPerGroup + g.MaxMembers()*(bytesPerMember+partitionBytes))
+		bytes += float64(memoryBytesPerConsumerGroup + g.MaxMembers()*(memoryBytesPerConsumer+partitionBytes))
 	}
 	return unit.Bytes(bytes)
 }

@@ -47,7 +47,7 @@ func (w *world) handleInfrequentMessage(now sim.Time, id msgID) {
 	case msgValidateOffsetReply:
 		w.clients.onValidationResponse(now, id)
 	case msgConnect:
-		w.net.reply(id, msgConnected, 80, now)
+		w.net.replyToRequest(id, msgConnected, 80, now)
 	case msgConnected:
 		w.clients.onConnected(now, id)
 	case msgGroupRequest:
@@ -63,9 +63,9 @@ func (w *world) handleInfrequentMessage(now sim.Time, id msgID) {
 	case msgOffsetFetchReply:
 		w.clients.onOffsetFetchReply(now, id)
 	case msgControllerRequest:
-		w.servers.onControlRequest(now, id)
+		w.servers.onControllerRequest(now, id)
 	case msgControllerReply:
-		w.servers.onControlReply(now, id)
+		w.servers.onControllerResponse(now, id)
 	case msgLeaderChange:
 		w.servers.onLeaderChangeStep(now, id)
 	default:
@@ -73,9 +73,9 @@ func (w *world) handleInfrequentMessage(now sim.Time, id msgID) {
 	}
 }
 
-// advanceMessage moves a message to its next stage inside a process. It drops the message if the
+// advanceMessageToNextStage moves a message to its next stage inside a process. It drops the message if the
 // process has died or restarted in the meantime.
-func (w *world) advanceMessage(now sim.Time, id msgID, kind sim.Kind) {
+func (w *world) advanceMessageToNextStage(now sim.Time, id msgID, kind sim.Kind) {
 	m := &w.net.messages[id]
 	node, inc := m.to, m.toIncarnation
 	if kind == evSendResponse || kind == evClientSend {
@@ -87,7 +87,7 @@ func (w *world) advanceMessage(now sim.Time, id msgID, kind sim.Kind) {
 	}
 	switch kind {
 	case evTakeRequestFromSocket:
-		w.net.receive(now, id)
+		w.net.receiveAtBroker(now, id)
 	case evNetworkThreadRead:
 		w.net.runNetworkThread(now, id)
 	case evPassRequestToIOThread:
@@ -121,7 +121,7 @@ func (w *world) dropMessage(now sim.Time, id msgID) {
 func (w *world) onGroupConnectionReset(now sim.Time, id msgID) {
 	m := &w.net.messages[id]
 	i, node := w.memberOf(m.from), m.from
-	isFindCoordinator, number := m.subtype == groupFindCoordinator && m.kind == msgGroupRequest, m.requestNumber
+	isFindCoordinator, number := m.requestSubtype == groupFindCoordinator && m.kind == msgGroupRequest, m.requestNumber
 	w.servers.freeGroupMessage(id)
 	if isFindCoordinator {
 		w.engine.Schedule(now.Add(w.cluster.consumers.members[i].config.Config.RetryBackoff), evFindCoordinatorRetry, node, number)
@@ -160,7 +160,7 @@ func (w *world) onConnectionReset(now sim.Time, id msgID) {
 	case msgReplicaFetch:
 		f, requestNumber := m.fetcher, m.requestNumber
 		w.net.freeMessage(id)
-		if s := &w.net.fetchers[f]; s.inFlight && int64(s.requestNumber) == requestNumber {
+		if s := &w.net.fetchers[f]; s.requestInFlight && int64(s.requestNumber) == requestNumber {
 			w.servers.failFetcher(now, f, w.topology.cluster.Config.ReplicaFetchBackoff)
 		}
 	case msgConsumerFetch:
@@ -172,7 +172,7 @@ func (w *world) onConnectionReset(now sim.Time, id msgID) {
 	case msgMetadata:
 		number, sharesConnection := m.requestNumber, m.conn >= 0 && int(node) < w.topology.firstMemberNode
 		w.net.freeMessage(id)
-		if sharesConnection { // the produce requests on this connection fail too
+		if sharesConnection { // The metadata request shared its connection with produce requests, so fail those too.
 			w.clients.onClientConnReset(now, node, peer, inc)
 			return
 		}
@@ -190,6 +190,6 @@ func (w *world) onConnectionReset(now sim.Time, id msgID) {
 	case msgControllerRequest:
 		w.servers.onControllerRequestLost(id)
 	default:
-		w.releaseMessage(id) // the message is a response, and its client no longer exists
+		w.releaseMessage(id) // Free the response, because the client that it was meant for no longer exists.
 	}
 }

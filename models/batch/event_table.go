@@ -12,39 +12,39 @@ const (
 	runsOutsideAnyProcess  requiredProcess = iota
 	runsOnEntityNode                       // the event runs on the node whose ID is sim.Event.Entity
 	runsOnArgumentNode                     // the event runs on the node whose ID is sim.Event.Arg
-	runsOnFetcherFollower                  // the follower broker of the event's fetcher
-	runsOnFetcherLeader                    // the leader broker of the event's fetcher
-	runsOnReplicaBroker                    // the broker that hosts the event's replica
-	runsOnGroupCoordinator                 // the coordinator of the event's group
+	runsOnFetcherFollower                  // the event runs on the follower broker of the fetcher that it refers to
+	runsOnFetcherLeader                    // the event runs on the leader broker of the fetcher that it refers to
+	runsOnReplicaBroker                    // the event runs on the broker that hosts the replica that it refers to
+	runsOnGroupCoordinator                 // the event runs on the coordinator of the consumer group that it refers to
 )
 
-// An eventRule describes how one kind of event is dispatched.
-type eventRule struct {
+// An eventDispatchRule describes how one kind of event is dispatched.
+type eventDispatchRule struct {
 	runsInProcess     requiredProcess
 	carriesMessage    bool // the event's argument is a msgID
-	checksIncarnation bool // the argument is an incarnation; timers of earlier incarnations are ignored
+	checksIncarnation bool // whether the event's argument is a broker incarnation; events of earlier incarnations are ignored
 	handle            func(w *world, now sim.Time, id nodeID, arg int64)
 }
 
-// eventRules returns the rule for every kind of event. A new kind needs only an entry in this
+// eventDispatchRules returns the rule for every kind of event. A new kind needs only an entry in this
 // table.
-func eventRules() *[eventKindCount]eventRule { //nolint:funlen // the function is a single table
-	return &[eventKindCount]eventRule{
-		// Messages in transit and the threads that handle them.
-		evMessageArrival:        {carriesMessage: true, handle: func(w *world, now sim.Time, _ nodeID, arg int64) { w.net.onArrive(now, msgID(arg)) }},
+func eventDispatchRules() *[eventKindCount]eventDispatchRule { //nolint:funlen // the function is a single table
+	return &[eventKindCount]eventDispatchRule{
+		// These events move messages through the network and the threads that handle them.
+		evMessageArrival:        {carriesMessage: true, handle: func(w *world, now sim.Time, _ nodeID, arg int64) { w.net.onMessageArrival(now, msgID(arg)) }},
 		evHandleMessage:         {runsInProcess: runsOnEntityNode, carriesMessage: true, handle: func(w *world, now sim.Time, _ nodeID, arg int64) { w.handleMessage(now, msgID(arg)) }},
 		evConnectionReset:       {runsInProcess: runsOnEntityNode, carriesMessage: true, handle: func(w *world, now sim.Time, _ nodeID, arg int64) { w.onConnectionReset(now, msgID(arg)) }},
 		evTakeRequestFromSocket: messageStageRule(evTakeRequestFromSocket), evNetworkThreadRead: messageStageRule(evNetworkThreadRead), evPassRequestToIOThread: messageStageRule(evPassRequestToIOThread), evSendResponse: messageStageRule(evSendResponse), evClientSend: messageStageRule(evClientSend), evClientReceive: messageStageRule(evClientReceive),
 		evCPUAvailable: {handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.net.onCPUAvailable(now, id) }},
 
-		// Producers, and events that producers and consumers have in common.
+		// These events belong to producers, or to both producers and consumers.
 		evGenerateRecord: {handle: func(w *world, now sim.Time, id nodeID, arg int64) {
 			w.clients.onGenerateRecord(now, producerID(id), arg)
 		}},
 		evProducerStart: {handle: func(w *world, now sim.Time, id nodeID, _ int64) {
-			w.clients.applyProducerEffects(now, producerID(id), w.cluster.producers[id].stateMachine.Start(now, w.clients.effects[:0]))
+			w.clients.applyProducerEffects(now, producerID(id), w.cluster.producers[id].stateMachine.Start(now, w.clients.producerEffectBuffer[:0]))
 		}},
-		evProducerWake:   {handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.clients.onProducerWake(now, producerID(id), arg) }},
+		evProducerTimer:  {handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.clients.onProducerWake(now, producerID(id), arg) }},
 		evConnectTimeout: {runsInProcess: runsOnEntityNode, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.clients.onConnectTimeout(now, id, arg) }},
 		evClientConnectionReset: {runsInProcess: runsOnEntityNode, handle: func(w *world, now sim.Time, id nodeID, arg int64) {
 			w.clients.onClientConnReset(now, id, nodeID(arg>>32), incarnation(arg&0xffffffff))
@@ -53,19 +53,21 @@ func eventRules() *[eventKindCount]eventRule { //nolint:funlen // the function i
 		evMetadataRetry:   {runsInProcess: runsOnEntityNode, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.clients.onMetadataRetry(now, id, arg) }},
 		evTxnCommitDue:    producerTimerRule((*clients).onTransactionCommitDue),
 		evTxnCommitted:    producerTimerRule((*clients).onTransactionEnded),
-		evTxnMarkers:      {handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.servers.onTxnMarkers(now, producerID(id)) }},
+		evWriteTxnMarkers: {handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.servers.onTxnMarkers(now, producerID(id)) }},
 		evTxnTimeoutCheck: {handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.servers.onTxnTimeoutCheck(now, producerID(id)) }},
 
-		// Replica fetchers.
+		// These events belong to replica fetcher threads.
 		evReplicaFetch:         {runsInProcess: runsOnFetcherFollower, handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.servers.maybeSendReplicaFetch(now, fetcherID(id)) }},
 		evReplicaFetchWait:     {runsInProcess: runsOnFetcherLeader, handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.servers.onReplicaFetchWait(now, fetcherID(id)) }},
 		evFetcherSocketTimeout: {runsInProcess: runsOnFetcherFollower, handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.servers.onFetcherSocketTimeout(now, fetcherID(id)) }},
 		evFetcherConnectionReset: {runsInProcess: runsOnFetcherFollower, handle: func(w *world, now sim.Time, id nodeID, arg int64) {
-			if s := &w.net.fetchers[id]; s.inFlight && int64(s.requestNumber) == arg {
+			if s := &w.net.fetchers[id]; s.requestInFlight && int64(s.requestNumber) == arg {
 				w.servers.failFetcher(now, fetcherID(id), w.topology.cluster.Config.ReplicaFetchBackoff)
 			}
 		}},
-		evReplicaBackoffEnd: {runsInProcess: runsOnReplicaBroker, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.servers.onReplicaRetry(now, replicaID(id), arg) }},
+		evReplicaBackoffEnd: {runsInProcess: runsOnReplicaBroker, handle: func(w *world, now sim.Time, id nodeID, arg int64) {
+			w.servers.onReplicaBackoffEnd(now, replicaID(id), arg)
+		}},
 
 		// Broker timers and lifecycle events.
 		evProduceTimeout:          brokerTimerRule(func(s *servers, now sim.Time, b nodeID) { s.onProduceTimeout(now, int(b)) }),
@@ -73,18 +75,18 @@ func eventRules() *[eventKindCount]eventRule { //nolint:funlen // the function i
 		evHighWatermarkCheckpoint: brokerTimerRule((*servers).onHighWatermarkCheckpoint),
 		evSendAlterPartition:      brokerTimerRule((*servers).sendAlterPartition),
 		evRegisterBroker:          brokerTimerRule((*servers).sendRegistration),
-		evHeartbeat:               brokerTimerRule((*servers).onHeartbeatDue),
-		evFlushCheck:              brokerTimerRule((*servers).onFlushCheck),
+		evBrokerHeartbeatDue:      brokerTimerRule((*servers).onHeartbeatDue),
+		evLogFlushCheck:           brokerTimerRule((*servers).onFlushCheck),
 		evRetentionCheck:          brokerTimerRule((*servers).onRetentionCheck),
 		evMetadataCatchUp:         {runsInProcess: runsOnEntityNode, checksIncarnation: true, handle: func(w *world, now sim.Time, b nodeID, _ int64) { w.injector.onMetadataCatchUp(now, b) }},
-		evBeginVoting:             brokerTimerRule((*servers).beginVoting),
+		evControllerJoinsQuorum:   brokerTimerRule((*servers).beginVoting),
 		evLoadLogs:                brokerTimerRule(func(s *servers, _ sim.Time, b nodeID) { s.net.brokers[b].shutdownFile = cleanShutdownFile{} }),
 		evLogsLoaded:              brokerTimerRule((*servers).onLogsLoaded),
 		evStartupComplete:         brokerTimerRule((*servers).onStartupComplete),
 		evRegistrationTimeout:     brokerTimerRule((*servers).onRegistrationTimeout),
 		evShutdownRequested:       brokerTimerRule((*servers).onShutdownRequested),
 		evBrokerExit:              brokerTimerRule((*servers).shutDownCleanly),
-		evStartupStep:             {runsInProcess: runsOnEntityNode, checksIncarnation: true, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.servers.onStartupStep(now, id, arg) }},
+		evBrokerStartupStep:       {runsInProcess: runsOnEntityNode, checksIncarnation: true, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.servers.onStartupStep(now, id, arg) }},
 		evBrokerRestart:           {handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.servers.onBrokerRestart(now, id) }},
 		evControllerTimeout:       {runsInProcess: runsOnEntityNode, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.servers.onControllerTimeout(now, id, arg) }},
 		evMetadataApply:           {runsInProcess: runsOnEntityNode, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.servers.onMetadataApply(now, id, int(arg)) }},
@@ -101,15 +103,15 @@ func eventRules() *[eventKindCount]eventRule { //nolint:funlen // the function i
 		evQuorumElection:        {handle: func(w *world, now sim.Time, _ nodeID, _ int64) { w.servers.onQuorumElection(now) }},
 		evControllerUnreachable: {carriesMessage: true, handle: func(w *world, _ sim.Time, _ nodeID, arg int64) { w.servers.onControllerRequestLost(msgID(arg)) }},
 
-		// Consumer groups and their members.
+		// These events belong to consumer groups and their members.
 		evGroupTimer:  {runsInProcess: runsOnGroupCoordinator, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.servers.onGroupTimer(now, int(id), arg) }},
 		evGroupLoaded: {runsInProcess: runsOnGroupCoordinator, handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.servers.onGroupLoaded(now, int(id), arg) }},
 		evMemberStart: {handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.clients.startMember(now, w.memberOf(id)) }},
 		evConsumerFetchWait: {runsInProcess: runsOnArgumentNode, handle: func(w *world, now sim.Time, id nodeID, arg int64) {
 			w.servers.onConsumerFetchWait(now, w.memberOf(id), nodeID(arg))
 		}},
-		evPollDone:                memberTimerRule((*clients).onPollProcessingDone),
-		evMemberWake:              memberTimerRule((*clients).onMemberTimer),
+		evPollProcessingDone:      memberTimerRule((*clients).onPollProcessingDone),
+		evMemberTimer:             memberTimerRule((*clients).onMemberTimer),
 		evConsumerFetchRetry:      memberTimerRule(func(cl *clients, now sim.Time, i memberID, _ int64) { cl.maybeFetch(now, i) }),
 		evConsumerFetchTimeout:    memberTimerRule(func(cl *clients, now sim.Time, i memberID, arg int64) { cl.onConsumerFetchTimeout(now, i, nodeID(arg)) }),
 		evAutoCommitDue:           memberTimerRule((*clients).onAutoCommitDue),
@@ -127,8 +129,10 @@ func eventRules() *[eventKindCount]eventRule { //nolint:funlen // the function i
 				cl.fetchCommittedOffsets(now, i)
 			}
 		}),
-		evAutoscalerPoll: {handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.cluster.consumers.scalerByGroup[id].poll(w, now) }},
-		evReconcileMember: {runsInProcess: runsOnEntityNode, handle: func(w *world, now sim.Time, node nodeID, _ int64) {
+		evAutoscalerPoll: {handle: func(w *world, now sim.Time, id nodeID, _ int64) {
+			w.cluster.consumers.scalerByGroup[id].evaluateAndScale(w, now)
+		}},
+		evStartOrStopScaledMember: {runsInProcess: runsOnEntityNode, handle: func(w *world, now sim.Time, node nodeID, _ int64) {
 			i := w.memberOf(node)
 			w.cluster.consumers.scalerByGroup[w.cluster.consumers.members[i].groupIndex].reconcileMember(w, now, i)
 		}},
@@ -136,45 +140,45 @@ func eventRules() *[eventKindCount]eventRule { //nolint:funlen // the function i
 		evServiceResponse: memberTimerRule((*clients).onServiceResponse),
 		evServiceEvent:    {handle: func(w *world, now sim.Time, id nodeID, arg int64) { w.clients.services.HandleEvent(now, id, arg) }},
 
-		// Faults, operations and control of the run.
+		// These events inject faults, drive cluster operations, sample metrics and end the run.
 		evFaultStart:         {handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.injector.onFaultStart(now, int32(id)) }},
 		evFaultEnd:           {handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.injector.onFaultEnd(now, int32(id)) }},
 		evRollingRestartStep: {handle: func(w *world, now sim.Time, id nodeID, _ int64) { w.injector.onRollingRestartStep(now, int32(id)) }},
 		evReassignmentPoll:   {handle: func(w *world, now sim.Time, _ nodeID, _ int64) { w.injector.pollReplicaTransfers(now) }},
 		evOperatorPoll:       {handle: func(w *world, now sim.Time, _ nodeID, _ int64) { w.injector.onOperatorPoll(now) }},
-		evSampleMetrics:      {handle: func(w *world, now sim.Time, _ nodeID, _ int64) { w.onTick(now) }},
-		evLoadEnd:            {handle: func(w *world, _ sim.Time, _ nodeID, _ int64) { w.loadEnded = true }},
-		evRunEnd:             {handle: func(w *world, _ sim.Time, _ nodeID, _ int64) { w.done = true }},
+		evSampleMetrics:      {handle: func(w *world, now sim.Time, _ nodeID, _ int64) { w.onSamplingTick(now) }},
+		evProducerLoadEnd:    {handle: func(w *world, _ sim.Time, _ nodeID, _ int64) { w.producerLoadEnded = true }},
+		evRunEnd:             {handle: func(w *world, _ sim.Time, _ nodeID, _ int64) { w.runFinished = true }},
 	}
 }
 
 // messageStageRule returns the rule for an event that moves a message to its next stage inside a
 // process.
-func messageStageRule(kind sim.Kind) eventRule {
-	return eventRule{runsInProcess: runsOnEntityNode, carriesMessage: true, handle: func(w *world, now sim.Time, _ nodeID, arg int64) { w.advanceMessage(now, msgID(arg), kind) }}
+func messageStageRule(kind sim.Kind) eventDispatchRule {
+	return eventDispatchRule{runsInProcess: runsOnEntityNode, carriesMessage: true, handle: func(w *world, now sim.Time, _ nodeID, arg int64) { w.advanceMessageToNextStage(now, msgID(arg), kind) }}
 }
 
 // brokerTimerRule returns the rule for a timer that belongs to one incarnation of a broker.
-func brokerTimerRule(handle func(s *servers, now sim.Time, b nodeID)) eventRule {
-	return eventRule{runsInProcess: runsOnEntityNode, checksIncarnation: true, handle: func(w *world, now sim.Time, b nodeID, _ int64) { handle(&w.servers, now, b) }}
+func brokerTimerRule(handle func(s *servers, now sim.Time, b nodeID)) eventDispatchRule {
+	return eventDispatchRule{runsInProcess: runsOnEntityNode, checksIncarnation: true, handle: func(w *world, now sim.Time, b nodeID, _ int64) { handle(&w.servers, now, b) }}
 }
 
 // producerTimerRule returns the rule for a timer that runs in a producer's process.
-func producerTimerRule(handle func(cl *clients, now sim.Time, i producerID, arg int64)) eventRule {
-	return eventRule{runsInProcess: runsOnEntityNode, handle: func(w *world, now sim.Time, node nodeID, arg int64) {
+func producerTimerRule(handle func(cl *clients, now sim.Time, i producerID, arg int64)) eventDispatchRule {
+	return eventDispatchRule{runsInProcess: runsOnEntityNode, handle: func(w *world, now sim.Time, node nodeID, arg int64) {
 		handle(&w.clients, now, w.producerOf(node), arg)
 	}}
 }
 
 // memberTimerRule returns the rule for a timer that runs in a group member's process.
-func memberTimerRule(handle func(cl *clients, now sim.Time, i memberID, arg int64)) eventRule {
-	return eventRule{runsInProcess: runsOnEntityNode, handle: func(w *world, now sim.Time, node nodeID, arg int64) {
+func memberTimerRule(handle func(cl *clients, now sim.Time, i memberID, arg int64)) eventDispatchRule {
+	return eventDispatchRule{runsInProcess: runsOnEntityNode, handle: func(w *world, now sim.Time, node nodeID, arg int64) {
 		handle(&w.clients, now, w.memberOf(node), arg)
 	}}
 }
 
-// requiredNode returns the node in whose process an event runs, or -1 if it needs none.
-func (w *world) requiredNode(rule *eventRule, e sim.Event) nodeID {
+// nodeThatRunsEvent returns the node in whose process an event runs, or -1 if it needs none.
+func (w *world) nodeThatRunsEvent(rule *eventDispatchRule, e sim.Event) nodeID {
 	switch rule.runsInProcess {
 	case runsOnEntityNode:
 		return e.Entity
@@ -195,9 +199,9 @@ func (w *world) requiredNode(rule *eventRule, e sim.Event) nodeID {
 
 // dispatch runs the handler of an event, or defers the event while its process is paused.
 func (w *world) dispatch(e sim.Event) {
-	rule := &w.prepared.eventRules[e.Kind]
+	rule := &w.preparedScenario.eventRules[e.Kind]
 	if w.net.pausedProcessCount > 0 {
-		if n := w.requiredNode(rule, e); n >= 0 && w.net.processes[n].paused {
+		if n := w.nodeThatRunsEvent(rule, e); n >= 0 && w.net.processes[n].paused {
 			w.net.processes[n].deferredEvents = append(w.net.processes[n].deferredEvents, e)
 			return
 		}

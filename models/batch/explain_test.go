@@ -11,10 +11,11 @@ import (
 	"github.com/kafkasim/kafkasim/reports/explain"
 )
 
-// TestEveryLossDuplicateAndStallHasExplanation runs random scenarios. Each kind of loss or
-// duplicate that a run counts, and each write stall of a second or more, must have an explanation,
-// and nothing else may have one. An explanation's steps must be in time order and within the run,
-// lead from the record to the cause, and name a rule and a fix.
+// TestEveryLossDuplicateAndStallHasExplanation checks the explanations that package explain
+// generates for random scenarios. Each kind of loss or duplicate that a run counts must have an
+// explanation, and so must each write stall of a second or more. Nothing else may have one. An
+// explanation's steps must be in time order, lie within the run and lead from the record to the
+// cause. It must also name a Kafka rule and a fix.
 func TestEveryLossDuplicateAndStallHasExplanation(t *testing.T) {
 	minSeeds, maxSeeds := effort.ByTestMode(2, 20, 400), effort.ByTestMode(2, 400, 400)
 	counts := map[string]int{}
@@ -47,7 +48,7 @@ func checkExplanationsForSeed(t *testing.T, seed uint64, counts map[string]int) 
 	for _, metric := range explain.ExplainableMetrics() {
 		explanation, found := explain.Explain(eventLog, metric)
 		value := runResult{t, rep}.metricValue(metric)
-		if counted := value > 0 && (metric != explain.MetricStall || value >= explain.MinReportedDelay.Seconds()); counted != found && metric != explain.MetricLag { // lag is only sampled, so its metric and its explanation may disagree
+		if counted := value > 0 && (metric != explain.MetricStall || value >= explain.MinReportedDelay.Seconds()); counted != found && metric != explain.MetricLag { // Require an explanation exactly when the metric shows a problem. Lag is exempt, because it is only sampled.
 			t.Errorf("seed %d: the ledger has %s = %g, explained: %v", seed, metric, value, found)
 		}
 		if found {
@@ -61,10 +62,10 @@ func checkExplanationsForSeed(t *testing.T, seed uint64, counts map[string]int) 
 func TestExplanationRegressionSeeds(t *testing.T) {
 	effort.SkipIfShort(t)
 	for _, seed := range []uint64{
-		1053, // the lost record is the copy in a retry topic
-		1091, // a restarted producer has no metadata, and max.block.ms is 0
-		1313, // the explanation has more steps than are shown, and one of them is the network partition
-		1326, // a cooperative franz-go member misses a rebalance
+		1053, // In this seed, the lost record is the copy in a retry topic.
+		1091, // In this seed, a restarted producer has no metadata, and max.block.ms is 0.
+		1313, // In this seed, the explanation has more steps than are shown, and one is the network partition.
+		1326, // In this seed, a cooperative franz-go consumer misses a rebalance.
 	} {
 		checkExplanationsForSeed(t, seed, map[string]int{})
 	}
@@ -110,8 +111,9 @@ func checkExplanation(t *testing.T, seed uint64, eventLog *eventlog.Log, rep res
 		}
 		t.Errorf("seed %d, %s: "+format+"\n%s", append(append([]any{seed, x.Metric}, args...), text.String())...)
 	}
-	// Lag can have a cause that is not a documented Kafka behavior and that no setting removes. The
-	// explanation then states only the cause, without a rule or a fix.
+	// Require a Kafka rule and a fix, except for lag. Lag can have a cause that is neither a
+	// documented Kafka behavior nor fixable by a setting, and its explanation then states only that
+	// cause.
 	explained := len(x.Rules) > 0 && len(x.Fixes) > 0 || x.Metric == "lag.time" && x.RootCause != ""
 	if x.FailureMode == "" || x.Title == "" || !explained || len(x.Steps) < 2 {
 		fail("the story lacks a part")

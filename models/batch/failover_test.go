@@ -24,8 +24,8 @@ import (
 func TestFailoverTimeMatchesSessionTimeoutFormula(t *testing.T) {
 	s := testScenario{
 		duration: "13 s", drainTime: "5 s",
-		producers: "  - {name: p, topic: events, rate: 2/s, record_size: 100 B, client: java, config: {acks: all}}\n",
-		faults:    "  - {at: 2 s, kind: broker_crash, target: leader of events-0}\n",
+		producersYAML: "  - {name: p, topic: events, rate: 2/s, record_size: 100 B, client: java, config: {acks: all}}\n",
+		faultsYAML:    "  - {at: 2 s, kind: broker_crash, target: leader of events-0}\n",
 	}.newRunner(t)
 	n := runCountForTestMode(1200)
 	draws := rng.New(1, "test", "failover formula")
@@ -43,9 +43,9 @@ func TestFailoverTimeMatchesSessionTimeoutFormula(t *testing.T) {
 		formula = append(formula, 9-2*draws.Float64()+1.125*draws.Float64())
 	}
 	offset := medianOf(simulated) - medianOf(formula)
-	// The metadata log's append linger takes up to 25 ms, and its median sync 1 ms. In addition,
-	// two medians of 1,200 values with a standard deviation of 0.66 s differ by 0.1 s at four
-	// standard errors.
+	// Allow the medians to differ for two reasons. The metadata log adds up to 25 ms of append
+	// linger and about 1 ms of sync. Sampling noise adds up to 0.1 s, which is four standard errors
+	// for 1,200 values with a standard deviation of 0.66 s.
 	assertBetween(t, "the way from the decision to the registered leader", offset, -0.1, 0.15)
 	for i := range simulated {
 		simulated[i] -= offset
@@ -67,11 +67,11 @@ func medianOf(values []float64) float64 { return stats.Quantile(slices.Clone(val
 // 2 s apart, and session checks are 1.125 s apart. Both keep their phase for the cluster's
 // lifetime, so crashes at fixed intervals are not independent samples.
 func TestHeartbeatsAndSessionChecksKeepTheirPhase(t *testing.T) {
-	s := testScenario{producers: "  - {name: p, topic: events, rate: 1/s, record_size: 100 B, client: java, config: {acks: all}}\n"}.newRunner(t)
+	s := testScenario{producersYAML: "  - {name: p, topic: events, rate: 1/s, record_size: 100 B, client: java, config: {acks: all}}\n"}.newRunner(t)
 	var heartbeats, checks []sim.Time
 	s.runWithHook(0, func(_ *world, e *sim.Event) {
 		switch {
-		case e.Kind == evHeartbeat && e.Entity == 0:
+		case e.Kind == evBrokerHeartbeatDue && e.Entity == 0:
 			heartbeats = append(heartbeats, e.At)
 		case e.Kind == evStaleBrokerCheck:
 			checks = append(checks, e.At)
@@ -81,8 +81,8 @@ func TestHeartbeatsAndSessionChecksKeepTheirPhase(t *testing.T) {
 		t.Fatalf("%d beats and %d checks in 40 s", len(heartbeats), len(checks))
 	}
 	for i := 1; i < len(heartbeats); i++ {
-		// The time beyond the 2 s interval is one round trip plus two thread handoffs of a few
-		// hundred µs.
+		// Expect slightly more than the 2 s heartbeat interval, because each heartbeat also takes
+		// one round trip and two thread handoffs of a few hundred µs.
 		assertBetween(t, "time between heartbeats", heartbeats[i].Sub(heartbeats[i-1]).Seconds(), 2.0001, 2.01)
 	}
 	for i := 1; i < len(checks); i++ {
@@ -90,9 +90,9 @@ func TestHeartbeatsAndSessionChecksKeepTheirPhase(t *testing.T) {
 			t.Errorf("checks are %v apart", d)
 		}
 	}
-	// The time from a crash to the fencing depends only on the crash time modulo the heartbeat and
-	// session check periods. It repeats after 18 s, which is 16 checks or nine heartbeats, except
-	// that the heartbeats drift by 9 × 3 ms.
+	// Check that two crashes 18 s apart are fenced after the same delay. The delay depends only on
+	// the crash time modulo the heartbeat and session check periods, and 18 s is exactly nine
+	// heartbeats or 16 checks. The heartbeats drift by only 9 × 3 ms in that time.
 	fence := func(kill sim.Time) time.Duration {
 		last := heartbeats[0]
 		for _, b := range heartbeats {
@@ -119,9 +119,9 @@ func TestHeartbeatsAndSessionChecksKeepTheirPhase(t *testing.T) {
 func TestHealedNetworkPartitionDoesNotCountTowardFailover(t *testing.T) {
 	t.Parallel()
 	o := testScenario{
-		duration:  "40 s",
-		producers: "  - {name: p, topic: events, rate: 10/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
-		faults: "  - {at: 2 s, kind: partition, between: [[broker 1], [controller 101]], duration: 3 s}\n" +
+		duration:      "40 s",
+		producersYAML: "  - {name: p, topic: events, rate: 10/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
+		faultsYAML: "  - {at: 2 s, kind: partition, between: [[broker 1], [controller 101]], duration: 3 s}\n" +
 			"  - {at: 20 s, kind: broker_crash, target: broker 1}\n",
 	}.newRunner(t).run(0)
 	longest, failed := o.maxOfDistribution("leader.failover{topic=events}")

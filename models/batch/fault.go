@@ -17,30 +17,30 @@ import (
 
 // faultState holds the state of a run's faults and planned operations.
 type faultState struct {
-	active           []activeFault // indexed like Spec.Faults
-	rollingRestarts  []rollingRestartState
-	connectRestartAt []time.Duration // per group: when the tasks of lost Kafka Connect workers restart
+	progressByFault           []faultProgress // progress of each injected fault, indexed like Spec.Faults
+	rollingRestarts           []rollingRestartState
+	connectTaskRestartByGroup []time.Duration // per group: when the tasks of lost Kafka Connect workers restart
 
 	replicaTransfers []replicaTransfer  // partition reassignments and broker replacements in progress, in request order
 	removedBrokers   []nodeID           // brokers decommissioned by remove_broker
-	operator         *operator.Operator // nil if the cluster has no operator
+	operator         *operator.Operator // the Kubernetes operator that manages the brokers; nil if the cluster has none
 	operationStats   tally.ClusterOperations
 }
 
-// An activeFault holds the progress of a fault and the nodes and links that it affects.
-type activeFault struct {
-	started     bool
-	ended       bool
-	nodes       []nodeID
-	linkIndexes []int
+// An faultProgress holds the progress of a fault and the nodes and links that it affects.
+type faultProgress struct {
+	started       bool
+	ended         bool
+	affectedNodes []nodeID
+	linkIndexes   []int
 }
 
 // slowdownFactor returns the factor of the latest slow_disk or slow_cpu fault that is still active
 // on a broker, or 1 if there is none.
 func (s *faultState) slowdownFactor(spec *scenario.Spec, kind scenario.FaultKind, b nodeID) float64 {
 	factor, latest := 1.0, time.Duration(-1)
-	for i := range s.active {
-		if a, f := &s.active[i], &spec.Faults[i]; f.Kind == kind && !a.ended && f.At >= latest && slices.Contains(a.nodes, b) {
+	for i := range s.progressByFault {
+		if a, f := &s.progressByFault[i], &spec.Faults[i]; f.Kind == kind && !a.ended && f.At >= latest && slices.Contains(a.affectedNodes, b) {
 			factor, latest = f.Factor, f.At
 		}
 	}
@@ -57,7 +57,7 @@ func (inj *injector) scheduleFaults() {
 // onFaultStart resolves a fault's target and injects the fault.
 func (inj *injector) onFaultStart(now sim.Time, i int32) {
 	f := &inj.topology.spec.Faults[i]
-	if f.Kind == scenario.AddPartitions && inj.cluster.controlPlane.activeController < 0 { // the admin client retries until a controller is active
+	if f.Kind == scenario.AddPartitions && inj.cluster.controlPlane.activeController < 0 { // Retry in a second, as an admin client does until a controller is active.
 		inj.engine.Schedule(now.Add(time.Second), evFaultStart, sim.Entity(i), 0)
 		return
 	}
@@ -65,7 +65,7 @@ func (inj *injector) onFaultStart(now sim.Time, i int32) {
 		inj.beginReplicaTransfer(now, i, f)
 		return
 	}
-	a := &inj.faults.active[i]
+	a := &inj.faults.progressByFault[i]
 	a.started = true
 	if f.Kind == scenario.NodeLoss {
 		inj.injectNodeLoss(now, i, f, a)
@@ -82,7 +82,7 @@ func (inj *injector) onFaultStart(now sim.Time, i int32) {
 			inj.warnFaultSkipped(i, f, reason)
 			return
 		}
-		a.nodes = nodes
+		a.affectedNodes = nodes
 		if f.Kind == scenario.RollingRestart {
 			inj.logInjectedFault(now, i, nodeID(eventlog.NoIndex), true)
 			inj.beginRollingRestart(now, i, f)
@@ -103,10 +103,10 @@ func (inj *injector) onFaultStart(now sim.Time, i int32) {
 // share a single warning, because they are numerous and do not appear in the scenario file.
 func (inj *injector) warnFaultSkipped(i int32, f *scenario.Fault, reason string) {
 	if f.IsSampled {
-		inj.warn(scenario.SkippedRandomFaultsWarning)
+		inj.addWarning(scenario.SkippedRandomFaultsWarning)
 		return
 	}
-	inj.warn(fmt.Sprintf("fault %d (line %d) at %s was skipped: %s", i+1, f.Line, f.At, reason))
+	inj.addWarning(fmt.Sprintf("fault %d (line %d) at %s was skipped: %s", i+1, f.Line, f.At, reason))
 }
 
 // injectFault applies a fault to one node.
@@ -159,7 +159,7 @@ func (inj *injector) injectFault(now sim.Time, f *scenario.Fault, n nodeID) {
 // onFaultEnd ends a fault and restores the nodes or links that it affected.
 func (inj *injector) onFaultEnd(now sim.Time, i int32) {
 	f := &inj.topology.spec.Faults[i]
-	a := &inj.faults.active[i]
+	a := &inj.faults.progressByFault[i]
 	if len(a.linkIndexes) > 0 {
 		inj.logInjectedFault(now, i, nodeID(eventlog.NoIndex), false)
 		inj.healLinks(now, f, a)
@@ -169,12 +169,12 @@ func (inj *injector) onFaultEnd(now sim.Time, i int32) {
 		inj.clients.applyServiceFault(now, f, false)
 		return
 	}
-	if f.Switch != nil && !inj.applyGroupFailoverOffsets(now, f, a.nodes) {
-		inj.engine.Schedule(now.Add(sampleInterval), evFaultEnd, sim.Entity(i), 0)
+	if f.Switch != nil && !inj.applyGroupFailoverOffsets(now, f, a.affectedNodes) {
+		inj.engine.Schedule(now.Add(metricSampleInterval), evFaultEnd, sim.Entity(i), 0)
 		return
 	}
 	a.ended = true
-	for _, n := range a.nodes {
+	for _, n := range a.affectedNodes {
 		inj.logInjectedFault(now, i, n, false)
 		switch f.Kind {
 		case scenario.BrokerCrash, scenario.MachineLoss, scenario.RackLoss, scenario.DiskLoss, scenario.BrokerStop, scenario.ControllerCrash:
@@ -244,7 +244,7 @@ const quorumReconnectBackoff = 50 * time.Millisecond
 func (inj *injector) scheduleMetadataCatchUp(at sim.Time, b nodeID) {
 	if inj.cluster.controlPlane.activeController < 0 {
 		inj.net.brokers[b].metadataStalledAt = at
-		return // there is no active controller to fetch from
+		return // The broker cannot catch up yet, because there is no active controller to fetch from.
 	}
 	delay := 2 * inj.net.machines.drawMetadataApplyTime(int(b))
 	for range 4 {
@@ -298,14 +298,14 @@ func (inj *injector) changeTopicConfig(now sim.Time, f *scenario.Fault) {
 	config := &inj.topicConfig[f.Topic]
 	for _, c := range f.Change {
 		if err := kafkaconfig.ApplyTopicSetting(config, c.Name, c.Value); err != nil {
-			inj.warn(fmt.Sprintf("config_change at %s: %v", f.At, err))
+			inj.addWarning(fmt.Sprintf("config_change at %s: %v", f.At, err))
 			return
 		}
 	}
 	t := &inj.topology.topics[f.Topic]
-	inj.servers.pendingChanges = inj.cluster.controlPlane.stateMachine.SetTopicConfig(
+	inj.servers.pendingMetadataChanges = inj.cluster.controlPlane.stateMachine.SetTopicConfig(
 		controller.PartitionRange{First: t.firstPartition, End: t.firstPartition + kafka.PartitionID(t.partitionCount)},
-		controller.TopicConfig{MinInsyncReplicas: config.MinInsyncReplicas, UncleanElection: config.UncleanElection}, inj.servers.pendingChanges[:0])
+		controller.TopicConfig{MinInsyncReplicas: config.MinInsyncReplicas, UncleanElection: config.UncleanElection}, inj.servers.pendingMetadataChanges[:0])
 	inj.servers.appendToMetadataLog(now, noMessage)
 }
 
@@ -314,9 +314,9 @@ func (inj *injector) wipeDisk(b nodeID) {
 	br := &inj.net.brokers[b]
 	br.diskWiped, br.shutdownFile = true, cleanShutdownFile{}
 	inj.cluster.lostDataByBroker[b] = true
-	for _, r := range inj.cluster.brokerReplicas[b] {
+	for _, r := range inj.cluster.replicasByBroker[b] {
 		rep := &inj.cluster.replicas[r]
-		if rep.log.endOffset > 0 { // a wiped log restarts at offset 0, which counts as a loss even if it held no records
+		if rep.log.endOffset > 0 { // Count a loss even if the log held no records, because a wiped log restarts at offset 0.
 			inj.cluster.countReplicaLoss(r)
 		}
 		if rep.log.endOffset > rep.log.startOffset {
@@ -330,9 +330,9 @@ func (inj *injector) wipeDisk(b nodeID) {
 }
 
 // healLinks removes a network fault from the links that it affects.
-func (inj *injector) healLinks(now sim.Time, f *scenario.Fault, a *activeFault) {
+func (inj *injector) healLinks(now sim.Time, f *scenario.Fault, a *faultProgress) {
 	for _, l := range a.linkIndexes {
-		inj.net.linkFaults[l].apply(f, -1)
+		inj.net.linkFaults[l].addOrRemoveFault(f, -1)
 	}
 	if blocksAllTraffic(f) {
 		for b := range inj.net.brokers {
@@ -341,7 +341,7 @@ func (inj *injector) healLinks(now sim.Time, f *scenario.Fault, a *activeFault) 
 		inj.servers.releaseBlockedMessages(now)
 		inj.onConnectivityChanged(now)
 		for b := range inj.net.brokers {
-			inj.reconnectMetadata(now, nodeID(b))
+			inj.resumeMetadataFetching(now, nodeID(b))
 		}
 	}
 	a.linkIndexes = nil
@@ -355,16 +355,16 @@ func (inj *injector) healLinks(now sim.Time, f *scenario.Fault, a *activeFault) 
 func (inj *injector) reconnectHeartbeatChannel(now sim.Time, b nodeID, healed []int) {
 	br := &inj.net.brokers[b]
 	c := br.knownControllerByChannel[heartbeatChannel]
-	if !br.controllerChannelFailed[heartbeatChannel] || br.reconnectingSince[heartbeatChannel] == sim.Never || !slices.Contains(healed, inj.net.linkIndex(b, c)) || !inj.net.canReach(b, c) {
+	if !br.controllerChannelFailed[heartbeatChannel] || br.reconnectStartByChannel[heartbeatChannel] == sim.Never || !slices.Contains(healed, inj.net.linkIndex(b, c)) || !inj.net.canReach(b, c) {
 		return
 	}
-	br.heartbeatReconnectAt = inj.net.reconnectTime(int32(b), b, br.reconnectingSince[heartbeatChannel], now, 2*inj.topology.cluster.Config.HeartbeatInterval)
+	br.heartbeatReconnectAt = inj.net.reconnectTime(int32(b), b, br.reconnectStartByChannel[heartbeatChannel], now, 2*inj.topology.cluster.Config.HeartbeatInterval)
 }
 
-// reconnectMetadata schedules the metadata catch-up of a broker that was partitioned from the
+// resumeMetadataFetching schedules the metadata catch-up of a broker that was partitioned from the
 // active controller. Its pending fetch failed after the quorum fetch timeout, and it has been
 // trying to reconnect since then (kafka.md J.5).
-func (inj *injector) reconnectMetadata(now sim.Time, b nodeID) {
+func (inj *injector) resumeMetadataFetching(now sim.Time, b nodeID) {
 	br := &inj.net.brokers[b]
 	if !br.metadataStalled || inj.cluster.controlPlane.activeController < 0 || !inj.net.canReach(b, inj.cluster.controlPlane.activeController) || inj.net.processes[b].paused || !inj.net.processes[b].up {
 		return
@@ -379,10 +379,10 @@ func (inj *injector) reconnectMetadata(now sim.Time, b nodeID) {
 func (inj *injector) onConnectivityChanged(now sim.Time) {
 	for k, v := range inj.topology.controllerNodeIDs {
 		isolated := inj.servers.isVoterIsolated(k)
-		if isolated == inj.cluster.voterIsolated[k] || !inj.net.processes[v].votesInQuorum {
+		if isolated == inj.cluster.isVoterIsolated[k] || !inj.net.processes[v].votesInQuorum {
 			continue
 		}
-		inj.cluster.voterIsolated[k] = isolated
+		inj.cluster.isVoterIsolated[k] = isolated
 		if isolated {
 			inj.servers.onVoterDown(now, nodeID(v), controller.VoterUnreachable)
 		} else {

@@ -35,7 +35,7 @@ func (inj *injector) applyGroupFailoverOffsets(now sim.Time, f *scenario.Fault, 
 
 // mostAdvancedReplica returns the partition's replica with the highest high watermark.
 func (inj *injector) mostAdvancedReplica(p kafka.PartitionID) *replica {
-	all := inj.cluster.replicas[inj.topology.partitions[p].firstReplica:][:len(inj.cluster.assignments[p])]
+	all := inj.cluster.replicas[inj.topology.partitions[p].firstReplica:][:len(inj.cluster.replicaAssignments[p])]
 	best := &all[0]
 	for i := range all {
 		if all[i].highWatermark > best.highWatermark {

@@ -15,7 +15,7 @@ func TestMirrorMakerOffsetTranslationMatchesKafka(t *testing.T) {
 	for _, want := range []struct{ lag, mean, maximum kafka.Offset }{
 		{50, 49, 99}, {1000, 499, 1614}, {10_000, 5000, 12_923}, {100_000, 50_018, 103_418},
 	} {
-		const from, period = 1_000_000, 2048 * recordsPerOffsetSync // the pattern of retained offset syncs repeats after this period
+		const from, period = 1_000_000, 2048 * recordsPerOffsetSync // Test one full period, after which the pattern of retained offset syncs repeats.
 		var sum, maximum kafka.Offset
 		for end := kafka.Offset(from); end < from+period; end++ {
 			reread := end - want.lag - translateOffset(end-want.lag, end)

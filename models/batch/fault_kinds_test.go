@@ -29,11 +29,11 @@ func TestEveryFaultKindAffectsResults(t *testing.T) {
 	observe := func(t *testing.T, faults string) []result.Observation {
 		t.Helper()
 		all := testScenario{
-			cluster:   defaultCluster + ", racks: [a, b, c]",
-			producers: "  - {name: web, topic: events, rate: 200/s, record_size: 10 KiB, client: java, config: {acks: all}}\n",
-			consumers: "  - {group: readers, topics: [events], members: 1, nodes: {members: 1, start: 5 s}, processing: {time: 1 ms}}\n" +
+			clusterYAML:   defaultCluster + ", racks: [a, b, c]",
+			producersYAML: "  - {name: web, topic: events, rate: 200/s, record_size: 10 KiB, client: java, config: {acks: all}}\n",
+			consumersYAML: "  - {group: readers, topics: [events], members: 1, nodes: {members: 1, start: 5 s}, processing: {time: 1 ms}}\n" +
 				"services: {store: {threads: 4, time: 1 ms}}\nrequests: [{name: phones, to: store, rate: 100/s}]\n",
-			faults: faults + "  - {at: 5 s, kind: broker_stop, target: broker 2}\n", duration: "12 s",
+			faultsYAML: faults + "  - {at: 5 s, kind: broker_stop, target: broker 2}\n", duration: "12 s",
 		}.newRunner(t).run(0).result.Observations
 		for i := range all {
 			if all[i].Name == "loss.bound.acked" {
@@ -45,7 +45,7 @@ func TestEveryFaultKindAffectsResults(t *testing.T) {
 	baseline := observe(t, "")
 	for _, kind := range scenario.AllFaultKinds() {
 		scope := kind.Traits().Scope
-		if scope == scenario.AffectsProducerRouting || kind.MovesReplicas() && !kind.Traits().StopsTarget { // load faults need the flow model; fault_reassign_test.go covers reassignments
+		if scope == scenario.AffectsProducerRouting || kind.MovesReplicas() && !kind.Traits().StopsTarget { // Skip producer routing faults, which need the flow model, and reassignments, which fault_reassign_test.go covers.
 			continue
 		}
 		t.Run(kind.String(), func(t *testing.T) {

@@ -11,13 +11,13 @@ import (
 // A networkFaultSide is one of the two sets of nodes between which a network fault blocks or
 // degrades traffic.
 type networkFaultSide struct {
-	nodes      []nodeID // in ascending order, so servers come first
-	allClients bool     // the fault targets all clients
+	nodes      []nodeID // nodes on this side of the fault, sorted by ID, so brokers and controllers come first
+	allClients bool     // whether this side of the network fault stands for all clients
 }
 
 // beginLinkFault blocks or degrades the links between the two sides of a fault. A link belongs to
 // a node and not to its process, so the fault also applies to a client that starts later.
-func (inj *injector) beginLinkFault(now sim.Time, i int32, f *scenario.Fault, a *activeFault) {
+func (inj *injector) beginLinkFault(now sim.Time, i int32, f *scenario.Fault, a *faultProgress) {
 	sides, reason := inj.resolveNetworkFaultSides(now, f)
 	if reason != "" {
 		inj.warnFaultSkipped(i, f, reason)
@@ -28,11 +28,11 @@ func (inj *injector) beginLinkFault(now sim.Time, i int32, f *scenario.Fault, a 
 		return
 	}
 	if inj.net.linkFaults == nil {
-		inj.net.linkFaults = make([]linkFault, inj.topology.nodeCount*inj.topology.serverCount)
+		inj.net.linkFaults = make([]linkFault, inj.topology.nodeCount*inj.topology.brokerAndControllerCount)
 	}
 	inj.logNetworkFault(now, i, sides)
 	for _, l := range a.linkIndexes {
-		inj.net.linkFaults[l].apply(f, 1)
+		inj.net.linkFaults[l].addOrRemoveFault(f, 1)
 	}
 	inj.net.linkFaultCount++
 	if blocksAllTraffic(f) {
@@ -82,14 +82,15 @@ func (inj *injector) resolveNetworkFaultSides(now sim.Time, f *scenario.Fault) (
 // resolveNetworkFaultSide returns the nodes that the targets on one side of a network fault refer to.
 func (inj *injector) resolveNetworkFaultSide(now sim.Time, f *scenario.Fault, targets []scenario.Target) (side networkFaultSide, reason string) {
 	for k := range targets {
-		named, reason := inj.resolveEndpoints(now, f, &targets[k])
+		named, reason := inj.resolveNetworkFaultTarget(now, f, &targets[k])
 		if reason != "" {
 			return side, reason
 		}
 		side.allClients = side.allClients || targets[k].Kind == scenario.TargetClients
 		side.nodes = append(side.nodes, named...)
 		for _, n := range named {
-			// A member that forwards or retries records has a producer in the same process.
+			// Include the consumer's own producer, which forwards or retries records from the same
+			// process.
 			if i := inj.memberOf(n); i >= 0 && inj.topology.members[i].producer >= 0 {
 				side.nodes = append(side.nodes, inj.producerNode(inj.topology.members[i].producer))
 			}
@@ -100,22 +101,23 @@ func (inj *injector) resolveNetworkFaultSide(now sim.Time, f *scenario.Fault, ta
 	return side, ""
 }
 
-// resolveEndpoints returns the nodes that one target of a network fault refers to, or the reason
+// resolveNetworkFaultTarget returns the nodes that one target of a network fault refers to, or the reason
 // why there are none.
-func (inj *injector) resolveEndpoints(now sim.Time, f *scenario.Fault, t *scenario.Target) (named []nodeID, reason string) {
+func (inj *injector) resolveNetworkFaultTarget(now sim.Time, f *scenario.Fault, t *scenario.Target) (named []nodeID, reason string) {
 	switch t.Kind { //nolint:exhaustive // other targets resolve identically for every kind of fault
 	case scenario.TargetClients:
-		for n := inj.topology.serverCount; n < inj.topology.nodeCount; n++ {
+		for n := inj.topology.brokerAndControllerCount; n < inj.topology.nodeCount; n++ {
 			named = append(named, nodeID(n))
 		}
 	case scenario.TargetService:
-		// A service connects to Kafka through the producer that it publishes with, if it has one.
+		// Resolve a service to the producer that it publishes with, because that is its only
+		// connection to Kafka.
 		if producer := inj.topology.spec.Services[t.Service].Publishes; producer != nil {
 			named = inj.resolveProducerOrRackTarget(f, &scenario.Target{Kind: scenario.TargetProducer, Producer: *producer, Node: t.Node})
 		}
 	case scenario.TargetConsumerNode:
 		for _, m := range inj.cluster.consumers.nodePools.ColocatedPods(now, t.Group) {
-			for number := range inj.topology.spec.Groups[m.GroupIndex].ConsumersOf(m.PodIndex) {
+			for number := range inj.topology.spec.Groups[m.GroupIndex].ConsumersOfPod(m.PodIndex) {
 				named = append(named, inj.nodeOfMember(m.GroupIndex, number))
 			}
 		}

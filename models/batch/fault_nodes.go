@@ -8,17 +8,17 @@ import (
 
 // injectNodeLoss kills the consumers on a Kubernetes node. The fault ends when their pods are due
 // to be rescheduled.
-func (inj *injector) injectNodeLoss(now sim.Time, i int32, f *scenario.Fault, a *activeFault) {
+func (inj *injector) injectNodeLoss(now sim.Time, i int32, f *scenario.Fault, a *faultProgress) {
 	lost, rescheduleAt := inj.cluster.consumers.nodePools.LoseNode(now, f)
 	if len(lost) == 0 {
 		inj.warnFaultSkipped(i, f, nodes.NodeFaultSkipReason)
 		return
 	}
 	for _, m := range lost {
-		for number := range inj.topology.spec.Groups[m.GroupIndex].ConsumersOf(m.PodIndex) {
+		for number := range inj.topology.spec.Groups[m.GroupIndex].ConsumersOfPod(m.PodIndex) {
 			n := inj.nodeOfMember(m.GroupIndex, number)
-			a.nodes = append(a.nodes, n)
-			inj.cluster.consumers.scalerByGroup[m.GroupIndex].startedAt[number] = sim.Never
+			a.affectedNodes = append(a.affectedNodes, n)
+			inj.cluster.consumers.scalerByGroup[m.GroupIndex].readyAtByMember[number] = sim.Never
 			inj.logInjectedFault(now, i, n, true)
 			if p := &inj.net.processes[n]; p.paused {
 				inj.clients.rescheduleProcessing(p.pausedAt, now, inj.memberOf(n))
@@ -33,20 +33,20 @@ func (inj *injector) injectNodeLoss(now sim.Time, i int32, f *scenario.Fault, a 
 // still needs the consumer.
 func (inj *injector) rescheduleMember(now sim.Time, i memberID) {
 	x := &inj.cluster.consumers.members[i]
-	if s := &inj.cluster.consumers.scalerByGroup[x.groupIndex]; x.indexInGroup < s.desiredMemberCount && s.startedAt[x.indexInGroup] == sim.Never {
-		m := nodes.PodID{GroupIndex: x.groupIndex, PodIndex: inj.groupSpecOf(i).PodOf(x.indexInGroup)}
-		inj.startPod(inj.cluster.consumers.nodePools.Schedule(now, m), m)
+	if s := &inj.cluster.consumers.scalerByGroup[x.groupIndex]; x.indexInGroup < s.desiredMemberCount && s.readyAtByMember[x.indexInGroup] == sim.Never {
+		m := nodes.PodID{GroupIndex: x.groupIndex, PodIndex: inj.groupSpecOf(i).PodOfConsumer(x.indexInGroup)}
+		inj.schedulePodStart(inj.cluster.consumers.nodePools.SchedulePod(now, m), m)
 	}
 }
 
-// startPod schedules the start of a pod's consumers. The pod is placed on a Kubernetes node at
+// schedulePodStart schedules the start of a pod's consumers. The pod is placed on a Kubernetes node at
 // scheduledAt, and its consumers start after the group's startup time.
-func (inj *injector) startPod(scheduledAt sim.Time, m nodes.PodID) {
+func (inj *injector) schedulePodStart(scheduledAt sim.Time, m nodes.PodID) {
 	g := &inj.topology.spec.Groups[m.GroupIndex]
 	joinAt := scheduledAt.Add(g.Startup)
-	for number := range g.ConsumersOf(m.PodIndex) {
-		inj.cluster.consumers.scalerByGroup[m.GroupIndex].startedAt[number] = joinAt
-		inj.engine.Schedule(joinAt, evReconcileMember, inj.nodeOfMember(m.GroupIndex, number), 0)
+	for number := range g.ConsumersOfPod(m.PodIndex) {
+		inj.cluster.consumers.scalerByGroup[m.GroupIndex].readyAtByMember[number] = joinAt
+		inj.engine.Schedule(joinAt, evStartOrStopScaledMember, inj.nodeOfMember(m.GroupIndex, number), 0)
 	}
 }
 

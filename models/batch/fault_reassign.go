@@ -15,17 +15,17 @@ import (
 // A replicaTransfer is an operation that re-replicates partitions: either a reassignment to other
 // brokers or the replacement of a broker's machine.
 type replicaTransfer struct {
-	taskIndex                      int   // index into Operations.Reassignments
+	reassignmentStatsIndex         int   // index into Operations.Reassignments
 	faultIndex                     int32 // index into Spec.Faults; -1 if the operator started the replica transfer
 	throttleRate                   unit.ByteRate
 	started                        bool
 	oldAssignments, newAssignments [][]kafka.BrokerID // per partition: the replicas before and after a reassignment
 	pendingPartitions              []kafka.PartitionID
 
-	replacedBroker nodeID        // -1 for a reassignment
-	downtime       time.Duration // how long the replaced broker has no machine
-	restartAt      sim.Time      // when the new machine starts; Never while the old one is still running
-	restarted      bool
+	replacedBroker  nodeID        // broker whose machine is being replaced; -1 for a partition reassignment
+	downtime        time.Duration // how long the replaced broker has no machine
+	restartAt       sim.Time      // when the new machine starts; Never while the old one is still running
+	brokerRestarted bool
 }
 
 // replicaTransferPollInterval is the interval at which the progress of reassignments and broker
@@ -51,7 +51,7 @@ func (inj *injector) beginReplicaTransfer(now sim.Time, i int32, f *scenario.Fau
 }
 
 func (inj *injector) addReplicaTransfer(now sim.Time, m replicaTransfer, task tally.MaintenanceTask) {
-	m.taskIndex = len(inj.faults.operationStats.Reassignments)
+	m.reassignmentStatsIndex = len(inj.faults.operationStats.Reassignments)
 	inj.faults.operationStats.Reassignments = append(inj.faults.operationStats.Reassignments, task)
 	for p := range inj.topology.partitions {
 		if id := kafka.PartitionID(p); m.replacedBroker < 0 && m.newAssignments[p] != nil || m.replacedBroker >= 0 && inj.cluster.replicaOnBroker(id, int(m.replacedBroker)) >= 0 {
@@ -73,7 +73,7 @@ func (inj *injector) pollReplicaTransfers(now sim.Time) {
 		} else {
 			inj.advanceReassignment(now, m, inj.faults.replicaTransfers[:i])
 		}
-		if !m.started || len(m.pendingPartitions) > 0 || m.replacedBroker >= 0 && !(m.restarted && inj.cluster.isRegisteredProcess(m.replacedBroker)) {
+		if !m.started || len(m.pendingPartitions) > 0 || m.replacedBroker >= 0 && !(m.brokerRestarted && inj.cluster.isServingWithRegisteredEpoch(m.replacedBroker)) {
 			continue
 		}
 		inj.finishReplicaTransfer(now, m)
@@ -89,7 +89,7 @@ func (inj *injector) pollReplicaTransfers(now sim.Time) {
 // finishReplicaTransfer stores the end time of a reassignment or broker replacement. For
 // remove_broker, it also stops the emptied broker.
 func (inj *injector) finishReplicaTransfer(now sim.Time, m *replicaTransfer) {
-	if inj.faults.operationStats.Reassignments[m.taskIndex].To = timeSinceScenarioStart(now); m.faultIndex < 0 {
+	if inj.faults.operationStats.Reassignments[m.reassignmentStatsIndex].FinishedAt = timeSinceScenarioStart(now); m.faultIndex < 0 {
 		return
 	}
 	inj.logInjectedFault(now, m.faultIndex, max(m.replacedBroker, nodeID(eventlog.NoIndex)), false)
@@ -118,9 +118,9 @@ func (inj *injector) advanceReassignment(now sim.Time, m *replicaTransfer, earli
 	}
 	m.started = true
 	inj.updateReplicationThrottles()
-	inj.servers.pendingChanges = inj.servers.pendingChanges[:0]
+	inj.servers.pendingMetadataChanges = inj.servers.pendingMetadataChanges[:0]
 	for _, p := range m.pendingPartitions {
-		inj.servers.pendingChanges = c.stateMachine.Reassign(p, m.newAssignments[p], inj.servers.pendingChanges)
+		inj.servers.pendingMetadataChanges = c.stateMachine.Reassign(p, m.newAssignments[p], inj.servers.pendingMetadataChanges)
 	}
 	inj.servers.appendToMetadataLog(now, noMessage)
 }
@@ -145,14 +145,14 @@ func (inj *injector) advanceBrokerReplacement(now sim.Time, m *replicaTransfer) 
 		m.restartAt = max(now, inj.net.brokers[b].exitedAt).Add(m.downtime)
 		inj.wipeDisk(b)
 	}
-	if !m.restarted && now >= m.restartAt {
-		m.restarted = true
+	if !m.brokerRestarted && now >= m.restartAt {
+		m.brokerRestarted = true
 		inj.servers.restartBroker(now, b)
 	}
-	if m.restarted && inj.cluster.isRegisteredProcess(b) {
+	if m.brokerRestarted && inj.cluster.isServingWithRegisteredEpoch(b) {
 		m.pendingPartitions = slices.DeleteFunc(m.pendingPartitions, func(p kafka.PartitionID) bool {
 			s := &inj.cluster.controlPlane.committedPartitionStates[p]
-			return (s.ISR | s.AbsentReplicas).Has(inj.cluster.replicas[inj.cluster.replicaOnBroker(p, int(b))].index)
+			return (s.ISR | s.AbsentReplicas).Has(inj.cluster.replicas[inj.cluster.replicaOnBroker(p, int(b))].indexInAssignment)
 		})
 	}
 }
@@ -171,14 +171,14 @@ func (inj *injector) updateReplicationThrottles() {
 		if !m.started || m.throttleRate == scenario.Unthrottled {
 			continue
 		}
-		if inj.servers.throttles == nil {
-			inj.servers.throttles = make([]replicationThrottle, inj.topology.brokerCount)
+		if inj.servers.replicationThrottles == nil {
+			inj.servers.replicationThrottles = make([]replicationThrottle, inj.topology.brokerCount)
 		}
 		for r := range inj.cluster.replicas {
 			rep := &inj.cluster.replicas[r]
 			if flag := inj.throttleFlagFor(m, rep); flag != 0 {
 				rep.throttleFlags |= flag
-				inj.servers.throttles[rep.broker].rate = m.throttleRate
+				inj.servers.replicationThrottles[rep.broker].rate = m.throttleRate
 			}
 		}
 	}
@@ -192,7 +192,7 @@ func (inj *injector) throttleFlagFor(m *replicaTransfer, rep *replica) uint8 {
 	case m.replacedBroker == rep.broker:
 		return throttledFollower
 	case m.replacedBroker >= 0:
-		if r := inj.cluster.replicaOnBroker(p, int(m.replacedBroker)); r >= 0 && !inj.cluster.controlPlane.committedPartitionStates[p].AbsentReplicas.Has(inj.cluster.replicas[r].index) {
+		if r := inj.cluster.replicaOnBroker(p, int(m.replacedBroker)); r >= 0 && !inj.cluster.controlPlane.committedPartitionStates[p].AbsentReplicas.Has(inj.cluster.replicas[r].indexInAssignment) {
 			return throttledLeader
 		}
 	case m.newAssignments[p] == nil:
@@ -216,12 +216,12 @@ func (inj *injector) stopBrokersWithFullDisks(now sim.Time) {
 		if size == 0 || !inj.net.brokers[b].logsLoaded {
 			continue
 		}
-		for _, r := range inj.cluster.brokerReplicas[b] {
+		for _, r := range inj.cluster.replicasByBroker[b] {
 			used += inj.cluster.replicas[r].log.diskUsage(now, int64(inj.net.processes[b].incarnation))
 		}
 		if inj.faults.operationStats.RecordDiskUsage(timeSinceScenarioStart(now), float64(used)/float64(size)) {
 			if r := inj.recorder; r != nil {
-				r.FullDisks = append(r.FullDisks, eventlog.FullDisk{At: timeSinceScenarioStart(now), Broker: int32(b)})
+				r.DiskFullEvents = append(r.DiskFullEvents, eventlog.DiskFullEvent{At: timeSinceScenarioStart(now), Broker: int32(b)})
 			}
 			inj.crashServer(now, nodeID(b), false)
 		}

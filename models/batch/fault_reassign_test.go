@@ -14,10 +14,10 @@ import (
 // 2 of a four-broker cluster.
 func reassignmentScenario(cluster, faults string) testScenario {
 	return testScenario{
-		cluster:   "brokers: 4, " + cluster,
-		topics:    "  - {name: events, assignment: [[1, 2], [2, 1], [1, 2], [2, 1]]}\n",
-		producers: "  - {name: web, topic: events, rate: 40/s, record_size: 100 KB, arrivals: even, keys: {count: 10000, skew: 0}}\n",
-		faults:    faults, duration: "90 s", drainTime: "5 s",
+		clusterYAML:   "brokers: 4, " + cluster,
+		topicsYAML:    "  - {name: events, assignment: [[1, 2], [2, 1], [1, 2], [2, 1]]}\n",
+		producersYAML: "  - {name: web, topic: events, rate: 40/s, record_size: 100 KB, arrivals: even, keys: {count: 10000, skew: 0}}\n",
+		faultsYAML:    faults, duration: "90 s", drainTime: "5 s",
 	}
 }
 
@@ -26,7 +26,7 @@ const dedicatedHardware = "hardware: m7g.xlarge"
 // replicaPlacement returns the brokers that host a partition at the end of a run, and the brokers
 // that still hold data for it.
 func replicaPlacement(w *world, p kafka.PartitionID) (replicas, logs []int) {
-	for i, id := range w.cluster.assignments[p] {
+	for i, id := range w.cluster.replicaAssignments[p] {
 		if !w.cluster.controlPlane.committedPartitionStates[p].AbsentReplicas.Has(kafka.ReplicaIndex(i)) {
 			replicas = append(replicas, int(id))
 		}
@@ -53,7 +53,7 @@ func TestReassignmentTimeDependsOnThrottleHeadroom(t *testing.T) {
 		s := reassignmentScenario(dedicatedHardware, fmt.Sprintf("  - {at: 30 s, kind: reassign, to: [%d, %d], throttle: %d MB/s}\n", c.to[0], c.to[1], c.throttle)).newRunner(t)
 		o := s.run(0)
 		if c.seconds == 0 {
-			if o.observation("reassign.time").Observed {
+			if o.metricObservation("reassign.time").Observed {
 				t.Errorf("a throttle below the traffic was through after %g s", o.metricValue("reassign.time"))
 			}
 			continue
@@ -79,7 +79,7 @@ func TestAddAndRemoveBrokersMoveReplicas(t *testing.T) {
 			t.Errorf("partition %d is on %v", p, replicas)
 		}
 	}
-	if !usesBroker5 || w.net.processes[0].up || !o.observation("reassign.time").Observed || o.metricValue("records.lost.acked") > 0 {
+	if !usesBroker5 || w.net.processes[0].up || !o.metricObservation("reassign.time").Observed || o.metricValue("records.lost.acked") > 0 {
 		t.Errorf("broker 5 has a replica: %v; broker 1 runs: %v; %v", usesBroker5, w.net.processes[0].up, o.result.Warnings)
 	}
 }
@@ -124,12 +124,12 @@ func TestInvariantsHoldDuringReassignmentsWithFaults(t *testing.T) {
 					"disk_loss, target: random", "controller_crash, target: active controller", "partition, between: [[broker 3], [broker 1, broker 4, clients]]"), 1+r.IntN(15))
 		}
 		a := testScenario{
-			cluster: fmt.Sprintf("brokers: 5, kafka: %q, controllers: %s%s", pick("4.0", "4.2", "4.3"), pick("0", "1"), pick("", ", operator: {replace_after: 12 s}", ", operator: {restart: {pause: 1 s}}")),
-			topics: fmt.Sprintf("  - {name: events, partitions: 4, replication_factor: %s, config: {min.insync.replicas: %s, unclean.leader.election.enable: %s}}\n",
+			clusterYAML: fmt.Sprintf("brokers: 5, kafka: %q, controllers: %s%s", pick("4.0", "4.2", "4.3"), pick("0", "1"), pick("", ", operator: {replace_after: 12 s}", ", operator: {restart: {pause: 1 s}}")),
+			topicsYAML: fmt.Sprintf("  - {name: events, partitions: 4, replication_factor: %s, config: {min.insync.replicas: %s, unclean.leader.election.enable: %s}}\n",
 				pick("1", "2", "3", "3"), pick("1", "2"), pick("false", "false", "true")),
-			producers: "  - {name: web, topic: events, rate: 10/s, record_size: 10 KB, config: {acks: " + pick("1", "all") + "}}\n",
-			consumers: "  - {group: readers, topics: [events], members: 2, processing: {time: 1 ms}}\n",
-			faults:    faults, duration: "45 s", drainTime: "10 s",
+			producersYAML: "  - {name: web, topic: events, rate: 10/s, record_size: 10 KB, config: {acks: " + pick("1", "all") + "}}\n",
+			consumersYAML: "  - {group: readers, topics: [events], members: 2, processing: {time: 1 ms}}\n",
+			faultsYAML:    faults, duration: "45 s", drainTime: "10 s",
 		}
 		if _, err := a.newRunner(t).runner.Run(t.Context(), n); err != nil {
 			t.Errorf("%v\n%s", err, a.yaml())
@@ -151,9 +151,9 @@ func TestConsumerGroupFailoverDuplicatesOrSkipsRecords(t *testing.T) {
 		"offsets: latest, duration: 15 s": {skipped: [2]float64{298, 302}},
 	} {
 		o := testScenario{
-			producers: "  - {name: web, topic: events, rate: 20/s, record_size: 1 KB, arrivals: even}\n",
-			consumers: "  - {group: readers, topics: [events], members: 1, processing: {time: 1 ms}}\n",
-			faults:    "  - {at: 30 s, kind: group_switch, target: members of readers, " + keys + "}\n", duration: "55 s",
+			producersYAML: "  - {name: web, topic: events, rate: 20/s, record_size: 1 KB, arrivals: even}\n",
+			consumersYAML: "  - {group: readers, topics: [events], members: 1, processing: {time: 1 ms}}\n",
+			faultsYAML:    "  - {at: 30 s, kind: group_switch, target: members of readers, " + keys + "}\n", duration: "55 s",
 		}.newRunner(t).run(0)
 		assertBetween(t, keys+": twice", o.metricValue("records.duplicated.consumed"), want.duplicated[0], want.duplicated[1])
 		assertBetween(t, keys+": skipped", o.metricValue("records.lost.skipped"), want.skipped[0], want.skipped[1])

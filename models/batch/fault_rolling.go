@@ -16,7 +16,7 @@ type rollingRestartState struct {
 	nextNodeIndex     int
 	currentNode       nodeID   // broker or group member being restarted, or -1
 	currentPodMembers []nodeID // all group members in the pod being restarted
-	isCurrentNodeDown bool     // the process has exited and its downtime has begun
+	isCurrentNodeDown bool     // whether the process being restarted has exited, which starts its downtime
 
 	finished bool
 }
@@ -26,7 +26,7 @@ type rollingRestartState struct {
 func (inj *injector) warnOfUnfinishedRestarts() {
 	for i := range inj.faults.rollingRestarts {
 		f := &inj.topology.spec.Faults[i]
-		a, s := &inj.faults.active[i], &inj.faults.rollingRestarts[i]
+		a, s := &inj.faults.progressByFault[i], &inj.faults.rollingRestarts[i]
 		if f.Kind == scenario.RollingRestart && a.started && !s.finished {
 			done, noun := s.nextNodeIndex, "broker"
 			if s.currentNode >= 0 {
@@ -35,7 +35,7 @@ func (inj *injector) warnOfUnfinishedRestarts() {
 			if f.Target.Kind == scenario.TargetGroupMember {
 				noun = "member"
 			}
-			inj.warn(fmt.Sprintf("rolling_restart (line %d) was not finished when the run ended: %d of %s had restarted", f.Line, done, result.FormatCount(len(a.nodes), noun)))
+			inj.addWarning(fmt.Sprintf("rolling_restart (line %d) was not finished when the run ended: %d of %s had restarted", f.Line, done, result.FormatCount(len(a.affectedNodes), noun)))
 		}
 	}
 }
@@ -43,7 +43,7 @@ func (inj *injector) warnOfUnfinishedRestarts() {
 // beginRollingRestart starts a rolling restart, or delegates it to the operator.
 func (inj *injector) beginRollingRestart(now sim.Time, i int32, f *scenario.Fault) {
 	if inj.topology.spec.IsOperatorRestart(f) {
-		inj.requestOperatorRestart(f, inj.faults.active[i].nodes)
+		inj.requestOperatorRestart(f, inj.faults.progressByFault[i].affectedNodes)
 		inj.faults.rollingRestarts[i].finished = true
 		return
 	}
@@ -56,8 +56,8 @@ func (inj *injector) onRollingRestartStep(now sim.Time, i int32) {
 	const pollInterval = 100 * time.Millisecond
 	f := &inj.topology.spec.Faults[i]
 	s := &inj.faults.rollingRestarts[i]
-	a := &inj.faults.active[i]
-	if s.currentNode < 0 && s.nextNodeIndex == len(a.nodes) {
+	a := &inj.faults.progressByFault[i]
+	if s.currentNode < 0 && s.nextNodeIndex == len(a.affectedNodes) {
 		s.finished = true
 		return
 	}
@@ -72,15 +72,15 @@ func (inj *injector) onRollingRestartStep(now sim.Time, i int32) {
 
 // advanceBrokerRollingRestart advances a rolling restart of brokers and returns the delay until the next
 // step.
-func (inj *injector) advanceBrokerRollingRestart(now sim.Time, f *scenario.Fault, a *activeFault, s *rollingRestartState, pollInterval time.Duration) time.Duration {
+func (inj *injector) advanceBrokerRollingRestart(now sim.Time, f *scenario.Fault, a *faultProgress, s *rollingRestartState, pollInterval time.Duration) time.Duration {
 	switch {
-	case s.currentNode < 0 && slices.Contains(inj.faults.removedBrokers, a.nodes[s.nextNodeIndex]):
+	case s.currentNode < 0 && slices.Contains(inj.faults.removedBrokers, a.affectedNodes[s.nextNodeIndex]):
 		s.nextNodeIndex++
 	case s.currentNode < 0:
-		if b := a.nodes[s.nextNodeIndex]; inj.net.processes[b].paused || inj.net.brokers[b].state != brokerRunning {
-			break // the next broker is unhealthy, so wait for it to recover
+		if b := a.affectedNodes[s.nextNodeIndex]; inj.net.processes[b].paused || inj.net.brokers[b].state != brokerRunning {
+			break // Wait for the next broker to recover, because it is paused or not running.
 		}
-		s.currentNode = a.nodes[s.nextNodeIndex]
+		s.currentNode = a.affectedNodes[s.nextNodeIndex]
 		s.nextNodeIndex++
 		inj.cluster.trackBrokerFailure(now, s.currentNode)
 		inj.servers.stopBroker(now, s.currentNode)
@@ -98,9 +98,9 @@ func (inj *injector) advanceBrokerRollingRestart(now sim.Time, f *scenario.Fault
 
 // advancePodRollingRestart advances a rolling restart of a group's pods and returns the delay until the next
 // step. It does not wait for a pod that the autoscaler has removed in the meantime.
-func (inj *injector) advancePodRollingRestart(now sim.Time, f *scenario.Fault, a *activeFault, s *rollingRestartState, pollInterval time.Duration) time.Duration {
+func (inj *injector) advancePodRollingRestart(now sim.Time, f *scenario.Fault, a *faultProgress, s *rollingRestartState, pollInterval time.Duration) time.Duration {
 	if s.currentNode < 0 {
-		s.currentNode, s.currentPodMembers = a.nodes[s.nextNodeIndex], inj.membersOfFirstPod(a.nodes[s.nextNodeIndex:])
+		s.currentNode, s.currentPodMembers = a.affectedNodes[s.nextNodeIndex], inj.membersOfFirstPod(a.affectedNodes[s.nextNodeIndex:])
 		s.nextNodeIndex += len(s.currentPodMembers)
 		for _, n := range s.currentPodMembers {
 			inj.clients.stopMember(now, inj.memberOf(n))
@@ -113,7 +113,7 @@ func (inj *injector) advancePodRollingRestart(now sim.Time, f *scenario.Fault, a
 	for _, n := range s.currentPodMembers {
 		m := &inj.cluster.consumers.members[inj.memberOf(n)]
 		stopped = stopped && m.down
-		if s.isCurrentNodeDown && m.down && !g.CanReassignConnectTasks() && inj.cluster.consumers.scalerByGroup[m.groupIndex].shouldRun(now, m.indexInGroup) {
+		if s.isCurrentNodeDown && m.down && !g.CanReassignConnectTasks() && inj.cluster.consumers.scalerByGroup[m.groupIndex].shouldMemberRun(now, m.indexInGroup) {
 			inj.clients.startMember(now, inj.memberOf(n))
 			settled = false
 		}
@@ -134,7 +134,7 @@ func (inj *injector) advancePodRollingRestart(now sim.Time, f *scenario.Fault, a
 // pod as members[0].
 func (inj *injector) membersOfFirstPod(members []nodeID) []nodeID {
 	podOf := func(n nodeID) int {
-		return inj.groupSpecOf(inj.memberOf(n)).PodOf(inj.cluster.consumers.members[inj.memberOf(n)].indexInGroup)
+		return inj.groupSpecOf(inj.memberOf(n)).PodOfConsumer(inj.cluster.consumers.members[inj.memberOf(n)].indexInGroup)
 	}
 	end := 1
 	for end < len(members) && podOf(members[end]) == podOf(members[0]) {
@@ -154,8 +154,8 @@ func (inj *injector) groupSpecOf(i memberID) *scenario.Group {
 func (inj *injector) rescheduleConnectTask(now sim.Time, f *scenario.Fault, n nodeID) {
 	i := inj.memberOf(n)
 	if g := inj.groupSpecOf(i); g.CanReassignConnectTasks() {
-		restartAt := &inj.faults.connectRestartAt[inj.cluster.consumers.members[i].groupIndex]
+		restartAt := &inj.faults.connectTaskRestartByGroup[inj.cluster.consumers.members[i].groupIndex]
 		*restartAt = g.ConnectTaskRestartTime(f, now.Sub(0), *restartAt)
-		inj.engine.Schedule(sim.Time(*restartAt), evReconcileMember, n, 0)
+		inj.engine.Schedule(sim.Time(*restartAt), evStartOrStopScaledMember, n, 0)
 	}
 }

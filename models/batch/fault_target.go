@@ -42,7 +42,7 @@ func (inj *injector) resolveTarget(f *scenario.Fault, t *scenario.Target) (nodes
 	case scenario.TargetClients, scenario.NoTarget, scenario.TargetService, scenario.TargetConsumerNode:
 		switch kind { //nolint:exhaustive // other faults cannot target clients as a whole
 		case scenario.ConfigChange, scenario.AddPartitions:
-			return []nodeID{0}, "" // a placeholder node; these faults apply to a topic
+			return []nodeID{0}, "" // Return a placeholder node, because these faults apply to a topic and not to a node.
 		case scenario.SlowDownstream:
 			for i := range inj.topology.members {
 				nodes = append(nodes, nodeID(inj.topology.firstMemberNode+i))
@@ -52,7 +52,7 @@ func (inj *injector) resolveTarget(f *scenario.Fault, t *scenario.Target) (nodes
 		}
 	}
 	if kind == scenario.RollingRestart && t.Kind == scenario.TargetGroupMember {
-		kind = scenario.ConsumerStop // only running members are restarted
+		kind = scenario.ConsumerStop // Filter as for consumer_stop, so that only running members are restarted.
 	}
 	return inj.filterRunningNodes(nodes, kind)
 }
@@ -74,7 +74,7 @@ func (inj *injector) resolveMemberTarget(t *scenario.Target) (nodes []nodeID) {
 func (inj *injector) resolveProducerOrRackTarget(f *scenario.Fault, t *scenario.Target) (nodes []nodeID) {
 	if t.Kind == scenario.TargetProducer {
 		for i := range inj.topology.producers {
-			if p := &inj.topology.producers[i]; p.specIndex == t.Producer && (t.Node == 0 || t.Node == p.instance+1) {
+			if p := &inj.topology.producers[i]; p.specIndex == t.Producer && (t.Node == 0 || t.Node == p.instanceIndex+1) {
 				nodes = append(nodes, nodeID(inj.topology.firstProducerNode+i))
 			}
 		}
@@ -101,9 +101,9 @@ func (inj *injector) resolveReplicaTarget(t *scenario.Target, kind scenario.Faul
 		if s.Leader == kafka.NoReplica {
 			return nil, name + " has no leader"
 		}
-		return inj.filterRunningNodes([]nodeID{nodeID(inj.cluster.assignments[p][s.Leader]) - 1}, kind)
+		return inj.filterRunningNodes([]nodeID{nodeID(inj.cluster.replicaAssignments[p][s.Leader]) - 1}, kind)
 	}
-	for i, id := range inj.cluster.assignments[p] {
+	for i, id := range inj.cluster.replicaAssignments[p] {
 		if b := nodeID(id) - 1; kafka.ReplicaIndex(i) != s.Leader && !s.AbsentReplicas.Has(kafka.ReplicaIndex(i)) && inj.net.processes[b].up && !inj.net.processes[b].paused {
 			return []nodeID{b}, ""
 		}

@@ -13,7 +13,7 @@ import (
 func TestLeaderRejectsFollowerFetchWithWrongEpoch(t *testing.T) {
 	w := runWorldUntil(t, steadyScenario, 5*time.Second)
 	leader, _ := w.cluster.leaderOf(0)
-	index := (int(leader.index) + 1) % len(leader.leaderState.Followers)
+	index := (int(leader.indexInAssignment) + 1) % len(leader.leaderState.Followers)
 	id := replicaID(w.topology.partitions[0].firstReplica + index)
 	follower := &w.cluster.replicas[id]
 	before := leader.leaderState.Followers[index]

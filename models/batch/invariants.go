@@ -8,17 +8,17 @@ import (
 
 // invariantState holds the data that the invariant checks keep between calls.
 type invariantState struct {
-	latestLeaderByPartition   []epochLeader         // per partition: the leader of the latest epoch
-	highWatermarks            []highWatermarkSample // per replica: its high watermark at the last check as leader
-	replicaLosses             []replicaLossCounter  // indexed by partition
-	checkCount                int64                 // number of full invariant checks so far; used to vary which log position is compared
-	lastOwnedCheckByPartition []int64               // per partition of a group: number of the last ownership check that found a consumer for it
+	latestLeaderByPartition   []leaderOfEpoch       // per partition: the latest leader epoch and the broker that leads in it
+	highWatermarks            []highWatermarkSample // per replica: the high watermark seen at the last invariant check while it was leader
+	replicaLosses             []replicaLossCounter  // per partition: counts the replicas that lost data in a machine or disk failure
+	fullCheckCount            int64                 // number of full invariant checks so far; used to vary which log position is compared
+	lastOwnedCheckByPartition []int64               // per partition of a group: the latest ownershipCheckNumber at which a consumer owned it; detects two owners
 	ownershipCheckNumber      int64                 // number of the current partition ownership check
 	referencedMessages        []bool                // per message: whether an event or queue still refers to it at the end of the run
 }
 
-// An epochLeader is a leader epoch and the broker that was leader in it.
-type epochLeader struct {
+// An leaderOfEpoch is a leader epoch and the broker that was leader in it.
+type leaderOfEpoch struct {
 	epoch  kafka.LeaderEpoch
 	broker nodeID
 }
@@ -34,8 +34,8 @@ type highWatermarkSample struct {
 // A replicaLossCounter counts the replicas of a partition that lost data through a machine or disk
 // failure.
 type replicaLossCounter struct {
-	count                           int  // losses since the partition was last fully replicated
-	mayHaveLostCommittedRecords     bool // enough replicas lost data that committed records may be gone
+	lostReplicaCount                int  // number of replicas that lost data since the partition was last fully replicated
+	mayHaveLostCommittedRecords     bool // whether so many replicas lost data that committed records may be gone
 	mayEverHaveLostCommittedRecords bool // mayHaveLostCommittedRecords was true at some point in the run
 }
 
@@ -43,7 +43,7 @@ type replicaLossCounter struct {
 // metrics are sampled, or as rarely as once per simulated second in long runs. Invariants of
 // individual state transitions are asserted where those transitions happen.
 func (w *world) checkInvariants() {
-	w.cluster.metrics.invariants.checkCount++
+	w.cluster.metrics.invariantCheckState.fullCheckCount++
 	for p := range w.cluster.controlPlane.committedPartitionStates {
 		w.checkPartitionInvariants(kafka.PartitionID(p))
 	}
@@ -54,7 +54,7 @@ func (w *world) checkInvariants() {
 func (w *world) checkPartitionInvariants(p kafka.PartitionID) {
 	w.checkISRMembership(p)
 	base := w.topology.partitions[p].firstReplica
-	for i := range w.cluster.assignments[p] {
+	for i := range w.cluster.replicaAssignments[p] {
 		a := &w.cluster.replicas[base+i]
 		if a.highWatermark > a.log.endOffset {
 			w.failInvariant("%s: broker %d has high watermark %d beyond its log end %d", w.partitionName(p), a.broker+1, a.highWatermark, a.log.endOffset)
@@ -73,7 +73,7 @@ func (w *world) checkPartitionInvariants(p kafka.PartitionID) {
 // has no leader.
 func (w *world) checkISRMembership(p kafka.PartitionID) {
 	s := &w.cluster.controlPlane.committedPartitionStates[p]
-	if (s.ISR|s.ELR)&^kafka.AllReplicas(len(w.cluster.assignments[p])) != 0 || s.ISR&s.ELR != 0 || (s.ISR|s.ELR)&s.AbsentReplicas != 0 {
+	if (s.ISR|s.ELR)&^kafka.AllReplicas(len(w.cluster.replicaAssignments[p])) != 0 || s.ISR&s.ELR != 0 || (s.ISR|s.ELR)&s.AbsentReplicas != 0 {
 		w.failInvariant("%s: ISR %b and ELR %b overlap or name no replica", w.partitionName(p), s.ISR, s.ELR)
 	}
 	if s.Leader == kafka.NoReplica {
@@ -83,19 +83,19 @@ func (w *world) checkISRMembership(p kafka.PartitionID) {
 		w.failInvariant("%s: the leader is not in the ISR", w.partitionName(p))
 	}
 	fullyReplicated := true
-	for i, id := range w.cluster.assignments[p] {
+	for i, id := range w.cluster.replicaAssignments[p] {
 		inISR := s.ISR.Has(kafka.ReplicaIndex(i))
 		if inISR && w.cluster.controlPlane.brokerRegistrations[id-1].fenced && !w.canElectFencedLeader() {
 			w.failInvariant("%s: broker %d is fenced and in the ISR", w.partitionName(p), id)
 		}
-		fullyReplicated = fullyReplicated && (s.AbsentReplicas.Has(kafka.ReplicaIndex(i)) || inISR && w.cluster.isRegisteredProcess(nodeID(id)-1))
+		fullyReplicated = fullyReplicated && (s.AbsentReplicas.Has(kafka.ReplicaIndex(i)) || inISR && w.cluster.isServingWithRegisteredEpoch(nodeID(id)-1))
 	}
-	if fullyReplicated { // every replica has all committed records
-		c := &w.cluster.metrics.invariants.replicaLosses[p]
+	if fullyReplicated { // Reset the count of lost replicas, because every replica now has all committed records.
+		c := &w.cluster.metrics.invariantCheckState.replicaLosses[p]
 		if c.mayHaveLostCommittedRecords {
 			w.cluster.metrics.partitions[p].lastAckedBatch = noBatch
 		}
-		c.count, c.mayHaveLostCommittedRecords = 0, false
+		c.lostReplicaCount, c.mayHaveLostCommittedRecords = 0, false
 	}
 }
 
@@ -108,7 +108,7 @@ func (w *world) canElectFencedLeader() bool {
 // checkHWIsMonotonic asserts that a leader's high watermark does not decrease within one leader
 // epoch and one incarnation. A restarted broker starts from its last checkpoint.
 func (w *world) checkHWIsMonotonic(r replicaID, leader *replica) {
-	m := &w.cluster.metrics.invariants.highWatermarks[r]
+	m := &w.cluster.metrics.invariantCheckState.highWatermarks[r]
 	inc := w.net.processes[leader.broker].incarnation
 	if m.incarnation == inc && m.epoch == leader.leaderEpoch && leader.highWatermark < m.highWatermark {
 		w.failInvariant("the high watermark of %s fell from %d to %d in leader epoch %d", w.partitionName(leader.partition), m.highWatermark, leader.highWatermark, leader.leaderEpoch)
@@ -123,18 +123,18 @@ func (w *world) checkHWIsMonotonic(r replicaID, leader *replica) {
 // all.
 func (w *world) checkISRMatchesLeader(p kafka.PartitionID, leader *replica) {
 	s := &w.cluster.controlPlane.committedPartitionStates[p]
-	if leader.leaderEpoch != s.LeaderEpoch || leader.index != s.Leader || !w.cluster.isRegisteredProcess(leader.broker) {
+	if leader.leaderEpoch != s.LeaderEpoch || leader.indexInAssignment != s.Leader || !w.cluster.isServingWithRegisteredEpoch(leader.broker) {
 		return
 	}
 	if s.ISR&^leader.leaderState.ISR.Maximal() != 0 {
 		w.failInvariant("%s: the ISR %b is not within the leader's maximal ISR %b", w.partitionName(p), s.ISR, leader.leaderState.ISR.Maximal())
 	}
 	hwPosition := leader.log.positionOf(leader.highWatermark, leader.log.endPosition()) // position of the first batch that is not below the high watermark
-	checkCount := w.cluster.metrics.invariants.checkCount
+	checkCount := w.cluster.metrics.invariantCheckState.fullCheckCount
 	base := w.topology.partitions[p].firstReplica
-	for i := range w.cluster.assignments[p] {
+	for i := range w.cluster.replicaAssignments[p] {
 		other := &w.cluster.replicas[base+i]
-		if other == leader || !s.ISR.Has(other.index) || other.leaderEpoch != leader.leaderEpoch || other.role != roleFollower || (w.cluster.lostDataByBroker[other.broker] && !w.cluster.isRegisteredProcess(other.broker)) {
+		if other == leader || !s.ISR.Has(other.indexInAssignment) || other.leaderEpoch != leader.leaderEpoch || other.role != roleFollower || (w.cluster.lostDataByBroker[other.broker] && !w.cluster.isServingWithRegisteredEpoch(other.broker)) {
 			continue
 		}
 		if other.log.endOffset < leader.highWatermark {
@@ -169,15 +169,15 @@ func (w *world) checkSameBatch(a, b *replica, at int64) {
 // earlier acknowledgements are no longer checked (trackPartitionChange).
 func (w *world) checkAckedBatchIsDurable(p kafka.PartitionID) {
 	v := &w.cluster.metrics.partitions[p]
-	if v.lastAckedBatch == noBatch || w.cluster.metrics.invariants.replicaLosses[p].mayHaveLostCommittedRecords {
+	if v.lastAckedBatch == noBatch || w.cluster.metrics.invariantCheckState.replicaLosses[p].mayHaveLostCommittedRecords {
 		return
 	}
 	if leader, hasLeader := w.cluster.leaderOf(p); hasLeader && v.lastAckedEndOffset <= leader.log.startOffset {
-		return // retention has deleted the batch; followers learn the new log start in their next fetch
+		return // Skip the check, because retention has deleted the batch on the leader; followers delete it after their next fetch.
 	}
 	s := &w.cluster.controlPlane.committedPartitionStates[p]
 	base := w.topology.partitions[p].firstReplica
-	for i := range w.cluster.assignments[p] {
+	for i := range w.cluster.replicaAssignments[p] {
 		if (s.ISR | s.ELR).Has(kafka.ReplicaIndex(i)) {
 			w.checkHasLastAckedBatch(&w.cluster.replicas[base+i], v)
 		}
@@ -187,8 +187,8 @@ func (w *world) checkAckedBatchIsDurable(p kafka.PartitionID) {
 // checkHasLastAckedBatch asserts that a replica has the last batch that was acknowledged with
 // acks=all.
 func (w *world) checkHasLastAckedBatch(rep *replica, v *partitionMetrics) {
-	if w.cluster.lostDataByBroker[rep.broker] && !w.cluster.isRegisteredProcess(rep.broker) {
-		return // the broker lost data and stays in the ISR or ELR only until it registers again
+	if w.cluster.lostDataByBroker[rep.broker] && !w.cluster.isServingWithRegisteredEpoch(rep.broker) {
+		return // Skip a broker that lost data, because it stays in the ISR or ELR only until it registers again.
 	}
 	if rep.log.endOffset < v.lastAckedEndOffset {
 		w.failInvariant("%s: a batch acknowledged with acks=all ended at %d, and the log of broker %d, which may lead, ends at %d",
@@ -223,7 +223,7 @@ func (w *world) checkSingleOwnerPerPartition(group int) {
 		return
 	}
 	gp := &w.topology.groups[group]
-	c := &w.cluster.metrics.invariants
+	c := &w.cluster.metrics.invariantCheckState
 	c.ownershipCheckNumber++
 	for i := gp.firstMember; i < gp.firstMember+gp.maxMembers; i++ {
 		m := &w.cluster.consumers.members[i]
@@ -252,7 +252,7 @@ func (w *world) checkCommittedOffsets(group int) {
 		}
 		p := w.topology.groups[group].partitions[partitionIndex].partition
 		rep, hasLeader := w.cluster.leaderOf(p)
-		if hasLeader && committed > rep.log.endOffset && (!w.cluster.lostDataByBroker[rep.broker] || w.cluster.isRegisteredProcess(rep.broker)) && !w.cluster.hadUncleanElection[p] && !w.cluster.metrics.invariants.replicaLosses[p].mayEverHaveLostCommittedRecords {
+		if hasLeader && committed > rep.log.endOffset && (!w.cluster.lostDataByBroker[rep.broker] || w.cluster.isServingWithRegisteredEpoch(rep.broker)) && !w.cluster.hadUncleanElection[p] && !w.cluster.metrics.invariantCheckState.replicaLosses[p].mayEverHaveLostCommittedRecords {
 			w.failInvariant("group %s has committed %d of %s, whose log ends at %d", w.topology.spec.Groups[group].Name, committed, w.partitionName(p), rep.log.endOffset)
 		}
 	}

@@ -20,14 +20,14 @@ func (w *world) checkFinalState() {
 // high watermark.
 func (w *world) checkAllBatchesMatch(p kafka.PartitionID, leader *replica) {
 	s := &w.cluster.controlPlane.committedPartitionStates[p]
-	if leader.leaderEpoch != s.LeaderEpoch || !w.cluster.isRegisteredProcess(leader.broker) {
+	if leader.leaderEpoch != s.LeaderEpoch || !w.cluster.isServingWithRegisteredEpoch(leader.broker) {
 		return
 	}
 	base := w.topology.partitions[p].firstReplica
 	hwPosition := leader.log.positionOf(leader.highWatermark, leader.log.endPosition())
-	for i := range w.cluster.assignments[p] {
+	for i := range w.cluster.replicaAssignments[p] {
 		other := &w.cluster.replicas[base+i]
-		if other == leader || !s.ISR.Has(other.index) || other.leaderEpoch != leader.leaderEpoch || (w.cluster.lostDataByBroker[other.broker] && !w.cluster.isRegisteredProcess(other.broker)) {
+		if other == leader || !s.ISR.Has(other.indexInAssignment) || other.leaderEpoch != leader.leaderEpoch || (w.cluster.lostDataByBroker[other.broker] && !w.cluster.isServingWithRegisteredEpoch(other.broker)) {
 			continue
 		}
 		for at := max(leader.log.firstPosition, other.log.firstPosition); at < hwPosition; at++ {
@@ -40,13 +40,13 @@ func (w *world) checkAllBatchesMatch(p kafka.PartitionID, leader *replica) {
 // is. It also asserts that each group coordinator message has exactly one allocated payload, and
 // that every delayed fetch has a timer.
 func (w *world) checkMessageLeaks() {
-	c := &w.cluster.metrics.invariants
+	c := &w.cluster.metrics.invariantCheckState
 	c.referencedMessages = make([]bool, len(w.net.messages))
 	w.markEventMessages()
 	w.markServerMessages()
 	w.markGroupMessages()
 	free := make([]bool, len(w.net.messages))
-	for id := w.net.freeListHead; id != noMessage; id = w.net.messages[id].next {
+	for id := w.net.firstFreeMessage; id != noMessage; id = w.net.messages[id].next {
 		if free[id] {
 			w.failInvariant("message %d was freed twice", id)
 			return
@@ -66,14 +66,14 @@ func (w *world) checkMessageLeaks() {
 			calls++
 		}
 	}
-	if allocated := len(w.cluster.consumers.coordinatorCalls) - len(w.cluster.consumers.freeCallIDs); allocated != calls {
+	if allocated := len(w.cluster.consumers.coordinatorCalls) - len(w.cluster.consumers.freeCoordinatorCallIDs); allocated != calls {
 		w.failInvariant("%d group calls are in use for %d group messages", allocated, calls)
 	}
 }
 
 func (w *world) markReferenced(id msgID) {
 	if id != noMessage {
-		w.cluster.metrics.invariants.referencedMessages[id] = true
+		w.cluster.metrics.invariantCheckState.referencedMessages[id] = true
 	}
 }
 
@@ -101,7 +101,7 @@ func (w *world) markEventMessages() {
 }
 
 func (w *world) markEventMessage(e *sim.Event) {
-	if w.prepared.eventRules[e.Kind].carriesMessage {
+	if w.preparedScenario.eventRules[e.Kind].carriesMessage {
 		w.markReferenced(msgID(e.Arg))
 	}
 }
@@ -109,14 +109,14 @@ func (w *world) markEventMessage(e *sim.Event) {
 // markServerMessages marks the messages that are waiting at brokers and at the controller.
 func (w *world) markServerMessages() {
 	for i := range w.net.connections.all {
-		for id := w.net.connections.all[i].queue.head; id != noMessage; id = w.net.messages[id].next {
+		for id := w.net.connections.all[i].queuedRequests.head; id != noMessage; id = w.net.messages[id].next {
 			w.markReferenced(id)
 		}
 	}
 	for f := range w.net.fetchers {
 		s := &w.net.fetchers[f]
 		w.markReferenced(s.delayedFetch)
-		if s.delayedFetch != noMessage && !s.waitTimerSet {
+		if s.delayedFetch != noMessage && !s.fetchWaitTimerSet {
 			w.failInvariant("the fetch of broker %d that is parked at broker %d has no timer", s.follower+1, s.leader+1)
 		}
 	}
@@ -144,7 +144,7 @@ func (w *world) markGroupMessages() {
 	for i := range w.cluster.consumers.members {
 		m := &w.cluster.consumers.members[i]
 		for _, c := range m.fetchBuffer[m.fetchBufferHead:] {
-			w.markReferenced(c.message)
+			w.markReferenced(c.fetchResponseID)
 		}
 		for b := range m.fetchStateByBroker {
 			s := &m.fetchStateByBroker[b]

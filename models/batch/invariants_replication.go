@@ -5,8 +5,8 @@ import "github.com/kafkasim/kafkasim/models/kafka"
 // resetInvariantState initializes the state of the invariant checks for a new replication.
 func (c *cluster) resetInvariantState() {
 	p := c.topology
-	state := &c.metrics.invariants
-	state.latestLeaderByPartition = make([]epochLeader, len(p.partitions))
+	state := &c.metrics.invariantCheckState
+	state.latestLeaderByPartition = make([]leaderOfEpoch, len(p.partitions))
 	state.highWatermarks = make([]highWatermarkSample, p.replicaCount)
 	state.replicaLosses = make([]replicaLossCounter, len(p.partitions))
 	longest := 0
@@ -26,13 +26,13 @@ func (c *cluster) resetInvariantState() {
 // again (KIP-966, "last replica standing").
 func (c *cluster) countReplicaLoss(r replicaID) {
 	p := c.replicas[r].partition
-	loss := &c.metrics.invariants.replicaLosses[p]
-	loss.count++
+	loss := &c.metrics.invariantCheckState.replicaLosses[p]
+	loss.lostReplicaCount++
 	lossThreshold := 1
-	if c.topology.cluster.ELR && !c.topology.topics[c.topology.partitions[p].topic].isMinISRChangedByFault {
+	if c.topology.cluster.ELR && !c.topology.topics[c.topology.partitions[p].topicIndex].isMinISRChangedByFault {
 		lossThreshold = c.controlPlane.stateMachine.EffectiveMinISR(p)
 	}
-	if loss.count >= lossThreshold {
+	if loss.lostReplicaCount >= lossThreshold {
 		loss.mayHaveLostCommittedRecords, loss.mayEverHaveLostCommittedRecords = true, true
 		c.metrics.partitions[p].lastAckedBatch = noBatch
 	}
@@ -57,7 +57,7 @@ func (c *cluster) checkHWAdvance(rep *replica, hw kafka.Offset) {
 	maximal := rep.leaderState.ISR.Maximal()
 	for i := range rep.leaderState.Followers {
 		other := &c.replicas[base+i]
-		if other == rep || !maximal.Has(other.index) || other.leaderEpoch > rep.leaderEpoch || other.log.endOffset >= hw || !c.isFollowerStateCurrent(rep, other) {
+		if other == rep || !maximal.Has(other.indexInAssignment) || other.leaderEpoch > rep.leaderEpoch || other.log.endOffset >= hw || !c.isFollowerStateCurrent(rep, other) {
 			continue
 		}
 		c.failInvariant("%s: the high watermark goes to %d, but ISR member broker %d ends at %d",
@@ -67,12 +67,12 @@ func (c *cluster) checkHWAdvance(rep *replica, hw kafka.Offset) {
 
 // checkSingleLeaderPerEpoch asserts that a partition has at most one leader in each leader epoch.
 func (c *cluster) checkSingleLeaderPerEpoch(rep *replica) {
-	seen := &c.metrics.invariants.latestLeaderByPartition[rep.partition]
+	seen := &c.metrics.invariantCheckState.latestLeaderByPartition[rep.partition]
 	if rep.leaderEpoch == seen.epoch && rep.broker != seen.broker {
 		c.failInvariant("%s: brokers %d and %d both lead epoch %d", c.partitionName(rep.partition), seen.broker+1, rep.broker+1, rep.leaderEpoch)
 	}
 	if rep.leaderEpoch > seen.epoch {
-		*seen = epochLeader{rep.leaderEpoch, rep.broker}
+		*seen = leaderOfEpoch{rep.leaderEpoch, rep.broker}
 	}
 }
 
@@ -95,7 +95,7 @@ func (c *cluster) checkPartitionChange(p kafka.PartitionID, before, after *kafka
 	for i := range leader.leaderState.Followers {
 		index := kafka.ReplicaIndex(i)
 		other := &c.replicas[base+i]
-		if other == leader || !after.ISR.Has(index) || before.ISR.Has(index) || other.log.endOffset >= leader.leaderState.EpochStartOffset || (c.lostDataByBroker[other.broker] && !c.isRegisteredProcess(other.broker)) {
+		if other == leader || !after.ISR.Has(index) || before.ISR.Has(index) || other.log.endOffset >= leader.leaderState.EpochStartOffset || (c.lostDataByBroker[other.broker] && !c.isServingWithRegisteredEpoch(other.broker)) {
 			continue
 		}
 		c.failInvariant("%s: broker %d joins the ISR with a log that ends at %d, before the leader's epoch start %d", c.partitionName(p),

@@ -8,13 +8,13 @@ import (
 
 // outcomeCounts holds the number of a producer's records with each final outcome.
 type outcomeCounts struct {
-	byOutcome                                      [eventlog.LostSkipped + 1]int64
-	acked, truncated, failedButWritten, duplicated int64
+	recordsByOutcome                                                           [eventlog.LostSkipped + 1]int64
+	ackedRecords, truncatedRecords, failedButWrittenRecords, duplicatedRecords int64
 }
 
 // setOutcome records and counts the final outcome of a record.
 func (w *world) setOutcome(c *outcomeCounts, r recordID, outcome eventlog.RecordOutcome) {
-	c.byOutcome[outcome]++
+	c.recordsByOutcome[outcome]++
 	w.cluster.forwardingLedger.setOutcome(r, outcome)
 	w.logRecordOutcome(r, outcome)
 }
@@ -23,12 +23,12 @@ func (w *world) setOutcome(c *outcomeCounts, r recordID, outcome eventlog.Record
 // producer died, or the transaction timed out and the application got an error.
 func (w *world) setAbortedRecordOutcome(c *outcomeCounts, r recordID, b *batchState) {
 	if !b.txnTimedOut {
-		w.setOutcome(c, r, eventlog.LostClientCrash)
+		w.setOutcome(c, r, eventlog.LostToClientCrash)
 		return
 	}
 	w.setOutcome(c, r, eventlog.LostExpired)
-	if int(r) < len(w.cluster.forwardingLedger.sources) {
-		w.cluster.forwardingLedger.sources[r].timedOut = true
+	if int(r) < len(w.cluster.forwardingLedger.sourceByRecordID) {
+		w.cluster.forwardingLedger.sourceByRecordID[r].txnTimedOut = true
 	}
 }
 
@@ -47,7 +47,7 @@ func (w *world) finalLog(p kafka.PartitionID) *replicaLog {
 		}
 	}
 	best := &w.cluster.replicas[base].log
-	for i := range w.cluster.assignments[p] {
+	for i := range w.cluster.replicaAssignments[p] {
 		if log := &w.cluster.replicas[base+i].log; log.isMoreRecentThan(best) {
 			best = log
 		}
@@ -59,20 +59,20 @@ func (w *world) finalLog(p kafka.PartitionID) *replicaLog {
 func (w *world) determineRecordOutcomes() []outcomeCounts {
 	counts := make([]outcomeCounts, len(w.topology.spec.Producers))
 	if len(counts) > w.topology.scenarioProducerCount {
-		w.cluster.forwardingLedger.outcomes = make([]eventlog.RecordOutcome, len(w.cluster.records))
+		w.cluster.forwardingLedger.outcomeByRecordID = make([]eventlog.RecordOutcome, len(w.cluster.records))
 		w.markRetriedRecordsProcessed()
 	}
 	for i := range w.cluster.producers {
 		p := &w.cluster.producers[i]
 		for local, id := range p.batchIDs {
 			if id != noBatch {
-				w.clients.globalBatchID(producerID(i), producer.BatchID(local)) // updates the batch's record count
+				w.clients.globalBatchID(producerID(i), producer.BatchID(local)) // Called for its side effect: it refreshes the batch's record count from the producer.
 			}
 		}
-		counts[w.topology.producers[i].specIndex].byOutcome[eventlog.InFlight] += int64(p.stateMachine.WaitingRecordCount() + len(p.txnProgress.heldRecords))
+		counts[w.topology.producers[i].specIndex].recordsByOutcome[eventlog.InFlight] += int64(p.stateMachine.WaitingRecordCount() + len(p.txnProgress.heldRecords))
 	}
 	for p := range w.topology.partitions {
-		if !w.topology.topics[w.topology.partitions[p].topic].internal {
+		if !w.topology.topics[w.topology.partitions[p].topicIndex].internal {
 			w.determineOutcomesInLog(counts, kafka.PartitionID(p))
 		}
 	}
@@ -84,8 +84,8 @@ func (w *world) determineRecordOutcomes() []outcomeCounts {
 	}
 	for i := range w.cluster.metrics.producers {
 		o := &w.cluster.metrics.producers[i]
-		counts[i].byOutcome[eventlog.LostExpired] += o.tooLarge
-		counts[i].byOutcome[eventlog.LostClientCrash] += o.lostInCrash
+		counts[i].recordsByOutcome[eventlog.LostExpired] += o.tooLarge
+		counts[i].recordsByOutcome[eventlog.LostToClientCrash] += o.lostInCrash
 	}
 	w.applyForwardedCopyOutcomes(counts)
 	return counts
@@ -95,7 +95,7 @@ func (w *world) determineRecordOutcomes() []outcomeCounts {
 // their records.
 func (w *world) determineOutcomesInLog(counts []outcomeCounts, p kafka.PartitionID) {
 	log := w.finalLog(p)
-	mask := w.topology.topics[w.topology.partitions[p].topic].subscriberGroupMask
+	mask := w.topology.topics[w.topology.partitions[p].topicIndex].subscriberGroupMask
 	for _, e := range log.entries {
 		b := &w.cluster.batches[e.batch]
 		if b.outcome == batchFromGroupCoordinator {
@@ -106,7 +106,7 @@ func (w *world) determineOutcomesInLog(counts []outcomeCounts, p kafka.Partition
 			b.occurrencesInFinalLog++
 		}
 		if b.occurrencesInFinalLog > 1 {
-			c.duplicated += int64(b.recordCount)
+			c.duplicatedRecords += int64(b.recordCount)
 			continue
 		}
 		passed := w.maskOfGroupsPastOffset(p, e.baseOffset)
@@ -126,7 +126,7 @@ func (w *world) determineOutcomesInLog(counts []outcomeCounts, p kafka.Partition
 			k++
 		}
 		if b.outcome == batchFailed && !b.aborted {
-			c.failedButWritten += int64(b.recordCount)
+			c.failedButWrittenRecords += int64(b.recordCount)
 		}
 	}
 }
@@ -135,9 +135,9 @@ func (w *world) determineOutcomesInLog(counts []outcomeCounts, p kafka.Partition
 func (w *world) maskOfGroupsPastOffset(p kafka.PartitionID, offset kafka.Offset) uint32 {
 	past := uint32(0)
 	at := &w.topology.partitions[p]
-	for _, r := range w.topology.topics[at.topic].subscribers {
-		if w.nextOffsetToProcess(r.group, r.firstPartitionIndexInGroup+int32(at.number)) > offset {
-			past |= 1 << w.topology.groups[r.group].processedByBitIndex
+	for _, r := range w.topology.topics[at.topicIndex].subscribers {
+		if w.nextOffsetToProcess(r.groupIndex, r.firstPartitionIndexInGroup+int32(at.numberInTopic)) > offset {
+			past |= 1 << w.topology.groups[r.groupIndex].processedByBitIndex
 		}
 	}
 	return past
@@ -150,9 +150,9 @@ func (w *world) isSkippedByAllGroups(p kafka.PartitionID, offset kafka.Offset, m
 		return false
 	}
 	at := &w.topology.partitions[p]
-	for _, r := range w.topology.topics[at.topic].subscribers {
-		bit := uint32(1) << w.topology.groups[r.group].processedByBitIndex
-		if missing&bit != 0 && w.nextOffsetToProcess(r.group, r.firstPartitionIndexInGroup+int32(at.number)) <= offset {
+	for _, r := range w.topology.topics[at.topicIndex].subscribers {
+		bit := uint32(1) << w.topology.groups[r.groupIndex].processedByBitIndex
+		if missing&bit != 0 && w.nextOffsetToProcess(r.groupIndex, r.firstPartitionIndexInGroup+int32(at.numberInTopic)) <= offset {
 			return false
 		}
 	}
@@ -181,16 +181,16 @@ func (w *world) determineBatchOutcomes(c *outcomeCounts, b *batchState) {
 	acked := b.outcome == batchAcked
 	confirmed := acked && w.cluster.producers[b.producer].config.Acks != acksNone
 	if acked {
-		c.acked += n
+		c.ackedRecords += n
 	}
 	if b.occurrencesInFinalLog > 0 {
 		return
 	}
 	if confirmed && b.appendCount > 0 && !b.deletedByRetention {
-		c.truncated += n
+		c.truncatedRecords += n
 		w.cluster.checkLossIsExplained(b)
 	}
-	mask := w.topology.topics[w.topology.partitions[b.partition].topic].subscriberGroupMask
+	mask := w.topology.topics[w.topology.partitions[b.partition].topicIndex].subscriberGroupMask
 	for r := b.firstRecord; r >= 0; r = w.cluster.records[r].nextInBatch {
 		switch {
 		case mask != 0 && w.cluster.records[r].processedByGroupMask&mask == mask, b.deletedByRetention && mask == 0:
@@ -198,13 +198,13 @@ func (w *world) determineBatchOutcomes(c *outcomeCounts, b *batchState) {
 		case b.aborted:
 			w.setAbortedRecordOutcome(c, r, b)
 		case b.deletedByRetention:
-			w.setOutcome(c, r, eventlog.LostRetention)
+			w.setOutcome(c, r, eventlog.LostToRetention)
 		case b.outcome == batchPending:
 			w.setOutcome(c, r, eventlog.InFlight)
 		case b.outcome == batchFailed:
 			w.setOutcome(c, r, eventlog.LostExpired)
 		case b.outcome == batchProducerCrashed:
-			w.setOutcome(c, r, eventlog.LostClientCrash)
+			w.setOutcome(c, r, eventlog.LostToClientCrash)
 		case confirmed:
 			w.setOutcome(c, r, eventlog.LostAcked)
 		default:

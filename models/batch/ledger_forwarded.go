@@ -9,8 +9,8 @@ import (
 
 // A forwardedRecordTracker links each record that a group has forwarded to its source record.
 type forwardedRecordTracker struct {
-	sources  []forwardSource          // source of each record, indexed by the copy's record ID
-	outcomes []eventlog.RecordOutcome // final outcome by record ID; empty if no consumer group forwards records
+	sourceByRecordID  []forwardSource          // source of each forwarded record, indexed by the forwarded record's ID
+	outcomeByRecordID []eventlog.RecordOutcome // final outcome by record ID; empty if no consumer group forwards records
 }
 
 // A forwardSource identifies the source record of a forwarded copy and the group that forwarded it.
@@ -18,30 +18,30 @@ type forwardedRecordTracker struct {
 type forwardSource struct {
 	record               recordID
 	forwardingGroupIndex int32
-	awaitsRetry          bool // the copy is in a retry topic, and the group has not processed the source record
+	awaitsRetry          bool // whether the forwarded record is in a retry topic and its source record is still unprocessed
 
-	timedOut bool // the copy's transaction timed out
+	txnTimedOut bool // whether the transaction that contained the forwarded record timed out
 }
 
 // addSource records the source of the copy with the given ID. Earlier records without an entry are
 // marked as not being copies.
 func (t *forwardedRecordTracker) addSource(id recordID, from forwardSource) {
-	for len(t.sources) < int(id) {
-		t.sources = append(t.sources, forwardSource{record: -1, forwardingGroupIndex: -1})
+	for len(t.sourceByRecordID) < int(id) {
+		t.sourceByRecordID = append(t.sourceByRecordID, forwardSource{record: -1, forwardingGroupIndex: -1})
 	}
-	t.sources = append(t.sources, from)
+	t.sourceByRecordID = append(t.sourceByRecordID, from)
 }
 
 // markRetriedRecordsProcessed marks each record that a consumer group wrote to its retry topic as
 // processed in the source topic. The record's final outcome then depends on its copy in the retry
 // topic.
 func (w *world) markRetriedRecordsProcessed() {
-	for id := range w.cluster.forwardingLedger.sources {
-		if from := &w.cluster.forwardingLedger.sources[id]; from.record >= 0 && w.topology.spec.Groups[from.forwardingGroupIndex].Writer == nil {
+	for id := range w.cluster.forwardingLedger.sourceByRecordID {
+		if from := &w.cluster.forwardingLedger.sourceByRecordID[id]; from.record >= 0 && w.topology.spec.Groups[from.forwardingGroupIndex].Writer == nil {
 			from.awaitsRetry = w.cluster.records[from.record].processedByGroupMask>>w.topology.groups[from.forwardingGroupIndex].processedByBitIndex&1 == 0
 		}
 	}
-	for _, from := range w.cluster.forwardingLedger.sources {
+	for _, from := range w.cluster.forwardingLedger.sourceByRecordID {
 		if from.awaitsRetry {
 			w.cluster.records[from.record].processedByGroupMask |= 1 << w.topology.groups[from.forwardingGroupIndex].processedByBitIndex
 		}
@@ -50,8 +50,8 @@ func (w *world) markRetriedRecordsProcessed() {
 
 // setOutcome stores a record's outcome if any group forwards records.
 func (t *forwardedRecordTracker) setOutcome(r recordID, outcome eventlog.RecordOutcome) {
-	if len(t.outcomes) > 0 {
-		t.outcomes[r] = outcome
+	if len(t.outcomeByRecordID) > 0 {
+		t.outcomeByRecordID[r] = outcome
 	}
 }
 
@@ -61,16 +61,16 @@ type forwardOutcome struct {
 	deliveredGroupMask uint32
 	retryGroupMask     uint32 // bit mask of the groups that forwarded the record only to their retry topic
 	lossOutcome        eventlog.RecordOutcome
-	lostCopy           recordID // the copy, possibly several hops later, that was lost; 0 if none
+	lostCopyRecordID   recordID // ID of the forwarded copy that was lost, possibly several topics downstream; 0 if none
 }
 
 // applyForwardedCopyOutcomes gives each forwarded record the outcome of its copies. A record whose copy
 // has not reached the target topic counts as still in flight.
 func (w *world) applyForwardedCopyOutcomes(counts []outcomeCounts) {
-	if len(w.cluster.forwardingLedger.outcomes) == 0 {
+	if len(w.cluster.forwardingLedger.outcomeByRecordID) == 0 {
 		return
 	}
-	forwarders := make([]uint32, len(w.topology.topics)) // by topic, the bit mask of the groups that forward it
+	forwarders := make([]uint32, len(w.topology.topics)) // for each topic, a bit mask of the consumer groups that forward its records
 	for g := range w.topology.spec.Groups {
 		if spec := &w.topology.spec.Groups[g]; spec.Writer != nil {
 			for _, t := range spec.Topics {
@@ -86,12 +86,12 @@ func (w *world) applyForwardedCopyOutcomes(counts []outcomeCounts) {
 		}
 		c := &counts[w.topology.producers[b.producer].specIndex]
 		for r := b.firstRecord; r >= 0; r = w.cluster.records[r].nextInBatch {
-			if oldOutcome, newOutcome := w.cluster.forwardingLedger.outcomes[r], outcomes[r].combinedOutcome(w.cluster.forwardingLedger.outcomes[r], forwarders[w.topology.partitions[b.partition].topic]); newOutcome != oldOutcome {
-				c.byOutcome[oldOutcome]--
-				c.byOutcome[newOutcome]++
+			if oldOutcome, newOutcome := w.cluster.forwardingLedger.outcomeByRecordID[r], outcomes[r].combinedOutcome(w.cluster.forwardingLedger.outcomeByRecordID[r], forwarders[w.topology.partitions[b.partition].topicIndex]); newOutcome != oldOutcome {
+				c.recordsByOutcome[oldOutcome]--
+				c.recordsByOutcome[newOutcome]++
 				w.logRecordOutcome(r, newOutcome)
 				if w.recorder != nil {
-					w.recorder.Records[r].LostForwardedCopyID = int32(outcomes[r].lostCopy)
+					w.recorder.Records[r].LostForwardedCopyID = int32(outcomes[r].lostCopyRecordID)
 				}
 			}
 		}
@@ -101,7 +101,7 @@ func (w *world) applyForwardedCopyOutcomes(counts []outcomeCounts) {
 // forwardOutcomes returns the outcome of each record's forwarded copies, indexed by record ID.
 func (w *world) forwardOutcomes(forwarders []uint32) []forwardOutcome {
 	all := make([]forwardOutcome, len(w.cluster.records))
-	for id, from := range slices.Backward(w.cluster.forwardingLedger.sources) { // backward, because a copy always has a higher ID than its source
+	for id, from := range slices.Backward(w.cluster.forwardingLedger.sourceByRecordID) { // Iterate backward so that each forwarded copy is resolved before its source, which has a lower ID.
 		if from.record < 0 {
 			continue
 		}
@@ -110,22 +110,24 @@ func (w *world) forwardOutcomes(forwarders []uint32) []forwardOutcome {
 			p.retryGroupMask |= 1 << w.topology.groups[from.forwardingGroupIndex].processedByBitIndex
 		}
 		lost := recordID(id)
-		if w.cluster.forwardingLedger.outcomes[id] == eventlog.Delivered {
-			lost = all[id].lostCopy
+		if w.cluster.forwardingLedger.outcomeByRecordID[id] == eventlog.Delivered {
+			lost = all[id].lostCopyRecordID
 		}
-		switch end := all[id].combinedOutcome(w.cluster.forwardingLedger.outcomes[id], forwarders[w.topology.forwardingTopic(from.forwardingGroupIndex)]); end { //nolint:exhaustive // with other outcomes, the source record is consumed again
+		switch end := all[id].combinedOutcome(w.cluster.forwardingLedger.outcomeByRecordID[id], forwarders[w.topology.forwardingTopic(from.forwardingGroupIndex)]); end { //nolint:exhaustive // with other outcomes, the source record is consumed again
 		case eventlog.Delivered:
 			p.deliveredGroupMask |= 1 << w.topology.groups[from.forwardingGroupIndex].processedByBitIndex
-		case eventlog.LostAcked, eventlog.LostUnconfirmed, eventlog.LostRetention, eventlog.LostSkipped:
-			p.lossOutcome, p.lostCopy = end, lost
+		case eventlog.LostAcked, eventlog.LostUnconfirmed, eventlog.LostToRetention, eventlog.LostSkipped:
+			p.lossOutcome, p.lostCopyRecordID = end, lost
 		case eventlog.LostExpired:
-			// Only an exactly-once group reads the input of an aborted transaction again.
-			if all[id].lossOutcome == end || from.timedOut && w.topology.spec.Groups[from.forwardingGroupIndex].Delivery != scenario.ExactlyOnce {
-				p.lossOutcome, p.lostCopy = end, lost
+			// Count the source record as lost if its copy expired further downstream or the copy's
+			// transaction timed out. An exactly-once group is exempt from the second case, because
+			// it reads the input of an aborted transaction again.
+			if all[id].lossOutcome == end || from.txnTimedOut && w.topology.spec.Groups[from.forwardingGroupIndex].Delivery != scenario.ExactlyOnce {
+				p.lossOutcome, p.lostCopyRecordID = end, lost
 			}
-		case eventlog.LostClientCrash:
-			if w.topology.spec.Groups[from.forwardingGroupIndex].Delivery == scenario.AtMostOnce { // the source record is never read again
-				p.lossOutcome, p.lostCopy = eventlog.LostSkipped, 0
+		case eventlog.LostToClientCrash:
+			if w.topology.spec.Groups[from.forwardingGroupIndex].Delivery == scenario.AtMostOnce { // Count the source record as skipped, because an at-most-once group never reads it again.
+				p.lossOutcome, p.lostCopyRecordID = eventlog.LostSkipped, 0
 			}
 		}
 	}

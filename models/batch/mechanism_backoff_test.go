@@ -19,19 +19,19 @@ func TestRetryBackoffCanExceedMaxPollInterval(t *testing.T) {
 		leaves, warns           bool
 	}{
 		{"framework: spring, ", poison, "15 s", true, true},
-		{"framework: spring, ", poison, "6 s, 6 s", false, false}, // Spring polls between attempts
+		{"framework: spring, ", poison, "6 s, 6 s", false, false}, // The consumer stays in its group, because Spring polls between attempts.
 		{"framework: spring, ", failing, "15 s", true, true},
 		{"framework: spring, ", failing, "6 s, 6 s", false, false},
-		{"framework: streams, ", poison, "6 s, 6 s", true, true}, // Kafka Streams does not poll between attempts
+		{"framework: streams, ", poison, "6 s, 6 s", true, true}, // The consumer leaves its group, because Kafka Streams does not poll between attempts.
 		{"framework: streams, ", poison, "3 s, 3 s", false, false},
-		{"", poison, "15 s", false, true}, // a plain consumer is assumed to pause the partition
+		{"", poison, "15 s", false, true}, // The consumer stays in its group, because a plain consumer is assumed to pause the partition and keep polling.
 		{"", failing, "6 s, 6 s", true, true},
 	} {
 		text := testScenario{
-			duration:  "8 s",
-			drainTime: "120 s",
-			producers: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B}\n",
-			consumers: "  - {group: g, topics: [events], members: 1, " + c.framework + "config: {max.poll.interval.ms: 10000}, " +
+			duration:      "8 s",
+			drainTime:     "120 s",
+			producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B}\n",
+			consumersYAML: "  - {group: g, topics: [events], members: 1, " + c.framework + "config: {max.poll.interval.ms: 10000}, " +
 				"processing: {time: 1 ms, " + c.fails + ", retries: {after: [" + c.after + "], then: dead_letter}}}\n",
 		}.yaml()
 		if c.fails == failing {
@@ -61,10 +61,10 @@ func TestRetryBackoffCanExceedMaxPollInterval(t *testing.T) {
 func TestSpringBackoffStopsAllPartitions(t *testing.T) {
 	promptShare := func(framework string) (share float64, why string) {
 		_, _, s := runWithAndWithoutRecorder(t, mustParse(t, testScenario{
-			duration:  "20 s",
-			topics:    "  - {name: events, partitions: 40, replication_factor: 1}\n",
-			producers: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, keys: {count: 1000}}\n",
-			consumers: "  - {group: g, topics: [events], members: 1, " + framework +
+			duration:      "20 s",
+			topicsYAML:    "  - {name: events, partitions: 40, replication_factor: 1}\n",
+			producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, keys: {count: 1000}}\n",
+			consumersYAML: "  - {group: g, topics: [events], members: 1, " + framework +
 				"processing: {time: 1 ms, failures: {share: 2 %, lasts: forever}, retries: {after: [5 s], then: dead_letter}}}\n",
 		}.yaml()), 0)
 		for _, r := range s.ProcessedRecords {
@@ -91,15 +91,15 @@ func TestSpringBackoffStopsAllPartitions(t *testing.T) {
 func TestSmallFetchesStarveNoPartition(t *testing.T) {
 	for _, client := range []string{"java", "franz-go"} {
 		o := testScenario{
-			duration:  "60 s",
-			topics:    "  - {name: events, partitions: 12, replication_factor: 1, assignment: [[1], [1], [1], [1], [1], [1], [1], [1], [1], [1], [1], [1]]}\n",
-			producers: "  - {name: p, topic: events, rate: 110/s, record_size: 1 KB, keys: {count: 1000000}}\n",
-			consumers: "  - {group: g, topics: [events], members: 1, client: " + client + ", processing: {time: 10 ms}, config: {fetch.max.bytes: 20000}}\n",
+			duration:      "60 s",
+			topicsYAML:    "  - {name: events, partitions: 12, replication_factor: 1, assignment: [[1], [1], [1], [1], [1], [1], [1], [1], [1], [1], [1], [1]]}\n",
+			producersYAML: "  - {name: p, topic: events, rate: 110/s, record_size: 1 KB, keys: {count: 1000000}}\n",
+			consumersYAML: "  - {group: g, topics: [events], members: 1, client: " + client + ", processing: {time: 10 ms}, config: {fetch.max.bytes: 20000}}\n",
 		}.newRunner(t).run(0)
 		lag, _ := o.maxOfDistribution("lag.time")
-		// The backlog grows to 6 s of traffic, and the lag of each partition varies with its
-		// arrivals and with its turn in the fetch order. A starved partition would wait for most of
-		// the 60 s.
+		// Expect a lag near the 6 s of traffic that the backlog grows to. Each partition's lag
+		// varies with its arrivals and its turn in the fetch order, but a starved partition would
+		// wait for most of the 60 s.
 		assertBetween(t, client+": lag in seconds", float64(lag)/1e9, 4, 25)
 	}
 }

@@ -35,8 +35,9 @@ func TestProduceStallWhenLeaderIsCutOffFromClients(t *testing.T) {
 		{"java", "", 60, 60, 66.5},
 		{"java", "", 90, 90, 96.6},
 		{"java", "", 50, 50, 53.6},
-		// With a single long connection attempt, the SYN at 19 s is lost and the next one follows
-		// at 35 s.
+		// Expect a stall of about 65 s with a 60 s connect timeout. The single connection attempt
+		// starts at 30 s, its SYN 19 s later is still lost, and the next SYN follows 35 s after the
+		// start.
 		{"java", ", socket.connection.setup.timeout.ms: 60000, socket.connection.setup.timeout.max.ms: 60000", 50, 65, 67},
 		{"java", ", request.timeout.ms: 10000", 15, 15, 15.4},
 		{"java", ", request.timeout.ms: 5000", 11, 12, 12.4},
@@ -49,8 +50,8 @@ func TestProduceStallWhenLeaderIsCutOffFromClients(t *testing.T) {
 	} {
 		s := testScenario{
 			duration: "100 s", drainTime: "30 s",
-			producers: "  - {name: p, topic: events, rate: 50/s, record_size: 100 B, client: " + c.client + ", config: {acks: all" + c.config + "}}\n",
-			faults:    fmt.Sprintf("  - {at: 3 s, kind: partition, between: [[leader of events-0], [clients]], duration: %d s}\n", c.length),
+			producersYAML: "  - {name: p, topic: events, rate: 50/s, record_size: 100 B, client: " + c.client + ", config: {acks: all" + c.config + "}}\n",
+			faultsYAML:    fmt.Sprintf("  - {at: 3 s, kind: partition, between: [[leader of events-0], [clients]], duration: %d s}\n", c.length),
 		}.newRunner(t)
 		for i := range runCountForTestMode(3) {
 			stall := s.run(i).metricValue("produce.stall")
@@ -65,10 +66,10 @@ func TestProduceStallWhenLeaderIsCutOffFromClients(t *testing.T) {
 // and two connection setups. Consumers pause for the same time.
 func TestPausedLeaderStallsJavaForOneRequestTimeout(t *testing.T) {
 	s := testScenario{
-		duration:  "75 s",
-		producers: "  - {name: p, topic: events, rate: 50/s, record_size: 100 B, client: java, config: {acks: all}}\n",
-		consumers: "  - {group: g, topics: [events], members: 1, client: java, processing: {time: 0.1 ms}}\n",
-		faults:    "  - {at: 3 s, kind: broker_pause, target: leader of events-0, duration: 65 s}\n",
+		duration:      "75 s",
+		producersYAML: "  - {name: p, topic: events, rate: 50/s, record_size: 100 B, client: java, config: {acks: all}}\n",
+		consumersYAML: "  - {group: g, topics: [events], members: 1, client: java, processing: {time: 0.1 ms}}\n",
+		faultsYAML:    "  - {at: 3 s, kind: broker_pause, target: leader of events-0, duration: 65 s}\n",
 	}.newRunner(t)
 	for i := range runCountForTestMode(20) {
 		o := s.run(i)
@@ -86,11 +87,11 @@ func TestPausedLeaderStallsJavaForOneRequestTimeout(t *testing.T) {
 func TestGroupSurvivesNetworkPartitionShorterThanSession(t *testing.T) {
 	for _, client := range []string{"java", "franz-go"} {
 		s := testScenario{
-			topics:    "  - {name: events, partitions: 1, replication_factor: 3, assignment: [[1, 2, 3]], config: {min.insync.replicas: 2}}\n",
-			duration:  "60 s",
-			producers: "  - {name: p, topic: events, rate: 50/s, record_size: 100 B, client: franz-go, config: {acks: all}}\n",
-			consumers: "  - {group: g, topics: [events], members: 1, client: " + client + ", processing: {time: 0.1 ms}}\n",
-			faults:    "  - {at: 3 s, kind: partition, between: [[broker 1], [clients]], duration: 35 s}\n",
+			topicsYAML:    "  - {name: events, partitions: 1, replication_factor: 3, assignment: [[1, 2, 3]], config: {min.insync.replicas: 2}}\n",
+			duration:      "60 s",
+			producersYAML: "  - {name: p, topic: events, rate: 50/s, record_size: 100 B, client: franz-go, config: {acks: all}}\n",
+			consumersYAML: "  - {group: g, topics: [events], members: 1, client: " + client + ", processing: {time: 0.1 ms}}\n",
+			faultsYAML:    "  - {at: 3 s, kind: partition, between: [[broker 1], [clients]], duration: 35 s}\n",
 		}.newRunner(t)
 		for i := range runCountForTestMode(20) {
 			read := kafka.Offset(0)
@@ -114,10 +115,10 @@ func TestGroupSurvivesNetworkPartitionShorterThanSession(t *testing.T) {
 // idempotence, those records are duplicated.
 func TestResumedLeaderAppendsTwoRequestsFromClosedConnection(t *testing.T) {
 	s := testScenario{
-		topics:    "  - {name: events, partitions: 1, replication_factor: 1, config: {min.insync.replicas: 1}}\n",
-		duration:  "50 s",
-		producers: "  - {name: p, topic: events, rate: 100/s, arrivals: even, record_size: 100 B, client: java, config: {acks: 1, linger.ms: 0}}\n",
-		faults:    "  - {at: 3 s, kind: broker_pause, target: leader of events-0, duration: 35 s}\n",
+		topicsYAML:    "  - {name: events, partitions: 1, replication_factor: 1, config: {min.insync.replicas: 1}}\n",
+		duration:      "50 s",
+		producersYAML: "  - {name: p, topic: events, rate: 100/s, arrivals: even, record_size: 100 B, client: java, config: {acks: 1, linger.ms: 0}}\n",
+		faultsYAML:    "  - {at: 3 s, kind: broker_pause, target: leader of events-0, duration: 35 s}\n",
 	}.newRunner(t)
 	for i := range runCountForTestMode(5) {
 		assertBetween(t, "records written twice", s.run(i).metricValue("records.duplicated.produced"), 2, 2)
@@ -134,11 +135,11 @@ func TestConsumerReconnectHonorsReconnectBackoff(t *testing.T) {
 		low, high float64
 	}{{"", 0, 12}, {"reconnect.backoff.ms: 20000", 20, 21}} {
 		s := testScenario{
-			duration:  "60 s",
-			topics:    "  - {name: events, partitions: 1, replication_factor: 1, assignment: [[1]]}\n",
-			producers: "  - {name: p, topic: events, rate: 50/s, record_size: 100 B, config: {acks: 1}}\n",
-			consumers: "  - {group: g, topics: [events], members: 1, processing: {time: 0.1 ms}, config: {" + c.config + "}}\n",
-			faults:    "  - {at: 3 s, kind: broker_crash, target: broker 1, duration: 2 s}\n",
+			duration:      "60 s",
+			topicsYAML:    "  - {name: events, partitions: 1, replication_factor: 1, assignment: [[1]]}\n",
+			producersYAML: "  - {name: p, topic: events, rate: 50/s, record_size: 100 B, config: {acks: 1}}\n",
+			consumersYAML: "  - {group: g, topics: [events], members: 1, processing: {time: 0.1 ms}, config: {" + c.config + "}}\n",
+			faultsYAML:    "  - {at: 3 s, kind: broker_crash, target: broker 1, duration: 2 s}\n",
 		}.newRunner(t)
 		for i := range runCountForTestMode(3) {
 			lag, _ := s.run(i).maxOfDistribution("lag.time")

@@ -30,7 +30,7 @@ producers: [{name: app, topic: events, rate: 1/s, record_size: 100 B}]
 consumers: [{group: g, topics: [events], members: 20, processing: {time: 0 s}, client: java, config: {metadata.max.age.ms: 1, retry.backoff.ms: 0}}]
 `, 5*time.Second)
 	before := w.net.brokers[0].bytesOut
-	for w.engine.Now() < simTime(6*time.Second) && w.step() {
+	for w.engine.Now() < simTime(6*time.Second) && w.dispatchNextEvent() {
 	}
 	if answers := float64(w.net.brokers[0].bytesOut-before) / 90; answers < 20*333 || answers > 20*1000 {
 		t.Errorf("the broker sends as many bytes as %.0f answers have", answers)
@@ -45,8 +45,8 @@ consumers: [{group: g, topics: [events], members: 20, processing: {time: 0 s}, c
 func TestKgoRefreshesMetadataOnlyAfterFetchFailure(t *testing.T) {
 	const crash = 5 * time.Second
 	s := testScenario{
-		duration: "30 s", producers: kgoProducerYAML, consumers: kgoConsumerYAML,
-		faults: "  - {at: 5 s, kind: broker_crash, target: broker 1}\n",
+		duration: "30 s", producersYAML: kgoProducerYAML, consumersYAML: kgoConsumerYAML,
+		faultsYAML: "  - {at: 5 s, kind: broker_crash, target: broker 1}\n",
 	}.newRunner(t)
 	clean, all := 0, runCountForRareEvents(20)
 	for n := range all {
@@ -55,7 +55,7 @@ func TestKgoRefreshesMetadataOnlyAfterFetchFailure(t *testing.T) {
 		s.runWithHook(n, func(w *world, e *sim.Event) {
 			switch {
 			case e.At < simTime(crash) || int(e.Entity) < w.topology.firstMemberNode:
-			case e.Kind == evMetadataRetry: // the previous attempt went to the dead broker
+			case e.Kind == evMetadataRetry: // A metadata retry means that the previous attempt went to the dead broker.
 				again = again || len(requested) < 2
 			case e.Kind == evConsumerMetadataRefresh:
 				requested = append(requested, scenarioTime(e.At)-crash)
@@ -66,7 +66,7 @@ func TestKgoRefreshesMetadataOnlyAfterFetchFailure(t *testing.T) {
 		}
 		assertBetween(t, "seconds from the crash to the first request", requested[0].Seconds(), 0, 0.1)
 		if again {
-			continue // fetches failed while the first metadata request was being retried, which queued an extra refresh
+			continue // Skip this run: fetches failed while the first metadata request was retried, which queued an extra refresh.
 		}
 		clean++
 		assertBetween(t, "seconds from the crash to the second request", requested[1].Seconds(), 6.2, 9.4)
@@ -82,11 +82,11 @@ func TestKgoRefreshesMetadataOnlyAfterFetchFailure(t *testing.T) {
 func leaderMoveScenario(duration, faults string) testScenario {
 	return testScenario{
 		duration: duration,
-		topics: "  - {name: events, partitions: 1, replication_factor: 3, assignment: [[1, 2, 3]], config: {min.insync.replicas: 2}}\n" +
+		topicsYAML: "  - {name: events, partitions: 1, replication_factor: 3, assignment: [[1, 2, 3]], config: {min.insync.replicas: 2}}\n" +
 			"  - {name: quiet, partitions: 1, replication_factor: 3, assignment: [[2, 3, 1]], config: {min.insync.replicas: 2}}\n",
-		producers: kgoProducerYAML,
-		consumers: "  - {group: g, topics: [events, quiet], members: 1, protocol: cooperative, client: franz-go, processing: {time: 0.1 ms}, client_options: {metadata_min_age: 250 ms}}\n",
-		faults:    faults,
+		producersYAML: kgoProducerYAML,
+		consumersYAML: "  - {group: g, topics: [events, quiet], members: 1, protocol: cooperative, client: franz-go, processing: {time: 0.1 ms}, client_options: {metadata_min_age: 250 ms}}\n",
+		faultsYAML:    faults,
 	}
 }
 
@@ -103,7 +103,7 @@ func TestKgoMovedPartitionWaitsForFullFetchMaxWait(t *testing.T) {
 			before := paused
 			paused = false
 			for k := range w.cluster.consumers.members[0].ownedPartitions {
-				paused = paused || w.cluster.consumers.members[0].ownedPartitions[k].validation == validationBackoff
+				paused = paused || w.cluster.consumers.members[0].ownedPartitions[k].positionValidation == validationBackoff
 			}
 			if paused && !before && w.cluster.consumers.members[0].leaderByPartition[0] == 0 {
 				rejections++
@@ -127,18 +127,18 @@ func TestKgoValidatesPositionBeforeFetchingFromNewLeader(t *testing.T) {
 			owned := w.cluster.consumers.members[0].ownedPartitions
 			for k := range owned {
 				o := &owned[k]
-				if o.validation != positionValidated && o.pendingFetchBroker >= 0 {
+				if o.positionValidation != positionValidated && o.pendingFetchBroker >= 0 {
 					t.Fatalf("replication %d: a partition is fetched before its position is validated", n)
 				}
 				switch {
-				case o.validation == validationInFlight:
+				case o.positionValidation == validationInFlight:
 					requested = true
 					if since > 0 {
 						assertBetween(t, "seconds from a refusal to the next question", e.At.Sub(since).Seconds(), 1, 1.3)
 						since = 0
 						paused++
 					}
-				case o.validation == validationBackoff && since == 0:
+				case o.positionValidation == validationBackoff && since == 0:
 					since = e.At
 				}
 			}
@@ -160,9 +160,9 @@ func TestKgoValidatesPositionBeforeFetchingFromNewLeader(t *testing.T) {
 func TestKgoBacksOffAfterUsingClosedIdleConnection(t *testing.T) {
 	stalls := func(client string) []float64 {
 		s := testScenario{
-			duration:  "30 s",
-			producers: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: " + client + ", config: {acks: 1}}\n",
-			faults:    "  - {at: 2 s, kind: broker_stop, target: broker 1, duration: 3 s}\n  - {at: 20 s, kind: broker_stop, target: broker 2}\n",
+			duration:      "30 s",
+			producersYAML: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: " + client + ", config: {acks: 1}}\n",
+			faultsYAML:    "  - {at: 2 s, kind: broker_stop, target: broker 1, duration: 3 s}\n  - {at: 20 s, kind: broker_stop, target: broker 2}\n",
 		}.newRunner(t)
 		var all []float64
 		for n := range runCountForTestMode(10) {
@@ -183,11 +183,11 @@ func TestKgoBacksOffAfterUsingClosedIdleConnection(t *testing.T) {
 func TestFetchTimeoutDependsOnClient(t *testing.T) {
 	for config, want := range map[string]time.Duration{
 		"client: java, config: {request.timeout.ms: 12000, fetch.max.wait.ms: 3000}": 12 * time.Second,
-		"client: franz-go, config: {fetch.max.wait.ms: 3000}":                        13 * time.Second, // RequestTimeoutOverhead: 10 s
+		"client: franz-go, config: {fetch.max.wait.ms: 3000}":                        13 * time.Second, // Expect franz-go's RequestTimeoutOverhead of 10 s plus the 3 s of fetch.max.wait.ms.
 	} {
 		s := testScenario{
-			duration: "40 s", producers: kgoProducerYAML, faults: "  - {at: 5 s, kind: broker_pause, target: broker 1}\n",
-			consumers: "  - {group: g, topics: [events], members: 1, processing: {time: 0.1 ms}, " + config + "}\n",
+			duration: "40 s", producersYAML: kgoProducerYAML, faultsYAML: "  - {at: 5 s, kind: broker_pause, target: broker 1}\n",
+			consumersYAML: "  - {group: g, topics: [events], members: 1, processing: {time: 0.1 ms}, " + config + "}\n",
 		}.newRunner(t)
 		waited, wasInFlight := time.Duration(0), false
 		s.runWithHooks(0, func(w *world, _ *sim.Event) {
@@ -210,8 +210,8 @@ func TestFetchTimeoutDependsOnClient(t *testing.T) {
 func TestOffsetResetAfterRetentionDeletesPosition(t *testing.T) {
 	for client, want := range map[string]kafka.Offset{"franz-go": positionEarliest, "java": positionLatest} {
 		s := testScenario{
-			duration: "5 s", producers: kgoProducerYAML,
-			consumers: "  - {group: g, topics: [events], members: 1, protocol: cooperative, client: " + client + ", processing: {time: 0.1 ms}, config: {auto.offset.reset: latest}}\n",
+			duration: "5 s", producersYAML: kgoProducerYAML,
+			consumersYAML: "  - {group: g, topics: [events], members: 1, protocol: cooperative, client: " + client + ", processing: {time: 0.1 ms}, config: {auto.offset.reset: latest}}\n",
 		}.newRunner(t)
 		checked := false
 		s.runWithHook(0, func(w *world, e *sim.Event) {
@@ -242,8 +242,8 @@ func TestOffsetResetAfterRetentionDeletesPosition(t *testing.T) {
 // franz-go does so only if every partition fails.
 func TestPartitionErrorDoesNotBackOffWholeBroker(t *testing.T) {
 	for _, client := range []string{"franz-go", "java"} {
-		a := testScenario{duration: "8 s", producers: kgoProducerYAML, consumers: "  - {group: g, topics: [events], members: 1, protocol: cooperative, client: " + client + ", processing: {time: 0.1 ms}}\n"}
-		a.topics = "  - {name: events, partitions: 2, replication_factor: 3, assignment: [[1, 2, 3], [1, 2, 3]], config: {min.insync.replicas: 2}}\n"
+		a := testScenario{duration: "8 s", producersYAML: kgoProducerYAML, consumersYAML: "  - {group: g, topics: [events], members: 1, protocol: cooperative, client: " + client + ", processing: {time: 0.1 ms}}\n"}
+		a.topicsYAML = "  - {name: events, partitions: 2, replication_factor: 3, assignment: [[1, 2, 3], [1, 2, 3]], config: {min.insync.replicas: 2}}\n"
 		s := a.newRunner(t)
 		done := false
 		s.runWithHook(0, func(w *world, e *sim.Event) {
@@ -283,10 +283,10 @@ func TestPartitionErrorDoesNotBackOffWholeBroker(t *testing.T) {
 // test has two partitions on one broker and polls one record at a time.
 func TestNoFetchFromBrokerWithBufferedData(t *testing.T) {
 	a := testScenario{
-		duration:  "6 s",
-		producers: "  - {name: p, topic: events, rate: 400/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
-		consumers: "  - {group: g, topics: [events], members: 1, protocol: cooperative, client: java, processing: {time: 2 ms}, config: {max.poll.records: 1}}\n",
-		topics:    "  - {name: events, partitions: 2, replication_factor: 3, assignment: [[1, 2, 3], [1, 3, 2]], config: {min.insync.replicas: 2}}\n",
+		duration:      "6 s",
+		producersYAML: "  - {name: p, topic: events, rate: 400/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
+		consumersYAML: "  - {group: g, topics: [events], members: 1, protocol: cooperative, client: java, processing: {time: 2 ms}, config: {max.poll.records: 1}}\n",
+		topicsYAML:    "  - {name: events, partitions: 2, replication_factor: 3, assignment: [[1, 2, 3], [1, 3, 2]], config: {min.insync.replicas: 2}}\n",
 	}
 	waited, isFetching := 0, false
 	a.newRunner(t).runWithHook(0, func(w *world, _ *sim.Event) {

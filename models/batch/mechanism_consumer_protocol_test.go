@@ -15,11 +15,11 @@ import (
 func newConsumerProtocolRunner(t *testing.T, client, config, duration, fault string) *testRunner {
 	t.Helper()
 	return testScenario{
-		topics:    threePartitionTopic,
-		duration:  duration,
-		producers: "  - {name: p, topic: events, rate: 600/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
-		consumers: consumerGroupYAML("3", "consumer", client, config),
-		faults:    "  - {at: 5 s, kind: " + fault + ", target: member 1 of g}\n",
+		topicsYAML:    threePartitionTopic,
+		duration:      duration,
+		producersYAML: "  - {name: p, topic: events, rate: 600/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
+		consumersYAML: consumerGroupYAML("3", "consumer", client, config),
+		faultsYAML:    "  - {at: 5 s, kind: " + fault + ", target: member 1 of g}\n",
 	}.newRunner(t)
 }
 
@@ -67,10 +67,10 @@ func TestConsumerProtocolPausesOnlyReassignedPartitions(t *testing.T) {
 func TestConsumerProtocolSurvivesCoordinatorCrash(t *testing.T) {
 	for _, client := range []string{"java", "franz-go"} {
 		s := testScenario{
-			topics:    threePartitionTopic,
-			duration:  "40 s",
-			producers: "  - {name: p, topic: events, rate: 300/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
-			consumers: consumerGroupYAML("3", "consumer", client, ""),
+			topicsYAML:    threePartitionTopic,
+			duration:      "40 s",
+			producersYAML: "  - {name: p, topic: events, rate: 300/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
+			consumersYAML: consumerGroupYAML("3", "consumer", client, ""),
 		}.newRunner(t)
 		for i := range runCountForTestMode(10) {
 			dead := false
@@ -93,11 +93,11 @@ func TestConsumerProtocolSurvivesCoordinatorCrash(t *testing.T) {
 func TestRollingMigrationToConsumerProtocol(t *testing.T) {
 	for _, c := range [][2]string{{"eager", "java"}, {"cooperative", "java"}, {"cooperative", "franz-go"}} {
 		s := testScenario{
-			topics:    threePartitionTopic,
-			duration:  "50 s",
-			producers: "  - {name: p, topic: events, rate: 60/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
-			consumers: consumerGroupYAML("3", c[0], c[1], ""),
-			faults:    "  - {at: 5 s, kind: rolling_restart, target: members of g, duration: 1 s, pause: 8 s, protocol: consumer}\n",
+			topicsYAML:    threePartitionTopic,
+			duration:      "50 s",
+			producersYAML: "  - {name: p, topic: events, rate: 60/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
+			consumersYAML: consumerGroupYAML("3", c[0], c[1], ""),
+			faultsYAML:    "  - {at: 5 s, kind: rolling_restart, target: members of g, duration: 1 s, pause: 8 s, protocol: consumer}\n",
 		}.newRunner(t)
 		for i := range runCountForTestMode(10) {
 			hadLeader, hasLeaderAtEnd := false, false
@@ -108,8 +108,8 @@ func TestRollingMigrationToConsumerProtocol(t *testing.T) {
 			if !hadLeader || hasLeaderAtEnd {
 				t.Errorf("%v: the group has had a leader: %t, and at the end: %t", c, hadLeader, hasLeaderAtEnd)
 			}
-			// A partition waits for one heartbeat of its old owner and one of its new owner, at
-			// most 5 s each.
+			// Expect a pause of at most two 5 s heartbeat intervals, because a moving partition
+			// waits for one heartbeat of its old owner and one of its new owner.
 			assertBetween(t, c[0]+" rebalance.pause", o.metricValue("rebalance.pause"), 0.1, 10.2)
 			if n := o.metricValue("records.lost.skipped") + o.metricValue("records.duplicated.consumed") + o.metricValue("records.in_flight_at_end"); n != 0 {
 				t.Errorf("%v, replication %d: %g records are not processed once", c, i, n)

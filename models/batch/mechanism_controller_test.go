@@ -29,7 +29,7 @@ func measureHeartbeatOutage(s *testRunner, n int) (runResult, [2]float64) {
 			return
 		}
 		m := &w.net.messages[e.Arg]
-		if m.kind != msgControllerRequest || m.subtype != controlHeartbeat || m.to != w.cluster.controlPlane.activeController || m.from < 1 || m.from > 2 {
+		if m.kind != msgControllerRequest || m.requestSubtype != controllerRequestHeartbeat || m.to != w.cluster.controlPlane.activeController || m.from < 1 || m.from > 2 {
 			return
 		}
 		if i := m.from - 1; outageSeconds[i] == 0 {
@@ -57,19 +57,20 @@ func TestBrokersFindNewControllerAfterHostLossOrCrash(t *testing.T) {
 	means := map[string]float64{}
 	for _, kind := range []string{"machine_loss", "broker_crash"} {
 		s := testScenario{
-			cluster: combinedModeCluster, duration: "18 s", drainTime: "5 s",
-			producers: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: all}}\n",
-			faults:    "  - {at: 3 s, kind: " + kind + ", target: broker 1}\n",
+			clusterYAML: combinedModeCluster, duration: "18 s", drainTime: "5 s",
+			producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: all}}\n",
+			faultsYAML:    "  - {at: 3 s, kind: " + kind + ", target: broker 1}\n",
 		}.newRunner(t)
 		var all []float64
 		for i := 0; len(all) < 2*n; i++ {
 			if s.initialController(i) != 0 {
-				continue // broker 1 is not the active controller in this run
+				continue // Skip runs in which broker 1, the fault's target, is not the active controller.
 			}
 			o, outageSeconds := measureHeartbeatOutage(s, i)
 			for _, b := range outageSeconds {
 				if kind == "machine_loss" {
-					// A heartbeat in flight at the time of the loss was sent a few ms earlier.
+					// Allow slightly less than 4 s, because a heartbeat in flight at the machine
+					// loss was sent a few ms earlier.
 					assertBetween(t, kind+": seconds away", b, 3.9, 10.2)
 				} else {
 					assertBetween(t, kind+": seconds away", b, 1, 6.2)
@@ -99,10 +100,10 @@ func TestBrokersFindNewControllerAfterHostLossOrCrash(t *testing.T) {
 // 0.5 s limit covers the linger time and the longest wait of a parked request.
 func TestDedicatedControllerCrashDoesNotAffectProducers(t *testing.T) {
 	s := testScenario{
-		cluster:   `kafka: "4.3", brokers: 3, controllers: 3, hardware: container`,
-		duration:  "20 s",
-		producers: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: java, config: {acks: all}}\n",
-		faults:    "  - {at: 3 s, kind: controller_crash, target: active controller}\n",
+		clusterYAML:   `kafka: "4.3", brokers: 3, controllers: 3, hardware: container`,
+		duration:      "20 s",
+		producersYAML: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: java, config: {acks: all}}\n",
+		faultsYAML:    "  - {at: 3 s, kind: controller_crash, target: active controller}\n",
 	}.newRunner(t)
 	for i := range runCountForTestMode(20) {
 		o := s.run(i)
@@ -121,11 +122,11 @@ func TestDedicatedControllerCrashDoesNotAffectProducers(t *testing.T) {
 // after its own crash.
 func TestControllerFailoverDelaysFencing(t *testing.T) {
 	s := testScenario{
-		cluster:   `kafka: "4.3", brokers: 3, controllers: 3, hardware: container`,
-		duration:  "18 s",
-		drainTime: "5 s",
-		producers: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: all}}\n",
-		faults: "  - {at: 3 s, kind: controller_crash, target: active controller}\n" +
+		clusterYAML:   `kafka: "4.3", brokers: 3, controllers: 3, hardware: container`,
+		duration:      "18 s",
+		drainTime:     "5 s",
+		producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: all}}\n",
+		faultsYAML: "  - {at: 3 s, kind: controller_crash, target: active controller}\n" +
 			"  - {at: 3 s, kind: broker_crash, target: broker 1}\n",
 	}.newRunner(t)
 	for i := range runCountForTestMode(20) {
@@ -147,10 +148,10 @@ func TestControllerFailoverDelaysFencing(t *testing.T) {
 // until the controller is back.
 func TestMinISRChangeAppliesOnlyAfterMetadataCommit(t *testing.T) {
 	s := testScenario{
-		cluster:   defaultCluster + ", features: {eligible_leader_replicas: true}",
-		duration:  "60 s",
-		producers: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
-		faults: "  - {at: 3 s, kind: broker_crash, target: broker 2}\n" +
+		clusterYAML:   defaultCluster + ", features: {eligible_leader_replicas: true}",
+		duration:      "60 s",
+		producersYAML: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
+		faultsYAML: "  - {at: 3 s, kind: broker_crash, target: broker 2}\n" +
 			"  - {at: 3 s, kind: broker_crash, target: broker 3}\n" +
 			"  - {at: 20 s, kind: controller_crash, target: controller 101, duration: 20 s}\n" +
 			"  - {at: 30 s, kind: config_change, topic: events, config: {retention.ms: 3600000}}\n" +
@@ -177,23 +178,23 @@ func TestMinISRChangeAppliesOnlyAfterMetadataCommit(t *testing.T) {
 // by TestSwarm with seed 709119).
 func TestPausedLeaderDoesNotApplyConfigChange(t *testing.T) {
 	s := testScenario{
-		topics:    "  - {name: events, partitions: 1, replication_factor: 3, assignment: [[1, 2, 3]], config: {min.insync.replicas: 3}}\n",
-		duration:  "60 s",
-		producers: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: java, config: {acks: all}}\n",
-		faults: "  - {at: 10 s, kind: broker_pause, target: broker 1, duration: 30 s}\n" +
+		topicsYAML:    "  - {name: events, partitions: 1, replication_factor: 3, assignment: [[1, 2, 3]], config: {min.insync.replicas: 3}}\n",
+		duration:      "60 s",
+		producersYAML: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: java, config: {acks: all}}\n",
+		faultsYAML: "  - {at: 10 s, kind: broker_pause, target: broker 1, duration: 30 s}\n" +
 			"  - {at: 30 s, kind: config_change, topic: events, config: {min.insync.replicas: 1}}\n",
 	}.newRunner(t)
-	const committed, applied = 100 * time.Millisecond, 500 * time.Millisecond // generous bounds for committing and applying a metadata record
+	const committed, applied = 100 * time.Millisecond, 500 * time.Millisecond // generous upper bounds on the time to commit, and to apply, a metadata record
 	s.runWithHook(0, func(w *world, e *sim.Event) {
 		paused, lead := replicaAt(w, 0, 1), replicaAt(w, 0, 2)
 		switch {
 		case e.At < simTime(30*time.Second+committed+applied):
-		case w.cluster.controlPlane.minISR[0] != 1 || lead.role != roleLeader || lead.leaderState.MinISR != 1:
-			t.Fatalf("%s: min ISR %d is committed, broker 2 (role %d) goes by %d; want 1, 1", scenarioTime(e.At), w.cluster.controlPlane.minISR[0], lead.role, lead.leaderState.MinISR)
+		case w.cluster.controlPlane.minISRByTopic[0] != 1 || lead.role != roleLeader || lead.leaderState.MinISR != 1:
+			t.Fatalf("%s: min ISR %d is committed, broker 2 (role %d) goes by %d; want 1, 1", scenarioTime(e.At), w.cluster.controlPlane.minISRByTopic[0], lead.role, lead.leaderState.MinISR)
 		case e.At < simTime(40*time.Second) && (paused.role != roleLeader || paused.leaderState.MinISR != 3):
 			t.Fatalf("%s: broker 1 is frozen, has role %d and goes by a min ISR of %d; want the leader's and 3", scenarioTime(e.At), paused.role, paused.leaderState.MinISR)
-		case e.At > simTime(41*time.Second) && e.At < simTime(45*time.Second) && (paused.role != roleFollower || w.cluster.minISR[0] != 1):
-			t.Fatalf("%s: broker 1 goes on, has role %d and knows a min ISR of %d; want a follower's and 1", scenarioTime(e.At), paused.role, w.cluster.minISR[0])
+		case e.At > simTime(41*time.Second) && e.At < simTime(45*time.Second) && (paused.role != roleFollower || w.cluster.minISRByBrokerAndTopic[0] != 1):
+			t.Fatalf("%s: broker 1 goes on, has role %d and knows a min ISR of %d; want a follower's and 1", scenarioTime(e.At), paused.role, w.cluster.minISRByBrokerAndTopic[0])
 		}
 	})
 }
@@ -208,14 +209,15 @@ func TestRestartedControllerVotesOnlyAfterStartup(t *testing.T) {
 		extraDelay          float64
 	}{
 		"dedicated": {"1", "  - {at: 3 s, kind: controller_crash, target: controller 101, duration: 10 s}\n", 0.15},
-		// Two of three voters alternate in requesting votes, with a cycle of 3.5 s.
+		// Allow one more election cycle of 3.5 s, because the two live voters take turns requesting
+		// votes.
 		"combined": {"0", "  - {at: 3 s, kind: broker_crash, target: broker 2}\n  - {at: 3 s, kind: broker_crash, target: broker 3, duration: 10 s}\n", 3.65},
 	} {
 		s := testScenario{
-			cluster:   `kafka: "4.3", brokers: 3, controllers: ` + c.controllers + `, hardware: {profile: container, clean_load: 2 s, clean_load_p99: 2 s}`,
-			duration:  "20 s",
-			producers: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
-			faults:    c.faults,
+			clusterYAML:   `kafka: "4.3", brokers: 3, controllers: ` + c.controllers + `, hardware: {profile: container, clean_load: 2 s, clean_load_p99: 2 s}`,
+			duration:      "20 s",
+			producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
+			faultsYAML:    c.faults,
 		}.newRunner(t)
 		for i := range runCountForTestMode(10) {
 			active := sim.Time(0)
@@ -238,13 +240,13 @@ func TestInitialActiveControllerIsRandom(t *testing.T) {
 		{"3", "controller_crash, target: controller 101"},
 	} {
 		s := testScenario{
-			cluster:   `kafka: "4.3", brokers: 3, controllers: ` + c.controllers + `, hardware: container`,
-			duration:  "2 s",
-			producers: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
-			faults:    "  - {at: 1 s, kind: " + c.fault + "}\n",
+			clusterYAML:   `kafka: "4.3", brokers: 3, controllers: ` + c.controllers + `, hardware: container`,
+			duration:      "2 s",
+			producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
+			faultsYAML:    "  - {at: 1 s, kind: " + c.fault + "}\n",
 		}.newRunner(t)
 		n := runCountForTestMode(300)
-		slack := 4 * math.Sqrt(2.0/9/float64(n)) // four standard errors
+		slack := 4 * math.Sqrt(2.0/9/float64(n)) // Allow four standard errors of a fraction whose expected value is 1/3.
 		first, without := map[int32]int{}, 0
 		for i := range n {
 			first[int32(s.initialController(i))]++
@@ -257,7 +259,7 @@ func TestInitialActiveControllerIsRandom(t *testing.T) {
 		if len(first) != 3 {
 			t.Errorf("%s controllers: active at first were %v, want three", c.controllers, first)
 		}
-		for node, times := range first { // each node is checked independently, so the order does not matter
+		for node, times := range first { // Map iteration order does not matter, because each node is checked independently.
 			assertBetween(t, fmt.Sprintf("share of replications with node %d active", node), float64(times)/float64(n), 1.0/3-slack, 1.0/3+slack)
 		}
 		assertBetween(t, "share of faults that hit the active one", float64(without)/float64(n), 1.0/3-slack, 1.0/3+slack)

@@ -12,10 +12,10 @@ import (
 // coordinator.
 func twoDeadBrokersScenario(client string) testScenario {
 	return testScenario{
-		duration:  "30 s",
-		producers: kgoProducerYAML,
-		consumers: "  - {group: g, topics: [events], members: 1, protocol: cooperative, client: " + client + ", processing: {time: 0.1 ms}}\n",
-		faults:    "  - {at: 5 s, kind: broker_crash, target: broker 2}\n  - {at: 5 s, kind: broker_crash, target: broker 3}\n",
+		duration:      "30 s",
+		producersYAML: kgoProducerYAML,
+		consumersYAML: "  - {group: g, topics: [events], members: 1, protocol: cooperative, client: " + client + ", processing: {time: 0.1 ms}}\n",
+		faultsYAML:    "  - {at: 5 s, kind: broker_crash, target: broker 2}\n  - {at: 5 s, kind: broker_crash, target: broker 3}\n",
 	}
 }
 
@@ -61,18 +61,20 @@ func TestKgoLosesPartitionsWhenLookupHitsTwoDeadBrokers(t *testing.T) {
 			if !died {
 				t.Errorf("%s, replication %d: the coordinator lives, and the member gave its partitions up", client, i)
 			}
-			// The first attempt fails with the connection, and the second is rejected. The last
-			// attempt that may reach a dead broker comes 3 s (one heartbeat) + 1.2 × (0.25 + 0.5 +
-			// 1 + 2 + 4) s + 5 s after the crash.
+			// Bound the time at which the consumer gives up its partitions. Its first heartbeat
+			// attempt fails on the closed connection, and the second is rejected. The last attempt
+			// that may reach a dead broker comes 3 s (one heartbeat interval) + 1.2 × (0.25 + 0.5 +
+			// 1 + 2 + 4) s + 5 s (the backoffs) after the crash.
 			assertBetween(t, "seconds from the crash to the loss", scenarioTime(lostAt).Seconds()-5, 0.5, 18.5)
-			// There is no new coordinator until the dead broker is fenced.
+			// Expect at least 7 s until the next assignment, because there is no new coordinator
+			// until the dead broker is fenced.
 			assertBetween(t, "seconds from the crash to the next assignment", scenarioTime(regainedAt).Seconds()-5, 7, 25)
 		}
 		t.Logf("%s: %d of %d coordinators died, %d members lost their partitions", client, coordinatorDeaths, n, lostAssignments)
 		switch {
 		case client == "java" && lostAssignments > 0:
 			t.Errorf("%d Java members gave their partitions up", lostAssignments)
-		case client == "franz-go" && 2*lostAssignments < coordinatorDeaths: // expected fraction of consumers that lose their partitions: 1 - (2/3)^4 = 80 %
+		case client == "franz-go" && 2*lostAssignments < coordinatorDeaths: // Require at least half of the affected consumers to lose their partitions; 1 - (2/3)^4 = 80 % is expected.
 			t.Errorf("%d of %d members gave their partitions up whose coordinator died", lostAssignments, coordinatorDeaths)
 		}
 	}
@@ -92,7 +94,7 @@ func TestKgoCoordinatorLookupWithLiveAndDeadBrokers(t *testing.T) {
 		for _, c := range []struct {
 			name          string
 			order         []nodeID // order in which brokers are queried, last element first
-			hasDeadConn   bool     // the first broker's connection has closed without franz-go noticing
+			hasDeadConn   bool     // whether the first queried broker's connection has closed without franz-go noticing
 			stale, gaveUp bool
 		}{
 			{"a live broker", []nodeID{1, 0}, false, false, false},
@@ -124,14 +126,14 @@ func TestKgoCoordinatorLookupWithLiveAndDeadBrokers(t *testing.T) {
 // that follows by a backoff of 0.25 s ± 20 %.
 func TestKgoMetadataRequestToDeadBrokerAddsBackoff(t *testing.T) {
 	s := testScenario{
-		duration: "30 s", producers: kgoProducerYAML,
-		faults: "  - {at: 5 s, kind: broker_crash, target: broker 1}\n",
+		duration: "30 s", producersYAML: kgoProducerYAML,
+		faultsYAML: "  - {at: 5 s, kind: broker_crash, target: broker 1}\n",
 	}.newRunner(t)
 	n := runCountForTestMode(60)
 	var lost [4]int
 	for i := range n {
 		stall := s.run(i).metricValue("produce.stall")
-		if stall > 11 { // the election came after the third metadata request
+		if stall > 11 { // Skip runs in which the new leader was elected only after the third metadata request.
 			continue
 		}
 		k := min(3, int((stall-9.9)/0.25))

@@ -14,7 +14,7 @@ func TestReplicaChecksEpochBeforeLeadership(t *testing.T) {
 	w := runWorldUntil(t, steadyScenario, 5*time.Second)
 	lead, _ := w.cluster.leaderOf(0)
 	leader := w.cluster.replicaOnBroker(0, int(lead.broker))
-	follower := replicaID(w.topology.partitions[0].firstReplica) + (replicaID(lead.index)+1)%replicaID(len(lead.leaderState.Followers))
+	follower := replicaID(w.topology.partitions[0].firstReplica) + (replicaID(lead.indexInAssignment)+1)%replicaID(len(lead.leaderState.Followers))
 	for _, c := range []struct {
 		name    string
 		replica replicaID
@@ -44,10 +44,10 @@ func TestReplicaChecksEpochBeforeLeadership(t *testing.T) {
 func TestConsumersGetFencedEpochAfterLeaderMoves(t *testing.T) {
 	for client, wantKind := range map[string]messageKind{"franz-go": msgMetadataReply, "java": msgConsumerFetchReply} {
 		s := testScenario{
-			duration: "8 s", producers: kgoProducerYAML,
-			topics:    "  - {name: events, partitions: 2, replication_factor: 3, assignment: [[1, 2, 3], [1, 3, 2]], config: {min.insync.replicas: 2}}\n",
-			consumers: "  - {group: g, topics: [events], members: 1, protocol: cooperative, client: " + client + ", processing: {time: 0.1 ms}}\n",
-			faults:    "  - {at: 5 s, kind: broker_stop, target: broker 1}\n",
+			duration: "8 s", producersYAML: kgoProducerYAML,
+			topicsYAML:    "  - {name: events, partitions: 2, replication_factor: 3, assignment: [[1, 2, 3], [1, 3, 2]], config: {min.insync.replicas: 2}}\n",
+			consumersYAML: "  - {group: g, topics: [events], members: 1, protocol: cooperative, client: " + client + ", processing: {time: 0.1 ms}}\n",
+			faultsYAML:    "  - {at: 5 s, kind: broker_stop, target: broker 1}\n",
 		}.newRunner(t)
 		first := 0 // number of runs in which the expected kind of message announced the new leader
 		for n := range 6 {
@@ -106,8 +106,8 @@ func countFencedPartitions(tb testing.TB, m *message) int {
 func TestKgoMetadataRequestTimesOutOnPausedBroker(t *testing.T) {
 	for _, connected := range []bool{true, false} {
 		s := testScenario{
-			duration: "30 s", producers: kgoProducerYAML,
-			faults: "  - {at: 5 s, kind: broker_pause, target: broker 2, duration: 25 s}\n",
+			duration: "30 s", producersYAML: kgoProducerYAML,
+			faultsYAML: "  - {at: 5 s, kind: broker_pause, target: broker 2, duration: 25 s}\n",
 		}.newRunner(t)
 		var asked, again sim.Time
 		s.runWithHook(0, func(w *world, e *sim.Event) {
@@ -115,7 +115,7 @@ func TestKgoMetadataRequestTimesOutOnPausedBroker(t *testing.T) {
 			case asked == 0 && e.At > simTime(6*time.Second):
 				asked = e.At
 				k := &w.cluster.producers[0].kgo
-				k.brokersLeftInCycle = append(k.brokersLeftInCycle[:0], 0, 1) // franz-go picks the last element first
+				k.brokersLeftInCycle = append(k.brokersLeftInCycle[:0], 0, 1) // Make franz-go pick the paused broker next; it takes the last element first.
 				k.conns[1] = kgoConn{incarnation: notConnected}
 				if connected {
 					k.conns[1] = kgoConn{incarnation: w.net.processes[1].incarnation, lastUsedAt: e.At}
@@ -137,8 +137,8 @@ func TestKgoMetadataRequestTimesOutOnPausedBroker(t *testing.T) {
 // toward availability when brokers are fenced from the beginning.
 func TestAvailabilityExcludesTimeBeforeScenarioStart(t *testing.T) {
 	t.Parallel()
-	spec := mustParse(t, testScenario{producers: "  - {name: p, topic: events, rate: 50/s, record_size: 1 KiB}\n", duration: "5 s", drainTime: "5 s"}.yaml())
-	spec.Clusters[0].Config.SessionTimeout = 500 * time.Millisecond // shorter than the heartbeat interval of 2 s
+	spec := mustParse(t, testScenario{producersYAML: "  - {name: p, topic: events, rate: 50/s, record_size: 1 KiB}\n", duration: "5 s", drainTime: "5 s"}.yaml())
+	spec.Clusters[0].Config.SessionTimeout = 500 * time.Millisecond // Make the session shorter than the 2 s heartbeat interval, so that brokers keep being fenced.
 	model, err := New(spec)
 	if err != nil {
 		t.Fatal(err)

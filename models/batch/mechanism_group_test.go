@@ -24,11 +24,11 @@ func consumerGroupYAML(n, protocol, client, config string) string {
 // the test, member 1's session expires, and it rejoins under load.
 func TestEagerRebalanceIsShortBecauseHeartbeatsAreInPhase(t *testing.T) {
 	s := testScenario{
-		topics:    threePartitionTopic,
-		duration:  "45 s",
-		producers: "  - {name: p, topic: events, rate: 300/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
-		consumers: consumerGroupYAML("3", "eager", "java", "session.timeout.ms: 6000, heartbeat.interval.ms: 2000, partition.assignment.strategy: range"),
-		faults:    "  - {at: 3 s, kind: consumer_crash, target: member 1 of g, duration: 20 s}\n",
+		topicsYAML:    threePartitionTopic,
+		duration:      "45 s",
+		producersYAML: "  - {name: p, topic: events, rate: 300/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
+		consumersYAML: consumerGroupYAML("3", "eager", "java", "session.timeout.ms: 6000, heartbeat.interval.ms: 2000, partition.assignment.strategy: range"),
+		faultsYAML:    "  - {at: 3 s, kind: consumer_crash, target: member 1 of g, duration: 20 s}\n",
 	}.newRunner(t)
 	for i := range runCountForTestMode(10) {
 		var apart, stop time.Duration
@@ -68,11 +68,11 @@ func TestEagerRebalanceIsShortBecauseHeartbeatsAreInPhase(t *testing.T) {
 // every 3 s, the last activity is usually a commit.
 func TestOffsetCommitExtendsSession(t *testing.T) {
 	s := testScenario{
-		topics:    threePartitionTopic,
-		duration:  "25 s",
-		producers: "  - {name: p, topic: events, rate: 300/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
-		consumers: consumerGroupYAML("2", "cooperative", "franz-go", "session.timeout.ms: 10000, heartbeat.interval.ms: 3000, auto.commit.interval.ms: 1000"),
-		faults:    "  - {at: 5 s, kind: consumer_crash, target: member 1 of g}\n",
+		topicsYAML:    threePartitionTopic,
+		duration:      "25 s",
+		producersYAML: "  - {name: p, topic: events, rate: 300/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
+		consumersYAML: consumerGroupYAML("2", "cooperative", "franz-go", "session.timeout.ms: 10000, heartbeat.interval.ms: 3000, auto.commit.interval.ms: 1000"),
+		faultsYAML:    "  - {at: 5 s, kind: consumer_crash, target: member 1 of g}\n",
 	}.newRunner(t)
 	commits, n := 0, effort.ByTestMode(5, 10, 10)
 	for i := range n {
@@ -114,12 +114,12 @@ func TestStuckConsumerLeavesGroupOnlyInJava(t *testing.T) {
 		{"franz-go", "session.timeout.ms: 6000, heartbeat.interval.ms: 2000", false},
 	} {
 		s := testScenario{
-			topics:    threePartitionTopic,
-			duration:  "60 s",
-			drainTime: "1 s",
-			producers: "  - {name: p, topic: events, rate: 300/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
-			consumers: consumerGroupYAML("2", "cooperative", c.client, c.config),
-			faults:    "  - {at: 5 s, kind: slow_downstream, target: member 1 of g, factor: 1000000}\n",
+			topicsYAML:    threePartitionTopic,
+			duration:      "60 s",
+			drainTime:     "1 s",
+			producersYAML: "  - {name: p, topic: events, rate: 300/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
+			consumersYAML: consumerGroupYAML("2", "cooperative", c.client, c.config),
+			faultsYAML:    "  - {at: 5 s, kind: slow_downstream, target: member 1 of g, factor: 1000000}\n",
 		}.newRunner(t)
 		var left sim.Time
 		s.runWithHook(0, func(w *world, e *sim.Event) {
@@ -144,15 +144,15 @@ func TestStuckConsumerLeavesGroupOnlyInJava(t *testing.T) {
 // Two consumers read one partition with the same generation number, but only one is in the group.
 func TestNewCoordinatorCanReuseUnstoredGeneration(t *testing.T) {
 	s := testScenario{
-		cluster: defaultCluster + ", config: {broker.session.timeout.ms: 2000, broker.heartbeat.interval.ms: 500}",
-		topics: `  - {name: events, partitions: 2, replication_factor: 3, config: {min.insync.replicas: 2}}
+		clusterYAML: defaultCluster + ", config: {broker.session.timeout.ms: 2000, broker.heartbeat.interval.ms: 500}",
+		topicsYAML: `  - {name: events, partitions: 2, replication_factor: 3, config: {min.insync.replicas: 2}}
 `,
-		duration:  "90 s",
-		drainTime: "1 s",
-		producers: "  - {name: p, topic: events, rate: 400/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
-		consumers: "  - {group: g, topics: [events], members: 2, protocol: cooperative, processing: {time: 50 ms, distribution: fixed}, client: java, " +
+		duration:      "90 s",
+		drainTime:     "1 s",
+		producersYAML: "  - {name: p, topic: events, rate: 400/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
+		consumersYAML: "  - {group: g, topics: [events], members: 2, protocol: cooperative, processing: {time: 50 ms, distribution: fixed}, client: java, " +
 			"config: {session.timeout.ms: 6000, heartbeat.interval.ms: 2000}}\n",
-		faults: "  - {at: 1 s, kind: consumer_crash, target: member 2 of g}\n",
+		faultsYAML: "  - {at: 1 s, kind: consumer_crash, target: member 2 of g}\n",
 	}.newRunner(t)
 	n, twice := runCountForTestMode(10), 0
 	for i := range n {
@@ -180,7 +180,7 @@ func TestNewCoordinatorCanReuseUnstoredGeneration(t *testing.T) {
 			twice++
 		}
 	}
-	if twice < n/2 { // in the remaining runs, the poll ends before the session expires
+	if twice < n/2 { // Require the reuse in only half of the runs, because the poll may end before the session expires.
 		t.Errorf("in %d of %d replications only is generation 2 given out twice", twice, n)
 	}
 }
@@ -196,9 +196,9 @@ func TestLagGrowthAndDrainTimeMatchRateFormulas(t *testing.T) {
 	service := 5*time.Millisecond + cost.PerConsumedRecord + cost.PerFetch/10
 	mu := 1 / service.Seconds()
 	s := testScenario{
-		duration:  "60 s",
-		producers: "  - {name: p, topic: events, rate: {shape: steps, steps: [{at: 0 s, rate: 50/s}, {at: 5 s, rate: 400/s}, {at: 25 s, rate: 50/s}]}, arrivals: even, record_size: 100 B, client: java, config: {acks: 1}}\n",
-		consumers: "  - {group: g, topics: [events], members: 1, protocol: cooperative, processing: {time: 5 ms, distribution: fixed}, client: franz-go, config: {max.poll.records: 10}}\n",
+		duration:      "60 s",
+		producersYAML: "  - {name: p, topic: events, rate: {shape: steps, steps: [{at: 0 s, rate: 50/s}, {at: 5 s, rate: 400/s}, {at: 25 s, rate: 50/s}]}, arrivals: even, record_size: 100 B, client: java, config: {acks: 1}}\n",
+		consumersYAML: "  - {group: g, topics: [events], members: 1, protocol: cooperative, processing: {time: 5 ms, distribution: fixed}, client: franz-go, config: {max.poll.records: 10}}\n",
 	}.newRunner(t)
 	peak, drained := int64(0), time.Duration(0)
 	o := s.runWithHook(0, func(w *world, e *sim.Event) {
@@ -227,11 +227,11 @@ func TestLagGrowthAndDrainTimeMatchRateFormulas(t *testing.T) {
 // fenced.
 func TestIsolatedCoordinatorBlocksCommitsWithoutRebalance(t *testing.T) {
 	s := testScenario{
-		topics:    threePartitionTopic,
-		duration:  "35 s",
-		producers: "  - {name: p, topic: events, rate: 300/s, keys: {count: 100}, record_size: 100 B, client: franz-go, config: {acks: 1}}\n",
-		consumers: consumerGroupYAML("1", "cooperative", "franz-go", "auto.commit.interval.ms: 1000"),
-		faults:    isolateBroker1Fault,
+		topicsYAML:    threePartitionTopic,
+		duration:      "35 s",
+		producersYAML: "  - {name: p, topic: events, rate: 300/s, keys: {count: 100}, record_size: 100 B, client: franz-go, config: {acks: 1}}\n",
+		consumersYAML: consumerGroupYAML("1", "cooperative", "franz-go", "auto.commit.interval.ms: 1000"),
+		faultsYAML:    isolateBroker1Fault,
 	}.newRunner(t)
 	n, isolatedRuns := runCountForTestMode(40), 0
 	for i := range n {
@@ -263,10 +263,10 @@ func TestIsolatedCoordinatorBlocksCommitsWithoutRebalance(t *testing.T) {
 // requests at the coordinator. Here, produce requests wait up to a minute for a dead follower.
 func TestOffsetCommitTimesOutAfterFiveSeconds(t *testing.T) {
 	s := testScenario{
-		duration:  "20 s",
-		producers: "  - {name: p, topic: events, instances: 3, rate: 300/s, record_size: 100 B, client: java, config: {acks: all, request.timeout.ms: 60000}}\n",
-		consumers: consumerGroupYAML("1", "cooperative", "franz-go", "auto.commit.interval.ms: 1000"),
-		faults:    "  - {at: 3 s, kind: broker_crash, target: broker 3}\n",
+		duration:      "20 s",
+		producersYAML: "  - {name: p, topic: events, instances: 3, rate: 300/s, record_size: 100 B, client: java, config: {acks: all, request.timeout.ms: 60000}}\n",
+		consumersYAML: consumerGroupYAML("1", "cooperative", "franz-go", "auto.commit.interval.ms: 1000"),
+		faultsYAML:    "  - {at: 3 s, kind: broker_crash, target: broker 3}\n",
 	}.newRunner(t)
 	held := 0
 	for i := range runCountForTestMode(12) {
@@ -281,7 +281,7 @@ func TestOffsetCommitTimesOutAfterFiveSeconds(t *testing.T) {
 			}
 		}, func(*world, *sim.Event) {})
 		if coordinator != 0 {
-			continue // only broker 1 has waiting produce requests
+			continue // Skip runs with another coordinator, because only broker 1 has waiting produce requests.
 		}
 		held++
 		assertBetween(t, "seconds from the follower's death to the first commit that is given up", scenarioTime(rejectedAt).Seconds()-3, 5, 6.1)

@@ -21,11 +21,11 @@ func TestPendingCommitDelaysKgoMetadataResponse(t *testing.T) {
 		t.Skip("it takes dozens of runs to meet all cases")
 	}
 	s := testScenario{
-		topics:    threePartitionTopic,
-		duration:  "25 s",
-		producers: "  - {name: p, topic: events, rate: 300/s, keys: {count: 100}, record_size: 100 B, client: franz-go, config: {acks: 1}}\n",
-		consumers: consumerGroupYAML("3", "cooperative", "franz-go", "auto.commit.interval.ms: 5000"),
-		faults:    "  - {at: 3 s, kind: broker_crash, target: broker 1}\n",
+		topicsYAML:    threePartitionTopic,
+		duration:      "25 s",
+		producersYAML: "  - {name: p, topic: events, rate: 300/s, keys: {count: 100}, record_size: 100 B, client: franz-go, config: {acks: 1}}\n",
+		consumersYAML: consumerGroupYAML("3", "cooperative", "franz-go", "auto.commit.interval.ms: 5000"),
+		faultsYAML:    "  - {at: 3 s, kind: broker_crash, target: broker 1}\n",
 	}.newRunner(t)
 	late, prompt, rejected := 0, 0, 0
 	for i := range 60 {
@@ -46,7 +46,7 @@ func TestPendingCommitDelaysKgoMetadataResponse(t *testing.T) {
 				return
 			}
 			late++
-			for _, p := range w.clients.partitionMetadata(0, m.topicMetadata) {
+			for _, p := range w.clients.iteratePartitionMetadata(0, m.topicMetadata) {
 				if w.cluster.controlPlane.brokerRegistrations[0].fenced && p.Leader == 1 {
 					t.Errorf("replication %d: %.3f s after the crash an answer names the dead broker, which has been fenced", i, scenarioTime(e.At).Seconds()-3)
 				}

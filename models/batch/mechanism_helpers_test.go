@@ -20,14 +20,14 @@ import (
 // A testScenario builds the YAML of a test's scenario from parts. By default it has three brokers
 // and one dedicated controller.
 type testScenario struct {
-	cluster   string // contents of the cluster map; defaults to defaultCluster
-	topics    string // YAML list entries; defaults to defaultTopic
-	producers string
-	consumers string
-	faults    string
-	duration  string // how long producers generate load; defaults to 30 s
-	drainTime string // time allowed after the load for remaining records; defaults to 60 s
-	warmup    string // initial time excluded from the metrics; defaults to 1 s
+	clusterYAML   string // YAML settings of the cluster; defaults to defaultCluster
+	topicsYAML    string // YAML list of the topics; defaults to defaultTopic
+	producersYAML string
+	consumersYAML string
+	faultsYAML    string
+	duration      string // how long producers generate load; defaults to 30 s
+	drainTime     string // time allowed after the load for remaining records; defaults to 60 s
+	warmup        string // initial time excluded from the metrics; defaults to 1 s
 }
 
 // defaultTopic is the topic "events" with one partition, led by broker 1.
@@ -48,13 +48,13 @@ func (s testScenario) yaml() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "scenario: act\nduration: %s\ndrain: %s\nwarmup: %s\nreplications: 1\nseed: 7\n", or(s.duration, "30 s"), or(s.drainTime, "60 s"),
 		or(s.warmup, "1 s"))
-	fmt.Fprintf(&b, "cluster: {%s}\ntopics:\n%s", or(s.cluster, defaultCluster), or(s.topics, defaultTopic))
-	fmt.Fprintf(&b, "producers:\n%s", s.producers)
-	if s.consumers != "" {
-		fmt.Fprintf(&b, "consumers:\n%s", s.consumers)
+	fmt.Fprintf(&b, "cluster: {%s}\ntopics:\n%s", or(s.clusterYAML, defaultCluster), or(s.topicsYAML, defaultTopic))
+	fmt.Fprintf(&b, "producers:\n%s", s.producersYAML)
+	if s.consumersYAML != "" {
+		fmt.Fprintf(&b, "consumers:\n%s", s.consumersYAML)
 	}
-	if s.faults != "" {
-		fmt.Fprintf(&b, "faults:\n%s", s.faults)
+	if s.faultsYAML != "" {
+		fmt.Fprintf(&b, "faults:\n%s", s.faultsYAML)
 	}
 	return b.String()
 }
@@ -97,8 +97,8 @@ func (s *testRunner) runWithHooks(n int, before, after func(w *world, e *sim.Eve
 	s.t.Helper()
 	w := &s.runner.world
 	w.reset(s.runner.model.prepared, n)
-	var e sim.Event // declared outside the loop because the hooks take its address
-	for !w.done {
+	var e sim.Event // Declare the event outside the loop to avoid an allocation per event, because the hooks take its address.
+	for !w.runFinished {
 		next, ok := w.engine.Next()
 		if !ok {
 			break
@@ -109,10 +109,10 @@ func (s *testRunner) runWithHooks(n int, before, after func(w *world, e *sim.Eve
 		w.dispatch(e)
 		after(w, &e)
 	}
-	w.finish()
-	rep := result.Replication{Index: n, Observations: w.observations()}
-	if w.failure != nil {
-		s.t.Fatal(w.failure)
+	w.finishRun()
+	rep := result.Replication{Index: n, Observations: w.collectMetricValues()}
+	if w.invariantViolation != nil {
+		s.t.Fatal(w.invariantViolation)
 	}
 	if err := result.CheckRecordConservation(rep); err != nil {
 		s.t.Fatal(err)
@@ -138,8 +138,8 @@ type runResult struct {
 	result result.Replication
 }
 
-// observation returns the observation with the given name, and fails the test if there is none.
-func (r runResult) observation(name string) *result.Observation {
+// metricObservation returns the observation with the given name, and fails the test if there is none.
+func (r runResult) metricObservation(name string) *result.Observation {
 	r.t.Helper()
 	for i := range r.result.Observations {
 		if r.result.Observations[i].Name == name {
@@ -153,14 +153,14 @@ func (r runResult) observation(name string) *result.Observation {
 // metricValue returns the value of the named counter or gauge.
 func (r runResult) metricValue(name string) float64 {
 	r.t.Helper()
-	return r.observation(name).Value
+	return r.metricObservation(name).Value
 }
 
 // maxOfDistribution returns the maximum of the named distribution, in its own unit, and whether it has any
 // samples.
 func (r runResult) maxOfDistribution(name string) (int64, bool) {
 	r.t.Helper()
-	d := r.observation(name)
+	d := r.metricObservation(name)
 	if !d.Observed {
 		return 0, false
 	}
@@ -181,7 +181,7 @@ func leaderBrokerID(w *world, p int) int {
 	if s.Leader == kafka.NoReplica {
 		return 0
 	}
-	return int(w.cluster.assignments[p][s.Leader])
+	return int(w.cluster.replicaAssignments[p][s.Leader])
 }
 
 // replicaAt returns the replica of partition p on the broker with the given ID.

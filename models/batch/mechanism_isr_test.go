@@ -16,10 +16,10 @@ import (
 func TestFollowerCrashStallsHighWatermarkUntilFenced(t *testing.T) {
 	for _, acks := range []string{"all", "1"} {
 		s := testScenario{
-			duration:  "16 s",
-			producers: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: java, config: {acks: " + acks + "}}\n",
-			consumers: "  - {group: g, topics: [events], members: 1, protocol: cooperative, processing: {time: 0.1 ms}, client: java}\n",
-			faults:    "  - {at: 3 s, kind: broker_crash, target: broker 3}\n",
+			duration:      "16 s",
+			producersYAML: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: java, config: {acks: " + acks + "}}\n",
+			consumersYAML: "  - {group: g, topics: [events], members: 1, protocol: cooperative, processing: {time: 0.1 ms}, client: java}\n",
+			faultsYAML:    "  - {at: 3 s, kind: broker_crash, target: broker 3}\n",
 		}.newRunner(t)
 		var stalls []float64
 		for i := range runCountForTestMode(25) {
@@ -54,9 +54,9 @@ func TestProduceResponsesBelowMinISR(t *testing.T) {
 	const both = "  - {at: 3 s, kind: broker_crash, target: broker 2}\n  - {at: 3 s, kind: broker_crash, target: broker 3}\n"
 	t.Run("acks=1", func(t *testing.T) {
 		s := testScenario{
-			duration:  "30 s",
-			producers: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
-			faults:    both,
+			duration:      "30 s",
+			producersYAML: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
+			faultsYAML:    both,
 		}.newRunner(t)
 		var hw kafka.Offset
 		o := s.runWithHook(0, func(w *world, e *sim.Event) {
@@ -81,9 +81,9 @@ func TestProduceResponsesBelowMinISR(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			a := testScenario{
-				duration:  "40 s",
-				producers: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: java, config: {acks: all, request.timeout.ms: 30000}}\n",
-				faults:    c.faults,
+				duration:      "40 s",
+				producersYAML: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: java, config: {acks: all, request.timeout.ms: 30000}}\n",
+				faultsYAML:    c.faults,
 			}
 			checkProduceResponses(t, a, c.timedOut)
 		})
@@ -131,8 +131,8 @@ func checkProduceResponses(t *testing.T, a testScenario, wantTimeout bool) {
 		if !wantTimeout && (waited > 0 || count[producer.ProduceOK] == 0) {
 			t.Errorf("%d requests timed out although a follower came back; answers: %v", waited, count)
 		}
-		// A connection is muted while a request waits, so each client's next attempt is read only
-		// after the timeout.
+		// Expect NOT_ENOUGH_REPLICAS for the retries. The broker reads them only after the waiting
+		// request has timed out, because it mutes a connection while a request is pending.
 		if wantTimeout && count[producer.ProduceNotEnoughReplicas] == 0 {
 			t.Errorf("no new attempt heard NOT_ENOUGH_REPLICAS: %v", count)
 		}
@@ -152,10 +152,10 @@ func checkProduceResponses(t *testing.T, a testScenario, wantTimeout bool) {
 // comes first, it moves the leaders without any fencing.
 func TestRestartedBrokerLeadsOnlyAfterOldSessionExpires(t *testing.T) {
 	s := testScenario{
-		topics:    threePartitionTopic,
-		duration:  "16 s",
-		producers: "  - {name: p, topic: events, rate: 300/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
-		faults:    "  - {at: 3 s, kind: broker_crash, target: broker 1, duration: 10 ms}\n",
+		topicsYAML:    threePartitionTopic,
+		duration:      "16 s",
+		producersYAML: "  - {name: p, topic: events, rate: 300/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
+		faultsYAML:    "  - {at: 3 s, kind: broker_crash, target: broker 1, duration: 10 ms}\n",
 	}.newRunner(t)
 	n := runCountForRareEvents(60)
 	unfenced := 0
@@ -198,11 +198,11 @@ func TestRestartedBrokerLeadsOnlyAfterOldSessionExpires(t *testing.T) {
 // a stalled high watermark.
 func TestQuorumLossFreezesISRAndHighWatermark(t *testing.T) {
 	s := testScenario{
-		cluster:  `kafka: "4.3", brokers: 3, controllers: 0, hardware: container`,
-		duration: "50 s", drainTime: "5 s",
-		producers: "  - {name: p, topic: events, rate: 50/s, record_size: 100 B, client: java, config: {acks: all, request.timeout.ms: 10000}}\n" +
+		clusterYAML: `kafka: "4.3", brokers: 3, controllers: 0, hardware: container`,
+		duration:    "50 s", drainTime: "5 s",
+		producersYAML: "  - {name: p, topic: events, rate: 50/s, record_size: 100 B, client: java, config: {acks: all, request.timeout.ms: 10000}}\n" +
 			"  - {name: q, topic: events, rate: 50/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
-		faults: "  - {at: 3 s, kind: broker_crash, target: broker 2}\n  - {at: 3 s, kind: broker_crash, target: broker 3}\n",
+		faultsYAML: "  - {at: 3 s, kind: broker_crash, target: broker 2}\n  - {at: 3 s, kind: broker_crash, target: broker 3}\n",
 	}.newRunner(t)
 	for i := range 3 {
 		count := map[producer.ProduceError]int{}
@@ -242,20 +242,22 @@ func TestUncleanAndLastKnownLeaderElections(t *testing.T) {
 		low, high            float64 // expected time of the next election, in seconds
 		wantUncleanElections float64
 	}{
-		// Broker 2 restarts at 30 s, takes 1 to 9 s to start (three standard deviations of the
-		// profile's distribution) and is unfenced within 2 s.
+		// Expect the election at 31 to 41 s. Broker 2 restarts at 30 s, takes 1 to 9 s to start
+		// (three standard deviations of the hardware profile's startup time) and is unfenced within
+		// 2 s.
 		{"unclean elections", "false", "true", 31, 41, 1},
-		// Broker 1 is the only ISR member, and restarts at 80 s.
+		// Expect the election only after broker 1, the only ISR member, restarts at 80 s.
 		{"neither", "false", "false", 81, 91, 0},
-		// Broker 1 is the last of the three brokers to register again.
+		// Expect the election only after all three brokers have registered again. Broker 1 is the
+		// last, and restarts at 80 s.
 		{"eligible leader replicas", "true", "false", 81, 91, 1},
 	} {
 		s := testScenario{
-			cluster:   `kafka: "4.3", brokers: 3, controllers: 1, hardware: container, features: {eligible_leader_replicas: ` + c.elr + `}`,
-			topics:    `  - {name: events, partitions: 1, replication_factor: 3, assignment: [[1, 2, 3]], config: {min.insync.replicas: 2, unclean.leader.election.enable: ` + c.unclean + "}}\n",
-			duration:  "100 s",
-			producers: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
-			faults:    deaths,
+			clusterYAML:   `kafka: "4.3", brokers: 3, controllers: 1, hardware: container, features: {eligible_leader_replicas: ` + c.elr + `}`,
+			topicsYAML:    `  - {name: events, partitions: 1, replication_factor: 3, assignment: [[1, 2, 3]], config: {min.insync.replicas: 2, unclean.leader.election.enable: ` + c.unclean + "}}\n",
+			duration:      "100 s",
+			producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
+			faultsYAML:    deaths,
 		}.newRunner(t)
 		for i := range 3 {
 			electedAt := time.Duration(0)

@@ -17,9 +17,9 @@ import (
 func TestElectingLaggingISRReplicaLosesAcks1Records(t *testing.T) {
 	const rate, lag = 1000.0, 2.9
 	a := testScenario{
-		duration:  "6 s",
-		producers: "  - {name: p, topic: events, rate: 1000/s, arrivals: even, record_size: 100 B, client: java, config: {acks: 1}}\n",
-		faults: "  - {at: 4900 ms, kind: broker_crash, target: broker 1}\n" +
+		duration:      "6 s",
+		producersYAML: "  - {name: p, topic: events, rate: 1000/s, arrivals: even, record_size: 100 B, client: java, config: {acks: 1}}\n",
+		faultsYAML: "  - {at: 4900 ms, kind: broker_crash, target: broker 1}\n" +
 			"  - {at: 2 s, kind: broker_pause, target: broker 2, duration: 3 s}\n",
 	}
 	for _, lost := range runLeaderCrashes(t, a, 10, 0, false) {
@@ -52,12 +52,12 @@ func TestControlledShutdownLosesMoreThanAKill(t *testing.T) {
 	const rate = 2000.0
 	n := runCountForTestMode(60)
 	a := testScenario{
-		duration:  "8 s",
-		producers: "  - {name: p, topic: events, instances: 2, rate: {shape: steps, steps: [{at: 0 s, rate: 2000/s}, {at: 2500 ms, rate: 10/s}]}, record_size: 100 B, client: java, config: {acks: 1, linger.ms: 2}}\n",
-		faults:    "  - {at: 2 s, kind: broker_crash, target: broker 1}\n",
+		duration:      "8 s",
+		producersYAML: "  - {name: p, topic: events, instances: 2, rate: {shape: steps, steps: [{at: 0 s, rate: 2000/s}, {at: 2500 ms, rate: 10/s}]}, record_size: 100 B, client: java, config: {acks: 1, linger.ms: 2}}\n",
+		faultsYAML:    "  - {at: 2 s, kind: broker_crash, target: broker 1}\n",
 	}
 	crashLosses := runLeaderCrashes(t, a, n, 0, false)
-	a.faults = "  - {at: 2 s, kind: broker_stop, target: broker 1}\n"
+	a.faultsYAML = "  - {at: 2 s, kind: broker_stop, target: broker 1}\n"
 	s := a.newRunner(t)
 	var shutdownLosses []float64
 	prompt := 0
@@ -86,9 +86,9 @@ func TestControlledShutdownLosesMoreThanAKill(t *testing.T) {
 // errors.
 func TestFollowerBacksOffOneSecondInHalfOfElections(t *testing.T) {
 	s := testScenario{
-		duration:  "16 s",
-		producers: "  - {name: p, topic: events, rate: 200/s, record_size: 100 B, client: java, config: {acks: all}}\n",
-		faults:    "  - {at: 2 s, kind: broker_crash, target: broker 1}\n",
+		duration:      "16 s",
+		producersYAML: "  - {name: p, topic: events, rate: 200/s, record_size: 100 B, client: java, config: {acks: all}}\n",
+		faultsYAML:    "  - {at: 2 s, kind: broker_crash, target: broker 1}\n",
 	}.newRunner(t)
 	n := runCountForTestMode(120)
 	slept := 0.0
@@ -108,7 +108,7 @@ func TestFollowerBacksOffOneSecondInHalfOfElections(t *testing.T) {
 			case appended > 0 && r.leaderState.HW > r.leaderState.EpochStartOffset:
 				committed = e.At
 			}
-			if other := replicaAt(w, 0, 3); other.inBackoff && other.leaderEpoch == 1 {
+			if other := replicaAt(w, 0, 3); other.inPartitionErrorBackoff && other.leaderEpoch == 1 {
 				asleep = true
 			}
 		})
@@ -118,13 +118,14 @@ func TestFollowerBacksOffOneSecondInHalfOfElections(t *testing.T) {
 		wait := committed.Sub(max(ledAt, appended)).Seconds()
 		if asleep {
 			slept++
-			// The first record waits for the rest of the follower's one-second backoff.
+			// Expect the new leader's first commit to wait for the rest of the follower's
+			// one-second backoff.
 			assertBetween(t, "wait of the first commit with a sleeping follower", committed.Sub(ledAt).Seconds(), 0.8, 2.1)
 		} else {
 			assertBetween(t, "wait of the first commit", wait, 0, 0.55)
 		}
 	}
-	slack := 3.3 * 0.5 / math.Sqrt(float64(n)) // 3.3 standard errors
+	slack := 3.3 * 0.5 / math.Sqrt(float64(n)) // Allow 3.3 standard errors of a fraction whose expected value is 0.5.
 	assertBetween(t, "share of failovers with a second of back-off", slept/float64(n), 0.5-slack, 0.5+slack)
 }
 
@@ -140,10 +141,10 @@ func TestFollowerBacksOffAgainAfterTruncation(t *testing.T) {
 	}
 	s := testScenario{
 		duration: "12 s",
-		cluster: `kafka: "4.3", brokers: [{rack: near}, {rack: far}, {rack: near}], controllers: 1,
+		clusterYAML: `kafka: "4.3", brokers: [{rack: near}, {rack: far}, {rack: near}], controllers: 1,
   hardware: {profile: container, rtt_cross_rack: 40 ms, rtt_cross_rack_p99: 50 ms, metadata_apply: 50 ms, metadata_apply_p99: 200 ms}`,
-		producers: "  - {name: p, topic: events, rate: 500/s, record_size: 100 B, client: java, config: {acks: '1', linger.ms: 0}}\n",
-		faults:    "  - {at: 2 s, kind: broker_crash, target: broker 1}\n",
+		producersYAML: "  - {name: p, topic: events, rate: 500/s, record_size: 100 B, client: java, config: {acks: '1', linger.ms: 0}}\n",
+		faultsYAML:    "  - {at: 2 s, kind: broker_crash, target: broker 1}\n",
 	}.newRunner(t)
 	again, atOnce := 0, 0
 	for i := range 60 {
@@ -157,9 +158,9 @@ func TestFollowerBacksOffAgainAfterTruncation(t *testing.T) {
 			case r.log.endOffset < end && truncated == 0:
 				truncated, slept = e.At, asleep
 			case truncated > 0 && fetches == 0 && !r.isBackingOff() && !r.inNextFetch:
-				fetches = e.At // the partition has been included in a fetch request
+				fetches = e.At // The follower has now sent its first fetch for the partition since the truncation.
 			}
-			asleep = asleep || r.inBackoff && r.leaderEpoch == 1
+			asleep = asleep || r.inPartitionErrorBackoff && r.leaderEpoch == 1
 			end = r.log.endOffset
 		})
 		if truncated == 0 || fetches == 0 {
@@ -189,9 +190,9 @@ const pauseLeaderFault = "  - {at: 3 s, kind: broker_pause, target: broker 1, du
 func TestPausedLeaderLosesAcks1RecordsSentDuringPause(t *testing.T) {
 	const rate, paused = 200.0, 15.0
 	s := testScenario{
-		duration:  "22 s",
-		producers: "  - {name: p, topic: events, rate: 200/s, arrivals: even, record_size: 100 B, client: java, config: {acks: 1}}\n",
-		faults:    pauseLeaderFault,
+		duration:      "22 s",
+		producersYAML: "  - {name: p, topic: events, rate: 200/s, arrivals: even, record_size: 100 B, client: java, config: {acks: 1}}\n",
+		faultsYAML:    pauseLeaderFault,
 	}.newRunner(t)
 	for i := range runCountForTestMode(15) {
 		o := s.run(i)
@@ -226,10 +227,10 @@ func TestAdaptivePartitionerAvoidsPausedLeader(t *testing.T) {
 		{"franz-go, client_options: {produce_request_timeout: 30 s}, config: {acks: 1, enable.idempotence: false}", "{count: 1000}", 0.9, 1.15},
 	} {
 		s := testScenario{
-			topics:    sixPartitionTopic,
-			duration:  "22 s",
-			producers: "  - {name: p, topic: events, rate: 1500/s, record_size: 300 B, keys: " + c.keys + ", client: " + c.client + "}\n",
-			faults:    pauseLeaderFault,
+			topicsYAML:    sixPartitionTopic,
+			duration:      "22 s",
+			producersYAML: "  - {name: p, topic: events, rate: 1500/s, record_size: 300 B, keys: " + c.keys + ", client: " + c.client + "}\n",
+			faultsYAML:    pauseLeaderFault,
 		}.newRunner(t)
 		var lost []float64
 		for i := range runCountForTestMode(10) {
@@ -245,9 +246,9 @@ func TestAdaptivePartitionerAvoidsPausedLeader(t *testing.T) {
 // (100 ms backoff), and the new leader's first commit may wait for a one-second follower backoff.
 func TestPausedLeaderStallsAcksAllWithoutLoss(t *testing.T) {
 	s := testScenario{
-		duration:  "22 s",
-		producers: "  - {name: p, topic: events, rate: 200/s, record_size: 100 B, client: java, config: {acks: all}}\n",
-		faults:    pauseLeaderFault,
+		duration:      "22 s",
+		producersYAML: "  - {name: p, topic: events, rate: 200/s, record_size: 100 B, client: java, config: {acks: all}}\n",
+		faultsYAML:    pauseLeaderFault,
 	}.newRunner(t)
 	for i := range runCountForTestMode(15) {
 		o := s.run(i)
@@ -262,9 +263,9 @@ func TestPausedLeaderStallsAcksAllWithoutLoss(t *testing.T) {
 // truncates the records that were never replicated, even though they are on its disk.
 func TestRestartedExLeaderTruncates(t *testing.T) {
 	s := testScenario{
-		duration:  "25 s",
-		producers: "  - {name: p, topic: events, instances: 4, rate: 2000/s, record_size: 100 B, client: java, config: {acks: 1, linger.ms: 0}}\n",
-		faults:    "  - {at: 2 s, kind: broker_crash, target: broker 1, duration: 13 s}\n",
+		duration:      "25 s",
+		producersYAML: "  - {name: p, topic: events, instances: 4, rate: 2000/s, record_size: 100 B, client: java, config: {acks: 1, linger.ms: 0}}\n",
+		faultsYAML:    "  - {at: 2 s, kind: broker_crash, target: broker 1, duration: 13 s}\n",
 	}.newRunner(t)
 	truncatedRuns := 0
 	for i := range runCountForTestMode(5) {
@@ -305,9 +306,9 @@ func TestRestartedExLeaderTruncates(t *testing.T) {
 func TestShortLeaderPauseCausesOnlyLatencySpike(t *testing.T) {
 	for _, acks := range []string{"all", "1"} {
 		s := testScenario{
-			duration:  "12 s",
-			producers: "  - {name: p, topic: events, rate: 200/s, record_size: 100 B, client: java, config: {acks: " + acks + "}}\n",
-			faults:    "  - {at: 3 s, kind: broker_pause, target: broker 1, duration: 5 s}\n",
+			duration:      "12 s",
+			producersYAML: "  - {name: p, topic: events, rate: 200/s, record_size: 100 B, client: java, config: {acks: " + acks + "}}\n",
+			faultsYAML:    "  - {at: 3 s, kind: broker_pause, target: broker 1, duration: 5 s}\n",
 		}.newRunner(t)
 		for i := range runCountForTestMode(10) {
 			o := s.run(i)

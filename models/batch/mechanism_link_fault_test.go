@@ -42,13 +42,13 @@ func affectedClientsAt(t *testing.T, faults string, when time.Duration) (affecte
 			return
 		}
 		seen = true
-		for node := nodeID(w.topology.serverCount); int(node) < w.topology.nodeCount; node++ {
+		for node := nodeID(w.topology.brokerAndControllerCount); int(node) < w.topology.nodeCount; node++ {
 			var name string
 			if i := w.memberOf(node); i >= 0 {
-				name = fmt.Sprintf("member:%s/%d", w.topology.spec.Groups[w.topology.members[i].group].Name, w.topology.members[i].indexInGroup+1)
+				name = fmt.Sprintf("member:%s/%d", w.topology.spec.Groups[w.topology.members[i].groupIndex].Name, w.topology.members[i].indexInGroup+1)
 			} else {
 				p := w.topology.producers[w.producerOf(node)]
-				name = fmt.Sprintf("%s/%d", w.topology.spec.Producers[p.specIndex].Name, p.instance+1)
+				name = fmt.Sprintf("%s/%d", w.topology.spec.Producers[p.specIndex].Name, p.instanceIndex+1)
 			}
 			if link := w.net.linkFaults[w.net.linkIndex(node, 0)]; link.blockingFaultCount > 0 {
 				affected = append(affected, name+"=cut")
@@ -66,7 +66,7 @@ func TestNetworkFaultAffectsOnlyItsTarget(t *testing.T) {
 		"producer shop":      "shop/1 shop/2",
 		"instance 2 of shop": "shop/2",
 		"service shop":       "shop/1 shop/2",
-		"member 2 of copy":   "copy/2 member:copy/2", // includes the consumer's forwarding producer
+		"member 2 of copy":   "copy/2 member:copy/2", // Targeting a consumer also cuts off the producer through which it forwards records.
 		"members of read":    "member:read/1 member:read/2 member:read/3",
 		"node of read":       "member:read/1 member:read/2",
 	} {
@@ -108,10 +108,10 @@ func TestNetworkFaultBetweenClientsIsSkipped(t *testing.T) {
 func TestRestartedMemberStaysCutOff(t *testing.T) {
 	for _, client := range []string{"java", "franz-go"} {
 		o := testScenario{
-			duration:  "40 s",
-			producers: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B}\n",
-			consumers: "  - {group: g, topics: [events], members: 1, client: " + client + ", processing: {time: 0.1 ms}}\n",
-			faults: "  - {at: 2 s, kind: consumer_stop, target: members of g, duration: 3 s}\n" +
+			duration:      "40 s",
+			producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B}\n",
+			consumersYAML: "  - {group: g, topics: [events], members: 1, client: " + client + ", processing: {time: 0.1 ms}}\n",
+			faultsYAML: "  - {at: 2 s, kind: consumer_stop, target: members of g, duration: 3 s}\n" +
 				"  - {at: 4 s, kind: partition, between: [[member 1 of g], [broker 1, broker 2, broker 3]], duration: 20 s}\n",
 		}.newRunner(t).run(0)
 		lag, _ := o.maxOfDistribution("lag.time")
@@ -127,11 +127,11 @@ func TestRestartedMemberStaysCutOff(t *testing.T) {
 // delay another's transactions, even if the isolated one is listed first in the scenario.
 func TestIsolatedProducerDoesNotBlockOtherTransactions(t *testing.T) {
 	o := testScenario{
-		topics: defaultTopic + "  - {name: other, partitions: 1, replication_factor: 3}\n",
-		producers: "  - {name: victim, topic: other, rate: 10/s, record_size: 100 B}\n" +
+		topicsYAML: defaultTopic + "  - {name: other, partitions: 1, replication_factor: 3}\n",
+		producersYAML: "  - {name: victim, topic: other, rate: 10/s, record_size: 100 B}\n" +
 			"  - {name: p, topic: events, rate: 20/s, record_size: 100 B, config: {transactional.id: p}}\n",
-		consumers: "  - {group: g, topics: [events], members: 1, processing: {time: 0.1 ms}, config: {isolation.level: read_committed}}\n",
-		faults:    "  - {at: 4 s, kind: network_loss, target: producer victim, loss: 100 %, duration: 20 s}\n",
+		consumersYAML: "  - {group: g, topics: [events], members: 1, processing: {time: 0.1 ms}, config: {isolation.level: read_committed}}\n",
+		faultsYAML:    "  - {at: 4 s, kind: network_loss, target: producer victim, loss: 100 %, duration: 20 s}\n",
 	}.newRunner(t).run(0)
 	lag, _ := o.maxOfDistribution("lag.time")
 	assertBetween(t, "lag in seconds", float64(lag)/1e9, 0, 2)
@@ -145,10 +145,10 @@ func TestExplanationNamesTheClientOfANetworkFault(t *testing.T) {
 		{"network_delay, target: producer p, delay: 2 s", explain.MetricStall, "slow", ""},
 	} {
 		_, _, s := runWithAndWithoutRecorder(t, mustParse(t, testScenario{
-			duration:  "70 s",
-			producers: "  - {name: p, topic: events, rate: 10/s, record_size: 100 B}\n",
-			consumers: "  - {group: g, topics: [events], members: 2, processing: {time: 0.1 ms}}\n",
-			faults:    "  - {at: 4 s, duration: 60 s, kind: " + c.fault + "}\n",
+			duration:      "70 s",
+			producersYAML: "  - {name: p, topic: events, rate: 10/s, record_size: 100 B}\n",
+			consumersYAML: "  - {group: g, topics: [events], members: 2, processing: {time: 0.1 ms}}\n",
+			faultsYAML:    "  - {at: 4 s, duration: 60 s, kind: " + c.fault + "}\n",
 		}.yaml()), 0)
 		if explanation, _ := explain.Explain(s, c.metric); explanation.FailureMode != c.class || !strings.Contains(explanation.RootCause, c.why) {
 			t.Errorf("%s: class %q: %s", c.fault, explanation.FailureMode, explanation.RootCause)
@@ -161,15 +161,15 @@ func TestExplanationNamesTheClientOfANetworkFault(t *testing.T) {
 func TestOverlappingSlowdownsHealIndependently(t *testing.T) {
 	slowest := func(faults string) float64 {
 		latency, _ := testScenario{
-			duration: "10 s", warmup: "6 s", faults: faults,
-			producers: "  - {name: p, topic: events, rate: 5/s, record_size: 100 B}\n",
+			duration: "10 s", warmup: "6 s", faultsYAML: faults,
+			producersYAML: "  - {name: p, topic: events, rate: 5/s, record_size: 100 B}\n",
 		}.newRunner(t).run(0).maxOfDistribution("produce.latency")
 		return float64(latency)
 	}
 	const long = "  - {at: 1 s, kind: slow_cpu, target: broker 1, factor: 200}\n"
 	alone := slowest(long)
 	assertBetween(t, "latency without a fault, relative to the slowdown", slowest("")/alone, 0, 0.4)
-	// The largest of 20 latencies varies by less than a factor of two.
+	// Allow a factor of two, which covers the random variation of the largest of 20 latencies.
 	assertBetween(t, "latency after the short slowdown, relative to the long one alone",
 		slowest(long+"  - {at: 2 s, kind: slow_cpu, target: broker 1, factor: 2, duration: 1 s}\n")/alone, 0.5, 2)
 }

@@ -30,19 +30,20 @@ func recordsLostPerFault(s *testRunner, p, id int) []float64 {
 // flushing loses all 15 s, since nothing has been written back yet.
 func TestFlushMessagesLimitsMachineLoss(t *testing.T) {
 	s := testScenario{
-		cluster: defaultCluster + ", config: {log.flush.interval.messages: 10}",
-		topics: "  - {name: events, partitions: 1, replication_factor: 2, assignment: [[2, 1]]}\n" +
+		clusterYAML: defaultCluster + ", config: {log.flush.interval.messages: 10}",
+		topicsYAML: "  - {name: events, partitions: 1, replication_factor: 2, assignment: [[2, 1]]}\n" +
 			"  - {name: plain, partitions: 1, replication_factor: 1, assignment: [[1]], config: {flush.messages: 9223372036854775807}}\n",
 		duration: "16 s",
-		producers: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: java, config: {acks: 1, linger.ms: 0}}\n" +
+		producersYAML: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: java, config: {acks: 1, linger.ms: 0}}\n" +
 			"  - {name: q, topic: plain, rate: 100/s, record_size: 100 B, client: java, config: {acks: 1, linger.ms: 0}}\n",
-		consumers: "  - {group: readers, topics: [events], members: 1, processing: {time: 0.1 ms}, client: java, config: {auto.commit.interval.ms: 100}}\n",
-		faults:    "  - {at: 15 s, kind: machine_loss, target: broker 1}\n",
+		consumersYAML: "  - {group: readers, topics: [events], members: 1, processing: {time: 0.1 ms}, client: java, config: {auto.commit.interval.ms: 100}}\n",
+		faultsYAML:    "  - {at: 15 s, kind: machine_loss, target: broker 1}\n",
 	}.newRunner(t)
 	assertBetween(t, "records lost of the flushed log", recordsLostPerFault(s, 0, 1)[0], 0, 9)
 	// Expect 100 records/s for 15 s, ± four standard deviations.
 	assertBetween(t, "records lost of the log that is not flushed", recordsLostPerFault(s, 1, 1)[0], 1345, 1655)
-	// The consumer commits every 100 ms.
+	// Expect __consumer_offsets to lose at most 9 records too, although the consumer commits every
+	// 100 ms.
 	assertBetween(t, "commits lost", recordsLostPerFault(s, 2, 1)[0], 0, 9)
 }
 
@@ -58,14 +59,14 @@ func TestFlushIntervalLimitsMachineLoss(t *testing.T) {
 	}{
 		{"log.flush.interval.ms: 1000", 1345, 1655, 1},
 		{"log.flush.scheduler.interval.ms: 500", 0, 140, 0},
-		{"log.flush.scheduler.interval.ms: 500, log.flush.interval.ms: 20000", 365, 590, 0}, // the flush happens 20 s after the broker starts; the broker starts before the load does
+		{"log.flush.scheduler.interval.ms: 500, log.flush.interval.ms: 20000", 365, 590, 0}, // Only the last 5 s or so are lost: the flush comes 20 s after the broker's start, which precedes the load.
 	} {
 		s := testScenario{
-			cluster:   defaultCluster + ", config: {" + c.config + "}",
-			topics:    "  - {name: events, partitions: 1, replication_factor: 2, assignment: [[2, 1]]}\n",
-			duration:  "16 s",
-			producers: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: java, config: {acks: 1, linger.ms: 0}}\n",
-			faults:    "  - {at: 15 s, kind: machine_loss, target: broker 1}\n",
+			clusterYAML:   defaultCluster + ", config: {" + c.config + "}",
+			topicsYAML:    "  - {name: events, partitions: 1, replication_factor: 2, assignment: [[2, 1]]}\n",
+			duration:      "16 s",
+			producersYAML: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: java, config: {acks: 1, linger.ms: 0}}\n",
+			faultsYAML:    "  - {at: 15 s, kind: machine_loss, target: broker 1}\n",
 		}.newRunner(t)
 		assertBetween(t, c.config+": records lost", recordsLostPerFault(s, 0, 1)[0], c.low, c.high)
 		if n := len(s.runner.world.warnings); n != c.warnings {
@@ -79,10 +80,10 @@ func TestFlushIntervalLimitsMachineLoss(t *testing.T) {
 // leaders and followers, even before any kernel writeback.
 func TestRolledSegmentsSurviveMachineLoss(t *testing.T) {
 	s := testScenario{
-		topics:    "  - {name: events, partitions: 2, replication_factor: 2, assignment: [[1, 2], [2, 1]], config: {segment.ms: 2000}}\n",
-		duration:  "16 s",
-		producers: "  - {name: p, topic: events, instances: 4, rate: 200/s, record_size: 100 B, client: java, config: {acks: 1, linger.ms: 0, batch.size: 1}}\n",
-		faults:    "  - {at: 15 s, kind: machine_loss, target: broker 1}\n",
+		topicsYAML:    "  - {name: events, partitions: 2, replication_factor: 2, assignment: [[1, 2], [2, 1]], config: {segment.ms: 2000}}\n",
+		duration:      "16 s",
+		producersYAML: "  - {name: p, topic: events, instances: 4, rate: 200/s, record_size: 100 B, client: java, config: {acks: 1, linger.ms: 0, batch.size: 1}}\n",
+		faultsYAML:    "  - {at: 15 s, kind: machine_loss, target: broker 1}\n",
 	}.newRunner(t)
 	for p := range 2 {
 		// Expect at most 100 records/s for 2 s, plus four standard deviations.
@@ -96,10 +97,10 @@ func TestRolledSegmentsSurviveMachineLoss(t *testing.T) {
 // of them.
 func TestEveryMachineLossDiscardsDirtyPages(t *testing.T) {
 	s := testScenario{
-		topics:    "  - {name: events, partitions: 1, replication_factor: 1, assignment: [[1]]}\n",
-		duration:  "92 s",
-		producers: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: java, config: {acks: 1, request.timeout.ms: 3000}}\n",
-		faults: "  - {at: 40 s, kind: machine_loss, target: broker 1, duration: 2 s}\n" +
+		topicsYAML:    "  - {name: events, partitions: 1, replication_factor: 1, assignment: [[1]]}\n",
+		duration:      "92 s",
+		producersYAML: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, client: java, config: {acks: 1, request.timeout.ms: 3000}}\n",
+		faultsYAML: "  - {at: 40 s, kind: machine_loss, target: broker 1, duration: 2 s}\n" +
 			"  - {at: 90 s, kind: machine_loss, target: broker 1, duration: 2 s}\n",
 	}.newRunner(t)
 	for i, lost := range recordsLostPerFault(s, 0, 1) {
@@ -115,14 +116,14 @@ func TestEveryMachineLossDiscardsDirtyPages(t *testing.T) {
 // read. A topic that is still written to keeps its active segment.
 func TestRetentionDeletesActiveSegmentOfIdleTopic(t *testing.T) {
 	s := testScenario{
-		cluster: defaultCluster + ", config: {log.retention.check.interval.ms: 1000}",
-		topics: "  - {name: events, partitions: 1, replication_factor: 3, assignment: [[1, 2, 3]], config: {min.insync.replicas: 2, retention.ms: 20000}}\n" +
+		clusterYAML: defaultCluster + ", config: {log.retention.check.interval.ms: 1000}",
+		topicsYAML: "  - {name: events, partitions: 1, replication_factor: 3, assignment: [[1, 2, 3]], config: {min.insync.replicas: 2, retention.ms: 20000}}\n" +
 			"  - {name: busy, partitions: 1, replication_factor: 3, assignment: [[1, 2, 3]], config: {min.insync.replicas: 2, retention.ms: 20000}}\n",
 		duration: "45 s",
-		producers: "  - {name: p, topic: events, rate: {shape: steps, steps: [{at: 0 s, rate: 100/s}, {at: 5 s, rate: 0/s}]}, record_size: 100 B, client: java}\n" +
+		producersYAML: "  - {name: p, topic: events, rate: {shape: steps, steps: [{at: 0 s, rate: 100/s}, {at: 5 s, rate: 0/s}]}, record_size: 100 B, client: java}\n" +
 			"  - {name: q, topic: busy, rate: 10/s, record_size: 100 B, client: java}\n",
-		consumers: "  - {group: readers, topics: [events], members: 1, processing: {time: 0.1 ms}, client: java, config: {auto.offset.reset: earliest}}\n",
-		faults:    "  - {at: 3 s, kind: consumer_crash, target: member 1 of readers, duration: 37 s}\n",
+		consumersYAML: "  - {group: readers, topics: [events], members: 1, processing: {time: 0.1 ms}, client: java, config: {auto.offset.reset: earliest}}\n",
+		faultsYAML:    "  - {at: 3 s, kind: consumer_crash, target: member 1 of readers, duration: 37 s}\n",
 	}.newRunner(t)
 	o := s.runWithHook(0, func(w *world, e *sim.Event) {
 		if e.At < simTime(27*time.Second) || e.At > simTime(28*time.Second) {
@@ -137,8 +138,9 @@ func TestRetentionDeletesActiveSegmentOfIdleTopic(t *testing.T) {
 			}
 		}
 	})
-	// Expect 2 s at 100 records/s, ± four standard deviations. At most one poll and a 5 s commit
-	// interval would have been read again.
+	// Expect retention to delete 2 s of unread records at 100 records/s, ± four standard
+	// deviations. Without retention, the consumer would have reread at most one poll and one 5 s
+	// commit interval.
 	assertBetween(t, "records deleted unread", o.metricValue("records.lost.retention"), 140, 270)
 }
 
@@ -147,10 +149,10 @@ func TestRetentionDeletesActiveSegmentOfIdleTopic(t *testing.T) {
 // happened.
 func TestDiskLossResetsOffsetsOfEmptyLog(t *testing.T) {
 	s := testScenario{
-		cluster:   `kafka: "4.0", brokers: 1, controllers: 1, hardware: container, config: {log.retention.check.interval.ms: 1000}`,
-		topics:    "  - {name: events, partitions: 1, replication_factor: 1, config: {retention.ms: 1000}}\n",
-		producers: "  - {name: p, topic: events, rate: {shape: steps, steps: [{at: 0 s, rate: 20/s}, {at: 5 s, rate: 0/s}]}, record_size: 100 B, client: java, config: {acks: all}}\n",
-		faults:    "  - {at: 15 s, kind: disk_loss, target: broker 1, duration: 1 s}\n",
+		clusterYAML:   `kafka: "4.0", brokers: 1, controllers: 1, hardware: container, config: {log.retention.check.interval.ms: 1000}`,
+		topicsYAML:    "  - {name: events, partitions: 1, replication_factor: 1, config: {retention.ms: 1000}}\n",
+		producersYAML: "  - {name: p, topic: events, rate: {shape: steps, steps: [{at: 0 s, rate: 20/s}, {at: 5 s, rate: 0/s}]}, record_size: 100 B, client: java, config: {acks: all}}\n",
+		faultsYAML:    "  - {at: 15 s, kind: disk_loss, target: broker 1, duration: 1 s}\n",
 	}.newRunner(t)
 	var before, after int64
 	s.runWithHook(0, func(w *world, e *sim.Event) {
@@ -178,11 +180,11 @@ func TestRackLossAlsoTakesDownItsControllers(t *testing.T) {
 		elects            bool
 	}{{"1", "1", false}, {"1", "2", true}, {"3", "1", true}} {
 		s := testScenario{
-			cluster:   `kafka: "4.3", brokers: 3, racks: 3, hardware: container, controllers: ` + c.controllers,
-			topics:    "  - {name: events, partitions: 3, replication_factor: 3, assignment: [[1, 2, 3], [2, 3, 1], [3, 1, 2]], config: {min.insync.replicas: 2}}\n",
-			duration:  "30 s",
-			producers: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: all}}\n",
-			faults:    "  - {at: 3 s, kind: rack_loss, target: rack " + c.rack + ", duration: 22 s}\n",
+			clusterYAML:   `kafka: "4.3", brokers: 3, racks: 3, hardware: container, controllers: ` + c.controllers,
+			topicsYAML:    "  - {name: events, partitions: 3, replication_factor: 3, assignment: [[1, 2, 3], [2, 3, 1], [3, 1, 2]], config: {min.insync.replicas: 2}}\n",
+			duration:      "30 s",
+			producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: all}}\n",
+			faultsYAML:    "  - {at: 3 s, kind: rack_loss, target: rack " + c.rack + ", duration: 22 s}\n",
 		}.newRunner(t)
 		lost := int(c.rack[0] - '1') // index of both the lost broker and the partition that it leads
 		elected, downControllers := false, 0
@@ -213,11 +215,11 @@ func TestRackLossAlsoTakesDownItsControllers(t *testing.T) {
 func TestControllerQuorumSurvivesRackLoss(t *testing.T) {
 	for controllers, elects := range map[string]bool{"3": true, "0": true, "[{rack: a}, {rack: b}, {rack: a}]": false} {
 		s := testScenario{
-			cluster:   `kafka: "4.3", brokers: [{rack: a}, {rack: a}, {rack: b}, {rack: b}, {rack: c}, {rack: c}], hardware: container, controllers: ` + controllers,
-			topics:    "  - {name: events, partitions: 1, replication_factor: 3, assignment: [[1, 3, 5]], config: {min.insync.replicas: 2}}\n",
-			duration:  "20 s",
-			producers: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: all}}\n",
-			faults:    "  - {at: 3 s, kind: rack_loss, target: rack a}\n",
+			clusterYAML:   `kafka: "4.3", brokers: [{rack: a}, {rack: a}, {rack: b}, {rack: b}, {rack: c}, {rack: c}], hardware: container, controllers: ` + controllers,
+			topicsYAML:    "  - {name: events, partitions: 1, replication_factor: 3, assignment: [[1, 3, 5]], config: {min.insync.replicas: 2}}\n",
+			duration:      "20 s",
+			producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: all}}\n",
+			faultsYAML:    "  - {at: 3 s, kind: rack_loss, target: rack a}\n",
 		}.newRunner(t)
 		elected := false
 		s.runWithHook(0, func(w *world, _ *sim.Event) { elected = elected || leaderBrokerID(w, 0) != 1 })
@@ -233,10 +235,10 @@ func TestControllerQuorumSurvivesRackLoss(t *testing.T) {
 func TestIsolatedRackLosesLeadership(t *testing.T) {
 	for _, others := range []string{"rack b, rack c", "rack b, rack c, controller 101"} {
 		s := testScenario{
-			cluster:   `kafka: "4.3", brokers: 3, racks: [a, b, c], hardware: container, controllers: 3`,
-			duration:  "20 s",
-			producers: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: all}}\n",
-			faults:    "  - {at: 3 s, kind: partition, between: [[rack a], [" + others + "]]}\n",
+			clusterYAML:   `kafka: "4.3", brokers: 3, racks: [a, b, c], hardware: container, controllers: 3`,
+			duration:      "20 s",
+			producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: all}}\n",
+			faultsYAML:    "  - {at: 3 s, kind: partition, between: [[rack a], [" + others + "]]}\n",
 		}.newRunner(t)
 		elected := false
 		s.runWithHook(0, func(w *world, _ *sim.Event) { elected = elected || leaderBrokerID(w, 0) != 1 })
@@ -252,13 +254,13 @@ func TestIsolatedRackLosesLeadership(t *testing.T) {
 // of fsync latency.
 func TestLeaderFlushesBeforeAcknowledging(t *testing.T) {
 	s := testScenario{
-		cluster:  `kafka: "4.3", brokers: 3, controllers: 1, hardware: {profile: container, disk_shared: false, disk_write: 100 MB/s, disk_burst: 100 MB/s, fsync: 1 ms, fsync_p99: 1 ms}`,
-		topics:   "  - {name: events, partitions: 1, replication_factor: 3, assignment: [[1, 2, 3]], config: {min.insync.replicas: 2, flush.messages: 1}}\n",
-		duration: "10 s", warmup: "2 s",
-		producers: "  - {name: p, topic: events, rate: 1/s, record_size: 500 KB, client: java, config: {acks: all, linger.ms: 0}}\n",
-		faults:    "  - {at: 1 s, kind: slow_disk, target: broker 1, factor: 50}\n",
+		clusterYAML: `kafka: "4.3", brokers: 3, controllers: 1, hardware: {profile: container, disk_shared: false, disk_write: 100 MB/s, disk_burst: 100 MB/s, fsync: 1 ms, fsync_p99: 1 ms}`,
+		topicsYAML:  "  - {name: events, partitions: 1, replication_factor: 3, assignment: [[1, 2, 3]], config: {min.insync.replicas: 2, flush.messages: 1}}\n",
+		duration:    "10 s", warmup: "2 s",
+		producersYAML: "  - {name: p, topic: events, rate: 1/s, record_size: 500 KB, client: java, config: {acks: all, linger.ms: 0}}\n",
+		faultsYAML:    "  - {at: 1 s, kind: slow_disk, target: broker 1, factor: 50}\n",
 	}.newRunner(t)
-	d := s.run(0).observation("produce.latency").Distribution
+	d := s.run(0).metricObservation("produce.latency").Distribution
 	assertBetween(t, "least seconds of a write", time.Duration(d.Min()).Seconds(), 0.25, 0.35)
 }
 
@@ -271,19 +273,19 @@ func TestGCPausesAddToProduceLatency(t *testing.T) {
 	const pause = 40 * time.Millisecond
 	measure := func(gcSettings string) (mean, maxLatency time.Duration, pausedFor time.Duration) {
 		s := testScenario{
-			cluster:   `kafka: "4.3", brokers: 1, controllers: 1, hardware: {profile: container, cores: 16` + gcSettings + `}`,
-			topics:    "  - {name: events, partitions: 1, replication_factor: 1}\n",
-			duration:  "60 s",
-			producers: "  - {name: p, topic: events, instances: 20, rate: 500/s, record_size: 100 B, client: java, config: {acks: 1, linger.ms: 0}}\n",
+			clusterYAML:   `kafka: "4.3", brokers: 1, controllers: 1, hardware: {profile: container, cores: 16` + gcSettings + `}`,
+			topicsYAML:    "  - {name: events, partitions: 1, replication_factor: 1}\n",
+			duration:      "60 s",
+			producersYAML: "  - {name: p, topic: events, instances: 20, rate: 500/s, record_size: 100 B, client: java, config: {acks: 1, linger.ms: 0}}\n",
 		}.newRunner(t)
 		last := sim.Time(0)
 		o := s.runWithHook(0, func(w *world, e *sim.Event) {
-			if h := &w.net.machines.heaps[0]; h.pauseEnd != last && e.At > simTime(time.Second) && e.At < simTime(60*time.Second) {
+			if h := &w.net.machines.jvmHeaps[0]; h.pauseEnd != last && e.At > simTime(time.Second) && e.At < simTime(60*time.Second) {
 				last = h.pauseEnd
 				pausedFor += h.pauseEnd.Sub(h.pauseStart)
 			}
 		})
-		d := o.observation("produce.latency").Distribution
+		d := o.metricObservation("produce.latency").Distribution
 		return time.Duration(d.Mean()), time.Duration(d.Max()), pausedFor
 	}
 	mean, _, pausedFor := measure("")
@@ -304,9 +306,9 @@ func TestGCPausesAddToProduceLatency(t *testing.T) {
 // less than brokers.
 func TestCPUSchedulingIsWorkConservingAndFair(t *testing.T) {
 	s := testScenario{
-		cluster:  `kafka: "4.3", brokers: 3, controllers: 1, hardware: {profile: container, cores: 2}`,
-		duration: "4 s",
-		producers: "  - {name: p, topic: events, instances: 2, rate: 3000/s, record_size: 1 KB, client: franz-go, config: {acks: all, linger.ms: 0}}\n" +
+		clusterYAML: `kafka: "4.3", brokers: 3, controllers: 1, hardware: {profile: container, cores: 2}`,
+		duration:    "4 s",
+		producersYAML: "  - {name: p, topic: events, instances: 2, rate: 3000/s, record_size: 1 KB, client: franz-go, config: {acks: all, linger.ms: 0}}\n" +
 			"  - {name: q, topic: events, instances: 2, rate: 3000/s, record_size: 1 KB, client: franz-go, config: {acks: 1, linger.ms: 0}}\n",
 	}.newRunner(t)
 	var last sim.Time
@@ -360,13 +362,13 @@ producers:
 // threads. Outside the fault, it takes a few ms.
 func TestSlowCPUFaultIncreasesProduceLatency(t *testing.T) {
 	s := testScenario{
-		cluster:   `kafka: "4.3", brokers: 1, controllers: 1, hardware: {profile: container, cores: 16, cpu_shared: false, cpu_per_request: 1 ms}`,
-		topics:    "  - {name: events, partitions: 1, replication_factor: 1}\n",
-		duration:  "20 s",
-		producers: "  - {name: p, topic: events, rate: 1/s, record_size: 1 B, client: java, config: {acks: all, linger.ms: 0}}\n",
-		faults:    "  - {at: 5 s, kind: slow_cpu, target: broker 1, factor: 100, duration: 10 s}\n",
+		clusterYAML:   `kafka: "4.3", brokers: 1, controllers: 1, hardware: {profile: container, cores: 16, cpu_shared: false, cpu_per_request: 1 ms}`,
+		topicsYAML:    "  - {name: events, partitions: 1, replication_factor: 1}\n",
+		duration:      "20 s",
+		producersYAML: "  - {name: p, topic: events, rate: 1/s, record_size: 1 B, client: java, config: {acks: all, linger.ms: 0}}\n",
+		faultsYAML:    "  - {at: 5 s, kind: slow_cpu, target: broker 1, factor: 100, duration: 10 s}\n",
 	}.newRunner(t)
-	d := s.run(0).observation("produce.latency").Distribution
+	d := s.run(0).metricObservation("produce.latency").Distribution
 	assertBetween(t, "least seconds of a write", time.Duration(d.Min()).Seconds(), 0.001, 0.02)
 	assertBetween(t, "most seconds of a write", time.Duration(d.Max()).Seconds(), 0.1, 0.14)
 }
@@ -375,12 +377,12 @@ func TestSlowCPUFaultIncreasesProduceLatency(t *testing.T) {
 // clients, half of it adds to their latency: a quarter when sending and a quarter when receiving.
 func TestJavaClientCPUCostAddsLatency(t *testing.T) {
 	s := testScenario{
-		cluster:  `kafka: "4.3", brokers: 3, controllers: 1, hardware: {profile: container, cores: 64, java_client_cpu: 40 ms}`,
-		duration: "5 s",
-		producers: "  - {name: java, topic: events, rate: 5/s, record_size: 100 B, client: java, config: {acks: 1, linger.ms: 0}}\n" +
+		clusterYAML: `kafka: "4.3", brokers: 3, controllers: 1, hardware: {profile: container, cores: 64, java_client_cpu: 40 ms}`,
+		duration:    "5 s",
+		producersYAML: "  - {name: java, topic: events, rate: 5/s, record_size: 100 B, client: java, config: {acks: 1, linger.ms: 0}}\n" +
 			"  - {name: go, topic: events, rate: 5/s, record_size: 100 B, client: franz-go, config: {acks: 1, linger.ms: 0}}\n",
 	}.newRunner(t)
 	o := s.run(0)
-	assertBetween(t, "median latency of Java, ms", float64(o.observation("produce.latency{producer=java}").Distribution.Quantile(0.5))/1e6, 20, 25)
-	assertBetween(t, "median latency of franz-go, ms", float64(o.observation("produce.latency{producer=go}").Distribution.Quantile(0.5))/1e6, 0, 5)
+	assertBetween(t, "median latency of Java, ms", float64(o.metricObservation("produce.latency{producer=java}").Distribution.Quantile(0.5))/1e6, 20, 25)
+	assertBetween(t, "median latency of franz-go, ms", float64(o.metricObservation("produce.latency{producer=go}").Distribution.Quantile(0.5))/1e6, 0, 5)
 }

@@ -29,9 +29,9 @@ const isolateBroker1Fault = "  - {at: 3 s, kind: partition, between: [[broker 1]
 func TestIsolatedLeaderLosesWritesUntilItSeesNewMetadata(t *testing.T) {
 	const rate, healed = 200.0, 23 * time.Second
 	s := testScenario{
-		duration:  "32 s",
-		producers: "  - {name: p, topic: events, rate: 200/s, arrivals: even, record_size: 100 B, client: java, config: {acks: 1}}\n",
-		faults:    isolateBroker1Fault,
+		duration:      "32 s",
+		producersYAML: "  - {name: p, topic: events, rate: 200/s, arrivals: even, record_size: 100 B, client: java, config: {acks: 1}}\n",
+		faultsYAML:    isolateBroker1Fault,
 	}.newRunner(t)
 	var delays []float64
 	for i := range runCountForTestMode(60) {
@@ -60,10 +60,10 @@ func TestIsolatedLeaderLosesWritesUntilItSeesNewMetadata(t *testing.T) {
 // through 5.6 s after the heal, or up to 1.5 s later (measured: 6.3 to 6.6 s, and 6.6 and 7.6 s).
 func TestReplicaFetcherRecoversByTCPRetransmission(t *testing.T) {
 	s := testScenario{
-		topics:    threePartitionTopic,
-		duration:  "40 s",
-		producers: "  - {name: p, topic: events, rate: 300/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
-		faults:    isolateBroker1Fault,
+		topicsYAML:    threePartitionTopic,
+		duration:      "40 s",
+		producersYAML: "  - {name: p, topic: events, rate: 300/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
+		faultsYAML:    isolateBroker1Fault,
 	}.newRunner(t)
 	for i := range runCountForTestMode(10) {
 		recoveryDelay := time.Duration(0)
@@ -89,9 +89,9 @@ func TestReplicaFetcherReconnectsAfterLongNetworkPartition(t *testing.T) {
 	effort.SkipIfShort(t)
 	const cutAt, length = 3 * time.Second, 48 * time.Second
 	s := testScenario{
-		duration:  "70 s",
-		producers: "  - {name: p, topic: events, rate: 300/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
-		faults:    "  - {at: 3 s, kind: partition, between: [[broker 1], [broker 2]], duration: 48 s}\n",
+		duration:      "70 s",
+		producersYAML: "  - {name: p, topic: events, rate: 300/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
+		faultsYAML:    "  - {at: 3 s, kind: partition, between: [[broker 1], [broker 2]], duration: 48 s}\n",
 	}.newRunner(t)
 	var all []float64
 	for i := range runCountForRareEvents(40) {
@@ -118,7 +118,7 @@ func TestReplicaFetcherReconnectsAfterLongNetworkPartition(t *testing.T) {
 // s four times).
 func TestIsolatedBrokerIsUnfencedAtNextHeartbeat(t *testing.T) {
 	const healed = 18 * time.Second
-	s := testScenario{duration: "26 s", faults: strings.Replace(isolateBroker1Fault, "20 s", "15 s", 1)}.newRunner(t)
+	s := testScenario{duration: "26 s", faultsYAML: strings.Replace(isolateBroker1Fault, "20 s", "15 s", 1)}.newRunner(t)
 	late := 0
 	for i := range runCountForTestMode(20) {
 		recoveryDelay := time.Duration(0)
@@ -153,10 +153,10 @@ func TestRejoiningBrokerCausesSecondProduceStall(t *testing.T) {
 		{"restarted", "  - {at: 3 s, kind: broker_crash, target: broker 1, duration: 20 s}\n", 0, 1},
 	} {
 		s := testScenario{
-			topics:    threePartitionTopic,
-			duration:  "40 s",
-			producers: "  - {name: p, topic: events, rate: 300/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
-			faults:    c.fault,
+			topicsYAML:    threePartitionTopic,
+			duration:      "40 s",
+			producersYAML: "  - {name: p, topic: events, rate: 300/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
+			faultsYAML:    c.fault,
 		}.newRunner(t)
 		for i := range runCountForTestMode(10) {
 			var hw kafka.Offset
@@ -189,8 +189,8 @@ func TestRejoiningBrokerCausesSecondProduceStall(t *testing.T) {
 func TestISRShrinksAfterReplicaLagTimeMax(t *testing.T) {
 	s := testScenario{
 		duration: "52 s", drainTime: "5 s",
-		producers: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: all, request.timeout.ms: 60000}}\n",
-		faults:    "  - {at: 3 s, kind: partition, between: [[broker 1], [broker 3]]}\n",
+		producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: all, request.timeout.ms: 60000}}\n",
+		faultsYAML:    "  - {at: 3 s, kind: partition, between: [[broker 1], [broker 3]]}\n",
 	}.newRunner(t)
 	early, late := false, false
 	for i := range 60 {
@@ -200,8 +200,9 @@ func TestISRShrinksAfterReplicaLagTimeMax(t *testing.T) {
 				shrunk = scenarioTime(e.At) - 3*time.Second
 			}
 		})
-		// The follower was last caught up at most 50 ms before the fault (20 records/s), or half a
-		// second before it if its fetch was parked.
+		// Allow the ISR to shrink slightly before 30 s, because the lag time counts from when the
+		// follower was last caught up. That is up to 50 ms before the fault at 20 records/s, or
+		// half a second if its fetch was waiting at the leader.
 		assertBetween(t, "seconds from the cut to the shrink", shrunk.Seconds(), 29.4, 45.3)
 		early = early || shrunk < 33750*time.Millisecond
 		late = late || shrunk > 41250*time.Millisecond
@@ -219,10 +220,10 @@ func TestISRShrinksAfterReplicaLagTimeMax(t *testing.T) {
 // both requests and responses.
 func TestClientNetworkDelayAppliesInBothDirections(t *testing.T) {
 	o := testScenario{
-		duration:  "10 s",
-		producers: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
-		faults:    "  - {at: 1 s, kind: network_delay, target: clients, delay: 300 ms}\n",
+		duration:      "10 s",
+		producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
+		faultsYAML:    "  - {at: 1 s, kind: network_delay, target: clients, delay: 300 ms}\n",
 	}.newRunner(t).run(0)
-	latency := o.observation("produce.latency").Distribution
+	latency := o.metricObservation("produce.latency").Distribution
 	assertBetween(t, "median latency in ms", float64(latency.Quantile(0.5))/1e6, 600, 700)
 }

@@ -10,10 +10,10 @@ import (
 // max.message.bytes splits its batches until they fit, and loses nothing.
 func TestLargeBatchesAreSplit(t *testing.T) {
 	s := testScenario{
-		topics:    "  - {name: events, partitions: 2, replication_factor: 3, config: {min.insync.replicas: 2, max.message.bytes: 5000}}\n",
-		producers: "  - {name: p, topic: events, rate: 2000/s, record_size: 1000 B, client: java, config: {linger.ms: 20}}\n",
-		consumers: consumerGroupYAML("1", "cooperative", "java", ""),
-		duration:  "5 s", drainTime: "5 s",
+		topicsYAML:    "  - {name: events, partitions: 2, replication_factor: 3, config: {min.insync.replicas: 2, max.message.bytes: 5000}}\n",
+		producersYAML: "  - {name: p, topic: events, rate: 2000/s, record_size: 1000 B, client: java, config: {linger.ms: 20}}\n",
+		consumersYAML: consumerGroupYAML("1", "cooperative", "java", ""),
+		duration:      "5 s", drainTime: "5 s",
 	}.newRunner(t)
 	o := s.runWithHook(0, func(*world, *sim.Event) {})
 	if got, all := o.metricValue("records.delivered"), o.metricValue("records.generated"); got != all || all < 9000 {
@@ -42,16 +42,16 @@ func TestLargeBatchesAreSplit(t *testing.T) {
 // large for any batch, and none of those that shared a batch with them.
 func TestOnlyOversizedRecordsAreRejected(t *testing.T) {
 	s := testScenario{
-		topics: "  - {name: events, partitions: 1, replication_factor: 3, config: {min.insync.replicas: 2, max.message.bytes: 5000}}\n",
-		producers: "  - {name: p, topic: events, rate: 500/s, record_size: {mean: 1000 B, p99: 6000 B}, client: java," +
+		topicsYAML: "  - {name: events, partitions: 1, replication_factor: 3, config: {min.insync.replicas: 2, max.message.bytes: 5000}}\n",
+		producersYAML: "  - {name: p, topic: events, rate: 500/s, record_size: {mean: 1000 B, p99: 6000 B}, client: java," +
 			" config: {linger.ms: 20, batch.size: 100000}}\n",
-		consumers: consumerGroupYAML("1", "cooperative", "java", ""),
-		duration:  "5 s", drainTime: "5 s",
+		consumersYAML: consumerGroupYAML("1", "cooperative", "java", ""),
+		duration:      "5 s", drainTime: "5 s",
 	}.newRunner(t)
 	o := s.runWithHook(0, func(*world, *sim.Event) {})
 	oversized := 0
 	for _, size := range s.runner.world.cluster.recordSizes {
-		const header = 61 // DefaultRecordBatch.RECORD_BATCH_OVERHEAD
+		const header = 61 // size of a record batch header, in bytes (DefaultRecordBatch.RECORD_BATCH_OVERHEAD)
 		if size+header > 5000 {
 			oversized++
 		}

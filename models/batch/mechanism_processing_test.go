@@ -42,11 +42,11 @@ func TestProcessingRateTracksDownstreamSlowdowns(t *testing.T) {
 	}[:effort.ByTestMode(2, 4, 4)] {
 		t.Run(fmt.Sprintf("%s, %s, %d", c.client, c.distribution, c.threads), func(t *testing.T) {
 			at := testScenario{
-				duration:  "40 s",
-				producers: "  - {name: p, topic: events, rate: 1000/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
-				consumers: fmt.Sprintf("  - {group: g, topics: [events], members: 1, client: %s, processing: {time: %s, distribution: %s, threads: %d}, config: {max.poll.records: 5000}}\n",
+				duration:      "40 s",
+				producersYAML: "  - {name: p, topic: events, rate: 1000/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
+				consumersYAML: fmt.Sprintf("  - {group: g, topics: [events], members: 1, client: %s, processing: {time: %s, distribution: %s, threads: %d}, config: {max.poll.records: 5000}}\n",
 					c.client, timePerRecord, c.distribution, c.threads),
-				faults: `  - {at: 10 s, kind: slow_downstream, target: member 1 of g, factor: 3, duration: 10 s}
+				faultsYAML: `  - {at: 10 s, kind: slow_downstream, target: member 1 of g, factor: 3, duration: 10 s}
   - {at: 15 s, kind: slow_downstream, target: clients, factor: 2, duration: 10 s}
   - {at: 30 s, kind: consumer_pause, target: member 1 of g, duration: 5 s}
 `,
@@ -84,10 +84,10 @@ func TestProcessingRateTracksDownstreamSlowdowns(t *testing.T) {
 // then one second at normal speed.
 func TestCrashedConsumerCountsOnlyFinishedRecords(t *testing.T) {
 	reads := testScenario{
-		duration:  "20 s",
-		producers: "  - {name: p, topic: events, rate: 1000/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
-		consumers: "  - {group: g, topics: [events], members: 1, processing: {time: 10 ms, distribution: fixed}, config: {max.poll.records: 5000}}\n",
-		faults: `  - {at: 5 s, kind: slow_downstream, target: member 1 of g, factor: 20, duration: 10 s}
+		duration:      "20 s",
+		producersYAML: "  - {name: p, topic: events, rate: 1000/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
+		consumersYAML: "  - {group: g, topics: [events], members: 1, processing: {time: 10 ms, distribution: fixed}, config: {max.poll.records: 5000}}\n",
+		faultsYAML: `  - {at: 5 s, kind: slow_downstream, target: member 1 of g, factor: 20, duration: 10 s}
   - {at: 16 s, kind: consumer_crash, target: member 1 of g}
 `,
 	}.newRunner(t).recordCompletionTimes()

@@ -15,11 +15,11 @@ func TestServiceCrashLosesBufferedRecords(t *testing.T) {
 	t.Parallel()
 	for answers, keeps := range map[string]bool{"buffered": false, "acknowledged": true} {
 		o := testScenario{
-			producers: "  - {name: api, config: {linger.ms: 500}}\n",
-			consumers: "  - {group: readers, topics: [events], members: 1, processing: {time: 0.1 ms}}\n" +
+			producersYAML: "  - {name: api, config: {linger.ms: 500}}\n",
+			consumersYAML: "  - {group: readers, topics: [events], members: 1, processing: {time: 0.1 ms}}\n" +
 				"services: {api: {instances: 2, threads: 200, time: 1 ms, publishes: events, answers: " + answers + "}}\n" +
 				"requests: [{name: phones, to: api, rate: 200/s}]\n",
-			faults: "  - {at: 5 s, kind: service_crash, target: instance 1 of api, duration: 5 s}\n", duration: "12 s",
+			faultsYAML: "  - {at: 5 s, kind: service_crash, target: instance 1 of api, duration: 5 s}\n", duration: "12 s",
 		}.newRunner(t).run(0)
 		answered, acked := o.metricValue("requests.answered"), o.metricValue("records.acked")
 		if acked < 1000 || (answered <= acked) != keeps {
@@ -34,15 +34,15 @@ func TestConsumerProcessingWaitsForServiceCalls(t *testing.T) {
 	t.Parallel()
 	ages := func(threads int) *stats.Sketch {
 		o := testScenario{
-			producers: "  - {name: api, config: {linger.ms: 0}}\n",
-			consumers: fmt.Sprintf("  - {group: readers, topics: [events], members: 1, processing: {time: 0 s, threads: %d, calls: [store, store]}}\n", threads) +
+			producersYAML: "  - {name: api, config: {linger.ms: 0}}\n",
+			consumersYAML: fmt.Sprintf("  - {group: readers, topics: [events], members: 1, processing: {time: 0 s, threads: %d, calls: [store, store]}}\n", threads) +
 				"services: {api: {threads: 9, time: 0 s, publishes: events}, store: {threads: 9, time: 50 ms}}\n" +
 				"requests: [{name: phones, to: api, rate: 15/s, arrivals: even}]\n", duration: "20 s",
 		}.newRunner(t).run(0)
 		if lost := o.metricValue("records.in_flight_at_end"); lost > 0 {
 			t.Errorf("%.0f records are not processed", lost)
 		}
-		return o.observation("view.age").Distribution
+		return o.metricObservation("view.age").Distribution
 	}
 	if d := time.Duration(ages(4).Max()); d < 100*time.Millisecond || d > 300*time.Millisecond {
 		t.Errorf("with a thread for each, records are done after %s; the store takes 100 ms, and each of two polls before it as long", d)
@@ -65,15 +65,15 @@ func TestFailedServiceCallFollowsFailurePolicy(t *testing.T) {
 		{", on_failure: skip", 60, 0, 0},
 		{", on_failure: dead_letter", 0, 60, 0},
 		{", on_failure: retry_topic, retries: {after: [4 s], then: skip}", 0, 0, 60},
-		{", on_failure: retry_topic, retries: {after: [1 s], then: dead_letter}", 0, 35, 60}, // records from the last second, or delayed by a fetch, succeed on retry
-		{", on_failure: block, retries: {after: [2 s], then: skip}", 1, 0, 2},                // the second record's backoff outlasts the outage
+		{", on_failure: retry_topic, retries: {after: [1 s], then: dead_letter}", 0, 35, 60}, // Only about 35 records are dead-lettered, because the others are retried after the outage has ended.
+		{", on_failure: block, retries: {after: [2 s], then: skip}", 1, 0, 2},                // Only the first record is skipped, because the second is retried after the outage has ended.
 	} {
 		o := testScenario{
-			producers: "  - {name: api, config: {linger.ms: 0}}\n",
-			consumers: "  - {group: readers, topics: [events], members: 1, processing: {time: 0 s, calls: [store]" + c.rule + "}}\n" +
+			producersYAML: "  - {name: api, config: {linger.ms: 0}}\n",
+			consumersYAML: "  - {group: readers, topics: [events], members: 1, processing: {time: 0 s, calls: [store]" + c.rule + "}}\n" +
 				"services: {api: {threads: 9, time: 0 s, publishes: events}, store: {threads: 9, time: 1 ms}}\n" +
 				"requests: [{name: phones, to: api, rate: 20/s, arrivals: even}]\n",
-			faults: "  - {at: 5 s, kind: service_crash, target: store, duration: 3 s}\n", duration: "12 s",
+			faultsYAML: "  - {at: 5 s, kind: service_crash, target: store, duration: 3 s}\n", duration: "12 s",
 		}.newRunner(t).run(0)
 		assertBetween(t, "records skipped"+c.rule, o.metricValue("records.lost.skipped"), c.skipped, c.skipped)
 		assertBetween(t, "records delivered"+c.rule, o.metricValue("records.delivered"), 240-c.skipped, 240-c.skipped)

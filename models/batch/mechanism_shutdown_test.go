@@ -14,12 +14,12 @@ import (
 func newConsumerShutdownRunner(t *testing.T, protocol, client, config, commit, faultOptions string) *testRunner {
 	t.Helper()
 	return testScenario{
-		topics:    threePartitionTopic,
-		duration:  "30 s",
-		producers: "  - {name: p, topic: events, rate: 600/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
-		consumers: "  - {group: g, topics: [events], members: 3, protocol: " + protocol + ", commit: " + commit +
+		topicsYAML:    threePartitionTopic,
+		duration:      "30 s",
+		producersYAML: "  - {name: p, topic: events, rate: 600/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
+		consumersYAML: "  - {group: g, topics: [events], members: 3, protocol: " + protocol + ", commit: " + commit +
 			", processing: {time: 0.5 ms}, client: " + client + ", config: {" + config + "}}\n",
-		faults: "  - {at: 5 s, kind: consumer_stop, target: member 1 of g" + faultOptions + "}\n",
+		faultsYAML: "  - {at: 5 s, kind: consumer_stop, target: member 1 of g" + faultOptions + "}\n",
 	}.newRunner(t)
 }
 
@@ -55,8 +55,8 @@ func TestConsumerShutdownTriggersImmediateRebalance(t *testing.T) {
 				}
 			})
 			name := fmt.Sprintf("%s %s %s: ", c.protocol, c.client, c.commit)
-			// The consumer finishes a few records of 0.5 ms each, and then needs a commit and a
-			// round trip.
+			// Allow 0.1 s after the stop at 5 s, in which the consumer finishes a few records of
+			// 0.5 ms each, commits and sends LeaveGroup.
 			assertBetween(t, name+"seconds until the coordinator rebalances", scenarioTime(rebalanceStartAt).Seconds(), 5, 5.1)
 			assertBetween(t, name+"seconds until the process ends", scenarioTime(left).Seconds(), 5, 5.1)
 			assertBetween(t, name+"rebalance.pause", o.metricValue("rebalance.pause"), 0, 4)
@@ -92,11 +92,11 @@ func TestStaticMemberRestartCausesNoRebalance(t *testing.T) {
 // which is 240 ms of work.
 func TestStoppingConsumerFinishesCurrentPoll(t *testing.T) {
 	s := testScenario{
-		topics:    threePartitionTopic,
-		duration:  "60 s",
-		producers: "  - {name: p, topic: events, rate: 300/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
-		consumers: "  - {group: g, topics: [events], members: 1, protocol: cooperative, processing: {time: 3 ms}, client: franz-go, config: {max.poll.records: 1000}}\n",
-		faults: `  - {at: 5 s, kind: slow_downstream, target: member 1 of g, factor: 100, duration: 3 s}
+		topicsYAML:    threePartitionTopic,
+		duration:      "60 s",
+		producersYAML: "  - {name: p, topic: events, rate: 300/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
+		consumersYAML: "  - {group: g, topics: [events], members: 1, protocol: cooperative, processing: {time: 3 ms}, client: franz-go, config: {max.poll.records: 1000}}\n",
+		faultsYAML: `  - {at: 5 s, kind: slow_downstream, target: member 1 of g, factor: 100, duration: 3 s}
   - {at: 8 s, kind: consumer_stop, target: member 1 of g, duration: 100 ms}
 `,
 	}.newRunner(t)
@@ -128,11 +128,11 @@ func TestStoppingConsumerFinishesCurrentPoll(t *testing.T) {
 // warning.
 func TestStoppingStoppedConsumerWarns(t *testing.T) {
 	s := testScenario{
-		topics:    threePartitionTopic,
-		duration:  "20 s",
-		producers: "  - {name: p, topic: events, rate: 300/s, record_size: 100 B, client: java, config: {acks: all}}\n",
-		consumers: consumerGroupYAML("2", "cooperative", "java", ""),
-		faults: `  - {at: 5 s, kind: consumer_stop, target: member 1 of g}
+		topicsYAML:    threePartitionTopic,
+		duration:      "20 s",
+		producersYAML: "  - {name: p, topic: events, rate: 300/s, record_size: 100 B, client: java, config: {acks: all}}\n",
+		consumersYAML: consumerGroupYAML("2", "cooperative", "java", ""),
+		faultsYAML: `  - {at: 5 s, kind: consumer_stop, target: member 1 of g}
   - {at: 6 s, kind: consumer_stop, target: member 1 of g, duration: 1 s}
 `,
 	}.newRunner(t)
@@ -148,10 +148,10 @@ func TestStoppingStoppedConsumerWarns(t *testing.T) {
 // also align all groups' heartbeats with those timeouts.
 func TestGroupMetadataRecordReplicatesImmediately(t *testing.T) {
 	s := testScenario{
-		topics:    threePartitionTopic,
-		duration:  "5 s",
-		producers: "  - {name: p, topic: events, rate: 1/s, record_size: 100 B, client: java, config: {acks: all}}\n",
-		consumers: consumerGroupYAML("2", "eager", "franz-go", ""),
+		topicsYAML:    threePartitionTopic,
+		duration:      "5 s",
+		producersYAML: "  - {name: p, topic: events, rate: 1/s, record_size: 100 B, client: java, config: {acks: all}}\n",
+		consumersYAML: consumerGroupYAML("2", "eager", "franz-go", ""),
 	}.newRunner(t)
 	for i := range runCountForTestMode(5) {
 		var complete, stable sim.Time
@@ -174,9 +174,9 @@ func TestGroupMetadataRecordReplicatesImmediately(t *testing.T) {
 // The 2 s tolerance covers signal delivery.
 func TestControlledShutdownTimesOutWithoutController(t *testing.T) {
 	s := testScenario{
-		duration:  "310 s",
-		producers: "  - {name: p, topic: events, rate: 1/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
-		faults:    "  - {at: 3 s, kind: controller_crash, target: controller 101}\n  - {at: 5 s, kind: broker_stop, target: broker 1}\n",
+		duration:      "310 s",
+		producersYAML: "  - {name: p, topic: events, rate: 1/s, record_size: 100 B, client: java, config: {acks: 1}}\n",
+		faultsYAML:    "  - {at: 3 s, kind: controller_crash, target: controller 101}\n  - {at: 5 s, kind: broker_stop, target: broker 1}\n",
 	}.newRunner(t)
 	exited := sim.Time(0)
 	s.runWithHook(0, func(w *world, e *sim.Event) {
@@ -195,11 +195,12 @@ func TestControlledShutdownTimesOutWithoutController(t *testing.T) {
 func TestBrokerExitsAfterRegistrationTimeout(t *testing.T) {
 	const load = "  - {name: p, topic: events, rate: 1/s, record_size: 100 B, client: java, config: {acks: 1}}\n"
 	hardware := "hardware: {profile: container, clean_load: 3 s, clean_load_p99: 3 s}"
-	// The first registration attempt comes 2 s into the startup.
+	// Expect the exit 2 s later than the registration timeout, because the first registration
+	// attempt comes 2 s into the startup.
 	for setting, limit := range map[string]float64{"": 62, ", config: {initial.broker.registration.timeout.ms: 20000}": 22} {
 		s := testScenario{
-			cluster: `kafka: "4.3", brokers: 3, controllers: 1, ` + hardware + setting, duration: "120 s", producers: load,
-			faults: "  - {at: 3 s, kind: controller_crash, target: controller 101, duration: 80 s}\n" +
+			clusterYAML: `kafka: "4.3", brokers: 3, controllers: 1, ` + hardware + setting, duration: "120 s", producersYAML: load,
+			faultsYAML: "  - {at: 3 s, kind: controller_crash, target: controller 101, duration: 80 s}\n" +
 				"  - {at: 4 s, kind: broker_crash, target: broker 1, duration: 6 s}\n" +
 				"  - {at: 50 s, kind: broker_crash, target: broker 2, duration: 30 s}\n",
 		}.newRunner(t)
@@ -210,9 +211,10 @@ func TestBrokerExitsAfterRegistrationTimeout(t *testing.T) {
 			}
 		})
 		w := &s.runner.world
-		// Broker 2 first waits for the controller to return. The controller gives broker 2's old,
-		// still unfenced incarnation a fresh session, which must expire too. In total, that takes
-		// 14 s from the broker's first registration request.
+		// Broker 1 must exit at its registration timeout, but broker 2 must register in time.
+		// Broker 2 waits for the controller to return, and then for the fresh session that the
+		// controller gives its old, still unfenced incarnation to expire. That takes 14 s from its
+		// first registration request.
 		assertBetween(t, "seconds until broker 1 exits", (scenarioTime(exited) - 10*time.Second).Seconds(), limit, limit+0.1)
 		if w.net.processes[0].up || len(w.warnings) != 1 {
 			t.Errorf("broker 1 is up: %v; warnings: %q", w.net.processes[0].up, w.warnings)
@@ -222,8 +224,8 @@ func TestBrokerExitsAfterRegistrationTimeout(t *testing.T) {
 		}
 	}
 	s := testScenario{
-		cluster: `kafka: "4.3", brokers: 3, controllers: 0, ` + hardware, duration: "150 s", producers: load,
-		faults: "  - {at: 3 s, kind: broker_crash, target: broker 1}\n" +
+		clusterYAML: `kafka: "4.3", brokers: 3, controllers: 0, ` + hardware, duration: "150 s", producersYAML: load,
+		faultsYAML: "  - {at: 3 s, kind: broker_crash, target: broker 1}\n" +
 			"  - {at: 3 s, kind: broker_crash, target: broker 2, duration: 10 s}\n" +
 			"  - {at: 3 s, kind: broker_crash, target: broker 3, duration: 80 s}\n",
 	}.newRunner(t)
@@ -240,11 +242,11 @@ func TestRestartedConsumerJoinsAfterStartupTime(t *testing.T) {
 	t.Parallel()
 	for _, kind := range []string{"consumer_crash", "consumer_stop"} {
 		s := testScenario{
-			topics:    threePartitionTopic,
-			duration:  "15 s",
-			producers: "  - {name: p, topic: events, rate: 10/s, record_size: 100 B}\n",
-			consumers: "  - {group: g, topics: [events], members: 2, startup: 4 s, processing: {time: 0.5 ms}}\n",
-			faults:    "  - {at: 5 s, kind: " + kind + ", target: member 1 of g, duration: 3 s}\n",
+			topicsYAML:    threePartitionTopic,
+			duration:      "15 s",
+			producersYAML: "  - {name: p, topic: events, rate: 10/s, record_size: 100 B}\n",
+			consumersYAML: "  - {group: g, topics: [events], members: 2, startup: 4 s, processing: {time: 0.5 ms}}\n",
+			faultsYAML:    "  - {at: 5 s, kind: " + kind + ", target: member 1 of g, duration: 3 s}\n",
 		}.newRunner(t)
 		var restartedAt sim.Time
 		s.runWithHook(0, func(w *world, e *sim.Event) {
@@ -265,7 +267,7 @@ func TestRollingRestartStopsOneConsumerAtATime(t *testing.T) {
 	effort.SkipIfShort(t)
 	for _, c := range []struct {
 		faults        string
-		maxDown       int // most consumers that are down at the same time
+		maxDown       int // expected maximum number of consumers that are down at the same time
 		durationRange [2]float64
 	}{
 		// Each of the three restarts takes 1 s down, 2 s of startup, at most 3 s until the others
@@ -274,9 +276,9 @@ func TestRollingRestartStopsOneConsumerAtATime(t *testing.T) {
 		{"{at: 5 s, kind: consumer_stop, target: members of g, duration: 1 s}", 3, [2]float64{3, 3.2}},
 	} {
 		s := testScenario{
-			topics: threePartitionTopic, duration: "60 s", faults: "  - " + c.faults + "\n",
-			producers: "  - {name: p, topic: events, rate: 600/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
-			consumers: "  - {group: g, topics: [events], members: 3, startup: 2 s, protocol: cooperative, processing: {time: 0.5 ms}}\n",
+			topicsYAML: threePartitionTopic, duration: "60 s", faultsYAML: "  - " + c.faults + "\n",
+			producersYAML: "  - {name: p, topic: events, rate: 600/s, keys: {count: 100}, record_size: 100 B, client: java, config: {acks: all}}\n",
+			consumersYAML: "  - {group: g, topics: [events], members: 3, startup: 2 s, protocol: cooperative, processing: {time: 0.5 ms}}\n",
 		}.newRunner(t)
 		maxDown, ends := 0, [3]int{}
 		var last sim.Time

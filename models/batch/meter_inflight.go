@@ -28,9 +28,9 @@ type InFlightInterval struct {
 	RecordCount int64
 }
 
-// MeasureInFlight performs the simulation run with the given index, as Run does, and also returns
-// the records in flight for each partition of the scenario's topics. One run without faults thereby
-// shows which records a fault at any instant would affect.
+// MeasureInFlight performs the simulation run with the given index, as Run does. It also returns,
+// for each partition of the scenario's topics, when records were unreplicated or unprocessed. A
+// single run without faults therefore shows which records a fault at any instant would affect.
 func (r *Runner) MeasureInFlight(ctx context.Context, runIndex int) (result.Replication, []InFlightRecords, error) {
 	r.inFlightMeter = &inFlightMeter{world: &r.world, processedAt: make([][]sim.Time, len(r.model.prepared.topology.groups))}
 	defer func() { r.inFlightMeter = nil }()
@@ -38,17 +38,18 @@ func (r *Runner) MeasureInFlight(ctx context.Context, runIndex int) (result.Repl
 	if err != nil {
 		return out, nil, err
 	}
-	return out, r.inFlightMeter.results(), nil
+	return out, r.inFlightMeter.inFlightRecordsByPartition(), nil
 }
 
 // An inFlightMeter records when produce and replica fetch responses leave a leader's process, and
 // when consumer groups process records. Once a response has left the process, it survives the
 // leader's crash (docs/kafka.md J.1). A nil meter does nothing.
 type inFlightMeter struct {
-	world *world // read only
-	// The following times are indexed by batch, and are Never until the event has happened.
+	world *world // the simulation being measured; the meter never modifies it
+	// ackSentAt and replicatedAt are indexed by batch ID. An entry is sim.Never until the event has
+	// happened.
 	ackSentAt, replicatedAt []sim.Time   // when the leader sent the batch's acknowledgement, and when it sent the batch to the next leader
-	processedAt             [][]sim.Time // by group, when the batch's last record was processed
+	processedAt             [][]sim.Time // when each batch's last record was processed, by consumer group and batch ID
 }
 
 // onSend records a message that leaves a process at m.sentAt.
@@ -91,13 +92,13 @@ func (x *inFlightMeter) onProcessed(group int, batch batchID, at sim.Time) {
 	}
 }
 
-// results returns, for each partition, the time intervals in which records were in flight. It omits
+// inFlightRecordsByPartition returns, for each partition, the time intervals in which records were in flight. It omits
 // intervals that never ended or that have no positive length.
-func (x *inFlightMeter) results() []InFlightRecords {
+func (x *inFlightMeter) inFlightRecordsByPartition() []InFlightRecords {
 	w := x.world
 	partitions := make([]InFlightRecords, 0, len(w.topology.partitions))
 	for i := range w.topology.partitions {
-		if topic := &w.topology.topics[w.topology.partitions[i].topic]; !topic.internal { // internal topics come last
+		if topic := &w.topology.topics[w.topology.partitions[i].topicIndex]; !topic.internal { // Report only the scenario's topics. Internal topics come last, so partition IDs stay valid indexes.
 			partitions = append(partitions, InFlightRecords{UnprocessedIntervalsByGroup: make([][]InFlightInterval, len(topic.subscribers))})
 		}
 	}
@@ -113,8 +114,8 @@ func (x *inFlightMeter) results() []InFlightRecords {
 		}
 		p := &partitions[b.partition]
 		add(&p.UnreplicatedIntervals, x.ackSentAt[id], x.replicatedAt[id])
-		for i, r := range w.topology.topics[w.topology.partitions[b.partition].topic].subscribers {
-			if done := x.processedAt[r.group]; id < len(done) && b.appendCount > 0 {
+		for i, r := range w.topology.topics[w.topology.partitions[b.partition].topicIndex].subscribers {
+			if done := x.processedAt[r.groupIndex]; id < len(done) && b.appendCount > 0 {
 				add(&p.UnprocessedIntervalsByGroup[i], b.firstAppendAt, done[id])
 			}
 		}

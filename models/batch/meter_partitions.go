@@ -31,22 +31,21 @@ type PartitionImpact struct {
 	FirstISRShrinkAt time.Duration // when the ISR first shrank, or 0 if it never did
 	FailoverTime     time.Duration // time from the first leader's failure to the next election, or 0
 
-	LostAcked, Truncated, FailedButWritten, Duplicated                           int64 // numbers of records
-	LostUnconfirmed                                                              int64 // lost records that were sent with acks=0
+	LostAcked, Truncated, FailedButWritten, Duplicated                           int64 // numbers of the partition's records with each of these outcomes
+	LostUnconfirmed                                                              int64 // number of lost records that were sent with acks=0
 	CleanElections, PreferredElections, UncleanElections, ISRShrinks, ISRExpands int64 // numbers of elections and ISR changes
 
-	// SteadyStateLosses has one entry for each time at which a fault begins or ends. The entry
-	// counts the losses among records generated well before that time, so it excludes records that
-	// were in flight then. The first entry covers the first SteadyStateWindow of the run. Each
-	// later entry covers a window of the same length, which ends one SteadyStateWindow before the
-	// fault begins or ends.
+	// SteadyStateLosses counts lost records in one time window for each start or end of an injected
+	// fault. Each window is SteadyStateWindow long. The first window begins at the start of the
+	// run. Each later window ends one SteadyStateWindow before its fault starts or ends, so it
+	// excludes the records that were in flight at that moment.
 	SteadyStateLosses []RecordLossCounts
 
 	// StatesAtFaultBoundaries holds the partition's state just before each time at which a fault
 	// begins or ends, followed by its state at the end of the run.
 	StatesAtFaultBoundaries []PartitionState
 
-	Groups []GroupImpact // one entry per group that reads the topic
+	Groups []GroupImpact // impact on each consumer group that reads the topic
 }
 
 // SteadyStateWindow is the length of each time window in which PartitionImpact.SteadyStateLosses
@@ -87,31 +86,31 @@ func (r *Runner) MeasureImpact(ctx context.Context, runIndex int) (FaultImpact, 
 		return FaultImpact{}, err
 	}
 	w := &r.world
-	return FaultImpact{Partitions: r.partitionMeter.partitionImpacts(w), BrokerFencingCount: w.cluster.metrics.fencingCount, RecoveredAt: timeSinceScenarioStart(w.engine.Now())}, nil
+	return FaultImpact{Partitions: r.partitionMeter.partitionImpacts(w), BrokerFencingCount: w.cluster.metrics.brokerFencingCount, RecoveredAt: timeSinceScenarioStart(w.engine.Now())}, nil
 }
 
 // A partitionMeter collects per-partition versions of the metrics that a normal run counts only per
 // topic, producer or consumer group. A nil meter does nothing. The meter never draws random
 // numbers, schedules events or changes the simulation state.
 type partitionMeter struct {
-	partitions               []partitionChangeStats
+	changeStatsByPartition   []partitionChangeStats
 	groupImpacts             [][]GroupImpact    // indexed by consumer group, then by groupPartitionID
 	lastFetchResponseAt      [][]sim.Time       // time of the last fetch response, by consumer group and groupPartitionID
 	lagDurations             [][]time.Duration  // time spent lagging since the last processed record, by consumer group and groupPartitionID
-	unackedSince             []sim.Time         // by partition, start of a wait for acknowledgements that lasts to the end of the run, or Never
+	unackedSince             []sim.Time         // by partition, when it began waiting for acknowledgements that never arrived, or Never
 	faultBoundaryTimes       []sim.Time         // times at which faults begin or end, in ascending order
-	statesAtFaultBoundaries  [][]PartitionState // partition states at each fault start or end so far, indexed by that time, then by partition
+	statesAtFaultBoundaries  [][]PartitionState // state of every partition at each fault start or end so far, by faultBoundaryTimes index
 	recoveryTargetOffsets    []kafka.Offset     // by partition, the offset that consumers must reach for full recovery
 	hasRecoveryTargetOffsets bool
 }
 
 type partitionChangeStats struct {
-	failoverTime, firstShrinkAt                                                  time.Duration
+	failoverTime, firstISRShrinkAt                                               time.Duration
 	cleanElections, preferredElections, uncleanElections, isrShrinks, isrExpands int64
 }
 
 func newPartitionMeter(p *topology) *partitionMeter {
-	m := &partitionMeter{partitions: make([]partitionChangeStats, len(p.partitions)), recoveryTargetOffsets: make([]kafka.Offset, len(p.partitions))}
+	m := &partitionMeter{changeStatsByPartition: make([]partitionChangeStats, len(p.partitions)), recoveryTargetOffsets: make([]kafka.Offset, len(p.partitions))}
 	m.unackedSince = slices.Repeat([]sim.Time{sim.Never}, len(p.partitions))
 	for g := range p.groups {
 		m.groupImpacts = append(m.groupImpacts, make([]GroupImpact, len(p.groups[g].partitions)))
@@ -141,8 +140,8 @@ func FaultBoundaryTimes(faults []scenario.Fault) []time.Duration {
 
 // onFailover records the duration of a partition's first failover.
 func (m *partitionMeter) onFailover(p kafka.PartitionID, after time.Duration) {
-	if m != nil && m.partitions[p].failoverTime == 0 {
-		m.partitions[p].failoverTime = after
+	if m != nil && m.changeStatsByPartition[p].failoverTime == 0 {
+		m.changeStatsByPartition[p].failoverTime = after
 	}
 }
 
@@ -151,7 +150,7 @@ func (m *partitionMeter) onPartitionChange(now sim.Time, change *kafka.MetadataC
 	if m == nil {
 		return
 	}
-	c := &m.partitions[change.Partition]
+	c := &m.changeStatsByPartition[change.Partition]
 	switch change.Election {
 	case kafka.CleanElection:
 		c.cleanElections++
@@ -162,8 +161,8 @@ func (m *partitionMeter) onPartitionChange(now sim.Time, change *kafka.MetadataC
 	case kafka.NoElection:
 	}
 	if before.ISR&^change.State.ISR != 0 {
-		if c.isrShrinks++; c.firstShrinkAt == 0 {
-			c.firstShrinkAt = timeSinceScenarioStart(now)
+		if c.isrShrinks++; c.firstISRShrinkAt == 0 {
+			c.firstISRShrinkAt = timeSinceScenarioStart(now)
 		}
 	}
 	if change.State.ISR&^before.ISR != 0 {
@@ -197,7 +196,7 @@ func (m *partitionMeter) sampleLag(w *world) {
 	for g := range w.topology.groups {
 		for groupPartition, read := range w.topology.groups[g].partitions {
 			if rep, hasLeader := w.cluster.leaderOf(read.partition); hasLeader && rep.highWatermark > w.cluster.processedOffset(&w.cluster.consumers.groups[g], int32(groupPartition)) {
-				m.lagDurations[g][groupPartition] += sampleInterval
+				m.lagDurations[g][groupPartition] += metricSampleInterval
 			}
 		}
 	}
@@ -227,15 +226,15 @@ func (m *partitionMeter) onOutOfOrder(group int, groupPartition groupPartitionID
 // shorter wait does not count as an outage.
 const maxHealthyAckLatency = time.Second
 
-// sampleAndCheckRecovery samples the partitions and reports whether recovery is complete: all partitions were healthy
-// at some instant, and consumers have since processed everything that the logs contained at that
-// instant.
+// sampleAndCheckRecovery samples the partitions and reports whether recovery from the injected
+// faults is complete. Recovery has two steps. First, all partitions must be healthy at the same
+// instant. Then, consumers must process all records that the logs contained at that instant.
 func (m *partitionMeter) sampleAndCheckRecovery(w *world, now sim.Time) bool {
 	if m == nil {
 		return false
 	}
 	m.sampleLag(w)
-	for len(m.statesAtFaultBoundaries) < len(m.faultBoundaryTimes) && m.faultBoundaryTimes[len(m.statesAtFaultBoundaries)] <= now.Add(sampleInterval) {
+	for len(m.statesAtFaultBoundaries) < len(m.faultBoundaryTimes) && m.faultBoundaryTimes[len(m.statesAtFaultBoundaries)] <= now.Add(metricSampleInterval) {
 		m.statesAtFaultBoundaries = append(m.statesAtFaultBoundaries, w.partitionStates())
 	}
 	if len(m.statesAtFaultBoundaries) < len(m.faultBoundaryTimes) || now < m.faultBoundaryTimes[len(m.faultBoundaryTimes)-1] || !w.areRollingRestartsDone() {
@@ -253,7 +252,8 @@ func (m *partitionMeter) sampleAndCheckRecovery(w *world, now sim.Time) bool {
 	}
 	for g := range w.topology.groups {
 		for groupPartition, read := range w.topology.groups[g].partitions {
-			// A position beyond the end of the log means that the consumer has not noticed a
+			// Recovery is incomplete while a consumer is behind its target offset. It is also
+			// incomplete if the consumer is beyond the end of the log, because it has not noticed a
 			// truncation yet.
 			position := w.cluster.processedOffset(&w.cluster.consumers.groups[g], int32(groupPartition))
 			if rep, hasLeader := w.cluster.leaderOf(read.partition); position < m.recoveryTargetOffsets[read.partition] || hasLeader && position > rep.log.endOffset {
@@ -299,13 +299,13 @@ func (w *world) areRollingRestartsDone() bool {
 // permanentlyDownBrokers reports, for each broker, whether a fault has taken it down permanently.
 func (w *world) permanentlyDownBrokers() []bool {
 	down := make([]bool, w.topology.brokerCount)
-	for i := range w.injector.faults.active {
+	for i := range w.injector.faults.progressByFault {
 		if w.topology.spec.Faults[i].Duration != scenario.Forever {
 			continue
 		}
-		for _, n := range w.injector.faults.active[i].nodes {
+		for _, n := range w.injector.faults.progressByFault[i].affectedNodes {
 			if int(n) < w.topology.brokerCount {
-				down[n] = !w.cluster.isResponsive(n) || w.topology.spec.Faults[i].Kind == scenario.BrokerStop // a stopping broker still responds
+				down[n] = !w.cluster.isUpAndNotPaused(n) || w.topology.spec.Faults[i].Kind == scenario.BrokerStop // Count a broker that is shutting down for good as down, even though it still responds.
 			}
 		}
 	}
@@ -318,13 +318,13 @@ func (w *world) permanentlyDownBrokers() []bool {
 func (w *world) isPartitionRecovered(now sim.Time, p kafka.PartitionID, down []bool) bool {
 	s, v := &w.cluster.controlPlane.committedPartitionStates[p], &w.cluster.metrics.partitions[p]
 	if s.Leader == kafka.NoReplica {
-		return !slices.ContainsFunc(w.cluster.assignments[p], func(id kafka.BrokerID) bool { return !down[id-1] })
+		return !slices.ContainsFunc(w.cluster.replicaAssignments[p], func(id kafka.BrokerID) bool { return !down[id-1] })
 	}
 	rejectsWrites := v.usesAcksAll && v.UnderMinISR
 	if v.Leaderless || (v.unackedRecords > 0 && !rejectsWrites && now.Sub(v.ackGapStart) > maxHealthyAckLatency) {
 		return false
 	}
-	for i, id := range w.cluster.assignments[p] {
+	for i, id := range w.cluster.replicaAssignments[p] {
 		if s.ISR.Has(kafka.ReplicaIndex(i)) == down[id-1] {
 			return false
 		}
@@ -338,18 +338,18 @@ func (m *partitionMeter) partitionImpacts(w *world) []PartitionImpact {
 	m.statesAtFaultBoundaries = append(m.statesAtFaultBoundaries, w.partitionStates())
 	impacts := make([]PartitionImpact, 0, len(w.topology.partitions))
 	for p := range w.topology.partitions {
-		at, c, v := &w.topology.partitions[p], &m.partitions[p], &w.cluster.metrics.partitions[p]
-		if w.topology.topics[at.topic].internal {
-			break // internal topics come last
+		at, c, v := &w.topology.partitions[p], &m.changeStatsByPartition[p], &w.cluster.metrics.partitions[p]
+		if w.topology.topics[at.topicIndex].internal {
+			break // Stop at the first internal topic, because all remaining topics are internal too.
 		}
 		impact := PartitionImpact{
-			TopicIndex: at.topic, PartitionNumber: at.number, FailoverTime: c.failoverTime, FirstISRShrinkAt: c.firstShrinkAt,
+			TopicIndex: at.topicIndex, PartitionNumber: at.numberInTopic, FailoverTime: c.failoverTime, FirstISRShrinkAt: c.firstISRShrinkAt,
 			Leaderless: v.leaderlessTime, UnderReplicated: v.underReplicatedTime, UnderMinISR: v.underMinISRTime, Unavailable: v.unavailableTime,
 			CleanElections: c.cleanElections, PreferredElections: c.preferredElections, UncleanElections: c.uncleanElections, ISRShrinks: c.isrShrinks, ISRExpands: c.isrExpands,
 			SteadyStateLosses: make([]RecordLossCounts, len(m.faultBoundaryTimes)),
 		}
-		if v.longestStall > 0 {
-			impact.LongestWriteStall = Interval{From: timeSinceScenarioStart(v.longestStallStart), To: timeSinceScenarioStart(v.longestStallStart.Add(v.longestStall))}
+		if v.longestAckGap > 0 {
+			impact.LongestWriteStall = Interval{From: timeSinceScenarioStart(v.longestAckGapStart), To: timeSinceScenarioStart(v.longestAckGapStart.Add(v.longestAckGap))}
 		}
 		if v.Unavailable && m.unackedSince[p] != sim.Never {
 			impact.LongestWriteStall = Interval{From: timeSinceScenarioStart(m.unackedSince[p]), To: scenario.Forever}
@@ -357,11 +357,11 @@ func (m *partitionMeter) partitionImpacts(w *world) []PartitionImpact {
 		for _, states := range m.statesAtFaultBoundaries {
 			impact.StatesAtFaultBoundaries = append(impact.StatesAtFaultBoundaries, states[p])
 		}
-		for _, r := range w.topology.topics[at.topic].subscribers {
-			groupPartition := r.firstPartitionIndexInGroup + int32(at.number)
-			m.onFetchResponse(r.group, groupPartition, w.engine.Now(), w.cluster.metrics.warmupEnd) // closes the gap of a consumer that is still waiting
-			read := m.groupImpacts[r.group][groupPartition]
-			read.GroupIndex = r.group
+		for _, r := range w.topology.topics[at.topicIndex].subscribers {
+			groupPartition := r.firstPartitionIndexInGroup + int32(at.numberInTopic)
+			m.onFetchResponse(r.groupIndex, groupPartition, w.engine.Now(), w.cluster.metrics.warmupEnd) // Record a final fetch response so that a gap that is still open at the end of the run is counted.
+			read := m.groupImpacts[r.groupIndex][groupPartition]
+			read.GroupIndex = r.groupIndex
 			impact.Groups = append(impact.Groups, read)
 		}
 		impacts = append(impacts, impact)
@@ -399,7 +399,7 @@ func (m *partitionMeter) countLosses(w *world, impact *PartitionImpact, b *batch
 	if b.outcome != batchAcked || b.deletedByRetention || b.aborted {
 		return
 	}
-	mask := w.topology.topics[w.topology.partitions[b.partition].topic].subscriberGroupMask
+	mask := w.topology.topics[w.topology.partitions[b.partition].topicIndex].subscriberGroupMask
 	for r := b.firstRecord; r >= 0; r = w.cluster.records[r].nextInBatch {
 		var lost RecordLossCounts
 		if b.appendCount > 0 {

@@ -12,13 +12,13 @@ import (
 // records and moves leaders.
 func mixedBrokerFaultsScenario() testScenario {
 	return testScenario{
-		topics: "  - {name: events, partitions: 6, replication_factor: 3, config: {min.insync.replicas: 2}}\n",
-		producers: `  - {name: p, topic: events, instances: 2, rate: 600/s, record_size: 200 B, client: java, config: {acks: 1}}
+		topicsYAML: "  - {name: events, partitions: 6, replication_factor: 3, config: {min.insync.replicas: 2}}\n",
+		producersYAML: `  - {name: p, topic: events, instances: 2, rate: 600/s, record_size: 200 B, client: java, config: {acks: 1}}
   - {name: q, topic: events, rate: 100/s, record_size: 200 B, client: franz-go, config: {acks: 0, enable.idempotence: false}}
 `,
-		consumers: "  - {group: a, topics: [events], members: 3, processing: {time: 0 ms}, client: java}\n  - {group: b, topics: [events], members: 1, processing: {time: 0 ms}, client: franz-go}\n",
-		faults:    "  - {at: 5 s, kind: broker_pause, target: broker 1, duration: 12 s}\n  - {at: 20 s, kind: broker_stop, target: broker 2, duration: 1 s}\n  - {at: 30 s, kind: broker_crash, target: broker 3, duration: 3 s}\n",
-		duration:  "60 s",
+		consumersYAML: "  - {group: a, topics: [events], members: 3, processing: {time: 0 ms}, client: java}\n  - {group: b, topics: [events], members: 1, processing: {time: 0 ms}, client: franz-go}\n",
+		faultsYAML:    "  - {at: 5 s, kind: broker_pause, target: broker 1, duration: 12 s}\n  - {at: 20 s, kind: broker_stop, target: broker 2, duration: 1 s}\n  - {at: 30 s, kind: broker_crash, target: broker 3, duration: 3 s}\n",
+		duration:      "60 s",
 	}
 }
 
@@ -30,7 +30,7 @@ func TestPartitionImpactsSumToRunTotals(t *testing.T) {
 	s := mixedBrokerFaultsScenario().newRunner(t)
 	plain := s.run(0)
 	s.runner.partitionMeter = newPartitionMeter(s.runner.model.prepared.topology)
-	s.runner.partitionMeter.faultBoundaryTimes = append(s.runner.partitionMeter.faultBoundaryTimes, sim.Never) // keeps the meter from ending the run early
+	s.runner.partitionMeter.faultBoundaryTimes = append(s.runner.partitionMeter.faultBoundaryTimes, sim.Never) // Add a fault time that never comes, so that the meter does not end the run early at recovery.
 	o := s.run(0)
 	if o.result.Fingerprint != plain.result.Fingerprint {
 		t.Errorf("the run has fingerprint %v when it is looked at, and else %v", o.result.Fingerprint, plain.result.Fingerprint)
@@ -89,11 +89,11 @@ func TestMeasureImpactStopsAtFullRecovery(t *testing.T) {
 func TestUnreplicatedRecordsPredictCrashLoss(t *testing.T) {
 	t.Parallel()
 	a := testScenario{
-		duration:  "2100 ms",
-		producers: "  - {name: p, topic: events, instances: 4, rate: 3000/s, record_size: 200 B, client: java, config: {acks: 1, linger.ms: 0}}\n",
+		duration:      "2100 ms",
+		producersYAML: "  - {name: p, topic: events, instances: 4, rate: 3000/s, record_size: 200 B, client: java, config: {acks: 1, linger.ms: 0}}\n",
 	}
 	baseline := a.newRunner(t)
-	a.faults = "  - {at: 2 s, kind: broker_crash, target: broker 1}\n"
+	a.faultsYAML = "  - {at: 2 s, kind: broker_crash, target: broker 1}\n"
 	faulty := a.newRunner(t)
 	n, runsWithLoss := runCountForTestMode(30), 0
 	for i := range n {

@@ -21,11 +21,11 @@ import (
 // net/ipv4/tcp_timer.c, tcp_retransmit_timer; TCP_RTO_MIN, TCP_TIMEOUT_INIT,
 // tcp_syn_linear_timeouts).
 const (
-	tcpMinRTO           = 200 * time.Millisecond
-	tcpLinearRetries    = 1
-	tcpSYNTimeout       = time.Second
-	tcpSYNLinearRetries = 4
-	tcpMaxRTO           = 120 * time.Second // TCP_RTO_MAX
+	tcpMinRTO                  = 200 * time.Millisecond
+	tcpRetriesBeforeBackoff    = 1
+	tcpSYNTimeout              = time.Second
+	tcpSYNRetriesBeforeBackoff = 4
+	tcpMaxRTO                  = 120 * time.Second // upper limit of the retransmission timeout (TCP_RTO_MAX in Linux)
 	// tcpDelayedAck is the longest time a receiver delays an ACK when it has no data to piggyback
 	// it on (TCP_DELACK_MIN).
 	tcpDelayedAck = 40 * time.Millisecond
@@ -51,15 +51,15 @@ const (
 	latencyQuantileCount  = 1 << latencyTableIndexBits
 )
 
-// A latencyTable approximates a lognormal delay by equally likely values, in nanoseconds.
-type latencyTable [latencyQuantileCount]int32
+// A latencyQuantileTable approximates a lognormal delay by equally likely values, in nanoseconds.
+type latencyQuantileTable [latencyQuantileCount]int32
 
-func newLatencyTable(latency scenario.Latency, scale float64) *latencyTable {
+func newLatencyTable(latency scenario.Latency, scale float64) *latencyQuantileTable {
 	sigma := 0.0
 	if latency.P99 > latency.Median {
 		sigma = math.Log(float64(latency.P99)/float64(latency.Median)) / rng.StdNormalP99
 	}
-	t := new(latencyTable)
+	t := new(latencyQuantileTable)
 	for i := range t {
 		z := distuv.UnitNormal.Quantile((float64(i) + 0.5) / latencyQuantileCount)
 		t[i] = int32(min(math.MaxInt32, scale*float64(latency.Median)*math.Exp(sigma*z)))
@@ -67,9 +67,11 @@ func newLatencyTable(latency scenario.Latency, scale float64) *latencyTable {
 	return t
 }
 
-// rttIndex returns a node's row in the round-trip time matrix. Each server has its own row, and all
+// rttMatrixRow returns a node's row in the round-trip time matrix. Each server has its own row, and all
 // clients share one.
-func (n *network) rttIndex(node nodeID) int { return min(int(node), n.topology.serverCount) }
+func (n *network) rttMatrixRow(node nodeID) int {
+	return min(int(node), n.topology.brokerAndControllerCount)
+}
 
 // send makes the sending process transmit a message no earlier than ready.
 func (n *network) send(id msgID, ready sim.Time) {
@@ -92,8 +94,8 @@ func (n *network) sendFromClient(now sim.Time, id msgID) {
 	if n.enqueueIfCPUBusy(now, int(m.to), id, evClientSend, m.from) {
 		return
 	}
-	m.grantedCPU = false
-	n.transmit(id, n.machines.RunClientWork(int(m.to), m.from, now, n.clientCPUTime(m.to, m.from)).Add(n.drawClientDelay(m.to, m.rngIndex)))
+	m.wasGrantedCPUCore = false
+	n.transmit(id, n.machines.SpendClientCPU(int(m.to), m.from, now, n.clientCPUTime(m.to, m.from)).Add(n.drawClientDelay(m.to, m.rngIndex)))
 }
 
 // transmit puts a message on the network. The message leaves the process at ready, leaves the
@@ -106,12 +108,12 @@ func (n *network) transmit(id msgID, ready sim.Time) {
 		m.leftMachineAt = n.machines.SendOnNIC(int(m.from), ready, m.bytes)
 		n.brokers[m.from].bytesOut += m.bytes
 	}
-	arrive := m.leftMachineAt.Add(n.drawLatency(m))
+	arrive := m.leftMachineAt.Add(n.drawMessageDelay(m))
 	if n.isClient(m.to) {
 		arrive = arrive.Add(n.drawClientDelay(m.from, m.rngIndex))
 	}
 	if m.bytes > replicaSocketBufferBytes {
-		arrive = arrive.Add(n.flowControlDelay(m, n.receiveWindow(m)))
+		arrive = arrive.Add(n.flowControlDelay(m, n.receiveWindowBytes(m)))
 	}
 	if n.linkFaultCount > 0 {
 		f := &n.linkFaults[n.linkIndex(m.from, m.to)]
@@ -120,7 +122,7 @@ func (n *network) transmit(id msgID, ready sim.Time) {
 			n.blockedMessages = append(n.blockedMessages, id)
 			return
 		}
-		arrive = arrive.Add(n.drawLinkDelay(f, m.rngIndex))
+		arrive = arrive.Add(n.drawLinkFaultDelay(f, m.rngIndex))
 	}
 	n.scheduleArrival(arrive, id)
 }
@@ -138,7 +140,7 @@ func (n *network) scheduleArrival(at sim.Time, id msgID) {
 }
 
 // isClient reports whether a node is a producer or consumer. Clients connect only to brokers.
-func (n *network) isClient(node nodeID) bool { return int(node) >= n.topology.serverCount }
+func (n *network) isClient(node nodeID) bool { return int(node) >= n.topology.brokerAndControllerCount }
 
 // clientCPUTime returns the CPU time that a client spends on one request to broker b and its
 // response.
@@ -153,7 +155,7 @@ func (n *network) clientCPUTime(b, client nodeID) time.Duration {
 // clientLibrary returns the Kafka client library that a client node uses.
 func (n *network) clientLibrary(node nodeID) scenario.Client {
 	if int(node) >= n.topology.firstMemberNode {
-		return n.topology.spec.Groups[n.topology.members[n.memberOf(node)].group].Client
+		return n.topology.spec.Groups[n.topology.members[n.memberOf(node)].groupIndex].Client
 	}
 	return n.topology.spec.Producers[n.topology.producers[n.producerOf(node)].specIndex].Client
 }
@@ -161,11 +163,11 @@ func (n *network) clientLibrary(node nodeID) scenario.Client {
 // drawClientDelay draws the time that a client of broker b takes to send a request or to deliver a
 // response to the application.
 func (n *network) drawClientDelay(b nodeID, stream int32) time.Duration {
-	return n.drawDelay(n.prepared.clientDelays[b], stream)
+	return n.drawDelayFromTable(n.preparedScenario.clientDelayByBroker[b], stream)
 }
 
-// drawLatency draws the one-way network delay of a message.
-func (n *network) drawLatency(m *message) time.Duration {
+// drawMessageDelay draws the one-way network delay of a message.
+func (n *network) drawMessageDelay(m *message) time.Duration {
 	return n.drawOneWayDelay(m.from, m.to, m.rngIndex)
 }
 
@@ -177,9 +179,9 @@ func (n *network) drawOneWayDelay(from, to nodeID, stream int32) time.Duration {
 
 // delayFromRandomBits maps 64 random bits to a one-way delay between two nodes.
 func (n *network) delayFromRandomBits(from, to nodeID, bits uint64) time.Duration {
-	rtt := &n.prepared.networkDelayTables[n.rttIndex(from)*(n.topology.serverCount+1)+n.rttIndex(to)]
+	rtt := &n.preparedScenario.networkDelayTables[n.rttMatrixRow(from)*(n.topology.brokerAndControllerCount+1)+n.rttMatrixRow(to)]
 	table := rtt.crossRack
-	if n.nodeRack[from] == n.nodeRack[to] {
+	if n.rackIndexByNode[from] == n.rackIndexByNode[to] {
 		table = rtt.sameRack
 	}
 	return time.Duration(table[bits>>(64-latencyTableIndexBits)])
@@ -197,19 +199,19 @@ func (n *network) flowControlDelay(m *message, window int64) time.Duration {
 	if int(b) >= n.topology.brokerCount {
 		b = m.from
 	}
-	rtt := 2 * n.drawLatency(m)
+	rtt := 2 * n.drawMessageDelay(m)
 	if n.linkFaultCount > 0 {
 		rtt += 2 * n.linkFaults[n.linkIndex(m.from, m.to)].delay
 	}
-	wait := rtt - n.machines.host.Hardware(int(b)).NetworkBurst.TimeFor(unit.Bytes(window))
+	wait := rtt - n.machines.host.Hardware(int(b)).NetworkBurst.TransferTime(unit.Bytes(window))
 	return time.Duration(rounds) * max(0, wait)
 }
 
-// receiveWindow returns the size of the socket buffer that limits the transfer of a fetch response,
-// whose receiver reads continuously. For all other messages it returns math.MaxInt64. Requests to a
-// broker are limited in network.receive instead, because a broker does not read from a muted
-// connection.
-func (n *network) receiveWindow(m *message) int64 {
+// receiveWindowBytes returns the size of the socket buffer that limits the transfer of a fetch
+// response, whose receiver reads continuously. For all other messages it returns math.MaxInt64.
+// Requests to a broker are limited in receiveAtBroker instead, because a broker does not read from
+// a muted connection.
+func (n *network) receiveWindowBytes(m *message) int64 {
 	if m.kind == msgReplicaFetchReply {
 		return replicaSocketBufferBytes
 	}
@@ -223,12 +225,12 @@ func (n *network) receiveWindow(m *message) int64 {
 }
 
 // A retransmitTimer models a kernel's TCP retransmission schedule. It fires after initialTimeout,
-// then linearRetries more times at the same interval, and then doubles the interval each time.
+// then retriesBeforeBackoff more times at the same interval, and then doubles the interval each time.
 type retransmitTimer struct {
-	initialTimeout time.Duration
-	linearRetries  int
-	clockPhase     time.Duration // offset of the kernel's clock ticks
-	connectTimeout time.Duration // a new connection attempt restarts the retransmission schedule after this time; 0 means never
+	initialTimeout       time.Duration
+	retriesBeforeBackoff int
+	kernelTickOffset     time.Duration // offset of the kernel's clock ticks
+	connectTimeout       time.Duration // a new connection attempt restarts the retransmission schedule after this time; 0 means never
 }
 
 // Kernel timers are rounded up to the granularity of the timer wheel, which grows with the timeout:
@@ -246,8 +248,8 @@ func (t *retransmitTimer) expiryTime(setAt sim.Time, wait time.Duration) sim.Tim
 	for span := timerWheelFirstLevelRange; wait >= span; span *= timerWheelLevelFactor {
 		granularity *= timerWheelLevelFactor
 	}
-	due := time.Duration(setAt) + wait + t.clockPhase
-	return sim.Time(due.Truncate(granularity) + granularity - t.clockPhase)
+	due := time.Duration(setAt) + wait + t.kernelTickOffset
+	return sim.Time(due.Truncate(granularity) + granularity - t.kernelTickOffset)
 }
 
 // firstRetransmitAfter returns the time of the first TCP retransmission at or after heal, the end
@@ -258,7 +260,7 @@ func (t *retransmitTimer) firstRetransmitAfter(sent, heal sim.Time) sim.Time {
 	wait := first
 	for n := 0; at < heal; n++ {
 		at = t.expiryTime(at, wait)
-		if n >= t.linearRetries {
+		if n >= t.retriesBeforeBackoff {
 			wait = min(2*wait, tcpMaxRTO)
 		}
 		if t.connectTimeout > 0 && at >= sent.Add(t.connectTimeout) {
@@ -272,13 +274,13 @@ func (t *retransmitTimer) firstRetransmitAfter(sent, heal sim.Time) sim.Time {
 // dataRetransmitTimer returns a node's retransmission schedule for data whose smoothed round-trip
 // time is rtt.
 func (n *network) dataRetransmitTimer(node nodeID, rtt time.Duration) retransmitTimer {
-	return retransmitTimer{initialTimeout: tcpMinRTO + rtt, linearRetries: tcpLinearRetries, clockPhase: n.kernelClockPhase(node)}
+	return retransmitTimer{initialTimeout: tcpMinRTO + rtt, retriesBeforeBackoff: tcpRetriesBeforeBackoff, kernelTickOffset: n.kernelClockPhase(node)}
 }
 
 // synRetransmitTimer returns a node's SYN retransmission schedule, for a process that abandons each
 // connection attempt after connectTimeout.
 func (n *network) synRetransmitTimer(node nodeID, connectTimeout time.Duration) retransmitTimer {
-	return retransmitTimer{initialTimeout: tcpSYNTimeout, linearRetries: tcpSYNLinearRetries, clockPhase: n.kernelClockPhase(node), connectTimeout: connectTimeout}
+	return retransmitTimer{initialTimeout: tcpSYNTimeout, retriesBeforeBackoff: tcpSYNRetriesBeforeBackoff, kernelTickOffset: n.kernelClockPhase(node), connectTimeout: connectTimeout}
 }
 
 // reconnectTime returns when a server reconnects after a network partition. The server starts
@@ -305,7 +307,7 @@ func (n *network) reconnectTime(stream int32, node nodeID, from, heal sim.Time, 
 
 // kernelClockPhase returns the random offset of the clock ticks of a node's kernel.
 func (n *network) kernelClockPhase(node nodeID) time.Duration {
-	clock := rng.New(n.seed, entityName("kernel", n.rttIndex(node)+1), "clock")
+	clock := rng.New(n.seed, entityName("kernel", n.rttMatrixRow(node)+1), "clock")
 	return clock.UniformDuration(0, kernelTick*timerWheelLevelFactor*timerWheelLevelFactor*timerWheelLevelFactor)
 }
 
@@ -317,7 +319,7 @@ func (n *network) isLostInSenderCrash(m *message) bool {
 		return false
 	}
 	if m.fromIncarnation < p.lastDeadIncarnation {
-		return true // the sender has died at least twice since it sent the message
+		return true // Treat the message as lost, because the sender has died at least twice since sending it.
 	}
 	if p.diedWithMachine {
 		return m.leftMachineAt >= p.diedAt
@@ -339,8 +341,8 @@ func (m *message) isControlPlane() bool {
 	return m.kind == msgControllerRequest || m.kind == msgControllerReply
 }
 
-// onArrive handles a message that reaches the kernel of its receiver.
-func (n *network) onArrive(now sim.Time, id msgID) {
+// onMessageArrival handles a message that reaches the kernel of its receiver.
+func (n *network) onMessageArrival(now sim.Time, id msgID) {
 	m := &n.messages[id]
 	if n.isLostInSenderCrash(m) {
 		n.handler.dropMessage(now, id)
@@ -352,7 +354,7 @@ func (n *network) onArrive(now sim.Time, id msgID) {
 		return
 	}
 	if n.linkFaultCount > 0 && n.linkFaults[n.linkIndex(m.from, m.to)].blockingFaultCount > 0 && m.leftMachineAt < now {
-		// The link was partitioned while the message was in transit.
+		// Hold the message back, because a network partition began while it was in transit.
 		m.blockedByNetworkFault = true
 		n.blockedMessages = append(n.blockedMessages, id)
 		return
@@ -360,7 +362,7 @@ func (n *network) onArrive(now sim.Time, id msgID) {
 	to := &n.processes[m.to]
 	if !to.up || m.toIncarnation != to.incarnation || n.isPortClosed(m) {
 		if to.hostUp {
-			n.sendReset(now, id)
+			n.sendTCPReset(now, id)
 		} else {
 			n.handler.dropMessage(now, id)
 		}
@@ -375,8 +377,8 @@ func (n *network) onArrive(now sim.Time, id msgID) {
 		in := n.machines.ReceiveOnNIC(b, now, m.bytes)
 		n.brokers[b].bytesIn += m.bytes
 		if m.conn >= 0 {
-			// A small message can overtake large ones on other connections, but not on its own
-			// connection.
+			// Keep messages in order on each connection. A small message can overtake large ones
+			// only if they use other connections.
 			c := &n.connections.all[m.conn]
 			in = max(in, c.lastReceivedAt)
 			c.lastReceivedAt = in
@@ -385,7 +387,7 @@ func (n *network) onArrive(now sim.Time, id msgID) {
 			n.engine.Schedule(in, evTakeRequestFromSocket, m.to, int64(id))
 			return
 		}
-		n.receive(now, id)
+		n.receiveAtBroker(now, id)
 		return
 	}
 	switch {
@@ -405,8 +407,8 @@ func (n *network) receiveAtClient(now sim.Time, id msgID) {
 	if n.enqueueIfCPUBusy(now, int(m.from), id, evClientReceive, m.to) {
 		return
 	}
-	m.grantedCPU = false
-	done := n.machines.RunClientWork(int(m.from), m.to, now, n.clientCPUTime(m.from, m.to))
+	m.wasGrantedCPUCore = false
+	done := n.machines.SpendClientCPU(int(m.from), m.to, now, n.clientCPUTime(m.from, m.to))
 	if m.conn >= 0 {
 		last := n.connections.lastArrival(m, true)
 		*last = max(*last, done)
@@ -434,13 +436,13 @@ func (n *network) isPortClosed(m *message) bool {
 	}
 }
 
-// sendReset responds with a TCP reset to a message whose host is up but whose process is not
+// sendTCPReset responds with a TCP reset to a message whose host is up but whose process is not
 // listening. The reset reaches the sender half a round trip later.
-func (n *network) sendReset(now sim.Time, id msgID) {
+func (n *network) sendTCPReset(now sim.Time, id msgID) {
 	m := &n.messages[id]
 	arrive := now.Add(n.drawOneWayDelay(m.to, m.from, m.rngIndex))
 	if m.conn >= 0 && n.isClient(m.from) {
-		// The reset arrives after the dead process's last response that is still in transit.
+		// Delay the reset until the dead process's last response in transit has arrived.
 		arrive = max(arrive, n.lastResponseArrival(m.conn))
 	}
 	n.engine.Schedule(arrive, evConnectionReset, m.from, int64(id))
@@ -453,8 +455,8 @@ type process struct {
 	paused              bool
 	votesInQuorum       bool // the node's controller, if any, has started and takes part in elections
 	diedWithMachine     bool
-	incarnation         incarnation // incremented at every start
-	lastDeadIncarnation incarnation // -1 if the process has never died
+	incarnation         incarnation // number of the current process on the node; incremented at every start
+	lastDeadIncarnation incarnation // incarnation of the process that died most recently; -1 if none has died
 	diedAt              sim.Time
 	pausedAt            sim.Time
 	deferredEvents      []sim.Event // events that occurred while the process was paused

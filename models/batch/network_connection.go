@@ -6,15 +6,15 @@ import "github.com/kafkasim/kafkasim/sim"
 // its first SYN. A reconnect starts with fresh state.
 type connection struct {
 	broker              nodeID
-	messageCount        int32       // messages in transit or queued at either end
-	closed              bool        // the client closed the connection or died, so responses are dropped
+	messageCount        int32       // number of the connection's messages that are in transit or queued at either end
+	closed              bool        // whether the client has closed the connection or died; if so, responses are dropped
 	responsesSinceClose int32       // responses that the broker has sent since the client closed
-	lastArrivalAt       [2]sim.Time // latest arrival: [0] request at the broker, [1] response at the client
+	lastArrivalAt       [2]sim.Time // arrival times of the latest request at the broker [0] and the latest response at the client [1]
 	lastReceivedAt      sim.Time    // when the broker's NIC delivered the latest request
 	activeRequest       msgID       // request that the broker is handling, or noMessage
 	mutedUntil          sim.Time    // when the broker finishes sending the latest response
-	throttledUntil      sim.Time    // the broker reads no requests until then, to enforce a quota
-	queue               messageQueue
+	throttledUntil      sim.Time    // end of quota throttling; the broker reads no requests from the connection before this time
+	queuedRequests      messageQueue
 }
 
 // responsesUntilCloseDetected is the number of responses after which a broker notices that the
@@ -25,7 +25,7 @@ const responsesUntilCloseDetected = 2
 // A connectionPool holds all connections between clients and brokers.
 type connectionPool struct {
 	all                      []connection
-	free                     []connID
+	freeIDs                  []connID
 	currentByClientAndBroker []connID // latest connection for each client and broker
 	brokerCount              int
 }
@@ -41,29 +41,29 @@ func newConnectionPool(clients, brokers int) connectionPool {
 
 func (c *connectionPool) open(broker nodeID) connID {
 	id := connID(len(c.all))
-	if n := len(c.free); n > 0 {
-		id, c.free = c.free[n-1], c.free[:n-1]
+	if n := len(c.freeIDs); n > 0 {
+		id, c.freeIDs = c.freeIDs[n-1], c.freeIDs[:n-1]
 	} else {
 		c.all = append(c.all, connection{})
 	}
-	c.all[id] = connection{broker: broker, activeRequest: noMessage, queue: emptyQueue()}
+	c.all[id] = connection{broker: broker, activeRequest: noMessage, queuedRequests: emptyMessageQueue()}
 	return id
 }
 
-// replace closes a client's connection to a broker on the client side and opens a new one for
+// closeAndReopen closes a client's connection to a broker on the client side and opens a new one for
 // subsequent requests.
-func (c *connectionPool) replace(client producerID, broker nodeID) {
+func (c *connectionPool) closeAndReopen(client producerID, broker nodeID) {
 	slot := &c.currentByClientAndBroker[int(client)*c.brokerCount+int(broker)]
 	old := *slot
 	*slot = c.open(broker)
 	c.all[old].closed = true
-	c.recycle(old)
+	c.freeIfUnused(old)
 }
 
-// recycle returns a closed connection to the free list once no message refers to it.
-func (c *connectionPool) recycle(id connID) {
+// freeIfUnused returns a closed connection to the free list once no message refers to it.
+func (c *connectionPool) freeIfUnused(id connID) {
 	if s := &c.all[id]; s.closed && s.messageCount == 0 {
-		c.free = append(c.free, id)
+		c.freeIDs = append(c.freeIDs, id)
 	}
 }
 
@@ -86,7 +86,7 @@ func (n *network) connectionTo(node, b nodeID) connID {
 
 // closeConnection closes a client's connection to broker b on the client side.
 func (n *network) closeConnection(node, b nodeID) {
-	n.connections.replace(n.producerOf(node), b)
+	n.connections.closeAndReopen(n.producerOf(node), b)
 }
 
 // attachToConnection assigns a message to a connection, which keeps it in order with the other
@@ -110,17 +110,17 @@ func (n *network) isResponseOnClosedConnection(m *message) bool {
 	return m.conn >= 0 && n.isClient(m.to) && n.connections.all[m.conn].closed
 }
 
-// holdIfMuted holds a request back while its connection is muted, and reports whether it did. A
+// holdRequestIfMuted holds a request back while its connection is muted, and reports whether it did. A
 // connection is muted while the broker handles an earlier request from it. If the broker has
 // noticed that the connection is closed, the request is dropped.
-func (n *network) holdIfMuted(now sim.Time, id msgID) bool {
+func (n *network) holdRequestIfMuted(now sim.Time, id msgID) bool {
 	m := &n.messages[id]
 	c := &n.connections.all[m.conn]
 	switch {
 	case c.responsesSinceClose >= responsesUntilCloseDetected:
 		n.handler.dropMessage(now, id)
 	case c.activeRequest != noMessage:
-		n.pushMessage(&c.queue, id)
+		n.pushMessage(&c.queuedRequests, id)
 	case now < c.mutedUntil:
 		n.engine.Schedule(c.mutedUntil, evTakeRequestFromSocket, m.to, int64(id))
 	default:
@@ -141,16 +141,16 @@ func (n *network) afterResponseSent(conn connID, at sim.Time) {
 		n.dropQueuedRequests(at, c)
 		return
 	}
-	n.unmute(conn, at)
+	n.unmuteConnection(conn, at)
 }
 
-// unmute lets a broker read the next request from a connection at the given time, or later if the
+// unmuteConnection lets a broker read the next request from a connection at the given time, or later if the
 // client is throttled.
-func (n *network) unmute(conn connID, at sim.Time) {
+func (n *network) unmuteConnection(conn connID, at sim.Time) {
 	c := &n.connections.all[conn]
 	at = max(at, c.throttledUntil)
 	c.activeRequest, c.mutedUntil = noMessage, at
-	if next := n.popMessage(&c.queue); next != noMessage {
+	if next := n.popMessage(&c.queuedRequests); next != noMessage {
 		n.engine.Schedule(at, evTakeRequestFromSocket, n.messages[next].to, int64(next))
 	}
 }
@@ -158,7 +158,7 @@ func (n *network) unmute(conn connID, at sim.Time) {
 // dropQueuedRequests clears a connection's active request and drops the requests queued behind it.
 func (n *network) dropQueuedRequests(now sim.Time, c *connection) {
 	c.activeRequest = noMessage
-	for id := n.popMessage(&c.queue); id != noMessage; id = n.popMessage(&c.queue) {
+	for id := n.popMessage(&c.queuedRequests); id != noMessage; id = n.popMessage(&c.queuedRequests) {
 		n.handler.dropMessage(now, id)
 	}
 }

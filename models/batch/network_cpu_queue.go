@@ -9,12 +9,12 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// newestFirstProbability is the probability that a process runs its most recently queued message
+// runNewestMessageFirstProbability is the probability that a process runs its most recently queued message
 // next instead of a random one. It models Linux letting a waking thread preempt a running one. On
 // Kafka 4.3.1 brokers that shared two busy cores, two in three threads were preempted, 60 µs after
 // they started. Values from 0.95 to 1 fit healthy runs at up to 10,000 records/s equally well; at
 // 0.9 the latency tails are too short.
-const newestFirstProbability = 0.98
+const runNewestMessageFirstProbability = 0.98
 
 // A cpuWaiter is a message waiting for a CPU core, and the event to dispatch when it gets one.
 type cpuWaiter struct {
@@ -22,17 +22,17 @@ type cpuWaiter struct {
 	eventKind sim.Kind
 }
 
-// A runQueue holds the work waiting for CPU cores that several processes share.
-type runQueue struct {
+// A cpuRunQueue holds the work waiting for CPU cores that several processes share.
+type cpuRunQueue struct {
 	fairScheduler  host.FairScheduler
-	waitersByNode  [][]cpuWaiter // per node, in arrival order
+	waitersByNode  [][]cpuWaiter // each node's messages that are waiting for a CPU core, in arrival order
 	waitingNodes   []int32       // nodes that have queued work
-	nextDispatchAt sim.Time      // Never if the queue is empty
+	nextDispatchAt sim.Time      // time at which queued work next gets a CPU core; Never if the queue is empty
 	random         rng.Stream
 }
 
-func newRunQueue(nodes int, random rng.Stream) runQueue {
-	return runQueue{fairScheduler: host.NewFairScheduler(nodes), waitersByNode: make([][]cpuWaiter, nodes), nextDispatchAt: sim.Never, random: random}
+func newCPURunQueue(nodes int, random rng.Stream) cpuRunQueue {
+	return cpuRunQueue{fairScheduler: host.NewFairScheduler(nodes), waitersByNode: make([][]cpuWaiter, nodes), nextDispatchAt: sim.Never, random: random}
 }
 
 // chargeFairScheduler adds work to the CPU time that a node has used on the cores of broker b, if those
@@ -48,7 +48,7 @@ func (m *machines) chargeFairScheduler(b int, node nodeID, work time.Duration) {
 // node's process. Dedicated cores serve work in FIFO order and need no queue.
 func (n *network) enqueueIfCPUBusy(now sim.Time, b int, id msgID, kind sim.Kind, node nodeID) bool {
 	q := &n.machines.runQueues[n.machines.host.SharedCPUID(b)]
-	if q.waitersByNode == nil || n.messages[id].grantedCPU || (n.isClient(node) && n.machines.host.Hardware(b).ClientCPU == 0) {
+	if q.waitersByNode == nil || n.messages[id].wasGrantedCPUCore || (n.isClient(node) && n.machines.host.Hardware(b).ClientCPU == 0) {
 		return false
 	}
 	freeAt := n.machines.host.CPUAvailableAt(now, b)
@@ -75,7 +75,7 @@ func (n *network) onCPUAvailable(now sim.Time, b nodeID) {
 	freeAt := n.machines.host.CPUAvailableAt(now, int(b))
 	for len(q.waitingNodes) > 0 && freeAt == now {
 		node, t := n.popCPUWaiter(q)
-		n.messages[t.message].grantedCPU = !n.processes[node].paused
+		n.messages[t.message].wasGrantedCPUCore = !n.processes[node].paused
 		n.handler.dispatch(sim.Event{At: now, Kind: t.eventKind, Entity: node, Arg: int64(t.message)})
 		freeAt = n.machines.host.CPUAvailableAt(now, int(b))
 	}
@@ -88,13 +88,13 @@ func (n *network) onCPUAvailable(now sim.Time, b nodeID) {
 
 // popCPUWaiter removes and returns the message that runs next. A message never overtakes an older
 // one with the same kind, sender and receiver.
-func (n *network) popCPUWaiter(q *runQueue) (node nodeID, next cpuWaiter) {
+func (n *network) popCPUWaiter(q *cpuRunQueue) (node nodeID, next cpuWaiter) {
 	index := q.fairScheduler.PickNext(q.waitingNodes)
 	node = nodeID(q.waitingNodes[index])
 	waiting := q.waitersByNode[node]
 	i := len(waiting) - 1
-	isCPUBound := n.messages[waiting[i].message].kind == msgLeaderChange // the metadata thread was already running, so the scheduler does not favor it as a waking thread
-	if i > 0 && (isCPUBound || !q.random.Bernoulli(newestFirstProbability)) {
+	isCPUBound := n.messages[waiting[i].message].kind == msgLeaderChange // Leader changes run on a thread that is already awake, so they get no wake-up priority.
+	if i > 0 && (isCPUBound || !q.random.Bernoulli(runNewestMessageFirstProbability)) {
 		i = q.random.IntN(len(waiting))
 	}
 	chosen := &n.messages[waiting[i].message]

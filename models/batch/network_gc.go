@@ -36,7 +36,7 @@ func (m *machines) chargeCPUTowardGC(b int, end sim.Time, work time.Duration) {
 	if h.GCEvery.Median == 0 {
 		return
 	}
-	heap := &m.heaps[b]
+	heap := &m.jvmHeaps[b]
 	heap.cpuUntilGC -= time.Duration(float64(work)/m.host.CPUSlowdown(b)) + time.Duration(h.CPUIdle*float64(max(0, end.Sub(heap.idleCPUChargedUntil))))
 	heap.idleCPUChargedUntil = max(heap.idleCPUChargedUntil, end)
 	if heap.cpuUntilGC > 0 || end < heap.pauseEnd {
@@ -50,7 +50,7 @@ func (m *machines) chargeCPUTowardGC(b int, end sim.Time, work time.Duration) {
 
 // resetHeap gives broker b the empty heap of a newly started process.
 func (m *machines) resetHeap(now sim.Time, b int) {
-	heap := &m.heaps[b]
+	heap := &m.jvmHeaps[b]
 	heap.idleCPUChargedUntil, heap.pauseStart, heap.pauseEnd = now, 0, 0
 	if h := m.host.Hardware(b); h.GCEvery.Median > 0 {
 		heap.cpuUntilGC = heap.random.LognormalDuration(h.GCEvery.Median, h.GCEvery.P99)
@@ -60,11 +60,11 @@ func (m *machines) resetHeap(now sim.Time, b int) {
 // deferIfGCPaused reschedules a message's event for the end of the current GC pause of broker b,
 // and reports whether the broker is in such a pause.
 func (n *network) deferIfGCPaused(now sim.Time, b int, id msgID, kind sim.Kind) bool {
-	heap := &n.machines.heaps[b]
+	heap := &n.machines.jvmHeaps[b]
 	if now < heap.pauseStart || now >= heap.pauseEnd {
 		return false
 	}
-	n.messages[id].grantedCPU = false // the message must queue for a core again after the pause
+	n.messages[id].wasGrantedCPUCore = false // Revoke the CPU core, so that the message queues for one again after the GC pause.
 	n.engine.Schedule(heap.pauseEnd, kind, sim.Entity(b), int64(id))
 	return true
 }

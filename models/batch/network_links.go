@@ -14,7 +14,7 @@ const noNode nodeID = -1
 // direction. At least one of the nodes is a server, because clients do not connect to each other.
 // The table therefore has nodes × servers entries and grows linearly with the number of clients.
 func (n *network) linkIndex(a, b nodeID) int {
-	return int(max(a, b))*n.topology.serverCount + int(min(a, b))
+	return int(max(a, b))*n.topology.brokerAndControllerCount + int(min(a, b))
 }
 
 // A linkFault is the combined effect of the active network faults on one link.
@@ -30,8 +30,8 @@ func blocksAllTraffic(f *scenario.Fault) bool {
 	return f.Kind == scenario.NetworkPartition || (f.Kind == scenario.NetworkLoss && f.Loss >= 1)
 }
 
-// apply adds a fault to the link (sign 1) or removes it (sign -1).
-func (l *linkFault) apply(f *scenario.Fault, sign int) {
+// addOrRemoveFault adds a fault to the link (sign 1) or removes it (sign -1).
+func (l *linkFault) addOrRemoveFault(f *scenario.Fault, sign int) {
 	switch {
 	case blocksAllTraffic(f):
 		l.blockingFaultCount += int32(sign)
@@ -39,7 +39,8 @@ func (l *linkFault) apply(f *scenario.Fault, sign int) {
 		l.delay += time.Duration(sign) * f.Delay
 		l.jitter += time.Duration(sign) * f.Jitter
 	default:
-		// Packet losses are independent, so the delivery rates multiply.
+		// Combine the faults by multiplying their delivery rates, because their packet losses are
+		// independent.
 		deliveryRate := (1 - l.packetLossProbability) * math.Pow(1-f.Loss, float64(sign))
 		l.packetLossProbability = min(1, max(0, 1-deliveryRate))
 		if sign < 0 && l.packetLossProbability < 1e-12 {
@@ -57,11 +58,11 @@ func (n *network) canReach(a, b nodeID) bool {
 // topic without producers, any client counts.
 func (n *network) canProducersReach(topic int, b nodeID) bool {
 	p := n.topology
-	if n.linkFaultCount == 0 || p.nodeCount == p.serverCount {
+	if n.linkFaultCount == 0 || p.nodeCount == p.brokerAndControllerCount {
 		return true
 	}
 	if p.topics[topic].producerCount == 0 {
-		for node := p.serverCount; node < p.nodeCount; node++ {
+		for node := p.brokerAndControllerCount; node < p.nodeCount; node++ {
 			if n.canReach(nodeID(node), b) {
 				return true
 			}
@@ -76,9 +77,9 @@ func (n *network) canProducersReach(topic int, b nodeID) bool {
 	return false
 }
 
-// drawLinkDelay draws the time that a faulty link adds to one message: its delay, plus the
+// drawLinkFaultDelay draws the time that a faulty link adds to one message: its delay, plus the
 // retransmissions of lost packets, each of which is lost again with the same probability.
-func (n *network) drawLinkDelay(f *linkFault, stream int32) time.Duration {
+func (n *network) drawLinkFaultDelay(f *linkFault, stream int32) time.Duration {
 	s := &n.latencyRNGs[stream]
 	d := f.delay
 	if f.jitter > 0 {
@@ -98,5 +99,5 @@ func (n *network) drawRoundTripFaultDelay(a, b nodeID, stream int32) time.Durati
 		return 0
 	}
 	f := &n.linkFaults[n.linkIndex(a, b)]
-	return n.drawLinkDelay(f, stream) + n.drawLinkDelay(f, stream)
+	return n.drawLinkFaultDelay(f, stream) + n.drawLinkFaultDelay(f, stream)
 }

@@ -27,16 +27,16 @@ const (
 	responseSendCPUDivisor = 4 // sending a response takes 1/4 of the fixed CPU time per request
 )
 
-// smallMessageBytes is the payload of one network packet. Messages up to this size cause no
+// maxSinglePacketBytes is the payload of one network packet. Messages up to this size cause no
 // background CPU work.
-const smallMessageBytes = 1448
+const maxSinglePacketBytes = 1448
 
 // machines models the CPU, network and disk of the brokers' hosts as requests use them.
 type machines struct {
 	host              host.Machines
-	heaps             []jvmHeap
-	diskReads         []diskReadHistory // indexed by broker
-	runQueues         []runQueue        // indexed by host.Machines.SharedCPUID
+	jvmHeaps          []jvmHeap
+	diskReadsByBroker []diskReadHistory // history of each broker's reads from disk
+	runQueues         []cpuRunQueue     // queues of work waiting for shared CPU cores, indexed by host.Machines.SharedCPUID
 	metadataApplyRNGs []rng.Stream      // per broker: random stream for metadata apply times
 	fsyncRNGs         []rng.Stream
 	lifecycleRNGs     []rng.Stream // per broker: random stream for startup and shutdown times
@@ -44,12 +44,12 @@ type machines struct {
 
 // ReceiveOnNIC receives bytes on the NIC of broker b and returns when the last byte has arrived.
 func (m *machines) ReceiveOnNIC(b int, now sim.Time, bytes int64) sim.Time {
-	return m.host.Receive(now, b, unit.Bytes(bytes))
+	return m.host.ReceiveFromNetwork(now, b, unit.Bytes(bytes))
 }
 
 // SendOnNIC sends bytes on the NIC of broker b and returns when the last byte has left.
 func (m *machines) SendOnNIC(b int, at sim.Time, bytes int64) sim.Time {
-	return m.host.Send(at, b, unit.Bytes(bytes))
+	return m.host.SendOverNetwork(at, b, unit.Bytes(bytes))
 }
 
 // splitRequestCPUTime splits the CPU time of a message on broker b into three parts. fixed is
@@ -58,16 +58,16 @@ func (m *machines) SendOnNIC(b int, at sim.Time, bytes int64) sim.Time {
 func (m *machines) splitRequestCPUTime(b int, bytes int64) (fixed, inline, background time.Duration) {
 	fixed = m.host.RequestCPUTime(b, 0)
 	inline = m.host.RequestCPUTime(b, unit.Bytes(bytes)) - fixed
-	if bytes > smallMessageBytes {
+	if bytes > maxSinglePacketBytes {
 		background = inline - inline/host.RequestThreadCPUDivisor
 		inline -= background
 	}
 	return fixed, inline, background
 }
 
-// ReadRequest runs a network thread's work of reading a request and returns its completion time. If
-// the thread was idle, its wake-up delay is added.
-func (m *machines) ReadRequest(b int, at sim.Time, bytes int64, wake time.Duration) sim.Time {
+// SpendCPUReadingRequest occupies a network thread of broker b for the CPU time of reading a
+// request, and returns the completion time. If the thread was idle, its wake-up delay is added.
+func (m *machines) SpendCPUReadingRequest(b int, at sim.Time, bytes int64, wake time.Duration) sim.Time {
 	fixed, inline, background := m.splitRequestCPUTime(b, bytes)
 	work := fixed/requestReadCPUDivisor + inline/2
 	start, end := m.host.RunOnNetworkThread(at, b, work)
@@ -78,8 +78,9 @@ func (m *machines) ReadRequest(b int, at sim.Time, bytes int64, wake time.Durati
 	return addWakeUpDelay(at, start, end, wake)
 }
 
-// HandleRequest runs an I/O thread's work on a request and returns its completion time.
-func (m *machines) HandleRequest(b int, at sim.Time, bytes int64, wake time.Duration) sim.Time {
+// SpendCPUHandlingRequest occupies an I/O thread of broker b for the CPU time of handling a
+// request, and returns the completion time.
+func (m *machines) SpendCPUHandlingRequest(b int, at sim.Time, bytes int64, wake time.Duration) sim.Time {
 	fixed, inline, _ := m.splitRequestCPUTime(b, bytes)
 	work := fixed - fixed/requestReadCPUDivisor - fixed/responseSendCPUDivisor + inline - inline/2
 	start, end := m.host.RunOnIOThread(at, b, work)
@@ -87,9 +88,9 @@ func (m *machines) HandleRequest(b int, at sim.Time, bytes int64, wake time.Dura
 	return addWakeUpDelay(at, start, end, wake)
 }
 
-// HandleResponse runs the work of a dedicated broker thread, such as a replica fetcher, on a
-// received response and returns its completion time.
-func (m *machines) HandleResponse(b int, at sim.Time, bytes int64, wake time.Duration) sim.Time {
+// SpendCPUHandlingResponse occupies a dedicated broker thread, such as a replica fetcher, for the
+// CPU time of handling a received response. It returns the completion time.
+func (m *machines) SpendCPUHandlingResponse(b int, at sim.Time, bytes int64, wake time.Duration) sim.Time {
 	fixed, inline, background := m.splitRequestCPUTime(b, bytes)
 	start, end := m.host.RunOnBackgroundThread(at, b, fixed+inline)
 	if background > 0 {
@@ -99,9 +100,9 @@ func (m *machines) HandleResponse(b int, at sim.Time, bytes int64, wake time.Dur
 	return addWakeUpDelay(at, start, end, wake)
 }
 
-// SendResponse runs a network thread's work of sending a response and returns when the response
-// leaves the process.
-func (m *machines) SendResponse(b int, at sim.Time, bytes int64, wake time.Duration) sim.Time {
+// SpendCPUSendingResponse occupies a network thread of broker b for the CPU time of sending a
+// response. It returns the time at which the response leaves the process.
+func (m *machines) SpendCPUSendingResponse(b int, at sim.Time, bytes int64, wake time.Duration) sim.Time {
 	fixed, inline, background := m.splitRequestCPUTime(b, bytes)
 	start, end := m.host.RunOnNetworkThread(at, b, fixed/responseSendCPUDivisor+inline)
 	if background > 0 {
@@ -111,9 +112,9 @@ func (m *machines) SendResponse(b int, at sim.Time, bytes int64, wake time.Durat
 	return addWakeUpDelay(at, start, end, wake)
 }
 
-// addRepeatedRequestLoad charges broker b the CPU time and network traffic of count additional
+// chargeExtraRequestLoad charges broker b the CPU time and network traffic of count additional
 // requests, as background work. in and out are the bytes of one request and its response.
-func (n *network) addRepeatedRequestLoad(now sim.Time, b int, count, in, out float64) {
+func (n *network) chargeExtraRequestLoad(now sim.Time, b int, count, in, out float64) {
 	m, broker := &n.machines, &n.brokers[b]
 	work := time.Duration(count * float64(m.host.RequestCPUTime(b, unit.Bytes(in+out))))
 	_, end := m.host.RunOnBackgroundThread(now, b, work)
@@ -144,13 +145,13 @@ func addWakeUpDelay(at, start, end sim.Time, wake time.Duration) sim.Time {
 
 // AppendToPageCache writes bytes to the page cache of broker b and returns when the write completes.
 func (m *machines) AppendToPageCache(b int, at sim.Time, bytes int64) sim.Time {
-	return m.host.Append(at, b, unit.Bytes(bytes))
+	return m.host.AppendToDisk(at, b, unit.Bytes(bytes))
 }
 
 // IsInPageCache reports whether the data that broker b appended at a byte position is still in its page
 // cache.
 func (m *machines) IsInPageCache(b int, position int64) bool {
-	evictedBytes := m.diskReads[b].bytesReadSince(position)
+	evictedBytes := m.diskReadsByBroker[b].bytesReadSince(position)
 	return m.host.IsCached(b, unit.Bytes(position)) && (evictedBytes == 0 || int64(m.host.BytesAppended(b))-position+evictedBytes <= m.PageCacheSize(b))
 }
 
@@ -160,8 +161,8 @@ func (m *machines) PageCacheSize(b int) int64 { return int64(m.host.Hardware(b).
 // ReadFromDisk reads log data that is no longer in the page cache and returns when the read
 // completes.
 func (m *machines) ReadFromDisk(b int, at sim.Time, bytes int64) sim.Time {
-	m.diskReads[b].add(int64(m.host.BytesAppended(b)), bytes)
-	return m.host.Read(at, b, unit.Bytes(bytes))
+	m.diskReadsByBroker[b].recordRead(int64(m.host.BytesAppended(b)), bytes)
+	return m.host.ReadFromDisk(at, b, unit.Bytes(bytes))
 }
 
 // Fsync syncs the given bytes of one log to disk and returns when the sync completes.
@@ -186,10 +187,10 @@ const (
 	clientForegroundCPUDivisor   = 2
 )
 
-// RunClientWork runs the work of sending a request or handling a response for a client colocated
-// with broker b, and returns its completion time. roundTripCPU is the CPU time of both directions
-// together.
-func (m *machines) RunClientWork(b int, client nodeID, at sim.Time, roundTripCPU time.Duration) sim.Time {
+// SpendClientCPU charges the machine of broker b the CPU time that a colocated client needs to send
+// a request or handle a response. It returns the completion time. roundTripCPU is the CPU time of
+// both directions together.
+func (m *machines) SpendClientCPU(b int, client nodeID, at sim.Time, roundTripCPU time.Duration) sim.Time {
 	work := roundTripCPU / clientCPUPerDirectionDivisor
 	if work == 0 {
 		return at
@@ -234,7 +235,7 @@ func validateCPUCapacity(spec *scenario.Spec, brokers []scenario.Broker) error {
 
 // newMachines creates the brokers' hosts for one replication.
 func newMachines(brokers []scenario.Broker, config *scenario.BrokerConfig, nodes int, seed uint64) machines {
-	m := machines{host: host.NewMachines(brokers), diskReads: make([]diskReadHistory, len(brokers))}
+	m := machines{host: host.NewMachines(brokers), diskReadsByBroker: make([]diskReadHistory, len(brokers))}
 	m.host.SetThreadCounts(config.NetworkThreads, config.IOThreads)
 	for b := range brokers {
 		phase := rng.New(seed, entityName("broker", b+1), "flusher")
@@ -242,11 +243,11 @@ func newMachines(brokers []scenario.Broker, config *scenario.BrokerConfig, nodes
 		m.metadataApplyRNGs = append(m.metadataApplyRNGs, rng.New(seed, entityName("broker", b+1), "metadata apply"))
 		m.fsyncRNGs = append(m.fsyncRNGs, rng.New(seed, entityName("broker", b+1), "fsync"))
 		m.lifecycleRNGs = append(m.lifecycleRNGs, rng.New(seed, entityName("broker", b+1), "life"))
-		m.runQueues = append(m.runQueues, runQueue{})
+		m.runQueues = append(m.runQueues, cpuRunQueue{})
 		if brokers[b].Hardware.CPUShared && m.host.SharedCPUID(b) == b {
-			m.runQueues[b] = newRunQueue(nodes, rng.New(seed, entityName("broker", b+1), "turns"))
+			m.runQueues[b] = newCPURunQueue(nodes, rng.New(seed, entityName("broker", b+1), "turns"))
 		}
-		m.heaps = append(m.heaps, newJVMHeap(brokers[b].Hardware, rng.New(seed, entityName("broker", b+1), "garbage")))
+		m.jvmHeaps = append(m.jvmHeaps, newJVMHeap(brokers[b].Hardware, rng.New(seed, entityName("broker", b+1), "garbage")))
 	}
 	return m
 }

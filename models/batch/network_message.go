@@ -20,51 +20,51 @@ type messageKind uint8
 const (
 	msgProduce messageKind = iota + 1
 	msgProduceReply
-	msgReplicaFetch // Fetch from a follower
+	msgReplicaFetch // a Fetch request sent by a follower replica
 	msgReplicaFetchReply
-	msgConsumerFetch // Fetch from a consumer
+	msgConsumerFetch // a Fetch request sent by a consumer
 	msgConsumerFetchReply
 	msgMetadata
 	msgMetadataReply
 	msgConnect
 	msgConnected
-	msgGroupRequest // JoinGroup, SyncGroup, Heartbeat, LeaveGroup or FindCoordinator
+	msgGroupRequest // a JoinGroup, SyncGroup, Heartbeat, LeaveGroup or FindCoordinator request
 	msgGroupReply
 	msgOffsetCommit
 	msgOffsetCommitReply
-	msgOffsetFetch // OffsetFetch and ListOffsets
+	msgOffsetFetch // an OffsetFetch or ListOffsets request
 	msgOffsetFetchReply
-	msgValidateOffset // OffsetForLeaderEpoch
+	msgValidateOffset // an OffsetForLeaderEpoch request
 	msgValidateOffsetReply
 	msgGroupMetadataWrite // a coordinator's group metadata record that is waiting to be committed
-	msgControllerRequest  // BrokerRegistration, BrokerHeartbeat or AlterPartition
+	msgControllerRequest  // a BrokerRegistration, BrokerHeartbeat or AlterPartition request
 	msgControllerReply
-	msgLeaderChange // internal to a broker: applying one partition's leadership change
+	msgLeaderChange // a task inside a broker that applies one partition's leadership change
 )
 
 // A message is a request or response in flight. Its kind determines which fields are used.
 type message struct {
 	kind                  messageKind
-	subtype               uint8 // request type within msgGroupRequest or msgControllerRequest
-	errorCode             uint8 // its meaning depends on the message kind
+	requestSubtype        uint8 // request type within msgGroupRequest or msgControllerRequest
+	errorCode             uint8 // error code of a response; the set of codes depends on the message kind
 	acks                  uint8
-	blockedByNetworkFault bool // waiting for a network partition to heal
-	grantedCPU            bool // the message has just left the run queue and may use a core
+	blockedByNetworkFault bool // whether the message is held back until a network partition heals
+	wasGrantedCPUCore     bool // whether the message has just left the CPU run queue and may use a core
 	addedToTxn            bool // the coordinator has added the request's partitions to the transaction
 	from                  nodeID
 	to                    nodeID
 	fromIncarnation       incarnation // incarnation of the sending process
 	toIncarnation         incarnation // incarnation of the receiver when the connection was made
-	conn                  connID      // connection that orders the message, or -1; see attachToConnection
+	conn                  connID      // TCP connection on which the message travels in order, or -1; see attachToConnection
 	rngIndex              int32       // index into network.latencyRNGs of the random stream for this message's delays
 	bytes                 int64
-	requestNumber         int64 // matches a response to its request
+	requestNumber         int64 // correlation number that matches a response to its request
 
 	fetcher              fetcherID         // fetcher that sent a replica fetch
 	groupPayloadID       groupCallID       // payload of a group request or offset commit
-	group                int32             // group that a msgGroupMetadataWrite belongs to
+	groupIndex           int32             // group that a msgGroupMetadataWrite belongs to
 	groupMetadataVersion int32             // version of the group metadata in a msgGroupMetadataWrite
-	coordinator          nodeID            // result of FindCoordinator, or -1
+	coordinator          nodeID            // coordinator broker that a FindCoordinator response names, or -1
 	brokerEpoch          kafka.BrokerEpoch // epoch of the broker that sends a control request
 	metadataOffset       int64             // metadata offset reported in a broker heartbeat
 	heartbeatFlags       uint8             // flags of a broker heartbeat or its response
@@ -72,11 +72,11 @@ type message struct {
 	sentAt                sim.Time
 	leftMachineAt         sim.Time
 	deadline              sim.Time
-	timeout               time.Duration // broker-side timeout of a produce request
+	produceTimeout        time.Duration // broker-side timeout of a produce request
 	throttleTime          time.Duration // how long the client must pause after this response
 	appendedAt            sim.Time      // when the leader finished appending, including any required flush
 	purgatoryID           int64         // identifies the request in the purgatory; 0 if it is not delayed
-	pendingPartitionCount int32         // partitions of a produce request that are not committed yet
+	pendingPartitionCount int32         // number of partitions of a produce request whose batches are not committed yet
 	connectTimeout        time.Duration // timeout per connection attempt; 0 if the sender is already connected
 	next                  msgID         // next message in the same queue or free list
 	partitions            []partitionData
@@ -87,33 +87,33 @@ type message struct {
 // A partitionData is the section of a request or response that concerns one partition.
 type partitionData struct {
 	partition                      kafka.PartitionID
-	replica                        replicaID        // follower replica, in a replica fetch
+	replica                        replicaID        // follower replica that is being fetched for; set only in replica fetches
 	groupPartition                 groupPartitionID // index into the group's list of partitions
 	errorCode                      uint8
 	batch                          batchID
 	fromOffset                     kafka.Offset
 	toOffset                       kafka.Offset
 	highWatermark                  kafka.Offset
-	logStart                       kafka.Offset // the leader's log start offset
+	logStartOffset                 kafka.Offset // the leader's log start offset
 	logPosition                    int64
 	leaderEpoch                    kafka.LeaderEpoch
 	lastFetchedEpoch               kafka.LeaderEpoch
 	leader                         kafka.BrokerID
 	firstEntryIndex, endEntryIndex int32 // the partition's batches are message.logEntries[firstEntryIndex:endEntryIndex]
 	clientBatchID                  int32 // ID of the batch in the producer's state machine
-	sequence                       int32
+	baseSequence                   int32
 	kafkaProducerID                int64
 	producerEpoch                  int16
 }
 
 // newMessage takes a message from the free list and resets it, keeping the capacity of its slices.
 func (n *network) newMessage(kind messageKind, from, to nodeID) msgID {
-	id := n.freeListHead
+	id := n.firstFreeMessage
 	if id == noMessage {
 		id = msgID(len(n.messages))
 		n.messages = append(n.messages, message{})
 	} else {
-		n.freeListHead = n.messages[id].next
+		n.firstFreeMessage = n.messages[id].next
 	}
 	m := &n.messages[id]
 	parts, entries, topicMetadata := m.partitions[:0], m.logEntries[:0], m.topicMetadata[:0]
@@ -128,17 +128,17 @@ func (n *network) newMessage(kind messageKind, from, to nodeID) msgID {
 func (n *network) freeMessage(id msgID) {
 	if conn := n.messages[id].conn; conn >= 0 {
 		n.connections.all[conn].messageCount--
-		n.connections.recycle(conn)
+		n.connections.freeIfUnused(conn)
 	}
-	n.messages[id].next = n.freeListHead
+	n.messages[id].next = n.firstFreeMessage
 	n.messages[id].kind = 0
-	n.freeListHead = id
+	n.firstFreeMessage = id
 }
 
 // A messageQueue is a FIFO list of messages linked through message.next.
 type messageQueue struct{ head, tail msgID }
 
-func emptyQueue() messageQueue { return messageQueue{noMessage, noMessage} }
+func emptyMessageQueue() messageQueue { return messageQueue{noMessage, noMessage} }
 
 func (n *network) pushMessage(q *messageQueue, id msgID) {
 	n.messages[id].next = noMessage

@@ -6,17 +6,17 @@ import "sort"
 // cached pages just as appends do, so one consumer of old records can force consumers with less lag
 // to read from disk too.
 type diskReadHistory struct {
-	reads      []diskRead // in chronological order
+	reads      []diskReadCounters // the broker's byte counters at the start of its disk reads, oldest first
 	totalBytes int64
 }
 
-// A diskRead holds the total bytes that a broker had appended and had read from disk when a read
+// A diskReadCounters holds the total bytes that a broker had appended and had read from disk when a read
 // began.
-type diskRead struct{ appendedBytes, bytesReadBefore int64 }
+type diskReadCounters struct{ appendedBytes, bytesReadBefore int64 }
 
-func (r *diskReadHistory) add(appended, bytes int64) {
+func (r *diskReadHistory) recordRead(appended, bytes int64) {
 	if n := len(r.reads); n == 0 || r.reads[n-1].appendedBytes < appended {
-		r.reads = append(r.reads, diskRead{appended, r.totalBytes})
+		r.reads = append(r.reads, diskReadCounters{appended, r.totalBytes})
 	}
 	r.totalBytes += bytes
 }

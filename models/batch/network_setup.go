@@ -12,7 +12,7 @@ func (n *network) resetNetwork() {
 	for i := range p.members {
 		n.processes[p.firstMemberNode+i].up = false
 	}
-	n.nodeRack = make([]int32, p.nodeCount)
+	n.rackIndexByNode = make([]int32, p.nodeCount)
 	racks := map[string]int32{}
 	rackID := func(name string) int32 {
 		id, known := racks[name]
@@ -23,16 +23,16 @@ func (n *network) resetNetwork() {
 		return id
 	}
 	for i := range p.brokerCount {
-		n.nodeRack[i] = rackID(p.brokerRacks[i])
+		n.rackIndexByNode[i] = rackID(p.brokerRacks[i])
 	}
-	for i := p.brokerCount; i < p.serverCount; i++ {
-		n.nodeRack[i] = rackID(p.cluster.ControllerRacks[i-p.brokerCount])
+	for i := p.brokerCount; i < p.brokerAndControllerCount; i++ {
+		n.rackIndexByNode[i] = rackID(p.cluster.ControllerRacks[i-p.brokerCount])
 	}
 	for i := range p.producers {
-		n.nodeRack[p.firstProducerNode+i] = rackID(p.producers[i].rack)
+		n.rackIndexByNode[p.firstProducerNode+i] = rackID(p.producers[i].rack)
 	}
 	for i := range p.members {
-		n.nodeRack[p.firstMemberNode+i] = rackID(p.members[i].rack)
+		n.rackIndexByNode[p.firstMemberNode+i] = rackID(p.members[i].rack)
 	}
 	n.connections = newConnectionPool(len(p.producers)+len(p.members), p.brokerCount)
 	n.resetLatencyRNGs()
@@ -42,16 +42,16 @@ func (n *network) resetNetwork() {
 func (n *network) resetLatencyRNGs() {
 	p := n.topology
 	n.latencyRNGs = n.latencyRNGs[:0]
-	for i := range p.serverCount {
+	for i := range p.brokerAndControllerCount {
 		n.latencyRNGs = append(n.latencyRNGs, rng.New(n.seed, entityName("server", i+1), "network"))
 	}
 	for i := range p.producers {
 		pr := &p.producers[i]
-		n.latencyRNGs = append(n.latencyRNGs, rng.New(n.seed, entityName("producer/"+p.spec.Producers[pr.specIndex].Name, pr.instance), "network"))
+		n.latencyRNGs = append(n.latencyRNGs, rng.New(n.seed, entityName("producer/"+p.spec.Producers[pr.specIndex].Name, pr.instanceIndex), "network"))
 	}
 	for i := range p.members {
 		m := &p.members[i]
-		n.latencyRNGs = append(n.latencyRNGs, rng.New(n.seed, entityName("member/"+p.spec.Groups[m.group].Name, m.indexInGroup), "network"))
+		n.latencyRNGs = append(n.latencyRNGs, rng.New(n.seed, entityName("member/"+p.spec.Groups[m.groupIndex].Name, m.indexInGroup), "network"))
 	}
 	n.firstFetcherRNGIndex = int32(len(n.latencyRNGs))
 	for i := range p.brokerCount * p.brokerCount * p.cluster.Config.ReplicaFetchers {

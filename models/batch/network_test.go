@@ -13,10 +13,10 @@ import (
 // first would wait forever.
 func TestRequestsOnOneConnectionStayInOrder(t *testing.T) {
 	s := testScenario{
-		cluster:  `kafka: "4.3", brokers: 3, controllers: 1, hardware: {profile: container, network: 20 MB/s}`,
-		topics:   "  - {name: events, partitions: 6, replication_factor: 3, config: {min.insync.replicas: 2}}\n",
-		duration: "20 s",
-		producers: "  - {name: p, topic: events, instances: 3, rate: 900/s, record_size: {mean: 4 KiB, p99: 40 KiB}, client: franz-go,\n" +
+		clusterYAML: `kafka: "4.3", brokers: 3, controllers: 1, hardware: {profile: container, network: 20 MB/s}`,
+		topicsYAML:  "  - {name: events, partitions: 6, replication_factor: 3, config: {min.insync.replicas: 2}}\n",
+		duration:    "20 s",
+		producersYAML: "  - {name: p, topic: events, instances: 3, rate: 900/s, record_size: {mean: 4 KiB, p99: 40 KiB}, client: franz-go,\n" +
 			"     config: {acks: all, linger.ms: 0}}\n",
 	}.newRunner(t)
 	last := map[int32]int64{}
@@ -31,11 +31,12 @@ func TestRequestsOnOneConnectionStayInOrder(t *testing.T) {
 			t.Fatalf("request %d of connection %d is done after request %d", m.requestNumber, m.conn, last[int32(m.conn)])
 		}
 		last[int32(m.conn)] = m.requestNumber
-		if w.net.connections.all[m.conn].queue.head != noMessage {
+		if w.net.connections.all[m.conn].queuedRequests.head != noMessage {
 			queued++
 		}
 	}, func(*world, *sim.Event) {})
-	// The test is meaningful only if some requests actually queue up.
+	// Check that some requests queued behind others, because the test proves nothing about ordering
+	// otherwise.
 	assertBetween(t, "requests that had another one behind them", float64(queued)/float64(done), 0.01, 1)
 	assertBetween(t, "records in flight at the end", o.metricValue("records.in_flight_at_end"), 0, 0)
 }
@@ -61,7 +62,7 @@ func TestTCPRetransmissionSchedule(t *testing.T) {
 		{20 * time.Second, 25600 * time.Millisecond, 35 * time.Second},
 	} {
 		for phase := time.Duration(0); phase < 3*time.Second; phase += 7 * time.Millisecond {
-			data, syn := retransmitTimer{initialTimeout: tcpMinRTO, linearRetries: tcpLinearRetries, clockPhase: phase}, retransmitTimer{initialTimeout: tcpSYNTimeout, linearRetries: tcpSYNLinearRetries, clockPhase: phase}
+			data, syn := retransmitTimer{initialTimeout: tcpMinRTO, retriesBeforeBackoff: tcpRetriesBeforeBackoff, kernelTickOffset: phase}, retransmitTimer{initialTimeout: tcpSYNTimeout, retriesBeforeBackoff: tcpSYNRetriesBeforeBackoff, kernelTickOffset: phase}
 			checkRetransmitTime(t, c.heal, data.firstRetransmitAfter(sent, sent.Add(c.heal)).Sub(sent), c.data)
 			checkRetransmitTime(t, c.heal, syn.firstRetransmitAfter(sent, sent.Add(c.heal)).Sub(sent), c.syn)
 		}

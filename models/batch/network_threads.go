@@ -6,21 +6,21 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// receive handles a message that a broker's NIC has delivered. A client connection is muted from
+// receiveAtBroker handles a message that a broker's NIC has delivered. A client connection is muted from
 // the start of a request until its response is sent (core/.../network/SocketServer.scala). Other
 // messages wait only for the CPU.
-func (n *network) receive(now sim.Time, id msgID) {
+func (n *network) receiveAtBroker(now sim.Time, id msgID) {
 	m := &n.messages[id]
 	if p := &n.processes[m.to]; p.paused {
 		p.deferredEvents = append(p.deferredEvents, sim.Event{Kind: evTakeRequestFromSocket, Entity: m.to, Arg: int64(id)})
 		return
 	}
 	if m.conn >= 0 {
-		if n.holdIfMuted(now, id) {
+		if n.holdRequestIfMuted(now, id) {
 			return
 		}
-		// A large request does not fit into the socket buffer. Its remaining bytes arrive while the
-		// broker reads it.
+		// Delay a request that is larger than the socket buffer, because its remaining bytes arrive
+		// only while the broker reads it.
 		if wait := n.flowControlDelay(m, brokerSocketBufferBytes); wait > 0 {
 			n.engine.Schedule(now.Add(wait), evNetworkThreadRead, m.to, int64(id))
 			return
@@ -46,14 +46,14 @@ func (n *network) runNetworkThread(now sim.Time, id msgID) {
 	}
 	wake := n.drawWakeUpDelay(b, m)
 	if m.kind == msgReplicaFetchReply || m.kind == msgControllerReply {
-		done := n.machines.HandleResponse(b, now, m.bytes, wake)
+		done := n.machines.SpendCPUHandlingResponse(b, now, m.bytes, wake)
 		if m.kind == msgReplicaFetchReply {
-			done = done.Add(n.drawDelay(n.prepared.fetcherDelays[b], m.rngIndex))
+			done = done.Add(n.drawDelayFromTable(n.preparedScenario.replicaFetcherDelayByBroker[b], m.rngIndex))
 		}
 		n.engine.Schedule(done, evHandleMessage, m.to, int64(id))
 		return
 	}
-	n.engine.Schedule(n.machines.ReadRequest(b, now, m.bytes, wake), evPassRequestToIOThread, m.to, int64(id))
+	n.engine.Schedule(n.machines.SpendCPUReadingRequest(b, now, m.bytes, wake), evPassRequestToIOThread, m.to, int64(id))
 }
 
 // runIOThread hands a request that has been read to an I/O thread.
@@ -67,31 +67,31 @@ func (n *network) runIOThread(now sim.Time, id msgID) {
 		return
 	}
 	if m.kind == msgLeaderChange {
-		m.grantedCPU = false
-		n.engine.Schedule(n.machines.RunLeaderChange(b, now), evHandleMessage, m.to, int64(id))
+		m.wasGrantedCPUCore = false
+		n.engine.Schedule(n.machines.SpendCPUOnLeaderChange(b, now), evHandleMessage, m.to, int64(id))
 		return
 	}
-	n.engine.Schedule(n.machines.HandleRequest(b, now, m.bytes, n.drawWakeUpDelay(b, m)), evHandleMessage, m.to, int64(id))
+	n.engine.Schedule(n.machines.SpendCPUHandlingRequest(b, now, m.bytes, n.drawWakeUpDelay(b, m)), evHandleMessage, m.to, int64(id))
 }
 
 // drawWakeUpDelay draws how long an idle thread of broker b takes to start on a message. The delay
 // is 0 if the message has waited in the run queue, because its thread is already awake.
 func (n *network) drawWakeUpDelay(b int, m *message) time.Duration {
-	wake := n.drawDelay(n.prepared.wakeupDelays[b], m.rngIndex)
-	if m.grantedCPU {
-		m.grantedCPU = false
+	wake := n.drawDelayFromTable(n.preparedScenario.threadWakeupDelayByBroker[b], m.rngIndex)
+	if m.wasGrantedCPUCore {
+		m.wasGrantedCPUCore = false
 		return 0
 	}
 	return wake
 }
 
-// drawDelay draws a delay from table, using the given random stream.
-func (n *network) drawDelay(table *latencyTable, stream int32) time.Duration {
+// drawDelayFromTable draws a delay from table, using the given random stream.
+func (n *network) drawDelayFromTable(table *latencyQuantileTable, stream int32) time.Duration {
 	return time.Duration(table[n.latencyRNGs[stream].Uint64()>>(64-latencyTableIndexBits)])
 }
 
-// reply turns a request into its response and sends it no earlier than ready.
-func (n *network) reply(id msgID, kind messageKind, bytes int64, ready sim.Time) {
+// replyToRequest turns a request into its response and sends it no earlier than ready.
+func (n *network) replyToRequest(id msgID, kind messageKind, bytes int64, ready sim.Time) {
 	m := &n.messages[id]
 	m.from, m.to = m.to, m.from
 	m.fromIncarnation, m.toIncarnation = m.toIncarnation, m.fromIncarnation
@@ -117,7 +117,7 @@ func (n *network) sendResponse(now sim.Time, id msgID) {
 	if n.enqueueIfCPUBusy(now, b, id, evSendResponse, m.from) {
 		return
 	}
-	n.transmitResponse(id, n.machines.SendResponse(b, now, m.bytes, n.drawWakeUpDelay(b, m)))
+	n.transmitResponse(id, n.machines.SpendCPUSendingResponse(b, now, m.bytes, n.drawWakeUpDelay(b, m)))
 }
 
 // transmitResponse makes a response leave its process at the given time and unmutes its connection.

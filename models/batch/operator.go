@@ -28,11 +28,11 @@ func (inj *injector) operatorLog() []operator.Entry {
 
 // requestOperatorRestart hands a rolling restart of brokers to the operator.
 func (inj *injector) requestOperatorRestart(f *scenario.Fault, brokers []nodeID) {
-	roll := operator.RollingRestart{ID: len(inj.faults.operationStats.Restarts), Downtime: f.Duration, PauseBetweenBrokers: f.Pause}
+	roll := operator.RollingRestart{ID: len(inj.faults.operationStats.RollingRestarts), Downtime: f.Duration, PauseBetweenBrokers: f.Pause}
 	for _, b := range brokers {
 		roll.BrokerIDs = append(roll.BrokerIDs, int(b)+1)
 	}
-	inj.faults.operationStats.Restarts = append(inj.faults.operationStats.Restarts, tally.NewTaskForFault(f))
+	inj.faults.operationStats.RollingRestarts = append(inj.faults.operationStats.RollingRestarts, tally.NewTaskForFault(f))
 	inj.faults.operator.RequestRollingRestart(roll)
 }
 
@@ -50,11 +50,11 @@ func (inj *injector) onOperatorPoll(now sim.Time) {
 		inj.addReplicaTransfer(now, replicaTransfer{faultIndex: -1, replacedBroker: b, throttleRate: inj.topology.cluster.Operator.Throttle}, tally.NewBrokerReplacementTask(timeSinceScenarioStart(now)))
 	case operator.ElectLeaders:
 		if inj.cluster.controlPlane.activeController >= 0 {
-			_, inj.servers.pendingChanges = inj.cluster.controlPlane.stateMachine.ElectPreferredLeaders(inj.servers.pendingChanges[:0])
+			_, inj.servers.pendingMetadataChanges = inj.cluster.controlPlane.stateMachine.ElectPreferredLeaders(inj.servers.pendingMetadataChanges[:0])
 			inj.servers.appendToMetadataLog(now, noMessage)
 		}
 	case operator.FinishRollingRestart:
-		inj.faults.operationStats.Restarts[action.TargetID].To = timeSinceScenarioStart(now)
+		inj.faults.operationStats.RollingRestarts[action.TargetID].FinishedAt = timeSinceScenarioStart(now)
 	case operator.Wait:
 	}
 	inj.engine.Schedule(now.Add(operator.PollInterval), evOperatorPoll, 0, 0)
@@ -70,7 +70,7 @@ func (inj *injector) clusterStateForOperator() *operator.ClusterState {
 			s.BrokerStates[b] = operator.Removed
 		case !inj.net.processes[b].up && inj.engine.Now() >= inj.net.brokers[b].exitedAt:
 			s.BrokerStates[b] = operator.Down
-		case !inj.cluster.isResponsive(b) || inj.net.brokers[b].state != brokerRunning || inj.cluster.controlPlane.brokerRegistrations[b].fenced:
+		case !inj.cluster.isUpAndNotPaused(b) || inj.net.brokers[b].state != brokerRunning || inj.cluster.controlPlane.brokerRegistrations[b].fenced:
 			s.BrokerStates[b] = operator.Unready
 		}
 	}
@@ -98,9 +98,9 @@ func (inj *injector) clusterStateForOperator() *operator.ClusterState {
 func (inj *injector) addStrimziChecks(s *operator.ClusterState) {
 	s.RestartBlockedPerBroker = make([]bool, len(inj.net.brokers))
 	for p := range inj.cluster.controlPlane.committedPartitionStates {
-		state, minISR := &inj.cluster.controlPlane.committedPartitionStates[p], inj.cluster.controlPlane.minISR[inj.topology.partitions[p].topic]
-		replicas := len(inj.cluster.assignments[p]) - state.AbsentReplicas.Len()
-		for i, broker := range inj.cluster.assignments[p] {
+		state, minISR := &inj.cluster.controlPlane.committedPartitionStates[p], inj.cluster.controlPlane.minISRByTopic[inj.topology.partitions[p].topicIndex]
+		replicas := len(inj.cluster.replicaAssignments[p]) - state.AbsentReplicas.Len()
+		for i, broker := range inj.cluster.replicaAssignments[p] {
 			if r := kafka.ReplicaIndex(i); !state.AbsentReplicas.Has(r) && operator.PartitionBlocksRestart(replicas, state.ISR.Len(), minISR, state.ISR.Has(r)) {
 				s.RestartBlockedPerBroker[broker-1] = true
 			}

@@ -21,27 +21,27 @@ const notConnected incarnation = -1
 func (cl *clients) onGenerateRecord(now sim.Time, i producerID, generation int64) {
 	p := &cl.cluster.producers[i]
 	switch {
-	case cl.isSynchronous(i):
+	case cl.isSynchronousProducer(i):
 		if p.down || p.generation != generation {
 			return
 		}
-	case !cl.loadEnded:
+	case !cl.producerLoadEnded:
 		cl.scheduleNextRecord(i)
 	}
 	if p.down {
 		cl.produceRecord(now, i, producer.AnyPartition, 0)
 		return
 	}
-	cl.produceRecord(now, i, p.nextPartition(), p.sizes.Next(&p.recordSizeRNG))
+	cl.produceRecord(now, i, p.nextPartition(), p.recordSizeSampler.Next(&p.recordSizeRNG))
 }
 
 // nextPartition draws the next record's key and returns its partition, or AnyPartition for records
 // without a key.
 func (p *producerState) nextPartition() int32 {
-	if p.keys == nil {
+	if p.keySampler == nil {
 		return producer.AnyPartition
 	}
-	return workload.PartitionOfKey(p.keys.Next(&p.keyRNG), p.knownPartitionCount)
+	return workload.PartitionOfKey(p.keySampler.Next(&p.keyRNG), p.knownPartitionCount)
 }
 
 // produceRecord creates a record and submits it to producer i.
@@ -64,7 +64,7 @@ func (cl *clients) produceRecord(now sim.Time, i producerID, partition int32, si
 
 // passRecordToClientLibrary passes a record to the producer's client library for batching.
 func (cl *clients) passRecordToClientLibrary(now sim.Time, i producerID, r producer.Record) {
-	placed, batch, previous, effects := cl.cluster.producers[i].stateMachine.SendRecord(now, r, cl.effects[:0])
+	placed, batch, previous, effects := cl.cluster.producers[i].stateMachine.SendRecord(now, r, cl.producerEffectBuffer[:0])
 	if placed == producer.RecordAppended {
 		cl.linkRecordToBatch(now, i, batch, recordID(r.ID), recordID(previous))
 	}
@@ -75,7 +75,7 @@ func (cl *clients) passRecordToClientLibrary(now sim.Time, i producerID, r produ
 // load ends.
 func (cl *clients) scheduleNextRecord(i producerID) {
 	at := cl.cluster.producers[i].arrivals.Next()
-	if cl.isSynchronous(i) {
+	if cl.isSynchronousProducer(i) {
 		at = max(at, cl.engine.Now()-sim.Time(prologueDuration))
 	}
 	if at < sim.Time(cl.topology.spec.Duration) {
@@ -83,16 +83,16 @@ func (cl *clients) scheduleNextRecord(i producerID) {
 	}
 }
 
-// isSynchronous reports whether a producer instance waits for each record to succeed or fail before
+// isSynchronousProducer reports whether a producer instance waits for each record to succeed or fail before
 // it sends the next one.
-func (cl *clients) isSynchronous(i producerID) bool {
+func (cl *clients) isSynchronousProducer(i producerID) bool {
 	return cl.topology.spec.Producers[cl.topology.producers[i].specIndex].Arrivals == scenario.SendAfterAck
 }
 
 // resumeSynchronousProducer schedules a synchronous producer's next record. It does nothing for
 // other producers.
 func (cl *clients) resumeSynchronousProducer(i producerID) {
-	if cl.isSynchronous(i) {
+	if cl.isSynchronousProducer(i) {
 		cl.scheduleNextRecord(i)
 	}
 }
@@ -109,7 +109,7 @@ func (cl *clients) linkRecordToBatch(now sim.Time, i producerID, local producer.
 
 // applyProducerEffects carries out the effects returned by a producer's state machine.
 func (cl *clients) applyProducerEffects(now sim.Time, i producerID, effects []producer.Effect) {
-	cl.effects = effects // keep the slice's capacity for reuse
+	cl.producerEffectBuffer = effects // Keep the slice so that the next call can reuse its capacity.
 	for k := range effects {
 		e := &effects[k]
 		switch e.Kind {
@@ -134,9 +134,9 @@ func (cl *clients) applyProducerEffects(now sim.Time, i producerID, effects []pr
 				cl.resumeSynchronousProducer(i)
 			}
 		case producer.ConnectTo:
-			cl.connect(now, cl.producerNode(i), nodeID(e.Broker)-1, e.Timeout)
+			cl.connectProducerToBroker(now, cl.producerNode(i), nodeID(e.Broker)-1, e.Timeout)
 		case producer.DisconnectFrom:
-			cl.dropConnection(i, nodeID(e.Broker)-1)
+			cl.closeProducerConnection(i, nodeID(e.Broker)-1)
 			cl.logProducerDisconnect(now, i, nodeID(e.Broker)-1, true)
 		}
 	}
@@ -161,15 +161,15 @@ const goTimerResolution = time.Millisecond
 // already pending, in which case that event reschedules itself when it fires.
 func (cl *clients) scheduleProducerWake(now sim.Time, i producerID, at sim.Time) {
 	p := &cl.cluster.producers[i]
-	p.wakeAt = max(now, at)
+	p.nextWakeUpAt = max(now, at)
 	timerSlot := 0
-	if p.wakeAt.Sub(now) > shortTimerThreshold {
+	if p.nextWakeUpAt.Sub(now) > shortTimerThreshold {
 		timerSlot = 1
 	}
-	if p.wakeAt >= p.pendingWakeTimes[timerSlot] {
+	if p.nextWakeUpAt >= p.pendingWakeTimes[timerSlot] {
 		return
 	}
-	due := p.wakeAt
+	due := p.nextWakeUpAt
 	if due > now && cl.topology.spec.Producers[cl.topology.producers[i].specIndex].Client == scenario.FranzGo {
 		due = due.Add(p.timerJitterRNG.UniformDuration(0, goTimerResolution))
 		if due >= p.pendingWakeTimes[timerSlot] {
@@ -177,7 +177,7 @@ func (cl *clients) scheduleProducerWake(now sim.Time, i producerID, at sim.Time)
 		}
 	}
 	p.pendingWakeTimes[timerSlot] = due
-	cl.engine.Schedule(due, evProducerWake, sim.Entity(i), int64(timerSlot))
+	cl.engine.Schedule(due, evProducerTimer, sim.Entity(i), int64(timerSlot))
 }
 
 // onProducerWake wakes a producer's state machine, or reschedules the event if it fired before the
@@ -190,11 +190,11 @@ func (cl *clients) onProducerWake(now sim.Time, i producerID, timerSlot int64) {
 	p.pendingWakeTimes[timerSlot] = sim.Never
 	switch {
 	case p.down:
-	case p.wakeAt <= now:
-		p.wakeAt = sim.Never
-		cl.applyProducerEffects(now, i, p.stateMachine.OnWake(now, cl.effects[:0]))
-	case p.wakeAt != sim.Never:
-		cl.scheduleProducerWake(now, i, p.wakeAt)
+	case p.nextWakeUpAt <= now:
+		p.nextWakeUpAt = sim.Never
+		cl.applyProducerEffects(now, i, p.stateMachine.OnWake(now, cl.producerEffectBuffer[:0]))
+	case p.nextWakeUpAt != sim.Never:
+		cl.scheduleProducerWake(now, i, p.nextWakeUpAt)
 	}
 }
 
@@ -215,7 +215,7 @@ func (cl *clients) globalBatchID(i producerID, local producer.BatchID) batchID {
 	}
 	g := &cl.cluster.batches[id]
 	g.firstRecord, g.lastRecord, g.recordCount, g.bytes = recordID(b.FirstRecordID), b.LastRecordID, b.RecordCount, int32(b.Bytes)
-	g.sequence, g.producerEpoch, g.kafkaProducerID = b.BaseSequence, b.ProducerEpoch, b.ProducerID
+	g.baseSequence, g.producerEpoch, g.kafkaProducerID = b.BaseSequence, b.ProducerEpoch, b.ProducerID
 	return id
 }
 
@@ -228,9 +228,9 @@ func (cl *clients) sendProduce(now sim.Time, i producerID, e *producer.Effect) {
 	for local := e.Batch; local != producer.NoBatch; local = p.stateMachine.Batch(local).NextInRequest {
 		g := cl.globalBatchID(i, local)
 		b := &cl.cluster.batches[g]
-		q := partitionData{partition: b.partition, batch: g, clientBatchID: int32(local), sequence: -1, kafkaProducerID: -1}
+		q := partitionData{partition: b.partition, batch: g, clientBatchID: int32(local), baseSequence: -1, kafkaProducerID: -1}
 		if p.config.Idempotence {
-			q.sequence, q.kafkaProducerID, q.producerEpoch = b.sequence, b.kafkaProducerID, b.producerEpoch
+			q.baseSequence, q.kafkaProducerID, q.producerEpoch = b.baseSequence, b.kafkaProducerID, b.producerEpoch
 		}
 		cl.net.messages[id].partitions = append(cl.net.messages[id].partitions, q)
 		cl.logBatchSent(now, i, broker, g)
@@ -238,10 +238,10 @@ func (cl *clients) sendProduce(now sim.Time, i producerID, e *producer.Effect) {
 	cl.net.attachToConnection(id, cl.net.connectionTo(node, broker))
 	m := &cl.net.messages[id]
 	m.acks = uint8(p.config.Acks)
-	m.requestNumber = int64(e.Request)
+	m.requestNumber = int64(e.RequestID)
 	m.bytes = int64(e.RequestBytes)
 	m.toIncarnation = p.connectedIncarnationByBroker[broker]
-	m.timeout = e.Timeout
+	m.produceTimeout = e.Timeout
 	cl.net.send(id, now)
 }
 
@@ -255,7 +255,7 @@ func (cl *clients) onProduceReply(now sim.Time, id msgID) {
 		cl.net.freeMessage(id)
 		return
 	}
-	cl.results = cl.results[:0]
+	cl.batchResultBuffer = cl.batchResultBuffer[:0]
 	for k := range m.partitions {
 		q := &m.partitions[k]
 		r := producer.BatchResult{Error: producer.ProduceError(q.errorCode), Offset: q.fromOffset, CurrentLeader: kafka.NoBroker}
@@ -265,7 +265,7 @@ func (cl *clients) onProduceReply(now sim.Time, id msgID) {
 		if b := &cl.cluster.batches[q.batch]; r.Error == producer.ProduceMessageTooLarge && b.recordCount > 1 && cl.topology.keepsRecordSizes {
 			r.RecordsToSplit = cl.servers.recordsOf(b)
 		}
-		cl.results = append(cl.results, r)
+		cl.batchResultBuffer = append(cl.batchResultBuffer, r)
 		cl.logProduceResponse(now, i, broker, q.batch, r.Error)
 	}
 	if m.throttleTime > 0 {
@@ -273,7 +273,7 @@ func (cl *clients) onProduceReply(now sim.Time, id msgID) {
 	}
 	number := producer.ProduceRequestID(m.requestNumber)
 	cl.net.freeMessage(id)
-	cl.applyProducerEffects(now, i, p.stateMachine.OnProduceResponse(now, number, cl.results, cl.effects[:0]))
+	cl.applyProducerEffects(now, i, p.stateMachine.OnProduceResponse(now, number, cl.batchResultBuffer, cl.producerEffectBuffer[:0]))
 }
 
 // onBatchDone handles the final success or failure of a producer's batch.
@@ -292,10 +292,11 @@ func (cl *clients) onBatchDone(now sim.Time, i producerID, e *producer.Effect) {
 	case producer.OutcomeExpired, producer.OutcomeRetriesExhausted, producer.OutcomeFatal, producer.OutcomeBufferFull,
 		producer.OutcomeNoMetadata, producer.OutcomeTooLarge, producer.OutcomeSplit:
 		b.outcome = batchFailed
-		// One response can fail several batches, and the application may already have started a new
+		// Mark the batch as aborted if its producer was fenced. Also check the batch's own epoch,
+		// because one response can fail several batches and the application may have started a new
 		// transaction after the first failure.
-		if e.Outcome != producer.OutcomeSplit && (cl.isFenced(i) || e.Error == producer.ProduceInvalidProducerEpoch && cl.servers.hasStaleTxnEpoch(b)) {
-			cl.onFenced(now, i, b)
+		if e.Outcome != producer.OutcomeSplit && (cl.isProducerFenced(i) || e.Error == producer.ProduceInvalidProducerEpoch && cl.servers.hasStaleTxnEpoch(b)) {
+			cl.onProducerFenced(now, i, b)
 		}
 	}
 	cl.cluster.trackBatchCompleted(now, g)
@@ -303,7 +304,7 @@ func (cl *clients) onBatchDone(now sim.Time, i producerID, e *producer.Effect) {
 	cl.notifyBatchPublishers(now, b, e.Outcome)
 	switch e.Outcome { //nolint:exhaustive // other outcomes need no further handling
 	case producer.OutcomeSplit:
-		b.firstRecord, b.lastRecord, b.recordCount = -1, -1, 0 // the records now belong to the smaller batches
+		b.firstRecord, b.lastRecord, b.recordCount = -1, -1, 0 // Empty the original batch, because its records now belong to the smaller batches.
 	case producer.OutcomeCrashed:
 	default:
 		cl.endTxnIfFlushed(now, i)
@@ -324,30 +325,30 @@ func (cl *clients) notifyForwardingConsumer(now sim.Time, i producerID, id batch
 	}
 }
 
-// connect starts a producer's connection attempt to a broker. The handshake includes the
+// connectProducerToBroker starts a producer's connection attempt to a broker. The handshake includes the
 // ApiVersions request, so a paused broker does not complete it.
-func (cl *clients) connect(now sim.Time, node, broker nodeID, timeout time.Duration) {
+func (cl *clients) connectProducerToBroker(now sim.Time, node, broker nodeID, timeout time.Duration) {
 	id := cl.net.newMessage(msgConnect, node, broker)
 	m := &cl.net.messages[id]
 	m.bytes = 80
 	m.rngIndex = int32(node)
-	attempt := cl.nextConnectAttempt(node, broker)
+	attempt := cl.nextConnectAttemptID(node, broker)
 	m.requestNumber = attempt
 	m.connectTimeout = timeout
 	cl.engine.Schedule(now.Add(timeout), evConnectTimeout, node, int64(broker)<<32|attempt)
 	cl.net.send(id, now)
 }
 
-// nextConnectAttempt returns the ID of a new connection attempt, which makes responses to older
+// nextConnectAttemptID returns the ID of a new connection attempt, which makes responses to older
 // attempts stale.
-func (cl *clients) nextConnectAttempt(node, broker nodeID) int64 {
+func (cl *clients) nextConnectAttemptID(node, broker nodeID) int64 {
 	p := &cl.cluster.producers[cl.producerOf(node)]
 	p.connectAttemptByBroker[broker]++
 	return int64(p.connectAttemptByBroker[broker])
 }
 
-// dropConnection closes the producer's side of its connection to a broker.
-func (cl *clients) dropConnection(i producerID, broker nodeID) {
+// closeProducerConnection closes the producer's side of its connection to a broker.
+func (cl *clients) closeProducerConnection(i producerID, broker nodeID) {
 	cl.cluster.producers[i].connectedIncarnationByBroker[broker] = notConnected
 	cl.net.closeConnection(cl.producerNode(i), broker)
 }
@@ -365,7 +366,7 @@ func (cl *clients) onConnectFailed(now sim.Time, node, broker nodeID, attempt in
 		return
 	}
 	p.connectAttemptByBroker[broker]++
-	cl.applyProducerEffects(now, i, p.stateMachine.OnConnectFailed(now, kafka.BrokerID(broker+1), reason, cl.effects[:0]))
+	cl.applyProducerEffects(now, i, p.stateMachine.OnConnectFailed(now, kafka.BrokerID(broker+1), reason, cl.producerEffectBuffer[:0]))
 }
 
 // onConnected completes a producer's connection when the handshake response arrives.
@@ -380,7 +381,7 @@ func (cl *clients) onConnected(now sim.Time, id msgID) {
 	}
 	p.connectAttemptByBroker[broker]++
 	p.connectedIncarnationByBroker[broker] = inc
-	cl.applyProducerEffects(now, i, p.stateMachine.OnConnected(now, kafka.BrokerID(broker+1), cl.effects[:0]))
+	cl.applyProducerEffects(now, i, p.stateMachine.OnConnected(now, kafka.BrokerID(broker+1), cl.producerEffectBuffer[:0]))
 }
 
 // onClientConnReset handles a broker closing its connection to a producer or consumer.
@@ -410,9 +411,9 @@ func (cl *clients) onClientConnReset(now sim.Time, node, broker nodeID, inc inca
 			return
 		}
 	}
-	cl.dropConnection(i, broker)
+	cl.closeProducerConnection(i, broker)
 	cl.logProducerDisconnect(now, i, broker, false)
-	cl.applyProducerEffects(now, i, p.stateMachine.OnDisconnected(now, kafka.BrokerID(broker+1), cl.effects[:0]))
+	cl.applyProducerEffects(now, i, p.stateMachine.OnDisconnected(now, kafka.BrokerID(broker+1), cl.producerEffectBuffer[:0]))
 }
 
 // wouldMissDisconnect reports whether a producer would fail to notice the broker closing their
@@ -425,15 +426,16 @@ func (cl *clients) wouldMissDisconnect(i producerID, broker nodeID) bool {
 		!p.stateMachine.HasRequestsInFlight(kafka.BrokerID(broker+1))
 }
 
-// closeUnlistedProducerConns closes a producer's idle connections to brokers that died unnoticed
-// and are missing from the metadata sent by the broker responder (client.go updateBrokers).
+// closeUnlistedProducerConns closes a franz-go producer's idle connections to dead brokers that are
+// missing from a metadata response (client.go updateBrokers). responder is the broker that sent the
+// response.
 func (cl *clients) closeUnlistedProducerConns(now sim.Time, i producerID, responder nodeID) {
 	for b := range nodeID(cl.topology.brokerCount) {
 		p := &cl.cluster.producers[i]
 		if inc := p.connectedIncarnationByBroker[b]; inc != notConnected && !cl.isBrokerInMetadata(responder, b) && cl.net.processes[b].lastDeadIncarnation >= inc && cl.wouldMissDisconnect(i, b) {
-			cl.dropConnection(i, b)
+			cl.closeProducerConnection(i, b)
 			cl.logProducerDisconnect(now, i, b, false)
-			cl.applyProducerEffects(now, i, p.stateMachine.OnDisconnected(now, kafka.BrokerID(b+1), cl.effects[:0]))
+			cl.applyProducerEffects(now, i, p.stateMachine.OnDisconnected(now, kafka.BrokerID(b+1), cl.producerEffectBuffer[:0]))
 		}
 	}
 }
@@ -453,12 +455,12 @@ func (cl *clients) crashProducer(now sim.Time, i producerID) {
 	}
 	node := cl.producerNode(i)
 	cl.logProcessEvent(now, node, eventlog.Killed)
-	cl.applyProducerEffects(now, i, p.stateMachine.Crash(now, cl.effects[:0]))
+	cl.applyProducerEffects(now, i, p.stateMachine.Crash(now, cl.producerEffectBuffer[:0]))
 	cl.discardTxnOnCrash(i)
 	p.down = true
 	cl.net.killProcess(now, node, false)
 	for b := range p.connectedIncarnationByBroker {
-		cl.dropConnection(i, nodeID(b))
+		cl.closeProducerConnection(i, nodeID(b))
 		p.connectAttemptByBroker[b]++
 	}
 	cl.metadataRequestNumbers[node]++
@@ -477,15 +479,15 @@ func (cl *clients) restartProducer(now sim.Time, i producerID) {
 	p.generation++
 	p.kgo.reset(cl.topology.brokerCount)
 	id := int64(i) + p.generation*int64(len(cl.cluster.producers))
-	cl.applyProducerEffects(now, i, p.stateMachine.Restart(now, id, cl.effects[:0]))
+	cl.applyProducerEffects(now, i, p.stateMachine.Restart(now, id, cl.producerEffectBuffer[:0]))
 	cl.resumeSynchronousProducer(i)
 }
 
-// drawInitialMetadataAge returns a random extra age for a client's metadata at the start of the
-// scenario, because real clients start independently and long before. The age matters only when
-// partitions are added: the later a consumer group refreshes its metadata compared with the
-// producers, the more records it misses. In other scenarios the extra age is 0, as it is in runs
-// measured on real Kafka.
+// drawInitialMetadataAge returns a random age for a client's metadata at the start of the scenario,
+// because real clients start independently and long before. The age matters only when partitions
+// are added: the later a consumer group refreshes its metadata compared with the producers, the
+// more records it misses. If no partitions are added, the age is 0, as it is in the runs measured
+// on real Kafka.
 func (cl *clients) drawInitialMetadataAge(name string, gainsPartitions bool, maxAge time.Duration) time.Duration {
 	if !gainsPartitions || maxAge == scenario.Forever || maxAge <= 0 {
 		return 0
@@ -513,24 +515,24 @@ func (cl *clients) resetProducers() {
 	for i := range p.producers {
 		pp := &p.producers[i]
 		spec := &p.spec.Producers[pp.specIndex]
-		name := entityName("producer/"+spec.Name, pp.instance)
+		name := entityName("producer/"+spec.Name, pp.instanceIndex)
 		topic := &p.topics[spec.Topic]
 		s := &cl.cluster.producers[i]
 		*s = producerState{
-			config: &spec.Config, topic: spec.Topic, firstPartition: topic.firstPartition,
-			keys: cl.prepared.keySamplers[spec.Keys], knownPartitionCount: topic.initialPartitionCount,
-			sizes:          workload.NewSizeSampler(spec.RecordSize),
-			recordSizeRNG:  rng.New(cl.seed, name, "sizes"),
-			keyRNG:         rng.New(cl.seed, name, "keys"),
-			timerJitterRNG: rng.New(cl.seed, name, "timers"),
-			arrivals: workload.NewArrivals(cl.prepared.producerRates[pp.specIndex], spec.Arrivals, pp.instance, spec.Instances,
+			config: &spec.Config, topicIndex: spec.Topic, firstPartition: topic.firstPartition,
+			keySampler: cl.preparedScenario.keySamplers[spec.Keys], knownPartitionCount: topic.initialPartitionCount,
+			recordSizeSampler: workload.NewSizeSampler(spec.RecordSize),
+			recordSizeRNG:     rng.New(cl.seed, name, "sizes"),
+			keyRNG:            rng.New(cl.seed, name, "keys"),
+			timerJitterRNG:    rng.New(cl.seed, name, "timers"),
+			arrivals: workload.NewArrivalGenerator(cl.preparedScenario.producerRates[pp.specIndex], spec.Arrivals, pp.instanceIndex, spec.Instances,
 				rng.New(cl.seed, name, "arrivals")),
 			stateMachine: producer.New(producer.Options{
 				Client: spec.Client, Partitioner: spec.Partitioner, Config: spec.Config,
 				PartitionCount: topic.partitionCount, InitialPartitionCount: topic.initialPartitionCount, BrokerCount: p.brokerCount, ProducerID: int64(i), RandomStream: rng.New(cl.seed, name, "client"),
 				InitialMetadataAge: cl.drawInitialMetadataAge(name, topic.gainsPartitions(), spec.Config.MetadataMaxAge),
 			}),
-			wakeAt: sim.Never, pendingWakeTimes: [2]sim.Time{sim.Never, sim.Never},
+			nextWakeUpAt: sim.Never, pendingWakeTimes: [2]sim.Time{sim.Never, sim.Never},
 			connectedIncarnationByBroker: make([]incarnation, p.brokerCount), connectAttemptByBroker: make([]int32, p.brokerCount),
 		}
 		for b := range s.connectedIncarnationByBroker {

@@ -11,7 +11,7 @@ import (
 // A servicePublisher describes how a service publishes records to Kafka.
 type servicePublisher struct {
 	firstProducer producerID // producer that belongs to the first instance of the service
-	waitsForAck   bool       // the service waits for the acknowledgement, not only for buffer space
+	waitsForAck   bool       // whether the service waits for the broker's acknowledgement, not only for buffer space
 }
 
 // A recordSizeSampler draws the sizes of the records that services publish while they handle one of
@@ -23,18 +23,18 @@ type recordSizeSampler struct {
 
 // A publishedRecord holds the extra state of a record that a service has published.
 type publishedRecord struct {
-	requestStartedAt sim.Time // when the originating request was first made, or 0 if there is none
-	requestLoadIndex int32    // index into Spec.Requests of the workload that made the request
-	waitingCallID    int64    // identifies the call that waits for this record, or 0
-	waitsForAck      bool     // the waiting call needs the acknowledgement, not only buffer space
+	requestStartedAt     sim.Time // start time of the service request that caused this record, or 0 if there is none
+	requestWorkloadIndex int32    // index into Spec.Requests of the workload that made the request
+	waitingServiceCallID int64    // ID of the service call that waits for this record to be published, or 0
+	waitsForAck          bool     // whether the service call waits for the broker's acknowledgement, not only for buffer space
 }
 
 // Publish sends a service's record through the producer of the service instance.
 func (cl *clients) Publish(now sim.Time, p services.PublishedRecord) {
-	pub := &cl.publishers[p.Service]
-	i := pub.firstProducer + producerID(p.Instance)
+	pub := &cl.servicePublishers[p.ServiceIndex]
+	i := pub.firstProducer + producerID(p.InstanceIndex)
 	s := &cl.cluster.producers[i]
-	sizes, random := &s.sizes, &s.recordSizeRNG
+	sizes, random := &s.recordSizeSampler, &s.recordSizeRNG
 	if p.RequestSourceIndex >= 0 {
 		sizes, random = &cl.callerRecordSizes[p.RequestSourceIndex].sizes, &cl.callerRecordSizes[p.RequestSourceIndex].random
 	}
@@ -70,8 +70,8 @@ func (cl *clients) notifyBatchPublishers(now sim.Time, b *batchState, outcome pr
 // notifyPublisher reports a record's success or failure to the service that is waiting for it, if
 // any.
 func (cl *clients) notifyPublisher(now sim.Time, id recordID, ok bool) {
-	if int(id) < len(cl.cluster.servicePublishedRecords) && cl.cluster.servicePublishedRecords[id].waitingCallID != 0 {
-		cl.services.CompletePublish(now, cl.cluster.servicePublishedRecords[id].waitingCallID, ok)
-		cl.cluster.servicePublishedRecords[id].waitingCallID = 0
+	if int(id) < len(cl.cluster.servicePublishedRecords) && cl.cluster.servicePublishedRecords[id].waitingServiceCallID != 0 {
+		cl.services.CompletePublish(now, cl.cluster.servicePublishedRecords[id].waitingServiceCallID, ok)
+		cl.cluster.servicePublishedRecords[id].waitingServiceCallID = 0
 	}
 }

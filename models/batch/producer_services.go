@@ -15,7 +15,7 @@ func (cl *clients) applyServiceFault(now sim.Time, f *scenario.Fault, isStart bo
 		if f.Target.Node != 0 && f.Target.Node != n+1 {
 			continue
 		}
-		publishes, producerIndex := t.Down && spec.Publishes != nil, cl.publishers[f.Target.Service].firstProducer+producerID(n)
+		publishes, producerIndex := t.Down && spec.Publishes != nil, cl.servicePublishers[f.Target.Service].firstProducer+producerID(n)
 		if isStart {
 			cl.services.InjectFault(now, f.Target.Service, n, t)
 			if publishes {

@@ -8,11 +8,11 @@ import (
 // A txnProgress tracks a transactional producer's current transaction from the application's side.
 type txnProgress struct {
 	stage          txnStage
-	generation     int64             // identifies the transaction, so that events of earlier ones are ignored
+	generation     int64             // number of the current transaction, used to ignore events of earlier transactions
 	producerEpoch  int32             // producer epoch that the application sends with
-	isOpen         bool              // records have been sent since the last commit
-	hasSentOffsets bool              // the group coordinator has accepted the transaction's offsets
-	heldRecords    []producer.Record // records to send after the commit completes
+	isOpen         bool              // whether records have been sent since the last commit
+	hasSentOffsets bool              // whether the group coordinator has accepted the transaction's offsets
+	heldRecords    []producer.Record // records held back during a commit, to be sent after it completes
 }
 
 // A txnStage is a stage of a producer's transaction.
@@ -21,8 +21,8 @@ type txnStage uint8
 const (
 	txnWriting  txnStage = iota
 	txnFlushing          // the commit is waiting for outstanding produce responses
-	txnEnding            // the commit is waiting for the coordinator
-	txnEnded             // the coordinator has decided, and its response is in flight
+	txnEnding            // the commit is waiting for the transaction coordinator's decision
+	txnEnded             // the transaction coordinator has committed or aborted, and its response is in flight
 )
 
 // tryAddRecordToTxn reports whether the application may send a record now, and begins a transaction if
@@ -50,8 +50,8 @@ func (cl *clients) onTransactionCommitDue(now sim.Time, i producerID, generation
 	case p.down || p.txnProgress.generation != generation:
 	case p.txnProgress.stage == txnEnding:
 		cl.endTransaction(now, i)
-	case p.txnProgress.stage == txnWriting && cl.servers.exactlyOnceMember(i) >= 0:
-		cl.onTxnCommitDue(now, cl.servers.exactlyOnceMember(i))
+	case p.txnProgress.stage == txnWriting && cl.servers.exactlyOnceMemberOf(i) >= 0:
+		cl.onTxnCommitDue(now, cl.servers.exactlyOnceMemberOf(i))
 	default:
 		cl.commitTransaction(now, i)
 	}
@@ -61,8 +61,8 @@ func (cl *clients) onTransactionCommitDue(now sim.Time, i producerID, generation
 func (cl *clients) commitTransaction(now sim.Time, i producerID) {
 	p := &cl.cluster.producers[i]
 	p.txnProgress.stage = txnFlushing
-	p.txnProgress.generation++ // cancels the commit interval timer, because this commit may start before it fires
-	cl.applyProducerEffects(now, i, p.stateMachine.Flush(now, cl.effects[:0]))
+	p.txnProgress.generation++ // Invalidate the pending commit interval timer, because this commit may start before it fires.
+	cl.applyProducerEffects(now, i, p.stateMachine.Flush(now, cl.producerEffectBuffer[:0]))
 	cl.endTxnIfFlushed(now, i)
 }
 
@@ -79,11 +79,11 @@ func (cl *clients) endTxnIfFlushed(now sim.Time, i producerID) {
 // a request.
 func (cl *clients) endTransaction(now sim.Time, i producerID) {
 	p := &cl.cluster.producers[i]
-	if cl.isFenced(i) {
-		cl.recoverFromAbort(now, i)
+	if cl.isProducerFenced(i) {
+		cl.recoverFromTxnAbort(now, i)
 		return
 	}
-	if m := cl.servers.exactlyOnceMember(i); m >= 0 && !p.txnProgress.hasSentOffsets {
+	if m := cl.servers.exactlyOnceMemberOf(i); m >= 0 && !p.txnProgress.hasSentOffsets {
 		switch wait, outcome := cl.servers.sendOffsetsToTransaction(now, m); outcome {
 		case txnOffsetsRejected:
 			cl.abortConsumerTxn(now, i)
@@ -99,39 +99,39 @@ func (cl *clients) endTransaction(now sim.Time, i producerID) {
 	if t := &cl.cluster.transactions.byProducer[i]; t.startedAt != sim.Never && !t.markersPending {
 		answered, done := cl.servers.commitTransaction(now, i)
 		if !done {
-			cl.engine.Schedule(now.Add(max(p.config.RetryBackoff, concurrentTxnBackoff)), evTxnCommitDue, cl.producerNode(i), p.txnProgress.generation)
+			cl.engine.Schedule(now.Add(max(p.config.RetryBackoff, concurrentTxnRetryBackoff)), evTxnCommitDue, cl.producerNode(i), p.txnProgress.generation)
 			return
 		}
-		at, p.txnProgress.producerEpoch = answered, t.epoch
+		at, p.txnProgress.producerEpoch = answered, t.producerEpoch
 	}
 	p.txnProgress.stage = txnEnded
 	cl.engine.Schedule(at, evTxnCommitted, cl.producerNode(i), p.txnProgress.generation)
 }
 
-// isFenced reports whether the coordinator has aborted a producer's transaction and the application
+// isProducerFenced reports whether the coordinator has aborted a producer's transaction and the application
 // has not started a new one.
-func (cl *clients) isFenced(i producerID) bool {
-	return cl.cluster.producers[i].config.Transactional && cl.cluster.producers[i].txnProgress.producerEpoch != cl.cluster.transactions.byProducer[i].epoch
+func (cl *clients) isProducerFenced(i producerID) bool {
+	return cl.cluster.producers[i].config.Transactional && cl.cluster.producers[i].txnProgress.producerEpoch != cl.cluster.transactions.byProducer[i].producerEpoch
 }
 
-// onFenced handles a batch that fails after the coordinator has aborted its transaction. The
+// onProducerFenced handles a batch that fails after the coordinator has aborted its transaction. The
 // application ends the transaction without waiting for its commit interval.
-func (cl *clients) onFenced(now sim.Time, i producerID, b *batchState) {
+func (cl *clients) onProducerFenced(now sim.Time, i producerID, b *batchState) {
 	b.aborted, b.txnTimedOut = true, true
-	if s := &cl.cluster.producers[i].txnProgress; s.stage == txnWriting && cl.isFenced(i) {
+	if s := &cl.cluster.producers[i].txnProgress; s.stage == txnWriting && cl.isProducerFenced(i) {
 		cl.engine.Schedule(now, evTxnCommitDue, cl.producerNode(i), s.generation)
 	}
 }
 
-// recoverFromAbort lets a fenced application continue with a new transaction. An exactly-once consumer reads its input again.
+// recoverFromTxnAbort lets a fenced application continue with a new transaction. An exactly-once consumer reads its input again.
 // Other applications do not resend the aborted records, just as they do not resend records that expire.
-func (cl *clients) recoverFromAbort(now sim.Time, i producerID) {
-	if cl.servers.exactlyOnceMember(i) >= 0 {
+func (cl *clients) recoverFromTxnAbort(now sim.Time, i producerID) {
+	if cl.servers.exactlyOnceMemberOf(i) >= 0 {
 		cl.abortConsumerTxn(now, i)
 		return
 	}
 	s := &cl.cluster.producers[i].txnProgress
-	s.stage, s.producerEpoch = txnEnded, cl.cluster.transactions.byProducer[i].epoch
+	s.stage, s.producerEpoch = txnEnded, cl.cluster.transactions.byProducer[i].producerEpoch
 	cl.engine.Schedule(now, evTxnCommitted, cl.producerNode(i), s.generation)
 }
 
@@ -143,8 +143,8 @@ func (cl *clients) initTransactions(now sim.Time, i producerID) {
 		return
 	}
 	cl.servers.abortTransaction(now, i)
-	cl.cluster.transactions.byProducer[i].epoch++
-	cl.cluster.producers[i].txnProgress.producerEpoch = cl.cluster.transactions.byProducer[i].epoch
+	cl.cluster.transactions.byProducer[i].producerEpoch++
+	cl.cluster.producers[i].txnProgress.producerEpoch = cl.cluster.transactions.byProducer[i].producerEpoch
 }
 
 // onTransactionEnded resumes an application after its transaction has ended, and sends the records
@@ -165,7 +165,7 @@ func (cl *clients) onTransactionEnded(now sim.Time, i producerID, generation int
 	if p.txnProgress.heldRecords == nil {
 		p.txnProgress.heldRecords = held[:0]
 	}
-	if m := cl.servers.exactlyOnceMember(i); m >= 0 {
+	if m := cl.servers.exactlyOnceMemberOf(i); m >= 0 {
 		cl.onConsumerTxnCommitted(now, m)
 	}
 }
@@ -185,6 +185,6 @@ func (cl *clients) discardTxnOnCrash(i producerID) {
 func (cl *clients) abortConsumerTxn(now sim.Time, i producerID) {
 	p := &cl.cluster.producers[i]
 	cl.servers.abortTransaction(now, i)
-	p.txnProgress = txnProgress{generation: p.txnProgress.generation + 1, producerEpoch: cl.cluster.transactions.byProducer[i].epoch, heldRecords: p.txnProgress.heldRecords[:0]}
-	cl.onConsumerTxnAborted(now, cl.servers.exactlyOnceMember(i))
+	p.txnProgress = txnProgress{generation: p.txnProgress.generation + 1, producerEpoch: cl.cluster.transactions.byProducer[i].producerEpoch, heldRecords: p.txnProgress.heldRecords[:0]}
+	cl.onConsumerTxnAborted(now, cl.servers.exactlyOnceMemberOf(i))
 }

@@ -59,7 +59,8 @@ func TestInvariantsHoldUnderFrequentRandomFaults(t *testing.T) {
 			}
 		}
 	}
-	// There are about 60 faults per hour, and a tenth of them target a node that is already down.
+	// Expect both runs to warn about skipped faults, because about a tenth of the 60 faults per
+	// hour target a node that is already down.
 	if skips != 2 {
 		t.Errorf("%d of two runs say that faults were skipped, want each once", skips)
 	}

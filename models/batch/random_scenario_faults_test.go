@@ -9,9 +9,9 @@ import (
 // writeFault writes one fault of random kind, target, start time and duration, so that faults and
 // recoveries overlap.
 func (s *scenarioGenerator) writeFault() {
-	at := s.randomDuration(0, s.duration-time.Millisecond)
+	at := s.randomDuration(0, s.scenarioDuration-time.Millisecond)
 	if s.withProbability(0.3) {
-		at = at.Truncate(10 * time.Second) // makes some faults start at the same instant
+		at = at.Truncate(10 * time.Second) // Round the start time down so that some faults start at the same instant.
 	}
 	kinds := []func(at, duration string){
 		s.writeBrokerFault, s.writeBrokerFault, s.writeBrokerFault, s.writeNetworkPartition, s.writeNetworkPartition, s.writeNetworkDegradation, s.writeControllerFault, s.writeClientFault, s.writeConfigChange,

@@ -14,34 +14,34 @@ import (
 // are low to keep a simulated hour cheap, and they never affect whether an invariant holds.
 type scenarioGenerator struct {
 	rng.Stream
-	text strings.Builder
+	yamlText strings.Builder
 
-	duration                            time.Duration
+	scenarioDuration                    time.Duration
 	brokerCount                         int
 	controllerCount                     int
 	rackCount                           int
-	partitionCounts, replicationFactors []int // indexed by topic
+	partitionCounts, replicationFactors []int // partition count and replication factor of each topic
 	producerCount                       int
 	groupIndexes, memberCountByGroup    []int
 
 	// Each optional feature has its own generator, so that adding a feature does not change the
 	// scenarios of existing seeds. A nil generator disables its feature.
 	extraSettingsGenerator     *scenarioGenerator
-	sizeLimitAndTxnGenerator   *scenarioGenerator // message size limits and transactions
-	autoscalerGenerator        *scenarioGenerator // autoscalers of consumer groups
-	forwardingGenerator        *scenarioGenerator // groups that forward records to another topic
-	consumerProtocolGenerator  *scenarioGenerator // groups that use the KIP-848 protocol
-	deliveryModeGenerator      *scenarioGenerator // delivery guarantees and synchronous producers
-	processingFailureGenerator *scenarioGenerator // records whose processing fails
+	sizeLimitAndTxnGenerator   *scenarioGenerator // draws message size limits and transaction settings
+	autoscalerGenerator        *scenarioGenerator // draws the autoscalers of consumer groups
+	forwardingGenerator        *scenarioGenerator // draws the settings of groups that forward records to another topic
+	consumerProtocolGenerator  *scenarioGenerator // draws the settings of groups that use the KIP-848 protocol
+	deliveryModeGenerator      *scenarioGenerator // draws delivery guarantees and makes some producers synchronous
+	processingFailureGenerator *scenarioGenerator // draws the settings for records whose processing fails
 }
 
 // generateRandomScenario returns the random scenario for a seed, as YAML, and its duration.
 func generateRandomScenario(seed uint64) (text string, duration time.Duration) {
 	s := &scenarioGenerator{Stream: rng.New(seed, "swarm", "scenario")}
 	// Short scenarios are more frequent, because most bugs need only a few faults to appear.
-	s.duration = time.Duration(60+s.IntN(240)) * time.Second
+	s.scenarioDuration = time.Duration(60+s.IntN(240)) * time.Second
 	if s.withProbability(0.2) {
-		s.duration = time.Duration(300+s.IntN(300)) * time.Second
+		s.scenarioDuration = time.Duration(300+s.IntN(300)) * time.Second
 	}
 	if more := (&scenarioGenerator{Stream: rng.New(seed, "swarm", "more")}); more.withProbability(0.6) {
 		s.extraSettingsGenerator = more
@@ -65,7 +65,7 @@ func generateRandomScenario(seed uint64) (text string, duration time.Duration) {
 		s.processingFailureGenerator = failures
 	}
 	s.writeLine("scenario: swarm-%d", seed)
-	s.writeLine("duration: %s", formatMillis(s.duration))
+	s.writeLine("duration: %s", formatMillis(s.scenarioDuration))
 	s.writeLine("drain: %s", formatMillis(s.randomDuration(5*time.Second, 90*time.Second)))
 	s.writeLine("warmup: %s", formatMillis(s.randomDuration(0, 10*time.Second)))
 	s.writeLine("replications: 1")
@@ -92,15 +92,15 @@ func generateRandomScenario(seed uint64) (text string, duration time.Duration) {
 			s.writeFault()
 		}
 	}
-	text = s.text.String()
+	text = s.yamlText.String()
 	if s.forwardingGenerator != nil {
-		text = strings.Replace(text, "producers:\n", "producers:\n"+s.forwardingGenerator.text.String(), 1)
+		text = strings.Replace(text, "producers:\n", "producers:\n"+s.forwardingGenerator.yamlText.String(), 1)
 	}
-	return text, s.duration
+	return text, s.scenarioDuration
 }
 
 func (s *scenarioGenerator) writeLine(format string, args ...any) {
-	fmt.Fprintf(&s.text, format+"\n", args...)
+	fmt.Fprintf(&s.yamlText, format+"\n", args...)
 }
 
 func (s *scenarioGenerator) withProbability(p float64) bool { return s.Float64() < p }
@@ -167,7 +167,7 @@ func (c *configBuilder) String() string { return "{" + strings.Join(c.entries, "
 func (s *scenarioGenerator) writeCluster() {
 	s.brokerCount = 1 + s.IntN(6)
 	if s.brokerCount < 3 && s.withProbability(0.7) {
-		s.brokerCount = 3 // clusters of one or two brokers barely exercise replication, so make them rare
+		s.brokerCount = 3 // Make clusters of one or two brokers rare, because they barely exercise replication.
 	}
 	s.controllerCount = s.IntN(4)
 	s.rackCount = 1 + s.IntN(min(3, s.brokerCount))
@@ -204,10 +204,10 @@ func (s *scenarioGenerator) writeCluster() {
 	if s.extraSettingsGenerator != nil && s.extraSettingsGenerator.withProbability(0.3) {
 		c.replace("replica.fetch.min.bytes", s.extraSettingsGenerator.pickRandom("2", "1000", "1000000"))
 	}
-	c.maybeOverrideMillis(0.3, "replica.fetch.wait.max.ms", 500*time.Millisecond, 2*time.Second)    // must not exceed replica.lag.time.max.ms
-	c.maybeOverrideMillis(0.3, "broker.heartbeat.interval.ms", 200*time.Millisecond, 3*time.Second) // must not exceed broker.session.timeout.ms
+	c.maybeOverrideMillis(0.3, "replica.fetch.wait.max.ms", 500*time.Millisecond, 2*time.Second)    // Stay within 2 s, because the value must not exceed replica.lag.time.max.ms.
+	c.maybeOverrideMillis(0.3, "broker.heartbeat.interval.ms", 200*time.Millisecond, 3*time.Second) // Stay within 3 s, because the value must not exceed broker.session.timeout.ms.
 	c.maybeOverrideMillis(0.2, "controller.quorum.append.linger.ms", 0, 2*time.Second)
-	if s.brokerCount < 3 && s.duration%3 != 0 { // a third of small clusters skip this, so their consumer groups may never be able to start
+	if s.brokerCount < 3 && s.scenarioDuration%3 != 0 { // Fit the offsets topic to most small clusters. In the remaining third, consumer groups may never be able to start.
 		c.replace("offsets.topic.replication.factor", "1")
 	}
 	if s.consumerProtocolGenerator != nil {
@@ -229,7 +229,7 @@ func (s *scenarioGenerator) writeBrokers() (listed bool) {
 	}
 	brokers := make([]string, s.brokerCount)
 	for b := range brokers {
-		rack := b // every rack gets at least one broker
+		rack := b // Put the first brokers in one rack each, so that no rack is empty.
 		if b >= s.rackCount {
 			rack = s.extraSettingsGenerator.IntN(s.rackCount)
 		}
@@ -239,8 +239,8 @@ func (s *scenarioGenerator) writeBrokers() (listed bool) {
 	return true
 }
 
-// randomAssignment returns a random explicit replica assignment for a topic, or "".
-func (s *scenarioGenerator) randomAssignment(partitions, rf int) string {
+// randomReplicaAssignment returns a random explicit replica assignment for a topic, or "".
+func (s *scenarioGenerator) randomReplicaAssignment(partitions, rf int) string {
 	if s.extraSettingsGenerator == nil || !s.extraSettingsGenerator.withProbability(0.4) {
 		return ""
 	}
@@ -276,7 +276,7 @@ func (s *scenarioGenerator) writeTopic(i int) {
 	if s.sizeLimitAndTxnGenerator != nil && s.sizeLimitAndTxnGenerator.withProbability(0.4) {
 		c.set("max.message.bytes", s.sizeLimitAndTxnGenerator.pickRandom("500", "3000", "30000"))
 	}
-	s.writeLine("  - {name: t%d, partitions: %d, replication_factor: %d%s, config: %s}", i, partitions, rf, s.randomAssignment(partitions, rf), c)
+	s.writeLine("  - {name: t%d, partitions: %d, replication_factor: %d%s, config: %s}", i, partitions, rf, s.randomReplicaAssignment(partitions, rf), c)
 }
 
 // writeProducer writes producer number i, which uses either the Java or the franz-go client.
@@ -285,7 +285,7 @@ func (s *scenarioGenerator) writeProducer(i int) {
 	s.writeLine("  - name: p%d", i)
 	s.writeLine("    topic: t%d", s.IntN(len(s.partitionCounts)))
 	s.writeLine("    instances: %d", 1+s.IntN(3))
-	s.writeRate()
+	s.writeProducerRate()
 	s.writeLine("    record_size: %s", s.pickRandom("100 B", "1 KiB", "20 KiB", "{mean: 500 B, p99: 4 KiB}", "{mean: 2 KiB, p99: 20 KiB}"))
 	arrivals := s.pickRandom("poisson", "even")
 	if s.withProbability(0.3) {
@@ -338,7 +338,7 @@ func (s *scenarioGenerator) addJavaProducerConfig(c *configBuilder) {
 	c.maybeSet(0.2, "retries", "1", "3")
 	c.maybeSet(0.2, "metadata.max.age.ms", "1000", "20000")
 	c.maybeSetMillis(0.2, "retry.backoff.ms", time.Millisecond, time.Second)
-	if s.withProbability(0.4) { // delivery.timeout.ms ≥ linger.ms + request.timeout.ms
+	if s.withProbability(0.4) { // Draw both timeouts together, because delivery.timeout.ms must be at least linger.ms + request.timeout.ms.
 		request := s.randomDuration(200*time.Millisecond, 20*time.Second)
 		delivery := request + 500*time.Millisecond + s.randomDuration(0, 5*time.Second)
 		c.set("request.timeout.ms", fmt.Sprint(request.Milliseconds()))
@@ -349,8 +349,8 @@ func (s *scenarioGenerator) addJavaProducerConfig(c *configBuilder) {
 	}
 }
 
-// writeRate writes a producer's rate, which is usually constant.
-func (s *scenarioGenerator) writeRate() {
+// writeProducerRate writes a producer's rate, which is usually constant.
+func (s *scenarioGenerator) writeProducerRate() {
 	switch n := 20 + s.IntN(100); {
 	case s.withProbability(0.7):
 		s.writeLine("    rate: %d/s", n)
@@ -384,7 +384,7 @@ func (s *scenarioGenerator) writeConsumerGroup(i int) {
 		protocol = "consumer"
 	}
 	s.writeLine("    protocol: %s", protocol)
-	to := slices.Max(read) + 1 // forward only to higher-numbered topics, to avoid cycles
+	to := slices.Max(read) + 1 // Forward only to higher-numbered topics, to avoid cycles.
 	forwards := s.forwardingGenerator != nil && to < len(s.partitionCounts)
 	s.writeLine("    processing: %s%s}", s.pickRandom("{time: 0 s", "{time: 0.2 ms", "{time: 2 ms, distribution: exponential",
 		"{time: 5 ms, distribution: lognormal, p99: 30 ms, threads: 4", "{time: 50 ms, threads: 2"), s.randomFailureSettings(forwards))
@@ -447,7 +447,7 @@ func (s *scenarioGenerator) randomFailureSettings(forwards bool) string {
 	f := s.processingFailureGenerator
 	text := fmt.Sprintf(", failures: {share: %s, lasts: %s}", f.pickRandom("0.01 %", "1 %", "20 %", "100 %"), f.pickRandom("0 s", "300 ms", "20 s", "forever"))
 	finalAction := f.pickRandom("dead_letter", "skip")
-	if forwards { // a dead-lettered record would have no forwarded copy
+	if forwards { // Avoid dead letters in a forwarding group, because a dead-lettered record would have no forwarded copy.
 		finalAction = "skip"
 	} else if f.withProbability(0.4) {
 		return text + ", on_failure: retry_topic, retries: {after: " + f.pickRandom("[0 s]", "[1 s, 5 s]", "[300 ms, 10 s, 2 s]") + ", then: " + f.pickRandom("block", finalAction) + "}"

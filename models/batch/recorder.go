@@ -15,22 +15,22 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// maxTrafficEvents is the maximum number of high-volume events, such as sends, appends and fetches,
+// maxHighVolumeEvents is the maximum number of high-volume events, such as sends, appends and fetches,
 // that an event log stores. That many take about 300 MB. Later ones are dropped, and the event log
 // is marked as incomplete.
-const maxTrafficEvents = 8_000_000
+const maxHighVolumeEvents = 8_000_000
 
 // An eventLogRecorder builds the event log of one simulation run. The simulation calls it through
 // the hooks in recorder_hooks.go, which do nothing if there is no recorder. It never draws random
 // numbers, schedules events or changes the simulation state.
 type eventLogRecorder struct {
 	eventlog.Log
-	world                  *world // read only
+	world                  *world // the simulation being recorded; the recorder never modifies it
 	remainingEventCapacity int
 	recordedLogPositions   []int64                      // by replica, the log position up to which appends are recorded
 	lastHeartbeatAt        []sim.Time                   // by broker, when the active controller last received a heartbeat
 	groupSnapshots         []groupSnapshot              // by group, the last recorded coordinator state
-	processingFailureIndex map[processingFailureKey]int // index into the event log's ProcessingFailures
+	processingFailureIndex map[processingFailureKey]int // index into the event log's ProcessingFailures, by consumer group and record
 }
 
 // A groupSnapshot is the state and generation of a consumer group as last recorded.
@@ -48,7 +48,7 @@ type processingFailureKey struct {
 // Record performs the simulation run with the given index (from 0) and also returns its event log.
 // The result is the same as that of Run.
 func (r *Runner) Record(ctx context.Context, runIndex int) (result.Replication, *eventlog.Log, error) {
-	rec := &eventLogRecorder{remainingEventCapacity: maxTrafficEvents, processingFailureIndex: map[processingFailureKey]int{}}
+	rec := &eventLogRecorder{remainingEventCapacity: maxHighVolumeEvents, processingFailureIndex: map[processingFailureKey]int{}}
 	out, err := r.run(ctx, runIndex, rec)
 	if err != nil {
 		return out, nil, err
@@ -61,9 +61,9 @@ func (r *Runner) Record(ctx context.Context, runIndex int) (result.Replication, 
 // scenario starts after a setup period of prologueDuration.
 func timeSinceScenarioStart(at sim.Time) time.Duration { return at.Sub(sim.Time(prologueDuration)) }
 
-// reserveEvent reserves space in the event log for one more high-volume event, such as a send or a
-// fetch. If maxTrafficEvents is reached, it marks the log as incomplete and returns false.
-func (r *eventLogRecorder) reserveEvent() bool {
+// reserveEventCapacity reserves space in the event log for one more high-volume event, such as a send or a
+// fetch. If maxHighVolumeEvents is reached, it marks the log as incomplete and returns false.
+func (r *eventLogRecorder) reserveEventCapacity() bool {
 	if r.remainingEventCapacity <= 0 {
 		r.Incomplete = true
 		return false
@@ -77,9 +77,9 @@ func (r *eventLogRecorder) begin(w *world) {
 	r.world = w
 	p := w.topology
 	reportedSpec := *p.spec
-	reportedSpec.Topics, reportedSpec.Groups = p.originalSpec.Topics, p.originalSpec.Groups // retry topics are treated as internal topics
-	// A retry topic has the settings of the first topic that its consumer group reads, so reports
-	// refer to that source topic instead.
+	reportedSpec.Topics, reportedSpec.Groups = p.originalSpec.Topics, p.originalSpec.Groups // Report the scenario's own topics and groups, without the generated retry topics.
+	// Map each retry topic to the first topic that its consumer group reads. The retry topic copies
+	// that topic's settings, so reports refer to that topic instead.
 	source := make([]*scenario.Topic, len(p.topics))
 	reportedSpec.Producers = slices.Clone(reportedSpec.Producers)
 	for i := range p.spec.Groups {
@@ -89,15 +89,15 @@ func (r *eventLogRecorder) begin(w *world) {
 			reportedSpec.Producers[slices.IndexFunc(p.spec.Producers, func(x scenario.Producer) bool { return x.Topic == retry })].Topic = g.Topics[0]
 		}
 	}
-	r.Spec, r.RunIndex = &reportedSpec, w.replicationIndex
-	r.BrokerCount, r.ControllerCount = int32(p.brokerCount), int32(p.serverCount-p.brokerCount)
+	r.Spec, r.RunIndex = &reportedSpec, w.runIndex
+	r.BrokerCount, r.ControllerCount = int32(p.brokerCount), int32(p.brokerAndControllerCount-p.brokerCount)
 	for i := range p.partitions {
-		topic := &p.topics[p.partitions[i].topic]
+		topic := &p.topics[p.partitions[i].topicIndex]
 		entry := eventlog.Partition{
-			Name: w.partitionName(kafka.PartitionID(i)), Topic: int32(p.partitions[i].topic), Internal: topic.internal || p.partitions[i].topic >= len(p.originalSpec.Topics),
-			RetrySourceTopic: source[p.partitions[i].topic],
+			Name: w.partitionName(kafka.PartitionID(i)), Topic: int32(p.partitions[i].topicIndex), IsInternalTopic: topic.internal || p.partitions[i].topicIndex >= len(p.originalSpec.Topics),
+			RetrySourceTopic: source[p.partitions[i].topicIndex],
 		}
-		for _, id := range w.cluster.assignments[i] {
+		for _, id := range w.cluster.replicaAssignments[i] {
 			entry.Replicas = append(entry.Replicas, int32(id)-1)
 		}
 		entry.InitialState = w.cluster.eventLogPartitionState(kafka.PartitionID(i), &w.cluster.controlPlane.committedPartitionStates[i])
@@ -105,10 +105,10 @@ func (r *eventLogRecorder) begin(w *world) {
 	}
 	for i := range p.producers {
 		x := &p.producers[i]
-		r.Producers = append(r.Producers, eventlog.Producer{SpecIndex: int32(x.specIndex), Instance: int32(x.instance), IsForwarder: x.specIndex >= p.scenarioProducerCount})
+		r.Producers = append(r.Producers, eventlog.Producer{ScenarioProducerIndex: int32(x.specIndex), Instance: int32(x.instanceIndex), IsForwarder: x.specIndex >= p.scenarioProducerCount})
 	}
 	for i := range p.members {
-		r.Members = append(r.Members, eventlog.Member{Group: int32(p.members[i].group), IndexInGroup: int32(p.members[i].indexInGroup)})
+		r.Members = append(r.Members, eventlog.Member{Group: int32(p.members[i].groupIndex), IndexInGroup: int32(p.members[i].indexInGroup)})
 	}
 	r.recordedLogPositions = make([]int64, len(w.cluster.replicas))
 	r.lastHeartbeatAt = make([]sim.Time, p.brokerCount)
@@ -124,7 +124,7 @@ func (r *eventLogRecorder) finish() {
 		b := &r.world.cluster.batches[i]
 		r.Batches = append(r.Batches, eventlog.Batch{
 			FirstRecordID: int32(b.firstRecord), RecordCount: b.recordCount, Bytes: b.bytes, Producer: int32(b.producer), Partition: int32(b.partition),
-			AppendCount: int32(b.appendCount), CopiesInFinalLog: int32(b.occurrencesInFinalLog), Acked: b.outcome == batchAcked, DeletedByRetention: b.deletedByRetention, Aborted: b.aborted,
+			AppendCount: int32(b.appendCount), OccurrencesInFinalLog: int32(b.occurrencesInFinalLog), Acked: b.outcome == batchAcked, DeletedByRetention: b.deletedByRetention, Aborted: b.aborted,
 			TransactionTimedOut: b.txnTimedOut, TransactionEpoch: b.txnEpoch,
 		})
 		if b.outcome == batchFromGroupCoordinator {
@@ -139,12 +139,12 @@ func (r *eventLogRecorder) finish() {
 	for i := range r.world.cluster.metrics.partitions {
 		v := &r.world.cluster.metrics.partitions[i]
 		stall := eventlog.ProduceStall{}
-		if v.longestStall > 0 {
-			stall = eventlog.ProduceStall{From: timeSinceScenarioStart(v.longestStallStart), To: timeSinceScenarioStart(v.longestStallStart.Add(v.longestStall))}
+		if v.longestAckGap > 0 {
+			stall = eventlog.ProduceStall{From: timeSinceScenarioStart(v.longestAckGapStart), To: timeSinceScenarioStart(v.longestAckGapStart.Add(v.longestAckGap))}
 		}
 		r.LongestStallByPartition = append(r.LongestStallByPartition, stall)
 	}
-	for i := range r.Records { // records still waiting for buffer space are in no batch
+	for i := range r.Records { // Mark records without an outcome as in flight. They are in no batch, for example because they wait for buffer space.
 		if rec := &r.Records[i]; rec.Outcome == eventlog.OutcomeUndetermined {
 			rec.Outcome = eventlog.InFlight
 		}
@@ -163,21 +163,21 @@ func (r *eventLogRecorder) markDuplicateProcessing() {
 		bit := uint32(1) << r.world.topology.groups[r.Members[x.Member].Group].processedByBitIndex
 		// A record from a retry topic is never marked as a duplicate. Its original record has a
 		// separate entry, which is marked instead.
-		isRetry := r.world.topology.partitions[x.Partition].topic >= len(r.world.topology.originalSpec.Topics)
+		isRetry := r.world.topology.partitions[x.Partition].topicIndex >= len(r.world.topology.originalSpec.Topics)
 		x.IsDuplicate = done[x.Record]&bit != 0 && !isRetry
 		done[x.Record] |= bit
 	}
 }
 
-// addAppends records the batches that a leader has appended since the previous call.
-func (r *eventLogRecorder) addAppends(now sim.Time, id replicaID) {
+// addLeaderAppends records the batches that a leader has appended since the previous call.
+func (r *eventLogRecorder) addLeaderAppends(now sim.Time, id replicaID) {
 	rep := &r.world.cluster.replicas[id]
 	for at := max(r.recordedLogPositions[id], rep.log.firstPosition); at < rep.log.endPosition(); at++ {
 		e := rep.log.entryAt(at)
-		if r.reserveEvent() {
-			r.Appends = append(r.Appends, eventlog.LeaderAppend{
+		if r.reserveEventCapacity() {
+			r.LeaderAppends = append(r.LeaderAppends, eventlog.LeaderAppend{
 				At: timeSinceScenarioStart(now), Broker: int32(rep.broker), Partition: int32(rep.partition), Batch: int32(e.batch),
-				Epoch: int32(e.leaderEpoch), BaseOffset: int64(e.baseOffset),
+				LeaderEpoch: int32(e.leaderEpoch), BaseOffset: int64(e.baseOffset),
 			})
 		}
 	}
@@ -188,9 +188,9 @@ func (r *eventLogRecorder) addAppends(now sim.Time, id replicaID) {
 func (r *eventLogRecorder) addRoleChange(now sim.Time, id replicaID) {
 	rep := &r.world.cluster.replicas[id]
 	r.recordedLogPositions[id] = rep.log.endPosition()
-	r.RoleChanges = append(r.RoleChanges, eventlog.RoleChange{
+	r.ReplicaRoleChanges = append(r.ReplicaRoleChanges, eventlog.ReplicaRoleChange{
 		At: timeSinceScenarioStart(now), Broker: int32(rep.broker), Partition: int32(rep.partition), IsLeader: rep.role == roleLeader,
-		Epoch: int32(rep.leaderEpoch), LogEndOffset: int64(rep.log.endOffset),
+		LeaderEpoch: int32(rep.leaderEpoch), LogEndOffset: int64(rep.log.endOffset),
 	})
 }
 
@@ -213,7 +213,7 @@ func (r *eventLogRecorder) addTruncation(id replicaID, from, end kafka.Offset, r
 func (r *eventLogRecorder) addPartitionChange(now sim.Time, change *kafka.MetadataChange, before *kafka.PartitionState) {
 	r.PartitionChanges = append(r.PartitionChanges, eventlog.PartitionChange{
 		At: timeSinceScenarioStart(now), Partition: int32(change.Partition), Before: r.world.cluster.eventLogPartitionState(change.Partition, before),
-		After: r.world.cluster.eventLogPartitionState(change.Partition, &change.State), Kind: eventLogElectionKind(change.Election),
+		After: r.world.cluster.eventLogPartitionState(change.Partition, &change.State), ElectionKind: eventLogElectionKind(change.Election),
 	})
 }
 
@@ -226,7 +226,7 @@ func eventLogElectionKind(k kafka.ElectionKind) eventlog.ElectionKind {
 	case kafka.UncleanElection:
 		return eventlog.UncleanElection
 	case kafka.LastKnownLeaderElection:
-		return eventlog.LastKnownLeader
+		return eventlog.LastKnownLeaderElection
 	case kafka.NoElection:
 	}
 	return eventlog.NoElection
@@ -234,7 +234,7 @@ func eventLogElectionKind(k kafka.ElectionKind) eventlog.ElectionKind {
 
 // addBrokerChange records a committed metadata record about a broker.
 func (r *eventLogRecorder) addBrokerChange(now sim.Time, change *kafka.MetadataChange) {
-	var kind eventlog.BrokerChangeKind
+	var kind eventlog.RegistrationChangeKind
 	switch change.Kind {
 	case kafka.BrokerRegistered:
 		kind = eventlog.Registered
@@ -247,7 +247,7 @@ func (r *eventLogRecorder) addBrokerChange(now sim.Time, change *kafka.MetadataC
 	case kafka.PartitionChanged, kafka.MinISRChanged:
 		return
 	}
-	r.BrokerChanges = append(r.BrokerChanges, eventlog.BrokerChange{At: timeSinceScenarioStart(now), Broker: int32(change.Broker) - 1, Kind: kind})
+	r.BrokerRegistrationChanges = append(r.BrokerRegistrationChanges, eventlog.BrokerRegistrationChange{At: timeSinceScenarioStart(now), Broker: int32(change.Broker) - 1, Kind: kind})
 }
 
 // addGroupState records a group's state and generation if either has changed.
@@ -282,14 +282,14 @@ func (r *eventLogRecorder) addPolledRecords(now sim.Time, i memberID) {
 }
 
 func (r *eventLogRecorder) addPoll(run eventlog.Poll) {
-	if run.FromOffset < run.ToOffset && r.reserveEvent() {
+	if run.FromOffset < run.ToOffset && r.reserveEventCapacity() {
 		r.Polls = append(r.Polls, run)
 	}
 }
 
 // addProcessedRecord records that a consumer has processed a record.
 func (r *eventLogRecorder) addProcessedRecord(at sim.Time, i memberID, p *polledRecord) {
-	if !r.reserveEvent() {
+	if !r.reserveEventCapacity() {
 		return
 	}
 	r.ProcessedRecords = append(r.ProcessedRecords, eventlog.ProcessedRecord{
@@ -322,8 +322,8 @@ func (r *eventLogRecorder) addOffsetCommit(at sim.Time, m *message, code groups.
 		errorText = code.String()
 	}
 	for k := range m.partitions {
-		if r.reserveEvent() {
-			r.Commits = append(r.Commits, eventlog.OffsetCommit{
+		if r.reserveEventCapacity() {
+			r.OffsetCommits = append(r.OffsetCommits, eventlog.OffsetCommit{
 				At: timeSinceScenarioStart(at), Group: int32(group), Member: int32(i), Error: errorText,
 				Partition: int32(r.world.topology.groups[group].partitions[m.partitions[k].groupPartition].partition), Offset: int64(m.partitions[k].fromOffset),
 			})
@@ -332,7 +332,7 @@ func (r *eventLogRecorder) addOffsetCommit(at sim.Time, m *message, code groups.
 }
 
 // addPositionChange records the offset at which a consumer starts to read a partition, and the reason.
-func (r *eventLogRecorder) addPositionChange(i memberID, o *ownedPartition, offset kafka.Offset, reason eventlog.PositionSource) {
+func (r *eventLogRecorder) addPositionChange(i memberID, o *ownedPartition, offset kafka.Offset, reason eventlog.StartOffsetSource) {
 	if reason == eventlog.FromAutoOffsetReset {
 		reason = eventlog.FromLatest
 		switch c := &r.world.cluster.consumers.members[i].config.Config; {
@@ -342,7 +342,7 @@ func (r *eventLogRecorder) addPositionChange(i memberID, o *ownedPartition, offs
 			reason = eventlog.FromEarliest
 		}
 	}
-	r.PositionChanges = append(r.PositionChanges, eventlog.PositionChange{
+	r.ConsumerPositionChanges = append(r.ConsumerPositionChanges, eventlog.ConsumerPositionChange{
 		At: timeSinceScenarioStart(r.world.engine.Now()), Member: int32(i), Partition: int32(o.partition), Offset: int64(offset), Source: reason,
 	})
 }
@@ -352,11 +352,11 @@ func (r *eventLogRecorder) addDroppedRecord(i producerID, id recordID, reason pr
 	rec := &r.Records[id]
 	switch reason { //nolint:exhaustive // the cases match those of countDroppedRecord
 	case producer.OutcomeCrashed:
-		rec.Outcome = eventlog.LostClientCrash
+		rec.Outcome = eventlog.LostToClientCrash
 	case producer.OutcomeTooLarge:
 		rec.Outcome = eventlog.LostExpired
 	default:
-		rec.Outcome = eventlog.LostBuffer
+		rec.Outcome = eventlog.LostToFullBuffer
 	}
 	held, bytes := r.world.cluster.producers[i].stateMachine.BufferUsage()
 	r.DroppedRecords = append(r.DroppedRecords, eventlog.DroppedRecord{
@@ -369,19 +369,19 @@ func eventLogOutcome(o producer.DeliveryOutcome) eventlog.ProduceOutcome {
 	case producer.OutcomeAcked:
 		return eventlog.Acked
 	case producer.OutcomeExpired:
-		return eventlog.Expired
+		return eventlog.DeliveryTimeoutExpired
 	case producer.OutcomeRetriesExhausted:
 		return eventlog.RetriesExhausted
 	case producer.OutcomeFatal:
-		return eventlog.Fatal
+		return eventlog.FatalProduceError
 	case producer.OutcomeBufferFull:
 		return eventlog.BufferFull
 	case producer.OutcomeNoMetadata:
 		return eventlog.NoMetadata
 	case producer.OutcomeTooLarge:
-		return eventlog.TooLarge
+		return eventlog.RecordTooLarge
 	case producer.OutcomeCrashed:
-		return eventlog.Crashed
+		return eventlog.ProducerCrashed
 	case producer.OutcomeSplit:
 		return eventlog.BatchSplit
 	}

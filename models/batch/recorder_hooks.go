@@ -15,12 +15,12 @@ import (
 // hook is inlined, and costs only a nil check when there is no recorder. The recorder methods
 // behind the hooks are marked go:noinline, because they would otherwise enlarge the callers' stack
 // frames.
-type recorderHooks struct{ recorder *eventLogRecorder } // nil if the run is not recorded
+type recorderHooks struct{ recorder *eventLogRecorder } // recorder is nil if the run has no event log
 
 // logLeaderAppends logs the batches that a leader has just appended.
 func (h recorderHooks) logLeaderAppends(now sim.Time, r replicaID) {
 	if h.recorder != nil {
-		h.recorder.addAppends(now, r)
+		h.recorder.addLeaderAppends(now, r)
 	}
 }
 
@@ -31,10 +31,10 @@ func (h recorderHooks) logServiceSaturation(now sim.Time) {
 	}
 }
 
-// logSequenceGap logs that a leader has no state for a batch's producer although the batch is
-// not the producer's first. It must be called before the leader checks the sequence number.
+// logSequenceGap logs a batch that has a nonzero sequence number although the leader has no state
+// for its producer ID. It must be called before the leader checks the sequence number.
 func (h recorderHooks) logSequenceGap(now sim.Time, rep *replica, p *partitionData) {
-	if h.recorder != nil && p.kafkaProducerID >= 0 && p.sequence != 0 && rep.producers.GetOrCreate(p.kafkaProducerID).Epoch() == replication.NoProducerEpoch {
+	if h.recorder != nil && p.kafkaProducerID >= 0 && p.baseSequence != 0 && rep.producers.GetOrCreate(p.kafkaProducerID).Epoch() == replication.NoProducerEpoch {
 		h.recorder.addSequenceGap(now, rep, p.batch)
 	}
 }
@@ -114,7 +114,7 @@ func (h recorderHooks) logProducerDisconnect(now sim.Time, i producerID, broker 
 // logThrottling logs that a broker has throttled a client for exceeding its quota.
 func (h recorderHooks) logThrottling(now sim.Time, quota string, throttle time.Duration) {
 	if h.recorder != nil && throttle > 0 {
-		h.recorder.Throttles = append(h.recorder.Throttles, eventlog.Throttle{At: timeSinceScenarioStart(now), Duration: throttle, Quota: quota})
+		h.recorder.Throttles = append(h.recorder.Throttles, eventlog.QuotaThrottle{At: timeSinceScenarioStart(now), Duration: throttle, QuotaName: quota})
 	}
 }
 
@@ -175,7 +175,7 @@ func (h recorderHooks) logOffsetCommit(at sim.Time, m *message, code groups.Grou
 }
 
 // logConsumerPosition logs the offset at which a consumer starts to read a partition.
-func (h recorderHooks) logConsumerPosition(i memberID, o *ownedPartition, offset kafka.Offset, reason eventlog.PositionSource) {
+func (h recorderHooks) logConsumerPosition(i memberID, o *ownedPartition, offset kafka.Offset, reason eventlog.StartOffsetSource) {
 	if h.recorder != nil {
 		h.recorder.addPositionChange(i, o, offset, reason)
 	}
@@ -252,7 +252,7 @@ func (h recorderHooks) logActiveController(now sim.Time) {
 	}
 	if active >= 0 {
 		for b := range r.lastHeartbeatAt {
-			r.lastHeartbeatAt[b] = now // a new controller starts a fresh session for every broker
+			r.lastHeartbeatAt[b] = now // Reset the heartbeat time, because a new controller starts a fresh session for every broker.
 		}
 	}
 	r.ControllerChanges = append(r.ControllerChanges, eventlog.ControllerChange{At: timeSinceScenarioStart(now), Node: active})

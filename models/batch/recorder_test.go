@@ -24,7 +24,7 @@ func runWithAndWithoutRecorder(t *testing.T, spec *scenario.Spec, number int) (p
 	if err != nil {
 		t.Fatal(err)
 	}
-	plain, err = runner.Run(t.Context(), number) // reuses the first run's memory
+	plain, err = runner.Run(t.Context(), number) // Use the same runner again, which also tests that it can reuse the first run's memory.
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -69,8 +69,7 @@ func checkEventLog(t *testing.T, rep result.Replication, eventLog *eventlog.Log)
 	o := runResult{t, rep}
 	ends := map[eventlog.RecordOutcome]int{}
 	for i := range eventLog.Records {
-		// The run's metrics count a record once, and not again for each copy that a consumer
-		// forwards.
+		// Skip forwarded copies, because the run's metrics count only the original record.
 		if r := &eventLog.Records[i]; !eventLog.Producers[r.Producer].IsForwarder {
 			ends[r.Outcome]++
 		}
@@ -95,11 +94,11 @@ func checkEventLog(t *testing.T, rep result.Replication, eventLog *eventlog.Log)
 	}
 	clean, unclean := 0, 0
 	for i := range eventLog.PartitionChanges {
-		if e := &eventLog.PartitionChanges[i]; !eventLog.Partitions[e.Partition].Internal {
-			switch e.Kind {
+		if e := &eventLog.PartitionChanges[i]; !eventLog.Partitions[e.Partition].IsInternalTopic {
+			switch e.ElectionKind {
 			case eventlog.CleanElection, eventlog.PreferredElection:
 				clean++
-			case eventlog.UncleanElection, eventlog.LastKnownLeader:
+			case eventlog.UncleanElection, eventlog.LastKnownLeaderElection:
 				unclean++
 			case eventlog.NoElection:
 			}
@@ -117,8 +116,8 @@ func checkEventLog(t *testing.T, rep result.Replication, eventLog *eventlog.Log)
 func checkLeaderAppendsAreLogged(t *testing.T, eventLog *eventlog.Log) {
 	t.Helper()
 	appends := make([]int32, len(eventLog.Batches))
-	for i := range eventLog.Appends {
-		appends[eventLog.Appends[i].Batch]++
+	for i := range eventLog.LeaderAppends {
+		appends[eventLog.LeaderAppends[i].Batch]++
 	}
 	for i := range eventLog.Batches {
 		if b := &eventLog.Batches[i]; b.FirstRecordID >= 0 && appends[i] != b.AppendCount {

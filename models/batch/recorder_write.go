@@ -13,7 +13,7 @@ import (
 
 //go:noinline
 func (r *eventLogRecorder) addHighWatermark(now sim.Time, rep *replica) {
-	if r.reserveEvent() {
+	if r.reserveEventCapacity() {
 		r.HighWatermarkAdvances = append(r.HighWatermarkAdvances, eventlog.HighWatermarkAdvance{At: timeSinceScenarioStart(now), Broker: int32(rep.broker), Partition: int32(rep.partition), Offset: int64(rep.highWatermark)})
 	}
 }
@@ -25,9 +25,9 @@ func (r *eventLogRecorder) addSequenceGap(now sim.Time, rep *replica, b batchID)
 
 //go:noinline
 func (r *eventLogRecorder) addFollowerAppend(now sim.Time, rep *replica, from kafka.Offset) {
-	if r.reserveEvent() {
+	if r.reserveEventCapacity() {
 		r.FollowerAppends = append(r.FollowerAppends, eventlog.FollowerAppend{
-			At: timeSinceScenarioStart(now), Broker: int32(rep.broker), Leader: int32(rep.sourceBroker), Partition: int32(rep.partition), BaseOffset: int64(from), EndOffset: int64(rep.log.endOffset),
+			At: timeSinceScenarioStart(now), Broker: int32(rep.broker), Leader: int32(rep.fetchSourceBroker), Partition: int32(rep.partition), BaseOffset: int64(from), EndOffset: int64(rep.log.endOffset),
 		})
 	}
 }
@@ -39,28 +39,28 @@ func (r *eventLogRecorder) addGeneratedRecord(now sim.Time, i producerID) {
 
 //go:noinline
 func (r *eventLogRecorder) addBatchSent(now sim.Time, i producerID, broker nodeID, b batchID) {
-	if r.reserveEvent() {
-		r.Sends = append(r.Sends, eventlog.BatchSend{At: timeSinceScenarioStart(now), Producer: int32(i), Broker: int32(broker), Batch: int32(b)})
+	if r.reserveEventCapacity() {
+		r.BatchSends = append(r.BatchSends, eventlog.BatchSend{At: timeSinceScenarioStart(now), Producer: int32(i), Broker: int32(broker), Batch: int32(b)})
 	}
 }
 
 //go:noinline
 func (r *eventLogRecorder) addProduceResponse(now sim.Time, i producerID, broker nodeID, b batchID, code producer.ProduceError) {
-	if r.reserveEvent() {
+	if r.reserveEventCapacity() {
 		r.ProduceResponses = append(r.ProduceResponses, eventlog.ProduceResponse{At: timeSinceScenarioStart(now), Producer: int32(i), Broker: int32(broker), Batch: int32(b), Error: produceErrorName(code)})
 	}
 }
 
 //go:noinline
 func (r *eventLogRecorder) addBatchOutcome(now sim.Time, b batchID, outcome producer.DeliveryOutcome) {
-	if r.reserveEvent() {
+	if r.reserveEventCapacity() {
 		r.BatchCompletions = append(r.BatchCompletions, eventlog.BatchCompletion{At: timeSinceScenarioStart(now), Batch: int32(b), Outcome: eventLogOutcome(outcome)})
 	}
 }
 
 //go:noinline
 func (r *eventLogRecorder) addFetch(now sim.Time, i memberID, broker nodeID, p *partitionData) {
-	if r.reserveEvent() {
+	if r.reserveEventCapacity() {
 		r.Fetches = append(r.Fetches, eventlog.Fetch{
 			At: timeSinceScenarioStart(now), Member: int32(i), Broker: int32(broker), Partition: int32(p.partition), FromOffset: int64(p.fromOffset), ToOffset: int64(p.toOffset),
 		})
@@ -69,8 +69,8 @@ func (r *eventLogRecorder) addFetch(now sim.Time, i memberID, broker nodeID, p *
 
 //go:noinline
 func (r *eventLogRecorder) addPollEnd(now sim.Time, i memberID) {
-	if r.reserveEvent() {
-		r.PollEnds = append(r.PollEnds, eventlog.PollEnd{At: timeSinceScenarioStart(now), Member: int32(i)})
+	if r.reserveEventCapacity() {
+		r.PollProcessingEnds = append(r.PollProcessingEnds, eventlog.PollProcessingEnd{At: timeSinceScenarioStart(now), Member: int32(i)})
 	}
 }
 
@@ -90,12 +90,12 @@ func (r *eventLogRecorder) addDisconnect(now sim.Time, i producerID, broker node
 
 //go:noinline
 func (r *eventLogRecorder) addOwnershipChange(now sim.Time, i memberID, p kafka.PartitionID, owns bool) {
-	r.OwnershipChanges = append(r.OwnershipChanges, eventlog.OwnershipChange{At: timeSinceScenarioStart(now), Member: int32(i), Partition: int32(p), IsAssigned: owns})
+	r.AssignmentChanges = append(r.AssignmentChanges, eventlog.AssignmentChange{At: timeSinceScenarioStart(now), Member: int32(i), Partition: int32(p), IsAssigned: owns})
 }
 
 //go:noinline
 func (r *eventLogRecorder) addFault(now sim.Time, index int32, node nodeID, begin bool) {
-	r.Faults = append(r.Faults, eventlog.Fault{At: timeSinceScenarioStart(now), SpecIndex: index, Node: int32(node), IsStart: begin})
+	r.Faults = append(r.Faults, eventlog.Fault{At: timeSinceScenarioStart(now), ScenarioFaultIndex: index, Node: int32(node), IsStart: begin})
 }
 
 //go:noinline
@@ -114,7 +114,7 @@ func (r *eventLogRecorder) addServiceSaturation(now sim.Time) {
 	at := timeSinceScenarioStart(now)
 	for _, j := range r.world.clients.services.SaturatedServices() {
 		last := slices.IndexFunc(r.ServiceSaturations, func(x eventlog.ServiceSaturation) bool {
-			return int(x.Service) == j.ServiceIndex && x.To == at-sampleInterval
+			return int(x.Service) == j.ServiceIndex && x.To == at-metricSampleInterval
 		})
 		if last >= 0 {
 			r.ServiceSaturations[last].To = at

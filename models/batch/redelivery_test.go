@@ -9,12 +9,12 @@ import "testing"
 func TestCrashSkipsRecordsOnlyIfCommittedBeforeProcessing(t *testing.T) {
 	for commit, wantsSkips := range map[string]bool{"after_processing": false, "after_each_poll": false, "before_processing": true} {
 		s := testScenario{
-			topics:    threePartitionTopic,
-			duration:  "20 s",
-			producers: "  - {name: p, topic: events, rate: 300/s, record_size: 100 B, client: java, config: {acks: all}}\n",
-			consumers: "  - {group: g, topics: [events], members: 2, protocol: cooperative, processing: {time: 5 ms}, client: franz-go, commit: " + commit +
+			topicsYAML:    threePartitionTopic,
+			duration:      "20 s",
+			producersYAML: "  - {name: p, topic: events, rate: 300/s, record_size: 100 B, client: java, config: {acks: all}}\n",
+			consumersYAML: "  - {group: g, topics: [events], members: 2, protocol: cooperative, processing: {time: 5 ms}, client: franz-go, commit: " + commit +
 				", config: {session.timeout.ms: 6000, auto.commit.interval.ms: 100, max.poll.records: 100}}\n",
-			faults: "  - {at: 5 s, kind: consumer_crash, target: member 1 of g}\n",
+			faultsYAML: "  - {at: 5 s, kind: consumer_crash, target: member 1 of g}\n",
 		}.newRunner(t)
 		skipped, duplicated := 0.0, 0.0
 		for i := range runCountForTestMode(10) {

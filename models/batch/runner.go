@@ -24,8 +24,8 @@ func New(spec *scenario.Spec) (*Model, error) {
 	return &Model{s}, nil
 }
 
-// Grid returns the time grid of the time series that the replications produce.
-func (m *Model) Grid() result.Grid {
+// TimeSeriesGrid returns the time grid of the time series that the replications produce.
+func (m *Model) TimeSeriesGrid() result.Grid {
 	return result.Grid{Step: m.prepared.timeSeriesGrid.step, Count: m.prepared.timeSeriesGrid.maxPoints}
 }
 
@@ -43,9 +43,9 @@ type Runner struct {
 // NewRunner returns a Runner for the model's scenario.
 func (m *Model) NewRunner() *Runner { return &Runner{model: m} }
 
-// SwitchTo makes r simulate the scenario of the given model from now on, reusing the memory that r
+// SetModel makes r simulate the scenario of the given model from now on, reusing the memory that r
 // has allocated.
-func (r *Runner) SwitchTo(model *Model) { r.model = model }
+func (r *Runner) SetModel(model *Model) { r.model = model }
 
 // eventsPerContextCheck is the number of events between two checks for cancellation. It is small
 // because one event can take milliseconds in a large cluster.
@@ -62,10 +62,10 @@ func (r *Runner) run(ctx context.Context, index int, rec *eventLogRecorder) (out
 	w := &r.world
 	defer func() {
 		if p := recover(); p != nil {
-			w.failure = nil
+			w.invariantViolation = nil
 			w.failInvariant("panic: %v", bug.FromPanic(p))
-			out, err = result.Replication{}, w.failure
-			*r = Runner{model: r.model} // discard the world, which may be inconsistent
+			out, err = result.Replication{}, w.invariantViolation
+			*r = Runner{model: r.model} // Discard the simulation state, because the panic may have left it inconsistent.
 		}
 	}()
 	w.reset(r.model.prepared, index)
@@ -75,9 +75,9 @@ func (r *Runner) run(ctx context.Context, index int, rec *eventLogRecorder) (out
 		rec.begin(w)
 		w.recorder = rec
 	}
-	for !w.done {
+	for !w.runFinished {
 		for range eventsPerContextCheck {
-			if w.done || !w.step() {
+			if w.runFinished || !w.dispatchNextEvent() {
 				break
 			}
 		}
@@ -85,22 +85,22 @@ func (r *Runner) run(ctx context.Context, index int, rec *eventLogRecorder) (out
 			return result.Replication{}, err
 		}
 	}
-	w.finish()
-	if w.failure != nil {
-		return result.Replication{}, w.failure
+	w.finishRun()
+	if w.invariantViolation != nil {
+		return result.Replication{}, w.invariantViolation
 	}
 	out = result.Replication{
-		Index: index, Fingerprint: w.engine.Fingerprint(), Observations: w.observations(),
+		Index: index, Fingerprint: w.engine.Fingerprint(), Observations: w.collectMetricValues(),
 		Series: w.cluster.metrics.timeSeries.series, Warnings: w.warnings,
 		Decisions: scalingDecisions(r.model.prepared.topology.spec, w.cluster.consumers.scalerByGroup), Operator: w.injector.operatorLog(),
 	}
 	out.Warnings = append(out.Warnings, result.KEDAStuckWarnings(out.Decisions, w.engine.Now().Sub(0)-prologueDuration)...)
 	if err := result.CheckRecordConservation(out); err != nil {
 		w.failInvariant("%v", err)
-		return result.Replication{}, w.failure
+		return result.Replication{}, w.invariantViolation
 	}
-	if w.failure != nil { // the final accounting of record outcomes found an invariant violation
-		return result.Replication{}, w.failure
+	if w.invariantViolation != nil { // Counting the final record outcomes can itself detect an invariant violation.
+		return result.Replication{}, w.invariantViolation
 	}
 	return out, nil
 }
@@ -108,11 +108,11 @@ func (r *Runner) run(ctx context.Context, index int, rec *eventLogRecorder) (out
 // EventCount returns the number of events in the most recent replication.
 func (r *Runner) EventCount() uint64 { return r.world.engine.FiredCount() }
 
-// step dispatches the next event. It returns false if no events remain.
-func (w *world) step() bool {
+// dispatchNextEvent dispatches the next event. It returns false if no events remain.
+func (w *world) dispatchNextEvent() bool {
 	e, ok := w.engine.Next()
 	if !ok {
-		w.done = true
+		w.runFinished = true
 		return false
 	}
 	w.recentEvents.add(e)
@@ -133,9 +133,9 @@ func (w *world) recordUnfinishedRebalancePauses(now sim.Time) {
 	}
 }
 
-// finish closes all open measurement intervals at the end of a run and performs the final invariant
+// finishRun closes all open measurement intervals at the end of a run and performs the final invariant
 // checks.
-func (w *world) finish() {
+func (w *world) finishRun() {
 	now := w.engine.Now()
 	w.injector.warnOfUnfinishedRestarts()
 	for p := range w.cluster.metrics.partitions {
@@ -153,7 +153,7 @@ func (w *world) finish() {
 	}
 	w.recordUnfinishedRebalancePauses(now)
 	w.checkInvariants()
-	if w.failure == nil {
+	if w.invariantViolation == nil {
 		w.checkFinalState()
 	}
 }

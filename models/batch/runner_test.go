@@ -16,12 +16,12 @@ func TestReusedRunnerMatchesFreshRunner(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	small := mixedBrokerFaultsScenario()
-	small.topics = "  - {name: events, partitions: 2, replication_factor: 2}\n"
+	small.topicsYAML = "  - {name: events, partitions: 2, replication_factor: 2}\n"
 	var reused Runner
 	var got, want []result.Replication
 	for _, a := range []testScenario{small, mixedBrokerFaultsScenario(), small} {
 		s := a.newRunner(t)
-		reused.SwitchTo(s.runner.model)
+		reused.SetModel(s.runner.model)
 		out, err := reused.Run(t.Context(), len(got))
 		if err != nil {
 			t.Fatal(err)

@@ -17,13 +17,13 @@ type nodeID = sim.Entity
 
 // These ID types are indexes into the slices that hold a replication's state.
 type (
-	memberID    int32 // a consumer group member
-	producerID  int32 // a producer instance
+	memberID    int32 // identifies a consumer group member
+	producerID  int32 // identifies a producer instance
 	replicaID   int32
 	fetcherID   int32
 	recordID    int32
-	connID      int32 // a client connection
-	groupCallID int32 // the payload of a group coordinator request and its response
+	connID      int32 // identifies a connection between a client and a broker
+	groupCallID int32 // identifies the payload of a group coordinator request and its response
 )
 
 // A groupPartitionID is an index into the list of all partitions that a group consumes. It matches
@@ -42,7 +42,7 @@ const noBatch batchID = -1
 
 // A record is one application record.
 type record struct {
-	createdAt            sim.Time // intended send time
+	createdAt            sim.Time // time at which the application intended to send the record
 	nextInBatch          recordID // next record in the same batch, or -1
 	processedByGroupMask uint32   // bit mask of the consumer groups that processed the record; see groupInfo.processedByBitIndex
 }
@@ -51,11 +51,11 @@ type record struct {
 type batchOutcome uint8
 
 const (
-	batchPending              batchOutcome = iota // still buffered in the producer or in flight
-	batchAcked                                    // acknowledged; with acks=0, handed to the network
-	batchFailed                                   // reported to the application as failed
+	batchPending              batchOutcome = iota // the batch is still buffered in the producer or in flight
+	batchAcked                                    // the batch was acknowledged or, with acks=0, handed to the network
+	batchFailed                                   // the producer reported the batch to the application as failed
 	batchProducerCrashed                          // the producer crashed before the batch completed
-	batchFromGroupCoordinator                     // an offset commit or group metadata, written by a coordinator
+	batchFromGroupCoordinator                     // the batch holds an offset commit or group metadata, written by a coordinator
 )
 
 // prologueDuration is the time simulated without load before the scenario's time 0. During the
@@ -70,19 +70,19 @@ type batchState struct {
 	lastRecord            int32
 	recordCount           int32
 	bytes                 int32
-	producer              producerID // producer instance; -1 for a batch written by a group coordinator
+	producer              producerID // producer instance that sent the batch; -1 if a group coordinator wrote it
 	partition             kafka.PartitionID
 	offsetCommitIndex     int32 // index into the list of offset commits, or -1
 	outcome               batchOutcome
 	appendCount           uint8    // number of times a leader appended the batch, capped at 255
 	occurrencesInFinalLog uint8    // number of times the batch appears in the final log
-	deletedByRetention    bool     // a replica deleted the batch from the front of its log
+	deletedByRetention    bool     // whether retention deleted the batch from the log of at least one replica
 	aborted               bool     // the batch's transaction was aborted
 	txnTimedOut           bool     // the transaction was aborted while the producer was still running
 	txnEpoch              int32    // producer epoch of the transaction in which the batch was sent
 	firstAppendAt         sim.Time // time of the first append by a leader
 	lastAppendAt          sim.Time // time of the latest append by a leader
-	sequence              int32
+	baseSequence          int32
 	producerEpoch         int16
 	kafkaProducerID       int64
 }
@@ -98,29 +98,29 @@ const (
 
 // A replica is the state of one partition replica on its broker.
 type replica struct {
-	log            replicaLog
-	highWatermark  kafka.Offset
-	checkpointedHW kafka.Offset // high watermark in the last checkpoint
-	partition      kafka.PartitionID
-	broker         nodeID
-	leaderEpoch    kafka.LeaderEpoch
-	index          kafka.ReplicaIndex
-	role           replicaRole
-	throttleFlags  uint8 // bit mask of throttledLeader and throttledFollower
+	log               replicaLog
+	highWatermark     kafka.Offset
+	checkpointedHW    kafka.Offset // high watermark in the last checkpoint
+	partition         kafka.PartitionID
+	broker            nodeID
+	leaderEpoch       kafka.LeaderEpoch
+	indexInAssignment kafka.ReplicaIndex
+	role              replicaRole
+	throttleFlags     uint8 // bit mask of throttledLeader and throttledFollower
 
 	// State used while the replica is a follower.
-	sourceBroker      nodeID    // broker that the replica fetches from, or -1
-	fetcher           fetcherID // fetcher thread that serves the replica, or -1
-	indexInFetcher    int32     // index into fetcher.replicas
-	hasUpdateToFetch  bool      // the replica is listed in fetcher.updatedReplicas
-	inNextFetch       bool      // the replica is listed in fetcher.replicasToRequest
-	inBackoff         bool      // backing off after a partition-level fetch error
-	inFetcherBackoff  bool      // backing off after a failed request, until fetcher.retryAt
-	recentlyBackedOff bool      // nothing was fetched since the last backoff, so a log truncation triggers another backoff
-	inFetchSession    bool      // the leader has accepted the replica into the current fetch session
-	caughtUp          bool      // the follower had all committed records at its last fetch (PartitionFetchState.isReplicaInSync)
-	skippedByThrottle bool      // left out of the last fetch request because of the follower throttle
-	backoffGeneration int32     // identifies the current backoff, so that stale timers are ignored
+	fetchSourceBroker       nodeID    // broker that the replica fetches from, or -1
+	fetcher                 fetcherID // fetcher thread that serves the replica, or -1
+	indexInFetcher          int32     // index into fetcher.replicas
+	hasUpdateToFetch        bool      // the replica is listed in fetcher.updatedReplicas
+	inNextFetch             bool      // the replica is listed in fetcher.replicasToRequest
+	inPartitionErrorBackoff bool      // whether the replica is waiting to retry after a partition-level fetch error
+	inFetcherBackoff        bool      // whether the replica is waiting until fetcher.retryAt because a whole fetch request failed
+	recentlyBackedOff       bool      // whether nothing was fetched since the last backoff; if so, a log truncation triggers another backoff
+	inFetchSession          bool      // the leader has accepted the replica into the current fetch session
+	caughtUp                bool      // the follower had all committed records at its last fetch (PartitionFetchState.isReplicaInSync)
+	skippedByThrottle       bool      // whether the follower replication throttle kept the replica out of the last fetch request
+	backoffGeneration       int32     // identifies the current backoff, so that stale timers are ignored
 
 	// State used while the replica is the leader.
 	leaderState           replication.Leader
@@ -143,29 +143,29 @@ type produceWait struct {
 // A fetcher is a follower broker's replica fetcher thread for one leader broker, together with the
 // leader's side of the fetch session.
 type fetcher struct {
-	follower, leader    nodeID
-	replicas            []replicaID
-	replicasToRequest   []replicaID // replicas to list in the next fetch request
-	updatedReplicas     []replicaID // leader side: replicas with new data or a new high watermark
-	delayedFetch        msgID       // request waiting in the leader's purgatory, or noMessage
-	fetchDeadline       sim.Time    // when the delayed fetch is answered even without data
-	waitTimerSet        bool        // an evReplicaFetchWait event is pending
-	inFlight            bool
-	socketTimerSet      bool // an evFetcherSocketTimeout event is pending
-	sentAt              sim.Time
-	requestTimeout      time.Duration // timeout of the request in flight
-	requestNumber       int32         // incremented per request, to detect stale responses and timers
-	lastFetchAt         sim.Time      // when the leader last processed a request of this session
-	sessionEstablished  bool          // the leader has processed a request of this session
-	busyUntil           sim.Time      // when the thread finishes appending the last response
-	outOfISRCount       int32         // number of replicas that may need to be proposed for the ISR
-	backoffCount        int           // number of replicas that are backing off
-	retryAt             sim.Time      // end of the backoff after a failed request
-	throttleRetryAt     sim.Time      // when the thread next checks whether the throttle allows a fetch
-	lastAnsweredRequest int32         // number of the last request that the leader answered
-	responseSentAt      sim.Time      // when the last response left the leader's process
-	responseAckDelay    time.Duration // smoothed delay until the next fetch request acknowledges a response at the TCP level
-	requestAckDelay     time.Duration // smoothed delay until the response acknowledges a fetch request at the TCP level
+	follower, leader       nodeID
+	replicas               []replicaID
+	replicasToRequest      []replicaID // replicas to list in the next fetch request
+	updatedReplicas        []replicaID // replicas for which the leader has new data or a new high watermark to return
+	delayedFetch           msgID       // request waiting in the leader's purgatory, or noMessage
+	fetchDeadline          sim.Time    // when the delayed fetch is answered even without data
+	fetchWaitTimerSet      bool        // an evReplicaFetchWait event is pending
+	requestInFlight        bool
+	socketTimerSet         bool // an evFetcherSocketTimeout event is pending
+	requestSentAt          sim.Time
+	requestTimeout         time.Duration // timeout of the request in flight
+	requestNumber          int32         // number of the latest fetch request; used to detect stale responses and timers
+	lastFetchAt            sim.Time      // when the leader last processed a request of this session
+	sessionEstablished     bool          // the leader has processed a request of this session
+	busyUntil              sim.Time      // when the thread finishes appending the last response
+	outOfISRReplicaCount   int32         // number of replicas that may need to be proposed for the ISR
+	replicasInBackoffCount int           // number of replicas that are backing off
+	retryAt                sim.Time      // end of the backoff after a failed request
+	throttleRetryAt        sim.Time      // when the thread next checks whether the throttle allows a fetch
+	lastAnsweredRequest    int32         // number of the last request that the leader answered
+	responseSentAt         sim.Time      // when the last response left the leader's process
+	responseAckDelay       time.Duration // smoothed time until TCP acknowledges a fetch response; the ACK travels with the next request
+	requestAckDelay        time.Duration // smoothed time until TCP acknowledges a fetch request; the ACK travels with the response
 }
 
 // A cleanShutdownFile models .kafka_cleanshutdown. A broker writes its epoch to this file after
@@ -173,19 +173,19 @@ type fetcher struct {
 // (LogManager.shutdown and loadLogs; kafka.md A.10).
 type cleanShutdownFile struct {
 	exists bool
-	epoch  kafka.BrokerEpoch // NoBrokerEpoch if the broker was never registered
+	epoch  kafka.BrokerEpoch // broker epoch stored in the file; NoBrokerEpoch if the broker was never registered
 }
 
 // A broker is the state of one broker process.
 type broker struct {
 	state                     brokerState
-	epoch                     kafka.BrokerEpoch // NoBrokerEpoch until the broker is registered
+	epoch                     kafka.BrokerEpoch // broker epoch assigned at registration; NoBrokerEpoch until then
 	shutdownFile              cleanShutdownFile // the clean-shutdown marker file that is currently on disk
 	shutdownFileAtStart       cleanShutdownFile // the clean-shutdown marker file as the current process found it at startup
 	diskWiped                 bool              // the broker restarts with empty log directories
 	appliedMetadataOffset     int64             // last metadata offset that the broker has applied
 	metadataApplyAt           sim.Time          // when the last scheduled metadata update is applied
-	shutdownHeartbeatCount    int32             // 0, or 1 once a controlled shutdown has sent its second heartbeat early
+	shutdownHeartbeatCount    int32             // number of early heartbeats sent for a controlled shutdown; 0 or 1
 	startupSchedule           startupSchedule   // startup milestones of the current process
 	startupWorkDone           time.Duration     // startup work completed so far
 	startupMilestonesReached  int               // number of startup milestones passed
@@ -193,12 +193,12 @@ type broker struct {
 	cpuIdleTimeAtStartupCheck time.Duration     // cumulative CPU idle time at startupCheckedAt
 	logsLoaded                bool              // logs are loaded and the replica fetchers may run
 	readyToUnfence            bool              // startup is complete, so heartbeats ask for unfencing
-	wantsShutdown             bool              // heartbeats request a controlled shutdown
+	wantsShutdown             bool              // whether the broker's heartbeats request a controlled shutdown
 	leaderChanges             leaderChangeQueue // leadership changes that the broker has yet to apply
-	fenced                    bool              // fenced according to the last heartbeat response
+	fenced                    bool              // whether the last heartbeat response reported the broker as fenced
 	heartbeatNumber           int32             // number of the latest request on the heartbeat channel
 	heartbeatInFlight         bool
-	nextHeartbeatAt           sim.Time // Never if no heartbeat is scheduled
+	nextHeartbeatAt           sim.Time // time of the broker's next heartbeat; Never if none is scheduled
 	heartbeatQueued           bool     // send another heartbeat as soon as the current one is answered
 	metadataCaughtUp          bool     // the controller has reported the broker as caught up since startup
 	heartbeatStartedAt        sim.Time // when the heartbeat that is being retried was first sent, or Never
@@ -207,18 +207,18 @@ type broker struct {
 	// -1. controllerChannelFailed reports whether the channel's last request failed.
 	knownControllerByChannel [controllerChannelCount]nodeID
 	controllerChannelFailed  [controllerChannelCount]bool
-	reconnectingSince        [controllerChannelCount]sim.Time // when each controller channel first tried to reconnect, or Never
+	reconnectStartByChannel  [controllerChannelCount]sim.Time // when each controller channel first tried to reconnect, or Never
 	heartbeatReconnectAt     sim.Time                         // when the heartbeat channel reconnects after a network partition
 	restartAfterStop         bool                             // restart as soon as the current shutdown completes
 	registrationFailed       bool                             // the last process exited because it could not register
-	exitedAt                 sim.Time                         // when the last process exits, which is after it closes its sockets
+	exitedAt                 sim.Time                         // exit time of the broker's latest process, which is later than the closing of its sockets
 	appendedBytes            int64                            // total bytes appended to all logs on the broker
 
-	alterQueue alterPartitionQueue // pending ISR proposals
+	alterPartitionQueue alterPartitionQueue // pending ISR proposals
 
 	produceTimeoutQueue     []purgatoryEntry // requests waiting for replication, ordered by deadline
 	produceTimeoutHeadIndex int
-	nextTimeoutAt           sim.Time // when the request timeout timer fires; Never if it is not set
+	nextProduceTimeoutAt    sim.Time // when the request timeout timer fires; Never if it is not set
 
 	bytesIn, bytesOut                                                   int64
 	bytesInAtLastSecond, bytesOutAtLastSecond, bytesWrittenAtLastSecond int64
@@ -249,25 +249,25 @@ const (
 // A producerState is the state of one producer instance and its connections.
 type producerState struct {
 	stateMachine                 *producer.Producer
-	arrivals                     workload.Arrivals
-	sizes                        workload.SizeSampler
+	arrivals                     workload.ArrivalGenerator
+	recordSizeSampler            workload.SizeSampler
 	recordSizeRNG                rng.Stream
-	keys                         *workload.KeySampler // nil if records have no key
+	keySampler                   *workload.KeySampler // draws the key of each record; nil if records have no key
 	keyRNG                       rng.Stream
-	timerJitterRNG               rng.Stream // random stream for the lateness of the client's timers
+	timerJitterRNG               rng.Stream // random number stream that decides how late the client's timers fire
 	knownPartitionCount          int        // number of partitions that the producer distributes keys over
 	config                       *scenario.ProducerConfig
 	batchIDs                     []batchID // maps the state machine's batch IDs to global batch IDs
-	wakeAt                       sim.Time
+	nextWakeUpAt                 sim.Time
 	pendingWakeTimes             [2]sim.Time   // times of the earliest scheduled short-term and long-term wake-up events, or Never
 	connectedIncarnationByBroker []incarnation // incarnation of each broker that the producer is connected to, or -1
 	connectAttemptByBroker       []int32       // per broker: number of the connection attempt in progress
-	topic                        int
+	topicIndex                   int
 	firstPartition               kafka.PartitionID
 	down                         bool
 	generation                   int64
 	kgo                          kgoClient
-	txnProgress                  txnProgress // used only by transactional producers
+	txnProgress                  txnProgress // progress of the producer's transactions; unused by non-transactional producers
 }
 
 // A brokerRegistration is a broker's entry in the cluster metadata, as seen by the controller or by

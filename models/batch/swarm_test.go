@@ -65,7 +65,7 @@ func TestSwarm(t *testing.T) {
 		_, duration := generateRandomScenario(last)
 		simulated += duration
 	}
-	failures := runSeeds(first, last, func(seed uint64) string { text, _ := generateRandomScenario(seed); return text })
+	failures := runScenariosForSeeds(first, last, func(seed uint64) string { text, _ := generateRandomScenario(seed); return text })
 	t.Logf("%d scenarios (seeds %d to %d), %.1f simulated hours of load, %d failures", last-first, first, last-1, simulated.Hours(), len(failures))
 	for i, f := range failures {
 		if i >= 3 {
@@ -82,7 +82,7 @@ func TestSwarm(t *testing.T) {
 func TestSwarmSingleFaultImpactStaysWithinWorstCaseBounds(t *testing.T) {
 	effort.SkipIfShort(t)
 	first := flagValue[uint64]("swarm.first")
-	for _, f := range runSeeds(first, first+max(5, uint64(6*simulatedHoursToTest())), randomSingleFaultScenario) {
+	for _, f := range runScenariosForSeeds(first, first+max(5, uint64(6*simulatedHoursToTest())), randomSingleFaultScenario) {
 		t.Errorf("seed %d: %v\nthe scenario:\n%s", f.seed, f.err, randomSingleFaultScenario(f.seed))
 	}
 }
@@ -117,9 +117,9 @@ type failedSeed struct {
 	err  error
 }
 
-// runSeeds runs the seeds in [first, last) on GOMAXPROCS workers, and stops early after
+// runScenariosForSeeds runs the seeds in [first, last) on GOMAXPROCS workers, and stops early after
 // -swarm.failures failures. It returns the failures sorted by seed.
-func runSeeds(first, last uint64, scenario func(seed uint64) string) []failedSeed {
+func runScenariosForSeeds(first, last uint64, scenario func(seed uint64) string) []failedSeed {
 	seeds := make(chan uint64)
 	var mu sync.Mutex
 	var failures []failedSeed
@@ -155,22 +155,22 @@ func runSeeds(first, last uint64, scenario func(seed uint64) string) []failedSee
 // of events.
 type eventBudgetContext struct {
 	context.Context
-	remainingChecks int
+	remainingErrCalls int
 }
 
 var errStuck = errors.New("too many events for its simulated time: it is stuck")
 
 func (p *eventBudgetContext) Err() error {
-	p.remainingChecks--
-	if p.remainingChecks < 0 {
+	p.remainingErrCalls--
+	if p.remainingErrCalls < 0 {
 		return errStuck
 	}
 	return nil
 }
 
-// maxEventsPerSecond is the event budget per simulated second, an order of magnitude more than the
+// maxEventsPerSimulatedSecond is the event budget per simulated second, an order of magnitude more than the
 // busiest random scenario needs.
-const maxEventsPerSecond = 200_000
+const maxEventsPerSimulatedSecond = 200_000
 
 // runAndCheckScenario runs a scenario and returns any failure. If twice is true, it runs the
 // scenario again and requires identical results.
@@ -196,7 +196,7 @@ func runAndCheckScenario(text string, twice bool) (err error) {
 	if err != nil || !twice {
 		return err
 	}
-	again, err := runWithEventBudget(runner, spec) // reuses the first run's memory
+	again, err := runWithEventBudget(runner, spec) // Use the same runner again, which also tests that it can reuse the first run's memory.
 	if err != nil {
 		return fmt.Errorf("the second run only: %w", err)
 	}
@@ -214,7 +214,7 @@ func runAndCheckScenario(text string, twice bool) (err error) {
 
 func runWithEventBudget(r *Runner, spec *scenario.Spec) (result.Replication, error) {
 	totalTime := prologueDuration + spec.Duration + spec.Drain
-	ctx := &eventBudgetContext{context.Background(), 10 + int(totalTime.Seconds()*maxEventsPerSecond)/eventsPerContextCheck}
+	ctx := &eventBudgetContext{context.Background(), 10 + int(totalTime.Seconds()*maxEventsPerSimulatedSecond)/eventsPerContextCheck}
 	out, err := r.Run(ctx, 0)
 	if err != nil {
 		return out, err

@@ -17,30 +17,30 @@ import (
 // Nodes are numbered from 0: brokers first, then dedicated controllers, then producer instances,
 // then group members. In combined mode the controllers are the brokers themselves.
 type topology struct {
-	originalSpec           *scenario.Spec // the scenario as written
-	spec                   *scenario.Spec // the scenario plus the producers and retry topics that consumer groups need
-	scenarioProducerCount  int            // number of producers in the scenario; the producers of consumer groups are numbered after them
-	cluster                *scenario.Cluster
-	brokerCount            int
-	serverCount            int   // number of brokers plus dedicated controllers
-	controllerNodeIDs      []int // node ID of each controller
-	combinedMode           bool
-	topics                 []topicInfo // the scenario's topics, followed by retry and internal topics
-	partitions             []partitionInfo
-	producers              []producerInfo // one entry per producer instance
-	members                []memberInfo   // one entry per group member
-	groups                 []groupInfo
-	offsetsTopicIndex      int // index of __consumer_offsets in topics; -1 if it is unused or cannot be created
-	replicaCount           int
-	firstProducerNode      int // node ID of the first producer instance
-	firstMemberNode        int // node ID of the first group member
-	nodeCount              int
-	subscriptionCount      int // number of (group, topic) pairs
-	brokerRacks            []string
-	keepsRecordSizes       bool                                    // record sizes are stored because batches may be split or records forwarded
-	ticksPerInvariantCheck int64                                   // sampling ticks between two full invariant checks
-	hasDiskLimits          bool                                    // at least one broker has a disk of limited size
-	reassignments          []scenario.Reassignment[kafka.BrokerID] // reassignments planned for the current run
+	originalSpec             *scenario.Spec // the scenario as the user wrote it, without the added producers and retry topics
+	spec                     *scenario.Spec // the scenario plus the producers and retry topics that consumer groups need
+	scenarioProducerCount    int            // number of producers in the scenario; the producers of consumer groups are numbered after them
+	cluster                  *scenario.Cluster
+	brokerCount              int
+	brokerAndControllerCount int   // number of brokers plus dedicated controllers
+	controllerNodeIDs        []int // node ID of each controller
+	combinedMode             bool
+	topics                   []topicInfo // the scenario's topics, followed by retry and internal topics
+	partitions               []partitionInfo
+	producers                []producerInfo // one entry per producer instance
+	members                  []memberInfo   // one entry per group member
+	groups                   []groupInfo
+	offsetsTopicIndex        int // index of __consumer_offsets in topics; -1 if it is unused or cannot be created
+	replicaCount             int
+	firstProducerNode        int // node ID of the first producer instance
+	firstMemberNode          int // node ID of the first group member
+	nodeCount                int
+	subscriptionCount        int // number of (group, topic) pairs
+	brokerRacks              []string
+	keepsRecordSizes         bool                                    // whether each record's size is stored, which is needed to split batches or forward records
+	ticksPerInvariantCheck   int64                                   // sampling ticks between two full invariant checks
+	hasDiskLimits            bool                                    // at least one broker has a disk of limited size
+	reassignments            []scenario.Reassignment[kafka.BrokerID] // reassignments planned for the current run
 }
 
 // A topicInfo describes a topic and the range of partition IDs that it occupies.
@@ -48,7 +48,7 @@ type topicInfo struct {
 	name                  string
 	internal              bool
 	firstPartition        kafka.PartitionID
-	partitionCount        int // includes partitions that a fault adds later
+	partitionCount        int // final number of partitions, including those that an add_partitions fault creates
 	initialPartitionCount int // number of partitions at the start of the run
 	replicationFactor     int
 	config                scenario.TopicConfig
@@ -56,31 +56,31 @@ type topicInfo struct {
 	subscribers           []topicSubscriber
 	producerCount         int // number of producer instances that write to the topic
 	// isMinISRChangedByFault reports whether a fault in the scenario changes min.insync.replicas.
-	isMinISRChangedByFault bool
-	assignment             [][]int
+	isMinISRChangedByFault    bool
+	explicitReplicaAssignment [][]int
 	// usedInternalPartitions lists the partition numbers of an internal topic that some client uses. Only
 	// those partitions are simulated.
 	usedInternalPartitions   []int
-	configuredPartitionCount int // full partition count of an internal topic
+	configuredPartitionCount int // configured partition count of an internal topic, including partitions that are not simulated
 }
 
 // A topicSubscriber is a group that consumes a topic.
 type topicSubscriber struct {
-	group                      int
+	groupIndex                 int
 	firstPartitionIndexInGroup int32 // index of the topic's first partition in groupInfo.partitions
 }
 
 // A partitionInfo describes one partition of a topic.
 type partitionInfo struct {
-	topic        int
-	number       int // partition number within the topic
-	firstReplica int // replicaID of the partition's first replica
+	topicIndex    int
+	numberInTopic int // partition number within the topic
+	firstReplica  int // replicaID of the partition's first replica
 }
 
 // A producerInfo describes one producer instance.
 type producerInfo struct {
 	specIndex         int // index into Spec.Producers
-	instance          int
+	instanceIndex     int
 	indexInTopic      int // index among the producer instances of the same topic
 	rack              string
 	member            memberID          // consumer whose records this instance forwards, or -1
@@ -89,8 +89,8 @@ type producerInfo struct {
 
 // A memberInfo describes one consumer group member.
 type memberInfo struct {
-	group        int
-	indexInGroup int // counted from 0
+	groupIndex   int
+	indexInGroup int // zero-based position of the member in its consumer group
 	rack         string
 	producer     producerID // producer instance that forwards the member's records, or -1
 }
@@ -104,9 +104,9 @@ type groupInfo struct {
 	processedByBitIndex        uint                  // the group's bit in record.processedByGroupMask; groups that share a topic have different bits
 	partitions                 []subscribedPartition // all partitions that the group consumes, indexed by groupPartitionID
 	nonRetryPartitionCount     int                   // number of partitions of scenario topics; retry topic partitions follow them
-	offsetsPartitionIndex      int                   // index into usedInternalPartitions of __consumer_offsets
+	offsetsPartitionIndex      int                   // position of the group's __consumer_offsets partition in topicInfo.usedInternalPartitions
 	firstSubscriptionIndex     int                   // index of the group's first (group, topic) pair; the pairs of its other topics follow
-	partitionProducerPairCount int                   // number of (partition, producer instance) pairs whose order is tracked
+	partitionProducerPairCount int                   // number of (partition, producer instance) pairs for which record order is checked
 }
 
 // A subscribedPartition is an entry in the list of partitions that a group consumes.
@@ -125,7 +125,7 @@ func newTopology(spec *scenario.Spec) (*topology, error) {
 	c := &spec.Clusters[0]
 	p := &topology{originalSpec: spec, spec: withConsumerGroupProducers(spec), scenarioProducerCount: len(spec.Producers), cluster: c, brokerCount: len(c.Brokers), offsetsTopicIndex: -1}
 	p.combinedMode = c.Controllers == 0
-	p.serverCount = p.brokerCount + c.Controllers
+	p.brokerAndControllerCount = p.brokerCount + c.Controllers
 	if p.combinedMode {
 		p.controllerNodeIDs = c.VoterBrokerIndexes()
 	}
@@ -137,7 +137,7 @@ func newTopology(spec *scenario.Spec) (*topology, error) {
 	}
 	for i := range p.spec.Topics {
 		t := &p.spec.Topics[i]
-		p.addTopic(topicInfo{name: t.Name, partitionCount: finalPartitionCount(p.spec, i), initialPartitionCount: t.Partitions, replicationFactor: t.ReplicationFactor, config: t.Config, assignment: t.Assignment})
+		p.addTopic(topicInfo{name: t.Name, partitionCount: finalPartitionCount(p.spec, i), initialPartitionCount: t.Partitions, replicationFactor: t.ReplicationFactor, config: t.Config, explicitReplicaAssignment: t.Assignment})
 	}
 	for i := range spec.Faults {
 		for _, c := range spec.Faults[i].Change {
@@ -151,8 +151,8 @@ func newTopology(spec *scenario.Spec) (*topology, error) {
 	if err := p.addClients(); err != nil {
 		return nil, err
 	}
-	ticks := int64((spec.Duration + spec.Drain) / sampleInterval)
-	p.ticksPerInvariantCheck = min(1+ticks*int64(len(p.partitions))/maxPartitionInvariantChecks, int64(time.Second/sampleInterval))
+	ticks := int64((spec.Duration + spec.Drain) / metricSampleInterval)
+	p.ticksPerInvariantCheck = min(1+ticks*int64(len(p.partitions))/maxPartitionInvariantChecks, int64(time.Second/metricSampleInterval))
 	return p, nil
 }
 
@@ -164,7 +164,7 @@ const maxPartitionInvariantChecks = 2_000_000
 // withRandomFaults returns a copy of the topology whose spec includes the random faults drawn for seed.
 func (p *topology) withRandomFaults(seed uint64) *topology {
 	run := *p
-	run.spec = failures.DrawRandomFaults(p.spec, seed)
+	run.spec = failures.SampleRandomFaults(p.spec, seed)
 	return &run
 }
 
@@ -172,7 +172,7 @@ func (p *topology) withRandomFaults(seed uint64) *topology {
 func (p *topology) addTopic(t topicInfo) {
 	t.firstPartition = kafka.PartitionID(len(p.partitions))
 	for i := range t.partitionCount {
-		p.partitions = append(p.partitions, partitionInfo{topic: len(p.topics), number: i, firstReplica: p.replicaCount})
+		p.partitions = append(p.partitions, partitionInfo{topicIndex: len(p.topics), numberInTopic: i, firstReplica: p.replicaCount})
 		p.replicaCount += t.replicationFactor
 	}
 	p.topics = append(p.topics, t)
@@ -184,7 +184,7 @@ func (p *topology) addClients() error {
 	for i := range p.spec.Producers {
 		topic := &p.topics[p.spec.Producers[i].Topic]
 		for n := range p.spec.Producers[i].Instances {
-			p.producers = append(p.producers, producerInfo{specIndex: i, instance: n, indexInTopic: topic.producerCount, rack: p.brokerRacks[n%p.brokerCount], member: -1})
+			p.producers = append(p.producers, producerInfo{specIndex: i, instanceIndex: n, indexInTopic: topic.producerCount, rack: p.brokerRacks[n%p.brokerCount], member: -1})
 			topic.producerCount++
 		}
 	}
@@ -194,9 +194,9 @@ func (p *topology) addClients() error {
 		g := &p.spec.Groups[i]
 		gp := groupInfo{firstMember: len(p.members), maxMembers: g.MaxMembers(), protocolMigrationAt: p.spec.ProtocolMigrationTime(i)}
 		for n := range gp.maxMembers {
-			p.members = append(p.members, memberInfo{group: i, indexInGroup: n, rack: p.brokerRacks[n%p.brokerCount], producer: -1})
+			p.members = append(p.members, memberInfo{groupIndex: i, indexInGroup: n, rack: p.brokerRacks[n%p.brokerCount], producer: -1})
 		}
-		if err := p.subscribe(g, &gp); err != nil {
+		if err := p.subscribeGroupToTopics(g, &gp); err != nil {
 			return err
 		}
 		gp.offsetsPartitionIndex = addUsedPartition(&usedPartitions, coordinatorPartitionFor(g.Name, config.OffsetsPartitions))
@@ -215,15 +215,15 @@ func (p *topology) addClients() error {
 	}
 	p.addTransactionStateTopic()
 	p.pairMembersWithProducers()
-	p.firstProducerNode = p.serverCount
+	p.firstProducerNode = p.brokerAndControllerCount
 	p.firstMemberNode = p.firstProducerNode + len(p.producers)
 	p.nodeCount = p.firstMemberNode + len(p.members)
 	return nil
 }
 
-// subscribe builds a group's list of partitions and assigns the group a bit in
+// subscribeGroupToTopics builds a group's list of partitions and assigns the group a bit in
 // record.processedByGroupMask.
-func (p *topology) subscribe(g *scenario.Group, gp *groupInfo) error {
+func (p *topology) subscribeGroupToTopics(g *scenario.Group, gp *groupInfo) error {
 	var usedBits uint32
 	for _, t := range g.Topics {
 		usedBits |= p.topics[t].subscriberGroupMask
@@ -277,7 +277,7 @@ func (p *topology) drawReplicaAssignments(seed uint64) [][]kafka.BrokerID {
 			}
 			continue
 		}
-		if t.assignment != nil {
+		if t.explicitReplicaAssignment != nil {
 			out = append(out, t.explicitAssignment()...)
 		} else {
 			out = append(out, place(t.initialPartitionCount)...)
@@ -291,8 +291,8 @@ func (p *topology) drawReplicaAssignments(seed uint64) [][]kafka.BrokerID {
 
 // explicitAssignment returns the replica assignment that the scenario specifies for the topic.
 func (t *topicInfo) explicitAssignment() [][]kafka.BrokerID {
-	out := make([][]kafka.BrokerID, len(t.assignment))
-	for i, replicas := range t.assignment {
+	out := make([][]kafka.BrokerID, len(t.explicitReplicaAssignment))
+	for i, replicas := range t.explicitReplicaAssignment {
 		for _, b := range replicas {
 			out[i] = append(out[i], kafka.BrokerID(b))
 		}

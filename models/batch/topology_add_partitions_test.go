@@ -17,11 +17,11 @@ func TestOffsetResetLatestSkipsRecordsInAddedPartitions(t *testing.T) {
 	const rate, share = 50.0, 6.0 / 16
 	for _, c := range []struct{ client, protocol string }{{"java", "eager"}, {"franz-go", "cooperative"}} {
 		s := testScenario{
-			topics:    "  - {name: events, partitions: 10, replication_factor: 3, config: {min.insync.replicas: 2}}\n",
-			duration:  "6 min",
-			producers: "  - {name: p, topic: events, rate: 50/s, arrivals: even, record_size: 100 B, keys: {count: 10000, skew: 0}, client: " + c.client + "}\n",
-			consumers: "  - {group: g, topics: [events], members: 2, protocol: " + c.protocol + ", processing: {time: 0.1 ms}, client: " + c.client + ", config: {auto.offset.reset: latest}}\n",
-			faults:    "  - {at: 60 s, kind: add_partitions, topic: events, partitions: 16}\n",
+			topicsYAML:    "  - {name: events, partitions: 10, replication_factor: 3, config: {min.insync.replicas: 2}}\n",
+			duration:      "6 min",
+			producersYAML: "  - {name: p, topic: events, rate: 50/s, arrivals: even, record_size: 100 B, keys: {count: 10000, skew: 0}, client: " + c.client + "}\n",
+			consumersYAML: "  - {group: g, topics: [events], members: 2, protocol: " + c.protocol + ", processing: {time: 0.1 ms}, client: " + c.client + ", config: {auto.offset.reset: latest}}\n",
+			faultsYAML:    "  - {at: 60 s, kind: add_partitions, topic: events, partitions: 16}\n",
 		}.newRunner(t)
 		skipped, expected := 0.0, 0.0
 		for i := range 4 {
@@ -72,12 +72,12 @@ func TestAddingPartitionsDuringFaultsLosesNoRecords(t *testing.T) {
 			age = ", client_options: {metadata_min_age: 250 ms}" + age
 		}
 		s := testScenario{
-			topics: "  - {name: events, partitions: 2, replication_factor: 3, config: {min.insync.replicas: 2}}\n" +
+			topicsYAML: "  - {name: events, partitions: 2, replication_factor: 3, config: {min.insync.replicas: 2}}\n" +
 				"  - {name: other, partitions: 3, replication_factor: 3, config: {min.insync.replicas: 2}}\n",
-			duration:  "40 s",
-			producers: "  - {name: p, topic: events, rate: 200/s, record_size: 100 B, keys: {count: 100}, client: java, config: {acks: all, metadata.max.age.ms: 1000}}\n",
-			consumers: "  - {group: g, topics: [events, other], members: 3, protocol: " + c.protocol + ", processing: {time: 0.1 ms}, client: " + c.client + age + ", " + c.config + "auto.offset.reset: earliest}}\n",
-			faults: `  - {at: 5 s, kind: broker_crash, target: broker 1, duration: 10 s}
+			duration:      "40 s",
+			producersYAML: "  - {name: p, topic: events, rate: 200/s, record_size: 100 B, keys: {count: 100}, client: java, config: {acks: all, metadata.max.age.ms: 1000}}\n",
+			consumersYAML: "  - {group: g, topics: [events, other], members: 3, protocol: " + c.protocol + ", processing: {time: 0.1 ms}, client: " + c.client + age + ", " + c.config + "auto.offset.reset: earliest}}\n",
+			faultsYAML: `  - {at: 5 s, kind: broker_crash, target: broker 1, duration: 10 s}
   - {at: 6 s, kind: add_partitions, topic: events, partitions: 5}
   - {at: 8 s, kind: consumer_crash, target: member 1 of g, duration: 4 s}
   - {at: 20 s, kind: add_partitions, topic: events, partitions: 7}
@@ -102,10 +102,10 @@ func TestAddingPartitionsDuringFaultsLosesNoRecords(t *testing.T) {
 func TestPartitionsNotYetAddedDoNotAffectMetrics(t *testing.T) {
 	run := func(faults string) runResult {
 		return testScenario{
-			topics:    "  - {name: events, partitions: 4, replication_factor: 3, config: {min.insync.replicas: 2}}\n",
-			producers: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, keys: {count: 100}, client: java}\n",
-			consumers: "  - {group: g, topics: [events], members: 2, processing: {time: 0.1 ms}, client: java}\n",
-			faults:    "  - {at: 10 s, kind: broker_crash, target: broker 1, duration: 5 s}\n" + faults,
+			topicsYAML:    "  - {name: events, partitions: 4, replication_factor: 3, config: {min.insync.replicas: 2}}\n",
+			producersYAML: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, keys: {count: 100}, client: java}\n",
+			consumersYAML: "  - {group: g, topics: [events], members: 2, processing: {time: 0.1 ms}, client: java}\n",
+			faultsYAML:    "  - {at: 10 s, kind: broker_crash, target: broker 1, duration: 5 s}\n" + faults,
 		}.newRunner(t).run(0)
 	}
 	with, without := run("  - {at: 29.9 s, kind: add_partitions, topic: events, partitions: 9}\n"), run("")

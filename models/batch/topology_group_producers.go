@@ -20,7 +20,7 @@ func producerSpecForGroup(g *scenario.Group) *scenario.Producer {
 func (p *topology) pairMembersWithProducers() {
 	next := slices.IndexFunc(p.producers, func(x producerInfo) bool { return x.specIndex >= p.scenarioProducerCount })
 	for i := range p.members {
-		if m := &p.members[i]; producerSpecForGroup(&p.spec.Groups[m.group]) != nil {
+		if m := &p.members[i]; producerSpecForGroup(&p.spec.Groups[m.groupIndex]) != nil {
 			m.producer, p.producers[next].member = producerID(next), memberID(i)
 			next++
 		}
@@ -33,10 +33,10 @@ func (p *topology) forwardingTopic(group int32) int {
 	return p.spec.Producers[p.producers[producerIndex].specIndex].Topic
 }
 
-// addRecordsToSourceProducers adds a number of records to a producer's entry in counts. If the
-// producer forwards records for a consumer group, the number is added instead to every producer
-// that writes to a topic that the group consumes.
-func (p *topology) addRecordsToSourceProducers(counts []int64, producer int, records int64) {
+// attributeRecordsToOriginalProducers adds records to the entry in counts of the producer that
+// generated them. A producer that forwards records for a consumer group generates none itself. Its
+// records are instead added to every producer that writes to a topic that the group consumes.
+func (p *topology) attributeRecordsToOriginalProducers(counts []int64, producer int, records int64) {
 	if producer < p.scenarioProducerCount {
 		counts[producer] += records
 		return
@@ -45,7 +45,7 @@ func (p *topology) addRecordsToSourceProducers(counts []int64, producer int, rec
 		if g := &p.spec.Groups[i]; producerSpecForGroup(g) != nil && g.Name == p.spec.Producers[producer].Name {
 			for k := range p.spec.Producers {
 				if k != producer && slices.Contains(g.Topics, p.spec.Producers[k].Topic) {
-					p.addRecordsToSourceProducers(counts, k, records)
+					p.attributeRecordsToOriginalProducers(counts, k, records)
 				}
 			}
 		}
@@ -77,8 +77,8 @@ func withConsumerGroupProducers(spec *scenario.Spec) *scenario.Spec {
 			extended.Topics = append(extended.Topics, retryTopic(spec, g))
 			g.Topics = append(slices.Clip(g.Topics), w.Topic)
 		}
-		// A consumer would reread and resend any record that its producer gave up on, which is
-		// equivalent to a producer that never gives up.
+		// Disable the producer's timeouts. A real consumer would reread and resend any record whose
+		// send timed out, which has the same effect as retrying forever.
 		w.Config.MaxBlock, w.Config.DeliveryTimeout = scenario.Forever, scenario.Forever
 		extended.Producers = append(extended.Producers, w)
 	}

@@ -21,10 +21,10 @@ func (p *topology) placeReplicas(seed uint64) [][]kafka.BrokerID {
 	}
 	topics := make([]int, len(p.partitions))
 	for i := range topics {
-		topics[i] = p.partitions[i].topic
+		topics[i] = p.partitions[i].topicIndex
 	}
 	spec := *p.spec
-	spec.Topics = p.originalSpec.Topics // retry topics are reassigned like internal topics
+	spec.Topics = p.originalSpec.Topics // Leave out the retry topics, so that they are reassigned like internal topics.
 	p.reassignments = scenario.Reassignments(&spec, 0, slices.Clone(assigned), topics)
 	p.partitions, p.replicaCount = slices.Clone(p.partitions), 0
 	for i := range assigned {

@@ -35,8 +35,8 @@ func TestLightLoadLatencyIsMostlyLinger(t *testing.T) {
 			d := findObservation(t, &r, name).Distribution
 			median, tail := quantileMillis(d, 0.5), quantileMillis(d, 0.999)
 			t.Logf("%s %s: median %.2f ms, p99.9 %.2f ms", client, name, median, tail)
-			// Latency is at least the 0.08 ms round trip plus the append, and the tail is at most
-			// twice the linger time.
+			// Expect a median of a few ms, which includes the 0.08 ms round trip and the append.
+			// The p99.9 latency must not exceed twice the 5 ms linger time.
 			if median < 2 || median > 8 || tail > 10 {
 				t.Errorf("%s %s: median %.2f ms, p99.9 %.2f ms; want 2 to 8 and at most 10", client, name, median, tail)
 			}
@@ -58,12 +58,12 @@ func TestThroughputPlateausAtCPUSaturation(t *testing.T) {
 		w.advanceTo(4 * time.Second)
 		p := point{throughput: float64(w.cluster.metrics.ackedRecords-acked) / 2}
 		p.cpu = w.net.machines.host.Usage(w.engine.Now(), 0).Utilization(host.CPU, before)
-		for !w.done && w.step() {
+		for !w.runFinished && w.dispatchNextEvent() {
 			continue
 		}
-		w.finish()
-		if w.failure != nil {
-			t.Fatal(w.failure)
+		w.finishRun()
+		if w.invariantViolation != nil {
+			t.Fatal(w.invariantViolation)
 		}
 		p.latency = w.cluster.metrics.produceLatency[0].Quantile(0.5) / float64(time.Millisecond)
 		if shrinks := w.cluster.metrics.topics[0].isrShrinks; shrinks > 0 {

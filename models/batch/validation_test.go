@@ -42,7 +42,7 @@ func findObservation(t *testing.T, r *result.Replication, name string) *result.O
 
 // advanceTo runs the simulation until the given scenario time.
 func (w *world) advanceTo(until time.Duration) {
-	for w.engine.Now() < sim.Time(prologueDuration).Add(until) && w.step() {
+	for w.engine.Now() < sim.Time(prologueDuration).Add(until) && w.dispatchNextEvent() {
 	}
 }
 
@@ -116,8 +116,9 @@ func TestLatencyMatchesConfluent2020Benchmark(t *testing.T) {
 	// only logged.
 	t.Logf("publish latency p99.9: %.3g ms, published 17.4", quantileMillis(publish, 0.999))
 
-	// The benchmark measures from the record's timestamp, which Kafka truncates to whole
-	// milliseconds. That adds half a millisecond on average.
+	// Add 0.5 ms to the simulated end-to-end latency. The benchmark measures from the record's
+	// timestamp, which Kafka truncates to whole milliseconds, and so overstates latency by that
+	// much on average.
 	end := findObservation(t, &r, "delivery.latency").Distribution
 	for _, row := range []struct{ quantile, want float64 }{{0.5, 3.004}, {0.95, 4.349}, {0.99, 5.434}} {
 		assertNearPublished(t, fmt.Sprintf("end to end p%g, ms", 100*row.quantile), quantileMillis(end, row.quantile)+0.5, row.want, publishedBenchmarkTolerance)
@@ -169,8 +170,8 @@ func maxConnectionThroughput(t *testing.T, inFlight string) float64 {
 	w := runWorldUntil(t, fmt.Sprintf(singleConnectionScenario, "40000", inFlight), 2*time.Second)
 	before := w.cluster.metrics.ackedRecords
 	w.advanceTo(6 * time.Second)
-	if w.failure != nil {
-		t.Fatal(w.failure)
+	if w.invariantViolation != nil {
+		t.Fatal(w.invariantViolation)
 	}
 	return float64(w.cluster.metrics.ackedRecords-before) / 4
 }
@@ -181,8 +182,8 @@ func maxConnectionThroughput(t *testing.T, inFlight string) float64 {
 func TestSingleConnectionThroughputLimit(t *testing.T) {
 	five := maxConnectionThroughput(t, "5")
 	assertNearPublished(t, "records/s", five, 19_400, publishedBenchmarkTolerance)
-	// Additional requests in flight only queue. The 3 % tolerance is a few of the roughly 600
-	// requests in 4 s.
+	// Expect the same throughput with ten requests in flight, because the extra requests only
+	// queue. The 3 % tolerance corresponds to a few of the roughly 600 requests in 4 s.
 	if ten := maxConnectionThroughput(t, "10"); math.Abs(ten/five-1) > 0.03 {
 		t.Errorf("%.0f records/s with ten requests in flight, %.0f with five: a connection has more than one at a time", ten, five)
 	}

@@ -31,15 +31,15 @@ consumers:
   - {group: h, topics: [a, b, c], members: 3, protocol: eager, client: java, processing: {time: 0.01 ms}, config: {auto.offset.reset: earliest}}
 `
 
-// brokerBytes holds the bytes of record batches that brokers received and sent, excluding internal
+// batchBytesByBroker holds the bytes of record batches that brokers received and sent, excluding internal
 // topics.
-type brokerBytes struct{ received, sent []int64 } // indexed by broker
+type batchBytesByBroker struct{ receivedBytes, sentBytes []int64 } // bytes of record batches received and sent, indexed by broker
 
 // measureBatchBytes runs a simulation to completion and sums the bytes of the record batches in all
 // delivered messages.
-func measureBatchBytes(w *world) brokerBytes {
-	v := brokerBytes{received: make([]int64, w.topology.brokerCount), sent: make([]int64, w.topology.brokerCount)}
-	for !w.done {
+func measureBatchBytes(w *world) batchBytesByBroker {
+	v := batchBytesByBroker{receivedBytes: make([]int64, w.topology.brokerCount), sentBytes: make([]int64, w.topology.brokerCount)}
+	for !w.runFinished {
 		e, ok := w.engine.Next()
 		if !ok {
 			break
@@ -49,11 +49,11 @@ func measureBatchBytes(w *world) brokerBytes {
 		}
 		w.dispatch(e)
 	}
-	w.finish()
+	w.finishRun()
 	return v
 }
 
-func (v *brokerBytes) addMessage(w *world, m *message) {
+func (v *batchBytesByBroker) addMessage(w *world, m *message) {
 	bytes := int64(0)
 	if m.kind == msgProduce {
 		for i := range m.partitions {
@@ -68,10 +68,10 @@ func (v *brokerBytes) addMessage(w *world, m *message) {
 		}
 	}
 	if int(m.to) < w.topology.brokerCount {
-		v.received[m.to] += bytes
+		v.receivedBytes[m.to] += bytes
 	}
 	if int(m.from) < w.topology.brokerCount {
-		v.sent[m.from] += bytes
+		v.sentBytes[m.from] += bytes
 	}
 }
 
@@ -90,8 +90,8 @@ func TestTrafficVolumesMatchCapacityFormulas(t *testing.T) {
 	w := &model.NewRunner().world
 	w.reset(model.prepared, 0)
 	v := measureBatchBytes(w)
-	if w.failure != nil {
-		t.Fatal(w.failure)
+	if w.invariantViolation != nil {
+		t.Fatal(w.invariantViolation)
 	}
 	produced, written := int64(0), make([]int64, 3)
 	for i := range w.cluster.batches {
@@ -100,12 +100,12 @@ func TestTrafficVolumesMatchCapacityFormulas(t *testing.T) {
 		}
 	}
 	for i := range w.cluster.replicas {
-		if r := &w.cluster.replicas[i]; !w.topology.topics[w.topology.partitions[r.partition].topic].internal {
+		if r := &w.cluster.replicas[i]; !w.topology.topics[w.topology.partitions[r.partition].topicIndex].internal {
 			written[r.broker] += r.log.sizeBytes
 		}
 	}
 	load := capacity.Demand{PeakIngress: unit.ByteRate(produced) / unit.ByteRate(model.prepared.topology.spec.Duration.Seconds()), ReplicationFactor: 3, ConsumerGroupsPerByte: 2}
-	moved := load.Traffic(3, capacity.Healthy)
+	moved := load.TrafficPerBroker(3, capacity.Healthy)
 	forms := []struct {
 		name       string
 		bytes      []int64
@@ -113,17 +113,18 @@ func TestTrafficVolumesMatchCapacityFormulas(t *testing.T) {
 		multiplier int64
 		metric     string
 	}{
-		{"received", v.received, moved.In, 3, "network.in"},
-		{"sent", v.sent, moved.Out, 2 + 2, "network.out"},
+		{"received", v.receivedBytes, moved.NetworkIn, 3, "network.in"},
+		{"sent", v.sentBytes, moved.NetworkOut, 2 + 2, "network.out"},
 		{"written", written, moved.DiskWrite, 3, "disk.write"},
 	}
 	seconds := model.prepared.topology.spec.Duration.Seconds()
-	seen := w.observations()
+	seen := w.collectMetricValues()
 	for _, f := range forms {
 		sum := int64(0)
 		for b, n := range f.bytes {
 			sum += n
-			// The producers' phases differ, so the partitions' totals can differ by one batch.
+			// Allow 0.1 %, because the producers start at different times and the partitions'
+			// totals can differ by one batch.
 			if got := float64(n) / seconds; math.Abs(got/float64(f.rate)-1) > 1e-3 {
 				t.Errorf("broker %d: %s %.0f bytes/s, closed form %.0f", b+1, f.name, got, float64(f.rate))
 			}
@@ -131,8 +132,9 @@ func TestTrafficVolumesMatchCapacityFormulas(t *testing.T) {
 				if o.Name != fmt.Sprintf("%s{broker=%d}", f.metric, b+1) {
 					continue
 				}
-				// With 80 KiB batches, protocol overhead is under 2 %. About 100 batches arrive per
-				// second, and a sampled second may have one fewer.
+				// Allow the metric to exceed the formula by 2 %, which covers the protocol overhead
+				// of 80 KiB batches. Allow it to be 0.5 % lower, because a sampled second may miss
+				// one of its roughly 100 batches.
 				if over := o.Distribution.Mean()/float64(f.rate) - 1; over < -0.005 || over > 0.02 {
 					t.Errorf("%s: %.0f bytes/s, %.2f %% over the closed form of the batches", o.Name, o.Distribution.Mean(), 100*over)
 				}
@@ -175,8 +177,8 @@ func TestBacklogGrowsOnlyAboveNetworkCapacity(t *testing.T) {
 	const limit = 94e6 * 3 / (2 + 3 - 1)
 	lagAt := func(share float64) time.Duration {
 		w := runWorldUntil(t, fmt.Sprintf(networkLimitedScenario, int(share*limit/3/1000)), 8*time.Second)
-		if w.failure != nil {
-			t.Fatal(w.failure)
+		if w.invariantViolation != nil {
+			t.Fatal(w.invariantViolation)
 		}
 		worst := time.Duration(0)
 		for g := range w.cluster.consumers.groups {
@@ -191,8 +193,8 @@ func TestBacklogGrowsOnlyAboveNetworkCapacity(t *testing.T) {
 	if below > 200*time.Millisecond {
 		t.Errorf("%v behind at 75 %% of what is sustained", below)
 	}
-	// At 120 % of capacity, a sixth of the 8 s remains as backlog. Requiring only half of that
-	// allows for records that wait in the producers instead.
+	// Require half of the expected backlog, because some records wait in the producers instead. At
+	// 120 % of capacity, the expected backlog is a sixth of the 8 s of load.
 	if above < 8*time.Second/12 {
 		t.Errorf("only %v behind at 120 %% of what is sustained", above)
 	}

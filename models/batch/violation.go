@@ -16,7 +16,7 @@ type InvariantError struct {
 	SHA256       string
 	Seed         uint64
 	Replication  int
-	At           sim.Time // engine time, which includes the prologue before the scenario's time 0
+	At           sim.Time // simulation time of the violation, including the setup phase before the scenario's time 0
 	Message      string
 	RecentEvents []sim.Event // the events leading up to the violation, oldest first
 }
@@ -45,29 +45,29 @@ const recentEventCount = 24
 
 // failInvariant stops the run with an InvariantError. Only the first violation is kept.
 func (e *env) failInvariant(format string, args ...any) {
-	if e.failure == nil {
-		e.failure = &InvariantError{
-			Scenario: e.topology.spec.Name, SHA256: e.topology.spec.SHA256, Seed: e.topology.spec.Seed, Replication: e.replicationIndex,
+	if e.invariantViolation == nil {
+		e.invariantViolation = &InvariantError{
+			Scenario: e.topology.spec.Name, SHA256: e.topology.spec.SHA256, Seed: e.topology.spec.Seed, Replication: e.runIndex,
 			At: e.engine.Now(), Message: fmt.Sprintf(format, args...), RecentEvents: e.recentEvents.list(),
 		}
 	}
-	e.done = true
+	e.runFinished = true
 }
 
-// An eventRing is a ring buffer of the most recent events.
-type eventRing struct {
-	events [recentEventCount]sim.Event
-	count  int
+// An recentEventBuffer is a ring buffer of the most recent events.
+type recentEventBuffer struct {
+	events     [recentEventCount]sim.Event
+	totalAdded int
 }
 
-func (r *eventRing) add(e sim.Event) {
-	r.events[r.count%recentEventCount] = e
-	r.count++
+func (r *recentEventBuffer) add(e sim.Event) {
+	r.events[r.totalAdded%recentEventCount] = e
+	r.totalAdded++
 }
 
-func (r *eventRing) list() []sim.Event {
+func (r *recentEventBuffer) list() []sim.Event {
 	var out []sim.Event
-	for i := max(0, r.count-recentEventCount); i < r.count; i++ {
+	for i := max(0, r.totalAdded-recentEventCount); i < r.totalAdded; i++ {
 		out = append(out, r.events[i%recentEventCount])
 	}
 	return out

@@ -49,23 +49,23 @@ func (w *world) linkComponents() {
 // component embeds it.
 type env struct {
 	topology         *topology
-	prepared         *preparedScenario
+	preparedScenario *preparedScenario
 	seed             uint64
-	replicationIndex int // counted from 0
+	runIndex         int // zero-based index of this run among the scenario's runs with different seeds
 	engine           sim.Engine
 
 	recorderHooks
-	partitionMeter *partitionMeter // nil unless per-partition metrics are requested
-	scraper        *scraper        // nil unless Prometheus scrapes are simulated
-	inFlightMeter  *inFlightMeter  // nil unless in-flight records are measured
+	partitionMeter *partitionMeter // collects per-partition metrics; nil unless they are requested
+	scraper        *scraper        // simulates Prometheus scrapes; nil unless they are requested
+	inFlightMeter  *inFlightMeter  // measures the records in flight; nil unless that is requested
 
 	createdPartitionCountByTopic []int // per topic: the number of partitions created so far
 	topicConfig                  []scenario.TopicConfig
 	loadEndTime                  sim.Time
-	loadEnded                    bool // producers have stopped generating records
-	done                         bool
-	failure                      error
-	recentEvents                 eventRing
+	producerLoadEnded            bool // producers have stopped generating records
+	runFinished                  bool
+	invariantViolation           error
+	recentEvents                 recentEventBuffer
 	warnings                     []string
 }
 
@@ -78,12 +78,12 @@ type network struct {
 	handler messageHandler
 
 	messages             []message
-	freeListHead         msgID
+	firstFreeMessage     msgID
 	processes            []process
-	nodeRack             []int32 // rack index of each node
+	rackIndexByNode      []int32 // rack index of each node
 	latencyRNGs          []rng.Stream
 	firstFetcherRNGIndex int32       // index in latencyRNGs of the first replica fetcher's random number stream
-	linkFaults           []linkFault // indexed by linkIndex; nil until the first network fault
+	linkFaults           []linkFault // network faults on each link, indexed by linkIndex; nil until the first one is injected
 	linkFaultCount       int
 	blockedMessages      []msgID
 	connections          connectionPool
@@ -118,32 +118,32 @@ type cluster struct {
 
 	net *network
 
-	controlPlane     controlPlane
-	brokerViews      []brokerRegistration // each broker's view of every broker's registration
-	voterIsolated    []bool
-	controllerOutage unboundedLagPeriod // the latest period without an active controller
+	controlPlane               controlPlane
+	registrationsSeenByBrokers []brokerRegistration // each broker's view of every broker's registration
+	isVoterIsolated            []bool
+	controllerOutage           unboundedFollowerLagPeriod // the latest period without an active controller
 
-	assignments              [][]kafka.BrokerID
-	brokerReplicas           [][]replicaID // the replicas hosted by each broker
+	replicaAssignments       [][]kafka.BrokerID
+	replicasByBroker         [][]replicaID // the replicas hosted by each broker
 	replicas                 []replica
 	fetcherThreadByPartition []int32                        // per partition: which of the num.replica.fetchers threads fetches it
 	partitionStates          []kafka.PartitionState         // per broker and partition: the state in the broker's metadata
 	metadataCache            [][]producer.PartitionMetadata // per broker and topic: cached metadata response; nil if outdated
-	minISR                   []int                          // per broker and topic: min.insync.replicas as seen by the broker
+	minISRByBrokerAndTopic   []int                          // per broker and topic: min.insync.replicas as seen by the broker
 
 	records          []record
-	recordSizes      []unit.Bytes // per record; filled only if topology.keepsRecordSizes is set
+	recordSizes      []unit.Bytes // size of each record; filled only if topology.keepsRecordSizes is set
 	batches          []batchState
 	forwardingLedger forwardedRecordTracker
 	producers        []producerState
 	transactions     transactionTable
 	consumers        consumers
 
-	servicePublishedRecords []publishedRecord // indexed by record ID; ends at the last record that a service published
+	servicePublishedRecords []publishedRecord // records published by services, indexed by record ID, up to the last such record
 
 	metrics            runMetrics
-	hadUncleanElection []bool // indexed by partition
-	lostDataByBroker   []bool // per broker: it has lost its disk or its unflushed writes
+	hadUncleanElection []bool // per partition: whether it has had an unclean leader election
+	lostDataByBroker   []bool // per broker: whether it has lost its disk or its unflushed writes
 	quotas             clientQuotas
 }
 
@@ -157,23 +157,23 @@ type servers struct {
 	notifier clientNotifier
 
 	// State of replica fetching and its throttles.
-	fetchersToWake []fetcherID           // fetchers whose delayed fetch has new data
-	throttles      []replicationThrottle // per broker; nil until a replication throttle is first set
+	fetchersToWake       []fetcherID           // fetchers whose delayed fetch has new data
+	replicationThrottles []replicationThrottle // replication throttle of each broker; nil until a throttle is first set
 
 	// State used while leadership changes or delayed fetches are completed.
 	formerLeaderReplicas []replicaID // replicas that have just lost leadership
 	memberIDBuffer       []memberID
 
 	// Scratch space for ordering fetch sessions.
-	followerFetchOrder sessionOrder[replicaID]
-	consumerFetchOrder sessionOrder[kafka.PartitionID]
-	sessionRanks       fetchSessionRanks
+	followerFetchOrder fetchSessionOrderBuilder[replicaID]
+	consumerFetchOrder fetchSessionOrderBuilder[kafka.PartitionID]
+	fetchSessionRanks  fetchSessionRanks
 
 	// Random streams and scratch space of the KRaft controllers.
-	quorumRNG      rng.Stream
-	quorumDraws    controller.QuorumRandomDraws
-	pendingChanges []kafka.MetadataChange
-	memberEpochs   []kafka.BrokerEpoch
+	quorumRNG              rng.Stream
+	quorumDraws            controller.QuorumRandomDraws
+	pendingMetadataChanges []kafka.MetadataChange
+	memberEpochs           []kafka.BrokerEpoch
 
 	// Timers requested by group coordinators, indexed by the argument of evGroupTimer.
 	groupTimers []groups.GroupTimer
@@ -201,20 +201,20 @@ type clients struct {
 	servers *servers
 
 	// State that producers and consumers have in common.
-	effects                []producer.Effect
-	results                []producer.BatchResult
+	producerEffectBuffer   []producer.Effect
+	batchResultBuffer      []producer.BatchResult
 	metadataRequestNumbers []int64
 	nextBrokerByClient     []nodeID // per node: the next broker to try for a request that any broker can serve
 	singleTopicBuffer      [1]int
 
 	// Services that produce records or that consumers call.
-	services          *services.Run       // nil if the scenario has no services
-	publishers        []servicePublisher  // indexed by service
+	services          *services.Run       // the simulated application services; nil if the scenario has none
+	servicePublishers []servicePublisher  // state with which each service publishes records to Kafka, indexed by service
 	callerRecordSizes []recordSizeSampler // record size sampler for each caller of a service
 
-	// Record processing in consumers.
-	threads           threadFreeTimes
-	waitingPartitions []groupPartitionID // scratch space for processing a poll
+	// These fields are used while a consumer processes the records of a poll.
+	processingThreadFreeTimes threadFreeTimes
+	waitingPartitions         []groupPartitionID // scratch space for processing a poll
 }
 
 // injector starts and ends the scenario's faults (fault*.go), including planned operations such
@@ -244,18 +244,18 @@ func (e *env) memberOf(node nodeID) memberID { return memberID(int(node) - e.top
 // partitionName returns a partition's name in Kafka's format, such as "events-0".
 func (e *env) partitionName(p kafka.PartitionID) string {
 	pp := &e.topology.partitions[p]
-	return fmt.Sprintf("%s-%d", e.topology.topics[pp.topic].name, pp.number)
+	return fmt.Sprintf("%s-%d", e.topology.topics[pp.topicIndex].name, pp.numberInTopic)
 }
 
 // isPartitionNotYetCreated reports whether a partition is still waiting to be created by an add_partitions
 // fault.
 func (e *env) isPartitionNotYetCreated(p kafka.PartitionID) bool {
 	pp := &e.topology.partitions[p]
-	return pp.number >= e.createdPartitionCountByTopic[pp.topic]
+	return pp.numberInTopic >= e.createdPartitionCountByTopic[pp.topicIndex]
 }
 
-// warn adds a warning to the result unless the result already contains it.
-func (e *env) warn(text string) {
+// addWarning adds a warning to the result unless the result already contains it.
+func (e *env) addWarning(text string) {
 	if !slices.Contains(e.warnings, text) {
 		e.warnings = append(e.warnings, text)
 	}

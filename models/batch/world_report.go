@@ -13,24 +13,25 @@ import (
 
 const acksNone = scenario.AcksNone
 
-// observations returns the metrics of a finished simulation run, always in the same order.
-func (w *world) observations() []result.Observation {
-	s := w.collectCounts()
-	w.checkLossBounds(s)
-	for _, warning := range s.UnfinishedWarnings() {
-		w.warn(warning)
+// collectMetricValues returns the metrics of a finished simulation run, always in the same order.
+func (w *world) collectMetricValues() []result.Observation {
+	s := w.collectRunCounters()
+	w.checkAckedLossBounds(s)
+	for _, warning := range s.UnfinishedActivityWarnings() {
+		w.addWarning(warning)
 	}
-	return s.Observations()
+	return s.MetricObservations()
 }
 
-// collectCounts gathers all counters of the simulation run.
-func (w *world) collectCounts() *tally.Counts {
+// collectRunCounters gathers all counters of the simulation run.
+func (w *world) collectRunCounters() *tally.Counts {
 	spec := *w.topology.spec
 	spec.Producers, spec.Topics, spec.Groups = spec.Producers[:w.topology.scenarioProducerCount], w.topology.originalSpec.Topics, w.topology.originalSpec.Groups
 	s := &tally.Counts{
-		Spec: &spec, HasMaxPossibleLoss: true, HasThrottledTimes: true, Fencings: w.cluster.metrics.fencingCount, Operations: w.injector.faults.operationStats,
-		// Availability is measured only while producers generate load.
-		LoadDuration: min(w.engine.Now(), w.loadEndTime).Sub(0) - prologueDuration,
+		Spec: &spec, HasMaxPossibleLoss: true, HasThrottledTimes: true, BrokerFencingCount: w.cluster.metrics.brokerFencingCount, ClusterOperations: w.injector.faults.operationStats,
+		// Use the time with producer load as the duration, because availability is measured only
+		// then.
+		LoadPhaseDuration: min(w.engine.Now(), w.loadEndTime).Sub(0) - prologueDuration,
 	}
 	w.addProducerCounts(s)
 	w.addTopicCounts(s)
@@ -49,22 +50,22 @@ func (w *world) addProducerCounts(s *tally.Counts) {
 		o := &w.cluster.metrics.producers[p]
 		s.Producers = append(s.Producers, tally.Producer{
 			RecordCounts: tally.RecordCounts{
-				Generated: o.generated, Acked: c.acked, Delivered: c.byOutcome[eventlog.Delivered],
-				LostAcked: c.byOutcome[eventlog.LostAcked], LostBuffer: o.droppedByBuffer, LostExpired: c.byOutcome[eventlog.LostExpired],
-				LostUnconfirmed: c.byOutcome[eventlog.LostUnconfirmed], LostClientCrash: c.byOutcome[eventlog.LostClientCrash],
-				LostRetention: c.byOutcome[eventlog.LostRetention], LostSkipped: c.byOutcome[eventlog.LostSkipped], InFlight: c.byOutcome[eventlog.InFlight],
-				Truncated: c.truncated, WrittenButReportedFailed: c.failedButWritten, DuplicatedWrites: c.duplicated,
+				Generated: o.generated, Acked: c.ackedRecords, Delivered: c.recordsByOutcome[eventlog.Delivered],
+				LostAcked: c.recordsByOutcome[eventlog.LostAcked], LostToFullBuffer: o.droppedByBuffer, LostExpired: c.recordsByOutcome[eventlog.LostExpired],
+				LostUnconfirmed: c.recordsByOutcome[eventlog.LostUnconfirmed], LostToClientCrash: c.recordsByOutcome[eventlog.LostToClientCrash],
+				LostToRetention: c.recordsByOutcome[eventlog.LostToRetention], LostSkipped: c.recordsByOutcome[eventlog.LostSkipped], InFlightAtEnd: c.recordsByOutcome[eventlog.InFlight],
+				Truncated: c.truncatedRecords, WrittenButReportedFailed: c.failedButWrittenRecords, DuplicatedWrites: c.duplicatedRecords,
 			},
 			MaxPossibleAckedLoss: bounds[p], Latency: &w.cluster.metrics.produceLatency[p], ThrottledTime: w.cluster.quotas.producers[p].ThrottledTime(w.engine.Now()),
 		})
 	}
 }
 
-// checkLossBounds verifies that no more acknowledged records were lost than the run's injected
+// checkAckedLossBounds verifies that no more acknowledged records were lost than the run's injected
 // faults can account for. It checks the total, each topic and each producer.
-func (w *world) checkLossBounds(s *tally.Counts) {
+func (w *world) checkAckedLossBounds(s *tally.Counts) {
 	type cost struct{ bound, lost int64 }
-	sums := make([]cost, 1+len(s.Spec.Topics)) // the total, followed by one entry per topic
+	sums := make([]cost, 1+len(s.Spec.Topics)) // lost records and their bound: index 0 for all topics together, then one entry per topic
 	parts := make([]cost, 0, len(s.Producers)+len(sums))
 	for p := range s.Producers {
 		x := &s.Producers[p]
@@ -86,11 +87,11 @@ func (w *world) addTopicCounts(s *tally.Counts) {
 	o, returning := &w.cluster.metrics, w.brokersThatCanRejoinISR()
 	for t := range s.Spec.Topics {
 		c := &o.topics[t]
-		sum := tally.Topic{CleanElections: c.cleanElections, UncleanElections: c.uncleanElections, ISRShrinks: c.isrShrinks, ISRExpands: c.isrExpansions, FailoverTimes: &o.failoverTime[t]}
+		sum := tally.Topic{CleanElections: c.cleanElections, UncleanElections: c.uncleanElections, ISRShrinks: c.isrShrinks, ISRExpands: c.isrExpansions, FailoverTimes: &o.failoverTimeByTopic[t]}
 		topic := &w.topology.topics[t]
 		for p := range w.createdPartitionCountByTopic[t] {
 			x := &o.partitions[int(topic.firstPartition)+p]
-			sum.LongestProduceStall = max(sum.LongestProduceStall, x.longestStall)
+			sum.LongestProduceStall = max(sum.LongestProduceStall, x.longestAckGap)
 			if x.Leaderless && x.leaderFailedAt != sim.Never {
 				sum.LongestPendingFailover = max(sum.LongestPendingFailover, w.engine.Now().Sub(x.leaderFailedAt))
 			}
@@ -109,14 +110,14 @@ func (w *world) addTopicCounts(s *tally.Counts) {
 func (w *world) brokersThatCanRejoinISR() []bool {
 	returning, down := make([]bool, w.topology.brokerCount), w.permanentlyDownBrokers()
 	for b := range returning {
-		returning[b] = !down[b] && w.cluster.isResponsive(nodeID(b))
+		returning[b] = !down[b] && w.cluster.isUpAndNotPaused(nodeID(b))
 	}
-	for i := range w.injector.faults.active {
-		a, f := &w.injector.faults.active[i], &w.topology.spec.Faults[i]
+	for i := range w.injector.faults.progressByFault {
+		a, f := &w.injector.faults.progressByFault[i], &w.topology.spec.Faults[i]
 		if a.started && f.Duration == scenario.Forever && (f.Kind == scenario.NetworkPartition || f.Kind == scenario.NetworkLoss && f.Loss >= 1) {
-			return make([]bool, w.topology.brokerCount) // a running broker may be cut off permanently
+			return make([]bool, w.topology.brokerCount) // Assume that no broker can rejoin, because a permanent network fault may isolate any of them.
 		}
-		for _, n := range a.nodes {
+		for _, n := range a.affectedNodes {
 			if a.started && !a.ended && f.Duration != scenario.Forever && int(n) < w.topology.brokerCount {
 				returning[n] = !down[n]
 			}
@@ -128,7 +129,7 @@ func (w *world) brokersThatCanRejoinISR() []bool {
 // isWaitingForReplicaToRejoin reports whether a partition's ISR lacks a replica whose broker can
 // still rejoin it.
 func (w *world) isWaitingForReplicaToRejoin(p int, returning []bool) bool {
-	for i, id := range w.cluster.assignments[p] {
+	for i, id := range w.cluster.replicaAssignments[p] {
 		if returning[id-1] && !w.cluster.controlPlane.committedPartitionStates[p].ISR.Has(kafka.ReplicaIndex(i)) {
 			return true
 		}
@@ -142,15 +143,15 @@ func (w *world) addGroupCounts(s *tally.Counts) {
 	for g := range w.topology.spec.Groups {
 		c := &o.groups[g]
 		sum := tally.Group{
-			Rebalances: c.rebalances, LongestRebalancePause: c.longestRebalancePause, HasRebalancePause: c.hadRebalancePause, LagPeak: o.lagPeak[g],
-			LagRecords: &o.lagRecords[g], LagTime: &o.lagTime[g], LagCommitted: &o.committedLag[g],
-			MemberCounts: &o.groupSize[g], MemberTime: o.memberUptimeByGroup[g], ThrottledTime: w.groupThrottleTime(g),
+			Rebalances: c.rebalances, LongestRebalancePause: c.longestRebalancePause, HasRebalancePause: c.hadRebalancePause, LagPeak: o.lagPeakByGroup[g],
+			LagRecords: &o.lagRecords[g], LagTime: &o.lagTime[g], CommittedOffsetLag: &o.committedLag[g],
+			MemberCountDistribution: &o.groupSize[g], TotalMemberRunTime: o.memberUptimeByGroup[g], ThrottledTime: w.groupThrottleTime(g),
 		}
 		for k := range s.Spec.Groups[g].Topics {
 			i := w.topology.groups[g].firstSubscriptionIndex + k
 			sum.ConsumptionByTopic = append(sum.ConsumptionByTopic, tally.TopicConsumption{
-				Duplicated: o.consumptionBySubscription[i].duplicated, OutOfOrder: o.consumptionBySubscription[i].outOfOrder, DeliveryLatency: &o.deliveryLatency[i],
-				CanProcessingFail: w.topology.spec.Groups[g].Processing.Failing != nil, Retried: o.consumptionBySubscription[i].retried, DeadLettered: o.consumptionBySubscription[i].deadLettered,
+				DuplicatedRecords: o.consumptionBySubscription[i].duplicated, OutOfOrderRecords: o.consumptionBySubscription[i].outOfOrder, DeliveryLatency: &o.deliveryLatency[i],
+				CanProcessingFail: w.topology.spec.Groups[g].Processing.Failing != nil, RetriedRecords: o.consumptionBySubscription[i].retried, DeadLetteredRecords: o.consumptionBySubscription[i].deadLettered,
 			})
 		}
 		s.Groups = append(s.Groups, sum)
@@ -172,9 +173,9 @@ func (w *world) addServiceCounts(s *tally.Counts) {
 	if w.clients.services == nil {
 		return
 	}
-	s.Requests, s.Services = w.clients.services.RequestCounts(), w.clients.services.ThreadUsage(w.engine.Now())
-	for i := range s.Requests {
-		r := &s.Requests[i]
+	s.RequestCountsByCaller, s.Services = w.clients.services.RequestCounts(), w.clients.services.ThreadUsage(w.engine.Now())
+	for i := range s.RequestCountsByCaller {
+		r := &s.RequestCountsByCaller[i]
 		r.TimeUntilWriteVisible = w.cluster.metrics.viewAgeByCaller[i]
 		if r.Total != r.Answered+r.Failed+r.Dropped+r.InFlight {
 			w.failInvariant("of %d requests %d are answered, %d failed, %d dropped and %d under way", r.Total, r.Answered, r.Failed, r.Dropped, r.InFlight)
@@ -186,7 +187,7 @@ func (w *world) addServiceCounts(s *tally.Counts) {
 func (w *world) addBrokerCounts(s *tally.Counts) {
 	o := &w.cluster.metrics
 	for b := range w.net.brokers {
-		s.Brokers = append(s.Brokers, tally.Broker{NetworkIn: &o.bytesIn[b], NetworkOut: &o.bytesOut[b], DiskWrite: &o.bytesWritten[b]})
+		s.Brokers = append(s.Brokers, tally.Broker{NetworkInBytesPerSecond: &o.bytesIn[b], NetworkOutBytesPerSecond: &o.bytesOut[b], DiskWriteBytesPerSecond: &o.bytesWritten[b]})
 	}
 	o.utilization.writeToCounts(s)
 }

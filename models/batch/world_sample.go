@@ -7,50 +7,50 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// onTick takes the periodic samples and checks invariants. It then either ends the run or schedules
+// onSamplingTick takes the periodic samples and checks invariants. It then either ends the run or schedules
 // the next tick.
-func (w *world) onTick(now sim.Time) {
+func (w *world) onSamplingTick(now sim.Time) {
 	o := &w.cluster.metrics
-	o.tickCount++
+	o.samplingTickCount++
 	isUnderLoad := now < w.loadEndTime
 	if now >= o.warmupEnd && now <= w.loadEndTime {
-		o.utilization.sampleUsage(now, &w.net.machines.host, len(w.net.brokers), now.Add(sampleInterval) > w.loadEndTime)
+		o.utilization.sampleUsage(now, &w.net.machines.host, len(w.net.brokers), now.Add(metricSampleInterval) > w.loadEndTime)
 	}
 	if now >= o.warmupEnd {
 		for g := range w.cluster.consumers.groups {
 			w.sampleLag(now, g)
 		}
-		if o.tickCount%int64(time.Second/sampleInterval) == 0 && isUnderLoad {
+		if o.samplingTickCount%int64(time.Second/metricSampleInterval) == 0 && isUnderLoad {
 			w.sampleBrokerThroughput()
 		}
 	}
-	if o.tickCount%int64(time.Second/sampleInterval) == 0 {
+	if o.samplingTickCount%int64(time.Second/metricSampleInterval) == 0 {
 		for b := range w.net.brokers {
 			br := &w.net.brokers[b]
 			br.bytesInAtLastSecond, br.bytesOutAtLastSecond, br.bytesWrittenAtLastSecond = br.bytesIn, br.bytesOut, br.appendedBytes
 		}
 	}
 	w.injector.stopBrokersWithFullDisks(now)
-	w.sampleSeries(now)
-	w.scraper.tick(w, now)
+	w.sampleTimeSeries(now)
+	w.scraper.onSamplingTick(w, now)
 	w.logServiceSaturation(now)
 	for g := range w.cluster.consumers.groups {
 		up := w.cluster.runningMemberCount(g)
 		if now >= sim.Time(prologueDuration) {
-			o.memberUptimeByGroup[g] += time.Duration(up) * sampleInterval
+			o.memberUptimeByGroup[g] += time.Duration(up) * metricSampleInterval
 		}
 		if now >= o.warmupEnd {
-			o.groupSize[g].Add(int64(up), uint64(sampleInterval))
+			o.groupSize[g].Add(int64(up), uint64(metricSampleInterval))
 		}
 	}
-	if o.tickCount%w.topology.ticksPerInvariantCheck == 0 {
+	if o.samplingTickCount%w.topology.ticksPerInvariantCheck == 0 {
 		w.checkInvariants()
 	}
-	if w.loadEnded && w.isDrained() || w.partitionMeter.sampleAndCheckRecovery(w, now) {
-		w.done = true
+	if w.producerLoadEnded && w.isDrained() || w.partitionMeter.sampleAndCheckRecovery(w, now) {
+		w.runFinished = true
 		return
 	}
-	w.engine.Schedule(now.Add(sampleInterval), evSampleMetrics, 0, 0)
+	w.engine.Schedule(now.Add(metricSampleInterval), evSampleMetrics, 0, 0)
 }
 
 // sampleLag records one sample of a group's lag.
@@ -61,10 +61,10 @@ func (w *world) sampleLag(now sim.Time, group int) {
 		committedLag += w.cluster.committedLag(group, groupPartition)
 	}
 	lag, oldest := w.cluster.currentLag(now, group)
-	o.lagRecords[group].Add(lag, uint64(sampleInterval))
-	o.lagTime[group].Add(int64(oldest), uint64(sampleInterval))
-	o.committedLag[group].Add(committedLag, uint64(sampleInterval))
-	o.lagPeak[group].Observe(now.Sub(0), lag, now < o.warmupEnd.Add(sampleInterval))
+	o.lagRecords[group].Add(lag, uint64(metricSampleInterval))
+	o.lagTime[group].Add(int64(oldest), uint64(metricSampleInterval))
+	o.committedLag[group].Add(committedLag, uint64(metricSampleInterval))
+	o.lagPeakByGroup[group].Observe(now.Sub(0), lag, now < o.warmupEnd.Add(metricSampleInterval))
 }
 
 // sampleBrokerThroughput records the bytes that each broker received, sent and wrote in the last second.
@@ -116,8 +116,8 @@ func (w *world) isFullyConsumed(p kafka.PartitionID) bool {
 		return false
 	}
 	at := &w.topology.partitions[p]
-	for _, r := range w.topology.topics[at.topic].subscribers {
-		if w.cluster.consumers.groups[r.group].processedOffsets[r.firstPartitionIndexInGroup+int32(at.number)] < rep.log.endOffset {
+	for _, r := range w.topology.topics[at.topicIndex].subscribers {
+		if w.cluster.consumers.groups[r.groupIndex].processedOffsets[r.firstPartitionIndexInGroup+int32(at.numberInTopic)] < rep.log.endOffset {
 			return false
 		}
 	}

@@ -31,9 +31,9 @@ type scraper struct {
 	scrapedMetrics        scrape.Run
 	nextScrapeIndex       int
 	partitionChangeMeter  partitionMeter     // counts elections and ISR changes per partition
-	ackedRecords          []int64            // acknowledged records, indexed by producer
+	ackedRecords          []int64            // number of acknowledged records so far, by producer
 	previousThreadUsage   []host.ThreadUsage // each broker's thread usage at the previous scrape
-	appendedRecords       []int64            // records that leaders have appended, by partition
+	appendedRecords       []int64            // number of records that leaders have appended so far, by partition
 	clientIsolationFaults []clientIsolationFault
 }
 
@@ -51,12 +51,12 @@ func (s *scraper) begin(w *world) {
 	}
 	originalSpec := *w.topology.originalSpec
 	originalSpec.Faults = w.topology.spec.Faults
-	s.scrapedMetrics = scrape.Run{Spec: &originalSpec, Clock: scrape.NewClock(&originalSpec, w.seed), AckedRecords: make([]scrape.TimeSeries, len(originalSpec.Producers)), Groups: make([]scrape.Group, len(originalSpec.Groups))}
-	s.partitionChangeMeter.partitions = make([]partitionChangeStats, len(w.topology.partitions))
+	s.scrapedMetrics = scrape.Run{Spec: &originalSpec, Clock: scrape.NewClock(&originalSpec, w.seed), AckedRecordsByProducer: make([]scrape.TimeSeries, len(originalSpec.Producers)), Groups: make([]scrape.Group, len(originalSpec.Groups))}
+	s.partitionChangeMeter.changeStatsByPartition = make([]partitionChangeStats, len(w.topology.partitions))
 	s.appendedRecords = make([]int64, len(w.topology.partitions))
 	scrape.AddInternalTopics(&s.scrapedMetrics, w.seed, controller.PlaceReplicas)
 	s.ackedRecords, s.previousThreadUsage = make([]int64, len(w.topology.spec.Producers)), make([]host.ThreadUsage, w.topology.brokerCount)
-	for n := range w.topology.serverCount {
+	for n := range w.topology.brokerAndControllerCount {
 		node := scrape.Node{ID: n + 1, IsBroker: n < w.topology.brokerCount, IsController: slices.Contains(w.topology.controllerNodeIDs, n)}
 		if !node.IsBroker {
 			node.ID = 101 + n - w.topology.brokerCount
@@ -64,13 +64,13 @@ func (s *scraper) begin(w *world) {
 		s.scrapedMetrics.Nodes = append(s.scrapedMetrics.Nodes, node)
 	}
 	for _, p := range w.topology.partitions {
-		if p.topic < len(originalSpec.Topics) { // internal and retry topics come last
-			s.scrapedMetrics.Partitions = append(s.scrapedMetrics.Partitions, scrape.Partition{Topic: p.topic, Number: p.number})
+		if p.topicIndex < len(originalSpec.Topics) { // Scrape only the scenario's own topics, which come before internal and retry topics.
+			s.scrapedMetrics.Partitions = append(s.scrapedMetrics.Partitions, scrape.Partition{TopicIndex: p.topicIndex, Number: p.numberInTopic})
 		}
 	}
 	for g := range s.scrapedMetrics.Groups {
 		for _, read := range w.topology.groups[g].partitions[:w.topology.groups[g].nonRetryPartitionCount] {
-			s.scrapedMetrics.Groups[g].Offsets = append(s.scrapedMetrics.Groups[g].Offsets, scrape.GroupOffset{Partition: int(read.partition)})
+			s.scrapedMetrics.Groups[g].Offsets = append(s.scrapedMetrics.Groups[g].Offsets, scrape.GroupOffset{PartitionIndex: int(read.partition)})
 		}
 	}
 }
@@ -108,18 +108,20 @@ func (s *scraper) onNetworkPartition(fault int32, sides [2]networkFaultSide) {
 // trackBrokerStalls records when brokers stop responding to clients. It runs at every tick, because a
 // stall may begin and end between two scrapes.
 func (s *scraper) trackBrokerStalls(w *world, at time.Duration) {
-	s.clientIsolationFaults = slices.DeleteFunc(s.clientIsolationFaults, func(c clientIsolationFault) bool { return len(w.injector.faults.active[c.faultIndex].linkIndexes) == 0 })
+	s.clientIsolationFaults = slices.DeleteFunc(s.clientIsolationFaults, func(c clientIsolationFault) bool {
+		return len(w.injector.faults.progressByFault[c.faultIndex].linkIndexes) == 0
+	})
 	for b := range nodeID(w.topology.brokerCount) {
 		process, node, fenced := &w.net.processes[b], &s.scrapedMetrics.Nodes[b], w.cluster.controlPlane.brokerRegistrations[b].fenced
 		stalled := process.paused || !process.hostUp || slices.ContainsFunc(s.clientIsolationFaults, func(c clientIsolationFault) bool { return slices.Contains(c.nodes, b) })
 		if n := len(node.UnresponsivePeriods); n == 0 || node.UnresponsivePeriods[n-1].To != scenario.Forever {
-			if stalled && !fenced { // clients do not connect to a broker that is already fenced
+			if stalled && !fenced { // Start an unresponsive period only for an unfenced broker, because clients avoid fenced ones.
 				node.UnresponsivePeriods = append(node.UnresponsivePeriods, scrape.UnresponsivePeriod{From: at, To: scenario.Forever, FencedAt: scenario.Forever})
 			}
 			continue
 		}
 		switch open := &node.UnresponsivePeriods[len(node.UnresponsivePeriods)-1]; {
-		case !stalled, !fenced && open.FencedAt != scenario.Forever: // the stall ends if the broker recovers or is unfenced; one that is still stalled starts a new stall
+		case !stalled, !fenced && open.FencedAt != scenario.Forever: // End the period if the broker recovered or was unfenced. If it is still stalled, a new period starts.
 			open.To = at
 		case fenced:
 			open.FencedAt = min(open.FencedAt, at)
@@ -127,20 +129,20 @@ func (s *scraper) trackBrokerStalls(w *world, at time.Duration) {
 	}
 }
 
-// tick tracks broker stalls and takes a scrape if one is due.
-func (s *scraper) tick(w *world, now sim.Time) {
+// onSamplingTick tracks broker stalls and takes a scrape if one is due.
+func (s *scraper) onSamplingTick(w *world, now sim.Time) {
 	if s == nil {
 		return
 	}
 	if at := timeSinceScenarioStart(now); at >= 0 {
 		s.trackBrokerStalls(w, at)
 	}
-	if s.nextScrapeIndex >= s.scrapedMetrics.Count {
+	if s.nextScrapeIndex >= s.scrapedMetrics.ScrapeCount {
 		return
 	}
 	due := s.scrapedMetrics.At(s.nextScrapeIndex)
 	if s.nextScrapeIndex == 0 {
-		due = -sampleInterval
+		due = -metricSampleInterval
 	}
 	if timeSinceScenarioStart(now) < due {
 		return
@@ -154,20 +156,20 @@ func (s *scraper) tick(w *world, now sim.Time) {
 	for g := range s.scrapedMetrics.Groups {
 		s.scrapeGroup(w, now, g)
 	}
-	for i := range s.scrapedMetrics.AckedRecords {
-		s.scrapedMetrics.AckedRecords[i].Add(s.nextScrapeIndex, float64(s.ackedRecords[i]))
+	for i := range s.scrapedMetrics.AckedRecordsByProducer {
+		s.scrapedMetrics.AckedRecordsByProducer[i].Add(s.nextScrapeIndex, float64(s.ackedRecords[i]))
 	}
 	s.nextScrapeIndex++
 }
 
 func (s *scraper) scrapeNode(w *world, now sim.Time, n nodeID) {
 	k, node := s.nextScrapeIndex, &s.scrapedMetrics.Nodes[n]
-	node.Up.Add(k, scrape.BoolToFloat(w.cluster.isResponsive(n)))
-	node.ActiveController.Add(k, scrape.BoolToFloat(w.cluster.controlPlane.activeController == n))
+	node.UpSeries.Add(k, scrape.BoolToFloat(w.cluster.isUpAndNotPaused(n)))
+	node.ActiveControllerSeries.Add(k, scrape.BoolToFloat(w.cluster.controlPlane.activeController == n))
 	if !node.IsBroker {
 		return
 	}
-	node.Fenced.Add(k, scrape.BoolToFloat(w.cluster.controlPlane.brokerRegistrations[n].fenced))
+	node.FencedSeries.Add(k, scrape.BoolToFloat(w.cluster.controlPlane.brokerRegistrations[n].fenced))
 	node.Incarnation.Add(k, float64(w.net.incarnationOf(n)))
 	node.BrokerState.Add(k, [...]float64{brokerStarting: scrape.BrokerStarting, brokerRunning: scrape.BrokerRunning, brokerStopping: scrape.BrokerStopping}[w.net.brokers[n].state])
 	threads, before, config := w.net.machines.host.ThreadUsage(now, int(n)), s.previousThreadUsage[n], &w.topology.cluster.Config
@@ -180,7 +182,7 @@ func (s *scraper) scrapeNode(w *world, now sim.Time, n nodeID) {
 }
 
 func (s *scraper) scrapePartition(w *world, id kafka.PartitionID) {
-	k, p, image, counts := s.nextScrapeIndex, &s.scrapedMetrics.Partitions[id], &w.cluster.controlPlane.committedPartitionStates[id], &s.partitionChangeMeter.partitions[id]
+	k, p, image, counts := s.nextScrapeIndex, &s.scrapedMetrics.Partitions[id], &w.cluster.controlPlane.committedPartitionStates[id], &s.partitionChangeMeter.changeStatsByPartition[id]
 	add := func(l *scrape.TimeSeries, v float64) {
 		if w.isPartitionNotYetCreated(id) {
 			v = math.NaN()
@@ -189,7 +191,7 @@ func (s *scraper) scrapePartition(w *world, id kafka.PartitionID) {
 	}
 	leader, end := float64(scrape.NoLeader), p.HighWatermark.At(k)
 	if rep, hasLeader := w.cluster.leaderOf(id); hasLeader {
-		if leader = float64(rep.broker); w.cluster.isResponsive(rep.broker) { // an unresponsive leader keeps its last scraped end offset
+		if leader = float64(rep.broker); w.cluster.isUpAndNotPaused(rep.broker) { // Update the end offset only if the leader responds; otherwise keep the last scraped value.
 			end = float64(rep.highWatermark)
 		}
 	}
@@ -199,27 +201,27 @@ func (s *scraper) scrapePartition(w *world, id kafka.PartitionID) {
 	add(&p.Leader, leader)
 	add(&p.HighWatermark, end)
 	add(&p.AppendedRecords, float64(s.appendedRecords[id]))
-	first, replicas := kafka.ReplicaIndex(0), len(w.cluster.assignments[id])-image.AbsentReplicas.Len()-image.AddingReplicas.Len() // the replica count that Kafka uses for under-replication
+	first, replicas := kafka.ReplicaIndex(0), len(w.cluster.replicaAssignments[id])-image.AbsentReplicas.Len()-image.AddingReplicas.Len() // Exclude absent and still-being-added replicas, as Kafka does when it counts under-replication.
 	for image.AbsentReplicas.Has(first) {
 		first++
 	}
-	add(&p.PreferredLeader, float64(w.cluster.assignments[id][first]-1))
+	add(&p.PreferredLeader, float64(w.cluster.replicaAssignments[id][first]-1))
 	add(&p.ReplicaCount, float64(replicas))
 	add(&p.AddingReplicas, float64(image.AddingReplicas.Len()))
 	add(&p.ISRSize, float64(image.ISR.Len()))
-	add(&p.MinISR, float64(scenario.EffectiveMinISR(w.cluster.controlPlane.minISR[p.Topic], replicas)))
+	add(&p.MinISR, float64(scenario.EffectiveMinISR(w.cluster.controlPlane.minISRByTopic[p.TopicIndex], replicas)))
 	add(&p.ISRShrinks, float64(counts.isrShrinks))
 	add(&p.ISRExpands, float64(counts.isrExpands))
 	add(&p.UncleanElections, float64(counts.uncleanElections))
-	for i, broker := range w.cluster.assignments[id] {
+	for i, broker := range w.cluster.replicaAssignments[id] {
 		if k == 0 {
-			p.ReplicaLogs = append(p.ReplicaLogs, scrape.ReplicaLog{Node: int(broker) - 1})
+			p.ReplicaLogs = append(p.ReplicaLogs, scrape.ReplicaLog{NodeIndex: int(broker) - 1})
 		}
 		bytes := float64(w.cluster.replicas[w.topology.partitions[id].firstReplica+i].log.sizeBytes)
 		if image.AbsentReplicas.Has(kafka.ReplicaIndex(i)) {
 			bytes = math.NaN()
 		}
-		add(&p.ReplicaLogs[i].Bytes, bytes)
+		add(&p.ReplicaLogs[i].SizeBytes, bytes)
 	}
 }
 
@@ -227,11 +229,11 @@ func (s *scraper) scrapeGroup(w *world, now sim.Time, g int) {
 	k, group, state := s.nextScrapeIndex, &s.scrapedMetrics.Groups[g], &w.cluster.consumers.groups[g]
 	_, lagTime := w.cluster.currentLag(now, g)
 	group.LagSeconds.Add(k, lagTime.Seconds())
-	group.CoordinatorUp.Add(k, scrape.BoolToFloat(state.coordinator >= 0 && w.cluster.isResponsive(state.coordinator)))
+	group.CoordinatorUpSeries.Add(k, scrape.BoolToFloat(state.coordinator >= 0 && w.cluster.isUpAndNotPaused(state.coordinator)))
 	group.MemberCount.Add(k, float64(state.stateMachine.MemberCount()))
 	for groupPartition := range group.Offsets {
 		committed := float64(max(state.committedOffsets[groupPartition], 0))
-		if w.isPartitionNotYetCreated(kafka.PartitionID(group.Offsets[groupPartition].Partition)) {
+		if w.isPartitionNotYetCreated(kafka.PartitionID(group.Offsets[groupPartition].PartitionIndex)) {
 			committed = math.NaN()
 		}
 		group.Offsets[groupPartition].CommittedOffset.Add(k, committed)

@@ -19,12 +19,12 @@ const targetPointsPerSeries = 120
 // remaining records. A series ends when its run does.
 type timeSeriesGrid struct {
 	step      time.Duration
-	maxPoints int // a run that ends early has fewer points
+	maxPoints int // maximum number of points in a series; a run that ends early has fewer
 }
 
 func newSeriesGrid(spec *scenario.Spec) timeSeriesGrid {
 	// Round the step up to a multiple of the sampling interval.
-	step := max((spec.Duration/targetPointsPerSeries + sampleInterval - 1).Truncate(sampleInterval), sampleInterval)
+	step := max((spec.Duration/targetPointsPerSeries + metricSampleInterval - 1).Truncate(metricSampleInterval), metricSampleInterval)
 	return timeSeriesGrid{step: step, maxPoints: result.MaxSeriesLength(spec, step)}
 }
 
@@ -32,25 +32,25 @@ func newSeriesGrid(spec *scenario.Spec) timeSeriesGrid {
 // that ends at it: rates are averaged over the step, and other values are sampled at its end.
 type timeSeries struct {
 	grid                      *timeSeriesGrid
-	layout                    tally.SeriesLayout
+	layout                    tally.TimeSeriesLayout
 	pointCount                int // number of points sampled so far
 	series                    []result.Series
-	previousTotals            recordTotals    // cumulative counts at the previous data point
-	previousTraffic           []brokerTraffic // cumulative bytes at the previous data point, for each broker that has time series
-	committedLagSeriesIndexes [][]int32       // index into series, or -1, by consumer group and groupPartitionID
+	previousTotals            recordAndRequestTotals // cumulative record and request counts at the previous data point
+	previousTraffic           []brokerTraffic        // cumulative bytes at the previous data point, for each broker that has time series
+	committedLagSeriesIndexes [][]int32              // index of each partition's committed-lag time series, or -1, by consumer group and groupPartitionID
 
 	lastSampleAt            sim.Time // time of the previous data point
 	deliveredSinceLastPoint int64    // records processed since the previous data point
 }
 
-// recordTotals holds cumulative counts of records and service requests.
-type recordTotals struct{ generated, acked, requests, answeredRequests int64 }
+// recordAndRequestTotals holds cumulative counts of records and service requests.
+type recordAndRequestTotals struct{ generatedRecords, ackedRecords, serviceRequests, answeredRequests int64 }
 
 // brokerTraffic holds the cumulative bytes that a broker has received, sent and written.
 type brokerTraffic struct{ bytesIn, bytesOut, bytesWritten int64 }
 
 func newTimeSeries(grid *timeSeriesGrid, w *world) timeSeries {
-	s := timeSeries{grid: grid, layout: tally.NewSeriesLayout(w.topology.originalSpec)}
+	s := timeSeries{grid: grid, layout: tally.NewTimeSeriesLayout(w.topology.originalSpec)}
 	for _, name := range s.layout.Names {
 		s.series = append(s.series, result.Series{Name: name, Values: make([]float64, 0, min(grid.maxPoints, 2*targetPointsPerSeries))})
 	}
@@ -61,7 +61,7 @@ func newTimeSeries(grid *timeSeriesGrid, w *world) timeSeries {
 		for groupPartition := range read {
 			p := &w.topology.partitions[read[groupPartition].partition]
 			lines[groupPartition] = -1
-			if line, has := s.layout.CommittedLagSeriesIndex(g, p.topic, p.number); has {
+			if line, has := s.layout.CommittedLagSeriesIndex(g, p.topicIndex, p.numberInTopic); has {
 				lines[groupPartition] = int32(line)
 			}
 		}
@@ -70,9 +70,9 @@ func newTimeSeries(grid *timeSeriesGrid, w *world) timeSeries {
 	return s
 }
 
-// countDelivered counts a record that was processed at time at. Records are counted only when their
+// countDeliveredRecord counts a record that was processed at time at. Records are counted only when their
 // poll ends, so the time may fall into a data point that has already been sampled.
-func (s *timeSeries) countDelivered(at sim.Time) {
+func (s *timeSeries) countDeliveredRecord(at sim.Time) {
 	if at > s.lastSampleAt {
 		s.deliveredSinceLastPoint++
 		return
@@ -92,8 +92,8 @@ func (w *world) sampleCommittedLag(group int) {
 	}
 }
 
-// sampleSeries appends the next point to all time series if it is due.
-func (w *world) sampleSeries(now sim.Time) {
+// sampleTimeSeries appends the next point to all time series if it is due.
+func (w *world) sampleTimeSeries(now sim.Time) {
 	s := &w.cluster.metrics.timeSeries
 	if s.pointCount >= s.grid.maxPoints || now < sim.Time(prologueDuration).Add(time.Duration(s.pointCount)*s.grid.step) {
 		return
@@ -101,7 +101,7 @@ func (w *world) sampleSeries(now sim.Time) {
 	for i := range s.series {
 		s.series[i].Values = append(s.series[i].Values, math.NaN())
 	}
-	w.sampleRates()
+	w.sampleThroughputRates()
 	w.samplePartitionHealth()
 	for g := range w.cluster.consumers.groups {
 		lag, age := w.cluster.currentLag(now, g)
@@ -110,27 +110,27 @@ func (w *world) sampleSeries(now sim.Time) {
 		w.sampleCommittedLag(g)
 	}
 	for i := range w.topology.spec.Services {
-		s.series[s.layout.ServiceBusySeriesIndex(i)].Values[s.pointCount] = w.clients.services.BusyFraction(i)
+		s.series[s.layout.ServiceBusySeriesIndex(i)].Values[s.pointCount] = w.clients.services.BusyThreadFraction(i)
 	}
 	s.lastSampleAt = sim.Time(prologueDuration).Add(time.Duration(s.pointCount) * s.grid.step)
 	s.pointCount++
 }
 
-// sampleRates records the record, request and byte rates since the previous data point. The first
+// sampleThroughputRates records the record, request and byte rates since the previous data point. The first
 // point has no byte rates, because it follows the setup period before the load rather than a
 // regular time step.
-func (w *world) sampleRates() {
+func (w *world) sampleThroughputRates() {
 	s := &w.cluster.metrics.timeSeries
 	seconds := s.grid.step.Seconds()
 	rate := func(line int, before, now int64) {
 		s.series[line].Values[s.pointCount] = float64(now-before) / seconds
 	}
-	n := w.currentTotals()
-	rate(tally.SeriesGeneratedRate, s.previousTotals.generated, n.generated)
-	rate(tally.SeriesAckedRate, s.previousTotals.acked, n.acked)
+	n := w.currentRecordAndRequestTotals()
+	rate(tally.GeneratedRateSeriesIndex, s.previousTotals.generatedRecords, n.generatedRecords)
+	rate(tally.AckedRateSeriesIndex, s.previousTotals.ackedRecords, n.ackedRecords)
 	rate(s.layout.DeliveredSeriesIndex(), 0, s.deliveredSinceLastPoint)
 	if w.clients.services != nil {
-		rate(s.layout.RequestRateSeriesIndex(), s.previousTotals.requests, n.requests)
+		rate(s.layout.RequestRateSeriesIndex(), s.previousTotals.serviceRequests, n.serviceRequests)
 		rate(s.layout.RequestRateSeriesIndex()+1, s.previousTotals.answeredRequests, n.answeredRequests)
 	}
 	s.previousTotals, s.deliveredSinceLastPoint = n, 0
@@ -139,7 +139,8 @@ func (w *world) sampleRates() {
 		if s.pointCount > 0 {
 			rate(s.layout.BrokerSeriesIndex(b, tally.SeriesNetworkIn), s.previousTraffic[b].bytesIn, br.bytesIn)
 			rate(s.layout.BrokerSeriesIndex(b, tally.SeriesNetworkOut), s.previousTraffic[b].bytesOut, br.bytesOut)
-			// A machine loss discards unsynced bytes, so the total can decrease.
+			// Clamp the disk write rate at zero, because a machine loss discards unsynced bytes and
+			// lowers the total.
 			rate(s.layout.BrokerSeriesIndex(b, tally.SeriesDiskWrite), min(s.previousTraffic[b].bytesWritten, br.appendedBytes), br.appendedBytes)
 		}
 		s.previousTraffic[b] = brokerTraffic{br.bytesIn, br.bytesOut, br.appendedBytes}
@@ -170,25 +171,25 @@ func (w *world) samplePartitionHealth() {
 				leaderless++
 				continue
 			}
-			if b := int(w.cluster.assignments[p][w.cluster.controlPlane.committedPartitionStates[p].Leader]) - 1; b < len(s.previousTraffic) {
+			if b := int(w.cluster.replicaAssignments[p][w.cluster.controlPlane.committedPartitionStates[p].Leader]) - 1; b < len(s.previousTraffic) {
 				s.series[s.layout.BrokerSeriesIndex(b, tally.SeriesLeaderCount)].Values[at]++
 			}
 		}
 	}
-	s.series[tally.SeriesLeaderless].Values[at] = float64(leaderless)
-	s.series[tally.SeriesUnderReplicated].Values[at] = float64(under)
+	s.series[tally.LeaderlessSeriesIndex].Values[at] = float64(leaderless)
+	s.series[tally.UnderReplicatedSeriesIndex].Values[at] = float64(under)
 	s.series[s.layout.UnderMinISRSeriesIndex()].Values[at] = float64(underMin)
 }
 
-// currentTotals returns the numbers of records generated and acknowledged, and of service requests
+// currentRecordAndRequestTotals returns the numbers of records generated and acknowledged, and of service requests
 // made and answered, so far.
-func (w *world) currentTotals() recordTotals {
-	n := recordTotals{acked: w.cluster.metrics.ackedRecords}
+func (w *world) currentRecordAndRequestTotals() recordAndRequestTotals {
+	n := recordAndRequestTotals{ackedRecords: w.cluster.metrics.ackedRecords}
 	for i := range w.topology.scenarioProducerCount {
-		n.generated += w.cluster.metrics.producers[i].generated
+		n.generatedRecords += w.cluster.metrics.producers[i].generated
 	}
 	if w.clients.services != nil {
-		n.requests, n.answeredRequests = w.clients.services.RequestTotals()
+		n.serviceRequests, n.answeredRequests = w.clients.services.RequestTotals()
 	}
 	return n
 }

@@ -40,7 +40,7 @@ func TestTimeSeriesAgreeWithRecordTotals(t *testing.T) {
 		t.Fatalf("there is no series %s", name)
 		return nil
 	}
-	step := model.Grid().Step
+	step := model.TimeSeriesGrid().Step
 	for _, name := range []string{"records.generated", "records.acked", "records.delivered"} {
 		total := 0.0
 		for _, v := range line(name) {

@@ -14,16 +14,16 @@ import (
 
 // A preparedScenario holds the read-only data that all simulation runs of a scenario share.
 type preparedScenario struct {
-	topology           *topology
-	eventRules         *[eventKindCount]eventRule
-	networkDelayTables []oneWayDelayTables // indexed by (sender, receiver) pair; each server has its own index, and all clients share one
-	wakeupDelays       []*latencyTable     // thread wake-up latency, by broker
-	clientDelays       []*latencyTable     // client-side delay, by the broker that the client talks to
-	fetcherDelays      []*latencyTable     // replica fetcher delay, by broker
-	producerRates      []*workload.Curve   // rate curve of each producer
-	requestRates       []*workload.Curve
-	keySamplers        map[scenario.KeyDistribution]*workload.KeySampler // key distributions; the value is nil for records without keys
-	timeSeriesGrid     timeSeriesGrid
+	topology                    *topology
+	eventRules                  *[eventKindCount]eventDispatchRule
+	networkDelayTables          []oneWayDelayTables     // one-way network delays by sender and receiver; all clients count as one machine
+	threadWakeupDelayByBroker   []*latencyQuantileTable // thread wake-up latency, by broker
+	clientDelayByBroker         []*latencyQuantileTable // client-side delay, by the broker that the client talks to
+	replicaFetcherDelayByBroker []*latencyQuantileTable // replica fetcher delay, by broker
+	producerRates               []*workload.Curve       // rate curve of each producer
+	serviceRequestRates         []*workload.Curve
+	keySamplers                 map[scenario.KeyDistribution]*workload.KeySampler // record key sampler for each key distribution; nil for records without keys
+	timeSeriesGrid              timeSeriesGrid
 }
 
 // prepareScenario validates spec for the batch model and builds the data that all of its simulation
@@ -37,14 +37,14 @@ func prepareScenario(spec *scenario.Spec) (*preparedScenario, error) {
 		return nil, err
 	}
 	s := &preparedScenario{
-		topology: p, eventRules: eventRules(),
+		topology: p, eventRules: eventDispatchRules(),
 		networkDelayTables: newOneWayDelayTables(p),
 		timeSeriesGrid:     newSeriesGrid(spec),
 		keySamplers:        map[scenario.KeyDistribution]*workload.KeySampler{{}: nil},
 	}
-	s.wakeupDelays = latencyTables(p, func(h *scenario.Hardware) scenario.Latency { return h.Wakeup })
-	s.clientDelays = latencyTables(p, func(h *scenario.Hardware) scenario.Latency { return h.ClientDelay })
-	s.fetcherDelays = latencyTables(p, func(h *scenario.Hardware) scenario.Latency { return h.ReplicaDelay })
+	s.threadWakeupDelayByBroker = latencyTables(p, func(h *scenario.Hardware) scenario.Latency { return h.Wakeup })
+	s.clientDelayByBroker = latencyTables(p, func(h *scenario.Hardware) scenario.Latency { return h.ClientDelay })
+	s.replicaFetcherDelayByBroker = latencyTables(p, func(h *scenario.Hardware) scenario.Latency { return h.ReplicaDelay })
 	for i := range p.spec.Producers {
 		pr := &p.spec.Producers[i]
 		s.producerRates = append(s.producerRates, workload.NewCurve(pr.Rate, spec.Duration))
@@ -53,15 +53,15 @@ func prepareScenario(spec *scenario.Spec) (*preparedScenario, error) {
 		}
 	}
 	for i := range spec.Requests {
-		s.requestRates = append(s.requestRates, workload.NewCurve(spec.Requests[i].Rate, spec.Duration))
+		s.serviceRequestRates = append(s.serviceRequestRates, workload.NewCurve(spec.Requests[i].Rate, spec.Duration))
 	}
 	return s, nil
 }
 
 // latencyTables returns one latency table per broker for the hardware latency that latencyOf
 // selects. Consecutive brokers with equal latencies share a table.
-func latencyTables(p *topology, latencyOf func(*scenario.Hardware) scenario.Latency) []*latencyTable {
-	tables := make([]*latencyTable, p.brokerCount)
+func latencyTables(p *topology, latencyOf func(*scenario.Hardware) scenario.Latency) []*latencyQuantileTable {
+	tables := make([]*latencyQuantileTable, p.brokerCount)
 	for b := range tables {
 		latency := latencyOf(p.cluster.Brokers[b].Hardware)
 		if b > 0 && latency == latencyOf(p.cluster.Brokers[b-1].Hardware) {
@@ -74,7 +74,7 @@ func latencyTables(p *topology, latencyOf func(*scenario.Hardware) scenario.Late
 }
 
 // oneWayDelayTables holds the one-way delays between two machines, within a rack and across racks.
-type oneWayDelayTables struct{ sameRack, crossRack *latencyTable }
+type oneWayDelayTables struct{ sameRack, crossRack *latencyQuantileTable }
 
 // newOneWayDelayTables builds the network delays between all pairs of machines, with all clients
 // treated as one machine. Each pair uses the slower of the two hardware profiles. Controller and
@@ -89,7 +89,7 @@ func newOneWayDelayTables(p *topology) []oneWayDelayTables {
 	}
 	type latencyPair struct{ same, cross scenario.Latency }
 	known := map[latencyPair]oneWayDelayTables{}
-	classes := p.serverCount + 1
+	classes := p.brokerAndControllerCount + 1
 	out := make([]oneWayDelayTables, 0, classes*classes)
 	for a := range classes {
 		for b := range classes {
@@ -123,19 +123,19 @@ func (w *world) reset(s *preparedScenario, runIndex int) {
 	old := *w
 	*w = world{}
 	w.linkComponents()
-	w.topology, w.prepared, w.replicationIndex, w.seed, w.engine = p, s, runIndex, seed, old.engine
+	w.topology, w.preparedScenario, w.runIndex, w.seed, w.engine = p, s, runIndex, seed, old.engine
 	w.engine.Reset()
 	w.cluster.records, w.cluster.recordSizes, w.cluster.batches, w.net.messages = old.cluster.records[:0], old.cluster.recordSizes[:0], old.cluster.batches[:0], old.net.messages[:0]
 	w.cluster.servicePublishedRecords = old.cluster.servicePublishedRecords[:0]
-	w.net.freeListHead = noMessage
+	w.net.firstFreeMessage = noMessage
 	w.loadEndTime = sim.Time(prologueDuration).Add(spec.Duration)
-	w.cluster.voterIsolated = make([]bool, len(p.controllerNodeIDs))
+	w.cluster.isVoterIsolated = make([]bool, len(p.controllerNodeIDs))
 	w.servers.quorumRNG = rng.New(w.seed, "controllers", "quorum")
 	w.injector.faultRNG = rng.New(w.seed, "faults", "random targets")
 	for i := range p.topics {
 		w.createdPartitionCountByTopic = append(w.createdPartitionCountByTopic, p.topics[i].initialPartitionCount)
 	}
-	w.cluster.assignments = p.placeReplicas(w.seed)
+	w.cluster.replicaAssignments = p.placeReplicas(w.seed)
 	w.net.machines = newMachines(p.cluster.Brokers, &p.cluster.Config, p.nodeCount, w.seed)
 	w.cluster.quotas = newClientQuotas(p)
 	w.net.resetNetwork()
@@ -173,23 +173,23 @@ func (w *world) resetMetricsAndFaultState() {
 	p := w.topology
 	groups := len(p.groups)
 	w.cluster.metrics = runMetrics{
-		warmupEnd:       sim.Time(prologueDuration).Add(p.spec.Warmup),
-		producers:       make([]producerCounts, len(p.spec.Producers)),
-		produceLatency:  make([]stats.Sketch, len(p.spec.Producers)),
-		failoverTime:    make([]stats.Sketch, len(p.topics)),
-		deliveryLatency: make([]stats.Sketch, p.subscriptionCount), consumptionBySubscription: make([]consumptionCounts, p.subscriptionCount),
+		warmupEnd:           sim.Time(prologueDuration).Add(p.spec.Warmup),
+		producers:           make([]producerRecordCounts, len(p.spec.Producers)),
+		produceLatency:      make([]stats.Sketch, len(p.spec.Producers)),
+		failoverTimeByTopic: make([]stats.Sketch, len(p.topics)),
+		deliveryLatency:     make([]stats.Sketch, p.subscriptionCount), consumptionBySubscription: make([]consumptionCounts, p.subscriptionCount),
 		lagRecords: make([]stats.Sketch, groups),
 		lagTime:    make([]stats.Sketch, groups), committedLag: make([]stats.Sketch, groups),
-		groupSize: make([]stats.Sketch, groups), memberUptimeByGroup: make([]time.Duration, groups), lagPeak: make([]lagPeak, groups),
+		groupSize: make([]stats.Sketch, groups), memberUptimeByGroup: make([]time.Duration, groups), lagPeakByGroup: make([]lagPeakTracker, groups),
 		bytesIn: make([]stats.Sketch, p.brokerCount), bytesOut: make([]stats.Sketch, p.brokerCount), bytesWritten: make([]stats.Sketch, p.brokerCount),
-		partitions: make([]partitionMetrics, len(p.partitions)), topics: make([]topicCounts, len(p.topics)),
-		groups: make([]groupCounts, groups), viewAgeByCaller: make([]stats.Sketch, len(p.spec.Requests)),
+		partitions: make([]partitionMetrics, len(p.partitions)), topics: make([]topicElectionAndISRCounts, len(p.topics)),
+		groups: make([]groupRebalanceMetrics, groups), viewAgeByCaller: make([]stats.Sketch, len(p.spec.Requests)),
 	}
-	w.cluster.metrics.timeSeries = newTimeSeries(&w.prepared.timeSeriesGrid, w)
+	w.cluster.metrics.timeSeries = newTimeSeries(&w.preparedScenario.timeSeriesGrid, w)
 	w.injector.faults = faultState{
-		active:           make([]activeFault, len(p.spec.Faults)),
-		rollingRestarts:  make([]rollingRestartState, len(p.spec.Faults)),
-		connectRestartAt: make([]time.Duration, len(p.spec.Groups)),
+		progressByFault:           make([]faultProgress, len(p.spec.Faults)),
+		rollingRestarts:           make([]rollingRestartState, len(p.spec.Faults)),
+		connectTaskRestartByGroup: make([]time.Duration, len(p.spec.Groups)),
 	}
 	for i := range w.injector.faults.rollingRestarts {
 		w.injector.faults.rollingRestarts[i].currentNode = -1
@@ -203,22 +203,22 @@ func (w *world) scheduleInitialEvents() {
 	config := &p.cluster.Config
 	copyPeers := w.cluster.controlPlane.brokerRegistrations
 	for b := range p.brokerCount {
-		copy(w.cluster.brokerViews[b*p.brokerCount:(b+1)*p.brokerCount], copyPeers)
+		copy(w.cluster.registrationsSeenByBrokers[b*p.brokerCount:(b+1)*p.brokerCount], copyPeers)
 		id := int32(b)
 		s := rng.New(w.seed, entityName("broker", b+1), "phases")
 		inc := int64(w.net.processes[b].incarnation)
 		w.servers.scheduleHeartbeat(sim.Time(0).Add(s.UniformDuration(0, config.HeartbeatInterval)), nodeID(id))
 		w.engine.Schedule(sim.Time(0).Add(s.UniformDuration(0, config.ReplicaLagTimeMax/2)), evISRCheck, sim.Entity(id), inc)
-		w.engine.Schedule(sim.Time(0).Add(s.UniformDuration(0, checkpointInterval(config))), evHighWatermarkCheckpoint, sim.Entity(id), inc)
+		w.engine.Schedule(sim.Time(0).Add(s.UniformDuration(0, highWatermarkCheckpointInterval(config))), evHighWatermarkCheckpoint, sim.Entity(id), inc)
 		w.servers.scheduleRetentionCheck(sim.Time(0).Add(s.UniformDuration(0, config.RetentionCheckInterval)), nodeID(id))
 		w.servers.startFlushChecks(nodeID(id), s.Float64())
 	}
-	for pass := range 2 { // leaders first, so that a follower's first fetch finds its leader
+	for pass := range 2 { // Set up leaders in the first pass and followers in the second, so that every first fetch finds its leader.
 		for b := range p.brokerCount {
-			for _, r := range w.cluster.brokerReplicas[b] {
+			for _, r := range w.cluster.replicasByBroker[b] {
 				rep := &w.cluster.replicas[r]
 				state := w.cluster.controlPlane.committedPartitionStates[rep.partition]
-				if leads := state.Leader == rep.index; leads == (pass == 0) {
+				if leads := state.Leader == rep.indexInAssignment; leads == (pass == 0) {
 					w.servers.applyPartitionState(0, nodeID(b), rep.partition, &state)
 				}
 			}
@@ -238,8 +238,8 @@ func (w *world) scheduleInitialEvents() {
 	w.startClients()
 	w.injector.scheduleFaults()
 	w.injector.startOperator()
-	w.engine.Schedule(sim.Time(sampleInterval), evSampleMetrics, 0, 0)
-	w.engine.Schedule(w.loadEndTime, evLoadEnd, 0, 0)
+	w.engine.Schedule(sim.Time(metricSampleInterval), evSampleMetrics, 0, 0)
+	w.engine.Schedule(w.loadEndTime, evProducerLoadEnd, 0, 0)
 	w.engine.Schedule(w.loadEndTime.Add(p.spec.Drain), evRunEnd, 0, 0)
 }
 
@@ -257,7 +257,7 @@ func (w *world) startClients() {
 		spec := &w.topology.spec.Groups[g]
 		phase := rng.New(w.seed, "group/"+spec.Name, "phase")
 		begin, spread := phase.UniformDuration(0, min(spec.Config.HeartbeatInterval, maxGroupStartDelay)), 100*time.Millisecond
-		if spec.Protocol == scenario.ConsumerProtocol { // the group is already formed, and each member has its own phase
+		if spec.Protocol == scenario.ConsumerProtocol { // Spread the start times, because a KIP-848 group is already formed and its heartbeats are not in phase.
 			begin, spread = 0, min(spec.Config.HeartbeatInterval, prologueDuration/2)
 		}
 		for i := gp.firstMember; i < gp.firstMember+spec.Members; i++ {
@@ -265,7 +265,7 @@ func (w *world) startClients() {
 			at := begin + w.net.latencyRNGs[node].UniformDuration(0, spread)
 			w.engine.Schedule(sim.Time(0).Add(at), evMemberStart, node, 0)
 		}
-		w.cluster.consumers.scalerByGroup[g].schedulePoll(w)
+		w.cluster.consumers.scalerByGroup[g].scheduleNextEvaluation(w)
 	}
 	for i := range w.cluster.producers {
 		node := w.producerNode(producerID(i))

@@ -17,13 +17,13 @@ func ExpandFailure(spec *scenario.Spec, random *scenario.Fault, unit scenario.Ta
 	targets := []scenario.Target{unit}
 	switch t := &config.Together; {
 	case t.Copies:
-		targets = drawPartitionReplicas(spec, unit.Cluster, draws)
+		targets = pickReplicasOfRandomPartition(spec, unit.Cluster, draws)
 	case t.Brokers > 0:
-		targets = drawBrokers(spec, unit, t.Brokers, draws)
+		targets = pickRandomBrokers(spec, unit, t.Brokers, draws)
 	case t.Share > 0 && (t.Share < 1 || t.Within > 0 || config.Emptied > 0):
 		targets = slices.DeleteFunc(brokersOf(spec, unit), func(scenario.Target) bool { return !draws.Bernoulli(t.Share) })
 	}
-	delays := make([]time.Duration, len(targets)) // the first fault is immediate; the others follow within Together.Within
+	delays := make([]time.Duration, len(targets)) // The first fault starts at once, and the others start within Together.Within of it.
 	for i := 1; i < len(delays); i++ {
 		delays[i] = draws.UniformDuration(0, config.Together.Within)
 	}
@@ -49,9 +49,9 @@ func brokersOf(spec *scenario.Spec, unit scenario.Target) []scenario.Target {
 	return all
 }
 
-// drawBrokers draws up to n brokers, in random order, from the rack or cluster that unit names. If
-// unit is a broker, it comes first and the others are from its rack.
-func drawBrokers(spec *scenario.Spec, unit scenario.Target, n int, draws *rng.Stream) []scenario.Target {
+// pickRandomBrokers returns up to n brokers, in random order, from the rack or cluster that unit
+// names. If unit is a broker, it comes first and the others are from its rack.
+func pickRandomBrokers(spec *scenario.Spec, unit scenario.Target, n int, draws *rng.Stream) []scenario.Target {
 	var chosen []scenario.Target
 	scope := unit
 	if unit.Kind == scenario.TargetBroker {
@@ -67,9 +67,9 @@ func drawBrokers(spec *scenario.Spec, unit scenario.Target, n int, draws *rng.St
 	return chosen
 }
 
-// drawPartitionReplicas returns targets for all replicas of a random partition of a cluster. The
+// pickReplicasOfRandomPartition returns targets for all replicas of a random partition of a cluster. The
 // followers come before the leader, because any of them could take over if the leader failed first.
-func drawPartitionReplicas(spec *scenario.Spec, cluster int, draws *rng.Stream) []scenario.Target {
+func pickReplicasOfRandomPartition(spec *scenario.Spec, cluster int, draws *rng.Stream) []scenario.Target {
 	partitions := 0
 	for i := range spec.Topics {
 		if spec.Topics[i].Cluster == cluster {

@@ -10,8 +10,8 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// drawUptime draws the time from a component's recovery to its next failure.
-func drawUptime(p *scenario.FaultProcess, s *rng.Stream) time.Duration {
+// sampleUptime returns a random time from a component's recovery to its next failure.
+func sampleUptime(p *scenario.FaultProcess, s *rng.Stream) time.Duration {
 	switch p.Law {
 	case scenario.WeibullFaults:
 		return saturatingDuration(weibullScale(p) * math.Pow(s.Exp(), 1/p.Shape))
@@ -19,25 +19,27 @@ func drawUptime(p *scenario.FaultProcess, s *rng.Stream) time.Duration {
 		return s.LognormalDuration(p.Median, p.P99)
 	case scenario.ExponentialFaults, scenario.TraceFileFaults:
 	}
-	return drawExponentialUptime(p, s)
+	return sampleExponentialUptime(p, s)
 }
 
-// drawExponentialUptime draws a memoryless time between failures.
-func drawExponentialUptime(p *scenario.FaultProcess, s *rng.Stream) time.Duration {
+// sampleExponentialUptime returns an exponentially distributed time between failures.
+func sampleExponentialUptime(p *scenario.FaultProcess, s *rng.Stream) time.Duration {
 	if p.PerYear > 0 {
 		return saturatingDuration(s.Exp() * p.MeanUptimeNanos())
 	}
 	return s.ExpDuration(p.MTBF)
 }
 
-// drawFirstUptime draws the time from the start of a run to a unit's first failure. A run starts on
-// a random day in the life of a long-running cluster, not with new machines. The remaining uptime
-// therefore has the density (1 − F(t)) / mean, the equilibrium distribution of a renewal process,
-// which makes failures as frequent at the start as later.
-func drawFirstUptime(p *scenario.FaultProcess, s *rng.Stream) time.Duration {
+// sampleTimeToFirstFailure returns a random time from the start of a run to a component's first
+// failure. A run starts on a random day in the life of a long-running cluster, not with new
+// machines. The remaining uptime therefore has the density (1 − F(t)) / mean, where F is the
+// distribution function of uptimes. This equilibrium distribution of a renewal process makes
+// failures as frequent at the start as later.
+func sampleTimeToFirstFailure(p *scenario.FaultProcess, s *rng.Stream) time.Duration {
 	switch p.Law {
 	case scenario.WeibullFaults:
-		// With F(t) = 1 − exp(−(t/scale)^k), (t/scale)^k has a gamma distribution with shape 1/k.
+		// Invert a gamma distribution. For Weibull uptimes with shape k and remaining uptime t,
+		// (t/scale)^k has a gamma distribution with shape 1/k.
 		return saturatingDuration(weibullScale(p) * math.Pow(mathext.GammaIncRegInv(1/p.Shape, s.Float64InOpenInterval()), 1/p.Shape))
 	case scenario.LognormalFaults:
 		// A random instant falls into an uptime with a probability proportional to its length,
@@ -46,7 +48,7 @@ func drawFirstUptime(p *scenario.FaultProcess, s *rng.Stream) time.Duration {
 		return saturatingDuration(float64(p.Median) * math.Exp(sigma*sigma+sigma*s.Norm()) * s.Float64())
 	case scenario.ExponentialFaults, scenario.TraceFileFaults:
 	}
-	return drawExponentialUptime(p, s)
+	return sampleExponentialUptime(p, s)
 }
 
 // weibullScale returns the scale of the Weibull distribution whose mean, scale × Γ(1 + 1/k), is the
@@ -55,8 +57,9 @@ func weibullScale(p *scenario.FaultProcess) float64 {
 	return float64(p.MTBF) / math.Gamma(1+1/p.Shape)
 }
 
-// drawDowntime draws how long a failed component is down, at least one nanosecond.
-func drawDowntime(d *scenario.RandomDuration, s *rng.Stream) time.Duration {
+// sampleDowntime returns a random time for which a failed component is down, at least one
+// nanosecond.
+func sampleDowntime(d *scenario.RandomDuration, s *rng.Stream) time.Duration {
 	switch d.Distribution {
 	case scenario.ExponentialDistribution:
 		return max(1, s.ExpDuration(d.Mean))

@@ -11,10 +11,10 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// DrawRandomFaults returns the scenario for the run with the given seed. Its random faults are replaced by
-// concrete ones, which follow the planned faults in chronological order. If spec has no random
-// faults, DrawRandomFaults returns spec itself.
-func DrawRandomFaults(spec *scenario.Spec, seed uint64) *scenario.Spec {
+// SampleRandomFaults returns the scenario for the run with the given seed. Its random faults are
+// replaced by concrete ones, which follow the planned faults in chronological order. If spec has no
+// random faults, SampleRandomFaults returns spec itself.
+func SampleRandomFaults(spec *scenario.Spec, seed uint64) *scenario.Spec {
 	if !slices.ContainsFunc(spec.Faults, isRandom) {
 		return spec
 	}
@@ -29,12 +29,12 @@ func DrawRandomFaults(spec *scenario.Spec, seed uint64) *scenario.Spec {
 		// as broker or rack. Adding or removing any other fault therefore does not change their
 		// random numbers.
 		name := f.Kind.String() + " of each " + f.Process.Each
-		if f.Process.Cause != "" { // a fleet preset added this fault; the scenario file may define an identical one
+		if f.Process.Cause != "" { // Give faults from a failure preset their own names, because the scenario may define identical ones.
 			name = "fleet " + spec.Clusters[f.Target.Cluster].Name + "/" + f.Process.Cause + "/" + name
 		}
 		countByName[name]++
 		p := faultProcess{spec: spec, fault: f, seed: seed, rngStreamNamePrefix: fmt.Sprintf("%s/%d/", name, countByName[name])}
-		drawn = append(drawn, p.drawFaults()...)
+		drawn = append(drawn, p.sampleFaults()...)
 	}
 	slices.SortStableFunc(drawn, func(a, b scenario.Fault) int { return cmp.Compare(a.At, b.At) })
 	run := *spec
@@ -52,20 +52,20 @@ type faultProcess struct {
 	rngStreamNamePrefix string // prefix for naming this process's random number streams
 }
 
-// drawFaults returns all concrete faults of the process within the scenario's duration.
-func (p *faultProcess) drawFaults() []scenario.Fault {
+// sampleFaults returns all occurrences of the random fault within the scenario's duration.
+func (p *faultProcess) sampleFaults() []scenario.Fault {
 	config := p.fault.Process
 	if config.Law == scenario.TraceFileFaults {
 		return p.faultsFromTrace()
 	}
 	var all []scenario.Fault
-	for _, unit := range p.spec.FailureUnits(p.fault) {
+	for _, unit := range p.spec.IndependentFailureTargets(p.fault) {
 		name := p.rngStreamNamePrefix + p.failureUnitName(&unit)
 		uptimes, downtimes, targetDraws := rng.New(p.seed, name, "times up"), rng.New(p.seed, name, "times away"), rng.New(p.seed, name, "who else")
-		at, uptime := time.Duration(0), drawFirstUptime(config, &uptimes)
+		at, uptime := time.Duration(0), sampleTimeToFirstFailure(config, &uptimes)
 		for uptime < p.spec.Duration-at {
 			at += uptime
-			downtime := drawDowntime(&config.Duration, &downtimes)
+			downtime := sampleDowntime(&config.Duration, &downtimes)
 			for _, f := range ExpandFailure(p.spec, p.fault, unit, downtime, &targetDraws) {
 				f.At += at
 				if f.At < p.spec.Duration {
@@ -76,7 +76,7 @@ func (p *faultProcess) drawFaults() []scenario.Fault {
 				break
 			}
 			at += downtime
-			uptime = drawUptime(config, &uptimes)
+			uptime = sampleUptime(config, &uptimes)
 		}
 	}
 	return all
@@ -88,7 +88,7 @@ func (p *faultProcess) faultsFromTrace() []scenario.Fault {
 	downtimes := rng.New(p.seed, p.rngStreamNamePrefix, "times away")
 	for _, failure := range p.fault.Process.Failures {
 		if failure.At < p.spec.Duration {
-			all = append(all, concreteFault(p.fault, failure.At, drawDowntime(&p.fault.Process.Duration, &downtimes), failure.Target))
+			all = append(all, concreteFault(p.fault, failure.At, sampleDowntime(&p.fault.Process.Duration, &downtimes), failure.Target))
 		}
 	}
 	return all

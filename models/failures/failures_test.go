@@ -54,7 +54,7 @@ func TestFailureRateMatchesMTBF(t *testing.T) {
 			sum, squares := 0.0, 0.0
 			for seed := range uint64(runs) {
 				n := 0.0
-				for _, f := range DrawRandomFaults(spec, seed).Faults {
+				for _, f := range SampleRandomFaults(spec, seed).Faults {
 					if f.At < until {
 						n++
 					}
@@ -62,7 +62,7 @@ func TestFailureRateMatchesMTBF(t *testing.T) {
 				sum, squares = sum+n, squares+n*n
 			}
 			mean := sum / runs
-			tolerance := 4 * math.Sqrt((squares/runs-mean*mean)/runs) // four standard errors: one test in 2,000 fails by chance
+			tolerance := 4 * math.Sqrt((squares/runs-mean*mean)/runs) // Allow four standard errors, so that only one test in 2,000 fails by chance.
 			if want := 20 * until.Hours() / 36; math.Abs(mean-want) > tolerance {
 				t.Errorf("%s: %.2f failures in %v, want %.2f ± %.2f", distribution, mean, until, want, tolerance)
 			}
@@ -76,7 +76,7 @@ func TestDowntimesFollowDistribution(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		duration     string
-		mean, stdDev float64 // in minutes
+		mean, stdDev float64 // expected mean and standard deviation of the downtime, in minutes
 	}{
 		{"20 min", 20, 0},
 		{"{exponential: 20 min}", 20, 20},
@@ -88,7 +88,7 @@ func TestDowntimesFollowDistribution(t *testing.T) {
 		sum, n := 0.0, 0.0
 		for seed := range uint64(20) {
 			recoveredAt := make(map[int]time.Duration)
-			for _, f := range DrawRandomFaults(spec, seed).Faults {
+			for _, f := range SampleRandomFaults(spec, seed).Faults {
 				if f.At < recoveredAt[f.Target.Node] {
 					t.Fatalf("%s: broker %d fails at %v, and is back at %v", c.duration, f.Target.Node, f.At, recoveredAt[f.Target.Node])
 				}
@@ -113,7 +113,7 @@ const (
 func TestFaultsUseIndependentRandomStreams(t *testing.T) {
 	t.Parallel()
 	faultsOfKind := func(spec *scenario.Spec, kind scenario.FaultKind) []scenario.Fault {
-		faults := slices.DeleteFunc(DrawRandomFaults(spec, 7).Faults, func(f scenario.Fault) bool { return f.Kind != kind })
+		faults := slices.DeleteFunc(SampleRandomFaults(spec, 7).Faults, func(f scenario.Fault) bool { return f.Kind != kind })
 		for i := range faults {
 			faults[i].Line = 0
 		}
@@ -124,11 +124,11 @@ func TestFaultsUseIndependentRandomStreams(t *testing.T) {
 	if len(alone) < 50 || !reflect.DeepEqual(alone, faultsOfKind(both, scenario.BrokerCrash)) {
 		t.Errorf("%d crashes are not the same beside lost racks", len(alone))
 	}
-	run := DrawRandomFaults(both, 7)
-	if !reflect.DeepEqual(run, DrawRandomFaults(both, 7)) {
+	run := SampleRandomFaults(both, 7)
+	if !reflect.DeepEqual(run, SampleRandomFaults(both, 7)) {
 		t.Error("one seed gives two lists")
 	}
-	if reflect.DeepEqual(run.Faults, DrawRandomFaults(both, 8).Faults) {
+	if reflect.DeepEqual(run.Faults, SampleRandomFaults(both, 8).Faults) {
 		t.Error("two seeds give one list")
 	}
 	if run.Faults[0].Kind != scenario.BrokerStop || run.Faults[0].IsSampled {
@@ -137,7 +137,7 @@ func TestFaultsUseIndependentRandomStreams(t *testing.T) {
 	if !slices.IsSortedFunc(run.Faults[1:], func(a, b scenario.Fault) int { return int(a.At - b.At) }) {
 		t.Error("they are not in order of time")
 	}
-	if plannedOnly := parseWithFaults(t, plannedStopYAML); DrawRandomFaults(plannedOnly, 7) != plannedOnly {
+	if plannedOnly := parseWithFaults(t, plannedStopYAML); SampleRandomFaults(plannedOnly, 7) != plannedOnly {
 		t.Error("a scenario without random faults is not itself")
 	}
 }
@@ -148,7 +148,7 @@ func TestFaultsAreReadFromTraceFile(t *testing.T) {
 	t.Parallel()
 	spec := parseWithFaults(t, "  - {process: trace, file: bad.csv, kind: broker_crash, duration: 10 min}\n",
 		scenario.File{Name: "bad.csv", Text: "80 h,broker 1\n3 h,broker 2\n1 h,random\n"})
-	faults := DrawRandomFaults(spec, 1).Faults
+	faults := SampleRandomFaults(spec, 1).Faults
 	if len(faults) != 2 || faults[0].At != time.Hour || faults[0].Target.Kind != scenario.TargetRandomBroker ||
 		faults[1].Target.Node != 2 || faults[1].Duration != 10*time.Minute {
 		t.Errorf("%+v", faults)
@@ -160,7 +160,7 @@ func TestFaultsAreReadFromTraceFile(t *testing.T) {
 func TestPermanentFailureOccursOnce(t *testing.T) {
 	t.Parallel()
 	spec := parseWithFaults(t, "  - {process: exponential, mtbf: 1 h, each: broker, kind: disk_loss}\n")
-	if faults := DrawRandomFaults(spec, 1).Faults; len(faults) != 20 || faults[0].Duration != scenario.Forever {
+	if faults := SampleRandomFaults(spec, 1).Faults; len(faults) != 20 || faults[0].Duration != scenario.Forever {
 		t.Errorf("%d faults, want one of each of 20 brokers", len(faults))
 	}
 }

@@ -60,7 +60,7 @@ func TestFleetFailureRatesMatchPublishedValues(t *testing.T) {
 			}
 			years := float64(runs) * 36500 / 365.25
 			for seed := range runs {
-				affected += float64(len(DrawRandomFaults(filtered, seed).Faults))
+				affected += float64(len(SampleRandomFaults(filtered, seed).Faults))
 			}
 			// The tolerance is four standard errors of a Poisson number of failures, each of which
 			// affects brokersPerFailure brokers.
@@ -78,12 +78,12 @@ func TestMachinesFailInPairs(t *testing.T) {
 	spec := withOnlyCause(centuryScenario(t, "  - {fleet: aws_ebs, rates: high}\n"), "a machine reboots")
 	pairs, all := 0.0, 0.0
 	for seed := range uint64(5) {
-		faults := DrawRandomFaults(spec, seed).Faults
+		faults := SampleRandomFaults(spec, seed).Faults
 		for i := range faults {
 			all++
 			if near := func(j int) bool {
 				return j >= 0 && j < len(faults) && (faults[i].At-faults[j].At).Abs() <= 2*time.Minute &&
-					faults[i].Target.Node%3 == faults[j].Target.Node%3 // brokers are assigned to three racks round-robin
+					faults[i].Target.Node%3 == faults[j].Target.Node%3 // Compare racks; brokers are assigned to the three racks round-robin.
 			}; near(i-1) || near(i+1) {
 				pairs++
 			}
@@ -100,8 +100,8 @@ func TestMachinesFailInPairs(t *testing.T) {
 func TestFleetDoesNotChangeOtherRandomFaults(t *testing.T) {
 	t.Parallel()
 	const crashes = "  - {process: exponential, mtbf: 900 h, each: broker, kind: broker_crash, duration: 7 min}\n"
-	alone := DrawRandomFaults(centuryScenario(t, crashes), 7).Faults
-	withFleet := slices.DeleteFunc(DrawRandomFaults(centuryScenario(t, crashes+"  - {fleet: own_hdd}\n"), 7).Faults, func(f scenario.Fault) bool { return f.Duration != 7*time.Minute })
+	alone := SampleRandomFaults(centuryScenario(t, crashes), 7).Faults
+	withFleet := slices.DeleteFunc(SampleRandomFaults(centuryScenario(t, crashes+"  - {fleet: own_hdd}\n"), 7).Faults, func(f scenario.Fault) bool { return f.Duration != 7*time.Minute })
 	if len(alone) < 1000 || !reflect.DeepEqual(alone, withFleet) {
 		t.Errorf("%d crashes alone, %d beside a fleet", len(alone), len(withFleet))
 	}
@@ -115,7 +115,7 @@ func TestCorrelatedFailureTargets(t *testing.T) {
 		"each: broker, together: 2, within: 1 min, kind: broker_crash": func(f []scenario.Fault) bool {
 			return len(f) == 2 && f[0].Target.Node%3 == f[1].Target.Node%3 && f[0].Target.Node != f[1].Target.Node && f[1].At > f[0].At
 		},
-		"each: broker, together: 9, kind: broker_crash": func(f []scenario.Fault) bool { return len(f) == 2 }, // a rack has only two brokers
+		"each: broker, together: 9, kind: broker_crash": func(f []scenario.Fault) bool { return len(f) == 2 }, // Expect two faults instead of nine, because a rack has only two brokers.
 		"each: cluster, together: 4, kind: broker_stop": func(f []scenario.Fault) bool { return len(f) == 4 && f[3].At == f[0].At },
 		"each: rack, kind: machine_loss":                func(f []scenario.Fault) bool { return len(f) == 1 && f[0].Target.Kind == scenario.TargetRack },
 		"each: rack, emptied: 100 %, kind: machine_loss": func(f []scenario.Fault) bool {
@@ -126,7 +126,7 @@ func TestCorrelatedFailureTargets(t *testing.T) {
 			return last.Kind == scenario.TargetLeaderOf && f[0].Target.Kind == scenario.TargetFollowerOf && len(f) == 3-last.Topic
 		},
 	} {
-		faults := DrawRandomFaults(centuryScenario(t, "  - {process: exponential, mtbf: 10000 h, duration: 1 h, "+settings+"}\n"), 1).Faults
+		faults := SampleRandomFaults(centuryScenario(t, "  - {process: exponential, mtbf: 10000 h, duration: 1 h, "+settings+"}\n"), 1).Faults
 		failures := 0
 		for begin := 0; begin < len(faults); failures++ {
 			end := begin + 1

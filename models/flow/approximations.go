@@ -31,20 +31,21 @@ type approximation struct {
 	reason              string
 }
 
-// conditions holds the properties of a scenario that determine which approximations apply.
+// conditions holds the properties of a scenario that determine which known inaccuracies of the flow
+// model apply to it.
 type conditions struct {
-	hasProducers, hasConsumers bool // the scenario has at least one producer, or one consumer group
+	hasProducers, hasConsumers bool // whether the scenario has any producer, and any consumer group
 
 	hasBrokerFault         bool
-	hasWriteStall          bool // writes stall: an uncontrolled shutdown, or too few replicas remain
-	lastReplicaLost        bool
+	hasWriteStall          bool // some fault stalls writes: it is no clean shutdown, or it leaves too few replicas
+	losesOnlyReplica       bool
 	hasReassignment        bool
 	hasReplicationThrottle bool // a reassignment has a replication throttle
 
-	hasKeylessProducer, hasAcksZeroProducer, hasTransactions, hasBursts bool // each is true if it applies to at least one producer
+	hasKeylessProducer, hasAcksZeroProducer, hasTransactions, hasBursts bool // whether any producer has no keys, acks=0, transactions, or traffic bursts
 	hasThrottledProducer, hasGroupNearQuota                             bool
 
-	hasRebalances, hasSlowDownstream, hasFastConsumers, hasLongPolls, hasOverloadedGroup, commitsEachPoll bool // each is true if it applies to at least one consumer group
+	hasRebalances, hasSlowDownstream, hasFastConsumers, hasLongPolls, hasOverloadedGroup, commitsEachPoll bool // each flag is true if at least one consumer group has the named property
 }
 
 const (
@@ -97,7 +98,7 @@ func (c *conditions) addFault(spec *scenario.Spec, f *scenario.Fault) {
 	for i := range spec.Topics {
 		t := &spec.Topics[i]
 		c.hasWriteStall = c.hasWriteStall || t.ReplicationFactor == t.EffectiveMinISR()
-		c.lastReplicaLost = c.lastReplicaLost || t.ReplicationFactor == 1 && f.Kind.Traits().DestroysData
+		c.losesOnlyReplica = c.losesOnlyReplica || t.ReplicationFactor == 1 && f.Kind.Traits().DestroysData
 	}
 }
 
@@ -156,7 +157,7 @@ func (c *conditions) brokerApproximations() []approximation {
 			reason: "The bound uses estimated times at which brokers stop and rejoin the ISR.",
 		},
 		{
-			applies: c.lastReplicaLost, metrics: []string{"records.truncated", "records.lost.acked", "produce.latency", "lag.time"},
+			applies: c.losesOnlyReplica, metrics: []string{"records.truncated", "records.lost.acked", "produce.latency", "lag.time"},
 			reason: "A partition loses its only replica. The amount of unflushed data and the time until clients reconnect are estimates.",
 		},
 	}

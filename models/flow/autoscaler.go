@@ -14,14 +14,14 @@ type autoscalerState struct {
 	scaler                     autoscale.Scaler
 	decisionHistory            autoscale.History
 	observedState              autoscale.GroupState
-	offsets                    []autoscale.PartitionOffsets // by partition; nil if the autoscaler does not use offsets
-	desiredPods                int                          // pods that are running or starting
+	offsetsByPartition         []autoscale.PartitionOffsets // end and committed offsets of each partition; nil if the autoscaler ignores offsets
+	desiredPodCount            int                          // number of pods that are running or starting
 	lastObservedAt             sim.Time                     // time at which the autoscaler last observed the group
-	arrivedRecords             []float64                    // records that arrived up to lastObservedAt, by record stream
-	ratesByStream              []float64                    // records/s at the current observation, by record stream
-	previousBacklog            float64                      // unprocessed records at the autoscaler's previous observation
+	arrivedRecordsByStream     []float64                    // records received up to lastObservedAt, for each producer and topic
+	ratesByStream              []float64                    // records/s of each producer and topic at the current observation
+	previousBacklogRecords     float64                      // unprocessed records at the autoscaler's previous observation
 	secondsSinceCommitByMember []float64                    // seconds since each member's last offset commit
-	needsPerPartitionOffsets   bool                         // if false, the offsets may be summed in totalOffsets
+	needsPerPartitionOffsets   bool                         // false if the autoscaler needs only the offsets summed over all partitions
 	totalOffsets               [1]autoscale.PartitionOffsets
 }
 
@@ -31,12 +31,12 @@ func newAutoscalerState(config *scenario.Group, streams, partitions int, seed ui
 		return nil
 	}
 	s := &autoscalerState{
-		scaler:         autoscale.NewForGroup(config.Name, config.Autoscaler, seed),
-		desiredPods:    config.InitialPodCount(),
-		arrivedRecords: make([]float64, streams), ratesByStream: make([]float64, streams), secondsSinceCommitByMember: make([]float64, config.MaxMembers()),
+		scaler:                 autoscale.NewForGroup(config.Name, config.Autoscaler, seed),
+		desiredPodCount:        config.InitialPodCount(),
+		arrivedRecordsByStream: make([]float64, streams), ratesByStream: make([]float64, streams), secondsSinceCommitByMember: make([]float64, config.MaxMembers()),
 	}
 	if autoscale.NeedsOffsets(config.Autoscaler) {
-		s.offsets, s.needsPerPartitionOffsets = make([]autoscale.PartitionOffsets, partitions), autoscale.NeedsPerPartitionOffsets(config.Autoscaler)
+		s.offsetsByPartition, s.needsPerPartitionOffsets = make([]autoscale.PartitionOffsets, partitions), autoscale.NeedsPerPartitionOffsets(config.Autoscaler)
 	}
 	return s
 }
@@ -54,18 +54,18 @@ func (g *consumerGroup) evaluateAutoscaler() {
 	s := g.autoscaler
 	g.updateAutoscalerView()
 	d := s.scaler.Evaluate(&s.observedState)
-	s.decisionHistory.Add(time.Duration(g.now), s.desiredPods, d)
-	for s.desiredPods < d.Members && s.desiredPods < g.spec.MaxPods() {
-		g.schedulePod(s.desiredPods)
-		s.desiredPods++
+	s.decisionHistory.AddIfChanged(time.Duration(g.now), s.desiredPodCount, d)
+	for s.desiredPodCount < d.Members && s.desiredPodCount < g.spec.MaxPods() {
+		g.schedulePod(s.desiredPodCount)
+		s.desiredPodCount++
 	}
-	for s.desiredPods > d.Members && s.desiredPods > 0 {
+	for s.desiredPodCount > d.Members && s.desiredPodCount > 0 {
 		// Kubernetes removes pods that are not ready first, and then the youngest
 		// (ActivePodsWithRanks in pkg/controller/controller_utils.go).
-		s.desiredPods--
-		g.cancelPodStart(s.desiredPods)
-		g.releasePod(s.desiredPods)
-		for i := range g.spec.ConsumersOf(s.desiredPods) {
+		s.desiredPodCount--
+		g.cancelPodStart(s.desiredPodCount)
+		g.releasePod(s.desiredPodCount)
+		for i := range g.spec.ConsumersOfPod(s.desiredPodCount) {
 			if g.membership.Members[i].Up {
 				g.applyEvent(&memberEvent{at: g.now, member: int32(i), kind: memberLeaves})
 			}
@@ -80,20 +80,20 @@ func (g *consumerGroup) updateAutoscalerView() {
 	arrived := 0.0
 	for k := range g.streams {
 		n := g.streams[k].recordsBetween(s.lastObservedAt, g.now)
-		s.arrivedRecords[k] += n
+		s.arrivedRecordsByStream[k] += n
 		arrived += n
 	}
 	backlog, _ := g.totalLag(g.now)
 	seconds := g.now.Sub(s.lastObservedAt).Seconds()
-	v.RequestedMembers, v.ReadyMembers, v.OldestRecordAge = s.desiredPods, g.spec.PodCountForConsumers(g.metrics.runningMembers), g.lagAge()
+	v.RequestedMembers, v.ReadyMembers, v.OldestRecordAge = s.desiredPodCount, g.spec.PodCountForConsumers(g.metrics.runningMemberCount), g.oldestRecordAge()
 	v.ProcessedRecordsPerSecond, v.Utilization = 0, 0
 	if seconds > 0 && v.ReadyMembers > 0 {
-		v.ProcessedRecordsPerSecond = max(0, arrived+s.previousBacklog-backlog) / seconds
-		v.Utilization = min(1, v.ProcessedRecordsPerSecond/g.maxThroughput(&consumer{slowdownFactor: 1})/float64(g.metrics.runningMembers))
+		v.ProcessedRecordsPerSecond = max(0, arrived+s.previousBacklogRecords-backlog) / seconds
+		v.Utilization = min(1, v.ProcessedRecordsPerSecond/g.maxThroughput(&consumer{slowdownFactor: 1})/float64(g.metrics.runningMemberCount))
 	}
-	s.lastObservedAt, s.previousBacklog = g.now, backlog
+	s.lastObservedAt, s.previousBacklogRecords = g.now, backlog
 	switch {
-	case s.offsets == nil:
+	case s.offsetsByPartition == nil:
 	case s.needsPerPartitionOffsets || len(g.laggingMembers) > 0 || len(g.blockedPartitions) > 0:
 		g.observeOffsets()
 	default:
@@ -109,7 +109,7 @@ func (g *consumerGroup) observeOffsets() {
 	for i := range g.members {
 		s.secondsSinceCommitByMember[i] = g.now.Sub(g.members[i].lastCommitTime(g, g.now)).Seconds()
 	}
-	s.observedState.Partitions = s.offsets
+	s.observedState.Partitions = s.offsetsByPartition
 	from := 0
 	for topic := range g.spec.Topics {
 		to := from
@@ -125,30 +125,30 @@ func (g *consumerGroup) observeOffsets() {
 // partitions are g.partitions[from:to].
 func (g *consumerGroup) observeTopicOffsets(topic, from, to int) {
 	s := g.autoscaler
-	end, rate, uneven := 0.0, 0.0, false // end offset and records/s of one partition, counting only records without keys
+	end, rate, uneven := 0.0, 0.0, false // Sum the end offset and records/s per partition over the producers without keys.
 	for k := range g.streams {
 		x := &g.streams[k]
 		s.ratesByStream[k] = x.rateAt(g.now)
 		switch {
 		case x.groupTopicIndex != topic:
-		case x.partitionShares != nil:
+		case x.recordFractionByPartition != nil:
 			uneven = true
 		default:
-			end += s.arrivedRecords[k] * x.partitionShare(0)
-			rate += s.ratesByStream[k] * x.partitionShare(0)
+			end += s.arrivedRecordsByStream[k] * x.recordFractionOfPartition(0)
+			rate += s.ratesByStream[k] * x.recordFractionOfPartition(0)
 		}
 	}
 	for p := from; p < to; p++ {
 		x, end, rate := &g.partitions[p], end, rate
 		for k := 0; uneven && k < len(g.streams); k++ {
-			if stream := &g.streams[k]; stream.groupTopicIndex == topic && stream.partitionShares != nil {
-				end += stream.partitionShare(x.number) * s.arrivedRecords[k]
-				rate += stream.partitionShare(x.number) * s.ratesByStream[k]
+			if stream := &g.streams[k]; stream.groupTopicIndex == topic && stream.recordFractionByPartition != nil {
+				end += stream.recordFractionOfPartition(x.partitionNumber) * s.arrivedRecordsByStream[k]
+				rate += stream.recordFractionOfPartition(x.partitionNumber) * s.ratesByStream[k]
 			}
 		}
 		behind, hasBacklog := g.partitionBacklog(int32(p), g.now)
 		if !hasBacklog {
-			behind = rate * s.secondsSinceCommitByMember[x.owner]
+			behind = rate * s.secondsSinceCommitByMember[x.ownerIndex]
 		}
 		s.observedState.Partitions[p] = autoscale.PartitionOffsets{LogEnd: int64(end), Committed: int64(max(0, end-behind))}
 	}

@@ -111,7 +111,7 @@ func TestAutoscalerSeesUncommittedRecordsAsLag(t *testing.T) {
 		if c.threshold == "10000" && evaluations > 0 && (seen/evaluations < 0.8*250_000 || seen/evaluations > 1.2*250_000) {
 			t.Errorf("it sees %g records, want 100,000/s × 5 s / 2", seen/evaluations)
 		}
-		if got := g.desiredMembers(); got < c.least || got > c.most {
+		if got := g.desiredMemberCount(); got < c.least || got > c.most {
 			t.Errorf("a threshold of %s: %d members, want %d to %d", c.threshold, got, c.least, c.most)
 		}
 	}
@@ -146,7 +146,7 @@ func TestRangeAssignorLeavesMembersIdle(t *testing.T) {
 			"consumers.g.config", "{partition.assignment.strategy: "+c.assignor+"}", "consumers.g.autoscaler", "{kind: schedule, steps: [{at: 0 s, members: 30}]}")
 		var owners []int32
 		for i := range g.partitions {
-			if o := g.partitions[i].owner; o != noOwner && !slices.Contains(owners, o) {
+			if o := g.partitions[i].ownerIndex; o != noOwner && !slices.Contains(owners, o) {
 				owners = append(owners, o)
 			}
 		}
@@ -204,7 +204,7 @@ func TestRollingRestartOfStaticMembersAvoidsRebalances(t *testing.T) {
 	} {
 		g := parseAndSimulateGroup(t, oneHourScenario+"faults: [{at: 10 min, kind: rolling_restart, target: members of g, pause: 30 s}]\n", "topics.t.partitions", "40",
 			"consumers.g.members", "20", "consumers.g.startup", "20 s", "consumers.g.protocol", "eager", "consumers.g.config", c.config)
-		if got := g.membership.Rebalances() - g.metrics.initialRebalanceCount; got != c.rebalances {
+		if got := g.membership.RebalanceCount() - g.metrics.initialRebalanceCount; got != c.rebalances {
 			t.Errorf("%s: %d rebalances, want %d", c.name, got, c.rebalances)
 		}
 	}

@@ -61,11 +61,11 @@ func TestTargetTrackingScalesWithLoad(t *testing.T) {
 	if g.metrics.lagTime.Max() > int64(time.Minute) {
 		t.Errorf("readers were %v behind", time.Duration(g.metrics.lagTime.Max()))
 	}
-	most, last := 0, g.desiredMembers()
+	most, last := 0, g.desiredMemberCount()
 	for _, e := range g.autoscaler.decisionHistory {
 		most = max(most, e.Members)
 	}
-	if want := 14; most < want || most > want+2 { // 20,000/s divided by 1,500/s, plus one late scaling step
+	if want := 14; most < want || most > want+2 { // Expect 14 members: 20,000/s at a target of 1,500/s each. Allow one late scaling step.
 		t.Errorf("%d members at most, want %d", most, want)
 	}
 	if last > 6 {
@@ -79,7 +79,7 @@ func TestNewMemberRunsOnlyAfterStartupTime(t *testing.T) {
 	t.Parallel()
 	g := simulateWithAutoscaler(t, "{kind: schedule, startup: 5 min, steps: [{at: 0 s, members: 16}, {at: 20 min, members: 20}, {at: 40 min, members: 16}]}", "consumers.g.members", "16")
 	used := g.metrics.totalMemberUptime - 16*time.Hour
-	if want := 4 * 15 * time.Minute; !isNear(used, want, 2*time.Minute) { // allows for two 15 s evaluations and the time to leave
+	if want := 4 * 15 * time.Minute; !isNear(used, want, 2*time.Minute) { // The tolerance covers two 15 s autoscaler evaluations and the time to leave.
 		t.Errorf("the four others ran for %v in all, want %v", used, want)
 	}
 }
@@ -91,10 +91,10 @@ func TestRollingRestartAffectsOnlyCurrentMembers(t *testing.T) {
 	const schedule = "{kind: schedule, steps: [{at: 0 s, members: 12}, {at: 20 min, members: 24}, {at: 30 min, members: 12}]}"
 	g := simulateWithAutoscaler(t, schedule, "consumers.g.members", "12", "faults",
 		"[{at: 21 min, kind: rolling_restart, target: members of g, duration: 10 s, pause: 5 s}, {at: 29 min, kind: consumer_stop, target: member 20 of g, duration: 5 min}]")
-	if got := g.membership.Members[23].Incarnation; got != 4 { // the incarnation is incremented on every start and every exit
+	if got := g.membership.Members[23].Incarnation; got != 4 { // Expect 4, because each of the two starts and two exits increments the incarnation.
 		t.Errorf("member 24 started and ended %d times in all, want two of each: the autoscaler's and the deploy's", got)
 	}
-	if g.metrics.runningMembers != 12 {
-		t.Errorf("%d members at the end, want 12", g.metrics.runningMembers)
+	if g.metrics.runningMemberCount != 12 {
+		t.Errorf("%d members at the end, want 12", g.metrics.runningMemberCount)
 	}
 }

@@ -38,10 +38,10 @@ func TestNewOwnerRestoresStateBeforeConsuming(t *testing.T) {
 func TestRetentionDeletesUnreadRecords(t *testing.T) {
 	t.Parallel()
 	const stopFault = "faults: [{at: 10 min, kind: consumer_stop, target: members of g, duration: 40 min}]\n"
-	const minute = 60 * 1200.0 // records per minute
+	const minute = 60 * 1200.0 // number of records produced per minute
 	for _, c := range []struct {
 		name, topic, reset string
-		deleted, skipped   float64 // expected amounts, in minutes' worth of records
+		deleted, skipped   float64 // expected deleted and skipped records, in minutes' worth of production
 	}{
 		{"by time", "{retention.ms: 600000, segment.ms: 60000}", "earliest", 29.5, 0},
 		// Each of the 12 partitions receives 100 KiB/s, or 6,000 KiB per minute.
@@ -72,7 +72,7 @@ func TestRetentionDeletesUnreadRecords(t *testing.T) {
 // records expire at minute 30.
 func TestActiveSegmentOfIdleTopicExpires(t *testing.T) {
 	t.Parallel()
-	const minute = 60 * 1200.0 // records per minute
+	const minute = 60 * 1200.0 // number of records produced per minute
 	g := parseAndSimulateGroup(t, oneHourScenario+"faults: [{at: 10 min, kind: consumer_stop, target: members of g, duration: 40 min}]\n",
 		"producers.p.rate", "{shape: steps, steps: [{at: 0 s, rate: 1200/s}, {at: 20 min, rate: 0/s}]}", "topics.t.config", "{retention.ms: 600000}")
 	if got := g.unprocessedCountsByStream[0].deleted; got < 9.9*minute || got > 10.1*minute {
@@ -93,8 +93,8 @@ func TestRetentionChecksHaveRandomPhase(t *testing.T) {
 	for seed := range uint64(runs) {
 		sum += simulateGroupWithSeed(spec, seed).unprocessedCountsByStream[0].deleted / minute
 	}
-	// Whole minutes from 9 to 13 have a standard deviation of 1.4, so the mean of 100 runs has a
-	// standard error of 0.14.
+	// A run deletes 9 to 13 minutes of records, with a standard deviation of 1.4. The mean of 100
+	// runs therefore has a standard error of 0.14.
 	if mean := sum / runs; mean < 10.5 || mean > 11.5 {
 		t.Errorf("%.2f minutes of records were deleted in the mean, want 11", mean)
 	}

@@ -15,12 +15,12 @@ import (
 // catch up compete with this traffic for bandwidth.
 type clusterLoad struct {
 	sampledAt, validUntil     sim.Time       // when the load was measured, and when it must be measured again
-	bytesPerSecondByPartition []float64      // bytes/s by partition
+	bytesPerSecondByPartition []float64      // write rate of each partition, in bytes/s
 	logBytesAtStartAndEnd     [2][]float64   // log size by partition, at sampledAt and at validUntil
-	durationNanos             float64        // time from sampledAt to validUntil, in nanoseconds
-	ratesByStream             []float64      // records/s of each record stream
+	validityNanos             float64        // time from sampledAt to validUntil, in nanoseconds
+	ratesByStream             []float64      // records/s that each producer writes to each topic
 	groupCountsByTopic        []int          // number of consuming groups, by topic
-	activeFaultByBroker       []*brokerFault // indexed by broker ID; nil if the broker is up
+	activeFaultByBroker       []*brokerFault // fault that keeps each broker down, indexed by broker ID; nil if the broker is up
 }
 
 // A bandwidthBudget holds the remaining capacity of one resource in the current step, in bytes/s.
@@ -32,38 +32,38 @@ type bandwidthBudget struct {
 // A brokerBandwidth tracks the bandwidth of a broker that sends or receives catch-up traffic.
 type brokerBandwidth struct {
 	burstCredit
-	hostedPartitions       []int32 // hosted partitions; may include some that were reassigned away
-	isCatchingUp           bool    // the broker is catching up after a fault, so other replicas are preferred as leader
-	regularTraffic         traffic // traffic of the in-sync replicas, in bytes/s
-	throttleBytesPerSecond float64
-	dirtyBytes             float64 // bytes fetched but not yet written to disk
-	spareDiskRate          float64 // disk write capacity that regular traffic leaves unused, in bytes/s
+	hostedPartitions        []int32 // partitions on this broker; may include some that were reassigned away
+	isCatchingUp            bool    // the broker is catching up after a fault, so other replicas are preferred as leader
+	regularTraffic          traffic // traffic of the in-sync replicas, in bytes/s
+	throttleBytesPerSecond  float64
+	dirtyBytes              float64 // bytes fetched but not yet written to disk
+	spareDiskBytesPerSecond float64 // disk write capacity that regular traffic leaves unused, in bytes/s
 
-	networkIn, networkOut, diskRead bandwidthBudget
-	throttledIn, throttledOut       bandwidthBudget
-	inbound, outbound               fetchStats // catch-up traffic in the current step
-	unreportedCatchUpBytes          traffic    // catch-up bytes that are not yet recorded as an extraLoad
+	networkInBudget, networkOutBudget, diskReadBudget bandwidthBudget
+	inboundThrottleBudget, outboundThrottleBudget     bandwidthBudget
+	inboundCatchUp, outboundCatchUp                   catchUpFetchStats // catch-up traffic in the current step
+	unreportedCatchUpBytes                            traffic           // catch-up bytes that have not yet been added to the broker's reported load
 }
 
-// fetchStats describes the catch-up traffic of one broker in one direction.
-type fetchStats struct {
-	bytesPerSecond                              float64 // bytes/s
+// catchUpFetchStats describes the catch-up traffic of one broker in one direction.
+type catchUpFetchStats struct {
+	bytesPerSecond                              float64 // total catch-up throughput, in bytes/s
 	peerBrokerCount, fetcherCount, replicaCount int
 	throttled                                   bool // a replication throttle limits some of the catch-up traffic
 }
 
 // A fetcherPool holds the fetcher threads that one follower runs for one leader.
 type fetcherPool struct {
-	leaderAndFollower [2]kafka.BrokerID // broker IDs of the leader and of the follower
-	ratePerFetcher    float64           // maximum bytes/s of one fetcher
-	fetchers          []fetcher
-	lastBusyStep      int // last step in which the pool carried catch-up traffic
+	leaderAndFollower           [2]kafka.BrokerID // broker IDs of the leader and of the follower
+	maxBytesPerSecondPerFetcher float64           // maximum bytes/s of one fetcher
+	fetchers                    []fetcher
+	lastBusyStepNumber          int // last simulation step in which the pool carried catch-up traffic
 }
 
 // A fetcher is one replica fetcher thread.
 type fetcher struct {
 	bandwidthBudget
-	lastBusyStep int // last step in which the fetcher carried catch-up traffic
+	lastBusyStepNumber int // last simulation step in which the fetcher carried catch-up traffic
 }
 
 // minLoadSamples is the minimum number of times that the cluster's load is measured in a short run.
@@ -71,7 +71,7 @@ const minLoadSamples = 24
 
 // measureLoad samples the regular load and computes the traffic that it causes on each broker.
 func (cs *catchUpSimulator) measureLoad() {
-	l := &cs.load
+	l := &cs.regularLoad
 	ends, _ := cs.loadAndRunEnd()
 	l.sampledAt, l.validUntil = cs.now, min(ends, cs.now.Add(max(min(catchUpSampleInterval, cs.spec.Duration/minLoadSamples), cs.spec.Duration/loadSamplesPerRun)))
 	l.bytesPerSecondByPartition, l.activeFaultByBroker, l.ratesByStream = cs.partitionWriteRates(cs.now), cs.activeFaultsByBrokerAt(cs.now), l.ratesByStream[:0]
@@ -82,7 +82,7 @@ func (cs *catchUpSimulator) measureLoad() {
 		l.groupCountsByTopic = cs.groupCountsByTopic()
 	}
 	for _, b := range cs.brokers {
-		c := &cs.bandwidth[b]
+		c := &cs.bandwidthByBroker[b]
 		c.regularTraffic, c.hostedPartitions, c.isCatchingUp = traffic{}, c.hostedPartitions[:0], false
 	}
 	for i := range cs.brokerFaults {
@@ -93,10 +93,10 @@ func (cs *catchUpSimulator) measureLoad() {
 			}
 		}
 	}
-	l.logBytesAtStartAndEnd, l.durationNanos = [2][]float64{cs.logSizesIncludingPriorData(l.sampledAt), cs.logSizesIncludingPriorData(l.validUntil)}, float64(l.validUntil-l.sampledAt)
+	l.logBytesAtStartAndEnd, l.validityNanos = [2][]float64{cs.logSizesIncludingPriorData(l.sampledAt), cs.logSizesIncludingPriorData(l.validUntil)}, float64(l.validUntil-l.sampledAt)
 	for i := 0; i < len(cs.jobs) && cs.jobs[i].dueAt <= cs.now; i++ {
 		for k := 0; cs.jobs[i].brokerFault != nil && k < len(cs.jobs[i].brokerFault.brokers); k++ {
-			cs.bandwidth[cs.jobs[i].brokerFault.brokers[k]].isCatchingUp = true
+			cs.bandwidthByBroker[cs.jobs[i].brokerFault.brokers[k]].isCatchingUp = true
 		}
 	}
 	cs.computeRegularTraffic()
@@ -109,10 +109,10 @@ func (cs *catchUpSimulator) computeRegularTraffic() {
 			continue
 		}
 		for _, b := range replicas {
-			cs.bandwidth[b].hostedPartitions = append(cs.bandwidth[b].hostedPartitions, int32(p))
+			cs.bandwidthByBroker[b].hostedPartitions = append(cs.bandwidthByBroker[b].hostedPartitions, int32(p))
 		}
 		if _, inSync := cs.leaderOf(int32(p)); inSync < len(replicas) && !cs.acceptsWrites(int32(p), inSync) {
-			cs.load.bytesPerSecondByPartition[p] = 0
+			cs.regularLoad.bytesPerSecondByPartition[p] = 0
 		}
 		cs.applyRegularTraffic(int32(p), 1)
 	}
@@ -136,8 +136,8 @@ func (sm *simulation) logSizesIncludingPriorData(at sim.Time) []float64 {
 
 // logSize returns the current size of a partition's log on its leader in bytes, at least 1.
 func (cs *catchUpSimulator) logSize(p int32) float64 {
-	l := &cs.load
-	return max(1, l.logBytesAtStartAndEnd[0][p]+(l.logBytesAtStartAndEnd[1][p]-l.logBytesAtStartAndEnd[0][p])*float64(cs.now-l.sampledAt)/l.durationNanos)
+	l := &cs.regularLoad
+	return max(1, l.logBytesAtStartAndEnd[0][p]+(l.logBytesAtStartAndEnd[1][p]-l.logBytesAtStartAndEnd[0][p])*float64(cs.now-l.sampledAt)/l.validityNanos)
 }
 
 // findLaggingReplica returns the replica of partition p on broker b if it is catching up, and nil
@@ -152,7 +152,7 @@ func (cs *catchUpSimulator) findLaggingReplica(p int32, b kafka.BrokerID) *laggi
 }
 
 func (cs *catchUpSimulator) isInSync(p int32, b kafka.BrokerID) bool {
-	return cs.load.activeFaultByBroker[b] == nil && cs.findLaggingReplica(p, b) == nil
+	return cs.regularLoad.activeFaultByBroker[b] == nil && cs.findLaggingReplica(p, b) == nil
 }
 
 // leaderOf returns the leader of a partition, or NoBroker, and the size of its ISR.
@@ -162,7 +162,7 @@ func (cs *catchUpSimulator) leaderOf(p int32) (leader kafka.BrokerID, inSync int
 		if !cs.isInSync(p, b) {
 			continue
 		}
-		if inSync++; leader == kafka.NoBroker || cs.bandwidth[leader].isCatchingUp && !cs.bandwidth[b].isCatchingUp {
+		if inSync++; leader == kafka.NoBroker || cs.bandwidthByBroker[leader].isCatchingUp && !cs.bandwidthByBroker[b].isCatchingUp {
 			leader = b
 		}
 	}
@@ -170,26 +170,26 @@ func (cs *catchUpSimulator) leaderOf(p int32) (leader kafka.BrokerID, inSync int
 }
 
 // applyRegularTraffic adds (sign 1) or removes (sign -1) the regular traffic of a partition's
-// in-sync replicas. New records for a lagging replica are counted in laggingReplica.fetchRate
+// in-sync replicas. New records for a lagging replica count toward that replica's catch-up traffic
 // instead.
 func (cs *catchUpSimulator) applyRegularTraffic(p int32, sign float64) {
 	leader, inSync := cs.leaderOf(p)
 	if leader == kafka.NoBroker {
 		return
 	}
-	rate := sign * cs.load.bytesPerSecondByPartition[p]
+	rate := sign * cs.regularLoad.bytesPerSecondByPartition[p]
 	for _, b := range cs.replicasByPartition[p] {
 		if cs.isInSync(p, b) {
-			cs.bandwidth[b].regularTraffic.add(&traffic{networkIn: rate, diskWrite: rate})
+			cs.bandwidthByBroker[b].regularTraffic.add(&traffic{networkIn: rate, diskWrite: rate})
 		}
 	}
 	topic, _ := cs.cluster.topicOf(p)
-	cs.bandwidth[leader].regularTraffic.networkOut += rate * float64(inSync-1+cs.load.groupCountsByTopic[topic])
+	cs.bandwidthByBroker[leader].regularTraffic.networkOut += rate * float64(inSync-1+cs.regularLoad.groupCountsByTopic[topic])
 }
 
-// updateReplicas applies a change to a partition's replicas and updates the traffic of their
+// changeReplicasAndUpdateTraffic applies a change to a partition's replicas and updates the traffic of their
 // brokers.
-func (cs *catchUpSimulator) updateReplicas(p int32, apply func()) {
+func (cs *catchUpSimulator) changeReplicasAndUpdateTraffic(p int32, apply func()) {
 	cs.applyRegularTraffic(p, -1)
 	apply()
 	cs.applyRegularTraffic(p, 1)
@@ -198,7 +198,7 @@ func (cs *catchUpSimulator) updateReplicas(p int32, apply func()) {
 // spareBandwidth estimates how many bytes/s a broker can receive on top of its regular traffic. It
 // returns at least 1.
 func (cs *catchUpSimulator) spareBandwidth(b kafka.BrokerID) float64 {
-	c := &cs.bandwidth[b]
+	c := &cs.bandwidthByBroker[b]
 	spare := c.spareCapacity(&c.regularTraffic, cs.cluster.brokers[b-1].Hardware, minCatchUpTime.Seconds())
 	return max(1, min(spare.networkIn, spare.diskWrite))
 }
@@ -206,11 +206,11 @@ func (cs *catchUpSimulator) spareBandwidth(b kafka.BrokerID) float64 {
 // dirtyPageHeadroomBytes returns how many more bytes a broker's page cache can buffer before the disk
 // limits the fetch rate.
 func (cs *catchUpSimulator) dirtyPageHeadroomBytes(b kafka.BrokerID) float64 {
-	return host.DirtyHeadroomBytes(cs.cluster.brokers[b-1].Hardware, cs.bandwidth[b].regularTraffic.diskWrite) - cs.bandwidth[b].dirtyBytes
+	return host.DirtyHeadroomBytes(cs.cluster.brokers[b-1].Hardware, cs.bandwidthByBroker[b].regularTraffic.diskWrite) - cs.bandwidthByBroker[b].dirtyBytes
 }
 
-// These constants index bandwidthDemand.budgets. Each stands for one resource that a replica uses
-// to catch up.
+// These constants index bandwidthDemand.budgets. Each identifies one resource whose bandwidth a
+// replica needs to catch up.
 const (
 	sourceNetworkBudget     = iota
 	destinationBrokerBudget // network and disk of the receiving broker
@@ -224,9 +224,9 @@ const (
 // A bandwidthDemand is a lagging replica's request for bandwidth, with the resources that it uses.
 type bandwidthDemand struct {
 	*laggingReplica
-	partition     int32
-	budgets       [budgetKindCount]*bandwidthBudget // nil for resources that the replica does not use
-	rateIncrement float64
+	partition          int32
+	budgets            [budgetKindCount]*bandwidthBudget // remaining bandwidth of each resource; nil if the replica does not use the resource
+	fetchRateIncrement float64
 }
 
 // allocateBandwidth computes the fetch rate of each lagging replica for a step of at most the given
@@ -235,53 +235,53 @@ func (cs *catchUpSimulator) allocateBandwidth(longest time.Duration) time.Durati
 	cs.stepNumber++
 	configuredRate, seconds := float64(cs.spec.Clusters[cs.clusterIndex].ReReplicationRate()), max(longest, time.Millisecond).Seconds()
 	for _, b := range cs.brokers {
-		c, machine := &cs.bandwidth[b], cs.cluster.brokers[b-1].Hardware
+		c, machine := &cs.bandwidthByBroker[b], cs.cluster.brokers[b-1].Hardware
 		spare := c.spareCapacity(&c.regularTraffic, machine, seconds)
-		c.networkIn.remainingBytesPerSecond, c.networkOut.remainingBytesPerSecond, c.diskRead.remainingBytesPerSecond, c.spareDiskRate = spare.networkIn, spare.networkOut, c.readCapacity(&c.regularTraffic, machine, seconds), spare.diskWrite
+		c.networkInBudget.remainingBytesPerSecond, c.networkOutBudget.remainingBytesPerSecond, c.diskReadBudget.remainingBytesPerSecond, c.spareDiskBytesPerSecond = spare.networkIn, spare.networkOut, c.readCapacity(&c.regularTraffic, machine, seconds), spare.diskWrite
 		if cs.dirtyPageHeadroomBytes(b) < 1 {
-			c.networkIn.remainingBytesPerSecond = min(c.networkIn.remainingBytesPerSecond, c.spareDiskRate)
+			c.networkInBudget.remainingBytesPerSecond = min(c.networkInBudget.remainingBytesPerSecond, c.spareDiskBytesPerSecond)
 		}
-		c.throttledIn.remainingBytesPerSecond, c.throttledOut.remainingBytesPerSecond = c.throttleBytesPerSecond, c.throttleBytesPerSecond
-		c.inbound, c.outbound = fetchStats{}, fetchStats{}
+		c.inboundThrottleBudget.remainingBytesPerSecond, c.outboundThrottleBudget.remainingBytesPerSecond = c.throttleBytesPerSecond, c.throttleBytesPerSecond
+		c.inboundCatchUp, c.outboundCatchUp = catchUpFetchStats{}, catchUpFetchStats{}
 	}
-	cs.demands = cs.demands[:0]
-	cs.forEachActiveMove(cs.addDemands)
-	if configuredRate > 0 { // the cluster's configured replication rate excludes newly produced records
-		limits := slices.Repeat([]float64{configuredRate}, len(cs.bandwidth))
-		for i := range cs.demands {
-			limits[cs.demands[i].broker] += cs.load.bytesPerSecondByPartition[cs.demands[i].partition]
+	cs.bandwidthDemands = cs.bandwidthDemands[:0]
+	cs.forEachActiveMove(cs.addBandwidthDemands)
+	if configuredRate > 0 { // Limit each broker to the configured re-replication rate plus the rate of new records.
+		limits := slices.Repeat([]float64{configuredRate}, len(cs.bandwidthByBroker))
+		for i := range cs.bandwidthDemands {
+			limits[cs.bandwidthDemands[i].broker] += cs.regularLoad.bytesPerSecondByPartition[cs.bandwidthDemands[i].partition]
 		}
 		for _, b := range cs.brokers {
-			cs.bandwidth[b].networkIn.remainingBytesPerSecond = min(cs.bandwidth[b].networkIn.remainingBytesPerSecond, limits[b])
+			cs.bandwidthByBroker[b].networkInBudget.remainingBytesPerSecond = min(cs.bandwidthByBroker[b].networkInBudget.remainingBytesPerSecond, limits[b])
 		}
 	}
-	divideBandwidthFairly(cs.demands)
-	return cs.timeToNextChange(longest)
+	divideBandwidthFairly(cs.bandwidthDemands)
+	return cs.timeUntilFetchRatesChange(longest)
 }
 
-// timeToNextChange updates the fetch statistics for a step. It returns the time until a replica
+// timeUntilFetchRatesChange updates the fetch statistics for a step. It returns the time until a replica
 // catches up or a page cache fills up, but at most longest.
-func (cs *catchUpSimulator) timeToNextChange(longest time.Duration) time.Duration {
+func (cs *catchUpSimulator) timeUntilFetchRatesChange(longest time.Duration) time.Duration {
 	soonest := longest.Seconds()
-	for i := range cs.demands {
-		c := &cs.demands[i]
-		if gain := c.fetchRate - cs.load.bytesPerSecondByPartition[c.partition]; gain > 0 {
+	for i := range cs.bandwidthDemands {
+		c := &cs.bandwidthDemands[i]
+		if gain := c.fetchBytesPerSecond - cs.regularLoad.bytesPerSecondByPartition[c.partition]; gain > 0 {
 			soonest = min(soonest, c.missingBytes/gain)
 		}
-		if from, to := &cs.bandwidth[c.sourceBroker], &cs.bandwidth[c.broker]; c.fetchRate > 0 {
-			cs.countFetch(c, &from.outbound, &to.inbound)
+		if from, to := &cs.bandwidthByBroker[c.sourceBroker], &cs.bandwidthByBroker[c.broker]; c.fetchBytesPerSecond > 0 {
+			cs.addToFetchStats(c, &from.outboundCatchUp, &to.inboundCatchUp)
 		}
 	}
 	for _, b := range cs.brokers {
-		if c := &cs.bandwidth[b]; c.inbound.bytesPerSecond > max(0, c.spareDiskRate) && cs.dirtyPageHeadroomBytes(b) >= 1 {
-			soonest = min(soonest, cs.dirtyPageHeadroomBytes(b)/(c.inbound.bytesPerSecond-c.spareDiskRate))
+		if c := &cs.bandwidthByBroker[b]; c.inboundCatchUp.bytesPerSecond > max(0, c.spareDiskBytesPerSecond) && cs.dirtyPageHeadroomBytes(b) >= 1 {
+			soonest = min(soonest, cs.dirtyPageHeadroomBytes(b)/(c.inboundCatchUp.bytesPerSecond-c.spareDiskBytesPerSecond))
 		}
 	}
 	return time.Duration(math.Ceil(soonest * float64(time.Second)))
 }
 
-// addDemands adds a bandwidth demand for each lagging replica of a partition that is able to fetch.
-func (cs *catchUpSimulator) addDemands(j *catchUpJob, t *partitionMove) {
+// addBandwidthDemands adds a bandwidth demand for each lagging replica of a partition that is able to fetch.
+func (cs *catchUpSimulator) addBandwidthDemands(j *catchUpJob, t *partitionMove) {
 	if t.completedAt != sim.Never && !j.isThrottled() {
 		return
 	}
@@ -292,21 +292,21 @@ func (cs *catchUpSimulator) addDemands(j *catchUpJob, t *partitionMove) {
 	}
 	for i := range t.replicas {
 		c := &t.replicas[i]
-		if c.fetchRate, c.sourceBroker = 0, leader; c.missingBytes == 0 || leader == kafka.NoBroker || cs.load.activeFaultByBroker[c.broker] != nil {
+		if c.fetchBytesPerSecond, c.sourceBroker = 0, leader; c.missingBytes == 0 || leader == kafka.NoBroker || cs.regularLoad.activeFaultByBroker[c.broker] != nil {
 			continue
 		}
-		from, to := &cs.bandwidth[leader], &cs.bandwidth[c.broker]
+		from, to := &cs.bandwidthByBroker[leader], &cs.bandwidthByBroker[c.broker]
 		cs.assignFetcher(p, c)
-		x := bandwidthDemand{laggingReplica: c, partition: p, budgets: [budgetKindCount]*bandwidthBudget{sourceNetworkBudget: &from.networkOut, destinationBrokerBudget: &to.networkIn, fetcherThreadBudget: &c.fetcher.bandwidthBudget}}
-		// The page cache holds the data that the leader wrote most recently, across all of its
-		// partitions.
-		if c.readsFromDisk = c.missingBytes*from.regularTraffic.diskWrite > cs.load.bytesPerSecondByPartition[p]*float64(cs.cluster.brokers[leader-1].Hardware.PageCache); c.readsFromDisk {
-			x.budgets[sourceDiskBudget] = &from.diskRead
+		x := bandwidthDemand{laggingReplica: c, partition: p, budgets: [budgetKindCount]*bandwidthBudget{sourceNetworkBudget: &from.networkOutBudget, destinationBrokerBudget: &to.networkInBudget, fetcherThreadBudget: &c.fetcher.bandwidthBudget}}
+		// The leader reads from disk if the replica's missing data has left the page cache. The
+		// cache holds only the most recent writes, across all of the leader's partitions.
+		if c.readsFromDisk = c.missingBytes*from.regularTraffic.diskWrite > cs.regularLoad.bytesPerSecondByPartition[p]*float64(cs.cluster.brokers[leader-1].Hardware.PageCache); c.readsFromDisk {
+			x.budgets[sourceDiskBudget] = &from.diskReadBudget
 		}
 		if j.isThrottled() {
-			x.budgets[leaderThrottleBudget], x.budgets[followerThrottleBudget] = &from.throttledOut, &to.throttledIn
+			x.budgets[leaderThrottleBudget], x.budgets[followerThrottleBudget] = &from.outboundThrottleBudget, &to.inboundThrottleBudget
 		}
-		cs.demands = append(cs.demands, x)
+		cs.bandwidthDemands = append(cs.bandwidthDemands, x)
 	}
 }
 
@@ -314,31 +314,31 @@ func (cs *catchUpSimulator) addDemands(j *catchUpJob, t *partitionMove) {
 // budgets. Kafka never throttles this traffic but does count it
 // (ReplicaFetcherThread.processPartitionData, KafkaApis.sizeOfThrottledPartitions).
 func (cs *catchUpSimulator) deductInSyncTrafficFromThrottles(t *partitionMove, leader kafka.BrokerID, inSync int) {
-	rate, followers := cs.load.bytesPerSecondByPartition[t.partition], inSync-1
+	rate, followers := cs.regularLoad.bytesPerSecondByPartition[t.partition], inSync-1
 	for i := range t.replicas {
-		if c := &t.replicas[i]; c.missingBytes == 0 && c.broker != leader && cs.load.activeFaultByBroker[c.broker] == nil {
-			cs.bandwidth[c.broker].throttledIn.remainingBytesPerSecond -= rate
+		if c := &t.replicas[i]; c.missingBytes == 0 && c.broker != leader && cs.regularLoad.activeFaultByBroker[c.broker] == nil {
+			cs.bandwidthByBroker[c.broker].inboundThrottleBudget.remainingBytesPerSecond -= rate
 			if !slices.Contains(cs.replicasByPartition[t.partition], c.broker) {
 				followers++
 			}
 		}
 	}
 	if slices.Contains(t.oldReplicas, leader) {
-		cs.bandwidth[leader].throttledOut.remainingBytesPerSecond -= rate * float64(followers)
+		cs.bandwidthByBroker[leader].outboundThrottleBudget.remainingBytesPerSecond -= rate * float64(followers)
 	}
 }
 
 // assignFetcher looks up the fetcher that serves a replica and resets the fetcher's budget.
 func (cs *catchUpSimulator) assignFetcher(p int32, c *laggingReplica) {
-	if ends := [2]kafka.BrokerID{c.sourceBroker, c.broker}; c.pool == nil || c.pool.leaderAndFollower != ends {
+	if ends := [2]kafka.BrokerID{c.sourceBroker, c.broker}; c.fetcherPool == nil || c.fetcherPool.leaderAndFollower != ends {
 		if cs.fetcherPools[ends] == nil {
 			rate := batch.MaxFetcherThroughput(cs.cluster.brokers[c.sourceBroker-1], cs.cluster.brokers[c.broker-1])
-			cs.fetcherPools[ends] = &fetcherPool{leaderAndFollower: ends, ratePerFetcher: float64(rate), fetchers: make([]fetcher, cs.spec.Clusters[cs.clusterIndex].Config.ReplicaFetchers)}
+			cs.fetcherPools[ends] = &fetcherPool{leaderAndFollower: ends, maxBytesPerSecondPerFetcher: float64(rate), fetchers: make([]fetcher, cs.spec.Clusters[cs.clusterIndex].Config.ReplicaFetchers)}
 		}
-		c.pool = cs.fetcherPools[ends]
-		c.fetcher = cs.fetcherOf(p, c.pool)
+		c.fetcherPool = cs.fetcherPools[ends]
+		c.fetcher = cs.fetcherOf(p, c.fetcherPool)
 	}
-	c.fetcher.remainingBytesPerSecond = c.pool.ratePerFetcher
+	c.fetcher.remainingBytesPerSecond = c.fetcherPool.maxBytesPerSecondPerFetcher
 }
 
 // fetcherOf returns the fetcher in a pool that serves partition p.
@@ -360,8 +360,8 @@ func divideBandwidthFairly(demands []bandwidthDemand) {
 		}
 		served := false
 		for i := range demands {
-			demands[i].grantIncrement()
-			served = served || demands[i].rateIncrement > 0
+			demands[i].grantFetchRateIncrement()
+			served = served || demands[i].fetchRateIncrement > 0
 		}
 		if !served {
 			return
@@ -369,18 +369,19 @@ func divideBandwidthFairly(demands []bandwidthDemand) {
 	}
 }
 
-// isThrottled reports whether a throttle limited the demand.
+// isThrottled reports whether a replication throttle, on the leader or the follower, limits the
+// replica's fetch rate.
 func (d *bandwidthDemand) isThrottled() bool {
-	return d.budgets[leaderThrottleBudget] != nil && min(d.budgets[leaderThrottleBudget].remainingBytesPerSecond, d.budgets[followerThrottleBudget].remainingBytesPerSecond) <= d.fetchRate
+	return d.budgets[leaderThrottleBudget] != nil && min(d.budgets[leaderThrottleBudget].remainingBytesPerSecond, d.budgets[followerThrottleBudget].remainingBytesPerSecond) <= d.fetchBytesPerSecond
 }
 
 // registerWithBudgets adds the demand to the count of replicas that compete for each of its
 // resources. It does nothing if one of these resources is exhausted.
 func (d *bandwidthDemand) registerWithBudgets() {
-	if d.rateIncrement = 0; slices.ContainsFunc(d.budgets[:], func(b *bandwidthBudget) bool { return b != nil && b.remainingBytesPerSecond < 1 }) {
+	if d.fetchRateIncrement = 0; slices.ContainsFunc(d.budgets[:], func(b *bandwidthBudget) bool { return b != nil && b.remainingBytesPerSecond < 1 }) {
 		return
 	}
-	d.rateIncrement = math.Inf(1)
+	d.fetchRateIncrement = math.Inf(1)
 	for _, b := range d.budgets {
 		if b != nil {
 			b.competingReplicas++
@@ -392,19 +393,19 @@ func (d *bandwidthDemand) registerWithBudgets() {
 // share of the scarcest resource that it uses.
 func (d *bandwidthDemand) limitToFairShare() {
 	for _, b := range d.budgets {
-		if b != nil && d.rateIncrement > 0 {
-			d.rateIncrement = min(d.rateIncrement, b.remainingBytesPerSecond/float64(b.competingReplicas))
+		if b != nil && d.fetchRateIncrement > 0 {
+			d.fetchRateIncrement = min(d.fetchRateIncrement, b.remainingBytesPerSecond/float64(b.competingReplicas))
 		}
 	}
 }
 
-// grantIncrement raises the replica's fetch rate by rateIncrement, and subtracts that bandwidth
+// grantFetchRateIncrement raises the replica's fetch rate by fetchRateIncrement, and subtracts that bandwidth
 // from each resource that the replica uses.
-func (d *bandwidthDemand) grantIncrement() {
-	d.fetchRate += d.rateIncrement
+func (d *bandwidthDemand) grantFetchRateIncrement() {
+	d.fetchBytesPerSecond += d.fetchRateIncrement
 	for _, b := range d.budgets {
 		if b != nil {
-			b.remainingBytesPerSecond, b.competingReplicas = b.remainingBytesPerSecond-d.rateIncrement, 0
+			b.remainingBytesPerSecond, b.competingReplicas = b.remainingBytesPerSecond-d.fetchRateIncrement, 0
 		}
 	}
 }
@@ -413,27 +414,27 @@ func (d *bandwidthDemand) grantIncrement() {
 // updates their burst credits and dirty pages.
 func (cs *catchUpSimulator) applyCatchUpTraffic(step timeSpan) {
 	seconds := step.to.Sub(step.from).Seconds()
-	read, unused := make([]float64, len(cs.bandwidth)), make([]float64, len(cs.bandwidth))
-	for i := range cs.demands {
-		c := &cs.demands[i]
-		from, to := &cs.bandwidth[c.sourceBroker], &cs.bandwidth[c.broker]
+	read, unused := make([]float64, len(cs.bandwidthByBroker)), make([]float64, len(cs.bandwidthByBroker))
+	for i := range cs.bandwidthDemands {
+		c := &cs.bandwidthDemands[i]
+		from, to := &cs.bandwidthByBroker[c.sourceBroker], &cs.bandwidthByBroker[c.broker]
 		if c.readsFromDisk {
-			read[c.sourceBroker] += c.fetchRate
+			read[c.sourceBroker] += c.fetchBytesPerSecond
 		}
-		extraRate := min(c.fetchRate, cs.load.bytesPerSecondByPartition[c.partition]+c.missingBytes/seconds) // the replica may catch up before the step ends
-		unused[c.broker] += c.fetchRate - extraRate
-		if slices.Contains(cs.replicasByPartition[c.partition], c.broker) { // the regular load already includes new records of assigned replicas
-			extraRate -= cs.load.bytesPerSecondByPartition[c.partition]
+		extraRate := min(c.fetchBytesPerSecond, cs.regularLoad.bytesPerSecondByPartition[c.partition]+c.missingBytes/seconds) // Cap the rate at what the replica needs, since it may catch up within the step.
+		unused[c.broker] += c.fetchBytesPerSecond - extraRate
+		if slices.Contains(cs.replicasByPartition[c.partition], c.broker) { // Subtract new records of an assigned replica, which the regular load already includes.
+			extraRate -= cs.regularLoad.bytesPerSecondByPartition[c.partition]
 		}
 		from.unreportedCatchUpBytes.networkOut += extraRate * seconds
 		to.unreportedCatchUpBytes.add(&traffic{networkIn: extraRate * seconds, diskWrite: extraRate * seconds})
 	}
 	for _, b := range cs.brokers {
-		c := &cs.bandwidth[b]
-		all := traffic{networkIn: c.inbound.bytesPerSecond, networkOut: c.outbound.bytesPerSecond, diskWrite: c.inbound.bytesPerSecond, diskRead: read[b]}
-		if c.inbound.bytesPerSecond > 0 { // the page cache buffers what the disk cannot write
+		c := &cs.bandwidthByBroker[b]
+		all := traffic{networkIn: c.inboundCatchUp.bytesPerSecond, networkOut: c.outboundCatchUp.bytesPerSecond, diskWrite: c.inboundCatchUp.bytesPerSecond, diskRead: read[b]}
+		if c.inboundCatchUp.bytesPerSecond > 0 { // Buffer in the page cache the fetched bytes that the disk cannot write yet.
 			all.networkIn, all.diskWrite = all.networkIn-unused[b], all.diskWrite-unused[b]
-			buffered := max(0, all.networkIn-max(0, c.spareDiskRate))
+			buffered := max(0, all.networkIn-max(0, c.spareDiskBytesPerSecond))
 			c.dirtyBytes, c.unreportedCatchUpBytes.diskWrite, all.diskWrite = c.dirtyBytes+buffered*seconds, c.unreportedCatchUpBytes.diskWrite-buffered*seconds, all.diskWrite-buffered
 		} else {
 			c.dirtyBytes = 0
@@ -442,37 +443,37 @@ func (cs *catchUpSimulator) applyCatchUpTraffic(step timeSpan) {
 		c.chargeTraffic(&all, cs.cluster.brokers[b-1].Hardware, seconds)
 		c.unreportedCatchUpBytes.diskRead += read[b] * seconds
 	}
-	if cs.unreportedPeriod.to == 0 {
-		cs.unreportedPeriod.from = step.from
+	if cs.unreportedTrafficPeriod.to == 0 {
+		cs.unreportedTrafficPeriod.from = step.from
 	}
-	cs.unreportedPeriod.to = step.to
+	cs.unreportedTrafficPeriod.to = step.to
 }
 
-// countFetch adds a replica to the fetch statistics of its leader and its follower, and marks its
+// addToFetchStats adds a replica to the fetch statistics of its leader and its follower, and marks its
 // fetcher as busy.
-func (cs *catchUpSimulator) countFetch(c *bandwidthDemand, counts ...*fetchStats) {
+func (cs *catchUpSimulator) addToFetchStats(c *bandwidthDemand, counts ...*catchUpFetchStats) {
 	for _, n := range counts {
-		n.bytesPerSecond, n.replicaCount, n.throttled = n.bytesPerSecond+c.fetchRate, n.replicaCount+1, n.throttled || c.isThrottled()
-		if c.pool.lastBusyStep != cs.stepNumber {
+		n.bytesPerSecond, n.replicaCount, n.throttled = n.bytesPerSecond+c.fetchBytesPerSecond, n.replicaCount+1, n.throttled || c.isThrottled()
+		if c.fetcherPool.lastBusyStepNumber != cs.stepNumber {
 			n.peerBrokerCount++
 		}
-		if c.fetcher.lastBusyStep != cs.stepNumber {
+		if c.fetcher.lastBusyStepNumber != cs.stepNumber {
 			n.fetcherCount++
 		}
 	}
-	c.pool.lastBusyStep, c.fetcher.lastBusyStep = cs.stepNumber, cs.stepNumber
+	c.fetcherPool.lastBusyStepNumber, c.fetcher.lastBusyStepNumber = cs.stepNumber, cs.stepNumber
 }
 
 // recordCatchUpTraffic records the catch-up traffic since the previous call as extra broker load.
 func (cs *catchUpSimulator) recordCatchUpTraffic() {
-	s := extraLoad{timeSpan: cs.unreportedPeriod, usesSpareCapacity: true}
+	s := extraBrokerLoad{timeSpan: cs.unreportedTrafficPeriod, usesSpareCapacity: true}
 	for _, b := range cs.brokers {
-		if c := &cs.bandwidth[b]; c.unreportedCatchUpBytes != (traffic{}) {
+		if c := &cs.bandwidthByBroker[b]; c.unreportedCatchUpBytes != (traffic{}) {
 			s.brokers, s.trafficByBroker = append(s.brokers, b), append(s.trafficByBroker, *c.unreportedCatchUpBytes.scaled(1 / s.to.Sub(s.from).Seconds()))
 			c.unreportedCatchUpBytes = traffic{}
 		}
 	}
-	if cs.unreportedPeriod = (timeSpan{}); len(s.brokers) > 0 {
+	if cs.unreportedTrafficPeriod = (timeSpan{}); len(s.brokers) > 0 {
 		s.spreadOverWholeSeconds()
 		cs.extraLoads = append(cs.extraLoads, s)
 	}

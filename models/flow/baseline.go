@@ -11,18 +11,18 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// A loadHistogram records, for each record rate, how much time and how many records passed without
-// a fault or backlog. The rates of adjacent buckets differ by a factor of √2. The batch model
-// provides the baseline latency and lag for each bucket.
+// A loadHistogram records how much time and how many records passed at each record rate, while
+// there was no fault or backlog. The rates of adjacent buckets differ by a factor of √2. The batch
+// model provides the fault-free latency and lag for each bucket.
 type loadHistogram struct{ buckets []loadBucket }
 
 type loadBucket struct {
-	duration time.Duration
-	records  float64
+	duration    time.Duration
+	recordCount float64
 }
 
 const (
-	bucketsPerDoubling   = 2  // buckets for each factor of 2 in load
+	bucketsPerDoubling   = 2  // number of histogram buckets for each doubling of the record rate
 	lowestBucketExponent = 10 // the lowest bucket is 2^-lowestBucketExponent records/s
 )
 
@@ -35,7 +35,7 @@ func (h *loadHistogram) add(rate float64, d time.Duration, records float64) {
 		h.buckets = append(h.buckets, loadBucket{})
 	}
 	h.buckets[at].duration += d
-	h.buckets[at].records += records
+	h.buckets[at].recordCount += records
 }
 
 // bucketRate returns the records per second at the center of bucket i.
@@ -79,16 +79,16 @@ func (sm *simulation) addBaselineProduceLatency(producer int) error {
 		return err
 	}
 	for i := range c.buckets {
-		if c.buckets[i].records == 0 {
+		if c.buckets[i].recordCount == 0 {
 			continue
 		}
 		q, err := sm.sampler.Baseline(sm.ctx, topic, unit.Rate(c.bucketRate(i)/float64(sm.spec.Topics[topic].Partitions)), 0)
 		if err != nil {
 			return err
 		}
-		latency := q.ProduceLatency[sm.producerIndexInTopic(producer)]
-		w.latency.MergeScaled(latency, 1, c.buckets[i].records*max(0, 1-(w.delayedRecords+contended)/total))
-		sm.topics[topic].LongestProduceStall = max(sm.topics[topic].LongestProduceStall, time.Duration(latency.Max()))
+		latency := q.ProduceLatencyByProducer[sm.producerIndexInTopic(producer)]
+		w.latency.MergeScaled(latency, 1, c.buckets[i].recordCount*max(0, 1-(w.delayedRecords+contended)/total))
+		sm.topicResults[topic].LongestProduceStall = max(sm.topicResults[topic].LongestProduceStall, time.Duration(latency.Max()))
 	}
 	return nil
 }
@@ -118,11 +118,11 @@ func (sm *simulation) addBaselineConsumerMetrics(group int, g *consumerGroup) er
 		return err
 	}
 	v := &g.metrics
-	neverLagged := v.lagTime.Count() == 0 // the group always kept up
+	neverLagged := v.lagTime.Count() == 0 // true if the group kept up for the whole run
 	if at := slices.IndexFunc(sm.lagFreeGroups, func(o *consumerGroup) bool {
 		return slices.Equal(o.metrics.baselines, baselines) && len(o.spec.Topics) == len(g.spec.Topics)
 	}); neverLagged && at >= 0 {
-		v.groupDistributions = sm.lagFreeGroups[at].metrics.groupDistributions // sharing is safe, because these lag and latency distributions no longer change
+		v.lagAndLatencyDistributions = sm.lagFreeGroups[at].metrics.lagAndLatencyDistributions // Share an equivalent group's lag and latency distributions, which no longer change.
 		return nil
 	}
 	if !neverLagged {
@@ -133,7 +133,7 @@ func (sm *simulation) addBaselineConsumerMetrics(group int, g *consumerGroup) er
 		v.lagTime.MergeScaled(b.baseline.LagTime, 1, b.durationNanos*(1-contendedTime))
 		v.committedLag.MergeScaled(b.baseline.CommittedLag, b.memberCountRatio, b.durationNanos)
 		for k := range v.deliveryLatencyByTopic {
-			v.deliveryLatencyByTopic[k].MergeScaled(b.baseline.DeliveryLatency, 1, b.records*(1-contended[k])/float64(len(v.deliveryLatencyByTopic)))
+			v.deliveryLatencyByTopic[k].MergeScaled(b.baseline.DeliveryLatency, 1, b.recordCount*(1-contended[k])/float64(len(v.deliveryLatencyByTopic)))
 		}
 	}
 	if neverLagged {
@@ -142,8 +142,9 @@ func (sm *simulation) addBaselineConsumerMetrics(group int, g *consumerGroup) er
 	return nil
 }
 
-// addInFlightLag adds the normal lag of healthy members to each recorded backlog size. Even members
-// that keep up have some records in flight, and the flow model does not track those records.
+// addInFlightLag adds the normal lag of healthy members to each recorded backlog size. Even a
+// member that keeps up has some records in flight. The flow model does not track those records, so
+// their number comes from the batch model.
 func (gm *groupMetrics) addInFlightLag(baselines []weightedBaseline) {
 	time, lag, committed := recordCountEpsilon, 0.0, 0.0
 	mean := func(s *stats.Sketch) float64 { return s.Sum() / max(1, float64(s.Count())) }
@@ -152,10 +153,10 @@ func (gm *groupMetrics) addInFlightLag(baselines []weightedBaseline) {
 		lag += b.durationNanos * b.memberCountRatio * mean(b.baseline.LagRecords)
 		committed += b.durationNanos * b.memberCountRatio * mean(b.baseline.CommittedLag)
 	}
-	for i := range gm.backlogByLagFreeQuartile {
-		share := float64(i) / float64(len(gm.backlogByLagFreeQuartile)-1)
-		mergeWithOffset(&gm.lagRecords, &gm.backlogByLagFreeQuartile[i], share*lag/time)
-		mergeWithOffset(&gm.committedLag, &gm.backlogByLagFreeQuartile[i], share*committed/time)
+	for i := range gm.backlogSizesByLagFreeFraction {
+		share := float64(i) / float64(len(gm.backlogSizesByLagFreeFraction)-1)
+		mergeWithOffset(&gm.lagRecords, &gm.backlogSizesByLagFreeFraction[i], share*lag/time)
+		mergeWithOffset(&gm.committedLag, &gm.backlogSizesByLagFreeFraction[i], share*committed/time)
 	}
 }
 
@@ -171,28 +172,29 @@ func mergeWithOffset(to, s *stats.Sketch, by float64) {
 	}
 }
 
-// A weightedBaseline is a group's baseline at one load level, with the time and the number of
-// records at that level.
+// A weightedBaseline holds a consumer group's fault-free latency and lag at one record rate. Its
+// weights are the time that the group spent at that rate and the number of records that it
+// received.
 type weightedBaseline struct {
-	baseline               *impact.GroupBaseline
-	memberCountRatio       float64 // the group's member count divided by that of the group in the batch model
-	durationNanos, records float64
+	baseline                   *impact.GroupBaseline
+	memberCountRatio           float64 // the group's member count divided by that of the group in the batch model
+	durationNanos, recordCount float64
 }
 
 func (sm *simulation) sampleGroupBaselines(group int, g *consumerGroup) ([]weightedBaseline, error) {
 	topic := g.spec.Topics[0]
 	partitions, highest := float64(sm.spec.Topics[topic].Partitions), sm.peakPartitionRate(topic)
 	var baselines []weightedBaseline
-	for i, l := range g.metrics.baselineLoad.buckets {
-		if l.duration == 0 && l.records == 0 {
+	for i, l := range g.metrics.lagFreeLoadHistogram.buckets {
+		if l.duration == 0 && l.recordCount == 0 {
 			continue
 		}
-		r, err := sm.sampler.GroupBaseline(sm.ctx, topic, group, unit.Rate(g.metrics.baselineLoad.bucketRate(i)/partitions), highest, 0)
+		r, err := sm.sampler.GroupBaseline(sm.ctx, topic, group, unit.Rate(g.metrics.lagFreeLoadHistogram.bucketRate(i)/partitions), highest, 0)
 		if err != nil {
 			return nil, err
 		}
 		times := float64(min(g.spec.Members, len(g.partitions))) / r.MemberCount
-		baselines = append(baselines, weightedBaseline{r, times, float64(l.duration), l.records})
+		baselines = append(baselines, weightedBaseline{r, times, float64(l.duration), l.recordCount})
 	}
 	return baselines, nil
 }

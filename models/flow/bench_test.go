@@ -37,7 +37,7 @@ func BenchmarkFullDayRun(b *testing.B) {
 			}
 			spec.Faults = spec.Faults[3:]
 			r := New(spec).NewRunner(impact.NewSampler(spec, impact.Options{SamplesPerIncident: 12, Workers: 2}))
-			for number := range 2 { // fills the sampler's cache
+			for number := range 2 { // Run both seeds once before timing, to fill the cache of sampled incidents.
 				if _, err := r.Run(context.Background(), number); err != nil {
 					b.Fatal(err)
 				}

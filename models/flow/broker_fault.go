@@ -15,15 +15,15 @@ import (
 type brokerFault struct {
 	at                  sim.Time
 	kind                scenario.FaultKind
-	downtime            time.Duration      // Forever if the brokers never return
-	recoveryTime        time.Duration      // log recovery after an unclean shutdown
+	downtime            time.Duration      // how long the brokers are down; Forever if they never return
+	logRecoveryTime     time.Duration      // duration of the log recovery after an unclean shutdown
 	timeSinceLastAppend time.Duration      // time since the logs last grew, if the fault interrupts a recovery
 	catchUpTime         time.Duration      // time that the slowest partition needs to catch up; Forever if it never does
-	partitionCatchUps   []partitionCatchUp // sorted by partition; omits partitions that catch up at once
+	partitionCatchUps   []partitionCatchUp // catch-up time of each partition that needs any, sorted by partition
 	brokers             []kafka.BrokerID
 	failedControllerIDs []int // IDs of the controllers that fail too, numbered from 101 as in the batch model
-	fault               *scenario.Fault
-	replacement         *scenario.Fault // fault that replaces the broker with an empty machine, or nil
+	scenarioFault       *scenario.Fault
+	replacementFault    *scenario.Fault // fault that replaces the broker with an empty machine, or nil
 }
 
 // restartAt returns the time at which the brokers are running again.
@@ -34,15 +34,15 @@ func (b *brokerFault) restartAt() sim.Time {
 	return b.at.Add(b.downtime)
 }
 
-// recoveredAt returns the time at which the brokers finish log recovery.
-func (b *brokerFault) recoveredAt() sim.Time { return b.restartAt().Add(b.recoveryTime) }
+// logRecoveryEnd returns the time at which the brokers finish log recovery.
+func (b *brokerFault) logRecoveryEnd() sim.Time { return b.restartAt().Add(b.logRecoveryTime) }
 
 // outOfSyncTime returns the time from the fault until the brokers have caught up.
 func (b *brokerFault) outOfSyncTime() time.Duration {
 	if b.downtime == scenario.Forever || b.catchUpTime == scenario.Forever {
 		return scenario.Forever
 	}
-	return b.downtime + b.recoveryTime + b.catchUpTime
+	return b.downtime + b.logRecoveryTime + b.catchUpTime
 }
 
 // inSyncAt returns the time at which the brokers have caught up.
@@ -73,7 +73,7 @@ func (sm *simulation) resolveBrokerFaults(diskFull []brokerFault, random *rng.St
 		slices.Sort(brokers)
 		brokers = slices.Compact(brokers)
 		if len(brokers) == 0 && f.Target.Kind == scenario.TargetRack {
-			continue // the rack has only controllers, and the flow model simulates only brokers
+			continue // Skip a rack that holds only controllers, because the flow model simulates only brokers.
 		}
 		if f.Kind == scenario.ReplaceBroker && len(brokers) > 0 {
 			all = appendBrokerReplacement(spec, all, f, brokers[0])
@@ -91,9 +91,9 @@ func (sm *simulation) resolveBrokerFaults(diskFull []brokerFault, random *rng.St
 			}
 			continue
 		}
-		all = sm.appendFaultWithLogRecovery(all, brokerFault{at: at, kind: f.Kind, downtime: f.Duration, brokers: brokers, failedControllerIDs: votersInLostRack(&spec.Clusters[f.Target.Cluster], f), fault: f})
+		all = sm.appendFaultWithLogRecovery(all, brokerFault{at: at, kind: f.Kind, downtime: f.Duration, brokers: brokers, failedControllerIDs: votersInLostRack(&spec.Clusters[f.Target.Cluster], f), scenarioFault: f})
 	}
-	runEnd := sim.Time(spec.Duration + spec.Drain) // a slow rolling restart may outlast the run
+	runEnd := sim.Time(spec.Duration + spec.Drain) // Drop faults after the end of the run, which a slow rolling restart can produce.
 	all = slices.DeleteFunc(all, func(b brokerFault) bool { return b.at >= runEnd })
 	slices.SortStableFunc(all, func(a, b brokerFault) int { return int(a.at - b.at) })
 	c.markQuorumLoss(spec, all)
@@ -142,9 +142,10 @@ func skippedFaultWarning(i int, f *scenario.Fault) string {
 	return fmt.Sprintf("fault %d (line %d) at %s was skipped: its target is down already", i+1, f.Line, f.At)
 }
 
-// markQuorumLoss adds to each fault the controllers that run in its brokers (combined mode), if
-// their failure leaves no quorum. Otherwise another controller takes over within about 3 s
-// (kafka.md A.8), which the flow model ignores.
+// markQuorumLoss finds the faults that cost a cluster its controller quorum in combined mode, where
+// controllers run inside brokers. It stores the failed controllers in each such fault. If the
+// quorum survives, another controller takes over within about 3 s (kafka.md A.8), and the flow
+// model ignores that delay.
 func (c *cluster) markQuorumLoss(spec *scenario.Spec, all []brokerFault) {
 	for i := range all {
 		b := &all[i]
@@ -216,11 +217,12 @@ const controllerHeartbeatWait = 2 * time.Second
 func (sm *simulation) appendRollingRestart(all []brokerFault, f *scenario.Fault, brokers []kafka.BrokerID) []brokerFault {
 	c, at := &sm.cluster, sim.Time(f.At)
 	for _, b := range brokers {
-		// The fault's duration starts when the process has exited, which takes a fifth of the
-		// startup time (processExitLatency in models/batch).
+		// Add the time that the process needs to exit, because the configured downtime starts only
+		// afterwards. Exiting takes a fifth of the startup time (processExitLatency in
+		// models/batch).
 		start := c.brokers[b-1].Hardware.CleanLoad.Median
 		downtime := controllerHeartbeatWait + start/5 + f.Duration
-		all = sm.appendFaultWithLogRecovery(all, brokerFault{at: at, kind: scenario.BrokerStop, downtime: downtime, brokers: []kafka.BrokerID{b}, fault: f})
+		all = sm.appendFaultWithLogRecovery(all, brokerFault{at: at, kind: scenario.BrokerStop, downtime: downtime, brokers: []kafka.BrokerID{b}, scenarioFault: f})
 		at = at.Add(downtime + start + controllerHeartbeatWait + f.Pause)
 	}
 	return all
@@ -242,8 +244,10 @@ func activeFaultIndex(all []brokerFault, broker kafka.BrokerID, at sim.Time) int
 // firstLiveReplica returns the first replica of a partition that is neither down nor recovering at
 // the given time, or NoBroker.
 func (c *cluster) firstLiveReplica(p int32, all []brokerFault, at sim.Time) kafka.BrokerID {
-	for _, b := range c.replicas[p] {
-		if !slices.ContainsFunc(all, func(x brokerFault) bool { return x.at <= at && at < x.recoveredAt() && slices.Contains(x.brokers, b) }) {
+	for _, b := range c.replicasByPartition[p] {
+		if !slices.ContainsFunc(all, func(x brokerFault) bool {
+			return x.at <= at && at < x.logRecoveryEnd() && slices.Contains(x.brokers, b)
+		}) {
 			return b
 		}
 	}
@@ -261,7 +265,7 @@ func (c *cluster) targetBrokers(t *scenario.Target, all []brokerFault, at sim.Ti
 		if t.Kind == scenario.TargetLeaderOf && leader != kafka.NoBroker {
 			return []kafka.BrokerID{leader}
 		}
-		for _, b := range c.replicas[p] {
+		for _, b := range c.replicasByPartition[p] {
 			if b != leader && !isDown(all, b, at) {
 				return []kafka.BrokerID{b}
 			}

@@ -15,17 +15,17 @@ import (
 // topic) a broker receives as leader, receives as follower, and sends. Each value is a multiple of
 // the stream's rate.
 type brokerStreamShare struct {
-	streamIndex                                int
-	receivedAsLeader, receivedAsFollower, sent float64
+	streamIndex                                                       int
+	receivedAsLeader, receivedAsFollower, sentToFollowersAndConsumers float64
 }
 
 // A steadyInterval is a period in which the broker states, the partition leaders and the extra
 // loads do not change.
 type steadyInterval struct {
 	from, to             sim.Time
-	streamSharesByBroker [][]brokerStreamShare // indexed by broker ID - 1
-	leaderCounts         []int                 // number of partitions that each broker leads
-	extraTrafficByBroker []traffic             // extra load by broker, or nil
+	streamSharesByBroker [][]brokerStreamShare // the part of each producer's traffic that each broker carries, indexed by broker ID - 1
+	leaderCountsByBroker []int                 // number of partitions that each broker leads
+	extraTrafficByBroker []traffic             // catch-up and disk read traffic of each broker; nil if there is none
 	usesSpareCapacity    bool                  // some of the extra traffic slows down to fit the broker's spare capacity
 }
 
@@ -35,7 +35,7 @@ func (sm *simulation) steadyIntervals() []steadyInterval {
 	loadEnd, _ := sm.loadAndRunEnd()
 	boundaries := []sim.Time{0, loadEnd}
 	for i := range sm.brokerFaults {
-		boundaries = append(boundaries, min(sm.brokerFaults[i].at, loadEnd), min(sm.brokerFaults[i].recoveredAt(), loadEnd))
+		boundaries = append(boundaries, min(sm.brokerFaults[i].at, loadEnd), min(sm.brokerFaults[i].logRecoveryEnd(), loadEnd))
 	}
 	for i := range sm.extraLoads {
 		boundaries = append(boundaries, min(sm.extraLoads[i].from, loadEnd), min(sm.extraLoads[i].to, loadEnd))
@@ -57,11 +57,11 @@ func (sm *simulation) steadyIntervals() []steadyInterval {
 		w := steadyInterval{from: boundaries[i-1], to: boundaries[i]}
 		w.extraTrafficByBroker, w.usesSpareCapacity = sm.extraTrafficAt(w.from)
 		if i > 1 && slices.Equal(states, before) && !slices.Contains(leaderChanges, w.from) {
-			w.streamSharesByBroker, w.leaderCounts = list[i-2].streamSharesByBroker, list[i-2].leaderCounts
+			w.streamSharesByBroker, w.leaderCountsByBroker = list[i-2].streamSharesByBroker, list[i-2].leaderCountsByBroker
 		} else {
 			history.advanceTo(w.from)
 			sm.cluster.setPlacementToTime(w.from)
-			sm.computeBrokerShares(&w, states)
+			sm.divideTrafficAmongBrokers(&w, states)
 		}
 		list, before = append(list, w), states
 	}
@@ -73,20 +73,20 @@ type brokerState uint8
 
 const (
 	brokerInSync     brokerState = iota
-	brokerCatchingUp             // fetching missed data; cannot lead yet
+	brokerCatchingUp             // the broker is fetching the data that it missed and cannot lead yet
 	brokerDown
 )
 
 // brokerStatesAt returns the state of each broker at the given time, indexed by broker ID.
 func (sm *simulation) brokerStatesAt(at sim.Time) []brokerState {
-	all := make([]brokerState, len(sm.cluster.hostedPartitions)+1)
+	all := make([]brokerState, len(sm.cluster.partitionsByBroker)+1)
 	for i := range sm.brokerFaults {
 		b := &sm.brokerFaults[i]
 		if at < b.at || at >= b.inSyncAt() {
 			continue
 		}
 		state := brokerCatchingUp
-		if at < b.recoveredAt() {
+		if at < b.logRecoveryEnd() {
 			state = brokerDown
 		}
 		for _, x := range b.brokers {
@@ -96,24 +96,24 @@ func (sm *simulation) brokerStatesAt(at sim.Time) []brokerState {
 	return all
 }
 
-// computeBrokerShares divides the traffic of each producer and topic among the brokers for one
+// divideTrafficAmongBrokers divides the traffic of each producer and topic among the brokers for one
 // interval. If a leader is down, the first available replica leads. The other replicas follow, and
 // every consumer group fetches from the leader.
-func (sm *simulation) computeBrokerShares(w *steadyInterval, states []brokerState) {
-	w.streamSharesByBroker, w.leaderCounts = make([][]brokerStreamShare, len(sm.cluster.hostedPartitions)), make([]int, len(sm.cluster.hostedPartitions))
+func (sm *simulation) divideTrafficAmongBrokers(w *steadyInterval, states []brokerState) {
+	w.streamSharesByBroker, w.leaderCountsByBroker = make([][]brokerStreamShare, len(sm.cluster.partitionsByBroker)), make([]int, len(sm.cluster.partitionsByBroker))
 	groupCounts := sm.groupCountsByTopic()
 	for i := range sm.streams {
 		s := &sm.streams[i]
 		for n := range s.partitionCount {
 			replicas := sm.cluster.replicasLeaderFirst(int32(sm.cluster.firstPartitionByTopic[s.topicIndex]+n), w.from)
-			w.addPartition(replicas, states, i, s.partitionShare(n), groupCounts[s.topicIndex])
+			w.addPartitionTraffic(replicas, states, i, s.recordFractionOfPartition(n), groupCounts[s.topicIndex])
 		}
 	}
 }
 
-// addPartition adds one partition's traffic to the live brokers that host the partition. share is
+// addPartitionTraffic adds one partition's traffic to the live brokers that host the partition. share is
 // the fraction of the record stream that goes to the partition.
-func (iv *steadyInterval) addPartition(replicas []kafka.BrokerID, states []brokerState, stream int, share float64, groupCount int) {
+func (iv *steadyInterval) addPartitionTraffic(replicas []kafka.BrokerID, states []brokerState, stream int, share float64, groupCount int) {
 	liveReplicas, leader := 0, kafka.NoBroker
 	for _, b := range replicas {
 		if states[b] == brokerDown {
@@ -126,7 +126,7 @@ func (iv *steadyInterval) addPartition(replicas []kafka.BrokerID, states []broke
 	if leader == kafka.NoBroker {
 		return
 	}
-	iv.leaderCounts[leader-1]++
+	iv.leaderCountsByBroker[leader-1]++
 	for _, b := range replicas {
 		if states[b] == brokerDown {
 			continue
@@ -137,7 +137,7 @@ func (iv *steadyInterval) addPartition(replicas []kafka.BrokerID, states []broke
 			continue
 		}
 		x.receivedAsLeader += share
-		x.sent += share * float64(liveReplicas-1+groupCount)
+		x.sentToFollowersAndConsumers += share * float64(liveReplicas-1+groupCount)
 	}
 }
 
@@ -193,25 +193,26 @@ func (iv *steadyInterval) brokerTraffic(broker int, bytes []float64) traffic {
 	var t traffic
 	for _, x := range iv.streamSharesByBroker[broker] {
 		t.networkIn += bytes[x.streamIndex] * (x.receivedAsLeader + x.receivedAsFollower)
-		t.networkOut += bytes[x.streamIndex] * x.sent
+		t.networkOut += bytes[x.streamIndex] * x.sentToFollowersAndConsumers
 	}
 	t.diskWrite = t.networkIn
 	return t
 }
 
-// An extraLoad is temporary traffic that some brokers carry on top of the regular load.
-type extraLoad struct {
+// An extraBrokerLoad is temporary traffic that some brokers carry on top of the regular load. It
+// comes from replicas that catch up, or from consumers that read from disk.
+type extraBrokerLoad struct {
 	timeSpan
 	brokers           []kafka.BrokerID
 	uniformTraffic    traffic
-	trafficByBroker   []traffic // if set, replaces uniformTraffic; ordered like brokers; negative if replicas fall behind
-	usesSpareCapacity bool      // on average, the load uses only spare capacity
+	trafficByBroker   []traffic // if set, replaces uniformTraffic with one entry per broker; negative if replicas fall behind
+	usesSpareCapacity bool      // on average, this traffic fits into the capacity that regular traffic leaves unused
 }
 
 // spreadOverWholeSeconds spreads a load that is shorter than a second over the whole seconds that
 // it touches. Broker traffic is reported per second, so a transfer of a few milliseconds must not
 // count as a full second at its rate.
-func (l *extraLoad) spreadOverWholeSeconds() {
+func (l *extraBrokerLoad) spreadOverWholeSeconds() {
 	duration := l.to.Sub(l.from)
 	if duration <= 0 || duration >= time.Second {
 		return
@@ -224,7 +225,7 @@ func (l *extraLoad) spreadOverWholeSeconds() {
 }
 
 // trafficOf returns the extra traffic of the i-th broker that carries the load.
-func (l *extraLoad) trafficOf(i int) *traffic {
+func (l *extraBrokerLoad) trafficOf(i int) *traffic {
 	if l.trafficByBroker != nil {
 		return &l.trafficByBroker[i]
 	}
@@ -240,7 +241,7 @@ func (sm *simulation) extraTrafficAt(at sim.Time) (all []traffic, usesSpareCapac
 			continue
 		}
 		if all == nil {
-			all = make([]traffic, len(sm.cluster.hostedPartitions))
+			all = make([]traffic, len(sm.cluster.partitionsByBroker))
 		}
 		usesSpareCapacity = usesSpareCapacity || s.usesSpareCapacity
 		for k, b := range s.brokers {
@@ -263,16 +264,16 @@ func (sm *simulation) fillBrokerLoad(s *tally.Counts, intervals []steadyInterval
 	s.Brokers = make([]tally.Broker, len(brokers))
 	machines := make([]machineUsage, len(brokers))
 	for b := range brokers {
-		s.Brokers[b] = tally.Broker{NetworkIn: new(stats.Sketch), NetworkOut: new(stats.Sketch)}
-		s.Brokers[b].DiskWrite = s.Brokers[b].NetworkIn // all incoming bytes are written to disk
-		machines[b] = machineUsage{hardware: brokers[b].Hardware, credit: newBurstCredit(brokers[b].Hardware)}
+		s.Brokers[b] = tally.Broker{NetworkInBytesPerSecond: new(stats.Sketch), NetworkOutBytesPerSecond: new(stats.Sketch)}
+		s.Brokers[b].DiskWriteBytesPerSecond = s.Brokers[b].NetworkInBytesPerSecond // Share one sketch, because a broker writes all incoming bytes to disk.
+		machines[b] = machineUsage{hardware: brokers[b].Hardware, burstCredit: newBurstCredit(brokers[b].Hardware)}
 	}
 	step := max(sm.spec.Duration/time.Duration(min(loadSamplesPerRun, max(24, maxBrokerLoadSamples/len(brokers)))), time.Second)
 	var over overloadStats
 	for i := range intervals {
 		w := &intervals[i]
 		samples := sm.sampleLoad(max(w.from, sim.Time(sm.spec.Warmup)), w.to, step)
-		for b := range machines { // one broker at a time, for cache locality
+		for b := range machines { // Process one broker at a time, for CPU cache locality.
 			for k := range samples {
 				x := &samples[k]
 				t := w.brokerTraffic(b, x.bytesPerSecond)
@@ -280,8 +281,8 @@ func (sm *simulation) fillBrokerLoad(s *tally.Counts, intervals []steadyInterval
 					t.add(&w.extraTrafficByBroker[b])
 					t.networkIn, t.networkOut, t.diskWrite = max(0, t.networkIn), max(0, t.networkOut), max(0, t.diskWrite)
 				}
-				s.Brokers[b].NetworkIn.Add(int64(t.networkIn), uint64(x.seconds+1))
-				s.Brokers[b].NetworkOut.Add(int64(t.networkOut), uint64(x.seconds+1))
+				s.Brokers[b].NetworkInBytesPerSecond.Add(int64(t.networkIn), uint64(x.seconds+1))
+				s.Brokers[b].NetworkOutBytesPerSecond.Add(int64(t.networkOut), uint64(x.seconds+1))
 				if use := machines[b].addTraffic(&t, x.seconds); !w.usesSpareCapacity {
 					over.recordOverloads(x.at, &machines[b], &use)
 				}
@@ -306,7 +307,7 @@ func (sm *simulation) sampleLoad(from, to sim.Time, step time.Duration) []loadSa
 	for at := from; at < to; at = at.Add(step) {
 		x := loadSample{at: at, seconds: min(step, to.Sub(at)).Seconds(), bytesPerSecond: make([]float64, len(sm.streams))}
 		for i := range sm.streams {
-			x.bytesPerSecond[i] = sm.streams[i].rateAt(at) * float64(sm.streams[i].recordBytes)
+			x.bytesPerSecond[i] = sm.streams[i].rateAt(at) * float64(sm.streams[i].meanRecordBytes)
 		}
 		all = append(all, x)
 	}

@@ -61,7 +61,7 @@ func TestReturningBrokerCatchUpTime(t *testing.T) {
 			if got := d.brokerFaults[0].catchUpTime; !isNear(got, c.wantDuration, c.wantDuration/50+time.Second) {
 				t.Errorf("it copies for %v, want %v", got, c.wantDuration)
 			}
-			reads := slices.ContainsFunc(d.extraLoads, func(s extraLoad) bool {
+			reads := slices.ContainsFunc(d.extraLoads, func(s extraBrokerLoad) bool {
 				return slices.ContainsFunc(s.trafficByBroker, func(t traffic) bool { return t.diskRead > 0 })
 			})
 			if reads != c.wantDiskReads {
@@ -109,9 +109,9 @@ faults: [{at: 10 min, kind: consumer_stop, target: members of g, duration: 10 mi
 `
 	catchUpTime := func(overrides ...string) (time.Duration, *consumerGroup) {
 		d := newTestSimulation(t, text, overrides...)
-		g := newConsumerGroup(d.spec, 0, d.streams, d.oneWayDelays[0], 1)
+		g := newConsumerGroup(d.spec, 0, d.streams, d.networkDelayByCluster[0], 1)
 		g.metrics.initialize(d.precomputedScenario, 0)
-		g.coldReads = d.newColdReads(0)
+		g.coldReads = d.newColdReadModel(0)
 		g.formGroup()
 		loadEnds, last := d.loadAndRunEnd()
 		g.scheduleFaults(d.spec, 0)
@@ -119,13 +119,13 @@ faults: [{at: 10 min, kind: consumer_stop, target: members of g, duration: 10 mi
 		runGroups(g)
 		for i, x := range slices.Backward(g.metrics.lagSeries) {
 			if x.lagRecords > 20_000 {
-				return time.Duration(i)*g.metrics.pointInterval - 20*time.Minute, g
+				return time.Duration(i)*g.metrics.timeSeriesInterval - 20*time.Minute, g
 			}
 		}
 		return 0, g
 	}
-	// The lag starts at 600 s and shrinks by 45/20 - 1 seconds per second. The last 5 s come from
-	// the page cache.
+	// The lag starts at 600 s. The group reads 45,000 records/s while 20,000 arrive, so the lag
+	// shrinks by 1.25 s per second. The last 5 s of the backlog come from the page cache.
 	fromDisk, g := catchUpTime()
 	if want := 480 * time.Second; !isNear(fromDisk, want, 30*time.Second) {
 		t.Errorf("it is level after %v, want %v", fromDisk, want)
@@ -133,11 +133,11 @@ faults: [{at: 10 min, kind: consumer_stop, target: members of g, duration: 10 mi
 	if most := time.Duration(g.metrics.lagTime.Max()); !isNear(most, 10*time.Minute, 15*time.Second) {
 		t.Errorf("it is up to %v behind, want the ten minutes", most)
 	}
-	if n := len(g.coldReads.extraLoads); n != 1 || !isNear(time.Duration(g.coldReads.extraLoads[0].uniformTraffic.diskRead), 15e6, 1e6) {
-		t.Errorf("disks have %d surges, want one of 15 MB/s: %v", n, g.coldReads.extraLoads)
+	if n := len(g.coldReads.diskReadLoads); n != 1 || !isNear(time.Duration(g.coldReads.diskReadLoads[0].uniformTraffic.diskRead), 15e6, 1e6) {
+		t.Errorf("disks have %d surges, want one of 15 MB/s: %v", n, g.coldReads.diskReadLoads)
 	}
-	if fromMemory, g := catchUpTime("cluster.hardware.page_cache", "100 GB"); !isNear(fromMemory, 150*time.Second, 20*time.Second) || len(g.coldReads.extraLoads) > 0 {
-		t.Errorf("from memory it is level after %v, want 2m30s; disks: %v", fromMemory, g.coldReads.extraLoads)
+	if fromMemory, g := catchUpTime("cluster.hardware.page_cache", "100 GB"); !isNear(fromMemory, 150*time.Second, 20*time.Second) || len(g.coldReads.diskReadLoads) > 0 {
+		t.Errorf("from memory it is level after %v, want 2m30s; disks: %v", fromMemory, g.coldReads.diskReadLoads)
 	}
 }
 
@@ -147,7 +147,7 @@ faults: [{at: 10 min, kind: consumer_stop, target: members of g, duration: 10 mi
 func TestRackLossIncidentIncludesAllBrokersOfRack(t *testing.T) {
 	t.Parallel()
 	d := newTestSimulation(t, sixBrokerScenario)
-	lost := brokerFault{kind: scenario.RackLoss, downtime: time.Minute, brokers: []kafka.BrokerID{1, 4}, fault: new(scenario.Fault)}
+	lost := brokerFault{kind: scenario.RackLoss, downtime: time.Minute, brokers: []kafka.BrokerID{1, 4}, scenarioFault: new(scenario.Fault)}
 	x := incident{[]brokerFault{lost}}
 	_, numbers := x.classifyPartitions(&d.cluster)
 	if faults, brokers := x.batchModelFaults(numbers, 0, 0); numbers[0] != 1 || brokers != 2 || len(faults) != 2 {

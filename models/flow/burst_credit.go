@@ -33,7 +33,7 @@ func (c *burstCredit) chargeTraffic(t *traffic, h *scenario.Hardware, seconds fl
 
 func drawFromBucket(b *host.TokenBucket, rate, seconds float64) float64 {
 	share := b.SecondsToSpend(rate*seconds) / seconds
-	if b.Peak > b.Base {
+	if b.PeakRate > b.BaseRate {
 		b.Advance(seconds, rate*seconds)
 	}
 	return share
@@ -42,7 +42,7 @@ func drawFromBucket(b *host.TokenBucket, rate, seconds float64) float64 {
 // canBurst reports whether a resource can temporarily exceed its baseline throughput.
 func (c *burstCredit) canBurst(r host.Resource) bool {
 	buckets := [4]*host.TokenBucket{host.NetworkIn: &c.inboundBucket, host.NetworkOut: &c.outboundBucket, host.DiskBusyTime: &c.diskBucket}
-	return buckets[r] != nil && buckets[r].Peak > buckets[r].Base
+	return buckets[r] != nil && buckets[r].PeakRate > buckets[r].BaseRate
 }
 
 // spareCapacity returns the maximum additional rate in each direction that a machine can sustain

@@ -24,8 +24,8 @@ faults: [{at: 10 min, kind: consumer_stop, target: members of g, duration: 10 mi
 	const restartAt = 20 * time.Minute
 	catchUpTime := func(sets ...string) (after time.Duration, caughtUp bool) {
 		g := parseAndSimulateGroup(t, text, sets...)
-		for i := len(g.metrics.lagSeries) - 1; i >= 0 && g.metrics.lagSeries[i].lagRecords < 1e6; i-- { // one second's worth of records
-			after, caughtUp = time.Duration(i)*g.metrics.pointInterval-restartAt, true
+		for i := len(g.metrics.lagSeries) - 1; i >= 0 && g.metrics.lagSeries[i].lagRecords < 1e6; i-- { // The group has caught up once its lag stays below one second's worth of records.
+			after, caughtUp = time.Duration(i)*g.metrics.timeSeriesInterval-restartAt, true
 		}
 		return after, caughtUp
 	}

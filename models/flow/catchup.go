@@ -13,14 +13,14 @@ import (
 
 // A catchUpJob is a reassignment, or the catch-up of brokers that return after a fault.
 type catchUpJob struct {
-	fault             *scenario.Fault // the reassignment or replacement; nil for an ordinary broker restart
+	fault             *scenario.Fault // the reassignment or broker replacement that causes the job; nil for a broker restart
 	reassignmentIndex int             // index into Operations.Reassignments, if fault is set
 	dueAt             sim.Time
-	brokerFault       *brokerFault    // nil for a reassignment
-	moves             []partitionMove // sorted by partition
-	pendingMoves      int             // number of moves that have not finished
+	brokerFault       *brokerFault    // the fault from which the brokers return; nil for a reassignment
+	moves             []partitionMove // partitions that the job must replicate, sorted by partition
+	pendingMoveCount  int             // number of moves that have not finished
 	isStarted         bool
-	startedAt         sim.Time // later than dueAt if the job had to wait for another job
+	startedAt         sim.Time // actual start time; later than dueAt if the job had to wait for another job
 }
 
 // isThrottled reports whether the job has a replication throttle.
@@ -36,48 +36,48 @@ type partitionMove struct {
 
 // A laggingReplica is a replica that is catching up with its leader.
 type laggingReplica struct {
-	broker                  kafka.BrokerID
-	sourceBroker            kafka.BrokerID // the leader in this step; NoBroker if there is none
-	pool                    *fetcherPool
-	fetcher                 *fetcher
-	readsFromDisk           bool    // the leader reads the data from disk in this step
-	missingBytes, fetchRate float64 // fetchRate is in bytes/s and includes new records
+	broker                            kafka.BrokerID
+	sourceBroker                      kafka.BrokerID // leader from which the replica fetches in this step; NoBroker if there is none
+	fetcherPool                       *fetcherPool
+	fetcher                           *fetcher
+	readsFromDisk                     bool    // the leader reads the data from disk in this step
+	missingBytes, fetchBytesPerSecond float64 // bytes left to fetch, and the fetch rate including newly produced records
 }
 
 // A catchUpSimulator simulates all lagging replicas of one cluster in steps. Each replica gets an
 // equal share of the bandwidth that its broker, its leader, its fetcher and the throttles allow.
 type catchUpSimulator struct {
 	*simulation
-	clusterIndex        int // index into Spec.Clusters
-	brokers             []kafka.BrokerID
-	jobs                []catchUpJob
-	now                 sim.Time
-	stepNumber          int
-	replicasByPartition [][]kafka.BrokerID                 // current assignment, by partition
-	laggingByPartition  [][]*laggingReplica                // by partition: the replicas that are catching up
-	logEmptiedAt        []sim.Time                         // when each partition last restarted with an empty log; 0 if it never did
-	fetcherPools        map[[2]kafka.BrokerID]*fetcherPool // keyed by leader and follower
-	bandwidth           []brokerBandwidth                  // indexed by global broker ID
-	load                clusterLoad
-	demands             []bandwidthDemand // demands of the current step
-	unreportedPeriod    timeSpan          // period whose catch-up traffic is not yet recorded as an extraLoad
+	clusterIndex            int // index into Spec.Clusters
+	brokers                 []kafka.BrokerID
+	jobs                    []catchUpJob
+	now                     sim.Time
+	stepNumber              int
+	replicasByPartition     [][]kafka.BrokerID                 // brokers currently assigned to each partition
+	laggingByPartition      [][]*laggingReplica                // by partition: the replicas that are catching up
+	logEmptiedAtByPartition []sim.Time                         // when each partition last restarted with an empty log; 0 if it never did
+	fetcherPools            map[[2]kafka.BrokerID]*fetcherPool // replica fetcher threads, keyed by the broker IDs of leader and follower
+	bandwidthByBroker       []brokerBandwidth                  // catch-up bandwidth of each broker, indexed by global broker ID
+	regularLoad             clusterLoad
+	bandwidthDemands        []bandwidthDemand // bandwidth requests of the lagging replicas in the current step
+	unreportedTrafficPeriod timeSpan          // period whose catch-up traffic has not yet been added to the brokers' load
 }
 
 // simulateCatchUp simulates reassignments and the catch-up of returning brokers until they finish
 // or the load ends.
 func (sm *simulation) simulateCatchUp() {
 	sm.cluster.setPlacementToTime(-1)
-	sm.cluster.reassignments, sm.extraLoads, sm.contentionByTopic, sm.operations.Reassignments = nil, nil, nil, nil
+	sm.cluster.reassignments, sm.extraLoads, sm.contentionByTopic, sm.clusterOperations.Reassignments = nil, nil, nil, nil
 	for clusterIndex := range sm.spec.Clusters {
 		h := catchUpSimulator{simulation: sm, clusterIndex: clusterIndex, brokers: sm.cluster.brokersOf(clusterIndex), jobs: sm.catchUpJobsOf(clusterIndex)}
 		if len(h.jobs) == 0 {
 			continue
 		}
-		h.fetcherPools, h.bandwidth = make(map[[2]kafka.BrokerID]*fetcherPool), make([]brokerBandwidth, len(sm.cluster.brokers)+1)
-		h.replicasByPartition, h.laggingByPartition = slices.Clone(sm.cluster.replicas), make([][]*laggingReplica, len(sm.cluster.replicas))
-		h.logEmptiedAt = make([]sim.Time, len(h.replicasByPartition))
+		h.fetcherPools, h.bandwidthByBroker = make(map[[2]kafka.BrokerID]*fetcherPool), make([]brokerBandwidth, len(sm.cluster.brokers)+1)
+		h.replicasByPartition, h.laggingByPartition = slices.Clone(sm.cluster.replicasByPartition), make([][]*laggingReplica, len(sm.cluster.replicasByPartition))
+		h.logEmptiedAtByPartition = make([]sim.Time, len(h.replicasByPartition))
 		for _, b := range h.brokers {
-			h.bandwidth[b].burstCredit = newBurstCredit(sm.cluster.brokers[b-1].Hardware)
+			h.bandwidthByBroker[b].burstCredit = newBurstCredit(sm.cluster.brokers[b-1].Hardware)
 		}
 		h.run()
 	}
@@ -91,13 +91,13 @@ func (sm *simulation) catchUpJobsOf(clusterIndex int) (jobs []catchUpJob) {
 	}
 	for i := range sm.brokerFaults {
 		if b := &sm.brokerFaults[i]; b.needsCatchUp() && sm.cluster.clusterOf(b.brokers[0]) == clusterIndex {
-			jobs = append(jobs, catchUpJob{fault: b.replacement, dueAt: sm.cluster.fetchResumeTime(b), brokerFault: b})
+			jobs = append(jobs, catchUpJob{fault: b.replacementFault, dueAt: sm.cluster.fetchResumeTime(b), brokerFault: b})
 		}
 	}
 	slices.SortStableFunc(jobs, func(a, b catchUpJob) int { return cmp.Compare(a.dueAt, b.dueAt) })
 	for i := range jobs {
 		if jobs[i].fault != nil {
-			jobs[i].reassignmentIndex, sm.operations.Reassignments = len(sm.operations.Reassignments), append(sm.operations.Reassignments, tally.NewTaskForFault(jobs[i].fault))
+			jobs[i].reassignmentIndex, sm.clusterOperations.Reassignments = len(sm.clusterOperations.Reassignments), append(sm.clusterOperations.Reassignments, tally.NewTaskForFault(jobs[i].fault))
 		}
 	}
 	return jobs
@@ -112,10 +112,10 @@ func (sm *simulation) reassignmentJobs(clusterIndex int) (jobs []catchUpJob) {
 		}
 		return other
 	}
-	placed, topics := make([][]kafka.BrokerID, len(c.replicas)), make([]int, len(c.replicas))
+	placed, topics := make([][]kafka.BrokerID, len(c.replicasByPartition)), make([]int, len(c.replicasByPartition))
 	for p := range placed {
 		topics[p], _ = c.topicOf(int32(p))
-		placed[p] = renumbered(c.replicas[p], -idOffset)
+		placed[p] = renumbered(c.replicasByPartition[p], -idOffset)
 	}
 	for _, r := range scenario.Reassignments(sm.spec, clusterIndex, placed, topics) {
 		j := catchUpJob{fault: &sm.spec.Faults[r.FaultIndex], dueAt: sim.Time(sm.spec.Faults[r.FaultIndex].At)}
@@ -139,18 +139,19 @@ func (cs *catchUpSimulator) run() {
 		if cs.now < cs.jobs[0].dueAt {
 			cs.idleUntil(cs.jobs[0].dueAt)
 		}
-		if cs.now >= cs.load.validUntil {
+		if cs.now >= cs.regularLoad.validUntil {
 			cs.measureLoad()
 		}
-		next, youngest := cs.startDueJobs(cs.load.validUntil)
+		next, youngest := cs.startDueJobs(cs.regularLoad.validUntil)
 		if cs.jobs = slices.DeleteFunc(cs.jobs, isFinished); slices.ContainsFunc(cs.jobs, hasStarted) {
 			minStep := max(cs.now.Sub(youngest)/steps, shortestStep)
 			soonest := cs.allocateBandwidth(min(max(minStep, catchUpSampleInterval), next.Sub(cs.now)))
 			cs.runStep(min(max(soonest, minStep), next.Sub(cs.now)))
 			cs.jobs = slices.DeleteFunc(cs.jobs, isFinished)
 		}
-		// Traffic is reported as an average over periods that grow with the age of the job.
-		if !slices.ContainsFunc(cs.jobs, hasStarted) || cs.unreportedPeriod.to.Sub(cs.unreportedPeriod.from) > max(catchUpSampleInterval, cs.now.Sub(youngest)/4) {
+		// Record the average catch-up traffic when no job runs or the averaging period is over. The
+		// period grows with the age of the youngest job.
+		if !slices.ContainsFunc(cs.jobs, hasStarted) || cs.unreportedTrafficPeriod.to.Sub(cs.unreportedTrafficPeriod.from) > max(catchUpSampleInterval, cs.now.Sub(youngest)/4) {
 			cs.recordCatchUpTraffic()
 		}
 	}
@@ -168,7 +169,7 @@ func (cs *catchUpSimulator) recordUnfinishedJobs() {
 			}
 		}
 		if j.brokerFault != nil && j.isStarted {
-			cs.recordCatchUp(j)
+			cs.recordCatchUpTimes(j)
 		}
 	}
 }
@@ -177,13 +178,13 @@ func (cs *catchUpSimulator) recordUnfinishedJobs() {
 func (cs *catchUpSimulator) idleUntil(at sim.Time) {
 	cs.now = at
 	for _, b := range cs.brokers {
-		cs.bandwidth[b].dirtyBytes = 0
+		cs.bandwidthByBroker[b].dirtyBytes = 0
 	}
 }
 
 func hasStarted(j catchUpJob) bool { return j.isStarted }
 
-func isFinished(j catchUpJob) bool { return j.isStarted && j.pendingMoves == 0 }
+func isFinished(j catchUpJob) bool { return j.isStarted && j.pendingMoveCount == 0 }
 
 // startDueJobs starts the jobs that are due. It returns the due time of the next job (at most
 // limit) and the start time of the youngest running job.
@@ -220,7 +221,7 @@ func (cs *catchUpSimulator) startJob(j *catchUpJob) {
 	if j.brokerFault != nil {
 		j.moves, j.brokerFault.catchUpTime = cs.partitionsToCatchUp(j), scenario.Forever
 	}
-	j.isStarted, j.startedAt, j.pendingMoves = true, cs.now, len(j.moves)
+	j.isStarted, j.startedAt, j.pendingMoveCount = true, cs.now, len(j.moves)
 	for i := range j.moves {
 		t := &j.moves[i]
 		t.startedAt, t.completedAt = cs.now, sim.Never
@@ -231,10 +232,10 @@ func (cs *catchUpSimulator) startJob(j *catchUpJob) {
 		}
 		if j.isThrottled() {
 			for _, b := range slices.Concat(t.oldReplicas, t.newReplicas) {
-				cs.bandwidth[b].throttleBytesPerSecond = float64(j.fault.Move.Throttle)
+				cs.bandwidthByBroker[b].throttleBytesPerSecond = float64(j.fault.Move.Throttle)
 			}
 		}
-		cs.updateReplicas(t.partition, func() {
+		cs.changeReplicasAndUpdateTraffic(t.partition, func() {
 			for k := range t.replicas {
 				cs.laggingByPartition[t.partition] = append(cs.laggingByPartition[t.partition], &t.replicas[k])
 			}
@@ -245,15 +246,15 @@ func (cs *catchUpSimulator) startJob(j *catchUpJob) {
 
 // finishIfComplete records the end of a job if all of its partitions have caught up.
 func (cs *catchUpSimulator) finishIfComplete(j *catchUpJob) {
-	if j.pendingMoves > 0 {
+	if j.pendingMoveCount > 0 {
 		return
 	}
 	if j.fault != nil {
-		cs.operations.Reassignments[j.reassignmentIndex].To = cs.now.Sub(0)
+		cs.clusterOperations.Reassignments[j.reassignmentIndex].FinishedAt = cs.now.Sub(0)
 	}
 	if j.brokerFault != nil {
-		cs.recordCatchUp(j)
-		cs.load.validUntil = cs.now // measure the load again, because the recovered brokers may become leaders
+		cs.recordCatchUpTimes(j)
+		cs.regularLoad.validUntil = cs.now // measure the load again, because the recovered brokers may become leaders
 	}
 }
 
@@ -286,11 +287,11 @@ func (cs *catchUpSimulator) runStep(step time.Duration) {
 		if t.copiedFraction = max(0, 1-missing/cs.logSize(t.partition)); missing > 0 {
 			return
 		}
-		if t.completedAt, j.pendingMoves = cs.now, j.pendingMoves-1; j.brokerFault == nil {
+		if t.completedAt, j.pendingMoveCount = cs.now, j.pendingMoveCount-1; j.brokerFault == nil {
 			cs.cluster.reassignments = append(cs.cluster.reassignments, t.reassignment)
-			cs.updateReplicas(t.partition, func() { cs.replicasByPartition[t.partition] = t.newReplicas })
+			cs.changeReplicasAndUpdateTraffic(t.partition, func() { cs.replicasByPartition[t.partition] = t.newReplicas })
 			for i := range t.replicas {
-				c := &cs.bandwidth[t.replicas[i].broker]
+				c := &cs.bandwidthByBroker[t.replicas[i].broker]
 				c.hostedPartitions = append(c.hostedPartitions, t.partition)
 			}
 		}
@@ -301,13 +302,13 @@ func (cs *catchUpSimulator) runStep(step time.Duration) {
 // advanceReplica simulates one step of fetching for a replica. A replica never lacks more data than
 // its leader retains.
 func (cs *catchUpSimulator) advanceReplica(j *catchUpJob, p int32, c *laggingReplica, step time.Duration) {
-	c.missingBytes = min(c.missingBytes, cs.logSize(p)) + (cs.load.bytesPerSecondByPartition[p]-c.fetchRate)*step.Seconds()
+	c.missingBytes = min(c.missingBytes, cs.logSize(p)) + (cs.regularLoad.bytesPerSecondByPartition[p]-c.fetchBytesPerSecond)*step.Seconds()
 	if c.sourceBroker == kafka.NoBroker && j.brokerFault != nil && !cs.awaitsReturningLeader(p) {
-		c.missingBytes = 0 // no leader to fetch from; the batch model decides whether this replica is elected
+		c.missingBytes = 0 // With no leader there is nothing to fetch. The batch model decides the election.
 	}
 	if c.missingBytes < 1 {
 		c.missingBytes = 0
-		cs.updateReplicas(p, func() {
+		cs.changeReplicasAndUpdateTraffic(p, func() {
 			cs.laggingByPartition[p] = slices.DeleteFunc(cs.laggingByPartition[p], func(x *laggingReplica) bool { return x == c })
 		})
 	}

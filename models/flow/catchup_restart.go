@@ -27,16 +27,18 @@ const (
 // sync.
 type partitionCatchUp struct {
 	partition int32
-	duration  time.Duration // extends past the end of the run if the replicas never catch up
+	duration  time.Duration // time to catch up; extends past the end of the run if the replicas never do
 }
 
 // needsCatchUp reports whether the brokers return and then have to fetch the data that they missed.
 func (b *brokerFault) needsCatchUp() bool {
-	return b.downtime != scenario.Forever && (b.kind != scenario.BrokerPause || b.downtime >= minPauseForCatchUp || b.replacement != nil)
+	return b.downtime != scenario.Forever && (b.kind != scenario.BrokerPause || b.downtime >= minPauseForCatchUp || b.replacementFault != nil)
 }
 
 // losesLogs reports whether the brokers return with empty disks.
-func (b *brokerFault) losesLogs() bool { return b.replacement != nil || b.kind == scenario.DiskLoss }
+func (b *brokerFault) losesLogs() bool {
+	return b.replacementFault != nil || b.kind == scenario.DiskLoss
+}
 
 // catchUpsFromPartition returns the catch-up times of partition p and all later partitions.
 func (b *brokerFault) catchUpsFromPartition(p int32) []partitionCatchUp {
@@ -57,21 +59,21 @@ func (b *brokerFault) outOfSyncTimeOfPartitions(first, end int32) time.Duration 
 		}
 		longest = max(longest, c.duration)
 	}
-	return b.downtime + b.recoveryTime + longest
+	return b.downtime + b.logRecoveryTime + longest
 }
 
 // fetchResumeTime returns the time at which the brokers of a fault start fetching again.
 func (c *cluster) fetchResumeTime(b *brokerFault) sim.Time {
-	if b.kind == scenario.BrokerPause && b.replacement == nil {
+	if b.kind == scenario.BrokerPause && b.replacementFault == nil {
 		return b.restartAt()
 	}
-	return b.recoveredAt().Add(c.brokers[b.brokers[0]-1].Hardware.CleanLoad.Median)
+	return b.logRecoveryEnd().Add(c.brokers[b.brokers[0]-1].Hardware.CleanLoad.Median)
 }
 
 // activeFaultsByBrokerAt returns the fault that keeps each broker from fetching at the given time, or nil. The
 // result is indexed by broker ID.
 func (cs *catchUpSimulator) activeFaultsByBrokerAt(at sim.Time) []*brokerFault {
-	all := make([]*brokerFault, len(cs.bandwidth))
+	all := make([]*brokerFault, len(cs.bandwidthByBroker))
 	for i := range cs.brokerFaults {
 		if b := &cs.brokerFaults[i]; b.at <= at && at < cs.cluster.fetchResumeTime(b) {
 			for _, x := range b.brokers {
@@ -90,17 +92,17 @@ func (cs *catchUpSimulator) partitionsToCatchUp(j *catchUpJob) (moves []partitio
 	before := cs.activeFaultsByBrokerAt(cs.now - 1)
 	var hosted []int32
 	for _, x := range b.brokers {
-		hosted = append(hosted, cs.bandwidth[x].hostedPartitions...)
+		hosted = append(hosted, cs.bandwidthByBroker[x].hostedPartitions...)
 	}
 	slices.Sort(hosted)
 	estimatedSeconds := 0.0 // time to fetch the backlog at the brokers' spare bandwidth
 	for _, p := range slices.Compact(hosted) {
 		if cs.allReplicasLost(p, before) {
-			cs.logEmptiedAt[p] = cs.now
+			cs.logEmptiedAtByPartition[p] = cs.now
 		}
 		missing := cs.logSize(p)
-		if cs.logEmptiedAt[p] > b.at { // only the data written since the log was emptied must be fetched
-			missing = min(missing, cs.load.bytesPerSecondByPartition[p]*cs.now.Sub(cs.logEmptiedAt[p]).Seconds())
+		if cs.logEmptiedAtByPartition[p] > b.at { // The log was emptied during the outage, so fetch only the data written since then.
+			missing = min(missing, cs.regularLoad.bytesPerSecondByPartition[p]*cs.now.Sub(cs.logEmptiedAtByPartition[p]).Seconds())
 		} else if !b.losesLogs() {
 			missing = min(missing, written[p]*cs.writableTimeFraction(p, b, before))
 		}
@@ -109,7 +111,7 @@ func (cs *catchUpSimulator) partitionsToCatchUp(j *catchUpJob) (moves []partitio
 			switch earlier := cs.findLaggingReplica(p, x); {
 			case !slices.Contains(b.brokers, x):
 				t.oldReplicas = append(t.oldReplicas, x)
-			case earlier != nil: // the broker failed again while it was catching up
+			case earlier != nil: // The broker failed again while catching up, so update its existing lagging replica.
 				earlier.missingBytes = max(earlier.missingBytes, missing)
 			default:
 				t.replicas = append(t.replicas, laggingReplica{broker: x, missingBytes: missing})
@@ -163,14 +165,14 @@ func (sm *simulation) acceptsWrites(p int32, inSync int) bool {
 func (cs *catchUpSimulator) awaitsReturningLeader(p int32) bool {
 	topic, _ := cs.cluster.topicOf(p)
 	return !cs.spec.Topics[topic].Config.UncleanElection && slices.ContainsFunc(cs.replicasByPartition[p], func(x kafka.BrokerID) bool {
-		b := cs.load.activeFaultByBroker[x]
+		b := cs.regularLoad.activeFaultByBroker[x]
 		return cs.findLaggingReplica(p, x) == nil && (b == nil || b.downtime != scenario.Forever && !b.losesLogs())
 	})
 }
 
-// recordCatchUp stores each partition's catch-up time in the job's broker fault. It is called when
+// recordCatchUpTimes stores each partition's catch-up time in the job's broker fault. It is called when
 // the job finishes or the load ends.
-func (cs *catchUpSimulator) recordCatchUp(j *catchUpJob) {
+func (cs *catchUpSimulator) recordCatchUpTimes(j *catchUpJob) {
 	b := j.brokerFault
 	_, last := cs.loadAndRunEnd()
 	b.catchUpTime, b.partitionCatchUps = 0, nil
@@ -180,7 +182,7 @@ func (cs *catchUpSimulator) recordCatchUp(j *catchUpJob) {
 			b.partitionCatchUps, b.catchUpTime = append(b.partitionCatchUps, partitionCatchUp{t.partition, takes}), max(b.catchUpTime, takes)
 		}
 	}
-	if j.pendingMoves > 0 {
+	if j.pendingMoveCount > 0 {
 		b.catchUpTime = scenario.Forever
 	}
 }

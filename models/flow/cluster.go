@@ -13,13 +13,13 @@ import (
 // across all clusters of the scenario, so the second cluster's brokers follow the first one's.
 type cluster struct {
 	brokerIDOffsets          []int              // for each cluster of the scenario, the number of brokers in earlier clusters
-	brokers                  []*scenario.Broker // indexed by broker ID - 1
+	brokers                  []*scenario.Broker // all brokers of the scenario, indexed by broker ID - 1
 	firstPartitionByTopic    []int              // global index of each topic's first partition
-	replicas                 [][]kafka.BrokerID // by partition, preferred leader first
-	hostedPartitions         [][]int32          // sorted partitions of each broker, indexed by broker ID - 1
-	interimLeaders           leaderHistory      // periods with a non-preferred leader
-	reassignments            []reassignment     // sorted by completion time
-	appliedReassignmentCount int                // number of reassignments reflected in replicas and hostedPartitions
+	replicasByPartition      [][]kafka.BrokerID // brokers that host each partition, with the preferred leader first
+	partitionsByBroker       [][]int32          // sorted partitions of each broker, indexed by broker ID - 1
+	interimLeaders           leaderHistory      // periods in which a partition is led by a broker other than its preferred leader
+	reassignments            []reassignment     // partition reassignments of the run, sorted by completion time
+	appliedReassignmentCount int                // number of reassignments that the current replica placement includes
 }
 
 // placeReplicas assigns replicas to brokers exactly as the batch model does, using the same random
@@ -38,10 +38,10 @@ func placeReplicas(spec *scenario.Spec, seed uint64) cluster {
 	}
 	for t := range spec.Topics {
 		topic := &spec.Topics[t]
-		c.firstPartitionByTopic = append(c.firstPartitionByTopic, len(c.replicas))
+		c.firstPartitionByTopic = append(c.firstPartitionByTopic, len(c.replicasByPartition))
 		offset := kafka.BrokerID(c.brokerIDOffsets[topic.Cluster])
 		if topic.Assignment != nil {
-			c.replicas = append(c.replicas, explicitAssignment(topic.Assignment, offset)...)
+			c.replicasByPartition = append(c.replicasByPartition, explicitAssignment(topic.Assignment, offset)...)
 			continue
 		}
 		random := rng.New(seed, "topic/"+topic.Name, "placement")
@@ -49,7 +49,7 @@ func placeReplicas(spec *scenario.Spec, seed uint64) cluster {
 			for i := range replicas {
 				replicas[i] += offset
 			}
-			c.replicas = append(c.replicas, replicas)
+			c.replicasByPartition = append(c.replicasByPartition, replicas)
 		}
 	}
 	c.indexHostedPartitions()

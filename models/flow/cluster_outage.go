@@ -21,7 +21,7 @@ type clusterOutage struct {
 func (sm *simulation) recordClusterOutage(x *incident, outcomes []impact.Outcome) {
 	longest := time.Duration(0)
 	for i := range outcomes {
-		longest = max(longest, outcomes[i].Leaderless)
+		longest = max(longest, outcomes[i].LeaderlessTime)
 	}
 	for i := range x.brokerFaults {
 		b := &x.brokerFaults[i]
@@ -29,7 +29,7 @@ func (sm *simulation) recordClusterOutage(x *incident, outcomes []impact.Outcome
 		if !x.allRefuseConnections(sm.cluster.brokersOf(cluster), b.at) {
 			continue
 		}
-		if n := len(sm.clusterOutages); n > 0 && sm.clusterOutages[n-1].clusterIndex == cluster && sm.clusterOutages[n-1].to >= b.at { // the same outage was already recorded for another topic
+		if n := len(sm.clusterOutages); n > 0 && sm.clusterOutages[n-1].clusterIndex == cluster && sm.clusterOutages[n-1].to >= b.at { // Extend the previous outage if it overlaps, as when another topic has recorded it.
 			sm.clusterOutages[n-1].to = max(sm.clusterOutages[n-1].to, b.at.Add(longest))
 			continue
 		}

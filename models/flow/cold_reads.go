@@ -16,35 +16,35 @@ import (
 // evict the cached pages of a group with a smaller lag, which must then share the disks (see
 // applyCacheEviction).
 type coldReadModel struct {
-	simulation         *simulation // nil if hardware is not modeled
+	simulation         *simulation // the simulation run that contains the group; nil disables the model of disk reads
 	broker             kafka.BrokerID
-	minLagForDiskReads time.Duration  // a group with less lag never reads from disk
+	minLagForDiskReads time.Duration  // smallest lag at which the group may have to read from disk
 	load               meanBrokerLoad // mean broker load, computed on first use
-	credit             burstCredit    // burst credit of one broker
-	evictedBefore      sim.Time       // records written earlier have left the page cache
-	isReadingFromDisk  bool           // the group is reading from disk, which extends the last entry of extraLoads
-	extraLoads         []extraLoad
-	otherGroupsReads   []extraLoad // disk reads of groups that lag further
+	burstCredit        burstCredit    // burst credit of one broker
+	pageCacheHorizon   sim.Time       // write time of the oldest record that is still in the page cache
+	isReadingFromDisk  bool           // the group is reading from disk, which extends the last entry of diskReadLoads
+	diskReadLoads      []extraBrokerLoad
+	otherGroupsReads   []extraBrokerLoad // disk reads of other consumer groups that lag further behind
 }
 
-// newColdReads returns the disk read model for the brokers of a cluster.
-func (sm *simulation) newColdReads(cluster int) coldReadModel {
+// newColdReadModel returns the disk read model for the brokers of a cluster.
+func (sm *simulation) newColdReadModel(cluster int) coldReadModel {
 	first := sm.cluster.brokerIDOffsets[cluster]
 	machine := sm.cluster.brokers[first].Hardware
-	// A page stays cached for at least as long as the disk needs to write the whole cache at burst
-	// speed.
-	return coldReadModel{simulation: sm, broker: kafka.BrokerID(first + 1), minLagForDiskReads: machine.DiskBurst.TimeFor(machine.PageCache)}
+	// A group cannot read from disk until its lag exceeds the time that the disk needs, at burst
+	// speed, to write as many bytes as the page cache holds.
+	return coldReadModel{simulation: sm, broker: kafka.BrokerID(first + 1), minLagForDiskReads: machine.DiskBurst.TransferTime(machine.PageCache)}
 }
 
-// applyCacheEviction reruns each group that was lagging within the page cache while other groups
-// read from disk. It skips groups that forward records or run on nodes, because other groups depend
-// on their results.
+// applyCacheEviction simulates again each consumer group whose backlog was in the page cache while
+// other groups read from disk, because their reads evict that backlog. It skips groups that forward
+// records or run on node pools, because other groups depend on their results.
 func (sm *simulation) applyCacheEviction() error {
-	var reads [][]extraLoad // indexed by group
+	var reads [][]extraBrokerLoad // disk reads of each consumer group
 	for _, g := range sm.groups {
-		reads = append(reads, g.coldReads.extraLoads)
+		reads = append(reads, g.coldReads.diskReadLoads)
 	}
-	if !slices.ContainsFunc(reads, func(own []extraLoad) bool { return len(own) > 0 }) {
+	if !slices.ContainsFunc(reads, func(own []extraBrokerLoad) bool { return len(own) > 0 }) {
 		return nil
 	}
 	for i, g := range sm.groups {
@@ -59,8 +59,8 @@ func (sm *simulation) applyCacheEviction() error {
 		rerun.coldReads.otherGroupsReads = others
 		rerun.coldReads.minLagForDiskReads = time.Duration(float64(rerun.coldReads.minLagForDiskReads) * min(1, float64(h.DiskWrite/h.DiskRead)))
 		runGroups(rerun)
-		for _, s := range rerun.coldReads.extraLoads {
-			if !slices.ContainsFunc(reads[i], func(own extraLoad) bool { return own.from < s.to && s.from < own.to }) {
+		for _, s := range rerun.coldReads.diskReadLoads {
+			if !slices.ContainsFunc(reads[i], func(own extraBrokerLoad) bool { return own.from < s.to && s.from < own.to }) {
 				sm.extraLoads = append(sm.extraLoads, s)
 			}
 		}
@@ -70,10 +70,10 @@ func (sm *simulation) applyCacheEviction() error {
 
 // competingDiskReads returns the disk reads of other groups on this group's brokers while this
 // group was lagging but not reading from disk. Of several overlapping reads, only one is returned.
-func (g *consumerGroup) competingDiskReads(reads [][]extraLoad, group int) (others []extraLoad) {
+func (g *consumerGroup) competingDiskReads(reads [][]extraBrokerLoad, group int) (others []extraBrokerLoad) {
 	for k := range reads {
 		for _, s := range reads[k] {
-			overlaps := func(o extraLoad) bool { return o.from < s.to && s.from < o.to }
+			overlaps := func(o extraBrokerLoad) bool { return o.from < s.to && s.from < o.to }
 			if slices.Contains(s.brokers, g.coldReads.broker) && !slices.ContainsFunc(reads[group], overlaps) && !slices.ContainsFunc(others, overlaps) && g.metrics.hadLagDuring(s.timeSpan) {
 				others = append(others, s)
 			}
@@ -84,7 +84,7 @@ func (g *consumerGroup) competingDiskReads(reads [][]extraLoad, group int) (othe
 
 // hadLagDuring reports whether the group had any lag during the given period or just after it.
 func (gm *groupMetrics) hadLagDuring(x timeSpan) bool {
-	from, to := int(x.from.Sub(0)/gm.pointInterval), int(x.to.Sub(0)/gm.pointInterval)+2
+	from, to := int(x.from.Sub(0)/gm.timeSeriesInterval), int(x.to.Sub(0)/gm.timeSeriesInterval)+2
 	return slices.ContainsFunc(gm.lagSeries[min(from, len(gm.lagSeries)):min(to, len(gm.lagSeries))], func(p lagPoint) bool { return p.oldestRecordAge > 0 })
 }
 
@@ -96,15 +96,15 @@ func (cr *coldReadModel) beginStep(g *consumerGroup, next sim.Time) {
 	}
 	if cr.load.hardware == nil {
 		cr.load = cr.simulation.meanLoadOf(cr.broker)
-		cr.credit, cr.load.diskReads = newBurstCredit(cr.load.hardware), cr.otherGroupsReads
+		cr.burstCredit, cr.load.diskReads = newBurstCredit(cr.load.hardware), cr.otherGroupsReads
 	}
 	seconds := next.Sub(g.now).Seconds()
 	regular := cr.load.trafficAt(g.now, len(cr.load.brokers))
-	cr.evictedBefore = cr.load.pageCacheEvictionHorizon(cr.evictedBefore, g.now)
+	cr.pageCacheHorizon = cr.load.pageCacheEvictionHorizon(cr.pageCacheHorizon, g.now)
 	wanted, diskReaders := 0.0, 0.0
 	for _, i := range g.laggingMembers {
 		m := &g.members[i]
-		if m.diskSecondsPerRecord = 0; m.nextFetchTimestamp(g.now) < cr.evictedBefore {
+		if m.diskSecondsPerRecord = 0; m.nextFetchTimestamp(g.now) < cr.pageCacheHorizon {
 			diskReaders, wanted = diskReaders+1, wanted+g.meanRecordBytes*g.maxThroughput(m)
 		}
 	}
@@ -112,18 +112,18 @@ func (cr *coldReadModel) beginStep(g *consumerGroup, next sim.Time) {
 		return
 	}
 	brokers := float64(len(cr.load.brokers))
-	capacity := brokers * cr.credit.readCapacity(&regular, cr.load.hardware, seconds)
+	capacity := brokers * cr.burstCredit.readCapacity(&regular, cr.load.hardware, seconds)
 	capacity = max(capacity/2, capacity-brokers*cr.load.bytesReadFromDisk(g.now, next)/seconds)
 	if wanted > capacity {
 		for _, i := range g.laggingMembers {
-			if m := &g.members[i]; m.nextFetchTimestamp(g.now) < cr.evictedBefore {
+			if m := &g.members[i]; m.nextFetchTimestamp(g.now) < cr.pageCacheHorizon {
 				m.diskSecondsPerRecord = diskReaders * g.meanRecordBytes / capacity
 			}
 		}
 	}
-	fits := cr.credit.spareCapacity(&regular, cr.load.hardware, seconds).diskRead
+	fits := cr.burstCredit.spareCapacity(&regular, cr.load.hardware, seconds).diskRead
 	regular.diskRead = min(wanted, capacity) / brokers
-	cr.credit.chargeTraffic(&regular, cr.load.hardware, seconds)
+	cr.burstCredit.chargeTraffic(&regular, cr.load.hardware, seconds)
 	cr.recordDiskReads(timeSpan{g.now, next}, regular.diskRead, regular.diskRead <= fits)
 }
 
@@ -131,9 +131,9 @@ func (cr *coldReadModel) beginStep(g *consumerGroup, next sim.Time) {
 // reports whether the reads fit into the disk capacity that writes leave free.
 func (cr *coldReadModel) recordDiskReads(x timeSpan, read float64, fits bool) {
 	if !cr.isReadingFromDisk {
-		cr.extraLoads, cr.isReadingFromDisk = append(cr.extraLoads, extraLoad{timeSpan: timeSpan{x.from, x.from}, brokers: cr.load.brokers, usesSpareCapacity: true}), true
+		cr.diskReadLoads, cr.isReadingFromDisk = append(cr.diskReadLoads, extraBrokerLoad{timeSpan: timeSpan{x.from, x.from}, brokers: cr.load.brokers, usesSpareCapacity: true}), true
 	}
-	s := &cr.extraLoads[len(cr.extraLoads)-1]
+	s := &cr.diskReadLoads[len(cr.diskReadLoads)-1]
 	s.usesSpareCapacity = s.usesSpareCapacity && fits
 	before, more := s.to.Sub(s.from).Seconds(), x.to.Sub(x.from).Seconds()
 	s.uniformTraffic.diskRead = (s.uniformTraffic.diskRead*before + read*more) / (before + more)
@@ -155,11 +155,11 @@ func (g *consumerGroup) meanRecordSize() float64 {
 	for k := range g.streams {
 		s := &g.streams[k]
 		if k == 0 {
-			size = max(size, float64(s.recordBytes))
+			size = max(size, float64(s.meanRecordBytes))
 		}
 		n := s.recordsBetween(0, s.rateCurve.End())
 		records += n
-		more += n * (float64(s.recordBytes) - size)
+		more += n * (float64(s.meanRecordBytes) - size)
 	}
 	return max(1, size+more/max(records, 1))
 }

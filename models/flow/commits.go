@@ -12,19 +12,19 @@ import (
 // once. Each member commits at a fixed interval and has not committed the records that arrived
 // since its last commit.
 type commitTracker struct {
-	membersByCommitPhase []int32      // member indexes, sorted by when they commit within the commit interval
-	sumsByStream         []commitSums // indexed by record stream
-	needsRebuild         bool         // the partition assignment has changed since the sums were computed
-	lastQueryPhase       sim.Time     // offset into the commit interval at the last query
-	firstLaterPhaseIndex int          // position of the first member whose commit phase is after lastQueryPhase
+	membersByCommitPhase  []int32      // member indexes, sorted by when they commit within the commit interval
+	sumsByStream          []commitSums // precomputed sums for the records of each producer and topic
+	needsRebuild          bool         // the partition assignment has changed since the sums were computed
+	lastQueryPhase        sim.Time     // offset into the commit interval at the last query
+	nextCommitterPosition int          // position of the first member that commits later in the interval than lastQueryPhase
 }
 
 // commitSums holds precomputed sums from which the uncommitted records of one record stream are
 // calculated. The members are ordered by commit phase, which is the offset of their commits within
 // the commit interval.
 type commitSums struct {
-	shareSuffixSums      []float64 // entry i is the fraction of the records that go to members i and later
-	weightedPhaseSeconds float64   // sum over members of record fraction × commit phase, in seconds
+	recordFractionSuffixSums []float64 // entry i is the fraction of the records that go to members i and later
+	weightedPhaseSeconds     float64   // sum over members of record fraction × commit phase, in seconds
 }
 
 // rebuild recomputes the sums from the current assignment.
@@ -40,12 +40,12 @@ func (c *commitTracker) rebuild(g *consumerGroup) {
 	}
 	for k := range c.sumsByStream {
 		s := &c.sumsByStream[k]
-		s.shareSuffixSums, s.weightedPhaseSeconds = slices.Grow(s.shareSuffixSums[:0], len(c.membersByCommitPhase)+1)[:len(c.membersByCommitPhase)+1], 0
-		s.shareSuffixSums[len(c.membersByCommitPhase)] = 0
+		s.recordFractionSuffixSums, s.weightedPhaseSeconds = slices.Grow(s.recordFractionSuffixSums[:0], len(c.membersByCommitPhase)+1)[:len(c.membersByCommitPhase)+1], 0
+		s.recordFractionSuffixSums[len(c.membersByCommitPhase)] = 0
 		for at := len(c.membersByCommitPhase) - 1; at >= 0; at-- {
 			m := &g.members[c.membersByCommitPhase[at]]
-			s.shareSuffixSums[at] = s.shareSuffixSums[at+1] + m.shareByStream[k]
-			s.weightedPhaseSeconds += m.shareByStream[k] * m.commitPhase.Sub(0).Seconds()
+			s.recordFractionSuffixSums[at] = s.recordFractionSuffixSums[at+1] + m.recordFractionByStream[k]
+			s.weightedPhaseSeconds += m.recordFractionByStream[k] * m.commitPhase.Sub(0).Seconds()
 		}
 	}
 	c.needsRebuild = false
@@ -59,14 +59,14 @@ func (c *commitTracker) uncommittedRecords(g *consumerGroup, stream int, at sim.
 	}
 	interval := g.commitInterval()
 	since := at % sim.Time(interval)
-	if since != c.lastQueryPhase { // repeat the search only if the offset into the commit interval has changed
+	if since != c.lastQueryPhase { // Find the next member to commit, unless the offset into the interval is unchanged.
 		c.lastQueryPhase = since
-		c.firstLaterPhaseIndex, _ = slices.BinarySearchFunc(c.membersByCommitPhase, since+1, func(i int32, at sim.Time) int { return int(g.members[i].commitPhase - at) })
+		c.nextCommitterPosition, _ = slices.BinarySearchFunc(c.membersByCommitPhase, since+1, func(i int32, at sim.Time) int { return int(g.members[i].commitPhase - at) })
 	}
 	s := &c.sumsByStream[stream]
-	// A member whose commit time in the current interval is still ahead last committed in the
-	// previous interval.
-	return (s.shareSuffixSums[0]*since.Sub(0).Seconds() - s.weightedPhaseSeconds + s.shareSuffixSums[c.firstLaterPhaseIndex]*interval.Seconds()) * g.streams[stream].rateAt(at)
+	// Multiply the record rate by the members' mean time since their last commit. Members that have
+	// yet to commit in the current interval last committed one interval earlier.
+	return (s.recordFractionSuffixSums[0]*since.Sub(0).Seconds() - s.weightedPhaseSeconds + s.recordFractionSuffixSums[c.nextCommitterPosition]*interval.Seconds()) * g.streams[stream].rateAt(at)
 }
 
 // observeTotalOffsets gives the autoscaler the offsets of a group that keeps up, summed over all
@@ -74,8 +74,8 @@ func (c *commitTracker) uncommittedRecords(g *consumerGroup, stream int, at sim.
 func (g *consumerGroup) observeTotalOffsets() {
 	end, behind := 0.0, 0.0
 	for k := range g.streams {
-		behind += g.commits.uncommittedRecords(g, k, g.now)
-		end += g.autoscaler.arrivedRecords[k]
+		behind += g.commitTracker.uncommittedRecords(g, k, g.now)
+		end += g.autoscaler.arrivedRecordsByStream[k]
 	}
 	g.autoscaler.totalOffsets[0] = autoscale.PartitionOffsets{LogEnd: int64(end), Committed: int64(max(0, end-behind)), MergedPartitionCount: len(g.partitions) - 1}
 	g.autoscaler.observedState.Partitions = g.autoscaler.totalOffsets[:]
@@ -88,7 +88,7 @@ func (g *consumerGroup) partitionBacklog(p int32, now sim.Time) (records float64
 	if x.blockedSince != sim.Never {
 		return g.blockedBacklog(p, now), true
 	}
-	m := &g.members[x.owner]
+	m := &g.members[x.ownerIndex]
 	if !m.isLagging {
 		return 0, false
 	}
@@ -104,7 +104,7 @@ func (g *consumerGroup) appendCommittedLag(lags []float64, at sim.Time, backlog 
 	lags = append(lags, make([]float64, len(g.spec.Topics))...)
 	lag := lags[len(lags)-len(g.spec.Topics):]
 	for k := range g.streams {
-		lag[g.streams[k].groupTopicIndex] += g.commits.uncommittedRecords(g, k, at)
+		lag[g.streams[k].groupTopicIndex] += g.commitTracker.uncommittedRecords(g, k, at)
 	}
 	if len(lag) == 1 {
 		lag[0] += backlog
@@ -118,7 +118,7 @@ func (g *consumerGroup) appendCommittedLag(lags []float64, at sim.Time, backlog 
 	}
 	for _, p := range g.blockedPartitions {
 		x := &g.partitions[p]
-		if lag[x.topicIndex] += g.blockedBacklog(p, at); x.hiddenUntil > at {
+		if lag[x.topicIndex] += g.blockedBacklog(p, at); x.recordsVisibleAt > at {
 			lag[x.topicIndex] -= g.arrivedWhileBlocked(p, at)
 		}
 	}
@@ -133,12 +133,12 @@ func (g *consumerGroup) appendCommittedLagByPartition(lags []float64, at sim.Tim
 	for p := range g.partitions {
 		x := &g.partitions[p]
 		behind, hasBacklog := g.partitionBacklog(int32(p), at)
-		if x.hiddenUntil > at {
+		if x.recordsVisibleAt > at {
 			behind -= g.arrivedWhileBlocked(int32(p), at)
 		}
 		for k := 0; !hasBacklog && k < len(rates); k++ {
 			if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex {
-				behind += s.partitionShare(x.number) * rates[k] * at.Sub(g.members[x.owner].lastCommitTime(g, at)).Seconds()
+				behind += s.recordFractionOfPartition(x.partitionNumber) * rates[k] * at.Sub(g.members[x.ownerIndex].lastCommitTime(g, at)).Seconds()
 			}
 		}
 		lags = append(lags, behind)

@@ -11,20 +11,21 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// A topic's records compete with replicas that catch up in one of two ways.
+// These constants list the two ways in which a topic's new records can compete with the traffic of
+// replicas that catch up.
 const (
 	sharedFetcherContention = iota // the records share a replica fetcher thread with catch-up traffic
 	sharedBrokerContention         // the records share only a broker with catch-up traffic
 	contentionKindCount
 )
 
-// A contention accumulates the periods in which a topic's records competed with catch-up traffic,
+// A catchUpContention accumulates the periods in which a topic's records competed with catch-up traffic,
 // for one kind of contention.
-type contention struct {
+type catchUpContention struct {
 	start           sim.Time
-	durationNanos   float64   // time during which any partition was affected
-	affectedRecords float64   // records affected after the warm-up
-	recordsByStream []float64 // affected records of each record stream that writes to the topic
+	durationNanos   float64   // time during which any partition competed with catch-up traffic, in nanoseconds
+	affectedRecords float64   // number of records after the warm-up that competed with catch-up traffic
+	recordsByStream []float64 // records that competed with catch-up traffic, for each producer of the topic
 	// The following fields describe the catch-up traffic of the busiest broker. Each is a sum over
 	// steps, weighted by the number of affected records.
 	weightedByteRate, weightedPeerCount, weightedFetcherCount, weightedReplicaCount, throttledRecords float64
@@ -33,11 +34,11 @@ type contention struct {
 // recordContention records the share of each topic's records that competed with catch-up traffic in
 // a step.
 func (cs *catchUpSimulator) recordContention(step timeSpan) {
-	var busiest fetchStats
+	var busiest catchUpFetchStats
 	sum := 0.0
 	for _, b := range cs.brokers {
-		n := cs.bandwidth[b].inbound
-		if out := cs.bandwidth[b].outbound; out.bytesPerSecond > n.bytesPerSecond {
+		n := cs.bandwidthByBroker[b].inboundCatchUp
+		if out := cs.bandwidthByBroker[b].outboundCatchUp; out.bytesPerSecond > n.bytesPerSecond {
 			n = out
 		}
 		if sum += n.bytesPerSecond; n.bytesPerSecond > busiest.bytesPerSecond {
@@ -48,13 +49,13 @@ func (cs *catchUpSimulator) recordContention(step timeSpan) {
 		return
 	}
 	if cs.contentionByTopic == nil {
-		cs.contentionByTopic = make([][contentionKindCount]contention, len(cs.spec.Topics))
+		cs.contentionByTopic = make([][contentionKindCount]catchUpContention, len(cs.spec.Topics))
 	}
-	busy := sum / busiest.bytesPerSecond / float64(len(cs.brokers)) // the share of brokers that are as busy as the busiest
-	for topic, bytes := range cs.inflowOnBusyFetchers() {
+	busy := sum / busiest.bytesPerSecond / float64(len(cs.brokers)) // estimated fraction of the brokers that carry as much catch-up traffic as the busiest
+	for topic, bytes := range cs.writeRatesSharingCatchUpFetchers() {
 		total := 0.0
 		for _, i := range cs.streamIndexesByTopic[topic] {
-			total += cs.load.ratesByStream[i] * float64(cs.streams[i].recordBytes)
+			total += cs.regularLoad.ratesByStream[i] * float64(cs.streams[i].meanRecordBytes)
 		}
 		if cs.spec.Topics[topic].Cluster == cs.clusterIndex && total > 0 {
 			behind := min(1, bytes/total)
@@ -64,18 +65,18 @@ func (cs *catchUpSimulator) recordContention(step timeSpan) {
 	}
 }
 
-// inflowOnBusyFetchers returns, by topic, the bytes/s of partitions that have an in-sync follower on
+// writeRatesSharingCatchUpFetchers returns, by topic, the bytes/s of partitions that have an in-sync follower on
 // a fetcher that carries catch-up traffic in this step.
-func (cs *catchUpSimulator) inflowOnBusyFetchers() []float64 {
+func (cs *catchUpSimulator) writeRatesSharingCatchUpFetchers() []float64 {
 	var affected []int32
 	for _, b := range cs.brokers {
-		for i := 0; cs.bandwidth[b].inbound.bytesPerSecond > 0 && i < len(cs.bandwidth[b].hostedPartitions); i++ {
-			p := cs.bandwidth[b].hostedPartitions[i]
+		for i := 0; cs.bandwidthByBroker[b].inboundCatchUp.bytesPerSecond > 0 && i < len(cs.bandwidthByBroker[b].hostedPartitions); i++ {
+			p := cs.bandwidthByBroker[b].hostedPartitions[i]
 			if !cs.isInSync(p, b) || !slices.Contains(cs.replicasByPartition[p], b) {
 				continue
 			}
 			leader, _ := cs.leaderOf(p)
-			if l := cs.fetcherPools[[2]kafka.BrokerID{leader, b}]; l != nil && cs.fetcherOf(p, l).lastBusyStep == cs.stepNumber {
+			if l := cs.fetcherPools[[2]kafka.BrokerID{leader, b}]; l != nil && cs.fetcherOf(p, l).lastBusyStepNumber == cs.stepNumber {
 				affected = append(affected, p)
 			}
 		}
@@ -84,13 +85,14 @@ func (cs *catchUpSimulator) inflowOnBusyFetchers() []float64 {
 	bytes := make([]float64, len(cs.spec.Topics))
 	for _, p := range slices.Compact(affected) {
 		topic, _ := cs.cluster.topicOf(p)
-		bytes[topic] += cs.load.bytesPerSecondByPartition[p]
+		bytes[topic] += cs.regularLoad.bytesPerSecondByPartition[p]
 	}
 	return bytes
 }
 
-// addContention counts the given share of a topic's records in a step as contended.
-func (cs *catchUpSimulator) addContention(topic int, c *contention, step timeSpan, share float64, traffic fetchStats) {
+// addContention records that the given fraction of a topic's records competed with catch-up traffic
+// during one step.
+func (cs *catchUpSimulator) addContention(topic int, c *catchUpContention, step timeSpan, share float64, traffic catchUpFetchStats) {
 	if share <= 0 {
 		return
 	}
@@ -99,7 +101,7 @@ func (cs *catchUpSimulator) addContention(topic int, c *contention, step timeSpa
 	}
 	records := 0.0
 	for k, i := range cs.streamIndexesByTopic[topic] {
-		n := share * cs.load.ratesByStream[i] * step.to.Sub(step.from).Seconds()
+		n := share * cs.regularLoad.ratesByStream[i] * step.to.Sub(step.from).Seconds()
 		c.recordsByStream[k], records = c.recordsByStream[k]+n, records+n
 	}
 	c.durationNanos, c.affectedRecords, c.weightedByteRate = c.durationNanos+float64(step.to-step.from), c.affectedRecords+records, c.weightedByteRate+records*traffic.bytesPerSecond
@@ -109,16 +111,16 @@ func (cs *catchUpSimulator) addContention(topic int, c *contention, step timeSpa
 	}
 }
 
-// minContendedFraction is the smallest fraction of a topic's records that must compete with a
-// restarted broker's catch-up traffic for the added latency to be simulated. A smaller fraction
-// does not affect the 99.9th percentile, and the broker fault itself determines the maximum
-// latency.
+// minContendedFraction is the smallest fraction of a topic's records for which the latency added by
+// a restarted broker's catch-up traffic is simulated. If fewer records compete with that traffic,
+// they do not affect the 99.9th percentile. They do not affect the maximum latency either, which
+// the broker fault itself determines.
 const minContendedFraction = 5e-4
 
 // contentionLatencies holds the latencies of a topic's clients while their records share a fetcher
 // or a broker with catch-up traffic.
 type contentionLatencies struct {
-	*contention
+	*catchUpContention
 	impact.Baseline
 }
 
@@ -143,7 +145,7 @@ func (sm *simulation) sampleContentionLatencies(topic int) (all []contentionLate
 		}
 		q, err := sm.sampler.LatencyDuringReassignment(sm.ctx, topic, sm.meanPartitionRate(topic, c.start), impact.ReassignmentTraffic{
 			Rate: unit.ByteRate(c.weightedByteRate / c.affectedRecords), PeerBrokerCount: int(math.Round(c.weightedPeerCount / c.affectedRecords)), FetchersPerPeer: int(math.Round(c.weightedFetcherCount / c.weightedPeerCount)),
-			Partitions: int(math.Round(c.weightedReplicaCount / c.affectedRecords)), SharesReplicaFetcher: kind == sharedFetcherContention, Throttled: c.throttledRecords > c.affectedRecords/2,
+			PartitionCount: int(math.Round(c.weightedReplicaCount / c.affectedRecords)), SharesReplicaFetcher: kind == sharedFetcherContention, Throttled: c.throttledRecords > c.affectedRecords/2,
 		})
 		if err != nil {
 			return nil, err
@@ -161,11 +163,11 @@ func (sm *simulation) addContendedProduceLatency(producer int) (records float64,
 	for i := range all {
 		n := 0.0
 		for k, s := range sm.streamIndexesByTopic[topic] {
-			if sm.streams[s].clientIndex == producer {
+			if sm.streams[s].producerClientIndex == producer {
 				n += all[i].recordsByStream[k]
 			}
 		}
-		latency := all[i].ProduceLatency[sm.producerIndexInTopic(producer)]
+		latency := all[i].ProduceLatencyByProducer[sm.producerIndexInTopic(producer)]
 		sm.producers[producer].latency.MergeScaled(latency, 1, n)
 		if records += n; n >= 1 && all[i].durationNanos > float64(catchUpSampleInterval) && latency.Max() > int64(impact.MaxMeasurableProduceLatency) {
 			sm.warnings = append(sm.warnings, "producer "+sm.spec.Producers[producer].Name+" queues up behind replicas that catch up, so its latency is a lower bound "+
@@ -184,9 +186,9 @@ func (sm *simulation) addContendedConsumerMetrics(group int, g *consumerGroup, b
 	if sm.contentionByTopic == nil {
 		return records, 0, nil
 	}
-	var delivery, lag stats.Sketch // baseline, without contention
+	var delivery, lag stats.Sketch // delivery latency and lag in the absence of catch-up traffic
 	for _, b := range baselines {
-		delivery.MergeScaled(b.baseline.DeliveryLatency, 1, b.records)
+		delivery.MergeScaled(b.baseline.DeliveryLatency, 1, b.recordCount)
 		lag.MergeScaled(b.baseline.LagTime, 1, b.durationNanos)
 	}
 	ends, _ := sm.loadAndRunEnd()
@@ -206,12 +208,12 @@ func (sm *simulation) addContendedConsumerMetrics(group int, g *consumerGroup, b
 				return nil, 0, err
 			}
 			share := min(1-records[k], x.affectedRecords/total)
-			mergeWithQuantileDelay(&g.metrics.deliveryLatencyByTopic[k], &delivery, x.DeliveryLatency[groupIndex], healthy.DeliveryLatency[groupIndex], share*float64(delivery.Count())/float64(len(records)))
+			mergeWithQuantileDelay(&g.metrics.deliveryLatencyByTopic[k], &delivery, x.DeliveryLatencyByGroup[groupIndex], healthy.DeliveryLatencyByGroup[groupIndex], share*float64(delivery.Count())/float64(len(records)))
 			records[k] += share
 			// A group's lag is that of its worst partition, so time in which several topics are
 			// affected counts only once.
 			if more := min(1, x.durationNanos/float64(ends.Sub(0)-sm.spec.Warmup)) - time; more > 0 {
-				mergeWithQuantileDelay(&g.metrics.lagTime, &lag, x.LagTime[groupIndex], healthy.LagTime[groupIndex], more*float64(lag.Count()))
+				mergeWithQuantileDelay(&g.metrics.lagTime, &lag, x.LagTimeByGroup[groupIndex], healthy.LagTimeByGroup[groupIndex], more*float64(lag.Count()))
 				time += more
 			}
 		}

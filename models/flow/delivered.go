@@ -22,29 +22,29 @@ type deliveryProgress struct {
 // they expire in the producer.
 type expiryPeriod struct {
 	timeSpan
-	expiredFractionByStream []float64 // fraction of each record stream that expires
+	expiredFractionByStream []float64 // fraction of the records that expire, for each producer and topic
 }
 
 // recordExpired notes that the records sent to a partition during the given period expire in the
 // producer and never reach the log.
 func (g *consumerGroup) recordExpired(x *groupPartition, during timeSpan) {
-	p := &g.metrics.progress
+	p := &g.metrics.deliveryProgress
 	i := slices.IndexFunc(p.expiryPeriods, func(e expiryPeriod) bool { return e.timeSpan == during })
 	if i < 0 {
 		i, p.expiryPeriods = len(p.expiryPeriods), append(p.expiryPeriods, expiryPeriod{during, make([]float64, len(g.streams))})
 	}
 	for k := range g.streams {
 		if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex {
-			p.expiryPeriods[i].expiredFractionByStream[k] += s.partitionShare(x.number)
+			p.expiryPeriods[i].expiredFractionByStream[k] += s.recordFractionOfPartition(x.partitionNumber)
 		}
 	}
 }
 
-// appendPoint appends the processed record counts for one point of the time series. The group has
+// appendTimeSeriesPoint appends the processed record counts for one point of the time series. The group has
 // already been simulated up to now, which may be later than the point, so the counts are
 // interpolated.
-func (p *deliveryProgress) appendPoint(g *consumerGroup, point, now sim.Time) {
-	if len(g.laggingMembers) == 0 && len(g.blockedPartitions) == 0 { // without a backlog, the record counts need no interpolation
+func (p *deliveryProgress) appendTimeSeriesPoint(g *consumerGroup, point, now sim.Time) {
+	if len(g.laggingMembers) == 0 && len(g.blockedPartitions) == 0 { // Without a backlog, count the records at the point itself instead of interpolating.
 		now = point
 	}
 	counts := g.processedByTopic(now)
@@ -62,14 +62,14 @@ func (p *deliveryProgress) appendPoint(g *consumerGroup, point, now sim.Time) {
 	}
 	// A member that loses its partitions completes its current poll at once. Spread those records
 	// over the time that the consumers would need to process them.
-	scale, work := 1.0, total*(g.processingCost.workSecondsPerRecord/g.processingCost.threadCount+g.processingCost.clientSecondsPerRecord)
+	scale, work := 1.0, total*(g.processingCost.workSecondsPerRecord/g.processingCost.threadCount+g.processingCost.clientOverheadSecondsPerRecord)
 	if available := float64(min(p.maxRunningMembers, len(g.partitions))) * point.Sub(p.latestPointAt).Seconds(); work > available {
 		scale = available / work
 	}
 	for t, n := range counts {
 		p.latestCountsByTopic[t] += scale * n
 	}
-	p.countsByPointAndTopic, p.latestPointAt, p.maxRunningMembers = append(p.countsByPointAndTopic, p.latestCountsByTopic...), point, g.metrics.runningMembers
+	p.countsByPointAndTopic, p.latestPointAt, p.maxRunningMembers = append(p.countsByPointAndTopic, p.latestCountsByTopic...), point, g.metrics.runningMemberCount
 }
 
 // processedByTopic counts the records of each topic that the group has processed by now: all that
@@ -79,7 +79,7 @@ func (g *consumerGroup) processedByTopic(now sim.Time) []float64 {
 	for k := range g.streams {
 		s := &g.streams[k]
 		done[k] = s.recordsBetween(0, now) - g.unprocessedCountsByStream[k].skipped - g.unprocessedCountsByStream[k].deleted
-		for _, e := range g.metrics.progress.expiryPeriods {
+		for _, e := range g.metrics.deliveryProgress.expiryPeriods {
 			if e.from < now && e.expiredFractionByStream[k] > 0 {
 				done[k] -= e.expiredFractionByStream[k] * s.recordsBetween(e.from, min(e.to, now))
 			}
@@ -104,7 +104,7 @@ func (g *consumerGroup) subtractBacklog(processed []float64, now sim.Time) {
 	}
 	recent, weights := make([]float64, len(processed)), make([]float64, len(processed))
 	for k := range g.streams {
-		recent[k] = g.streams[k].recordsBetween(max(0, g.now.Add(-g.lagAge())), now) + recordCountEpsilon
+		recent[k] = g.streams[k].recordsBetween(max(0, g.now.Add(-g.oldestRecordAge())), now) + recordCountEpsilon
 	}
 	subtract := func(backlog float64, share func(k int) float64) {
 		sum := 0.0
@@ -119,8 +119,8 @@ func (g *consumerGroup) subtractBacklog(processed []float64, now sim.Time) {
 	for _, i := range g.laggingMembers {
 		m := &g.members[i]
 		backlog := countUnprocessed(m.brokerBacklog.ranges[m.brokerBacklog.headIndex:]) + countUnprocessed(m.fetchBuffer.ranges[m.fetchBuffer.headIndex:]) +
-			countUnprocessed(m.pollRanges)*(1-m.pollFractionDone(now, g.membership.Members[i].Paused))
-		subtract(backlog, func(k int) float64 { return m.shareByStream[k] + recordCountEpsilon })
+			countUnprocessed(m.currentPollRecords)*(1-m.pollFractionDone(now, g.membership.Members[i].Paused))
+		subtract(backlog, func(k int) float64 { return m.recordFractionByStream[k] + recordCountEpsilon })
 	}
 	for _, p := range g.blockedPartitions {
 		x := &g.partitions[p]
@@ -128,7 +128,7 @@ func (g *consumerGroup) subtractBacklog(processed []float64, now sim.Time) {
 			if g.streams[k].groupTopicIndex != x.topicIndex {
 				return 0
 			}
-			return g.streams[k].partitionShare(x.number)
+			return g.streams[k].recordFractionOfPartition(x.partitionNumber)
 		})
 	}
 }
@@ -157,9 +157,9 @@ func (m *consumer) pollFractionDone(now sim.Time, paused bool) float64 {
 // fillDeliveredSeries fills in the rate at which records are processed by the slowest group that
 // consumes them. Records of a topic without a group are not counted.
 func (sm *simulation) fillDeliveredSeries(values []float64) {
-	slowest := make([][]float64, len(sm.spec.Topics)) // cumulative counts, by topic and point
+	slowest := make([][]float64, len(sm.spec.Topics)) // cumulative records processed by the slowest group, by topic and time series point
 	for _, g := range sm.groups {
-		points, topics := g.metrics.progress.countsByPointAndTopic, len(g.spec.Topics)
+		points, topics := g.metrics.deliveryProgress.countsByPointAndTopic, len(g.spec.Topics)
 		for i, t := range g.spec.Topics {
 			if slowest[t] == nil {
 				slowest[t] = slices.Repeat([]float64{math.Inf(1)}, len(values))

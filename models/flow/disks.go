@@ -10,8 +10,8 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// These constants specify how far a log exceeds its retention limit, as an argument for
-// Spec.RetainedBytes.
+// These constants are arguments for Spec.RetainedBytes. They specify how far a log exceeds its
+// retention limit, on average and at most.
 const (
 	meanRetentionExcess = 0.5
 	maxRetentionExcess  = 1
@@ -20,12 +20,12 @@ const (
 // bytesByPartition returns the bytes per partition, given a function that returns the number of
 // records in each record stream.
 func (sm *simulation) bytesByPartition(records func(s *recordStream) float64) []float64 {
-	all := make([]float64, len(sm.cluster.replicas))
+	all := make([]float64, len(sm.cluster.replicasByPartition))
 	for i := range sm.streams {
 		s := &sm.streams[i]
-		bytes := records(s) * float64(s.recordBytes)
+		bytes := records(s) * float64(s.meanRecordBytes)
 		for n := range s.partitionCount {
-			all[sm.cluster.firstPartitionByTopic[s.topicIndex]+n] += bytes * s.partitionShare(n)
+			all[sm.cluster.firstPartitionByTopic[s.topicIndex]+n] += bytes * s.recordFractionOfPartition(n)
 		}
 	}
 	return all
@@ -54,7 +54,7 @@ func (sm *simulation) logSizes(at sim.Time, excess float64) []float64 {
 // segments stay on disk for file.delete.delay.ms, so the disk holds the log as it was that long ago
 // plus everything written since.
 func (sm *simulation) replicaDiskSizes(at sim.Time) []float64 {
-	all := make([]float64, len(sm.cluster.replicas))
+	all := make([]float64, len(sm.cluster.replicasByPartition))
 	byDelay := make(map[time.Duration][]float64)
 	for t := range sm.spec.Topics {
 		delay := min(at.Sub(0), sm.spec.Topics[t].Config.FileDeleteDelay)
@@ -75,10 +75,10 @@ func (sm *simulation) replicaDiskSizes(at sim.Time) []float64 {
 // simulateDiskUsage tracks disk usage through the run and returns the broker crashes caused by full
 // disks. Brokers whose disks fill up between the same two samples crash together.
 func (sm *simulation) simulateDiskUsage() (diskFull []brokerFault) {
-	sm.operations = tally.ClusterOperations{Reassignments: sm.operations.Reassignments}
+	sm.clusterOperations = tally.ClusterOperations{Reassignments: sm.clusterOperations.Reassignments}
 	loadEnd, _ := sm.loadAndRunEnd()
 	step := max(sm.spec.Duration/loadSamplesPerRun, time.Millisecond)
-	before, logs := make([]float64, len(sm.cluster.brokers)), make([]float64, len(sm.cluster.replicas))
+	before, logs := make([]float64, len(sm.cluster.brokers)), make([]float64, len(sm.cluster.replicasByPartition))
 	var moved []float64 // size of the partition at the end of each finished reassignment
 	for from := sim.Time(0); from < loadEnd; from = from.Add(step) {
 		to := min(from.Add(step), loadEnd)
@@ -88,10 +88,10 @@ func (sm *simulation) simulateDiskUsage() (diskFull []brokerFault) {
 				logs[p] = bytes
 			}
 		}
-		crash := brokerFault{at: to, kind: scenario.BrokerCrash, downtime: scenario.Forever, fault: &scenario.Fault{Topic: -1}}
+		crash := brokerFault{at: to, kind: scenario.BrokerCrash, downtime: scenario.Forever, scenarioFault: &scenario.Fault{Topic: -1}}
 		moved = sm.cluster.appendReassignedPartitionSizes(moved, logs)
 		undeleted := sm.pendingDeletionBytesByBroker(to, moved)
-		for i, used := range sm.diskUsage(to, logs) {
+		for i, used := range sm.diskUsageByBroker(to, logs) {
 			used += undeleted[i]
 			b, size := kafka.BrokerID(i+1), float64(sm.cluster.brokers[i].Hardware.Disk)
 			if size == 0 || isDown(diskFull, b, to) || isDown(sm.brokerFaults, b, to) {
@@ -100,24 +100,24 @@ func (sm *simulation) simulateDiskUsage() (diskFull []brokerFault) {
 			if used >= size {
 				crash.at, crash.brokers = min(crash.at, from.Add(scaleDuration(to.Sub(from), (size-before[i])/(used-before[i])))), append(crash.brokers, b)
 			} else {
-				sm.operations.RecordDiskUsage(to.Sub(0), used/size)
+				sm.clusterOperations.RecordDiskUsage(to.Sub(0), used/size)
 			}
 			before[i] = used
 		}
 		if len(crash.brokers) > 0 {
-			sm.operations.RecordDiskUsage(crash.at.Sub(0), 1)
+			sm.clusterOperations.RecordDiskUsage(crash.at.Sub(0), 1)
 			diskFull = append(diskFull, crash)
 		}
 	}
 	return diskFull
 }
 
-// diskUsage returns the disk usage of each broker in bytes, including partially copied incoming
+// diskUsageByBroker returns the disk usage of each broker in bytes, including partially copied incoming
 // replicas.
-func (sm *simulation) diskUsage(at sim.Time, logs []float64) []float64 {
+func (sm *simulation) diskUsageByBroker(at sim.Time, logs []float64) []float64 {
 	c := &sm.cluster
 	used := make([]float64, len(c.brokers))
-	for p, replicas := range c.replicas {
+	for p, replicas := range c.replicasByPartition {
 		for _, b := range replicas {
 			used[b-1] += logs[p]
 		}
@@ -160,6 +160,6 @@ func (sm *simulation) pendingDeletionBytesByBroker(at sim.Time, sizes []float64)
 // isWritable reports whether a partition has enough replicas for at least one of its producers,
 // given the crashes in diskFull.
 func (sm *simulation) isWritable(p int32, diskFull []brokerFault, at sim.Time) bool {
-	left := len(slices.DeleteFunc(slices.Clone(sm.cluster.replicas[p]), func(b kafka.BrokerID) bool { return isDown(diskFull, b, at) }))
+	left := len(slices.DeleteFunc(slices.Clone(sm.cluster.replicasByPartition[p]), func(b kafka.BrokerID) bool { return isDown(diskFull, b, at) }))
 	return sm.acceptsWrites(p, left)
 }

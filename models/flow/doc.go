@@ -42,7 +42,7 @@
 // contention.go adds the resulting client latency. reassignment.go updates the replica placement,
 // and disks.go computes log sizes and detects full disks.
 //
-// Broker traffic beyond the regular load is an extraLoad. bandwidth.go creates it for replicas that
+// Broker traffic beyond the regular load is an extraBrokerLoad. bandwidth.go creates it for replicas that
 // catch up, and cold_reads.go for consumers that have fallen out of the page cache. burst_credit.go
 // tracks a machine's burst credits. quota.go converts quotas to records per second;
 // quota_producer.go applies that limit to producers before any replication begins, and

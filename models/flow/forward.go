@@ -42,7 +42,7 @@ func topologicalGroupOrder(spec *scenario.Spec) []int {
 // addForwardedStreams adds the record streams that forwarding groups write to their destination
 // topics.
 func (p *precomputedScenario) addForwardedStreams() {
-	for _, g := range p.groupOrder {
+	for _, g := range p.groupSimulationOrder {
 		to := p.spec.Groups[g].Forward
 		if to == nil {
 			continue
@@ -53,9 +53,9 @@ func (p *precomputedScenario) addForwardedStreams() {
 					continue
 				}
 				read := 1 - p.streams[i].abortedFractionSkippedBy(p.spec, &p.spec.Groups[g])
-				s := p.newStream(p.streams[i].producerIndex, *to, read*p.streams[i].fractionOfProducer, p.streams[i].rateCurve)
-				s.clientIndex, s.forwardingGroupIndex, s.sourceStreamIndex, s.config = noIndex, g, i, &p.spec.Groups[g].Writer.Config
-				s.recordBytes = compressedSize(&p.spec.Producers[s.producerIndex], s.config)
+				s := p.newStream(p.streams[i].producerIndex, *to, read*p.streams[i].fractionOfProducerRate, p.streams[i].rateCurve)
+				s.producerClientIndex, s.forwardingGroupIndex, s.sourceStreamIndex, s.config = noIndex, g, i, &p.spec.Groups[g].Writer.Config
+				s.meanRecordBytes = compressedSize(&p.spec.Producers[s.producerIndex], s.config)
 				s.copyActiveAndDropPeriods(&p.streams[i])
 				p.streams = append(p.streams, s)
 			}
@@ -72,8 +72,8 @@ func (s *recordStream) copyActiveAndDropPeriods(original *recordStream) {
 	s.isRerouted, s.activePeriods, s.dropPeriods = original.isRerouted, original.activePeriods, original.dropPeriods
 }
 
-// A forwardBacklog tracks how many records of each record stream a forwarding group has not yet
-// forwarded, from the time it falls behind until it has caught up.
+// A forwardBacklog tracks the records that a forwarding consumer group, such as MirrorMaker, has
+// yet to write to its destination topic. It covers the periods in which the group lags.
 type forwardBacklog struct {
 	samples   []backlogSample
 	isLagging bool
@@ -81,7 +81,7 @@ type forwardBacklog struct {
 
 type backlogSample struct {
 	at                  sim.Time
-	unforwardedByStream []float64 // by record stream; if the group has no lag, these records will never be forwarded
+	unforwardedByStream []float64 // records not forwarded, by producer and topic; if the group has no lag, they never will be
 	isLagging           bool
 }
 
@@ -137,7 +137,7 @@ func (sm *simulation) updateForwardedStreams(group int) {
 		}
 		for k := range g.streams {
 			if g.streams[k].recordStream == &sm.streams[s.sourceStreamIndex] {
-				s.rateCurve, s.fractionOfProducer = g.forwardBacklog.forwardingRateCurve(k, g.streams[k]), 1
+				s.rateCurve, s.fractionOfProducerRate = g.forwardBacklog.forwardingRateCurve(k, g.streams[k]), 1
 				s.copyActiveAndDropPeriods(&recordStream{})
 			}
 		}

@@ -20,39 +20,39 @@ type consumerGroup struct {
 	partitions                []groupPartition
 	members                   []consumer
 	membership                *rebalance.Group
-	minStepLength             time.Duration      // shortest step while each member's backlog is spread over all its partitions
-	failedToForm              bool               // the members find no coordinator, or leave as fast as they join
+	minStepLength             time.Duration      // shortest simulation step while each member's backlog is spread over all its partitions
+	failedToForm              bool               // the group never became stable: it has no coordinator, or members leave as fast as they join
 	laggingMembers            []int32            // indexes of the members that have a backlog
 	identicalMemberSets       []identicalMembers // sets of identical lagging members in the current step
 	identicalSetIndexes       []int32            // for each entry of laggingMembers, its index into identicalMemberSets
 	representativeMembers     []int32            // the one simulated member of each set of identical members
-	identicalSetsStale        bool               // a lagging member has changed since identicalMemberSets was computed
+	identicalMemberSetsStale  bool               // a lagging member has changed since identicalMemberSets was computed
 	blockedPartitions         []int32            // partitions that no member is consuming
 	hasJustUnblockedPartition bool               // a blocked partition has just become readable
 	slowedMemberCount         int                // number of members that process more slowly than usual
 	now                       sim.Time
-	arrivalsByStream          []float64 // records that arrive in the current step, by record stream
-	readableFractionByStream  []float64 // fraction of each record stream that goes to unblocked partitions
-	maxMemberShareByStream    []float64 // upper bound on the fraction of each record stream that one lag-free member gets
+	arrivalsByStream          []float64 // records that arrive in the current step, for each producer and topic
+	readableFractionByStream  []float64 // for each producer and topic, the fraction of records in partitions that are being consumed
+	maxMemberShareByStream    []float64 // for each producer and topic, an upper bound on the fraction that one lag-free member gets
 	blockedArrivalsPeriod     timeSpan  // period for which blockedArrivalsByStream is cached
 	blockedArrivalsByStream   []float64 // cache: records of each stream that arrived during blockedArrivalsPeriod
 	isMaxMemberShareStale     bool      // maxMemberShareByStream may be too high, because a member's share has decreased
 	keepsUpUntil              sim.Time  // all members keep up until this time unless something changes
 	processingCost            processingCost
 	meanRecordBytes           float64 // mean size of the records that the group receives
-	oneWayDelay               time.Duration
+	oneWayNetworkDelay        time.Duration
 	random                    rng.Stream
 	metrics                   groupMetrics
-	unprocessedCountsByStream []unprocessedRecords  // indexed by record stream
-	state                     *statefulGroupTracker // nil if the group is stateless
+	unprocessedCountsByStream []unprocessedRecords  // records that the group has not processed, for each producer and topic
+	stateTracker              *statefulGroupTracker // tracks which members hold each partition's state; nil if the group is stateless
 	retentionByTopic          []retentionTracker
 	faults                    []scenario.Fault
-	pendingEvents             []memberEvent    // sorted by time
+	pendingEvents             []memberEvent    // scheduled member events, such as crashes and starts, sorted by time
 	idleWhenPausedProbability float64          // chance that a member is waiting for records when it is paused
-	taskRestartTime           time.Duration    // when the tasks of lost Kafka Connect workers restart
+	connectTaskRestartTime    time.Duration    // when the tasks of lost Kafka Connect workers restart
 	autoscaler                *autoscalerState // nil if the group has no autoscaler
-	commits                   commitTracker
-	forwardBacklog            forwardBacklog // used only if the group forwards records
+	commitTracker             commitTracker
+	forwardBacklog            forwardBacklog // records not yet written to the destination topic; used only if the group forwards records
 	coldReads                 coldReadModel
 	nodes                     groupNodes
 	quota                     consumerQuota
@@ -63,33 +63,33 @@ type consumerGroup struct {
 // group that reads it.
 type consumedStream struct {
 	*recordStream
-	groupTopicIndex int     // index into the group's topics
+	groupTopicIndex int     // index of the topic in the group's list of topics
 	abortedFraction float64 // share of records in aborted transactions, which the group skips
 }
 
 // A groupPartition holds a group's state for one partition.
 type groupPartition struct {
-	topicIndex, number      int
-	owner                   int32         // member index, or noOwner
-	blockedSince            sim.Time      // Never while the partition is being consumed
-	hiddenUntil             sim.Time      // new records are not visible before this time
-	earliestAppendTime      sim.Time      // waiting records reached the log no earlier than this, even if produced earlier
-	consumableAt            sim.Time      // the owner can consume the partition from this time on
-	unownedSince            sim.Time      // Never if the partition has an owner
-	backlog                 []recordRange // unprocessed records left by the previous owner
-	baselineInFlightRecords float64       // records in backlog that are in flight in normal operation and do not count as lag
-	resetsToLatest          bool          // the offset was deleted, so the next owner starts at the log end
-	fetchesToSkip           int           // number of the owner's next fetches that will omit this partition
+	topicIndex, partitionNumber int
+	ownerIndex                  int32         // index of the member that owns the partition, or noOwner
+	blockedSince                sim.Time      // when consumption of the partition stopped; Never while it is being consumed
+	recordsVisibleAt            sim.Time      // time before which consumers cannot see new records
+	earliestAppendTime          sim.Time      // earliest time at which the waiting records reached the log, even if produced before
+	consumableAt                sim.Time      // earliest time at which the owner can consume the partition
+	unownedSince                sim.Time      // when the partition lost its owner; Never if it has an owner
+	backlog                     []recordRange // unprocessed records left by the previous owner
+	baselineInFlightRecords     float64       // records of the backlog that would be in flight anyway and so do not count as lag
+	resetsToLatest              bool          // retention deleted the next record to read, so the consumer skips to the log end
+	fetchesToSkip               int           // number of the owner's next fetches that will omit this partition
 }
 
 const noOwner int32 = -1
 
 // A consumer holds the application state of one group member.
 type consumer struct {
-	shareByStream            []float64     // fraction of each record stream that goes to the member's readable partitions
+	recordFractionByStream   []float64     // for each producer and topic, the fraction of records in the member's readable partitions
 	brokerBacklog            recordQueue   // records waiting on the brokers
 	fetchBuffer              recordQueue   // records fetched into the client's buffer
-	pollRanges               []recordRange // records of the current poll
+	currentPollRecords       []recordRange // records of the current poll
 	pollRecordCount          float64       // number of records in the current poll
 	pollStart                sim.Time      // when processing of the current poll began
 	pollEnd                  sim.Time
@@ -98,7 +98,7 @@ type consumer struct {
 	slowdownFactor           float64  // factor by which faults multiply the processing time
 	commitPhase              sim.Time // offset of automatic commits within the commit interval
 	uncommittedRecords       float64  // records processed since the last commit
-	nextCommitAt             sim.Time // valid only while the member lags
+	nextCommitAt             sim.Time // time of the member's next periodic commit; valid only while the member lags
 	rebalanceCommitAt        sim.Time // time of the last commit triggered by a rebalance
 	diskSecondsPerRecord     float64  // time to fetch one record from disk; 0 if the disk is no bottleneck
 	throttleSecondsPerRecord float64  // minimum time per record under the quota in the current step
@@ -113,7 +113,7 @@ func newConsumerGroup(spec *scenario.Spec, group int, streams []recordStream, on
 	for k, t := range config.Topics {
 		g.partitions = slices.Grow(g.partitions, spec.Topics[t].Partitions)
 		for n := range spec.Topics[t].Partitions {
-			g.partitions = append(g.partitions, groupPartition{topicIndex: k, number: n, owner: noOwner, blockedSince: 0, unownedSince: 0})
+			g.partitions = append(g.partitions, groupPartition{topicIndex: k, partitionNumber: n, ownerIndex: noOwner, blockedSince: 0, unownedSince: 0})
 		}
 		for i := range streams {
 			if streams[i].topicIndex == t {
@@ -124,10 +124,10 @@ func newConsumerGroup(spec *scenario.Spec, group int, streams []recordStream, on
 	}
 	g.arrivalsByStream, g.readableFractionByStream, g.maxMemberShareByStream = make([]float64, len(g.streams)), make([]float64, len(g.streams)), make([]float64, len(g.streams))
 	g.blockedArrivalsByStream, g.meanRecordBytes = make([]float64, len(g.streams)), g.meanRecordSize()
-	g.unprocessedCountsByStream, g.oneWayDelay, g.processingCost = make([]unprocessedRecords, len(g.streams)), oneWayDelay, newProcessingCost(config, oneWayDelay)
+	g.unprocessedCountsByStream, g.oneWayNetworkDelay, g.processingCost = make([]unprocessedRecords, len(g.streams)), oneWayDelay, newProcessingCost(config, oneWayDelay)
 	g.membership = rebalance.New(config, &spec.Clusters[config.Cluster], topics, oneWayDelay)
 	g.failedToForm = !spec.Clusters[config.Cluster].CanCreateOffsetsTopic()
-	g.state = g.newStatefulGroupTracker()
+	g.stateTracker = g.newStatefulGroupTracker()
 	g.retentionByTopic = g.newRetentionTrackers(spec, seed)
 	g.random = rng.New(seed, "group/"+config.Name, "phases")
 	g.metrics.random = rng.New(seed, "group/"+config.Name, "samples")
@@ -136,7 +136,7 @@ func newConsumerGroup(spec *scenario.Spec, group int, streams []recordStream, on
 	weights := make([]float64, len(g.members)*len(g.streams))
 	for i := range g.members {
 		g.members[i] = consumer{
-			shareByStream: weights[i*len(g.streams):][:len(g.streams)], slowdownFactor: 1,
+			recordFractionByStream: weights[i*len(g.streams):][:len(g.streams)], slowdownFactor: 1,
 			commitPhase: sim.Time(g.random.UniformDuration(0, g.commitInterval())),
 		}
 	}
@@ -153,56 +153,56 @@ func (g *consumerGroup) formGroup() {
 		g.failedToForm = !g.membership.FormGroup(g.spec.Members)
 	}
 	for _, m := range g.membership.OwnershipChanges {
-		g.partitions[m.Partition].owner = noOwner
-		if m.Assigned {
-			g.partitions[m.Partition].owner = m.Member
+		g.partitions[m.Partition].ownerIndex = noOwner
+		if m.IsAssignment {
+			g.partitions[m.Partition].ownerIndex = m.Member
 		}
 	}
 	g.membership.OwnershipChanges = g.membership.OwnershipChanges[:0]
 	for p := range g.partitions {
 		x := &g.partitions[p]
-		if x.blockedSince, x.unownedSince = 0, 0; x.owner != noOwner {
+		if x.blockedSince, x.unownedSince = 0, 0; x.ownerIndex != noOwner {
 			x.blockedSince, x.unownedSince = sim.Never, sim.Never
-			g.adjustMemberShares(int32(p), x.owner, 1)
-			g.state.setStateHolder(g, int32(p), x.owner)
+			g.adjustMemberShares(int32(p), x.ownerIndex, 1)
+			g.stateTracker.setStateHolder(g, int32(p), x.ownerIndex)
 		} else {
 			g.blockedPartitions = append(g.blockedPartitions, int32(p))
 		}
 	}
-	g.metrics.initialRebalanceCount = g.membership.Rebalances()
+	g.metrics.initialRebalanceCount = g.membership.RebalanceCount()
 	g.metrics.recordMemberCount(g)
 }
 
-// desiredMembers returns the number of consumers that the group should currently have.
-func (g *consumerGroup) desiredMembers() int {
+// desiredMemberCount returns the number of consumers that the group should currently have.
+func (g *consumerGroup) desiredMemberCount() int {
 	if g.autoscaler != nil {
-		return g.autoscaler.desiredPods * g.spec.ConsumersPerPod()
+		return g.autoscaler.desiredPodCount * g.spec.ConsumersPerPod()
 	}
 	return g.spec.Members
 }
 
-// adjustMemberShares updates the fraction of each record stream that a member receives when it
-// gains (sign 1) or loses (sign -1) partition p.
+// adjustMemberShares updates the fraction of each producer's records that a member receives. sign
+// is 1 if the member gains partition p, and -1 if it loses it.
 func (g *consumerGroup) adjustMemberShares(p, member int32, sign float64) {
 	x := &g.partitions[p]
 	for k := range g.streams {
 		if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex {
-			w, part := &g.members[member].shareByStream[k], sign*s.partitionShare(x.number)
-			if *w += part; *w < 1e-12 { // discard rounding errors
+			w, part := &g.members[member].recordFractionByStream[k], sign*s.recordFractionOfPartition(x.partitionNumber)
+			if *w += part; *w < 1e-12 { // Clear the tiny remainder that floating-point rounding leaves.
 				*w = 0
 			}
 			g.readableFractionByStream[k] += part
-			g.isMaxMemberShareStale, g.commits.needsRebuild, g.keepsUpUntil = g.isMaxMemberShareStale || sign < 0, true, 0
+			g.isMaxMemberShareStale, g.commitTracker.needsRebuild, g.keepsUpUntil = g.isMaxMemberShareStale || sign < 0, true, 0
 			g.maxMemberShareByStream[k] = max(g.maxMemberShareByStream[k], *w)
 		}
 	}
 }
 
-// arrivalsFor returns the number of records that arrive for a member in the current step.
-func (g *consumerGroup) arrivalsFor(m *consumer) float64 {
+// recordsArrivingFor returns the number of records that arrive for a member in the current step.
+func (g *consumerGroup) recordsArrivingFor(m *consumer) float64 {
 	sum := 0.0
 	for k, n := range g.arrivalsByStream {
-		sum += m.shareByStream[k] * n
+		sum += m.recordFractionByStream[k] * n
 	}
 	return sum
 }
@@ -211,14 +211,14 @@ func (g *consumerGroup) arrivalsFor(m *consumer) float64 {
 func (g *consumerGroup) advanceTo(end sim.Time) {
 	for g.now < end {
 		if at := g.lagFreeUntil(end); at > g.now {
-			g.skipTo(at)
+			g.skipLagFreePeriod(at)
 			continue
 		}
 		if at := g.idleUntil(end); at > g.now {
 			for _, p := range g.blockedPartitions {
 				g.partitions[p].blockedSince = max(g.partitions[p].blockedSince, at)
 			}
-			g.skipTo(at)
+			g.skipLagFreePeriod(at)
 			continue
 		}
 		step, slice := g.nextStepLength()
@@ -226,10 +226,10 @@ func (g *consumerGroup) advanceTo(end sim.Time) {
 	}
 }
 
-// skipTo advances the group over a period in which no backlog builds up.
-func (g *consumerGroup) skipTo(until sim.Time) {
+// skipLagFreePeriod advances the group over a period in which no backlog builds up.
+func (g *consumerGroup) skipLagFreePeriod(until sim.Time) {
 	g.metrics.recordLagFreePeriod(g, until)
-	g.membership.Run(until)
+	g.membership.RunUntil(until)
 	g.now = until
 }
 
@@ -238,13 +238,14 @@ func (g *consumerGroup) skipTo(until sim.Time) {
 const (
 	shortestGroupStep = 50 * time.Millisecond
 	longestGroupStep  = 15 * time.Second
-	// timeSlicesPerStep is the number of time slices into which a step is divided, and
-	// maxStepWithUniformBacklog limits the length of such a step. Both apply only while the backlog
-	// of every lagging member is spread over all of its partitions.
+	// timeSlicesPerStep is the number of parts into which a consumer group's simulation step is
+	// divided. maxStepWithUniformBacklog limits the length of such a step. Both apply only while
+	// every lagging member's backlog is spread over all of its partitions.
 	timeSlicesPerStep         = 4
 	maxStepWithUniformBacklog = 5 * time.Second
-	// lagAgeToStepRatio is the ratio of the age of the oldest waiting record to the step length. Its
-	// inverse bounds the relative error.
+	// lagAgeToStepRatio is the age of the oldest waiting record divided by the length of a
+	// simulation step. Steps this short keep the relative error of the lag below
+	// 1/lagAgeToStepRatio.
 	lagAgeToStepRatio = 40
 	// maxGroupSteps limits the number of steps for a group that always lags slightly. In a one-year run
 	// it gives steps of 3 s.
@@ -254,14 +255,14 @@ const (
 // nextStepLength returns the length of the next step and of a time slice within it. Records that
 // arrive during a slice are treated as available at its start.
 func (g *consumerGroup) nextStepLength() (step, slice time.Duration) {
-	if g.failedToForm { // the backlog is never consumed and does not drive autoscaling
-		step = min(max(g.lagAge()/lagAgeToStepRatio, longestGroupStep), baselineSampleInterval)
+	if g.failedToForm { // Use long steps, because the backlog is never consumed and does not drive autoscaling.
+		step = min(max(g.oldestRecordAge()/lagAgeToStepRatio, longestGroupStep), baselineSampleInterval)
 		return step, step
 	}
-	if g.hasJustUnblockedPartition { // the released backlog is old, but may clear so fast that short steps are needed
+	if g.hasJustUnblockedPartition { // Use short steps, because the backlog of an unblocked partition may clear quickly.
 		return 2 * shortestGroupStep, 2 * shortestGroupStep
 	}
-	slice = min(max(g.lagAge()/lagAgeToStepRatio, shortestGroupStep), longestGroupStep)
+	slice = min(max(g.oldestRecordAge()/lagAgeToStepRatio, shortestGroupStep), longestGroupStep)
 	if !g.membership.IsQuiescent() {
 		slice = min(slice, 4*shortestGroupStep)
 		return slice, slice
@@ -276,10 +277,10 @@ func (g *consumerGroup) nextStepLength() (step, slice time.Duration) {
 	return step, step / timeSlicesPerStep
 }
 
-// stepLengthDuringOutage returns how far a group can advance in one step while a broker outage
-// blocks some of its partitions and it keeps up with the rest. The result is a multiple of
-// shortestGroupStep, because partitions are unblocked at the end of a step. It is shortestGroupStep
-// if a longer step would change any result.
+// stepLengthDuringOutage returns the longest step for a group whose only backlog is in partitions
+// that a broker outage blocks. The result is a multiple of shortestGroupStep, because partitions
+// are unblocked at the end of a step. It is shortestGroupStep if a longer step would change any
+// result.
 func (g *consumerGroup) stepLengthDuringOutage() time.Duration {
 	if len(g.laggingMembers) > 0 || len(g.blockedPartitions) == 0 || g.metrics.previousStepLag.lagRecords > 0 || g.metrics.previousStepLag.oldestRecordAge > 0 {
 		return shortestGroupStep
@@ -296,7 +297,7 @@ func (g *consumerGroup) stepLengthDuringOutage() time.Duration {
 		if len(x.backlog) > 0 {
 			return shortestGroupStep
 		}
-		until = min(until, x.hiddenUntil)
+		until = min(until, x.recordsVisibleAt)
 	}
 	for i := range g.retentionByTopic {
 		until = min(until, g.retentionByTopic[i].nextRetentionCheck(g.now))
@@ -307,25 +308,25 @@ func (g *consumerGroup) stepLengthDuringOutage() time.Duration {
 	return shortestGroupStep
 }
 
-// lagAge returns the age of the oldest waiting record.
-func (g *consumerGroup) lagAge() time.Duration {
+// oldestRecordAge returns the age of the oldest waiting record.
+func (g *consumerGroup) oldestRecordAge() time.Duration {
 	first := g.now
 	for _, i := range g.distinctLaggingMembers() {
 		m := &g.members[i]
-		first = min(first, m.brokerBacklog.oldestTimestamp(g.now), m.fetchBuffer.oldestTimestamp(g.now), oldestTimestamp(m.pollRanges, g.now))
+		first = min(first, m.brokerBacklog.oldestTimestamp(g.now), m.fetchBuffer.oldestTimestamp(g.now), oldestTimestamp(m.currentPollRecords, g.now))
 	}
 	for _, p := range g.blockedPartitions {
 		x := &g.partitions[p]
 		first = min(first, oldestTimestamp(x.backlog, g.now))
-		if x.hiddenUntil <= g.now {
+		if x.recordsVisibleAt <= g.now {
 			first = min(first, max(x.blockedSince, x.earliestAppendTime))
 		}
 	}
 	return g.now.Sub(first)
 }
 
-// keepUpLookahead is how far ahead lagFreeUntil checks and caches its result, because an autoscaler
-// causes frequent calls.
+// keepUpLookahead is how far ahead lagFreeUntil checks that a consumer group keeps up with its
+// load. The result is cached, because an autoscaler causes frequent calls.
 const keepUpLookahead = 10 * time.Minute
 
 // lagFreeUntil returns the time, at most end, until which all members process records as they
@@ -359,7 +360,7 @@ func (g *consumerGroup) lagFreeUntil(end sim.Time) sim.Time {
 func (g *consumerGroup) idleUntil(end sim.Time) sim.Time {
 	if len(g.laggingMembers) > 0 || !g.membership.IsQuiescent() || slices.ContainsFunc(g.blockedPartitions, func(p int32) bool {
 		x := &g.partitions[p]
-		return x.owner != noOwner || len(x.backlog) > 0 || g.arrivedWhileBlocked(p, g.now) > 0
+		return x.ownerIndex != noOwner || len(x.backlog) > 0 || g.arrivedWhileBlocked(p, g.now) > 0
 	}) {
 		return g.now
 	}
@@ -388,7 +389,7 @@ func (g *consumerGroup) hasOverloadedMember(seconds float64) bool {
 			g.maxMemberShareByStream[k] = 0
 			for i := range g.members {
 				if m := &g.members[i]; !m.isLagging {
-					g.maxMemberShareByStream[k] = max(g.maxMemberShareByStream[k], m.shareByStream[k])
+					g.maxMemberShareByStream[k] = max(g.maxMemberShareByStream[k], m.recordFractionByStream[k])
 				}
 			}
 		}
@@ -406,7 +407,7 @@ func (g *consumerGroup) hasOverloadedMember(seconds float64) bool {
 		if m.slowdownFactor != 1 {
 			throughput = g.maxThroughput(m)
 		}
-		if !m.isLagging && g.arrivalsFor(m) >= throughput*seconds {
+		if !m.isLagging && g.recordsArrivingFor(m) >= throughput*seconds {
 			return true
 		}
 	}
@@ -423,7 +424,7 @@ func (g *consumerGroup) runStep(next sim.Time, slice time.Duration) {
 	seconds := next.Sub(g.now).Seconds()
 	if g.hasOverloadedMember(seconds) {
 		for i := range g.members {
-			if m := &g.members[i]; g.arrivalsFor(m) >= g.maxThroughput(m)*seconds {
+			if m := &g.members[i]; g.recordsArrivingFor(m) >= g.maxThroughput(m)*seconds {
 				g.markLagging(int32(i))
 			}
 		}
@@ -435,7 +436,7 @@ func (g *consumerGroup) runStep(next sim.Time, slice time.Duration) {
 	g.metrics.recordStep(g, next, got)
 	g.applyRetention(g.now, next)
 	g.now = next
-	g.membership.Run(next)
+	g.membership.RunUntil(next)
 	g.applyOwnershipChanges()
 	g.unblockPartitions()
 	g.laggingMembers = slices.DeleteFunc(g.laggingMembers, func(i int32) bool {
@@ -443,11 +444,11 @@ func (g *consumerGroup) runStep(next sim.Time, slice time.Duration) {
 		if m.queuedRecords() > recordCountEpsilon || m.pollRecordCount > 0 || g.membership.Members[i].Paused {
 			return false
 		}
-		m.isLagging, g.identicalSetsStale = false, true
-		for k, w := range m.shareByStream {
+		m.isLagging, g.identicalMemberSetsStale = false, true
+		for k, w := range m.recordFractionByStream {
 			g.maxMemberShareByStream[k] = max(g.maxMemberShareByStream[k], w)
 		}
-		g.membership.SetPollTime(i, 0)
+		g.membership.SetPollProcessingTime(i, 0)
 		return true
 	})
 }
@@ -458,7 +459,7 @@ func (g *consumerGroup) markLagging(i int32) {
 	if m.isLagging {
 		return
 	}
-	m.isLagging, g.isMaxMemberShareStale, g.identicalSetsStale = true, true, true
+	m.isLagging, g.isMaxMemberShareStale, g.identicalMemberSetsStale = true, true, true
 	g.laggingMembers = append(g.laggingMembers, i)
 	last := m.lastCommitTime(g, g.now)
 	m.nextCommitAt = last.Add(g.commitInterval())
@@ -469,7 +470,7 @@ func (g *consumerGroup) markLagging(i int32) {
 func (g *consumerGroup) arrivalsBetween(m *consumer, from, to sim.Time) float64 {
 	sum := 0.0
 	for k := range g.streams {
-		sum += m.shareByStream[k] * g.streams[k].recordsBetween(max(from, 0), to)
+		sum += m.recordFractionByStream[k] * g.streams[k].recordsBetween(max(from, 0), to)
 	}
 	return sum
 }

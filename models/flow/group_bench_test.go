@@ -14,7 +14,7 @@ func BenchmarkConsumerGroup(b *testing.B) {
 	if len(problems) > 0 {
 		b.Fatal(problems)
 	}
-	spec.Faults = spec.Faults[3:] // drop the broker faults
+	spec.Faults = spec.Faults[3:] // Drop the first three faults, which target brokers.
 	b.ReportAllocs()
 	for b.Loop() {
 		simulateGroup(spec)

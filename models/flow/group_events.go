@@ -17,7 +17,7 @@ type memberEvent struct {
 	kind           memberEventKind
 	slowdownFactor float64  // slowdown factor of a slow_downstream fault
 	faultIndex     int      // index into Spec.Faults, for faultOnAllMembers and nodeFails
-	outageEnd      sim.Time // end of the outage, for clusterGoesDown
+	outageEnd      sim.Time // end of the cluster outage; set only for a clusterGoesDown event
 }
 
 type memberEventKind uint8
@@ -62,8 +62,8 @@ func (g *consumerGroup) scheduleFault(f *scenario.Fault, member int32, at sim.Ti
 	g.scheduleEvent(memberEvent{at: at, member: member, kind: begins, slowdownFactor: f.Factor})
 	reassignsTasks := ends == memberStarts && g.spec.CanReassignConnectTasks()
 	if reassignsTasks {
-		g.taskRestartTime = g.spec.ConnectTaskRestartTime(f, at.Sub(0), g.taskRestartTime)
-		g.scheduleEvent(memberEvent{at: sim.Time(g.taskRestartTime), member: member, kind: ends})
+		g.connectTaskRestartTime = g.spec.ConnectTaskRestartTime(f, at.Sub(0), g.connectTaskRestartTime)
+		g.scheduleEvent(memberEvent{at: sim.Time(g.connectTaskRestartTime), member: member, kind: ends})
 	}
 	if f.Duration == scenario.Forever {
 		return at
@@ -82,9 +82,9 @@ func (g *consumerGroup) scheduleFault(f *scenario.Fault, member int32, at sim.Ti
 // one pod at a time.
 func (g *consumerGroup) scheduleFaultOnAllMembers(f *scenario.Fault) {
 	at := g.now
-	for i := range g.desiredMembers() {
+	for i := range g.desiredMemberCount() {
 		endsAt := g.scheduleFault(f, int32(i), at)
-		if f.Kind == scenario.RollingRestart && g.spec.PodOf(i+1) != g.spec.PodOf(i) {
+		if f.Kind == scenario.RollingRestart && g.spec.PodOfConsumer(i+1) != g.spec.PodOfConsumer(i) {
 			at = endsAt.Add(f.Pause)
 		}
 	}
@@ -118,8 +118,8 @@ func (g *consumerGroup) applyEvent(f *memberEvent) {
 		g.scheduleFaultOnAllMembers(&g.faults[f.faultIndex])
 		return
 	}
-	if f.kind == memberStarts && int(f.member) >= g.desiredMembers() {
-		return // the autoscaler has removed the member in the meantime
+	if f.kind == memberStarts && int(f.member) >= g.desiredMemberCount() {
+		return // Do not start a member that the autoscaler has removed in the meantime.
 	}
 	if g.applyNodeEvent(f) {
 		return
@@ -131,9 +131,9 @@ func (g *consumerGroup) applyEvent(f *memberEvent) {
 		return
 	}
 	g.keepsUpUntil = 0
-	g.membership.Wake(time.Duration(g.random.Float64() * float64(g.spec.Config.HeartbeatInterval)))
+	g.membership.ResumeClock(time.Duration(g.random.Float64() * float64(g.spec.Config.HeartbeatInterval)))
 	switch f.kind {
-	case faultOnAllMembers, serviceLatencyChanges, nodeFails, memberRescheduled: // already handled above or by the caller
+	case faultOnAllMembers, serviceLatencyChanges, nodeFails, memberRescheduled: // These events are handled earlier in this function or by its caller.
 	case clusterGoesDown:
 		g.handleClusterOutage(f.outageEnd)
 	case memberCrashes:
@@ -143,17 +143,17 @@ func (g *consumerGroup) applyEvent(f *memberEvent) {
 		work := m.pollEnd.Sub(m.pollStart)
 		m.pollStart = g.now.Add(-time.Duration(g.random.Float64() * float64(work)))
 		m.pollEnd = m.pollStart.Add(work)
-		g.membership.Crash(f.member, g.now.Sub(m.lastCommitTime(g, g.now)))
+		g.membership.CrashMember(f.member, g.now.Sub(m.lastCommitTime(g, g.now)))
 		g.applyOwnershipChanges()
-		m.pollRanges, m.pollRecordCount, g.identicalSetsStale = m.pollRanges[:0], 0, true
+		m.currentPollRecords, m.pollRecordCount, g.identicalMemberSetsStale = m.currentPollRecords[:0], 0, true
 	case memberLeaves:
-		g.membership.Leave(f.member, m.remainingPollTime(g.now))
+		g.membership.CloseMember(f.member, m.remainingPollTime(g.now))
 	case memberStarts:
-		g.membership.Start(f.member)
+		g.membership.StartMember(f.member)
 	case memberPauses:
 		if c.Up && !c.Paused {
 			g.markLagging(f.member)
-			g.membership.Pause(f.member, g.now.Sub(m.lastCommitTime(g, g.now)))
+			g.membership.PauseMember(f.member, g.now.Sub(m.lastCommitTime(g, g.now)))
 			g.pauseMember(f.member)
 		}
 	case memberResumes:
@@ -203,7 +203,7 @@ func runGroups(groups ...*consumerGroup) {
 	}
 	for _, g := range groups {
 		g.metrics.recordMemberCount(g)
-		g.metrics.progress.appendPoint(g, g.now, g.now) // the final record counts also apply to all later time series points
+		g.metrics.deliveryProgress.appendTimeSeriesPoint(g, g.now, g.now) // Append the final record counts, which also apply to all later points.
 		g.countRemainingBacklog()
 	}
 }
@@ -224,7 +224,7 @@ func (g *consumerGroup) nextEventTime() sim.Time {
 	if len(g.pendingEvents) > 0 {
 		next = min(next, g.pendingEvents[0].at)
 	}
-	return min(next, g.autoscaler.nextEvaluation(), g.state.nextProbingRebalanceTime(g.now))
+	return min(next, g.autoscaler.nextEvaluation(), g.stateTracker.nextProbingRebalanceTime(g.now))
 }
 
 // advanceAndApplyEvents advances the group to the given time and applies all events that are due.
@@ -252,17 +252,17 @@ func (g *consumerGroup) advanceAndApplyEvents(next sim.Time) {
 type readOutage struct {
 	from                     sim.Time
 	partition                int32    // index into the group's partitions
-	hiddenUntil              sim.Time // new records are not visible before this time
-	isForwarded              bool     // another group forwards these records, so their age counts from their arrival
-	expiredUntil             sim.Time // records produced before this time expire in their producers
-	recordsUnreadAtStart     float64  // records that were unread when the outage began
+	recordsVisibleAt         sim.Time // time before which consumers cannot see new records
+	isForwarded              bool     // the records come from a forwarding group, so their age counts from when they reach the log
+	producerExpiryCutoff     sim.Time // records produced before this time expire in their producers
+	recordsUnreadAtStart     float64  // number of records that were unread when the outage began
 	memberResumeTimes        []consumerResumeTime
-	firstResumeIndex         int  // index into memberResumeTimes that the first member uses
+	firstMemberResumeIndex   int  // index into memberResumeTimes that the first member uses
 	blocksAllOwnerPartitions bool // the outage blocks all partitions of the member that owns this partition
 }
 
 // A consumerResumeTime is the time at which a consumer can read again after an outage.
 type consumerResumeTime struct {
 	at           sim.Time
-	lagVisibleAt sim.Time // when waiting records start to count as lag; 0 means readOutage.hiddenUntil
+	lagVisibleAt sim.Time // when waiting records start to count as lag; 0 means readOutage.recordsVisibleAt
 }

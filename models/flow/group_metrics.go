@@ -11,40 +11,40 @@ import (
 
 // groupMetrics accumulates the measurements of one consumer group during a run.
 type groupMetrics struct {
-	warmupEnd    sim.Time // earlier times are excluded from latency and lag
-	baselineLoad loadHistogram
-	baselines    []weightedBaseline // set only if the group never lagged
-	groupDistributions
-	backlogByLagFreeQuartile [5]stats.Sketch // backlog sizes, by the fraction of the load read without lag: 0, 1/4, ..., 1
-	lagPeak                  tally.LagPeakTracker
-	duplicatesByTopic        []float64 // records processed twice, by topic
-	identicalMemberCount     float64   // number of identical members that the member being simulated stands for
-	longestRebalancePause    time.Duration
-	hadRebalancePause        bool
+	warmupEnd            sim.Time // end of the warm-up; latency and lag before this time are not measured
+	lagFreeLoadHistogram loadHistogram
+	baselines            []weightedBaseline // fault-free latency and lag at each load level; set only if the group never lagged
+	lagAndLatencyDistributions
+	backlogSizesByLagFreeFraction [5]stats.Sketch // backlog sizes, by the fraction of the load read without lag: 0, 1/4, ..., 1
+	lagPeak                       tally.LagPeakTracker
+	duplicatesByTopic             []float64 // records processed twice, by topic
+	identicalMemberCount          float64   // number of identical members that the member being simulated stands for
+	longestRebalancePause         time.Duration
+	hadRebalancePause             bool
 
 	random  rng.Stream
-	scraper *groupScraper // nil if metrics are not scraped
+	scraper *groupScraper // records the group's Prometheus metrics; nil if metrics are not scraped
 
 	initialRebalanceCount int
 
-	pointInterval        time.Duration // interval between time series points
-	lagSeries            []lagPoint    // time series, starting at time 0
+	timeSeriesInterval   time.Duration // interval between time series points
+	lagSeries            []lagPoint    // lag and member count at each time series point, starting at time 0
 	committedLags        []float64     // uncommitted records at each time series point, by partition or by topic
 	tracksLagByPartition bool          // committedLags has one value per partition
 	maxLagSinceLastPoint lagPoint      // highest lag since the previous time series point
 	previousStepLag      lagPoint      // lag at the end of the previous step
 
-	progress deliveryProgress
+	deliveryProgress deliveryProgress
 
-	memberCounts         stats.Sketch
-	totalMemberUptime    time.Duration
-	runningMembers       int // number of running members
-	memberCountChangedAt sim.Time
+	memberCountDistribution stats.Sketch
+	totalMemberUptime       time.Duration
+	runningMemberCount      int // number of running members
+	memberCountChangedAt    sim.Time
 }
 
-// groupDistributions holds a group's lag distributions, weighted by time, and its latency
+// lagAndLatencyDistributions holds a group's lag distributions, weighted by time, and its latency
 // distributions, weighted by records.
-type groupDistributions struct {
+type lagAndLatencyDistributions struct {
 	lagRecords, lagTime, committedLag stats.Sketch
 	deliveryLatencyByTopic            []stats.Sketch // delivery latency by topic
 }
@@ -57,17 +57,17 @@ type lagPoint struct {
 	memberCount     int
 }
 
-// appendPoints appends all time series points that are due by until.
-func (gm *groupMetrics) appendPoints(g *consumerGroup, until sim.Time, lag float64, age time.Duration) {
+// appendTimeSeriesPoints appends all time series points that are due by until.
+func (gm *groupMetrics) appendTimeSeriesPoints(g *consumerGroup, until sim.Time, lag float64, age time.Duration) {
 	gm.maxLagSinceLastPoint.lagRecords, gm.maxLagSinceLastPoint.oldestRecordAge = max(gm.maxLagSinceLastPoint.lagRecords, lag), max(gm.maxLagSinceLastPoint.oldestRecordAge, age)
-	for gm.pointInterval > 0 {
-		at := sim.Time(time.Duration(len(gm.lagSeries)) * gm.pointInterval)
+	for gm.timeSeriesInterval > 0 {
+		at := sim.Time(time.Duration(len(gm.lagSeries)) * gm.timeSeriesInterval)
 		if at > until {
 			break
 		}
-		gm.maxLagSinceLastPoint.memberCount = gm.runningMembers
+		gm.maxLagSinceLastPoint.memberCount = gm.runningMemberCount
 		gm.lagSeries = append(gm.lagSeries, gm.maxLagSinceLastPoint)
-		gm.progress.appendPoint(g, at, until)
+		gm.deliveryProgress.appendTimeSeriesPoint(g, at, until)
 		gm.committedLags = g.appendCommittedLag(gm.committedLags, at, lag)
 		gm.maxLagSinceLastPoint = lagPoint{lagRecords: lag, oldestRecordAge: age}
 	}
@@ -77,17 +77,17 @@ func (gm *groupMetrics) appendPoints(g *consumerGroup, until sim.Time, lag float
 
 // recordMemberCount records the number of members that are running from now on.
 func (gm *groupMetrics) recordMemberCount(g *consumerGroup) {
-	gm.totalMemberUptime += time.Duration(gm.runningMembers) * g.now.Sub(gm.memberCountChangedAt)
+	gm.totalMemberUptime += time.Duration(gm.runningMemberCount) * g.now.Sub(gm.memberCountChangedAt)
 	if from := max(gm.memberCountChangedAt, gm.warmupEnd); g.now > from {
-		gm.memberCounts.Add(int64(gm.runningMembers), uint64(g.now.Sub(from)))
+		gm.memberCountDistribution.Add(int64(gm.runningMemberCount), uint64(g.now.Sub(from)))
 	}
-	gm.runningMembers, gm.memberCountChangedAt = 0, g.now
+	gm.runningMemberCount, gm.memberCountChangedAt = 0, g.now
 	for i := range g.membership.Members {
 		if m := &g.membership.Members[i]; m.Up && (!m.Leaving || m.RestartPending) {
-			gm.runningMembers++
+			gm.runningMemberCount++
 		}
 	}
-	gm.progress.maxRunningMembers = max(gm.progress.maxRunningMembers, gm.runningMembers)
+	gm.deliveryProgress.maxRunningMembers = max(gm.deliveryProgress.maxRunningMembers, gm.runningMemberCount)
 	g.updateServiceWait()
 }
 
@@ -99,11 +99,11 @@ func (gm *groupMetrics) recordLagFreePeriod(g *consumerGroup, until sim.Time) {
 		for k := range g.streams {
 			records += g.streams[k].recordsBetween(at, next)
 		}
-		gm.baselineLoad.add(records/next.Sub(at).Seconds(), next.Sub(at), records)
+		gm.lagFreeLoadHistogram.add(records/next.Sub(at).Seconds(), next.Sub(at), records)
 		at = next
 	}
 	gm.lagPeak.Observe(time.Duration(until), 0, until <= gm.warmupEnd)
-	gm.appendPoints(g, until, 0, 0)
+	gm.appendTimeSeriesPoints(g, until, 0, 0)
 }
 
 // recordStep records the lag at the end of a step in which lagging members received laggingArrivals
@@ -111,8 +111,8 @@ func (gm *groupMetrics) recordLagFreePeriod(g *consumerGroup, until sim.Time) {
 func (gm *groupMetrics) recordStep(g *consumerGroup, next sim.Time, laggingArrivals float64) {
 	_, lag := g.totalLag(next)
 	gm.lagPeak.Observe(time.Duration(next), int64(lag+0.5), next <= gm.warmupEnd)
-	before, age := gm.previousStepLag, g.lagAge()
-	gm.appendPoints(g, next, lag, age)
+	before, age := gm.previousStepLag, g.oldestRecordAge()
+	gm.appendTimeSeriesPoints(g, next, lag, age)
 	if next <= gm.warmupEnd {
 		return
 	}
@@ -122,15 +122,15 @@ func (gm *groupMetrics) recordStep(g *consumerGroup, next sim.Time, laggingArriv
 		all += n
 	}
 	d := next.Sub(g.now)
-	gm.baselineLoad.add(all/d.Seconds(), 0, max(usual, 0))
+	gm.lagFreeLoadHistogram.add(all/d.Seconds(), 0, max(usual, 0))
 	part := min(1, max(usual, 0)/max(all, recordCountEpsilon))
-	addUniformDistribution(&gm.backlogByLagFreeQuartile[int(part*float64(len(gm.backlogByLagFreeQuartile)-1)+0.5)], time.Duration(before.lagRecords+0.5), time.Duration(lag+0.5), float64(d))
+	addUniformDistribution(&gm.backlogSizesByLagFreeFraction[int(part*float64(len(gm.backlogSizesByLagFreeFraction)-1)+0.5)], time.Duration(before.lagRecords+0.5), time.Duration(lag+0.5), float64(d))
 	addUniformDistribution(&gm.lagTime, before.oldestRecordAge, age, float64(d))
 }
 
-// minObservableBacklog is the smallest backlog that the batch model's periodic lag measurement
-// would observe after a partition is unblocked. Producers flush their buffers batch by batch at
-// about one record per millisecond, so a smaller backlog can be written and consumed between two
+// minObservableBacklog is the smallest backlog, in records, that counts as lag after a partition
+// becomes readable again. Producers flush their buffers at about one record per millisecond. A
+// smaller backlog can therefore be written and consumed between two of the batch model's lag
 // measurements.
 const minObservableBacklog = float64(shortestGroupStep / time.Millisecond)
 
@@ -138,7 +138,7 @@ const minObservableBacklog = float64(shortestGroupStep / time.Millisecond)
 // the batch model's next periodic lag measurement would observe it. It allows for the round trip of
 // the fetch.
 func (gm *groupMetrics) recordLagAfterUnblock(g *consumerGroup) {
-	workSeconds := max(0, time.Duration(gm.random.Float64()*float64(shortestGroupStep))-2*g.oneWayDelay).Seconds()
+	workSeconds := max(0, time.Duration(gm.random.Float64()*float64(shortestGroupStep))-2*g.oneWayNetworkDelay).Seconds()
 	backlog, lag := 0.0, 0.0
 	for _, i := range g.laggingMembers {
 		m := &g.members[i]
@@ -148,7 +148,7 @@ func (gm *groupMetrics) recordLagAfterUnblock(g *consumerGroup) {
 	if lag < 1 && backlog < minObservableBacklog {
 		return
 	}
-	gm.previousStepLag.lagRecords, gm.previousStepLag.oldestRecordAge = max(gm.previousStepLag.lagRecords, lag), max(gm.previousStepLag.oldestRecordAge, g.lagAge())
+	gm.previousStepLag.lagRecords, gm.previousStepLag.oldestRecordAge = max(gm.previousStepLag.lagRecords, lag), max(gm.previousStepLag.oldestRecordAge, g.oldestRecordAge())
 	gm.lagPeak.Observe(time.Duration(g.now), int64(lag+0.5), g.now <= gm.warmupEnd)
 }
 
@@ -167,8 +167,8 @@ func (gm *groupMetrics) recordPoll(g *consumerGroup, m *consumer, at sim.Time) {
 		return
 	}
 	took := m.pollEnd.Sub(at)
-	for k := range m.pollRanges {
-		l := &m.pollRanges[k]
+	for k := range m.currentPollRecords {
+		l := &m.currentPollRecords[k]
 		topic := g.topicOf(l)
 		if l.redelivered {
 			gm.duplicatesByTopic[topic] += l.count * gm.identicalMemberCount

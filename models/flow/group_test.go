@@ -45,7 +45,7 @@ func simulateGroup(spec *scenario.Spec) *consumerGroup { return simulateGroupWit
 // simulateGroupWithSeed is like simulateGroup but uses the given seed.
 func simulateGroupWithSeed(spec *scenario.Spec, seed uint64) *consumerGroup {
 	p := New(spec)
-	g := newConsumerGroup(spec, 0, p.precomputed.streams, p.precomputed.oneWayDelays[0], seed)
+	g := newConsumerGroup(spec, 0, p.precomputed.streams, p.precomputed.networkDelayByCluster[0], seed)
 	g.metrics.initialize(&p.precomputed, 0)
 	g.formGroup()
 	loadEnd, last := p.precomputed.loadAndRunEnd()
@@ -85,7 +85,7 @@ func TestRollingRestartCausesExpectedRebalancesAndLag(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			g := parseAndSimulateGroup(t, oneHourScenario+deploy, "consumers.g.startup", startup.String(), "consumers.g.config", c.config)
-			if got := g.membership.Rebalances() - g.metrics.initialRebalanceCount; got != c.rebalances {
+			if got := g.membership.RebalanceCount() - g.metrics.initialRebalanceCount; got != c.rebalances {
 				t.Errorf("%d rebalances, want %d", got, c.rebalances)
 			}
 			if got := time.Duration(g.metrics.lagTime.Max()); got < c.minLag || got > c.maxLag {
@@ -122,14 +122,14 @@ func TestMemberStoppedWhilePausedLeavesOnResume(t *testing.T) {
 func TestLongBrokerOutageNeedsFewSimulationSteps(t *testing.T) {
 	t.Parallel()
 	p := New(parseSpec(t, oneHourScenario, "duration", "6 h"))
-	g := newConsumerGroup(p.precomputed.spec, 0, p.precomputed.streams, p.precomputed.oneWayDelays[0], 1)
+	g := newConsumerGroup(p.precomputed.spec, 0, p.precomputed.streams, p.precomputed.networkDelayByCluster[0], 1)
 	g.metrics.initialize(&p.precomputed, 0)
 	g.formGroup()
 	const downtime = 4*time.Hour + 123*time.Millisecond
 	g.advanceTo(sim.Time(10 * time.Minute))
 	resumeAt := g.now.Add(downtime)
 	for i := range g.partitions {
-		g.blockPartition(&readOutage{partition: int32(i), hiddenUntil: resumeAt, memberResumeTimes: []consumerResumeTime{{at: resumeAt}}})
+		g.blockPartition(&readOutage{partition: int32(i), recordsVisibleAt: resumeAt, memberResumeTimes: []consumerResumeTime{{at: resumeAt}}})
 	}
 	steps := 0
 	for ; len(g.blockedPartitions) > 0; steps++ {
@@ -142,7 +142,7 @@ func TestLongBrokerOutageNeedsFewSimulationSteps(t *testing.T) {
 	if late := g.now.Sub(resumeAt); late < 0 || late > shortestGroupStep {
 		t.Errorf("it reads on %v after brokers are back", late)
 	}
-	if age := g.lagAge(); !isNear(age, downtime, time.Second) {
+	if age := g.oldestRecordAge(); !isNear(age, downtime, time.Second) {
 		t.Errorf("the oldest record has waited for %v, want %v", age, downtime)
 	}
 }
@@ -160,12 +160,12 @@ producers: [{name: small, topic: t, rate: 100k/s, record_size: 100 B}, {name: la
 consumers: [{group: g, topics: [t], members: 1, processing: {time: 0 s}, client: franz-go, commit: after_each_poll}]
 `)
 	p := New(spec)
-	g := newConsumerGroup(spec, 0, p.precomputed.streams, p.precomputed.oneWayDelays[0], 1)
+	g := newConsumerGroup(spec, 0, p.precomputed.streams, p.precomputed.networkDelayByCluster[0], 1)
 	g.metrics.initialize(&p.precomputed, 0)
 	g.formGroup()
 	loadEnd, last := p.precomputed.loadAndRunEnd()
 	resumeAt := sim.Time(time.Minute + 10*time.Second)
-	g.timeline = groupTimeline{[]readOutage{{from: sim.Time(time.Minute), hiddenUntil: resumeAt, memberResumeTimes: []consumerResumeTime{{at: resumeAt}}}}, loadEnd, last}
+	g.timeline = groupTimeline{[]readOutage{{from: sim.Time(time.Minute), recordsVisibleAt: resumeAt, memberResumeTimes: []consumerResumeTime{{at: resumeAt}}}}, loadEnd, last}
 	runGroups(g)
 	if longest := time.Duration(g.metrics.lagTime.Max()); !isNear(longest, 10*time.Second, time.Second) || len(g.laggingMembers) > 0 {
 		t.Errorf("the oldest record waits for %v, want 10 s, and %d members are behind at the end", longest, len(g.laggingMembers))
@@ -201,7 +201,7 @@ func TestRollingRestartStopsMembersSequentially(t *testing.T) {
 		t.Errorf("brokers restart too: %+v", brokerFaults)
 	}
 	p := New(spec)
-	g := newConsumerGroup(spec, 0, p.precomputed.streams, p.precomputed.oneWayDelays[0], 1)
+	g := newConsumerGroup(spec, 0, p.precomputed.streams, p.precomputed.networkDelayByCluster[0], 1)
 	g.scheduleFaults(spec, 0)
 	g.now = sim.Time(10 * time.Minute)
 	g.applyEvent(&g.pendingEvents[0])

@@ -37,7 +37,7 @@ func countAsDeleted(e *unprocessedRecords, amount float64) { e.deleted += amount
 func (g *consumerGroup) countRemainingBacklog() {
 	for _, i := range g.laggingMembers {
 		m := &g.members[i]
-		for _, ranges := range [][]recordRange{m.pollRanges, m.fetchBuffer.ranges[m.fetchBuffer.headIndex:], m.brokerBacklog.ranges[m.brokerBacklog.headIndex:]} {
+		for _, ranges := range [][]recordRange{m.currentPollRecords, m.fetchBuffer.ranges[m.fetchBuffer.headIndex:], m.brokerBacklog.ranges[m.brokerBacklog.headIndex:]} {
 			for k := range ranges {
 				g.attributeRecordsToStreams(&ranges[k], m, anyTopic, countAsPending)
 			}
@@ -63,7 +63,7 @@ func (g *consumerGroup) attributeRecordsToStreams(l *recordRange, m *consumer, t
 		return
 	}
 	total := g.topicWeightInRange(l, m, topic)
-	if total == 0 { // the records belong to another topic
+	if total == 0 { // No record in the range belongs to the topic, so there is nothing to count.
 		return
 	}
 	for k := range g.streams {
@@ -101,9 +101,9 @@ func (g *consumerGroup) streamWeightInRange(l *recordRange, m *consumer, k int) 
 	rate := s.recordsBetween(l.from, l.to) + recordCountEpsilon
 	switch {
 	case l.partition == allPartitions:
-		return (m.shareByStream[k] + recordCountEpsilon) * rate // the member may have no readable partition at the moment
+		return (m.recordFractionByStream[k] + recordCountEpsilon) * rate // Add epsilon, because the member may have no readable partition at the moment.
 	case s.groupTopicIndex == g.partitions[l.partition].topicIndex:
-		return s.partitionShare(g.partitions[l.partition].number) * rate
+		return s.recordFractionOfPartition(g.partitions[l.partition].partitionNumber) * rate
 	}
 	return 0
 }

@@ -12,15 +12,15 @@ import (
 // overloaded at the same time. Only the representative is simulated, and its progress is copied to
 // the others.
 type identicalMembers struct {
-	representative     int32
-	memberCount        float64
-	processedPerMember float64 // records that each member processed in the current step
+	representativeIndex       int32
+	memberCount               float64
+	recordsProcessedPerMember float64 // records that each member processed in the current step
 }
 
 // advanceLaggingMembers simulates all lagging members until next, and returns the number of records
 // that arrived for them.
 func (g *consumerGroup) advanceLaggingMembers(next sim.Time, slice time.Duration) (arrived float64) {
-	if g.identicalSetsStale = next.Sub(g.now) <= slice; g.identicalSetsStale {
+	if g.identicalMemberSetsStale = next.Sub(g.now) <= slice; g.identicalMemberSetsStale {
 		for _, i := range g.laggingMembers {
 			arrived += g.advanceMember(i, next, slice)
 		}
@@ -28,25 +28,25 @@ func (g *consumerGroup) advanceLaggingMembers(next sim.Time, slice time.Duration
 	}
 	g.identicalMemberSets, g.identicalSetIndexes, g.representativeMembers = g.identicalMemberSets[:0], g.identicalSetIndexes[:0], g.representativeMembers[:0]
 	for _, i := range g.laggingMembers {
-		at := slices.IndexFunc(g.identicalMemberSets, func(t identicalMembers) bool { return g.areIdentical(t.representative, i) })
+		at := slices.IndexFunc(g.identicalMemberSets, func(t identicalMembers) bool { return g.areIdentical(t.representativeIndex, i) })
 		if at < 0 {
 			at = len(g.identicalMemberSets)
-			g.identicalMemberSets, g.representativeMembers = append(g.identicalMemberSets, identicalMembers{representative: i}), append(g.representativeMembers, i)
+			g.identicalMemberSets, g.representativeMembers = append(g.identicalMemberSets, identicalMembers{representativeIndex: i}), append(g.representativeMembers, i)
 		}
 		g.identicalMemberSets[at].memberCount++
 		g.identicalSetIndexes = append(g.identicalSetIndexes, int32(at))
 	}
 	for k := range g.identicalMemberSets {
 		t := &g.identicalMemberSets[k]
-		m := &g.members[t.representative]
+		m := &g.members[t.representativeIndex]
 		before := m.unprocessedRecords()
 		g.metrics.identicalMemberCount = t.memberCount
-		n := g.advanceMember(t.representative, next, slice)
-		arrived, t.processedPerMember = arrived+n*t.memberCount, before+n-m.unprocessedRecords()
+		n := g.advanceMember(t.representativeIndex, next, slice)
+		arrived, t.recordsProcessedPerMember = arrived+n*t.memberCount, before+n-m.unprocessedRecords()
 	}
 	g.metrics.identicalMemberCount = 1
 	for k, i := range g.laggingMembers {
-		if t := &g.identicalMemberSets[g.identicalSetIndexes[k]]; t.representative != i {
+		if t := &g.identicalMemberSets[g.identicalSetIndexes[k]]; t.representativeIndex != i {
 			g.copyProgress(i, t)
 		}
 	}
@@ -56,7 +56,7 @@ func (g *consumerGroup) advanceLaggingMembers(next sim.Time, slice time.Duration
 // distinctLaggingMembers returns the indexes of the lagging members. Of several members with an
 // identical backlog, it may return only one.
 func (g *consumerGroup) distinctLaggingMembers() []int32 {
-	if g.identicalSetsStale {
+	if g.identicalMemberSetsStale {
 		return g.laggingMembers
 	}
 	return g.representativeMembers
@@ -70,20 +70,20 @@ func (g *consumerGroup) areIdentical(a, b int32) bool {
 		return false
 	}
 	c, d := &g.membership.Members[a], &g.membership.Members[b]
-	return slices.EqualFunc(x.shareByStream, y.shareByStream, same) && x.slowdownFactor == y.slowdownFactor && x.diskSecondsPerRecord == y.diskSecondsPerRecord &&
+	return slices.EqualFunc(x.recordFractionByStream, y.recordFractionByStream, same) && x.slowdownFactor == y.slowdownFactor && x.diskSecondsPerRecord == y.diskSecondsPerRecord &&
 		c.Up == d.Up && c.Paused == d.Paused && c.Leaving == d.Leaving
 }
 
 // copyProgress copies the backlog and poll state from the simulated representative of a set of
 // identical members to member i. Member i keeps its own commit schedule.
 func (g *consumerGroup) copyProgress(i int32, t *identicalMembers) {
-	m, x := &g.members[i], &g.members[t.representative]
+	m, x := &g.members[i], &g.members[t.representativeIndex]
 	m.brokerBacklog.copyFrom(&x.brokerBacklog)
 	m.fetchBuffer.copyFrom(&x.fetchBuffer)
-	m.pollRanges = append(m.pollRanges[:0], x.pollRanges...)
+	m.currentPollRecords = append(m.currentPollRecords[:0], x.currentPollRecords...)
 	m.pollRecordCount, m.pollStart, m.pollEnd = x.pollRecordCount, x.pollStart, x.pollEnd
-	g.membership.SetPollTime(i, g.membership.Members[t.representative].PollTime)
-	m.uncommittedRecords += t.processedPerMember
+	g.membership.SetPollProcessingTime(i, g.membership.Members[t.representativeIndex].PollProcessingTime)
+	m.uncommittedRecords += t.recordsProcessedPerMember
 	ended := x.pollEnd // end of the last completed poll
 	if x.pollRecordCount > 0 {
 		ended = x.pollStart
@@ -95,6 +95,7 @@ func (g *consumerGroup) copyProgress(i int32, t *identicalMembers) {
 	for m.nextCommitAt <= ended {
 		due, m.nextCommitAt = m.nextCommitAt, m.nextCommitAt.Add(g.commitInterval())
 	}
-	// A commit covers all polls up to and including the one in progress when the commit is due.
+	// Count the whole polls completed since the commit was due as uncommitted. The commit itself
+	// includes the poll that was in progress at that time.
 	m.uncommittedRecords = math.Floor(ended.Sub(due).Seconds()*g.maxThroughput(m)/g.maxPollRecords()) * g.maxPollRecords()
 }

@@ -17,17 +17,17 @@ func TestBacklogMatchesClosedFormSolution(t *testing.T) {
 	peakLag := (6000 - throughput) * burstSeconds
 	drain, _ := g.metrics.lagPeak.DrainTime()
 	records := float64(g.metrics.deliveryLatencyByTopic[0].Count())
-	for _, l := range g.metrics.baselineLoad.buckets {
-		records += l.records
+	for _, l := range g.metrics.lagFreeLoadHistogram.buckets {
+		records += l.recordCount
 	}
 	for _, x := range []struct {
 		what                 string
 		got, want, tolerance float64
 	}{
-		// The backlog grows by 2,000 records/s, and the step in which the burst ends may last 5 s.
+		// The tolerance is one 5 s simulation step, in which the backlog grows by 2,000 records/s.
 		{"records behind", float64(g.metrics.lagRecords.Max()), peakLag, 2000 * 5},
-		// The last record of the burst waits for all earlier ones. After it, the lag age falls by
-		// 2.3 s per second, and one step is a fortieth of the wait.
+		// The last record of the burst waits for the whole backlog. The tolerance is one simulation
+		// step, a fortieth of that wait, in which the lag falls by 2.3 s per second.
 		{"longest wait", time.Duration(g.metrics.lagTime.Max()).Seconds(), peakLag / throughput, 2.3 * peakLag / throughput / 40},
 		// A backlog counts as drained when a tenth of it remains.
 		{"drain", drain.Seconds(), 0.9 * peakLag / (throughput - 1200), 15},

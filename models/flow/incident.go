@@ -43,12 +43,12 @@ func (x *incident) overlaps(b *brokerFault, c *cluster) bool {
 		if ends := earlier.inSyncAt(); ends != sim.Never && b.at >= ends.Add(minRejoinTime) {
 			continue
 		}
-		if earlier.fault == b.fault && b.fault.Kind == scenario.RollingRestart && earlier.catchUpTime <= b.fault.Pause {
-			continue // a rolling restart waits for each broker, and this broker catches up during the pause
+		if earlier.scenarioFault == b.scenarioFault && b.scenarioFault.Kind == scenario.RollingRestart && earlier.catchUpTime <= b.scenarioFault.Pause {
+			continue // Keep the steps of a rolling restart separate if each broker catches up during the pause.
 		}
 		for _, e := range earlier.brokers {
 			for _, l := range b.brokers {
-				if e == l || slices.ContainsFunc(c.hostedPartitions[e-1], func(p int32) bool { return slices.Contains(c.replicas[p], l) }) {
+				if e == l || slices.ContainsFunc(c.partitionsByBroker[e-1], func(p int32) bool { return slices.Contains(c.replicasByPartition[p], l) }) {
 					return true
 				}
 			}
@@ -60,21 +60,21 @@ func (x *incident) overlaps(b *brokerFault, c *cluster) bool {
 // An affectedPartitionSet holds the partitions of a topic that an incident affects in the same way,
 // because their replicas are placed alike on the failed brokers.
 type affectedPartitionSet struct {
-	topicIndex         int
-	placement          impact.PlacementClass
-	partitions         []int32
-	keepsAckedByStream []bool          // by record stream: true if the incident cannot lose its acknowledged records
-	earlierInSyncBy    []time.Duration // how much sooner each partition is in sync than the topic's slowest; may be nil
+	topicIndex               int
+	placement                impact.PlacementClass
+	partitions               []int32
+	ackedRecordsSafeByStream []bool          // for each producer and topic, whether the incident cannot lose its acknowledged records
+	timesInSyncBeforeSlowest []time.Duration // how much sooner each partition is in sync than the topic's slowest; may be nil
 }
 
-// classifyPartitions groups the affected partitions by how their replicas are placed on the failed
-// brokers. The brokers of one fault are interchangeable, so only the number of a partition's
-// replicas on them matters. For each fault, replicaCounts holds the largest number of replicas that
-// one partition has on its brokers.
+// classifyPartitions groups the partitions that an incident affects by how their replicas are
+// placed on the failed brokers. The brokers of one fault are interchangeable, so only the number of
+// replicas on them matters. replicaCounts has one entry per fault: the largest number of replicas
+// that any partition has on the fault's brokers.
 func (x *incident) classifyPartitions(c *cluster) (classes []affectedPartitionSet, replicaCounts []int) {
 	replicaCounts = make([]int, len(x.brokerFaults))
 	affected := x.affectedPartitions(c)
-	faultNumbers := make([][]int, len(affected)) // by partition and replica: number (from 1) of the fault that hits the replica
+	faultNumbers := make([][]int, len(affected)) // for each partition and replica, the number (from 1) of the fault that hits it
 	for i, p := range affected {
 		faultNumbers[i] = x.faultNumberByReplica(c.replicasLeaderFirst(p, x.brokerFaults[0].at))
 		for b := range x.brokerFaults {
@@ -105,7 +105,7 @@ func (x *incident) affectedPartitions(c *cluster) []int32 {
 	var affected []int32
 	for i := range x.brokerFaults {
 		for _, b := range x.brokerFaults[i].brokers {
-			affected = append(affected, c.hostedPartitions[b-1]...)
+			affected = append(affected, c.partitionsByBroker[b-1]...)
 		}
 	}
 	slices.Sort(affected)
@@ -148,15 +148,15 @@ func placementClassOf(faultNumbers, first []int, staggered bool) impact.Placemen
 	if staggered && class[0] != 0 && slices.Contains(class, 0) {
 		return impact.PlacementClass(class)
 	}
-	slices.SortFunc(class[1:], func(a, b byte) int { // failed brokers first, in ascending order
+	slices.SortFunc(class[1:], func(a, b byte) int { // Sort the followers so that the failed brokers come first, in ascending order.
 		return int(a-1) - int(b-1)
 	})
 	return impact.PlacementClass(class)
 }
 
-// batchModelFaults returns the faults with which the batch model simulates the incident for partitions
-// first to end-1. A broker that recovers its logs or catches up is not in sync, so it counts as
-// down until then.
+// batchModelFaults returns the faults with which the batch model simulates the incident for the
+// partitions from first to end-1, and the number of failed brokers. A broker counts as down until
+// it has recovered its logs and caught up, because it is out of sync until then.
 func (x *incident) batchModelFaults(replicaCounts []int, first, end int32) (faults []scenario.Fault, brokers int) {
 	latest := make([][]int, len(x.brokerFaults)) // for each broker fault: index into faults of the latest fault on each of its brokers
 	add := func(i, n int) {
@@ -233,7 +233,7 @@ func (x *incident) timesInSyncBeforeSlowest(c *cluster, partitions []int32, firs
 		return nil
 	}
 	for _, p := range partitions {
-		early = append(early, x.inSyncAt(c.replicas[p], first, end).Sub(x.inSyncAt(c.replicas[p], p, p+1)))
+		early = append(early, x.inSyncAt(c.replicasByPartition[p], first, end).Sub(x.inSyncAt(c.replicasByPartition[p], p, p+1)))
 	}
 	return early
 }
@@ -251,7 +251,7 @@ func (x *incident) inSyncAt(brokers []kafka.BrokerID, first, end int32) (at sim.
 // slowestPartition returns the partition that is back in sync last.
 func (x *incident) slowestPartition(c *cluster, partitions []int32) int32 {
 	return slices.MaxFunc(partitions, func(p, q int32) int {
-		return cmp.Compare(x.inSyncAt(c.replicas[p], p, p+1), x.inSyncAt(c.replicas[q], q, q+1))
+		return cmp.Compare(x.inSyncAt(c.replicasByPartition[p], p, p+1), x.inSyncAt(c.replicasByPartition[q], q, q+1))
 	})
 }
 
@@ -265,7 +265,7 @@ func (sm *simulation) resampleOfflinePartitions(x *incident, topic *impact.Incid
 	offlineIncident := *topic
 	offlineIncident.PlacementClasses = nil
 	for i := range classes {
-		if c := &classes[i]; c.earlierInSyncBy != nil && !c.placement.HasUnaffectedReplica() {
+		if c := &classes[i]; c.timesInSyncBeforeSlowest != nil && !c.placement.HasUnaffectedReplica() {
 			offline, partitions, offlineIncident.PlacementClasses = append(offline, i), append(partitions, c.partitions...), append(offlineIncident.PlacementClasses, c.placement)
 		}
 	}
@@ -281,7 +281,7 @@ func (sm *simulation) resampleOfflinePartitions(x *incident, topic *impact.Incid
 		return err
 	}
 	for k, i := range offline {
-		outcomes[i], classes[i].earlierInSyncBy = sooner[k], x.timesInSyncBeforeSlowest(&sm.cluster, classes[i].partitions, p, p+1)
+		outcomes[i], classes[i].timesInSyncBeforeSlowest = sooner[k], x.timesInSyncBeforeSlowest(&sm.cluster, classes[i].partitions, p, p+1)
 	}
 	return nil
 }
@@ -301,10 +301,10 @@ func (x *incident) batchModelFault(i int, kind scenario.FaultKind, target scenar
 		kind = scenario.MachineLoss
 	}
 	b := &x.brokerFaults[i]
-	f := *b.fault
-	f.IsSampled, f.Move = false, nil // these fields do not affect the impact
+	f := *b.scenarioFault
+	f.IsSampled, f.Move = false, nil // Clear the fields that do not affect the fault's impact.
 	f.Kind, f.At, f.Duration, f.Pause, f.Target = kind, b.at.Sub(x.brokerFaults[0].at), b.outOfSyncTimeOfPartitions(first, end), 0, target
-	if kind == scenario.ControllerCrash { // a controller does not wait for the logs of its broker
+	if kind == scenario.ControllerCrash { // A controller is down only until its restart, as it does not wait for its broker's logs.
 		f.Duration = b.downtime
 	}
 	return f

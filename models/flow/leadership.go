@@ -17,7 +17,7 @@ type interimLeaderPeriod struct {
 	timeSpan
 	partition                 int32
 	leader                    kafka.BrokerID
-	endsWithPreferredElection bool // false if another election ends the period
+	endsWithPreferredElection bool // true if the preferred leader takes over at the end, false if another election does
 }
 
 // A leaderHistory holds the periods of one run in which partitions are not led by their preferred
@@ -65,20 +65,20 @@ func (h *leaderHistory) advanceTo(at sim.Time) {
 // else its preferred leader.
 func (c *cluster) leaderAt(p int32, at sim.Time) kafka.BrokerID {
 	if c.interimLeaders.latestPeriodByPartition != nil {
-		if i := c.interimLeaders.latestPeriodByPartition[p]; i > 0 && at < c.interimLeaders.periods[i-1].to && slices.Contains(c.replicas[p], c.interimLeaders.periods[i-1].leader) {
+		if i := c.interimLeaders.latestPeriodByPartition[p]; i > 0 && at < c.interimLeaders.periods[i-1].to && slices.Contains(c.replicasByPartition[p], c.interimLeaders.periods[i-1].leader) {
 			return c.interimLeaders.periods[i-1].leader
 		}
 	}
-	return c.replicas[p][0]
+	return c.replicasByPartition[p][0]
 }
 
 // replicasLeaderFirst returns a partition's replicas with the leader at the given time first.
 func (c *cluster) replicasLeaderFirst(p int32, at sim.Time) []kafka.BrokerID {
 	leader := c.leaderAt(p, at)
-	if leader == c.replicas[p][0] {
-		return c.replicas[p]
+	if leader == c.replicasByPartition[p][0] {
+		return c.replicasByPartition[p]
 	}
-	all := slices.DeleteFunc(slices.Clone(c.replicas[p]), func(b kafka.BrokerID) bool { return b == leader })
+	all := slices.DeleteFunc(slices.Clone(c.replicasByPartition[p]), func(b kafka.BrokerID) bool { return b == leader })
 	return slices.Insert(all, 0, leader)
 }
 
@@ -87,7 +87,7 @@ func (c *cluster) replicasLeaderFirst(p int32, at sim.Time) []kafka.BrokerID {
 func (sm *simulation) electInterimLeaders(x *incident, classes []affectedPartitionSet, outcomes []impact.Outcome) {
 	for i := range x.brokerFaults {
 		b := &x.brokerFaults[i]
-		states, restoredAt := sm.brokerStatesAt(b.at), make([]sim.Time, len(sm.cluster.hostedPartitions)+1)
+		states, restoredAt := sm.brokerStatesAt(b.at), make([]sim.Time, len(sm.cluster.partitionsByBroker)+1)
 		for k := range classes {
 			if classes[k].placement[0] == 0 || outcomes[k].CleanElections == 0 {
 				continue
@@ -100,9 +100,9 @@ func (sm *simulation) electInterimLeaders(x *incident, classes []affectedPartiti
 }
 
 // electLeader makes the first in-sync replica the leader of a partition if the fault hits its
-// current leader. restoredAt caches the time at which each broker regains its preferred leadership.
+// current leader. restoreEndByTask caches the time at which each broker regains its preferred leadership.
 func (sm *simulation) electLeader(p int32, b *brokerFault, states []brokerState, restoredAt []sim.Time) {
-	replicas := sm.cluster.replicas[p]
+	replicas := sm.cluster.replicasByPartition[p]
 	next := slices.IndexFunc(replicas, func(r kafka.BrokerID) bool { return states[r] == brokerInSync })
 	if next < 0 || !slices.Contains(b.brokers, sm.cluster.leaderAt(p, b.at)) {
 		return
@@ -114,7 +114,7 @@ func (sm *simulation) electLeader(p int32, b *brokerFault, states []brokerState,
 		}
 		until = restoredAt[first]
 	}
-	sm.cluster.interimLeaders.add(&interimLeaderPeriod{timeSpan{b.at, until}, p, replicas[next], next > 0}, len(sm.cluster.replicas))
+	sm.cluster.interimLeaders.add(&interimLeaderPeriod{timeSpan{b.at, until}, p, replicas[next], next > 0}, len(sm.cluster.replicasByPartition))
 }
 
 // preferredElectionTime returns when a failed broker regains leadership of its partitions. This
@@ -148,7 +148,7 @@ func (sm *simulation) countPreferredElections() {
 	for i := range sm.cluster.interimLeaders.periods {
 		if r := &sm.cluster.interimLeaders.periods[i]; r.endsWithPreferredElection && r.to < ends {
 			topic, _ := sm.cluster.topicOf(r.partition)
-			sm.topics[topic].CleanElections++
+			sm.topicResults[topic].CleanElections++
 		}
 	}
 }

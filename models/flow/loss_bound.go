@@ -15,26 +15,26 @@ func (sm *simulation) addAckedLossBound(x *incident, class *affectedPartitionSet
 	topic := &sm.spec.Topics[class.topicIndex]
 	cluster := &sm.spec.Clusters[topic.Cluster]
 	load, _ := sm.loadAndRunEnd()
-	class.keepsAckedByStream = make([]bool, len(sm.streams))
+	class.ackedRecordsSafeByStream = make([]bool, len(sm.streams))
 	replicaFaults := x.replicaFaultsOf(&sm.cluster, class.partitions[0])
 	for i := range sm.streams {
 		s := &sm.streams[i]
 		if s.topicIndex != class.topicIndex {
 			continue
 		}
-		class.keepsAckedByStream[i] = true
+		class.ackedRecordsSafeByStream[i] = true
 		share := 0.0
 		for _, p := range class.partitions {
 			_, number := sm.cluster.topicOf(p)
-			share += s.partitionShare(number)
+			share += s.recordFractionOfPartition(number)
 		}
 		for _, h := range replicaFaults {
 			if h.PreservesAcked(s.config.Acks, topic, cluster) {
 				continue
 			}
-			class.keepsAckedByStream[i] = false
+			class.ackedRecordsSafeByStream[i] = false
 			for _, w := range h.LossRiskWindows(topic.ReplicationFactor, &cluster.Config) {
-				past := min(sm.priorUptime, max(0, -w.From)) // part of the risk window before the run; assumes the record rate at the fault
+				past := min(sm.priorUptime, max(0, -w.From)) // Part of the risk window may precede the run. Count it at the record rate of the fault's start.
 				if from, to := sim.Time(max(0, w.From)), min(load, sim.Time(w.To)); from < to {
 					sm.lossesByProducer[s.producerIndex].ackedLossBound += share * (s.recordsBetween(from, to) + s.rateAt(x.brokerFaults[0].at)*past.Seconds())
 				}
@@ -50,11 +50,11 @@ func (x *incident) replicaFaultsOf(c *cluster, partition int32) []guarantee.Repl
 	for i := range x.brokerFaults {
 		b := &x.brokerFaults[i]
 		stops := func(r kafka.BrokerID) bool { return slices.Contains(b.brokers, r) }
-		left := slices.DeleteFunc(slices.Clone(c.replicas[partition]), stops)
+		left := slices.DeleteFunc(slices.Clone(c.replicasByPartition[partition]), stops)
 		all = append(all, guarantee.ReplicaFault{
-			Kind: b.kind, At: b.at.Sub(0), RestartAt: b.restartAt().Sub(0), InSyncAt: b.inSyncAt().Add(minRejoinTime).Sub(0), StoppedReplicaCount: len(c.replicas[partition]) - len(left),
+			Kind: b.kind, StartAt: b.at.Sub(0), RestartAt: b.restartAt().Sub(0), InSyncAt: b.inSyncAt().Add(minRejoinTime).Sub(0), StoppedReplicaCount: len(c.replicasByPartition[partition]) - len(left),
 			MayAffectLeader: i > 0 || stops(c.leaderAt(partition, b.at)), DestroysData: b.kind.Traits().DestroysData,
 		})
 	}
-	return guarantee.MergeOverlapping(slices.DeleteFunc(all, func(h guarantee.ReplicaFault) bool { return h.StoppedReplicaCount == 0 }))
+	return guarantee.MergeOverlappingFaults(slices.DeleteFunc(all, func(h guarantee.ReplicaFault) bool { return h.StoppedReplicaCount == 0 }))
 }

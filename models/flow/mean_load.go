@@ -13,7 +13,7 @@ type meanBrokerLoad struct {
 	hardware  *scenario.Hardware
 	brokers   []kafka.BrokerID
 	streams   []streamLoad
-	diskReads []extraLoad // like disk writes, disk reads evict the oldest pages from the page cache
+	diskReads []extraBrokerLoad // consumers' disk reads, which evict the oldest pages from the page cache as writes do
 }
 
 // A streamLoad is the contribution of one producer's records for one topic to the load of a
@@ -49,7 +49,7 @@ func (l *meanBrokerLoad) trafficAt(at sim.Time, leaders int) traffic {
 	var t traffic
 	for i := range l.streams {
 		p := &l.streams[i]
-		bytes := p.rateAt(at) * float64(p.recordBytes)
+		bytes := p.rateAt(at) * float64(p.meanRecordBytes)
 		t.networkIn += bytes * p.replicationFactor / float64(len(l.brokers))
 		t.networkOut += bytes * p.sendsPerByte / float64(leaders)
 	}
@@ -67,7 +67,7 @@ func (l *meanBrokerLoad) bytesWritten(from, to sim.Time) float64 {
 		if from < 0 {
 			records += p.recordsBetween(0, p.rateCurve.End()) * float64(-from) / float64(p.rateCurve.End())
 		}
-		sum += records * float64(p.recordBytes) * p.replicationFactor
+		sum += records * float64(p.meanRecordBytes) * p.replicationFactor
 	}
 	return sum / float64(len(l.brokers))
 }

@@ -26,7 +26,7 @@ func (sm *simulation) applyForwardingBackpressure(group int) {
 // destination cluster does not accept. Nothing is lost: if a record expires, the member reads it
 // again from its last commit.
 func (sm *simulation) blockGroupOnFullProducerBuffers(group int) {
-	if len(sm.forwardStalls[group]) == 0 {
+	if len(sm.forwardingStallsByGroup[group]) == 0 {
 		return
 	}
 	spec := *sm.spec.Groups[group].Writer
@@ -38,17 +38,17 @@ func (sm *simulation) blockGroupOnFullProducerBuffers(group int) {
 			spec.RecordSize.Mean = max(spec.RecordSize.Mean, sm.spec.Producers[s.producerIndex].RecordSize.Mean)
 		}
 	}
-	for _, x := range sm.forwardStalls[group] {
-		if all := w.offeredRecords(x.from, x.arrivalsEnd); all > 0 {
-			part := sm.streams[sm.streams[x.streamIndex].sourceStreamIndex].recordsBetween(x.from, x.arrivalsEnd) / all
-			w.addStall(writeStall{x.timeSpan, x.arrivalsEnd, part * x.recordFraction})
+	for _, x := range sm.forwardingStallsByGroup[group] {
+		if all := w.offeredRecords(x.from, x.stallsNewRecordsUntil); all > 0 {
+			part := sm.streams[sm.streams[x.streamIndex].sourceStreamIndex].recordsBetween(x.from, x.stallsNewRecordsUntil) / all
+			w.addStall(writeStall{x.timeSpan, x.stallsNewRecordsUntil, part * x.recordFraction})
 		}
 	}
 	loadEnds, _ := sm.loadAndRunEnd()
 	for _, stalls := range w.overlappingStalls() {
 		if full := w.bufferFullPeriod(stalls, loadEnds); full.to > full.from {
 			for p := range sm.groupPartitionCount(group) {
-				sm.readOutages[group] = append(sm.readOutages[group], readOutage{from: full.from, partition: int32(p), memberResumeTimes: []consumerResumeTime{{at: w.bufferDrainTime(stalls, loadEnds)}}})
+				sm.readOutagesByGroup[group] = append(sm.readOutagesByGroup[group], readOutage{from: full.from, partition: int32(p), memberResumeTimes: []consumerResumeTime{{at: w.bufferDrainTime(stalls, loadEnds)}}})
 			}
 		}
 	}
@@ -67,9 +67,9 @@ func (sm *simulation) groupPartitionCount(group int) (n int) {
 func (sm *simulation) failTasksOnOversizedRecords(group int) {
 	g := &sm.spec.Groups[group]
 	random := rng.New(sm.seed, "group/"+g.Name, "records that are too large")
-	first, before := 0, len(sm.readOutages[group])
+	first, before := 0, len(sm.readOutagesByGroup[group])
 	defer func() {
-		if len(sm.readOutages[group]) > before {
+		if len(sm.readOutagesByGroup[group]) > before {
 			sm.warnings = append(sm.warnings, sm.spec.RejectedRecordMessage(g))
 		}
 	}()
@@ -86,7 +86,7 @@ func (sm *simulation) failTasksOnOversizedRecords(group int) {
 			for n := range sm.spec.Topics[t].Partitions {
 				recordsBeforeFailure := math.Floor(math.Log(1-random.Float64()) / math.Log1p(-share)) // number of records before the first oversized record; 0 if all are oversized
 				if at := sm.streams[s.sourceStreamIndex].timeAtRecordCount(n, recordsBeforeFailure); at < sim.Time(sm.spec.Duration) {
-					sm.readOutages[group] = append(sm.readOutages[group], readOutage{from: at, partition: int32(first + n), memberResumeTimes: []consumerResumeTime{{at: sim.Never}}, blocksAllOwnerPartitions: true})
+					sm.readOutagesByGroup[group] = append(sm.readOutagesByGroup[group], readOutage{from: at, partition: int32(first + n), memberResumeTimes: []consumerResumeTime{{at: sim.Never}}, blocksAllOwnerPartitions: true})
 				}
 			}
 		}
@@ -112,11 +112,11 @@ func (sm *simulation) oversizedRecordFraction(w *scenario.Producer, s *recordStr
 // from the record stream, or Never.
 func (s *recordStream) timeAtRecordCount(partition int, records float64) sim.Time {
 	low, high := sim.Time(0), s.rateCurve.End()
-	if s.partitionShare(partition)*s.recordsBetween(low, high) <= records {
+	if s.recordFractionOfPartition(partition)*s.recordsBetween(low, high) <= records {
 		return sim.Never
 	}
 	for high > low+1 {
-		if middle := low + (high-low)/2; s.partitionShare(partition)*s.recordsBetween(0, middle) <= records {
+		if middle := low + (high-low)/2; s.recordFractionOfPartition(partition)*s.recordsBetween(0, middle) <= records {
 			low = middle
 		} else {
 			high = middle

@@ -20,18 +20,18 @@ type precomputedScenario struct {
 	spec                   *scenario.Spec
 	streams                []recordStream
 	streamIndexesByTopic   [][]int           // indexes of the record streams that write to each topic
-	groupOrder             []int             // group indexes; each group comes after the groups that forward records to it
-	groupQuotas            []*quotaAllowance // by group; nil if the group has no quota
-	quotaWarnings          []string          // effects of quotas that the model ignores
+	groupSimulationOrder   []int             // group indexes; each group comes after the groups that forward records to it
+	groupQuotas            []*quotaAllowance // quota limits of each consumer group; nil if the group has no quota
+	quotaWarnings          []string          // warnings about effects of quotas that the flow model ignores
 	jointlySimulatedGroups [][]int           // sets of consumer groups that are simulated together, in simulation order
-	producers              []producerState   // one per Spec.Producers entry, then one per extra cluster that a producer writes to
+	producers              []producerState   // producer clients: one per Spec.Producers entry, then one per extra cluster written to
 	partitionShareCache    *workload.PartitionFractionCache
 	timeGrid               result.Grid
-	seriesLayout           tally.SeriesLayout // index of each time series
-	priorUptime            time.Duration      // how long the clusters ran before the start of the run
-	clusterLifetime        time.Duration      // the run starts at a random cluster age up to this value; 0 for new clusters
-	oneWayDelays           []time.Duration    // by cluster: client-to-broker latency, including request handling
-	services               *timelapse.Model   // nil if the scenario has no services
+	seriesLayout           tally.TimeSeriesLayout // position of each time series in the results
+	priorUptime            time.Duration          // how long the clusters ran before the start of the run
+	clusterLifetime        time.Duration          // upper bound on the random cluster age at the start of the run; 0 for new clusters
+	networkDelayByCluster  []time.Duration        // one-way latency between a client and each cluster, including request handling
+	serviceModel           *timelapse.Model       // model of the services around Kafka; nil if the scenario has none
 }
 
 // targetSeriesPointCount is the approximate number of time series points during the load.
@@ -39,22 +39,22 @@ const targetSeriesPointCount = 288
 
 // New returns the flow model for a scenario.
 func New(spec *scenario.Spec) *Model {
-	return NewWithKeyShares(spec, new(workload.PartitionFractionCache))
+	return NewWithKeyDistributionCache(spec, new(workload.PartitionFractionCache))
 }
 
-// NewWithKeyShares is like New but reuses cached key distributions, which is faster for many
+// NewWithKeyDistributionCache is like New but reuses cached key distributions, which is faster for many
 // scenarios with the same keys.
-func NewWithKeyShares(spec *scenario.Spec, keyShares *workload.PartitionFractionCache) *Model {
-	p := &Model{precomputedScenario{spec: spec, partitionShareCache: keyShares, seriesLayout: tally.NewSeriesLayout(spec)}}
+func NewWithKeyDistributionCache(spec *scenario.Spec, keyShares *workload.PartitionFractionCache) *Model {
+	p := &Model{precomputedScenario{spec: spec, partitionShareCache: keyShares, seriesLayout: tally.NewTimeSeriesLayout(spec)}}
 	step := max((spec.Duration/targetSeriesPointCount + time.Second - 1).Truncate(time.Second), time.Second)
 	p.precomputed.timeGrid = result.Grid{Step: step, Count: result.MaxSeriesLength(spec, step)}
 	if len(spec.Services) > 0 {
-		p.precomputed.services = timelapse.NewModel(spec)
+		p.precomputed.serviceModel = timelapse.NewModel(spec)
 	}
 	for i := range spec.Producers {
 		p.precomputed.producers = append(p.precomputed.producers, producerState{
 			spec: &spec.Producers[i], producerIndex: i, clusterIndex: spec.Topics[spec.Producers[i].Topic].Cluster,
-			rateCurve: p.precomputed.offeredRateOf(i),
+			rateCurve: p.precomputed.offeredRateCurveOf(i),
 		})
 	}
 	for i := range spec.Producers {
@@ -63,8 +63,8 @@ func NewWithKeyShares(spec *scenario.Spec, keyShares *workload.PartitionFraction
 			p.precomputed.addProducerStreams(i, t, 1/float64(len(topics)))
 		}
 	}
-	p.precomputed.groupOrder = topologicalGroupOrder(spec)
-	p.precomputed.jointlySimulatedGroups = groupsToSimulateTogether(spec, p.precomputed.groupOrder)
+	p.precomputed.groupSimulationOrder = topologicalGroupOrder(spec)
+	p.precomputed.jointlySimulatedGroups = groupsToSimulateTogether(spec, p.precomputed.groupSimulationOrder)
 	p.precomputed.addForwardedStreams()
 	p.precomputed.streamIndexesByTopic = make([][]int, len(spec.Topics))
 	for i := range p.precomputed.streams {
@@ -74,7 +74,7 @@ func NewWithKeyShares(spec *scenario.Spec, keyShares *workload.PartitionFraction
 	p.precomputed.addQuotas()
 	for i := range spec.Clusters {
 		h := spec.Clusters[i].Brokers[0].Hardware
-		p.precomputed.oneWayDelays = append(p.precomputed.oneWayDelays, h.RTTCrossRack.Median/2+h.CPUPerRequest+h.ClientDelay.Median+h.Wakeup.Median)
+		p.precomputed.networkDelayByCluster = append(p.precomputed.networkDelayByCluster, h.RTTCrossRack.Median/2+h.CPUPerRequest+h.ClientDelay.Median+h.Wakeup.Median)
 	}
 	return p
 }
@@ -89,8 +89,8 @@ func (m *Model) WithHistory(past, age time.Duration) *Model {
 	return &later
 }
 
-// Grid returns the time grid that all time series share.
-func (m *Model) Grid() result.Grid { return m.precomputed.timeGrid }
+// TimeGrid returns the time grid that all time series share.
+func (m *Model) TimeGrid() result.Grid { return m.precomputed.timeGrid }
 
 // loadAndRunEnd returns the end of the load and the latest possible end of the run.
 func (p *precomputedScenario) loadAndRunEnd() (load, last sim.Time) {

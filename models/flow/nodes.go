@@ -11,7 +11,7 @@ import (
 
 // groupNodes connects a group to the node pools on which its pods run.
 type groupNodes struct {
-	pools      *nodes.Pools // nil if capacity is unlimited
+	pools      *nodes.NodePools // Kubernetes node pools that run the pods; nil if capacity is unlimited
 	groupIndex int
 	simulation *simulation
 }
@@ -22,26 +22,26 @@ func (n *groupNodes) pod(number int) nodes.PodID {
 
 // schedulePod starts a pod as soon as a node has capacity for it.
 func (g *consumerGroup) schedulePod(pod int) {
-	g.startPodAt(g.nodes.pools.Schedule(g.now, g.nodes.pod(pod)), pod)
+	g.startPodAt(g.nodes.pools.SchedulePod(g.now, g.nodes.pod(pod)), pod)
 }
 
 func (g *consumerGroup) startPodAt(scheduledAt sim.Time, pod int) {
-	for i := range g.spec.ConsumersOf(pod) {
+	for i := range g.spec.ConsumersOfPod(pod) {
 		g.scheduleEvent(memberEvent{at: scheduledAt.Add(g.spec.Startup), member: int32(i), kind: memberStarts})
 	}
 }
 
 // cancelPodStart cancels the pending start of a pod.
 func (g *consumerGroup) cancelPodStart(pod int) {
-	g.pendingEvents = slices.DeleteFunc(g.pendingEvents, func(f memberEvent) bool { return f.kind == memberStarts && g.spec.PodOf(int(f.member)) == pod })
+	g.pendingEvents = slices.DeleteFunc(g.pendingEvents, func(f memberEvent) bool { return f.kind == memberStarts && g.spec.PodOfConsumer(int(f.member)) == pod })
 }
 
 // releasePod gives the node capacity of a removed pod to a pending pod of any group.
 func (g *consumerGroup) releasePod(pod int) {
-	if next, moved := g.nodes.pools.Release(g.now, g.nodes.pod(pod)); moved {
+	if next, moved := g.nodes.pools.ReleasePod(g.now, g.nodes.pod(pod)); moved {
 		other := g.nodes.simulation.groups[next.GroupIndex]
 		other.cancelPodStart(next.PodIndex)
-		other.startPodAt(next.At, next.PodIndex)
+		other.startPodAt(next.NodeReadyAt, next.PodIndex)
 	}
 }
 
@@ -55,7 +55,7 @@ func (g *consumerGroup) failNode(fault int) {
 	for _, m := range lost {
 		other := d.groups[m.GroupIndex]
 		other.cancelPodStart(m.PodIndex)
-		for i := range other.spec.ConsumersOf(m.PodIndex) {
+		for i := range other.spec.ConsumersOfPod(m.PodIndex) {
 			if other.membership.Members[i].Up {
 				other.scheduleEvent(memberEvent{at: g.now, member: int32(i), kind: memberCrashes})
 			}
@@ -67,18 +67,18 @@ func (g *consumerGroup) failNode(fault int) {
 // applyNodeEvent applies the node-related part of an event and reports whether the event is fully
 // handled.
 func (g *consumerGroup) applyNodeEvent(f *memberEvent) bool {
-	l, pod := &g.nodes, g.spec.PodOf(int(f.member))
+	l, pod := &g.nodes, g.spec.PodOfConsumer(int(f.member))
 	switch f.kind { //nolint:exhaustive // other events do not depend on the member's node
 	case nodeFails:
 		g.failNode(f.faultIndex)
 		return true
 	case memberRescheduled:
-		if int(f.member) < g.desiredMembers() && l.pools.ReadyAt(l.pod(pod)) == sim.Never {
+		if int(f.member) < g.desiredMemberCount() && l.pools.NodeReadyAt(l.pod(pod)) == sim.Never {
 			g.schedulePod(pod)
 		}
 		return true
-	case memberStarts: // a member that restarts after another fault must still wait for its pod's node
-		return l.pools.ReadyAt(l.pod(pod)) > g.now
+	case memberStarts: // Ignore the start while the member's pod is still waiting for a node.
+		return l.pools.NodeReadyAt(l.pod(pod)) > g.now
 	}
 	return false
 }

@@ -14,16 +14,16 @@ func (g *consumerGroup) applyOwnershipChanges() {
 	for k := range g.membership.OwnershipChanges {
 		v := &g.membership.OwnershipChanges[k]
 		x := &g.partitions[v.Partition]
-		if v.Assigned && x.owner != noOwner && g.membership.Members[x.owner].Paused { // a paused owner does not notice that it has lost the partition
-			g.revokePartition(&rebalance.OwnershipChange{At: v.At, Partition: v.Partition, Member: x.owner, CommitAt: sim.Never})
+		if v.IsAssignment && x.ownerIndex != noOwner && g.membership.Members[x.ownerIndex].Paused { // Revoke the partition on behalf of a paused owner, which cannot notice the loss.
+			g.revokePartition(&rebalance.OwnershipChange{At: v.At, Partition: v.Partition, Member: x.ownerIndex, CommitAt: sim.Never})
 		}
 		switch {
-		case v.Assigned && x.owner == noOwner:
-			x.owner = v.Member
+		case v.IsAssignment && x.ownerIndex == noOwner:
+			x.ownerIndex = v.Member
 			// The new owner fetches the committed offset and then records, which takes two round
 			// trips.
-			g.delayUntilRestored(v.Partition, v.Member, v.At.Add(4*g.oneWayDelay))
-		case !v.Assigned && x.owner == v.Member:
+			g.delayUntilRestored(v.Partition, v.Member, v.At.Add(4*g.oneWayNetworkDelay))
+		case !v.IsAssignment && x.ownerIndex == v.Member:
 			g.revokePartition(v)
 		}
 	}
@@ -34,8 +34,8 @@ func (g *consumerGroup) applyOwnershipChanges() {
 // will be delivered again.
 func (g *consumerGroup) revokePartition(v *rebalance.OwnershipChange) {
 	x, m := &g.partitions[v.Partition], &g.members[v.Member]
-	if x.blockedSince == sim.Never { // the partition was being consumed until now
-		g.identicalSetsStale = true
+	if x.blockedSince == sim.Never { // The partition was being consumed, so move its records from the member to its backlog.
+		g.identicalMemberSetsStale = true
 		share := g.partitionFractionOfMember(v.Partition, m)
 		done, since := g.processedSinceCommit(m, v)
 		if redelivered := done * share; redelivered > recordCountEpsilon {
@@ -49,7 +49,7 @@ func (g *consumerGroup) revokePartition(v *rebalance.OwnershipChange) {
 		x.blockedSince = g.now
 		g.blockedPartitions = append(g.blockedPartitions, v.Partition)
 	}
-	x.owner, x.unownedSince = noOwner, min(x.unownedSince, v.At)
+	x.ownerIndex, x.unownedSince = noOwner, min(x.unownedSince, v.At)
 }
 
 // returnInFlightRecords appends to backlog the records of a revoked partition that are in the
@@ -64,9 +64,9 @@ func (g *consumerGroup) returnInFlightRecords(v *rebalance.OwnershipChange, m *c
 		done = min(1, v.At.Sub(m.pollStart).Seconds()/m.pollEnd.Sub(m.pollStart).Seconds())
 	}
 	committed := g.spec.Commit == scenario.CommitBeforeProcessing || alive && v.CommitAt != sim.Never && g.spec.Client == scenario.Java
-	committed = committed && (g.state == nil || alive && g.spec.UsesWarmupReplicas())
-	for i := range m.pollRanges {
-		l := &m.pollRanges[i]
+	committed = committed && (g.stateTracker == nil || alive && g.spec.UsesWarmupReplicas())
+	for i := range m.currentPollRecords {
+		l := &m.currentPollRecords[i]
 		part := *l
 		switch l.partition {
 		case allPartitions:
@@ -103,9 +103,9 @@ func (g *consumerGroup) partitionFractionOfMember(p int32, m *consumer) float64 
 	for k := range g.streams {
 		s := &g.streams[k]
 		rate := max(s.rateAt(g.now), recordCountEpsilon) // a nonzero rate avoids dividing zero by zero after the load has ended
-		total += m.shareByStream[k] * rate
+		total += m.recordFractionByStream[k] * rate
 		if s.groupTopicIndex == x.topicIndex {
-			part += s.partitionShare(x.number) * rate
+			part += s.recordFractionOfPartition(x.partitionNumber) * rate
 		}
 	}
 	if total == 0 {
@@ -114,18 +114,18 @@ func (g *consumerGroup) partitionFractionOfMember(p int32, m *consumer) float64 
 	return min(part/total, 1)
 }
 
-// processedSinceCommit is called when a member gives up a partition. It returns how many records
-// the member has processed since its last commit, excluding the current poll, and the time of that
-// commit. A cooperative Java member commits before it rejoins and keeps processing until it
-// receives its new assignment. Commits are rejected in the meantime.
+// processedSinceCommit returns how many records a member has processed since its last commit,
+// excluding the current poll, and the time of that commit. It is called when the member gives up a
+// partition. The count can be positive even in an orderly rebalance: a cooperative Java member
+// commits before it rejoins, and then keeps processing while the coordinator rejects its commits.
 func (g *consumerGroup) processedSinceCommit(m *consumer, v *rebalance.OwnershipChange) (done float64, since sim.Time) {
 	since = m.lastCommitTime(g, v.At)
 	switch {
-	case v.CommitAt != sim.Never && g.spec.UsesWarmupReplicas(): // Kafka Streams commits a task when it revokes it
+	case v.CommitAt != sim.Never && g.spec.UsesWarmupReplicas(): // Nothing is uncommitted, because Kafka Streams commits a task when it revokes it.
 		return 0, v.At
-	case g.state != nil && m.isLagging: // in a stateful group, only checkpoints count as commits
+	case g.stateTracker != nil && m.isLagging: // A stateful group resumes from its last checkpoint, whatever the rebalance commits.
 		return m.uncommittedRecords, since
-	case g.state != nil:
+	case g.stateTracker != nil:
 	case v.CommitAt != sim.Never && m.isLagging:
 		if m.rebalanceCommitAt != v.CommitAt {
 			m.rebalanceCommitAt, m.uncommittedRecords = v.CommitAt, v.At.Sub(v.CommitAt).Seconds()/g.secondsPerRecord(m)
@@ -134,7 +134,7 @@ func (g *consumerGroup) processedSinceCommit(m *consumer, v *rebalance.Ownership
 	case v.CommitAt != sim.Never:
 		return g.arrivalsBetween(m, v.CommitAt, v.At), v.CommitAt
 	case g.spec.Commit != scenario.CommitAfterProcessing:
-		return 0, since // each poll is committed separately
+		return 0, since // No earlier poll is uncommitted, because the member commits each poll.
 	case m.isLagging:
 		return m.uncommittedRecords, since
 	}
@@ -157,27 +157,27 @@ func (m *consumer) lastCommitTime(g *consumerGroup, at sim.Time) sim.Time {
 // together.
 func (g *consumerGroup) blockPartition(t *readOutage) {
 	x := &g.partitions[t.partition]
-	if t.blocksAllOwnerPartitions && x.owner != noOwner {
+	if t.blocksAllOwnerPartitions && x.ownerIndex != noOwner {
 		for p := range g.partitions {
-			if g.partitions[p].owner == x.owner {
+			if g.partitions[p].ownerIndex == x.ownerIndex {
 				g.blockPartition(&readOutage{partition: int32(p), memberResumeTimes: t.memberResumeTimes})
 			}
 		}
 		return
 	}
-	hidden := t.hiddenUntil
+	hidden := t.recordsVisibleAt
 	if t.isForwarded {
-		x.earliestAppendTime = max(x.hiddenUntil, hidden)
+		x.earliestAppendTime = max(x.recordsVisibleAt, hidden)
 	}
-	if x.owner != noOwner && len(t.memberResumeTimes) > 0 {
-		resume := t.memberResumeTimes[(int(x.owner)+t.firstResumeIndex)%len(t.memberResumeTimes)]
+	if x.ownerIndex != noOwner && len(t.memberResumeTimes) > 0 {
+		resume := t.memberResumeTimes[(int(x.ownerIndex)+t.firstMemberResumeIndex)%len(t.memberResumeTimes)]
 		if x.consumableAt = max(x.consumableAt, resume.at); resume.lagVisibleAt > 0 {
 			hidden = resume.lagVisibleAt
 		}
 	}
-	x.hiddenUntil = max(x.hiddenUntil, hidden)
+	x.recordsVisibleAt = max(x.recordsVisibleAt, hidden)
 	if x.blockedSince == sim.Never {
-		g.adjustMemberShares(t.partition, x.owner, -1)
+		g.adjustMemberShares(t.partition, x.ownerIndex, -1)
 		x.blockedSince = g.now
 		g.blockedPartitions = append(g.blockedPartitions, t.partition)
 	}
@@ -185,12 +185,12 @@ func (g *consumerGroup) blockPartition(t *readOutage) {
 		x.backlog = append(x.backlog, recordRange{count: t.recordsUnreadAtStart, from: g.now, to: g.now, partition: t.partition})
 		x.baselineInFlightRecords += t.recordsUnreadAtStart
 	}
-	if t.expiredUntil > x.blockedSince {
+	if t.producerExpiryCutoff > x.blockedSince {
 		if n := g.arrivedWhileBlocked(t.partition, g.now); n > recordCountEpsilon {
 			x.backlog = append(x.backlog, recordRange{count: n, from: x.blockedSince, to: g.now, partition: t.partition})
 		}
-		g.recordExpired(x, timeSpan{max(x.blockedSince, g.now), max(t.expiredUntil, g.now)})
-		x.blockedSince = t.expiredUntil
+		g.recordExpired(x, timeSpan{max(x.blockedSince, g.now), max(t.producerExpiryCutoff, g.now)})
+		x.blockedSince = t.producerExpiryCutoff
 	}
 }
 
@@ -208,16 +208,16 @@ func (g *consumerGroup) unblockPartitions() {
 		if !g.isReadableAt(p, g.now) {
 			return false
 		}
-		if x.resetsToLatest { // the offset is reset to the end of the log
+		if x.resetsToLatest { // Skip the whole backlog, because the offset is reset to the end of the log.
 			for k := range x.backlog {
 				g.attributeRecordsToStreams(&x.backlog[k], nil, x.topicIndex, countAsSkipped)
 			}
 			g.attributeRecordsToStreams(&recordRange{count: g.arrivedWhileBlocked(p, g.now), from: x.blockedSince, to: g.now, partition: p}, nil, x.topicIndex, countAsSkipped)
 			x.resetsToLatest, x.backlog, x.blockedSince = false, x.backlog[:0], g.now
 		}
-		g.markLagging(x.owner)
-		g.identicalSetsStale = true
-		m := &g.members[x.owner]
+		g.markLagging(x.ownerIndex)
+		g.identicalMemberSetsStale = true
+		m := &g.members[x.ownerIndex]
 		for _, l := range x.backlog {
 			m.brokerBacklog.add(l)
 		}
@@ -228,7 +228,7 @@ func (g *consumerGroup) unblockPartitions() {
 		x.backlog, x.baselineInFlightRecords = x.backlog[:0], 0
 		m.brokerBacklog.add(recordRange{count: arrived, from: max(x.blockedSince, x.earliestAppendTime), to: g.now, partition: p})
 		x.blockedSince, x.fetchesToSkip = sim.Never, g.random.IntN(maxSkippedFetches+1)
-		g.adjustMemberShares(p, x.owner, 1)
+		g.adjustMemberShares(p, x.ownerIndex, 1)
 		return true
 	})
 }
@@ -236,16 +236,16 @@ func (g *consumerGroup) unblockPartitions() {
 // isReadableAt reports whether a blocked partition has an owner that can read it at the given time.
 func (g *consumerGroup) isReadableAt(p int32, now sim.Time) bool {
 	x := &g.partitions[p]
-	return x.owner != noOwner && max(x.consumableAt, x.hiddenUntil) <= now
+	return x.ownerIndex != noOwner && max(x.consumableAt, x.recordsVisibleAt) <= now
 }
 
 // arrivedWhileBlocked returns how many records have arrived in a partition since it became blocked.
 func (g *consumerGroup) arrivedWhileBlocked(p int32, now sim.Time) float64 {
 	x := &g.partitions[p]
-	if now <= x.blockedSince { // all records produced so far will expire in their producers
+	if now <= x.blockedSince { // Nothing has arrived, because the records sent so far expire in their producers.
 		return 0
 	}
-	if x.blockedSince != g.blockedArrivalsPeriod.from || now != g.blockedArrivalsPeriod.to { // cached, because many partitions are blocked at the same time
+	if x.blockedSince != g.blockedArrivalsPeriod.from || now != g.blockedArrivalsPeriod.to { // Cache the arrivals, because many partitions are blocked for the same period.
 		g.blockedArrivalsPeriod = timeSpan{x.blockedSince, now}
 		for k := range g.streams {
 			g.blockedArrivalsByStream[k] = g.streams[k].recordsBetween(x.blockedSince, now)
@@ -254,7 +254,7 @@ func (g *consumerGroup) arrivedWhileBlocked(p int32, now sim.Time) float64 {
 	sum := 0.0
 	for k := range g.streams {
 		if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex {
-			sum += s.partitionShare(x.number) * g.blockedArrivalsByStream[k]
+			sum += s.recordFractionOfPartition(x.partitionNumber) * g.blockedArrivalsByStream[k]
 		}
 	}
 	return sum
@@ -269,9 +269,9 @@ func (g *consumerGroup) blockedBacklog(p int32, now sim.Time) float64 {
 	return sum
 }
 
-// totalLag returns the number of records that the group has not processed, and how many of them are
-// visible as lag. Records that are not readable yet do not count as visible lag if a waiting
-// consumer receives them as soon as they become readable.
+// totalLag returns the number of records that the group has not processed, and how many of them
+// count as lag. Records that are not readable yet do not count if a waiting consumer will receive
+// them as soon as they are.
 func (g *consumerGroup) totalLag(now sim.Time) (all, visible float64) {
 	for _, i := range g.laggingMembers {
 		all += g.members[i].unprocessedRecords()
@@ -279,7 +279,7 @@ func (g *consumerGroup) totalLag(now sim.Time) (all, visible float64) {
 	visible = all
 	for _, p := range g.blockedPartitions {
 		n := max(0, g.blockedBacklog(p, now)-g.partitions[p].baselineInFlightRecords)
-		if all += n; g.partitions[p].hiddenUntil > now || g.isReadableAt(p, now) {
+		if all += n; g.partitions[p].recordsVisibleAt > now || g.isReadableAt(p, now) {
 			n -= g.arrivedWhileBlocked(p, now)
 		}
 		visible += n

@@ -17,9 +17,9 @@ type pauseState struct {
 // pauseMember records that a member stops consuming its partitions now.
 func (g *consumerGroup) pauseMember(member int32) {
 	m := &g.members[member]
-	m.pause, g.identicalSetsStale = pauseState{since: g.now, wasWaitingForFetch: g.idleWhenPausedProbability > 0 && m.pollRecordCount == 0 && g.random.Float64() < g.idleWhenPausedProbability}, true
+	m.pause, g.identicalMemberSetsStale = pauseState{since: g.now, wasWaitingForFetch: g.idleWhenPausedProbability > 0 && m.pollRecordCount == 0 && g.random.Float64() < g.idleWhenPausedProbability}, true
 	for p := range g.partitions {
-		if x := &g.partitions[p]; x.owner == member {
+		if x := &g.partitions[p]; x.ownerIndex == member {
 			x.unownedSince = min(x.unownedSince, g.now)
 		}
 	}
@@ -31,11 +31,11 @@ func (g *consumerGroup) pauseMember(member int32) {
 func (g *consumerGroup) resumeMember(member int32) {
 	m := &g.members[member]
 	pausedFor := g.now.Sub(m.pause.since)
-	m.pollStart, m.pollEnd, g.identicalSetsStale = m.pollStart.Add(pausedFor), m.pollEnd.Add(pausedFor), true
+	m.pollStart, m.pollEnd, g.identicalMemberSetsStale = m.pollStart.Add(pausedFor), m.pollEnd.Add(pausedFor), true
 	var waiting []recordRange
 	for p := range g.partitions {
 		x := &g.partitions[p]
-		if x.owner != member || x.blockedSince != sim.Never {
+		if x.ownerIndex != member || x.blockedSince != sim.Never {
 			continue
 		}
 		x.fetchesToSkip = 0
@@ -52,23 +52,23 @@ func (g *consumerGroup) resumeMember(member int32) {
 		waiting = append(waiting, slices.DeleteFunc(m.brokerBacklog.ranges[m.brokerBacklog.headIndex:], func(l recordRange) bool { return l.partition == allPartitions })...)
 		m.brokerBacklog.setRanges(waiting)
 	}
-	g.membership.Resume(member, g.processStaleFetch(member))
+	g.membership.ResumeMember(member, g.processStaleFetch(member))
 }
 
-// processStaleFetch handles a resumed member that still processes records of partitions that it
-// lost while paused. It counts these records as duplicates and returns their processing time. A
-// member with a pending fetch receives the response before it learns of its removal from the group,
-// and a Java client handles the removal only between polls.
+// processStaleFetch counts the duplicates that a resumed member processes from partitions that it
+// lost while paused, and returns their processing time. A member with a pending fetch receives the
+// response before it learns of its removal from the group. A Java client handles the removal only
+// between polls.
 func (g *consumerGroup) processStaleFetch(member int32) time.Duration {
 	m, owned := &g.members[member], g.membership.OwnedPartitions(member)
-	if !m.pause.wasWaitingForFetch || len(owned) == 0 || g.partitions[owned[0]].owner == member {
+	if !m.pause.wasWaitingForFetch || len(owned) == 0 || g.partitions[owned[0]].ownerIndex == member {
 		return 0
 	}
 	x := &g.partitions[owned[0]]
 	records, size := 0.0, 1.0
 	for k := range g.streams {
 		if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex {
-			records, size = records+s.partitionShare(x.number)*s.recordsBetween(m.pause.since, g.now), max(size, float64(s.recordBytes))
+			records, size = records+s.recordFractionOfPartition(x.partitionNumber)*s.recordsBetween(m.pause.since, g.now), max(size, float64(s.meanRecordBytes))
 		}
 	}
 	records = min(records, float64(g.spec.Config.PartitionFetchMax)/size, g.maxPollRecords())

@@ -13,7 +13,7 @@ import (
 // they arrive.
 func (g *consumerGroup) advanceMember(i int32, next sim.Time, slice time.Duration) (arrived float64) {
 	m, c := &g.members[i], &g.membership.Members[i]
-	rate, arrivedUntil := g.arrivalsFor(m)/float64(next.Sub(g.now)), g.now
+	rate, arrivedUntil := g.recordsArrivingFor(m)/float64(next.Sub(g.now)), g.now
 	addArrivals := func(until sim.Time) {
 		amount := rate * float64(until.Sub(arrivedUntil))
 		m.brokerBacklog.add(recordRange{count: amount, from: arrivedUntil, to: until, partition: allPartitions})
@@ -44,21 +44,22 @@ func (g *consumerGroup) advanceMember(i int32, next sim.Time, slice time.Duratio
 		addArrivals(next)
 	}
 	throttle := m.throttleSecondsPerRecord
-	m.throttleSecondsPerRecord = 0 // ignore the quota: a throttled member waits inside poll and still responds to its group
+	m.throttleSecondsPerRecord = 0 // Ignore the quota for the poll time: a throttled member waits inside poll and stays responsive.
 	work := time.Duration(min(g.maxPollRecords(), m.queuedRecords()) / g.maxThroughput(m) * float64(time.Second))
-	if len(g.processingCost.serviceLatencies) > 1 { // the service latency will change later, so the current speed does not apply throughout
+	if len(g.processingCost.serviceLatencies) > 1 { // The service latency changes later, so compute the poll time with those changes.
 		work = g.processingTime(m, next, min(g.maxPollRecords(), m.queuedRecords()))
 	}
 	m.throttleSecondsPerRecord = throttle
 	if work < shortestGroupStep {
 		work = 0
 	}
-	g.membership.SetPollTime(i, work)
+	g.membership.SetPollProcessingTime(i, work)
 	return arrived
 }
 
-// minPollsToCombine is the smallest number of consecutive polls that are simulated as one large
-// poll even if they alternate between the backlogs of individual partitions.
+// minPollsToCombine is the number of consecutive polls from which the flow model always simulates
+// them as one large poll, to save time. Fewer polls are combined only if the member's backlog is
+// spread over all of its partitions.
 const minPollsToCombine = 8
 
 // pollsToCombine returns how many consecutive polls to simulate as one large poll. If the polls are
@@ -78,7 +79,7 @@ func (g *consumerGroup) pollsToCombine(m *consumer, left time.Duration) float64 
 // hasUniformBacklog reports whether the member's backlog is spread over all of its partitions, with
 // no separate backlog for any one partition.
 func (m *consumer) hasUniformBacklog() bool {
-	return coversAllPartitions(m.pollRanges) && coversAllPartitions(m.fetchBuffer.ranges[m.fetchBuffer.headIndex:]) && coversAllPartitions(m.brokerBacklog.ranges[m.brokerBacklog.headIndex:])
+	return coversAllPartitions(m.currentPollRecords) && coversAllPartitions(m.fetchBuffer.ranges[m.fetchBuffer.headIndex:]) && coversAllPartitions(m.brokerBacklog.ranges[m.brokerBacklog.headIndex:])
 }
 
 // queuedRecords returns the number of records that wait for the member, excluding its current poll.
@@ -99,7 +100,8 @@ func (g *consumerGroup) startPoll(m *consumer, at sim.Time, polls float64) bool 
 		if m.brokerBacklog.recordCount <= recordCountEpsilon {
 			return false
 		}
-		// The first fetch response ends the wait and is processed immediately.
+		// The buffer is empty, so fetch only the first partition's records. The member is waiting
+		// and processes the first response at once.
 		others := m.brokerBacklog.keepFirstPartition()
 		if p := m.brokerBacklog.ranges[0].partition; p != allPartitions {
 			g.partitions[p].fetchesToSkip = 0
@@ -112,9 +114,9 @@ func (g *consumerGroup) startPoll(m *consumer, at sim.Time, polls float64) bool 
 	if polls > 1 && m.fetchBuffer.recordCount < limit {
 		g.refillBuffer(m, at, limit-m.fetchBuffer.recordCount)
 	}
-	m.pollRanges = m.fetchBuffer.take(limit, m.pollRanges[:0])
-	for k := range m.pollRanges {
-		m.pollRecordCount += m.pollRanges[k].count
+	m.currentPollRecords = m.fetchBuffer.take(limit, m.currentPollRecords[:0])
+	for k := range m.currentPollRecords {
+		m.pollRecordCount += m.currentPollRecords[k].count
 	}
 	if m.fetchBuffer.recordCount <= recordCountEpsilon {
 		g.refillBuffer(m, at, 0)
@@ -147,7 +149,7 @@ func (g *consumerGroup) includeInFetch(p int32) bool {
 func (g *consumerGroup) refillBuffer(m *consumer, at sim.Time, records float64) {
 	partitions := 0.0
 	for k := range g.streams {
-		partitions += m.shareByStream[k] * float64(g.streams[k].partitionCount)
+		partitions += m.recordFractionByStream[k] * float64(g.streams[k].partitionCount)
 	}
 	partitions = max(1, partitions)
 	m.brokerBacklog.fetchInto(max(1, float64(g.spec.Config.PartitionFetchMax)/g.meanRecordBytes, records/partitions), partitions, &m.fetchBuffer, g.includeInFetch)
@@ -163,12 +165,12 @@ func (g *consumerGroup) refillBuffer(m *consumer, at sim.Time, records float64) 
 func (g *consumerGroup) finishPoll(m *consumer) {
 	m.uncommittedRecords += m.pollRecordCount
 	combined := m.pollRecordCount > g.maxPollRecords()
-	m.pollRecordCount, m.pollRanges = 0, m.pollRanges[:0]
+	m.pollRecordCount, m.currentPollRecords = 0, m.currentPollRecords[:0]
 	if m.pollEnd >= m.nextCommitAt {
 		m.uncommittedRecords = 0
 		interval := g.commitInterval()
 		m.nextCommitAt = m.nextCommitAt.Add((m.pollEnd.Sub(m.nextCommitAt)/interval + 1) * interval) //nolint:durationcheck // the quotient is a count, not a duration
-		if combined {                                                                                // the commit happened partway through the combined polls
+		if combined {                                                                                // Several polls were simulated as one, so count the records processed after the commit.
 			m.uncommittedRecords = m.pollEnd.Sub(m.nextCommitAt.Add(-interval)).Seconds() / g.secondsPerRecord(m)
 		}
 	}

@@ -12,25 +12,25 @@ import (
 // processingCost holds the time that a group's members spend per record. It is precomputed because
 // every step of every member needs it.
 type processingCost struct {
-	workSecondsPerRecord   float64 // processing time per record on one thread
-	threadCount            float64
-	clientSecondsPerRecord float64 // client library overhead per record
-	maxPollRecords         float64 // value of the consumer setting max.poll.records
-	commitLatency          time.Duration
-	commitSecondsPerRecord float64 // commit latency, amortized per record
+	workSecondsPerRecord           float64 // application's processing time per record on one thread, in seconds
+	threadCount                    float64
+	clientOverheadSecondsPerRecord float64 // client library overhead per record
+	maxPollRecords                 float64 // value of the consumer setting max.poll.records
+	commitLatency                  time.Duration
+	commitSecondsPerRecord         float64 // commit latency, amortized per record
 
-	serviceSecondsPerRecord     float64                    // current wait for downstream services per record
-	serviceLatencies            []timelapse.ProcessingTime // current and future latencies; nil if the group calls no service
+	serviceWaitSecondsPerRecord float64                    // current wait for downstream services per record
+	serviceLatencies            []timelapse.ProcessingTime // current and future latencies of downstream services; nil if the group calls none
 	maxConcurrentServiceCallers float64                    // number of members that can call downstream services at the same time
 }
 
 func newProcessingCost(group *scenario.Group, oneWayDelay time.Duration) processingCost {
 	p := processingCost{
 		workSecondsPerRecord: group.Processing.Time.Seconds(), threadCount: float64(max(1, group.Processing.Threads)),
-		clientSecondsPerRecord: host.ClientCPUCostOf(group.Client).PerConsumedRecord.Seconds(), maxPollRecords: float64(max(1, group.Config.MaxPollRecords)),
+		clientOverheadSecondsPerRecord: host.ClientCPUCostOf(group.Client).PerConsumedRecord.Seconds(), maxPollRecords: float64(max(1, group.Config.MaxPollRecords)),
 	}
 	if group.Commit == scenario.CommitAfterEachPoll {
-		p.commitLatency = 4 * oneWayDelay // a round trip to the coordinator plus one for replicating the commit
+		p.commitLatency = 4 * oneWayDelay // A commit takes one round trip to the coordinator and another to replicate the offsets.
 	}
 	p.commitSecondsPerRecord = p.commitLatency.Seconds() / p.maxPollRecords
 	return p
@@ -38,11 +38,11 @@ func newProcessingCost(group *scenario.Group, oneWayDelay time.Duration) process
 
 // secondsPerRecord returns the time that a member currently needs for one record.
 func (g *consumerGroup) secondsPerRecord(m *consumer) float64 {
-	return g.secondsPerRecordWithServiceWait(m, g.processingCost.serviceSecondsPerRecord)
+	return g.secondsPerRecordWithServiceWait(m, g.processingCost.serviceWaitSecondsPerRecord)
 }
 
 func (g *consumerGroup) secondsPerRecordWithServiceWait(m *consumer, serviceWaitSeconds float64) float64 {
-	return max(g.processingCost.workSecondsPerRecord*m.slowdownFactor/g.processingCost.threadCount+g.processingCost.clientSecondsPerRecord+serviceWaitSeconds, m.diskSecondsPerRecord, m.throttleSecondsPerRecord)
+	return max(g.processingCost.workSecondsPerRecord*m.slowdownFactor/g.processingCost.threadCount+g.processingCost.clientOverheadSecondsPerRecord+serviceWaitSeconds, m.diskSecondsPerRecord, m.throttleSecondsPerRecord)
 }
 
 // maxThroughput returns how many records per second a member can process.
@@ -59,7 +59,7 @@ func (g *consumerGroup) commitLatency() time.Duration { return g.processingCost.
 // serviceWaitSeconds returns how long a member waits for downstream services per record, beyond its
 // own processing time. The running members share the capacity of the services.
 func (g *consumerGroup) serviceWaitSeconds(x *timelapse.ProcessingTime) float64 {
-	return max(0, max(x.SecondsPerRecordAlone, x.SecondsPerRecordAllBacklogged*min(1, float64(g.metrics.runningMembers)/g.processingCost.maxConcurrentServiceCallers))-g.processingCost.workSecondsPerRecord/g.processingCost.threadCount)
+	return max(0, max(x.SecondsPerRecordAlone, x.SecondsPerRecordAllBacklogged*min(1, float64(g.metrics.runningMemberCount)/g.processingCost.maxConcurrentServiceCallers))-g.processingCost.workSecondsPerRecord/g.processingCost.threadCount)
 }
 
 // updateServiceWait recomputes the service wait after the service latency or the number of running
@@ -71,8 +71,8 @@ func (g *consumerGroup) updateServiceWait() {
 	for len(g.processingCost.serviceLatencies) > 1 && g.processingCost.serviceLatencies[1].From <= g.now {
 		g.processingCost.serviceLatencies = g.processingCost.serviceLatencies[1:]
 	}
-	if waits := g.serviceWaitSeconds(&g.processingCost.serviceLatencies[0]); waits != g.processingCost.serviceSecondsPerRecord {
-		g.processingCost.serviceSecondsPerRecord, g.keepsUpUntil = waits, 0
+	if waits := g.serviceWaitSeconds(&g.processingCost.serviceLatencies[0]); waits != g.processingCost.serviceWaitSecondsPerRecord {
+		g.processingCost.serviceWaitSecondsPerRecord, g.keepsUpUntil = waits, 0
 	}
 }
 

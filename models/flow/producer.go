@@ -22,10 +22,10 @@ type producerState struct {
 	producerIndex    int
 	clusterIndex     int
 	rateCurve        *workload.Curve   // the producer's rate after any quota throttling
-	throttle         *producerThrottle // nil if the producer is never throttled
-	forwardedSources []*recordStream   // source record streams of a forwarding group; nil for a regular producer
-	stalls           []writeStall
-	records          tally.RecordCounts
+	throttle         *producerThrottle // effect of a quota on the producer; nil if it is never throttled
+	forwardedSources []*recordStream   // the records that a forwarding group consumes and rewrites; nil for a regular producer
+	writeStalls      []writeStall
+	recordCounts     tally.RecordCounts
 	latency          stats.Sketch
 	delayedRecords   float64    // number of delayed records that the latency sketch already includes
 	dropPeriods      []timeSpan // periods in which the producer drops new records
@@ -34,8 +34,8 @@ type producerState struct {
 // A writeStall is a period in which a share of a producer's records is not acknowledged.
 type writeStall struct {
 	timeSpan
-	arrivalsEnd    sim.Time // records produced until this time stall too
-	recordFraction float64  // fraction of the producer's records that stall
+	stallsNewRecordsUntil sim.Time // time until which newly produced records join the stall
+	recordFraction        float64  // fraction of the producer's records that stall
 }
 
 // offeredRecords returns how many records the producer offers between two times.
@@ -55,18 +55,18 @@ func (ps *producerState) addStall(x writeStall) {
 	if x.to <= x.from || x.recordFraction <= 0 {
 		return
 	}
-	for i := range ps.stalls {
-		if ps.stalls[i].timeSpan == x.timeSpan && ps.stalls[i].arrivalsEnd == x.arrivalsEnd {
-			ps.stalls[i].recordFraction += x.recordFraction
+	for i := range ps.writeStalls {
+		if ps.writeStalls[i].timeSpan == x.timeSpan && ps.writeStalls[i].stallsNewRecordsUntil == x.stallsNewRecordsUntil {
+			ps.writeStalls[i].recordFraction += x.recordFraction
 			return
 		}
 	}
-	ps.stalls = append(ps.stalls, x)
+	ps.writeStalls = append(ps.writeStalls, x)
 }
 
 // overlappingStalls groups the stalls that overlap in time and therefore fill the same buffer.
 func (ps *producerState) overlappingStalls() (groups [][]writeStall) {
-	left := slices.Clone(ps.stalls)
+	left := slices.Clone(ps.writeStalls)
 	for len(left) > 0 {
 		at := left[0]
 		group, rest := []writeStall{at}, left[:0]
@@ -82,10 +82,10 @@ func (ps *producerState) overlappingStalls() (groups [][]writeStall) {
 	return groups
 }
 
-// resolveStalls computes the outcome of stalled records. Records are dropped while the buffer is
+// computeStalledRecordOutcomes computes the outcome of stalled records. Records are dropped while the buffer is
 // full and expire after the delivery timeout. Records that still wait at the end of the run count
 // as in flight.
-func (ps *producerState) resolveStalls(loadEnd, last sim.Time) {
+func (ps *producerState) computeStalledRecordOutcomes(loadEnd, last sim.Time) {
 	for _, stalls := range ps.overlappingStalls() {
 		full, lost, left := ps.dropPeriod(stalls, loadEnd), 0.0, 0.0
 		for _, x := range stalls {
@@ -93,20 +93,20 @@ func (ps *producerState) resolveStalls(loadEnd, last sim.Time) {
 			if x = x.clampTo(loadEnd); endless {
 				x.to = last
 			}
-			n, expired := x.recordFraction*ps.offeredRecords(x.from, x.arrivalsEnd), ps.expiredRecords(&x, full)
+			n, expired := x.recordFraction*ps.offeredRecords(x.from, x.stallsNewRecordsUntil), ps.expiredRecords(&x, full)
 			lost += expired
 			ps.delayedRecords += n
 			if endless {
-				if from, to := max(full.from, x.from), min(full.to, x.arrivalsEnd); from < to {
+				if from, to := max(full.from, x.from), min(full.to, x.stallsNewRecordsUntil); from < to {
 					n -= x.recordFraction * ps.offeredRecords(from, to)
 				}
 				left += max(0, n-expired)
 				continue
 			}
-			longest := min(x.to.Sub(x.from), ps.spec.Config.DeliveryTimeout) // records that waited longer have expired
-			addUniformDistribution(&ps.latency, min(longest, x.to.Sub(x.arrivalsEnd)), longest, n-expired)
+			longest := min(x.to.Sub(x.from), ps.spec.Config.DeliveryTimeout) // Cap the latency at the delivery timeout, because older records have expired.
+			addUniformDistribution(&ps.latency, min(longest, x.to.Sub(x.stallsNewRecordsUntil)), longest, n-expired)
 		}
-		ps.records.LostExpired, ps.records.InFlight = ps.records.LostExpired+roundToInt(lost), ps.records.InFlight+roundToInt(left)
+		ps.recordCounts.LostExpired, ps.recordCounts.InFlightAtEnd = ps.recordCounts.LostExpired+roundToInt(lost), ps.recordCounts.InFlightAtEnd+roundToInt(left)
 		if full.to > full.from {
 			ps.dropPeriods = append(ps.dropPeriods, full)
 		}
@@ -115,7 +115,7 @@ func (ps *producerState) resolveStalls(loadEnd, last sim.Time) {
 
 // clampTo returns the part of the stall before end.
 func (x writeStall) clampTo(end sim.Time) writeStall {
-	x.from, x.to, x.arrivalsEnd = min(x.from, end), min(x.to, end), min(x.arrivalsEnd, end)
+	x.from, x.to, x.stallsNewRecordsUntil = min(x.from, end), min(x.to, end), min(x.stallsNewRecordsUntil, end)
 	return x
 }
 
@@ -126,30 +126,32 @@ func (ps *producerState) expiredRecords(x *writeStall, full timeSpan) float64 {
 	if limit == scenario.Forever || x.to.Sub(x.from) <= limit {
 		return 0
 	}
-	until := min(x.arrivalsEnd, x.to.Add(-limit))
+	until := min(x.stallsNewRecordsUntil, x.to.Add(-limit))
 	if full.to <= full.from {
 		return x.recordFraction * ps.offeredRecords(x.from, until)
 	}
 	records := ps.offeredRecords(x.from, min(until, max(full.from, x.from)))
-	if again := max(full.to, x.from); until.Sub(again) > ps.spec.Config.MaxBlock { // the stall continues after the buffer has space again
+	if again := max(full.to, x.from); until.Sub(again) > ps.spec.Config.MaxBlock { // Also count the records that enter the buffer after it has space again.
 		records += ps.offeredRecords(again, until)
 	}
 	return x.recordFraction * records
 }
 
-// dropPeriod returns the period in which records are dropped because stalled records fill the
-// clients' buffers. Records for healthy partitions are dropped too, because stalled records take
-// any space that becomes free. A record waits for space for max.block.ms, and a client without that
-// limit drops nothing. Expired records free space for as many new ones, which are still buffered
-// when the stall ends.
+// dropPeriod returns the period in which a producer drops records because stalled records fill its
+// buffers. Records for healthy partitions are dropped too, because stalled records take any space
+// that becomes free.
+//
+// The period ends before the stall does, for two reasons. A record waits up to max.block.ms for
+// space, so a client without that limit drops nothing. In addition, expired records make room for
+// new ones, which are still buffered when the stall ends.
 func (ps *producerState) dropPeriod(stalls []writeStall, loadEnd sim.Time) timeSpan {
 	full := ps.bufferFullPeriod(stalls, loadEnd)
 	if ps.spec.Config.MaxBlock == scenario.Forever {
 		return timeSpan{}
 	}
 	ends := ps.bufferDrainTime(stalls, loadEnd)
-	duration := ends.Sub(earliestStart(stalls))
-	freed := min(duration-ps.spec.Config.DeliveryTimeout, full.from.Sub(earliestStart(stalls)))
+	duration := ends.Sub(earliestStallStart(stalls))
+	freed := min(duration-ps.spec.Config.DeliveryTimeout, full.from.Sub(earliestStallStart(stalls)))
 	return timeSpan{full.from, min(full.to, ends.Add(-ps.spec.Config.MaxBlock-max(0, freed)))}
 }
 
@@ -163,15 +165,15 @@ func (ps *producerState) bufferFullPeriod(stalls []writeStall, loadEnd sim.Time)
 	if buffered <= capacity {
 		return timeSpan{}
 	}
-	from, until := earliestStart(stalls), stalls[0].arrivalsEnd
+	from, until := earliestStallStart(stalls), stalls[0].stallsNewRecordsUntil
 	for _, x := range stalls {
-		until = max(until, x.arrivalsEnd)
+		until = max(until, x.stallsNewRecordsUntil)
 	}
 	until = min(until, ps.bufferDrainTime(stalls, loadEnd))
 	offered := 0.0
 	for _, x := range stalls {
 		x = x.clampTo(min(until, loadEnd))
-		offered += x.recordFraction * ps.offeredRecords(x.from, x.arrivalsEnd)
+		offered += x.recordFraction * ps.offeredRecords(x.from, x.stallsNewRecordsUntil)
 	}
 	if offered <= capacity {
 		return timeSpan{}
@@ -181,15 +183,15 @@ func (ps *producerState) bufferFullPeriod(stalls []writeStall, loadEnd sim.Time)
 
 // bufferedRecords returns how many records of a stall have not expired when it ends.
 func (ps *producerState) bufferedRecords(x writeStall) float64 {
-	return x.recordFraction*ps.offeredRecords(x.from, x.arrivalsEnd) - ps.expiredRecords(&x, timeSpan{})
+	return x.recordFraction*ps.offeredRecords(x.from, x.stallsNewRecordsUntil) - ps.expiredRecords(&x, timeSpan{})
 }
 
-// bufferDrainTime returns when a full producer buffer has space again. This is when the stalls that
-// are still active hold too few records to fill it. Stalled records expire after
-// delivery.timeout.ms, which limits the buffer usage of even a long stall. A stall that ends within
-// this timeout of the last stall is treated as ending at the same time.
+// bufferDrainTime returns when a full producer buffer has space again, which is when the remaining
+// write stalls hold too few records to fill it. Stalled records expire after delivery.timeout.ms,
+// so even a long stall uses limited space. A stall that ends within that timeout of the last stall
+// is treated as ending together with it.
 func (ps *producerState) bufferDrainTime(stalls []writeStall, loadEnd sim.Time) sim.Time {
-	last, capacity := latestEnd(stalls), float64(ps.spec.Instances)*ps.bufferCapacityRecords()
+	last, capacity := latestStallEnd(stalls), float64(ps.spec.Instances)*ps.bufferCapacityRecords()
 	for _, x := range slices.SortedStableFunc(slices.Values(stalls), func(a, b writeStall) int { return cmp.Compare(b.to, a.to) }) {
 		if capacity -= ps.bufferedRecords(x.clampTo(loadEnd)); capacity >= 0 {
 			continue
@@ -213,21 +215,22 @@ func (ps *producerState) bufferCapacityRecords() float64 {
 	return min(float64(c.BufferMemory)/size, float64(c.BufferRecords))
 }
 
-// rerouteTimes holds the times at which clients learn that a partition has no leader or too few
+// partitionRerouteTimes holds the times at which clients learn that a partition has no leader or too few
 // in-sync replicas while other partitions accept writes. A time is Never if this does not happen.
-type rerouteTimes struct{ leaderlessAt, underMinISRAt sim.Time }
+type partitionRerouteTimes struct{ leaderlessAt, underMinISRAt sim.Time }
 
-// rerouteTimesFor returns when producers can start to avoid a set of equally affected partitions.
-// othersWritable is the time after which the topic's other partitions accept writes.
-func (sm *simulation) rerouteTimesFor(at sim.Time, class *affectedPartitionSet, o *impact.Outcome, othersWritable time.Duration) rerouteTimes {
+// rerouteTimesFor returns when producers without keys can stop writing to the partitions that an
+// incident affects. othersWritable is the time from the incident's start until the topic's other
+// partitions accept writes.
+func (sm *simulation) rerouteTimesFor(at sim.Time, class *affectedPartitionSet, o *impact.Outcome, othersWritable time.Duration) partitionRerouteTimes {
 	ends, _ := sm.loadAndRunEnd()
-	times := rerouteTimes{sim.Never, sim.Never}
+	times := partitionRerouteTimes{sim.Never, sim.Never}
 	if len(class.partitions) < sm.spec.Topics[class.topicIndex].Partitions {
 		session := sm.spec.Clusters[sm.spec.Topics[class.topicIndex].Cluster].Config.SessionTimeout
-		if o.Leaderless > 0 {
-			times.leaderlessAt = at.Add(max(o.ProduceStall.From+session+metadataRefreshDelay, min(o.ProduceStall.To, ends.Sub(at))-o.Leaderless+session+metadataRefreshDelay, othersWritable))
+		if o.LeaderlessTime > 0 {
+			times.leaderlessAt = at.Add(max(o.ProduceStall.From+session+metadataRefreshDelay, min(o.ProduceStall.To, ends.Sub(at))-o.LeaderlessTime+session+metadataRefreshDelay, othersWritable))
 		}
-		if o.UnderMinISR > 0 {
+		if o.UnderMinISRTime > 0 {
 			times.underMinISRAt = at.Add(max(o.ProduceStall.From+session+metadataRefreshDelay, othersWritable))
 		}
 	}
@@ -236,7 +239,7 @@ func (sm *simulation) rerouteTimesFor(at sim.Time, class *affectedPartitionSet, 
 
 // rerouteTimeFor returns when a producer stops writing to the affected partition (picker.rank in
 // models/kafka/producer).
-func (t rerouteTimes) rerouteTimeFor(p *scenario.Producer) sim.Time {
+func (t partitionRerouteTimes) rerouteTimeFor(p *scenario.Producer) sim.Time {
 	switch {
 	case p.Keys.Count > 0:
 		return sim.Never

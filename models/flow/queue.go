@@ -13,7 +13,7 @@ import (
 type recordRange struct {
 	count       float64
 	from, to    sim.Time
-	partition   int32 // allPartitions if spread over all of the member's partitions
+	partition   int32 // index of the partition, or allPartitions if the records are spread over all of the member's
 	redelivered bool  // the records have been processed before
 }
 
@@ -96,7 +96,7 @@ func (q *recordQueue) keepFirstPartition() (others []recordRange) {
 // partition.
 func (q *recordQueue) fetchInto(limit float64, n float64, buffer *recordQueue, isRequested func(partition int32) bool) {
 	ranges := q.ranges[q.headIndex:]
-	others := max(0, n-countPartitionBacklogs(ranges)) // new records of a partition wait behind its backlog
+	others := max(0, n-countPartitionBacklogs(ranges)) // Count the partitions with no backlog of their own. Only they can deliver new records.
 	kept := q.ranges[:0]
 	q.recordCount, q.headIndex = 0, 0
 	var few [8]fetchAllowance
@@ -241,7 +241,7 @@ func oldestTimestamp(ranges []recordRange, now sim.Time) sim.Time {
 // total weight of records.
 func addUniformDistribution(s *stats.Sketch, from, to time.Duration, records float64) {
 	points := 8.0
-	if near := from / 64; to-from < near && from-to < near { // the interval is narrower than the sketch's resolution, so one value is enough
+	if near := from / 64; to-from < near && from-to < near { // Use a single value if the interval is narrower than the sketch's resolution.
 		points = 1
 	}
 	for i := 0.0; i < points; i++ {

@@ -18,13 +18,13 @@ type quotaUsage struct {
 	key                    quotaKey
 	streamIndexes          []int   // record streams that the client writes or reads
 	maxRecordsPerSecond    float64 // records/s allowed if no other client shares the quota
-	requestPercentageLimit float64 // percent of a thread, for a request_percentage quota
+	requestPercentageLimit float64 // value of a request_percentage quota, in percent of one thread
 }
 
 // A quotaKey identifies a quota by its entity, its Kafka setting name and its cluster.
 type quotaKey struct {
-	entity, name string
-	cluster      int
+	entity, settingName string
+	cluster             int
 }
 
 // A quotaAllowance determines how many records per second quotas let a client write or read.
@@ -33,9 +33,9 @@ type quotaAllowance struct {
 	competingUsages         [][]quotaUsage        // for each entry of usages: other clients that share the quota
 	saturatedPeriodsByQuota [][]unusedQuotaPeriod // for each entry of usages: periods in which the quota is saturated, sorted by time
 	// burstWindow is how many seconds' worth of unused quota a client can spend in a burst. A
-	// broker lets a client use the budget of all quota windows at once, and then blocks it until
-	// that burst has left the windows. On average, the client is therefore ahead by half the total
-	// length of the windows.
+	// broker lets a client use the budget of all quota windows at once, and then throttles it until
+	// that burst has left the windows. On average, the client can therefore exceed its quota by
+	// half the total length of the windows.
 	burstWindow time.Duration
 }
 
@@ -45,9 +45,9 @@ type throttledRequestShape struct {
 	streamIndexes           []int
 	cluster                 int
 	usesAdaptivePartitioner bool       // the producer prefers brokers that are not throttling it
-	partitionBytes          unit.Bytes // bytes per partition in one request
+	bytesPerPartition       unit.Bytes // bytes per partition in one request
 	maxRequestBytes         unit.Bytes // size limit of one request
-	clientCount             int        // clients that divide a broker's partitions among themselves
+	clientCount             int        // number of clients that divide a broker's partitions among themselves
 }
 
 // addQuotas computes the allowance of every client with a quota and throttles the producers that
@@ -82,7 +82,7 @@ func (p *precomputedScenario) addQuotas() {
 // saturated.
 type sharedQuota struct {
 	usages           []quotaUsage
-	saturatedPeriods []timeSpan // nil if only one client uses the quota
+	saturatedPeriods []timeSpan // periods in which the clients together exceed the quota; nil if it has only one client
 }
 
 func (p *precomputedScenario) indexUsagesByQuota(usages [][]quotaUsage) map[quotaKey]sharedQuota {
@@ -158,12 +158,12 @@ func (p *precomputedScenario) streamsWhere(matches func(*recordStream) bool) (fo
 	return found
 }
 
-// producerQuotaUsages returns the quotas that a producer uses for the record streams selected by
-// belongs.
+// producerQuotaUsages returns the quotas that apply to a producer. The function belongs selects the
+// record streams that the producer writes.
 func (p *precomputedScenario) producerQuotaUsages(x *scenario.Producer, belongs func(*recordStream) bool) []quotaUsage {
 	return p.newQuotaUsages(&x.Config.Quota, "producer_byte_rate", x.Config.Quota.Produce, throttledRequestShape{
 		streamIndexes: p.streamsWhere(belongs), cluster: p.spec.Topics[x.Topic].Cluster, usesAdaptivePartitioner: x.Keys.Count == 0 && x.Config.AdaptivePartitioner,
-		partitionBytes: x.Config.BatchSize, maxRequestBytes: x.Config.MaxRequestSize, clientCount: 1,
+		bytesPerPartition: x.Config.BatchSize, maxRequestBytes: x.Config.MaxRequestSize, clientCount: 1,
 	})
 }
 
@@ -172,7 +172,7 @@ func (p *precomputedScenario) producerQuotaUsages(x *scenario.Producer, belongs 
 func (p *precomputedScenario) groupQuotaUsages(group int) (all []quotaUsage) {
 	g := &p.spec.Groups[group]
 	if g.Config.Quota.LimitsConsumers() {
-		h := throttledRequestShape{cluster: g.Cluster, partitionBytes: g.Config.PartitionFetchMax, maxRequestBytes: g.Config.FetchMaxBytes, clientCount: max(1, g.Members)}
+		h := throttledRequestShape{cluster: g.Cluster, bytesPerPartition: g.Config.PartitionFetchMax, maxRequestBytes: g.Config.FetchMaxBytes, clientCount: max(1, g.Members)}
 		for _, t := range g.Topics {
 			h.streamIndexes = append(h.streamIndexes, p.streamIndexesByTopic[t]...)
 		}
@@ -195,7 +195,7 @@ func (p *precomputedScenario) newQuotaUsages(q *scenario.Quota, name string, byt
 		all = append(all, quotaUsage{quotaKey{q.Of, name, h.cluster}, h.streamIndexes, float64(bytes) / busiest, 0})
 	}
 	if q.Request > 0 {
-		size := max(p.streams[h.streamIndexes[0]].recordBytes, min(h.maxRequestBytes, h.partitionBytes*unit.Bytes(max(1, partitions/h.clientCount))))
+		size := max(p.streams[h.streamIndexes[0]].meanRecordBytes, min(h.maxRequestBytes, h.bytesPerPartition*unit.Bytes(max(1, partitions/h.clientCount))))
 		requests := q.Request / 100 / host.RequestThreadTime(p.spec.Clusters[h.cluster].Brokers[0].Hardware, size).Seconds()
 		all = append(all, quotaUsage{quotaKey{q.Of, requestPercentageQuota, h.cluster}, h.streamIndexes, requests * float64(size) / busiest, q.Request})
 	}
@@ -213,14 +213,14 @@ func (p *precomputedScenario) busiestBrokerLoad(h *throttledRequestShape) (bytes
 		if _, seen := first[s.topicIndex]; !seen {
 			first[s.topicIndex], partitions = partitions, partitions+t.Partitions
 		}
-		n := s.fractionOfProducer * s.rateCurve.Integral(s.rateCurve.End())
+		n := s.fractionOfProducerRate * s.rateCurve.Integral(s.rateCurve.End())
 		records += n
 		for k := range t.Partitions {
 			leader := (first[s.topicIndex] + k) % len(led)
 			if t.Assignment != nil {
 				leader = t.Assignment[k][0] - 1
 			}
-			led[leader] += n * s.partitionShare(k) * float64(s.recordBytes)
+			led[leader] += n * s.recordFractionOfPartition(k) * float64(s.meanRecordBytes)
 		}
 	}
 	sum, leaders := 0.0, 0

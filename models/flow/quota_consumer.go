@@ -9,7 +9,7 @@ import (
 // A consumerQuota enforces a group's fetch quota. Members that keep up receive all their records.
 // Lagging members divide the rest of the quota in proportion to their partitions.
 type consumerQuota struct {
-	allowance          *quotaAllowance // nil if the group has no quota
+	allowance          *quotaAllowance // the group's fetch limits; nil if it has no quota
 	streams            []recordStream  // all record streams of the simulation, including those of other clients
 	burstCreditRecords float64         // records that may be fetched in a burst; negative if overdrawn
 	backlogAtStepStart float64         // records waiting for lagging members when the step began
@@ -21,11 +21,11 @@ type consumerQuota struct {
 // isExceededBefore reports whether the arrival rate may exceed the quota before end.
 // g.arrivalsByStream must hold the peak rates up to that time.
 func (q *consumerQuota) isExceededBefore(g *consumerGroup, end sim.Time) bool {
-	return q.allowance != nil && g.totalArrivals() > q.allowance.minAllowedRate(q.streams, g.now, end)
+	return q.allowance != nil && g.totalArrivingRecords() > q.allowance.minAllowedRate(q.streams, g.now, end)
 }
 
-// totalArrivals returns the number of records that arrive for all members in the current step.
-func (g *consumerGroup) totalArrivals() float64 {
+// totalArrivingRecords returns the number of records that arrive for all members in the current step.
+func (g *consumerGroup) totalArrivingRecords() float64 {
 	sum := 0.0
 	for k, n := range g.arrivalsByStream {
 		sum += g.readableFractionByStream[k] * n
@@ -39,25 +39,25 @@ func (q *consumerQuota) beginStep(g *consumerGroup, next sim.Time) {
 		return
 	}
 	seconds, maxRate := next.Sub(g.now).Seconds(), q.allowance.minAllowedRate(q.streams, g.now, next)
-	if g.totalArrivals() > maxRate*seconds {
+	if g.totalArrivingRecords() > maxRate*seconds {
 		for i := range g.members {
-			if g.arrivalsFor(&g.members[i]) > 0 {
+			if g.recordsArrivingFor(&g.members[i]) > 0 {
 				g.markLagging(int32(i))
 			}
 		}
 	}
 	window := q.allowance.burstWindow
-	if q.lastLaggingStepEnd < g.now || g.now == 0 { // no member lagged before this step, so only newly arrived records have used the quota
+	if q.lastLaggingStepEnd < g.now || g.now == 0 { // No member lagged before this step, so derive the burst credit from recent arrivals.
 		q.burstCreditRecords = window.Seconds() * maxRate
 		for k := range g.streams {
 			q.burstCreditRecords = max(0, q.burstCreditRecords-g.readableFractionByStream[k]*g.streams[k].recordsBetween(max(0, g.now.Add(-window)), g.now))
 		}
 	}
 	weights := 0.0
-	q.stepBudgetRecords, q.backlogAtStepStart = maxRate*seconds-g.totalArrivals(), 0
+	q.stepBudgetRecords, q.backlogAtStepStart = maxRate*seconds-g.totalArrivingRecords(), 0
 	for _, i := range g.laggingMembers {
 		m := &g.members[i]
-		q.stepBudgetRecords, q.backlogAtStepStart, weights = q.stepBudgetRecords+g.arrivalsFor(m), q.backlogAtStepStart+m.queuedRecords(), weights+m.totalStreamShare()
+		q.stepBudgetRecords, q.backlogAtStepStart, weights = q.stepBudgetRecords+g.recordsArrivingFor(m), q.backlogAtStepStart+m.queuedRecords(), weights+m.totalStreamShare()
 	}
 	// A member fetches a whole poll at once, which may overdraw the quota, but processes it over
 	// many steps. The overdraft is therefore repaid gradually.
@@ -83,7 +83,7 @@ func (q *consumerQuota) endStep(g *consumerGroup, next sim.Time) {
 	q.burstCreditRecords, q.lastLaggingStepEnd = q.burstCreditRecords+q.stepBudgetRecords-q.backlogAtStepStart, next
 	for _, i := range g.laggingMembers {
 		m := &g.members[i]
-		q.burstCreditRecords, m.throttleSecondsPerRecord = q.burstCreditRecords+m.queuedRecords()-g.arrivalsFor(m), 0
+		q.burstCreditRecords, m.throttleSecondsPerRecord = q.burstCreditRecords+m.queuedRecords()-g.recordsArrivingFor(m), 0
 	}
 }
 
@@ -91,7 +91,7 @@ func (q *consumerQuota) endStep(g *consumerGroup, next sim.Time) {
 // The sum is proportional to its number of partitions.
 func (m *consumer) totalStreamShare() float64 {
 	sum := 0.0
-	for _, w := range m.shareByStream {
+	for _, w := range m.recordFractionByStream {
 		sum += w
 	}
 	return sum

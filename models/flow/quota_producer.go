@@ -16,8 +16,8 @@ import (
 // is the same in all replications.
 type producerThrottle struct {
 	offeredRate                                   *workload.Curve // the application's rate before throttling
-	queuedRecords, droppedRecords, expiredRecords float64         // records that wait in the client, were dropped, or have expired
-	burstCreditRecords                            float64         // records that brokers accept in a burst
+	queuedRecords, droppedRecords, expiredRecords float64         // numbers of records that wait in the client, were dropped, and have expired
+	burstCreditRecords                            float64         // number of records above the quota that brokers still accept in a burst
 	delayedRecords                                float64         // number of delayed records that the latency sketch includes
 	latency                                       stats.Sketch
 	throttledTime                                 time.Duration
@@ -29,7 +29,7 @@ func (p *precomputedScenario) throttleProducer(producer int, a *quotaAllowance) 
 	loadEnd, last := p.loadAndRunEnd()
 	h := &producerThrottle{offeredRate: w.rateCurve}
 	accepted := scenario.RateCurve{Shape: scenario.StepRate, Weekend: 1}
-	fineStep := max(2*shortestGroupStep, p.spec.Duration/(24*60*60)) // one second in a 24-hour run
+	fineStep := max(2*shortestGroupStep, p.spec.Duration/(24*60*60)) // step length while the producer is throttled: one second in a 24-hour run
 	at := sim.Time(0)
 	for at < loadEnd || at < last && h.queuedRecords > 0 {
 		next := min(at.Add(10*fineStep), loadEnd)
@@ -84,7 +84,7 @@ func (pt *producerThrottle) runStep(w *producerState, x timeSpan, maxRate float6
 
 	if pt.queuedRecords > recordCountEpsilon || before > 0 {
 		pt.throttledTime += x.to.Sub(x.from)
-		if x.from >= measured.from && pt.queuedRecords/maxRate <= measured.to.Sub(x.to).Seconds() { // later records are not acknowledged within the run
+		if x.from >= measured.from && pt.queuedRecords/maxRate <= measured.to.Sub(x.to).Seconds() { // Record latency only after the warm-up, and only for records acknowledged within the run.
 			wait := func(records float64) time.Duration { return time.Duration(records / maxRate * float64(time.Second)) }
 			// Round the running total, so that steps with less than one record still add up.
 			addUniformDistribution(&pt.latency, wait(before), wait(pt.queuedRecords), float64(roundToInt(pt.delayedRecords+offered-lost)-roundToInt(pt.delayedRecords)))
@@ -112,9 +112,9 @@ func (ps *producerState) addThrottleEffects() {
 	if h == nil {
 		return
 	}
-	ps.records.LostBuffer += int64(h.droppedRecords)
-	ps.records.LostExpired += int64(h.expiredRecords)
-	ps.records.InFlight += int64(h.queuedRecords)
+	ps.recordCounts.LostToFullBuffer += int64(h.droppedRecords)
+	ps.recordCounts.LostExpired += int64(h.expiredRecords)
+	ps.recordCounts.InFlightAtEnd += int64(h.queuedRecords)
 	ps.latency.Merge(&h.latency)
 	ps.delayedRecords += h.delayedRecords
 }
@@ -129,12 +129,13 @@ func (g *consumerGroup) addProducerThrottleDelay(producers []producerState) {
 		if h == nil || h.delayedRecords == 0 {
 			continue
 		}
-		late, all := s.fractionOfProducer*h.delayedRecords, v.deliveryLatencyByTopic[s.groupTopicIndex]
-		v.deliveryLatencyByTopic = slices.Clone(v.deliveryLatencyByTopic) // groups with the same baseline share this slice
+		late, all := s.fractionOfProducerRate*h.delayedRecords, v.deliveryLatencyByTopic[s.groupTopicIndex]
+		v.deliveryLatencyByTopic = slices.Clone(v.deliveryLatencyByTopic) // Copy the slice before changing it, because several groups may share it.
 		v.deliveryLatencyByTopic[s.groupTopicIndex] = stats.Sketch{}
 		v.deliveryLatencyByTopic[s.groupTopicIndex].MergeScaled(&all, 1, max(0, float64(all.Count())-late))
 		v.deliveryLatencyByTopic[s.groupTopicIndex].MergeScaled(&h.latency, 1, late)
-		// A delayed record counts as lag while the group processes it.
+		// Add the throttle delays to the lag distribution, weighted by the time that the group
+		// spends processing the delayed records.
 		processingSeconds := min(h.throttledTime.Seconds(), late*g.secondsPerRecord(&consumer{slowdownFactor: 1}))
 		var ages stats.Sketch
 		ages.Merge(&v.lagTime)

@@ -26,10 +26,10 @@ func (p *precomputedScenario) addQuotaWarnings(client string, claims []quotaUsag
 			return isBrokerFault(f.Kind) && f.Target.Kind != scenario.TargetGroupMember
 		})
 		switch busy := requests * host.RequestThreadTime(cluster.Brokers[0].Hardware, 0).Seconds(); {
-		case c.key.name == requestPercentageQuota && 100*busy > c.requestPercentageLimit:
+		case c.key.settingName == requestPercentageQuota && 100*busy > c.requestPercentageLimit:
 			p.quotaWarnings = append(p.quotaWarnings, client+" is throttled by request_percentage at its peak until its requests are larger: what that adds to latency and lag a day does not count; simulate a few minutes with --plane batch")
 		case hasBrokerFault && peak > c.maxRecordsPerSecond*(brokers-1)/brokers:
-			p.quotaWarnings = append(p.quotaWarnings, client+" is at its "+c.key.name+" where a broker is down, as each of the others allows no more than before: a day counts with the quota of all brokers; simulate the fault with --plane batch")
+			p.quotaWarnings = append(p.quotaWarnings, client+" is at its "+c.key.settingName+" where a broker is down, as each of the others allows no more than before: a day counts with the quota of all brokers; simulate the fault with --plane batch")
 		}
 	}
 }

@@ -36,13 +36,13 @@ faults:
 	if unsupported := spec.UnsupportedBy(scenario.FlowModel); len(unsupported) > 0 {
 		t.Fatal(unsupported)
 	}
-	const number = 2 // brokers crash seven times in the run with this number
+	const number = 2 // index of a replication in which brokers crash seven times
 	sampler := impact.NewSampler(spec, impact.Options{SamplesPerIncident: 4, Workers: 1})
 	drawn, err := New(spec).NewRunner(sampler).Run(t.Context(), number)
 	if err != nil {
 		t.Fatal(err)
 	}
-	explicit, err := New(failures.DrawRandomFaults(spec, rng.DeriveSeed(spec.Seed, number))).NewRunner(sampler).Run(t.Context(), number)
+	explicit, err := New(failures.SampleRandomFaults(spec, rng.DeriveSeed(spec.Seed, number))).NewRunner(sampler).Run(t.Context(), number)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -100,7 +100,7 @@ faults:
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}
-		if what, _ := FindUnsupported(spec); (what == "") != want {
+		if what, _ := FindUnsupportedFault(spec); (what == "") != want {
 			t.Errorf("%s: a day lacks %q", target, what)
 		}
 	}

@@ -14,7 +14,7 @@ import (
 type reassignment struct {
 	partition                int32
 	oldReplicas, newReplicas []kafka.BrokerID
-	startedAt, completedAt   sim.Time // completedAt is Never if unfinished when the load ends
+	startedAt, completedAt   sim.Time // start and end of the move; completedAt is Never if it outlasts the load
 	copiedFraction           float64  // fraction of the log that the new replicas hold when the move or the load ends
 }
 
@@ -23,10 +23,10 @@ type reassignment struct {
 func (c *cluster) setPlacementToTime(now sim.Time) {
 	before := c.appliedReassignmentCount
 	for ; c.appliedReassignmentCount < len(c.reassignments) && c.reassignments[c.appliedReassignmentCount].completedAt <= now; c.appliedReassignmentCount++ {
-		c.replicas[c.reassignments[c.appliedReassignmentCount].partition] = c.reassignments[c.appliedReassignmentCount].newReplicas
+		c.replicasByPartition[c.reassignments[c.appliedReassignmentCount].partition] = c.reassignments[c.appliedReassignmentCount].newReplicas
 	}
 	for ; c.appliedReassignmentCount > 0 && c.reassignments[c.appliedReassignmentCount-1].completedAt > now; c.appliedReassignmentCount-- {
-		c.replicas[c.reassignments[c.appliedReassignmentCount-1].partition] = c.reassignments[c.appliedReassignmentCount-1].oldReplicas
+		c.replicasByPartition[c.reassignments[c.appliedReassignmentCount-1].partition] = c.reassignments[c.appliedReassignmentCount-1].oldReplicas
 	}
 	if c.appliedReassignmentCount != before {
 		c.indexHostedPartitions()
@@ -35,10 +35,10 @@ func (c *cluster) setPlacementToTime(now sim.Time) {
 
 // indexHostedPartitions rebuilds the list of partitions on each broker.
 func (c *cluster) indexHostedPartitions() {
-	c.hostedPartitions = make([][]int32, len(c.brokers))
-	for p, replicas := range c.replicas {
+	c.partitionsByBroker = make([][]int32, len(c.brokers))
+	for p, replicas := range c.replicasByPartition {
 		for _, b := range replicas {
-			c.hostedPartitions[b-1] = append(c.hostedPartitions[b-1], int32(p))
+			c.partitionsByBroker[b-1] = append(c.partitionsByBroker[b-1], int32(p))
 		}
 	}
 }
@@ -48,7 +48,7 @@ func (c *cluster) indexHostedPartitions() {
 // cleanly. The fault counts as a disk loss if the other replicas might not have all the data.
 func appendBrokerReplacement(spec *scenario.Spec, all []brokerFault, f *scenario.Fault, broker kafka.BrokerID) []brokerFault {
 	at := sim.Time(f.At)
-	b := brokerFault{at: at, kind: scenario.BrokerStop, downtime: max(f.Move.Away, time.Second), brokers: []kafka.BrokerID{broker}, fault: f, replacement: f}
+	b := brokerFault{at: at, kind: scenario.BrokerStop, downtime: max(f.Move.Away, time.Second), brokers: []kafka.BrokerID{broker}, scenarioFault: f, replacementFault: f}
 	if i := activeFaultIndex(all, broker, at); i >= 0 {
 		old := all[i]
 		b.at, b.kind, b.downtime, b.failedControllerIDs = old.at, old.kind, b.downtime+at.Sub(old.at), old.failedControllerIDs
@@ -76,8 +76,8 @@ func (sm *simulation) completeReassignments() error {
 			if of, _ := sm.cluster.topicOf(s.partition); of != topic {
 				break
 			}
-			sm.topics[topic].ISRShrinks++
-			sm.topics[topic].ISRExpands += int64(len(s.addedBrokers()))
+			sm.topicResults[topic].ISRShrinks++
+			sm.topicResults[topic].ISRExpands += int64(len(s.addedBrokers()))
 			if s.oldReplicas[0] != s.newReplicas[0] {
 				class.partitions = append(class.partitions, s.partition)
 			}
@@ -100,7 +100,7 @@ func (r *reassignment) addedBrokers() []kafka.BrokerID {
 func (sm *simulation) changeLeaders(at sim.Time, class *affectedPartitionSet) error {
 	sm.cluster.setPlacementToTime(at - 1)
 	t := &sm.spec.Topics[class.topicIndex]
-	x := incident{[]brokerFault{{at: at, kind: scenario.BrokerStop, downtime: minRejoinTime, brokers: sm.cluster.replicas[class.partitions[0]][:1], fault: &scenario.Fault{Topic: -1}}}}
+	x := incident{[]brokerFault{{at: at, kind: scenario.BrokerStop, downtime: minRejoinTime, brokers: sm.cluster.replicasByPartition[class.partitions[0]][:1], scenarioFault: &scenario.Fault{Topic: -1}}}}
 	sm.addAckedLossBound(&x, class)
 	o, draw := impact.Outcome{CleanElections: 1}, sm.pickIncidentSampleIndex()
 	if t.ReplicationFactor > t.EffectiveMinISR() {
@@ -111,9 +111,9 @@ func (sm *simulation) changeLeaders(at sim.Time, class *affectedPartitionSet) er
 			return err
 		}
 		stop := &outcomes[0]
-		o.ProduceStall, o.Groups, o.LostAckedRecords, o.TruncatedRecords, o.PhantomRecords, o.DuplicatedRecords = stop.ProduceStall, stop.Groups, stop.LostAckedRecords, stop.TruncatedRecords, stop.PhantomRecords, stop.DuplicatedRecords
-		o.LostAcksZero = stop.LostAcksZero
+		o.ProduceStall, o.ConsumerGroupOutcomes, o.LostAckedRecords, o.TruncatedRecords, o.PhantomRecords, o.DuplicatedRecords = stop.ProduceStall, stop.ConsumerGroupOutcomes, stop.LostAckedRecords, stop.TruncatedRecords, stop.PhantomRecords, stop.DuplicatedRecords
+		o.LostAcksZeroRecords = stop.LostAcksZeroRecords
 	}
-	sm.applyOutcome(at, class, &o, 0, draw)
+	sm.applyIncidentOutcome(at, class, &o, 0, draw)
 	return nil
 }

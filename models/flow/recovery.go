@@ -20,9 +20,9 @@ func interruptRecovery(earlier []brokerFault, b *brokerFault) (interrupted bool)
 		return false
 	}
 	for i := range earlier {
-		if e := &earlier[i]; e.restartAt() <= b.at && b.at < e.recoveredAt() && b.affectsAnyBroker(e.brokers) {
+		if e := &earlier[i]; e.restartAt() <= b.at && b.at < e.logRecoveryEnd() && b.affectsAnyBroker(e.brokers) {
 			if interrupted = true; slices.Equal(e.brokers, b.brokers) {
-				e.recoveryTime, b.timeSinceLastAppend = b.at.Sub(e.restartAt()), e.timeSinceLastAppend+b.at.Sub(e.at)
+				e.logRecoveryTime, b.timeSinceLastAppend = b.at.Sub(e.restartAt()), e.timeSinceLastAppend+b.at.Sub(e.at)
 			}
 		}
 	}
@@ -45,14 +45,14 @@ func (sm *simulation) appendFaultWithLogRecovery(all []brokerFault, b brokerFaul
 	c, active := &sm.cluster, sm.activeSegmentSizes(b.at.Add(-b.timeSinceLastAppend))
 	for _, x := range b.brokers {
 		bytes, machine := 0.0, c.brokers[x-1].Hardware
-		for _, p := range c.hostedPartitions[x-1] {
+		for _, p := range c.partitionsByBroker[x-1] {
 			bytes += active[p]
 		}
-		r := batch.LogRecovery{LogCount: len(c.hostedPartitions[x-1]), Bytes: unit.Bytes(bytes), Threads: sm.spec.Clusters[c.clusterOf(x)].Config.RecoveryThreads, PageCacheLost: lostCache}
-		b.recoveryTime += r.Duration(machine, machine.CleanLoad.Median) / time.Duration(len(b.brokers))
+		r := batch.LogRecovery{LogCount: len(c.partitionsByBroker[x-1]), BytesToRecover: unit.Bytes(bytes), ThreadCount: sm.spec.Clusters[c.clusterOf(x)].Config.RecoveryThreads, PageCacheLost: lostCache}
+		b.logRecoveryTime += r.Duration(machine, machine.CleanLoad.Median) / time.Duration(len(b.brokers))
 	}
-	if b.recoveryTime < minCatchUpTime {
-		b.recoveryTime = 0
+	if b.logRecoveryTime < minCatchUpTime {
+		b.logRecoveryTime = 0
 	}
 	return append(all, b)
 }
@@ -69,7 +69,7 @@ func (sm *simulation) activeSegmentSizes(at sim.Time) []float64 {
 		topic, _ := sm.cluster.topicOf(int32(p))
 		config, rate := &sm.spec.Topics[topic].Config, bytes/max(at.Sub(0), time.Millisecond).Seconds()
 		switch size := float64(config.SegmentBytes); {
-		case sm.clusterLifetime > 0: // the cluster's age is random, so the active segment is half full on average
+		case sm.clusterLifetime > 0: // At a random cluster age, the active segment is half full on average.
 			written[p] = min(size, rate*min(config.SegmentTime, sm.clusterLifetime).Seconds()) / 2
 		case rate*config.SegmentTime.Seconds() < size:
 			written[p] = math.Mod(sinceRoll[p], size)

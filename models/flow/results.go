@@ -12,7 +12,7 @@ import (
 // buildCounts returns all counts of the run except the broker load. Every record is counted under
 // exactly one outcome.
 func (sm *simulation) buildCounts() *tally.Counts {
-	s := &tally.Counts{Spec: sm.spec, HasMaxPossibleLoss: true, HasThrottledTimes: true, LoadDuration: sm.spec.Duration, Fencings: roundToInt(sm.fencedBrokerCount), Topics: sm.topics, Operations: sm.operations}
+	s := &tally.Counts{Spec: sm.spec, HasMaxPossibleLoss: true, HasThrottledTimes: true, LoadPhaseDuration: sm.spec.Duration, BrokerFencingCount: roundToInt(sm.fencedBrokerCount), Topics: sm.topicResults, ClusterOperations: sm.clusterOperations}
 	sm.markRecoveringTopics()
 	unprocessed := sm.unprocessedByProducer()
 	for i := range sm.producers {
@@ -39,9 +39,9 @@ func (sm *simulation) markRecoveringTopics() {
 		for t := range sm.spec.Topics {
 			first := int32(sm.cluster.firstPartitionByTopic[t])
 			last := first + int32(sm.spec.Topics[t].Partitions)
-			hosted := slices.ContainsFunc(sm.cluster.replicas[first:last], func(replicas []kafka.BrokerID) bool { return slices.ContainsFunc(replicas, returns) })
-			if hosted && sm.topics[t].UnderReplicatedTime > 0 && b.outOfSyncTimeOfPartitions(first, last) > end.Sub(b.at) {
-				sm.topics[t].HasRecoveringReplica = true
+			hosted := slices.ContainsFunc(sm.cluster.replicasByPartition[first:last], func(replicas []kafka.BrokerID) bool { return slices.ContainsFunc(replicas, returns) })
+			if hosted && sm.topicResults[t].UnderReplicatedTime > 0 && b.outOfSyncTimeOfPartitions(first, last) > end.Sub(b.at) {
+				sm.topicResults[t].HasRecoveringReplica = true
 			}
 		}
 	}
@@ -57,13 +57,13 @@ func (sm *simulation) isPermanentlyDown(broker kafka.BrokerID, before sim.Time) 
 // producerResults assigns each of a producer's records to one final outcome.
 func (sm *simulation) producerResults(i int, unprocessed *unprocessedRecords) tally.Producer {
 	w, lost := &sm.producers[i], &sm.lossesByProducer[i]
-	r := &w.records
+	r := &w.recordCounts
 	r.Generated = roundToInt(w.generatedRecords(0, w.rateCurve.End()))
-	r.Truncated, r.WrittenButReportedFailed, r.DuplicatedWrites = roundToInt(lost.truncated), roundToInt(lost.phantom), roundToInt(lost.duplicated)
-	unanswered := r.InFlight
-	r.Acked = r.Generated - r.LostBuffer - r.LostExpired - unanswered
+	r.Truncated, r.WrittenButReportedFailed, r.DuplicatedWrites = roundToInt(lost.truncated), roundToInt(lost.writtenButReportedFailed), roundToInt(lost.duplicated)
+	unanswered := r.InFlightAtEnd
+	r.Acked = r.Generated - r.LostToFullBuffer - r.LostExpired - unanswered
 	bound := roundToInt(lost.ackedLossBound)
-	if r.LostAcked = roundToInt(lost.lostAcked); sm.priorUptime == 0 { // two incidents may have counted the same records as lost
+	if r.LostAcked = roundToInt(lost.lostAcked); sm.priorUptime == 0 { // Cap losses at the acknowledged records, because two incidents may count the same ones.
 		r.LostAcked, bound = min(r.LostAcked, r.Acked), min(bound, r.Acked)
 	}
 	r.LostUnconfirmed = min(roundToInt(lost.lostUnconfirmed), max(0, r.Acked-r.LostAcked))
@@ -73,11 +73,11 @@ func (sm *simulation) producerResults(i int, unprocessed *unprocessedRecords) ta
 	for _, x := range []struct {
 		to     *int64
 		amount float64
-	}{{&r.LostRetention, unprocessed.deleted}, {&r.LostSkipped, unprocessed.skipped}, {&r.InFlight, unprocessed.pending}} {
+	}{{&r.LostToRetention, unprocessed.deleted}, {&r.LostSkipped, unprocessed.skipped}, {&r.InFlightAtEnd, unprocessed.pending}} {
 		*x.to = min(roundToInt(x.amount), max(0, left))
 		left -= *x.to
 	}
-	r.InFlight += unanswered
+	r.InFlightAtEnd += unanswered
 	r.Delivered = left
 	out := tally.Producer{RecordCounts: *r, MaxPossibleAckedLoss: bound, Latency: &w.latency}
 	if w.throttle != nil {
@@ -89,18 +89,18 @@ func (sm *simulation) producerResults(i int, unprocessed *unprocessedRecords) ta
 // groupResults returns the consumer group's rebalance, lag and delivery results for the run.
 func (g *consumerGroup) groupResults() tally.Group {
 	v := &g.metrics
-	for p := range g.partitions { // a rebalance pause that has not ended counts until the end of the run
-		if x := &g.partitions[p]; x.owner == noOwner && x.unownedSince > 0 && x.unownedSince != sim.Never && g.arrivedWhileBlocked(int32(p), g.now) >= 1 {
+	for p := range g.partitions { // End any rebalance pause that is still open, so that it counts until the end of the run.
+		if x := &g.partitions[p]; x.ownerIndex == noOwner && x.unownedSince > 0 && x.unownedSince != sim.Never && g.arrivedWhileBlocked(int32(p), g.now) >= 1 {
 			v.endRebalancePause(x, g.now)
 		}
 	}
 	out := tally.Group{
-		Rebalances: int64(g.membership.Rebalances() - v.initialRebalanceCount), LongestRebalancePause: v.longestRebalancePause, HasRebalancePause: v.hadRebalancePause, LagPeak: v.lagPeak,
-		LagRecords: &v.lagRecords, LagTime: &v.lagTime, LagCommitted: &v.committedLag, MemberCounts: &v.memberCounts, MemberTime: v.totalMemberUptime,
+		Rebalances: int64(g.membership.RebalanceCount() - v.initialRebalanceCount), LongestRebalancePause: v.longestRebalancePause, HasRebalancePause: v.hadRebalancePause, LagPeak: v.lagPeak,
+		LagRecords: &v.lagRecords, LagTime: &v.lagTime, CommittedOffsetLag: &v.committedLag, MemberCountDistribution: &v.memberCountDistribution, TotalMemberRunTime: v.totalMemberUptime,
 		ThrottledTime: g.quota.throttledTime,
 	}
 	for k := range g.spec.Topics {
-		out.ConsumptionByTopic = append(out.ConsumptionByTopic, tally.TopicConsumption{Duplicated: roundToInt(v.duplicatesByTopic[k]), DeliveryLatency: &v.deliveryLatencyByTopic[k]})
+		out.ConsumptionByTopic = append(out.ConsumptionByTopic, tally.TopicConsumption{DuplicatedRecords: roundToInt(v.duplicatesByTopic[k]), DeliveryLatency: &v.deliveryLatencyByTopic[k]})
 	}
 	return out
 }

@@ -16,7 +16,7 @@ type retentionTracker struct {
 	config        *scenario.TopicConfig
 	checkInterval time.Duration // value of the broker setting log.retention.check.interval.ms
 	checkPhase    sim.Time      // time since the last retention check when the run starts
-	deletedBefore sim.Time      // all records created earlier have been deleted
+	deletedBefore sim.Time      // creation time before which retention has deleted all records
 }
 
 // newRetentionTrackers returns a retention tracker for each of the group's topics. Each tracker
@@ -45,8 +45,8 @@ func (g *consumerGroup) applyRetention(from, to sim.Time) {
 		if (from+l.checkPhase)/sim.Time(l.checkInterval) == (to+l.checkPhase)/sim.Time(l.checkInterval) {
 			continue
 		}
-		oldest := g.now.Add(-g.lagAge())
-		if oldest >= to { // the group has no backlog
+		oldest := g.now.Add(-g.oldestRecordAge())
+		if oldest >= to { // Skip the retention check, because the group has no unread records.
 			continue
 		}
 		for {
@@ -77,7 +77,9 @@ func (g *consumerGroup) isSegmentExpired(topic int, start, end, now sim.Time) bo
 		return now.Sub(end) > limit
 	}
 	return now.Sub(start) > limit && g.meanPartitionBytes(topic, now.Add(-limit), now) < 1 &&
-		!slices.ContainsFunc(g.blockedPartitions, func(p int32) bool { return g.partitions[p].topicIndex == topic && g.partitions[p].hiddenUntil > now })
+		!slices.ContainsFunc(g.blockedPartitions, func(p int32) bool {
+			return g.partitions[p].topicIndex == topic && g.partitions[p].recordsVisibleAt > now
+		})
 }
 
 // meanPartitionBytes returns the mean number of bytes written to a partition of a topic between two
@@ -86,7 +88,7 @@ func (g *consumerGroup) meanPartitionBytes(topic int, from, to sim.Time) float64
 	sum := 0.0
 	for k := range g.streams {
 		if s := &g.streams[k]; s.groupTopicIndex == topic {
-			sum += s.recordStream.recordsBetween(from, to) * float64(s.recordBytes) / float64(s.partitionCount)
+			sum += s.recordStream.recordsBetween(from, to) * float64(s.meanRecordBytes) / float64(s.partitionCount)
 		}
 	}
 	return sum
@@ -119,7 +121,7 @@ func (g *consumerGroup) segmentRollTime(topic int, start, now sim.Time) sim.Time
 // end (kafka.md B.3, position lost).
 func (g *consumerGroup) deleteUnreadRecordsBefore(topic int, start sim.Time) {
 	resetToLatest := g.spec.Client == scenario.Java && !g.spec.Config.ResetEarliest
-	g.identicalSetsStale = true
+	g.identicalMemberSetsStale = true
 	for _, i := range g.laggingMembers {
 		m := &g.members[i]
 		q := &m.brokerBacklog
@@ -178,7 +180,7 @@ func (g *consumerGroup) trimDeletedRecords(topic int, start sim.Time, l recordRa
 	}
 	old.count *= part
 	g.attributeRecordsToStreams(&old, m, topic, countAsDeleted)
-	if part < 1 { // records of other topics remain
+	if part < 1 { // The range also holds records of other topics, so only reduce its count.
 		l.count -= old.count
 		return l
 	}

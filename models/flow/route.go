@@ -11,7 +11,7 @@ import (
 // destination topic.
 type routePeriod struct {
 	timeSpan
-	topic int
+	destinationTopicIndex int
 }
 
 // routePeriodsOf returns where a producer's records for a topic go over time, taking cluster
@@ -28,7 +28,7 @@ func routePeriodsOf(spec *scenario.Spec, producer, topic int) []routePeriod {
 	var periods []routePeriod
 	for i := 1; i < len(boundaries); i++ {
 		to := destinationTopic(spec, &spec.Producers[producer], topic, boundaries[i-1])
-		if n := len(periods); n > 0 && periods[n-1].topic == to {
+		if n := len(periods); n > 0 && periods[n-1].destinationTopicIndex == to {
 			periods[n-1].to = boundaries[i]
 			continue
 		}
@@ -63,7 +63,7 @@ func (p *precomputedScenario) addProducerStreams(producer, topic int, part float
 	periods := routePeriodsOf(p.spec, producer, topic)
 	others := make([]int, 0, len(periods))
 	for _, l := range periods {
-		others = append(others, l.topic)
+		others = append(others, l.destinationTopicIndex)
 	}
 	if config.Standby != nil {
 		others = append(others, config.Standby.Topic)
@@ -74,10 +74,10 @@ func (p *precomputedScenario) addProducerStreams(producer, topic int, part float
 			continue
 		}
 		s := p.newStream(producer, t, part, p.producers[producer].rateCurve)
-		s.sourceStreamIndex, s.clientIndex = primary, p.clientIndexFor(producer, p.spec.Topics[t].Cluster)
+		s.sourceStreamIndex, s.producerClientIndex = primary, p.clientIndexFor(producer, p.spec.Topics[t].Cluster)
 		if s.isRerouted = config.Standby != nil || len(periods) > 1 || t != topic; s.isRerouted {
 			for _, l := range periods {
-				if l.topic == t {
+				if l.destinationTopicIndex == t {
 					s.activePeriods = append(s.activePeriods, l.timeSpan)
 				}
 			}
@@ -132,13 +132,13 @@ func (sm *simulation) failOverToStandbys() bool {
 // acknowledged.
 type streamStall struct {
 	timeSpan
-	arrivalsEnd    sim.Time // records produced until this time stall too
-	streamIndex    int
-	recordFraction float64
+	stallsNewRecordsUntil sim.Time // time until which newly produced records join the stall
+	streamIndex           int
+	recordFraction        float64
 }
 
-// resolveStalls computes whether stalled records are eventually acknowledged, dropped or expired.
-func (sm *simulation) resolveStalls() {
+// computeStalledRecordOutcomes computes whether stalled records are eventually acknowledged, dropped or expired.
+func (sm *simulation) computeStalledRecordOutcomes() {
 	sm.assignStallsToProducers()
 	if sm.failOverToStandbys() {
 		sm.assignStallsToProducers()
@@ -146,15 +146,15 @@ func (sm *simulation) resolveStalls() {
 	sm.recordReroutedStalls()
 	loadEnd, last := sm.loadAndRunEnd()
 	for i := range sm.producers {
-		sm.producers[i].resolveStalls(loadEnd, last)
-		sm.producers[i].records.LostBuffer = sm.droppedRecords(i)
+		sm.producers[i].computeStalledRecordOutcomes(loadEnd, last)
+		sm.producers[i].recordCounts.LostToFullBuffer = sm.droppedRecords(i)
 		sm.producers[i].addThrottleEffects()
 	}
 	for i := range sm.streams {
-		if s := &sm.streams[i]; s.clientIndex == noIndex {
+		if s := &sm.streams[i]; s.producerClientIndex == noIndex {
 			s.copyActiveAndDropPeriods(&sm.streams[s.sourceStreamIndex])
 		} else {
-			s.dropPeriods = sm.producers[s.clientIndex].dropPeriods
+			s.dropPeriods = sm.producers[s.producerClientIndex].dropPeriods
 		}
 	}
 	producerCount := len(sm.spec.Producers)
@@ -167,17 +167,17 @@ func (sm *simulation) resolveStalls() {
 // assignStallsToProducers gives each write stall to the producer client whose records are stalled.
 func (sm *simulation) assignStallsToProducers() {
 	for i := range sm.producers {
-		sm.producers[i].stalls = nil
+		sm.producers[i].writeStalls = nil
 	}
-	for _, x := range sm.stalls {
+	for _, x := range sm.writeStalls {
 		s := &sm.streams[x.streamIndex]
-		w := &sm.producers[s.clientIndex]
+		w := &sm.producers[s.producerClientIndex]
 		if !s.isRerouted {
-			w.addStall(writeStall{x.timeSpan, x.arrivalsEnd, s.fractionOfProducer * x.recordFraction})
+			w.addStall(writeStall{x.timeSpan, x.stallsNewRecordsUntil, s.fractionOfProducerRate * x.recordFraction})
 			continue
 		}
-		for _, y := range intersectSpans([]timeSpan{{x.from, x.arrivalsEnd}}, s.activePeriods) { // records offered in this period wait until the stall ends
-			w.addStall(writeStall{timeSpan{y.from, x.to}, y.to, s.fractionOfProducer * x.recordFraction})
+		for _, y := range intersectSpans([]timeSpan{{x.from, x.stallsNewRecordsUntil}}, s.activePeriods) { // Stall only the records sent while the producer was routed to this topic.
+			w.addStall(writeStall{timeSpan{y.from, x.to}, y.to, s.fractionOfProducerRate * x.recordFraction})
 		}
 	}
 }
@@ -188,8 +188,8 @@ func (sm *simulation) droppedRecords(client int) int64 {
 	for _, h := range w.dropPeriods {
 		n, moved := 0.0, false
 		for i := range sm.streams {
-			if s := &sm.streams[i]; s.clientIndex == client {
-				n, moved = n+s.fractionOfProducer*s.offeredRecords(h.from, h.to), moved || s.isRerouted
+			if s := &sm.streams[i]; s.producerClientIndex == client {
+				n, moved = n+s.fractionOfProducerRate*s.offeredRecords(h.from, h.to), moved || s.isRerouted
 			}
 		}
 		if !moved {
@@ -202,11 +202,11 @@ func (sm *simulation) droppedRecords(client int) int64 {
 
 // merge adds the results of other, which is the same producer's client for another cluster.
 func (ps *producerState) merge(other *producerState) {
-	ps.records.LostBuffer += other.records.LostBuffer
-	ps.records.LostExpired += other.records.LostExpired
-	ps.records.InFlight += other.records.InFlight
+	ps.recordCounts.LostToFullBuffer += other.recordCounts.LostToFullBuffer
+	ps.recordCounts.LostExpired += other.recordCounts.LostExpired
+	ps.recordCounts.InFlightAtEnd += other.recordCounts.InFlightAtEnd
 	ps.latency.Merge(&other.latency)
 	ps.delayedRecords += other.delayedRecords
-	ps.stalls = append(ps.stalls, other.stalls...)
+	ps.writeStalls = append(ps.writeStalls, other.writeStalls...)
 	ps.dropPeriods = append(ps.dropPeriods, other.dropPeriods...)
 }

@@ -18,7 +18,7 @@ import (
 type Runner struct {
 	model   *Model
 	sampler *impact.Sampler
-	scraper *scraper // nil if metrics are not scraped
+	scraper *scraper // records Prometheus metrics during a run; nil if they are not scraped
 }
 
 // NewRunner returns a runner for the model's scenario.
@@ -42,7 +42,7 @@ func (r *Runner) Run(ctx context.Context, number int) (result.Replication, error
 	counts := d.buildCounts()
 	d.fillBrokerLoad(counts, intervals)
 	d.scraper.finish(d, intervals)
-	out := result.Replication{Index: number, Observations: counts.Observations(), Series: series, Warnings: append(d.warnings, counts.UnfinishedWarnings()...), Decisions: d.scalingDecisions()}
+	out := result.Replication{Index: number, Observations: counts.MetricObservations(), Series: series, Warnings: append(d.warnings, counts.UnfinishedActivityWarnings()...), Decisions: d.scalingDecisions()}
 	out.Warnings = append(out.Warnings, result.KEDAStuckWarnings(out.Decisions, d.spec.Duration+d.spec.Drain)...)
 	if err := result.CheckRecordConservation(out); err != nil {
 		return out, bug.Errorf("%v", err)
@@ -53,12 +53,12 @@ func (r *Runner) Run(ctx context.Context, number int) (result.Replication, error
 // simulate runs the broker faults, the services and the consumer groups of one run.
 func (r *Runner) simulate(ctx context.Context, number, turn int) (*simulation, error) {
 	d := r.model.precomputed.newSimulation(ctx, r.sampler, rng.DeriveSeed(r.model.precomputed.spec.Seed, uint64(number)))
-	d.forcedFirstSampleNumber, d.scraper = turn, r.scraper
+	d.forcedSampleNumberOfFirstIncident, d.scraper = turn, r.scraper
 	d.scraper.start(d)
 	if err := d.simulateBrokerFaults(); err != nil {
 		return nil, err
 	}
-	if d.services != nil {
+	if d.serviceModel != nil {
 		var err error
 		if d, err = d.simulateServices(&r.model.precomputed, turn); err != nil {
 			return nil, err
@@ -75,7 +75,7 @@ func (r *Runner) simulate(ctx context.Context, number, turn int) (*simulation, e
 		}
 		runGroups(groups...)
 		for _, i := range turn {
-			d.extraLoads = append(d.extraLoads, d.groups[i].coldReads.extraLoads...)
+			d.extraLoads = append(d.extraLoads, d.groups[i].coldReads.diskReadLoads...)
 			d.updateForwardedStreams(i)
 		}
 	}
@@ -90,10 +90,10 @@ func (sm *simulation) prepareGroup(i int) (err error) {
 	}
 	spec := sm.spec
 	loadEnd, last := sm.loadAndRunEnd()
-	g := newConsumerGroup(spec, i, sm.streams, sm.oneWayDelays[spec.Groups[i].Cluster], sm.seed)
+	g := newConsumerGroup(spec, i, sm.streams, sm.networkDelayByCluster[spec.Groups[i].Cluster], sm.seed)
 	g.metrics.initialize(sm.precomputedScenario, i)
 	g.metrics.scraper = sm.scraper.newGroupScraper(sm, i, g)
-	g.coldReads, g.nodes = sm.newColdReads(spec.Groups[i].Cluster), groupNodes{sm.nodePools, i, sm}
+	g.coldReads, g.nodes = sm.newColdReadModel(spec.Groups[i].Cluster), groupNodes{sm.nodePools, i, sm}
 	g.quota = consumerQuota{allowance: sm.groupQuotas[i], streams: sm.streams}
 	for k := range g.streams {
 		loadEnd = max(loadEnd, g.streams[k].rateCurve.End())
@@ -106,14 +106,14 @@ func (sm *simulation) prepareGroup(i int) (err error) {
 	}
 	g.formGroup()
 	sm.applyForwardingBackpressure(i)
-	slices.SortStableFunc(sm.readOutages[i], func(a, b readOutage) int { return int(a.from - b.from) })
+	slices.SortStableFunc(sm.readOutagesByGroup[i], func(a, b readOutage) int { return int(a.from - b.from) })
 	g.scheduleFaults(spec, i)
 	for _, x := range sm.clusterOutages {
 		if x.clusterIndex == spec.Groups[i].Cluster {
 			g.scheduleEvent(memberEvent{at: x.from, kind: clusterGoesDown, outageEnd: x.to})
 		}
 	}
-	g.timeline, sm.groups[i] = groupTimeline{sm.readOutages[i], loadEnd, last}, g
+	g.timeline, sm.groups[i] = groupTimeline{sm.readOutagesByGroup[i], loadEnd, last}, g
 	return nil
 }
 
@@ -131,6 +131,6 @@ func (sm *simulation) scalingDecisions() []result.Decision {
 // initialize prepares the metrics of a group for a run.
 func (gm *groupMetrics) initialize(p *precomputedScenario, group int) {
 	topics := len(p.spec.Groups[group].Topics)
-	gm.warmupEnd, gm.pointInterval, gm.tracksLagByPartition, gm.identicalMemberCount = sim.Time(p.spec.Warmup), p.timeGrid.Step, p.seriesLayout.HasLagPerPartition(), 1
+	gm.warmupEnd, gm.timeSeriesInterval, gm.tracksLagByPartition, gm.identicalMemberCount = sim.Time(p.spec.Warmup), p.timeGrid.Step, p.seriesLayout.HasLagPerPartition(), 1
 	gm.deliveryLatencyByTopic, gm.duplicatesByTopic = make([]stats.Sketch, topics), make([]float64, topics)
 }

@@ -10,25 +10,26 @@ import (
 // SampledIncident identifies the batch model run from which the flow model took the impact of an
 // incident. impact.Sampler.Replay can repeat that run.
 type SampledIncident struct {
-	Incident impact.Incident
-	Draw     int
+	Incident    impact.Incident
+	SampleIndex int
 }
 
-// FirstIncident returns the first incident that Run samples for replication number (from 0), or nil
-// if no broker fails.
+// FirstIncident returns the first broker incident of a run, together with the batch model run that
+// provides its impact in Run. number selects the run, counting from 0. The result is nil if no
+// broker fails.
 func (r *Runner) FirstIncident(ctx context.Context, number int) (*SampledIncident, error) {
 	return r.firstIncident(ctx, number, 0)
 }
 
-// FirstSummaryIncident returns the first incident that Summarize samples for replication number, or
+// FirstIncidentOfSummarizedRun returns the first incident that Summarize samples for replication number, or
 // nil if no broker fails.
-func (r *Runner) FirstSummaryIncident(ctx context.Context, number int) (*SampledIncident, error) {
+func (r *Runner) FirstIncidentOfSummarizedRun(ctx context.Context, number int) (*SampledIncident, error) {
 	return r.firstIncident(ctx, number, 1+number)
 }
 
 func (r *Runner) firstIncident(ctx context.Context, number, forcedSample int) (*SampledIncident, error) {
 	d := r.model.precomputed.newSimulation(ctx, r.sampler, rng.DeriveSeed(r.model.precomputed.spec.Seed, uint64(number)))
-	d.forcedFirstSampleNumber = forcedSample
+	d.forcedSampleNumberOfFirstIncident = forcedSample
 	err := d.simulateBrokerFaults()
 	return d.firstIncident, err
 }

@@ -21,15 +21,15 @@ func (r *Runner) RunWithScrapes(ctx context.Context, number int) (result.Replica
 	runner := *r
 	runner.scraper = &scraper{}
 	out, err := runner.Run(ctx, number)
-	return out, &runner.scraper.run, err
+	return out, &runner.scraper.scrapedMetrics, err
 }
 
 // A scraper records the state of a simulation at each Prometheus scrape. It never affects the
 // results. A nil scraper does nothing.
 type scraper struct {
-	run                scrape.Run
-	impactsByPartition [][]partitionImpact // indexed by partition
-	arrivedRecords     [][]float64         // cumulative record counts, by record stream and scrape
+	scrapedMetrics            scrape.Run
+	impactsByPartition        [][]partitionImpact // outcomes of the incidents that affected each partition
+	cumulativeRecordsByStream [][]float64         // cumulative record counts, for each producer and topic and then for each scrape
 }
 
 // A partitionImpact is the outcome of one incident for one partition.
@@ -40,8 +40,8 @@ type partitionImpact struct {
 
 func (s *scraper) start(d *simulation) {
 	if s != nil {
-		s.run = scrape.Run{Spec: d.spec, Clock: scrape.NewClock(d.spec, d.seed), Groups: make([]scrape.Group, len(d.spec.Groups))}
-		s.impactsByPartition = make([][]partitionImpact, len(d.cluster.replicas))
+		s.scrapedMetrics = scrape.Run{Spec: d.spec, Clock: scrape.NewClock(d.spec, d.seed), Groups: make([]scrape.Group, len(d.spec.Groups))}
+		s.impactsByPartition = make([][]partitionImpact, len(d.cluster.replicasByPartition))
 	}
 }
 
@@ -53,13 +53,13 @@ func (s *scraper) recordImpact(p int32, at sim.Time, o *impact.Outcome) {
 
 // scrapeTime returns the time of scrape k. Scrapes before the start of the run see the initial
 // state.
-func (s *scraper) scrapeTime(k int) sim.Time { return sim.Time(max(s.run.At(k), -1)) }
+func (s *scraper) scrapeTime(k int) sim.Time { return sim.Time(max(s.scrapedMetrics.At(k), -1)) }
 
 // stepSeries returns a series whose value can change only at the given times.
 func (s *scraper) stepSeries(changes []sim.Time, value func(at sim.Time) float64) scrape.TimeSeries {
 	var scrapes []int
 	for _, at := range changes {
-		if k := s.run.FirstScrapeAtOrAfter(time.Duration(at)); k < s.run.Count {
+		if k := s.scrapedMetrics.FirstScrapeAtOrAfter(time.Duration(at)); k < s.scrapedMetrics.ScrapeCount {
 			scrapes = append(scrapes, k)
 		}
 	}
@@ -77,26 +77,26 @@ func (s *scraper) finish(d *simulation, intervals []steadyInterval) {
 	if s == nil {
 		return
 	}
-	s.addNodes(d)
+	s.addBrokersAndControllers(d)
 	s.addThreadMetrics(d, intervals)
-	scrape.AddInternalTopics(&s.run, d.seed, controller.PlaceReplicas)
+	scrape.AddInternalTopics(&s.scrapedMetrics, d.seed, controller.PlaceReplicas)
 	for i := range d.streams {
-		arrived := make([]float64, s.run.Count)
+		arrived := make([]float64, s.scrapedMetrics.ScrapeCount)
 		for k := 1; k < len(arrived); k++ {
 			arrived[k] = d.streams[i].recordsBetween(0, s.scrapeTime(k))
 		}
-		s.arrivedRecords = append(s.arrivedRecords, arrived)
+		s.cumulativeRecordsByStream = append(s.cumulativeRecordsByStream, arrived)
 	}
-	interimLeaders := make([][]interimLeaderPeriod, len(d.cluster.replicas))
+	interimLeaders := make([][]interimLeaderPeriod, len(d.cluster.replicasByPartition))
 	for _, r := range d.cluster.interimLeaders.periods {
 		interimLeaders[r.partition] = append(interimLeaders[r.partition], r)
 	}
 	d.cluster.setPlacementToTime(-1)
-	for p := range d.cluster.replicas {
-		s.run.Partitions = append(s.run.Partitions, s.partitionSeries(d, int32(p), interimLeaders[p]))
+	for p := range d.cluster.replicasByPartition {
+		s.scrapedMetrics.Partitions = append(s.scrapedMetrics.Partitions, s.partitionSeries(d, int32(p), interimLeaders[p]))
 	}
 	for i := range d.spec.Producers {
-		s.run.AckedRecords = append(s.run.AckedRecords, scrape.ComputedSeries(func(k int) float64 {
+		s.scrapedMetrics.AckedRecordsByProducer = append(s.scrapedMetrics.AckedRecordsByProducer, scrape.ComputedSeries(func(k int) float64 {
 			sent, now := 0.0, max(s.scrapeTime(k), 0)
 			for w := range d.producers {
 				if x := &d.producers[w]; x.producerIndex == i {
@@ -110,7 +110,7 @@ func (s *scraper) finish(d *simulation, intervals []steadyInterval) {
 
 // fencedPeriod returns the period in which the brokers of a fault are fenced.
 func (sm *simulation) fencedPeriod(b *brokerFault) timeSpan {
-	x := timeSpan{b.at, b.recoveredAt()}
+	x := timeSpan{b.at, b.logRecoveryEnd()}
 	if b.kind != scenario.BrokerStop {
 		cluster := sm.cluster.clusterOf(b.brokers[0])
 		x.from = sm.nextQuorumTime(cluster, b.at.Add(sm.spec.Clusters[cluster].Config.SessionTimeout))
@@ -140,8 +140,8 @@ func (sm *simulation) nextQuorumTime(cluster int, at sim.Time) sim.Time {
 	return at
 }
 
-// twoValuedSeries returns a time series whose value is inside during the given periods and outside
-// at all other times.
+// twoValuedSeries returns a time series with two values. It has the first value (inside) during the
+// given periods, and the second (outside) at all other times.
 func (s *scraper) twoValuedSeries(spans []timeSpan, inside, outside float64) scrape.TimeSeries {
 	var changes []sim.Time
 	for _, x := range spans {
@@ -155,8 +155,8 @@ func (s *scraper) twoValuedSeries(spans []timeSpan, inside, outside float64) scr
 	})
 }
 
-// addNodes records the state of all brokers and controllers.
-func (s *scraper) addNodes(d *simulation) {
+// addBrokersAndControllers records the state of all brokers and controllers.
+func (s *scraper) addBrokersAndControllers(d *simulation) {
 	for b, broker := range d.cluster.brokers {
 		var down, fenced, starts []timeSpan
 		var restarts []sim.Time
@@ -176,9 +176,9 @@ func (s *scraper) addNodes(d *simulation) {
 			}
 		}
 		slices.Sort(restarts)
-		s.run.Nodes = append(s.run.Nodes, scrape.Node{
-			Cluster: d.cluster.clusterOf(kafka.BrokerID(b + 1)), ID: broker.ID, IsBroker: true, UnresponsivePeriods: stalls,
-			Up: s.twoValuedSeries(down, 0, 1), Fenced: s.twoValuedSeries(fenced, 1, 0), BrokerState: s.twoValuedSeries(starts, scrape.BrokerStarting, scrape.BrokerRunning),
+		s.scrapedMetrics.Nodes = append(s.scrapedMetrics.Nodes, scrape.Node{
+			ClusterIndex: d.cluster.clusterOf(kafka.BrokerID(b + 1)), ID: broker.ID, IsBroker: true, UnresponsivePeriods: stalls,
+			UpSeries: s.twoValuedSeries(down, 0, 1), FencedSeries: s.twoValuedSeries(fenced, 1, 0), BrokerState: s.twoValuedSeries(starts, scrape.BrokerStarting, scrape.BrokerRunning),
 			Incarnation: s.stepSeries(restarts, func(at sim.Time) float64 {
 				n, _ := slices.BinarySearch(restarts, at+1)
 				return float64(n)
@@ -195,10 +195,10 @@ func (s *scraper) addControllers(d *simulation) {
 		voters := s.addVoters(d, c)
 		var up []scrape.TimeSeries
 		for _, v := range voters {
-			up = append(up, s.run.Nodes[v].Up)
+			up = append(up, s.scrapedMetrics.Nodes[v].UpSeries)
 		}
 		for i, v := range voters {
-			s.run.Nodes[v].IsController, s.run.Nodes[v].ActiveController = true, scrape.DerivedSeries(func(k int) float64 {
+			s.scrapedMetrics.Nodes[v].IsController, s.scrapedMetrics.Nodes[v].ActiveControllerSeries = true, scrape.DerivedSeries(func(k int) float64 {
 				running, before := 0.0, 0.0
 				for other := range up {
 					if running += up[other].At(k); other < i {
@@ -227,7 +227,7 @@ func (s *scraper) addVoters(d *simulation, cluster int) (nodes []int) {
 				down = append(down, timeSpan{x.at, x.restartAt()})
 			}
 		}
-		nodes, s.run.Nodes = append(nodes, len(s.run.Nodes)), append(s.run.Nodes, scrape.Node{Cluster: cluster, ID: id, Up: s.twoValuedSeries(down, 0, 1)})
+		nodes, s.scrapedMetrics.Nodes = append(nodes, len(s.scrapedMetrics.Nodes)), append(s.scrapedMetrics.Nodes, scrape.Node{ClusterIndex: cluster, ID: id, UpSeries: s.twoValuedSeries(down, 0, 1)})
 	}
 	return nodes
 }
@@ -237,14 +237,14 @@ func (s *scraper) addVoters(d *simulation, cluster int) (nodes []int) {
 func (s *scraper) addThreadMetrics(d *simulation, intervals []steadyInterval) {
 	bytes := make([]float64, len(d.streams))
 	for b, broker := range d.cluster.brokers {
-		node, h := &s.run.Nodes[b], broker.Hardware
-		config := &d.spec.Clusters[node.Cluster].Config
+		node, h := &s.scrapedMetrics.Nodes[b], broker.Hardware
+		config := &d.spec.Clusters[node.ClusterIndex].Config
 		lineFromCPU := func(metric func(use float64) float64) scrape.TimeSeries {
 			return scrape.ComputedSeries(func(k int) float64 {
 				at := max(s.scrapeTime(k), 0)
 				w := &intervals[slices.IndexFunc(intervals, func(w steadyInterval) bool { return at < w.to })]
 				for _, x := range w.streamSharesByBroker[b] {
-					bytes[x.streamIndex] = d.streams[x.streamIndex].rateAt(at) * float64(d.streams[x.streamIndex].recordBytes)
+					bytes[x.streamIndex] = d.streams[x.streamIndex].rateAt(at) * float64(d.streams[x.streamIndex].meanRecordBytes)
 				}
 				t, credit := w.brokerTraffic(b, bytes), newBurstCredit(h)
 				if w.extraTrafficByBroker != nil && !w.usesSpareCapacity {

@@ -15,12 +15,12 @@ import (
 // A partitionHistory holds all events that affect one partition during a run.
 type partitionHistory struct {
 	*simulation
-	initialReplicas []kafka.BrokerID // replicas at the start of the run
-	reassignments   []reassignment
-	impacts         []partitionImpact
-	interimLeaders  []interimLeaderPeriod
-	sessionTimeout  time.Duration // time until the controller fences an unresponsive broker
-	minISR          int
+	initialReplicas  []kafka.BrokerID // replicas at the start of the run
+	reassignments    []reassignment
+	incidentOutcomes []partitionImpact
+	interimLeaders   []interimLeaderPeriod
+	sessionTimeout   time.Duration // time until the controller fences an unresponsive broker
+	minISR           int
 }
 
 func (s *scraper) partitionSeries(d *simulation, p int32, interimLeaders []interimLeaderPeriod) scrape.Partition {
@@ -32,12 +32,12 @@ func (s *scraper) partitionSeries(d *simulation, p int32, interimLeaders []inter
 			reassignments = append(reassignments, x)
 		}
 	}
-	h := partitionHistory{d, d.cluster.replicas[p], reassignments, s.impactsByPartition[p], interimLeaders, d.spec.Clusters[topic.Cluster].Config.SessionTimeout, topic.EffectiveMinISR()}
-	changes := h.changeTimes()
+	h := partitionHistory{d, d.cluster.replicasByPartition[p], reassignments, s.impactsByPartition[p], interimLeaders, d.spec.Clusters[topic.Cluster].Config.SessionTimeout, topic.EffectiveMinISR()}
+	changes := h.leaderOrISRChangeTimes()
 	count := func(of func(*partitionImpact) (float64, time.Duration)) scrape.TimeSeries {
 		return s.stepSeries(changes, func(at sim.Time) (total float64) {
-			for i := range h.impacts {
-				if n, after := of(&h.impacts[i]); h.impacts[i].at.Add(after) <= at {
+			for i := range h.incidentOutcomes {
+				if n, after := of(&h.incidentOutcomes[i]); h.incidentOutcomes[i].at.Add(after) <= at {
 					total += math.Round(n)
 				}
 			}
@@ -46,19 +46,19 @@ func (s *scraper) partitionSeries(d *simulation, p int32, interimLeaders []inter
 	}
 	uncommitted, unappended := h.stallPeriods(t)
 	out := scrape.Partition{
-		Topic: t, Number: number, Leader: s.stepSeries(changes, h.leaderAt), ISRSize: s.stepSeries(changes, h.isrSizeAt), AddingReplicas: s.stepSeries(changes, h.addingReplicaCount),
+		TopicIndex: t, Number: number, Leader: s.stepSeries(changes, h.leaderAt), ISRSize: s.stepSeries(changes, h.isrSizeAt), AddingReplicas: s.stepSeries(changes, h.addingReplicaCount),
 		HighWatermark: s.recordCountSeries(d, p, uncommitted), AppendedRecords: s.recordCountSeries(d, p, unappended),
 		PreferredLeader: s.stepSeries(changes, func(at sim.Time) float64 { return float64(h.replicasAt(at)[0] - 1) }),
 		ReplicaCount:    s.stepSeries(changes, func(at sim.Time) float64 { return float64(len(h.replicasAt(at))) }), MinISR: scrape.ConstantSeries(float64(h.minISR)),
 		ISRShrinks: count(func(b *partitionImpact) (float64, time.Duration) { return b.ISRShrinks, b.ISRShrinkDelay }),
 		ISRExpands: count(func(b *partitionImpact) (float64, time.Duration) {
-			return b.ISRExpands, b.ISRShrinkDelay + b.UnderReplicated
+			return b.ISRExpands, b.ISRShrinkDelay + b.UnderReplicatedTime
 		}),
-		UncleanElections: count(func(b *partitionImpact) (float64, time.Duration) { return b.UncleanElections, b.Leaderless }),
+		UncleanElections: count(func(b *partitionImpact) (float64, time.Duration) { return b.UncleanElections, b.LeaderlessTime }),
 	}
-	size, kept := scrape.MeanRecordBytes(d.spec, t), max(1, int(topic.Config.RetentionTime/s.run.Step))
+	size, kept := scrape.MeanRecordBytes(d.spec, t), max(1, int(topic.Config.RetentionTime/s.scrapedMetrics.ScrapeInterval))
 	for _, b := range h.allHostingBrokers() {
-		out.ReplicaLogs = append(out.ReplicaLogs, scrape.ReplicaLog{Node: int(b) - 1, Bytes: scrape.ComputedSeries(func(k int) float64 {
+		out.ReplicaLogs = append(out.ReplicaLogs, scrape.ReplicaLog{NodeIndex: int(b) - 1, SizeBytes: scrape.ComputedSeries(func(k int) float64 {
 			now, from := max(s.scrapeTime(k), 0), max(k-kept, 0)
 			if !slices.Contains(h.replicasAt(now), b) {
 				return math.NaN()
@@ -103,11 +103,11 @@ func (h *partitionHistory) allHostingBrokers() []kafka.BrokerID {
 	return slices.Compact(all)
 }
 
-// changeTimes returns the times at which the partition's leader or ISR may change.
-func (h *partitionHistory) changeTimes() (all []sim.Time) {
-	for i := range h.impacts {
-		b := &h.impacts[i]
-		for _, after := range []time.Duration{0, h.sessionTimeout, b.FailoverTime, b.Leaderless, b.ISRShrinkDelay, b.ISRShrinkDelay + b.UnderReplicated, b.ISRShrinkDelay + b.UnderMinISR} {
+// leaderOrISRChangeTimes returns the times at which the partition's leader or ISR may change.
+func (h *partitionHistory) leaderOrISRChangeTimes() (all []sim.Time) {
+	for i := range h.incidentOutcomes {
+		b := &h.incidentOutcomes[i]
+		for _, after := range []time.Duration{0, h.sessionTimeout, b.FailoverTime, b.LeaderlessTime, b.ISRShrinkDelay, b.ISRShrinkDelay + b.UnderReplicatedTime, b.ISRShrinkDelay + b.UnderMinISRTime} {
 			all = append(all, b.at.Add(after))
 		}
 	}
@@ -130,13 +130,13 @@ func (h *partitionHistory) changeTimes() (all []sim.Time) {
 // leader stays registered until a new one is elected, or until the controller fences it and finds
 // no replacement.
 func (h *partitionHistory) leaderAt(at sim.Time) float64 {
-	for i := range h.impacts {
-		b := &h.impacts[i]
+	for i := range h.incidentOutcomes {
+		b := &h.incidentOutcomes[i]
 		switch since := at.Sub(b.at); {
 		case since < 0:
-		case since >= h.sessionTimeout && since < b.Leaderless && b.Leaderless > 2*h.sessionTimeout:
+		case since >= h.sessionTimeout && since < b.LeaderlessTime && b.LeaderlessTime > 2*h.sessionTimeout:
 			return scrape.NoLeader
-		case since < max(b.FailoverTime, b.Leaderless):
+		case since < max(b.FailoverTime, b.LeaderlessTime):
 			return h.leaderAt(b.at - 1)
 		}
 	}
@@ -159,13 +159,13 @@ func (h *partitionHistory) leaderAt(at sim.Time) float64 {
 func (h *partitionHistory) isrSizeAt(at sim.Time) float64 {
 	replicas := h.replicasAt(at)
 	least, most := len(replicas), len(replicas)
-	for i := range h.impacts {
-		b := &h.impacts[i]
+	for i := range h.incidentOutcomes {
+		b := &h.incidentOutcomes[i]
 		switch since := at.Sub(b.at) - b.ISRShrinkDelay; {
 		case since < 0:
-		case since < b.UnderMinISR:
+		case since < b.UnderMinISRTime:
 			least, most = 0, min(most, h.minISR-1)
-		case since < b.UnderReplicated:
+		case since < b.UnderReplicatedTime:
 			least, most = min(least, h.minISR), min(most, len(replicas)-1)
 		}
 	}
@@ -178,20 +178,20 @@ func (h *partitionHistory) isrSizeAt(at sim.Time) float64 {
 	return float64(min(max(inSyncCount, least), most))
 }
 
-// stallPeriods returns the periods in which the partition's high watermark does not advance, and
-// those in which its leader does not append a record stream's records. With an ISR below
-// min.insync.replicas, the high watermark stops, but the leader still appends the records of
-// producers that do not use acks=all.
+// stallPeriods returns two functions that list a partition's stalls for a given producer.
+// uncommitted lists the periods in which the high watermark does not advance, and unappended those
+// in which the leader does not append the producer's records. They differ below
+// min.insync.replicas, where the leader still appends records that are not sent with acks=all.
 func (h *partitionHistory) stallPeriods(topic int) (uncommitted, unappended func(*recordStream) []timeSpan) {
 	hasAcksAll := slices.ContainsFunc(h.streamIndexesByTopic[topic], func(i int) bool { return h.streams[i].config.Acks == scenario.AcksAll })
 	var highWatermark, acksAll, others []timeSpan
-	for i := range h.impacts {
-		b := &h.impacts[i]
-		writes := timeSpan{b.at.Add(b.ProduceStall.From), b.at.Add(b.ProduceStall.To)} // the longest stall of any producer
-		belowMinISR := timeSpan{b.at.Add(b.ISRShrinkDelay), b.at.Add(b.ISRShrinkDelay).Add(b.UnderMinISR)}
+	for i := range h.incidentOutcomes {
+		b := &h.incidentOutcomes[i]
+		writes := timeSpan{b.at.Add(b.ProduceStall.From), b.at.Add(b.ProduceStall.To)} // period of the longest write stall of any producer
+		belowMinISR := timeSpan{b.at.Add(b.ISRShrinkDelay), b.at.Add(b.ISRShrinkDelay).Add(b.UnderMinISRTime)}
 		highWatermark, acksAll = append(highWatermark, writes, belowMinISR), append(acksAll, writes, belowMinISR)
 		if hasAcksAll {
-			writes.to = min(writes.to, b.at.Add(max(b.FailoverTime, b.Leaderless)))
+			writes.to = min(writes.to, b.at.Add(max(b.FailoverTime, b.LeaderlessTime)))
 		}
 		others = append(others, writes)
 	}
@@ -211,11 +211,11 @@ func (s *scraper) recordCountSeries(d *simulation, p int32, stalls func(*recordS
 	streams := d.streamIndexesByTopic[topic]
 	shares, stalled := make([]float64, len(streams)), make([][]timeSpan, len(streams))
 	for i, stream := range streams {
-		shares[i] = d.streams[stream].partitionShare(number)
+		shares[i] = d.streams[stream].recordFractionOfPartition(number)
 		stalled[i] = slices.SortedFunc(slices.Values(stalls(&d.streams[stream])), func(a, b timeSpan) int { return cmp.Compare(b.from, a.from) })
 	}
-	if len(streams) == 1 && len(stalled[0]) == 0 { // fast path for one producer without stalls, which is evaluated millions of times
-		share, arrived := shares[0], s.arrivedRecords[streams[0]]
+	if len(streams) == 1 && len(stalled[0]) == 0 { // Use a fast path for one producer without stalls, as the series is read millions of times.
+		share, arrived := shares[0], s.cumulativeRecordsByStream[streams[0]]
 		return scrape.ComputedSeries(func(k int) float64 { return math.Floor(share * arrived[max(k, 0)]) })
 	}
 	return scrape.ComputedSeries(func(k int) float64 {
@@ -223,13 +223,13 @@ func (s *scraper) recordCountSeries(d *simulation, p int32, stalls func(*recordS
 		total := 0.0
 		for i, stream := range streams {
 			until := s.scrapeTime(k)
-			for _, x := range stalled[i] { // latest stall first, so that until moves back through overlapping stalls
+			for _, x := range stalled[i] { // Move until back to the start of any stall that contains it, latest stall first.
 				if x.from < until && until < x.to {
 					until = x.from
 				}
 			}
 			if until == s.scrapeTime(k) {
-				total += shares[i] * s.arrivedRecords[stream][k]
+				total += shares[i] * s.cumulativeRecordsByStream[stream][k]
 			} else {
 				total += shares[i] * d.streams[stream].recordsBetween(0, max(until, 0))
 			}
@@ -245,7 +245,7 @@ type groupScraper struct {
 	nextScrapeIndex            int
 	committedOffsets           [][]float64 // committed offsets, by partition and scrape
 	secondsSinceCommitByMember []float64   // seconds since each member's last commit, at the current scrape
-	arrivedRecords             []float64   // records that arrived up to the current scrape, by record stream
+	arrivedRecordsByStream     []float64   // records that arrived up to the current scrape, by record stream
 	ratesByStream              []float64
 }
 
@@ -255,8 +255,8 @@ func (s *scraper) newGroupScraper(d *simulation, group int, g *consumerGroup) *g
 		return nil
 	}
 	x := &groupScraper{
-		scraper: s, output: &s.run.Groups[group], nextScrapeIndex: 1, committedOffsets: make([][]float64, len(g.partitions)),
-		secondsSinceCommitByMember: make([]float64, len(g.members)), arrivedRecords: make([]float64, len(g.streams)), ratesByStream: make([]float64, len(g.streams)),
+		scraper: s, output: &s.scrapedMetrics.Groups[group], nextScrapeIndex: 1, committedOffsets: make([][]float64, len(g.partitions)),
+		secondsSinceCommitByMember: make([]float64, len(g.members)), arrivedRecordsByStream: make([]float64, len(g.streams)), ratesByStream: make([]float64, len(g.streams)),
 	}
 	var outages []timeSpan
 	for _, outage := range d.clusterOutages {
@@ -264,12 +264,12 @@ func (s *scraper) newGroupScraper(d *simulation, group int, g *consumerGroup) *g
 			outages = append(outages, timeSpan{outage.from, outage.to})
 		}
 	}
-	x.output.CoordinatorUp = s.twoValuedSeries(outages, 0, scrape.BoolToFloat(d.spec.Clusters[g.spec.Cluster].CanCreateOffsetsTopic()))
+	x.output.CoordinatorUpSeries = s.twoValuedSeries(outages, 0, scrape.BoolToFloat(d.spec.Clusters[g.spec.Cluster].CanCreateOffsetsTopic()))
 	x.output.MemberCount, x.output.LagSeconds = scrape.ConstantSeries(float64(g.spec.Members)), scrape.ConstantSeries(0)
 	for p := range g.partitions {
-		x.committedOffsets[p] = make([]float64, s.run.Count)
-		partition := d.cluster.firstPartitionByTopic[g.spec.Topics[g.partitions[p].topicIndex]] + g.partitions[p].number
-		x.output.Offsets = append(x.output.Offsets, scrape.GroupOffset{Partition: partition, CommittedOffset: denseSeries(x.committedOffsets[p])})
+		x.committedOffsets[p] = make([]float64, s.scrapedMetrics.ScrapeCount)
+		partition := d.cluster.firstPartitionByTopic[g.spec.Topics[g.partitions[p].topicIndex]] + g.partitions[p].partitionNumber
+		x.output.Offsets = append(x.output.Offsets, scrape.GroupOffset{PartitionIndex: partition, CommittedOffset: denseSeries(x.committedOffsets[p])})
 	}
 	return x
 }
@@ -277,7 +277,7 @@ func (s *scraper) newGroupScraper(d *simulation, group int, g *consumerGroup) *g
 // scrapeUntil records all scrapes that are due by until. age is the age of the group's oldest
 // waiting record.
 func (x *groupScraper) scrapeUntil(g *consumerGroup, until sim.Time, age time.Duration) {
-	for ; x != nil && x.nextScrapeIndex < x.run.Count && x.scrapeTime(x.nextScrapeIndex) <= until; x.nextScrapeIndex++ {
+	for ; x != nil && x.nextScrapeIndex < x.scrapedMetrics.ScrapeCount && x.scrapeTime(x.nextScrapeIndex) <= until; x.nextScrapeIndex++ {
 		x.output.MemberCount.Add(x.nextScrapeIndex, float64(g.membership.Size()))
 		x.output.LagSeconds.Add(x.nextScrapeIndex, age.Seconds())
 		x.recordCommittedOffsets(g, x.scrapeTime(x.nextScrapeIndex), until)
@@ -291,7 +291,7 @@ func (x *groupScraper) recordCommittedOffsets(g *consumerGroup, at, stepEnds sim
 		x.secondsSinceCommitByMember[i] = at.Sub(g.members[i].lastCommitTime(g, at)).Seconds()
 	}
 	for k := range g.streams {
-		x.arrivedRecords[k], x.ratesByStream[k] = g.streams[k].recordsBetween(0, at), g.streams[k].rateAt(at)
+		x.arrivedRecordsByStream[k], x.ratesByStream[k] = g.streams[k].recordsBetween(0, at), g.streams[k].rateAt(at)
 	}
 	for p := range g.partitions {
 		part := &g.partitions[p]
@@ -302,15 +302,15 @@ func (x *groupScraper) recordCommittedOffsets(g *consumerGroup, at, stepEnds sim
 			if s.groupTopicIndex != part.topicIndex {
 				continue
 			}
-			share := s.partitionShare(part.number)
-			if end += share * x.arrivedRecords[k]; hasBacklog {
+			share := s.recordFractionOfPartition(part.partitionNumber)
+			if end += share * x.arrivedRecordsByStream[k]; hasBacklog {
 				offset += share * s.recordsBetween(0, stepEnds)
 			} else {
-				offset += share * (x.arrivedRecords[k] - x.ratesByStream[k]*x.secondsSinceCommitByMember[part.owner])
+				offset += share * (x.arrivedRecordsByStream[k] - x.ratesByStream[k]*x.secondsSinceCommitByMember[part.ownerIndex])
 			}
 		}
 		before := x.committedOffsets[p][x.nextScrapeIndex-1]
-		if offset < before+1 || hasBacklog && x.isCommitStalled(part) { // the offset does not advance by less than one record, or while commits are stalled
+		if offset < before+1 || hasBacklog && x.isCommitStalled(part) { // Keep the previous offset if it would gain less than one record or commits are stalled.
 			offset = before
 		}
 		x.committedOffsets[p][x.nextScrapeIndex] = math.Floor(min(offset, end))

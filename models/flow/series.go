@@ -13,7 +13,7 @@ import (
 // timeSeries returns all time series of the run, on the scenario's shared time grid.
 func (sm *simulation) timeSeries(intervals []steadyInterval) []result.Series {
 	layout := &sm.seriesLayout
-	names := slices.Clip(layout.Names) // the flow model appends a member count series for each group
+	names := slices.Clip(layout.Names) // Clip the shared slice, because a member count series is appended for each group.
 	for g := range sm.spec.Groups {
 		names = append(names, "consumers.members"+tally.FormatLabel("group", sm.spec.Groups[g].Name))
 	}
@@ -30,8 +30,8 @@ func (sm *simulation) timeSeries(intervals []steadyInterval) []result.Series {
 			generated, offered = generated+sm.producers[i].generatedRecords(before, now), offered+sm.producers[i].offeredRecords(before, now)
 		}
 		seconds := sm.timeGrid.Step.Seconds()
-		series[tally.SeriesGeneratedRate].Values[k] = generated / seconds
-		series[tally.SeriesAckedRate].Values[k] = max(0, offered-sm.unacknowledgedRecords(now)+sm.unacknowledgedRecords(before)) / seconds
+		series[tally.GeneratedRateSeriesIndex].Values[k] = generated / seconds
+		series[tally.AckedRateSeriesIndex].Values[k] = max(0, offered-sm.unacknowledgedRecords(now)+sm.unacknowledgedRecords(before)) / seconds
 		for _, x := range sm.unhealthyPeriods {
 			if x.from <= now && now < x.to {
 				series[x.seriesIndex].Values[k] += float64(x.partitionCount)
@@ -79,7 +79,7 @@ func (sm *simulation) fillCommittedLagSeries(group int, series []result.Series) 
 		return
 	}
 	for i := range g.partitions {
-		add(g.spec.Topics[g.partitions[i].topicIndex], g.partitions[i].number, i)
+		add(g.spec.Topics[g.partitions[i].topicIndex], g.partitions[i].partitionNumber, i)
 	}
 }
 
@@ -111,7 +111,7 @@ func (ps *producerState) unacknowledgedRecords(now sim.Time) float64 {
 			sum += ps.offeredRecords(h.from, min(h.to, now))
 		}
 	}
-	for _, x := range ps.stalls {
+	for _, x := range ps.writeStalls {
 		at := slices.IndexFunc(ps.dropPeriods, func(h timeSpan) bool { return h.from < x.to && x.from < h.to })
 		full := timeSpan{}
 		if at >= 0 {
@@ -121,7 +121,7 @@ func (ps *producerState) unacknowledgedRecords(now sim.Time) float64 {
 			sum += ps.expiredRecords(&x, full)
 			continue
 		}
-		if until := min(now, x.arrivalsEnd); x.from < until {
+		if until := min(now, x.stallsNewRecordsUntil); x.from < until {
 			n := ps.offeredRecords(x.from, until)
 			if from, to := max(full.from, x.from), min(full.to, until); from < to {
 				n -= ps.offeredRecords(from, to)
@@ -176,11 +176,11 @@ func (sm *simulation) fillBrokerSeries(intervals []steadyInterval, series []resu
 				continue
 			}
 			for i := range sm.streams {
-				bytes[i] = sm.streams[i].rateAt(now) * float64(sm.streams[i].recordBytes)
+				bytes[i] = sm.streams[i].rateAt(now) * float64(sm.streams[i].meanRecordBytes)
 			}
 			for b := range layout.BrokerCount() {
 				t := w.brokerTraffic(b, bytes)
-				series[layout.BrokerSeriesIndex(b, tally.SeriesLeaderCount)].Values[k] = float64(w.leaderCounts[b])
+				series[layout.BrokerSeriesIndex(b, tally.SeriesLeaderCount)].Values[k] = float64(w.leaderCountsByBroker[b])
 				series[layout.BrokerSeriesIndex(b, tally.SeriesNetworkIn)].Values[k] = t.networkIn
 				series[layout.BrokerSeriesIndex(b, tally.SeriesNetworkOut)].Values[k] = t.networkOut
 				series[layout.BrokerSeriesIndex(b, tally.SeriesDiskWrite)].Values[k] = t.diskWrite

@@ -21,11 +21,11 @@ type serviceRun struct {
 	*timelapse.DayOutcome
 }
 
-// offeredRateOf returns a producer's record rate. For a producer that belongs to a service, this is
+// offeredRateCurveOf returns a producer's record rate. For a producer that belongs to a service, this is
 // the rate that the healthy service publishes.
-func (p *precomputedScenario) offeredRateOf(producer int) *workload.Curve {
+func (p *precomputedScenario) offeredRateCurveOf(producer int) *workload.Curve {
 	if s := p.spec.ServiceOwningProducer(producer); s >= 0 {
-		return p.services.BaselinePublishRate(s)
+		return p.serviceModel.BaselinePublishRate(s)
 	}
 	return workload.NewCurve(p.spec.Producers[producer].Rate, p.spec.Duration)
 }
@@ -35,7 +35,7 @@ func (p *precomputedScenario) offeredRateOf(producer int) *workload.Curve {
 // simulation with the same faults and the actual publish rates.
 func (sm *simulation) simulateServices(p *precomputedScenario, forcedSample int) (*simulation, error) {
 	services := &timelapse.DayInput{
-		Model: sm.services, Faults: sm.spec.Faults, Seed: sm.seed, AckLatenciesByService: make([][]time.Duration, len(sm.spec.Services)),
+		Model: sm.serviceModel, Faults: sm.spec.Faults, Seed: sm.seed, AckLatenciesByService: make([][]time.Duration, len(sm.spec.Services)),
 		RecordsForGroup: func(g int, from, to sim.Time) float64 {
 			return sm.sumGroupStreams(g, func(s *recordStream) float64 { return s.recordsBetween(from, to) })
 		},
@@ -44,7 +44,7 @@ func (sm *simulation) simulateServices(p *precomputedScenario, forcedSample int)
 		},
 	}
 	services.CachedSteadyState = func(s *timelapse.LoadState) (*timelapse.SteadyState, error) {
-		return sm.sampler.SteadyState(sm.ctx, sm.services, s, services.AckLatenciesByService)
+		return sm.sampler.SteadyState(sm.ctx, sm.serviceModel, s, services.AckLatenciesByService)
 	}
 	for i := range sm.spec.Services {
 		if err := sm.addServiceWaitsForKafka(services, i); err != nil {
@@ -56,11 +56,11 @@ func (sm *simulation) simulateServices(p *precomputedScenario, forcedSample int)
 		return nil, err
 	}
 	sm.serviceRun = serviceRun{services, out}
-	if !out.PublishRatesMayDeviate || !slices.ContainsFunc(sm.producers, func(w producerState) bool { return sm.spec.ServiceOwningProducer(w.producerIndex) >= 0 }) {
+	if !out.PublishRatesMayDifferFromBaseline || !slices.ContainsFunc(sm.producers, func(w producerState) bool { return sm.spec.ServiceOwningProducer(w.producerIndex) >= 0 }) {
 		return sm, nil
 	}
 	rerun := p.newSimulation(sm.ctx, sm.sampler, sm.seed)
-	rerun.forcedFirstSampleNumber, rerun.serviceRun = forcedSample, sm.serviceRun
+	rerun.forcedSampleNumberOfFirstIncident, rerun.serviceRun = forcedSample, sm.serviceRun
 	for i := range sm.spec.Services {
 		if by := sm.spec.Services[i].Publishes; by != nil {
 			rerun.setProducerRate(*by, services.PublishRate(out, i))
@@ -120,24 +120,24 @@ func (sm *simulation) addServiceWaitsForKafka(services *timelapse.DayInput, serv
 		loadEnd, _ := sm.loadAndRunEnd()
 		for _, stalls := range w.overlappingStalls() {
 			if full, ends := w.bufferFullPeriod(stalls, loadEnd), w.bufferDrainTime(stalls, loadEnd); full.to > full.from {
-				services.ProduceStalls = append(services.ProduceStalls, timelapse.ProduceStall{Service: service, From: full.from, Until: ends, ResumeAt: ends, StalledFraction: 1, Timeout: w.spec.Config.MaxBlock})
+				services.ProduceStalls = append(services.ProduceStalls, timelapse.ProduceStall{ServiceIndex: service, From: full.from, Until: ends, ResumeAt: ends, StalledFraction: 1, Timeout: w.spec.Config.MaxBlock})
 			}
 		}
 		return nil
 	}
-	for _, x := range w.stalls {
-		services.ProduceStalls = append(services.ProduceStalls, timelapse.ProduceStall{Service: service, From: x.from, Until: x.arrivalsEnd, ResumeAt: x.to, StalledFraction: x.recordFraction, Timeout: w.spec.Config.DeliveryTimeout})
+	for _, x := range w.writeStalls {
+		services.ProduceStalls = append(services.ProduceStalls, timelapse.ProduceStall{ServiceIndex: service, From: x.from, Until: x.stallsNewRecordsUntil, ResumeAt: x.to, StalledFraction: x.recordFraction, Timeout: w.spec.Config.DeliveryTimeout})
 	}
 	mean := w.offeredRecords(0, w.rateCurve.End()) / sm.spec.Duration.Seconds() / float64(sm.spec.Topics[w.spec.Topic].Partitions)
 	q, err := sm.sampler.Baseline(sm.ctx, w.spec.Topic, unit.Rate(mean), 0)
-	if err != nil || q.ProduceLatency[sm.producerIndexInTopic(w.producerIndex)].Count() == 0 {
+	if err != nil || q.ProduceLatencyByProducer[sm.producerIndexInTopic(w.producerIndex)].Count() == 0 {
 		return err
 	}
 	shares := make([]float64, ackLatencyQuantileCount)
 	for i := range shares {
 		shares[i] = (float64(i) + 0.5) / ackLatencyQuantileCount
 	}
-	for _, ns := range q.ProduceLatency[sm.producerIndexInTopic(w.producerIndex)].Quantiles(shares) {
+	for _, ns := range q.ProduceLatencyByProducer[sm.producerIndexInTopic(w.producerIndex)].Quantiles(shares) {
 		services.AckLatenciesByService[service] = append(services.AckLatenciesByService[service], time.Duration(ns))
 	}
 	return nil
@@ -145,15 +145,15 @@ func (sm *simulation) addServiceWaitsForKafka(services *timelapse.DayInput, serv
 
 // fillServiceResults fills in the results of the services and their callers.
 func (sm *simulation) fillServiceResults(s *tally.Counts) {
-	if sm.services == nil {
+	if sm.serviceModel == nil {
 		return
 	}
 	loadEnd, _ := sm.loadAndRunEnd()
-	s.Requests = slices.Clone(sm.serviceRun.Requests)
+	s.RequestCountsByCaller = slices.Clone(sm.serviceRun.RequestCounts)
 	for i := range sm.spec.Services {
 		v := &sm.spec.Services[i]
 		busy := sm.sumOverServiceIntervals(0, loadEnd, func(x *timelapse.IntervalResult) float64 { return x.BusyThreadSecondsByService[i] })
-		s.Services = append(s.Services, tally.Service{ThreadSeconds: float64(v.Instances*v.Threads) * sm.spec.Duration.Seconds(), BusySeconds: busy})
+		s.Services = append(s.Services, tally.Service{AvailableThreadSeconds: float64(v.Instances*v.Threads) * sm.spec.Duration.Seconds(), BusyThreadSeconds: busy})
 		if v.Publishes == nil {
 			continue
 		}
@@ -161,8 +161,8 @@ func (sm *simulation) fillServiceResults(s *tally.Counts) {
 			if k := slices.Index(sm.spec.Groups[g].Topics, sm.spec.Producers[*v.Publishes].Topic); k >= 0 {
 				var age stats.Sketch
 				mergeWithOffset(&age, &group.metrics.deliveryLatencyByTopic[k], float64(sm.serviceRun.MeanTimeToPublish[i]))
-				for caller := range s.Requests {
-					s.Requests[caller].TimeUntilWriteVisible.MergeScaled(&age, 1, sm.services.CallsBetween(caller, i, 0, loadEnd))
+				for caller := range s.RequestCountsByCaller {
+					s.RequestCountsByCaller[caller].TimeUntilWriteVisible.MergeScaled(&age, 1, sm.serviceModel.CallsBetween(caller, i, 0, loadEnd))
 				}
 			}
 		}
@@ -184,7 +184,7 @@ func (sm *simulation) sumOverServiceIntervals(from, to sim.Time, value func(*tim
 // fillServiceSeries fills in the request rates and thread utilization of services, averaged over
 // each step.
 func (sm *simulation) fillServiceSeries(series []result.Series) {
-	if sm.services == nil {
+	if sm.serviceModel == nil {
 		return
 	}
 	seconds := sm.timeGrid.Step.Seconds()
@@ -192,7 +192,7 @@ func (sm *simulation) fillServiceSeries(series []result.Series) {
 		now := sim.Time(sm.timeGrid.Start).Add(time.Duration(k) * sm.timeGrid.Step)
 		before := max(now.Add(-sm.timeGrid.Step), 0)
 		for caller := range sm.spec.Requests {
-			series[sm.seriesLayout.RequestRateSeriesIndex()].Values[k] += sm.services.RequestsBetween(caller, before, now) / seconds
+			series[sm.seriesLayout.RequestRateSeriesIndex()].Values[k] += sm.serviceModel.RequestsBetween(caller, before, now) / seconds
 		}
 		series[sm.seriesLayout.RequestRateSeriesIndex()+1].Values[k] = sm.sumOverServiceIntervals(before, now, func(x *timelapse.IntervalResult) float64 { return x.AnsweredRequests }) / seconds
 		for i := range sm.spec.Services {
@@ -208,27 +208,29 @@ func (sm *simulation) serviceBacklogWarnings() []string {
 	var names []string
 	first := sim.Never
 	for i := range sm.spec.Services {
-		long := func(b timelapse.BacklogPeriod) bool { return b.Service == i && b.To.Sub(b.From) > sm.timeGrid.Step }
-		if at := slices.IndexFunc(sm.serviceRun.Backlogs, long); at >= 0 {
-			names, first = append(names, sm.spec.Services[i].Name), min(first, sm.serviceRun.Backlogs[at].From)
+		long := func(b timelapse.BacklogPeriod) bool {
+			return b.ServiceIndex == i && b.To.Sub(b.From) > sm.timeGrid.Step
+		}
+		if at := slices.IndexFunc(sm.serviceRun.BacklogPeriods, long); at >= 0 {
+			names, first = append(names, sm.spec.Services[i].Name), min(first, sm.serviceRun.BacklogPeriods[at].From)
 		}
 	}
 	if len(names) == 0 {
 		return nil
 	}
-	hour := time.Duration(first).Truncate(max(1, sm.spec.Duration/24)) // rounded so that most runs produce the same warning text
+	hour := time.Duration(first).Truncate(max(1, sm.spec.Duration/24)) // Round the time down so that most runs produce the same warning text.
 	return []string{fmt.Sprintf("calls pile up at %s, first about %s into the run", strings.Join(names, ", "), result.FormatQuantity(hour.Seconds(), "s"))}
 }
 
 // attachServiceLatency makes a group's members wait for the services that they call.
 func (sm *simulation) attachServiceLatency(group int, g *consumerGroup) (err error) {
-	if len(g.spec.Processing.Calls) == 0 || sm.services.MaxCallingConsumers(group) == 0 {
+	if len(g.spec.Processing.Calls) == 0 || sm.serviceModel.MaxCallingConsumers(group) == 0 {
 		return nil
 	}
 	if g.processingCost.serviceLatencies, err = sm.serviceRun.ProcessingTimes(group); err != nil {
 		return err
 	}
-	g.processingCost.maxConcurrentServiceCallers = float64(sm.services.MaxCallingConsumers(group))
+	g.processingCost.maxConcurrentServiceCallers = float64(sm.serviceModel.MaxCallingConsumers(group))
 	for _, x := range g.processingCost.serviceLatencies[1:] {
 		g.scheduleEvent(memberEvent{at: x.From, kind: serviceLatencyChanges})
 	}

@@ -19,54 +19,54 @@ import (
 // A simulation holds the state of one run of the flow model.
 type simulation struct {
 	*precomputedScenario
-	streams                 []recordStream // copy of the scenario's record streams, with the periods in which this run drops records
-	ctx                     context.Context
-	sampler                 *impact.Sampler
-	seed                    uint64
-	cluster                 cluster
-	random                  rng.Stream      // random numbers for choosing among the batch model's runs of an incident
-	forcedFirstSampleNumber int             // which batch model run (from 1) the first incident uses; 0 picks one at random
-	producers               []producerState // copy of the scenario's producers, with their state in this run
-	stalls                  []streamStall
-	forwardStalls           [][]streamStall // by group: stalls of the records that the group forwards
-	topics                  []tally.Topic
-	groups                  []*consumerGroup
-	nodePools               *nodes.Pools     // nodes on which group members run
-	lagFreeGroups           []*consumerGroup // groups that never lagged, each with a distinct baseline
-	readOutages             [][]readOutage   // indexed by group
-	fencedBrokerCount       float64
-	lossesByProducer        []recordLosses // indexed by producer
-	unhealthyPeriods        []unhealthyPartitionPeriod
-	firstIncident           *SampledIncident
-	brokerFaults            []brokerFault
-	clusterOutages          []clusterOutage
-	extraLoads              []extraLoad
-	serviceRun              serviceRun
-	contentionByTopic       [][contentionKindCount]contention // by topic; nil if no replica had to catch up
-	operations              tally.ClusterOperations
-	warnings                []string
-	scraper                 *scraper // nil if metrics are not scraped
+	streams                           []recordStream // copy of the scenario's record streams, with the periods in which this run drops records
+	ctx                               context.Context
+	sampler                           *impact.Sampler
+	seed                              uint64
+	cluster                           cluster
+	random                            rng.Stream      // random numbers for choosing among the batch model's runs of an incident
+	forcedSampleNumberOfFirstIncident int             // which batch model run (from 1) the first incident uses; 0 picks one at random
+	producers                         []producerState // copy of the scenario's producers, with their state in this run
+	writeStalls                       []streamStall
+	forwardingStallsByGroup           [][]streamStall // write stalls of the records that each consumer group forwards
+	topicResults                      []tally.Topic
+	groups                            []*consumerGroup
+	nodePools                         *nodes.NodePools // nodes on which group members run
+	lagFreeGroups                     []*consumerGroup // consumer groups that never lagged; equivalent groups share their latency distributions
+	readOutagesByGroup                [][]readOutage   // periods in which each consumer group cannot read a partition
+	fencedBrokerCount                 float64
+	lossesByProducer                  []recordLosses // records of each producer that incidents lost, truncated or duplicated
+	unhealthyPeriods                  []unhealthyPartitionPeriod
+	firstIncident                     *SampledIncident
+	brokerFaults                      []brokerFault
+	clusterOutages                    []clusterOutage
+	extraLoads                        []extraBrokerLoad
+	serviceRun                        serviceRun
+	contentionByTopic                 [][contentionKindCount]catchUpContention // competition of each topic's records with catch-up traffic; nil if no replica caught up
+	clusterOperations                 tally.ClusterOperations
+	warnings                          []string
+	scraper                           *scraper // records Prometheus metrics during the run; nil if they are not scraped
 
 	leaderlessCountedUntil, underMinISRCountedUntil, unavailableCountedUntil countedUntilByPartition
 }
 
 // recordLosses counts the effects of incidents on a producer's records. ackedLossBound is the upper
 // bound on lost acknowledged records.
-type recordLosses struct{ lostAcked, truncated, phantom, duplicated, lostUnconfirmed, ackedLossBound float64 }
+type recordLosses struct{ lostAcked, truncated, writtenButReportedFailed, duplicated, lostUnconfirmed, ackedLossBound float64 }
 
 func (p *precomputedScenario) newSimulation(ctx context.Context, sampler *impact.Sampler, seed uint64) *simulation {
 	clone := *p
-	clone.spec = failures.DrawRandomFaults(p.spec, seed)
+	clone.spec = failures.SampleRandomFaults(p.spec, seed)
 	p = &clone
 	d := &simulation{
 		precomputedScenario: p, streams: slices.Clone(p.streams), ctx: ctx, sampler: sampler, seed: seed, cluster: placeReplicas(p.spec, seed),
 		random:    rng.New(seed, "incidents", "draws"),
 		producers: slices.Clone(p.producers), lossesByProducer: make([]recordLosses, len(p.spec.Producers)),
-		topics: make([]tally.Topic, len(p.spec.Topics)), readOutages: make([][]readOutage, len(p.spec.Groups)), groups: make([]*consumerGroup, len(p.spec.Groups)),
-		forwardStalls: make([][]streamStall, len(p.spec.Groups)), nodePools: nodes.New(p.spec, 0),
+		topicResults: make([]tally.Topic, len(p.spec.Topics)), readOutagesByGroup: make([][]readOutage, len(p.spec.Groups)), groups: make([]*consumerGroup, len(p.spec.Groups)),
+		forwardingStallsByGroup: make([][]streamStall, len(p.spec.Groups)), nodePools: nodes.New(p.spec, 0),
 	}
-	for t := range d.topics {
-		d.topics[t].FailoverTimes = new(stats.Sketch)
+	for t := range d.topicResults {
+		d.topicResults[t].FailoverTimes = new(stats.Sketch)
 	}
 	return d
 }
@@ -84,13 +84,14 @@ func (sm *simulation) simulateBrokerFaults() error {
 		return err
 	}
 	sm.countPreferredElections()
-	sm.resolveStalls()
+	sm.computeStalledRecordOutcomes()
 	return nil
 }
 
-// resolveFaults resolves the targets of broker faults. Targets depend on completed reassignments,
-// reassignments wait for brokers that are down, and both affect disk usage, so the calculation is
-// repeated with the results of the previous pass.
+// resolveFaults determines which brokers each fault hits, and simulates their catch-up. It makes up
+// to three passes, because the results depend on each other. Fault targets depend on completed
+// reassignments, reassignments wait for brokers that are down, and both affect whether a disk fills
+// up.
 func (sm *simulation) resolveFaults() {
 	find := func(full []brokerFault) {
 		targets := rng.New(sm.seed, "faults", "random targets")
@@ -112,8 +113,8 @@ func (sm *simulation) resolveFaults() {
 // incident's impact, and returns its index.
 func (sm *simulation) pickIncidentSampleIndex() int {
 	n := sm.random.IntN(sm.sampler.SampleCount())
-	if sm.forcedFirstSampleNumber > 0 {
-		n, sm.forcedFirstSampleNumber = (sm.forcedFirstSampleNumber-1)%sm.sampler.SampleCount(), 0
+	if sm.forcedSampleNumberOfFirstIncident > 0 {
+		n, sm.forcedSampleNumberOfFirstIncident = (sm.forcedSampleNumberOfFirstIncident-1)%sm.sampler.SampleCount(), 0
 	}
 	return n
 }
@@ -153,13 +154,13 @@ func (sm *simulation) applyIncident(x *incident) error {
 		}
 		for i := range outcomes {
 			sm.addAckedLossBound(x, &classes[i])
-			classes[i].earlierInSyncBy = x.timesInSyncBeforeSlowest(&sm.cluster, classes[i].partitions, first, end)
+			classes[i].timesInSyncBeforeSlowest = x.timesInSyncBeforeSlowest(&sm.cluster, classes[i].partitions, first, end)
 		}
 		if err := sm.resampleOfflinePartitions(x, &request, replicaCounts, classes[:n], outcomes, draw); err != nil {
 			return err
 		}
 		for i := range outcomes {
-			sm.applyOutcome(at, &classes[i], &outcomes[i], sm.timeUntilOthersWritable(classes[:n], outcomes, i), draw)
+			sm.applyIncidentOutcome(at, &classes[i], &outcomes[i], sm.timeUntilOthersWritable(classes[:n], outcomes, i), draw)
 		}
 		sm.applyHeadOfLineBlocking(at, classes[:n], outcomes)
 		sm.electInterimLeaders(x, classes[:n], outcomes)
@@ -190,8 +191,8 @@ func (sm *simulation) meanPartitionRate(topic int, at sim.Time) unit.Rate {
 	return unit.Rate(sum / float64(sm.spec.Topics[topic].Partitions))
 }
 
-// timeUntilOthersWritable returns the time after which the topic accepts writes in some partition
-// outside classes[one].
+// timeUntilOthersWritable returns how long after an incident's start a topic accepts writes in any
+// partition outside classes[one]. It returns 0 if the topic has an unaffected partition.
 func (sm *simulation) timeUntilOthersWritable(classes []affectedPartitionSet, outcomes []impact.Outcome, one int) time.Duration {
 	affected, soonest := 0, scenario.Forever
 	for i := range classes {
@@ -206,25 +207,25 @@ func (sm *simulation) timeUntilOthersWritable(classes []affectedPartitionSet, ou
 	return soonest
 }
 
-// applyOutcome applies an incident's outcome from the batch model to a set of equally affected
+// applyIncidentOutcome applies an incident's outcome from the batch model to a set of equally affected
 // partitions. othersWritable is the time after which the topic's other partitions accept writes.
-func (sm *simulation) applyOutcome(at sim.Time, class *affectedPartitionSet, o *impact.Outcome, othersWritable time.Duration, draw int) {
-	t, n := &sm.topics[class.topicIndex], float64(len(class.partitions))
+func (sm *simulation) applyIncidentOutcome(at sim.Time, class *affectedPartitionSet, o *impact.Outcome, othersWritable time.Duration, draw int) {
+	t, n := &sm.topicResults[class.topicIndex], float64(len(class.partitions))
 	loadEnd, last := sm.loadAndRunEnd()
-	slowest := o.UnderReplicated
-	if o.Leaderless >= last.Sub(at) {
+	slowest := o.UnderReplicatedTime
+	if o.LeaderlessTime >= last.Sub(at) {
 		t.LongestPendingFailover = max(t.LongestPendingFailover, last.Sub(at))
 	}
 	for _, x := range []struct {
 		lasts *time.Duration
 		after time.Duration
-	}{{&o.Leaderless, 0}, {&o.Unavailable, 0}, {&o.UnderReplicated, o.ISRShrinkDelay}, {&o.UnderMinISR, o.ISRShrinkDelay}} {
-		*x.lasts = min(*x.lasts, max(0, loadEnd.Sub(at)-x.after)) // even a permanent outage is counted only until the load ends
+	}{{&o.LeaderlessTime, 0}, {&o.UnavailableTime, 0}, {&o.UnderReplicatedTime, o.ISRShrinkDelay}, {&o.UnderMinISRTime, o.ISRShrinkDelay}} {
+		*x.lasts = min(*x.lasts, max(0, loadEnd.Sub(at)-x.after)) // Count even a permanent outage only until the load ends.
 	}
-	o.ProduceStall.To = min(o.ProduceStall.To, last.Sub(at)+1) // records can stay pending past the end of the run
-	t.LeaderlessTime += scaleDuration(o.Leaderless, n) - sm.leaderlessCountedUntil.addAndReturnOverlap(class.partitions, at, o.Leaderless)
-	t.UnderMinISRTime += scaleDuration(o.UnderMinISR, n) - sm.underMinISRCountedUntil.addAndReturnOverlap(class.partitions, at.Add(o.ISRShrinkDelay), o.UnderMinISR)
-	t.UnavailableTime += scaleDuration(o.Unavailable, n) - sm.unavailableCountedUntil.addAndReturnOverlap(class.partitions, at, o.Unavailable)
+	o.ProduceStall.To = min(o.ProduceStall.To, last.Sub(at)+1) // Cap the stall just past the end of the run, so that its records still count as pending.
+	t.LeaderlessTime += scaleDuration(o.LeaderlessTime, n) - sm.leaderlessCountedUntil.addAndReturnOverlap(class.partitions, at, o.LeaderlessTime)
+	t.UnderMinISRTime += scaleDuration(o.UnderMinISRTime, n) - sm.underMinISRCountedUntil.addAndReturnOverlap(class.partitions, at.Add(o.ISRShrinkDelay), o.UnderMinISRTime)
+	t.UnavailableTime += scaleDuration(o.UnavailableTime, n) - sm.unavailableCountedUntil.addAndReturnOverlap(class.partitions, at, o.UnavailableTime)
 	if o.FailoverTime > 0 {
 		t.FailoverTimes.Add(int64(o.FailoverTime), uint64(len(class.partitions)))
 	}
@@ -232,21 +233,21 @@ func (sm *simulation) applyOutcome(at sim.Time, class *affectedPartitionSet, o *
 	t.UncleanElections += roundToInt(o.UncleanElections * n)
 	t.ISRShrinks += roundToInt(o.ISRShrinks * n)
 	t.ISRExpands += roundToInt(o.ISRExpands * n)
-	sm.recordUnhealthyPartitions(tally.SeriesLeaderless, at, o.Leaderless, len(class.partitions))
-	sm.recordUnhealthyPartitions(sm.seriesLayout.UnderMinISRSeriesIndex(), at.Add(o.ISRShrinkDelay), o.UnderMinISR, len(class.partitions))
+	sm.recordUnhealthyPartitions(tally.LeaderlessSeriesIndex, at, o.LeaderlessTime, len(class.partitions))
+	sm.recordUnhealthyPartitions(sm.seriesLayout.UnderMinISRSeriesIndex(), at.Add(o.ISRShrinkDelay), o.UnderMinISRTime, len(class.partitions))
 	reroute := sm.rerouteTimesFor(at, class, o, othersWritable)
 	for i, p := range class.partitions {
 		outcome := o
-		if class.earlierInSyncBy != nil && slowest != scenario.Forever {
+		if class.timesInSyncBeforeSlowest != nil && slowest != scenario.Forever {
 			outcome = new(*o)
-			outcome.UnderReplicated = min(o.UnderReplicated, max(slowest-class.earlierInSyncBy[i], o.UnderMinISR))
+			outcome.UnderReplicatedTime = min(o.UnderReplicatedTime, max(slowest-class.timesInSyncBeforeSlowest[i], o.UnderMinISRTime))
 		}
-		t.UnderReplicatedTime += outcome.UnderReplicated
-		sm.recordUnhealthyPartitions(tally.SeriesUnderReplicated, at.Add(o.ISRShrinkDelay), outcome.UnderReplicated, 1)
+		t.UnderReplicatedTime += outcome.UnderReplicatedTime
+		sm.recordUnhealthyPartitions(tally.UnderReplicatedSeriesIndex, at.Add(o.ISRShrinkDelay), outcome.UnderReplicatedTime, 1)
 		t.LongestProduceStall = max(t.LongestProduceStall, sm.stallPartition(p, timeSpan{at.Add(o.ProduceStall.From), at.Add(o.ProduceStall.To)}, reroute))
 		tail := float64(o.UnreplicatedRecords.DrawRecordCount(sm.random.Float64()))
-		sm.distributeLosses(p, class.keepsAckedByStream, at, at.Add(max(0, o.UnderReplicated-o.Leaderless)), recordLosses{lostAcked: o.LostAckedRecords + tail, truncated: o.TruncatedRecords + tail, phantom: o.PhantomRecords, duplicated: o.DuplicatedRecords})
-		sm.distributeUnconfirmedLosses(p, at, o.LostAcksZero)
+		sm.distributeLosses(p, class.ackedRecordsSafeByStream, at, at.Add(max(0, o.UnderReplicatedTime-o.LeaderlessTime)), recordLosses{lostAcked: o.LostAckedRecords + tail, truncated: o.TruncatedRecords + tail, writtenButReportedFailed: o.PhantomRecords, duplicated: o.DuplicatedRecords})
+		sm.distributeUnconfirmedLosses(p, at, o.LostAcksZeroRecords)
 		sm.addReadOutages(p, at, outcome, draw)
 	}
 }
@@ -270,10 +271,10 @@ func roundToInt(v float64) int64 { return int64(v + 0.5) }
 // fails.
 const metadataRefreshDelay = time.Second
 
-// stallPartition records that writes to a partition were not acknowledged during gap, and returns
-// the longest wait of a record. The argument others gives the times at which producers without keys
-// switch to other partitions.
-func (sm *simulation) stallPartition(p int32, gap timeSpan, others rerouteTimes) (longest time.Duration) {
+// stallPartition records that writes to a partition were not acknowledged during the period gap,
+// and returns the longest wait of a record. The last argument holds the times at which producers
+// without keys switch to other partitions.
+func (sm *simulation) stallPartition(p int32, gap timeSpan, others partitionRerouteTimes) (longest time.Duration) {
 	topic, number := sm.cluster.topicOf(p)
 	for i := range sm.streams {
 		s := &sm.streams[i]
@@ -287,8 +288,8 @@ func (sm *simulation) stallPartition(p int32, gap timeSpan, others rerouteTimes)
 				waited = min(waited, until.Sub(gap.from)+limit)
 			}
 		}
-		sm.recordStall(streamStall{gap, until, i, s.partitionShare(number)})
-		if !s.isRerouted { // rerouted record streams are handled later, by recordReroutedStalls
+		sm.recordStall(streamStall{gap, until, i, s.recordFractionOfPartition(number)})
+		if !s.isRerouted { // Skip records that may go to another cluster, which recordReroutedStalls handles later.
 			longest = max(longest, waited)
 		}
 	}
@@ -299,14 +300,15 @@ func (sm *simulation) stallPartition(p int32, gap timeSpan, others rerouteTimes)
 // stream.
 func (sm *simulation) recordStall(x streamStall) {
 	if group := sm.streams[x.streamIndex].forwardingGroupIndex; group != noIndex {
-		sm.forwardStalls[group] = append(sm.forwardStalls[group], x)
+		sm.forwardingStallsByGroup[group] = append(sm.forwardingStallsByGroup[group], x)
 		return
 	}
-	sm.stalls = append(sm.stalls, x)
+	sm.writeStalls = append(sm.writeStalls, x)
 }
 
-// distributeLosses divides the losses of a partition among its producers. Lost acknowledged records
-// are attributed only to producers whose settings do not protect them, if there are any.
+// distributeLosses divides the records that an incident loses in one partition among the
+// partition's producers. If only some producers have settings that allow acknowledged records to be
+// lost, those losses go to them alone.
 func (sm *simulation) distributeLosses(p int32, safe []bool, at, last sim.Time, o recordLosses) {
 	if o == (recordLosses{}) {
 		return
@@ -315,7 +317,7 @@ func (sm *simulation) distributeLosses(p int32, safe []bool, at, last sim.Time, 
 	sum, unsafeRate := 0.0, 0.0
 	for i := range sm.streams {
 		if s := &sm.streams[i]; s.topicIndex == topic {
-			writes := s.partitionShare(number) * s.rateAt(at)
+			writes := s.recordFractionOfPartition(number) * s.rateAt(at)
 			sum += writes
 			if !safe[i] {
 				unsafeRate += writes
@@ -327,20 +329,20 @@ func (sm *simulation) distributeLosses(p int32, safe []bool, at, last sim.Time, 
 		if s.topicIndex != topic || sum == 0 {
 			continue
 		}
-		l, writes := &sm.lossesByProducer[s.producerIndex], s.partitionShare(number)*s.rateAt(at)
+		l, writes := &sm.lossesByProducer[s.producerIndex], s.recordFractionOfPartition(number)*s.rateAt(at)
 		part, lossFraction := writes/sum, writes/sum
 		if unsafeRate > 0 {
 			if lossFraction = writes / unsafeRate; safe[i] {
 				lossFraction = 0
 			}
 		}
-		if available := s.partitionShare(number) * (s.recordsBetween(0, last) + s.rateAt(at)*sm.priorUptime.Seconds()); lossFraction*o.lostAcked > available { // the batch model may have lost more records than this partition's log holds
+		if available := s.recordFractionOfPartition(number) * (s.recordsBetween(0, last) + s.rateAt(at)*sm.priorUptime.Seconds()); lossFraction*o.lostAcked > available { // Cap the loss at the records in the partition's log, which the batch model may exceed.
 			lossFraction = available / o.lostAcked
 			part = min(part, lossFraction)
 		}
 		l.lostAcked += lossFraction * o.lostAcked
 		l.truncated += lossFraction * o.truncated
-		l.phantom += part * o.phantom
+		l.writtenButReportedFailed += part * o.writtenButReportedFailed
 		l.duplicated += part * o.duplicated
 	}
 }
@@ -355,7 +357,7 @@ func (sm *simulation) distributeUnconfirmedLosses(p int32, at sim.Time, records 
 	rates, total := make([]float64, len(sm.streamIndexesByTopic[topic])), 0.0
 	for k, i := range sm.streamIndexesByTopic[topic] {
 		if s := &sm.streams[i]; s.config.Acks == scenario.AcksNone {
-			rates[k] = s.partitionShare(number) * s.rateAt(at)
+			rates[k] = s.recordFractionOfPartition(number) * s.rateAt(at)
 			total += rates[k]
 		}
 	}
@@ -378,10 +380,10 @@ func (sm *simulation) addReadOutages(p int32, at sim.Time, o *impact.Outcome, dr
 				first += sm.spec.Topics[t].Partitions
 				continue
 			}
-			if groupIndex < len(o.Groups) {
-				if x, ok := sm.sampleReadOutage(at, &o.Groups[groupIndex], o.ProduceStall.To); ok {
-					x.partition, x.firstResumeIndex, x.expiredUntil, x.isForwarded = int32(first+number), draw, max(x.expiredUntil, sm.recordExpiryCutoff(topic, at.Add(o.ProduceStall.To))), sm.hasOnlyForwardedRecords(topic)
-					sm.readOutages[g] = append(sm.readOutages[g], x)
+			if groupIndex < len(o.ConsumerGroupOutcomes) {
+				if x, ok := sm.sampleReadOutage(at, &o.ConsumerGroupOutcomes[groupIndex], o.ProduceStall.To); ok {
+					x.partition, x.firstMemberResumeIndex, x.producerExpiryCutoff, x.isForwarded = int32(first+number), draw, max(x.producerExpiryCutoff, sm.recordExpiryCutoff(topic, at.Add(o.ProduceStall.To))), sm.hasOnlyForwardedRecords(topic)
+					sm.readOutagesByGroup[g] = append(sm.readOutagesByGroup[g], x)
 				}
 			}
 			groupIndex++
@@ -395,9 +397,9 @@ func (sm *simulation) hasOnlyForwardedRecords(topic int) bool {
 	return !slices.ContainsFunc(sm.streamIndexesByTopic[topic], func(i int) bool { return sm.streams[i].forwardingGroupIndex == noIndex })
 }
 
-// recordExpiryCutoff returns a cutoff time for a stalled topic whose writes succeed again at
-// resume: all records produced before the cutoff expire in their producers. If the run ends first,
-// it returns resume. Records of a forwarding group never expire, because the group retries them.
+// recordExpiryCutoff returns the time before which all stalled records of a topic expire in their
+// producers. resume is when writes succeed again; it is returned unchanged if the run ends first.
+// Records of a forwarding group never expire, because the group retries them.
 func (sm *simulation) recordExpiryCutoff(topic int, resume sim.Time) sim.Time {
 	if _, last := sm.loadAndRunEnd(); resume > last {
 		return resume
@@ -425,19 +427,19 @@ func (sm *simulation) sampleReadOutage(at sim.Time, r *impact.GroupOutcome, writ
 		return x, ok
 	}
 	silent, ok := readOutageFromStalls(at, r.FetchStalls, nil, written)
-	silent.recordsUnreadAtStart, silent.expiredUntil = float64(n), min(x.from, at.Add(written))
+	silent.recordsUnreadAtStart, silent.producerExpiryCutoff = float64(n), min(x.from, at.Add(written))
 	return silent, ok
 }
 
 // readOutageFromStalls builds a read outage from the sampled stalls of individual consumers. It
 // returns false if no consumer stalls.
-func readOutageFromStalls(at sim.Time, consumers, lags []impact.Span, written time.Duration) (x readOutage, ok bool) {
-	x.from, x.hiddenUntil = sim.Never, sim.Never
+func readOutageFromStalls(at sim.Time, consumers, lags []impact.TimeInterval, written time.Duration) (x readOutage, ok bool) {
+	x.from, x.recordsVisibleAt = sim.Never, sim.Never
 	for i, stall := range consumers {
 		if stall.To <= stall.From {
 			continue
 		}
-		x.from, x.hiddenUntil = min(x.from, at.Add(stall.From)), min(x.hiddenUntil, at.Add(stall.To))
+		x.from, x.recordsVisibleAt = min(x.from, at.Add(stall.From)), min(x.recordsVisibleAt, at.Add(stall.To))
 		resume := consumerResumeTime{at: at.Add(stall.To)}
 		if i < len(lags) && lags[i].To > 0 {
 			resume.lagVisibleAt = at.Add(lags[i].From)
@@ -447,8 +449,8 @@ func readOutageFromStalls(at sim.Time, consumers, lags []impact.Span, written ti
 	if len(x.memberResumeTimes) == 0 {
 		return x, false
 	}
-	if resume := at.Add(written); resume > x.from { // records are not visible before they are written
-		x.hiddenUntil = min(x.hiddenUntil, resume)
+	if resume := at.Add(written); resume > x.from { // If writes resume before the consumers do, new records are visible from then on.
+		x.recordsVisibleAt = min(x.recordsVisibleAt, resume)
 	}
 	return x, true
 }
@@ -458,13 +460,13 @@ func readOutageFromStalls(at sim.Time, consumers, lags []impact.Span, written ti
 // response delays everything that the client has sent to that leader.
 func (sm *simulation) applyHeadOfLineBlocking(at sim.Time, classes []affectedPartitionSet, outcomes []impact.Outcome) {
 	topic := classes[0].topicIndex
-	until := make([]impact.Span, len(sm.cluster.hostedPartitions)) // indexed by the leader's broker ID - 1
+	until := make([]impact.TimeInterval, len(sm.cluster.partitionsByBroker)) // longest write stall on each leader, indexed by broker ID - 1
 	affected := map[int32]bool{}
 	for i := range classes {
 		for _, p := range classes[i].partitions {
 			affected[p] = true
 			wait, leader := outcomes[i].ProduceStall, &until[sm.cluster.leaderAt(p, at)-1]
-			if outcomes[i].UnderMinISR > 0 { // the leader rejects new writes at once, and earlier requests time out
+			if outcomes[i].UnderMinISRTime > 0 { // Cap the wait at the request timeout, as the leader rejects new writes below min ISR at once.
 				wait.To = min(wait.To, wait.From+sm.maxRequestTimeout(topic))
 			}
 			if classes[i].placement[0] == 0 && wait.To > leader.To {
@@ -480,8 +482,8 @@ func (sm *simulation) applyHeadOfLineBlocking(at sim.Time, classes []affectedPar
 		for n := range s.partitionCount {
 			p := int32(sm.cluster.firstPartitionByTopic[topic] + n)
 			if wait := until[sm.cluster.leaderAt(p, at)-1]; wait.To > wait.From && !affected[p] {
-				sm.recordStall(streamStall{timeSpan{at.Add(wait.From), at.Add(wait.To)}, at.Add(wait.To), i, s.partitionShare(n)})
-				sm.addReadOutages(p, at, &impact.Outcome{ProduceStall: wait, Groups: sm.readStallsForAllGroups(topic, wait)}, 0)
+				sm.recordStall(streamStall{timeSpan{at.Add(wait.From), at.Add(wait.To)}, at.Add(wait.To), i, s.recordFractionOfPartition(n)})
+				sm.addReadOutages(p, at, &impact.Outcome{ProduceStall: wait, ConsumerGroupOutcomes: sm.readStallsForAllGroups(topic, wait)}, 0)
 			}
 		}
 	}
@@ -499,12 +501,12 @@ func (sm *simulation) maxRequestTimeout(topic int) time.Duration {
 
 // readStallsForAllGroups returns one read stall with the given span for each group that consumes a
 // topic.
-func (sm *simulation) readStallsForAllGroups(topic int, span impact.Span) []impact.GroupOutcome {
+func (sm *simulation) readStallsForAllGroups(topic int, span impact.TimeInterval) []impact.GroupOutcome {
 	var reads []impact.GroupOutcome
 	for g := range sm.spec.Groups {
 		for _, t := range sm.spec.Groups[g].Topics {
 			if t == topic {
-				reads = append(reads, impact.GroupOutcome{DeliveryDelays: []impact.Span{span}})
+				reads = append(reads, impact.GroupOutcome{DeliveryDelays: []impact.TimeInterval{span}})
 			}
 		}
 	}

@@ -12,7 +12,7 @@ import (
 // healthy for s.Back.
 func (ps *producerState) standbyPeriods(s *scenario.Standby, loadEnd sim.Time) []timeSpan {
 	var periods []timeSpan
-	for _, x := range ps.completeStallPeriods(loadEnd) {
+	for _, x := range ps.periodsWithoutAcks(loadEnd) {
 		if from := x.from.Add(s.After); from < x.to {
 			periods = append(periods, timeSpan{from, ps.failbackTime(s, x.to)})
 		}
@@ -24,17 +24,17 @@ func (ps *producerState) standbyPeriods(s *scenario.Standby, loadEnd sim.Time) [
 // rerouted to another cluster. After the producer switches, its last stalled record expires after
 // delivery.timeout.ms.
 func (sm *simulation) recordReroutedStalls() {
-	for _, x := range sm.stalls {
+	for _, x := range sm.writeStalls {
 		s := &sm.streams[x.streamIndex]
 		if !s.isRerouted {
 			continue
 		}
-		for _, y := range intersectSpans([]timeSpan{{x.from, x.arrivalsEnd}}, s.activePeriods) {
+		for _, y := range intersectSpans([]timeSpan{{x.from, x.stallsNewRecordsUntil}}, s.activePeriods) {
 			waited := x.to.Sub(y.from)
 			if limit := sm.spec.Producers[s.producerIndex].Config.DeliveryTimeout; limit != scenario.Forever {
 				waited = min(waited, y.to.Sub(y.from)+limit)
 			}
-			sm.topics[s.topicIndex].LongestProduceStall = max(sm.topics[s.topicIndex].LongestProduceStall, waited)
+			sm.topicResults[s.topicIndex].LongestProduceStall = max(sm.topicResults[s.topicIndex].LongestProduceStall, waited)
 		}
 	}
 }
@@ -43,7 +43,7 @@ func (sm *simulation) recordReroutedStalls() {
 func (ps *producerState) failbackTime(s *scenario.Standby, since sim.Time) sim.Time {
 	for stable := false; !stable; {
 		stable = true
-		for _, x := range ps.stalls {
+		for _, x := range ps.writeStalls {
 			if x.from < since.Add(s.Back) && x.to > since {
 				since, stable = x.to, false
 			}
@@ -56,24 +56,24 @@ func (ps *producerState) failbackTime(s *scenario.Standby, since sim.Time) sim.T
 // It is just below 1 to allow for rounding errors.
 const allRecordsFractionThreshold = 1 - 1e-6
 
-// completeStallPeriods returns the periods in which none of the producer's records are acknowledged, either
+// periodsWithoutAcks returns the periods in which none of the producer's records are acknowledged, either
 // because all partitions stall or because stalled records fill the buffers.
-func (ps *producerState) completeStallPeriods(loadEnd sim.Time) []timeSpan {
+func (ps *producerState) periodsWithoutAcks(loadEnd sim.Time) []timeSpan {
 	var spans []timeSpan
 	for _, stalls := range ps.overlappingStalls() {
 		if full := ps.dropPeriod(stalls, loadEnd); full.to > full.from {
 			spans = append(spans, timeSpan{full.from, ps.bufferDrainTime(stalls, loadEnd)})
 		}
 	}
-	boundaries := make([]sim.Time, 0, 2*len(ps.stalls))
-	for _, x := range ps.stalls {
+	boundaries := make([]sim.Time, 0, 2*len(ps.writeStalls))
+	for _, x := range ps.writeStalls {
 		boundaries = append(boundaries, x.from, x.to)
 	}
 	slices.Sort(boundaries)
 	boundaries = slices.Compact(boundaries)
 	for i := 1; i < len(boundaries); i++ {
 		share := 0.0
-		for _, x := range ps.stalls {
+		for _, x := range ps.writeStalls {
 			if x.from <= boundaries[i-1] && boundaries[i] <= x.to {
 				share += x.recordFraction
 			}
@@ -85,8 +85,8 @@ func (ps *producerState) completeStallPeriods(loadEnd sim.Time) []timeSpan {
 	return unionSpans(spans)
 }
 
-// earliestStart returns the start of the earliest stall.
-func earliestStart(stalls []writeStall) sim.Time {
+// earliestStallStart returns the start of the earliest stall.
+func earliestStallStart(stalls []writeStall) sim.Time {
 	first := stalls[0].from
 	for _, x := range stalls {
 		first = min(first, x.from)
@@ -94,8 +94,8 @@ func earliestStart(stalls []writeStall) sim.Time {
 	return first
 }
 
-// latestEnd returns the time at which the last stall ends.
-func latestEnd(stalls []writeStall) sim.Time {
+// latestStallEnd returns the time at which the last stall ends.
+func latestStallEnd(stalls []writeStall) sim.Time {
 	last := stalls[0].to
 	for _, x := range stalls {
 		last = max(last, x.to)

@@ -15,10 +15,10 @@ import (
 // still has its state.
 type statefulGroupTracker struct {
 	restoreTime            time.Duration // time to restore the state of one partition
-	stateHolderByPartition []stateHolder // indexed by partition
-	restoreDoneAt          []sim.Time    // by member: when its queued restores finish
+	stateHolderByPartition []stateHolder // the member that last restored each partition's state
+	restoreEndByMember     []sim.Time    // time at which each member finishes its queued restores
 	// taskStores tracks the state stores of a Kafka Streams group, which does not use
-	// stateHolderByPartition or restoreDoneAt. It is nil in any other group.
+	// stateHolderByPartition or restoreEndByMember. It is nil in any other group.
 	taskStores *taskStores
 }
 
@@ -35,8 +35,8 @@ func (g *consumerGroup) newStatefulGroupTracker() *statefulGroupTracker {
 		return nil
 	}
 	k := &statefulGroupTracker{
-		restoreTime:            state.Restore.TimeFor(state.Size / unit.Bytes(len(g.partitions))),
-		stateHolderByPartition: make([]stateHolder, len(g.partitions)), restoreDoneAt: make([]sim.Time, g.spec.MaxMembers()),
+		restoreTime:            state.Restore.TransferTime(state.Size / unit.Bytes(len(g.partitions))),
+		stateHolderByPartition: make([]stateHolder, len(g.partitions)), restoreEndByMember: make([]sim.Time, g.spec.MaxMembers()),
 	}
 	if g.spec.UsesWarmupReplicas() {
 		k.taskStores = g.newTaskStores(k.restoreTime)
@@ -55,10 +55,10 @@ func (t *statefulGroupTracker) setStateHolder(g *consumerGroup, p, member int32)
 // member has restored its state.
 func (g *consumerGroup) delayUntilRestored(p, member int32, at sim.Time) {
 	if g.spec.UsesWarmupReplicas() {
-		g.state.taskStores.activateTask(int(p), int(member), at)
+		g.stateTracker.taskStores.activateTask(int(p), int(member), at)
 		return
 	}
-	g.partitions[p].consumableAt = max(g.partitions[p].consumableAt, g.state.restorePartition(g, p, member, at))
+	g.partitions[p].consumableAt = max(g.partitions[p].consumableAt, g.stateTracker.restorePartition(g, p, member, at))
 }
 
 // restorePartition queues the restore of a partition's state on a member, and returns when it
@@ -69,10 +69,10 @@ func (t *statefulGroupTracker) restorePartition(g *consumerGroup, p, member int3
 	}
 	if holder := (stateHolder{member, g.membership.Members[member].Incarnation}); t.stateHolderByPartition[p] != holder {
 		t.stateHolderByPartition[p] = holder
-		t.restoreDoneAt[member] = max(t.restoreDoneAt[member], at).Add(t.restoreTime)
-		return t.restoreDoneAt[member]
+		t.restoreEndByMember[member] = max(t.restoreEndByMember[member], at).Add(t.restoreTime)
+		return t.restoreEndByMember[member]
 	}
-	x := &g.partitions[p] // the state already includes the processed records, so none are redelivered
+	x := &g.partitions[p] // The member still has the state, so drop the redelivered records that it already includes.
 	x.backlog = slices.DeleteFunc(x.backlog, func(l recordRange) bool { return l.redelivered })
 	return at
 }
@@ -87,7 +87,7 @@ func (g *consumerGroup) commitInterval() time.Duration {
 	if g.spec.State != nil {
 		return g.spec.State.Checkpoint
 	}
-	if g.spec.Commit != scenario.CommitAfterProcessing { // every poll is committed, regardless of auto.commit.interval.ms
+	if g.spec.Commit != scenario.CommitAfterProcessing { // The member commits every poll, so auto.commit.interval.ms does not apply.
 		return minCommitInterval
 	}
 	return max(g.spec.Config.AutoCommitInterval, minCommitInterval)

@@ -12,18 +12,18 @@ import (
 // A recordStream is the flow of records from one producer to one topic.
 type recordStream struct {
 	producerIndex, topicIndex int
-	clientIndex               int             // index into precomputedScenario.producers; noIndex if a group forwards the records
+	producerClientIndex       int             // index into precomputedScenario.producers; noIndex if a group forwards the records
 	forwardingGroupIndex      int             // index of the group that forwards the record stream, or noIndex
-	sourceStreamIndex         int             // index of the record stream that this one replaces or forwards; otherwise its own index
+	sourceStreamIndex         int             // index of the stream that this one forwards or replaces after failover; else its own index
 	rateCurve                 *workload.Curve // the producer's total record rate
-	fractionOfProducer        float64         // share of the producer's records that go to this topic
-	partitionShares           []float64       // nil if records are spread evenly
+	fractionOfProducerRate    float64         // share of the producer's records that go to this topic
+	recordFractionByPartition []float64       // fraction of the records that goes to each partition; nil if they are spread evenly
 	partitionCount            int
 	config                    *scenario.ProducerConfig // settings of the clients that write the record stream
-	recordBytes               unit.Bytes               // mean size on the wire, after compression
+	meanRecordBytes           unit.Bytes               // mean record size on the wire, after compression
 	dropPeriods               []timeSpan               // periods of this run in which the producer drops records
-	isRerouted                bool                     // the record stream carries records only during activePeriods
-	activePeriods             []timeSpan               // used only if isRerouted is set
+	isRerouted                bool                     // the producer writes to this topic only during activePeriods, due to failover or evacuation
+	activePeriods             []timeSpan               // periods in which the producer writes to this topic; used only if isRerouted is set
 	integralCache             [2]cachedIntegral        // the two most recently computed integrals of rateCurve
 	oldestCacheIndex          int                      // index of the older entry of integralCache
 }
@@ -39,11 +39,11 @@ type cachedIntegral struct {
 func (p *precomputedScenario) newStream(producer, topic int, fraction float64, curve *workload.Curve) recordStream {
 	from := &p.spec.Producers[producer]
 	s := recordStream{
-		producerIndex: producer, forwardingGroupIndex: noIndex, topicIndex: topic, rateCurve: curve, fractionOfProducer: fraction, partitionCount: p.spec.Topics[topic].Partitions,
-		recordBytes: compressedSize(from, &from.Config), config: &from.Config,
+		producerIndex: producer, forwardingGroupIndex: noIndex, topicIndex: topic, rateCurve: curve, fractionOfProducerRate: fraction, partitionCount: p.spec.Topics[topic].Partitions,
+		meanRecordBytes: compressedSize(from, &from.Config), config: &from.Config,
 	}
 	if from.Keys.Count > 0 {
-		s.partitionShares = p.partitionShareCache.RecordFractionsByPartition(from.Keys, s.partitionCount)
+		s.recordFractionByPartition = p.partitionShareCache.RecordFractionsByPartition(from.Keys, s.partitionCount)
 	}
 	return s
 }
@@ -63,7 +63,7 @@ func (s *recordStream) recordsBetween(from, to sim.Time) float64 {
 			n -= s.offeredRecords(a, b)
 		}
 	}
-	return s.fractionOfProducer * n
+	return s.fractionOfProducerRate * n
 }
 
 // offeredRecords returns the number of records that the producer offers to all of its topics
@@ -101,25 +101,25 @@ func (s *recordStream) rateAt(at sim.Time) float64 {
 	if s.isRerouted && !slices.ContainsFunc(s.activePeriods, func(w timeSpan) bool { return w.from <= at && at < w.to }) {
 		return 0
 	}
-	return s.fractionOfProducer * float64(s.rateCurve.Rate(at))
+	return s.fractionOfProducerRate * float64(s.rateCurve.Rate(at))
 }
 
 // peakRate returns an upper bound on the record stream's records per second between two times.
 func (s *recordStream) peakRate(from, to sim.Time) float64 {
 	if !s.isRerouted {
-		return s.fractionOfProducer * float64(s.rateCurve.MaxRate(from, to))
+		return s.fractionOfProducerRate * float64(s.rateCurve.MaxRate(from, to))
 	}
 	most := 0.0
 	for _, w := range s.activePeriods {
 		most = max(most, float64(s.rateCurve.MaxRate(max(from, w.from), min(to, w.to))))
 	}
-	return s.fractionOfProducer * most
+	return s.fractionOfProducerRate * most
 }
 
-// partitionShare returns the fraction of the record stream that goes to a partition.
-func (s *recordStream) partitionShare(partition int) float64 {
-	if s.partitionShares == nil {
+// recordFractionOfPartition returns the fraction of the record stream that goes to a partition.
+func (s *recordStream) recordFractionOfPartition(partition int) float64 {
+	if s.recordFractionByPartition == nil {
 		return 1 / float64(s.partitionCount)
 	}
-	return s.partitionShares[partition]
+	return s.recordFractionByPartition[partition]
 }

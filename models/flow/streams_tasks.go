@@ -21,17 +21,17 @@ type taskStores struct {
 	group                   *consumerGroup
 	fullRestoreTime         time.Duration  // time to restore one task from scratch
 	restoreSecondsPerRecord float64        // seconds to restore one changelog record
-	storesByTask            [][]stateStore // by task, sorted by pod
-	restoredAt              []sim.Time     // by task: when its owner finishes restoring it
-	incarnations            []int64        // each member's process incarnation when its pod was last checked for a restart
-	nextProbingRebalanceAt  sim.Time       // the next probing rebalance, or Never
+	storesByTask            [][]stateStore // replicas of each task's state store, sorted by pod
+	restoreEndByTask        []sim.Time     // time at which each task's owner finishes restoring it
+	incarnationByMember     []int64        // each member's process incarnation when its pod was last checked for a restart
+	nextProbingRebalanceAt  sim.Time       // time of the next probing rebalance, or Never
 }
 
 // A stateStore is one pod's replica of a task's state.
 type stateStore struct {
 	pod                     int
 	role                    storeRole
-	remainingRestore        time.Duration // restore time remaining at restoreStartOrCloseTime
+	remainingRestoreTime    time.Duration // restore time remaining at restoreStartOrCloseTime
 	restoreStartOrCloseTime sim.Time      // when restoring starts; for an unassigned store, when it was closed
 }
 
@@ -54,24 +54,24 @@ const stateCleanupDelay = 10 * time.Minute
 func (g *consumerGroup) newTaskStores(fullRestoreTime time.Duration) *taskStores {
 	s := &taskStores{
 		group: g, fullRestoreTime: fullRestoreTime, restoreSecondsPerRecord: max(g.meanRecordBytes, 1) / float64(g.spec.State.Restore), nextProbingRebalanceAt: sim.Never,
-		storesByTask: make([][]stateStore, len(g.partitions)), restoredAt: make([]sim.Time, len(g.partitions)), incarnations: make([]int64, g.spec.MaxMembers()),
+		storesByTask: make([][]stateStore, len(g.partitions)), restoreEndByTask: make([]sim.Time, len(g.partitions)), incarnationByMember: make([]int64, g.spec.MaxMembers()),
 	}
-	g.membership.Assign = s.assignTasks
+	g.membership.AssignStreamsTasks = s.assignTasks
 	return s
 }
 
 // remainingRestoreTime returns the time that a store still needs to catch up.
 func (s *taskStores) remainingRestoreTime(task int, r *stateStore, now sim.Time) time.Duration {
 	if r.role != unassignedStore {
-		return max(0, r.remainingRestore-max(0, now.Sub(r.restoreStartOrCloseTime)))
+		return max(0, r.remainingRestoreTime-max(0, now.Sub(r.restoreStartOrCloseTime)))
 	}
 	x, missed := &s.group.partitions[task], 0.0
 	for k := range s.group.streams {
 		if in := &s.group.streams[k]; in.groupTopicIndex == x.topicIndex {
-			missed += in.partitionShare(x.number) * in.recordsBetween(r.restoreStartOrCloseTime, now)
+			missed += in.recordFractionOfPartition(x.partitionNumber) * in.recordsBetween(r.restoreStartOrCloseTime, now)
 		}
 	}
-	return r.remainingRestore + time.Duration(min(missed*s.restoreSecondsPerRecord, (s.fullRestoreTime-r.remainingRestore).Seconds())*float64(time.Second))
+	return r.remainingRestoreTime + time.Duration(min(missed*s.restoreSecondsPerRecord, (s.fullRestoreTime-r.remainingRestoreTime).Seconds())*float64(time.Second))
 }
 
 // changelogLag converts a restore time to a number of changelog records.
@@ -83,16 +83,16 @@ func (s *taskStores) changelogLag(left time.Duration) int64 {
 // that it assigns.
 func (s *taskStores) assignTasks(now sim.Time, roster *groups.GroupMemberList) *groups.GroupAssignment {
 	group := groups.StreamsGroup{Config: s.group.spec.Config.Streams, ReplicasByTask: make([][]groups.TaskReplica, len(s.storesByTask)), LagWithoutLocalState: s.changelogLag(s.fullRestoreTime)}
-	if s.group.membership.IsForming { // the run has not begun, so restoring takes no time
+	if s.group.membership.IsForming { // The group is forming before the run, so start at time 0 without any state stores.
 		now = 0
 		clear(s.storesByTask)
 	}
 	threads := make([][]groups.OwnerIndex, s.group.spec.MaxPods())
 	for i, m := range roster.Members {
-		pod := s.group.spec.PodOf(int(m.Key.Member))
+		pod := s.group.spec.PodOfConsumer(int(m.Key.Member))
 		threads[pod] = append(threads[pod], groups.OwnerIndex(i))
 	}
-	var pods []int // pod number of each instance
+	var pods []int // pod number of each Kafka Streams instance
 	for pod := range threads {
 		if len(threads[pod]) > 0 {
 			s.wipeIfRestarted(pod, now)
@@ -143,12 +143,12 @@ func (s *taskStores) setRole(task, pod int, role storeRole, now sim.Time) {
 	at, found := s.findStore(task, pod)
 	r := stateStore{pod: pod, role: role, restoreStartOrCloseTime: now}
 	if found {
-		r.remainingRestore = s.remainingRestoreTime(task, &s.storesByTask[task][at], now)
+		r.remainingRestoreTime = s.remainingRestoreTime(task, &s.storesByTask[task][at], now)
 		s.storesByTask[task][at] = r
 		return
 	}
 	if !s.group.membership.IsForming {
-		r.remainingRestore = s.fullRestoreTime
+		r.remainingRestoreTime = s.fullRestoreTime
 	}
 	s.storesByTask[task] = slices.Insert(s.storesByTask[task], at, r)
 }
@@ -157,10 +157,10 @@ func (s *taskStores) setRole(task, pod int, role storeRole, now sim.Time) {
 // and reports whether it did. A pod does not keep its disk.
 func (s *taskStores) wipeIfRestarted(pod int, now sim.Time) bool {
 	up, survived := false, false
-	for i := range s.group.spec.ConsumersOf(pod) {
+	for i := range s.group.spec.ConsumersOfPod(pod) {
 		if m := &s.group.membership.Members[i]; m.Up {
-			up, survived = true, survived || m.Incarnation == s.incarnations[i]
-			s.incarnations[i] = m.Incarnation
+			up, survived = true, survived || m.Incarnation == s.incarnationByMember[i]
+			s.incarnationByMember[i] = m.Incarnation
 		}
 	}
 	if !up || survived || s.group.membership.IsForming {
@@ -168,7 +168,7 @@ func (s *taskStores) wipeIfRestarted(pod int, now sim.Time) bool {
 	}
 	for t := range s.storesByTask {
 		if at, found := s.findStore(t, pod); found {
-			s.storesByTask[t][at].remainingRestore, s.storesByTask[t][at].restoreStartOrCloseTime = s.fullRestoreTime, now
+			s.storesByTask[t][at].remainingRestoreTime, s.storesByTask[t][at].restoreStartOrCloseTime = s.fullRestoreTime, now
 		}
 	}
 	return true
@@ -185,23 +185,23 @@ func (s *taskStores) scheduleRestores(now sim.Time) {
 	for t := range s.storesByTask {
 		for i := range s.storesByTask[t] {
 			if r := &s.storesByTask[t][i]; r.role != unassignedStore {
-				if r.remainingRestore, r.restoreStartOrCloseTime = s.remainingRestoreTime(t, r, now), now; r.remainingRestore > 0 {
+				if r.remainingRestoreTime, r.restoreStartOrCloseTime = s.remainingRestoreTime(t, r, now), now; r.remainingRestoreTime > 0 {
 					jobs = append(jobs, job{t, r})
 				}
 			}
 		}
 	}
 	slices.SortStableFunc(jobs, func(a, b job) int {
-		return cmp.Or(cmp.Compare(a.role, b.role), cmp.Compare(a.remainingRestore, b.remainingRestore))
+		return cmp.Or(cmp.Compare(a.role, b.role), cmp.Compare(a.remainingRestoreTime, b.remainingRestoreTime))
 	})
 	spec := s.group.spec
 	busy := make([]time.Duration, spec.MaxMembers())
 	for _, j := range jobs {
 		consumers := busy[j.pod*spec.ConsumersPerPod():][:spec.ConsumersPerPod()]
 		next := &consumers[slices.Index(consumers, slices.Min(consumers))]
-		j.restoreStartOrCloseTime, *next = now.Add(*next), *next+j.remainingRestore
-		if owner := s.group.partitions[j.task].owner; owner != noOwner && spec.PodOf(int(owner)) == j.pod && s.restoredAt[j.task] > now {
-			s.setRestoredTime(j.task, j.restoreStartOrCloseTime.Add(j.remainingRestore))
+		j.restoreStartOrCloseTime, *next = now.Add(*next), *next+j.remainingRestoreTime
+		if owner := s.group.partitions[j.task].ownerIndex; owner != noOwner && spec.PodOfConsumer(int(owner)) == j.pod && s.restoreEndByTask[j.task] > now {
+			s.setRestoredTime(j.task, j.restoreStartOrCloseTime.Add(j.remainingRestoreTime))
 		}
 	}
 }
@@ -209,17 +209,18 @@ func (s *taskStores) scheduleRestores(now sim.Time) {
 // setRestoredTime sets the time at which a task's owner can start to process the task.
 func (s *taskStores) setRestoredTime(task int, at sim.Time) {
 	x := &s.group.partitions[task]
-	if x.consumableAt <= s.restoredAt[task] { // otherwise a broker fault delays the partition for longer
+	if x.consumableAt <= s.restoreEndByTask[task] { // Replace the old restore time, unless a broker fault delays the partition for longer.
 		x.consumableAt = at
 	}
-	x.consumableAt, s.restoredAt[task] = max(x.consumableAt, at), at
+	x.consumableAt, s.restoreEndByTask[task] = max(x.consumableAt, at), at
 }
 
 // activateTask delays a task that a member has just received until the member's pod has restored
 // it.
 func (s *taskStores) activateTask(task, member int, at sim.Time) {
-	pod := s.group.spec.PodOf(member)
-	// A static member that restarts gets its tasks back without a rebalance.
+	pod := s.group.spec.PodOfConsumer(member)
+	// Check for a restart here too, because a static member that restarts gets its tasks back
+	// without a rebalance.
 	wiped := s.wipeIfRestarted(pod, at)
 	if i, found := s.findStore(task, pod); wiped || !found || s.storesByTask[task][i].role != activeStore {
 		s.setRole(task, pod, activeStore, at)
@@ -227,7 +228,7 @@ func (s *taskStores) activateTask(task, member int, at sim.Time) {
 	}
 	i, _ := s.findStore(task, pod)
 	r := &s.storesByTask[task][i]
-	s.setRestoredTime(task, max(at, r.restoreStartOrCloseTime.Add(r.remainingRestore)))
+	s.setRestoredTime(task, max(at, r.restoreStartOrCloseTime.Add(r.remainingRestoreTime)))
 }
 
 // nextProbingRebalanceTime returns the earliest time at which a probing rebalance can be due, including one that a
@@ -241,10 +242,10 @@ func (t *statefulGroupTracker) nextProbingRebalanceTime(now sim.Time) sim.Time {
 
 // triggerProbingRebalance starts a probing rebalance if one is due.
 func (g *consumerGroup) triggerProbingRebalance() {
-	if g.state.nextProbingRebalanceTime(g.now) > g.now {
+	if g.stateTracker.nextProbingRebalanceTime(g.now) > g.now {
 		return
 	}
-	g.state.taskStores.nextProbingRebalanceAt, g.keepsUpUntil = sim.Never, 0
-	g.membership.Wake(time.Duration(g.random.Float64() * float64(g.spec.Config.HeartbeatInterval)))
+	g.stateTracker.taskStores.nextProbingRebalanceAt, g.keepsUpUntil = sim.Never, 0
+	g.membership.ResumeClock(time.Duration(g.random.Float64() * float64(g.spec.Config.HeartbeatInterval)))
 	g.membership.EnforceRebalance()
 }

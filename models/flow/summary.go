@@ -12,14 +12,14 @@ import (
 // A Summary holds the records that a run lost and the time that its partitions and groups were
 // stalled.
 type Summary struct {
-	Sheet   *tally.Counts // omits latencies and broker load
-	Outages []Outage      // sorted by time
+	Counts  *tally.Counts // record counts and stall times of the run, without latencies and broker load
+	Outages []Outage      // broker outages of the run, sorted by time
 }
 
 // An Outage is a period in which brokers were out of sync: first down, then catching up.
 type Outage struct {
 	Brokers  []kafka.BrokerID
-	From, To sim.Time // To is Never if the brokers did not return
+	From, To sim.Time // start and end of the outage; To is Never if the brokers did not return
 }
 
 // Summarize is a much faster form of Run that computes only losses and stall times. The batch model
@@ -30,12 +30,12 @@ func (r *Runner) Summarize(ctx context.Context, number int) (Summary, error) {
 	if err != nil {
 		return Summary{}, err
 	}
-	return Summary{Sheet: d.buildCounts(), Outages: d.outages()}, nil
+	return Summary{Counts: d.buildCounts(), Outages: d.outages()}, nil
 }
 
-// Tally is like Summarize, but takes the impact of each incident from the same batch model run as
-// Run does.
-func (r *Runner) Tally(ctx context.Context, number int) (*tally.Counts, error) {
+// SimulateRecordCounts runs one replication and returns only its record counts and stall times, as
+// Summarize does. Unlike Summarize, it samples each incident exactly as Run does.
+func (r *Runner) SimulateRecordCounts(ctx context.Context, number int) (*tally.Counts, error) {
 	d, err := r.simulate(ctx, number, 0)
 	if err != nil {
 		return nil, err
@@ -59,8 +59,8 @@ func (sm *simulation) outages() (all []Outage) {
 	return all
 }
 
-// Placement returns the replicas of every partition in a replication, topic by topic, with the
+// ReplicaPlacement returns the replicas of every partition in a replication, topic by topic, with the
 // preferred leader first. Brokers are numbered consecutively across all clusters.
-func (m *Model) Placement(number int) [][]kafka.BrokerID {
-	return placeReplicas(m.precomputed.spec, rng.DeriveSeed(m.precomputed.spec.Seed, uint64(number))).replicas
+func (m *Model) ReplicaPlacement(number int) [][]kafka.BrokerID {
+	return placeReplicas(m.precomputed.spec, rng.DeriveSeed(m.precomputed.spec.Seed, uint64(number))).replicasByPartition
 }

@@ -48,7 +48,7 @@ func (s consumedStream) peakRate(from, to sim.Time) float64 {
 func (p *precomputedScenario) fractionLostToAborts(producer int) (share float64) {
 	for i := range p.streams {
 		if s := &p.streams[i]; s.producerIndex == producer && s.sourceStreamIndex == i {
-			share += s.fractionOfProducer * (1 - p.fractionSurvivingAborts(i))
+			share += s.fractionOfProducerRate * (1 - p.fractionSurvivingAborts(i))
 		}
 	}
 	return min(share, 1)
@@ -70,7 +70,7 @@ func (p *precomputedScenario) fractionSurvivingAborts(stream int) float64 {
 		share = 1
 	}
 	downstream := 1.0
-	for i := stream + 1; i < len(p.streams); i++ { // a forwarded record stream comes after its source
+	for i := stream + 1; i < len(p.streams); i++ { // Search only later record streams, because a forwarded stream comes after its source.
 		if next := &p.streams[i]; next.forwardingGroupIndex != noIndex && next.sourceStreamIndex == stream {
 			downstream = min(downstream, p.fractionSurvivingAborts(i))
 		}

@@ -2,15 +2,15 @@ package flow
 
 import "github.com/kafkasim/kafkasim/scenarios/scenario"
 
-// FindUnsupported returns a description and the line number of the first fault that the flow model
+// FindUnsupportedFault returns a description and the line number of the first fault that the flow model
 // cannot simulate. The description is empty if all faults are supported.
-func FindUnsupported(spec *scenario.Spec) (what string, line int) {
+func FindUnsupportedFault(spec *scenario.Spec) (what string, line int) {
 	for i := range spec.Faults {
 		f := &spec.Faults[i]
 		if begins, _ := memberEventKindsForFault(f.Kind); begins == 0 && !isBrokerFault(f.Kind) && f.Move == nil && f.Kind.Traits().Scope != scenario.AffectsServices && f.Kind != scenario.ClusterEvacuation && f.Kind != scenario.NodeLoss {
 			what = "the fault " + f.Kind.String()
 		}
-		if isBrokerFault(f.Kind) && targetsController(f) { // the flow model cannot target a controller directly
+		if isBrokerFault(f.Kind) && targetsController(f) { // Reject the fault, because the flow model cannot target a controller directly.
 			what = "a controller as the target of " + f.Kind.String()
 		}
 		if what != "" {

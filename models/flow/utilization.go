@@ -14,21 +14,21 @@ import (
 
 // A machineUsage accumulates the resource usage of one broker's machine.
 type machineUsage struct {
-	hardware        *scenario.Hardware
-	credit          burstCredit
-	elapsedSeconds  float64
-	busySeconds     [4]float64 // indexed by resource
-	peakUtilization [4]float64 // highest utilization, by resource
-	overloaded      [4]bool    // by resource: demand has exceeded capacity
+	hardware                *scenario.Hardware
+	burstCredit             burstCredit
+	elapsedSeconds          float64
+	busySecondsByResource   [4]float64 // time for which each resource (CPU, network in, network out, disk) was busy
+	peakUtilization         [4]float64 // highest utilization, by resource
+	wasOverloadedByResource [4]bool    // whether the demand for each resource has ever exceeded its capacity
 }
 
 // addTraffic adds the given seconds of traffic and returns the utilization of each resource during
 // that time.
 func (m *machineUsage) addTraffic(t *traffic, seconds float64) [4]float64 {
-	use := m.credit.chargeTraffic(t, m.hardware, seconds)
+	use := m.burstCredit.chargeTraffic(t, m.hardware, seconds)
 	m.elapsedSeconds += seconds
 	for r, share := range use {
-		m.busySeconds[r] += share * seconds
+		m.busySecondsByResource[r] += share * seconds
 		m.peakUtilization[r] = max(m.peakUtilization[r], share)
 	}
 	return use
@@ -37,20 +37,20 @@ func (m *machineUsage) addTraffic(t *traffic, seconds float64) [4]float64 {
 // fillUtilization records the busiest resource of each broker and the busiest broker for each
 // resource.
 func fillUtilization(s *tally.Counts, machines []machineUsage) {
-	if machines[0].elapsedSeconds == 0 { // the whole load fell within the warm-up
+	if machines[0].elapsedSeconds == 0 { // Report no utilization if the whole load fell within the warm-up.
 		return
 	}
-	s.Resources = make([]tally.ResourceUtilization, len(machines[0].busySeconds))
+	s.UtilizationByResource = make([]tally.ResourceUtilization, len(machines[0].busySecondsByResource))
 	raise := func(x *tally.Utilization, v float64) {
 		*x = tally.Utilization{BusyFraction: max(x.BusyFraction, min(v, 1)), Known: true}
 	}
 	for b := range machines {
 		m := &machines[b]
-		for r := range m.busySeconds {
-			resource := &s.Resources[r]
+		for r := range m.busySecondsByResource {
+			resource := &s.UtilizationByResource[r]
 			resource.Name = host.Resource(r).String()
 			for _, x := range []*tally.Utilization{&resource.MeanUtilization, &s.Brokers[b].MeanUtilization, &s.MeanUtilization} {
-				raise(x, m.busySeconds[r]/m.elapsedSeconds)
+				raise(x, m.busySecondsByResource[r]/m.elapsedSeconds)
 			}
 			for _, x := range []*tally.Utilization{&resource.PeakUtilization, &s.Brokers[b].PeakUtilization, &s.PeakUtilization} {
 				raise(x, m.peakUtilization[r])
@@ -59,11 +59,11 @@ func fillUtilization(s *tally.Counts, machines []machineUsage) {
 	}
 	// Report one "network" resource with the utilization of the busier direction, as the batch
 	// model does.
-	in, out := &s.Resources[host.NetworkIn], &s.Resources[host.NetworkOut]
+	in, out := &s.UtilizationByResource[host.NetworkIn], &s.UtilizationByResource[host.NetworkOut]
 	network := tally.ResourceUtilization{Name: "network", MeanUtilization: in.MeanUtilization, PeakUtilization: in.PeakUtilization}
 	raise(&network.MeanUtilization, out.MeanUtilization.BusyFraction)
 	raise(&network.PeakUtilization, out.PeakUtilization.BusyFraction)
-	s.Resources = append(s.Resources, network)
+	s.UtilizationByResource = append(s.UtilizationByResource, network)
 }
 
 // overloadStats counts, for each resource, the brokers whose demand exceeds their capacity once any
@@ -77,15 +77,15 @@ type overloadStats [4]struct {
 // recordOverloads counts the resources of a machine that are overloaded for the first time.
 func (o *overloadStats) recordOverloads(at sim.Time, m *machineUsage, use *[4]float64) {
 	for r, share := range use {
-		if share <= 1 || m.overloaded[r] {
+		if share <= 1 || m.wasOverloadedByResource[r] {
 			continue
 		}
-		m.overloaded[r] = true
+		m.wasOverloadedByResource[r] = true
 		if x := &o[r]; x.brokers == 0 || at < x.firstAt {
 			x.firstAt = at
 		}
 		o[r].brokers++
-		o[r].hadBurstCredit = o[r].hadBurstCredit || m.credit.canBurst(host.Resource(r))
+		o[r].hadBurstCredit = o[r].hadBurstCredit || m.burstCredit.canBurst(host.Resource(r))
 	}
 }
 

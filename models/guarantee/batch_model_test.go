@@ -13,13 +13,13 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// A randomSetup is a small, randomly chosen cluster and topic configuration.
-type randomSetup struct {
+// A randomClusterConfig is a small, randomly chosen cluster and topic configuration.
+type randomClusterConfig struct {
 	brokers, racks, controllers, replicationFactor, minISR int
 	acks                                                   string
 }
 
-func (s *randomSetup) scenarioYAML(faults []string) string {
+func (s *randomClusterConfig) scenarioYAML(faults []string) string {
 	racks := ""
 	if s.racks > 0 {
 		racks = fmt.Sprintf(", racks: %d", s.racks)
@@ -37,7 +37,7 @@ faults: [%s]
 
 // run simulates the setup once and returns the number of records offered, acknowledged, and lost
 // after being acknowledged.
-func (s *randomSetup) run(t *testing.T, seed int, faults []string) (offered, acked, lost float64) {
+func (s *randomClusterConfig) run(t *testing.T, seed int, faults []string) (offered, acked, lost float64) {
 	t.Helper()
 	spec := guarantee.Parse(t, s.scenarioYAML(faults), fmt.Sprintf("seed=%d", seed))
 	model, err := batch.New(spec)
@@ -104,7 +104,7 @@ func TestGuaranteesHoldInBatchModel(t *testing.T) {
 	t.Parallel()
 	draw := rng.New(1, "guarantee", "setups")
 	for i := range effort.ByTestMode(8, 30, 1000) {
-		s := randomSetup{brokers: 3 + draw.IntN(3), controllers: []int{0, 1, 3}[draw.IntN(3)], acks: []string{"all", "all", "1"}[draw.IntN(3)]}
+		s := randomClusterConfig{brokers: 3 + draw.IntN(3), controllers: []int{0, 1, 3}[draw.IntN(3)], acks: []string{"all", "all", "1"}[draw.IntN(3)]}
 		s.racks = draw.IntN(s.brokers + 1)
 		s.replicationFactor = 1 + draw.IntN(3)
 		s.minISR = 1 + draw.IntN(s.replicationFactor)

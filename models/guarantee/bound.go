@@ -9,9 +9,9 @@ type Bound struct {
 	Metric string  `json:"metric"` // metric name, as used in results
 	Unit   string  `json:"unit"`
 	Known  bool    `json:"known"`
-	Value  float64 `json:"value"` // the upper bound; 0 unless Known is set
+	Value  float64 `json:"value"` // the upper bound, in Unit; 0 if the bound is unknown
 	None   string  `json:"none,omitempty"`
-	Why    string  `json:"why,omitempty"` // reason why the bound is 0, if it has no terms
+	Why    string  `json:"why,omitempty"` // explanation of why the bound is 0; set only if there are no terms
 	Terms  []Term  `json:"terms"`
 }
 
@@ -22,21 +22,21 @@ type Term struct {
 	Fault   *FaultRef `json:"fault,omitempty"` // the fault that causes this term
 	Formula string    `json:"formula"`         // formula in words; each number in it is listed in Inputs
 	Inputs  []Input   `json:"inputs"`          // the formula's numbers, in order of use
-	Result  float64   `json:"result"`          // value in the bound's unit; 0 if the term is unknown
+	Result  float64   `json:"result"`          // value of the term, in the bound's unit; 0 if the term is unknown
 	None    string    `json:"none,omitempty"`  // reason why the term is unknown; empty if Result is valid
 }
 
 // A FaultRef identifies a fault of a scenario by its kind and start time.
 type FaultRef struct {
 	Kind string  `json:"kind"`
-	At   float64 `json:"at"` // start time in seconds
+	At   float64 `json:"at"` // start time of the fault, in seconds
 }
 
 // An Input is a named number used in the formula of a Term.
 type Input struct {
-	Name  string  `json:"name"`  // the Kafka setting or scenario key, if there is one
-	Value float64 `json:"value"` // value in base units
-	Unit  string  `json:"unit"`  // "s", "records", "1/s" or "bytes"; empty if dimensionless
+	Name  string  `json:"name"`  // name of the input; a Kafka setting or scenario key where one exists
+	Value float64 `json:"value"` // value of the input, in Unit
+	Unit  string  `json:"unit"`  // unit of Value, such as "s", "records", "1/s" or "bytes"; empty for a plain count
 }
 
 // SumTerms returns the bound that is the sum of terms. Without terms the bound is 0, and zeroReason
@@ -61,6 +61,6 @@ func SumTerms(metric, unit, zeroReason string, terms []Term) Bound {
 // IsExceededBy reports whether an observed value is above the bound. It returns false for an
 // unknown bound.
 func (b *Bound) IsExceededBy(observed float64) bool {
-	const tolerance = 1e-6 // rounding error from summing nanoseconds as seconds
+	const tolerance = 1e-6 // margin for the rounding error of adding up durations as float seconds
 	return b.Known && observed > b.Value+tolerance
 }

@@ -57,8 +57,9 @@ func unknownTerm(subject string) Term {
 	return Term{Name: "no bound", Of: subject, Formula: "none is computed", Inputs: []Input{}, None: needsRunReason}
 }
 
-// Assumptions returns the assumptions on which the bounds depend, as sentences for a report.
-func Assumptions() []string {
+// BoundAssumptions returns the assumptions under which the results of Bounds hold, as sentences for
+// a report.
+func BoundAssumptions() []string {
 	return []string{
 		"Until its first fault the cluster is healthy and carries its load: every replica is in sync, and a write is acknowledged within 1 s after its linger.",
 		"A step that nothing holds up takes 1 s at most: the commit of a metadata record and its way to every broker, a request that is answered.",
@@ -85,7 +86,7 @@ func FaultEpisodes(spec *scenario.Spec) (episodes []FaultEpisode) {
 	for _, rf := range faults {
 		p := FaultEpisode{InSync: min(rf.InSyncAt, spec.Duration+spec.Drain).Seconds()}
 		for i := range spec.Faults {
-			if f := &spec.Faults[i]; f.Kind.AffectsServers() && rf.At <= f.At && f.At < rf.InSyncAt {
+			if f := &spec.Faults[i]; f.Kind.AffectsServers() && rf.StartAt <= f.At && f.At < rf.InSyncAt {
 				p.Faults = append(p.Faults, FaultRef{f.Kind.String(), f.At.Seconds()})
 			}
 		}
@@ -117,7 +118,7 @@ func topicProducersOf(spec *scenario.Spec) []topicProducer {
 		if g := &spec.Groups[i]; g.Writer != nil {
 			all = append(all, topicProducer{g.Writer, *g.Forward, 0})
 		} else if f := g.Processing.Failing; f != nil && f.Writer != nil {
-			all = append(all, topicProducer{f.Writer, f.Writer.Topic, 0}) // the retry topic is assumed to have the settings of f.Writer.Topic
+			all = append(all, topicProducer{f.Writer, f.Writer.Topic, 0}) // Assume that the retry topic has the same settings as f.Writer.Topic.
 		}
 	}
 	return all
@@ -131,7 +132,7 @@ func (tp *topicProducer) ackedLossTerms(spec *scenario.Spec) (terms []Term) {
 		return nil
 	}
 	config, partitionsLed, known := &spec.Clusters[t.Cluster].Config, float64(t.Partitions), tp.topicRateFraction > 0 && !mayReuseSequences(tp.Producer) && tp.Arrivals < scenario.SendAfterAck
-	known = known && !tp.Config.Quota.LimitsProducers() // a backlog from quota throttling can exceed any configured rate
+	known = known && !tp.Config.Quota.LimitsProducers() // Leave the bound unknown under a quota, because a throttled backlog can exceed the configured rate.
 	if tp.Keys.Count == 0 {
 		partitionsLed = float64(maxLeadersPerBroker(&spec.Clusters[t.Cluster], t))
 	}
@@ -219,7 +220,9 @@ func (rf *ReplicaFault) isSingleBrokerOutage(spec *scenario.Spec, t *scenario.To
 	return !rf.IsCompound && !rf.DestroysData && rf.StoppedBrokerCount == 1 && c.maxBrokersDown > 0
 }
 
-func (rf *ReplicaFault) faultRef() *FaultRef { return &FaultRef{rf.Kind.String(), rf.At.Seconds()} }
+func (rf *ReplicaFault) faultRef() *FaultRef {
+	return &FaultRef{rf.Kind.String(), rf.StartAt.Seconds()}
+}
 
 // leaderlessTimeTerms returns the terms of the upper bound on leaderless time, which is the time
 // for which partitions have a leader whose process is down.
@@ -243,8 +246,9 @@ func leaderlessTimeTerms(spec *scenario.Spec) (terms []Term) {
 	return terms
 }
 
-// maxProtocolStepTime is the assumed upper limit on one unobstructed step, such as committing a metadata
-// record and propagating it to every broker, or answering a request.
+// maxProtocolStepTime is the assumed maximum duration of one protocol step that no fault delays.
+// Examples are answering a request, or committing a metadata record and propagating it to every
+// broker.
 const maxProtocolStepTime = time.Second
 
 // failoverDelays returns the delays that add up to the time for which a crashed broker is still
@@ -261,7 +265,7 @@ func failoverDelays(spec *scenario.Spec, cluster int) []Input {
 		durationInput("broker.session.timeout.ms", b.SessionTimeout), durationInput("check for silent brokers", controller.StaleBrokerCheckPeriod(b.SessionTimeout)),
 		durationInput("commit and its way", maxProtocolStepTime), durationInput("partitions taken one by one", time.Duration(partitions)*10*time.Millisecond),
 	}
-	if c.Controllers == 0 { // the crashed broker may have been the active controller
+	if c.Controllers == 0 { // Add a controller election, because in combined mode the crashed broker may be the active controller.
 		in = append(in, durationInput("a successor of the controller", 3*b.QuorumFetchTimeout+4*b.QuorumElectionTimeout))
 	}
 	return in

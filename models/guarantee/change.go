@@ -13,8 +13,8 @@ import (
 type Change struct {
 	Kind                     string
 	AffectedTopicsAndClients []string // the topics and clients that the change affects
-	Description              string   // the new guarantee, the settings responsible, and the old guarantee
-	Settings                 []string // the settings responsible, as in acks=1
+	Description              string   // text that gives the new guarantee, the settings that cause it, and the old guarantee
+	Settings                 []string // the settings that cause the change, such as acks=1
 }
 
 // A Diff is the result of comparing two setups.
@@ -37,7 +37,7 @@ func IsRiskier(before, after *scenario.Spec) bool {
 // Compare compares the guarantees of each pair of topics, and of the producers and groups that use
 // them. Clients are paired by name, workload and settings, so a rename does not hide a change.
 func Compare(before, after *Setup, topics []Pair) Diff {
-	c := setupComparison{before: before, after: after, topicPairs: topics, indexByDescription: map[string]int{}, writeDeltaCache: map[writeDeltaCacheKey][]guaranteeDelta{}}
+	c := setupComparison{before: before, after: after, topicPairs: topics, deltaIndexByDescription: map[string]int{}, writeDeltaCache: map[writeDeltaCacheKey][]guaranteeDelta{}}
 	for _, t := range topics {
 		c.compareTopics(t)
 	}
@@ -88,17 +88,17 @@ type setupComparison struct {
 	movedProducerTopicPairs []Pair // old and new topic of each producer that switched topics
 	diff                    Diff
 	deltas                  []guaranteeDelta
-	indexByDescription      map[string]int // index into deltas, keyed by Change.Description
+	deltaIndexByDescription map[string]int // index into deltas, keyed by Change.Description
 	writeDeltaCache         map[writeDeltaCacheKey][]guaranteeDelta
 }
 
-// addDeltas stores the changes and lists the topic or client that subject returns as affected by
-// each. Changes with the same description share one entry.
+// addDeltas records changes in guarantees. The subject function returns the label of the affected
+// topic or client. Changes with the same description share one entry.
 func (c *setupComparison) addDeltas(deltas []guaranteeDelta, subject func() string) {
 	for _, d := range deltas {
-		i, known := c.indexByDescription[d.Description]
+		i, known := c.deltaIndexByDescription[d.Description]
 		if !known {
-			i, c.indexByDescription[d.Description], c.deltas = len(c.deltas), len(c.deltas), append(c.deltas, d)
+			i, c.deltaIndexByDescription[d.Description], c.deltas = len(c.deltas), len(c.deltas), append(c.deltas, d)
 		}
 		c.deltas[i].AffectedTopicsAndClients = append(c.deltas[i].AffectedTopicsAndClients, subject())
 	}
@@ -113,34 +113,37 @@ func withFormerName(was, is string) string {
 }
 
 func (c *setupComparison) topicLabel(t Pair) string {
-	return withFormerName(c.before.TopicName(t.Before), c.after.TopicName(t.After))
+	return withFormerName(c.before.TopicName(t.OldIndex), c.after.TopicName(t.NewIndex))
 }
 
 // compareTopics compares the guarantees that do not depend on a client. A topic without producers is
 // judged for a producer with Kafka's defaults, so that its replication settings are covered too.
 func (c *setupComparison) compareTopics(t Pair) {
-	was, is := &c.before.topics[t.Before], &c.after.topics[t.After]
+	was, is := &c.before.topics[t.OldIndex], &c.after.topics[t.NewIndex]
 	deltas := diffGuarantees([]Guarantee{electionGuarantee(was)}, []Guarantee{electionGuarantee(is)})
-	keepsLoad := c.after.topicMatchItems[t.After].peakRateOrMemberCount >= c.before.topicMatchItems[t.Before].peakRateOrMemberCount
-	old, now := &c.before.Spec.Topics[t.Before], &c.after.Spec.Topics[t.After]
+	keepsLoad := c.after.topicMatchItems[t.NewIndex].peakRateOrMemberCount >= c.before.topicMatchItems[t.OldIndex].peakRateOrMemberCount
+	old, now := &c.before.Spec.Topics[t.OldIndex], &c.after.Spec.Topics[t.NewIndex]
 	deltas = append(deltas, addCompactionChange(retentionChanges(old, now, keepsLoad), compactionSetting(old), compactionSetting(now))...)
-	if len(c.before.producerTopics.itemIndicesByTopic[t.Before]) == 0 || len(c.after.producerTopics.itemIndicesByTopic[t.After]) == 0 {
+	if len(c.before.producerTopics.itemIndicesByTopic[t.OldIndex]) == 0 || len(c.after.producerTopics.itemIndicesByTopic[t.NewIndex]) == 0 {
 		standard := producerTraits{acks: scenario.AcksAll, idempotence: true}
 		deltas = append(deltas, c.diffWriteGuarantees(standard, standard, t)...)
 	}
 	c.addDeltas(deltas, func() string { return "topic " + c.topicLabel(t) })
 }
 
-// diffWriteGuarantees returns the changes in write guarantees between the old producer was, which
-// writes to topic t.Before, and the new producer is, which writes to t.After.
+// diffWriteGuarantees returns the changes in write guarantees between an old and a new producer.
+// The old producer (parameter was) writes to topic t.OldIndex, and the new one (parameter is)
+// writes to t.NewIndex.
 func (c *setupComparison) diffWriteGuarantees(was, is producerTraits, t Pair) []guaranteeDelta {
-	id := writeDeltaCacheKey{was, is, c.before.topics[t.Before], c.after.topics[t.After]}
+	id := writeDeltaCacheKey{was, is, c.before.topics[t.OldIndex], c.after.topics[t.NewIndex]}
 	deltas, cached := c.writeDeltaCache[id]
 	if cached {
 		return deltas
 	}
-	deltas = diffGuarantees(c.before.writeGuarantees(was, t.Before), c.after.writeGuarantees(is, t.After))
-	// With min.insync.replicas=1, acks=all guarantees no more than acks=1, but loses far fewer records.
+	deltas = diffGuarantees(c.before.writeGuarantees(was, t.OldIndex), c.after.writeGuarantees(is, t.NewIndex))
+	// Report a lower acks setting as weaker even if the guaranteed replica count is unchanged. With
+	// min.insync.replicas=1, acks=all guarantees no more than acks=1, but in practice it loses far
+	// fewer records.
 	if is.acks < was.acks && !slices.ContainsFunc(deltas, func(d guaranteeDelta) bool { return d.Kind == AckedReplicas }) {
 		setting := acksSetting(is.acks)
 		deltas = append(deltas, guaranteeDelta{true, Change{
@@ -159,17 +162,17 @@ func (c *setupComparison) compareProducerGuarantees() {
 		compared[t] = true
 	}
 	for _, p := range matchClients(was, is, c.topicPairs) {
-		paired[p.After] = true
-		clients, t := Pair{was.clientIndexByItem[p.Before], is.clientIndexByItem[p.After]}, Pair{was.topicIndexByItem[p.Before], is.topicIndexByItem[p.After]}
-		if clients.Before < len(c.before.Spec.Producers) && clients.After < len(c.after.Spec.Producers) {
+		paired[p.NewIndex] = true
+		clients, t := Pair{was.clientIndexByItem[p.OldIndex], is.clientIndexByItem[p.NewIndex]}, Pair{was.topicIndexByItem[p.OldIndex], is.topicIndexByItem[p.NewIndex]}
+		if clients.OldIndex < len(c.before.Spec.Producers) && clients.NewIndex < len(c.after.Spec.Producers) {
 			c.diff.Producers = append(c.diff.Producers, clients)
 		}
-		if !compared[t] { // the producer has moved to another topic
+		if !compared[t] { // The producer now writes to a different topic, so compare its old and new topics too.
 			compared[t], c.movedProducerTopicPairs = true, append(c.movedProducerTopicPairs, t)
 			c.compareTopics(t)
 		}
-		c.addDeltas(c.diffWriteGuarantees(c.before.producers[clients.Before], c.after.producers[clients.After], t), func() string {
-			return withFormerName(was.items[p.Before].name, is.items[p.After].name) + " → " + c.topicLabel(t)
+		c.addDeltas(c.diffWriteGuarantees(c.before.producers[clients.OldIndex], c.after.producers[clients.NewIndex], t), func() string {
+			return withFormerName(was.items[p.OldIndex].name, is.items[p.NewIndex].name) + " → " + c.topicLabel(t)
 		})
 	}
 	// A newly added producer weakens a topic if one of its guarantees is weaker than that of every
@@ -192,10 +195,10 @@ func (c *setupComparison) compareGroupGuarantees() {
 	}
 	paired := make([]bool, len(is.items))
 	for _, p := range matchClients(was, is, c.topicPairs) {
-		paired[p.After] = true
-		c.diff.Groups = append(c.diff.Groups, Pair{was.clientIndexByItem[p.Before], is.clientIndexByItem[p.After]})
-		c.addDeltas(between(p.Before, p.After), func() string {
-			return "group " + withFormerName(was.items[p.Before].name, is.items[p.After].name) + " on " + c.after.TopicName(is.topicIndexByItem[p.After])
+		paired[p.NewIndex] = true
+		c.diff.Groups = append(c.diff.Groups, Pair{was.clientIndexByItem[p.OldIndex], is.clientIndexByItem[p.NewIndex]})
+		c.addDeltas(between(p.OldIndex, p.NewIndex), func() string {
+			return "group " + withFormerName(was.items[p.OldIndex].name, is.items[p.NewIndex].name) + " on " + c.after.TopicName(is.topicIndexByItem[p.NewIndex])
 		})
 	}
 	// Consumer groups read independently of each other. A newly added group therefore counts as
@@ -212,12 +215,12 @@ func (c *setupComparison) compareGroupGuarantees() {
 // format for the label and takes the client name and the topic name.
 func (c *setupComparison) compareAddedClients(was, is *topicClients, paired []bool, between func(old, added int, t Pair) []guaranteeDelta, format string) {
 	for _, t := range c.topicPairs {
-		for _, added := range is.itemIndicesByTopic[t.After] {
+		for _, added := range is.itemIndicesByTopic[t.NewIndex] {
 			if paired[added] {
 				continue
 			}
 			var common []guaranteeDelta
-			for i, old := range was.itemIndicesByTopic[t.Before] {
+			for i, old := range was.itemIndicesByTopic[t.OldIndex] {
 				deltas := slices.DeleteFunc(between(old, added, t), func(d guaranteeDelta) bool { return !d.isWeaker })
 				if i == 0 {
 					common = deltas

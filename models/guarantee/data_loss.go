@@ -27,8 +27,9 @@ func (rf *ReplicaFault) PreservesAcked(acks scenario.Acks, t *scenario.Topic, c 
 		return hasSurvivor && kept && !(rf.IsCompound && t.Config.UncleanElection)
 	case scenario.AcksLeader:
 	}
-	// A leader that is paused for less than its session timeout is not fenced and keeps leading.
-	unnoticed := rf.Kind == scenario.BrokerPause && rf.RestartAt < rf.At+c.Config.SessionTimeout-c.Config.HeartbeatInterval-maxProtocolStepTime
+	// Treat a short pause as safe, because a leader that resumes within its session timeout is not
+	// fenced and keeps leading.
+	unnoticed := rf.Kind == scenario.BrokerPause && rf.RestartAt < rf.StartAt+c.Config.SessionTimeout-c.Config.HeartbeatInterval-maxProtocolStepTime
 	return hasSurvivor && !rf.IsCompound && (!rf.MayAffectLeader || unnoticed)
 }
 
@@ -45,7 +46,7 @@ func (rf *ReplicaFault) preservesAckedInScenario(spec *scenario.Spec, topic int,
 	t := spec.Topics[topic]
 	for i := range spec.Faults {
 		for _, c := range spec.Faults[i].Change {
-			if spec.Faults[i].Topic == topic { // assume the worst case, whatever the new value is
+			if spec.Faults[i].Topic == topic { // Assume the least safe value for a topic config that a fault changes.
 				t.Config.UncleanElection = t.Config.UncleanElection || c.Name == "unclean.leader.election.enable"
 				t.Config.MinInsyncReplicas = 1
 			}
@@ -74,20 +75,20 @@ type TimeWindow struct{ From, To time.Duration }
 // faults, the interval lasts until all replicas are back in sync. If every replica may have lost
 // its disk, it also covers all earlier records.
 func (rf *ReplicaFault) LossRiskWindows(replicas int, c *scenario.BrokerConfig) []TimeWindow {
-	const propagationTime = 2 * time.Second // 1 s for the controllers to commit, 1 s to reach every broker
+	const propagationTime = 2 * time.Second // propagation time of a leader change: 1 s for the controllers to commit it, 1 s to reach every broker
 	maxLag, paused := MaxFollowerLag(c), time.Duration(0)
 	if rf.Kind == scenario.BrokerPause {
-		paused = rf.RestartAt - rf.At
+		paused = rf.RestartAt - rf.StartAt
 	}
 	switch {
 	case rf.StoppedReplicaCount >= replicas && (rf.Kind == scenario.DiskLoss || rf.DestroysData && rf.IsCompound):
 		return []TimeWindow{{-scenario.Forever, saturatingAdd(rf.InSyncAt, maxLag)}}
 	case rf.IsCompound || rf.StoppedReplicaCount >= replicas:
-		return []TimeWindow{{rf.At - maxLag - maxDirtyPageAge, saturatingAdd(rf.InSyncAt, maxLag)}}
+		return []TimeWindow{{rf.StartAt - maxLag - maxDirtyPageAge, saturatingAdd(rf.InSyncAt, maxLag)}}
 	case rf.RestartAt == scenario.Forever || !c.AutoLeaderRebalance:
-		return []TimeWindow{{rf.At - maxLag, saturatingAdd(rf.At+paused, propagationTime)}}
+		return []TimeWindow{{rf.StartAt - maxLag, saturatingAdd(rf.StartAt+paused, propagationTime)}}
 	}
-	return []TimeWindow{{rf.At - maxLag, rf.At + paused + propagationTime}, {rf.RestartAt + propagationTime, rf.RestartAt + propagationTime + maxLag}}
+	return []TimeWindow{{rf.StartAt - maxLag, rf.StartAt + paused + propagationTime}, {rf.RestartAt + propagationTime, rf.RestartAt + propagationTime + maxLag}}
 }
 
 func saturatingAdd(at, by time.Duration) time.Duration {
@@ -114,18 +115,18 @@ func MaxFollowerLag(c *scenario.BrokerConfig) time.Duration {
 	return c.ReplicaLagTimeMax*3/2 + c.SessionTimeout + controller.StaleBrokerCheckPeriod(c.SessionTimeout) + c.HeartbeatInterval
 }
 
-// A RecordHistory describes what happened to the replicas of one record during a run.
-type RecordHistory struct {
+// A RecordReplicaHistory describes what happened to the replicas of one record during a run.
+type RecordReplicaHistory struct {
 	UncleanElection          bool // a leader elected from outside the ISR may lack the record
 	ReplicaLost              bool // a replica lost the record along with its machine or disk
-	AllCommittedReplicasLost bool // min ISR replicas lost the record, or one that lost it won an unclean election
+	AllCommittedReplicasLost bool // min ISR replicas all lost the record, or a replica that lost it was elected uncleanly
 	LeaderReplaced           bool // the leader may have been replaced by one that lacks the record
 	AllElectionsClean        bool // all elections in the record's partition were clean
 }
 
 // CanLoseAcked reports whether this history can explain the loss of a record that was acknowledged
 // with the given acks.
-func (h RecordHistory) CanLoseAcked(acks scenario.Acks) bool {
+func (h RecordReplicaHistory) CanLoseAcked(acks scenario.Acks) bool {
 	all := acks == scenario.AcksAll
 	return h.UncleanElection || h.ReplicaLost && (!all || h.AllCommittedReplicasLost) || h.LeaderReplaced && !(all && h.AllElectionsClean)
 }

@@ -23,11 +23,11 @@ const (
 	BrokerOutageTolerance = "brokers.away"   // brokers that can be down while writes are still acknowledged
 	RackOutageTolerance   = "racks.away"     // racks that can be down while writes are still acknowledged
 	PowerLossSafety       = "on_disk"        // whether acknowledged records survive a power loss
-	CleanElections        = "clean_leaders"  // whether only replicas with all committed records can become leader
+	CleanElections        = "clean_leaders"  // whether unclean leader elections are ruled out
 	NoDuplicates          = "no_duplicates"  // whether producer retries never duplicate a record
 	OrderedRetries        = "in_order"       // whether producer retries preserve record order
 	NoSkippedRecords      = "none_skipped"   // whether a consumer group skips or reprocesses records after a consumer crash
-	OffsetReset           = "from_positions" // which records a consumer group skips if it has no committed offset
+	OffsetReset           = "from_positions" // which records a consumer group skips when auto.offset.reset applies
 )
 
 // allGuaranteeKinds returns the kinds of guarantees in the order in which they are listed.
@@ -83,7 +83,7 @@ func (l *guaranteeListBuilder) addProducerGuarantees(spec *scenario.Spec, topics
 			labels = collapseNamesToWildcards(labels, targets, func(string) string { return "*" })
 		}
 		for k := range targets {
-			if subject := names[i] + " → " + labels[k]; !l.seenSubjectLabels[subject] {
+			if subject := names[i] + " → " + labels[k]; !l.seenTopicAndClientLabels[subject] {
 				t := &targets[k]
 				l.add(subject, writeGuaranteesFor(producers[i].acks, t, &clusters[t.clusterIndex])...)
 			}
@@ -114,28 +114,28 @@ func (l *guaranteeListBuilder) addGroupGuarantees(spec *scenario.Spec) {
 
 // A guaranteeListBuilder collects guarantees and merges those with identical text into one entry.
 type guaranteeListBuilder struct {
-	guarantees        []Guarantee
-	indexByText       map[string]int  // index into guarantees, keyed by kind, wording and reason
-	seenSubjectLabels map[string]bool // labels such as "topic orders" whose guarantees were already added
+	guarantees               []Guarantee
+	guaranteeIndexByText     map[string]int  // index into guarantees, keyed by kind, wording and reason
+	seenTopicAndClientLabels map[string]bool // set of the topic and client labels already added, such as "topic orders"
 }
 
 func newGuaranteeListBuilder() *guaranteeListBuilder {
-	return &guaranteeListBuilder{indexByText: map[string]int{}, seenSubjectLabels: map[string]bool{}}
+	return &guaranteeListBuilder{guaranteeIndexByText: map[string]int{}, seenTopicAndClientLabels: map[string]bool{}}
 }
 
-// add adds guarantees for the topic or client that the label subject names, such as "topic orders".
-// It does nothing if the label has already been added.
+// add records guarantees for one topic or client. The subject parameter is its label, such as
+// "topic orders". Repeated calls with the same label have no effect.
 func (l *guaranteeListBuilder) add(subject string, guarantees ...Guarantee) {
-	if l.seenSubjectLabels[subject] {
+	if l.seenTopicAndClientLabels[subject] {
 		return
 	}
-	l.seenSubjectLabels[subject] = true
+	l.seenTopicAndClientLabels[subject] = true
 	for _, g := range guarantees {
 		key := g.Kind + "\n" + g.Words + "\n" + g.DescribeSettings()
-		at, found := l.indexByText[key]
+		at, found := l.guaranteeIndexByText[key]
 		if !found {
 			at = len(l.guarantees)
-			l.indexByText[key] = at
+			l.guaranteeIndexByText[key] = at
 			l.guarantees = append(l.guarantees, g)
 		}
 		l.guarantees[at].Subjects = append(l.guarantees[at].Subjects, subject)
@@ -151,9 +151,10 @@ func (l *guaranteeListBuilder) sorted() []Guarantee {
 	return l.guarantees
 }
 
-// collapseNamesToWildcards returns a label for each name, where values[i] belongs to names[i].
-// Names with the same wildcard pattern, such as events-*, are replaced by the pattern if they have
-// its most common value. All other names are kept, so each label stands for a single value.
+// collapseNamesToWildcards returns a display label for each name; values[i] belongs to names[i]. It
+// groups the names by wildcard pattern, such as events-*. The names that share a group's most
+// common value get the pattern as their label. All other names are kept, so each label stands for a
+// single value.
 func collapseNamesToWildcards[T comparable](names []string, values []T, pattern func(name string) string) []string {
 	type kind struct {
 		pattern string

@@ -8,15 +8,15 @@ import (
 
 // A Pair links a topic, producer or group of one scenario to its counterpart in another, by their
 // indices. An index occurs in several pairs after a split or a merge.
-type Pair struct{ Before, After int }
+type Pair struct{ OldIndex, NewIndex int }
 
 // A matchItem describes a topic or a client by the attributes that identify it after a rename.
 type matchItem struct {
 	name                  string
 	clusterName           string
 	namePrefix            string  // first word of the name, such as "orders" for "orders-eu"
-	peakRateOrMemberCount float64 // records per second at peak; for a group, its number of consumers
-	sizeAttribute         int64   // partitions of a topic, record size of a producer, processing time of a group
+	peakRateOrMemberCount float64 // peak load in records per second; for a consumer group, the number of consumers
+	sizeOrProcessingTime  int64   // a topic's partition count, a producer's record size, or a group's processing time
 	settingsKey           string  // all settings that affect guarantees, as one comparable string
 	producerNames         string  // names of a topic's producers
 	groupNames            string  // names of a topic's groups
@@ -34,16 +34,19 @@ func namePrefixOf(name string) string {
 	return name
 }
 
-// A matchSide holds the items of one scenario and the counterparts found for each.
-type matchSide struct {
+// A scenarioMatchState holds the topics or clients of one scenario, and the counterparts found for
+// each in the other scenario.
+type scenarioMatchState struct {
 	items              []matchItem
 	counterpartsByItem [][]int
 }
 
-func newMatchSide(items []matchItem) matchSide { return matchSide{items, make([][]int, len(items))} }
+func newMatchSide(items []matchItem) scenarioMatchState {
+	return scenarioMatchState{items, make([][]int, len(items))}
+}
 
 // unpairedIndices returns the indices of the items without a counterpart.
-func (s *matchSide) unpairedIndices() []int {
+func (s *scenarioMatchState) unpairedIndices() []int {
 	var out []int
 	for i, partners := range s.counterpartsByItem {
 		if len(partners) == 0 {
@@ -55,7 +58,7 @@ func (s *matchSide) unpairedIndices() []int {
 
 // A matcher pairs the items of two scenarios.
 type matcher struct {
-	before, after matchSide
+	before, after scenarioMatchState
 	pairs         []Pair // matched pairs, the most certain first
 }
 
@@ -97,8 +100,8 @@ func (m *matcher) pairByKeys(keys ...matchKeyFunc) {
 // merged into. It tries the predicates in order.
 func (m *matcher) pairSplitsAndMerges(tests ...splitPredicate) {
 	for _, test := range tests {
-		pairParts(&m.before, &m.after, test, m.addPair)
-		pairParts(&m.after, &m.before, test, func(whole, part int) { m.addPair(part, whole) })
+		pairSplitItemsWithSources(&m.before, &m.after, test, m.addPair)
+		pairSplitItemsWithSources(&m.after, &m.before, test, func(whole, part int) { m.addPair(part, whole) })
 	}
 }
 
@@ -106,17 +109,19 @@ func (m *matcher) pairSplitsAndMerges(tests ...splitPredicate) {
 // other scenario.
 type splitSource struct {
 	*matchItem
-	firstCounterpart *matchItem // the item's first counterpart; nil if it has none
-	unaccountedLoad  float64    // load that the item's counterparts do not account for
-	// unpairedLoad is the total load in the other scenario that has no known origin yet.
-	// unpairedLoadSameSettings counts only the unpaired items with the same settings as this one.
+	firstCounterpart *matchItem // first item that this one was paired with in the other scenario; nil if unpaired
+	unaccountedLoad  float64    // this item's load minus the load of the items paired with it
+	// unpairedLoad is the total load in the other scenario that has not been matched to a topic or
+	// client yet. unpairedLoadSameSettings is the load of the unpaired items whose settings equal
+	// this item's.
 	unpairedLoad, unpairedLoadSameSettings float64
 }
 
-// A splitPredicate reports whether the topic or client part was split off from w.
+// A splitPredicate reports whether part, a topic or client, was split off from the candidate source
+// w.
 type splitPredicate func(w *splitSource, part *matchItem) bool
 
-func pairParts(wholes, parts *matchSide, isPart splitPredicate, add func(whole, part int)) {
+func pairSplitItemsWithSources(wholes, parts *scenarioMatchState, isPart splitPredicate, add func(whole, part int)) {
 	open := parts.unpairedIndices()
 	if len(open) == 0 {
 		return
@@ -126,7 +131,7 @@ func pairParts(wholes, parts *matchSide, isPart splitPredicate, add func(whole, 
 		total += parts.items[p].peakRateOrMemberCount
 		bySettings[parts.items[p].settingsKey] += parts.items[p].peakRateOrMemberCount
 	}
-	var changed []splitSource // items that have lost load or were renamed
+	var changed []splitSource // candidates for a split: topics or clients that lost load or were renamed
 	var indices []int
 	for i := range wholes.items {
 		it := &wholes.items[i]
@@ -143,8 +148,8 @@ func pairParts(wholes, parts *matchSide, isPart splitPredicate, add func(whole, 
 	for i := range changed {
 		changed[i].unpairedLoad = total
 	}
-	// Match the unpaired items with the highest load first, because a small item could have been
-	// split from more sources.
+	// Match the unpaired topics or clients in order of decreasing load. A small one fits many
+	// possible split sources, so it is matched last.
 	slices.SortStableFunc(open, func(a, b int) int {
 		return cmp.Compare(parts.items[b].peakRateOrMemberCount, parts.items[a].peakRateOrMemberCount)
 	})
@@ -182,10 +187,10 @@ func explainsLoadDropAndIsRelated(w *splitSource, part *matchItem) bool {
 	return explainsLoadDrop(w, part) && haveSamePrefixOrClients(w.matchItem, part)
 }
 
-// explainsEntireLoadDrop reports whether part has the same size attribute as w, such as its
-// partition count, and a load at least as large as the drop in the load of w.
+// explainsEntireLoadDrop reports whether part alone can account for all the load that w lost. The
+// two must also have the same partition count, record size or processing time.
 func explainsEntireLoadDrop(w *splitSource, part *matchItem) bool {
-	return w.hasUnaccountedLoad() && part.sizeAttribute == w.sizeAttribute && part.peakRateOrMemberCount >= w.unaccountedLoad
+	return w.hasUnaccountedLoad() && part.sizeOrProcessingTime == w.sizeOrProcessingTime && part.peakRateOrMemberCount >= w.unaccountedLoad
 }
 
 // isRelatedSuccessor reports whether part has the same name prefix or clients as w and may have
@@ -193,7 +198,7 @@ func explainsEntireLoadDrop(w *splitSource, part *matchItem) bool {
 // items, such as billing by billing-eu and billing-us. The loads need not add up.
 func isRelatedSuccessor(w *splitSource, part *matchItem) bool {
 	first := w.firstCounterpart
-	isTwin := first != nil && first.namePrefix == part.namePrefix && first.peakRateOrMemberCount == part.peakRateOrMemberCount && first.sizeAttribute == part.sizeAttribute
+	isTwin := first != nil && first.namePrefix == part.namePrefix && first.peakRateOrMemberCount == part.peakRateOrMemberCount && first.sizeOrProcessingTime == part.sizeOrProcessingTime
 	return haveSamePrefixOrClients(w.matchItem, part) && (w.hasUnaccountedLoad() || isTwin)
 }
 
@@ -208,8 +213,8 @@ type MatchStrictness uint8
 // The values of MatchStrictness, from the strictest to the loosest.
 const (
 	SameName      MatchStrictness = iota
-	SameWorkload                  // also pairs topics with the same producers, or the same partitions and load
-	AnySimilarity                 // also pairs by any single attribute, and finds splits and merges
+	SameWorkload                  // pairs topics by name, by the same producers, or by the same partition count and load
+	AnySimilarity                 // pairs topics by any one shared attribute, and detects splits and merges
 )
 
 // MatchTopics pairs the topics of two scenarios. Only the topics at the given indices take part.
@@ -225,20 +230,20 @@ func MatchTopics(before, after *Setup, from, to []int, level MatchStrictness) []
 	if level >= SameWorkload {
 		m.pairByKeys(
 			func(t *matchItem) matchItem {
-				return matchItem{producerNames: t.producerNames, groupNames: t.groupNames, peakRateOrMemberCount: t.peakRateOrMemberCount, sizeAttribute: t.sizeAttribute, settingsKey: t.settingsKey}
+				return matchItem{producerNames: t.producerNames, groupNames: t.groupNames, peakRateOrMemberCount: t.peakRateOrMemberCount, sizeOrProcessingTime: t.sizeOrProcessingTime, settingsKey: t.settingsKey}
 			},
 			func(t *matchItem) matchItem {
-				return matchKeyIf(t.producerNames != "", matchItem{producerNames: t.producerNames, peakRateOrMemberCount: t.peakRateOrMemberCount, sizeAttribute: t.sizeAttribute})
+				return matchKeyIf(t.producerNames != "", matchItem{producerNames: t.producerNames, peakRateOrMemberCount: t.peakRateOrMemberCount, sizeOrProcessingTime: t.sizeOrProcessingTime})
 			},
-			func(t *matchItem) matchItem { // a renamed series keeps its numbers: events-7 becomes orders-7
-				return matchItem{name: t.name[len(t.namePrefix):], peakRateOrMemberCount: t.peakRateOrMemberCount, sizeAttribute: t.sizeAttribute, settingsKey: t.settingsKey}
+			func(t *matchItem) matchItem { // Match by name suffix, because numbered topics keep their numbers when renamed: events-7 becomes orders-7.
+				return matchItem{name: t.name[len(t.namePrefix):], peakRateOrMemberCount: t.peakRateOrMemberCount, sizeOrProcessingTime: t.sizeOrProcessingTime, settingsKey: t.settingsKey}
 			},
 			func(t *matchItem) matchItem {
-				return matchItem{peakRateOrMemberCount: t.peakRateOrMemberCount, sizeAttribute: t.sizeAttribute, settingsKey: t.settingsKey}
+				return matchItem{peakRateOrMemberCount: t.peakRateOrMemberCount, sizeOrProcessingTime: t.sizeOrProcessingTime, settingsKey: t.settingsKey}
 			},
 			func(t *matchItem) matchItem { return matchItem{producerNames: t.producerNames} },
 			func(t *matchItem) matchItem {
-				return matchItem{peakRateOrMemberCount: t.peakRateOrMemberCount, sizeAttribute: t.sizeAttribute}
+				return matchItem{peakRateOrMemberCount: t.peakRateOrMemberCount, sizeOrProcessingTime: t.sizeOrProcessingTime}
 			},
 		)
 	}
@@ -249,10 +254,10 @@ func MatchTopics(before, after *Setup, from, to []int, level MatchStrictness) []
 			func(t *matchItem) matchItem { return matchItem{namePrefix: t.namePrefix} },
 		)
 		m.pairSplitsAndMerges(explainsLoadDropAndIsRelated, explainsLoadDropWithSameSettings, explainsLoadDrop, isRelatedSuccessor, explainsEntireLoadDrop)
-		m.pairByKeys(func(t *matchItem) matchItem { return matchItem{sizeAttribute: t.sizeAttribute} })
+		m.pairByKeys(func(t *matchItem) matchItem { return matchItem{sizeOrProcessingTime: t.sizeOrProcessingTime} })
 	}
 	for i, p := range m.pairs {
-		m.pairs[i] = Pair{from[p.Before], to[p.After]}
+		m.pairs[i] = Pair{from[p.OldIndex], to[p.NewIndex]}
 	}
 	return m.pairs
 }
@@ -280,26 +285,26 @@ func matchClients(before, after *topicClients, topics []Pair) []Pair {
 		m := newMatcher(selectItems(before.items, from), selectItems(after.items, to))
 		match(m)
 		for _, p := range m.pairs {
-			all.addPair(from[p.Before], to[p.After])
+			all.addPair(from[p.OldIndex], to[p.NewIndex])
 		}
 	}
 	byName := func(c *matchItem) matchItem { return matchItem{name: c.name} }
 	byWorkload := func(c *matchItem) matchItem {
-		return matchItem{peakRateOrMemberCount: c.peakRateOrMemberCount, sizeAttribute: c.sizeAttribute}
+		return matchItem{peakRateOrMemberCount: c.peakRateOrMemberCount, sizeOrProcessingTime: c.sizeOrProcessingTime}
 	}
 	families := matchedTopicSetsOf(topics)
 	for _, family := range families {
 		within(before.itemIndicesOfTopics(family.oldTopicIndices), after.itemIndicesOfTopics(family.newTopicIndices), func(m *matcher) {
 			m.pairByKeys(
 				func(c *matchItem) matchItem {
-					return matchItem{name: c.name, peakRateOrMemberCount: c.peakRateOrMemberCount, sizeAttribute: c.sizeAttribute}
+					return matchItem{name: c.name, peakRateOrMemberCount: c.peakRateOrMemberCount, sizeOrProcessingTime: c.sizeOrProcessingTime}
 				},
 				func(c *matchItem) matchItem {
-					return matchItem{peakRateOrMemberCount: c.peakRateOrMemberCount, sizeAttribute: c.sizeAttribute, settingsKey: c.settingsKey}
+					return matchItem{peakRateOrMemberCount: c.peakRateOrMemberCount, sizeOrProcessingTime: c.sizeOrProcessingTime, settingsKey: c.settingsKey}
 				},
 				byName,
 			)
-			if len(family.oldTopicIndices)+len(family.newTopicIndices) > 2 { // the topic was split or merged, so one client may use several of the topics
+			if len(family.oldTopicIndices)+len(family.newTopicIndices) > 2 { // After a topic split or merge, pair clients by name, because one client may use several of the topics.
 				pairBySameName(&m.before, &m.after, m.addPair)
 				pairBySameName(&m.after, &m.before, func(whole, part int) { m.addPair(part, whole) })
 			}
@@ -312,8 +317,8 @@ func matchClients(before, after *topicClients, topics []Pair) []Pair {
 	// all topics.
 	all.pairByKeys(byName)
 	for _, t := range topics {
-		within(all.before.filterUnpaired(before.itemIndicesByTopic[t.Before]), all.after.filterUnpaired(after.itemIndicesByTopic[t.After]), func(m *matcher) {
-			m.pairByKeys(func(c *matchItem) matchItem { return matchItem{settingsKey: c.settingsKey} }, func(*matchItem) matchItem { return matchItem{sizeAttribute: 1} })
+		within(all.before.filterUnpaired(before.itemIndicesByTopic[t.OldIndex]), all.after.filterUnpaired(after.itemIndicesByTopic[t.NewIndex]), func(m *matcher) {
+			m.pairByKeys(func(c *matchItem) matchItem { return matchItem{settingsKey: c.settingsKey} }, func(*matchItem) matchItem { return matchItem{sizeOrProcessingTime: 1} })
 		})
 	}
 	// A client that is still unpaired may have been both renamed and moved to another topic.
@@ -321,7 +326,7 @@ func matchClients(before, after *topicClients, topics []Pair) []Pair {
 	// scenario.
 	var from []int
 	for _, t := range topics {
-		from = append(from, all.before.filterUnpaired(before.itemIndicesByTopic[t.Before])...)
+		from = append(from, all.before.filterUnpaired(before.itemIndicesByTopic[t.OldIndex])...)
 	}
 	within(slices.Compact(slices.Sorted(slices.Values(from))), all.after.unpairedIndices(), func(m *matcher) { m.pairByKeys(byWorkload) })
 	return all.pairs
@@ -335,13 +340,13 @@ func matchedTopicSetsOf(topics []Pair) []matchedTopicSet {
 	var families []matchedTopicSet
 	ofBefore, ofAfter := map[int]int{}, map[int]int{}
 	for _, t := range topics {
-		if i, split := ofBefore[t.Before]; split {
-			families[i].newTopicIndices, ofAfter[t.After] = append(families[i].newTopicIndices, t.After), i
-		} else if i, merged := ofAfter[t.After]; merged {
-			families[i].oldTopicIndices, ofBefore[t.Before] = append(families[i].oldTopicIndices, t.Before), i
+		if i, split := ofBefore[t.OldIndex]; split {
+			families[i].newTopicIndices, ofAfter[t.NewIndex] = append(families[i].newTopicIndices, t.NewIndex), i
+		} else if i, merged := ofAfter[t.NewIndex]; merged {
+			families[i].oldTopicIndices, ofBefore[t.OldIndex] = append(families[i].oldTopicIndices, t.OldIndex), i
 		} else {
-			ofBefore[t.Before], ofAfter[t.After] = len(families), len(families)
-			families = append(families, matchedTopicSet{[]int{t.Before}, []int{t.After}})
+			ofBefore[t.OldIndex], ofAfter[t.NewIndex] = len(families), len(families)
+			families = append(families, matchedTopicSet{[]int{t.OldIndex}, []int{t.NewIndex}})
 		}
 	}
 	return families
@@ -349,7 +354,7 @@ func matchedTopicSetsOf(topics []Pair) []matchedTopicSet {
 
 // pairBySameName pairs each unpaired item of parts with the first item of wholes that has the same
 // name.
-func pairBySameName(wholes, parts *matchSide, add func(whole, part int)) {
+func pairBySameName(wholes, parts *scenarioMatchState, add func(whole, part int)) {
 	for _, p := range parts.unpairedIndices() {
 		if w := slices.IndexFunc(wholes.items, func(it matchItem) bool { return it.name == parts.items[p].name }); w >= 0 {
 			add(w, p)
@@ -358,6 +363,6 @@ func pairBySameName(wholes, parts *matchSide, add func(whole, part int)) {
 }
 
 // filterUnpaired returns those of the given indices whose items have no counterpart.
-func (s *matchSide) filterUnpaired(indices []int) []int {
+func (s *scenarioMatchState) filterUnpaired(indices []int) []int {
 	return slices.DeleteFunc(slices.Clone(indices), func(i int) bool { return len(s.counterpartsByItem[i]) > 0 })
 }

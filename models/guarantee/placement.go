@@ -12,8 +12,8 @@ type clusterTraits struct {
 	rackIndexByBroker         []int // rack index of each broker
 	brokersPerRack            []int // broker count per rack, largest first; empty if no broker has a rack
 	hasEligibleLeaderReplicas bool
-	// The number of arbitrary brokers, and of arbitrary racks, that can be down while the
-	// controllers keep their majority.
+	// maxBrokersDown and maxRacksDown are the numbers of brokers and of racks that can be down
+	// while the controllers keep their majority, whichever ones fail.
 	maxBrokersDown, maxRacksDown int
 	dedicatedControllerCount     int // number of dedicated controllers in the scenario
 }
@@ -58,12 +58,12 @@ type topicTraits struct {
 	clusterIndex              int
 	replicationFactor, minISR int // minISR is as configured and may exceed the replication factor
 	uncleanElection           bool
-	flushesEachRecord         bool // each record is fsynced before it is acknowledged
-	hasManualAssignment       bool // the scenario assigns the replicas explicitly
-	// These limits hold for any choice of racks and for every partition. The first is the most
-	// racks that together hold fewer than min ISR replicas. The second is the most racks that can
-	// fail while min ISR replicas remain. The third is the most racks that can fail while one
-	// replica remains.
+	flushesEachRecord         bool // whether each record is fsynced before it is acknowledged
+	hasManualAssignment       bool // whether the scenario assigns the topic's replicas explicitly
+	// These fields are rack counts that hold for every partition, whichever racks are chosen. The
+	// first is the most racks that together hold fewer than min ISR replicas. The second is the
+	// most racks that can fail while min ISR replicas remain. The third is the most racks that can
+	// fail while one replica remains.
 	maxRacksHoldingLessThanMinISR, maxRacksDownKeepingMinISR, maxRacksDownKeepingOneReplica int
 }
 
@@ -93,10 +93,10 @@ func topicTraitsOf(t *scenario.Topic, c *clusterTraits) topicTraits {
 // maxReplicasInRacks returns a slice whose element i is the most replicas of one partition that any
 // i+1 racks hold together.
 func maxReplicasInRacks(t *scenario.Topic, c *clusterTraits) []int {
-	if len(c.brokersPerRack) == 0 { // without racks, all replicas may be in the same one
+	if len(c.brokersPerRack) == 0 { // If no broker has a rack, assume that all replicas are in one rack.
 		return []int{t.ReplicationFactor}
 	}
-	held := make([]int, min(len(c.brokersPerRack), t.ReplicationFactor)) // element i counts a partition's replicas in its i+1 fullest racks
+	held := make([]int, min(len(c.brokersPerRack), t.ReplicationFactor)) // held[i] is the most replicas of one partition in any i+1 racks
 	if t.Assignment == nil {
 		raiseToPrefixSums(held, stripedReplicaCountsByRack(c.brokersPerRack, t.ReplicationFactor))
 	}

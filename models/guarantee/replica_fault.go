@@ -13,22 +13,22 @@ import (
 // never.
 type ReplicaFault struct {
 	Kind                scenario.FaultKind // kind of the first fault
-	At, RestartAt       time.Duration      // when the fault starts, and when the last broker restarts
+	StartAt, RestartAt  time.Duration      // when the fault starts, and when the last broker restarts
 	InSyncAt            time.Duration      // latest time at which all replicas are back in sync
 	StoppedBrokerCount  int                // number of brokers that are down at the same time
 	StoppedReplicaCount int                // maximum number of the partition's replicas that are down
-	MayAffectLeader     bool               // the stopped replicas may include the leader
-	DestroysData        bool               // stopped replicas may restart without some of their records
-	IsCompound          bool               // set unless the fault is one plain outage that starts with all replicas in sync
+	MayAffectLeader     bool               // whether the stopped replicas may include the leader
+	DestroysData        bool               // whether the stopped replicas may restart without some of their records
+	IsCompound          bool               // false only for a single, simple broker outage that starts with all replicas in sync
 }
 
-// MergeOverlapping merges each fault into the previous one if it starts before the replicas are
+// MergeOverlappingFaults merges each fault into the previous one if it starts before the replicas are
 // back in sync.
-func MergeOverlapping(faults []ReplicaFault) []ReplicaFault {
-	slices.SortStableFunc(faults, func(a, b ReplicaFault) int { return cmp.Compare(a.At, b.At) })
+func MergeOverlappingFaults(faults []ReplicaFault) []ReplicaFault {
+	slices.SortStableFunc(faults, func(a, b ReplicaFault) int { return cmp.Compare(a.StartAt, b.StartAt) })
 	var merged []ReplicaFault
 	for _, rf := range faults {
-		if len(merged) == 0 || rf.At >= merged[len(merged)-1].InSyncAt {
+		if len(merged) == 0 || rf.StartAt >= merged[len(merged)-1].InSyncAt {
 			merged = append(merged, rf)
 			continue
 		}
@@ -52,11 +52,11 @@ func replicaFaultsOf(spec *scenario.Spec, topic int) []ReplicaFault {
 		}
 		traits := f.Kind.Traits()
 		rf := ReplicaFault{
-			Kind: f.Kind, At: f.At, RestartAt: scenario.Forever, InSyncAt: scenario.Forever, MayAffectLeader: true, DestroysData: traits.DestroysData,
+			Kind: f.Kind, StartAt: f.At, RestartAt: scenario.Forever, InSyncAt: scenario.Forever, MayAffectLeader: true, DestroysData: traits.DestroysData,
 			IsCompound: traits.Scope != scenario.AffectsBrokers || !traits.StopsTarget || f.Kind == scenario.RollingRestart || f.Move != nil,
 		}
 		rf.StoppedBrokerCount, rf.StoppedReplicaCount = countStoppedBrokersAndReplicas(spec, f, t)
-		if spec.Clusters[t.Cluster].HasAutomaticBrokerReplacement() { // a broker that is down for any reason may be replaced by an empty one
+		if spec.Clusters[t.Cluster].HasAutomaticBrokerReplacement() { // Assume data loss, because automatic replacement may swap any down broker for an empty one.
 			rf.DestroysData, rf.IsCompound, rf.StoppedReplicaCount = true, true, t.ReplicationFactor
 		}
 		switch {
@@ -68,12 +68,12 @@ func replicaFaultsOf(spec *scenario.Spec, topic int) []ReplicaFault {
 		}
 		faults = append(faults, rf)
 	}
-	if spec.HasDiskCapacityLimit() { // all disks may fill up, at any time
+	if spec.HasDiskCapacityLimit() { // Add an outage of all replicas, because disks with limited capacity may fill up at any time.
 		faults = append(faults, ReplicaFault{
 			Kind: scenario.BrokerCrash, RestartAt: scenario.Forever, InSyncAt: scenario.Forever, StoppedBrokerCount: t.ReplicationFactor, StoppedReplicaCount: t.ReplicationFactor, MayAffectLeader: true, IsCompound: true,
 		})
 	}
-	return MergeOverlapping(faults)
+	return MergeOverlappingFaults(faults)
 }
 
 // maxCatchUpTime is the longest that a broker needs to start and regain leadership of its

@@ -110,8 +110,8 @@ func compactionSetting(t *scenario.Topic) string {
 	return ""
 }
 
-// addCompactionChange adds any change in compaction to the changes of a topic's retention limits. The
-// arguments was and is are the old and new results of compactionSetting.
+// addCompactionChange appends any change in a topic's compaction to limits, the list of changes in
+// its retention. The parameters was and is hold the old and new results of compactionSetting.
 func addCompactionChange(limits []guaranteeDelta, was, is string) []guaranteeDelta {
 	switch {
 	case was == "" && is != "":

@@ -15,7 +15,7 @@ func writeGuaranteesFor(acks scenario.Acks, t *topicTraits, c *clusterTraits) []
 	acked := ackedReplicasGuarantee(acks, t)
 	all := []Guarantee{acked, brokerOutageGuarantee(acks, t, c), rackOutageGuarantee(acks, t, c)}
 	if acks == scenario.AcksNone {
-		return all // with acks=0 there are no acknowledged records to protect
+		return all // Omit the durability guarantees, because with acks=0 no record is acknowledged.
 	}
 	return append(all, rackLossGuarantee(&acked, t, c), powerLossGuarantee(&acked, t, c))
 }
@@ -119,7 +119,7 @@ func finishOutageGuarantee(g Guarantee, quorumTolerance int, noun string, c *clu
 	}
 	switch {
 	case g.Level > 0:
-		g.Words = fmt.Sprintf("writes go on while %s down", countWithVerb(g.Level, noun))
+		g.Words = fmt.Sprintf("writes go on while %s down", formatCountWithIsOrAre(g.Level, noun))
 	case limited:
 		g.Words = fmt.Sprintf("a %s may take the majority of controllers with it: nobody is elected then, and writes stop", noun)
 	default:
@@ -128,7 +128,7 @@ func finishOutageGuarantee(g Guarantee, quorumTolerance int, noun string, c *clu
 	return g
 }
 
-func countWithVerb(n int, noun string) string {
+func formatCountWithIsOrAre(n int, noun string) string {
 	if n == 1 {
 		return "1 " + noun + " is"
 	}
@@ -229,7 +229,7 @@ type groupTraits struct {
 	commitInterval           time.Duration // time between offset commits or state checkpoints
 	isStateful               bool
 	resetEarliest, resetNone bool          // whether auto.offset.reset is "earliest" or "none", respectively
-	resetDuration            time.Duration // auto.offset.reset=by_duration
+	resetDuration            time.Duration // duration given in auto.offset.reset=by_duration; 0 for other policies
 }
 
 func groupTraitsOf(g *scenario.Group) groupTraits {

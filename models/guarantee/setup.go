@@ -25,7 +25,7 @@ type Setup struct {
 // topicClients lists each combination of a client and a topic that it writes to or reads from.
 type topicClients struct {
 	items                               []matchItem
-	clientIndexByItem, topicIndexByItem []int   // client and topic of each element of items
+	clientIndexByItem, topicIndexByItem []int   // client index and topic index of each element of items
 	itemIndicesByTopic                  [][]int // indices into items, for each topic
 }
 
@@ -42,7 +42,7 @@ func (tc *topicClients) itemIndicesOfTopics(topics []int) []int {
 	return all
 }
 
-// NewSetup indexes a scenario.
+// NewSetup returns an index of a scenario's topics and clients for use with Compare.
 func NewSetup(spec *scenario.Spec) *Setup {
 	s := &Setup{Spec: spec, producers: make([]producerTraits, len(spec.Producers)+len(spec.Groups))}
 	s.producerTopics.itemIndicesByTopic, s.groupTopics.itemIndicesByTopic = make([][]int, len(spec.Topics)), make([][]int, len(spec.Topics))
@@ -55,7 +55,7 @@ func NewSetup(spec *scenario.Spec) *Setup {
 	for i := range spec.Groups {
 		g := &spec.Groups[i]
 		s.groups = append(s.groups, groupTraitsOf(g))
-		it := matchItem{name: g.Name, namePrefix: namePrefixOf(g.Name), peakRateOrMemberCount: float64(g.Members), sizeAttribute: int64(g.Processing.Time), settingsKey: fmt.Sprint(s.groups[i])}
+		it := matchItem{name: g.Name, namePrefix: namePrefixOf(g.Name), peakRateOrMemberCount: float64(g.Members), sizeOrProcessingTime: int64(g.Processing.Time), settingsKey: fmt.Sprint(s.groups[i])}
 		for _, t := range g.Topics {
 			s.groupTopics.add(i, t, it)
 		}
@@ -77,7 +77,7 @@ func (s *Setup) addProducer(index int, p *scenario.Producer) {
 	}
 	it := matchItem{
 		name: p.Name, namePrefix: namePrefixOf(p.Name), peakRateOrMemberCount: roundLoad(float64(peak) / float64(len(p.TopicIndexes()))),
-		sizeAttribute: int64(p.RecordSize.Mean), settingsKey: fmt.Sprint(s.producers[index]),
+		sizeOrProcessingTime: int64(p.RecordSize.Mean), settingsKey: fmt.Sprint(s.producers[index]),
 	}
 	for _, t := range p.TopicIndexes() {
 		s.producerTopics.add(index, t, it)
@@ -91,7 +91,7 @@ func (s *Setup) addProducer(index int, p *scenario.Producer) {
 func (s *Setup) addTopic(index int) {
 	t := &s.Spec.Topics[index]
 	s.topics = append(s.topics, topicTraitsOf(t, &s.clusters[t.Cluster]))
-	it := matchItem{name: t.Name, clusterName: s.Spec.Clusters[t.Cluster].Name, namePrefix: namePrefixOf(t.Name), sizeAttribute: int64(t.Partitions)}
+	it := matchItem{name: t.Name, clusterName: s.Spec.Clusters[t.Cluster].Name, namePrefix: namePrefixOf(t.Name), sizeOrProcessingTime: int64(t.Partitions)}
 	for _, u := range s.producerTopics.itemIndicesByTopic[index] {
 		it.peakRateOrMemberCount += s.producerTopics.items[u].peakRateOrMemberCount
 	}
@@ -99,7 +99,7 @@ func (s *Setup) addTopic(index int) {
 	name, settings := func(c *matchItem) string { return c.name }, func(c *matchItem) string { return c.settingsKey }
 	it.producerNames, it.groupNames = s.producerTopics.joinClientAttribute(index, name), s.groupTopics.joinClientAttribute(index, name)
 	traits := s.topics[index]
-	traits.clusterIndex = 0 // ignore the index, which depends on the order of the clusters
+	traits.clusterIndex = 0 // Clear the cluster index, so that reordering the clusters does not change the settings key.
 	it.settingsKey = fmt.Sprint(traits, t.Config.RetentionTime, t.Config.RetentionBytes, compactionSetting(t) != "", s.producerTopics.joinClientAttribute(index, settings), s.groupTopics.joinClientAttribute(index, settings))
 	s.topicMatchItems = append(s.topicMatchItems, it)
 }

@@ -12,28 +12,28 @@ const Subscription = "subscription"
 func (c *setupComparison) compareSubscriptions(topics []Pair) {
 	successors, origins := map[int][]int{}, map[int][]int{}
 	for _, p := range c.diff.Groups {
-		successors[p.Before], origins[p.After] = append(successors[p.Before], p.After), append(origins[p.After], p.Before)
+		successors[p.OldIndex], origins[p.NewIndex] = append(successors[p.OldIndex], p.NewIndex), append(origins[p.NewIndex], p.OldIndex)
 	}
 	names := map[string]bool{}
 	for i := range c.after.Spec.Groups {
 		names[c.after.Spec.Groups[i].Name] = true
 	}
 	for _, t := range topics {
-		if len(c.after.producerTopics.itemIndicesByTopic[t.After]) == 0 {
+		if len(c.after.producerTopics.itemIndicesByTopic[t.NewIndex]) == 0 {
 			continue
 		}
-		was := slices.DeleteFunc(c.before.groupTopics.clientsOf(t.Before), func(g int) bool {
-			return len(successors[g]) == 0 && !names[c.before.Spec.Groups[g].Name] // the group was removed
+		was := slices.DeleteFunc(c.before.groupTopics.clientsOf(t.OldIndex), func(g int) bool {
+			return len(successors[g]) == 0 && !names[c.before.Spec.Groups[g].Name] // Ignore a consumer group that no longer exists in the new setup.
 		})
 		// Matching may have confused similar groups with each other. A subscription therefore
 		// counts as missing only if the topic has fewer groups than before. Groups that moved here
 		// from other topics are not counted.
-		is := slices.DeleteFunc(c.after.groupTopics.clientsOf(t.After), func(g int) bool { return len(origins[g]) > 0 && !haveCommonElement(origins[g], was) })
+		is := slices.DeleteFunc(c.after.groupTopics.clientsOf(t.NewIndex), func(g int) bool { return len(origins[g]) > 0 && !haveCommonElement(origins[g], was) })
 		if len(is) >= len(was) {
 			continue
 		}
-		words := "no longer reads topic " + c.after.TopicName(t.After) + ", although producers still write to it"
-		if before, after := c.before.TopicName(t.Before), c.after.TopicName(t.After); before != after {
+		words := "no longer reads topic " + c.after.TopicName(t.NewIndex) + ", although producers still write to it"
+		if before, after := c.before.TopicName(t.OldIndex), c.after.TopicName(t.NewIndex); before != after {
 			words = "does not read topic " + after + ", which now gets records that went to " + before
 		}
 		for _, g := range was {

@@ -13,7 +13,7 @@ import (
 // A ProducerTraffic is one producer's traffic into one topic, either direct or forwarded by
 // consumer groups.
 type ProducerTraffic struct {
-	Producer       *scenario.Producer // nil if the producer is unknown
+	Producer       *scenario.Producer // the producer of the records; nil if it is unknown
 	TopicIndex     int
 	RecordSize     float64                              // mean record size in bytes after compression
 	RecordsBetween func(from, to time.Duration) float64 // expected number of records between two times
@@ -40,7 +40,7 @@ func TrafficIntoTopic(spec *scenario.Spec, topic int) (feeds []ProducerTraffic) 
 		if p.Arrivals == scenario.SendAfterAck || p.Rate.Shape == 0 {
 			continue
 		}
-		var curve *workload.Curve // built on first use, because most producers feed other topics
+		var curve *workload.Curve // The rate curve is built on first use, because most producers write to other topics.
 		records := func(from, to time.Duration) float64 {
 			if curve == nil {
 				curve = workload.NewCurve(p.Rate, spec.Duration)

@@ -13,9 +13,10 @@ import (
 // MaxBrokersPerDisk is the maximum number of brokers that can share a Disk.
 const MaxBrokersPerDisk = 64
 
-// The dirty fractions of available memory at which Linux starts background writeback
-// (vm.dirty_background_ratio), throttles writers (the midpoint), and blocks them (vm.dirty_ratio).
-// See Documentation/admin-guide/sysctl/vm.rst and mm/page-writeback.c in Linux.
+// These ratios are the fractions of available memory that are dirty when Linux starts background
+// writeback (vm.dirty_background_ratio), throttles writing processes (the midpoint), and blocks
+// them (vm.dirty_ratio). See Documentation/admin-guide/sysctl/vm.rst and mm/page-writeback.c in
+// Linux.
 const (
 	dirtyBackgroundRatio = 0.10
 	dirtyThrottleRatio   = 0.15
@@ -52,30 +53,30 @@ const maxThrottlePause = 200 * time.Millisecond
 // reality a byte may be persisted before one appended a few seconds earlier. The logs of brokers
 // that share a disk are written back in proportion to their pending bytes.
 type Disk struct {
-	throughputBucket         TokenBucket // limits write throughput; reads are converted to equivalent bytes written
-	writeToReadRateRatio     float64     // write rate divided by read rate
+	throughputBucket         TokenBucket // rate limiter for disk I/O, in bytes written; reads are converted to equivalent writes
+	writeToReadRateRatio     float64     // the disk's write throughput divided by its read throughput
 	slowdownFactor           float64     // factor ≥ 1 by which all disk operations are slowed
 	seekSeconds              float64     // seek time before each read
 	pageCacheBytes           float64     // page cache size for all brokers on this disk together
 	brokerCount              int
-	logsByBroker             [MaxBrokersPerDisk]brokerLogStream
+	logsByBroker             [MaxBrokersPerDisk]brokerLogDiskState
 	now                      sim.Time
 	nextFlusherWakeup        sim.Time // next time that the kernel flusher runs
-	pendingReadAndFsyncBytes float64  // pending reads and fsyncs, as equivalent bytes written
+	pendingReadAndFsyncBytes float64  // queued read and fsync work, as the bytes that could be written in the same time
 	throttledUntil           sim.Time // when the last throttled writer resumes
 	busyTime                 time.Duration
 }
 
-// A brokerLogStream is all data that one broker appends to a disk, tracked as byte positions in
+// A brokerLogDiskState tracks all data that one broker appends to a disk, as byte positions in
 // append order. Invariants: syncedUpTo ≤ writebackUpTo ≤ appendedBytes, and bytesFsyncedOutOfOrder
 // ≤ appendedBytes − syncedUpTo.
-type brokerLogStream struct {
+type brokerLogDiskState struct {
 	appendedBytes          float64
-	writebackUpTo          float64 // bytes below this position are scheduled for writeback
-	syncedUpTo             float64 // bytes below this position are on disk
+	writebackUpTo          float64 // position in append order up to which bytes are scheduled for writeback
+	syncedUpTo             float64 // position in append order up to which bytes are on disk
 	bytesFsyncedOutOfOrder float64 // bytes beyond syncedUpTo that an fsync has already persisted
 	cacheBytes             float64 // page cache size available to this broker
-	firstCacheablePosition float64 // nothing below this position is cached, after a power loss
+	firstCacheablePosition float64 // lowest position that can be in the page cache; a power loss raises it
 	bytesWritten           float64 // total bytes written to disk
 	// appendedBytesAtFlusherWakeups holds the value of appendedBytes at recent wakeups of the
 	// kernel flusher, oldest first. Bytes below the first element are 30 s old at the next wakeup.
@@ -107,11 +108,12 @@ func NewDisk(h *scenario.Hardware, brokers int, phase time.Duration) Disk {
 	return d
 }
 
-// Append adds b bytes to the log of broker s at now and returns when the writer can continue:
-// immediately while few bytes are dirty, after a pause above the throttle threshold, and once the
-// disk has made room at the dirty limit. The bytes count as appended at now.
+// Append adds b bytes to the log of broker s at time now, and returns when the writing thread can
+// continue. While few bytes are dirty, it continues immediately. Above the throttle threshold it is
+// paused, and at the dirty limit it waits until the disk has made room. The bytes count as appended
+// at now.
 func (d *Disk) Append(now sim.Time, s int, b unit.Bytes) (done sim.Time) {
-	now = d.advance(now)
+	now = d.advanceTo(now)
 	d.logsByBroker[s].appendedBytes += float64(b)
 	dirty := d.dirtyBytes()
 	d.startBackgroundWriteback(dirty)
@@ -147,7 +149,7 @@ func (d *Disk) throttleWriter(now sim.Time, dirty, b float64) sim.Time {
 // bytes while the fsync is still in progress, so a caller that tracks its own flushed position
 // should update it at done.
 func (d *Disk) Fsync(now sim.Time, s int, b unit.Bytes, latency time.Duration) (done sim.Time) {
-	now = d.advance(now)
+	now = d.advanceTo(now)
 	st := &d.logsByBroker[s]
 	amount := min(float64(b), st.dirtyBytes())
 	st.bytesFsyncedOutOfOrder += amount
@@ -155,15 +157,15 @@ func (d *Disk) Fsync(now sim.Time, s int, b unit.Bytes, latency time.Duration) (
 	if st.dirtyBytes() < byteTolerance {
 		st.markClean()
 	}
-	d.pendingReadAndFsyncBytes += d.contentionFactor() * (amount + latency.Seconds()*d.throughputBucket.Base/d.slowdownFactor)
+	d.pendingReadAndFsyncBytes += d.contentionFactor() * (amount + latency.Seconds()*d.throughputBucket.BaseRate/d.slowdownFactor)
 	return now.Add(secondsToDurationCeil(d.throughputBucket.SecondsToSpend(d.pendingReadAndFsyncBytes) * d.slowdownFactor))
 }
 
 // Read reads b uncached bytes at now and returns when they are in memory. Reads queue behind other
 // reads and fsyncs, and run at half speed during writeback.
 func (d *Disk) Read(now sim.Time, b unit.Bytes) (done sim.Time) {
-	now = d.advance(now)
-	d.pendingReadAndFsyncBytes += d.contentionFactor() * (float64(b)*d.writeToReadRateRatio + float64(d.seekSeconds*d.throughputBucket.Base)/d.slowdownFactor)
+	now = d.advanceTo(now)
+	d.pendingReadAndFsyncBytes += d.contentionFactor() * (float64(b)*d.writeToReadRateRatio + float64(d.seekSeconds*d.throughputBucket.BaseRate)/d.slowdownFactor)
 	return now.Add(secondsToDurationCeil(d.throughputBucket.SecondsToSpend(d.pendingReadAndFsyncBytes) * d.slowdownFactor))
 }
 
@@ -179,7 +181,7 @@ func (d *Disk) IsCached(s int, position unit.Bytes) bool {
 // now and would survive a power loss. Beyond that position only fsynced files survive, which the
 // caller must track.
 func (d *Disk) SyncedUpTo(now sim.Time, s int) unit.Bytes {
-	d.advance(now)
+	d.advanceTo(now)
 	return unit.Bytes(d.logsByBroker[s].syncedUpTo)
 }
 
@@ -188,7 +190,7 @@ func (d *Disk) BytesAppended(s int) unit.Bytes { return unit.Bytes(d.logsByBroke
 
 // DirtyBytes returns how many appended bytes of broker s are not yet on disk at now.
 func (d *Disk) DirtyBytes(now sim.Time, s int) unit.Bytes {
-	d.advance(now)
+	d.advanceTo(now)
 	return unit.Bytes(math.Ceil(d.logsByBroker[s].dirtyBytes()))
 }
 
@@ -209,18 +211,18 @@ func (d *Disk) SetSlowdown(now sim.Time, factor float64) {
 	if !(factor >= 1) {
 		panic(fmt.Sprintf("host: a disk %g times slower; the factor must be at least 1", factor))
 	}
-	d.advance(now)
+	d.advanceTo(now)
 	d.slowdownFactor = factor
 }
 
 // BusyTime returns the total time that the disk has been working up to now.
 func (d *Disk) BusyTime(now sim.Time) time.Duration {
-	d.advance(now)
+	d.advanceTo(now)
 	return d.busyTime
 }
 
 // BytesWritten returns how many bytes of broker s have been written to disk by now.
 func (d *Disk) BytesWritten(now sim.Time, s int) unit.Bytes {
-	d.advance(now)
+	d.advanceTo(now)
 	return unit.Bytes(d.logsByBroker[s].bytesWritten)
 }

@@ -16,7 +16,7 @@ type naiveDisk struct {
 	chunks           []dirtyChunk
 	syncedBytes      float64
 	burstCredit      float64 // remaining burst credit in bytes
-	expiredBytes     float64 // bytes that the flusher has found expired
+	expiredBytes     float64 // dirty bytes that were at least 30 s old at the last flusher wakeup and are not yet written
 	pendingReadBytes float64
 }
 

@@ -52,7 +52,8 @@ func TestBackgroundWritebackStartsAtTenPercentDirty(t *testing.T) {
 	if done := d.Append(1*second, 0, 140*unit.MB); done != 1*second {
 		t.Errorf("an append below the midpoint pauses until %d", done)
 	}
-	// The 40 MB above the threshold are written in 0.4 s. The rest waits until it expires.
+	// Expect the 40 MB above the writeback threshold to reach the disk in 0.4 s. The other 100 MB
+	// stay dirty until they expire.
 	for _, c := range []struct {
 		at   sim.Time
 		want unit.Bytes
@@ -77,7 +78,7 @@ func TestWritersAreThrottledToDiskSpeed(t *testing.T) {
 		if done > now && stalled == 0 {
 			stalled = now
 		}
-		now = max(done, now+sim.Time(unit.ByteRate(250e6).TimeFor(chunk)))
+		now = max(done, now+sim.Time(unit.ByteRate(250e6).TransferTime(chunk)))
 		if dirty := d.DirtyBytes(now, 0); dirty > 200*unit.MB+chunk {
 			t.Fatalf("%d bytes dirty at %d, beyond the limit", dirty, now)
 		}
@@ -86,7 +87,8 @@ func TestWritersAreThrottledToDiskSpeed(t *testing.T) {
 		}
 		at60 = d.BytesAppended(0)
 	}
-	// 100 MB at 250 MB/s, then 50 MB at 150 MB/s, take 0.4 + 0.333 s. One chunk takes 4 ms.
+	// Expect throttling to start after 0.733 s: dirty pages grow by 100 MB at 250 MB/s (0.4 s),
+	// then by 50 MB at 150 MB/s (0.333 s). The tolerance allows for the 4 ms between appends.
 	if want := 733 * time.Millisecond; (stalled.Sub(0) - want).Abs() > 10*time.Millisecond {
 		t.Errorf("first stall at %v, want %v", stalled.Sub(0), want)
 	}
@@ -104,7 +106,7 @@ func TestWritersBlockAboveDirtyLimit(t *testing.T) {
 	if want := time.Second; (done.Sub(0) - want).Abs() > 10 {
 		t.Errorf("an append of 100 MB too many goes on after %v, want %v", done.Sub(0), want)
 	}
-	// The next append also waits until there is room for its own bytes.
+	// A second append above the dirty limit also blocks until the disk has made room for its bytes.
 	done = d.Append(0, 0, 50*unit.MB)
 	if want := 1500 * time.Millisecond; (done.Sub(0) - want).Abs() > 10 {
 		t.Errorf("the next goes on after %v, want %v", done.Sub(0), want)
@@ -140,7 +142,7 @@ func TestReadsCompeteWithWriteback(t *testing.T) {
 	if done := d.Read(0, 2*unit.MB); done != sim.Time(10*time.Millisecond) {
 		t.Errorf("2 MB at 200 MB/s end at %d", done)
 	}
-	d.Append(second, 0, 120*unit.MB) // 30 MB above the writeback threshold, which takes 0.3 s to write
+	d.Append(second, 0, 120*unit.MB) // The cache is now 30 MB above the writeback threshold, which takes 0.3 s to write.
 	if done := d.Read(second, 2*unit.MB); done != second+sim.Time(20*time.Millisecond) {
 		t.Errorf("beside writing 2 MB end after %v, want twice 10 ms", done.Sub(second))
 	}
@@ -210,7 +212,7 @@ func TestDiskSpeedFollowsBurstCreditAndSlowdown(t *testing.T) {
 func TestSharedDiskSplitsThroughputProportionally(t *testing.T) {
 	d := NewDisk(testHardware(), 2, 0)
 	d.Append(0, 0, 300*unit.MB)
-	d.Append(0, 1, 100*unit.MB) // 400 MB dirty in a 2 GB cache: 200 MB above the writeback threshold
+	d.Append(0, 1, 100*unit.MB) // Now 400 MB of the 2 GB cache are dirty, 200 MB above the writeback threshold.
 	first, other := d.SyncedUpTo(second, 0), d.SyncedUpTo(second, 1)
 	if total := first + other; total < 100*unit.MB-2 || total > 100*unit.MB {
 		t.Errorf("%d bytes in a second, want 100 MB", total)

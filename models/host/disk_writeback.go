@@ -7,19 +7,19 @@ import (
 )
 
 // dirtyBytes returns how many bytes of the broker's log are only in memory.
-func (s *brokerLogStream) dirtyBytes() float64 {
+func (s *brokerLogDiskState) dirtyBytes() float64 {
 	return s.appendedBytes - s.syncedUpTo - s.bytesFsyncedOutOfOrder
 }
 
 // markClean clears the dirty state of the broker's log, because all of its bytes have been either
 // persisted or lost.
-func (s *brokerLogStream) markClean() {
+func (s *brokerLogDiskState) markClean() {
 	s.syncedUpTo, s.writebackUpTo, s.bytesFsyncedOutOfOrder = s.appendedBytes, s.appendedBytes, 0
 }
 
 // writeBack persists the given fraction of the bytes scheduled for writeback, oldest first. It
 // skips bytes that an fsync has already persisted, which are assumed to be spread evenly.
-func (s *brokerLogStream) writeBack(fraction float64) {
+func (s *brokerLogDiskState) writeBack(fraction float64) {
 	bytes, passed := s.pendingWritebackBytes(), s.writebackUpTo-s.syncedUpTo
 	if fraction < 1 {
 		bytes, passed = fraction*bytes, fraction*passed
@@ -35,7 +35,7 @@ func (s *brokerLogStream) writeBack(fraction float64) {
 }
 
 // pendingWritebackBytes returns how many bytes are scheduled for writeback but not yet on disk.
-func (s *brokerLogStream) pendingWritebackBytes() float64 {
+func (s *brokerLogDiskState) pendingWritebackBytes() float64 {
 	span := s.appendedBytes - s.syncedUpTo
 	if span <= 0 {
 		return 0
@@ -71,9 +71,9 @@ func (d *Disk) contentionFactor() float64 {
 // currentWriteRate returns the disk's write rate in bytes/s, before any slowdown.
 func (d *Disk) currentWriteRate() float64 {
 	if d.throughputBucket.credit > 0 {
-		return d.throughputBucket.Peak
+		return d.throughputBucket.PeakRate
 	}
-	return d.throughputBucket.Base
+	return d.throughputBucket.BaseRate
 }
 
 // writebackSeconds returns how many seconds it takes to write back bytes if no new requests arrive.
@@ -112,9 +112,9 @@ func (d *Disk) runFlusher() {
 	d.nextFlusherWakeup = d.nextFlusherWakeup.Add(flusherPeriod)
 }
 
-// advance runs the disk until now and returns now. Time never moves backwards: if the disk is
+// advanceTo runs the disk until now and returns now. Time never moves backwards: if the disk is
 // already past now, advance returns that later time.
-func (d *Disk) advance(now sim.Time) sim.Time {
+func (d *Disk) advanceTo(now sim.Time) sim.Time {
 	now = max(now, d.now)
 	for d.nextFlusherWakeup <= now {
 		if d.isIdle() {
@@ -152,7 +152,7 @@ func (d *Disk) idleUntil(until sim.Time) {
 // idles.
 func (d *Disk) runIOUntil(until sim.Time) {
 	for d.now < until {
-		left := until.Sub(d.now).Seconds() / d.slowdownFactor // remaining seconds, scaled to normal disk speed
+		left := until.Sub(d.now).Seconds() / d.slowdownFactor // seconds left to simulate, converted to seconds at normal disk speed
 		background := d.pendingWritebackBytes()
 		if d.pendingReadAndFsyncBytes == 0 && background == 0 {
 			d.throughputBucket.Advance(left*d.slowdownFactor, 0)

@@ -53,9 +53,9 @@ func TestBusyProcessesGetEqualCPUTime(t *testing.T) {
 			t.Errorf("greedy process %d had %+.2f %% more than its share", i+1, 100*off)
 		}
 	}
-	// Tasks of 400, 600 and 800 µs get equal total time, so on average half of the running task,
-	// 300 µs, remains at an arrival. Occasionally the previous task of process 0 is still waiting
-	// too.
+	// Expect process 0 to wait about 300 µs. The other processes' tasks of 400, 600 and 800 µs get
+	// equal total time, and on average half of the running task remains. Occasionally the previous
+	// task of process 0 is still waiting too.
 	if waited < 250*time.Microsecond || waited > 450*time.Microsecond {
 		t.Errorf("the light process waited for %v", waited)
 	}

@@ -23,8 +23,8 @@ const maxTrackedLargeMessages = 16
 // so copying it makes an independent snapshot.
 type Link struct {
 	bandwidthBucket         TokenBucket
-	idleAt                  sim.Time                          // when all queued messages have been sent
-	lastSmallMessageSentAt  sim.Time                          // when the last message that fits in socketBufferSize has been sent
+	idleAt                  sim.Time                          // time at which all queued messages will have been sent
+	lastSmallMessageSentAt  sim.Time                          // finish time of the latest message no larger than socketBufferSize
 	largeMessageFinishTimes [maxTrackedLargeMessages]sim.Time // ring buffer of the finish times of recent large messages
 	nextLargeMessageIndex   uint8                             // next index to write in largeMessageFinishTimes
 	busyTime                time.Duration
@@ -49,7 +49,8 @@ func (l *Link) Send(now sim.Time, b unit.Bytes) (departure sim.Time) {
 // returns its actual arrival time. A message that was sent at this link's speed is not delayed a
 // second time, but concurrent messages from several senders delay each other.
 func (l *Link) Receive(now sim.Time, b unit.Bytes) (arrival sim.Time) {
-	// The first byte arrived one transmission time ago at the earliest.
+	// Backdate the start of the transfer by one transmission time, because now is when the last
+	// byte arrives.
 	began := now - sim.Time(secondsToDurationCeil(l.bandwidthBucket.SecondsToSpend(float64(b))))
 	return max(now, l.Send(began, b))
 }

@@ -68,8 +68,8 @@ func compareLinkWithTickSimulation(t *testing.T, least, most unit.Bytes) {
 	queued := 0.0 // bytes queued in the tick simulation
 	now, next := sim.Time(0), sim.Time(0)
 	worst := time.Duration(0)
-	var departures []sim.Time // closed-form departure times of the queued messages
-	var remaining []float64   // bytes left to send up to the end of each queued message
+	var departures []sim.Time // departure times of the queued messages, as calculated by Link.Send
+	var remaining []float64   // for each queued message, the bytes to send until it has left
 	for range 400_000 {
 		for next <= now {
 			size := least + unit.Bytes(random.IntN(int(most-least)+1))
@@ -114,7 +114,7 @@ func compareLinkWithTickSimulation(t *testing.T, least, most unit.Bytes) {
 // TestSmallMessagesInterleaveWithLargeOnes checks that a small message waits for one socket buffer
 // of each large message, and that no large message leaves earlier as a result.
 func TestSmallMessagesInterleaveWithLargeOnes(t *testing.T) {
-	const rate = 1e9 // 1 byte per nanosecond
+	const rate = 1e9 // link speed in bytes/s, which is 1 byte per nanosecond
 	l := NewLink(rate, rate, 0)
 	for i, want := range []sim.Time{1_000_000, 2_000_000, 3_000_000} {
 		if got := l.Send(0, 1_000_000); got != want {
@@ -145,7 +145,7 @@ func TestSmallMessagesInterleaveWithLargeOnes(t *testing.T) {
 }
 
 func TestReceiveDoesNotAddTransmissionTimeTwice(t *testing.T) {
-	const rate = 1e9 // 1 byte per nanosecond
+	const rate = 1e9 // link speed in bytes/s, which is 1 byte per nanosecond
 	a, b := NewLink(rate, rate, 0), NewLink(rate, rate, 0)
 	sink := NewLink(rate, rate, 0)
 	left := a.Send(0, 1000)
@@ -209,7 +209,7 @@ func TestClusterThroughputMatchesPublishedSizing(t *testing.T) {
 		const record = 10_000
 		for n := range int(500e6) / record {
 			for replica := range 3 {
-				machines.Append(0, (n+replica)%c.nodes, record)
+				machines.AppendToDisk(0, (n+replica)%c.nodes, record)
 			}
 		}
 		for i := range brokers {

@@ -14,19 +14,19 @@ import (
 // profile marks it as shared, as for containers on one machine.
 type Machines struct {
 	brokers             []brokerResources
-	pools               []ServerPool // CPU core pools and thread pools
+	serverPools         []ServerPool // CPU core pools and thread pools
 	links               []Link
 	disks               []Disk
-	clientCPUTimeByPool []time.Duration // CPU time used by clients, for each pool
+	clientCPUTimeByPool []time.Duration // CPU time used by colocated clients, indexed like serverPools
 }
 
 // brokerResources identifies the CPU, thread pools, links and disk that one broker uses.
 type brokerResources struct {
 	hardware                                                scenario.Hardware
-	cpuPoolIndex, networkThreadPoolIndex, ioThreadPoolIndex int // indices into Machines.pools
-	inboundLinkIndex, outboundLinkIndex                     int // indices into Machines.links
-	diskIndex, logIndexOnDisk                               int // index into Machines.disks, and of this broker's log on that disk
-	firstBrokerSharingCPU                                   int // lowest broker index that shares these cores
+	cpuPoolIndex, networkThreadPoolIndex, ioThreadPoolIndex int // indices of this broker's cores and thread pools in Machines.serverPools
+	inboundLinkIndex, outboundLinkIndex                     int // indices of this broker's network links in Machines.links
+	diskIndex, logIndexOnDisk                               int // index of the disk in Machines.disks, and index of this broker's log on that disk
+	firstBrokerSharingCPU                                   int // index of the first broker that runs on the same cores as this one
 	hasDedicatedCPU, hasDedicatedNetwork                    bool
 	backgroundCPUSlowdownFactor                             float64 // factor by which constant background CPU load slows work
 	faultCPUSlowdownFactor                                  float64 // factor by which an injected fault slows this broker's CPU work; normally 1
@@ -84,9 +84,9 @@ func (m *Machines) addBroker(brokers []scenario.Broker, b int) {
 }
 
 func (m *Machines) addPool(servers int) int {
-	m.pools = append(m.pools, NewServerPool(servers))
+	m.serverPools = append(m.serverPools, NewServerPool(servers))
 	m.clientCPUTimeByPool = append(m.clientCPUTimeByPool, 0)
-	return len(m.pools) - 1
+	return len(m.serverPools) - 1
 }
 
 // SetThreadCounts sets num.network.threads and num.io.threads for every broker. It must be called before
@@ -95,8 +95,8 @@ func (m *Machines) addPool(servers int) int {
 func (m *Machines) SetThreadCounts(network, io int) {
 	for i := range m.brokers {
 		b := &m.brokers[i]
-		m.pools[b.networkThreadPoolIndex] = NewServerPool(min(network, b.hardware.Cores))
-		m.pools[b.ioThreadPoolIndex] = NewServerPool(min(io, b.hardware.Cores))
+		m.serverPools[b.networkThreadPoolIndex] = NewServerPool(min(network, b.hardware.Cores))
+		m.serverPools[b.ioThreadPoolIndex] = NewServerPool(min(io, b.hardware.Cores))
 	}
 }
 
@@ -122,9 +122,9 @@ func (m *Machines) RequestCPUTime(b int, bytes unit.Bytes) time.Duration {
 	return time.Duration(res.faultCPUSlowdownFactor * res.backgroundCPUSlowdownFactor * (float64(res.hardware.CPUPerRequest) + float64(perByte*float64(bytes))))
 }
 
-// RequestThreadCPUDivisor splits the CPU time for a request's bytes. One part in
-// RequestThreadCPUDivisor is spent on the network and I/O threads that handle the request, and the
-// rest runs outside them. models/batch/network_machines.go gives the reason.
+// RequestThreadCPUDivisor determines how much of a request's per-byte CPU time is spent on the
+// network and I/O threads: the fraction 1/RequestThreadCPUDivisor. The rest runs outside those
+// threads. models/batch/network_machines.go gives the reason.
 const RequestThreadCPUDivisor = 4
 
 // RequestThreadTime returns how long the network and I/O threads work on a large request on an idle
@@ -142,30 +142,30 @@ func (m *Machines) CPUSlowdown(b int) float64 {
 // RunOnNetworkThread runs work on a network thread and a core of broker b.
 func (m *Machines) RunOnNetworkThread(now sim.Time, b int, work time.Duration) (start, end sim.Time) {
 	res := &m.brokers[b]
-	return ServeOnBothPools(&m.pools[res.networkThreadPoolIndex], &m.pools[res.cpuPoolIndex], now, work)
+	return ServeOnBothPools(&m.serverPools[res.networkThreadPoolIndex], &m.serverPools[res.cpuPoolIndex], now, work)
 }
 
 // RunOnIOThread runs work on an I/O thread (request handler) and a core of broker b.
 func (m *Machines) RunOnIOThread(now sim.Time, b int, work time.Duration) (start, end sim.Time) {
 	res := &m.brokers[b]
-	return ServeOnBothPools(&m.pools[res.ioThreadPoolIndex], &m.pools[res.cpuPoolIndex], now, work)
+	return ServeOnBothPools(&m.serverPools[res.ioThreadPoolIndex], &m.serverPools[res.cpuPoolIndex], now, work)
 }
 
 // RunOnBackgroundThread runs work on a core of broker b, on behalf of a background thread such as a
 // replica fetcher or log recovery.
 func (m *Machines) RunOnBackgroundThread(now sim.Time, b int, work time.Duration) (start, end sim.Time) {
-	return m.pools[m.brokers[b].cpuPoolIndex].Serve(now, work)
+	return m.serverPools[m.brokers[b].cpuPoolIndex].Serve(now, work)
 }
 
 // CPUIdleTime returns the idle time of broker b's cores up to now, summed over the cores.
 func (m *Machines) CPUIdleTime(now sim.Time, b int) time.Duration {
-	cpu := &m.pools[m.brokers[b].cpuPoolIndex]
+	cpu := &m.serverPools[m.brokers[b].cpuPoolIndex]
 	return time.Duration(cpu.ServerCount())*time.Duration(now) - cpu.BusyTime(now)
 }
 
 // CPUAvailableAt returns when a core of broker b is next idle, or now if one is idle already.
 func (m *Machines) CPUAvailableAt(now sim.Time, b int) sim.Time {
-	return m.pools[m.brokers[b].cpuPoolIndex].AvailableAt(now)
+	return m.serverPools[m.brokers[b].cpuPoolIndex].AvailableAt(now)
 }
 
 // SharedCPUID identifies the set of cores that broker b runs on. It is the index of the first broker
@@ -178,26 +178,26 @@ func (m *Machines) RunColocatedClientWork(now sim.Time, b int, work time.Duratio
 	pool := m.brokers[b].cpuPoolIndex
 	work = time.Duration(m.brokers[b].backgroundCPUSlowdownFactor * float64(work))
 	m.clientCPUTimeByPool[pool] += work
-	return m.pools[pool].Serve(now, work)
+	return m.serverPools[pool].Serve(now, work)
 }
 
-// Send queues bytes on broker b's outgoing link at now and returns when the last byte has left.
-func (m *Machines) Send(now sim.Time, b int, bytes unit.Bytes) (departure sim.Time) {
+// SendOverNetwork queues bytes on broker b's outgoing link at now and returns when the last byte has left.
+func (m *Machines) SendOverNetwork(now sim.Time, b int, bytes unit.Bytes) (departure sim.Time) {
 	res := &m.brokers[b]
 	res.bytesOut += bytes
 	return m.links[res.outboundLinkIndex].Send(now, bytes)
 }
 
-// Receive accepts bytes whose last byte reaches broker b's incoming link at now, and returns when
+// ReceiveFromNetwork accepts bytes whose last byte reaches broker b's incoming link at now, and returns when
 // all have been received. See Link.Receive.
-func (m *Machines) Receive(now sim.Time, b int, bytes unit.Bytes) (arrival sim.Time) {
+func (m *Machines) ReceiveFromNetwork(now sim.Time, b int, bytes unit.Bytes) (arrival sim.Time) {
 	res := &m.brokers[b]
 	res.bytesIn += bytes
 	return m.links[res.inboundLinkIndex].Receive(now, bytes)
 }
 
-// Append adds bytes to broker b's log. See Disk.Append.
-func (m *Machines) Append(now sim.Time, b int, bytes unit.Bytes) (done sim.Time) {
+// AppendToDisk adds bytes to broker b's log. See Disk.Append.
+func (m *Machines) AppendToDisk(now sim.Time, b int, bytes unit.Bytes) (done sim.Time) {
 	res := &m.brokers[b]
 	return m.disks[res.diskIndex].Append(now, res.logIndexOnDisk, bytes)
 }
@@ -223,8 +223,8 @@ func (m *Machines) IsCached(b int, position unit.Bytes) bool {
 	return m.disks[res.diskIndex].IsCached(res.logIndexOnDisk, position)
 }
 
-// Read reads uncached bytes of broker b's log and returns when they are in memory. See Disk.Read.
-func (m *Machines) Read(now sim.Time, b int, bytes unit.Bytes) (done sim.Time) {
+// ReadFromDisk reads uncached bytes of broker b's log and returns when they are in memory. See Disk.Read.
+func (m *Machines) ReadFromDisk(now sim.Time, b int, bytes unit.Bytes) (done sim.Time) {
 	return m.disks[m.brokers[b].diskIndex].Read(now, bytes)
 }
 
@@ -259,10 +259,10 @@ func (m *Machines) SetCPUSlowdown(b int, factor float64) {
 // queued.
 func (m *Machines) CrashProcess(now sim.Time, b int) {
 	res := &m.brokers[b]
-	m.pools[res.networkThreadPoolIndex].DropQueued(now)
-	m.pools[res.ioThreadPoolIndex].DropQueued(now)
+	m.serverPools[res.networkThreadPoolIndex].DropQueued(now)
+	m.serverPools[res.ioThreadPoolIndex].DropQueued(now)
 	if res.hasDedicatedCPU {
-		m.pools[res.cpuPoolIndex].DropQueued(now)
+		m.serverPools[res.cpuPoolIndex].DropQueued(now)
 	}
 }
 

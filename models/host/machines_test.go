@@ -25,24 +25,24 @@ func colocatedBrokers() []scenario.Broker {
 func TestContainersShareTheirMachine(t *testing.T) {
 	m := NewMachines(colocatedBrokers())
 	m.SetThreadCounts(3, 8)
-	for b, want := range []sim.Time{10, 10, 20} { // the machine has two cores
+	for b, want := range []sim.Time{10, 10, 20} { // The third broker's work waits, because the shared machine has only two cores.
 		if _, end := m.RunOnIOThread(0, b, 10); end != want {
 			t.Errorf("broker %d: work ends at %d, want %d", b, end, want)
 		}
 	}
-	for b := range 3 { // one shared link at 1 byte per nanosecond
-		if got, want := m.Send(0, b, 100), sim.Time(100*(b+1)); got != want {
+	for b := range 3 { // The brokers send one after another, because they share one link of 1 byte per nanosecond.
+		if got, want := m.SendOverNetwork(0, b, 100), sim.Time(100*(b+1)); got != want {
 			t.Errorf("broker %d: sent at %d, want %d", b, got, want)
 		}
 	}
-	m.Append(0, 0, 500*unit.MB) // 200 MB above the writeback threshold of 3 × 1 GB
+	m.AppendToDisk(0, 0, 500*unit.MB) // This is 200 MB above the writeback threshold, which is 10 % of the shared 3 GB cache.
 	if got := m.SyncedUpTo(second, 0); got < 100*unit.MB-1 || got > 100*unit.MB {
 		t.Errorf("broker 0: synced %d", got)
 	}
 	if got := m.Usage(second, 2).BusyTime[DiskBusyTime]; got != time.Second {
 		t.Errorf("the disk under broker 2 was busy for %v, want the second that broker 0 needed", got)
 	}
-	m.Append(second, 1, unit.MB)
+	m.AppendToDisk(second, 1, unit.MB)
 	if got := m.LosePower(second, 1); got != 0 {
 		t.Errorf("broker 1: %d bytes survive, want none", got)
 	}
@@ -61,7 +61,7 @@ func TestDedicatedMachinesDoNotInterfere(t *testing.T) {
 		if _, end := m.RunOnIOThread(0, b, 10); end != 10 {
 			t.Errorf("broker %d: work ends at %d, want 10", b, end)
 		}
-		if got := m.Send(0, b, 100); got != 100 {
+		if got := m.SendOverNetwork(0, b, 100); got != 100 {
 			t.Errorf("broker %d: sent at %d, want 100", b, got)
 		}
 	}
@@ -78,17 +78,17 @@ func TestRequestCPUTimeIncludesBackgroundLoad(t *testing.T) {
 	if got, want := m.RequestCPUTime(0, 500*unit.KB), 3060*time.Microsecond; (got - want).Abs() > 1 {
 		t.Errorf("cost of a request of 500 KB: %v, want %v", got, want)
 	}
-	h.CPUIdle = 0.5 // idle load takes 1/4 of the two cores, so work takes 4/3 as long
+	h.CPUIdle = 0.5 // Background load takes 1/4 of the two cores, so requests take 4/3 as long.
 	m = NewMachines([]scenario.Broker{{Hardware: h}})
 	if got, want := m.RequestCPUTime(0, 500*unit.KB), 4080*time.Microsecond; (got - want).Abs() > 1 {
 		t.Errorf("cost beside background work: %v, want %v", got, want)
 	}
 	shared := colocatedBrokers()
-	shared[0].Hardware.CPUIdle = 0.5 // three brokers at 0.5 idle cores each use 3/4 of the two cores
+	shared[0].Hardware.CPUIdle = 0.5 // Each of the three brokers uses 0.5 cores when idle, so together they use 3/4 of the two cores.
 	if got := NewMachines(shared).brokers[2].baselineCPUFraction; math.Abs(got-0.75) > 1e-12 {
 		t.Errorf("%g of shared processors are always in use, want 0.75", got)
 	}
-	shared[0].Hardware.CPUOther = 0.25 // other processes take 1/8 of the CPU, leaving 1/8, so work takes 8 times as long
+	shared[0].Hardware.CPUOther = 0.25 // Other processes take another 1/8 of the CPU. Only 1/8 remains, so requests take 8 times as long.
 	busy := NewMachines(shared)
 	busy.brokers[0].hardware.CPUPerRequest = time.Millisecond
 	if got, want := busy.RequestCPUTime(0, 0), 8*time.Millisecond; (got - want).Abs() > 1 {
@@ -124,9 +124,9 @@ func TestCPUUsageCountsOnlyBrokerWork(t *testing.T) {
 
 func TestUsageCountsNetworkAndDiskBytesPerBroker(t *testing.T) {
 	m := NewMachines(colocatedBrokers())
-	m.Send(0, 1, 1000)
-	m.Receive(0, 1, 500)
-	m.Append(0, 1, 200*unit.MB)
+	m.SendOverNetwork(0, 1, 1000)
+	m.ReceiveFromNetwork(0, 1, 500)
+	m.AppendToDisk(0, 1, 200*unit.MB)
 	u := m.Usage(100*second, 1)
 	if u.BytesIn != 500 || u.BytesOut != 1000 || u.BytesWritten != 200*unit.MB {
 		t.Errorf("in %d, out %d, written %d", u.BytesIn, u.BytesOut, u.BytesWritten)
@@ -145,11 +145,11 @@ func TestMachinesDoNotAllocate(t *testing.T) {
 		m.RunOnNetworkThread(now, 1, work)
 		m.RunOnIOThread(now, 1, work)
 		m.RunOnBackgroundThread(now, 2, work)
-		m.Send(now, 1, unit.MB)
-		m.Receive(now, 2, unit.MB)
-		m.Append(now, 1, unit.MB)
+		m.SendOverNetwork(now, 1, unit.MB)
+		m.ReceiveFromNetwork(now, 2, unit.MB)
+		m.AppendToDisk(now, 1, unit.MB)
 		m.Fsync(now, 1, unit.MB, 0.5)
-		m.Read(now, 1, unit.MB)
+		m.ReadFromDisk(now, 1, unit.MB)
 		m.SyncedUpTo(now, 2)
 		m.Usage(now, 1)
 	}); got != 0 {
@@ -170,7 +170,8 @@ func TestPowerLossLoses30To35SecondsOfAppends(t *testing.T) {
 			d.Append(now, 0, unit.MB/2)
 		}
 		exposed := float64(d.BytesAppended(0)-d.SyncedUpTo(now, 0)) / 100e6
-		// Each flusher wakeup writes five seconds of appends, 500 MB, in 0.75 s.
+		// The upper limit includes the 0.75 s that the flusher needs to write five seconds of
+		// appends (500 MB).
 		if exposed < 30 || exposed > 35.75 {
 			t.Errorf("phase %v: %.4g s of appends would be lost, want 30 to 35.75", phase, exposed)
 		}
@@ -179,7 +180,7 @@ func TestPowerLossLoses30To35SecondsOfAppends(t *testing.T) {
 
 func TestCleanShutdownSyncsEverything(t *testing.T) {
 	m := NewMachines(colocatedBrokers())
-	m.Append(second, 2, 50*unit.MB)
+	m.AppendToDisk(second, 2, 50*unit.MB)
 	done := m.SyncAll(2*second, 2, 0)
 	if want := 2*second + second/2; done != want {
 		t.Errorf("50 MB are on the platter at %d, want %d", done, want)
@@ -198,10 +199,10 @@ func BenchmarkProduceRequest(b *testing.B) {
 	for b.Loop() {
 		now += sim.Time(2 * time.Millisecond)
 		cost := m.RequestCPUTime(1, 100*unit.KB)
-		m.Receive(now, 1, 100*unit.KB)
+		m.ReceiveFromNetwork(now, 1, 100*unit.KB)
 		m.RunOnIOThread(now, 1, cost)
-		m.Append(now, 1, 100*unit.KB)
+		m.AppendToDisk(now, 1, 100*unit.KB)
 		m.RunOnNetworkThread(now, 1, cost)
-		m.Send(now, 1, 1000)
+		m.SendOverNetwork(now, 1, 1000)
 	}
 }

@@ -14,9 +14,9 @@ const MaxServersPerPool = 128
 // threads, with one first-come, first-served queue. It is exact for requests that arrive in time
 // order. A ServerPool holds no pointers, so copying it makes an independent snapshot.
 type ServerPool struct {
-	serverFreeAtHeap [MaxServersPerPool]sim.Time // binary min-heap of the times at which each server becomes free
-	serverCount      int
-	assignedTime     time.Duration // total work assigned to servers, including unfinished work
+	serverFreeAtHeap      [MaxServersPerPool]sim.Time // binary min-heap of the times at which each server becomes free
+	serverCount           int
+	totalAssignedWorkTime time.Duration // total work assigned to servers, including unfinished work
 }
 
 // NewServerPool returns an idle pool. It panics unless servers is 1 to MaxServersPerPool.
@@ -57,7 +57,7 @@ func (p *ServerPool) occupyServer(from, until sim.Time, work time.Duration) {
 	if work < 0 {
 		panic(fmt.Sprintf("host: work of %v", work))
 	}
-	p.assignedTime += until.Sub(from)
+	p.totalAssignedWorkTime += until.Sub(from)
 	hole := 0
 	for {
 		child := 2*hole + 1
@@ -79,7 +79,7 @@ func (p *ServerPool) occupyServer(from, until sim.Time, work time.Duration) {
 // BusyTime returns the busy time up to now, summed over all servers. The utilization of an interval
 // is the increase in BusyTime divided by the interval's length and by ServerCount.
 func (p *ServerPool) BusyTime(now sim.Time) time.Duration {
-	busy := p.assignedTime
+	busy := p.totalAssignedWorkTime
 	for _, free := range p.serverFreeAtHeap[:p.serverCount] {
 		if free > now {
 			busy -= free.Sub(now)
@@ -90,7 +90,7 @@ func (p *ServerPool) BusyTime(now sim.Time) time.Duration {
 
 // DropQueued discards all running and queued work at now, as happens when the machine fails.
 func (p *ServerPool) DropQueued(now sim.Time) {
-	p.assignedTime = p.BusyTime(now)
+	p.totalAssignedWorkTime = p.BusyTime(now)
 	for i := range p.serverCount {
 		p.serverFreeAtHeap[i] = min(p.serverFreeAtHeap[i], now)
 	}

@@ -15,16 +15,16 @@ import (
 type queueModel struct {
 	serverCount            int
 	offeredLoad            float64 // arrivals per mean service time, for all servers together
-	hasConstantServiceTime bool    // service times are constant instead of exponential
-	rejectsWhenBusy        bool    // arrivals leave if every server is busy
+	hasConstantServiceTime bool    // whether service times are constant instead of exponential
+	rejectsWhenBusy        bool    // whether an arrival is rejected instead of queued if every server is busy
 	arrivalCount           int
 	seed                   uint64
 }
 
 // queueStats holds the results of a queue simulation, per batch of equally many arrivals.
 type queueStats struct {
-	meanWait, meanSojourn            []float64 // batch means, in units of the mean service time
-	waitedFraction, rejectedFraction []float64 // fractions of each batch's arrivals
+	meanWait, meanTimeInSystem       []float64 // mean wait and mean time in the system per batch of arrivals, in mean service times
+	waitedFraction, rejectedFraction []float64 // fractions of arrivals that waited or were rejected, per batch of arrivals
 	meanRequestsInSystem             []float64 // time-averaged number of requests in the system
 }
 
@@ -64,7 +64,7 @@ func (q queueModel) run() queueStats {
 		if n%perBatch == 0 {
 			if n > perBatch {
 				k := float64(perBatch)
-				s.meanWait, s.meanSojourn = append(s.meanWait, wait/k), append(s.meanSojourn, sojourn/k)
+				s.meanWait, s.meanTimeInSystem = append(s.meanWait, wait/k), append(s.meanTimeInSystem, sojourn/k)
 				s.waitedFraction, s.rejectedFraction = append(s.waitedFraction, waited/k), append(s.rejectedFraction, lost/k)
 				// Little's law converts the total time that requests spent in the system into the
 				// mean number of requests in it. Requests that straddle two batches cause a small
@@ -108,11 +108,12 @@ func TestPoolMatchesQueueingTheory(t *testing.T) {
 	t.Run("M/M/1 at 0.9", func(t *testing.T) {
 		s := queueModel{serverCount: 1, offeredLoad: 0.9, arrivalCount: 3_000_000, seed: 1}.run()
 		checkBatchMeans(t, "mean number in the system", s.meanRequestsInSystem, 9, 0.1)
-		checkBatchMeans(t, "mean sojourn in service times", s.meanSojourn, 10, 0.1)
+		checkBatchMeans(t, "mean sojourn in service times", s.meanTimeInSystem, 10, 0.1)
 	})
 	t.Run("M/D/1 at 0.9", func(t *testing.T) {
 		s := queueModel{serverCount: 1, offeredLoad: 0.9, hasConstantServiceTime: true, arrivalCount: 3_000_000, seed: 1}.run()
-		// Little's law: Lq = arrival rate × mean wait.
+		// Convert the mean wait to the mean queue length by Little's law: Lq = arrival rate × mean
+		// wait.
 		for i := range s.meanWait {
 			s.meanWait[i] *= 0.9
 		}
@@ -161,7 +162,7 @@ func TestPoolBusyTimeCountsOnlyElapsedWork(t *testing.T) {
 	pool := NewServerPool(2)
 	pool.Serve(0, 10)
 	pool.Serve(0, 30)
-	pool.Serve(5, 10) // this request starts at time 10
+	pool.Serve(5, 10) // Both servers are busy at time 5, so this request starts at time 10.
 	for _, c := range []struct {
 		at   sim.Time
 		want time.Duration
@@ -170,7 +171,7 @@ func TestPoolBusyTimeCountsOnlyElapsedWork(t *testing.T) {
 			t.Errorf("busy until %d = %d, want %d", c.at, got, c.want)
 		}
 	}
-	if got := pool.assignedTime - pool.BusyTime(15); got != 20 {
+	if got := pool.totalAssignedWorkTime - pool.BusyTime(15); got != 20 {
 		t.Errorf("backlog at 15 = %d, want 20", got)
 	}
 	pool.DropQueued(15)

@@ -16,7 +16,7 @@ type ThreadUsage struct {
 // ThreadPoolUsage holds the work of one thread pool, summed over its threads.
 type ThreadPoolUsage struct {
 	BusyTime          time.Duration
-	QueuedTime        time.Duration // time until a thread is free, multiplied by MaxRunningThreads
+	QueuedTime        time.Duration // current wait for a free thread, multiplied by MaxRunningThreads
 	MaxRunningThreads int           // number of threads that can have a core at the same time
 }
 
@@ -25,7 +25,7 @@ func (m *Machines) ThreadUsage(now sim.Time, b int) ThreadUsage {
 	work := func(p *ServerPool) ThreadPoolUsage {
 		return ThreadPoolUsage{p.BusyTime(now), p.AvailableAt(now).Sub(now) * time.Duration(p.ServerCount()), p.ServerCount()}
 	}
-	return ThreadUsage{now, work(&m.pools[m.brokers[b].ioThreadPoolIndex]), work(&m.pools[m.brokers[b].networkThreadPoolIndex])}
+	return ThreadUsage{now, work(&m.serverPools[m.brokers[b].ioThreadPoolIndex]), work(&m.serverPools[m.brokers[b].networkThreadPoolIndex])}
 }
 
 // IdleFraction returns the fraction of time that a pool with the given number of threads was idle

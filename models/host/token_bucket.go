@@ -6,16 +6,16 @@ import (
 )
 
 // A TokenBucket is a rate limit with burst credit, as used by cloud networks and volumes. Credit
-// accrues continuously at Base and can be spent at up to Peak. Unused credit accumulates up to
-// Capacity, and spending above Base draws it down. Amounts are bytes or operations, and rates are
-// per second. The zero value is not usable; call NewTokenBucket.
+// accrues continuously at BaseRate and can be spent at up to PeakRate. Unused credit accumulates up
+// to Capacity, and spending above BaseRate draws it down. Amounts are bytes or operations, and
+// rates are per second. The zero value is not usable; call NewTokenBucket.
 //
 // Source: Amazon EBS user guide, "I/O credits and burst performance" (gp2). EC2 documents the same
 // rule for instance networks, without giving the bucket size.
 type TokenBucket struct {
-	Base, Peak float64 // sustained and burst rate per second; 0 < Base ≤ Peak
-	Capacity   float64 // maximum credit; 0 exactly when Peak = Base
-	credit     float64 // current credit, from 0 to Capacity
+	BaseRate, PeakRate float64 // sustained and burst rates per second; 0 < BaseRate ≤ PeakRate
+	Capacity           float64 // maximum burst credit; 0 for a bucket that cannot burst
+	credit             float64 // current credit, from 0 to Capacity
 }
 
 // NewTokenBucket returns a full bucket. It panics unless 0 < base ≤ peak and capacity ≥ 0.
@@ -26,26 +26,26 @@ func NewTokenBucket(base, peak, capacity float64) TokenBucket {
 	if peak == base {
 		capacity = 0
 	}
-	return TokenBucket{Base: base, Peak: peak, Capacity: capacity, credit: capacity}
+	return TokenBucket{BaseRate: base, PeakRate: peak, Capacity: capacity, credit: capacity}
 }
 
-// BurstSeconds returns how many seconds the current credit lasts at the Peak rate.
+// BurstSeconds returns how many seconds the current credit lasts at PeakRate.
 func (b *TokenBucket) BurstSeconds() float64 {
-	if b.Peak <= b.Base {
+	if b.PeakRate <= b.BaseRate {
 		return 0
 	}
-	return b.credit / (b.Peak - b.Base)
+	return b.credit / (b.PeakRate - b.BaseRate)
 }
 
-// SecondsToSpend returns how many seconds it takes to spend amount at full speed: at Peak while credit
-// lasts, then at Base.
+// SecondsToSpend returns how many seconds it takes to spend amount at full speed: at PeakRate while
+// credit lasts, then at BaseRate.
 func (b *TokenBucket) SecondsToSpend(amount float64) float64 {
 	burst := b.BurstSeconds()
-	atPeak := burst * b.Peak
+	atPeak := burst * b.PeakRate
 	if amount <= atPeak {
-		return amount / b.Peak
+		return amount / b.PeakRate
 	}
-	return burst + (amount-atPeak)/b.Base
+	return burst + (amount-atPeak)/b.BaseRate
 }
 
 // MaxAmountIn returns the most that can be spent in the given number of seconds. It is the inverse
@@ -53,13 +53,13 @@ func (b *TokenBucket) SecondsToSpend(amount float64) float64 {
 func (b *TokenBucket) MaxAmountIn(seconds float64) float64 {
 	burst := b.BurstSeconds()
 	if seconds <= burst {
-		return float64(seconds * b.Peak)
+		return float64(seconds * b.PeakRate)
 	}
-	return float64(burst*b.Peak) + float64((seconds-burst)*b.Base)
+	return float64(burst*b.PeakRate) + float64((seconds-burst)*b.BaseRate)
 }
 
 // Advance updates the credit for a period of seconds in which amount was spent. amount must not
 // exceed MaxAmountIn(seconds).
 func (b *TokenBucket) Advance(seconds, amount float64) {
-	b.credit = min(b.Capacity, max(0, b.credit+float64(seconds*b.Base)-amount))
+	b.credit = min(b.Capacity, max(0, b.credit+float64(seconds*b.BaseRate)-amount))
 }

@@ -48,7 +48,7 @@ type Usage struct {
 // Usage returns the resource usage of broker b up to now.
 func (m *Machines) Usage(now sim.Time, b int) Usage {
 	x := &m.brokers[b]
-	cpu := &m.pools[x.cpuPoolIndex]
+	cpu := &m.serverPools[x.cpuPoolIndex]
 	busy := float64(max(0, cpu.BusyTime(now)-m.clientCPUTimeByPool[x.cpuPoolIndex])) / float64(cpu.ServerCount())
 	// Remove the slowdown that background CPU load caused in the busy time, because the background
 	// load is added as a separate term.

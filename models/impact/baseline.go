@@ -18,13 +18,13 @@ import (
 // A Baseline holds the latency and lag of a topic's clients when there is no fault. It is shared,
 // so callers must not modify it.
 type Baseline struct {
-	ProduceLatency        []*stats.Sketch // produce.latency in ns, per producer of the topic
-	DeliveryLatency       []*stats.Sketch // delivery.latency in ns, per group, with instant processing
-	LagTime               []*stats.Sketch // lag.time in ns, per group
-	MeanLagRecordsByGroup []float64       // mean lag.records of one partition, per group
-	UnreplicatedRecords   PendingRecordsDistribution
+	ProduceLatencyByProducer []*stats.Sketch // produce latency of each producer of the topic, in nanoseconds
+	DeliveryLatencyByGroup   []*stats.Sketch // end-to-end latency of each consumer group, in nanoseconds, excluding processing time
+	LagTimeByGroup           []*stats.Sketch // time lag of each consumer group, in nanoseconds
+	MeanLagRecordsByGroup    []float64       // mean lag of each consumer group on one partition, in records
+	UnreplicatedRecords      PendingRecordsDistribution
 
-	unconsumedRecordsByGroup []PendingRecordsDistribution // per group, the records of a partition that are written but not yet consumed
+	unconsumedRecordsByGroup []PendingRecordsDistribution // for each consumer group, how many of a partition's records are written but not yet consumed
 }
 
 const (
@@ -54,7 +54,7 @@ func (s *Sampler) LatencyDuringReassignment(ctx context.Context, topic int, rate
 func (s *Sampler) sampleBaseline(ctx context.Context, topic int, rate unit.Rate, utilization float64, traffic ReassignmentTraffic) (Baseline, error) {
 	clients := &s.topicClientsByIndex[topic]
 	load := clients.log2Rate(rate * unit.Rate(clients.simulatedProducerFraction()))
-	k := sampleKey{topicIndex: topic, warmup: baselineWarmup, healthyPartitions: min(baselinePartitionCount, s.spec.Topics[topic].Partitions), isRateSensitive: true, utilizationPercent: roundUtilization(utilization), log2Rate: min(int(math.Round(load)), baselineMaxLog2Rate)}
+	k := sampleKey{topicIndex: topic, warmup: baselineWarmup, unaffectedPartitionCount: min(baselinePartitionCount, s.spec.Topics[topic].Partitions), isRateSensitive: true, utilizationPercent: roundUtilization(utilization), log2Rate: min(int(math.Round(load)), baselineMaxLog2Rate)}
 	b, err := s.baselinesByRequest.get(ctx, fmt.Sprint(k.encode(), traffic), func(ctx context.Context) (*Baseline, error) {
 		spec := s.reducedSpec(&k)
 		spec.Replications, spec.Duration = baselineRunCount, baselineWarmup+baselineDuration
@@ -74,20 +74,20 @@ func (s *Sampler) sampleBaseline(ctx context.Context, topic int, rate unit.Rate,
 	if err != nil {
 		return Baseline{}, err
 	}
-	return b.expandedForClients(float64(rate/k.rate()), clients), nil
+	return b.withEntryPerClient(float64(rate/k.rate()), clients), nil
 }
 
-// expandedForClients returns a copy of b with one entry per client in c; b has one entry per
-// distinct client configuration. The mean lag and the probability of in-flight records are
-// multiplied by factor.
-func (b *Baseline) expandedForClients(factor float64, c *topicClients) Baseline {
+// withEntryPerClient returns a copy of b that has one entry for each producer and consumer group in
+// c. In b itself, clients with the same configuration share an entry. The copy's mean lag and
+// probability of in-flight records are multiplied by factor.
+func (b *Baseline) withEntryPerClient(factor float64, c *topicClients) Baseline {
 	scaled := Baseline{UnreplicatedRecords: b.UnreplicatedRecords}
 	scaled.UnreplicatedRecords.probabilityScale = factor
 	for _, kind := range c.configIndexByProducer {
-		scaled.ProduceLatency = append(scaled.ProduceLatency, b.ProduceLatency[kind])
+		scaled.ProduceLatencyByProducer = append(scaled.ProduceLatencyByProducer, b.ProduceLatencyByProducer[kind])
 	}
 	for _, kind := range c.configIndexByGroup {
-		scaled.DeliveryLatency, scaled.LagTime = append(scaled.DeliveryLatency, b.DeliveryLatency[kind]), append(scaled.LagTime, b.LagTime[kind])
+		scaled.DeliveryLatencyByGroup, scaled.LagTimeByGroup = append(scaled.DeliveryLatencyByGroup, b.DeliveryLatencyByGroup[kind]), append(scaled.LagTimeByGroup, b.LagTimeByGroup[kind])
 		scaled.MeanLagRecordsByGroup = append(scaled.MeanLagRecordsByGroup, b.MeanLagRecordsByGroup[kind]*factor)
 		unread := b.unconsumedRecordsByGroup[kind]
 		unread.probabilityScale = factor
@@ -96,10 +96,10 @@ func (b *Baseline) expandedForClients(factor float64, c *topicClients) Baseline 
 	return scaled
 }
 
-// A baselineRun is the result of one fault-free run of a reduced scenario.
+// A baselineRun is the result of one fault-free run of a scaled-down scenario.
 type baselineRun struct {
-	result   result.Replication
-	inFlight []batch.InFlightRecords // indexed by partition
+	result                     result.Replication
+	inFlightRecordsByPartition []batch.InFlightRecords
 }
 
 func runRecordingInFlight(ctx context.Context, runner *batch.Runner, i int) (baselineRun, error) {
@@ -107,26 +107,26 @@ func runRecordingInFlight(ctx context.Context, runner *batch.Runner, i int) (bas
 	return baselineRun{out, inFlight}, err
 }
 
-// mergeBaselineRuns combines the runs of a reduced scenario into a Baseline.
+// mergeBaselineRuns combines the fault-free runs of a scaled-down scenario into one Baseline.
 func mergeBaselineRuns(spec *scenario.Spec, runs []baselineRun) *Baseline {
-	for i := range runs { // drop the second topic, which only generates reassignment traffic
-		runs[i].inFlight = runs[i].inFlight[:spec.Topics[0].Partitions]
+	for i := range runs { // Drop the partitions of the second topic, which only generates reassignment traffic.
+		runs[i].inFlightRecordsByPartition = runs[i].inFlightRecordsByPartition[:spec.Topics[0].Partitions]
 	}
 	b := &Baseline{UnreplicatedRecords: pendingRecordsDistributionOf(runs, func(u *batch.InFlightRecords) []batch.InFlightInterval { return u.UnreplicatedIntervals })}
 	for i := range spec.Producers {
-		b.ProduceLatency = append(b.ProduceLatency, mergedDistribution(runs, "produce.latency"+tally.FormatLabel("producer", spec.Producers[i].Name)))
+		b.ProduceLatencyByProducer = append(b.ProduceLatencyByProducer, mergedDistribution(runs, "produce.latency"+tally.FormatLabel("producer", spec.Producers[i].Name)))
 	}
 	for i := range spec.Groups {
 		label := tally.FormatLabel("group", spec.Groups[i].Name)
-		b.DeliveryLatency = append(b.DeliveryLatency, mergedDistribution(runs, "delivery.latency"+label))
-		b.LagTime = append(b.LagTime, mergedDistribution(runs, "lag.time"+label))
+		b.DeliveryLatencyByGroup = append(b.DeliveryLatencyByGroup, mergedDistribution(runs, "delivery.latency"+label))
+		b.LagTimeByGroup = append(b.LagTimeByGroup, mergedDistribution(runs, "lag.time"+label))
 		b.MeanLagRecordsByGroup = append(b.MeanLagRecordsByGroup, mergedDistribution(runs, "lag.records"+label).Mean()/float64(spec.Topics[0].Partitions))
 		b.unconsumedRecordsByGroup = append(b.unconsumedRecordsByGroup, pendingRecordsDistributionOf(runs, func(u *batch.InFlightRecords) []batch.InFlightInterval { return u.UnprocessedIntervalsByGroup[i] }))
 	}
 	return b
 }
 
-// mergedDistribution returns the distribution of the named observation over all runs.
+// mergedDistribution merges the distributions that all runs recorded for the named metric.
 func mergedDistribution(runs []baselineRun, name string) *stats.Sketch {
 	all := new(stats.Sketch)
 	for i := range runs {

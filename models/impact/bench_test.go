@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// BenchmarkOutcomes measures the cost of looking up cached samples.
+// BenchmarkOutcomes measures how long Sampler.Outcomes takes when the incident's simulations are
+// cached.
 func BenchmarkOutcomes(b *testing.B) {
 	sampler := NewSampler(mustParse(b, lowLoadScenario), Options{SamplesPerIncident: 12, Workers: 1})
 	incident := crashIncident(0, 100, time.Hour)

@@ -14,12 +14,12 @@ import (
 // topicClients describes the producers and consumer groups of one topic. Clients with the same
 // configuration are merged into one entry.
 type topicClients struct {
-	distinctProducers      []scenario.Producer // one per configuration, with instances and peak rates summed
-	configIndexByProducer  []int               // for each producer of the topic, an index into distinctProducers
-	producerInstances      int                 // total over all producers
-	distinctConsumerGroups []scenario.Group
-	configIndexByGroup     []int         // for each group of the topic, an index into distinctConsumerGroups
-	maxRequestTimeout      time.Duration // longest wait of any client for an unresponsive broker
+	distinctProducerConfigs []scenario.Producer // one producer per configuration, with the instances and peak rates of all that share it
+	configIndexByProducer   []int               // for each producer of the topic, an index into distinctProducerConfigs
+	producerInstanceCount   int                 // total number of instances of the topic's producers
+	distinctConsumerGroups  []scenario.Group
+	configIndexByGroup      []int         // for each group of the topic, an index into distinctConsumerGroups
+	maxRequestTimeout       time.Duration // longest time that any client waits for an unresponsive broker
 	// maxMetadataAge is the longest time that any producer goes without refreshing its metadata
 	// when no request fails.
 	maxMetadataAge time.Duration
@@ -57,25 +57,25 @@ func (c *topicClients) addProducer(p scenario.Producer) {
 	p.Name, p.Topic, p.Topics, p.Standby, p.Settings, p.Options = "", 0, nil, nil, nil, nil
 	p.Config.BufferMemory, p.Config.BufferRecords = scenario.Unbounded, scenario.Unbounded
 	p.Config.MaxBlock, p.Config.DeliveryTimeout, p.Config.Quota = scenario.Forever, scenario.Forever, scenario.Quota{}
-	if p.Arrivals == scenario.SendPerServiceCall { // the scaled-down scenario has no service calls that could publish records
+	if p.Arrivals == scenario.SendPerServiceCall { // Use Poisson arrivals, because the scaled-down scenario has no service calls to trigger sends.
 		p.Arrivals = scenario.PoissonArrivals
 	}
 	if p.Keys.Count > 0 {
 		p.Keys = scenario.KeyDistribution{Count: evenSpreadKeyCount}
 	}
-	kind := slices.IndexFunc(c.distinctProducers, func(o scenario.Producer) bool {
+	kind := slices.IndexFunc(c.distinctProducerConfigs, func(o scenario.Producer) bool {
 		o.Instances, o.Rate = p.Instances, p.Rate
 		return reflect.DeepEqual(o, p)
 	})
 	if kind < 0 {
-		kind = len(c.distinctProducers)
-		c.distinctProducers = append(c.distinctProducers, p)
+		kind = len(c.distinctProducerConfigs)
+		c.distinctProducerConfigs = append(c.distinctProducerConfigs, p)
 	} else {
-		c.distinctProducers[kind].Instances += p.Instances
-		c.distinctProducers[kind].Rate.Peak += p.Rate.Peak
+		c.distinctProducerConfigs[kind].Instances += p.Instances
+		c.distinctProducerConfigs[kind].Rate.Peak += p.Rate.Peak
 	}
 	c.configIndexByProducer = append(c.configIndexByProducer, kind)
-	c.producerInstances += p.Instances
+	c.producerInstanceCount += p.Instances
 	c.maxRequestTimeout = max(c.maxRequestTimeout, p.Config.RequestTimeout+p.Config.RequestOverhead)
 	c.maxMetadataAge = max(c.maxMetadataAge, p.Config.MetadataMaxAge)
 }
@@ -84,7 +84,8 @@ func (c *topicClients) addProducer(p scenario.Producer) {
 // within a few percent.
 const evenSpreadKeyCount = 10_000
 
-// addGroup adds g with instant processing and a session timeout that never expires.
+// addGroup adds the consumer group g to the topic's clients, with zero processing time and a
+// session timeout that never expires.
 func (c *topicClients) addGroup(g scenario.Group) {
 	g.Name, g.Cluster, g.Topics, g.Members, g.Settings, g.Autoscaler = "", 0, []int{0}, 0, nil, nil
 	g.Startup, g.Forward, g.Writer, g.State, g.Nodes = 0, nil, nil, nil, nil
@@ -109,14 +110,14 @@ func peakRate(c *scenario.RateCurve) unit.Rate {
 	return peak
 }
 
-// simulatedProducerFraction returns the fraction of the producer instances that a reduced scenario
-// contains.
+// simulatedProducerFraction returns the fraction of the topic's producer instances that is
+// simulated. At most maxProducerInstances are simulated.
 func (c *topicClients) simulatedProducerFraction() float64 {
-	return min(1, maxProducerInstances/float64(max(1, c.producerInstances)))
+	return min(1, maxProducerInstances/float64(max(1, c.producerInstanceCount)))
 }
 
-// log2Rate returns the base-2 logarithm of a rate in records/s per partition. The result is never
-// below that of the lowest rate that is simulated for these clients.
+// log2Rate returns the base-2 logarithm of a rate in records/s per partition. It first raises the
+// rate to the lowest rate that is simulated for these clients.
 func (c *topicClients) log2Rate(rate unit.Rate) float64 {
 	return max(float64(minLog2Rate-c.rateHalvingsForLargeRecords()), math.Log2(float64(rate)))
 }
@@ -126,26 +127,26 @@ func (c *topicClients) log2Rate(rate unit.Rate) float64 {
 // the disks of a lightly loaded scenario busy.
 func (c *topicClients) rateHalvingsForLargeRecords() int {
 	largest := unit.Bytes(0)
-	for i := range c.distinctProducers {
-		largest = max(largest, c.distinctProducers[i].RecordSize.Mean)
+	for i := range c.distinctProducerConfigs {
+		largest = max(largest, c.distinctProducerConfigs[i].RecordSize.Mean)
 	}
 	return bits.Len64(uint64(max(largest-1, 0) / (unit.MiB >> minLog2Rate)))
 }
 
 // hasAcksOneProducer reports whether any producer uses acks=1.
 func (c *topicClients) hasAcksOneProducer() bool {
-	return slices.ContainsFunc(c.distinctProducers, func(p scenario.Producer) bool { return p.Config.Acks == scenario.AcksLeader })
+	return slices.ContainsFunc(c.distinctProducerConfigs, func(p scenario.Producer) bool { return p.Config.Acks == scenario.AcksLeader })
 }
 
 // hasAcksAllProducer reports whether any producer uses acks=all.
 func (c *topicClients) hasAcksAllProducer() bool {
-	return slices.ContainsFunc(c.distinctProducers, func(p scenario.Producer) bool { return p.Config.Acks == scenario.AcksAll })
+	return slices.ContainsFunc(c.distinctProducerConfigs, func(p scenario.Producer) bool { return p.Config.Acks == scenario.AcksAll })
 }
 
-// canAvoidSlowPartitions reports whether any producer sends records without keys, and therefore
-// chooses partitions itself, while not using acks=all.
+// canAvoidSlowPartitions reports whether any producer sends records without keys and does not use
+// acks=all. Without keys, a producer is free to choose partitions that respond quickly.
 func (c *topicClients) canAvoidSlowPartitions() bool {
-	return slices.ContainsFunc(c.distinctProducers, func(p scenario.Producer) bool {
+	return slices.ContainsFunc(c.distinctProducerConfigs, func(p scenario.Producer) bool {
 		return p.Keys.Count == 0 && p.Config.Acks != scenario.AcksAll
 	})
 }

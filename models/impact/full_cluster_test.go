@@ -66,8 +66,8 @@ func TestReducedScenarioMatchesFullCluster(t *testing.T) {
 			for k, class := range []string{"leader hit", "follower hit"} {
 				checkMeansAgree(t, class+", no writes (s)", reference[k], sampled[k], func(o *Outcome) float64 { return (o.ProduceStall.To - o.ProduceStall.From).Seconds() })
 				checkMeansAgree(t, class+", no reads (s)", reference[k], sampled[k], meanConsumerWait)
-				checkMeansAgree(t, class+", no leader (s)", reference[k], sampled[k], func(o *Outcome) float64 { return o.Leaderless.Seconds() })
-				checkMeansAgree(t, class+", a copy less (s)", reference[k], sampled[k], func(o *Outcome) float64 { return o.UnderReplicated.Seconds() })
+				checkMeansAgree(t, class+", no leader (s)", reference[k], sampled[k], func(o *Outcome) float64 { return o.LeaderlessTime.Seconds() })
+				checkMeansAgree(t, class+", a copy less (s)", reference[k], sampled[k], func(o *Outcome) float64 { return o.UnderReplicatedTime.Seconds() })
 				checkMeansAgree(t, class+", records lost", reference[k], sampled[k], func(o *Outcome) float64 { return o.LostAckedRecords + o.UnreplicatedRecords.Mean() })
 			}
 		})
@@ -84,7 +84,7 @@ func fullClusterOutcomes(t *testing.T, text string, runs int) [2][]Outcome {
 		t.Fatal(err)
 	}
 	var outcomes [2][]Outcome
-	identity := &timeline{warmup: incidentWarmup, faultEventTimes: []time.Duration{0}, cumulativeSkippedTimes: make([]time.Duration, 3)}
+	identity := &compressedTimeline{warmup: incidentWarmup, faultEventTimes: []time.Duration{0}, cumulativeSkippedTimes: make([]time.Duration, 3)}
 	runner := model.NewRunner()
 	for i := range runs {
 		view, err := runner.MeasureImpact(t.Context(), i)
@@ -107,8 +107,8 @@ func fullClusterOutcomes(t *testing.T, text string, runs int) [2][]Outcome {
 // meanConsumerWait returns the mean record wait, in seconds, over the consumers of the first group.
 func meanConsumerWait(o *Outcome) float64 {
 	sum := 0.0
-	for _, r := range o.Groups[0].DeliveryDelays {
-		sum += (r.To - r.From).Seconds() / float64(len(o.Groups[0].DeliveryDelays))
+	for _, r := range o.ConsumerGroupOutcomes[0].DeliveryDelays {
+		sum += (r.To - r.From).Seconds() / float64(len(o.ConsumerGroupOutcomes[0].DeliveryDelays))
 	}
 	return sum
 }

@@ -17,20 +17,20 @@ import (
 // A GroupBaseline holds the latency and lag of a consumer group that keeps up with its topic,
 // including its own processing time. It is shared, so callers must not modify it.
 type GroupBaseline struct {
-	DeliveryLatency *stats.Sketch // delivery.latency in ns
-	LagTime         *stats.Sketch // lag.time in ns
-	LagRecords      *stats.Sketch // lag.records, summed over MemberCount consumers
-	CommittedLag    *stats.Sketch // lag.committed, summed over MemberCount consumers
+	DeliveryLatency *stats.Sketch // end-to-end latency of the group's records, in nanoseconds
+	LagTime         *stats.Sketch // time lag of the group, in nanoseconds
+	LagRecords      *stats.Sketch // lag in records, summed over MemberCount consumers
+	CommittedLag    *stats.Sketch // lag of the committed offsets in records, summed over MemberCount consumers
 	MemberCount     float64
 }
 
 const (
 	groupBaselineRunCount     = 4
-	baselineWarmup            = 2 * time.Second // time for clients to reach all partitions
+	baselineWarmup            = 2 * time.Second // simulated time before measuring starts, so that clients can reach all partitions
 	groupBaselineDuration     = 6 * time.Second
-	groupBaselineRecordBudget = 1_000_000 // fewer runs are made if they would exceed this many records
-	groupBaselineMemberCount  = 3         // consumers simulated at most; each gets its full-scenario rate
-	maxPartitionsPerMember    = 4         // a consumer's whole load is spread over at most this many partitions
+	groupBaselineRecordBudget = 1_000_000 // limit on the records simulated over all runs; the number of runs is reduced to fit
+	groupBaselineMemberCount  = 3         // usual limit on the number of simulated consumers in a group
+	maxPartitionsPerMember    = 4         // limit on the number of partitions that carry one simulated consumer's load
 	// autoscaledUtilization is the assumed fraction of time for which the members of an autoscaled
 	// group are busy.
 	autoscaledUtilization = 0.8
@@ -60,7 +60,8 @@ func roundGroupRate(rate, maxRate unit.Rate) unit.Rate {
 	return min(step, max(maxRate, 1))
 }
 
-// simulateGroupBaseline runs a reduced scenario, or returns its cached result.
+// simulateGroupBaseline measures a consumer group's fault-free latency and lag by running the
+// scaled-down scenario spec. The result is cached.
 func (s *Sampler) simulateGroupBaseline(ctx context.Context, spec *scenario.Spec) (*GroupBaseline, error) {
 	return s.groupBaselines.get(ctx, cacheKey(spec), func(ctx context.Context) (*GroupBaseline, error) {
 		runs, err := runReplications(ctx, &s.pool, "readers at rest", spec, func(ctx context.Context, r *batch.Runner, i int) (baselineRun, error) {
@@ -79,16 +80,16 @@ func (s *Sampler) simulateGroupBaseline(ctx context.Context, spec *scenario.Spec
 	})
 }
 
-// groupBaselineSpec returns a reduced scenario whose members have the same processing and the same
-// load as those of the full scenario. If they would receive more records than can be simulated, the
-// rate is divided by scale.
+// groupBaselineSpec returns a scaled-down scenario for one consumer group. Each consumer has the
+// same processing time and load as in the full scenario. If that load is too high to simulate, the
+// record rate is divided by the returned scale.
 func (s *Sampler) groupBaselineSpec(topic, group int, rate unit.Rate, utilization int) (reduced *scenario.Spec, scale float64) {
 	t := s.spec.Topics[topic]
 	g := s.spec.Groups[group]
 	active := s.activeMemberCount(topic, group, rate)
 	share := float64(t.Partitions) / active
 	perMember := min(maxPartitionsPerMember, int(math.Ceil(share)))
-	members := min(s.simulatedMemberCount(topic, group, rate, active), int(math.Ceil(active))) // brokers get no more load than in the full scenario
+	members := min(s.simulatedMemberCount(topic, group, rate, active), int(math.Ceil(active))) // Simulate no more consumers than have work, so that brokers get no extra load.
 	brokers := t.ReplicationFactor
 	t.Name, t.Cluster, t.Settings, t.Assignment, t.Partitions = "topic", 0, nil, nil, perMember*members
 	k := sampleKey{topicIndex: topic, utilizationPercent: utilization, isRateSensitive: true}
@@ -106,7 +107,7 @@ func (s *Sampler) groupBaselineSpec(topic, group int, rate unit.Rate, utilizatio
 	// Producers fill a batch for one partition and then move on to another, so the size of the
 	// bursts that reach a member depends on the rate of each producer instance.
 	for i := range spec.Producers {
-		spec.Producers[i].Instances = max(1, int(math.Round(float64(s.topicClientsByIndex[topic].distinctProducers[i].Instances*members)/active)))
+		spec.Producers[i].Instances = max(1, int(math.Round(float64(s.topicClientsByIndex[topic].distinctProducerConfigs[i].Instances*members)/active)))
 	}
 	g.Name, g.Cluster, g.Topics, g.Members, g.Settings, g.Autoscaler = "group", 0, []int{0}, members, nil, nil
 	g.Forward, g.Writer, g.State, g.Nodes, g.Startup, g.Config = nil, nil, nil, nil, 0, withLongPollFetch(g.Config)
@@ -122,7 +123,7 @@ func (s *Sampler) longestTransaction(topic int, g *scenario.Group) (longest time
 		return 0
 	}
 	checkInterval := s.spec.Clusters[s.spec.Topics[topic].Cluster].Config.TransactionCheckInterval
-	for _, p := range s.topicClientsByIndex[topic].distinctProducers {
+	for _, p := range s.topicClientsByIndex[topic].distinctProducerConfigs {
 		longest = max(longest, min(p.CommitEvery, p.Config.TransactionTimeout+checkInterval))
 	}
 	return longest
@@ -135,7 +136,7 @@ func (s *Sampler) longestTransaction(topic int, g *scenario.Group) (longest time
 // producer writes to one partition at a time, so records queue up if it outpaces that partition's
 // consumer.
 func (s *Sampler) simulatedMemberCount(topic, group int, rate unit.Rate, active float64) int {
-	instances, work := float64(max(1, s.topicClientsByIndex[topic].producerInstances)), &s.spec.Groups[group].Processing
+	instances, work := float64(max(1, s.topicClientsByIndex[topic].producerInstanceCount)), &s.spec.Groups[group].Processing
 	ratePerInstance := float64(rate) * float64(s.spec.Topics[topic].Partitions) / instances
 	clients := instances * groupBaselineMemberCount / active
 	overloads := func(rate float64) bool { return rate*work.Time.Seconds() > float64(max(1, work.Threads)) }
@@ -145,7 +146,8 @@ func (s *Sampler) simulatedMemberCount(topic, group int, rate unit.Rate, active 
 	return groupBaselineMemberCount
 }
 
-// activeMemberCount returns how many members have work at the given rate per partition.
+// activeMemberCount returns how many members of a consumer group have a partition to consume. An
+// autoscaled group grows with rate, which is in records/s per partition.
 func (s *Sampler) activeMemberCount(topic, group int, rate unit.Rate) float64 {
 	g, partitions := &s.spec.Groups[group], float64(s.spec.Topics[topic].Partitions)
 	members := float64(g.Members)

@@ -32,13 +32,13 @@ func (s *Sampler) IdleProbability(ctx context.Context, topic, group int, rate, m
 	})
 }
 
-// idleFraction returns the fraction of time for which members are idle in runs of a reduced
-// scenario. Each member owns an equally large range of consecutive partitions.
+// idleFraction returns the fraction of time that consumers spend idle in the given runs of a
+// scaled-down scenario. Each consumer owns an equally large range of consecutive partitions.
 func idleFraction(runs []baselineRun, spec *scenario.Spec) float64 {
 	perMember, fetchMaxWait := spec.Topics[0].Partitions/spec.Groups[0].Members, spec.Groups[0].Config.FetchMaxWait
 	idle, total := time.Duration(0), time.Duration(0)
 	for i := range runs {
-		for memberPartitions := range slices.Chunk(runs[i].inFlight, perMember) {
+		for memberPartitions := range slices.Chunk(runs[i].inFlightRecordsByPartition, perMember) {
 			idle += idleTime(memberPartitions, spec.Duration, fetchMaxWait)
 			total += spec.Duration - baselineWarmup
 		}

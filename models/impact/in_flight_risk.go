@@ -6,11 +6,11 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// addInFlightRecordRisk adds the effects that depend on which acks=1 records were in flight when the first
-// fault struck. A simulated incident covers only one instant, at which usually nothing is in
-// flight, so the distribution is taken from the fault-free baseline instead.
+// addInFlightRecordRisk adds to outcomes the distribution of acks=1 records that are in flight when
+// the first fault starts. A simulated incident starts at a single instant, when usually no record
+// is in flight. The distribution is therefore taken from fault-free runs.
 func (s *Sampler) addInFlightRecordRisk(ctx context.Context, incident *Incident, outcomes []Outcome) error {
-	crashed, paused, clients := allFaultsMatchAndCoincide(incident.Faults, isAbruptFailure), allFaultsMatchAndCoincide(incident.Faults, isPause), &s.topicClientsByIndex[incident.TopicIndex]
+	crashed, paused, clients := allBrokerFaultsMatchAndStartTogether(incident.Faults, isAbruptFailure), allBrokerFaultsMatchAndStartTogether(incident.Faults, isPause), &s.topicClientsByIndex[incident.TopicIndex]
 	if !crashed && !paused || !clients.hasAcksOneProducer() {
 		return nil
 	}
@@ -24,17 +24,17 @@ func (s *Sampler) addInFlightRecordRisk(ctx context.Context, incident *Incident,
 		case crashed:
 			outcomes[i].LostAckedRecords, outcomes[i].TruncatedRecords, outcomes[i].UnreplicatedRecords = 0, 0, baseline.UnreplicatedRecords
 		default:
-			for g := range outcomes[i].Groups {
-				outcomes[i].Groups[g].setUnconsumedRecords(baseline.unconsumedRecordsByGroup[g], clients.hasAcksAllProducer())
+			for g := range outcomes[i].ConsumerGroupOutcomes {
+				outcomes[i].ConsumerGroupOutcomes[g].setUnconsumedRecords(baseline.unconsumedRecordsByGroup[g], clients.hasAcksAllProducer())
 			}
 		}
 	}
 	return nil
 }
 
-// allFaultsMatchAndCoincide reports whether there is at least one broker fault and all broker faults satisfy
+// allBrokerFaultsMatchAndStartTogether reports whether there is at least one broker fault and all broker faults satisfy
 // matches and start at the same instant. Controller crashes are ignored.
-func allFaultsMatchAndCoincide(faults []scenario.Fault, matches func(scenario.Fault) bool) bool {
+func allBrokerFaultsMatchAndStartTogether(faults []scenario.Fault, matches func(scenario.Fault) bool) bool {
 	found := false
 	for i := range faults {
 		if faults[i].Kind == scenario.ControllerCrash {
@@ -64,7 +64,7 @@ func (g *GroupOutcome) setUnconsumedRecords(unread PendingRecordsDistribution, h
 	g.UnconsumedRecords = unread
 	for i := range g.DeliveryDelays {
 		if g.DeliveryDelays[i].From == 0 && !hasAcksAll {
-			g.DeliveryDelays[i] = Span{}
+			g.DeliveryDelays[i] = TimeInterval{}
 		}
 	}
 }

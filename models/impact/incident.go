@@ -26,29 +26,29 @@ type Incident struct {
 	Faults                 []scenario.Fault
 	AffectedBrokerCount    int              // number of brokers that the faults affect
 	RatePerPartition       unit.Rate        // records/s per partition
-	Utilization            float64          // fraction of the brokers' busiest resource used by other load
-	PlacementClasses       []PlacementClass // placements of the topic's affected partitions
+	Utilization            float64          // fraction of the brokers' busiest resource (CPU, network or disk) that other load uses
+	PlacementClasses       []PlacementClass // replica placements of the topic's affected partitions
 	AffectedLeaderFraction float64          // fraction of the topic's partitions led by the affected brokers; 0 if unknown
 	// LogAge is how long the topic had been accumulating records when the first fault started. A
 	// partition whose last replica is destroyed loses all of them.
 	LogAge time.Duration
-	Rack   string // rack of the first failed broker; only used to name the racks of a Replay
+	Rack   string // rack of the first failed broker; only used to label racks when the incident is replayed
 }
 
 // A PlacementClass describes where the replicas of a partition are, preferred leader first: each is
 // on one of the incident's brokers, or on an unaffected broker (0). If the order of the followers
 // does not matter, the caller lists those on the incident's brokers first, in ascending order.
-type PlacementClass string // one byte per replica: "\x01\x00\x00" is led by the incident's broker 1
+type PlacementClass string // one byte per replica; for example, "\x01\x00\x00" has its leader on the incident's broker 1
 
 // An Outcome is the effect of one simulated incident on a partition with a given replica placement
 // (see PlacementClass).
 type Outcome struct {
-	ProduceStall Span           // longest wait of a record for its acknowledgement
-	Groups       []GroupOutcome // one per consumer group of the topic
+	ProduceStall          TimeInterval // longest interval in which a record waited for its acknowledgement
+	ConsumerGroupOutcomes []GroupOutcome
 
-	Leaderless, UnderReplicated, UnderMinISR, Unavailable time.Duration
+	LeaderlessTime, UnderReplicatedTime, UnderMinISRTime, UnavailableTime time.Duration
 
-	ISRShrinkDelay time.Duration // time until the ISR lost a replica and UnderReplicated began
+	ISRShrinkDelay time.Duration // time from the first fault until a replica was removed from the ISR
 	FailoverTime   time.Duration // time until a new leader was registered; 0 if none was needed
 
 	// UnreplicatedRecords is the distribution of the number of acknowledged records that only the
@@ -59,7 +59,7 @@ type Outcome struct {
 	// Counts of records, elections and ISR changes, averaged over the partitions with this replica
 	// placement.
 	LostAckedRecords, TruncatedRecords, PhantomRecords, DuplicatedRecords float64
-	LostAcksZero                                                          float64 // lost records that were sent with acks=0
+	LostAcksZeroRecords                                                   float64 // lost records that were sent with acks=0
 	CleanElections, UncleanElections, ISRShrinks, ISRExpands              float64
 }
 
@@ -67,9 +67,9 @@ type Outcome struct {
 // entry per consumer, because consumers recover independently: one finds the new leader at once,
 // another only after its back-off.
 type GroupOutcome struct {
-	DeliveryDelays      []Span // longest time from offering a record until it is consumed, with instant processing
-	FetchStalls         []Span // time without any fetch response, whether or not records were waiting
-	VisibleLagIntervals []Span // the end of each delay, during which the records count as lag; may be empty
+	DeliveryDelays      []TimeInterval // for each consumer, the longest wait of a record from send to consumption
+	FetchStalls         []TimeInterval // for each consumer, the longest interval without a fetch response
+	VisibleLagIntervals []TimeInterval // for each consumer, the last part of the delivery delay, which shows as lag; may be empty
 	OutOfOrderRecords   float64
 
 	// UnconsumedRecords is the distribution of the number of records that were not yet consumed
@@ -78,12 +78,12 @@ type GroupOutcome struct {
 	UnconsumedRecords PendingRecordsDistribution
 }
 
-// A Span is a time interval relative to the start of the first fault. An empty span has From == To,
-// and a span that never ends has To == scenario.Forever.
-type Span struct{ From, To time.Duration }
+// A TimeInterval is a period of time relative to the start of the first fault. An empty interval
+// has From == To, and an interval that never ends has To == scenario.Forever.
+type TimeInterval struct{ From, To time.Duration }
 
-// length returns the duration of s, or scenario.Forever if s never ends.
-func (s Span) length() time.Duration {
+// duration returns the duration of s, or scenario.Forever if s never ends.
+func (s TimeInterval) duration() time.Duration {
 	if s.To == scenario.Forever {
 		return s.To
 	}

@@ -29,7 +29,7 @@ func (m *memo[T]) get(ctx context.Context, key string, compute func(context.Cont
 	for {
 		e, created := m.getOrCreateEntry(key)
 		if created {
-			e.err = bug.Catch(func() (err error) { // a panic must not leave other callers waiting
+			e.err = bug.Catch(func() (err error) { // Convert a panic to an error, so that other callers do not wait forever.
 				e.value, err = compute(ctx)
 				return err
 			})

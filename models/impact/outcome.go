@@ -11,14 +11,14 @@ import (
 
 // outcomePerGroup returns the effect of one simulated incident on the partitions with the given
 // replica placement. The result has one GroupOutcome per consumer group of the topic.
-func (set *incidentSampleSet) outcomePerGroup(measured *batch.FaultImpact, class PlacementClass, t *timeline, kindByGroup []int) Outcome {
+func (set *incidentSampleSet) outcomePerGroup(measured *batch.FaultImpact, class PlacementClass, t *compressedTimeline, kindByGroup []int) Outcome {
 	o := set.outcomePerGroupConfig(measured, class, t)
-	kinds := o.Groups
-	o.Groups = make([]GroupOutcome, len(kindByGroup))
+	kinds := o.ConsumerGroupOutcomes
+	o.ConsumerGroupOutcomes = make([]GroupOutcome, len(kindByGroup))
 	for g, kind := range kindByGroup {
-		o.Groups[g] = kinds[kind]
-		o.Groups[g].DeliveryDelays, o.Groups[g].FetchStalls = slices.Clone(kinds[kind].DeliveryDelays), slices.Clone(kinds[kind].FetchStalls)
-		o.Groups[g].VisibleLagIntervals = slices.Clone(kinds[kind].VisibleLagIntervals)
+		o.ConsumerGroupOutcomes[g] = kinds[kind]
+		o.ConsumerGroupOutcomes[g].DeliveryDelays, o.ConsumerGroupOutcomes[g].FetchStalls = slices.Clone(kinds[kind].DeliveryDelays), slices.Clone(kinds[kind].FetchStalls)
+		o.ConsumerGroupOutcomes[g].VisibleLagIntervals = slices.Clone(kinds[kind].VisibleLagIntervals)
 	}
 	return o
 }
@@ -26,7 +26,7 @@ func (set *incidentSampleSet) outcomePerGroup(measured *batch.FaultImpact, class
 // outcomePerGroupConfig returns the effect of one simulated incident on the partitions with the
 // given replica placement. The result has one GroupOutcome per distinct consumer group
 // configuration.
-func (set *incidentSampleSet) outcomePerGroupConfig(measured *batch.FaultImpact, class PlacementClass, t *timeline) Outcome {
+func (set *incidentSampleSet) outcomePerGroupConfig(measured *batch.FaultImpact, class PlacementClass, t *compressedTimeline) Outcome {
 	first := 0
 	for _, c := range set.key.placementClasses {
 		if c == class {
@@ -40,17 +40,17 @@ func (set *incidentSampleSet) outcomePerGroupConfig(measured *batch.FaultImpact,
 // mergePartitionImpacts combines partitions with the same replica placement into one Outcome.
 // Counts are averaged. For durations it takes the maximum, because all the partitions share one
 // failover.
-func mergePartitionImpacts(partitions []batch.PartitionImpact, t *timeline, rate float64) Outcome {
+func mergePartitionImpacts(partitions []batch.PartitionImpact, t *compressedTimeline, rate float64) Outcome {
 	var o Outcome
 	share := 1 / float64(len(partitions))
-	o.Groups = make([]GroupOutcome, len(partitions[0].Groups))
+	o.ConsumerGroupOutcomes = make([]GroupOutcome, len(partitions[0].Groups))
 	for i := range partitions {
 		p := &partitions[i]
 		o.ProduceStall = longerInterval(o.ProduceStall, t.toIncidentInterval(p.LongestWriteStall))
-		o.Leaderless = max(o.Leaderless, t.stateDuration(p, p.Leaderless, func(s batch.PartitionState) bool { return s.Leaderless }))
-		o.UnderReplicated = max(o.UnderReplicated, t.stateDuration(p, p.UnderReplicated, func(s batch.PartitionState) bool { return s.UnderReplicated }))
-		o.UnderMinISR = max(o.UnderMinISR, t.stateDuration(p, p.UnderMinISR, func(s batch.PartitionState) bool { return s.UnderMinISR }))
-		o.Unavailable = max(o.Unavailable, t.stateDuration(p, p.Unavailable, func(s batch.PartitionState) bool { return s.Unavailable }))
+		o.LeaderlessTime = max(o.LeaderlessTime, t.stateDuration(p, p.Leaderless, func(s batch.PartitionState) bool { return s.Leaderless }))
+		o.UnderReplicatedTime = max(o.UnderReplicatedTime, t.stateDuration(p, p.UnderReplicated, func(s batch.PartitionState) bool { return s.UnderReplicated }))
+		o.UnderMinISRTime = max(o.UnderMinISRTime, t.stateDuration(p, p.UnderMinISR, func(s batch.PartitionState) bool { return s.UnderMinISR }))
+		o.UnavailableTime = max(o.UnavailableTime, t.stateDuration(p, p.Unavailable, func(s batch.PartitionState) bool { return s.Unavailable }))
 		if p.FirstISRShrinkAt > t.warmup {
 			o.ISRShrinkDelay = max(o.ISRShrinkDelay, t.toIncidentTime(p.FirstISRShrinkAt-t.warmup))
 		}
@@ -60,7 +60,7 @@ func mergePartitionImpacts(partitions []batch.PartitionImpact, t *timeline, rate
 		acked, truncated := t.extrapolatedLosses(p, rate)
 		o.LostAckedRecords += share * acked
 		o.TruncatedRecords += share * truncated
-		o.LostAcksZero += share * float64(p.LostUnconfirmed)
+		o.LostAcksZeroRecords += share * float64(p.LostUnconfirmed)
 		o.PhantomRecords += share * float64(p.FailedButWritten)
 		o.DuplicatedRecords += share * float64(p.Duplicated)
 		o.CleanElections += share * float64(p.CleanElections)
@@ -68,10 +68,10 @@ func mergePartitionImpacts(partitions []batch.PartitionImpact, t *timeline, rate
 		o.ISRShrinks += share * float64(p.ISRShrinks)
 		o.ISRExpands += share * float64(p.ISRExpands)
 		for g := range p.Groups {
-			o.Groups[g].DeliveryDelays = append(o.Groups[g].DeliveryDelays, t.toIncidentInterval(p.Groups[g].LongestDeliveryDelay))
-			o.Groups[g].FetchStalls = append(o.Groups[g].FetchStalls, t.toIncidentInterval(p.Groups[g].LongestFetchGap))
-			o.Groups[g].VisibleLagIntervals = append(o.Groups[g].VisibleLagIntervals, t.visibleLag(&p.Groups[g], p.LongestWriteStall))
-			o.Groups[g].OutOfOrderRecords += share * float64(p.Groups[g].OutOfOrderRecords)
+			o.ConsumerGroupOutcomes[g].DeliveryDelays = append(o.ConsumerGroupOutcomes[g].DeliveryDelays, t.toIncidentInterval(p.Groups[g].LongestDeliveryDelay))
+			o.ConsumerGroupOutcomes[g].FetchStalls = append(o.ConsumerGroupOutcomes[g].FetchStalls, t.toIncidentInterval(p.Groups[g].LongestFetchGap))
+			o.ConsumerGroupOutcomes[g].VisibleLagIntervals = append(o.ConsumerGroupOutcomes[g].VisibleLagIntervals, t.visibleLagInterval(&p.Groups[g], p.LongestWriteStall))
+			o.ConsumerGroupOutcomes[g].OutOfOrderRecords += share * float64(p.Groups[g].OutOfOrderRecords)
 		}
 	}
 	return o
@@ -86,37 +86,38 @@ const maxHealthyResponseGap = time.Second
 
 // toIncidentInterval converts a gap in a client's progress from the simulation's clock, which skips
 // long waits, to the incident's clock. A gap that never ends keeps its open end.
-func (t *timeline) toIncidentInterval(g batch.Interval) Span {
+func (t *compressedTimeline) toIncidentInterval(g batch.Interval) TimeInterval {
 	if g.To-g.From < minReportedWait {
-		return Span{}
+		return TimeInterval{}
 	}
-	// A gap begins at the last response, shortly before the fault that caused it.
+	// A gap begins at the last response, shortly before the fault that caused it. Convert a
+	// slightly later time, so that the start of the gap is shifted together with that fault.
 	from := max(0, g.From-t.warmup)
-	span := Span{max(0, t.toIncidentTime(from+maxHealthyResponseGap)-maxHealthyResponseGap), scenario.Forever}
+	span := TimeInterval{max(0, t.toIncidentTime(from+maxHealthyResponseGap)-maxHealthyResponseGap), scenario.Forever}
 	if g.To != scenario.Forever {
 		span.To = t.toIncidentTime(g.To - t.warmup)
 	}
 	return span
 }
 
-// visibleLag returns the span in which the records that a consumer waited for showed as lag.
-// Records buffered in a producer during a stall do not show as lag, even if an earlier record of
-// the partition does.
-func (t *timeline) visibleLag(read *batch.GroupImpact, stall batch.Interval) Span {
-	if t.toIncidentInterval(read.LongestDeliveryDelay) == (Span{}) {
-		return Span{}
+// visibleLagInterval returns the part of a consumer's longest delivery delay that showed as
+// consumer lag. Records that are still buffered in a stalled producer do not show as lag, even if
+// an earlier record of the partition does.
+func (t *compressedTimeline) visibleLagInterval(read *batch.GroupImpact, stall batch.Interval) TimeInterval {
+	if t.toIncidentInterval(read.LongestDeliveryDelay) == (TimeInterval{}) {
+		return TimeInterval{}
 	}
 	from := read.LongestDeliveryDelay.To - read.DelayVisibleAsLag
-	if t.toIncidentInterval(stall) != (Span{}) && stall.From < read.LongestDeliveryDelay.To {
+	if t.toIncidentInterval(stall) != (TimeInterval{}) && stall.From < read.LongestDeliveryDelay.To {
 		from = max(from, min(stall.To, read.LongestDeliveryDelay.To))
 	}
-	return Span{t.toIncidentTime(max(0, from-t.warmup)), t.toIncidentTime(read.LongestDeliveryDelay.To - t.warmup)}
+	return TimeInterval{t.toIncidentTime(max(0, from-t.warmup)), t.toIncidentTime(read.LongestDeliveryDelay.To - t.warmup)}
 }
 
 // stateDuration returns how long a partition is in a state during the incident: the simulated
 // duration plus the time that the simulation skipped. It returns scenario.Forever if the partition
 // is still in the state at the end of the run.
-func (t *timeline) stateDuration(p *batch.PartitionImpact, simulated time.Duration, inState func(batch.PartitionState) bool) time.Duration {
+func (t *compressedTimeline) stateDuration(p *batch.PartitionImpact, simulated time.Duration, inState func(batch.PartitionState) bool) time.Duration {
 	if inState(p.StatesAtFaultBoundaries[len(p.StatesAtFaultBoundaries)-1]) {
 		return scenario.Forever
 	}
@@ -126,7 +127,7 @@ func (t *timeline) stateDuration(p *batch.PartitionImpact, simulated time.Durati
 // skippedTimeInState returns how much of a partition's time in a state the simulation skipped. The
 // simulation shortens long waits between fault events. The skipped part of a wait counts if the
 // partition was still in the state when the wait ended.
-func (t *timeline) skippedTimeInState(p *batch.PartitionImpact, inState func(batch.PartitionState) bool) time.Duration {
+func (t *compressedTimeline) skippedTimeInState(p *batch.PartitionImpact, inState func(batch.PartitionState) bool) time.Duration {
 	sum := time.Duration(0)
 	for i := 1; i < len(p.StatesAtFaultBoundaries)-1; i++ {
 		if inState(p.StatesAtFaultBoundaries[i]) {
@@ -139,10 +140,10 @@ func (t *timeline) skippedTimeInState(p *batch.PartitionImpact, inState func(bat
 // extrapolatedLosses returns the numbers of acknowledged records that were lost and truncated,
 // including those in time that the simulation skipped. For the skipped part of each wait, it
 // assumes rate records/s and the loss ratio measured a few seconds before the wait ended.
-func (t *timeline) extrapolatedLosses(p *batch.PartitionImpact, rate float64) (acked, truncated float64) {
+func (t *compressedTimeline) extrapolatedLosses(p *batch.PartitionImpact, rate float64) (acked, truncated float64) {
 	acked, truncated = float64(p.LostAcked), float64(p.Truncated)
 	for i, lost := range p.SteadyStateLosses {
-		if i > 0 && t.hasMachineLossAt(i) { // a machine loss only destroys unsynced records
+		if i > 0 && t.hasMachineLossAt(i) { // Do not extrapolate for a machine loss, which only destroys unflushed records.
 			continue
 		}
 		if lost.Generated == 0 {
@@ -155,7 +156,7 @@ func (t *timeline) extrapolatedLosses(p *batch.PartitionImpact, rate float64) (a
 	return max(0, acked), max(0, truncated)
 }
 
-func longerInterval(a, b Span) Span {
+func longerInterval(a, b TimeInterval) TimeInterval {
 	if b.To-b.From > a.To-a.From {
 		return b
 	}
@@ -164,23 +165,23 @@ func longerInterval(a, b Span) Span {
 
 // durationFields returns pointers to the durations of o, so that they can be updated in a loop.
 func (o *Outcome) durationFields() []*time.Duration {
-	return []*time.Duration{&o.Leaderless, &o.UnderReplicated, &o.UnderMinISR, &o.Unavailable, &o.ISRShrinkDelay, &o.FailoverTime}
+	return []*time.Duration{&o.LeaderlessTime, &o.UnderReplicatedTime, &o.UnderMinISRTime, &o.UnavailableTime, &o.ISRShrinkDelay, &o.FailoverTime}
 }
 
-func (o *Outcome) intervalFields() []*Span {
-	all := []*Span{&o.ProduceStall}
-	for g := range o.Groups {
-		for r := range o.Groups[g].DeliveryDelays {
-			all = append(all, &o.Groups[g].DeliveryDelays[r], &o.Groups[g].FetchStalls[r], &o.Groups[g].VisibleLagIntervals[r])
+func (o *Outcome) intervalFields() []*TimeInterval {
+	all := []*TimeInterval{&o.ProduceStall}
+	for g := range o.ConsumerGroupOutcomes {
+		for r := range o.ConsumerGroupOutcomes[g].DeliveryDelays {
+			all = append(all, &o.ConsumerGroupOutcomes[g].DeliveryDelays[r], &o.ConsumerGroupOutcomes[g].FetchStalls[r], &o.ConsumerGroupOutcomes[g].VisibleLagIntervals[r])
 		}
 	}
 	return all
 }
 
 func (o *Outcome) recordCountFields() []*float64 {
-	all := []*float64{&o.LostAckedRecords, &o.TruncatedRecords, &o.PhantomRecords, &o.DuplicatedRecords, &o.LostAcksZero}
-	for g := range o.Groups {
-		all = append(all, &o.Groups[g].OutOfOrderRecords)
+	all := []*float64{&o.LostAckedRecords, &o.TruncatedRecords, &o.PhantomRecords, &o.DuplicatedRecords, &o.LostAcksZeroRecords}
+	for g := range o.ConsumerGroupOutcomes {
+		all = append(all, &o.ConsumerGroupOutcomes[g].OutOfOrderRecords)
 	}
 	return all
 }
@@ -189,8 +190,8 @@ func (o *Outcome) eventCountFields() []*float64 {
 	return []*float64{&o.CleanElections, &o.UncleanElections, &o.ISRShrinks, &o.ISRExpands}
 }
 
-// interpolate moves o by the given fraction towards the outcome of the same incident at another
-// load.
+// interpolate moves each value of o by the given fraction towards its value in to, the outcome of
+// the same incident at another record rate.
 func (o *Outcome) interpolate(to *Outcome, fraction float64) {
 	others := to.durationFields()
 	for i, d := range o.durationFields() {
@@ -198,10 +199,10 @@ func (o *Outcome) interpolate(to *Outcome, fraction float64) {
 	}
 	spans := to.intervalFields()
 	for i, s := range o.intervalFields() {
-		if other := *spans[i]; *s != (Span{}) && other != (Span{}) {
+		if other := *spans[i]; *s != (TimeInterval{}) && other != (TimeInterval{}) {
 			interpolateDuration(&s.From, other.From, fraction)
 			interpolateDuration(&s.To, other.To, fraction)
-		} else if fraction >= 0.5 { // an empty span cannot be interpolated, so take the nearer one
+		} else if fraction >= 0.5 { // An empty interval cannot be interpolated, so use the interval of the nearer record rate.
 			*s = other
 		}
 	}

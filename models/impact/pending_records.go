@@ -12,9 +12,9 @@ import (
 // random instant. These are either acknowledged records that only the leader has, which are lost if
 // it fails, or written records that a group has not consumed. The number is usually zero.
 type PendingRecordsDistribution struct {
-	recordCounts            []int64   // possible nonzero values, ascending
-	cumulativeProbabilities []float64 // probability of 1 to recordCounts[i] records
-	probabilityScale        float64   // multiplies all probabilities in cumulative
+	recordCounts            []int64   // possible nonzero numbers of pending records, in ascending order
+	cumulativeProbabilities []float64 // element i is the probability that between 1 and recordCounts[i] records are pending
+	probabilityScale        float64   // factor applied to every element of cumulativeProbabilities
 }
 
 // DrawRecordCount maps a uniform random number between 0 and 1 to a number of records.
@@ -37,9 +37,9 @@ func pendingRecordsDistributionOf(runs []baselineRun, stage func(*batch.InFlight
 	timeByCount := map[int64]time.Duration{} // time spent with each number of records
 	total := time.Duration(0)
 	for i := range runs {
-		for p := range runs[i].inFlight {
+		for p := range runs[i].inFlightRecordsByPartition {
 			total += baselineDuration
-			addTimeByRecordCount(timeByCount, stage(&runs[i].inFlight[p]))
+			addTimeByRecordCount(timeByCount, stage(&runs[i].inFlightRecordsByPartition[p]))
 		}
 	}
 	t := PendingRecordsDistribution{probabilityScale: 1}

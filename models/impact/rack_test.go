@@ -29,7 +29,7 @@ func TestConsumersResumeBeforeLostRackReturns(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, o := range outcomes {
-			for _, read := range o.Groups[0].DeliveryDelays {
+			for _, read := range o.ConsumerGroupOutcomes[0].DeliveryDelays {
 				checkDurationBetween(t, "time until readers go on", read.To, 0, 3*time.Minute)
 			}
 		}

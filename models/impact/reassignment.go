@@ -14,8 +14,8 @@ import (
 // produce latency of another topic is measured.
 const (
 	fillerRecordSize            = 500 * unit.KiB
-	fillerPartitionsPerFetcher  = 10               // enough to fill the default replica.fetch.response.max.bytes
-	reassignmentMeasurementTime = 12 * time.Second // covers the 11 s period of a throttle's bursts
+	fillerPartitionsPerFetcher  = 10               // enough partitions to fill a fetch response of the default replica.fetch.response.max.bytes
+	reassignmentMeasurementTime = 12 * time.Second // long enough to cover one 11 s cycle of a replication throttle's bursts
 )
 
 // MaxMeasurableProduceLatency is the highest produce latency that LatencyDuringReassignment can
@@ -27,10 +27,10 @@ const MaxMeasurableProduceLatency = reassignmentMeasurementTime * 2 / 3
 type ReassignmentTraffic struct {
 	Rate                 unit.ByteRate
 	PeerBrokerCount      int
-	FetchersPerPeer      int  // replica fetchers per peer that carry the data
-	Partitions           int  // partitions being copied, over all peers
-	SharesReplicaFetcher bool // newly produced records share a fetcher with the reassignment
-	Throttled            bool // a throttle, not a disk or network, limits the rate, so data passes in bursts
+	FetchersPerPeer      int  // number of replica fetchers that copy data from each peer broker
+	PartitionCount       int  // total number of partitions being copied
+	SharesReplicaFetcher bool // whether the reassignment uses the same fetcher as newly produced records
+	Throttled            bool // whether the replication throttle limits the rate, which makes the traffic bursty
 }
 
 // rounded returns t with rounded values, so that similar traffic shares one cached simulation.
@@ -38,10 +38,10 @@ func (t ReassignmentTraffic) rounded() ReassignmentTraffic {
 	roundLog := func(v, perDoubling float64) float64 {
 		return math.Exp2(math.Round(perDoubling*math.Log2(max(v, 1))) / perDoubling)
 	}
-	t.Rate = unit.ByteRate(roundLog(float64(t.Rate), 4)) // round to steps of 19 %
+	t.Rate = unit.ByteRate(roundLog(float64(t.Rate), 4)) // Round the rate to four steps per doubling, about 19 % apart.
 	t.PeerBrokerCount, t.FetchersPerPeer = min(int(math.Round(roundLog(float64(t.PeerBrokerCount), 2))), minReducedBrokers-1), max(1, t.FetchersPerPeer)
-	perFetcher := math.Round(roundLog(float64(t.Partitions)/float64(t.PeerBrokerCount*t.FetchersPerPeer), 2))
-	t.Partitions = min(int(perFetcher), fillerPartitionsPerFetcher) * t.PeerBrokerCount * t.FetchersPerPeer
+	perFetcher := math.Round(roundLog(float64(t.PartitionCount)/float64(t.PeerBrokerCount*t.FetchersPerPeer), 2))
+	t.PartitionCount = min(int(perFetcher), fillerPartitionsPerFetcher) * t.PeerBrokerCount * t.FetchersPerPeer
 	return t
 }
 
@@ -68,15 +68,15 @@ func addFillerTopicReassignment(spec *scenario.Spec, traffic ReassignmentTraffic
 		sources = append(sources, []int{b})
 	}
 	topic.Name, topic.ReplicationFactor, topic.Assignment = "ballast", 1, nil
-	for _, source := range sources { // consecutive partitions use consecutive fetchers
-		topic.Assignment = append(topic.Assignment, slices.Repeat([][]int{source}, traffic.Partitions/traffic.PeerBrokerCount)...)
+	for _, source := range sources { // Give each source broker consecutive partitions, so that they spread over its fetchers.
+		topic.Assignment = append(topic.Assignment, slices.Repeat([][]int{source}, traffic.PartitionCount/traffic.PeerBrokerCount)...)
 	}
 	c.Config.ReplicaFetchers = traffic.FetchersPerPeer
 	topic.Partitions = len(topic.Assignment)
 	topic.Config.MaxMessageBytes, topic.Config.FlushMessages = 2*fillerRecordSize, scenario.Unbounded
 	h := c.Brokers[0].Hardware
-	writeRate := min(h.NetworkBase, h.DiskWrite) / 2 // half the capacity, so that no backlog builds up
-	rate, fillTime := unit.Rate(writeRate)/unit.Rate(fillerRecordSize), writeRate.TimeFor(unit.Bytes(1.25*float64(traffic.Rate)*reassignmentMeasurementTime.Seconds())+unit.Bytes(topic.Partitions)*fillerRecordSize)
+	writeRate := min(h.NetworkBase, h.DiskWrite) / 2 // Fill the topic at half the broker's capacity, so that no backlog builds up.
+	rate, fillTime := unit.Rate(writeRate)/unit.Rate(fillerRecordSize), writeRate.TransferTime(unit.Bytes(1.25*float64(traffic.Rate)*reassignmentMeasurementTime.Seconds())+unit.Bytes(topic.Partitions)*fillerRecordSize)
 	producer := scenario.Producer{
 		Name: "ballast", Topic: 1, Instances: 1, Arrivals: scenario.EvenlySpacedArrivals, Client: scenario.Java, Partitioner: scenario.DefaultPartitioner,
 		RecordSize: scenario.RecordSize{Mean: fillerRecordSize, P99: fillerRecordSize, Fixed: true}, Keys: scenario.KeyDistribution{Count: evenSpreadKeyCount},
@@ -99,7 +99,7 @@ func addFillerTopicReassignment(spec *scenario.Spec, traffic ReassignmentTraffic
 		At: start, Kind: scenario.Reassign, Duration: scenario.Forever, Topic: -1,
 		Move: &scenario.ReplicaMove{Throttle: throttle, Topics: []int{1}, Onto: []int{destination}},
 	}}
-	spec.Warmup = start + c.Config.ReplicaFetchBackoff // a follower backs off if the leader has not yet learned of the reassignment
+	spec.Warmup = start + c.Config.ReplicaFetchBackoff // Delay measuring, because a follower may back off until the leader sees the reassignment.
 	spec.Duration = spec.Warmup + reassignmentMeasurementTime
 }
 

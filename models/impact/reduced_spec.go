@@ -65,18 +65,18 @@ const (
 // same settings share cached simulations.
 func (s *Sampler) reducedSpec(k *sampleKey) *scenario.Spec {
 	original := &s.spec.Topics[k.topicIndex]
-	cluster := s.reducedCluster(original.Cluster, k.affectedBrokers+original.ReplicationFactor, k.utilizationPercent)
+	cluster := s.reducedCluster(original.Cluster, k.affectedBrokerCount+original.ReplicationFactor, k.utilizationPercent)
 	if racks := cluster.Racks(); k.affectedBrokersShareRack && len(racks) > 1 {
 		for i := range cluster.Brokers {
 			cluster.Brokers[i].Rack = racks[0]
-			if i >= k.affectedBrokers {
+			if i >= k.affectedBrokerCount {
 				cluster.Brokers[i].Rack = racks[1+i%(len(racks)-1)]
 			}
 		}
 	}
 	topic := *original
 	topic.Name, topic.Cluster, topic.Settings = "topic", 0, nil
-	topic.Config.RetentionTime, topic.Config.RetentionBytes = scenario.Forever, scenario.Unbounded // the flow model handles retention
+	topic.Config.RetentionTime, topic.Config.RetentionBytes = scenario.Forever, scenario.Unbounded // Disable retention here, because the flow model applies it.
 	topic.Assignment = k.replicaAssignment(topic.ReplicationFactor)
 	topic.Partitions = len(topic.Assignment)
 	spec := &scenario.Spec{
@@ -106,7 +106,7 @@ func (k *sampleKey) expandWildcardTargets(side []scenario.Target, brokers int) [
 			expanded = append(expanded, t)
 			continue
 		}
-		for b := k.affectedBrokers + 1; b <= brokers; b++ {
+		for b := k.affectedBrokerCount + 1; b <= brokers; b++ {
 			expanded = append(expanded, scenario.Target{Kind: scenario.TargetBroker, Node: b})
 		}
 	}
@@ -147,14 +147,14 @@ func (s *Sampler) reducedCluster(clusterIndex, brokers, utilizationPercent int) 
 		c.ControllerRacks[i] = racks[i%len(racks)]
 	}
 	machine := *deratedHardware(c.Brokers[0].Hardware, utilizationPercent)
-	machine.Disk = 0 // the flow model tracks disk space
+	machine.Disk = 0 // Do not limit disk space here, because the flow model tracks it.
 	brokers = max(brokers, min(len(c.Brokers), minReducedBrokers))
 	c.Brokers = make([]scenario.Broker, brokers)
 	for i := range c.Brokers {
 		c.Brokers[i] = scenario.Broker{ID: i + 1, Rack: racks[i%len(racks)], Hardware: &machine}
 	}
 	c.Config.OffsetsReplicationFactor = min(c.Config.OffsetsReplicationFactor, brokers)
-	c.Config.AutoLeaderRebalance = false // the flow model does this on its own schedule
+	c.Config.AutoLeaderRebalance = false // Disable preferred leader election here, because the flow model schedules it.
 	c.Config = withLongPollFollowers(c.Config)
 	return c
 }
@@ -182,8 +182,8 @@ func (k *sampleKey) replicaAssignment(replicationFactor int) [][]int {
 		replicas := make([]int, replicationFactor)
 		for i := range replicas {
 			replicas[i] = int(c[i])
-			if c[i] == 0 { // use the unaffected brokers round-robin
-				replicas[i] = k.affectedBrokers + 1 + (len(placed)+i)%replicationFactor
+			if c[i] == 0 { // Place unaffected replicas round-robin on the unaffected brokers.
+				replicas[i] = k.affectedBrokerCount + 1 + (len(placed)+i)%replicationFactor
 			}
 		}
 		placed = append(placed, replicas)
@@ -193,7 +193,7 @@ func (k *sampleKey) replicaAssignment(replicationFactor int) [][]int {
 			place(c)
 		}
 	}
-	for range k.healthyPartitions {
+	for range k.unaffectedPartitionCount {
 		place(PlacementClass(make([]byte, replicationFactor)))
 	}
 	return placed
@@ -218,17 +218,17 @@ func (k *sampleKey) partitionCountForPlacement(c PlacementClass) int {
 // full scenario within a factor of √2.
 func (s *Sampler) reducedProducers(k *sampleKey, rate unit.Rate) []scenario.Producer {
 	clients := &s.topicClientsByIndex[k.topicIndex]
-	producers, share, total := slices.Clone(clients.distinctProducers), clients.simulatedProducerFraction(), unit.Rate(0)
+	producers, share, total := slices.Clone(clients.distinctProducerConfigs), clients.simulatedProducerFraction(), unit.Rate(0)
 	for i := range producers {
 		p := &producers[i]
 		p.Name = fmt.Sprintf("producer-%d", i+1)
 		p.Instances = max(1, int(math.Round(float64(p.Instances)*share)))
 		p.Rate.Peak = unit.Rate(math.Exp2(math.Round(math.Log2(float64(p.Rate.Peak / producers[0].Rate.Peak)))))
-		if !k.isRateSensitive { // normalize, so that more topics share cached runs; keys spread records evenly
+		if !k.isRateSensitive { // Normalize the producer, so that more topics share cached runs. Keys spread records evenly.
 			p.Rate.Peak, p.Keys = 1, scenario.KeyDistribution{Count: evenSpreadKeyCount}
 			p.Instances = 1 << bits.Len(uint(p.Instances-1))
 			size := unit.Bytes(1) << bits.Len64(uint64(p.RecordSize.Mean-1))
-			if !slices.ContainsFunc(k.faults, isPause) { // keep the size for pauses: a paused broker's sockets buffer a fixed byte count
+			if !slices.ContainsFunc(k.faults, isPause) { // Cap the record size, except for pauses, where it determines how many records fit in socket buffers.
 				size = min(size, maxRecordSizeForStallTiming)
 			}
 			p.RecordSize = scenario.RecordSize{Mean: size, Fixed: true}
@@ -253,7 +253,7 @@ func (s *Sampler) reducedGroups(topic, partitions int) []scenario.Group {
 }
 
 // withLongPollFollowers returns c with follower fetches that wait at the leader for the next
-// record, as withLongPollFetch does for consumers.
+// record. This avoids simulating many empty fetches.
 func withLongPollFollowers(c scenario.BrokerConfig) scenario.BrokerConfig {
 	if c.ReplicaFetchMinBytes <= 1 {
 		c.ReplicaFetchMinBytes, c.ReplicaFetchWaitMax = 1, max(c.ReplicaFetchWaitMax, min(defaultFetchMaxWait, c.ReplicaLagTimeMax/2))
@@ -270,8 +270,8 @@ func withLongPollFetch(c scenario.ConsumerConfig) scenario.ConsumerConfig {
 	return c
 }
 
-// cacheKey returns the canonical form of a reduced scenario; scenarios with equal keys share their
-// results. All brokers have the same hardware, so it is encoded only once.
+// cacheKey returns a scaled-down scenario encoded as JSON. Scenarios with equal keys share their
+// simulation results. All brokers have the same hardware, so it is encoded only once.
 func cacheKey(spec *scenario.Spec) string {
 	cluster := spec.Clusters[0]
 	machine := cluster.Brokers[0].Hardware

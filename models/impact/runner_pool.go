@@ -17,8 +17,8 @@ type runnerPool struct {
 	progressMutex sync.Mutex
 }
 
-// runReplications calls runOne for each replication of a reduced scenario. It returns the error of
-// the first replication that failed.
+// runReplications calls runOne concurrently for each run of a scaled-down scenario. It returns the
+// results in run order, or the error of the first run that failed.
 func runReplications[T any](ctx context.Context, p *runnerPool, description string, spec *scenario.Spec,
 	runOne func(ctx context.Context, runner *batch.Runner, i int) (T, error),
 ) ([]T, error) {
@@ -72,8 +72,8 @@ func firstErrorPreferringNonCancellation(errs []error) error {
 	return first
 }
 
-// acquire waits for a free simulation slot and reports description as progress. The caller must
-// call release when the run ends.
+// acquire waits until the pool allows another simulation to run, and passes description to the
+// progress callback. The caller must call release when the simulation ends.
 func (p *runnerPool) acquire(description string) (release func()) {
 	p.semaphore <- struct{}{}
 	p.reportProgress(func() (string, int, int) { return description, 0, 0 })
@@ -86,7 +86,7 @@ func (p *runnerPool) getRunner(model *batch.Model) *batch.Runner {
 	if !ok {
 		return model.NewRunner()
 	}
-	runner.SwitchTo(model)
+	runner.SetModel(model)
 	return runner
 }
 

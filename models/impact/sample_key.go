@@ -16,14 +16,14 @@ import (
 type sampleKey struct {
 	topicIndex               int
 	faults                   []scenario.Fault
-	affectedBrokers          int // number of brokers that the faults affect
+	affectedBrokerCount      int // number of brokers that the faults affect
 	placementClasses         []PlacementClass
-	affectedBrokersShareRack bool          // the affected brokers are in one rack
-	healthyPartitions        int           // partitions without a replica on an affected broker
-	isRateSensitive          bool          // the record rate and the partitioner affect the outcome
-	log2Rate                 int           // the rate is 2^log2Rate records/s per partition
-	utilizationPercent       int           // broker capacity used by other load
-	warmup                   time.Duration // time before the first fault
+	affectedBrokersShareRack bool          // whether the affected brokers are all in one rack
+	unaffectedPartitionCount int           // number of partitions without a replica on an affected broker
+	isRateSensitive          bool          // whether the record rate and the partitioner affect the outcome
+	log2Rate                 int           // base-2 logarithm of the rate in records/s per partition
+	utilizationPercent       int           // percentage of broker capacity used by other load
+	warmup                   time.Duration // simulated time before the first fault
 }
 
 // encode returns a string that uniquely identifies k.
@@ -54,43 +54,43 @@ const (
 	approximateMaxLog2Rate = 6
 )
 
-// A loadBracket holds the cache keys of an incident at the two simulated record rates just below
+// A recordRateBracket holds the cache keys of an incident at the two simulated record rates just below
 // and above its actual rate.
-type loadBracket struct {
+type recordRateBracket struct {
 	lowerRateKey, higherRateKey sampleKey
-	evenlySpreadRecordsKey      sampleKey // set only if the incident's outcome depends on the record rate
-	interpolationFraction       float64   // position between the two rates on a log scale; above 1 when extrapolating
-	recordCountMultiplier       float64   // records of the incident per simulated record
+	evenlySpreadRecordsKey      sampleKey // key of a simulation that spreads records evenly over partitions; unset unless the rate matters
+	interpolationFraction       float64   // position of the actual rate between the simulated ones, on a log scale; above 1 if beyond both
+	recordCountMultiplier       float64   // factor that converts simulated record counts to those of the full scenario
 }
 
-// loadBracketFor returns the record rates at which an incident is simulated.
-func (s *Sampler) loadBracketFor(incident *Incident, t *timeline) loadBracket {
+// recordRateBracketFor returns the record rates at which an incident is simulated.
+func (s *Sampler) recordRateBracketFor(incident *Incident, t *compressedTimeline) recordRateBracket {
 	low := sampleKey{topicIndex: incident.TopicIndex, faults: t.faults, placementClasses: s.simulatedPlacementClasses(incident), log2Rate: stallTimingLog2Rate, utilizationPercent: roundUtilization(incident.Utilization), warmup: t.warmup}
-	low.affectedBrokers, low.affectedBrokersShareRack = s.affectedBrokerCount(incident)
+	low.affectedBrokerCount, low.affectedBrokersShareRack = s.affectedBrokerCount(incident)
 	low.faults = slices.DeleteFunc(low.faults, func(f scenario.Fault) bool {
-		return f.Target.Kind == scenario.TargetBroker && f.Target.Node > low.affectedBrokers
+		return f.Target.Kind == scenario.TargetBroker && f.Target.Node > low.affectedBrokerCount
 	})
 	clients := &s.topicClientsByIndex[incident.TopicIndex]
-	if clients.rateHalvingsForLargeRecords() > 0 && slices.ContainsFunc(low.faults, isPause) { // without a pause, large records are shrunk instead
+	if clients.rateHalvingsForLargeRecords() > 0 && slices.ContainsFunc(low.faults, isPause) { // Lower the rate for large records, because a pause is simulated with their full size.
 		low.log2Rate = min(stallTimingLog2Rate, int(math.Round(clients.log2Rate(incident.RatePerPartition))))
 	}
 	if len(t.faultEventTimes) > 2*maxFaultsOfShortIncident || t.faultEventTimes[len(t.faultEventTimes)-1] > maxShortIncidentDuration {
 		low.log2Rate = minLog2Rate
 	}
 	if !s.isRateSensitive(incident) {
-		return loadBracket{lowerRateKey: low, recordCountMultiplier: float64(incident.RatePerPartition / low.rate())}
+		return recordRateBracket{lowerRateKey: low, recordCountMultiplier: float64(incident.RatePerPartition / low.rate())}
 	}
 	even := low
 	// Each producer instance of the reduced scenario writes to a partition at the same rate as an
 	// instance of the full scenario.
 	exact := clients.log2Rate(incident.RatePerPartition * unit.Rate(clients.simulatedProducerFraction()))
-	if incident.AffectedLeaderFraction > 0.999 { // all partitions lose their leader, allowing for rounding in the sum
+	if incident.AffectedLeaderFraction > 0.999 { // If all partitions lose their leader (allowing for rounding), simulate only the actual placements.
 		low.placementClasses = sortedUniquePlacements(incident.PlacementClasses)
 	}
-	low.isRateSensitive, low.healthyPartitions, low.log2Rate = true, low.healthyPartitionCount(incident.AffectedLeaderFraction), min(int(math.Floor(exact)), s.maxLog2Rate-1)
+	low.isRateSensitive, low.unaffectedPartitionCount, low.log2Rate = true, low.healthyPartitionCount(incident.AffectedLeaderFraction), min(int(math.Floor(exact)), s.maxLog2Rate-1)
 	high := low
 	high.log2Rate++
-	return loadBracket{low, high, even, exact - float64(low.log2Rate), float64(incident.RatePerPartition) / math.Exp2(exact)}
+	return recordRateBracket{low, high, even, exact - float64(low.log2Rate), float64(incident.RatePerPartition) / math.Exp2(exact)}
 }
 
 // healthyPartitionCount returns how many unaffected partitions producers can switch to in a reduced

@@ -40,7 +40,7 @@ func (s *Sampler) SampledIncidents() []result.Incident {
 	s.usedSamples.mutex.Lock()
 	defer s.usedSamples.mutex.Unlock()
 	var sampled []result.Incident
-	for _, set := range s.sampleSets.values() { // sorted by key, so other cache entries do not affect the order
+	for _, set := range s.sampleSets.values() { // Iterate in key order, so that the result does not depend on other cache entries.
 		if impactsByRun := s.usedSamples.impactsBySampleSet[set]; len(impactsByRun) > 0 {
 			sampled = append(sampled, set.summarize(impactsByRun))
 		}
@@ -55,27 +55,27 @@ func (set *incidentSampleSet) summarize(impactsByRun map[int]*batch.FaultImpact)
 	if set.key.isRateSensitive {
 		sampled.Rate = float64(set.key.rate())
 	}
-	identity := &timeline{warmup: set.key.warmup, faultEventTimes: []time.Duration{0}, cumulativeSkippedTimes: make([]time.Duration, 2*len(set.key.faults)+1)}
-	leaderClass := set.key.placementClasses[len(set.key.placementClasses)-1] // the placement with a failed leader sorts last
+	identity := &compressedTimeline{warmup: set.key.warmup, faultEventTimes: []time.Duration{0}, cumulativeSkippedTimes: make([]time.Duration, 2*len(set.key.faults)+1)}
+	leaderClass := set.key.placementClasses[len(set.key.placementClasses)-1] // Take the last replica placement, because the one with a failed leader sorts last.
 	for _, number := range slices.Sorted(maps.Keys(impactsByRun)) {
 		o := set.outcomePerGroupConfig(impactsByRun[number], leaderClass, identity)
-		longest := Span{}
-		for g := range o.Groups {
-			for _, r := range o.Groups[g].DeliveryDelays {
+		longest := TimeInterval{}
+		for g := range o.ConsumerGroupOutcomes {
+			for _, r := range o.ConsumerGroupOutcomes[g].DeliveryDelays {
 				longest = longerInterval(longest, r)
 			}
 		}
-		sampled.Draws = append(sampled.Draws, result.Draw{Number: number, Writes: o.ProduceStall.length(), Reads: longest.length()})
+		sampled.Draws = append(sampled.Draws, result.Draw{Number: number, Writes: o.ProduceStall.duration(), Reads: longest.duration()})
 	}
 	return sampled
 }
 
-// A Replay identifies a sampled incident as one replication of a scenario, so that it can be rerun
-// with an event log.
+// A Replay holds the scenario and run number of a simulated incident, so that it can be rerun with
+// an event log.
 type Replay struct {
 	Spec                  *scenario.Spec
 	SpecWithOriginalNames *scenario.Spec // Spec with the topic and client names of the full scenario
-	RunIndex              int            // zero-based replication number
+	RunIndex              int            // zero-based number of the run to repeat
 }
 
 // Replay returns the scenario and run index needed to rerun one simulation of an incident. The draw
@@ -84,7 +84,7 @@ func (s *Sampler) Replay(ctx context.Context, incident Incident, draw int) (*Rep
 	if err := s.checkSupported(&incident); err != nil {
 		return nil, err
 	}
-	bracket := s.loadBracketFor(&incident, s.timelineOf(&incident))
+	bracket := s.recordRateBracketFor(&incident, s.timelineOf(&incident))
 	k := &bracket.lowerRateKey
 	if bracket.interpolationFraction >= 0.5 {
 		k = &bracket.higherRateKey
@@ -93,7 +93,7 @@ func (s *Sampler) Replay(ctx context.Context, incident Incident, draw int) (*Rep
 	if err != nil {
 		return nil, err
 	}
-	trimmed := *set.spec // a copy that ends when the incident ends
+	trimmed := *set.spec // Copy the scenario and shorten it to end when the cluster has recovered.
 	trimmed.Duration = time.Duration(math.Ceil(measured.RecoveredAt.Seconds())) * time.Second
 	return &Replay{&trimmed, s.withOriginalNames(trimmed, &incident), draw % s.sampleCount}, nil
 }

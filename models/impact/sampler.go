@@ -13,7 +13,7 @@ import (
 
 // Options configures a Sampler.
 type Options struct {
-	SamplesPerIncident int // 0 means 20; at least 12 unless ExtrapolateHighRates is set
+	SamplesPerIncident int // simulations of each incident; 0 means 20; raised to 12 unless ExtrapolateHighRates is set
 	Workers            int // maximum number of concurrent simulations; at least 1
 	// Progress, if not nil, is called with a description of the current simulation and its
 	// progress. Calls are never concurrent.
@@ -21,7 +21,7 @@ type Options struct {
 	// ExtrapolateHighRates saves time for callers that sample very many incidents. High record
 	// rates are then not simulated, but extrapolated from lower rates with a power law.
 	ExtrapolateHighRates bool
-	Cache                *Cache // simulations shared with other samplers; may be nil
+	Cache                *Cache // simulation results shared with other samplers; may be nil
 }
 
 // Cache holds simulation results, keyed by the reduced scenario that produced them, so that similar
@@ -45,9 +45,9 @@ const (
 type Sampler struct {
 	spec                *scenario.Spec
 	sampleCount         int
-	maxLog2Rate         int // at most 2^maxLog2Rate records/s per partition are simulated
+	maxLog2Rate         int // base-2 logarithm of the highest simulated rate, in records/s per partition
 	unroundedWaitTimes  map[time.Duration]bool
-	topicClientsByIndex []topicClients // indexed like Spec.Topics
+	topicClientsByIndex []topicClients // clients of each topic, indexed like Spec.Topics
 	pool                runnerPool
 	// These caches are keyed by the arguments of the Sampler's methods. Their values come from the
 	// shared Cache, where topics with the same settings share one simulation.
@@ -62,10 +62,10 @@ type Sampler struct {
 // An incidentSampleSet holds repeated simulations of one incident, each with different random
 // numbers. Each simulation runs when it is first needed.
 type incidentSampleSet struct {
-	key          sampleKey // key that created this entry; other matching keys have the same partitions
+	key          sampleKey // key of the first request for this set; later requests have the same partition layout
 	spec         *scenario.Spec
 	model        *batch.Model
-	impactsByRun memo[batch.FaultImpact] // keyed by sample number
+	impactsByRun memo[batch.FaultImpact] // result of each simulation, keyed by run number
 }
 
 // NewSampler returns a Sampler for spec. It does not modify spec.
@@ -102,13 +102,13 @@ func (s *Sampler) Outcomes(ctx context.Context, incident Incident, draw int) ([]
 		return nil, err
 	}
 	t := s.timelineOf(&incident)
-	bracket := s.loadBracketFor(&incident, t)
-	outcomes, err := s.outcomesAtLoad(ctx, &bracket.lowerRateKey, &incident, t, draw)
+	bracket := s.recordRateBracketFor(&incident, t)
+	outcomes, err := s.outcomesAtRecordRate(ctx, &bracket.lowerRateKey, &incident, t, draw)
 	if err != nil {
 		return nil, err
 	}
 	if bracket.interpolationFraction > 0 {
-		atHighLoad, err := s.outcomesAtLoad(ctx, &bracket.higherRateKey, &incident, t, draw)
+		atHighLoad, err := s.outcomesAtRecordRate(ctx, &bracket.higherRateKey, &incident, t, draw)
 		if err != nil {
 			return nil, err
 		}
@@ -134,27 +134,27 @@ func (s *Sampler) Outcomes(ctx context.Context, incident Incident, draw int) ([]
 // The high watermark of such a partition stalls from the start of the fault. However, a producer
 // without keys fills one partition at a time, so in the original simulation the first delayed
 // record arrives seconds later or never. The flow model would count no lag until then.
-func (s *Sampler) correctDelaysAfterFollowerLoss(ctx context.Context, even *sampleKey, incident *Incident, t *timeline, draw int, outcomes []Outcome) error {
+func (s *Sampler) correctDelaysAfterFollowerLoss(ctx context.Context, even *sampleKey, incident *Incident, t *compressedTimeline, draw int, outcomes []Outcome) error {
 	keepsLeader := func(c PlacementClass) bool { return c[0] == 0 }
 	if len(s.topicClientsByIndex[incident.TopicIndex].configIndexByGroup) == 0 || !slices.ContainsFunc(incident.PlacementClasses, keepsLeader) {
 		return nil
 	}
-	evenly, err := s.outcomesAtLoad(ctx, even, incident, t, draw)
+	evenly, err := s.outcomesAtRecordRate(ctx, even, incident, t, draw)
 	if err != nil {
 		return err
 	}
 	for i, c := range incident.PlacementClasses {
 		if keepsLeader(c) {
 			evenly[i].scaleRecordCounts(float64(incident.RatePerPartition / even.rate()))
-			outcomes[i].Groups = evenly[i].Groups
+			outcomes[i].ConsumerGroupOutcomes = evenly[i].ConsumerGroupOutcomes
 		}
 	}
 	return nil
 }
 
-// outcomesAtLoad returns the outcomes of an incident at the record rate in k, without
+// outcomesAtRecordRate returns the outcomes of an incident at the record rate in k, without
 // interpolation.
-func (s *Sampler) outcomesAtLoad(ctx context.Context, k *sampleKey, incident *Incident, t *timeline, draw int) ([]Outcome, error) {
+func (s *Sampler) outcomesAtRecordRate(ctx context.Context, k *sampleKey, incident *Incident, t *compressedTimeline, draw int) ([]Outcome, error) {
 	set, measured, err := s.getOrSimulateIncident(ctx, k, draw)
 	if err != nil {
 		return nil, err
@@ -172,7 +172,7 @@ func (s *Sampler) FencedBrokerCount(ctx context.Context, incident Incident, draw
 	if err := s.checkSupported(&incident); err != nil {
 		return 0, err
 	}
-	bracket := s.loadBracketFor(&incident, s.timelineOf(&incident))
+	bracket := s.recordRateBracketFor(&incident, s.timelineOf(&incident))
 	_, measured, err := s.getOrSimulateIncident(ctx, &bracket.lowerRateKey, draw)
 	if err != nil {
 		return 0, err

@@ -76,14 +76,14 @@ func TestBrokerCrashLeaderlessAndStallTimes(t *testing.T) {
 			t.Fatal(err)
 		}
 		led, followed := outcomes[0], outcomes[1]
-		checkDurationBetween(t, "time without a leader", led.Leaderless, 7*time.Second, 10300*time.Millisecond)
-		checkDurationBetween(t, "time without writes", led.ProduceStall.To, led.Leaderless-time.Second, led.Leaderless+2*time.Second)
-		if followed.Leaderless != 0 || followed.ProduceStall != (Span{}) {
+		checkDurationBetween(t, "time without a leader", led.LeaderlessTime, 7*time.Second, 10300*time.Millisecond)
+		checkDurationBetween(t, "time without writes", led.ProduceStall.To, led.LeaderlessTime-time.Second, led.LeaderlessTime+2*time.Second)
+		if followed.LeaderlessTime != 0 || followed.ProduceStall != (TimeInterval{}) {
 			t.Errorf("the death of a follower's broker stops writes with acks=1: %+v", followed)
 		}
 		for _, o := range outcomes {
-			checkDurationBetween(t, "time with a copy less", o.UnderReplicated, downtime-11*time.Second, downtime+15*time.Second)
-			for _, read := range o.Groups[0].DeliveryDelays {
+			checkDurationBetween(t, "time with a copy less", o.UnderReplicatedTime, downtime-11*time.Second, downtime+15*time.Second)
+			for _, read := range o.ConsumerGroupOutcomes[0].DeliveryDelays {
 				checkDurationBetween(t, "time until readers go on", read.To, 7*time.Second, 20*time.Second)
 			}
 		}
@@ -110,7 +110,7 @@ func TestIncidentOutcomesDoNotDependOnWorkerCount(t *testing.T) {
 	sampleAll := func(workers int) (results [3][]Outcome, simulated int) {
 		var mutex sync.Mutex
 		sampler := NewSampler(spec, Options{SamplesPerIncident: 12, Workers: workers, Progress: func(_ string, done, total int) {
-			if done == total { // an incident simulation reports progress once, as 0 of 0
+			if done == total { // Count each simulation once. An incident simulation reports its progress only as 0 of 0.
 				mutex.Lock()
 				simulated++
 				mutex.Unlock()
@@ -139,7 +139,7 @@ func TestIncidentOutcomesDoNotDependOnWorkerCount(t *testing.T) {
 	if !reflect.DeepEqual(one, four) {
 		t.Errorf("one worker and four disagree:\n%+v\n%+v", one, four)
 	}
-	if simulated != 3 || again != 3 { // one crash simulation, and fault-free baselines at 8 and 16 records/s
+	if simulated != 3 || again != 3 { // Expect one crash simulation and two fault-free simulations, at 8 and 16 records/s.
 		t.Errorf("%d and %d slices were simulated, want 3", simulated, again)
 	}
 }

@@ -8,8 +8,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// SteadyState returns how the scenario's services perform in the given state. The acks argument
-// holds the latencies of Kafka's acknowledgements, as in timelapse.DayInput.
+// SteadyState returns how the scenario's services perform at the constant load described by state.
+// The acks argument holds the latencies of Kafka's produce acknowledgements, as in
+// timelapse.DayInput.
 func (s *Sampler) SteadyState(ctx context.Context, plan *timelapse.Model, state *timelapse.LoadState, acks [][]time.Duration) (*timelapse.SteadyState, error) {
 	return s.steadyStates.get(ctx, s.spec.SHA256+state.CacheKey(acks), func(ctx context.Context) (*timelapse.SteadyState, error) {
 		defer s.pool.acquire("services at the load of an hour")()

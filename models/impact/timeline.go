@@ -9,19 +9,19 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A timeline maps the instants at which an incident's faults begin and end to those of its
+// A compressedTimeline maps the instants at which an incident's faults begin and end to those of its
 // simulation. The simulation shortens long waits, because nothing more happens in them.
-type timeline struct {
+type compressedTimeline struct {
 	warmup                 time.Duration    // simulated time before the first fault
-	faults                 []scenario.Fault // with simulated times, starting at 0
+	faults                 []scenario.Fault // the incident's faults, with start times and durations on the simulation's clock
 	faultEventTimes        []time.Duration  // simulated times at which faults begin or end
-	cumulativeSkippedTimes []time.Duration  // incident time minus simulated time, at each fault start or end
-	logAgeBeyondWarmup     time.Duration    // log age at the first fault beyond the simulated warmup
+	cumulativeSkippedTimes []time.Duration  // total time skipped up to each fault start or end
+	logAgeBeyondWarmup     time.Duration    // part of the log's age at the first fault that the warmup does not simulate
 }
 
 // timelineOf returns the timeline of an incident, with its waits shortened and rounded.
-func (s *Sampler) timelineOf(incident *Incident) *timeline {
-	t := &timeline{faults: slices.Clone(incident.Faults), warmup: warmupFor(incident)}
+func (s *Sampler) timelineOf(incident *Incident) *compressedTimeline {
+	t := &compressedTimeline{faults: slices.Clone(incident.Faults), warmup: warmupFor(incident)}
 	t.logAgeBeyondWarmup = max(0, incident.LogAge-t.warmup)
 	original := batch.FaultBoundaryTimes(incident.Faults)
 	longest := s.maxSimulatedWait(incident)
@@ -49,7 +49,7 @@ func (s *Sampler) timelineOf(incident *Incident) *timeline {
 
 // timeSkippedBeforeEvent returns how much time the simulation skips just before a fault begins or
 // ends. The argument is an index into faultEventTimes.
-func (t *timeline) timeSkippedBeforeEvent(instant int) time.Duration {
+func (t *compressedTimeline) timeSkippedBeforeEvent(instant int) time.Duration {
 	if instant == 0 {
 		return t.logAgeBeyondWarmup
 	}
@@ -57,7 +57,7 @@ func (t *timeline) timeSkippedBeforeEvent(instant int) time.Duration {
 }
 
 // hasMachineLossAt reports whether a machine loss starts at the instant with the given index.
-func (t *timeline) hasMachineLossAt(instant int) bool {
+func (t *compressedTimeline) hasMachineLossAt(instant int) bool {
 	return slices.ContainsFunc(t.faults, func(f scenario.Fault) bool {
 		return f.Kind == scenario.MachineLoss && f.At == t.faultEventTimes[instant]
 	})
@@ -76,7 +76,7 @@ func warmupFor(incident *Incident) time.Duration {
 }
 
 // toIncidentTime converts a simulated time to the corresponding time in the incident.
-func (t *timeline) toIncidentTime(at time.Duration) time.Duration {
+func (t *compressedTimeline) toIncidentTime(at time.Duration) time.Duration {
 	i, exact := slices.BinarySearch(t.faultEventTimes, at)
 	if !exact {
 		i--
@@ -99,14 +99,14 @@ func (s *Sampler) maxSimulatedWait(incident *Incident) time.Duration {
 			longest = max(longest, 2*session+leaderDiscoveryTime+s.topicClientsByIndex[incident.TopicIndex].maxRequestTimeout+connectTimeoutAllowance)
 		case scenario.BrokerPause:
 			longest = max(longest, 2*session+leaderDiscoveryTime+s.topicClientsByIndex[incident.TopicIndex].maxRequestTimeout)
-		case scenario.NetworkPartition: // clients that reach the old leader may write to it until they refresh metadata
+		case scenario.NetworkPartition: // Wait for a metadata refresh, because until then clients may write to the old leader.
 			clients := &s.topicClientsByIndex[incident.TopicIndex]
 			longest = max(longest, 2*session+leaderDiscoveryTime+max(clients.maxRequestTimeout, clients.maxMetadataAge))
 		default:
 			longest = max(longest, 2*session+leaderDiscoveryTime)
 		}
 	}
-	if s.fallsBelowMinISR(incident) { // records appended before the ISR shrank wait for the request timeout
+	if s.fallsBelowMinISR(incident) { // Wait for the request timeout, because records appended before the ISR shrank block until then.
 		longest = max(longest, 2*session+leaderDiscoveryTime+s.topicClientsByIndex[incident.TopicIndex].maxRequestTimeout)
 	}
 	return longest

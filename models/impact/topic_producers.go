@@ -39,8 +39,8 @@ func producersByTopic(spec *scenario.Spec) [][]int {
 }
 
 type topicFlowGraph struct {
-	producerIndexesByTopic [][]int // producer indexes per topic
-	sourceTopicsByTopic    [][]int // per topic, the topics whose records may reach it
+	producerIndexesByTopic [][]int
+	sourceTopicsByTopic    [][]int // for each topic, the topics whose records may be forwarded or redirected to it
 	isTopicResolved        []bool
 }
 

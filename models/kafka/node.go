@@ -7,7 +7,7 @@ import "github.com/kafkasim/kafkasim/sim"
 type NodeConnectionState struct {
 	Ready              bool     // the connection is open and can take another request
 	Connecting         bool     // the connection is being established
-	Unavailable        bool     // the broker is at the in-flight limit, in reconnect backoff, or not in the metadata
+	Unavailable        bool     // true if the broker is at the in-flight request limit, in reconnect backoff, or not in the metadata
 	InFlightRequests   int      // requests awaiting a response
 	LastConnectAttempt sim.Time // time of the last connection attempt or disconnect
 }

@@ -79,9 +79,9 @@ func AllReplicas(n int) ReplicaSet { return ReplicaSet(1)<<uint(n) - 1 }
 // PartitionState is the state of a partition in the metadata log
 // (metadata/.../PartitionRegistration.java).
 type PartitionState struct {
-	Leader          ReplicaIndex // NoReplica if the partition has no leader
-	LastKnownLeader ReplicaIndex // set only with the ELR feature; NoReplica while the partition has a leader
-	Recovering      bool         // set by an unclean election until the new leader's first AlterPartition
+	Leader          ReplicaIndex // current leader; NoReplica if the partition has none
+	LastKnownLeader ReplicaIndex // most recent leader of a leaderless partition; NoReplica if there is a leader or ELR is disabled
+	Recovering      bool         // true from an unclean election until the new leader's first AlterPartition request
 	ISR             ReplicaSet
 	ELR             ReplicaSet // eligible leader replicas (KIP-966)
 	LeaderEpoch     LeaderEpoch
@@ -117,7 +117,7 @@ const (
 	BrokerFenced
 	BrokerUnfenced
 	BrokerInControlledShutdown
-	MinISRChanged // ConfigRecord: min.insync.replicas of a topic
+	MinISRChanged // a ConfigRecord that changes min.insync.replicas of a topic
 )
 
 // A MetadataChange is one record of the KRaft metadata log. Changes are ordered as the active
@@ -127,7 +127,7 @@ type MetadataChange struct {
 	Election  ElectionKind // for PartitionChanged: how the new leader was chosen, if any
 	Broker    BrokerID     // for broker records: the broker that changed
 	Epoch     BrokerEpoch  // for broker records: the broker's epoch
-	Partition PartitionID  // for PartitionChanged; for MinISRChanged, the topic's first partition
+	Partition PartitionID  // partition that changed; for MinISRChanged, the first partition of the topic
 	MinISR    int          // for MinISRChanged: the new min.insync.replicas
 	State     PartitionState
 }

@@ -36,7 +36,7 @@ func (s ReplicaSet) simulateLossRate(runs, maxRuns int, seed uint64, onLoss func
 	for ; ; runs *= 4 {
 		weights, lengths = slices.Grow(weights, runs-len(weights)), slices.Grow(lengths, runs-len(lengths))
 		for len(weights) < runs {
-			lost := c.run(initialRate)
+			lost := c.simulateUntilRecoveryOrLoss(initialRate)
 			logWeight, weight := math.Inf(-1), math.Exp(c.logLikelihoodRatio)
 			if lost {
 				logWeight = c.logLikelihoodRatio
@@ -56,20 +56,20 @@ func (s ReplicaSet) simulateLossRate(runs, maxRuns int, seed uint64, onLoss func
 // full recovery or the loss of all replicas.
 type outageCycle struct {
 	replicaSet         ReplicaSet
-	replicaMasks       []uint64 // per outage, a bit mask of the replicas that it takes down
+	replicaMasks       []uint64 // for each outage, a bit mask of the replicas that it takes down
 	possibleOutageMask uint64   // bit i is set if outage i has a positive rate
 	random             *rng.Stream
 
-	repairs            []repair // pending repairs, in the order in which their outages began
-	activeOutageMask   uint64   // bit i is set while outage i is active
-	logLikelihoodRatio float64  // logarithm of the likelihood ratio
-	elapsedYears       float64  // time since the first outage
+	pendingRepairs     []pendingRepair // repairs of the active outages, in the order in which the outages began
+	activeOutageMask   uint64          // bit i is set while outage i is active
+	logLikelihoodRatio float64         // logarithm of the run's importance-sampling weight
+	elapsedYears       float64         // time since the first outage
 
 	activeOutageSteps []LossPathOutage // active outages, in the order in which they began
 }
 
-// A repair is the work that remains until an outage ends.
-type repair struct {
+// A pendingRepair holds the time that remains until an active outage ends.
+type pendingRepair struct {
 	outageIndex    int
 	remainingYears float64
 }
@@ -78,18 +78,18 @@ type repair struct {
 // next repair completes.
 const minOutageProbability = 0.5
 
-// run simulates the replica set from a first outage until all outages have ended or all replicas
+// simulateUntilRecoveryOrLoss simulates the replica set from a first outage until all outages have ended or all replicas
 // are down, and reports whether all replicas went down. initialRate is the total outage rate while
 // all replicas are up.
-func (c *outageCycle) run(initialRate float64) (lost bool) {
-	c.repairs, c.activeOutageSteps, c.activeOutageMask, c.logLikelihoodRatio, c.elapsedYears = c.repairs[:0], c.activeOutageSteps[:0], 0, 0, 0
+func (c *outageCycle) simulateUntilRecoveryOrLoss(initialRate float64) (lost bool) {
+	c.pendingRepairs, c.activeOutageSteps, c.activeOutageMask, c.logLikelihoodRatio, c.elapsedYears = c.pendingRepairs[:0], c.activeOutageSteps[:0], 0, 0, 0
 	c.startOutage(initialRate)
-	for len(c.repairs) > 0 {
+	for len(c.pendingRepairs) > 0 {
 		if c.allReplicasDown() {
 			return true
 		}
 		next := c.nextRepairIndex()
-		remaining := c.repairs[next].remainingYears
+		remaining := c.pendingRepairs[next].remainingYears
 		// Outages occur at a constant rate, so the next one precedes the repair with probability p,
 		// regardless of the distribution of repair times.
 		rate := c.nextOutageRate()
@@ -100,16 +100,16 @@ func (c *outageCycle) run(initialRate float64) (lost bool) {
 		}
 		if c.random.Float64() < q {
 			c.logLikelihoodRatio += math.Log(p / q)
-			c.advance(-math.Log1p(-p*c.random.Float64InOpenInterval()) / rate)
+			c.advanceTime(-math.Log1p(-p*c.random.Float64InOpenInterval()) / rate)
 			c.startOutage(rate)
 			continue
 		}
 		if q > p {
 			c.logLikelihoodRatio += -rate*remaining - math.Log1p(-q)
 		}
-		c.advance(remaining)
-		c.activeOutageMask &^= 1 << c.repairs[next].outageIndex
-		c.repairs = slices.Delete(c.repairs, next, next+1)
+		c.advanceTime(remaining)
+		c.activeOutageMask &^= 1 << c.pendingRepairs[next].outageIndex
+		c.pendingRepairs = slices.Delete(c.pendingRepairs, next, next+1)
 	}
 	return false
 }
@@ -117,7 +117,7 @@ func (c *outageCycle) run(initialRate float64) (lost bool) {
 // allReplicasDown reports whether the active outages cover all replicas.
 func (c *outageCycle) allReplicasDown() bool {
 	down := uint64(0)
-	for _, r := range c.repairs {
+	for _, r := range c.pendingRepairs {
 		down |= c.replicaMasks[r.outageIndex]
 	}
 	return down == c.replicaSet.allReplicasMask()
@@ -144,7 +144,7 @@ func (c *outageCycle) startOutage(rate float64) {
 	c.logLikelihoodRatio += math.Log(o.RatePerYear / rate * float64(n))
 	c.activeOutageMask |= 1 << i
 	repairYears := o.drawRepairYears(c.random)
-	c.repairs = append(c.repairs, repair{i, repairYears})
+	c.pendingRepairs = append(c.pendingRepairs, pendingRepair{i, repairYears})
 	c.recordOutage(i, repairYears)
 }
 
@@ -163,18 +163,18 @@ func (o *Outage) drawRepairYears(stream *rng.Stream) float64 {
 // nextRepairIndex returns the index of the repair that completes first if no other outage starts.
 func (c *outageCycle) nextRepairIndex() int {
 	first := 0
-	for i := range c.repairs {
-		if c.repairs[i].remainingYears < c.repairs[first].remainingYears {
+	for i := range c.pendingRepairs {
+		if c.pendingRepairs[i].remainingYears < c.pendingRepairs[first].remainingYears {
 			first = i
 		}
 	}
 	return first
 }
 
-// advance moves time forward by years, which must not go past the completion of the next repair.
-func (c *outageCycle) advance(years float64) {
+// advanceTime moves time forward by years, which must not go past the completion of the next repair.
+func (c *outageCycle) advanceTime(years float64) {
 	c.elapsedYears += years
-	for i := range c.repairs {
-		c.repairs[i].remainingYears = max(c.repairs[i].remainingYears-years, 0)
+	for i := range c.pendingRepairs {
+		c.pendingRepairs[i].remainingYears = max(c.pendingRepairs[i].remainingYears-years, 0)
 	}
 }

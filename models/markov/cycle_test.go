@@ -36,7 +36,8 @@ func knownLossRateCases() []knownLossRateCase {
 	sigma := math.Log(5) / rng.StdNormalP99
 	rare, frequent := Outage{RatePerYear: 0.876, MeanDuration: time.Hour}, Outage{RatePerYear: 2920, MeanDuration: time.Hour}
 	return []knownLossRateCase{
-		// The mean times, in hours, are those of TestMeanTimeToLossMatchesPublishedValues.
+		// The divisors below are the published mean times to data loss, in hours, that
+		// TestMeanTimeToLossMatchesPublishedValues checks.
 		{"two copies, 10,000 h", ReplicaSet{ReplicaCount: 2, Outages: perReplicaOutages(2, rare)}, 8760 / 5.0015e7},
 		{"three copies, 1,000 h, parallel", ReplicaSet{ReplicaCount: 3, Outages: perReplicaOutages(3, oneHourOutage())}, 8760 / 3.345018333e8},
 		{"three copies, 10,000 h, parallel", ReplicaSet{ReplicaCount: 3, Outages: perReplicaOutages(3, rare)}, 8760 / 3.334500183e11},
@@ -54,8 +55,9 @@ func knownLossRateCases() []knownLossRateCase {
 	}
 }
 
-// TestSimulatedLossRateMatchesReference allows an error of twice the interval's half-width, which
-// is about four standard errors.
+// TestSimulatedLossRateMatchesReference compares simulated loss rates with rates that are known
+// exactly. It allows an error of twice the confidence interval's half-width, which is about four
+// standard errors.
 func TestSimulatedLossRateMatchesReference(t *testing.T) {
 	for _, k := range knownLossRateCases() {
 		e := k.replicaSet.simulateLossRate(20_000, 0, 1, nil)
@@ -118,9 +120,9 @@ func TestLossRateIsExactForSmallChains(t *testing.T) {
 	}
 }
 
-// TestLossPathsRecordOutageOrder uses one replica with frequent short outages and one with rare
-// long outages, so the first usually fails last. The rates of all paths must sum to the exact loss
-// rate.
+// TestLossPathsRecordOutageOrder checks the order of outages in simulated losses of two replicas.
+// One replica has frequent short outages and the other has rare long ones, so the former usually
+// fails last. The rates of the simulated losses must add up to the exact loss rate.
 func TestLossPathsRecordOutageOrder(t *testing.T) {
 	t.Parallel()
 	s := ReplicaSet{ReplicaCount: 2, Outages: []Outage{{Replicas: []int{0}, RatePerYear: 10, MeanDuration: time.Minute}, {Replicas: []int{1}, RatePerYear: 1, MeanDuration: 100 * time.Hour}}}
@@ -128,10 +130,10 @@ func TestLossPathsRecordOutageOrder(t *testing.T) {
 	all, last := 0.0, 0.0
 	for _, p := range paths {
 		all += p.LossesPerYear
-		if len(p.Steps) != 2 || p.Steps[0].Start != 0 || p.Steps[1].Start >= p.Steps[0].Duration {
+		if len(p.OverlappingOutages) != 2 || p.OverlappingOutages[0].Start != 0 || p.OverlappingOutages[1].Start >= p.OverlappingOutages[0].Duration {
 			t.Fatalf("%+v", p)
 		}
-		if p.Steps[1].OutageIndex == 0 {
+		if p.OverlappingOutages[1].OutageIndex == 0 {
 			last += p.LossesPerYear
 		}
 	}

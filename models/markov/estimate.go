@@ -12,12 +12,12 @@ type Estimate struct {
 	Value         float64
 	Interval      stats.Interval // 95 % confidence interval; zero width if Value is exact
 	RunCount      int            // number of simulated runs; 0 if Value is exact
-	RunsWithEvent int            // runs in which the counted event occurred
+	RunsWithEvent int            // number of runs in which the estimated event occurred
 	// EffectiveSampleSize is (Σw)²/Σw² over the importance-sampling weights w of the runs in which
 	// the event occurred. Source: Kong, A note on importance sampling using standardized weights,
 	// University of Chicago, technical report 348 (1992).
 	EffectiveSampleSize float64
-	LargestWeightShare  float64 // share of Value due to the largest weight
+	LargestWeightShare  float64 // fraction of Value that the run with the largest weight contributes
 }
 
 // minEffectiveSampleSize is the effective sample size needed for a reliable confidence interval. In
@@ -59,7 +59,7 @@ func estimateFromWeights(logWeights, lengths []float64) Estimate {
 	if math.IsInf(maxLogWeight, -1) {
 		return e
 	}
-	weights := make([]float64, len(logWeights)) // relative to the largest weight
+	weights := make([]float64, len(logWeights)) // Scale the weights relative to the largest one, so that they do not underflow.
 	total, squares, length := 0.0, 0.0, 0.0
 	for i, l := range logWeights {
 		length += lengths[i]

@@ -21,21 +21,23 @@ func (s ReplicaSet) exactLossRate() (rate float64, ok bool) {
 		return 0, false
 	}
 	replicaMasks := s.replicaMasks()
-	transitions := func(state outageState) []stateTransition[outageState] { return s.transitions(state, replicaMasks) }
+	transitions := func(state outageState) []stateTransition[outageState] {
+		return s.transitionsFromState(state, replicaMasks)
+	}
 	rates, states, complete := buildChain(outageState{}, transitions, maxExactStates)
 	if !complete {
 		return 0, false
 	}
 	lostIndex := slices.Index(states, outageState{allReplicasLost: true})
 	if lostIndex < 0 {
-		return 0, true // no combination of outages takes down all replicas
+		return 0, true // The loss rate is zero, because no combination of outages takes down all replicas.
 	}
 	return 1 / rates.meanFirstPassageTime(0, lostIndex), true
 }
 
-// transitions returns the Markov chain's transitions out of a state. All repair times of the
+// transitionsFromState returns the Markov chain's transitions out of a state. All repair times of the
 // replica set must be exponential.
-func (s ReplicaSet) transitions(state outageState, replicaMasks []uint64) []stateTransition[outageState] {
+func (s ReplicaSet) transitionsFromState(state outageState, replicaMasks []uint64) []stateTransition[outageState] {
 	if state.allReplicasLost {
 		return nil
 	}

@@ -24,11 +24,11 @@ func (r rateMatrix) meanFirstPassageTime(from, to int) float64 {
 	}
 	rates := make(rateMatrix, len(r))
 	time := make([]float64, len(r))
-	remaining := make([]int, len(r)) // states that are not yet eliminated
+	remaining := make([]int, len(r)) // indexes of the Markov chain's states that are not yet eliminated
 	for i := range r {
 		rates[i], remaining[i], time[i] = slices.Clone(r[i]), i, 1
 	}
-	absorbing := make([]bool, len(r)) // states that the chain never leaves
+	absorbing := make([]bool, len(r)) // for each state, whether the Markov chain never leaves it
 	for k := len(rates) - 1; k >= 0; k-- {
 		if k == from || k == to {
 			continue

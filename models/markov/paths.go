@@ -7,35 +7,38 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// A LossPath is one way in which a replica set was lost: the outages that were active at the time,
-// in the order in which they began.
-type LossPath struct {
-	LossesPerYear float64 // the rates of all paths add up to the replica set's loss rate
-	Steps         []LossPathOutage
+// A ReplicaSetLossPath is one way in which all replicas of a replica set went down. It lists the
+// outages that were active at the time, in the order in which they began.
+type ReplicaSetLossPath struct {
+	LossesPerYear      float64 // this path's share of the replica set's total losses per year
+	OverlappingOutages []LossPathOutage
 }
 
-// A LossPathOutage is one outage of a LossPath.
+// A LossPathOutage is one of the overlapping outages that took down all replicas of a replica set.
 type LossPathOutage struct {
 	OutageIndex int
 	Start       time.Duration // time since the first outage of the simulated run began
 	Duration    time.Duration
 }
 
-// SimulateLossPaths simulates the given number of runs, or up to maxRuns if a few runs dominate the
-// estimate. It returns the runs that ended in a loss, and the losses per year, which is 1 / the
-// mean time to a loss starting with all replicas up. If there are few outages and all repair times
-// are exponential, the rate is exact and is divided among the paths.
-func SimulateLossPaths(s ReplicaSet, runs, maxRuns int, seed uint64) ([]LossPath, Estimate) {
+// SimulateLossPaths simulates the outages of a replica set for the given number of runs, or up to
+// maxRuns if a few runs dominate the estimate. It returns the runs in which all replicas went down,
+// and the rate of such losses per year. The rate is the inverse of the mean time to a loss,
+// starting with all replicas up.
+//
+// If there are few outages and all repair times are exponential, the rate is computed exactly. It
+// is then divided among the returned paths.
+func SimulateLossPaths(s ReplicaSet, runs, maxRuns int, seed uint64) ([]ReplicaSetLossPath, Estimate) {
 	s.mustBeValid()
 	rate, isExact := s.exactLossRate()
 	if isExact {
 		maxRuns = runs
 	}
-	var paths []LossPath
+	var paths []ReplicaSetLossPath
 	totalWeight := 0.0
 	estimate := s.simulateLossRate(runs, maxRuns, seed, func(weight float64, steps []LossPathOutage) {
 		totalWeight += weight
-		paths = append(paths, LossPath{LossesPerYear: weight, Steps: slices.Clone(steps)})
+		paths = append(paths, ReplicaSetLossPath{LossesPerYear: weight, OverlappingOutages: slices.Clone(steps)})
 	})
 	if isExact {
 		estimate = exactEstimate(rate)
@@ -64,7 +67,8 @@ func newOutageCycle(s ReplicaSet, seed uint64) *outageCycle {
 	return c
 }
 
-// recordOutage appends a new outage to the history and removes the outages that have ended.
+// recordOutage adds a new outage to the list of active outages and removes the outages that have
+// ended.
 func (c *outageCycle) recordOutage(outage int, repairYears float64) {
 	c.activeOutageSteps = slices.DeleteFunc(c.activeOutageSteps, func(b LossPathOutage) bool {
 		return c.activeOutageMask>>b.OutageIndex&1 == 0 || b.OutageIndex == outage

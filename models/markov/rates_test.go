@@ -43,9 +43,9 @@ func replicaFailureMarkovChain(replicaCount int, failureRate, repair float64, se
 func TestMeanTimeToLossMatchesPublishedValues(t *testing.T) {
 	for _, c := range []struct {
 		replicaCount    int
-		failureRate     float64 // per hour; a repair takes one hour
+		failureRate     float64 // failures of one replica per hour; a repair takes one hour
 		serial          bool
-		mean, tolerance float64 // mean is in hours; tolerance is relative
+		mean, tolerance float64 // expected mean time to data loss in hours, and its relative tolerance
 	}{
 		{2, 1e-4, true, 5.0015e7, 1e-9},
 		{3, 1e-3, true, 1.673351667e8, 5e-10},
@@ -65,7 +65,7 @@ func TestMeanTimeToLossMatchesPublishedValues(t *testing.T) {
 // is lost.
 func TestMeanTimeToLossMatchesXORingElephantsPaper(t *testing.T) {
 	const block, petabyte, gigabit = 256 << 20, 1 << 50, 1 << 30 / 8
-	repairs := 86_400 / (float64(block) / gigabit) // repairs per day
+	repairs := 86_400 / (float64(block) / gigabit) // This is the number of blocks that can be repaired per day.
 	sets := 30.0 * petabyte / (3 * block)
 	checkClose(t, "days to a loss", replicaFailureMarkovChain(3, 1/(4*365.0), repairs, true).meanFirstPassageTime(0, 3)/sets, 2.3079e10, 3e-5)
 }

@@ -23,8 +23,8 @@ type ReplicaSet struct {
 // independently of other outages. A replica is up when no active outage includes it.
 type Outage struct {
 	Replicas     []int
-	RatePerYear  float64       // occurrences per year
-	MeanDuration time.Duration // mean of an exponentially distributed duration
+	RatePerYear  float64
+	MeanDuration time.Duration // mean duration of the outage, which is exponentially distributed
 	// DrawDuration, if not nil, replaces the exponential distribution, and MeanDuration is ignored.
 	DrawDuration func(*rng.Stream) time.Duration
 }

@@ -6,9 +6,9 @@
 // starts immediately, and a new node is requested at the same moment. A node is removed when it is
 // empty and has been unneeded for a while. Pods are never moved to empty a node.
 //
-// The package schedules no events. Schedule immediately returns when a pod can start, and Release
-// returns any waiting pod that can now start sooner. The times passed to successive calls must not
-// decrease.
+// The package schedules no events. SchedulePod immediately returns when a pod can start, and
+// ReleasePod returns any waiting pod that can now start sooner. The times passed to successive
+// calls must not decrease.
 package nodes
 
 import (
@@ -23,41 +23,41 @@ import (
 // run several consumers.
 type PodID struct{ GroupIndex, PodIndex int }
 
-// A PodStart is the time at which a pod's node is ready for it.
-type PodStart struct {
+// A PodStartTime pairs a pod with the time at which its node is ready to run it.
+type PodStartTime struct {
 	PodID
-	At sim.Time
+	NodeReadyAt sim.Time
 }
 
-// Pools holds the node pools of all consumer groups in a run. A nil *Pools has unlimited capacity,
-// so every pod starts immediately.
-type Pools struct {
+// NodePools holds the Kubernetes node pools of all consumer groups in a run. A nil *NodePools has
+// unlimited capacity, so every pod starts immediately.
+type NodePools struct {
 	spec                     *scenario.Spec
-	pools                    []pool
-	assignmentsByGroupAndPod [][]podAssignment // indexed by group and pod; nil for a group without nodes
-	longestNodeWaitByGroup   []time.Duration   // longest completed wait for a node, per group
+	pools                    []nodePool
+	assignmentsByGroupAndPod [][]podAssignment // node of each pod, by group and pod index; nil for a group without a node pool
+	longestNodeWaitByGroup   []time.Duration   // longest time that a pod has waited for a node, per consumer group
 }
 
-// An podAssignment is the node on which a pod runs or will run.
+// A podAssignment records the node on which a pod runs or will run.
 type podAssignment struct {
-	node        *node // nil if the pod has no node
+	node        *node // the pod's node; nil if the pod is not scheduled
 	requestedAt sim.Time
 }
 
 // New returns the node pools with the initial pods packed onto nodes. It returns nil if no group
 // has nodes.
-func New(spec *scenario.Spec, begin sim.Time) *Pools {
-	var p *Pools
+func New(spec *scenario.Spec, begin sim.Time) *NodePools {
+	var p *NodePools
 	for g := range spec.Groups {
 		n := spec.Groups[g].Nodes
 		if n == nil {
 			continue
 		}
 		if p == nil {
-			p = &Pools{spec: spec, assignmentsByGroupAndPod: make([][]podAssignment, len(spec.Groups)), longestNodeWaitByGroup: make([]time.Duration, len(spec.Groups))}
+			p = &NodePools{spec: spec, assignmentsByGroupAndPod: make([][]podAssignment, len(spec.Groups)), longestNodeWaitByGroup: make([]time.Duration, len(spec.Groups))}
 		}
 		for len(p.pools) <= n.Pool {
-			p.pools = append(p.pools, pool{config: n, billingEnd: begin.Add(spec.Duration)})
+			p.pools = append(p.pools, nodePool{config: n, billingEnd: begin.Add(spec.Duration)})
 		}
 		p.assignmentsByGroupAndPod[g] = make([]podAssignment, spec.Groups[g].MaxPods())
 		for i := range spec.Groups[g].InitialPodCount() {
@@ -70,8 +70,9 @@ func New(spec *scenario.Spec, begin sim.Time) *Pools {
 	return p
 }
 
-// addSpareCapacity adds the spare capacity that the groups keep free to the initial nodes.
-func (p *Pools) addSpareCapacity(begin sim.Time) {
+// addSpareCapacity extends the initial nodes with the spare capacity that each consumer group is
+// configured to keep free.
+func (p *NodePools) addSpareCapacity(begin sim.Time) {
 	for g := range p.spec.Groups {
 		switch n := p.spec.Groups[g].Nodes; {
 		case n == nil:
@@ -90,12 +91,14 @@ func (p *Pools) addSpareCapacity(begin sim.Time) {
 	}
 }
 
-func (p *Pools) poolOf(group int) *pool { return &p.pools[p.spec.Groups[group].Nodes.Pool] }
+func (p *NodePools) poolOf(group int) *nodePool { return &p.pools[p.spec.Groups[group].Nodes.Pool] }
 
-func (p *Pools) hasNodes(group int) bool { return p != nil && p.assignmentsByGroupAndPod[group] != nil }
+func (p *NodePools) hasNodes(group int) bool {
+	return p != nil && p.assignmentsByGroupAndPod[group] != nil
+}
 
-// Schedule assigns a pod to a node and returns when that node is ready.
-func (p *Pools) Schedule(now sim.Time, m PodID) sim.Time {
+// SchedulePod assigns a pod to a node and returns when that node is ready.
+func (p *NodePools) SchedulePod(now sim.Time, m PodID) sim.Time {
 	if !p.hasNodes(m.GroupIndex) {
 		return now
 	}
@@ -109,9 +112,9 @@ func (p *Pools) Schedule(now sim.Time, m PodID) sim.Time {
 	return max(now, s.node.readyAt)
 }
 
-// ReadyAt returns when a pod's node is ready, or sim.Never if the pod is not scheduled or has lost
+// NodeReadyAt returns when a pod's node is ready, or sim.Never if the pod is not scheduled or has lost
 // its node.
-func (p *Pools) ReadyAt(m PodID) sim.Time {
+func (p *NodePools) NodeReadyAt(m PodID) sim.Time {
 	if !p.hasNodes(m.GroupIndex) {
 		return 0
 	}
@@ -121,11 +124,11 @@ func (p *Pools) ReadyAt(m PodID) sim.Time {
 	return sim.Never
 }
 
-// Release removes a pod from its node. If a waiting pod takes over the freed capacity, moved is
+// ReleasePod removes a pod from its node. If a waiting pod takes over the freed capacity, moved is
 // true and promoted holds that pod and its new, earlier start time.
-func (p *Pools) Release(now sim.Time, m PodID) (promoted PodStart, moved bool) {
+func (p *NodePools) ReleasePod(now sim.Time, m PodID) (promoted PodStartTime, moved bool) {
 	if !p.hasNodes(m.GroupIndex) || p.assignmentsByGroupAndPod[m.GroupIndex][m.PodIndex].node == nil {
-		return PodStart{}, false
+		return PodStartTime{}, false
 	}
 	np, n := p.poolOf(m.GroupIndex), p.assignmentsByGroupAndPod[m.GroupIndex][m.PodIndex].node
 	np.removeIdleNodes(now)
@@ -133,7 +136,7 @@ func (p *Pools) Release(now sim.Time, m PodID) (promoted PodStart, moved bool) {
 	np.removePod(n, m)
 	if promoted.PodID, moved = np.fillFreedPodSlot(now, n); moved {
 		s := &p.assignmentsByGroupAndPod[promoted.GroupIndex][promoted.PodIndex]
-		promoted.At, s.node = max(now, n.readyAt), n
+		promoted.NodeReadyAt, s.node = max(now, n.readyAt), n
 		p.longestNodeWaitByGroup[promoted.GroupIndex] = max(p.longestNodeWaitByGroup[promoted.GroupIndex], now.Sub(s.requestedAt))
 	}
 	np.reconcileSpareCapacity(now)
@@ -141,7 +144,7 @@ func (p *Pools) Release(now sim.Time, m PodID) (promoted PodStart, moved bool) {
 }
 
 // unassignPod removes a running or waiting pod from its node and records how long it waited.
-func (p *Pools) unassignPod(now sim.Time, m PodID) {
+func (p *NodePools) unassignPod(now sim.Time, m PodID) {
 	s := &p.assignmentsByGroupAndPod[m.GroupIndex][m.PodIndex]
 	p.longestNodeWaitByGroup[m.GroupIndex] = max(p.longestNodeWaitByGroup[m.GroupIndex], min(now, s.node.readyAt).Sub(s.requestedAt))
 	s.node = nil
@@ -153,8 +156,8 @@ const NodeFaultSkipReason = "the first member of its group runs on no node"
 // LoseNode removes the node that a fault targets. It returns the pods that were on the node and the
 // time at which they are rescheduled. No pods are returned if the group's first pod is not running.
 // If the node recovers before a replacement could start, it takes the place of the replacement.
-func (p *Pools) LoseNode(now sim.Time, f *scenario.Fault) (lost []PodID, rescheduleAt sim.Time) {
-	if p.ReadyAt(PodID{f.Target.Group, 0}) > now {
+func (p *NodePools) LoseNode(now sim.Time, f *scenario.Fault) (lost []PodID, rescheduleAt sim.Time) {
+	if p.NodeReadyAt(PodID{f.Target.Group, 0}) > now {
 		return nil, now
 	}
 	np, n := p.poolOf(f.Target.Group), p.assignmentsByGroupAndPod[f.Target.Group][0].node
@@ -177,8 +180,8 @@ func (p *Pools) LoseNode(now sim.Time, f *scenario.Fault) (lost []PodID, resched
 
 // ColocatedPods returns the pods on the node that runs the first pod of a group, including that
 // pod. It returns none if that pod is not running.
-func (p *Pools) ColocatedPods(now sim.Time, group int) (members []PodID) {
-	if p.ReadyAt(PodID{group, 0}) > now {
+func (p *NodePools) ColocatedPods(now sim.Time, group int) (members []PodID) {
+	if p.NodeReadyAt(PodID{group, 0}) > now {
 		return nil
 	}
 	for _, m := range p.assignmentsByGroupAndPod[group][0].node.pods {
@@ -191,22 +194,22 @@ func (p *Pools) ColocatedPods(now sim.Time, group int) (members []PodID) {
 
 // FillNodeMetrics writes the billed node seconds and each group's longest wait for a node into s.
 // s.Groups must already be allocated.
-func (p *Pools) FillNodeMetrics(end sim.Time, s *tally.Counts) {
+func (p *NodePools) FillNodeMetrics(end sim.Time, s *tally.Counts) {
 	if p == nil {
 		return
 	}
 	nodeSeconds := make([]float64, len(p.pools))
 	for i := range p.pools {
 		nodeSeconds[i] = p.pools[i].totalNodeSeconds(end)
-		s.NodeSeconds += nodeSeconds[i]
+		s.ConsumerNodeSeconds += nodeSeconds[i]
 	}
 	for g := range p.assignmentsByGroupAndPod {
 		if p.hasNodes(g) {
-			s.Groups[g].LongestWaitForNode, s.Groups[g].NodeSeconds = p.longestNodeWaitByGroup[g], nodeSeconds[p.spec.Groups[g].Nodes.Pool]
+			s.Groups[g].LongestWaitForKubernetesNode, s.Groups[g].NodeSeconds = p.longestNodeWaitByGroup[g], nodeSeconds[p.spec.Groups[g].Nodes.Pool]
 		}
 		for _, np := range p.assignmentsByGroupAndPod[g] {
 			if np.node != nil {
-				s.Groups[g].LongestWaitForNode = max(s.Groups[g].LongestWaitForNode, min(end, np.node.readyAt).Sub(np.requestedAt))
+				s.Groups[g].LongestWaitForKubernetesNode = max(s.Groups[g].LongestWaitForKubernetesNode, min(end, np.node.readyAt).Sub(np.requestedAt))
 			}
 		}
 	}

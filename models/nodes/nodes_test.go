@@ -23,15 +23,15 @@ func newTestGroup(members, spare int, reserved bool) scenario.Group {
 	}
 }
 
-func newPoolsForOneHourRun(groups ...scenario.Group) *Pools {
+func newPoolsForOneHourRun(groups ...scenario.Group) *NodePools {
 	return New(&scenario.Spec{Duration: time.Hour, Groups: groups}, 0)
 }
 
 // schedulePods schedules the pods with indices in [from, to) and returns the minute at which each
 // can start.
-func schedulePods(p *Pools, at float64, group, from, to int) (minutes []float64) {
+func schedulePods(p *NodePools, at float64, group, from, to int) (minutes []float64) {
 	for n := from; n < to; n++ {
-		minutes = append(minutes, time.Duration(p.Schedule(atMinute(at), PodID{group, n})).Minutes())
+		minutes = append(minutes, time.Duration(p.SchedulePod(atMinute(at), PodID{group, n})).Minutes())
 	}
 	return minutes
 }
@@ -43,7 +43,7 @@ func checkStartMinutes(t *testing.T, what string, got []float64, want ...float64
 	}
 }
 
-func nodeMetricsAfterOneHour(p *Pools) *tally.Counts {
+func nodeMetricsAfterOneHour(p *NodePools) *tally.Counts {
 	s := &tally.Counts{Groups: make([]tally.Group, len(p.assignmentsByGroupAndPod))}
 	p.FillNodeMetrics(atMinute(60), s)
 	return s
@@ -53,8 +53,8 @@ func TestSpareCapacityIsUsedAndReplenished(t *testing.T) {
 	p := newPoolsForOneHourRun(newTestGroup(3, 1, false))
 	checkStartMinutes(t, "one beside the first three, four on the spare node, and the next", schedulePods(p, 5, 0, 3, 9), 5, 5, 5, 5, 5, 8)
 	checkStartMinutes(t, "those that come while nodes start", schedulePods(p, 6, 0, 9, 17), 8, 8, 8, 8, 8, 8, 8, 9)
-	if s := nodeMetricsAfterOneHour(p); s.Groups[0].LongestWaitForNode != 3*time.Minute || s.NodeSeconds != 60*(2*60+2*55+2*54) {
-		t.Errorf("the longest wait is %v, and nodes took %g min", s.Groups[0].LongestWaitForNode, s.NodeSeconds/60)
+	if s := nodeMetricsAfterOneHour(p); s.Groups[0].LongestWaitForKubernetesNode != 3*time.Minute || s.ConsumerNodeSeconds != 60*(2*60+2*55+2*54) {
+		t.Errorf("the longest wait is %v, and nodes took %g min", s.Groups[0].LongestWaitForKubernetesNode, s.ConsumerNodeSeconds/60)
 	}
 }
 
@@ -69,10 +69,10 @@ func TestReservedCapacityIsExclusiveToItsGroup(t *testing.T) {
 func TestWaitingPodTakesPlaceOfReleasedPod(t *testing.T) {
 	p := newPoolsForOneHourRun(newTestGroup(4, 0, false), newTestGroup(4, 0, false))
 	schedulePods(p, 5, 0, 4, 6)
-	if next, moved := p.Release(atMinute(6), PodID{1, 3}); !moved || next != (PodStart{PodID{0, 4}, atMinute(6)}) {
+	if next, moved := p.ReleasePod(atMinute(6), PodID{1, 3}); !moved || next != (PodStartTime{PodID{0, 4}, atMinute(6)}) {
 		t.Errorf("%v gets it: %v", next, moved)
 	}
-	if _, moved := p.Release(atMinute(9), PodID{1, 2}); moved {
+	if _, moved := p.ReleasePod(atMinute(9), PodID{1, 2}); moved {
 		t.Error("a member that runs is moved")
 	}
 }
@@ -80,9 +80,9 @@ func TestWaitingPodTakesPlaceOfReleasedPod(t *testing.T) {
 func TestEmptyNodesAreRemovedAfterIdleTimeout(t *testing.T) {
 	for _, c := range []struct{ returnMinute, wantStartMinute, nodeMinutes float64 }{{14, 14, 120}, {16, 19, 60 + 15 + 44}} {
 		p := newPoolsForOneHourRun(newTestGroup(5, 0, false))
-		p.Release(atMinute(5), PodID{0, 4})
+		p.ReleasePod(atMinute(5), PodID{0, 4})
 		checkStartMinutes(t, "members that return", schedulePods(p, c.returnMinute, 0, 4, 5), c.wantStartMinute)
-		if nodeMinutes := nodeMetricsAfterOneHour(p).NodeSeconds / 60; nodeMinutes != c.nodeMinutes {
+		if nodeMinutes := nodeMetricsAfterOneHour(p).ConsumerNodeSeconds / 60; nodeMinutes != c.nodeMinutes {
 			t.Errorf("back after %g min: nodes took %g min, want %g", c.returnMinute, nodeMinutes, c.nodeMinutes)
 		}
 	}
@@ -116,11 +116,11 @@ func TestNodesAreNeverOvercommitted(t *testing.T) {
 		now = now.Add(draws.UniformDuration(0, time.Minute))
 		switch m := (PodID{draws.IntN(3), draws.IntN(20)}); draws.IntN(21) / 10 {
 		case 0:
-			if at := p.Schedule(now, m); at.Sub(now) > 3*time.Minute {
+			if at := p.SchedulePod(now, m); at.Sub(now) > 3*time.Minute {
 				t.Fatalf("a wait of %v", at.Sub(now))
 			}
 		case 1:
-			p.Release(now, m)
+			p.ReleasePod(now, m)
 		default:
 			p.LoseNode(now, &scenario.Fault{Target: scenario.Target{Group: m.GroupIndex}, Duration: draws.UniformDuration(0, 6*time.Minute)})
 		}

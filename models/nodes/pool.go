@@ -17,19 +17,19 @@ type node struct {
 	pods                 []PodID // pods on the node, in order of arrival
 }
 
-// A pool is a set of identical nodes.
-type pool struct {
+// A nodePool is a set of identical Kubernetes nodes.
+type nodePool struct {
 	config                  *scenario.NodePool
-	nodes                   []*node    // sorted by readyAt
+	nodes                   []*node    // running and requested nodes, sorted by the time at which they are ready
 	freePodSlots            int        // free pod slots on all nodes
-	targetSparePodSlots     int        // pod slots to keep free for any group
+	targetSparePodSlots     int        // number of unreserved pod slots to keep free as spare capacity
 	emptyNodesUnneededSince []sim.Time // element i is when the pool first had i+1 surplus empty nodes
-	billingEnd              sim.Time   // end of the billed period
+	billingEnd              sim.Time   // time after which nodes are no longer billed
 	removedNodeSeconds      float64    // billed seconds of the nodes that have been removed
 }
 
 // addNode requests a node that becomes available at ready.
-func (np *pool) addNode(now, ready sim.Time) *node {
+func (np *nodePool) addNode(now, ready sim.Time) *node {
 	at := len(np.nodes)
 	for at > 0 && np.nodes[at-1].readyAt > ready {
 		at--
@@ -38,19 +38,19 @@ func (np *pool) addNode(now, ready sim.Time) *node {
 	return np.nodes[at]
 }
 
-func (np *pool) removeNode(now sim.Time, n *node) {
+func (np *nodePool) removeNode(now sim.Time, n *node) {
 	np.nodes = slices.DeleteFunc(np.nodes, func(o *node) bool { return o == n })
 	np.freePodSlots -= np.config.Members - len(n.pods)
 	np.removedNodeSeconds += np.billedSeconds(n, now)
 }
 
 // billedSeconds returns the number of seconds billed for a node up to until.
-func (np *pool) billedSeconds(n *node, until sim.Time) float64 {
+func (np *nodePool) billedSeconds(n *node, until sim.Time) float64 {
 	return max(0, min(until, np.billingEnd).Sub(n.requestedAt).Seconds())
 }
 
 // totalNodeSeconds returns the billed seconds of all nodes up to the end of the run.
-func (np *pool) totalNodeSeconds(end sim.Time) float64 {
+func (np *nodePool) totalNodeSeconds(end sim.Time) float64 {
 	np.removeIdleNodes(end)
 	sum := np.removedNodeSeconds
 	for _, n := range np.nodes {
@@ -59,19 +59,19 @@ func (np *pool) totalNodeSeconds(end sim.Time) float64 {
 	return sum
 }
 
-func (np *pool) addPod(n *node, m PodID) *node {
+func (np *nodePool) addPod(n *node, m PodID) *node {
 	n.pods, np.freePodSlots = append(n.pods, m), np.freePodSlots-1
 	return n
 }
 
-func (np *pool) removePod(n *node, m PodID) {
+func (np *nodePool) removePod(n *node, m PodID) {
 	at := slices.Index(n.pods, m)
 	n.pods, np.freePodSlots = slices.Delete(n.pods, at, at+1), np.freePodSlots+1
 }
 
 // packInitialPod puts a pod that exists at the start of the run on the last node, adding a node if
 // all are full.
-func (np *pool) packInitialPod(begin sim.Time, m PodID) *node {
+func (np *nodePool) packInitialPod(begin sim.Time, m PodID) *node {
 	if np.freePodSlots == 0 {
 		np.addNode(begin, begin)
 	}
@@ -81,7 +81,7 @@ func (np *pool) packInitialPod(begin sim.Time, m PodID) *node {
 // placePod puts a pod on the node with room that is ready first, requesting a new node if all are
 // full. If reserved is set, the pod may displace a placeholder pod of its consumer group, which is
 // then placed elsewhere.
-func (np *pool) placePod(now sim.Time, m PodID, reserved bool) *node {
+func (np *nodePool) placePod(now sim.Time, m PodID, reserved bool) *node {
 	held := PodID{m.GroupIndex, placeholderPodIndex}
 	for _, n := range np.nodes {
 		if len(n.pods) < np.config.Members {
@@ -97,10 +97,11 @@ func (np *pool) placePod(now sim.Time, m PodID, reserved bool) *node {
 	return np.addPod(np.addNode(now, now.Add(np.config.Start)), m)
 }
 
-// fillFreedPodSlot moves a waiting pod to node to, which has room again, and returns that pod. It
-// picks the pod that has waited longest for a node that is ready later. If no pod is waiting, it
-// moves the last placeholder pod instead, so that placeholders do not keep nodes from emptying.
-func (np *pool) fillFreedPodSlot(now sim.Time, to *node) (PodID, bool) {
+// fillFreedPodSlot moves a waiting pod to the given node, which has room again, and returns that
+// pod. It picks the longest-waiting pod among those assigned to nodes that become ready later. If
+// no pod is waiting, it moves the last placeholder pod instead, so that placeholders do not keep
+// nodes from emptying.
+func (np *nodePool) fillFreedPodSlot(now sim.Time, to *node) (PodID, bool) {
 	later := np.nodes[slices.Index(np.nodes, to)+1:]
 	for _, n := range later {
 		if n.readyAt <= max(now, to.readyAt) {
@@ -126,7 +127,7 @@ func (np *pool) fillFreedPodSlot(now sim.Time, to *node) (PodID, bool) {
 
 // reconcileSpareCapacity requests nodes to restore the spare capacity, and records how many empty nodes are
 // unneeded from now on.
-func (np *pool) reconcileSpareCapacity(now sim.Time) {
+func (np *nodePool) reconcileSpareCapacity(now sim.Time) {
 	for np.freePodSlots < np.targetSparePodSlots {
 		np.addNode(now, now.Add(np.config.Start))
 	}
@@ -143,7 +144,7 @@ func (np *pool) reconcileSpareCapacity(now sim.Time) {
 }
 
 // removeIdleNodes removes the empty nodes whose idle timeout has expired by now, newest first.
-func (np *pool) removeIdleNodes(now sim.Time) {
+func (np *nodePool) removeIdleNodes(now sim.Time) {
 	for ; len(np.emptyNodesUnneededSince) > 0 && np.emptyNodesUnneededSince[0].Add(np.config.Idle) <= now; np.emptyNodesUnneededSince = np.emptyNodesUnneededSince[1:] {
 		last := len(np.nodes) - 1
 		for len(np.nodes[last].pods) > 0 {

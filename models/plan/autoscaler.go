@@ -14,12 +14,12 @@ type KEDASettings struct{ LagThreshold, MinConsumers, MaxConsumers int }
 // rate·interval/(2·threshold) consumers, regardless of their throughput (keda issue 1983).
 func (p *Plan) KEDASettings(d *Demand) KEDASettings {
 	uncommitted := float64(d.PeakIngress) / float64(d.RecordSize) * defaultAutoCommitInterval.Seconds() / 2
-	trough := 2*d.MeanToPeakRatio - 1 // daily trough rate as a fraction of the peak, for a smooth curve
+	trough := 2*d.MeanToPeakRatio - 1 // lowest daily rate as a fraction of the peak, assuming that the mean lies midway between them
 	return KEDASettings{max(1, int(uncommitted/float64(p.ConsumersPerGroup))), max(1, ceilInt(float64(p.ConsumersPerGroup)*trough)), p.Partitions}
 }
 
 // ConsumerHourlyPrice returns the hourly price of one consumer, which is that of one core of the
 // controllers' instance type.
 func (c *Catalogue) ConsumerHourlyPrice() float64 {
-	return c.cheapestMachine.PricePerHour / float64(c.cheapestMachine.Cores)
+	return c.cheapestInstanceType.PricePerHour / float64(c.cheapestInstanceType.Cores)
 }

@@ -15,7 +15,7 @@ type BrokerCapacity struct {
 	CPUPerMB                    time.Duration // CPU time per 10^6 bytes received or sent
 	NetworkRate                 unit.ByteRate // network bandwidth in each direction
 	DiskWriteRate, DiskReadRate unit.ByteRate // disk throughput when only writing or only reading
-	DiskSize                    unit.Bytes    // 0 if unknown
+	DiskSize                    unit.Bytes    // disk size per broker; 0 if unknown
 	PageCache                   unit.Bytes
 }
 
@@ -49,8 +49,8 @@ func CapacityOf(h *scenario.Hardware) BrokerCapacity {
 
 // A Disk is the storage for a broker's logs: either the instance's local disks or a network volume.
 type Disk struct {
-	Volume     *Volume    // nil for local disks
-	Size       unit.Bytes // size per broker
+	Volume     *VolumeType // type of network volume; nil for the instance's local disks
+	Size       unit.Bytes  // storage size per broker
 	Throughput unit.ByteRate
 }
 
@@ -72,7 +72,7 @@ func FormatDiskSize(bytes float64) string {
 }
 
 // brokerCapacityWithDisk returns the capacity of a broker on this instance type with the given disk.
-func (m *Machine) brokerCapacityWithDisk(disk Disk) BrokerCapacity {
+func (m *InstanceType) brokerCapacityWithDisk(disk Disk) BrokerCapacity {
 	b := BrokerCapacity{
 		Cores: m.Cores, BaselineCores: baselineCores, CPUPerMB: time.Duration(float64(cpuPerMB) / m.RelativeCPUSpeed), NetworkRate: m.Network,
 		DiskWriteRate: m.DiskWrite, DiskReadRate: m.DiskRead, DiskSize: disk.Size, PageCache: m.PageCache,
@@ -86,7 +86,7 @@ func (m *Machine) brokerCapacityWithDisk(disk Disk) BrokerCapacity {
 
 // maxSustainedThroughput returns the highest sustained throughput that a volume of the given size
 // has or can be provisioned with.
-func (v *Volume) maxSustainedThroughput(size unit.Bytes) unit.ByteRate {
+func (v *VolumeType) maxSustainedThroughput(size unit.Bytes) unit.ByteRate {
 	most := max(v.Throughput, v.MaxThroughput)
 	if v.IOPSPerGiB > 0 {
 		most = min(most, unit.ByteRate(v.baselineIOPS(size)*float64(maxIOSize)))
@@ -96,6 +96,6 @@ func (v *Volume) maxSustainedThroughput(size unit.Bytes) unit.ByteRate {
 
 // baselineIOPS returns the baseline IOPS of a gp2 volume: 3 per GiB, and at least 100 (Amazon EC2
 // user guide).
-func (v *Volume) baselineIOPS(size unit.Bytes) float64 {
+func (v *VolumeType) baselineIOPS(size unit.Bytes) float64 {
 	return max(100, v.IOPSPerGiB*float64(size)/float64(unit.GiB))
 }

@@ -12,21 +12,21 @@ import (
 type BurstLimit struct {
 	Resource      Resource
 	BurstDuration time.Duration // time from full credit until the resource is throttled
-	SustainedRate unit.ByteRate // rate after the credit runs out
+	SustainedRate unit.ByteRate // throughput of the resource after its burst credit runs out
 }
 
 // BurstLimits returns the resources that depend on burst credit in a healthy cluster of n brokers
 // with hardware h. host.TokenBucket describes how burst credit works.
 func (d *Demand) BurstLimits(h *scenario.Hardware, n int) []BurstLimit {
-	t := d.Traffic(n, Healthy)
+	t := d.TrafficPerBroker(n, Healthy)
 	var all []BurstLimit
 	for _, x := range []struct {
 		resource           Resource
 		load, base, burst  unit.ByteRate
 		fullCreditDuration time.Duration // how long full credit lasts at the burst rate
 	}{
-		{NetworkIn, t.In, h.NetworkBase, h.NetworkBurst, h.NetworkCredit},
-		{NetworkOut, t.Out, h.NetworkBase, h.NetworkBurst, h.NetworkCredit},
+		{NetworkIn, t.NetworkIn, h.NetworkBase, h.NetworkBurst, h.NetworkCredit},
+		{NetworkOut, t.NetworkOut, h.NetworkBase, h.NetworkBurst, h.NetworkCredit},
 		{DiskThroughput, t.DiskWrite, h.DiskWrite, h.DiskBurst, h.DiskCredit},
 	} {
 		if x.load <= x.base {

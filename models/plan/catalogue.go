@@ -23,15 +23,16 @@ type Catalogue struct {
 	PriceDate         string  `yaml:"priced"`        // date on which the prices were collected
 	ZoneTransferPrice float64 `yaml:"zone_transfer"` // price per GiB transferred between zones
 	// ObjectStoragePrice is the price per GiB and month of tiered storage.
-	ObjectStoragePrice float64   `yaml:"object_storage"`
-	Volumes            []Volume  `yaml:"volumes"`
-	Machines           []Machine `yaml:"machines"`
+	ObjectStoragePrice float64        `yaml:"object_storage"`
+	Volumes            []VolumeType   `yaml:"volumes"`
+	Machines           []InstanceType `yaml:"machines"`
 
-	cheapestMachine Machine // instance type used for controllers and consumers
+	cheapestInstanceType InstanceType // instance type used for controllers and consumers
 }
 
-// A Machine is an instance type, with either local disks or bandwidth to network volumes.
-type Machine struct {
+// An InstanceType is a cloud instance type, with either local disks or bandwidth to network
+// volumes.
+type InstanceType struct {
 	Name                 string        `yaml:"name"`
 	Cores                int           `yaml:"cores"`
 	RelativeCPUSpeed     float64       `yaml:"speed"`
@@ -54,8 +55,8 @@ type MSKLimits struct {
 	ExpressIngress    unit.ByteRate `yaml:"express"` // client ingress of an Express broker; 0 if there is no Express variant
 }
 
-// A Volume is a type of network volume.
-type Volume struct {
+// A VolumeType is a type of network volume, such as gp3.
+type VolumeType struct {
 	Name             string        `yaml:"name"`
 	PricePerGiBMonth float64       `yaml:"price"` // price per GiB and month
 	MaxSize          unit.Bytes    `yaml:"largest"`
@@ -90,7 +91,7 @@ func ParseCatalogue(source []byte) (*Catalogue, error) {
 	if err := c.validate(); err != nil {
 		return nil, err
 	}
-	c.cheapestMachine = slices.MinFunc(c.Machines, func(a, b Machine) int { return cmp.Compare(a.PricePerHour, b.PricePerHour) })
+	c.cheapestInstanceType = slices.MinFunc(c.Machines, func(a, b InstanceType) int { return cmp.Compare(a.PricePerHour, b.PricePerHour) })
 	return c, nil
 }
 
@@ -137,7 +138,7 @@ func (c *Catalogue) validate() error {
 
 // describeMissingFields returns a message that names the required fields that a machine lacks, or
 // "" if it is complete.
-func (m *Machine) describeMissingFields(hasVolumes bool) string {
+func (m *InstanceType) describeMissingFields(hasVolumes bool) string {
 	if m.Cores < 1 || m.RelativeCPUSpeed <= 0 || m.Network <= 0 || m.PageCache <= 0 || m.PricePerHour <= 0 {
 		return "cores, speed, network, page_cache and price_per_hour are needed"
 	}

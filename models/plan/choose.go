@@ -12,25 +12,25 @@ const (
 	// maxBrokers is the size above which a cluster is better split in two. It is a judgement call;
 	// MSK allows 60 brokers on KRaft by default.
 	maxBrokers = 150
-	// MaxPriceRatioForFewerBrokers is the price ratio up to which a plan with fewer brokers is preferred over a
-	// cheaper one, because every broker must be patched and restarted and can fail. It is a
-	// judgement call.
+	// MaxPriceRatioForFewerBrokers limits how much more a plan with fewer brokers may cost and
+	// still be preferred over the cheapest plan. Fewer brokers are preferable because every broker
+	// must be patched and restarted, and can fail. The value is a judgement call.
 	MaxPriceRatioForFewerBrokers = 1.01
 )
 
 // A Plan is a cluster that is sized for a Demand.
 type Plan struct {
-	Machine           *Machine
+	Machine           *InstanceType
 	Disk              Disk
 	Brokers           int
 	Partitions        int
 	ConsumersPerGroup int // number of consumers in each group
-	ResourceUsages    []Usage
+	ResourceUsages    []ResourceUsage
 	Cost              MonthlyCost
 	// BindingConstraint explains why the plan cannot have fewer brokers. It is the resource that is
 	// most overloaded in the next smaller cluster. If this cluster is already the smallest allowed,
 	// it is the resource closest to its limit.
-	BindingConstraint Usage
+	BindingConstraint ResourceUsage
 }
 
 // BrokerCapacity returns the sustained capacity of each broker in the plan.
@@ -38,9 +38,9 @@ func (p *Plan) BrokerCapacity() BrokerCapacity { return p.Machine.brokerCapacity
 
 // A RejectedInstanceType records an instance type for which no cluster size meets the demand.
 type RejectedInstanceType struct {
-	Machine    *Machine
-	Brokers    int   // largest number of brokers that was tried
-	Bottleneck Usage // the resource that is still overloaded at that size
+	Machine    *InstanceType
+	Brokers    int           // largest number of brokers that was tried
+	Bottleneck ResourceUsage // usage of the resource that is still overloaded with that many brokers
 }
 
 // ChoosePlans finds the cheapest cluster of each instance type that meets the demand, and rejects
@@ -127,8 +127,8 @@ func gcd(a, b int) int {
 
 // cheapestPlanFor returns the cheapest cluster of an instance type, over all storage options that
 // the type supports.
-func (c *Catalogue) cheapestPlanFor(m *Machine, sizes []candidateClusterSize) (best *Plan, rejection RejectedInstanceType) {
-	kinds := make([]*Volume, 0, len(c.Volumes))
+func (c *Catalogue) cheapestPlanFor(m *InstanceType, sizes []candidateClusterSize) (best *Plan, rejection RejectedInstanceType) {
+	kinds := make([]*VolumeType, 0, len(c.Volumes))
 	if m.LocalDiskSize > 0 {
 		kinds = append(kinds, nil)
 	}
@@ -151,8 +151,8 @@ func (c *Catalogue) cheapestPlanFor(m *Machine, sizes []candidateClusterSize) (b
 
 // smallestSufficientPlan returns the smallest cluster of an instance type and a volume type that meets
 // the demand.
-func (c *Catalogue) smallestSufficientPlan(m *Machine, v *Volume, sizes []candidateClusterSize) (*Plan, RejectedInstanceType) {
-	var before Usage
+func (c *Catalogue) smallestSufficientPlan(m *InstanceType, v *VolumeType, sizes []candidateClusterSize) (*Plan, RejectedInstanceType) {
+	var before ResourceUsage
 	for i := range sizes {
 		p := c.planWithSize(m, v, &sizes[i])
 		busiest := UsageClosestToLimit(p.ResourceUsages)
@@ -168,11 +168,11 @@ func (c *Catalogue) smallestSufficientPlan(m *Machine, v *Volume, sizes []candid
 }
 
 // planWithSize returns the plan for a given cluster size, whether or not it meets the demand.
-func (c *Catalogue) planWithSize(m *Machine, v *Volume, s *candidateClusterSize) Plan {
+func (c *Catalogue) planWithSize(m *InstanceType, v *VolumeType, s *candidateClusterSize) Plan {
 	d := &s.demand
 	p := Plan{Machine: m, Disk: c.chooseDisk(m, v, d, s.brokers), Brokers: s.brokers, Partitions: d.Partitions, ConsumersPerGroup: d.ConsumersForPartitions(d.Partitions)}
 	b := p.BrokerCapacity()
-	p.ResourceUsages = d.Usages(&b, s.brokers)
+	p.ResourceUsages = d.ResourceUsages(&b, s.brokers)
 	p.BindingConstraint = UsageClosestToLimit(p.ResourceUsages)
 	p.Cost = c.monthlyCost(&p, d)
 	return p
@@ -189,14 +189,14 @@ func (c *Catalogue) NextLargerPlan(p *Plan, d *Demand) Plan {
 
 // usagesWithBrokers returns the resource usage of plan p if it had n brokers, with their disks
 // resized to match.
-func (c *Catalogue) usagesWithBrokers(p *Plan, d *Demand, n int) []Usage {
+func (c *Catalogue) usagesWithBrokers(p *Plan, d *Demand, n int) []ResourceUsage {
 	b := p.Machine.brokerCapacityWithDisk(c.chooseDisk(p.Machine, p.Disk.Volume, d, n))
-	return d.Usages(&b, n)
+	return d.ResourceUsages(&b, n)
 }
 
 // chooseDisk returns the disk for each of n brokers: the instance's local disks, or a volume with
 // the size and throughput that the demand needs, within the limits of the volume type.
-func (c *Catalogue) chooseDisk(m *Machine, v *Volume, d *Demand, n int) Disk {
+func (c *Catalogue) chooseDisk(m *InstanceType, v *VolumeType, d *Demand, n int) Disk {
 	if v == nil {
 		return Disk{Size: m.LocalDiskSize, Throughput: m.DiskWrite}
 	}
@@ -206,7 +206,7 @@ func (c *Catalogue) chooseDisk(m *Machine, v *Volume, d *Demand, n int) Disk {
 	disk := Disk{Volume: v, Size: min(size, v.MaxSize)}
 	maxThroughput := min(m.VolumeBandwidth, v.maxSustainedThroughput(disk.Size))
 	b := m.brokerCapacityWithDisk(Disk{Volume: v, Size: disk.Size, Throughput: maxThroughput})
-	for _, u := range d.Usages(&b, n) {
+	for _, u := range d.ResourceUsages(&b, n) {
 		if u.Resource == DiskThroughput {
 			disk.Throughput = max(disk.Throughput, unit.ByteRate(u.Load/u.MaxUtilization))
 		}

@@ -63,7 +63,7 @@ func (c *Catalogue) monthlyCost(p *Plan, d *Demand) MonthlyCost {
 		lines = append(lines, CostLineItem{CostObjectStorage, float64(d.TieredBytes) / float64(unit.GiB) * c.ObjectStoragePrice})
 	}
 	zones := c.zoneTransferCost(d, false)
-	small, share := &c.cheapestMachine, 1.0
+	small, share := &c.cheapestInstanceType, 1.0
 	if d.Autoscaled {
 		share = d.MeanToPeakRatio
 	}

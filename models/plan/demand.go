@@ -16,9 +16,9 @@ import (
 type Demand struct {
 	PeakIngress           unit.ByteRate // peak rate from all producers, after compression
 	MeanToPeakRatio       float64       // daily mean rate divided by PeakIngress
-	ReplicationFactor     float64       // averaged over all topics, weighted by traffic
-	MinBrokers            int           // highest replication factor of any topic; 0 to use ReplicationFactor
-	ConsumerGroupsPerByte float64       // consumer groups that read each byte, averaged over all topics
+	ReplicationFactor     float64       // mean replication factor of all topics, weighted by traffic
+	MinBrokers            int           // minimum broker count, from the highest replication factor; 0 to use ReplicationFactor
+	ConsumerGroupsPerByte float64       // mean number of consumer groups that read each produced byte
 	// RetainedBytes is the most data retained at any time, before replication.
 	RetainedBytes unit.Bytes
 	// PendingDeleteBytes is the data that has been deleted but still occupies the disks at the peak
@@ -41,7 +41,7 @@ type Demand struct {
 	// cluster. If it is 0, the default limits apply.
 	MaxUtilization   float64
 	Zones            int
-	ToleratedFailure ClusterState // BrokerLost, ZoneLost, or Healthy to tolerate no failure
+	ToleratedFailure ClusterState // failure that the cluster must tolerate: BrokerLost, ZoneLost, or Healthy for none
 }
 
 // Scaled returns the demand with its traffic and data sizes multiplied by f.
@@ -115,14 +115,14 @@ func (d *Demand) clusterStatesToTolerate() []ClusterState {
 	return all
 }
 
-// Traffic holds the byte rates of one broker. Each rate is that of the busiest broker in that
+// BrokerTraffic holds the byte rates of one broker. Each rate is that of the busiest broker in that
 // direction.
-type Traffic struct {
-	In, Out, DiskWrite unit.ByteRate
-	DiskRead           unit.ByteRate // reads that miss the page cache
+type BrokerTraffic struct {
+	NetworkIn, NetworkOut, DiskWrite unit.ByteRate
+	DiskRead                         unit.ByteRate // rate of reads that miss the page cache
 }
 
-// Traffic returns the peak traffic of each surviving broker in a cluster of n brokers in state s.
+// TrafficPerBroker returns the peak traffic of each surviving broker in a cluster of n brokers in state s.
 // The replicas on lost brokers are not recreated, so the survivors write as much as before. They
 // take over the lost leaders' outgoing traffic, but replicate to fewer followers:
 //
@@ -130,25 +130,25 @@ type Traffic struct {
 //
 // Source: AWS, "Best practices for right-sizing your Apache Kafka clusters" (2022), equation 1, for
 // lost = 0. For lost > 0 the same count is applied to the surviving brokers.
-func (d *Demand) Traffic(n int, s ClusterState) Traffic {
+func (d *Demand) TrafficPerBroker(n int, s ClusterState) BrokerTraffic {
 	perBroker, lost, reads := float64(d.PeakIngress)/float64(n), d.fractionOfBrokersDown(n, s), d.ConsumerGroupsPerByte
-	t := Traffic{In: unit.ByteRate(perBroker * d.ReplicationFactor)}
+	t := BrokerTraffic{NetworkIn: unit.ByteRate(perBroker * d.ReplicationFactor)}
 	if s == CatchingUp {
-		speedup := max(d.catchUpSpeedup(), float64(d.ConsumersForPartitions(d.Partitions))*float64(d.ConsumerThroughput)/float64(d.PeakIngress)) // consumers read at their full speed while they catch up
+		speedup := max(d.catchUpSpeedup(), float64(d.ConsumersForPartitions(d.Partitions))*float64(d.ConsumerThroughput)/float64(d.PeakIngress)) // Use the consumers' full speed if it exceeds the speed required to catch up in time.
 		reads *= speedup
-		t.DiskRead = unit.ByteRate(perBroker * speedup) // groups that catch up together share one disk read
+		t.DiskRead = unit.ByteRate(perBroker * speedup) // Count the disk reads once, because groups that catch up together share them.
 	}
-	if d.TieredBytes > 0 { // the leader uploads each byte to object storage once
+	if d.TieredBytes > 0 { // Count tiered storage as one more read, because the leader uploads each byte once.
 		reads++
 	}
-	t.Out = unit.ByteRate(perBroker * (reads + max(0, d.ReplicationFactor*(1-lost)-1)) / (1 - lost))
-	if s == Rereplicating { // the empty broker receives its data from all other brokers
+	t.NetworkOut = unit.ByteRate(perBroker * (reads + max(0, d.ReplicationFactor*(1-lost)-1)) / (1 - lost))
+	if s == Rereplicating { // Add the traffic that the empty broker fetches from all other brokers.
 		rereplicationRate := float64(d.RetainedBytes) * d.ReplicationFactor / float64(n) / d.MaxRereplicationTime.Seconds()
-		t.In += unit.ByteRate(rereplicationRate)
+		t.NetworkIn += unit.ByteRate(rereplicationRate)
 		t.DiskRead = unit.ByteRate(rereplicationRate / float64(max(1, n-1)))
-		t.Out += t.DiskRead
+		t.NetworkOut += t.DiskRead
 	}
-	t.DiskWrite = t.In
+	t.DiskWrite = t.NetworkIn
 	return t
 }
 

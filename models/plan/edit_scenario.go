@@ -20,7 +20,7 @@ import (
 func (p *Plan) ApplyToScenario(source string, spec *scenario.Spec, d *Demand) string {
 	text := normalizeText(source)
 	cluster := p.ClusterYAML(&spec.Clusters[0], d.Zones)
-	if root, _ := yamltree.Read([]byte(text), false); root.Get("clusters") != nil { // a "clusters" map with a single entry
+	if root, _ := yamltree.Read([]byte(text), false); root.Get("clusters") != nil { // The scenario uses a "clusters" map with one entry, so keep that form.
 		below := strings.ReplaceAll(strings.TrimPrefix(cluster, "cluster:\n"), "\n  ", "\n    ")
 		cluster = "clusters:\n  " + spec.Clusters[0].Name + ":\n  " + below
 	}
@@ -50,7 +50,7 @@ func setTopLevelSection(text, section string) string {
 	}
 	i := slices.IndexFunc(root.Entries, func(e yamltree.Entry) bool { return e.Key == part.Entries[0].Key })
 	lines := strings.SplitAfter(strings.TrimRight(text, "\n")+"\n", "\n")
-	if strings.HasPrefix(strings.TrimLeft(lines[root.Line-1], " "), "{") { // the document is JSON or flow-style YAML
+	if strings.HasPrefix(strings.TrimLeft(lines[root.Line-1], " "), "{") { // The document is JSON or flow-style YAML, so edit its tree and write it back as JSON.
 		if i < 0 {
 			root.Entries = append(root.Entries, part.Entries[0])
 		} else {
@@ -63,7 +63,7 @@ func setTopLevelSection(text, section string) string {
 	}
 	if i < 0 {
 		end := len(lines)
-		for strings.TrimSpace(lines[end-1]) == "..." { // skip the YAML document end marker
+		for strings.TrimSpace(lines[end-1]) == "..." { // Insert the section before any YAML document end marker.
 			end--
 		}
 		return strings.Join(lines[:end], "") + section
@@ -73,7 +73,7 @@ func setTopLevelSection(text, section string) string {
 		to = root.Entries[i+1].Line - 1
 	}
 	for to > from+1 && isSeparatorLine(lines[to-1], root.Column) {
-		to-- // comments and blank lines before the next key belong to that key
+		to-- // Keep the comments and blank lines that precede the next key.
 	}
 	return strings.Join(lines[:from], "") + section + strings.Join(lines[to:], "")
 }
@@ -121,7 +121,7 @@ func compactJSON(n *yamltree.Node) string {
 		}
 		return "[" + strings.Join(parts, ", ") + "]"
 	case yamltree.Scalar:
-		if !n.Quoted && json.Valid([]byte(n.Text)) { // a number or a boolean
+		if !n.Quoted && json.Valid([]byte(n.Text)) { // Write numbers and booleans without quotes.
 			return n.Text
 		}
 		return quotedJSON(n.Text)
@@ -190,12 +190,12 @@ func withEnoughConsumers(source string, spec *scenario.Spec, d *Demand) string {
 		case g.Autoscaler != nil && g.Autoscaler.Max >= pods:
 		case g.Autoscaler != nil && scaler.Get("max") != nil:
 			edits = append(edits, scalarEdit{scaler.Get("max"), strconv.Itoa(pods)})
-		case g.Autoscaler != nil: // the autoscaler is configured in a separate file
+		case g.Autoscaler != nil: // The autoscaler is configured in a separate file, so there is nothing to edit here.
 		case members != nil && g.InitialPodCount() < pods:
 			edits = append(edits, scalarEdit{members, strconv.Itoa(g.MembersKeyValueForPods(pods))})
 		}
 		group++
-		if count := item.Get("count"); count != nil { // this entry defines several groups
+		if count := item.Get("count"); count != nil { // An entry with a count defines several consumer groups, so skip the rest of them.
 			if n, err := strconv.Atoi(count.Text); err == nil {
 				group += n - 1
 			}

@@ -11,16 +11,16 @@ import (
 // spareBandwidth returns the rates at which each of n brokers can receive and send data in addition
 // to the peak load.
 func (d *Demand) spareBandwidth(b *BrokerCapacity, n int) (in, out float64) {
-	t := d.Traffic(n, Healthy)
-	in = min(float64(b.NetworkRate-t.In), float64(b.DiskWriteRate-t.DiskWrite))
-	return max(0, in), max(0, min(float64(b.NetworkRate-t.Out), float64(b.DiskReadRate)*(1-float64(t.DiskWrite/b.DiskWriteRate))))
+	t := d.TrafficPerBroker(n, Healthy)
+	in = min(float64(b.NetworkRate-t.NetworkIn), float64(b.DiskWriteRate-t.DiskWrite))
+	return max(0, in), max(0, min(float64(b.NetworkRate-t.NetworkOut), float64(b.DiskReadRate)*(1-float64(t.DiskWrite/b.DiskWriteRate))))
 }
 
 // A ReassignmentEstimate holds how long new brokers take to replicate their part of the retained
 // data. It assumes that they use only the disk and network capacity left over at peak load, and
 // gives the replication throttle that enforces this.
 type ReassignmentEstimate struct {
-	Duration            time.Duration // scenario.Forever if the peak load leaves no capacity
+	Duration            time.Duration // time to copy the data; scenario.Forever if the peak load leaves no capacity
 	ReplicationThrottle unit.ByteRate
 }
 
@@ -53,14 +53,14 @@ func (d *Demand) estimateReassignment(b *BrokerCapacity, n, full, empty int) Rea
 func (d *Demand) ResyncTime(b *BrokerCapacity, n int, s ClusterState, downtime time.Duration) time.Duration {
 	lost := d.fractionOfBrokersDown(n, s)
 	in, out := d.spareBandwidth(b, n)
-	return transferTime(float64(d.Traffic(n, Healthy).DiskWrite)*downtime.Seconds(), min(in, out*(1-lost)/lost))
+	return transferTime(float64(d.TrafficPerBroker(n, Healthy).DiskWrite)*downtime.Seconds(), min(in, out*(1-lost)/lost))
 }
 
 func transferTime(bytes, rate float64) time.Duration {
 	if !(rate > 0) {
 		return scenario.Forever
 	}
-	return unit.ByteRate(rate).TimeFor(unit.Bytes(bytes))
+	return unit.ByteRate(rate).TransferTime(unit.Bytes(bytes))
 }
 
 // MonthsToGrowByFactor returns how many months a load takes to grow by the given factor, at a monthly

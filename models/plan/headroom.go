@@ -12,16 +12,16 @@ import (
 
 // isHardLimit reports whether the usage must stay within its limit. Exceeding a limit during
 // consumer catch-up or re-replication only makes the recovery slower.
-func (u Usage) isHardLimit() bool { return u.State != CatchingUp && u.State != Rereplicating }
+func (u ResourceUsage) isHardLimit() bool { return u.State != CatchingUp && u.State != Rereplicating }
 
-// An AddedWorkloadFit describes whether a cluster has capacity for an additional workload.
-type AddedWorkloadFit struct {
-	Fits                           bool
-	Before, After                  Usage   // usage of the most loaded resource, without and with the added workload
-	MaxWorkloadMultiple            float64 // how many times the added workload would fit
-	MissingBrokers                 int     // brokers to add; 0 if the workload fits or more brokers do not help
-	RecoveryBottleneck             Usage   // first resource to make catch-up or re-replication miss its deadline
-	MaxWorkloadMultipleForRecovery float64 // multiple of the added workload at which RecoveryBottleneck reaches its limit
+// A WorkloadCapacityCheck describes whether a cluster has capacity for an additional workload.
+type WorkloadCapacityCheck struct {
+	Fits                              bool
+	BottleneckBefore, BottleneckAfter ResourceUsage // usage of the most loaded resource, without and with the added workload
+	MaxWorkloadMultiple               float64       // how many times the added workload would fit
+	MissingBrokers                    int           // brokers to add; 0 if the workload fits or more brokers do not help
+	RecoveryBottleneck                ResourceUsage // first resource to make catch-up or re-replication miss its deadline
+	MaxWorkloadMultipleForRecovery    float64       // multiple of the added workload at which RecoveryBottleneck reaches its limit
 }
 
 // maxBrokerCountMultiple limits the search for a large enough cluster to this multiple of the current
@@ -29,14 +29,14 @@ type AddedWorkloadFit struct {
 const maxBrokerCountMultiple = 20
 
 // CheckAddedWorkload compares the load on n brokers before and after a workload is added.
-func CheckAddedWorkload(before, after *Demand, b *BrokerCapacity, n int) AddedWorkloadFit {
-	was := map[[2]uint8]Usage{}
-	for _, u := range before.Usages(b, n) {
+func CheckAddedWorkload(before, after *Demand, b *BrokerCapacity, n int) WorkloadCapacityCheck {
+	was := map[[2]uint8]ResourceUsage{}
+	for _, u := range before.ResourceUsages(b, n) {
 		was[[2]uint8{uint8(u.Resource), uint8(u.State)}] = u
 	}
-	fit, uses := AddedWorkloadFit{MaxWorkloadMultiple: math.Inf(1), MaxWorkloadMultipleForRecovery: math.Inf(1)}, after.Usages(b, n)
-	fit.After = usageClosestToHardLimit(uses)
-	fit.Fits, fit.Before = fit.After.FractionOfAllowedLoad() <= 1, was[[2]uint8{uint8(fit.After.Resource), uint8(fit.After.State)}]
+	fit, uses := WorkloadCapacityCheck{MaxWorkloadMultiple: math.Inf(1), MaxWorkloadMultipleForRecovery: math.Inf(1)}, after.ResourceUsages(b, n)
+	fit.BottleneckAfter = usageClosestToHardLimit(uses)
+	fit.Fits, fit.BottleneckBefore = fit.BottleneckAfter.FractionOfAllowedLoad() <= 1, was[[2]uint8{uint8(fit.BottleneckAfter.Resource), uint8(fit.BottleneckAfter.State)}]
 	for _, u := range uses {
 		old, known := was[[2]uint8{uint8(u.Resource), uint8(u.State)}]
 		if !known || u.Load <= old.Load {
@@ -54,7 +54,7 @@ func CheckAddedWorkload(before, after *Demand, b *BrokerCapacity, n int) AddedWo
 	return fit
 }
 
-func usageClosestToHardLimit(uses []Usage) Usage {
+func usageClosestToHardLimit(uses []ResourceUsage) ResourceUsage {
 	most := uses[0]
 	for _, u := range uses {
 		if u.isHardLimit() && u.FractionOfAllowedLoad() > most.FractionOfAllowedLoad() {
@@ -68,7 +68,7 @@ func usageClosestToHardLimit(uses []Usage) Usage {
 // 0 if none does.
 func (d *Demand) FewestSufficientBrokers(b *BrokerCapacity, from, to int) int {
 	for n := from; n <= to; n++ {
-		if usageClosestToHardLimit(d.Usages(b, n)).FractionOfAllowedLoad() <= 1 {
+		if usageClosestToHardLimit(d.ResourceUsages(b, n)).FractionOfAllowedLoad() <= 1 {
 			return n
 		}
 	}

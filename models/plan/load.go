@@ -104,11 +104,11 @@ func (d *Demand) setConsumerThroughput(spec *scenario.Spec) {
 // busyConsumerCountAtPeak returns how many consumers of a group the peak load keeps busy, or 0 if the group
 // has no processing time.
 func (d *Demand) busyConsumerCountAtPeak(spec *scenario.Spec, g *scenario.Group) float64 {
-	records := 0.0 // records per second
+	records := 0.0 // peak rate of the group's topics, in records per second
 	for _, t := range g.Topics {
 		records += float64(peakIngress(spec, t)) / d.meanRecordSize(spec, t)
 	}
-	return records * g.Processing.TotalTime().Seconds() / float64(max(1, g.Processing.Threads))
+	return records * g.Processing.TotalTimePerRecord().Seconds() / float64(max(1, g.Processing.Threads))
 }
 
 // meanRecordSize returns the mean size of a topic's records, or the mean over all topics if the

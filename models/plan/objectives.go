@@ -22,13 +22,13 @@ func (d *Demand) ApplyObjectives(objectives []scenario.Objective) {
 		limit := time.Duration(o.Value * float64(time.Second))
 		switch metric, _, _ := strings.Cut(o.Metric, "{"); metric {
 		case "lag.time":
-			if o.Aggregate == scenario.AggregateMax { // lag is at least as long as the consumer outage
+			if o.Aggregate == scenario.AggregateMax { // Shorten the tolerated consumer outage, because lag grows at least as long as the outage.
 				d.ToleratedConsumerOutage = min(d.ToleratedConsumerOutage, max(limit/2, limit-consumerRejoinTime))
 			}
 		case "lag.drain":
 			d.MaxCatchUpTime = min(d.MaxCatchUpTime, limit)
 		case "broker.utilization":
-			if most := o.Value / d.MeanToPeakRatio; d.MaxUtilization == 0 || most < d.MaxUtilization { // the utilization objective limits the daily mean, so convert it to a peak
+			if most := o.Value / d.MeanToPeakRatio; d.MaxUtilization == 0 || most < d.MaxUtilization { // Convert the utilization objective, which limits the daily mean, to a limit on the peak.
 				d.MaxUtilization = most
 			}
 		}

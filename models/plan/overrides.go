@@ -71,7 +71,7 @@ func setValueAtPath(n *yamltree.Node, path, parentKey string, value *yamltree.No
 	}
 	n.Kind = yamltree.Map
 	key, rest, deeper := strings.Cut(path, ".")
-	if slices.Contains([]string{"config", "client_options", "hardware", "features"}, parentKey) { // keys in these maps contain dots
+	if slices.Contains([]string{"config", "client_options", "hardware", "features"}, parentKey) { // Treat the rest of the path as one key, because the keys in these maps may contain dots.
 		key, deeper = path, false
 	}
 	i := slices.IndexFunc(n.Entries, func(e yamltree.Entry) bool { return e.Key == key })

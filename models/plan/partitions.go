@@ -48,7 +48,7 @@ func (d *Demand) PartitionCountFor(n int) int {
 		if 5*d.ConsumersForPartitions(p) > 6*fewest {
 			continue
 		}
-		if best == 0 { // search at most 25 % beyond the first acceptable count
+		if best == 0 { // Stop the search 25 % above the first acceptable partition count.
 			last = min(last, p*5/4)
 		}
 		if have := countDivisors(p); have > most {

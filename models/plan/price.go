@@ -27,7 +27,7 @@ func (c *Catalogue) ClusterPrice(d *Demand, brokers int, hardware string) float6
 
 // findVolumeType returns the named volume type, or else the catalogue's first. It returns nil for
 // an instance with local disks.
-func (c *Catalogue) findVolumeType(m *Machine, name string) *Volume {
+func (c *Catalogue) findVolumeType(m *InstanceType, name string) *VolumeType {
 	if m.LocalDiskSize > 0 {
 		return nil
 	}

@@ -28,12 +28,12 @@ func TestResultsMatchPublishedFigures(t *testing.T) {
 	nine := &Demand{PeakIngress: 300 * mbPerSecond, ReplicationFactor: 3, ConsumerGroupsPerByte: 2, Zones: 3}
 	transfer := &Demand{PeakIngress: 300 * mibPerSecond, MeanToPeakRatio: 1, ReplicationFactor: 3, ConsumerGroupsPerByte: 2, Zones: 3}
 	consumers := &Demand{PeakIngress: 1e9, RecordSize: 1000, ConsumerGroupsPerByte: 1, ConsumerThroughput: 2.5e6, ToleratedConsumerOutage: 10 * time.Minute, MaxCatchUpTime: 30 * time.Minute}
-	documented := &MSKDemand{Ingress: 500 * mibPerSecond, Egress: 1000 * mibPerSecond, UsesTieredStorage: true}
+	documented := &MSKSizingInput{Ingress: 500 * mibPerSecond, Egress: 1000 * mibPerSecond, UsesTieredStorage: true}
 	m5 := BrokerCapacity{DiskWriteRate: 1e12, NetworkRate: 93.75 * mbPerSecond}
 	for _, c := range []struct {
 		name              string
 		got, want         float64
-		relativeTolerance float64 // fraction of want; 0 requires an exact match
+		relativeTolerance float64 // allowed error as a fraction of want; 0 requires an exact match
 	}{
 		// The retained fraction of a daily curve, computed by hand to three digits: 0.6 +
 		// 0.4·sin(x)/x, where x = π·h/24 and h is the retention in hours.
@@ -55,14 +55,14 @@ func TestResultsMatchPublishedFigures(t *testing.T) {
 
 		// Computed by hand for nine brokers in three zones, 300 MB/s, replication factor 3 and two
 		// groups.
-		{"disk, all there", float64(nine.Traffic(9, Healthy).DiskWrite / mbPerSecond), 100, 1e-9},
-		{"disk, a zone lost", float64(nine.Traffic(9, ZoneLost).DiskWrite / mbPerSecond), 100, 1e-9},
-		{"network in, a zone lost", float64(nine.Traffic(9, ZoneLost).In / mbPerSecond), 100, 1e-9},
-		{"network out, all there", float64(nine.Traffic(9, Healthy).Out / mbPerSecond), 133.333, 1e-5},
-		{"network out, a zone lost", float64(nine.Traffic(9, ZoneLost).Out / mbPerSecond), 150, 1e-9},
+		{"disk, all there", float64(nine.TrafficPerBroker(9, Healthy).DiskWrite / mbPerSecond), 100, 1e-9},
+		{"disk, a zone lost", float64(nine.TrafficPerBroker(9, ZoneLost).DiskWrite / mbPerSecond), 100, 1e-9},
+		{"network in, a zone lost", float64(nine.TrafficPerBroker(9, ZoneLost).NetworkIn / mbPerSecond), 100, 1e-9},
+		{"network out, all there", float64(nine.TrafficPerBroker(9, Healthy).NetworkOut / mbPerSecond), 133.333, 1e-5},
+		{"network out, a zone lost", float64(nine.TrafficPerBroker(9, ZoneLost).NetworkOut / mbPerSecond), 150, 1e-9},
 
-		// One million records/s at 2500 records/s per consumer. All consumers are down for 10 min
-		// and must catch up within 30 min.
+		// These cases size a group for one million records/s, at 2500 records/s per consumer. All
+		// consumers are down for 10 min and must catch up within 30 min.
 		{"members who catch up in time", float64(consumers.MinConsumers()), 534, 0},
 		{"the same of 540 partitions", float64(consumers.ConsumersForPartitions(540)), 540, 0},
 		{"the same of 1620, of which each takes three", float64(consumers.ConsumersForPartitions(1620)), 540, 0},
@@ -73,8 +73,8 @@ func TestResultsMatchPublishedFigures(t *testing.T) {
 		// throughput.
 		{"lag threshold for 25 members", float64((&Plan{ConsumersPerGroup: 25}).KEDASettings(&Demand{PeakIngress: 1e5, RecordSize: 1, MeanToPeakRatio: 1}).LagThreshold), 10_000, 0},
 
-		// AutoMQ, Redpanda and AWS all count cross-zone traffic this way. The price is $0.02 per
-		// GiB, over 30 days.
+		// These cases count cross-zone traffic as AutoMQ, Redpanda and AWS do. The monthly costs
+		// use $0.02 per GiB and 30 days.
 		{"transfer between zones, MiB/s", float64(transfer.CrossZoneTraffic(false) / mibPerSecond), 1200, 1e-9},
 		{"a month of it", AWSCatalogue().zoneTransferCost(transfer, false), 60750, 1e-9},
 		{"with the nearest replica read, MiB/s", float64(transfer.CrossZoneTraffic(true) / mibPerSecond), 800, 1e-9},
@@ -177,9 +177,9 @@ func TestTrafficMatchesRedpandaTable(t *testing.T) {
 		nodes         int
 		written, read unit.ByteRate
 	}{{3, 500, 500}, {5, 300, 300}, {7, 215, 215}} {
-		moved := d.Traffic(c.nodes, Healthy)
+		moved := d.TrafficPerBroker(c.nodes, Healthy)
 		copied := d.PeakIngress * 2 / unit.ByteRate(c.nodes)
-		for _, got := range []struct{ actual, want unit.ByteRate }{{moved.DiskWrite, c.written}, {moved.Out - copied, c.read}} {
+		for _, got := range []struct{ actual, want unit.ByteRate }{{moved.DiskWrite, c.written}, {moved.NetworkOut - copied, c.read}} {
 			if rounded := 5 * unit.ByteRate(math.Round(float64(got.actual/mbPerSecond)/5)); rounded != got.want {
 				t.Errorf("%d nodes: %v MB/s, want %v", c.nodes, got.actual/mbPerSecond, got.want)
 			}

@@ -6,8 +6,8 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// A Request describes the load for which a capacity plan is wanted.
-type Request struct {
+// A SizingRequest describes the load for which a capacity plan is wanted.
+type SizingRequest struct {
 	Demand         Demand  // the expected demand
 	LowLoadFactor  float64 // lowest demand as a multiple of Demand; 1 if Demand is certain
 	HighLoadFactor float64
@@ -21,20 +21,20 @@ const DefaultLoadUncertaintyFactor = 2
 
 // UsesDefaultLoadRange reports whether the request gives no load range, so that DefaultLoadUncertaintyFactor
 // applies.
-func (req *Request) UsesDefaultLoadRange() bool { return req.LowLoadFactor == req.HighLoadFactor }
+func (req *SizingRequest) UsesDefaultLoadRange() bool { return req.LowLoadFactor == req.HighLoadFactor }
 
 // loadFactors returns the low, expected and high loads as multiples of the expected load.
-func (req *Request) loadFactors() []float64 {
+func (req *SizingRequest) loadFactors() []float64 {
 	if req.UsesDefaultLoadRange() {
 		return []float64{1. / DefaultLoadUncertaintyFactor, 1, DefaultLoadUncertaintyFactor}
 	}
 	return []float64{req.LowLoadFactor, 1, req.HighLoadFactor}
 }
 
-// A Recommendation holds the plans for a Request and the analysis of the best plan.
+// A Recommendation holds the capacity plans for a SizingRequest and the analysis of the best plan.
 type Recommendation struct {
-	Plans        []Plan        // plans that cover the load range: the best one, then two runners-up
-	Alternatives []Alternative // plans for the remaining instance types, sorted by price
+	Plans        []Plan            // plans to compare side by side: the best one, then up to two runners-up
+	Alternatives []AlternativePlan // plans for the remaining instance types, sorted by price
 	Rejected     []RejectedInstanceType
 	PlansByLoad  []PlanForLoadLevel // the cheapest plan for the low, expected and high load
 	Tradeoffs    []Tradeoff
@@ -43,29 +43,31 @@ type Recommendation struct {
 	LoadFactorAtFullVolumes float64
 	// Bottleneck is the resource that saturates first as the load grows, assuming that volumes grow
 	// with the load.
-	Bottleneck                  Usage
+	Bottleneck                  ResourceUsage
 	LoadFactorAtSaturation      float64              // multiple of the highest demand at which Bottleneck saturates
-	ScaleOut, BrokerReplacement ReassignmentEstimate // data movement to add a broker per zone, or to re-replicate an empty broker
+	ScaleOut, BrokerReplacement ReassignmentEstimate // estimated reassignments for adding one broker per zone, and for replacing one broker
 	ResyncTime                  time.Duration        // catch-up time after a zone or broker was down for an hour at peak
-	AWSGuideBrokers             int                  // brokers of the same instance type according to AWS's sizing guide
-	MSKScriptBrokers            int                  // brokers according to AWS's MSK sizing script; 0 for an unknown type
-	MSKExpressBrokers           int                  // MSK Express brokers according to AWS's sizing script
+	AWSGuideBrokers             int                  // broker count that AWS's sizing guide gives for the best plan's instance type
+	MSKScriptBrokers            int                  // broker count from AWS's MSK sizing script; 0 if the instance type has no MSK limits
+	MSKExpressBrokers           int                  // number of MSK Express brokers that AWS's sizing script gives
 }
 
-// An Alternative is a plan for an instance type that is not among the best, with the reason.
-type Alternative struct {
+// An AlternativePlan is the plan for an instance type that was not among the best. It includes the
+// bottleneck that explains why.
+type AlternativePlan struct {
 	Plan Plan
 	// BottleneckAtBestPlanSize is the resource closest to its limit if this instance type had as
 	// many brokers as the best plan. If it is within its limit, those brokers would suffice but
 	// cost more.
-	BottleneckAtBestPlanSize Usage
+	BottleneckAtBestPlanSize ResourceUsage
 }
 
-// A PlanForLoadLevel is the cheapest capacity plan for the low, expected or high load of a Request.
+// A PlanForLoadLevel is the cheapest capacity plan for the low, expected or high load of a
+// SizingRequest.
 type PlanForLoadLevel struct {
 	LoadFactor    float64 // load as a multiple of the expected demand
 	Plan          Plan
-	MaxLoadFactor float64 // highest multiple of the expected demand that fits, with larger volumes
+	MaxLoadFactor float64 // highest multiple of the expected demand that the plan handles if its volumes are enlarged
 }
 
 // A Tradeoff is a cheaper plan that relaxes one requirement.
@@ -78,7 +80,7 @@ type Tradeoff struct {
 const maxDisplayedPlans = 3
 
 // Recommend finds the plans for a request.
-func (c *Catalogue) Recommend(req *Request) Recommendation {
+func (c *Catalogue) Recommend(req *SizingRequest) Recommendation {
 	high := req.Demand.Scaled(req.HighLoadFactor)
 	plans, rejected := ChoosePlans(c, &high)
 	a := Recommendation{Rejected: rejected}
@@ -88,7 +90,7 @@ func (c *Catalogue) Recommend(req *Request) Recommendation {
 	var others []Plan
 	a.Plans, others = selectPlansToDisplay(plans, &high)
 	for _, p := range others {
-		a.Alternatives = append(a.Alternatives, Alternative{Plan: p})
+		a.Alternatives = append(a.Alternatives, AlternativePlan{Plan: p})
 	}
 	for _, f := range req.loadFactors() {
 		d := req.Demand.Scaled(f)
@@ -102,7 +104,7 @@ func (c *Catalogue) Recommend(req *Request) Recommendation {
 
 // AnalyzeBestPlan fills in the fields of a recommendation that depend on its first plan, such as
 // the bottleneck, the trade-offs and the vendors' broker counts.
-func (c *Catalogue) AnalyzeBestPlan(a *Recommendation, req *Request) {
+func (c *Catalogue) AnalyzeBestPlan(a *Recommendation, req *SizingRequest) {
 	high, best := req.Demand.Scaled(req.HighLoadFactor), &a.Plans[0]
 	b := best.BrokerCapacity()
 	for i := range a.Alternatives {
@@ -121,7 +123,7 @@ func (c *Catalogue) AnalyzeBestPlan(a *Recommendation, req *Request) {
 	largest := best.capacityWithMaxVolume()
 	a.AWSGuideBrokers, a.MSKScriptBrokers, a.MSKExpressBrokers = BrokerCountByAWSGuide(&largest, &high), 0, 0
 	if k := best.Machine.MSK; k != nil && high.ConsumerGroupsPerByte > 0 {
-		mskDemand := MSKDemand{Ingress: high.PeakIngress, Egress: high.PeakIngress * unit.ByteRate(high.ConsumerGroupsPerByte), UsesTieredStorage: high.TieredBytes > 0}
+		mskDemand := MSKSizingInput{Ingress: high.PeakIngress, Egress: high.PeakIngress * unit.ByteRate(high.ConsumerGroupsPerByte), UsesTieredStorage: high.TieredBytes > 0}
 		a.MSKScriptBrokers = k.BrokerCountByMSKScript(&mskDemand)
 		if k.ExpressIngress > 0 {
 			a.MSKExpressBrokers = k.ExpressBrokerCountByMSKScript(&mskDemand)

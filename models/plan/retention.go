@@ -9,16 +9,17 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// maxRetainedRecords returns the most records that are retained at once if each is deleted after
-// window, which is the count in the busiest interval of that length. If the curve is shorter than
-// window, it is assumed to repeat: a one-day curve with a week's retention is counted at its mean
-// rate, however high its peak.
+// maxRetainedRecords returns the most records that are retained at once, given the retention time
+// window. This is the record count of the busiest interval of that length. A curve shorter than
+// window is assumed to repeat. For example, a one-day curve with a week's retention is counted at
+// its mean rate, however high its peak.
 func maxRetainedRecords(c *workload.Curve, window time.Duration) float64 {
 	end := c.End()
 	if window >= end.Sub(0) {
 		return c.Integral(end) * window.Seconds() / end.Seconds()
 	}
-	// On a smooth curve, 1000 steps miss the maximum by less than one millionth.
+	// Try 1000 window positions. On a smooth curve, that misses the maximum by less than one
+	// millionth.
 	const steps = 1000
 	most := 0.0
 	for i := range steps + 1 {

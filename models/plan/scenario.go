@@ -18,7 +18,7 @@ const (
 	brokerCrashAt      = 11 * time.Hour
 	zoneOutageAt       = 12 * time.Hour
 	rollingRestartAt   = 18 * time.Hour
-	ZoneOutageDuration = time.Hour // how long the zone stays down
+	ZoneOutageDuration = time.Hour // how long the zone stays down in the planned scenario
 )
 
 // ScenarioYAML returns a scenario for `kafkasim run` that simulates one day of the load on the

@@ -31,9 +31,9 @@ func TrafficBounds(spec *scenario.Spec) []guarantee.Bound {
 			if spec.Topics[t].Cluster != i || d.PeakIngress == 0 {
 				continue
 			}
-			traffic := d.Traffic(len(spec.Clusters[i].Brokers), Healthy)
-			in = append(in, trafficTerm(spec, t, &d, "RF × bytes in ÷ brokers", traffic.In))
-			out = append(out, trafficTerm(spec, t, &d, "(groups + RF − 1) × bytes in ÷ brokers", traffic.Out))
+			traffic := d.TrafficPerBroker(len(spec.Clusters[i].Brokers), Healthy)
+			in = append(in, trafficTerm(spec, t, &d, "RF × bytes in ÷ brokers", traffic.NetworkIn))
+			out = append(out, trafficTerm(spec, t, &d, "(groups + RF − 1) × bytes in ÷ brokers", traffic.NetworkOut))
 			write = append(write, trafficTerm(spec, t, &d, "RF × bytes in ÷ brokers", traffic.DiskWrite))
 			kept = append(kept, diskUsageTerm(spec, t, &d))
 		}

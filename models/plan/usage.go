@@ -44,26 +44,26 @@ func (r Resource) maxUtilization(s ClusterState) float64 {
 	return 0.8
 }
 
-// A Usage is the load on one resource of a broker in one cluster state.
-type Usage struct {
+// A ResourceUsage is the load on one resource of a broker in one cluster state.
+type ResourceUsage struct {
 	Resource       Resource
 	State          ClusterState
-	Load           float64 // in the unit given by Resource.Unit
+	Load           float64 // amount of the resource in use, in the unit given by Resource.Unit
 	FixedLoad      float64 // part of Load that does not grow with the demand
 	Capacity       float64 // total amount of the resource on one broker
 	MaxUtilization float64 // fraction of Capacity that a plan may use
 }
 
 // Utilization returns the load as a fraction of the capacity.
-func (u Usage) Utilization() float64 { return u.Load / u.Capacity }
+func (u ResourceUsage) Utilization() float64 { return u.Load / u.Capacity }
 
 // FractionOfAllowedLoad returns the utilization divided by MaxUtilization. A plan is insufficient
 // if this exceeds 1 for any resource.
-func (u Usage) FractionOfAllowedLoad() float64 { return u.Utilization() / u.MaxUtilization }
+func (u ResourceUsage) FractionOfAllowedLoad() float64 { return u.Utilization() / u.MaxUtilization }
 
 // LoadFactorAtSaturation returns the multiple of the demand at which the resource reaches its full
 // capacity.
-func (u Usage) LoadFactorAtSaturation() float64 {
+func (u ResourceUsage) LoadFactorAtSaturation() float64 {
 	if u.Load <= u.FixedLoad {
 		return math.Inf(1)
 	}
@@ -71,35 +71,35 @@ func (u Usage) LoadFactorAtSaturation() float64 {
 }
 
 // SafeGrowthFactor returns the multiple of the demand at which the resource reaches MaxUtilization.
-func (u Usage) SafeGrowthFactor() float64 {
+func (u ResourceUsage) SafeGrowthFactor() float64 {
 	if u.Load <= u.FixedLoad {
 		return math.Inf(1)
 	}
 	return max(0, u.Capacity*u.MaxUtilization-u.FixedLoad) / (u.Load - u.FixedLoad)
 }
 
-// Usages returns the load that the demand puts on each of n brokers, for every required state and
+// ResourceUsages returns the load that the demand puts on each of n brokers, for every required state and
 // resource.
-func (d *Demand) Usages(b *BrokerCapacity, n int) []Usage {
+func (d *Demand) ResourceUsages(b *BrokerCapacity, n int) []ResourceUsage {
 	states := d.clusterStatesToTolerate()
-	all := make([]Usage, 0, 4*len(states)+2)
+	all := make([]ResourceUsage, 0, 4*len(states)+2)
 	add := func(r Resource, s ClusterState, load, fixed, limit float64) {
 		most := r.maxUtilization(s)
 		if d.MaxUtilization > 0 && s == Healthy && r <= CPU {
 			most = min(most, d.MaxUtilization)
 		}
-		all = append(all, Usage{r, s, load, fixed, limit, most})
+		all = append(all, ResourceUsage{r, s, load, fixed, limit, most})
 	}
 	for _, s := range states {
-		t := d.Traffic(n, s)
+		t := d.TrafficPerBroker(n, s)
 		if s == CatchingUp && b.pageCacheSeconds(t.DiskWrite) > d.ToleratedConsumerOutage.Seconds() {
 			t.DiskRead = 0
 		}
 		disk := float64(t.DiskWrite) + float64(t.DiskRead)*float64(b.DiskWriteRate)/float64(b.DiskReadRate)
-		add(NetworkIn, s, float64(t.In), 0, float64(b.NetworkRate))
-		add(NetworkOut, s, float64(t.Out), 0, float64(b.NetworkRate))
+		add(NetworkIn, s, float64(t.NetworkIn), 0, float64(b.NetworkRate))
+		add(NetworkOut, s, float64(t.NetworkOut), 0, float64(b.NetworkRate))
 		add(DiskThroughput, s, disk, 0, float64(b.DiskWriteRate))
-		add(CPU, s, b.BaselineCores+float64(t.In+t.Out)/1e6*b.CPUPerMB.Seconds(), b.BaselineCores, float64(b.Cores))
+		add(CPU, s, b.BaselineCores+float64(t.NetworkIn+t.NetworkOut)/1e6*b.CPUPerMB.Seconds(), b.BaselineCores, float64(b.Cores))
 	}
 	replicas := float64(d.PartitionCountFor(n)) * d.ReplicationFactor / float64(n)
 	add(PartitionCount, Healthy, replicas, replicas, float64(maxReplicasPerBroker(b.Cores)))
@@ -115,15 +115,15 @@ func (b *BrokerCapacity) pageCacheSeconds(write unit.ByteRate) float64 {
 	return float64(b.PageCache) / float64(write)
 }
 
-// diskUsage returns the disk space in bytes that each of n brokers uses. It includes the broker's
-// part of all replicas and of the files awaiting deletion. It adds up to one segment per replica,
-// because the active segment is never deleted (UnifiedLog.deleteOldSegments); fixed is the space
-// for those segments. If the plan tolerates the loss of a broker, both include room for a part of
-// that broker's data.
+// diskUsage returns the disk space in bytes that each of n brokers uses. The total includes the
+// broker's share of all replicas and of the files awaiting deletion. It also includes up to one
+// segment per replica, because the active segment is never deleted (UnifiedLog.deleteOldSegments).
+// The second result is the space for those segments alone. If the plan tolerates the loss of a
+// broker, both results include room for a share of the lost broker's data.
 func (d *Demand) diskUsage(n int) (bytes, fixed float64) {
 	fixed = float64(d.PartitionCountFor(n)) * d.ReplicationFactor / float64(n) * min(defaultSegmentBytes, float64(d.RetainedBytes)/float64(d.PartitionCountFor(n)))
 	bytes = float64(d.RetainedBytes+d.PendingDeleteBytes)*d.ReplicationFactor/float64(n) + fixed
-	if d.ToleratedFailure != Healthy && float64(n) > d.ReplicationFactor { // with fewer brokers, each survivor already holds every partition
+	if d.ToleratedFailure != Healthy && float64(n) > d.ReplicationFactor { // Reserve room for a lost broker's replicas, unless every broker already holds every partition.
 		bytes, fixed = bytes*float64(n)/float64(n-1), fixed*float64(n)/float64(n-1)
 	}
 	return bytes, fixed
@@ -137,7 +137,7 @@ func (d *Demand) RequiredDiskSize(n int) float64 {
 
 // UsageClosestToLimit returns the usage whose utilization is highest relative to its
 // MaxUtilization.
-func UsageClosestToLimit(usages []Usage) Usage {
+func UsageClosestToLimit(usages []ResourceUsage) ResourceUsage {
 	most := usages[0]
 	for _, u := range usages[1:] {
 		if u.FractionOfAllowedLoad() > most.FractionOfAllowedLoad() {
@@ -150,9 +150,9 @@ func UsageClosestToLimit(usages []Usage) Usage {
 // FirstToSaturate returns the usage that first reaches full capacity as the demand grows. Volumes
 // are assumed to grow online up to their maximum. Catch-up and re-replication are ignored, because
 // they only become slower.
-func (p *Plan) FirstToSaturate(d *Demand) Usage {
+func (p *Plan) FirstToSaturate(d *Demand) ResourceUsage {
 	b := p.capacityWithMaxVolume()
-	return FirstToSaturate(d.Usages(&b, p.Brokers))
+	return FirstToSaturate(d.ResourceUsages(&b, p.Brokers))
 }
 
 // capacityWithMaxVolume returns the capacity of the plan's brokers with the largest and fastest
@@ -166,24 +166,26 @@ func (p *Plan) capacityWithMaxVolume() BrokerCapacity {
 
 // FirstToSaturate returns the usage that first reaches full capacity as the demand on an unchanged
 // cluster grows.
-func FirstToSaturate(usages []Usage) Usage { return minUsageBy(usages, Usage.LoadFactorAtSaturation) }
+func FirstToSaturate(usages []ResourceUsage) ResourceUsage {
+	return minUsageBy(usages, ResourceUsage.LoadFactorAtSaturation)
+}
 
 // SafeGrowthFactor returns the highest multiple of the demand that the plan can handle if its
 // volumes are enlarged.
 func (p *Plan) SafeGrowthFactor(d *Demand) float64 {
 	b, least := p.capacityWithMaxVolume(), math.Inf(1)
-	for _, u := range d.Usages(&b, p.Brokers) {
+	for _, u := range d.ResourceUsages(&b, p.Brokers) {
 		least = min(least, u.SafeGrowthFactor())
 	}
 	return least
 }
 
 // FirstToExceedMaxUtilization returns the usage that first reaches its MaxUtilization as the demand grows.
-func FirstToExceedMaxUtilization(usages []Usage) Usage {
-	return minUsageBy(usages, Usage.SafeGrowthFactor)
+func FirstToExceedMaxUtilization(usages []ResourceUsage) ResourceUsage {
+	return minUsageBy(usages, ResourceUsage.SafeGrowthFactor)
 }
 
-func minUsageBy(usages []Usage, factor func(Usage) float64) Usage {
+func minUsageBy(usages []ResourceUsage, factor func(ResourceUsage) float64) ResourceUsage {
 	least := usages[0]
 	for _, u := range usages[1:] {
 		if u.isHardLimit() && factor(u) < factor(least) {
@@ -195,7 +197,7 @@ func minUsageBy(usages []Usage, factor func(Usage) float64) Usage {
 
 // loadFactorAtSaturation returns the multiple of the demand at which resource r reaches full capacity in
 // any state.
-func (r Resource) loadFactorAtSaturation(usages []Usage) float64 {
+func (r Resource) loadFactorAtSaturation(usages []ResourceUsage) float64 {
 	least := math.Inf(1)
 	for _, u := range usages {
 		if u.Resource == r {

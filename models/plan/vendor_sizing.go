@@ -15,15 +15,15 @@ import (
 func BrokerCountByAWSGuide(b *BrokerCapacity, d *Demand) int {
 	plain := Demand{PeakIngress: d.PeakIngress, ReplicationFactor: max(1, math.Round(d.ReplicationFactor)), ConsumerGroupsPerByte: math.Round(d.ConsumerGroupsPerByte)}
 	for n := int(plain.ReplicationFactor); ; n++ {
-		if traffic := plain.Traffic(n, Healthy); traffic.DiskWrite <= b.DiskWriteRate && traffic.Out <= b.NetworkRate { // the guide counts only outgoing network traffic
+		if traffic := plain.TrafficPerBroker(n, Healthy); traffic.DiskWrite <= b.DiskWriteRate && traffic.NetworkOut <= b.NetworkRate { // Incoming network traffic is not checked, because the AWS guide counts only outgoing traffic.
 			return n
 		}
 	}
 }
 
-// An MSKDemand holds the inputs of AWS's MSK sizing script.
-type MSKDemand struct {
-	Ingress, Egress   unit.ByteRate // peak client traffic
+// An MSKSizingInput holds the inputs of AWS's MSK sizing script.
+type MSKSizingInput struct {
+	Ingress, Egress   unit.ByteRate // peak traffic from producers and to consumers
 	UsesTieredStorage bool
 }
 
@@ -33,7 +33,7 @@ type MSKDemand struct {
 // times as many brokers as BrokerCountByAWSGuide.
 //
 // Source: aws/agent-toolkit-for-aws 4833eef, msk_sizing.py (2026).
-func (l *MSKLimits) BrokerCountByMSKScript(d *MSKDemand) int {
+func (l *MSKLimits) BrokerCountByMSKScript(d *MSKSizingInput) int {
 	storage, network := 6.5, 5.7
 	if d.UsesTieredStorage {
 		storage, network = 8, 7.2
@@ -45,7 +45,7 @@ func (l *MSKLimits) BrokerCountByMSKScript(d *MSKDemand) int {
 // ExpressBrokerCountByMSKScript returns the number of MSK Express brokers according to AWS's sizing
 // script. Each broker is allowed 0.75 times its rated client ingress, and 2.5 times that rating as
 // egress.
-func (l *MSKLimits) ExpressBrokerCountByMSKScript(d *MSKDemand) int {
+func (l *MSKLimits) ExpressBrokerCountByMSKScript(d *MSKSizingInput) int {
 	return max(roundUpToMultipleOfThree(float64(d.Ingress/l.ExpressIngress)/0.75), roundUpToMultipleOfThree(float64(d.Egress/l.ExpressIngress)/2.5))
 }
 

@@ -13,16 +13,16 @@ import (
 type About struct {
 	Description string
 	Text        string   // source text of the scenario file
-	Overrides   []string // PATH=VALUE overrides that were applied to Text
+	Overrides   []string // PATH=VALUE overrides (--set) that were applied to the scenario file
 	Duration    time.Duration
 	Warmup      time.Duration // initial period excluded from latency, lag and stall metrics
-	Begins      string        // wall-clock start of the run, formatted for display; "" unless recorded traffic sets it
+	Begins      string        // wall-clock time at which the run starts, as text; "" unless the scenario uses recorded traffic
 	RecordSize  float64       // mean record size after compression, in bytes; 0 if producers differ
-	Compression string        // the compression ratios that were applied, as a sentence; "" if nothing is compressed
-	Settings    string        // summary of the Kafka settings imported from each file and of fixed pod counts; "" if there are none
+	Compression string        // sentence that lists the compression ratios used; "" if nothing is compressed
+	Settings    string        // summary of the imported Kafka settings and of the fixed pod counts; "" if there are none
 	Faults      []Fault       // scheduled faults, in scenario order
-	Random      []string      // descriptions of random faults, such as "broker crash: each broker, at random"
-	Doubts      []string      // warnings that the result may not apply, for example because it assumes other files or larger machines
+	Random      []string      // one description per randomly timed fault, such as "broker crash: each broker, at random"
+	Doubts      []string      // warnings that the result may not apply to the user's cluster; reports show them first
 }
 
 // WarningsWithoutCaveats returns the Set's warnings except those in About.Doubts, which are caveats
@@ -47,7 +47,7 @@ const NoEndTime time.Duration = -1
 func NewAbout(spec *scenario.Spec) About {
 	a := About{
 		Description: spec.Description, Text: spec.Text, Duration: spec.Duration, Warmup: spec.Warmup, Begins: spec.StartClockTime(), Doubts: spec.AmbiguityWarnings(),
-		RecordSize: commonRecordSize(spec), Compression: spec.CompressionNote(),
+		RecordSize: commonRecordSize(spec), Compression: spec.DescribeCompressionRatios(),
 	}
 	if len(spec.Files) > 0 {
 		if sources, usesFiles := spec.SummarizeSettingSources(); usesFiles {

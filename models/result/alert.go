@@ -13,32 +13,33 @@ import (
 // different ones in each run.
 type Alert struct {
 	Rule    string            `json:"rule"`
-	Labels  map[string]string `json:"labels"` // labels common to all firings; the rule's own labels if it never fired
+	Labels  map[string]string `json:"labels"` // Prometheus labels that all firings share; the rule's own labels if the alert never fired
 	Runs    int               `json:"runs"`
 	Fired   int               `json:"fired"` // number of runs in which the alert fired
 	After   AlertTimes        `json:"after"`
 	False   int               `json:"false"`             // number of false alarms (firings without a fault or another real problem) in all runs
-	Unknown []string          `json:"unknown,omitempty"` // selectors in the rule that match no series
-	// Blind is true if the rule can never observe the cluster, because its selectors listed in
-	// Unknown match no series.
+	Unknown []string          `json:"unknown,omitempty"` // the rule's PromQL selectors that match no time series
+	// Blind is true if the alerting rule cannot detect anything, because the time series that it
+	// needs do not exist. Unknown lists the selectors that match no series.
 	Blind       bool              `json:"blind,omitempty"`
-	Error       string            `json:"error,omitempty"`       // error from the first evaluation that failed
-	Annotations map[string]string `json:"annotations,omitempty"` // the rule's annotations at its first firing
+	Error       string            `json:"error,omitempty"`       // error message of the first failed evaluation of the rule; "" if none failed
+	Annotations map[string]string `json:"annotations,omitempty"` // the rule's Prometheus annotations, as they were when the alert first fired
 	For         Figure            `json:"for"`                   // the rule's "for" duration, in seconds
-	FalseTime   Figure            `json:"false_time"`            // total seconds of false alarms in all runs
+	FalseTime   Figure            `json:"false_time"`            // total duration of the false alarms in all runs, in seconds
 	Groups      bool              `json:"of_groups,omitempty"`   // whether the rule queries consumer group series
 	Faulted     int               `json:"faulted"`               // number of runs with at least one injected fault
-	// Times holds, for each run, when the alert fired. Due holds when it would have fired, for runs
-	// in which it was still pending when the producers stopped. Both are in seconds since the start
-	// of the run's first injected fault, and are NaN where they do not apply.
+	// Times holds the time at which the alert fired in each run. Due holds the time at which it
+	// would have fired, for a run that stopped producing while the alert was still pending. Both
+	// are in seconds since the run's first injected fault began. An element is NaN if the run has
+	// no such time.
 	Times numbers `json:"times"`
 	Due   numbers `json:"due"`
 
 	Instances []AlertInstance     `json:"instances,omitempty"`
-	Nearest   map[string][]string `json:"nearest,omitempty"` // the most similar existing series for each selector in Unknown
+	Nearest   map[string][]string `json:"nearest,omitempty"` // for each selector that matches no series, the most similar series that exist
 
-	Number int    `json:"number"`           // position of the rule among the alerting rules, from 1
-	Stream string `json:"stream,omitempty"` // labels of the cluster, topic or group concerned, such as consumergroup=billing
+	Number int    `json:"number"`           // position of this alerting rule among all alerting rules, starting at 1
+	Stream string `json:"stream,omitempty"` // labels that identify the affected cluster, topic or group, such as consumergroup=billing
 }
 
 // AlertTimes holds the median and the maximum delay, in seconds, from the first injected fault of a
@@ -86,11 +87,12 @@ func MergeAlerts(alerts []Alert) Alert {
 	return merged
 }
 
-// KeepEarliestTimes sets each times[i] to others[i] if others[i] is earlier or times[i] is NaN.
-func KeepEarliestTimes(times, others []float64) {
-	for run := range min(len(times), len(others)) {
-		if math.IsNaN(times[run]) || others[run] < times[run] {
-			times[run] = others[run]
+// KeepEarliestTimes merges two lists of per-run times. It sets times[i] to otherTimes[i] if
+// otherTimes[i] is earlier or times[i] is NaN.
+func KeepEarliestTimes(times, otherTimes []float64) {
+	for run := range min(len(times), len(otherTimes)) {
+		if math.IsNaN(times[run]) || otherTimes[run] < times[run] {
+			times[run] = otherTimes[run]
 		}
 	}
 }
@@ -132,7 +134,8 @@ func SharedLabels(a, b map[string]string) map[string]string {
 	return shared
 }
 
-// AggregateAlerts combines the alerts of several runs into the form used by Set.Alerts.
+// AggregateAlerts combines the alert outcomes of several runs. It returns one Alert for each rule
+// and affected cluster, topic or consumer group, as in Set.Alerts.
 func AggregateAlerts(runs [][]Alert) []Alert {
 	var agg alertAggregator
 	for _, run := range runs {
@@ -200,9 +203,9 @@ func padWithNaN(times numbers, runs int) numbers {
 	return times
 }
 
-// aggregatedAlerts returns the alerts of all runs combined. Each rule has a general entry with an
-// empty Stream field. That entry is omitted if it neither fired nor was pending and the rule also
-// has entries for specific clusters, topics or consumer groups.
+// aggregatedAlerts returns the alerts of all runs combined. Each rule has one general entry, and
+// may have entries for specific clusters, topics or consumer groups. If a rule has specific
+// entries, its general entry is returned only if that entry fired or was pending.
 func (agg *alertAggregator) aggregatedAlerts() []Alert {
 	hasStreams := map[int]bool{}
 	for i := range agg.alerts {

@@ -9,19 +9,20 @@ import (
 // An AlertCause is the reason why an alert instance fired.
 type AlertCause string
 
-// The causes of an alert firing. All but the first three are false alarms.
+// The reasons why an alert can fire. FiresWithoutFault, PendingBeforeFault and FiredWhileHealthy
+// are false alarms.
 const (
 	CausedByFault        AlertCause = "fault"
 	PendingAfterFault    AlertCause = "still_pending"    // an injected fault made the alert pending, but the producers stopped before it fired
-	CausedByOtherProblem AlertCause = "scenario_trouble" // a real problem that no injected fault caused
+	CausedByOtherProblem AlertCause = "scenario_trouble" // the alert detected a real problem that was not caused by an injected fault
 	FiresWithoutFault    AlertCause = "fires_without_fault"
 	PendingBeforeFault   AlertCause = "pending_before_fault"
 	FiredWhileHealthy    AlertCause = "nothing_broken"
 )
 
-// An AlertInstance is one label set for which an alerting rule fired. A run contributes only the
-// first instance to fire for each combination of cause and affected cluster, topic or consumer
-// group.
+// An AlertInstance is one label set for which an alerting rule fired. Within a run, instances are
+// grouped by their cause and by the affected cluster, topic or consumer group. Only the instance
+// that fired first in each group is kept.
 type AlertInstance struct {
 	Labels map[string]string `json:"labels"`
 	// Name is a short form of the labels, such as consumergroup=billing,severity=page. It omits
@@ -96,7 +97,7 @@ func (a *Alert) InstanceTitle(name string) string {
 
 // mergeAlertInstances merges the alert instances of one more run into a copy of sum and returns the copy.
 func mergeAlertInstances(sum, run []AlertInstance) []AlertInstance {
-	sum = slices.Clone(sum) // copy, because a Set returned earlier may share the slice
+	sum = slices.Clone(sum) // Copy the slice first, because a result that was built earlier may still use it.
 	for _, x := range run {
 		if i := slices.IndexFunc(sum, func(y AlertInstance) bool { return y.Name == x.Name && y.Cause == x.Cause }); i >= 0 {
 			sum[i].Runs += x.Runs

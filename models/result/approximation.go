@@ -6,7 +6,7 @@ import "strings"
 // scenario, and explains why. Flow model metrics that are not listed are within the tolerances
 // given in docs/days.md.
 type Approximation struct {
-	Metrics    []string `json:"metrics"`              // metric names without labels
+	Metrics    []string `json:"metrics"`              // names of the approximate metrics, without labels
 	Statistics []string `json:"statistics,omitempty"` // affected statistics of a distribution, such as "max"; empty means all
 	Bias       Bias     `json:"bias,omitempty"`
 	Reason     string   `json:"reason"` // sentences that describe when and why the metrics are inaccurate

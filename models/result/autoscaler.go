@@ -21,7 +21,7 @@ func CollectScalingDecisions(spec *scenario.Spec, histories []autoscale.History)
 			if config != nil {
 				metric = config.Metrics()[e.MetricIndex]
 				perMember = config.IsPerMemberMetric(metric)
-				if metric == "cpu" { // convert from a fraction of the pod's CPU request to the fraction of time spent busy
+				if metric == "cpu" { // Convert CPU usage from a fraction of the pod's CPU request to the fraction of time spent busy.
 					e.MetricValue /= config.CPUWhenBusy()
 				}
 			}
@@ -35,9 +35,10 @@ func CollectScalingDecisions(spec *scenario.Spec, histories []autoscale.History)
 	return out
 }
 
-// KEDAStuckWarnings returns a warning for each consumer group that the KEDA autoscaler kept just
-// below one member per partition for longer than the HPA's scale-down stabilization window. All
-// decisions must come from one run, and end is the time at which that run ended.
+// KEDAStuckWarnings returns a warning for each consumer group that KEDA failed to scale all the way
+// up to one member per partition. This happens when the last step is within the HPA's tolerance. A
+// group is reported only if it was stuck for longer than the HPA's scale-down stabilization window.
+// All decisions must come from one run, and end is the time at which that run ended.
 func KEDAStuckWarnings(decisions []Decision, end time.Duration) (messages []string) {
 	var warnedGroups []string
 	for i := range decisions {
@@ -48,7 +49,7 @@ func KEDAStuckWarnings(decisions []Decision, end time.Duration) (messages []stri
 		if next := slices.IndexFunc(decisions[i+1:], func(e Decision) bool { return e.Group == d.Group }); next >= 0 {
 			until = decisions[i+1+next].At
 		}
-		if until-d.At > autoscale.DownscaleWindow {
+		if until-d.At > autoscale.DownscaleStabilizationWindow {
 			warnedGroups = append(warnedGroups, d.Group)
 			messages = append(messages, fmt.Sprintf("KEDA kept group %s at %s however much waited: it asks for no more members than there are partitions, and the last ones are within the tolerance of its HPA, "+
 				"which is 10 %% if nothing else is said; write ensureEvenDistributionOfPartitions: \"true\" in its trigger, or a smaller tolerance in its scaleUp", d.Group, d.DescribeGroupSize(d.To, d.To)))

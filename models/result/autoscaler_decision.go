@@ -10,14 +10,14 @@ import (
 // A Decision is one scaling decision by the autoscaler of a consumer group. A run records a
 // decision only if it differs from the previous one.
 type Decision struct {
-	At       time.Duration // time since the start of the run
+	At       time.Duration // time of the decision, relative to the start of the run
 	Group    string
 	From, To int     // requested pod count before and after the decision
 	Wanted   int     // pod count that the metric alone calls for, before limits apply
-	Metric   string  // the scaling metric, by its name in the scenario; "" if there is none
-	Saw      float64 // value of Metric that the autoscaler observed; NaN if unavailable
+	Metric   string  // name of the metric that the autoscaler scales on, such as "lag"; "" if there is none
+	Saw      float64 // value of the scaling metric that the autoscaler observed; NaN if unavailable
 	Each     bool    // whether the observed metric value is per member rather than for the whole group
-	Held     string  // short name of the limit that prevented scaling to Wanted; "" if none did
+	Held     string  // name of the limit that blocked scaling to the desired size, such as "cool-down"; "" if none
 	// Concurrency is the number of consumers in each pod; 0 means 1.
 	Concurrency int
 }
@@ -37,15 +37,15 @@ func (d *Decision) ScalingUnit() string {
 }
 
 type scalingDecisionJSON struct {
-	AtSeconds   Figure `json:"at"`
-	Group       string `json:"group"`
-	PodsBefore  int    `json:"from"`
-	PodsAfter   int    `json:"to"`
-	DesiredPods int    `json:"wanted"`
-	MetricValue Figure `json:"saw"`
-	PerMember   bool   `json:"each"`
-	Metric      string `json:"metric"`
-	LimitReason string `json:"held"`
+	AtSeconds         Figure `json:"at"`
+	Group             string `json:"group"`
+	PodsBefore        int    `json:"from"`
+	PodsAfter         int    `json:"to"`
+	DesiredPods       int    `json:"wanted"`
+	MetricValue       Figure `json:"saw"`
+	IsMetricPerMember bool   `json:"each"`
+	Metric            string `json:"metric"`
+	LimitReason       string `json:"held"`
 
 	ConsumersPerPod int `json:"concurrency,omitempty"`
 }
@@ -63,7 +63,7 @@ func (f *resultJSON) decodeScalingDecisions(errs *decodeErrors) []Decision {
 		}
 		out = append(out, Decision{
 			At: secondsToDuration(in.AtSeconds), Group: in.Group, From: in.PodsBefore, To: in.PodsAfter, Wanted: in.DesiredPods,
-			Saw: float64(in.MetricValue), Each: in.PerMember, Metric: in.Metric, Held: in.LimitReason, Concurrency: in.ConsumersPerPod,
+			Saw: float64(in.MetricValue), Each: in.IsMetricPerMember, Metric: in.Metric, Held: in.LimitReason, Concurrency: in.ConsumersPerPod,
 		})
 	}
 	return out

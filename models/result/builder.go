@@ -19,12 +19,12 @@ type Builder struct {
 	runCount              int
 	lastRunIndex          int // index of the most recently added run
 	metricAccumulators    []metricAccumulator
-	lossScopes            []durabilityScope
-	sortedMetricPositions []int // index in Set.Metrics of each observed metric, then of each derived durability metric
+	durabilityScopes      []durabilityScope
+	sortedMetricPositions []int // final index in Set.Metrics of each metric; observed metrics come first, then derived ones
 	seriesAccumulators    []seriesAccumulator
 	runFingerprints       []uint64
-	warnings              warningCollector
-	scalingDecisions      []Decision // autoscaler decisions of the first replication
+	runWarnings           warningCollector
+	scalingDecisions      []Decision // autoscaler decisions of the first run
 	operatorLog           []operator.Entry
 	alerts                alertAggregator
 	scenarioWarnings      []string // warnings about the scenario itself, independent of any run
@@ -36,10 +36,10 @@ type metricAccumulator struct {
 	name           string
 	unit           string
 	kind           Kind
-	valueByRun     []float64 // the value of a count or gauge, or the quotient of a ratio
-	numerators     []float64 // used for ratios only; 0 if not observed
+	valueByRun     []float64 // value in each run; for a ratio metric, the numerator divided by the denominator
+	numerators     []float64 // numerator of a ratio metric in each run; 0 if the run did not observe it
 	denominators   []float64
-	distribution   distributionStats // used for distributions only
+	distribution   distributionStats // per-run statistics, used only if the metric is a distribution
 	unfinishedRuns UnfinishedRuns
 }
 
@@ -48,9 +48,9 @@ type metricAccumulator struct {
 type distributionStats struct {
 	p50, p99, max, mean        []float64
 	min                        []float64
-	weightedSums, totalWeights []float64 // Σ value·weight and Σ weight; 0 if not observed
+	weightedSums, totalWeights []float64 // weighted sum of the values and total weight in each run; 0 if nothing was observed
 	sketches                   groupedSketches
-	sketchUnitsPerBaseUnit     float64 // scale of the values in the sketches, such as 1e9 ns per second
+	sketchUnitsPerMetricUnit   float64 // divisor that converts sketch values to the metric's unit, such as 1e9 for ns to seconds
 }
 
 // NewBuilder returns a Builder for a Set with the given header. It panics if header.Grid is
@@ -80,8 +80,10 @@ func ScenarioWarnings(spec *scenario.Spec) []string {
 }
 
 // Add adds the next run, whose index must be greater than that of the previous run. It returns an
-// error and adds nothing if the record outcomes do not add up to the generated records, if a value
-// is invalid for its metric, or if the run reports other metrics than the first run did.
+// error and adds nothing in these cases:
+//   - The delivered, lost and in-flight records do not add up to the generated records.
+//   - A value is invalid for its metric.
+//   - The run reports different metrics than the first run did.
 func (b *Builder) Add(r Replication) error {
 	if r.Index <= b.lastRunIndex {
 		return fmt.Errorf("replication %d was added after replication %d", r.Index, b.lastRunIndex)
@@ -104,7 +106,7 @@ func (b *Builder) Add(r Replication) error {
 		b.seriesAccumulators[i].add(r.Series[i].Values)
 	}
 	b.runFingerprints = append(b.runFingerprints, r.Fingerprint)
-	b.warnings.add(r.Warnings)
+	b.runWarnings.add(r.Warnings)
 	b.alerts.addRun(r.Alerts)
 	b.lastRunIndex = r.Index
 	b.runCount++
@@ -147,14 +149,14 @@ func (b *Builder) initAccumulators(r Replication) error {
 		series[i].name = name
 	}
 	b.metricAccumulators, b.seriesAccumulators, b.scalingDecisions, b.operatorLog = columns, series, r.Decisions, r.Operator
-	b.lossScopes = findDurabilityScopes(columns, index)
+	b.durabilityScopes = findDurabilityScopes(columns, index)
 	names := make([]string, 0, len(columns)+len(columns)/4)
 	for i := range columns {
 		names = append(names, columns[i].name)
 	}
-	for i := range b.lossScopes {
-		b.lossScopes[i].firstDerivedMetricIndex = len(names)
-		names = append(names, b.lossScopes[i].derivedMetricNames()...)
+	for i := range b.durabilityScopes {
+		b.durabilityScopes[i].firstDerivedMetricIndex = len(names)
+		names = append(names, b.durabilityScopes[i].derivedMetricNames()...)
 	}
 	b.sortedMetricPositions = sortedPositions(names)
 	return nil
@@ -176,9 +178,9 @@ func sortedPositions(names []string) []int {
 
 func newMetricAccumulator(name, unit string, kind Kind) metricAccumulator {
 	c := metricAccumulator{name: name, unit: unit, kind: kind}
-	c.distribution.sketchUnitsPerBaseUnit = 1
+	c.distribution.sketchUnitsPerMetricUnit = 1
 	if unit == "s" {
-		c.distribution.sketchUnitsPerBaseUnit = 1e9 // sketches store durations in nanoseconds
+		c.distribution.sketchUnitsPerMetricUnit = 1e9 // Quantile sketches store durations in nanoseconds, but the metric is in seconds.
 	}
 	return c
 }
@@ -238,7 +240,7 @@ func (c *metricAccumulator) validate(o *Observation) error {
 	return nil
 }
 
-// add appends one replication's observation, which must already be validated.
+// add appends the metric's value from one more run. The observation must already be validated.
 func (c *metricAccumulator) add(o *Observation) {
 	if o.Unfinished {
 		c.unfinishedRuns.add(o.Elapsed)
@@ -261,7 +263,8 @@ func (c *metricAccumulator) add(o *Observation) {
 	}
 }
 
-// addRatio appends one replication's ratio. 0/0 means that nothing was observed.
+// addRatio appends the numerator and denominator of a ratio metric from one more run. 0/0 means
+// that the run observed nothing.
 func (c *metricAccumulator) addRatio(numerator, denominator float64) {
 	c.numerators = append(c.numerators, numerator)
 	c.denominators = append(c.denominators, denominator)
@@ -275,19 +278,19 @@ func valueOrNaN(o *Observation) float64 {
 	return o.Value
 }
 
-// add appends one replication's distribution. A nil or empty sketch means that nothing was
-// observed.
+// add appends the statistics of one more run, given as a quantile sketch. A nil or empty sketch
+// means that the run observed nothing.
 func (d *distributionStats) add(s *stats.Sketch) {
 	p50, p99, low, high, mean := math.NaN(), math.NaN(), math.NaN(), math.NaN(), math.NaN()
 	if s.Count() > 0 {
 		quantiles := s.Quantiles([]float64{0.5, 0.99})
-		p50, p99 = quantiles[0]/d.sketchUnitsPerBaseUnit, quantiles[1]/d.sketchUnitsPerBaseUnit
-		low, high, mean = float64(s.Min())/d.sketchUnitsPerBaseUnit, float64(s.Max())/d.sketchUnitsPerBaseUnit, s.Mean()/d.sketchUnitsPerBaseUnit
+		p50, p99 = quantiles[0]/d.sketchUnitsPerMetricUnit, quantiles[1]/d.sketchUnitsPerMetricUnit
+		low, high, mean = float64(s.Min())/d.sketchUnitsPerMetricUnit, float64(s.Max())/d.sketchUnitsPerMetricUnit, s.Mean()/d.sketchUnitsPerMetricUnit
 	}
 	d.p50, d.p99 = append(d.p50, p50), append(d.p99, p99)
 	d.min, d.max = append(d.min, low), append(d.max, high)
 	d.mean = append(d.mean, mean)
-	d.weightedSums = append(d.weightedSums, s.Sum()/d.sketchUnitsPerBaseUnit)
+	d.weightedSums = append(d.weightedSums, s.Sum()/d.sketchUnitsPerMetricUnit)
 	d.totalWeights = append(d.totalWeights, float64(s.Count()))
 	d.sketches.add(s)
 }
@@ -318,13 +321,13 @@ func (b *Builder) Build() *Set { return b.BuildWith(ForEachSequential) }
 // BuildWith is like Build but distributes the work with forEach. The result does not depend on
 // forEach.
 func (b *Builder) BuildWith(forEach ForEachFunc) *Set {
-	s := &Set{Header: b.header, Replications: b.runCount, Warnings: slices.Concat(b.scenarioWarnings, b.warnings.formattedWarnings(b.runCount)), Decisions: b.scalingDecisions, Operator: b.operatorLog}
+	s := &Set{Header: b.header, Replications: b.runCount, Warnings: slices.Concat(b.scenarioWarnings, b.runWarnings.formattedWarnings(b.runCount)), Decisions: b.scalingDecisions, Operator: b.operatorLog}
 	s.About.Doubts = slices.Concat(s.About.Doubts, slices.DeleteFunc(slices.Clone(s.Warnings), func(w string) bool { return !IsOverloadWarning(w) }))
 	s.Metrics = b.buildMetrics(forEach)
 	s.Ledger, s.Alerts = summarizeRecordCounts(s), b.alerts.aggregatedAlerts()
 	if len(b.seriesAccumulators) > 0 {
 		s.Series = make([]SeriesSummary, len(b.seriesAccumulators))
-		s.Grid.Count = len(b.seriesAccumulators[0].runCountByPoint)
+		s.Grid.Count = len(b.seriesAccumulators[0].runCountBySampleTime)
 	}
 	forEach.runInChunks(len(b.seriesAccumulators), func(from, to int) {
 		for i := from; i < to; i++ {
@@ -348,10 +351,10 @@ func (b *Builder) buildMetrics(forEach ForEachFunc) []Metric {
 			metrics[b.sortedMetricPositions[i]] = b.metricAccumulators[i].summarize(&sz)
 		}
 	})
-	forEach.runInChunks(len(b.lossScopes), func(from, to int) {
+	forEach.runInChunks(len(b.durabilityScopes), func(from, to int) {
 		var sz metricSummarizer
 		for i := from; i < to; i++ {
-			s := &b.lossScopes[i]
+			s := &b.durabilityScopes[i]
 			derived, zeroLossCI := s.derivedMetrics(b.metricAccumulators, &sz)
 			for k := range derived {
 				metrics[b.sortedMetricPositions[s.firstDerivedMetricIndex+k]] = derived[k]

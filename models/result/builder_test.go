@@ -207,7 +207,7 @@ func TestBuiltResultIsUnaffectedByLaterRuns(t *testing.T) {
 			}
 		}
 	}
-	add(0, 601) // enough runs to make the Builder merge sketches and leave the last one partly filled
+	add(0, 601) // Add enough runs that the Builder merges its sketches and leaves the last one partly filled.
 	s := b.Build()
 	text, quantile, minimum := mustWriteJSON(t, s), s.EstimateQuantile(mustMetric(t, s, "produce.latency"), 0.9), s.EstimateMin(mustMetric(t, s, "produce.latency"))
 	add(601, 1400)

@@ -5,28 +5,28 @@ import (
 	"time"
 )
 
-// A Cause is the root cause of the worst data loss, or of the longest stall if nothing was lost, as
-// diagnosed in one run. Reports show it next to the metrics.
+// A Cause is the diagnosed root cause of the worst data loss in one run. If no records were lost,
+// it explains the longest stall instead. Reports show it next to the metrics.
 type Cause struct {
-	Metric   string        // the metric being explained, such as records.lost.acked or produce.stall
+	Metric   string        // name of the metric whose value this cause explains, such as records.lost.acked
 	Run      int           // number of the diagnosed run, from 1
-	At       time.Duration // when the problem began in that run; 0 if it has no specific time
-	Where    string        // describes the incident if it was simulated and diagnosed on its own; "" if a whole run was diagnosed
-	Title    string        // one sentence on what happened
+	At       time.Duration // when the problem began in the diagnosed run; 0 if it has no specific time
+	Where    string        // description of the separately simulated incident that was diagnosed; "" if a whole run was
+	Title    string        // one-sentence summary of the loss or stall
 	Why      string        // the root cause in a few words, to be embedded in a line of output
 	Topics   []string      // topics that lost records because of this cause; empty if unknown
 	Machines []Machine
 	Steps    []TimelineEvent // events that led to the problem, in chronological order
-	Rules    []KafkaRule
+	Rules    []KafkaBehavior
 	Cures    []Fix // suggested fixes, the most direct one first
 }
 
 // A Machine is a broker or a dedicated controller, together with what happened to it in the
 // diagnosed run.
 type Machine struct {
-	Name    string `json:"name"` // for example "broker 2"
+	Name    string `json:"name"` // display name of the broker or controller, such as "broker 2"
 	Rack    string `json:"rack"`
-	Outcome string `json:"what"` // for example "died at 20 s"; "" if nothing happened to the machine
+	Outcome string `json:"what"` // what happened to the machine, such as "died at 20 s"; "" if nothing did
 }
 
 // A TimelineEvent is one step in the explanation of a Cause. Its time is relative to the start of
@@ -36,9 +36,9 @@ type TimelineEvent struct {
 	Words string
 }
 
-// A KafkaRule describes a behavior of Kafka that contributed to a Cause. Source cites where Kafka
-// defines that behavior.
-type KafkaRule struct {
+// A KafkaBehavior describes a behavior of Kafka that contributed to a data loss or stall. Source
+// cites where Kafka defines that behavior.
+type KafkaBehavior struct {
 	Description string `json:"words"`
 	Source      string `json:"source"`
 }
@@ -47,19 +47,19 @@ type KafkaRule struct {
 type Fix struct {
 	Setting       string   `json:"setting"`
 	TradeOff      string   `json:"price"`
-	Overrides     []string `json:"set"`                // PATH=VALUE arguments for --set; empty if a scenario cannot express the change
-	Improvement   string   `json:"gain,omitempty"`     // description of the improvement when the fix was simulated
+	Overrides     []string `json:"set"`                // PATH=VALUE arguments for --set that apply the fix; empty if it is not a scenario setting
+	Improvement   string   `json:"gain,omitempty"`     // description of how much the fix improved the result in a simulation
 	NeedsHardware bool     `json:"machines,omitempty"` // whether the fix needs more machines or more copies of the data
-	// StepNumber is the position of the fix, from 1, in a sequence of fixes that were simulated one
-	// on top of the other. Overrides then includes the overrides of the earlier fixes, and
-	// Improvement is relative to the previous fix. StepNumber is 0 if the fix was not tested in
-	// such a sequence.
+	// StepNumber is the position of the fix, from 1, in a series of fixes that were simulated
+	// cumulatively. For such a fix, Overrides includes the overrides of the earlier fixes, and
+	// Improvement is relative to the previous fix. StepNumber is 0 if the fix is not part of a
+	// series.
 	StepNumber int        `json:"step,omitempty"`
 	Effect     *FixEffect `json:"effect,omitempty"` // the simulated metric values before and after the fix
 }
 
-// Headline returns the part of the fix's Setting text before the colon, which omits the
-// explanation.
+// Headline returns the suggested change without its explanation. This is the part of f.Setting
+// before the first colon.
 func (f *Fix) Headline() string {
 	headline, _, _ := strings.Cut(f.Setting, ": ")
 	return headline
@@ -87,7 +87,7 @@ func ShellQuote(word string) string {
 
 type (
 	causeJSON struct {
-		Metric              string              `json:"metric"`
+		ExplainedMetric     string              `json:"metric"`
 		RunNumber           int                 `json:"run"`
 		AtSeconds           Figure              `json:"at,omitempty"`
 		IncidentDescription string              `json:"where,omitempty"`
@@ -96,7 +96,7 @@ type (
 		Topics              []string            `json:"topics,omitempty"`
 		Machines            []Machine           `json:"machines"`
 		Timeline            []timelineEventJSON `json:"steps"`
-		Rules               []KafkaRule         `json:"rules"`
+		KafkaBehaviors      []KafkaBehavior     `json:"rules"`
 		Fixes               []Fix               `json:"cures"`
 	}
 	timelineEventJSON struct {
@@ -110,8 +110,8 @@ func (c *Cause) toJSON() *causeJSON {
 		return nil
 	}
 	f := &causeJSON{
-		Metric: c.Metric, RunNumber: c.Run, AtSeconds: Figure(c.At.Seconds()), IncidentDescription: c.Where, Title: c.Title, ShortReason: c.Why, Topics: c.Topics,
-		Machines: nonNilCopy(c.Machines), Timeline: []timelineEventJSON{}, Rules: nonNilCopy(c.Rules), Fixes: nonNilCopy(c.Cures),
+		ExplainedMetric: c.Metric, RunNumber: c.Run, AtSeconds: Figure(c.At.Seconds()), IncidentDescription: c.Where, Title: c.Title, ShortReason: c.Why, Topics: c.Topics,
+		Machines: nonNilCopy(c.Machines), Timeline: []timelineEventJSON{}, KafkaBehaviors: nonNilCopy(c.Rules), Fixes: nonNilCopy(c.Cures),
 	}
 	for _, s := range c.Steps {
 		f.Timeline = append(f.Timeline, timelineEventJSON{Figure(s.At.Seconds()), s.Words})
@@ -132,8 +132,8 @@ func (f *resultJSON) decodeCause(errs *decodeErrors) *Cause {
 		errs.addf("cause: it is told of run %d of %d", in.RunNumber, f.Replications)
 	}
 	c := &Cause{
-		Metric: in.Metric, Run: in.RunNumber, At: secondsToDuration(in.AtSeconds), Where: in.IncidentDescription, Title: in.Title, Why: in.ShortReason, Topics: in.Topics,
-		Machines: in.Machines, Rules: in.Rules, Cures: in.Fixes,
+		Metric: in.ExplainedMetric, Run: in.RunNumber, At: secondsToDuration(in.AtSeconds), Where: in.IncidentDescription, Title: in.Title, Why: in.ShortReason, Topics: in.Topics,
+		Machines: in.Machines, Rules: in.KafkaBehaviors, Cures: in.Fixes,
 	}
 	for _, s := range in.Timeline {
 		c.Steps = append(c.Steps, TimelineEvent{secondsToDuration(s.AtSeconds), s.Description})

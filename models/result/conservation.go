@@ -10,16 +10,16 @@ import (
 // outcome: generated = delivered + Σ lost.* + in_flight_at_end (docs/contract.md). All of these
 // counts must be present and be integers, which float64 adds exactly below 2⁵³.
 func CheckRecordConservation(r Replication) error {
-	generated, err := r.lookupCount(recordsGenerated)
+	generated, err := r.lookupRecordCount(recordsGeneratedMetric)
 	if err != nil {
 		return err
 	}
-	outcomes := append([]string{recordsDelivered}, LostRecordMetricNames()...)
-	outcomes = append(outcomes, recordsInFlight)
+	outcomes := append([]string{recordsDeliveredMetric}, LostRecordMetricNames()...)
+	outcomes = append(outcomes, recordsInFlightMetric)
 	sum := 0.0
 	parts := make([]string, 0, len(outcomes))
 	for _, name := range outcomes {
-		n, err := r.lookupCount(name)
+		n, err := r.lookupRecordCount(name)
 		if err != nil {
 			return err
 		}
@@ -35,9 +35,9 @@ func CheckRecordConservation(r Replication) error {
 	return nil
 }
 
-// lookupCount returns the value of the named count, or an error if it is missing, unobserved or
-// invalid.
-func (r *Replication) lookupCount(name string) (float64, error) {
+// lookupRecordCount returns the value of a count metric, such as records.generated, in this run. It
+// returns an error if the count is missing, unobserved or invalid.
+func (r *Replication) lookupRecordCount(name string) (float64, error) {
 	for i := range r.Observations {
 		o := &r.Observations[i]
 		if o.Name != name {
@@ -57,6 +57,6 @@ func (r *Replication) lookupCount(name string) (float64, error) {
 // isValidCount reports whether v is a non-negative integer that float64 represents exactly.
 func isValidCount(v float64) bool { return v >= 0 && v <= 1<<53 && v == math.Trunc(v) }
 
-// TooManyInFlight reports whether more than 1 % of all requests are still in flight, which is more
+// HasTooManyRequestsInFlight reports whether more than 1 % of all requests are still in flight, which is more
 // than is normal at the end of a run.
-func TooManyInFlight(inFlight, total float64) bool { return inFlight > total/100 }
+func HasTooManyRequestsInFlight(inFlight, total float64) bool { return inFlight > total/100 }

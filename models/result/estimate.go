@@ -13,7 +13,7 @@ import (
 // An Estimate is an estimated value with its 95 % confidence interval and the number of runs that
 // contributed an observation.
 type Estimate struct {
-	Value    float64 // NaN if there were no observations
+	Value    float64 // the estimated value; NaN if no run had an observation
 	CI95     Interval
 	RunCount int
 }
@@ -33,7 +33,7 @@ const MinRunsForQuantileInterval = 6
 func (s *Set) Values(m *Metric) []float64 {
 	values := m.PerRunValues("value")
 	base, labels := SplitMetricName(m.Name)
-	ratio, isNines := strings.CutSuffix(base, ninesSuffix)
+	ratio, isNines := strings.CutSuffix(base, ninesMetricSuffix)
 	if !isNines {
 		return values
 	}
@@ -61,15 +61,15 @@ func (s *Set) EstimateMean(m *Metric) Estimate {
 	return Estimate{Value: m.Mean, CI95: m.CI95, RunCount: len(DropNaN(values))}
 }
 
-// EstimateFractionOfRuns estimates the fraction of runs whose value of m satisfies matches, with a
-// Clopper-Pearson interval. Runs without a value are left out. A distribution has no single value
-// per run, so its estimate has no data.
+// EstimateFractionOfRuns estimates the fraction of runs in which the value of metric m satisfies
+// the predicate matches. The confidence interval is a Clopper-Pearson interval. Runs without a
+// value are left out. A distribution has no single value per run, so its estimate has no data.
 //
 // For a result of the yearly model, the probability of losing any acknowledged record is taken from
 // the metric loss.probability, which is more precise than counting a few runs.
 func (s *Set) EstimateFractionOfRuns(m *Metric, matches func(float64) bool) Estimate {
-	if base, labels := SplitMetricName(m.Name); s.Years != nil && base == recordsLostAcked && !matches(0) && matches(1) {
-		if p, found := s.Metric(lossProbability + labels); found {
+	if base, labels := SplitMetricName(m.Name); s.Years != nil && base == recordsLostAckedMetric && !matches(0) && matches(1) {
+		if p, found := s.Metric(lossProbabilityMetricName + labels); found {
 			return Estimate{Value: p.Mean, CI95: p.CI95, RunCount: s.Replications}
 		}
 	}
@@ -87,11 +87,13 @@ func (s *Set) EstimateFractionOfRuns(m *Metric, matches func(float64) bool) Esti
 	return Estimate{Value: float64(k) / float64(n), CI95: fromStatsInterval(stats.ClopperPearsonInterval(k, n, confidenceLevel)), RunCount: n}
 }
 
-// EstimateMax estimates the maximum of m: over all observations for a distribution, and over
-// replications otherwise. The interval is a percentile bootstrap over replications, computed in
-// closed form: the maximum of a resample is at most the k-th smallest of n values with probability
-// (k/n)^n. The interval ends at the observed maximum, so it does not predict values that no
-// replication reached. It is unknown with fewer than MinRunsForQuantileInterval replications.
+// EstimateMax estimates the maximum of metric m. For a distribution, this is the largest
+// observation. For other metrics, it is the largest per-run value.
+//
+// The confidence interval is a percentile bootstrap over runs, computed in closed form: the maximum
+// of a resample is at most the k-th smallest of n values with probability (k/n)^n. The interval
+// ends at the observed maximum, so it does not predict values that no run reached. It is unknown
+// with fewer than MinRunsForQuantileInterval runs.
 func (s *Set) EstimateMax(m *Metric) Estimate {
 	values := s.Values(m)
 	if m.Kind == Distribution {
@@ -133,13 +135,15 @@ func estimateMax(values []float64) Estimate {
 	return e
 }
 
-// EstimateQuantile estimates the q-quantile of m, for 0 < q < 1: over all observations for a
-// distribution, and over replications otherwise.
+// EstimateQuantile estimates the q-quantile of metric m, for 0 < q < 1.
 //
-// Over replications, the interval comes from order statistics and is distribution-free. It is open
-// on any side where there are too few replications to bound it. Over all observations, the interval
-// is a bootstrap over replications, seeded from the Set's seed. For a distribution that was read
-// from a file, only the stored quantiles are available, without intervals.
+// For a count, gauge or ratio, the quantile is taken over the per-run values. Its confidence
+// interval comes from order statistics and is distribution-free. The interval is open on any side
+// where there are too few runs to bound it.
+//
+// For a distribution, the quantile is taken over all observations. Its confidence interval is a
+// bootstrap over runs, seeded from the result's seed. If the result was read from a file, only the
+// stored quantiles are available, without intervals.
 func (s *Set) EstimateQuantile(m *Metric, q float64) Estimate {
 	if m.Kind != Distribution {
 		return quantileOverRuns(s.Values(m), q)
@@ -151,11 +155,11 @@ func (s *Set) EstimateQuantile(m *Metric, q float64) Estimate {
 	if n == 0 {
 		return Estimate{Value: math.NaN(), CI95: UnknownInterval()}
 	}
-	e := Estimate{Value: m.distribution.sketches.mergedSketch().Quantile(q) / m.distribution.sketchUnitsPerBaseUnit, CI95: UnknownInterval(), RunCount: n}
+	e := Estimate{Value: m.distribution.sketches.mergedSketch().Quantile(q) / m.distribution.sketchUnitsPerMetricUnit, CI95: UnknownInterval(), RunCount: n}
 	if n >= MinRunsForQuantileInterval {
 		stream := rng.New(s.Seed, "bootstrap/"+m.Name, "resamples")
 		i := stats.BootstrapQuantiles(m.distribution.sketches.sketches, []float64{q}, confidenceLevel, bootstrapResamples, &stream)[0]
-		e.CI95 = fromStatsInterval(stats.Interval{Low: i.Low / m.distribution.sketchUnitsPerBaseUnit, High: i.High / m.distribution.sketchUnitsPerBaseUnit})
+		e.CI95 = fromStatsInterval(stats.Interval{Low: i.Low / m.distribution.sketchUnitsPerMetricUnit, High: i.High / m.distribution.sketchUnitsPerMetricUnit})
 	}
 	return e
 }

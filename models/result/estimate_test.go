@@ -53,9 +53,9 @@ func TestQuantilesOverRunsAreOrderStatistics(t *testing.T) {
 		{20, 0.5, 10, newInterval(6, 15)},
 		{6, 0.5, 3, newInterval(1, 6)},
 		{5, 0.5, 3, newInterval(nan, nan)},
-		{20, 0.99, 20, newInterval(19, nan)}, // 0.99^20 = 0.82, so 20 values cannot bound the quantile from above
+		{20, 0.99, 20, newInterval(19, nan)}, // The interval has no upper end: all 20 values are below the quantile with probability 0.99^20 = 0.82.
 		{20, 0.01, 1, newInterval(nan, 2)},
-		{369, 0.99, 366, newInterval(361, 369)}, // 0.99^369 = 0.0245 < 0.025, so 369 values can bound the quantile from above
+		{369, 0.99, 366, newInterval(361, 369)}, // 369 values are enough for an upper confidence limit, because 0.99^369 = 0.0245 < 0.025.
 		{1, 0.5, 1, newInterval(nan, nan)},
 	} {
 		s, m := newResultWithGauge(t, shuffledRange(c.n)...)
@@ -151,11 +151,11 @@ func newResultWithCorrelatedLatencies(t *testing.T, seed uint64, n int) (*result
 	return s, mustMetric(t, s, "produce.latency")
 }
 
-// The true quantile is that of a lognormal distribution with σ = √(0.5² + 0.5²). The confidence
-// interval should cover it in 95 % of the 200 trials, but with only 12 runs of skewed data per
-// trial a bootstrap covers about 93 %. The test requires 87 %, which is 3 standard errors (1.9 %
-// each) lower. An interval that treated the 480 values as independent would cover the quantile in
-// only about half of the trials.
+// TestBootstrapIntervalCoversTrueQuantile checks how often the 95 % bootstrap interval contains the
+// true quantile, which is that of a lognormal distribution with σ = √(0.5² + 0.5²). Each of the 200
+// trials has only 12 runs of skewed data, so the expected coverage is about 93 %. The test requires
+// 87 %, which is 3 standard errors (1.9 % each) lower. An interval that treated a trial's 480
+// values as independent would cover the quantile in only about half of the trials.
 func TestBootstrapIntervalCoversTrueQuantile(t *testing.T) {
 	t.Parallel()
 	effort.SkipIfShort(t)

@@ -22,7 +22,7 @@ func (f *Fault) Describe() string {
 	case "clients":
 		subject, verb = "all "+target, " were "
 	}
-	if participle, ok := participleByFaultKind()[kind]; ok {
+	if participle, ok := pastTenseVerbByFaultKind()[kind]; ok {
 		return subject + verb + participle
 	}
 	switch kind {
@@ -68,9 +68,9 @@ func describeAdminOperation(kind, subject, target string) string {
 	return ""
 }
 
-// participleByFaultKind maps each fault kind that can be described as "<target> was <participle>" to that
-// participle.
-func participleByFaultKind() map[string]string {
+// pastTenseVerbByFaultKind returns the verb that describes each simple kind of fault in a sentence.
+// For example, "broker crash" maps to "killed", as in "broker 1 was killed".
+func pastTenseVerbByFaultKind() map[string]string {
 	return map[string]string{
 		"broker crash": "killed", "controller crash": "killed", "consumer crash": "killed", "producer crash": "killed", "service crash": "killed",
 		"broker pause": "paused", "consumer pause": "paused", "broker stop": "stopped", "consumer stop": "stopped",

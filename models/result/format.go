@@ -54,7 +54,7 @@ func FormatNumber(value float64) string {
 	case a >= 999.95:
 		return addThousandsSeparators(strconv.FormatFloat(value, 'f', 0, 64))
 	}
-	return formatSignificant(value)
+	return formatFourSignificantDigits(value)
 }
 
 // FormatPercent formats a fraction in [0, 1] as a percentage with 4 significant digits. Above 99 %,
@@ -64,16 +64,16 @@ func FormatPercent(fraction float64) string {
 	if a := math.Abs(fraction); a > 0 && a < 1e-5 {
 		return strconv.FormatFloat(fraction, 'g', 2, 64)
 	}
-	const roundingError = 1e-14 // rounding error of float sums; a real fraction of lost records is never this small
+	const roundingError = 1e-14 // largest difference from 1 that is treated as floating-point error; real losses are larger
 	if missing := 1 - fraction; missing > roundingError && missing < 0.01 {
 		digits := int(math.Ceil(-math.Log10(missing)))
 		return strconv.FormatFloat(100*fraction, 'f', max(digits-1, 0), 64) + " %"
 	}
-	return formatSignificant(100*fraction) + " %"
+	return formatFourSignificantDigits(100*fraction) + " %"
 }
 
-// formatSignificant formats a value with up to 4 significant digits and no trailing zeros.
-func formatSignificant(value float64) string {
+// formatFourSignificantDigits formats a value with up to 4 significant digits and no trailing zeros.
+func formatFourSignificantDigits(value float64) string {
 	if value == 0 {
 		return "0"
 	}
@@ -106,7 +106,7 @@ func addThousandsSeparators(digits string) string {
 // formatSeconds formats a duration in seconds using the unit that keeps the number readable.
 func formatSeconds(seconds float64) string {
 	steps := []struct {
-		upperLimitSeconds float64 // exclusive upper limit, in seconds
+		upperLimitSeconds float64 // the unit is used for durations below this many seconds
 		unitSeconds       float64
 		name              string
 	}{
@@ -128,7 +128,7 @@ func formatSeconds(seconds float64) string {
 			return FormatNumber(seconds/s.unitSeconds) + " " + s.name
 		}
 	}
-	return FormatNumber(seconds) + " s" // unreachable: the last step has no upper limit
+	return FormatNumber(seconds) + " s" // This line is unreachable, because the last unit (days) has no upper limit.
 }
 
 // formatWithUnitPrefix divides value by base until it is less than base, and formats it with the

@@ -10,12 +10,12 @@ import (
 // replica placement and racks alone, without simulation. If Level is 0, the property does not hold,
 // and Words describes the consequence.
 type Guarantee struct {
-	Kind string `json:"kind"` // stable identifier, such as "copies"
+	Kind string `json:"kind"` // stable identifier of the kind of guarantee, such as "copies" or "no_duplicates"
 	// Subjects names the clients and topics that the guarantee applies to, such as "playback →
 	// events" for a producer and its topic. Names that differ only in a number are collapsed into
 	// one, with * in place of the number.
 	Subjects []string `json:"subjects"`
-	Level    int      `json:"level"` // strength of the guarantee; higher is better
+	Level    int      `json:"level"` // strength of the guarantee, such as how many brokers may be down; higher is better
 	Words    string   `json:"words"`
 	Settings []string `json:"settings"` // settings that the guarantee follows from, such as acks=all
 }

@@ -14,9 +14,9 @@ type Histogram struct {
 	Shares []float64 // fraction of the observations in each bin; they sum to 1
 }
 
-// Limits on histogram bins. A quantile sketch stores a value with a relative error of 1/256. A bin
-// is at least minSketchBucketsPerBin times as wide as that error, so a bin edge that falls inside a
-// sketch bucket causes little distortion.
+// Limits on the number and width of histogram bins. Histograms are built from quantile sketches,
+// whose buckets have a relative error of 1/256. A bin is several times as wide as that error, so a
+// bin edge that splits a sketch bucket causes little distortion.
 const (
 	maxBins                = 60
 	minSketchBucketsPerBin = 4
@@ -34,7 +34,7 @@ func newHistogram(s *stats.Sketch, scale float64) *Histogram {
 		return nil
 	}
 	var h Histogram
-	var low, zeroWeight float64 // the smallest positive value, and the total weight of zeros
+	var low, zeroWeight float64 // low is the smallest positive observation; zeroWeight is the weight of those equal to 0
 	for b := range s.Buckets() {
 		if b.High > 0 {
 			low = max(float64(b.Low), 1)
@@ -43,7 +43,7 @@ func newHistogram(s *stats.Sketch, scale float64) *Histogram {
 		zeroWeight = float64(b.Weight)
 	}
 	high := float64(s.Max())
-	if low == 0 { // all observations are 0
+	if low == 0 { // All observations are 0, so return a single bin of zero width.
 		return &Histogram{Edges: []float64{0, 0}, Shares: []float64{1}}
 	}
 	logarithmic := high > minRangeRatioForLogBins*low
@@ -81,7 +81,7 @@ func binEdges(low, high float64, logarithmic bool) []float64 {
 		return []float64{low, high}
 	}
 	width := high * sketchRelativeError * minSketchBucketsPerBin
-	n := math.Min(maxBins, (high-low)/math.Max(width, 1)) // sketch values are integers, so a bin is at least 1 wide
+	n := math.Min(maxBins, (high-low)/math.Max(width, 1)) // Make each bin at least 1 wide, because the sketch holds only integers.
 	if logarithmic {
 		n = maxBins
 	}

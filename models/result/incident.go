@@ -13,11 +13,11 @@ import (
 // An Incident is a fault that was simulated in detail with the batch model. The coarser flow model
 // takes its outage durations from such simulations.
 type Incident struct {
-	What  string  // the failure, such as "a broker dies"
-	Rate  float64 // simulated records per second per partition; 0 if the durations do not depend on the rate
-	Key   string  // unique key of the simulated configuration
+	What  string  // description of the failure, such as "a broker dies"
+	Rate  float64 // load in records per second per partition; 0 if the outage durations do not depend on load
+	Key   string  // key that identifies the simulated configuration; incidents with the same key are merged
 	Draws []Draw  // outcome of each simulation of the incident, ordered by Draw.Number
-	Words string  // complete description; set only in part files written by older releases
+	Words string  // preformatted description of the incident; set only in partial results from older releases
 }
 
 // A Draw is the outcome of one simulation of an incident, for the partitions whose leader failed.

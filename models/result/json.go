@@ -29,7 +29,7 @@ func (s *Set) WriteJSON(w io.Writer) error {
 
 func newJSONEncoder(w io.Writer) *json.Encoder {
 	encoder := json.NewEncoder(w)
-	encoder.SetEscapeHTML(false) // keep "<" readable in objective expressions
+	encoder.SetEscapeHTML(false) // Disable HTML escaping so that "<" stays readable in objective expressions.
 	return encoder
 }
 
@@ -39,7 +39,7 @@ func indentJSON(text []byte) []byte {
 	out := make([]byte, 0, len(text)*3/2)
 	depth := 0
 	for i := 0; i < len(text); i++ {
-		end := i + 1 // end of the current token
+		end := i + 1 // index just past the current JSON token
 		switch text[i] {
 		case '"':
 			for ; text[end] != '"'; end++ {
@@ -121,7 +121,7 @@ func appendJSONNumber(out []byte, v float64) []byte {
 	switch a := math.Abs(v); {
 	case math.IsNaN(v) || math.IsInf(v, 0):
 		return append(out, "null"...)
-	case a == 0: // also matches negative zero
+	case a == 0: // Write zero as "0", so that negative zero does not appear as "-0".
 		return append(out, '0')
 	case a < 1e-6 || a >= 1e21:
 		return strconv.AppendFloat(out, v, 'e', -1, 64)

@@ -201,7 +201,7 @@ func TestJSONDoesNotDependOnAggregationOrder(t *testing.T) {
 	for _, name := range result.RecordCountMetricNames() {
 		r.Observations = append(r.Observations, result.Observation{Name: name, Observed: true})
 	}
-	for i := range 3000 { // enough metrics for several chunks
+	for i := range 3000 { // Create enough metrics that the aggregation is split into several chunks.
 		r.Observations = append(r.Observations, result.Observation{Name: fmt.Sprintf("produce.stall{topic=t%d}", i), Observed: true, Value: float64(i) / 7})
 		r.Series = append(r.Series, result.Series{Name: fmt.Sprintf("lag.records{group=g%d}", i), Values: []float64{float64(i), math.NaN()}})
 	}

@@ -7,8 +7,8 @@ type Kind = scenario.MetricKind
 
 // The kinds of metrics. The zero Kind is invalid.
 const (
-	Count        = scenario.CountMetric        // one integer per replication
-	Gauge        = scenario.GaugeMetric        // one value per replication
-	Ratio        = scenario.RatioMetric        // one numerator and denominator per replication; the quotient is in [0, 1]
-	Distribution = scenario.DistributionMetric // many values per replication
+	Count        = scenario.CountMetric        // a metric with one integer per run
+	Gauge        = scenario.GaugeMetric        // a metric with one real number per run
+	Ratio        = scenario.RatioMetric        // a metric with one numerator and denominator per run; the quotient is in [0, 1]
+	Distribution = scenario.DistributionMetric // a metric with many values per run, such as a latency
 )

@@ -20,34 +20,35 @@ import (
 // A durabilityScope selects the records for which durability metrics are computed: either all
 // records of a run, or those with given labels, such as one topic.
 type durabilityScope struct {
-	labels                  string
-	ackedOnly               bool  // true for acknowledged records; false for all generated records
-	totalMetricIndex        int   // index of the metric that counts all records in the scope
+	metricLabels            string
+	ackedOnly               bool  // true if only acknowledged records are counted; false if all generated records are
+	totalMetricIndex        int   // index of the metric that counts the records at risk: records.acked or records.generated
 	lostMetricIndices       []int // indices of the metrics whose sum is the number of lost records
 	lossBoundMetricIndex    int   // index of the metric with the maximum possible loss; −1 if there is none
 	firstDerivedMetricIndex int   // index into Builder.sortedMetricPositions of the scope's first durability metric
 }
 
-// findDurabilityScopes returns a scope for the whole run and for each label set, provided that its
-// total and lost record counts are all reported. index maps metric names to positions in columns.
+// findDurabilityScopes returns the sets of records for which durability can be computed: the whole
+// run, and labelled subsets such as one topic. A set qualifies only if the run reports both its
+// total and its lost record counts. index maps metric names to positions in columns.
 func findDurabilityScopes(columns []metricAccumulator, index map[string]int) []durabilityScope {
 	var scopes []durabilityScope
 	lostNames := LostRecordMetricNames()
 	for i := range columns {
 		base, labels := SplitMetricName(columns[i].name)
-		s := durabilityScope{labels: labels, ackedOnly: base == recordsAcked, totalMetricIndex: i, lossBoundMetricIndex: -1}
+		s := durabilityScope{metricLabels: labels, ackedOnly: base == recordsAckedMetric, totalMetricIndex: i, lossBoundMetricIndex: -1}
 		var lost []string
 		switch base {
-		case recordsAcked:
-			lost = []string{recordsLostAcked}
-			// A labelled subset, such as one topic, uses the worst-case loss of the whole run
-			// unless it reports its own.
-			for _, name := range []string{lossBoundAcked, lossBoundAcked + labels} {
+		case recordsAckedMetric:
+			lost = []string{recordsLostAckedMetric}
+			// Use the worst-case loss that is reported for these labels, such as for one topic. If
+			// there is none, fall back to the worst-case loss of the whole run.
+			for _, name := range []string{maxAckedLossMetric, maxAckedLossMetric + labels} {
 				if col, found := index[name]; found {
 					s.lossBoundMetricIndex = col
 				}
 			}
-		case recordsGenerated:
+		case recordsGeneratedMetric:
 			lost = lostNames
 		default:
 			continue
@@ -68,14 +69,16 @@ func findDurabilityScopes(columns []metricAccumulator, index map[string]int) []d
 // derivedMetrics returns them.
 func (s *durabilityScope) derivedMetricNames() []string {
 	if !s.ackedOnly {
-		return []string{durabilityEndToEnd + s.labels, durabilityEndToEnd + ninesSuffix + s.labels}
+		return []string{endToEndDurabilityMetric + s.metricLabels, endToEndDurabilityMetric + ninesMetricSuffix + s.metricLabels}
 	}
-	return []string{durabilityAcked + s.labels, durabilityAcked + ninesSuffix + s.labels, lossProbability + s.labels}
+	return []string{ackedDurabilityMetric + s.metricLabels, ackedDurabilityMetric + ninesMetricSuffix + s.metricLabels, lossProbabilityMetricName + s.metricLabels}
 }
 
-// derivedMetrics computes the durability metrics of the scope. If the scope covers acknowledged
-// records and no run lost any, it also returns zeroLossCI, a confidence interval for the mean loss
-// that is based on the number of runs. Student's t interval would have zero width in that case.
+// derivedMetrics computes the durability metrics of the records that s selects.
+//
+// zeroLossCI is known only if s selects acknowledged records and no run lost any. It is a
+// confidence interval for the mean loss that is based on the number of runs. It replaces Student's
+// t interval, which would have zero width.
 func (s *durabilityScope) derivedMetrics(columns []metricAccumulator, sz *metricSummarizer) (derived []Metric, zeroLossCI Interval) {
 	l := lossesByRun{lostRecords: make([]float64, len(columns[s.totalMetricIndex].valueByRun)), totalRecords: columns[s.totalMetricIndex].valueByRun}
 	for _, col := range s.lostMetricIndices {
@@ -84,7 +87,7 @@ func (s *durabilityScope) derivedMetrics(columns []metricAccumulator, sz *metric
 		}
 	}
 	if s.lossBoundMetricIndex >= 0 {
-		l.maxPossibleLoss = columns[s.lossBoundMetricIndex].valueByRun
+		l.maxPossibleLostRecords = columns[s.lossBoundMetricIndex].valueByRun
 	}
 	names, e := s.derivedMetricNames(), l.estimateLostFraction(&sz.studentTIntervals)
 	derived = l.durabilityMetrics(names, e, sz)
@@ -92,7 +95,7 @@ func (s *durabilityScope) derivedMetrics(columns []metricAccumulator, sz *metric
 		return derived, UnknownInterval()
 	}
 	derived = append(derived, l.lossProbabilityMetric(names[2], sz))
-	if !e.noLoss {
+	if !e.noRunLostRecords {
 		return derived, UnknownInterval()
 	}
 	return derived, Interval{0, l.meanLossUpperBound()}
@@ -102,7 +105,7 @@ func (s *durabilityScope) derivedMetrics(columns []metricAccumulator, sz *metric
 // observed.
 func isDerivedMetric(base string) bool {
 	switch base {
-	case durabilityAcked, durabilityAcked + ninesSuffix, durabilityEndToEnd, durabilityEndToEnd + ninesSuffix, lossProbability:
+	case ackedDurabilityMetric, ackedDurabilityMetric + ninesMetricSuffix, endToEndDurabilityMetric, endToEndDurabilityMetric + ninesMetricSuffix, lossProbabilityMetricName:
 		return true
 	}
 	return false
@@ -111,21 +114,21 @@ func isDerivedMetric(base string) bool {
 // lossesByRun holds the number of lost records and the total number of records in each run.
 type lossesByRun struct {
 	lostRecords, totalRecords []float64
-	maxPossibleLoss           []float64 // maximum possible loss in each replication; nil if unknown
+	maxPossibleLostRecords    []float64 // maximum number of records that each run could have lost; nil if unknown
 }
 
 // A lossEstimate is the fraction of records that were lost in all runs together.
 type lossEstimate struct {
 	lostFractionCI   Interval // confidence interval of the lost fraction, within [0, 1]
-	meanLostFraction float64  // NaN if there were no records
-	noLoss           bool     // no run lost a record, so the interval is based on the worst-case loss
+	meanLostFraction float64  // lost records divided by all records; NaN if there were no records
+	noRunLostRecords bool     // true if no run lost a record; the confidence interval is then based on the worst-case loss
 }
 
 func (l *lossesByRun) estimateLostFraction(student *stats.IntervalCalculator) lossEstimate {
 	mean, share := ratioOfTotals(l.lostRecords, l.totalRecords, student)
 	if mean == 0 {
 		_, atRisk := l.meanRecordsAtRisk()
-		return lossEstimate{meanLostFraction: 0, lostFractionCI: Interval{0, l.meanLossUpperBound() / atRisk}, noLoss: true}
+		return lossEstimate{meanLostFraction: 0, lostFractionCI: Interval{0, l.meanLossUpperBound() / atRisk}, noRunLostRecords: true}
 	}
 	return lossEstimate{meanLostFraction: mean, lostFractionCI: share.clamp(1)}
 }
@@ -147,7 +150,7 @@ func (l *lossesByRun) meanRecordsAtRisk() (n int, atRisk float64) {
 func (l *lossesByRun) meanLossUpperBound() float64 {
 	n, atRisk := l.meanRecordsAtRisk()
 	bound := atRisk
-	if observed := DropNaN(l.maxPossibleLoss); len(observed) > 0 {
+	if observed := DropNaN(l.maxPossibleLostRecords); len(observed) > 0 {
 		bound = min(max(meanOf(observed), 1), atRisk)
 	}
 	return stats.ZeroEventUpperBound(n, confidenceLevel) * bound
@@ -158,22 +161,22 @@ func (l *lossesByRun) meanLossUpperBound() float64 {
 func (l *lossesByRun) durabilityMetrics(names []string, e lossEstimate, sz *metricSummarizer) []Metric {
 	kept := Metric{Name: names[0], Unit: "ratio", Kind: Ratio, Mean: 1 - e.meanLostFraction, CI95: Interval{1 - e.lostFractionCI.High, 1 - e.lostFractionCI.Low}}
 	nines := Metric{Name: names[1], Unit: "nines", Kind: Gauge, Mean: ninesOf(e.meanLostFraction), CI95: Interval{ninesOf(e.lostFractionCI.High), ninesOf(e.lostFractionCI.Low)}}
-	if e.noLoss {
+	if e.noRunLostRecords {
 		nines.Mean, nines.Bound = nines.CI95.Low, true
 	}
 	keptValues, ninesValues := make([]float64, len(l.lostRecords)), make([]float64, len(l.lostRecords))
 	ranked := make([]float64, len(l.lostRecords))
 	for i := range l.lostRecords {
-		lostFraction := l.lostRecords[i] / l.totalRecords[i] // NaN (0/0) if there were no records
+		lostFraction := l.lostRecords[i] / l.totalRecords[i] // The division yields NaN (0/0) if the run had no records.
 		keptValues[i], ninesValues[i] = 1-lostFraction, ninesOf(lostFraction)
 		ranked[i] = ninesValues[i]
 		if lostFraction == 0 {
-			ranked[i] = math.Inf(1) // a run without loss ranks above any finite number of nines
+			ranked[i] = math.Inf(1) // For the quantiles, rank a run without loss above any finite number of nines.
 		}
 	}
 	k := sz.summarize(keptValues)
-	kept.Samples, kept.Quantiles = k.valueColumns, k.quantiles
-	nines.Samples, nines.Quantiles = sz.summarize(ninesValues).valueColumns, sz.summarize(ranked).quantiles
+	kept.Samples, kept.Quantiles = k.perRunValues, k.quantiles
+	nines.Samples, nines.Quantiles = sz.summarize(ninesValues).perRunValues, sz.summarize(ranked).quantiles
 	return []Metric{kept, nines}
 }
 
@@ -199,7 +202,7 @@ func (l *lossesByRun) lossProbabilityMetric(name string, sz *metricSummarizer) M
 		}
 	}
 	f := sz.summarize(values)
-	m := Metric{Name: name, Unit: "ratio", Kind: Ratio, Mean: f.mean, CI95: UnknownInterval(), Quantiles: f.quantiles, Samples: f.valueColumns}
+	m := Metric{Name: name, Unit: "ratio", Kind: Ratio, Mean: f.mean, CI95: UnknownInterval(), Quantiles: f.quantiles, Samples: f.perRunValues}
 	if observed := DropNaN(values); len(observed) > 0 {
 		m.CI95 = sz.binomialInterval(int(sumOf(observed)), len(observed))
 	}

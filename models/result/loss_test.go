@@ -43,8 +43,9 @@ func runsWithLoss(n int, bound float64, lost ...float64) []*resulttest.RunBuilde
 	return out
 }
 
-// The expected values were computed by hand: 0.05^(1/20) = 0.860892, so 20 replications without a
-// loss give P(loss) ≤ 0.139108.
+// TestZeroLossGivesLowerBoundOnDurabilityNines checks the durability bound for runs that lose
+// nothing. The expected values were computed by hand. For example, 20 runs without a loss give
+// P(loss) ≤ 1 − 0.05^(1/20) = 0.139108.
 func TestZeroLossGivesLowerBoundOnDurabilityNines(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -54,12 +55,12 @@ func TestZeroLossGivesLowerBoundOnDurabilityNines(t *testing.T) {
 		wantNines float64
 		wantLost  float64 // upper confidence limit of the mean loss per replication
 	}{
-		{"a bound of 1000 records", 20, 1000, 2.458647, 139.108}, // lost fraction ≤ P(loss) · bound / acked = 0.139108 · 1000/40000 = 0.00347770
+		{"a bound of 1000 records", 20, 1000, 2.458647, 139.108}, // The expected lost fraction is at most P(loss) · bound / acked = 0.139108 · 1000/40000 = 0.00347770.
 		{"no bound known: all may go", 20, math.NaN(), 0.856648, 5564.32},
 		{"a bound of none counts as one record", 20, 0, 5.458647, 0.139108},
 		{"a bound above what there is", 20, 1e9, 0.856648, 5564.32},
-		{"one replication", 1, 1000, 1.624337, 950},    // lost fraction ≤ P(loss) · bound / acked = 0.95 · 0.025
-		{"two hundred", 200, 1000, 3.429835, 14.86699}, // P(loss) ≤ 1 − 0.05^(1/200) = 0.01486699
+		{"one replication", 1, 1000, 1.624337, 950},    // With one run, the lost fraction is at most P(loss) · bound / acked = 0.95 · 0.025.
+		{"two hundred", 200, 1000, 3.429835, 14.86699}, // With 200 loss-free runs, P(loss) is at most 1 − 0.05^(1/200) = 0.01486699.
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()

@@ -12,14 +12,14 @@ import (
 // that are always 0.
 type metricSummarizer struct {
 	studentTIntervals    stats.IntervalCalculator
-	statsByConstantValue map[uint64]perRunStats // cache for metrics that have the same value in every run, keyed by the bits of that value
+	statsByConstantValue map[uint64]perRunStats // cached statistics of metrics with the same value in every run, keyed by that value's bits
 	binomialIntervals    map[[2]int]Interval    // cache of confidence intervals, keyed by the numbers of successes and trials
 	scratchSketch        stats.Sketch           // reusable buffer for merging the quantile sketches of all runs
 }
 
 // perRunStats holds the statistics of a metric that has one value per replication.
 type perRunStats struct {
-	valueColumns []PerRunValues
+	perRunValues []PerRunValues
 	quantiles    []Quantile
 	mean         float64
 	ci95         Interval
@@ -34,7 +34,7 @@ func (c *metricAccumulator) summarize(sz *metricSummarizer) Metric {
 	switch c.kind {
 	case Count, Gauge:
 		f := sz.summarize(c.valueByRun)
-		m.Samples, m.Quantiles, m.Mean, m.CI95 = f.valueColumns, f.quantiles, f.mean, f.ci95
+		m.Samples, m.Quantiles, m.Mean, m.CI95 = f.perRunValues, f.quantiles, f.mean, f.ci95
 	case Ratio:
 		m.Samples = []PerRunValues{{"value", clipWithoutCopy(c.valueByRun)}}
 		m.Quantiles = quantilesOfRunValues(c.valueByRun)
@@ -54,11 +54,11 @@ func (sz *metricSummarizer) summarize(values []float64) perRunStats {
 			return f
 		}
 	}
-	f := perRunStats{valueColumns: []PerRunValues{{"value", clipWithoutCopy(values)}}, quantiles: quantilesOfRunValues(values), mean: math.NaN(), ci95: UnknownInterval()}
+	f := perRunStats{perRunValues: []PerRunValues{{"value", clipWithoutCopy(values)}}, quantiles: quantilesOfRunValues(values), mean: math.NaN(), ci95: UnknownInterval()}
 	if observed := DropNaN(values); len(observed) > 0 {
 		f.mean, f.ci95 = meanOf(observed), fromStatsInterval(sz.studentTIntervals.MeanInterval(observed, confidenceLevel))
 		if slices.Min(observed) >= 0 {
-			f.ci95 = f.ci95.clamp(math.Inf(1)) // non-negative values cannot have a negative mean
+			f.ci95 = f.ci95.clamp(math.Inf(1)) // Clamp the interval at 0, because non-negative values cannot have a negative mean.
 		}
 	}
 	if isConstant {
@@ -113,13 +113,13 @@ func (d *distributionStats) summarizeInto(m *Metric, sz *metricSummarizer) {
 	levels := pooledQuantileLevels()
 	m.Quantiles = make([]Quantile, len(levels))
 	for i, value := range merged.Quantiles(levels) {
-		m.Quantiles[i] = Quantile{P: levels[i], Value: value / d.sketchUnitsPerBaseUnit}
+		m.Quantiles[i] = Quantile{P: levels[i], Value: value / d.sketchUnitsPerMetricUnit}
 	}
-	m.Histogram = newHistogram(merged, d.sketchUnitsPerBaseUnit)
+	m.Histogram = newHistogram(merged, d.sketchUnitsPerMetricUnit)
 	_, m.CI95 = ratioOfTotals(d.weightedSums, d.totalWeights, &sz.studentTIntervals)
-	m.Mean = merged.Mean() / d.sketchUnitsPerBaseUnit
-	m.CI95 = m.CI95.clamp(math.Inf(1)) // sketches hold no negative values
-	m.distribution = &distributionStats{min: clipWithoutCopy(d.min), mean: clipWithoutCopy(d.mean), sketchUnitsPerBaseUnit: d.sketchUnitsPerBaseUnit, sketches: d.sketches.clone()}
+	m.Mean = merged.Mean() / d.sketchUnitsPerMetricUnit
+	m.CI95 = m.CI95.clamp(math.Inf(1)) // Clamp the interval at 0, because a distribution metric has no negative values.
+	m.distribution = &distributionStats{min: clipWithoutCopy(d.min), mean: clipWithoutCopy(d.mean), sketchUnitsPerMetricUnit: d.sketchUnitsPerMetricUnit, sketches: d.sketches.clone()}
 }
 
 // pooledQuantileLevels returns the quantile levels that are reported for a distribution metric.
@@ -130,7 +130,7 @@ func pooledQuantileLevels() []float64 {
 // quantilesOfRunValues returns the quantiles of values, which has one element per run. The
 // P-quantile is the smallest value that a fraction P of the runs do not exceed.
 func quantilesOfRunValues(values []float64) []Quantile {
-	observed := DropNaN(values) // DropNaN returns a copy, so sorting it is safe
+	observed := DropNaN(values) // DropNaN returns a copy, so the sort below does not reorder the caller's slice.
 	if len(observed) == 0 {
 		return nil
 	}

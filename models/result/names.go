@@ -18,17 +18,17 @@ func SplitMetricName(name string) (base, labels string) {
 
 // Names of the metrics used in record accounting and durability estimates (docs/contract.md).
 const (
-	recordsGenerated = "records.generated"
-	recordsAcked     = "records.acked"
-	recordsDelivered = "records.delivered"
-	recordsInFlight  = "records.in_flight_at_end"
-	recordsLostAcked = "records.lost.acked"
-	lossBoundAcked   = "loss.bound.acked"
+	recordsGeneratedMetric = "records.generated"
+	recordsAckedMetric     = "records.acked"
+	recordsDeliveredMetric = "records.delivered"
+	recordsInFlightMetric  = "records.in_flight_at_end"
+	recordsLostAckedMetric = "records.lost.acked"
+	maxAckedLossMetric     = "loss.bound.acked"
 
-	durabilityAcked    = "durability.acked"
-	durabilityEndToEnd = "durability.end_to_end"
-	lossProbability    = "loss.probability"
-	ninesSuffix        = ".nines"
+	ackedDurabilityMetric     = "durability.acked"
+	endToEndDurabilityMetric  = "durability.end_to_end"
+	lossProbabilityMetricName = "loss.probability"
+	ninesMetricSuffix         = ".nines"
 )
 
 // LostRecordMetricNames returns the names of the metrics that count lost records, one for each kind of loss.

@@ -51,16 +51,16 @@ func simplifyDecodeError(err error) error {
 // These types mirror the objects in a JSON result file.
 type (
 	resultJSON struct {
-		PartFormatVersion    int                                `json:"part,omitempty"` // non-zero only in a partial result file, which `run --part` writes
+		PartFormatVersion    int                                `json:"part,omitempty"` // format version of a partial result file (`run --part`); 0 in a complete result
 		Version              *string                            `json:"version"`
 		Origin               Origin                             `json:"origin"`
-		Model                string                             `json:"plane"`
+		SimulationModel      string                             `json:"plane"`
 		Scenario             string                             `json:"scenario"`
 		ScenarioInfo         *scenarioInfoJSON                  `json:"about,omitempty"`
 		SpecSHA256           string                             `json:"spec_sha256"`
 		Seed                 uint64                             `json:"seed"`
 		Replications         int                                `json:"replications"`
-		Partial              bool                               `json:"partial,omitempty"`
+		IsIncomplete         bool                               `json:"partial,omitempty"`
 		Metrics              map[string]metricJSON              `json:"metrics"`
 		Objectives           []objectiveJSON                    `json:"objectives"`
 		RecordCounts         orderedJSONObject[recordCountJSON] `json:"ledger"`
@@ -79,33 +79,33 @@ type (
 		Alerts []Alert `json:"alerts,omitempty"`
 	}
 	metricJSON struct {
-		Unit         string                     `json:"unit"`
-		Kind         string                     `json:"kind"`
-		Mean         Figure                     `json:"mean"`
-		CI95         numbers                    `json:"ci95"`
-		IsLowerBound bool                       `json:"bound,omitempty"`
-		Unfinished   UnfinishedRuns             `json:"unfinished,omitzero"`
-		Quantiles    map[string]Figure          `json:"quantiles"`
-		Histogram    *histogramJSON             `json:"histogram,omitempty"`
-		ValuesByRun  orderedJSONObject[numbers] `json:"samples"`
+		Unit           string                     `json:"unit"`
+		Kind           string                     `json:"kind"`
+		Mean           Figure                     `json:"mean"`
+		CI95           numbers                    `json:"ci95"`
+		IsLowerBound   bool                       `json:"bound,omitempty"`
+		UnfinishedRuns UnfinishedRuns             `json:"unfinished,omitzero"`
+		Quantiles      map[string]Figure          `json:"quantiles"`
+		Histogram      *histogramJSON             `json:"histogram,omitempty"`
+		ValuesByRun    orderedJSONObject[numbers] `json:"samples"`
 	}
 	histogramJSON struct {
 		BinEdges     numbers `json:"edges"`
 		BinFractions numbers `json:"shares"`
 	}
 	scenarioInfoJSON struct {
-		Description     string      `json:"description"`
-		Duration        Figure      `json:"duration"`
-		Warmup          Figure      `json:"warmup"`
-		StartTime       string      `json:"begins,omitempty"`
-		RecordSize      Figure      `json:"record_size,omitempty"`
-		Compression     string      `json:"compression,omitempty"`
-		SettingsSummary string      `json:"settings,omitempty"`
-		Faults          []faultJSON `json:"faults"`
-		RandomFaults    []string    `json:"random_faults,omitempty"`
-		Caveats         []string    `json:"doubts,omitempty"`
-		Overrides       []string    `json:"overrides"`
-		ScenarioSource  string      `json:"text"`
+		Description        string      `json:"description"`
+		DurationSeconds    Figure      `json:"duration"`
+		WarmupSeconds      Figure      `json:"warmup"`
+		StartTime          string      `json:"begins,omitempty"`
+		RecordSizeBytes    Figure      `json:"record_size,omitempty"`
+		CompressionSummary string      `json:"compression,omitempty"`
+		SettingsSummary    string      `json:"settings,omitempty"`
+		Faults             []faultJSON `json:"faults"`
+		RandomFaults       []string    `json:"random_faults,omitempty"`
+		Caveats            []string    `json:"doubts,omitempty"`
+		Overrides          []string    `json:"overrides"`
+		ScenarioSource     string      `json:"text"`
 	}
 	faultJSON struct {
 		StartSeconds Figure `json:"at"`
@@ -113,29 +113,29 @@ type (
 		Description  string `json:"words"`
 	}
 	objectiveJSON struct {
-		Expression  string  `json:"expression"`
-		Metric      string  `json:"metric"`
-		Limit       *Figure `json:"limit"`
-		Verdict     string  `json:"verdict"`
-		Observed    Figure  `json:"observed"`
-		CI95        numbers `json:"ci95"`
-		Unit        string  `json:"unit"`
-		Explanation string  `json:"words"`
-		RunsNeeded  int     `json:"needs,omitempty"`
+		Expression    string  `json:"expression"`
+		Metric        string  `json:"metric"`
+		Threshold     *Figure `json:"limit"`
+		Verdict       string  `json:"verdict"`
+		ObservedValue Figure  `json:"observed"`
+		CI95          numbers `json:"ci95"`
+		Unit          string  `json:"unit"`
+		Explanation   string  `json:"words"`
+		RunsNeeded    int     `json:"needs,omitempty"`
 	}
 	recordCountJSON struct {
-		Mean  Figure `json:"mean"`
-		Total Figure `json:"total"`
+		MeanPerRun     Figure `json:"mean"`
+		TotalOfAllRuns Figure `json:"total"`
 	}
 	// seriesJSON is one time series in a result file. The entry named "grid" instead holds the
 	// sample times that all series share.
 	seriesJSON struct {
-		Start *Figure `json:"start,omitempty"`
-		Step  Figure  `json:"step,omitempty"`
-		Count int     `json:"count,omitempty"`
-		Mean  numbers `json:"mean,omitzero"`
-		Min   numbers `json:"min,omitzero"`
-		Max   numbers `json:"max,omitzero"`
+		FirstSampleSeconds    *Figure `json:"start,omitempty"`
+		SampleIntervalSeconds Figure  `json:"step,omitempty"`
+		SampleCount           int     `json:"count,omitempty"`
+		Mean                  numbers `json:"mean,omitzero"`
+		Min                   numbers `json:"min,omitzero"`
+		Max                   numbers `json:"max,omitzero"`
 	}
 )
 
@@ -149,11 +149,11 @@ func (errs *decodeErrors) addf(format string, args ...any) {
 func (f *resultJSON) decodeResult(errs *decodeErrors) *Set {
 	s := &Set{
 		Header: Header{
-			Origin: f.Origin, Plane: f.Model, Scenario: f.Scenario, SpecSHA256: f.SpecSHA256, Seed: f.Seed,
+			Origin: f.Origin, Plane: f.SimulationModel, Scenario: f.Scenario, SpecSHA256: f.SpecSHA256, Seed: f.Seed,
 			Approximations: f.Approximations,
 		},
 		Replications: f.Replications,
-		Partial:      f.Partial,
+		Partial:      f.IsIncomplete,
 		Warnings:     f.Warnings,
 		Incidents:    f.IncidentDescriptions,
 		Alerts:       f.Alerts,
@@ -195,7 +195,7 @@ func (f *resultJSON) decodeMetric(name string, errs *decodeErrors) Metric {
 	in := f.Metrics[name]
 	location := "metrics: " + name
 	m := Metric{
-		Name: name, Unit: in.Unit, Mean: float64(in.Mean), Bound: in.IsLowerBound, Unfinished: in.Unfinished,
+		Name: name, Unit: in.Unit, Mean: float64(in.Mean), Bound: in.IsLowerBound, Unfinished: in.UnfinishedRuns,
 		CI95: decodeInterval(in.CI95, location, errs),
 	}
 	for _, k := range []Kind{Count, Gauge, Ratio, Distribution} {
@@ -255,11 +255,11 @@ func (o *objectiveJSON) decode(errs *decodeErrors) ObjectiveResult {
 		errs.addf("%s: the verdict is %q", location, o.Verdict)
 	}
 	limit := math.NaN()
-	if o.Limit != nil {
-		limit = float64(*o.Limit)
+	if o.Threshold != nil {
+		limit = float64(*o.Threshold)
 	}
 	return ObjectiveResult{
-		Expression: o.Expression, Metric: o.Metric, Limit: limit, Verdict: v, Observed: float64(o.Observed),
+		Expression: o.Expression, Metric: o.Metric, Limit: limit, Verdict: v, Observed: float64(o.ObservedValue),
 		CI95: decodeInterval(o.CI95, location, errs), Unit: o.Unit, Words: o.Explanation, Needs: o.RunsNeeded,
 	}
 }
@@ -268,7 +268,7 @@ func (f *resultJSON) decodeRecordCounts(s *Set, errs *decodeErrors) {
 	names := RecordCountMetricNames()
 	for _, name := range names {
 		if e, found := f.RecordCounts.lookup(name); found {
-			s.Ledger = append(s.Ledger, RecordCountSummary{Name: name, Mean: float64(e.Mean), Total: float64(e.Total)})
+			s.Ledger = append(s.Ledger, RecordCountSummary{Name: name, Mean: float64(e.MeanPerRun), Total: float64(e.TotalOfAllRuns)})
 		}
 	}
 	for _, e := range f.RecordCounts {
@@ -283,18 +283,18 @@ func (f *resultJSON) decodeSeries(s *Set, errs *decodeErrors) {
 		return
 	}
 	g, _ := f.Series.lookup("grid")
-	if g.Start == nil || g.Count < 0 || !(g.Step > 0) || !(*g.Start >= 0) {
+	if g.FirstSampleSeconds == nil || g.SampleCount < 0 || !(g.SampleIntervalSeconds > 0) || !(*g.FirstSampleSeconds >= 0) {
 		errs.addf("series: the grid is missing or wrong")
 		return
 	}
-	s.Grid = Grid{Start: secondsToDuration(*g.Start), Step: secondsToDuration(g.Step), Count: g.Count}
+	s.Grid = Grid{Start: secondsToDuration(*g.FirstSampleSeconds), Step: secondsToDuration(g.SampleIntervalSeconds), Count: g.SampleCount}
 	for _, l := range f.Series {
 		if l.name == "grid" {
 			continue
 		}
 		in := &l.value
-		if len(in.Mean) != g.Count || len(in.Min) != g.Count || len(in.Max) != g.Count {
-			errs.addf("series: %s has %d, %d and %d values on a grid of %d", l.name, len(in.Mean), len(in.Min), len(in.Max), g.Count)
+		if len(in.Mean) != g.SampleCount || len(in.Min) != g.SampleCount || len(in.Max) != g.SampleCount {
+			errs.addf("series: %s has %d, %d and %d values on a grid of %d", l.name, len(in.Mean), len(in.Min), len(in.Max), g.SampleCount)
 		}
 		s.Series = append(s.Series, SeriesSummary{Name: l.name, Mean: in.Mean, Min: in.Min, Max: in.Max})
 	}

@@ -5,13 +5,13 @@ import "math"
 // decode validates the scenario description in a result file and converts it to an About.
 func (f *scenarioInfoJSON) decode(errs *decodeErrors) About {
 	if f == nil {
-		return About{} // files from older versions have no "about" member
+		return About{} // Result files from older versions have no "about" member, so this is not an error.
 	}
 	a := About{
-		Description: f.Description, Text: f.ScenarioSource, Overrides: f.Overrides, Compression: f.Compression,
-		Duration: secondsToDuration(f.Duration), Warmup: secondsToDuration(f.Warmup), Random: f.RandomFaults, Doubts: f.Caveats, Begins: f.StartTime, RecordSize: float64(f.RecordSize), Settings: f.SettingsSummary,
+		Description: f.Description, Text: f.ScenarioSource, Overrides: f.Overrides, Compression: f.CompressionSummary,
+		Duration: secondsToDuration(f.DurationSeconds), Warmup: secondsToDuration(f.WarmupSeconds), Random: f.RandomFaults, Doubts: f.Caveats, Begins: f.StartTime, RecordSize: float64(f.RecordSizeBytes), Settings: f.SettingsSummary,
 	}
-	if !(f.Duration > 0) || !(f.Warmup >= 0) {
+	if !(f.DurationSeconds > 0) || !(f.WarmupSeconds >= 0) {
 		errs.addf("about: the duration or the warmup is no time")
 	}
 	for i, in := range f.Faults {

@@ -16,7 +16,7 @@ type Replication struct {
 	Observations []Observation
 	Series       []Series
 	Warnings     []string
-	Decisions    []Decision       // decisions of all autoscalers, in chronological order
+	Decisions    []Decision       // decisions of all autoscalers in this run, in chronological order
 	Operator     []operator.Entry // log of the cluster's Kubernetes operator
 	Alerts       []Alert          // outcome of the alerting rules in this run
 }
@@ -29,9 +29,9 @@ type Observation struct {
 	// happened. The value is then null in JSON.
 	Observed     bool
 	Value        float64       // value of a count or gauge, in base units (seconds, bytes, records)
-	Numerator    float64       // used for ratios only
-	Denominator  float64       // used for ratios only
-	Distribution *stats.Sketch // used for distributions only; durations are in ns, other values in whole units
+	Numerator    float64       // numerator of a ratio metric; unused for other kinds
+	Denominator  float64       // denominator of a ratio metric; unused for other kinds
+	Distribution *stats.Sketch // observations of a distribution metric, as integers; durations are in nanoseconds
 	// Unfinished is true if the metric is the duration of an activity, such as a reassignment, that
 	// was still in progress when the run ended. Elapsed is how many seconds the activity had lasted
 	// by then.
@@ -41,6 +41,6 @@ type Observation struct {
 
 // A Series is a time series of one run, sampled at the evenly spaced times of Header.Grid.
 type Series struct {
-	Name   string    // series name with labels
+	Name   string    // name of the time series, including labels, such as lag.records{group=g}
 	Values []float64 // one value per sample time; NaN where there is no data
 }

@@ -9,14 +9,14 @@ import (
 type seriesAccumulator struct {
 	name                  string
 	sum, minimum, maximum []float64
-	runCountByPoint       []float64 // number of runs that have a value at each sample time
+	runCountBySampleTime  []float64 // number of runs that have a value at each sample time
 }
 
-// add adds one replication's values and skips NaN. Replications may differ in length, because a
-// series ends when its run does.
+// add accumulates one run's time series and skips NaN values. The series of different runs may
+// differ in length, because a series ends when its run does.
 func (c *seriesAccumulator) add(values []float64) {
-	if missing := len(values) - len(c.runCountByPoint); missing > 0 {
-		for _, column := range []*[]float64{&c.sum, &c.minimum, &c.maximum, &c.runCountByPoint} {
+	if missing := len(values) - len(c.runCountBySampleTime); missing > 0 {
+		for _, column := range []*[]float64{&c.sum, &c.minimum, &c.maximum, &c.runCountBySampleTime} {
 			*column = append(*column, make([]float64, missing)...)
 		}
 	}
@@ -24,10 +24,10 @@ func (c *seriesAccumulator) add(values []float64) {
 		if math.IsNaN(v) {
 			continue
 		}
-		if c.runCountByPoint[i] == 0 {
+		if c.runCountBySampleTime[i] == 0 {
 			c.minimum[i], c.maximum[i] = v, v
 		}
-		c.runCountByPoint[i]++
+		c.runCountBySampleTime[i]++
 		c.sum[i] += v
 		c.minimum[i], c.maximum[i] = min(c.minimum[i], v), max(c.maximum[i], v)
 	}
@@ -40,7 +40,7 @@ func (c *seriesAccumulator) summary() SeriesSummary {
 		Min:  slices.Clone(c.minimum),
 		Max:  slices.Clone(c.maximum),
 	}
-	for i, n := range c.runCountByPoint {
+	for i, n := range c.runCountBySampleTime {
 		if n == 0 {
 			s.Mean[i], s.Min[i], s.Max[i] = math.NaN(), math.NaN(), math.NaN()
 			continue

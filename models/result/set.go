@@ -16,20 +16,20 @@ import (
 // metrics it has only the quantiles listed in the file.
 type Set struct {
 	Header
-	Replications int               // number of replications in the Set
+	Replications int               // number of runs that were aggregated
 	Partial      bool              // whether execution stopped before all requested replications finished
-	Metrics      []Metric          // sorted by name; names are unique
-	Objectives   []ObjectiveResult // in scenario order; empty until the objectives are evaluated
+	Metrics      []Metric          // statistics of all metrics, sorted by their unique names
+	Objectives   []ObjectiveResult // outcome of each objective, in scenario order; empty until the objectives are evaluated
 	Ledger       []RecordCountSummary
-	Series       []SeriesSummary // sorted by name
+	Series       []SeriesSummary // time series aggregated over all runs, sorted by name
 	Fingerprints []uint64        // hash of each run's simulated events; empty for measured results
 	Warnings     []string
-	Decisions    []Decision       // autoscaler decisions of the first replication, in chronological order
-	Operator     []operator.Entry // Kubernetes operator log of the first replication
+	Decisions    []Decision       // autoscaler decisions of the first run, in chronological order
+	Operator     []operator.Entry // log of the Kubernetes operator's actions in the first run
 	Cause        *Cause           // root cause of the worst loss or stall; nil if there was none or it was not diagnosed
-	Years        *YearlyResult    // set only for results of the yearly model
-	Alerts       []Alert          // in rule order; empty if the scenario has no alerting rules
-	Incidents    []string         // flow model only: describes the simulated faults from which it took its outage durations
+	Years        *YearlyResult    // additional results of the yearly durability model; nil for other models
+	Alerts       []Alert          // outcome of each Prometheus alerting rule, in rule order; empty if there are no rules
+	Incidents    []string         // descriptions of the fault simulations that supplied outage durations to the flow model
 }
 
 // A Header describes which scenario was run and how. All its fields are known before the first run
@@ -37,13 +37,13 @@ type Set struct {
 type Header struct {
 	Version    string // kafkasim version
 	Origin     Origin
-	Plane      string // the simulation model, such as "batch" or "flow"; for a measured result, what measured it
+	Plane      string // name of the simulation model, such as "batch" or "flow", or of the measuring tool
 	Scenario   string
 	SpecSHA256 string
 	Seed       uint64
-	Grid       Grid // sample times of all time series; Count is an upper limit until the runs are aggregated; zero without series
+	Grid       Grid // sample times of all time series, if any; Grid.Count is an upper limit until runs are aggregated
 	About      About
-	Guarantees []Guarantee // sorted by kind, weakest first within a kind; empty if not computed
+	Guarantees []Guarantee // properties that follow from the settings, sorted by kind and then weakest first; may be empty
 	// Approximations lists the metrics that the flow model is known to estimate only roughly in this scenario.
 	Approximations []Approximation
 }
@@ -68,13 +68,13 @@ type Grid struct {
 // At returns the time of grid point i.
 func (g *Grid) At(i int) time.Duration { return g.Start + time.Duration(i)*g.Step }
 
-// maxSeriesPoints caps the number of points in a time series. This covers 80 times the period in
-// which producers generate records.
+// maxSeriesPoints is the maximum number of points in a time series. It is enough for a run that
+// lasts 80 times as long as its producers generate records.
 const maxSeriesPoints = 10_000
 
-// MaxSeriesLength returns the maximum number of points in a scenario's time series. A run reaches
-// it by using the whole drain period, the time allowed for pending records after the producers
-// stop.
+// MaxSeriesLength returns the maximum number of points in a scenario's time series, given the
+// sampling interval step. It allows for the load phase and for the whole drain period, in which
+// pending records are delivered after the producers stop.
 func MaxSeriesLength(spec *scenario.Spec, step time.Duration) int {
 	return min(int((spec.Duration+spec.Drain)/step)+1, maxSeriesPoints)
 }
@@ -84,7 +84,7 @@ func MaxSeriesLength(spec *scenario.Spec, step time.Duration) int {
 // JSON.
 type Metric struct {
 	Name string // metric name with labels, such as lag.records{group=viewing-history}
-	Unit string // unit from the metric catalogue
+	Unit string // unit of the metric's values, such as "s" or "bytes"
 	Kind Kind
 	// Mean is the mean per replication for a count or gauge, the pooled value for a ratio, and the
 	// mean of all observations for a distribution.
@@ -93,19 +93,19 @@ type Metric struct {
 	// Bound is true if the metric gives durability in nines and only a lower bound is known,
 	// because no run lost a record. Mean and CI95.Low both hold that bound.
 	Bound      bool
-	Quantiles  []Quantile     // ascending; over all observations for a distribution, otherwise over replications
-	Samples    []PerRunValues // per-replication values: "value", or "p50", "p99", "max" and "mean" for a distribution
-	Histogram  *Histogram     // all observations of a distribution; nil if there are none
-	Unfinished UnfinishedRuns // runs that ended before the timed activity did; their values are missing or lower bounds
+	Quantiles  []Quantile     // quantiles in ascending order: of all observations for a distribution, otherwise of per-run values
+	Samples    []PerRunValues // the metric's value in each run; for a distribution, its p50, p99, max and mean in each run
+	Histogram  *Histogram     // histogram of all observations of a distribution metric; nil if there are none
+	Unfinished UnfinishedRuns // runs that ended while the measured activity, such as a reassignment, was still in progress
 
-	distribution *distributionStats // data for a distribution's confidence intervals; nil after Read
+	distribution *distributionStats // per-run data for a distribution's confidence intervals; nil if the result was read from a file
 }
 
 // UnfinishedRuns counts the runs in which a duration metric could not be measured fully, because
 // the activity, such as a reassignment, was still in progress at the end.
 type UnfinishedRuns struct {
 	Runs              int     `json:"runs"`
-	MinElapsedSeconds float64 `json:"at_least"` // shortest time that the activity had lasted in any of these runs
+	MinElapsedSeconds float64 `json:"at_least"` // shortest time, over the unfinished runs, that the activity had lasted when the run ended
 }
 
 func (u *UnfinishedRuns) add(elapsed float64) {
@@ -153,7 +153,7 @@ func (i Interval) clamp(limit float64) Interval {
 // A RecordCountSummary aggregates one record count, such as records.delivered, over all replications.
 type RecordCountSummary struct {
 	Name  string
-	Mean  float64 // mean per replication
+	Mean  float64 // mean number of records per run
 	Total float64
 }
 
@@ -180,13 +180,13 @@ func (s *SeriesSummary) PeakIndex() int {
 type ObjectiveResult struct {
 	Expression string  // the objective as written in the scenario
 	Metric     string  // name of the evaluated metric, with labels; "" if unknown
-	Limit      float64 // threshold for the metric or its quantile; NaN if the objective is a probability
+	Limit      float64 // threshold that the objective sets for the metric or its quantile; NaN for a probability objective
 	Verdict    Verdict
-	Observed   float64 // the evaluated value, in base units; NaN if there is none
+	Observed   float64 // value that was compared with the objective, in seconds, bytes, records or as a ratio; NaN if none
 	CI95       Interval
-	Unit       string // unit of Observed
-	Words      string // reason for the verdict; if it is inconclusive, also how to get a definite one
-	Needs      int    // total runs needed to decide an inconclusive objective; 0 if no number of runs is sure to be enough
+	Unit       string // unit of the observed value, such as "s" or "nines"
+	Words      string // explanation of the verdict; for an inconclusive one, also how to get a pass or fail
+	Needs      int    // total runs needed to turn an inconclusive verdict into pass or fail; 0 if no number is sure to suffice
 }
 
 // Verdict is the outcome of an objective at 95 % confidence.

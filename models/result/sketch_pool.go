@@ -6,8 +6,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// maxSketchesPerMetric bounds the memory that a distribution metric needs. Reaching the limit
-// halves the number of sketches, which still leaves enough for a bootstrap to resample.
+// maxSketchesPerMetric is the maximum number of quantile sketches stored for one distribution
+// metric, which bounds its memory use. At the limit, the sketches are merged in pairs. The
+// remaining half is still enough for bootstrap resampling.
 const maxSketchesPerMetric = 512
 
 // groupedSketches stores the observations of a distribution metric as one quantile sketch per group
@@ -15,7 +16,7 @@ const maxSketchesPerMetric = 512
 // the sketches. At first each sketch covers one run. Whenever their number would exceed
 // maxSketchesPerMetric, adjacent sketches are merged in pairs.
 type groupedSketches struct {
-	runsPerSketch    int // number of runs that a full sketch covers
+	runsPerSketch    int // number of runs that are merged into each sketch before a new sketch is started
 	runsInLastSketch int // number of runs in the last sketch so far
 	sketches         []*stats.Sketch
 }

@@ -9,10 +9,10 @@ func (s *Set) DescribeTruncatedRecords() string {
 		return ""
 	}
 	alreadyRead := truncated.Mean
-	if lost, found := s.Metric(recordsLostAcked); found && lost.Mean > 0 {
+	if lost, found := s.Metric(recordsLostAckedMetric); found && lost.Mean > 0 {
 		alreadyRead -= lost.Mean
 	}
-	if !(alreadyRead > 1e-9*truncated.Mean) { // the means of equal counts may differ by rounding
+	if !(alreadyRead > 1e-9*truncated.Mean) { // Ignore a tiny difference, because the means of two equal counts may differ by rounding.
 		return ""
 	}
 	text := FormatNumber(alreadyRead) + " acknowledged records"

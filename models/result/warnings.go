@@ -6,8 +6,9 @@ import (
 	"strings"
 )
 
-// These text fragments identify the warning about overloaded brokers. With that warning, the
-// simulated latencies ignore the effects of the overload.
+// These text fragments occur in the warning about overloaded brokers, and IsOverloadWarning
+// searches for them. The warning means that the simulated latencies ignore the effects of the
+// overload.
 const overloadPluralText, overloadSingularText = " get more than their ", "1 broker gets more than its "
 
 // OverloadWarningPrefix returns the beginning of a warning that the load on some brokers exceeds the
@@ -27,14 +28,14 @@ func IsOverloadWarning(warning string) bool {
 // HasOverloadedBrokers reports whether the Set has a warning about overloaded brokers.
 func (s *Set) HasOverloadedBrokers() bool { return slices.ContainsFunc(s.Warnings, IsOverloadWarning) }
 
-// maxWarnings limits the number of distinct warnings in a Set. Warnings that mention a time differ
-// in every replication.
+// maxWarnings limits the number of distinct warnings in a result. The limit is needed because a
+// warning that mentions a time has a different text in every run.
 const maxWarnings = 50
 
 // warningCollector collects the distinct warnings of all replications.
 type warningCollector struct {
 	texts         []string
-	runCounts     []int // counts[i] is the number of replications that reported texts[i]
+	runCounts     []int // runCounts[i] is the number of runs that reported the warning texts[i]
 	overflowCount int   // number of warnings dropped because maxWarnings was reached
 }
 
@@ -56,8 +57,8 @@ func (w *warningCollector) add(texts []string) {
 	}
 }
 
-// formattedWarnings returns the warnings in order of first appearance. If there is more than one replication (n
-// > 1), each warning ends with the number of replications that reported it.
+// formattedWarnings returns the warnings in order of first appearance. n is the total number of
+// runs. If n > 1, each warning gets a suffix such as "(in 1 of 3 runs)".
 func (w *warningCollector) formattedWarnings(n int) []string {
 	var out []string
 	for i, text := range w.texts {

@@ -8,8 +8,8 @@ import (
 // toJSON converts the results to the structure of a JSON result file.
 func (s *Set) toJSON() *resultJSON {
 	f := &resultJSON{
-		Version: &s.Version, Origin: s.Origin, Model: s.Plane, Scenario: s.Scenario, SpecSHA256: s.SpecSHA256, ScenarioInfo: s.About.toJSON(),
-		Seed: s.Seed, Replications: s.Replications, Partial: s.Partial, Metrics: make(map[string]metricJSON, len(s.Metrics)),
+		Version: &s.Version, Origin: s.Origin, SimulationModel: s.Plane, Scenario: s.Scenario, SpecSHA256: s.SpecSHA256, ScenarioInfo: s.About.toJSON(),
+		Seed: s.Seed, Replications: s.Replications, IsIncomplete: s.Partial, Metrics: make(map[string]metricJSON, len(s.Metrics)),
 		Objectives: []objectiveJSON{}, RunFingerprints: []string{}, Warnings: nonNilCopy(s.Warnings),
 		RootCause: s.Cause.toJSON(), Guarantees: nonNilCopy(s.Guarantees), YearlyResult: s.Years.toJSON(), IncidentDescriptions: s.Incidents, Alerts: s.Alerts,
 		Approximations: s.Approximations,
@@ -25,7 +25,7 @@ func (s *Set) toJSON() *resultJSON {
 	}
 	if s.Grid.Count > 0 {
 		start := Figure(s.Grid.Start.Seconds())
-		f.Series = append(f.Series, jsonMember[seriesJSON]{"grid", seriesJSON{Start: &start, Step: Figure(s.Grid.Step.Seconds()), Count: s.Grid.Count}})
+		f.Series = append(f.Series, jsonMember[seriesJSON]{"grid", seriesJSON{FirstSampleSeconds: &start, SampleIntervalSeconds: Figure(s.Grid.Step.Seconds()), SampleCount: s.Grid.Count}})
 		for i := range s.Series {
 			l := &s.Series[i]
 			f.Series = append(f.Series, jsonMember[seriesJSON]{l.Name, seriesJSON{Mean: l.Mean, Min: l.Min, Max: l.Max}})
@@ -56,9 +56,9 @@ func (a *About) toJSON() *scenarioInfoJSON {
 		return nil
 	}
 	f := &scenarioInfoJSON{
-		Description: a.Description, Duration: Figure(a.Duration.Seconds()), Warmup: Figure(a.Warmup.Seconds()), StartTime: a.Begins,
-		RecordSize: Figure(a.RecordSize), SettingsSummary: a.Settings, Faults: []faultJSON{}, RandomFaults: a.Random, Caveats: a.Doubts,
-		Overrides: nonNilCopy(a.Overrides), ScenarioSource: a.Text, Compression: a.Compression,
+		Description: a.Description, DurationSeconds: Figure(a.Duration.Seconds()), WarmupSeconds: Figure(a.Warmup.Seconds()), StartTime: a.Begins,
+		RecordSizeBytes: Figure(a.RecordSize), SettingsSummary: a.Settings, Faults: []faultJSON{}, RandomFaults: a.Random, Caveats: a.Doubts,
+		Overrides: nonNilCopy(a.Overrides), ScenarioSource: a.Text, CompressionSummary: a.Compression,
 	}
 	for _, x := range a.Faults {
 		until := UnknownFigure()
@@ -73,14 +73,14 @@ func (a *About) toJSON() *scenarioInfoJSON {
 func (o *ObjectiveResult) toJSON() objectiveJSON {
 	limit := Figure(o.Limit)
 	return objectiveJSON{
-		Expression: o.Expression, Metric: o.Metric, Limit: &limit, Verdict: o.Verdict.String(), Observed: Figure(o.Observed),
+		Expression: o.Expression, Metric: o.Metric, Threshold: &limit, Verdict: o.Verdict.String(), ObservedValue: Figure(o.Observed),
 		CI95: o.CI95.toJSON(), Unit: o.Unit, Explanation: o.Words, RunsNeeded: o.Needs,
 	}
 }
 
 func (m *Metric) toJSON() metricJSON {
 	f := metricJSON{
-		Unit: m.Unit, Kind: m.Kind.String(), Mean: Figure(m.Mean), CI95: m.CI95.toJSON(), IsLowerBound: m.Bound, Unfinished: m.Unfinished,
+		Unit: m.Unit, Kind: m.Kind.String(), Mean: Figure(m.Mean), CI95: m.CI95.toJSON(), IsLowerBound: m.Bound, UnfinishedRuns: m.Unfinished,
 		Quantiles: make(map[string]Figure, len(m.Quantiles)),
 	}
 	for _, q := range m.Quantiles {

@@ -3,10 +3,10 @@ package result
 // YearlyResult holds the additional results of the yearly model, which estimates durability from
 // how often incidents occur. Its ordinary metrics are in Set.Metrics.
 type YearlyResult struct {
-	Span  float64           // length of one run, in years
+	Span  float64           // simulated time per run, in years
 	Sets  int               // number of distinct replica sets; partitions with the same replica set are lost together
-	Parts []LossByCause     // losses by cause, the largest first
-	Cases []SensitivityCase // durability under alternative assumptions
+	Parts []LossByCause     // expected record losses for each kind of incident, largest first
+	Cases []SensitivityCase // durability recomputed under alternative assumptions, such as high failure rates
 	// Effective is the effective sample size: the number of equally weighted incidents that would
 	// estimate the loss of acknowledged records as precisely as the simulated incidents do. Largest
 	// is the fraction of that loss which the worst incident causes. Both are 0 if nothing is lost.
@@ -21,7 +21,7 @@ type BaselineLatency struct{ Median, P99 float64 }
 // A LossByCause is the expected loss of records from one kind of incident.
 type LossByCause struct {
 	Cause   string  // description of the incident, such as "a broker freezes"
-	Often   float64 // incidents per run
+	Often   float64 // mean number of incidents of this kind per run
 	Lost    string  // name of the loss metric, without the "records." prefix
 	Records float64 // mean number of records lost per run
 	CI95    Interval
@@ -48,11 +48,11 @@ type (
 		CI95 numbers `json:"ci95"`
 	}
 	yearlyResultJSON struct {
-		SpanYears                   Figure                `json:"span"`
+		YearsPerRun                 Figure                `json:"span"`
 		ReplicaSetCount             int                   `json:"replica_sets"`
 		EffectiveSampleSize         Figure                `json:"effective_incidents"`
 		LargestIncidentLossFraction Figure                `json:"largest_incident"`
-		Latency                     baselineLatencyJSON   `json:"quiet_produce_latency"`
+		BaselineProduceLatency      baselineLatencyJSON   `json:"quiet_produce_latency"`
 		LossesByCause               []lossByCauseJSON     `json:"parts"`
 		SensitivityCases            []sensitivityCaseJSON `json:"cases"`
 	}
@@ -80,8 +80,8 @@ func (y *YearlyResult) toJSON() *yearlyResultJSON {
 		return nil
 	}
 	f := &yearlyResultJSON{
-		SpanYears: Figure(y.Span), ReplicaSetCount: y.Sets, EffectiveSampleSize: Figure(y.Effective), LargestIncidentLossFraction: Figure(y.Largest),
-		Latency: baselineLatencyJSON{Figure(y.Latency.Median), Figure(y.Latency.P99)}, LossesByCause: []lossByCauseJSON{}, SensitivityCases: []sensitivityCaseJSON{},
+		YearsPerRun: Figure(y.Span), ReplicaSetCount: y.Sets, EffectiveSampleSize: Figure(y.Effective), LargestIncidentLossFraction: Figure(y.Largest),
+		BaselineProduceLatency: baselineLatencyJSON{Figure(y.Latency.Median), Figure(y.Latency.P99)}, LossesByCause: []lossByCauseJSON{}, SensitivityCases: []sensitivityCaseJSON{},
 	}
 	for _, x := range y.Parts {
 		f.LossesByCause = append(f.LossesByCause, lossByCauseJSON{x.Cause, Figure(x.Often), x.Lost, Figure(x.Records), x.CI95.toJSON()})
@@ -100,8 +100,8 @@ func (f *resultJSON) decodeYearlyResult(errs *decodeErrors) *YearlyResult {
 		return nil
 	}
 	y := &YearlyResult{
-		Span: float64(f.YearlyResult.SpanYears), Sets: f.YearlyResult.ReplicaSetCount, Effective: float64(f.YearlyResult.EffectiveSampleSize), Largest: float64(f.YearlyResult.LargestIncidentLossFraction),
-		Latency: BaselineLatency{float64(f.YearlyResult.Latency.Median), float64(f.YearlyResult.Latency.P99)},
+		Span: float64(f.YearlyResult.YearsPerRun), Sets: f.YearlyResult.ReplicaSetCount, Effective: float64(f.YearlyResult.EffectiveSampleSize), Largest: float64(f.YearlyResult.LargestIncidentLossFraction),
+		Latency: BaselineLatency{float64(f.YearlyResult.BaselineProduceLatency.Median), float64(f.YearlyResult.BaselineProduceLatency.P99)},
 	}
 	for i := range f.YearlyResult.LossesByCause {
 		in := &f.YearlyResult.LossesByCause[i]

@@ -12,7 +12,7 @@ import (
 // again, one at a time, as threads become free. Merging loses and rejects no request, and the times
 // of merged calls differ by about a thousandth of their wait.
 const (
-	defaultCallMergeThreshold = 1 << 18 // calls in memory (about 23 MB) before merging starts
+	defaultCallMergeThreshold = 1 << 18 // number of calls in memory (about 23 MB) at which merging of queued calls starts
 	// mergeTimePrecisionBits determines how close in time calls must be to be merged. A queue's
 	// waiting time is divided into up to 2^mergeTimePrecisionBits time buckets.
 	mergeTimePrecisionBits = 11
@@ -25,7 +25,7 @@ const (
 // A callMergeKey is equal for waiting calls that are similar enough to be stored as one entry.
 type callMergeKey struct {
 	requestSourceIndex   int32
-	failedAttempts       int32 // -1 if the caller has abandoned the call
+	failedAttempts       int32 // failed attempts of the request so far; -1 if the caller has abandoned the call
 	sentAt, requestStart sim.Time
 }
 
@@ -51,15 +51,14 @@ func (r *Run) mergeQueuedCalls(now sim.Time) {
 		}
 		r.mergePrecisionInBits--
 	}
-	// After the first merge, merge at a lower call count, so that the stored calls fit in the CPU
-	// cache.
+	// Lower the threshold for later merges, so that the stored calls fit in the CPU cache.
 	r.callCountForNextMerge = max(r.callMergeThreshold/16, 2*r.liveCallCount)
 }
 
-// mergeQueuedCallsOfInstance merges similar calls in one instance's queue, and returns how many
-// mergeable entries remain. A call that a service or consumer still waits for is not merged,
-// because the callers' thread counts already limit such calls.
-func (r *Run) mergeQueuedCallsOfInstance(now sim.Time, inst *instance) int {
+// mergeQueuedCallsOfInstance merges similar calls in one instance's queue to save memory, and
+// returns how many mergeable entries remain. It skips calls that a service or consumer still waits
+// for, because the callers' thread counts already limit their number.
+func (r *Run) mergeQueuedCallsOfInstance(now sim.Time, inst *serviceInstance) int {
 	if inst.queueHead == noCall {
 		return 0
 	}
@@ -70,8 +69,8 @@ func (r *Run) mergeQueuedCallsOfInstance(now sim.Time, inst *instance) int {
 		if key, ok := r.mergeKeyOfQueuedCall(now, c, wait); ok {
 			if into, found := kept[key]; found {
 				*link = c.next
-				r.setMergedCount(into, r.calls[into].mergedCount+c.mergedCount)
-				r.freeWithParent(id)
+				r.setMergedCount(into, r.calls[into].mergedCallCount+c.mergedCallCount)
+				r.freeCallAndParent(id)
 				continue
 			}
 			kept[key] = id
@@ -84,14 +83,14 @@ func (r *Run) mergeQueuedCallsOfInstance(now sim.Time, inst *instance) int {
 // mergeIntoQueueTail merges a newly arrived call into the last call of the instance's queue if they
 // are similar, and reports whether it did. This shortcut saves most of the work of
 // mergeQueuedCalls.
-func (r *Run) mergeIntoQueueTail(now sim.Time, inst *instance, id callID) bool {
+func (r *Run) mergeIntoQueueTail(now sim.Time, inst *serviceInstance, id callID) bool {
 	wait := now.Sub(r.calls[inst.queueHead].sentAt)
 	key, mergeable := r.mergeKeyOfQueuedCall(now, &r.calls[id], wait)
 	if last, ok := r.mergeKeyOfQueuedCall(now, &r.calls[inst.queueTail], wait); !mergeable || !ok || key != last {
 		return false
 	}
-	r.setMergedCount(inst.queueTail, r.calls[inst.queueTail].mergedCount+r.calls[id].mergedCount)
-	r.freeWithParent(id)
+	r.setMergedCount(inst.queueTail, r.calls[inst.queueTail].mergedCallCount+r.calls[id].mergedCallCount)
+	r.freeCallAndParent(id)
 	return true
 }
 
@@ -99,30 +98,30 @@ func (r *Run) mergeIntoQueueTail(now sim.Time, inst *instance, id callID) bool {
 // all. wait is how long the oldest call in the queue has waited.
 func (r *Run) mergeKeyOfQueuedCall(now sim.Time, c *call, wait time.Duration) (key callMergeKey, mergeable bool) {
 	key = callMergeKey{requestSourceIndex: c.requestSourceIndex, failedAttempts: -1}
-	if c.parent != noCall {
-		parent := &r.calls[c.parent]
+	if c.parentCall != noCall {
+		parent := &r.calls[c.parentCall]
 		if !parent.isExternalRequest() {
 			return key, false
 		}
-		key.failedAttempts, wait = parent.failedAttempts, min(wait, r.participants[parent.executor].timeout)
+		key.failedAttempts, wait = parent.failedAttempts, min(wait, r.callParticipants[parent.executingParticipant].timeout)
 	}
-	key.sentAt, key.requestStart = roundDownToTimeBucket(c.sentAt, wait, r.mergePrecisionInBits), roundDownToTimeBucket(c.requestStart, max(wait, now.Sub(c.requestStart)), r.mergePrecisionInBits)
+	key.sentAt, key.requestStart = roundDownToTimeBucket(c.sentAt, wait, r.mergePrecisionInBits), roundDownToTimeBucket(c.requestStartedAt, max(wait, now.Sub(c.requestStartedAt)), r.mergePrecisionInBits)
 	return key, true
 }
 
-// setMergedCount sets how many merged calls an entry stands for. It sets the same count on the
-// request that waits for the call, if any.
+// setMergedCount sets how many identical calls one queue entry represents. If an external request
+// waits for the call, its count is set too.
 func (r *Run) setMergedCount(id callID, weight int64) {
 	c := &r.calls[id]
-	c.mergedCount = weight
-	if c.parent != noCall {
-		r.calls[c.parent].mergedCount = weight
+	c.mergedCallCount = weight
+	if c.parentCall != noCall {
+		r.calls[c.parentCall].mergedCallCount = weight
 	}
 }
 
-// freeWithParent frees a call and the request that waits for it, if any.
-func (r *Run) freeWithParent(id callID) {
-	parent := r.calls[id].parent
+// freeCallAndParent frees a call and the request that waits for it, if any.
+func (r *Run) freeCallAndParent(id callID) {
+	parent := r.calls[id].parentCall
 	r.freeCall(id)
 	if parent != noCall {
 		r.freeCall(parent)
@@ -136,8 +135,8 @@ func (r *Run) splitMergedCall(id callID, weight int64) callID {
 	c, p := &r.calls[id], &r.calls[part]
 	generation, listed := p.generation, p.isInThreadHolderList
 	*p = *c
-	p.generation, p.isInThreadHolderList, p.next, p.mergedCount = generation, listed, noCall, weight
-	c.mergedCount -= weight
+	p.generation, p.isInThreadHolderList, p.next, p.mergedCallCount = generation, listed, noCall, weight
+	c.mergedCallCount -= weight
 	return part
 }
 
@@ -145,47 +144,47 @@ func (r *Run) splitMergedCall(id callID, weight int64) callID {
 // request that waits for the call is split off too.
 func (r *Run) splitOffSingleCall(now sim.Time, id callID) callID {
 	one := r.splitMergedCall(id, 1)
-	if parent := r.calls[id].parent; parent != noCall {
+	if parent := r.calls[id].parentCall; parent != noCall {
 		request := r.splitMergedCall(parent, 1)
-		r.calls[one].parent, r.calls[request].child = request, one
-		r.scheduleDeadline(now, one)
+		r.calls[one].parentCall, r.calls[request].childCall = request, one
+		r.scheduleSplitCallDeadline(now, one)
 	}
 	return one
 }
 
-// scheduleDeadline schedules the timeout of a call that was split from a merged call. Such a call
+// scheduleSplitCallDeadline schedules the timeout of a call that was split from a merged call. Such a call
 // cannot be appended to its caller's timeoutQueue, which must stay ordered by deadline.
-func (r *Run) scheduleDeadline(now sim.Time, id callID) {
-	if deadline := r.deadline(id); deadline != sim.Never {
-		r.schedule(max(now, min(deadline, now.Add(deadlineCheckInterval))), evSplitCallDeadline, id)
+func (r *Run) scheduleSplitCallDeadline(now sim.Time, id callID) {
+	if deadline := r.callDeadline(id); deadline != sim.Never {
+		r.scheduleCallEvent(max(now, min(deadline, now.Add(deadlineCheckInterval))), evSplitCallDeadline, id)
 	}
 }
 
-// deadline returns when the caller abandons a call. It returns sim.Never if the call has no timeout
+// callDeadline returns when the caller abandons a call. It returns sim.Never if the call has no timeout
 // or has already been abandoned.
-func (r *Run) deadline(id callID) sim.Time {
+func (r *Run) callDeadline(id callID) sim.Time {
 	c := &r.calls[id]
-	if c.parent == noCall || r.participants[r.calls[c.parent].executor].timeout == forever {
+	if c.parentCall == noCall || r.callParticipants[r.calls[c.parentCall].executingParticipant].timeout == forever {
 		return sim.Never
 	}
-	return c.sentAt.Add(r.participants[r.calls[c.parent].executor].timeout)
+	return c.sentAt.Add(r.callParticipants[r.calls[c.parentCall].executingParticipant].timeout)
 }
 
-func (r *Run) onDeadline(now sim.Time, id callID) {
-	if now < r.deadline(id) {
-		r.scheduleDeadline(now, id)
+func (r *Run) onSplitCallDeadline(now sim.Time, id callID) {
+	if now < r.callDeadline(id) {
+		r.scheduleSplitCallDeadline(now, id)
 		return
 	}
 	r.abandonCall(now, id)
 }
 
-// spreadMergedRetryOverInstances divides the retries of merged requests evenly over the instances
-// of the called service. It sends all portions but the last, which stays in entry id for the caller
-// to send.
+// spreadMergedRetryOverInstances divides a retry that represents several merged requests evenly
+// over the instances of the called service. It sends one portion to each instance but the last. The
+// remaining portion stays in entry id, and the calling function sends it.
 func (r *Run) spreadMergedRetryOverInstances(now sim.Time, id callID) {
-	to := r.participants[r.calls[id].executor].downstreamServiceIndices[0]
-	for left := int64(r.participants[to].instanceCount); left > 1 && r.calls[id].mergedCount > 1; left-- {
-		r.sendCall(now, r.splitMergedCall(id, (r.calls[id].mergedCount+left-1)/left))
+	to := r.callParticipants[r.calls[id].executingParticipant].downstreamServiceIndices[0]
+	for left := int64(r.callParticipants[to].instanceCount); left > 1 && r.calls[id].mergedCallCount > 1; left-- {
+		r.sendCall(now, r.splitMergedCall(id, (r.calls[id].mergedCallCount+left-1)/left))
 	}
 }
 
@@ -193,22 +192,22 @@ func (r *Run) spreadMergedRetryOverInstances(now sim.Time, id callID) {
 // whose backoff started at nearly the same time. It reports whether the request was merged.
 func (r *Run) mergeBackingOffRequest(now sim.Time, id callID) bool {
 	c := &r.calls[id]
-	src, backoff := &r.requestSources[c.requestSourceIndex], r.participants[c.executor].backoff
+	src, backoff := &r.requestSources[c.requestSourceIndex], r.callParticipants[c.executingParticipant].retryBackoff
 	if src.requestsAwaitingRetry <= int64(r.callMergeThreshold/4) {
 		return false
 	}
-	// A time bucket is shorter than the backoff, so all requests that began backing off in the
-	// current bucket are still waiting.
+	// Start a new map for each time bucket. A bucket is shorter than the backoff, so every request
+	// in the map is still waiting and can be merged into.
 	if current := roundDownToTimeBucket(now, backoff, mergeTimePrecisionBits); src.backingOffRequestsByKey == nil || current != src.backoffBucketStart {
 		src.backingOffRequestsByKey, src.backoffBucketStart = make(map[callMergeKey]callID), current
 	}
-	key := callMergeKey{failedAttempts: c.failedAttempts, requestStart: roundDownToTimeBucket(c.requestStart, max(backoff, now.Sub(c.requestStart)), mergeTimePrecisionBits)}
+	key := callMergeKey{failedAttempts: c.failedAttempts, requestStart: roundDownToTimeBucket(c.requestStartedAt, max(backoff, now.Sub(c.requestStartedAt)), mergeTimePrecisionBits)}
 	into, found := src.backingOffRequestsByKey[key]
 	if !found {
 		src.backingOffRequestsByKey[key] = id
 		return false
 	}
-	r.calls[into].mergedCount += c.mergedCount
+	r.calls[into].mergedCallCount += c.mergedCallCount
 	r.freeCall(id)
 	return true
 }

@@ -7,26 +7,26 @@ import (
 // A call is one entry in Run.calls. It is either a call that a service instance handles, or an
 // external request together with all of its retries.
 type call struct {
-	requestStart         sim.Time      // when the originating request was first made
+	requestStartedAt     sim.Time      // when the originating request was first made
 	sentAt               sim.Time      // when the call was sent to its instance
-	mergedCount          int64         // number of merged calls that this entry stands for; 1 once it has a thread
+	mergedCallCount      int64         // number of identical calls merged into this entry; 1 once the call has a thread
 	consumerCallTag      int64         // the tag passed to Run.CallFromConsumer
 	threadAcquiredAt     sim.Time      // when the call got a thread; sim.Never if it has none
-	isInThreadHolderList bool          // this entry is listed in Run.callsHoldingThreads
-	parent               callID        // the call that waits for this one, or noCall
-	child                callID        // the call that this one waits for, or noCall
+	isInThreadHolderList bool          // whether this entry is listed in Run.callsHoldingThreads
+	parentCall           callID        // the call that waits for this one, or noCall
+	childCall            callID        // the call that this one waits for, or noCall
 	next                 callID        // next call in the instance's queue, or in the free list
-	executor             participantID // the service or external caller that executes this call
+	executingParticipant participantID // the service or external caller that executes this call
 	requestSourceIndex   int32         // index of the originating request source; -1 if there is none
 	consumerID           int32
 	instanceIndex        int32  // index into Run.instances; -1 for an external request
 	generation           uint32 // incremented each time this entry is freed, to detect stale events
-	failedAttempts       int32  // failed attempts of the current downstream call
-	downstreamCallIndex  int32  // index of the current downstream call among the executor's downstream services
+	failedAttempts       int32  // number of failed attempts at the current downstream call
+	downstreamCallIndex  int32  // position of the current call in the list of downstream services to call
 	inUse                bool
-	isQueuedOrRunning    bool // the call is queued or running at its instance
-	awaitsPublish        bool // the call is waiting for its published record to be acknowledged
-	succeeded            bool // outcome of the call while its response is in transit
+	isQueuedOrRunning    bool // whether the call is queued or running at its service instance
+	awaitsPublish        bool // whether the call is waiting for Kafka to acknowledge its published record
+	succeeded            bool // whether the call succeeded; set when its response is sent
 }
 
 // isExternalRequest reports whether the call is an external request, rather than a call from a service or a
@@ -45,7 +45,7 @@ func (r *Run) newCall() callID {
 	}
 	c := &r.calls[id]
 	r.liveCallCount++
-	*c = call{generation: c.generation, isInThreadHolderList: c.isInThreadHolderList, mergedCount: 1, threadAcquiredAt: sim.Never, parent: noCall, child: noCall, next: noCall, instanceIndex: -1, inUse: true}
+	*c = call{generation: c.generation, isInThreadHolderList: c.isInThreadHolderList, mergedCallCount: 1, threadAcquiredAt: sim.Never, parentCall: noCall, childCall: noCall, next: noCall, instanceIndex: -1, inUse: true}
 	return id
 }
 
@@ -58,33 +58,33 @@ func (r *Run) freeCall(id callID) {
 	r.freeListHead = id
 }
 
-// runNextStep continues a call after its previous step: it makes the next downstream call,
+// runNextStepOfCall continues a call after its previous step: it makes the next downstream call,
 // publishes a record, or finishes.
-func (r *Run) runNextStep(now sim.Time, id callID) {
+func (r *Run) runNextStepOfCall(now sim.Time, id callID) {
 	c := &r.calls[id]
 	switch {
-	case int(c.downstreamCallIndex) < len(r.participants[c.executor].downstreamServiceIndices):
+	case int(c.downstreamCallIndex) < len(r.callParticipants[c.executingParticipant].downstreamServiceIndices):
 		r.callDownstream(now, id)
 	case c.instanceIndex < 0:
 		r.completeRequest(now, id, true)
-	case r.participants[c.executor].publishesToKafka:
+	case r.callParticipants[c.executingParticipant].publishesToKafka:
 		c.awaitsPublish = true
-		at := int(c.instanceIndex - r.participants[c.executor].firstInstance)
-		r.opts.Environment.Publish(now, PublishedRecord{int(c.executor), at, int(c.requestSourceIndex), c.requestStart, int64(id)<<callGenerationBits | int64(c.generation)})
+		at := int(c.instanceIndex - r.callParticipants[c.executingParticipant].firstInstanceIndex)
+		r.opts.Environment.Publish(now, PublishedRecord{int(c.executingParticipant), at, int(c.requestSourceIndex), c.requestStartedAt, int64(id)<<callGenerationBits | int64(c.generation)})
 	default:
 		r.finishCall(now, id, true)
 	}
 }
 
-// CompletePublish reports whether Kafka acknowledged the record that a service published. The call
-// that waits for the record resumes after the events that are already scheduled for now.
+// CompletePublish notifies the Run of whether Kafka acknowledged a record that a service published.
+// The call that waits for the record resumes after the events that are already scheduled for now.
 func (r *Run) CompletePublish(now sim.Time, ticket int64, succeeded bool) {
 	id, event := callID(ticket>>callGenerationBits), evPublishAcked
 	if !succeeded {
 		event = evPublishFailed
 	}
 	if r.calls[id].generation == uint32(ticket) {
-		r.schedule(now, event, id)
+		r.scheduleCallEvent(now, event, id)
 	}
 }
 
@@ -93,7 +93,7 @@ func (r *Run) callDownstream(now sim.Time, parent callID) {
 	if r.liveCallCount >= r.callCountForNextMerge {
 		r.mergeQueuedCalls(now)
 	}
-	if r.calls[parent].mergedCount > 1 {
+	if r.calls[parent].mergedCallCount > 1 {
 		r.spreadMergedRetryOverInstances(now, parent)
 	}
 	r.sendCall(now, parent)
@@ -103,21 +103,21 @@ func (r *Run) callDownstream(now sim.Time, parent callID) {
 func (r *Run) sendCall(now sim.Time, parent callID) {
 	id := r.newCall()
 	parentCall, c := &r.calls[parent], &r.calls[id]
-	p := &r.participants[parentCall.executor]
+	p := &r.callParticipants[parentCall.executingParticipant]
 	to := participantID(p.downstreamServiceIndices[parentCall.downstreamCallIndex])
-	s := &r.participants[to]
-	parentCall.child, c.parent, c.executor, c.instanceIndex = id, parent, to, s.firstInstance+s.nextInstance
-	c.requestStart, c.requestSourceIndex, c.sentAt, c.mergedCount = parentCall.requestStart, parentCall.requestSourceIndex, now, parentCall.mergedCount
-	if s.nextInstance++; s.nextInstance == s.instanceCount {
-		s.nextInstance = 0
+	s := &r.callParticipants[to]
+	parentCall.childCall, c.parentCall, c.executingParticipant, c.instanceIndex = id, parent, to, s.firstInstanceIndex+s.nextRoundRobinInstance
+	c.requestStartedAt, c.requestSourceIndex, c.sentAt, c.mergedCallCount = parentCall.requestStartedAt, parentCall.requestSourceIndex, now, parentCall.mergedCallCount
+	if s.nextRoundRobinInstance++; s.nextRoundRobinInstance == s.instanceCount {
+		s.nextRoundRobinInstance = 0
 	}
 	if p.timeout < forever {
 		if p.pendingTimeouts.add(pendingAttempt{now.Add(p.timeout), id, c.generation}, r.calls) {
-			r.opts.Engine.Schedule(now.Add(p.timeout), r.opts.EventKind, parentCall.executor, evTimeoutCheck<<callGenerationBits)
+			r.opts.Engine.Schedule(now.Add(p.timeout), r.opts.EventKind, parentCall.executingParticipant, evTimeoutCheck<<callGenerationBits)
 		}
 	}
 	if s.networkDelay > 0 {
-		r.schedule(now.Add(s.networkDelay), evCallArrival, id)
+		r.scheduleCallEvent(now.Add(s.networkDelay), evCallArrival, id)
 		return
 	}
 	r.onCallArrival(now, id)
@@ -129,17 +129,17 @@ func (r *Run) onCallArrival(now sim.Time, id callID) {
 	c := &r.calls[id]
 	inst := &r.instances[c.instanceIndex]
 	c.isQueuedOrRunning = inst.activeCrashFaultCount == 0
-	for c.mergedCount > 1 && c.isQueuedOrRunning && inst.freeThreads > 0 {
+	for c.mergedCallCount > 1 && c.isQueuedOrRunning && inst.freeThreads > 0 {
 		inst.freeThreads--
-		r.startWork(now, r.splitOffSingleCall(now, id))
+		r.startCallOnThread(now, r.splitOffSingleCall(now, id))
 		c = &r.calls[id]
 	}
 	switch {
-	case !c.isQueuedOrRunning: // the instance is down
+	case !c.isQueuedOrRunning: // The instance is down, so fail the call immediately.
 		r.sendResponse(now, id, false)
 	case inst.freeThreads > 0:
 		inst.freeThreads--
-		r.startWork(now, id)
+		r.startCallOnThread(now, id)
 	case inst.queueHead == noCall:
 		inst.queueHead, inst.queueTail = id, id
 	case r.hasMergedCalls && r.mergeIntoQueueTail(now, inst, id):
@@ -148,24 +148,26 @@ func (r *Run) onCallArrival(now sim.Time, id callID) {
 	}
 }
 
-// startWork starts a call's own work on a thread.
-func (r *Run) startWork(now sim.Time, id callID) {
+// startCallOnThread records that a call has acquired a thread, and schedules the end of its service
+// time.
+func (r *Run) startCallOnThread(now sim.Time, id callID) {
 	c := &r.calls[id]
 	if c.threadAcquiredAt = now; !c.isInThreadHolderList {
 		c.isInThreadHolderList, r.callsHoldingThreads = true, append(r.callsHoldingThreads, id)
 	}
-	s := &r.participants[c.executor]
-	r.schedule(now.Add(r.instances[c.instanceIndex].scaledWorkTime(s.serviceTime.draw(&s.random))), evWorkDone, id)
+	s := &r.callParticipants[c.executingParticipant]
+	r.scheduleCallEvent(now.Add(r.instances[c.instanceIndex].scaledWorkTime(s.serviceTime.draw(&s.random))), evWorkDone, id)
 }
 
-// onWorkDone handles the end of a call's own work, which may fail at the instance's error rate.
+// onWorkDone handles the end of a call's service time. The call fails with the instance's error
+// rate, and otherwise continues with its downstream calls.
 func (r *Run) onWorkDone(now sim.Time, id callID) {
 	c := &r.calls[id]
-	if successRate := r.instances[c.instanceIndex].successRate; successRate < 1 && !r.participants[c.executor].random.Bernoulli(successRate) {
+	if successRate := r.instances[c.instanceIndex].successRate; successRate < 1 && !r.callParticipants[c.executingParticipant].random.Bernoulli(successRate) {
 		r.finishCall(now, id, false)
 		return
 	}
-	r.runNextStep(now, id)
+	r.runNextStepOfCall(now, id)
 }
 
 // finishCall releases a call's thread to the next queued call and sends the response.
@@ -177,11 +179,11 @@ func (r *Run) finishCall(now sim.Time, id callID, succeeded bool) {
 	switch next := inst.queueHead; {
 	case next == noCall:
 		inst.freeThreads++
-	case r.calls[next].mergedCount > 1:
-		r.startWork(now, r.splitOffSingleCall(now, next))
+	case r.calls[next].mergedCallCount > 1:
+		r.startCallOnThread(now, r.splitOffSingleCall(now, next))
 	default:
 		inst.queueHead = r.calls[next].next
-		r.startWork(now, next)
+		r.startCallOnThread(now, next)
 	}
 	r.sendResponse(now, id, succeeded)
 }
@@ -190,8 +192,8 @@ func (r *Run) finishCall(now sim.Time, id callID, succeeded bool) {
 func (r *Run) sendResponse(now sim.Time, id callID, succeeded bool) {
 	c := &r.calls[id]
 	c.succeeded = succeeded
-	if network := r.participants[c.executor].networkDelay; network > 0 {
-		r.schedule(now.Add(network), evResponseArrival, id)
+	if network := r.callParticipants[c.executingParticipant].networkDelay; network > 0 {
+		r.scheduleCallEvent(now.Add(network), evResponseArrival, id)
 		return
 	}
 	r.deliverResponse(now, id)
@@ -200,42 +202,42 @@ func (r *Run) sendResponse(now sim.Time, id callID, succeeded bool) {
 // recordThreadTime adds the time for which a call has held its thread to the service's busy time.
 func (r *Run) recordThreadTime(now sim.Time, c *call) {
 	if from, until := max(c.threadAcquiredAt, r.opts.Start), min(now, r.opts.End); until > from {
-		r.participants[c.executor].busyTime += until.Sub(from)
+		r.callParticipants[c.executingParticipant].busyTime += until.Sub(from)
 	}
 }
 
 // deliverResponse passes a call's response to its parent, if the parent is still waiting.
 func (r *Run) deliverResponse(now sim.Time, id callID) {
-	parent, succeeded := r.calls[id].parent, r.calls[id].succeeded
+	parent, succeeded := r.calls[id].parentCall, r.calls[id].succeeded
 	r.freeCall(id)
 	if parent == noCall {
 		return
 	}
 	c := &r.calls[parent]
-	c.child = noCall
+	c.childCall = noCall
 	if !succeeded {
 		r.onAttemptFailed(now, parent)
 		return
 	}
 	c.downstreamCallIndex++
 	c.failedAttempts = 0
-	r.runNextStep(now, parent)
+	r.runNextStepOfCall(now, parent)
 }
 
 // onAttemptFailed handles an attempt that returned an error or timed out, by retrying or failing
 // the call.
 func (r *Run) onAttemptFailed(now sim.Time, id callID) {
 	c := &r.calls[id]
-	p := &r.participants[c.executor]
+	p := &r.callParticipants[c.executingParticipant]
 	c.failedAttempts++
 	switch {
-	case int(c.failedAttempts) <= p.maxRetries && p.backoff == 0:
+	case int(c.failedAttempts) <= p.maxRetries && p.retryBackoff == 0:
 		r.callDownstream(now, id)
 	case int(c.failedAttempts) <= p.maxRetries:
 		if c.isExternalRequest() && (!r.admitToRetryBuffer(now, id) || r.mergeBackingOffRequest(now, id)) {
 			return
 		}
-		r.schedule(now.Add(p.backoff), evRetry, id)
+		r.scheduleCallEvent(now.Add(p.retryBackoff), evRetry, id)
 	case c.instanceIndex < 0:
 		r.completeRequest(now, id, false)
 	default:
@@ -246,7 +248,7 @@ func (r *Run) onAttemptFailed(now sim.Time, id callID) {
 // retryCall makes the next attempt of a call after its backoff.
 func (r *Run) retryCall(now sim.Time, id callID) {
 	if c := &r.calls[id]; c.isExternalRequest() {
-		r.requestSources[c.requestSourceIndex].requestsAwaitingRetry -= c.mergedCount
+		r.requestSources[c.requestSourceIndex].requestsAwaitingRetry -= c.mergedCallCount
 	}
 	r.callDownstream(now, id)
 }

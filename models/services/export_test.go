@@ -9,8 +9,8 @@ func (r *Run) SetMergeThreshold(calls int) {
 // that are now in timeout queues.
 func (r *Run) StoredCallAndAttemptCount() int {
 	n := len(r.calls)
-	for i := range r.participants {
-		n += len(r.participants[i].pendingTimeouts.attempts)
+	for i := range r.callParticipants {
+		n += len(r.callParticipants[i].pendingTimeouts.attempts)
 	}
 	return n
 }

@@ -8,17 +8,17 @@ type RequestOutcome uint8
 // The request outcomes.
 const (
 	Answered RequestOutcome = iota
-	Failed                  // the last attempt failed
-	Dropped                 // the retry buffer was full
+	Failed                  // the request's last attempt failed
+	Dropped                 // the request was discarded because the retry buffer was full
 )
 
-// StartRequest starts an external request at now. caller is an index into Options.Requests. Use it
-// when Options.RequestRateCurves is nil, so that the Run generates no requests itself.
+// StartRequest starts an external request at now. caller is an index into Options.RequestSources.
+// Use it when Options.RequestRateCurves is nil, so that the Run generates no requests itself.
 func (r *Run) StartRequest(now sim.Time, caller int) {
 	r.requestSources[caller].counts.Total++
 	id := r.newCall()
 	c := &r.calls[id]
-	c.executor, c.requestSourceIndex, c.requestStart = participantID(len(r.opts.Services)+caller), int32(caller), now
+	c.executingParticipant, c.requestSourceIndex, c.requestStartedAt = participantID(len(r.opts.Services)+caller), int32(caller), now
 	r.callDownstream(now, id)
 }
 
@@ -30,7 +30,7 @@ func (r *Run) InstanceCount() int { return len(r.instances) }
 // queue. It returns 0 if that call comes from a consumer, and sim.Never if the queue is empty.
 func (r *Run) OldestQueuedRequestStart(instance int) sim.Time {
 	if first := r.instances[instance].queueHead; first != noCall {
-		return r.calls[first].requestStart
+		return r.calls[first].requestStartedAt
 	}
 	return sim.Never
 }
@@ -39,16 +39,16 @@ func (r *Run) OldestQueuedRequestStart(instance int) sim.Time {
 // These are calls that their caller has abandoned, and calls of requests without a timeout. No
 // outcome is reported for a removed request.
 func (r *Run) HalveBacklog(instance int) {
-	inst, carry := &r.instances[instance], int64(0) // carry is 1 after an odd number of calls
+	inst, carry := &r.instances[instance], int64(0) // carry holds the remainder from halving the previous entry's count.
 	link := &inst.queueHead
 	for id := *link; id != noCall; id = *link {
 		c := &r.calls[id]
-		if c.parent == noCall || r.calls[c.parent].isExternalRequest() && r.participants[r.calls[c.parent].executor].timeout == forever {
-			left := (c.mergedCount + carry) / 2
-			carry = (c.mergedCount + carry) % 2
+		if c.parentCall == noCall || r.calls[c.parentCall].isExternalRequest() && r.callParticipants[r.calls[c.parentCall].executingParticipant].timeout == forever {
+			left := (c.mergedCallCount + carry) / 2
+			carry = (c.mergedCallCount + carry) % 2
 			if left == 0 {
 				*link = c.next
-				r.freeWithParent(id)
+				r.freeCallAndParent(id)
 				continue
 			}
 			r.setMergedCount(id, left)
@@ -61,8 +61,8 @@ func (r *Run) HalveBacklog(instance int) {
 // already timed out.
 func (r *Run) DoubleAbandonedBacklog(instance int) {
 	for id := r.instances[instance].queueHead; id != noCall; id = r.calls[id].next {
-		if c := &r.calls[id]; c.parent == noCall {
-			c.mergedCount *= 2
+		if c := &r.calls[id]; c.parentCall == noCall {
+			c.mergedCallCount *= 2
 		}
 	}
 }

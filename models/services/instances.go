@@ -10,8 +10,8 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// An instance is one process of a service.
-type instance struct {
+// A serviceInstance is one process of a service.
+type serviceInstance struct {
 	serviceIndex          int32
 	freeThreads           int32  // number of idle threads
 	queueHead, queueTail  callID // FIFO queue of calls that wait for a thread
@@ -23,7 +23,7 @@ type instance struct {
 
 // scaledWorkTime returns how long work that starts now takes on the instance, given its current
 // slowdown.
-func (i *instance) scaledWorkTime(work time.Duration) time.Duration {
+func (i *serviceInstance) scaledWorkTime(work time.Duration) time.Duration {
 	if i.slowdownFactor == 1 {
 		return work
 	}
@@ -32,19 +32,19 @@ func (i *instance) scaledWorkTime(work time.Duration) time.Duration {
 
 // An InstanceFault describes how a fault degrades a service instance.
 type InstanceFault struct {
-	Slowdown  float64 // factor by which work takes longer; 1 for no slowdown
-	ErrorRate float64 // fraction of responses that are errors
-	Down      bool
+	SlowdownFactor float64 // factor by which work takes longer; 1 for no slowdown
+	ErrorRate      float64 // fraction of responses that are errors
+	Down           bool
 }
 
 // InstanceFaultOf returns the effect of a scenario's service fault on an instance.
 func InstanceFaultOf(f *scenario.Fault) InstanceFault {
-	return InstanceFault{Slowdown: max(1, f.Factor), ErrorRate: f.Share, Down: f.Kind == scenario.ServiceCrash}
+	return InstanceFault{SlowdownFactor: max(1, f.Factor), ErrorRate: f.Share, Down: f.Kind == scenario.ServiceCrash}
 }
 
 // InjectFault starts a fault on one instance of a service. Instances are numbered from 0.
 func (r *Run) InjectFault(now sim.Time, service, number int, fault InstanceFault) {
-	i := r.participants[service].firstInstance + int32(number)
+	i := r.callParticipants[service].firstInstanceIndex + int32(number)
 	inst := &r.instances[i]
 	inst.faults = append(inst.faults, fault)
 	inst.recomputeFaultEffects()
@@ -57,7 +57,7 @@ func (r *Run) InjectFault(now sim.Time, service, number int, fault InstanceFault
 
 // ClearFault ends a fault that InjectFault started.
 func (r *Run) ClearFault(service, number int, fault InstanceFault) {
-	inst := &r.instances[r.participants[service].firstInstance+int32(number)]
+	inst := &r.instances[r.callParticipants[service].firstInstanceIndex+int32(number)]
 	if i := slices.Index(inst.faults, fault); i >= 0 {
 		inst.faults = slices.Delete(inst.faults, i, i+1)
 		inst.recomputeFaultEffects()
@@ -67,10 +67,10 @@ func (r *Run) ClearFault(service, number int, fault InstanceFault) {
 	}
 }
 
-func (i *instance) recomputeFaultEffects() {
+func (i *serviceInstance) recomputeFaultEffects() {
 	i.slowdownFactor, i.successRate = 1, 1
 	for _, t := range i.faults {
-		i.slowdownFactor *= t.Slowdown
+		i.slowdownFactor *= t.SlowdownFactor
 		i.successRate *= 1 - t.ErrorRate
 	}
 }
@@ -89,12 +89,12 @@ func (r *Run) crashInstance(now sim.Time, i int32) {
 		if c.threadAcquiredAt != sim.Never {
 			r.recordThreadTime(now, c)
 		}
-		if c.child != noCall {
-			r.calls[c.child].parent = noCall
+		if c.childCall != noCall {
+			r.calls[c.childCall].parentCall = noCall
 		}
-		if c.parent != noCall {
-			r.calls[c.parent].child = noCall
-			r.scratchCallIDs = append(r.scratchCallIDs, c.parent)
+		if c.parentCall != noCall {
+			r.calls[c.parentCall].childCall = noCall
+			r.scratchCallIDs = append(r.scratchCallIDs, c.parentCall)
 		}
 		r.freeCall(callID(id))
 	}

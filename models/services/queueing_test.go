@@ -27,7 +27,7 @@ func newServiceFixture(rate float64, duration time.Duration, requests scenario.R
 	requests.Arrivals, requests.Buffer = scenario.PoissonArrivals, max(requests.Buffer, 1)
 	requests.Rate = scenario.RateCurve{Shape: scenario.ConstantRate, Peak: unit.Rate(rate), Weekend: 1}
 	f.run = services.New(services.Options{
-		Services: all, Requests: []scenario.RequestSource{requests}, RequestRateCurves: []*workload.Curve{workload.NewCurve(requests.Rate, duration)},
+		Services: all, RequestSources: []scenario.RequestSource{requests}, RequestRateCurves: []*workload.Curve{workload.NewCurve(requests.Rate, duration)},
 		Seed: 1, Engine: &f.engine, EventKind: 1, End: sim.Time(duration),
 	})
 	return f
@@ -128,7 +128,7 @@ func TestRetriesCauseMetastableFailure(t *testing.T) {
 	for _, c := range []struct {
 		rate      float64
 		retries   int
-		staysDown bool // the service must not recover
+		staysDown bool // whether the service is expected to stay overloaded after the fault
 	}{{280, 1, true}, {280, 0, false}, {140, 1, false}} {
 		const faultStart, faultEnd, later, end = 60 * time.Second, 70 * time.Second, 10 * time.Minute, 12 * time.Minute
 		f := newServiceFixture(c.rate, end, scenario.RequestSource{Timeout: time.Second, Retries: c.retries}, scenario.Service{
@@ -138,7 +138,7 @@ func TestRetriesCauseMetastableFailure(t *testing.T) {
 		if before.Answered < before.Total*99/100 {
 			t.Fatalf("%v/s: %d of %d requests are answered before anything breaks", c.rate, before.Answered, before.Total)
 		}
-		slow := services.InstanceFault{Slowdown: 100}
+		slow := services.InstanceFault{SlowdownFactor: 100}
 		f.run.InjectFault(sim.Time(faultStart), 0, 0, slow)
 		f.runUntil(faultEnd)
 		f.run.ClearFault(0, 0, slow)

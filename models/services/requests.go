@@ -8,12 +8,12 @@ import (
 
 // A requestSource generates external requests and counts their outcomes.
 type requestSource struct {
-	arrivals              workload.Arrivals
+	arrivals              workload.ArrivalGenerator
 	requestsAwaitingRetry int64 // number of requests that are backing off before a retry
 	retryBufferSize       int64
 	counts                tally.RequestCounts
 
-	backingOffRequestsByKey map[callMergeKey]callID // requests whose backoff began in the current time bucket; used only under overload
+	backingOffRequestsByKey map[callMergeKey]callID // requests that began their retry backoff in the current time bucket, for merging under overload
 	backoffBucketStart      sim.Time
 }
 
@@ -36,14 +36,14 @@ func (r *Run) onRequest(now sim.Time, i int) {
 func (r *Run) CallFromConsumer(at sim.Time, group int, consumerID int32, tag int64) {
 	id := r.newCall()
 	c := &r.calls[id]
-	c.executor, c.requestSourceIndex, c.consumerID, c.consumerCallTag = participantID(len(r.opts.Services)+len(r.requestSources)+group), -1, consumerID, tag
-	r.schedule(at, evRetry, id)
+	c.executingParticipant, c.requestSourceIndex, c.consumerID, c.consumerCallTag = participantID(len(r.opts.Services)+len(r.requestSources)+group), -1, consumerID, tag
+	r.scheduleCallEvent(at, evRetry, id)
 }
 
 // completeRequest records the final outcome of an external request or of a consumer's call.
 func (r *Run) completeRequest(now sim.Time, id callID, succeeded bool) {
 	c := &r.calls[id]
-	caller, since, consumerID, tag, weight := c.requestSourceIndex, c.requestStart, c.consumerID, c.consumerCallTag, c.mergedCount
+	caller, since, consumerID, tag, weight := c.requestSourceIndex, c.requestStartedAt, c.consumerID, c.consumerCallTag, c.mergedCallCount
 	r.freeCall(id)
 	if caller < 0 {
 		r.opts.Environment.OnResponse(now, consumerID, tag, succeeded)
@@ -77,19 +77,19 @@ func (r *Run) reportOutcome(now, since sim.Time, caller int32, outcome RequestOu
 func (r *Run) admitToRetryBuffer(now sim.Time, id callID) bool {
 	c := &r.calls[id]
 	src := &r.requestSources[c.requestSourceIndex]
-	if excess := c.mergedCount - (src.retryBufferSize - src.requestsAwaitingRetry); excess > 0 {
+	if excess := c.mergedCallCount - (src.retryBufferSize - src.requestsAwaitingRetry); excess > 0 {
 		src.counts.Dropped += excess
-		r.reportOutcome(now, c.requestStart, c.requestSourceIndex, Dropped, excess)
-		if c.mergedCount -= excess; c.mergedCount == 0 {
+		r.reportOutcome(now, c.requestStartedAt, c.requestSourceIndex, Dropped, excess)
+		if c.mergedCallCount -= excess; c.mergedCallCount == 0 {
 			r.freeCall(id)
 			return false
 		}
 	}
-	src.requestsAwaitingRetry += c.mergedCount
+	src.requestsAwaitingRetry += c.mergedCallCount
 	return true
 }
 
-// RequestCounts returns the outcomes so far for each element of Options.Requests.
+// RequestCounts returns the request outcomes so far for each element of Options.RequestSources.
 func (r *Run) RequestCounts() []tally.RequestCounts {
 	all := make([]tally.RequestCounts, len(r.requestSources))
 	for i := range r.requestSources {
@@ -97,7 +97,7 @@ func (r *Run) RequestCounts() []tally.RequestCounts {
 	}
 	for i := range r.calls {
 		if c := &r.calls[i]; c.inUse && c.isExternalRequest() {
-			all[c.requestSourceIndex].InFlight += c.mergedCount
+			all[c.requestSourceIndex].InFlight += c.mergedCallCount
 		}
 	}
 	return all

@@ -27,18 +27,18 @@ import (
 // Options configures the services to simulate and the event engine that runs them.
 type Options struct {
 	Services              []scenario.Service
-	Requests              []scenario.RequestSource
+	RequestSources        []scenario.RequestSource
 	RequestRateCurves     []*workload.Curve // rate of each request source; if nil, start requests with Run.StartRequest
 	ServicesCalledByGroup [][]int           // the services that each consumer group calls
-	SkipsRetriesByGroup   []bool            // per consumer group, whether a failed call is final; if false or nil, it is retried
+	SkipsRetriesByGroup   []bool            // per consumer group, whether failed calls are not retried; nil retries all
 	Seed                  uint64
-	Environment           Environment                                                   // may be nil if no service publishes and no consumer calls a service
+	Environment           Environment                                                   // handler of published records and consumer responses; may be nil if there are none
 	OnRequestEnd          func(now, since sim.Time, caller int, outcome RequestOutcome) // called with each request's outcome; may be nil
 
 	Engine    *sim.Engine
-	EventKind sim.Kind // kind of all scheduled events; pass them to Run.HandleEvent
+	EventKind sim.Kind // event kind that the Run schedules; the caller must pass such events to Run.HandleEvent
 	Start     sim.Time // when requests start to arrive
-	WarmupEnd sim.Time // latency is recorded for requests that start at or after this time
+	WarmupEnd sim.Time // end of the warm-up; only requests that start from then on record their latency
 	End       sim.Time // when requests stop arriving
 }
 
@@ -54,31 +54,32 @@ type Environment interface {
 
 // A PublishedRecord is a Kafka record that a service publishes while handling a call.
 type PublishedRecord struct {
-	Service, Instance  int
-	RequestSourceIndex int      // index into Options.Requests of the originating request; -1 if none
-	RequestStart       sim.Time // when the originating request was first made
-	CompletionTicket   int64    // pass this to Run.CompletePublish to report the outcome
+	ServiceIndex, InstanceIndex int
+	RequestSourceIndex          int      // index of the originating request's source in Options.RequestSources; -1 if none
+	RequestStart                sim.Time // when the originating request was first made
+	CompletionTicket            int64    // identifier of the waiting call, to be passed to Run.CompletePublish
 }
 
 // A Run holds the state of all services during one simulation run.
 type Run struct {
 	opts                Options
-	participants        []callParticipant // services, then request sources, then consumer groups
-	instances           []instance
+	callParticipants    []callParticipant // everything that makes calls: the services, then the request sources, then the consumer groups
+	instances           []serviceInstance
 	calls               []call
-	freeListHead        callID   // first entry of calls that is free for reuse
+	freeListHead        callID   // index of the first reusable entry in calls; noCall if there is none
 	callsHoldingThreads []callID // calls that have held a thread since the last ThreadUsage call
 	scratchCallIDs      []callID
 	requestSources      []requestSource
 
-	liveCallCount         int  // number of entries of calls that are in use
+	liveCallCount         int  // number of elements of the calls slice that are in use
 	callMergeThreshold    int  // call count above which waiting calls are merged; only tests change it
 	callCountForNextMerge int  // value of liveCallCount at which waiting calls are next merged
-	hasMergedCalls        bool // queues have been merged at least once in this run
+	hasMergedCalls        bool // whether queued calls have been merged at least once in this run
 	mergePrecisionInBits  int  // time precision of merged calls, in bits
 }
 
-// The entities that events refer to: indices into Run.calls and Run.participants.
+// A callID is an index into Run.calls, and a participantID is an index into Run.callParticipants.
+// Events use them as their entity.
 type (
 	callID        = sim.Entity
 	participantID = sim.Entity
@@ -91,17 +92,17 @@ type callParticipant struct {
 	downstreamServiceIndices []int
 	timeout                  time.Duration
 	maxRetries               int
-	backoff                  time.Duration
+	retryBackoff             time.Duration
 	pendingTimeouts          timeoutQueue
 
 	// The remaining fields are set only for services, not for request sources or consumer groups.
-	publishesToKafka             bool
-	firstInstance, instanceCount int32 // the service's range in Run.instances
-	nextInstance                 int32 // round-robin position within the service's instances
-	networkDelay                 time.Duration
-	serviceTime                  serviceTimeDistribution
-	random                       rng.Stream
-	busyTime                     time.Duration // thread time used between Options.Start and Options.End
+	publishesToKafka                  bool
+	firstInstanceIndex, instanceCount int32 // index of the service's first instance in Run.instances, and its number of instances
+	nextRoundRobinInstance            int32 // round-robin position within the service's instances
+	networkDelay                      time.Duration
+	serviceTime                       serviceTimeDistribution
+	random                            rng.Stream
+	busyTime                          time.Duration // thread time used between Options.Start and Options.End
 }
 
 // New returns a Run with idle services and schedules the first requests.
@@ -109,50 +110,50 @@ func New(o Options) *Run {
 	r := &Run{opts: o, freeListHead: noCall, callMergeThreshold: defaultCallMergeThreshold, callCountForNextMerge: defaultCallMergeThreshold, mergePrecisionInBits: mergeTimePrecisionBits}
 	for i := range o.Services {
 		s := &o.Services[i]
-		r.participants = append(r.participants, callParticipant{
-			downstreamServiceIndices: s.Calls, timeout: s.Timeout, maxRetries: s.Retries, backoff: s.Backoff, firstInstance: int32(len(r.instances)), instanceCount: int32(s.Instances),
+		r.callParticipants = append(r.callParticipants, callParticipant{
+			downstreamServiceIndices: s.Calls, timeout: s.Timeout, maxRetries: s.Retries, retryBackoff: s.Backoff, firstInstanceIndex: int32(len(r.instances)), instanceCount: int32(s.Instances),
 			networkDelay: s.Network, publishesToKafka: s.Publishes != nil, serviceTime: newServiceTimeDistribution(&s.Time), random: rng.New(o.Seed, "service/"+s.Name, "times"),
 		})
 		for range s.Instances {
-			r.instances = append(r.instances, instance{serviceIndex: int32(i), freeThreads: int32(s.Threads), queueHead: noCall, queueTail: noCall, slowdownFactor: 1, successRate: 1})
+			r.instances = append(r.instances, serviceInstance{serviceIndex: int32(i), freeThreads: int32(s.Threads), queueHead: noCall, queueTail: noCall, slowdownFactor: 1, successRate: 1})
 		}
 	}
-	for i := range o.Requests {
-		q := &o.Requests[i]
-		r.participants = append(r.participants, callParticipant{downstreamServiceIndices: []int{q.To}, timeout: q.Timeout, maxRetries: q.Retries, backoff: q.Backoff})
+	for i := range o.RequestSources {
+		q := &o.RequestSources[i]
+		r.callParticipants = append(r.callParticipants, callParticipant{downstreamServiceIndices: []int{q.To}, timeout: q.Timeout, maxRetries: q.Retries, retryBackoff: q.Backoff})
 		r.requestSources = append(r.requestSources, requestSource{retryBufferSize: int64(q.Buffer)})
 		if o.RequestRateCurves != nil {
-			r.requestSources[i].arrivals = workload.NewArrivals(o.RequestRateCurves[i], q.Arrivals, 0, 1, rng.New(o.Seed, "requests/"+q.Name, "arrivals"))
+			r.requestSources[i].arrivals = workload.NewArrivalGenerator(o.RequestRateCurves[i], q.Arrivals, 0, 1, rng.New(o.Seed, "requests/"+q.Name, "arrivals"))
 			r.scheduleNextRequest(i)
 		}
 	}
 	for i, calls := range o.ServicesCalledByGroup {
-		p := callParticipant{downstreamServiceIndices: calls, timeout: forever, maxRetries: math.MaxInt32, backoff: scenario.DefaultServiceCallBackoff}
+		p := callParticipant{downstreamServiceIndices: calls, timeout: forever, maxRetries: math.MaxInt32, retryBackoff: scenario.DefaultServiceCallBackoff}
 		if o.SkipsRetriesByGroup != nil && o.SkipsRetriesByGroup[i] {
 			p.maxRetries = 0
 		}
-		r.participants = append(r.participants, p)
+		r.callParticipants = append(r.callParticipants, p)
 	}
 	return r
 }
 
 // The event types. An event's entity is a call unless noted otherwise.
 const (
-	evRequestArrival    int64 = iota // a request arrives; the entity is its source
-	evTimeoutCheck                   // a caller's oldest outstanding call may have timed out; the entity is a participantID
+	evRequestArrival    int64 = iota // an external request arrives; the event's entity is the index of its request source
+	evTimeoutCheck                   // a caller's oldest outstanding call may have timed out; the event's entity identifies the caller
 	evCallArrival                    // a call reaches its instance over the network
-	evWorkDone                       // a call's own work is finished
+	evWorkDone                       // a call's service time has elapsed
 	evResponseArrival                // a call's response reaches its parent over the network
-	evRetry                          // a call makes its next or first attempt
+	evRetry                          // a call makes a retry, or a consumer's call makes its first attempt
 	evPublishAcked                   // a call's published record was acknowledged
 	evPublishFailed                  // a call's published record was rejected
-	evSplitCallDeadline              // a call that was split from a merged call may have expired
+	evSplitCallDeadline              // a call that was split from a merged queue entry may have timed out
 )
 
 const callGenerationBits = 32
 
-// schedule schedules an event for a call. The event is ignored if the call has ended by then.
-func (r *Run) schedule(at sim.Time, event int64, id callID) {
+// scheduleCallEvent schedules an event for a call. The event is ignored if the call has ended by then.
+func (r *Run) scheduleCallEvent(at sim.Time, event int64, id callID) {
 	r.opts.Engine.Schedule(at, r.opts.EventKind, id, event<<callGenerationBits|int64(r.calls[id].generation))
 }
 
@@ -182,7 +183,7 @@ func (r *Run) HandleEvent(now sim.Time, id sim.Entity, arg int64) {
 	case evPublishAcked, evPublishFailed:
 		r.finishCall(now, id, event == evPublishAcked)
 	case evSplitCallDeadline:
-		r.onDeadline(now, id)
+		r.onSplitCallDeadline(now, id)
 	}
 }
 
@@ -199,15 +200,15 @@ func (r *Run) ThreadUsage(now sim.Time) []tally.Service {
 	})
 	for i := range all {
 		s := &r.opts.Services[i]
-		all[i] = tally.Service{ThreadSeconds: float64(s.Instances*s.Threads) * min(now, r.opts.End).Sub(r.opts.Start).Seconds(), BusySeconds: r.participants[i].busyTime.Seconds()}
+		all[i] = tally.Service{AvailableThreadSeconds: float64(s.Instances*s.Threads) * min(now, r.opts.End).Sub(r.opts.Start).Seconds(), BusyThreadSeconds: r.callParticipants[i].busyTime.Seconds()}
 	}
 	return all
 }
 
-// BusyFraction returns the fraction of a service's threads that are busy now.
-func (r *Run) BusyFraction(service int) float64 {
+// BusyThreadFraction returns the fraction of a service's threads that are busy now.
+func (r *Run) BusyThreadFraction(service int) float64 {
 	s, free := &r.opts.Services[service], 0
-	for _, inst := range r.instances[r.participants[service].firstInstance:][:s.Instances] {
+	for _, inst := range r.instances[r.callParticipants[service].firstInstanceIndex:][:s.Instances] {
 		free += int(inst.freeThreads)
 	}
 	return 1 - float64(free)/float64(s.Instances*s.Threads)

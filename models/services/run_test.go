@@ -49,7 +49,7 @@ func TestEachRequestHasExactlyOneOutcome(t *testing.T) {
 		for at := time.Second; at < duration; at += time.Second {
 			s.runUntil(at)
 			checkTotals()
-			x := services.InstanceFault{Slowdown: float64(1 + pick(100)), ErrorRate: float64(pick(5)) / 4, Down: pick(3) == 0}
+			x := services.InstanceFault{SlowdownFactor: float64(1 + pick(100)), ErrorRate: float64(pick(5)) / 4, Down: pick(3) == 0}
 			service := pick(count)
 			n := pick(all[service].Instances)
 			s.run.InjectFault(sim.Time(at), service, n, x)
@@ -68,7 +68,7 @@ func TestEachRequestHasExactlyOneOutcome(t *testing.T) {
 func TestFullRetryBufferDropsRequests(t *testing.T) {
 	t.Parallel()
 	s := newServiceFixture(100, time.Second, scenario.RequestSource{Timeout: noTimeout, Retries: 1, Backoff: time.Minute, Buffer: 30}, scenario.Service{Instances: 1, Threads: 1, Time: fixedTime(0)})
-	s.run.InjectFault(0, 0, 0, services.InstanceFault{Slowdown: 1, Down: true})
+	s.run.InjectFault(0, 0, 0, services.InstanceFault{SlowdownFactor: 1, Down: true})
 	if e := s.runUntil(time.Hour); e.Failed != 30 || e.Dropped != e.Total-30 {
 		t.Errorf("of %d requests %d failed and %d are dropped; want 30, and all others", e.Total, e.Failed, e.Dropped)
 	}
@@ -86,9 +86,9 @@ func TestSlowInstanceSaturatesUpstreamServices(t *testing.T) {
 	if saturated := s.run.SaturatedServices(); len(saturated) > 0 {
 		t.Errorf("nothing is broken, and %v have no free thread", saturated)
 	}
-	s.run.InjectFault(sim.Time(10*time.Second), 2, 1, services.InstanceFault{Slowdown: 1000})
+	s.run.InjectFault(sim.Time(10*time.Second), 2, 1, services.InstanceFault{SlowdownFactor: 1000})
 	s.runUntil(14 * time.Second)
-	if got, want := s.run.SaturatedServices(), []services.Saturation{{ServiceIndex: 0, BlockedOnService: 1, BlockedOnInstance: -1}, {ServiceIndex: 1, BlockedOnService: 2, BlockedOnInstance: 1}}; !slices.Equal(got, want) {
+	if got, want := s.run.SaturatedServices(), []services.SaturatedService{{ServiceIndex: 0, BlockedOnService: 1, BlockedOnInstance: -1}, {ServiceIndex: 1, BlockedOnService: 2, BlockedOnInstance: 1}}; !slices.Equal(got, want) {
 		t.Errorf("%v; want %v", got, want)
 	}
 }
@@ -123,7 +123,7 @@ func TestPublishAndConsumerCallsUseEnvironment(t *testing.T) {
 			{Instances: 1, Threads: 1, Time: fixedTime(time.Millisecond), Publishes: &publishes, Timeout: noTimeout},
 			{Instances: 1, Threads: 1, Time: fixedTime(2 * time.Millisecond), Timeout: noTimeout},
 		},
-		Requests: []scenario.RequestSource{{Rate: curve, Arrivals: scenario.EvenlySpacedArrivals, Timeout: noTimeout}}, RequestRateCurves: []*workload.Curve{workload.NewCurve(curve, time.Second)},
+		RequestSources: []scenario.RequestSource{{Rate: curve, Arrivals: scenario.EvenlySpacedArrivals, Timeout: noTimeout}}, RequestRateCurves: []*workload.Curve{workload.NewCurve(curve, time.Second)},
 		ServicesCalledByGroup: [][]int{{1, 1}}, Engine: &p.engine, EventKind: 1, End: sim.Time(time.Second), Environment: p,
 	})
 	p.run.CallFromConsumer(sim.Time(2*time.Second), 0, 7, 8)

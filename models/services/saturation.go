@@ -2,18 +2,18 @@ package services
 
 import "github.com/kafkasim/kafkasim/sim"
 
-// A Saturation describes a service that has no free thread, and what most of its threads are
+// A SaturatedService describes a service that has no free thread, and what most of its threads are
 // waiting for.
-type Saturation struct {
+type SaturatedService struct {
 	ServiceIndex      int
 	BlockedOnService  int  // the downstream service that the threads wait for; -1 if none
-	BlockedOnInstance int  // instance of BlockedOnService with over half of the awaited calls; -1 if none
-	BlockedOnPublish  bool // the threads wait for their published records to be acknowledged
+	BlockedOnInstance int  // index of the downstream instance that holds over half of the awaited calls; -1 if none
+	BlockedOnPublish  bool // whether most threads are waiting for Kafka to acknowledge published records
 }
 
 // SaturatedServices returns the services that are saturated now.
-func (r *Run) SaturatedServices() []Saturation {
-	var all []Saturation
+func (r *Run) SaturatedServices() []SaturatedService {
+	var all []SaturatedService
 	for i := range r.opts.Services {
 		if r.isSaturated(i) {
 			all = append(all, r.diagnoseSaturation(i))
@@ -25,8 +25,8 @@ func (r *Run) SaturatedServices() []Saturation {
 // isSaturated reports whether a service has no free thread and has calls waiting for one.
 func (r *Run) isSaturated(service int) bool {
 	hasQueue := false
-	for k := range r.participants[service].instanceCount {
-		inst := &r.instances[r.participants[service].firstInstance+k]
+	for k := range r.callParticipants[service].instanceCount {
+		inst := &r.instances[r.callParticipants[service].firstInstanceIndex+k]
 		if inst.freeThreads > 0 && inst.activeCrashFaultCount == 0 {
 			return false
 		}
@@ -35,26 +35,26 @@ func (r *Run) isSaturated(service int) bool {
 	return hasQueue
 }
 
-func (r *Run) diagnoseSaturation(service int) Saturation {
+func (r *Run) diagnoseSaturation(service int) SaturatedService {
 	calls := make([]int, len(r.instances)) // outstanding calls of the service, per downstream instance
 	waiting, working, publishing := make([]int, len(r.opts.Services)), 0, 0
 	for i := range r.calls {
 		c := &r.calls[i]
 		switch {
-		case !c.isQueuedOrRunning || int(c.executor) != service || c.threadAcquiredAt == sim.Never:
+		case !c.isQueuedOrRunning || int(c.executingParticipant) != service || c.threadAcquiredAt == sim.Never:
 		case c.awaitsPublish:
 			publishing++
-		case c.child == noCall && c.failedAttempts > 0: // the call is backing off before a retry
-			waiting[r.participants[service].downstreamServiceIndices[c.downstreamCallIndex]]++
-		case c.child == noCall:
+		case c.childCall == noCall && c.failedAttempts > 0: // A call in retry backoff counts as waiting for its downstream service.
+			waiting[r.callParticipants[service].downstreamServiceIndices[c.downstreamCallIndex]]++
+		case c.childCall == noCall:
 			working++
 		default:
-			at := r.calls[c.child].instanceIndex
+			at := r.calls[c.childCall].instanceIndex
 			calls[at]++
 			waiting[r.instances[at].serviceIndex]++
 		}
 	}
-	out := Saturation{ServiceIndex: service, BlockedOnService: -1, BlockedOnInstance: -1}
+	out := SaturatedService{ServiceIndex: service, BlockedOnService: -1, BlockedOnInstance: -1}
 	for to, n := range waiting {
 		if n > working {
 			working, out.BlockedOnService = n, to
@@ -66,9 +66,9 @@ func (r *Run) diagnoseSaturation(service int) Saturation {
 	if out.BlockedOnService < 0 {
 		return out
 	}
-	blocker := &r.participants[out.BlockedOnService]
+	blocker := &r.callParticipants[out.BlockedOnService]
 	for k := range blocker.instanceCount {
-		if blocker.instanceCount > 1 && 2*calls[blocker.firstInstance+k] > waiting[out.BlockedOnService] {
+		if blocker.instanceCount > 1 && 2*calls[blocker.firstInstanceIndex+k] > waiting[out.BlockedOnService] {
 			out.BlockedOnInstance = int(k)
 		}
 	}

@@ -9,7 +9,7 @@ import (
 
 const forever = scenario.Forever
 
-// An pendingAttempt is a call whose caller waits for it until a deadline.
+// A pendingAttempt is a call whose caller waits for it until a deadline.
 type pendingAttempt struct {
 	deadline   sim.Time
 	call       callID
@@ -44,18 +44,18 @@ func (p *timeoutQueue) add(t pendingAttempt, calls []call) bool {
 // onTimeoutCheck abandons a participant's expired attempts and schedules a check for the next
 // deadline.
 func (r *Run) onTimeoutCheck(now sim.Time, caller participantID) {
-	p := &r.participants[caller].pendingTimeouts
+	p := &r.callParticipants[caller].pendingTimeouts
 	for p.head < len(p.attempts) {
 		t := p.attempts[p.head]
 		c := &r.calls[t.call]
-		isAwaited := c.generation == t.generation && c.parent != noCall
+		isAwaited := c.generation == t.generation && c.parentCall != noCall
 		if isAwaited && t.deadline > now {
 			r.opts.Engine.Schedule(t.deadline, r.opts.EventKind, caller, evTimeoutCheck<<callGenerationBits)
 			return
 		}
-		if isAwaited { // advance head only after abandonCall, so that a retry does not schedule a second timeout event
+		if isAwaited { // Abandon the call before advancing head, so that a retry does not schedule a second timeout event.
 			r.abandonCall(now, t.call)
-			p = &r.participants[caller].pendingTimeouts
+			p = &r.callParticipants[caller].pendingTimeouts
 		}
 		p.head++
 	}
@@ -64,7 +64,7 @@ func (r *Run) onTimeoutCheck(now sim.Time, caller participantID) {
 // abandonCall fails the current attempt of a call's parent. The service keeps working on the
 // abandoned call.
 func (r *Run) abandonCall(now sim.Time, id callID) {
-	parent := r.calls[id].parent
-	r.calls[id].parent, r.calls[parent].child = noCall, noCall
+	parent := r.calls[id].parentCall
+	r.calls[id].parentCall, r.calls[parent].childCall = noCall, noCall
 	r.onAttemptFailed(now, parent)
 }

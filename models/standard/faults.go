@@ -9,7 +9,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A standardFault is a fault that every cluster meets sooner or later.
+// A standardFault is one of the common failures that every setup is tested against, such as a
+// broker crash or a rolling restart.
 type standardFault struct {
 	name, description string
 	yamlEntries       []string      // entries for the scenario's faults list, starting at faultStart
@@ -23,7 +24,7 @@ type faultBuilder struct {
 	spec        *scenario.Spec
 	cluster     *scenario.Cluster
 	targetTopic *scenario.Topic // the topic whose first partition is targeted
-	downtime    time.Duration   // outage length; long enough for new leaders to be elected
+	downtime    time.Duration   // duration of each injected outage, long enough for new leaders to be elected
 	startupTime time.Duration   // time until a restarted broker serves requests
 }
 
@@ -48,7 +49,7 @@ func newFaultBuilder(spec *scenario.Spec) faultBuilder {
 		return fb
 	}
 	fb.cluster = &spec.Clusters[fb.targetTopic.Cluster]
-	fb.downtime = fb.cluster.Config.SessionTimeout + 6*time.Second // 6 s for the controller to fence the broker and for clients to refresh metadata
+	fb.downtime = fb.cluster.Config.SessionTimeout + 6*time.Second // The extra 6 s let the controller fence the broker and the clients refresh their metadata.
 	for i := range fb.cluster.Brokers {
 		fb.startupTime = max(fb.startupTime, fb.cluster.Brokers[i].Hardware.CleanLoad.P99)
 	}
@@ -140,7 +141,7 @@ func (fb *faultBuilder) isolatedLeaderFault(leader string, duration time.Duratio
 		f.skipReason = "the cluster has 1 broker"
 		return f
 	}
-	var others []string // may include the leader, which is never partitioned from itself
+	var others []string // all servers on the other side of the partition; listing the leader here does not cut it off from itself
 	for _, rack := range fb.cluster.AllRacks() {
 		others = append(others, "rack "+rack)
 	}
@@ -205,8 +206,8 @@ func (fb *faultBuilder) catchUpTime(outage time.Duration) time.Duration {
 	slowest := time.Duration(0)
 	for i := range fb.spec.Groups {
 		g := &fb.spec.Groups[i]
-		load := fb.peakRecordRate(g) * g.Processing.TotalTime().Seconds() / float64(max(1, g.Members)*g.Processing.Threads)
-		if load >= 0.9 { // at 90 % utilization or more, catching up outlasts the scenario or never ends
+		load := fb.peakRecordRate(g) * g.Processing.TotalTimePerRecord().Seconds() / float64(max(1, g.Members)*g.Processing.Threads)
+		if load >= 0.9 { // Use the maximum duration, because at 90 % utilization or more, catching up takes too long or never ends.
 			return maxFaultCaseDuration
 		}
 		slowest = max(slowest, time.Duration(float64(outage)*load/(1-load)))

@@ -17,7 +17,7 @@ func faultIndependentObjectives(spec *scenario.Spec) []string {
 		o := &spec.Objectives[i]
 		name, _ := result.SplitMetricName(o.Metric)
 		m, known := scenario.MetricByName(name)
-		if known && isRecordIntegrityMetric(name) && limitsHowBadMetricGets(o, m.Direction) {
+		if known && isRecordIntegrityMetric(name) && objectiveRequiresGoodOutcome(o, m.Direction) {
 			kept = append(kept, strconv.Quote(o.Expression))
 		}
 	}
@@ -33,12 +33,14 @@ func isRecordIntegrityMetric(metric string) bool {
 	return false
 }
 
-// limitsHowBadMetricGets reports whether an objective limits how bad a metric may get.
-func limitsHowBadMetricGets(o *scenario.Objective, better scenario.MetricDirection) bool {
+// objectiveRequiresGoodOutcome reports whether an objective demands a good value of its metric, as
+// "records.lost.acked < 1" does. It returns false for an objective that expects a bad value, such
+// as "records.lost.acked > 10".
+func objectiveRequiresGoodOutcome(o *scenario.Objective, better scenario.MetricDirection) bool {
 	if o.Aggregate != scenario.AggregateProbability {
 		return requiresBetterThanLimit(o.Op, better)
 	}
-	likely := scenario.LessIsBetter // assume that the objective gives the probability of a bad event
+	likely := scenario.LessIsBetter // By default the objective's inner condition is a bad event, so a lower probability is better.
 	if requiresBetterThanLimit(o.InnerOp, better) {
 		likely = scenario.MoreIsBetter
 	}

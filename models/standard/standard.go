@@ -27,16 +27,16 @@ type FaultCase struct {
 
 // The start time of a standard fault and the longest duration of its scenario.
 const (
-	faultStart           = 15 * time.Second // time under load before the fault, for clients and groups to settle
+	faultStart           = 15 * time.Second // time under load before the fault starts, so that clients and groups can settle
 	maxFaultCaseDuration = 5 * time.Minute
 )
 
-// FaultCasesFor returns one variant of a scenario for each standard fault, and the reason for each
-// fault that does not apply. read reads the files that the scenario refers to, as in
-// parse.Scenario, and may be nil if there are none.
+// FaultCasesFor returns a copy of the scenario for each standard fault, such as a broker crash or a
+// rack loss. It also returns the reason for each fault that does not apply. read reads the files
+// that the scenario refers to, as in parse.Scenario, and may be nil if there are none.
 //
-// Each variant replaces the scenario's faults with one standard fault, and lasts until the system
-// has recovered. A varying load is held at its peak. Only the objectives on loss, duplicates and
+// Each copy replaces the scenario's faults with one standard fault, and lasts until the system has
+// recovered. A varying load is held at its peak. Only the objectives on loss, duplicates and
 // ordering are kept, because the others refer to the scenario's own faults.
 func FaultCasesFor(spec *scenario.Spec, read parse.ReadFile) (cases []FaultCase, skipped []string) {
 	if _, err := models.ChooseModel(spec, "auto"); err != nil {
@@ -71,7 +71,7 @@ func parseWithOverrides(spec *scenario.Spec, set []scenario.Override, read parse
 	if len(problems) > 0 {
 		return nil, errors.New(problems[0].Message)
 	}
-	if _, err := models.ChooseModel(other, "auto"); err != nil { // the base scenario runs, so the fault must be the cause
+	if _, err := models.ChooseModel(other, "auto"); err != nil { // Blame the injected fault for the error, because the scenario ran without it.
 		return nil, errors.New("the scenario runs as a day, which does not know this fault")
 	}
 	return other, nil
@@ -88,7 +88,7 @@ func constantPeakOverrides(spec *scenario.Spec) []scenario.Override {
 	}
 	for i := range spec.Producers {
 		publishes := func(s scenario.Service) bool { return s.Publishes != nil && *s.Publishes == i }
-		if p := &spec.Producers[i]; !slices.ContainsFunc(spec.Services, publishes) { // a service's producer gets its rate from the service's callers
+		if p := &spec.Producers[i]; !slices.ContainsFunc(spec.Services, publishes) { // Skip a producer that belongs to a service, because its rate follows the service's requests.
 			steady("producers."+p.Name, &p.Rate)
 		}
 	}

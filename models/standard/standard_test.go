@@ -161,12 +161,12 @@ func TestStandardFaultsApplyToEveryShippedScenario(t *testing.T) {
 			t.Fatal(e.Name, problems)
 		}
 		if len(spec.Producers) == 0 {
-			continue // the scenario has only services that write nothing to Kafka
+			continue // Skip scenarios that have only services and write nothing to Kafka.
 		}
 		cases, skipped := FaultCasesFor(spec, nil)
 		least := 5
 		if len(spec.Clusters[0].Brokers) == 1 {
-			least = 4 // two standard faults need a second broker, and one needs a second rack
+			least = 4 // Three of the seven standard faults are skipped, because they need more brokers or racks.
 		}
 		if len(cases) < least || len(cases)+len(skipped) != 7 {
 			t.Errorf("%s has %d cases, and skips %q", e.Name, len(cases), skipped)

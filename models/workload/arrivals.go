@@ -8,9 +8,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// Arrivals generates the record arrival times of one of n identical producer instances, each of
-// which gets 1/n of the curve's rate. It is a value type, so copying it makes an independent
-// snapshot.
+// An ArrivalGenerator generates the record arrival times of one of n identical producer instances,
+// each of which gets 1/n of the curve's rate. It is a value type, so copying it makes an
+// independent snapshot.
 //
 // Poisson arrivals are exact for any curve, because the curve's integrals at successive arrivals
 // differ by exponential draws (Çinlar, Introduction to Stochastic Processes, 1975, ch. 4: time
@@ -18,7 +18,7 @@ import (
 // spaced values, interleaved with those of the other instances. For an instance that waits for
 // acknowledgements, an arrival is the time at which its next record is ready to send, which is also
 // a Poisson process.
-type Arrivals struct {
+type ArrivalGenerator struct {
 	curve              *Curve
 	kind               scenario.ArrivalProcess
 	instanceCount      float64
@@ -29,16 +29,16 @@ type Arrivals struct {
 	randomStream       rng.Stream
 }
 
-// NewArrivals returns the arrivals of one instance of a producer, with 0 ≤ instance < instances.
-// Only Poisson arrivals use the random stream.
-func NewArrivals(c *Curve, kind scenario.ArrivalProcess, instance, instances int, stream rng.Stream) Arrivals {
+// NewArrivalGenerator returns the generator for one instance of a producer, with 0 ≤ instance <
+// instances. Only Poisson arrivals use the random stream.
+func NewArrivalGenerator(c *Curve, kind scenario.ArrivalProcess, instance, instances int, stream rng.Stream) ArrivalGenerator {
 	if instance < 0 || instance >= instances {
 		panic(fmt.Sprintf("workload: instance %d of %d", instance, instances))
 	}
 	if kind < scenario.PoissonArrivals || kind > scenario.SendPerServiceCall {
 		panic(fmt.Sprintf("workload: unknown arrivals %d", kind))
 	}
-	return Arrivals{
+	return ArrivalGenerator{
 		curve: c, kind: kind, instanceCount: float64(instances),
 		firstArrivalOffset: (float64(instance) + 0.5) / float64(instances), randomStream: stream,
 	}
@@ -46,8 +46,8 @@ func NewArrivals(c *Curve, kind scenario.ArrivalProcess, instance, instances int
 
 // Next returns the arrival time of the next record, or sim.Never once the curve has ended.
 // Successive times never decrease.
-func (a *Arrivals) Next() sim.Time {
-	if a.kind == scenario.SendPerServiceCall { // a publishing service generates these records itself
+func (a *ArrivalGenerator) Next() sim.Time {
+	if a.kind == scenario.SendPerServiceCall { // Generate no arrivals, because the publishing service creates these records itself.
 		return sim.Never
 	}
 	var n float64

@@ -30,15 +30,16 @@ type Curve struct {
 	spec         scenario.RateCurve
 	end          sim.Time
 	segments     []curveSegment
-	totalRecords float64 // expected records from 0 to end
+	totalRecords float64 // expected number of records over the whole curve
 	// Time is divided into equal buckets so that segments can be found quickly.
 	// segmentIndexByBucket[i] is the segment at time i × lookupBucketWidth, and its last entry is
 	// the last segment.
 	lookupBucketWidth    sim.Time
 	segmentIndexByBucket []int32
 	peakRateBySegment    []float64 // the highest rate of each segment
-	// The diurnal rate per second is midRate − amplitude·cos(angularFrequency·(t − phase)).
-	midRate, amplitude, angularFrequency float64
+	// These fields define the daily rate curve. Its rate per second at time t is diurnalMeanRate −
+	// diurnalAmplitude·cos(angularFrequency·(t − phase)).
+	diurnalMeanRate, diurnalAmplitude, angularFrequency float64
 }
 
 // A curveSegment is the part of a rate curve between two breakpoints. In its formulas, x is the
@@ -46,12 +47,12 @@ type Curve struct {
 type curveSegment struct {
 	from                     sim.Time
 	durationSeconds          float64   // length of the segment
-	recordsBefore            float64   // expected records from time 0 to from
-	polynomialCoefficients   []float64 // coefficients of x⁰, x¹, … in the product of rateFactors
+	recordsBefore            float64   // expected number of records before this segment starts
+	polynomialCoefficients   []float64 // coefficients of the polynomial that is the product of rateFactors, lowest degree first
 	rateFactors              []linearFactor
-	isDiurnal                bool    // the polynomial is multiplied by the diurnal cosine
-	hasSeveralVaryingFactors bool    // more than one factor varies within the segment
-	diurnalStartAngle        float64 // phase angle of the diurnal cosine at x = 0
+	isDiurnal                bool    // whether the rate is also multiplied by the daily cosine curve
+	hasSeveralVaryingFactors bool    // whether more than one rate multiplier changes within the segment
+	diurnalStartAngle        float64 // phase angle of the daily cosine at the start of the segment, in radians
 }
 
 // A linearFactor is a multiplier of the rate, such as a burst, that changes linearly within a curve
@@ -69,8 +70,8 @@ func NewCurve(spec scenario.RateCurve, end time.Duration) *Curve {
 		if spec.Period <= 0 {
 			panic(fmt.Sprintf("workload: a day curve needs a period, got %v", spec.Period))
 		}
-		c.midRate = float64(spec.Peak+spec.Trough) / 2
-		c.amplitude = float64(spec.Peak-spec.Trough) / 2
+		c.diurnalMeanRate = float64(spec.Peak+spec.Trough) / 2
+		c.diurnalAmplitude = float64(spec.Peak-spec.Trough) / 2
 		c.angularFrequency = 2 * math.Pi / spec.Period.Seconds()
 	case scenario.StepRate, scenario.TraceRate:
 		if len(spec.Points) == 0 {
@@ -134,7 +135,7 @@ func (c *Curve) hasWeekend() bool { return c.spec.Weekend != 1 && c.spec.Period 
 
 func (c *Curve) newSegment(from, to sim.Time) curveSegment {
 	s := curveSegment{from: from, durationSeconds: to.Sub(from).Seconds()}
-	middle := from + (to-from)/2 // evaluate at the midpoint, because a boundary belongs to two segments
+	middle := from + (to-from)/2 // Look up the rate factors at the midpoint, because a boundary belongs to two segments.
 	base := linearFactor{start: 1}
 	switch c.spec.Shape {
 	case scenario.ConstantRate:
@@ -272,7 +273,7 @@ func (c *Curve) Rate(t sim.Time) unit.Rate {
 func (c *Curve) segmentRate(s *curveSegment, x float64) float64 {
 	p := evalPolynomial(s.polynomialCoefficients, x)
 	if s.isDiurnal {
-		p *= c.midRate - float64(c.amplitude*math.Cos(s.diurnalStartAngle+float64(c.angularFrequency*x)))
+		p *= c.diurnalMeanRate - float64(c.diurnalAmplitude*math.Cos(s.diurnalStartAngle+float64(c.angularFrequency*x)))
 	}
 	return p
 }
@@ -318,9 +319,9 @@ func (c *Curve) segmentIntegral(s *curveSegment, x float64) float64 {
 	if len(s.polynomialCoefficients) == 1 {
 		// The identity sin b − sin a = 2 cos((a+b)/2) sin((b−a)/2) avoids cancellation for small x.
 		half := c.angularFrequency * x / 2
-		return float64(c.midRate*plain) - s.polynomialCoefficients[0]*c.amplitude*2*math.Cos(s.diurnalStartAngle+half)*math.Sin(half)/c.angularFrequency
+		return float64(c.diurnalMeanRate*plain) - s.polynomialCoefficients[0]*c.diurnalAmplitude*2*math.Cos(s.diurnalStartAngle+half)*math.Sin(half)/c.angularFrequency
 	}
-	return float64(c.midRate*plain) - c.amplitude*(c.integrateByParts(s, x)-c.integrateByParts(s, 0))
+	return float64(c.diurnalMeanRate*plain) - c.diurnalAmplitude*(c.integrateByParts(s, x)-c.integrateByParts(s, 0))
 }
 
 func (c *Curve) integrateByParts(s *curveSegment, x float64) float64 {
@@ -367,9 +368,9 @@ func (c *Curve) MaxRate(from, to sim.Time) unit.Rate {
 }
 
 // segmentMaxRate returns the highest rate between a and b seconds into a segment, overestimated by
-// at most one millionth. If several rate multipliers vary, the maximum may lie inside the interval.
-// The function then bisects the interval until its upper bound is within that tolerance of an
-// actual rate. seen is the highest actual rate found so far.
+// at most one millionth. If several rate multipliers vary, the maximum may lie inside the interval,
+// so the function bisects the interval to tighten its bound. The parameter seen is the highest
+// actual rate found so far.
 func (c *Curve) segmentMaxRate(s *curveSegment, a, b, seen float64) float64 {
 	const near = 1 + 1e-6
 	most := c.rateUpperBound(s, a, b)
@@ -391,9 +392,9 @@ func (c *Curve) rateUpperBound(s *curveSegment, a, b float64) float64 {
 	most := 1.0
 	if s.isDiurnal {
 		first, last := s.diurnalStartAngle+float64(c.angularFrequency*a), s.diurnalStartAngle+float64(c.angularFrequency*b)
-		most = c.midRate - float64(c.amplitude*min(math.Cos(first), math.Cos(last)))
+		most = c.diurnalMeanRate - float64(c.diurnalAmplitude*min(math.Cos(first), math.Cos(last)))
 		if peak := math.Pi + float64(2*math.Pi*math.Ceil((first-math.Pi)/(2*math.Pi))); peak <= last {
-			most = c.midRate + c.amplitude
+			most = c.diurnalMeanRate + c.diurnalAmplitude
 		}
 	}
 	for _, l := range s.rateFactors {

@@ -79,8 +79,8 @@ func TestRatesAndIntegralsOfStepsTracesAndBursts(t *testing.T) {
 	}
 }
 
-// While a burst decays, the base rate that it multiplies may still rise, so the maximum lies inside
-// the segment.
+// TestMaxRateIsAccurateWhenBurstDecaysAsBaseRateRises covers curves whose maximum lies inside a
+// segment. That happens when a burst decays while the base rate that it multiplies still rises.
 func TestMaxRateIsAccurateWhenBurstDecaysAsBaseRateRises(t *testing.T) {
 	t.Parallel()
 	// The rate (100 + 10x)(3 − x/10) is 300 at x = 0 s and x = 20 s, and peaks at 400 at x = 10 s.
@@ -188,7 +188,7 @@ func TestArrivalsFollowConfiguredRate(t *testing.T) {
 		buckets := make([]float64, 7*24)
 		total := 0.0
 		for i := range instances {
-			a := NewArrivals(u, kind, i, instances, rng.New(5, fmt.Sprint(i), "arrivals"))
+			a := NewArrivalGenerator(u, kind, i, instances, rng.New(5, fmt.Sprint(i), "arrivals"))
 			last := sim.Time(0)
 			for now := a.Next(); now != sim.Never; now = a.Next() {
 				if now < last || now > u.End() {
@@ -201,7 +201,7 @@ func TestArrivalsFollowConfiguredRate(t *testing.T) {
 		}
 		want := u.Integral(u.End())
 		if kind == scenario.EvenlySpacedArrivals {
-			checkNear(t, "even arrivals", total, want, 1/want) // allow for one record more or less, because the count is an integer
+			checkNear(t, "even arrivals", total, want, 1/want) // Allow one record more or less, because the count is an integer.
 			for h, n := range buckets {
 				hour := u.Integral(simTime(time.Duration(h+1)*time.Hour)) - u.Integral(simTime(time.Duration(h)*time.Hour))
 				if math.Abs(n-hour) > 2 {
@@ -220,7 +220,7 @@ func TestArrivalsFollowConfiguredRate(t *testing.T) {
 		if math.Abs(chi-168) > 4*math.Sqrt(336) {
 			t.Errorf("χ² of hourly counts = %.1f, want 168 ± %.0f", chi, 4*math.Sqrt(336))
 		}
-		if math.Abs(total-want) > 4*math.Sqrt(want) { // allow four standard deviations
+		if math.Abs(total-want) > 4*math.Sqrt(want) { // Allow four standard deviations of the Poisson count.
 			t.Errorf("%v Poisson arrivals, want %v", total, want)
 		}
 	}
@@ -229,8 +229,8 @@ func TestArrivalsFollowConfiguredRate(t *testing.T) {
 func TestEvenArrivalsOfInstancesInterleave(t *testing.T) {
 	t.Parallel()
 	u := NewCurve(constantCurve(1000), time.Second)
-	a := NewArrivals(u, scenario.EvenlySpacedArrivals, 0, 2, rng.Stream{})
-	b := NewArrivals(u, scenario.EvenlySpacedArrivals, 1, 2, rng.Stream{})
+	a := NewArrivalGenerator(u, scenario.EvenlySpacedArrivals, 0, 2, rng.Stream{})
+	b := NewArrivalGenerator(u, scenario.EvenlySpacedArrivals, 1, 2, rng.Stream{})
 	for i := range 4 {
 		want := time.Duration(500+1000*i) * time.Microsecond
 		next := &a
@@ -246,7 +246,7 @@ func TestEvenArrivalsOfInstancesInterleave(t *testing.T) {
 func TestNoArrivalsAtRateZero(t *testing.T) {
 	t.Parallel()
 	for _, c := range []scenario.RateCurve{constantCurve(0), {Shape: scenario.StepRate, Weekend: 1, Points: []scenario.RatePoint{{At: 0, Rate: 0}}}} {
-		a := NewArrivals(NewCurve(c, time.Hour), scenario.PoissonArrivals, 0, 1, rng.New(1, "a", "b"))
+		a := NewArrivalGenerator(NewCurve(c, time.Hour), scenario.PoissonArrivals, 0, 1, rng.New(1, "a", "b"))
 		if got := a.Next(); got != sim.Never {
 			t.Errorf("a record comes at %v of a curve without any", got)
 		}
@@ -256,7 +256,7 @@ func TestNoArrivalsAtRateZero(t *testing.T) {
 func TestGeneratingRecordsDoesNotAllocate(t *testing.T) {
 	c := diurnalCurve(1000, 200)
 	u := NewCurve(c, day)
-	a := NewArrivals(u, scenario.PoissonArrivals, 0, 1, rng.New(1, "a", "b"))
+	a := NewArrivalGenerator(u, scenario.PoissonArrivals, 0, 1, rng.New(1, "a", "b"))
 	keys := NewKeySampler(scenario.KeyDistribution{Count: 1000, Skew: 0.9})
 	sizes := NewSizeSampler(scenario.RecordSize{Mean: 1000, P99: 4000})
 	s := rng.New(1, "k", "k")
@@ -276,7 +276,7 @@ func BenchmarkArrivalsNext(b *testing.B) {
 	}{{"constant", constantCurve(1000)}, {"diurnal", diurnalCurve(1000, 200)}} {
 		b.Run(c.name, func(b *testing.B) {
 			u := NewCurve(c.curve, 365*day)
-			a := NewArrivals(u, scenario.PoissonArrivals, 0, 1, rng.New(1, "a", "b"))
+			a := NewArrivalGenerator(u, scenario.PoissonArrivals, 0, 1, rng.New(1, "a", "b"))
 			b.ReportAllocs()
 			for b.Loop() {
 				a.Next()

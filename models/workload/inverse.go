@@ -63,7 +63,7 @@ func (c *Curve) solveForOffset(s *curveSegment, low, remaining, records float64)
 			return x
 		}
 		next := x - excess/c.segmentRate(s, x)
-		if !(next > low && next < high && math.Abs(next-x) < step/2) { // the condition also holds for the infinite Newton step that a rate of 0 causes
+		if !(next > low && next < high && math.Abs(next-x) < step/2) { // Bisect if the Newton step leaves the bracket, shrinks too slowly, or is infinite because the rate is 0.
 			next = low + (high-low)/2
 		}
 		step = math.Abs(next - x)

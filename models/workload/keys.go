@@ -15,7 +15,7 @@ import (
 type KeySampler struct {
 	// Exactly one of the following fields is set.
 	uniformKeyCount  int // number of keys, if there are few and all are equally likely
-	table            *aliasTable
+	aliasTable       *aliasTable
 	rejectionSampler *zipfSampler
 }
 
@@ -34,7 +34,7 @@ func NewKeySampler(k scenario.KeyDistribution) *KeySampler {
 	if k.Skew == 0 {
 		return &KeySampler{uniformKeyCount: k.Count}
 	}
-	return &KeySampler{table: newAliasTable(keyWeights(k))}
+	return &KeySampler{aliasTable: newAliasTable(keyWeights(k))}
 }
 
 // Next draws a key.
@@ -42,8 +42,8 @@ func (k *KeySampler) Next(stream *rng.Stream) int32 {
 	switch {
 	case k.uniformKeyCount > 0:
 		return int32(min(int(stream.Float64()*float64(k.uniformKeyCount)), k.uniformKeyCount-1))
-	case k.table != nil:
-		return k.table.next(stream)
+	case k.aliasTable != nil:
+		return k.aliasTable.next(stream)
 	}
 	return k.rejectionSampler.next(stream)
 }
@@ -56,7 +56,7 @@ func keyWeights(k scenario.KeyDistribution) (weights []float64, sum float64) {
 		z := newZipfSampler(k)
 		sum = z.maxArea - z.areaUpTo(float64(len(weights))+0.5)
 	}
-	for i := len(weights) - 1; i >= 0; i-- { // add the smallest weights first, for precision
+	for i := len(weights) - 1; i >= 0; i-- { // Add the smallest weights first to limit floating-point error.
 		weights[i] = math.Pow(float64(i+1), -k.Skew)
 		sum += weights[i]
 	}
@@ -67,8 +67,8 @@ func keyWeights(k scenario.KeyDistribution) (weights []float64, sum float64) {
 // caches the results, because a scenario may have hundreds of producers with the same keys and a
 // simulated year has thousands of incidents.
 type PartitionFractionCache struct {
-	mutex sync.Mutex
-	cache map[partitionFractionKey][]float64
+	mutex          sync.Mutex
+	fractionsByKey map[partitionFractionKey][]float64
 }
 
 // A partitionFractionKey holds the inputs that determine which fraction of the records each
@@ -83,7 +83,7 @@ type partitionFractionKey struct {
 func (c *PartitionFractionCache) RecordFractionsByPartition(k scenario.KeyDistribution, partitions int) []float64 {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	shares, cached := c.cache[partitionFractionKey{k, partitions}]
+	shares, cached := c.fractionsByKey[partitionFractionKey{k, partitions}]
 	if cached {
 		return shares
 	}
@@ -99,10 +99,10 @@ func (c *PartitionFractionCache) RecordFractionsByPartition(k scenario.KeyDistri
 			shares[i] += rest / float64(partitions)
 		}
 	}
-	if c.cache == nil {
-		c.cache = make(map[partitionFractionKey][]float64)
+	if c.fractionsByKey == nil {
+		c.fractionsByKey = make(map[partitionFractionKey][]float64)
 	}
-	c.cache[partitionFractionKey{k, partitions}] = shares
+	c.fractionsByKey[partitionFractionKey{k, partitions}] = shares
 	return shares
 }
 

@@ -50,7 +50,7 @@ func TestKeysFollowZipf(t *testing.T) {
 			chi, classes, want, got := 0.0, 0.0, 0.0, 0.0
 			for key, weight := range weights {
 				want, got = want+draws*weight/sum, got+seen[key]
-				if want >= 10 || key == count-1 { // pool rare keys, because the χ² test needs enough draws per bin
+				if want >= 10 || key == count-1 { // Combine rare keys into one bin, because the χ² test needs at least 10 expected draws per bin.
 					chi += (got - want) * (got - want) / max(want, 1)
 					classes++
 					want, got = 0, 0
@@ -72,7 +72,7 @@ func TestBillionKeysFollowZipf(t *testing.T) {
 	const count, draws = 1_000_000_000, 20_000
 	for _, c := range []struct{ skew, first1000 float64 }{
 		{0, 1000.0 / count},
-		{1, 7.485471 / 21.300482}, // H(1000) and H(10⁹) = ln 10⁹ + γ
+		{1, 7.485471 / 21.300482}, // For skew 1, the expected fraction is the ratio of the harmonic numbers H(1000) and H(10⁹) ≈ ln 10⁹ + γ.
 		{2, 1.643935 / 1.644934},
 	} {
 		keys, s := NewKeySampler(scenario.KeyDistribution{Count: count, Skew: c.skew}), rng.New(1, "keys", "draws")
@@ -134,7 +134,7 @@ func TestSizesMatchConfiguredMeanAndP99(t *testing.T) {
 		}
 		mean := sum / draws
 		spread := math.Sqrt((squares/draws - mean*mean) / draws)
-		if math.Abs(mean-1000) > 4*spread+0.5 { // allow four standard errors, plus rounding to whole bytes
+		if math.Abs(mean-1000) > 4*spread+0.5 { // Allow four standard errors, plus 0.5 for rounding sizes to whole bytes.
 			t.Errorf("p99 %d: mean = %.1f ± %.1f, want 1000", p99, mean, spread)
 		}
 		slices.Sort(all)

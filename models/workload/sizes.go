@@ -11,7 +11,7 @@ import (
 
 // A SizeSampler draws record sizes, which are either fixed or lognormal.
 type SizeSampler struct {
-	fixedSize unit.Bytes // the fixed size; 0 if sizes are lognormal
+	fixedSize unit.Bytes // size of every record; 0 if sizes are lognormal
 	mu, sigma float64    // mean and standard deviation of ln(size in bytes)
 }
 

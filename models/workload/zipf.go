@@ -11,8 +11,8 @@ import (
 // generating random numbers with a given distribution, IEEE Trans. Software Eng. 17(9), 1991). A
 // draw takes one random word and no logarithm, regardless of the skew.
 type aliasTable struct {
-	keepProbability []float64 // per column of the table, the probability of returning its own key
-	aliasKey        []int32   // per column of the table, the key to return otherwise
+	keepProbability []float64 // per column of the alias table, the probability of returning the column's own key
+	aliasKey        []int32   // per column of the alias table, the key to return instead of the column's own
 }
 
 // newAliasTable builds an alias table. It overwrites weights, which becomes part of the table.
@@ -39,7 +39,7 @@ func newAliasTable(weights []float64, sum float64) *aliasTable {
 			small = append(small, l)
 		}
 	}
-	for _, i := range small { // columns left over because of rounding always return their own key
+	for _, i := range small { // Rounding errors can leave some columns unpaired; make them always return their own key.
 		t.keepProbability[i] = 1
 	}
 	return t
@@ -61,20 +61,20 @@ func (t *aliasTable) next(stream *rng.Stream) int32 {
 // point in the area. It accepts the key if the point lies in the last part of its strip, of area
 // k^-skew.
 type zipfSampler struct {
-	skew, count      float64
-	minArea, maxArea float64 // range of areaUpTo from which uniform points are drawn
+	skew, keyCount   float64
+	minArea, maxArea float64 // bounds of the area under x^-skew from which uniform points are drawn
 }
 
 func newZipfSampler(k scenario.KeyDistribution) *zipfSampler {
-	z := &zipfSampler{skew: k.Skew, count: float64(k.Count)}
-	z.minArea, z.maxArea = z.areaUpTo(1.5)-1, z.areaUpTo(z.count+0.5)
+	z := &zipfSampler{skew: k.Skew, keyCount: float64(k.Count)}
+	z.minArea, z.maxArea = z.areaUpTo(1.5)-1, z.areaUpTo(z.keyCount+0.5)
 	return z
 }
 
 func (z *zipfSampler) next(stream *rng.Stream) int32 {
 	for {
 		at := z.minArea + float64(stream.Float64()*(z.maxArea-z.minArea))
-		k := min(max(1, math.Round(z.invertAreaUpTo(at))), z.count)
+		k := min(max(1, math.Round(z.invertAreaUpTo(at))), z.keyCount)
 		if at >= z.areaUpTo(k+0.5)-math.Pow(k, -z.skew) {
 			return int32(k) - 1
 		}

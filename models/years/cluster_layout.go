@@ -14,11 +14,11 @@ import (
 // peak load of each partition, and the components that can fail.
 type clusterLayout struct {
 	spec            *scenario.Spec
-	loadCyclePeriod time.Duration // period after which the load repeats
+	loadCyclePeriod time.Duration // period after which the producers' load repeats
 	// replicaPlacementsByRun holds the brokers of each partition, indexed by run number and partition.
 	replicaPlacementsByRun [][][]int
 	peakRateByPartition    []float64           // peak records/s per partition
-	possibleTargetsByFault [][]scenario.Target // per fault, the targets that can fail
+	possibleTargetsByFault [][]scenario.Target // for each random fault, the targets that it can hit
 	partitionShareCache    *workload.PartitionFractionCache
 }
 
@@ -58,7 +58,7 @@ func (l *clusterLayout) oldestRecordAge() time.Duration {
 // replicaPlacementOfRun returns the brokers of each partition in a run. Brokers are numbered consecutively
 // across all clusters.
 func (l *clusterLayout) replicaPlacementOfRun(number int) [][]int {
-	placed := flow.NewWithKeyShares(l.spec, l.partitionShareCache).Placement(number)
+	placed := flow.NewWithKeyDistributionCache(l.spec, l.partitionShareCache).ReplicaPlacement(number)
 	sets := make([][]int, len(placed))
 	for i, replicas := range placed {
 		for _, b := range replicas {

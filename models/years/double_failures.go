@@ -20,8 +20,8 @@ const secondFailureDrawCount = 200
 // A doubleFailure is an incident of two overlapping failures, with its expected number per run.
 type doubleFailure struct {
 	incident
-	expectedCountPerRun               float64
-	firstFaultIndex, secondFaultIndex int // indexes of the two random faults
+	expectedCountPerRun                               float64
+	firstIncidentClassIndex, secondIncidentClassIndex int // indexes of the two failures in Study.incidentClasses
 }
 
 // addDoubleFailures adds incidents in which a second failure starts before the brokers of the first
@@ -43,7 +43,7 @@ func (s *Study) addDoubleFailures(ctx context.Context) error {
 	frequency := 0.0
 	for i := range rates {
 		for n := range s.incidentClasses[i].simulatedIncidents {
-			found := s.drawOverlappingFailures(i, n, rates, total)
+			found := s.sampleOverlappingFailures(i, n, rates, total)
 			for _, p := range found {
 				frequency += p.expectedCountPerRun
 			}
@@ -64,8 +64,8 @@ func (s *Study) addDoubleFailures(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	for i := range pairs { // these failures no longer count as single incidents
-		for _, fault := range []int{pairs[i].firstFaultIndex, pairs[i].secondFaultIndex} {
+	for i := range pairs { // Subtract each pair from the frequencies of its single failures, to avoid counting them twice.
+		for _, fault := range []int{pairs[i].firstIncidentClassIndex, pairs[i].secondIncidentClassIndex} {
 			s.incidentClasses[fault].expectedCountPerRun = max(0, s.incidentClasses[fault].expectedCountPerRun-pairs[i].expectedCountPerRun)
 		}
 	}
@@ -83,9 +83,9 @@ func (l *clusterLayout) rejectsWritesWithTwoReplicasDown() bool {
 	})
 }
 
-// drawOverlappingFailures draws second failures at random times during one simulated single
+// sampleOverlappingFailures generates second failures at random times during one simulated single
 // failure. It returns the pairs that affect the same replica set at the same time.
-func (s *Study) drawOverlappingFailures(first, n int, rates []float64, total float64) []doubleFailure {
+func (s *Study) sampleOverlappingFailures(first, n int, rates []float64, total float64) []doubleFailure {
 	x := &s.incidentClasses[first].simulatedIncidents[n]
 	if len(x.outages) == 0 {
 		return nil
@@ -100,8 +100,8 @@ func (s *Study) drawOverlappingFailures(first, n int, rates []float64, total flo
 	trialFrequency := s.incidentClasses[first].expectedCountPerRun / float64(len(s.incidentClasses[first].simulatedIncidents)) * float64(to.Sub(from)) * total / secondFailureDrawCount
 	var found []doubleFailure
 	for range secondFailureDrawCount {
-		second, at := drawWeightedIndex(rates, total, &draws), from.Add(draws.UniformDuration(0, to.Sub(from)))
-		faults := s.layout.drawFailure(s.incidentClasses[second].faultIndexes[0], at.Sub(0), draws.IntN(s.SamplesPerIncidentClass), &draws)
+		second, at := pickWeightedRandomIndex(rates, total, &draws), from.Add(draws.UniformDuration(0, to.Sub(from)))
+		faults := s.layout.sampleFaultsOfFailure(s.incidentClasses[second].faultIndexes[0], at.Sub(0), draws.IntN(s.SamplesPerIncidentClass), &draws)
 		if !s.layout.isSurvivableOverlap(x.outages, faults, at, placed) {
 			continue
 		}
@@ -136,7 +136,7 @@ func (l *clusterLayout) isSurvivableOverlap(outages []flow.Outage, faults []scen
 		}
 		alreadyDown := countReplicasOn(replicas, down)
 		if alreadyDown > 0 && alreadyDown+newlyDown == len(replicas) {
-			return false // all replicas are lost, which addAllReplicasLostIncidents counts
+			return false // Exclude the loss of all replicas, because addAllReplicasLostIncidents counts it.
 		}
 		overlaps = overlaps || alreadyDown > 0
 	}
@@ -154,8 +154,9 @@ func countReplicasOn(replicas []int, brokers map[int]bool) int {
 	return n
 }
 
-// drawWeightedIndex draws an index with a probability proportional to its rate.
-func drawWeightedIndex(rates []float64, total float64, draws *rng.Stream) int {
+// pickWeightedRandomIndex returns a random index into rates, with a probability proportional to its
+// rate.
+func pickWeightedRandomIndex(rates []float64, total float64, draws *rng.Stream) int {
 	remaining := draws.Float64() * total
 	for i, r := range rates {
 		if remaining -= r; remaining < 0 {

@@ -10,16 +10,16 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// DrawRun draws the result of the run with the given zero-based number. Each kind of incident
-// occurs a random number of times, and each occurrence has the impact of a randomly chosen
+// SampleRunResult returns a random result for the run with the given zero-based number. Each kind
+// of incident occurs a random number of times. Each occurrence has the impact of a randomly chosen
 // simulated incident of that kind.
-func (s *Study) DrawRun(number int) result.Replication {
+func (s *Study) SampleRunResult(number int) result.Replication {
 	run := make(metricValues, len(s.metrics.columns))
 	copy(run, s.metrics.faultFreeValues)
 	for i := range s.incidentClasses {
 		k := &s.incidentClasses[i]
 		draws := rng.New(rng.DeriveSeed(s.layout.spec.Seed, uint64(number)), fmt.Sprintf("year/%d", i), k.name)
-		for range s.drawIncidentCount(k, &draws) {
+		for range s.sampleIncidentCount(k, &draws) {
 			x := &k.simulatedIncidents[draws.IntN(len(k.simulatedIncidents))]
 			for c := range run {
 				if s.metrics.columns[c].aggregation == aggregateMax {
@@ -30,12 +30,12 @@ func (s *Study) DrawRun(number int) result.Replication {
 			}
 		}
 	}
-	return result.Replication{Index: number, Observations: s.metrics.observations(run)}
+	return result.Replication{Index: number, Observations: s.metrics.toObservations(run)}
 }
 
-// drawIncidentCount draws how often incidents of kind k occur in one run, from a Poisson
+// sampleIncidentCount draws how often incidents of kind k occur in one run, from a Poisson
 // distribution.
-func (s *Study) drawIncidentCount(k *incidentClass, draws rand.Source) int {
+func (s *Study) sampleIncidentCount(k *incidentClass, draws rand.Source) int {
 	if k.expectedCountPerRun == 0 || len(k.simulatedIncidents) == 0 {
 		return 0
 	}

@@ -16,15 +16,15 @@ func (s *Study) SetExpectedValues(set *result.Set) {
 		base, labels := result.SplitMetricName(m.Name)
 		switch base {
 		case "durability.acked", "durability.acked.nines":
-			s.setDurabilityMetric(m, s.metrics.measureOfColumn(s.metrics.indexOf(metricLostAcked+labels)), s.metrics.baselineOf("records.acked"+labels))
+			s.setDurabilityMetric(m, s.metrics.measureOfColumn(s.metrics.indexOf(metricLostAcked+labels)), s.metrics.faultFreeValueOf("records.acked"+labels))
 		case "durability.end_to_end", "durability.end_to_end.nines":
-			s.setDurabilityMetric(m, s.metrics.totalLostRecordsMeasure(labels), s.metrics.baselineOf(metricGenerated+labels))
+			s.setDurabilityMetric(m, s.metrics.totalLostRecordsMeasure(labels), s.metrics.faultFreeValueOf(metricGenerated+labels))
 		case "loss.probability":
 			e := s.frequencyOfImpact(s.metrics.measureOfColumn(s.metrics.indexOf(metricLostAcked + labels)))
 			m.Mean, m.CI95 = -math.Expm1(-e.mean), result.Interval{Low: -math.Expm1(-e.low), High: -math.Expm1(-e.high)}
 		case metricDelivered:
 			lost := s.expectedPerRun(s.metrics.totalLostRecordsMeasure(labels))
-			total := s.metrics.baselineOf(metricGenerated + labels)
+			total := s.metrics.faultFreeValueOf(metricGenerated + labels)
 			m.Mean, m.CI95 = total-lost.mean, result.Interval{Low: total - lost.high, High: total - lost.low}
 		default:
 			s.setExpectedMetricValue(m)
@@ -42,7 +42,7 @@ func (s *Study) setExpectedMetricValue(m *result.Metric) {
 	switch s.metrics.columns[at].aggregation {
 	case aggregateSum:
 		m.Mean, m.CI95 = max(0, e.mean), result.Interval{Low: max(0, e.low), High: max(0, e.high)}
-	case aggregateRatioShortfall:
+	case aggregateRatioDeficit:
 		total := s.metrics.ratioDenominators[at]
 		m.Mean, m.CI95 = 1-e.mean/total, result.Interval{Low: max(0, 1-e.high/total), High: min(1, 1-e.low/total)}
 	case aggregateMax, aggregateNone, aggregateDerived:

@@ -7,8 +7,8 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// An lossExposure bounds the acknowledged records that an incident can lose, based on the partitions
-// that it affected.
+// A lossExposure is an upper bound on the acknowledged records that an incident can lose, based on
+// the partitions that it affected.
 type lossExposure struct {
 	recordRateOfLostLeaders  float64 // peak records/s of partitions that lost their leader; 0 with acks=all
 	recordsOnLostReplicaSets float64 // records at risk in partitions that lost all replicas
@@ -51,7 +51,7 @@ func (l *clusterLayout) computePeakRates() {
 		}
 	}
 	for i := range l.spec.Groups {
-		if g := &l.spec.Groups[i]; g.Forward != nil { // the group forwards the records that it consumes
+		if g := &l.spec.Groups[i]; g.Forward != nil { // Add the rates of a forwarding group's input topics to its output topic.
 			for _, t := range g.Topics {
 				topics[*g.Forward] += topics[t]
 			}

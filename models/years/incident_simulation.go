@@ -29,7 +29,7 @@ const (
 type incidentImpact struct {
 	metricImpacts           metricValues
 	outages                 []flow.Outage
-	leavesReplicaUnaffected bool // every partition kept an unaffected replica
+	leavesReplicaUnaffected bool // whether every partition kept a replica on an unaffected broker
 	lossExposure
 }
 
@@ -40,14 +40,14 @@ func (s *Study) simulateWithFaults(ctx context.Context, sampler *impact.Sampler,
 	if err != nil {
 		return c, nil, err
 	}
-	return c, s.metrics.valuesOf(c.Sheet.Observations()), nil
+	return c, s.metrics.valuesOf(c.Counts.MetricObservations()), nil
 }
 
 // flowModelWithFaults returns a flow model of the scenario with the given faults and duration.
 func (s *Study) flowModelWithFaults(faults []scenario.Fault, duration time.Duration) *flow.Model {
 	spec := *s.layout.spec
 	spec.Faults, spec.Duration, spec.Warmup = faults, duration, 0
-	return flow.NewWithKeyShares(&spec, s.layout.partitionShareCache).WithHistory(s.layout.oldestRecordAge(), s.layout.spec.Duration)
+	return flow.NewWithKeyDistributionCache(&spec, s.layout.partitionShareCache).WithHistory(s.layout.oldestRecordAge(), s.layout.spec.Duration)
 }
 
 // simulationDuration returns how long the flow model runs for the incident.
@@ -59,7 +59,8 @@ func (x *incident) simulationDuration() time.Duration {
 	return (end + incidentCooldownTime + x.extraRunTime).Round(time.Hour)
 }
 
-// samplerFor returns the sampler that provides the impact of x.
+// samplerFor returns the sampler that simulates the faults of incident x in the batch model.
+// Incidents with several faults, and those that need high precision, have their own samplers.
 func (s *Study) samplerFor(x *incident) *impact.Sampler {
 	switch {
 	case len(x.faults) > 1:

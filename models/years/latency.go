@@ -46,7 +46,7 @@ func (s *Study) sampleProduceLatency(ctx context.Context) error {
 		if s.produceLatency == nil {
 			s.produceLatency = &stats.Sketch{}
 		}
-		s.produceLatency.MergeScaled(baseline.ProduceLatency[w.position], 1, 1000*w.rate)
+		s.produceLatency.MergeScaled(baseline.ProduceLatencyByProducer[w.position], 1, 1000*w.rate)
 	}
 	return nil
 }

@@ -12,7 +12,7 @@ import (
 // metricValues holds the values of one run, one per column of a metricTable.
 type metricValues []float64
 
-// A metricColumn names an observation and the way its values are combined across incidents.
+// A metricColumn holds the name of a metric and how its values are combined across incidents.
 type metricColumn struct {
 	name        string
 	aggregation aggregation
@@ -21,11 +21,11 @@ type metricColumn struct {
 type aggregation uint8
 
 const (
-	aggregateNone           aggregation = iota // not reported by the yearly model
-	aggregateSum                               // summed: records, events and partition-time
-	aggregateRatioShortfall                    // for ratios: the denominator minus the numerator is summed
-	aggregateMax                               // the maximum over all incidents
-	aggregateDerived                           // computed from other columns
+	aggregateNone         aggregation = iota // the yearly model does not report the metric
+	aggregateSum                             // the values of all incidents are added up, as for record counts, event counts and times
+	aggregateRatioDeficit                    // the metric is a ratio; its denominator minus its numerator is added up over incidents
+	aggregateMax                             // the metric is the maximum over all incidents
+	aggregateDerived                         // the metric is computed from other metrics
 )
 
 const (
@@ -45,7 +45,7 @@ func aggregationOf(metric *scenario.Metric) aggregation {
 	case metric.Kind == result.Count || strings.HasSuffix(metric.Name, ".time") && metric.Kind == result.Gauge || metric.Name == metricAckedLossUpperBound:
 		return aggregateSum
 	case metric.Kind == result.Ratio:
-		return aggregateRatioShortfall
+		return aggregateRatioDeficit
 	case metric.Name == "produce.stall" || metric.Name == "rebalance.pause":
 		return aggregateMax
 	}
@@ -60,7 +60,7 @@ func (s *Study) simulateBaseline(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	observed := c.Sheet.Observations()
+	observed := c.Counts.MetricObservations()
 	for i := range observed {
 		base, _ := result.SplitMetricName(observed[i].Name)
 		metric, found := scenario.MetricByName(base)
@@ -73,7 +73,7 @@ func (s *Study) simulateBaseline(ctx context.Context) error {
 	s.metrics.faultFreeValues = s.metrics.valuesOf(observed)
 	periods := float64(s.layout.spec.Duration) / float64(s.layout.loadCyclePeriod)
 	for i, c := range s.metrics.columns {
-		if c.aggregation == aggregateSum || c.aggregation == aggregateRatioShortfall {
+		if c.aggregation == aggregateSum || c.aggregation == aggregateRatioDeficit {
 			s.metrics.faultFreeValues[i] *= periods
 		}
 	}
@@ -87,8 +87,8 @@ func (s *Study) simulateBaseline(ctx context.Context) error {
 // A metricTable lists the metrics that are counted for a run.
 type metricTable struct {
 	columns           []metricColumn
-	faultFreeValues   metricValues // values of a run without incidents
-	ratioDenominators metricValues // denominators of the ratio columns
+	faultFreeValues   metricValues // metric values of a run without incidents
+	ratioDenominators metricValues // denominator of each ratio metric over a whole run
 }
 
 // valuesOf converts the observations of a run to column values.
@@ -96,7 +96,7 @@ func (t *metricTable) valuesOf(observed []result.Observation) metricValues {
 	values := make(metricValues, len(t.columns))
 	for i, c := range t.columns {
 		switch c.aggregation {
-		case aggregateRatioShortfall:
+		case aggregateRatioDeficit:
 			values[i] = observed[i].Denominator - observed[i].Numerator
 		case aggregateSum, aggregateMax:
 			values[i] = observed[i].Value
@@ -129,12 +129,14 @@ func (t *metricTable) indexOf(name string) int {
 	return -1
 }
 
-// baselineOf returns the value of the named observation in a run without incidents.
-func (t *metricTable) baselineOf(name string) float64 { return t.faultFreeValues[t.indexOf(name)] }
+// faultFreeValueOf returns the value of the named observation in a run without incidents.
+func (t *metricTable) faultFreeValueOf(name string) float64 {
+	return t.faultFreeValues[t.indexOf(name)]
+}
 
-// observations converts column values to the observations of a run. Every generated record that is
+// toObservations converts column values to the observations of a run. Every generated record that is
 // not lost counts as delivered.
-func (t *metricTable) observations(run metricValues) []result.Observation {
+func (t *metricTable) toObservations(run metricValues) []result.Observation {
 	values := make(map[string]float64, len(run))
 	for i, c := range t.columns {
 		if c.aggregation == aggregateSum {
@@ -146,7 +148,7 @@ func (t *metricTable) observations(run metricValues) []result.Observation {
 		o := result.Observation{Name: c.name, Observed: c.aggregation != aggregateNone, Value: run[i]}
 		base, labels := result.SplitMetricName(c.name)
 		switch {
-		case c.aggregation == aggregateRatioShortfall:
+		case c.aggregation == aggregateRatioDeficit:
 			o.Value, o.Denominator, o.Numerator = 0, t.ratioDenominators[i], max(0, t.ratioDenominators[i]-run[i])
 		case base == metricDelivered:
 			o.Value = values[metricGenerated+labels]

@@ -38,15 +38,16 @@ func (s *Study) ReplayTypicalIncident(ctx context.Context, metric string) (*Repl
 	if spec, note := s.layout.replaySpec(x); spec != nil {
 		return &Replay{&impact.Replay{Spec: spec, SpecWithOriginalNames: spec, RunIndex: x.runIndex}, s.incidentClasses[k].describe(note), s.incidentClasses[k].expectedCountPerRun}, nil
 	}
-	drawn, err := s.flowModelWithFaults(x.faults, x.simulationDuration()).NewRunner(s.samplerFor(x)).FirstSummaryIncident(ctx, x.runIndex)
+	drawn, err := s.flowModelWithFaults(x.faults, x.simulationDuration()).NewRunner(s.samplerFor(x)).FirstIncidentOfSummarizedRun(ctx, x.runIndex)
 	if err != nil || drawn == nil {
 		return nil, err
 	}
-	replay, err := s.samplerFor(x).Replay(ctx, drawn.Incident, drawn.Draw)
+	replay, err := s.samplerFor(x).Replay(ctx, drawn.Incident, drawn.SampleIndex)
 	return &Replay{replay, s.incidentClasses[k].describe("on a few brokers like yours"), s.incidentClasses[k].expectedCountPerRun}, err
 }
 
-// describe returns the name of the class, followed by note in parentheses if note is not empty.
+// describe returns the name of this kind of incident, followed by note in parentheses if note is
+// not empty.
 func (k *incidentClass) describe(note string) string {
 	if note == "" {
 		return k.name

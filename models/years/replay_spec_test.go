@@ -34,7 +34,7 @@ faults: [{process: exponential, mtbf: 1000 h, each: broker, kind: machine_loss, 
 		}
 		s := clusterLayout{spec: spec, loadCyclePeriod: loadPeriod(spec)}
 		x := incident{faults: []scenario.Fault{{
-			Kind: scenario.MachineLoss, At: incidentWarmupTime + 30*time.Hour, Duration: 6 * time.Hour, // 06:00 on the second day
+			Kind: scenario.MachineLoss, At: incidentWarmupTime + 30*time.Hour, Duration: 6 * time.Hour, // The fault starts at 06:00 on the second day.
 			Target: scenario.Target{Kind: scenario.TargetBroker, Node: 4},
 		}}}
 		replay, note := s.replaySpec(&x)

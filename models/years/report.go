@@ -22,11 +22,11 @@ func (s *Study) Report() *result.YearlyResult {
 		for _, name := range result.LostRecordMetricNames() {
 			q := s.metrics.measureOfColumn(s.metrics.indexOf(name))
 			e := s.impactPerIncident(k, q)
-			if k.expectedCountPerRun*e.high == 0 || e.mean == 0 && len(k.simulatedIncidents) > 0 && k.expectedCountPerRun*e.high < 1 { // skip upper bounds below one record
+			if k.expectedCountPerRun*e.high == 0 || e.mean == 0 && len(k.simulatedIncidents) > 0 && k.expectedCountPerRun*e.high < 1 { // Skip the entry if no loss is possible, or if none was simulated and the bound is below one record.
 				continue
 			}
 			if len(k.simulatedIncidents) == 0 && !q.includesAckedLoss {
-				continue // report the upper bound only once, under acknowledged records
+				continue // Without simulations there is only an upper bound, so report it once, as acknowledged records.
 			}
 			y.Parts = append(y.Parts, result.LossByCause{
 				Cause: k.name, Often: s.causeFrequency(k.name), Lost: strings.TrimPrefix(name, "records."),
@@ -35,7 +35,7 @@ func (s *Study) Report() *result.YearlyResult {
 		}
 	}
 	for _, name := range result.LostRecordMetricNames() {
-		if lost := s.metrics.baselineOf(name); lost > 0 {
+		if lost := s.metrics.faultFreeValueOf(name); lost > 0 {
 			y.Parts = append(y.Parts, result.LossByCause{Cause: "no failure: the load alone", Lost: strings.TrimPrefix(name, "records."), Records: lost, CI95: result.Interval{Low: lost, High: lost}})
 		}
 	}
@@ -82,7 +82,7 @@ func (s *Study) DurabilitySummary(name string) result.SensitivityCase {
 	acked, all := s.metrics.measureOfColumn(s.metrics.indexOf(metricLostAcked)), s.metrics.totalLostRecordsMeasure("")
 	lossFrequency := s.frequencyOfImpact(acked)
 	return result.SensitivityCase{
-		Name: name, Acked: s.estimateNines(acked, s.metrics.baselineOf("records.acked")), EndToEnd: s.estimateNines(all, s.metrics.baselineOf(metricGenerated)),
+		Name: name, Acked: s.estimateNines(acked, s.metrics.faultFreeValueOf("records.acked")), EndToEnd: s.estimateNines(all, s.metrics.faultFreeValueOf(metricGenerated)),
 		AnyLoss: -math.Expm1(-lossFrequency.mean), AnyLossCI95: result.Interval{Low: -math.Expm1(-max(0, lossFrequency.low)), High: -math.Expm1(-lossFrequency.high)},
 	}
 }

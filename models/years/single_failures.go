@@ -39,7 +39,7 @@ func (s *Study) addSingleFailures(ctx context.Context) error {
 		err := s.sampleAndAddIncidentClass(ctx, &k, func(n int) []incident {
 			chosen := make([]incident, n)
 			for e := range chosen {
-				chosen[e] = s.layout.drawSingleFailureIncident(i, e, n)
+				chosen[e] = s.layout.sampleSingleFailureIncident(i, e, n)
 			}
 			return chosen
 		})
@@ -56,7 +56,7 @@ func (s *Study) sampleSingleFailures(ctx context.Context, description string, cl
 	var all []incident
 	for i := range classes {
 		for n := range sampleCount {
-			x := s.layout.drawSingleFailureIncident(classes[i].faultIndexes[0], n, sampleCount)
+			x := s.layout.sampleSingleFailureIncident(classes[i].faultIndexes[0], n, sampleCount)
 			x.usesHighPrecisionSampler = highPrecision && len(x.faults) == 1
 			all = append(all, x)
 		}
@@ -93,7 +93,8 @@ func (s *Study) resampleUncertainIncidentClasses(ctx context.Context) error {
 	return nil
 }
 
-// incidentClassOfFault returns the incident class of a random fault that occurs alone.
+// incidentClassOfFault returns the name and frequency of the incidents in which the random fault
+// with the given index occurs alone.
 func (l *clusterLayout) incidentClassOfFault(fault int) incidentClass {
 	f := &l.spec.Faults[fault]
 	return incidentClass{name: l.describeFault(f), expectedCountPerRun: l.frequencyPerRun(f), isHumanError: f.Process.Human, faultIndexes: []int{fault}}
@@ -106,7 +107,7 @@ func (l *clusterLayout) describeFault(f *scenario.Fault) string {
 	}
 	plain := *f
 	plain.Duration = 0
-	if each := f.Process.Each; (each == "rack" || each == "cluster") && f.Kind != scenario.RackLoss { // the fault affects many brokers
+	if each := f.Process.Each; (each == "rack" || each == "cluster") && f.Kind != scenario.RackLoss { // Name the rack or cluster scope, because the fault affects many brokers at once.
 		return strings.ReplaceAll(f.Kind.String(), "_", " ") + " in a " + each
 	}
 	return strings.TrimSuffix(impact.DescribeFaults([]scenario.Fault{plain}), " for 0s")
@@ -120,19 +121,19 @@ func (l *clusterLayout) frequencyPerRun(f *scenario.Fault) float64 {
 	return l.spec.FailuresPerYear(f) * float64(l.spec.Duration) / float64(scenario.Year)
 }
 
-// drawSingleFailureIncident returns the n-th of sampleCount incidents of a random fault. Their start
+// sampleSingleFailureIncident returns the n-th of sampleCount incidents of a random fault. Their start
 // times are spread evenly over the load period, and their downtimes are the means of each third of
 // the downtime distribution.
-func (l *clusterLayout) drawSingleFailureIncident(fault, n, sampleCount int) incident {
+func (l *clusterLayout) sampleSingleFailureIncident(fault, n, sampleCount int) incident {
 	draws := rng.New(l.spec.Seed, fmt.Sprintf("year/fault %d/%d", fault, n), "incident")
 	phase := (float64(n) + draws.Float64()) / float64(sampleCount)
 	at := incidentWarmupTime + time.Duration(phase*float64(l.loadCyclePeriod))
-	return incident{faults: l.drawFailure(fault, at, n, &draws), runIndex: n}
+	return incident{faults: l.sampleFaultsOfFailure(fault, at, n, &draws), runIndex: n}
 }
 
-// drawFailure draws one occurrence of a random fault at the given time, and returns the concrete
+// sampleFaultsOfFailure draws one occurrence of a random fault at the given time, and returns the concrete
 // faults that it consists of.
-func (l *clusterLayout) drawFailure(fault int, at time.Duration, n int, draws *rng.Stream) []scenario.Fault {
+func (l *clusterLayout) sampleFaultsOfFailure(fault int, at time.Duration, n int, draws *rng.Stream) []scenario.Fault {
 	f := &l.spec.Faults[fault]
 	var faults []scenario.Fault
 	if p := f.Process; p.Law == scenario.TraceFileFaults {

@@ -13,7 +13,7 @@ import (
 
 // Options configures a Study.
 type Options struct {
-	Sampler *impact.Sampler // provides incident impacts to the flow model
+	Sampler *impact.Sampler // simulates incidents in the batch model on behalf of the flow model
 	// MultiFaultSampler provides the impacts of incidents with several faults. Hardly any two of
 	// them are the same, so simulating many of them once or twice is more informative than
 	// simulating one many times.
@@ -39,9 +39,9 @@ type Study struct {
 	Options
 	layout                  clusterLayout
 	metrics                 metricTable
-	produceLatency          *stats.Sketch // fault-free, in ns; nil if not sampled
+	produceLatency          *stats.Sketch // produce latency without faults, in nanoseconds; nil if not sampled
 	incidentClasses         []incidentClass
-	singleFailureClassCount int // this many leading entries of incidentClasses are single failures
+	singleFailureClassCount int // number of leading entries of incidentClasses that are single failures
 	replicaSetCount         int // number of distinct replica sets
 }
 
@@ -51,21 +51,21 @@ type incidentClass struct {
 	name                      string
 	expectedCountPerRun       float64 // expected number of incidents per run
 	isHumanError              bool
-	cannotLoseAckedRecords    bool       // proven by analysis, regardless of simulation results
-	alwaysLosesAckedRecords   bool       // every incident loses acknowledged records
+	cannotLoseAckedRecords    bool       // whether analysis rules out losing acknowledged records, regardless of simulation results
+	alwaysLosesAckedRecords   bool       // whether every incident of this kind loses acknowledged records
 	frequencyRelativeError    float64    // half-width of the 95 % confidence interval, relative to the frequency
-	frequencyWarning          string     // why frequency may be unreliable, or empty
-	faultIndexes              []int      // indexes into Spec.Faults
-	simulatedIncidents        []incident // empty if the possible losses are too small to be worth simulating
-	maxLostRecordsPerIncident float64    // mean upper bound; used if no incident was simulated
+	frequencyWarning          string     // explanation of why the estimated frequency may be unreliable, or empty
+	faultIndexes              []int      // indexes into Spec.Faults of the faults that cause these incidents
+	simulatedIncidents        []incident // simulated examples; empty if the possible losses are too small to be worth simulating
+	maxLostRecordsPerIncident float64    // upper bound on lost records, averaged over example incidents; used if none was simulated
 }
 
 // An incident is a set of overlapping faults and their measured impact.
 type incident struct {
 	faults                   []scenario.Fault
 	runIndex                 int           // run number, which selects the partition placement
-	usesHighPrecisionSampler bool          // sampled with Options.HighPrecisionSampler
-	extraRunTime             time.Duration // extends the run for brokers that take long to catch up
+	usesHighPrecisionSampler bool          // whether Options.HighPrecisionSampler simulates this incident
+	extraRunTime             time.Duration // extra simulated time for brokers that take long to catch up
 	incidentImpact
 }
 
@@ -74,7 +74,7 @@ func New(ctx context.Context, spec *scenario.Spec, options Options) (*Study, err
 	s := &Study{Options: options, layout: clusterLayout{spec: spec, loadCyclePeriod: loadPeriod(spec), partitionShareCache: new(workload.PartitionFractionCache)}}
 	s.layout.computePeakRates()
 	for i := range spec.Faults {
-		s.layout.possibleTargetsByFault = append(s.layout.possibleTargetsByFault, spec.FailureUnits(&spec.Faults[i]))
+		s.layout.possibleTargetsByFault = append(s.layout.possibleTargetsByFault, spec.IndependentFailureTargets(&spec.Faults[i]))
 	}
 	s.layout.replicaPlacementsByRun = make([][][]int, HighPrecisionSampleFactor*options.SamplesPerIncidentClass)
 	for i := range s.layout.replicaPlacementsByRun {
@@ -162,11 +162,11 @@ const negligibleRecordFraction = 1e-10
 // exceeds the given share of all losses. The uncertainty must also exceed one record, and
 // negligibleRecordFraction of all records.
 func (s *Study) isLossUncertaintyAbove(k *incidentClass, share float64) bool {
-	threshold := max(1, negligibleRecordFraction*s.metrics.baselineOf(metricGenerated))
+	threshold := max(1, negligibleRecordFraction*s.metrics.faultFreeValueOf(metricGenerated))
 	for _, q := range []impactMeasure{s.metrics.measureOfColumn(s.metrics.indexOf(metricLostAcked)), s.metrics.totalLostRecordsMeasure("")} {
 		e := s.impactPerIncident(k, q)
 		uncertainty := max(e.high-e.mean, e.mean-e.low)
-		if len(k.simulatedIncidents) == initialSampleCount { // a few samples may agree by chance and hide the true spread
+		if len(k.simulatedIncidents) == initialSampleCount { // Assume an uncertainty of at least the mean, because a few samples may agree by chance.
 			uncertainty = max(uncertainty, e.mean)
 		}
 		if k.expectedCountPerRun*uncertainty > max(threshold, share*s.expectedPerRun(q).mean) {
@@ -180,7 +180,7 @@ func (s *Study) isLossUncertaintyAbove(k *incidentClass, share float64) bool {
 // incident: those produced until the last replica returns, plus the retained records that no group
 // consumes.
 func (s *Study) maxLostRecordsOf(x *incident) float64 {
-	if len(x.faults) == 0 { // the failure affected no broker
+	if len(x.faults) == 0 { // A failure that affected no broker cannot lose records.
 		return 0
 	}
 	affected, from, to := make(map[int]bool), x.faults[0].At, time.Duration(0)

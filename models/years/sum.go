@@ -8,16 +8,16 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// An estimate is an expected value with its 95 % confidence interval.
-type estimate struct{ mean, low, high float64 }
+// A meanWithConfidenceInterval is an expected value with its 95 % confidence interval.
+type meanWithConfidenceInterval struct{ mean, low, high float64 }
 
 // An impactMeasure computes one number, such as the count of lost records, from the metric values
 // of an incident.
 type impactMeasure struct {
 	valueOf           func(metricValues) float64
-	includesAckedLoss bool // if set, an upper bound is reported even when no loss was observed
-	isOnlyAckedLoss   bool // counts only lost acknowledged records
-	countsLostRecords bool // counts lost records of any kind
+	includesAckedLoss bool // whether the number includes lost acknowledged records; if so, zero loss still gets an upper bound
+	isOnlyAckedLoss   bool // whether the number counts only lost acknowledged records
+	countsLostRecords bool // whether the number counts lost records of any kind
 	metricLabels      string
 }
 
@@ -30,16 +30,17 @@ func (t *metricTable) measureOfColumn(i int) impactMeasure {
 	}
 }
 
-// expectedPerRun returns the expected value of q in a run: its value without faults plus, for each
-// kind of incident, the frequency times the impact per incident.
-func (s *Study) expectedPerRun(q impactMeasure) estimate {
-	return sumOverIncidentClasses(q.valueOf(s.metrics.faultFreeValues), s.incidentClasses, func(k *incidentClass) estimate { return s.impactPerIncident(k, q) })
+// expectedPerRun returns the expected value of the measure q, such as lost records, in one run. It
+// is the value without faults plus, for each kind of incident, the frequency times the impact per
+// incident.
+func (s *Study) expectedPerRun(q impactMeasure) meanWithConfidenceInterval {
+	return sumOverIncidentClasses(q.valueOf(s.metrics.faultFreeValues), s.incidentClasses, func(k *incidentClass) meanWithConfidenceInterval { return s.impactPerIncident(k, q) })
 }
 
-// frequencyOfImpact returns the expected number of incidents per run that have a positive impact on
-// q.
-func (s *Study) frequencyOfImpact(q impactMeasure) estimate {
-	return sumOverIncidentClasses(0, s.incidentClasses, func(k *incidentClass) estimate {
+// frequencyOfImpact returns the expected number of incidents per run for which the measure q, such
+// as lost records, is positive.
+func (s *Study) frequencyOfImpact(q impactMeasure) meanWithConfidenceInterval {
+	return sumOverIncidentClasses(0, s.incidentClasses, func(k *incidentClass) meanWithConfidenceInterval {
 		hits := 0
 		for _, x := range k.simulatedIncidents {
 			if q.valueOf(x.metricImpacts) > 0 {
@@ -48,15 +49,15 @@ func (s *Study) frequencyOfImpact(q impactMeasure) estimate {
 		}
 		switch {
 		case hits == 0 && (k.cannotLoseAckedRecords && q.isOnlyAckedLoss || !q.includesAckedLoss):
-			return estimate{}
+			return meanWithConfidenceInterval{}
 		case len(k.simulatedIncidents) == 0:
-			return estimate{0, 0, 1}
+			return meanWithConfidenceInterval{0, 0, 1}
 		case k.alwaysLosesAckedRecords:
-			return estimate{1, 1, 1}
+			return meanWithConfidenceInterval{1, 1, 1}
 		}
 		share, n := float64(hits)/float64(len(k.simulatedIncidents)), s.independentSampleCount(k)
 		i := stats.ClopperPearsonInterval(int(math.Round(share*float64(n))), n, confidenceLevel)
-		return estimate{share, i.Low, i.High}
+		return meanWithConfidenceInterval{share, i.Low, i.High}
 	})
 }
 
@@ -66,7 +67,7 @@ const confidenceLevel = 0.95
 // incident. The confidence interval is built from the intervals of the terms, because each may be
 // one-sided (the method of variance estimates recovery; Zou and Donner, Construction of confidence
 // limits about effect measures, Statistics in Medicine 27, 2008).
-func sumOverIncidentClasses(baseline float64, classes []incidentClass, impactOf func(*incidentClass) estimate) estimate {
+func sumOverIncidentClasses(baseline float64, classes []incidentClass, impactOf func(*incidentClass) meanWithConfidenceInterval) meanWithConfidenceInterval {
 	total, below, above := baseline, 0.0, 0.0
 	for i := range classes {
 		k := &classes[i]
@@ -79,18 +80,18 @@ func sumOverIncidentClasses(baseline float64, classes []incidentClass, impactOf 
 		below += square(value-k.expectedCountPerRun*e.low) + square(frequencyError)
 		above += square(k.expectedCountPerRun*e.high-value) + square(frequencyError)
 	}
-	return estimate{total, total - math.Sqrt(below), total + math.Sqrt(above)}
+	return meanWithConfidenceInterval{total, total - math.Sqrt(below), total + math.Sqrt(above)}
 }
 
 func square(x float64) float64 { return x * x }
 
 // impactPerIncident estimates the mean value of the measure q for one incident of kind k.
-func (s *Study) impactPerIncident(k *incidentClass, q impactMeasure) estimate {
+func (s *Study) impactPerIncident(k *incidentClass, q impactMeasure) meanWithConfidenceInterval {
 	switch {
-	case k.cannotLoseAckedRecords && q.isOnlyAckedLoss, len(k.simulatedIncidents) == 0 && !q.countsLostRecords: // incidents too rare to simulate count only towards lost records
-		return estimate{}
+	case k.cannotLoseAckedRecords && q.isOnlyAckedLoss, len(k.simulatedIncidents) == 0 && !q.countsLostRecords: // Return zero if the loss is ruled out, or if an unsimulated incident has no bound for this metric.
+		return meanWithConfidenceInterval{}
 	case len(k.simulatedIncidents) == 0:
-		return estimate{0, 0, k.maxLostRecordsPerIncident}
+		return meanWithConfidenceInterval{0, 0, k.maxLostRecordsPerIncident}
 	}
 	values := make([]float64, len(k.simulatedIncidents))
 	for i, x := range k.simulatedIncidents {
@@ -98,9 +99,9 @@ func (s *Study) impactPerIncident(k *incidentClass, q impactMeasure) estimate {
 	}
 	if slices.Min(values) == 0 && slices.Max(values) == 0 {
 		if k.cannotLoseAckedRecords || !q.includesAckedLoss {
-			return estimate{}
+			return meanWithConfidenceInterval{}
 		}
-		return estimate{0, 0, stats.ZeroEventUpperBound(s.independentSampleCount(k), confidenceLevel) * s.maxAckedLoss(k, q.metricLabels)}
+		return meanWithConfidenceInterval{0, 0, stats.ZeroEventUpperBound(s.independentSampleCount(k), confidenceLevel) * s.maxLostAckedRecordsPerIncident(k, q.metricLabels)}
 	}
 	stride := 1
 	if len(k.faultIndexes) > 0 {
@@ -111,12 +112,13 @@ func (s *Study) impactPerIncident(k *incidentClass, q impactMeasure) estimate {
 
 // estimateMean returns the mean of values, with a confidence interval.
 //
-// Values whose indexes differ by a multiple of the argument independent come from the same
-// simulation, so they are first averaged into one group. Groups that are stride apart have the same
-// downtime and consecutive times of day. The variance is estimated only from such pairs of groups,
-// because differences between downtimes are not sampling error (successive differences; Wolter,
-// Introduction to Variance Estimation, 2007, 8.2).
-func estimateMean(values []float64, independent, stride int) estimate {
+// The argument independent is the number of distinct simulations. Values whose indexes differ by a
+// multiple of it come from the same simulation, so they are first averaged into one group.
+//
+// Groups that are stride apart have the same downtime and consecutive times of day. The variance is
+// estimated only from such pairs of groups, because differences between downtimes are not sampling
+// error (successive differences; Wolter, Introduction to Variance Estimation, 2007, 8.2).
+func estimateMean(values []float64, independent, stride int) meanWithConfidenceInterval {
 	mean := sumValues(values) / float64(len(values))
 	groups := make([]float64, min(independent, len(values)))
 	for i := range groups {
@@ -128,29 +130,29 @@ func estimateMean(values []float64, independent, stride int) estimate {
 	}
 	pairs := len(groups) - stride
 	if pairs < 1 {
-		return estimate{mean, math.Inf(-1), math.Inf(1)}
+		return meanWithConfidenceInterval{mean, math.Inf(-1), math.Inf(1)}
 	}
 	squares := 0.0
 	for i := range pairs {
 		squares += square(groups[i+stride] - groups[i])
 	}
 	halfWidth := stats.StudentTCriticalValue(pairs, (1-confidenceLevel)/2) * math.Sqrt(squares/2/float64(pairs)/float64(len(groups)))
-	e := estimate{mean, mean - halfWidth, mean + halfWidth}
+	e := meanWithConfidenceInterval{mean, mean - halfWidth, mean + halfWidth}
 	if slices.Min(values) >= 0 {
 		e.low = max(0, e.low)
 	}
 	return e
 }
 
-// maxAckedLoss returns an upper bound on the acknowledged records that one incident of kind k can
+// maxLostAckedRecordsPerIncident returns an upper bound on the acknowledged records that one incident of kind k can
 // lose, averaged over the simulated incidents. It counts the records at risk in partitions that
 // lost all replicas. For each partition that lost its leader, it adds
 // maxSecondsLostPerLeaderFailure seconds of traffic.
-func (s *Study) maxAckedLoss(k *incidentClass, labels string) float64 {
+func (s *Study) maxLostAckedRecordsPerIncident(k *incidentClass, labels string) float64 {
 	at, sum, lossSeconds := s.metrics.indexOf(metricAckedLossUpperBound+labels), 0.0, s.maxSecondsLostPerLeaderFailure()
 	for i := range k.simulatedIncidents {
 		x := &k.simulatedIncidents[i]
-		limit := s.metrics.baselineOf(metricGenerated + labels)
+		limit := s.metrics.faultFreeValueOf(metricGenerated + labels)
 		if at >= 0 {
 			limit = x.metricImpacts[at]
 		}

@@ -27,7 +27,7 @@ func TestConfidenceIntervalCoversTrueTotalImpact(t *testing.T) {
 			}
 		}
 		classes := []incidentClass{{name: "usual", expectedCountPerRun: commonFrequency}, {name: "rare", expectedCountPerRun: rareFrequency}}
-		e := sumOverIncidentClasses(0, classes, func(k *incidentClass) estimate {
+		e := sumOverIncidentClasses(0, classes, func(k *incidentClass) meanWithConfidenceInterval {
 			if k.name == "usual" {
 				return estimateMean(common, sampleCount, 1)
 			}
@@ -64,8 +64,9 @@ func TestSystematicSampleFollowsWeights(t *testing.T) {
 	}
 }
 
-// TestDowntimeStrataPreserveMean checks that the downtimes which represent a distribution have its
-// mean, apart from the truncated part of a long tail.
+// TestDowntimeStrataPreserveMean checks the few representative downtimes that stand in for a
+// downtime distribution. Their mean must be within 5 % of the distribution's mean, which allows for
+// cutting off a long tail.
 func TestDowntimeStrataPreserveMean(t *testing.T) {
 	t.Parallel()
 	for _, d := range []scenario.RandomDuration{

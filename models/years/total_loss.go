@@ -32,24 +32,24 @@ const (
 
 // A replicaSetLossSequence is a sequence of outages that takes down all replicas of a replica set.
 type replicaSetLossSequence struct {
-	markov.LossPath
+	markov.ReplicaSetLossPath
 	replicaSet []int
-	outages    []outage
+	outages    []replicaSetOutage
 }
 
-// An outage describes how a random fault takes down some replicas of a replica set.
-type outage struct {
+// A replicaSetOutage describes how a random fault takes down some replicas of a replica set.
+type replicaSetOutage struct {
 	markov.Outage
 	faultIndex  int
 	kind        scenario.FaultKind
-	catchUpTime time.Duration // time out of sync after the broker returns
+	catchUpTime time.Duration // how long the replicas stay out of sync after their broker returns
 }
 
 // addAllReplicasLostIncidents estimates how often successive failures take down all replicas of some partition,
 // and simulates some of those sequences. A failure that takes down all replicas by itself counts as
 // a single failure.
 func (s *Study) addAllReplicasLostIncidents(ctx context.Context) error {
-	groups := s.layout.replicaSetsByRackPattern()
+	groups := s.layout.replicaSetsByRackSharing()
 	var harmful, harmless []replicaSetLossSequence
 	relativeError, warning := 0.0, ""
 	for _, sets := range groups {
@@ -67,7 +67,7 @@ func (s *Study) addAllReplicasLostIncidents(ctx context.Context) error {
 		if rate.Value > 0 {
 			relativeError = max(relativeError, (rate.Interval.High-rate.Interval.Low)/2/rate.Value)
 		}
-		for i := range outages { // each replica but the last to fail may be down slightly longer than estimated
+		for i := range outages { // Widen the error, because each replica except the last to fail may be down longer than estimated.
 			relativeError = max(relativeError, float64(len(sets[0])-1)*float64(isrRejoinTimeUncertainty)/float64(outages[i].MeanDuration+isrRejoinTimeUncertainty))
 		}
 		harmful, harmless = slices.Grow(harmful, len(paths)), slices.Grow(harmless, len(paths))
@@ -113,7 +113,7 @@ func (s *Study) addLossSequenceIncidents(ctx context.Context, k incidentClass, p
 // alwaysLosesRecords reports whether a sequence of outages is certain to lose records: it destroys
 // the disks of all replicas, and the scenario has no consumers.
 func (l *clusterLayout) alwaysLosesRecords(path *replicaSetLossSequence) bool {
-	return len(l.spec.Groups) == 0 && !slices.ContainsFunc(path.Steps, func(b markov.LossPathOutage) bool { return path.outages[b.OutageIndex].kind != scenario.DiskLoss })
+	return len(l.spec.Groups) == 0 && !slices.ContainsFunc(path.OverlappingOutages, func(b markov.LossPathOutage) bool { return path.outages[b.OutageIndex].kind != scenario.DiskLoss })
 }
 
 // maxUnflushedTime bounds how long a machine keeps records only in memory. Every 5 s the kernel
@@ -130,16 +130,16 @@ func (l *clusterLayout) canLoseAckedRecords(path *replicaSetLossSequence) bool {
 	if !l.allProducersUseAcksAll() || slices.ContainsFunc(l.spec.Topics, func(t scenario.Topic) bool { return t.Config.UncleanElection }) {
 		return true
 	}
-	last := path.Steps[len(path.Steps)-1]
+	last := path.OverlappingOutages[len(path.OverlappingOutages)-1]
 	if !losesReplicaData(path.outages[last.OutageIndex].kind) {
 		return false
 	}
 	dependsOnLastReplica := slices.ContainsFunc(l.spec.Clusters, func(c scenario.Cluster) bool { return !c.ELR }) ||
 		slices.ContainsFunc(l.spec.Topics, func(t scenario.Topic) bool { return t.Config.MinInsyncReplicas < 2 })
-	if dependsOnLastReplica || len(path.outages[last.OutageIndex].Replicas) > 1 || len(path.Steps) < 2 {
+	if dependsOnLastReplica || len(path.outages[last.OutageIndex].Replicas) > 1 || len(path.OverlappingOutages) < 2 {
 		return true
 	}
-	previous := path.Steps[len(path.Steps)-2]
+	previous := path.OverlappingOutages[len(path.OverlappingOutages)-2]
 	return losesReplicaData(path.outages[previous.OutageIndex].kind) || last.Start-previous.Start < maxUnflushedTime
 }
 
@@ -153,11 +153,11 @@ func losesReplicaData(kind scenario.FaultKind) bool {
 func (l *clusterLayout) faultsOfLossSequence(path *replicaSetLossSequence, phase float64) []scenario.Fault {
 	at := incidentWarmupTime + time.Duration(phase*float64(l.loadCyclePeriod))
 	var faults []scenario.Fault
-	for _, b := range path.Steps {
+	for _, b := range path.OverlappingOutages {
 		o := &path.outages[b.OutageIndex]
 		for _, c := range o.Replicas {
 			f := l.spec.Faults[o.faultIndex]
-			f.Process, f.IsSampled, f.Kind, f.At = nil, true, o.kind, at+b.Start-path.Steps[0].Start
+			f.Process, f.IsSampled, f.Kind, f.At = nil, true, o.kind, at+b.Start-path.OverlappingOutages[0].Start
 			f.Duration = max(time.Second, b.Duration-o.catchUpTime)
 			f.Target = l.brokerTarget(path.replicaSet[c])
 			faults = append(faults, f)
@@ -166,12 +166,13 @@ func (l *clusterLayout) faultsOfLossSequence(path *replicaSetLossSequence, phase
 	return faults
 }
 
-// replicaSetsByRackPattern returns the distinct replica sets, grouped by rackPattern.
-func (l *clusterLayout) replicaSetsByRackPattern() [][][]int {
+// replicaSetsByRackSharing returns the distinct replica sets, grouped by their cluster and by which
+// of their replicas share a rack.
+func (l *clusterLayout) replicaSetsByRackSharing() [][][]int {
 	var groups [][][]int
 	var keys []string
 	for _, set := range markov.Copysets(l.replicaPlacementsByRun[0]) {
-		key := l.rackPattern(set)
+		key := l.rackSharingKey(set)
 		i := slices.Index(keys, key)
 		if i < 0 {
 			i = len(keys)
@@ -182,8 +183,8 @@ func (l *clusterLayout) replicaSetsByRackPattern() [][][]int {
 	return groups
 }
 
-// rackPattern returns a key made of a replica set's cluster and of which replicas share a rack.
-func (l *clusterLayout) rackPattern(set []int) string {
+// rackSharingKey returns a key made of a replica set's cluster and of which replicas share a rack.
+func (l *clusterLayout) rackSharingKey(set []int) string {
 	racks := make([]string, len(set))
 	first := make([]int, len(set))
 	cluster := l.brokerTarget(set[0]).Cluster
@@ -197,8 +198,8 @@ func (l *clusterLayout) rackPattern(set []int) string {
 
 // outagesOfReplicaSets returns the outages that affect the given replica sets, which must all be
 // spread over racks in the same way. Each outage's rate applies to one replica set.
-func (s *Study) outagesOfReplicaSets(sets [][]int) []outage {
-	var all []outage
+func (s *Study) outagesOfReplicaSets(sets [][]int) []replicaSetOutage {
+	var all []replicaSetOutage
 	for i := range s.layout.spec.Faults {
 		f := &s.layout.spec.Faults[i]
 		if f.Process == nil || f.Process.Law == scenario.TraceFileFaults {
@@ -206,7 +207,7 @@ func (s *Study) outagesOfReplicaSets(sets [][]int) []outage {
 		}
 		all = append(all, s.outagesOfFault(i, sets)...)
 	}
-	slices.SortStableFunc(all, func(a, b outage) int { // largest expected downtime first
+	slices.SortStableFunc(all, func(a, b replicaSetOutage) int { // Sort the outages by expected downtime per year, largest first.
 		return int(math.Copysign(1, b.RatePerYear*float64(b.MeanDuration)-a.RatePerYear*float64(a.MeanDuration)))
 	})
 	return all[:min(len(all), maxOutageKinds)]
@@ -214,17 +215,17 @@ func (s *Study) outagesOfReplicaSets(sets [][]int) []outage {
 
 // outagesOfFault returns the rates at which a random fault takes down each combination of replicas.
 // They are exact for single-broker faults, and estimated from many draws for multi-broker faults.
-func (s *Study) outagesOfFault(fault int, sets [][]int) []outage {
+func (s *Study) outagesOfFault(fault int, sets [][]int) []replicaSetOutage {
 	f := &s.layout.spec.Faults[fault]
 	p, replicationFactor := f.Process, len(sets[0])
 	units := s.layout.possibleTargetsByFault[fault]
 	if len(units) == 0 {
 		return nil
 	}
-	failuresPerYear := float64(len(units)) * float64(markov.Year) / p.MeanUptimeNanos() // counted per year of uptime
+	failuresPerYear := float64(len(units)) * float64(markov.Year) / p.MeanUptimeNanos() // The rate is per year of uptime, not per calendar year.
 	catchUp, quantile := s.meanCatchUpTime(fault), downtimeQuantile(&p.Duration)
-	outageOf := func(replicas []int, kind scenario.FaultKind, rate float64) outage {
-		o := outage{faultIndex: fault, kind: kind, catchUpTime: catchUp}
+	outageOf := func(replicas []int, kind scenario.FaultKind, rate float64) replicaSetOutage {
+		o := replicaSetOutage{faultIndex: fault, kind: kind, catchUpTime: catchUp}
 		o.Replicas, o.RatePerYear, o.MeanDuration = replicas, rate, time.Duration(p.Duration.MeanDowntimeNanos())+catchUp
 		if p.Duration.Distribution != scenario.ExponentialDistribution {
 			o.DrawDuration = func(draws *rng.Stream) time.Duration {
@@ -234,13 +235,13 @@ func (s *Study) outagesOfFault(fault int, sets [][]int) []outage {
 		return o
 	}
 	if units[0].Kind == scenario.TargetBroker && p.Together == (scenario.CorrelatedFailure{}) && p.Emptied == 0 {
-		var all []outage
+		var all []replicaSetOutage
 		for c := range replicationFactor {
 			all = append(all, outageOf([]int{c}, f.Kind, failuresPerYear/float64(len(units))))
 		}
 		return all
 	}
-	var found []outage
+	var found []replicaSetOutage
 	draws := rng.New(s.layout.spec.Seed, fmt.Sprintf("year/fault %d", fault), "whom it hits")
 	for n := range correlatedFailureDrawCount {
 		set := sets[n%len(sets)]
@@ -248,7 +249,9 @@ func (s *Study) outagesOfFault(fault int, sets [][]int) []outage {
 			if len(replicas) == 0 || len(replicas) == replicationFactor {
 				continue
 			}
-			i := slices.IndexFunc(found, func(o outage) bool { return o.kind == scenario.FaultKind(kind) && slices.Equal(o.Replicas, replicas) })
+			i := slices.IndexFunc(found, func(o replicaSetOutage) bool {
+				return o.kind == scenario.FaultKind(kind) && slices.Equal(o.Replicas, replicas)
+			})
 			if i < 0 {
 				i = len(found)
 				found = append(found, outageOf(replicas, scenario.FaultKind(kind), 0))

@@ -10,7 +10,7 @@ import (
 type sampleWeightSummary struct {
 	sampleCount          int     // number of simulated incidents
 	effectiveSampleSize  float64 // effective sample size (Σw)²/Σw², as in markov.Estimate
-	largestIncidentShare float64 // share of the sum due to the costliest incident
+	largestIncidentShare float64 // fraction of the estimated total that the largest single incident contributes
 }
 
 // minEffectiveSamples is the effective sample size below which a 95 % confidence interval is
@@ -20,7 +20,7 @@ type sampleWeightSummary struct {
 const minEffectiveSamples = 3.5
 
 // sampleWeightSummaryOf measures how evenly the simulated incidents contribute to the expected
-// value of q.
+// value of the measure q, such as lost records.
 func (s *Study) sampleWeightSummaryOf(q impactMeasure) sampleWeightSummary {
 	w, all, squares := sampleWeightSummary{}, 0.0, 0.0
 	for i := range s.incidentClasses {

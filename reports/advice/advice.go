@@ -19,13 +19,14 @@ import (
 
 // A Rerunner simulates single runs of a scenario again, to diagnose a result and to test fixes.
 type Rerunner struct {
-	// Replay simulates a run (0-based) again and returns its event log. It returns nil for a flow
+	// ReplayWithEventLog simulates a run (0-based) again and returns its event log. It returns nil for a flow
 	// model run without a broker incident, which has no event log.
-	Replay func(ctx context.Context, replication int) (*eventlog.Log, error)
+	ReplayWithEventLog func(ctx context.Context, replication int) (*eventlog.Log, error)
 	// ReplayChangedScenario returns the event log of a run of a changed scenario.
 	ReplayChangedScenario func(ctx context.Context, changed *scenario.Spec, replication int) (*eventlog.Log, error)
-	// Rerun simulates one run of a changed scenario. Unless full is set, the flow model may skip
-	// measuring the latency and lag without faults, which is the most expensive part of a run.
+	// Rerun simulates one run of a changed scenario. If full is false, the flow model may skip
+	// measuring the baseline (the latency and lag without faults), which is the most expensive part
+	// of a run.
 	Rerun func(ctx context.Context, changed *scenario.Spec, replication int, full bool) (*result.Set, error)
 	// ParallelFor distributes work over the CPU cores.
 	ParallelFor result.ForEachFunc
@@ -35,14 +36,14 @@ const (
 	// minRelativeImprovement is the fraction by which a change must reduce the metric to be worth
 	// making.
 	minRelativeImprovement = 0.1
-	// dominantLossFactor is how many times more records one loss metric must count than another to
-	// be treated as the more important problem.
+	// dominantLossFactor is the ratio by which one kind of record loss must exceed another to be
+	// treated as the more important problem.
 	dominantLossFactor = 10
 	// maxFixes is the maximum number of fixes that are offered.
 	maxFixes = 3
-	// parallelRunCount is the number of runs that the fix search simulates in parallel before it
+	// parallelSimulationCount is the number of runs that the fix search simulates in parallel before it
 	// checks its simulation budget again.
-	parallelRunCount = 4
+	parallelSimulationCount = 4
 	// minConfirmationRuns and maxConfirmationRuns bound the number of runs that are simulated to
 	// confirm that a change helps. That number never exceeds the number of runs in the original
 	// result.
@@ -55,9 +56,9 @@ const (
 type fixSearch struct {
 	*Rerunner
 	originalSpec           *scenario.Spec
-	originalResult         *result.Set // result of the unchanged scenario
-	confirmationRunIndexes []int       // the runs in which changes are confirmed, starting with the worst run
-	screeningBudgetInRuns  float64     // how many runs may be spent on trying out the candidates for one fix
+	originalResult         *result.Set // simulation result of the scenario without any fix
+	confirmationRunIndexes []int       // indexes of the runs that are simulated again to confirm that a fix helps, the worst run first
+	screeningBudgetInRuns  float64     // number of simulation runs that may be spent on trial runs of the candidates for one fix
 	budgetSpentInRuns      float64
 }
 
@@ -66,16 +67,16 @@ type fixSearch struct {
 // machines and do not solve the whole problem, the best change that adds machines may follow as an
 // alternative.
 //
-// The first change is always confirmed regardless of the budget, and so is a second change that
-// addresses a far larger loss. Further work starts only while the search has simulated fewer than
-// budget runs plus the runs of one confirmation.
+// budget is a number of simulation runs. The first change is confirmed regardless of the budget,
+// and so is a second change that addresses a far larger loss. Further work starts only while the
+// search has simulated fewer than budget runs plus the runs of one confirmation.
 func (r *Rerunner) findFixes(ctx context.Context, spec *scenario.Spec, set *result.Set, target string, diagnosed []result.Fix, budget float64) ([]result.Fix, error) {
-	s := &fixSearch{Rerunner: r, originalSpec: spec, originalResult: set, screeningBudgetInRuns: budget, confirmationRunIndexes: runsToConfirm(set, target, budget)}
-	unchanged := &scenarioVariant{fixSearch: s, spec: spec}
+	s := &fixSearch{Rerunner: r, originalSpec: spec, originalResult: set, screeningBudgetInRuns: budget, confirmationRunIndexes: selectConfirmationRuns(set, target, budget)}
+	unchanged := &scenarioWithFixes{fixSearch: s, spec: spec}
 	if unchanged.isWithinObjectives(target) {
 		return nil, nil
 	}
-	first := s.screenCandidates(ctx, unchanged, target, diagnosed)
+	first := s.screenCandidateFixes(ctx, unchanged, target, diagnosed)
 	var fixes []result.Fix
 	previous, metric, candidates := unchanged, target, first
 	for len(fixes) < maxFixes {
@@ -84,12 +85,12 @@ func (r *Rerunner) findFixes(ctx context.Context, spec *scenario.Spec, set *resu
 			break
 		}
 		if len(fixes) == 0 && !best.IsGenericSuggestion {
-			addTopicsWithSameCause(set.Cause, unchanged, best.variant)
+			addTopicsWithSameCause(set.Cause, unchanged, best.fixedScenario)
 		}
 		fix := best.toFix(previous, metric, len(fixes)+1)
 		fixes = append(fixes, fix)
-		fix.Effect.FailsObjective = best.variant.describeFailingObjectives(fixes...) != ""
-		previous, metric = best.variant, nextMetricToReduce(best.variant, metric)
+		fix.Effect.FailsObjective = best.fixedScenario.describeFailingObjectives(fixes...) != ""
+		previous, metric = best.fixedScenario, nextMetricToReduce(best.fixedScenario, metric)
 		isUrgent := len(fixes) == 1 && metric == dominantLossMetric(set, target)
 		if metric == "" || !s.hasBudgetLeft() && !isUrgent {
 			break
@@ -99,7 +100,7 @@ func (r *Rerunner) findFixes(ctx context.Context, spec *scenario.Spec, set *resu
 			diagnosed = cause.Cures
 		}
 		if len(fixes) < maxFixes {
-			candidates = s.screenCandidates(ctx, previous, metric, diagnosed)
+			candidates = s.screenCandidateFixes(ctx, previous, metric, diagnosed)
 		}
 	}
 	if n := len(fixes); n > 0 {
@@ -116,7 +117,7 @@ func (r *Rerunner) findFixes(ctx context.Context, spec *scenario.Spec, set *resu
 
 // appendHardwareAlternative extends a list of fixes that add no machines with one alternative: the
 // best candidate that does add machines, if simulation confirms that it helps.
-func (s *fixSearch) appendHardwareAlternative(ctx context.Context, steps []result.Fix, unchanged *scenarioVariant, target string, screened []*candidateFix) []result.Fix {
+func (s *fixSearch) appendHardwareAlternative(ctx context.Context, steps []result.Fix, unchanged *scenarioWithFixes, target string, screened []*candidateFix) []result.Fix {
 	if n := len(steps); n == 0 || n == maxFixes || steps[n-1].NeedsHardware || !s.hasBudgetLeft() {
 		return steps
 	}
@@ -126,7 +127,7 @@ func (s *fixSearch) appendHardwareAlternative(ctx context.Context, steps []resul
 		return steps
 	}
 	fix := best.toFix(unchanged, target, 1)
-	failing := best.variant.describeFailingObjectives(fix)
+	failing := best.fixedScenario.describeFailingObjectives(fix)
 	fix.Improvement += failing
 	fix.Effect.FailsObjective = failing != ""
 	return append(steps, fix)
@@ -137,11 +138,12 @@ func (s *fixSearch) hasBudgetLeft() bool {
 	return s.budgetSpentInRuns < max(s.screeningBudgetInRuns, confirmation)+confirmation
 }
 
-// runsToConfirm returns the indexes of the runs in which fixes are confirmed: the worst run and the
-// runs that follow it. A larger budget, measured in runs, allows more of them, as long as
-// confirming three fixes uses at most half of the budget.
-func runsToConfirm(set *result.Set, metric string, budget float64) []int {
-	worst := worstRun(set, metric)
+// selectConfirmationRuns returns the indexes of the runs that are simulated again to confirm that a
+// fix helps. They are the run with the worst value of metric and the runs that follow it. budget is
+// the number of runs that the fix search may simulate. Beyond a fixed minimum, confirming three
+// fixes may use at most half of the budget.
+func selectConfirmationRuns(set *result.Set, metric string, budget float64) []int {
+	worst := worstRunIndex(set, metric)
 	runs := make([]int, min(set.Replications, max(minConfirmationRuns, int(budget/(2*maxFixes))), maxConfirmationRuns))
 	for i := range runs {
 		runs[i] = (worst + i) % set.Replications
@@ -150,14 +152,15 @@ func runsToConfirm(set *result.Set, metric string, budget float64) []int {
 }
 
 // nextMetricToReduce returns the metric that the next fix should reduce, or "" if no problem is
-// left. A loss that is far larger than the current metric comes first. Next is the current metric,
-// if it is still noticeable and no objective allows its value. Last, if the current metric is a
-// loss, is the most severe loss that remains.
-func nextMetricToReduce(s *scenarioVariant, metric string) string {
+// left. In order of preference, it returns:
+//   - a record loss that is far larger than the current metric;
+//   - the current metric, if it is still large enough to report and no objective allows its value;
+//   - the most severe remaining record loss, if the current metric is also a loss.
+func nextMetricToReduce(s *scenarioWithFixes, metric string) string {
 	if larger := dominantLossMetric(s.originalResult, metric); larger != "" && s.estimateMetric(larger) > dominantLossFactor*s.estimateMetric(metric) {
 		return larger
 	}
-	if isNoticeable(metric, s.estimateMetric(metric)) && !s.isWithinObjectives(metric) {
+	if isLargeEnoughToReport(metric, s.estimateMetric(metric)) && !s.isWithinObjectives(metric) {
 		return metric
 	}
 	if isLossMetric(metric) || metric == explain.MetricLossBound {
@@ -171,9 +174,9 @@ func nextMetricToReduce(s *scenarioVariant, metric string) string {
 }
 
 // diagnoseRemainingLoss finds the root cause of a record loss that remains after a fix was applied.
-// It returns nil if the cause is unknown, or if metric is not a loss metric, because the original
-// diagnosis then still applies.
-func (s *fixSearch) diagnoseRemainingLoss(ctx context.Context, changed *scenarioVariant, metric string) *result.Cause {
+// It returns nil if the cause is unknown. It also returns nil for metrics other than record loss,
+// for which the original diagnosis still applies.
+func (s *fixSearch) diagnoseRemainingLoss(ctx context.Context, changed *scenarioWithFixes, metric string) *result.Cause {
 	if !isLossMetric(metric) {
 		return nil
 	}
@@ -188,7 +191,8 @@ func (s *fixSearch) diagnoseRemainingLoss(ctx context.Context, changed *scenario
 	return explanation.Cause()
 }
 
-// setRemainingLossCause attaches a root cause to the remaining loss with the same metric.
+// setRemainingLossCause stores a root cause in the entry of effect.RemainingLosses that has the
+// same metric as the cause.
 func setRemainingLossCause(effect *result.FixEffect, cause *result.Cause) {
 	for i := range effect.RemainingLosses {
 		if loss := &effect.RemainingLosses[i]; loss.Metric == cause.Metric {
@@ -202,7 +206,7 @@ func setRemainingLossCause(effect *result.FixEffect, cause *result.Cause) {
 
 // addTopicsWithSameCause adds topics to a root cause that was diagnosed from a single record. A
 // topic is assumed to share the cause if the fix removes more than half of that topic's loss.
-func addTopicsWithSameCause(cause *result.Cause, before, after *scenarioVariant) {
+func addTopicsWithSameCause(cause *result.Cause, before, after *scenarioWithFixes) {
 	if len(cause.Topics) == 0 {
 		return
 	}

@@ -51,7 +51,7 @@ func simulateAndEvaluateWith(tb testing.TB, spec *scenario.Spec, options models.
 	}
 	objectives.Evaluate(set, spec)
 	return set, &advice.Rerunner{
-		Replay: func(ctx context.Context, n int) (*eventlog.Log, error) {
+		ReplayWithEventLog: func(ctx context.Context, n int) (*eventlog.Log, error) {
 			events, _, err := models.RecordEventLog(ctx, spec, options, n)
 			if errors.Is(err, models.ErrNoIncident) {
 				return nil, nil //nolint:nilnil // having no incident to replay is not an error
@@ -90,8 +90,8 @@ func TestEachProblemGetsRootCauseAndFix(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		name, scenario string
-		wantCause      string // substring of the root cause
-		wantFirstFlag  string // prefix of the first flag of the first fix
+		wantCause      string // expected substring of the root cause text
+		wantFirstFlag  string // expected prefix of the first --set flag of the first suggested fix
 		unwantedFlag   string // part of a flag that must not be in the first fix, because it does not help on its own
 	}{
 		{
@@ -268,9 +268,10 @@ faults: [{at: 10 s, kind: machine_loss, target: leader of orders-0, duration: 40
 	}
 }
 
-// The flow model spends nearly all its time on batch runs of a small cluster. The search for fixes
-// must need fewer of those runs. It can come close, because confirming a change to a broker setting
-// samples the incidents of the confirmation runs again.
+// Searching for fixes must cost less than the original flow model simulation. Cost is counted in
+// batch model runs of a scaled-down cluster, which take nearly all of the flow model's time. The
+// two counts can be close, because confirming a changed broker setting simulates its broker
+// incidents again.
 func TestFixSearchIsCheaperThanFlowModelSimulation(t *testing.T) {
 	t.Parallel()
 	for _, name := range effort.ByTestMode(nil, []string{"netflix-day"}, []string{"netflix-day", "keystone-day", "critical-data-with-a-standby"}) {

@@ -21,7 +21,7 @@ func TestFixesForShippedScenariosHelpWithOtherSeeds(t *testing.T) {
 	for _, embedded := range scenarios.Embedded() {
 		spec, problems := scenarios.Parse(embedded.Name, embedded.Source, nil)
 		if len(problems) > 0 || len(spec.BlockingProblems()) > 0 {
-			continue // skip scenarios that cannot run on their own, such as those that need other files
+			continue // Skip scenarios that cannot run on their own, such as those that need other files.
 		}
 		model, err := models.ChooseModel(spec, "auto")
 		if err != nil || model == "years" {
@@ -84,18 +84,18 @@ func randomFaultScenario(seed uint64) string {
 // not get worse. It repeats this on the changed scenario, up to depth levels.
 func checkFixesHelp(t *testing.T, text string, applied []string, depth int) {
 	t.Helper()
-	(&fixChecker{scenarioText: text, options: models.Options{Workers: 2, Cache: new(models.Cache)}, resultCache: map[string]*result.Set{}}).applyFixes(t, applied, depth)
+	(&fixChecker{scenarioText: text, simulationOptions: models.Options{Workers: 2, Cache: new(models.Cache)}, resultCache: map[string]*result.Set{}}).applyAndCheckFixes(t, applied, depth)
 }
 
 // A fixChecker simulates a scenario with a different seed from the one that was used to select its
 // fixes.
 type fixChecker struct {
-	scenarioText string
-	options      models.Options
-	resultCache  map[string]*result.Set // keyed by scenario hash, because two fixes applied in either order give the same scenario
+	scenarioText      string
+	simulationOptions models.Options
+	resultCache       map[string]*result.Set // simulation results by scenario hash; different orders of the same fixes share an entry
 }
 
-func (c *fixChecker) applyFixes(t *testing.T, applied []string, depth int) {
+func (c *fixChecker) applyAndCheckFixes(t *testing.T, applied []string, depth int) {
 	t.Helper()
 	cause := explainScenario(t, mustParse(t, c.scenarioText, applied...))
 	if cause == nil || len(cause.Cures) == 0 {
@@ -110,7 +110,7 @@ func (c *fixChecker) applyFixes(t *testing.T, applied []string, depth int) {
 			t.Error(message)
 		}
 		if depth > 1 {
-			c.applyFixes(t, append(next, "runs=12"), depth-1)
+			c.applyAndCheckFixes(t, append(next, "runs=12"), depth-1)
 		}
 	}
 }
@@ -123,7 +123,7 @@ func (c *fixChecker) metricMean(t *testing.T, changes []string, metric string) f
 	set, ok := c.resultCache[spec.SHA256]
 	if !ok {
 		var err error
-		if set, err = models.Simulate(t.Context(), spec, c.options); err != nil {
+		if set, err = models.Simulate(t.Context(), spec, c.simulationOptions); err != nil {
 			t.Fatal(err)
 		}
 		c.resultCache[spec.SHA256] = set

@@ -11,22 +11,22 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// minFixSearchBudgetRecords is the number of records that the search for fixes may always simulate,
-// which takes only a moment. The search may use as many runs as the original result has, or as many
-// runs as add up to this number of records, whichever is more.
+// minFixSearchBudgetRecords is the minimum simulation budget of the search for fixes, in records.
+// Simulating this many records takes only a moment. If the original result simulated more, the
+// budget is the number of runs in that result.
 const minFixSearchBudgetRecords = 200_000
 
 // replayCostInRuns is an upper bound on the cost of simulating a run while recording its event log,
 // relative to a run without an event log.
 const replayCostInRuns = 1.5
 
-// maxFlowModelBudgetFactor is the largest factor by which the fix search's simulation budget is
-// multiplied for a flow model scenario whose additional runs are cheap.
+// maxFlowModelBudgetFactor limits how many times larger the simulation budget for testing fixes may
+// become when the flow model's runs are cheap.
 const maxFlowModelBudgetFactor = 4
 
-// maxCheapFlowRunDuration is the longest simulated duration for which an additional flow model run
-// without incidents is cheap. Up to this duration, a run takes less time than the one-time
-// measurement of the scenario's latency and lag without faults.
+// maxCheapFlowRunDuration is the longest simulated duration for which another flow model run
+// without broker incidents counts as cheap. Such a run takes less time than the one-time
+// measurement of the scenario's baseline latency and lag.
 const maxCheapFlowRunDuration = 4 * 7 * 24 * time.Hour
 
 // Explain finds the root cause of the most important problem in a simulation result, and stores it
@@ -36,15 +36,15 @@ const maxCheapFlowRunDuration = 4 * 7 * 24 * time.Hour
 func (r *Rerunner) Explain(ctx context.Context, spec *scenario.Spec, set *result.Set) error {
 	budget := float64(set.Replications)
 	switch {
-	case set.Plane == "batch" && extraRunBudget(set) < 2: // there is only enough budget to diagnose the problem, not to test fixes
+	case set.Plane == "batch" && extraRunBudget(set) < 2: // Test no fixes, because the simulation budget is only enough to diagnose the problem.
 		budget = 0
 	case set.Plane == "batch":
 		budget = max(1, float64(extraRunBudget(set))-replayCostInRuns)
-	case len(spec.Services) > 0: // testing a fix is expensive: the services must be simulated again at every load level
-		budget = min(budget, parallelRunCount)
-	case len(set.Incidents) == 0: // extra runs are cheap, because the expensive fault-free baseline is cached
+	case len(spec.Services) > 0: // Test only a few fixes, because each one requires simulating the services again at every load level.
+		budget = min(budget, parallelSimulationCount)
+	case len(set.Incidents) == 0: // Raise the budget, because further runs reuse the cached fault-free baseline and are cheap.
 		budget *= float64(min(maxFlowModelBudgetFactor, int(maxCheapFlowRunDuration/spec.Duration)))
-	case set.Replications == 1: // with a single run, testing even one fix would double the total time
+	case set.Replications == 1: // Test no fixes, because with a single run even one test would double the total time.
 		budget = 0
 	}
 	for _, metric := range explain.MetricsByPriority(set) {
@@ -57,14 +57,16 @@ func (r *Rerunner) Explain(ctx context.Context, spec *scenario.Spec, set *result
 			return err
 		}
 		if explanation == nil {
-			continue // the metric shows about a second of lag, but the event log has no such delay to explain
+			continue // Try the next metric, because the event log has nothing to explain, as with a lag of barely a second.
 		}
 		return r.storeCauseAndFixes(ctx, spec, set, explanation, budget)
 	}
 	return nil
 }
 
-// storeCauseAndFixes stores a cause in a result, together with the cause of any far larger loss and the tested fixes.
+// storeCauseAndFixes stores an explanation's root cause in a simulation result, together with fixes
+// that were tested by simulation. If another kind of record loss is far larger than the explained
+// one, its cause is stored too.
 func (r *Rerunner) storeCauseAndFixes(ctx context.Context, spec *scenario.Spec, set *result.Set, explanation *explain.Explanation, budget float64) (err error) {
 	cause := explanation.Cause()
 	set.Cause, cause.Cures = cause, nil
@@ -97,7 +99,8 @@ func dominantLossMetric(set *result.Set, metric string) string {
 	return largest
 }
 
-// extraRunBudget returns how many additional runs may be simulated for a result.
+// extraRunBudget returns how many additional runs may be simulated to diagnose a result and test
+// fixes.
 func extraRunBudget(set *result.Set) int {
 	if m, ok := set.Metric("records.generated"); ok && m.Mean > 0 {
 		return max(set.Replications, int(minFixSearchBudgetRecords/m.Mean))
@@ -107,9 +110,9 @@ func extraRunBudget(set *result.Set) int {
 
 // diagnoseRun explains a metric in one run. It returns nil if there is nothing to explain.
 func (r *Rerunner) diagnoseRun(ctx context.Context, spec *scenario.Spec, set *result.Set, metric string, run int) (*explain.Explanation, error) {
-	replay := func() (*eventlog.Log, error) { return r.Replay(ctx, run) }
+	replay := func() (*eventlog.Log, error) { return r.ReplayWithEventLog(ctx, run) }
 	if set.Plane == "batch" && set.Replications == 1 && !explain.IsQuickToReplay(set) {
-		replay = nil // simulating again with an event log would take longer than the original run
+		replay = nil // Do not replay the run, because recording its event log would take longer than the original simulation.
 	}
 	return explain.Diagnose(set, spec, metric, run, replay)
 }

@@ -15,15 +15,15 @@ const minRunsBeforeEarlyStop = 3
 
 // confirmBestCandidate takes ranked candidate fixes that helped in one run, and returns the first
 // that also helps in further runs, or nil.
-func (s *fixSearch) confirmBestCandidate(ctx context.Context, previous *scenarioVariant, metric string, screened []*candidateFix) *candidateFix {
+func (s *fixSearch) confirmBestCandidate(ctx context.Context, previous *scenarioWithFixes, metric string, screened []*candidateFix) *candidateFix {
 	for i, c := range screened {
 		if i > 0 && !s.hasBudgetLeft() || ctx.Err() != nil {
 			break
 		}
 		c.wasConfirmationAttempted = true
-		if isDurationMetric(metric) && c.screeningResult.Plane != "batch" { // repeat the run in full, because the quick first trial skipped the fault-free latency and lag
-			full, err := s.Rerun(ctx, c.variant.spec, s.confirmationRunIndexes[c.screeningRunPosition], true)
-			if s.budgetSpentInRuns += c.relativeRunCost; err != nil || valueInRun(full, metric, 0) > (1-minRelativeImprovement)*previous.metricInRun(metric, c.screeningRunPosition) {
+		if isDurationMetric(metric) && c.screeningResult.Plane != "batch" { // Repeat the trial as a full run, because the flow model's quick trial skipped the fault-free latency and lag.
+			full, err := s.Rerun(ctx, c.fixedScenario.spec, s.confirmationRunIndexes[c.screeningRunPosition], true)
+			if s.budgetSpentInRuns += c.relativeRunCost; err != nil || metricValueInRun(full, metric, 0) > (1-minRelativeImprovement)*previous.metricInRun(metric, c.screeningRunPosition) {
 				continue
 			}
 			c.screeningResult = full
@@ -37,16 +37,16 @@ func (s *fixSearch) confirmBestCandidate(ctx context.Context, previous *scenario
 
 // confirmCandidate simulates a candidate fix in the search's confirmation runs, and reports whether
 // it helps.
-func (s *fixSearch) confirmCandidate(ctx context.Context, previous *scenarioVariant, metric string, c *candidateFix) bool {
+func (s *fixSearch) confirmCandidate(ctx context.Context, previous *scenarioWithFixes, metric string, c *candidateFix) bool {
 	if !s.simulateCandidate(ctx, c, metric, min(minRunsBeforeEarlyStop, len(s.confirmationRunIndexes))) {
 		return false
 	}
 	// Stop early if the fix provably prevents all loss. More runs would add no evidence, and each
 	// flow model run requires simulating an incident.
-	if len(s.originalResult.Incidents) > 0 && c.variant.isProvenLossless(metric) && sum(c.variant.lossPerRun()) == 0 {
+	if len(s.originalResult.Incidents) > 0 && c.fixedScenario.isProvenLossless(metric) && sum(c.fixedScenario.lossPerRun()) == 0 {
 		return true
 	}
-	if before, after := c.valuesInNonScreeningRuns(previous, metric); isNoticeable(metric, sum(before)) && sum(after) >= sum(before) {
+	if before, after := c.valuesInNonScreeningRuns(previous, metric); isLargeEnoughToReport(metric, sum(before)) && sum(after) >= sum(before) {
 		return false
 	}
 	if !s.simulateCandidate(ctx, c, metric, len(s.confirmationRunIndexes)) || !c.isImprovement(previous, metric) {
@@ -54,14 +54,14 @@ func (s *fixSearch) confirmCandidate(ctx context.Context, previous *scenarioVari
 	}
 	// Reject a fix that increases the total loss or the loss of acknowledged records, whatever else
 	// it improves.
-	return !losesMoreRecords(previous.lossPerRun(), c.variant.lossPerRun()) && !losesMoreRecords(previous.metricPerRun(metricLostAcked), c.variant.metricPerRun(metricLostAcked))
+	return !losesMoreRecords(previous.lossPerRun(), c.fixedScenario.lossPerRun()) && !losesMoreRecords(previous.metricPerRun(metricLostAcked), c.fixedScenario.metricPerRun(metricLostAcked))
 }
 
 // simulateCandidate simulates a candidate fix until it has results for the first n confirmation
 // runs. It returns false if a run fails.
 func (s *fixSearch) simulateCandidate(ctx context.Context, c *candidateFix, metric string, n int) bool {
 	sets := make([]*result.Set, n)
-	copy(sets, c.variant.resultsByRun)
+	copy(sets, c.fixedScenario.resultsByRun)
 	if c.screeningResult != nil && c.screeningRunPosition < n {
 		sets[c.screeningRunPosition] = c.screeningResult
 	}
@@ -72,22 +72,22 @@ func (s *fixSearch) simulateCandidate(ctx context.Context, c *candidateFix, metr
 		}
 	}
 	s.ParallelFor(len(missing), func(i int) {
-		if set, err := s.Rerun(ctx, c.variant.spec, s.confirmationRunIndexes[missing[i]], isDurationMetric(metric)); err == nil {
+		if set, err := s.Rerun(ctx, c.fixedScenario.spec, s.confirmationRunIndexes[missing[i]], isDurationMetric(metric)); err == nil {
 			sets[missing[i]] = set
 		}
 	})
 	s.budgetSpentInRuns += c.relativeRunCost * float64(len(missing))
-	c.variant.resultsByRun = sets
+	c.fixedScenario.resultsByRun = sets
 	return !slices.Contains(sets, nil)
 }
 
-// valuesInNonScreeningRuns returns a metric's values without and with the candidate fix. It omits
-// the run in which the candidate was screened, because selecting the candidate there biases that
-// run.
-func (c *candidateFix) valuesInNonScreeningRuns(previous *scenarioVariant, metric string) (before, after []float64) {
-	for i := range c.variant.runCount() {
+// valuesInNonScreeningRuns returns a metric's per-run values without and with the candidate fix. It
+// omits the trial run that was used to select the candidate, because that run is biased in the
+// candidate's favor.
+func (c *candidateFix) valuesInNonScreeningRuns(previous *scenarioWithFixes, metric string) (before, after []float64) {
+	for i := range c.fixedScenario.runCount() {
 		if i != c.screeningRunPosition {
-			before, after = append(before, previous.metricInRun(metric, i)), append(after, c.variant.metricInRun(metric, i))
+			before, after = append(before, previous.metricInRun(metric, i)), append(after, c.fixedScenario.metricInRun(metric, i))
 		}
 	}
 	return before, after
@@ -97,21 +97,21 @@ func (c *candidateFix) valuesInNonScreeningRuns(previous *scenarioVariant, metri
 // Any change that draws different random numbers tends to improve the worst run, so the evidence
 // has to come from the other runs. Less evidence is required for the first fix if the root cause
 // analysis suggested it.
-func (c *candidateFix) isImprovement(previous *scenarioVariant, metric string) bool {
-	if c.variant.isProvenLossless(metric) {
+func (c *candidateFix) isImprovement(previous *scenarioWithFixes, metric string) bool {
+	if c.fixedScenario.isProvenLossless(metric) {
 		return true
 	}
-	oldFigure, newFigure := previous.estimateMetric(metric), c.variant.estimateMetric(metric)
+	oldFigure, newFigure := previous.estimateMetric(metric), c.fixedScenario.estimateMetric(metric)
 	isFirst := len(previous.appliedFlags) == 0
-	if newFigure > (1-minRelativeImprovement)*oldFigure || !isFirst && !isNoticeable(metric, oldFigure-newFigure) {
+	if newFigure > (1-minRelativeImprovement)*oldFigure || !isFirst && !isLargeEnoughToReport(metric, oldFigure-newFigure) {
 		return false
 	}
 	before, after := c.valuesInNonScreeningRuns(previous, metric)
 	switch {
 	case len(before) == 0:
 		return true
-	case !isNoticeable(metric, slices.Max(before)):
-		return !c.IsGenericSuggestion && !isNoticeable(metric, slices.Max(after))
+	case !isLargeEnoughToReport(metric, slices.Max(before)):
+		return !c.IsGenericSuggestion && !isLargeEnoughToReport(metric, slices.Max(after))
 	case sum(after) > (1-minRelativeImprovement)*sum(before):
 		return false
 	case isFirst && !c.IsGenericSuggestion:
@@ -120,10 +120,11 @@ func (c *candidateFix) isImprovement(previous *scenarioVariant, metric string) b
 	return isSmallerInEachRun(metric, before, after) || isSignificantlySmaller(after, before)
 }
 
-// isSmallerInEachRun reports whether a metric fell by enough in every run where it is noticeable.
+// isSmallerInEachRun reports whether, in every run, a fix either reduced a metric by at least
+// minRelativeImprovement or left it too small to report.
 func isSmallerInEachRun(metric string, before, after []float64) bool {
 	for i := range before {
-		if isNoticeable(metric, after[i]) && after[i] > (1-minRelativeImprovement)*before[i] {
+		if isLargeEnoughToReport(metric, after[i]) && after[i] > (1-minRelativeImprovement)*before[i] {
 			return false
 		}
 	}
@@ -141,8 +142,9 @@ func isSignificantlySmaller(a, b []float64) bool {
 	return stats.MeanInterval(differences, twoSidedConfidence).Low > 0
 }
 
-// losesMoreRecords reports whether a change loses more records than before, given the loss in each run. If records were already
-// lost and there are enough runs, an increase that chance can explain does not count.
+// losesMoreRecords reports whether a fix increases record loss. before and after hold the loss in
+// each run without and with the fix. If records were already lost without the fix and there are
+// enough runs, an increase must be statistically significant or more than double the loss.
 func losesMoreRecords(before, after []float64) bool {
 	if sum(after) <= sum(before) {
 		return false
@@ -153,23 +155,23 @@ func losesMoreRecords(before, after []float64) bool {
 // toFix converts a confirmed candidate to a result.Fix. step is its 1-based position in the
 // sequence of fixes. Its effect is measured against previous, the scenario with the earlier fixes
 // applied.
-func (c *candidateFix) toFix(previous *scenarioVariant, metric string, step int) result.Fix {
+func (c *candidateFix) toFix(previous *scenarioWithFixes, metric string, step int) result.Fix {
 	fix := c.MergedFix()
 	if step > 1 {
 		fix.Setting = "in addition, " + fix.Setting
 	}
-	fix.StepNumber, fix.NeedsHardware = step, addsMachines(c.variant.appliedFlags)
-	fix.Overrides = collapseNumberedFlags(c.variant.originalSpec, c.variant.spec, c.variant.appliedFlags)
-	fix.Effect = measureEffect(previous, c.variant, metric)
+	fix.StepNumber, fix.NeedsHardware = step, addsMachines(c.fixedScenario.appliedFlags)
+	fix.Overrides = collapseNumberedFlags(c.fixedScenario.originalSpec, c.fixedScenario.spec, c.fixedScenario.appliedFlags)
+	fix.Effect = measureFixEffect(previous, c.fixedScenario, metric)
 	fix.Improvement = describeFixEffect(fix.Effect)
 	return fix
 }
 
-// measureEffect compares a metric before and after a change, and lists the losses that remain.
-func measureEffect(previous, changed *scenarioVariant, metric string) *result.FixEffect {
+// measureFixEffect compares a metric before and after a change, and lists the losses that remain.
+func measureFixEffect(previous, changed *scenarioWithFixes, metric string) *result.FixEffect {
 	e := &result.FixEffect{
 		Metric: metric, Statistic: "mean", Runs: changed.runCount(), IsProvenLossless: changed.isProvenLossless(metric),
-		Before: result.Figure(previous.estimateMetric(metric)), After: result.Figure(changed.estimateMetric(metric)),
+		ValueBeforeFix: result.Figure(previous.estimateMetric(metric)), ValueAfterFix: result.Figure(changed.estimateMetric(metric)),
 	}
 	if isDurationMetric(metric) {
 		e.Statistic = "max"

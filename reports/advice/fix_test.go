@@ -42,9 +42,9 @@ func renderSummary(t *testing.T, set *result.Set) string {
 	return strings.Join(strings.Fields(text.String()), " ")
 }
 
-// findAndVerifyFixes returns the fixes for a scenario and its summary. For each fix that was tested
-// in all runs or proven, it checks that the reported effect is exactly what the fix's flags produce
-// with the same seed.
+// findAndVerifyFixes simulates a scenario and returns the suggested fixes and the terminal summary.
+// It then simulates each fix with the same seed and checks that the reported effect is exact. It
+// skips fixes that were neither tested in all runs nor proven.
 func findAndVerifyFixes(t *testing.T, text, model string, flags ...string) ([]result.Fix, string) {
 	t.Helper()
 	options := models.Options{Plane: model, Workers: 2, Cache: new(models.Cache)}
@@ -60,15 +60,15 @@ func findAndVerifyFixes(t *testing.T, text, model string, flags ...string) ([]re
 				t.Fatal(err)
 			}
 			const tolerance = 1e-9
-			if got := observedEffectStatistic(t, changed, e); got < float64(e.After)*(1-tolerance) || got > float64(e.After)*(1+tolerance) {
-				t.Errorf("%v gives %s = %g, but the fix says %g", fix.Overrides, e.Metric, got, e.After)
+			if got := observedEffectStatistic(t, changed, e); got < float64(e.ValueAfterFix)*(1-tolerance) || got > float64(e.ValueAfterFix)*(1+tolerance) {
+				t.Errorf("%v gives %s = %g, but the fix says %g", fix.Overrides, e.Metric, got, e.ValueAfterFix)
 			}
 		}
 	}
 	return set.Cause.Cures, summary
 }
 
-func checkFlags(t *testing.T, fix *result.Fix, flags ...string) {
+func checkFixHasFlags(t *testing.T, fix *result.Fix, flags ...string) {
 	t.Helper()
 	if got := slices.Sorted(slices.Values(fix.Overrides)); !slices.Equal(got, slices.Sorted(slices.Values(flags))) {
 		t.Errorf("step %d has the flags %v, want %v", fix.StepNumber, fix.Overrides, flags)
@@ -92,7 +92,7 @@ func TestFlowModelFixCoversAllAffectedProducers(t *testing.T) {
 		t.Fatal(err)
 	}
 	fixes, summary := findAndVerifyFixes(t, string(text), "auto")
-	checkFlags(t, &fixes[0], "producers.web.config.acks=all", "producers.logs.config.acks=all",
+	checkFixHasFlags(t, &fixes[0], "producers.web.config.acks=all", "producers.logs.config.acks=all",
 		"topics.b.replication_factor=3", "topics.b.config.min.insync.replicas=2")
 	checkSummaryContains(t, summary, "in topics ", "(topics ", "no acknowledged records are lost")
 }
@@ -119,7 +119,7 @@ func TestFixCoversAllProducersThatShareTheCause(t *testing.T) {
 		t.Run(model, func(t *testing.T) {
 			t.Parallel()
 			fixes, summary := findAndVerifyFixes(t, pausedLeaderScenario, model)
-			checkFlags(t, &fixes[0], "producers.web-*.config.acks=all", "producers.logs.config.acks=all")
+			checkFixHasFlags(t, &fixes[0], "producers.web-*.config.acks=all", "producers.logs.config.acks=all")
 			checkSummaryContains(t, summary, "in topics a and b", "(topics a and b)", "no acknowledged records are lost", "proven")
 		})
 	}
@@ -139,7 +139,7 @@ func TestLossRemainingAfterFirstFixIsReportedAndFixed(t *testing.T) {
 	if len(fixes) < 2 || fixes[1].StepNumber != 2 || !slices.Equal(fixes[1].Overrides[:len(fixes[0].Overrides)], fixes[0].Overrides) {
 		t.Fatalf("got %+v, want a second step that includes the flags of the first", fixes)
 	}
-	if e := fixes[1].Effect; e.Before != remaining[0].MeanRecordsPerRun || e.After >= e.Before || e.IsProvenLossless || !(e.PredictionInterval[1] > 0) {
+	if e := fixes[1].Effect; e.ValueBeforeFix != remaining[0].MeanRecordsPerRun || e.ValueAfterFix >= e.ValueBeforeFix || e.IsProvenLossless || !(e.PredictionInterval[1] > 0) {
 		t.Errorf("the second step has the effect %+v, want less than %g and an interval above 0", e, remaining[0].MeanRecordsPerRun)
 	}
 	checkSummaryContains(t, summary, "Fix in addition, ")
@@ -166,7 +166,7 @@ consumers:
 		t.Run(model, func(t *testing.T) {
 			t.Parallel()
 			fixes, _ := findAndVerifyFixes(t, text, model)
-			checkFlags(t, &fixes[0], "consumers.billing.members=2", "consumers.search.members=3")
+			checkFixHasFlags(t, &fixes[0], "consumers.billing.members=2", "consumers.search.members=3")
 		})
 	}
 }
@@ -206,7 +206,7 @@ objectives: [max(lag.time) < 10 s]
 		t.Run(model, func(t *testing.T) {
 			t.Parallel()
 			fixes, _ := findAndVerifyFixes(t, text+"duration: "+duration, model)
-			checkFlags(t, &fixes[len(fixes)-1], "consumers.g.members=6")
+			checkFixHasFlags(t, &fixes[len(fixes)-1], "consumers.g.members=6")
 		})
 	}
 }

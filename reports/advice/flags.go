@@ -10,7 +10,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// applySetFlags returns a scenario with further PATH=VALUE flags, or nil if it cannot run with them.
+// applySetFlags returns a copy of a scenario with additional PATH=VALUE overrides applied. It
+// returns nil if the resulting scenario is invalid or cannot be simulated.
 func applySetFlags(spec *scenario.Spec, flags []string) *scenario.Spec {
 	changes := slices.Clone(spec.Overrides)
 	for _, flag := range flags {
@@ -27,7 +28,8 @@ func applySetFlags(spec *scenario.Spec, flags []string) *scenario.Spec {
 	return changed
 }
 
-// addsMachines reports whether flags add processes, disk space or replicas.
+// addsMachines reports whether any of the --set flags changes a setting that costs hardware, such
+// as the number of brokers, consumers or replicas, or the disk size.
 func addsMachines(flags []string) bool {
 	return slices.ContainsFunc(flags, func(flag string) bool {
 		path := explain.FlagPath(flag)

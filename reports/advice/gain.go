@@ -19,7 +19,7 @@ func describeFixEffect(e *result.FixEffect) string {
 		return describeDelayReduction(e) + " (" + describeRunCountAndInterval(e, "s") + ")"
 	}
 	noun, outcome := metricNounAndOutcome(e.Metric)
-	before, after := result.FormatNumber(roundForDisplay(e.Before)), roundForDisplay(e.After)
+	before, after := result.FormatNumber(roundForDisplay(e.ValueBeforeFix)), roundForDisplay(e.ValueAfterFix)
 	switch {
 	case e.IsProvenLossless:
 		return fmt.Sprintf("no %ss are %s, instead of %s per run (proven for these faults)", noun, outcome, before)
@@ -36,8 +36,8 @@ func describeFixEffect(e *result.FixEffect) string {
 }
 
 func describeDelayReduction(e *result.FixEffect) string {
-	before, after := result.FormatQuantity(roundForDisplay(e.Before), "s"), "up to "+result.FormatQuantity(roundForDisplay(e.After), "s")
-	if !isNoticeable(e.Metric, float64(e.After)) {
+	before, after := result.FormatQuantity(roundForDisplay(e.ValueBeforeFix), "s"), "up to "+result.FormatQuantity(roundForDisplay(e.ValueAfterFix), "s")
+	if !isLargeEnoughToReport(e.Metric, float64(e.ValueAfterFix)) {
 		after = "less than " + result.FormatQuantity(explain.MinReportedDelay.Seconds(), "s")
 	}
 	if e.Metric == explain.MetricStall {

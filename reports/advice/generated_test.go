@@ -74,8 +74,8 @@ func isFixEffectReproduced(t *testing.T, text string, options models.Options, fi
 	return within
 }
 
-// observedEffectStatistic returns the actual value, in a result, of the mean or maximum that a
-// fix's effect predicts.
+// observedEffectStatistic returns the observed value of the statistic that a fix's effect predicts,
+// which is either the mean or the maximum of its metric.
 func observedEffectStatistic(t *testing.T, set *result.Set, e *result.FixEffect) float64 {
 	t.Helper()
 	m, found := set.Metric(e.Metric)

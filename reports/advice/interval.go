@@ -30,7 +30,7 @@ const (
 // future runs lies within t·s·√(1/n + 1/m) of the mean of the test runs, and all m values lie below
 // mean + t'·s·√(1 + 1/n), where t' has the tail probability divided by m. Source: Hahn and Meeker,
 // Statistical Intervals, 1991, chapter 4.
-func predictionInterval(previous, changed *scenarioVariant, metric string) result.Interval {
+func predictionInterval(previous, changed *scenarioWithFixes, metric string) result.Interval {
 	values := changed.metricPerRun(metric)
 	if len(values) < 2 {
 		return result.UnknownInterval()
@@ -46,14 +46,14 @@ func predictionInterval(previous, changed *scenarioVariant, metric string) resul
 	}
 	t, figure := stats.StudentTCriticalValue(len(values)-1, tailProbability), changed.estimateMetric(metric)
 	if isDurationMetric(metric) {
-		low := mean - float64(t*math.Sqrt(variance*varianceFactor)) // the lower bound for the mean is also a lower bound for the maximum
+		low := mean - float64(t*math.Sqrt(variance*varianceFactor)) // Use the lower bound of the mean, which is also a lower bound of the maximum.
 		high := mean + float64(stats.StudentTCriticalValue(len(values)-1, tailProbability/m)*math.Sqrt(variance*(1+1/n)))
-		if !isNoticeable(metric, figure) {
+		if !isLargeEnoughToReport(metric, figure) {
 			return result.Interval{Low: 0, High: max(high, explain.MinReportedDelay.Seconds())}
 		}
 		return result.Interval{Low: max(0, min(low, (1-minRelativeHalfWidth)*figure)), High: max(high, (1+minRelativeHalfWidth)*figure)}
 	}
-	// Records arrive at random, so a count varies at least as much as a Poisson count does.
+	// Use at least the Poisson variance, which equals the mean, because records arrive at random.
 	halfWidth := float64(t * math.Sqrt(max(variance, mean)*varianceFactor))
 	high := figure + halfWidth
 	if slices.Contains(values, 0) {
@@ -63,10 +63,11 @@ func predictionInterval(previous, changed *scenarioVariant, metric string) resul
 }
 
 // meanUpperBoundForSparseCount returns an upper bound on the mean of a count that is zero in some
-// runs, for which Student's interval is too narrow. It takes the larger of two bounds. The first
-// assumes that the fraction of nonzero runs is at its Clopper-Pearson upper limit and that each is
-// as bad as the worst one observed. The second allows for rare, unobserved runs with the value
-// worstWithout, that of the worst run without the fix.
+// runs. Student's t interval is too narrow for such data. The result is the larger of two bounds.
+//
+// The first bound takes the Clopper-Pearson upper limit for the fraction of nonzero runs, and
+// assumes that each of them equals the largest observed value. The second bound allows for rare,
+// unobserved runs with the value worstWithout, which is the worst value without the fix.
 func meanUpperBoundForSparseCount(values []float64, worstWithout float64) float64 {
 	n := len(values)
 	affected := len(slices.DeleteFunc(slices.Clone(values), func(v float64) bool { return v == 0 }))
@@ -76,5 +77,5 @@ func meanUpperBoundForSparseCount(values []float64, worstWithout float64) float6
 
 // worstRunValue returns the greatest value of a metric in any run of a result.
 func worstRunValue(set *result.Set, metric string) float64 {
-	return valueInRun(set, metric, worstRun(set, metric))
+	return metricValueInRun(set, metric, worstRunIndex(set, metric))
 }

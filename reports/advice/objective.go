@@ -10,10 +10,10 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// objectiveValue estimates the quantity that the scenario's i-th objective checks. It returns NaN
+// estimateObjectiveMetric estimates the quantity that the scenario's i-th objective checks. It returns NaN
 // if no run observed that quantity. For a scenario with fixes applied, a quantile is approximated
 // by the mean of the per-run quantiles.
-func (v *scenarioVariant) objectiveValue(i int) float64 {
+func (v *scenarioWithFixes) estimateObjectiveMetric(i int) float64 {
 	if v.resultsByRun == nil {
 		if i >= len(v.originalResult.Objectives) {
 			return math.NaN()
@@ -62,7 +62,7 @@ func violatesObjective(o *scenario.Objective, value float64) bool {
 // case if an objective sets an upper limit on the metric and no objective that the metric affects
 // is violated. A limit for a single group or topic counts only if that group or topic has the worst
 // value.
-func (v *scenarioVariant) isWithinObjectives(metric string) bool {
+func (v *scenarioWithFixes) isWithinObjectives(metric string) bool {
 	if !isDurationMetric(metric) {
 		return false
 	}
@@ -72,7 +72,7 @@ func (v *scenarioVariant) isWithinObjectives(metric string) bool {
 		if !explain.AffectsObjective(metric, o.Metric) {
 			continue
 		}
-		value := v.objectiveValue(i)
+		value := v.estimateObjectiveMetric(i)
 		if violatesObjective(o, value) {
 			return false
 		}
@@ -87,12 +87,12 @@ func (v *scenarioVariant) isWithinObjectives(metric string) bool {
 // describeFailingObjectives names the objectives that still fail after the given fixes, considering
 // only the metrics that those fixes target. It returns a clause to append to the description of the
 // last fix's effect, or "" if none fails.
-func (v *scenarioVariant) describeFailingObjectives(steps ...result.Fix) string {
+func (v *scenarioWithFixes) describeFailingObjectives(steps ...result.Fix) string {
 	var failing []string
 	for i := range v.spec.Objectives {
 		o := &v.spec.Objectives[i]
 		name, _ := result.SplitMetricName(o.Metric)
-		if slices.ContainsFunc(steps, func(c result.Fix) bool { return c.Effect.Metric == name }) && violatesObjective(o, v.objectiveValue(i)) {
+		if slices.ContainsFunc(steps, func(c result.Fix) bool { return c.Effect.Metric == name }) && violatesObjective(o, v.estimateObjectiveMetric(i)) {
 			failing = append(failing, o.Expression)
 		}
 	}

@@ -12,35 +12,36 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A scenarioVariant is the scenario with zero or more fixes applied, together with its results in
+// A scenarioWithFixes is a scenario with zero or more fixes applied, together with its results in
 // the runs that the fix search simulates.
-type scenarioVariant struct {
+type scenarioWithFixes struct {
 	*fixSearch
 	spec         *scenario.Spec
-	appliedFlags []string // the --set flags that turn the original scenario into this variant
-	// resultsByRun holds one single-run result for each confirmation run simulated so far, in the
-	// order of confirmationRunIndexes. It is nil for the unchanged scenario, whose original result
-	// contains all runs.
+	appliedFlags []string // --set flags of the fixes that have been applied to the original scenario
+	// resultsByRun holds one result for each run that has been simulated with the fixes, in the
+	// order of confirmationRunIndexes. It is nil for the scenario without fixes, whose runs are all
+	// in originalResult.
 	resultsByRun []*result.Set
 }
 
-// metricInRun returns the value of a metric in the i-th confirmation run of this scenario variant.
-func (v *scenarioVariant) metricInRun(metric string, i int) float64 {
+// metricInRun returns a metric's value in the i-th of the runs that are used to confirm fixes.
+func (v *scenarioWithFixes) metricInRun(metric string, i int) float64 {
 	if v.resultsByRun == nil {
-		return valueInRun(v.originalResult, metric, v.confirmationRunIndexes[i])
+		return metricValueInRun(v.originalResult, metric, v.confirmationRunIndexes[i])
 	}
-	return valueInRun(v.resultsByRun[i], metric, 0)
+	return metricValueInRun(v.resultsByRun[i], metric, 0)
 }
 
-// runCount returns the number of confirmation runs for which this scenario variant has results.
-func (v *scenarioVariant) runCount() int {
+// runCount returns the number of runs for which results are available, among those that are used to
+// confirm fixes.
+func (v *scenarioWithFixes) runCount() int {
 	if v.resultsByRun == nil {
 		return len(v.confirmationRunIndexes)
 	}
 	return len(v.resultsByRun)
 }
 
-func (v *scenarioVariant) metricPerRun(metric string) []float64 {
+func (v *scenarioWithFixes) metricPerRun(metric string) []float64 {
 	values := make([]float64, v.runCount())
 	for i := range values {
 		values[i] = v.metricInRun(metric, i)
@@ -48,19 +49,18 @@ func (v *scenarioVariant) metricPerRun(metric string) []float64 {
 	return values
 }
 
-// worstRunPosition returns the position, among the confirmation runs, of the run in which a metric
-// is greatest.
-func (v *scenarioVariant) worstRunPosition(metric string) int {
+// worstRunPosition returns the index into confirmationRunIndexes of the run in which a metric is
+// greatest.
+func (v *scenarioWithFixes) worstRunPosition(metric string) int {
 	values := v.metricPerRun(metric)
 	return slices.Index(values, slices.Max(values))
 }
 
-// estimateMetric predicts the value that the summary would show if all runs of this scenario
-// variant were simulated: the maximum of a duration, or the mean of a count. The first simulated
-// run was chosen for being the worst, so it represents only itself, and the other simulated runs
-// represent all remaining runs (stratified sampling; Cochran, Sampling Techniques, 1977, chapter
-// 5).
-func (v *scenarioVariant) estimateMetric(metric string) float64 {
+// estimateMetric predicts a metric over all runs of the scenario with its fixes: the maximum for a
+// duration, or the mean for a count. Only some runs were simulated. The first was chosen for being
+// the worst, so it represents only itself, and the others represent all remaining runs (stratified
+// sampling; Cochran, Sampling Techniques, 1977, chapter 5).
+func (v *scenarioWithFixes) estimateMetric(metric string) float64 {
 	if v.resultsByRun == nil {
 		return summaryMetricValue(v.originalResult, metric)
 	}
@@ -73,7 +73,7 @@ func (v *scenarioVariant) estimateMetric(metric string) float64 {
 
 // stratifiedMean estimates the mean of all runs. The first value represents only the worst run, and
 // the others represent all remaining runs.
-func (v *scenarioVariant) stratifiedMean(values []float64) float64 {
+func (v *scenarioWithFixes) stratifiedMean(values []float64) float64 {
 	if len(values) == 1 {
 		return values[0]
 	}
@@ -83,7 +83,7 @@ func (v *scenarioVariant) stratifiedMean(values []float64) float64 {
 
 // lossPerRun returns, for each run, the number of lost records of any kind plus the number of
 // unanswered requests.
-func (v *scenarioVariant) lossPerRun() []float64 {
+func (v *scenarioWithFixes) lossPerRun() []float64 {
 	lost := make([]float64, v.runCount())
 	for _, metric := range lossMetrics() {
 		for i := range lost {
@@ -97,16 +97,16 @@ func lossMetrics() []string {
 	return slices.Concat(result.LostRecordMetricNames(), explain.UnansweredRequestMetrics(), []string{explain.MetricOpenRequests})
 }
 
-// isProvenLossless reports whether no run can lose an acknowledged record: the computed loss bound
-// is zero in every simulated run, and the settings ensure that it is zero for any seed. Package
-// objectives uses the same criterion.
-func (v *scenarioVariant) isProvenLossless(metric string) bool {
+// isProvenLossless reports whether the scenario provably cannot lose an acknowledged record. The
+// computed upper bound on the loss must be zero in every simulated run, and the settings must keep
+// it zero for any seed. Package objectives uses the same criterion.
+func (v *scenarioWithFixes) isProvenLossless(metric string) bool {
 	if !isCoveredByLossBound(metric) || !guaranteesNoAckedLoss(v.spec) {
 		return false
 	}
 	return !slices.ContainsFunc(v.resultsByRun, func(set *result.Set) bool {
 		bound, found := set.Metric(explain.MetricLossBound)
-		return !found || bound.Mean != 0 || valueInRun(set, metric, 0) != 0
+		return !found || bound.Mean != 0 || metricValueInRun(set, metric, 0) != 0
 	})
 }
 
@@ -124,15 +124,16 @@ func guaranteesNoAckedLoss(spec *scenario.Spec) bool {
 	})
 }
 
-// affectedResources lists the producers, topics and groups in which a metric is noticeable. If the
-// metric has no values per producer or per group, the clients of the affected topics are listed.
-func (v *scenarioVariant) affectedResources(metric string) explain.AffectedResources {
+// affectedResources lists the producers, topics and consumer groups in which a metric is large
+// enough to report. If the metric has no values per producer or per group, it lists the clients of
+// the affected topics.
+func (v *scenarioWithFixes) affectedResources(metric string) explain.AffectedResources {
 	a := explain.AffectedResources{Producers: v.affectedLabelValues(metric, "producer"), Topics: v.affectedLabelValues(metric, "topic"), Groups: v.affectedLabelValues(metric, "group")}
-	if metric == metricLostAcked { // include producers that could lose records, even if they lost none in these runs
+	if metric == metricLostAcked { // Also include producers that could lose acknowledged records, even if they lost none in these runs.
 		atRisk := slices.DeleteFunc(v.affectedLabelValues(explain.MetricLossBound, "producer"), func(name string) bool { return slices.Contains(a.Producers, name) })
 		a.Producers = append(a.Producers, atRisk...)
 	}
-	if metric == explain.MetricLag { // lag has no per-topic values, so use the topics of the lagging groups
+	if metric == explain.MetricLag { // Use the topics that the lagging groups read, because lag is not measured per topic.
 		a.Topics = topicsReadBy(v.spec, a.Groups)
 	}
 	isAffected := func(topic int) bool { return slices.Contains(a.Topics, v.spec.Topics[topic].Name) }
@@ -169,7 +170,7 @@ func topicsReadBy(spec *scenario.Spec, groups []string) []string {
 
 // affectedLabelValues returns the names of the producers, topics or groups, as selected by label,
 // in which a metric is large enough to report. The worst comes first.
-func (v *scenarioVariant) affectedLabelValues(metric, label string) []string {
+func (v *scenarioWithFixes) affectedLabelValues(metric, label string) []string {
 	set := v.originalResult
 	if v.resultsByRun != nil {
 		set = v.resultsByRun[0]
@@ -182,7 +183,7 @@ func (v *scenarioVariant) affectedLabelValues(metric, label string) []string {
 		if !found {
 			continue
 		}
-		if figure := v.estimateMetric(all[i].Name); isNoticeable(metric, figure) {
+		if figure := v.estimateMetric(all[i].Name); isLargeEnoughToReport(metric, figure) {
 			if figures[name] == 0 {
 				names = append(names, name)
 			}
@@ -193,8 +194,9 @@ func (v *scenarioVariant) affectedLabelValues(metric, label string) []string {
 	return slices.DeleteFunc(names, func(name string) bool { return !v.declaresResource(label, name) })
 }
 
-// declaresResource reports whether the scenario itself declares a producer, topic or group, so that a flag can change it.
-func (v *scenarioVariant) declaresResource(label, name string) bool {
+// declaresResource reports whether the scenario declares the named producer, topic or consumer
+// group. Only declared resources can be changed with a --set flag.
+func (v *scenarioWithFixes) declaresResource(label, name string) bool {
 	switch label {
 	case "producer":
 		return slices.ContainsFunc(v.spec.Producers, func(p scenario.Producer) bool { return p.Name == name })
@@ -208,8 +210,8 @@ const metricLostAcked = "records.lost.acked"
 
 func isLossMetric(metric string) bool { return strings.HasPrefix(metric, "records.lost.") }
 
-// isCoveredByLossBound reports whether the computed upper bound on the loss of acknowledged records
-// can prove that a metric is zero.
+// isCoveredByLossBound reports whether a metric is the loss of acknowledged records or its computed
+// upper bound. Only these metrics can be proven to be zero.
 func isCoveredByLossBound(metric string) bool {
 	return metric == metricLostAcked || metric == explain.MetricLossBound
 }
@@ -219,14 +221,15 @@ func isDurationMetric(metric string) bool {
 	return name == explain.MetricStall || name == explain.MetricLag
 }
 
-// isNoticeable reports whether the summary would mention a value: any count above zero, or a
+// isLargeEnoughToReport reports whether the summary would mention a value: any count above zero, or a
 // duration of at least one second.
-func isNoticeable(metric string, value float64) bool {
+func isLargeEnoughToReport(metric string, value float64) bool {
 	return value > 0 && (!isDurationMetric(metric) || value >= explain.MinReportedDelay.Seconds())
 }
 
-// valueInRun is a metric's value in one run, or the maximum in that run for a distribution. It is 0 if unknown.
-func valueInRun(set *result.Set, metric string, run int) float64 {
+// metricValueInRun returns a metric's value in one run, or its maximum in that run if it is a
+// distribution. It returns 0 if the value is unknown.
+func metricValueInRun(set *result.Set, metric string, run int) float64 {
 	m, ok := set.Metric(metric)
 	if !ok {
 		return 0
@@ -241,11 +244,11 @@ func valueInRun(set *result.Set, metric string, run int) float64 {
 	return column[run]
 }
 
-// worstRun returns the run of a result in which a metric is greatest.
-func worstRun(set *result.Set, metric string) int {
+// worstRunIndex returns the run of a result in which a metric is greatest.
+func worstRunIndex(set *result.Set, metric string) int {
 	worst := 0
 	for run := range set.Replications {
-		if valueInRun(set, metric, run) > valueInRun(set, metric, worst) {
+		if metricValueInRun(set, metric, run) > metricValueInRun(set, metric, worst) {
 			worst = run
 		}
 	}
@@ -256,7 +259,7 @@ func worstRun(set *result.Set, metric string) int {
 func summaryMetricValue(set *result.Set, metric string) float64 {
 	values := make([]float64, set.Replications)
 	for run := range values {
-		values[run] = valueInRun(set, metric, run)
+		values[run] = metricValueInRun(set, metric, run)
 	}
 	if isDurationMetric(metric) {
 		return slices.Max(values)

@@ -16,34 +16,34 @@ import (
 // simulation.
 type candidateFix struct {
 	explain.FixProposal
-	variant                  *scenarioVariant
+	fixedScenario            *scenarioWithFixes
 	addsMachines             bool
-	wasConfirmationAttempted bool // the fix has already been considered for confirmation in further runs
+	wasConfirmationAttempted bool // true once the search has tried to confirm this fix in further runs
 
 	screeningResult      *result.Set // result of the single trial run; nil if the fix could not be simulated
 	screeningRunPosition int         // position of the trial run in fixSearch.confirmationRunIndexes
 	relativeRunCost      float64     // cost of one run relative to the original scenario; above 1 if the fix makes it process more records
 }
 
-// screenCandidates simulates each proposed fix once, in the run where the metric is worst. It
+// screenCandidateFixes simulates each proposed fix once, in the run where the metric is worst. It
 // returns the fixes that reduce the metric there without losing more records, the best first. Fixes
 // that provably prevent the loss rank highest, then those that remove nearly all loss, then those
 // that need no more machines. Ties are ordered by the remaining value of the metric.
-func (s *fixSearch) screenCandidates(ctx context.Context, previous *scenarioVariant, metric string, diagnosed []result.Fix) []*candidateFix {
+func (s *fixSearch) screenCandidateFixes(ctx context.Context, previous *scenarioWithFixes, metric string, diagnosed []result.Fix) []*candidateFix {
 	position := previous.worstRunPosition(metric)
 	var passed []*candidateFix
 	start := s.budgetSpentInRuns
-	for chunk := range slices.Chunk(s.buildCandidates(previous, metric, diagnosed), parallelRunCount) {
+	for chunk := range slices.Chunk(s.buildCandidateFixes(previous, metric, diagnosed), parallelSimulationCount) {
 		if s.budgetSpentInRuns-start+float64(len(chunk)) > s.screeningBudgetInRuns || ctx.Err() != nil {
 			break
 		}
 		s.ParallelFor(len(chunk), func(i int) {
-			if set, err := s.Rerun(ctx, chunk[i].variant.spec, s.confirmationRunIndexes[position], false); err == nil {
+			if set, err := s.Rerun(ctx, chunk[i].fixedScenario.spec, s.confirmationRunIndexes[position], false); err == nil {
 				chunk[i].screeningResult = set
 			}
 		})
 		for _, c := range chunk {
-			if c.screeningResult == nil { // a change that cannot be simulated is never suggested
+			if c.screeningResult == nil { // Drop the candidate because its simulation failed, but charge the run to the budget.
 				s.budgetSpentInRuns++
 				continue
 			}
@@ -55,9 +55,10 @@ func (s *fixSearch) screenCandidates(ctx context.Context, previous *scenarioVari
 		}
 	}
 	isProvable := func(c *candidateFix) bool {
-		return isCoveredByLossBound(metric) && guaranteesNoAckedLoss(c.variant.spec)
+		return isCoveredByLossBound(metric) && guaranteesNoAckedLoss(c.fixedScenario.spec)
 	}
-	// A larger buffer can merely turn dropped records into expired ones, so all kinds of loss count.
+	// removesLoss reports whether a fix removes nearly all loss. It counts every kind of loss,
+	// because a larger buffer can merely turn dropped records into expired ones.
 	removesLoss := func(c *candidateFix) bool {
 		return isLossMetric(metric) && !isCoveredByLossBound(metric) && totalLoss(c.screeningResult) <= previous.lossPerRun()[position]/dominantLossFactor
 	}
@@ -66,7 +67,7 @@ func (s *fixSearch) screenCandidates(ctx context.Context, previous *scenarioVari
 			compareBools(isProvable(b), isProvable(a)),
 			compareBools(removesLoss(b), removesLoss(a)),
 			compareBools(a.addsMachines, b.addsMachines),
-			cmp.Compare(valueInRun(a.screeningResult, metric, 0), valueInRun(b.screeningResult, metric, 0)),
+			cmp.Compare(metricValueInRun(a.screeningResult, metric, 0), metricValueInRun(b.screeningResult, metric, 0)),
 			cmp.Compare(totalLoss(a.screeningResult), totalLoss(b.screeningResult)),
 		)
 	})
@@ -82,15 +83,15 @@ func preferSmallerConsumerGroups(ranked []*candidateFix, metric string) []*candi
 	}
 	for i := range ranked {
 		path, size := ranked[i].proposedGroupSize()
-		lag := valueInRun(ranked[i].screeningResult, metric, 0)
+		lag := metricValueInRun(ranked[i].screeningResult, metric, 0)
 		for j := i + 1; j < len(ranked); j++ {
 			c := ranked[j]
 			otherPath, otherSize := c.proposedGroupSize()
 			if otherPath != path || otherSize >= size {
 				continue
 			}
-			screened := &scenarioVariant{fixSearch: c.variant.fixSearch, spec: c.variant.spec, resultsByRun: []*result.Set{c.screeningResult}}
-			if extra := screened.estimateMetric(metric) - lag; extra < minRelativeImprovement*lag || !isNoticeable(metric, extra) || screened.isWithinObjectives(metric) {
+			screened := &scenarioWithFixes{fixSearch: c.fixedScenario.fixSearch, spec: c.fixedScenario.spec, resultsByRun: []*result.Set{c.screeningResult}}
+			if extra := screened.estimateMetric(metric) - lag; extra < minRelativeImprovement*lag || !isLargeEnoughToReport(metric, extra) || screened.isWithinObjectives(metric) {
 				copy(ranked[i+1:j+1], ranked[i:j])
 				ranked[i], size = c, otherSize
 			}
@@ -112,23 +113,24 @@ func (c *candidateFix) proposedGroupSize() (path string, size int) {
 
 // passesScreening reports whether a candidate fix reduced a metric by enough in its single trial
 // run, and lost no more records than the worst run without the fix.
-func (c *candidateFix) passesScreening(previous *scenarioVariant, metric string) bool {
+func (c *candidateFix) passesScreening(previous *scenarioWithFixes, metric string) bool {
 	increase := func(name string) float64 {
-		return valueInRun(c.screeningResult, name, 0) - previous.metricInRun(name, c.screeningRunPosition)
+		return metricValueInRun(c.screeningResult, name, 0) - previous.metricInRun(name, c.screeningRunPosition)
 	}
 	gain := -increase(metric)
 	if gain < minRelativeImprovement*previous.metricInRun(metric, c.screeningRunPosition) {
 		return false
 	}
-	// A larger buffer or a longer timeout saves no records if the producer still holds them when the run ends.
+	// Reject a fix that only leaves the records in the producer's buffer at the end of the run, as
+	// a larger buffer or a longer timeout can do.
 	isDroppedByProducer := metric == "records.lost.buffer" || metric == "records.lost.expired"
 	if isDroppedByProducer && increase("records.in_flight_at_end") > gain/2 && increase("records.acked") < gain/2 {
 		return false
 	}
-	return totalLoss(c.screeningResult) <= slices.Max(previous.lossPerRun()) && valueInRun(c.screeningResult, metricLostAcked, 0) <= slices.Max(previous.metricPerRun(metricLostAcked))
+	return totalLoss(c.screeningResult) <= slices.Max(previous.lossPerRun()) && metricValueInRun(c.screeningResult, metricLostAcked, 0) <= slices.Max(previous.metricPerRun(metricLostAcked))
 }
 
-// compareBools puts false before true.
+// compareBools compares two booleans for sorting, with false before true.
 func compareBools(a, b bool) int {
 	switch {
 	case a == b:
@@ -139,9 +141,9 @@ func compareBools(a, b bool) int {
 	return 1
 }
 
-// buildCandidates returns as many distinct candidate fixes as the simulation budget allows. It
+// buildCandidateFixes returns as many distinct candidate fixes as the simulation budget allows. It
 // omits those that would change a setting that an earlier fix has already changed.
-func (s *fixSearch) buildCandidates(previous *scenarioVariant, metric string, diagnosed []result.Fix) []*candidateFix {
+func (s *fixSearch) buildCandidateFixes(previous *scenarioWithFixes, metric string, diagnosed []result.Fix) []*candidateFix {
 	var all []*candidateFix
 	seen := map[string]bool{previous.spec.SHA256: true}
 	for _, proposal := range explain.ProposeFixes(previous.spec, metric, diagnosed, previous.affectedResources(metric)) {
@@ -152,21 +154,22 @@ func (s *fixSearch) buildCandidates(previous *scenarioVariant, metric string, di
 		if slices.ContainsFunc(previous.appliedFlags, func(flag string) bool { return explain.FlagPath(flag) == path }) {
 			continue
 		}
-		c := newCandidate(previous, proposal)
+		c := newCandidateFix(previous, proposal)
 		if c == nil && len(proposal.FlagsByResource) > 1 {
-			c = newCandidate(previous, withoutInvalidResourceFlags(previous, proposal))
+			c = newCandidateFix(previous, withoutInvalidResourceFlags(previous, proposal))
 		}
-		if c != nil && !seen[c.variant.spec.SHA256] {
-			seen[c.variant.spec.SHA256] = true
+		if c != nil && !seen[c.fixedScenario.spec.SHA256] {
+			seen[c.fixedScenario.spec.SHA256] = true
 			all = append(all, c)
 		}
 	}
 	return all
 }
 
-// newCandidate applies a proposed fix to the scenario variant previous. It returns nil if the
-// resulting scenario is invalid or has weaker guarantees against losing records.
-func newCandidate(previous *scenarioVariant, proposal explain.FixProposal) *candidateFix {
+// newCandidateFix applies a proposed fix on top of previous, the scenario with the earlier fixes.
+// It returns nil if the resulting scenario is invalid or has weaker guarantees against losing
+// records.
+func newCandidateFix(previous *scenarioWithFixes, proposal explain.FixProposal) *candidateFix {
 	newFlags := proposal.MergedFix().Overrides
 	changed := applySetFlags(previous.spec, newFlags)
 	if changed == nil || guarantee.IsRiskier(previous.spec, changed) {
@@ -177,19 +180,19 @@ func newCandidate(previous *scenarioVariant, proposal explain.FixProposal) *cand
 	})
 	return &candidateFix{
 		FixProposal: proposal, addsMachines: addsMachines(newFlags),
-		variant: &scenarioVariant{fixSearch: previous.fixSearch, spec: changed, appliedFlags: append(flags, newFlags...)},
+		fixedScenario: &scenarioWithFixes{fixSearch: previous.fixSearch, spec: changed, appliedFlags: append(flags, newFlags...)},
 	}
 }
 
 // withoutInvalidResourceFlags removes from a proposal the producers, topics or groups whose flags
 // cannot be applied. Each check parses the whole scenario, so only the maxCheckedResources worst
 // affected ones are checked, and the rest are dropped.
-func withoutInvalidResourceFlags(previous *scenarioVariant, proposal explain.FixProposal) explain.FixProposal {
+func withoutInvalidResourceFlags(previous *scenarioWithFixes, proposal explain.FixProposal) explain.FixProposal {
 	const maxCheckedResources = 64
 	parts := proposal.FlagsByResource[:min(len(proposal.FlagsByResource), maxCheckedResources)]
 	valid := []explain.ResourceFlags{parts[0]}
 	for _, part := range parts[1:] {
-		if proposal.FlagsByResource = []explain.ResourceFlags{parts[0], part}; newCandidate(previous, proposal) != nil {
+		if proposal.FlagsByResource = []explain.ResourceFlags{parts[0], part}; newCandidateFix(previous, proposal) != nil {
 			valid = append(valid, part)
 		}
 	}
@@ -200,19 +203,19 @@ func withoutInvalidResourceFlags(previous *scenarioVariant, proposal explain.Fix
 // withoutUnimprovedGroups removes from a lag fix the consumer groups whose own lag did not improve
 // in the trial run, because their lag has another cause. It returns c itself if all groups
 // improved.
-func (c *candidateFix) withoutUnimprovedGroups(previous *scenarioVariant, metric string) *candidateFix {
+func (c *candidateFix) withoutUnimprovedGroups(previous *scenarioWithFixes, metric string) *candidateFix {
 	if metric != explain.MetricLag || !c.TargetsConsumerGroups() {
 		return c
 	}
 	proposal := c.FixProposal
 	proposal.FlagsByResource = slices.DeleteFunc(slices.Clone(c.FlagsByResource), func(part explain.ResourceFlags) bool {
 		name := metric + "{group=" + part.Name + "}"
-		return part.Name != c.FlagsByResource[0].Name && valueInRun(c.screeningResult, name, 0) > (1-minRelativeImprovement)*previous.metricInRun(name, c.screeningRunPosition)
+		return part.Name != c.FlagsByResource[0].Name && metricValueInRun(c.screeningResult, name, 0) > (1-minRelativeImprovement)*previous.metricInRun(name, c.screeningRunPosition)
 	})
 	if len(proposal.FlagsByResource) == len(c.FlagsByResource) {
 		return c
 	}
-	smaller := newCandidate(previous, proposal)
+	smaller := newCandidateFix(previous, proposal)
 	if smaller == nil {
 		return c
 	}
@@ -223,14 +226,14 @@ func (c *candidateFix) withoutUnimprovedGroups(previous *scenarioVariant, metric
 // producedPlusDeliveredRecords returns the number of records that were generated plus the number
 // that were delivered to consumer groups. The sum approximates the cost of simulating a run.
 func producedPlusDeliveredRecords(set *result.Set, run int) float64 {
-	return valueInRun(set, "records.generated", run) + valueInRun(set, "records.delivered", run)
+	return metricValueInRun(set, "records.generated", run) + metricValueInRun(set, "records.delivered", run)
 }
 
 // totalLoss returns the number of lost records and unanswered requests in a single-run result.
 func totalLoss(set *result.Set) float64 {
 	total := 0.0
 	for _, metric := range lossMetrics() {
-		total += valueInRun(set, metric, 0)
+		total += metricValueInRun(set, metric, 0)
 	}
 	return total
 }

@@ -40,7 +40,7 @@ faults: [{at: 2 s, kind: broker_pause, target: broker 2, duration: 90 s}]
 			if len(set.Cause.Cures) < 2 {
 				t.Fatalf("got %+v, want two steps", set.Cause.Cures)
 			}
-			checkFlags(t, &set.Cause.Cures[1], "producers.web.config.acks=all", "topics.audit.replication_factor=3")
+			checkFixHasFlags(t, &set.Cause.Cures[1], "producers.web.config.acks=all", "topics.audit.replication_factor=3")
 		})
 	}
 }

@@ -82,10 +82,10 @@ func TestAgainstPromtool(t *testing.T) {
 	run := simulateIncidentScrapes(t)
 	evaluated := func(disableShortcuts bool) *ruleSetEvaluation {
 		rules := mustReadRules(t, string(text))
-		for _, r := range rules.all {
+		for _, r := range rules.orderedRules {
 			r.isReadByRules = r.isReadByRules || disableShortcuts
 		}
-		e := rules.newEvaluation(newSeriesStore(run, -run.At(1), 0)) // promtool's series start at time 0 and have no history
+		e := rules.newEvaluation(newSeriesStore(run, -run.At(1), 0)) // Start at time 0 without scrape history, because promtool's input series do.
 		if err := e.run(t.Context()); err != nil {
 			t.Fatal(err)
 		}
@@ -140,7 +140,7 @@ func buildPromtoolTest(t *testing.T, e *ruleSetEvaluation) []byte {
 			input = append(input, object{"series": s.labels.String(), "values": strings.Join(values, " ")})
 		}
 	}
-	for k := 1; k < e.exposition.Count; k++ {
+	for k := 1; k < e.exposition.ScrapeCount; k++ {
 		samples := []object{}
 		for _, s := range e.ruleOutputSeries {
 			if s.labels.Get("__name__") == alertsMetricName && k > s.firstIndex && s.value(k-1) == 1 {
@@ -167,15 +167,15 @@ func TestRulesFireAtExpectedTimesDuringIncident(t *testing.T) {
 	t.Parallel()
 	cases := []struct {
 		rule                   string
-		minSeconds, maxSeconds float64 // seconds after the first fault; NaN if the rule never fires
+		minSeconds, maxSeconds float64 // expected range of the firing time, in seconds after the first fault; NaN if it never fires
 	}{
 		{`expr: 'up{job="kafka", pod="main-kafka-2"} == 0'`, 0, 0},
 		{`expr: up == 0, for: 30s`, 30, 30},
-		{`expr: sum(kafka_server_replicamanager_underreplicatedpartitions) == 53`, 7, 11},                     // 9 s broker session timeout, counted from the last heartbeat
-		{`expr: kafka_brokers == 2 and on () kafka_controller_kafkacontroller_fencedbrokercount == 1`, 7, 26}, // the exporter refreshes its metadata at every second scrape
-		{`expr: sum(kafka_consumergroup_lag) > 3000`, 155, 160},                                               // lag builds for 100 s, of which up to 5 s precede the crash (uncommitted)
+		{`expr: sum(kafka_server_replicamanager_underreplicatedpartitions) == 53`, 7, 11},                     // The broker is fenced 9 s (its session timeout) after its last heartbeat.
+		{`expr: kafka_brokers == 2 and on () kafka_controller_kafkacontroller_fencedbrokercount == 1`, 7, 26}, // This can take a scrape longer, because the exporter refreshes its metadata every second scrape.
+		{`expr: sum(kafka_consumergroup_lag) > 3000`, 155, 160},                                               // The lag reaches 3,000 after 100 s, or up to 5 s sooner because of uncommitted records.
 		{`expr: kafka_burrow_total_lag > 3000 and on () kminion_kafka_consumer_group_topic_lag > 3000`, 155, 160},
-		{`expr: kafka_consumergroup_members == 0`, 102, 105}, // 45 s consumer session timeout
+		{`expr: kafka_consumergroup_members == 0`, 102, 105}, // The crashed consumers leave the group after the session timeout of 45 s.
 		{`expr: 'sum(rate(kafka_topic_partition_current_offset[5m])) < 25'`, math.NaN(), 0},
 		{`expr: 'sum(rate(kafka_server_brokertopicmetrics_messagesin_total{topic="events"}[5m] offset 1h)) < 28'`, math.NaN(), 0},
 		{`expr: 'delta(kafka_burrow_partition_current_offset[1m]) < 0'`, math.NaN(), 0},
@@ -210,7 +210,7 @@ func TestRulesFireAtExpectedTimesDuringIncident(t *testing.T) {
 func TestRulesWithMissingSeriesAreReported(t *testing.T) {
 	t.Parallel()
 	run := simulateIncidentScrapes(t)
-	run.SimulateWithoutFaults = nil // skip the fault-free run: the rules Counts and EachMinute fire in any run
+	run.SimulateWithoutFaults = nil // Skip the comparison with a fault-free run, in which Counts and EachMinute would also fire.
 	all, err := mustReadRules(t, `
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule

@@ -21,10 +21,10 @@ type firingClassifier struct {
 	// firedWithoutFaults holds the identities of the alerts that also fire when the run is repeated
 	// without injected faults.
 	firedWithoutFaults    map[string]bool
-	fireTimeWithoutFaults map[string]time.Duration // by alert identity: when an alert left pending by the fault-free run would fire
+	fireTimeWithoutFaults map[string]time.Duration // for each alert still pending when the fault-free run ended, the time at which it would fire
 
 	problemMatcher       *problemMatcher
-	problemWithoutFaults map[string]string // by alert identity: the real problem that the alert reports in the fault-free run
+	problemWithoutFaults map[string]string // for each alert of the fault-free run, the real problem that it reports, such as a full disk
 }
 
 // newFiringClassifier evaluates the rules on a repeat of the run without injected faults. It
@@ -32,7 +32,7 @@ type firingClassifier struct {
 func (e *ruleSetEvaluation) newFiringClassifier(ctx context.Context) (*firingClassifier, error) {
 	c := &firingClassifier{faultPeriods: e.exposition.DegradedPeriods(), firedWithoutFaults: map[string]bool{}, fireTimeWithoutFaults: map[string]time.Duration{}}
 	c.problemMatcher, c.problemWithoutFaults = newProblemMatcher(e), map[string]string{}
-	active := map[string]bool{} // keyed by rule name
+	active := map[string]bool{} // set of the names of rules that have a pending alert or have fired
 	for _, ev := range e.evaluators {
 		if len(ev.activeAlerts) > 0 || slices.ContainsFunc(ev.alertGroups, func(s *alertGroup) bool { return len(s.firingPeriods) > 0 }) {
 			active[ev.Alert] = true
@@ -45,7 +45,7 @@ func (e *ruleSetEvaluation) newFiringClassifier(ctx context.Context) (*firingCla
 		c.problemMatcher.problems = findProblems(e.exposition.Run)
 		return c, nil
 	}
-	c.problemMatcher.problems = findDiskProblems(e.exposition.Run) // a disk stays full after the fault is over
+	c.problemMatcher.problems = findDiskProblems(e.exposition.Run) // Look for disk problems in the run with faults too, because a disk stays full after a fault.
 	if e.exposition.SimulateWithoutFaults == nil {
 		return c, nil
 	}
@@ -75,7 +75,7 @@ func (c *firingClassifier) addFaultFreeAlerts(ev *ruleEvaluator) {
 		}
 	}
 	for _, a := range ev.activeAlerts {
-		due := ev.elapsedAt(a.activeSinceEval + ev.evalsUntilFiring())
+		due := ev.elapsedTimeAtEval(a.activeSinceEval + ev.evalsUntilFiring())
 		c.storeReportedProblem(ev, a, a.activeSinceEval, a.activeSinceEval+ev.evalsUntilFiring())
 		if earlier, ok := c.fireTimeWithoutFaults[a.crossRunID]; !ok || due < earlier {
 			c.fireTimeWithoutFaults[a.crossRunID] = due
@@ -107,18 +107,18 @@ func (c *firingClassifier) classify(ev *ruleEvaluator, x firingPeriod) (cause re
 // became pending between the fault's start and the recovery, and it does not fire in the run
 // without faults. How late it fires does not matter.
 func (c *firingClassifier) alertCause(ev *ruleEvaluator, a *alert, pending, fires int) result.AlertCause {
-	interval := time.Duration(ev.timeBetween(0, 1))
+	interval := time.Duration(ev.timeBetweenEvals(0, 1))
 	// In the run without faults, random variation can delay a firing by one evaluation, past the
 	// end of the run. An alert that was about to fire there therefore counts as fired.
-	if due, ok := c.fireTimeWithoutFaults[a.crossRunID]; c.firedWithoutFaults[a.crossRunID] || ok && due <= ev.elapsedAt(fires)+interval {
+	if due, ok := c.fireTimeWithoutFaults[a.crossRunID]; c.firedWithoutFaults[a.crossRunID] || ok && due <= ev.elapsedTimeAtEval(fires)+interval {
 		return result.FiresWithoutFault
 	}
-	cause, observed := result.FiredWhileHealthy, ev.elapsedAt(pending)-ev.queryOffset
+	cause, observed := result.FiredWhileHealthy, ev.elapsedTimeAtEval(pending)-ev.queryOffset
 	for _, b := range c.faultPeriods {
 		switch {
 		case observed >= b.From && observed <= b.To+interval:
 			return result.CausedByFault
-		case observed < b.From && ev.elapsedAt(fires) >= b.From:
+		case observed < b.From && ev.elapsedTimeAtEval(fires) >= b.From:
 			cause = result.PendingBeforeFault
 		}
 	}
@@ -131,9 +131,10 @@ func (ev *ruleEvaluator) toAlertInstance(a *alert, cause result.AlertCause) resu
 	return result.AlertInstance{Labels: withoutName.Map(), Name: ev.formatIdentifyingLabels(withoutName), Cause: cause, Runs: 1}
 }
 
-// formatIdentifyingLabels formats the labels that identify an alert. Of the labels that describe
-// the scrape target (pod, instance, job and so on), it keeps only one. It drops that one too if the
-// target is an exporter and the series has labels of its own.
+// formatIdentifyingLabels formats the labels that identify an alert as name=value pairs. Several
+// labels describe the scrape target (pod, instance, job and so on), and only one of them is kept.
+// If the target is an exporter and the series has its own labels, such as a topic, no target label
+// is kept.
 func (ev *ruleEvaluator) formatIdentifyingLabels(all labels.Labels) string {
 	targets := []string{"pod", "kubernetes_pod_name", "instance"}
 	target := slices.IndexFunc(targets, all.Has)

@@ -173,7 +173,7 @@ consumers:
 // A firingEvent is the moment at which an alert starts firing, regardless of the cause.
 type firingEvent struct {
 	labels    map[string]string
-	atSeconds float64 // seconds since the start of the run
+	atSeconds float64 // time at which the alert started firing, in seconds since the start of the run
 }
 
 func allFirings(t *testing.T, rules *Rules, run *scrape.Run) (all []firingEvent) {
@@ -185,7 +185,7 @@ func allFirings(t *testing.T, rules *Rules, run *scrape.Run) (all []firingEvent)
 	for _, w := range e.evaluators {
 		for _, s := range w.alertGroups {
 			for _, x := range s.firingPeriods {
-				all = append(all, firingEvent{x.alert.labels.Map(), w.elapsedAt(x.firstEval).Seconds()})
+				all = append(all, firingEvent{x.alert.labels.Map(), w.elapsedTimeAtEval(x.firstEval).Seconds()})
 			}
 		}
 	}

@@ -13,16 +13,16 @@ import (
 // read. Selectors with the same matchers for the metric name and alert name share one value.
 type upstreamRules struct {
 	rules        []*rule
-	maxRuleIndex int // highest index of these rules in Rules.all; -1 if there are none
+	maxRuleIndex int // highest index of these rules in Rules.orderedRules; -1 if there are none
 }
 
-// A ruleIndex finds rules by the metric or alert name that they write.
-type ruleIndex struct {
+// A ruleNameIndex finds Prometheus rules by the metric name or alert name that they write.
+type ruleNameIndex struct {
 	names       []string // metric or alert names, in the order of the rule files
 	rulesByName map[string][]*rule
 }
 
-func (x *ruleIndex) add(name string, r *rule) {
+func (x *ruleNameIndex) add(name string, r *rule) {
 	if x.rulesByName == nil {
 		x.rulesByName = map[string][]*rule{}
 	}
@@ -33,7 +33,7 @@ func (x *ruleIndex) add(name string, r *rule) {
 }
 
 // find returns the rules whose name satisfies the matchers for the given label.
-func (x *ruleIndex) find(matchers []*labels.Matcher, label string) (found []*rule) {
+func (x *ruleNameIndex) find(matchers []*labels.Matcher, label string) (found []*rule) {
 	names := x.names
 	if name, ok := equalityMatcherValue(matchers, label); ok {
 		names = []string{name}
@@ -58,8 +58,8 @@ func equalityMatcherValue(matchers []*labels.Matcher, label string) (string, boo
 
 // resolveUpstreamRules finds, for every PromQL selector, the rules whose output it may read.
 func (r *Rules) resolveUpstreamRules() {
-	var alerting ruleIndex
-	for _, x := range r.all {
+	var alerting ruleNameIndex
+	for _, x := range r.orderedRules {
 		if x.Record != "" {
 			r.recordingRules.add(x.Record, x)
 		} else {
@@ -68,7 +68,7 @@ func (r *Rules) resolveUpstreamRules() {
 	}
 	r.upstreamBySelector = map[*parser.VectorSelector]*upstreamRules{}
 	shared := map[string]*upstreamRules{}
-	for _, x := range r.all {
+	for _, x := range r.orderedRules {
 		for _, s := range x.selectors {
 			matchers := slices.DeleteFunc(slices.Clone(s.LabelMatchers), func(m *labels.Matcher) bool {
 				return m.Name != model.MetricNameLabel && m.Name != model.AlertNameLabel
@@ -90,12 +90,12 @@ func (r *Rules) resolveUpstreamRules() {
 func (r *Rules) sortByDependency() {
 	r.resolveUpstreamRules()
 	waiting := map[int][]*rule{} // rules not yet placed, keyed by rule group number
-	for _, x := range r.all {
+	for _, x := range r.orderedRules {
 		waiting[x.ruleGroupNumber] = append(waiting[x.ruleGroupNumber], x)
 	}
 	var ordered []*rule
 	var sources []*upstreamRules
-	visited := map[*upstreamRules]int{} // for each selector's upstream rules, how many have been visited
+	visited := map[*upstreamRules]int{} // number of rules visited so far in each list of upstream rules
 	var add func(group int)
 	add = func(group int) {
 		groupRules := waiting[group]
@@ -112,17 +112,17 @@ func (r *Rules) sortByDependency() {
 		}
 		ordered = append(ordered, groupRules...)
 	}
-	for _, x := range r.all {
+	for _, x := range r.orderedRules {
 		add(x.ruleGroupNumber)
 	}
-	r.all = ordered
+	r.orderedRules = ordered
 	r.markDependencies(sources)
 }
 
 // markDependencies marks the rules whose output another rule reads. It also determines whether any
 // rule reads its own output or the output of a later rule.
 func (r *Rules) markDependencies(sources []*upstreamRules) {
-	for i, x := range r.all {
+	for i, x := range r.orderedRules {
 		x.index = i
 	}
 	for _, f := range sources {
@@ -130,7 +130,7 @@ func (r *Rules) markDependencies(sources []*upstreamRules) {
 			w.isReadByRules, f.maxRuleIndex = true, max(f.maxRuleIndex, w.index)
 		}
 	}
-	r.needsLockstepEvaluation = slices.ContainsFunc(r.all, func(x *rule) bool {
+	r.needsLockstepEvaluation = slices.ContainsFunc(r.orderedRules, func(x *rule) bool {
 		return slices.ContainsFunc(x.selectors, func(s *parser.VectorSelector) bool { return r.upstreamBySelector[s].maxRuleIndex >= x.index })
 	})
 }

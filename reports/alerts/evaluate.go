@@ -37,24 +37,24 @@ func (r *Rules) Evaluate(ctx context.Context, run *scrape.Run) ([]result.Alert, 
 type ruleSetEvaluation struct {
 	*Rules
 	*queryEngine
-	evaluators []*ruleEvaluator // in the same order as Rules.all
+	evaluators []*ruleEvaluator // one evaluator per rule, in the same order as Rules.orderedRules
 
 	upstreamInputChecks     map[*upstreamRules]*upstreamInputCheck
-	similarSeriesBySelector map[string][]string // suggestions, keyed by the text of a selector that matches no series
+	similarSeriesBySelector map[string][]string // names of similar existing series, keyed by the text of a selector that matches nothing
 }
 
 // A ruleEvaluator evaluates one rule over a run.
 type ruleEvaluator struct {
 	*rule
 	*queryEngine
-	evalTimes     timeGrid // query timestamps, starting at the first scrape after the load starts
+	evalTimes     timeGrid // times at which the rule is evaluated, starting at the first scrape during the load
 	nextEvalIndex int
-	writer        *seriesWriter // nil if no rule reads this rule's output
+	outputWriter  *seriesWriter // stores the rule's output series; nil if no rule reads them
 	errorText     string
 	// groupingLabels are the labels by which the rule's alerts are grouped, like group_by in
 	// Alertmanager. They include the labels that the scenario's objectives refer to.
 	groupingLabels []string
-	alertingState
+	alertingRuleState
 }
 
 func (r *Rules) newEvaluation(s *seriesStore) *ruleSetEvaluation {
@@ -68,14 +68,14 @@ func (r *Rules) newEvaluation(s *seriesStore) *ruleSetEvaluation {
 			}
 		}
 	}
-	for _, x := range r.all {
+	for _, x := range r.orderedRules {
 		ev := &ruleEvaluator{rule: x, queryEngine: e.queryEngine, evalTimes: timeGrid{s.scrapeTimes.timeAt(1) - x.queryOffset.Milliseconds(), s.scrapeTimes.stepMillis}}
 		ev.groupingLabels = append(slices.Clip(defaultLabels), objectiveLabels[x.Alert]...)
-		if x.interval > 0 {
-			ev.evalTimes.stepMillis = x.interval.Milliseconds()
+		if x.evaluationInterval > 0 {
+			ev.evalTimes.stepMillis = x.evaluationInterval.Milliseconds()
 		}
 		if x.isReadByRules {
-			ev.writer = &seriesWriter{store: s, timeGrid: ev.evalTimes, seriesByLabels: map[string]*series{}}
+			ev.outputWriter = &seriesWriter{store: s, timeGrid: ev.evalTimes, seriesByLabels: map[string]*series{}}
 		}
 		e.evaluators = append(e.evaluators, ev)
 	}
@@ -90,14 +90,14 @@ func (e *ruleSetEvaluation) run(ctx context.Context) error {
 		stride = min(stride, e.evaluators[i].evalTimes.stepMillis)
 	}
 	first := e.scrapeTimes.timeAt(1)
-	end := e.scrapeTimes.startMillis + (e.exposition.Spec.Duration - e.exposition.Start).Milliseconds()
+	end := e.scrapeTimes.startMillis + (e.exposition.Spec.Duration - e.exposition.FirstScrapeAt).Milliseconds()
 	for until := first; until < end; {
 		until = min(until+stride, end)
 		for _, ev := range e.evaluators {
 			if ev.Alert != "" || ev.isReadByRules {
-				ev.advanceTo(ctx, ev.evalTimes.indexAtOrAfter(until-ev.queryOffset.Milliseconds()))
+				ev.evaluateUpTo(ctx, ev.evalTimes.indexAtOrAfter(until-ev.queryOffset.Milliseconds()))
 			}
-			if e.needsLockstepEvaluation || e.cachedSamples > maxCachedSamples {
+			if e.needsLockstepEvaluation || e.cachedSampleCount > maxCachedSamples {
 				e.clearCache()
 			}
 		}
@@ -109,10 +109,10 @@ func (e *ruleSetEvaluation) run(ctx context.Context) error {
 	return nil
 }
 
-// advanceTo evaluates the rule at each remaining evaluation time up to, but excluding, index to. As
+// evaluateUpTo evaluates the rule at each remaining evaluation time up to, but excluding, index to. As
 // in Prometheus, a failed evaluation does not affect later ones. A rule that exceeds a sample limit
 // is not evaluated again.
-func (ev *ruleEvaluator) advanceTo(ctx context.Context, to int) {
+func (ev *ruleEvaluator) evaluateUpTo(ctx context.Context, to int) {
 	if ev.nextEvalIndex < to-1 && !ev.usesStartOrEndModifier && (ev.trySkipTo(ctx, to) || ev.evaluate(ctx, to) == nil) {
 		return
 	}
@@ -158,7 +158,7 @@ func (ev *ruleEvaluator) recordError(err error) {
 }
 
 func (ev *ruleEvaluator) evaluate(ctx context.Context, to int) error {
-	if err := ev.checkWriteLimit(); err != nil && ev.writer != nil {
+	if err := ev.checkWriteLimit(); err != nil && ev.outputWriter != nil {
 		return err
 	}
 	a, err := ev.queryRange(ctx, ev.query, ev.evalTimes, ev.nextEvalIndex, to)
@@ -175,8 +175,8 @@ func (ev *ruleEvaluator) evaluate(ctx context.Context, to int) error {
 		}
 		if err != nil {
 			ev.recordError(err)
-		} else if ev.writer != nil {
-			ev.writer.finishEval(k)
+		} else if ev.outputWriter != nil {
+			ev.outputWriter.finishEval(k)
 		}
 	})
 	ev.nextEvalIndex = to
@@ -200,14 +200,14 @@ func (ev *ruleEvaluator) writeRecordedSeries(k int, m promql.Matrix, present []i
 		return fmt.Errorf("%d series are more than the group's limit of %d", len(found), ev.maxSeriesOrAlerts)
 	}
 	for i := range found {
-		ev.writer.write(found[i].Metric, k, found[i].F)
+		ev.outputWriter.write(found[i].Metric, k, found[i].F)
 	}
 	return nil
 }
 
-// elapsedAt returns the time from the start of the run to evaluation k.
-func (ev *ruleEvaluator) elapsedAt(k int) time.Duration {
-	return time.Duration(ev.evalTimes.timeAt(k)-ev.scrapeTimes.startMillis)*time.Millisecond + ev.exposition.Start + ev.queryOffset
+// elapsedTimeAtEval returns the time from the start of the run to evaluation k.
+func (ev *ruleEvaluator) elapsedTimeAtEval(k int) time.Duration {
+	return time.Duration(ev.evalTimes.timeAt(k)-ev.scrapeTimes.startMillis)*time.Millisecond + ev.exposition.FirstScrapeAt + ev.queryOffset
 }
 
 // MaxValuePerScrape returns the highest value of each expression at each scrape during a run's load, or NaN
@@ -215,8 +215,8 @@ func (ev *ruleEvaluator) elapsedAt(k int) time.Duration {
 func MaxValuePerScrape(ctx context.Context, run *scrape.Run, expressions []string) ([][]float64, error) {
 	qe := newQueryEngine(newSeriesStore(run, scrape.RunStartUnixTime, scrape.HistoryBeforeRun))
 	all := make([][]float64, len(expressions))
-	for from := 1; from < run.Count; from += evalsPerRangeQuery {
-		to := min(from+evalsPerRangeQuery, run.Count)
+	for from := 1; from < run.ScrapeCount; from += evalsPerRangeQuery {
+		to := min(from+evalsPerRangeQuery, run.ScrapeCount)
 		for i, text := range expressions {
 			q, err := newQuery(text)
 			var a queryResult

@@ -60,10 +60,10 @@ func checkSubquerySizes(expr parser.Expr, span, defaultStep time.Duration) (err 
 	return err
 }
 
-// execute runs a query and enforces the sample limits.
-func (qe *queryEngine) execute(ctx context.Context, q promql.Query) *promql.Result {
+// executeWithSampleLimits runs a query and enforces the sample limits.
+func (qe *queryEngine) executeWithSampleLimits(ctx context.Context, q promql.Query) *promql.Result {
 	if s, ok := q.Statement().(*parser.EvalStmt); ok {
-		if err := checkSubquerySizes(s.Expr, s.End.Sub(s.Start), qe.exposition.Step); err != nil {
+		if err := checkSubquerySizes(s.Expr, s.End.Sub(s.Start), qe.exposition.ScrapeInterval); err != nil {
 			return &promql.Result{Err: err}
 		}
 	}
@@ -77,7 +77,7 @@ func (qe *queryEngine) execute(ctx context.Context, q promql.Query) *promql.Resu
 
 // checkWriteLimit returns errSampleLimit once the rules have written more than maxWrittenSamples.
 func (s *seriesStore) checkWriteLimit() error {
-	if s.writtenSamples <= maxWrittenSamples {
+	if s.writtenSampleCount <= maxWrittenSamples {
 		return nil
 	}
 	return fmt.Errorf("%w: the rules write more than the limit of %s in a run; record fewer series or simulate a shorter time",

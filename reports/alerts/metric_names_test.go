@@ -33,7 +33,7 @@ func TestMetricAliasesHaveTheSameValues(t *testing.T) {
 		{"sum(" + mskLag + `"OffsetLag"})`, "kafka_burrow_total_lag"},
 	} {
 		values, err := MaxValuePerScrape(t.Context(), run, pair[:])
-		if err != nil || !cmp.Equal(values[0], values[1]) { // a missing value is NaN, which never compares equal
+		if err != nil || !cmp.Equal(values[0], values[1]) { // Missing values also fail this check, because they are NaN, which never compares equal.
 			t.Errorf("%s differs from %s: %v, %v", pair[0], pair[1], values, err)
 		}
 	}

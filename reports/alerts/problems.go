@@ -17,9 +17,9 @@ import (
 // Above these thresholds, consumer lag and disk usage count as real problems, so an alert about
 // them is not a false alarm. docs/alerts.md lists the thresholds.
 const (
-	maxLag               = 30 * time.Second
-	maxLagInMaintenance  = 10 * time.Minute // exceeds the time needed to redeploy a consumer group
-	maxDiskUsageFraction = 0.8
+	maxAcceptableLag              = 30 * time.Second
+	maxAcceptableLagInMaintenance = 10 * time.Minute // lag limit during maintenance; longer than it takes to redeploy a consumer group
+	maxDiskUsageFraction          = 0.8
 )
 
 // A clusterProblem is a real problem that occurs without an injected fault, such as a full disk.
@@ -27,7 +27,7 @@ type clusterProblem struct {
 	scrape.TimeRange
 	kind               problemKind
 	consumerGroupIndex int    // index into Spec.Groups; set only for consumer lag problems
-	description        string // wording for reports, such as "a disk was filling up"; the same in all runs
+	description        string // text for reports, such as "a disk was filling up"; it must not vary between runs
 }
 
 type problemKind int
@@ -45,9 +45,9 @@ func findProblems(run *scrape.Run) []clusterProblem {
 	all := findDiskProblems(run)
 	for g := range run.Groups {
 		limit, text := maxAcceptableLagSeconds(run, g), "the group "+run.Spec.Groups[g].Name+" fell behind"
-		for k := 1; k < run.Count; k++ {
+		for k := 1; k < run.ScrapeCount; k++ {
 			from := k
-			for k < run.Count && run.Groups[g].LagSeconds.At(k) > limit {
+			for k < run.ScrapeCount && run.Groups[g].LagSeconds.At(k) > limit {
 				k++
 			}
 			if k > from {
@@ -56,7 +56,7 @@ func findProblems(run *scrape.Run) []clusterProblem {
 		}
 	}
 	switch whole := (scrape.TimeRange{To: scenario.Forever}); {
-	case run.Overloaded:
+	case run.HasOverloadedBroker:
 		all = append(all, clusterProblem{TimeRange: whole, kind: clusterOverloaded, description: "brokers were overloaded"})
 	case run.HasDroppedRecords && run.DiskFullAt == 0 && !run.HasMaintenance:
 		all = append(all, clusterProblem{TimeRange: whole, kind: clusterOverloaded, description: "producers could not deliver all records"})
@@ -76,23 +76,23 @@ func findDiskProblems(run *scrape.Run) []clusterProblem {
 
 // isDiskFilling reports whether the data retained at the run's mean rate would nearly fill a disk.
 func isDiskFilling(run *scrape.Run) bool {
-	last := run.Count - 1
+	last := run.ScrapeCount - 1
 	if !run.Spec.HasDiskCapacityLimit() || last < 1 {
 		return false
 	}
 	retainedBytes := make([]float64, len(run.Nodes))
 	for i := range run.Partitions {
 		p := &run.Partitions[i]
-		rate := scrape.MeanRecordBytes(run.Spec, p.Topic) * meanRecordsPerSecond(run, p)
+		rate := scrape.MeanRecordBytes(run.Spec, p.TopicIndex) * meanRecordsPerSecond(run, p)
 		for _, c := range p.ReplicaLogs {
-			if !math.IsNaN(c.Bytes.At(last)) {
-				retainedBytes[c.Node] += run.Spec.RetainedBytes(p.Topic, rate, scenario.Year, 1)
+			if !math.IsNaN(c.SizeBytes.At(last)) {
+				retainedBytes[c.NodeIndex] += run.Spec.RetainedBytes(p.TopicIndex, rate, scenario.Year, 1)
 			}
 		}
 	}
 	for i := range run.Nodes {
 		if n := &run.Nodes[i]; n.IsBroker {
-			if size := float64(run.Spec.Clusters[n.Cluster].Brokers[n.ID-1].Hardware.Disk); size > 0 && retainedBytes[i] > maxDiskUsageFraction*size {
+			if size := float64(run.Spec.Clusters[n.ClusterIndex].Brokers[n.ID-1].Hardware.Disk); size > 0 && retainedBytes[i] > maxDiskUsageFraction*size {
 				return true
 			}
 		}
@@ -102,19 +102,19 @@ func isDiskFilling(run *scrape.Run) bool {
 
 // meanRecordsPerSecond returns the records per second that a partition received in a run.
 func meanRecordsPerSecond(run *scrape.Run, p *scrape.Partition) float64 {
-	last := run.Count - 1
+	last := run.ScrapeCount - 1
 	if rate := (p.HighWatermark.At(last) - p.HighWatermark.At(0)) / max(run.At(last).Seconds(), 1); rate > 0 {
 		return rate
 	}
-	return 0 // the rate is NaN if the partition did not exist for the whole run
+	return 0 // Return 0 instead of NaN, which results if the partition did not exist for the whole run.
 }
 
 // maxAcceptableLagSeconds returns the lag, in seconds, above which a group's lag is a real problem.
 func maxAcceptableLagSeconds(run *scrape.Run, g int) float64 {
 	if run.HasMaintenance {
-		return maxLagInMaintenance.Seconds()
+		return maxAcceptableLagInMaintenance.Seconds()
 	}
-	limit := maxLag.Seconds()
+	limit := maxAcceptableLag.Seconds()
 	for i := range run.Spec.Objectives {
 		o := &run.Spec.Objectives[i]
 		metric, selector := result.SplitMetricName(o.Metric)
@@ -128,7 +128,7 @@ func maxAcceptableLagSeconds(run *scrape.Run, g int) float64 {
 		case "lag.records":
 			rate := 0.0
 			for _, read := range run.Groups[g].Offsets {
-				rate += meanRecordsPerSecond(run, &run.Partitions[read.Partition])
+				rate += meanRecordsPerSecond(run, &run.Partitions[read.PartitionIndex])
 			}
 			if rate > 0 {
 				limit = min(limit, o.Value/rate)
@@ -142,8 +142,8 @@ func maxAcceptableLagSeconds(run *scrape.Run, g int) float64 {
 // reads: disks, consumer groups or the rest of the cluster.
 type monitoredComponents struct {
 	includesDisks               bool
-	includesOtherClusterMetrics bool         // the rule reads series about neither disks nor consumer groups
-	consumerGroups              map[int]bool // keyed by index into Spec.Groups
+	includesOtherClusterMetrics bool         // true if the rule reads a metric that concerns neither disks nor consumer groups
+	consumerGroups              map[int]bool // set of the monitored consumer groups, as indexes into Spec.Groups
 }
 
 // A problemMatcher finds the real cluster problem, such as a full disk, that an alert reports.
@@ -163,14 +163,14 @@ func (m *problemMatcher) findReportedProblem(ev *ruleEvaluator, a *alert, from, 
 	for _, t := range m.problems {
 		s, reports := m.componentsMonitoredBy(ev.rule), false
 		switch t.kind {
-		case diskFull: // disk alerts may fire before the disk is full; other alerts only after
-			reports = s.includesDisks || (s.includesOtherClusterMetrics || len(s.consumerGroups) > 0) && ev.elapsedAt(from) >= t.From
+		case diskFull: // A disk alert reports a full disk at any time. Other alerts do so only once the disk is full.
+			reports = s.includesDisks || (s.includesOtherClusterMetrics || len(s.consumerGroups) > 0) && ev.elapsedTimeAtEval(from) >= t.From
 		case diskFilling:
 			reports = s.includesDisks
 		case consumerGroupLagging:
 			name := ev.exposition.Spec.Groups[t.consumerGroupIndex].Name
 			namesOtherGroup := func(label string) bool { return a.sample.Metric.Has(label) && a.sample.Metric.Get(label) != name }
-			reports = s.consumerGroups[t.consumerGroupIndex] && ev.elapsedAt(from)-ev.queryOffset <= t.To && ev.elapsedAt(to) >= t.From && !slices.ContainsFunc(scrape.ConsumerGroupLabelNames(), namesOtherGroup)
+			reports = s.consumerGroups[t.consumerGroupIndex] && ev.elapsedTimeAtEval(from)-ev.queryOffset <= t.To && ev.elapsedTimeAtEval(to) >= t.From && !slices.ContainsFunc(scrape.ConsumerGroupLabelNames(), namesOtherGroup)
 		case clusterOverloaded:
 			reports = s.includesOtherClusterMetrics
 		}
@@ -188,7 +188,7 @@ func (m *problemMatcher) componentsMonitoredBy(r *rule) *monitoredComponents {
 		return known
 	}
 	s := &monitoredComponents{consumerGroups: map[int]bool{}}
-	m.componentsByRule[r] = s // stored before recursing, for rules that read their own output
+	m.componentsByRule[r] = s // Cache the result before recursing, so that a rule that reads its own output terminates.
 	parser.Inspect(r.expr, func(node parser.Node, _ []parser.Node) error {
 		if v, ok := node.(*parser.VectorSelector); ok {
 			m.addSelectorComponents(s, v)
@@ -207,10 +207,10 @@ func (m *problemMatcher) addSelectorComponents(s *monitoredComponents, v *parser
 			s.includesDisks, s.includesOtherClusterMetrics = s.includesDisks || source.includesDisks, s.includesOtherClusterMetrics || source.includesOtherClusterMetrics
 			s.addConsumerGroups(e.exposition.Spec, v, func(g int) bool { return source.consumerGroups[g] })
 		}
-	case len(e.find(v.LabelMatchers)) == 0:
+	case len(e.findSeries(v.LabelMatchers)) == 0:
 	case strings.HasPrefix(name, "kubelet_volume_"), strings.HasPrefix(name, "kafka_log_log_"), strings.Contains(name, "log_dir_size"):
 		s.includesDisks = true
-	case slices.ContainsFunc(e.familiesNamed(v.Name), func(x *scrape.Family) bool { return x.HasConsumerGroupLabel }):
+	case slices.ContainsFunc(e.familiesNamed(v.Name), func(x *scrape.MetricFamily) bool { return x.HasConsumerGroupLabel }):
 		s.addConsumerGroups(e.exposition.Spec, v, func(int) bool { return true })
 	default:
 		s.includesOtherClusterMetrics = true

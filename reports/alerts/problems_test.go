@@ -74,7 +74,7 @@ func TestAlertOnOverloadedBrokersIsNotFalseAlarm(t *testing.T) {
 	run := simulateIncidentScrapes(t)
 	spec := *run.Spec
 	spec.Faults = nil
-	run.Spec, run.Overloaded = &spec, true
+	run.Spec, run.HasOverloadedBroker = &spec, true
 	all, err := mustReadRules(t, `groups: [{name: g, rules: [{alert: ISR, expr: sum(kafka_cluster_partition_underreplicated) > 0}]}]`).Evaluate(t.Context(), run)
 	if err != nil {
 		t.Fatal(err)

@@ -12,13 +12,13 @@ import (
 
 // A query is a parsed PromQL expression with the properties found by static analysis.
 type query struct {
-	text                   string               // expression sent to the engine
-	passesThreshold        func(v float64) bool // threshold comparison applied to the results; nil keeps all
+	text                   string               // PromQL text to run; excludes a trailing comparison that passesThreshold applies
+	passesThreshold        func(v float64) bool // reports whether a result value meets the rule's threshold; nil keeps all values
 	expr                   parser.Expr
 	selectors              []*parser.VectorSelector
-	maxLookback            time.Duration // upper bound on how far back the query reads
-	isTimeDependent        bool          // the result can change even if the input series do not
-	usesStartOrEndModifier bool          // the query uses @ start() or @ end(), so it cannot run as a range query
+	maxLookback            time.Duration // upper bound on the age of the samples that the query reads
+	isTimeDependent        bool          // true if the query's result can change while its input series stay constant
+	usesStartOrEndModifier bool          // true if the query uses @ start() or @ end(), which prevents running it as a range query
 }
 
 // lookbackDelta is the default of Prometheus' --query.lookback-delta.
@@ -79,10 +79,10 @@ func (q *query) extractThreshold() {
 // A queryEngine is the PromQL engine together with the store of one run and a result cache.
 type queryEngine struct {
 	*seriesStore
-	engine        *promql.Engine
-	resultCache   map[queryKey]promql.Matrix
-	openQueries   []promql.Query // queries that own the memory of the cached results
-	cachedSamples int            // number of samples in resultCache
+	engine            *promql.Engine
+	resultCache       map[queryKey]promql.Matrix
+	openQueries       []promql.Query // unclosed PromQL queries, kept open because the cached results use their memory
+	cachedSampleCount int            // number of samples in resultCache
 }
 
 type queryKey struct {
@@ -96,16 +96,16 @@ func (qe *queryEngine) clearCache() {
 	for _, q := range qe.openQueries {
 		q.Close()
 	}
-	qe.openQueries, qe.cachedSamples = qe.openQueries[:0], 0
+	qe.openQueries, qe.cachedSampleCount = qe.openQueries[:0], 0
 	if len(qe.resultCache) > 0 {
-		qe.resultCache = map[queryKey]promql.Matrix{} // a new map is faster than clear, whose cost grows with the map's peak size
+		qe.resultCache = map[queryKey]promql.Matrix{} // Allocate a new map, because the cost of clear grows with the map's peak size.
 	}
 }
 
 func newQueryEngine(s *seriesStore) *queryEngine {
 	return &queryEngine{seriesStore: s, resultCache: map[queryKey]promql.Matrix{}, engine: promql.NewEngine(promql.EngineOpts{
 		MaxSamples: maxQuerySamples, LookbackDelta: lookbackDelta, EnableAtModifier: true, EnableNegativeOffset: true, Parser: newPromQLParser(),
-		Timeout:                  24 * time.Hour, // results must not depend on the machine's speed
+		Timeout:                  24 * time.Hour, // Effectively disable the timeout, so that results do not depend on the machine's speed.
 		NoStepSubqueryIntervalFn: func(int64) int64 { return s.scrapeTimes.stepMillis },
 	})}
 }
@@ -118,7 +118,7 @@ const evalsPerRangeQuery = 240
 // evaluation time.
 type queryResult struct {
 	promql.Matrix
-	isConstant      bool // all evaluations have the same result, so only the first is stored
+	isConstant      bool // true if every evaluation has the same result, in which case only the first is stored
 	passesThreshold func(v float64) bool
 }
 
@@ -138,8 +138,8 @@ func (qe *queryEngine) queryRange(ctx context.Context, q *query, g timeGrid, fro
 		return a, err
 	}
 	qe.openQueries = append(qe.openQueries, engineQuery)
-	if a.Matrix, err = qe.execute(ctx, engineQuery).Matrix(); err == nil {
-		qe.resultCache[queryKey{q.text, g, from, to}], qe.cachedSamples = a.Matrix, qe.cachedSamples+a.TotalSamples()
+	if a.Matrix, err = qe.executeWithSampleLimits(ctx, engineQuery).Matrix(); err == nil {
+		qe.resultCache[queryKey{q.text, g, from, to}], qe.cachedSampleCount = a.Matrix, qe.cachedSampleCount+a.TotalSamples()
 	}
 	return a, err
 }
@@ -152,7 +152,7 @@ func (qe *queryEngine) hasConstantInputs(q *query, g timeGrid, from, to int) boo
 		return false
 	}
 	return !slices.ContainsFunc(q.selectors, func(v *parser.VectorSelector) bool {
-		return slices.ContainsFunc(qe.find(v.LabelMatchers), func(s *series) bool { return s.ruleOutputValues != nil || !s.scrapedValues.IsConstant(first, last) })
+		return slices.ContainsFunc(qe.findSeries(v.LabelMatchers), func(s *series) bool { return s.ruleOutputValues != nil || !s.scrapedValues.IsConstant(first, last) })
 	})
 }
 
@@ -163,7 +163,7 @@ func (qe *queryEngine) queryInstant(ctx context.Context, text string, at time.Ti
 		return nil, err
 	}
 	defer engineQuery.Close()
-	r := qe.execute(ctx, engineQuery)
+	r := qe.executeWithSampleLimits(ctx, engineQuery)
 	if s, ok := r.Value.(promql.Scalar); ok {
 		return promql.Vector{{T: s.T, F: s.V}}, nil
 	}

@@ -67,7 +67,7 @@ func (ev *ruleEvaluator) reportFirings(ctx context.Context, a *result.Alert, s *
 		return
 	}
 	first, _ := ev.exposition.FirstFaultTime()
-	shown, falseUntil := s.firingPeriods[0], -2 // falseUntil is the last evaluation covered by a false alarm so far
+	shown, falseUntil := s.firingPeriods[0], -2 // falseUntil is the index of the last rule evaluation already counted as part of a false alarm.
 	for _, x := range s.firingPeriods {
 		cause, problem := t.classify(ev, x)
 		if !slices.ContainsFunc(a.Instances, func(i result.AlertInstance) bool { return i.Cause == cause }) {
@@ -81,11 +81,11 @@ func (ev *ruleEvaluator) reportFirings(ctx context.Context, a *result.Alert, s *
 				a.False++
 			}
 			if x.lastEval > falseUntil {
-				a.FalseTime += result.Figure(time.Duration(ev.timeBetween(max(x.firstEval, falseUntil+1), x.lastEval+1)).Seconds())
+				a.FalseTime += result.Figure(time.Duration(ev.timeBetweenEvals(max(x.firstEval, falseUntil+1), x.lastEval+1)).Seconds())
 				falseUntil = x.lastEval
 			}
 		case cause == result.CausedByFault && math.IsNaN(a.Times[0]):
-			a.Times[0], shown = (ev.elapsedAt(x.firstEval) - first).Seconds(), x
+			a.Times[0], shown = (ev.elapsedTimeAtEval(x.firstEval) - first).Seconds(), x
 		}
 	}
 	a.Fired, a.Labels = 1, s.commonLabels
@@ -96,9 +96,9 @@ func (ev *ruleEvaluator) reportFirings(ctx context.Context, a *result.Alert, s *
 // continued. It considers only alerts that an injected fault caused.
 func (ev *ruleEvaluator) reportPendingAlert(a *result.Alert, pending []*alert, t *firingClassifier) {
 	first, _ := ev.exposition.FirstFaultTime()
-	for _, x := range pending { // in the order in which the alerts became pending
+	for _, x := range pending { // The alerts are ordered by when they became pending, so the first match is the earliest.
 		if due := x.activeSinceEval + ev.evalsUntilFiring(); t.alertCause(ev, x, x.activeSinceEval, due) == result.CausedByFault {
-			a.Due[0], a.Instances = (ev.elapsedAt(due) - first).Seconds(), append(a.Instances, ev.toAlertInstance(x, result.PendingAfterFault))
+			a.Due[0], a.Instances = (ev.elapsedTimeAtEval(due) - first).Seconds(), append(a.Instances, ev.toAlertInstance(x, result.PendingAfterFault))
 			if a.Fired == 0 {
 				a.Labels = x.labels.Map()
 			}
@@ -114,14 +114,14 @@ type ruleInputCheck struct {
 	unmatchedSelectors        []string
 	readsConsumerGroupMetrics bool
 	errorText                 string
-	inRateCall                bool // the current selector is the argument of rate, irate or increase
+	inRateCall                bool // true while checking a selector that is the argument of rate, irate or increase
 }
 
 // An upstreamInputCheck is the combined input check of all rules whose output one selector reads.
 type upstreamInputCheck struct {
 	ruleInputCheck
-	hasRequiredSeries bool // at least one upstream rule has the input series that it needs
-	hasRecordedSeries bool // at least one upstream rule has recorded a series
+	hasRequiredSeries bool // true if at least one upstream rule has all the input series that it needs
+	hasRecordedSeries bool // true if at least one upstream recording rule has written a series
 }
 
 // lacksSeries reports whether an expression cannot reflect the cluster's state because series that
@@ -139,7 +139,7 @@ func (s *ruleInputCheck) lacksSeries(node parser.Node) bool {
 		isMissingSeries = append(isMissingSeries, s.lacksSeries(child))
 	}
 	if b, ok := node.(*parser.BinaryExpr); ok && b.Op == parser.LOR {
-		return isMissingSeries[0] && (isMissingSeries[1] || len(parser.ExtractSelectors(b.RHS)) == 0) // a constant fallback, as in x or vector(0), does not count as data
+		return isMissingSeries[0] && (isMissingSeries[1] || len(parser.ExtractSelectors(b.RHS)) == 0) // In "x or vector(0)", the constant fallback does not make up for a missing x.
 	} else if ok && b.Op == parser.LUNLESS {
 		return isMissingSeries[0]
 	}
@@ -147,20 +147,20 @@ func (s *ruleInputCheck) lacksSeries(node parser.Node) bool {
 }
 
 func (s *ruleInputCheck) selectorLacksSeries(v *parser.VectorSelector) bool {
-	s.readsConsumerGroupMetrics = s.readsConsumerGroupMetrics || slices.ContainsFunc(s.familiesNamed(v.Name), func(f *scrape.Family) bool { return f.HasConsumerGroupLabel })
+	s.readsConsumerGroupMetrics = s.readsConsumerGroupMetrics || slices.ContainsFunc(s.familiesNamed(v.Name), func(f *scrape.MetricFamily) bool { return f.HasConsumerGroupLabel })
 	if f := s.upstreamBySelector[v]; len(f.rules) > 0 {
 		source := s.checkUpstreamInputs(f)
 		s.readsConsumerGroupMetrics, s.errorText = s.readsConsumerGroupMetrics || source.readsConsumerGroupMetrics, cmp.Or(s.errorText, source.errorText)
 		s.addUnmatchedSelectors(source.unmatchedSelectors...)
 		if !source.hasRequiredSeries || !source.hasRecordedSeries {
-			return !source.hasRequiredSeries // the recording rules' missing inputs are already listed
+			return !source.hasRequiredSeries // Do not list this selector as unmatched: the recording rules' missing inputs were added above.
 		}
 	}
 	// The request handler's idle time counter has nearly the same name as the idle ratio. A rule
 	// that reads the counter outside rate() was written for the ratio, so treat the series as
 	// missing.
 	isMisread := strings.EqualFold(v.Name, scrape.HandlerIdleTimeMetricName) && !s.inRateCall && len(s.upstreamBySelector[v].rules) == 0
-	if !isMisread && len(s.find(v.LabelMatchers)) > 0 {
+	if !isMisread && len(s.findSeries(v.LabelMatchers)) > 0 {
 		return false
 	}
 	text := (&parser.VectorSelector{Name: v.Name, LabelMatchers: v.LabelMatchers}).String()
@@ -179,7 +179,7 @@ func (e *ruleSetEvaluation) checkUpstreamInputs(f *upstreamRules) *upstreamInput
 	if known := e.upstreamInputChecks[f]; known != nil {
 		return known
 	}
-	e.upstreamInputChecks[f] = &upstreamInputCheck{hasRequiredSeries: true} // ends the recursion for rules that read their own output
+	e.upstreamInputChecks[f] = &upstreamInputCheck{hasRequiredSeries: true} // Cache a placeholder first, to end the recursion for rules that read their own output.
 	source := &upstreamInputCheck{ruleInputCheck: ruleInputCheck{ruleSetEvaluation: e}}
 	for _, x := range f.rules {
 		ev := e.evaluators[x.index]
@@ -187,7 +187,7 @@ func (e *ruleSetEvaluation) checkUpstreamInputs(f *upstreamRules) *upstreamInput
 			source.hasRequiredSeries = true
 			continue
 		}
-		source.errorText, source.hasRecordedSeries = cmp.Or(source.errorText, ev.errorText), source.hasRecordedSeries || len(ev.writer.allSeries) > 0
+		source.errorText, source.hasRecordedSeries = cmp.Or(source.errorText, ev.errorText), source.hasRecordedSeries || len(ev.outputWriter.allSeries) > 0
 		source.hasRequiredSeries = !source.lacksSeries(ev.expr) || source.hasRequiredSeries
 	}
 	e.upstreamInputChecks[f] = source

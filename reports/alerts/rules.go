@@ -27,12 +27,12 @@ import (
 // Rules holds the rules parsed from a set of files. It is immutable, so several runs may evaluate
 // it concurrently.
 type Rules struct {
-	all               []*rule // recording and alerting rules, in evaluation order
+	orderedRules      []*rule // recording and alerting rules, in evaluation order
 	alertingRuleCount int     // number of alerting rules
 	// needsLockstepEvaluation is true if a rule reads its own earlier output or that of a later rule, so that
 	// all rules must advance one evaluation at a time.
 	needsLockstepEvaluation bool
-	recordingRules          ruleIndex
+	recordingRules          ruleNameIndex
 	upstreamBySelector      map[*parser.VectorSelector]*upstreamRules
 }
 
@@ -40,21 +40,21 @@ type Rules struct {
 type rule struct {
 	rulefmt.Rule
 	*query
-	index              int // index into Rules.all
+	index              int // index of this rule in Rules.orderedRules
 	alertingRuleNumber int // position among the alerting rules, starting at 1
 	ruleGroupNumber    int
-	interval           time.Duration // evaluation interval; 0 means the scrape interval
+	evaluationInterval time.Duration // time between evaluations of the rule; 0 means the scrape interval
 	queryOffset        time.Duration // query_offset of the Prometheus rule group
 	maxSeriesOrAlerts  int
-	isReadByRules      bool // some rule reads this rule's output
+	isReadByRules      bool // true if some rule reads this rule's output
 }
 
 // A ruleParser accumulates rules and problems while rule files are parsed.
 type ruleParser struct {
-	rules      Rules
-	file       string
-	groupCount int
-	problems   []scenario.Problem
+	rules           Rules
+	currentFileName string
+	ruleGroupCount  int
+	problems        []scenario.Problem
 }
 
 // Read parses Prometheus rule files and PrometheusRule manifests of the Prometheus Operator. If
@@ -75,12 +75,12 @@ func Read(files []scenario.RuleFile) (*Rules, []scenario.Problem) {
 func (r *Rules) AlertingRuleCount() int { return r.alertingRuleCount }
 
 func (r *ruleParser) addProblem(at *yaml.Node, format string, args ...any) {
-	r.problems = append(r.problems, scenario.Problem{File: r.file, Line: at.Line, Column: at.Column, Message: fmt.Sprintf(format, args...)})
+	r.problems = append(r.problems, scenario.Problem{File: r.currentFileName, Line: at.Line, Column: at.Column, Message: fmt.Sprintf(format, args...)})
 }
 
 func (r *ruleParser) parseFile(f scenario.RuleFile) {
-	r.file = f.Name
-	before := len(r.rules.all) + len(r.problems)
+	r.currentFileName = f.Name
+	before := len(r.rules.orderedRules) + len(r.problems)
 	for decoder := yaml.NewDecoder(strings.NewReader(f.Text)); ; {
 		var document yaml.Node
 		if err := decoder.Decode(&document); errors.Is(err, io.EOF) {
@@ -91,7 +91,7 @@ func (r *ruleParser) parseFile(f scenario.RuleFile) {
 		}
 		r.parseDocument(document.Content[0])
 	}
-	if len(r.rules.all)+len(r.problems) == before {
+	if len(r.rules.orderedRules)+len(r.problems) == before {
 		r.addProblem(&yaml.Node{}, "there is no rule in it; a rule file begins with groups:, a manifest has kind: PrometheusRule")
 	}
 }
@@ -133,7 +133,7 @@ func (r *ruleParser) parseDocument(root *yaml.Node) {
 	case kind != "":
 		return
 	}
-	r.checkKeys(root, "groups", "namespace") // namespace is a Mimir extension
+	r.checkKeys(root, "groups", "namespace") // Also accept the key "namespace", which Mimir adds to rule files.
 	groups := mappingValue(root, "groups")
 	if groups.Kind == yaml.MappingNode {
 		r.addProblem(groups, "groups is a map; write a list, as in groups: [{name: kafka, rules: [...]}]")
@@ -160,7 +160,7 @@ func (r *ruleParser) checkKeys(n *yaml.Node, known ...string) {
 }
 
 func (r *ruleParser) parseGroup(n *yaml.Node) {
-	r.checkKeys(n, "name", "rules", "interval", "query_offset", "limit", "labels", "partial_response_strategy") // partial_response_strategy is a Thanos extension
+	r.checkKeys(n, "name", "rules", "interval", "query_offset", "limit", "labels", "partial_response_strategy") // Also accept partial_response_strategy, which Thanos adds to rule groups.
 	var g struct {
 		Interval, Delay model.Duration
 		Limit           int
@@ -174,9 +174,9 @@ func (r *ruleParser) parseGroup(n *yaml.Node) {
 	if g.Interval != 0 && time.Duration(g.Interval) < time.Second {
 		r.addProblem(mappingValue(n, "interval"), "interval: %s is less than the 1s that is simulated at least", g.Interval)
 	}
-	r.groupCount++
+	r.ruleGroupCount++
 	for i := range g.Rules {
-		parsed := &rule{ruleGroupNumber: r.groupCount, interval: time.Duration(g.Interval), queryOffset: time.Duration(g.Delay), maxSeriesOrAlerts: g.Limit}
+		parsed := &rule{ruleGroupNumber: r.ruleGroupCount, evaluationInterval: time.Duration(g.Interval), queryOffset: time.Duration(g.Delay), maxSeriesOrAlerts: g.Limit}
 		if !r.parseRule(resolveAlias(&g.Rules[i]), parsed) {
 			continue
 		}
@@ -188,7 +188,7 @@ func (r *ruleParser) parseGroup(n *yaml.Node) {
 			r.rules.alertingRuleCount++
 			parsed.alertingRuleNumber = r.rules.alertingRuleCount
 		}
-		r.rules.all = append(r.rules.all, parsed)
+		r.rules.orderedRules = append(r.rules.orderedRules, parsed)
 	}
 }
 
@@ -199,7 +199,8 @@ func (r *ruleParser) parseRule(n *yaml.Node, parsed *rule) bool {
 		r.addProblem(n, "%s", formatYAMLError(err))
 		return false
 	}
-	// Prometheus names templates after their alert, and text/template uses that name as a format string.
+	// Validate the rule under a placeholder name. Prometheus names templates after their alert, and
+	// text/template uses that name as a format string, so a % in it would garble error messages.
 	unnamed := parsed.Rule
 	if unnamed.Alert != "" {
 		unnamed.Alert = "rule"

@@ -22,9 +22,9 @@ const alertsMetricName = "ALERTS"
 
 var errDuplicateLabels = errors.New("two series have the same labels once the rule has set its own")
 
-// An alertingState holds the alerts of one alerting rule.
-type alertingState struct {
-	alertsByLabels    map[string]*alert // keyed by the encoded label set
+// An alertingRuleState holds the alerts of one Prometheus alerting rule.
+type alertingRuleState struct {
+	alertsByLabels    map[string]*alert // all alerts of the rule, keyed by their encoded label set
 	activeAlerts      []*alert
 	alertGroups       []*alertGroup
 	alertGroupsByName map[string]*alertGroup
@@ -51,7 +51,7 @@ type alert struct {
 // would combine into one notification.
 type alertGroup struct {
 	name          string
-	commonLabels  map[string]string // labels shared by all alerts in the group that have fired
+	commonLabels  map[string]string // labels common to all of this group's alerts that have fired
 	firingPeriods []firingPeriod    // periods in which the group's alerts fired, ordered by start time
 }
 
@@ -60,7 +60,7 @@ type alertGroup struct {
 type firingPeriod struct {
 	alert                                 *alert
 	pendingSinceEval, firstEval, lastEval int
-	value                                 float64 // value of the expression when the alert started firing
+	value                                 float64 // value of the rule's expression when the alert started firing
 }
 
 // updateAlerts applies the query result of evaluation k to the rule's alerts. known caches the
@@ -99,8 +99,8 @@ func (ev *ruleEvaluator) updateAlerts(ctx context.Context, k int, m promql.Matri
 	return nil
 }
 
-// timeBetween returns the time between two evaluations.
-func (ev *ruleEvaluator) timeBetween(from, to int) model.Duration {
+// timeBetweenEvals returns the time between two evaluations.
+func (ev *ruleEvaluator) timeBetweenEvals(from, to int) model.Duration {
 	return model.Duration(time.Duration(int64(to-from)*ev.evalTimes.stepMillis) * time.Millisecond)
 }
 
@@ -113,7 +113,7 @@ func (ev *ruleEvaluator) tryResolve(a *alert, k int) bool {
 	if a.firstMissedEval == 0 {
 		a.firstMissedEval = k + 1
 	}
-	if !a.firing || ev.timeBetween(a.firstMissedEval-1, k) >= ev.KeepFiringFor {
+	if !a.firing || ev.timeBetweenEvals(a.firstMissedEval-1, k) >= ev.KeepFiringFor {
 		a.active, a.firing = false, false
 	}
 	return !a.active
@@ -123,7 +123,7 @@ func (ev *ruleEvaluator) tryResolve(a *alert, k int) bool {
 // firing, it starts or extends the alert's firing period.
 func (ev *ruleEvaluator) updateActiveAlert(a *alert, k int) {
 	alertState, s := "pending", a.alertGroup
-	if ev.timeBetween(a.activeSinceEval, k) >= ev.For {
+	if ev.timeBetweenEvals(a.activeSinceEval, k) >= ev.For {
 		if !a.firing {
 			if a.firing = true; s.commonLabels == nil {
 				s.commonLabels = a.labels.Map()
@@ -134,8 +134,8 @@ func (ev *ruleEvaluator) updateActiveAlert(a *alert, k int) {
 		}
 		alertState, s.firingPeriods[a.firingPeriodNumber-1].lastEval = "firing", k
 	}
-	if ev.writer != nil {
-		ev.writer.write(labels.NewBuilder(a.labels).Set(model.MetricNameLabel, alertsMetricName).Set("alertstate", alertState).Labels(), k, 1)
+	if ev.outputWriter != nil {
+		ev.outputWriter.write(labels.NewBuilder(a.labels).Set(model.MetricNameLabel, alertsMetricName).Set("alertstate", alertState).Labels(), k, 1)
 	}
 }
 
@@ -144,7 +144,7 @@ func (ev *ruleEvaluator) updateActiveAlert(a *alert, k int) {
 func (ev *ruleEvaluator) alertOf(ctx context.Context, sample promql.Sample) (a *alert, isStable bool) {
 	b := labels.NewBuilder(sample.Metric).Del(model.MetricNameLabel)
 	isStable = true
-	var numericLabels []string          // names of the labels whose values contain changing numbers
+	var numericLabels []string          // names of the alert's labels whose values contain a number that may change between evaluations
 	for name, text := range ev.Labels { // order: numericLabels is used as a set
 		value := ev.expandTemplate(ctx, text, sample)
 		b.Set(name, value)

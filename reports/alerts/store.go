@@ -36,25 +36,25 @@ type series struct {
 	firstIndex, endIndex int
 	scrapedValues        scrape.TimeSeries
 	ruleOutputValues     []float64   // values written by a rule; nil for a scraped series
-	cache                *valueCache // recently read scraped values; nil if they are cheap to look up
+	cache                *valueCache // cache of recently read scraped values; nil until needed, and for a constant series
 }
 
 // A valueCache is a ring buffer of the most recently read values of a scraped series. Consecutive
 // rules tend to read the same values.
 type valueCache struct {
-	from, to int
-	values   [2 * 256]float64 // room for the values of one range query plus its lookback
+	firstIndex, endIndex int
+	values               [2 * 256]float64 // ring buffer, large enough for the values of one range query and its lookback period
 }
 
 func (c *valueCache) at(l *scrape.TimeSeries, k int) float64 {
 	v := &c.values[uint(k)%uint(len(c.values))]
 	switch {
-	case k >= c.from && k < c.to:
+	case k >= c.firstIndex && k < c.endIndex:
 		return *v
-	case k == c.to:
-		c.from, c.to = max(c.from, k+1-len(c.values)), k+1
+	case k == c.endIndex:
+		c.firstIndex, c.endIndex = max(c.firstIndex, k+1-len(c.values)), k+1
 	default:
-		c.from, c.to = k, k+1
+		c.firstIndex, c.endIndex = k, k+1
 	}
 	*v = l.At(k)
 	return *v
@@ -121,26 +121,26 @@ func (it *sampleIterator) AtT() int64           { return it.series.timeAt(it.ind
 // A seriesStore is the Prometheus storage for one run. It holds the scraped series and the series written
 // by rules.
 type seriesStore struct {
-	storage.Querier        // no-op implementation of the methods that rules never call
+	storage.Querier        // embedded no-op Querier that supplies the methods that rule evaluation never calls
 	exposition             *scrape.Exposition
 	scrapeTimes            timeGrid
-	firstScrapeIndex       int // index of the earliest scrape
-	metricFamilies         []scrape.Family
-	aliasFamilies          []scrape.Family
+	firstScrapeIndex       int // index in scrapeTimes of the earliest scrape, including the history before the run
+	metricFamilies         []scrape.MetricFamily
+	aliasFamilies          []scrape.MetricFamily
 	recordingRulesByMetric map[string][]*rule   // recording rules, keyed by the metric name that they write
-	scrapedSeriesByMetric  map[string][]*series // keyed by metric name; filled when a rule first selects the metric
-	selectorCache          map[string][]*series // scraped series that match each selector
+	scrapedSeriesByMetric  map[string][]*series // scraped series by metric name; each entry is filled when a rule first selects the metric
+	selectorCache          map[string][]*series // cache of the scraped series that match each selector, keyed by the selector's matchers
 	ruleOutputSeries       []*series
-	postings               map[labels.Label][]*series // written series, indexed by label
-	writtenSamples         int
+	postings               map[labels.Label][]*series // inverted index from a label to the series written by rules that have this label
+	writtenSampleCount     int
 }
 
 // newSeriesStore returns the Prometheus storage for a run. epoch is the Unix time at which the run
 // starts, and past is how much scrape history precedes the run.
 func newSeriesStore(run *scrape.Run, epoch, past time.Duration) *seriesStore {
 	return &seriesStore{
-		Querier: storage.NoopQuerier(), exposition: scrape.NewExposition(run), metricFamilies: scrape.Families(), aliasFamilies: scrape.AliasFamilies(),
-		scrapeTimes: timeGrid{(epoch + run.Start).Milliseconds(), run.Step.Milliseconds()}, firstScrapeIndex: 1 - int(past/run.Step),
+		Querier: storage.NoopQuerier(), exposition: scrape.NewExposition(run), metricFamilies: scrape.MetricFamilies(), aliasFamilies: scrape.AliasFamilies(),
+		scrapeTimes: timeGrid{(epoch + run.FirstScrapeAt).Milliseconds(), run.ScrapeInterval.Milliseconds()}, firstScrapeIndex: 1 - int(past/run.ScrapeInterval),
 		scrapedSeriesByMetric: map[string][]*series{}, selectorCache: map[string][]*series{}, postings: map[labels.Label][]*series{},
 	}
 }
@@ -159,8 +159,8 @@ func filterSeries(all []*series, matchers []*labels.Matcher) (found []*series) {
 	return found
 }
 
-// find returns the scraped and written series that match a selector.
-func (s *seriesStore) find(matchers []*labels.Matcher) []*series {
+// findSeries returns the series that match a selector, whether scraped or written by rules.
+func (s *seriesStore) findSeries(matchers []*labels.Matcher) []*series {
 	key := fmt.Sprint(matchers)
 	found, ok := s.selectorCache[key]
 	if !ok {
@@ -185,7 +185,7 @@ func (s *seriesStore) metricNamesMatching(matchers []*labels.Matcher) (names []s
 	if name, ok := equalityMatcherValue(matchers, model.MetricNameLabel); ok {
 		return []string{name}
 	}
-	for _, families := range [][]scrape.Family{s.metricFamilies, s.aliasFamilies} {
+	for _, families := range [][]scrape.MetricFamily{s.metricFamilies, s.aliasFamilies} {
 		for i := range families {
 			if name := families[i].Name; acceptsLabelValue(matchers, model.MetricNameLabel, name) && !slices.Contains(names, name) {
 				names = append(names, name)
@@ -200,12 +200,12 @@ func (s *seriesStore) metricNamesMatching(matchers []*labels.Matcher) (names []s
 
 // familiesNamed returns the metric families with the given name. JMX names and aliases match
 // case-insensitively, unless a recording rule writes that name.
-func (s *seriesStore) familiesNamed(name string) (found []*scrape.Family) {
+func (s *seriesStore) familiesNamed(name string) (found []*scrape.MetricFamily) {
 	for i := range s.metricFamilies {
 		f := &s.metricFamilies[i]
 		isJMX := f.Job == scenario.JobKafka || f.Job == scenario.JobClients
 		if f.Name == name || isJMX && strings.EqualFold(f.Name, name) && s.recordingRulesByMetric[name] == nil {
-			return []*scrape.Family{f}
+			return []*scrape.MetricFamily{f}
 		}
 	}
 	for i := range s.aliasFamilies {
@@ -225,13 +225,13 @@ func (s *seriesStore) scrapedSeries(name string) []*series {
 	}
 	b := labels.NewBuilder(labels.EmptyLabels())
 	for _, f := range s.familiesNamed(name) {
-		for _, x := range s.exposition.Series(f) {
+		for _, x := range s.exposition.SeriesOfFamily(f) {
 			b.Reset(labels.EmptyLabels())
 			for _, l := range x.Labels {
 				b.Set(l.Name, l.Value)
 			}
 			b.Set(model.MetricNameLabel, name)
-			all = append(all, &series{labels: b.Labels(), timeGrid: s.scrapeTimes, firstIndex: s.firstScrapeIndex, endIndex: s.exposition.Count, scrapedValues: x.Values})
+			all = append(all, &series{labels: b.Labels(), timeGrid: s.scrapeTimes, firstIndex: s.firstScrapeIndex, endIndex: s.exposition.ScrapeCount, scrapedValues: x.Values})
 		}
 	}
 	s.scrapedSeriesByMetric[name] = all
@@ -240,7 +240,7 @@ func (s *seriesStore) scrapedSeries(name string) []*series {
 
 // Select implements storage.Querier. The engine does not require sorted series.
 func (s *seriesStore) Select(_ context.Context, _ bool, hints *storage.SelectHints, matchers ...*labels.Matcher) storage.SeriesSet {
-	return &seriesSet{remaining: s.find(matchers), minTime: hints.Start}
+	return &seriesSet{remaining: s.findSeries(matchers), minTime: hints.Start}
 }
 
 func (s *seriesStore) queryable() storage.Queryable {
@@ -287,7 +287,7 @@ func (w *seriesWriter) write(l labels.Labels, k int, v float64) {
 
 // finishEval ends evaluation k and marks the series that it did not write as stale.
 func (w *seriesWriter) finishEval(k int) {
-	w.store.writtenSamples += len(w.allSeries)
+	w.store.writtenSampleCount += len(w.allSeries)
 	for _, s := range w.allSeries {
 		for ; s.endIndex <= k; s.endIndex++ {
 			s.ruleOutputValues = append(s.ruleOutputValues, math.Float64frombits(value.StaleNaN))

@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	maxSuggestionsPerSelector   = 3   // similar series to suggest for a selector that matches nothing
-	maxSelectorsWithSuggestions = 200 // limit per run; keeps the run time linear in the number of rules
+	maxSuggestionsPerSelector   = 3   // most similar series to suggest for a PromQL selector that matches nothing
+	maxSelectorsWithSuggestions = 200 // most selectors per run that get suggestions; keeps the run time linear in the rule count
 )
 
 // A suggestion is a series or a metric name with its similarity to a selector.
@@ -28,7 +28,7 @@ func (e *ruleSetEvaluation) suggestSimilarSeries(matchers []*labels.Matcher) []s
 	if len(byName) == 0 {
 		return nil
 	}
-	if all := e.find(byName); len(all) > 0 {
+	if all := e.findSeries(byName); len(all) > 0 {
 		return seriesWithSimilarLabels(all, matchers)
 	}
 	return e.similarMetricNames(byName[0].Value)
@@ -52,11 +52,11 @@ func (e *ruleSetEvaluation) similarMetricNames(name string) (found []string) {
 		}
 	}
 	threshold := minScore
-	for _, s := range sortByScore(all) {
+	for _, s := range sortBySimilarity(all) {
 		if s.similarity < threshold || len(found) == maxSuggestionsPerSelector {
 			break
 		}
-		if len(e.find([]*labels.Matcher{labels.MustNewMatcher(labels.MatchEqual, model.MetricNameLabel, s.text)})) > 0 {
+		if len(e.findSeries([]*labels.Matcher{labels.MustNewMatcher(labels.MatchEqual, model.MetricNameLabel, s.text)})) > 0 {
 			found, threshold = append(found, s.text), max(threshold, s.similarity-margin)
 		}
 	}
@@ -84,7 +84,7 @@ func seriesWithSimilarLabels(all []*series, matchers []*labels.Matcher) (found [
 			seen[text], candidates = true, append(candidates, suggestion{text, score})
 		}
 	}
-	for _, s := range sortByScore(candidates)[:min(len(candidates), maxSuggestionsPerSelector)] {
+	for _, s := range sortBySimilarity(candidates)[:min(len(candidates), maxSuggestionsPerSelector)] {
 		found = append(found, s.text)
 	}
 	return found
@@ -120,7 +120,7 @@ func describeSeries(l labels.Labels, matchers []*labels.Matcher) string {
 	return l.Get(model.MetricNameLabel) + "{" + strings.Join(parts, ",") + "}"
 }
 
-func sortByScore(all []suggestion) []suggestion {
+func sortBySimilarity(all []suggestion) []suggestion {
 	slices.SortStableFunc(all, func(a, b suggestion) int { return cmp.Compare(b.similarity, a.similarity) })
 	return all
 }

@@ -29,10 +29,10 @@ type Report struct {
 // Compute returns the report of upper bounds on the metrics of the scenario spec.
 func Compute(spec *scenario.Spec) Report {
 	r := Report{
-		Scenario: spec.Name, SpecSHA256: spec.SHA256, InputWarnings: spec.AmbiguityWarnings(), Assumptions: guarantee.Assumptions(),
+		Scenario: spec.Name, SpecSHA256: spec.SHA256, InputWarnings: spec.AmbiguityWarnings(), Assumptions: guarantee.BoundAssumptions(),
 		FaultEpisodes: guarantee.FaultEpisodes(spec), UpperBounds: guarantee.Bounds(spec), BrokerTrafficAndStorage: plan.TrafficBounds(spec), LagDrainBounds: []guarantee.Bound{},
 	}
-	if note := spec.CompressionNote(); note != "" {
+	if note := spec.DescribeCompressionRatios(); note != "" {
 		r.Assumptions = append(r.Assumptions, note)
 	}
 	for i := range spec.Groups {

@@ -14,23 +14,23 @@ import (
 // A Planner holds a capacity planning request, the recommended clusters, and the simulations that
 // verify them.
 type Planner struct {
-	Catalogue      *plan.Catalogue
-	Request        *plan.Request
-	Recommendation plan.Recommendation
+	InstanceCatalogue *plan.Catalogue
+	Request           *plan.SizingRequest
+	Recommendation    plan.Recommendation
 
-	// Spec is the scenario whose load is planned for. If it is nil, the fields Load and Objectives
-	// describe the load instead.
-	Spec           *scenario.Spec
-	ScenarioSource []byte // YAML text from which Spec was parsed
-	Load           plan.DailyLoad
-	Objectives     []string
+	// Spec is the scenario that supplies the load for which a cluster is planned. If it is nil, the
+	// fields DailyLoad and ObjectiveExpressions describe the load instead.
+	Spec                 *scenario.Spec
+	ScenarioSource       []byte // YAML text from which Spec was parsed
+	DailyLoad            plan.DailyLoad
+	ObjectiveExpressions []string
 
 	// ParseScenario parses the scenario of a planned cluster and reads the files that it references.
 	ParseScenario func(source []byte) (*scenario.Spec, error)
 
 	OutputPath              string // file to which the best plan is written as a scenario, or PlaceholderOutputPath
-	LoadAssumption          string // assumption made in deriving the load from Spec; empty if there is none
-	ReplicationFactorReason string // why this replication factor was chosen; empty if the user specified it
+	LoadAssumption          string // sentence on what was assumed when the load was derived from the scenario; may be empty
+	ReplicationFactorReason string // explanation of the planner's choice of replication factor; empty if the user specified one
 
 	SimulationOutcomes   []proof.PlanVerification // simulation outcomes, in the order of Recommendation.Plans
 	NotSimulatedReason   string                   // which candidate clusters were not simulated, and why; empty if all were
@@ -47,9 +47,9 @@ const PlaceholderOutputPath = "FILE"
 func (p *Planner) ScenarioYAML(best *plan.Plan) string {
 	d := p.peakDemand()
 	if p.Spec == nil {
-		l := p.Load
+		l := p.DailyLoad
 		l.Peak *= unit.ByteRate(p.Request.HighLoadFactor)
-		return best.ScenarioYAML(&d, &l, p.Objectives)
+		return best.ScenarioYAML(&d, &l, p.ObjectiveExpressions)
 	}
 	return best.ApplyToScenario(string(p.ScenarioSource), p.Spec, &d)
 }
@@ -58,8 +58,10 @@ func (p *Planner) ScenarioYAML(best *plan.Plan) string {
 // sustain this demand.
 func (p *Planner) peakDemand() plan.Demand { return p.Request.Demand.Scaled(p.Request.HighLoadFactor) }
 
-// Text returns the recommended clusters as a text report, in lines of at most width columns.
-func (p *Planner) Text(width int) []byte { return formatReport(p.headline(), p.sections(), width) }
+// TextReport returns the recommended clusters as a text report, in lines of at most width columns.
+func (p *Planner) TextReport(width int) []byte {
+	return formatReport(p.headline(), p.sections(), width)
+}
 
 // SimulationText returns the report section that compares the calculated values of each planned
 // cluster with its simulation.

@@ -15,10 +15,10 @@ import (
 // A Cluster is the existing cluster of a scenario, with the load on it.
 type Cluster struct {
 	Spec            *scenario.Spec
-	PlanningRequest *plan.Request        // the load that Spec puts on the cluster
+	PlanningRequest *plan.SizingRequest  // the load that Spec puts on the cluster
 	BrokerCapacity  *plan.BrokerCapacity // the capacity of each broker
 	ScenarioSource  []byte               // YAML text from which Spec was parsed
-	LoadAssumption  string               // what was assumed about the load, if anything
+	LoadAssumption  string               // sentence on what was assumed when the load was derived from the scenario; may be empty
 }
 
 // A ClusterReport describes the capacity of a Cluster.
@@ -46,15 +46,15 @@ func (r *ClusterReport) JSON() any { return r.jsonValue }
 
 // WriteHTML writes the capacity report as a single HTML page.
 func (r *ClusterReport) WriteHTML(w io.Writer, version string) error {
-	page := render.CapacityPlanPage{Headline: r.headline, Metadata: []string{"kafkasim " + version}, Sections: toHTMLSections(r.sections), ScenarioYAML: string(r.scenarioSource)}
+	page := render.CapacityPlanPage{Headline: r.headline, SubtitleItems: []string{"kafkasim " + version}, Sections: toHTMLSections(r.sections), ScenarioYAML: string(r.scenarioSource)}
 	return render.WriteCapacityPlanHTML(w, &page)
 }
 
 // describeClusterCapacity returns a headline and sections on how much load a cluster can sustain,
 // which resource runs out first, and what would help.
-func describeClusterCapacity(q *plan.Request, b *plan.BrokerCapacity, c *scenario.Cluster) (headline string, sections []reportSection) {
+func describeClusterCapacity(q *plan.SizingRequest, b *plan.BrokerCapacity, c *scenario.Cluster) (headline string, sections []reportSection) {
 	d, n, machine := &q.Demand, len(c.Brokers), c.Brokers[0].Hardware
-	usages := d.Usages(b, n)
+	usages := d.ResourceUsages(b, n)
 	bottleneck := plan.FirstToExceedMaxUtilization(usages)
 	rateAt := func(factor float64) string { return result.FormatQuantity(float64(d.PeakIngress)*factor, "bytes/s") }
 	headline = fmt.Sprintf("%d %s carry %s%s; the limit is %s. The load is %s: %s.", n, machine.Name, rateAt(bottleneck.SafeGrowthFactor()),
@@ -69,20 +69,20 @@ func describeClusterCapacity(q *plan.Request, b *plan.BrokerCapacity, c *scenari
 			describeBottleneck(&bottleneck), formatWholePercent(bottleneck.Utilization()), formatWholePercent(bottleneck.MaxUtilization))
 	}
 	for _, added := range slices.Compact([]int{1, max(1, d.Zones)}) {
-		after := plan.FirstToExceedMaxUtilization(d.Usages(b, n+added))
+		after := plan.FirstToExceedMaxUtilization(d.ResourceUsages(b, n+added))
 		rebalanceText := "the peak leaves nothing to copy their data with"
 		if reassignment := d.EstimateScaleOut(b, n, added); reassignment.Duration != scenario.Forever {
 			rebalanceText = "their data is there " + describeReassignment(reassignment)
 		}
 		gain := ""
-		if bottleneck.SafeGrowthFactor() > 0 { // the growth factor is 0 if the disks cannot even hold the active segments
+		if bottleneck.SafeGrowthFactor() > 0 { // Avoid dividing by 0: the growth factor is 0 if the disks cannot even hold the active log segments.
 			gain = fmt.Sprintf(", %+.0f %%", 100*(after.SafeGrowthFactor()/bottleneck.SafeGrowthFactor()-1))
 		}
 		brokers.addLinef("%d more: %s%s; %s; %s", added, rateAt(after.SafeGrowthFactor()), gain, describeMonthsUntilCapacity(after.SafeGrowthFactor(), q.MonthlyGrowth), rebalanceText)
 	}
 	saturated := plan.FirstToSaturate(usages)
 	brokers.addLinef("without them %s runs out at %s", describeBottleneck(&saturated), rateAt(saturated.LoadFactorAtSaturation()))
-	brokers.addReplacementTime(d.EstimateBrokerReplacement(b, n), d)
+	brokers.addBrokerReplacementTimeLine(d.EstimateBrokerReplacement(b, n), d)
 	bursts := reportSection{title: "bursts"}
 	for _, x := range d.BurstLimits(machine, n) {
 		if x.BurstDuration == 0 {
@@ -96,7 +96,7 @@ func describeClusterCapacity(q *plan.Request, b *plan.BrokerCapacity, c *scenari
 	if b.DiskSize == 0 {
 		disks.addLinef("how large they are is not known, so they are not counted; --disk says it%s", localDiskHint(machine.Name))
 	}
-	if bottleneck.FractionOfAllowedLoad() > 1 && bottleneck.Resource == plan.DiskSpace { // list disks first: adding brokers is the most expensive way to get disk space
+	if bottleneck.FractionOfAllowedLoad() > 1 && bottleneck.Resource == plan.DiskSpace { // Swap the sections to list disks first, because adding brokers is the most expensive way to get disk space.
 		brokers, disks = disks, brokers
 	}
 	return headline, []reportSection{utilizationSection(usages), bursts, brokers, disks}
@@ -106,7 +106,7 @@ func describeClusterCapacity(q *plan.Request, b *plan.BrokerCapacity, c *scenari
 // catalogue has none.
 func localDiskHint(name string) string {
 	machines := plan.AWSCatalogue().Machines
-	i := slices.IndexFunc(machines, func(m plan.Machine) bool { return m.Name == name && m.LocalDiskSize > 0 })
+	i := slices.IndexFunc(machines, func(m plan.InstanceType) bool { return m.Name == name && m.LocalDiskSize > 0 })
 	if i < 0 {
 		return ""
 	}

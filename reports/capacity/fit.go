@@ -13,16 +13,16 @@ import (
 // ReportOnAddedLoad reports whether the cluster can sustain additional load, which is described in
 // the file called name. The argument spec is the cluster's scenario with that file merged in, and
 // after is the combined existing and additional load.
-func (c *Cluster) ReportOnAddedLoad(name string, spec *scenario.Spec, after *plan.Request) (report *ClusterReport, fits bool) {
+func (c *Cluster) ReportOnAddedLoad(name string, spec *scenario.Spec, after *plan.SizingRequest) (report *ClusterReport, fits bool) {
 	before, b, brokers := c.PlanningRequest, c.BrokerCapacity, spec.Clusters[0].Brokers
 	n := len(brokers)
 	fit := plan.CheckAddedWorkload(&before.Demand, &after.Demand, b, n)
-	fitJSON := AddedLoadJSON{fit.Fits, newUtilizationJSON(&fit.After), nil, fit.MissingBrokers, newClusterJSON(c.Spec, before, b), newClusterJSON(spec, after, b)}
+	fitJSON := AddedLoadJSON{fit.Fits, newUtilizationJSON(&fit.BottleneckAfter), nil, fit.MissingBrokers, newClusterJSON(c.Spec, before, b), newClusterJSON(spec, after, b)}
 	if !math.IsInf(fit.MaxWorkloadMultiple, 1) {
 		fitJSON.MaxCopiesOfAddedLoad = &fit.MaxWorkloadMultiple
 	}
 	headline := addedLoadHeadline(&fit, fmt.Sprintf("%d %s", n, brokers[0].Hardware.Name), name)
-	without, with := utilizationSection(before.Demand.Usages(b, n)), utilizationSection(after.Demand.Usages(b, n))
+	without, with := utilizationSection(before.Demand.ResourceUsages(b, n)), utilizationSection(after.Demand.ResourceUsages(b, n))
 	without.title, with.title = "a broker without it", "a broker with it"
 	sections := append(inputWarningSections(spec, c.LoadAssumption), compressionSection(spec), without, with, headroomSection(&fit, before, after, b, spec))
 	return &ClusterReport{headline: headline, sections: sections, scenarioSource: c.ScenarioSource, jsonValue: fitJSON}, fit.Fits
@@ -30,13 +30,13 @@ func (c *Cluster) ReportOnAddedLoad(name string, spec *scenario.Spec, after *pla
 
 // addedLoadHeadline returns one sentence on whether the added load fits and which resource is the
 // bottleneck.
-func addedLoadHeadline(fit *plan.AddedWorkloadFit, cluster, added string) string {
-	bottleneck := fmt.Sprintf("%s goes from %s to %s, and may be at %s", describeBottleneck(&fit.After),
-		formatWholePercent(fit.Before.Load/fit.After.Capacity), formatWholePercent(fit.After.Utilization()), formatWholePercent(fit.After.MaxUtilization))
+func addedLoadHeadline(fit *plan.WorkloadCapacityCheck, cluster, added string) string {
+	bottleneck := fmt.Sprintf("%s goes from %s to %s, and may be at %s", describeBottleneck(&fit.BottleneckAfter),
+		formatWholePercent(fit.BottleneckBefore.Load/fit.BottleneckAfter.Capacity), formatWholePercent(fit.BottleneckAfter.Utilization()), formatWholePercent(fit.BottleneckAfter.MaxUtilization))
 	switch {
 	case fit.Fits:
 		return fmt.Sprintf("Yes: %s carry %s too. What gets tight first: %s.", cluster, added, bottleneck)
-	case fit.Before.Load > fit.After.Capacity*fit.After.MaxUtilization:
+	case fit.BottleneckBefore.Load > fit.BottleneckAfter.Capacity*fit.BottleneckAfter.MaxUtilization:
 		return fmt.Sprintf("No: %s are too small even without %s: %s.", cluster, added, bottleneck)
 	}
 	return fmt.Sprintf("No: %s do not carry %s too: %s.", cluster, added, bottleneck)
@@ -44,7 +44,7 @@ func addedLoadHeadline(fit *plan.AddedWorkloadFit, cluster, added string) string
 
 // headroomSection returns the section on how much room the cluster has for the added load, and what
 // would make it fit.
-func headroomSection(fit *plan.AddedWorkloadFit, before, after *plan.Request, b *plan.BrokerCapacity, spec *scenario.Spec) reportSection {
+func headroomSection(fit *plan.WorkloadCapacityCheck, before, after *plan.SizingRequest, b *plan.BrokerCapacity, spec *scenario.Spec) reportSection {
 	section := reportSection{title: "room"}
 	section.addLinef("the peak goes from %s to %s, with all producers at theirs at once and no quota in their way",
 		result.FormatQuantity(float64(before.Demand.PeakIngress), "bytes/s"), result.FormatQuantity(float64(after.Demand.PeakIngress), "bytes/s"))

@@ -13,7 +13,7 @@ import (
 func (p *Planner) WriteHTML(w io.Writer, version string) error {
 	best := &p.Recommendation.Plans[0]
 	page := render.CapacityPlanPage{
-		Headline: p.headline(), Metadata: []string{"prices of " + p.Catalogue.PriceDate + ", " + p.Catalogue.Region, "kafkasim " + version},
+		Headline: p.headline(), SubtitleItems: []string{"prices of " + p.InstanceCatalogue.PriceDate + ", " + p.InstanceCatalogue.Region, "kafkasim " + version},
 		ScenarioYAML: p.ScenarioYAML(best),
 	}
 	sections := p.sections()
@@ -21,12 +21,12 @@ func (p *Planner) WriteHTML(w io.Writer, version string) error {
 		b := best.BrokerCapacity()
 		page.SimulationResults = p.SimulationOutcomes[0].Results
 		page.BrokerLimits = []plot.ResourceLimit{
-			{Name: "in", Title: "Received by a broker", SeriesNames: []string{"network.in"}, LoadPerByte: 1, Capacity: float64(b.NetworkRate), Unit: "bytes/s"},
-			{Name: "out", Title: "Sent by a broker", SeriesNames: []string{"network.out"}, LoadPerByte: 1, Capacity: float64(b.NetworkRate), Unit: "bytes/s"},
-			{Name: "disk", Title: "Written by a broker", SeriesNames: []string{"disk.write"}, LoadPerByte: 1, Capacity: float64(b.DiskWriteRate), Unit: "bytes/s"},
+			{Name: "in", Title: "Received by a broker", SeriesNames: []string{"network.in"}, LoadPerBytePerSecond: 1, Capacity: float64(b.NetworkRate), Unit: "bytes/s"},
+			{Name: "out", Title: "Sent by a broker", SeriesNames: []string{"network.out"}, LoadPerBytePerSecond: 1, Capacity: float64(b.NetworkRate), Unit: "bytes/s"},
+			{Name: "disk", Title: "Written by a broker", SeriesNames: []string{"disk.write"}, LoadPerBytePerSecond: 1, Capacity: float64(b.DiskWriteRate), Unit: "bytes/s"},
 			{
 				Name: "cpu", Title: "Processors of a broker, by what it moves", SeriesNames: []string{"network.in", "network.out"},
-				IdleLoad: b.BaselineCores, LoadPerByte: b.CPUPerMB.Seconds() / 1e6, Capacity: float64(b.Cores), Unit: "cores",
+				IdleLoad: b.BaselineCores, LoadPerBytePerSecond: b.CPUPerMB.Seconds() / 1e6, Capacity: float64(b.Cores), Unit: "cores",
 			},
 		}
 	}
@@ -48,7 +48,7 @@ func toHTMLSections(sections []reportSection) []render.CapacityPlanSection {
 		}
 		section := render.CapacityPlanSection{Title: strings.ToUpper(source.title[:1]) + source.title[1:], Paragraphs: source.sentences}
 		if len(source.tableRows) > 1 {
-			section.Headers, section.Rows = source.tableRows[0][1:], source.tableRows[1:]
+			section.TableHeaders, section.TableRows = source.tableRows[0][1:], source.tableRows[1:]
 		}
 		all = append(all, section)
 	}

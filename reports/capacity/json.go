@@ -13,11 +13,11 @@ import (
 // 30 days.
 type ClusterPlanJSON struct {
 	InstanceType           string              `json:"machine"`
-	Brokers                int                 `json:"brokers"`
+	BrokerCount            int                 `json:"brokers"`
 	VolumeType             string              `json:"volume,omitempty"`
 	DiskBytes              float64             `json:"disk_bytes"`
 	DiskThroughput         float64             `json:"disk_throughput"`
-	Partitions             int                 `json:"partitions"`
+	PartitionCount         int                 `json:"partitions"`
 	ConsumersPerGroup      int                 `json:"members"`
 	MonthlyPrice           float64             `json:"price"`
 	CostItems              []plan.CostLineItem `json:"cost"`
@@ -35,10 +35,10 @@ type ClusterPlanJSON struct {
 type UtilizationJSON struct {
 	Resource                 string   `json:"resource"`
 	ClusterState             string   `json:"state"`
-	Load                     float64  `json:"load"`
-	Capacity                 float64  `json:"limit"`
+	ResourceDemand           float64  `json:"load"`
+	ResourceCapacity         float64  `json:"limit"`
 	Utilization              float64  `json:"share"`
-	LoadMultipleAtSaturation *float64 `json:"factor"` // load multiple that saturates the resource; null if none does
+	LoadMultipleAtSaturation *float64 `json:"factor"` // factor by which the load must grow to saturate the resource; null if it never saturates
 }
 
 // SimulationJSON is the outcome of simulating a planned cluster under the requested load.
@@ -57,15 +57,15 @@ type RecommendationJSON struct {
 	Region                         string                     `json:"region"`
 	PriceDate                      string                     `json:"priced"`
 	PeakBytesPerSecond             float64                    `json:"load"`
-	RetainedBytes                  float64                    `json:"kept_bytes"` // data retained at one time, before replication
-	ReplicationFactor              float64                    `json:"copies"`     // replicas of each record
+	RetainedBytes                  float64                    `json:"kept_bytes"` // bytes that the cluster retains at any one time, before replication
+	ReplicationFactor              float64                    `json:"copies"`     // number of replicas of each record
 	ReplicationFactorReason        string                     `json:"copies_because,omitempty"`
 	Plans                          []ClusterPlanJSON          `json:"plans"`
 	NotSimulatedReason             string                     `json:"not_simulated,omitempty"` // which candidate clusters were not simulated, and why
 	DurabilityVerdicts             []ObjectiveJSON            `json:"year,omitempty"`          // verdicts of the durability objectives for the best cluster
-	PlansByLoad                    []ClusterPlanJSON          `json:"range,omitempty"`
-	CheaperPlans                   []ClusterPlanJSON          `json:"cheaper,omitempty"`
-	OtherPlans                     []ClusterPlanJSON          `json:"others"`
+	PlansByLoadLevel               []ClusterPlanJSON          `json:"range,omitempty"`
+	CheaperPlansWithTradeOffs      []ClusterPlanJSON          `json:"cheaper,omitempty"`
+	PlansForOtherInstanceTypes     []ClusterPlanJSON          `json:"others"`
 	RejectedInstanceTypes          []RejectedInstanceTypeJSON `json:"refused,omitempty"`
 	BrokerCountFromAWSGuide        int                        `json:"aws_guide_brokers,omitempty"`
 	BrokerCountFromMSKSizingScript int                        `json:"aws_script_brokers,omitempty"`
@@ -77,12 +77,12 @@ type RecommendationJSON struct {
 // RejectedInstanceTypeJSON is an instance type that cannot sustain the load, and the resource that it lacks.
 type RejectedInstanceTypeJSON struct {
 	InstanceType string          `json:"machine"`
-	Brokers      int             `json:"brokers"`
+	BrokerCount  int             `json:"brokers"`
 	Bottleneck   UtilizationJSON `json:"lacks"`
 }
 
-func newUtilizationJSON(u *plan.Usage) UtilizationJSON {
-	j := UtilizationJSON{Resource: u.Resource.String(), ClusterState: u.State.String(), Load: u.Load, Capacity: u.Capacity, Utilization: u.Utilization()}
+func newUtilizationJSON(u *plan.ResourceUsage) UtilizationJSON {
+	j := UtilizationJSON{Resource: u.Resource.String(), ClusterState: u.State.String(), ResourceDemand: u.Load, ResourceCapacity: u.Capacity, Utilization: u.Utilization()}
 	if f := u.LoadFactorAtSaturation(); !math.IsInf(f, 1) {
 		j.LoadMultipleAtSaturation = &f
 	}
@@ -91,8 +91,8 @@ func newUtilizationJSON(u *plan.Usage) UtilizationJSON {
 
 func newClusterPlanJSON(p *plan.Plan) ClusterPlanJSON {
 	j := ClusterPlanJSON{
-		InstanceType: p.Machine.Name, Brokers: p.Brokers, DiskBytes: float64(p.Disk.Size), DiskThroughput: float64(p.Disk.Throughput),
-		Partitions: p.Partitions, ConsumersPerGroup: p.ConsumersPerGroup, MonthlyPrice: p.Cost.Total(), CostItems: p.Cost.Lines, FollowerFetchSavings: p.Cost.FollowerFetchSavings, Bottleneck: newUtilizationJSON(&p.BindingConstraint),
+		InstanceType: p.Machine.Name, BrokerCount: p.Brokers, DiskBytes: float64(p.Disk.Size), DiskThroughput: float64(p.Disk.Throughput),
+		PartitionCount: p.Partitions, ConsumersPerGroup: p.ConsumersPerGroup, MonthlyPrice: p.Cost.Total(), CostItems: p.Cost.Lines, FollowerFetchSavings: p.Cost.FollowerFetchSavings, Bottleneck: newUtilizationJSON(&p.BindingConstraint),
 	}
 	if p.Disk.Volume != nil {
 		j.VolumeType = p.Disk.Volume.Name
@@ -102,14 +102,14 @@ func newClusterPlanJSON(p *plan.Plan) ClusterPlanJSON {
 
 // JSON returns the report in the form that is encoded as JSON.
 func (p *Planner) JSON() RecommendationJSON {
-	a, peak, c := &p.Recommendation, p.peakDemand(), p.Catalogue
+	a, peak, c := &p.Recommendation, p.peakDemand(), p.InstanceCatalogue
 	j := RecommendationJSON{
 		Headline: p.headline(), Currency: c.Currency, Region: c.Region, PriceDate: c.PriceDate, PeakBytesPerSecond: float64(peak.PeakIngress), RetainedBytes: float64(peak.RetainedBytes),
 		ReplicationFactor: peak.ReplicationFactor, ReplicationFactorReason: p.ReplicationFactorReason, NotSimulatedReason: p.NotSimulatedReason, DurabilityVerdicts: p.durabilityVerdictsJSON(),
-		BrokerCountFromAWSGuide: a.AWSGuideBrokers, BrokerCountFromMSKSizingScript: a.MSKScriptBrokers, MSKExpressBrokerCount: a.MSKExpressBrokers, Plans: []ClusterPlanJSON{}, OtherPlans: []ClusterPlanJSON{},
+		BrokerCountFromAWSGuide: a.AWSGuideBrokers, BrokerCountFromMSKSizingScript: a.MSKScriptBrokers, MSKExpressBrokerCount: a.MSKExpressBrokers, Plans: []ClusterPlanJSON{}, PlansForOtherInstanceTypes: []ClusterPlanJSON{},
 	}
 	if p.Spec != nil {
-		j.InputWarnings, j.CompressionNote = p.Spec.AmbiguityWarnings(), p.Spec.CompressionNote()
+		j.InputWarnings, j.CompressionNote = p.Spec.AmbiguityWarnings(), p.Spec.DescribeCompressionRatios()
 	}
 	for i := range a.Plans {
 		entry := newClusterPlanJSON(&a.Plans[i])
@@ -128,15 +128,15 @@ func (p *Planner) JSON() RecommendationJSON {
 	for i := range a.PlansByLoad {
 		entry := newClusterPlanJSON(&a.PlansByLoad[i].Plan)
 		entry.PeakBytesPerSecond = float64(p.Request.Demand.PeakIngress) * a.PlansByLoad[i].LoadFactor
-		j.PlansByLoad = append(j.PlansByLoad, entry)
+		j.PlansByLoadLevel = append(j.PlansByLoadLevel, entry)
 	}
 	for i := range a.Tradeoffs {
 		entry := newClusterPlanJSON(&a.Tradeoffs[i].Plan)
 		entry.TradeOffDescription = a.Tradeoffs[i].RelaxedRequirement
-		j.CheaperPlans = append(j.CheaperPlans, entry)
+		j.CheaperPlansWithTradeOffs = append(j.CheaperPlansWithTradeOffs, entry)
 	}
 	for i := range a.Alternatives {
-		j.OtherPlans = append(j.OtherPlans, newClusterPlanJSON(&a.Alternatives[i].Plan))
+		j.PlansForOtherInstanceTypes = append(j.PlansForOtherInstanceTypes, newClusterPlanJSON(&a.Alternatives[i].Plan))
 	}
 	for i := range a.Rejected {
 		r := &a.Rejected[i]
@@ -147,7 +147,7 @@ func (p *Planner) JSON() RecommendationJSON {
 
 // A ClusterJSON is the capacity of an existing cluster in the --json output.
 type ClusterJSON struct {
-	Brokers                int               `json:"brokers"`
+	BrokerCount            int               `json:"brokers"`
 	PeakBytesPerSecond     float64           `json:"load"`
 	MaxBytesPerSecond      float64           `json:"carries"`
 	MonthsUntilFull        *float64          `json:"months"` // months until load growth exhausts the capacity; null if it never does
@@ -159,13 +159,13 @@ type ClusterJSON struct {
 	CompressionNote string `json:"compression,omitempty"` // describes the compression ratios that were applied to the load
 }
 
-func newClusterJSON(spec *scenario.Spec, q *plan.Request, b *plan.BrokerCapacity) ClusterJSON {
+func newClusterJSON(spec *scenario.Spec, q *plan.SizingRequest, b *plan.BrokerCapacity) ClusterJSON {
 	n := len(spec.Clusters[0].Brokers)
-	usages := q.Demand.Usages(b, n)
+	usages := q.Demand.ResourceUsages(b, n)
 	bottleneck, firstSaturated := plan.FirstToExceedMaxUtilization(usages), plan.FirstToSaturate(usages)
 	j := ClusterJSON{
-		Brokers: n, PeakBytesPerSecond: float64(q.Demand.PeakIngress), MaxBytesPerSecond: float64(q.Demand.PeakIngress) * bottleneck.SafeGrowthFactor(), Bottleneck: newUtilizationJSON(&bottleneck), FirstSaturatedResource: newUtilizationJSON(&firstSaturated), DiskBytesNeeded: q.Demand.RequiredDiskSize(n),
-		CompressionNote: spec.CompressionNote(),
+		BrokerCount: n, PeakBytesPerSecond: float64(q.Demand.PeakIngress), MaxBytesPerSecond: float64(q.Demand.PeakIngress) * bottleneck.SafeGrowthFactor(), Bottleneck: newUtilizationJSON(&bottleneck), FirstSaturatedResource: newUtilizationJSON(&firstSaturated), DiskBytesNeeded: q.Demand.RequiredDiskSize(n),
+		CompressionNote: spec.DescribeCompressionRatios(),
 	}
 	if months := plan.MonthsToGrowByFactor(bottleneck.SafeGrowthFactor(), q.MonthlyGrowth); !math.IsInf(months, 1) {
 		j.MonthsUntilFull = &months

@@ -47,7 +47,7 @@ type ScenarioEvaluator func(*scenario.Spec) (*result.Set, error)
 // returns an error, SimulatePlans returns that error along with the outcomes so far.
 func (p *Planner) SimulatePlans(evaluate ScenarioEvaluator) (outcomes []proof.PlanVerification, err error) {
 	enlargements, peak, simulate := MaxClusterEnlargements, p.peakDemand(), p.newBudgetedSimulator(evaluate)
-	enlarge := func(planned *plan.Plan) plan.Plan { return p.Catalogue.NextLargerPlan(planned, &peak) }
+	enlarge := func(planned *plan.Plan) plan.Plan { return p.InstanceCatalogue.NextLargerPlan(planned, &peak) }
 	for i := range p.Recommendation.Plans {
 		outcome, err := proof.FindPassingPlan(p.Recommendation.Plans[i], enlargements, simulate, enlarge)
 		if outcome.Results != nil {
@@ -61,10 +61,10 @@ func (p *Planner) SimulatePlans(evaluate ScenarioEvaluator) (outcomes []proof.Pl
 			return outcomes, nil
 		case err != nil:
 			return outcomes, err
-		case outcome.FailureReason == "" && p.hasDurabilityObjectives(): // skip the other plans to leave time for this plan's durability simulation
+		case outcome.FailureReason == "" && p.hasDurabilityObjectives(): // Skip the other plans, to leave time for simulating the durability of this plan.
 			return outcomes, nil
 		case outcome.ScalingDoesNotHelp:
-			enlargements = 0 // more brokers will not help on other instance types either
+			enlargements = 0 // Stop adding brokers to later plans, because that will not help on other instance types either.
 		}
 	}
 	return outcomes, nil
@@ -100,7 +100,7 @@ func (p *Planner) ApplySimulationOutcomes(outcomes []proof.PlanVerification) {
 	for i := range p.SimulationOutcomes {
 		plans[i] = p.SimulationOutcomes[i].Plan
 	}
-	p.Catalogue.AnalyzeBestPlan(&p.Recommendation, p.Request)
+	p.InstanceCatalogue.AnalyzeBestPlan(&p.Recommendation, p.Request)
 }
 
 // SpecForPlan returns the scenario that verifies a planned cluster. If the batch model will

@@ -44,7 +44,7 @@ func (p *Planner) addSimulationTable(section *reportSection) {
 		for _, why := range x.EarlierFailures {
 			section.addLinef("%s; so there are more", why)
 		}
-		if x.FailureReason != "" && (i == 0 || !p.SimulationOutcomes[0].ScalingDoesNotHelp) { // give the reason only once if more brokers do not help: all plans share it
+		if x.FailureReason != "" && (i == 0 || !p.SimulationOutcomes[0].ScalingDoesNotHelp) { // If adding brokers does not help, all plans fail for the same reason, so give it only for the first.
 			section.addLinef("%s: %s", name, x.FailureReason)
 		}
 	}
@@ -62,7 +62,7 @@ func (p *Planner) addSimulationTable(section *reportSection) {
 	case best.FailureReason != "":
 		section.addRootCause(best.Results.Cause)
 		if p.NotSimulatedReason == "" {
-			section.addLinef("so none of the plans above holds") // corrects the report's headline, which claims that the best plan sustains the load
+			section.addLinef("so none of the plans above holds") // Correct the report's headline, which claims that the best plan sustains the load.
 		}
 	}
 }
@@ -90,7 +90,7 @@ func (p *Planner) addMetricRows(addRow func(string, func(*proof.PlanVerification
 		}
 		addRow("consumers, a month", func(x *proof.PlanVerification) string { return p.formatPrice(x.Plan.Cost.PriceOf(plan.CostConsumers)) })
 		addRow("  simulated", func(x *proof.PlanVerification) string {
-			return p.formatPrice(x.MonthlyConsumerCost(p.Catalogue.ConsumerHourlyPrice(), length))
+			return p.formatPrice(x.MonthlyConsumerCost(p.InstanceCatalogue.ConsumerHourlyPrice(), length))
 		})
 	}
 	addRow("writes stalled for", func(x *proof.PlanVerification) string { return formatWorstValue(x, "produce.stall", "value") })
@@ -126,7 +126,7 @@ func (p *Planner) addObjectiveRows(section *reportSection, addRow func(string, f
 	all := p.SimulationOutcomes[0].Results.Objectives
 	first := 0
 	if p.Spec == nil {
-		first = max(0, len(all)-len(p.Objectives))
+		first = max(0, len(all)-len(p.ObjectiveExpressions))
 	}
 	for i := first; i < len(all); i++ {
 		if plan.IsDurabilityMetric(all[i].Metric) {
@@ -176,7 +176,7 @@ func (p *Planner) durabilitySection() reportSection {
 		case result.Inconclusive, result.NoData:
 		}
 		estimate := result.FormatInterval(o.CI95, o.Unit)
-		if !math.IsNaN(o.CI95.High) { // if the interval has no upper end, only its lower bound is shown
+		if !math.IsNaN(o.CI95.High) { // Show the observed value only if the confidence interval has an upper end.
 			estimate = result.FormatQuantity(o.Observed, o.Unit) + " (" + estimate + ")"
 		}
 		section.addLinef("%s: %s; it is %s", o.Expression, verdict, estimate)

@@ -54,7 +54,7 @@ func inputWarningSections(spec *scenario.Spec, loadAssumption string) []reportSe
 // a scenario's produce rates into broker load. The section is empty if nothing is compressed.
 func compressionSection(spec *scenario.Spec) reportSection {
 	section := reportSection{title: "assumed"}
-	if note := spec.CompressionNote(); note != "" {
+	if note := spec.DescribeCompressionRatios(); note != "" {
 		section.addLinef("The load is counted after compression. %s", note)
 	}
 	return section
@@ -94,7 +94,7 @@ func (p *Planner) headline() string {
 		return fmt.Sprintf("No cluster of these machines carries %s%s.", load, strings.TrimSuffix(toleratedFailureClause(d.ToleratedFailure), ","))
 	}
 	best := &a.Plans[0]
-	why := describeBottleneckWithVerb(&best.BindingConstraint) + " how many it takes"
+	why := bottleneckDecidesPhrase(&best.BindingConstraint) + " how many it takes"
 	if best.Brokers == d.MinBalancedBrokers() {
 		why = fmt.Sprintf("%d are the fewest for %s in %s", best.Brokers, result.FormatCount(d.MinBrokersForReplicas(), "replica"), result.FormatCount(d.Zones, "zone"))
 	}
@@ -117,7 +117,7 @@ func toleratedFailureClause(s plan.ClusterState) string {
 }
 
 // describeBottleneck names a resource and the cluster state in which it limits capacity.
-func describeBottleneck(u *plan.Usage) string {
+func describeBottleneck(u *plan.ResourceUsage) string {
 	switch u.State {
 	case plan.Rereplicating:
 		return u.Resource.String() + " while a lost disk is re-replicated"
@@ -130,9 +130,10 @@ func describeBottleneck(u *plan.Usage) string {
 	return u.Resource.String()
 }
 
-// describeBottleneckWithVerb returns the name of the bottleneck resource followed by "decides", or
-// by "decide" if the name is plural.
-func describeBottleneckWithVerb(u *plan.Usage) string {
+// bottleneckDecidesPhrase returns a phrase for the report's headline that names the resource which
+// determines the broker count. The resource name is followed by "decides", or by "decide" if it is
+// plural.
+func bottleneckDecidesPhrase(u *plan.ResourceUsage) string {
 	if u.Resource == plan.PartitionCount {
 		return describeBottleneck(u) + " decide"
 	}
@@ -141,10 +142,10 @@ func describeBottleneckWithVerb(u *plan.Usage) string {
 
 func (p *Planner) formatPrice(price float64) string {
 	amount := result.FormatNumber(math.Round(price))
-	if p.Catalogue.Currency == "USD" {
+	if p.InstanceCatalogue.Currency == "USD" {
 		return "$" + amount
 	}
-	return amount + " " + p.Catalogue.Currency
+	return amount + " " + p.InstanceCatalogue.Currency
 }
 
 // writeTable writes rows as aligned columns. The first column and columns without a header are
@@ -163,7 +164,7 @@ func writeTable(out *bytes.Buffer, rows [][]string) {
 		var line strings.Builder
 		for i, cell := range row {
 			pad := strings.Repeat(" ", widths[i]-len([]rune(cell)))
-			if i == 0 || rows[0][i] == "" { // text columns are left-aligned
+			if i == 0 || rows[0][i] == "" { // Left-align the text columns, which are the first column and those without a header.
 				line.WriteString(cell + pad + "  ")
 				continue
 			}
@@ -209,8 +210,8 @@ func (p *Planner) planComparisonSection() reportSection {
 
 // formatReplicasPerBroker formats the number of partition replicas on a broker, including
 // followers, and the limit.
-func formatReplicasPerBroker(usages []plan.Usage) string {
-	i := slices.IndexFunc(usages, func(u plan.Usage) bool { return u.Resource == plan.PartitionCount })
+func formatReplicasPerBroker(usages []plan.ResourceUsage) string {
+	i := slices.IndexFunc(usages, func(u plan.ResourceUsage) bool { return u.Resource == plan.PartitionCount })
 	return fmt.Sprintf("%.0f of %.0f", math.Ceil(usages[i].Load), usages[i].Capacity)
 }
 
@@ -238,7 +239,7 @@ func (p *Planner) describeTradeOff(best, other *plan.Plan) string {
 
 // utilizationSection returns a table of broker utilization at peak load. It has one row per cluster
 // state, such as healthy or with a zone lost, and one column per resource.
-func utilizationSection(usages []plan.Usage) reportSection {
+func utilizationSection(usages []plan.ResourceUsage) reportSection {
 	headers, limits, targets := []string{""}, []string{"of"}, []string{"planned up to"}
 	var rows [][]string
 	last := plan.ClusterState(math.MaxUint8)
@@ -320,7 +321,7 @@ func (p *Planner) growthSection() reportSection {
 	if a.ScaleOut.Duration != scenario.Forever {
 		section.addLinef("a broker more in each zone has its data %s", describeReassignment(a.ScaleOut))
 	}
-	section.addReplacementTime(a.BrokerReplacement, &p.Request.Demand)
+	section.addBrokerReplacementTimeLine(a.BrokerReplacement, &p.Request.Demand)
 	if a.ResyncTime > 0 && a.ResyncTime != scenario.Forever {
 		section.addLinef("after an hour with %s the replicas are in sync again in %s", p.Request.Demand.ToleratedFailure, result.FormatQuantity(a.ResyncTime.Seconds(), "s"))
 	}
@@ -331,10 +332,10 @@ func describeReassignment(m plan.ReassignmentEstimate) string {
 	return fmt.Sprintf("after %s of copying at the peak, with a throttle of %s", result.FormatQuantity(m.Duration.Seconds(), "s"), result.FormatQuantity(result.RoundSignificant(float64(m.ReplicationThrottle), 3), "bytes/s"))
 }
 
-// addReplacementTime adds a line with the time that a replacement broker needs to catch up. It adds
+// addBrokerReplacementTimeLine adds a line with the time that a replacement broker needs to catch up. It adds
 // nothing if the replication factor is 1, or if the other brokers have no spare capacity to send
 // the data.
-func (section *reportSection) addReplacementTime(m plan.ReassignmentEstimate, d *plan.Demand) {
+func (section *reportSection) addBrokerReplacementTimeLine(m plan.ReassignmentEstimate, d *plan.Demand) {
 	if m.Duration != scenario.Forever && d.ReplicationFactor > 1 {
 		section.addLinef("a broker that is replaced is in sync %s", describeReassignment(m))
 	}
@@ -379,7 +380,7 @@ func (p *Planner) awsGuidanceSection() reportSection {
 // assumptionsSection lists the values that were assumed because the user did not specify them, and
 // the source of the prices.
 func (p *Planner) assumptionsSection() reportSection {
-	d, c, section := &p.Request.Demand, p.Catalogue, reportSection{title: "assumed"}
+	d, c, section := &p.Request.Demand, p.InstanceCatalogue, reportSection{title: "assumed"}
 	if p.Spec != nil {
 		section = compressionSection(p.Spec)
 	}
@@ -414,8 +415,8 @@ func (p *Planner) describeCPUUncertainty() string {
 	b := best.BrokerCapacity()
 	usual := b.CPUPerMB
 	b.CPUPerMB = plan.WorstCaseCPUPerMB(usual)
-	highest := plan.Usage{Capacity: 1}
-	for _, u := range peak.Usages(&b, best.Brokers) {
+	highest := plan.ResourceUsage{Capacity: 1}
+	for _, u := range peak.ResourceUsages(&b, best.Brokers) {
 		if u.Resource == plan.CPU && u.Utilization() > highest.Utilization() {
 			highest = u
 		}
@@ -429,7 +430,7 @@ func (p *Planner) describeCPUUncertainty() string {
 }
 
 // describeOverload describes by how much a resource exceeds its allowed utilization.
-func describeOverload(u *plan.Usage) string {
+func describeOverload(u *plan.ResourceUsage) string {
 	if u.FractionOfAllowedLoad() < 1.995 {
 		return fmt.Sprintf("%s %.0f %% too high", u.Resource, max(1, 100*(u.FractionOfAllowedLoad()-1)))
 	}

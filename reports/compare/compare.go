@@ -15,17 +15,17 @@ import (
 // An Input is one of the two results to compare, with a description of where it came from.
 type Input struct {
 	Set       *result.Set
-	Source    string   // file or scenario name given by the user
-	Overrides []string // --set overrides applied to this result
+	Source    string   // file or scenario name by which the user selected this result
+	Overrides []string // --set overrides that were applied to this result's scenario
 }
 
 // Options configures Compare.
 type Options struct {
-	Version          string
-	Alpha            float64  // significance level of the tests, usually 0.05
-	MetricPatterns   []string // wildcard patterns that select the metrics to compare; empty selects the default metrics
-	FailOnRegression bool     // check B for regressions against A
-	TolerancePercent float64  // largest regression that still passes, in percent of A's value
+	KafkasimVersion   string
+	SignificanceLevel float64  // significance level of the statistical tests, usually 0.05
+	MetricPatterns    []string // wildcard patterns that select the metrics to compare; empty selects the default metrics
+	FailOnRegression  bool     // whether to check if result B is significantly worse than result A
+	TolerancePercent  float64  // largest regression that still passes the check, in percent of result A's value
 }
 
 // ErrNoMetric is returned when no metric of either result matches the patterns.
@@ -34,33 +34,33 @@ var ErrNoMetric = errors.New("no metric of A or B matches")
 // Compare compares result B with result A. The output is deterministic. It returns an error if the
 // significance level is invalid or no metric matches the patterns.
 func Compare(a, b Input, o Options) (*Comparison, error) {
-	if !(o.Alpha > 0 && o.Alpha < 1) {
-		return nil, fmt.Errorf("the level of the tests is %v, not between 0 and 1", o.Alpha)
+	if !(o.SignificanceLevel > 0 && o.SignificanceLevel < 1) {
+		return nil, fmt.Errorf("the level of the tests is %v, not between 0 and 1", o.SignificanceLevel)
 	}
-	p := resultPair{a: a.Set, b: b.Set, paired: canPair(a.Set, b.Set)}
+	p := resultPair{a: a.Set, b: b.Set, hasPairedReplications: canPairReplications(a.Set, b.Set)}
 	chosen := p.selectMetrics(o.MetricPatterns)
 	if len(chosen) == 0 && len(o.MetricPatterns) > 0 {
 		return nil, fmt.Errorf("%w %s; `kafkasim metrics` lists them", ErrNoMetric, strings.Join(o.MetricPatterns, ", "))
 	}
 	c := &Comparison{
-		Version: o.Version, A: a.toSide(), B: b.toSide(), Paired: p.paired, IsSameRun: isSameRun(a.Set, b.Set),
-		SignificanceLevel: o.Alpha, Rows: []Row{}, GeometricMeans: []GeometricMean{}, Warnings: []string{},
+		Version: o.KafkasimVersion, A: a.toResultDescription(), B: b.toResultDescription(), HasPairedReplications: p.hasPairedReplications, IsSameRun: isSameRun(a.Set, b.Set),
+		SignificanceLevel: o.SignificanceLevel, Rows: []Row{}, GeometricMeans: []GeometricMean{}, Warnings: []string{},
 	}
-	var rows []*workingRow
+	var rows []*rowWithSamples
 	for _, m := range chosen {
-		if reason := p.skipReason(m); reason != "" {
+		if reason := p.reasonToSkipMetric(m); reason != "" {
 			c.SkippedMetrics = append(c.SkippedMetrics, SkippedMetric{m.name, reason})
 			continue
 		}
-		for _, column := range m.statisticNames {
-			rows = append(rows, p.newRow(m, column))
+		for _, statistic := range m.statisticNames {
+			rows = append(rows, p.newRow(m, statistic))
 		}
 	}
-	p.assignVerdicts(rows, o.Alpha)
+	p.assignVerdicts(rows, o.SignificanceLevel)
 	p.adjustForAcksZero(rows)
 	for _, r := range rows {
 		c.Rows = append(c.Rows, r.Row)
-		if r.wasTested {
+		if r.hasSignificanceTest {
 			c.TestedRowCount++
 		}
 	}
@@ -73,7 +73,7 @@ func Compare(a, b Input, o Options) (*Comparison, error) {
 	return c, nil
 }
 
-func (in *Input) toSide() ResultDescription {
+func (in *Input) toResultDescription() ResultDescription {
 	s := in.Set
 	return ResultDescription{
 		Scenario: s.Scenario, Source: in.Source, Overrides: in.Overrides, Origin: string(s.Origin), Model: s.Plane,
@@ -82,29 +82,29 @@ func (in *Input) toSide() ResultDescription {
 	}
 }
 
-// canPair reports whether each replication of a uses the same random numbers as the corresponding
+// canPairReplications reports whether each replication of a uses the same random numbers as the corresponding
 // replication of b, which allows a paired test.
-func canPair(a, b *result.Set) bool {
+func canPairReplications(a, b *result.Set) bool {
 	return a.Origin == result.Simulated && b.Origin == result.Simulated &&
 		a.Seed == b.Seed && a.Replications == b.Replications && a.Replications > 0
 }
 
 func isSameRun(a, b *result.Set) bool {
-	return canPair(a, b) && a.SpecSHA256 == b.SpecSHA256 && a.Version == b.Version && a.Plane == b.Plane &&
+	return canPairReplications(a, b) && a.SpecSHA256 == b.SpecSHA256 && a.Version == b.Version && a.Plane == b.Plane &&
 		slices.Equal(a.Fingerprints, b.Fingerprints)
 }
 
 // A resultPair holds the two results being compared.
 type resultPair struct {
-	a, b   *result.Set
-	paired bool
+	a, b                  *result.Set
+	hasPairedReplications bool
 }
 
 // A selectedMetric is a metric chosen for comparison. Its name includes its labels.
 type selectedMetric struct {
 	name           string
 	definition     scenario.Metric
-	statisticNames []string // per-run statistics to compare, such as "p99"; each becomes one row
+	statisticNames []string // names of the per-run statistics to compare, such as "p99"
 }
 
 // selectMetrics returns the metrics to compare, in the order of the metric catalogue. The unlabeled
@@ -118,7 +118,7 @@ func (p *resultPair) selectMetrics(patterns []string) []selectedMetric {
 			switch _, labels := result.SplitMetricName(name); {
 			case len(patterns) > 0:
 				m.keepMatchingStatistics(patterns)
-			case labels != "" && !isShownByDefault(labels, all):
+			case labels != "" && !isLabeledMetricShownByDefault(labels, all):
 				continue
 			}
 			if len(m.statisticNames) > 0 {
@@ -132,17 +132,17 @@ func (p *resultPair) selectMetrics(patterns []string) []selectedMetric {
 // keepMatchingStatistics removes from m each statistic, such as p99, that no pattern selects. A
 // pattern may match either the metric's name or the row title (name plus statistic).
 func (m *selectedMetric) keepMatchingStatistics(patterns []string) {
-	m.statisticNames = slices.DeleteFunc(m.statisticNames, func(column string) bool {
-		title := (&Row{Metric: m.name, Statistic: column}).Title()
+	m.statisticNames = slices.DeleteFunc(m.statisticNames, func(statistic string) bool {
+		title := (&Row{Metric: m.name, Statistic: statistic}).Title()
 		return !slices.ContainsFunc(patterns, func(p string) bool { return matchesPattern(p, m.name) || matchesPattern(p, title) })
 	})
 }
 
-// isShownByDefault reports whether a labeled metric, such as produce.stall{topic=a}, is compared
-// even if the user did not request it. Its label key must occur in 2 to 8 of the given metric
-// names, because a single value only repeats the total. Per-broker and per-resource metrics are
-// excluded, because the user did not name those entities.
-func isShownByDefault(labels string, names []string) bool {
+// isLabeledMetricShownByDefault reports whether a labeled metric, such as produce.stall{topic=a},
+// is compared even if the user did not request it. It is compared if 2 to 8 of the given metric
+// names have the same label key. A single label value would only repeat the total. Per-broker and
+// per-resource metrics are excluded, because the user did not name brokers or resources.
+func isLabeledMetricShownByDefault(labels string, names []string) bool {
 	const maxLabelValues = 8
 	key := firstLabelKey(labels)
 	sameKeyCount := 0
@@ -196,8 +196,8 @@ func (p *resultPair) metricNamesWithLabels(base string) []string {
 	return slices.Compact(all)
 }
 
-// skipReason returns the reason why a metric cannot be compared, or "" if it can.
-func (p *resultPair) skipReason(m selectedMetric) string {
+// reasonToSkipMetric returns the reason why a metric cannot be compared, or "" if it can.
+func (p *resultPair) reasonToSkipMetric(m selectedMetric) string {
 	a, b := p.metricPresenceIn(p.a, m), p.metricPresenceIn(p.b, m)
 	switch {
 	case !a.exists:
@@ -241,14 +241,14 @@ func statisticNamesOf(definition scenario.Metric) []string {
 	return []string{"mean", "max"}
 }
 
-// valuesPerRun returns the statistic named by column for each replication of a metric, or NaN where
-// nothing was observed. A durability metric expressed in nines is infinite for a replication that
-// lost no records.
-func valuesPerRun(s *result.Set, m *result.Metric, column string) []float64 {
-	if column == "value" {
+// valuesPerRun returns one statistic of a metric, such as "p99", for each replication. The value is
+// NaN for a replication that did not observe the metric. A durability in nines is infinite for a
+// replication that lost no records.
+func valuesPerRun(s *result.Set, m *result.Metric, statistic string) []float64 {
+	if statistic == "value" {
 		return s.Values(m)
 	}
-	return m.PerRunValues(column)
+	return m.PerRunValues(statistic)
 }
 
 // confidenceLevel is the confidence level of all intervals in a comparison.

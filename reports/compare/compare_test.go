@@ -50,9 +50,9 @@ func buildResultSet(t *testing.T, n int, seed uint64, w fakeScenario) *result.Se
 func mustCompare(t *testing.T, a, b *result.Set, change ...func(*compare.Options)) *compare.Comparison {
 	t.Helper()
 	if a != b {
-		b.SpecSHA256 = "0" + b.SpecSHA256[1:] // make b look like a different scenario
+		b.SpecSHA256 = "0" + b.SpecSHA256[1:] // Change b's hash so that a and b count as different scenarios.
 	}
-	o := compare.Options{Version: "0.1.0", Alpha: 0.05}
+	o := compare.Options{KafkasimVersion: "0.1.0", SignificanceLevel: 0.05}
 	for _, c := range change {
 		c(&o)
 	}
@@ -101,15 +101,15 @@ func TestPairedTestDetectsSmallShiftThatUnpairedMisses(t *testing.T) {
 	long := fakeScenario{stallSeconds: func(r int) float64 { return 10.1 + common(r) + 0.01*independent(r) }}
 	paired := mustCompare(t, buildResultSet(t, 20, 1, short), buildResultSet(t, 20, 1, long))
 	row := findRow(t, paired, "produce.stall")
-	if !paired.Paired || row.Verdict != compare.Worse || row.AdjustedPValue > 1e-5 {
-		t.Errorf("twins: paired %v, %s, p = %v; want worse", paired.Paired, row.Verdict, row.AdjustedPValue)
+	if !paired.HasPairedReplications || row.Verdict != compare.Worse || row.AdjustedPValue > 1e-5 {
+		t.Errorf("twins: paired %v, %s, p = %v; want worse", paired.HasPairedReplications, row.Verdict, row.AdjustedPValue)
 	}
 	if d := row.PairedDifference; d == nil || math.Abs(float64(d.Value)-0.1) > 0.01 || d.Low > 0.1 || d.High < 0.1 {
 		t.Errorf("the difference in a pair is %+v, want 0.1 s and an interval around it", d)
 	}
 	unpaired := mustCompare(t, buildResultSet(t, 20, 1, short), buildResultSet(t, 20, 2, long))
-	if row := findRow(t, unpaired, "produce.stall"); unpaired.Paired || row.Verdict != compare.NotSignificant || row.PairedDifference != nil {
-		t.Errorf("samples: paired %v, %s; want ~", unpaired.Paired, row.Verdict)
+	if row := findRow(t, unpaired, "produce.stall"); unpaired.HasPairedReplications || row.Verdict != compare.NotSignificant || row.PairedDifference != nil {
+		t.Errorf("samples: paired %v, %s; want ~", unpaired.HasPairedReplications, row.Verdict)
 	}
 	if !strings.Contains(strings.Join(unpaired.Methodology, " "), "the seeds are 1 and 2") {
 		t.Errorf("nothing says why they are no twins: %v", unpaired.Methodology)
@@ -201,8 +201,8 @@ func TestFalsePositiveRateStaysWithinAlpha(t *testing.T) {
 			for range 9 {
 				values[r] = append(values[r], 5+s.Norm())
 			}
-			values[r][1] = values[r][0] + 0.1*values[r][1] // make two rows correlated
-			values[r][2] = math.Round(values[r][2])        // round to create tied values
+			values[r][1] = values[r][0] + 0.1*values[r][1] // Make the second metric correlate with the first.
+			values[r][2] = math.Round(values[r][2])        // Round the third metric to create ties for the rank test.
 		}
 		return fakeScenario{
 			stallSeconds: func(r int) float64 { return values[r][0] },
@@ -310,7 +310,7 @@ func TestComparisonWarnings(t *testing.T) {
 	for _, c := range []struct {
 		name   string
 		change func(a, b *result.Set)
-		want   string // expected warning; "" for none
+		want   string // text of the expected warning; "" if no warning is expected
 	}{
 		{"nothing is odd", func(_, b *result.Set) { b.Warnings = nil }, ""},
 		{"its own", func(_, _ *result.Set) {}, "B: the fault named nothing (in 1 of 20 runs)"},
@@ -369,7 +369,7 @@ func TestWarningSuggestsMinimumRunCount(t *testing.T) {
 		high := fakeScenario{stallSeconds: func(r int) float64 { return 20 + 0.1*normalNoise(2)(r) }}
 		return mustCompare(t, buildResultSet(t, n, 1, low), buildResultSet(t, n, seed, high), withMetrics("produce.stall"))
 	}
-	for seed, minRuns := range map[uint64]int{1: 6, 2: 4} { // smallest p-values: 2·2⁻⁶ = 0.031 paired, 2/C(8,4) = 0.029 unpaired
+	for seed, minRuns := range map[uint64]int{1: 6, 2: 4} { // The minimum p-value is 2·2⁻⁶ = 0.031 for 6 paired runs and 2/C(8,4) = 0.029 for 4 unpaired runs.
 		if c := compareRuns(minRuns, seed); findRow(t, c, "produce.stall").Verdict != compare.Worse || len(c.Warnings) > 0 {
 			t.Errorf("seed of B %d, %d replications: %s, %v", seed, minRuns, c.Rows[0].Verdict, c.Warnings)
 		}
@@ -408,16 +408,16 @@ func TestMetricSelection(t *testing.T) {
 			t.Errorf("%s: %s, want %s", pattern, got, want)
 		}
 	}
-	// By default, a labeled metric is shown only if its label has several user-defined values, such
-	// as topic names. Per-broker metrics are left out, and so is a label with a single value, which
-	// would only repeat the total.
+	// Without patterns, a labeled metric is shown only if its label has several user-defined
+	// values, such as topic names. Per-broker metrics are left out. A label with a single value is
+	// also left out, because it would only repeat the total.
 	all := titles()
 	for name, want := range map[string]bool{"produce.stall{topic=a}": true, "lag.drain{group=g}": false, "broker.utilization{broker=1}": false} {
 		if strings.Contains(all, name) != want {
 			t.Errorf("%s is shown unasked: %v, want %v", name, !want, want)
 		}
 	}
-	if _, err := compare.Compare(compare.Input{Set: a}, compare.Input{Set: a}, compare.Options{Alpha: 0.05, MetricPatterns: []string{"no.such*"}}); err == nil {
+	if _, err := compare.Compare(compare.Input{Set: a}, compare.Input{Set: a}, compare.Options{SignificanceLevel: 0.05, MetricPatterns: []string{"no.such*"}}); err == nil {
 		t.Error("a pattern that fits nothing was taken")
 	}
 }
@@ -442,7 +442,7 @@ func TestJSONIsDeterministicAndRoundTrips(t *testing.T) {
 	if row := findRow(t, &read, "durability.acked.nines"); !row.EstimateA.IsOneSidedBound || !math.IsNaN(float64(row.Difference)) {
 		t.Errorf("nines came back as %+v", row)
 	}
-	if read.RegressionCheck == nil || read.RegressionCheck.Verdict != compare.GateNoData {
+	if read.RegressionCheck == nil || read.RegressionCheck.Verdict != compare.RegressionCheckNoData {
 		t.Errorf("the gate came back as %+v", read.RegressionCheck)
 	}
 }
@@ -453,12 +453,12 @@ func TestAcksZeroIsNotRatedBetterOnAckedLoss(t *testing.T) {
 	t.Parallel()
 	acked := buildResultSet(t, 12, 1, fakeScenario{lostRecords: func(r int) float64 { return 600 + float64(r) }})
 	acksZero := buildResultSet(t, 12, 1, fakeScenario{})
-	if c := mustCompare(t, acksZero, acked, withMetrics("records.lost.acked"), withRegressionCheck(0)); c.RegressionCheck.Verdict != compare.GateFail {
+	if c := mustCompare(t, acksZero, acked, withMetrics("records.lost.acked"), withRegressionCheck(0)); c.RegressionCheck.Verdict != compare.RegressionCheckFail {
 		t.Fatalf("a change that loses 600 records passes: %+v", c.RegressionCheck)
 	}
 	acksZero.Guarantees = []result.Guarantee{{Kind: "copies", Settings: []string{"acks=0"}}}
 	for _, c := range []*compare.Comparison{mustCompare(t, acked, acksZero, withMetrics("records.lost.acked"), withRegressionCheck(0)), mustCompare(t, acksZero, acked, withMetrics("records.lost.acked"), withRegressionCheck(0))} {
-		if got := findRow(t, c, "records.lost.acked").Verdict; got != compare.Differs || c.RegressionCheck.Verdict != compare.GatePass {
+		if got := findRow(t, c, "records.lost.acked").Verdict; got != compare.Differs || c.RegressionCheck.Verdict != compare.RegressionCheckPass {
 			t.Errorf("records.lost.acked: %v, gate %+v", got, c.RegressionCheck)
 		}
 	}

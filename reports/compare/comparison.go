@@ -11,28 +11,28 @@ import (
 // A Comparison is the outcome of comparing result B with result A. `kafkasim compare --json` writes
 // it as JSON.
 type Comparison struct {
-	Version           string                 `json:"version"` // kafkasim version that made the comparison
-	A                 ResultDescription      `json:"a"`
-	B                 ResultDescription      `json:"b"`
-	Paired            bool                   `json:"paired"`   // corresponding replications share their random numbers
-	IsSameRun         bool                   `json:"same_run"` // A and B come from identical runs
-	Methodology       []string               `json:"design"`   // sentences describing how A and B were compared
-	SignificanceLevel float64                `json:"alpha"`
-	TestedRowCount    int                    `json:"tested"` // number of rows tested for significance; p-values are adjusted for this count
-	Rows              []Row                  `json:"rows"`
-	GeometricMeans    []GeometricMean        `json:"geometric_means"`
-	SkippedMetrics    []SkippedMetric        `json:"absent,omitempty"`
-	RegressionCheck   *RegressionCheckResult `json:"gate,omitempty"` // nil unless a regression check was requested
-	Warnings          []string               `json:"warnings"`
-	ScenarioWarnings  []string               `json:"doubts,omitempty"` // warnings about either scenario, from result.About
+	Version               string                 `json:"version"` // kafkasim version that made the comparison
+	A                     ResultDescription      `json:"a"`
+	B                     ResultDescription      `json:"b"`
+	HasPairedReplications bool                   `json:"paired"`   // whether replication r of both results used the same random numbers
+	IsSameRun             bool                   `json:"same_run"` // whether the two results come from identical simulation runs
+	Methodology           []string               `json:"design"`   // sentences that describe the statistical method of the comparison
+	SignificanceLevel     float64                `json:"alpha"`
+	TestedRowCount        int                    `json:"tested"` // number of rows tested for significance; p-values are adjusted for this count
+	Rows                  []Row                  `json:"rows"`
+	GeometricMeans        []GeometricMean        `json:"geometric_means"`
+	SkippedMetrics        []SkippedMetric        `json:"absent,omitempty"`
+	RegressionCheck       *RegressionCheckResult `json:"gate,omitempty"` // outcome of --fail-on-regression; nil if the check was not requested
+	Warnings              []string               `json:"warnings"`
+	ScenarioWarnings      []string               `json:"doubts,omitempty"` // warnings about the scenario of either result
 }
 
 // A ResultDescription identifies one of the two compared results: its scenario, model, seed and
 // version.
 type ResultDescription struct {
 	Scenario     string         `json:"scenario"`
-	Source       string         `json:"source,omitempty"`  // file or scenario name given by the user
-	Overrides    []string       `json:"changes,omitempty"` // --set overrides applied to this result
+	Source       string         `json:"source,omitempty"`  // file or scenario name by which the user selected this result
+	Overrides    []string       `json:"changes,omitempty"` // --set overrides that were applied to this result's scenario
 	Origin       string         `json:"origin"`
 	Model        string         `json:"plane"`
 	Replications int            `json:"replications"`
@@ -42,30 +42,31 @@ type ResultDescription struct {
 	Version      string         `json:"version"` // kafkasim version that produced the result
 	Alerts       []result.Alert `json:"alerts,omitempty"`
 
-	About *result.About `json:"-"` // scenario summary, used for text output
+	About *result.About `json:"-"` // summary of the scenario, which the text output prints
 }
 
-// Verdict is the outcome of comparing one row.
+// Verdict states whether one metric statistic is better, worse or unchanged in result B compared
+// with result A.
 type Verdict string
 
-// The possible verdicts of a row.
+// The possible verdicts when one metric statistic is compared between two results.
 const (
-	NoData         Verdict = "no data" // no paired values to compare, or one result never observed the metric
-	Equal          Verdict = "="       // identical in every replication
-	NotSignificant Verdict = "~"       // no significant difference
+	NoData         Verdict = "no data" // the results have no values of the metric that can be compared
+	Equal          Verdict = "="       // both results have identical values in every replication
+	NotSignificant Verdict = "~"       // the difference between the results is not statistically significant
 	Better         Verdict = "better"
 	Worse          Verdict = "worse"
-	Differs        Verdict = "differs" // significantly different, but neither better nor worse
+	Differs        Verdict = "differs" // the results differ significantly, but neither is better
 )
 
 // A Row compares one statistic of one metric, taken per replication, between A and B.
 type Row struct {
 	Metric          string   `json:"metric"` // metric name, including labels
-	Statistic       string   `json:"column"` // "value", or "p50", "p99", "max" or "mean" for a distribution
-	Category        string   `json:"group"`  // heading under which the row is shown
+	Statistic       string   `json:"column"` // compared statistic: "p50", "p99", "max" or "mean" of a distribution; otherwise "value"
+	CategoryHeading string   `json:"group"`  // heading under which the row is shown
 	Unit            string   `json:"unit"`
 	MetricKind      string   `json:"kind"`
-	BetterDirection string   `json:"better"` // "less" or "more" is better; "" if neither
+	BetterDirection string   `json:"better"` // direction in which the metric improves: "less", "more", or "" for neither
 	Estimator       string   `json:"centre"` // how the estimates were computed: "median", "mean" or "pooled"
 	EstimateA       Estimate `json:"a"`
 	EstimateB       Estimate `json:"b"`
@@ -79,20 +80,20 @@ type Row struct {
 	// nil if the results are not paired.
 	PairedDifference *Estimate `json:"pair_difference,omitempty"`
 
-	SampleSize     int           `json:"n"` // number of pairs, or size of the smaller unpaired sample
+	SampleSize     int           `json:"n"` // number of replication pairs; if unpaired, the size of the smaller sample
 	PValue         result.Figure `json:"p_value"`
 	AdjustedPValue result.Figure `json:"adjusted_p_value"`
-	DuplicateOf    string        `json:"same_as,omitempty"` // title of an earlier row with the same values or ranks
+	DuplicateOf    string        `json:"same_as,omitempty"` // title of an earlier row whose significance test also applies to this row
 	IsRegression   bool          `json:"regression,omitempty"`
 }
 
 // An Estimate is a median, mean or pooled value with its 95 % confidence interval, in base units.
 type Estimate struct {
 	Value            result.Figure `json:"value"`
-	Low              result.Figure `json:"low"`  // lower end of the interval; null if unknown
-	High             result.Figure `json:"high"` // upper end of the interval; null if unknown
+	Low              result.Figure `json:"low"`  // lower end of the confidence interval; null if unknown
+	High             result.Figure `json:"high"` // upper end of the confidence interval; null if unknown
 	IsOneSidedBound  bool          `json:"bound,omitempty"`
-	ObservedRunCount int           `json:"observed"` // replications in which the metric had a value
+	ObservedRunCount int           `json:"observed"` // number of replications in which the metric had a value
 }
 
 // A GeometricMean summarizes one category of comparison rows, such as "times". It is the geometric
@@ -100,7 +101,7 @@ type Estimate struct {
 type GeometricMean struct {
 	Category         string        `json:"group"`
 	Ratio            result.Figure `json:"ratio"`
-	IncludedRowCount int           `json:"rows"` // rows in which both A and B are positive
+	IncludedRowCount int           `json:"rows"` // number of rows in the mean; both of a row's estimates must be positive
 	TotalRowCount    int           `json:"of"`
 }
 
@@ -112,9 +113,9 @@ type SkippedMetric struct {
 
 // A RegressionCheckResult is the outcome of the --fail-on-regression check.
 type RegressionCheckResult struct {
-	TolerancePercent float64           `json:"percent"` // largest regression that still passes, in percent of A's value
+	TolerancePercent float64           `json:"percent"` // largest regression that still passes the check, in percent of result A's value
 	Verdict          RegressionVerdict `json:"verdict"`
-	Regressions      []string          `json:"regressions"` // titles of the rows that regressed
+	Regressions      []string          `json:"regressions"` // titles of the comparison rows that regressed
 	Message          string            `json:"words"`
 }
 
@@ -123,9 +124,9 @@ type RegressionVerdict string
 
 // The possible verdicts of the regression check.
 const (
-	GateNoData RegressionVerdict = "no data"
-	GatePass   RegressionVerdict = "pass"
-	GateFail   RegressionVerdict = "fail"
+	RegressionCheckNoData RegressionVerdict = "no data"
+	RegressionCheckPass   RegressionVerdict = "pass"
+	RegressionCheckFail   RegressionVerdict = "fail"
 )
 
 // Exit codes of `kafkasim compare` (docs/contract.md).
@@ -141,11 +142,11 @@ func (c *Comparison) ExitCode() int {
 		return exitOK
 	}
 	switch c.RegressionCheck.Verdict {
-	case GatePass:
+	case RegressionCheckPass:
 		return exitOK
-	case GateFail:
+	case RegressionCheckFail:
 		return exitFailed
-	case GateNoData:
+	case RegressionCheckNoData:
 	}
 	return exitNoData
 }

@@ -20,20 +20,20 @@ func (c *Comparison) computeGeometricMeans() {
 		if r.BetterDirection != scenario.LessIsBetter.String() || r.DuplicateOf != "" {
 			continue
 		}
-		if byCategory[r.Category] == nil {
-			byCategory[r.Category] = &GeometricMean{Category: r.Category}
-			categories = append(categories, r.Category)
+		if byCategory[r.CategoryHeading] == nil {
+			byCategory[r.CategoryHeading] = &GeometricMean{Category: r.CategoryHeading}
+			categories = append(categories, r.CategoryHeading)
 		}
-		byCategory[r.Category].TotalRowCount++
+		byCategory[r.CategoryHeading].TotalRowCount++
 		if relative := float64(r.RelativeChange); !math.IsNaN(relative) {
-			byCategory[r.Category].IncludedRowCount++
-			logSums[r.Category] += math.Log1p(relative)
+			byCategory[r.CategoryHeading].IncludedRowCount++
+			logSums[r.CategoryHeading] += math.Log1p(relative)
 		}
 	}
 	for _, category := range categories {
 		m := byCategory[category]
 		if m.IncludedRowCount < 2 {
-			continue // the mean of a single row would only repeat that row
+			continue // Skip the category, because a mean of one row would only repeat that row.
 		}
 		m.Ratio = toFigure(math.Exp(logSums[category] / float64(m.IncludedRowCount)))
 		c.GeometricMeans = append(c.GeometricMeans, *m)
@@ -42,15 +42,15 @@ func (c *Comparison) computeGeometricMeans() {
 
 // checkRegressions marks the rows in which B is significantly worse than A by more than percent,
 // and stores the overall verdict in c.RegressionCheck.
-func (c *Comparison) checkRegressions(rows []*workingRow, percent float64) {
-	g := &RegressionCheckResult{TolerancePercent: percent, Verdict: GateNoData, Regressions: []string{}}
+func (c *Comparison) checkRegressions(rows []*rowWithSamples, percent float64) {
+	g := &RegressionCheckResult{TolerancePercent: percent, Verdict: RegressionCheckNoData, Regressions: []string{}}
 	c.RegressionCheck = g
 	hasEnoughRuns := false
 	for i, r := range rows {
 		if r.betterDirection == scenario.NoDirection || r.DuplicateOf != "" {
 			continue
 		}
-		hasEnoughRuns = hasEnoughRuns || r.minPValue*float64(max(c.TestedRowCount, 1)) <= c.SignificanceLevel
+		hasEnoughRuns = hasEnoughRuns || r.minAttainablePValue*float64(max(c.TestedRowCount, 1)) <= c.SignificanceLevel
 		if r.Verdict == Worse && 100*r.relativeRegression() > percent {
 			c.Rows[i].IsRegression = true
 			g.Regressions = append(g.Regressions, r.Title())
@@ -62,13 +62,13 @@ func (c *Comparison) checkRegressions(rows []*workingRow, percent float64) {
 	}
 	switch {
 	case len(g.Regressions) > 0:
-		g.Verdict = GateFail
+		g.Verdict = RegressionCheckFail
 		g.Message = fmt.Sprintf("B is worse than A%s in %s.", limit, strings.Join(g.Regressions, ", "))
 	case c.IsSameRun:
-		g.Verdict, g.Message = GatePass, "A and B are one run."
+		g.Verdict, g.Message = RegressionCheckPass, "A and B are one run."
 	case !hasEnoughRuns:
 		g.Message = "There are too few runs to see anything get worse."
 	default:
-		g.Verdict, g.Message = GatePass, "Nothing is seen to be worse in B than in A"+limit+"."
+		g.Verdict, g.Message = RegressionCheckPass, "Nothing is seen to be worse in B than in A"+limit+"."
 	}
 }

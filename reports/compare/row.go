@@ -10,34 +10,34 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// A workingRow is a Row together with the per-replication values and test state needed to compute
+// A rowWithSamples is a Row together with the per-replication values and test state needed to compute
 // it.
-type workingRow struct {
+type rowWithSamples struct {
 	Row
 	unlabeledMetricName string
 	betterDirection     scenario.MetricDirection
-	valuesA, valuesB    []float64 // one value per replication; NaN if not observed
-	differences         []float64 // B's value minus A's, for each replication observed in both; nil if unpaired
-	wasTested           bool
-	rankShiftFromAToB   float64 // positive if the rank test places B above A
-	minPValue           float64 // smallest p-value attainable with this sample size
+	valuesA, valuesB    []float64 // the statistic's value in each replication of A and B; NaN if not observed
+	pairedDifferences   []float64 // B's value minus A's, for each replication observed in both; nil if unpaired
+	hasSignificanceTest bool
+	rankShiftFromAToB   float64 // rank test statistic, centered so that it is positive if B's values are larger
+	minAttainablePValue float64 // smallest p-value that the rank test can reach with this sample size
 }
 
 // newRow builds the comparison row for one statistic, such as p99, of a metric that both results
 // observed.
-func (p *resultPair) newRow(m selectedMetric, column string) *workingRow {
+func (p *resultPair) newRow(m selectedMetric, statistic string) *rowWithSamples {
 	inA, _ := p.a.Metric(m.name)
 	inB, _ := p.b.Metric(m.name)
-	r := &workingRow{
+	r := &rowWithSamples{
 		unlabeledMetricName: m.definition.Name, betterDirection: m.definition.Direction,
-		valuesA: valuesPerRun(p.a, inA, column), valuesB: valuesPerRun(p.b, inB, column),
+		valuesA: valuesPerRun(p.a, inA, statistic), valuesB: valuesPerRun(p.b, inB, statistic),
 		Row: Row{
-			Metric: m.name, Statistic: column, Category: categoryHeading(m.definition), Unit: m.definition.Unit, MetricKind: m.definition.Kind.String(),
+			Metric: m.name, Statistic: statistic, CategoryHeading: categoryHeading(m.definition), Unit: m.definition.Unit, MetricKind: m.definition.Kind.String(),
 			BetterDirection: m.definition.Direction.String(), PValue: toFigure(math.NaN()), AdjustedPValue: toFigure(math.NaN()),
 		},
 	}
-	if p.paired {
-		r.differences = pairedDifferences(r.valuesA, r.valuesB)
+	if p.hasPairedReplications {
+		r.pairedDifferences = pairedDifferences(r.valuesA, r.valuesB)
 	}
 	r.computeEstimates(inA, inB)
 	r.computeDifference()
@@ -81,41 +81,41 @@ func pairedDifferences(a, b []float64) []float64 {
 
 // computeEstimates chooses the row's estimator (pooled value, median or mean) and computes the
 // estimates for A and B.
-func (r *workingRow) computeEstimates(inA, inB *result.Metric) {
+func (r *rowWithSamples) computeEstimates(inA, inB *result.Metric) {
 	a, b := result.DropNaN(r.valuesA), result.DropNaN(r.valuesB)
 	_, isNines := cutNinesSuffix(r.unlabeledMetricName)
 	if isNines || inA.Kind == result.Ratio {
 		r.Estimator = "pooled"
-		r.EstimateA, r.EstimateB = overallEstimate(inA, len(a)), overallEstimate(inB, len(b))
+		r.EstimateA, r.EstimateB = estimateReportedByResult(inA, len(a)), estimateReportedByResult(inB, len(b))
 		return
 	}
 	r.Estimator = "median"
 	r.EstimateA, r.EstimateB = medianEstimate(a), medianEstimate(b)
 	if r.EstimateA.Value != r.EstimateB.Value || isConstant(a) && isConstant(b) || r.areAAndBIdentical() && r.EstimateA.Value != 0 {
-		r.EstimateA.widenForUnseenEvents(inA, a)
-		r.EstimateB.widenForUnseenEvents(inB, b)
+		r.EstimateA.widenIntervalOfZeroCount(inA, a)
+		r.EstimateB.widenIntervalOfZeroCount(inB, b)
 		return
 	}
 	r.Estimator = "mean"
 	if r.Statistic == "value" {
-		r.EstimateA, r.EstimateB = overallEstimate(inA, len(a)), overallEstimate(inB, len(b))
+		r.EstimateA, r.EstimateB = estimateReportedByResult(inA, len(a)), estimateReportedByResult(inB, len(b))
 		return
 	}
 	r.EstimateA, r.EstimateB = meanEstimate(a), meanEstimate(b)
 }
 
-// widenForUnseenEvents widens the confidence interval of a count that was zero in every
-// replication. The interval then extends to the upper bound that the result reports for the metric,
-// because a rare event, such as a loss, may simply not have occurred in so few replications.
-func (v *Estimate) widenForUnseenEvents(m *result.Metric, values []float64) {
+// widenIntervalOfZeroCount widens the confidence interval of a count that was zero in every
+// replication. The interval then ends at the upper bound that the result reports for the metric.
+// The reason is that a rare event, such as a loss, can be absent from a few replications by chance.
+func (v *Estimate) widenIntervalOfZeroCount(m *result.Metric, values []float64) {
 	if m.Kind == result.Count && isConstant(append([]float64{0}, values...)) && m.CI95.High > 0 {
 		v.Low, v.High = toFigure(0), toFigure(m.CI95.High)
 	}
 }
 
-// overallEstimate returns the mean and confidence interval that the result itself reports for a
+// estimateReportedByResult returns the mean and confidence interval that the result itself reports for a
 // metric over all replications.
-func overallEstimate(m *result.Metric, observed int) Estimate {
+func estimateReportedByResult(m *result.Metric, observed int) Estimate {
 	return Estimate{
 		Value: toFigure(m.Mean), Low: toFigure(m.CI95.Low), High: toFigure(m.CI95.High), IsOneSidedBound: m.Bound, ObservedRunCount: observed,
 	}
@@ -140,11 +140,11 @@ func isConstant(values []float64) bool {
 }
 
 // computeDifference sets the absolute and relative difference between the estimates of A and B.
-func (r *workingRow) computeDifference() {
+func (r *rowWithSamples) computeDifference() {
 	a, b := float64(r.EstimateA.Value), float64(r.EstimateB.Value)
 	r.Difference, r.RelativeChange = toFigure(b-a), toFigure(math.NaN())
 	if r.EstimateA.IsOneSidedBound || r.EstimateB.IsOneSidedBound {
-		r.Difference = toFigure(math.NaN()) // an estimate that is only a one-sided bound cannot be subtracted
+		r.Difference = toFigure(math.NaN()) // The difference is unknown if either estimate is only a bound.
 	}
 	if a > 0 && b > 0 && r.Unit != "ratio" && r.Unit != "nines" {
 		r.RelativeChange = toFigure(b/a - 1)
@@ -153,15 +153,15 @@ func (r *workingRow) computeDifference() {
 
 // computePairedDifference sets the typical difference between corresponding replications: their
 // median if the row's estimator is the median, and their mean otherwise.
-func (r *workingRow) computePairedDifference() {
-	if _, isNines := cutNinesSuffix(r.unlabeledMetricName); isNines || len(r.differences) == 0 {
+func (r *rowWithSamples) computePairedDifference() {
+	if _, isNines := cutNinesSuffix(r.unlabeledMetricName); isNines || len(r.pairedDifferences) == 0 {
 		return
 	}
 	var v Estimate
 	if r.Estimator == "median" {
-		v = medianEstimate(r.differences)
+		v = medianEstimate(r.pairedDifferences)
 	} else {
-		v = meanEstimate(r.differences)
+		v = meanEstimate(r.pairedDifferences)
 	}
 	r.PairedDifference = &v
 }
@@ -171,8 +171,8 @@ func toFigure(v float64) result.Figure { return result.Figure(v) }
 
 // areAAndBIdentical reports whether A and B are indistinguishable: every pair is equal or, for unpaired
 // results, all values of both samples are the same number.
-func (r *workingRow) areAAndBIdentical() bool {
-	if r.differences != nil {
+func (r *rowWithSamples) areAAndBIdentical() bool {
+	if r.pairedDifferences != nil {
 		return equalValues(r.valuesA, r.valuesB)
 	}
 	all := slices.Concat(r.valuesA, r.valuesB)
@@ -186,6 +186,6 @@ func equalValues(a, b []float64) bool {
 
 // isDuplicateOf reports whether two rows have the same unit and the same values in every
 // replication.
-func (r *workingRow) isDuplicateOf(other *workingRow) bool {
+func (r *rowWithSamples) isDuplicateOf(other *rowWithSamples) bool {
 	return r.Unit == other.Unit && equalValues(r.valuesA, other.valuesA) && equalValues(r.valuesB, other.valuesB)
 }

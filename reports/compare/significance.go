@@ -10,14 +10,14 @@ import (
 
 // assignVerdicts runs the significance test of every row, adjusts the p-values and sets each row's
 // verdict.
-func (p *resultPair) assignVerdicts(rows []*workingRow, alpha float64) {
-	var tested []*workingRow
+func (p *resultPair) assignVerdicts(rows []*rowWithSamples, alpha float64) {
+	var tested []*rowWithSamples
 	var pValues []float64
-	originals := map[*workingRow]*workingRow{}
+	originals := map[*rowWithSamples]*rowWithSamples{}
 	for i, r := range rows {
 		r.Verdict = NoData
 		r.computeSampleSize()
-		if original := r.findDuplicate(rows[:i], tested); original != nil {
+		if original := r.findRowWithSameTest(rows[:i], tested); original != nil {
 			r.DuplicateOf, originals[r] = original.Title(), original
 			continue
 		}
@@ -33,12 +33,12 @@ func (p *resultPair) assignVerdicts(rows []*workingRow, alpha float64) {
 		tested[i].AdjustedPValue = toFigure(adjusted)
 		tested[i].setVerdict(alpha)
 	}
-	for _, r := range rows { // iterate in order, so that each original row is final before its duplicates copy it
+	for _, r := range rows { // Copy verdicts in row order, so that a row is final before its duplicates copy it.
 		if original := originals[r]; original != nil {
-			r.copyTestResult(original)
+			r.copySignificanceTestResult(original)
 		}
 		if r.Verdict == Equal && r.EstimateA.Value != r.EstimateB.Value {
-			r.Verdict = NotSignificant // neither result lost records, but their lower bounds on the nines differ
+			r.Verdict = NotSignificant // Do not show "=" next to different estimates, such as two lower bounds on durability.
 		}
 	}
 }
@@ -46,7 +46,7 @@ func (p *resultPair) assignVerdicts(rows []*workingRow, alpha float64) {
 // adjustForAcksZero changes a loss or durability verdict to Differs if it favors a result whose
 // producers use acks=0. Such a result looks better only because it has no acknowledged records to
 // lose.
-func (p *resultPair) adjustForAcksZero(rows []*workingRow) {
+func (p *resultPair) adjustForAcksZero(rows []*rowWithSamples) {
 	_, a := p.a.ProducerAckModes()
 	_, b := p.b.ProducerAckModes()
 	for _, r := range rows {
@@ -59,10 +59,10 @@ func (p *resultPair) adjustForAcksZero(rows []*workingRow) {
 	}
 }
 
-// findDuplicate returns an earlier row whose significance test also applies to r, or nil if there
+// findRowWithSameTest returns an earlier row whose significance test also applies to r, or nil if there
 // is none. For a durability in nines, this is the row of the underlying ratio. Otherwise, it is a
 // tested row with identical values.
-func (r *workingRow) findDuplicate(earlier, tested []*workingRow) *workingRow {
+func (r *rowWithSamples) findRowWithSameTest(earlier, tested []*rowWithSamples) *rowWithSamples {
 	if ratio, isNines := cutNinesSuffix(r.unlabeledMetricName); isNines {
 		_, labels := result.SplitMetricName(r.Metric)
 		for _, other := range earlier {
@@ -79,10 +79,10 @@ func (r *workingRow) findDuplicate(earlier, tested []*workingRow) *workingRow {
 	return nil
 }
 
-// copyTestResult copies the p-values and verdict from the row that r duplicates. If the difference
+// copySignificanceTestResult copies the p-values and verdict from the row that r duplicates. If the difference
 // is significant, the verdict is derived again, because r's metric may improve in the other
 // direction.
-func (r *workingRow) copyTestResult(original *workingRow) {
+func (r *rowWithSamples) copySignificanceTestResult(original *rowWithSamples) {
 	r.PValue, r.AdjustedPValue, r.Verdict, r.rankShiftFromAToB = original.PValue, original.AdjustedPValue, original.Verdict, original.rankShiftFromAToB
 	if r.Verdict == Better || r.Verdict == Worse || r.Verdict == Differs {
 		r.Verdict = r.directionalVerdict()
@@ -91,30 +91,30 @@ func (r *workingRow) copyTestResult(original *workingRow) {
 
 // computeSampleSize sets the row's sample size, which is the number of pairs or the size of the
 // smaller sample, and the smallest p-value attainable with that size.
-func (r *workingRow) computeSampleSize() {
-	if r.differences != nil {
-		r.SampleSize, r.minPValue = len(r.differences), stats.MinSignedRankP(len(r.differences))
+func (r *rowWithSamples) computeSampleSize() {
+	if r.pairedDifferences != nil {
+		r.SampleSize, r.minAttainablePValue = len(r.pairedDifferences), stats.MinSignedRankP(len(r.pairedDifferences))
 		return
 	}
 	n, m := len(result.DropNaN(r.valuesA)), len(result.DropNaN(r.valuesB))
-	r.SampleSize, r.minPValue = min(n, m), stats.MinMannWhitneyP(n, m)
+	r.SampleSize, r.minAttainablePValue = min(n, m), stats.MinMannWhitneyP(n, m)
 }
 
 // runRankTest runs the Wilcoxon signed-rank test on paired results and the Mann-Whitney test
 // otherwise. It sets the row's p-value and the direction in which B is shifted.
-func (r *workingRow) runRankTest() {
-	r.wasTested = true
-	if r.differences != nil {
-		t := stats.WilcoxonSignedRank(r.differences)
+func (r *rowWithSamples) runRankTest() {
+	r.hasSignificanceTest = true
+	if r.pairedDifferences != nil {
+		t := stats.WilcoxonSignedRank(r.pairedDifferences)
 		r.PValue = toFigure(t.P)
 		n := 0.0
-		for _, d := range r.differences {
+		for _, d := range r.pairedDifferences {
 			if d != 0 {
 				n++
 			}
 		}
 		r.rankShiftFromAToB = t.Statistic - n*(n+1)/4
-		if n == 0 { // all observed pairs are equal, but some values are missing
+		if n == 0 { // Report no difference, because every pair with both values is equal.
 			r.PValue, r.rankShiftFromAToB = toFigure(1), 0
 		}
 		return
@@ -126,7 +126,7 @@ func (r *workingRow) runRankTest() {
 }
 
 // setVerdict sets the row's verdict from its adjusted p-value at significance level alpha.
-func (r *workingRow) setVerdict(alpha float64) {
+func (r *rowWithSamples) setVerdict(alpha float64) {
 	if float64(r.AdjustedPValue) > alpha {
 		r.Verdict = NotSignificant
 		return
@@ -137,7 +137,7 @@ func (r *workingRow) setVerdict(alpha float64) {
 // directionalVerdict classifies a significant difference as Better, Worse or Differs. It returns
 // Differs if neither higher nor lower values are better for the metric, or if the rank test and the
 // estimates disagree on whether B is above A.
-func (r *workingRow) directionalVerdict() Verdict {
+func (r *rowWithSamples) directionalVerdict() Verdict {
 	improvement := r.rankShiftFromAToB
 	switch r.betterDirection {
 	case scenario.NoDirection:
@@ -157,17 +157,17 @@ func (r *workingRow) directionalVerdict() Verdict {
 
 // relativeRegression returns how much worse B is, as a fraction of A. It is 0 if B is not worse,
 // and infinite if A had no losses, delay or shortfall at all.
-func (r *workingRow) relativeRegression() float64 {
+func (r *rowWithSamples) relativeRegression() float64 {
 	a, b := float64(r.EstimateA.Value), float64(r.EstimateB.Value)
 	worseBy, base := b-a, a
 	if r.betterDirection == scenario.MoreIsBetter {
 		worseBy = a - b
 		if r.Unit == "ratio" {
-			base = 1 - a // measure the regression relative to A's shortfall from 100 %
+			base = 1 - a // For a ratio such as availability, measure the regression against A's shortfall from 100 %.
 		}
 	}
 	switch {
-	case !(worseBy > 0): // the negated comparison also catches NaN
+	case !(worseBy > 0): // B is not worse, or the difference is NaN.
 		return 0
 	case base <= 0:
 		return math.Inf(1)

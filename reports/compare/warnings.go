@@ -16,7 +16,7 @@ func (c *Comparison) describeMethodology(p *resultPair) {
 	a, b := p.a, p.b
 	test := "Mann and Whitney's test"
 	switch {
-	case p.paired:
+	case p.hasPairedReplications:
 		test = "Wilcoxon's signed-rank test"
 		draws := "draws the same random numbers"
 		if a.Plane != b.Plane || a.Version != b.Version {
@@ -43,7 +43,7 @@ func (c *Comparison) describeMethodology(p *resultPair) {
 
 // addWarnings adds the caveats needed to interpret the rows, such as different models, versions,
 // durations or loads, followed by the warnings of each result.
-func (c *Comparison) addWarnings(p *resultPair, rows []*workingRow) {
+func (c *Comparison) addWarnings(p *resultPair, rows []*rowWithSamples) {
 	warnf := func(format string, args ...any) { c.Warnings = append(c.Warnings, fmt.Sprintf(format, args...)) }
 	a, b := p.a, p.b
 	if a.Origin != b.Origin {
@@ -86,7 +86,7 @@ func (c *Comparison) addWarnings(p *resultPair, rows []*workingRow) {
 	}
 	warnOfMissingObservations(p, rows, warnf)
 	isShared := func(w string) bool {
-		_, _, disturbed := result.ParseDisturbedMeasurementWarning(w) // a warning about a disturbed measurement is never shared, even if its text matches
+		_, _, disturbed := result.ParseDisturbedMeasurementWarning(w) // List disturbed measurements separately for A and B, even if the warning text is equal.
 		return !disturbed && slices.Contains(a.Warnings, w) && slices.Contains(b.Warnings, w)
 	}
 	relayResultWarnings(warnf, "A and B", slices.DeleteFunc(a.WarningsWithoutCaveats(), func(w string) bool { return !isShared(w) }), a.Replications)
@@ -118,14 +118,14 @@ func meanRecordsGenerated(s *result.Set) float64 {
 
 // warnIfTooFewRuns warns if there are too few replications for any row to be significant. The
 // warning gives the number needed.
-func (c *Comparison) warnIfTooFewRuns(p *resultPair, rows []*workingRow, warnf func(string, ...any)) {
+func (c *Comparison) warnIfTooFewRuns(p *resultPair, rows []*rowWithSamples, warnf func(string, ...any)) {
 	if c.TestedRowCount == 0 {
 		return
 	}
 	minP := 1.0
 	for _, r := range rows {
-		if r.wasTested {
-			minP = min(minP, r.minPValue)
+		if r.hasSignificanceTest {
+			minP = min(minP, r.minAttainablePValue)
 		}
 	}
 	if minP*float64(c.TestedRowCount) <= c.SignificanceLevel {
@@ -141,16 +141,16 @@ func (c *Comparison) warnIfTooFewRuns(p *resultPair, rows []*workingRow, warnf f
 
 // minPValueFor returns the smallest p-value attainable with n replications of each result.
 func (p *resultPair) minPValueFor(n int) float64 {
-	if p.paired {
+	if p.hasPairedReplications {
 		return stats.MinSignedRankP(n)
 	}
 	return stats.MinMannWhitneyP(n, n)
 }
 
-// warnOfMissingObservations warns if a metric has a value in a smaller fraction of the replications
-// in one result than in the other. Replications without a value are excluded from the comparison,
-// although they may be the worst ones.
-func warnOfMissingObservations(p *resultPair, rows []*workingRow, warnf func(string, ...any)) {
+// warnOfMissingObservations warns if the two results observed a metric in different fractions of
+// their replications. Replications without a value are excluded from the comparison, although they
+// may be the worst ones.
+func warnOfMissingObservations(p *resultPair, rows []*rowWithSamples, warnf func(string, ...any)) {
 	seen := map[string]bool{}
 	for _, r := range rows {
 		a, b := len(result.DropNaN(r.valuesA)), len(result.DropNaN(r.valuesB))

@@ -18,8 +18,8 @@ func (ex *explainer) blameConsumerRetryBackoff(w *recordWait, group int32) bool 
 	var slept time.Duration
 	for i := range ex.ProcessingFailures {
 		f := &ex.ProcessingFailures[i]
-		owned := slices.ContainsFunc(owners, func(o ownershipPeriod) bool {
-			return o.member == f.Member && o.to >= f.FirstAttemptAt && o.from <= f.LastAttemptAt
+		owned := slices.ContainsFunc(owners, func(o partitionOwnershipPeriod) bool {
+			return o.memberIndex == f.Member && o.to >= f.FirstAttemptAt && o.from <= f.LastAttemptAt
 		})
 		if overlap := min(f.LastAttemptAt, w.to) - max(f.FirstAttemptAt, w.from); owned && overlap > 0 {
 			if slept += overlap; first == nil {

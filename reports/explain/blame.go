@@ -25,11 +25,11 @@ func (ex *explainer) blameProduceStall(p int32, producer *scenario.Producer, fro
 	switch longest := max(causes.timeLeaderless, causes.timeBelowMinISR, causes.timeLeaderPaused, causes.timeLeaderCrashed, causes.timeLeaderStopped, causes.timeFollowerStalled(), causes.timeLeaderUnreachable); {
 	case causes.timeWithoutController > (to-from)/2 && ex.Spec.Clusters[0].VoterCount() < safeReplicationFactor:
 		failureMode = "no controller"
-	case ex.topicOf(p).NeedsAllReplicasForMinISR() && causes.timeBelowMinISR > 0 && 4*causes.timeBelowMinISR >= longest: // a brief leader failover before the ISR shortfall is not the main cause
+	case ex.topicOf(p).NeedsAllReplicasForMinISR() && causes.timeBelowMinISR > 0 && 4*causes.timeBelowMinISR >= longest: // Blame min.insync.replicas even if another cause, such as a failover, lasted up to four times as long.
 		failureMode = ex.blameUnderMinISR(p)
 	case longest == 0:
 		failureMode = ex.blameDelayOnHealthyPartition(p, producer, &causes, timeWindow{from, to})
-	case (longest == causes.timeLeaderCrashed || longest == causes.timeLeaderStopped) && isUnreplicated(ex.topicOf(p)): // with one replica, faster fencing would not yield a new leader
+	case (longest == causes.timeLeaderCrashed || longest == causes.timeLeaderStopped) && isUnreplicated(ex.topicOf(p)): // Blame the missing replicas, because with one replica faster fencing would not yield a new leader.
 		failureMode = ex.blameLeaderlessPartition(p)
 	case longest == causes.timeLeaderCrashed && causes.timeLeaderMachineLost == causes.timeLeaderCrashed && producer.Config.RequestTimeout > ex.brokerConfig().SessionTimeout:
 		failureMode = ex.blameLostMachine(producer, &causes)
@@ -62,20 +62,21 @@ func (ex *explainer) blameProduceStall(p int32, producer *scenario.Producer, fro
 func (ex *explainer) blameDelayOnHealthyPartition(p int32, producer *scenario.Producer, causes *stallCauseDurations, during timeWindow) string {
 	from, to := during.from, during.to
 	isAcksAll, isReReplicating := producer.Config.Acks == scenario.AcksAll, ex.isReReplicating(from, to)
-	// An election delays followers by one fetch backoff, so it cannot account for a much longer wait.
+	// Check whether the wait is too long to blame on a leader election, which delays followers by
+	// only one fetch backoff.
 	outlastsElection := to-from > 2*ex.brokerConfig().ReplicaFetchBackoff+producer.Config.MetadataMinAge
 	switch {
 	case ex.wasThrottled(&producer.Config.Quota, from, to):
 		return ex.blameQuota("producer "+producer.Name, &producer.Config.Quota)
-	case isReReplicating && !causes.hasSlowdown && outlastsElection:
+	case isReReplicating && !causes.hadSlowHardwareOrNetwork && outlastsElection:
 		return ex.blameReplicationTraffic(from, to)
-	case isAcksAll && ex.hasRejoinedBroker(p, from, to):
+	case isAcksAll && ex.hasUnfencedReplicaOutsideISR(p, from, to):
 		return ex.blameRejoinedBroker()
 	case causes.leaderChanged:
 		ex.blameLeaderChange(isAcksAll)
 		return "election"
-	case causes.hasSlowdown:
-		return ex.blameSlowdown(producer)
+	case causes.hadSlowHardwareOrNetwork:
+		return ex.blameSlowdownFault(producer)
 	case isReReplicating:
 		return ex.blameReplicationTraffic(from, to)
 	}
@@ -88,7 +89,7 @@ func (ex *explainer) markBlamedFaults(p int32, from, to time.Duration) {
 	var kinds []scenario.FaultKind
 	for i := range ex.Faults {
 		f := &ex.Faults[i]
-		kind := ex.Spec.Faults[f.SpecIndex].Kind
+		kind := ex.Spec.Faults[f.ScenarioFaultIndex].Kind
 		if f.IsStart && f.At <= to && !ex.hasFaultEnded(i, from) && !slices.Contains(kinds, kind) && (ex.faultNeedsTimelineStep(p, f) || f.Node != eventlog.NoIndex && ex.isReplicaOrController(p, f.Node)) {
 			kinds, ex.blamedFaultStartTimes = append(kinds, kind), append(ex.blamedFaultStartTimes, f.At)
 		}
@@ -103,8 +104,8 @@ type stallCauseDurations struct {
 	timeFollowerDown, timeFollowerUnreachable time.Duration
 	// timeLeaderMachineLost is the part of timeLeaderCrashed in which the leader's machine was lost, so
 	// that its connections were not closed.
-	timeLeaderMachineLost      time.Duration
-	leaderChanged, hasSlowdown bool
+	timeLeaderMachineLost                   time.Duration
+	leaderChanged, hadSlowHardwareOrNetwork bool
 	// isProducerCutOff is true if the network fault targeted the producer, and other clients could
 	// reach the leader.
 	isProducerCutOff bool
@@ -136,15 +137,16 @@ func (ex *explainer) measureStallCauses(p int32, from, to time.Duration) stallCa
 		if e.Partition != p || e.At > to {
 			continue
 		}
-		// An election delays followers for the duration of their fetch backoff.
-		causes.leaderChanged = causes.leaderChanged || e.After.Epoch != e.Before.Epoch && e.At > from-ex.brokerConfig().ReplicaFetchBackoff
+		// Also count a leader change just before the period, because followers back off for
+		// replica.fetch.backoff.ms after an election.
+		causes.leaderChanged = causes.leaderChanged || e.After.LeaderEpoch != e.Before.LeaderEpoch && e.At > from-ex.brokerConfig().ReplicaFetchBackoff
 		if e.At > from {
 			measureUntil(e.At)
 			state = e.After
 		}
 	}
 	measureUntil(to)
-	causes.hasSlowdown = ex.hasSlowdownFault(p, from, to)
+	causes.hadSlowHardwareOrNetwork = ex.hasSlowdownFault(p, from, to)
 	for i := range ex.ControllerChanges {
 		if c := &ex.ControllerChanges[i]; c.Node == eventlog.NoIndex {
 			end := ex.EndTime
@@ -165,7 +167,7 @@ func (ex *explainer) hasSlowdownFault(p int32, from, to time.Duration) bool {
 		if !f.IsStart || f.At > to || ex.hasFaultEnded(i, from) {
 			continue
 		}
-		switch ex.Spec.Faults[f.SpecIndex].Kind { //nolint:exhaustive // other faults show up as changes in the state of a process
+		switch ex.Spec.Faults[f.ScenarioFaultIndex].Kind { //nolint:exhaustive // other faults show up as changes in the state of a process
 		case scenario.NetworkDelay, scenario.NetworkLoss:
 			if !ex.targetsSpecificClients(f) {
 				return true
@@ -211,12 +213,12 @@ func (ex *explainer) measureReplicaOutages(p int32, state *eventlog.PartitionSta
 					causes.timeLeaderMachineLost += d
 				}
 			})
-			causes.timeLeaderUnreachable += ex.timeCutOff(b, eventlog.AllClients, from, to)
+			causes.timeLeaderUnreachable += ex.networkPartitionDuration(b, eventlog.AllClients, from, to)
 		case ex.Partitions[p].ReplicaSetContains(state.ISR, b):
 			downtime := time.Duration(0)
 			ex.forEachOutage(b, from, to, func(_ eventlog.ProcessEventKind, d time.Duration) { downtime += d })
 			causes.timeFollowerDown = max(causes.timeFollowerDown, downtime, ex.timeCutOffFromController(b, from, to))
-			causes.timeFollowerUnreachable = max(causes.timeFollowerUnreachable, ex.timeCutOff(state.Leader, b, from, to))
+			causes.timeFollowerUnreachable = max(causes.timeFollowerUnreachable, ex.networkPartitionDuration(state.Leader, b, from, to))
 		}
 	}
 }
@@ -227,25 +229,25 @@ func (ex *explainer) timeCutOffFromController(broker int32, from, to time.Durati
 	shortest := to - from
 	for node := range ex.ProducerNode(0) {
 		if dedicated := node >= ex.BrokerCount; node != broker && (dedicated || ex.ControllerCount == 0) {
-			shortest = min(shortest, ex.timeCutOff(broker, node, from, to))
+			shortest = min(shortest, ex.networkPartitionDuration(broker, node, from, to))
 		}
 	}
 	return shortest
 }
 
-// timeCutOff returns how long the network was partitioned between a and b, each of which is a node
+// networkPartitionDuration returns how long the network was partitioned between a and b, each of which is a node
 // or eventlog.AllClients.
-func (ex *explainer) timeCutOff(a, b int32, from, to time.Duration) time.Duration {
+func (ex *explainer) networkPartitionDuration(a, b int32, from, to time.Duration) time.Duration {
 	sum := time.Duration(0)
 	for i := range ex.Faults {
 		f := &ex.Faults[i]
-		kind := ex.Spec.Faults[f.SpecIndex].Kind
-		if !f.IsStart || kind != scenario.NetworkPartition && (kind != scenario.NetworkLoss || ex.Spec.Faults[f.SpecIndex].Loss < 1) || !f.AffectsLink(a, b) {
+		kind := ex.Spec.Faults[f.ScenarioFaultIndex].Kind
+		if !f.IsStart || kind != scenario.NetworkPartition && (kind != scenario.NetworkLoss || ex.Spec.Faults[f.ScenarioFaultIndex].Loss < 1) || !f.AffectsLink(a, b) {
 			continue
 		}
 		end := ex.EndTime
 		for k := i + 1; k < len(ex.Faults); k++ {
-			if o := &ex.Faults[k]; o.SpecIndex == f.SpecIndex && !o.IsStart {
+			if o := &ex.Faults[k]; o.ScenarioFaultIndex == f.ScenarioFaultIndex && !o.IsStart {
 				end = o.At
 				break
 			}
@@ -283,11 +285,11 @@ func (ex *explainer) forEachOutage(broker int32, from, to time.Duration, visit f
 	}
 }
 
-// hasRejoinedBroker reports whether a replica of the partition that was not in the ISR was unfenced
+// hasUnfencedReplicaOutsideISR reports whether a replica of the partition that was not in the ISR was unfenced
 // between from and to, or shortly before.
-func (ex *explainer) hasRejoinedBroker(p int32, from, to time.Duration) bool {
-	for i := range ex.BrokerChanges {
-		b := &ex.BrokerChanges[i]
+func (ex *explainer) hasUnfencedReplicaOutsideISR(p int32, from, to time.Duration) bool {
+	for i := range ex.BrokerRegistrationChanges {
+		b := &ex.BrokerRegistrationChanges[i]
 		if b.Kind == eventlog.Unfenced && b.At > from-ex.brokerConfig().ReplicaLagTimeMax && b.At < to && b.Broker < ex.BrokerCount &&
 			ex.Partitions[p].ReplicaSetContains(^uint32(0), b.Broker) && !ex.Partitions[p].ReplicaSetContains(ex.PartitionStateAt(p, b.At).ISR, b.Broker) {
 			return true
@@ -464,7 +466,7 @@ func (ex *explainer) blameLeaderChange(isAcksAll bool) {
 	ex.addKafkaRule("An election costs each client an error and a refresh of its metadata.", "clients/.../producer/internals/Sender.java")
 }
 
-func (ex *explainer) blameSlowdown(producer *scenario.Producer) string {
+func (ex *explainer) blameSlowdownFault(producer *scenario.Producer) string {
 	ex.addKafkaRule("Nothing was dead: a slow disk or network made each request late, and a connection's requests are processed one at a time.",
 		"core/.../network/SocketServer.scala (a channel is muted while its request is processed)")
 	ex.suggestLargerBatches(producer)

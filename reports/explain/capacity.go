@@ -28,14 +28,14 @@ type consumerGroupLoad struct {
 	spec                  *scenario.Spec
 	group                 *scenario.Group
 	partitionCount        int
-	inputStreams          []guarantee.ProducerTraffic
-	ignoreOverloadsBefore time.Duration // an overload that ended before this time cannot explain the lag
+	inputTraffic          []guarantee.ProducerTraffic
+	ignoreOverloadsBefore time.Duration // cutoff time; overloads that ended earlier are too old to explain the lag
 }
 
 func newConsumerGroupLoad(spec *scenario.Spec, g *scenario.Group) *consumerGroupLoad {
-	load := &consumerGroupLoad{spec: spec, group: g, partitionCount: taskCount(spec, g)}
+	load := &consumerGroupLoad{spec: spec, group: g, partitionCount: streamsTaskCount(spec, g)}
 	for _, topic := range g.Topics {
-		load.inputStreams = append(load.inputStreams, guarantee.TrafficIntoTopic(spec, topic)...)
+		load.inputTraffic = append(load.inputTraffic, guarantee.TrafficIntoTopic(spec, topic)...)
 	}
 	return load
 }
@@ -44,13 +44,12 @@ func newConsumerGroupLoad(spec *scenario.Spec, g *scenario.Group) *consumerGroup
 type overloadPeriod struct {
 	from, to                             time.Duration
 	arrivalsPerSecond, capacityPerSecond float64       // mean number of records that arrive, and that can be processed, per second
-	lag                                  time.Duration // lag caused by the backlog
+	lag                                  time.Duration // consumer lag that the backlog causes, as backlog divided by capacity
 }
 
 // worstOverload simulates a fluid queue up to the time until and returns the overload period with
 // the largest backlog. A record that arrives behind a backlog waits backlog / capacity. weight
-// takes an index into inputStreams and returns the fraction of that stream's records that enter the
-// queue.
+// takes an index into inputTraffic and returns the fraction of that traffic that enters the queue.
 func (load *consumerGroupLoad) worstOverload(capacity float64, until time.Duration, weight func(feed int) float64) (worst overloadPeriod) {
 	if capacity <= 0 || math.IsInf(capacity, 1) {
 		return worst
@@ -63,8 +62,8 @@ func (load *consumerGroupLoad) worstOverload(capacity float64, until time.Durati
 			since = at
 		}
 		end := min(at+step, load.spec.Duration)
-		for i := range load.inputStreams {
-			backlog += weight(i) * load.inputStreams[i].RecordsBetween(at, end)
+		for i := range load.inputTraffic {
+			backlog += weight(i) * load.inputTraffic[i].RecordsBetween(at, end)
 		}
 		backlog = max(0, backlog-capacity*(end-at).Seconds())
 		if lag := secondsToDuration(backlog / capacity); lag > worst.lag && end >= load.ignoreOverloadsBefore {
@@ -76,19 +75,19 @@ func (load *consumerGroupLoad) worstOverload(capacity float64, until time.Durati
 
 // arrivalRate returns the group's mean arrival rate between from and to, in records/s.
 func (load *consumerGroupLoad) arrivalRate(from, to time.Duration) (sum float64) {
-	for i := range load.inputStreams {
-		sum += load.inputStreams[i].RecordsBetween(from, to)
+	for i := range load.inputTraffic {
+		sum += load.inputTraffic[i].RecordsBetween(from, to)
 	}
 	return sum / max(to-from, time.Millisecond).Seconds()
 }
 
 // A hotPartition is the partition that receives the most records among those that a group reads.
 type hotPartition struct {
-	topicIndex, partition  int
-	fractionByInputStream  []float64 // fraction of each input stream's records that go to this partition
-	producer               *scenario.Producer
-	recordCount            float64
-	fractionOfTopicRecords float64 // fraction of the topic's records that go to this partition
+	topicIndex, partition    int
+	recordFractionByProducer []float64 // fraction of records that go to this partition, indexed like consumerGroupLoad.inputTraffic
+	keyedProducer            *scenario.Producer
+	recordCount              float64
+	fractionOfTopicRecords   float64 // fraction of the topic's records that go to this partition
 }
 
 // hottestPartition returns the busiest partition of the topics with keyed records, or nil if there are none.
@@ -103,10 +102,10 @@ func (load *consumerGroupLoad) hottestPartition() (hot *hotPartition) {
 
 // hottestPartitionIn returns the busiest partition of a topic, or nil if none of its records have keys.
 func (load *consumerGroupLoad) hottestPartitionIn(topic int) *hotPartition {
-	hot := &hotPartition{topicIndex: topic, fractionByInputStream: make([]float64, len(load.inputStreams))}
-	loads, shares, total := make([]float64, load.spec.Topics[topic].Partitions), make([][]float64, len(load.inputStreams)), 0.0
-	for i := range load.inputStreams {
-		f := &load.inputStreams[i]
+	hot := &hotPartition{topicIndex: topic, recordFractionByProducer: make([]float64, len(load.inputTraffic))}
+	loads, shares, total := make([]float64, load.spec.Topics[topic].Partitions), make([][]float64, len(load.inputTraffic)), 0.0
+	for i := range load.inputTraffic {
+		f := &load.inputTraffic[i]
 		if f.TopicIndex != topic {
 			continue
 		}
@@ -116,27 +115,28 @@ func (load *consumerGroupLoad) hottestPartitionIn(topic int) *hotPartition {
 			loads[p] += records * shares[i][p]
 		}
 		if f.IsKeyed() {
-			hot.producer = f.Producer
+			hot.keyedProducer = f.Producer
 		}
 	}
-	if hot.producer == nil || total == 0 {
+	if hot.keyedProducer == nil || total == 0 {
 		return nil
 	}
 	hot.recordCount = slices.Max(loads)
 	hot.partition, hot.fractionOfTopicRecords = slices.Index(loads, hot.recordCount), hot.recordCount/total
 	for i := range shares {
 		if shares[i] != nil {
-			hot.fractionByInputStream[i] = shares[i][hot.partition]
+			hot.recordFractionByProducer[i] = shares[i][hot.partition]
 		}
 	}
 	return hot
 }
 
-// findBottleneck checks whether the given number of consumers is too few to keep up, by enough to
-// explain at least half of lag. peak is the time at which the lag peaked. It checks the whole
-// group, then the consumer with the most partitions, then the consumer of the hottest partition. It
-// returns the failure mode and a description, or empty strings if none of the three is overloaded
-// enough.
+// findBottleneck checks whether too little processing capacity explains at least half of a consumer
+// group's lag. peak is the time at which the lag peaked.
+//
+// It looks for an overload of the whole group, then of the consumer with the most partitions, then
+// of the consumer of the busiest partition. It returns the failure mode and a description, or empty
+// strings if none of the three is overloaded enough.
 func (load *consumerGroupLoad) findBottleneck(consumers int, peak, lag time.Duration) (failureMode, why string) {
 	g, perConsumer := load.group, consumerThroughput(load.group)
 	active := min(consumers, load.partitionCount)
@@ -167,7 +167,9 @@ func (load *consumerGroupLoad) findBottleneck(consumers int, peak, lag time.Dura
 		return "", ""
 	}
 	others := float64(busiestPartitions-1) / float64(max(1, load.partitionCount-1)) // fraction of the other partitions' traffic that the hot partition's consumer also reads
-	o := load.worstOverload(perConsumer, peak, func(i int) float64 { return hot.fractionByInputStream[i] + (1-hot.fractionByInputStream[i])*others })
+	o := load.worstOverload(perConsumer, peak, func(i int) float64 {
+		return hot.recordFractionByProducer[i] + (1-hot.recordFractionByProducer[i])*others
+	})
 	if !explains(o) {
 		return "", ""
 	}
@@ -187,7 +189,7 @@ func (load *consumerGroupLoad) describeUnevenAssignment(busiest overloadPeriod, 
 func (load *consumerGroupLoad) describeHotPartition(hot *hotPartition) string {
 	topic := &load.spec.Topics[hot.topicIndex]
 	return fmt.Sprintf("the keys of producer %s send %s of the records to one hot partition, %s-%d",
-		hot.producer.Name, result.FormatPercent(result.RoundSignificant(hot.fractionOfTopicRecords, 2)), topic.Name, hot.partition)
+		hot.keyedProducer.Name, result.FormatPercent(result.RoundSignificant(hot.fractionOfTopicRecords, 2)), topic.Name, hot.partition)
 }
 
 // describeGroupSizeLimit returns what keeps the consumer group from growing beyond the given number
@@ -221,8 +223,8 @@ func formatConsumerCapacityPrefix(consumers int) string {
 
 // consumerThroughput returns how many records one consumer of a group can process per second.
 func consumerThroughput(g *scenario.Group) float64 {
-	if g.Processing.TotalTime() == 0 {
+	if g.Processing.TotalTimePerRecord() == 0 {
 		return math.Inf(1)
 	}
-	return float64(g.Processing.Threads) / g.Processing.TotalTime().Seconds()
+	return float64(g.Processing.Threads) / g.Processing.TotalTimePerRecord().Seconds()
 }

@@ -36,7 +36,7 @@ func (e *Explanation) Cause() *result.Cause {
 		c.Steps = append(c.Steps, result.TimelineEvent{At: e.Steps[i].At, Words: e.Steps[i].Description})
 	}
 	for _, r := range e.Rules {
-		c.Rules = append(c.Rules, result.KafkaRule(r))
+		c.Rules = append(c.Rules, result.KafkaBehavior(r))
 	}
 	return c
 }
@@ -65,7 +65,7 @@ func summarizeMachines(s *eventlog.Log) []result.Machine {
 	var all []result.Machine
 	large := int(s.BrokerCount+s.ControllerCount) > maxDiagramMachines
 	for node := range s.BrokerCount + s.ControllerCount {
-		m := result.Machine{Name: s.NodeName(node), Outcome: describeNodeEvents(s, node)}
+		m := result.Machine{Name: s.NodeName(node), Outcome: describeNodeFailures(s, node)}
 		if int(node) < len(cluster.Brokers) {
 			m.Rack = cluster.Brokers[node].Rack
 		} else if i := int(node) - len(cluster.Brokers); i < len(cluster.ControllerRacks) {
@@ -78,9 +78,9 @@ func summarizeMachines(s *eventlog.Log) []result.Machine {
 	return all
 }
 
-// describeNodeEvents describes the first two failures of a node, such as kills and pauses, and
+// describeNodeFailures describes the first two failures of a node, such as kills and pauses, and
 // counts any further failures.
-func describeNodeEvents(s *eventlog.Log, node int32) string {
+func describeNodeFailures(s *eventlog.Log, node int32) string {
 	var all []string
 	for i := range s.ProcessEvents {
 		l := &s.ProcessEvents[i]
@@ -91,7 +91,7 @@ func describeNodeEvents(s *eventlog.Log, node int32) string {
 		switch l.Kind {
 		case eventlog.Killed:
 			event = "killed"
-			if slices.Contains(s.FullDisks, eventlog.FullDisk{At: l.At, Broker: node}) {
+			if slices.Contains(s.DiskFullEvents, eventlog.DiskFullEvent{At: l.At, Broker: node}) {
 				event = "disk full"
 			}
 		case eventlog.MachineLost:
@@ -110,9 +110,9 @@ func describeNodeEvents(s *eventlog.Log, node int32) string {
 		if !f.IsStart {
 			continue
 		}
-		switch s.Spec.Faults[f.SpecIndex].Kind { //nolint:exhaustive // other faults show up as changes in the state of a process
+		switch s.Spec.Faults[f.ScenarioFaultIndex].Kind { //nolint:exhaustive // other faults show up as changes in the state of a process
 		case scenario.NetworkPartition:
-			if isCutOff(s, f, node) {
+			if isNodeIsolatedByFault(s, f, node) {
 				all = append(all, "cut off at "+formatDuration(f.At))
 			}
 		case scenario.SlowDisk:
@@ -128,9 +128,9 @@ func describeNodeEvents(s *eventlog.Log, node int32) string {
 	return strings.Join(all, ", ")
 }
 
-// isCutOff reports whether a network partition separates a node from at least half of the other
+// isNodeIsolatedByFault reports whether a network partition separates a node from at least half of the other
 // nodes.
-func isCutOff(s *eventlog.Log, f *eventlog.Fault, node int32) bool {
+func isNodeIsolatedByFault(s *eventlog.Log, f *eventlog.Fault, node int32) bool {
 	nodes, unreachable := s.BrokerCount+s.ControllerCount, int32(0)
 	for other := range nodes {
 		if other != node && f.AffectsLink(node, other) {
@@ -162,7 +162,7 @@ func describeFailureMode(failureMode string) string {
 		return "the brokers that held the records were not back when the run ended"
 	case "taken for a duplicate":
 		return "the leader took the records for a batch that the client had given up earlier"
-	case classNoMetadata:
+	case failureModeNoMetadata:
 		return "a producer had just started, and max.block.ms expired before it received the topic's metadata"
 	case "too large":
 		return "records were larger than max.request.size or the topic's max.message.bytes"

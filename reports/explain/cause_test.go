@@ -23,7 +23,7 @@ func TestEveryFailureModeHasRootCauseDescription(t *testing.T) {
 	for _, file := range append(files, fixFiles...) {
 		text, err := os.ReadFile(file)
 		if err != nil {
-			continue // skip directories
+			continue // Skip entries that cannot be read as files, such as directories.
 		}
 		for _, m := range regexp.MustCompile(`metric=(\S+) class=(\S+)`).FindAllStringSubmatch(string(text), -1) {
 			seen++

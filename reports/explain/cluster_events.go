@@ -21,7 +21,7 @@ func (w timeWindow) contains(at time.Duration) bool { return at > w.from && at <
 // negative if there is none; it is used to point out a truncation that removed the record.
 func (ex *explainer) addClusterSteps(p int32, from, to time.Duration, offset int64) {
 	w := timeWindow{from, to}
-	ex.partition, ex.clusterEventWindow = p, w
+	ex.timelinePartitionIndex, ex.clusterEventWindow = p, w
 	ex.addProcessEventSteps(p, w)
 	for i := range ex.PartitionChanges {
 		if e := &ex.PartitionChanges[i]; w.contains(e.At) && e.Partition == p {
@@ -60,8 +60,8 @@ func (ex *explainer) addControllerSteps(p int32, w timeWindow) {
 				f.Broker+1, formatSeconds(max(0, f.LastHeartbeat)), formatDuration(ex.brokerConfig().SessionTimeout))
 		}
 	}
-	for i := range ex.BrokerChanges {
-		b := &ex.BrokerChanges[i]
+	for i := range ex.BrokerRegistrationChanges {
+		b := &ex.BrokerRegistrationChanges[i]
 		switch {
 		case !w.contains(b.At) || !ex.isReplicaOrController(p, b.Broker):
 		case b.Kind == eventlog.InControlledShutdown:
@@ -87,15 +87,15 @@ func (ex *explainer) addControllerSteps(p int32, w timeWindow) {
 func (ex *explainer) addLeadershipSteps(p int32, w timeWindow) {
 	name := ex.Partitions[p].Name
 	led := map[int32]bool{}
-	for i := range ex.RoleChanges {
-		r := &ex.RoleChanges[i]
+	for i := range ex.ReplicaRoleChanges {
+		r := &ex.ReplicaRoleChanges[i]
 		if r.Partition != p {
 			continue
 		}
 		switch {
 		case !w.contains(r.At):
 		case r.IsLeader && ex.wasLeaderInSameEpoch(i):
-			ex.addBackgroundStep(r.At, "broker %d is back, and is still registered as the leader of %s (leader epoch %d); its log ends at offset %s", r.Broker+1, name, r.Epoch, formatCount(r.LogEndOffset))
+			ex.addBackgroundStep(r.At, "broker %d is back, and is still registered as the leader of %s (leader epoch %d); its log ends at offset %s", r.Broker+1, name, r.LeaderEpoch, formatCount(r.LogEndOffset))
 		case r.IsLeader:
 			ex.addBackgroundStep(r.At, "broker %d has heard of its election and leads %s; its log ends at offset %s", r.Broker+1, name, formatCount(r.LogEndOffset))
 		case led[r.Broker]:
@@ -143,14 +143,14 @@ func (ex *explainer) describeTruncation(c *eventlog.Truncation, offset int64) st
 // wasLeaderInSameEpoch reports whether the broker in RoleChanges[i] had already led the partition
 // in the same leader epoch, after an earlier election or since the start of the run.
 func (ex *explainer) wasLeaderInSameEpoch(i int) bool {
-	r := &ex.RoleChanges[i]
-	for k := range ex.RoleChanges[:i] {
-		if o := &ex.RoleChanges[k]; o.IsLeader && o.Partition == r.Partition && o.Broker == r.Broker && o.Epoch == r.Epoch {
+	r := &ex.ReplicaRoleChanges[i]
+	for k := range ex.ReplicaRoleChanges[:i] {
+		if o := &ex.ReplicaRoleChanges[k]; o.IsLeader && o.Partition == r.Partition && o.Broker == r.Broker && o.LeaderEpoch == r.LeaderEpoch {
 			return true
 		}
 	}
 	start := &ex.Partitions[r.Partition].InitialState
-	return start.Leader == r.Broker && start.Epoch == r.Epoch
+	return start.Leader == r.Broker && start.LeaderEpoch == r.LeaderEpoch
 }
 
 // brokerConfig returns the broker configuration of the first cluster.
@@ -228,7 +228,7 @@ func (ex *explainer) describeProcessEvent(event *eventlog.ProcessEvent) string {
 	cause := ex.formatCausingFault(event)
 	switch event.Kind {
 	case eventlog.Killed:
-		if slices.Contains(ex.FullDisks, eventlog.FullDisk{At: event.At, Broker: event.Node}) {
+		if slices.Contains(ex.DiskFullEvents, eventlog.DiskFullEvent{At: event.At, Broker: event.Node}) {
 			return name + " stops, because its disk is full"
 		}
 		return name + " is killed" + cause
@@ -257,9 +257,9 @@ func (ex *explainer) formatCausingFault(event *eventlog.ProcessEvent) string {
 		f := &ex.Faults[i]
 		if f.At == event.At && f.Node == event.Node {
 			if f.IsStart {
-				return " (" + ex.faultName(f.SpecIndex) + ")"
+				return " (" + ex.faultName(f.ScenarioFaultIndex) + ")"
 			}
-			return " (the end of " + ex.faultName(f.SpecIndex) + ")"
+			return " (the end of " + ex.faultName(f.ScenarioFaultIndex) + ")"
 		}
 	}
 	return ""
@@ -275,10 +275,10 @@ func (ex *explainer) faultName(index int32) string {
 // entry in the timeline. Faults that stop a process need none, because the timeline already shows
 // the process stopping.
 func (ex *explainer) faultNeedsTimelineStep(p int32, f *eventlog.Fault) bool {
-	spec := &ex.Spec.Faults[f.SpecIndex]
+	spec := &ex.Spec.Faults[f.ScenarioFaultIndex]
 	switch kind := spec.Kind.Traits(); kind.Scope {
 	case scenario.AffectsNetwork:
-		return ex.affectsPartitionLinks(p, f.SpecIndex)
+		return ex.affectsPartitionLinks(p, f.ScenarioFaultIndex)
 	case scenario.AffectsTopics:
 		return int32(spec.Topic) == ex.Partitions[p].Topic
 	case scenario.AffectsBrokers:
@@ -297,7 +297,7 @@ func (ex *explainer) affectsPartitionLinks(p, index int32) bool {
 	}
 	for i := range ex.Faults {
 		f := &ex.Faults[i]
-		if f.SpecIndex != index || !f.IsStart {
+		if f.ScenarioFaultIndex != index || !f.IsStart {
 			continue
 		}
 		if ex.targetsClientOfPartition(f, p) {
@@ -317,19 +317,19 @@ func (ex *explainer) affectsPartitionLinks(p, index int32) bool {
 // hasFaultEnded reports whether the fault that begins with Faults[i] has ended by the given time.
 func (ex *explainer) hasFaultEnded(i int, at time.Duration) bool {
 	f := &ex.Faults[i]
-	kind := ex.Spec.Faults[f.SpecIndex].Kind
+	kind := ex.Spec.Faults[f.ScenarioFaultIndex].Kind
 	for k := i + 1; k < len(ex.Faults); k++ {
-		if o := &ex.Faults[k]; o.At <= at && o.SpecIndex == f.SpecIndex && o.Node == f.Node && !o.IsStart {
+		if o := &ex.Faults[k]; o.At <= at && o.ScenarioFaultIndex == f.ScenarioFaultIndex && o.Node == f.Node && !o.IsStart {
 			return true
 		}
 	}
-	return kind == scenario.ConfigChange // a config change is not an ongoing fault
+	return kind == scenario.ConfigChange // Treat a config change as ended, because it is instantaneous and has no end event.
 }
 
 // describeFaultEvent describes the start or the end of a fault.
 func (ex *explainer) describeFaultEvent(f *eventlog.Fault) string {
-	spec := &ex.Spec.Faults[f.SpecIndex]
-	name := ex.faultName(f.SpecIndex)
+	spec := &ex.Spec.Faults[f.ScenarioFaultIndex]
+	name := ex.faultName(f.ScenarioFaultIndex)
 	if !f.IsStart {
 		return name + ": ends"
 	}
@@ -357,21 +357,21 @@ func (ex *explainer) describeFaultEvent(f *eventlog.Fault) string {
 // names in the scenario.
 func (ex *explainer) describeFaultSides(f *scenario.Fault) string {
 	if len(f.Between[0]) == 0 {
-		return ex.describeTarget(&f.Target) + " and everybody else"
+		return ex.describeFaultTarget(&f.Target) + " and everybody else"
 	}
 	var sides [2]string
 	for s := range sides {
 		names := make([]string, 0, len(f.Between[s]))
 		for k := range f.Between[s] {
-			names = append(names, ex.describeTarget(&f.Between[s][k]))
+			names = append(names, ex.describeFaultTarget(&f.Between[s][k]))
 		}
 		sides[s] = strings.Join(names, ", ")
 	}
 	return "[" + sides[0] + "] and [" + sides[1] + "]"
 }
 
-// describeTarget formats a fault target as it is written in a scenario.
-func (ex *explainer) describeTarget(x *scenario.Target) string {
+// describeFaultTarget formats a fault target as it is written in a scenario.
+func (ex *explainer) describeFaultTarget(x *scenario.Target) string {
 	switch x.Kind {
 	case scenario.TargetBroker:
 		return fmt.Sprintf("broker %d", x.Node)
@@ -407,20 +407,20 @@ func (ex *explainer) describePartitionChange(e *eventlog.PartitionChange) string
 		isr += ", ELR " + p.FormatReplicaSet(e.After.ELR)
 	}
 	winner := e.After.Leader
-	switch e.Kind {
+	switch e.ElectionKind {
 	case eventlog.CleanElection:
 		return fmt.Sprintf("broker %d is elected as the leader of %s (leader epoch %d): %s; %s",
-			winner+1, p.Name, e.After.Epoch, ex.describeElectionReason(e), isr)
+			winner+1, p.Name, e.After.LeaderEpoch, ex.describeElectionReason(e), isr)
 	case eventlog.PreferredElection:
 		return fmt.Sprintf("broker %d, the first of the assignment %s, is made the leader of %s again (leader epoch %d, a preferred election); %s",
-			winner+1, p.FormatReplicaSet(^uint32(0)), p.Name, e.After.Epoch, isr)
+			winner+1, p.FormatReplicaSet(^uint32(0)), p.Name, e.After.LeaderEpoch, isr)
 	case eventlog.UncleanElection:
 		return fmt.Sprintf("broker %d is elected uncleanly as the leader of %s (leader epoch %d): nobody of the ISR (%s) is there, "+
 			"unclean.leader.election.enable is true, and it is the first of the assignment %s that lives; %s",
-			winner+1, p.Name, e.After.Epoch, p.FormatReplicaSet(e.Before.ISR), p.FormatReplicaSet(^uint32(0)), isr)
-	case eventlog.LastKnownLeader:
+			winner+1, p.Name, e.After.LeaderEpoch, p.FormatReplicaSet(e.Before.ISR), p.FormatReplicaSet(^uint32(0)), isr)
+	case eventlog.LastKnownLeaderElection:
 		return fmt.Sprintf("broker %d is elected as the leader of %s (leader epoch %d), for it was the last one known, and ISR and ELR are empty; %s",
-			winner+1, p.Name, e.After.Epoch, isr)
+			winner+1, p.Name, e.After.LeaderEpoch, isr)
 	case eventlog.NoElection:
 	}
 	switch {

@@ -15,7 +15,7 @@ import (
 type fixContext struct {
 	spec    *scenario.Spec
 	cluster *scenario.Cluster
-	group   *scenario.Group // nil if the problem does not concern a group
+	group   *scenario.Group // the affected consumer group, or nil if the problem concerns no group
 }
 
 func newFixContext(spec *scenario.Spec, group *scenario.Group) *fixContext {
@@ -66,7 +66,7 @@ func fixSuggesters() []fixSuggester {
 		{[]string{MetricStall, lost, latency}, suggestShorterRequestTimeout},
 		{[]string{MetricStall, MetricLag, lost, latency}, suggestShorterBrokerSession},
 		{[]string{MetricLag}, suggestShorterConsumerSession},
-		{[]string{MetricStall, "records.lost.buffer", "records.lost.expired"}, suggestSecondReplica},
+		{[]string{MetricStall, "records.lost.buffer", "records.lost.expired"}, suggestReplicationFactorTwo},
 	}
 }
 
@@ -130,7 +130,7 @@ func suggestAutoscalerChanges(fc *fixContext) []Fix {
 			Description: "ensureEvenDistributionOfPartitions in KEDA's trigger for " + fc.group.Name + ", which does not stop a few members short of the partitions",
 			TradeOff:    "larger steps", Overrides: fc.groupOverrides("autoscaler."+even, true),
 		})
-		if tolerancePercent := 100 / max(1, d.partitionCount); tolerancePercent > 0 && tolerancePercent < 10 { // the Horizontal Pod Autoscaler's default tolerance is 10 percent
+		if tolerancePercent := 100 / max(1, d.partitionCount); tolerancePercent > 0 && tolerancePercent < 10 { // Suggest a tolerance only if it is below the Horizontal Pod Autoscaler's default of 10 percent.
 			fixes = append(fixes, Fix{
 				Description: fmt.Sprintf("a tolerance of %d %% in the scaleUp of KEDA's HPA for %s, which does not stop a few members short of the partitions", tolerancePercent, fc.group.Name),
 				TradeOff:    "more changes, with a rebalance each", Overrides: fc.groupOverrides("autoscaler.tolerance", float64(tolerancePercent)/100),
@@ -138,15 +138,15 @@ func suggestAutoscalerChanges(fc *fixContext) []Fix {
 		}
 	}
 	sizes := d.largerPodCounts(a.Max)
-	for _, newMax := range sizes[:min(2, len(sizes))] { // also offer the next larger maximum, as headroom for late scaling
+	for _, newMax := range sizes[:min(2, len(sizes))] { // Suggest the next two larger maximums; the second leaves headroom for late scaling.
 		fixes = append(fixes, Fix{
 			Description: fmt.Sprintf("up to %s of %s instead of %d", fc.group.FormatPodCount(newMax), fc.group.Name, a.Max),
 			TradeOff:    "those processes, while the load is high", Overrides: fc.groupOverrides("autoscaler.max", newMax),
 		})
 	}
-	if newMin := d.largerAutoscalerMin(); newMin > a.Min {
+	if newMin := d.largerAutoscalerMinPods(); newMin > a.Min {
 		overrides := fc.groupOverrides("autoscaler.min", newMin)
-		if fc.group.InitialPodCount() < newMin { // the initial pod count must not be below the autoscaler's minimum
+		if fc.group.InitialPodCount() < newMin { // Raise the initial pod count too, because it must not be below the autoscaler's minimum.
 			overrides = append(overrides, fc.groupOverrides("members", fc.group.MembersKeyValueForPods(newMin))...)
 		}
 		fixes = append(fixes, Fix{
@@ -157,8 +157,8 @@ func suggestAutoscalerChanges(fc *fixContext) []Fix {
 	return fixes
 }
 
-// suggestAcksAll suggests acks=all, with enough replicas to make it effective, for each producer
-// that does not yet wait for two replicas.
+// suggestAcksAll suggests acks=all together with min.insync.replicas=2. It skips producers that
+// already use acks=all with at least that minimum.
 func suggestAcksAll(fc *fixContext) []Fix {
 	ex := explainer{Log: &eventlog.Log{Spec: fc.spec}}
 	var fixes []Fix
@@ -208,8 +208,8 @@ func suggestMoreControllers(fc *fixContext) []Fix {
 	}}
 }
 
-// suggestSecondReplica suggests giving each unreplicated topic a follower that can take over.
-func suggestSecondReplica(fc *fixContext) []Fix {
+// suggestReplicationFactorTwo suggests giving each unreplicated topic a follower that can take over.
+func suggestReplicationFactorTwo(fc *fixContext) []Fix {
 	ex := explainer{Log: &eventlog.Log{Spec: fc.spec}}
 	var fixes []Fix
 	for i := range fc.spec.Topics {

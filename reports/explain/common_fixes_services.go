@@ -63,7 +63,7 @@ func suggestShorterCallTimeout(fc *fixContext) []Fix {
 // estimateP99Latencies estimates the 99th percentile latency of each service without faults,
 // including its downstream calls.
 func estimateP99Latencies(spec *scenario.Spec) []time.Duration {
-	latencies := make([]time.Duration, len(spec.Services)) // 0 means not yet computed
+	latencies := make([]time.Duration, len(spec.Services)) // p99 latency by service index; 0 until it has been computed
 	var estimate func(i int) time.Duration
 	estimate = func(i int) time.Duration {
 		if latencies[i] > 0 {
@@ -73,7 +73,7 @@ func estimateP99Latencies(spec *scenario.Spec) []time.Duration {
 		sum := 1 + service.Time.Time + 2*service.Network
 		switch service.Time.Distribution {
 		case scenario.ExponentialDistribution:
-			sum += 4 * service.Time.Time // the p99 of an exponential distribution is ln(100), about 5, times its mean
+			sum += 4 * service.Time.Time // Add four more means, because the p99 of an exponential distribution is ln(100), about 5, times its mean.
 		case scenario.LognormalDistribution:
 			sum += service.Time.P99 - service.Time.Time
 		case scenario.FixedDistribution:
@@ -90,8 +90,8 @@ func estimateP99Latencies(spec *scenario.Spec) []time.Duration {
 	return latencies
 }
 
-// suggestMoreLeafServiceInstances suggests more instances of the services that call no other service and so do
-// the actual work.
+// suggestMoreLeafServiceInstances suggests doubling the instances of each leaf service, which is a
+// service that calls no other service.
 func suggestMoreLeafServiceInstances(fc *fixContext) []Fix {
 	return suggestDoubledInstances(fc, func(int) bool { return true })
 }

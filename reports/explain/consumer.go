@@ -33,7 +33,7 @@ func (ex *explainer) findGroupThatMissedRecord(id int32) (group int32, found boo
 	partition := &ex.Partitions[ex.Batches[ex.Records[id].Batch].Partition]
 	for g := range ex.Spec.Groups {
 		spec := &ex.Spec.Groups[g]
-		retries := partition.RetrySourceTopic != nil && spec.Name == ex.producerOf(id).Name // a group reads its own retry topic
+		retries := partition.RetrySourceTopic != nil && spec.Name == ex.producerOf(id).Name // true if this is the group's own retry topic, which the group always reads
 		if retries || slices.Contains(spec.Topics, int(partition.Topic)) && !done[int32(g)] {
 			return int32(g), true
 		}
@@ -45,15 +45,15 @@ func (ex *explainer) findGroupThatMissedRecord(id int32) (group int32, found boo
 // failures and restarts, group state changes, and changes of the owner and the read position of
 // partition p.
 func (ex *explainer) addConsumerGroupSteps(group, p int32, from, to time.Duration) {
-	w := timeWindow{max(from, 0), to} // the window is open at 0, so it excludes the members' initial startup
+	w := timeWindow{max(from, 0), to} // Start the window no earlier than 0, so that the members' initial startup at time 0 is left out.
 	ex.addGroupMemberSteps(group, w)
 	for i := range ex.GroupStateChanges {
 		if g := &ex.GroupStateChanges[i]; w.contains(g.At) && g.Group == group {
 			ex.addBackgroundStep(g.At, "group %s is %s (generation %d)", ex.Spec.Groups[group].Name, g.State, g.Generation)
 		}
 	}
-	for i := range ex.OwnershipChanges {
-		if o := &ex.OwnershipChanges[i]; w.contains(o.At) && o.Partition == p && ex.Members[o.Member].Group == group {
+	for i := range ex.AssignmentChanges {
+		if o := &ex.AssignmentChanges[i]; w.contains(o.At) && o.Partition == p && ex.Members[o.Member].Group == group {
 			verb := "gives up"
 			if o.IsAssigned {
 				verb = "is assigned"
@@ -61,8 +61,8 @@ func (ex *explainer) addConsumerGroupSteps(group, p int32, from, to time.Duratio
 			ex.addBackgroundStep(o.At, "%s %s %s", ex.MemberName(o.Member), verb, ex.Partitions[p].Name)
 		}
 	}
-	for i := range ex.PositionChanges {
-		if x := &ex.PositionChanges[i]; w.contains(x.At) && x.Partition == p && ex.Members[x.Member].Group == group {
+	for i := range ex.ConsumerPositionChanges {
+		if x := &ex.ConsumerPositionChanges[i]; w.contains(x.At) && x.Partition == p && ex.Members[x.Member].Group == group {
 			ex.addBackgroundStep(x.At, "%s begins to read %s at offset %s: %s", ex.MemberName(x.Member), ex.Partitions[p].Name, formatCount(x.Offset), describePositionSource(x.Source))
 		}
 	}
@@ -79,18 +79,18 @@ func (ex *explainer) addGroupMemberSteps(group int32, w timeWindow) {
 	}
 	for i := range ex.Faults {
 		f := &ex.Faults[i]
-		spec := &ex.Spec.Faults[f.SpecIndex]
+		spec := &ex.Spec.Faults[f.ScenarioFaultIndex]
 		switch {
 		case !w.contains(f.At) || !isMember(f.Node) || spec.Kind != scenario.SlowDownstream:
 		case f.IsStart:
-			ex.addBackgroundStep(f.At, "%s: processing takes %s %g times as long", ex.faultName(f.SpecIndex), ex.NodeName(f.Node), spec.Factor)
+			ex.addBackgroundStep(f.At, "%s: processing takes %s %g times as long", ex.faultName(f.ScenarioFaultIndex), ex.NodeName(f.Node), spec.Factor)
 		default:
-			ex.addBackgroundStep(f.At, "%s: %s works at its own pace again", ex.faultName(f.SpecIndex), ex.NodeName(f.Node))
+			ex.addBackgroundStep(f.At, "%s: %s works at its own pace again", ex.faultName(f.ScenarioFaultIndex), ex.NodeName(f.Node))
 		}
 	}
 }
 
-func describePositionSource(why eventlog.PositionSource) string {
+func describePositionSource(why eventlog.StartOffsetSource) string {
 	switch why {
 	case eventlog.FromCommittedOffset:
 		return "the group's committed offset"
@@ -110,12 +110,12 @@ func describePositionSource(why eventlog.PositionSource) string {
 	return "it was told so"
 }
 
-// addCommitSteps adds a group's last successful commit for a partition up to the given time, and up
+// addOffsetCommitSteps adds a group's last successful commit for a partition up to the given time, and up
 // to two failed commits after it. It returns the committed offset.
-func (ex *explainer) addCommitSteps(group, p int32, until time.Duration) (offset int64, found bool) {
+func (ex *explainer) addOffsetCommitSteps(group, p int32, until time.Duration) (offset int64, found bool) {
 	var last *eventlog.OffsetCommit
-	for i := range ex.Commits {
-		c := &ex.Commits[i]
+	for i := range ex.OffsetCommits {
+		c := &ex.OffsetCommits[i]
 		if c.Group == group && c.Partition == p && c.At <= until && c.Error == "" {
 			last = c
 		}
@@ -125,8 +125,8 @@ func (ex *explainer) addCommitSteps(group, p int32, until time.Duration) (offset
 		offset, found = last.Offset, true
 	}
 	failed := 0
-	for i := range ex.Commits {
-		c := &ex.Commits[i]
+	for i := range ex.OffsetCommits {
+		c := &ex.OffsetCommits[i]
 		if c.Group == group && c.Partition == p && c.At <= until && (last == nil || c.At > last.At) && c.Error != "" {
 			failed++
 			if failed <= 2 {
@@ -166,7 +166,7 @@ func (ex *explainer) explainRetentionLoss(id int32) {
 		ex.addTimelineStep(at, "group %s has not read it: it is at offset %s of %s, and the record is at %s", spec.Name, formatCount(position), ex.Partitions[p].Name, formatCount(ex.recordOffset(id)))
 		ex.addConsumerGroupSteps(group, p, r.At-30*time.Second, at)
 	}
-	ex.addClusterSteps(p, r.At-ex.lookbackDuration(p, r.At), at, -1)
+	ex.addClusterSteps(p, r.At-ex.timelineLookbackDuration(p, r.At), at, -1)
 	ex.explanation.FailureMode = "retention"
 	ex.addKafkaRule("Retention deletes whole segments that are old or too much, read or not: it knows of no group. The leader deletes below its high watermark, and followers by themselves.",
 		"storage/.../log/UnifiedLog.java, deleteOldSegments; core/.../log/LogManager.scala, cleanupLogs")
@@ -266,8 +266,9 @@ func (ex *explainer) explainSkippedRecord(id int32) {
 		scenario.Override{Path: "consumers." + spec.Name + ".commit", Value: "after_processing"})
 }
 
-// findFirstDelivery returns the first poll that delivered an offset to a member of a group, and the
-// time of that member's next process event or else the end of the run.
+// findFirstDelivery returns the first poll that delivered an offset to a member of a consumer
+// group, or nil. It also returns when that member next changed state, for example by crashing, or
+// the end of the run if it never did.
 func (ex *explainer) findFirstDelivery(group, p int32, offset int64, after time.Duration) (*eventlog.Poll, time.Duration) {
 	for i := range ex.Polls {
 		x := &ex.Polls[i]
@@ -289,8 +290,8 @@ func (ex *explainer) findFirstDelivery(group, p int32, offset int64, after time.
 // first later one. It returns nil if there is none.
 func (ex *explainer) findCommitPastOffset(group, p int32, offset int64, until time.Duration) *eventlog.OffsetCommit {
 	var last *eventlog.OffsetCommit
-	for i := range ex.Commits {
-		if c := &ex.Commits[i]; c.Group == group && c.Partition == p && c.Error == "" && c.Offset > offset && (last == nil || c.At <= until) {
+	for i := range ex.OffsetCommits {
+		if c := &ex.OffsetCommits[i]; c.Group == group && c.Partition == p && c.Error == "" && c.Offset > offset && (last == nil || c.At <= until) {
 			last = c
 		}
 	}
@@ -299,9 +300,9 @@ func (ex *explainer) findCommitPastOffset(group, p int32, offset int64, until ti
 
 // findPositionPastOffset returns the first event after the given time in which a group member
 // started reading a partition beyond an offset, or nil.
-func (ex *explainer) findPositionPastOffset(group, p int32, offset int64, after time.Duration) *eventlog.PositionChange {
-	for i := range ex.PositionChanges {
-		if x := &ex.PositionChanges[i]; x.At >= after && x.Partition == p && x.Offset > offset && ex.Members[x.Member].Group == group {
+func (ex *explainer) findPositionPastOffset(group, p int32, offset int64, after time.Duration) *eventlog.ConsumerPositionChange {
+	for i := range ex.ConsumerPositionChanges {
+		if x := &ex.ConsumerPositionChanges[i]; x.At >= after && x.Partition == p && x.Offset > offset && ex.Members[x.Member].Group == group {
 			return x
 		}
 	}
@@ -310,12 +311,12 @@ func (ex *explainer) findPositionPastOffset(group, p int32, offset int64, after 
 
 // explainUndeliveredRecord explains a skipped record that was never delivered to any member of the
 // group.
-func (ex *explainer) explainUndeliveredRecord(id, group int32, until time.Duration, skip *eventlog.PositionChange) {
+func (ex *explainer) explainUndeliveredRecord(id, group int32, until time.Duration, skip *eventlog.ConsumerPositionChange) {
 	p, from := ex.Batches[ex.Records[id].Batch].Partition, ex.Records[id].At
 	spec, producer := &ex.Spec.Groups[group], ex.producerOf(id)
 	ex.explanation.FailureMode = "position past it"
-	ex.addClusterSteps(p, from-ex.lookbackDuration(p, from), until, -1)
-	if skip != nil && ex.blameClusterSwitch(spec, from, skip.At) {
+	ex.addClusterSteps(p, from-ex.timelineLookbackDuration(p, from), until, -1)
+	if skip != nil && ex.blameClusterFailover(spec, from, skip.At) {
 		return
 	}
 	if skip != nil && skip.Source != eventlog.FromCommittedOffset && skip.Source != eventlog.FromTruncationOffset && skip.Source != eventlog.FromLogStart {
@@ -363,7 +364,7 @@ func (ex *explainer) explainDuplicateProcessing() bool {
 	if firstRead == nil {
 		return false
 	}
-	ex.explanation.Title = fmt.Sprintf("%s was processed twice by group %s: %s processed again in this run.", capitalize(ex.recordName(id)), spec.Name, describeFirstOfNRecords(n))
+	ex.explanation.Title = fmt.Sprintf("%s was processed twice by group %s: %s processed again in this run.", capitalize(ex.recordName(id)), spec.Name, formatRecordCountPhrase(n))
 	ex.addTimelineStep(ex.Records[id].At, "generated by the application: %s", ex.recordName(id))
 	ex.addAppendSteps(ex.leaderAppendsOfBatch(ex.Records[id].Batch), ex.Records[id].IndexInBatch)
 	ex.addTimelineStep(firstRead.At, "processed by %s: offset %s of %s", ex.MemberName(firstRead.Member), formatCount(firstRead.Offset), ex.Partitions[p].Name)
@@ -375,7 +376,7 @@ func (ex *explainer) explainDuplicateProcessing() bool {
 			formatDuration(spec.Config.MaxPollInterval), ex.MemberName(overduePoll.Member))
 	}
 	begin := ex.rereadStartTime(reread, firstRead.At)
-	committed, hasCommit := ex.addCommitSteps(group, p, begin)
+	committed, hasCommit := ex.addOffsetCommitSteps(group, p, begin)
 	ex.addTimelineStep(reread.At, "processed again, by %s, at offset %s", ex.MemberName(reread.Member), formatCount(reread.Offset))
 	ex.addConsumerGroupSteps(group, p, from, reread.At)
 	ex.blameDuplicateProcessing(reread, firstRead, spec, committed, hasCommit)
@@ -386,8 +387,8 @@ func (ex *explainer) explainDuplicateProcessing() bool {
 // partition.
 func (ex *explainer) rereadStartTime(reread *eventlog.ProcessedRecord, after time.Duration) time.Duration {
 	at := reread.At
-	for i := range ex.PositionChanges {
-		if x := &ex.PositionChanges[i]; x.Member == reread.Member && x.Partition == reread.Partition && x.At <= reread.At && x.At >= after {
+	for i := range ex.ConsumerPositionChanges {
+		if x := &ex.ConsumerPositionChanges[i]; x.Member == reread.Member && x.Partition == reread.Partition && x.At <= reread.At && x.At >= after {
 			at = x.At
 		}
 	}
@@ -408,7 +409,7 @@ func (ex *explainer) blameDuplicateProcessing(reread, firstRead *eventlog.Proces
 		ex.blameOverduePoll(overduePoll, spec)
 		return
 	}
-	if ex.blameClusterSwitch(spec, firstRead.At, reread.At) {
+	if ex.blameClusterFailover(spec, firstRead.At, reread.At) {
 		return
 	}
 	ex.explanation.FailureMode = "redelivered"
@@ -427,7 +428,7 @@ func (ex *explainer) blameDuplicateProcessing(reread, firstRead *eventlog.Proces
 	case scenario.CommitAfterEachPoll:
 		ex.addFix(fmt.Sprintf("a smaller max.poll.records than %s", formatLimit(spec.Config.MaxPollRecords)), "more polls and commits for as many records",
 			consumerConfigOverride(spec, "max.poll.records", max(1, min(spec.Config.MaxPollRecords, 500)/10)))
-	case scenario.CommitBeforeProcessing: // no fix applies: the commit had not yet succeeded when the partition was reassigned
+	case scenario.CommitBeforeProcessing: // Suggest no setting, because this mode already commits as early as possible.
 	}
 	ex.addManualFix("processing that may be done twice (idempotent, or with the offset stored beside the result)", "work in the application, and nothing in Kafka")
 }

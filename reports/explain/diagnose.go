@@ -25,7 +25,7 @@ type ReplayFunc func() (*eventlog.Log, error)
 // The explanation is nil if the event log contains nothing worth explaining, such as a lag of
 // barely a second.
 func Diagnose(set *result.Set, spec *scenario.Spec, metric string, run int, replay ReplayFunc) (*Explanation, error) {
-	rd := &runDiagnoser{results: set, spec: spec, runIndex: run, replay: replay}
+	rd := &runDiagnoser{results: set, spec: spec, runIndex: run, replayRun: replay}
 	explanation := rd.diagnose(metric)
 	if rd.replayErr != nil || explanation == nil {
 		return nil, rd.replayErr
@@ -50,21 +50,21 @@ func IsQuickToReplay(set *result.Set) bool {
 // A runDiagnoser finds root causes in one simulation run. It holds the run's scenario, its metrics
 // and time series, and its event log, which is produced on demand by simulating the run again.
 type runDiagnoser struct {
-	results  *result.Set
-	spec     *scenario.Spec
-	runIndex int
-	replay   ReplayFunc
+	results   *result.Set
+	spec      *scenario.Spec
+	runIndex  int
+	replayRun ReplayFunc
 
 	hasReplayed bool
 	eventLog    *eventlog.Log
-	replayErr   error // error returned by replay
+	replayErr   error // error from simulating the run again to obtain its event log
 }
 
 // loadEventLog returns the event log of the run, or nil if it has none. The first call simulates
 // the run again to produce the log.
 func (rd *runDiagnoser) loadEventLog() *eventlog.Log {
-	if !rd.hasReplayed && rd.replay != nil {
-		rd.eventLog, rd.replayErr = rd.replay()
+	if !rd.hasReplayed && rd.replayRun != nil {
+		rd.eventLog, rd.replayErr = rd.replayRun()
 	}
 	rd.hasReplayed = true
 	return rd.eventLog
@@ -95,7 +95,7 @@ func (rd *runDiagnoser) diagnose(metric string) *Explanation {
 	default:
 		explanation = rd.diagnoseFlowModel(metric)
 	}
-	if explanation != nil && explanation.FailureMode == "retention" { // the root cause is whatever made the group lag
+	if explanation != nil && explanation.FailureMode == "retention" { // Records lost to retention are a result of consumer lag, so report the cause of the lag.
 		if lag := rd.diagnose(MetricLag); lag != nil && lag.FailureMode != failureModeUnknown && (lag.Group == explanation.Group || explanation.Group == "") {
 			explanation.RootCause = lag.RootCause + "; retention then deleted unread records"
 			explanation.Fixes = append(explanation.Fixes, lag.Fixes...)
@@ -104,15 +104,16 @@ func (rd *runDiagnoser) diagnose(metric string) *Explanation {
 	return explanation
 }
 
-// diagnoseBatchModel explains a metric of the batch model. It prefers the event log, except in a run so
-// large that the log may be incomplete or not replayed at all.
+// diagnoseBatchModel explains a metric of a batch model run, normally from the run's event log. For
+// a very large run it tries the stored metrics first, because the log may be incomplete or too slow
+// to produce.
 func (rd *runDiagnoser) diagnoseBatchModel(metric string) *Explanation {
 	if !IsQuickToReplay(rd.results) {
 		if explanation := rd.diagnoseFromMetrics(metric); explanation != nil {
 			return explanation
 		}
 	}
-	if rd.replay == nil {
+	if rd.replayRun == nil {
 		return &Explanation{
 			Title: rd.titleForMetric(metric), FailureMode: failureModeUnknown,
 			RootCause: "not determined, because this run takes long to replay; add --explain to analyze it",
@@ -123,7 +124,7 @@ func (rd *runDiagnoser) diagnoseBatchModel(metric string) *Explanation {
 		return rd.attributeLagToProduceStall(explanation)
 	}
 	if explanation != nil && explanation.RootCause == describeFailureMode(failureModeLoad) {
-		if why := rd.describeSaturation(); why != "" {
+		if why := rd.describeSaturatedBrokerResource(); why != "" {
 			explanation.RootCause = why
 		}
 	}
@@ -134,7 +135,7 @@ func (rd *runDiagnoser) diagnoseBatchModel(metric string) *Explanation {
 // full disk or an ISR below min.insync.replicas. It returns nil otherwise. It works for both the
 // batch model and the flow model.
 func (rd *runDiagnoser) diagnoseFromMetrics(metric string) *Explanation {
-	if !slices.Contains([]string{MetricStall, eventlog.LostBuffer.MetricName(), eventlog.LostExpired.MetricName(), eventlog.LostUnconfirmed.MetricName()}, metric) {
+	if !slices.Contains([]string{MetricStall, eventlog.LostToFullBuffer.MetricName(), eventlog.LostExpired.MetricName(), eventlog.LostUnconfirmed.MetricName()}, metric) {
 		return nil
 	}
 	if explanation := rd.explainFullDisk(metric); explanation != nil {
@@ -143,12 +144,13 @@ func (rd *runDiagnoser) diagnoseFromMetrics(metric string) *Explanation {
 	return rd.explainBelowMinISR(metric)
 }
 
-// attributeLagToProduceStall replaces a lag explanation with that of a produce stall if no record
-// waited for its consumer for even half of the run's lag. Lag is measured as the age of a record,
-// which includes the time that the record spent in its producer.
+// attributeLagToProduceStall checks whether consumer lag really arose in the producers. Lag is
+// measured as the age of a record, which includes the time that the record spent in its producer.
+// If waiting for consumers accounts for less than half of the lag and a produce stall for at least
+// half, it returns the explanation of the stall.
 func (rd *runDiagnoser) attributeLagToProduceStall(explanation *Explanation) *Explanation {
 	lag := rd.metricDuration(MetricLag)
-	if explanation != nil && 2*explanation.delay >= lag {
+	if explanation != nil && 2*explanation.stallOrLagDuration >= lag {
 		return explanation
 	}
 	if 2*rd.metricDuration(MetricStall) >= lag {
@@ -271,8 +273,8 @@ func largestBy[T any](all []T, size func(*T) float64) (found *T) {
 	return found
 }
 
-// describeSaturation names a broker resource that was fully used during the run, or returns "".
-func (rd *runDiagnoser) describeSaturation() string {
+// describeSaturatedBrokerResource names a broker resource that was fully used during the run, or returns "".
+func (rd *runDiagnoser) describeSaturatedBrokerResource() string {
 	const saturationThreshold = 0.95
 	resources := []string{"disk", "network", "cpu"}
 	peak := func(r *string) float64 { return rd.metricValue("broker.utilization.peak{resource=" + *r + "}") }

@@ -27,7 +27,7 @@ func (rd *runDiagnoser) diagnoseFlowModel(metric string) *Explanation {
 			return rd.unknownExplanation(metric, "the result has no time series of requests")
 		}
 		return &Explanation{Title: title, FailureMode: "unanswered requests", RootCause: why}
-	case eventlog.LostRetention.MetricName():
+	case eventlog.LostToRetention.MetricName():
 		return rd.explanationForFailureMode(metric, "retention")
 	case eventlog.LostSkipped.MetricName():
 		return rd.explainSkippedRecords()
@@ -89,12 +89,12 @@ func (rd *runDiagnoser) explainFailedWrites(metric string) *Explanation {
 	if explanation := rd.explainFromEvents(metric); explanation != nil && metric != MetricStall {
 		return explanation
 	}
-	if rd.metricDuration(MetricStall) >= MinReportedDelay { // the replay on a scaled-down cluster rarely fills producer buffers, so explain the stall instead
+	if rd.metricDuration(MetricStall) >= MinReportedDelay { // Explain the longest produce stall instead, because the scaled-down replay rarely fills producer buffers.
 		if explanation := rd.blameLongestStall(metric); explanation != nil {
 			return explanation
 		}
 	}
-	if why := rd.describeSaturation(); why != "" {
+	if why := rd.describeSaturatedBrokerResource(); why != "" {
 		return &Explanation{Title: rd.titleForMetric(metric), FailureMode: failureModeLoad, RootCause: why}
 	}
 	return rd.unknownExplanation(metric, "no broker incident, quota or full disk accounts for it")
@@ -105,7 +105,7 @@ func (rd *runDiagnoser) explainFailedWrites(metric string) *Explanation {
 // names that fault and has no timeline.
 func (rd *runDiagnoser) blameLongestStall(metric string) *Explanation {
 	explanation, stall, faults := rd.explainFromEvents(MetricStall), rd.metricDuration(MetricStall), rd.brokerFaults()
-	if explanation == nil || len(faults) > 1 && 2*explanation.delay < stall {
+	if explanation == nil || len(faults) > 1 && 2*explanation.stallOrLagDuration < stall {
 		if f := rd.lastFaultBeforeAckRateDrop(faults); f != nil && (explanation == nil || f != faults[0]) {
 			return &Explanation{
 				Title: rd.titleForMetric(metric), FailureMode: "fault",
@@ -144,7 +144,7 @@ func (rd *runDiagnoser) lastFaultBeforeAckRateDrop(faults []*scenario.Fault) (la
 	if len(faults) == 1 {
 		return faults[0]
 	}
-	if slices.Max(shortfall) < 1e-3 { // the stalls were too short to appear in the time series
+	if slices.Max(shortfall) < 1e-3 { // Blame no fault if the stalls were too short to appear in the time series.
 		return nil
 	}
 	at := rd.results.Grid.At(slices.Index(shortfall, slices.Max(shortfall)))

@@ -157,8 +157,10 @@ func TestDiagnoseFindsRootCause(t *testing.T) {
 	}
 }
 
-// flagsOf returns the overrides of a fix as text.
-func flagsOf(fix explain.Fix) []string { return explain.ToResultFixes([]explain.Fix{fix})[0].Overrides }
+// setFlagsOfFix returns a fix's scenario overrides as PATH=VALUE strings.
+func setFlagsOfFix(fix explain.Fix) []string {
+	return explain.ToResultFixes([]explain.Fix{fix})[0].Overrides
+}
 
 func TestLagFromOpenTransactionIsDiagnosedAndFixed(t *testing.T) {
 	effort.SkipIfShort(t)
@@ -177,9 +179,9 @@ func TestLagFromOpenTransactionIsDiagnosedAndFixed(t *testing.T) {
 	if slices.ContainsFunc(explanation.Rules, func(r explain.KafkaRule) bool { return strings.Contains(r.Description, "more members than partitions") }) {
 		t.Errorf("an unrelated rule is given: %v", explanation.Rules)
 	}
-	// Even with the fix, the dead consumer's partitions are reassigned only after
-	// session.timeout.ms (45 s).
-	if _, fixed := simulateTestdataScenario(t, "open-transaction", "batch", append(flagsOf(explanation.Fixes[0]), slower)...); maxMetricValue(t, fixed, explain.MetricLag) > 60 {
+	// Allow 60 s of lag with the fix, because the dead consumer's partitions are still reassigned
+	// only after session.timeout.ms (45 s).
+	if _, fixed := simulateTestdataScenario(t, "open-transaction", "batch", append(setFlagsOfFix(explanation.Fixes[0]), slower)...); maxMetricValue(t, fixed, explain.MetricLag) > 60 {
 		t.Errorf("with %v the lag is %v s, want 60 at most", explanation.Fixes[0].Overrides, maxMetricValue(t, fixed, explain.MetricLag))
 	}
 }
@@ -189,11 +191,11 @@ func TestFullDiskIsDiagnosedAndFixed(t *testing.T) {
 	t.Parallel()
 	spec, set := simulateTestdataScenario(t, "full-disk", "flow")
 	explanation := diagnose(t, set, spec, "records.lost.buffer")
-	if !strings.HasPrefix(explanation.RootCause, "a disk was full at 215 s") || len(explanation.Fixes) != 2 { // a 10 GiB disk fills in 215 s at 50 MB/s
+	if !strings.HasPrefix(explanation.RootCause, "a disk was full at 215 s") || len(explanation.Fixes) != 2 { // Expect 215 s, the time that a 10 GiB disk takes to fill at 50 MB/s.
 		t.Fatalf("the cause is %q, with the fixes %v", explanation.RootCause, explanation.Fixes)
 	}
 	for _, fix := range explanation.Fixes {
-		if _, fixed := simulateTestdataScenario(t, "full-disk", "flow", flagsOf(fix)...); maxMetricValue(t, fixed, "records.lost.buffer") > 0 || maxMetricValue(t, fixed, "disk.used") >= 1 {
+		if _, fixed := simulateTestdataScenario(t, "full-disk", "flow", setFlagsOfFix(fix)...); maxMetricValue(t, fixed, "records.lost.buffer") > 0 || maxMetricValue(t, fixed, "disk.used") >= 1 {
 			t.Errorf("the disk still fills with %v", fix.Overrides)
 		}
 	}
@@ -205,7 +207,8 @@ func TestFullDiskIsDiagnosedAndFixed(t *testing.T) {
 	}
 }
 
-// A lag that nothing in the scenario accounts for is not blamed on the group's capacity or its autoscaler.
+// If the scenario contains no cause for a consumer lag, the diagnosis must be "unknown". It must
+// not blame the group's capacity or its autoscaler.
 func TestUnknownCauseIsReportedAsUnknown(t *testing.T) {
 	t.Parallel()
 	spec := mustParse(t, `scenario: idle

@@ -44,9 +44,9 @@ func (ex *explainer) attributeToFullDisk() {
 		"no leader to read from", "silent replica", "no coordinator", "new leader", "not written",
 	}
 	losses := []string{"crash tail", "lagging follower", "unclean election", "no leader at the end", "never arrived", "sent again"}
-	for _, full := range ex.FullDisks {
+	for _, full := range ex.DiskFullEvents {
 		_, down := ex.outageAt(full.Broker, max(full.At, ex.clusterEventWindow.from))
-		affected := ex.explanation.FailureMode == "no controller" || ex.explanation.FailureMode == "no coordinator" || ex.isReplicaOrController(ex.partition, full.Broker)
+		affected := ex.explanation.FailureMode == "no controller" || ex.explanation.FailureMode == "no coordinator" || ex.isReplicaOrController(ex.timelinePartitionIndex, full.Broker)
 		switch {
 		case !down || !affected || full.At > ex.clusterEventWindow.to || ex.isUnrelatedFailover(full):
 		case slices.Contains(outages, ex.explanation.FailureMode):
@@ -60,9 +60,9 @@ func (ex *explainer) attributeToFullDisk() {
 }
 
 // isUnrelatedFailover reports whether the explained problem is a failover that the full disk did
-// not cause. That is the case if the broker with the full disk must already have been fenced when
-// the explained events began.
-func (ex *explainer) isUnrelatedFailover(full eventlog.FullDisk) bool {
+// not cause. A failover is unrelated if the disk filled so much earlier that the controller must
+// already have fenced its broker.
+func (ex *explainer) isUnrelatedFailover(full eventlog.DiskFullEvent) bool {
 	failover := slices.Contains([]string{"dead leader", "silent follower", "election", "silent replica", "new leader"}, ex.explanation.FailureMode)
 	return failover && full.At+ex.maxFencingDelay() < ex.clusterEventWindow.from
 }
@@ -98,15 +98,16 @@ func (rd *runDiagnoser) explainFullDisk(metric string) *Explanation {
 		cluster = topic.Cluster
 	}
 	if rd.spec.Clusters[cluster].Brokers[0].Hardware.Disk == 0 && len(rd.spec.Clusters) > 1 {
-		return nil // this cluster has no disk size limit, so the full disk is in another cluster
+		return nil // Give up: this cluster's disks are unlimited, so the full disk belongs to another cluster.
 	}
 	explanation := &Explanation{Title: rd.titleForMetric(metric), Steps: []TimelineStep{{at, "the first disk is full, and its broker stops", true}}}
 	explanation.blameFullDisk(rd.spec, cluster, at)
 	return explanation
 }
 
-// diskUsage estimates how much each topic of a cluster stores on one broker.
-type diskUsage struct {
+// brokerDiskUsageEstimate holds the estimated disk space that each topic of a cluster uses on one
+// broker.
+type brokerDiskUsageEstimate struct {
 	spec              *scenario.Spec
 	cluster           *scenario.Cluster
 	smallestDiskBytes float64 // capacity of the cluster's smallest broker disk
@@ -116,7 +117,7 @@ type diskUsage struct {
 type topicDiskUsage struct {
 	*scenario.Topic
 	replicasPerBroker float64 // number of the topic's replicas on the broker that hosts the most
-	bytesPerSecond    float64 // write rate of one partition
+	bytesPerSecond    float64 // bytes written to one partition of the topic per second
 	retainedBytes     float64 // bytes stored per broker at the retention limit, or at the end of the run if there is no limit
 }
 
@@ -124,8 +125,8 @@ type topicDiskUsage struct {
 // designed to fill. The remaining space absorbs uneven partitions and traffic peaks.
 const targetDiskUtilization = 0.7
 
-func estimateDiskUsage(spec *scenario.Spec, cluster int) *diskUsage {
-	u := &diskUsage{spec: spec, cluster: &spec.Clusters[cluster], smallestDiskBytes: math.Inf(1)}
+func estimateDiskUsage(spec *scenario.Spec, cluster int) *brokerDiskUsageEstimate {
+	u := &brokerDiskUsageEstimate{spec: spec, cluster: &spec.Clusters[cluster], smallestDiskBytes: math.Inf(1)}
 	for i := range u.cluster.Brokers {
 		if h := u.cluster.Brokers[i].Hardware; h != nil && h.Disk > 0 {
 			u.smallestDiskBytes = min(u.smallestDiskBytes, float64(h.Disk))
@@ -150,7 +151,7 @@ func estimateDiskUsage(spec *scenario.Spec, cluster int) *diskUsage {
 	return u
 }
 
-func (u *diskUsage) totalBytes() (sum float64) {
+func (u *brokerDiskUsageEstimate) totalBytes() (sum float64) {
 	for i := range u.usageByTopic {
 		sum += u.usageByTopic[i].retainedBytes
 	}
@@ -158,7 +159,7 @@ func (u *diskUsage) totalBytes() (sum float64) {
 }
 
 // suggestLargerDisks suggests disks that are large enough for all retained data.
-func (u *diskUsage) suggestLargerDisks() []Fix {
+func (u *brokerDiskUsageEstimate) suggestLargerDisks() []Fix {
 	if math.IsInf(u.smallestDiskBytes, 1) {
 		return nil
 	}
@@ -172,7 +173,7 @@ func (u *diskUsage) suggestLargerDisks() []Fix {
 
 // suggestSmallerRetention suggests a retention.bytes that fits the disks. Small topics keep all
 // their data, and the others share the remaining space in proportion to their traffic.
-func (u *diskUsage) suggestSmallerRetention() []Fix {
+func (u *brokerDiskUsageEstimate) suggestSmallerRetention() []Fix {
 	freeBytes, inflow := targetDiskUtilization*u.smallestDiskBytes, 0.0
 	var large []topicDiskUsage
 	for _, x := range u.usageByTopic {
@@ -188,7 +189,7 @@ func (u *diskUsage) suggestSmallerRetention() []Fix {
 	// A log can exceed retention.bytes by up to one segment, plus the data that arrives before the
 	// next retention check and during the file deletion delay.
 	const shortCheckInterval, segmentsPerLog = 10 * time.Second, 8
-	retainedSeconds, checkInterval := freeBytes/inflow, u.cluster.Config.RetentionCheckInterval // seconds of traffic that fit on the disk
+	retainedSeconds, checkInterval := freeBytes/inflow, u.cluster.Config.RetentionCheckInterval // retainedSeconds is how many seconds of traffic fit on the disk.
 	var topicOverrides, brokerOverrides []scenario.Override
 	if checkInterval > shortCheckInterval && checkInterval.Seconds() > retainedSeconds/4 {
 		checkInterval = shortCheckInterval

@@ -57,15 +57,15 @@ type Explanation struct {
 	Title             string         // one-sentence summary of the loss, duplicate or delay
 	FailureMode       string         // short identifier of the cause, such as "dead leader"
 	RootCause         string         // the cause in words, printed after "Why" in the run summary
-	Group             string         // the affected consumer group, or ""
+	Group             string         // name of the affected consumer group, or "" if there is none
 	Steps             []TimelineStep // the timeline of events, in chronological order
 	Rules             []KafkaRule
 	Fixes             []Fix
-	UsesClockTime     bool // print times as hh:mm:ss, for runs of an hour or more
-	IsSampledIncident bool // the timeline comes from a separate simulation of one incident on a scaled-down cluster
+	UsesClockTime     bool // true if times are printed as hh:mm:ss, as in runs of an hour or more
+	IsSampledIncident bool // true if the timeline comes from a separate simulation of one incident on a scaled-down cluster
 
-	eventLog *eventlog.Log // the log that the timeline was built from, or nil
-	delay    time.Duration // length of the stall or lag in eventLog
+	eventLog           *eventlog.Log // the log that the timeline was built from, or nil
+	stallOrLagDuration time.Duration // duration of the explained stall or consumer lag, as recorded in eventLog
 }
 
 // A TimelineStep is one event in the timeline of an explanation. At is measured from the start of
@@ -74,7 +74,7 @@ type TimelineStep struct {
 	At          time.Duration
 	Description string
 
-	isAboutRecordOrStall bool // false for background events in the cluster, which may be omitted
+	isAboutRecordOrStall bool // true if the event concerns the explained record or stall; false for background cluster events
 }
 
 // A KafkaRule describes the Kafka behavior that caused a loss, duplicate or delay. Source cites
@@ -129,12 +129,12 @@ func Explain(log *eventlog.Log, metric string) (Explanation, bool) {
 type explainer struct {
 	*eventlog.Log
 	explanation           Explanation
-	blamedFaultStartTimes []time.Duration // timeline steps at these times are never omitted
+	blamedFaultStartTimes []time.Duration // start times of the injected faults that caused the problem; trimming keeps their timeline steps
 
-	// partition and clusterEventWindow hold the arguments of the latest call to addClusterSteps:
-	// the partition and the period whose cluster events were added to the timeline.
-	partition          int32
-	clusterEventWindow timeWindow
+	// timelinePartitionIndex and clusterEventWindow identify the partition and the period whose
+	// cluster events addClusterSteps most recently added to the timeline.
+	timelinePartitionIndex int32
+	clusterEventWindow     timeWindow
 }
 
 // addTimelineStep adds an event that concerns the explained record or stall.
@@ -232,9 +232,9 @@ func pluralize[N int | int32 | int64](n N, noun string) string {
 	return formatCount(n) + " " + noun + "s"
 }
 
-// describeFirstOfNRecords returns "the first of n records that were", or "the only one that was" if
+// formatRecordCountPhrase returns "the first of n records that were", or "the only one that was" if
 // n is 1. The caller appends the outcome, such as "lost".
-func describeFirstOfNRecords[N int | int64](n N) string {
+func formatRecordCountPhrase[N int | int64](n N) string {
 	if n == 1 {
 		return "the only one that was"
 	}

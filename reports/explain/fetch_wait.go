@@ -19,7 +19,7 @@ func describeFetchWaitLag(spec *scenario.Spec, g *scenario.Group, members int, l
 	// one fetch response must wait for the next response, and then be processed.
 	const maxFetchWaits = 3
 	w := spec.EstimateFetchWait(g, members)
-	if !w.LimitsThroughput && lag > maxFetchWaits*w.Wait || w.Wait == 0 {
+	if !w.LimitsThroughput && lag > maxFetchWaits*w.BrokerWaitTime || w.BrokerWaitTime == 0 {
 		return ""
 	}
 	why := fmt.Sprintf("brokers hold each fetch of %s for up to %s (fetch.max.wait.ms) while they wait for %s bytes (fetch.min.bytes)",
@@ -44,8 +44,8 @@ func (ex *explainer) blameFetchWait(w *recordWait, group int32) bool {
 // suggestShorterFetchWait suggests Kafka's default fetch.max.wait.ms for a group whose fetches wait
 // much longer.
 func suggestShorterFetchWait(fc *fixContext) []Fix {
-	const defaultFetchWait = 500 * time.Millisecond // the Java consumer's default (ConsumerConfig.DEFAULT_FETCH_MAX_WAIT_MS)
-	if fc.group == nil || fc.spec.EstimateFetchWait(fc.group, fc.group.Members).Wait < 2*defaultFetchWait {
+	const defaultFetchWait = 500 * time.Millisecond // default fetch.max.wait.ms of the Java consumer (ConsumerConfig.DEFAULT_FETCH_MAX_WAIT_MS)
+	if fc.group == nil || fc.spec.EstimateFetchWait(fc.group, fc.group.Members).BrokerWaitTime < 2*defaultFetchWait {
 		return nil
 	}
 	return []Fix{{

@@ -12,7 +12,7 @@ import (
 // A Fix is a change that would have prevented or reduced a problem, together with its trade-off.
 type Fix struct {
 	Description string
-	Overrides   []scenario.Override // the change as --set flags; empty if a scenario cannot express it
+	Overrides   []scenario.Override // scenario settings that apply the fix, like --set flags; empty if the fix cannot be simulated
 	TradeOff    string
 }
 
@@ -108,8 +108,8 @@ func deliveryTimeoutOverride(p *scenario.Producer, d time.Duration) scenario.Ove
 	return producerConfigOverride(p, "delivery.timeout.ms", d)
 }
 
-// maxTimeout is the longest timeout that a 32-bit Kafka setting can hold.
-const maxTimeout = math.MaxInt32 * time.Millisecond
+// maxKafkaTimeout is the longest timeout that a 32-bit Kafka setting can hold.
+const maxKafkaTimeout = math.MaxInt32 * time.Millisecond
 
 // replicationFactorOverrides returns the overrides that set a topic's replication factor and add
 // brokers if necessary. It returns nil if the scenario assigns the replicas explicitly.

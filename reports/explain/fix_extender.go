@@ -19,17 +19,17 @@ const (
 // A fixExtender takes a fix that was suggested for one producer, topic or consumer group (the
 // origin) and rewrites it for the others that have the same problem (the peers).
 type fixExtender struct {
-	spec            *scenario.Spec
-	metric          string
-	affected        AffectedResources
-	producersByName map[string]*scenario.Producer
-	topicsByName    map[string]*scenario.Topic
-	groupsByName    map[string]*scenario.Group
+	spec              *scenario.Spec
+	metricName        string
+	affectedResources AffectedResources
+	producersByName   map[string]*scenario.Producer
+	topicsByName      map[string]*scenario.Topic
+	groupsByName      map[string]*scenario.Group
 }
 
 func newFixExtender(spec *scenario.Spec, metric string, affected AffectedResources) *fixExtender {
 	return &fixExtender{
-		spec: spec, metric: metric, affected: affected,
+		spec: spec, metricName: metric, affectedResources: affected,
 		producersByName: indexByName(spec.Producers, func(p *scenario.Producer) string { return p.Name }),
 		topicsByName:    indexByName(spec.Topics, func(t *scenario.Topic) string { return t.Name }),
 		groupsByName:    indexByName(spec.Groups, func(g *scenario.Group) string { return g.Name }),
@@ -61,10 +61,10 @@ func findResourceForFlag[T any](flag, list string, index map[string]*T) (entry *
 // problem.
 func (e *fixExtender) targetsUnaffectedResource(fix result.Fix) bool {
 	if topic, _ := findResourceForFlag(fix.Overrides[0], "topics", e.topicsByName); topic != nil {
-		return len(e.affected.Topics) > 0 && !slices.Contains(e.affected.Topics, topic.Name)
+		return len(e.affectedResources.Topics) > 0 && !slices.Contains(e.affectedResources.Topics, topic.Name)
 	}
 	p, _ := findResourceForFlag(fix.Overrides[0], "producers", e.producersByName)
-	return p != nil && len(e.affected.Producers) > 0 && !slices.Contains(e.affected.Producers, p.Name)
+	return p != nil && len(e.affectedResources.Producers) > 0 && !slices.Contains(e.affectedResources.Producers, p.Name)
 }
 
 // extendToAffectedResources returns a proposal that applies a fix to every affected producer, topic
@@ -75,17 +75,17 @@ func (e *fixExtender) extendToAffectedResources(fix result.Fix) FixProposal {
 	var peers []string
 	var rewrite func(peer string) []string
 	if origin, _ := findResourceForFlag(fix.Overrides[0], "producers", e.producersByName); origin != nil {
-		p.resourceKind, p.FlagsByResource[0].Name, peers = resourceKindProducer, origin.Name, e.affected.Producers
+		p.resourceKind, p.FlagsByResource[0].Name, peers = resourceKindProducer, origin.Name, e.affectedResources.Producers
 		p.mustNameResources = len(e.producersByName) > 1
 		rewrite = func(peer string) []string {
 			return e.rewriteForProducer(fix.Overrides, origin, e.producersByName[peer])
 		}
 	} else if origin, _ := findResourceForFlag(fix.Overrides[0], "topics", e.topicsByName); origin != nil {
-		p.resourceKind, p.FlagsByResource[0].Name, peers = resourceKindTopic, origin.Name, e.affected.Topics
+		p.resourceKind, p.FlagsByResource[0].Name, peers = resourceKindTopic, origin.Name, e.affectedResources.Topics
 		p.mustNameResources, p.otherChangedTopicNames = len(e.topicsByName) > 1, e.topicsChangedBy(fix.Overrides[1:])
 		rewrite = func(peer string) []string { return e.rewriteForTopic(fix.Overrides, e.topicsByName[peer]) }
 	} else if origin, _ := findResourceForFlag(fix.Overrides[0], "consumers", e.groupsByName); origin != nil {
-		p.resourceKind, p.FlagsByResource[0].Name, peers = resourceKindGroup, origin.Name, e.affected.Groups
+		p.resourceKind, p.FlagsByResource[0].Name, peers = resourceKindGroup, origin.Name, e.affectedResources.Groups
 		p.mustNameResources = len(e.groupsByName) > 1
 		rewrite = func(peer string) []string { return e.rewriteForGroup(fix.Overrides, origin, e.groupsByName[peer]) }
 	}
@@ -117,7 +117,7 @@ func (e *fixExtender) topicsChangedBy(flags []string) []string {
 func (e *fixExtender) rewriteForProducer(flags []string, origin, peer *scenario.Producer) []string {
 	var rewritten []string
 	isAcksAll := flags[0] == producerConfigOverride(origin, "acks", "all").String()
-	if isAcksAll { // recompute the replication settings for the other producer's topics
+	if isAcksAll { // Recompute the acks=all overrides, because the peer's topics may need other replication settings.
 		t := explainer{Log: &eventlog.Log{Spec: e.spec}}
 		if rewritten = overridesToFlags(t.acksAllOverrides(peer)); len(rewritten) == 0 {
 			return nil
@@ -149,8 +149,8 @@ func overridesToFlags(overrides []scenario.Override) []string {
 	return flags
 }
 
-// changesSameDirection reports whether value is above both origin and peer or below both. If so, it
-// moves two resources' current settings in the same direction.
+// changesSameDirection reports whether a suggested value would raise both of two current settings,
+// origin and peer, or lower both.
 func changesSameDirection[N ~int | ~int64](origin, peer N, value float64) bool {
 	return (float64(origin)-value)*(float64(peer)-value) > 0
 }
@@ -172,7 +172,7 @@ func flagForOtherProducer(origin, peer *scenario.Producer, key, value string) []
 		}
 	case "config.acks":
 		applies = o.Acks == p.Acks
-	case "config.enable.idempotence": // idempotence needs acks=all, which the fix adds only if the original producer lacked it
+	case "config.enable.idempotence": // Idempotence requires acks=all, so the peer must already use it unless the fix also sets it.
 		applies = o.Idempotence == p.Idempotence && (p.Acks == scenario.AcksAll || o.Acks != scenario.AcksAll)
 	case "keys":
 		applies = peer.Keys.Count > 0
@@ -236,8 +236,8 @@ func (e *fixExtender) rewriteForTopic(flags []string, peer *scenario.Topic) []st
 }
 
 // topicNeedsChange reports whether a setting that was suggested for the topic origin should also be
-// applied to the topic peer. Retention limits are applied only if they are increases, because a
-// topic that suffers from a full disk need not be the one that filled it.
+// applied to the topic peer. Retention limits are only ever raised for peer, never lowered. A topic
+// affected by a full disk is not necessarily the one that filled the disk.
 func topicNeedsChange(origin, peer *scenario.Topic, key string, number float64) bool {
 	o, p := &origin.Config, &peer.Config
 	switch key {
@@ -288,7 +288,7 @@ func (e *fixExtender) rewriteForGroup(flags []string, origin, peer *scenario.Gro
 // group, keeping only the fixes whose first flag sets key.
 func (e *fixExtender) commonFixFlags(g *scenario.Group, key string) [][]string {
 	var sets [][]string
-	for _, fix := range CommonFixes(e.spec, e.metric, g) {
+	for _, fix := range CommonFixes(e.spec, e.metricName, g) {
 		if len(fix.Overrides) > 0 && fix.Overrides[0].Path == "consumers."+g.Name+"."+key {
 			sets = append(sets, overridesToFlags(fix.Overrides))
 		}

@@ -34,7 +34,7 @@ func TestEveryFixReducesItsMetric(t *testing.T) {
 				t.Skip("one in ten shows how it goes")
 			}
 			ran++
-			explanation, runs := firstExplanation(t, &x)
+			explanation, runs := findExplanationWithFailureMode(t, &x)
 			before := simulateAndSumMetric(t, &x, runs, nil)
 			for _, c := range explanation.Fixes {
 				if len(c.Overrides) == 0 {
@@ -50,7 +50,7 @@ func TestEveryFixReducesItsMetric(t *testing.T) {
 		})
 	}
 	for _, o := range sites {
-		if !o.wasSuggested && ran == len(all) { // coverage can be checked only if no test case was skipped
+		if !o.wasSuggested && ran == len(all) { // Require every fix to have been suggested, but only if no test case was skipped.
 			t.Errorf("%s: no scenario of testdata is offered %q, so nobody has tried it", o.position, o.descriptionFormat)
 		}
 	}
@@ -80,10 +80,10 @@ func readFixTestCases(t *testing.T, file string) []fixTestCase {
 	return found
 }
 
-// firstExplanation simulates runs until one is explained by the test case's failure mode. It
-// returns that explanation and the number of runs in which to test its fixes, which is large enough
-// to include the explained run.
-func firstExplanation(t *testing.T, x *fixTestCase) (explanation explain.Explanation, runs int) {
+// findExplanationWithFailureMode simulates runs of a test case until one shows the expected failure
+// mode. It returns that run's explanation and how many runs to simulate when testing the fixes.
+// That count always includes the explained run.
+func findExplanationWithFailureMode(t *testing.T, x *fixTestCase) (explanation explain.Explanation, runs int) {
 	t.Helper()
 	minRuns := effort.ByTestMode(2, 4, 4)
 	spec := mustParse(t, x.scenario)

@@ -17,8 +17,8 @@ import (
 type lagPeak struct {
 	*runDiagnoser
 	*consumerGroupLoad
-	startTime, peakTime time.Duration // when the group fell behind, and when its lag peaked
-	lag                 time.Duration
+	startTime, peakTime time.Duration // times at which the consumer group began to lag and at which its lag peaked
+	peakLag             time.Duration
 	// consumerCountBeforeLag is the number of consumers just before the group fell behind.
 	// maxConsumerCount is the largest number of consumers between then and the peak of the lag.
 	consumerCountBeforeLag, maxConsumerCount int
@@ -40,18 +40,18 @@ func (rd *runDiagnoser) explainFlowLag() *Explanation {
 		first--
 	}
 	lag := rd.metricDuration(MetricLag + "{group=" + g.Name + "}")
-	if series.Max[peak] < lag.Seconds()/2 { // the time series missed the lag peak, so search the whole run
+	if series.Max[peak] < lag.Seconds()/2 { // If the time series missed the lag peak, search the whole run for the cause.
 		first, peak = 0, len(series.Max)-1
 	}
 	p := &lagPeak{
 		runDiagnoser: rd, consumerGroupLoad: rd.estimateGroupLoad(g), startTime: rd.results.Grid.At(first), peakTime: rd.results.Grid.At(peak),
-		lag: lag, consumerCountBeforeLag: g.Members, maxConsumerCount: g.Members,
+		peakLag: lag, consumerCountBeforeLag: g.Members, maxConsumerCount: g.Members,
 	}
 	if members, found := rd.results.SeriesByName("consumers.members{group=" + g.Name + "}"); found {
 		p.consumerCountBeforeLag = int(math.Round(members.Mean[max(0, first-1)]))
 		p.maxConsumerCount = p.consumerCountBeforeLag
 		for _, n := range members.Mean[first : peak+1] {
-			if n > float64(p.maxConsumerCount) { // the comparison is false for NaN, which skips missing points
+			if n > float64(p.maxConsumerCount) { // Track the largest group size. Missing points are NaN and fail the comparison.
 				p.maxConsumerCount = int(math.Round(n))
 			}
 		}
@@ -61,7 +61,7 @@ func (rd *runDiagnoser) explainFlowLag() *Explanation {
 		p.maxConsumerCount = g.Members
 	}
 	explanation := p.findCause()
-	explanation.Title, explanation.Group = fmt.Sprintf("Group %s lagged by up to %s.", g.Name, formatRoundedDuration(p.lag)), g.Name
+	explanation.Title, explanation.Group = fmt.Sprintf("Group %s lagged by up to %s.", g.Name, formatRoundedDuration(p.peakLag)), g.Name
 	return explanation
 }
 
@@ -73,8 +73,8 @@ func (rd *runDiagnoser) estimateGroupLoad(g *scenario.Group) *consumerGroupLoad 
 	d := newConsumerGroupLoad(rd.spec, g)
 	for _, topic := range g.Topics {
 		topicFraction := rd.metricValue(rd.topicMetricName("records.generated", &rd.spec.Topics[topic])) / rd.metricValue("records.generated")
-		if topicFraction > 0 && !slices.ContainsFunc(d.inputStreams, func(f guarantee.ProducerTraffic) bool { return f.TopicIndex == topic }) {
-			d.inputStreams = append(d.inputStreams, guarantee.ProducerTraffic{TopicIndex: topic, RecordsBetween: func(from, to time.Duration) float64 {
+		if topicFraction > 0 && !slices.ContainsFunc(d.inputTraffic, func(f guarantee.ProducerTraffic) bool { return f.TopicIndex == topic }) {
+			d.inputTraffic = append(d.inputTraffic, guarantee.ProducerTraffic{TopicIndex: topic, RecordsBetween: func(from, to time.Duration) float64 {
 				return topicFraction * produceRateAt(rd.results, to) * (to - from).Seconds()
 			}})
 		}
@@ -93,16 +93,16 @@ func (p *lagPeak) findCause() *Explanation {
 			return p.newLagExplanation("never written", describeForwardingStop(spec, g, sawOversizedRecord))
 		},
 		func() *Explanation {
-			return p.newLagExplanation(failureModeQuota, describeFlowModelThrottling(set, spec, g, p.lag/2))
+			return p.newLagExplanation(failureModeQuota, describeFlowModelThrottling(set, spec, g, p.peakLag/2))
 		},
 		p.blameOverload,
 		p.blameBrokerOutage,
 		func() *Explanation { return p.newLagExplanation("fault", p.describeCausingFault()) },
 		func() *Explanation {
-			return p.newLagExplanation("state", describeStateTransferLag(set, spec, g, p.runIndex, p.peakTime, p.lag.Seconds()))
+			return p.newLagExplanation("state", describeStateTransferLag(set, spec, g, p.runIndex, p.peakTime, p.peakLag.Seconds()))
 		},
 		func() *Explanation {
-			return p.newLagExplanation(failureModeFetchWait, describeFetchWaitLag(spec, g, p.consumerCountBeforeLag, p.lag))
+			return p.newLagExplanation(failureModeFetchWait, describeFetchWaitLag(spec, g, p.consumerCountBeforeLag, p.peakLag))
 		},
 		p.blameOpenTransactions,
 		p.blameAutoscalerDecision,
@@ -128,10 +128,11 @@ func (p *lagPeak) newLagExplanation(failureMode, why string) *Explanation {
 	return &ex.explanation
 }
 
-// blameOverload explains a lag that the group would have had even if it had been at its largest size all the time.
+// blameOverload attributes a consumer group's lag to insufficient processing capacity. It returns
+// nil if the group could have kept up at the largest size that it reached.
 func (p *lagPeak) blameOverload() *Explanation {
 	g := p.group
-	failureMode, why := p.findBottleneck(p.maxConsumerCount, p.peakTime, p.lag)
+	failureMode, why := p.findBottleneck(p.maxConsumerCount, p.peakTime, p.peakLag)
 	switch {
 	case failureMode == "":
 		return nil
@@ -163,7 +164,8 @@ func suggestCapacityFixes(fc *fixContext, failureMode string) []Fix {
 	}}
 }
 
-// blameBrokerOutage explains a lag by a full disk, or by ISRs below the minimum, in a topic that the group reads.
+// blameBrokerOutage attributes a consumer group's lag to a full broker disk, or to an ISR below
+// min.insync.replicas in a topic that the group reads. It returns nil if neither applies.
 func (p *lagPeak) blameBrokerOutage() *Explanation {
 	if at, full := p.diskFullAt(); full && at <= p.peakTime && (p.describeCausingFault() == "" || at >= p.startTime-2*p.results.Grid.Step) && p.metricDuration(MetricStall) >= MinReportedDelay {
 		explanation := new(Explanation)
@@ -171,7 +173,7 @@ func (p *lagPeak) blameBrokerOutage() *Explanation {
 		return explanation
 	}
 	for _, t := range p.group.Topics {
-		if topic := &p.runDiagnoser.spec.Topics[t]; 2*p.timeBelowMinISR(topic) >= p.lag && p.wasBelowMinISR() {
+		if topic := &p.runDiagnoser.spec.Topics[t]; 2*p.timeBelowMinISR(topic) >= p.peakLag && p.wasBelowMinISR() {
 			return p.blameUnderMinISR(MetricLag, topic, readsBlockedText)
 		}
 	}
@@ -242,10 +244,12 @@ func (p *lagPeak) isCausedByBrokerFault(f *scenario.Fault, from time.Duration, i
 		return true
 	}
 	stall := p.metricDuration(MetricStall)
-	return f.At >= from || f.At+stall >= from-clientResumeTime && 2*stall >= p.lag || f.Kind == scenario.RollingRestart && p.lag < p.results.Grid.Step+2*stall
+	return f.At >= from || f.At+stall >= from-clientResumeTime && 2*stall >= p.peakLag || f.Kind == scenario.RollingRestart && p.peakLag < p.results.Grid.Step+2*stall
 }
 
-// blameOpenTransactions explains the lag of a read_committed group by the commit interval of a producer.
+// blameOpenTransactions attributes the lag of a read_committed consumer group to a producer that
+// keeps its transactions open for a long time. It returns nil if no producer's commit interval is
+// long enough.
 func (p *lagPeak) blameOpenTransactions() *Explanation {
 	if !p.group.Config.ReadCommitted {
 		return nil
@@ -257,7 +261,7 @@ func (p *lagPeak) blameOpenTransactions() *Explanation {
 		}
 	}
 	w := largestBy(producers, func(w **scenario.Producer) float64 { return (*w).CommitEvery.Seconds() })
-	if w == nil || 3*(*w).CommitEvery < p.lag {
+	if w == nil || 3*(*w).CommitEvery < p.peakLag {
 		return nil
 	}
 	explanation := new(Explanation)
@@ -289,8 +293,8 @@ func (p *lagPeak) blameAutoscalerDecision() *Explanation {
 			g.Name, g.FormatPodCount(g.PodCountForConsumers(p.maxConsumerCount)), pluralize(p.partitionCount, "partition"), result.FormatPercent(tolerance)))
 	case p.consumerCountBeforeLag < min(p.maxConsumerCount, p.partitionCount) && p.wasUnderprovisioned():
 		why := fmt.Sprintf("%s had %s when it fell behind at %s, and its autoscaler added others too late", g.Name, size, since)
-		switch failureMode, limit := p.findBottleneck(p.maxConsumerCount, p.peakTime, p.lag/5); failureMode { // check whether the group was too small even at its largest size
-		case failureModeHotPartition: // no number of consumers helps with a hot partition
+		switch failureMode, limit := p.findBottleneck(p.maxConsumerCount, p.peakTime, p.peakLag/5); failureMode { // Check whether the group was overloaded even at its largest size.
+		case failureModeHotPartition: // Blame the hot partition and not the autoscaler, because more consumers would not help.
 			return p.newLagExplanation(failureMode, limit)
 		case failureModeAutoscalerAtMax:
 			why += "; then " + limit
@@ -306,7 +310,7 @@ func (p *lagPeak) blameAutoscalerDecision() *Explanation {
 // wasUnderprovisioned reports whether the group had too few consumers to keep up when it began to
 // fall behind.
 func (p *lagPeak) wasUnderprovisioned() bool {
-	failureMode, _ := p.findBottleneck(p.consumerCountBeforeLag, p.peakTime, p.lag/2)
+	failureMode, _ := p.findBottleneck(p.consumerCountBeforeLag, p.peakTime, p.peakLag/2)
 	return failureMode != "" || p.consumerCountBeforeLag == 0 || len(p.group.Processing.Calls) > 0
 }
 
@@ -348,7 +352,7 @@ func wasLimitedByTolerance(set *result.Set, group string, at time.Duration) (lim
 // long as the lag. It returns nil otherwise.
 func (p *lagPeak) blameRebalance() *Explanation {
 	pause := p.metricDuration("rebalance.pause{group=" + p.group.Name + "}")
-	if 2*pause < p.lag {
+	if 2*pause < p.peakLag {
 		return nil
 	}
 	why := fmt.Sprintf("partitions had no consumer for up to %s while %s rebalanced", formatRoundedDuration(pause), p.group.Name)
@@ -358,8 +362,8 @@ func (p *lagPeak) blameRebalance() *Explanation {
 	return p.newLagExplanation("rebalance", why)
 }
 
-// blameLowHeadroom explains a lag of a group that is nominally fast enough, but has almost no headroom or depends on
-// saturated services.
+// blameLowHeadroom attributes lag to a consumer group that runs close to its capacity, or that
+// calls a service with almost no free threads. It returns nil if neither applies.
 func (p *lagPeak) blameLowHeadroom() *Explanation {
 	const busyThreshold = 0.85
 	g, active := p.group, min(p.maxConsumerCount, p.partitionCount)
@@ -374,8 +378,8 @@ func (p *lagPeak) blameLowHeadroom() *Explanation {
 	if capacity := float64(active) * perConsumer; rate >= busyThreshold*capacity && active > 0 {
 		return p.newLagExplanation(failureModeTooFewMembers, fmt.Sprintf("%s runs close to its capacity: %s arrive and %s %s", g.Name, formatRate(rate), formatConsumerCapacityPrefix(active), formatRate(capacity)))
 	}
-	// Check the hottest partition again. findBottleneck assumes that the other partitions of its
-	// consumer have average load, but they may be busy too.
+	// Check the busiest partition again, assuming this time that its consumer's other partitions
+	// are equally busy. findBottleneck assumed that they have average load.
 	if hot := p.hottestPartition(); hot != nil && active > 0 && hot.fractionOfTopicRecords*float64(p.partitionCount) > 1.2 && rate*hot.fractionOfTopicRecords*float64(ceilDiv(p.partitionCount, active)) >= busyThreshold*perConsumer {
 		return p.newLagExplanation(failureModeHotPartition, p.describeHotPartition(hot)+", and its consumer cannot keep up")
 	}
@@ -387,7 +391,7 @@ func (p *lagPeak) blameLowHeadroom() *Explanation {
 func (p *lagPeak) blameBrokerRecoveryOrRandomFault() *Explanation {
 	var cause *scenario.Fault
 	for _, f := range p.brokerFaults() {
-		if f.Process != nil && 2*cmp.Or(p.metricDuration(MetricStall), p.metricDuration("leader.failover")) >= p.lag/2 {
+		if f.Process != nil && 2*cmp.Or(p.metricDuration(MetricStall), p.metricDuration("leader.failover")) >= p.peakLag/2 {
 			return p.newLagExplanation("fault", fmt.Sprintf("%s could not read during a random fault (%s)", p.group.Name, p.runDiagnoser.spec.DescribeFault(f)))
 		}
 		if f.Process == nil && f.At <= p.peakTime {

@@ -28,8 +28,8 @@ func mustParse(t *testing.T, text string) *scenario.Spec {
 	return spec
 }
 
-// observedValue returns the value of a count or gauge in one run.
-func observedValue(t *testing.T, rep result.Replication, name string) float64 {
+// observedMetricValue returns the value of a count or gauge in one run.
+func observedMetricValue(t *testing.T, rep result.Replication, name string) float64 {
 	t.Helper()
 	for i := range rep.Observations {
 		if rep.Observations[i].Name == name {
@@ -88,14 +88,14 @@ func renderExplanation(t *testing.T, spec *scenario.Spec, metric, failureMode st
 			t.Fatal(err)
 		}
 		explanation, found := explain.Explain(events, metric)
-		if counted := observedValue(t, rep, metric); found && counted == 0 {
+		if counted := observedMetricValue(t, rep, metric); found && counted == 0 {
 			t.Fatalf("replication %d has a story, and the ledger counts none", n+1)
 		}
 		if !found || strings.ReplaceAll(explanation.FailureMode, " ", "-") != failureMode {
 			continue
 		}
 		var text strings.Builder
-		fmt.Fprintf(&text, "replication %d: %s = %s\n\n", n+1, metric, result.FormatNumber(observedValue(t, rep, metric)))
+		fmt.Fprintf(&text, "replication %d: %s = %s\n\n", n+1, metric, result.FormatNumber(observedMetricValue(t, rep, metric)))
 		if err := explain.Write(&text, &explanation, 100); err != nil {
 			t.Fatal(err)
 		}

@@ -12,7 +12,7 @@ func (load *consumerGroupLoad) maxPartitionsPerConsumer(consumers int) (most int
 	if load.group.Config.Assignor != scenario.RangeAssignor || load.group.UsesWarmupReplicas() {
 		return ceilDiv(load.partitionCount, consumers)
 	}
-	for _, topic := range load.group.Topics { // the range assignor gives the first consumer the largest share of every topic
+	for _, topic := range load.group.Topics { // Round up for each topic, because the range assignor gives the first consumer the largest share of every topic.
 		most += ceilDiv(load.spec.Topics[topic].Partitions, consumers)
 	}
 	return most
@@ -51,10 +51,10 @@ func (load *consumerGroupLoad) largerPodCounts(pods int) (sizes []int) {
 	}
 }
 
-// largerAutoscalerMin returns a higher minimum pod count for the group's autoscaler, at which the
+// largerAutoscalerMinPods returns a higher minimum pod count for the group's autoscaler, at which the
 // busiest consumer has fewer partitions. If possible, the result is at most twice the current
 // minimum. It returns 0 if no such count fits under the autoscaler's maximum.
-func (load *consumerGroupLoad) largerAutoscalerMin() int {
+func (load *consumerGroupLoad) largerAutoscalerMinPods() int {
 	a := load.group.Autoscaler
 	if a.Min == 0 {
 		return load.minPodsForPartitionLimit(load.maxPartitionsForPods(min(2, a.Max)))

@@ -15,7 +15,7 @@ func TestSuggestedConsumerGroupSizesAreMinimal(t *testing.T) {
 	const pods = "concurrency: 5, "
 	for _, c := range []struct {
 		name        string
-		rate        int // records/s; one consumer handles 1,000 records/s
+		rate        int // produce rate in records per second; one consumer handles 1,000
 		group, path string
 		want        []string
 	}{

@@ -17,7 +17,7 @@ const MetricLag = "lag.time"
 // A recordWait is the period from a record's append until a group finished processing it, or until
 // the end of the run.
 type recordWait struct {
-	recordID, partitionIndex, memberIndex int32 // memberIndex is negative if no consumer processed the record
+	recordID, partitionIndex, memberIndex int32 // the waiting record, its partition, and the consumer that processed it (negative if none did)
 	from, to                              time.Duration
 }
 
@@ -34,7 +34,7 @@ func (ex *explainer) explainLag() bool {
 	group := ex.laggingGroupOf(&w)
 	g, name := &ex.Spec.Groups[group], ex.Partitions[w.partitionIndex].Name
 	ex.explanation.Title = fmt.Sprintf("Group %s lagged most at %s: the record of %s waited for %s.", g.Name, name, formatSeconds(ex.Records[w.recordID].At), formatDuration(w.to-w.from))
-	ex.explanation.Group, ex.explanation.delay = g.Name, w.to-w.from
+	ex.explanation.Group, ex.explanation.stallOrLagDuration = g.Name, w.to-w.from
 	ex.addTimelineStep(w.from, "%s stands in %s", ex.recordName(w.recordID), name)
 	if w.memberIndex >= 0 {
 		ex.addTimelineStep(w.to, "%s has processed it", ex.MemberName(w.memberIndex))
@@ -42,7 +42,7 @@ func (ex *explainer) explainLag() bool {
 		ex.addTimelineStep(w.to, "the run ends, and %s has not processed it", g.Name)
 	}
 	ex.addConsumerGroupSteps(group, w.partitionIndex, w.from-time.Second, w.to)
-	ex.addClusterSteps(w.partitionIndex, w.from-ex.lookbackDuration(w.partitionIndex, w.from), w.to, -1)
+	ex.addClusterSteps(w.partitionIndex, w.from-ex.timelineLookbackDuration(w.partitionIndex, w.from), w.to, -1)
 	ex.explanation.FailureMode = ex.blameLag(&w, group)
 	ex.addLagRule()
 	ex.suggestLagFixes(g, w.partitionIndex)
@@ -64,7 +64,7 @@ func (ex *explainer) longestRecordWait() recordWait {
 		r := &ex.ProcessedRecords[i]
 		group := ex.Members[r.Member].Group
 		done[[2]int32{r.Record, group}] = true
-		if ex.Partitions[r.Partition].Internal || ex.wasSentToRetryTopic(r.Record, group) {
+		if ex.Partitions[r.Partition].IsInternalTopic || ex.wasSentToRetryTopic(r.Record, group) {
 			continue
 		}
 		if !r.IsDuplicate && ex.Records[r.Record].At >= ex.Spec.Warmup {
@@ -91,8 +91,8 @@ func (ex *explainer) longestRecordWait() recordWait {
 // firstAppendTimeByBatch returns the time at which each batch was first appended to a log.
 func (ex *explainer) firstAppendTimeByBatch() map[int32]time.Duration {
 	first := map[int32]time.Duration{}
-	for i := range ex.Appends {
-		if a := &ex.Appends[i]; a.Batch >= 0 {
+	for i := range ex.LeaderAppends {
+		if a := &ex.LeaderAppends[i]; a.Batch >= 0 {
 			if _, ok := first[a.Batch]; !ok {
 				first[a.Batch] = a.At
 			}
@@ -127,8 +127,8 @@ func (ex *explainer) blameLag(w *recordWait, group int32) string {
 	owners, unowned := ex.partitionOwners(w, group)
 	causes := ex.measureStallCauses(w.partitionIndex, w.from, w.to)
 	leaderOutage, ownerDowntime, owner, downOwner := max(causes.timeLeaderless, causes.timeLeaderCrashed, causes.timeLeaderPaused, causes.timeLeaderUnreachable), time.Duration(0), eventlog.NoIndex, eventlog.NoIndex
-	for _, o := range owners[max(0, len(owners)-2):] { // the partition's last two owners
-		owner = o.member
+	for _, o := range owners[max(0, len(owners)-2):] { // Of the partition's last two owners, find the one that was down the longest.
+		owner = o.memberIndex
 		if downtime := ex.memberDowntime(owner, w.from, w.to); downtime > ownerDowntime {
 			ownerDowntime, downOwner = downtime, owner
 		}
@@ -264,30 +264,32 @@ func (ex *explainer) suggestLagFixes(g *scenario.Group, p int32) {
 
 // consumerBusyFraction returns the fraction of a record's wait that the partition's consumers spent
 // processing records.
-func (ex *explainer) consumerBusyFraction(w *recordWait, owners []ownershipPeriod, g *scenario.Group) float64 {
+func (ex *explainer) consumerBusyFraction(w *recordWait, owners []partitionOwnershipPeriod, g *scenario.Group) float64 {
 	done := 0
 	for i := range ex.ProcessedRecords {
 		r := &ex.ProcessedRecords[i]
-		if r.At > w.from && r.At <= w.to && slices.ContainsFunc(owners, func(o ownershipPeriod) bool { return r.Member == o.member && r.At > o.from && r.At <= o.to }) {
+		if r.At > w.from && r.At <= w.to && slices.ContainsFunc(owners, func(o partitionOwnershipPeriod) bool {
+			return r.Member == o.memberIndex && r.At > o.from && r.At <= o.to
+		}) {
 			done++
 		}
 	}
-	return float64(done) * g.Processing.TotalTime().Seconds() / float64(g.Processing.Threads) / (w.to - w.from).Seconds()
+	return float64(done) * g.Processing.TotalTimePerRecord().Seconds() / float64(g.Processing.Threads) / (w.to - w.from).Seconds()
 }
 
-// An ownershipPeriod is a period in which a group member owned a partition.
-type ownershipPeriod struct {
-	member   int32
-	from, to time.Duration
+// An partitionOwnershipPeriod is a period in which a group member owned a partition.
+type partitionOwnershipPeriod struct {
+	memberIndex int32
+	from, to    time.Duration
 }
 
 // partitionOwners returns, in chronological order, the group members that owned a waiting record's
 // partition until the wait ended. It also returns how long the partition had no owner during the
 // wait.
-func (ex *explainer) partitionOwners(w *recordWait, group int32) (all []ownershipPeriod, unowned time.Duration) {
+func (ex *explainer) partitionOwners(w *recordWait, group int32) (all []partitionOwnershipPeriod, unowned time.Duration) {
 	since, owned := w.from, false
-	for i := range ex.OwnershipChanges {
-		o := &ex.OwnershipChanges[i]
+	for i := range ex.AssignmentChanges {
+		o := &ex.AssignmentChanges[i]
 		if o.Partition != w.partitionIndex || ex.Members[o.Member].Group != group || o.At >= w.to {
 			continue
 		}
@@ -295,7 +297,7 @@ func (ex *explainer) partitionOwners(w *recordWait, group int32) (all []ownershi
 			unowned += max(0, o.At-since)
 		}
 		if owned = o.IsAssigned; owned {
-			all = append(all, ownershipPeriod{o.Member, o.At, w.to})
+			all = append(all, partitionOwnershipPeriod{o.Member, o.At, w.to})
 		} else {
 			since = max(w.from, o.At)
 			if len(all) > 0 {
@@ -320,7 +322,7 @@ func (ex *explainer) coordinatorDowntime(w *recordWait, group int32) time.Durati
 	}
 	longest := time.Duration(0)
 	for p := range ex.Partitions {
-		if ex.Partitions[p].Internal {
+		if ex.Partitions[p].IsInternalTopic {
 			b := ex.measureStallCauses(int32(p), w.from, w.to)
 			longest = max(longest, b.timeLeaderless, b.timeLeaderCrashed, b.timeLeaderPaused)
 		}
@@ -344,8 +346,8 @@ func (ex *explainer) memberDowntime(member int32, from, to time.Duration) time.D
 func (ex *explainer) blameSlowConsumer(w *recordWait, group, owner int32, busy float64) string {
 	g := &ex.Spec.Groups[group]
 	for i := range ex.Faults {
-		if f := &ex.Faults[i]; f.IsStart && f.At < w.to && slowsProcessing(&ex.Spec.Faults[f.SpecIndex], group) && !ex.hasFaultEnded(i, w.from) {
-			ex.explanation.RootCause = fmt.Sprintf("from %s on %s took %s times as long to process a record", formatDuration(f.At), g.Name, result.FormatNumber(ex.Spec.Faults[f.SpecIndex].Factor))
+		if f := &ex.Faults[i]; f.IsStart && f.At < w.to && slowsProcessing(&ex.Spec.Faults[f.ScenarioFaultIndex], group) && !ex.hasFaultEnded(i, w.from) {
+			ex.explanation.RootCause = fmt.Sprintf("from %s on %s took %s times as long to process a record", formatDuration(f.At), g.Name, result.FormatNumber(ex.Spec.Faults[f.ScenarioFaultIndex].Factor))
 			return "slow processing"
 		}
 	}
@@ -361,7 +363,8 @@ func (ex *explainer) blameSlowConsumer(w *recordWait, group, owner int32, busy f
 	return ex.blameConsumerCapacity(w, group, owner)
 }
 
-// blameConsumerCapacity explains the lag of a consumer that was busy all the time, at its normal speed.
+// blameConsumerCapacity attributes lag to a consumer that was busy, but not slowed by any fault,
+// and still could not keep up. It returns the failure mode.
 func (ex *explainer) blameConsumerCapacity(w *recordWait, group, owner int32) string {
 	g := &ex.Spec.Groups[group]
 	partitionCounts := ex.partitionsPerMember(group, w.to)
@@ -392,7 +395,7 @@ func (ex *explainer) blameConsumerCapacity(w *recordWait, group, owner int32) st
 		ex.explanation.RootCause = fmt.Sprintf("%s had %s, too few for the records that arrived, and its autoscaler added others too late", g.Name, g.FormatPodCount(g.PodCountForConsumers(before)))
 		return failureModeScaledLate
 	}
-	ex.explanation.RootCause = fmt.Sprintf("%s was busy with a backlog: a record takes %s, and %s %s", g.Name, formatDuration(g.Processing.TotalTime()), formatConsumerCapacityPrefix(members), formatRate(float64(members)*consumerThroughput(g)))
+	ex.explanation.RootCause = fmt.Sprintf("%s was busy with a backlog: a record takes %s, and %s %s", g.Name, formatDuration(g.Processing.TotalTimePerRecord()), formatConsumerCapacityPrefix(members), formatRate(float64(members)*consumerThroughput(g)))
 	if members >= d.partitionCount {
 		return failureModeTooFewPartitions
 	}
@@ -403,8 +406,8 @@ func (ex *explainer) blameConsumerCapacity(w *recordWait, group, owner int32) st
 // record's wait, and the ratio of that partition's record count to the mean for its topic.
 func (ex *explainer) hottestPartitionOf(member int32, w *recordWait) (hottest int32, factor float64) {
 	owns := make([]bool, len(ex.Partitions))
-	for i := range ex.OwnershipChanges {
-		if o := &ex.OwnershipChanges[i]; o.Member == member && o.At <= w.to {
+	for i := range ex.AssignmentChanges {
+		if o := &ex.AssignmentChanges[i]; o.Member == member && o.At <= w.to {
 			owns[o.Partition] = o.IsAssigned
 		}
 	}
@@ -433,7 +436,7 @@ func (ex *explainer) hottestPartitionOf(member int32, w *recordWait) (hottest in
 // were busy with a backlog.
 func (ex *explainer) blameLagOfIdleConsumer(w *recordWait, g *scenario.Group) string {
 	moved := slices.ContainsFunc(ex.PartitionChanges, func(e eventlog.PartitionChange) bool {
-		return e.Partition == w.partitionIndex && e.After.Epoch != e.Before.Epoch && e.At > w.from-g.Config.MetadataMinAge && e.At < w.to
+		return e.Partition == w.partitionIndex && e.After.LeaderEpoch != e.Before.LeaderEpoch && e.At > w.from-g.Config.MetadataMinAge && e.At < w.to
 	})
 	switch {
 	case moved:
@@ -457,8 +460,8 @@ func slowsProcessing(f *scenario.Fault, group int32) bool {
 // Members without partitions are omitted.
 func (ex *explainer) partitionsPerMember(group int32, at time.Duration) map[int32]int {
 	owns := map[[2]int32]bool{}
-	for i := range ex.OwnershipChanges {
-		if o := &ex.OwnershipChanges[i]; o.At <= at && ex.Members[o.Member].Group == group {
+	for i := range ex.AssignmentChanges {
+		if o := &ex.AssignmentChanges[i]; o.At <= at && ex.Members[o.Member].Group == group {
 			owns[[2]int32{o.Member, o.Partition}] = o.IsAssigned
 		}
 	}

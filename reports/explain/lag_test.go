@@ -12,7 +12,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// The diagnosis of a lag names the group and what kept it from reading or from keeping up.
+// The diagnosis of consumer lag names the root cause, such as a hot partition or an outage, for
+// each of several built-in scenarios.
 func TestLagDiagnosisNamesRootCause(t *testing.T) {
 	effort.SkipIfShort(t)
 	for name, want := range map[string]string{

@@ -67,8 +67,9 @@ func (rd *runDiagnoser) hasAcksAllProducer(topic *scenario.Topic) bool {
 	})
 }
 
-// timeBelowMinISR estimates for how long an affected partition of a topic had a leader but too few in-sync
-// replicas. It is 0 if the partitions were mostly without a leader.
+// timeBelowMinISR estimates how long a partition of a topic had a leader but fewer in-sync replicas
+// than min.insync.replicas. It averages over the affected partitions, and returns 0 if they mostly
+// had no leader at all.
 func (rd *runDiagnoser) timeBelowMinISR(topic *scenario.Topic) time.Duration {
 	below, leaderless := rd.metricValue(rd.topicMetricName("under_min_isr.time", topic)), rd.metricValue(rd.topicMetricName("leaderless.time", topic))
 	if below <= 2*leaderless && !topic.NeedsAllReplicasForMinISR() || below <= 1.1*leaderless {

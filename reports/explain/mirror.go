@@ -27,10 +27,10 @@ func describeForwardingStop(spec *scenario.Spec, g *scenario.Group, sawOversized
 // for its destination topic.
 func (ex *explainer) hasRecordTooLargeToForward(g *scenario.Group) bool {
 	belongsToGroup := func(producer int32) bool {
-		return g.Forward != nil && ex.Spec.Producers[ex.Producers[producer].SpecIndex].Name == g.Name
+		return g.Forward != nil && ex.Spec.Producers[ex.Producers[producer].ScenarioProducerIndex].Name == g.Name
 	}
 	return slices.ContainsFunc(ex.DroppedRecords, func(d eventlog.DroppedRecord) bool {
-		return d.Reason == eventlog.TooLarge && belongsToGroup(d.Producer)
+		return d.Reason == eventlog.RecordTooLarge && belongsToGroup(d.Producer)
 	}) ||
 		slices.ContainsFunc(ex.ProduceResponses, func(a eventlog.ProduceResponse) bool {
 			b := &ex.Batches[a.Batch]
@@ -38,10 +38,10 @@ func (ex *explainer) hasRecordTooLargeToForward(g *scenario.Group) bool {
 		})
 }
 
-// blameBlockedForwarding handles the lag of a consumer group that forwards records to another topic
-// and stopped reading because it could not write. It returns the failure mode, or "" if the group
-// could write or was blocked for no longer than longestOtherCause, the duration of the main
-// competing cause.
+// blameBlockedForwarding attributes lag to a consumer group that stopped reading because it could
+// not forward records to its output topic. longestOtherCause is how long the main competing cause
+// of the lag lasted. It returns the failure mode, or "" if the group was blocked for no longer than
+// that.
 func (ex *explainer) blameBlockedForwarding(w *recordWait, g *scenario.Group, longestOtherCause time.Duration) (failureMode string) {
 	if why := describeForwardingStop(ex.Spec, g, ex.hasRecordTooLargeToForward(g)); why != "" {
 		ex.explanation.RootCause = why
@@ -59,7 +59,7 @@ func (ex *explainer) blameBlockedForwarding(w *recordWait, g *scenario.Group, lo
 		}
 	}
 	if failureMode != "" {
-		ex.addClusterSteps(blockedPartition, w.from-ex.lookbackDuration(blockedPartition, w.from), w.to, -1)
+		ex.addClusterSteps(blockedPartition, w.from-ex.timelineLookbackDuration(blockedPartition, w.from), w.to, -1)
 	}
 	return failureMode
 }

@@ -19,7 +19,7 @@ const failureModeQuota = "quota"
 func (ex *explainer) wasThrottled(q *scenario.Quota, from, to time.Duration) bool {
 	total, until := time.Duration(0), from
 	for _, x := range ex.Throttles {
-		if end := min(x.At+x.Duration, to); x.Quota == q.Of && end > max(until, x.At) {
+		if end := min(x.At+x.Duration, to); x.QuotaName == q.Of && end > max(until, x.At) {
 			total, until = total+end-max(until, x.At), end
 		}
 	}
@@ -44,9 +44,9 @@ func describeThrottling(client string, q *scenario.Quota) string {
 }
 
 // explainThrottledRecord attributes a lag to quota throttling that held a record in its producer,
-// and reports whether it did so. Lag is measured as the age of a record, so this applies only if
-// the record was held for longer than longestRecordWait, the longest time that any record waited
-// for a consumer.
+// and reports whether that was the cause. Lag is measured as the age of a record, so it includes
+// time spent in the producer. The record must have been held for longer than longestWait, the
+// longest time that any record waited for a consumer.
 func (ex *explainer) explainThrottledRecord(longestWait time.Duration) bool {
 	if len(ex.Throttles) == 0 {
 		return false
@@ -68,12 +68,13 @@ func (ex *explainer) explainThrottledRecord(longestWait time.Duration) bool {
 	ex.explanation.Title = fmt.Sprintf("Records were old when consumers got them: the one of %s waited in its producer for %s.", formatSeconds(r.At), formatDuration(longestWait))
 	ex.addTimelineStep(r.At, "%s is generated", ex.recordName(oldest))
 	ex.addTimelineStep(r.At+longestWait, "it stands in %s", ex.Partitions[ex.Batches[r.Batch].Partition].Name)
-	ex.explanation.delay, ex.explanation.FailureMode = longestWait, ex.blameQuota("producer "+producer.Name, &producer.Config.Quota)
+	ex.explanation.stallOrLagDuration, ex.explanation.FailureMode = longestWait, ex.blameQuota("producer "+producer.Name, &producer.Config.Quota)
 	return true
 }
 
-// describeFlowModelThrottling describes which client the flow model throttled for longer than
-// minDuration: the group or one of its producers. It returns "" if there is none.
+// describeFlowModelThrottling describes the quota throttling of a consumer group, or of a producer
+// that writes to its topics, in a flow model run. It returns "" if no such client was throttled for
+// longer than minDuration.
 func describeFlowModelThrottling(set *result.Set, spec *scenario.Spec, g *scenario.Group, minDuration time.Duration) string {
 	isThrottled := func(label string) bool {
 		m, found := set.Metric("throttled.time{" + label + "}")

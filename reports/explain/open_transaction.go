@@ -27,7 +27,7 @@ func (ex *explainer) blameOpenTransaction(w *recordWait, g *scenario.Group) bool
 	half := (w.to - w.from) / 2
 	instances := ex.producersThatCanBlockRecord(w, g)
 	for _, instance := range instances {
-		producer := &ex.Spec.Producers[ex.Producers[instance].SpecIndex]
+		producer := &ex.Spec.Producers[ex.Producers[instance].ScenarioProducerIndex]
 		timeout := slices.IndexFunc(ex.TransactionTimeouts, func(x eventlog.TransactionTimeout) bool {
 			return x.Producer == instance && x.At >= w.from+half && x.At <= w.to
 		})
@@ -49,7 +49,7 @@ func (ex *explainer) blameOpenTransaction(w *recordWait, g *scenario.Group) bool
 		return true
 	}
 	for _, instance := range instances {
-		if producer := &ex.Spec.Producers[ex.Producers[instance].SpecIndex]; producer.CommitEvery >= half && producer.Name != g.Name {
+		if producer := &ex.Spec.Producers[ex.Producers[instance].ScenarioProducerIndex]; producer.CommitEvery >= half && producer.Name != g.Name {
 			ex.explanation.blameCommitInterval(g, producer)
 			return true
 		}
@@ -63,19 +63,19 @@ func (ex *explainer) blameOpenTransaction(w *recordWait, g *scenario.Group) bool
 // commits.
 func (ex *explainer) producersThatCanBlockRecord(w *recordWait, g *scenario.Group) (instances []int32) {
 	wrote := make([]bool, len(ex.Producers))
-	for i := range ex.Appends {
-		a := &ex.Appends[i]
+	for i := range ex.LeaderAppends {
+		a := &ex.LeaderAppends[i]
 		if a.Partition == w.partitionIndex && a.At <= w.from && a.Batch >= 0 && ex.Batches[a.Batch].Producer >= 0 {
 			wrote[ex.Batches[a.Batch].Producer] = g.Config.ReadCommitted
 		}
 	}
 	for i := range ex.Producers {
-		producer := &ex.Spec.Producers[ex.Producers[i].SpecIndex]
+		producer := &ex.Spec.Producers[ex.Producers[i].ScenarioProducerIndex]
 		if producer.CommitEvery > 0 && (wrote[i] || ex.Producers[i].IsForwarder && producer.Name == g.Name) {
 			instances = append(instances, int32(i))
 		}
 	}
-	// A producer whose transaction timed out is the most likely cause, so it comes first.
+	// Return producers whose transaction timed out first, because they are the most likely cause.
 	timedOut := func(instance int32) bool {
 		return slices.ContainsFunc(ex.TransactionTimeouts, func(x eventlog.TransactionTimeout) bool { return x.Producer == instance })
 	}
@@ -87,7 +87,7 @@ func (ex *explainer) producersThatCanBlockRecord(w *recordWait, g *scenario.Grou
 func (ex *explainer) nodeOfProducer(instance int32) int32 {
 	p := &ex.Producers[instance]
 	member := slices.IndexFunc(ex.Members, func(m eventlog.Member) bool {
-		return p.IsForwarder && m.IndexInGroup == p.Instance && ex.Spec.Groups[m.Group].Name == ex.Spec.Producers[p.SpecIndex].Name
+		return p.IsForwarder && m.IndexInGroup == p.Instance && ex.Spec.Groups[m.Group].Name == ex.Spec.Producers[p.ScenarioProducerIndex].Name
 	})
 	if member >= 0 {
 		return ex.MemberNode(int32(member))
@@ -110,7 +110,7 @@ func (ex *explainer) addClientProcessSteps(node int32, w timeWindow) {
 // suggestShorterTransactionTimeout suggests a timeout that makes the coordinator abort an abandoned
 // transaction sooner.
 func suggestShorterTransactionTimeout(p *scenario.Producer) []Fix {
-	const minTimeout = 10 * time.Second // the default of Kafka Streams with exactly_once_v2
+	const minTimeout = 10 * time.Second // default transaction.timeout.ms of Kafka Streams with exactly_once_v2
 	shorter := max(minTimeout, 3*p.CommitEvery)
 	if shorter > p.Config.TransactionTimeout/2 {
 		return nil
@@ -122,7 +122,8 @@ func suggestShorterTransactionTimeout(p *scenario.Producer) []Fix {
 	}}
 }
 
-// blameCommitInterval explains the lag of a read_committed group by the length of a producer's transactions.
+// blameCommitInterval attributes the lag of a read_committed consumer group to the producer p,
+// which keeps each transaction open for a long time.
 func (e *Explanation) blameCommitInterval(g *scenario.Group, p *scenario.Producer) {
 	e.FailureMode = failureModeOpenTransaction
 	e.RootCause = fmt.Sprintf("%s keeps each transaction open for %s, and %s reads only committed records", p.Name, formatDuration(p.CommitEvery), g.Name)

@@ -14,9 +14,11 @@ import (
 // was in progress between from and to, or -1 if there is none.
 func (ex *explainer) activeReassignmentFaultIndex(from, to time.Duration) int32 {
 	for _, f := range ex.Faults {
-		endedBefore := func(end eventlog.Fault) bool { return end.SpecIndex == f.SpecIndex && !end.IsStart && end.At < from }
-		if f.IsStart && f.At < to && ex.Spec.Faults[f.SpecIndex].Move != nil && !slices.ContainsFunc(ex.Faults, endedBefore) {
-			return f.SpecIndex
+		endedBefore := func(end eventlog.Fault) bool {
+			return end.ScenarioFaultIndex == f.ScenarioFaultIndex && !end.IsStart && end.At < from
+		}
+		if f.IsStart && f.At < to && ex.Spec.Faults[f.ScenarioFaultIndex].Move != nil && !slices.ContainsFunc(ex.Faults, endedBefore) {
+			return f.ScenarioFaultIndex
 		}
 	}
 	return -1
@@ -78,11 +80,11 @@ func (ex *explainer) blameReplicationTraffic(from, to time.Duration) string {
 	return failureModeReReplication
 }
 
-// blameClusterSwitch reports whether a consumer group failed over to another cluster between from
+// blameClusterFailover reports whether a consumer group failed over to another cluster between from
 // and to. If so, it sets the explanation's failure mode and adds the Kafka rule and the fix.
-func (ex *explainer) blameClusterSwitch(group *scenario.Group, from, to time.Duration) bool {
+func (ex *explainer) blameClusterFailover(group *scenario.Group, from, to time.Duration) bool {
 	for _, x := range ex.Faults {
-		f := &ex.Spec.Faults[x.SpecIndex]
+		f := &ex.Spec.Faults[x.ScenarioFaultIndex]
 		if f.Switch == nil || x.IsStart || x.At < from || x.At > to || ex.Spec.Groups[f.Target.Group].Name != group.Name {
 			continue
 		}
@@ -90,7 +92,7 @@ func (ex *explainer) blameClusterSwitch(group *scenario.Group, from, to time.Dur
 		ex.addKafkaRule("Offsets of one cluster mean nothing in another. MirrorMaker 2 translates those that are committed at intervals, and writes them there at intervals; without it a group begins by auto.offset.reset.",
 			"connect/mirror/.../MirrorCheckpointTask.java, OffsetSyncStore.java")
 		overrides := []scenario.Override{
-			{Path: fmt.Sprintf("faults.%d.offsets", x.SpecIndex), Value: "translated"}, {Path: fmt.Sprintf("faults.%d.duration", x.SpecIndex), Value: fmt.Sprintf("%.0fs", 2*f.Switch.Every.Seconds())},
+			{Path: fmt.Sprintf("faults.%d.offsets", x.ScenarioFaultIndex), Value: "translated"}, {Path: fmt.Sprintf("faults.%d.duration", x.ScenarioFaultIndex), Value: fmt.Sprintf("%.0fs", 2*f.Switch.Every.Seconds())},
 		}
 		ex.addFix(fmt.Sprintf("translated offsets, and %s between the last commit here and the start there", formatDuration(2*f.Switch.Every)), "the group lags by as much", overrides...)
 		return true

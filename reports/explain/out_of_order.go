@@ -15,12 +15,13 @@ const outOfOrderSequenceError = "OUT_OF_ORDER_SEQUENCE_NUMBER"
 // accepted a later batch first.
 const failureModeOutOfOrder = "overtaken"
 
-// findSequenceGap reports whether a batch was rejected because a leader with no state for its
-// producer had accepted a later batch first, and returns that event. Only the Java client is
-// affected, because it keeps retrying the batch; franz-go starts over with a new epoch.
+// findSequenceGap reports whether a batch was rejected with OUT_OF_ORDER_SEQUENCE_NUMBER because of
+// a sequence gap, and returns the gap. A gap arises when a leader has no state for a producer and
+// accepts a later batch first. Only the Java client is affected, because it keeps retrying the
+// batch; franz-go starts over with a new epoch.
 func (ex *explainer) findSequenceGap(batch int32, until time.Duration) (eventlog.SequenceGap, bool) {
 	b := &ex.Batches[batch]
-	if ex.Spec.Producers[ex.Producers[b.Producer].SpecIndex].Client != scenario.Java {
+	if ex.Spec.Producers[ex.Producers[b.Producer].ScenarioProducerIndex].Client != scenario.Java {
 		return eventlog.SequenceGap{}, false
 	}
 	for i := range ex.ProduceResponses {
@@ -43,7 +44,7 @@ func (ex *explainer) findSequenceGap(batch int32, until time.Duration) (eventlog
 // blameProduceStall.
 func (ex *explainer) blameBatchDelay(batch int32, from, to time.Duration) string {
 	b := &ex.Batches[batch]
-	producer := &ex.Spec.Producers[ex.Producers[b.Producer].SpecIndex]
+	producer := &ex.Spec.Producers[ex.Producers[b.Producer].ScenarioProducerIndex]
 	gap, found := ex.findSequenceGap(batch, to)
 	if !found {
 		return ex.blameProduceStall(b.Partition, producer, from, to)

@@ -19,10 +19,10 @@ func (ex *explainer) findPollThatDelivered(read *eventlog.ProcessedRecord) *even
 	return poll
 }
 
-// pollDuration returns how long the application took to process the records of a poll.
-func (ex *explainer) pollDuration(poll *eventlog.Poll) time.Duration {
-	for i := range ex.PollEnds {
-		if e := &ex.PollEnds[i]; e.Member == poll.Member && e.At > poll.At {
+// pollProcessingTime returns how long the application took to process the records of a poll.
+func (ex *explainer) pollProcessingTime(poll *eventlog.Poll) time.Duration {
+	for i := range ex.PollProcessingEnds {
+		if e := &ex.PollProcessingEnds[i]; e.Member == poll.Member && e.At > poll.At {
 			return e.At - poll.At
 		}
 	}
@@ -38,7 +38,7 @@ func (ex *explainer) findOverduePoll(read, reread *eventlog.ProcessedRecord, c *
 		return nil
 	}
 	for i := range ex.Polls {
-		if x := &ex.Polls[i]; x.Member == read.Member && x.At >= first.At && x.At+c.MaxPollInterval < reread.At && ex.pollDuration(x) > c.MaxPollInterval {
+		if x := &ex.Polls[i]; x.Member == read.Member && x.At >= first.At && x.At+c.MaxPollInterval < reread.At && ex.pollProcessingTime(x) > c.MaxPollInterval {
 			return x
 		}
 	}
@@ -47,13 +47,13 @@ func (ex *explainer) findOverduePoll(read, reread *eventlog.ProcessedRecord, c *
 
 // blameOverduePoll adds the rule and the fixes for a poll that exceeded max.poll.interval.ms.
 func (ex *explainer) blameOverduePoll(poll *eventlog.Poll, spec *scenario.Group) {
-	took := ex.pollDuration(poll)
+	took := ex.pollProcessingTime(poll)
 	n := ex.polledRecordCount(poll)
 	limit := spec.Config.MaxPollInterval
 	ex.addKafkaRule("A consumer that does not poll again within max.poll.interval.ms ("+formatDuration(limit)+") leaves its group, however regular its heartbeats are. "+
 		"Its partitions go to others, its commit is refused, and what it has processed is delivered once more.",
 		"clients/.../consumer/internals/AbstractCoordinator.java, HeartbeatThread")
-	const safetyFactor = 2 // leaves a margin, because processing times vary
+	const safetyFactor = 2 // margin for the suggested poll settings, because processing times vary
 	ex.addFix(fmt.Sprintf("a longer max.poll.interval.ms than %s: this poll of %s took %s", formatDuration(limit), pluralize(n, "record"), formatDuration(took)),
 		"a member that hangs keeps its partitions for as long, and a rebalance waits for a busy one for as long",
 		consumerConfigOverride(spec, "max.poll.interval.ms", (safetyFactor*took).Round(time.Second)))

@@ -70,7 +70,7 @@ func (ex *explainer) blameProcessingFailures(w *recordWait, group int32) string 
 // blameProcessingRetries attributes a lag to consumers that spent much of their time retrying
 // failed records. It returns the failure mode, or "" if retries were too rare to matter.
 func (ex *explainer) blameProcessingRetries(group int32) string {
-	const maxProcessedRecordsPerFailure = 4 // retries are blamed only if there is at least one failed attempt per four processed records
+	const maxProcessedRecordsPerFailure = 4 // Blame retries only if there is at least one failed attempt per four processed records.
 	attempts, records, reads := 0, 0, 0
 	for i := range ex.ProcessingFailures {
 		if f := &ex.ProcessingFailures[i]; ex.Members[f.Member].Group == group {

@@ -71,9 +71,9 @@ func (ex *explainer) explainBufferLoss(id int32) {
 	ex.suggestBufferFixes(&drop)
 }
 
-// blameOldestPendingRecord finds the oldest record that was still buffered at the given time in the
-// producer of the record with the given ID. It adds that record's events to the timeline,
-// determines what delayed it and returns the failure mode.
+// blameOldestPendingRecord determines why a producer's buffer had not drained at the given time,
+// and returns the failure mode. id is any record of that producer. The function finds the
+// producer's oldest buffered record, adds its events to the timeline and diagnoses its delay.
 func (ex *explainer) blameOldestPendingRecord(id int32, at time.Duration, effect string) string {
 	oldest, found := ex.oldestPendingRecord(ex.Records[id].Producer, at)
 	if !found {
@@ -84,10 +84,11 @@ func (ex *explainer) blameOldestPendingRecord(id int32, at time.Duration, effect
 	if oldest != id {
 		ex.addTimelineStep(r.At, "the oldest record that the client still has is generated, for %s: it waits for an answer %s", ex.Partitions[p].Name, effect)
 	}
-	ex.addClusterSteps(p, r.At-ex.lookbackDuration(p, r.At), at, -1)
+	ex.addClusterSteps(p, r.At-ex.timelineLookbackDuration(p, r.At), at, -1)
 	ex.addSendSteps(r.Batch, at)
-	// The buffer may fill before the failed broker is fenced. If every replica is needed for
-	// min.insync.replicas, the stall continues after the failover, so analyze it to its end.
+	// If min.insync.replicas requires every replica, extend the analysis to the end of the stall.
+	// The buffer may fill before the failed broker is fenced, but such a stall continues after the
+	// failover.
 	if s := ex.LongestStallByPartition[p]; ex.minISR(p) == len(ex.Partitions[p].Replicas) && s.From <= at && at < s.To {
 		at = s.To
 	}
@@ -145,7 +146,7 @@ func (ex *explainer) suggestBufferFixes(drop *eventlog.DroppedRecord) {
 func (ex *explainer) countBufferDrops(producer int32) int {
 	n := 0
 	for i := range ex.DroppedRecords {
-		if d := &ex.DroppedRecords[i]; d.Producer == producer && ex.Records[d.Record].Outcome == eventlog.LostBuffer {
+		if d := &ex.DroppedRecords[i]; d.Producer == producer && ex.Records[d.Record].Outcome == eventlog.LostToFullBuffer {
 			n++
 		}
 	}
@@ -172,14 +173,14 @@ func (ex *explainer) explainExpiredRecord(id int32) {
 		ex.addTimelineStep(r.At, "it waits in the client, and is never sent: there is no broker that the client could send it to, or others are before it")
 	}
 	ex.addAppendSteps(ex.leaderAppendsOfBatch(r.Batch), r.IndexInBatch)
-	ex.addClusterSteps(p, r.At-ex.lookbackDuration(p, r.At), end.At, -1)
+	ex.addClusterSteps(p, r.At-ex.timelineLookbackDuration(p, r.At), end.At, -1)
 	c := &producer.Config
 	setting := "delivery.timeout.ms"
 	if producer.Client == scenario.FranzGo {
 		setting = "record_delivery_timeout"
 	}
 	switch end.Outcome { //nolint:exhaustive // only outcomes of failed batches reach this switch
-	case eventlog.Expired:
+	case eventlog.DeliveryTimeoutExpired:
 		ex.addTimelineStep(end.At, "given up, %s after it was generated: %s is %s", formatDuration(end.At-r.At), setting, formatTimeout(c.DeliveryTimeout))
 		if producer.Client == scenario.FranzGo {
 			ex.addKafkaRule("franz-go gives a record up when "+setting+" has passed since it was produced and no request with it is under way: it looks when a request ends, and when it is about to send.",
@@ -302,7 +303,7 @@ func (ex *explainer) explainProducerCrashLoss(id int32) {
 			ex.addBatchLossSteps(r.Batch, p)
 		}
 		if died-r.At > time.Second {
-			ex.addClusterSteps(p, r.At-ex.lookbackDuration(p, r.At), died, -1)
+			ex.addClusterSteps(p, r.At-ex.timelineLookbackDuration(p, r.At), died, -1)
 		}
 	}
 	ex.suggestUnsentRecordFixes(producer)

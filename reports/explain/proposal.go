@@ -23,8 +23,8 @@ type FixProposal struct {
 	// not suggest.
 	IsGenericSuggestion bool
 
-	originalFix  result.Fix // the fix as first suggested, for a single producer, topic or group
-	resourceKind string     // "producer", "topic" or "group"
+	originalFix  result.Fix // the suggested fix before it was extended to other producers, topics or groups
+	resourceKind string     // kind of resource that the fix changes: "producer", "topic" or "group"
 	// mustNameResources is true if the scenario has several resources of the kind resourceKind, so
 	// that the fix's description must say which ones it changes.
 	mustNameResources bool
@@ -40,11 +40,12 @@ type ResourceFlags struct {
 	Flags []string // --set flags, each in the form PATH=VALUE
 }
 
-// ProposeFixes returns the changes that a diagnosis suggested, followed by those that often reduce the metric.
+// ProposeFixes returns candidate fixes for a metric. The fixes from the root cause analysis
+// (diagnosed) come first, followed by generic fixes that often reduce the metric.
 func ProposeFixes(spec *scenario.Spec, metric string, diagnosed []result.Fix, affected AffectedResources) []FixProposal {
 	e := newFixExtender(spec, metric, affected)
 	var all []FixProposal
-	covered := map[string]bool{} // setting paths that an earlier proposal already changes
+	covered := map[string]bool{} // paths of the scenario settings that earlier proposals already change
 	for _, fix := range diagnosed {
 		if len(fix.Overrides) == 0 {
 			continue
@@ -97,11 +98,11 @@ func (p *FixProposal) MergedFix() result.Fix {
 		words := strings.FieldsFunc(headline, func(r rune) bool { return r == ' ' || r == ',' })
 		switch start, endsWithName := strings.CutSuffix(headline, p.resourceKind+" "+names[0]); {
 		case endsWithName:
-			headline = start + p.formatNames(names)
+			headline = start + p.formatResourceNames(names)
 		case !slices.Contains(words, names[0]):
-			headline += ", for " + p.formatNames(names)
+			headline += ", for " + p.formatResourceNames(names)
 		case len(names) > 1:
-			headline += ", and likewise for " + p.formatNames(names[1:])
+			headline += ", and likewise for " + p.formatResourceNames(names[1:])
 		}
 	}
 	if topics := topicsWithChangedReplicationFactor(fix.Overrides); len(topics) > 0 && !strings.Contains(headline, "replication_factor") && p.resourceKind == resourceKindProducer {
@@ -112,7 +113,7 @@ func (p *FixProposal) MergedFix() result.Fix {
 	return fix
 }
 
-func (p *FixProposal) formatNames(names []string) string {
+func (p *FixProposal) formatResourceNames(names []string) string {
 	return result.FormatNames(p.resourceKind, slices.Sorted(slices.Values(names)))
 }
 
@@ -134,8 +135,8 @@ func FlagPath(flag string) string {
 }
 
 // MergeFlags removes duplicate PATH=VALUE flags, keeping each path at the position where it first
-// occurs. If the values are numbers it keeps the largest, because flags share a path only when
-// several clients each need a minimum, such as a number of brokers.
+// occurs. Among numeric values it keeps the largest. Duplicates arise only when several clients
+// each need a minimum, such as a number of brokers.
 func MergeFlags(flags []string) []string {
 	var merged []string
 	position := map[string]int{}

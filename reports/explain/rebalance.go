@@ -32,11 +32,12 @@ func suggestEagerRebalancing(fc *fixContext) []Fix {
 	}}
 }
 
-// blameRedelivery determines why a partition was read again from an earlier offset between two
-// reads of the same record.
+// blameRedelivery determines why a consumer group received the same record a second time, and sets
+// the explanation's root cause. firstRead and reread are the two times that the record was
+// processed.
 func (ex *explainer) blameRedelivery(firstRead, reread *eventlog.ProcessedRecord, g *scenario.Group) {
 	name, group := ex.Partitions[reread.Partition].Name, ex.Members[reread.Member].Group
-	moved := slices.ContainsFunc(ex.OwnershipChanges, func(o eventlog.OwnershipChange) bool {
+	moved := slices.ContainsFunc(ex.AssignmentChanges, func(o eventlog.AssignmentChange) bool {
 		return o.IsAssigned && o.Member == reread.Member && o.Partition == reread.Partition && o.At > firstRead.At && o.At <= reread.At
 	})
 	const resumedClause = "which resumed at the last committed offset"
@@ -52,8 +53,8 @@ func (ex *explainer) blameRedelivery(firstRead, reread *eventlog.ProcessedRecord
 		}
 	default:
 		ex.explanation.RootCause = formatUnknownCause(fmt.Sprintf("%s read %s again although it kept the partition", ex.MemberName(reread.Member), name))
-		for i := range ex.PositionChanges {
-			if x := &ex.PositionChanges[i]; x.Member == reread.Member && x.Partition == reread.Partition && x.At > firstRead.At && x.At <= reread.At {
+		for i := range ex.ConsumerPositionChanges {
+			if x := &ex.ConsumerPositionChanges[i]; x.Member == reread.Member && x.Partition == reread.Partition && x.At > firstRead.At && x.At <= reread.At {
 				ex.explanation.RootCause = fmt.Sprintf("%s went back to offset %s of %s: %s", ex.MemberName(x.Member), formatCount(x.Offset), name, describePositionSource(x.Source))
 			}
 		}

@@ -12,7 +12,7 @@ import (
 
 // producerOf returns the specification of a record's producer.
 func (ex *explainer) producerOf(id int32) *scenario.Producer {
-	return &ex.Spec.Producers[ex.Producers[ex.Records[id].Producer].SpecIndex]
+	return &ex.Spec.Producers[ex.Producers[ex.Records[id].Producer].ScenarioProducerIndex]
 }
 
 // maxListedSendAttempts is how many of the first attempts to send a batch are shown in the
@@ -23,8 +23,8 @@ const maxListedSendAttempts = 3
 // returns the number of attempts.
 func (ex *explainer) addSendSteps(batch int32, until time.Duration) int {
 	var sends []eventlog.BatchSend
-	for i := range ex.Sends {
-		if s := &ex.Sends[i]; s.Batch == batch && s.At <= until {
+	for i := range ex.BatchSends {
+		if s := &ex.BatchSends[i]; s.Batch == batch && s.At <= until {
 			sends = append(sends, *s)
 		}
 	}
@@ -70,7 +70,7 @@ func (ex *explainer) addSendFailureStep(s *eventlog.BatchSend, next time.Duratio
 			continue
 		}
 		if d.TimedOut {
-			c := &ex.Spec.Producers[ex.Producers[s.Producer].SpecIndex].Config
+			c := &ex.Spec.Producers[ex.Producers[s.Producer].ScenarioProducerIndex].Config
 			ex.addTimelineStep(d.At, "broker %d has not answered for %s, the client's request timeout: it closes the connection", d.Broker+1, formatDuration(c.RequestTimeout+c.RequestOverhead))
 		} else {
 			ex.addTimelineStep(d.At, "the connection to broker %d is closed from its side, without an answer", d.Broker+1)
@@ -92,9 +92,9 @@ func (ex *explainer) findBatchCompletion(batch int32) (eventlog.BatchCompletion,
 // leaderAppendsOfBatch returns the events in which a leader appended a batch.
 func (ex *explainer) leaderAppendsOfBatch(batch int32) []eventlog.LeaderAppend {
 	var out []eventlog.LeaderAppend
-	for i := range ex.Appends {
-		if ex.Appends[i].Batch == batch {
-			out = append(out, ex.Appends[i])
+	for i := range ex.LeaderAppends {
+		if ex.LeaderAppends[i].Batch == batch {
+			out = append(out, ex.LeaderAppends[i])
 		}
 	}
 	return out
@@ -109,7 +109,7 @@ func (ex *explainer) addAppendSteps(appends []eventlog.LeaderAppend, index int32
 			again = " a second time"
 		}
 		ex.addTimelineStep(a.At, "appended%s to %s at offset %s by its leader, broker %d (leader epoch %d)", again, ex.Partitions[a.Partition].Name,
-			formatCount(a.BaseOffset+int64(index)), a.Broker+1, a.Epoch)
+			formatCount(a.BaseOffset+int64(index)), a.Broker+1, a.LeaderEpoch)
 	}
 }
 
@@ -150,37 +150,37 @@ type batchReplicaTracker struct {
 // a batch.
 func (ex *explainer) trackBatchReplicas(batch int32) []batchReplicaChange {
 	tracker := &batchReplicaTracker{explainer: ex, partition: ex.Batches[batch].Partition, offsetsByBroker: make([][]int64, ex.BrokerCount)}
-	var updates []timedUpdate
+	var updates []timedTrackerUpdate
 	for i := range ex.Truncations {
 		if cut := &ex.Truncations[i]; cut.Partition == tracker.partition {
-			updates = append(updates, timedUpdate{cut.At, func() { tracker.markBatchRemoved(cut.At, cut.Broker, cut.FromOffset, cut.ToOffset, cut.Reason) }})
+			updates = append(updates, timedTrackerUpdate{cut.At, func() { tracker.markBatchRemoved(cut.At, cut.Broker, cut.FromOffset, cut.ToOffset, cut.Reason) }})
 		}
 	}
-	for i := range ex.Appends {
-		if a := &ex.Appends[i]; a.Batch == batch {
-			updates = append(updates, timedUpdate{a.At, func() { tracker.markBatchAppended(a.At, a.Broker, a.BaseOffset) }})
+	for i := range ex.LeaderAppends {
+		if a := &ex.LeaderAppends[i]; a.Batch == batch {
+			updates = append(updates, timedTrackerUpdate{a.At, func() { tracker.markBatchAppended(a.At, a.Broker, a.BaseOffset) }})
 		}
 	}
 	for i := range ex.FollowerAppends {
 		if k := &ex.FollowerAppends[i]; k.Partition == tracker.partition {
-			updates = append(updates, timedUpdate{k.At, func() { tracker.applyFollowerAppend(k) }})
+			updates = append(updates, timedTrackerUpdate{k.At, func() { tracker.applyFollowerAppend(k) }})
 		}
 	}
 	for i := range ex.RetentionDeletions {
 		if r := &ex.RetentionDeletions[i]; r.Partition == tracker.partition {
-			updates = append(updates, timedUpdate{r.At, func() { tracker.markBatchRemoved(r.At, r.Broker, r.FromOffset, r.ToOffset, 0) }})
+			updates = append(updates, timedTrackerUpdate{r.At, func() { tracker.markBatchRemoved(r.At, r.Broker, r.FromOffset, r.ToOffset, 0) }})
 		}
 	}
-	slices.SortStableFunc(updates, func(a, b timedUpdate) int { return cmp.Compare(a.at, b.at) })
+	slices.SortStableFunc(updates, func(a, b timedTrackerUpdate) int { return cmp.Compare(a.at, b.at) })
 	for _, x := range updates {
 		x.apply()
 	}
 	return tracker.changes
 }
 
-// A timedUpdate is a deferred change to a batchReplicaTracker, with the time of the event that
+// A timedTrackerUpdate is a deferred change to a batchReplicaTracker, with the time of the event that
 // causes it. Updates are sorted by time before they are applied.
-type timedUpdate struct {
+type timedTrackerUpdate struct {
 	at    time.Duration
 	apply func()
 }
@@ -251,12 +251,12 @@ func (ex *explainer) replicationDelay() (median, p99 time.Duration, ok bool) {
 	}
 	next := make([]int, len(ex.Partitions))
 	var delays []time.Duration
-	for i := range ex.Appends {
-		a := &ex.Appends[i]
+	for i := range ex.LeaderAppends {
+		a := &ex.LeaderAppends[i]
 		if a.At > until {
 			break
 		}
-		if ex.Partitions[a.Partition].Internal {
+		if ex.Partitions[a.Partition].IsInternalTopic {
 			continue
 		}
 		end := a.BaseOffset + int64(ex.Batches[a.Batch].RecordCount)

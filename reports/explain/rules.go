@@ -19,9 +19,9 @@ func medianAndP99(delays []time.Duration) (median, p99 time.Duration, ok bool) {
 	return delays[len(delays)/2], delays[len(delays)*99/100], true
 }
 
-// formatFencingDelay formats the range of times that the controller needs to fence a dead broker:
-// the session timeout, minus the time since the last heartbeat, plus the wait for the next check,
-// which runs eight times per session timeout.
+// formatFencingDelay formats the range of times that the controller needs to fence a dead broker.
+// The minimum is the session timeout minus one heartbeat interval. The maximum is the session
+// timeout plus an eighth, because the controller checks eight times per session timeout.
 func (ex *explainer) formatFencingDelay() string {
 	c := ex.brokerConfig()
 	low, high := c.SessionTimeout-c.HeartbeatInterval, c.SessionTimeout+c.SessionTimeout/8

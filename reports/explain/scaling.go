@@ -13,7 +13,8 @@ import (
 // decisions.
 const AutoscalerPseudoMetric = "autoscaler"
 
-// The numbers of autoscaler decisions that are listed before and after the peak of the lag.
+// Maximum numbers of autoscaler decisions that an explanation lists before and after the peak of
+// the consumer lag.
 const (
 	maxDecisionsBeforePeak = 8
 	maxDecisionsAfterPeak  = 4
@@ -33,7 +34,7 @@ func ExplainScaling(set *result.Set, lag *Explanation) (Explanation, bool) {
 	if ex.explanation.UsesClockTime {
 		when = ex.explanation.formatTimestamp(at)
 	}
-	if m, found := set.Metric("lag.time{group=" + group + "}"); found { // unlike the time series, the metric includes peaks between sampling points
+	if m, found := set.Metric("lag.time{group=" + group + "}"); found { // Also use the metric's maximum, because the time series misses peaks between its sampling points.
 		lagSeconds = max(lagSeconds, set.EstimateMax(m).Value)
 	}
 	ex.explanation.Title = fmt.Sprintf("The group %s was up to %s behind, by its time line at %s. Its autoscaler, around that time:", group, result.FormatQuantity(lagSeconds, "s"), when)
@@ -128,7 +129,7 @@ func (ex *explainer) blameAutoscaler(group string, before []result.Decision, lag
 		ex.addAutoscalerAdvice(group, "maximum", before)
 	case failureModeAutoscalerTolerance:
 		ex.addAutoscalerAdvice(group, "tolerance of KEDA's HPA", before)
-	case failureModeScaledLate: // ignore the size limits, which were reached only after the lag had built up
+	case failureModeScaledLate: // Ignore the maximum and partition limits, which the autoscaler reached only after the lag had built up.
 		growing := slices.DeleteFunc(slices.Clone(before), func(d result.Decision) bool { return d.Held == "maximum" || d.Held == "partitions" })
 		ex.addAutoscalerAdvice(group, mostFrequentScaleUpLimit(growing), before)
 	}

@@ -32,8 +32,9 @@ func SelectRun(set *result.Set, metric string, onlyRun int) int {
 	return best
 }
 
-// MetricsByPriority returns the metrics to explain, the most important first: those behind failed
-// objectives, then losses, stalls, duplicates and lag.
+// MetricsByPriority returns the names of the metrics to explain, the most important first. Metrics
+// that caused an objective to fail come first, followed by losses, stalls, duplicates and lag. Lag
+// moves ahead of stalls if it is much longer.
 func MetricsByPriority(set *result.Set) []string {
 	var metrics []string
 	for i := range set.Objectives {
@@ -42,7 +43,7 @@ func MetricsByPriority(set *result.Set) []string {
 		}
 	}
 	metrics = append(append(metrics, LossMetrics()...), UnansweredRequestMetrics()...)
-	if result.TooManyInFlight(maxOverRuns(set, MetricOpenRequests), maxOverRuns(set, "requests.total")) {
+	if result.HasTooManyRequestsInFlight(maxOverRuns(set, MetricOpenRequests), maxOverRuns(set, "requests.total")) {
 		metrics = append(metrics, MetricOpenRequests)
 	}
 	if maxOverRuns(set, MetricLag) > minLagToStallRatio*maxOverRuns(set, MetricStall) {
@@ -71,7 +72,8 @@ func AffectsObjective(metric, objectiveMetric string) bool {
 	return slices.Contains(underlyingMetrics(objectiveMetric), metric)
 }
 
-// underlyingMetrics returns the explainable metrics that determine the given metric.
+// underlyingMetrics returns the loss, duplicate, stall, lag or request metrics that determine the
+// given metric. For example, produce latency maps to the produce stall metric.
 func underlyingMetrics(metric string) []string {
 	name, _ := result.SplitMetricName(metric)
 	switch family, _, _ := strings.Cut(name, "."); {

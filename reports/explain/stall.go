@@ -14,7 +14,7 @@ func (ex *explainer) explainStall() bool {
 	p := int32(-1)
 	longest := time.Duration(0)
 	for i := range ex.LongestStallByPartition {
-		if d := ex.LongestStallByPartition[i].To - ex.LongestStallByPartition[i].From; d > longest && !ex.Partitions[i].Internal {
+		if d := ex.LongestStallByPartition[i].To - ex.LongestStallByPartition[i].From; d > longest && !ex.Partitions[i].IsInternalTopic {
 			p, longest = int32(i), d
 		}
 	}
@@ -22,7 +22,7 @@ func (ex *explainer) explainStall() bool {
 		return false
 	}
 	s := ex.LongestStallByPartition[p]
-	ex.explanation.delay = longest
+	ex.explanation.stallOrLagDuration = longest
 	name := ex.Partitions[p].Name
 	ex.explanation.Title = fmt.Sprintf("%s acknowledged nothing for %s (from %s to %s) although records waited: the longest stall of this run.",
 		name, formatDuration(longest), formatSeconds(s.From), formatSeconds(s.To))
@@ -36,9 +36,9 @@ func (ex *explainer) explainStall() bool {
 		}
 		ex.addTimelineStep(r.At, "%s is generated: %s", which, ex.recordName(id))
 		ex.addSendSteps(r.Batch, s.To)
-		ex.addAppendSteps(ex.appendsUntil(r.Batch, s.To), r.IndexInBatch)
+		ex.addAppendSteps(ex.batchAppendsUntil(r.Batch, s.To), r.IndexInBatch)
 	}
-	ex.addClusterSteps(p, s.From-ex.lookbackDuration(p, s.From), s.To, -1)
+	ex.addClusterSteps(p, s.From-ex.timelineLookbackDuration(p, s.From), s.To, -1)
 	ex.addStallEndStep(p, s)
 	if id >= 0 {
 		ex.explanation.FailureMode = ex.blameBatchDelay(ex.Records[id].Batch, s.From, s.To)
@@ -48,8 +48,8 @@ func (ex *explainer) explainStall() bool {
 	return true
 }
 
-// appendsUntil returns the appends of a batch up to the given time.
-func (ex *explainer) appendsUntil(batch int32, until time.Duration) []eventlog.LeaderAppend {
+// batchAppendsUntil returns the appends of a batch up to the given time.
+func (ex *explainer) batchAppendsUntil(batch int32, until time.Duration) []eventlog.LeaderAppend {
 	all := ex.leaderAppendsOfBatch(batch)
 	for i := range all {
 		if all[i].At > until {

@@ -18,10 +18,10 @@ func describeStateTransferLag(set *result.Set, spec *scenario.Spec, g *scenario.
 	}
 	pause := 0.0
 	if m, found := set.Metric("rebalance.pause{group=" + g.Name + "}"); found && run < len(m.PerRunValues("value")) {
-		pause = min(lag, m.PerRunValues("value")[run]) // cap at the lag, because an empty or idle group can pause without lagging
+		pause = min(lag, m.PerRunValues("value")[run]) // Cap the rebalance pause at the lag, because an empty or idle group can pause without lagging.
 	}
-	switch paused := pause >= lag/2; { // a rebalance pause of at least half the lag counts as its main cause
-	case paused && pause > 1.5*g.Config.SessionTimeout.Seconds(): // too long for a rebalance alone, so state was being restored
+	switch paused := pause >= lag/2; { // Treat the rebalance pause as the main cause if it lasted for at least half of the lag.
+	case paused && pause > 1.5*g.Config.SessionTimeout.Seconds(): // Blame state restoration, because the pause was too long for a rebalance alone.
 		return fmt.Sprintf("after %s was rescaled, partitions waited up to %s for their new owners to restore the state", g.Name, result.FormatQuantity(pause, "s"))
 	case paused:
 		return fmt.Sprintf("after %s was rescaled, partitions paused for up to %s while rebalances moved them", g.Name, result.FormatQuantity(pause, "s"))
@@ -31,23 +31,23 @@ func describeStateTransferLag(set *result.Set, spec *scenario.Spec, g *scenario.
 	return ""
 }
 
-// describeWarmupLag returns a root cause text if a Kafka Streams group's lag kept growing until the
-// time at because the instances that the autoscaler had added were still warming up their state. It
-// returns "" otherwise.
+// describeWarmupLag returns a root cause text if a Kafka Streams group lagged because newly added
+// instances were still warming up their state. at is the time at which the lag peaked. It returns
+// "" if warm-up does not explain the lag.
 func describeWarmupLag(set *result.Set, spec *scenario.Spec, g *scenario.Group, at time.Duration) string {
-	partitions := taskCount(spec, g)
+	partitions := streamsTaskCount(spec, g)
 	// Tasks move in rounds of max.warmup.replicas tasks. Each round takes at least one probing
 	// rebalance interval plus the time to restore one task's state.
 	c := &g.Config.Streams
 	rounds := float64(ceilDiv(partitions, c.MaxWarmups))
-	moving := rounds * (c.ProbingInterval + g.State.Restore.TimeFor(g.State.Size)/time.Duration(partitions)).Seconds()
+	moving := rounds * (c.ProbingInterval + g.State.Restore.TransferTime(g.State.Size)/time.Duration(partitions)).Seconds()
 	for _, d := range slices.Backward(set.Decisions) {
 		running := at - d.At - g.Startup
 		if d.Group != g.Name || d.To <= d.From || running < c.ProbingInterval/2 || running.Seconds() > moving {
 			continue
 		}
 		if d.To == g.Autoscaler.Max && float64(min(g.MaxMembers(), partitions))*consumerThroughput(g) < produceRateAt(set, at) {
-			break // the group is too small even after all tasks have moved
+			break // Do not blame the warm-up, because the group would be too small even after all tasks have moved.
 		}
 		return fmt.Sprintf("%s was scaled to %s at %s, but Kafka Streams moves a task only after it has warmed up: %d at a time (max.warmup.replicas), checked every %s (probing.rebalance.interval.ms)",
 			g.Name, g.FormatPodCount(d.To), formatDuration(d.At), c.MaxWarmups, formatDuration(c.ProbingInterval))
@@ -55,8 +55,8 @@ func describeWarmupLag(set *result.Set, spec *scenario.Spec, g *scenario.Group, 
 	return ""
 }
 
-// taskCount is the number of tasks of a Kafka Streams group: one for each partition that it reads.
-func taskCount(spec *scenario.Spec, g *scenario.Group) (n int) {
+// streamsTaskCount is the number of tasks of a Kafka Streams group: one for each partition that it reads.
+func streamsTaskCount(spec *scenario.Spec, g *scenario.Group) (n int) {
 	for _, t := range g.Topics {
 		n += spec.Topics[t].Partitions
 	}
@@ -78,8 +78,9 @@ func suggestFasterStreamsWarmups(fc *fixContext) []Fix {
 		return nil
 	}
 	const minProbingInterval = time.Minute // the lowest probing.rebalance.interval.ms that Kafka accepts
-	// If half of the tasks can warm up at once, all tasks can move within two probing rebalances.
-	c, warmups := &fc.group.Config.Streams, ceilDiv(taskCount(fc.spec, fc.group), 2)
+	// Suggest warming up half of the tasks at once, so that all tasks can move within two probing
+	// rebalances.
+	c, warmups := &fc.group.Config.Streams, ceilDiv(streamsTaskCount(fc.spec, fc.group), 2)
 	if c.MaxWarmups >= warmups && c.ProbingInterval <= minProbingInterval {
 		return nil
 	}

@@ -21,7 +21,7 @@ func (ex *explainer) explainAbandonedTransaction(r *eventlog.Record, died time.D
 	ex.addSendSteps(r.Batch, died)
 	ex.addAppendSteps(ex.leaderAppendsOfBatch(r.Batch), r.IndexInBatch)
 	ex.addTimelineStep(died, "its transaction is open, and there is nobody to commit it")
-	config := &ex.Spec.Producers[ex.Producers[r.Producer].SpecIndex].Config
+	config := &ex.Spec.Producers[ex.Producers[r.Producer].ScenarioProducerIndex].Config
 	ex.addKafkaRule("A coordinator aborts an open transaction when transaction.timeout.ms ("+formatDuration(config.TransactionTimeout)+
 		") is over, or when a new process begins with its transactional.id. Who reads with isolation.level=read_committed waits until then for all that stands behind its first record, and never gets its own.",
 		"core/.../coordinator/transaction/TransactionCoordinator.scala; storage/.../log/UnifiedLog.java, lastStableOffset")
@@ -35,11 +35,11 @@ func (ex *explainer) explainTransactionTimeout(r *eventlog.Record) {
 	ex.explanation.FailureMode = failureModeTransactionTimeout
 	aborted := r.At
 	if i := slices.IndexFunc(ex.TransactionTimeouts, func(x eventlog.TransactionTimeout) bool {
-		return x.Producer == r.Producer && x.Epoch == ex.Batches[r.Batch].TransactionEpoch
+		return x.Producer == r.Producer && x.ProducerEpoch == ex.Batches[r.Batch].TransactionEpoch
 	}); i >= 0 {
 		aborted = ex.TransactionTimeouts[i].At
 	}
-	producer := &ex.Spec.Producers[ex.Producers[r.Producer].SpecIndex]
+	producer := &ex.Spec.Producers[ex.Producers[r.Producer].ScenarioProducerIndex]
 	timeout := producer.Config.TransactionTimeout
 	ex.addSendSteps(r.Batch, ex.EndTime)
 	ex.addAppendSteps(ex.leaderAppendsOfBatch(r.Batch), r.IndexInBatch)
@@ -66,8 +66,9 @@ func describeInfrequentCommits(clientName string, p *scenario.Producer) string {
 		clientName, formatDuration(p.CommitEvery), formatDuration(p.Config.TransactionTimeout))
 }
 
-// describeTransactionTimeouts names the first producer or forwarding group whose transactions time out without any fault.
-// It returns "" if there is none.
+// describeTransactionTimeouts describes the first producer or forwarding consumer group that
+// commits so rarely that its transactions time out, even without an injected fault. It returns ""
+// if there is none.
 func describeTransactionTimeouts(spec *scenario.Spec) string {
 	aborts := func(p *scenario.Producer, topic int) bool {
 		return p.AbortedRecordFraction(&spec.Clusters[spec.Topics[topic].Cluster].Config) > 0

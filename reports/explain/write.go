@@ -38,7 +38,7 @@ func Write(to io.Writer, e *Explanation, width int) error {
 		w.writeHeadingBeforeFirstItem(i, fixesHeading(e.Metric))
 		w.writeParagraph("  - ", "    ", e.Fixes[i].Description)
 		w.writeParagraph("    Trade-off: ", "    ", e.Fixes[i].TradeOff)
-		w.writeFlags(e.Fixes[i].Overrides)
+		w.writeSetFlags(e.Fixes[i].Overrides)
 	}
 	return w.Flush()
 }
@@ -73,8 +73,8 @@ func (w *wrappingWriter) writeLine(s string) {
 	_, _ = w.WriteString(strings.TrimRight(s, " ") + "\n")
 }
 
-// writeFlags writes overrides as --set flags that the user can add to the same command.
-func (w *wrappingWriter) writeFlags(overrides []scenario.Override) {
+// writeSetFlags writes overrides as --set flags that the user can add to the same command.
+func (w *wrappingWriter) writeSetFlags(overrides []scenario.Override) {
 	for i, o := range overrides {
 		first := "    Try:   "
 		if i > 0 {

@@ -92,5 +92,5 @@ func describeUnrelatedAlertFiring(a *result.Alert) string {
 			return a.InstanceTitle(names[0]) + " is a false alarm: " + cause.FalseAlarmReason()
 		}
 	}
-	return result.FiredWhileHealthy.FalseAlarmReason() // the result was stored without alert instances
+	return result.FiredWhileHealthy.FalseAlarmReason() // Fall back to a generic reason, because the result was stored without its alert instances.
 }

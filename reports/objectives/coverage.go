@@ -11,22 +11,22 @@ import (
 // metric that no record contributed to cannot be evaluated, because the absence of loss or delay
 // then proves nothing.
 type trafficCoverage struct {
-	spec                  *scenario.Spec
-	hasProducedByProducer []bool // whether each producer generated records, by index into Spec.Producers
-	isWrittenByTopic      []bool // whether records were written to each topic, by index into Spec.Topics
-	isReadByTopic         []bool // whether a consumer group reads each topic, by index into Spec.Topics
+	spec                     *scenario.Spec
+	producerGeneratedRecords []bool // whether each producer generated records, by index into Spec.Producers
+	topicReceivedRecords     []bool // whether records were written to each topic, by index into Spec.Topics
+	topicHasConsumers        []bool // whether a consumer group reads each topic, by index into Spec.Topics
 }
 
 func newTrafficCoverage(set *result.Set, spec *scenario.Spec) trafficCoverage {
-	c := trafficCoverage{spec: spec, hasProducedByProducer: make([]bool, len(spec.Producers)), isReadByTopic: make([]bool, len(spec.Topics))}
+	c := trafficCoverage{spec: spec, producerGeneratedRecords: make([]bool, len(spec.Producers)), topicHasConsumers: make([]bool, len(spec.Topics))}
 	for i := range spec.Producers {
 		m, found := set.Metric("records.generated{producer=" + spec.Producers[i].Name + "}")
-		c.hasProducedByProducer[i] = !found || m.Mean > 0
+		c.producerGeneratedRecords[i] = !found || m.Mean > 0
 	}
-	c.isWrittenByTopic = spec.TopicsReceivingRecords(func(producer int) bool { return c.hasProducedByProducer[producer] })
+	c.topicReceivedRecords = spec.TopicsReceivingRecords(func(producer int) bool { return c.producerGeneratedRecords[producer] })
 	for i := range spec.Groups {
 		for _, t := range spec.Groups[i].Topics {
-			c.isReadByTopic[t] = true
+			c.topicHasConsumers[t] = true
 		}
 	}
 	return c
@@ -94,7 +94,7 @@ func (c *trafficCoverage) activeProducersInScope(scope metricScope) []*scenario.
 	var out []*scenario.Producer
 	for i := range c.spec.Producers {
 		x := &c.spec.Producers[i]
-		if !c.hasProducedByProducer[i] || scope.producer != "" && scope.producer != x.Name {
+		if !c.producerGeneratedRecords[i] || scope.producer != "" && scope.producer != x.Name {
 			continue
 		}
 		for _, t := range x.TopicIndexes() {
@@ -112,13 +112,13 @@ func (c *trafficCoverage) noDataReason(metric string) string {
 	metricName, labels := result.SplitMetricName(metric)
 	scope := parseMetricScope(labels)
 	topics := c.topicsInScope(scope)
-	s := dataRequirementOf(metricName)
+	s := trafficRequirementOf(metricName)
 	if s == needsNoRecords || len(topics) == 0 {
 		return ""
 	}
 	isIdleProducer := scope.producer != "" && len(c.activeProducersInScope(scope)) == 0
 	for _, t := range topics {
-		if !isIdleProducer && c.isWrittenByTopic[t] && (c.isReadByTopic[t] || s != needsConsumedRecords) {
+		if !isIdleProducer && c.topicReceivedRecords[t] && (c.topicHasConsumers[t] || s != needsConsumedRecords) {
 			return c.acksZeroNoDataReason(metricName, scope)
 		}
 	}
@@ -135,9 +135,9 @@ func (c *trafficCoverage) noDataReason(metric string) string {
 	return "no record was written"
 }
 
-// acksZeroNoDataReason handles metrics about the loss of acknowledged records. If all producers
-// that the metric's labels select use acks=0, no record is ever acknowledged, and it returns a
-// message saying so. It returns "" otherwise.
+// acksZeroNoDataReason returns why a metric about lost acknowledged records has no data: all
+// producers that the metric's labels select use acks=0, so no record is ever acknowledged. It
+// returns "" for other metrics, or if any selected producer waits for acknowledgements.
 func (c *trafficCoverage) acksZeroNoDataReason(metricName string, scope metricScope) string {
 	if _, ok := metricValueWithoutAckedLoss(metricName); !ok {
 		return ""
@@ -148,29 +148,29 @@ func (c *trafficCoverage) acksZeroNoDataReason(metricName string, scope metricSc
 			return ""
 		}
 	}
-	if len(producers) == 0 { // no producer writes to these topics directly; a consumer group forwarded the records
+	if len(producers) == 0 { // Treat the metric as having data, because the records came from a forwarding consumer group.
 		return ""
 	}
 	return "with acks=0 no record is acknowledged, so that no such loss is seen; judge records.lost.unconfirmed"
 }
 
-// isAffectedByOverload reports whether brokers were overloaded and the metric depends on their
+// isAffectedByBrokerOverload reports whether brokers were overloaded and the metric depends on their
 // backlog, which the flow model does not simulate.
-func (ev *objectiveEvaluator) isAffectedByOverload() bool {
+func (ev *objectiveEvaluator) isAffectedByBrokerOverload() bool {
 	metricName, _ := result.SplitMetricName(ev.metric.Name)
-	return (dataRequirementOf(metricName) != needsNoRecords || strings.HasPrefix(metricName, "under_")) && ev.results.HasOverloadedBrokers()
+	return (trafficRequirementOf(metricName) != needsNoRecords || strings.HasPrefix(metricName, "under_")) && ev.results.HasOverloadedBrokers()
 }
 
-// A dataRequirement is the traffic that a metric needs in order to be meaningful.
-type dataRequirement uint8
+// A metricTrafficRequirement is the traffic that a metric needs in order to be meaningful.
+type metricTrafficRequirement uint8
 
 const (
-	needsNoRecords       dataRequirement = iota // the metric is meaningful even without any records
-	needsProducedRecords                        // a producer must have generated records
-	needsConsumedRecords                        // records must be written to a topic that a group reads
+	needsNoRecords       metricTrafficRequirement = iota // the metric is meaningful even without any records
+	needsProducedRecords                                 // the metric is meaningful only if a producer generated records
+	needsConsumedRecords                                 // the metric is meaningful only if records were written to a topic that a consumer group reads
 )
 
-func dataRequirementOf(metricName string) dataRequirement {
+func trafficRequirementOf(metricName string) metricTrafficRequirement {
 	switch metricName {
 	case "records.generated":
 		return needsNoRecords

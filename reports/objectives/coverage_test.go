@@ -67,7 +67,7 @@ func TestObjectiveHasNoDataWithoutRecords(t *testing.T) {
 		name          string
 		checkout, web float64
 		objective     scenario.Objective
-		wantReason    string // "" if the metric has data
+		wantReason    string // expected reason why the metric has no data, or "" if it has data
 	}{
 		{"both write", 9, 9, objectiveWithoutAggregate("records.lost.acked", opEqual, 0), ""},
 		{"nobody writes", 0, 0, objectiveWithoutAggregate("records.lost.acked", opEqual, 0), "no record was written"},
@@ -162,7 +162,7 @@ func TestInconclusiveVerdictReportsRunsNeeded(t *testing.T) {
 	list := []scenario.Objective{
 		objectiveWithoutAggregate("fencings", opEqual, 1),
 		aggregateObjective(scenario.AggregateMax, "fencings", opLess, 5),
-		probabilityObjective("fencings", opGreater, 1, opLess, 0.05), // needs 72 runs, because 0.95^72 is just below 0.025
+		probabilityObjective("fencings", opGreater, 1, opLess, 0.05), // This objective needs 72 runs, because 0.95^72 is just below 0.025.
 		probabilityObjective("fencings", opGreater, 1, opLessEqual, 0),
 		objectiveWithoutAggregate("fencings", opEqual, 2),
 	}
@@ -213,7 +213,7 @@ func TestObjectivesDoNotPassWhenBrokersAreOverloaded(t *testing.T) {
 		{objectiveWithoutAggregate("produce.stall", opLess, 1), result.Fail},
 		{objectiveWithoutAggregate("under_replicated.time", opLess, 10), result.NoData},
 		{objectiveWithoutAggregate("consumers.time", opLess, 10), result.Pass},
-		{objectiveWithoutAggregate("records.lost.acked", opEqual, 0), result.Pass}, // passes by proof, because the computed loss bound is 0
+		{objectiveWithoutAggregate("records.lost.acked", opEqual, 0), result.Pass}, // This objective passes despite the overload, because the computed upper bound on the loss is 0.
 	} {
 		runs := runsWithLoss(30, 0)
 		for _, r := range runs {

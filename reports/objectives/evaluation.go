@@ -11,10 +11,10 @@ import (
 // An objectiveEvaluator holds one objective and the results that it is evaluated against.
 type objectiveEvaluator struct {
 	results           *result.Set
-	coverage          *trafficCoverage
+	trafficCoverage   *trafficCoverage
 	metric            *result.Metric
 	objective         *scenario.Objective
-	ignoreMinRunCount bool // an objective that holds in every run passes, however few runs there are
+	ignoreMinRunCount bool // if true, an objective that holds in every run passes, however few runs there are
 }
 
 const nothingObservedReason = "no run had anything to observe"
@@ -34,7 +34,7 @@ func (ev *objectiveEvaluator) evaluateWithoutAggregate() objectiveOutcome {
 	case ev.areRunsIdentical(e):
 		return ev.evaluateIdenticalRuns(e)
 	}
-	return ev.evaluateByInterval(e, 2)
+	return ev.evaluateByConfidenceInterval(e, 2)
 }
 
 // requiredExactCount returns the value that a count must have in every run, and whether the objective
@@ -62,7 +62,7 @@ func (ev *objectiveEvaluator) evaluateMean() objectiveOutcome {
 	case ev.areRunsIdentical(e):
 		return ev.evaluateIdenticalRuns(e)
 	}
-	return ev.evaluateByInterval(e, 2)
+	return ev.evaluateByConfidenceInterval(e, 2)
 }
 
 // areRunsIdentical reports whether all runs with an observation have the same value, so that the
@@ -132,7 +132,7 @@ func (ev *objectiveEvaluator) evaluateMaxOrMin(e result.Estimate, isMax bool) ob
 	}
 	switch {
 	case op == scenario.OpEqual || op == scenario.OpNotEqual:
-		return ev.evaluateByInterval(e, result.MinRunsForQuantileInterval)
+		return ev.evaluateByConfidenceInterval(e, result.MinRunsForQuantileInterval)
 	case satisfiesLimit(e.Value, op, limit):
 		return ev.outcomeIfHeldInEveryRun(e, result.MinRunsForQuantileInterval)
 	}
@@ -143,9 +143,9 @@ func (ev *objectiveEvaluator) evaluateMaxOrMin(e result.Estimate, isMax bool) ob
 	return out
 }
 
-// isDecidedByObservedMaxOrMin reports whether an observed maximum or minimum settles `extreme op limit`
-// regardless of further runs, and returns the verdict. The true maximum is at least the observed
-// one, and the true minimum at most the observed one.
+// isDecidedByObservedMaxOrMin reports whether an observed maximum or minimum already decides an
+// objective, whatever further runs would show, and returns the verdict. Further runs can only raise
+// a maximum or lower a minimum.
 func isDecidedByObservedMaxOrMin(observed float64, isMax bool, op scenario.ComparisonOp, limit float64) (bool, result.Verdict) {
 	possible := result.Interval{Low: observed, High: math.Inf(1)}
 	if !isMax {
@@ -165,7 +165,7 @@ func (ev *objectiveEvaluator) describeDecidingRuns(e result.Estimate, isMax bool
 			verb = "exceeded"
 		}
 	}
-	if op == scenario.OpEqual { // for ==, count only the runs above the limit for max(), or below it for min()
+	if op == scenario.OpEqual { // Replace == with an inequality, to count only the runs above the limit for max() or below it for min().
 		op = scenario.OpGreaterEqual
 		if isMax {
 			op = scenario.OpLessEqual
@@ -181,7 +181,7 @@ func (ev *objectiveEvaluator) describeDecidingRuns(e result.Estimate, isMax bool
 			runs++
 		}
 	}
-	if runs == 0 { // per-run minimums of a distribution are not stored, so the runs cannot be counted
+	if runs == 0 { // Omit the run count, which is unknown because a distribution's per-run minimums are not stored.
 		return verb + " in at least one run"
 	}
 	return fmt.Sprintf("%s in %d of %s", verb, runs, result.FormatCount(e.RunCount, "run"))
@@ -199,14 +199,14 @@ func (ev *objectiveEvaluator) evaluateQuantile(q float64) objectiveOutcome {
 	case !e.CI95.Known() && e.RunCount >= result.MinRunsForQuantileInterval && distribution:
 		return objectiveOutcome{verdict: result.Inconclusive, estimate: e, reason: "a result file does not hold the interval; run the scenario to judge it"}
 	case distribution:
-		return ev.evaluateByInterval(e, result.MinRunsForQuantileInterval)
+		return ev.evaluateByConfidenceInterval(e, result.MinRunsForQuantileInterval)
 	}
 	if minRuns := ev.minRunsForQuantile(e, q); minRuns > e.RunCount {
 		out := objectiveOutcome{estimate: e, reason: result.FormatCount(e.RunCount, "run") + " cannot tell what so rare a run is like"}
 		out.markNeedsMinRunCount(minRuns)
 		return out
 	}
-	return ev.evaluateByInterval(e, result.MinRunsForQuantileInterval)
+	return ev.evaluateByConfidenceInterval(e, result.MinRunsForQuantileInterval)
 }
 
 // evaluateProbability evaluates an objective on P(metric op value).
@@ -229,9 +229,9 @@ func (ev *objectiveEvaluator) evaluateProbability() objectiveOutcome {
 	return out
 }
 
-// evaluateByInterval evaluates an objective by its confidence interval alone. minRuns is the number
+// evaluateByConfidenceInterval evaluates an objective by its confidence interval alone. minRuns is the number
 // of runs that an interval requires.
-func (ev *objectiveEvaluator) evaluateByInterval(e result.Estimate, minRuns int) objectiveOutcome {
+func (ev *objectiveEvaluator) evaluateByConfidenceInterval(e result.Estimate, minRuns int) objectiveOutcome {
 	out := objectiveOutcome{estimate: e}
 	if !e.CI95.Known() {
 		out.reason = result.FormatCount(e.RunCount, "run") + " cannot tell"

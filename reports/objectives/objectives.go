@@ -36,7 +36,7 @@ import (
 // Evaluate evaluates a scenario's objectives, in order, against a simulation or measurement result.
 // It stores the verdicts in the result's Objectives field and returns them.
 func Evaluate(set *result.Set, spec *scenario.Spec) []result.ObjectiveResult {
-	set.Objectives = evaluateAll(set, spec, spec.Objectives, set.Origin == result.Measured)
+	set.Objectives = evaluateObjectives(set, spec, spec.Objectives, set.Origin == result.Measured)
 	return set.Objectives
 }
 
@@ -44,14 +44,14 @@ func Evaluate(set *result.Set, spec *scenario.Spec) []result.ObjectiveResult {
 // the simulator itself. Unlike objectives, their verdicts are not stored in the result. An
 // expectation passes if it holds in every run, however few runs there are.
 func EvaluateExpectations(set *result.Set, spec *scenario.Spec) []result.ObjectiveResult {
-	return evaluateAll(set, spec, spec.Expectations, true)
+	return evaluateObjectives(set, spec, spec.Expectations, true)
 }
 
-func evaluateAll(set *result.Set, spec *scenario.Spec, objectives []scenario.Objective, acceptFewRuns bool) []result.ObjectiveResult {
+func evaluateObjectives(set *result.Set, spec *scenario.Spec, objectives []scenario.Objective, acceptFewRuns bool) []result.ObjectiveResult {
 	results := make([]result.ObjectiveResult, 0, len(objectives))
 	covered := newTrafficCoverage(set, spec)
 	for i := range objectives {
-		results = append(results, evaluateObjective(&objectiveEvaluator{results: set, coverage: &covered, objective: &objectives[i], ignoreMinRunCount: acceptFewRuns}))
+		results = append(results, evaluateObjective(&objectiveEvaluator{results: set, trafficCoverage: &covered, objective: &objectives[i], ignoreMinRunCount: acceptFewRuns}))
 	}
 	return results
 }
@@ -93,14 +93,14 @@ func evaluateObjective(ev *objectiveEvaluator) result.ObjectiveResult {
 	if o.Aggregate == scenario.AggregateProbability {
 		unit = "ratio"
 	}
-	if reason := ev.coverage.noDataReason(o.Metric); reason != "" {
+	if reason := ev.trafficCoverage.noDataReason(o.Metric); reason != "" {
 		return objectiveOutcome{reason: reason}.toResult(o, unit)
 	}
 	if out, proven := ev.evaluateByProof(); proven {
 		return out.toResult(o, unit)
 	}
 	out := ev.adjustForUnfinishedRuns(ev.evaluateAggregate())
-	if out.verdict != result.Fail && ev.isAffectedByOverload() { // broker overload can only make results worse, so a failing verdict remains valid
+	if out.verdict != result.Fail && ev.isAffectedByBrokerOverload() { // Withhold any verdict but Fail, because the broker overload that was not simulated could only worsen the metric.
 		return objectiveOutcome{reason: "brokers get more than they can do, and what has to wait for that is not simulated; run some minutes with --plane batch"}.toResult(o, unit)
 	}
 	out.runsNeeded = out.totalRunsNeeded(ev.results.Replications)
@@ -134,7 +134,7 @@ type objectiveOutcome struct {
 	verdict    result.Verdict
 	estimate   result.Estimate
 	reason     string
-	runsNeeded int // runs needed to turn an inconclusive verdict into pass or fail; 0 if unknown or not applicable
+	runsNeeded int // number of runs needed to turn an inconclusive verdict into pass or fail; 0 if unknown or not needed
 }
 
 func (out objectiveOutcome) toResult(o *scenario.Objective, unit string) result.ObjectiveResult {

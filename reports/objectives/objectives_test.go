@@ -17,7 +17,7 @@ type verdictCase struct {
 	objective   scenario.Objective
 	runs        []*resulttest.RunBuilder
 	wantVerdict result.Verdict
-	wantReason  string // substring of the reason for the verdict
+	wantReason  string // expected substring of the reason given for the verdict
 }
 
 func runVerdictCases(t *testing.T, cases []verdictCase) {
@@ -332,7 +332,7 @@ func TestExitCodes(t *testing.T) {
 		{withVerdicts(result.NoData, result.Pass), 98},
 		{withVerdicts(result.Inconclusive, result.Fail, result.Pass), 99},
 		{withVerdicts(result.Fail, result.NoData), 99},
-		{make([]result.ObjectiveResult, 1), 98}, // an objective that was not evaluated does not pass
+		{make([]result.ObjectiveResult, 1), 98}, // An objective without a verdict gives the inconclusive exit code.
 	} {
 		if got := objectives.ExitCode(c.objectives); got != c.want {
 			t.Errorf("exit code of %v = %d, want %d", c.objectives, got, c.want)

@@ -29,7 +29,7 @@ func (ev *objectiveEvaluator) evaluateByProof() (objectiveOutcome, bool) {
 	if satisfiesLimit(value, o.Op, o.Value) {
 		out.verdict = result.Pass
 	}
-	if !math.IsInf(value, 0) { // an infinite number of nines is not reported as an observation
+	if !math.IsInf(value, 0) { // Report the value only if it is finite; without any loss, durability in nines is infinite.
 		out.estimate = result.Estimate{Value: value, CI95: result.Interval{Low: value, High: value}, RunCount: ev.results.Replications}
 	}
 	return out, true
@@ -57,8 +57,8 @@ func (ev *objectiveEvaluator) isProvenLossless(labels string) bool {
 		return false
 	}
 	bounds := ev.results.Values(m)
-	return len(bounds) > 0 && !slices.ContainsFunc(bounds, func(b float64) bool { return b != 0 }) && // an unknown bound (NaN) counts as nonzero
-		ev.coverage.guaranteesNoAckedLoss(parseMetricScope(labels))
+	return len(bounds) > 0 && !slices.ContainsFunc(bounds, func(b float64) bool { return b != 0 }) && // An unknown loss bound (NaN) counts as nonzero and so prevents the proof.
+		ev.trafficCoverage.guaranteesNoAckedLoss(parseMetricScope(labels))
 }
 
 // guaranteesNoAckedLoss reports whether the settings protect all acknowledged records of the

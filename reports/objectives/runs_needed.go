@@ -43,9 +43,9 @@ func runsToNarrowInterval(e result.Estimate, limit float64) int {
 	return max(roundUpRunCount(n*(half/gap)*(half/gap)), e.RunCount+1)
 }
 
-// usesZeroObservedLossBound reports whether the metric's confidence interval is the one for a loss
-// that was observed in none of the n runs. The width of that interval is proportional to 1 −
-// 0.05^(1/n) rather than 1/√n.
+// usesZeroObservedLossBound reports whether no run lost a record and the metric's confidence
+// interval is therefore an upper bound for an unobserved event. For n runs, the width of such an
+// interval is proportional to 1 − 0.05^(1/n) rather than 1/√n.
 func (ev *objectiveEvaluator) usesZeroObservedLossBound() bool {
 	base, _ := result.SplitMetricName(ev.metric.Name)
 	switch base {
@@ -137,8 +137,9 @@ func (out *objectiveOutcome) markNeedsEstimatedRunCount(runs int) {
 	out.reason += "; about " + result.FormatCount(roundUpToTwoDigits(out.runsNeeded), "run") + " would settle it"
 }
 
-// totalRunsNeeded returns how many runs must be simulated so that runsNeeded of them observe the
-// metric, given that only some of the runs so far did. runs is the total number of runs so far.
+// totalRunsNeeded returns how many runs must be simulated in total to reach a verdict. Only some
+// runs produce a value for the metric, so it scales runsNeeded up by the fraction that did so far.
+// runs is the number of runs simulated so far.
 func (out *objectiveOutcome) totalRunsNeeded(runs int) int {
 	if observed := out.estimate.RunCount; observed > 0 && observed < runs {
 		return roundUpRunCount(float64(out.runsNeeded) * float64(runs) / float64(observed))
@@ -155,9 +156,9 @@ func roundUpToTwoDigits(n int) int {
 	return (n + step - 1) / step * step
 }
 
-// minRunsForQuantile returns how many runs are needed for the confidence interval of the q-quantile
-// over runs to have the bound that the objective needs. With n runs, an upper bound requires qⁿ <
-// 0.025, and a lower bound requires (1−q)ⁿ < 0.025. It returns 0 if that bound exists or the
+// minRunsForQuantile returns how many runs are needed before the confidence interval of the
+// q-quantile is bounded on the side that the objective limits. With n runs, an upper bound requires
+// qⁿ < 0.025, and a lower bound requires (1−q)ⁿ < 0.025. It returns 0 if that bound exists or the
 // verdict is already known.
 func (ev *objectiveEvaluator) minRunsForQuantile(e result.Estimate, q float64) int {
 	if intervalVerdict(e.CI95, ev.objective.Op, ev.objective.Value) != result.Inconclusive {

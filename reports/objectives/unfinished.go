@@ -24,7 +24,7 @@ func (ev *objectiveEvaluator) adjustForUnfinishedRuns(out objectiveOutcome) obje
 	lower := plain && (o.Op == scenario.OpGreater || o.Op == scenario.OpGreaterEqual)
 	decides := o.Aggregate == scenario.AggregateMax || u.Runs == ev.results.Replications && ev.metric.Kind != result.Distribution
 	reason := fmt.Sprintf("unfinished after %s in %d of %s", ev.formatValue(u.MinElapsedSeconds), u.Runs, result.FormatCount(ev.results.Replications, "run"))
-	if strings.HasPrefix(ev.metric.Name, metricUnderReplicatedTime) { // this metric sums time over partitions, so it is not an elapsed time
+	if strings.HasPrefix(ev.metric.Name, metricUnderReplicatedTime) { // Use other wording, because this metric is a sum over partitions and not an elapsed time.
 		reason = fmt.Sprintf("at least %s, with replicas still out of sync at the end of %d of %s", ev.formatValue(u.MinElapsedSeconds), u.Runs, result.FormatCount(ev.results.Replications, "run"))
 	}
 	switch {

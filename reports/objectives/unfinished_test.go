@@ -7,8 +7,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// In one run out of ten, the timed activity is still unfinished after 100 s. The other runs meet
-// the objective.
+// An objective with an upper limit on a duration cannot pass if the timed activity, such as a
+// reassignment, was unfinished in any run. Here it is unfinished after 100 s in one run out of ten,
+// and the other runs meet the objective.
 func TestUpperLimitObjectiveDoesNotPassWithUnfinishedRun(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {

@@ -11,8 +11,8 @@ import (
 
 // A displayUnit is the unit in which an axis shows its values.
 type displayUnit struct {
-	scale float64 // factor that converts base units to the displayed unit
-	name  string  // unit symbol; "" for a plain number
+	conversionFactor float64 // factor that converts base units to the displayed unit
+	symbol           string  // unit symbol; "" for a plain number
 }
 
 // displayUnitFor returns the most readable display unit for values up to maxValue.
@@ -46,15 +46,15 @@ func displayUnitFor(unit string, maxValue float64) displayUnit {
 
 // axisLabel returns the unit in brackets, or "" for a plain number.
 func (u displayUnit) axisLabel() string {
-	if u.name == "" {
+	if u.symbol == "" {
 		return ""
 	}
-	return "[" + u.name + "]"
+	return "[" + u.symbol + "]"
 }
 
 // linearTicks places ticks at round numbers on a linear axis. It divides the axis into about
-// targetCount intervals, and never more than targetCount+1. A targetCount of 0 means 5.
-type linearTicks struct{ targetCount float64 }
+// targetIntervalCount intervals, and never more than one extra. A targetIntervalCount of 0 means 5.
+type linearTicks struct{ targetIntervalCount float64 }
 
 // narrowPanelTickCount is the target number of ticks for a small panel next to others.
 const narrowPanelTickCount = 3
@@ -64,12 +64,12 @@ func (t linearTicks) Ticks(low, high float64) []plot.Tick {
 	if !(high > low) || math.IsInf(high-low, 0) {
 		return []plot.Tick{{Value: low, Label: result.FormatNumber(low)}}
 	}
-	wanted := t.targetCount
+	wanted := t.targetIntervalCount
 	if wanted == 0 {
 		wanted = 5
 	}
 	step := math.Pow(10, math.Floor(math.Log10((high-low)/wanted)))
-	for _, factor := range []float64{2, 2.5, 2} { // raises the step to 2, 5 and 10 times the power of ten
+	for _, factor := range []float64{2, 2.5, 2} { // Widen the tick spacing to 2, 5 or 10 times the power of ten until few enough ticks remain.
 		if (high-low)/step > wanted+1 {
 			step *= factor
 		}

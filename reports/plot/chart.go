@@ -26,14 +26,14 @@ type timeChart struct {
 
 // A timeAxis defines how a chart labels time. The zero value shows seconds since the load began.
 type timeAxis struct {
-	label  string
-	ticks  plot.Ticker
-	format func(at float64) string // formats a time given in seconds since the load began
+	label      string
+	ticker     plot.Ticker
+	formatTime func(at float64) string // formats a time given in seconds since the load began
 }
 
 // orDefault returns t, or the default axis in seconds if t is the zero value.
 func (t timeAxis) orDefault() timeAxis {
-	if t.ticks == nil {
+	if t.ticker == nil {
 		return timeAxis{"time since the load began [s]", linearTicks{}, func(at float64) string { return result.FormatQuantity(at, "s") }}
 	}
 	return t
@@ -44,9 +44,9 @@ type chartLine struct {
 	*timeSeries
 	label          string
 	colour         color.NRGBA
-	bandColour     color.NRGBA // fill of the min-max band; no band if fully transparent
-	bandLegendNoun string      // noun for the band's legend entry, as in "range over replications"
-	dashes         []vg.Length
+	bandColour     color.NRGBA // fill color of the line's min-max band; fully transparent for no band
+	bandLegendNoun string      // noun that completes the band's legend text, such as "replications" in "range over replications"
+	dashPattern    []vg.Length
 }
 
 // yAxisHeadroomFactor is the height of the y axis relative to the highest value. It leaves space for fault
@@ -69,7 +69,7 @@ func (ch *timeChart) toFigure(name, title, subtitle string, height vg.Length) *F
 	}
 	f := &Figure{Name: name, Title: title, Subtitle: subtitle, width: figureWidth, height: height}
 	for _, l := range shown {
-		f.legendEntries = append(f.legendEntries, lineLegend(l.label, l.colour, l.dashes...))
+		f.legendEntries = append(f.legendEntries, lineLegend(l.label, l.colour, l.dashPattern...))
 		if l.bandColour.A > 0 {
 			f.legendEntries = append(f.legendEntries, areaLegend("range over "+l.bandLegendNoun, l.bandColour))
 		}
@@ -91,9 +91,9 @@ func (ch *timeChart) toFigure(name, title, subtitle string, height vg.Length) *F
 func (ch *timeChart) yAxisUnitAndMax() (m displayUnit, maxValue float64) {
 	for i := range ch.lines {
 		if l := &ch.lines[i]; l.bandColour.A > 0 {
-			maxValue = max(maxValue, maxOrZero(l.high))
+			maxValue = max(maxValue, maxOrZero(l.maxValues))
 		} else {
-			maxValue = max(maxValue, maxOrZero(l.mean))
+			maxValue = max(maxValue, maxOrZero(l.meanValues))
 		}
 	}
 	return displayUnitFor(ch.unit, maxValue), maxValue
@@ -104,21 +104,21 @@ func (ch *timeChart) buildPanel() *plot.Plot {
 	p := newPanel()
 	times := ch.xAxis.orDefault()
 	p.X.Label.Text, p.Y.Label.Text = times.label, m.axisLabel()
-	p.X.Tick.Marker, p.Y.Tick.Marker = times.ticks, linearTicks{}
+	p.X.Tick.Marker, p.Y.Tick.Marker = times.ticker, linearTicks{}
 	first := &ch.lines[0]
-	p.X.Min, p.X.Max = first.times[0], first.times[0]
+	p.X.Min, p.X.Max = first.timesSeconds[0], first.timesSeconds[0]
 	for i := range ch.lines {
-		p.X.Min, p.X.Max = min(p.X.Min, ch.lines[i].times[0]), max(p.X.Max, ch.lines[i].lastTime())
+		p.X.Min, p.X.Max = min(p.X.Min, ch.lines[i].timesSeconds[0]), max(p.X.Max, ch.lines[i].lastTimeWithValue())
 	}
-	if ch.xAxis.ticks == nil && p.X.Max-p.X.Min >= hourAxisThresholdSeconds {
+	if ch.xAxis.ticker == nil && p.X.Max-p.X.Min >= hourAxisThresholdSeconds {
 		p.X.Label.Text, p.X.Tick.Marker = "time since the load began [h]", hourTicks{}
 	}
-	p.Y.Min, p.Y.Max = 0, maxValue*m.scale*yAxisHeadroomFactor
+	p.Y.Min, p.Y.Max = 0, maxValue*m.conversionFactor*yAxisHeadroomFactor
 	if p.Y.Max == 0 {
 		p.Y.Max = 1
 	}
-	if m.name == "partitions" || m.name == "records" {
-		p.Y.Max = max(p.Y.Max, 5) // a range of at least 5 keeps the ticks of a count at whole numbers
+	if m.symbol == "partitions" || m.symbol == "records" {
+		p.Y.Max = max(p.Y.Max, 5) // Extend the axis to at least 5, so that a count gets whole-number ticks.
 	}
 	p.Add(newGrid(), &warmupShading{ch.warmup.Seconds()})
 	for _, mark := range append(faultMarks(ch.faults), ch.alertMarks...) {
@@ -126,12 +126,12 @@ func (ch *timeChart) buildPanel() *plot.Plot {
 	}
 	for i := range ch.lines {
 		if l := &ch.lines[i]; l.bandColour.A > 0 {
-			p.Add(l.timeSeries.toRangeBand(m.scale, l.bandColour))
+			p.Add(l.timeSeries.toRangeBand(m.conversionFactor, l.bandColour))
 		}
 	}
 	for i := range ch.lines {
 		l := &ch.lines[i]
-		p.Add(l.timeSeries.lineSegments(m.scale, draw.LineStyle{Color: l.colour, Width: 1.4, Dashes: l.dashes})...)
+		p.Add(l.timeSeries.lineSegments(m.conversionFactor, draw.LineStyle{Color: l.colour, Width: 1.4, Dashes: l.dashPattern})...)
 	}
 	if end := ch.loadDuration.Seconds(); end > 0 && end < p.X.Max {
 		p.Add(&loadEndMarker{end})
@@ -144,7 +144,7 @@ func (ch *timeChart) tooltips(p *plot.Plot, c draw.Canvas) []tooltip {
 	x, _ := p.Transforms(&c)
 	first := &ch.lines[0]
 	last := 0
-	for last+1 < len(first.times) && first.times[last+1] <= p.X.Max {
+	for last+1 < len(first.timesSeconds) && first.timesSeconds[last+1] <= p.X.Max {
 		last++
 	}
 	stride := (last + maxTooltips) / maxTooltips
@@ -153,7 +153,7 @@ func (ch *timeChart) tooltips(p *plot.Plot, c draw.Canvas) []tooltip {
 	}
 	var out []tooltip
 	for i := 0; i <= last; i += stride {
-		at := first.times[i]
+		at := first.timesSeconds[i]
 		step := (p.X.Max - p.X.Min) / math.Max(float64(last), 1) * float64(stride)
 		box := vg.Rectangle{
 			Min: vg.Point{X: max(x(at-step/2), c.Min.X), Y: c.Min.Y},
@@ -169,15 +169,15 @@ func (ch *timeChart) tooltips(p *plot.Plot, c draw.Canvas) []tooltip {
 // tooltipText returns the tooltip for sample i, with one line per series and per fault or alert
 // event. It returns "" if no series has a value there.
 func (ch *timeChart) tooltipText(i int, at, step float64) string {
-	lines := []string{"at " + ch.xAxis.orDefault().format(at)}
+	lines := []string{"at " + ch.xAxis.orDefault().formatTime(at)}
 	for k := range ch.lines {
 		l := &ch.lines[k]
-		if i >= len(l.mean) || math.IsNaN(l.mean[i]) {
+		if i >= len(l.meanValues) || math.IsNaN(l.meanValues[i]) {
 			continue
 		}
-		text := l.label + " " + formatQuantity(l.mean[i], ch.unit)
-		if l.low[i] < l.high[i] {
-			text += " (" + result.FormatInterval(result.Interval{Low: l.low[i], High: l.high[i]}, ch.unit) + ")"
+		text := l.label + " " + formatQuantity(l.meanValues[i], ch.unit)
+		if l.minValues[i] < l.maxValues[i] {
+			text += " (" + result.FormatInterval(result.Interval{Low: l.minValues[i], High: l.maxValues[i]}, ch.unit) + ")"
 		}
 		lines = append(lines, text)
 	}
@@ -263,8 +263,8 @@ func (v *verticalLine) Plot(c draw.Canvas, p *plot.Plot) {
 
 // histogramBars draws the bars of a histogram.
 type histogramBars struct {
-	edges, heights []float64
-	colour         color.Color
+	binEdges, heights []float64
+	colour            color.Color
 }
 
 // Plot implements plot.Plotter.
@@ -275,8 +275,8 @@ func (b *histogramBars) Plot(c draw.Canvas, p *plot.Plot) {
 		if share <= 0 {
 			continue
 		}
-		left, right := x(b.edges[i]), x(b.edges[i+1])
-		if right-left < 1.5 { // give a single-value bin a minimum visible width
+		left, right := x(b.binEdges[i]), x(b.binEdges[i+1])
+		if right-left < 1.5 { // Widen a very narrow bar so that it stays visible.
 			left, right = (left+right)/2-0.75, (left+right)/2+0.75
 		}
 		c.Fill(vg.Rectangle{Min: vg.Point{X: left, Y: c.Min.Y}, Max: vg.Point{X: right, Y: max(y(share), c.Min.Y+0.5)}}.Path())

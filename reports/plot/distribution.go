@@ -15,8 +15,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// points converts a number of typographic points to a vg.Length.
-func points(n float64) vg.Length { return vg.Points(n) }
+// lengthFromPoints converts a number of typographic points to a vg.Length.
+func lengthFromPoints(n float64) vg.Length { return vg.Points(n) }
 
 // A distribution holds the histogram and quantiles of one metric. It is drawn as a histogram above
 // a plot of the cumulative distribution function.
@@ -24,7 +24,7 @@ type distribution struct {
 	unit                   string
 	binEdges, binFractions []float64
 	quantiles              []result.Quantile
-	sortedValuesPerRun     []float64 // nil unless the metric has one value per replication
+	sortedValuesPerRun     []float64 // the metric's value in each replication, sorted; nil if it has many values per replication
 	limitLines             []limitLine
 }
 
@@ -42,7 +42,7 @@ func distributionOverRuns(values []float64, m *result.Metric) *distribution {
 	const maxBins = 24
 	bins := min(maxBins, max(int(math.Sqrt(float64(len(sorted)))*2), 5))
 	width := (high - low) / float64(bins)
-	if m.Kind == result.Count { // counts need bins of integer width
+	if m.Kind == result.Count { // Round the bin width up, because counts are integers.
 		width = math.Ceil(width)
 	}
 	d := &distribution{unit: m.Unit, quantiles: m.Quantiles, sortedValuesPerRun: sorted}
@@ -61,8 +61,8 @@ func distributionOverRuns(values []float64, m *result.Metric) *distribution {
 	return d
 }
 
-// collectLimits adds limit lines for the metric's theoretical bound and for its objectives.
-func (d *distribution) collectLimits(set *result.Set, m *result.Metric) {
+// addLimitLines adds limit lines for the metric's theoretical bound and for its objectives.
+func (d *distribution) addLimitLines(set *result.Set, m *result.Metric) {
 	if bound := theoreticalBound(set, m); bound > 0 {
 		d.limitLines = append(d.limitLines, limitLine{bound, "bound " + result.FormatQuantity(bound, m.Unit)})
 	}
@@ -77,12 +77,12 @@ func (d *distribution) collectLimits(set *result.Set, m *result.Metric) {
 // A valueAxis is the linear or logarithmic x axis of a distribution plot. A logarithmic axis can
 // reserve a position for 0 at its left end.
 type valueAxis struct {
-	logarithmic     bool
-	zeroPosition    float64 // x coordinate that stands for the value 0 on a logarithmic axis; 0 if unused
-	unitScaleFactor float64
-	label           string
-	ticks           plot.Ticker
-	low, high       float64
+	logarithmic                  bool
+	zeroPosition                 float64 // x coordinate that stands for the value 0 on a logarithmic axis; 0 if unused
+	unitScaleFactor              float64
+	label                        string
+	ticker                       plot.Ticker
+	minCoordinate, maxCoordinate float64
 }
 
 func (d *distribution) buildAxis() valueAxis {
@@ -97,12 +97,12 @@ func (d *distribution) buildAxis() valueAxis {
 		top = max(top, l.value)
 	}
 	if a.logarithmic {
-		a.unitScaleFactor, a.low, a.high = 1, minNonzero, top*1.1
+		a.unitScaleFactor, a.minCoordinate, a.maxCoordinate = 1, minNonzero, top*1.1
 		if low == 0 {
 			a.zeroPosition = minNonzero / math.Pow(top/minNonzero, 0.07)
-			a.low = a.zeroPosition
+			a.minCoordinate = a.zeroPosition
 		}
-		a.ticks = logTicksWithZero{logTicks{d.unit}, a.zeroPosition, minNonzero}
+		a.ticker = logTicksWithZero{logTicks{d.unit}, a.zeroPosition, minNonzero}
 		return a
 	}
 	m := displayUnitFor(d.unit, top)
@@ -110,16 +110,16 @@ func (d *distribution) buildAxis() valueAxis {
 	if padding <= 0 {
 		padding = max(math.Abs(top)*0.05, 0.5)
 	}
-	a.unitScaleFactor, a.label, a.ticks = m.scale, m.axisLabel(), linearTicks{}
-	a.low, a.high = (low-padding)*m.scale, (top+padding)*m.scale
+	a.unitScaleFactor, a.label, a.ticker = m.conversionFactor, m.axisLabel(), linearTicks{}
+	a.minCoordinate, a.maxCoordinate = (low-padding)*m.conversionFactor, (top+padding)*m.conversionFactor
 	if low >= 0 {
-		a.low = max(a.low, -padding*m.scale/2)
+		a.minCoordinate = max(a.minCoordinate, -padding*m.conversionFactor/2)
 	}
 	return a
 }
 
-// position returns the axis coordinate of a value.
-func (a *valueAxis) position(v float64) float64 {
+// coordinateOf returns the axis coordinate of a value.
+func (a *valueAxis) coordinateOf(v float64) float64 {
 	if v == 0 && a.zeroPosition > 0 {
 		return a.zeroPosition
 	}
@@ -129,7 +129,7 @@ func (a *valueAxis) position(v float64) float64 {
 // logTicksWithZero places ticks on a logarithmic axis that reserves a position for 0.
 type logTicksWithZero struct {
 	logTicks
-	zeroPosition, minNonzero float64 // zeroPosition is 0 if the axis has no tick for 0
+	zeroPosition, minNonzero float64 // coordinate of the tick for 0 (0 if there is none), and smallest nonzero value on the axis
 }
 
 // Ticks implements plot.Ticker.
@@ -140,7 +140,7 @@ func (z logTicksWithZero) Ticks(low, high float64) []plot.Tick {
 	ticks := []plot.Tick{{Value: z.zeroPosition, Label: "0"}}
 	for _, t := range z.logTicks.Ticks(z.minNonzero, high) {
 		if math.Log(t.Value/z.zeroPosition) < 0.08*math.Log(high/z.zeroPosition) {
-			t.Label = "" // hide a tick label that would overlap the "0" label
+			t.Label = "" // Hide a tick label that would overlap the "0" label.
 		}
 		ticks = append(ticks, t)
 	}
@@ -155,7 +155,7 @@ func (d *distribution) toFigure(set *result.Set, m *result.Metric) *Figure {
 	a := d.buildAxis()
 	histogram, cdf := d.histogramPanel(&a), d.cdfPanel(&a)
 	return &Figure{
-		Name: "distribution-" + m.Name, Title: m.Name, Subtitle: description, Note: metricDescription(m.Name) + "; " + description,
+		Name: "distribution-" + m.Name, Title: m.Name, Subtitle: description, HTMLCaption: metricDescription(m.Name) + "; " + description,
 		width: figureWidth, height: 300,
 		draw: func(c draw.Canvas) {
 			above, below := stackPanels(histogram, cdf, c)
@@ -186,8 +186,8 @@ func (d *distribution) basePanel(a *valueAxis, label string) *plot.Plot {
 	p := newPanel()
 	p.Y.Label.Text = label
 	p.Y.Tick.Marker = linearTicks{narrowPanelTickCount}
-	p.X.Tick.Marker, p.X.Label.Text = a.ticks, a.label
-	p.X.Min, p.X.Max = a.low, a.high
+	p.X.Tick.Marker, p.X.Label.Text = a.ticker, a.label
+	p.X.Min, p.X.Max = a.minCoordinate, a.maxCoordinate
 	if a.logarithmic {
 		p.X.Scale = plot.LogScale{}
 	}
@@ -201,7 +201,7 @@ func (d *distribution) histogramPanel(a *valueAxis) *plot.Plot {
 	p.X.Label.Text = ""
 	b := &histogramBars{colour: blue()}
 	for _, e := range d.binEdges {
-		b.edges = append(b.edges, a.position(e))
+		b.binEdges = append(b.binEdges, a.coordinateOf(e))
 	}
 	maxHeight := 0.0
 	for _, s := range d.binFractions {
@@ -210,7 +210,7 @@ func (d *distribution) histogramPanel(a *valueAxis) *plot.Plot {
 	}
 	p.Y.Min, p.Y.Max = 0, maxHeight*1.08
 	p.Add(b)
-	d.drawLimits(a, p, true)
+	d.drawLimitLines(a, p, true)
 	return p
 }
 
@@ -219,11 +219,11 @@ func (d *distribution) histogramPanel(a *valueAxis) *plot.Plot {
 func (d *distribution) cdfPanel(a *valueAxis) *plot.Plot {
 	p := d.basePanel(a, "at most [%]")
 	p.Y.Min, p.Y.Max = 0, 100
-	line := plotter.XYs{{X: a.position(d.binEdges[0]), Y: 0}}
+	line := plotter.XYs{{X: a.coordinateOf(d.binEdges[0]), Y: 0}}
 	if d.sortedValuesPerRun != nil {
 		n := float64(len(d.sortedValuesPerRun))
 		for i, v := range d.sortedValuesPerRun {
-			line = append(line, plotter.XY{X: a.position(v), Y: 100 * float64(i) / n}, plotter.XY{X: a.position(v), Y: 100 * float64(i+1) / n})
+			line = append(line, plotter.XY{X: a.coordinateOf(v), Y: 100 * float64(i) / n}, plotter.XY{X: a.coordinateOf(v), Y: 100 * float64(i+1) / n})
 		}
 	} else {
 		sum := 0.0
@@ -233,29 +233,29 @@ func (d *distribution) cdfPanel(a *valueAxis) *plot.Plot {
 				line = append(line, plotter.XY{X: a.zeroPosition, Y: 100 * sum})
 				continue
 			}
-			line = append(line, plotter.XY{X: a.position(d.binEdges[i+1]), Y: 100 * min(sum, 1)})
+			line = append(line, plotter.XY{X: a.coordinateOf(d.binEdges[i+1]), Y: 100 * min(sum, 1)})
 		}
 	}
-	line = append(line, plotter.XY{X: a.high, Y: 100})
+	line = append(line, plotter.XY{X: a.maxCoordinate, Y: 100})
 	p.Add(&plotter.Line{XYs: line, LineStyle: draw.LineStyle{Color: blue(), Width: 1.6}})
 	for i, q := range d.markedQuantiles() {
 		p.Add(&verticalLine{
-			x: a.position(q.Value), label: percentileName(q.P) + " " + result.FormatQuantity(q.Value, d.unit), labelRow: i - len(d.markedQuantiles()),
+			x: a.coordinateOf(q.Value), label: percentileName(q.P) + " " + result.FormatQuantity(q.Value, d.unit), labelRow: i - len(d.markedQuantiles()),
 			style: draw.LineStyle{Color: mutedColour(), Width: 0.8, Dashes: []vg.Length{2, 2}},
 		})
 	}
-	d.drawLimits(a, p, false)
+	d.drawLimitLines(a, p, false)
 	return p
 }
 
-func (d *distribution) drawLimits(a *valueAxis, p *plot.Plot, withLabels bool) {
+func (d *distribution) drawLimitLines(a *valueAxis, p *plot.Plot, withLabels bool) {
 	for i, l := range d.limitLines {
 		text := ""
 		if withLabels {
 			text = l.label
 		}
 		p.Add(&verticalLine{
-			x: a.position(l.value), label: text, labelRow: i,
+			x: a.coordinateOf(l.value), label: text, labelRow: i,
 			style: draw.LineStyle{Color: orange(), Width: 1.1, Dashes: []vg.Length{5, 2}},
 		})
 	}
@@ -269,7 +269,7 @@ func (d *distribution) markedQuantiles() []result.Quantile {
 		case 0.5, 0.9, 0.99, 0.999:
 			out = append(out, q)
 		case 0.95:
-			if d.sortedValuesPerRun != nil { // mark p95 only for a metric with one value per replication, which has no higher quantiles
+			if d.sortedValuesPerRun != nil { // Mark p95 only for a metric with one value per replication, which has no higher quantiles.
 				out = append(out, q)
 			}
 		}
@@ -288,7 +288,7 @@ func (d *distribution) tooltips(a *valueAxis, p *plot.Plot, above, below draw.Ca
 	for i, share := range d.binFractions {
 		sum += share
 		low, high := d.binEdges[i], d.binEdges[i+1]
-		box := vg.Rectangle{Min: vg.Point{X: x(a.position(low)), Y: below.Min.Y}, Max: vg.Point{X: x(a.position(high)), Y: above.Max.Y}}
+		box := vg.Rectangle{Min: vg.Point{X: x(a.coordinateOf(low)), Y: below.Min.Y}, Max: vg.Point{X: x(a.coordinateOf(high)), Y: above.Max.Y}}
 		if box.Max.X-box.Min.X < 3 {
 			middle := (box.Min.X + box.Max.X) / 2
 			box.Min.X, box.Max.X = middle-1.5, middle+1.5

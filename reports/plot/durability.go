@@ -12,21 +12,21 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// DurabilityFigure plots the durability of each compared option next to its costs: latency, write
-// unavailability and price. It returns nil if the runs are not from the yearly model or all options
-// have the same values.
+// DurabilityFigure plots the durability of each scenario variant next to its costs: latency, write
+// unavailability and price. It returns nil if the runs are not from the yearly model or all
+// variants have the same values.
 func DurabilityFigure(t *vary.Table) *Figure {
-	d := &durabilityChart{optionNames: make([]string, len(t.Runs))}
+	d := &durabilityChart{variantNames: make([]string, len(t.Runs))}
 	for i := range t.Runs {
 		if t.Runs[i].Set.Years == nil {
 			return nil
 		}
-		if d.optionNames[i] = t.RowName(i); len(t.VariedKeys) == 1 {
-			d.optionNames[i] = t.RowNameHeading() + " " + d.optionNames[i]
+		if d.variantNames[i] = t.RowName(i); len(t.VariedKeys) == 1 {
+			d.variantNames[i] = t.RowNameHeading() + " " + d.variantNames[i]
 		}
 	}
 	for _, s := range tradeOffColumns() {
-		s.estimates = make([]estimate, len(t.Runs))
+		s.estimates = make([]meanWithInterval, len(t.Runs))
 		s.axisMin, s.axisMax = math.Inf(1), math.Inf(-1)
 		for i := range t.Runs {
 			at := s.valueOf(&t.Runs[i])
@@ -37,7 +37,7 @@ func DurabilityFigure(t *vary.Table) *Figure {
 				}
 			}
 		}
-		if s.axisMin < s.axisMax { // omit a column in which all options are equal
+		if s.axisMin < s.axisMax { // Keep the column only if its values differ.
 			d.columns = append(d.columns, s)
 		}
 	}
@@ -46,70 +46,72 @@ func DurabilityFigure(t *vary.Table) *Figure {
 	}
 	f := &Figure{
 		Name: "durability", Title: "How durable, and at what price",
-		Note:  "Further right is better, in each column; a line to the edge means at least so much.",
-		width: figureWidth, height: vg.Length(88 + optionRowHeight*len(d.optionNames)),
-		legendEntries: []legendEntry{dotLegend("a setting", optionDotStyle()), lineLegend("95 % interval", blue())},
+		HTMLCaption: "Further right is better, in each column; a line to the edge means at least so much.",
+		width:       figureWidth, height: vg.Length(88 + variantRowHeight*len(d.variantNames)),
+		legendEntries: []legendEntry{dotLegend("a setting", variantDotStyle()), lineLegend("95 % interval", blue())},
 		draw:          d.draw, tooltips: d.tooltips,
 	}
 	return f
 }
 
 const (
-	// optionRowHeight is the height, in points, of one option's row, which holds its name above its
-	// markers.
-	optionRowHeight = 29
-	columnGap       = 16 // horizontal space between columns, in points
+	// variantRowHeight is the height, in points, of the chart row for one scenario variant. The row
+	// holds the variant's name above its markers.
+	variantRowHeight = 29
+	columnGap        = 16 // horizontal space between columns, in points
 )
 
-func optionDotStyle() draw.GlyphStyle {
+func variantDotStyle() draw.GlyphStyle {
 	return draw.GlyphStyle{Color: blue(), Radius: 3, Shape: draw.CircleGlyph{}}
 }
 
-// A durabilityChart has one row for each option and one column for each quantity being traded off.
+// A durabilityChart has one row for each scenario variant, and columns for durability, latency,
+// write unavailability and price.
 type durabilityChart struct {
-	optionNames []string
-	columns     []tradeOffColumn
+	variantNames []string
+	columns      []tradeOffColumn
 }
 
-// An estimate is a mean with its confidence interval. The mean or a bound is NaN if it is unknown,
-// such as the upper bound on durability when no incident lost any records.
-type estimate struct {
+// A meanWithInterval is a mean with its confidence interval. The mean or a bound is NaN if it is
+// unknown. For example, durability has no upper bound when no incident lost any records.
+type meanWithInterval struct {
 	mean float64
 	result.Interval
 }
 
-// A tradeOffColumn is one quantity in the durability chart, with its value for each option.
+// A tradeOffColumn is one quantity in the durability chart, such as latency, with its value for
+// each scenario variant.
 type tradeOffColumn struct {
 	title            string
 	unit             string
-	lowerIsBetter    bool // reverses the axis, so better is always to the right
-	valueOf          func(*vary.OptionRun) estimate
-	estimates        []estimate
+	lowerIsBetter    bool // whether lower values are better; if so, the axis is reversed to keep better values on the right
+	valueOf          func(*vary.VariantRun) meanWithInterval
+	estimates        []meanWithInterval
 	axisMin, axisMax float64
 }
 
 func tradeOffColumns() []tradeOffColumn {
-	exactly := func(v float64) estimate {
+	exactly := func(v float64) meanWithInterval {
 		if v == 0 {
 			v = math.NaN()
 		}
-		return estimate{v, result.Interval{Low: v, High: v}}
+		return meanWithInterval{v, result.Interval{Low: v, High: v}}
 	}
 	return []tradeOffColumn{
-		{title: "nines", valueOf: func(r *vary.OptionRun) estimate {
+		{title: "nines", valueOf: func(r *vary.VariantRun) meanWithInterval {
 			m, _ := r.Set.Metric("durability.acked.nines")
 			if unknown := math.NaN(); !vary.HasCompleteLossCounts(r) {
-				return estimate{unknown, result.Interval{Low: unknown, High: unknown}}
+				return meanWithInterval{unknown, result.Interval{Low: unknown, High: unknown}}
 			}
-			return estimate{m.Mean, m.CI95}
+			return meanWithInterval{m.Mean, m.CI95}
 		}},
-		{title: "p99 latency", unit: "s", lowerIsBetter: true, valueOf: func(r *vary.OptionRun) estimate { return exactly(r.Set.Years.Latency.P99) }},
-		{title: "writes wait", unit: "s", lowerIsBetter: true, valueOf: func(r *vary.OptionRun) estimate {
+		{title: "p99 latency", unit: "s", lowerIsBetter: true, valueOf: func(r *vary.VariantRun) meanWithInterval { return exactly(r.Set.Years.Latency.P99) }},
+		{title: "writes wait", unit: "s", lowerIsBetter: true, valueOf: func(r *vary.VariantRun) meanWithInterval {
 			m, _ := r.Set.Metric("produce.availability")
 			year := scenario.Year.Seconds()
-			return estimate{(1 - m.Mean) * year, result.Interval{Low: (1 - m.CI95.High) * year, High: (1 - m.CI95.Low) * year}}
+			return meanWithInterval{(1 - m.Mean) * year, result.Interval{Low: (1 - m.CI95.High) * year, High: (1 - m.CI95.Low) * year}}
 		}},
-		{title: "USD per month", lowerIsBetter: true, valueOf: func(r *vary.OptionRun) estimate { return exactly(r.MonthlyPriceUSD) }},
+		{title: "USD per month", lowerIsBetter: true, valueOf: func(r *vary.VariantRun) meanWithInterval { return exactly(r.MonthlyPriceUSD) }},
 	}
 }
 
@@ -120,8 +122,8 @@ func (d *durabilityChart) columnBounds(c draw.Canvas, i int) (left, right vg.Len
 	return left + columnGap/2, left + width - columnGap/2
 }
 
-// position returns the x coordinate of a value within its column.
-func (s *tradeOffColumn) position(v float64, left, right vg.Length) vg.Length {
+// xCoordinateOf returns the x coordinate of a value within its column.
+func (s *tradeOffColumn) xCoordinateOf(v float64, left, right vg.Length) vg.Length {
 	share := 0.5
 	if s.axisMax > s.axisMin {
 		share = (v - s.axisMin) / (s.axisMax - s.axisMin)
@@ -132,20 +134,20 @@ func (s *tradeOffColumn) position(v float64, left, right vg.Length) vg.Length {
 	return left + vg.Length(share)*(right-left)
 }
 
-// rowTop returns the y coordinate of the top of an option's row, below the column headings. The
-// row's markers are drawn markerOffsetPoints points lower.
+// rowTop returns the y coordinate of the top of a chart row, below the column headings. The row's
+// markers are drawn markerOffsetPoints points lower.
 func (d *durabilityChart) rowTop(c draw.Canvas, row int) vg.Length {
-	return c.Max.Y - 2*labelFontSize - 8 - vg.Length(optionRowHeight*row)
+	return c.Max.Y - 2*labelFontSize - 8 - vg.Length(variantRowHeight*row)
 }
 
 const markerOffsetPoints = 20
 
 func (d *durabilityChart) draw(c draw.Canvas) {
 	name, end := textStyle(labelFontSize, textColour(), false), textStyle(tickFontSize-1, mutedColour(), false)
-	for i := range d.optionNames {
+	for i := range d.variantNames {
 		y := d.rowTop(c, i)
 		c.StrokeLine2(draw.LineStyle{Color: gridColour(), Width: 0.4}, c.Min.X, y, c.Max.X, y)
-		c.FillText(name, vg.Point{X: c.Min.X, Y: y - 3}, ellipsize(name, d.optionNames[i], c.Max.X-c.Min.X))
+		c.FillText(name, vg.Point{X: c.Min.X, Y: y - 3}, ellipsize(name, d.variantNames[i], c.Max.X-c.Min.X))
 	}
 	for i := range d.columns {
 		s := &d.columns[i]
@@ -171,36 +173,36 @@ func (d *durabilityChart) draw(c draw.Canvas) {
 
 // drawEstimate draws an estimate as a dot with its interval. If only the lower bound is known, it
 // draws a line from that bound to the edge of the column.
-func (d *durabilityChart) drawEstimate(c draw.Canvas, s *tradeOffColumn, v estimate, left, right, y vg.Length) {
+func (d *durabilityChart) drawEstimate(c draw.Canvas, s *tradeOffColumn, v meanWithInterval, left, right, y vg.Length) {
 	switch {
 	case math.IsNaN(v.Low):
 	case math.IsNaN(v.High):
-		at := s.position(v.Low, left, right)
+		at := s.xCoordinateOf(v.Low, left, right)
 		style := draw.LineStyle{Color: blue(), Width: 1.6}
 		c.StrokeLine2(style, at, y-3.5, at, y+3.5)
 		c.StrokeLine2(style, at, y, right+columnGap/2-2, y)
 	default:
-		low, high := s.position(v.Low, left, right), s.position(v.High, left, right)
+		low, high := s.xCoordinateOf(v.Low, left, right), s.xCoordinateOf(v.High, left, right)
 		c.StrokeLine2(draw.LineStyle{Color: blue(), Width: 1.6}, low, y, high, y)
-		c.DrawGlyph(optionDotStyle(), vg.Point{X: s.position(v.mean, left, right), Y: y})
+		c.DrawGlyph(variantDotStyle(), vg.Point{X: s.xCoordinateOf(v.mean, left, right), Y: y})
 	}
 }
 
 // formatShortQuantity formats a value with its unit and only two significant digits, to save space.
 func formatShortQuantity(v float64, unit string) string {
 	m := displayUnitFor(unit, v)
-	v *= m.scale
+	v *= m.conversionFactor
 	if v != 0 {
 		step := math.Pow(10, math.Floor(math.Log10(math.Abs(v)))-1)
 		v = math.Round(v/step) * step
 	}
-	return strings.TrimSpace(result.FormatNumber(v) + " " + m.name)
+	return strings.TrimSpace(result.FormatNumber(v) + " " + m.symbol)
 }
 
-// tooltips returns a tooltip for each option, listing its values.
+// tooltips returns a tooltip for each scenario variant, listing its values.
 func (d *durabilityChart) tooltips(c draw.Canvas) []tooltip {
 	var all []tooltip
-	for i, name := range d.optionNames {
+	for i, name := range d.variantNames {
 		lines := []string{name}
 		for k := range d.columns {
 			s := &d.columns[k]
@@ -216,7 +218,7 @@ func (d *durabilityChart) tooltips(c draw.Canvas) []tooltip {
 			lines = append(lines, s.title+" "+interval)
 		}
 		y := d.rowTop(c, i)
-		all = append(all, tooltip{vg.Rectangle{Min: vg.Point{X: c.Min.X, Y: y - optionRowHeight}, Max: vg.Point{X: c.Max.X, Y: y}}, strings.Join(lines, "\n")})
+		all = append(all, tooltip{vg.Rectangle{Min: vg.Point{X: c.Min.X, Y: y - variantRowHeight}, Max: vg.Point{X: c.Max.X, Y: y}}, strings.Join(lines, "\n")})
 	}
 	return all
 }

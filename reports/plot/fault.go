@@ -16,11 +16,11 @@ import (
 // A faultMark shows an injected fault or a firing alert on a time chart: a dashed line at its
 // start, shading while it lasts, and a label.
 type faultMark struct {
-	startSeconds, endSeconds float64 // in seconds; end is infinite if the fault never heals
+	startSeconds, endSeconds float64 // start and end of the fault; the end is infinite if the fault never heals
 	label                    string
-	description              string // the fault's kind and target
+	description              string // tooltip text: the fault's kind and target, or the alert's name
 	labelRow                 int    // text row of the label, counted from the top; rows keep labels from overlapping
-	isAlert                  bool   // marks a firing alert rather than a fault
+	isAlert                  bool   // whether the mark shows a firing alert rather than an injected fault
 }
 
 // maxLabelRows is the number of rows over which fault labels are staggered.

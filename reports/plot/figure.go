@@ -21,7 +21,7 @@ type Figure struct {
 	Name          string // file name without extension, such as "leader.failover"
 	Title         string
 	Subtitle      string // smaller text below the title; may be empty
-	Note          string // caption for an HTML page; may be empty
+	HTMLCaption   string // caption shown with the figure on an HTML page; may be empty
 	width, height vg.Length
 	legendEntries []legendEntry
 	draw          func(draw.Canvas)           // draws the area below the title and legend
@@ -122,7 +122,7 @@ func (f *Figure) drawLegend(c draw.Canvas, top vg.Length) vg.Length {
 func textStyle(size vg.Length, colour color.Color, bold bool) draw.TextStyle {
 	f := font.Font{Typeface: "Liberation", Variant: "Sans", Size: size}
 	if bold {
-		f.Weight = 3 // the value of x/image/font.WeightBold
+		f.Weight = 3 // 3 is the value of WeightBold in golang.org/x/image/font.
 	}
 	return draw.TextStyle{Color: colour, Font: f, YAlign: draw.YTop, Handler: plot.DefaultTextHandler}
 }

@@ -10,10 +10,10 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 )
 
-// A FitPoint holds a value measured on real Kafka and the value that the calibrated model gives for
+// A CalibrationPoint holds a value measured on real Kafka and the value that the calibrated model gives for
 // it, in base units.
-type FitPoint struct {
-	Category         string // category that determines the marker's color and shape
+type CalibrationPoint struct {
+	Category         string // name of the point's category, which determines the marker's color and shape
 	Measured, Fitted float64
 	// LogStdErr is the standard error of the logarithm of Measured, or 0 if it is unknown.
 	LogStdErr float64
@@ -22,10 +22,10 @@ type FitPoint struct {
 // FittedVsMeasured plots fitted against measured values on logarithmic axes. The diagonal marks
 // equality, and the band around it a difference of at most 10 %. Points that are not positive and
 // finite are omitted. It returns nil if no points remain.
-func FittedVsMeasured(title, subtitle, unit string, fitPoints []FitPoint) *Figure {
+func FittedVsMeasured(title, subtitle, unit string, fitPoints []CalibrationPoint) *Figure {
 	low, high := math.Inf(1), 0.0
 	var groups []string
-	var kept []FitPoint
+	var kept []CalibrationPoint
 	for _, p := range fitPoints {
 		if !(p.Measured > 0 && p.Fitted > 0) || math.IsInf(p.Measured, 0) || math.IsInf(p.Fitted, 0) {
 			continue
@@ -50,7 +50,7 @@ func FittedVsMeasured(title, subtitle, unit string, fitPoints []FitPoint) *Figur
 		&plotter.Polygon{XYs: []plotter.XYs{{{X: low, Y: low / 1.1}, {X: high, Y: high / 1.1}, {X: high, Y: high * 1.1}, {X: low, Y: low * 1.1}}}, Color: translucentBlue()},
 		&plotter.Line{XYs: plotter.XYs{{X: low, Y: low}, {X: high, Y: high}}, LineStyle: draw.LineStyle{Color: mutedColour(), Width: 0.8}},
 	)
-	p.X.Min, p.X.Max, p.Y.Min, p.Y.Max = low, high, low, high // restore the axis ranges, which adding the band widened
+	p.X.Min, p.X.Max, p.Y.Min, p.Y.Max = low, high, low, high // Restore the axis ranges, because adding the 10 % band widened them.
 	f := &Figure{
 		Name: "fitted", Title: title, Subtitle: subtitle, width: 560, height: 560,
 		legendEntries: []legendEntry{areaLegend("within 10 %", translucentBlue())},
@@ -63,7 +63,7 @@ func FittedVsMeasured(title, subtitle, unit string, fitPoints []FitPoint) *Figur
 		}
 		for _, point := range kept {
 			if point.Category == g {
-				p.Add(&fitPointMarker{point, style})
+				p.Add(&calibrationPointMarker{point, style})
 			}
 		}
 	}
@@ -78,14 +78,14 @@ func categoryMarkerStyle(i int) draw.GlyphStyle {
 	return draw.GlyphStyle{Color: colours[i%len(colours)], Radius: 3, Shape: shapes[(i+i/len(colours))%len(shapes)]}
 }
 
-// A fitPointMarker draws a FitPoint with its error bar.
-type fitPointMarker struct {
-	FitPoint
+// A calibrationPointMarker draws a CalibrationPoint with its error bar.
+type calibrationPointMarker struct {
+	CalibrationPoint
 	style draw.GlyphStyle
 }
 
 // Plot implements plot.Plotter.
-func (m *fitPointMarker) Plot(c draw.Canvas, p *plot.Plot) {
+func (m *calibrationPointMarker) Plot(c draw.Canvas, p *plot.Plot) {
 	x, y := p.Transforms(&c)
 	at := vg.Point{X: x(m.Measured), Y: y(m.Fitted)}
 	if m.LogStdErr > 0 {

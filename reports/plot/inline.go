@@ -21,9 +21,9 @@ type tooltip struct {
 	text string
 }
 
-// WriteInlineSVG writes the figure as an svg element for an HTML page. The element omits the title,
-// which the page provides, scales to the available width, uses the page's colors (see CSSVariables)
-// and includes tooltips. It fails only if writing to w fails.
+// WriteInlineSVG writes the figure as an svg element for an HTML page. The element scales to the
+// available width, uses the page's colors (see CSSVariables) and includes tooltips. It omits the
+// title, which the page provides. WriteInlineSVG fails only if writing to w fails.
 func (f *Figure) WriteInlineSVG(w io.Writer) error {
 	height := f.height - f.titleHeight()
 	c := vgsvg.New(f.width, height)
@@ -77,12 +77,12 @@ func inlineStyleReplacer() *strings.Replacer {
 		"font-family:Liberation Sans;", "",
 	}
 	for _, v := range CSSVariables() {
-		pairs = append(pairs, v.Light, "var(--"+v.Name+")")
+		pairs = append(pairs, v.LightThemeColour, "var(--"+v.Name+")")
 	}
 	// vgsvg may write a translucent color slightly darker, so replace that form too.
 	for _, c := range []color.NRGBA{warmupShade(), translucentOrange(), translucentBlue(), faultShade(), labelBackground()} {
 		for _, v := range CSSVariables() {
-			if v.Light == hexColour(c.R, c.G, c.B) {
+			if v.LightThemeColour == hexColour(c.R, c.G, c.B) {
 				pairs = append(pairs, unpremultipliedHex(c), "var(--"+v.Name+")")
 			}
 		}
@@ -102,7 +102,7 @@ func unpremultipliedHex(c color.NRGBA) string {
 
 // A CSSVariable is a named figure color, with its values for light and dark themes.
 type CSSVariable struct {
-	Name, Light, Dark string
+	Name, LightThemeColour, DarkThemeColour string
 }
 
 // CSSVariables returns the colors used by figures. For dark themes, the Okabe-Ito colors are
@@ -127,7 +127,7 @@ func CSSVariables() []CSSVariable {
 		{"yellow", seriesPalette()[4], "#F0B93A"},
 	} {
 		light := hexColour(v.light.R, v.light.G, v.light.B)
-		if !slices.ContainsFunc(out, func(o CSSVariable) bool { return o.Light == light }) {
+		if !slices.ContainsFunc(out, func(o CSSVariable) bool { return o.LightThemeColour == light }) {
 			out = append(out, CSSVariable{v.name, light, v.dark})
 		}
 	}

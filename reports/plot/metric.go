@@ -36,8 +36,8 @@ func VerificationFigures(s *verify.ScenarioResult) []*Figure {
 }
 
 // MetricFigure plots the predicted and measured values of one metric. It returns nil if the rows
-// are not worth plotting: their values are deterministic, duplicate other rows, or only give the
-// fraction of measured runs in which an event occurred.
+// are not worth plotting. That is the case if their values are deterministic, duplicate other rows,
+// or only count the runs in which an event occurred.
 func MetricFigure(s *verify.ScenarioResult, rows []verify.MetricRow) *Figure {
 	isShown := func(r verify.MetricRow) bool { return r.CountsInVerdict || isWorthPlotting(&r) }
 	if !slices.ContainsFunc(rows, isShown) {
@@ -83,8 +83,8 @@ func MetricFigure(s *verify.ScenarioResult, rows []verify.MetricRow) *Figure {
 	return f
 }
 
-// isWorthPlotting reports whether a verification row gets a figure although it does not count
-// toward the verdict. This is true of informational metrics that have no labels and vary between
+// isWorthPlotting reports whether a metric gets a figure although it does not affect the pass/fail
+// verdict of a verification. The metric must be informational, have no labels and vary between
 // replications.
 func isWorthPlotting(r *verify.MetricRow) bool {
 	_, labels := result.SplitMetricName(r.Metric)

@@ -78,7 +78,7 @@ func (o *overviewChart) draw(c draw.Canvas) {
 	bottom := top - vg.Length(overviewRowHeight*len(o.rows))
 	for i, r := range o.rows {
 		y := top - vg.Length(overviewRowHeight*i)
-		text := describeRow(r)
+		text := formatIntervalAndMedian(r)
 		c.FillText(name, vg.Point{X: c.Min.X, Y: y}, ellipsize(name, r.Title(), c.Max.X-c.Min.X-figure.Width(text)-8))
 		right := figure
 		right.XAlign = draw.XRight
@@ -130,31 +130,31 @@ func (o *overviewChart) drawRow(c draw.Canvas, r *verify.MetricRow, x func(float
 	}
 }
 
-// describeRow formats a row's prediction interval and measured median.
-func describeRow(r *verify.MetricRow) string {
+// formatIntervalAndMedian formats a row's prediction interval and measured median.
+func formatIntervalAndMedian(r *verify.MetricRow) string {
 	return r.FormatInterval() + " → " + result.FormatQuantity(float64(r.MeasuredMedian), r.Unit)
 }
 
 // A rangeBand fills the area between a lower and an upper line that share their x values.
 type rangeBand struct {
-	xs            []float64
-	low, high     []float64
-	setFillColour func(c draw.Canvas)
+	xValues                    []float64
+	lowerYValues, upperYValues []float64
+	setFillColour              func(c draw.Canvas)
 }
 
 // Plot implements plot.Plotter. It fills each contiguous range of points that have values.
 func (b *rangeBand) Plot(c draw.Canvas, p *plot.Plot) {
 	x, y := p.Transforms(&c)
 	b.setFillColour(c)
-	for i := 0; i < len(b.xs); {
-		if math.IsNaN(b.low[i]) {
+	for i := 0; i < len(b.xValues); {
+		if math.IsNaN(b.lowerYValues[i]) {
 			i++
 			continue
 		}
 		n := i
 		var path vg.Path
-		for ; n < len(b.xs) && !math.IsNaN(b.low[n]); n++ {
-			point := vg.Point{X: x(b.xs[n]), Y: y(b.high[n])}
+		for ; n < len(b.xValues) && !math.IsNaN(b.lowerYValues[n]); n++ {
+			point := vg.Point{X: x(b.xValues[n]), Y: y(b.upperYValues[n])}
 			if n == i {
 				path.Move(point)
 			} else {
@@ -162,7 +162,7 @@ func (b *rangeBand) Plot(c draw.Canvas, p *plot.Plot) {
 			}
 		}
 		for k := n - 1; k >= i; k-- {
-			path.Line(vg.Point{X: x(b.xs[k]), Y: y(b.low[k])})
+			path.Line(vg.Point{X: x(b.xValues[k]), Y: y(b.lowerYValues[k])})
 		}
 		path.Close()
 		c.Fill(path)

@@ -10,14 +10,14 @@ import (
 )
 
 // A ResourceLimit describes one broker resource, such as network bandwidth, and its sustainable
-// Capacity. The load on the resource is IdleLoad plus LoadPerByte times the sum of the series in
-// SeriesNames, which are in bytes per second.
+// Capacity. The load on the resource is IdleLoad + LoadPerBytePerSecond × throughput. The
+// throughput is the sum of the time series in SeriesNames, in bytes per second.
 type ResourceLimit struct {
-	Name, Title           string
-	SeriesNames           []string // series names, such as network.out
-	IdleLoad, LoadPerByte float64
-	Capacity              float64
-	Unit                  string
+	Name, Title                    string
+	SeriesNames                    []string // names of the time series whose throughput loads the resource, such as network.out
+	IdleLoad, LoadPerBytePerSecond float64
+	Capacity                       float64
+	Unit                           string
 }
 
 // ResourceLimitFigures plots, for each resource, the load of the busiest broker over time against
@@ -28,15 +28,15 @@ func ResourceLimitFigures(set *result.Set, limits []ResourceLimit) []*Figure {
 	for _, limit := range limits {
 		busiest := busiestBrokerLoad(set, &limit)
 		if busiest == nil {
-			continue // with many brokers, the result has no per-broker series
+			continue // Skip the chart, because a result with many brokers has no per-broker series.
 		}
-		flat := slices.Repeat([]float64{limit.Capacity}, len(busiest.times))
-		capacity := &timeSeries{times: busiest.times, low: flat, mean: flat, high: flat}
+		flat := slices.Repeat([]float64{limit.Capacity}, len(busiest.timesSeconds))
+		capacity := &timeSeries{timesSeconds: busiest.timesSeconds, minValues: flat, meanValues: flat, maxValues: flat}
 		ch := &timeChart{
 			unit: limit.Unit, faults: about.Faults, warmup: about.Warmup, loadDuration: about.Duration,
 			lines: []chartLine{
 				{timeSeries: busiest, label: "the busiest broker", colour: blue()},
-				{timeSeries: capacity, label: "what it sustains", colour: orange(), dashes: []vg.Length{3, 2}},
+				{timeSeries: capacity, label: "what it sustains", colour: orange(), dashPattern: []vg.Length{3, 2}},
 			},
 		}
 		if f := ch.toFigure("plan-"+limit.Name, limit.Title, set.Scenario, timeChartHeight); f != nil {
@@ -54,19 +54,19 @@ func busiestBrokerLoad(set *result.Set, limit *ResourceLimit) *timeSeries {
 	first := times.seriesWithLabel(limit.SeriesNames[0], "broker")
 	for b := range first {
 		line := seriesFromResult(set, first[b])
-		load := make([]float64, len(line.mean))
+		load := make([]float64, len(line.meanValues))
 		for _, metric := range limit.SeriesNames {
-			for i, v := range seriesFromResult(set, times.seriesWithLabel(metric, "broker")[b]).mean {
-				load[i] += limit.LoadPerByte * v
+			for i, v := range seriesFromResult(set, times.seriesWithLabel(metric, "broker")[b]).meanValues {
+				load[i] += limit.LoadPerBytePerSecond * v
 			}
 		}
 		if busiest == nil {
-			busiest = &timeSeries{times: line.times, mean: slices.Repeat([]float64{math.NaN()}, len(load))}
-			busiest.low, busiest.high = busiest.mean, busiest.mean
+			busiest = &timeSeries{timesSeconds: line.timesSeconds, meanValues: slices.Repeat([]float64{math.NaN()}, len(load))}
+			busiest.minValues, busiest.maxValues = busiest.meanValues, busiest.meanValues
 		}
 		for i, v := range load {
-			if math.IsNaN(busiest.mean[i]) || limit.IdleLoad+v > busiest.mean[i] {
-				busiest.mean[i] = limit.IdleLoad + v
+			if math.IsNaN(busiest.meanValues[i]) || limit.IdleLoad+v > busiest.meanValues[i] {
+				busiest.meanValues[i] = limit.IdleLoad + v
 			}
 		}
 	}

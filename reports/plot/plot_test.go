@@ -77,16 +77,16 @@ func crashScenario() result.About {
 	}}
 }
 
-// verificationFigures returns the figures of a verification of predictions against measurements.
-// The predictions consist of draws result sets, each standing for one random sample of the hardware
-// profile.
+// verificationFigures returns figures that compare predictions with measurements. The draws
+// parameter is the number of predicted results. Each result stands for one random sample of the
+// hardware parameters.
 func verificationFigures(t *testing.T, draws int) []*plot.Figure {
 	t.Helper()
-	in := verify.Input{Measured: leaderCrashResult(t, result.Measured, 99, 5)}
+	in := verify.ScenarioInput{Measured: leaderCrashResult(t, result.Measured, 99, 5)}
 	for d := range draws {
 		in.Predicted = append(in.Predicted, leaderCrashResult(t, result.Simulated, uint64(d), 120/draws))
 	}
-	v, err := verify.Compare([]verify.Input{in})
+	v, err := verify.Compare([]verify.ScenarioInput{in})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -189,7 +189,7 @@ func TestNoFigureWithoutPlottableData(t *testing.T) {
 	if f := plot.VerificationOverviewFigure(&verify.ScenarioResult{Rows: []verify.MetricRow{{Metric: "fencings", Statistic: "value"}}}); f != nil {
 		t.Errorf("an overview of nothing: %+v", f)
 	}
-	if f := plot.FittedVsMeasured("t", "", "s", []plot.FitPoint{{Measured: 0, Fitted: 1}, {Measured: math.NaN(), Fitted: 1}}); f != nil {
+	if f := plot.FittedVsMeasured("t", "", "s", []plot.CalibrationPoint{{Measured: 0, Fitted: 1}, {Measured: math.NaN(), Fitted: 1}}); f != nil {
 		t.Error("a scatter of nothing")
 	}
 }
@@ -212,11 +212,11 @@ func TestOverviewHandlesZeroWidthIntervalsAndOutliers(t *testing.T) {
 func TestFittedVsMeasuredHasAxesAndLegend(t *testing.T) {
 	t.Parallel()
 	stream := rng.New(3, "fitted", "")
-	var pairs []plot.FitPoint
+	var pairs []plot.CalibrationPoint
 	for g := range 7 {
 		for range 5 {
 			m := 0.001 * math.Exp(2*stream.Norm())
-			pairs = append(pairs, plot.FitPoint{Category: fmt.Sprintf("delivery.latency of group %d", g), Measured: m, Fitted: m * math.Exp(0.05*stream.Norm()), LogStdErr: 0.05})
+			pairs = append(pairs, plot.CalibrationPoint{Category: fmt.Sprintf("delivery.latency of group %d", g), Measured: m, Fitted: m * math.Exp(0.05*stream.Norm()), LogStdErr: 0.05})
 		}
 	}
 	f := plot.FittedVsMeasured("Latencies of a healthy cluster", "a machine", "s", pairs)
@@ -237,7 +237,7 @@ func (failingWriter) Write([]byte) (int, error) { return 0, errDiskFull }
 
 func TestWriteErrorsAreReturned(t *testing.T) {
 	t.Parallel()
-	f := plot.FittedVsMeasured("t", "", "s", []plot.FitPoint{{Measured: 1, Fitted: 1}})
+	f := plot.FittedVsMeasured("t", "", "s", []plot.CalibrationPoint{{Measured: 1, Fitted: 1}})
 	if err := f.WriteSVG(failingWriter{}); !errors.Is(err, errDiskFull) {
 		t.Errorf("SVG: %v", err)
 	}

@@ -14,8 +14,9 @@ import (
 	"github.com/kafkasim/kafkasim/reports/verify"
 )
 
-// predictionPanel plots the predicted cumulative distribution of a value that each run yields once.
-// It shows the prediction interval as a band, and each run measured on real Kafka as a dot.
+// predictionPanel plots the predicted cumulative distribution of a per-run statistic, such as p99
+// latency. It shows the prediction interval as a band, and each run measured on real Kafka as a
+// dot.
 func predictionPanel(row *verify.MetricRow) *plot.Plot {
 	measured := measuredValues(row)
 	all := slices.Clone(measured)
@@ -35,15 +36,15 @@ func predictionPanel(row *verify.MetricRow) *plot.Plot {
 	if row.ValuesInsideInterval < row.MeasuredValueCount {
 		p.Title.TextStyle.Color = orange()
 	}
-	p.X.Min, p.X.Max = slices.Min(all)*m.scale, slices.Max(all)*m.scale
+	p.X.Min, p.X.Max = slices.Min(all)*m.conversionFactor, slices.Max(all)*m.conversionFactor
 	p.Y.Min, p.Y.Max = 0, 1
 	padAxis(&p.X, 0.04)
-	p.Add(newIntervalBand(float64(row.IntervalLow)*m.scale, float64(row.IntervalHigh)*m.scale, p.X.Max-p.X.Min), newGrid())
-	p.Add(cdfLine(row.Quantiles, m.scale, p.X.Min, p.X.Max, draw.LineStyle{Color: blue(), Width: 1.6}))
+	p.Add(newIntervalBand(float64(row.IntervalLow)*m.conversionFactor, float64(row.IntervalHigh)*m.conversionFactor, p.X.Max-p.X.Min), newGrid())
+	p.Add(cdfLine(row.Quantiles, m.conversionFactor, p.X.Min, p.X.Max, draw.LineStyle{Color: blue(), Width: 1.6}))
 	dots := make(plotter.XYs, len(measured))
 	slices.Sort(measured)
 	for i, v := range measured {
-		dots[i] = plotter.XY{X: v * m.scale, Y: (float64(i) + 0.5) / float64(len(measured))}
+		dots[i] = plotter.XY{X: v * m.conversionFactor, Y: (float64(i) + 0.5) / float64(len(measured))}
 	}
 	p.Add(&plotter.Scatter{XYs: dots, GlyphStyle: measuredDotStyle()})
 	return p
@@ -67,8 +68,8 @@ func measuredDotStyle() draw.GlyphStyle {
 
 // A verticalBand fills the plot between two x values.
 type verticalBand struct {
-	low, high float64
-	style     plotter.Polygon
+	minX, maxX float64
+	style      plotter.Polygon
 }
 
 // newIntervalBand returns the band for a prediction interval. A very narrow interval is widened to
@@ -78,13 +79,13 @@ func newIntervalBand(low, high, axisRange float64) *verticalBand {
 		middle := (low + high) / 2
 		low, high = middle-0.002*axisRange, middle+0.002*axisRange
 	}
-	return &verticalBand{low: low, high: high, style: plotter.Polygon{Color: translucentBlue()}}
+	return &verticalBand{minX: low, maxX: high, style: plotter.Polygon{Color: translucentBlue()}}
 }
 
 // Plot implements plot.Plotter.
 func (b *verticalBand) Plot(c draw.Canvas, p *plot.Plot) {
 	x, _ := p.Transforms(&c)
-	low, high := max(x(b.low), c.Min.X), min(x(b.high), c.Max.X)
+	low, high := max(x(b.minX), c.Min.X), min(x(b.maxX), c.Max.X)
 	if high <= low {
 		return
 	}
@@ -115,9 +116,8 @@ func cdfLine(quantiles []verify.Quantile, scale, low, high float64, style draw.L
 }
 
 // pooledPercentilePanel plots a metric's predicted and measured percentiles, pooled over all
-// observations. The prediction is repeated with several random samples of the hardware profile's
-// uncertain parameters, and is shown as their median and range. It returns nil if there is no
-// pooled data.
+// observations. There are several predictions, each with randomly sampled hardware parameters. The
+// plot shows their median and range. It returns nil if there is no pooled data.
 func pooledPercentilePanel(data *verify.PlotData, metric string) *plot.Plot {
 	if data == nil {
 		return nil
@@ -137,7 +137,7 @@ func pooledPercentilePanel(data *verify.PlotData, metric string) *plot.Plot {
 		p.Y.Scale, p.Y.Tick.Marker = plot.LogScale{}, logTicks{d.Unit}
 	} else {
 		m := displayUnitFor(d.Unit, highest)
-		scale, p.Y.Label.Text, p.Y.Tick.Marker = m.scale, m.axisLabel(), linearTicks{}
+		scale, p.Y.Label.Text, p.Y.Tick.Marker = m.conversionFactor, m.axisLabel(), linearTicks{}
 	}
 	p.Add(newGrid())
 	if !slices.Equal(d.Low, d.High) {

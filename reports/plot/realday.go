@@ -20,14 +20,14 @@ func SimulatedVsMeasuredDayFigures(d *realday.Comparison) []*Figure {
 		if d.HasTimeOfDay {
 			ch.xAxis = timeAxis{"time of day", timeOfDayTicks{d.StartTimeOfDay}, func(at float64) string { return d.FormatTime(secondsToDuration(at)) }}
 		}
-		if l.Simulated != nil {
-			simulated := chartLine{timeSeries: timeSeriesFromComparison(l, l.Simulated), label: "simulated", colour: blue(), bandLegendNoun: "replications"}
+		if l.SimulatedValues != nil {
+			simulated := chartLine{timeSeries: timeSeriesFromComparison(l, l.SimulatedValues), label: "simulated", colour: blue(), bandLegendNoun: "replications"}
 			if l.SimulatedMin != nil {
-				simulated.low, simulated.high, simulated.bandColour = l.SimulatedMin, l.SimulatedMax, translucentBlue()
+				simulated.minValues, simulated.maxValues, simulated.bandColour = l.SimulatedMin, l.SimulatedMax, translucentBlue()
 			}
 			ch.lines = append(ch.lines, simulated)
 		}
-		ch.lines = append(ch.lines, chartLine{timeSeries: timeSeriesFromComparison(l, l.Measured), label: "measured", colour: orange()})
+		ch.lines = append(ch.lines, chartLine{timeSeries: timeSeriesFromComparison(l, l.MeasuredValues), label: "measured", colour: orange()})
 		name := "day-" + strings.ReplaceAll(l.Quantity.String(), " ", "-")
 		if f := ch.toFigure(name, l.Title(), d.Scenario+", and what was measured", timeChartHeight); f != nil {
 			figures = append(figures, f)
@@ -38,9 +38,9 @@ func SimulatedVsMeasuredDayFigures(d *realday.Comparison) []*Figure {
 
 // timeSeriesFromComparison returns the simulated or measured values of a compared series as a timeSeries.
 func timeSeriesFromComparison(l *realday.SeriesComparison, values []float64) *timeSeries {
-	t := &timeSeries{low: values, mean: values, high: values}
-	for _, at := range l.Times {
-		t.times = append(t.times, at.Seconds())
+	t := &timeSeries{minValues: values, meanValues: values, maxValues: values}
+	for _, at := range l.SampleTimes {
+		t.timesSeconds = append(t.timesSeconds, at.Seconds())
 	}
 	return t
 }

@@ -19,19 +19,19 @@ const timeChartHeight = 240
 func ResultTimeCharts(set *result.Set) []*Figure {
 	builder := timeChartBuilder{set: set}
 	builder.addChart("time-records", "Records a second: produced, acknowledged, delivered", "records/s",
-		builder.lineFor("records.generated", "produced", seriesPalette()[1]),
-		builder.lineFor("records.acked", "acknowledged", blue()),
-		builder.lineFor("records.delivered", "delivered", seriesPalette()[2], 4, 2))
+		builder.chartLineForSeries("records.generated", "produced", seriesPalette()[1]),
+		builder.chartLineForSeries("records.acked", "acknowledged", blue()),
+		builder.chartLineForSeries("records.delivered", "delivered", seriesPalette()[2], 4, 2))
 	builder.addChart("time-requests", "Requests a second: made, answered", "requests/s",
-		builder.lineFor("requests.total", "made", seriesPalette()[1]), builder.lineFor("requests.answered", "answered", blue()))
+		builder.chartLineForSeries("requests.total", "made", seriesPalette()[1]), builder.chartLineForSeries("requests.answered", "answered", blue()))
 	builder.addChartByLabel("service.busy", "service", "time-service-busy", "Threads of services that work or wait for another service", "ratio")
 	builder.addChartByLabel("lag.records", "group", "time-lag-records", "Lag of consumer groups, in records", "records")
 	builder.addChartByLabel("lag.time", "group", "time-lag-time", "Lag of consumer groups: age of the oldest unprocessed record", "s")
 	builder.addChartByLabel("consumers.members", "group", "time-members", "Members of consumer groups", "members")
 	builder.addChart("time-partitions", "Partitions without leader, under-replicated, under min ISR", "partitions",
-		builder.lineFor("under_replicated", "under-replicated", seriesPalette()[4]),
-		builder.lineFor("under_min_isr", "under min ISR", blue(), 4, 2),
-		builder.lineFor("leaderless", "without leader", orange()))
+		builder.chartLineForSeries("under_replicated", "under-replicated", seriesPalette()[4]),
+		builder.chartLineForSeries("under_min_isr", "under min ISR", blue(), 4, 2),
+		builder.chartLineForSeries("leaderless", "without leader", orange()))
 	builder.addChartByLabel("leaders", "broker", "time-leaders", "Leaders: partitions that each broker leads", "partitions")
 	builder.addChartByLabel("network.in", "broker", "time-network-in", "Network in, by broker", "bytes/s")
 	builder.addChartByLabel("network.out", "broker", "time-network-out", "Network out, by broker", "bytes/s")
@@ -45,12 +45,12 @@ type timeChartBuilder struct {
 	figures []*Figure
 }
 
-// lineFor returns a chart line for the named series. The line has no data if the result lacks the
+// chartLineForSeries returns a chart line for the named series. The line has no data if the result lacks the
 // series.
-func (b *timeChartBuilder) lineFor(name, label string, colour color.NRGBA, dashes ...float64) chartLine {
+func (b *timeChartBuilder) chartLineForSeries(name, label string, colour color.NRGBA, dashes ...float64) chartLine {
 	l := chartLine{label: label, colour: colour}
 	for _, n := range dashes {
-		l.dashes = append(l.dashes, points(n))
+		l.dashPattern = append(l.dashPattern, lengthFromPoints(n))
 	}
 	if at, found := b.set.SeriesByName(name); found {
 		l.timeSeries = seriesFromResult(b.set, at)
@@ -79,11 +79,11 @@ func (b *timeChartBuilder) addChartByLabel(base, key, name, title, unit string) 
 	var lines []chartLine
 	colours := seriesPalette()
 	all := b.seriesWithLabel(base, key)
-	for n, s := range topSeries(all) {
-		l := b.lineFor(s.Name, lineLabel(s.Name, key), colours[n%len(colours)])
+	for n, s := range seriesWithHighestPeaks(all) {
+		l := b.chartLineForSeries(s.Name, lineLabel(s.Name, key), colours[n%len(colours)])
 		l.colour.A = 0xff
 		if n >= len(colours) {
-			l.dashes = append(l.dashes, points(float64(1+n/len(colours))), 2)
+			l.dashPattern = append(l.dashPattern, lengthFromPoints(float64(1+n/len(colours))), 2)
 		}
 		lines = append(lines, l)
 	}
@@ -92,7 +92,7 @@ func (b *timeChartBuilder) addChartByLabel(base, key, name, title, unit string) 
 	}
 	if f := b.addChart(name, title, unit, lines...); f != nil && len(lines) < len(all) {
 		note := fmt.Sprintf("the %d highest of %s", len(lines), result.FormatCount(len(all), key))
-		f.Subtitle, f.Note = f.Subtitle+"; "+note, note
+		f.Subtitle, f.HTMLCaption = f.Subtitle+"; "+note, note
 	}
 }
 
@@ -105,7 +105,7 @@ func (b *timeChartBuilder) seriesWithLabel(base, key string) (all []*result.Seri
 			all = append(all, s)
 		}
 	}
-	if key == "broker" { // sort numerically, so broker 2 precedes broker 10
+	if key == "broker" { // Sort by name length, so that broker 2 precedes broker 10.
 		slices.SortStableFunc(all, func(a, b *result.SeriesSummary) int { return cmp.Compare(len(a.Name), len(b.Name)) })
 	}
 	return all
@@ -133,9 +133,9 @@ func lineLabel(series, key string) string {
 	return value
 }
 
-// topSeries returns all series if they fit in one chart. Otherwise it returns those with the
+// seriesWithHighestPeaks returns all series if they fit in one chart. Otherwise it returns those with the
 // highest peaks, in descending order.
-func topSeries(all []*result.SeriesSummary) []*result.SeriesSummary {
+func seriesWithHighestPeaks(all []*result.SeriesSummary) []*result.SeriesSummary {
 	if len(all) <= maxLinesPerChart {
 		return all
 	}
@@ -175,7 +175,7 @@ func ResultDistributions(set *result.Set) []*Figure {
 		if d == nil {
 			continue
 		}
-		d.collectLimits(set, m)
+		d.addLimitLines(set, m)
 		figures = append(figures, d.toFigure(set, m))
 	}
 	return figures

@@ -114,7 +114,7 @@ func TestInlineFiguresUsePageStyles(t *testing.T) {
 		t.Errorf("only %d texts", len(texts))
 	}
 	for _, v := range plot.CSSVariables() {
-		if len(v.Light) != 7 || len(v.Dark) != 7 {
+		if len(v.LightThemeColour) != 7 || len(v.DarkThemeColour) != 7 {
 			t.Errorf("the colour %+v", v)
 		}
 	}
@@ -177,8 +177,8 @@ func TestChartShowsOnlyHighestOfManySeries(t *testing.T) {
 		s.Series = append(s.Series, result.SeriesSummary{Name: fmt.Sprintf("lag.records{group=g%02d}", i), Mean: line, Min: line, Max: line})
 	}
 	figures := plot.ResultTimeCharts(s)
-	if len(figures) != 1 || figures[0].Note != "the 24 highest of 30 groups" {
-		t.Fatalf("%d figures; the first is noted %q", len(figures), figures[0].Note)
+	if len(figures) != 1 || figures[0].HTMLCaption != "the 24 highest of 30 groups" {
+		t.Fatalf("%d figures; the first is noted %q", len(figures), figures[0].HTMLCaption)
 	}
 	svg := renderInline(t, figures[0])
 	if !strings.Contains(svg, ">g29<") || !strings.Contains(svg, ">g06<") || strings.Contains(svg, ">g05<") {

@@ -48,28 +48,29 @@ const figureWidth = 380
 // A timeSeries holds the minimum, mean and maximum of a series at sample times given in seconds.
 // Missing values are NaN.
 type timeSeries struct {
-	times, low, mean, high []float64
+	timesSeconds, minValues, meanValues, maxValues []float64
 }
 
 // hasValues reports whether the series has at least one value that is not NaN.
 func (t *timeSeries) hasValues() bool {
-	return slices.ContainsFunc(t.mean, func(v float64) bool { return !math.IsNaN(v) })
+	return slices.ContainsFunc(t.meanValues, func(v float64) bool { return !math.IsNaN(v) })
 }
 
 // seriesFromResult converts a series of a result to a timeSeries.
 func seriesFromResult(set *result.Set, s *result.SeriesSummary) *timeSeries {
-	t := &timeSeries{low: s.Min, mean: s.Mean, high: s.Max}
+	t := &timeSeries{minValues: s.Min, meanValues: s.Mean, maxValues: s.Max}
 	for i := range s.Mean {
-		t.times = append(t.times, (set.Grid.Start + time.Duration(i)*set.Grid.Step).Seconds())
+		t.timesSeconds = append(t.timesSeconds, (set.Grid.Start + time.Duration(i)*set.Grid.Step).Seconds())
 	}
 	return t
 }
 
-// seriesFromBand converts the predicted or measured band of a verification to a timeSeries.
+// seriesFromBand converts a verification's predicted or measured series, with its minimum and
+// maximum, to a timeSeries.
 func seriesFromBand(p *verify.PlotData, b *verify.SeriesWithRange) *timeSeries {
-	t := &timeSeries{low: toFloats(b.Low), mean: toFloats(b.Mean), high: toFloats(b.High)}
-	for i := range t.mean {
-		t.times = append(t.times, float64(p.SeriesStartSeconds)+float64(i)*float64(p.SeriesStepSeconds))
+	t := &timeSeries{minValues: toFloats(b.Low), meanValues: toFloats(b.Mean), maxValues: toFloats(b.High)}
+	for i := range t.meanValues {
+		t.timesSeconds = append(t.timesSeconds, float64(p.SeriesStartSeconds)+float64(i)*float64(p.SeriesStepSeconds))
 	}
 	return t
 }
@@ -82,12 +83,12 @@ func toFloats(numbers []result.Figure) []float64 {
 	return out
 }
 
-// lastTime returns the last sample time that has a value.
-func (t *timeSeries) lastTime() float64 {
-	last := t.times[0]
-	for i, v := range t.mean {
+// lastTimeWithValue returns the last sample time that has a value.
+func (t *timeSeries) lastTimeWithValue() float64 {
+	last := t.timesSeconds[0]
+	for i, v := range t.meanValues {
 		if !math.IsNaN(v) {
-			last = t.times[i]
+			last = t.timesSeconds[i]
 		}
 	}
 	return last
@@ -127,7 +128,7 @@ func (t *timeSeries) toRangeBand(scale float64, colour color.Color) *rangeBand {
 		}
 		return out
 	}
-	return &rangeBand{xs: t.times, low: scaled(t.low), high: scaled(t.high), setFillColour: func(c draw.Canvas) { c.SetColor(colour) }}
+	return &rangeBand{xValues: t.timesSeconds, lowerYValues: scaled(t.minValues), upperYValues: scaled(t.maxValues), setFillColour: func(c draw.Canvas) { c.SetColor(colour) }}
 }
 
 // lineSegments returns one line for each contiguous range in which the mean has values.
@@ -140,12 +141,12 @@ func (t *timeSeries) lineSegments(scale float64, style draw.LineStyle) []plot.Pl
 		}
 		segment = nil
 	}
-	for i, v := range t.mean {
+	for i, v := range t.meanValues {
 		if math.IsNaN(v) {
 			flush()
 			continue
 		}
-		segment = append(segment, plotter.XY{X: t.times[i], Y: v * scale})
+		segment = append(segment, plotter.XY{X: t.timesSeconds[i], Y: v * scale})
 	}
 	flush()
 	return out

@@ -7,20 +7,21 @@ import (
 	"github.com/kafkasim/kafkasim/reports/compare/vary"
 )
 
-// maxOptionComparisonFigures is the maximum number of figures in the report of `kafkasim compare
+// maxVariantComparisonFigures is the maximum number of figures in the report of `kafkasim compare
 // --vary`.
-const maxOptionComparisonFigures = 6
+const maxVariantComparisonFigures = 6
 
-// OptionComparisonFigures plots the lag and size of each consumer group over time, with one line
-// for each option of `kafkasim compare --vary`. It omits series that are the same for all options.
-func OptionComparisonFigures(t *vary.Table) []*Figure {
+// VariantComparisonFigures plots the lag and size of each consumer group over time, with one line
+// for each scenario variant of `kafkasim compare --vary`. It omits series that are the same for all
+// variants.
+func VariantComparisonFigures(t *vary.Table) []*Figure {
 	var figures []*Figure
 	for _, metric := range []struct{ base, title, unit string }{
 		{"lag.time", "Age of the oldest unprocessed record", "s"},
 		{"consumers.members", "Members", "members"},
 	} {
 		for _, s := range (&timeChartBuilder{set: t.Runs[0].Set}).seriesWithLabel(metric.base, "group") {
-			if f := optionComparisonFigure(t, s.Name, metric.title+", "+lineLabel(s.Name, "group"), metric.unit); f != nil && len(figures) < maxOptionComparisonFigures {
+			if f := variantComparisonFigure(t, s.Name, metric.title+", "+lineLabel(s.Name, "group"), metric.unit); f != nil && len(figures) < maxVariantComparisonFigures {
 				figures = append(figures, f)
 			}
 		}
@@ -28,9 +29,9 @@ func OptionComparisonFigures(t *vary.Table) []*Figure {
 	return figures
 }
 
-// optionComparisonFigure plots the named series of all runs, or returns nil if it is the same in all of
+// variantComparisonFigure plots the named series of all runs, or returns nil if it is the same in all of
 // them.
-func optionComparisonFigure(t *vary.Table, name, title, unit string) *Figure {
+func variantComparisonFigure(t *vary.Table, name, title, unit string) *Figure {
 	about := &t.Runs[0].Set.About
 	ch := &timeChart{unit: unit, faults: about.Faults, warmup: about.Warmup, loadDuration: about.Duration}
 	colours, differ := seriesPalette(), false
@@ -42,10 +43,10 @@ func optionComparisonFigure(t *vary.Table, name, title, unit string) *Figure {
 		}
 		l := chartLine{timeSeries: seriesFromResult(set, s), label: t.RowName(i), colour: colours[i%len(colours)]}
 		if i >= len(colours) {
-			l.dashes = append(l.dashes, points(float64(1+i/len(colours))), 2)
+			l.dashPattern = append(l.dashPattern, lengthFromPoints(float64(1+i/len(colours))), 2)
 		}
 		if len(ch.lines) > 0 {
-			differ = differ || !slices.Equal(ch.lines[0].mean, l.mean)
+			differ = differ || !slices.Equal(ch.lines[0].meanValues, l.meanValues)
 		}
 		ch.lines = append(ch.lines, l)
 	}

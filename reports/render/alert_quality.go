@@ -14,7 +14,7 @@ import (
 // WriteAlertQuality writes an assessment of alert rules as text: a summary, a list of failures, and
 // a table of detection times by rule and failure. It fails only if writing to w fails.
 func WriteAlertQuality(w io.Writer, q *quality.Quality, options TerminalOptions) error {
-	p := printer{width: min(max(options.Width, minWidth), maxWidth), useColour: options.Colour}
+	p := printer{terminalWidth: min(max(options.Width, minWidth), maxWidth), useColour: options.UseColour}
 	p.writeParagraph("", styleBold, sanitizeLine(q.Scenario+": "+SummarizeAlertQuality(q)))
 	p.writeSimulatedFailures(q)
 	p.writeDetectionMatrix(q)
@@ -75,9 +75,9 @@ func SummarizeAlertQuality(q *quality.Quality) string {
 			}
 		}
 	}
-	falseAlarmText := "no false alarm in " + result.FormatCount(q.HealthyDays, "healthy day")
+	falseAlarmText := "no false alarm in " + result.FormatCount(q.HealthyDayCount, "healthy day")
 	if n := q.FalseAlarmsPerMonth(); n > 0 {
-		falseAlarmText = fmt.Sprintf("%s a month, by %s", result.FormatCount(int(math.Ceil(n)), "false alarm"), result.FormatCount(q.HealthyDays, "healthy day"))
+		falseAlarmText = fmt.Sprintf("%s a month, by %s", result.FormatCount(int(math.Ceil(n)), "false alarm"), result.FormatCount(q.HealthyDayCount, "healthy day"))
 	}
 	return fmt.Sprintf("the rules detect %d of %s that last or do harm within %s, with %s.", detected, result.FormatCount(significant, "failure"), formatMinutesSeconds(q.DetectionDeadline), falseAlarmText)
 }
@@ -95,8 +95,8 @@ func (p *printer) writeSimulatedFailures(q *quality.Quality) {
 		if f.EarliestDetection.FiredRunCount > 0 {
 			text = f.EarliestDetection.Rule + " after " + formatMinutesSeconds(float64(f.EarliestDetection.TimeToFire.P50))
 		}
-		if f.EarliestDetection.FiredRunCount > 0 && f.EarliestDetection.FiredRunCount < f.Runs {
-			text += fmt.Sprintf(", in %d of %d runs", f.EarliestDetection.FiredRunCount, f.Runs)
+		if f.EarliestDetection.FiredRunCount > 0 && f.EarliestDetection.FiredRunCount < f.RunCount {
+			text += fmt.Sprintf(", in %d of %d runs", f.EarliestDetection.FiredRunCount, f.RunCount)
 		}
 		switch {
 		case !f.IsSignificant:
@@ -126,8 +126,8 @@ func (p *printer) writeDetectionMatrix(q *quality.Quality) {
 			x.cells[0] = "always"
 		}
 		for _, f := range detected {
-			x.cells = append(x.cells, formatDetectionTime(&f.DetectionsByRule[i], f.Runs))
-			hasPartialDetection = hasPartialDetection || f.DetectionsByRule[i].FiredRunCount%f.Runs > 0
+			x.cells = append(x.cells, formatDetectionTime(&f.DetectionsByRule[i], f.RunCount))
+			hasPartialDetection = hasPartialDetection || f.DetectionsByRule[i].FiredRunCount%f.RunCount > 0
 		}
 		if !r.LacksSeries && (r.FalseAlarmsPerMonth > 0 || q.DetectsAnyFailure(i)) {
 			matrix.rows = append(matrix.rows, x)
@@ -145,9 +145,9 @@ func (p *printer) writeSplitTable(wideTable *table) {
 	for from := 0; from < len(wideTable.headers); {
 		t := &table{title: wideTable.title, hasTwoLineHeaders: from == 0}
 		wideTable.hasTwoLineHeaders = t.hasTwoLineHeaders
-		to, width := from, min(wideTable.rowNameColumnWidth(), p.width*9/20)
+		to, width := from, min(wideTable.rowNameColumnWidth(), p.terminalWidth*9/20)
 		for ; to < len(wideTable.headers); to++ {
-			if width += spacesBetweenColumns + wideTable.columnWidths([]int{to})[0]; width > p.width && to > from {
+			if width += spacesBetweenColumns + wideTable.columnWidths([]int{to})[0]; width > p.terminalWidth && to > from {
 				break
 			}
 		}

@@ -65,7 +65,7 @@ func describeAlertFirings(a *result.Alert, fault string) (lines []summaryLine) {
 		lines = append(lines, summaryLine{"Alerts", text, styleNormal})
 	}
 	if text := a.DescribeProblemsWithoutFault(); text != "" {
-		lines = append(lines, summaryLine{"Alerts", alertSentence(a, result.CausedByOtherProblem, text, maxAlertInstancesInSummary), styleNormal})
+		lines = append(lines, summaryLine{"Alerts", buildAlertSentence(a, result.CausedByOtherProblem, text, maxAlertInstancesInSummary), styleNormal})
 	}
 	for _, text := range describeFalseAlarms(a, maxAlertInstancesInSummary) {
 		lines = append(lines, summaryLine{"Alerts", text, styleWarning})
@@ -128,19 +128,19 @@ func describeFaultDetection(a *result.Alert, cause string) string {
 		} else if latest := formatMinutesSeconds(float64(a.After.Max)); latest != formatMinutesSeconds(float64(a.After.P50)) {
 			text += ", at the latest " + latest
 		}
-		return alertSentence(a, result.CausedByFault, text, maxAlertInstancesInSummary)
+		return buildAlertSentence(a, result.CausedByFault, text, maxAlertInstancesInSummary)
 	}
 	if due := result.SummarizeAlertDelays(a.Due); due.P50.Known() {
 		text := "was still pending when the load ended; it fires " + formatMinutesSeconds(float64(due.P50)) + " after " + cause + " if that lasts"
-		return alertSentence(a, result.PendingAfterFault, text, maxAlertInstancesInSummary)
+		return buildAlertSentence(a, result.PendingAfterFault, text, maxAlertInstancesInSummary)
 	}
 	return ""
 }
 
-// alertSentence builds a sentence about the instances (label sets) of an alert that have the given
+// buildAlertSentence builds a sentence about the instances (label sets) of an alert that have the given
 // cause. A single instance becomes the grammatical subject. Several instances are listed at the end
 // of the sentence, up to limit.
-func alertSentence(a *result.Alert, cause result.AlertCause, predicate string, limit int) string {
+func buildAlertSentence(a *result.Alert, cause result.AlertCause, predicate string, limit int) string {
 	switch names := a.InstanceNames(cause); len(names) {
 	case 0:
 		return a.Title() + " " + predicate
@@ -158,15 +158,15 @@ func alertSentence(a *result.Alert, cause result.AlertCause, predicate string, l
 func describeFalseAlarms(a *result.Alert, limit int) (sentences []string) {
 	for _, cause := range []result.AlertCause{result.FiresWithoutFault, result.PendingBeforeFault} {
 		if len(a.InstanceNames(cause)) > 0 {
-			sentences = append(sentences, alertSentence(a, cause, "is a false alarm: "+cause.FalseAlarmReason(), limit))
+			sentences = append(sentences, buildAlertSentence(a, cause, "is a false alarm: "+cause.FalseAlarmReason(), limit))
 		}
 	}
 	switch {
 	case a.False > 0 && len(sentences) == 0:
 		text := fmt.Sprintf("fired %s in %s while nothing was broken", formatOccurrenceCount(a.False), result.FormatCount(a.Runs, "run"))
-		sentences = append(sentences, alertSentence(a, result.FiredWhileHealthy, text, limit))
+		sentences = append(sentences, buildAlertSentence(a, result.FiredWhileHealthy, text, limit))
 	case len(a.InstanceNames(result.FiredWhileHealthy)) > 0:
-		sentences = append(sentences, alertSentence(a, result.FiredWhileHealthy, "fired while nothing was broken", limit))
+		sentences = append(sentences, buildAlertSentence(a, result.FiredWhileHealthy, "fired while nothing was broken", limit))
 	}
 	return sentences
 }
@@ -180,10 +180,10 @@ func describeAlertInstances(alerts []result.Alert) (sentences []string) {
 			continue
 		}
 		if slices.ContainsFunc(a.InstanceNames(result.CausedByFault), func(name string) bool { return name != a.Stream }) {
-			sentences = append(sentences, alertSentence(a, result.CausedByFault, "detected the fault", maxAlertInstancesInNote))
+			sentences = append(sentences, buildAlertSentence(a, result.CausedByFault, "detected the fault", maxAlertInstancesInNote))
 		}
 		if text := a.DescribeProblemsWithoutFault(); text != "" {
-			sentences = append(sentences, alertSentence(a, result.CausedByOtherProblem, text, maxAlertInstancesInNote))
+			sentences = append(sentences, buildAlertSentence(a, result.CausedByOtherProblem, text, maxAlertInstancesInNote))
 		}
 		sentences = append(sentences, describeFalseAlarms(a, maxAlertInstancesInNote)...)
 	}
@@ -201,7 +201,7 @@ func formatOccurrenceCount(n int) string {
 // fired. It considers consumer lag if forConsumerGroups is set, and otherwise lost records and
 // stalled writes. It returns "" if there was no significant problem.
 func describeUndetectedProblem(set *result.Set, forConsumerGroups bool) string {
-	const pagingThresholdSeconds = 10 // a shorter lag or stall is not worth an alert
+	const pagingThresholdSeconds = 10 // A lag or write stall that is shorter than this is not worth an alert.
 	if groups := set.LabelledMetrics("lag.time"); forConsumerGroups && len(groups) > 0 && metricMax(set, "lag.time") >= pagingThresholdSeconds {
 		worst := slices.MaxFunc(groups, func(a, b result.Metric) int { return cmp.Compare(set.EstimateMax(&a).Value, set.EstimateMax(&b).Value) })
 		_, group, _ := strings.Cut(strings.TrimSuffix(worst.Name, "}"), "group=")
@@ -240,10 +240,10 @@ func joinWithLimit(items []string, limit int) string {
 }
 
 // summarizeUnevaluatedRules briefly lists the alert rules that failed to evaluate or that have a
-// selector matching no time series. If such a rule never fires, that does not show that the cluster
-// was healthy.
+// selector matching no time series. Users need this warning, because such a rule may stay silent
+// even when the cluster is unhealthy.
 func summarizeUnevaluatedRules(alerts []result.Alert) (sentences []string) {
-	var rules, selectors [2][]string // index 0: partly evaluated rules; index 1: rules without usable series
+	var rules, selectors [2][]string // rule names and unmatched selectors: [0] of partly evaluated rules, [1] of unevaluated rules
 	listed, similarSeriesBySelector := [2]map[string]bool{{}, {}}, map[string][]string{}
 	for i := range alerts {
 		a, kind := &alerts[i], 0

@@ -16,7 +16,7 @@ import (
 // scenario is written first, then the second worst, and so on. It fails only if writing to w fails.
 func WriteGitHubAnnotations(w io.Writer, r *gate.Report) error {
 	var errors, warnings string
-	scenarioReports := r.SortedWorstFirst()
+	scenarioReports := r.ScenariosWorstFirst()
 	for rank, more := 0, true; more; rank++ {
 		more = false
 		for i := range scenarioReports {

@@ -19,8 +19,9 @@ func (p *printer) writeApproximations() {
 	}
 }
 
-// writeApproximationFootnote writes a footnote below the objective verdicts if an objective uses a
-// metric that the flow model only approximates.
+// writeApproximationFootnote writes a footnote below the pass or fail results of the service level
+// objectives. The footnote names the metrics in those objectives that the flow model only
+// approximates, if there are any.
 func (p *printer) writeApproximationFootnote() {
 	var names []string
 	for i := range p.results.Objectives {

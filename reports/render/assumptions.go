@@ -33,7 +33,7 @@ func summarizeZoneLossAssumption(set *result.Set) []summaryLine {
 // more partition leaders than an even distribution would give it.
 func summarizeLeaderImbalance(set *result.Set) []summaryLine {
 	var clusters []string
-	var leaders [][]*result.SeriesSummary // leader count series, indexed by cluster and then by broker
+	var leaders [][]*result.SeriesSummary // time series of each broker's partition leader count, indexed by cluster and then by broker
 	for i := range set.Series {
 		s := &set.Series[i]
 		name, labels := result.SplitMetricName(s.Name)
@@ -50,7 +50,7 @@ func summarizeLeaderImbalance(set *result.Set) []summaryLine {
 	addsBrokers := slices.ContainsFunc(set.About.Faults, func(f result.Fault) bool { return strings.HasPrefix(f.Words, "add brokers") })
 	for k, brokers := range leaders {
 		sum, least, most := 0.0, math.Inf(1), 0.0
-		for _, s := range brokers { // use Min and Max, because replica placement differs between runs
+		for _, s := range brokers { // Take the extremes over all runs rather than the mean, because replica placement differs between runs.
 			sum, least, most = sum+s.Mean[0], min(least, s.Min[0]), max(most, s.Max[0])
 		}
 		even := math.Ceil(math.Round(sum) / float64(len(brokers)))

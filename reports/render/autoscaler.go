@@ -123,7 +123,7 @@ func describeListedDecisions(set *result.Set, all, shown []result.Decision, chan
 	if omitted == 0 {
 		return "Each time at which it decided something else than before" + where
 	}
-	omittedChanges := changes // the loop below subtracts the size changes that are listed
+	omittedChanges := changes // Start from all changes of the group's size; the loop subtracts those that the table lists.
 	for i := range shown {
 		if shown[i].From != shown[i].To {
 			omittedChanges--

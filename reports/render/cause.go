@@ -14,7 +14,7 @@ type timelineEvent struct{ timestamp, text string }
 // A diagramRack is one rack in the cluster diagram of a report. It holds the rack's machines and
 // what injected faults did to each of them.
 type diagramRack struct {
-	name     string // empty if the scenario has no racks
+	name     string // rack name; empty if the scenario has no racks
 	machines []result.Machine
 }
 
@@ -31,7 +31,7 @@ func rootCauseBlocks(set *result.Set) []contentBlock {
 		return nil
 	}
 	where := fmt.Sprintf("In run %s of %s", result.FormatNumber(float64(c.Run)), result.FormatNumber(float64(set.Replications)))
-	if set.Plane == "years" { // the yearly model has no single run to point to, so name the incident
+	if set.Plane == "years" { // For the yearly model, name the incident instead of a run number.
 		where = c.Where
 	} else if c.Where != "" {
 		where += ", " + c.Where

@@ -17,7 +17,7 @@ func WriteCheckReport(w io.Writer, r *gate.Report, options TerminalOptions) erro
 	if width == 0 {
 		width = defaultWidth
 	}
-	p := printer{width: min(max(width, minWidth), maxWidth), useColour: options.Colour}
+	p := printer{terminalWidth: min(max(width, minWidth), maxWidth), useColour: options.UseColour}
 	for i := range r.Scenarios {
 		p.writeCheckedScenario(&r.Scenarios[i])
 	}
@@ -48,15 +48,15 @@ func (p *printer) writeCheckedScenario(c *gate.ScenarioReport) {
 	p.writeCheckInputWarnings(c)
 	p.writeParagraph(label, checkStateStyle(state), heading)
 	if c.IsInvalid {
-		return // the CLI prints the errors of an invalid scenario itself
+		return // Skip the findings, because the CLI prints the errors of an invalid scenario separately.
 	}
 	for i := range c.Findings {
 		f := &c.Findings[i]
 		if state == gate.StateOK && f.Severity == gate.SeverityInfo && f.Detail == "" {
-			continue // improvements are informational, so leave them to the CI job summary
+			continue // Skip informational findings of a passing scenario; the CI job summary lists them.
 		}
 		if f.Severity == gate.SeverityWarning {
-			continue // input warnings were already written before the verdict
+			continue // Skip warnings, because writeCheckInputWarnings has already written them.
 		}
 		text := sanitizeLine(f.Message)
 		if f.Severity == gate.SeverityPreexisting {
@@ -69,8 +69,9 @@ func (p *printer) writeCheckedScenario(c *gate.ScenarioReport) {
 	}
 }
 
-// writeCheckInputWarnings writes a checked scenario's name and the warnings that its input files
-// may have been misinterpreted. It is called before the scenario's verdict is written.
+// writeCheckInputWarnings writes the name of a scenario in `kafkasim check`, followed by any
+// warnings about possibly misinterpreted input files. It is called before the scenario's verdict is
+// written.
 func (p *printer) writeCheckInputWarnings(c *gate.ScenarioReport) {
 	nameWritten := false
 	for i := range c.Findings {
@@ -104,8 +105,8 @@ func describeCheckedScenario(c *gate.ScenarioReport) string {
 		return ""
 	}
 	var parts []string
-	if c.TotalObjectives > 0 {
-		parts = append(parts, fmt.Sprintf("%d of %s", c.PassedObjectives, result.FormatCount(c.TotalObjectives, "objective")))
+	if c.TotalObjectiveCount > 0 {
+		parts = append(parts, fmt.Sprintf("%d of %s", c.PassedObjectiveCount, result.FormatCount(c.TotalObjectiveCount, "objective")))
 	}
 	if c.RunCount > 0 {
 		parts = append(parts, result.FormatCount(c.RunCount, "run"))
@@ -123,7 +124,7 @@ func describeCheckedScenario(c *gate.ScenarioReport) string {
 func formatScenarioCountsByState(r *gate.Report) string {
 	var parts []string
 	for _, state := range []gate.CheckState{gate.StateInvalid, gate.StateRegressed, gate.StateInconclusive, gate.StateNew, gate.StateOK} {
-		if n := r.CountInState(state); n > 0 {
+		if n := r.CountScenariosInState(state); n > 0 {
 			parts = append(parts, fmt.Sprintf("%d %s", n, state))
 		}
 	}

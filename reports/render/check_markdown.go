@@ -22,7 +22,7 @@ func WriteCheckMarkdown(w io.Writer, r *gate.Report) error {
 	if r.BaselinePath != "" {
 		b.WriteString("Compared with " + markdownCodeSpan(r.BaselinePath) + ".\n\n")
 	}
-	scenarioReports := r.SortedWorstFirst()
+	scenarioReports := r.ScenariosWorstFirst()
 	for i := range scenarioReports {
 		var entry strings.Builder
 		writeCheckedScenarioMarkdown(&entry, &scenarioReports[i])

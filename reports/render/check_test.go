@@ -18,16 +18,16 @@ func exampleCheckReport() *gate.Report {
 	return &gate.Report{
 		BaselinePath: "kafka/baseline.yaml",
 		Scenarios: []gate.ScenarioReport{
-			{Name: "orders", Source: "kafka/orders.yaml", RunCount: 20, PassedObjectives: 3, TotalObjectives: 3, Findings: []gate.Finding{{Severity: gate.SeverityInfo, Message: "better: produce.stall 30 s → 8.7 s"}}},
+			{Name: "orders", Source: "kafka/orders.yaml", RunCount: 20, PassedObjectiveCount: 3, TotalObjectiveCount: 3, Findings: []gate.Finding{{Severity: gate.SeverityInfo, Message: "better: produce.stall 30 s → 8.7 s"}}},
 			{
-				Name: "payments", Source: "kafka/payments.yaml", RunCount: 32, PassedObjectives: 1, TotalObjectives: 3, ElapsedSeconds: 1.5, Findings: []gate.Finding{
+				Name: "payments", Source: "kafka/payments.yaml", RunCount: 32, PassedObjectiveCount: 1, TotalObjectiveCount: 3, ElapsedSeconds: 1.5, Findings: []gate.Finding{
 					{Severity: gate.SeverityFailure, Message: "app → payments: 1 copy when a record is acknowledged (acks=1); before: 2 copies"},
 					{Severity: gate.SeverityFailure, Message: "records.lost.acked == 0 does not hold: it is 12.3", Detail: "exceeded in 32 of 32 runs", Line: 31},
 					{Severity: gate.SeverityPreexisting, Message: "max(produce.stall) < 1 s does not hold: it is 8.7 s"},
 				},
 			},
-			{Name: "clicks", Source: "kafka/clicks.yaml", RunCount: 8, IsNew: true, TotalObjectives: 1, PassedObjectives: 1},
-			{Name: "views", Source: "kafka/views.yaml", RunCount: 64, TotalObjectives: 1, Findings: []gate.Finding{{Severity: gate.SeverityInconclusive, Message: "P(records.lost.acked > 0) <= 1e-06: inconclusive", Detail: "about 3,700,000 runs would settle it"}}},
+			{Name: "clicks", Source: "kafka/clicks.yaml", RunCount: 8, IsNew: true, TotalObjectiveCount: 1, PassedObjectiveCount: 1},
+			{Name: "views", Source: "kafka/views.yaml", RunCount: 64, TotalObjectiveCount: 1, Findings: []gate.Finding{{Severity: gate.SeverityInconclusive, Message: "P(records.lost.acked > 0) <= 1e-06: inconclusive", Detail: "about 3,700,000 runs would settle it"}}},
 		},
 		Notes: []string{"3 other files have no scenario: at the top and were left out"},
 	}

@@ -20,9 +20,9 @@ func WriteComparison(w io.Writer, c *compare.Comparison, options TerminalOptions
 	if width == 0 {
 		width = defaultWidth
 	}
-	p := printer{width: min(max(width, minWidth), maxWidth), useColour: options.Colour, showFullOutput: options.ShowAllTables}
-	p.writeComparisonSide("A", &c.A)
-	p.writeComparisonSide("B", &c.B)
+	p := printer{terminalWidth: min(max(width, minWidth), maxWidth), useColour: options.UseColour, showFullOutput: options.ShowAllTables}
+	p.writeComparedResultHeader("A", &c.A)
+	p.writeComparedResultHeader("B", &c.B)
 	p.writeInputWarnings(c.ScenarioWarnings)
 	if sentences := summarizeComparison(c); len(sentences) > 0 {
 		p.writeLine("")
@@ -40,7 +40,7 @@ func WriteComparison(w io.Writer, c *compare.Comparison, options TerminalOptions
 		for _, group := range metricGroupNames(c) {
 			p.writeTable(metricGroupComparisonTable(c, group))
 		}
-		p.writeOmittedRows(c)
+		p.writeOmittedComparisonRows(c)
 	} else if len(differences.rows) == 0 {
 		p.writeLine("")
 		p.writeParagraph("", styleNormal, fmt.Sprintf("Nothing surely differs by %g %% or more in %s.", 100*minShownRelativeChange, describeComparedRunCounts(c)))
@@ -62,28 +62,28 @@ func WriteComparison(w io.Writer, c *compare.Comparison, options TerminalOptions
 	return nil
 }
 
-// writeComparisonSide writes the name of one compared result and, in full output, its metadata.
-func (p *printer) writeComparisonSide(letter string, s *compare.ResultDescription) {
-	p.writeParagraph(letter+spaces(spacesBetweenColumns), styleBold, sanitizeLine(comparisonSideName(s)))
+// writeComparedResultHeader writes the name of one compared result and, in full output, its metadata.
+func (p *printer) writeComparedResultHeader(letter string, s *compare.ResultDescription) {
+	p.writeParagraph(letter+spaces(spacesBetweenColumns), styleBold, sanitizeLine(comparedResultName(s)))
 	if !p.showFullOutput {
 		return
 	}
-	for _, line := range joinAndWrap(comparisonSideMetadata(s), ", ", p.width-3) {
+	for _, line := range joinAndWrap(comparedResultMetadata(s), ", ", p.terminalWidth-3) {
 		p.writeLine(spaces(3) + line)
 	}
 }
 
-// comparisonSideName returns the scenario name of a compared result, followed by its overrides.
-func comparisonSideName(s *compare.ResultDescription) string {
+// comparedResultName returns the scenario name of a compared result, followed by its overrides.
+func comparedResultName(s *compare.ResultDescription) string {
 	if len(s.Overrides) == 0 {
 		return s.Scenario
 	}
 	return s.Scenario + " with " + strings.Join(s.Overrides, ", ")
 }
 
-// comparisonSideMetadata returns the origin (simulated or measured), model, run count, seed,
+// comparedResultMetadata returns the origin (simulated or measured), model, run count, seed,
 // scenario hash and kafkasim version of one of the two compared results.
-func comparisonSideMetadata(s *compare.ResultDescription) []string {
+func comparedResultMetadata(s *compare.ResultDescription) []string {
 	parts := []string{s.Origin, s.Model, result.FormatCount(s.Replications, "run"), fmt.Sprintf("seed %d", s.Seed)}
 	if s.Partial {
 		parts = append(parts, "partial")
@@ -103,7 +103,7 @@ func metricGroupNames(c *compare.Comparison) []string {
 	var out []string
 	seen := map[string]bool{}
 	for i := range c.Rows {
-		if g := c.Rows[i].Category; !seen[g] {
+		if g := c.Rows[i].CategoryHeading; !seen[g] {
 			seen[g] = true
 			out = append(out, g)
 		}
@@ -120,7 +120,7 @@ func metricGroupComparisonTable(c *compare.Comparison, group string) *table {
 	}
 	for i := range c.Rows {
 		r := &c.Rows[i]
-		if r.Category != group || r.Verdict == compare.Equal || !isRowShown(r) {
+		if r.CategoryHeading != group || r.Verdict == compare.Equal || !isComparisonRowShown(r) {
 			continue
 		}
 		t.rows = append(t.rows, tableRow{name: sanitizeLine(comparisonRowTitle(r)), cells: []string{
@@ -138,10 +138,10 @@ func metricGroupComparisonTable(c *compare.Comparison, group string) *table {
 	return t
 }
 
-// isRowShown reports whether a comparison row belongs in a table. A row that duplicates an earlier
-// row appears only in the JSON. Rows in nines (99.9 % is 3 nines) are shown anyway, because they
-// express the same value in a different way.
-func isRowShown(r *compare.Row) bool { return r.DuplicateOf == "" || r.Unit == "nines" }
+// isComparisonRowShown reports whether a comparison table should include the row. A row that
+// duplicates an earlier row is hidden and appears only in the JSON. The exception is a row measured
+// in nines (99.9 % is 3 nines), because it shows the value in a different form.
+func isComparisonRowShown(r *compare.Row) bool { return r.DuplicateOf == "" || r.Unit == "nines" }
 
 // comparisonRowTitle returns the title of a comparison row, with "(mean)" appended if the row compares means
 // instead of medians.
@@ -250,8 +250,8 @@ func signPrefix(v float64) string {
 }
 
 // formatPairedDifferenceInterval formats the confidence interval of the typical difference between
-// a run of result B and the run of result A that used the same random numbers. It returns "" if the
-// runs are not paired.
+// paired runs. A pair is one run of result A and one run of result B that used the same random
+// numbers. It returns "" if the runs are not paired.
 func formatPairedDifferenceInterval(r *compare.Row) string {
 	if r.PairedDifference == nil {
 		return ""
@@ -260,7 +260,7 @@ func formatPairedDifferenceInterval(r *compare.Row) string {
 	if math.IsNaN(low) || math.IsNaN(high) {
 		return ""
 	}
-	if noise := 1e-9 * math.Abs(low); high-low <= noise { // an interval this narrow is only floating-point rounding error
+	if noise := 1e-9 * math.Abs(low); high-low <= noise { // Collapse the interval to a point if its width is only floating-point rounding error.
 		high = low
 	}
 	if r.Unit == "ratio" {
@@ -313,19 +313,19 @@ func comparisonRowStyle(r *compare.Row) style {
 
 func regressionCheckStyle(v compare.RegressionVerdict) style {
 	switch v {
-	case compare.GatePass:
+	case compare.RegressionCheckPass:
 		return styleSuccess
-	case compare.GateFail:
+	case compare.RegressionCheckFail:
 		return styleError
-	case compare.GateNoData:
+	case compare.RegressionCheckNoData:
 	}
 	return styleWarning
 }
 
-// writeOmittedRows lists the metrics that appear in no comparison table, because they are equal,
+// writeOmittedComparisonRows lists the metrics that appear in no comparison table, because they are equal,
 // duplicate another row or could not be compared.
-func (p *printer) writeOmittedRows(c *compare.Comparison) {
-	for i, list := range describeOmittedRows(c) {
+func (p *printer) writeOmittedComparisonRows(c *compare.Comparison) {
+	for i, list := range describeOmittedComparisonRows(c) {
 		if i == 0 {
 			p.writeLine("")
 		}
@@ -333,21 +333,21 @@ func (p *printer) writeOmittedRows(c *compare.Comparison) {
 	}
 }
 
-// describeOmittedRows returns up to four labelled lists of the metrics that appear in no comparison
+// describeOmittedComparisonRows returns up to four labelled lists of the metrics that appear in no comparison
 // table:
 //   - metrics that are 0 in every run;
 //   - other metrics that are equal in both results, with their value;
 //   - metrics that duplicate another row;
 //   - metrics that could not be compared, with the reason.
-func describeOmittedRows(c *compare.Comparison) []string {
+func describeOmittedComparisonRows(c *compare.Comparison) []string {
 	var zero, same, duplicates, absent []string
 	for i := range c.Rows {
 		r := &c.Rows[i]
 		switch {
-		case r.Verdict != compare.Equal && !isRowShown(r):
+		case r.Verdict != compare.Equal && !isComparisonRowShown(r):
 			duplicates = append(duplicates, comparisonRowTitle(r)+" (as "+strings.TrimPrefix(r.DuplicateOf, "records.")+")")
 		case r.Verdict != compare.Equal:
-		case r.EstimateA.Value == 0: // always zero: a metric that is only mostly zero would show its mean
+		case r.EstimateA.Value == 0: // An estimate of 0 means 0 in every run, because a mostly zero metric is estimated by its mean.
 			zero = append(zero, comparisonRowTitle(r))
 		default:
 			same = append(same, comparisonRowTitle(r)+" "+formatEstimate(&r.EstimateA, r.Unit))

@@ -18,7 +18,7 @@ func WriteComparisonMarkdown(w io.Writer, c *compare.Comparison) error {
 		letter string
 		side   *compare.ResultDescription
 	}{{"A", &c.A}, {"B", &c.B}} {
-		fmt.Fprintf(&b, "- **%s** %s (%s)\n", s.letter, escapeMarkdown(comparisonSideName(s.side)), escapeMarkdown(strings.Join(comparisonSideMetadata(s.side), ", ")))
+		fmt.Fprintf(&b, "- **%s** %s (%s)\n", s.letter, escapeMarkdown(comparedResultName(s.side)), escapeMarkdown(strings.Join(comparedResultMetadata(s.side), ", ")))
 	}
 	for _, inputWarning := range c.ScenarioWarnings {
 		fmt.Fprintf(&b, "\nWarning: %s.\n", escapeMarkdown(inputWarning))
@@ -38,7 +38,7 @@ func WriteComparisonMarkdown(w io.Writer, c *compare.Comparison) error {
 	for _, group := range metricGroupNames(c) {
 		writeMetricGroupTableMarkdown(&b, c, group)
 	}
-	for _, list := range describeOmittedRows(c) {
+	for _, list := range describeOmittedComparisonRows(c) {
 		fmt.Fprintf(&b, "\n%s\n", escapeMarkdown(list))
 	}
 	if _, err := io.WriteString(w, b.String()); err != nil {
@@ -52,7 +52,7 @@ func writeMetricGroupTableMarkdown(b *strings.Builder, c *compare.Comparison, gr
 	hasHeader := false
 	for i := range c.Rows {
 		r := &c.Rows[i]
-		if r.Category != group || r.Verdict == compare.Equal || !isRowShown(r) {
+		if r.CategoryHeading != group || r.Verdict == compare.Equal || !isComparisonRowShown(r) {
 			continue
 		}
 		if !hasHeader {

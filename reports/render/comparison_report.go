@@ -16,11 +16,11 @@ func WriteComparisonHTML(w io.Writer, c *compare.Comparison, a, b *result.Set) e
 }
 
 func comparisonReport(c *compare.Comparison, a, b *result.Set) *document {
-	d := &document{title: c.A.Scenario + " and " + c.B.Scenario, metadata: []string{result.FormatCount(c.A.Replications, "run") + " of A", result.FormatCount(c.B.Replications, "run") + " of B", "kafkasim " + c.Version}}
+	d := &document{title: c.A.Scenario + " and " + c.B.Scenario, subtitleItems: []string{result.FormatCount(c.A.Replications, "run") + " of A", result.FormatCount(c.B.Replications, "run") + " of B", "kafkasim " + c.Version}}
 	if c.A.Scenario == c.B.Scenario {
 		d.title = c.A.Scenario + ", compared"
 	}
-	overview := append([]contentBlock{{summaryLines: []summaryLine{{label: "A", text: comparisonSideName(&c.A)}, {label: "B", text: comparisonSideName(&c.B)}}}}, inputWarningBlocks(c.ScenarioWarnings)...)
+	overview := append([]contentBlock{{summaryLines: []summaryLine{{label: "A", text: comparedResultName(&c.A)}, {label: "B", text: comparedResultName(&c.B)}}}}, inputWarningBlocks(c.ScenarioWarnings)...)
 	overview = append(overview, []contentBlock{
 		paragraphBlock(strings.Join(summarizeComparison(c), " ")),
 		{table: keyDifferencesTable(c)},
@@ -45,13 +45,13 @@ func comparisonReport(c *compare.Comparison, a, b *result.Set) *document {
 	for _, group := range metricGroupNames(c) {
 		numbers = append(numbers, contentBlock{table: metricGroupComparisonTable(c, group)})
 	}
-	for _, list := range describeOmittedRows(c) {
+	for _, list := range describeOmittedComparisonRows(c) {
 		numbers = append(numbers, labelledBlock("= ", styleFaint, list))
 	}
 	d.addSection(section{"numbers", "In numbers", numbers})
 	d.addSection(section{"scenarios", "The scenarios", []contentBlock{{collapsedSections: []section{
-		{title: "A: " + comparisonSideName(&c.A), blocks: scenarioBlocks(&a.About, a.SpecSHA256)},
-		{title: "B: " + comparisonSideName(&c.B), blocks: scenarioBlocks(&b.About, b.SpecSHA256)},
+		{title: "A: " + comparedResultName(&c.A), blocks: scenarioBlocks(&a.About, a.SpecSHA256)},
+		{title: "B: " + comparedResultName(&c.B), blocks: scenarioBlocks(&b.About, b.SpecSHA256)},
 	}}}})
 	return d
 }

@@ -9,19 +9,19 @@ import (
 	"github.com/kafkasim/kafkasim/reports/compare"
 )
 
-// A keyMetric is a metric and statistic, such as the p99 of produce.latency, that the short form of
+// A keyComparisonMetric is a metric and statistic, such as the p99 of produce.latency, that the short form of
 // a comparison shows under a plain-language title.
-type keyMetric struct{ metricName, statistic, title string }
+type keyComparisonMetric struct{ metricName, statistic, title string }
 
-func keyMetrics() []keyMetric {
-	all := []keyMetric{}
+func keyComparisonMetrics() []keyComparisonMetric {
+	all := []keyComparisonMetric{}
 	for _, l := range recordLossKinds() {
-		all = append(all, keyMetric{l.metricName, "value", l.pluralDescription})
+		all = append(all, keyComparisonMetric{l.metricName, "value", l.pluralDescription})
 	}
 	for i := range all {
 		all[i].title = "lost: " + all[i].title
 	}
-	all = append([]keyMetric{
+	all = append([]keyComparisonMetric{
 		{"requests.dropped", "value", "requests dropped"},
 		{"requests.failed", "value", "requests failed"},
 		{"requests.latency", "p50", "time to an answer, median"},
@@ -29,19 +29,19 @@ func keyMetrics() []keyMetric {
 		{"view.age", "max", "age of what is shown, at most"},
 	}, all...)
 	return append(all,
-		keyMetric{"records.duplicated.produced", "value", "written twice"},
-		keyMetric{"records.duplicated.consumed", "value", "processed twice"},
-		keyMetric{"records.dead_lettered", "value", "dead letters"},
-		keyMetric{"reassign.time", "value", "time of the move"},
-		keyMetric{"restart.time", "value", "time of the rolling restart"},
-		keyMetric{"produce.stall", "value", "longest stall of writes"},
-		keyMetric{"lag.time", "max", "consumer lag, at most"},
-		keyMetric{"produce.rate", "value", "speed of producers that wait"},
-		keyMetric{"produce.latency", "p50", "latency, median"},
-		keyMetric{"produce.latency", "p99", "latency, 99th percentile"},
-		keyMetric{"consumers.time", "value", "time of consumers"},
-		keyMetric{"nodes.wait", "value", "longest wait for a node"},
-		keyMetric{"nodes.time", "value", "time of nodes"},
+		keyComparisonMetric{"records.duplicated.produced", "value", "written twice"},
+		keyComparisonMetric{"records.duplicated.consumed", "value", "processed twice"},
+		keyComparisonMetric{"records.dead_lettered", "value", "dead letters"},
+		keyComparisonMetric{"reassign.time", "value", "time of the move"},
+		keyComparisonMetric{"restart.time", "value", "time of the rolling restart"},
+		keyComparisonMetric{"produce.stall", "value", "longest stall of writes"},
+		keyComparisonMetric{"lag.time", "max", "consumer lag, at most"},
+		keyComparisonMetric{"produce.rate", "value", "speed of producers that wait"},
+		keyComparisonMetric{"produce.latency", "p50", "latency, median"},
+		keyComparisonMetric{"produce.latency", "p99", "latency, 99th percentile"},
+		keyComparisonMetric{"consumers.time", "value", "time of consumers"},
+		keyComparisonMetric{"nodes.wait", "value", "longest wait for a node"},
+		keyComparisonMetric{"nodes.time", "value", "time of nodes"},
 	)
 }
 
@@ -52,7 +52,7 @@ const minShownRelativeChange = 0.02
 // significant and not negligible.
 func keyDifferencesTable(c *compare.Comparison) *table {
 	t := &table{title: "a run", headers: []columnHeader{{"A", 0}, {"B", 0}, {"change", 0}}}
-	for _, q := range keyMetrics() {
+	for _, q := range keyComparisonMetrics() {
 		for i := range c.Rows {
 			r := &c.Rows[i]
 			if r.Metric == q.metricName && r.Statistic == q.statistic && isNotableDifference(r) {
@@ -68,7 +68,7 @@ func keyDifferencesTable(c *compare.Comparison) *table {
 func allDifferencesTable(c *compare.Comparison) *table {
 	t := &table{title: "a run", headers: []columnHeader{{"A", 0}, {"B", 0}, {"change", 0}}}
 	for i := range c.Rows {
-		if r := &c.Rows[i]; isRowShown(r) && isNotableDifference(r) {
+		if r := &c.Rows[i]; isComparisonRowShown(r) && isNotableDifference(r) {
 			t.rows = append(t.rows, shortComparisonRow(sanitizeLine(comparisonRowTitle(r)), r))
 		}
 	}
@@ -81,10 +81,10 @@ func allDifferencesTable(c *compare.Comparison) *table {
 func isNotableDifference(r *compare.Row) bool {
 	significant := r.Verdict != compare.Equal && r.Verdict != compare.NoData && r.Verdict != compare.NotSignificant
 	base := float64(r.EstimateA.Value)
-	if r.Unit == "ratio" { // a ratio near 1 is judged by its complement: 99 % vs 99.9 % is like 1 % vs 0.1 %
+	if r.Unit == "ratio" { // Measure a ratio from the nearer of 0 and 1, so that 99 % vs 99.9 % counts like 1 % vs 0.1 %.
 		base = min(base, 1-base)
 	}
-	negligible := math.Abs(float64(r.Difference)) < minShownRelativeChange*base // no difference is negligible if result A's value is 0
+	negligible := math.Abs(float64(r.Difference)) < minShownRelativeChange*base // The threshold is relative to result A, so no difference is negligible if A's value is 0.
 	return significant && (r.IsRegression || !negligible)
 }
 
@@ -182,7 +182,7 @@ func describeComparedRunCounts(c *compare.Comparison) string {
 	if c.A.Replications != c.B.Replications {
 		text = fmt.Sprintf("%s of A, %s of B", result.FormatCount(c.A.Replications, "run"), result.FormatNumber(float64(c.B.Replications)))
 	}
-	if c.Paired {
+	if c.HasPairedReplications {
 		text += " with the same random numbers"
 	}
 	return text

@@ -20,7 +20,7 @@ func resultsForAcksOneAndAcksAll(t *testing.T) (a, b *result.Set) {
 	build := func(acksAll bool) *result.Set {
 		var runs []*resulttest.RunBuilder
 		for i := range 20 {
-			noise := float64(i * 7 % 20) // run i gets the same noise in both results
+			noise := float64(i * 7 % 20) // The noise depends only on the run index, so that the runs of both results are paired.
 			lost, latencyMillis, stall := 3000+10*noise, 5.2, 15+0.001*noise
 			if acksAll {
 				lost, latencyMillis, stall = 0, 6.1+0.01*noise, stall+0.1
@@ -48,7 +48,7 @@ func resultsForAcksOneAndAcksAll(t *testing.T) (a, b *result.Set) {
 
 func mustCompare(t *testing.T, a, b *result.Set, o compare.Options) *compare.Comparison {
 	t.Helper()
-	o.Alpha, o.Version = 0.05, "0.1.0"
+	o.SignificanceLevel, o.KafkasimVersion = 0.05, "0.1.0"
 	c, err := compare.Compare(compare.Input{Set: a}, compare.Input{Set: b, Overrides: []string{"producers.playback.config.acks=all"}}, o)
 	if err != nil {
 		t.Fatal(err)
@@ -73,7 +73,7 @@ func TestComparisonMatchesGoldenFiles(t *testing.T) {
 		checkGoldenFile(t, fmt.Sprintf("comparison-%d.txt", width), renderComparison(t, c, render.TerminalOptions{Width: width, ShowAllTables: true}))
 	}
 	checkGoldenFile(t, "comparison-first-80.txt", renderComparison(t, c, render.TerminalOptions{Width: 80, Footer: "--full shows all rows"}))
-	coloured := renderComparison(t, c, render.TerminalOptions{Width: 80, Colour: true, ShowAllTables: true})
+	coloured := renderComparison(t, c, render.TerminalOptions{Width: 80, UseColour: true, ShowAllTables: true})
 	checkGoldenFile(t, "comparison-colour-80.txt", coloured)
 	plain := coloured
 	for _, code := range []string{"\x1b[0m", "\x1b[1m", "\x1b[2m", "\x1b[31m", "\x1b[32m", "\x1b[33m"} {

@@ -9,10 +9,10 @@ import (
 // A document is a report independent of its output format, so that HTML and Markdown have the same
 // content.
 type document struct {
-	title       string
-	metadata    []string // model, run count, seed and so on, shown below the title
-	description string   // one sentence on what the report is about
-	sections    []section
+	title         string
+	subtitleItems []string // details shown below the title, such as the model, run count and seed
+	description   string   // one-sentence description of the report's subject
+	sections      []section
 }
 
 // A section is a heading and the content blocks below it.
@@ -32,7 +32,7 @@ type contentBlock struct {
 	verdicts               []verdictEntry
 	recordLosses           []recordLossEntry
 	figures                []*plot.Figure
-	hasUnevenFigureHeights bool      // the figures differ greatly in height
+	hasUnevenFigureHeights bool      // true if the figures of this block differ greatly in height
 	preformattedText       string    // verbatim text, such as a scenario file
 	collapsedSections      []section // subsections that are hidden until the user expands them
 }
@@ -47,11 +47,11 @@ type styledText struct {
 // A verdictEntry is one item in a report's list of verdicts. It shows whether an objective passed,
 // or whether the prediction for a scenario matched the measurement on real Kafka.
 type verdictEntry struct {
-	verdictLabel     string
-	style            style
-	evaluatedItem    string
-	evidence         string
-	detailsSectionID string // ID of the section with the details; may be empty
+	verdictLabel            string
+	style                   style
+	objectiveOrScenarioName string
+	evidenceText            string
+	detailsSectionID        string // ID of the section with the details; may be empty
 }
 
 // A recordLossEntry describes one kind of record loss in a report.

@@ -17,7 +17,7 @@ func summarizeFixes(set *result.Set) []summaryLine {
 	for i := range fixes {
 		fix := &fixes[i]
 		if i > 0 && fix.StepNumber == 0 && fix.NeedsHardware == fixes[i-1].NeedsHardware {
-			continue // fixes without step numbers are alternatives: show the best with and without new hardware
+			continue // Unnumbered fixes are alternatives. Show only the best that needs new hardware and the best that does not.
 		}
 		line := summaryLine{label: "Fix", text: fix.Headline(), style: styleSuccess}
 		if i > 0 && fix.StepNumber == 1 {
@@ -28,7 +28,7 @@ func summarizeFixes(set *result.Set) []summaryLine {
 		}
 		remaining := describeRemainingLoss(set, fix)
 		if remaining != "" || fix.Effect != nil && fix.Effect.FailsObjective {
-			line = summaryLine{label: line.label, text: line.text} // not highlighted, because the problem remains
+			line = summaryLine{label: line.label, text: line.text} // Drop the success colour, because the fix still loses records or fails an objective.
 		}
 		lines = append(lines, line)
 		if isLast := i == len(fixes)-1 || fixes[i+1].StepNumber <= fix.StepNumber; isLast && remaining != "" {
@@ -42,9 +42,9 @@ func summarizeFixes(set *result.Set) []summaryLine {
 	return lines
 }
 
-// reportableFixes returns the suggested fixes that a report shows. For the yearly model it returns
-// only fixes whose benefit was tested, because a change that prevents one incident may make other
-// incidents worse.
+// reportableFixes returns the suggested configuration changes (fixes) that a report shows. For the
+// yearly model, it omits fixes without a tested benefit. The reason is that a change that prevents
+// one incident may make other incidents worse.
 func reportableFixes(set *result.Set) []result.Fix {
 	if set.Plane != "years" {
 		return set.Cause.Cures

@@ -37,7 +37,7 @@ const maxListedGuarantees = 4
 // descriptions name the affected clients, unless all clients are affected.
 func summarizeGuarantees(all []result.Guarantee) (met, unmet []string) {
 	var reasons []string
-	singleReplica := false // set if a record may be on one replica only; rack and power loss then need no mention
+	singleReplica := false // True if a record may exist on only one replica. The rack and power loss guarantees are then omitted.
 	for i := range all {
 		g := &all[i]
 		if i > 0 && all[i-1].Kind == g.Kind {

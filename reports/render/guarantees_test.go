@@ -8,10 +8,10 @@ import (
 	"github.com/kafkasim/kafkasim/reports/render"
 )
 
-// TestTerminalShowsWeakestGuaranteeOfEachKind checks that, where clients differ in a guarantee,
-// only the weakest is shown. It also checks that unmet guarantees are grouped by reason and name
-// the affected clients, unless all clients are affected. A guarantee that fails only because
-// another one fails must be omitted.
+// TestTerminalShowsWeakestGuaranteeOfEachKind checks the terminal's list of configuration
+// guarantees, such as "no duplicates". If clients differ in a guarantee, only the weakest is shown.
+// Unmet guarantees are grouped by reason, and name the affected clients unless all are affected. A
+// guarantee that fails only because another one fails is omitted.
 func TestTerminalShowsWeakestGuaranteeOfEachKind(t *testing.T) {
 	t.Parallel()
 	guarantee := func(kind, subject string, level int, settings ...string) result.Guarantee {

@@ -48,7 +48,7 @@ func (d *document) writeHTML(w io.Writer) error {
 	h.WriteString(colourVariablesCSS() + stylesheet)
 	h.writef("</style>\n</head>\n<body>\n<header>\n<h1>%s</h1>\n", d.title)
 	h.writef("<p class=\"parts\">")
-	for i, part := range d.metadata {
+	for i, part := range d.subtitleItems {
 		if i > 0 {
 			h.writef(" · ")
 		}
@@ -78,8 +78,8 @@ func (d *document) writeHTML(w io.Writer) error {
 func colourVariablesCSS() string {
 	var light, dark strings.Builder
 	for _, v := range plot.CSSVariables() {
-		fmt.Fprintf(&light, "--%s:%s;", v.Name, v.Light)
-		fmt.Fprintf(&dark, "--%s:%s;", v.Name, v.Dark)
+		fmt.Fprintf(&light, "--%s:%s;", v.Name, v.LightThemeColour)
+		fmt.Fprintf(&dark, "--%s:%s;", v.Name, v.DarkThemeColour)
 	}
 	return ":root{" + light.String() + "}\n@media screen and (prefers-color-scheme:dark){:root{" + dark.String() + "}}\n"
 }
@@ -155,12 +155,12 @@ func writeVerdictsHTML(h *htmlWriter, verdicts []verdictEntry) {
 	for _, v := range verdicts {
 		h.writef("<li class=\"%s\"><b class=\"word\">%s</b><div>", v.style.cssClass(), v.verdictLabel)
 		if v.detailsSectionID != "" {
-			h.writef("<a href=\"#%s\"><code>%s</code></a>", v.detailsSectionID, v.evaluatedItem)
+			h.writef("<a href=\"#%s\"><code>%s</code></a>", v.detailsSectionID, v.objectiveOrScenarioName)
 		} else {
-			h.writef("<code>%s</code>", v.evaluatedItem)
+			h.writef("<code>%s</code>", v.objectiveOrScenarioName)
 		}
-		if v.evidence != "" {
-			h.writef("<p>%s</p>", v.evidence)
+		if v.evidenceText != "" {
+			h.writef("<p>%s</p>", v.evidenceText)
 		}
 		h.writef("</div></li>\n")
 	}
@@ -185,7 +185,7 @@ func (t *table) writeHTML(h *htmlWriter) {
 	h.writef("</tr></thead>\n<tbody>\n")
 	for _, r := range t.rows {
 		h.writef("<tr class=\"%s\"><th", r.style.cssClass())
-		if r.indent > 0 {
+		if r.indentWidth > 0 {
 			h.writef(" class=\"indent\"")
 		}
 		h.writef(">%s</th>", r.name)
@@ -207,8 +207,8 @@ func writeFiguresHTML(h *htmlWriter, figures []*plot.Figure, unevenHeights bool)
 	h.writef("<div class=\"%s\">\n", class)
 	for _, f := range figures {
 		h.writef("<figure id=\"%s\">\n<figcaption><b>%s</b>", "figure-"+f.Name, f.Title)
-		if f.Note != "" {
-			h.writef(" <span>%s</span>", f.Note)
+		if f.HTMLCaption != "" {
+			h.writef(" <span>%s</span>", f.HTMLCaption)
 		}
 		h.writef("</figcaption>\n")
 		if err := f.WriteInlineSVG(h); err != nil {

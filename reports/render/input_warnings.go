@@ -8,8 +8,8 @@ import (
 // warningLabel is the label of a warning in the summary of a result.
 const warningLabel = "Warning"
 
-// writeInputWarnings writes the warnings that the scenario's input files may have been
-// misinterpreted. Callers write these warnings before the simulation result.
+// writeInputWarnings prints warnings about scenario input files that kafkasim may have
+// misinterpreted. Callers print these warnings before the simulation result.
 func (p *printer) writeInputWarnings(inputWarnings []string) {
 	if len(inputWarnings) > 0 {
 		p.writeLine("")

@@ -9,7 +9,8 @@ import (
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
 )
 
-// The JUnit XML elements that common CI servers read (https://github.com/testmoapp/junitxml).
+// These types model the JUnit XML elements that common CI servers read
+// (https://github.com/testmoapp/junitxml).
 type (
 	junitTestSuites struct {
 		XMLName  xml.Name       `xml:"testsuites"`
@@ -50,7 +51,7 @@ type (
 // WriteJUnit writes the result of `kafkasim check` as JUnit XML, with one test case per scenario.
 // An inconclusive scenario is reported as skipped. It fails only if writing to w fails.
 func WriteJUnit(w io.Writer, r *gate.Report) error {
-	suite := junitTestSuite{Name: "kafkasim check", Tests: len(r.Scenarios), Failures: r.CountInState(gate.StateRegressed), Errors: r.CountInState(gate.StateInvalid), Skipped: r.CountInState(gate.StateInconclusive)}
+	suite := junitTestSuite{Name: "kafkasim check", Tests: len(r.Scenarios), Failures: r.CountScenariosInState(gate.StateRegressed), Errors: r.CountScenariosInState(gate.StateInvalid), Skipped: r.CountScenariosInState(gate.StateInconclusive)}
 	seconds := 0.0
 	for i := range r.Scenarios {
 		c := &r.Scenarios[i]

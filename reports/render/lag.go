@@ -24,11 +24,12 @@ func summarizeLag(set *result.Set) []summaryLine {
 		text += " at " + formatPeakTime(set, peak)
 	}
 	if drain := metricMax(set, "lag.drain"); drain >= minNoticeableSeconds/10. {
-		// The drain time, lag.drain, is measured from the peak of the backlog in records. The lag
-		// in seconds peaks later, when the last record of that backlog is processed.
+		// Look up when the backlog in records peaked, because the drain time (lag.drain) is
+		// measured from that moment. The lag in seconds peaks later, when the last record of that
+		// backlog is processed.
 		backlog, found := timeOfPeakValue(set, "lag.records"+label)
 		gap, slack := peak-backlog, 3*set.Grid.Step
-		if known && found && gap > max(slack, 10*time.Second) && (gap-slack).Seconds() <= lag { // peaks further apart would belong to two separate periods of lag
+		if known && found && gap > max(slack, 10*time.Second) && (gap-slack).Seconds() <= lag { // Mention the backlog peak only if it is close enough to the lag peak to belong to the same period of lag.
 			text += "; the backlog peaked at " + formatPeakTime(set, backlog) + " and was gone " + formatRounded(drain, "s") + " later"
 		} else {
 			text += "; caught up within " + formatRounded(drain, "s")
@@ -57,7 +58,7 @@ func timeOfPeakValue(set *result.Set, name string) (at time.Duration, known bool
 		return 0, false
 	}
 	at = set.Grid.At(series.PeakIndex())
-	if set.Plane == "flow" { // in the flow model, each value is the maximum of the preceding interval
+	if set.Plane == "flow" { // Use the middle of the preceding interval, because each flow model value is the maximum over that interval.
 		at = max(0, at-set.Grid.Step/2)
 	}
 	return at, true
@@ -71,12 +72,12 @@ func formatPeakTime(set *result.Set, at time.Duration) string {
 	return "about " + result.FormatTimeInRun(at, set.About.Duration)
 }
 
-// lagShorterThanOutageNote returns a note for the case that consumer lag is much shorter than an
-// outage, and otherwise "". Lag measures only the age of records in the partition log. Records that
-// a producer dropped, gave up on or sent elsewhere during the outage never reach that log, so they
-// add no lag.
+// lagShorterThanOutageNote returns a note that explains why consumer lag is much shorter than an
+// outage, or "" if it is not. Lag measures only the age of records in the partition log. Records
+// that a producer drops or sends elsewhere during the outage never reach that log, so they add no
+// lag.
 func lagShorterThanOutageNote(set *result.Set, lag float64) string {
-	const minOutageSeconds = 60 // a normal leader failover takes less than a minute
+	const minOutageSeconds = 60 // Ignore shorter outages, because a normal leader failover takes less than a minute.
 	outage := max(metricMax(set, "produce.stall"), metricMax(set, "leader.failover"))
 	if outage < minOutageSeconds || outage < 2*lag {
 		return ""

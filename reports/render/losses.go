@@ -32,8 +32,8 @@ func explainLossMetric(name string) string {
 	return ""
 }
 
-// lossEntries returns a report entry for each kind of record loss that occurred in any run.
-func (p *printer) lossEntries() []recordLossEntry {
+// recordLossEntries returns a report entry for each kind of record loss that occurred in any run.
+func (p *printer) recordLossEntries() []recordLossEntry {
 	generated := math.NaN()
 	if m, found := p.results.Metric("records.generated"); found {
 		generated = m.Mean

@@ -23,10 +23,10 @@ func WriteVerificationMarkdown(w io.Writer, v *verify.Verification) error {
 func (d *document) writeMarkdown(w io.Writer) error {
 	var b strings.Builder
 	b.WriteString("# " + escapeMarkdown(d.title) + "\n\n")
-	for i, part := range d.metadata {
-		d.metadata[i] = escapeMarkdown(part)
+	for i, part := range d.subtitleItems {
+		d.subtitleItems[i] = escapeMarkdown(part)
 	}
-	b.WriteString(strings.Join(d.metadata, " · ") + "\n")
+	b.WriteString(strings.Join(d.subtitleItems, " · ") + "\n")
 	if d.description != "" {
 		b.WriteString("\n" + escapeMarkdown(d.description) + "\n")
 	}
@@ -45,7 +45,7 @@ func (s *section) writeMarkdown(b *strings.Builder, heading string) {
 		s.blocks[i].writeMarkdown(&body, heading)
 	}
 	if strings.TrimSpace(body.String()) == "" {
-		return // the section has only figures, which Markdown omits
+		return // Skip the heading of a section that has only figures, because Markdown output omits figures.
 	}
 	b.WriteString("\n" + heading + escapeMarkdown(s.title) + "\n" + body.String())
 }
@@ -69,7 +69,7 @@ func (c *contentBlock) writeMarkdown(b *strings.Builder, heading string) {
 	case len(c.verdicts) > 0:
 		b.WriteString("\n| verdict | of | what it rests on |\n|---|---|---|\n")
 		for _, v := range c.verdicts {
-			fmt.Fprintf(b, "| **%s** | %s | %s |\n", escapeMarkdown(v.verdictLabel), markdownCodeSpan(v.evaluatedItem), escapeMarkdown(v.evidence))
+			fmt.Fprintf(b, "| **%s** | %s | %s |\n", escapeMarkdown(v.verdictLabel), markdownCodeSpan(v.objectiveOrScenarioName), escapeMarkdown(v.evidenceText))
 		}
 	case len(c.recordLosses) > 0:
 		for _, l := range c.recordLosses {
@@ -102,7 +102,7 @@ func (t *table) writeMarkdown(b *strings.Builder) {
 	}
 	b.WriteString("\n|---|" + strings.Repeat("---:|", len(t.headers)) + "\n")
 	for _, r := range t.rows {
-		b.WriteString("| " + strings.Repeat("&nbsp;", r.indent) + escapeMarkdown(r.name) + " |")
+		b.WriteString("| " + strings.Repeat("&nbsp;", r.indentWidth) + escapeMarkdown(r.name) + " |")
 		for _, f := range r.cells {
 			b.WriteString(" " + escapeMarkdown(f) + " |")
 		}

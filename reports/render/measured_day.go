@@ -17,7 +17,7 @@ func WriteMeasuredDayComparison(w io.Writer, d *realday.Comparison, options Term
 	if width == 0 {
 		width = defaultWidth
 	}
-	p := printer{width: min(max(width, minWidth), maxWidth), useColour: options.Colour}
+	p := printer{terminalWidth: min(max(width, minWidth), maxWidth), useColour: options.UseColour}
 	p.writeParagraph("", styleFaint, strings.Join(measuredDayMetadata(d), " · "))
 	p.writeLine("")
 	for _, warning := range d.Warnings {
@@ -48,7 +48,7 @@ func WriteMeasuredDayMarkdown(w io.Writer, d *realday.Comparison) error {
 }
 
 func measuredDayReport(d *realday.Comparison) *document {
-	doc := &document{title: d.Scenario + " and a measured day", metadata: measuredDayMetadata(d)}
+	doc := &document{title: d.Scenario + " and a measured day", subtitleItems: measuredDayMetadata(d)}
 	var blocks []contentBlock
 	for _, warning := range d.Warnings {
 		blocks = append(blocks, labelledBlock("Warning: ", styleWarning, warning))
@@ -82,11 +82,11 @@ func measuredDayTable(d *realday.Comparison) *table {
 		l := &d.Series[i]
 		for k := range l.SummaryRows {
 			r := &l.SummaryRows[k]
-			cells := []string{l.FormatRowValue(r, r.Simulated), "", l.FormatRowValue(r, r.Measured), "", r.DescribeDifference()}
-			if r.Statistic == realday.Peak && r.Simulated > 0 {
+			cells := []string{l.FormatRowValue(r, r.SimulatedValue), "", l.FormatRowValue(r, r.MeasuredValue), "", r.DescribeDifference()}
+			if r.Statistic == realday.StatisticPeak && r.SimulatedValue > 0 {
 				cells[1] = d.FormatTime(r.SimulatedPeakTime)
 			}
-			if r.Statistic == realday.Peak && r.Measured > 0 {
+			if r.Statistic == realday.StatisticPeak && r.MeasuredValue > 0 {
 				cells[3] = d.FormatTime(r.MeasuredPeakTime)
 			}
 			t.rows = append(t.rows, tableRow{name: l.RowLabel(r), cells: cells})

@@ -14,11 +14,11 @@ import (
 func (p *printer) writeRecordCounts() {
 	t, zeroMetrics := p.recordCountsTable()
 	p.writeTable(t)
-	p.writeZeroMetrics(zeroMetrics)
+	p.writeAlwaysZeroMetricNames(zeroMetrics)
 }
 
-// writeZeroMetrics lists on one line the metrics that are 0 in every run.
-func (p *printer) writeZeroMetrics(names []string) {
+// writeAlwaysZeroMetricNames lists on one line the metrics that are 0 in every run.
+func (p *printer) writeAlwaysZeroMetricNames(names []string) {
 	if len(names) > 0 {
 		p.writeParagraph(allZeroLabel, styleFaint, strings.Join(names, ", "))
 	}
@@ -97,16 +97,16 @@ func worstRunValue(m *result.Metric, higherIsBetter bool) float64 {
 	return slices.Max(values)
 }
 
-// writeDistributions writes the percentiles of latency, load and lag, pooled over all observations.
-func (p *printer) writeDistributions() {
-	for _, t := range p.distributionTables() {
+// writePercentileTables writes the percentiles of latency, load and lag, pooled over all observations.
+func (p *printer) writePercentileTables() {
+	for _, t := range p.percentileTables() {
 		p.writeTable(t)
 	}
 }
 
-// distributionTables returns two percentile tables: one for distributions of durations and one for
+// percentileTables returns two percentile tables: one for distributions of durations and one for
 // all other distributions.
-func (p *printer) distributionTables() (tables []*table) {
+func (p *printer) percentileTables() (tables []*table) {
 	for _, group := range []struct {
 		title string
 		unit  func(string) bool
@@ -125,7 +125,7 @@ func (p *printer) distributionTables() (tables []*table) {
 					continue
 				}
 				name, indent := metricRowLabel(m, metrics[0])
-				t.rows = append(t.rows, tableRow{name: name, indent: indent, cells: []string{
+				t.rows = append(t.rows, tableRow{name: name, indentWidth: indent, cells: []string{
 					formatQuantile(m, 0.5), formatQuantile(m, 0.99), formatQuantile(m, 0.999), formatQuantile(m, 1),
 					result.FormatQuantity(m.Mean, m.Unit),
 				}})
@@ -157,8 +157,8 @@ func (p *printer) baseMetricNames() []string {
 	return out
 }
 
-// writeDurability writes the fraction of records that are not lost, also expressed in nines.
-func (p *printer) writeDurability() { p.writeTable(p.durabilityTable()) }
+// writeDurabilityTable writes the fraction of records that are not lost, also expressed in nines.
+func (p *printer) writeDurabilityTable() { p.writeTable(p.durabilityTable()) }
 
 func (p *printer) durabilityTable() *table {
 	t := &table{
@@ -173,7 +173,7 @@ func (p *printer) durabilityTable() *table {
 					continue
 				}
 				shown, indent := metricRowLabel(m, metrics[0])
-				t.rows = append(t.rows, tableRow{name: shown, indent: indent, cells: durabilityCells(m)})
+				t.rows = append(t.rows, tableRow{name: shown, indentWidth: indent, cells: durabilityCells(m)})
 			}
 		}
 	}
@@ -195,7 +195,7 @@ func (p *printer) writeOtherMetrics() {
 	if len(t.rows) == 0 && len(zeroMetrics) > 0 {
 		p.writeLine("")
 	}
-	p.writeZeroMetrics(zeroMetrics)
+	p.writeAlwaysZeroMetricNames(zeroMetrics)
 }
 
 // otherMetricsTable returns a table of the metrics that have one value per run, except record
@@ -222,7 +222,7 @@ func (p *printer) otherMetricsTable() (t *table, zeroMetrics []string) {
 				if isSummedOverPartitions(baseName) {
 					name += " over partitions"
 				}
-				t.rows = append(t.rows, tableRow{name: name, indent: indent, cells: []string{
+				t.rows = append(t.rows, tableRow{name: name, indentWidth: indent, cells: []string{
 					result.FormatQuantity(m.Mean, m.Unit),
 					result.FormatInterval(m.CI95, m.Unit),
 					result.FormatQuantity(worstRunValue(m, m.Kind == result.Ratio), m.Unit),

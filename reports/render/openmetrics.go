@@ -45,7 +45,7 @@ func WriteOpenMetrics(w io.Writer, set *result.Set, epoch time.Time) error {
 type openMetricsEncoder struct {
 	results        *result.Set
 	wallClockStart time.Time
-	familiesByName map[string]*metricFamily // keyed by family name
+	familiesByName map[string]*metricFamily // metric families collected so far, keyed by family name
 }
 
 // A metricFamily holds the metadata and all series of one OpenMetrics metric name.
@@ -56,7 +56,7 @@ type metricFamily struct {
 
 // A labelledSeries is one labelled series of a metric family, with its points in time order.
 type labelledSeries struct {
-	nameSuffix string // appended to the family name, such as _total
+	nameSuffix string // suffix that is appended to the metric family name, such as _total
 	labels     string // formatted label pairs, without braces
 	points     []timedValue
 }
@@ -145,10 +145,10 @@ func (e *openMetricsEncoder) pointsOnTimeGrid(values []float64) []timedValue {
 	return out
 }
 
-// counterPointsFromRate integrates a rate, averaged over runs, into cumulative counter values. Once
-// some runs have ended, the average covers only the remaining runs, so the integral would exceed
-// the mean total of all runs. The values are therefore capped at that mean total, and the last
-// value equals it.
+// counterPointsFromRate integrates a rate, averaged over runs, into cumulative counter values. The
+// values are capped at the mean total of all runs, and the last value equals that total. Without
+// the cap they would overshoot, because late averages include only the runs that have not yet
+// ended.
 func (e *openMetricsEncoder) counterPointsFromRate(s *result.SeriesSummary) []timedValue {
 	out := e.pointsOnTimeGrid(s.Mean)
 	total := math.Inf(1)
@@ -189,7 +189,7 @@ func (e *openMetricsEncoder) addWholeRunMetric(m *result.Metric) {
 		}
 	case m.Kind == result.Count:
 		if e.hasSeries(x.familyName, labels) {
-			return // addTimeSeries has already added this counter, ending at the same total
+			return // Skip the counter, because addTimeSeries has already added it with the same final total.
 		}
 		points := []timedValue{{e.endTime(), m.Mean}}
 		if start := e.results.Grid.Start; start < e.endTime() {

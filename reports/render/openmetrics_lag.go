@@ -20,7 +20,7 @@ func (e *openMetricsEncoder) addLagByTopic() {
 			e.addToFamily(x, labelledSeries{"", e.formatLabels(x, topic), e.pointsOnTimeGrid(sum)})
 		}
 	}
-	for i := range e.results.Series { // sorted by name, so the partitions of a topic are adjacent
+	for i := range e.results.Series { // The series are sorted by name, so one pass can sum the adjacent partitions of each topic.
 		s := &e.results.Series[i]
 		base, labels := result.SplitMetricName(s.Name)
 		if base != "lag.committed" || !strings.Contains(labels, ",topic=") {

@@ -14,7 +14,7 @@ import (
 type prometheusMetric struct {
 	familyName     string // Prometheus metric family name; for a counter, without _total
 	metricType     string // gauge, counter, summary or info
-	firstLabelName string // Prometheus name of the first label; empty keeps kafkasim's name
+	firstLabelName string // name that replaces the metric's first label name, such as consumergroup for group; may be empty
 	unit           string
 	help           string
 }
@@ -31,11 +31,11 @@ func prometheusMetricFor(base, labels string, isTimeSeries bool) prometheusMetri
 	if found {
 		x.metricType, x.unit, x.help = openMetricsType(entry), prometheusUnit(entry.Unit), toSentence(entry.Description)
 	}
-	if isTimeSeries && x.metricType == "summary" { // a distribution's time series has one value per timestamp, so it is a gauge
+	if isTimeSeries && x.metricType == "summary" { // Export the time series of a distribution as a gauge, because it has one value per timestamp.
 		x.metricType = "gauge"
 	}
 	for _, k := range entry.KafkaNames {
-		if k.IsTimeline == isTimeSeries && (k.RequiredLabel == "*" || k.RequiredLabel == firstLabelName(labels)) {
+		if k.IsTimeSeries == isTimeSeries && (k.RequiredLabel == "*" || k.RequiredLabel == firstLabelName(labels)) {
 			return prometheusMetric{familyName: k.Name, metricType: x.metricType, firstLabelName: k.ExportedLabel, help: cmp.Or(k.Help, x.help)}
 		}
 	}
@@ -43,7 +43,7 @@ func prometheusMetricFor(base, labels string, isTimeSeries bool) prometheusMetri
 		x.familyName = "kafkasim_result_" + prometheusName(base)
 	}
 	if x.metricType == "counter" {
-		x.unit = "" // Prometheus has no unit for record counts
+		x.unit = "" // Leave the unit out of a counter's name, because Prometheus has no unit for record counts.
 	}
 	if x.unit != "" {
 		x.familyName = strings.TrimSuffix(strings.TrimSuffix(x.familyName, "_time"), "_"+x.unit) + "_" + x.unit

@@ -67,9 +67,9 @@ func describeOperatorActions(set *result.Set) string {
 	return strings.Join(actions, "; ")
 }
 
-// operatorTable returns the action log of the simulated cluster operator as a table, or nil if the
+// operatorLogTable returns the action log of the simulated cluster operator as a table, or nil if the
 // log is empty.
-func operatorTable(set *result.Set) *table {
+func operatorLogTable(set *result.Set) *table {
 	if len(set.Operator) == 0 {
 		return nil
 	}
@@ -80,10 +80,10 @@ func operatorTable(set *result.Set) *table {
 	return t
 }
 
-func operatorSection(set *result.Set) section {
+func operatorLogSection(set *result.Set) section {
 	s := section{id: "operator", title: "What the operator did"}
 	const maxExpandedRows = 30
-	switch t := operatorTable(set); {
+	switch t := operatorLogTable(set); {
 	case t == nil:
 	case len(t.rows) > maxExpandedRows:
 		s.blocks = []contentBlock{{collapsedSections: []section{{title: fmt.Sprintf("Its %d steps", len(t.rows)), blocks: []contentBlock{{table: t}}}}}}

@@ -11,7 +11,7 @@ import (
 // Markdown reports use.
 type printer struct {
 	results        *result.Set
-	width          int
+	terminalWidth  int
 	useColour      bool
 	showFullOutput bool
 	out            strings.Builder
@@ -26,7 +26,7 @@ func (p *printer) writeLine(text string) {
 // are indented by the width of the label.
 func (p *printer) writeParagraph(label string, labelStyle style, text string) {
 	indent := displayWidth(label)
-	for i, line := range wrapText(text, p.width-indent) {
+	for i, line := range wrapText(text, p.terminalWidth-indent) {
 		if i == 0 {
 			p.writeLine(p.colourize(labelStyle, label) + line)
 		} else {
@@ -37,10 +37,10 @@ func (p *printer) writeParagraph(label string, labelStyle style, text string) {
 
 // writeHeader writes the scenario name and the run's metadata.
 func (p *printer) writeHeader() {
-	for _, line := range wrapText(sanitizeLine(p.results.Scenario), p.width) {
+	for _, line := range wrapText(sanitizeLine(p.results.Scenario), p.terminalWidth) {
 		p.writeLine(p.colourize(styleBold, line))
 	}
-	for _, line := range joinAndWrap(runMetadata(p.results), " · ", p.width) {
+	for _, line := range joinAndWrap(runMetadata(p.results), " · ", p.terminalWidth) {
 		p.writeLine(line)
 	}
 	if p.results.Partial {
@@ -62,12 +62,12 @@ func (p *printer) writeSummary() {
 	last := ""
 	for _, s := range lines {
 		label := s.label
-		if label == last && label != warningLabel { // repeat the label of warnings, or multi-line warnings would run together
+		if label == last && label != warningLabel { // Omit a repeated label, except on warnings, which would otherwise run together.
 			label = ""
 		}
 		last = s.label
 		label = "  " + label + spaces(widest-displayWidth(label)+spacesBetweenColumns)
-		if s.label == suggestedFlagLabel { // do not wrap a flag: a line break would end the pasted shell command
+		if s.label == suggestedFlagLabel { // Print a suggested flag without wrapping, because a line break would end the pasted shell command.
 			p.writeLine(p.colourize(s.style, label) + sanitizeLine(s.text))
 			continue
 		}
@@ -157,7 +157,7 @@ func (p *printer) writeObjectives() {
 	for i := range p.results.Objectives {
 		o := &p.results.Objectives[i]
 		verdict := o.Verdict.String()
-		if p.width < minWidthForTwoColumns {
+		if p.terminalWidth < minWidthForTwoColumns {
 			p.writeLine(p.colourize(verdictStyle(o.Verdict), verdict))
 			p.writeParagraph("  ", styleNormal, sanitizeLine(o.Expression))
 			p.writeParagraph("  ", styleNormal, p.objectiveEvidence(o))
@@ -222,9 +222,9 @@ func (p *printer) writeWarnings(warnings []string) {
 // missingValuePlaceholder is the placeholder that result.FormatQuantity returns for a missing value.
 const missingValuePlaceholder = "–"
 
-// metricsToShow returns the unlabelled metric with the given name, followed by its labelled
-// variants, such as one per topic. Variants are included only if they add information and are few
-// enough to read.
+// metricsToShow returns the overall metric with the given name, followed by its breakdowns by
+// label, such as one metric per topic. A breakdown is included only if it adds information and is
+// short enough to read.
 func (p *printer) metricsToShow(base string) []*result.Metric {
 	const maxLabelValues = 8
 	var shown []*result.Metric
@@ -236,7 +236,7 @@ func (p *printer) metricsToShow(base string) []*result.Metric {
 		}
 		return shown
 	}
-	countByLabel := map[string]int{} // number of metrics for each label name
+	countByLabel := map[string]int{} // number of labelled metrics for each label name, such as "topic"
 	for i := range labelled {
 		countByLabel[firstLabelNameOfMetric(&labelled[i])]++
 	}

@@ -24,12 +24,12 @@ func sectionBuilders() []func(*printer) section {
 		alertSection,
 		rootCauseSection,
 		func(p *printer) section {
-			losses := p.lossEntries()
+			losses := p.recordLossEntries()
 			return section{"losses", "What was lost, and why", append(p.lossSummaryBlocks(losses), contentBlock{recordLosses: losses})}
 		},
 		func(p *printer) section { return section{"time", "Over time", p.timeSeriesBlocks()} },
 		func(p *printer) section { return autoscalerSection(p.results) },
-		func(p *printer) section { return operatorSection(p.results) },
+		func(p *printer) section { return operatorLogSection(p.results) },
 		func(p *printer) section { return section{"distributions", "Distributions", p.distributionBlocks()} },
 		func(p *printer) section {
 			return section{"guarantees", "What the settings guarantee", p.guaranteeBlocks()}
@@ -44,7 +44,7 @@ func sectionBuilders() []func(*printer) section {
 // resultReport builds the report document for a result.
 func resultReport(set *result.Set) *document {
 	p := printer{results: set}
-	d := &document{title: set.Scenario, metadata: runMetadata(set), description: set.About.Description}
+	d := &document{title: set.Scenario, subtitleItems: runMetadata(set), description: set.About.Description}
 	for _, build := range sectionBuilders() {
 		d.addSection(build(&p))
 	}
@@ -67,7 +67,7 @@ func (p *printer) verdictBlocks() []contentBlock {
 				continue
 			}
 			counts[v]++
-			all = append(all, verdictEntry{verdictLabel: v.String(), style: verdictStyle(v), evaluatedItem: o.Expression, evidence: describeEvidence(o)})
+			all = append(all, verdictEntry{verdictLabel: v.String(), style: verdictStyle(v), objectiveOrScenarioName: o.Expression, evidenceText: describeEvidence(o)})
 		}
 	}
 	var parts []string
@@ -126,7 +126,7 @@ func (p *printer) metricTableBlocks() []contentBlock {
 	ledger, ledgerZeros := p.recordCountsTable()
 	values, valueZeros := p.otherMetricsTable()
 	blocks := []contentBlock{{table: ledger}, zeroMetricsBlock(ledgerZeros)}
-	for _, t := range p.distributionTables() {
+	for _, t := range p.percentileTables() {
 		blocks = append(blocks, contentBlock{table: t})
 	}
 	blocks = append(blocks, contentBlock{table: p.durabilityTable()}, contentBlock{table: values}, zeroMetricsBlock(valueZeros))

@@ -32,7 +32,7 @@ func detailedCrashResult(t *testing.T) *result.Set {
 		Why:      "the leader acknowledged records, and died before a follower had fetched them",
 		Machines: []result.Machine{{Name: "broker 1", Rack: "a", Outcome: "killed at 15 s"}, {Name: "broker 2", Rack: "b"}, {Name: "controller 101", Rack: "a"}},
 		Steps:    []result.TimelineEvent{{At: 15 * time.Second, Words: "broker 1 is killed"}, {At: 24 * time.Second, Words: "broker 2 is elected"}},
-		Rules:    []result.KafkaRule{{Description: "With acks=1 the leader answers as soon as the batch is in its own log.", Source: "Partition.scala"}},
+		Rules:    []result.KafkaBehavior{{Description: "With acks=1 the leader answers as soon as the batch is in its own log.", Source: "Partition.scala"}},
 		Cures: []result.Fix{{
 			Setting: "acks=all: then a record is on every replica in sync", TradeOff: "each acknowledgement waits for the slowest of them",
 			Overrides: []string{"producers.playback.config.acks=all"},
@@ -86,7 +86,7 @@ func TestHTMLReportIsSelfContained(t *testing.T) {
 		}
 	}
 	for _, m := range regexp.MustCompile(`https?://[^"\s<]+`).FindAllString(text, -1) {
-		if m != "http://www.w3.org/2000/svg" && m != "http://www.w3.org/1999/xlink" { // XML namespaces are never fetched
+		if m != "http://www.w3.org/2000/svg" && m != "http://www.w3.org/1999/xlink" { // These two URLs are allowed, because they are XML namespaces that a browser never fetches.
 			t.Errorf("the page names %s", m)
 		}
 	}
@@ -170,7 +170,7 @@ func TestReportEscapesScenarioText(t *testing.T) {
 	if strings.Contains(text, "<img") || strings.Contains(text, "<script") || strings.Count(text, "</pre>") != 1 {
 		t.Error("a file's text is part of the page's code")
 	}
-	set.Objectives = nil // Markdown puts an objective's expression in a code span, unescaped
+	set.Objectives = nil // Remove the objectives, because Markdown shows their expressions unescaped in code spans.
 	var md bytes.Buffer
 	if err := render.WriteMarkdown(&md, set); err != nil {
 		t.Fatal(err)

@@ -22,9 +22,9 @@ type summaryLine struct {
 // suggested fix.
 const suggestedFlagLabel = "Try"
 
-// summarizers returns the functions that produce a report's summary lines, in output order. To add
+// summaryLineBuilders returns the functions that produce a report's summary lines, in output order. To add
 // a line to the summary, add a function here. A function may return no lines.
-func summarizers() []func(*result.Set) []summaryLine {
+func summaryLineBuilders() []func(*result.Set) []summaryLine {
 	return []func(*result.Set) []summaryLine{
 		summarizeFaults, summarizeZoneLossAssumption, summarizeAlerts, summarizeOperations, summarizeProduceRate, summarizeServiceRequests, summarizeLosses, summarizeDuplicates, summarizeProcessingFailures, summarizeWriteStalls, summarizeLeaderImbalance, summarizeLag, summarizeThrottling, summarizeAutoscalers, summarizeWaitsForNodes, summarizeConsumerCost, summarizeRootCause,
 	}
@@ -37,9 +37,9 @@ func buildSummary(set *result.Set) []summaryLine {
 	}
 	lines := summarizeInputWarnings(set)
 	if set.Years != nil {
-		return append(lines, summarizeYears(set)...)
+		return append(lines, summarizeYearlyModelResult(set)...)
 	}
-	for _, summarize := range summarizers() {
+	for _, summarize := range summaryLineBuilders() {
 		lines = append(lines, summarize(set)...)
 	}
 	return lines
@@ -144,10 +144,10 @@ func summarizeLosses(set *result.Set) []summaryLine {
 	return []summaryLine{{"Lost", "nothing" + runCountSuffix(set) + recordsAtRiskSuffix(set), styleSuccess}}
 }
 
-// rootCauseStartTimeSuffix returns a phrase such as ", from 15 s on" if the result's root cause
-// concerns the given metric, and otherwise "". It also returns "" if the root cause comes from a
-// separately simulated incident, as in the flow model, because such an incident has no time within
-// the run.
+// rootCauseStartTimeSuffix returns a phrase such as ", from 15 s on", which gives the time at which
+// the root cause began to affect a metric. It returns "" if the root cause concerns another metric.
+// It also returns "" if the root cause comes from a separately simulated incident, which has no
+// time within the run.
 func rootCauseStartTimeSuffix(set *result.Set, metric string) string {
 	if c := set.Cause; c != nil && c.Metric == metric && c.At > 0 && c.Where == "" {
 		return ", from " + formatRounded(c.At.Seconds(), "s") + " on"
@@ -202,9 +202,9 @@ func countNonZeroRuns(m *result.Metric) int {
 	return n
 }
 
-// recordsAtRiskSuffix returns a phrase with the upper bound on the acknowledged records that the
-// injected faults could have lost in the worst run, or "" if that bound is 0. The bound covers only
-// the simulated runs; runs with other seeds may put more records at risk.
+// recordsAtRiskSuffix returns a phrase such as "; up to 12 acknowledged records of a run were at
+// risk", or "" if none were. The number is the upper bound on the loss that the injected faults
+// could have caused in the worst run. Runs with other seeds may put more records at risk.
 func recordsAtRiskSuffix(set *result.Set) string {
 	m, found := set.Metric("loss.bound.acked")
 	if !found || m.Mean != m.Mean {
@@ -374,7 +374,7 @@ func summarizeServiceRequests(set *result.Set) []summaryLine {
 		unanswered = append(unanswered, formatRounded(open, "records")+" were still open at the end")
 	}
 	answeredPercent := formatRounded(answered/total, "ratio")
-	if answered > 0.99*total { // three significant digits would round 99.96 % to 100 %
+	if answered > 0.99*total { // Show more digits near 100 %, because three significant digits would round 99.96 % to 100 %.
 		answeredPercent = result.FormatPercent(answered / total)
 	}
 	return []summaryLine{{"Requests", answeredPercent + " of " + formatRounded(total, "records") + perRunSuffix(set) + " were answered; " + joinWithAnd(unanswered), styleError}}

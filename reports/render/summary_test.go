@@ -94,7 +94,7 @@ func TestSuggestedFlagIsNotSplitAcrossLines(t *testing.T) {
 	t.Parallel()
 	const setting = "consumers.billing.autoscaler.ensure_even_distribution_of_partitions=true"
 	set := &result.Set{Replications: 1, Cause: &result.Cause{Cures: []result.Fix{{Setting: "even distribution", Overrides: []string{setting}}}}}
-	p := printer{results: set, width: 60}
+	p := printer{results: set, terminalWidth: 60}
 	p.writeSummary()
 	if got := p.out.String(); !strings.Contains(got, " --set "+setting+"\n") {
 		t.Errorf("the flag is split:\n%s", got)

@@ -18,7 +18,7 @@ func WriteParameterSweep(w io.Writer, t *vary.Table, options TerminalOptions) er
 	if width == 0 {
 		width = defaultWidth
 	}
-	p := printer{width: min(max(width, minWidth), maxWidth), useColour: options.Colour}
+	p := printer{terminalWidth: min(max(width, minWidth), maxWidth), useColour: options.UseColour}
 	p.writeParagraph("", styleFaint, sanitizeLine(t.Scenario+" · "+strings.Join(sweepMetadata(t), " · ")))
 	p.writeInputWarnings(t.ScenarioWarnings)
 	p.writeLine("")
@@ -88,7 +88,7 @@ func sweepTable(t *vary.Table) *table {
 }
 
 func sweepReport(t *vary.Table) *document {
-	d := &document{title: t.Scenario + ", varied", metadata: sweepMetadata(t), description: t.Summary()}
+	d := &document{title: t.Scenario + ", varied", subtitleItems: sweepMetadata(t), description: t.Summary()}
 	blocks := append(inputWarningBlocks(t.ScenarioWarnings), contentBlock{table: sweepTable(t)})
 	if len(t.DescribeConstantColumns()) > 0 {
 		blocks = append(blocks, paragraphBlock("Also "+describeConstantColumns(t)+"."))
@@ -107,7 +107,7 @@ func sweepReport(t *vary.Table) *document {
 		}})
 	}
 	d.addSection(section{"verdicts", "Objectives", sweepVerdictBlocks(t)})
-	if figures := plot.OptionComparisonFigures(t); len(figures) > 0 {
+	if figures := plot.VariantComparisonFigures(t); len(figures) > 0 {
 		d.addSection(section{"time", "Over time", []contentBlock{
 			paragraphBlock("A line is the mean over " + result.FormatCount(t.Replications, "run") + " with one value. Point at a figure to read them; a dashed line is a fault, tinted while it lasts."),
 			{figures: figures},
@@ -126,7 +126,7 @@ func sweepVerdictBlocks(t *vary.Table) []contentBlock {
 		var all []verdictEntry
 		for k := range t.Runs[i].Set.Objectives {
 			o := &t.Runs[i].Set.Objectives[k]
-			all = append(all, verdictEntry{verdictLabel: o.Verdict.String(), style: verdictStyle(o.Verdict), evaluatedItem: o.Expression, evidence: describeEvidence(o)})
+			all = append(all, verdictEntry{verdictLabel: o.Verdict.String(), style: verdictStyle(o.Verdict), objectiveOrScenarioName: o.Expression, evidenceText: describeEvidence(o)})
 		}
 		if len(all) > 0 {
 			blocks = append(blocks, contentBlock{collapsedSections: []section{{title: t.RowName(i) + ": " + t.Rows[i].Verdict, blocks: []contentBlock{{verdicts: all}}}}})

@@ -11,7 +11,7 @@ type table struct {
 	title             string
 	headers           []columnHeader
 	rows              []tableRow
-	hasTwoLineHeaders bool // on a terminal, split multi-word headers over two lines
+	hasTwoLineHeaders bool // if true, terminal output splits multi-word column headers over two lines
 }
 
 // A columnHeader is the heading of a table column. If the table is too wide, the columns with the
@@ -29,10 +29,10 @@ func (h columnHeader) splitLastWord() (upper, lower string) {
 
 // A tableRow has a name and one cell per column header.
 type tableRow struct {
-	name   string
-	indent int
-	cells  []string
-	style  style
+	name        string
+	indentWidth int
+	cells       []string
+	style       style
 }
 
 const spacesBetweenColumns = 2
@@ -48,7 +48,7 @@ func (p *printer) writeTable(t *table) {
 	for _, w := range widths {
 		cellsWidth += spacesBetweenColumns + w
 	}
-	nameWidth := min(t.rowNameColumnWidth(), p.width-cellsWidth)
+	nameWidth := min(t.rowNameColumnWidth(), p.terminalWidth-cellsWidth)
 	p.writeLine("")
 	var b strings.Builder
 	title := elideMiddle(t.title, nameWidth)
@@ -72,7 +72,7 @@ func (p *printer) writeTable(t *table) {
 	p.writeLine(b.String())
 	for _, r := range t.rows {
 		b.Reset()
-		name := spaces(r.indent) + elideMiddle(r.name, nameWidth-r.indent)
+		name := spaces(r.indentWidth) + elideMiddle(r.name, nameWidth-r.indentWidth)
 		b.WriteString(p.colourize(r.style, name) + spaces(nameWidth-displayWidth(name)))
 		for i, column := range shown {
 			cell := r.cells[column]
@@ -81,7 +81,7 @@ func (p *printer) writeTable(t *table) {
 		p.writeLine(b.String())
 	}
 	if len(omitted) > 0 {
-		p.writeParagraph("", styleNormal, fmt.Sprintf("(left out in %d columns: %s)", p.width, strings.Join(omitted, ", ")))
+		p.writeParagraph("", styleNormal, fmt.Sprintf("(left out in %d columns: %s)", p.terminalWidth, strings.Join(omitted, ", ")))
 	}
 }
 
@@ -96,11 +96,11 @@ func (p *printer) fitColumns(t *table) (shown []int, omitted []string) {
 		}
 	}
 	for {
-		need := min(t.rowNameColumnWidth(), p.width*9/20)
+		need := min(t.rowNameColumnWidth(), p.terminalWidth*9/20)
 		for _, w := range t.columnWidths(shown) {
 			need += spacesBetweenColumns + w
 		}
-		if need <= p.width {
+		if need <= p.terminalWidth {
 			return shown, omitted
 		}
 		dropIndex := 0
@@ -136,7 +136,7 @@ func (t *table) columnWidths(shown []int) []int {
 func (t *table) rowNameColumnWidth() int {
 	w := displayWidth(t.title)
 	for _, r := range t.rows {
-		w = max(w, r.indent+displayWidth(r.name))
+		w = max(w, r.indentWidth+displayWidth(r.name))
 	}
 	return w
 }

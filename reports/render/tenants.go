@@ -20,7 +20,7 @@ func WriteTenantComparison(w io.Writer, t *tenants.Table, options TerminalOption
 	if width == 0 {
 		width = defaultWidth
 	}
-	p := printer{width: min(max(width, minWidth), maxWidth), useColour: options.Colour}
+	p := printer{terminalWidth: min(max(width, minWidth), maxWidth), useColour: options.UseColour}
 	p.writeParagraph("", styleFaint, sanitizeLine(t.Scenario+" · "+strings.Join(tenantsMetadata(t), " · ")))
 	p.writeInputWarnings(t.ScenarioWarnings)
 	p.writeLine("")
@@ -53,13 +53,13 @@ func tenantsMetadata(t *tenants.Table) []string {
 // (shared, shared with quotas, or dedicated). It omits rows without a positive value.
 func tenantsTable(t *tenants.Table) *table {
 	out := &table{title: "a run"}
-	for i := range t.Layouts {
-		out.headers = append(out.headers, columnHeader{t.Layouts[i].Name, 0})
+	for i := range t.ClusterLayouts {
+		out.headers = append(out.headers, columnHeader{t.ClusterLayouts[i].Name, 0})
 	}
-	add := func(name, unit string, valueOf func(*tenants.LayoutResult) float64) {
-		r, values := tableRow{name: name, indent: 1}, make([]float64, len(t.Layouts))
-		for i := range t.Layouts {
-			values[i] = valueOf(&t.Layouts[i])
+	add := func(name, unit string, valueOf func(*tenants.ClusterLayoutResult) float64) {
+		r, values := tableRow{name: name, indentWidth: 1}, make([]float64, len(t.ClusterLayouts))
+		for i := range t.ClusterLayouts {
+			values[i] = valueOf(&t.ClusterLayouts[i])
 			r.cells = append(r.cells, result.FormatQuantity(values[i], unit))
 		}
 		if slices.ContainsFunc(values, func(v float64) bool { return v > 0 }) {
@@ -67,21 +67,21 @@ func tenantsTable(t *tenants.Table) *table {
 		}
 	}
 	heading := func(name string) {
-		out.rows = append(out.rows, tableRow{name: name, cells: make([]string, len(t.Layouts))})
+		out.rows = append(out.rows, tableRow{name: name, cells: make([]string, len(t.ClusterLayouts))})
 	}
-	for k := range t.Layouts[0].Tenants {
-		heading(t.Layouts[0].Tenants[k].Name)
-		add("writes, median", "s", func(w *tenants.LayoutResult) float64 { return float64(w.Tenants[k].ProduceLatencyP50) })
-		add("writes, 99th percentile", "s", func(w *tenants.LayoutResult) float64 { return float64(w.Tenants[k].ProduceLatencyP99) })
-		add("consumer lag, at most", "s", func(w *tenants.LayoutResult) float64 { return float64(w.Tenants[k].MaxLagSeconds) })
-		add("throttled for", "s", func(w *tenants.LayoutResult) float64 { return float64(w.Tenants[k].ThrottledSeconds) })
-		add("records lost", "records", func(w *tenants.LayoutResult) float64 { return float64(w.Tenants[k].LostRecords) })
+	for k := range t.ClusterLayouts[0].Tenants {
+		heading(t.ClusterLayouts[0].Tenants[k].Name)
+		add("writes, median", "s", func(w *tenants.ClusterLayoutResult) float64 { return float64(w.Tenants[k].ProduceLatencyP50) })
+		add("writes, 99th percentile", "s", func(w *tenants.ClusterLayoutResult) float64 { return float64(w.Tenants[k].ProduceLatencyP99) })
+		add("consumer lag, at most", "s", func(w *tenants.ClusterLayoutResult) float64 { return float64(w.Tenants[k].MaxLagSeconds) })
+		add("throttled for", "s", func(w *tenants.ClusterLayoutResult) float64 { return float64(w.Tenants[k].ThrottledSeconds) })
+		add("records lost", "records", func(w *tenants.ClusterLayoutResult) float64 { return float64(w.Tenants[k].LostRecords) })
 	}
 	heading("cost")
-	brokers := tableRow{name: "brokers", indent: 1}
-	for i := range t.Layouts {
-		brokerCounts := []string{strconv.Itoa(t.Layouts[i].BrokerCount)}
-		if layout := &t.Layouts[i]; layout.Name == tenants.LayoutDedicatedClusters && len(layout.Tenants) <= maxListedClusterSizes {
+	brokers := tableRow{name: "brokers", indentWidth: 1}
+	for i := range t.ClusterLayouts {
+		brokerCounts := []string{strconv.Itoa(t.ClusterLayouts[i].BrokerCount)}
+		if layout := &t.ClusterLayouts[i]; layout.Name == tenants.LayoutDedicatedClusters && len(layout.Tenants) <= maxListedClusterSizes {
 			brokerCounts = brokerCounts[:0]
 			for _, x := range layout.Tenants {
 				brokerCounts = append(brokerCounts, strconv.Itoa(x.ClusterBrokerCount))
@@ -90,8 +90,8 @@ func tenantsTable(t *tenants.Table) *table {
 		brokers.cells = append(brokers.cells, strings.Join(brokerCounts, " + "))
 	}
 	out.rows = append(out.rows, brokers)
-	add("USD a month for them", "", func(w *tenants.LayoutResult) float64 { return math.Round(w.MonthlyPriceUSD) })
-	add("controllers beside them", "", func(w *tenants.LayoutResult) float64 { return float64(w.DedicatedControllerCount) })
+	add("USD a month for them", "", func(w *tenants.ClusterLayoutResult) float64 { return math.Round(w.MonthlyPriceUSD) })
+	add("controllers beside them", "", func(w *tenants.ClusterLayoutResult) float64 { return float64(w.DedicatedControllerCount) })
 	return out
 }
 
@@ -100,7 +100,7 @@ func tenantsTable(t *tenants.Table) *table {
 const maxListedClusterSizes = 4
 
 func tenantsReport(t *tenants.Table) *document {
-	d := &document{title: t.Scenario + ", by tenant", metadata: tenantsMetadata(t), description: t.Summary()}
+	d := &document{title: t.Scenario + ", by tenant", subtitleItems: tenantsMetadata(t), description: t.Summary()}
 	blocks := append(inputWarningBlocks(t.ScenarioWarnings), contentBlock{table: tenantsTable(t)})
 	for _, note := range t.Notes {
 		blocks = append(blocks, paragraphBlock(note))

@@ -10,9 +10,9 @@ import (
 // TerminalOptions configure the width, colours and level of detail of terminal output.
 type TerminalOptions struct {
 	Width         int    // terminal width in columns; clamped to 40..200, and 0 means 80
-	Colour        bool   // use ANSI colours
+	UseColour     bool   // whether to colour the output with ANSI escape codes
 	ShowAllTables bool   // show all tables, not only the summary and the verdicts
-	Footer        string // last line, a hint on how to get more detail
+	Footer        string // text of the last output line, such as a hint on how to get more detail
 }
 
 // The default terminal width and the range of supported widths, in columns.
@@ -32,7 +32,7 @@ func WriteTerminal(w io.Writer, set *result.Set, options TerminalOptions) error 
 	if width == 0 {
 		width = defaultWidth
 	}
-	p := printer{results: set, width: min(max(width, minWidth), maxWidth), useColour: options.Colour, showFullOutput: options.ShowAllTables}
+	p := printer{results: set, terminalWidth: min(max(width, minWidth), maxWidth), useColour: options.UseColour, showFullOutput: options.ShowAllTables}
 	p.writeHeader()
 	p.writeSummary()
 	p.writeYearlyModelTables()
@@ -44,8 +44,8 @@ func WriteTerminal(w io.Writer, set *result.Set, options TerminalOptions) error 
 	if options.ShowAllTables {
 		p.writeAlerts()
 		p.writeRecordCounts()
-		p.writeDistributions()
-		p.writeDurability()
+		p.writePercentileTables()
+		p.writeDurabilityTable()
 		p.writeOtherMetrics()
 		p.writeGuarantees()
 		p.writeSampledIncidents()

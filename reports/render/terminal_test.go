@@ -132,7 +132,7 @@ func TestTerminalMatchesGoldenFiles(t *testing.T) {
 		checkGoldenFile(t, fmt.Sprintf("crash-%d.txt", width), renderTerminal(t, leaderCrashResult(t), render.TerminalOptions{Width: width, ShowAllTables: true}))
 	}
 	checkGoldenFile(t, "calm-80.txt", renderTerminal(t, healthyResult(t), render.TerminalOptions{ShowAllTables: true}))
-	checkGoldenFile(t, "colour-80.txt", renderTerminal(t, leaderCrashResult(t), render.TerminalOptions{Width: 80, Colour: true, ShowAllTables: true}))
+	checkGoldenFile(t, "colour-80.txt", renderTerminal(t, leaderCrashResult(t), render.TerminalOptions{Width: 80, UseColour: true, ShowAllTables: true}))
 	for _, width := range []int{40, 80} {
 		checkGoldenFile(t, fmt.Sprintf("told-%d.txt", width), renderTerminal(t, detailedCrashResult(t), render.TerminalOptions{Width: width, Footer: "--full shows all numbers"}))
 	}
@@ -177,7 +177,7 @@ func TestTerminalWidthIsClamped(t *testing.T) {
 func TestColourOptionOnlyAddsANSICodes(t *testing.T) {
 	t.Parallel()
 	set := leaderCrashResult(t)
-	coloured := renderTerminal(t, set, render.TerminalOptions{Width: 80, Colour: true, ShowAllTables: true})
+	coloured := renderTerminal(t, set, render.TerminalOptions{Width: 80, UseColour: true, ShowAllTables: true})
 	for _, code := range []string{"\x1b[0m", "\x1b[1m", "\x1b[2m", "\x1b[31m", "\x1b[32m", "\x1b[33m"} {
 		if !strings.Contains(coloured, code) {
 			t.Errorf("no %q anywhere", code)

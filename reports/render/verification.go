@@ -20,7 +20,7 @@ func WriteVerification(w io.Writer, v *verify.Verification, options TerminalOpti
 	if width == 0 {
 		width = defaultWidth
 	}
-	p := printer{width: min(max(width, minWidth), maxWidth), useColour: options.Colour}
+	p := printer{terminalWidth: min(max(width, minWidth), maxWidth), useColour: options.UseColour}
 	for i := range v.Scenarios {
 		if i > 0 {
 			p.writeLine("")
@@ -41,7 +41,7 @@ func WriteVerification(w io.Writer, v *verify.Verification, options TerminalOpti
 // Kafka: the verdict, the metrics that count towards the verdict, and any mispredictions.
 func (p *printer) writeVerifiedScenario(s *verify.ScenarioResult) {
 	p.writeParagraph(string(s.Verdict)+spaces(spacesBetweenColumns), verificationVerdictStyle(s.Verdict), sanitizeLine(s.Name))
-	for _, line := range joinAndWrap(verifiedScenarioMetadata(s), " · ", p.width) {
+	for _, line := range joinAndWrap(verifiedScenarioMetadata(s), " · ", p.terminalWidth) {
 		p.writeLine(line)
 	}
 	for _, warning := range s.InputAmbiguities {
@@ -50,7 +50,7 @@ func (p *printer) writeVerifiedScenario(s *verify.ScenarioResult) {
 	if s.Partial {
 		p.writeParagraph("partial: ", styleWarning, "it was cut; this is what was done")
 	}
-	if t := scoredMetricsTable(s); len(t.rows) > 0 {
+	if t := predictedVsMeasuredTable(s); len(t.rows) > 0 {
 		p.writeTable(t)
 		p.writeParagraph("together: ", styleBold, describeAccuracy(&s.Summary))
 	}
@@ -74,9 +74,9 @@ func verifiedScenarioMetadata(s *verify.ScenarioResult) []string {
 	return parts
 }
 
-// scoredMetricsTable returns a table of predicted and measured values for the metrics that count
+// predictedVsMeasuredTable returns a table of predicted and measured values for the metrics that count
 // towards a scenario's verification verdict.
-func scoredMetricsTable(s *verify.ScenarioResult) *table {
+func predictedVsMeasuredTable(s *verify.ScenarioResult) *table {
 	t := &table{
 		title: "what counts",
 		headers: []columnHeader{
@@ -170,9 +170,9 @@ func describeAccuracy(s *verify.Summary) string {
 	return strings.Join(parts, ", ")
 }
 
-// describeUnscoredMetrics lists two kinds of metrics that do not count towards the verification
-// verdict: metrics with the same constant value in the prediction and the measurement, and metrics
-// that are missing from one of the two.
+// describeUnscoredMetrics lists metrics that are ignored when a prediction is scored against real
+// Kafka. There are two kinds: metrics that have the same constant value in the prediction and the
+// measurement, and metrics that are missing from one of the two.
 func describeUnscoredMetrics(s *verify.ScenarioResult) (lines []string) {
 	var same []string
 	for i := range s.Rows {
@@ -216,7 +216,7 @@ func (p *printer) writeVerificationFindings(s *verify.ScenarioResult) {
 			p.writeParagraph("- ", styleNormal, fmt.Sprintf("and %d more, in the JSON.", len(s.Explanation)-i))
 			break
 		}
-		p.writeParagraph("- ", findingStyle(finding), sanitizeLine(finding))
+		p.writeParagraph("- ", verificationFindingStyle(finding), sanitizeLine(finding))
 	}
 	for _, finding := range s.Notes {
 		p.writeParagraph("- ", styleWarning, sanitizeLine(finding))
@@ -231,16 +231,16 @@ func (p *printer) writeVerificationFindings(s *verify.ScenarioResult) {
 	}
 }
 
-// findingStyle returns the error style if a verification finding reports a metric that was
+// verificationFindingStyle returns the error style if a verification finding reports a metric that was
 // predicted far from its measured value, and otherwise the normal style.
-func findingStyle(finding string) style {
+func verificationFindingStyle(finding string) style {
 	if strings.HasPrefix(finding, verify.FailedPredictionPrefix) {
 		return styleError
 	}
 	return styleNormal
 }
 
-func describeDisturbedMeasurement(d verify.Disturbance) string {
+func describeDisturbedMeasurement(d verify.DisturbedRepetition) string {
 	return fmt.Sprintf("repetition %d was disturbed, and counts all the same: %s", d.Repetition, d.Reason)
 }
 
@@ -308,7 +308,7 @@ func (p *printer) writeVerificationMetadata(v *verify.Verification) {
 		return
 	}
 	p.writeLine("")
-	for _, line := range joinAndWrap(parts, " · ", p.width) {
+	for _, line := range joinAndWrap(parts, " · ", p.terminalWidth) {
 		p.writeLine(line)
 	}
 }

@@ -8,14 +8,15 @@ import (
 	"github.com/kafkasim/kafkasim/reports/verify"
 )
 
-// verificationReport builds the report document for a verification: first the verdicts, then each
-// scenario with predicted and measured values overlaid.
+// verificationReport builds the report that compares simulated predictions with measurements of
+// real Kafka. The verdicts come first, followed by each scenario with its predicted and measured
+// values overlaid.
 func verificationReport(v *verify.Verification) *document {
 	title := "Verification"
 	if len(v.Scenarios) == 1 {
 		title += " of " + v.Scenarios[0].Name
 	}
-	d := &document{title: title, metadata: verificationMetadata(v), description: "What was predicted, and what real Kafka did."}
+	d := &document{title: title, subtitleItems: verificationMetadata(v), description: "What was predicted, and what real Kafka did."}
 	d.addSection(section{"verdicts", "Verdicts", verificationVerdictBlocks(v)})
 	if len(v.Scenarios) > 1 {
 		d.addSection(section{"metrics", "By metric, over all scenarios", []contentBlock{
@@ -38,11 +39,11 @@ func verificationReport(v *verify.Verification) *document {
 func scenarioSectionID(i int) string { return fmt.Sprintf("scenario-%d", i+1) }
 
 func verificationVerdictBlocks(v *verify.Verification) []contentBlock {
-	all := []verdictEntry{{verdictLabel: string(v.Verdict), style: verificationVerdictStyle(v.Verdict), evaluatedItem: "all scenarios together", evidence: strings.Join(v.Explanation, " ")}}
+	all := []verdictEntry{{verdictLabel: string(v.Verdict), style: verificationVerdictStyle(v.Verdict), objectiveOrScenarioName: "all scenarios together", evidenceText: strings.Join(v.Explanation, " ")}}
 	for i := range v.Scenarios {
 		s := &v.Scenarios[i]
 		all = append(all, verdictEntry{
-			verdictLabel: string(s.Verdict), style: verificationVerdictStyle(s.Verdict), evaluatedItem: s.Name, evidence: describeAccuracy(&s.Summary), detailsSectionID: scenarioSectionID(i),
+			verdictLabel: string(s.Verdict), style: verificationVerdictStyle(s.Verdict), objectiveOrScenarioName: s.Name, evidenceText: describeAccuracy(&s.Summary), detailsSectionID: scenarioSectionID(i),
 		})
 	}
 	blocks := []contentBlock{{verdicts: all}}
@@ -56,7 +57,7 @@ func verificationVerdictBlocks(v *verify.Verification) []contentBlock {
 		var goals []verdictEntry
 		for i := range v.AccuracyGoals {
 			g := &v.AccuracyGoals[i]
-			out := verdictEntry{verdictLabel: "missed", style: styleWarning, evaluatedItem: formatAccuracyGoalLimit(g), evidence: "here " + formatAccuracyGoalObservedValue(g)}
+			out := verdictEntry{verdictLabel: "missed", style: styleWarning, objectiveOrScenarioName: formatAccuracyGoalLimit(g), evidenceText: "here " + formatAccuracyGoalObservedValue(g)}
 			if g.Met {
 				out.verdictLabel, out.style = "met", styleSuccess
 			}
@@ -77,7 +78,7 @@ func verifiedScenarioBlocks(s *verify.ScenarioResult) []contentBlock {
 		blocks = append(blocks, labelledBlock("Partial: ", styleWarning, "it was cut; this is what was done"))
 	}
 	for _, text := range s.Explanation {
-		blocks = append(blocks, labelledBlock("", findingStyle(text), text))
+		blocks = append(blocks, labelledBlock("", verificationFindingStyle(text), text))
 	}
 	for _, text := range s.Notes {
 		blocks = append(blocks, labelledBlock("", styleWarning, text))
@@ -93,7 +94,7 @@ func verifiedScenarioBlocks(s *verify.ScenarioResult) []contentBlock {
 	figures := plot.VerificationFigures(s)
 	primary, secondary := splitPrimaryFigures(figures)
 	blocks = append(blocks, contentBlock{figures: primary, hasUnevenFigureHeights: true})
-	if t := scoredMetricsTable(s); len(t.rows) > 0 {
+	if t := predictedVsMeasuredTable(s); len(t.rows) > 0 {
 		blocks = append(blocks, contentBlock{table: t}, labelledBlock("Together: ", styleBold, describeAccuracy(&s.Summary)))
 	}
 	for _, line := range describeUnscoredMetrics(s) {

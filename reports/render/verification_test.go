@@ -49,18 +49,18 @@ func leaderCrashRuns(seed uint64, n int, sessionTimeout float64) []*resulttest.R
 // instead of the predicted 6 s.
 func exampleVerification(t *testing.T) *verify.Verification {
 	t.Helper()
-	var inputs []verify.Input
+	var inputs []verify.ScenarioInput
 	for i, name := range []string{"leader-kill-acks-all", "leader-kill-acks-1"} {
 		predicted, measured := resulttest.NewExampleHeader(), resulttest.NewExampleHeader()
 		predicted.Scenario, measured.Scenario = name, name
 		measured.Origin, measured.Plane = result.Measured, "kafka"
 		seed, sessionTimeout := uint64(10*i), 9-3*float64(i)
-		in := verify.Input{Measured: resulttest.NewResultSet(t, measured, leaderCrashRuns(seed+9, 3, 9)...)}
+		in := verify.ScenarioInput{Measured: resulttest.NewResultSet(t, measured, leaderCrashRuns(seed+9, 3, 9)...)}
 		for d := range uint64(4) {
 			in.Predicted = append(in.Predicted, resulttest.NewResultSet(t, predicted, leaderCrashRuns(seed+d, 50, sessionTimeout)...))
 		}
 		if i == 0 {
-			in.DisturbedRepetitions = []verify.Disturbance{{Repetition: 2, Reason: "the load generator was 412 ms late"}}
+			in.DisturbedRepetitions = []verify.DisturbedRepetition{{Repetition: 2, Reason: "the load generator was 412 ms late"}}
 			in.Measured.Warnings = []string{"latencies had not settled after a warm-up of 30 s (in 1 of 3 replications)"}
 		}
 		inputs = append(inputs, in)
@@ -90,7 +90,7 @@ func TestVerificationMatchesGoldenFiles(t *testing.T) {
 	for _, width := range []int{40, 80, 120} {
 		checkGoldenFile(t, fmt.Sprintf("verification-%d.txt", width), renderVerification(t, v, render.TerminalOptions{Width: width}))
 	}
-	checkGoldenFile(t, "verification-colour-100.txt", renderVerification(t, v, render.TerminalOptions{Width: 100, Colour: true}))
+	checkGoldenFile(t, "verification-colour-100.txt", renderVerification(t, v, render.TerminalOptions{Width: 100, UseColour: true}))
 }
 
 func TestVerificationLinesFitTerminalWidth(t *testing.T) {

@@ -9,13 +9,13 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// summarizeYears returns the summary lines for a result of the yearly model. They give the
+// summarizeYearlyModelResult returns the summary lines for a result of the yearly model. They give the
 // durability in nines with its confidence interval, the expected record loss, and the time for
 // which writes are unavailable.
-func summarizeYears(set *result.Set) []summaryLine {
+func summarizeYearlyModelResult(set *result.Set) []summaryLine {
 	period := "a year"
 	if s := set.Years.Span; math.Abs(s-1) > 0.01 {
-		if whole := math.Round(s); math.Abs(s-whole) < 0.01*whole { // round, because a year may be given as 8,760 or 8,766 hours
+		if whole := math.Round(s); math.Abs(s-whole) < 0.01*whole { // Round to whole years, because a year may be given as 8,760 or 8,766 hours.
 			s = whole
 		}
 		period = result.FormatQuantity(s, "") + " years"

@@ -14,7 +14,7 @@ import (
 func TestYearlySummaryReportsPartitionDowntime(t *testing.T) {
 	t.Parallel()
 	available := result.Metric{Name: "produce.availability", Mean: 0.5, CI95: result.Interval{Low: 0.5, High: 0.5}}
-	lines := summarizeYears(&result.Set{Years: &result.YearlyResult{Span: 1}, Metrics: []result.Metric{available}})
+	lines := summarizeYearlyModelResult(&result.Set{Years: &result.YearlyResult{Span: 1}, Metrics: []result.Metric{available}})
 	i := slices.IndexFunc(lines, func(s summaryLine) bool { return s.label == "Writes" })
 	if want := "an average partition accepts none for 182.6 days (182.6 … 182.6 days)"; i < 0 || lines[i].text != want {
 		t.Errorf("%+v, want %q", lines, want)
@@ -51,7 +51,7 @@ func TestYearlyDurabilityIsUnknownWithAcksZero(t *testing.T) {
 			set.Guarantees = append(set.Guarantees, result.Guarantee{Kind: "copies", Settings: []string{acks}})
 		}
 		var lines []string
-		for _, s := range summarizeYears(set) {
+		for _, s := range summarizeYearlyModelResult(set) {
 			lines = append(lines, s.label+": "+s.text)
 		}
 		if all := strings.Join(lines, "\n"); !strings.Contains(all, c.want) || strings.Contains(all, "nines") != slices.Contains(c.acks, "acks=1") {

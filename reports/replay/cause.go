@@ -30,7 +30,7 @@ func (r *Replayer) FindRootCause(ctx context.Context) error {
 func (r *Replayer) newRerunner() *advice.Rerunner {
 	options := models.Options{Plane: r.ModelName, Workers: 1, Cache: r.IncidentCache}
 	return &advice.Rerunner{
-		Replay: func(ctx context.Context, n int) (*eventlog.Log, error) {
+		ReplayWithEventLog: func(ctx context.Context, n int) (*eventlog.Log, error) {
 			log, err := r.replayRun(ctx, n)
 			if errors.Is(err, models.ErrNoIncident) {
 				return nil, nil //nolint:nilnil // having no incident to replay is not an error
@@ -72,7 +72,7 @@ func (r *Replayer) findYearlyRootCause(ctx context.Context, metricGroups [][]str
 		}
 		if r.Results.Cause = explain.Cause(log, metric); r.Results.Cause != nil {
 			r.Results.Cause.Cures = nil
-			r.Results.Cause.Run = 1 // the run number is arbitrary: all yearly runs draw from the same incidents
+			r.Results.Cause.Run = 1 // Any run number will do, because all runs of the yearly model sample from the same incidents.
 			r.Results.Cause.Where = fmt.Sprintf("The worst for %s is “%s”, %s a run. One such incident, simulated by itself", metric, kind.Description, result.FormatNumber(kind.ExpectedCountPerRun))
 			return nil
 		}

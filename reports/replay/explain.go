@@ -35,15 +35,15 @@ func (r *Replayer) Explain(ctx context.Context, q ExplainRequest, width int) ([]
 	return text.Bytes(), nil
 }
 
-// diagnose finds the root cause of one outcome, such as lost records, in one run. It uses the same
+// diagnoseOccurrence finds the root cause of one outcome, such as lost records, in one run. It uses the same
 // analysis as the report's summary.
-func (r *Replayer) diagnose(ctx context.Context, x metricOccurrence) (*explain.Explanation, error) {
-	return explain.Diagnose(r.Results, r.Spec, x.metric, x.runIndex, func() (*eventlog.Log, error) { return r.newRerunner().Replay(ctx, x.runIndex) })
+func (r *Replayer) diagnoseOccurrence(ctx context.Context, x metricOccurrence) (*explain.Explanation, error) {
+	return explain.Diagnose(r.Results, r.Spec, x.metric, x.runIndex, func() (*eventlog.Log, error) { return r.newRerunner().ReplayWithEventLog(ctx, x.runIndex) })
 }
 
 // writeExplanation writes the step-by-step explanation of one metric in one run.
 func (r *Replayer) writeExplanation(ctx context.Context, text *bytes.Buffer, x metricOccurrence, width int) error {
-	explanation, err := r.diagnose(ctx, x)
+	explanation, err := r.diagnoseOccurrence(ctx, x)
 	if err != nil {
 		return err
 	}
@@ -78,13 +78,13 @@ func (r *Replayer) writeScalingExplanation(ctx context.Context, text *bytes.Buff
 		return nil
 	}
 	n := max(1, q.RunNumber)
-	singleRun, err := models.Rerun(ctx, spec, models.Options{Plane: set.Plane, Cache: r.IncidentCache}, n-1) // rerun to get this run's time series: the result has only means over all runs
+	singleRun, err := models.Rerun(ctx, spec, models.Options{Plane: set.Plane, Cache: r.IncidentCache}, n-1) // Simulate the run again to get its own time series, because the result holds only statistics over all runs.
 	if err != nil {
 		return err
 	}
 	var lag *explain.Explanation
 	if run := explain.SelectRun(set, explain.MetricLag, q.RunNumber); run >= 0 {
-		if lag, err = r.diagnose(ctx, metricOccurrence{explain.MetricLag, run}); err != nil {
+		if lag, err = r.diagnoseOccurrence(ctx, metricOccurrence{explain.MetricLag, run}); err != nil {
 			return err
 		}
 	}

@@ -22,12 +22,12 @@ type Replayer struct {
 	IncidentCache *models.Cache // incident simulations that were cached while producing Results
 
 	lastEventLog    *eventlog.Log
-	yearlyIncidents *models.YearlyStudy // nil unless Results is from the yearly model
+	yearlyIncidents *models.YearlyStudy // incidents that the yearly model simulated; nil for results of other models
 }
 
-// SetYearStudy stores the incidents of the yearly model so that they can be replayed. Pass it as
+// SetYearlyIncidents stores the incidents of the yearly model so that they can be replayed. Pass it as
 // models.Options.OnYearlyStudy.
-func (r *Replayer) SetYearStudy(study *models.YearlyStudy) { r.yearlyIncidents = study }
+func (r *Replayer) SetYearlyIncidents(study *models.YearlyStudy) { r.yearlyIncidents = study }
 
 // ErrFingerprintMismatch reports that a replay did not reproduce the original run: its fingerprint
 // (a hash of the run) differs from the fingerprint stored in the result.
@@ -51,10 +51,10 @@ func (r *Replayer) replayRun(ctx context.Context, n int) (*eventlog.Log, error) 
 	return log, nil
 }
 
-// EventLog returns the event log from which a trace is written. It is the log of the run that q
-// selects, or else of the first run that Explain describes. For the yearly model it is the log of
-// one incident, or nil if no incident affects the requested metrics.
-func (r *Replayer) EventLog(ctx context.Context, q ExplainRequest) (*eventlog.Log, error) {
+// EventLogForTrace returns the event log from which a trace file is written. It replays the run
+// that q selects or, by default, the first run that Explain describes. For the yearly model it
+// returns the log of one incident, or nil if no incident affects the requested metrics.
+func (r *Replayer) EventLogForTrace(ctx context.Context, q ExplainRequest) (*eventlog.Log, error) {
 	if r.Results.Plane == "years" {
 		return r.firstIncidentLog(ctx, q)
 	}

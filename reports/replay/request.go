@@ -11,8 +11,8 @@ import (
 
 // An ExplainRequest selects the metrics to explain, and the run to explain or trace.
 type ExplainRequest struct {
-	MetricNames string // comma-separated value of --explain; empty if only a trace is requested
-	RunNumber   int    // counted from 1; 0 selects the first run in which the metric is non-zero
+	MetricNames string // comma-separated metrics to explain, from --explain; empty if only a trace is requested
+	RunNumber   int    // run to replay, counted from 1; 0 selects the first run in which the metric is non-zero
 }
 
 // These special values of ExplainRequest.MetricNames select several metrics at once.
@@ -60,7 +60,7 @@ func (q ExplainRequest) metricGroups() ([][]string, error) {
 		case "lag":
 			name = explain.MetricLag
 		case explain.AutoscalerPseudoMetric:
-			continue // not a metric; writeScalingExplanation explains autoscaler decisions
+			continue // Skip "autoscaler", which is not a metric; writeScalingExplanation handles it.
 		}
 		metric := name
 		if !slices.Contains(explain.ExplainableMetrics(), metric) {
@@ -86,7 +86,7 @@ type metricOccurrence struct {
 // groups in which all metrics are zero.
 func (q ExplainRequest) findMetricOccurrences(set *result.Set) (found []metricOccurrence, missing [][]string) {
 	groups, _ := q.metricGroups()
-	if q.MetricNames == "" { // without --explain, choose the run to trace by --explain's default metrics
+	if q.MetricNames == "" { // Without --explain, use its default metrics to choose the run to trace.
 		groups, _ = ExplainRequest{MetricNames: SelectWorstMetrics}.metricGroups()
 	}
 	for _, group := range groups {
@@ -101,7 +101,7 @@ func (q ExplainRequest) findMetricOccurrences(set *result.Set) (found []metricOc
 			missing = append(missing, group)
 		}
 	}
-	if c := set.Cause; c != nil && q.MetricNames == SelectWorstMetrics { // the root cause that the report's summary names is explained first
+	if c := set.Cause; c != nil && q.MetricNames == SelectWorstMetrics { // Move the metric of the root cause to the front, because the report's summary names that cause.
 		if n := explain.SelectRun(set, c.Metric, q.RunNumber); n >= 0 {
 			found = slices.Insert(slices.DeleteFunc(found, func(x metricOccurrence) bool { return x.metric == c.Metric }), 0, metricOccurrence{c.Metric, n})
 		}

@@ -11,9 +11,9 @@ import (
 	"github.com/kafkasim/kafkasim/reports/explain"
 )
 
-// explainYearlyResult explains a result of the yearly model. For each requested group of related
-// metrics, it replays one incident of the incident type that contributes most to the group's
-// largest metric.
+// explainYearlyResult explains a result of the yearly model. In each requested group of related
+// metrics, such as all kinds of record loss, it picks the largest metric. It then replays one
+// incident of the type that contributes most to that metric.
 func (r *Replayer) explainYearlyResult(ctx context.Context, q ExplainRequest, width int) ([]byte, error) {
 	groups, err := q.yearlyMetricGroups()
 	if err != nil {

@@ -17,7 +17,7 @@ import (
 
 // A Row is one setting in the output of `kafkasim settings --json`.
 type Row struct {
-	ScenarioPaths     []string `json:"of"`
+	ComponentPaths    []string `json:"of"`
 	Name              string   `json:"name"`
 	Value             string   `json:"value"`
 	ValueSource       string   `json:"from"`
@@ -32,7 +32,7 @@ func Rows(all []scenario.ComponentSettings) []Row {
 	rows := []Row{}
 	for _, owner := range all {
 		for _, e := range owner.Settings {
-			rows = append(rows, Row{owner.ComponentPaths, e.Name, e.Value, e.Source, e.DefaultSource, e.Status != kafkaconfig.NoEffectOnResults, e.Status.String(), e.Reason})
+			rows = append(rows, Row{owner.ComponentPaths, e.Name, e.Value, e.SourceLocation, e.DefaultSource, e.Status != kafkaconfig.NoEffectOnResults, e.Status.String(), e.StatusReason})
 		}
 	}
 	return rows
@@ -113,15 +113,15 @@ func writeSettingRows(out *bytes.Buffer, rows []scenario.EffectiveSetting, width
 	}
 	for i, e := range rows {
 		render.WriteHangingIndent(out, fmt.Sprintf("  %-*s  %-*s  ", nameWidth, e.Name, valueWidth, formatValue(e.Value)), describeOrigin(e), width)
-		if e.Reason != "" && (i+1 == len(rows) || rows[i+1].Reason != e.Reason) { // print a reason once, after the last of the adjacent rows that share it
-			render.WriteHangingIndent(out, "      ", e.Reason+".", width)
+		if e.StatusReason != "" && (i+1 == len(rows) || rows[i+1].StatusReason != e.StatusReason) { // Print a setting's explanation once, after the last of the adjacent rows that share it.
+			render.WriteHangingIndent(out, "      ", e.StatusReason+".", width)
 		}
 	}
 }
 
 // describeOrigin describes where a setting's value comes from and whether it is modelled.
 func describeOrigin(e scenario.EffectiveSetting) string {
-	text := cmp.Or(e.Source, "follows from other settings")
+	text := cmp.Or(e.SourceLocation, "follows from other settings")
 	if e.DefaultSource != "" {
 		text = "default of " + e.DefaultSource
 	}

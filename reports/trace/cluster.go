@@ -7,18 +7,18 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 )
 
-// drawServerEvents draws the lifecycle of each broker and controller, along with fencing, registration
-// changes, log truncation, retention and role changes.
-func (t *tracer) drawServerEvents() {
+// traceServerEvents adds trace events for the lifecycle of each broker and controller. It also
+// covers fencing, registration changes, log truncation, retention and replica role changes.
+func (t *tracer) traceServerEvents() {
 	for node := range t.ProducerNode(0) {
-		t.drawLifecycle(node)
+		t.traceServerLifecycle(node)
 	}
 	for i := range t.Fencings {
 		f := &t.Fencings[i]
 		t.addInstantEvent(t.serverPID(f.Broker), lifecycleThreadID, f.At, "found silent", "fencing", eventArg{name: "last heartbeat", text: fmt.Sprintf("%.6f s", f.LastHeartbeat.Seconds())})
 	}
-	for i := range t.BrokerChanges {
-		b := &t.BrokerChanges[i]
+	for i := range t.BrokerRegistrationChanges {
+		b := &t.BrokerRegistrationChanges[i]
 		name := ""
 		switch b.Kind {
 		case eventlog.Registered:
@@ -41,13 +41,13 @@ func (t *tracer) drawServerEvents() {
 		r := &t.RetentionDeletions[i]
 		t.addInstantEvent(t.serverPID(r.Broker), partitionThreadID(r.Partition), r.At, "deleted by retention", "log", eventArg{name: "from offset", value: r.FromOffset}, eventArg{name: "records", value: r.ToOffset - r.FromOffset})
 	}
-	for i := range t.RoleChanges {
-		r := &t.RoleChanges[i]
+	for i := range t.ReplicaRoleChanges {
+		r := &t.ReplicaRoleChanges[i]
 		name := "follows"
 		if r.IsLeader {
 			name = "leads"
 		}
-		t.addInstantEvent(t.serverPID(r.Broker), partitionThreadID(r.Partition), r.At, name, "log", eventArg{name: "leader epoch", value: int64(r.Epoch)}, eventArg{name: "log end", value: r.LogEndOffset})
+		t.addInstantEvent(t.serverPID(r.Broker), partitionThreadID(r.Partition), r.At, name, "log", eventArg{name: "leader epoch", value: int64(r.LeaderEpoch)}, eventArg{name: "log end", value: r.LogEndOffset})
 	}
 }
 
@@ -72,9 +72,9 @@ func processStateName(kind eventlog.ProcessEventKind) string {
 	return ""
 }
 
-// drawLifecycle draws the periods in which a server was not operating normally, and the reasons, on
-// its lifecycle thread.
-func (t *tracer) drawLifecycle(node int32) {
+// traceServerLifecycle adds a trace event for each period in which a broker or controller was not
+// operating normally. Each event is named after the state, such as "paused".
+func (t *tracer) traceServerLifecycle(node int32) {
 	pid, since, state := t.serverPID(node), time.Duration(0), ""
 	endState := func(at time.Duration) {
 		if state != "" {
@@ -89,16 +89,16 @@ func (t *tracer) drawLifecycle(node int32) {
 		endState(l.At)
 		since, state = l.At, processStateName(l.Kind)
 		if l.Kind == eventlog.Started && node >= t.BrokerCount {
-			state = "" // a controller has no startup phase
+			state = "" // Do not show a "starting" state for a dedicated controller, because it has no startup phase.
 		}
 	}
 	endState(t.EndTime)
 }
 
-// drawClusterMetadata draws each partition's leader and ISR on its own trace thread. One more
-// thread shows the active controller.
-func (t *tracer) drawClusterMetadata() {
-	pid := t.processIDs.metadata
+// traceClusterMetadata adds trace events that show each partition's leader and ISR, on one trace
+// thread per partition. One more thread shows the active controller.
+func (t *tracer) traceClusterMetadata() {
+	pid := t.firstPIDs.metadata
 	changes := make([][]*eventlog.PartitionChange, len(t.Partitions))
 	for i := range t.PartitionChanges {
 		e := &t.PartitionChanges[i]
@@ -108,7 +108,7 @@ func (t *tracer) drawClusterMetadata() {
 		state, since := t.Partitions[p].InitialState, time.Duration(0)
 		for _, e := range changes[p] {
 			t.addDurationEvent(pid, partitionThreadID(int32(p)), since, e.At, t.describePartitionState(int32(p), &state), "metadata")
-			t.drawPartitionChange(int32(p), e)
+			t.tracePartitionChange(int32(p), e)
 			state, since = e.After, e.At
 		}
 		t.addDurationEvent(pid, partitionThreadID(int32(p)), since, t.EndTime, t.describePartitionState(int32(p), &state), "metadata")
@@ -139,19 +139,19 @@ func (t *tracer) describePartitionState(p int32, s *eventlog.PartitionState) str
 	return name
 }
 
-// drawPartitionChange adds instant events for a leader election and for ISR changes.
-func (t *tracer) drawPartitionChange(p int32, e *eventlog.PartitionChange) {
+// tracePartitionChange adds instant events for a leader election and for ISR changes.
+func (t *tracer) tracePartitionChange(p int32, e *eventlog.PartitionChange) {
 	mark := func(name, category string) {
-		t.addInstantEvent(t.processIDs.metadata, partitionThreadID(p), e.At, name, category, eventArg{name: "leader epoch", value: int64(e.After.Epoch)}, eventArg{name: "ISR", text: t.Partitions[p].FormatReplicaSet(e.After.ISR)})
+		t.addInstantEvent(t.firstPIDs.metadata, partitionThreadID(p), e.At, name, category, eventArg{name: "leader epoch", value: int64(e.After.LeaderEpoch)}, eventArg{name: "ISR", text: t.Partitions[p].FormatReplicaSet(e.After.ISR)})
 	}
-	switch e.Kind {
+	switch e.ElectionKind {
 	case eventlog.CleanElection:
 		mark(fmt.Sprintf("clean election of broker %d", e.After.Leader+1), "election")
 	case eventlog.PreferredElection:
 		mark(fmt.Sprintf("preferred election of broker %d", e.After.Leader+1), "election")
 	case eventlog.UncleanElection:
 		mark(fmt.Sprintf("unclean election of broker %d", e.After.Leader+1), "election")
-	case eventlog.LastKnownLeader:
+	case eventlog.LastKnownLeaderElection:
 		mark(fmt.Sprintf("election of the last known leader, broker %d", e.After.Leader+1), "election")
 	case eventlog.NoElection:
 	}
@@ -163,22 +163,24 @@ func (t *tracer) drawPartitionChange(p int32, e *eventlog.PartitionChange) {
 	}
 }
 
-// drawFaults draws each injected fault on its own trace thread.
-func (t *tracer) drawFaults() {
+// addFaultTraceEvents adds the trace events of all injected faults, with one trace thread per
+// fault.
+func (t *tracer) addFaultTraceEvents() {
 	for index := range t.Spec.Faults {
-		t.drawFault(int32(index))
+		t.addTraceEventsForFault(int32(index))
 	}
 }
 
-// drawFault draws an instant event for each node that an injected fault hits, and a duration event
-// for each period in which the fault is active on any node.
-func (t *tracer) drawFault(index int32) {
+// addTraceEventsForFault adds the trace events of one injected fault. Each node that the fault hits
+// gets an instant event. Each period in which the fault is active on any node gets a duration
+// event.
+func (t *tracer) addTraceEventsForFault(index int32) {
 	since, open := time.Duration(0), 0
-	name, pid, tid := t.Spec.Faults[index].Kind.String(), t.processIDs.faults, index+1
+	name, pid, tid := t.Spec.Faults[index].Kind.String(), t.firstPIDs.faults, index+1
 	for i := range t.Faults {
 		f := &t.Faults[i]
 		switch {
-		case f.SpecIndex != index:
+		case f.ScenarioFaultIndex != index:
 		case f.IsStart:
 			if open == 0 {
 				since = f.At

@@ -35,7 +35,7 @@ func (t *tracer) writeJSON(out io.Writer) error {
 func quoteJSON(s string) string {
 	text, err := json.Marshal(s)
 	if err != nil {
-		panic("trace: " + err.Error()) // unreachable: marshaling a string cannot fail
+		panic("trace: " + err.Error()) // This panic is unreachable, because marshaling a string cannot fail.
 	}
 	return string(text)
 }
@@ -139,26 +139,26 @@ func (t *tracer) appendProcessAndThreadNames(line []byte) []byte {
 // processName returns the display name of a trace process.
 func (t *tracer) processName(pid int32) string {
 	switch {
-	case pid < t.processIDs.metadata:
-		return t.NodeName(pid - t.processIDs.broker)
-	case pid == t.processIDs.metadata:
+	case pid < t.firstPIDs.metadata:
+		return t.NodeName(pid - t.firstPIDs.broker)
+	case pid == t.firstPIDs.metadata:
 		return "metadata"
-	case pid == t.processIDs.faults:
+	case pid == t.firstPIDs.faults:
 		return "faults"
-	case pid < t.processIDs.group:
-		return t.ProducerName(pid - t.processIDs.producer)
+	case pid < t.firstPIDs.group:
+		return t.ProducerName(pid - t.firstPIDs.producer)
 	default:
-		return "group " + t.Spec.Groups[pid-t.processIDs.group].Name
+		return "group " + t.Spec.Groups[pid-t.firstPIDs.group].Name
 	}
 }
 
 // threadName returns the display name of a thread in a trace process.
 func (t *tracer) threadName(pid, tid int32) string {
 	switch {
-	case pid == t.processIDs.faults:
+	case pid == t.firstPIDs.faults:
 		f := &t.Spec.Faults[tid-1]
 		return fmt.Sprintf("fault %d: %s", tid, f.Kind)
-	case pid >= t.processIDs.group:
+	case pid >= t.firstPIDs.group:
 		if tid == lifecycleThreadID {
 			return "coordinator"
 		}
@@ -167,7 +167,7 @@ func (t *tracer) threadName(pid, tid int32) string {
 			return member + ": client"
 		}
 		return member + ": application"
-	case tid == lifecycleThreadID && pid == t.processIDs.metadata:
+	case tid == lifecycleThreadID && pid == t.firstPIDs.metadata:
 		return "controllers"
 	case tid == lifecycleThreadID:
 		return "process"

@@ -35,10 +35,10 @@ func (e *TooLargeError) Error() string {
 // An event is one event in the Trace Event Format.
 type event struct {
 	at       time.Duration
-	duration time.Duration // set only for duration events (phase 'X')
+	duration time.Duration // length of a duration event (phase 'X'); unused for other event types
 	phase    byte          // event type: 'X' duration, 'i' instant, 's' and 'f' ends of a flow arrow, 'b' and 'e' ends of an async span
 	pid, tid int32
-	id       int64 // pairs the two ends of a flow arrow or of an asynchronous span
+	id       int64 // ID shared by the begin and end events of a flow arrow or of an asynchronous span
 	name     string
 	category string
 	args     []eventArg
@@ -47,24 +47,24 @@ type event struct {
 // An eventArg is a named value that the viewer shows with an event.
 type eventArg struct {
 	name  string
-	text  string // shown instead of value if not empty
+	text  string // text value of the argument; if empty, the numeric value is shown instead
 	value int64
 }
 
-// minDrawnDuration is the duration given to an instantaneous action such as a send, because trace
+// minTraceEventDuration is the duration given to an instantaneous action such as a send, because trace
 // viewers attach flow arrows only to events that have a duration.
-const minDrawnDuration = time.Microsecond
+const minTraceEventDuration = time.Microsecond
 
 // A tracer converts an event log to trace events.
 type tracer struct {
 	*eventlog.Log
-	events     []event
-	processIDs firstProcessIDs
-	lastFlowID int64
+	events          []event
+	firstPIDs       firstPIDByProcessKind
+	lastFlowArrowID int64
 }
 
-// firstProcessIDs holds the first trace process ID for each kind of process.
-type firstProcessIDs struct{ broker, controller, metadata, faults, producer, group int32 }
+// firstPIDByProcessKind holds the first trace process ID for each kind of process.
+type firstPIDByProcessKind struct{ broker, controller, metadata, faults, producer, group int32 }
 
 // Write writes the trace of an event log and returns the number of trace events. If there are more
 // than MaxEvents, it writes nothing and returns a *TooLargeError.
@@ -76,12 +76,12 @@ func Write(w io.Writer, log *eventlog.Log) (events int, err error) {
 func writeWithLimit(w io.Writer, log *eventlog.Log, limit int) (events int, err error) {
 	t := &tracer{Log: log}
 	t.assignPIDs()
-	t.drawServerEvents()
-	t.drawClusterMetadata()
-	t.drawFaults()
-	t.drawProducers()
-	t.drawReplication()
-	t.drawConsumerGroups()
+	t.traceServerEvents()
+	t.traceClusterMetadata()
+	t.addFaultTraceEvents()
+	t.traceProducers()
+	t.traceLogAppends()
+	t.traceConsumerGroups()
 	if n := len(t.events); n > limit {
 		return n, &TooLargeError{n, limit}
 	}
@@ -97,12 +97,12 @@ func (t *tracer) assignPIDs() {
 		next += int32(n)
 		return first
 	}
-	t.processIDs.broker = allocate(int(t.BrokerCount))
-	t.processIDs.controller = allocate(int(t.ControllerCount))
-	t.processIDs.metadata = allocate(1)
-	t.processIDs.faults = allocate(1)
-	t.processIDs.producer = allocate(len(t.Producers))
-	t.processIDs.group = allocate(len(t.Spec.Groups))
+	t.firstPIDs.broker = allocate(int(t.BrokerCount))
+	t.firstPIDs.controller = allocate(int(t.ControllerCount))
+	t.firstPIDs.metadata = allocate(1)
+	t.firstPIDs.faults = allocate(1)
+	t.firstPIDs.producer = allocate(len(t.Producers))
+	t.firstPIDs.group = allocate(len(t.Spec.Groups))
 }
 
 // Thread IDs within a trace process. The threads of partitions are numbered from
@@ -116,7 +116,7 @@ const (
 func partitionThreadID(p int32) int32 { return firstPartitionThreadID + p }
 
 // serverPID returns the trace process ID of a broker or controller.
-func (t *tracer) serverPID(node int32) int32 { return t.processIDs.broker + node }
+func (t *tracer) serverPID(node int32) int32 { return t.firstPIDs.broker + node }
 
 func (t *tracer) add(e event) {
 	if e.at < 0 {
@@ -139,20 +139,20 @@ func (t *tracer) addInstantEvent(pid, tid int32, at time.Duration, name, categor
 	t.add(event{at: at, phase: 'i', pid: pid, tid: tid, name: name, category: category, args: args})
 }
 
-// A flowEndpoint identifies the trace event at which a flow arrow starts or ends.
-type flowEndpoint struct {
+// A flowArrowEndpoint identifies the trace event at which a flow arrow starts or ends.
+type flowArrowEndpoint struct {
 	at       time.Duration
 	pid, tid int32
 }
 
 // addFlowArrow adds an arrow between two trace events.
-func (t *tracer) addFlowArrow(from, to flowEndpoint, name string) {
+func (t *tracer) addFlowArrow(from, to flowArrowEndpoint, name string) {
 	if from.at < 0 {
 		return
 	}
-	t.lastFlowID++
-	t.add(event{at: from.at, phase: 's', pid: from.pid, tid: from.tid, id: t.lastFlowID, name: name, category: name})
-	t.add(event{at: to.at, phase: 'f', pid: to.pid, tid: to.tid, id: t.lastFlowID, name: name, category: name})
+	t.lastFlowArrowID++
+	t.add(event{at: from.at, phase: 's', pid: from.pid, tid: from.tid, id: t.lastFlowArrowID, name: name, category: name})
+	t.add(event{at: to.at, phase: 'f', pid: to.pid, tid: to.tid, id: t.lastFlowArrowID, name: name, category: name})
 }
 
 // sortEventsAndTrimOverlaps sorts the events by time and shortens any duration event that overlaps

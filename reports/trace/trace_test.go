@@ -252,7 +252,7 @@ func TestTraceShowsLeaderCrashAndRecovery(t *testing.T) {
 	}
 	want := 0
 	for i := range s.PartitionChanges {
-		if e := &s.PartitionChanges[i]; e.Kind != eventlog.NoElection {
+		if e := &s.PartitionChanges[i]; e.ElectionKind != eventlog.NoElection {
 			want++
 		}
 	}
@@ -265,8 +265,8 @@ func TestTraceShowsLeaderCrashAndRecovery(t *testing.T) {
 // offset commits.
 func countProduceAppends(s *eventlog.Log) int {
 	n := 0
-	for i := range s.Appends {
-		if s.Batches[s.Appends[i].Batch].FirstRecordID >= 0 {
+	for i := range s.LeaderAppends {
+		if s.Batches[s.LeaderAppends[i].Batch].FirstRecordID >= 0 {
 			n++
 		}
 	}
@@ -277,8 +277,8 @@ func countProduceAppends(s *eventlog.Log) int {
 // at the scenario's time 0.
 func countAppendsAfterStart(s *eventlog.Log) int {
 	n := 0
-	for i := range s.Appends {
-		if s.Appends[i].At+minDrawnDuration > 0 {
+	for i := range s.LeaderAppends {
+		if s.LeaderAppends[i].At+minTraceEventDuration > 0 {
 			n++
 		}
 	}

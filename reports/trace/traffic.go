@@ -6,14 +6,14 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 )
 
-// drawProducers draws the activity of each producer instance: sends and responses by partition, the
-// lifetime of each batch from its first send to its completion, and dropped records.
-func (t *tracer) drawProducers() {
+// traceProducers adds trace events for each producer instance: sends and responses by partition,
+// the lifetime of each batch from its first send to its completion, and dropped records.
+func (t *tracer) traceProducers() {
 	begun := make([]bool, len(t.Batches))
-	for i := range t.Sends {
-		s := &t.Sends[i]
+	for i := range t.BatchSends {
+		s := &t.BatchSends[i]
 		b := &t.Batches[s.Batch]
-		pid := t.processIDs.producer + s.Producer
+		pid := t.firstPIDs.producer + s.Producer
 		if !begun[s.Batch] {
 			begun[s.Batch] = true
 			t.add(event{
@@ -21,7 +21,7 @@ func (t *tracer) drawProducers() {
 				args: []eventArg{{name: "partition", text: t.Partitions[b.Partition].Name}, {name: "records", value: int64(b.RecordCount)}, {name: "bytes", value: int64(b.Bytes)}},
 			})
 		}
-		t.addDurationEvent(pid, partitionThreadID(b.Partition), s.At, s.At+minDrawnDuration, fmt.Sprintf("send to broker %d", s.Broker+1), "produce",
+		t.addDurationEvent(pid, partitionThreadID(b.Partition), s.At, s.At+minTraceEventDuration, fmt.Sprintf("send to broker %d", s.Broker+1), "produce",
 			eventArg{name: "batch", value: int64(s.Batch)}, eventArg{name: "records", value: int64(b.RecordCount)})
 	}
 	for i := range t.ProduceResponses {
@@ -30,39 +30,39 @@ func (t *tracer) drawProducers() {
 		if name == "" {
 			name = "acknowledged"
 		}
-		t.addDurationEvent(t.processIDs.producer+a.Producer, partitionThreadID(t.Batches[a.Batch].Partition), a.At, a.At+minDrawnDuration, name, "produce", eventArg{name: "batch", value: int64(a.Batch)})
+		t.addDurationEvent(t.firstPIDs.producer+a.Producer, partitionThreadID(t.Batches[a.Batch].Partition), a.At, a.At+minTraceEventDuration, name, "produce", eventArg{name: "batch", value: int64(a.Batch)})
 	}
 	for i := range t.BatchCompletions {
 		e := &t.BatchCompletions[i]
 		b := &t.Batches[e.Batch]
 		if begun[e.Batch] {
 			begun[e.Batch] = false
-			t.add(event{at: e.At, phase: 'e', pid: t.processIDs.producer + b.Producer, tid: partitionThreadID(b.Partition), id: int64(e.Batch), name: "batch", category: "batch"})
+			t.add(event{at: e.At, phase: 'e', pid: t.firstPIDs.producer + b.Producer, tid: partitionThreadID(b.Partition), id: int64(e.Batch), name: "batch", category: "batch"})
 		}
 		if e.Outcome != eventlog.Acked {
-			t.addInstantEvent(t.processIDs.producer+b.Producer, partitionThreadID(b.Partition), e.At, "batch given up", "loss", eventArg{name: "batch", value: int64(e.Batch)}, eventArg{name: "records", value: int64(b.RecordCount)})
+			t.addInstantEvent(t.firstPIDs.producer+b.Producer, partitionThreadID(b.Partition), e.At, "batch given up", "loss", eventArg{name: "batch", value: int64(e.Batch)}, eventArg{name: "records", value: int64(b.RecordCount)})
 		}
 	}
 	for id, open := range begun {
 		if open {
 			b := &t.Batches[id]
-			t.add(event{at: t.EndTime, phase: 'e', pid: t.processIDs.producer + b.Producer, tid: partitionThreadID(b.Partition), id: int64(id), name: "batch", category: "batch"})
+			t.add(event{at: t.EndTime, phase: 'e', pid: t.firstPIDs.producer + b.Producer, tid: partitionThreadID(b.Partition), id: int64(id), name: "batch", category: "batch"})
 		}
 	}
 	for i := range t.Disconnects {
 		d := &t.Disconnects[i]
-		t.addInstantEvent(t.processIDs.producer+d.Producer, lifecycleThreadID, d.At, fmt.Sprintf("connection to broker %d closed", d.Broker+1), "produce")
+		t.addInstantEvent(t.firstPIDs.producer+d.Producer, lifecycleThreadID, d.At, fmt.Sprintf("connection to broker %d closed", d.Broker+1), "produce")
 	}
 	for i := range t.DroppedRecords {
 		d := &t.DroppedRecords[i]
-		t.addInstantEvent(t.processIDs.producer+d.Producer, lifecycleThreadID, d.At, "record dropped", "loss", eventArg{name: "buffered records", value: int64(d.BufferedRecords)})
+		t.addInstantEvent(t.firstPIDs.producer+d.Producer, lifecycleThreadID, d.At, "record dropped", "loss", eventArg{name: "buffered records", value: int64(d.BufferedRecords)})
 	}
-	t.drawClientLifecycles(len(t.Producers), t.ProducerNode(0), func(i int32) (pid, tid int32) { return t.processIDs.producer + i, lifecycleThreadID })
+	t.traceClientLifecycles(len(t.Producers), t.ProducerNode(0), func(i int32) (pid, tid int32) { return t.firstPIDs.producer + i, lifecycleThreadID })
 }
 
-// drawClientLifecycles adds an instant event for each lifecycle change of the n clients whose node
+// traceClientLifecycles adds an instant event for each lifecycle change of the n clients whose node
 // numbers start at firstNode.
-func (t *tracer) drawClientLifecycles(n int, firstNode int32, threadOf func(i int32) (pid, tid int32)) {
+func (t *tracer) traceClientLifecycles(n int, firstNode int32, threadOf func(i int32) (pid, tid int32)) {
 	for i := range t.ProcessEvents {
 		l := &t.ProcessEvents[i]
 		if l.Node < firstNode || l.Node >= firstNode+int32(n) {
@@ -77,45 +77,45 @@ func (t *tracer) drawClientLifecycles(n int, firstNode int32, threadOf func(i in
 	}
 }
 
-// drawReplication draws the log appends of leaders and followers, with flow arrows for the produce
-// and replication requests.
-func (t *tracer) drawReplication() {
-	lastSend := make([]int, len(t.Batches)) // per batch: 1 + the index in Sends of its latest send, or 0
+// traceLogAppends adds trace events for the log appends of leaders and followers, with flow arrows
+// for the produce and replication requests.
+func (t *tracer) traceLogAppends() {
+	lastSend := make([]int, len(t.Batches)) // For each batch, lastSend holds 1 + the index of its latest send, or 0 if it has not been sent.
 	next := 0
-	logs := make([][]flowEndpoint, len(t.Partitions)) // per partition: the leader appends so far; baseOffsets holds their offsets
+	logs := make([][]flowArrowEndpoint, len(t.Partitions)) // For each partition, logs holds the trace positions of the leader's appends so far.
 	baseOffsets := make([][]int64, len(t.Partitions))
 	nextFollowerAppend := 0
-	for i := range t.Appends {
-		a := &t.Appends[i]
-		for next < len(t.Sends) && t.Sends[next].At <= a.At {
-			lastSend[t.Sends[next].Batch] = next + 1
+	for i := range t.LeaderAppends {
+		a := &t.LeaderAppends[i]
+		for next < len(t.BatchSends) && t.BatchSends[next].At <= a.At {
+			lastSend[t.BatchSends[next].Batch] = next + 1
 			next++
 		}
 		for nextFollowerAppend < len(t.FollowerAppends) && t.FollowerAppends[nextFollowerAppend].At < a.At {
-			t.drawFollowerAppend(&t.FollowerAppends[nextFollowerAppend], logs, baseOffsets)
+			t.traceFollowerAppend(&t.FollowerAppends[nextFollowerAppend], logs, baseOffsets)
 			nextFollowerAppend++
 		}
 		b := &t.Batches[a.Batch]
-		here := flowEndpoint{a.At, t.serverPID(a.Broker), partitionThreadID(a.Partition)}
-		t.addDurationEvent(here.pid, here.tid, a.At, a.At+minDrawnDuration, "append", "produce",
+		here := flowArrowEndpoint{a.At, t.serverPID(a.Broker), partitionThreadID(a.Partition)}
+		t.addDurationEvent(here.pid, here.tid, a.At, a.At+minTraceEventDuration, "append", "produce",
 			eventArg{name: "offset", value: a.BaseOffset}, eventArg{name: "records", value: int64(b.RecordCount)}, eventArg{name: "batch", value: int64(a.Batch)})
 		if n := lastSend[a.Batch]; n > 0 {
-			s := &t.Sends[n-1]
-			t.addFlowArrow(flowEndpoint{s.At, t.processIDs.producer + s.Producer, partitionThreadID(b.Partition)}, here, "produce")
+			s := &t.BatchSends[n-1]
+			t.addFlowArrow(flowArrowEndpoint{s.At, t.firstPIDs.producer + s.Producer, partitionThreadID(b.Partition)}, here, "produce")
 		}
 		logs[a.Partition] = append(logs[a.Partition], here)
 		baseOffsets[a.Partition] = append(baseOffsets[a.Partition], a.BaseOffset)
 	}
 	for ; nextFollowerAppend < len(t.FollowerAppends); nextFollowerAppend++ {
-		t.drawFollowerAppend(&t.FollowerAppends[nextFollowerAppend], logs, baseOffsets)
+		t.traceFollowerAppend(&t.FollowerAppends[nextFollowerAppend], logs, baseOffsets)
 	}
 }
 
-// drawFollowerAppend draws a follower's log append, with a flow arrow from the last leader append
-// that it replicates.
-func (t *tracer) drawFollowerAppend(k *eventlog.FollowerAppend, logs [][]flowEndpoint, baseOffsets [][]int64) {
-	here := flowEndpoint{k.At, t.serverPID(k.Broker), partitionThreadID(k.Partition)}
-	t.addDurationEvent(here.pid, here.tid, k.At, k.At+minDrawnDuration, fmt.Sprintf("copy from broker %d", k.Leader+1), "replicate",
+// traceFollowerAppend adds a trace event for a follower's log append. A flow arrow leads to it from
+// the last leader append that the follower replicates.
+func (t *tracer) traceFollowerAppend(k *eventlog.FollowerAppend, logs [][]flowArrowEndpoint, baseOffsets [][]int64) {
+	here := flowArrowEndpoint{k.At, t.serverPID(k.Broker), partitionThreadID(k.Partition)}
+	t.addDurationEvent(here.pid, here.tid, k.At, k.At+minTraceEventDuration, fmt.Sprintf("copy from broker %d", k.Leader+1), "replicate",
 		eventArg{name: "offset", value: k.BaseOffset}, eventArg{name: "records", value: k.EndOffset - k.BaseOffset})
 	if from, found := lastAppendBelowOffset(logs[k.Partition], baseOffsets[k.Partition], k.EndOffset, t.serverPID(k.Leader)); found {
 		t.addFlowArrow(from, here, "replicate")
@@ -125,42 +125,42 @@ func (t *tracer) drawFollowerAppend(k *eventlog.FollowerAppend, logs [][]flowEnd
 // maxAppendsSearched limits how many recent log appends are searched for the start of a flow arrow.
 const maxAppendsSearched = 64
 
-// lastAppendBelowOffset returns the most recent log append whose base offset is less than the
-// offset below. It considers only the broker whose trace process ID is pid.
-func lastAppendBelowOffset(log []flowEndpoint, bases []int64, below int64, pid int32) (flowEndpoint, bool) {
+// lastAppendBelowOffset returns the most recent log append that starts before a given offset, which
+// is passed as below. It considers only the broker whose trace process ID is pid.
+func lastAppendBelowOffset(log []flowArrowEndpoint, bases []int64, below int64, pid int32) (flowArrowEndpoint, bool) {
 	for i := len(log) - 1; i >= 0 && i >= len(log)-maxAppendsSearched; i-- {
 		if bases[i] < below && log[i].pid == pid {
 			return log[i], true
 		}
 	}
-	return flowEndpoint{}, false
+	return flowArrowEndpoint{}, false
 }
 
-// drawConsumerGroups draws each consumer group's states and its members' fetches, polls, commits and
-// assignments.
-func (t *tracer) drawConsumerGroups() {
-	t.drawGroupStates()
-	logs := make([][]flowEndpoint, len(t.Partitions))
+// traceConsumerGroups adds trace events for each consumer group's states and for its members'
+// fetches, polls, commits and assignments.
+func (t *tracer) traceConsumerGroups() {
+	t.traceGroupStates()
+	logs := make([][]flowArrowEndpoint, len(t.Partitions))
 	bases := make([][]int64, len(t.Partitions))
 	next := 0
 	for i := range t.Fetches {
 		f := &t.Fetches[i]
-		for next < len(t.Appends) && t.Appends[next].At < f.At {
-			a := &t.Appends[next]
-			logs[a.Partition] = append(logs[a.Partition], flowEndpoint{a.At, t.serverPID(a.Broker), partitionThreadID(a.Partition)})
+		for next < len(t.LeaderAppends) && t.LeaderAppends[next].At < f.At {
+			a := &t.LeaderAppends[next]
+			logs[a.Partition] = append(logs[a.Partition], flowArrowEndpoint{a.At, t.serverPID(a.Broker), partitionThreadID(a.Partition)})
 			bases[a.Partition] = append(bases[a.Partition], a.BaseOffset)
 			next++
 		}
 		pid, tid := t.memberThreadIDs(f.Member, fetchThreadOffset)
-		t.addDurationEvent(pid, tid, f.At, f.At+minDrawnDuration, "fetched "+t.Partitions[f.Partition].Name, "fetch",
+		t.addDurationEvent(pid, tid, f.At, f.At+minTraceEventDuration, "fetched "+t.Partitions[f.Partition].Name, "fetch",
 			eventArg{name: "offset", value: f.FromOffset}, eventArg{name: "records", value: f.ToOffset - f.FromOffset}, eventArg{name: "broker", value: int64(f.Broker) + 1})
 		if from, found := lastAppendBelowOffset(logs[f.Partition], bases[f.Partition], f.ToOffset, t.serverPID(f.Broker)); found {
-			t.addFlowArrow(from, flowEndpoint{f.At, pid, tid}, "fetch")
+			t.addFlowArrow(from, flowArrowEndpoint{f.At, pid, tid}, "fetch")
 		}
 	}
-	t.drawPolls()
-	for i := range t.Commits {
-		c := &t.Commits[i]
+	t.traceConsumerPolls()
+	for i := range t.OffsetCommits {
+		c := &t.OffsetCommits[i]
 		pid, tid := t.memberThreadIDs(c.Member, fetchThreadOffset)
 		name := "committed"
 		if c.Error != "" {
@@ -168,8 +168,8 @@ func (t *tracer) drawConsumerGroups() {
 		}
 		t.addInstantEvent(pid, tid, c.At, name, "commit", eventArg{name: "partition", text: t.Partitions[c.Partition].Name}, eventArg{name: "offset", value: c.Offset})
 	}
-	for i := range t.OwnershipChanges {
-		o := &t.OwnershipChanges[i]
+	for i := range t.AssignmentChanges {
+		o := &t.AssignmentChanges[i]
 		pid, tid := t.memberThreadIDs(o.Member, fetchThreadOffset)
 		name := "gives up "
 		if o.IsAssigned {
@@ -177,7 +177,7 @@ func (t *tracer) drawConsumerGroups() {
 		}
 		t.addInstantEvent(pid, tid, o.At, name+t.Partitions[o.Partition].Name, "rebalance")
 	}
-	t.drawClientLifecycles(len(t.Members), t.MemberNode(0), func(i int32) (pid, tid int32) { return t.memberThreadIDs(i, pollThreadOffset) })
+	t.traceClientLifecycles(len(t.Members), t.MemberNode(0), func(i int32) (pid, tid int32) { return t.memberThreadIDs(i, pollThreadOffset) })
 }
 
 // Each consumer has two threads in its group's trace process. These are their offsets from the
@@ -192,11 +192,12 @@ const (
 // is fetchThreadOffset or pollThreadOffset.
 func (t *tracer) memberThreadIDs(i, offset int32) (pid, tid int32) {
 	m := &t.Members[i]
-	return t.processIDs.group + m.Group, firstPartitionThreadID + m.IndexInGroup*threadsPerMember + offset
+	return t.firstPIDs.group + m.Group, firstPartitionThreadID + m.IndexInGroup*threadsPerMember + offset
 }
 
-// drawGroupStates draws the coordinator states of each consumer group.
-func (t *tracer) drawGroupStates() {
+// traceGroupStates adds a trace event for each state that a consumer group passes through on its
+// coordinator.
+func (t *tracer) traceGroupStates() {
 	for g := range t.Spec.Groups {
 		var last *eventlog.GroupStateChange
 		until := t.EndTime
@@ -206,22 +207,23 @@ func (t *tracer) drawGroupStates() {
 				continue
 			}
 			if last != nil {
-				t.addDurationEvent(t.processIDs.group+int32(g), lifecycleThreadID, last.At, s.At, last.State, "rebalance", eventArg{name: "generation", value: int64(last.Generation)})
+				t.addDurationEvent(t.firstPIDs.group+int32(g), lifecycleThreadID, last.At, s.At, last.State, "rebalance", eventArg{name: "generation", value: int64(last.Generation)})
 			}
 			last = s
 		}
 		if last != nil {
-			t.addDurationEvent(t.processIDs.group+int32(g), lifecycleThreadID, last.At, until, last.State, "rebalance", eventArg{name: "generation", value: int64(last.Generation)})
+			t.addDurationEvent(t.firstPIDs.group+int32(g), lifecycleThreadID, last.At, until, last.State, "rebalance", eventArg{name: "generation", value: int64(last.Generation)})
 		}
 	}
 }
 
-// drawPolls draws the periods in which each member's application processes polled records.
-func (t *tracer) drawPolls() {
-	firstPoll := make([]int, len(t.Members)) // per member: 1 + the index in Polls of the first unfinished poll, or 0
+// traceConsumerPolls adds a trace event for each period in which a group member's application
+// processes polled records.
+func (t *tracer) traceConsumerPolls() {
+	firstPoll := make([]int, len(t.Members)) // For each member, firstPoll holds 1 + the index of its first unfinished poll, or 0 if there is none.
 	records := make([]int64, len(t.Members))
 	next := 0
-	end := func(i int32, e eventlog.PollEnd) {
+	end := func(i int32, e eventlog.PollProcessingEnd) {
 		if firstPoll[i] == 0 {
 			return
 		}
@@ -229,8 +231,8 @@ func (t *tracer) drawPolls() {
 		t.addDurationEvent(pid, tid, t.Polls[firstPoll[i]-1].At, e.At, "at work", "process", eventArg{name: "records", value: records[i]})
 		firstPoll[i], records[i] = 0, 0
 	}
-	for i := range t.PollEnds {
-		e := t.PollEnds[i]
+	for i := range t.PollProcessingEnds {
+		e := t.PollProcessingEnds[i]
 		for next < len(t.Polls) && t.Polls[next].At < e.At {
 			p := &t.Polls[next]
 			if firstPoll[p.Member] == 0 {
@@ -242,6 +244,6 @@ func (t *tracer) drawPolls() {
 		end(e.Member, e)
 	}
 	for i := range t.Members {
-		end(int32(i), eventlog.PollEnd{At: t.EndTime})
+		end(int32(i), eventlog.PollProcessingEnd{At: t.EndTime})
 	}
 }

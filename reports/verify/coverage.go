@@ -8,15 +8,15 @@ import (
 )
 
 // A nullDistribution describes how many measured values fall outside their prediction intervals by
-// chance, assuming that a given fraction of values does so on average. It is estimated by
-// resampling. Each resample is stored as its number of values outside minus the expected number.
+// chance alone. It is estimated by resampling. For each resample, it stores the number of values
+// outside their intervals minus the expected number.
 type nullDistribution struct {
 	expectedUncoveredFraction float64 // expected fraction of values outside their prediction interval
 	excessUncoveredCounts     []float64
 }
 
-func newNullDistribution(missRate float64, draws int) nullDistribution {
-	return nullDistribution{missRate, make([]float64, draws)}
+func newNullDistribution(expectedUncoveredFraction float64, draws int) nullDistribution {
+	return nullDistribution{expectedUncoveredFraction, make([]float64, draws)}
 }
 
 func (n nullDistribution) add(other nullDistribution) {
@@ -64,8 +64,8 @@ func (n nullDistribution) minCoveredValuesToPass(values int, level float64) int 
 // expectedUncoveredFraction is the fraction of values that the intervals are assumed to exclude.
 // Each resample treats randomly chosen simulated runs of one result.Set as the measured
 // repetitions.
-func (s *comparedScenario) sampleNullDistributions(missRate float64, resamples int, seed uint64) (all nullDistribution, byMetric map[string]nullDistribution) {
-	all, byMetric = newNullDistribution(missRate, resamples), map[string]nullDistribution{}
+func (s *comparedScenario) sampleNullDistributions(expectedUncoveredFraction float64, resamples int, seed uint64) (all nullDistribution, byMetric map[string]nullDistribution) {
+	all, byMetric = newNullDistribution(expectedUncoveredFraction, resamples), map[string]nullDistribution{}
 	var counted []*metricRowState
 	for _, r := range s.rows {
 		if !r.CountsInVerdict {
@@ -73,7 +73,7 @@ func (s *comparedScenario) sampleNullDistributions(missRate float64, resamples i
 		}
 		counted = append(counted, r)
 		if _, known := byMetric[r.baseMetricName]; !known {
-			byMetric[r.baseMetricName] = newNullDistribution(missRate, resamples)
+			byMetric[r.baseMetricName] = newNullDistribution(expectedUncoveredFraction, resamples)
 		}
 	}
 	stream := rng.New(seed, "compare/"+s.input.Measured.Scenario, "misses")
@@ -83,7 +83,7 @@ func (s *comparedScenario) sampleNullDistributions(missRate float64, resamples i
 		set := s.chooseRandomPredictionIndex(&stream)
 		order = chooseRandomReplications(chosen, order, s.input.Predicted[set].Replications, &stream)
 		for _, r := range counted {
-			e := r.excessUncoveredCount(missRate, set, chosen, &stream)
+			e := r.excessUncoveredCount(expectedUncoveredFraction, set, chosen, &stream)
 			all.excessUncoveredCounts[b] += e
 			byMetric[r.baseMetricName].excessUncoveredCounts[b] += e
 		}
@@ -91,8 +91,8 @@ func (s *comparedScenario) sampleNullDistributions(missRate float64, resamples i
 	return all, byMetric
 }
 
-// chooseRandomPredictionIndex returns a random index into Input.Predicted. Each result set is
-// chosen with a probability proportional to its number of simulated runs.
+// chooseRandomPredictionIndex returns a random index into ScenarioInput.Predicted. Each result set
+// is chosen with a probability proportional to its number of simulated runs.
 func (s *comparedScenario) chooseRandomPredictionIndex(stream *rng.Stream) int {
 	at := stream.IntN(s.input.totalReplications())
 	for i, p := range s.input.Predicted {
@@ -124,10 +124,11 @@ func chooseRandomReplications(chosen, order []int, n int, stream *rng.Stream) []
 	return order
 }
 
-// excessUncoveredCount treats the chosen simulated runs as measurements and ranks each one among
-// the remaining runs. It returns how many of them fall outside the prediction interval, minus the
-// number expected if the fraction expectedUncoveredFraction does so.
-func (r *metricRowState) excessUncoveredCount(missRate float64, set int, chosen []int, stream *rng.Stream) float64 {
+// excessUncoveredCount treats the chosen simulated runs as if they were measurements, and ranks
+// each one among the remaining runs. It returns the number of chosen runs outside the prediction
+// interval, minus the expected number. Each run is expected to be outside with probability
+// expectedUncoveredFraction.
+func (r *metricRowState) excessUncoveredCount(expectedUncoveredFraction float64, set int, chosen []int, stream *rng.Stream) float64 {
 	ranks := r.predictedRanks[set]
 	taken := 0
 	for i, c := range chosen {
@@ -150,8 +151,8 @@ func (r *metricRowState) excessUncoveredCount(missRate float64, set int, chosen 
 		// level is the chosen run's rank as a fraction. It is uniform on (0, 1) if that run is
 		// exchangeable with the remaining runs.
 		level := (float64(below) + stream.Float64()) / (others + 1)
-		excess -= missRate
-		if level < missRate/2 || level > 1-missRate/2 {
+		excess -= expectedUncoveredFraction
+		if level < expectedUncoveredFraction/2 || level > 1-expectedUncoveredFraction/2 {
 			excess++
 		}
 	}

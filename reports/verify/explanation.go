@@ -10,14 +10,14 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// explain describes which measured values of the metric lie outside the prediction interval, and by
-// how much.
-func (r *metricRowState) explain() string {
+// describeValuesOutsideInterval describes which measured values of the metric lie outside the
+// prediction interval, and by how much.
+func (r *metricRowState) describeValuesOutsideInterval() string {
 	values := result.DropNaN(r.measuredValues)
 	figures := fmt.Sprintf("%s: %s measured, %s predicted", r.Title(), r.formatValues(values), r.FormatInterval())
 	low, high := float64(r.IntervalLow), float64(r.IntervalHigh)
 	var below, above int
-	var maxDistance float64 // largest distance outside the interval
+	var maxDistance float64 // largest distance by which a measured value lies outside the prediction interval
 	for _, v := range values {
 		switch {
 		case v < low:

@@ -20,9 +20,9 @@ type metricGenerator func(machine *rng.Stream, repetition *rng.Stream) map[strin
 func generateResultSet(t *testing.T, origin result.Origin, seed uint64, n int, f metricGenerator) *result.Set {
 	t.Helper()
 	machine := rng.New(seed, "test", "machine")
-	values := map[string][][]float64{} // indexed by metric name, statistic and run
+	values := map[string][][]float64{} // generated metric values, indexed by metric name, statistic and run
 	for i := range n {
-		m := machine // copy the random stream, so that all runs get the same hardware
+		m := machine // Copy the random stream, so that every run draws the same hardware properties.
 		stream := rng.New(rng.DeriveSeed(seed, uint64(i)), "test", "repetition")
 		for name, row := range f(&m, &stream) {
 			if values[name] == nil {

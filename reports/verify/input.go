@@ -7,8 +7,9 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// An Input holds the prediction and the measurement of one scenario.
-type Input struct {
+// A ScenarioInput holds the simulator's prediction and the measurement on real Kafka for one
+// scenario.
+type ScenarioInput struct {
 	// Predicted holds the simulation results. To represent calibration uncertainty, it has one
 	// result.Set for each randomly drawn hardware profile, and their runs are pooled. It has a
 	// single Set if the hardware profile is treated as exact.
@@ -18,23 +19,23 @@ type Input struct {
 	// DisturbedRepetitions lists the measured runs that suffered interference on the machine. They
 	// still count towards the verdict, but the verification names them and also reports the
 	// interval coverage without them.
-	DisturbedRepetitions []Disturbance
+	DisturbedRepetitions []DisturbedRepetition
 }
 
-// A Disturbance identifies a run on real Kafka that suffered outside interference, such as other
-// load on the machine.
-type Disturbance struct {
+// A DisturbedRepetition identifies a run on real Kafka that suffered outside interference, such as
+// other load on the machine.
+type DisturbedRepetition struct {
 	Repetition int    `json:"repetition"` // number of the measured run, starting at 1
 	Reason     string `json:"reason"`
 }
 
 // NewInput pairs simulation results with the measurement on real Kafka. It reads the measurement's
 // warnings to find the repetitions that suffered outside interference.
-func NewInput(predicted []*result.Set, measured *result.Set) Input {
-	in := Input{Predicted: predicted, Measured: measured}
+func NewInput(predicted []*result.Set, measured *result.Set) ScenarioInput {
+	in := ScenarioInput{Predicted: predicted, Measured: measured}
 	for _, w := range measured.Warnings {
 		if n, reason, found := result.ParseDisturbedMeasurementWarning(w); found {
-			in.DisturbedRepetitions = append(in.DisturbedRepetitions, Disturbance{Repetition: n, Reason: reason})
+			in.DisturbedRepetitions = append(in.DisturbedRepetitions, DisturbedRepetition{Repetition: n, Reason: reason})
 		}
 	}
 	return in
@@ -42,7 +43,7 @@ func NewInput(predicted []*result.Set, measured *result.Set) Input {
 
 // validate returns an error if the prediction or the measurement is missing, or if they belong to
 // different scenarios.
-func (in *Input) validate() error {
+func (in *ScenarioInput) validate() error {
 	if len(in.Predicted) == 0 || in.Measured == nil {
 		return errors.New("a prediction or a measurement is missing")
 	}
@@ -56,7 +57,7 @@ func (in *Input) validate() error {
 }
 
 // totalReplications returns the total number of simulated runs in the prediction.
-func (in *Input) totalReplications() int {
+func (in *ScenarioInput) totalReplications() int {
 	n := 0
 	for _, p := range in.Predicted {
 		n += p.Replications

@@ -9,14 +9,14 @@ import (
 
 // Confidence and significance levels, and minimum sample sizes. The package comment explains them.
 const (
-	confidenceLevel               = 0.95 // nominal coverage of a prediction interval
+	confidenceLevel               = 0.95 // probability with which a prediction interval should contain a measured value
 	alpha                         = 1 - confidenceLevel
 	pooledSignificanceLevel       = 0.03
 	scenarioSignificanceLevel     = 0.01
 	metricSignificanceLevel       = 0.01
-	accuracyGoalSignificanceLevel = 0.05 // significance level of the accuracy goal's test (docs/contract.md)
-	minSimulatedRuns              = 39   // ⌈2/0.05⌉ − 1; fewer runs cannot give a 95 % prediction interval
-	minRepetitions                = 2    // a single repetition could be a fluke
+	accuracyGoalSignificanceLevel = 0.05 // significance level for the accuracy goal that intervals cover 95 % (docs/contract.md)
+	minSimulatedRuns              = 39   // fewest simulated runs that can give a 95 % prediction interval: ⌈2/0.05⌉ − 1
+	minRepetitions                = 2    // fewest runs on real Kafka for a verdict, because a single run could be a fluke
 )
 
 // roundingEpsilon keeps a product that should be a whole number from being rounded to the wrong
@@ -27,13 +27,13 @@ const roundingEpsilon = 1e-9
 // also sets the median and quantiles of the predicted values.
 func (r *metricRowState) computePredictionInterval() {
 	n := float64(r.PredictedValueCount)
-	share, guaranteed := tailFraction(r.effectiveSampleSize())
-	at := max(int(share*(n+1)+roundingEpsilon), 1)
-	r.IntervalLow, r.IntervalHigh = result.Figure(r.sortedPredicted[at-1]), result.Figure(r.sortedPredicted[len(r.sortedPredicted)-at])
+	excludedFraction, guaranteed := tailFraction(r.effectiveSampleSize())
+	at := max(int(excludedFraction*(n+1)+roundingEpsilon), 1)
+	r.IntervalLow, r.IntervalHigh = result.Figure(r.sortedPredictedValues[at-1]), result.Figure(r.sortedPredictedValues[len(r.sortedPredictedValues)-at])
 	r.GuaranteedCoverage = result.Figure(guaranteed)
-	r.PredictedMedian = result.Figure(stats.Median(r.sortedPredicted))
+	r.PredictedMedian = result.Figure(stats.Median(r.sortedPredictedValues))
 	for _, p := range reportedQuantiles() {
-		r.Quantiles = append(r.Quantiles, Quantile{P: p, Value: result.Figure(quantile(r.sortedPredicted, p))})
+		r.Quantiles = append(r.Quantiles, Quantile{P: p, Value: result.Figure(quantile(r.sortedPredictedValues, p))})
 	}
 }
 
@@ -43,7 +43,7 @@ func (r *metricRowState) computePredictionInterval() {
 func tailFraction(n float64) (fraction, guaranteed float64) {
 	left := math.Floor(alpha/2*(n+1) + roundingEpsilon)
 	if left < 1 {
-		return 0, max(1-2/(n+1), 0) // too few samples: even minimum to maximum covers less than 95 %
+		return 0, max(1-2/(n+1), 0) // Exclude nothing, because with so few samples even the full range covers less than 95 %.
 	}
 	fraction = left / (n + 1)
 	return fraction, 1 - 2*fraction

@@ -15,28 +15,28 @@ import (
 // plot.
 type PlotData struct {
 	Description        string               `json:"description"`
-	Duration           result.Figure        `json:"duration"` // in seconds
-	Warmup             result.Figure        `json:"warmup"`   // in seconds
+	DurationSeconds    result.Figure        `json:"duration"` // length of the scenario's load, in seconds
+	WarmupSeconds      result.Figure        `json:"warmup"`   // length of the scenario's warm-up, in seconds
 	Faults             []Fault              `json:"faults,omitempty"`
 	Overrides          []string             `json:"overrides,omitempty"`
 	ScenarioText       string               `json:"text"`  // source text of the scenario file
 	SeriesStartSeconds result.Figure        `json:"start"` // time of the first point of each series, in seconds
 	SeriesStepSeconds  result.Figure        `json:"step"`
-	TimeSeries         []SeriesComparison   `json:"time_lines,omitempty"` // series that were both predicted and measured
-	Distributions      []PooledDistribution `json:"pooled,omitempty"`     // distributions that were both predicted and measured
+	TimeSeries         []SeriesComparison   `json:"time_lines,omitempty"` // time series that exist in both the prediction and the measurement
+	Distributions      []PooledDistribution `json:"pooled,omitempty"`     // distribution metrics that exist in both the prediction and the measurement
 }
 
 // A Fault is a fault that the scenario schedules at a fixed time.
 type Fault struct {
-	At          result.Figure `json:"at"`    // start time in seconds
-	Until       result.Figure `json:"until"` // end time in seconds; null if the fault never ends
-	Description string        `json:"words"`
+	StartSeconds result.Figure `json:"at"`    // time at which the fault is injected, in seconds
+	EndSeconds   result.Figure `json:"until"` // time at which the fault ends, in seconds; null if it never ends
+	Description  string        `json:"words"`
 }
 
 // A SeriesComparison holds the predicted and measured versions of one time series.
 type SeriesComparison struct {
 	Name      string          `json:"name"`
-	Predicted SeriesWithRange `json:"predicted"` // mean and range over all simulated runs
+	Predicted SeriesWithRange `json:"predicted"` // mean, minimum and maximum of the time series over all simulated runs
 	Measured  SeriesWithRange `json:"measured"`
 }
 
@@ -64,12 +64,12 @@ type PooledDistribution struct {
 // About returns the scenario's description in the form that a result.Set uses.
 func (p *PlotData) About() result.About {
 	a := result.About{
-		Description: p.Description, Text: p.ScenarioText, Overrides: p.Overrides, Duration: secondsToDuration(p.Duration), Warmup: secondsToDuration(p.Warmup),
+		Description: p.Description, Text: p.ScenarioText, Overrides: p.Overrides, Duration: secondsToDuration(p.DurationSeconds), Warmup: secondsToDuration(p.WarmupSeconds),
 	}
 	for _, f := range p.Faults {
-		out := result.Fault{At: secondsToDuration(f.At), Until: result.NoEndTime, Words: f.Description}
-		if f.Until.Known() {
-			out.Until = secondsToDuration(f.Until)
+		out := result.Fault{At: secondsToDuration(f.StartSeconds), Until: result.NoEndTime, Words: f.Description}
+		if f.EndSeconds.Known() {
+			out.Until = secondsToDuration(f.EndSeconds)
 		}
 		a.Faults = append(a.Faults, out)
 	}
@@ -81,18 +81,18 @@ func secondsToDuration(n result.Figure) time.Duration {
 }
 
 // newPlotData extracts the data that a report plots from an input.
-func newPlotData(in *Input) *PlotData {
+func newPlotData(in *ScenarioInput) *PlotData {
 	about, grid := &in.Measured.About, in.Measured.Grid
 	p := &PlotData{
 		Description: about.Description, ScenarioText: about.Text, Overrides: about.Overrides,
-		Duration: result.Figure(about.Duration.Seconds()), Warmup: result.Figure(about.Warmup.Seconds()),
+		DurationSeconds: result.Figure(about.Duration.Seconds()), WarmupSeconds: result.Figure(about.Warmup.Seconds()),
 		SeriesStartSeconds: result.Figure(grid.Start.Seconds()), SeriesStepSeconds: result.Figure(grid.Step.Seconds()),
 	}
 	for i := range about.Faults {
 		f := &about.Faults[i]
-		out := Fault{At: result.Figure(f.At.Seconds()), Until: result.UnknownFigure(), Description: f.Words}
+		out := Fault{StartSeconds: result.Figure(f.At.Seconds()), EndSeconds: result.UnknownFigure(), Description: f.Words}
 		if f.Until != result.NoEndTime {
-			out.Until = result.Figure(f.Until.Seconds())
+			out.EndSeconds = result.Figure(f.Until.Seconds())
 		}
 		p.Faults = append(p.Faults, out)
 	}
@@ -135,7 +135,7 @@ func pooledSeries(sets []*result.Set, name string, grid result.Grid) (*result.Se
 		}
 	}
 	for i, w := range weights {
-		if all.Mean[i] /= w; w == 0 { // 0/0 gives NaN where no result set had a value
+		if all.Mean[i] /= w; w == 0 { // Where no result set had a value, the mean becomes NaN (0/0). Set the range to NaN too.
 			all.Min[i], all.Max[i] = math.NaN(), math.NaN()
 		}
 	}
@@ -184,7 +184,7 @@ func roundForPlot(v float64) float64 {
 // observations. For each percentile, it returns the measured value, and the median and range over
 // the predicted result sets. It skips metrics with labels, such as per-topic ones, because the
 // unlabeled total represents them.
-func pooledQuantiles(in *Input, measured *result.Metric) (PooledDistribution, bool) {
+func pooledQuantiles(in *ScenarioInput, measured *result.Metric) (PooledDistribution, bool) {
 	if _, labels := result.SplitMetricName(measured.Name); measured.Kind != result.Distribution || labels != "" || len(measured.Quantiles) == 0 {
 		return PooledDistribution{}, false
 	}

@@ -37,13 +37,13 @@ func TestPlotDataHoldsPredictionAndMeasurement(t *testing.T) {
 		}
 		return resulttest.NewResultSet(t, h, runs...)
 	}
-	in := verify.Input{
+	in := verify.ScenarioInput{
 		// The predicted mean at the first time point is weighted by the number of runs: (1 +
 		// 3·5)/4. Neither prediction has a value at the last time point.
 		Predicted: []*result.Set{newSet(result.Simulated, 1e6, 1, 1, nan, nan), newSet(result.Simulated, 3e6, 3, 5, 1./3, nan)},
 		Measured:  newSet(result.Measured, 2e6, 2, 4, 2, 1),
 	}
-	v, err := verify.Compare([]verify.Input{in})
+	v, err := verify.Compare([]verify.ScenarioInput{in})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,12 +11,12 @@ import (
 // the simulation than on real Kafka, or the reverse. An example is a failover that occurs in every
 // simulated run but in no measured run. Metrics that either result does not report at all are
 // skipped.
-func observationRateMismatchNotes(in *Input) []string {
+func observationRateMismatchNotes(in *ScenarioInput) []string {
 	var out []string
 	for _, metric := range scenario.Metrics() {
 		column := comparedStatisticNames(metric.Kind)[0]
 		measured, found := in.Measured.Metric(metric.Name)
-		if !found || metric.Role == scenario.RoleNotCompared {
+		if !found || metric.VerificationRole == scenario.RoleNotCompared {
 			continue
 		}
 		k, m, n := 0, 0, in.Measured.Replications

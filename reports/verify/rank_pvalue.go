@@ -16,8 +16,8 @@ func (r *metricRowState) computeRankPValue() {
 		if math.IsNaN(v) {
 			continue
 		}
-		below, upTo := countBelowAndUpTo(r.sortedPredicted, v)
-		level := (float64(below) + float64(upTo-below+1)/2) / float64(len(r.sortedPredicted)+1)
+		below, upTo := countBelowAndUpTo(r.sortedPredictedValues, v)
+		level := (float64(below) + float64(upTo-below+1)/2) / float64(len(r.sortedPredictedValues)+1)
 		sum += distuv.UnitNormal.Quantile(level)
 		n++
 	}

@@ -15,12 +15,12 @@ import (
 type metricRowState struct {
 	MetricRow
 	baseMetricName             string      // metric name without labels
-	predictedByHardwareProfile [][]float64 // predicted values per hardware profile and run; NaN if unobserved
+	predictedByHardwareProfile [][]float64 // predicted values, indexed by hardware profile and run; NaN if a run had no value
 	measuredValues             []float64
-	sortedPredicted            []float64 // all non-NaN predicted samples, in ascending order
+	sortedPredictedValues      []float64 // all non-NaN predicted samples, in ascending order
 	predictedRanks             [][]int   // 1-based rank of each predicted sample, ties broken at random; 0 for NaN
-	intraclassCorrelation      float64   // correlation between runs that share a hardware profile, by rank
-	widthRatio                 float64   // interval width / measured spread; +Inf if only the spread is 0
+	intraclassCorrelation      float64   // correlation between the ranks of simulated runs that share a hardware profile
+	widthToSpreadRatio         float64   // prediction interval width divided by the measured spread; +Inf if only the spread is 0
 }
 
 // comparedStatisticNames returns the statistics, such as p50 or max, on which prediction and
@@ -37,11 +37,11 @@ const lossProbabilityMetric = "loss.probability"
 // buildMetricRows returns one row for each metric and statistic that is compared in a scenario. The
 // rows follow the order of the metric catalog, with each unlabeled metric before its labeled
 // variants. It also lists the metrics that the prediction or the measurement did not observe.
-func buildMetricRows(in *Input) ([]*metricRowState, []UnobservedMetric) {
+func buildMetricRows(in *ScenarioInput) ([]*metricRowState, []UnobservedMetric) {
 	var rows []*metricRowState
 	var absent []UnobservedMetric
 	for _, metric := range scenario.Metrics() {
-		if metric.Role == scenario.RoleNotCompared {
+		if metric.VerificationRole == scenario.RoleNotCompared {
 			continue
 		}
 		for _, name := range metricNamesWithLabels(in, metric.Name) {
@@ -59,7 +59,7 @@ func buildMetricRows(in *Input) ([]*metricRowState, []UnobservedMetric) {
 
 // metricNamesWithLabels returns the sorted full names, including labels, under which the prediction
 // or the measurement reports the metric named base.
-func metricNamesWithLabels(in *Input, base string) []string {
+func metricNamesWithLabels(in *ScenarioInput, base string) []string {
 	var all []string
 	for _, set := range append([]*result.Set{in.Measured}, in.Predicted...) {
 		for i := range set.Metrics {
@@ -75,7 +75,7 @@ func metricNamesWithLabels(in *Input, base string) []string {
 
 // sideWithoutObservations returns which results lack any value of a metric: "predicted", "measured"
 // or "both". It returns "" if both the prediction and the measurement have a value.
-func sideWithoutObservations(in *Input, name, column string) string {
+func sideWithoutObservations(in *ScenarioInput, name, column string) string {
 	predicted := !slices.ContainsFunc(in.Predicted, func(s *result.Set) bool { return hasObservations(s, name, column) })
 	switch measured := !hasObservations(in.Measured, name, column); {
 	case predicted && measured:
@@ -107,7 +107,7 @@ func statisticValuesPerRun(set *result.Set, name, column string) []float64 {
 	return values
 }
 
-func newMetricRowState(in *Input, metric scenario.Metric, name, column string) *metricRowState {
+func newMetricRowState(in *ScenarioInput, metric scenario.Metric, name, column string) *metricRowState {
 	r := &metricRowState{
 		baseMetricName: metric.Name, measuredValues: statisticValuesPerRun(in.Measured, name, column),
 		MetricRow: MetricRow{Metric: name, Statistic: column, Unit: metric.Unit, MetricKind: metric.Kind.String(), Verdict: NoData},
@@ -115,9 +115,9 @@ func newMetricRowState(in *Input, metric scenario.Metric, name, column string) *
 	for _, set := range in.Predicted {
 		r.predictedByHardwareProfile = append(r.predictedByHardwareProfile, statisticValuesPerRun(set, name, column))
 	}
-	r.sortedPredicted = result.DropNaN(slices.Concat(r.predictedByHardwareProfile...))
-	slices.Sort(r.sortedPredicted)
-	r.PredictedValueCount = len(r.sortedPredicted)
+	r.sortedPredictedValues = result.DropNaN(slices.Concat(r.predictedByHardwareProfile...))
+	slices.Sort(r.sortedPredictedValues)
+	r.PredictedValueCount = len(r.sortedPredictedValues)
 	r.MeasuredValueCount = len(result.DropNaN(r.measuredValues))
 	for _, v := range r.measuredValues {
 		r.Measured = append(r.Measured, result.Figure(v))
@@ -168,7 +168,7 @@ func (r *metricRowState) midRanks() [][]float64 {
 	out := make([][]float64, len(r.predictedByHardwareProfile))
 	for s, values := range r.predictedByHardwareProfile {
 		for _, v := range result.DropNaN(values) {
-			below, upTo := countBelowAndUpTo(r.sortedPredicted, v)
+			below, upTo := countBelowAndUpTo(r.sortedPredictedValues, v)
 			out[s] = append(out[s], float64(below+upTo+1)/2)
 		}
 	}
@@ -186,7 +186,7 @@ func countBelowAndUpTo(sorted []float64, v float64) (below, upTo int) {
 // constantPrediction returns the predicted value and true if every simulated run produced the same
 // value.
 func (r *metricRowState) constantPrediction() (float64, bool) {
-	return r.sortedPredicted[0], r.sortedPredicted[0] == r.sortedPredicted[len(r.sortedPredicted)-1]
+	return r.sortedPredictedValues[0], r.sortedPredictedValues[0] == r.sortedPredictedValues[len(r.sortedPredictedValues)-1]
 }
 
 // matchesConstantPrediction reports whether all simulated runs and all measured runs produced one
@@ -233,7 +233,7 @@ func sameValues(a, b []float64, tolerance float64) bool {
 func (r *metricRowState) markCountedInVerdict(before []*metricRowState, metric scenario.Metric) {
 	duplicate := slices.IndexFunc(before, r.isDuplicateOf)
 	switch {
-	case metric.Role != scenario.RoleDecidesVerdict:
+	case metric.VerificationRole != scenario.RoleDecidesVerdict:
 		r.NotCountedReason = "informational"
 	case r.PredictedValueCount < minSimulatedRuns:
 		r.NotCountedReason = "too few runs observed it"

@@ -10,9 +10,9 @@ import (
 
 // Accuracy targets for the simulator's predictions (docs/contract.md).
 const (
-	maxRelativeError              = 0.10 // limit for the relative error of a predicted median
-	maxIntervalWidthToSpreadRatio = 2.0  // limit for prediction interval width / spread of measured values
-	zeroMedianErrorScaleSeconds   = 0.05 // divides the error of a predicted time if the measured median is 0
+	maxRelativeError              = 0.10 // highest relative error of a predicted median that meets the accuracy target
+	maxIntervalWidthToSpreadRatio = 2.0  // highest acceptable ratio of prediction interval width to the spread of measured values
+	zeroMedianErrorScaleSeconds   = 0.05 // denominator for the relative error of a predicted time when the measured median is 0
 )
 
 // normalQuantile975 is the 97.5th percentile of the standard normal distribution.
@@ -39,7 +39,7 @@ func (r *metricRowState) computeScores() {
 	r.MeasuredMedian = result.Figure(median)
 	r.RelativeError = result.Figure(relativeError(float64(r.PredictedMedian), median, r.Unit))
 	r.IntervalScore = result.Figure(penalties / float64(len(values)))
-	r.ReferenceIntervalScore, r.IntervalWidthToSpreadRatio, r.widthRatio = result.UnknownFigure(), result.UnknownFigure(), math.NaN()
+	r.ReferenceIntervalScore, r.IntervalWidthToSpreadRatio, r.widthToSpreadRatio = result.UnknownFigure(), result.UnknownFigure(), math.NaN()
 	if len(values) < minRepetitions {
 		return
 	}
@@ -52,10 +52,10 @@ func (r *metricRowState) computeScores() {
 	r.ReferenceIntervalScore = result.Figure(reference / float64(len(values)))
 	switch width := high - low; {
 	case spread > 0:
-		r.widthRatio = width / (2 * normalQuantile975 * spread)
-		r.IntervalWidthToSpreadRatio = result.Figure(r.widthRatio)
+		r.widthToSpreadRatio = width / (2 * normalQuantile975 * spread)
+		r.IntervalWidthToSpreadRatio = result.Figure(r.widthToSpreadRatio)
 	case width > 0:
-		r.widthRatio = math.Inf(1)
+		r.widthToSpreadRatio = math.Inf(1)
 	}
 }
 

@@ -29,11 +29,11 @@ func TestPredictionIntervalsHaveNominalCoverage(t *testing.T) {
 		for n, want := range map[int]float64{39: 0.95, 100: 1 - 4./101, 199: 0.95} {
 			covered := 0
 			for range trials {
-				r := metricRowState{predictedByHardwareProfile: [][]float64{make([]float64, n)}, sortedPredicted: make([]float64, n), MetricRow: MetricRow{PredictedValueCount: n}}
-				for i := range r.sortedPredicted {
-					r.sortedPredicted[i] = dist(&stream)
+				r := metricRowState{predictedByHardwareProfile: [][]float64{make([]float64, n)}, sortedPredictedValues: make([]float64, n), MetricRow: MetricRow{PredictedValueCount: n}}
+				for i := range r.sortedPredictedValues {
+					r.sortedPredictedValues[i] = dist(&stream)
 				}
-				slices.Sort(r.sortedPredicted)
+				slices.Sort(r.sortedPredictedValues)
 				r.computePredictionInterval()
 				if v := dist(&stream); float64(r.IntervalLow) <= v && v <= float64(r.IntervalHigh) {
 					covered++
@@ -64,9 +64,9 @@ func TestPredictionIntervalsUseEffectiveSampleSize(t *testing.T) {
 		for range draws {
 			r.predictedByHardwareProfile = append(r.predictedByHardwareProfile, slices.Repeat([]float64{stream.Norm()}, replicationsPerDraw))
 		}
-		r.sortedPredicted = slices.Concat(r.predictedByHardwareProfile...)
-		slices.Sort(r.sortedPredicted)
-		r.PredictedValueCount = len(r.sortedPredicted)
+		r.sortedPredictedValues = slices.Concat(r.predictedByHardwareProfile...)
+		slices.Sort(r.sortedPredictedValues)
+		r.PredictedValueCount = len(r.sortedPredictedValues)
 		r.intraclassCorrelation = intraclassCorrelation(r.midRanks())
 		r.computePredictionInterval()
 		if v := stream.Norm(); float64(r.IntervalLow) <= v && v <= float64(r.IntervalHigh) {
@@ -119,10 +119,10 @@ func TestNullDistributionHasFivePercentOutsideInterval(t *testing.T) {
 	values := map[string][][]float64{"produce.stall": {shared}, "records.phantom": {rare}, "lag.drain": {shared}, "leaderless.time": {shared}}
 	for _, distinct := range []string{"lag.drain", "leaderless.time"} {
 		values[distinct] = [][]float64{slices.Clone(shared)}
-		values[distinct][0][3]++ // an exact duplicate of another metric would be ignored
+		values[distinct][0][3]++ // Change one value, because a metric that exactly duplicates another is not counted.
 	}
 	values["leaderless.time"][0][4]++
-	in := Input{
+	in := ScenarioInput{
 		Predicted: []*result.Set{newResultSetFromSamples(t, result.Simulated, 1, 200, values)},
 		Measured: newResultSetFromSamples(t, result.Measured, 1, 3, map[string][][]float64{
 			"produce.stall": {{1, 2, 3}}, "records.phantom": {{0, 0, 0}}, "lag.drain": {{1, 2, 3}}, "leaderless.time": {{1, 2, 3}},
@@ -187,8 +187,8 @@ func TestRelativeErrors(t *testing.T) {
 		{9, 10, "s", 0.1},
 		{11, 10, "records", 0.1},
 		{0, 0, "s", 0},
-		{0.010, 0, "s", 0.2}, // the measured time is 0, so the error is relative to 50 ms
-		{3, 0, "records", 3}, // absolute error in records
+		{0.010, 0, "s", 0.2}, // The measured time is 0, so the error is relative to 50 ms.
+		{3, 0, "records", 3}, // The measured count is 0, so the error is the absolute difference.
 		{0, 4, "", 1},
 	} {
 		if got := relativeError(c.predicted, c.measured, c.unit); math.Abs(got-c.want) > 1e-12 {
@@ -284,7 +284,7 @@ func TestProportionPredictionIntervals(t *testing.T) {
 
 func TestJSONRoundTrip(t *testing.T) {
 	t.Parallel()
-	c := syntheticVerification{scenarioCount: 2, mispredictedScenarioCount: 1, repetitions: 2, hardwareProfileCount: 4, predicted: failoverGenerator(6), measured: failoverGenerator(9)}
+	c := syntheticVerification{scenarioCount: 2, mispredictedScenarioCount: 1, repetitions: 2, hardwareProfileCount: 4, predictionGenerator: failoverGenerator(6), measurementGenerator: failoverGenerator(9)}
 	v := c.verify(t, 3)
 	v.Version = "1.2.3"
 	v.Calibration = &Calibration{Profile: "container", Source: "measured here", HardwareProfileCount: 4, Provenance: []string{"a line"}}

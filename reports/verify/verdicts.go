@@ -65,9 +65,10 @@ func DefaultTestParameters() TestParameters {
 	}
 }
 
-// assignRowVerdicts sets the verdict of every compared metric statistic. Holm's correction for
-// multiple tests covers all statistics of decisive metrics, except duplicates. The tolerance for
-// negligible differences is applied last, so it can prevent a failure but never cause one.
+// assignRowVerdicts sets the verdict of every compared statistic, such as a metric's p99. It
+// adjusts the p-values for multiple testing with Holm's method. A statistic fails only if its
+// adjusted p-value is significant and a measured value lies outside the prediction interval by more
+// than the tolerance.
 func (c *comparison) assignRowVerdicts() {
 	var family []*metricRowState
 	for _, s := range c.scenarios {
@@ -95,7 +96,7 @@ func (c *comparison) assignRowVerdicts() {
 			r.Verdict = Inconclusive
 		}
 		if r.ValuesInsideInterval < r.MeasuredValueCount || unlikely {
-			r.Explanation = r.explain()
+			r.Explanation = r.describeValuesOutsideInterval()
 		}
 	}
 }
@@ -156,7 +157,7 @@ func (s *comparedScenario) buildResult() ScenarioResult {
 		}
 		for _, w := range set.WarningsWithoutCaveats() {
 			if len(predicted) > 1 && set != measured {
-				w = result.TrimRunCountSuffix(w) // one hardware profile has too few runs for a meaningful count
+				w = result.TrimRunCountSuffix(w) // Drop the warning's run count, because it covers only one of several hardware profiles.
 			}
 			w = string(set.Origin) + ": " + w
 			if !slices.Contains(o.Warnings, w) {

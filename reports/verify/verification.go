@@ -12,15 +12,15 @@ import (
 // A Verification is the result of comparing predictions with measurements. `kafkasim verify --json`
 // writes it as JSON.
 type Verification struct {
-	Version        string           `json:"version"`           // kafkasim version
-	Partial        bool             `json:"partial,omitempty"` // interrupted before all scenarios and repetitions finished
+	Version        string           `json:"version"`           // version of kafkasim that produced the verification
+	Partial        bool             `json:"partial,omitempty"` // true if the verification was interrupted before all scenarios and repetitions finished
 	Verdict        Verdict          `json:"verdict"`
-	Explanation    []string         `json:"words"`          // the verdict in sentences
-	CoverageGate   *CoverageGate    `json:"gate,omitempty"` // if not nil, the only test that decides the verdict
+	Explanation    []string         `json:"words"`          // sentences that explain the verdict
+	CoverageGate   *CoverageGate    `json:"gate,omitempty"` // test of the overall interval coverage; if not nil, it alone decides the verdict
 	TestParameters TestParameters   `json:"method"`
-	OverallSummary Summary          `json:"pooled"`  // summary over all scenarios
+	OverallSummary Summary          `json:"pooled"`  // interval coverage and prediction errors of all scenarios together
 	AccuracyGoals  []AccuracyGoal   `json:"goals"`   // accuracy targets, and whether these scenarios meet them
-	Metrics        []MetricSummary  `json:"metrics"` // per metric over all scenarios, in catalog order
+	Metrics        []MetricSummary  `json:"metrics"` // summary of each metric over all scenarios, in the order of the metric catalog
 	Scenarios      []ScenarioResult `json:"scenarios"`
 	Calibration    *Calibration     `json:"calibration,omitempty"`
 	Environment    *Environment     `json:"environment,omitempty"`
@@ -33,7 +33,7 @@ type Verification struct {
 type CoverageGate struct {
 	MinCoverage      float64       `json:"coverage"`      // required fraction of measured values inside their prediction intervals
 	PValue           result.Figure `json:"p_value"`       // p-value of the hypothesis that the required coverage is met
-	MinCoveredValues int           `json:"least_covered"` // measured values that must lie inside their intervals to pass
+	MinCoveredValues int           `json:"least_covered"` // number of measured values that must lie inside their prediction intervals to pass
 }
 
 // A Verdict is the outcome of testing a prediction.
@@ -51,14 +51,14 @@ const (
 
 // TestParameters holds the parameters of the statistical tests, which the package comment explains.
 type TestParameters struct {
-	Confidence                float64 `json:"confidence"`         // nominal coverage of a prediction interval
+	Confidence                float64 `json:"confidence"`         // probability with which a prediction interval should contain a measured value
 	PooledSignificanceLevel   float64 `json:"pooled_level"`       // significance level for the interval coverage of all scenarios together
 	ScenarioSignificanceLevel float64 `json:"scenario_level"`     // family-wise significance level for the coverage of single scenarios
 	MetricSignificanceLevel   float64 `json:"row_level"`          // family-wise significance level for the rank tests of single metrics
-	RelativeIntervalTolerance float64 `json:"margin"`             // tolerated distance outside an interval, as a fraction of the nearest bound
+	RelativeIntervalTolerance float64 `json:"margin"`             // how far a value may lie outside its prediction interval, as a fraction of the nearest bound
 	ResampleCount             int     `json:"resamples"`          // number of resamples of the null distribution
-	MinRepetitions            int     `json:"least_repetitions"`  // fewer repetitions give the verdict NoData
-	MinReplications           int     `json:"least_replications"` // fewer simulated runs cannot guarantee the confidence level
+	MinRepetitions            int     `json:"least_repetitions"`  // fewest runs on real Kafka that a scenario needs; with fewer, its verdict is NoData
+	MinReplications           int     `json:"least_replications"` // fewest simulated runs that can give a prediction interval at the confidence level
 }
 
 // A Summary holds the prediction interval coverage and the prediction errors of the metrics that
@@ -99,7 +99,7 @@ type CoverageCount struct {
 	ValuesInsideInterval int `json:"covered"`
 }
 
-// A AccuracyGoal is an accuracy target (docs/contract.md) and whether this verification meets it.
+// An AccuracyGoal is an accuracy target (docs/contract.md) and whether this verification meets it.
 type AccuracyGoal struct {
 	Name     string        `json:"name"`
 	Limit    result.Figure `json:"limit"`
@@ -115,24 +115,24 @@ type MetricSummary struct {
 
 // A ScenarioResult is the verification result for one scenario.
 type ScenarioResult struct {
-	Name                 string             `json:"name"`
-	SpecSHA256           string             `json:"spec_sha256"`
-	Verdict              Verdict            `json:"verdict"`
-	Explanation          []string           `json:"words"` // sentences on which predictions were wrong, and by how much
-	ModelName            string             `json:"plane"` // name of the model that made the prediction
-	SimulatedRuns        int                `json:"replications"`
-	HardwareProfileCount int                `json:"profile_draws"` // number of randomly drawn hardware profiles that were simulated
-	MeasuredRuns         int                `json:"repetitions"`
-	Partial              bool               `json:"partial,omitempty"`
-	DisturbedRepetitions []Disturbance      `json:"disturbed,omitempty"`
-	Summary              Summary            `json:"summary"`
-	AdjustedPValue       result.Figure      `json:"adjusted_p_value"` // p-value of the interval coverage, Holm-adjusted over scenarios
-	Rows                 []MetricRow        `json:"rows"`
-	UnobservedMetrics    []UnobservedMetric `json:"not_observed,omitempty"`
-	InputAmbiguities     []string           `json:"doubts,omitempty"`   // ways in which the scenario's input files may have been misread
-	Notes                []string           `json:"notes,omitempty"`    // metrics observed much more often in simulation than in measurement, or the reverse
-	Warnings             []string           `json:"warnings,omitempty"` // warnings from the measurement and the prediction
-	PlotData             *PlotData          `json:"picture,omitempty"`  // nil in files written by older versions
+	Name                 string                `json:"name"`
+	SpecSHA256           string                `json:"spec_sha256"`
+	Verdict              Verdict               `json:"verdict"`
+	Explanation          []string              `json:"words"` // sentences that explain which predictions were wrong, and by how much
+	ModelName            string                `json:"plane"` // name of the model that made the prediction
+	SimulatedRuns        int                   `json:"replications"`
+	HardwareProfileCount int                   `json:"profile_draws"` // number of randomly drawn hardware profiles that were simulated
+	MeasuredRuns         int                   `json:"repetitions"`
+	Partial              bool                  `json:"partial,omitempty"`
+	DisturbedRepetitions []DisturbedRepetition `json:"disturbed,omitempty"`
+	Summary              Summary               `json:"summary"`
+	AdjustedPValue       result.Figure         `json:"adjusted_p_value"` // p-value of the interval coverage, Holm-adjusted over scenarios
+	Rows                 []MetricRow           `json:"rows"`
+	UnobservedMetrics    []UnobservedMetric    `json:"not_observed,omitempty"`
+	InputAmbiguities     []string              `json:"doubts,omitempty"`   // ways in which the scenario's input files may have been misread
+	Notes                []string              `json:"notes,omitempty"`    // notes on metrics that had a value far more often in simulation than on real Kafka, or the reverse
+	Warnings             []string              `json:"warnings,omitempty"` // warnings from the measurement and the prediction
+	PlotData             *PlotData             `json:"picture,omitempty"`  // data for the report's plots; nil in files written by older versions
 }
 
 // An UnobservedMetric is a metric that the prediction, the measurement or both did not observe.
@@ -145,7 +145,7 @@ type UnobservedMetric struct {
 // p99 of produce latency. The statistic has one value per run.
 type MetricRow struct {
 	Metric              string  `json:"metric"` // metric name, including labels
-	Statistic           string  `json:"column"` // "value"; "p50", "p99", "max" or "mean" for a distribution; "share" for a fraction of repetitions
+	Statistic           string  `json:"column"` // compared statistic: "p50", "p99", "max", "mean", "share" (fraction of runs) or a plain "value"
 	Unit                string  `json:"unit"`
 	MetricKind          string  `json:"kind"`
 	Verdict             Verdict `json:"verdict"`
@@ -156,19 +156,19 @@ type MetricRow struct {
 	PredictedMedian    result.Figure `json:"predicted_median"`
 	IntervalLow        result.Figure `json:"low"` // lower bound of the prediction interval
 	IntervalHigh       result.Figure `json:"high"`
-	GuaranteedCoverage result.Figure `json:"promised"` // probability that the interval contains a further run, at minimum
+	GuaranteedCoverage result.Figure `json:"promised"` // minimum probability that the prediction interval contains the value of one more run
 	Quantiles          []Quantile    `json:"predicted_quantiles"`
 
-	Measured               []result.Figure `json:"measured"` // one value per repetition; null if not observed
+	Measured               []result.Figure `json:"measured"` // value measured in each run on real Kafka; null for a run without a value
 	MeasuredMedian         result.Figure   `json:"measured_median"`
 	MeasuredValueCount     int             `json:"values"` // number of measured values
 	ValuesInsideInterval   int             `json:"covered"`
-	ValuesOutsideTolerance int             `json:"missed"` // measured values outside the prediction interval by more than 1 %
+	ValuesOutsideTolerance int             `json:"missed"` // number of measured values that lie more than 1 % outside the prediction interval
 
 	RelativeError              result.Figure `json:"relative_error"`
 	IntervalScore              result.Figure `json:"score"`       // mean interval score (Gneiting and Raftery), in the metric's unit
-	ReferenceIntervalScore     result.Figure `json:"reference"`   // score of an interval built from the measurements alone
-	IntervalWidthToSpreadRatio result.Figure `json:"width_ratio"` // interval width divided by measured spread; null if the spread is 0
+	ReferenceIntervalScore     result.Figure `json:"reference"`   // interval score of a baseline interval that is built from the measurements alone
+	IntervalWidthToSpreadRatio result.Figure `json:"width_ratio"` // prediction interval width divided by the spread of the measured values; null if that is 0
 	PValue                     result.Figure `json:"p_value"`     // p-value of the rank test on the measured values
 	AdjustedPValue             result.Figure `json:"adjusted_p_value"`
 	Explanation                string        `json:"words,omitempty"` // how the measurement differs from the prediction; "" if they agree
@@ -190,13 +190,13 @@ type Calibration struct {
 
 // An Environment describes the software on which the measurement ran.
 type Environment struct {
-	KafkaVersions []string `json:"kafka,omitempty"` // Kafka versions
+	KafkaVersions []string `json:"kafka,omitempty"` // versions of Kafka on which the scenarios were measured
 	Image         string   `json:"image,omitempty"` // container image, if one was specified
 }
 
 // Exit codes of a verification (docs/contract.md).
 const (
-	exitDone         = 0
+	exitPassed       = 0
 	exitInconclusive = 98
 	exitFailed       = 99
 )
@@ -205,7 +205,7 @@ const (
 func (v *Verification) ExitCode() int {
 	switch v.Verdict {
 	case Pass:
-		return exitDone
+		return exitPassed
 	case Fail:
 		return exitFailed
 	case NoData, Inconclusive:

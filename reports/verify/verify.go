@@ -18,7 +18,7 @@ const defaultResampleCount = 5000
 // Compare tests whether the simulator's predictions agree with the measurements on real Kafka, for
 // each scenario and for all scenarios together. The result is deterministic. It returns an error if
 // an input mixes results of different scenarios or if a scenario appears twice.
-func Compare(inputs []Input) (*Verification, error) {
+func Compare(inputs []ScenarioInput) (*Verification, error) {
 	c, err := newComparison(inputs, defaultResampleCount)
 	if err != nil {
 		return nil, err
@@ -32,14 +32,14 @@ func Compare(inputs []Input) (*Verification, error) {
 // scenarios or metrics are reported but do not cause a failure. The function is meant as a
 // regression gate, which passes while the model is as accurate as before and fails when it gets
 // worse.
-func CompareWithMinCoverage(inputs []Input, minCoverage float64) (*Verification, error) {
+func CompareWithMinCoverage(inputs []ScenarioInput, minCoverage float64) (*Verification, error) {
 	if !(minCoverage > 0 && minCoverage <= confidenceLevel) {
 		panic(fmt.Sprintf("verify: a gate at a coverage of %g", minCoverage))
 	}
 	return compareWithMinCoverage(inputs, minCoverage, defaultResampleCount)
 }
 
-func compareWithMinCoverage(inputs []Input, minCoverage float64, resamples int) (*Verification, error) {
+func compareWithMinCoverage(inputs []ScenarioInput, minCoverage float64, resamples int) (*Verification, error) {
 	c, err := newComparison(inputs, resamples)
 	if err != nil {
 		return nil, err
@@ -50,7 +50,7 @@ func compareWithMinCoverage(inputs []Input, minCoverage float64, resamples int) 
 	return v, nil
 }
 
-func newComparison(inputs []Input, resamples int) (*comparison, error) {
+func newComparison(inputs []ScenarioInput, resamples int) (*comparison, error) {
 	var all []*comparedScenario
 	for i := range inputs {
 		in := &inputs[i]
@@ -65,16 +65,17 @@ func newComparison(inputs []Input, resamples int) (*comparison, error) {
 	return &comparison{scenarios: all, pooledNullDistribution: newNullDistribution(alpha, resamples), nullDistributionByMetric: map[string]nullDistribution{}}, nil
 }
 
-// A comparedScenario holds the intermediate results for one Input during a comparison.
+// A comparedScenario holds the intermediate results of comparing one scenario's prediction with its
+// measurement.
 type comparedScenario struct {
-	input                    *Input
+	input                    *ScenarioInput
 	rows                     []*metricRowState
 	unobservedMetrics        []UnobservedMetric
 	coverageNullDistribution nullDistribution
 	nullDistributionByMetric map[string]nullDistribution
 }
 
-func newComparedScenario(in *Input, resamples int) *comparedScenario {
+func newComparedScenario(in *ScenarioInput, resamples int) *comparedScenario {
 	s := &comparedScenario{input: in}
 	s.rows, s.unobservedMetrics = buildMetricRows(in)
 	seed := in.Predicted[0].Seed
@@ -134,8 +135,8 @@ func summarizeCoverageAndErrors(rows []*metricRowState, nullDist nullDistributio
 		if r.ReferenceIntervalScore > 0 {
 			scores = append(scores, float64(r.IntervalScore/r.ReferenceIntervalScore))
 		}
-		if !math.IsNaN(r.widthRatio) {
-			widths = append(widths, r.widthRatio)
+		if !math.IsNaN(r.widthToSpreadRatio) {
+			widths = append(widths, r.widthToSpreadRatio)
 		}
 	}
 	if s.MeasuredValueCount > 0 {
@@ -147,7 +148,7 @@ func summarizeCoverageAndErrors(rows []*metricRowState, nullDist nullDistributio
 	for _, v := range scores {
 		mean += v
 	}
-	s.MeanIntervalScoreRatio = result.Figure(mean / float64(len(scores))) // NaN if there are no scores
+	s.MeanIntervalScoreRatio = result.Figure(mean / float64(len(scores))) // The mean is 0/0, which is NaN, if there are no scores.
 	s.RelativeError, s.MedianIntervalScoreRatio, s.IntervalWidthToSpreadRatio = finiteMedian(errors), finiteMedian(scores), finiteMedian(widths)
 	return s
 }
@@ -182,9 +183,9 @@ func coverageWithoutDisturbedRuns(all []*comparedScenario) *CoverageCount {
 
 // add counts the measured values of r, and how many of them lie inside the prediction interval. It
 // skips the excluded repetitions.
-func (c *CoverageCount) add(r *metricRowState, excluded []Disturbance) {
+func (c *CoverageCount) add(r *metricRowState, excluded []DisturbedRepetition) {
 	for i, v := range r.measuredValues {
-		if math.IsNaN(v) || slices.ContainsFunc(excluded, func(d Disturbance) bool { return d.Repetition == i+1 }) {
+		if math.IsNaN(v) || slices.ContainsFunc(excluded, func(d DisturbedRepetition) bool { return d.Repetition == i+1 }) {
 			continue
 		}
 		c.MeasuredValueCount++

@@ -18,25 +18,25 @@ import (
 // measurements are randomly generated.
 type syntheticVerification struct {
 	scenarioCount, repetitions, hardwareProfileCount int
-	predicted, measured                              metricGenerator
-	mispredictedScenarioCount                        int // scenarios whose measurements use a different generator than the predictions
+	predictionGenerator, measurementGenerator        metricGenerator
+	mispredictedScenarioCount                        int // number of scenarios whose measurements come from a different generator than their predictions
 }
 
-// inputs generates the inputs of the n-th verification, with seeds derived from n. The first
-// mispredictedScenarioCount scenarios draw their measurements from c.measured. All other
-// predictions and measurements come from c.predicted.
-func (c *syntheticVerification) inputs(t *testing.T, n int) (inputs []Input) {
+// generateInputs generates the inputs of the n-th verification, with seeds derived from n. The
+// first mispredictedScenarioCount scenarios take their measurements from c.measurementGenerator.
+// All other predictions and measurements come from c.predictionGenerator.
+func (c *syntheticVerification) generateInputs(t *testing.T, n int) (inputs []ScenarioInput) {
 	t.Helper()
 	for s := range c.scenarioCount {
 		seed := rng.DeriveSeed(uint64(n), uint64(s))
-		measured := c.predicted
+		measured := c.predictionGenerator
 		if s < c.mispredictedScenarioCount {
-			measured = c.measured
+			measured = c.measurementGenerator
 		}
 		name := fmt.Sprintf("scenario-%d", s)
-		in := Input{Measured: withScenarioName(generateResultSet(t, result.Measured, rng.DeriveSeed(seed, 1000), c.repetitions, measured), name)}
+		in := ScenarioInput{Measured: withScenarioName(generateResultSet(t, result.Measured, rng.DeriveSeed(seed, 1000), c.repetitions, measured), name)}
 		for d := range c.hardwareProfileCount {
-			in.Predicted = append(in.Predicted, withScenarioName(generateResultSet(t, result.Simulated, rng.DeriveSeed(seed, uint64(d)), 400/c.hardwareProfileCount, c.predicted), name))
+			in.Predicted = append(in.Predicted, withScenarioName(generateResultSet(t, result.Simulated, rng.DeriveSeed(seed, uint64(d)), 400/c.hardwareProfileCount, c.predictionGenerator), name))
 		}
 		inputs = append(inputs, in)
 	}
@@ -46,7 +46,7 @@ func (c *syntheticVerification) inputs(t *testing.T, n int) (inputs []Input) {
 // verify runs a verification on inputs generated with seed n.
 func (c *syntheticVerification) verify(t *testing.T, n int) *Verification {
 	t.Helper()
-	j, err := newComparison(c.inputs(t, n), 1000)
+	j, err := newComparison(c.generateInputs(t, n), 1000)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -57,7 +57,7 @@ func (c *syntheticVerification) verify(t *testing.T, n int) *Verification {
 // only on whether the overall interval coverage reaches minCoverage.
 func (c *syntheticVerification) verifyWithMinCoverage(t *testing.T, n int, minCoverage float64) *Verification {
 	t.Helper()
-	v, err := compareWithMinCoverage(c.inputs(t, n), minCoverage, 1000)
+	v, err := compareWithMinCoverage(c.generateInputs(t, n), minCoverage, 1000)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -103,11 +103,11 @@ func TestCorrectModelsPassVerification(t *testing.T) {
 		allowed++
 	}
 	for name, c := range map[string]syntheticVerification{
-		"one scenario, two repetitions":      {scenarioCount: 1, repetitions: 2, hardwareProfileCount: 1, predicted: failoverGenerator(9)},
-		"one scenario, ten repetitions":      {scenarioCount: 1, repetitions: 10, hardwareProfileCount: 1, predicted: failoverGenerator(9)},
-		"six scenarios, two repetitions":     {scenarioCount: 6, repetitions: 2, hardwareProfileCount: 1, predicted: failoverGenerator(9)},
-		"the machine is known to 30 %":       {scenarioCount: 1, repetitions: 3, hardwareProfileCount: 40, predicted: machineDependentGenerator(0.3)},
-		"hardly more than the machine's law": {scenarioCount: 1, repetitions: 3, hardwareProfileCount: 40, predicted: machineDependentGenerator(3)},
+		"one scenario, two repetitions":      {scenarioCount: 1, repetitions: 2, hardwareProfileCount: 1, predictionGenerator: failoverGenerator(9)},
+		"one scenario, ten repetitions":      {scenarioCount: 1, repetitions: 10, hardwareProfileCount: 1, predictionGenerator: failoverGenerator(9)},
+		"six scenarios, two repetitions":     {scenarioCount: 6, repetitions: 2, hardwareProfileCount: 1, predictionGenerator: failoverGenerator(9)},
+		"the machine is known to 30 %":       {scenarioCount: 1, repetitions: 3, hardwareProfileCount: 40, predictionGenerator: machineDependentGenerator(0.3)},
+		"hardly more than the machine's law": {scenarioCount: 1, repetitions: 3, hardwareProfileCount: 40, predictionGenerator: machineDependentGenerator(3)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -126,11 +126,11 @@ func TestWrongModelsFailVerification(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	for name, c := range map[string]syntheticVerification{
-		"two repetitions":                        {scenarioCount: 1, mispredictedScenarioCount: 1, repetitions: 2, hardwareProfileCount: 1, predicted: failoverGenerator(6), measured: failoverGenerator(9)},
-		"six scenarios":                          {scenarioCount: 6, mispredictedScenarioCount: 6, repetitions: 2, hardwareProfileCount: 1, predicted: failoverGenerator(6), measured: failoverGenerator(9)},
-		"one of six":                             {scenarioCount: 6, mispredictedScenarioCount: 1, repetitions: 2, hardwareProfileCount: 1, predicted: failoverGenerator(6), measured: failoverGenerator(9)},
-		"one of 20, five repetitions":            {scenarioCount: 20, mispredictedScenarioCount: 1, repetitions: 5, hardwareProfileCount: 1, predicted: failoverGenerator(6), measured: failoverGenerator(9)},
-		"the same where latencies are uncertain": {scenarioCount: 1, mispredictedScenarioCount: 1, repetitions: 2, hardwareProfileCount: 40, predicted: machineDependentGenerator(0.3), measured: failoverGenerator(12)},
+		"two repetitions":                        {scenarioCount: 1, mispredictedScenarioCount: 1, repetitions: 2, hardwareProfileCount: 1, predictionGenerator: failoverGenerator(6), measurementGenerator: failoverGenerator(9)},
+		"six scenarios":                          {scenarioCount: 6, mispredictedScenarioCount: 6, repetitions: 2, hardwareProfileCount: 1, predictionGenerator: failoverGenerator(6), measurementGenerator: failoverGenerator(9)},
+		"one of six":                             {scenarioCount: 6, mispredictedScenarioCount: 1, repetitions: 2, hardwareProfileCount: 1, predictionGenerator: failoverGenerator(6), measurementGenerator: failoverGenerator(9)},
+		"one of 20, five repetitions":            {scenarioCount: 20, mispredictedScenarioCount: 1, repetitions: 5, hardwareProfileCount: 1, predictionGenerator: failoverGenerator(6), measurementGenerator: failoverGenerator(9)},
+		"the same where latencies are uncertain": {scenarioCount: 1, mispredictedScenarioCount: 1, repetitions: 2, hardwareProfileCount: 40, predictionGenerator: machineDependentGenerator(0.3), measurementGenerator: failoverGenerator(12)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -150,7 +150,7 @@ func TestWrongModelsFailVerification(t *testing.T) {
 // verification usually fails.
 func TestIgnoringCalibrationUncertaintyFails(t *testing.T) {
 	t.Parallel()
-	c := syntheticVerification{scenarioCount: 1, repetitions: 5, hardwareProfileCount: 1, predicted: machineDependentGenerator(0.3)}
+	c := syntheticVerification{scenarioCount: 1, repetitions: 5, hardwareProfileCount: 1, predictionGenerator: machineDependentGenerator(0.3)}
 	trials := effort.ByTestMode(0, 15, 30)
 	if n := c.countPasses(t, trials); n > trials/2 {
 		t.Errorf("%d of %d passed although the prediction is of another machine", n, trials)
@@ -159,7 +159,7 @@ func TestIgnoringCalibrationUncertaintyFails(t *testing.T) {
 
 func TestExplanationNamesFailedScenario(t *testing.T) {
 	t.Parallel()
-	c := syntheticVerification{scenarioCount: 3, mispredictedScenarioCount: 1, repetitions: 2, hardwareProfileCount: 1, predicted: failoverGenerator(6), measured: failoverGenerator(9)}
+	c := syntheticVerification{scenarioCount: 3, mispredictedScenarioCount: 1, repetitions: 2, hardwareProfileCount: 1, predictionGenerator: failoverGenerator(6), measurementGenerator: failoverGenerator(9)}
 	v := c.verify(t, 1)
 	if v.ExitCode() != 99 {
 		t.Errorf("exit code %d, want 99", v.ExitCode())
@@ -195,7 +195,7 @@ func TestCoverageGateUsesOnlyOverallCoverage(t *testing.T) {
 		}
 		return values
 	}
-	c := syntheticVerification{scenarioCount: 20, mispredictedScenarioCount: 1, repetitions: 5, hardwareProfileCount: 1, predicted: failoverGenerator(9), measured: offInOneRow}
+	c := syntheticVerification{scenarioCount: 20, mispredictedScenarioCount: 1, repetitions: 5, hardwareProfileCount: 1, predictionGenerator: failoverGenerator(9), measurementGenerator: offInOneRow}
 	v := c.verify(t, 1)
 	if v.ExitCode() != 99 {
 		t.Fatalf("exit code %d, want 99", v.ExitCode())
@@ -205,13 +205,13 @@ func TestCoverageGateUsesOnlyOverallCoverage(t *testing.T) {
 	if v.ExitCode() != 0 || !strings.Contains(explanation, "Judged by everything together alone") || !strings.Contains(explanation, "Failed: scenario-0.") {
 		t.Errorf("exit code %d, want 0; the words are %q", v.ExitCode(), explanation)
 	}
-	c = syntheticVerification{scenarioCount: 6, mispredictedScenarioCount: 6, repetitions: 2, hardwareProfileCount: 1, predicted: failoverGenerator(6), measured: failoverGenerator(9)}
+	c = syntheticVerification{scenarioCount: 6, mispredictedScenarioCount: 6, repetitions: 2, hardwareProfileCount: 1, predictionGenerator: failoverGenerator(6), measurementGenerator: failoverGenerator(9)}
 	for _, covered := range []float64{0.95, 0.8} {
 		if v = c.verifyWithMinCoverage(t, 1, covered); v.ExitCode() != 99 {
 			t.Errorf("a wrong model at %g: exit code %d, want 99", covered, v.ExitCode())
 		}
 	}
-	c = syntheticVerification{scenarioCount: 1, repetitions: 1, hardwareProfileCount: 1, predicted: failoverGenerator(9)}
+	c = syntheticVerification{scenarioCount: 1, repetitions: 1, hardwareProfileCount: 1, predictionGenerator: failoverGenerator(9)}
 	if v = c.verifyWithMinCoverage(t, 1, 0.95); v.ExitCode() != 98 {
 		t.Errorf("a single repetition: exit code %d, want 98", v.ExitCode())
 	}
@@ -225,7 +225,7 @@ func TestCoverageGateAppliesRequestedMinimum(t *testing.T) {
 	trials := 10
 	strict, loose := 0, 0
 	for n := range trials {
-		c := syntheticVerification{scenarioCount: 8, mispredictedScenarioCount: 8, repetitions: 2, hardwareProfileCount: 1, predicted: machineDependentGenerator(0), measured: machineDependentGenerator(0.15)}
+		c := syntheticVerification{scenarioCount: 8, mispredictedScenarioCount: 8, repetitions: 2, hardwareProfileCount: 1, predictionGenerator: machineDependentGenerator(0), measurementGenerator: machineDependentGenerator(0.15)}
 		if c.verifyWithMinCoverage(t, n, 0.95).Verdict == Pass {
 			strict++
 		}
@@ -250,7 +250,7 @@ func verifySamples(t *testing.T, predicted, measured map[string][][]float64) *Ve
 	for _, values := range measured {
 		m = len(values[0])
 	}
-	v, err := Compare([]Input{{
+	v, err := Compare([]ScenarioInput{{
 		Predicted: []*result.Set{newResultSetFromSamples(t, result.Simulated, 1, n, predicted)},
 		Measured:  newResultSetFromSamples(t, result.Measured, 1, m, measured),
 	}})
@@ -421,12 +421,12 @@ func TestTooFewSamplesGiveNoDataVerdict(t *testing.T) {
 // verdict NoData only if no other scenario fails.
 func TestFailVerdictTakesPrecedenceOverNoData(t *testing.T) {
 	t.Parallel()
-	lacking := Input{
+	lacking := ScenarioInput{
 		Predicted: []*result.Set{withScenarioName(generateResultSet(t, result.Simulated, 1, 400, failoverGenerator(9)), "lacking")},
 		Measured:  withScenarioName(generateResultSet(t, result.Measured, 2, 1, failoverGenerator(9)), "lacking"),
 	}
 	for session, want := range map[float64]Verdict{9: NoData, 6: Fail} {
-		v, err := Compare([]Input{lacking, {
+		v, err := Compare([]ScenarioInput{lacking, {
 			Predicted: []*result.Set{generateResultSet(t, result.Simulated, 3, 400, failoverGenerator(session))},
 			Measured:  generateResultSet(t, result.Measured, 4, 3, failoverGenerator(9)),
 		}})
@@ -440,8 +440,8 @@ func TestDisturbedRepetitionsAreCountedAndReported(t *testing.T) {
 	t.Parallel()
 	predicted := newResultSetFromSamples(t, result.Simulated, 1, 100, map[string][][]float64{"produce.stall": increasingSamples(1, 100)})
 	measured := newResultSetFromSamples(t, result.Measured, 1, 4, map[string][][]float64{"produce.stall": {{40, 500, 50, 60}}})
-	v, err := Compare([]Input{{
-		Predicted: []*result.Set{predicted}, Measured: measured, DisturbedRepetitions: []Disturbance{{2, "the clock jumped"}},
+	v, err := Compare([]ScenarioInput{{
+		Predicted: []*result.Set{predicted}, Measured: measured, DisturbedRepetitions: []DisturbedRepetition{{2, "the clock jumped"}},
 	}})
 	if err != nil {
 		t.Fatal(err)
@@ -462,14 +462,14 @@ func TestDisturbedRepetitionsAreCountedAndReported(t *testing.T) {
 func TestInputAmbiguityWarningIsReportedOnce(t *testing.T) {
 	t.Parallel()
 	const ambiguity = "measured.csv: its column may be no traffic"
-	in := Input{
+	in := ScenarioInput{
 		Predicted: []*result.Set{newResultSetFromSamples(t, result.Simulated, 1, 100, map[string][][]float64{"produce.stall": increasingSamples(1, 100)})},
 		Measured:  newResultSetFromSamples(t, result.Measured, 1, 4, map[string][][]float64{"produce.stall": {{40, 50, 50, 60}}}),
 	}
 	for _, set := range []*result.Set{in.Measured, in.Predicted[0]} {
 		set.About.Doubts, set.Warnings = []string{ambiguity}, []string{ambiguity, "another"}
 	}
-	v, err := Compare([]Input{in})
+	v, err := Compare([]ScenarioInput{in})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -484,15 +484,15 @@ func TestResultsOfDifferentScenariosAreRejected(t *testing.T) {
 	a := newResultSetFromSamples(t, result.Simulated, 1, 100, map[string][][]float64{"produce.stall": increasingSamples(1, 100)})
 	b := newResultSetFromSamples(t, result.Measured, 1, 100, map[string][][]float64{"produce.stall": increasingSamples(1, 100)})
 	b.SpecSHA256 = "other"
-	if _, err := Compare([]Input{{Predicted: []*result.Set{a}, Measured: b}}); err == nil {
+	if _, err := Compare([]ScenarioInput{{Predicted: []*result.Set{a}, Measured: b}}); err == nil {
 		t.Error("two specs were compared")
 	}
-	if _, err := Compare([]Input{{Predicted: []*result.Set{a}}}); err == nil {
+	if _, err := Compare([]ScenarioInput{{Predicted: []*result.Set{a}}}); err == nil {
 		t.Error("a missing measurement was compared")
 	}
 	b.SpecSHA256 = "abc"
-	in := Input{Predicted: []*result.Set{a}, Measured: b}
-	if _, err := newComparison([]Input{in, in}, 10); err == nil {
+	in := ScenarioInput{Predicted: []*result.Set{a}, Measured: b}
+	if _, err := newComparison([]ScenarioInput{in, in}, 10); err == nil {
 		t.Error("one scenario was compared twice")
 	}
 }

@@ -19,8 +19,8 @@ type Scaler interface {
 // A GroupState holds what an autoscaler can observe about a consumer group.
 type GroupState struct {
 	RequestedMembers          int                // number of members running or starting, as last requested
-	ReadyMembers              int                // members that have started and joined the group
-	Partitions                []PartitionOffsets // partitions of all consumed topics; see NeedsOffsets
+	ReadyMembers              int                // number of members that have started and joined the group
+	Partitions                []PartitionOffsets // offsets of the partitions of all consumed topics; may be empty unless NeedsOffsets is true
 	OldestRecordAge           time.Duration      // age of the oldest unprocessed record
 	ProcessedRecordsPerSecond float64            // records/s processed by the whole group since the last evaluation
 	Utilization               float64            // fraction of time that a ready member was busy since the last evaluation, 0 to 1
@@ -29,7 +29,7 @@ type GroupState struct {
 // PartitionOffsets holds a partition's log start and end offsets and the group's committed offset.
 type PartitionOffsets struct {
 	LogStart, LogEnd     int64
-	Committed            int64 // NotCommitted if the group has never committed
+	Committed            int64 // the group's committed offset, or NotCommitted if it has never committed
 	MergedPartitionCount int   // number of additional partitions whose offsets are summed into this entry; see NeedsPerPartitionOffsets
 }
 
@@ -49,7 +49,7 @@ const NotCommitted int64 = -1
 // A Decision is the outcome of one autoscaler evaluation.
 type Decision struct {
 	Members        int         // consumer group size after this decision
-	MetricValue    float64     // observed metric in base units; per member or per group, depending on the autoscaler
+	MetricValue    float64     // observed value of the scaling metric, in base units such as records or seconds; per member or per group, depending on the autoscaler
 	MetricIndex    int         // index in Config.Metrics of the metric that determined the group size
 	DesiredMembers int         // group size computed from the metric alone
 	LimitedBy      LimitReason // why Members differs from DesiredMembers, or NotLimited
@@ -67,9 +67,9 @@ const (
 	LimitedByPolicy                     // a scaling policy limits the step size
 	AtMinimum                           // the minimum group size is reached
 	AtMaximum                           // the maximum group size is reached
-	AtPartitionCount                    // an additional member would get no partition
-	NearPartitionCount                  // the group is within the HPA's tolerance of the partition count, at which KEDA caps its size
-	WaitingForDataOrMembers             // too few data points have crossed the threshold, or members are still starting
+	AtPartitionCount                    // the group has one member per partition, so an additional member would be idle
+	NearPartitionCount                  // KEDA caps the desired size at the partition count, and the gap to that cap is within the HPA's tolerance
+	WaitingForDataOrMembers             // the autoscaler is waiting for more metric data points, or for members to finish starting
 	MetricUnavailable                   // the metric has no value
 )
 

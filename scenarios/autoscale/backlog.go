@@ -8,7 +8,7 @@ import "time"
 type backlogEstimator struct {
 	lastEndOffsetSum      int64
 	lastUpdatedAt         time.Duration
-	inputRecordsPerSecond float64 // records/s since the previous update
+	inputRecordsPerSecond float64 // rate at which records were produced since the previous update
 }
 
 // update measures the input rate and returns the number of records waiting to be processed.

@@ -27,20 +27,20 @@ func clutchAutoscalerKind() Kind {
 // group size and adds a correction for the backlog (Netflix/mantis, io.mantisrx.control.clutch).
 type clutchScaler struct {
 	ticker
-	minMembers, maxMembers           int
-	targetCPUPercent                 float64 // CPU usage to maintain; the dead band widths are in percent too
-	deadBandBelow, deadBandAbove     float64
-	proportionalGain, derivativeGain float64
-	maxLagCorrectionStep             float64 // maximum number of members added per evaluation to work off a backlog
-	cooldown                         time.Duration
+	minMembers, maxMembers                             int
+	targetCPUPercent                                   float64 // CPU usage to maintain, 0 to 100; the dead band (tolerated deviation) is in percent too
+	deadBandWidthBelowTarget, deadBandWidthAboveTarget float64
+	proportionalGain, derivativeGain                   float64
+	maxLagCorrectionStep                               float64 // maximum number of members added per evaluation to work off a backlog
+	cooldown                                           time.Duration
 
 	delayedReadings       delayBuffer[clutchReading]
-	backlog               backlogEstimator
-	desiredSize           float64 // controller output in members; 0 before the first evaluation
-	lastControlError      float64 // control error at the previous evaluation
+	backlogEstimator      backlogEstimator
+	desiredSize           float64 // group size that the PD controller has computed, in members; 0 before the first evaluation
+	lastControlError      float64 // distance of the CPU usage from the dead band at the previous evaluation, in percentage points
 	extraMembersForLag    float64 // extra members to work off the backlog
 	lastScaledAt          time.Duration
-	recentScaleDirections []timestamped[int] // +1 for each scale-up, -1 for each scale-down
+	recentScaleDirections []timestamped[int] // directions of recent scaling actions: +1 for a scale-up, -1 for a scale-down
 	controllerGain        float64
 	gainUpdateTicker      ticker // fires when the controller gain is due to be recomputed
 }
@@ -48,7 +48,7 @@ type clutchScaler struct {
 func newClutchScaler(config *Config, evaluationTicker ticker) Scaler {
 	p := config.Parameters
 	return &clutchScaler{
-		ticker: evaluationTicker, minMembers: config.Min, maxMembers: config.Max, targetCPUPercent: 100 * p["set_point"], deadBandBelow: 100 * p["rope_low"], deadBandAbove: 100 * p["rope_high"],
+		ticker: evaluationTicker, minMembers: config.Min, maxMembers: config.Max, targetCPUPercent: 100 * p["set_point"], deadBandWidthBelowTarget: 100 * p["rope_low"], deadBandWidthAboveTarget: 100 * p["rope_high"],
 		proportionalGain: p["kp"], derivativeGain: p["kd"], maxLagCorrectionStep: p["max_adjustment"], cooldown: secondsToDuration(p["cooldown"]),
 		delayedReadings: delayBuffer[clutchReading]{delay: config.MetricDelay}, lastScaledAt: distantPast, gainUpdateTicker: ticker{evaluationTicker.nextDueAt, time.Minute},
 	}
@@ -56,7 +56,7 @@ func newClutchScaler(config *Config, evaluationTicker ticker) Scaler {
 
 type clutchReading struct {
 	cpuPercent             float64 // CPU usage of a member, 0 to 100
-	backlogInMemberSeconds float64 // members needed to process the backlog in one second
+	backlogInMemberSeconds float64 // backlog divided by the processing rate of one member
 }
 
 func (c *clutchScaler) NextEvaluationAt() time.Duration { return c.nextDueAt }
@@ -65,7 +65,7 @@ func (c *clutchScaler) Evaluate(state *GroupState) Decision {
 	now, n := c.nextDueAt, state.RequestedMembers
 	c.nextDueAt += c.interval
 	reading := clutchReading{cpuPercent: 100 * state.Utilization}
-	if backlog := c.backlog.update(now, state); state.ProcessedRecordsPerSecond > 0 {
+	if backlog := c.backlogEstimator.update(now, state); state.ProcessedRecordsPerSecond > 0 {
 		reading.backlogInMemberSeconds = backlog * float64(state.ReadyMembers) / state.ProcessedRecordsPerSecond
 	}
 	observed, ok := c.delayedReadings.pushAndReadDelayed(now, reading)
@@ -102,7 +102,7 @@ func (c *clutchScaler) updateController(now time.Duration, observed clutchReadin
 	if c.gainUpdateTicker.advanceIfDue(now) {
 		c.controllerGain = c.dampedGain(now)
 	}
-	e := distanceOutsideDeadBand(observed.cpuPercent, c.targetCPUPercent-c.deadBandBelow, c.targetCPUPercent+c.deadBandAbove)
+	e := distanceOutsideDeadBand(observed.cpuPercent, c.targetCPUPercent-c.deadBandWidthBelowTarget, c.targetCPUPercent+c.deadBandWidthAboveTarget)
 	c.desiredSize += c.controllerGain * (c.proportionalGain*e + c.derivativeGain*(e-c.lastControlError))
 	c.desiredSize = min(max(c.desiredSize, float64(c.minMembers-1)), float64(c.maxMembers+1))
 	c.lastControlError = e
@@ -110,16 +110,16 @@ func (c *clutchScaler) updateController(now time.Duration, observed clutchReadin
 		c.extraMembersForLag += min(observed.backlogInMemberSeconds, c.maxLagCorrectionStep)
 	}
 	c.extraMembersForLag *= 0.99
-	const negligible = 0.01 // in members; the decaying correction would otherwise never reach 0
-	if c.extraMembersForLag < negligible {
+	const minLagCorrection = 0.01 // smallest lag correction that is kept, in members; exponential decay alone would never reach 0
+	if c.extraMembersForLag < minLagCorrection {
 		c.extraMembersForLag = 0
 	}
 	return int(math.Ceil(c.desiredSize)) + int(math.Ceil(c.extraMembersForLag))
 }
 
-// dampedGain returns the controller gain, which is reduced to damp oscillation. It is 1 if the
-// latest scaling actions of the past hour all had the same direction, and falls to 1/8 if scale-ups
-// and scale-downs were equally frequent.
+// dampedGain returns the gain of the scaling controller, which is reduced when the group size
+// oscillates. It considers the last 12 scaling actions of the past hour. The gain is 1 if they all
+// had the same direction, and falls to 1/8 if half were scale-ups and half were scale-downs.
 func (c *clutchScaler) dampedGain(now time.Duration) float64 {
 	const maxActions = 12
 	c.recentScaleDirections = pruneBefore(c.recentScaleDirections, now-time.Hour)

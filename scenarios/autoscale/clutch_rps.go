@@ -29,20 +29,20 @@ func clutchRPSAutoscalerKind() Kind {
 // .../clutch/rps).
 type clutchRPSScaler struct {
 	ticker
-	minMembers, maxMembers                   int
-	deadBandBelow, deadBandAbove             float64 // tolerated deviation below and above the target rate, as fractions of it (Mantis's "rope")
-	integralRetentionFactor                  float64 // fraction of the error integral that is kept at each evaluation
-	minScaleUpFraction, minScaleDownFraction float64 // smallest relative changes in group size that trigger scaling
-	scaleUpMultiplier, scaleDownMultiplier   float64 // factors applied to the error integral to get the relative change in group size
-	cooldown                                 time.Duration
+	minMembers, maxMembers                             int
+	deadBandWidthBelowTarget, deadBandWidthAboveTarget float64 // tolerated deviation below and above the target rate, as fractions of it (Mantis's "rope")
+	integralRetentionFactor                            float64 // fraction of the error integral that is kept at each evaluation
+	minScaleUpFraction, minScaleDownFraction           float64 // smallest relative changes in group size that trigger scaling
+	scaleUpMultiplier, scaleDownMultiplier             float64 // factors applied to the error integral to get the relative change in group size
+	cooldown                                           time.Duration
 
 	delayedRates         delayBuffer[float64]
-	backlog              backlogEstimator
+	backlogEstimator     backlogEstimator
 	observedRates        histogram
 	setPointUpdateTicker ticker // fires when the target rate per member is due to be recomputed
 	targetRatePerMember  float64
 	controllerGain       float64
-	lastControlError     float64 // control error at the previous evaluation
+	lastControlError     float64 // distance of the rate per member from the dead band at the previous evaluation, in records/s
 	errorIntegral        float64 // accumulated control error, as a relative change in group size
 	lastScaledAt         time.Duration
 }
@@ -50,7 +50,7 @@ type clutchRPSScaler struct {
 func newClutchRPSScaler(config *Config, evaluationTicker ticker) Scaler {
 	p := config.Parameters
 	return &clutchRPSScaler{
-		ticker: evaluationTicker, minMembers: config.Min, maxMembers: config.Max, deadBandBelow: p["rope_low"], deadBandAbove: p["rope_high"], integralRetentionFactor: 1 - p["integral_decay"],
+		ticker: evaluationTicker, minMembers: config.Min, maxMembers: config.Max, deadBandWidthBelowTarget: p["rope_low"], deadBandWidthAboveTarget: p["rope_high"], integralRetentionFactor: 1 - p["integral_decay"],
 		minScaleUpFraction: p["scale_up_above_pct"], minScaleDownFraction: p["scale_down_below_pct"], scaleUpMultiplier: p["scale_up_multiplier"], scaleDownMultiplier: p["scale_down_multiplier"],
 		cooldown: secondsToDuration(p["cooldown"]), delayedRates: delayBuffer[float64]{delay: config.MetricDelay}, lastScaledAt: distantPast,
 		setPointUpdateTicker: ticker{evaluationTicker.nextDueAt + secondsToDuration(p["learn"]), time.Hour},
@@ -62,7 +62,7 @@ func (c *clutchRPSScaler) NextEvaluationAt() time.Duration { return c.nextDueAt 
 func (c *clutchRPSScaler) Evaluate(state *GroupState) Decision {
 	now, n := c.nextDueAt, state.RequestedMembers
 	c.nextDueAt += c.interval
-	backlog := c.backlog.update(now, state)
+	backlog := c.backlogEstimator.update(now, state)
 	if state.ReadyMembers == 0 {
 		return Decision{Members: n, DesiredMembers: n, LimitedBy: MetricUnavailable}
 	}
@@ -78,7 +78,7 @@ func (c *clutchRPSScaler) Evaluate(state *GroupState) Decision {
 	if c.targetRatePerMember == 0 {
 		return d
 	}
-	e := distanceOutsideDeadBand(rate, c.targetRatePerMember*(1-c.deadBandBelow), c.targetRatePerMember*(1+c.deadBandAbove))
+	e := distanceOutsideDeadBand(rate, c.targetRatePerMember*(1-c.deadBandWidthBelowTarget), c.targetRatePerMember*(1+c.deadBandWidthAboveTarget))
 	c.errorIntegral = c.errorIntegral*c.integralRetentionFactor + c.controllerGain*(e+e-c.lastControlError)
 	c.lastControlError = e
 	d.DesiredMembers = c.desiredMembers(n)
@@ -112,8 +112,8 @@ func (c *clutchRPSScaler) desiredMembers(n int) int {
 }
 
 // updateSetPoint derives the target rate per member from the 75th percentile of the observed rates.
-// It also sets the controller gain so that a rate that is x % off target for one cooldown period
-// changes the group size by x %.
+// It also recomputes the controller gain. With that gain, a rate error of x % that lasts for one
+// cooldown period changes the group size by x %.
 func (c *clutchRPSScaler) updateSetPoint() {
 	const setPointQuantile = 0.75
 	setPoint := c.observedRates.quantile(setPointQuantile)
@@ -132,17 +132,17 @@ func (c *clutchRPSScaler) updateSetPoint() {
 
 // A histogram counts values of 1 or more in buckets that are each 0.5 % wide.
 type histogram struct {
-	counts [4200]int32 // covers values up to 10^9
-	total  int32
+	counts     [4200]int32 // number of values in each logarithmic bucket; the buckets cover values up to 10^9
+	totalCount int32
 }
 
 func (h *histogram) add(v float64) {
 	h.counts[min(int(math.Log(max(v, 1))/math.Log1p(0.005)), len(h.counts)-1)]++
-	h.total++
+	h.totalCount++
 }
 
 func (h *histogram) quantile(q float64) float64 {
-	remaining := int32(math.Ceil(q * float64(h.total)))
+	remaining := int32(math.Ceil(q * float64(h.totalCount)))
 	for i, n := range h.counts {
 		if remaining -= n; remaining <= 0 && n > 0 {
 			return math.Exp((float64(i) + 0.5) * math.Log1p(0.005))

@@ -2,8 +2,8 @@ package autoscale
 
 import "time"
 
-// A Config is the configuration of an autoscaler in a scenario. It is part of a Spec, so its field
-// names affect the scenario hash.
+// A Config is the configuration of an autoscaler in a scenario. Renaming a field changes the
+// scenario hash, because the Config is hashed as part of the scenario's Spec.
 type Config struct {
 	Kind        string
 	Min, Max    int
@@ -12,10 +12,10 @@ type Config struct {
 	MetricDelay time.Duration
 	Startup     time.Duration
 	Target      float64            // target metric value per member, in base units (1/s, s, records, ratio)
-	Parameters  map[string]float64 // remaining numeric parameters by name, in base units (seconds for durations)
-	Flags       map[string]bool    // boolean parameters by name
-	Words       map[string]string  // enumerated parameters by name
-	Behavior    *Behavior          `json:",omitempty"` // HPA behavior block (keda and hpa only); nil means none, which differs from a default block
+	Parameters  map[string]float64 // numeric settings specific to this kind of autoscaler, by key, in base units (seconds for durations)
+	Flags       map[string]bool    // boolean settings specific to this kind of autoscaler, by key
+	Words       map[string]string  // settings whose value is one of a fixed list of strings, by key
+	Behavior    *Behavior          `json:",omitempty"` // the HPA's behavior block (keda and hpa only); nil if there is none, which scales differently from a block of defaults
 	Also        []MetricTarget     `json:",omitempty"` // additional metrics (keda and hpa only); the largest desired group size wins
 	Steps       []ScheduleStep     `json:",omitempty"` // group sizes by time of day; used only by the "schedule" autoscaler
 }

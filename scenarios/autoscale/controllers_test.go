@@ -51,7 +51,7 @@ func TestFlinkWaitsForMetricsWindowAndDelaysScaleDown(t *testing.T) {
 	for _, c := range []struct {
 		input, processed, utilization float64
 		want                          int
-		after                         time.Duration
+		wantResizeAt                  time.Duration
 	}{
 		{110_000, 95_000, 1, 16, 5*time.Minute + 15*time.Minute},
 		{20_000, 20_000, 0.2, 4, 5*time.Minute + 15*time.Minute + time.Hour},
@@ -67,8 +67,8 @@ func TestFlinkWaitsForMetricsWindowAndDelaysScaleDown(t *testing.T) {
 			last = s.Evaluate(&v)
 			v.RequestedMembers = last.Members
 		}
-		if v.RequestedMembers != c.want || at != c.after {
-			t.Errorf("%v records/s: %d members after %v, want %d after %v", c.input, v.RequestedMembers, at, c.want, c.after)
+		if v.RequestedMembers != c.want || at != c.wantResizeAt {
+			t.Errorf("%v records/s: %d members after %v, want %d after %v", c.input, v.RequestedMembers, at, c.want, c.wantResizeAt)
 		}
 		if perMember := c.processed / 8; math.Abs(last.MetricValue-perMember) > 1 {
 			t.Errorf("it saw %v records/s a member, and there were %v", last.MetricValue, perMember)
@@ -100,7 +100,7 @@ func TestClutchIntegratesErrorOutsideDeadBand(t *testing.T) {
 func TestClutchDampsOscillation(t *testing.T) {
 	t.Parallel()
 	var c clutchScaler
-	for _, want := range []float64{1, 1, 0.125} { // gain after no action, after a scale-up, and after a scale-up and a scale-down
+	for _, want := range []float64{1, 1, 0.125} { // These are the expected gains after no scaling, after a scale-up, and after a scale-up and a scale-down.
 		if got := c.dampedGain(0); math.Abs(got-want) > 1e-12 {
 			t.Errorf("%d actions: %v, want %v", len(c.recentScaleDirections), got, want)
 		}
@@ -108,8 +108,8 @@ func TestClutchDampsOscillation(t *testing.T) {
 	}
 }
 
-// When the load rises to 1.2 times the rate that the autoscaler has learned, the group grows by 21
-// % after one cooldown period, from 20 to 24 members.
+// The autoscaler first learns the normal rate. When the load then rises to 1.2 times that rate, the
+// group grows by 21% after one cooldown period, from 20 to 24 members.
 func TestClutchRPSLearnsSetPoint(t *testing.T) {
 	t.Parallel()
 	s := New(&Config{Kind: "clutch_rps", Min: 1, Max: 100, Interval: 30 * time.Second, Parameters: map[string]float64{

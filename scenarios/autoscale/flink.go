@@ -40,18 +40,18 @@ type flinkScaler struct {
 	catchUpTime, restartTime             time.Duration
 	targetUtilization                    float64 // utilization to scale to; no scaling happens between minUtilization and maxUtilization
 	minUtilization, maxUtilization       float64
-	maxScaleDownFactor, maxScaleUpFactor float64       // largest step, as a fraction of the group size
+	maxScaleDownFactor, maxScaleUpFactor float64       // largest allowed change per rescaling, as a fraction of the group size
 	scaleDownDelay                       time.Duration // how long a scale-down is postponed
-	metricsWindow, stabilizationInterval time.Duration // averaging window; time after a rescaling in which metrics are ignored
-	catchUpLagThreshold                  time.Duration // a backlog older than this means that the group is catching up
-	maxLagForScaleDown                   time.Duration // a backlog older than this blocks scaling down
-	minScaleUpEffectiveness              float64       // scale-ups stop if the last one achieved less than this fraction of the expected capacity gain; 0 disables the check
+	metricsWindow, stabilizationInterval time.Duration // time over which metrics are averaged, and time after a rescaling in which they are ignored
+	catchUpLagThreshold                  time.Duration // the group counts as catching up if its backlog exceeds the input of this much time
+	maxLagForScaleDown                   time.Duration // scaling down is blocked if the backlog exceeds the input of this much time
+	minScaleUpEffectiveness              float64       // fraction of the expected capacity gain that a scale-up must achieve for further scale-ups to be allowed; 0 disables the check
 
 	backlogEstimator             backlogEstimator
 	delayedReadings              delayBuffer[flinkReading]
 	windowReadings               []flinkReading // readings in the metrics window
 	lastScaledAt                 time.Duration
-	pendingScaleDowns            []timestamped[int] // sizes recommended since the group first became too large
+	pendingScaleDowns            []timestamped[int] // recommended smaller group sizes that are waiting for scaleDownDelay to pass
 	capacityBeforeScaleUp        float64            // group capacity in records/s before the last scale-up
 	expectedCapacityAfterScaleUp float64            // group capacity in records/s expected from the last scale-up
 }
@@ -74,7 +74,7 @@ func newFlinkScaler(config *Config, evaluationTicker ticker) Scaler {
 
 type flinkReading struct {
 	at                       time.Duration
-	processedRate, inputRate float64 // records/s
+	processedRate, inputRate float64 // rates at which records are consumed and produced, in records/s
 	utilization              float64 // fraction of time that members were busy, 0 to 1
 	backlogRecords           float64 // records waiting to be processed
 }
@@ -182,7 +182,7 @@ func (f *flinkScaler) desiredMembers(n int, capacity, input, backlog float64, pa
 	aligned := alignToPartitions(desired, partitions, maxMembers)
 	switch {
 	case desired > n && aligned <= n || desired < n && aligned >= n || desired == n && unclamped > n && maxMembers == partitions:
-		return n, AtPartitionCount // the bounds and the rounding to a divisor of the partition count leave no step in the desired direction
+		return n, AtPartitionCount // Keep the size, because the size limits and the rounding to a divisor of the partition count cancel the change.
 	case desired < unclamped:
 		return aligned, AtMaximum
 	case desired > unclamped:
@@ -191,9 +191,10 @@ func (f *flinkScaler) desiredMembers(n int, capacity, input, backlog float64, pa
 	return aligned, NotLimited
 }
 
-// alignToPartitions returns the smallest group size from desired to maxMembers that divides the
-// partition count. If there is no such size, it returns the smallest group size with the same
-// number of partitions per member, rounded down, as a group of desired members.
+// alignToPartitions rounds a group size so that partitions are spread evenly over the members. It
+// returns the smallest size from desired to maxMembers that divides the partition count. If there
+// is none, it returns the smallest size n for which partitions/n equals partitions/desired in
+// integer division.
 func alignToPartitions(desired, partitions, maxMembers int) int {
 	for n := desired; n <= maxMembers; n++ {
 		if partitions%n == 0 {

@@ -13,8 +13,8 @@ type HistoryEntry struct {
 	Decision
 }
 
-// Add appends a decision to the history, unless it repeats the previous one.
-func (h *History) Add(at time.Duration, from int, d Decision) {
+// AddIfChanged appends a decision to the history, unless it repeats the previous one.
+func (h *History) AddIfChanged(at time.Duration, from int, d Decision) {
 	if n := len(*h); n > 0 && d.Members == from {
 		if last := &(*h)[n-1]; last.LimitedBy == d.LimitedBy && last.Members == d.Members {
 			return

@@ -12,7 +12,7 @@ type Behavior struct{ Up, Down ScalingRules }
 
 // ScalingRules holds an HPA's rules for one direction, either scaling up or scaling down.
 type ScalingRules struct {
-	Window    time.Duration // stabilizationWindowSeconds
+	Window    time.Duration // stabilization window (the HPA's stabilizationWindowSeconds)
 	Tolerance float64
 	Select    SelectPolicy
 	Policies  []ScalingPolicy
@@ -22,7 +22,7 @@ type ScalingRules struct {
 // fraction of the group.
 type ScalingPolicy struct {
 	Members int
-	Share   float64 // fraction of the group; if 0, Members applies
+	Share   float64 // allowed change per period as a fraction of the group size; if 0, the limit is Members instead
 	Period  time.Duration
 }
 
@@ -45,9 +45,9 @@ func DefaultBehavior(tolerance float64) Behavior {
 	}
 }
 
-// hpaConfigKeys returns the configuration keys of a HorizontalPodAutoscaler. All keys but the first
-// three belong to the HPA's behavior block. The autoscaler has a behavior block if a scenario sets
-// any of those keys.
+// hpaConfigKeys returns the configuration keys of a HorizontalPodAutoscaler (HPA). The keys that
+// start with scale_up_ or scale_down_ belong to the HPA's behavior block. Setting any of them in a
+// scenario gives the HPA a behavior block.
 func hpaConfigKeys() []ConfigKey {
 	return []ConfigKey{
 		withOmitDefault(newConfigKey("requests", KubernetesQuantityValue, "processors that a member's pod requests, as 500m, of which cpu is then a share", "")),
@@ -72,7 +72,7 @@ func hpaConfigKeys() []ConfigKey {
 type hpaController struct {
 	minMembers, maxMembers int
 	defaultTolerance       float64            // tolerated relative metric error in both directions, if there is no behavior block
-	behavior               *Behavior          // nil if there is no behavior block
+	behavior               *Behavior          // the HPA's behavior block, or nil if it has none
 	recentDesiredSizes     []timestamped[int] // recent desired sizes, oldest first
 	scaleUpEvents          []timestamped[int] // members added per scale-up; recorded only if the HPA has a behavior block
 	scaleDownEvents        []timestamped[int]
@@ -82,9 +82,9 @@ func newHPAController(config *Config) hpaController {
 	return hpaController{minMembers: max(1, config.Min), maxMembers: config.Max, defaultTolerance: config.Parameters["tolerance"], behavior: config.Behavior}
 }
 
-// DownscaleWindow is the scale-down stabilization window of an HPA without a behavior block
+// DownscaleStabilizationWindow is the scale-down stabilization window of an HPA without a behavior block
 // (--horizontal-pod-autoscaler-downscale-stabilization).
-const DownscaleWindow = 300 * time.Second
+const DownscaleStabilizationWindow = 300 * time.Second
 
 // isWithinTolerance reports whether the ratio of a metric to its target is too close to 1 to
 // trigger scaling.
@@ -102,7 +102,7 @@ func (h *hpaController) nextGroupSize(now time.Duration, n, desired int) (int, L
 		h.recentDesiredSizes = append(h.recentDesiredSizes, timestamped[int]{now, n})
 	}
 	switch {
-	case n == 0: // an HPA is disabled while its target is scaled to zero
+	case n == 0: // Do not scale, because Kubernetes disables an HPA whose workload has zero replicas.
 		return 0, NotLimited
 	case n > h.maxMembers:
 		return h.recordScaleEvent(now, n, h.maxMembers), AtMaximum
@@ -111,7 +111,7 @@ func (h *hpaController) nextGroupSize(now time.Duration, n, desired int) (int, L
 	}
 	stabilized, lower, upper := h.applyStabilizationWindow(now, n, desired), h.minMembers, h.maxMembers
 	if h.behavior == nil {
-		upper = min(upper, max(2*n, 4)) // Kubernetes's scaleUpLimitFactor is 2 and its scaleUpLimitMinimum is 4
+		upper = min(upper, max(2*n, 4)) // Allow at most twice the size, or 4 members (Kubernetes's scaleUpLimitFactor and scaleUpLimitMinimum).
 	} else {
 		lower, upper = max(lower, h.scaleDownLimit(now, n)), min(upper, h.scaleUpLimit(now, n))
 	}
@@ -135,13 +135,13 @@ func (h *hpaController) nextGroupSize(now time.Duration, n, desired int) (int, L
 func (h *hpaController) applyStabilizationWindow(now time.Duration, n, desired int) int {
 	h.recentDesiredSizes = pruneBefore(h.recentDesiredSizes, now-h.stabilizationWindow())
 	stabilized := desired
-	if h.behavior == nil { // use the highest recent recommendation, even if it exceeds the current group size
+	if h.behavior == nil { // Use the highest recent recommendation, even if it exceeds the current group size.
 		for _, a := range h.recentDesiredSizes {
-			if a.at >= now-DownscaleWindow {
+			if a.at >= now-DownscaleStabilizationWindow {
 				stabilized = max(stabilized, a.value)
 			}
 		}
-	} else { // clamp the current group size between the lowest and highest recent recommendations
+	} else { // Clamp the current group size between the lowest and highest recent recommendations.
 		low, high := desired, desired
 		for _, a := range h.recentDesiredSizes {
 			if a.at > now-h.behavior.Up.Window {
@@ -160,7 +160,7 @@ func (h *hpaController) applyStabilizationWindow(now time.Duration, n, desired i
 // stabilizationWindow returns how long the controller keeps recommendations.
 func (h *hpaController) stabilizationWindow() time.Duration {
 	if h.behavior == nil {
-		return DownscaleWindow
+		return DownscaleStabilizationWindow
 	}
 	return max(h.behavior.Up.Window, h.behavior.Down.Window)
 }
@@ -231,8 +231,9 @@ func (h *hpaController) membersAtPeriodStart(now time.Duration, n int, period ti
 	return n
 }
 
-// recordScaleEvent records a size change, which is kept for the longest policy period, and returns
-// the new size.
+// recordScaleEvent records a change in group size and returns the new size. The scaling policies
+// need past changes to limit the change per period, so events are kept for the longest policy
+// period.
 func (h *hpaController) recordScaleEvent(now time.Duration, from, to int) int {
 	if h.behavior == nil || from == to {
 		return to

@@ -37,13 +37,13 @@ type hpaScalingMode uint8
 
 const (
 	scaleByPodAverage   hpaScalingMode = iota + 1 // Pods and Resource metrics: the average over the ready members
-	scaleByAverageValue                           // External and Object metrics with AverageValue: one value divided among all members
+	scaleByAverageValue                           // External and Object metrics with target type AverageValue: the desired size is value/target
 	scaleByValue                                  // target type Value: the desired size is the ready members times value/target
 )
 
 // newHPAMetric builds an hpaMetric from its configuration. Processing rate and CPU usage are
-// measured per member, and all other metrics are measured for the whole group. By default, lag in
-// records is the only group-wide metric that is divided among the members.
+// measured per member, and all other metrics for the whole group. Unless metric_type is set, total
+// lag uses the HPA target type AverageValue, and the other group-wide metrics use Value.
 func newHPAMetric(config *Config, target MetricTarget) hpaMetric {
 	m := hpaMetric{gauge: gauge{metricName: target.Metric, cpuWhenBusy: config.CPUWhenBusy(), delayedReadings: delayBuffer[float64]{delay: config.MetricDelay}}, targetValue: target.Target}
 	switch target.Metric {
@@ -138,7 +138,7 @@ func (m *hpaMetric) desiredMembers(value float64, n, ready int, h *hpaController
 		return int(math.Ceil(ratio)), n > 0 && h.isWithinTolerance(ratio/float64(n))
 	case m.mode == scaleByValue:
 		return int(math.Ceil(ratio * float64(ready))), h.isWithinTolerance(ratio)
-	case ratio > 1 && ready < n: // starting pods are assumed to have zero usage
+	case ratio > 1 && ready < n: // Lower the average, because the HPA assumes zero usage for pods that are still starting.
 		ratio *= float64(ready) / float64(n)
 		return int(math.Ceil(ratio * float64(n))), ratio < 1 || h.isWithinTolerance(ratio)
 	}

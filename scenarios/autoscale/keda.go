@@ -31,21 +31,21 @@ func kedaAutoscalerKind() Kind {
 	}
 }
 
-// kedaScaler models a KEDA ScaledObject. The KEDA operator polls the trigger and activates or
-// deactivates the group, and a HorizontalPodAutoscaler (HPA) does all other scaling at its own
-// interval. The operator and the HPA read the lag through the same KEDA Kafka scaler, which keeps
-// the offsets of the previous read (pkg/scaling/executor/scale_scaledobjects.go).
+// kedaScaler models a KEDA ScaledObject. The KEDA operator polls the trigger and scales the group
+// from and to its idle size. A HorizontalPodAutoscaler (HPA) does all other scaling at its own
+// interval. Both read the lag through one shared Kafka scaler, which stores the offsets of the
+// previous read (pkg/scaling/executor/scale_scaledobjects.go).
 type kedaScaler struct {
 	lagReader                 kedaLagReader
 	queryMetric               *gauge // if not nil, KEDA scales on this queried metric instead of on consumer lag
 	delayedReadings           delayBuffer[kedaReading]
 	pollTicker, hpaSyncTicker ticker
 	hpa                       hpaController
-	isMetricTypeValue         bool // metricType Value: the HPA multiplies the group size by lag/threshold
+	isMetricTypeValue         bool // whether KEDA's metricType is Value, so that the HPA multiplies the group size by lag/threshold
 	extraMetrics              []hpaMetric
 
 	minMembers          int
-	idleMemberCount     int // idleReplicaCount, or -1 if not set
+	idleMemberCount     int // group size while the trigger is inactive (KEDA's idleReplicaCount), or -1 if not set
 	activationThreshold float64
 	cooldown            time.Duration
 	useCachedMetrics    bool // KEDA's useCachedMetrics: the HPA uses the value that the KEDA operator last polled
@@ -77,7 +77,7 @@ func newKedaScaler(config *Config, evaluationTicker ticker) Scaler {
 		k.extraMetrics = append(k.extraMetrics, newHPAMetric(config, f))
 	}
 	if config.Metric != "lag" {
-		metric := newHPAMetric(config, MetricTarget{Metric: config.Metric, Type: "value"}).gauge // a query returns one value for the whole group
+		metric := newHPAMetric(config, MetricTarget{Metric: config.Metric, Type: "value"}).gauge // Use target type "value", because a KEDA query returns one value for the whole group.
 		k.queryMetric = &metric
 	}
 	return k
@@ -124,8 +124,9 @@ func (k *kedaScaler) readTrigger(now time.Duration, state *GroupState) (kedaRead
 	return kedaReading{reportedValue: value, uncappedValue: value, activationValue: value}, ok
 }
 
-// applyActivation returns the group size after a poll by the KEDA operator, which only activates
-// and deactivates the group.
+// applyActivation returns the group size after the KEDA operator has polled the trigger. The
+// operator starts an idle group when the trigger is active, and scales the group to its idle size
+// once the trigger has been inactive for the cooldown period.
 func (k *kedaScaler) applyActivation(now time.Duration, n int) int {
 	if k.isTriggerActive {
 		k.lastActiveAt = now
@@ -167,7 +168,7 @@ func (k *kedaScaler) syncHPA(now time.Duration, state *GroupState, reading kedaR
 	d.Members, d.LimitedBy = k.hpa.nextGroupSize(now, n, recommended)
 	switch {
 	case n == 0 && k.isTriggerActive:
-		d.LimitedBy = WaitingForDataOrMembers // the next poll activates the group
+		d.LimitedBy = WaitingForDataOrMembers // The group is empty, and the KEDA operator will start its first member at the next poll.
 	case d.LimitedBy == NotLimited && isCapped && isShortOfTarget:
 		d.LimitedBy = NearPartitionCount
 	case d.LimitedBy == NotLimited && isCapped && d.Members >= recommended:
@@ -175,7 +176,7 @@ func (k *kedaScaler) syncHPA(now time.Duration, state *GroupState, reading kedaR
 	case n == 0 || d.LimitedBy == NotLimited && withinTolerance:
 		d.LimitedBy = WithinTolerance
 	case d.LimitedBy == AtMinimum && !k.isTriggerActive && k.minMembers == 0:
-		d.LimitedBy = CoolingDown // the operator scales to zero after the cooldown
+		d.LimitedBy = CoolingDown // The HPA cannot scale to zero; the KEDA operator will do that when its cooldown ends.
 	}
 	return d
 }

@@ -6,8 +6,8 @@ import "math"
 // (pkg/scalers/kafka_scaler.go).
 type kedaLagReader struct {
 	lagThreshold               float64 // KEDA's lagThreshold: the target lag per member, in records
-	resetToEarliest            bool    // offsetResetPolicy is earliest
-	countsLagFromLogStart      bool    // KEDA 2.21 and later: without a commit, lag counts from the log start offset
+	resetToEarliest            bool    // whether KEDA's offsetResetPolicy is earliest
+	countsLagFromLogStart      bool    // whether a partition without a committed offset counts lag from its log start offset (KEDA 2.21 and later)
 	scaleToZeroOnInvalidOffset bool    // KEDA's scaleToZeroOnInvalidOffset: a partition without a committed offset has no lag
 	excludePersistentLag       bool    // ignore partitions whose committed offset has not moved
 	allowIdleConsumers         bool    // allow more members than partitions
@@ -18,7 +18,7 @@ type kedaLagReader struct {
 
 // A kedaReading holds the values that a KEDA trigger reports for a group.
 type kedaReading struct {
-	reportedValue   float64 // value reported to the HPA
+	reportedValue   float64 // metric value that KEDA reports to the HPA
 	uncappedValue   float64 // metric value before it is capped according to the partition count
 	activationValue float64 // value that the operator compares with the activation threshold
 }
@@ -80,8 +80,8 @@ func (k *kedaLagReader) partitionLag(p *PartitionOffsets) int64 {
 }
 
 // capLagAtPartitionCount caps the reported lag so that the HPA does not request more members than
-// there are partitions. Like KEDA, it caps the lag rather than the group size, and it rounds
-// lag/threshold down for the comparison. The HPA rounds up, so it can still request one member too
+// there are partitions. Like KEDA, it applies the cap only if lag/threshold, rounded down, exceeds
+// the partition count. The HPA rounds lag/threshold up, so it can still request one member too
 // many.
 func (k *kedaLagReader) capLagAtPartitionCount(total, activationLag float64, partitions, lagging int) kedaReading {
 	reading := kedaReading{reportedValue: total, uncappedValue: total, activationValue: activationLag}

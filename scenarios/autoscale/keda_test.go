@@ -177,13 +177,13 @@ func TestKedaActivatesAndDeactivatesGroups(t *testing.T) {
 			return partitionsWithLag(len(partitions), 0)
 		}
 	}
-	slowScaleDown := func(a *Config) { // after 40 minutes, remove one member every 20 minutes
+	slowScaleDown := func(a *Config) { // This option makes the HPA wait 40 minutes and then remove one member every 20 minutes.
 		withDefaultHPABehavior(a)
 		a.Min = 0
 		a.Behavior.Down.Window = 40 * time.Minute
 		a.Behavior.Down.Policies = []ScalingPolicy{{Members: 1, Period: 20 * time.Minute}}
 	}
-	markers := partitionsWithLag(12, 12) // one transaction marker at the end of each partition
+	markers := partitionsWithLag(12, 12) // Each partition has a lag of 1, as if it ended in a transaction marker.
 	uncommitted := make([]PartitionOffsets, 16)
 	for i := range uncommitted {
 		uncommitted[i] = PartitionOffsets{LogEnd: 5_000_000, Committed: NotCommitted}
@@ -196,7 +196,8 @@ func TestKedaActivatesAndDeactivatesGroups(t *testing.T) {
 		at        time.Duration
 		want      int
 	}{
-		// Lag is last observed at 1:30, the cooldown ends at 6:30, and the next poll is at 7:00.
+		// Expect scaling to zero at 7 min: lag is last observed at 1.5 min, the cooldown ends at
+		// 6.5 min, and KEDA polls next at 7 min.
 		"to zero in one step, past all policies (O8)": {[]func(*Config){slowScaleDown}, 12, lagUntil(lagClearedAt, partitionsWithLag(12, 12_000)), 7 * time.Minute, 0},
 		"with a least number the policy holds (O8)": {
 			[]func(*Config){slowScaleDown, withMin(1)}, 12, lagUntil(lagClearedAt, partitionsWithLag(12, 12_000)), lagClearedAt + 40*time.Minute - 15*time.Second, 11,
@@ -220,7 +221,7 @@ func TestKedaActivatesAndDeactivatesGroups(t *testing.T) {
 // group that commits only once a minute appears to have no lag at most reads.
 func TestExcludePersistentLagHidesLagOfRarelyCommittingGroup(t *testing.T) {
 	t.Parallel()
-	for offset, wantWithLag := range map[time.Duration]int{5 * time.Second: 10, 50 * time.Second: 0} { // maps the second of each minute at which the group commits to the number of reads that see lag
+	for offset, wantWithLag := range map[time.Duration]int{5 * time.Second: 10, 50 * time.Second: 0} { // The key is the commit time within each minute, and the value is the expected number of HPA reads that see lag.
 		s, readsWithLag, reads := newTestKeda(1000, withFlagEnabled("exclude_persistent_lag")), 0, 0
 		for s.NextEvaluationAt() < 10*time.Minute {
 			committed := int64((s.NextEvaluationAt()-offset+time.Minute)/time.Minute) * 1000

@@ -8,9 +8,9 @@ type ConfigKey struct {
 	Name          string
 	Type          ValueType
 	Description   string
-	Default       string   // as written in a scenario file; "" if there is no default
-	AllowedValues []string // choices of an EnumValue key
-	OmitDefault   bool     // the key is left out of the Spec when it has its default value, so that older scenarios keep their hash
+	Default       string   // default value in the syntax of a scenario file; "" if there is no default
+	AllowedValues []string // valid values if the key's type is EnumValue
+	OmitDefault   bool     // whether a default value is left out of the parsed scenario, so that adding this key did not change scenario hashes
 }
 
 func newConfigKey(name string, valueType ValueType, doc, defaultValue string, allowed ...string) ConfigKey {

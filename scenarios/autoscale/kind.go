@@ -16,10 +16,10 @@ type Kind struct {
 	SupportedMetrics  []string    // names of the metrics that this kind of autoscaler can track; nil if it uses none
 	DefaultMetric     string      // metric tracked by default; "" if the scenario must name a metric
 	TargetConfigKey   string      // configuration key that holds the per-member target value; "" if there is none
-	CanScaleToZero    bool        // can stop the last member and start the first
+	CanScaleToZero    bool        // whether the autoscaler can scale a group down to zero members and back up
 	DefaultMaxMembers int         // default maximum group size; 0 if the scenario must set one
-	UsesHPA           bool        // scales through an HPA, which has a behavior block and additional metrics
-	UsesOffsets       bool        // reads partition offsets regardless of the metric
+	UsesHPA           bool        // whether the autoscaler scales through a Kubernetes HPA, and so accepts a behavior block and additional metrics
+	UsesOffsets       bool        // whether the autoscaler reads partition offsets even if its metric is not a lag metric
 	ConfigKeys        []ConfigKey // configuration keys in addition to those that every autoscaler accepts
 	newScaler         func(config *Config, c ticker) Scaler
 }
@@ -65,9 +65,10 @@ func (c *Config) TargetKeyAndValue() (key string, value float64) {
 // implemented can only be parsed.
 func (k *Kind) IsImplemented() bool { return k.newScaler != nil }
 
-// NewForGroup returns the autoscaler of a consumer group. When the autoscaler started is unknown,
-// so its first evaluation is at a random time within the first evaluation interval. That time
-// depends only on the seed and the group name, so it is the same in every simulation model.
+// NewForGroup returns the autoscaler of a consumer group. Its first evaluation is at a random time
+// within the first evaluation interval, because a real autoscaler's timer has an arbitrary phase.
+// That time depends only on the seed and the group name, so it is the same in every simulation
+// model.
 func NewForGroup(group string, config *Config, seed uint64) Scaler {
 	phase := rng.New(seed, "group/"+group, "autoscaler")
 	return New(config, phase.UniformDuration(0, config.Interval))

@@ -41,8 +41,8 @@ func defaultTargetTrackingParameters() map[string]float64 {
 }
 
 // Saturated members process only 1.19 times the target rate, however high the load is, so the group
-// grows slowly. During a cooldown, the previous scale-out counts toward the next one. For example,
-// 13 members times 1.19 calls for 3 more, but 2 were already added, so only 1 is added.
+// grows slowly. During a cooldown, the autoscaler subtracts the previous scale-out from the next
+// one. For example, a group of 12 members needs 3 more, but 2 were just added, so it gets only 1.
 func TestTargetTrackingScaleOutIsLimitedBySaturatedMetric(t *testing.T) {
 	t.Parallel()
 	got, at := simulateLoad(newThroughputScaler("target_tracking", defaultTargetTrackingParameters()), 10, 20*time.Minute, func(time.Duration) float64 { return 49_800 })
@@ -148,7 +148,8 @@ func TestScheduleRepeatsDaily(t *testing.T) {
 	}
 }
 
-// A delayed metric reports the value from the time it was sampled.
+// With a metric delay, the autoscaler sees the value that was measured that long ago, and no value
+// at first.
 func TestMetricDelayYieldsOlderValues(t *testing.T) {
 	t.Parallel()
 	s := New(&Config{
@@ -168,7 +169,7 @@ func TestMetricDelayYieldsOlderValues(t *testing.T) {
 	}
 }
 
-// A simulated day has thousands of evaluations, so they must not allocate.
+// Evaluate must not allocate memory, because it runs thousands of times per simulated day.
 func TestEvaluateDoesNotAllocate(t *testing.T) {
 	v := GroupState{RequestedMembers: 40, ReadyMembers: 40, Partitions: partitionsWithLag(1000, 45_000), ProcessedRecordsPerSecond: 38_000, Utilization: 0.5}
 	for name, s := range map[string]Scaler{
@@ -226,9 +227,9 @@ func TestHPAScalesOnEachMetric(t *testing.T) {
 	}
 }
 
-// An external metric is either divided among the members or compared directly with its target. Of
-// several metrics, the one that calls for the most members wins. The HPA does not scale down while
-// a metric is unavailable.
+// An HPA divides an external metric among the members (type average_value) or compares it directly
+// with its target (type value). With several metrics, the HPA uses the largest desired group size.
+// It does not scale down while a metric is unavailable.
 func TestHPAHonorsMetricTypesAndPicksLargestDesiredSize(t *testing.T) {
 	t.Parallel()
 	v := GroupState{RequestedMembers: 4, ReadyMembers: 4, Partitions: partitionsWithLag(3, 6000), OldestRecordAge: 90 * time.Second, ProcessedRecordsPerSecond: 4000, Utilization: 0.9}

@@ -11,7 +11,7 @@ func managedFlinkAutoscalerKind() Kind {
 // managedFlinkScaler doubles the group size after 15 minutes of high CPU usage, and halves it after six
 // hours of very low usage.
 type managedFlinkScaler struct {
-	ticker                                            // triggers one evaluation, and so one CPU data point, per minute
+	ticker                                            // schedules the evaluations, at most one per minute; each yields one CPU data point
 	cpuGauge                                          gauge
 	minMembers, maxMembers                            int
 	consecutiveHighCPUPoints, consecutiveLowCPUPoints int // consecutive data points with high and with low CPU usage

@@ -62,7 +62,7 @@ type gauge struct {
 // read returns the delayed value of the metric, or false if none is available.
 func (g *gauge) read(now time.Duration, state *GroupState) (float64, bool) {
 	ready := float64(state.ReadyMembers)
-	if state.ReadyMembers == 0 && (g.metricName == "lag" || g.metricName == "records_per_second" || g.metricName == "cpu") { // per-member metrics need a ready member
+	if state.ReadyMembers == 0 && (g.metricName == "lag" || g.metricName == "records_per_second" || g.metricName == "cpu") { // Report no value, because a per-member metric is undefined without a ready member.
 		return 0, false
 	}
 	var value float64

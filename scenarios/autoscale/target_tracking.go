@@ -29,18 +29,18 @@ type targetTrackingScaler struct {
 	ticker
 	metric                                        gauge
 	minMembers, maxMembers                        int
-	targetValue, lowAlarmFraction                 float64 // the low alarm's threshold is lowAlarmFraction times targetValue
+	targetValue, lowAlarmFraction                 float64 // target of the metric, and the fraction of that target below which the scale-in alarm fires
 	dataPointsForHighAlarm, dataPointsForLowAlarm int
 	scaleOutCooldown                              time.Duration
 	scaleInCooldown                               time.Duration
 
-	dataPointTicker                                     ticker        // fires when the current data point is complete
+	dataPointTicker                                     ticker        // fires at the end of each period over which the metric is averaged into a data point
 	metricSampleSum, metricSampleCount                  float64       // sum and number of the metric samples in the current data point
 	lastDataPoint                                       float64       // value of the last complete data point
 	consecutiveHighDataPoints, consecutiveLowDataPoints int           // consecutive high and low data points so far
 	lastLimitReason                                     LimitReason   // what limited the scaling decision at the last complete data point
 	nextScaleOutAt, nextScaleInAt                       time.Duration // when the scale-out and scale-in cooldowns end
-	membersAddedByLastScaleOut                          int           // size of the scale-out that began the current cooldown
+	membersAddedByLastScaleOut                          int           // number of members added by the scale-out that began the current cooldown
 }
 
 func newTargetTrackingScaler(config *Config, evaluationTicker ticker) Scaler {
@@ -66,9 +66,10 @@ func (t *targetTrackingScaler) Evaluate(state *GroupState) Decision {
 	if !ok || isPointComplete && t.metricSampleCount == 0 {
 		return Decision{Members: n, DesiredMembers: n, LimitedBy: MetricUnavailable}
 	}
-	// Starting members count toward the requested capacity, but not toward the metric.
+	// Base the desired size on the ready members, because members that are still starting do not
+	// contribute to the metric.
 	ready := min(state.ReadyMembers, n)
-	if !isPointComplete { // alarms are evaluated once per data point
+	if !isPointComplete { // Keep the group size, because the alarms are evaluated only when a data point is complete.
 		return Decision{Members: n, MetricValue: t.lastDataPoint, DesiredMembers: t.desiredMembers(ready), LimitedBy: t.lastLimitReason}
 	}
 	t.finishDataPoint()
@@ -88,9 +89,9 @@ func (t *targetTrackingScaler) evaluateAlarms(now time.Duration, n, ready int) D
 	allowed := min(max(d.DesiredMembers, t.minMembers), t.maxMembers)
 	switch {
 	case t.lastDataPoint > t.targetValue:
-		// AWS "won't increase the desired capacity again unless either a larger scale out is
-		// triggered or the cooldown period ends". The members added by the previous scale-out count
-		// toward the larger one (application-auto-scaling-target-tracking, Cooldown period).
+		// During the cooldown, add only the members that exceed the previous scale-out. AWS "won't
+		// increase the desired capacity again unless either a larger scale out is triggered or the
+		// cooldown period ends" (application-auto-scaling-target-tracking, Cooldown period).
 		step := d.DesiredMembers - ready
 		if now < t.nextScaleOutAt {
 			allowed = min(n+step-t.membersAddedByLastScaleOut, t.maxMembers)
@@ -108,11 +109,11 @@ func (t *targetTrackingScaler) evaluateAlarms(now time.Duration, n, ready int) D
 				d.LimitedBy = CoolingDown
 			}
 			t.membersAddedByLastScaleOut = step
-			t.nextScaleOutAt, t.nextScaleInAt = now+t.scaleOutCooldown, now+t.scaleOutCooldown // a scale-out replaces any scale-in cooldown
+			t.nextScaleOutAt, t.nextScaleInAt = now+t.scaleOutCooldown, now+t.scaleOutCooldown // Start the scale-out cooldown, which also replaces any running scale-in cooldown.
 		}
 	case t.lastDataPoint < t.lowAlarmFraction*t.targetValue:
 		switch {
-		case d.DesiredMembers >= n && ready == n: // the excess capacity is less than one member
+		case d.DesiredMembers >= n && ready == n: // Keep the group size, because the excess capacity is less than one member.
 		case t.consecutiveLowDataPoints < t.dataPointsForLowAlarm || ready < n:
 			d.LimitedBy = WaitingForDataOrMembers
 		case allowed >= n:

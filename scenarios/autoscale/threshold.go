@@ -30,10 +30,10 @@ type thresholdScaler struct {
 	scaleUpAbove, scaleDownBelow           float64
 	minMembers, maxMembers                 int
 	membersPerScaleUp, membersPerScaleDown int
-	requiredThresholdCrossings             int    // how many recent samples must cross a threshold
+	requiredThresholdCrossings             int    // number of recent metric samples that must cross a threshold to trigger scaling
 	wasAboveThreshold, wasBelowThreshold   []bool // ring buffers: whether each recent metric sample crossed the scale-up or scale-down threshold
 	evaluationCount                        int
-	scaleUpCooldown, scaleDownCooldown     time.Duration // measured from the last scaling action in either direction
+	scaleUpCooldown, scaleDownCooldown     time.Duration // minimum time from the last scaling action, in either direction, to the next scale-up or scale-down
 	lastScaledAt                           time.Duration // time of the last scaling action
 }
 
@@ -83,7 +83,7 @@ func (t *thresholdScaler) Evaluate(state *GroupState) Decision {
 		d.LimitedBy = CoolingDown
 	default:
 		d.Members, d.LimitedBy, t.lastScaledAt = allowed, clampReason(d.DesiredMembers, allowed), now
-		clear(t.wasAboveThreshold) // the metric samples were taken at the old group size
+		clear(t.wasAboveThreshold) // Discard the metric history, because it was measured at the old group size.
 		clear(t.wasBelowThreshold)
 	}
 	return d

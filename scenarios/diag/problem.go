@@ -8,9 +8,9 @@ import "fmt"
 type Problem struct {
 	File         string
 	Line, Column int      // position in the file, starting at 1
-	Message      string   // describes the problem and how to correct it
-	Planes       ModelSet // models that do not support the feature; set only in Spec.Unsupported
-	Doubt        bool     // marks a warning about ambiguous input, which reports show first
+	Message      string   // text that describes the problem and how to correct it
+	Planes       ModelSet // simulation models that do not support the feature that the problem names; set only in Spec.Unsupported
+	Doubt        bool     // true for a warning about ambiguous input; reports show such warnings first
 }
 
 // Error formats the problem as one line: FILE:LINE:COL: MESSAGE.

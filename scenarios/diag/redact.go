@@ -25,8 +25,8 @@ func secretKeywords() []string {
 	}
 }
 
-// IsSecret reports whether text is or contains the name of a secret setting, such as a password.
-func IsSecret(text string) bool {
+// ContainsSecretSettingName reports whether text is or contains the name of a secret setting, such as a password.
+func ContainsSecretSettingName(text string) bool {
 	lower := strings.ToLower(text)
 	return slices.ContainsFunc(secretKeywords(), func(word string) bool { return strings.Contains(lower, word) })
 }
@@ -34,7 +34,7 @@ func IsSecret(text string) bool {
 // RedactLines hides secrets in plain text. On each line, it finds the first secret setting whose
 // value is not yet redacted, and replaces that value and the rest of the line with the placeholder.
 func RedactLines(text string) string {
-	if !IsSecret(text) {
+	if !ContainsSecretSettingName(text) {
 		return text
 	}
 	words := strings.ReplaceAll(strings.Join(secretKeywords(), "|"), ".", `\.`)
@@ -54,14 +54,14 @@ func RedactLines(text string) string {
 // RedactYAML returns the text of a scenario or an override value with its secrets redacted,
 // including those in comments. Line numbers are preserved.
 func RedactYAML(text string) (redacted string) {
-	if !IsSecret(text) {
+	if !ContainsSecretSettingName(text) {
 		return text
 	}
 	if len(text) > yamltree.MaxSourceBytes {
 		return RedactLines(text)
 	}
 	defer func() {
-		if recover() != nil { // the YAML library can panic on malformed input
+		if recover() != nil { // Fall back to line-based redaction, because the YAML library can panic on malformed input.
 			redacted = RedactLines(text)
 		}
 	}()
@@ -71,11 +71,11 @@ func RedactYAML(text string) (redacted string) {
 	r := &redactor{lines: strings.Split(text, "\n")}
 	for _, tk := range tokens {
 		switch {
-		case tk.Type == token.CommentType && IsSecret(tk.Value):
+		case tk.Type == token.CommentType && ContainsSecretSettingName(tk.Value):
 			r.advanceTo(tk.Position.Line-1, tk.Position.Column-1, true)
 			r.out.WriteString(RedactLines(string(r.restOfLine)))
 			r.advanceTo(tk.Position.Line-1, math.MaxInt, false)
-		case tk.Type == token.MappingValueType && tk.Prev != nil && tk.Next != nil && IsSecret(tk.Prev.Value):
+		case tk.Type == token.MappingValueType && tk.Prev != nil && tk.Next != nil && ContainsSecretSettingName(tk.Prev.Value):
 			r.redactValue(tk.Next)
 		}
 	}
@@ -87,7 +87,7 @@ func RedactYAML(text string) (redacted string) {
 type redactor struct {
 	lines      []string
 	out        strings.Builder
-	lineIndex  int    // index of the current line, from 0
+	lineIndex  int    // zero-based index of the input line that is being read
 	restOfLine []rune // unread remainder of the current line
 	column     int    // column at which the unread remainder of the line begins
 }
@@ -128,7 +128,7 @@ func (r *redactor) redactValue(value *token.Token) {
 	case token.MappingStartType, token.SequenceStartType, token.SequenceEntryType, token.CollectEntryType, token.MappingEndType,
 		token.SequenceEndType, token.CommentType, token.DocumentHeaderType, token.DocumentEndType:
 		return
-	case token.LiteralType, token.FoldedType: // a block scalar's text is in a separate token
+	case token.LiteralType, token.FoldedType: // Skip one more token, because the lexer puts a block scalar's text in a separate token.
 		for next != nil && next.Type == token.CommentType {
 			next = next.Next
 		}
@@ -137,7 +137,7 @@ func (r *redactor) redactValue(value *token.Token) {
 		}
 	}
 	if next != nil && next.Type == token.MappingValueType {
-		return // the token is the next key, so the value is empty
+		return // There is no value to redact, because the token is already the next key.
 	}
 	at := value.Position
 	r.advanceTo(at.Line-1, at.Column-1, true)
@@ -147,7 +147,7 @@ func (r *redactor) redactValue(value *token.Token) {
 		r.advanceTo(len(r.lines), 0, false)
 	case next.Type != token.CommentType:
 		r.advanceTo(next.Position.Line-1, next.Position.Column-1, false)
-	case next.Position.Line == at.Line: // also drop a comment on the same line
+	case next.Position.Line == at.Line: // Remove the secret value together with the comment that follows it on the same line.
 		r.advanceTo(at.Line-1, math.MaxInt, false)
 	default:
 		r.advanceTo(next.Position.Line-1, 0, false)

@@ -25,7 +25,7 @@ func nearestCandidate(name string, candidates []string) string {
 	best, distance := "", 0
 	for _, c := range candidates {
 		if best != "" && max(len(c)-len(name), len(name)-len(c)) >= distance {
-			continue // the length difference is a lower bound of the edit distance
+			continue // Skip a candidate whose length difference alone is at least the best distance so far.
 		}
 		if d := EditDistance(name, c); best == "" || d < distance {
 			best, distance = c, d
@@ -43,7 +43,7 @@ const maxEditDistanceInputBytes = 100
 // substring edited twice.
 func EditDistance(a, b string) int {
 	a, b = a[:min(len(a), maxEditDistanceInputBytes)], b[:min(len(b), maxEditDistanceInputBytes)]
-	for len(a) > 0 && len(b) > 0 && a[0] == b[0] { // a common prefix does not change the distance
+	for len(a) > 0 && len(b) > 0 && a[0] == b[0] { // Strip the common prefix, because it does not affect the edit distance.
 		a, b = a[1:], b[1:]
 	}
 	for len(a) > 0 && len(b) > 0 && a[len(a)-1] == b[len(b)-1] {

@@ -15,19 +15,20 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
-// A clusterFile holds what was inferred from a cluster's configuration file, in order to generate a
+// A clusterConfigFile holds what was inferred from a cluster's configuration file, in order to generate a
 // scenario that refers to the file.
-type clusterFile struct {
+type clusterConfigFile struct {
 	path                  string   // path of the configuration file, relative to the generated scenario
-	isManifest            bool     // a Strimzi manifest rather than server.properties
+	isManifest            bool     // whether the file is a Strimzi manifest rather than a server.properties file
 	brokerCount           int      // broker count to write into the scenario; 0 if the configuration file already specifies it
 	rackCount             int      // rack count to write into the scenario; 0 if none is needed
 	controllerCount       int      // number of dedicated controllers; 0 if the brokers are also controllers
-	brokerConfigOverrides []string // replacement values for broker settings that are not modeled
+	brokerConfigOverrides []string // "key: value" overrides for broker settings whose values the simulator does not support
 	replicationFactor     int      // replication factor of the placeholder topic, which is generated if the file defines no topics
-	hasTopics             bool     // the manifest also defines topics
+	hasTopics             bool     // whether the manifest defines KafkaTopic resources
 	topicNames            []string // names of the manifest's topics, once parsed
-	// topicConfigOverrides holds replacement values for topic settings that are not modeled.
+	// topicConfigOverrides holds "key: value" overrides for topic settings whose values the
+	// simulator does not support.
 	topicConfigOverrides []string
 }
 
@@ -35,7 +36,7 @@ type clusterFile struct {
 // it from running. path is the name by which the scenario refers to the file, target is the
 // scenario's own path, and read loads the files that the scenario references.
 func Generate(path, target string, source []byte, read parse.ReadFile) ([]byte, []scenario.Problem) {
-	f := clusterFile{path: path, isManifest: IsManifest(source), replicationFactor: 3}
+	f := clusterConfigFile{path: path, isManifest: IsManifest(source), replicationFactor: 3}
 	if f.isManifest {
 		f.hasTopics = regexp.MustCompile(`\bkind["']?\s*:\s*["']?KafkaTopic\b`).Match(yamltree.NormalizeText(source))
 	} else {
@@ -48,7 +49,7 @@ func Generate(path, target string, source []byte, read parse.ReadFile) ([]byte, 
 		case len(problems) > 0 && !f.applySuggestedFixes(problems, text):
 			return text, problems
 		case len(problems) > 0:
-		case f.hasTopics && f.topicNames == nil: // collect the topic names, so that the next draft can add a producer and a consumer
+		case f.hasTopics && f.topicNames == nil: // Collect the topic names, so that the next draft can add a producer and a consumer.
 			for i := range spec.Topics {
 				f.topicNames = append(f.topicNames, spec.Topics[i].Name)
 			}
@@ -62,7 +63,7 @@ func Generate(path, target string, source []byte, read parse.ReadFile) ([]byte, 
 
 // applySuggestedFixes adjusts the draft to resolve the problems found in its text. It reports
 // whether it changed anything.
-func (f *clusterFile) applySuggestedFixes(problems []scenario.Problem, text []byte) (changed bool) {
+func (f *clusterConfigFile) applySuggestedFixes(problems []scenario.Problem, text []byte) (changed bool) {
 	topicsLine := bytes.Count(text[:max(0, bytes.Index(text, []byte("\ntopics:")))], []byte("\n")) + 2 // line number of the topics key
 	for _, p := range problems {
 		overrides := &f.brokerConfigOverrides
@@ -74,11 +75,11 @@ func (f *clusterFile) applySuggestedFixes(problems []scenario.Problem, text []by
 		case suggestion != nil && !slices.Contains(*overrides, suggestion[1]):
 			*overrides = append(*overrides, suggestion[1])
 		case f.brokerCount == 0 && strings.Contains(p.Message, "write brokers: 3"):
-			f.brokerCount = 3 // the manifest has no broker count, because its node pools are defined in another file
+			f.brokerCount = 3 // Assume three brokers, because the manifest's node pools are defined in another file.
 		case f.replicationFactor > 1 && !f.hasTopics && strings.HasPrefix(p.Message, "replication_factor: "):
-			f.replicationFactor-- // the cluster has too few brokers
+			f.replicationFactor-- // Lower the replication factor, because the cluster has too few brokers for it.
 		case f.hasTopics && strings.HasPrefix(p.Message, "topics has no entry"):
-			f.hasTopics = false // the manifest has only Kafka's internal topics
+			f.hasTopics = false // Use a placeholder topic instead, because the manifest defines only Kafka's internal topics.
 		default:
 			continue
 		}
@@ -88,7 +89,7 @@ func (f *clusterFile) applySuggestedFixes(problems []scenario.Problem, text []by
 }
 
 // formatTopicsImportLine returns the scenario line that imports the topics of the manifest.
-func (f *clusterFile) formatTopicsImportLine() string {
+func (f *clusterConfigFile) formatTopicsImportLine() string {
 	config := ""
 	if len(f.topicConfigOverrides) > 0 {
 		config = ", config: {" + strings.Join(f.topicConfigOverrides, ", ") + "}"
@@ -103,9 +104,9 @@ func IsManifest(source []byte) bool {
 
 // inferNodeCounts estimates the number of brokers, controllers and racks from a broker's settings,
 // using the controller quorum voters and the default replication factor.
-func (f *clusterFile) inferNodeCounts(settings string) {
+func (f *clusterConfigFile) inferNodeCounts(settings string) {
 	setting := func(name string) string {
-		envPattern := `(export[ \t]+)?KAFKA_(CFG_)?` + strings.ToUpper(strings.ReplaceAll(name, ".", "_")) // the setting as a container environment variable
+		envPattern := `(export[ \t]+)?KAFKA_(CFG_)?` + strings.ToUpper(strings.ReplaceAll(name, ".", "_")) // Also match the setting's name as a container environment variable, such as KAFKA_PROCESS_ROLES.
 		found := regexp.MustCompile(`(?m)^[ \t]*(`+regexp.QuoteMeta(name)+`|`+envPattern+`)[ \t]*[=: \t][ \t]*(.*?)[ \t\r]*$`).FindAllStringSubmatch(settings, -1)
 		if len(found) == 0 {
 			return ""
@@ -116,15 +117,15 @@ func (f *clusterFile) inferNodeCounts(settings string) {
 		return len(strings.FieldsFunc(setting(name), func(c rune) bool { return c == ',' }))
 	}
 	const defaultCount = 3
-	replicationFactor, _ := strconv.Atoi(setting("default.replication.factor")) // 0 if the setting is absent
+	replicationFactor, _ := strconv.Atoi(setting("default.replication.factor")) // Ignore the error, so that a missing setting yields 0.
 	servers := listLength("controller.quorum.bootstrap.servers")
-	f.brokerCount, f.controllerCount = max(defaultCount, replicationFactor), max(defaultCount, servers) // assume at least three controllers, because one bootstrap address may serve all of them
+	f.brokerCount, f.controllerCount = max(defaultCount, replicationFactor), max(defaultCount, servers) // Assume at least three brokers and three controllers; a single bootstrap address may stand for several controllers.
 	if voters := max(listLength("controller.quorum.voters"), listLength("zookeeper.connect")); voters > 0 {
 		f.controllerCount, servers = voters, voters
 	}
 	if roles := setting("process.roles"); strings.Contains(roles, "broker") && strings.Contains(roles, "controller") {
 		f.controllerCount = 0
-		if servers > 0 { // if no controller addresses are set, they are in another file, so keep the default broker count
+		if servers > 0 { // In combined mode, use one broker per listed controller. Without such a list, keep the default broker count.
 			f.brokerCount = max(servers, replicationFactor)
 		}
 	}
@@ -133,7 +134,7 @@ func (f *clusterFile) inferNodeCounts(settings string) {
 
 // renderScenario returns the scenario as YAML. Lines with values that the file cannot provide are
 // marked for the user to adapt.
-func (f *clusterFile) renderScenario() []byte {
+func (f *clusterConfigFile) renderScenario() []byte {
 	var out bytes.Buffer
 	line := func(format string, args ...any) { fmt.Fprintf(&out, format+"\n", args...) }
 	line("# What this cluster loses when a leader dies, and for how long it stalls.")

@@ -8,7 +8,7 @@ import (
 // A settingAlias is another client library's name for a Kafka setting.
 type settingAlias struct {
 	clientLibrary, name string
-	kafkaName           string // "" if Kafka's Java client has no equivalent
+	kafkaName           string // name of the equivalent setting in Kafka's Java client; "" if there is none
 	conversionNote      string
 }
 

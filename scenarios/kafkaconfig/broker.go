@@ -11,52 +11,52 @@ import (
 // to its field. New fields are tagged omitempty and are left out of the scenario hash at their
 // default value, so that existing hashes do not change.
 type BrokerConfig struct {
-	ReplicaFetchers          int
-	ReplicaFetchWaitMax      time.Duration
-	ReplicaFetchMinBytes     unit.Bytes
-	ReplicaFetchMaxBytes     unit.Bytes // fetch size limit per partition (replica.fetch.max.bytes)
-	ReplicaFetchResponseMax  unit.Bytes
-	ReplicaFetchBackoff      time.Duration
-	ReplicaLagTimeMax        time.Duration
-	ReplicaSocketTimeout     time.Duration
-	HWCheckpointInterval     time.Duration
-	HeartbeatInterval        time.Duration
-	SessionTimeout           time.Duration
-	AutoLeaderRebalance      bool
-	LeaderImbalanceInterval  time.Duration
-	UncleanElectionInterval  time.Duration
-	ControlledShutdown       bool
-	QuorumElectionTimeout    time.Duration
-	QuorumFetchTimeout       time.Duration
-	QuorumAppendLinger       time.Duration
-	NetworkThreads           int
-	IOThreads                int
-	RecoveryThreads          int
-	OffsetsPartitions        int
-	OffsetsReplicationFactor int
-	OffsetsCommitTimeout     time.Duration
-	GroupInitialRebalance    time.Duration
-	GroupMinSessionTimeout   time.Duration
-	GroupMaxSessionTimeout   time.Duration
-	OffsetsMinInsyncReplicas int           // the cluster's min.insync.replicas, which __consumer_offsets inherits
-	OffsetsUncleanElection   bool          // the cluster's unclean.leader.election.enable
-	RegistrationTimeout      time.Duration `json:",omitempty"`
-	OffsetsFlushMessages     int64         `json:",omitempty"` // the cluster's log.flush.interval.messages; Unbounded by default
-	OffsetsFlushTime         time.Duration `json:",omitempty"` // the cluster's log.flush.interval.ms; Forever by default
-	FlushCheckInterval       time.Duration `json:",omitempty"`
-	TransactionTimeoutMax    time.Duration `json:",omitempty"`
-	TransactionsReplicated   int           `json:",omitempty"` // replication factor of __transaction_state
-	TransactionsMinISR       int           `json:",omitempty"`
-	TransactionsPartitions   int           `json:",omitempty"`
-	OffsetsRetention         time.Duration `json:"-"` // offsets.retention.minutes; used only for a warning, not simulated
-	TransactionCheckInterval time.Duration `json:",omitempty"`
-	RetentionCheckInterval   time.Duration
-	ConsumerHeartbeat        time.Duration       `json:",omitempty"` // heartbeat interval of groups that use the KIP-848 consumer protocol
-	ConsumerSession          time.Duration       `json:",omitempty"`
-	ConsumerAssignment       time.Duration       `json:",omitempty"`
-	ConsumerBounds           [3][2]time.Duration `json:"-"` // minimum and maximum of ConsumerHeartbeat, ConsumerSession and ConsumerAssignment
-	QuotaWindows             int                 `json:",omitempty"`
-	QuotaWindow              time.Duration       `json:",omitempty"`
+	ReplicaFetchers              int
+	ReplicaFetchWaitMax          time.Duration
+	ReplicaFetchMinBytes         unit.Bytes
+	ReplicaFetchMaxBytes         unit.Bytes // fetch size limit per partition (replica.fetch.max.bytes)
+	ReplicaFetchResponseMax      unit.Bytes
+	ReplicaFetchBackoff          time.Duration
+	ReplicaLagTimeMax            time.Duration
+	ReplicaSocketTimeout         time.Duration
+	HWCheckpointInterval         time.Duration
+	HeartbeatInterval            time.Duration
+	SessionTimeout               time.Duration
+	AutoLeaderRebalance          bool
+	LeaderImbalanceInterval      time.Duration
+	UncleanElectionInterval      time.Duration
+	ControlledShutdown           bool
+	QuorumElectionTimeout        time.Duration
+	QuorumFetchTimeout           time.Duration
+	QuorumAppendLinger           time.Duration
+	NetworkThreads               int
+	IOThreads                    int
+	RecoveryThreads              int
+	OffsetsPartitions            int
+	OffsetsReplicationFactor     int
+	OffsetsCommitTimeout         time.Duration
+	GroupInitialRebalance        time.Duration
+	GroupMinSessionTimeout       time.Duration
+	GroupMaxSessionTimeout       time.Duration
+	OffsetsMinInsyncReplicas     int           // the cluster's min.insync.replicas, which __consumer_offsets inherits
+	OffsetsUncleanElection       bool          // the cluster's unclean.leader.election.enable, which __consumer_offsets inherits
+	RegistrationTimeout          time.Duration `json:",omitempty"`
+	OffsetsFlushMessages         int64         `json:",omitempty"` // the cluster's log.flush.interval.messages, which __consumer_offsets inherits; Unbounded by default
+	OffsetsFlushTime             time.Duration `json:",omitempty"` // the cluster's log.flush.interval.ms, which __consumer_offsets inherits; Forever by default
+	FlushCheckInterval           time.Duration `json:",omitempty"`
+	TransactionTimeoutMax        time.Duration `json:",omitempty"`
+	TransactionsReplicated       int           `json:",omitempty"` // replication factor of __transaction_state
+	TransactionsMinISR           int           `json:",omitempty"`
+	TransactionsPartitions       int           `json:",omitempty"`
+	OffsetsRetention             time.Duration `json:"-"` // offsets.retention.minutes; used only for a warning, not simulated
+	TransactionCheckInterval     time.Duration `json:",omitempty"`
+	RetentionCheckInterval       time.Duration
+	ConsumerHeartbeat            time.Duration       `json:",omitempty"` // heartbeat interval of groups that use the KIP-848 consumer protocol
+	ConsumerSession              time.Duration       `json:",omitempty"`
+	ConsumerAssignment           time.Duration       `json:",omitempty"`
+	ConsumerProtocolTimingBounds [3][2]time.Duration `json:"-"` // allowed minimum and maximum of the KIP-848 heartbeat interval, session timeout and assignment interval
+	QuotaWindows                 int                 `json:",omitempty"`
+	QuotaWindow                  time.Duration       `json:",omitempty"`
 	// ReplicaDeleteDelay is how long a replica still occupies a broker's disk after it was
 	// reassigned to another broker. It is always the cluster's log.segment.delete.delay.ms, and
 	// topic settings do not override it (LogManager.deleteLogs).
@@ -79,12 +79,12 @@ func BrokerSettingRules(c *BrokerConfig) []SettingRule {
 		{"controller.quorum.fetch.timeout.ms", "2000", "for how long the active controller may not respond before another one is elected", bindMillis(intRangeAtLeast(1), &c.QuorumFetchTimeout)},
 		{"group.consumer.assignment.interval.ms", "1000", "in the consumer protocol: how soon partitions are assigned again after the last time; releases before 4.3 do not wait", bindMillis(intRangeAtLeast(0), &c.ConsumerAssignment)},
 		{"group.consumer.heartbeat.interval.ms", "5000", "how often its members tell that they live, and hear of their partitions", bindMillis(intRangeAtLeast(1), &c.ConsumerHeartbeat)},
-		{"group.consumer.max.assignment.interval.ms", "15000", "the longest group.consumer.assignment.interval.ms", bindMillis(intRangeAtLeast(0), &c.ConsumerBounds[2][1])},
-		{"group.consumer.max.heartbeat.interval.ms", "15000", "the longest group.consumer.heartbeat.interval.ms", bindMillis(intRangeAtLeast(1), &c.ConsumerBounds[0][1])},
-		{"group.consumer.max.session.timeout.ms", "60000", "the longest group.consumer.session.timeout.ms", bindMillis(intRangeAtLeast(1), &c.ConsumerBounds[1][1])},
-		{"group.consumer.min.assignment.interval.ms", "0", "the shortest group.consumer.assignment.interval.ms", bindMillis(intRangeAtLeast(0), &c.ConsumerBounds[2][0])},
-		{"group.consumer.min.heartbeat.interval.ms", "5000", "the shortest group.consumer.heartbeat.interval.ms", bindMillis(intRangeAtLeast(1), &c.ConsumerBounds[0][0])},
-		{"group.consumer.min.session.timeout.ms", "45000", "the shortest group.consumer.session.timeout.ms", bindMillis(intRangeAtLeast(1), &c.ConsumerBounds[1][0])},
+		{"group.consumer.max.assignment.interval.ms", "15000", "the longest group.consumer.assignment.interval.ms", bindMillis(intRangeAtLeast(0), &c.ConsumerProtocolTimingBounds[2][1])},
+		{"group.consumer.max.heartbeat.interval.ms", "15000", "the longest group.consumer.heartbeat.interval.ms", bindMillis(intRangeAtLeast(1), &c.ConsumerProtocolTimingBounds[0][1])},
+		{"group.consumer.max.session.timeout.ms", "60000", "the longest group.consumer.session.timeout.ms", bindMillis(intRangeAtLeast(1), &c.ConsumerProtocolTimingBounds[1][1])},
+		{"group.consumer.min.assignment.interval.ms", "0", "the shortest group.consumer.assignment.interval.ms", bindMillis(intRangeAtLeast(0), &c.ConsumerProtocolTimingBounds[2][0])},
+		{"group.consumer.min.heartbeat.interval.ms", "5000", "the shortest group.consumer.heartbeat.interval.ms", bindMillis(intRangeAtLeast(1), &c.ConsumerProtocolTimingBounds[0][0])},
+		{"group.consumer.min.session.timeout.ms", "45000", "the shortest group.consumer.session.timeout.ms", bindMillis(intRangeAtLeast(1), &c.ConsumerProtocolTimingBounds[1][0])},
 		{"group.consumer.session.timeout.ms", "45000", "for how long such a member may send no heartbeat before its partitions go to others", bindMillis(intRangeAtLeast(1), &c.ConsumerSession)},
 		{"group.initial.rebalance.delay.ms", "3000", "how long a new group waits for more members", bindMillis(intRangeAtLeast(0), &c.GroupInitialRebalance)},
 		{"group.max.session.timeout.ms", "1800000", "the longest session.timeout.ms that a member may ask for", bindMillis(intRangeAtLeast(1), &c.GroupMaxSessionTimeout)},
@@ -96,13 +96,13 @@ func BrokerSettingRules(c *BrokerConfig) []SettingRule {
 		{"num.io.threads", "8", "threads that process requests", BindInt(intRangeAtLeast(1), &c.IOThreads)},
 		{"num.network.threads", "3", "threads that read requests and write answers", BindInt(intRangeAtLeast(1), &c.NetworkThreads)},
 		{"num.recovery.threads.per.data.dir", "2", "threads that check logs after an unclean stop", BindInt(intRangeAtLeast(1), &c.RecoveryThreads)},
-		// Kafka has no upper limit, but more than 1,000 fetcher threads per source broker is
-		// unrealistic.
+		// kafkasim limits num.replica.fetchers to 1,000, because more fetcher threads per source
+		// broker are unrealistic. Kafka itself has no limit.
 		{"num.replica.fetchers", "1", "threads that replicate from each other broker", BindInt(IntRange{1, 1000}, &c.ReplicaFetchers)},
 		{"offsets.commit.timeout.ms", "5000", "how long a commit of offsets may wait for its replicas", bindMillis(intRangeAtLeast(1), &c.OffsetsCommitTimeout)},
 		{"offsets.retention.minutes", "10080", "for how long a group without members keeps its committed offsets", bindDuration(intRangeAtLeast(1), time.Minute, &c.OffsetsRetention)},
-		// Kafka does not limit offsets.topic.num.partitions, but more than 100,000 partitions would
-		// fully occupy a broker.
+		// kafkasim limits offsets.topic.num.partitions to 100,000, because more partitions would
+		// fully occupy a broker. Kafka itself has no limit.
 		{"offsets.topic.num.partitions", "50", "partitions of __consumer_offsets", BindInt(IntRange{1, 100_000}, &c.OffsetsPartitions)},
 		{"offsets.topic.replication.factor", "3", "its replicas; with fewer brokers no group starts", BindInt(IntRange{1, 32767}, &c.OffsetsReplicationFactor)},
 		// Kafka does not limit the quota window settings. The simulation needs limits because a
@@ -217,7 +217,7 @@ func brokerSettingConflicts(c BrokerConfig, settings []Setting) []diag.Problem {
 func consumerProtocolConflicts(c *BrokerConfig, settings []Setting) []diag.Problem {
 	var problems []diag.Problem
 	for i, value := range []time.Duration{c.ConsumerHeartbeat, c.ConsumerSession, c.ConsumerAssignment} {
-		least, most := c.ConsumerBounds[i][0], c.ConsumerBounds[i][1]
+		least, most := c.ConsumerProtocolTimingBounds[i][0], c.ConsumerProtocolTimingBounds[i][1]
 		if value >= least && value <= most {
 			continue
 		}

@@ -18,7 +18,7 @@ const (
 	Modelled             SettingStatus = iota // the simulation uses the setting's value
 	InvalidValue                              // Kafka would reject the value; the report shows a warning
 	NotModelled                               // the simulation ignores a value that matters in real Kafka; the report shows a warning
-	ValueAssumedByModels                      // the setting is ignored, but its value matches the simulated behaviour
+	ValueAssumedByModels                      // the simulation ignores the setting, but already behaves as its value specifies
 	NoEffectOnResults                         // the setting does not affect the results, whatever its value
 )
 
@@ -41,12 +41,12 @@ func (s SettingStatus) String() string {
 // simulated behaviour, and 10+ means 10 or more. If there are no VALUEs, only the empty value
 // matches.
 type UnusedSettingGroup struct {
-	Reason                 string // why the settings do not matter, or what they would change in real Kafka; no final period
-	MattersOnlyIfCompacted bool   // the settings affect results only for compacted topics
+	Explanation            string // why the settings do not affect results, or what they would change in real Kafka; has no final period
+	MattersOnlyIfCompacted bool   // true if the settings affect results only for compacted topics
 
 	brokerSettings, topicSettings, producerSettings, consumerSettings string
-	clientSettings                                                    string // settings of both producers and consumers
-	commonSettings                                                    string // settings of brokers, producers and consumers
+	clientSettings                                                    string // list of the setting names that apply to both producers and consumers
+	commonSettings                                                    string // list of the setting names that apply to brokers, producers and consumers
 }
 
 // An UnusedSetting is a Kafka setting that the models do not use, with its type and the values that
@@ -55,8 +55,8 @@ type UnusedSetting struct {
 	Name, ValueType, AssumedValues string
 }
 
-// Entries yields the listed settings that apply to a scope: broker, topic, producer or consumer.
-func (g *UnusedSettingGroup) Entries(scope SettingScope) iter.Seq[UnusedSetting] {
+// SettingsForScope yields the listed settings that apply to a scope: broker, topic, producer or consumer.
+func (g *UnusedSettingGroup) SettingsForScope(scope SettingScope) iter.Seq[UnusedSetting] {
 	lists := [...][3]string{
 		BrokerScope:   {g.commonSettings, g.brokerSettings},
 		TopicScope:    {g.topicSettings},
@@ -80,7 +80,7 @@ func (g *UnusedSettingGroup) Entries(scope SettingScope) iter.Seq[UnusedSetting]
 // group that lists it, or a nil group if it is not listed.
 func findUnusedSetting(groups []UnusedSettingGroup, scope SettingScope, name string) (*UnusedSettingGroup, UnusedSetting) {
 	for i := range groups {
-		for e := range groups[i].Entries(scope) {
+		for e := range groups[i].SettingsForScope(scope) {
 			if e.Name == name {
 				return &groups[i], e
 			}
@@ -193,15 +193,15 @@ type SettingClassification struct {
 	MattersOnlyIfCompacted bool
 }
 
-// ClassifyInvalid returns the classification of a value that Kafka would reject. want describes the
+// InvalidValueClassification returns the classification of a value that Kafka would reject. want describes the
 // valid values.
-func ClassifyInvalid(want string) SettingClassification {
+func InvalidValueClassification(want string) SettingClassification {
 	return SettingClassification{Status: InvalidValue, Reason: "The value must be " + want + ". Kafka would reject it, and the simulation ignores it"}
 }
 
-// Classify returns the status of a setting that the parser accepts but the models do not use. An
+// ClassifyUnusedSetting returns the status of a setting that the parser accepts but the models do not use. An
 // unknown name is classified as NotModelled, because it might affect the results.
-func (s SettingScope) Classify(name, value string) SettingClassification {
+func (s SettingScope) ClassifyUnusedSetting(name, value string) SettingClassification {
 	value = strings.TrimSpace(value)
 	if s == BrokerScope && enablesTLS(name, value) {
 		return SettingClassification{Status: NotModelled, Reason: tlsNotModelledReason}
@@ -219,8 +219,8 @@ func (s SettingScope) Classify(name, value string) SettingClassification {
 // not use. It reports whether the setting is in the rejected, harmless or unmodelled table.
 func (s SettingScope) classifyDefinedSetting(name, value string) (c SettingClassification, listed bool) {
 	for _, u := range s.RejectedSettings() {
-		if u.Name == name { // any value other than the default has already been rejected
-			return SettingClassification{Status: ValueAssumedByModels, Reason: "With another value, " + u.Effect}, true
+		if u.Name == name { // The setting has its default value here, because the parser rejects any other value.
+			return SettingClassification{Status: ValueAssumedByModels, Reason: "With another value, " + u.EffectOfOtherValue}, true
 		}
 	}
 	c.Status = NoEffectOnResults
@@ -232,11 +232,11 @@ func (s SettingScope) classifyDefinedSetting(name, value string) (c SettingClass
 		}
 	}
 	if want := UnmetValueRequirement(e.ValueType, value); want != "" {
-		return ClassifyInvalid(want), true
+		return InvalidValueClassification(want), true
 	}
 	if c.Status == NotModelled && e.MatchesAssumedValue(value) {
 		c.Status = ValueAssumedByModels
 	}
-	c.Reason, c.MattersOnlyIfCompacted = group.Reason, group.MattersOnlyIfCompacted
+	c.Reason, c.MattersOnlyIfCompacted = group.Explanation, group.MattersOnlyIfCompacted
 	return c, true
 }

@@ -20,7 +20,7 @@ type ConsumerConfig struct {
 	SessionTimeout      time.Duration
 	HeartbeatInterval   time.Duration
 	MaxPollInterval     time.Duration // max.poll.interval.ms; Forever for franz-go, which has no such limit
-	RebalanceTimeout    time.Duration // sent in JoinGroup; max.poll.interval.ms for Java, 60 s for franz-go
+	RebalanceTimeout    time.Duration // rebalance timeout sent in JoinGroup: max.poll.interval.ms for Java, 60 s for franz-go
 	MaxPollRecords      int64         // max.poll.records; unlimited by default in franz-go
 	AutoCommitInterval  time.Duration
 	FetchMinBytes       unit.Bytes
@@ -32,11 +32,11 @@ type ConsumerConfig struct {
 	ResetDuration       time.Duration `json:",omitempty"` // the duration of auto.offset.reset=by_duration; 0 for other strategies
 	ResetRewind         time.Duration `json:",omitempty"` // how far back in time franz-go rewinds after data loss (RewindOffset); 0 uses auto.offset.reset
 	Assignor            Assignor
-	StaticMembership    bool // each member has a group.instance.id
+	StaticMembership    bool // true if each member has a group.instance.id (static membership)
 	RequestTimeout      time.Duration
 	RetryBackoff        time.Duration
 	RetryBackoffMax     time.Duration
-	MetadataMinAge      time.Duration // franz-go's metadata_min_age
+	MetadataMinAge      time.Duration // minimum time between two metadata refreshes (franz-go's metadata_min_age)
 	MetadataMaxAge      time.Duration `json:",omitempty"`
 	ConnectTimeout      time.Duration `json:",omitempty"` // initial connection setup timeout; DialTimeout in franz-go
 	ConnectTimeoutMax   time.Duration `json:",omitempty"` // maximum connection setup timeout; DialTimeout in franz-go
@@ -91,7 +91,7 @@ func ConsumerSettingRules(protocol RebalanceProtocol, c *ConsumerConfig) []Setti
 func DefaultConsumerConfig(client ClientLibrary, protocol RebalanceProtocol) ConsumerConfig {
 	config := defaultConfig(func(c *ConsumerConfig) []SettingRule { return ConsumerSettingRules(protocol, c) })
 	config.RebalanceTimeout = config.MaxPollInterval
-	config.MetadataMinAge = config.RetryBackoff // a metadata refresh waits for the retry backoff (Metadata.java)
+	config.MetadataMinAge = config.RetryBackoff // The Java client waits for the retry backoff between metadata refreshes (Metadata.java).
 	if client == FranzGo {
 		config.applyFranzGoDefaults()
 	}
@@ -201,7 +201,7 @@ func ParseAssignors(text string) (first Assignor, eager bool, err error) {
 // setAssignor parses partition.assignment.strategy and checks it against the group's protocol.
 func setAssignor(field *Assignor, protocol RebalanceProtocol, text string) error {
 	if protocol == ConsumerProtocol {
-		return nil // CheckBrokerControlledSettings reports this setting as invalid
+		return nil // Skip the setting here, because CheckBrokerControlledSettings reports it as invalid.
 	}
 	first, eager, err := ParseAssignors(text)
 	switch {
@@ -276,7 +276,7 @@ func finalizeJavaConsumerConfig(c *ConsumerConfig, protocol RebalanceProtocol, s
 	c.MetadataMinAge = c.RetryBackoff
 	if protocol != ConsumerProtocol && c.HeartbeatInterval >= c.SessionTimeout {
 		return []diag.Problem{conflictProblem(settings, []string{"heartbeat.interval.ms", "session.timeout.ms"},
-			"heartbeat.interval.ms (%v) must be less than session.timeout.ms (%v)", // Heartbeat.java enforces this
+			"heartbeat.interval.ms (%v) must be less than session.timeout.ms (%v)", // The Java client enforces this constraint in Heartbeat.java.
 			c.HeartbeatInterval, c.SessionTimeout)}
 	}
 	return nil
@@ -293,7 +293,7 @@ func CheckSessionTimeout(broker BrokerConfig, protocol RebalanceProtocol, config
 	}
 	const bounds = "session.timeout.ms (%v) is outside the cluster's group.min.session.timeout.ms (%v) … " +
 		"group.max.session.timeout.ms (%v)"
-	if !ok { // session.timeout.ms is not set, so the error has no position in the file
+	if !ok { // Report the problem without a file position, because session.timeout.ms is not set.
 		return []diag.Problem{{Message: fmt.Sprintf(bounds, config.SessionTimeout, least, most)}}
 	}
 	return []diag.Problem{ProblemAtValue(s, bounds, config.SessionTimeout, least, most)}

@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// Configuration files also contain names that Kafka 4.3 does not define for their scope: those of
-// plugins, other clients and older releases.
+// This file classifies the setting names that Kafka 4.3 does not define, but that occur in real
+// configuration files. They belong to plugins, other client libraries or older Kafka releases.
 
 // A pluginSettingGroup classifies the settings of related plugins, which it identifies by their
 // name prefixes.
@@ -93,15 +93,15 @@ func (s SettingScope) classifyNonKafkaSetting(name, value string) (c SettingClas
 	case group == nil:
 		return SettingClassification{Status: NoEffectOnResults, Reason: "It configures logging, callbacks, addresses or version negotiation in librdkafka"}, true
 	case e.MatchesAssumedValue(value):
-		return SettingClassification{Status: ValueAssumedByModels, Reason: group.Reason}, true
+		return SettingClassification{Status: ValueAssumedByModels, Reason: group.Explanation}, true
 	}
-	return SettingClassification{Status: NotModelled, Reason: group.Reason}, true
+	return SettingClassification{Status: NotModelled, Reason: group.Explanation}, true
 }
 
-// classifyListenerOverride classifies a per-listener setting, listener.name.LISTENER.SETTING. TLS,
-// SASL and OAuth settings do not affect the results. Any other setting gets the status of the
-// broker-wide SETTING, if that has no effect, is invalid or has the value that the models assume.
-// Otherwise known is false.
+// classifyListenerOverride classifies a per-listener setting of the form
+// listener.name.LISTENER.SETTING. TLS, SASL and OAuth settings do not affect the results. For any
+// other setting, it classifies the broker-wide SETTING instead. The result known is true only if
+// that setting has no effect, is invalid or has the value that the models assume.
 func classifyListenerOverride(name, value string) (c SettingClassification, known bool) {
 	rest, ok := strings.CutPrefix(name, "listener.name.")
 	if !ok {
@@ -122,12 +122,12 @@ func classifyListenerOverride(name, value string) (c SettingClassification, know
 func unmodelledLibrdkafkaSettings() []UnusedSettingGroup {
 	return []UnusedSettingGroup{
 		{
-			Reason: "The simulation uses Kafka's default socket buffers (64 KiB for consumers). Larger buffers give more " +
+			Explanation: "The simulation uses Kafka's default socket buffers (64 KiB for consumers). Larger buffers give more " +
 				"throughput and less lag over links with a long round trip, and smaller ones give less",
 			clientSettings: "socket.receive.buffer.bytes=0 socket.send.buffer.bytes=0",
 		},
 		{
-			Reason: "The simulated client is not librdkafka. These settings change its throughput, or how soon it notices " +
+			Explanation: "The simulated client is not librdkafka. These settings change its throughput, or how soon it notices " +
 				"a fault and recovers",
 			clientSettings: `compression.level=-1 receive.message.max.bytes=100000000+ socket.max.fails=1 socket.nagle.disable=true
 				topic.blacklist topic.metadata.propagation.max.ms=30000`,

@@ -62,7 +62,7 @@ func (c *ConsumerConfig) applyFranzGoDefaults() {
 // applies franz-go's narrower ranges.
 func (s SettingScope) adaptRulesToFranzGo(rules []SettingRule) []SettingRule {
 	for i, rule := range rules {
-		r, narrower := franzGoRanges()[rule.Name]
+		r, narrower := franzGoSettingRanges()[rule.Name]
 		if alternative := s.FranzGoReplacementHint(rule.Name); alternative != "" {
 			rules[i].Set = func(string) error { return errors.New(alternative) }
 		} else if narrower {
@@ -77,9 +77,9 @@ func (s SettingScope) adaptRulesToFranzGo(rules []SettingRule) []SettingRule {
 	return rules
 }
 
-// franzGoRanges returns the valid ranges of the settings for which franz-go is stricter than the
+// franzGoSettingRanges returns the valid ranges of the settings for which franz-go is stricter than the
 // Java client.
-func franzGoRanges() map[string]IntRange {
+func franzGoSettingRanges() map[string]IntRange {
 	return map[string]IntRange{
 		"auto.commit.interval.ms": intRangeAtLeast(100),
 		"batch.size":              {512, 1 << 30},
@@ -193,9 +193,9 @@ func FranzGoConsumerOptionRules(c *ConsumerConfig) []SettingRule {
 	}
 }
 
-// maxOptionDuration is the longest timeout that a Kafka request can carry: an int32 of
+// maxClientOptionDuration is the longest timeout that a Kafka request can carry: an int32 of
 // milliseconds, about 25 days.
-const maxOptionDuration = time.Duration(math.MaxInt32) * time.Millisecond
+const maxClientOptionDuration = time.Duration(math.MaxInt32) * time.Millisecond
 
 func formatOptionDuration(d time.Duration) string {
 	if d == quantity.Forever {
@@ -210,8 +210,8 @@ func durationOptionRule(name string, least time.Duration, field *time.Duration) 
 		if err != nil {
 			return err
 		}
-		if v < least || v > maxOptionDuration {
-			return fmt.Errorf("%v is out of range; it must be from %v to %v", v, least, maxOptionDuration)
+		if v < least || v > maxClientOptionDuration {
+			return fmt.Errorf("%v is out of range; it must be from %v to %v", v, least, maxClientOptionDuration)
 		}
 		*field = v
 		return nil
@@ -227,8 +227,8 @@ func finalizeFranzGoProducerConfig(c *ProducerConfig, settings, options []Settin
 		problems = append(problems, conflictProblem(settings, []string{"acks"},
 			"acks must be all when enable.idempotence is true"))
 	}
-	// Any acks other than all implies DisableIdempotentWrite, which a franz-go program must set
-	// explicitly.
+	// Disable idempotence unless acks is all. A real franz-go program with another acks value must
+	// do the same, with the DisableIdempotentWrite option.
 	c.Idempotence = c.Idempotence && c.Acks == AcksAll
 	const inFlight = "max.in.flight.requests.per.connection"
 	switch {

@@ -6,14 +6,14 @@ import "slices"
 // values are still checked against the types and ranges in the ConfigDefs of Kafka 4.3.1.
 // UnusedSettingGroup explains the notation.
 func HarmlessSettingGroups() []UnusedSettingGroup {
-	return slices.Concat(harmlessSecuritySettings(), harmlessEnvironmentSettings(), harmlessOptionalFeatureSettings(), harmlessHousekeepingSettings())
+	return slices.Concat(harmlessSecuritySettings(), harmlessAddressAndAdminSettings(), harmlessOptionalFeatureSettings(), harmlessHousekeepingSettings())
 }
 
 // harmlessSecuritySettings returns the harmless settings for authentication and authorization.
 func harmlessSecuritySettings() []UnusedSettingGroup {
 	return []UnusedSettingGroup{
 		{
-			Reason: "Simulated clients are authenticated and authorized. Credentials and certificates matter only when a " +
+			Explanation: "Simulated clients are authenticated and authorized. Credentials and certificates matter only when a " +
 				"connection opens",
 			commonSettings: `sasl.client.callback.handler.class sasl.jaas.config sasl.kerberos.kinit.cmd
 				sasl.kerberos.min.time.before.relogin:long sasl.kerberos.service.name sasl.kerberos.ticket.renew.jitter:double
@@ -51,13 +51,13 @@ func harmlessSecuritySettings() []UnusedSettingGroup {
 	}
 }
 
-// harmlessEnvironmentSettings returns the settings for names, addresses, monitoring and
+// harmlessAddressAndAdminSettings returns the settings for names, addresses, monitoring and
 // administration, none of which affect the results. It also has the settings that scenario keys
 // supersede, such as broker.rack.
-func harmlessEnvironmentSettings() []UnusedSettingGroup {
+func harmlessAddressAndAdminSettings() []UnusedSettingGroup {
 	return []UnusedSettingGroup{
 		{
-			Reason:         "Names, addresses and paths do not change timing or durability",
+			Explanation:    "Names, addresses and paths do not change timing or durability",
 			commonSettings: `config.providers`,
 			brokerSettings: `advertised.listeners broker.id:int controller.listener.names early.start.listeners inter.broker.listener.name
 				listener.security.protocol.map listeners metadata.log.dir node.id:int(0,)`,
@@ -65,11 +65,11 @@ func harmlessEnvironmentSettings() []UnusedSettingGroup {
 			consumerSettings: `group.id`,
 		},
 		{
-			Reason:         "The scenario's racks and controllers keys define the layout of the cluster",
+			Explanation:    "The scenario's racks and controllers keys define the layout of the cluster",
 			brokerSettings: `broker.rack controller.quorum.auto.join.enable:bool`,
 		},
 		{
-			Reason:         "Monitoring does not take part in producing, replicating or consuming",
+			Explanation:    "Monitoring does not take part in producing, replicating or consuming",
 			commonSettings: `metric.reporters metrics.num.samples:int(1,)`,
 			brokerSettings: `controller.performance.always.log.threshold.ms:long(0,) controller.performance.sample.period.ms:long(100,)
 				kafka.metrics.polling.interval.secs:int(1,) kafka.metrics.reporters metrics.recording.level
@@ -77,18 +77,18 @@ func harmlessEnvironmentSettings() []UnusedSettingGroup {
 			clientSettings: `enable.metrics.push:bool metrics.recording.level:oneof(INFO,DEBUG,TRACE) metrics.sample.window.ms:long(0,)`,
 		},
 		{
-			Reason:           "The scenario gives the serialized record size and the processing time, which include this work",
+			Explanation:      "The scenario gives the serialized record size and the processing time, which include this work",
 			clientSettings:   `interceptor.classes`,
 			producerSettings: `key.serializer value.serializer`,
 			consumerSettings: `check.crcs:bool key.deserializer value.deserializer`,
 		},
 		{
-			Reason:           "The scenario lists all topics and subscriptions, so none is created, deleted or matched by a pattern",
+			Explanation:      "The scenario lists all topics and subscriptions, so none is created, deleted or matched by a pattern",
 			brokerSettings:   `auto.create.topics.enable:bool delete.topic.enable:bool group.consumer.regex.refresh.interval.ms:int(10000,)`,
 			consumerSettings: `allow.auto.create.topics:bool exclude.internal.topics:bool`,
 		},
 		{
-			Reason: "It applies only to requests of administration tools",
+			Explanation: "It applies only to requests of administration tools",
 			brokerSettings: `alter.config.policy.class.name controller.quota.window.num:int(1,) controller.quota.window.size.seconds:int(1,)
 				create.topic.policy.class.name log.flush.start.offset.checkpoint.interval.ms:int(0,)
 				max.request.partition.size.limit:int(1,)`,
@@ -101,13 +101,13 @@ func harmlessEnvironmentSettings() []UnusedSettingGroup {
 func harmlessOptionalFeatureSettings() []UnusedSettingGroup {
 	return []UnusedSettingGroup{
 		{
-			Reason: "It applies only to brokers with several log directories, which are reported separately",
+			Explanation: "It applies only to brokers with several log directories, which are reported separately",
 			brokerSettings: `alter.log.dirs.replication.quota.window.num:int(1,) alter.log.dirs.replication.quota.window.size.seconds:int(1,)
 				log.dir.failure.timeout.ms:long(1,) num.replica.alter.log.dirs.threads:int
 				replica.alter.log.dirs.io.max.bytes.per.second:long(0,)`,
 		},
 		{
-			Reason: "It applies only to topics with remote.storage.enable=true, which is reported separately",
+			Explanation: "It applies only to topics with remote.storage.enable=true, which is reported separately",
 			brokerSettings: `follower.fetch.last.tiered.offset.enable:bool log.local.retention.bytes:long(-2,)
 				log.local.retention.ms:long(-2,) remote.fetch.max.wait.ms:int(1,)
 				remote.list.offsets.request.timeout.ms:long(1,) remote.log.index.file.cache.total.size.bytes:long(1,)
@@ -128,14 +128,14 @@ func harmlessOptionalFeatureSettings() []UnusedSettingGroup {
 				remote.log.delete.on.disable:bool`,
 		},
 		{
-			Reason: "It applies only when brokers recompress batches (compression.type), which is reported separately",
+			Explanation: "It applies only when brokers recompress batches (compression.type), which is reported separately",
 			brokerSettings: `compression.gzip.level:oneof(-1,1,2,3,4,5,6,7,8,9) compression.lz4.level:int(1,17)
 				compression.zstd.level:int(-131072,22)`,
 			topicSettings: `compression.gzip.level:oneof(-1,1,2,3,4,5,6,7,8,9) compression.lz4.level:int(1,17)
 				compression.zstd.level:int(-131072,22)`,
 		},
 		{
-			Reason: "It applies only to groups with group.protocol=share or streams, which are reported separately",
+			Explanation: "It applies only to groups with group.protocol=share or streams, which are reported separately",
 			brokerSettings: `group.share.assignment.interval.ms:int(0,) group.share.assignors group.share.delivery.count.limit:int(2,10)
 				group.share.heartbeat.interval.ms:int(1,) group.share.initialize.retry.interval.ms:int(1,)
 				group.share.max.assignment.interval.ms:int(0,) group.share.max.delivery.count.limit:int(5,25)
@@ -165,7 +165,7 @@ func harmlessOptionalFeatureSettings() []UnusedSettingGroup {
 			consumerSettings: `share.acknowledgement.mode:anycase(implicit,explicit) share.acquire.mode:anycase(batch_optimized,record_limit)`,
 		},
 		{
-			Reason:         "It applies only to producers that use two-phase commit, which are reported separately",
+			Explanation:    "It applies only to producers that use two-phase commit, which are reported separately",
 			brokerSettings: `transaction.two.phase.commit.enable:bool`,
 		},
 	}
@@ -176,24 +176,24 @@ func harmlessOptionalFeatureSettings() []UnusedSettingGroup {
 func harmlessHousekeepingSettings() []UnusedSettingGroup {
 	return []UnusedSettingGroup{
 		{
-			Reason: "It changes only when a broker frees memory that it no longer needs",
+			Explanation: "It changes only when a broker frees memory that it no longer needs",
 			brokerSettings: `delete.records.purgatory.purge.interval.requests:int fetch.purgatory.purge.interval.requests:int
 				group.coordinator.cached.buffer.max.bytes:int(524288,) producer.id.expiration.check.interval.ms:int(1,)
 				producer.purgatory.purge.interval.requests:int
 				transaction.remove.expired.transaction.cleanup.interval.ms:int(1,)`,
 		},
 		{
-			Reason: "Simulated clocks agree, so no timestamp lies in the future, and a record's two timestamps differ only by " +
+			Explanation: "Simulated clocks agree, so no timestamp lies in the future, and a record's two timestamps differ only by " +
 				"its produce latency",
 			brokerSettings: `log.message.timestamp.after.max.ms:long(0,) log.message.timestamp.type:oneof(CreateTime,LogAppendTime)`,
 			topicSettings:  `message.timestamp.after.max.ms:long(0,) message.timestamp.type:oneof(CreateTime,LogAppendTime)`,
 		},
 		{
-			Reason:         "Simulated consumers commit offsets without metadata",
+			Explanation:    "Simulated consumers commit offsets without metadata",
 			brokerSettings: `offset.metadata.max.bytes:int`,
 		},
 		{
-			Reason:           "It applies only to brokers older than Kafka 2.5",
+			Explanation:      "It applies only to brokers older than Kafka 2.5",
 			consumerSettings: `internal.throw.on.fetch.stable.offset.unsupported:bool`,
 		},
 	}

@@ -42,7 +42,7 @@ func checkOnlyProblem(t *testing.T, problems []diag.Problem, want string) {
 func TestExplicitDefaultsEqualImplicitDefaults(t *testing.T) {
 	for _, scope := range []SettingScope{BrokerScope, TopicScope, ProducerScope, ConsumerScope} {
 		var written []Setting
-		for _, rule := range scope.Settings().Rules() {
+		for _, rule := range scope.NamesAndRules().Rules() {
 			if !scope.DefinesSetting(rule.Name) && !isQuotaSetting(rule.Name) {
 				t.Errorf("%s is not among Kafka's %s settings", rule.Name, scope)
 			}
@@ -129,13 +129,13 @@ func TestUnmodelledAndUnknownSettingsHaveHelpfulErrors(t *testing.T) {
 		{ConsumerScope, "check.crcs: false", "check.crcs is a Kafka setting that is not modelled; remove it"},
 		{ConsumerScope, "acks: all", "acks is a producer setting; it belongs in a producer's config"},
 	} {
-		problems := applySettings(c.scope, makeSettings(c.setting), c.scope.Settings().Rules())
+		problems := applySettings(c.scope, makeSettings(c.setting), c.scope.NamesAndRules().Rules())
 		checkOnlyProblem(t, problems, c.want)
 		if len(problems) == 1 && (problems[0].Line != 1 || problems[0].Column != 3) {
 			t.Errorf("%s: at %d:%d, want its name at 1:3", c.setting, problems[0].Line, problems[0].Column)
 		}
 	}
-	checkOnlyProblem(t, applySettings(ProducerScope, makeSettings("linger.ms: 5", "acks: 1", "linger.ms: 6"), ProducerScope.Settings().Rules()),
+	checkOnlyProblem(t, applySettings(ProducerScope, makeSettings("linger.ms: 5", "acks: 1", "linger.ms: 6"), ProducerScope.NamesAndRules().Rules()),
 		"linger.ms is given twice, first in line 1; keep one")
 }
 
@@ -143,7 +143,7 @@ func TestSettingValuesAreValidatedAsInKafka(t *testing.T) {
 	for _, c := range []struct {
 		scope   SettingScope
 		setting string
-		want    string // expected message; "" for a valid value
+		want    string // expected error message; "" if the setting's value is valid
 	}{
 		{ProducerScope, "linger.ms: 5 ms", `linger.ms: "5 ms" is not a whole number; Kafka takes plain numbers without units here`},
 		{ProducerScope, "linger.ms: 0.5", `linger.ms: "0.5" is not a whole number; Kafka takes plain numbers without units here`},
@@ -178,7 +178,7 @@ func TestSettingValuesAreValidatedAsInKafka(t *testing.T) {
 		{ConsumerScope, "auto.offset.reset: first", `auto.offset.reset: "first" is not a value of it; it must be one of earliest, latest, none, or by_duration: with a time, as in by_duration:PT1H`},
 		{ConsumerScope, "group.instance.id: ", "group.instance.id: it must not be empty; leave it out for dynamic members"},
 	} {
-		problems := applySettings(c.scope, makeSettings(c.setting), c.scope.Settings().Rules())
+		problems := applySettings(c.scope, makeSettings(c.setting), c.scope.NamesAndRules().Rules())
 		checkOnlyProblem(t, problems, c.want)
 		if name, _, _ := strings.Cut(c.setting, ":"); len(problems) == 1 && problems[0].Column != 5+len(name) {
 			t.Errorf("%s: at column %d, want its value", c.setting, problems[0].Column)
@@ -282,8 +282,8 @@ func TestConflictingJavaProducerSettingsAreRejected(t *testing.T) {
 		{makeSettings("retries: 0"), ""},
 		{makeSettings("retries: 0", "enable.idempotence: true"), "retries must not be 0 when enable.idempotence is true"},
 		{makeSettings("max.in.flight.requests.per.connection: 6"), "max.in.flight.requests.per.connection must be at most 5 with an idempotent producer; lower it, or set enable.idempotence to false"},
-		// ProducerConfig.java checks the number of in-flight requests before it disables
-		// idempotence.
+		// Six in-flight requests are an error even with acks=1, because ProducerConfig.java checks
+		// their number before it disables idempotence.
 		{makeSettings("max.in.flight.requests.per.connection: 6", "acks: 1"), "max.in.flight.requests.per.connection must be at most 5 with an idempotent producer; lower it, or set enable.idempotence to false"},
 		{makeSettings("max.in.flight.requests.per.connection: 6", "enable.idempotence: false"), ""},
 		{makeSettings("delivery.timeout.ms: 30004"), "delivery.timeout.ms (30.004s) must be at least linger.ms (5ms) + request.timeout.ms (30s)"},
@@ -432,7 +432,7 @@ func TestDecodingNeverPanics(t *testing.T) {
 	pick := func(from []string) string { return from[random.IntN(len(from))] }
 	for range effort.ByTestMode(400, 4000, 100_000) {
 		scope := SettingScope(1 + random.IntN(4))
-		rules := scope.Settings().Rules()
+		rules := scope.NamesAndRules().Rules()
 		var settings, extra []Setting
 		for range random.IntN(6) {
 			settings = append(settings, Setting{Name: rules[random.IntN(len(rules))].Name, Value: pick(values)})
@@ -459,7 +459,7 @@ func TestNonJavaClientSettingErrorsNameTheKafkaEquivalent(t *testing.T) {
 		{ProducerScope, "max_block_ms", "kafka-python's max_block_ms is Kafka's max.block.ms"},
 		{ConsumerScope, "Consumer.Fetch.Min", "Sarama's Consumer.Fetch.Min is Kafka's fetch.min.bytes"},
 	} {
-		checkOnlyProblem(t, applySettings(c.scope, makeSettings(c.name+": 1"), c.scope.Settings().Rules()), c.want)
+		checkOnlyProblem(t, applySettings(c.scope, makeSettings(c.name+": 1"), c.scope.NamesAndRules().Rules()), c.want)
 		for _, a := range settingAliases(c.scope) {
 			if a.kafkaName != "" && !c.scope.DefinesSetting(a.kafkaName) {
 				t.Errorf("%s of %s is said to be %s, which Kafka does not have", a.name, a.clientLibrary, a.kafkaName)

@@ -13,18 +13,18 @@ import (
 // to its field. The field comments name the franz-go equivalents.
 type ProducerConfig struct {
 	Acks                Acks
-	Idempotence         bool // in franz-go, true unless DisableIdempotentWrite is set
+	Idempotence         bool // enable.idempotence; in franz-go, true unless DisableIdempotentWrite is set
 	Linger              time.Duration
-	BatchSize           unit.Bytes    // ProducerBatchMaxBytes in franz-go
+	BatchSize           unit.Bytes    // batch.size, or ProducerBatchMaxBytes in franz-go
 	BufferMemory        int64         // buffer.memory in bytes, or franz-go's max_buffered_bytes; may be Unbounded
-	BufferRecords       int64         // franz-go's max_buffered_records; Unbounded for Java
+	BufferRecords       int64         // maximum number of buffered records: franz-go's max_buffered_records, Unbounded for Java
 	MaxBlock            time.Duration // max.block.ms; Forever for franz-go, which blocks without a limit
 	DeliveryTimeout     time.Duration // delivery.timeout.ms, or franz-go's record_delivery_timeout; may be Forever
 	RequestTimeout      time.Duration // request.timeout.ms, or franz-go's produce_request_timeout
 	RequestOverhead     time.Duration // extra wait beyond RequestTimeout for an unresponsive broker: 0 for Java, 10 s for franz-go
 	Retries             int64         // maximum number of retries; may be Unbounded
 	RetryBackoff        time.Duration // initial retry backoff: retry.backoff.ms, or franz-go's retry_backoff
-	RetryBackoffMax     time.Duration // retry.backoff.max.ms; franz-go uses 5 s
+	RetryBackoffMax     time.Duration // maximum retry backoff: retry.backoff.max.ms, or 5 s for franz-go
 	ReconnectBackoff    time.Duration
 	ReconnectBackoffMax time.Duration
 	MaxInFlight         int
@@ -36,7 +36,7 @@ type ProducerConfig struct {
 	CompressionRatio    float64       // compressed size divided by raw size; 1 without compression
 	ConnectTimeout      time.Duration `json:",omitempty"` // initial connection setup timeout; DialTimeout in franz-go
 	ConnectTimeoutMax   time.Duration `json:",omitempty"` // maximum connection setup timeout; DialTimeout in franz-go
-	Transactional       bool          `json:",omitempty"` // each instance has its own transactional.id
+	Transactional       bool          `json:",omitempty"` // true if the producer uses transactions; each instance has its own transactional.id
 	TransactionTimeout  time.Duration `json:",omitempty"`
 	Quota               Quota         `json:",omitzero"`
 }
@@ -62,7 +62,7 @@ func ProducerSettingRules(c *ProducerConfig) []SettingRule {
 		{"metadata.max.age.ms", "300000", "how often the client asks for leaders though nothing fails", bindMillis(longRangeAtLeast(0), &c.MetadataMaxAge)},
 		{"partitioner.adaptive.partitioning.enable", "true", "records without a key go more often to brokers that answer quickly", BindBool(&c.AdaptivePartitioner)},
 		{"partitioner.availability.timeout.ms", "0", "after how long without an answer they avoid a partition; 0 for never", bindIntFunc(longRangeAtLeast(0), func(v int64) {
-			c.AvailabilityTimeout = quantity.Forever // 0 disables the timeout (BuiltInPartitioner)
+			c.AvailabilityTimeout = quantity.Forever // A value of 0 disables the timeout, as in Kafka's BuiltInPartitioner.
 			if v > 0 {
 				c.AvailabilityTimeout = ScaleDuration(v, time.Millisecond)
 			}
@@ -95,7 +95,7 @@ func DefaultJavaProducerConfig() ProducerConfig { return DefaultProducerConfig(J
 func DefaultProducerConfig(client ClientLibrary) ProducerConfig {
 	config := defaultConfig(ProducerSettingRules)
 	config.BufferRecords = quantity.Unbounded
-	config.MetadataMinAge = config.RetryBackoff // a metadata refresh waits for the retry backoff (Metadata.java)
+	config.MetadataMinAge = config.RetryBackoff // The Java client waits for the retry backoff between metadata refreshes (Metadata.java).
 	if client == FranzGo {
 		config.applyFranzGoDefaults()
 	}
@@ -142,8 +142,8 @@ func assumedCompressionRatio(compressionType string) float64 {
 func finalizeJavaProducerConfig(c *ProducerConfig, settings []Setting) []diag.Problem {
 	problems := resolveIdempotence(c, settings)
 	problems = append(problems, checkTransactionalIsIdempotent(c, settings)...)
-	c.BatchSize = max(1, c.BatchSize)                             // 0 disables batching: KafkaProducer uses one-byte batches, which every record exceeds
-	c.ConnectTimeout = min(c.ConnectTimeout, c.ConnectTimeoutMax) // ExponentialBackoff caps the initial value
+	c.BatchSize = max(1, c.BatchSize)                             // Treat batch.size=0 as one byte, as KafkaProducer does, which disables batching.
+	c.ConnectTimeout = min(c.ConnectTimeout, c.ConnectTimeoutMax) // Cap the initial timeout at the maximum, as Kafka's ExponentialBackoff does.
 
 	// Raise the default delivery.timeout.ms to at least linger.ms + request.timeout.ms, as
 	// KafkaProducer.configureDeliveryTimeout does. An explicit value that is too short is an error.
@@ -157,8 +157,8 @@ func finalizeJavaProducerConfig(c *ProducerConfig, settings []Setting) []diag.Pr
 		c.DeliveryTimeout = least
 	}
 
-	// BufferPool allocates at least batch.size bytes per batch and rejects allocations larger than
-	// buffer.memory.
+	// Reject a buffer.memory below batch.size. Kafka's BufferPool allocates at least batch.size
+	// bytes per batch, and fails any allocation that is larger than buffer.memory.
 	if c.BufferMemory < int64(c.BatchSize) {
 		problems = append(problems, conflictProblem(settings, []string{"buffer.memory", "batch.size"},
 			"buffer.memory (%d) must be at least batch.size (%d), or the producer could send nothing",

@@ -10,7 +10,7 @@ import (
 func WriteSettingsReference(out *strings.Builder, scope SettingScope) {
 	out.WriteString("| setting | default | meaning |\n|---|---|---|\n")
 	var defaults []string
-	for _, rule := range scope.Settings().Rules() {
+	for _, rule := range scope.NamesAndRules().Rules() {
 		value := "`" + rule.Default + "`"
 		switch rule.Default {
 		case "":
@@ -36,7 +36,7 @@ func writeUnusedSettings(out *strings.Builder, scope SettingScope) {
 	if rejected := scope.RejectedSettings(); len(rejected) > 0 {
 		out.WriteString("\nThese settings are not modelled, and any other value is an error:\n\n| setting | effect of another value |\n|---|---|\n")
 		for _, u := range rejected {
-			fmt.Fprintf(out, "| `%s=%s` | %s |\n", u.Name, u.Default, u.Effect)
+			fmt.Fprintf(out, "| `%s=%s` | %s |\n", u.Name, u.Default, u.EffectOfOtherValue)
 		}
 	}
 	out.WriteString("\nThese settings are not modelled. A value other than the one in parentheses gives a warning before the result:\n\n" +
@@ -49,11 +49,11 @@ func writeUnusedSettings(out *strings.Builder, scope SettingScope) {
 func writeSettingGroupRows(out *strings.Builder, scope SettingScope, groups []UnusedSettingGroup, describe func(UnusedSetting) string) {
 	for i := range groups {
 		var settings []string
-		for e := range groups[i].Entries(scope) {
+		for e := range groups[i].SettingsForScope(scope) {
 			settings = append(settings, describe(e))
 		}
 		if settings != nil {
-			fmt.Fprintf(out, "| %s | %s. |\n", strings.Join(settings, ", "), groups[i].Reason)
+			fmt.Fprintf(out, "| %s | %s. |\n", strings.Join(settings, ", "), groups[i].Explanation)
 		}
 	}
 }

@@ -12,15 +12,17 @@ import (
 // recompressionEffectMessage describes the effect of setting compression.type on a broker or a topic.
 const recompressionEffectMessage = "brokers compress every batch again, which costs them time and changes the size of what they store"
 
-// Each Kafka setting is in exactly one of four tables. Modelled settings have a SettingRule.
-// Settings in HarmlessSettingGroups are ignored. Settings in UnmodelledSettingGroups cause a
-// warning, and rejected settings cause an error.
+// Each Kafka setting is listed in exactly one of four tables:
+//   - Settings that the models use have a SettingRule.
+//   - Settings in HarmlessSettingGroups are ignored.
+//   - Settings in UnmodelledSettingGroups cause a warning.
+//   - Settings in RejectedSettings cause an error unless they have their default value.
 
 // A RejectedSetting is a Kafka setting that the models support only at its Kafka 4.3 default. Any
 // other value is an error.
 type RejectedSetting struct {
-	Name, Default string
-	Effect        string // what a non-default value would change in real Kafka
+	Name, Default      string
+	EffectOfOtherValue string // what a non-default value would change in real Kafka
 }
 
 // RejectedSettings returns the rejected settings of the scope. Consumers have none.
@@ -39,7 +41,7 @@ func (s SettingScope) RejectedSettings() []RejectedSetting {
 
 // affectsResults reports whether the given value of the setting would change the results.
 func (r RejectedSetting) affectsResults(value string) bool {
-	if r.Name == "fetch.max.bytes" { // a broker fetch.max.bytes above the default exceeds what consumers request
+	if r.Name == "fetch.max.bytes" { // Accept a broker limit at or above the default, which already exceeds what consumers request.
 		limit, err := strconv.ParseInt(value, 10, 64)
 		defaultValue, _ := strconv.ParseInt(r.Default, 10, 64)
 		return err != nil || limit < defaultValue
@@ -56,7 +58,7 @@ func (s SettingScope) rejectionMessage(name string) string {
 			if defaultValue == "" {
 				defaultValue = `""`
 			}
-			return fmt.Sprintf("%s is not modelled: %s; write %s: %s to go on without", name, r.Effect, name, defaultValue)
+			return fmt.Sprintf("%s is not modelled: %s; write %s: %s to go on without", name, r.EffectOfOtherValue, name, defaultValue)
 		}
 	}
 	return ""
@@ -64,9 +66,9 @@ func (s SettingScope) rejectionMessage(name string) string {
 
 // AffectsResults reports whether a setting that the models do not use must be reported as an error,
 // because ignoring it could change the results. inFile is true if the setting comes from an
-// imported file. Such files often contain unrelated keys, so an unknown name in them is an error
-// only if it is another client's name for a Kafka setting, belongs to another scope or looks like a
-// typo.
+// imported file. Imported files often contain unrelated keys, so most unknown names in them are
+// accepted. The exceptions are another client library's name for a Kafka setting, a setting of
+// another scope, and a likely typo.
 func (s SettingScope) AffectsResults(name, value string, inFile bool) bool {
 	for _, r := range s.RejectedSettings() {
 		if r.Name == name {
@@ -82,7 +84,7 @@ func (s SettingScope) AffectsResults(name, value string, inFile bool) bool {
 	case client && (ProducerScope.DefinesSetting(name) || ConsumerScope.DefinesSetting(name)), IsRemovedInKafka4(name):
 		return false
 	}
-	return ScopeOf(name) != 0 || diag.Suggest(name, strings.Fields(s.Settings().SettingNames)) != ""
+	return ScopeOfSetting(name) != 0 || diag.Suggest(name, strings.Fields(s.NamesAndRules().SettingNames)) != ""
 }
 
 // IsRemovedInKafka4 reports whether a name is a broker or topic setting that Kafka 4.0 removed and now

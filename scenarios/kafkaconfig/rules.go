@@ -26,13 +26,13 @@ const (
 // ScopeSettings lists the settings of one scope: all names that Kafka defines, and the rules of
 // those that the models use.
 type ScopeSettings struct {
-	Name         string // "broker", "topic", "producer" or "consumer", for messages
-	SettingNames string // all settings that Kafka 4.3 defines, separated by white space
+	ScopeName    string // name of the scope in messages: "broker", "topic", "producer" or "consumer"
+	SettingNames string // names of all settings that Kafka 4.3 defines for the scope, separated by white space
 	Rules        func() []SettingRule
 }
 
-// Settings returns the setting names and rules of the scope.
-func (s SettingScope) Settings() ScopeSettings {
+// NamesAndRules returns the setting names and rules of the scope.
+func (s SettingScope) NamesAndRules() ScopeSettings {
 	return [...]ScopeSettings{
 		BrokerScope: {"broker", BrokerSettingNames, func() []SettingRule {
 			return append(BrokerSettingRules(&BrokerConfig{}), topicDefaultRules(nil, &TopicConfig{})...)
@@ -43,7 +43,7 @@ func (s SettingScope) Settings() ScopeSettings {
 	}[s]
 }
 
-func (s SettingScope) String() string { return s.Settings().Name }
+func (s SettingScope) String() string { return s.NamesAndRules().ScopeName }
 
 // ConfigSectionDescription describes where in a scenario file the settings of this scope belong.
 func (s SettingScope) ConfigSectionDescription() string {
@@ -55,7 +55,7 @@ func (s SettingScope) ConfigSectionDescription() string {
 
 // DefinesSetting reports whether Kafka defines the setting for the scope.
 func (s SettingScope) DefinesSetting(name string) bool {
-	for known := range strings.FieldsSeq(s.Settings().SettingNames) {
+	for known := range strings.FieldsSeq(s.NamesAndRules().SettingNames) {
 		if known == name {
 			return true
 		}
@@ -63,8 +63,8 @@ func (s SettingScope) DefinesSetting(name string) bool {
 	return false
 }
 
-// ScopeOf returns the first scope for which Kafka defines a setting, or 0 if there is none.
-func ScopeOf(name string) SettingScope {
+// ScopeOfSetting returns the first scope for which Kafka defines a setting, or 0 if there is none.
+func ScopeOfSetting(name string) SettingScope {
 	for _, scope := range []SettingScope{BrokerScope, TopicScope, ProducerScope, ConsumerScope} {
 		if scope.DefinesSetting(name) {
 			return scope
@@ -77,15 +77,15 @@ func ScopeOf(name string) SettingScope {
 // value is parsed. To model a new setting, add a SettingRule and the config field that it sets.
 type SettingRule struct {
 	Name        string
-	Default     string // Kafka's default in Kafka's syntax; "" if the setting is disabled unless set
+	Default     string // Kafka's default value for the setting, as text; "" if the setting is disabled by default
 	Description string
 	Binding
 }
 
 // A Binding connects a setting's text value to a config field.
 type Binding struct {
-	Set func(text string) error // parses and stores a value; the error describes the valid values
-	Get func() string           // returns the stored value in Kafka's syntax; may be nil
+	Set func(text string) error // parses the setting's text and stores it in the config field; an error describes the valid values
+	Get func() string           // returns the config field's value as Kafka would write it; may be nil
 }
 
 // JavaLongMaxText is Java's Long.MAX_VALUE, which Kafka uses to mean never or unlimited.
@@ -153,10 +153,10 @@ func ExplainUnusedSetting(scope SettingScope, name string, rules []SettingRule) 
 	if isQuotaSetting(name) {
 		return name + " is a quota that is not modelled here; producer_byte_rate, consumer_byte_rate and request_percentage are, in the config of a producer, a group or a user"
 	}
-	if other := ScopeOf(name); other != 0 {
+	if other := ScopeOfSetting(name); other != 0 {
 		return fmt.Sprintf("%s is a %s setting; it belongs in %s", name, other, other.ConfigSectionDescription())
 	}
-	known := strings.Fields(scope.Settings().SettingNames)
+	known := strings.Fields(scope.NamesAndRules().SettingNames)
 	for _, rule := range rules {
 		known = append(known, rule.Name)
 	}

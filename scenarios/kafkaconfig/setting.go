@@ -9,9 +9,10 @@ type Setting struct {
 	Line, Column           int // position of the setting's name in the scenario file
 	ValueLine, ValueColumn int // position of the setting's value in the scenario file
 	// ImportLocation is the setting's position in an imported file, or "" if it was not imported.
-	// For an imported setting, the line and column fields point to the file's name in the scenario.
+	// For an imported setting, Line and Column give the place where the scenario file names the
+	// imported file.
 	ImportLocation string `json:"-"`
-	DefaultSource  string `json:"-"` // the framework that supplies this value as a default; "" if set explicitly
+	DefaultSource  string `json:"-"` // name of the framework, such as Spring Boot, whose default this value is; "" if set explicitly
 	// Status is what the simulation does with the setting. Reason explains any status other than Modelled.
 	Status SettingStatus `json:"-"`
 	Reason string        `json:"-"`

@@ -22,13 +22,13 @@ const DefaultFileDeleteDelay = time.Minute
 type TopicConfig struct {
 	MinInsyncReplicas int
 	UncleanElection   bool
-	RetentionTime     time.Duration // Forever if retention.ms is -1
-	RetentionBytes    int64         // Unbounded if retention.bytes is -1
+	RetentionTime     time.Duration // retention.ms as a duration; Forever if it is -1
+	RetentionBytes    int64         // retention.bytes, the size limit of a partition; Unbounded if it is -1
 	SegmentBytes      unit.Bytes
 	SegmentTime       time.Duration
-	FlushMessages     int64         // flush.messages; Unbounded by default
-	FlushTime         time.Duration `json:",omitempty"` // flush.ms; Forever by default
-	MaxMessageBytes   unit.Bytes    `json:",omitempty"` // limit on the compressed size of a batch
+	FlushMessages     int64         // number of records between log flushes (flush.messages); Unbounded by default
+	FlushTime         time.Duration `json:",omitempty"` // maximum time between log flushes (flush.ms); Forever by default
+	MaxMessageBytes   unit.Bytes    `json:",omitempty"` // max.message.bytes, the limit on the compressed size of a record batch
 	FileDeleteDelay   time.Duration `json:",omitempty"`
 }
 
@@ -73,7 +73,7 @@ func ClusterTopicDefaults(settings []Setting) TopicConfig {
 			continue
 		}
 		if rule, ok := FindRule(rules, s.Name); ok {
-			_ = rule.Set(strings.TrimSpace(s.Value)) // DecodeBrokerConfig reports the error
+			_ = rule.Set(strings.TrimSpace(s.Value)) // Ignore an invalid value here, because DecodeBrokerConfig reports it.
 		}
 	}
 	return config

@@ -11,13 +11,13 @@ import (
 // ValidateBrokerSetting returns an error if a cluster's config may not contain the given broker
 // setting and value. It does not check constraints between settings.
 func ValidateBrokerSetting(name, value string) error {
-	return applySetting(BrokerScope, BrokerScope.Settings().Rules(), name, value)
+	return applySetting(BrokerScope, BrokerScope.NamesAndRules().Rules(), name, value)
 }
 
 // ValidateTopicSetting returns an error if a topic's config may not contain the given setting and
 // value.
 func ValidateTopicSetting(name, value string) error {
-	return applySetting(TopicScope, TopicScope.Settings().Rules(), name, value)
+	return applySetting(TopicScope, TopicScope.NamesAndRules().Rules(), name, value)
 }
 
 func applySetting(scope SettingScope, rules []SettingRule, name, value string) error {

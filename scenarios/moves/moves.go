@@ -11,8 +11,8 @@ import "slices"
 // A BrokerID identifies a broker. IDs start at 1.
 type BrokerID interface{ ~int | ~int32 }
 
-// A Request specifies the brokers that should hold the replicas after a reassignment.
-type Request struct {
+// A ReassignmentRequest specifies the brokers that should hold the replicas after a reassignment.
+type ReassignmentRequest struct {
 	RackByBroker  []string // rack of each broker, indexed by broker ID minus 1
 	TargetBrokers []int    // IDs of the brokers that may hold replicas; there must be at least as many as the replication factor
 	BrokersToFill []int    // IDs of the target brokers that receive replicas from other brokers until the replica counts are balanced
@@ -21,9 +21,9 @@ type Request struct {
 // PlanReassignment returns the new replicas of each partition, preferred leader first, or nil for a partition
 // that does not change. topics holds the topic of each partition, and the partitions of a topic
 // must be adjacent. Partitions without replicas are skipped.
-func PlanReassignment[B BrokerID](assignments [][]B, topics []int, request Request) [][]B {
+func PlanReassignment[B BrokerID](assignments [][]B, topics []int, request ReassignmentRequest) [][]B {
 	brokers := len(request.RackByBroker) + 1
-	p := planner[B]{Request: request, replicaCountByBroker: make([]int, brokers), topicReplicaCountByBroker: make([]int, brokers), leaderCountByBroker: make([]int, brokers)}
+	p := planner[B]{ReassignmentRequest: request, replicaCountByBroker: make([]int, brokers), topicReplicaCountByBroker: make([]int, brokers), leaderCountByBroker: make([]int, brokers)}
 	next := make([][]B, len(assignments))
 	for i, replicas := range assignments {
 		next[i] = slices.Clone(replicas)
@@ -57,7 +57,7 @@ func PlanReassignment[B BrokerID](assignments [][]B, topics []int, request Reque
 // all topics, the number of replicas of the topic being rebalanced, and the number of preferred
 // leaders.
 type planner[B BrokerID] struct {
-	Request
+	ReassignmentRequest
 	replicaCountByBroker, topicReplicaCountByBroker, leaderCountByBroker []int
 }
 

@@ -21,16 +21,16 @@ func TestReassignmentMovesFewReplicasAndBalancesBrokers(t *testing.T) {
 	t.Parallel()
 	zones := []string{"a", "b", "c", "a", "b", "c", "a", "b", "c"}
 	for name, c := range map[string]struct {
-		request               Request
-		initialBrokers, moved int // moved is the maximum number of the 108 replicas that may be moved
+		request               ReassignmentRequest
+		initialBrokers, moved int // broker count before the reassignment, and how many of the 108 replicas may move at most
 		oneTopicPerPartition  bool
 	}{
-		"to other brokers":   {Request{make([]string, 6), []int{4, 5, 6}, []int{4, 5, 6}}, 3, 108, false},
-		"one more":           {Request{make([]string, 4), []int{1, 2, 3, 4}, []int{4}}, 3, 27, false},
-		"one more in a zone": {Request{zones, []int{1, 2, 3, 4, 5, 6, 7, 8, 9}, []int{7, 8, 9}}, 6, 36, false},
-		"of small topics":    {Request{zones, []int{1, 2, 3, 4, 5, 6, 7, 8, 9}, []int{7, 8, 9}}, 6, 36, true},
-		"one less":           {Request{make([]string, 4), []int{1, 2, 3}, nil}, 4, 27, false},
-		"where they are":     {Request{zones, []int{1, 2, 3, 4, 5, 6}, []int{1, 2, 3, 4, 5, 6}}, 6, 0, false},
+		"to other brokers":   {ReassignmentRequest{make([]string, 6), []int{4, 5, 6}, []int{4, 5, 6}}, 3, 108, false},
+		"one more":           {ReassignmentRequest{make([]string, 4), []int{1, 2, 3, 4}, []int{4}}, 3, 27, false},
+		"one more in a zone": {ReassignmentRequest{zones, []int{1, 2, 3, 4, 5, 6, 7, 8, 9}, []int{7, 8, 9}}, 6, 36, false},
+		"of small topics":    {ReassignmentRequest{zones, []int{1, 2, 3, 4, 5, 6, 7, 8, 9}, []int{7, 8, 9}}, 6, 36, true},
+		"one less":           {ReassignmentRequest{make([]string, 4), []int{1, 2, 3}, nil}, 4, 27, false},
+		"where they are":     {ReassignmentRequest{zones, []int{1, 2, 3, 4, 5, 6}, []int{1, 2, 3, 4, 5, 6}}, 6, 0, false},
 	} {
 		assignments, topics := placeRoundRobin(36, 3, c.initialBrokers), make([]int, 36)
 		for p := 0; c.oneTopicPerPartition && p < len(topics); p++ {

@@ -21,13 +21,13 @@ const leaderElectionRetryInterval = 5 * time.Second
 
 // Config is the configuration of an operator in a scenario.
 type Config struct {
-	InSync       bool          // stop a broker only if all brokers are serving and no partition is under-replicated
-	Strimzi      bool          `json:",omitempty"` // restart brokers by Strimzi's rules, which protect only min.insync.replicas
+	InSync       bool          // whether a rolling restart waits for all brokers to serve and all replicas to be in sync before each stop
+	Strimzi      bool          `json:",omitempty"` // whether rolling restarts follow Strimzi's rules, which protect only min.insync.replicas
 	Pause        time.Duration // minimum time between one broker's return and the next broker's shutdown
-	ReplaceAfter time.Duration // a broker that is down this long is replaced by an empty one
+	ReplaceAfter time.Duration // how long a broker must be down before the operator replaces it with an empty one
 	Throttle     unit.ByteRate // replication throttle for a replacement broker
-	LeadersBack  bool          // elect preferred leaders once they are back in sync
-	MostBroken   int           // if more brokers than this are unavailable, the operator neither stops nor replaces a broker
+	LeadersBack  bool          // whether the operator elects preferred leaders once they are back in sync
+	MostBroken   int           // maximum number of unavailable brokers at which the operator still stops or replaces a broker
 }
 
 // A BrokerState is the state of a broker as observed from outside.
@@ -38,17 +38,18 @@ const (
 	Serving BrokerState = iota
 	Unready             // the process exists but is starting, stopping, paused or fenced
 	Down
-	Removed // no longer part of the cluster, so not counted as down
+	Removed // the broker was removed from the cluster and does not count as down
 )
 
 // A ClusterState is a snapshot of the cluster. Its partition counts cover all topics.
 type ClusterState struct {
-	BrokerStates                                 []BrokerState // indexed by broker ID minus 1
+	BrokerStates                                 []BrokerState // state of each broker, indexed by broker ID minus 1
 	UnderReplicatedPartitions, OfflinePartitions int
-	NonPreferredLeaderCount                      int  // partitions whose preferred leader is in sync but is not the leader
+	NonPreferredLeaderCount                      int  // number of partitions whose preferred leader is in sync but is not the current leader
 	IsReplacementCatchingUp                      bool // a replacement broker is running but has not caught up yet
 
-	// This field and the following ones are needed only if Config.Strimzi is set.
+	// The remaining fields of ClusterState are needed only for Strimzi's restart rules
+	// (Config.Strimzi).
 	RestartBlockedPerBroker []bool // per broker: whether one of its partitions blocks a restart; see PartitionBlocksRestart
 	ControllerVoterIDs      []int  // IDs of the brokers that are also controllers, starting at 1
 	ActiveControllerID      int    // ID of the quorum leader; 0 if there is none
@@ -64,7 +65,7 @@ const (
 	StartBroker                     // start a stopped broker
 	ReplaceBroker                   // replace a broker's instance with an empty one
 	ElectLeaders                    // run a preferred leader election
-	FinishRollingRestart            // only signals that a rolling restart is complete
+	FinishRollingRestart            // reports that a rolling restart is complete; does not change the cluster
 )
 
 // An Action is one step that the operator takes, together with its target.
@@ -98,11 +99,11 @@ const (
 
 // An Operator performs rolling restarts, broker replacements and leader elections for one cluster.
 type Operator struct {
-	Log []Entry // one entry each time the operator's goal or current activity changes
+	Log []Entry // activity log, with one entry for each change of the operator's goal or current step
 
 	config                Config
-	rollingRestarts       []RollingRestart // queue of requests; the first is in progress
-	restartingBrokerIndex int              // index of the current or next broker in the rolling restart
+	rollingRestarts       []RollingRestart // queue of requested rolling restarts; the first one is in progress
+	restartingBrokerIndex int              // index into RollingRestart.BrokerIDs of the broker that is being restarted or is next
 	restartPhase          restartPhase
 	waitUntil             time.Duration   // end of the current broker's downtime, or of the pause before its restart
 	lastServingAtByBroker []time.Duration // per broker, when it was last observed serving
@@ -117,7 +118,7 @@ func New(config Config, brokers int) *Operator {
 
 // RequestRollingRestart queues a rolling restart behind those requested earlier.
 func (o *Operator) RequestRollingRestart(r RollingRestart) {
-	r.BrokerIDs = slices.Clone(r.BrokerIDs) // copy the broker IDs, because the Strimzi restart logic reorders them
+	r.BrokerIDs = slices.Clone(r.BrokerIDs) // Copy the broker IDs, because the Strimzi restart logic reorders them.
 	o.rollingRestarts = append(o.rollingRestarts, r)
 }
 
@@ -130,7 +131,7 @@ func (o *Operator) Reconcile(now time.Duration, s *ClusterState) Action {
 		goal = fmt.Sprintf("restart %d brokers", len(o.rollingRestarts[0].BrokerIDs))
 	}
 	if n := len(o.Log); n == 0 || o.Log[n-1].Goal != goal || o.Log[n-1].Step != step {
-		o.Log = append(o.Log, Entry{now, goal, s.summary(), step})
+		o.Log = append(o.Log, Entry{now, goal, s.describeProblems(), step})
 	}
 	if action.Kind == FinishRollingRestart {
 		o.rollingRestarts, o.restartingBrokerIndex, o.strimziRoller = o.rollingRestarts[1:], 0, kafkaRoller{}
@@ -237,8 +238,9 @@ func (o *Operator) stopNextBroker(now time.Duration, s *ClusterState, unavailabl
 	return Action{StopBroker, b}, fmt.Sprintf("restart broker %d", b)
 }
 
-// summary describes the cluster's problems for the operator's log.
-func (s *ClusterState) summary() string {
+// describeProblems lists the cluster's problems, such as offline partitions, for the operator's
+// log.
+func (s *ClusterState) describeProblems() string {
 	unavailable := 0
 	for _, b := range s.BrokerStates {
 		if b == Unready || b == Down {

@@ -7,12 +7,13 @@ import (
 	"time"
 )
 
-// Strimzi's defaults: KafkaReconciler (new BackOff(250, 2, 10)) and ClusterOperatorConfig.
+// These constants are Strimzi's defaults for rolling restarts, from KafkaReconciler (new
+// BackOff(250, 2, 10)) and ClusterOperatorConfig.
 const (
-	initialRestartBackoff = 250 * time.Millisecond // doubles after each failed attempt
+	initialRestartBackoff = 250 * time.Millisecond // delay before the first retry of a pod restart; doubles after each failed attempt
 	maxRestartAttempts    = 10                     // restart attempts per pod in one reconciliation
-	readinessTimeout      = 5 * time.Minute        // STRIMZI_OPERATION_TIMEOUT_MS
-	reconcileInterval     = 2 * time.Minute        // STRIMZI_FULL_RECONCILIATION_INTERVAL_MS
+	readinessTimeout      = 5 * time.Minute        // how long Strimzi waits for a pod to become ready (STRIMZI_OPERATION_TIMEOUT_MS)
+	reconcileInterval     = 2 * time.Minute        // time between periodic reconciliations (STRIMZI_FULL_RECONCILIATION_INTERVAL_MS)
 )
 
 // PartitionBlocksRestart reports whether a partition keeps Strimzi from restarting a broker that has one of
@@ -20,13 +21,13 @@ const (
 // assignment and of the ISR.
 func PartitionBlocksRestart(replicas, isr, minISR int, brokerInISR bool) bool {
 	if replicas <= minISR {
-		return false // every restart would drop the ISR below min.insync.replicas, so Strimzi does not wait
+		return false // Allow the restart, because waiting cannot help: any restart drops this ISR below min.insync.replicas.
 	}
 	return isr < minISR || isr == minISR && brokerInISR
 }
 
-// A pod is a broker that the current reconciliation has yet to process.
-type pod struct {
+// A queuedPod is a broker pod that Strimzi's current reconciliation has yet to process.
+type queuedPod struct {
 	brokerID              int
 	isController          bool          // the broker is also a KRaft controller
 	nextAttemptAt         time.Duration // time of the next restart attempt
@@ -36,11 +37,11 @@ type pod struct {
 // A kafkaRoller chooses the next broker to restart as Strimzi's KafkaRoller does. It works on one pod at
 // a time, and moves a pod that it cannot restart to the back of the queue.
 type kafkaRoller struct {
-	podQueue              []pod         // pods in the order of their next attempt
-	deferredBrokerPods    []pod         // non-controller pods, held back until all controllers are done
+	podQueue              []queuedPod   // pods in the order of their next attempt
+	deferredBrokerPods    []queuedPod   // broker-only pods, which are queued only after all controller pods have been processed
 	isReconciling         bool          // a reconciliation is in progress
 	reconciliationStartAt time.Duration // start of the current reconciliation, or of the next one
-	isAwaitingReadiness   bool          // waiting for the first pod in the queue to become ready
+	isAwaitingReadiness   bool          // whether the roller is waiting for the first pod in podQueue to become ready
 	readinessDeadline     time.Duration
 	lastBlockingReason    string // why the last restart attempt failed
 }
@@ -51,7 +52,7 @@ type kafkaRoller struct {
 func (r *kafkaRoller) startReconciliation(now time.Duration, s *ClusterState, brokers []int) {
 	*r = kafkaRoller{isReconciling: true, reconciliationStartAt: now}
 	for _, b := range brokers {
-		p, list := pod{brokerID: b, isController: slices.Contains(s.ControllerVoterIDs, b), nextAttemptAt: now}, &r.deferredBrokerPods
+		p, list := queuedPod{brokerID: b, isController: slices.Contains(s.ControllerVoterIDs, b), nextAttemptAt: now}, &r.deferredBrokerPods
 		if p.isController {
 			list = &r.podQueue
 		}
@@ -115,7 +116,7 @@ func (r *kafkaRoller) shouldWaitForReadiness(now time.Duration) bool {
 }
 
 // blockingReason returns the reason why a pod cannot be restarted now, or "" if it can.
-func (r *kafkaRoller) blockingReason(s *ClusterState, p pod) string {
+func (r *kafkaRoller) blockingReason(s *ClusterState, p queuedPod) string {
 	switch {
 	case s.BrokerStates[p.brokerID-1] != Serving:
 		return waitForBrokerMessage(p.brokerID)
@@ -131,10 +132,10 @@ func (r *kafkaRoller) blockingReason(s *ClusterState, p pod) string {
 	return ""
 }
 
-// scheduleRetry puts a pod back into the queue with a backoff. After the last attempt, the pod is
-// left to the next periodic reconciliation. If that pod is a controller, all broker pods are
-// postponed too.
-func (r *kafkaRoller) scheduleRetry(now time.Duration, p pod) {
+// scheduleRetry puts a pod that could not be restarted back into the queue, with exponential
+// backoff. After the last attempt, the pod must wait for the next periodic reconciliation. If that
+// pod is a controller, all broker-only pods must wait for that reconciliation too.
+func (r *kafkaRoller) scheduleRetry(now time.Duration, p queuedPod) {
 	if p.failedRestartAttempts++; p.failedRestartAttempts == maxRestartAttempts {
 		if p.isController {
 			r.deferredBrokerPods = nil

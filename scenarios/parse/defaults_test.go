@@ -48,18 +48,18 @@ func TestExplicitDefaultsDoNotChangeSpec(t *testing.T) {
 		defaults := documentedDefaults(text)
 		for _, scope := range []kafkaconfig.SettingScope{kafkaconfig.BrokerScope, kafkaconfig.TopicScope, kafkaconfig.ProducerScope, kafkaconfig.ConsumerScope} {
 			path := map[kafkaconfig.SettingScope]string{kafkaconfig.BrokerScope: "cluster", kafkaconfig.TopicScope: "topics.events", kafkaconfig.ProducerScope: "producers.web", kafkaconfig.ConsumerScope: "consumers.plain"}[scope]
-			for _, rule := range scope.Settings().Rules() {
+			for _, rule := range scope.NamesAndRules().Rules() {
 				defaults[path+".config."+rule.Name] = rule.Default
 			}
 		}
-		defaults["cluster.config.log.segment.delete.delay.ms"] = "60000" // set by hand, because this setting is a synonym and its rule has no default
+		defaults["cluster.config.log.segment.delete.delay.ms"] = "60000" // Add this synonym's default by hand, because its rule has none.
 		// If only reconnect.backoff.ms is set, it also becomes the maximum backoff
 		// (CommonClientConfigs.postProcessReconnectBackoffConfigs).
 		delete(defaults, "producers.web.config.reconnect.backoff.ms")
 		delete(defaults, "consumers.plain.config.reconnect.backoff.ms")
 		for path, value := range defaults {
 			spec, problems := Scenario("test.yaml", []byte(text), Options{Overrides: []scenario.Override{{Path: path, Value: value}}})
-			if len(problems) > 0 { // skip a default that conflicts with other keys or is described in words rather than as a value
+			if len(problems) > 0 { // Skip a default that conflicts with other keys or is prose rather than a value.
 				continue
 			}
 			checked++
@@ -107,7 +107,7 @@ func documentedDefaults(text string) map[string]string {
 		if kind := n.get("kind"); kind != nil {
 			kindInfo, _ := autoscale.FindKind(kind.text)
 			for _, k := range kindInfo.ConfigKeys {
-				if n.get(k.Name) == nil && k.Default != "" && !k.IsInHPABehaviorBlock() { // skip scale_up_* and scale_down_* keys, because setting one changes the scaling rules
+				if n.get(k.Name) == nil && k.Default != "" && !k.IsInHPABehaviorBlock() { // Skip scale_up_* and scale_down_* keys, because setting one changes the scaling rules.
 					all[path+k.Name] = k.Default
 				}
 			}

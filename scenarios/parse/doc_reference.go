@@ -42,20 +42,21 @@ func Reference(path string) (string, error) {
 	return strings.TrimLeft(out.String(), "\n"), nil
 }
 
-// nestedVariants returns the schema and, recursively, its alternatives and the schemas of its list items.
-func (s *jsonSchema) nestedVariants() []*jsonSchema {
+// selfAndAlternativeSchemas returns s and, recursively, its anyOf alternatives and the schemas of
+// its list items.
+func (s *jsonSchema) selfAndAlternativeSchemas() []*jsonSchema {
 	all := []*jsonSchema{s}
 	for _, variant := range s.OneOf {
-		all = append(all, variant.nestedVariants()...)
+		all = append(all, variant.selfAndAlternativeSchemas()...)
 	}
 	if s.Items != nil {
-		all = append(all, s.Items.nestedVariants()...)
+		all = append(all, s.Items.selfAndAlternativeSchemas()...)
 	}
 	return all
 }
 
 func (s *jsonSchema) property(key string) *jsonSchema {
-	for _, f := range s.nestedVariants() {
+	for _, f := range s.selfAndAlternativeSchemas() {
 		if p := f.Properties[key]; p != nil {
 			return p
 		}
@@ -65,7 +66,7 @@ func (s *jsonSchema) property(key string) *jsonSchema {
 
 func (s *jsonSchema) propertyNames() []string {
 	var all []string
-	for _, f := range s.nestedVariants() {
+	for _, f := range s.selfAndAlternativeSchemas() {
 		all = append(all, slices.Sorted(maps.Keys(f.Properties))...)
 	}
 	return all
@@ -73,7 +74,7 @@ func (s *jsonSchema) propertyNames() []string {
 
 // writeKeyTables writes a Markdown table of the keys of a map, and one for each nested map.
 func (s *jsonSchema) writeKeyTables(out *strings.Builder, path string) {
-	for _, f := range s.nestedVariants() {
+	for _, f := range s.selfAndAlternativeSchemas() {
 		if len(f.Properties) == 0 {
 			continue
 		}
@@ -126,12 +127,12 @@ func (s *jsonSchema) describeType() string {
 	}
 	for _, variant := range s.OneOf {
 		if variant.Maximum != nil && variant.Minimum != nil && *variant.Minimum == *variant.Maximum {
-			continue // skip the alternative that allows 0 without a unit
+			continue // Skip the alternative that only allows a 0 without a unit.
 		}
 		add(variant.describeType())
 	}
 	for _, kind := range []quantity.Dimension{quantity.DurationDimension(), quantity.SizeDimension(), quantity.EventRateDimension(), quantity.ByteRateDimension()} {
-		if s.Pattern != "" && strings.Contains(s.Pattern, kind.Pattern) {
+		if s.Pattern != "" && strings.Contains(s.Pattern, kind.SchemaRegexp) {
 			add(kind.DisplayName)
 		}
 	}
@@ -166,7 +167,7 @@ func referenceAppendix(path string) string {
 	if path == "" {
 		out.WriteString("\n### Units\n\n| value | units | example |\n|---|---|---|\n")
 		for _, kind := range []quantity.Dimension{quantity.DurationDimension(), quantity.SizeDimension(), quantity.EventRateDimension(), quantity.ByteRateDimension()} {
-			fmt.Fprintf(&out, "| %s | %s | `%s` |\n", kind.DisplayName, kind.UnitListText, kind.Example)
+			fmt.Fprintf(&out, "| %s | %s | `%s` |\n", kind.DisplayName, kind.UnitListText, kind.ExampleValue)
 		}
 	}
 	if path == "" || path == "objectives" {
@@ -193,7 +194,7 @@ func writeFaultKindTable(out *strings.Builder) {
 	out.WriteString("\n### Kinds of faults\n\n| `kind` | what breaks | target | needs |\n|---|---|---|---|\n")
 	for _, kind := range scenario.AllFaultKinds() {
 		traits := kind.Traits()
-		rule := traits.Syntax
+		rule := traits.YAMLSyntax
 		var targets []string
 		for _, t := range rule.AllowedTargets {
 			targets = append(targets, "`"+t.String()+"`")

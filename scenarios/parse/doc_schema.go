@@ -58,7 +58,7 @@ func (s mapSchema) toJSONSchema() *jsonSchema {
 			out.Properties[alias[1]] = &aliased
 		}
 	}
-	if _, has := s.lookupField("from"); has { // a file imported with from: can supply the required keys
+	if _, has := s.lookupField("from"); has { // Require either these keys or from:, whose file can supply them.
 		out.Required, out.OneOf = nil, []*jsonSchema{{Required: out.Required}, {Required: []string{"from"}}}
 	}
 	return out
@@ -67,7 +67,7 @@ func (s mapSchema) toJSONSchema() *jsonSchema {
 func quantityJSONSchema(kind quantity.Dimension) func() *jsonSchema {
 	return func() *jsonSchema {
 		return &jsonSchema{OneOf: []*jsonSchema{
-			{Type: "string", Pattern: "^ *(0|" + kind.Pattern + ") *$"},
+			{Type: "string", Pattern: "^ *(0|" + kind.SchemaRegexp + ") *$"},
 			{Type: "integer", Minimum: floatPtr(0), Maximum: floatPtr(0)},
 		}}
 	}

@@ -75,7 +75,7 @@ func toJSONValue(n *node) any {
 	case !n.quoted && quantity.IsNumber(n.text):
 		v, err := quantity.DecodeNumber(n.text)
 		if err != nil {
-			panic(err) // unreachable, because quantity.IsNumber accepted the text
+			panic(err) // Unreachable, because quantity.IsNumber accepted the text.
 		}
 		return v
 	}

@@ -62,22 +62,22 @@ spec:
 		path string
 		want scenario.EffectiveSetting
 	}{
-		{"cluster", scenario.EffectiveSetting{Name: "num.io.threads", Value: "4", Source: "test.yaml:3"}},
-		{"cluster", scenario.EffectiveSetting{Name: "log.retention.hours", Value: "24", Source: "kafka.yaml:8"}},
+		{"cluster", scenario.EffectiveSetting{Name: "num.io.threads", Value: "4", SourceLocation: "test.yaml:3"}},
+		{"cluster", scenario.EffectiveSetting{Name: "log.retention.hours", Value: "24", SourceLocation: "kafka.yaml:8"}},
 		{"cluster", scenario.EffectiveSetting{Name: "num.network.threads", Value: "3", DefaultSource: "Kafka"}},
-		{"topics.orders", scenario.EffectiveSetting{Name: "retention.ms", Value: "86400000", Source: "kafka.yaml:8"}},
+		{"topics.orders", scenario.EffectiveSetting{Name: "retention.ms", Value: "86400000", SourceLocation: "kafka.yaml:8"}},
 		{"topics.copies-1", scenario.EffectiveSetting{Name: "segment.ms", Value: "604800000", DefaultSource: "Kafka"}},
-		{"topics.copies-2", scenario.EffectiveSetting{Name: "segment.ms", Value: "5000", Source: "--set"}},
-		{"producers.shop", scenario.EffectiveSetting{Name: "acks", Value: "1", Source: "application.yml:4"}},
-		{"producers.shop", scenario.EffectiveSetting{Name: "linger.ms", Value: "7", Source: "test.yaml:6"}},
-		{"producers.shop", scenario.EffectiveSetting{Name: "enable.idempotence", Value: "false"}}, // implied by acks=1
-		{"producers.shop", scenario.EffectiveSetting{Name: "bootstrap.servers", Value: "kafka:9092", Source: "application.yml:7", Status: kafkaconfig.NoEffectOnResults, Reason: "Names, addresses and paths do not change timing or durability"}},
+		{"topics.copies-2", scenario.EffectiveSetting{Name: "segment.ms", Value: "5000", SourceLocation: "--set"}},
+		{"producers.shop", scenario.EffectiveSetting{Name: "acks", Value: "1", SourceLocation: "application.yml:4"}},
+		{"producers.shop", scenario.EffectiveSetting{Name: "linger.ms", Value: "7", SourceLocation: "test.yaml:6"}},
+		{"producers.shop", scenario.EffectiveSetting{Name: "enable.idempotence", Value: "false"}}, // Setting acks=1 turns idempotence off.
+		{"producers.shop", scenario.EffectiveSetting{Name: "bootstrap.servers", Value: "kafka:9092", SourceLocation: "application.yml:7", Status: kafkaconfig.NoEffectOnResults, StatusReason: "Names, addresses and paths do not change timing or durability"}},
 		{"producers.till", scenario.EffectiveSetting{Name: "linger.ms", Value: "10", DefaultSource: "franz-go"}},
 		{"producers.till", scenario.EffectiveSetting{Name: "compression.type", Value: "snappy", DefaultSource: "franz-go"}},
-		{"producers.till", scenario.EffectiveSetting{Name: "retry_backoff", Value: "1 s", Source: "test.yaml:7"}},
-		{"producers.till", scenario.EffectiveSetting{}}, // franz-go has no buffer.memory
+		{"producers.till", scenario.EffectiveSetting{Name: "retry_backoff", Value: "1 s", SourceLocation: "test.yaml:7"}},
+		{"producers.till", scenario.EffectiveSetting{}}, // Expect no entry for buffer.memory, which franz-go does not have.
 		{"producers.sums", scenario.EffectiveSetting{Name: "linger.ms", Value: "100", DefaultSource: "Kafka Streams"}},
-		{"consumers.billing", scenario.EffectiveSetting{Name: "max.poll.records", Value: "9", Source: "--set"}},
+		{"consumers.billing", scenario.EffectiveSetting{Name: "max.poll.records", Value: "9", SourceLocation: "--set"}},
 		{"consumers.billing", scenario.EffectiveSetting{Name: "enable.auto.commit", Value: "false", DefaultSource: "Spring Boot"}},
 		{"consumers.sums", scenario.EffectiveSetting{Name: "max.poll.records", Value: "1000", DefaultSource: "Kafka Streams"}},
 	} {
@@ -109,7 +109,7 @@ func TestEffectiveSettingsMatchSimulatedValues(t *testing.T) {
 				path = fmt.Sprintf("%s.client_options.%s", owner.ComponentPaths[0], e.Name)
 			}
 			spec, problems := Scenario("test.yaml", []byte(allSectionsScenario), Options{Overrides: append(mustParseOverrides(t, set), scenario.Override{Path: path, Value: e.Value})})
-			if len(problems) > 0 || e.Name == "reconnect.backoff.ms" { // setting reconnect.backoff.ms alone also changes reconnect.backoff.max.ms
+			if len(problems) > 0 || e.Name == "reconnect.backoff.ms" { // Also skip reconnect.backoff.ms, because setting it changes reconnect.backoff.max.ms.
 				continue
 			}
 			if checked++; spec.SHA256 != before.SHA256 {

@@ -18,9 +18,9 @@ type rawAutoscaler struct {
 	evaluationInterval, metricDelay, startupTime yamlValue[time.Duration]
 	metric                                       yamlValue[string]
 	kindInfo                                     autoscale.Kind
-	params                                       []yamlValue[autoscalerParam] // params[i] is the value of the key kindInfo.Keys[i]
+	params                                       []yamlValue[autoscalerParam] // parameter values, in the order of kindInfo.ConfigKeys
 	manifestPath                                 yamlValue[string]            // manifest file that supplies the keys that the scenario omits
-	importWarnings                               []positionedMessage          // parts of the manifest that are not modelled
+	importWarnings                               []positionedMessage          // warnings about manifest keys that are not modelled
 	lagTopic                                     string                       // topic whose lag the manifest uses; "" for all topics of the group
 	behavior                                     yamlValue[rawHPABehavior]
 	scheduleSteps                                yamlValue[[]yamlValue[rawScheduleStep]]
@@ -57,8 +57,8 @@ func commonAutoscalerFields(f *rawAutoscaler) []mapField {
 	}
 }
 
-// autoscalerDecoder decodes an autoscaler. It reads the kind first, because the kind determines the
-// other keys.
+// autoscalerDecoder returns a decoder for an autoscaler. It reads the kind: key first, because the
+// kind of autoscaler determines which other keys are valid.
 func autoscalerDecoder(dst *yamlValue[rawAutoscaler]) decoder {
 	return decoder{
 		schema: autoscalerJSONSchema,
@@ -86,7 +86,7 @@ func autoscalerSchema(f *rawAutoscaler) mapSchema {
 	if f.yamlNode != nil {
 		if kind := f.yamlNode.get("kind"); kind != nil && kind.kind == scalarNode {
 			s.displayName += " of kind " + kind.text
-			s.fields = append(s.fields, structuredAutoscalerFields(f, f.kindInfo.UsesHPA, kind.text == "schedule")...)
+			s.fields = append(s.fields, mapAndListAutoscalerFields(f, f.kindInfo.UsesHPA, kind.text == "schedule")...)
 		}
 	}
 	for i, p := range f.kindInfo.ConfigKeys {
@@ -95,8 +95,9 @@ func autoscalerSchema(f *rawAutoscaler) mapSchema {
 	return s
 }
 
-// structuredAutoscalerFields returns the kind-specific keys whose values are maps or lists.
-func structuredAutoscalerFields(f *rawAutoscaler, hasBehavior, hasSteps bool) (fields []mapField) {
+// mapAndListAutoscalerFields returns the autoscaler keys whose values are maps or lists: behavior
+// and also if hasBehavior is true, and steps if hasSteps is true.
+func mapAndListAutoscalerFields(f *rawAutoscaler, hasBehavior, hasSteps bool) (fields []mapField) {
 	if hasBehavior {
 		fields = append(fields, mapField{
 			"behavior", "how fast members are added and removed, as a HorizontalPodAutoscaler has it; without one the rules are others than those of an empty one", false,
@@ -129,7 +130,7 @@ func autoscalerParamDecoder(dst *yamlValue[autoscalerParam], k *autoscale.Config
 
 func autoscalerJSONSchema() *jsonSchema {
 	var f rawAutoscaler
-	s := mapSchema{"an autoscaler", append(commonAutoscalerFields(&f), structuredAutoscalerFields(&f, true, true)...)}.toJSONSchema()
+	s := mapSchema{"an autoscaler", append(commonAutoscalerFields(&f), mapAndListAutoscalerFields(&f, true, true)...)}.toJSONSchema()
 	for _, kind := range autoscale.Kinds() {
 		for _, p := range kind.ConfigKeys {
 			doc := kind.Name + ": " + p.Description

@@ -20,7 +20,7 @@ type rawLoad struct {
 	rateCurve              yamlValue[rawRateCurve]
 	recordSize             yamlValue[unit.Bytes]
 	recordSizeDistribution yamlValue[rawRecordSize]
-	meanRecordSize         unit.Bytes // used to convert a rate in bytes/s to records/s
+	meanRecordSize         unit.Bytes // mean size of a record, for converting bytes/s to records/s
 }
 
 // rateDecoder decodes the rate key, which is either a constant rate or a rate curve.
@@ -43,7 +43,7 @@ type rawProducer struct {
 	name, topic, cluster        yamlValue[string]
 	user                        yamlValue[string]
 	topics                      yamlValue[[]yamlValue[string]]
-	hasOnlySettings             bool // true if the entry has no load and only configures a consumer group's or service's producer
+	hasOnlySettings             bool // whether the entry only holds producer settings for a consumer group or service
 	needsRecordSize, needsTopic bool // whether record_size and topic are required keys
 	needsRate                   bool // whether rate is a required key
 	standbyTarget               yamlValue[rawStandbyTarget]
@@ -51,7 +51,7 @@ type rawProducer struct {
 	rawLoad
 	compressionRatio      yamlValue[float64]
 	arrivalProcess        yamlValue[scenario.ArrivalProcess]
-	keyless               yamlValue[bool]
+	hasNoRecordKeys       yamlValue[bool]
 	keys                  yamlValue[rawRecordKeys]
 	transactions          yamlValue[rawTransactions]
 	clientLibrary         yamlValue[scenario.Client]
@@ -74,7 +74,7 @@ func producerSchema(f *rawProducer) mapSchema {
 		{"arrivals", "how records are spread over time; after_ack: each instance sends the next one when the last is acknowledged, at rate at most; poisson", false, enumDecoder(&f.arrivalProcess,
 			enumChoice[scenario.ArrivalProcess]{"poisson", scenario.PoissonArrivals}, enumChoice[scenario.ArrivalProcess]{"even", scenario.EvenlySpacedArrivals}, enumChoice[scenario.ArrivalProcess]{"after_ack", scenario.SendAfterAck})},
 		{"keys", "none, or as in {count: 10000, skew: 0.9}; none", false, unionDecoder{
-			scalar: enumDecoder(&f.keyless, enumChoice[bool]{"none", true}), object: mapDecoder(&f.keys, recordKeysSchema),
+			scalar: enumDecoder(&f.hasNoRecordKeys, enumChoice[bool]{"none", true}), object: mapDecoder(&f.keys, recordKeysSchema),
 		}.toDecoder()},
 		{"transactions", "it writes in transactions, as in {every: 100 ms}; none, unless config has a transactional.id", false, mapDecoder(&f.transactions, transactionsSchema)},
 		{"client", "whose defaults and habits it has; java", false, clientLibraryDecoder(&f.clientLibrary)},
@@ -145,7 +145,7 @@ type rawConsumerGroup struct {
 	memberCount, membersPerPod yamlValue[int]
 	protocol                   yamlValue[scenario.Protocol]
 	processing                 yamlValue[rawProcessing]
-	hasFramework               yamlValue[bool] // whether the framework: key is set; its defaults are already merged into config
+	hasFramework               yamlValue[bool] // whether the framework: key (streams, connect or spring) is set
 	commitMode                 yamlValue[scenario.CommitMode]
 	deliveryGuarantee          yamlValue[scenario.Delivery]
 	clientLibrary              yamlValue[scenario.Client]
@@ -189,13 +189,13 @@ func consumerGroupSchema(f *rawConsumerGroup) mapSchema {
 }
 
 type rawProcessing struct {
-	meanTime, p99  yamlValue[time.Duration]
-	distribution   yamlValue[scenario.Distribution]
-	threads        yamlValue[int]
-	calledServices yamlValue[[]yamlValue[string]]
-	failures       yamlValue[rawProcessingFailures]
-	onFailure      yamlValue[scenario.FailureAction]
-	retries        yamlValue[rawRetries]
+	meanTime, p99Time yamlValue[time.Duration]
+	distribution      yamlValue[scenario.Distribution]
+	threads           yamlValue[int]
+	calledServices    yamlValue[[]yamlValue[string]]
+	failures          yamlValue[rawProcessingFailures]
+	onFailure         yamlValue[scenario.FailureAction]
+	retries           yamlValue[rawRetries]
 }
 
 func processingSchema(f *rawProcessing) mapSchema {
@@ -203,7 +203,7 @@ func processingSchema(f *rawProcessing) mapSchema {
 		{"time", "the mean time that a record takes a thread, as in 0.5 ms", true, durationDecoder(&f.meanTime, 0)},
 		{"distribution", "how it varies; fixed", false, enumDecoder(&f.distribution,
 			enumChoice[scenario.Distribution]{"fixed", scenario.FixedDistribution}, enumChoice[scenario.Distribution]{"exponential", scenario.ExponentialDistribution}, enumChoice[scenario.Distribution]{"lognormal", scenario.LognormalDistribution})},
-		{"p99", "its 99th percentile, if it is lognormal", false, durationDecoder(&f.p99, 1)},
+		{"p99", "its 99th percentile, if it is lognormal", false, durationDecoder(&f.p99Time, 1)},
 		{"threads", "how many records a member works on at a time; 1", false, intDecoder(&f.threads, 1, maxThreads)},
 		{"calls", "the services that each record waits for, one after the other, as in [cassandra, evcache]; none", false, serviceCallsDecoder(&f.calledServices)},
 		{"failures", "records whose processing fails, as in {share: 0.5 %, lasts: 20 s}; none", false, mapDecoder(&f.failures, processingFailuresSchema)},
@@ -215,7 +215,7 @@ func processingSchema(f *rawProcessing) mapSchema {
 type rawRateCurve struct {
 	shape             yamlValue[scenario.RateShape]
 	rate              yamlValue[unit.Rate]
-	peak              yamlValue[unit.Rate]
+	peakRate          yamlValue[unit.Rate]
 	peakToTroughRatio yamlValue[float64]
 	period            yamlValue[time.Duration]
 	phaseShift        yamlValue[time.Duration]
@@ -225,8 +225,8 @@ type rawRateCurve struct {
 	traceFile         yamlValue[string]
 	traceColumn       yamlValue[string]
 	bursts            yamlValue[[]yamlValue[rawBurst]]
-	meanRecordSize    unit.Bytes // used to convert a rate in bytes/s to records/s
-	isTraceInBytes    bool       // set during resolution if the trace file is in bytes per second
+	meanRecordSize    unit.Bytes // mean size of a record, for converting bytes/s to records/s
+	isTraceInBytes    bool       // whether the trace file holds bytes/s rather than records/s
 }
 
 func rateCurveSchema(f *rawRateCurve) mapSchema {
@@ -237,7 +237,7 @@ func rateCurveSchema(f *rawRateCurve) mapSchema {
 		{"shape", "one of constant, diurnal, steps, trace", true, enumDecoder(&f.shape,
 			enumChoice[scenario.RateShape]{"constant", scenario.ConstantRate}, enumChoice[scenario.RateShape]{"diurnal", scenario.DiurnalRate}, enumChoice[scenario.RateShape]{"steps", scenario.StepRate}, enumChoice[scenario.RateShape]{"trace", scenario.TraceRate})},
 		{"rate", "constant: the rate, as in 2000/s", false, recordRateDecoder(&f.rate, f.meanRecordSize)},
-		{"peak", "diurnal: the highest rate, as in 1M/s", false, recordRateDecoder(&f.peak, f.meanRecordSize)},
+		{"peak", "diurnal: the highest rate, as in 1M/s", false, recordRateDecoder(&f.peakRate, f.meanRecordSize)},
 		{"peak_to_trough", "diurnal: the highest rate over the lowest", false, floatDecoder(&f.peakToTroughRatio, 1, 1e6)},
 		{"period", "diurnal: from one peak to the next; 24 h", false, durationDecoder(&f.period, time.Second)},
 		{"phase", "diurnal: the peak is at period/2 + phase; 0 h", false, durationDecoder(&f.phaseShift, 0)},

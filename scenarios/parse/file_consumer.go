@@ -48,8 +48,8 @@ type rawRetries struct {
 	onExhausted yamlValue[scenario.FailureAction]
 }
 
-// maxRetryBackoffs limits the number of backoffs listed in retries.after. The limit is needed
-// because a retry topic keeps the records of each backoff separately.
+// maxRetryBackoffs is the maximum length of the retries.after list. The simulation of a retry topic
+// tracks the records of each backoff separately, so the list must stay short.
 const maxRetryBackoffs = 50
 
 func retriesSchema(f *rawRetries) mapSchema {
@@ -74,10 +74,10 @@ func forwardDecoder(dst *yamlValue[rawForwardTarget]) decoder {
 }
 
 type rawNodePool struct {
-	membersPerNode, spareNodes           yamlValue[int]
-	startupTime, idleTimeout, evictAfter yamlValue[time.Duration]
-	isSpareReserved                      yamlValue[bool]
-	poolName                             yamlValue[string]
+	membersPerNode, spareNodes                 yamlValue[int]
+	startupTime, idleTimeout, podEvictionDelay yamlValue[time.Duration]
+	isSpareReserved                            yamlValue[bool]
+	poolName                                   yamlValue[string]
 }
 
 func nodePoolSchema(f *rawNodePool) mapSchema {
@@ -88,7 +88,7 @@ func nodePoolSchema(f *rawNodePool) mapSchema {
 		{"reserved", "whether the spare room is for this group alone, and not for whichever group of the pool comes first; false", false, boolDecoder(&f.isSpareReserved)},
 		{"pool", "groups with the same name here share their nodes; without one, all groups of a cluster whose nodes are alike", false, nameDecoder(&f.poolName)},
 		{"idle", "after how long an empty node that nobody needs is removed; 10 min", false, durationDecoder(&f.idleTimeout, 0)},
-		{"evict_after", "from the loss of a node until its members are started elsewhere; 0 s", false, durationDecoder(&f.evictAfter, 0)},
+		{"evict_after", "from the loss of a node until its members are started elsewhere; 0 s", false, durationDecoder(&f.podEvictionDelay, 0)},
 	}}
 }
 

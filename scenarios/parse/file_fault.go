@@ -13,29 +13,29 @@ import (
 )
 
 type rawFault struct {
-	startTime, delay, jitter, restartPause, mtbf      yamlValue[time.Duration]
-	kind                                              yamlValue[scenario.FaultKind]
-	target, destination, topic, cluster               yamlValue[string]
-	duration                                          yamlValue[time.Duration]
-	randomDuration                                    yamlValue[rawRandomDuration]
-	networkSides                                      yamlValue[[]yamlValue[[]yamlValue[string]]]
-	packetLossFraction, slowdownFactor, errorFraction yamlValue[float64]
-	newPartitionCount, addedBrokerCount               yamlValue[int]
-	topics                                            yamlValue[[]yamlValue[string]]
-	failoverOffsetMode                                yamlValue[scenario.MirrorResumeOffsets]
-	offsetSyncInterval                                yamlValue[time.Duration]
-	targetBrokers                                     yamlValue[[]yamlValue[int]]
-	throttle                                          yamlValue[unit.ByteRate]
-	config                                            yamlValue[[]scenario.Setting]
-	newGroupProtocol                                  yamlValue[scenario.Protocol]
-	failureDistribution                               yamlValue[scenario.FaultDistribution]
-	failureUnit, traceFile                            yamlValue[string]
-	weibullShape                                      yamlValue[float64]
-	medianFailureInterval, p99FailureInterval         yamlValue[time.Duration]
-	correlatedFailures                                yamlValue[scenario.CorrelatedFailure]
-	correlationWindow                                 yamlValue[time.Duration]
-	dataLossFraction                                  yamlValue[float64]
-	fleetFailures                                     yamlValue[rawFleetFailures] // set for a "fleet:" entry, in which case all other fields are unused
+	startTime, networkDelay, networkJitter, restartPause, mtbf yamlValue[time.Duration]
+	kind                                                       yamlValue[scenario.FaultKind]
+	target, evacuationTarget, topic, cluster                   yamlValue[string]
+	duration                                                   yamlValue[time.Duration]
+	randomDuration                                             yamlValue[rawRandomDuration]
+	endpointsByNetworkSide                                     yamlValue[[]yamlValue[[]yamlValue[string]]]
+	packetLossFraction, slowdownFactor, errorFraction          yamlValue[float64]
+	newPartitionCount, addedBrokerCount                        yamlValue[int]
+	topics                                                     yamlValue[[]yamlValue[string]]
+	failoverOffsetMode                                         yamlValue[scenario.MirrorResumeOffsets]
+	offsetSyncInterval                                         yamlValue[time.Duration]
+	targetBrokers                                              yamlValue[[]yamlValue[int]]
+	throttle                                                   yamlValue[unit.ByteRate]
+	config                                                     yamlValue[[]scenario.Setting]
+	newGroupProtocol                                           yamlValue[scenario.Protocol]
+	failureDistribution                                        yamlValue[scenario.FaultDistribution]
+	failingComponentKind, traceFile                            yamlValue[string]
+	weibullShape                                               yamlValue[float64]
+	medianFailureInterval, p99FailureInterval                  yamlValue[time.Duration]
+	correlatedFailures                                         yamlValue[scenario.CorrelatedFailure]
+	correlatedFailureWindow                                    yamlValue[time.Duration]
+	dataLossFraction                                           yamlValue[float64]
+	fleetFailures                                              yamlValue[rawFleetFailures] // value of a "fleet:" entry; if it is set, the other fields are unused
 }
 
 // faultDecoder decodes an entry of the faults list. The entry is either a single fault or a
@@ -61,7 +61,7 @@ func faultSchema(f *rawFault) mapSchema {
 		{"kind", "what breaks, as in broker_crash", true, enumDecoder(&f.kind, faultKindChoices()...)},
 		{"target", "what it hits, as in leader of events-0", false, stringDecoder(&f.target)},
 		{"to", "evacuation: where producers go, as in cluster standby; reassign: the brokers that are to have the replicas, as in [4, 5, 6]", false, unionDecoder{
-			scalar: stringDecoder(&f.destination), list: listDecoder(&f.targetBrokers, maxBrokers, func(b *yamlValue[int]) decoder { return intDecoder(b, 1, maxBrokers) }),
+			scalar: stringDecoder(&f.evacuationTarget), list: listDecoder(&f.targetBrokers, maxBrokers, func(b *yamlValue[int]) decoder { return intDecoder(b, 1, maxBrokers) }),
 		}.toDecoder()},
 		{"topics", "reassign: the topics that move; all", false, listDecoder(&f.topics, maxTopics, referenceDecoder)},
 		{"offsets", "group_switch: translated by MirrorMaker 2, latest or earliest; translated", false, enumDecoder(&f.failoverOffsetMode, offsetModeChoices()...)},
@@ -76,12 +76,12 @@ func faultSchema(f *rawFault) mapSchema {
 		}.toDecoder()},
 		{
 			"between", "partition, network_delay, network_loss: the two sides, as in [[broker 1], [broker 2, broker 3]]; a rack is its brokers and its controllers", false,
-			listDecoder(&f.networkSides, 2, func(side *yamlValue[[]yamlValue[string]]) decoder {
+			listDecoder(&f.endpointsByNetworkSide, 2, func(side *yamlValue[[]yamlValue[string]]) decoder {
 				return listDecoder(side, maxBrokers, stringDecoder)
 			}),
 		},
-		{"delay", "network_delay: added to each message", false, durationDecoder(&f.delay, 1)},
-		{"jitter", "network_delay: how much more or less that may be; 0 s", false, durationDecoder(&f.jitter, 0)},
+		{"delay", "network_delay: added to each message", false, durationDecoder(&f.networkDelay, 1)},
+		{"jitter", "network_delay: how much more or less that may be; 0 s", false, durationDecoder(&f.networkJitter, 0)},
 		{"loss", "network_loss: the share of packets, as in 5 %", false, ratioDecoder(&f.packetLossFraction, 0, 1)},
 		{"factor", "how many times slower", false, floatDecoder(&f.slowdownFactor, 1, 1e6)},
 		{"share", "service_errors: of its answers, as in 10 %", false, ratioDecoder(&f.errorFraction, 0, 1)},
@@ -94,9 +94,9 @@ func faultSchema(f *rawFault) mapSchema {
 		{"median", "random faults, lognormal: the time between failures that half of them exceed, as in 3000 h", false, durationDecoder(&f.medianFailureInterval, time.Millisecond)},
 		{"p99", "random faults, lognormal: the time between failures that one in a hundred exceeds, as in 20000 h", false, durationDecoder(&f.p99FailureInterval, time.Millisecond)},
 		{"file", "random faults, trace: a CSV file with a time and a target a line, as in 3 h, broker 2", false, stringDecoder(&f.traceFile)},
-		{"each", "random faults: what fails on its own, one of " + failureUnitList(), false, enumDecoder(&f.failureUnit, failureUnitChoices()...)},
+		{"each", "random faults: what fails on its own, one of " + failingComponentListText(), false, enumDecoder(&f.failingComponentKind, failingComponentChoices()...)},
 		{"together", "random faults: how many brokers a failure hits, as in 2, 50 %, or copies for all that hold one partition", false, correlatedFailuresDecoder(&f.correlatedFailures)},
-		{"within", "random faults, together: the time between the first and the last, as in 120 s; 0 s", false, durationDecoder(&f.correlationWindow, 0)},
+		{"within", "random faults, together: the time between the first and the last, as in 120 s; 0 s", false, durationDecoder(&f.correlatedFailureWindow, 0)},
 		{"emptied", "random faults, machine_loss: the share of the machines that come back without their data, as in 1 %; 0 %", false, ratioDecoder(&f.dataLossFraction, 0, 1)},
 	}}
 }
@@ -166,7 +166,7 @@ func lognormalSchema(f *rawLognormal) mapSchema {
 	}}
 }
 
-func failureUnitChoices() []enumChoice[string] {
+func failingComponentChoices() []enumChoice[string] {
 	return []enumChoice[string]{
 		{"broker", "broker"},
 		{"disk", "disk"},
@@ -178,7 +178,9 @@ func failureUnitChoices() []enumChoice[string] {
 	}
 }
 
-func failureUnitList() string { return "broker, disk, machine, rack, cluster, controller or client" }
+func failingComponentListText() string {
+	return "broker, disk, machine, rack, cluster, controller or client"
+}
 
 func machineKindChoices() []enumChoice[scenario.MachineKind] {
 	var words []enumChoice[scenario.MachineKind]

@@ -9,8 +9,8 @@ import (
 )
 
 // parseRecordRate parses a rate such as 2000/s or 60 MB/s and returns records per second. A rate in
-// bytes is divided by meanRecordSize. A meanRecordSize of 0 means that the record size is invalid
-// and gets a separate error, so the function then returns errAlreadyReported.
+// bytes is divided by meanRecordSize. If meanRecordSize is 0, a rate in bytes returns
+// errAlreadyReported, because the invalid record size gets its own error.
 func parseRecordRate(text string, meanRecordSize unit.Bytes) (float64, error) {
 	if !isByteRate(text) {
 		return quantity.DecodeRate(text)
@@ -37,7 +37,7 @@ func isByteRate(text string) bool {
 // recordRateDecoder decodes a rate in records per second or in bytes per second.
 func recordRateDecoder(dst *yamlValue[unit.Rate], meanRecordSize unit.Bytes) decoder {
 	both := quantity.EventRateDimension()
-	both.Pattern = "(" + both.Pattern + "|" + quantity.ByteRateDimension().Pattern + ")"
+	both.SchemaRegexp = "(" + both.SchemaRegexp + "|" + quantity.ByteRateDimension().SchemaRegexp + ")"
 	return scalarDecoder(dst, func(text string) (unit.Rate, error) {
 		v, err := parseRecordRate(text, meanRecordSize)
 		return unit.Rate(v), err

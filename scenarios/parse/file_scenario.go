@@ -12,17 +12,17 @@ import (
 const (
 	maxReplications = 10_000_000
 	maxClusters     = 100
-	maxBrokers      = 10_000 // total over all clusters
+	maxBrokers      = 10_000 // maximum number of brokers in all clusters together
 	maxControllers  = 15
-	maxPartitions   = 1_000_000 // per topic, and also in total
-	maxReplicas     = 32        // kafka.MaxReplicas: replica sets are 32-bit masks
+	maxPartitions   = 1_000_000 // maximum number of partitions, per topic and in total
+	maxReplicas     = 32        // maximum replication factor; equals kafka.MaxReplicas, as replica sets are 32-bit masks
 	maxTopics       = 100_000
-	maxClients      = 100_000 // instances per producer, members per group
+	maxClients      = 100_000 // maximum number of instances per producer or members per group
 	maxThreads      = 10_000
 	maxServices     = 1_000
-	maxCallRetries  = 100 // retries per service call
+	maxCallRetries  = 100 // maximum number of retries per service call
 	maxRecordKeys   = 1_000_000_000
-	maxListEntries  = 100_000 // length of the lists of producers, consumers, faults and objectives
+	maxListEntries  = 100_000 // maximum length of the producers, consumers, faults and objectives lists
 	maxRecordSize   = unit.GiB
 )
 
@@ -37,7 +37,7 @@ type rawScenario struct {
 	cluster                        yamlValue[rawCluster]
 	clusters                       yamlValue[[]namedValue[rawCluster]]
 	topics                         yamlValue[[]yamlValue[rawTopic]]
-	needsTopics                    bool // true if the scenario has no services, which makes topics a required key
+	needsTopics                    bool // whether the topics key is required, which it is unless there are services
 	producers                      yamlValue[[]yamlValue[rawProducer]]
 	consumers                      yamlValue[[]yamlValue[rawConsumerGroup]]
 	users                          yamlValue[[]yamlValue[rawUser]]
@@ -230,12 +230,12 @@ func scrapeConfigSchema(f *rawScrapeConfig) mapSchema {
 const maxRuleFiles = 1000
 
 type rawOperator struct {
-	usesStrimziRestart yamlValue[bool]
-	restartPause       yamlValue[rawRestartPause]
-	replaceAfter       yamlValue[time.Duration]
-	throttle           yamlValue[unit.ByteRate]
-	restoresLeaders    yamlValue[bool]
-	maxBrokersDown     yamlValue[int]
+	usesStrimziRestart       yamlValue[bool]
+	restartPause             yamlValue[rawRestartPause]
+	brokerReplacementDelay   yamlValue[time.Duration]
+	replicationThrottle      yamlValue[unit.ByteRate]
+	restoresPreferredLeaders yamlValue[bool]
+	maxBrokersDown           yamlValue[int]
 }
 
 type rawRestartPause struct{ pause yamlValue[time.Duration] }
@@ -251,9 +251,9 @@ func operatorSchema(f *rawOperator) mapSchema {
 				return mapSchema{"a restart", []mapField{{"pause", "from the return of one broker to the stop of the next one, as in 30 s", true, durationDecoder(&p.pause, 0)}}}
 			}),
 		}.toDecoder()},
-		{"replace_after", "for how long a broker may be gone before an empty machine takes its place, as in 10 min; never", false, durationDecoder(&f.replaceAfter, time.Second)},
-		{"throttle", "of what that one copies, as in 50 MB/s; none", false, throughputDecoder(&f.throttle)},
-		{"leaders_back", "whether it moves leaders back to brokers that are in sync again; true, but false with restart: strimzi", false, boolDecoder(&f.restoresLeaders)},
+		{"replace_after", "for how long a broker may be gone before an empty machine takes its place, as in 10 min; never", false, durationDecoder(&f.brokerReplacementDelay, time.Second)},
+		{"throttle", "of what that one copies, as in 50 MB/s; none", false, throughputDecoder(&f.replicationThrottle)},
+		{"leaders_back", "whether it moves leaders back to brokers that are in sync again; true, but false with restart: strimzi", false, boolDecoder(&f.restoresPreferredLeaders)},
 		{"max_broken", "with more brokers gone it restarts and replaces none; one less than the highest replication factor, but no limit with restart: strimzi unless it replaces brokers", false, intDecoder(&f.maxBrokersDown, 1, maxBrokers)},
 	}}
 }

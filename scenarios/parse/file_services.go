@@ -15,7 +15,7 @@ type rawService struct {
 	timeout, backoff, networkDelay yamlValue[time.Duration]
 	retries                        yamlValue[int]
 	publishTopic                   yamlValue[string]
-	waitsForAck                    yamlValue[bool] // the service responds only after Kafka has acknowledged the record
+	waitsForAck                    yamlValue[bool] // whether the service responds only after Kafka acknowledges its record
 }
 
 func serviceSchema(f *rawService) mapSchema {

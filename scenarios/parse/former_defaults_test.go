@@ -26,7 +26,7 @@ consumers:
 	if before.Groups[0].Config.ResetEarliest {
 		t.Error("a group that is told where to begin is told otherwise")
 	}
-	if before.SHA256 == today.SHA256 { // the hashes must differ, because the default buffer size changed
+	if before.SHA256 == today.SHA256 { // The hashes must differ, because franz-go's default buffer size changed.
 		t.Error("other defaults mean the same")
 	}
 }

@@ -60,7 +60,7 @@ func FuzzParse(f *testing.F) {
 		if err := validate(source); err != nil {
 			t.Errorf("Parse accepts what the schema refuses: %v", err)
 		}
-		if spec.Text != string(source) { // the text differs from the source when secrets were redacted; it must still parse to the same Spec
+		if spec.Text != string(source) { // If secrets were redacted, check that the redacted text still gives the same hash.
 			if reparsed, problems := Scenario("again.yaml", []byte(spec.Text), Options{}); len(problems) > 0 || reparsed.SHA256 != spec.SHA256 {
 				t.Errorf("what is shown means something else: %v\n%s", problems, spec.Text)
 			}

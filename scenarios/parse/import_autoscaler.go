@@ -21,13 +21,13 @@ import (
 type manifestImport struct {
 	scenarioNode       *node // the scenario's map that contains the from: key
 	translatedEntries  []mapEntry
-	warnings           []positionedMessage // parts of the manifest that are not modelled
+	warnings           []positionedMessage // warnings about manifest keys that are not modelled
 	lagTopic           string              // topic whose lag the autoscaler watches; "" if the manifest names none
 	metrics            []importedMetric
-	skippedMetrics     []positionedMessage // metrics that cannot be modelled
-	hasKafkaTrigger    bool                // true if a KEDA Kafka trigger supplies the main metric; other metrics are then secondary
-	overriddenMetric   *node               // name of the manifest metric that the scenario's metric: key reinterprets
-	importPodResources func(target *node)  // imports the CPU requests of the workload that the autoscaler targets
+	skippedMetrics     []positionedMessage // warnings about manifest metrics that cannot be modelled
+	hasKafkaTrigger    bool                // whether a KEDA Kafka trigger supplies the autoscaler's main metric
+	overriddenMetric   *node               // name of the manifest metric whose meaning the scenario's metric: key overrides
+	importPodResources func(target *node)  // callback that imports the CPU requests of the scaled workload
 }
 
 // A positionedMessage is a message about a position in a file.
@@ -155,7 +155,7 @@ func (r *parser) findAutoscalerManifest(name string, pos position, source []byte
 	if !ok {
 		return nil
 	}
-	if text := timeseries.Decode(source); isTerraform(text) {
+	if text := timeseries.DecodeText(source); isTerraform(text) {
 		root := parseTerraform(text)
 		root.setImportPositions(name, 0, pos)
 		r.importedFileByName(name).addParsedManifest(0, root)
@@ -186,7 +186,7 @@ func (r *parser) findAutoscalerManifest(name string, pos position, source []byte
 // kinds are returned.
 func (r *parser) loadManifests(name string, pos position, source []byte, wanted func(document string, kinds []string) bool) (roots []*node, otherKinds []string, ok bool) {
 	find := regexp.MustCompile(`(?m)\bkind["']?\s*:\s*["']?(\w+)`)
-	for i, document := range splitDocuments(timeseries.Decode(source)) {
+	for i, document := range splitDocuments(timeseries.DecodeText(source)) {
 		var kinds []string
 		for _, kind := range find.FindAllStringSubmatch(document.text, -1) {
 			kinds = append(kinds, kind[1])
@@ -219,9 +219,9 @@ func (r *parser) loadManifests(name string, pos position, source []byte, wanted 
 	return roots, otherKinds, true
 }
 
-// setImportPositions sets the position of all nodes of an imported document to pos, where the scenario refers
-// to the file, and records their original position. lineOffset is the number of lines before the
-// document.
+// setImportPositions moves every node of an imported document to pos, which is where the scenario
+// refers to the file. Each node's original file, line and column are kept in importedFrom.
+// lineOffset is the number of lines before the document.
 func (n *node) setImportPositions(file string, lineOffset int, pos position) {
 	move := func(p *position) {
 		within := fmt.Sprintf("%s:%d:%d", file, lineOffset+p.line, p.column)
@@ -248,9 +248,9 @@ func (n *node) collectAutoscalers(found []*node) []*node {
 		}
 	case n.get("items") != nil:
 		return n.get("items").collectAutoscalers(found)
-	case n.get("ScalingPolicies") != nil: // output of the AWS command describe-scaling-policies
+	case n.get("ScalingPolicies") != nil: // The file is the output of the AWS command describe-scaling-policies.
 		return n.get("ScalingPolicies").collectAutoscalers(found)
-	case n.get("Resources") != nil: // a CloudFormation template
+	case n.get("Resources") != nil: // The file is a CloudFormation template.
 		for _, e := range n.get("Resources").entries {
 			if properties := e.value.get("Properties"); properties != nil && properties.targetTrackingConfig() != nil {
 				found = append(found, properties)

@@ -13,8 +13,8 @@ import (
 // A monitoringMetric describes what a metric of an external monitoring system measures.
 type monitoringMetric struct {
 	name             string // metric name as the exporter publishes it
-	measuredQuantity string // lag (in records), lag_time, records_per_second or cpu; "" if scaling does not affect the metric
-	timeUnit         string // "s" or "ms" if the metric measures lag as a time
+	measuredQuantity string // what is measured: lag, lag_time, records_per_second, cpu, or "" if scaling has no effect on it
+	timeUnit         string // unit of a lag_time metric: "s" or "ms"
 	granularity      metricGranularity
 }
 
@@ -22,17 +22,17 @@ type monitoringMetric struct {
 type metricGranularity uint8
 
 const (
-	perPartition   metricGranularity = iota + 1 // one value per partition
-	worstPartition                              // one value, for the partition with the highest lag
+	perPartition   metricGranularity = iota + 1 // the metric has one value per partition
+	worstPartition                              // the metric has one value, that of the partition with the highest lag
 	perMember
-	perGroup // one value for all partitions of the group, or of one topic
+	perGroup // the metric has one value for a whole consumer group or topic
 )
 
 // knownMonitoringMetrics returns the table of recognized metrics, grouped by exporter.
 func knownMonitoringMetrics() []monitoringMetric {
 	all := []monitoringMetric{
-		// kafka_exporter, README.md. Strimzi's Kafka Exporter and Amazon's managed collector use
-		// the same names.
+		// Metrics of kafka_exporter (README.md). Strimzi's Kafka Exporter and Amazon's managed
+		// collector use the same names.
 		{"kafka_consumergroup_lag", "lag", "", perPartition},
 		{"kafka_consumergroup_lag_sum", "lag", "", perGroup},
 		{"kafka_consumergroupzookeeper_lag_zookeeper", "lag", "", perPartition},
@@ -43,7 +43,8 @@ func knownMonitoringMetrics() []monitoringMetric {
 		{"kafka_consumergroup_group_topic_sum_lag", "lag", "", perGroup},
 		{"kafka_consumergroup_group_lag_seconds", "lag_time", "s", perPartition},
 		{"kafka_consumergroup_group_max_lag_seconds", "lag_time", "s", worstPartition},
-		// kminion, docs/metrics.md. The kminion_ namespace is configurable.
+		// Metrics of kminion (docs/metrics.md). They are listed with and without the kminion_
+		// prefix, which is configurable.
 		{"kminion_kafka_consumer_group_topic_partition_lag", "lag", "", perPartition},
 		{"kminion_kafka_consumer_group_topic_lag", "lag", "", perGroup},
 		{"kafka_consumer_group_topic_partition_lag", "lag", "", perPartition},
@@ -107,14 +108,14 @@ func knownMonitoringMetrics() []monitoringMetric {
 // lookupMonitoringMetric finds a metric by name. It ignores case and separators, which differ
 // between monitoring systems.
 func lookupMonitoringMetric(name string) (monitoringMetric, bool) {
-	if parts := strings.Split(name, "|"); len(parts) == 3 { // Google Cloud's format: prometheus.googleapis.com|NAME|gauge
+	if parts := strings.Split(name, "|"); len(parts) == 3 { // Extract NAME from Google Cloud's prometheus.googleapis.com|NAME|gauge.
 		name = parts[1]
 	}
-	if regexp.MustCompile(`^s\d+-(apache-)?kafka-`).MatchString(name) { // metric of the HPA that KEDA creates (GenerateMetricNameWithIndex)
+	if regexp.MustCompile(`^s\d+-(apache-)?kafka-`).MatchString(name) { // KEDA names its HPA's lag metric this way (GenerateMetricNameWithIndex).
 		return monitoringMetric{name, "lag", "", perGroup}, true
 	}
 	normalized := normalizeMetricName(name)
-	if cloud, ok := strings.CutPrefix(normalized, "awskafka"); ok { // prefix that Datadog and CloudWatch exporters add
+	if cloud, ok := strings.CutPrefix(normalized, "awskafka"); ok { // Strip the prefix that Datadog and CloudWatch exporters add.
 		normalized = cloud
 		for _, statistic := range []string{"average", "maximum", "minimum", "sum"} {
 			normalized = strings.TrimSuffix(normalized, statistic)
@@ -138,9 +139,9 @@ func normalizeMetricName(name string) string {
 	}, name)
 }
 
-// guessMetricFromName guesses what an unknown metric measures from the words in its name. Scenarios
-// written before the table of known metrics existed rely on this guess. A time unit such as "ms" is
-// recognized only as a whole word.
+// guessMetricFromName guesses what an unknown metric measures from the words in its name, such as
+// "lag" or "cpu". Older scenarios rely on this guess. A time unit such as "ms" is recognized only
+// as a whole word.
 func guessMetricFromName(name string) (monitoringMetric, bool) {
 	lower := strings.ToLower(name)
 	has := func(words ...string) bool {

@@ -27,7 +27,7 @@ func checkImportedAutoscaler(t *testing.T, file, extraKeys, equivalent string, w
 	if got, want := spec.Groups[0].Autoscaler, expected.Groups[0].Autoscaler; !reflect.DeepEqual(got, want) {
 		t.Errorf("%s:\n%+v, want\n%+v", file, got, want)
 	}
-	importWarnings := slices.DeleteFunc(spec.Warnings, func(w scenario.Problem) bool { // keep only the warnings caused by the import
+	importWarnings := slices.DeleteFunc(spec.Warnings, func(w scenario.Problem) bool { // Keep only the warnings that the import caused.
 		return slices.ContainsFunc(expected.Warnings, func(s scenario.Problem) bool { return strings.HasSuffix(w.Message, s.Message) })
 	})
 	for i, want := range warnings {
@@ -41,8 +41,8 @@ func checkImportedAutoscaler(t *testing.T, file, extraKeys, equivalent string, w
 	}
 }
 
-// The metric name is looked up in the table of known metrics, and the HPA's target type determines
-// how it is used.
+// Importing an HPA must translate each known metric name and target type into the equivalent
+// autoscaler keys.
 func TestImportsHPAMetrics(t *testing.T) {
 	t.Parallel()
 	const lag = "{kind: hpa, metric: lag, target: 20000, max: 4}"
@@ -94,8 +94,9 @@ func TestImportsHPACPUTargets(t *testing.T) {
 	}
 }
 
-// The lag that KEDA reads from Kafka is capped by the partition count. Lag from a monitoring query
-// is not.
+// KEDA triggers must import as the equivalent autoscaler keys. A kafka trigger keeps the metric
+// lag, which KEDA caps by the partition count. A query for the summed lag becomes total_lag, which
+// has no cap.
 func TestImportsKEDATriggers(t *testing.T) {
 	t.Parallel()
 	object := func(triggers string) string {

@@ -19,11 +19,11 @@ func (r *parser) canonicalizeAutoscalerKeys(n *node, parameters []autoscale.Conf
 	canonical := *n
 	canonical.entries = nil
 	for _, e := range n.entries {
-		if isOverridden(e, n, parameters) {
+		if isAutoscalerKeyOverridden(e, n, parameters) {
 			continue
 		}
 		if name, unit := canonicalAutoscalerKey(e.key, parameters); name != e.key && e.value.kind == scalarNode {
-			if slices.ContainsFunc(n.entries, func(o mapEntry) bool { return o.key == name && !isOverridden(o, n, parameters) }) {
+			if slices.ContainsFunc(n.entries, func(o mapEntry) bool { return o.key == name && !isAutoscalerKeyOverridden(o, n, parameters) }) {
 				r.errorf(e.pos, "%s is what %s is, which is there too; keep one", e.key, name)
 				continue
 			}
@@ -43,9 +43,9 @@ func (r *parser) canonicalizeAutoscalerKeys(n *node, parameters []autoscale.Conf
 	return &canonical
 }
 
-// isOverridden reports whether a later --set assigns the same autoscaler key as e, possibly under
+// isAutoscalerKeyOverridden reports whether a later --set assigns the same autoscaler key as e, possibly under
 // an alias.
-func isOverridden(e mapEntry, n *node, parameters []autoscale.ConfigKey) bool {
+func isAutoscalerKeyOverridden(e mapEntry, n *node, parameters []autoscale.ConfigKey) bool {
 	name, _ := canonicalAutoscalerKey(e.key, parameters)
 	return slices.ContainsFunc(n.entries, func(other mapEntry) bool {
 		otherName, _ := canonicalAutoscalerKey(other.key, parameters)

@@ -38,7 +38,7 @@ func (r *parser) deriveClusterKeys(cluster *node) {
 		cluster.setDefault("controllers", strconv.Itoa(countCommaSeparatedItems(voters)), voters.pos)
 	case countCommaSeparatedItems(servers) >= 3:
 		cluster.setDefault("controllers", strconv.Itoa(countCommaSeparatedItems(servers)), servers.pos)
-	case servers != nil: // the list gives no count, because one DNS name may resolve to all controllers
+	case servers != nil: // Only warn, because one DNS name may stand for any number of controllers.
 		r.caveats = append(r.caveats, positionedMessage{servers.pos, "controller.quorum.bootstrap.servers does not tell how many controllers there are, and one is simulated; write controllers: 3, say, beside config"})
 	}
 }
@@ -61,7 +61,7 @@ func (n *node) setDefault(key, text string, pos position) {
 // convertZooKeeperToKRaft turns a ZooKeeper-based cluster into the closest KRaft cluster: one
 // controller per ZooKeeper server, and the ZooKeeper session timeout as the broker session timeout.
 func (r *parser) convertZooKeeperToKRaft(cluster *node, pos position, servers int) {
-	session := "18000" // default zookeeper.session.timeout.ms (ZkConfigs.java)
+	session := "18000" // Kafka's default zookeeper.session.timeout.ms (ZkConfigs.java).
 	config := cluster.get("config")
 	if config == nil {
 		config = &node{kind: mapNode, pos: pos}

@@ -37,9 +37,9 @@ func (s *resolver) importFailureTrace(f *rawFault, rule scenario.FaultSyntax, cl
 	return failures
 }
 
-// parseFailureTrace parses lines with a time and a target, in any order. If the times are wall-clock
-// times and no rate trace defines the start of the run, the run starts at midnight before the first
-// failure.
+// parseFailureTrace parses a CSV file of recorded failures, each with a time and a target, and
+// sorts them by time. Wall-clock times are converted to the time since the start of the run. If no
+// rate trace defines that start, it is midnight before the first failure.
 func (s *resolver) parseFailureTrace(source []byte, kind scenario.FaultKind, rule scenario.FaultSyntax, cluster int) (failures []scenario.TracedFailure, assumedStart string, err error) {
 	events, err := timeseries.ReadEvents(source)
 	if err != nil {
@@ -90,8 +90,8 @@ func (s *resolver) traceStartTime(events []timeseries.Event) (start timeseries.C
 	return start, strings.TrimSuffix(start.String(), ":00")
 }
 
-// elapsedBetween returns the time from start to m. It corrects for time zones if both moments have
-// one.
+// elapsedBetween returns the time from start to m. It corrects for the difference in UTC offsets if
+// both times have a time zone.
 func elapsedBetween(start, m timeseries.ClockTime) time.Duration {
 	elapsed := m.Date + m.TimeOfDay - start.Date - start.TimeOfDay
 	if m.Date == 0 {

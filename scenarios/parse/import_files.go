@@ -45,9 +45,9 @@ type importedFile struct {
 	properties                  []property // all entries of a settings file
 	classifiedPropertiesByScope map[kafkaconfig.SettingScope]*classifiedProperties
 	usedSettings                map[string]string // values of the settings that affect the results, keyed by their name in the file
-	usedSettingsByClient        map[string]string // values of the used settings, keyed by client key + "/" + Kafka setting name
-	hasFrameworkNames           bool              // true if the file uses a framework's setting names; usedSettingsByClient is then stored
-	parsedManifestsByIndex      map[int][]*node   // YAML trees by document index; a document has one tree for each time it was parsed
+	usedSettingsByClient        map[string]string // values of the settings that affect the results, keyed by "<client>/<Kafka setting>"
+	hasFrameworkNames           bool              // whether the file uses application or framework names instead of Kafka's setting names
+	parsedManifestsByIndex      map[int][]*node   // parsed YAML trees by document index, one tree for each time the document was parsed
 }
 
 // recordUsedSetting records that a client uses a setting of the file.
@@ -70,9 +70,9 @@ func (f *importedFile) usedManifestYAML() string {
 	for _, number := range slices.Sorted(maps.Keys(f.parsedManifestsByIndex)) {
 		parses := f.parsedManifestsByIndex[number]
 		for _, other := range parses[1:] {
-			parses[0].mergeUsedMarks(other)
+			parses[0].mergeWasReadFlags(other)
 		}
-		out = append(out, parses[0].usedYAML(""))
+		out = append(out, parses[0].formatUsedPartsAsYAML(""))
 	}
 	return strings.Join(out, "---\n")
 }
@@ -88,41 +88,41 @@ func (n *node) markAllUsed() {
 	}
 }
 
-// mergeUsedMarks marks each node of n as used if the matching node of other is used. Both trees
+// mergeWasReadFlags marks each node of n as used if the matching node of other is used. Both trees
 // must have been parsed from the same text.
-func (n *node) mergeUsedMarks(other *node) {
+func (n *node) mergeWasReadFlags(other *node) {
 	n.wasRead = n.wasRead || other.wasRead
 	for i := range n.entries {
-		n.entries[i].value.mergeUsedMarks(other.entries[i].value)
+		n.entries[i].value.mergeWasReadFlags(other.entries[i].value)
 	}
 	for i := range n.items {
-		n.items[i].mergeUsedMarks(other.items[i])
+		n.items[i].mergeWasReadFlags(other.items[i])
 	}
 }
 
-// usedYAML returns the used parts of n as YAML lines that start with indent, or "" if no part is
+// formatUsedPartsAsYAML returns the used parts of n as YAML lines that start with indent, or "" if no part is
 // used.
-func (n *node) usedYAML(indent string) string {
+func (n *node) formatUsedPartsAsYAML(indent string) string {
 	var out strings.Builder
 	for _, e := range n.entries {
-		out.WriteString(e.value.usedYAMLWithKey(indent+formatYAMLScalar(e.key, false)+":", indent+"  "))
+		out.WriteString(e.value.formatKeyAndUsedPartsAsYAML(indent+formatYAMLScalar(e.key, false)+":", indent+"  "))
 	}
 	for _, item := range n.items {
 		if item.kind == scalarNode {
-			out.WriteString(item.usedYAMLWithKey(indent+"-", ""))
-		} else if text := item.usedYAML(indent + "  "); text != "" {
+			out.WriteString(item.formatKeyAndUsedPartsAsYAML(indent+"-", ""))
+		} else if text := item.formatUsedPartsAsYAML(indent + "  "); text != "" {
 			out.WriteString(indent + "- " + text[len(indent)+2:])
 		}
 	}
 	return out.String()
 }
 
-// usedYAMLWithKey returns key followed by the used parts of n, or "" if no part is used.
-func (n *node) usedYAMLWithKey(key, indent string) string {
+// formatKeyAndUsedPartsAsYAML returns key followed by the used parts of n, or "" if no part is used.
+func (n *node) formatKeyAndUsedPartsAsYAML(key, indent string) string {
 	if n.kind == scalarNode && n.wasRead {
 		return key + " " + formatYAMLScalar(n.text, n.quoted) + "\n"
 	}
-	if text := n.usedYAML(indent); text != "" {
+	if text := n.formatUsedPartsAsYAML(indent); text != "" {
 		return key + "\n" + text
 	}
 	return ""
@@ -138,8 +138,8 @@ func formatYAMLScalar(text string, quoted bool) string {
 	return text
 }
 
-// wrapReadFileToRecord wraps read so that the name and contents of each file are recorded.
-func (r *parser) wrapReadFileToRecord(read ReadFile) ReadFile {
+// withFileRecording wraps read so that the name and contents of each file are recorded.
+func (r *parser) withFileRecording(read ReadFile) ReadFile {
 	if read == nil {
 		return nil
 	}
@@ -149,7 +149,7 @@ func (r *parser) wrapReadFileToRecord(read ReadFile) ReadFile {
 		}
 		source, err := read(name)
 		if err == nil && r.importedFileByName(name) == nil {
-			r.importedFiles = append(r.importedFiles, &importedFile{name: name, text: timeseries.Decode(source)})
+			r.importedFiles = append(r.importedFiles, &importedFile{name: name, text: timeseries.DecodeText(source)})
 		}
 		return source, err
 	}
@@ -165,8 +165,8 @@ func (r *parser) importedFileByName(name string) *importedFile {
 	return nil
 }
 
-// filesToStore returns the used contents of all imported files, in the order in which the scenario
-// refers to them.
+// filesToStore returns the imported files to save with the Spec, in the order in which they were
+// first read. Settings files and manifests are reduced to the parts that the scenario uses.
 func (r *parser) filesToStore() []scenario.File {
 	var all []scenario.File
 	for _, f := range r.importedFiles {

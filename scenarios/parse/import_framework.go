@@ -13,8 +13,8 @@ import (
 type clientFramework struct {
 	name                string
 	identifyingPatterns []settingMapping // property names that identify a file as this framework's, each with its client type
-	settingMappings     []settingMapping // if two mappings yield the same Kafka setting, the later one wins
-	defaultSettings     []settingMapping // client defaults that differ from Kafka's; the pattern field holds an optional warning
+	settingMappings     []settingMapping // mappings from property names to Kafka settings; later ones take precedence
+	defaultSettings     []settingMapping // the framework's client defaults that differ from Kafka's; each pattern field holds an optional warning
 	ignoredNamePrefixes string           // space-separated prefixes of the framework's own properties that do not affect the results
 }
 
@@ -24,7 +24,7 @@ type clientFramework struct {
 // =VALUE to match only that value.
 type settingMapping struct {
 	pattern string
-	scope   kafkaconfig.SettingScope // client type; 0 for all clients
+	scope   kafkaconfig.SettingScope // client type that the mapping applies to; 0 for all clients
 	// kafkaName is the name of the Kafka setting, followed by =VALUE if the value is fixed. If it
 	// is "", the name is the text that ** matched in the pattern. It can also be a special marker
 	// such as noEffectMarker.
@@ -33,11 +33,11 @@ type settingMapping struct {
 
 // Special values of settingMapping.kafkaName.
 const (
-	noEffectMarker         = "-"           // the property does not affect the results
-	membersKey             = "members"     // the property is the number of members in the group
-	concurrencyKey         = "concurrency" // the property is the number of members per process
-	channelTopicMarker     = "topic"       // the property names the topic of a channel (a named client of the application)
-	channelTransportMarker = "via"         // the property selects the messaging system that a client uses, which may not be Kafka
+	noEffectMarker         = "-"           // marks a property that does not affect the results
+	membersKey             = "members"     // marks a property that holds the number of members in a consumer group
+	concurrencyKey         = "concurrency" // marks a property that holds the number of consumers per process
+	channelTopicMarker     = "topic"       // marks a property that holds the topic of one of the application's named clients
+	channelTransportMarker = "via"         // marks a property that selects a client's messaging system, such as Kafka
 	notModelledPrefix      = "!"           // marks a property that is not modelled; a description of its effect follows the prefix
 	// unknownNamePrefix marks a name that the framework does not define and silently ignores. It is
 	// followed by the correct name, or by the prefix under which the framework accepts Kafka's
@@ -48,10 +48,10 @@ const (
 // A settingMatch is a property together with the result of matching it against a settingMapping.
 type settingMatch struct {
 	property
-	precedence   int // index of the matching settingMapping; a higher index wins
+	precedence   int // index of the settingMapping that matched; a higher index overrides a lower one
 	scope        kafkaconfig.SettingScope
 	channelName  string
-	kafkaName    string // Kafka setting name or special marker, as in settingMapping; "" if Kafka has no such setting
+	kafkaName    string // name of the Kafka setting, or a marker such as noEffectMarker; "" if Kafka has no such setting
 	wildcardText string // the part of the property name that the pattern's ** or * matched
 }
 
@@ -138,7 +138,7 @@ func normalizePropertyName(name string) string {
 		return strings.NewReplacer("___", "-", "__", "_", "_", ".").Replace(strings.ToLower(name))
 	}
 	if list, number, ok := strings.Cut(strings.TrimSuffix(name, "]"), "["); ok && strings.Trim(number, "0123456789") == "" {
-		return list // drop the list index
+		return list // Drop a list index such as [0] from the name.
 	}
 	return strings.NewReplacer(".[", ".", "[", ".", "]", "", `"`, "", "'", "").Replace(name)
 }
@@ -161,9 +161,9 @@ func cutRelaxedPrefix(name, prefix string, isEnv bool) (rest string, matched boo
 	return name, true
 }
 
-// detectFramework returns the framework whose property names a file uses. It first tries each
-// framework's identifying patterns for the given client type, then its patterns for all clients,
-// and then all of its patterns.
+// detectFramework returns the application framework, such as Spring Boot, whose property names a
+// file uses. Patterns for the given client type are tried first, then patterns shared by all
+// clients, then the rest. If none matches, the file is assumed to use Kafka's own names.
 func detectFramework(scope kafkaconfig.SettingScope, all []property) clientFramework {
 	known := knownFrameworks(scope)
 	for _, appliesTo := range []func(mark kafkaconfig.SettingScope) bool{
@@ -207,7 +207,7 @@ func (f *clientFramework) suggestName(c *settingsOwner, h settingMatch) (name st
 	case fromMapping:
 		name = f.closestMappedName(normalizePropertyName(h.name))
 	default:
-		if near := diag.Suggest(h.wildcardText, strings.Fields(c.scope.Settings().SettingNames)); near != "" {
+		if near := diag.Suggest(h.wildcardText, strings.Fields(c.scope.NamesAndRules().SettingNames)); near != "" {
 			name = before + near
 		}
 	}

@@ -12,20 +12,20 @@ import (
 
 // A settingsOwner is the broker, topic or client whose settings are being looked up in a file.
 type settingsOwner struct {
-	scope            kafkaconfig.SettingScope
-	storageKey       string           // prefix of the client's settings in stored files
-	identifyingNames []string         // names that a file may use for the client: its name, then its topics
-	modelledSettings []string         // settings that the models use
-	kafkaSettings    settingNameIndex // all settings that Kafka defines
+	scope               kafkaconfig.SettingScope
+	storedSettingPrefix string           // prefix that marks this owner's settings in a file saved with the results
+	identifyingNames    []string         // names by which a file may refer to the client: its own name, then its topic names
+	modelledSettings    []string         // names of the Kafka settings that the simulation uses
+	kafkaSettings       settingNameIndex // index of all setting names that Kafka defines
 }
 
 // clientSettings holds the settings that a file contains for one client.
 type clientSettings struct {
-	settings              []settingMatch // at most one per Kafka setting
-	unknownProperties     []settingMatch // names under a Kafka prefix that neither Kafka nor the framework defines
+	settings              []settingMatch // settings that apply to the client, at most one per Kafka setting name
+	unknownProperties     []settingMatch // properties with a Kafka prefix that neither Kafka nor the framework defines
 	ambiguousProperties   []settingMatch // application-specific names that may or may not apply to this client
 	conflictingProperties []settingMatch // settings that appear more than once with different values
-	ambiguousChannels     []string       // channels (named clients in the file) that may be this client but differ; the first is used
+	ambiguousChannels     []string       // names of the file's differently configured clients that could be this client; the first is used
 }
 
 // extractSettings returns the settings in a file that apply to the client.
@@ -71,7 +71,7 @@ func (f *clientFramework) addDefaults(scope kafkaconfig.SettingScope, settings [
 type classifiedProperties struct {
 	framework            clientFramework
 	knownProperties      []settingMatch // properties that the framework or Kafka defines
-	unknownProperties    []settingMatch // undefined names under a framework or Kafka prefix
+	unknownProperties    []settingMatch // properties that have a framework or Kafka prefix but an undefined name
 	customProperties     []property     // properties with application-specific names
 	knownPropertyCount   int            // number of properties that Kafka or the framework defines, for any client type
 	kafkaLikeCustomCount int            // number of custom properties that look like Kafka client settings
@@ -85,7 +85,7 @@ func classifyProperties(scope kafkaconfig.SettingScope, all []property, names se
 		before, setting := names.cutSettingSuffix(normalizePropertyName(p.name))
 		inScope := h.scope == 0 || h.scope == scope
 		switch {
-		case !ok && broker && strings.HasPrefix(p.name, "KAFKA_"): // skip a broker's environment variable when importing client settings
+		case !ok && broker && strings.HasPrefix(p.name, "KAFKA_"): // Skip a broker container's variables when importing client settings.
 		case !ok || h.kafkaName == "" && s.framework.name == "" && before != "" && kafkaconfig.ExplainAlias(scope, p.name) == "":
 			if s.customProperties = append(s.customProperties, p); kafkaconfig.SettingScope(0).IsKnownSetting(setting) && (mentionsKafka(before) || isKafkaSpecific(setting)) {
 				s.kafkaLikeCustomCount++
@@ -127,9 +127,10 @@ func (s *clientSettings) addSetting(h settingMatch) (before string) {
 	return h.value
 }
 
-// chooseChannel selects the channel (one of the named clients in a framework's file) whose settings
-// apply to c. It first matches channels by name and topic. If none matches and the candidates
-// differ in a modelled setting, it picks the first candidate and lists all of them in others.
+// chooseChannel selects the channel whose settings apply to c. A channel is a named Kafka client in
+// a framework's configuration file. Channels are first matched by name and topic. If none matches,
+// the "default" channel or else the first candidate is chosen. In the last case, others lists all
+// candidates if they differ in a modelled setting.
 func (c *settingsOwner) chooseChannel(matches []settingMatch) (chosen string, others []string) {
 	valueOf := func(channel, kafkaName string) (value string) {
 		for _, h := range matches {
@@ -230,7 +231,7 @@ func (c *settingsOwner) findSettingsInCustomProperties(all []property) (found, a
 		if !slices.Contains(c.modelledSettings, name) || otherRole.MatchString(before) {
 			continue
 		}
-		confidence := 0 // higher if the property more likely belongs to this client
+		confidence := 0 // Score how likely it is that the property belongs to this client.
 		for i, evidence := range []bool{
 			isKafkaSpecific(name), role.MatchString(before), mentionsKafka(before),
 			slices.ContainsFunc(c.identifyingNames, func(clientName string) bool { return strings.Contains("."+before+".", "."+clientName+".") }),

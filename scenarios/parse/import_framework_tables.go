@@ -13,7 +13,7 @@ func knownFrameworks(scope kafkaconfig.SettingScope) []clientFramework {
 		return []clientFramework{brokerEnvVarFramework()}
 	}
 	return []clientFramework{
-		springCloudStream("kafka.binder.*", "kafka.bindings.*"), springCloudKafkaStreams(), springCloudStream("*"), springStreams(), springBoot(), smallRyeFramework(), quarkusStreams(), micronautFramework(), mirrorMakerFramework(), kafkaConnect(), flinkFramework(), kafkaStreams(),
+		springCloudStreamFramework("kafka.binder.*", "kafka.bindings.*"), springCloudKafkaStreamsFramework(), springCloudStreamFramework("*"), springStreamsFramework(), springBootFramework(), smallRyeFramework(), quarkusStreamsFramework(), micronautFramework(), mirrorMakerFramework(), kafkaConnectFramework(), flinkFramework(), kafkaStreamsFramework(),
 	}
 }
 
@@ -52,9 +52,9 @@ func brokerEnvVarFramework() clientFramework {
 	}
 }
 
-// springBoot describes the properties of Spring Boot 3 and 4 (KafkaProperties.java). Its listeners
+// springBootFramework describes the properties of Spring Boot 3 and 4 (KafkaProperties.java). Its listeners
 // commit after each poll (KafkaMessageListenerContainer.determineAutoCommit, AckMode.BATCH).
-func springBoot() clientFramework {
+func springBootFramework() clientFramework {
 	return clientFramework{
 		name: "Spring Boot",
 		identifyingPatterns: []settingMapping{
@@ -63,12 +63,12 @@ func springBoot() clientFramework {
 			{"spring.kafka.listener.*", kafkaconfig.ConsumerScope, ""},
 			{"spring.kafka.*", 0, ""},
 		},
-		settingMappings: springMappings(),
+		settingMappings: springBootSettingMappings(),
 		defaultSettings: []settingMapping{{"", kafkaconfig.ConsumerScope, "enable.auto.commit=false"}},
 	}
 }
 
-func springMappings() []settingMapping {
+func springBootSettingMappings() []settingMapping {
 	const periodicCommit = notModelledPrefix + "listeners then commit by a time or a count of their own; a commit after each poll is simulated"
 	mappings := []settingMapping{{"spring.kafka.*", 0, unknownNamePrefix}}
 	for name := range strings.FieldsSeq(`topic topic* bootstrap-servers client-id ssl.* security.* jaas.* admin.* template.* retry.* streams.* listener.type
@@ -124,9 +124,9 @@ func springMappings() []settingMapping {
 	)
 }
 
-// springCloudStream describes the Kafka binder of Spring Cloud Stream on top of Spring Boot. The
+// springCloudStreamFramework describes the Kafka binder of Spring Cloud Stream on top of Spring Boot. The
 // order of the mappings follows BindingUtils.createProducerConfigs and createConsumerConfigs.
-func springCloudStream(markers ...string) clientFramework {
+func springCloudStreamFramework(markers ...string) clientFramework {
 	const binder, allBindings, oneBinding = "spring.cloud.stream.kafka.binder.", "spring.cloud.stream.kafka.default.", "spring.cloud.stream.kafka.bindings.{}."
 	mappings := []settingMapping{{"spring.cloud.stream.*", 0, noEffectMarker}, {binder + "required-acks", kafkaconfig.ProducerScope, "acks"}}
 	for _, prefix := range []string{allBindings, oneBinding} {
@@ -137,8 +137,8 @@ func springCloudStream(markers ...string) clientFramework {
 			settingMapping{prefix + "producer.compression-type", kafkaconfig.ProducerScope, "compression.type"},
 		)
 	}
-	mappings = append(append(mappings, springMappings()...),
-		settingMapping{"spring.kafka.consumer.enable-auto-commit", kafkaconfig.ConsumerScope, noEffectMarker}, // Spring's Kafka binder drops this setting (filterStreamManagedConfiguration)
+	mappings = append(append(mappings, springBootSettingMappings()...),
+		settingMapping{"spring.kafka.consumer.enable-auto-commit", kafkaconfig.ConsumerScope, noEffectMarker}, // Spring's Kafka binder ignores this setting (filterStreamManagedConfiguration).
 		settingMapping{binder + "configuration.**", 0, ""},
 		settingMapping{binder + "producer-properties.**", kafkaconfig.ProducerScope, ""},
 		settingMapping{binder + "consumer-properties.**", kafkaconfig.ConsumerScope, ""},
@@ -163,8 +163,8 @@ func springCloudStream(markers ...string) clientFramework {
 	f := clientFramework{
 		name: "Spring Cloud Stream", settingMappings: mappings,
 		defaultSettings: []settingMapping{
-			{"Spring Cloud Stream takes 1 before its version 5.0.2, and all since then", kafkaconfig.ProducerScope, "acks=1"}, // default from KafkaBinderConfigurationProperties
-			{"", kafkaconfig.ProducerScope, "linger.ms=0"},                                                                    // default from KafkaProducerProperties
+			{"Spring Cloud Stream takes 1 before its version 5.0.2, and all since then", kafkaconfig.ProducerScope, "acks=1"}, // This default comes from Spring's KafkaBinderConfigurationProperties.
+			{"", kafkaconfig.ProducerScope, "linger.ms=0"},                                                                    // This default comes from Spring's KafkaProducerProperties.
 			{"", kafkaconfig.ConsumerScope, "enable.auto.commit=false"},
 			{"", kafkaconfig.ConsumerScope, "auto.offset.reset=earliest"},
 		},
@@ -175,12 +175,12 @@ func springCloudStream(markers ...string) clientFramework {
 	return f
 }
 
-// springCloudKafkaStreams describes the Kafka Streams binder of Spring Cloud Stream.
-func springCloudKafkaStreams() clientFramework {
+// springCloudKafkaStreamsFramework describes the Kafka Streams binder of Spring Cloud Stream.
+func springCloudKafkaStreamsFramework() clientFramework {
 	const binder = "spring.cloud.stream.kafka.streams.binder."
 	f := kafkaStreamsWithPrefix(binder + "configuration.")
 	f.identifyingPatterns = []settingMapping{{"spring.cloud.stream.kafka.streams.*", kafkaconfig.ProducerScope, ""}, {"spring.cloud.stream.kafka.streams.*", kafkaconfig.ConsumerScope, ""}}
-	f.settingMappings = slices.Concat([]settingMapping{{"spring.cloud.stream.*", 0, noEffectMarker}}, springMappings(), f.settingMappings, []settingMapping{
+	f.settingMappings = slices.Concat([]settingMapping{{"spring.cloud.stream.*", 0, noEffectMarker}}, springBootSettingMappings(), f.settingMappings, []settingMapping{
 		{binder + "functions.{}.configuration.**", 0, ""},
 		{"spring.cloud.stream.kafka.streams.bindings.{}.consumer.configuration.**", kafkaconfig.ConsumerScope, ""},
 		{"spring.cloud.stream.kafka.streams.bindings.{}.producer.configuration.**", kafkaconfig.ProducerScope, ""},
@@ -195,7 +195,7 @@ func springCloudKafkaStreams() clientFramework {
 func smallRyeFramework() clientFramework {
 	const out, in = "mp.messaging.outgoing.{}.", "mp.messaging.incoming.{}."
 	mappings := []settingMapping{{"kafka.**", 0, ""}, {"mp.messaging.connector.smallrye-kafka.**", 0, ""}, {out + "**", kafkaconfig.ProducerScope, ""}, {in + "**", kafkaconfig.ConsumerScope, ""}}
-	for _, prefix := range []string{"kafka.", "mp.messaging.connector.smallrye-kafka.", in} { // enable.auto.commit has no effect here: without it, SmallRye itself commits periodically
+	for _, prefix := range []string{"kafka.", "mp.messaging.connector.smallrye-kafka.", in} { // Ignore enable.auto.commit, because SmallRye commits periodically even if it is off.
 		mappings = append(mappings, settingMapping{prefix + "enable.auto.commit", kafkaconfig.ConsumerScope, noEffectMarker})
 	}
 	return clientFramework{
@@ -238,10 +238,10 @@ func micronautFramework() clientFramework {
 	}
 }
 
-// kafkaConnect describes the settings of a Kafka Connect worker or connector
+// kafkaConnectFramework describes the settings of a Kafka Connect worker or connector
 // (Worker.baseProducerConfigs and baseConsumerConfigs). WorkerSinkTask commits every
 // offset.flush.interval.ms.
-func kafkaConnect() clientFramework {
+func kafkaConnectFramework() clientFramework {
 	f := clientFramework{
 		name: "Kafka Connect",
 		defaultSettings: []settingMapping{
@@ -254,7 +254,7 @@ func kafkaConnect() clientFramework {
 			{"", kafkaconfig.ConsumerScope, "scheduled.rebalance.max.delay.ms=300000"},
 		},
 	}
-	for _, prefix := range []string{"", "connect.", "config.", "spec.config."} { // the prefixes used in worker files, environment variables, connector JSON and Strimzi manifests
+	for _, prefix := range []string{"", "connect.", "config.", "spec.config."} { // Cover worker files, environment variables, connector JSON and Strimzi manifests.
 		for name := range strings.FieldsSeq(`connector.class config.storage.topic offset.storage.topic offset.storage.file.filename status.storage.topic
 			offset.flush.interval.ms plugin.path key.converter producer.override.* consumer.override.*`) {
 			f.identifyingPatterns = append(f.identifyingPatterns, settingMapping{prefix + name, 0, ""})
@@ -284,7 +284,7 @@ func kafkaConnect() clientFramework {
 // mirrorMakerFramework describes MirrorMaker 2, which is Kafka Connect with client settings prefixed by a
 // cluster alias.
 func mirrorMakerFramework() clientFramework {
-	f := kafkaConnect()
+	f := kafkaConnectFramework()
 	f.name, f.identifyingPatterns = "MirrorMaker", []settingMapping{{"clusters", 0, ""}}
 	f.settingMappings = append(f.settingMappings, settingMapping{"{}.producer.**", kafkaconfig.ProducerScope, ""}, settingMapping{"{}.consumer.**", kafkaconfig.ConsumerScope, ""})
 	return f
@@ -335,21 +335,21 @@ func kafkaStreamsWithPrefix(prefix string, markers ...string) clientFramework {
 	return f
 }
 
-func kafkaStreams() clientFramework {
+func kafkaStreamsFramework() clientFramework {
 	return kafkaStreamsWithPrefix("", "application.id", "num.stream.threads", "processing.guarantee", "default.key.serde", "default.value.serde", "main.consumer.*", "state.dir",
 		"acceptable.recovery.lag", "max.warmup.replicas", "num.standby.replicas", "probing.rebalance.interval.ms")
 }
 
-// quarkusStreams describes Kafka Streams in Quarkus, whose KafkaStreamsProducer passes on all
+// quarkusStreamsFramework describes Kafka Streams in Quarkus, whose KafkaStreamsProducer passes on all
 // kafka-streams.* properties.
-func quarkusStreams() clientFramework {
+func quarkusStreamsFramework() clientFramework {
 	return kafkaStreamsWithPrefix("kafka-streams.", "kafka-streams.*", "quarkus.kafka-streams.*")
 }
 
-// springStreams describes a Spring Boot application whose only Kafka client is Kafka Streams.
-func springStreams() clientFramework {
+// springStreamsFramework describes a Spring Boot application whose only Kafka client is Kafka Streams.
+func springStreamsFramework() clientFramework {
 	f := kafkaStreamsWithPrefix("spring.kafka.streams.properties.", "spring.kafka.streams.application-id", "spring.kafka.streams.properties.*")
-	f.settingMappings = slices.Concat(springMappings(), f.settingMappings)
+	f.settingMappings = slices.Concat(springBootSettingMappings(), f.settingMappings)
 	return f
 }
 

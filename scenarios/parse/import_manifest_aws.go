@@ -36,21 +36,21 @@ func (r *parser) translateAWSPolicy(m *manifestImport, n *node) {
 		}
 		handlers["MaxCapacity"] = m.copyToKeyHandler("max")
 		handlers["MinCapacity"] = func(n *node) {
-			if n.text != "0" { // a minimum of 0 is dropped, because without members no metric could trigger a scale-out
+			if n.text != "0" { // Ignore a minimum of 0, because a group without members could never scale out.
 				m.setKey("min", n)
 			}
 		}
 		m.handleKeys(n, "", handlers)
 	}
 	var name, value, statistic *node
-	isPerMember := false // set if a metric math expression divides by the number of members
+	isPerMember := false // Becomes true if the policy's expression divides the metric by the member count.
 	m.handleKeys(config, "", map[string]keyHandler{
 		"TargetValue":      func(n *node) { value = n },
 		"ScaleOutCooldown": m.copySecondsToKeyHandler("scale_out_cooldown"),
 		"ScaleInCooldown":  m.copySecondsToKeyHandler("scale_in_cooldown"),
 		"DisableScaleIn": func(n *node) {
 			if n.text == "true" {
-				m.setScalarKey("low_points", "1000000000", n.pos) // disables scale-in by requiring more low data points than any run has
+				m.setScalarKey("low_points", "1000000000", n.pos) // Disable scale-in by requiring more low readings than any run has.
 			}
 		},
 		"PredefinedMetricSpecification": func(metric *node) {

@@ -76,7 +76,7 @@ func (n *node) templateEntries() []mapEntry {
 			}
 		}
 	}
-	if targets := n.get("ScalableTargets"); targets != nil { // output of the AWS command describe-scalable-targets
+	if targets := n.get("ScalableTargets"); targets != nil { // The file is the output of the AWS command describe-scalable-targets.
 		for _, target := range targets.items {
 			all = append(all, mapEntry{"", target.pos, target})
 		}

@@ -9,7 +9,8 @@ import (
 	"github.com/kafkasim/kafkasim/internal/effort"
 )
 
-// paddingText returns enough text to make a list of a thousand topics larger than 1 MiB.
+// paddingText returns about 1.2 KB of filler text. As an annotation on each of a thousand topics,
+// it makes the topic list larger than 1 MiB.
 func paddingText() string { return strings.Repeat("about ", 200) }
 
 // kubectlTopicList returns a list of n KafkaTopic resources as kubectl prints it.

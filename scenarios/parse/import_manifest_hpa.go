@@ -17,7 +17,7 @@ func (r *parser) translateHPA(m *manifestImport, n *node) {
 		return
 	}
 	var all []hpaMetric
-	var cpuPercent *node // target CPU utilization; only autoscaling/v1 has this field
+	var cpuPercent *node // Target CPU utilization in percent; only autoscaling/v1 has this field.
 	m.handleKeys(spec, "spec.", map[string]keyHandler{
 		"scaleTargetRef": nil, "minReplicas": m.copyToKeyHandler("min"), "maxReplicas": m.copyToKeyHandler("max"), "behavior": m.copyToKeyHandler("behavior"),
 		"targetCPUUtilizationPercentage": func(n *node) { cpuPercent = n },
@@ -43,7 +43,7 @@ func (r *parser) translateHPA(m *manifestImport, n *node) {
 	switch {
 	case cpuPercent != nil:
 		r.addCPUUtilizationTarget(m, cpuPercent.text, cpuPercent.pos)
-	case len(all) == 0: // "If not set, the default metric will be set to 80% average CPU utilization" (HorizontalPodAutoscalerSpec)
+	case len(all) == 0: // Without metrics, Kubernetes defaults to 80 % average CPU (HorizontalPodAutoscalerSpec).
 		r.addCPUUtilizationTarget(m, "80", spec.pos)
 	}
 }
@@ -51,7 +51,7 @@ func (r *parser) translateHPA(m *manifestImport, n *node) {
 // hpaMetric is one metric of a HorizontalPodAutoscaler.
 type hpaMetric struct {
 	sourceType   string
-	name, target *node // nil if missing from the manifest
+	name, target *node // metric name and target value; nil if the manifest omits them
 	targetType   hpaTargetType
 }
 
@@ -64,7 +64,7 @@ func (r *parser) parseHPAMetric(n *node) hpaMetric {
 	x := hpaMetric{sourceType: kind.text}
 	if source := n.get(strings.ToLower(kind.text[:1]) + kind.text[1:]); source != nil {
 		x.name = source.get("name")
-		if old := source.get("metricName"); old != nil { // the field name in autoscaling/v2beta1
+		if old := source.get("metricName"); old != nil { // In autoscaling/v2beta1, the name is in the metricName field.
 			x.name = old
 		} else if metric := source.get("metric"); metric != nil {
 			x.name = metric.get("name")
@@ -108,10 +108,10 @@ func (r *parser) addHPAMetric(m *manifestImport, x hpaMetric) {
 	case x.sourceType == "Resource" || x.sourceType == "ContainerResource":
 		r.addCPUCoresTarget(m, x.target)
 	default:
-		aggregation := aggregateSum // the HPA sums external metrics, and prometheus-adapter's rules sum all other metric types
+		aggregation := aggregateSum // Sum by default, as the HPA does for external metrics and prometheus-adapter for the rest.
 		if x.sourceType == "External" && strings.HasPrefix(x.name.text, "kafka.") {
 			aggregation = aggregateAverage
-			if s.granularity == perPartition && m.overriddenMetric == nil { // Datadog averages by default (external_metrics.aggregator in its configuration)
+			if s.granularity == perPartition && m.overriddenMetric == nil { // Warn, because Datadog's averaging is only a default (external_metrics.aggregator).
 				m.warnings = append(m.warnings, positionedMessage{x.name.pos, quantity.Quote(x.name.text) + " is averaged over the partitions, as Datadog's cluster agent does by itself; if yours adds them up, write metric: lag beside from"})
 			}
 		}
@@ -138,7 +138,7 @@ func (r *parser) addCPUCoresTarget(m *manifestImport, target *node) {
 		r.errorf(target.pos, "the target of cpu: %s %v", quantity.Quote(target.text), err)
 		return
 	}
-	requests := 1.0 // with a request of 1 core, utilization equals the number of cores
+	requests := 1.0 // Default to a CPU request of 1 core, so that utilization equals cores used.
 	if !m.hasKey("requests") {
 		m.setScalarKey("requests", "1", target.pos)
 	} else if parsed, err := parseKubernetesQuantity(m.effectiveValue("requests").text); err == nil && parsed > 0 {

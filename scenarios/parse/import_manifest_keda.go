@@ -26,7 +26,7 @@ func (r *parser) translateScaledObject(m *manifestImport, n *node) {
 		"idleReplicaCount": m.copyToKeyHandler("idleReplicaCount"), "minReplicaCount": m.copyToKeyHandler("min"), "maxReplicaCount": m.copyToKeyHandler("max"),
 		"advanced": func(advanced *node) {
 			m.handleKeys(advanced, "spec.advanced.", map[string]keyHandler{
-				"restoreToOriginalReplicaCount": nil, // applies only when the ScaledObject is deleted
+				"restoreToOriginalReplicaCount": nil, // Ignored, because it applies only when the ScaledObject is deleted.
 				"scalingModifiers": func(n *node) {
 					r.caveats = append(r.caveats, positionedMessage{n.pos, "a formula over triggers is not modelled: here each of them counts as it is"})
 				},
@@ -147,14 +147,14 @@ func (f *importedMetric) convertToKEDATrigger() {
 	for i := range f.entries {
 		switch e := &f.entries[i]; e.key {
 		case "metric":
-			if e.value.text == "lag" { // total_lag, because KEDA does not cap an exporter's lag by the partition count
+			if e.value.text == "lag" { // Use total_lag, because KEDA caps only a kafka trigger's lag by the partition count.
 				e.value.text = "total_lag"
 			}
 		case "target":
 			e.key = "lag_threshold"
 		}
 	}
-	if f.targetType == targetValue && len(f.entries) == 2 { // KEDA defaults to AverageValue, so the metric type Value must be set explicitly
+	if f.targetType == targetValue && len(f.entries) == 2 { // Set the metric type Value explicitly, because KEDA defaults to AverageValue.
 		at := f.entries[0].pos
 		f.entries = append(f.entries, mapEntry{"metric_type", at, &node{kind: scalarNode, pos: at, text: "value"}})
 	}

@@ -13,7 +13,7 @@ import (
 // importedMetric is a metric of a manifest, translated into scenario keys.
 type importedMetric struct {
 	entries           []mapEntry
-	definedByScenario bool // the scenario's metric: key defines what this metric measures
+	definedByScenario bool // whether the scenario's metric: key overrides what this metric measures
 	targetType        hpaTargetType
 }
 
@@ -31,9 +31,9 @@ type hpaTargetType uint8
 
 const (
 	targetUtilization  hpaTargetType = iota + 1
-	targetAverageValue               // the metric's value is divided by the number of members before the comparison
-	targetValue                      // the value is compared with the target directly
-	targetPerPod                     // each member has its own value, and the values are averaged
+	targetAverageValue               // the HPA divides the metric by the member count, then compares it with the target
+	targetValue                      // the HPA compares the metric directly with the target
+	targetPerPod                     // the HPA averages the metric over all pods, then compares it with the target
 )
 
 // autoscalerMetricName returns the autoscaler metric that results from aggregating this monitoring metric
@@ -102,7 +102,7 @@ func (r *parser) addMonitoringMetric(m *manifestImport, s monitoringMetric, name
 		}
 	}
 	if metric == "total_lag" && valueType != 0 {
-		metric = "lag" // for a HorizontalPodAutoscaler, lag means the group's total lag
+		metric = "lag" // Use the name lag, which means the group's total lag in an HPA.
 	}
 	kind := ""
 	switch shared := slices.Contains([]string{"lag", "records_per_second"}, metric); {

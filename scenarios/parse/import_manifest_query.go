@@ -13,13 +13,13 @@ import (
 func parseMetricQuery(query string) (name string, aggregation partitionAggregation, ok bool) {
 	text := query
 	for _, rewrite := range [][2]string{
-		{`"[^"]*"|'[^']*'`, ` `},                               // label values
-		{`\{[^{}]*\}`, ` `},                                    // label selectors
-		{`\[[^\]]*\]`, ` `},                                    // range selectors
-		{`\b(by|without|on|ignoring)\s*\([^()]*\)`, ` `},       // grouping clauses
-		{`\bor(\s+on\s*\(\s*\))?\s+vector\s*\(\s*0\s*\)`, ` `}, // fallback to 0 when there is no data
-		{`(>=?|!=)\s*(bool\s+)?-?\d+(\.\d+)?`, ` `},            // filters that drop partitions without a committed offset
-		{`\.(rollup|fill|as_count|as_rate)\([^()]*\)`, ` `},    // Datadog modifiers
+		{`"[^"]*"|'[^']*'`, ` `},                               // Remove quoted label values.
+		{`\{[^{}]*\}`, ` `},                                    // Remove label selectors in braces.
+		{`\[[^\]]*\]`, ` `},                                    // Remove range selectors such as [5m].
+		{`\b(by|without|on|ignoring)\s*\([^()]*\)`, ` `},       // Remove grouping clauses such as "by (topic)".
+		{`\bor(\s+on\s*\(\s*\))?\s+vector\s*\(\s*0\s*\)`, ` `}, // Remove the "or vector(0)" fallback for missing data.
+		{`(>=?|!=)\s*(bool\s+)?-?\d+(\.\d+)?`, ` `},            // Remove comparisons that filter out partitions without a committed offset.
+		{`\.(rollup|fill|as_count|as_rate)\([^()]*\)`, ` `},    // Remove Datadog modifiers such as .rollup().
 		{`\b(sum|avg|max):([\w.]+)`, `$1($2)`},
 	} {
 		text = regexp.MustCompile(rewrite[0]).ReplaceAllString(text, rewrite[1])
@@ -31,7 +31,7 @@ func parseMetricQuery(query string) (name string, aggregation partitionAggregati
 		function = strings.TrimSpace(function)
 		switch {
 		case isCall && slices.Contains([]string{"sum", "avg", "max"}, function):
-			if name == "" && aggregation == aggregateSum { // the innermost aggregation is the one applied to partitions
+			if name == "" && aggregation == aggregateSum { // Use the outermost avg or max; without one, the partitions are summed.
 				aggregation = map[string]partitionAggregation{"sum": aggregateSum, "avg": aggregateAverage, "max": aggregateMax}[function]
 			}
 		case isCall && slices.Contains([]string{"rate", "irate"}, function):

@@ -47,7 +47,7 @@ func (r *parser) importStrimziCluster(cluster *node, name string) {
 	r.reportUnmodelledKeys(m, from)
 	merged := cluster.withDefaults(m.translatedEntries)
 	if zookeeper := kafka.zooKeeperReplicas(); zookeeper != nil && zookeeper.kind == scalarNode {
-		servers, _ := strconv.Atoi(zookeeper.text) // an invalid replica count is treated as one ZooKeeper server
+		servers, _ := strconv.Atoi(zookeeper.text) // An invalid replica count parses as 0, which later becomes one server.
 		r.convertZooKeeperToKRaft(merged, zookeeper.pos, servers)
 	}
 	switch {
@@ -228,7 +228,7 @@ const ignoredHardwareKeys = " resources jvmOptions "
 
 // translateKafkaResource translates the versions and settings of a Strimzi Kafka resource.
 func (m *manifestImport) translateKafkaResource(n *node) {
-	version, metadata := n.getPath("status", "kafkaVersion"), n.getPath("status", "kafkaMetadataVersion") // the versions in status are used if spec has none
+	version, metadata := n.getPath("status", "kafkaVersion"), n.getPath("status", "kafkaMetadataVersion") // Start with the versions in status; versions in spec override them below.
 	m.handleOptionalMap(n.get("spec"), "spec.", addIgnoredKeys(map[string]keyHandler{
 		"kafka": func(kafka *node) {
 			m.handleKeys(kafka, "spec.kafka.", addIgnoredKeys(map[string]keyHandler{
@@ -290,8 +290,8 @@ type strimziNodePool struct {
 	nodeCount              int
 	pos                    position
 	isBroker, isController bool
-	racks                  []string // zones assigned to the nodes round-robin; empty if the manifest names none
-	minZoneCount           *node    // minimum number of zones; nil if unspecified
+	racks                  []string // zones to which the pool's nodes are assigned in turn; empty if the manifest names none
+	minZoneCount           *node    // minimum number of zones that the pool spreads over; nil if unspecified
 }
 
 // parseNodePool reads one KafkaNodePool resource.
@@ -301,7 +301,7 @@ func (m *manifestImport) parseNodePool(n, kafka *node) strimziNodePool {
 	m.handleOptionalMap(spec, "spec.", addIgnoredKeys(map[string]keyHandler{
 		"replicas": func(n *node) {
 			p.pos = n.pos
-			p.nodeCount, _ = strconv.Atoi(n.text) // an invalid replica count is treated as 0 nodes
+			p.nodeCount, _ = strconv.Atoi(n.text) // An invalid replica count parses as 0 nodes.
 		},
 		"roles": func(roles *node) {
 			for _, role := range roles.items {

@@ -16,7 +16,7 @@ func readStrimziNames(kafka *node, pools []*node) *scenario.StrimziNames {
 	if len(pools) == 0 {
 		spec := kafka.getPath("spec", "kafka")
 		for id := range replicaCount(spec) {
-			names.Brokers, names.NextID = append(names.Brokers, scenario.StrimziPod{Pool: scenario.DefaultNodePool, NodeID: id, Volume: firstVolumeID(spec)}), id+1
+			names.Brokers, names.NextNodeID = append(names.Brokers, scenario.StrimziPod{Pool: scenario.DefaultNodePool, NodeID: id, Volume: firstVolumeID(spec)}), id+1
 		}
 		return names
 	}
@@ -30,14 +30,14 @@ func readStrimziNames(kafka *node, pools []*node) *scenario.StrimziNames {
 		}
 		for _, id := range ids[i] {
 			*role = append(*role, scenario.StrimziPod{Pool: cmp.Or(pool.resourceName(), scenario.DefaultNodePool), NodeID: id, Volume: firstVolumeID(pool.getPath("spec"))})
-			names.NextID = max(names.NextID, id+1)
+			names.NextNodeID = max(names.NextNodeID, id+1)
 		}
 	}
 	return names
 }
 
 func replicaCount(spec *node) int {
-	n, _ := strconv.Atoi(textOrEmpty(spec.getPath("replicas"))) // checkReplicaCounts reports invalid numbers
+	n, _ := strconv.Atoi(textOrEmpty(spec.getPath("replicas"))) // Ignore the error, because checkReplicaCounts reports it.
 	return min(max(n, 0), maxBrokers)
 }
 

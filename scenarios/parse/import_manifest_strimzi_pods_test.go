@@ -30,9 +30,9 @@ func TestNodePoolsGetStrimziNodeIDs(t *testing.T) {
 			cluster := &spec.Clusters[0]
 			got := cluster.Strimzi.Cluster
 			for i := range len(cluster.Brokers) + cluster.Controllers {
-				pod := cluster.Pod(i+1, true)
+				pod := cluster.StrimziPodOfNode(i+1, true)
 				if i >= len(cluster.Brokers) {
-					pod = cluster.Pod(101+i-len(cluster.Brokers), false)
+					pod = cluster.StrimziPodOfNode(101+i-len(cluster.Brokers), false)
 				}
 				got += fmt.Sprintf(" %s-%d", pod.Pool, pod.NodeID)
 			}

@@ -32,7 +32,7 @@ func (r *parser) importResourceList(root *node, noun, kind string, translate fun
 			m := &manifestImport{scenarioNode: item}
 			translate(m, resource)
 			r.reportUnmodelledKeys(m, from)
-			if name := (&node{entries: m.translatedEntries}).get("name"); name == nil || !strings.HasPrefix(name.text, "__") { // skip Kafka's internal topics
+			if name := (&node{entries: m.translatedEntries}).get("name"); name == nil || !strings.HasPrefix(name.text, "__") { // Skip Kafka's internal topics, whose names start with __.
 				merged := item.clone().withDefaults(m.translatedEntries)
 				merged.pos = resource.pos
 				merged.deleteKeys("from")
@@ -66,7 +66,7 @@ func (r *parser) kafkaResourceOf(root, topic *node) *node {
 		}
 		problems, importFailed := len(r.problems), r.importFailed
 		found, _ := r.loadStrimziResources(c.value.get("from"), "Kafka", "KafkaNodePool")
-		r.problems, r.importFailed = r.problems[:problems], importFailed // discard the problems of this load, because importStrimziCluster reports them
+		r.problems, r.importFailed = r.problems[:problems], importFailed // Discard the load's errors, because importStrimziCluster reports them.
 		kafka, _ := selectKafkaResource(found, c.key)
 		return kafka
 	}

@@ -10,7 +10,7 @@ func (m *manifestImport) translateKafkaUser(n *node) {
 		quotas.handleKeys(n, "spec.quotas.", addIgnoredKeys(map[string]keyHandler{
 			"producerByteRate": quotas.copyToKeyHandler("producer_byte_rate"), "consumerByteRate": quotas.copyToKeyHandler("consumer_byte_rate"),
 			"requestPercentage": quotas.copyToKeyHandler("request_percentage"),
-		}, "controllerMutationRate")) // controllerMutationRate is ignored, because simulated clients never create topics
+		}, "controllerMutationRate")) // Ignore controllerMutationRate, because simulated clients never create topics.
 		m.setKey("config", &node{kind: mapNode, pos: n.pos, entries: quotas.translatedEntries})
 	}}, "authentication authorization template"))
 	m.warnings = append(m.warnings, quotas.warnings...)

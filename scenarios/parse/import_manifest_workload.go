@@ -14,7 +14,7 @@ func (r *parser) importWorkloadCPU(m *manifestImport, file string, pos position,
 		return
 	}
 	anchors, aliases := regexp.MustCompile(`([:-] +)&\w+`), regexp.MustCompile(`([:-] +)\*(\w+)`)
-	for i, document := range splitDocuments(timeseries.Decode(source)) {
+	for i, document := range splitDocuments(timeseries.DecodeText(source)) {
 		inner := &parser{fileName: file}
 		text := aliases.ReplaceAllString(anchors.ReplaceAllString(document.text, "$1"), "$1$2")
 		root := loadYAML(inner, []byte(text), position{})
@@ -49,7 +49,7 @@ func (r *parser) sumContainerCPU(m *manifestImport, workload *node) {
 	for _, c := range containers.items {
 		limit := c.containerCPU("limits")
 		request := c.containerCPU("requests")
-		if request == 0 { // Kubernetes defaults the request to the limit
+		if request == 0 { // Use the CPU limit as the missing request, as Kubernetes does.
 			request = limit
 		}
 		if request == 0 {

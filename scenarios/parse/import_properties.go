@@ -35,7 +35,7 @@ func readProperties(source []byte) ([]property, error) {
 		return nil, fmt.Errorf("%d bytes; a file of settings has at most 1 MiB", len(source))
 	}
 	var all []property
-	lines := strings.Split(timeseries.Decode(source), "\n")
+	lines := strings.Split(timeseries.DecodeText(source), "\n")
 	for i := 0; i < len(lines); i++ {
 		text, line := strings.TrimLeft(lines[i], " \t\f"), i+1
 		if text == "" || text[0] == '#' || text[0] == '!' {
@@ -100,7 +100,7 @@ func unescapeProperty(text string) string {
 				c = rune("\t\n\r\f"[at])
 			} else if c == 'u' && i+4 < len(runes) {
 				if code, err := strconv.ParseUint(string(runes[i+1:i+5]), 16, 16); err == nil {
-					out = append(out, uint16(code)) // may be half of a surrogate pair
+					out = append(out, uint16(code)) // Append a UTF-16 code unit, so that surrogate pairs are combined at the end.
 					i += 4
 					continue
 				}

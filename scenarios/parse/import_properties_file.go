@@ -24,7 +24,7 @@ func (r *parser) loadProperties(name string, source []byte, pos position) (all [
 		r.errorf(pos, "file: %s, %d bytes; a file of settings has at most 1 MiB", name, len(source))
 		return nil, false
 	}
-	text := timeseries.Decode(source)
+	text := timeseries.DecodeText(source)
 	read, separator := r.parsePropertiesDocument, regexp.MustCompile(`^[#!]---\s*$`)
 	if isYAML(name, text) {
 		read, separator = r.parseYAMLDocument, regexp.MustCompile(`^(---(\s.*)?|\.\.\.)$`)
@@ -35,7 +35,7 @@ func (r *parser) loadProperties(name string, source []byte, pos position) (all [
 			return nil, false
 		}
 		found = prefixWithProfile(found)
-		all = slices.DeleteFunc(all, func(before property) bool { // a later document overrides an earlier one
+		all = slices.DeleteFunc(all, func(before property) bool { // Drop the properties that this later document overrides.
 			return slices.ContainsFunc(found, func(p property) bool { return p.name == before.name })
 		})
 		if all = append(all, found...); len(all) > maxProperties {
@@ -43,7 +43,7 @@ func (r *parser) loadProperties(name string, source []byte, pos position) (all [
 			return nil, false
 		}
 	}
-	for i := range all { // strip the prefix of a named Spring Cloud Stream binder
+	for i := range all { // Strip the prefix of a named Spring Cloud Stream binder from each name.
 		all[i].name = regexp.MustCompile(`^spring\.cloud\.stream\.binders\.[^.]+\.environment\.`).ReplaceAllString(all[i].name, "")
 	}
 	all, skippedProfiles := selectProductionProfile(all)
@@ -92,9 +92,9 @@ func (r *parser) parseYAMLDocument(name, text string, pos position) ([]property,
 	return root.flattenToProperties("", nil), true
 }
 
-// isYAML reports whether a file is YAML or JSON. It checks the contents as well as the name,
-// because an application.yml that was stored with a simulation result keeps its name but is in
-// .properties format.
+// isYAML reports whether a file is YAML or JSON. The extension alone is not enough: an
+// application.yml that was saved with a simulation result keeps its name, but is in .properties
+// format.
 func isYAML(name, text string) bool {
 	text = regexp.MustCompile(`(?m)^\s*([#!].*)?$\n?`).ReplaceAllString(text, "")
 	hasYAMLExtension := regexp.MustCompile(`(?i)\.(ya?ml|json)$`).MatchString(name)
@@ -118,12 +118,12 @@ func (n *node) flattenToProperties(name string, all []property) []property {
 		}
 		value := strings.TrimSpace(n.text)
 		if boolean := map[string]string{"yes": "true", "on": "true", "no": "false", "off": "false"}[strings.ToLower(value)]; boolean != "" && !n.quoted {
-			value = boolean // YAML 1.1 treats yes, no, on and off as booleans
+			value = boolean // Convert yes, no, on and off to booleans, as YAML 1.1 does.
 		}
 		return append(all, property{name, value, n.pos.line})
 	case mapNode:
 		if variable, value := n.get("name"), n.get("value"); variable != nil && value != nil && isEnvVarName(variable.text) {
-			return value.flattenToProperties(variable.text, all) // a Kubernetes env entry
+			return value.flattenToProperties(variable.text, all) // Treat a Kubernetes env entry (name and value) as one variable.
 		}
 		for _, e := range n.entries {
 			fullName := strings.TrimPrefix(name+"."+e.key, ".")

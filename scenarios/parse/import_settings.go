@@ -146,7 +146,7 @@ func (r *parser) acceptSetting(filter settingFilter, config *node, e mapEntry) b
 		}
 		return true
 	case filter.scope.IsKnownSetting(e.key):
-		r.recordIgnoredSetting(filter.scope, config, e, filter.scope.Classify(e.key, e.value.text))
+		r.recordIgnoredSetting(filter.scope, config, e, filter.scope.ClassifyUnusedSetting(e.key, e.value.text))
 	default:
 		r.addCaveat(e.pos, "%s is not a %s setting of Kafka 4.3 and is ignored", e.key, filter.scope)
 	}
@@ -157,11 +157,11 @@ func (r *parser) acceptSetting(filter settingFilter, config *node, e mapEntry) b
 func frameworkByName(name string) clientFramework {
 	switch name {
 	case "streams":
-		return kafkaStreams()
+		return kafkaStreamsFramework()
 	case "connect":
-		return kafkaConnect()
+		return kafkaConnectFramework()
 	case "spring":
-		return springBoot()
+		return springBootFramework()
 	}
 	return clientFramework{}
 }
@@ -285,7 +285,7 @@ func (r *parser) deriveConsumerGroupKeys(group *node) {
 		group.entries = append(group.entries, mapEntry{key, pos, &node{kind: scalarNode, pos: pos, text: text}})
 	}
 	switch groupProtocol := config.get("group.protocol"); {
-	case groupProtocol == nil, groupProtocol.pos.importedFrom != "" && protocol != nil: // the scenario takes precedence over an imported file
+	case groupProtocol == nil, groupProtocol.pos.importedFrom != "" && protocol != nil: // Ignore group.protocol if it is unset, or imported while the scenario sets protocol.
 	case strings.EqualFold(groupProtocol.text, "consumer") && protocol == nil:
 		add("protocol", "consumer", groupProtocol.pos)
 	case strings.EqualFold(groupProtocol.text, "consumer") != protocol.hasText("consumer"):
@@ -293,7 +293,7 @@ func (r *parser) deriveConsumerGroupKeys(group *node) {
 	}
 	if strategy := config.get("partition.assignment.strategy"); strategy != nil && group.get("protocol") == nil {
 		switch _, eager, err := kafkaconfig.ParseAssignors(strategy.text); {
-		case err != nil: // an invalid strategy is reported later, when the setting is decoded
+		case err != nil: // Skip an invalid strategy here; decoding the setting reports it later.
 		case eager:
 			add("protocol", "eager", strategy.pos)
 		default:
@@ -309,11 +309,11 @@ func (r *parser) deriveConsumerGroupKeys(group *node) {
 	}
 	delivery := group.get("delivery")
 	switch autoCommit := config.get("enable.auto.commit"); {
-	case delivery != nil && !delivery.hasText("at_least_once"): // the delivery guarantee already determines when offsets are committed
+	case delivery != nil && !delivery.hasText("at_least_once"): // Leave commit unset, because the delivery guarantee determines when to commit.
 	case autoCommit == nil || !strings.EqualFold(autoCommit.text, "false") || group.get("state") != nil:
 	case commit == nil:
 		add("commit", "after_each_poll", autoCommit.pos)
-	case commit.hasText("after_processing") && autoCommit.pos.importedFrom == "": // the conflict is an error only if enable.auto.commit is in the scenario, not in an imported file
+	case commit.hasText("after_processing") && autoCommit.pos.importedFrom == "": // Report the conflict only if enable.auto.commit is not from an imported file.
 		r.errorf(autoCommit.pos, "enable.auto.commit is false, and commit: after_processing is what members do where it is true; write commit: after_each_poll, or keep one")
 	}
 	config.deleteKeys("group.protocol", "enable.auto.commit", "processing.guarantee")

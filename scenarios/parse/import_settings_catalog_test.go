@@ -10,29 +10,29 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-func allScopes() []kafkaconfig.SettingScope {
+func allSettingScopes() []kafkaconfig.SettingScope {
 	return []kafkaconfig.SettingScope{kafkaconfig.BrokerScope, kafkaconfig.TopicScope, kafkaconfig.ProducerScope, kafkaconfig.ConsumerScope}
 }
 
-// classificationTables returns, for each setting of a scope, the names of the tables that classify
-// it.
-func classificationTables(scope kafkaconfig.SettingScope) map[string][]string {
+// classificationsBySetting returns, for each Kafka setting of a scope, the categories that list it:
+// modelled, rejected, harmless or not modelled.
+func classificationsBySetting(scope kafkaconfig.SettingScope) map[string][]string {
 	tables := make(map[string][]string)
 	used := newSettingFilter(scope).modelledSettings
 	slices.Sort(used)
-	for _, name := range slices.Compact(used) { // remove duplicates, because log.flush.scheduler.interval.ms has two rules
+	for _, name := range slices.Compact(used) { // Remove duplicates, because log.flush.scheduler.interval.ms has two rules.
 		tables[name] = append(tables[name], "modelled")
 	}
 	for _, u := range scope.RejectedSettings() {
 		tables[u.Name] = append(tables[u.Name], "rejected")
 	}
 	for _, g := range kafkaconfig.HarmlessSettingGroups() {
-		for e := range g.Entries(scope) {
+		for e := range g.SettingsForScope(scope) {
 			tables[e.Name] = append(tables[e.Name], "harmless")
 		}
 	}
 	for _, g := range kafkaconfig.UnmodelledSettingGroups() {
-		for e := range g.Entries(scope) {
+		for e := range g.SettingsForScope(scope) {
 			tables[e.Name] = append(tables[e.Name], "not modelled")
 		}
 	}
@@ -46,7 +46,7 @@ func TestEverySettingOfKafkaIsClassifiedOnce(t *testing.T) {
 		t.Fatal(err)
 	}
 	checked := 0
-	for _, scope := range allScopes() {
+	for _, scope := range allSettingScopes() {
 		for line := range strings.Lines(string(list)) {
 			if name, ok := strings.CutPrefix(strings.TrimSpace(line), scope.String()+" "); ok {
 				if checked++; !scope.DefinesSetting(name) {
@@ -54,14 +54,14 @@ func TestEverySettingOfKafkaIsClassifiedOnce(t *testing.T) {
 				}
 			}
 		}
-		tables := classificationTables(scope)
-		for name := range strings.FieldsSeq(scope.Settings().SettingNames) {
+		tables := classificationsBySetting(scope)
+		for name := range strings.FieldsSeq(scope.NamesAndRules().SettingNames) {
 			if len(tables[name]) != 1 {
 				t.Errorf("the %s setting %s is in the tables %q, want exactly one", scope, name, tables[name])
 			}
 		}
 		for name, in := range tables {
-			if !scope.DefinesSetting(name) && in[0] != "modelled" { // modelled settings are exempt: Kafka 4.3 does not list quotas and ZooKeeper settings in this scope
+			if !scope.DefinesSetting(name) && in[0] != "modelled" { // Exempt modelled settings, which include quotas and ZooKeeper settings that Kafka 4.3 does not list.
 				t.Errorf("%s is listed as %s, but Kafka has no such %s setting", name, in[0], scope)
 			}
 		}
@@ -80,13 +80,13 @@ func parseWithConfig(t *testing.T, scope kafkaconfig.SettingScope, config string
 
 func TestUnmodelledSettingsAtAssumedValuesGiveNoWarning(t *testing.T) {
 	t.Parallel()
-	for _, scope := range allScopes() {
+	for _, scope := range allSettingScopes() {
 		var settings []string
 		for _, u := range scope.RejectedSettings() {
 			settings = append(settings, fmt.Sprintf("%s: %q", u.Name, u.Default))
 		}
 		for _, g := range kafkaconfig.UnmodelledSettingGroups() {
-			for e := range g.Entries(scope) {
+			for e := range g.SettingsForScope(scope) {
 				if value, _, _ := strings.Cut(e.AssumedValues, "|"); value != "" {
 					settings = append(settings, fmt.Sprintf("%s: %q", e.Name, strings.TrimSuffix(value, "+")))
 				}
@@ -98,9 +98,9 @@ func TestUnmodelledSettingsAtAssumedValuesGiveNoWarning(t *testing.T) {
 	}
 }
 
-// valueOtherThanModelAssumes returns a valid value of a setting that differs from the value that the models
-// assume.
-func valueOtherThanModelAssumes(e kafkaconfig.UnusedSetting) string {
+// nonAssumedSettingValue returns a valid value of an unmodelled setting that differs from the value
+// that the simulation assumes.
+func nonAssumedSettingValue(e kafkaconfig.UnusedSetting) string {
 	candidates := strings.FieldsFunc(e.ValueType, func(c rune) bool { return strings.ContainsRune("(,)", c) })
 	for _, value := range append(candidates, "0", "7", "true", "false", "/a,/b") {
 		if kafkaconfig.UnmetValueRequirement(e.ValueType, value) == "" && !e.MatchesAssumedValue(value) {
@@ -114,14 +114,14 @@ func valueOtherThanModelAssumes(e kafkaconfig.UnusedSetting) string {
 // number and length of warnings.
 func TestEveryUnmodelledSettingGetsWarning(t *testing.T) {
 	t.Parallel()
-	for _, scope := range allScopes() {
+	for _, scope := range allSettingScopes() {
 		var settings []string
 		want := make(map[string]string)
 		for _, g := range kafkaconfig.UnmodelledSettingGroups() {
-			for e := range g.Entries(scope) {
+			for e := range g.SettingsForScope(scope) {
 				if !g.MattersOnlyIfCompacted {
-					settings = append(settings, fmt.Sprintf("%s: %q", e.Name, valueOtherThanModelAssumes(e)))
-					want[e.Name+"="+valueOtherThanModelAssumes(e)] = g.Reason
+					settings = append(settings, fmt.Sprintf("%s: %q", e.Name, nonAssumedSettingValue(e)))
+					want[e.Name+"="+nonAssumedSettingValue(e)] = g.Explanation
 				}
 			}
 		}
@@ -140,11 +140,11 @@ func TestWarnsAboutInvalidAndUnmodelledSettings(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		scope        kafkaconfig.SettingScope
-		config, want string // want is a substring of the only expected warning; "" if none is expected
+		config, want string // settings to parse, and a substring of the expected warning ("" for none)
 	}{
 		{kafkaconfig.BrokerScope, "socket.send.buffer.bytes: 8388608, replica.socket.receive.buffer.bytes: -1", "socket.send.buffer.bytes=8388608 and replica.socket.receive.buffer.bytes=-1 are not modelled"},
 		{kafkaconfig.ConsumerScope, "receive.buffer.bytes: 8388608", "64 KiB"},
-		{kafkaconfig.ConsumerScope, "socket.receive.buffer.bytes: 8388608", "socket.receive.buffer.bytes=8388608 is not modelled"}, // the librdkafka name of the setting
+		{kafkaconfig.ConsumerScope, "socket.receive.buffer.bytes: 8388608", "socket.receive.buffer.bytes=8388608 is not modelled"}, // This case uses librdkafka's name for the setting.
 		{kafkaconfig.ConsumerScope, "client.rack: eu-1a", "client.rack=eu-1a is not modelled"},
 		{kafkaconfig.ConsumerScope, "group.protocol: share", "group.protocol=share is not modelled"},
 		{kafkaconfig.ConsumerScope, "group.protocol: banana", "group.protocol=banana is invalid. The value must be classic or consumer"},

@@ -68,12 +68,12 @@ func (s *settingsImporter) workloadReplicas() int {
 	if i < 0 {
 		return 0
 	}
-	n, _ := strconv.Atoi(strings.TrimSpace(s.file.properties[i].value)) // a value that is not a number, such as a template placeholder, yields 0
+	n, _ := strconv.Atoi(strings.TrimSpace(s.file.properties[i].value)) // A non-numeric value, such as a template placeholder, parses as 0.
 	return n
 }
 
 // addConsumerGroupKey adds a setting of the imported file to the consumer group as a scenario key.
 func (s *settingsImporter) addConsumerGroupKey(group *node, h settingMatch) {
 	group.entries = append(group.entries, s.newConfigEntry(h))
-	s.file.recordUsedSetting(s.owner.storageKey, h)
+	s.file.recordUsedSetting(s.owner.storedSettingPrefix, h)
 }

@@ -30,7 +30,7 @@ func (r *parser) importConfigFile(filter settingFilter, owner *node, name string
 		}
 		s.file.usedSettings, s.file.usedSettingsByClient, s.file.classifiedPropertiesByScope = make(map[string]string), make(map[string]string), make(map[kafkaconfig.SettingScope]*classifiedProperties)
 	}
-	s.owner = settingsOwner{scope: filter.scope, storageKey: strings.TrimSuffix(filter.scope.String()+"."+name, "."), identifyingNames: append([]string{name}, owner.topicNames()...)}
+	s.owner = settingsOwner{scope: filter.scope, storedSettingPrefix: strings.TrimSuffix(filter.scope.String()+"."+name, "."), identifyingNames: append([]string{name}, owner.topicNames()...)}
 	found, stored := s.storedSettings()
 	if s.file.hasFrameworkNames = s.file.hasFrameworkNames || stored; !stored {
 		found = s.importSettings(owner)
@@ -42,7 +42,7 @@ func (r *parser) importConfigFile(filter settingFilter, owner *node, name string
 	return entries, func() {
 		for i := range entries {
 			if entries[i].value.wasRead {
-				s.file.recordUsedSetting(s.owner.storageKey, found[i])
+				s.file.recordUsedSetting(s.owner.storedSettingPrefix, found[i])
 			}
 		}
 	}
@@ -73,7 +73,7 @@ type settingsImporter struct {
 	*parser
 	filter settingFilter
 	owner  settingsOwner
-	pos    position // where the scenario refers to the file
+	pos    position // position at which the scenario refers to the imported file
 	file   *importedFile
 }
 
@@ -96,7 +96,7 @@ func (s *settingsImporter) storedSettings() (found []settingMatch, ok bool) {
 		if !clientPrefix.MatchString(p.name) {
 			return nil, false
 		}
-		if clientKey, name, _ := strings.Cut(p.name, "/"); clientKey == s.owner.storageKey {
+		if clientKey, name, _ := strings.Cut(p.name, "/"); clientKey == s.owner.storedSettingPrefix {
 			found = append(found, settingMatch{property: p, kafkaName: name})
 		}
 	}
@@ -115,7 +115,7 @@ func (s *settingsImporter) importSettings(owner *node) (settings []settingMatch)
 			settings = append(settings, h)
 		}
 	}
-	if !owner.get("client").hasText("franz-go") { // frameworks apply only to the Java client
+	if !owner.get("client").hasText("franz-go") { // Add framework defaults only for the Java client, which all frameworks use.
 		settings = file.framework.addDefaults(s.owner.scope, settings)
 	}
 	settings = slices.DeleteFunc(settings, func(h settingMatch) bool {
@@ -155,7 +155,7 @@ func (s *settingsImporter) reportFileIssues(file *classifiedProperties, unrecogn
 			known = "the variables of a broker's container"
 		}
 		s.errorf(s.pos, "file: nothing in %s is a setting of a %s; it may have Kafka's own names, or %s", s.file.name, s.owner.scope, known)
-	case len(unrecognized) > 0 && (framework != "" || file.knownPropertyCount >= len(unrecognized)): // unknown names are not reported if most of the file is unrelated to Kafka
+	case len(unrecognized) > 0 && (framework != "" || file.knownPropertyCount >= len(unrecognized)): // Report unknown names only if the file is mostly about Kafka or uses a framework.
 		s.addCaveat(s.positionOf(property{}), "left out, as %s does not know them: %s", cmp.Or(framework, "Kafka 4.3"), strings.Join(unrecognized, ", "))
 	}
 }
@@ -168,9 +168,9 @@ func (s *settingsImporter) reportUnknownNames(file *classifiedProperties, unknow
 		suggestion, misplaced := file.framework.suggestName(&s.owner, h)
 		_, setting := s.owner.kafkaSettings.cutSettingSuffix(suggestion)
 		isModelled := slices.Contains(s.owner.modelledSettings, setting) || setting == ""
-		isError := !s.isErrorOnlyWarning(h) && (h.kafkaName == "" || h.scope != 0) && s.filter.affectsResults(strings.ReplaceAll(h.wildcardText, "-", "."), h.value, true)
+		isError := !s.shouldDowngradeErrorToWarning(h) && (h.kafkaName == "" || h.scope != 0) && s.filter.affectsResults(strings.ReplaceAll(h.wildcardText, "-", "."), h.value, true)
 		switch {
-		case misplaced && !isModelled: // no warning: the setting would not affect the results even under its correct name
+		case misplaced && !isModelled: // Do not warn, because the setting would have no effect even under its correct name.
 		case misplaced && h.kafkaName != "":
 			s.addCaveat(s.positionOf(h.property), "%s has no effect in %s; %s has", h.name, file.framework.name, suggestion)
 		case isError && h.kafkaName == "" && (isModelled || file.knownPropertyCount >= len(unknown)):
@@ -187,13 +187,13 @@ func (s *settingsImporter) reportUnknownNames(file *classifiedProperties, unknow
 	return misspelled, unrecognized
 }
 
-// isErrorOnlyWarning reports whether an error in a setting is reported as a warning. This is the
-// case for property names that earlier kafkasim releases ignored, so that existing scenarios keep
-// working.
-func (s *settingsImporter) isErrorOnlyWarning(h settingMatch) bool {
+// shouldDowngradeErrorToWarning reports whether an error in an imported setting is reported only as
+// a warning. This applies to property names that earlier kafkasim releases ignored, so that
+// existing scenarios keep working.
+func (s *settingsImporter) shouldDowngradeErrorToWarning(h settingMatch) bool {
 	section, _, _ := strings.Cut(strings.TrimPrefix(h.name, "spring.kafka."), ".")
 	isStrict := h.wildcardText == h.name || slices.Contains([]string{"producer", "consumer", "properties"}, section) ||
-		strings.HasPrefix(h.name, "KAFKA_") && regexp.MustCompile(`(?m)^\s*`+h.name+`\s*[=:]`).MatchString(s.file.text) // a variable on a line that starts with "export" is not checked strictly
+		strings.HasPrefix(h.name, "KAFKA_") && regexp.MustCompile(`(?m)^\s*`+h.name+`\s*[=:]`).MatchString(s.file.text) // A KAFKA_ variable is checked strictly only if it starts its line (no "export").
 	return !isStrict || h.precedence < 0
 }
 
@@ -208,7 +208,7 @@ func (s *settingsImporter) validateSetting(h *settingMatch) bool {
 		s.addCaveat(s.positionOf(h.property), "%s is not modelled: %s", h.name, effect)
 		return false
 	}
-	if s.expandPlaceholders(h); s.isErrorOnlyWarning(*h) && h.kafkaName != membersKey && h.kafkaName != concurrencyKey {
+	if s.expandPlaceholders(h); s.shouldDowngradeErrorToWarning(*h) && h.kafkaName != membersKey && h.kafkaName != concurrencyKey {
 		if message := s.filter.validationError(h.kafkaName, h.value); message != "" {
 			s.addCaveat(s.positionOf(h.property), "left out: %s", message)
 			return false
@@ -221,13 +221,13 @@ func (s *settingsImporter) validateSetting(h *settingMatch) bool {
 // protocol: key. The key replaces the protocol and assignor settings, and the consumer protocol
 // takes its timeouts from the broker.
 func (s *settingsImporter) isOverriddenByProtocol(h settingMatch, protocol *node) bool {
-	if protocol == nil || h.line > 0 && !s.isErrorOnlyWarning(h) {
+	if protocol == nil || h.line > 0 && !s.shouldDowngradeErrorToWarning(h) {
 		return false
 	}
 	switch h.kafkaName {
 	case "partition.assignment.strategy":
 		return true
-	case "group.protocol": // keep an invalid or unmodelled group.protocol, so that it is still reported
+	case "group.protocol": // Keep an invalid or unmodelled group.protocol, so that it is still reported.
 		_, unusable := s.filter.classifyUnusableValue(h.kafkaName, h.value)
 		return !unusable
 	case "session.timeout.ms", "heartbeat.interval.ms":
@@ -244,7 +244,7 @@ func (s *settingsImporter) isOverriddenByProtocol(h settingMatch, protocol *node
 func (s *settingsImporter) expandPlaceholders(h *settingMatch) {
 	reference := regexp.MustCompile(`\$\{([^${}:]+)(?::([^{}]*))?\}`)
 	written, guessed := h.value, false
-	for range 10 { // placeholders can be nested
+	for range 10 { // Expand up to 10 times, because placeholders can be nested or repeated.
 		parts := reference.FindStringSubmatch(h.value)
 		if parts == nil {
 			break
@@ -254,7 +254,7 @@ func (s *settingsImporter) expandPlaceholders(h *settingMatch) {
 		case i >= 0:
 			parts[2] = s.file.properties[i].value
 		case !strings.Contains(parts[0], ":"):
-			return // the placeholder is undefined and has no default
+			return // Stop at a placeholder that is undefined and has no default.
 		default:
 			guessed = true
 		}

@@ -12,12 +12,12 @@ import (
 type settingFilter struct {
 	scope               kafkaconfig.SettingScope
 	rules               []kafkaconfig.SettingRule
-	modelledSettings    []string        // settings that the models use
+	modelledSettings    []string        // names of the Kafka settings that the simulation uses
 	affectsResultsCache map[string]bool // results of affectsResults for unmodelled settings, keyed by name and value
 }
 
 func newSettingFilter(scope kafkaconfig.SettingScope) settingFilter {
-	f := settingFilter{scope: scope, rules: scope.Settings().Rules(), affectsResultsCache: make(map[string]bool)}
+	f := settingFilter{scope: scope, rules: scope.NamesAndRules().Rules(), affectsResultsCache: make(map[string]bool)}
 	for _, rule := range f.rules {
 		f.modelledSettings = append(f.modelledSettings, rule.Name)
 	}
@@ -55,7 +55,7 @@ func (f settingFilter) affectsResults(name, value string, inFile bool) bool {
 func (f settingFilter) validationError(name, value string) string {
 	rule, modelled := kafkaconfig.FindRule(f.rules, name)
 	switch {
-	case name == "partition.assignment.strategy": // checked separately, because its rule depends on the group's protocol
+	case name == "partition.assignment.strategy": // Parse the assignors directly, because this setting's rule depends on the group protocol.
 		if _, _, err := kafkaconfig.ParseAssignors(value); err != nil {
 			return name + ": " + err.Error()
 		}

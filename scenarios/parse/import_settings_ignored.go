@@ -27,15 +27,15 @@ func (r *parser) recordIgnoredSetting(scope kafkaconfig.SettingScope, config *no
 	s := e.toSetting()
 	// The names of plugin settings are arbitrary and do not reveal which values are secrets, so all
 	// their values are redacted.
-	if !scope.DefinesSetting(s.Name) && (c.Status == kafkaconfig.NoEffectOnResults || kafkaconfig.IsPluginSetting(s.Name)) || diag.IsSecret(s.Name) || strings.Contains(s.Value, "@") {
+	if !scope.DefinesSetting(s.Name) && (c.Status == kafkaconfig.NoEffectOnResults || kafkaconfig.IsPluginSetting(s.Name)) || diag.ContainsSecretSettingName(s.Name) || strings.Contains(s.Value, "@") {
 		s.Value = diag.RedactedPlaceholder
 	}
 	r.ignoredSettings = append(r.ignoredSettings, ignoredSetting{c, scope, config, e.pos, s})
 }
 
-// classifyUnusableValue classifies an invalid or unmodelled value of a modelled setting. It covers
-// only the settings for which such a value causes a warning rather than an error. ok is false for
-// other settings and for usable values.
+// classifyUnusableValue classifies an invalid or unmodelled value of a few settings, such as
+// group.protocol. For these settings, a bad value causes a warning rather than an error. ok is
+// false for all other settings and for usable values.
 func (f settingFilter) classifyUnusableValue(name, value string) (c kafkaconfig.SettingClassification, ok bool) {
 	if !slices.Contains(f.modelledSettings, name) {
 		return c, false
@@ -62,7 +62,7 @@ func (f settingFilter) classifyUnusableValue(name, value string) (c kafkaconfig.
 		return kafkaconfig.SettingClassification{Status: kafkaconfig.NotModelled, Reason: "The value of the placeholder is not known, so the simulation ignores the setting"}, true
 	}
 	want := kafkaconfig.UnmetValueRequirement(valueType, value)
-	c = kafkaconfig.ClassifyInvalid(want)
+	c = kafkaconfig.InvalidValueClassification(want)
 	c.Reason += instead
 	return c, want != ""
 }
@@ -174,7 +174,7 @@ func (s *resolver) warnAboutSettingsWithSameReason(group []*ignoredSetting) {
 // splitNamesToFitMessage splits setting names into as few chunks as possible, such that the warning
 // for each chunk fits in maxMessageBytes.
 func splitNamesToFitMessage(names []string, group []*ignoredSetting) (chunks [][]string) {
-	const reserved = 130 // bytes kept free for the file names and for text such as "is not modelled"
+	const reserved = 130 // Bytes of the message reserved for file names and fixed text.
 	remaining := 0
 	for _, name := range names {
 		size := len(formatIgnoredSetting(name, group)) + len(", ")
@@ -236,7 +236,7 @@ func abbreviateList(names []string) []string {
 func (s *resolver) warnAboutHarmlessSettings() {
 	const maxNames = 12
 	var harmless, names []string
-	matters := make(map[string]bool) // by setting name: whether it can affect the results for at least one client or topic
+	matters := make(map[string]bool) // Record for each setting name whether any of its uses can affect the results.
 	for i := range s.ignoredSettings {
 		matters[s.ignoredSettings[i].setting.Name] = matters[s.ignoredSettings[i].setting.Name] || s.ignoredSettings[i].Status != kafkaconfig.NoEffectOnResults
 	}

@@ -126,7 +126,7 @@ func TestReadPropertiesHandlesEncodingsAndEscapes(t *testing.T) {
 		"Latin-1":                 strings.ReplaceAll(text, "é", "\xe9"),
 		"escaped":                 strings.ReplaceAll(text, "é", `\u00e9`),
 		"escapes in names":        "\nacks=all\nlinger\\.ms=5\n\nclient\\.id=a = b: é",
-		"continued":               "\nacks=a\\\n", // the continuation is appended in the loop below
+		"continued":               "\nacks=a\\\n", // The loop below appends the continuation line to this case.
 		"tabs, and blanks behind": "\nacks\tall  \nlinger.ms\t=\t5\t\n\nclient.id\ta = b: é ",
 	} {
 		expected := want

@@ -18,9 +18,9 @@ type rateTrace struct {
 	points          []scenario.RatePoint
 	startTime       string        // wall-clock time of the first point; "" if times are relative
 	medianInterval  time.Duration // median interval between rows
-	isSourceInBytes bool          // the file is in bytes per second; points are converted to records per second
-	notes           []string      // non-obvious choices made while reading the file
-	caveats         []string      // ways in which the file may have been misinterpreted
+	isSourceInBytes bool          // whether the file's rates were in bytes/s before conversion to records/s
+	notes           []string      // messages about assumptions made while reading the file, such as filled gaps
+	caveats         []string      // warnings that the file may have been misinterpreted
 }
 
 // parseTrace parses a rate trace from a CSV file or a Prometheus response. Each row has a time and
@@ -112,8 +112,8 @@ func (f *rateTrace) fillGaps(times []time.Duration) {
 		f.points = slices.Insert(f.points, 0, scenario.RatePoint{Rate: first.Rate})
 	}
 	const (
-		minRows    = 10 // gaps are not reported in files with fewer rows, which may be handwritten
-		minGapRows = 5  // gaps of up to this many rows are not reported, as they barely affect the results
+		minRows    = 10 // Fewest rows for gaps to be reported; shorter files may be handwritten.
+		minGapRows = 5  // Gaps of up to this many row intervals barely matter and are not reported.
 	)
 	for i := 2; i < len(f.points) && len(times) >= minRows; i++ {
 		from, to := f.points[i-1].At, f.points[i].At
@@ -123,9 +123,9 @@ func (f *rateTrace) fillGaps(times []time.Duration) {
 	}
 }
 
-// caveatsIfTraceEndsEarly returns a caveat if the trace ends long before the run, as happens when hours
-// are read as seconds. Runs of 30 days or more repeat one day, so the trace only has to cover a
-// day.
+// caveatsIfTraceEndsEarly returns a warning if the rate trace ends long before the run does. This
+// happens, for example, when times in hours are read as seconds. A run of 30 days or more repeats
+// one day, so its trace only has to cover a day.
 func (f *rateTrace) caveatsIfTraceEndsEarly(run time.Duration) []string {
 	last := f.points[len(f.points)-1]
 	if run >= 30*scenario.Day {

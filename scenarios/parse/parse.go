@@ -35,7 +35,7 @@ type Options struct {
 func Scenario(name string, source []byte, o Options) (*scenario.Spec, []scenario.Problem) {
 	source = yamltree.NormalizeText(source)
 	r := &parser{fileName: name, overrides: o.Overrides, acceptedSettings: make(map[string]bool)}
-	r.readFile = r.wrapReadFileToRecord(o.ReadFile)
+	r.readFile = r.withFileRecording(o.ReadFile)
 	root := loadYAML(r, source, position{})
 	if root == nil {
 		return nil, r.sortedProblems()

@@ -26,10 +26,10 @@ type resolver struct {
 	producerIndexByName      map[string]int
 	groupIndexByName         map[string]int
 	serviceIndexByName       map[string]int
-	invalidNames             map[string]bool               // invalid names of topics, producers and groups, already reported
+	invalidNames             map[string]bool               // set of topic, producer and group names already reported as invalid
 	hardwareProfilesByName   map[string]*scenario.Hardware // cache of hardware profiles by name
 	evacuationsByClusterPair map[[2]int]evacuationResult   // cached results of resolving an evacuation, keyed by source and destination cluster
-	settingsOnlyProducers    []*yamlValue[rawProducer]     // entries that only configure the producer of a group or service
+	settingsOnlyProducers    []*yamlValue[rawProducer]     // producer entries without a rate that only configure a group's or service's producer
 	addedBrokerIDsByFault    map[*rawFault][]int           // IDs of the brokers that each add_brokers fault adds
 	userQuotas               map[string]scenario.Quota     // quotas by user name
 	userNames                []string

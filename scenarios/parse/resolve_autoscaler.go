@@ -23,7 +23,7 @@ func (s *resolver) resolveAutoscaler(f *rawAutoscaler) *autoscale.Config {
 		return a
 	}
 	if !f.kind.valid {
-		a.Max = maxClients // avoid a follow-up error about the number of members
+		a.Max = maxClients // Allow any member count, so that the invalid kind causes no second error.
 		return a
 	}
 	if a.Kind == "schedule" {
@@ -43,7 +43,7 @@ func (s *resolver) resolveAutoscaler(f *rawAutoscaler) *autoscale.Config {
 func (s *resolver) resolveAutoscalerParam(a *autoscale.Config, k *autoscale.ConfigKey, given *yamlValue[autoscalerParam]) {
 	var defaultValue autoscalerParam
 	if k.Default != "" {
-		defaultValue, _ = parseAutoscalerParam(k, k.Default, a.Metric) // a test checks that all defaults parse
+		defaultValue, _ = parseAutoscalerParam(k, k.Default, a.Metric) // Ignore the error, because a test checks that all defaults parse.
 	}
 	v := given.orDefault(defaultValue)
 	switch {
@@ -157,7 +157,7 @@ func (s *resolver) resolveHPABehavior(a *autoscale.Config, f *rawAutoscaler) *au
 		f.behavior.val.scaleUp.val.applyTo(&b.Up)
 		f.behavior.val.scaleDown.val.applyTo(&b.Down)
 	}
-	for _, p := range f.kindInfo.ConfigKeys { // delete the scale_up_* and scale_down_* parameters, which are now part of b
+	for _, p := range f.kindInfo.ConfigKeys { // Delete the scale_up_* and scale_down_* parameters, which b now holds.
 		if p.IsInHPABehaviorBlock() {
 			delete(a.Parameters, p.Name)
 			delete(a.Words, p.Name)

@@ -49,7 +49,7 @@ func TestAnyScalingRuleKeyCreatesHPABehavior(t *testing.T) {
 	never.Select = autoscale.SelectDisabled
 	for text, want := range map[string][]autoscale.ScalingRules{
 		"":                                   nil,
-		", tolerance: 0.2, lag_threshold: 5": nil, // the top-level tolerance key does not create an HPA behavior block
+		", tolerance: 0.2, lag_threshold: 5": nil, // A top-level tolerance key must not create an HPA behavior block.
 		", behavior: {}":                     {defaultUp, defaultDown},
 		", scale_down_stabilization_window: 300 s":                                                            {defaultUp, defaultDown},
 		", scale_down_pods: 1, scale_down_period: 20 min":                                                     {defaultUp, slow},

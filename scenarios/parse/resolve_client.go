@@ -39,7 +39,7 @@ func (s *resolver) resolveProducer(v *yamlValue[rawProducer]) scenario.Producer 
 	p.Rate = s.resolveRateCurve(&f.rawLoad)
 	p.RecordSize = s.resolveRecordSize(&f.rawLoad)
 	if p.Arrivals == scenario.SendAfterAck && !f.rate.isSet() && !f.rateCurve.isSet() {
-		p.Rate.Peak = quantity.MaxRatePerSecond // the rate is limited only by the acknowledgements
+		p.Rate.Peak = quantity.MaxRatePerSecond // Use the maximum rate, so that only acknowledgements limit the producer.
 	}
 	if f.keys.valid {
 		p.Keys = scenario.KeyDistribution{Count: f.keys.val.count.val, Skew: f.keys.val.zipfExponent.val}
@@ -59,7 +59,7 @@ func (s *resolver) resolveProducer(v *yamlValue[rawProducer]) scenario.Producer 
 // resolveProducerConfig decodes the settings of a producer and reports whether they are valid.
 func (s *resolver) resolveProducerConfig(p *scenario.Producer, v *yamlValue[rawProducer]) bool {
 	f := &v.val
-	if f.clientLibrary.isSet() && !f.clientLibrary.valid || s.hasTooManyProblems() { // settings cannot be validated without a valid client library
+	if f.clientLibrary.isSet() && !f.clientLibrary.valid || s.hasTooManyProblems() { // Skip decoding if the client library is invalid or there are too many errors.
 		return false
 	}
 	var problems []scenario.Problem
@@ -182,20 +182,20 @@ func (s *resolver) resolveConsumerGroup(v *yamlValue[rawConsumerGroup]) scenario
 func (s *resolver) resolveProcessing(g *scenario.Group, f *rawConsumerGroup) {
 	p := &f.processing.val
 	g.Processing = scenario.Processing{
-		Time: p.meanTime.val, P99: p.p99.val,
+		Time: p.meanTime.val, P99: p.p99Time.val,
 		Distribution: p.distribution.orDefault(scenario.FixedDistribution), Threads: p.threads.orDefault(1), Calls: s.resolveCalledServices(&p.calledServices), Failing: s.resolveProcessingFailures(p),
 	}
 	g.Processing.ServiceWait = meanCallTime(s.spec, g.Processing.Calls)
 	lognormal := g.Processing.Distribution == scenario.LognormalDistribution
 	switch {
 	case p.distribution.isSet() && !p.distribution.valid:
-	case lognormal && !p.p99.isSet():
+	case lognormal && !p.p99Time.isSet():
 		s.errorf(p.distribution.node.pos, "distribution: lognormal needs a p99; add one, as in p99: 5 ms")
-	case !lognormal && p.p99.isSet():
-		s.errorf(p.p99.node.pos, "p99 belongs to distribution: lognormal; remove it, or choose that")
-	case lognormal && p.p99.valid && p.meanTime.valid:
-		if ratio := float64(p.p99.val) / float64(p.meanTime.val); p.meanTime.val == 0 || ratio <= 1 || ratio > 14.9 {
-			s.errorf(p.p99.node.pos, "p99: %s does not go with a mean of %s; in a lognormal distribution it is between 1 and 14.9 times the mean", quantity.FormatDuration(p.p99.val), quantity.FormatDuration(p.meanTime.val))
+	case !lognormal && p.p99Time.isSet():
+		s.errorf(p.p99Time.node.pos, "p99 belongs to distribution: lognormal; remove it, or choose that")
+	case lognormal && p.p99Time.valid && p.meanTime.valid:
+		if ratio := float64(p.p99Time.val) / float64(p.meanTime.val); p.meanTime.val == 0 || ratio <= 1 || ratio > 14.9 {
+			s.errorf(p.p99Time.node.pos, "p99: %s does not go with a mean of %s; in a lognormal distribution it is between 1 and 14.9 times the mean", quantity.FormatDuration(p.p99Time.val), quantity.FormatDuration(p.meanTime.val))
 		}
 	}
 }
@@ -216,8 +216,8 @@ func (s *resolver) resolveRateCurve(f *rawLoad) scenario.RateCurve {
 	case scenario.ConstantRate:
 		out.Peak = c.rate.val
 	case scenario.DiurnalRate:
-		out.Peak = c.peak.val
-		out.Trough = unit.Rate(float64(c.peak.val) / c.peakToTroughRatio.orDefault(1))
+		out.Peak = c.peakRate.val
+		out.Trough = unit.Rate(float64(c.peakRate.val) / c.peakToTroughRatio.orDefault(1))
 		out.Period = c.period.orDefault(scenario.Day)
 		out.Phase = c.phaseShift.val
 		out.Weekend = c.weekendFactor.orDefault(1)

@@ -11,7 +11,7 @@ import (
 
 func (s *resolver) resolveClusters() {
 	f := s.file
-	if !f.needsTopics && !f.cluster.isSet() && !f.clusters.isSet() && !f.topics.isSet() { // a scenario with only services gets one unused broker
+	if !f.needsTopics && !f.cluster.isSet() && !f.clusters.isSet() && !f.topics.isSet() { // Give a scenario that has only services a default cluster with one broker.
 		f.cluster.node, f.cluster.valid = s.root, true
 		f.cluster.val.brokerCount.set(s.root, 1)
 	}
@@ -39,7 +39,7 @@ func (s *resolver) resolveClusters() {
 	if brokers > maxBrokers {
 		s.errorf(s.root.pos, "the clusters have %s brokers together; at most %s are possible", quantity.FormatInt(int64(brokers)), quantity.FormatInt(maxBrokers))
 	}
-	if len(s.spec.Clusters) == 0 { // the missing cluster is already reported; a placeholder lets validation continue
+	if len(s.spec.Clusters) == 0 { // Add a placeholder so that validation can go on after the missing-cluster error.
 		s.spec.Clusters = []scenario.Cluster{{}}
 	}
 }

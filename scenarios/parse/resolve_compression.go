@@ -11,7 +11,7 @@ import (
 // resolveCompression records the producer's codec and applies its compression_ratio.
 func (s *resolver) resolveCompression(p *scenario.Producer, f *rawProducer) {
 	if p.Config.CompressionRatio != 1 {
-		p.Compression.Codec = kafkaconfig.FranzGoDefault("compression.type") // franz-go is the only client that compresses by default
+		p.Compression.Codec = kafkaconfig.FranzGoDefault("compression.type") // Start from franz-go's codec, as no other client compresses by default.
 		for _, setting := range p.Settings {
 			if setting.Name == "compression.type" {
 				p.Compression.Codec = setting.Value

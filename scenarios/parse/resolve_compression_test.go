@@ -24,7 +24,7 @@ func TestCompressionRatioDeterminesStoredSize(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		set                []string
-		sizeA, sizeB       float64 // stored bytes per record in topics a and b
+		sizeA, sizeB       float64 // expected stored bytes per record in topics a and b
 		note, row, warning string
 	}{
 		{nil, 320, 800, "2.5 assumed for gzip (producer p). Set compression_ratio", "2.5 assumed for gzip", ""},
@@ -43,14 +43,14 @@ func TestCompressionRatioDeterminesStoredSize(t *testing.T) {
 		if a, b := spec.TopicInflows(0)[0].MeanRecordBytes, spec.TopicInflows(1)[0].MeanRecordBytes; a != c.sizeA || b != c.sizeB {
 			t.Errorf("%v: records have %g and %g bytes, want %g and %g", c.set, a, b, c.sizeA, c.sizeB)
 		}
-		if note := spec.CompressionNote(); !strings.Contains(note, c.note) || c.note == "" && note != "" {
+		if note := spec.DescribeCompressionRatios(); !strings.Contains(note, c.note) || c.note == "" && note != "" {
 			t.Errorf("%v: the note is %q, want %q", c.set, note, c.note)
 		}
 		row := ""
 		for _, owner := range spec.EffectiveSettings() {
 			for _, e := range owner.Settings {
 				if e.Name == "compression_ratio" && owner.ComponentPaths[0] == "producers.p" {
-					row = e.Value + " " + e.Source + strings.TrimPrefix(e.DefaultSource, "kafkasim, ")
+					row = e.Value + " " + e.SourceLocation + strings.TrimPrefix(e.DefaultSource, "kafkasim, ")
 				}
 			}
 		}
@@ -81,7 +81,7 @@ func TestTraceInBytesIsNotCompressedAgain(t *testing.T) {
 		read := func(string) ([]byte, error) { return []byte("time," + heading + "\n0,32000\n60,32000\n"), nil }
 		spec := mustParseFiles(t, compressionScenario, read, "producers.p.rate={shape: trace, file: day.csv}")
 		got := float64(spec.Producers[0].Rate.Points[0].Rate) * spec.TopicInflows(0)[0].MeanRecordBytes
-		if math.Abs(got-want) > 1e-9*want { // allow for floating-point rounding
+		if math.Abs(got-want) > 1e-9*want { // The tolerance allows for floating-point rounding.
 			t.Errorf("%s: brokers receive %g B/s, want %g", heading, got, want)
 		}
 	}

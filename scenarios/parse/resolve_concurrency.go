@@ -14,7 +14,7 @@ func deriveBusyPodCPUUtilization(g *scenario.Group) {
 	requests, limits := p["requests"], p["limits"]
 	delete(p, "requests")
 	delete(p, "limits")
-	if requests == 0 { // Kubernetes defaults the request to the limit (pkg/apis/core/v1/defaults.go)
+	if requests == 0 { // Use the CPU limit as the missing request, as Kubernetes does (pkg/apis/core/v1/defaults.go).
 		requests = limits
 	}
 	if requests == 0 || !slices.Contains(g.Autoscaler.Metrics(), "cpu") {

@@ -31,7 +31,7 @@ func (s *resolver) resolveControllers(c *scenario.Cluster, f *rawCluster, rackNa
 	}
 	c.ControllerRacks = scenario.RoundRobinRacks(racks, c.Controllers)
 	if len(c.Brokers) == 0 {
-		return // the brokers key is invalid and has been reported
+		return // Without brokers, the brokers: key is invalid and already has an error.
 	}
 	for i := range f.controllerList.val {
 		rack := &f.controllerList.val[i].val.rack

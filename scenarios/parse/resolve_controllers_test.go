@@ -19,7 +19,7 @@ func TestControllersAreSpreadOverRacks(t *testing.T) {
 	for cluster, want := range map[string]string{
 		byZone + "3}":                          "a b c",
 		byZone + "5}":                          "a b c a b",
-		byZone + "0}":                          "a b c", // the voters are brokers 1, 3 and 5
+		byZone + "0}":                          "a b c", // Without dedicated controllers, brokers 1, 3 and 5 are the KRaft voters.
 		byZone + "[{rack: b}, {}, {rack: b}]}": "b b b",
 		"{brokers: 6, racks: [c, a, b], controllers: 3}":               "c a b",
 		"{brokers: 2, controllers: 3}":                                 "  ",

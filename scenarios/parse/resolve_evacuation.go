@@ -15,27 +15,27 @@ func (s *resolver) resolveEvacuation(out *scenario.Fault, f *rawFault) {
 	if f.targetBrokers.isSet() {
 		s.errorf(f.targetBrokers.node.pos, "to is a list, and an evacuation leads to one cluster; write to: cluster NAME")
 	}
-	if !f.destination.valid {
+	if !f.evacuationTarget.valid {
 		return
 	}
-	words := s.qualifyClusterTarget(f.destination.val)
+	words := s.qualifyClusterTarget(f.evacuationTarget.val)
 	if w, err := parseTarget(words); err != nil || w.kind != scenario.TargetCluster {
-		s.errorf(f.destination.node.pos, "to: %s is no cluster; write to: cluster NAME", quantity.Quote(f.destination.val))
+		s.errorf(f.evacuationTarget.node.pos, "to: %s is no cluster; write to: cluster NAME", quantity.Quote(f.evacuationTarget.val))
 		return
 	}
 	target, err := s.resolveTarget(words, -1)
 	switch {
 	case err != nil:
-		s.errorf(f.destination.node.pos, "to: %s %v", quantity.Quote(f.destination.val), err)
+		s.errorf(f.evacuationTarget.node.pos, "to: %s %v", quantity.Quote(f.evacuationTarget.val), err)
 		return
 	case out.Target.Kind != scenario.TargetCluster:
 		return
 	case target.Cluster == out.Target.Cluster:
-		s.errorf(f.destination.node.pos, "to: this is the cluster that is evacuated; name another one")
+		s.errorf(f.evacuationTarget.node.pos, "to: this is the cluster that is evacuated; name another one")
 		return
 	}
 	out.To = target.Cluster
-	if len(s.spec.Topics) == 0 { // the missing topics have already been reported
+	if len(s.spec.Topics) == 0 { // Stop, because the lack of topics has already been reported.
 		return
 	}
 	from, to := s.spec.Clusters[out.Target.Cluster].Name, s.spec.Clusters[out.To].Name
@@ -47,9 +47,9 @@ func (s *resolver) resolveEvacuation(out *scenario.Fault, f *rawFault) {
 	case len(x.topicsWithoutDestination) == 0 && !x.movesTraffic:
 		s.errorf(f.target.node.pos, "target: no producer writes to cluster %s, so that there is nothing to evacuate; name another one", from)
 	case !x.movesTraffic:
-		s.errorf(f.destination.node.pos, "to: no producer of cluster %s can go to %s, which has no topic of the same name and is nobody's standby; add topics to it", from, to)
+		s.errorf(f.evacuationTarget.node.pos, "to: no producer of cluster %s can go to %s, which has no topic of the same name and is nobody's standby; add topics to it", from, to)
 	case len(x.topicsWithoutDestination) > 0:
-		s.warn(f.destination.node.pos, "what goes to %s stays in cluster %s: %s has no topic of the same name, and is not the producers' standby; add topics to it",
+		s.warn(f.evacuationTarget.node.pos, "what goes to %s stays in cluster %s: %s has no topic of the same name, and is not the producers' standby; add topics to it",
 			strings.Join(x.topicsWithoutDestination, ", "), from, to)
 	}
 }

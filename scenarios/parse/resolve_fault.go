@@ -25,7 +25,7 @@ func (s *resolver) resolveFault(v *yamlValue[rawFault]) scenario.Fault {
 	f := &v.val
 	out := scenario.Fault{
 		At: f.startTime.val, Kind: f.kind.val, Duration: f.duration.orDefault(scenario.Forever), Line: max(0, v.node.pos.line),
-		Delay: f.delay.val, Jitter: f.jitter.val, Loss: f.packetLossFraction.val, Factor: f.slowdownFactor.val, Share: f.errorFraction.val, Pause: f.restartPause.val, Topic: -1,
+		Delay: f.networkDelay.val, Jitter: f.networkJitter.val, Loss: f.packetLossFraction.val, Factor: f.slowdownFactor.val, Share: f.errorFraction.val, Pause: f.restartPause.val, Topic: -1,
 	}
 	s.checkFaultTime(f, v.node)
 	cluster, ok := s.lookupCluster(&f.cluster)
@@ -33,12 +33,12 @@ func (s *resolver) resolveFault(v *yamlValue[rawFault]) scenario.Fault {
 		return out
 	}
 	if out.Kind == scenario.RollingRestart && out.Duration == scenario.Forever {
-		out.Duration = 0 // the default downtime is 0; with Forever, the restart would never reach the next broker
+		out.Duration = 0 // Default to no downtime; with Forever, the restart would never reach the next broker.
 	}
-	rule := f.kind.val.Traits().Syntax
+	rule := f.kind.val.Traits().YAMLSyntax
 	s.checkFaultKeys(f, v.node, rule)
-	if f.delay.valid && f.jitter.valid && f.jitter.val > f.delay.val {
-		s.errorf(f.jitter.node.pos, "jitter: %s is more than the delay of %s; a delay cannot be negative", quantity.FormatDuration(f.jitter.val), quantity.FormatDuration(f.delay.val))
+	if f.networkDelay.valid && f.networkJitter.valid && f.networkJitter.val > f.networkDelay.val {
+		s.errorf(f.networkJitter.node.pos, "jitter: %s is more than the delay of %s; a delay cannot be negative", quantity.FormatDuration(f.networkJitter.val), quantity.FormatDuration(f.networkDelay.val))
 	}
 	if f.isRandom() {
 		out.Process = s.resolveFaultProcess(f, v.node, rule, cluster)
@@ -95,7 +95,7 @@ func (s *resolver) checkFaultKeys(f *rawFault, n *node, rule scenario.FaultSynta
 	for _, key := range []string{"between", "delay", "jitter", "loss", "factor", "share", "config", "topic", "partitions", "pause", "protocol", "to", "topics", "count", "throttle", "offsets", "every"} {
 		given := n.get(key)
 		switch {
-		case given == nil && key == "between" && f.target.isSet(): // not reported here; resolveFaultTarget reports that target: was used instead of between:
+		case given == nil && key == "between" && f.target.isSet(): // Leave it to resolveFaultTarget to report target: used in place of between:.
 		case given == nil && key == "to" && kind == scenario.Reassign:
 			s.errorf(n.pos, "to is missing in a reassign; add the brokers that are to have the replicas, as in to: [4, 5, 6]")
 		case given == nil && slices.Contains(rule.RequiredKeys, key):
@@ -137,7 +137,7 @@ func faultKeyExample(key string) string {
 func describeKindsWithKey(key string) string {
 	var kinds []string
 	for _, w := range faultKindChoices() {
-		rule := w.val.Traits().Syntax
+		rule := w.val.Traits().YAMLSyntax
 		if slices.Contains(rule.RequiredKeys, key) || slices.Contains(rule.OptionalKeys, key) || key == "between" && rule.AllowsBetweenKey {
 			kinds = append(kinds, w.text)
 		}
@@ -152,12 +152,12 @@ func (s *resolver) resolveFaultTarget(v *yamlValue[rawFault], rule scenario.Faul
 	switch {
 	case kind == scenario.NetworkPartition && f.target.isSet():
 		s.errorf(f.target.node.pos, "target: a partition is between two sides and has no target; write %s", faultKeyExample("between"))
-	case f.networkSides.isSet() && f.target.isSet():
+	case f.endpointsByNetworkSide.isSet() && f.target.isSet():
 		s.errorf(f.target.node.pos, "target and between are both given; keep one")
 	case f.target.valid:
 		return s.resolveExplicitTarget(f, rule, cluster)
-	case f.target.isSet() || f.networkSides.isSet() || kind == scenario.NetworkPartition:
-	case rule.TargetOptional:
+	case f.target.isSet() || f.endpointsByNetworkSide.isSet() || kind == scenario.NetworkPartition:
+	case rule.IsTargetOptional:
 		if cluster < 0 && len(s.spec.Clusters) > 1 {
 			s.errorf(v.node.pos, "target is missing in %s; with several clusters add cluster: NAME", faultKindWithArticle(kind))
 		}
@@ -176,7 +176,7 @@ func (s *resolver) resolveExplicitTarget(f *rawFault, rule scenario.FaultSyntax,
 	pos := f.target.node.pos
 	text := f.target.val
 	if _, named := s.producerIndexByName[text]; named && f.kind.val == scenario.ProducerCrash {
-		text = "producer " + text // the word "producer" is optional, because a producer_crash can only target a producer
+		text = "producer " + text // Accept a bare name, because a producer_crash can only target a producer.
 	}
 	if f.kind.val.Traits().Scope == scenario.AffectsServices && !strings.Contains(strings.TrimSpace(text), " ") {
 		text = "service " + text
@@ -188,7 +188,7 @@ func (s *resolver) resolveExplicitTarget(f *rawFault, rule scenario.FaultSyntax,
 	switch {
 	case err != nil:
 		s.errorf(pos, "target: %s %v", quantity.Quote(f.target.val), err)
-		return scenario.Target{} // return the zero value, because the indexes in target are invalid after an error
+		return scenario.Target{} // Discard the target, whose indexes are invalid after an error.
 	case !slices.Contains(rule.AllowedTargets, target.Kind):
 		s.errorf(pos, "target: %s cannot hit %s; it hits one of %s", faultKindWithArticle(f.kind.val), quantity.Quote(f.target.val), formatTargetKinds(rule.AllowedTargets))
 	case cluster >= 0 && target.Kind != scenario.TargetClients && target.Cluster != cluster:
@@ -210,15 +210,15 @@ func formatTargetKinds(kinds []scenario.TargetKind) string {
 
 // resolveNetworkSides resolves the two lists of targets in a network fault's between key.
 func (s *resolver) resolveNetworkSides(f *rawFault, cluster int) (sides [2][]scenario.Target) {
-	if !f.networkSides.valid {
+	if !f.endpointsByNetworkSide.valid {
 		return sides
 	}
-	if len(f.networkSides.val) != 2 {
-		s.errorf(f.networkSides.node.pos, "between has %s; it needs two sides, as in %s", quantity.FormatCount(len(f.networkSides.val), "list"), faultKeyExample("between"))
+	if len(f.endpointsByNetworkSide.val) != 2 {
+		s.errorf(f.endpointsByNetworkSide.node.pos, "between has %s; it needs two sides, as in %s", quantity.FormatCount(len(f.endpointsByNetworkSide.val), "list"), faultKeyExample("between"))
 		return sides
 	}
-	for i := range f.networkSides.val {
-		side := &f.networkSides.val[i]
+	for i := range f.endpointsByNetworkSide.val {
+		side := &f.endpointsByNetworkSide.val[i]
 		if side.valid && len(side.val) == 0 {
 			s.errorf(side.node.pos, "between: one side is empty; name at least one target on each, as in %s", faultKeyExample("between"))
 		}

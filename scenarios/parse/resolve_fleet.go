@@ -43,7 +43,7 @@ func (s *resolver) expandFleetEntry(v *yamlValue[rawFault]) {
 			s.errorf(v.node.pos, "a second fleet for the same cluster; it has the one of line %d", c.Fleet.SourceLine)
 			return
 		}
-		c.Fleet = scenario.FailurePreset{MachineKind: f.machineKind.val, RateLevel: f.failureRateLevel.orDefault(scenario.LikelyFailureRates), SourceLine: max(0, v.node.pos.line)}
+		c.Fleet = scenario.FailurePreset{MachineKind: f.machineKind.val, FailureRateLevel: f.failureRateLevel.orDefault(scenario.LikelyFailureRates), SourceLine: max(0, v.node.pos.line)}
 		for _, fault := range s.spec.FailurePresetFaults(i) {
 			s.spec.Faults = append(s.spec.Faults, fault)
 			s.file.faults.val = append(s.file.faults.val, yamlValue[rawFault]{node: v.node, val: rawFault{failureDistribution: yamlValue[scenario.FaultDistribution]{node: v.node}}})

@@ -17,7 +17,7 @@ faults:
 
 // WithDefaultFailurePreset adds the typical random failures of the cluster's hardware to a scenario
 // without random faults. The result equals a file with a "fleet:" entry for that machine type.
-func TestWithDefaultFleetAddsTypicalHardwareFailures(t *testing.T) {
+func TestDefaultFailurePresetAddsTypicalHardwareFailures(t *testing.T) {
 	t.Parallel()
 	for hardware, fleet := range map[string]string{
 		"i3en.2xlarge": "aws_nvme", "d2.xlarge-2016": "aws_nvme", "{profile: i3en.2xlarge, cores: 4}": "aws_nvme",

@@ -27,7 +27,7 @@ func (s *resolver) resolveGroupProducer(g *scenario.Group, f *rawConsumerGroup) 
 	if g.Forward != nil {
 		g.Writer = s.newGroupProducer(g, f, *g.Forward)
 	} else if x := g.Processing.Failing; x != nil && x.Then == scenario.RetryTopic && len(g.Topics) > 0 {
-		x.Writer = s.newGroupProducer(g, f, g.Topics[0]) // the retry topic is modelled on the group's first topic
+		x.Writer = s.newGroupProducer(g, f, g.Topics[0]) // The group's first topic stands in for its retry topic.
 	}
 }
 
@@ -56,9 +56,9 @@ func (s *resolver) newGroupProducer(g *scenario.Group, f *rawConsumerGroup, topi
 	return p
 }
 
-// takeSettingsOnlyProducer removes and returns the producer entry with the given name that has only
-// settings and no load. It returns an empty entry if there is none. Any key of the entry other than
-// name, count and those in keys is reported as an error.
+// takeSettingsOnlyProducer removes and returns the named producer entry that has no topic and no
+// rate, only settings. It returns an empty entry if there is none. The entry may contain name,
+// count and the given keys; any other key is reported as an error that cites reason.
 func (s *resolver) takeSettingsOnlyProducer(name, reason string, keys ...string) *yamlValue[rawProducer] {
 	entry := &yamlValue[rawProducer]{node: &node{}}
 	s.settingsOnlyProducers = slices.DeleteFunc(s.settingsOnlyProducers, func(v *yamlValue[rawProducer]) bool {
@@ -91,7 +91,7 @@ func (s *resolver) reportUnusedProducerSettings() {
 // checkForwardingCycles reports an error if consumer groups forward records from topic to topic in
 // a cycle.
 func (s *resolver) checkForwardingCycles() {
-	forwarders := make(map[int][]int) // indexes of the groups that forward records, by the index of the topic that they consume
+	forwarders := make(map[int][]int) // Maps a topic index to the indexes of the groups that consume and forward it.
 	for g := range s.spec.Groups {
 		if s.spec.Groups[g].Forward == nil {
 			continue

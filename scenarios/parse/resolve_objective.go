@@ -296,7 +296,7 @@ func exampleMetricValue(m scenario.Metric) string {
 // A metricRef is a metric with its labels.
 type metricRef struct {
 	metric        scenario.Metric
-	canonicalText string // the metric and its labels without spaces, with the labels in the order of Metric.Labels
+	canonicalText string // the metric and its labels without spaces, with the labels in the order of Metric.AllowedLabels
 }
 
 // parseMetricRef parses a metric name with optional labels, and checks that the label values exist
@@ -324,7 +324,7 @@ func (s *resolver) parseMetricRef(text string) (metricRef, error) {
 	}
 	labels, closed := strings.CutSuffix(strings.TrimSpace(labels), "}")
 	if !closed {
-		return ref, fmt.Errorf("a brace is not closed; write %s{%s=NAME}", m.Name, m.Labels[0])
+		return ref, fmt.Errorf("a brace is not closed; write %s{%s=NAME}", m.Name, m.AllowedLabels[0])
 	}
 	return s.parseMetricLabels(ref, labels)
 }
@@ -356,9 +356,9 @@ func (s *resolver) parseMetricLabels(ref metricRef, text string) (metricRef, err
 		label, name = strings.TrimSpace(label), strings.TrimSpace(name)
 		switch {
 		case !ok || name == "":
-			return ref, fmt.Errorf("%s is not a label; write it as in %s{%s=NAME}", quantity.Quote(strings.TrimSpace(pair)), ref.metric.Name, ref.metric.Labels[0])
-		case !slices.Contains(ref.metric.Labels, label):
-			return ref, fmt.Errorf("%s has no label %s; %s", ref.metric.Name, label, didYouMean(label, ref.metric.Labels, "its labels"))
+			return ref, fmt.Errorf("%s is not a label; write it as in %s{%s=NAME}", quantity.Quote(strings.TrimSpace(pair)), ref.metric.Name, ref.metric.AllowedLabels[0])
+		case !slices.Contains(ref.metric.AllowedLabels, label):
+			return ref, fmt.Errorf("%s has no label %s; %s", ref.metric.Name, label, didYouMean(label, ref.metric.AllowedLabels, "its labels"))
 		case values[label] != "":
 			return ref, fmt.Errorf("the label %s is given twice; keep one", label)
 		}
@@ -371,7 +371,7 @@ func (s *resolver) parseMetricLabels(ref metricRef, text string) (metricRef, err
 		values[label] = name
 	}
 	var parts []string
-	for _, label := range ref.metric.Labels {
+	for _, label := range ref.metric.AllowedLabels {
 		if v := values[label]; v != "" {
 			parts = append(parts, label+"="+v)
 		}

@@ -97,7 +97,7 @@ func TestMetricCatalogIsCompleteAndStable(t *testing.T) {
 			t.Errorf("%s is there twice", m.Name)
 		}
 		seen[m.Name] = true
-		if m.Kind.String() == "unknown" || m.Role == 0 || m.Description == "" || len(m.Labels) == 0 {
+		if m.Kind.String() == "unknown" || m.VerificationRole == 0 || m.Description == "" || len(m.AllowedLabels) == 0 {
 			t.Errorf("%s is incomplete: %+v", m.Name, m)
 		}
 		if _, err := parseMetricValue(m, "0"); err != nil {

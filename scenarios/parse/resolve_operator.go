@@ -5,7 +5,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// resolveOperators resolves the operator of each cluster that has one.
+// resolveOperators builds the operator configuration of each cluster that has an operator: key. An
+// operator, such as Strimzi, restarts and replaces brokers.
 func (s *resolver) resolveOperators() {
 	for i := range s.spec.Clusters {
 		v := s.rawClusterAt(i)
@@ -18,17 +19,17 @@ func (s *resolver) resolveOperators() {
 				maxReplicationFactor = max(maxReplicationFactor, s.spec.Topics[t].ReplicationFactor)
 			}
 		}
-		if f.throttle.isSet() && !f.replaceAfter.isSet() {
-			s.errorf(f.throttle.node.pos, "throttle is for the brokers that an operator replaces; add replace_after: 10 min, say, or remove it")
+		if f.replicationThrottle.isSet() && !f.brokerReplacementDelay.isSet() {
+			s.errorf(f.replicationThrottle.node.pos, "throttle is for the brokers that an operator replaces; add replace_after: 10 min, say, or remove it")
 		}
 		strimzi, maxDown := f.usesStrimziRestart.val, maxReplicationFactor-1
-		if strimzi && !f.replaceAfter.isSet() {
-			maxDown = maxBrokers // no limit, because Strimzi checks only the partitions of the broker that it restarts
+		if strimzi && !f.brokerReplacementDelay.isSet() {
+			maxDown = maxBrokers // Set no limit, because Strimzi checks only the partitions of the broker that it restarts.
 		}
 		s.spec.Clusters[i].Operator = &operator.Config{
 			InSync: !f.restartPause.valid && !strimzi, Strimzi: strimzi, Pause: f.restartPause.val.pause.val,
-			ReplaceAfter: f.replaceAfter.orDefault(scenario.Forever), Throttle: f.throttle.orDefault(scenario.Unthrottled),
-			LeadersBack: f.restoresLeaders.orDefault(!strimzi), MostBroken: f.maxBrokersDown.orDefault(maxDown),
+			ReplaceAfter: f.brokerReplacementDelay.orDefault(scenario.Forever), Throttle: f.replicationThrottle.orDefault(scenario.Unthrottled),
+			LeadersBack: f.restoresPreferredLeaders.orDefault(!strimzi), MostBroken: f.maxBrokersDown.orDefault(maxDown),
 		}
 	}
 }

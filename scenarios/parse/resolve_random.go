@@ -11,7 +11,7 @@ import (
 
 // isRandom reports whether the fault has a key that only random faults accept.
 func (f *rawFault) isRandom() bool {
-	return f.failureDistribution.isSet() || f.mtbf.isSet() || f.failureUnit.isSet() || f.weibullShape.isSet() || f.medianFailureInterval.isSet() || f.p99FailureInterval.isSet() || f.traceFile.isSet()
+	return f.failureDistribution.isSet() || f.mtbf.isSet() || f.failingComponentKind.isSet() || f.weibullShape.isSet() || f.medianFailureInterval.isSet() || f.p99FailureInterval.isSet() || f.traceFile.isSet()
 }
 
 // rejectCorrelatedFailureKeys reports an error if a fault with a fixed start time uses the keys
@@ -74,27 +74,27 @@ func (s *resolver) resolveFaultProcess(f *rawFault, n *node, rule scenario.Fault
 	}
 	for _, key := range []string{"target", "between"} {
 		if given := n.get(key); given != nil {
-			s.errorf(given.pos, "%s does not go with a random fault; what it hits is each: %s", key, failureUnitList())
+			s.errorf(given.pos, "%s does not go with a random fault; what it hits is each: %s", key, failingComponentListText())
 		}
 	}
 	switch {
 	case len(rule.AllowedFailureUnits) == 0:
 		s.errorf(f.kind.node.pos, "kind: %s cannot be random; give it a time, as in at: 30 s", faultKindWithArticle(f.kind.val))
-	case f.failureUnit.valid && !slices.Contains(rule.AllowedFailureUnits, f.failureUnit.val):
-		s.errorf(f.failureUnit.node.pos, "each: %s cannot hit each %s; it hits each %s", faultKindWithArticle(f.kind.val), f.failureUnit.val, strings.Join(rule.AllowedFailureUnits, ", "))
+	case f.failingComponentKind.valid && !slices.Contains(rule.AllowedFailureUnits, f.failingComponentKind.val):
+		s.errorf(f.failingComponentKind.node.pos, "each: %s cannot hit each %s; it hits each %s", faultKindWithArticle(f.kind.val), f.failingComponentKind.val, strings.Join(rule.AllowedFailureUnits, ", "))
 	}
 	if f.medianFailureInterval.valid && f.p99FailureInterval.valid && f.p99FailureInterval.val <= f.medianFailureInterval.val {
 		s.errorf(f.p99FailureInterval.node.pos, "p99: %s is not longer than the median of %s; it must be", quantity.FormatDuration(f.p99FailureInterval.val), quantity.FormatDuration(f.medianFailureInterval.val))
 	}
 	return &scenario.FaultProcess{
-		Law: distribution, MTBF: f.mtbf.val, Shape: f.weibullShape.val, Median: f.medianFailureInterval.val, P99: f.p99FailureInterval.val, Each: f.failureUnit.val,
+		Law: distribution, MTBF: f.mtbf.val, Shape: f.weibullShape.val, Median: f.medianFailureInterval.val, P99: f.p99FailureInterval.val, Each: f.failingComponentKind.val,
 		Failures: s.importFailureTrace(f, rule, cluster), Duration: s.resolveRandomDuration(f), Together: s.resolveCorrelatedFailures(f, n, rule), Emptied: f.dataLossFraction.val,
 	}
 }
 
 // resolveCorrelatedFailures resolves which brokers fail together in one random failure.
 func (s *resolver) resolveCorrelatedFailures(f *rawFault, n *node, rule scenario.FaultSyntax) scenario.CorrelatedFailure {
-	failureUnit := f.failureUnit.val
+	failureUnit := f.failingComponentKind.val
 	isBrokerSet := failureUnit == "rack" || failureUnit == "cluster"
 	for _, key := range []string{"together", "within", "emptied"} {
 		given := n.get(key)
@@ -110,7 +110,7 @@ func (s *resolver) resolveCorrelatedFailures(f *rawFault, n *node, rule scenario
 	}
 	out := f.correlatedFailures.val
 	switch {
-	case !f.failureUnit.valid || !slices.Contains(rule.AllowedFailureUnits, "cluster"):
+	case !f.failingComponentKind.valid || !slices.Contains(rule.AllowedFailureUnits, "cluster"):
 		return scenario.CorrelatedFailure{}
 	case out.Copies && failureUnit != "cluster":
 		s.errorf(f.correlatedFailures.node.pos, "together: copies goes with each: cluster; one of its partitions is drawn")
@@ -119,7 +119,7 @@ func (s *resolver) resolveCorrelatedFailures(f *rawFault, n *node, rule scenario
 	case isBrokerSet && !f.correlatedFailures.isSet():
 		out.Share = 1
 	}
-	out.Within = f.correlationWindow.val
+	out.Within = f.correlatedFailureWindow.val
 	return out
 }
 
@@ -131,7 +131,7 @@ func faultKindsWithCorrelationKey(key string) string {
 	}
 	var kinds []string
 	for _, w := range faultKindChoices() {
-		if slices.Contains(w.val.Traits().Syntax.AllowedFailureUnits, "cluster") {
+		if slices.Contains(w.val.Traits().YAMLSyntax.AllowedFailureUnits, "cluster") {
 			kinds = append(kinds, w.text)
 		}
 	}

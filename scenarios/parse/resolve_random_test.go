@@ -31,7 +31,7 @@ func TestRandomFaultTargetCountDependsOnFaultKind(t *testing.T) {
 		"each: client, kind: producer_crash": 4, "each: client, kind: consumer_crash": 2,
 	} {
 		spec := mustParse(t, randomFaultsScenario+"  - {process: exponential, mtbf: 1 h, "+keys+"}\n")
-		if got := len(spec.FailureUnits(&spec.Faults[0])); got != want {
+		if got := len(spec.IndependentFailureTargets(&spec.Faults[0])); got != want {
 			t.Errorf("%s: %d units, want %d", keys, got, want)
 		}
 	}
@@ -45,7 +45,7 @@ func TestWarnsAboutRareRandomFaults(t *testing.T) {
 	for keys, want := range map[string]string{
 		"process: exponential, mtbf: 4000 h":                  "none of 200 runs will see a random fault, as on average one comes in 670 hours of load",
 		"process: weibull, mtbf: 400 h, shape: 0.7":           "about 3 of 200 runs will see a random fault, as on average one comes in 67 hours of load",
-		"process: lognormal, median: 100000 h, p99: 800000 h": "on average one comes in 2.8 years of load", // the mean is exp(σ²/2) = 1.49 times the median
+		"process: lognormal, median: 100000 h, p99: 800000 h": "on average one comes in 2.8 years of load", // This lognormal's mean is exp(σ²/2) = 1.49 times its median.
 		"process: exponential, mtbf: 1 h":                     "",
 	} {
 		spec := mustParse(t, randomFaultsScenario+"  - {"+keys+", each: broker, kind: broker_crash, duration: 10 min}\n")

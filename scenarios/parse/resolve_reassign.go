@@ -72,8 +72,8 @@ func (s *resolver) resolveReassignment(out *scenario.Fault, v *yamlValue[rawFaul
 		s.errorf(v.node.pos, "cluster is missing in %s; with several clusters add cluster: NAME", faultKindWithArticle(out.Kind))
 	}
 	out.Target.Cluster = max(0, cluster)
-	if f.destination.valid && out.Kind == scenario.Reassign {
-		s.errorf(f.destination.node.pos, "to: %s is no list of brokers; write them as in to: [4, 5, 6]", quantity.Quote(f.destination.val))
+	if f.evacuationTarget.valid && out.Kind == scenario.Reassign {
+		s.errorf(f.evacuationTarget.node.pos, "to: %s is no list of brokers; write them as in to: [4, 5, 6]", quantity.Quote(f.evacuationTarget.val))
 	}
 }
 
@@ -86,7 +86,7 @@ func (s *resolver) assignReassignmentBrokers(raw []*rawFault) {
 			present = append(present, b.ID)
 		}
 		for _, i := range s.spec.ReplicaMoveFaultIndexes(cluster) {
-			if len(present) > 0 { // present is empty if the cluster's brokers: key is invalid
+			if len(present) > 0 { // Skip a cluster without brokers, whose brokers: key is invalid.
 				present = s.applyReassignment(&s.spec.Faults[i], raw[i], present)
 			}
 		}

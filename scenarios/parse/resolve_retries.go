@@ -34,14 +34,14 @@ func (s *resolver) resolveProcessingFailures(f *rawProcessing) *scenario.Process
 		}
 	}
 	if out.Then == scenario.BlockAndRetry && out.Last == scenario.BlockAndRetry && len(out.Pauses) > 0 && slices.Max(out.Pauses) == 0 {
-		out.Pauses, out.Last = nil, 0 // drop the settings, because retrying forever without a backoff is the default of on_failure: block
+		out.Pauses, out.Last = nil, 0 // Drop the retry settings, because endless retries without a backoff are the default.
 	}
 	return out
 }
 
-// resolveBackoffModes sets how each consumer group with blocking retries waits during a backoff,
-// which depends on its framework, such as Spring or Kafka Streams. The framework is either named in
-// the group's framework: key or inferred from the defaults that the group's config file added.
+// resolveBackoffModes sets how each consumer group with blocking retries waits during a backoff.
+// Spring sleeps between polls, and Kafka Streams sleeps during processing. The framework comes from
+// the group's framework: key or from its imported config file.
 func (s *resolver) resolveBackoffModes() {
 	for i := range s.spec.Groups {
 		g, key := &s.spec.Groups[i], &s.file.consumers.val[i].val.hasFramework
@@ -56,9 +56,9 @@ func (s *resolver) resolveBackoffModes() {
 			return slices.ContainsFunc(g.Settings, func(x scenario.Setting) bool { return x.DefaultSource == candidate.name })
 		}
 		switch {
-		case uses(springBoot()):
+		case uses(springBootFramework()):
 			f.Backoff = scenario.SleepBetweenPolls
-		case uses(kafkaStreams()):
+		case uses(kafkaStreamsFramework()):
 			f.Backoff = scenario.SleepInProcessing
 		}
 	}

@@ -141,7 +141,7 @@ func (s *resolver) resolveServiceTime(f *rawService) scenario.ServiceTime {
 // call would never finish.
 func (s *resolver) checkServiceCycles() {
 	all := s.spec.Services
-	done := make([]bool, len(all)) // services from which no cycle is reachable
+	done := make([]bool, len(all)) // done[i] is true once service i is known to reach no cycle.
 	var path []int
 	var hasCycle func(i int) bool
 	hasCycle = func(i int) bool {
@@ -221,7 +221,7 @@ func meanCallTime(s *scenario.Spec, called []int) time.Duration {
 	for i, calls := range s.CallFanOut(called...) {
 		v := &s.Services[i]
 		mean := float64(v.Time.Time)
-		if v.Time.Distribution == scenario.LognormalDistribution { // mean = median · e^(σ²/2)
+		if v.Time.Distribution == scenario.LognormalDistribution { // Convert the median to the mean: mean = median · e^(σ²/2).
 			sigma := math.Log(float64(v.Time.P99)/mean) / rng.StdNormalP99
 			mean *= math.Exp(sigma * sigma / 2)
 		}

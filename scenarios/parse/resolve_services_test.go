@@ -81,7 +81,7 @@ func TestWarnsAboutUnusedServiceSettings(t *testing.T) {
 func TestProcessingTimeIncludesServiceCalls(t *testing.T) {
 	t.Parallel()
 	want := time.Millisecond + 2*3264*time.Microsecond
-	if got := mustParse(t, servicesScenario).Groups[0].Processing.TotalTime(); (got - want).Abs() > 2*time.Microsecond {
+	if got := mustParse(t, servicesScenario).Groups[0].Processing.TotalTimePerRecord(); (got - want).Abs() > 2*time.Microsecond {
 		t.Errorf("%s, want %s", got, want)
 	}
 }

@@ -77,7 +77,7 @@ func (s *resolver) clustersWithTopic(name string) []int {
 // resolveGroupFailover resolves a group_switch fault, which moves a consumer group to another
 // cluster.
 func (s *resolver) resolveGroupFailover(out *scenario.Fault, f *rawFault) {
-	out.Switch = &scenario.MirrorSwitch{Offsets: f.failoverOffsetMode.orDefault(scenario.TranslatedOffsets), Every: f.offsetSyncInterval.orDefault(time.Minute)} // the default of 1 min comes from MirrorCheckpointConfig
+	out.Switch = &scenario.MirrorSwitch{Offsets: f.failoverOffsetMode.orDefault(scenario.TranslatedOffsets), Every: f.offsetSyncInterval.orDefault(time.Minute)} // The sync interval defaults to 1 min, as in Kafka's MirrorCheckpointConfig.
 	out.Duration = f.duration.orDefault(time.Second)
 	if out.Target.Kind == scenario.TargetGroupMember && !targetsAllMembers(out.Target) {
 		s.errorf(f.target.node.pos, "target: a group moves with all its members; write members of %s", s.spec.Groups[out.Target.Group].Name)

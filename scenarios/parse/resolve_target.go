@@ -23,7 +23,7 @@ func targetSyntaxHelp() string {
 // parsedTarget is a fault target whose text has been parsed but whose names are not yet resolved.
 type parsedTarget struct {
 	kind      scenario.TargetKind
-	idOrIndex int    // number of a broker, controller, member, partition or instance
+	idOrIndex int    // broker or controller ID, partition number, or 1-based member or instance number
 	name      string // name of a topic, group, producer, rack, cluster or service
 }
 
@@ -144,7 +144,7 @@ func (s *resolver) resolveTarget(text string, cluster int) (scenario.Target, err
 func (s *resolver) resolveTargetInCluster(t scenario.Target, w parsedTarget) (scenario.Target, error) {
 	c := &s.spec.Clusters[t.Cluster]
 	if len(c.Brokers) == 0 {
-		return t, errAlreadyReported // the cluster's brokers: key is invalid and has its own error
+		return t, errAlreadyReported // Without brokers, the brokers: key is invalid and already has an error.
 	}
 	switch w.kind { //nolint:exhaustive // other targets do not refer to a part of a cluster
 	case scenario.TargetBroker:

@@ -52,7 +52,7 @@ func (s *resolver) applyExactlyOnceDefaults(g *scenario.Group) {
 		return
 	}
 	if !kafkaconfig.HasSetting(g.Settings, "isolation.level") {
-		g.Config.ReadCommitted = true // otherwise the group would process aborted records
+		g.Config.ReadCommitted = true // Use read_committed, so that the group does not process aborted records.
 	}
 	interval, isSet := kafkaconfig.FindSetting(g.Settings, "auto.commit.interval.ms")
 	if isSet && interval.DefaultSource == "" && g.Writer.CommitEvery == scenario.DefaultTransactionCommitInterval {

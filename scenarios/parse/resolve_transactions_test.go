@@ -30,7 +30,7 @@ func TestResolvesDeliveryGuarantee(t *testing.T) {
 		"forward: u, config: {processing.guarantee: exactly_once_v2}": {scenario.ExactlyOnce, 100 * time.Millisecond},
 		"forward: u, config: {processing.guarantee: exactly_once_v2, auto.commit.interval.ms: 2000}": {scenario.ExactlyOnce, 2 * time.Second},
 		"forward: u, framework: spring, delivery: exactly_once":                                      {scenario.ExactlyOnce, 100 * time.Millisecond},
-		"config: {processing.guarantee: exactly_once_v2}":                                            {}, // ignored with a warning, because the group forwards nothing
+		"config: {processing.guarantee: exactly_once_v2}":                                            {}, // The guarantee is ignored, because the group forwards no records.
 	} {
 		g := &mustParse(t, scenarioWithGroupKeys(keys)).Groups[0]
 		if g.Delivery != want.delivery || g.Writer != nil && g.Writer.CommitEvery != want.commitInterval {

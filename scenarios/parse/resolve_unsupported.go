@@ -63,8 +63,8 @@ func (s *resolver) collectUnsupported() {
 		s.checkGroupSupport(&s.spec.Groups[i], &f.consumers.val[i].val)
 		s.checkNodePoolSupport(i, &f.consumers.val[i].val)
 	}
-	if peakCallRate(s.spec) > maxFlowModelCallRate {
-		s.requireBatchModel(f.services.node, "services that get more than "+quantity.FormatInt(maxFlowModelCallRate)+" calls a second (divide instances and rates alike)")
+	if peakServiceCallRate(s.spec) > maxFlowModelServiceCallRate {
+		s.requireBatchModel(f.services.node, "services that get more than "+quantity.FormatInt(maxFlowModelServiceCallRate)+" calls a second (divide instances and rates alike)")
 	}
 	for i := range s.spec.Clusters {
 		if s.spec.Clusters[i].Operator != nil {
@@ -74,13 +74,13 @@ func (s *resolver) collectUnsupported() {
 	slices.SortStableFunc(s.spec.Unsupported, compareByPosition)
 }
 
-// maxFlowModelCallRate is the highest rate of service calls per second that the flow model
-// supports. The limit exists because that model simulates every call individually for several
-// minutes.
-const maxFlowModelCallRate = 250_000
+// maxFlowModelServiceCallRate is the highest number of service calls per second that the flow model
+// supports. The flow model simulates several minutes of service calls one by one, so higher rates
+// would take too long.
+const maxFlowModelServiceCallRate = 250_000
 
-// peakCallRate returns the total service calls per second if all loads peak at the same time.
-func peakCallRate(s *scenario.Spec) (all float64) {
+// peakServiceCallRate returns the total service calls per second if all loads peak at the same time.
+func peakServiceCallRate(s *scenario.Spec) (all float64) {
 	add := func(c *scenario.RateCurve, called ...int) {
 		for _, n := range s.CallFanOut(called...) {
 			all += n * maxCurveRate(c)
@@ -160,6 +160,6 @@ func (s *resolver) checkFaultSupport(f *scenario.Fault, raw *rawFault) {
 	case f.Kind == scenario.ClusterEvacuation:
 		s.requireFlowModel(raw.kind.node, "an evacuation")
 	case slices.ContainsFunc(slices.Concat(f.Between[0], f.Between[1]), targetsAllMembers):
-		s.markUnsupported(raw.networkSides.node, "all members of a group as a target; write a fault for each, as in member 1 of GROUP")
+		s.markUnsupported(raw.endpointsByNetworkSide.node, "all members of a group as a target; write a fault for each, as in member 1 of GROUP")
 	}
 }

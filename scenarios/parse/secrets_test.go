@@ -93,8 +93,8 @@ func TestPasswordsInOverridesAreRedacted(t *testing.T) {
 		t.Errorf("what is shown means something else: %v", problems)
 	}
 	for _, source := range []string{
-		strings.Replace(smallScenario, "{brokers: 3,", "{config: \"ssl.key.password=swordfish\", brokers: 3,", 1), // config is not a map
-		strings.Replace(smallScenario, "{brokers: 3,", "{config: {ssl.key.password: swordfish, brokers: 3,", 1),   // the file is not valid YAML
+		strings.Replace(smallScenario, "{brokers: 3,", "{config: \"ssl.key.password=swordfish\", brokers: 3,", 1), // In this case, config is a string instead of a map.
+		strings.Replace(smallScenario, "{brokers: 3,", "{config: {ssl.key.password: swordfish, brokers: 3,", 1),   // In this case, a missing brace makes the YAML invalid.
 	} {
 		_, problems := Scenario("test.yaml", []byte(source), Options{})
 		if text := RenderProblems([]byte(source), problems); len(problems) == 0 || strings.Contains(text, "swordfish") {

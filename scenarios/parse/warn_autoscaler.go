@@ -20,7 +20,7 @@ func (s *resolver) warnAboutAutoscaler(g *scenario.Group, f *rawAutoscaler) {
 	}
 	if topic := f.lagTopic; topic != "" && slices.ContainsFunc(g.Topics, func(t int) bool { return s.spec.Topics[t].Name != topic }) {
 		report := s.warn
-		if len(g.Topics) > 1 { // a caveat only with several topics; a single topic may just be named differently in the scenario
+		if len(g.Topics) > 1 { // Use the more prominent warning, because the group reads other topics too.
 			report = s.warnCaveat
 		}
 		report(f.manifestPath.node.pos, "the file counts the lag of topic %s alone; here that of all topics counts that the group reads", topic)
@@ -34,9 +34,9 @@ func (s *resolver) warnAboutAutoscaler(g *scenario.Group, f *rawAutoscaler) {
 	s.warnAboutOscillatingAutoscaler(g.Autoscaler, f)
 }
 
-// warnAboutOscillatingAutoscaler warns if the autoscaler multiplies the member count by a lag
-// metric that is not divided by the number of members. Such a lag does not drop when members are
-// added, only when they catch up, so the group size oscillates.
+// warnAboutOscillatingAutoscaler warns if the autoscaler scales in proportion to a lag that is not
+// measured per member, such as the group's total lag. Adding members does not lower that lag until
+// they have caught up. The autoscaler therefore overshoots, and the group size oscillates.
 func (s *resolver) warnAboutOscillatingAutoscaler(a *autoscale.Config, f *rawAutoscaler) {
 	description := map[string]string{
 		"lag": "the lag of the whole group", "total_lag": "the lag of the whole group", "max_lag": "the lag of the worst partition",
@@ -56,7 +56,7 @@ func (s *resolver) warnAboutPartitionLimit(g *scenario.Group, f *rawAutoscaler) 
 	all, largest := s.partitionCounts(g)
 	usable, maxMembers := all, a.Max
 	if g.Config.Assignor == scenario.RangeAssignor {
-		usable = largest // the range assignor assigns every topic starting at the first member, so only the largest topic counts
+		usable = largest // The range assignor starts each topic at the first member, so the largest topic sets the limit.
 	}
 	if isCappedByPartitions(a) {
 		maxMembers = min(maxMembers, all)
@@ -102,10 +102,10 @@ func (s *resolver) warnAboutSteadyStateLagAboveThreshold(g *scenario.Group, f *r
 	if g.State != nil {
 		commitInterval = g.State.Checkpoint
 	}
-	if a.Metric != "lag" && (a.Metric != "total_lag" || a.Kind == "target_tracking") || threshold == 0 || g.Commit != scenario.CommitAfterProcessing || g.Processing.TotalTime() == 0 {
+	if a.Metric != "lag" && (a.Metric != "total_lag" || a.Kind == "target_tracking") || threshold == 0 || g.Commit != scenario.CommitAfterProcessing || g.Processing.TotalTimePerRecord() == 0 {
 		return
 	}
-	capacity := float64(g.Processing.Threads*g.ConsumersPerPod()) / g.Processing.TotalTime().Seconds()
+	capacity := float64(g.Processing.Threads*g.ConsumersPerPod()) / g.Processing.TotalTimePerRecord().Seconds()
 	rate := s.minGroupInputRate(g)
 	uncommitted := rate * commitInterval.Seconds() / 2
 	maxMembers := float64(a.Max)
@@ -115,7 +115,7 @@ func (s *resolver) warnAboutSteadyStateLagAboveThreshold(g *scenario.Group, f *r
 	if uncommitted/threshold < maxMembers || rate/capacity > maxMembers/2 {
 		return
 	}
-	const load = 0.7 // recommended utilization of a member
+	const load = 0.7 // Recommended utilization of one consumer, as a fraction of its capacity.
 	s.warn(f.keyPosition(name), "%s: a group that keeps up is at its most members all the same: it commits every %s, so that %s records seem to wait when none does; for a member that processes %s/s write %s or more",
 		name, quantity.FormatDuration(commitInterval), quantity.FormatInt(int64(uncommitted)), quantity.FormatInt(int64(capacity)), quantity.FormatInt(int64(math.Ceil(load*capacity*commitInterval.Seconds()/2))))
 }
@@ -168,8 +168,8 @@ func (s *resolver) warnAboutMetricSaturation(g *scenario.Group, f *rawAutoscaler
 	if busyUtilization, known := a.Parameters["busy_shows"]; known {
 		capacity = busyUtilization
 	}
-	if a.Metric == "records_per_second" && g.Processing.TotalTime() > 0 {
-		capacity, unit = float64(g.Processing.Threads*g.ConsumersPerPod())*float64(time.Second)/float64(g.Processing.TotalTime()), "/s"
+	if a.Metric == "records_per_second" && g.Processing.TotalTimePerRecord() > 0 {
+		capacity, unit = float64(g.Processing.Threads*g.ConsumersPerPod())*float64(time.Second)/float64(g.Processing.TotalTimePerRecord()), "/s"
 	} else if a.Metric != "cpu" {
 		return
 	}
@@ -191,8 +191,8 @@ func (s *resolver) warnAboutMetricSaturation(g *scenario.Group, f *rawAutoscaler
 		return quantity.FormatInt(int64(v)) + unit
 	}
 	const (
-		minGrowthFactor = 1.2 // warn if a scale-up can add less than 20 % more members
-		recommendedLoad = 0.7 // suggested target, as a fraction of one consumer's capacity
+		minGrowthFactor = 1.2 // Warn if one scale-up can grow the group by less than this factor.
+		recommendedLoad = 0.7 // Suggested autoscaler target, as a fraction of one consumer's capacity.
 	)
 	switch {
 	case target == 0:

@@ -18,7 +18,7 @@ func (s *resolver) warnAboutConsumer(g *scenario.Group, f *yamlValue[rawConsumer
 	switch c := &g.Config; {
 	case c.ResetNone:
 		s.warn(f.node.pos, "group %s reads nothing: it begins without a committed offset, and auto.offset.reset: none gives it none; write earliest or latest", g.Name)
-	case g.Client == scenario.Java && c.FetchMinBytes > 1 && c.FetchMaxWait >= c.RequestTimeout: // only the Java client can time out here; franz-go's timeout always exceeds fetch.max.wait.ms
+	case g.Client == scenario.Java && c.FetchMinBytes > 1 && c.FetchMaxWait >= c.RequestTimeout: // Check only the Java client, because franz-go's timeout always exceeds fetch.max.wait.ms.
 		s.warn(f.node.pos, "group %s reads nothing until fetch.min.bytes have come within request.timeout.ms (%s), after which it gives up a fetch; make fetch.max.wait.ms (%s) shorter than that",
 			g.Name, quantity.FormatDuration(c.RequestTimeout), quantity.FormatDuration(c.FetchMaxWait))
 	default:
@@ -37,7 +37,7 @@ func (s *resolver) warnAboutRetryBackoff(g *scenario.Group, pos position) {
 	var longest, total time.Duration
 	for _, pause := range f.Pauses {
 		if total > 0 && total >= f.Lasts && !calls {
-			break // the record's failure has ended by now, so there are no further retries
+			break // Stop adding backoffs, because the record would have succeeded by now.
 		}
 		longest, total = max(longest, pause), total+pause
 	}

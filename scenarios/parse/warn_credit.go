@@ -12,7 +12,7 @@ import (
 // the brokers, so that they depend on cloud burst credit. Temporary peaks cause no warning, because
 // the simulation tracks the credit.
 func (s *resolver) warnAboutBurstCredit(cluster int, pos position) {
-	l := s.minBrokerThroughput(cluster)
+	l := s.brokerThroughputAtLowestLoad(cluster)
 	seen := make(map[*scenario.Hardware]bool)
 	for i := range s.spec.Clusters[cluster].Brokers {
 		h := s.spec.Clusters[cluster].Brokers[i].Hardware
@@ -44,10 +44,10 @@ func (s *resolver) warnAboutBurstCredit(cluster int, pos position) {
 // an even distribution.
 type brokerThroughput struct{ inBytesPerSecond, outBytesPerSecond float64 }
 
-// minBrokerThroughput returns the traffic per broker when all producers are at their lowest rate.
+// brokerThroughputAtLowestLoad returns the traffic per broker when all producers are at their lowest rate.
 // Each record is written to all replicas, and sent to all followers and groups (AWS's sizing
 // formula, as in models/plan).
-func (s *resolver) minBrokerThroughput(cluster int) brokerThroughput {
+func (s *resolver) brokerThroughputAtLowestLoad(cluster int) brokerThroughput {
 	groups := make([]int, len(s.spec.Topics))
 	for i := range s.spec.Groups {
 		for _, t := range s.spec.Groups[i].Topics {

@@ -40,7 +40,7 @@ func expectedFaultCount(s *scenario.Spec, f *scenario.Fault) float64 {
 	}
 	failures := s.FailuresPerYear(f) * float64(s.Duration) / float64(scenario.Year)
 	if f.Process.Duration.Mean == scenario.Forever {
-		failures = min(failures, float64(len(s.FailureUnits(f))))
+		failures = min(failures, float64(len(s.IndependentFailureTargets(f))))
 	}
 	return failures * brokersPerFailure(s, f)
 }
@@ -72,8 +72,8 @@ func tracedFailuresBefore(p *scenario.FaultProcess, end time.Duration) []scenari
 	return all
 }
 
-// rareFaultThreshold is the fraction of runs that must contain a random fault to avoid a warning.
-// With fewer such runs, the fault-free runs hide the fault's effect in the results.
+// rareFaultThreshold is the fraction of runs below which a random fault counts as rare and causes a
+// warning. The many runs without the fault would hide its effect in the results.
 const rareFaultThreshold = 0.1
 
 // warnAboutRareFaults warns about random faults that occur in few or none of the runs.
@@ -91,16 +91,16 @@ func (s *resolver) warnAboutRareFaults() {
 		switch {
 		case len(f.Process.Failures) > 0 && len(tracedFailuresBefore(f.Process, s.spec.Duration)) == 0:
 			s.warn(pos, "no failure of the trace comes before the end of the load, after %s", quantity.FormatDuration(s.spec.Duration))
-		case f.Process.Law != scenario.TraceFileFaults && len(s.spec.FailureUnits(f)) == 0:
+		case f.Process.Law != scenario.TraceFileFaults && len(s.spec.IndependentFailureTargets(f)) == 0:
 			s.warn(pos, "nothing can fail: there is no %s to which a %s happens", f.Process.Each, f.Kind)
 		}
 		if f.Process.Law == scenario.TraceFileFaults {
 			expected += expectedFaultCount(s.spec, f)
-		} else { // ignore downtime, because all brokers, disks and other units are up at the start of a run
-			expected += float64(len(s.spec.FailureUnits(f))) * float64(s.spec.Duration) / f.Process.MeanUptimeNanos()
+		} else { // Ignore downtime, because every component is up at the start of a run.
+			expected += float64(len(s.spec.IndependentFailureTargets(f))) * float64(s.spec.Duration) / f.Process.MeanUptimeNanos()
 		}
 	}
-	share := -math.Expm1(-expected) // probability of at least one failure in a run
+	share := -math.Expm1(-expected) // Compute the probability that a run has at least one failure.
 	if expected == 0 || share >= rareFaultThreshold {
 		return
 	}

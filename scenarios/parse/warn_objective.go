@@ -26,8 +26,8 @@ func (s *resolver) warnAboutVacuousObjectives() {
 }
 
 // warnAboutFaultInWarmup warns about an injected fault that starts during the warm-up, because the
-// metrics exclude the warm-up. There is no warning if the fault lasts beyond the warm-up and either
-// starts at time 0 or is of a kind with an ongoing effect.
+// metrics exclude the warm-up. A fault that outlasts the warm-up is exempt if it starts at time 0
+// or has an ongoing effect.
 func (s *resolver) warnAboutFaultInWarmup(fault int) {
 	f, warmup := &s.spec.Faults[fault], s.spec.Warmup
 	if f.Process != nil || f.At >= warmup || (f.At == 0 || f.Kind.Traits().IsOngoing) && (f.Duration == scenario.Forever || f.At+f.Duration > warmup) {

@@ -43,7 +43,7 @@ func (s *resolver) warnAboutProducer(p *scenario.Producer, f *yamlValue[rawProdu
 func (s *resolver) warnAboutRateUnit(p *scenario.Producer, f *rawProducer) {
 	n := f.rate.node
 	if n == nil {
-		n = f.rateCurve.val.peak.node
+		n = f.rateCurve.val.peakRate.node
 	}
 	if n == nil || !strings.ContainsAny(n.text, "MG") || isByteRate(n.text) {
 		return
@@ -63,7 +63,7 @@ func (s *resolver) warnAboutRateUnit(p *scenario.Producer, f *rawProducer) {
 // trace is aligned with the start of the run, so the morning of one trace could coincide with the
 // afternoon of another.
 func (s *resolver) warnAboutTraceStartTimes() {
-	const tolerance = 15 * time.Minute // start times this close differ only because of the traces' sampling intervals
+	const tolerance = 15 * time.Minute // Smaller differences in start time may come from the traces' sampling intervals.
 	var first timeseries.ClockTime
 	name := ""
 	for i := range s.spec.Producers {
@@ -72,7 +72,7 @@ func (s *resolver) warnAboutTraceStartTimes() {
 			continue
 		}
 		m, err := timeseries.ParseClockTime(startTime)
-		if err != nil { // the trace has no wall-clock times
+		if err != nil { // Skip a trace whose start is not a valid wall-clock time.
 			continue
 		}
 		if name == "" {

@@ -79,7 +79,7 @@ func (s *resolver) warnAboutThrottles(cluster int) {
 	if c.HasAutomaticBrokerReplacement() && c.Operator.Throttle != scenario.Unthrottled {
 		t := newTraffic()
 		t.addReplacedBroker(&l, s.spec.PartitionWriteRatesByTopic(0), 1)
-		s.warnIfThrottleTooLow(&t, &s.rawClusterAt(cluster).val.operator.val.throttle.node.pos, float64(c.Operator.Throttle))
+		s.warnIfThrottleTooLow(&t, &s.rawClusterAt(cluster).val.operator.val.replicationThrottle.node.pos, float64(c.Operator.Throttle))
 	}
 	for _, i := range s.spec.ReplicaMoveFaultIndexes(cluster) {
 		f, t := &s.spec.Faults[i], newTraffic()

@@ -18,7 +18,7 @@ func (s *resolver) warnAboutConflictingTimeouts(c *scenario.Cluster, pos positio
 		s.warnCaveat(pos, "controller.quorum.fetch.timeout.ms (%g s) ends before the active controller answers one that has all of its log (%g s): "+
 			"on Kafka another controller is elected all the time, and here none is; let it be 2 s, as by default", t.QuorumFetchTimeout.Seconds(), raftMaxFetchWait.Seconds())
 	}
-	if t.ReplicaFetchMinBytes > 1 && 2*t.ReplicaFetchWaitMax >= t.ReplicaLagTimeMax { // followers waiting this long leave the ISR (Kafka's Replica.updateFetchStateOrThrow)
+	if t.ReplicaFetchMinBytes > 1 && 2*t.ReplicaFetchWaitMax >= t.ReplicaLagTimeMax { // Warn, because followers that wait this long leave the ISR (Replica.updateFetchStateOrThrow).
 		s.warnCaveat(pos, "replica.fetch.wait.max.ms (%g s) is too near to replica.lag.time.max.ms (%g s): replicas leave the ISR while they wait for replica.fetch.min.bytes; "+
 			"let it be less than half of that", t.ReplicaFetchWaitMax.Seconds(), t.ReplicaLagTimeMax.Seconds())
 	}

@@ -18,7 +18,7 @@ import (
 // errors.
 type yamlValue[T any] struct {
 	val   T
-	node  *node // nil if the key is absent
+	node  *node // YAML node that the value was decoded from; nil if the key is absent
 	valid bool
 }
 
@@ -46,7 +46,7 @@ type decoder struct {
 // A mapField describes one key of a map.
 type mapField struct {
 	key         string
-	description string // description for the JSON Schema and the reference
+	description string // help text for the key, shown in the JSON Schema and the reference documentation
 	required    bool
 	decoder     decoder
 }
@@ -287,7 +287,7 @@ func referenceDecoder(dst *yamlValue[string]) decoder {
 // meant as one thousand.
 func (r *parser) warnAboutThousandsSeparator(n *node) {
 	if !strings.Contains(n.text, ".") {
-		return // fast path that avoids the regular expression
+		return // Skip the costly regular expression for text without a period.
 	}
 	parts := regexp.MustCompile(`^([1-9]\d{0,2})\.(\d\d0)(\D.*)?$`).FindStringSubmatch(n.text)
 	if parts != nil && n.kind == scalarNode {

@@ -82,10 +82,10 @@ func (s mapSchema) misplacedSettingHint(name string) string {
 	if scope == 0 {
 		return ""
 	}
-	if _, used := kafkaconfig.FindRule(scope.Settings().Rules(), name); used {
+	if _, used := kafkaconfig.FindRule(scope.NamesAndRules().Rules(), name); used {
 		return "it is a setting of Kafka, which belongs in config: {" + name + ": …}"
 	}
-	if other := kafkaconfig.ScopeOf(name); other != 0 && !scope.DefinesSetting(name) {
+	if other := kafkaconfig.ScopeOfSetting(name); other != 0 && !scope.DefinesSetting(name) {
 		return fmt.Sprintf("it is a %s setting of Kafka, which belongs in %s", other, other.ConfigSectionDescription())
 	}
 	return ""

@@ -12,7 +12,7 @@ import (
 // loadYAML parses source into a tree of nodes. It may return nil if it reports problems. If pos
 // belongs to an override, all nodes get that position.
 func loadYAML(r *parser, source []byte, pos position) *node {
-	root, problems := yamltree.Read(source, diag.IsSecret(string(yamltree.NormalizeText(source))))
+	root, problems := yamltree.Read(source, diag.ContainsSecretSettingName(string(yamltree.NormalizeText(source))))
 	r.reportSyntaxErrors(problems, pos)
 	if root == nil {
 		return nil
@@ -60,12 +60,12 @@ type node struct {
 	kind             yamltree.Kind
 	pos              position
 	text             string
-	quoted           bool // quoted or block text, which is never a number or a boolean
+	quoted           bool // whether the text is quoted or a block scalar, and so never a number or a boolean
 	items            []*node
 	entries          []mapEntry
-	overriddenCopies []overriddenCopy   // for a list entry repeated with count:, the copies that --set overrides have changed
+	overriddenCopies []overriddenCopy   // copies of this list entry (repeated with count:) that --set has changed individually
 	wasRead          bool               // whether the parser has read the value; unread parts of a manifest are not stored in the Spec
-	extraSettings    []scenario.Setting // for a config: map, the settings that the models do not use directly
+	extraSettings    []scenario.Setting // Kafka settings of this config: map that the simulation does not use directly
 }
 
 // A mapEntry is a key and its value in a YAML map.
@@ -77,11 +77,11 @@ type mapEntry struct {
 
 // A position is where a value was written: in the scenario file, an imported file or an override.
 type position struct {
-	line, column       int    // 1-based; for the n-th --set override, line is -n
-	overridePath       string // path of the override; "" for a position in a file
-	importedFrom       string // "file:line" within an imported file; line and column then locate the scenario's reference to that file
-	defaultOfFramework string // name of the framework, such as Spring Boot, whose default this value is; "" for an explicit value
-	isInRepeatedEntry  bool   // inside a list entry repeated with count:, so a problem is reported once for all copies
+	line, column       int    // 1-based position in the file; for the n-th --set override, line is -n
+	overridePath       string // path of the --set override that supplied the value; "" for a value in a file
+	importedFrom       string // "file:line" if the value is from an imported file; line and column then locate the import
+	defaultOfFramework string // framework, such as Spring Boot, that supplied the value as a default; "" if explicit
+	isInRepeatedEntry  bool   // whether the value is in a list entry that count: expands to several copies
 }
 
 // get returns the value of a key and marks it as used. It returns nil if the key is absent.

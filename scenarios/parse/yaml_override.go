@@ -45,10 +45,10 @@ func (r *parser) applyOverrides(root *node) {
 	}
 }
 
-// applyOverride applies override i to the YAML tree. If the override targets a single copy of a
-// list entry repeated with count:, and canChangeSingleCopy is false, it changes nothing and returns
-// true.
-func (r *parser) applyOverride(root *node, i int, allowInstance bool) bool {
+// applyOverride applies the i-th --set override to the YAML tree, and reports whether it was
+// deferred instead. It is deferred if canChangeSingleCopy is false and it targets one copy of a
+// list entry that count: expands.
+func (r *parser) applyOverride(root *node, i int, canChangeSingleCopy bool) bool {
 	o := r.overrides[i]
 	pos := position{line: -i - 1, overridePath: o.Path}
 	replacement := r.parseOverrideValue(o, pos)
@@ -59,7 +59,7 @@ func (r *parser) applyOverride(root *node, i int, allowInstance bool) bool {
 		r.errorf(pos, "the path has an empty part; write it as in producers.playback.config.acks")
 		return false
 	}
-	w := overrideWalker{parser: r, root: root, pos: pos, canChangeSingleCopy: allowInstance}
+	w := overrideWalker{parser: r, root: root, pos: pos, canChangeSingleCopy: canChangeSingleCopy}
 	w.setAtPath(root, o.Path, replacement)
 	return w.isDeferred
 }
@@ -89,7 +89,7 @@ type overrideWalker struct {
 	parser      *parser
 	root        *node
 	pos         position
-	visitedPath string // the part of the path already traversed
+	visitedPath string // part of the override's path that has been traversed so far
 	// canChangeSingleCopy permits changes to a single copy of a list entry that is repeated with
 	// count:. If it is false, such a change is skipped and isDeferred is set.
 	canChangeSingleCopy, isDeferred bool
@@ -102,7 +102,7 @@ func (w *overrideWalker) setAtPath(n *node, path string, v *node) {
 		w.setInMap(n, path, v)
 	case listNode:
 		w.setInList(n, path, v)
-	case emptyNode: // a key without a value becomes a map
+	case emptyNode: // Turn an empty value into a map, so that the path can continue below it.
 		n.kind, n.pos = mapNode, w.pos
 		w.setInMap(n, path, v)
 	case scalarNode:
@@ -115,7 +115,7 @@ func (w *overrideWalker) setInMap(n *node, path string, v *node) {
 	if last := w.visitedPath[strings.LastIndexByte(w.visitedPath, '.')+1:]; last == "config" || last == "client_options" || last == "hardware" || last == "features" {
 		key, rest, deeper = path, "", false
 	}
-	for _, e := range n.entries { // a key, such as a cluster name, may contain dots
+	for _, e := range n.entries { // Prefer the longest matching key, because keys such as cluster names may contain dots.
 		if len(e.key) > len(key) && strings.HasPrefix(path, e.key) {
 			if after, dotted := strings.CutPrefix(path[len(e.key):], "."); dotted || after == "" {
 				key, rest, deeper = e.key, after, dotted
@@ -150,7 +150,7 @@ func (w *overrideWalker) setInList(n *node, path string, v *node) {
 	if f.index < 0 {
 		number, _, _ := strings.Cut(path, ".")
 		index, err := strconv.Atoi(number)
-		if err != nil && w.parser.importTopicsAndUsers(w.root) { // the entry may come from a manifest that is not yet imported
+		if err != nil && w.parser.importTopicsAndUsers(w.root) { // Import the manifests and retry, because they may define the missing entry.
 			w.setInList(n, path, v)
 			return
 		}
@@ -188,9 +188,9 @@ func (w *overrideWalker) setInList(n *node, path string, v *node) {
 
 // A listItemMatch identifies the list entry that an override path starts with.
 type listItemMatch struct {
-	index, nameLength int      // index is -1 if no entry matches; nameLength is the length of the matched prefix
-	copyNumber        int      // which copy of an entry repeated with count: the path selects, from 1; 0 for the whole entry
-	entryNames        []string // names of all entries, for suggestions
+	index, nameLength int      // index of the matching entry (-1 if none), and length of its name in the path
+	copyNumber        int      // 1-based number of the selected copy of an entry with count:; 0 for the whole entry
+	entryNames        []string // names of all entries in the list, for suggestions in error messages
 }
 
 func matchListItem(n *node, path string) listItemMatch {

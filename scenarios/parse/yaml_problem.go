@@ -19,7 +19,7 @@ import (
 const (
 	maxProblems       = 100
 	maxStoredProblems = 1_000
-	maxMessageBytes   = 600 // limit on the length of a message, which may quote long text from the file
+	maxMessageBytes   = 600 // maximum length of an error message, which may quote long text from the file
 )
 
 // RenderProblems formats problems for the terminal. Each has its position, the source line, and a
@@ -55,7 +55,7 @@ func adjustColumnForRedaction(line, redacted string, column int) (string, int) {
 // excerptLine returns the part of a line around column that fits in a terminal, and the column within
 // that part. Control characters become spaces.
 func excerptLine(line string, column int) (string, int) {
-	const width, before = 71, 40 // with the line number, an excerpt of this width fits in 80 columns
+	const width, before = 71, 40 // The excerpt's width leaves room for the line number in an 80-column terminal.
 	runes := make([]rune, 0, len(line))
 	for _, r := range line {
 		if r < ' ' || r == 0x7f || r == utf8.RuneError {
@@ -79,21 +79,21 @@ func excerptLine(line string, column int) (string, int) {
 type parser struct {
 	fileName            string
 	overrides           []scenario.Override
-	readFile            ReadFile // nil if other files cannot be read
+	readFile            ReadFile // reads the files that the scenario refers to; nil if file access is unavailable
 	problems            []scenario.Problem
-	reportedProblems    map[problemKey]bool // problems already reported for list entries repeated with count:
-	droppedProblemCount int                 // number of problems beyond maxStoredProblems
+	reportedProblems    map[problemKey]bool // set of errors already reported, so that the copies of a repeated list entry share one
+	droppedProblemCount int                 // number of problems discarded after maxStoredProblems was reached
 	importedFileNames   []string            // base names of the imported files
 	importedFiles       []*importedFile     // files that the scenario refers to, in the order in which they were read
-	kafkaSettings       settingNameIndex    // all Kafka settings; nil until a config file is imported
-	acceptedSettings    map[string]bool     // names of the settings that the models use
-	minorWarnings       []positionedMessage // minor warnings, such as manifest keys that are not modelled
+	kafkaSettings       settingNameIndex    // index of all Kafka setting names; nil until a config file is imported
+	acceptedSettings    map[string]bool     // set of Kafka setting names in the scenario that were kept for decoding
+	minorWarnings       []positionedMessage // warnings that are less important than caveats, such as skipped Spring profiles
 	caveats             []positionedMessage // warnings that the simulation may differ from what the files specify (Problem.Doubt)
-	importFailed        bool                // a referenced file could not be imported, so validation stops early
+	importFailed        bool                // whether a referenced file could not be imported, which stops validation early
 
 	ignoredSettings       []ignoredSetting
 	compactedTopics       []compactedTopic
-	strimziNamesByCluster map[string]*scenario.StrimziNames // keyed by the cluster's name in the scenario
+	strimziNamesByCluster map[string]*scenario.StrimziNames // pod and cluster names from Strimzi manifests, by the scenario's cluster name
 }
 
 // A problemKey identifies a problem by its position and its format string, so that messages that
@@ -166,7 +166,7 @@ func (r *parser) addProblems(n *node, problems []scenario.Problem) {
 		switch {
 		case p.Line == 0:
 			pos = n.pos
-		case p.Line < 0: // a negative line number identifies an override
+		case p.Line < 0: // A negative line number -n refers to the n-th --set override.
 			pos.overridePath = r.overrides[-p.Line-1].Path
 		}
 		r.errorf(pos, "%s", p.Message)
@@ -219,16 +219,16 @@ func didYouMean(name string, known []string, nouns string) string {
 	return nouns + ": " + strings.Join(known, ", ")
 }
 
-// redactSecrets hides the secrets in an error message. In a position such as
-// "secrets.properties:3:", the name of an imported file is not mistaken for a secret key, so the
-// error text after it stays visible.
+// redactSecrets hides the secrets in an error message. A file position such as
+// "secrets.properties:3:" looks like a secret key followed by its value. The names of imported
+// files are therefore exempt, which keeps the error text visible.
 func (r *parser) redactSecrets(message string) string {
-	if !diag.IsSecret(message) {
+	if !diag.ContainsSecretSettingName(message) {
 		return message
 	}
 	const colon = "\x00"
 	for _, name := range r.importedFileNames {
-		if diag.IsSecret(name) {
+		if diag.ContainsSecretSettingName(name) {
 			message = regexp.MustCompile(`(^|[\s/\\])`+regexp.QuoteMeta(name)+`:(\d| )`).ReplaceAllString(message, "${1}"+name+colon+"$2")
 		}
 	}
@@ -239,7 +239,7 @@ func (r *parser) redactSecrets(message string) string {
 // of a secret may be unclear, it also hides the lines after a secret key up to the next key.
 func redactedLines(source string) []string {
 	lines := strings.Split(diag.RedactLines(diag.RedactYAML(source)), "\n")
-	if !diag.IsSecret(source) {
+	if !diag.ContainsSecretSettingName(source) {
 		return lines
 	}
 	key := regexp.MustCompile(`^[\s#{\[-]*["']?([\w./-]+)["']?\s*:(\s|$)`)
@@ -249,7 +249,7 @@ func redactedLines(source string) []string {
 			lines[i] = before + diag.RedactedPlaceholder
 		}
 		if match := key.FindStringSubmatch(line); match != nil {
-			inSecret = diag.IsSecret(match[1])
+			inSecret = diag.ContainsSecretSettingName(match[1])
 		} else if inSecret && strings.TrimSpace(line) != "" {
 			lines[i] = diag.RedactedPlaceholder
 		}

@@ -14,9 +14,9 @@ import (
 // repeatInfo identifies one of the copies that a list entry with a count: key expands to.
 type repeatInfo struct {
 	count       yamlValue[int]
-	copyNumber  int // which copy this is, from 1; 0 if the entry has no count: key
+	copyNumber  int // 1-based number of this copy of the list entry; 0 if the entry has no count: key
 	copyCount   int
-	namePattern string // the name as written, including the *
+	namePattern string // name of the list entry as written, such as events-*
 }
 
 // numberWildcard is the character in a name pattern, such as events-*, that is replaced by the
@@ -115,14 +115,14 @@ func checkCountPattern(r *parser, c *repeatInfo, name *yamlValue[string]) {
 	default:
 		return
 	}
-	name.valid = false // suppress follow-up errors in references to this name
+	name.valid = false // Mark the name invalid, so that references to it cause no further errors.
 }
 
 // namePatternDecoder decodes a name that may contain one *, which count: replaces with the number
 // of each copy.
 func namePatternDecoder(dst *yamlValue[string]) decoder {
 	return scalarDecoder(dst, func(text string) (string, error) {
-		const longest = "100000" // at least as many digits as any number that can replace the *
+		const longest = "100000" // Check the name with a number at least as long as any that can replace the *.
 		_, err := quantity.DecodeName(strings.Replace(text, numberWildcard, longest, 1))
 		if strings.Count(text, numberWildcard) > 1 {
 			return "", fmt.Errorf("has more than one *, which stands for a number; keep one")

@@ -26,8 +26,8 @@ const Unbounded = math.MaxInt64
 // models compute within 63 bits: a century is 3.2e18 ns, and the limit is 9.2e18.
 const (
 	MaxDuration      = 100 * 365 * 24 * time.Hour
-	MaxSizeBytes     = 1 << 50 // 1 PiB
-	MaxRatePerSecond = 1e9     // records per second
+	MaxSizeBytes     = 1 << 50 // largest size that a scenario may specify, 1 PiB
+	MaxRatePerSecond = 1e9     // highest rate that a scenario may specify, in records per second
 )
 
 // Fragments of the regular expressions in the JSON Schema.
@@ -36,7 +36,8 @@ const (
 	timeUnitPattern = `(ns|us|µs|μs|ms|s|min|h|d)`
 )
 
-// A Unit is a unit's name and its size in base units.
+// A Unit is a unit of measurement, such as "ms" or "KiB". It has a name and a factor that converts
+// it to the base unit, such as nanoseconds or bytes.
 type Unit struct {
 	Name               string
 	BaseUnitMultiplier float64
@@ -45,17 +46,17 @@ type Unit struct {
 // A Dimension is a kind of quantity, such as a duration or a size, together with its units.
 type Dimension struct {
 	DisplayName  string // name of the dimension in error messages, such as "a duration"
-	Example      string // example value in messages, such as "2 min"
-	UnitListText string // list of units for messages
-	Pattern      string // regular expression for the JSON Schema, without anchors
+	ExampleValue string // example value to show in error messages, such as "2 min"
+	UnitListText string // the valid units, as listed in error messages
+	SchemaRegexp string // regular expression that matches a value in the JSON Schema, without anchors
 	units        []Unit
 }
 
 // DurationDimension describes durations and their units.
 func DurationDimension() Dimension {
 	return Dimension{
-		DisplayName: "a duration", Example: "2 min", UnitListText: "ns, us, ms, s, min, h, d",
-		Pattern: numberPattern + ` *` + timeUnitPattern + `( *` + numberPattern + ` *` + timeUnitPattern + `)*`,
+		DisplayName: "a duration", ExampleValue: "2 min", UnitListText: "ns, us, ms, s, min, h, d",
+		SchemaRegexp: numberPattern + ` *` + timeUnitPattern + `( *` + numberPattern + ` *` + timeUnitPattern + `)*`,
 		units: []Unit{
 			{"ns", 1},
 			{"us", 1e3},
@@ -73,8 +74,8 @@ func DurationDimension() Dimension {
 // SizeDimension describes amounts of data and their units.
 func SizeDimension() Dimension {
 	return Dimension{
-		DisplayName: "a size", Example: "1 KiB", UnitListText: "B; KB, MB, GB, TB of 1,000; KiB, MiB, GiB, TiB of 1,024",
-		Pattern: numberPattern + ` *([KMGT]i?)?B`,
+		DisplayName: "a size", ExampleValue: "1 KiB", UnitListText: "B; KB, MB, GB, TB of 1,000; KiB, MiB, GiB, TiB of 1,024",
+		SchemaRegexp: numberPattern + ` *([KMGT]i?)?B`,
 		units: []Unit{
 			{"B", 1},
 			{"KB", 1e3},
@@ -92,8 +93,8 @@ func SizeDimension() Dimension {
 // ByteRateDimension describes throughputs and their units.
 func ByteRateDimension() Dimension {
 	dimension := Dimension{
-		DisplayName: "a throughput", Example: "40 MB/s", UnitListText: "B/s, KB/s, MB/s, GB/s, KiB/s, MiB/s, GiB/s",
-		Pattern: numberPattern + ` *([KMGT]i?)?B */ *s`, units: SizeDimension().units,
+		DisplayName: "a throughput", ExampleValue: "40 MB/s", UnitListText: "B/s, KB/s, MB/s, GB/s, KiB/s, MiB/s, GiB/s",
+		SchemaRegexp: numberPattern + ` *([KMGT]i?)?B */ *s`, units: SizeDimension().units,
 	}
 	for i := range dimension.units {
 		dimension.units[i].Name += "/s"
@@ -104,8 +105,8 @@ func ByteRateDimension() Dimension {
 // EventRateDimension describes frequencies and their units.
 func EventRateDimension() Dimension {
 	dimension := Dimension{
-		DisplayName: "a rate", Example: "2000/s", UnitListText: "/s, /min, /h, /d, with k, M or G before it",
-		Pattern: numberPattern + ` *[kMG]? */ *(s|min|h|d)`,
+		DisplayName: "a rate", ExampleValue: "2000/s", UnitListText: "/s, /min, /h, /d, with k, M or G before it",
+		SchemaRegexp: numberPattern + ` *[kMG]? */ *(s|min|h|d)`,
 	}
 	for _, prefix := range []Unit{{"", 1}, {"k", 1e3}, {"M", 1e6}, {"G", 1e9}} {
 		for _, per := range []Unit{{"/s", 1}, {"/min", 60}, {"/h", 3600}, {"/d", 86400}} {
@@ -166,8 +167,8 @@ func suggestUnit(unitName string) string {
 	return ""
 }
 
-// suggestBandwidthUnit implements suggestUnit for network bandwidth units, in which a lower-case b
-// means bits.
+// suggestBandwidthUnit returns advice on which unit to write instead of a network bandwidth unit
+// such as Mbps, or "" for any other unit. A lower-case b in such a unit means bits.
 func suggestBandwidthUnit(unitName string) string {
 	switch unitName {
 	case "Kb/s", "Kbps", "kbps", "Kbit/s", "kbit/s":
@@ -182,10 +183,10 @@ func suggestBandwidthUnit(unitName string) string {
 	return ""
 }
 
-// parse parses text as one number with a unit and returns it in base units (nanoseconds for
+// parseToBaseUnits parses text as one number with a unit and returns it in base units (nanoseconds for
 // durations). Zero needs no unit. An error message, such as "has no unit", omits its subject, so
 // the caller must prefix it with the input text.
-func (d Dimension) parse(text string) (float64, error) {
+func (d Dimension) parseToBaseUnits(text string) (float64, error) {
 	number, rest := CutLeadingNumber(text)
 	if number == "" {
 		return 0, d.syntaxError("is not " + d.DisplayName)
@@ -237,7 +238,7 @@ func spacesBeforeUnit(name string) int {
 }
 
 func (d Dimension) syntaxError(what string) error {
-	return fmt.Errorf("%s; write %s such as %s (units: %s)", what, d.DisplayName, d.Example, d.UnitListText)
+	return fmt.Errorf("%s; write %s such as %s (units: %s)", what, d.DisplayName, d.ExampleValue, d.UnitListText)
 }
 
 // CutLeadingNumber splits text after its leading unsigned decimal number.
@@ -291,11 +292,11 @@ func DecodeDuration(text string) (time.Duration, error) {
 		} else {
 			rest = ""
 		}
-		value, err := dimension.parse(strings.TrimSpace(part))
+		value, err := dimension.parseToBaseUnits(strings.TrimSpace(part))
 		if err != nil {
 			return 0, err
 		}
-		scale := unitScale(dimension, part)
+		scale := baseUnitMultiplierOf(dimension, part)
 		if scale >= smallest {
 			return 0, errors.New("does not go from large units to small ones; write it as in 1 h 30 min")
 		}
@@ -313,8 +314,8 @@ func DecodeDuration(text string) (time.Duration, error) {
 	return total, nil
 }
 
-// unitScale returns the factor of the unit that part ends with, or 1 if it has no unit.
-func unitScale(dimension Dimension, part string) float64 {
+// baseUnitMultiplierOf returns the factor of the unit that part ends with, or 1 if it has no unit.
+func baseUnitMultiplierOf(dimension Dimension, part string) float64 {
 	_, rest := CutLeadingNumber(strings.TrimSpace(part))
 	for _, u := range dimension.units {
 		if u.Name == rest {
@@ -326,7 +327,7 @@ func unitScale(dimension Dimension, part string) float64 {
 
 // DecodeBytes parses a size such as 1 KiB and returns it in bytes.
 func DecodeBytes(text string) (int64, error) {
-	value, err := SizeDimension().parse(strings.TrimSpace(text))
+	value, err := SizeDimension().parseToBaseUnits(strings.TrimSpace(text))
 	switch {
 	case err != nil:
 		return 0, err
@@ -340,7 +341,7 @@ func DecodeBytes(text string) (int64, error) {
 
 // DecodeByteRate parses a throughput such as 40 MB/s and returns it in bytes per second.
 func DecodeByteRate(text string) (float64, error) {
-	value, err := ByteRateDimension().parse(strings.TrimSpace(text))
+	value, err := ByteRateDimension().parseToBaseUnits(strings.TrimSpace(text))
 	if err == nil && value > MaxSizeBytes {
 		return 0, errors.New("is more than 1 PiB/s; the largest throughput is 1024 TiB/s")
 	}
@@ -349,7 +350,7 @@ func DecodeByteRate(text string) (float64, error) {
 
 // DecodeRate parses a rate such as 2000/s, 1M/s or 120/min and returns it in events per second.
 func DecodeRate(text string) (float64, error) {
-	value, err := EventRateDimension().parse(strings.TrimSpace(text))
+	value, err := EventRateDimension().parseToBaseUnits(strings.TrimSpace(text))
 	if err == nil && value > MaxRatePerSecond {
 		return 0, errors.New("is more than 1e9 a second; the highest rate is 1G/s")
 	}

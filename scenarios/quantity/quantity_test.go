@@ -17,7 +17,7 @@ func TestDecodeDuration(t *testing.T) {
 	}
 	for text, want := range good {
 		if got, err := DecodeDuration(text); err != nil || got != want {
-			t.Errorf("parseDuration(%q) = %v, %v; want %v", text, got, err, want)
+			t.Errorf("ParseDuration(%q) = %v, %v; want %v", text, got, err, want)
 		}
 	}
 	bad := map[string]string{
@@ -29,7 +29,7 @@ func TestDecodeDuration(t *testing.T) {
 	}
 	for text, want := range bad {
 		if got, err := DecodeDuration(text); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("parseDuration(%q) = %v, %v; want an error with %q", text, got, err, want)
+			t.Errorf("ParseDuration(%q) = %v, %v; want an error with %q", text, got, err, want)
 		}
 	}
 }
@@ -108,13 +108,13 @@ func TestFormattedQuantitiesRoundTrip(t *testing.T) {
 		}
 	}
 	if got := FormatInt(1234567); got != "1,234,567" {
-		t.Errorf("spellWhole(1234567) = %s", got)
+		t.Errorf("FormatInt(1234567) = %s", got)
 	}
 	if got := FormatInt(-100); got != "-100" {
-		t.Errorf("spellWhole(-100) = %s", got)
+		t.Errorf("FormatInt(-100) = %s", got)
 	}
 	if got := FormatBytes(1536); got != "1,536 B" {
-		t.Errorf("spellBytes(1536) = %s", got)
+		t.Errorf("FormatBytes(1536) = %s", got)
 	}
 }
 

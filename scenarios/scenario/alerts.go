@@ -20,8 +20,8 @@ type Label struct{ Name, Value string }
 
 // Scrape describes how Prometheus scrapes the clusters.
 type Scrape struct {
-	Interval time.Duration `json:",omitempty"` // 0 means the default of 15 s
-	Labels   []Label       `json:",omitempty"` // labels added to all targets
+	Interval time.Duration `json:",omitempty"` // time between two scrapes; 0 selects the default of 15 s
+	Labels   []Label       `json:",omitempty"` // labels that Prometheus adds to every scrape target
 	Jobs     []Label       `json:",omitempty"` // maps default job names to the user's job names
 }
 
@@ -57,7 +57,7 @@ func (s *Scrape) JobName(defaultName string) string {
 type AlertObjective struct {
 	Rule   string
 	Labels []Label `json:",omitempty"` // labels that the alert must have
-	Never  bool    `json:",omitempty"` // the alert must never fire (== none)
+	Never  bool    `json:",omitempty"` // true if the objective requires that the alert never fires (== none)
 }
 
 // EqualIgnoringAlerts reports whether two scenarios are equal apart from their alert rules, scrape

@@ -10,19 +10,19 @@ import (
 type Cluster struct {
 	Name        string
 	Version     Version
-	Brokers     []Broker // ordered by broker ID, which starts at 1
+	Brokers     []Broker // the cluster's brokers, ordered by broker ID, which starts at 1
 	Controllers int      // number of dedicated controllers (IDs from 101); 0 means combined mode
 	Combined    int      `json:",omitempty"` // number of brokers that are also controllers; 0 selects the default in VoterCount
 	// ControllerRacks holds the rack of each dedicated controller.
 	ControllerRacks []string      `json:",omitempty"`
-	Fleet           FailurePreset `json:"-"` // preset that adds random faults to Spec.Faults; zero if there is none
+	Fleet           FailurePreset `json:"-"` // failure preset (YAML key fleet) that adds random faults to Spec.Faults; zero if there is none
 	ELR             bool          // whether the feature eligible.leader.replicas.version is 1
 	Config          BrokerConfig
 	Settings        []Setting        `json:",omitempty"` // broker settings as written, for real brokers; not hashed
 	OtherSettings   []Setting        `json:"-"`          // Kafka settings that were converted to scenario keys or are not simulated
 	Added           int              `json:",omitempty"` // number of entries at the end of Brokers that join during the run (add_brokers)
-	Operator        *operator.Config `json:",omitempty"` // nil if no Kubernetes operator manages the cluster
-	Strimzi         *StrimziNames    `json:"-"`          // nil unless the cluster was imported from manifests
+	Operator        *operator.Config `json:",omitempty"` // Kubernetes operator that manages the cluster; nil if there is none
+	Strimzi         *StrimziNames    `json:"-"`          // Kubernetes names from the imported Strimzi manifests; nil if none were imported
 }
 
 // Version is a Kafka release line.
@@ -38,7 +38,7 @@ const (
 
 // A Broker is a Kafka broker and the machine it runs on.
 type Broker struct {
-	ID       int // broker ID, 1..n
+	ID       int // broker ID, starting at 1
 	Rack     string
 	Hardware *Hardware
 }
@@ -98,10 +98,11 @@ func (c *Cluster) AllRacks() []string {
 	return slices.DeleteFunc(slices.Compact(racks), func(rack string) bool { return rack == "" })
 }
 
-// AffectedControllerIDs returns the IDs of the dedicated controllers in the rack that target t
-// names. IDs start at 101. The result is nil unless the fault is a rack loss or a network fault,
-// because broker faults do not affect dedicated controllers. A controller that Fault.Between names
-// explicitly is left out, because it belongs to the side of the network fault that names it.
+// AffectedControllerIDs returns the IDs, from 101, of the dedicated controllers in the rack that
+// target t names. The result is nil unless the fault is a rack loss or a network fault, because
+// broker faults do not affect dedicated controllers. Fault.Between lists the two sides of a network
+// fault. A controller that is listed there explicitly is omitted, because it stays on the listed
+// side regardless of its rack.
 func (f *Fault) AffectedControllerIDs(c *Cluster, t *Target) []int {
 	if t.Kind != TargetRack || f.Kind != RackLoss && f.Kind != NetworkPartition && f.Kind != NetworkDelay && f.Kind != NetworkLoss {
 		return nil

@@ -7,7 +7,7 @@ type StrimziNames struct {
 	// Brokers and Controllers are the pods in the order of the simulated nodes. Controllers has only
 	// the pods that are not brokers.
 	Brokers, Controllers []StrimziPod
-	NextID               int // next unused Kafka node ID
+	NextNodeID           int // next unused Kafka node ID
 }
 
 // A StrimziPod is a node of a node pool. Strimzi names it CLUSTER-POOL-ID.
@@ -20,15 +20,15 @@ type StrimziPod struct {
 // DefaultNodePool is the pool name in the pods of a Kafka resource that has no node pools.
 const DefaultNodePool = "kafka"
 
-// Pod returns the Strimzi pod of a broker (IDs from 1) or a dedicated controller (IDs from 101). If
+// StrimziPodOfNode returns the Strimzi pod of a broker (IDs from 1) or a dedicated controller (IDs from 101). If
 // the scenario has more nodes than the imported manifests, the extra nodes join the last node pool
 // of their role.
-func (c *Cluster) Pod(id int, isBroker bool) StrimziPod {
+func (c *Cluster) StrimziPodOfNode(id int, isBroker bool) StrimziPod {
 	n := c.Strimzi
 	if n == nil || len(n.Brokers) == 0 {
 		return StrimziPod{Pool: DefaultNodePool, NodeID: id}
 	}
-	pods, index, next := n.Brokers, id-1, n.NextID
+	pods, index, next := n.Brokers, id-1, n.NextNodeID
 	if !isBroker {
 		pods, index, next = n.Controllers, id-101, next+max(0, len(c.Brokers)-len(n.Brokers))
 	}

@@ -16,8 +16,8 @@ type CommitMode uint8
 // Commit modes (docs/contract.md).
 const (
 	CommitAfterProcessing  CommitMode = iota + 1 // the client auto-commits processed positions
-	CommitAfterEachPoll                          // commits after each poll has been processed
-	CommitBeforeProcessing                       // commits when a poll returns the records
+	CommitAfterEachPoll                          // the consumer commits after it has processed each poll's records
+	CommitBeforeProcessing                       // the consumer commits as soon as a poll returns, before processing
 )
 
 // Delivery is a consumer group's delivery guarantee: what happens to records when their consumer
@@ -51,13 +51,13 @@ type Group struct {
 	Protocol      Protocol
 	Processing    Processing
 	Commit        CommitMode
-	Delivery      Delivery `json:",omitempty"` // AtMostOnce or ExactlyOnce; if 0, the commit mode determines the guarantee
+	Delivery      Delivery `json:",omitempty"` // delivery guarantee, AtMostOnce or ExactlyOnce; if 0, it follows from the commit mode
 	Client        Client
 	Config        ConsumerConfig
 	Settings      []Setting         `json:",omitempty"` // consumer settings as written, for real clients; not hashed
 	ClientOptions []Setting         `json:"-"`          // the client_options key as written in the scenario file
 	OtherSettings []Setting         `json:"-"`          // Kafka settings that were converted to scenario keys or are not simulated
-	Autoscaler    *autoscale.Config // nil if the number of members is fixed
+	Autoscaler    *autoscale.Config // autoscaler of the group's pods; nil if the number of members is fixed
 	// Startup is the time from the start of a member's process until it joins the group. The
 	// initial members have already started when the run begins.
 	Startup time.Duration `json:",omitempty"`
@@ -65,7 +65,7 @@ type Group struct {
 	// Writer is the producer with which each member writes to the Forward topic. It sends the
 	// records that the group consumes and has no rate or record size of its own.
 	Writer *Producer   `json:",omitempty"`
-	State  *GroupState `json:",omitempty"` // nil if the group is stateless
+	State  *GroupState `json:",omitempty"` // size and checkpointing of the group's processing state; nil if it is stateless
 	Nodes  *NodePool   `json:",omitempty"` // Kubernetes node pool of the group's pods; nil means unlimited capacity
 	// Concurrency is the number of consumers in each pod; 0 means 1. Members is a multiple of it.
 	// The Autoscaler's limits and the capacity of Nodes count pods.
@@ -92,7 +92,7 @@ type Processing struct {
 	Threads      int
 	Calls        []int               `json:",omitempty"` // indexes into Spec.Services of the services called, in call order
 	ServiceWait  time.Duration       `json:"-"`          // mean time spent in service calls, assuming no queueing in the services
-	Failing      *ProcessingFailures `json:",omitempty"` // nil if processing never fails
+	Failing      *ProcessingFailures `json:",omitempty"` // failure rate and retry policy of record processing; nil if it never fails
 }
 
 // connectSessionTimeout is how long Kafka Connect waits for an unresponsive worker
@@ -103,11 +103,11 @@ const connectSessionTimeout = 10 * time.Second
 // workers can take over.
 func (g *Group) CanReassignConnectTasks() bool { return g.Config.TaskDelay > 0 && g.MaxMembers() > 1 }
 
-// ConnectTaskRestartTime returns when a Kafka Connect task restarts if its worker is lost at
-// lostAt. Connect restarts lost tasks scheduled.rebalance.max.delay.ms after it loses the first
-// worker, even if that worker returns sooner (handleLostAssignments in
-// IncrementalCooperativeAssignor.java). previousRestart is the restart time of tasks that were lost
-// earlier.
+// ConnectTaskRestartTime returns the time at which a Kafka Connect task restarts if its worker is
+// lost at lostAt. Connect waits for scheduled.rebalance.max.delay.ms after it loses the first
+// worker, even if that worker returns sooner. It then restarts all lost tasks
+// (handleLostAssignments in IncrementalCooperativeAssignor.java). previousRestart is the restart
+// time of tasks that were lost earlier.
 func (g *Group) ConnectTaskRestartTime(f *Fault, lostAt, previousRestart time.Duration) time.Duration {
 	if f.Kind == ConsumerCrash {
 		lostAt += connectSessionTimeout
@@ -147,8 +147,8 @@ func (s *Spec) GroupAfterProtocolMigration(group int) Group {
 // A FetchWaitEstimate describes how fetch.min.bytes delays a consumer group at the scenario's mean
 // load.
 type FetchWaitEstimate struct {
-	// Wait is how long a broker holds a fetch, at most fetch.max.wait.ms.
-	Wait time.Duration
+	// BrokerWaitTime is how long a broker holds a fetch, at most fetch.max.wait.ms.
+	BrokerWaitTime time.Duration
 	// LimitsThroughput is true if every fetch waits for the full fetch.max.wait.ms and then returns
 	// less data than was produced during the wait. Consumer lag then keeps growing.
 	LimitsThroughput bool
@@ -164,17 +164,17 @@ func (s *Spec) EstimateFetchWait(g *Group, members int) FetchWaitEstimate {
 		return FetchWaitEstimate{}
 	}
 	inflow := s.PartitionWriteRatesByTopic(0)
-	var partitions, total, busiest float64 // total and busiest are produce rates in bytes per second
+	var partitions, totalBytesPerSecond, maxPartitionBytesPerSecond float64
 	for _, t := range g.Topics {
 		n := float64(s.Topics[t].Partitions)
-		partitions, total, busiest = partitions+n, total+n*inflow[t], max(busiest, inflow[t])
+		partitions, totalBytesPerSecond, maxPartitionBytesPerSecond = partitions+n, totalBytesPerSecond+n*inflow[t], max(maxPartitionBytesPerSecond, inflow[t])
 	}
-	fetches := min(partitions, float64(members*len(s.Clusters[g.Cluster].Brokers))) // number of concurrent fetch requests
-	limit, longest := float64(c.PartitionFetchMax), c.FetchMaxWait.Seconds()
+	fetches := min(partitions, float64(members*len(s.Clusters[g.Cluster].Brokers))) // estimated number of fetch requests that the group has in flight at once
+	limit, maxWaitSeconds := float64(c.PartitionFetchMax), c.FetchMaxWait.Seconds()
 	if math.Ceil(partitions/fetches)*limit < float64(c.FetchMinBytes) {
-		return FetchWaitEstimate{Wait: c.FetchMaxWait, LimitsThroughput: busiest*longest > limit}
+		return FetchWaitEstimate{BrokerWaitTime: c.FetchMaxWait, LimitsThroughput: maxPartitionBytesPerSecond*maxWaitSeconds > limit}
 	}
-	return FetchWaitEstimate{Wait: time.Duration(min(longest, float64(c.FetchMinBytes)*fetches/total) * float64(time.Second))}
+	return FetchWaitEstimate{BrokerWaitTime: time.Duration(min(maxWaitSeconds, float64(c.FetchMinBytes)*fetches/totalBytesPerSecond) * float64(time.Second))}
 }
 
 // A Standby is a topic in another cluster to which a producer fails over while its primary topics

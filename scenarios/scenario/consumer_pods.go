@@ -25,11 +25,11 @@ func (g *Group) InitialPodCount() int { return g.PodCountForConsumers(g.Members)
 // MaxPods returns the largest number of pods that the group can have.
 func (g *Group) MaxPods() int { return g.PodCountForConsumers(g.MaxMembers()) }
 
-// PodOf returns the pod that runs a consumer. Pods and consumers are numbered from 0.
-func (g *Group) PodOf(consumer int) int { return consumer / g.ConsumersPerPod() }
+// PodOfConsumer returns the pod that runs a consumer. Pods and consumers are numbered from 0.
+func (g *Group) PodOfConsumer(consumer int) int { return consumer / g.ConsumersPerPod() }
 
-// ConsumersOf yields the numbers of a pod's consumers.
-func (g *Group) ConsumersOf(pod int) iter.Seq[int] {
+// ConsumersOfPod yields the numbers of a pod's consumers.
+func (g *Group) ConsumersOfPod(pod int) iter.Seq[int] {
 	return func(yield func(int) bool) {
 		for i := range g.ConsumersPerPod() {
 			if !yield(pod*g.ConsumersPerPod() + i) {

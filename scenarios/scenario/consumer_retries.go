@@ -9,7 +9,7 @@ type FailureAction uint8
 const (
 	BlockAndRetry FailureAction = iota + 1 // retry the record and hold back later records of its partition
 	SkipRecord                             // skip the failed record without processing it
-	DeadLetter                             // set the record aside for manual inspection
+	DeadLetter                             // move the failed record to a dead letter queue
 	RetryTopic                             // write the record to a retry topic that the group consumes later
 )
 
@@ -33,9 +33,9 @@ func (o FailureAction) String() string {
 type ProcessingFailures struct {
 	Share  float64         // fraction of records that fail, excluding failed service calls
 	Lasts  time.Duration   // how long a record keeps failing after its first attempt; may be Forever
-	Then   FailureAction   // action after the first failure
+	Then   FailureAction   // the consumer's action when processing a record fails for the first time
 	Pauses []time.Duration `json:",omitempty"` // backoff before each retry; if empty, all retries are immediate
-	Last   FailureAction   `json:",omitempty"` // action when the last retry fails
+	Last   FailureAction   `json:",omitempty"` // the consumer's action when the last retry of a record fails
 	Writer *Producer       `json:",omitempty"` // producer for the group's retry topic; nil if there is none
 	// Backoff is how the consumer waits between blocking retries, which depends on the
 	// application's framework. It is excluded from the scenario hash so that the hashes of stored
@@ -54,8 +54,9 @@ type Backoff uint8
 
 // Kinds of backoff.
 const (
-	// PausePartition pauses the record's partition and keeps polling the others. A failed call to
-	// a service is the exception: it is retried inside the record's processing.
+	// PausePartition pauses the failed record's partition during the backoff, while the consumer
+	// keeps polling its other partitions. Failed calls to a downstream service are an exception:
+	// the consumer retries them while it processes the record.
 	PausePartition Backoff = iota
 	// SleepBetweenPolls seeks back, sleeps on the consumer thread and then polls again, as Spring
 	// Kafka's DefaultErrorHandler does with its DefaultBackOffHandler.

@@ -10,21 +10,21 @@ type Fault struct {
 	At       time.Duration
 	Kind     FaultKind
 	Target   Target
-	Duration time.Duration // Forever if it never heals; for RollingRestart, the downtime of each broker or member (default 0)
+	Duration time.Duration // how long the fault lasts, or Forever; for RollingRestart, each node's downtime (default 0)
 	Line     int           // line number of the fault in the scenario file, for messages
 
-	Between [2][]Target   // the two sides of a NetworkPartition; optional for NetworkDelay and NetworkLoss
-	Delay   time.Duration // NetworkDelay: one-way delay added to each message
-	Jitter  time.Duration // NetworkDelay: the delay varies uniformly by ±Jitter
-	Loss    float64       // NetworkLoss: fraction of packets lost, 0..1
+	Between [2][]Target   // the two sets of nodes that a network fault separates; required only for NetworkPartition
+	Delay   time.Duration // for NetworkDelay faults, the one-way delay added to each message
+	Jitter  time.Duration // for NetworkDelay faults, the maximum uniform deviation from Delay in either direction
+	Loss    float64       // for NetworkLoss faults, the fraction of packets lost, 0..1
 	Factor  float64       // slowdown factor of slow_disk, slow_cpu and similar faults; at least 1
-	Share   float64       `json:",omitempty"` // ServiceErrors: fraction of calls that fail, 0..1
-	Pause   time.Duration // RollingRestart: time from one node's return to the next node's stop
-	Topic   int           // ConfigChange, AddPartitions: index into Spec.Topics, or -1
+	Share   float64       `json:",omitempty"` // for ServiceErrors faults, the fraction of service calls that fail, 0..1
+	Pause   time.Duration // for RollingRestart faults, the wait between one node's return and the next node's stop
+	Topic   int           // index into Spec.Topics of the topic that ConfigChange or AddPartitions changes; otherwise -1
 	Change  []ConfigChangeValue
 	// Partitions is the topic's partition count after an AddPartitions fault.
 	Partitions int `json:",omitempty"`
-	To         int `json:",omitempty"` // ClusterEvacuation: index of the cluster that producers move to
+	To         int `json:",omitempty"` // for ClusterEvacuation faults, the index of the cluster that producers move to
 	// Protocol is the rebalance protocol with which members return from a RollingRestart. Zero
 	// leaves it unchanged.
 	Protocol Protocol `json:",omitempty"`

@@ -11,7 +11,7 @@ type FaultDistribution uint8
 
 // Distributions of random faults.
 const (
-	ExponentialFaults FaultDistribution = iota // the failure rate does not depend on age
+	ExponentialFaults FaultDistribution = iota // exponential times between failures: the failure rate does not depend on age
 	WeibullFaults
 	LognormalFaults
 	TraceFileFaults // failure times come from a trace file
@@ -41,9 +41,9 @@ type FaultProcess struct {
 	MTBF        time.Duration     // mean time between failures, for exponential and Weibull faults
 	PerYear     float64           `json:",omitempty"` // failures per unit per year; used if the MTBF would overflow time.Duration (292 years)
 	Shape       float64           `json:",omitempty"` // shape parameter of the Weibull distribution
-	Median, P99 time.Duration     `json:",omitempty"` // parameters of the lognormal distribution
+	Median, P99 time.Duration     `json:",omitempty"` // median and 99th percentile of the time between failures, for lognormal faults
 	Failures    []TracedFailure   `json:",omitempty"` // the failures read from a trace file
-	Each        string            // unit that fails: broker, disk, machine, rack, cluster, controller or client; "" for a trace
+	Each        string            // type of component that fails: broker, disk, machine, rack, cluster, controller or client; "" for a trace
 	Duration    RandomDuration
 
 	// Together selects which brokers go down in one correlated failure. With the zero value, only
@@ -52,8 +52,8 @@ type FaultProcess struct {
 	// Emptied is the fraction of the affected machines that return without their data
 	// (MachineLoss).
 	Emptied float64 `json:",omitempty"`
-	// Cause briefly describes a fault that comes from a fleet preset. It is empty for faults that
-	// the scenario file lists itself.
+	// Cause briefly describes a random fault that a FailurePreset generated, such as "a disk dies".
+	// It is empty for faults that the scenario file lists itself.
 	Cause string `json:",omitempty"`
 	// Human is true if the fault is a human error, against which no replication factor protects.
 	Human bool `json:",omitempty"`
@@ -64,9 +64,9 @@ type FaultProcess struct {
 // its rack. One of the fields Brokers, Share and Copies determines their number.
 type CorrelatedFailure struct {
 	Brokers int           // fixed number of affected brokers
-	Share   float64       // probability that each broker is affected
-	Copies  bool          // affects all brokers with a replica of one partition
-	Within  time.Duration // time from the first to the last failure; 0 means simultaneous
+	Share   float64       // probability that each broker of the failing rack or cluster goes down
+	Copies  bool          // true if the failure affects all brokers that have a replica of one partition
+	Within  time.Duration // time from the first broker's failure to the last one's; 0 if they fail simultaneously
 }
 
 // Day is 24 hours.
@@ -84,8 +84,8 @@ type TracedFailure struct {
 // RandomDuration is a duration that is fixed, exponentially distributed or lognormally distributed.
 type RandomDuration struct {
 	Distribution Distribution
-	Mean         time.Duration // for fixed and exponential durations
-	Median, P99  time.Duration // for lognormal durations
+	Mean         time.Duration // mean duration, for the fixed and exponential distributions
+	Median, P99  time.Duration // median and 99th percentile of the duration, for the lognormal distribution
 }
 
 // SkippedRandomFaultsWarning is the warning for a run in which some random faults had no available
@@ -123,8 +123,9 @@ func (d *RandomDuration) MeanDowntimeNanos() float64 {
 	return float64(d.Mean)
 }
 
-// FailureUnits returns the targets that fail independently under a random fault.
-func (s *Spec) FailureUnits(f *Fault) []Target {
+// IndependentFailureTargets returns one target for each component, such as a broker or a rack, that
+// the random fault f can affect. These components fail independently of each other.
+func (s *Spec) IndependentFailureTargets(f *Fault) []Target {
 	var units []Target
 	for i := range s.Clusters {
 		if f.Target.Kind == TargetCluster && f.Target.Cluster != i {
@@ -134,15 +135,15 @@ func (s *Spec) FailureUnits(f *Fault) []Target {
 			units = append(units, s.clientTargets(f.Kind, i)...)
 			continue
 		}
-		units = append(units, s.Clusters[i].failureUnits(f.Process.Each, i)...)
+		units = append(units, s.Clusters[i].independentFailureTargets(f.Process.Each, i)...)
 	}
 	return units
 }
 
-// failureUnits returns one target for each component of the given type in the cluster, such as each
+// independentFailureTargets returns one target for each component of the given type in the cluster, such as each
 // broker or each rack. A broker has one disk and one machine, so the broker's target represents
 // both.
-func (c *Cluster) failureUnits(unitType string, clusterIndex int) []Target {
+func (c *Cluster) independentFailureTargets(unitType string, clusterIndex int) []Target {
 	var units []Target
 	switch unitType {
 	case "broker", "disk", "machine":
@@ -207,7 +208,7 @@ func (s *Spec) FailuresPerYear(f *Fault) float64 {
 	if p.Duration.Mean == Forever {
 		downtime = 0
 	}
-	return float64(len(s.FailureUnits(f))) * float64(Year) / (p.MeanUptimeNanos() + downtime)
+	return float64(len(s.IndependentFailureTargets(f))) * float64(Year) / (p.MeanUptimeNanos() + downtime)
 }
 
 // YearsFlagHint ends a warning by suggesting the --years flag. Warnings with this suffix do not

@@ -23,13 +23,14 @@ type ReplicaMove struct {
 	Throttle unit.ByteRate
 	Topics   []int         // indexes of the topics to move, ascending; nil means all (for RemoveBroker, internal topics too)
 	Onto     []int         // IDs of the brokers that host the topics after the move, ascending; nil for ReplaceBroker
-	Fill     []int         // the subset of Onto that takes over replicas from other brokers
-	Away     time.Duration // ReplaceBroker: downtime until the new machine starts
+	Fill     []int         // IDs of the brokers, a subset of Onto, that take over replicas from other brokers
+	Away     time.Duration // for ReplaceBroker faults, the downtime until the new machine starts
 }
 
-// MovesReplicas reports whether faults of this kind have a ReplicaMove.
+// MovesReplicas reports whether faults of this kind copy replicas between brokers, as a
+// reassignment does. Such faults have their parameters in Fault.Move.
 func (k FaultKind) MovesReplicas() bool {
-	return slices.Contains(k.Traits().Syntax.OptionalKeys, "throttle")
+	return slices.Contains(k.Traits().YAMLSyntax.OptionalKeys, "throttle")
 }
 
 // HasReplicaMoves reports whether a fault or an operator in the scenario may copy replicas between
@@ -80,7 +81,7 @@ func Reassignments[B moves.BrokerID](s *Spec, cluster int, assignment [][]B, top
 // PlanReassignment returns the replicas of each partition after a fault that moves replicas, with
 // nil for partitions that do not move.
 func PlanReassignment[B moves.BrokerID](s *Spec, f *Fault, assignment [][]B, topics []int) [][]B {
-	request := moves.Request{TargetBrokers: f.Move.Onto, BrokersToFill: f.Move.Fill}
+	request := moves.ReassignmentRequest{TargetBrokers: f.Move.Onto, BrokersToFill: f.Move.Fill}
 	for _, b := range s.Clusters[f.Target.Cluster].Brokers {
 		request.RackByBroker = append(request.RackByBroker, b.Rack)
 	}

@@ -19,19 +19,19 @@ const (
 	TargetEachBroker // targets every broker
 	TargetClients
 	TargetService
-	TargetConsumerNode // the node on which a group member runs
+	TargetConsumerNode // the Kubernetes node on which a consumer group member runs
 )
 
 // A Target selects what a fault affects. It is resolved when the fault begins.
 type Target struct {
 	Kind      TargetKind
 	Cluster   int
-	Node      int // broker ID from 1, controller ID from 101, or member number from 1 (0 for all of Group)
+	Node      int // targeted broker ID (from 1), controller ID (from 101) or group member number (from 1; 0 for all)
 	Topic     int
 	Partition int
 	Group     int
-	Producer  int // index into Spec.Producers; Node is the instance from 1, or 0 for all
-	Service   int `json:",omitempty"` // index into Spec.Services; Node is the instance from 1, or 0 for all
+	Producer  int // index into Spec.Producers of the targeted producer; Node selects its instance (0 for all)
+	Service   int `json:",omitempty"` // index into Spec.Services of the targeted service; Node selects its instance (0 for all)
 	Rack      string
 	// OneCluster is true if a TargetClients target covers only the clients of Cluster instead of
 	// all clients. It is excluded from the scenario hash so that the hashes of stored scenarios do

@@ -48,9 +48,9 @@ const (
 // A FailurePreset expands to all random faults of a cluster, both hardware failures and human
 // errors. The fleet key of a scenario file selects it.
 type FailurePreset struct {
-	MachineKind MachineKind
-	RateLevel   FailureRateLevel
-	SourceLine  int // line number of the fleet key in the scenario file, for messages
+	MachineKind      MachineKind
+	FailureRateLevel FailureRateLevel
+	SourceLine       int // line number of the fleet key in the scenario file, for messages
 }
 
 // HasFailurePreset reports whether any cluster takes its random faults from a preset (the fleet
@@ -59,15 +59,15 @@ func (s *Spec) HasFailurePreset() bool {
 	return slices.ContainsFunc(s.Clusters, func(c Cluster) bool { return c.Fleet.MachineKind != 0 })
 }
 
-// WithFailureRates returns the scenario with its failure presets set to the low, likely or high
-// estimate r. It returns s itself if no cluster has a preset. The result has the same hash as a
-// scenario file that specifies r.
+// WithFailureRates returns a copy of the scenario whose failure presets use the estimate r (low,
+// likely or high) of the failure rates. It returns s itself if no cluster has a preset. The copy
+// has the same hash as a scenario file that specifies r.
 func (s *Spec) WithFailureRates(r FailureRateLevel) *Spec {
 	return s.withFailurePresets(func(c *Cluster) FailurePreset {
 		if c.Fleet.MachineKind == 0 {
 			return FailurePreset{}
 		}
-		return FailurePreset{MachineKind: c.Fleet.MachineKind, RateLevel: r, SourceLine: c.Fleet.SourceLine}
+		return FailurePreset{MachineKind: c.Fleet.MachineKind, FailureRateLevel: r, SourceLine: c.Fleet.SourceLine}
 	})
 }
 
@@ -78,7 +78,7 @@ func (s *Spec) WithDefaultFailurePreset() *Spec {
 		return s
 	}
 	return s.withFailurePresets(func(c *Cluster) FailurePreset {
-		return FailurePreset{MachineKind: c.Brokers[0].Hardware.machineKind(), RateLevel: LikelyFailureRates}
+		return FailurePreset{MachineKind: c.Brokers[0].Hardware.machineKind(), FailureRateLevel: LikelyFailureRates}
 	})
 }
 
@@ -120,7 +120,7 @@ func (h *Hardware) machineKind() MachineKind {
 // ReReplicationRate returns the rate at which a broker copies missed or lost data from other
 // replicas, according to the cluster's failure preset. It returns 0 if the cluster has no preset.
 func (c *Cluster) ReReplicationRate() unit.ByteRate {
-	switch rates := c.Fleet.RateLevel - LowFailureRates; c.Fleet.MachineKind {
+	switch rates := c.Fleet.FailureRateLevel - LowFailureRates; c.Fleet.MachineKind {
 	case AWSNVMe:
 		return reReplicationRatesByDiskType().nvme[rates]
 	case AWSEBS:
@@ -153,14 +153,14 @@ func (s *Spec) FailurePresetFaults(cluster int) []Fault {
 // randomFaults returns the random faults of a failure mode: one fault, or two if some of the failures are
 // more severe than the rest.
 func (m *failureMode) randomFaults(c *Cluster) []Fault {
-	level := c.Fleet.RateLevel - LowFailureRates
+	level := c.Fleet.FailureRateLevel - LowFailureRates
 	typical := FaultProcess{
-		PerYear: m.failuresPerYear[level], Each: m.failureUnit, Duration: RandomDuration{Distribution: LognormalDistribution, Median: m.downtime.median, P99: m.downtime.p99},
-		Together: m.correlation, Emptied: m.dataLossBrokerFraction[level], Cause: m.cause, Human: m.isHumanError,
+		PerYear: m.failuresPerYear[level], Each: m.failingComponentType, Duration: RandomDuration{Distribution: LognormalDistribution, Median: m.downtime.median, P99: m.downtime.p99},
+		Together: m.correlatedFailure, Emptied: m.dataLossBrokerFraction[level], Cause: m.causeDescription, Human: m.isHumanError,
 	}
 	typical.Together.Share = m.affectedBrokerFraction[level]
 	kind, severe := m.faultKind, typical
-	if m.failureUnit == "rack" && len(c.AllRacks()) == 0 { // without racks, all brokers count as one rack
+	if m.failingComponentType == "rack" && len(c.AllRacks()) == 0 { // A cluster without racks counts as a single rack.
 		typical.Each, severe.Each = "cluster", "cluster"
 		if kind == RackLoss {
 			kind = MachineLoss
@@ -169,7 +169,7 @@ func (m *failureMode) randomFaults(c *Cluster) []Fault {
 	switch {
 	case m.hasCorrelatedBursts && len(c.Racks()) < len(c.Brokers):
 		typical.PerYear *= 1 - correlatedFailureFraction
-		severe.PerYear *= correlatedFailureFraction / 2 // each correlated burst consists of two failures
+		severe.PerYear *= correlatedFailureFraction / 2 // Halve the rate, because each correlated burst contains two failures.
 		severe.Together = CorrelatedFailure{Brokers: 2, Within: correlatedFailureWindow}
 		return []Fault{{Kind: kind, Process: &typical}, {Kind: kind, Process: &severe}}
 	case m.totalDataLossProbability > 0:

@@ -15,18 +15,18 @@ type lowLikelyHighEstimates [3]float64
 // rates and their sources. docs/failure-rates.md lists all failure modes and their sources.
 type failureMode struct {
 	machineKinds             []MachineKind
-	cause                    string
-	failureUnit              string // the unit that fails independently, such as "broker" or "rack"
+	causeDescription         string
+	failingComponentType     string // type of component that fails independently, such as "broker" or "rack"
 	faultKind                FaultKind
-	failuresPerYear          lowLikelyHighEstimates // annual failure rate of each broker, rack or other failureUnit
+	failuresPerYear          lowLikelyHighEstimates // annual failure rate of each component, such as each broker or rack
 	downtime                 downtimeDistribution
-	correlation              CorrelatedFailure
-	affectedBrokerFraction   lowLikelyHighEstimates // fraction of a rack's or cluster's brokers that fail; 0 if the correlation field applies
+	correlatedFailure        CorrelatedFailure
+	affectedBrokerFraction   lowLikelyHighEstimates // fraction of a rack's or cluster's brokers that fail; 0 if correlatedFailure selects them
 	dataLossBrokerFraction   lowLikelyHighEstimates // fraction of affected brokers that return without their data
 	totalDataLossProbability float64                // fraction of events in which all affected brokers lose their data
-	hasCorrelatedBursts      bool                   // some failures affect two machines of one rack
+	hasCorrelatedBursts      bool                   // true if some failures affect two machines of one rack in quick succession
 	isHumanError             bool
-	evidence                 evidenceLevel
+	rateEvidenceLevel        evidenceLevel
 	citations                string // sources of the rates; docs/failure-rates.md has links for the [bracketed] names
 }
 
@@ -39,7 +39,7 @@ type evidenceLevel string
 const (
 	evidencePublished        evidenceLevel = "published" // the rate was published by the system's vendor or operator
 	evidenceQuotedSecondhand evidenceLevel = "quoted"    // the rate comes from a paper, as quoted by other authors
-	evidenceEstimated        evidenceLevel = "judgement" // interpolated between published figures, or estimated without any
+	evidenceEstimated        evidenceLevel = "judgement" // the rate was interpolated between published figures, or estimated without data
 )
 
 func annualRatesFromMTBFHours(low, likely, high float64) lowLikelyHighEstimates {
@@ -70,12 +70,12 @@ func failureModes() []failureMode {
 func processFailureModes() []failureMode {
 	return []failureMode{
 		{
-			machineKinds: []MachineKind{AWSNVMe, AWSEBS, OnPremisesHDD}, cause: "a process crashes", failureUnit: "broker", faultKind: BrokerCrash, failuresPerYear: annualRatesFromMTBFHours(17_500, 4_400, 1_000),
-			downtime: downtimeDistribution{2 * time.Minute, 15 * time.Minute}, evidence: evidenceEstimated, citations: "unpublished; servers fail 0.6 ([Dean]) to 2.8 times ([Ford]); back: [Strimzi], [MSK]",
+			machineKinds: []MachineKind{AWSNVMe, AWSEBS, OnPremisesHDD}, causeDescription: "a process crashes", failingComponentType: "broker", faultKind: BrokerCrash, failuresPerYear: annualRatesFromMTBFHours(17_500, 4_400, 1_000),
+			downtime: downtimeDistribution{2 * time.Minute, 15 * time.Minute}, rateEvidenceLevel: evidenceEstimated, citations: "unpublished; servers fail 0.6 ([Dean]) to 2.8 times ([Ford]); back: [Strimzi], [MSK]",
 		},
 		{
-			machineKinds: []MachineKind{AWSNVMe, AWSEBS, OnPremisesHDD}, cause: "a broker freezes", failureUnit: "broker", faultKind: BrokerPause, failuresPerYear: annualRatesFromMTBFHours(88_000, 17_500, 2_200),
-			downtime: downtimeDistribution{20 * time.Second, 5 * time.Minute}, evidence: evidenceEstimated, citations: "unpublished; as often as a reboot; back: [frozen]",
+			machineKinds: []MachineKind{AWSNVMe, AWSEBS, OnPremisesHDD}, causeDescription: "a broker freezes", failingComponentType: "broker", faultKind: BrokerPause, failuresPerYear: annualRatesFromMTBFHours(88_000, 17_500, 2_200),
+			downtime: downtimeDistribution{20 * time.Second, 5 * time.Minute}, rateEvidenceLevel: evidenceEstimated, citations: "unpublished; as often as a reboot; back: [frozen]",
 		},
 	}
 }
@@ -83,24 +83,24 @@ func processFailureModes() []failureMode {
 func machineFailureModes() []failureMode {
 	return []failureMode{
 		{
-			machineKinds: []MachineKind{AWSNVMe, AWSEBS}, cause: "a machine reboots", failureUnit: "machine", faultKind: MachineLoss, failuresPerYear: annualRatesFromMTBFHours(35_000, 17_500, 4_400), hasCorrelatedBursts: true,
-			downtime: downtimeDistribution{5 * time.Minute, time.Hour}, evidence: evidenceEstimated, citations: "servers fail 0.6 ([Dean]) to 2.8 times ([Ford])",
+			machineKinds: []MachineKind{AWSNVMe, AWSEBS}, causeDescription: "a machine reboots", failingComponentType: "machine", faultKind: MachineLoss, failuresPerYear: annualRatesFromMTBFHours(35_000, 17_500, 4_400), hasCorrelatedBursts: true,
+			downtime: downtimeDistribution{5 * time.Minute, time.Hour}, rateEvidenceLevel: evidenceEstimated, citations: "servers fail 0.6 ([Dean]) to 2.8 times ([Ford])",
 		},
 		{
-			machineKinds: []MachineKind{OnPremisesHDD}, cause: "a machine reboots", failureUnit: "machine", faultKind: MachineLoss, failuresPerYear: annualRatesFromMTBFHours(17_500, 8_800, 3_100), hasCorrelatedBursts: true,
-			downtime: downtimeDistribution{15 * time.Minute, 4 * time.Hour}, evidence: evidenceEstimated, citations: "servers fail 0.6 ([Dean]) to 2.8 times ([Ford])",
+			machineKinds: []MachineKind{OnPremisesHDD}, causeDescription: "a machine reboots", failingComponentType: "machine", faultKind: MachineLoss, failuresPerYear: annualRatesFromMTBFHours(17_500, 8_800, 3_100), hasCorrelatedBursts: true,
+			downtime: downtimeDistribution{15 * time.Minute, 4 * time.Hour}, rateEvidenceLevel: evidenceEstimated, citations: "servers fail 0.6 ([Dean]) to 2.8 times ([Ford])",
 		},
 		{
-			machineKinds: []MachineKind{AWSNVMe}, cause: "a machine is gone", failureUnit: "machine", faultKind: DiskLoss, failuresPerYear: annualRatesFromMTBFHours(440_000, 88_000, 22_000), hasCorrelatedBursts: true,
-			downtime: downtimeDistribution{10 * time.Minute, 2 * time.Hour}, evidence: evidenceQuotedSecondhand, citations: "0.8 % a month at [Yahoo], more at [LinkedIn]; a new one: [Percival]",
+			machineKinds: []MachineKind{AWSNVMe}, causeDescription: "a machine is gone", failingComponentType: "machine", faultKind: DiskLoss, failuresPerYear: annualRatesFromMTBFHours(440_000, 88_000, 22_000), hasCorrelatedBursts: true,
+			downtime: downtimeDistribution{10 * time.Minute, 2 * time.Hour}, rateEvidenceLevel: evidenceQuotedSecondhand, citations: "0.8 % a month at [Yahoo], more at [LinkedIn]; a new one: [Percival]",
 		},
 		{
-			machineKinds: []MachineKind{AWSEBS}, cause: "a machine is gone", failureUnit: "machine", faultKind: MachineLoss, failuresPerYear: annualRatesFromMTBFHours(440_000, 88_000, 22_000), hasCorrelatedBursts: true,
-			downtime: downtimeDistribution{8 * time.Minute, time.Hour}, evidence: evidenceQuotedSecondhand, citations: "0.8 % a month at [Yahoo]; a new one gets its volume: [Zalando]",
+			machineKinds: []MachineKind{AWSEBS}, causeDescription: "a machine is gone", failingComponentType: "machine", faultKind: MachineLoss, failuresPerYear: annualRatesFromMTBFHours(440_000, 88_000, 22_000), hasCorrelatedBursts: true,
+			downtime: downtimeDistribution{8 * time.Minute, time.Hour}, rateEvidenceLevel: evidenceQuotedSecondhand, citations: "0.8 % a month at [Yahoo]; a new one gets its volume: [Zalando]",
 		},
 		{
-			machineKinds: []MachineKind{OnPremisesHDD}, cause: "a machine is gone", failureUnit: "machine", faultKind: DiskLoss, failuresPerYear: annualRatesFromMTBFHours(175_000, 88_000, 22_000), hasCorrelatedBursts: true,
-			downtime: downtimeDistribution{6 * time.Hour, 5 * Day}, evidence: evidenceQuotedSecondhand, citations: "0.8 % a month at [Yahoo]; back: [Los Alamos]",
+			machineKinds: []MachineKind{OnPremisesHDD}, causeDescription: "a machine is gone", failingComponentType: "machine", faultKind: DiskLoss, failuresPerYear: annualRatesFromMTBFHours(175_000, 88_000, 22_000), hasCorrelatedBursts: true,
+			downtime: downtimeDistribution{6 * time.Hour, 5 * Day}, rateEvidenceLevel: evidenceQuotedSecondhand, citations: "0.8 % a month at [Yahoo]; back: [Los Alamos]",
 		},
 	}
 }
@@ -108,16 +108,16 @@ func machineFailureModes() []failureMode {
 func diskFailureModes() []failureMode {
 	return []failureMode{
 		{
-			machineKinds: []MachineKind{AWSNVMe}, cause: "a disk dies", failureUnit: "disk", faultKind: DiskLoss, failuresPerYear: annualRatesFromPercent(0.2, 1, 2.7),
-			downtime: downtimeDistribution{10 * time.Minute, 2 * time.Hour}, evidence: evidenceEstimated, citations: "0.2 % a year at [NetApp], 1 to 2.6 % at [Google]",
+			machineKinds: []MachineKind{AWSNVMe}, causeDescription: "a disk dies", failingComponentType: "disk", faultKind: DiskLoss, failuresPerYear: annualRatesFromPercent(0.2, 1, 2.7),
+			downtime: downtimeDistribution{10 * time.Minute, 2 * time.Hour}, rateEvidenceLevel: evidenceEstimated, citations: "0.2 % a year at [NetApp], 1 to 2.6 % at [Google]",
 		},
 		{
-			machineKinds: []MachineKind{AWSEBS}, cause: "a disk dies", failureUnit: "disk", faultKind: DiskLoss, failuresPerYear: annualRatesFromPercent(0.1, 0.15, 0.5),
-			downtime: downtimeDistribution{8 * time.Minute, time.Hour}, evidence: evidencePublished, citations: "0.1 to 0.2 % a year by design: [EBS]",
+			machineKinds: []MachineKind{AWSEBS}, causeDescription: "a disk dies", failingComponentType: "disk", faultKind: DiskLoss, failuresPerYear: annualRatesFromPercent(0.1, 0.15, 0.5),
+			downtime: downtimeDistribution{8 * time.Minute, time.Hour}, rateEvidenceLevel: evidencePublished, citations: "0.1 to 0.2 % a year by design: [EBS]",
 		},
 		{
-			machineKinds: []MachineKind{OnPremisesHDD}, cause: "a disk dies", failureUnit: "disk", faultKind: DiskLoss, failuresPerYear: annualRatesFromPercent(0.5, 1.4, 6.3),
-			downtime: downtimeDistribution{6 * time.Hour, 5 * Day}, evidence: evidenceQuotedSecondhand, citations: "1.36 % a year, the worst model 6.3 %: [Backblaze]",
+			machineKinds: []MachineKind{OnPremisesHDD}, causeDescription: "a disk dies", failingComponentType: "disk", faultKind: DiskLoss, failuresPerYear: annualRatesFromPercent(0.5, 1.4, 6.3),
+			downtime: downtimeDistribution{6 * time.Hour, 5 * Day}, rateEvidenceLevel: evidenceQuotedSecondhand, citations: "1.36 % a year, the worst model 6.3 %: [Backblaze]",
 		},
 	}
 }
@@ -125,23 +125,23 @@ func diskFailureModes() []failureMode {
 func outageFailureModes() []failureMode {
 	return []failureMode{
 		{
-			machineKinds: []MachineKind{OnPremisesHDD}, cause: "a rack is out", failureUnit: "rack", faultKind: RackLoss, failuresPerYear: lowLikelyHighEstimates{0.1, 0.2, 0.7},
-			downtime: downtimeDistribution{150 * time.Minute, 6 * time.Hour}, evidence: evidenceEstimated, citations: "once in 10 years ([Ford]) to 0.7 a year, for 1 to 6 h ([Dean])",
+			machineKinds: []MachineKind{OnPremisesHDD}, causeDescription: "a rack is out", failingComponentType: "rack", faultKind: RackLoss, failuresPerYear: lowLikelyHighEstimates{0.1, 0.2, 0.7},
+			downtime: downtimeDistribution{150 * time.Minute, 6 * time.Hour}, rateEvidenceLevel: evidenceEstimated, citations: "once in 10 years ([Ford]) to 0.7 a year, for 1 to 6 h ([Dean])",
 		},
 		{
-			machineKinds: []MachineKind{AWSNVMe}, cause: "a zone is out", failureUnit: "rack", faultKind: MachineLoss, failuresPerYear: lowLikelyHighEstimates{0.005, 0.03, 0.1}, totalDataLossProbability: 0.05,
+			machineKinds: []MachineKind{AWSNVMe}, causeDescription: "a zone is out", failingComponentType: "rack", faultKind: MachineLoss, failuresPerYear: lowLikelyHighEstimates{0.005, 0.03, 0.1}, totalDataLossProbability: 0.05,
 			affectedBrokerFraction: lowLikelyHighEstimates{0.1, 0.5, 1}, dataLossBrokerFraction: lowLikelyHighEstimates{0.005, 0.01, 0.1},
-			downtime: downtimeDistribution{282 * time.Minute, Day}, evidence: evidenceEstimated, citations: "what became known, as [2011], [2016], [2021]; not back: [Yahoo], [Netflix]",
+			downtime: downtimeDistribution{282 * time.Minute, Day}, rateEvidenceLevel: evidenceEstimated, citations: "what became known, as [2011], [2016], [2021]; not back: [Yahoo], [Netflix]",
 		},
 		{
-			machineKinds: []MachineKind{AWSEBS}, cause: "a zone is out", failureUnit: "rack", faultKind: MachineLoss, failuresPerYear: lowLikelyHighEstimates{0.005, 0.03, 0.1}, totalDataLossProbability: 0.05,
+			machineKinds: []MachineKind{AWSEBS}, causeDescription: "a zone is out", failingComponentType: "rack", faultKind: MachineLoss, failuresPerYear: lowLikelyHighEstimates{0.005, 0.03, 0.1}, totalDataLossProbability: 0.05,
 			affectedBrokerFraction: lowLikelyHighEstimates{0.1, 0.5, 1}, dataLossBrokerFraction: lowLikelyHighEstimates{0.001, 0.005, 0.02},
-			downtime: downtimeDistribution{282 * time.Minute, Day}, evidence: evidenceEstimated, citations: "what became known, as [2011], [2016], [2021]",
+			downtime: downtimeDistribution{282 * time.Minute, Day}, rateEvidenceLevel: evidenceEstimated, citations: "what became known, as [2011], [2016], [2021]",
 		},
 		{
-			machineKinds: []MachineKind{OnPremisesHDD}, cause: "the room is out", failureUnit: "cluster", faultKind: MachineLoss, failuresPerYear: lowLikelyHighEstimates{0.05, 0.3, 1},
+			machineKinds: []MachineKind{OnPremisesHDD}, causeDescription: "the room is out", failingComponentType: "cluster", faultKind: MachineLoss, failuresPerYear: lowLikelyHighEstimates{0.05, 0.3, 1},
 			affectedBrokerFraction: lowLikelyHighEstimates{1, 1, 1}, dataLossBrokerFraction: lowLikelyHighEstimates{0.005, 0.01, 0.01},
-			downtime: downtimeDistribution{6 * time.Hour, 60 * time.Hour}, evidence: evidenceEstimated, citations: "power once a year, heat every other year: [Dean]; not back: [Yahoo]",
+			downtime: downtimeDistribution{6 * time.Hour, 60 * time.Hour}, rateEvidenceLevel: evidenceEstimated, citations: "power once a year, heat every other year: [Dean]; not back: [Yahoo]",
 		},
 	}
 }
@@ -149,22 +149,22 @@ func outageFailureModes() []failureMode {
 func operationalFailureModes() []failureMode {
 	return []failureMode{
 		{
-			machineKinds: []MachineKind{AWSNVMe, AWSEBS}, cause: "a planned restart", failureUnit: "broker", faultKind: BrokerStop, failuresPerYear: annualRatesFromMonthlyRates(0.3, 2, 8),
-			downtime: downtimeDistribution{2 * time.Minute, 15 * time.Minute}, evidence: evidenceEstimated, citations: "machines live 21 days at most on [EKS]; back: [Strimzi], [MSK]",
+			machineKinds: []MachineKind{AWSNVMe, AWSEBS}, causeDescription: "a planned restart", failingComponentType: "broker", faultKind: BrokerStop, failuresPerYear: annualRatesFromMonthlyRates(0.3, 2, 8),
+			downtime: downtimeDistribution{2 * time.Minute, 15 * time.Minute}, rateEvidenceLevel: evidenceEstimated, citations: "machines live 21 days at most on [EKS]; back: [Strimzi], [MSK]",
 		},
 		{
-			machineKinds: []MachineKind{OnPremisesHDD}, cause: "a planned restart", failureUnit: "broker", faultKind: BrokerStop, failuresPerYear: annualRatesFromMonthlyRates(0.3, 1, 4),
-			downtime: downtimeDistribution{2 * time.Minute, 15 * time.Minute}, evidence: evidenceEstimated, citations: "less often than in a cloud; back: [Strimzi], [MSK]",
+			machineKinds: []MachineKind{OnPremisesHDD}, causeDescription: "a planned restart", failingComponentType: "broker", faultKind: BrokerStop, failuresPerYear: annualRatesFromMonthlyRates(0.3, 1, 4),
+			downtime: downtimeDistribution{2 * time.Minute, 15 * time.Minute}, rateEvidenceLevel: evidenceEstimated, citations: "less often than in a cloud; back: [Strimzi], [MSK]",
 		},
 		{
-			machineKinds: []MachineKind{AWSNVMe, AWSEBS, OnPremisesHDD}, cause: "a bad roll-out", failureUnit: "cluster", faultKind: BrokerStop, failuresPerYear: lowLikelyHighEstimates{0.1, 0.5, 2},
-			correlation: CorrelatedFailure{Brokers: 2, Within: correlatedFailureWindow},
-			downtime:    downtimeDistribution{25 * time.Minute, time.Hour}, evidence: evidenceEstimated, citations: "70 % of outages begin with a change: [SRE]",
+			machineKinds: []MachineKind{AWSNVMe, AWSEBS, OnPremisesHDD}, causeDescription: "a bad roll-out", failingComponentType: "cluster", faultKind: BrokerStop, failuresPerYear: lowLikelyHighEstimates{0.1, 0.5, 2},
+			correlatedFailure: CorrelatedFailure{Brokers: 2, Within: correlatedFailureWindow},
+			downtime:          downtimeDistribution{25 * time.Minute, time.Hour}, rateEvidenceLevel: evidenceEstimated, citations: "70 % of outages begin with a change: [SRE]",
 		},
 		{
-			machineKinds: []MachineKind{AWSNVMe, AWSEBS, OnPremisesHDD}, cause: "a mistake destroys copies", failureUnit: "cluster", faultKind: DiskLoss, failuresPerYear: lowLikelyHighEstimates{0.0005, 0.003, 0.02}, isHumanError: true,
-			correlation: CorrelatedFailure{Copies: true, Within: correlatedFailureWindow},
-			downtime:    downtimeDistribution{10 * time.Minute, 2 * time.Hour}, evidence: evidenceEstimated, citations: "it has happened ([Honeycomb])",
+			machineKinds: []MachineKind{AWSNVMe, AWSEBS, OnPremisesHDD}, causeDescription: "a mistake destroys copies", failingComponentType: "cluster", faultKind: DiskLoss, failuresPerYear: lowLikelyHighEstimates{0.0005, 0.003, 0.02}, isHumanError: true,
+			correlatedFailure: CorrelatedFailure{Copies: true, Within: correlatedFailureWindow},
+			downtime:          downtimeDistribution{10 * time.Minute, 2 * time.Hour}, rateEvidenceLevel: evidenceEstimated, citations: "it has happened ([Honeycomb])",
 		},
 	}
 }
@@ -184,7 +184,7 @@ func reReplicationRatesByDiskType() (rates struct{ nvme, ebs, hdd [3]unit.ByteRa
 func DataLossesPerYear(m MachineKind) float64 {
 	sum := 0.0
 	for _, row := range failureModes() {
-		if row.faultKind == DiskLoss && slices.Contains(row.machineKinds, m) && (row.failureUnit == "machine" || row.failureUnit == "disk") {
+		if row.faultKind == DiskLoss && slices.Contains(row.machineKinds, m) && (row.failingComponentType == "machine" || row.failingComponentType == "disk") {
 			sum += row.failuresPerYear[LikelyFailureRates-1]
 		}
 	}

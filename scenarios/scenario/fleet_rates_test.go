@@ -61,7 +61,7 @@ func failureModeMarkdownTable() string {
 			where = strings.Join(names, ", ")
 		}
 		fmt.Fprintf(&b, "| %s | %s | %s, each %s | %s | %s, %s | %s: %s |\n",
-			r.cause, where, formatEstimates(r.failuresPerYear), r.failureUnit, r.describeEffect(), formatRoughDuration(r.downtime.median), formatRoughDuration(r.downtime.p99), r.evidence, r.citations)
+			r.causeDescription, where, formatEstimates(r.failuresPerYear), r.failingComponentType, r.describeEffect(), formatRoughDuration(r.downtime.median), formatRoughDuration(r.downtime.p99), r.rateEvidenceLevel, r.citations)
 	}
 	return b.String()
 }
@@ -72,10 +72,10 @@ func (m *failureMode) describeEffect() string {
 	if m.affectedBrokerFraction != (lowLikelyHighEstimates{}) && m.affectedBrokerFraction != (lowLikelyHighEstimates{1, 1, 1}) {
 		effect += " of " + formatEstimates(toPercent(m.affectedBrokerFraction)) + " % of the brokers"
 	}
-	if m.correlation.Brokers > 0 {
-		effect += fmt.Sprintf(" of %d brokers", m.correlation.Brokers)
+	if m.correlatedFailure.Brokers > 0 {
+		effect += fmt.Sprintf(" of %d brokers", m.correlatedFailure.Brokers)
 	}
-	if m.correlation.Copies {
+	if m.correlatedFailure.Copies {
 		effect += " of all that hold one partition"
 	}
 	if m.dataLossBrokerFraction != (lowLikelyHighEstimates{}) {
@@ -96,7 +96,7 @@ func reReplicationRateMarkdownTable() string {
 	for _, m := range AllMachineKinds() {
 		fmt.Fprintf(&b, "| `%s` |", m.Name())
 		for rates := LowFailureRates; rates <= HighFailureRates; rates++ {
-			c := Cluster{Fleet: FailurePreset{MachineKind: m, RateLevel: rates}}
+			c := Cluster{Fleet: FailurePreset{MachineKind: m, FailureRateLevel: rates}}
 			fmt.Fprintf(&b, " %g MB/s |", float64(c.ReReplicationRate())/1e6)
 		}
 		b.WriteString("\n")

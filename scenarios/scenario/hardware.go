@@ -14,16 +14,16 @@ type Hardware struct {
 	Speed         float64       // core speed relative to an AWS m5 instance
 	NetworkBase   unit.ByteRate // sustained bandwidth in each direction
 	NetworkBurst  unit.ByteRate // burst bandwidth in each direction; equals NetworkBase if the machine cannot burst
-	NetworkCredit time.Duration // how long a full credit bucket lasts at NetworkBurst; 0 without bursting
+	NetworkCredit time.Duration // how long a full bucket of burst credits sustains NetworkBurst; 0 if the machine cannot burst
 	RTTSameRack   Latency
 	RTTCrossRack  Latency
 	DiskWrite     unit.ByteRate
 	DiskRead      unit.ByteRate
 	DiskBurst     unit.ByteRate // burst write rate (gp2, EBS); equals DiskWrite if the disk cannot burst
 	DiskCredit    time.Duration
-	DiskShared    bool    // all brokers share one disk, as containers on one machine do
-	NetworkShared bool    // all brokers share one network link
-	CPUShared     bool    // all brokers share one set of cores
+	DiskShared    bool    // true if all brokers share one disk, as containers on one machine do
+	NetworkShared bool    // true if all brokers share one network link
+	CPUShared     bool    // true if all brokers share one set of CPU cores
 	Fsync         Latency // latency of one fdatasync call
 	DiskSeek      time.Duration
 	CPUPerMB      time.Duration // vCPU time per 10^6 bytes transferred, at this machine's speed
@@ -33,7 +33,7 @@ type Hardware struct {
 	Wakeup        Latency       // scheduling delay from work becoming ready until a waiting thread starts it
 	ClientDelay   Latency       // delay inside a client to send a request, or to hand a response to the caller
 	ClientCPU     time.Duration // vCPU time per request of a client that shares the brokers' machine; 0 if clients run elsewhere
-	JavaClientCPU time.Duration `json:",omitzero"` // ClientCPU for the Java client; 0 means equal to ClientCPU
+	JavaClientCPU time.Duration `json:",omitzero"` // vCPU time per request of a Java client on the brokers' machine; 0 means ClientCPU applies
 	ReplicaDelay  Latency       // a replica fetcher's delay from a response to its next fetch, excluding CPU time
 	MetadataApply Latency       // time from a metadata record's arrival until the broker applies it
 	GCEvery       Latency       `json:",omitzero"` // vCPU time that a broker uses between garbage collections; 0 means no GC
@@ -42,7 +42,7 @@ type Hardware struct {
 	RecoveryRate  unit.ByteRate // log recovery rate per thread
 	CleanLoad     Latency       // broker startup time after a clean shutdown, until it can be unfenced; sampled at each start
 	PricePerHour  float64       // machine price in USD per hour
-	Disk          unit.Bytes    `json:",omitempty"` // capacity of a broker's log directory; 0 means unknown and never full
+	Disk          unit.Bytes    `json:",omitempty"` // capacity of a broker's log directory; 0 means unknown, and the disk never fills up
 }
 
 // Latency is a lognormal delay given by its median and 99th percentile.

@@ -51,13 +51,13 @@ func HardwareNames() []string {
 // m7g.xlarge profile.
 const (
 	gp3BaselineThroughput = 125 * unit.ByteRate(unit.MiB)
-	volumePricePerHour    = 1024 * 0.08 / (30 * 24) // USD per hour for a 1 TiB gp3 volume
+	gp3VolumePricePerHour = 1024 * 0.08 / (30 * 24) // USD per hour for a 1 TiB gp3 volume
 )
 
-// catalogHardware builds the profile of an instance type in the AWS catalog and reports whether the
+// hardwareFromAWSCatalog builds the profile of an instance type in the AWS catalog and reports whether the
 // name exists. Figures that the catalog lacks, mainly latencies, come from a measured machine with
 // the same kind of disks.
-func catalogHardware(name string) (*Hardware, bool) {
+func hardwareFromAWSCatalog(name string) (*Hardware, bool) {
 	machines := catalogMachines()
 	i := slices.IndexFunc(machines, func(m catalogMachine) bool { return m.Name == name })
 	if i < 0 {
@@ -83,8 +83,8 @@ func catalogHardware(name string) (*Hardware, bool) {
 	if m.EBSBandwidth == "" {
 		settings = append(settings, Setting{Name: "disk_write", Value: m.DiskWrite}, Setting{Name: "disk_read", Value: m.DiskRead})
 	} else {
-		settings = append(settings, m.volumeSettings()...)
-		h.PricePerHour += volumePricePerHour
+		settings = append(settings, m.ebsVolumeDiskSettings()...)
+		h.PricePerHour += gp3VolumePricePerHour
 	}
 	if problems := append(applyHardwareSettings(h, settings), hardwareConflicts(h, nil)...); len(problems) > 0 {
 		panic("scenario: machine " + name + " of the catalogue: " + problems[0].Message)
@@ -92,9 +92,9 @@ func catalogHardware(name string) (*Hardware, bool) {
 	return h, true
 }
 
-// volumeSettings returns the disk settings of an EBS volume, limited by the instance's EBS
+// ebsVolumeDiskSettings returns the disk settings of an EBS volume, limited by the instance's EBS
 // bandwidth. The burst bandwidth is available for 30 minutes a day.
-func (m *catalogMachine) volumeSettings() []Setting {
+func (m *catalogMachine) ebsVolumeDiskSettings() []Setting {
 	rate := func(text string) unit.ByteRate {
 		v, err := quantity.ParseThroughput(text)
 		if err != nil {

@@ -25,9 +25,9 @@ func HardwareSource(name string) ([]byte, bool) {
 		return nil, false
 	}
 	text, err := hardware.ProfileYAML(h.Name)
-	if err != nil { // instance types from the AWS catalog have no profile file
+	if err != nil { // Generate the YAML, because instance types from the AWS catalog have no profile file.
 		var out bytes.Buffer
-		_ = WriteHardware(&out, h, nil) // writing to a buffer cannot fail
+		_ = WriteHardware(&out, h, nil) // Ignore the error, because writing to a buffer cannot fail.
 		text = out.Bytes()
 	}
 	return text, true
@@ -37,7 +37,7 @@ func HardwareSource(name string) ([]byte, bool) {
 // contradict each other. It returns the same messages as for a file.
 func (h *Hardware) Validate() []Problem {
 	scratch := *h
-	problems := applyHardwareSettings(&scratch, h.settings())
+	problems := applyHardwareSettings(&scratch, h.profileFileSettings())
 	return append(problems, hardwareConflicts(h, nil)...)
 }
 
@@ -47,7 +47,7 @@ func (h *Hardware) Validate() []Problem {
 // file name.
 func WriteHardware(w io.Writer, h *Hardware, notes map[string]string) error {
 	var out strings.Builder
-	for _, s := range h.settings() {
+	for _, s := range h.profileFileSettings() {
 		line := s.Name + ": " + s.Value
 		if note := notes[s.Name]; note != "" {
 			line = fmt.Sprintf("%-30s # %s", line, note)
@@ -58,8 +58,8 @@ func WriteHardware(w io.Writer, h *Hardware, notes map[string]string) error {
 	return err
 }
 
-// settings returns the profile's figures as the keys and values of a profile file.
-func (h *Hardware) settings() []Setting {
+// profileFileSettings returns the profile's figures as the keys and values of a profile file.
+func (h *Hardware) profileFileSettings() []Setting {
 	var all []Setting
 	add := func(name, value string) { all = append(all, Setting{Name: name, Value: value}) }
 	latency := func(name string, l Latency) {
@@ -154,7 +154,7 @@ func formatProfileBytes(b unit.Bytes) string {
 // of h.
 func (s *Spec) WithHardware(h *Hardware) *Spec {
 	profile := *h
-	if profile.Disk == 0 { // calibration does not measure the disk size
+	if profile.Disk == 0 { // Keep the scenario's disk size, because a calibrated hardware profile has none.
 		profile.Disk = s.Clusters[0].Brokers[0].Hardware.Disk
 	}
 	changed := *s

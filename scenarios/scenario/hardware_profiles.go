@@ -21,7 +21,7 @@ func HardwareByName(name string) (*Hardware, bool) {
 		name = "m5.large-gp3"
 	}
 	if !slices.Contains(hardware.ProfileNames(), name) {
-		return catalogHardware(name)
+		return hardwareFromAWSCatalog(name)
 	}
 	return mustReadHardware(name), true
 }
@@ -38,7 +38,7 @@ func mustReadHardware(name string) *Hardware {
 		panic("scenario: hardware profile " + name + ": " + err.Error())
 	}
 	h := Hardware{Name: name}
-	problems := applyHardwareSettings(&h, hardwareSettings(entries))
+	problems := applyHardwareSettings(&h, hardwareSettingsFromYAML(entries))
 	problems = append(problems, hardwareConflicts(&h, nil)...)
 	if len(problems) > 0 {
 		panic("scenario: hardware profile " + name + ": " + problems[0].Message)
@@ -46,7 +46,7 @@ func mustReadHardware(name string) *Hardware {
 	return &h
 }
 
-func hardwareSettings(entries yaml.MapSlice) []Setting {
+func hardwareSettingsFromYAML(entries yaml.MapSlice) []Setting {
 	var settings []Setting
 	for _, entry := range entries {
 		if name := fmt.Sprint(entry.Key); name != CalibrationNotesKey {

@@ -60,7 +60,7 @@ func TestBuiltInHardwareProfilesSetAllRequiredFields(t *testing.T) {
 	if a, b := mustReadHardware("container"), mustReadHardware("container"); a == b {
 		t.Error("two callers got the same profile")
 	}
-	if got := hardwareSettings(nil); got != nil {
+	if got := hardwareSettingsFromYAML(nil); got != nil {
 		t.Errorf("an empty profile has the settings %v", got)
 	}
 }
@@ -74,7 +74,7 @@ func TestInlineHardwareOverridesBaseProfile(t *testing.T) {
 	want.Name, want.Cores, want.DiskShared = "i3en.2xlarge, changed", 4, true
 	want.DiskWrite, want.DiskBurst = 400e6, 400e6
 	want.NetworkBase, want.NetworkBurst, want.NetworkCredit = 125e6, 125e6, 0
-	want.Fsync = Latency{200 * time.Microsecond, time.Millisecond} // the base profile's p99 is 5 times its median
+	want.Fsync = Latency{200 * time.Microsecond, time.Millisecond} // The p99 is scaled with the median, keeping the base profile's ratio of 5.
 	want.RTTSameRack = Latency{time.Millisecond, 1500 * time.Microsecond}
 	if *h != want {
 		t.Errorf("%+v\nwant %+v", *h, want)

@@ -14,9 +14,9 @@ import (
 // Upper limits for the values in a hardware profile. They are high enough for every real machine
 // and low enough to prevent overflow.
 const (
-	maxCores           = 128
-	maxThroughput      = unit.ByteRate(unit.TB)
-	maxHardwareLatency = time.Minute // upper limit for all latencies and CPU times except the startup time
+	maxCores              = 128
+	maxHardwareThroughput = unit.ByteRate(unit.TB)
+	maxHardwareLatency    = time.Minute // upper limit for all latencies and CPU times except the startup time
 	// maxStartupTime limits the time that a broker process takes to start.
 	maxStartupTime   = time.Hour
 	maxPageCacheSize = 64 * unit.TiB
@@ -118,7 +118,7 @@ const ValidThroughputRangeText = "from 1 KB/s to 1 TB/s"
 
 // IsValidThroughput reports whether v is within ValidThroughputRangeText.
 func IsValidThroughput(v unit.ByteRate) bool {
-	return v >= unit.ByteRate(unit.KB) && v <= maxThroughput
+	return v >= unit.ByteRate(unit.KB) && v <= maxHardwareThroughput
 }
 
 func durationSettingRule(name string, high time.Duration, field *time.Duration) kafkaconfig.SettingRule {

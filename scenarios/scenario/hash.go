@@ -32,10 +32,10 @@ func (s *Spec) ComputeHash() string {
 	for i := range canonical.Groups {
 		canonical.Groups[i].Settings = nil
 		omitDefaults(&canonical.Groups[i].Config, kafkaconfig.DefaultConsumerConfig(s.Groups[i].Client, s.Groups[i].Protocol))
-		canonical.Groups[i].Config.ResetRewind = 0 // a scenario cannot set this field directly
+		canonical.Groups[i].Config.ResetRewind = 0 // Exclude ResetRewind from the hash, because a scenario cannot set it directly.
 		zeroIfDefault(&canonical.Groups[i].Config.Streams, kafkaconfig.DefaultStreamsConfig())
 		if a := s.Groups[i].Autoscaler; a != nil {
-			zeroIfDefault(&canonical.Groups[i].Startup, a.Startup) // omit Startup if it only repeats the autoscaler's startup time
+			zeroIfDefault(&canonical.Groups[i].Startup, a.Startup) // Exclude Startup from the hash if it only repeats the autoscaler's startup time.
 		}
 		canonical.Groups[i].Writer = s.Groups[i].canonicalForwardProducer()
 		if state := s.Groups[i].State; state != nil {
@@ -60,8 +60,8 @@ func (s *Spec) ComputeHash() string {
 
 // canonicalClustersAndTopics returns copies of the clusters and topics in the form that is hashed.
 func (s *Spec) canonicalClustersAndTopics() (clusters []Cluster, topics []Topic) {
-	hasDiskLimit := s.HasDiskCapacityLimit() // the delay of file deletion changes a run only if a disk can fill up
-	clusters = slices.Clone(s.Clusters)      // the raw Settings are not hashed, because Config holds their parsed values
+	hasDiskLimit := s.HasDiskCapacityLimit() // File deletion delays affect results, and are hashed, only if a disk can fill up.
+	clusters = slices.Clone(s.Clusters)      // Hash copies without the raw Settings, because Config holds their parsed values.
 	for i := range clusters {
 		clusters[i].Settings = nil
 		if !hasDiskLimit {
@@ -69,7 +69,7 @@ func (s *Spec) canonicalClustersAndTopics() (clusters []Cluster, topics []Topic)
 		}
 		omitDefaults(&clusters[i].Config, kafkaconfig.DefaultBrokerConfig())
 		if slices.Equal(s.Clusters[i].ControllerRacks, s.Clusters[i].defaultControllerRacks()) {
-			clusters[i].ControllerRacks = nil // spelling out the default controller racks must not change the hash
+			clusters[i].ControllerRacks = nil // Omit default controller racks, so that listing them explicitly does not change the hash.
 		}
 	}
 	topics = slices.Clone(s.Topics)
@@ -111,7 +111,7 @@ func omitDefaults[C any](config *C, defaultConfig C) {
 		case field.Equal(defaults.Field(i)):
 			field.SetZero()
 		case field.IsZero() && field.CanInt():
-			field.SetInt(-1) // distinguish an explicit 0 from an omitted default
+			field.SetInt(-1) // Hash an explicit 0 as -1, because a zero field already means the default value.
 		}
 	}
 }

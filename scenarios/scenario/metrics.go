@@ -63,13 +63,13 @@ const (
 	// RoleDecidesVerdict marks the metrics that users rely on. They decide whether a simulation
 	// agrees with a measurement on real Kafka.
 	RoleDecidesVerdict VerificationRole = iota + 1
-	// RoleInformational marks metrics that are shown in a comparison with real Kafka but do not
-	// affect its verdict. These are utilization and cost metrics, and metrics derived from those
-	// that decide the verdict.
+	// RoleInformational marks metrics that are shown when a simulation is compared with real Kafka,
+	// but that do not affect the verdict. These are utilization and cost metrics, and metrics
+	// derived from the decisive ones.
 	//
-	// consumers.time is informational too. Without an autoscaler, its prediction is one exact
-	// number. The measured value differs from it by one 50 ms sampling interval, so the comparison
-	// would be meaningless.
+	// The metric consumers.time also has this role. Without an autoscaler, its prediction is one
+	// exact number. The measured value differs from it by one 50 ms sampling interval, so the
+	// comparison would be meaningless.
 	RoleInformational
 	// RoleNotCompared marks metrics that are left out of a comparison with real Kafka, because they
 	// have no comparable value per run.
@@ -78,14 +78,14 @@ const (
 
 // A Metric is an entry in the catalog of the metrics that a result can hold.
 type Metric struct {
-	Name        string
-	Unit        string // "records", "requests", "s", "ratio", "bytes/s", "nines", "members", "member-seconds", "node-seconds" or "" for a count of events
-	Kind        MetricKind
-	Labels      []string // labels that the name may carry, as in lag.records{group=viewing-history}
-	Direction   MetricDirection
-	Role        VerificationRole
-	Description string
-	KafkaNames  []KafkaMetricName // names of the equivalent Kafka metrics
+	Name             string
+	Unit             string // unit of the metric's values, such as "records", "s", "ratio" or "bytes/s"; "" for a count of events
+	Kind             MetricKind
+	AllowedLabels    []string // labels that may qualify the metric's name, such as group in lag.records{group=viewing-history}
+	Direction        MetricDirection
+	VerificationRole VerificationRole
+	Description      string
+	KafkaNames       []KafkaMetricName // names of the equivalent Kafka metrics
 }
 
 // A KafkaMetricName is the Prometheus name of the Kafka metric that corresponds to a kafkasim
@@ -95,18 +95,19 @@ type Metric struct {
 // kafka_server_replicamanager_underreplicatedpartitions.
 type KafkaMetricName struct {
 	Name          string // Prometheus metric name; counters omit the _total suffix
-	RequiredLabel string // label that the kafkasim metric must have; "" means unlabelled, "*" matches everything
-	IsTimeline    bool   // true for a time series, false for one value per run
-	ExportedLabel string // Kafka's name for RequiredLabel; "" keeps kafkasim's name
-	Help          string // help text; "" means the metric's Description
+	RequiredLabel string // label that a kafkasim metric needs to get this name; "" matches only unlabelled metrics, "*" matches all
+	IsTimeSeries  bool   // true for a time series, false for one value per run
+	ExportedLabel string // name under which RequiredLabel is exported to Prometheus; "" keeps kafkasim's label name
+	Help          string // Prometheus help text; if empty, the metric's Description is used
 }
 
 // MetricByName returns the metric with the given name, without labels, and reports whether it
 // exists.
 func MetricByName(name string) (Metric, bool) { return findMetric(Metrics(), name) }
 
-// TimelineMetricByName returns the metric that a timeline shows, by its name without labels. Most
-// timelines show one of Metrics.
+// TimelineMetricByName returns the metric that a time series in a result shows, and reports whether
+// it exists. The name must have no labels. It searches both Metrics and the metrics that exist only
+// as time series.
 func TimelineMetricByName(name string) (Metric, bool) {
 	return findMetric(append(timelineOnlyMetrics(), Metrics()...), name)
 }
@@ -124,7 +125,7 @@ func Metrics() []Metric {
 	return slices.Concat(recordCountMetrics(), durabilityMetrics(), latencyAndClusterMetrics(), serviceMetrics(), clusterOperationMetrics())
 }
 
-const replicaManagerPrefix = "kafka_server_replicamanager_"
+const replicaManagerMetricPrefix = "kafka_server_replicamanager_"
 
 func recordCountMetrics() []Metric {
 	const records = "records"
@@ -134,7 +135,7 @@ func recordCountMetrics() []Metric {
 		help       = "Records that brokers have taken in and acknowledged. Kafka also counts those that it took in and never acknowledged."
 	)
 	acked := []KafkaMetricName{
-		{Name: messagesIn, IsTimeline: true, Help: help},
+		{Name: messagesIn, IsTimeSeries: true, Help: help},
 		{Name: messagesIn, Help: help},
 		{Name: messagesIn, RequiredLabel: "topic", Help: help},
 		{Name: "kafka_producer_producer_metrics_record_send", RequiredLabel: "producer", ExportedLabel: "client_id", Help: "Records that a producer has sent and had acknowledged."},
@@ -193,8 +194,8 @@ func latencyAndClusterMetrics() []Metric {
 		{"under_min_isr.time", "s", GaugeMetric, partition, LessIsBetter, RoleDecidesVerdict, "partition-time with fewer replicas in sync than min.insync.replicas", nil},
 		{"elections.clean", "", CountMetric, partition, NoDirection, RoleDecidesVerdict, "a new leader from the ISR or the ELR", nil},
 		{"elections.unclean", "", CountMetric, partition, LessIsBetter, RoleDecidesVerdict, "a new leader from outside the ISR and the ELR", kafkaNames("kafka_controller_controllerstats_uncleanleaderelections")},
-		{"isr.shrinks", "", CountMetric, partition, NoDirection, RoleDecidesVerdict, "a replica left the ISR", kafkaNames(replicaManagerPrefix + "isrshrinks")},
-		{"isr.expands", "", CountMetric, partition, NoDirection, RoleDecidesVerdict, "a replica joined the ISR", kafkaNames(replicaManagerPrefix + "isrexpands")},
+		{"isr.shrinks", "", CountMetric, partition, NoDirection, RoleDecidesVerdict, "a replica left the ISR", kafkaNames(replicaManagerMetricPrefix + "isrshrinks")},
+		{"isr.expands", "", CountMetric, partition, NoDirection, RoleDecidesVerdict, "a replica joined the ISR", kafkaNames(replicaManagerMetricPrefix + "isrexpands")},
 		{"fencings", "", CountMetric, cluster, NoDirection, RoleDecidesVerdict, "a broker was fenced", nil},
 		{"leader.failover", "s", DistributionMetric, partition, LessIsBetter, RoleDecidesVerdict, "from the fault to the registration of a new leader, for each partition that needed one", nil},
 		{"lag.records", "records", DistributionMetric, group, LessIsBetter, RoleDecidesVerdict, "high watermark minus processed position, over time", nil},
@@ -249,12 +250,12 @@ func clusterOperationMetrics() []Metric {
 // whole run.
 func timelineOnlyMetrics() []Metric {
 	line := func(name, kafka, meaning string) Metric {
-		return Metric{Name: name, Kind: GaugeMetric, Description: meaning, KafkaNames: []KafkaMetricName{{Name: kafka, RequiredLabel: "*", IsTimeline: true}}}
+		return Metric{Name: name, Kind: GaugeMetric, Description: meaning, KafkaNames: []KafkaMetricName{{Name: kafka, RequiredLabel: "*", IsTimeSeries: true}}}
 	}
 	return []Metric{
 		line("leaderless", "kafka_controller_kafkacontroller_offlinepartitionscount", "partitions without a leader"),
-		line("under_replicated", replicaManagerPrefix+"underreplicatedpartitions", "partitions with fewer replicas in sync than assigned, of all brokers"),
-		line("under_min_isr", replicaManagerPrefix+"underminisrpartitioncount", "partitions with fewer replicas in sync than min.insync.replicas, of all brokers"),
-		line("leaders", replicaManagerPrefix+"leadercount", "partitions that a broker leads"),
+		line("under_replicated", replicaManagerMetricPrefix+"underreplicatedpartitions", "partitions with fewer replicas in sync than assigned, of all brokers"),
+		line("under_min_isr", replicaManagerMetricPrefix+"underminisrpartitioncount", "partitions with fewer replicas in sync than min.insync.replicas, of all brokers"),
+		line("leaders", replicaManagerMetricPrefix+"leadercount", "partitions that a broker leads"),
 	}
 }

@@ -6,7 +6,7 @@ type Objective struct {
 	Expression string // the objective as written in the file
 	Aggregate  Aggregate
 	Quantile   float64 // quantile in 0..1, for AggregateQuantile
-	Metric     string  // metric name with labels as written, such as lag.records{group=g}
+	Metric     string  // metric name with its labels, as written in the file, such as lag.records{group=g}
 	Op         ComparisonOp
 	Value      float64 // threshold in base units: seconds, bytes, ratio or records
 	// InnerOp and InnerValue are the comparison inside a probability objective
@@ -14,7 +14,7 @@ type Objective struct {
 	// 0.
 	InnerOp    ComparisonOp
 	InnerValue float64
-	Alert      *AlertObjective `json:",omitempty"` // nil if the objective is about a metric
+	Alert      *AlertObjective `json:",omitempty"` // alert that the objective tests; nil if the objective tests a metric
 }
 
 // Aggregate selects the statistic of a metric that an objective evaluates.

@@ -25,7 +25,7 @@ func RedactOverrides(overrides []Override) []Override {
 	redacted := slices.Clone(overrides)
 	for i := range redacted {
 		o := &redacted[i]
-		if _, name, inConfig := strings.Cut(o.Path, ".config."); inConfig && diag.IsSecret(name) {
+		if _, name, inConfig := strings.Cut(o.Path, ".config."); inConfig && diag.ContainsSecretSettingName(name) {
 			o.Value = diag.RedactedPlaceholder
 		} else if strings.HasPrefix(o.Value, "{") || strings.HasPrefix(o.Value, "[") {
 			o.Value = diag.RedactYAML(o.Value)

@@ -24,7 +24,7 @@ const (
 	PoissonArrivals ArrivalProcess = iota + 1
 	EvenlySpacedArrivals
 	SendAfterAck
-	SendPerServiceCall // one record for each call to the service that owns the producer
+	SendPerServiceCall // the producer sends one record for each call to the service that owns it
 )
 
 // IsOpenLoop reports whether arrival times are known before the run, rather than depending on
@@ -45,13 +45,13 @@ const (
 // A Producer is a set of identical producer instances that share one total rate.
 type Producer struct {
 	Name  string
-	Topic int // index into Spec.Topics; the first topic if there are several
+	Topic int // index into Spec.Topics of the producer's topic, or of the first one if it has several
 	// Topics holds the producer's topics in ascending order if there are several. The rate is split
 	// evenly between them. TopicIndexes also covers the case of a single topic.
 	Topics        []int    `json:",omitempty"`
 	Standby       *Standby `json:",omitempty"` // failover topic; nil if there is none
 	Instances     int
-	Rate          RateCurve // total rate of all instances
+	Rate          RateCurve // total record rate of all producer instances, over time
 	RecordSize    RecordSize
 	Arrivals      ArrivalProcess
 	Keys          KeyDistribution
@@ -59,7 +59,7 @@ type Producer struct {
 	Partitioner   Partitioner
 	Config        ProducerConfig
 	Compression   Compression   `json:"-"`          // compression codec and origin of the ratio, for reports only
-	CommitEvery   time.Duration `json:",omitempty"` // transaction length of a transactional producer
+	CommitEvery   time.Duration `json:",omitempty"` // interval at which a transactional producer commits its transaction
 	Settings      []Setting     `json:",omitempty"` // producer settings as written, for real clients; not hashed
 	Options       []Setting     `json:",omitempty"` // the client_options key as written in the scenario file; not hashed
 	OtherSettings []Setting     `json:"-"`          // Kafka settings that were converted to scenario keys or are not simulated
@@ -115,14 +115,14 @@ const DefaultTransactionCommitInterval = 100 * time.Millisecond
 func (p *Producer) AbortedRecordFraction(broker *BrokerConfig) float64 {
 	const (
 		transactions = 1000
-		gap          = time.Millisecond // pause between transactions, so that none starts exactly at a timeout check
+		gap          = time.Millisecond // pause between transactions, so that none starts exactly when the coordinator checks for timeouts
 	)
 	timeout, interval := p.Config.TransactionTimeout, max(broker.TransactionCheckInterval, 1)
 	if !p.Config.Transactional || p.CommitEvery <= timeout {
 		return 0
 	}
 	aborted, committed := 0.0, 0.0
-	phase := gap // time from the last timeout check to the transaction's start
+	phase := gap // time from the coordinator's last check for timeouts to the start of the transaction
 	for range transactions {
 		length := p.CommitEvery
 		if abortAfter := timeout + interval - (phase+timeout)%interval; abortAfter < length {
@@ -139,6 +139,6 @@ func (p *Producer) AbortedRecordFraction(broker *BrokerConfig) float64 {
 // SingleRecordBatchSize returns the compressed size in bytes of a batch with one record of the
 // given size.
 func (p *Producer) SingleRecordBatchSize(record unit.Bytes) int64 {
-	const header = 61 // DefaultRecordBatch.RECORD_BATCH_OVERHEAD
+	const header = 61 // size of a record batch header in bytes (DefaultRecordBatch.RECORD_BATCH_OVERHEAD)
 	return header + int64(float64(record)*p.Config.CompressionRatio)
 }

@@ -42,9 +42,9 @@ func (s *Spec) allProducers() []*Producer {
 	return all
 }
 
-// CompressionNote states the compression ratios that the models apply, and which of them are
+// DescribeCompressionRatios states the compression ratios that the models apply, and which of them are
 // assumed. It returns "" if no records are compressed.
-func (s *Spec) CompressionNote() string {
+func (s *Spec) DescribeCompressionRatios() string {
 	var ratios []string // descriptions of the distinct compression ratios, in order of first use
 	names := make(map[string][]string)
 	anyAssumed, anyMeasured := false, false
@@ -108,7 +108,7 @@ func (s *Spec) TopicInflows(topic int) []TopicInflow {
 		if g.Forward == nil || *g.Forward != topic {
 			continue
 		}
-		for _, source := range g.Topics { // the parser has rejected forwarding cycles
+		for _, source := range g.Topics { // The recursion ends, because the parser rejects topics that forward records in a cycle.
 			for _, in := range s.TopicInflows(source) {
 				in.MeanRecordBytes = float64(in.Producer.RecordSize.Mean) * g.Writer.Config.CompressionRatio
 				all = append(all, in)

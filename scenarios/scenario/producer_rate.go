@@ -20,10 +20,10 @@ const (
 // A RateCurve is a rate as a function of simulated time.
 type RateCurve struct {
 	Shape  RateShape
-	Peak   unit.Rate // the constant rate, or the highest diurnal rate
-	Trough unit.Rate // the lowest diurnal rate (Peak / peak_to_trough)
+	Peak   unit.Rate // rate of a constant curve, or the highest rate of a diurnal (daily) curve
+	Trough unit.Rate // lowest rate of a diurnal (daily) curve: Peak divided by the peak_to_trough key
 	Period time.Duration
-	Phase  time.Duration // shift of the diurnal peak, which occurs at Period/2 + Phase
+	Phase  time.Duration // time shift of a diurnal (daily) curve, whose peak occurs at Period/2 + Phase
 	// Weekend multiplies the rate on days 6 and 7 of each week, where a day is one Period. It
 	// defaults to 1.
 	Weekend        float64

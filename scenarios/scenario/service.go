@@ -24,7 +24,7 @@ type Service struct {
 	// Publishes is the index into Spec.Producers of the producer that sends a record for each call,
 	// or nil if there is none.
 	Publishes    *int `json:",omitempty"`
-	Acknowledged bool `json:",omitempty"` // the service responds after Kafka acknowledges the record, not once it is buffered
+	Acknowledged bool `json:",omitempty"` // true if the service responds only after Kafka acknowledges its record, rather than after buffering it
 }
 
 // ServiceOwningProducer returns the index of the service that supplies a producer's records, or -1 if there
@@ -49,7 +49,7 @@ func (s *Spec) ReachablePublishingServices(service int) []int {
 // CallFanOut returns how many calls each service receives if each of entryServices is called once
 // and no call fails.
 func (s *Spec) CallFanOut(entryServices ...int) []float64 {
-	var order []int // post-order: each service comes after the services it calls
+	var order []int // service indexes in post-order: each service comes after the services that it calls
 	seen := make([]bool, len(s.Services))
 	var visit func(i int)
 	visit = func(i int) {
@@ -75,15 +75,15 @@ func (s *Spec) CallFanOut(entryServices ...int) []float64 {
 	return calls
 }
 
-// TotalTime returns the mean time that a thread spends on a record, including service calls.
-func (p *Processing) TotalTime() time.Duration { return p.Time + p.ServiceWait }
+// TotalTimePerRecord returns the mean time that a thread spends on a record, including service calls.
+func (p *Processing) TotalTimePerRecord() time.Duration { return p.Time + p.ServiceWait }
 
 // ServiceTime is the time that a service's thread spends on one call, excluding the calls that it
 // makes to other services.
 type ServiceTime struct {
 	Distribution Distribution
-	Time         time.Duration // the mean, or the median if the distribution is lognormal
-	P99          time.Duration `json:",omitempty"` // 99th percentile, for the lognormal distribution
+	Time         time.Duration // mean service time per call, or the median if the distribution is lognormal
+	P99          time.Duration `json:",omitempty"` // 99th percentile of the service time, for the lognormal distribution
 }
 
 // A RequestSource is a stream of external requests to a service, such as those of all user devices.
@@ -93,7 +93,7 @@ type RequestSource struct {
 	Rate       RateCurve
 	Arrivals   ArrivalProcess
 	RecordSize RecordSize
-	Timeout    time.Duration // timeout of each attempt
+	Timeout    time.Duration // timeout of each attempt to send a request to the service
 	Retries    int
 	Backoff    time.Duration // wait before each retry
 	Buffer     int           // maximum number of requests waiting for a retry; further ones are dropped

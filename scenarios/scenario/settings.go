@@ -11,21 +11,21 @@ import (
 
 // An EffectiveSetting is the value of a setting that the simulation uses, and its origin.
 type EffectiveSetting struct {
-	Name   string // Kafka setting name, or the name of a franz-go client option
-	Value  string // the setting's value in Kafka's syntax
-	Source string // where the setting is written, such as server.properties:3; "" for a default
+	Name           string // Kafka setting name, or the name of a franz-go client option
+	Value          string // the setting's value in Kafka's syntax
+	SourceLocation string // where the setting is written, such as server.properties:3; "" for a default
 	// DefaultSource names the software, such as "Kafka" or "franz-go", that supplies this value as
 	// its default. It is empty for a value that is set explicitly or derived from other settings.
 	DefaultSource string
 	Status        kafkaconfig.SettingStatus
-	Reason        string // explains Status to the user; "" if the setting is modelled
+	StatusReason  string // explains Status to the user; "" if the setting is modelled
 }
 
 // ComponentSettings holds the effective settings of a cluster, topic, producer or consumer group.
 // Components with identical settings share one ComponentSettings. Explicit settings are listed
 // first.
 type ComponentSettings struct {
-	ComponentPaths []string // paths in --set syntax, such as producers.playback
+	ComponentPaths []string // the clusters, topics or clients with these settings, as --set paths such as producers.playback
 	DefaultsSource string   // software whose defaults apply to unset settings, such as "Kafka" or "franz-go"
 	Settings       []EffectiveSetting
 }
@@ -55,12 +55,12 @@ func (s *Spec) EffectiveSettings() []ComponentSettings {
 type settingsOwner struct {
 	scope                kafkaconfig.SettingScope
 	overridePath         string
-	explicitSettingLists [][]Setting // explicit settings: config, client_options and other settings
+	explicitSettingLists [][]Setting // settings that the scenario sets explicitly, in lists such as config and client_options
 	clusterSettings      []Setting   // for a topic, the cluster settings that supply its defaults
 	defaultsSource       string      // software whose defaults apply, such as "Kafka" or "franz-go"
-	// rules returns two lists of setting rules. The first reads values from the simulated config,
+	// actualAndDefaultRules returns two lists of setting rules. The first reads values from the simulated config,
 	// and the second from a config that has only defaults.
-	rules func() (simulated, usual []kafkaconfig.SettingRule)
+	actualAndDefaultRules func() (simulated, usual []kafkaconfig.SettingRule)
 }
 
 func (s *Spec) forEachSettingsOwner(visit func(*settingsOwner)) {
@@ -143,22 +143,22 @@ func (o *settingsOwner) effectiveSettings(s *Spec) []EffectiveSetting {
 		}
 	}
 	slices.SortStableFunc(all, func(a, b EffectiveSetting) int {
-		return cmp.Or(cmp.Compare(a.Status, b.Status), cmp.Compare(a.Reason, b.Reason))
+		return cmp.Or(cmp.Compare(a.Status, b.Status), cmp.Compare(a.StatusReason, b.StatusReason))
 	})
-	rules, defaults := o.rules()
+	rules, defaults := o.actualAndDefaultRules()
 	for _, rule := range rules {
 		if listed[rule.Name] {
 			continue
 		}
 		defaultRule, _ := kafkaconfig.FindRule(defaults, rule.Name)
-		e := EffectiveSetting{Name: rule.Name, Value: o.valueOf(rule), DefaultSource: o.defaultsSource}
+		e := EffectiveSetting{Name: rule.Name, Value: o.settingValue(rule), DefaultSource: o.defaultsSource}
 		inherited := findTopicDefault(o.clusterSettings, rule.Name)
 		switch {
 		case inherited != nil:
-			e.Source, e.DefaultSource = s.settingLocation(inherited), inherited.DefaultSource
-		case e.Value != o.valueOf(defaultRule):
+			e.SourceLocation, e.DefaultSource = s.settingLocation(inherited), inherited.DefaultSource
+		case e.Value != o.settingValue(defaultRule):
 			e.DefaultSource = ""
-		case e.Value == "" || rule.Default == "" && o.scope.DefinesSetting(rule.Name): // omit settings that have no default and are not set
+		case e.Value == "" || rule.Default == "" && o.scope.DefinesSetting(rule.Name): // Omit a setting that has no default and is not set.
 			continue
 		}
 		all = append(all, e)
@@ -166,9 +166,9 @@ func (o *settingsOwner) effectiveSettings(s *Spec) []EffectiveSetting {
 	return all
 }
 
-// valueOf returns the current value of a rule's setting, or the documented default if the rule has
+// settingValue returns the current value of a rule's setting, or the documented default if the rule has
 // no getter.
-func (o *settingsOwner) valueOf(rule kafkaconfig.SettingRule) string {
+func (o *settingsOwner) settingValue(rule kafkaconfig.SettingRule) string {
 	if rule.Get != nil {
 		return rule.Get()
 	}
@@ -197,7 +197,7 @@ func (s *Spec) settingLocation(w *Setting) string {
 		return ""
 	case w.ImportLocation != "":
 		if line := TrimPositionSuffix(w.ImportLocation); TrimPositionSuffix(line) != line {
-			return line // a location in a manifest also has a column, which is dropped
+			return line // Drop the column number that a location in a manifest has after its line number.
 		}
 		return w.ImportLocation
 	case w.Line < 0:

@@ -26,17 +26,17 @@ type Spec struct {
 	Description  string
 	Source       string     // path of the scenario file, or the name of an embedded scenario
 	Text         string     `json:"-"` // original text of the file; not part of the hash
-	Overrides    []Override `json:"-"` // overrides applied to Text, in order
+	Overrides    []Override `json:"-"` // --set overrides that were applied to the scenario text, in order
 	Files        []File     `json:"-"` // imported files that Text and Overrides refer to
-	SHA256       string     // hash of the canonical form; equal for equivalent scenarios
+	SHA256       string     // hash of the scenario's canonical form; equivalent scenarios have equal hashes
 	Duration     time.Duration
 	Drain        time.Duration
 	Warmup       time.Duration
 	Replications int
 	Seed         uint64
-	Precision    *PrecisionTarget // nil if the file sets no precision target
+	Precision    *PrecisionTarget // target confidence interval that adds more runs until it is met; nil if there is none
 
-	Clusters     []Cluster // at least one; a cluster under the cluster: key has the name ""
+	Clusters     []Cluster // the Kafka clusters, at least one; the cluster of the singular YAML key "cluster" is unnamed
 	Topics       []Topic
 	Producers    []Producer
 	Groups       []Group
@@ -70,9 +70,9 @@ type File = stored.File
 // legacyMaxBufferedRecords is the default of franz-go's MaxBufferedRecords option before v1.22.
 const legacyMaxBufferedRecords = 10000
 
-// LegacyDefaultOverrides returns overrides that restore the franz-go defaults that applied to
-// measurements stored in file format 1, wherever the scenario sets no value. A simulation must use
-// the same defaults as the measurement with which it is compared.
+// LegacyDefaultOverrides returns overrides that restore older franz-go defaults wherever the
+// scenario sets no value. Real Kafka measurements stored in file format 1 were made with those
+// defaults. A simulation must use the same defaults as the measurement that it is compared with.
 func (s *Spec) LegacyDefaultOverrides() []Override {
 	var changes []Override
 	for i := range s.Producers {
@@ -82,7 +82,7 @@ func (s *Spec) LegacyDefaultOverrides() []Override {
 			})
 		}
 	}
-	for i := range s.Groups { // consumers in measurements of file format 1 reset to the earliest offset
+	for i := range s.Groups { // Set auto.offset.reset=earliest, which consumers used in measurements of file format 1.
 		if g := &s.Groups[i]; g.Client == FranzGo && !kafkaconfig.HasSetting(g.Settings, "auto.offset.reset") {
 			changes = append(changes, Override{Path: "consumers." + strconv.Itoa(i) + ".config.auto.offset.reset", Value: "earliest"})
 		}

@@ -79,7 +79,7 @@ func (s *Spec) HasDiskCapacityLimit() bool {
 // IsRecordTooLarge reports whether a producer's record exceeds the topic's max.message.bytes even in a
 // batch of its own.
 func (t *Topic) IsRecordTooLarge(p *Producer, record unit.Bytes) bool {
-	size := min(p.SingleRecordBatchSize(record), int64(p.Config.MaxRequestSize)) // the client itself rejects larger batches
+	size := min(p.SingleRecordBatchSize(record), int64(p.Config.MaxRequestSize)) // Cap the size at max.request.size, because the client rejects larger batches before the broker sees them.
 	return size > int64(t.Config.MaxMessageBytes)
 }
 
@@ -99,7 +99,7 @@ func (s *Spec) TopicsReceivingRecords(hasRecords func(producer int) bool) []bool
 			}
 		}
 	}
-	for s.markForwardedTopics(written) { // repeat, because a group may forward records that another group forwarded
+	for s.markForwardedTopics(written) { // Repeat until no topic is added, because a group may forward records that another group forwarded.
 	}
 	return written
 }
@@ -116,8 +116,8 @@ func (s *Spec) markForwardedTopics(written []bool) (changed bool) {
 	return changed
 }
 
-// markEvacuationTopics marks the topics that receive a producer's records for a topic during
-// evacuations.
+// markEvacuationTopics sets written to true for each topic to which producer p switches from the
+// given topic. A producer switches when an evacuation fault moves it to another cluster.
 func (s *Spec) markEvacuationTopics(p *Producer, topic int, written []bool) {
 	for i := range s.Faults {
 		if f := &s.Faults[i]; f.Kind == ClusterEvacuation && f.Target.Cluster == s.Topics[topic].Cluster {

@@ -11,7 +11,7 @@ import (
 // too large to be a rate. If the column merely might be a counter or a per-row record count,
 // convertCounterToRates sets a warning.
 func (h *HeadingInfo) convertCounterToRates(heading string, at []time.Duration, values []float64) ([]float64, error) {
-	suspiciousRate, maxPlausibleRate := 1e6, 1e9 // records per second
+	suspiciousRate, maxPlausibleRate := 1e6, 1e9 // These thresholds are in records per second, unless the column holds bytes.
 	if h.Unit == Bytes {
 		suspiciousRate, maxPlausibleRate = 1e10, 1e13
 	}
@@ -66,7 +66,7 @@ func counterRatesPerSecond(at []time.Duration, values []float64) []float64 {
 		}
 		if previous >= 0 {
 			increase := value - values[previous]
-			if increase < 0 { // the counter was reset
+			if increase < 0 { // Count the increase from zero, because a drop means that the counter was reset.
 				increase = value
 			}
 			rates[i] = increase / (at[i] - at[previous]).Seconds()

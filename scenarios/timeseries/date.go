@@ -11,39 +11,39 @@ import (
 
 // timeFormats holds the regular expressions for times of day and for dates, which may be followed
 // by a time.
-type timeFormats struct{ timeOfDay, timeWithDots, date, monthNameDate, timeRange, wholeHour *regexp.Regexp }
+type timeFormats struct{ timeOfDayPattern, timeWithDotsPattern, datePattern, monthNameDatePattern, timeRangePattern, wholeHourPattern *regexp.Regexp }
 
 func newTimeFormats() timeFormats {
 	const (
-		seconds    = `(\d\d)(?:[.,](\d{1,9}))?`
-		end        = `\s*([ap])?\.?\s*(?:m\.?)?\s*(z|[a-z]{3,5})? ?([+-]\d\d(?::?\d\d)?)?(?: *\([^)]*\))?$`
-		timeSuffix = `(?:(?:T|,? +(?:@ |\pL{1,3} )?)(.*))?$`
+		secondsPattern         = `(\d\d)(?:[.,](\d{1,9}))?`
+		meridiemAndZonePattern = `\s*([ap])?\.?\s*(?:m\.?)?\s*(z|[a-z]{3,5})? ?([+-]\d\d(?::?\d\d)?)?(?: *\([^)]*\))?$`
+		timeSuffix             = `(?:(?:T|,? +(?:@ |\pL{1,3} )?)(.*))?$`
 	)
 	return timeFormats{
 		// Matches 14:30, 2:30:15.250 PM, 14:30:00+01:00, 14:30 Uhr and 14h30.
-		timeOfDay: regexp.MustCompile(`(?i)^(\d{1,4})(?::|h| h )(\d\d)(?::` + seconds + `)?` + end),
+		timeOfDayPattern: regexp.MustCompile(`(?i)^(\d{1,4})(?::|h| h )(\d\d)(?::` + secondsPattern + `)?` + meridiemAndZonePattern),
 		// Matches 14.30.15, which Italian spreadsheets write after a date.
-		timeWithDots: regexp.MustCompile(`(?i)^(\d{1,2})\.(\d\d)(?:\.` + seconds + `)?` + end),
+		timeWithDotsPattern: regexp.MustCompile(`(?i)^(\d{1,2})\.(\d\d)(?:\.` + secondsPattern + `)?` + meridiemAndZonePattern),
 		// Matches 2026-03-31, 31.03.2026, 3/31/26 and 31 Mar 2026.
-		date: regexp.MustCompile(`^(\d{1,4})([-./ ])(\d{1,2}|\pL{3,10}\.?)[-./ ](\d{1,4})` + timeSuffix),
+		datePattern: regexp.MustCompile(`^(\d{1,4})([-./ ])(\d{1,2}|\pL{3,10}\.?)[-./ ](\d{1,4})` + timeSuffix),
 		// Matches Mar 31, 2026.
-		monthNameDate: regexp.MustCompile(`^(\pL{3,10})\.? (\d{1,2}),? (\d{4})` + timeSuffix),
-		timeRange:     regexp.MustCompile(`^(\d\d?:\d\d) ?[-–] ?\d\d?:\d\d$`),
-		wholeHour:     regexp.MustCompile(`(?i)^(\d\d?) ?([ap]\.?m\.?|uhr)$`),
+		monthNameDatePattern: regexp.MustCompile(`^(\pL{3,10})\.? (\d{1,2}),? (\d{4})` + timeSuffix),
+		timeRangePattern:     regexp.MustCompile(`^(\d\d?:\d\d) ?[-–] ?\d\d?:\d\d$`),
+		wholeHourPattern:     regexp.MustCompile(`(?i)^(\d\d?) ?([ap]\.?m\.?|uhr)$`),
 	}
 }
 
 // A timestamp is the parsed value of a cell in the time column.
 type timestamp struct {
 	at                      time.Duration // time since 1970 if the cell has a date, otherwise since midnight
-	wallClock               ClockTime     // local date and time, as written
+	wallClock               ClockTime     // local date and time as written in the cell, without time zone conversion
 	hasDate                 bool
 	hasAmbiguousDayAndMonth bool // the date could be read as day/month or as month/day
 }
 
 // isTime reports whether a cell is a date or a time of day.
 func (f *timeFormats) isTime(cell string) bool {
-	return splitTimeOfDay(f.timeOfDay, cell) != nil || f.splitDate(cell) != nil
+	return splitTimeOfDay(f.timeOfDayPattern, cell) != nil || f.splitDate(cell) != nil
 }
 
 // splitTimeOfDay splits a time of day into its components. It returns nil for anything else, such
@@ -61,22 +61,22 @@ func splitTimeOfDay(pattern *regexp.Regexp, cell string) []string {
 // normalizeTimeOfDay replaces a range (14:00-15:00) with its start, and adds the minutes to a whole
 // hour (2 PM, 14 Uhr).
 func (f *timeFormats) normalizeTimeOfDay(cell string) string {
-	if parts := f.timeRange.FindStringSubmatch(cell); parts != nil {
+	if parts := f.timeRangePattern.FindStringSubmatch(cell); parts != nil {
 		return parts[1]
 	}
-	return f.wholeHour.ReplaceAllString(cell, "$1:00 $2")
+	return f.wholeHourPattern.ReplaceAllString(cell, "$1:00 $2")
 }
 
 // splitDate splits a cell into the first date field, the separator, the second and third date
 // fields, and the time of day. It returns nil if the cell has no date.
 func (f *timeFormats) splitDate(cell string) []string {
 	if weekday, rest, ok := strings.Cut(cell, " "); ok && !isDigit(cell[0]) && parseMonth(weekday) == 0 {
-		cell = strings.TrimSpace(rest) // drop the weekday of "Tue, 31 Mar 2026"
+		cell = strings.TrimSpace(rest) // Drop a leading weekday, as in "Tue, 31 Mar 2026".
 	}
-	if parts := f.monthNameDate.FindStringSubmatch(cell); parts != nil {
+	if parts := f.monthNameDatePattern.FindStringSubmatch(cell); parts != nil {
 		return []string{parts[2], " ", parts[1], parts[3], parts[4]}
 	}
-	if parts := f.date.FindStringSubmatch(cell); parts != nil {
+	if parts := f.datePattern.FindStringSubmatch(cell); parts != nil {
 		return parts[1:]
 	}
 	return nil
@@ -86,7 +86,7 @@ func (f *timeFormats) splitDate(cell string) []string {
 // dayFirst decides it.
 func (f *timeFormats) parseTimestamp(cell string, dayFirst bool) (ts timestamp, err error) {
 	date, clock := f.splitDate(cell), cell
-	pattern := f.timeOfDay
+	pattern := f.timeOfDayPattern
 	if date != nil {
 		if ts.at, err = parseDate(date[0], date[2], date[3], dayFirst || date[1] == "."); err != nil {
 			return ts, err
@@ -95,8 +95,8 @@ func (f *timeFormats) parseTimestamp(cell string, dayFirst bool) (ts timestamp, 
 		if clock = date[4]; clock == "" {
 			return ts, nil
 		}
-		if f.timeWithDots.MatchString(clock) {
-			pattern = f.timeWithDots
+		if f.timeWithDotsPattern.MatchString(clock) {
+			pattern = f.timeWithDotsPattern
 		}
 	}
 	parts := splitTimeOfDay(pattern, clock)
@@ -183,6 +183,6 @@ func parseUTCOffset(zone string) time.Duration {
 
 // parseDigits returns the value of a short string of digits, or 0 if it is empty.
 func parseDigits(digits string) int {
-	n, _ := strconv.Atoi(digits) // the caller's pattern matched only digits
+	n, _ := strconv.Atoi(digits) // Ignore the error, because callers pass only digits or an empty string.
 	return n
 }

@@ -11,7 +11,7 @@ import (
 type Event struct {
 	LineNumber int
 	TimeText   string        // the time cell as written in the file
-	At         time.Duration // elapsed time, or time since 1970 or midnight if WallClock is set
+	At         time.Duration // time of the event: elapsed time or, if WallClock is set, time since 1970 or since midnight
 	WallClock  *ClockTime
 	OtherCells []string // non-empty cells other than the time
 }
@@ -19,8 +19,8 @@ type Event struct {
 // ReadEvents parses a CSV file as Read does, but allows rows in any order and repeated times. Each
 // line may use a different separator.
 func ReadEvents(source []byte) ([]Event, error) {
-	separator, text := detectSeparator(Decode(source))
-	if separator == ' ' { // a space cannot be the separator, because times and names contain spaces
+	separator, text := detectSeparator(DecodeText(source))
+	if separator == ' ' { // Fall back to commas, because event times and names may contain spaces.
 		separator = ','
 	}
 	s, err := readSheet(normalizeSeparators(text, separator), separator)
@@ -28,7 +28,7 @@ func ReadEvents(source []byte) ([]Event, error) {
 		return nil, err
 	}
 	for _, heading := range s.headings {
-		if strings.ContainsAny(heading, "0123456789") { // a data row was mistaken for the headings
+		if strings.ContainsAny(heading, "0123456789") { // Reject a heading with digits, because it is a data row whose time was not recognized.
 			return nil, fmt.Errorf("%q stands where a time is needed, beside %q; write it as in 3 h", s.headings[s.timeColumnIndex], heading)
 		}
 	}

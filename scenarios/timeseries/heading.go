@@ -37,7 +37,7 @@ const (
 type HeadingInfo struct {
 	Quantity         MeasuredQuantity
 	Unit             Unit
-	UnitMultiplier   float64       // multiplier to base units, such as 1000 for "k/s"
+	UnitMultiplier   float64       // factor that converts the column's values to base units, such as 1000 for "k/s"
 	RatePeriod       time.Duration // time base of a rate, such as a minute for "messages/min"; 0 if none
 	MayBePerRowCount bool          // the heading has a word such as "count", so each value may be a total for its row's period rather than a rate
 	// IsCumulativeCounter is true for a counter that grows from the start of a process, such as "…_total".
@@ -71,7 +71,7 @@ func ParseHeading(heading string) HeadingInfo {
 	h.parseUnit(words)
 	switch {
 	case fn.period > 0:
-		h.RatePeriod, h.UnitMultiplier = fn.period, h.UnitMultiplier*fn.factor
+		h.RatePeriod, h.UnitMultiplier = fn.period, h.UnitMultiplier*fn.scaleFactor
 	case isCounterName(name, words):
 		h.IsCumulativeCounter, h.RatePeriod, h.Warning = true, 0, ""
 	}
@@ -85,8 +85,8 @@ func ParseHeading(heading string) HeadingInfo {
 // A promQLRateFunction describes a PromQL function applied to a counter: the increase over a period,
 // scaled by a factor.
 type promQLRateFunction struct {
-	period time.Duration // period over which the increase is measured; 0 if no function is applied
-	factor float64
+	period      time.Duration // period over which the counter's increase is measured; 0 if the query has no rate function
+	scaleFactor float64
 }
 
 // parseSeriesName returns a series name without its labels, and the rate function applied to it, if
@@ -108,12 +108,12 @@ func parseSeriesName(heading string) (name string, fn promQLRateFunction) {
 		unit, _ := parseTimeUnit(strings.Replace(window[2], "m", "min", 1))
 		fn.period = time.Duration(parseDigits(window[1])) * unit
 	}
-	fn.factor = 1
-	for _, operation := range regexp.MustCompile(`([*/]) *(\d+)`).FindAllStringSubmatch(name, -1) { // "* 60" turns a per-second rate into a per-minute rate
+	fn.scaleFactor = 1
+	for _, operation := range regexp.MustCompile(`([*/]) *(\d+)`).FindAllStringSubmatch(name, -1) { // Undo constant factors in the query, such as "* 60", which turns a per-second rate into a per-minute rate.
 		if n := float64(max(1, parseDigits(operation[2]))); operation[1] == "*" {
-			fn.factor /= n
+			fn.scaleFactor /= n
 		} else {
-			fn.factor *= n
+			fn.scaleFactor *= n
 		}
 	}
 	return name, fn
@@ -135,7 +135,7 @@ func (h *HeadingInfo) parseRatePeriod(words []headingWord) (unrecognized string)
 			continue
 		}
 		n, unit := parsePeriodWords(words[i+1:])
-		if d, ok := parseTimeUnit(unit); ok && d >= time.Millisecond { // "us" is a region, not microseconds
+		if d, ok := parseTimeUnit(unit); ok && d >= time.Millisecond { // Ignore units below a millisecond, because "us" in a heading is more likely a region than microseconds.
 			h.RatePeriod = time.Duration(n) * d
 			return ""
 		}
@@ -153,9 +153,9 @@ func (h *HeadingInfo) parseRatePeriod(words []headingWord) (unrecognized string)
 	return unrecognized
 }
 
-// parseCountPeriod sets the period over which records were counted from words such as "hourly
-// messages". In a heading such as "messages (5 min)", the period may be an averaging window
-// instead, so parseCountPeriod returns it as unrecognized.
+// parseCountPeriod sets the rate period from adjectives such as "hourly" in "hourly messages". It
+// returns a bare duration, such as "5 min" in "messages (5 min)", as unrecognized, because that may
+// be an averaging window rather than a rate period.
 func (h *HeadingInfo) parseCountPeriod(words []headingWord) (unrecognized string) {
 	for i, w := range words {
 		switch w.normalized {
@@ -210,19 +210,19 @@ func likelihoodOfMeaningPer(normalized string) int {
 
 // A wordContext holds the neighbors of a word in a heading.
 type wordContext struct {
-	previous, next string
-	inBrackets     bool // the word is alone in parentheses or square brackets
+	previousWord, nextWord string
+	inBrackets             bool // the word is alone in parentheses or square brackets
 }
 
 func wordContextAt(words []headingWord, i int) wordContext {
 	var neighbors wordContext
 	if i > 0 {
-		neighbors.previous = words[i-1].normalized
+		neighbors.previousWord = words[i-1].normalized
 	}
 	if i+1 < len(words) {
-		neighbors.next = words[i+1].normalized
+		neighbors.nextWord = words[i+1].normalized
 	}
-	neighbors.inBrackets = (neighbors.previous == "(" || neighbors.previous == "[") && (neighbors.next == ")" || neighbors.next == "]")
+	neighbors.inBrackets = (neighbors.previousWord == "(" || neighbors.previousWord == "[") && (neighbors.nextWord == ")" || neighbors.nextWord == "]")
 	return neighbors
 }
 
@@ -238,7 +238,7 @@ func (h *HeadingInfo) parseUnit(words []headingWord) {
 				prefix := strings.ToUpper(w.original[:1])
 				h.Err = fmt.Errorf("has the unit %s, which may be of bits or of bytes; write %sB/s or %sbit/s", w.original, prefix, prefix)
 			}
-		case isTime && h.Quantity == ConsumerLag && h.RatePeriod == 0 && (neighbors.inBrackets || neighbors.next == ""):
+		case isTime && h.Quantity == ConsumerLag && h.RatePeriod == 0 && (neighbors.inBrackets || neighbors.nextWord == ""):
 			h.Unit, h.UnitMultiplier = Seconds, d.Seconds()
 		default:
 			h.UnitMultiplier *= multiplierOf(w, neighbors)
@@ -251,15 +251,15 @@ func (h *HeadingInfo) parseUnit(words []headingWord) {
 func multiplierOf(w headingWord, neighbors wordContext) float64 {
 	factor := valueOfMagnitudeWord(w.normalized)
 	switch {
-	case factor > 0 && likelihoodOfMeaningPer(neighbors.previous) == 0 && (len(w.normalized) > 1 || neighbors.inBrackets || likelihoodOfMeaningPer(neighbors.next) > 1 || isRecordNoun(neighbors.next) || neighbors.next == "hz"):
+	case factor > 0 && likelihoodOfMeaningPer(neighbors.previousWord) == 0 && (len(w.normalized) > 1 || neighbors.inBrackets || likelihoodOfMeaningPer(neighbors.nextWord) > 1 || isRecordNoun(neighbors.nextWord) || neighbors.nextWord == "hz"):
 		return factor
 	case strings.HasPrefix(w.normalized, "k") && isRecordNoun(w.normalized[1:]):
 		return 1e3
-	case w.original == "B" && isRecordNoun(neighbors.next):
+	case w.original == "B" && isRecordNoun(neighbors.nextWord):
 		return 1e9
-	case w.original == "T" && isRecordNoun(neighbors.next):
+	case w.original == "T" && isRecordNoun(neighbors.nextWord):
 		return 1e12
-	case (w.normalized == "1000" || w.normalized == "000" || w.normalized == "1000000") && (neighbors.inBrackets || slices.Contains([]string{"x", "×", "*", "in"}, neighbors.previous)):
+	case (w.normalized == "1000" || w.normalized == "000" || w.normalized == "1000000") && (neighbors.inBrackets || slices.Contains([]string{"x", "×", "*", "in"}, neighbors.previousWord)):
 		return float64(max(1000, parseDigits(w.normalized)))
 	}
 	return 1
@@ -268,11 +268,11 @@ func multiplierOf(w headingWord, neighbors wordContext) float64 {
 // isMeantAsDataUnit reports whether a word that looks like a data unit is used as one. "GB" may be
 // a country, "go" a verb, and "1 KB" a record size.
 func isMeantAsDataUnit(w headingWord, neighbors wordContext, isRate bool) bool {
-	isInUnitPosition := neighbors.inBrackets || likelihoodOfMeaningPer(neighbors.next) > 1
+	isInUnitPosition := neighbors.inBrackets || likelihoodOfMeaningPer(neighbors.nextWord) > 1
 	switch {
-	case neighbors.previous != "" && isDigit(neighbors.previous[0]):
+	case neighbors.previousWord != "" && isDigit(neighbors.previousWord[0]):
 		return false
-	case len(w.original) > 3: // long names such as bytes or kbit are unambiguous
+	case len(w.original) > 3: // Accept long unit names, such as "bytes" or "kbit", in any position, because they have no other meaning.
 		return true
 	case len(w.original) == 1 || strings.HasSuffix(w.original, "o"):
 		return isInUnitPosition

@@ -7,7 +7,7 @@ import (
 )
 
 // joinDateAndTimeColumns merges a column of dates with a separate column of times of day or hours.
-func (s *sheet) joinDateAndTimeColumns() {
+func (s *csvSheet) joinDateAndTimeColumns() {
 	for other, heading := range s.headings {
 		if other == s.timeColumnIndex || heading != "" && !isTimeHeading(foldCaseAndAccents(heading)) && headingTimeUnit(heading) == 0 {
 			continue
@@ -25,7 +25,7 @@ func (s *sheet) joinDateAndTimeColumns() {
 
 // joinColumns writes the combined date and time into the sheet's time column and clears the other
 // column.
-func (s *sheet) joinColumns(dateColumn, timeColumn int, isHourColumn bool) {
+func (s *csvSheet) joinColumns(dateColumn, timeColumn int, isHourColumn bool) {
 	minuteColumn := -1
 	for i := range s.headings {
 		if isHourColumn && s.holdsIntegersInTimeUnit(i, time.Minute) {
@@ -46,19 +46,19 @@ func (s *sheet) joinColumns(dateColumn, timeColumn int, isHourColumn bool) {
 }
 
 // hasTimesOfDay reports whether a column holds times of day.
-func (s *sheet) hasTimesOfDay(column int) bool {
-	return splitTimeOfDay(s.timeFormats.timeOfDay, s.firstValue(column)) != nil
+func (s *csvSheet) hasTimesOfDay(column int) bool {
+	return splitTimeOfDay(s.timeFormats.timeOfDayPattern, s.firstValue(column)) != nil
 }
 
 // hasOnlyDates reports whether a column holds dates without times.
-func (s *sheet) hasOnlyDates(column int) bool {
+func (s *csvSheet) hasOnlyDates(column int) bool {
 	return s.timeFormats.splitDate(s.firstValue(column)) != nil &&
 		!slices.ContainsFunc(s.rows, func(r row) bool { return strings.Contains(r.cell(column), ":") })
 }
 
 // holdsIntegersInTimeUnit reports whether a column holds plain integers in the given time unit, rather than a
 // rate.
-func (s *sheet) holdsIntegersInTimeUnit(column int, unit time.Duration) bool {
+func (s *csvSheet) holdsIntegersInTimeUnit(column int, unit time.Duration) bool {
 	info := ParseHeading(s.headings[column])
 	return headingTimeUnit(s.headings[column]) == unit && info.Quantity == UnknownQuantity && info.RatePeriod == 0 && strings.Trim(s.firstValue(column), "0123456789") == ""
 }

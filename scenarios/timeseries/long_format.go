@@ -7,8 +7,9 @@ import (
 	"time"
 )
 
-// A rowGroup holds the rows with the same labels in a file that has several rows per timestamp.
-type rowGroup struct {
+// A labeledRowGroup holds the rows of one series in a CSV file that has several rows per timestamp.
+// All its rows have the same label values, such as the same topic.
+type labeledRowGroup struct {
 	rowIndexes []int
 	metricName string // metric name, if the file has a column for it
 	labels     string // labels in Prometheus syntax, for example topic="plays"
@@ -16,7 +17,7 @@ type rowGroup struct {
 
 // columnHeading returns the heading of the column built from the group's rows, including the
 // group's labels.
-func (g rowGroup) columnHeading(heading string) string {
+func (g labeledRowGroup) columnHeading(heading string) string {
 	if g.metricName != "" {
 		heading = g.metricName
 	}
@@ -28,7 +29,7 @@ func (g rowGroup) columnHeading(heading string) string {
 
 // labelColumns returns the columns that distinguish rows with the same timestamp, such as a topic
 // or a broker. It returns nil if each timestamp has only one row.
-func (s *sheet) labelColumns(times []timestamp) []int {
+func (s *csvSheet) labelColumns(times []timestamp) []int {
 	if s.areRowsUnique(times, nil) {
 		return nil
 	}
@@ -58,7 +59,7 @@ func isLabelHeading(heading string) bool {
 }
 
 // areRowsUnique reports whether no two rows have the same time and the same labels.
-func (s *sheet) areRowsUnique(times []timestamp, labels []int) bool {
+func (s *csvSheet) areRowsUnique(times []timestamp, labels []int) bool {
 	type key struct {
 		at     time.Duration
 		labels string
@@ -75,7 +76,7 @@ func (s *sheet) areRowsUnique(times []timestamp, labels []int) bool {
 }
 
 // formatLabels formats the given columns of a row as Prometheus labels.
-func (s *sheet) formatLabels(row int, labels []int) string {
+func (s *csvSheet) formatLabels(row int, labels []int) string {
 	var pairs []string
 	for _, column := range labels {
 		pairs = append(pairs, fmt.Sprintf("%s=%q", s.headings[column], s.rows[row].cell(column)))
@@ -84,16 +85,16 @@ func (s *sheet) formatLabels(row int, labels []int) string {
 }
 
 // groupRowsByLabels groups the rows by their combination of labels, in file order.
-func (s *sheet) groupRowsByLabels(labels []int) []rowGroup {
+func (s *csvSheet) groupRowsByLabels(labels []int) []labeledRowGroup {
 	metric := slices.IndexFunc(labels, func(i int) bool { return isMetricNameHeading(s.headings[i]) })
 	indexByLabels := make(map[string]int)
-	var groups []rowGroup
+	var groups []labeledRowGroup
 	for i := range s.rows {
 		key := s.formatLabels(i, labels)
 		index, ok := indexByLabels[key]
 		if !ok {
 			index, indexByLabels[key] = len(groups), len(groups)
-			g := rowGroup{labels: key}
+			g := labeledRowGroup{labels: key}
 			if metric >= 0 {
 				others := slices.Concat(labels[:metric], labels[metric+1:])
 				g.metricName, g.labels = s.rows[i].cell(labels[metric]), s.formatLabels(i, others)

@@ -17,7 +17,7 @@ import (
 //   - thousands separators in the other columns, which come last because such cells may be IP
 //     addresses.
 func detectDecimalSeparator(selected, others []column, separator rune) (byte, error) {
-	if separator == 0 { // a Prometheus response has no column separator and always uses a decimal point
+	if separator == 0 { // Use a decimal point for a Prometheus response, which is the only input without a column separator.
 		return '.', nil
 	}
 	var found byte
@@ -102,7 +102,7 @@ func isIPv4Address(digits string) bool {
 // cutLeadingNumber splits a cell into its leading number and the rest. digits is "" if the cell
 // does not start with a number.
 func cutLeadingNumber(cell string) (digits, unit string) {
-	end := 0 // index after the last digit
+	end := 0 // byte offset just past the last digit of the number
 	for i, r := range cell {
 		if r >= '0' && r <= '9' {
 			end = i + 1
@@ -165,7 +165,8 @@ func parseNumber(cell string, decimal byte) (value float64, ok bool) {
 // digits.
 func removeThousandsSeparators(digits string, sep byte) (plain string, ok bool) {
 	groups := strings.FieldsFunc(digits, func(r rune) bool {
-		// \u0092 is the apostrophe of the Windows code pages, decoded as Latin-1.
+		// Accept \u0092 as a separator, because the apostrophe of the Windows code pages becomes
+		// that character when decoded as Latin-1.
 		return r == rune(sep) || strings.ContainsRune("'’\u0092 \u00a0\u2009\u202f", r)
 	})
 	plain = strings.Join(groups, "")
@@ -176,7 +177,7 @@ func removeThousandsSeparators(digits string, sep byte) (plain string, ok bool) 
 		return plain, true
 	}
 	for i, group := range groups {
-		isIndianGrouping := sep == ',' && i < len(groups)-1 && len(group) == 2 // as in 12,34,567
+		isIndianGrouping := sep == ',' && i < len(groups)-1 && len(group) == 2 // Allow groups of two digits for Indian number formatting, as in 12,34,567.
 		if i == 0 && (len(group) > 3 || group[0] == '0') || i > 0 && len(group) != 3 && !isIndianGrouping {
 			return "", false
 		}
@@ -226,7 +227,7 @@ func parseQuantity(cell string, decimal byte, heading HeadingInfo) (float64, Hea
 	if info.RatePeriod == 0 {
 		info.RatePeriod = heading.RatePeriod
 	}
-	if info.Unit == Records && heading.Unit == Bytes && info.Quantity == UnknownQuantity { // for example 14.9K under the heading "bytes/s"
+	if info.Unit == Records && heading.Unit == Bytes && info.Quantity == UnknownQuantity { // Take the byte unit from the heading if the cell has only a magnitude, such as 14.9K under "bytes/s".
 		info.Unit, info.UnitMultiplier = Bytes, info.UnitMultiplier*heading.UnitMultiplier
 	}
 	return value, info, nil

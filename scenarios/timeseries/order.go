@@ -10,7 +10,7 @@ import (
 
 // toTable converts a sheet into a Table ordered by time. If a timestamp has several rows, such as
 // one per topic, each topic gets its own columns.
-func (s *sheet) toTable() (*Table, error) {
+func (s *csvSheet) toTable() (*Table, error) {
 	s.joinDateAndTimeColumns()
 	times, isWallClock, err := s.parseTimes()
 	if err != nil {
@@ -48,7 +48,7 @@ func (s *sheet) toTable() (*Table, error) {
 
 // addRowGroupColumns appends one table column for each value column of the sheet, using only the
 // rows in g, which all have the same labels. The times of the new columns are relative to first.
-func (t *Table) addRowGroupColumns(s *sheet, g rowGroup, labels []int, times []timestamp, first time.Duration) {
+func (t *Table) addRowGroupColumns(s *csvSheet, g labeledRowGroup, labels []int, times []timestamp, first time.Duration) {
 	at := make([]time.Duration, len(g.rowIndexes))
 	for k, i := range g.rowIndexes {
 		at[k] = times[i].at - first
@@ -69,7 +69,7 @@ func (t *Table) addRowGroupColumns(s *sheet, g rowGroup, labels []int, times []t
 // orderRows puts rows in chronological order. It handles files that list the newest row first,
 // times that wrap at midnight, and daylight saving changes. It returns a note for the user if it
 // found a daylight saving change.
-func (s *sheet) orderRows(rows []int, times []timestamp, isWallClock bool) (note string, err error) {
+func (s *csvSheet) orderRows(rows []int, times []timestamp, isWallClock bool) (note string, err error) {
 	if isNewestFirst(rows, times) {
 		slices.Reverse(rows)
 	}
@@ -81,7 +81,7 @@ func (s *sheet) orderRows(rows []int, times []timestamp, isWallClock bool) (note
 	for k := 1; k < len(rows); k++ {
 		previous, next := times[rows[k-1]], &times[rows[k]]
 		next.at += totalShift
-		for isWallClock && !next.hasDate && next.at <= previous.at-day/2 { // the time wrapped at midnight
+		for isWallClock && !next.hasDate && next.at <= previous.at-day/2 { // Add a day when a time without a date jumps back by 12 hours or more, because it has wrapped at midnight.
 			next.at += day
 		}
 		if shift := daylightSavingShift(previous, *next, typicalStep); shift != 0 {
@@ -110,7 +110,7 @@ func isNewestFirst(rows []int, times []timestamp) bool {
 			forward++
 		}
 	}
-	// Even in a file that lists the newest row first, time may jump forward between a few rows, at
+	// Tolerate a few forward steps, because even a file that lists the newest row first has them at
 	// midnight and at daylight saving changes.
 	return backward > 0 && 10*forward <= backward && (backward > 1 || times[rows[0]].hasDate)
 }
@@ -123,10 +123,10 @@ func medianDuration(durations []time.Duration) time.Duration {
 	return slices.Sorted(slices.Values(durations))[(len(durations)-1)/2]
 }
 
-// daylightSavingShift returns the correction to add to the timestamp next if a daylight saving
-// change occurred since the timestamp previous, and otherwise 0. It corrects only times without a
-// zone, on a Sunday up to 04:00, when most countries change their clocks. After the correction, the
-// interval between the two timestamps must equal typicalStep.
+// daylightSavingShift returns the correction (plus or minus one hour) to add to next if the clocks
+// changed for daylight saving since previous, and otherwise 0. It detects a change when the
+// interval between the two timestamps differs from typicalStep by exactly one hour. It considers
+// only times without a zone on a Sunday up to 04:00, when most countries change their clocks.
 func daylightSavingShift(previous, next timestamp, typicalStep time.Duration) time.Duration {
 	date := time.Unix(int64(next.wallClock.Date/time.Second), 0).UTC()
 	if !next.hasDate || next.wallClock.HasZone || date.Weekday() != time.Sunday || next.wallClock.TimeOfDay > 4*time.Hour || typicalStep <= 0 || typicalStep > time.Hour {

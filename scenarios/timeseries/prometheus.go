@@ -19,7 +19,7 @@ type queryResponse struct {
 	Status    string
 	Error     string
 	Warnings  []string
-	IsPartial bool // VictoriaMetrics: some storage nodes did not respond
+	IsPartial bool // set by VictoriaMetrics if some of its storage nodes did not respond
 	Data      struct {
 		ResultType string
 		Result     json.RawMessage
@@ -82,7 +82,7 @@ func ReadSeries(text string) (series []Series, warnings []string, err error) {
 		err := json.Unmarshal(result, &response)
 		switch {
 		case err != nil:
-			return nil, nil, fmt.Errorf("line %d: no answer of Prometheus: %w%s", errorLine(text, err), err, hint)
+			return nil, nil, fmt.Errorf("line %d: no answer of Prometheus: %w%s", jsonErrorLineNumber(text, err), err, hint)
 		case response.Error != "":
 			return nil, nil, fmt.Errorf("the answer of a query that Prometheus has refused: %s", response.Error)
 		case response.Data.ResultType != "matrix":
@@ -96,8 +96,8 @@ func ReadSeries(text string) (series []Series, warnings []string, err error) {
 	return series, warnings, nil
 }
 
-// errorLine returns the line number of a JSON syntax error, or 1 if err has no position.
-func errorLine(text string, err error) int {
+// jsonErrorLineNumber returns the line number of a JSON syntax error, or 1 if err has no position.
+func jsonErrorLineNumber(text string, err error) int {
 	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
 		return 1 + strings.Count(text[:min(int(syntax.Offset), len(text))], "\n")
 	}

@@ -20,13 +20,12 @@ func (t *Table) ColumnValues(columns ...int) (HeadingInfo, []float64, error) {
 	return t.sumColumns(columns)
 }
 
-// SumMatchingColumns returns the values of the column, or the sum of the labeled series, that
-// choice selects. choice is a heading or a substring of series names. If choice is empty, the file
-// must have only one value column, or only one whose heading is a record rate, such as "in
-// (records/s)".
+// SumMatchingColumns returns the values of the column or columns that choice selects. choice is a
+// heading or a substring of Prometheus-style series names. If choice is empty, the file must have
+// only one value column, or only one whose heading is a record rate, such as "in (records/s)".
 //
-// Several series are summed, because each belongs to a broker, topic or partition and the load is
-// their total. Missing values are skipped, as in Prometheus's sum().
+// If several series match, they are summed, because each belongs to one broker, topic or partition
+// and the load is their total. Missing values are skipped, as in Prometheus's sum().
 func (t *Table) SumMatchingColumns(choice string) (HeadingInfo, []float64, error) {
 	columns, warning, err := t.chooseColumns(choice)
 	if err != nil {
@@ -87,7 +86,7 @@ func (t *Table) parseColumn(column int, decimal byte) (HeadingInfo, []float64, e
 		info.RatePeriod = t.periodCountedPerRow
 	}
 	values := make([]float64, len(c.cells))
-	isUnitKnown := false // a cell may specify the unit too
+	isUnitKnown := false // whether a nonzero cell has established the column's unit; cells may carry their own unit suffix
 	for i, cell := range c.cells {
 		if values[i] = math.NaN(); isMissingValue(cell) {
 			continue

@@ -47,9 +47,9 @@ func medianInterval(at []time.Duration) time.Duration {
 	return medianDuration(steps)
 }
 
-// resample maps the values of a column onto the table's times, with NaN where there is none. On an
-// evenly spaced grid, a value stays valid until the next sample, for at most 1.5 steps to allow for
-// late samples.
+// resample returns the values of a column at the table's timestamps, with NaN where the column has
+// no value. If the table uses an evenly spaced time grid, each sample stays valid until the next
+// one. That validity is limited to 1.5 sampling intervals, which allows for late samples.
 func (t *Table) resample(c *column, values []float64) []float64 {
 	if len(c.timestamps) == len(t.times.At) && !t.isResampled {
 		return values
@@ -67,7 +67,7 @@ func (t *Table) resample(c *column, values []float64) []float64 {
 		switch {
 		case next > 0 && at-c.timestamps[next-1] <= maxAge:
 			out[i] = values[next-1]
-		case next < len(c.timestamps) && 3*(c.timestamps[next]-at) < 2*maxAge: // the next sample is less than one step away
+		case next < len(c.timestamps) && 3*(c.timestamps[next]-at) < 2*maxAge: // Without a recent sample, use the next one if it is less than one sampling interval away.
 			out[i] = values[next]
 		default:
 			out[i] = math.NaN()

@@ -10,8 +10,8 @@ import (
 	"strings"
 )
 
-// A sheet holds the headings and the unparsed cells of a CSV file.
-type sheet struct {
+// A csvSheet holds the headings and the unparsed cells of a CSV file.
+type csvSheet struct {
 	headings        []string
 	rows            []row
 	timeColumnIndex int         // index of the column that holds the times
@@ -28,8 +28,8 @@ type row struct {
 //
 // Lines that begin with # are comments. The first data row may be preceded by a title and by a line
 // of headings, which may be the last comment.
-func readSheet(text string, separator rune) (*sheet, error) {
-	s := &sheet{separator: separator, timeFormats: newTimeFormats()}
+func readSheet(text string, separator rune) (*csvSheet, error) {
+	s := &csvSheet{separator: separator, timeFormats: newTimeFormats()}
 	switch separator {
 	case '|':
 		text = stripTableBorders(text)
@@ -43,8 +43,8 @@ func readSheet(text string, separator rune) (*sheet, error) {
 	if s.rows, err = splitRows(text, separator); err != nil {
 		return nil, err
 	}
-	// Single-cell rows above the first row with several cells are a title.
-	s.rows = s.rows[max(0, slices.IndexFunc(s.rows, func(r row) bool { return r.nonEmptyCount() > 1 })):]
+	// Skip a title, which is any single-cell rows above the first row with several cells.
+	s.rows = s.rows[max(0, slices.IndexFunc(s.rows, func(r row) bool { return r.nonEmptyCellCount() > 1 })):]
 	rows := s.rows
 	hasHeadings := len(rows) < 2 || !rows[0].hasNumbersInSameColumns(rows[1])
 	for i := 0; hasHeadings && i < len(rows) && rows[i].isHeading(i == 0); i++ {
@@ -63,7 +63,7 @@ func readSheet(text string, separator rune) (*sheet, error) {
 func splitRows(text string, separator rune) ([]row, error) {
 	r := csv.NewReader(strings.NewReader(text))
 	r.Comma, r.Comment, r.FieldsPerRecord = separator, '#', -1
-	r.TrimLeadingSpace = separator != '\t' // with tabs, trimming would swallow empty cells
+	r.TrimLeadingSpace = separator != '\t' // Do not trim leading white space in tab-separated files, because that would drop empty cells.
 	var rows []row
 	for {
 		cells, err := r.Read()
@@ -79,7 +79,7 @@ func splitRows(text string, separator rune) ([]row, error) {
 			cells[i] = strings.TrimSpace(cells[i])
 		}
 		next := row{line, cells}
-		if next.nonEmptyCount() > 0 && !strings.HasPrefix(cells[0], "#") {
+		if next.nonEmptyCellCount() > 0 && !strings.HasPrefix(cells[0], "#") {
 			rows = append(rows, next)
 		}
 	}
@@ -103,8 +103,8 @@ func headingsFromComment(text string, separator rune, first row) []string {
 	return nil
 }
 
-// nonEmptyCount returns the number of non-empty cells in the row.
-func (r row) nonEmptyCount() int {
+// nonEmptyCellCount returns the number of non-empty cells in the row.
+func (r row) nonEmptyCellCount() int {
 	n := 0
 	for _, cell := range r.cells {
 		if cell != "" {
@@ -125,8 +125,9 @@ func (r row) cell(column int) string {
 // location returns the row's position in the file, for use in messages.
 func (r row) location() string { return "line " + strconv.Itoa(r.lineNumber) }
 
-// isHeading reports whether a row holds column headings, or units written below the headings. Such
-// a row does not begin with a time. Unless it is the first row, it also contains no numbers.
+// isHeading reports whether a row holds column headings, or units written below the headings. The
+// first cell of a heading row must not start with a digit. Below the first row of the file, none of
+// its cells may start with a digit.
 func (r row) isHeading(isFirstRow bool) bool {
 	firstCell := strings.TrimLeft(r.cells[0], "+-.")
 	return (firstCell == "" || !isDigit(firstCell[0])) && (isFirstRow || !slices.ContainsFunc(r.cells, func(cell string) bool {
@@ -151,7 +152,7 @@ func (r row) hasNumbersInSameColumns(other row) bool {
 }
 
 // addHeadings appends the text of each cell to the heading of its column.
-func (s *sheet) addHeadings(cells []string) {
+func (s *csvSheet) addHeadings(cells []string) {
 	for column, cell := range cells {
 		if column == len(s.headings) {
 			s.headings = append(s.headings, "")
@@ -164,7 +165,7 @@ func (s *sheet) addHeadings(cells []string) {
 
 // padHeadings gives every column a heading, which may be empty. R and pandas write no heading for
 // their column of row numbers.
-func (s *sheet) padHeadings() {
+func (s *csvSheet) padHeadings() {
 	maxCells, minCells := 0, 0
 	for i, r := range s.rows {
 		maxCells = max(maxCells, len(r.cells))
@@ -181,7 +182,7 @@ func (s *sheet) padHeadings() {
 }
 
 // column returns the cells of column i.
-func (s *sheet) column(i int) column {
+func (s *csvSheet) column(i int) column {
 	c := column{positionInFile: i + 1, cells: make([]string, len(s.rows)), lineNumbers: make([]int, len(s.rows))}
 	for k, r := range s.rows {
 		c.cells[k], c.lineNumbers[k] = r.cell(i), r.lineNumber
@@ -190,7 +191,7 @@ func (s *sheet) column(i int) column {
 }
 
 // otherColumns returns all columns except column i.
-func (s *sheet) otherColumns(i int) []column {
+func (s *csvSheet) otherColumns(i int) []column {
 	var columns []column
 	for k := range s.headings {
 		if k != i {
@@ -201,7 +202,7 @@ func (s *sheet) otherColumns(i int) []column {
 }
 
 // firstValue returns the first cell of a column that is not a missing value.
-func (s *sheet) firstValue(column int) string {
+func (s *csvSheet) firstValue(column int) string {
 	for _, r := range s.rows {
 		if cell := r.cell(column); !isMissingValue(cell) {
 			return cell

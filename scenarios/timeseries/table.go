@@ -14,19 +14,19 @@ import (
 
 // A Table holds columns of values over time.
 type Table struct {
-	Headings            []string // one per column; "" if a column has no heading
-	HasLabeledSeries    bool     // the columns are labeled series of one metric and may be summed
+	Headings            []string // heading of each column; "" if a column has none
+	HasLabeledSeries    bool     // whether the columns are series with Prometheus-style labels, such as one per broker, which may be summed
 	Notes               []string // notes for the user on how the file was read, such as a daylight saving change that was detected
 	times               Times
 	columns             []column
-	periodCountedPerRow time.Duration // period over which a row's records were counted, if the time heading gives one
-	isResampled         bool          // the columns have different timestamps and are resampled to a common grid
+	periodCountedPerRow time.Duration // period that each row's record count covers, from a time heading such as "@timestamp per 15 minutes"; 0 if none
+	isResampled         bool          // whether the columns had different timestamps and are resampled to a common time grid
 	separator           rune          // column separator of the file; 0 for a Prometheus response
 }
 
 // A column holds unparsed cells and their timestamps.
 type column struct {
-	positionInFile int // 1-based position in the file
+	positionInFile int // column number in the file, starting at 1
 	timestamps     []time.Duration
 	cells          []string
 	lineNumbers    []int // line number of each cell; nil for a Prometheus response
@@ -37,7 +37,7 @@ type column struct {
 // Columns are separated by commas, semicolons, tabs, vertical bars or spaces. Lines that begin with
 // # are comments. The first data row may be preceded by a title and a line of headings.
 func Read(source []byte) (*Table, error) {
-	text := Decode(source)
+	text := DecodeText(source)
 	if trimmed := strings.TrimSpace(text); strings.HasPrefix(trimmed, "{") || strings.HasPrefix(trimmed, "[") {
 		return readQueryResponse(text)
 	}
@@ -66,7 +66,7 @@ func (t *Table) cellLocation(c *column, i int) string {
 		return "line " + strconv.Itoa(c.lineNumbers[i])
 	}
 	first := t.times.Date + t.times.TimeOfDay - t.times.UTCOffset
-	return "at " + time.Unix(0, int64(first+c.timestamps[i])).UTC().Format("2006-01-02 15:04:05 UTC") // a Prometheus response has no line numbers
+	return "at " + time.Unix(0, int64(first+c.timestamps[i])).UTC().Format("2006-01-02 15:04:05 UTC") // Identify the cell by its timestamp, because a Prometheus response has no line numbers.
 }
 
 // ValueColumnIndexes returns the indexes of the columns that contain a number. If no column does,

@@ -70,7 +70,7 @@ func TestReadLocalesAndEncodings(t *testing.T) {
 		var timesWithValue []time.Duration
 		var values []float64
 		for i, rate := range rates {
-			if rate == rate { // skip NaN, which marks a missing value
+			if rate == rate { // Skip NaN, which marks a missing value and is the only value not equal to itself.
 				timesWithValue, values = append(timesWithValue, times.At[i].Round(time.Millisecond)), append(values, rate)
 			}
 		}
@@ -85,7 +85,7 @@ func TestAmbiguousTimesAreResolvedFromAllRows(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		rows []string
-		want time.Duration // time of the last row
+		want time.Duration // expected time of the last row, relative to the first row
 	}{
 		{"midnight in between", []string{"23:30,1", "23:45,1", "0:00,1", "0:15,1"}, 45 * time.Minute},
 		{"two midnights", []string{"18:00,1", "6:00,1", "18:00,1", "5:00,1"}, 35 * time.Hour},

@@ -8,12 +8,12 @@ import (
 	"unicode/utf8"
 )
 
-// Decode returns the text of a file in UTF-8 or, if it has a byte order mark, UTF-16, which
-// spreadsheets save as "Unicode text". All line endings become \n.
+// DecodeText converts the contents of a file to a string in which all line endings are \n. It
+// accepts UTF-8, and UTF-16 with a byte order mark, which spreadsheets save as "Unicode text".
 //
-// Any other encoding is read as Latin-1. The only non-ASCII character in a number is the no-break
-// space, which is the same byte in every Windows code page.
-func Decode(source []byte) string {
+// Any other encoding is read as Latin-1. That keeps numbers readable, because the no-break space
+// that separates thousands is the same byte in every Windows code page.
+func DecodeText(source []byte) string {
 	text := string(source)
 	switch {
 	case strings.HasPrefix(text, "\xff\xfe"):
@@ -45,7 +45,7 @@ func fromUTF16(source []byte, order binary.ByteOrder) string {
 // the spreadsheet convention, sets the separator and is removed.
 func detectSeparator(text string) (separator rune, rest string) {
 	if hint, after, _ := strings.Cut(text, "\n"); len(hint) == len("sep=;") && strings.HasPrefix(hint, "sep=") {
-		return rune(hint[4]), "#\n" + after // replace the "sep=" line with a comment, so that line numbers do not change
+		return rune(hint[4]), "#\n" + after // Replace the "sep=" line with a comment, so that line numbers do not change.
 	}
 	separator, maxLines := ' ', 0
 	for _, candidate := range "\t;|," {

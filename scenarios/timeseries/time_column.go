@@ -12,19 +12,19 @@ import (
 
 const (
 	day         = 24 * time.Hour
-	maxDuration = 100 * 365 * day // the same limit as for durations in a scenario
+	maxDuration = 100 * 365 * day // largest accepted elapsed time, about 100 years, as for durations in a scenario
 )
 
 // Times holds the timestamps of a table's values, in ascending order.
 type Times struct {
-	At          []time.Duration // relative to the first timestamp if IsWallClock, otherwise as written
+	At          []time.Duration // the timestamps; relative to the first one if IsWallClock is true, otherwise as written in the file
 	IsWallClock bool            // the file has dates or times of day, not elapsed times
 	ClockTime                   // wall-clock time of the first timestamp
 }
 
 // findTimeColumn selects the time column: one whose cells are dates or times of day, or whose
 // heading names a time. It defaults to the first column.
-func (s *sheet) findTimeColumn() {
+func (s *csvSheet) findTimeColumn() {
 	bestScore := 0
 	for column, heading := range s.headings {
 		score := 0
@@ -54,9 +54,11 @@ func (s *sheet) findTimeColumn() {
 }
 
 // mayHoldElapsedTime reports whether a column whose heading names a time unit may be the time
-// column. If the first column is numeric, it is the more likely time column. A short heading of
-// another column then has a different meaning: "min" is a minimum and "US" is a country.
-func (s *sheet) mayHoldElapsedTime(column int) bool {
+// column. The first column always qualifies, as does any column if the first is not numeric.
+// Otherwise the first column must be unnamed or hold a measured quantity, and the candidate's
+// heading must be longer than three characters. Shorter headings are ambiguous: "min" may be a
+// minimum and "US" a country.
+func (s *csvSheet) mayHoldElapsedTime(column int) bool {
 	first := s.headings[0]
 	return column == 0 || !hasNumber(s.firstValue(0)) || (first == "" || ParseHeading(first).Quantity != UnknownQuantity) && len(s.headings[column]) > len("min")
 }
@@ -96,7 +98,7 @@ func headingTimeUnit(heading string) time.Duration {
 // parseTimes parses the time of every row, and reports whether these are wall-clock times. It
 // accepts numbers (seconds or the heading's unit, Unix times, or a spreadsheet's days since 1900),
 // durations such as 30 min, hh:mm, and dates with a time in RFC 3339 or spreadsheet formats.
-func (s *sheet) parseTimes() (times []timestamp, isWallClock bool, err error) {
+func (s *csvSheet) parseTimes() (times []timestamp, isWallClock bool, err error) {
 	if len(s.rows) == 0 {
 		return nil, false, errors.New("no rows in it; write a line for each time, as in 60,100 for 100 after a minute")
 	}
@@ -108,7 +110,8 @@ func (s *sheet) parseTimes() (times []timestamp, isWallClock bool, err error) {
 	if !s.timeFormats.isTime(s.rows[0].cell(s.timeColumnIndex)) {
 		return s.parseNumericTimes()
 	}
-	// Whether 3/5 is in March or in May can only be decided from all rows together.
+	// Parse all rows in both date orders if necessary, because a single date such as 3/5 may be in
+	// March or in May.
 	dayFirst, dayFirstRows, err := s.parseClockTimes(true)
 	if err == nil && !slices.ContainsFunc(dayFirst, func(i timestamp) bool { return i.hasAmbiguousDayAndMonth }) {
 		return dayFirst, true, nil
@@ -159,7 +162,7 @@ func timeRangeSeconds(times []timestamp) int {
 
 // parseClockTimes parses times of day, with or without dates. For ambiguous dates, dayFirst selects
 // whether the day precedes the month. It also returns the number of rows parsed.
-func (s *sheet) parseClockTimes(dayFirst bool) ([]timestamp, int, error) {
+func (s *csvSheet) parseClockTimes(dayFirst bool) ([]timestamp, int, error) {
 	times := make([]timestamp, len(s.rows))
 	for i, r := range s.rows {
 		var err error
@@ -171,7 +174,7 @@ func (s *sheet) parseClockTimes(dayFirst bool) ([]timestamp, int, error) {
 }
 
 // parseNumericTimes parses times that are plain numbers or durations with a unit.
-func (s *sheet) parseNumericTimes() (times []timestamp, isWallClock bool, err error) {
+func (s *csvSheet) parseNumericTimes() (times []timestamp, isWallClock bool, err error) {
 	decimal, err := detectDecimalSeparator([]column{s.column(s.timeColumnIndex)}, s.otherColumns(s.timeColumnIndex), s.separator)
 	if err != nil {
 		return nil, false, err
@@ -185,7 +188,7 @@ func (s *sheet) parseNumericTimes() (times []timestamp, isWallClock bool, err er
 	unit, toWallClock := inferTimeUnit(values, s.headings[s.timeColumnIndex])
 	first := 0.0
 	if toWallClock != nil {
-		first = values[0] // use offsets from the first value, because the full time since 1970 would exceed float64 precision
+		first = values[0] // Work with offsets from the first value, because nanoseconds since 1970 exceed the precision of a float64.
 	}
 	for i, value := range values {
 		seconds := (value - first) * unit
@@ -197,7 +200,7 @@ func (s *sheet) parseNumericTimes() (times []timestamp, isWallClock bool, err er
 		}
 		next := timestamp{at: time.Duration(math.Round(seconds * 1e9))}
 		if unit == day.Seconds() {
-			next.at = next.at.Round(time.Millisecond) // spreadsheets write the fraction of a day with ten digits
+			next.at = next.at.Round(time.Millisecond) // Round to milliseconds, because spreadsheets store the time as a fraction of a day with only ten digits.
 		}
 		if toWallClock != nil {
 			next.wallClock = toWallClock(value)
@@ -216,7 +219,7 @@ func inferTimeUnit(values []float64, heading string) (seconds float64, toWallClo
 	}
 	first := values[0]
 	switch {
-	case first >= 1e17: // Unix nanoseconds; each of these thresholds corresponds to 1973
+	case first >= 1e17: // Infer the unit of a Unix time from its magnitude. Each threshold corresponds to the year 1973.
 		return epochUnit(1e-9)
 	case first >= 1e14:
 		return epochUnit(1e-6)
@@ -225,8 +228,9 @@ func inferTimeUnit(values []float64, heading string) (seconds float64, toWallClo
 	case first >= 1e8:
 		return epochUnit(1)
 	}
-	// A spreadsheet shows a date in a numeric cell as days since 1900, with the time as the
-	// fraction. This range covers the years 2000 to 2099, with steps of less than a day.
+	// Treat values from 36526 to 73050 (the years 2000 to 2099) as spreadsheet dates if the first
+	// two are less than a day apart. A spreadsheet stores a date as days since 1900, with the time
+	// of day as the fraction.
 	if first >= 36526 && first < 73051 && len(values) > 1 && math.Abs(values[1]-first) < 1 {
 		return epochUnit(day.Seconds())
 	}

@@ -11,8 +11,8 @@ func TestReadReportsClockTimeOfFirstRow(t *testing.T) {
 		"2026-03-31 02:30:00 -0330":     "2026-03-31T02:30:00-03:30",
 		"2026-03-31T14:30:15.25Z":       "2026-03-31T14:30:15.25Z",
 		"2026-03-31":                    "2026-03-31T00:00:00",
-		"1774967400":                    "2026-03-31T14:30:00Z", // Unix time, in UTC
-		"46112.6041666667;1\n46112.625": "2026-03-31T14:30:00",  // spreadsheet days since 1900
+		"1774967400":                    "2026-03-31T14:30:00Z", // This input is a Unix time in seconds, which is read as UTC.
+		"46112.6041666667;1\n46112.625": "2026-03-31T14:30:00",  // This input is a spreadsheet date, in days since 1900.
 	} {
 		table, err := Read([]byte(first + ";1\n"))
 		if err != nil {

@@ -11,8 +11,8 @@ import (
 // A headingWord is a token of a heading: a run of letters, a run of digits, or one of the symbols / ( ) [
 // ] %.
 type headingWord struct {
-	normalized string // lowercase and without accents
-	original   string // as written in the heading
+	normalized string // the word in lowercase and without accents
+	original   string // the word as written in the heading
 }
 
 // splitWords splits a heading into words. BytesInPerSec, bytes_in_per_sec and bytesinpersec each
@@ -159,7 +159,7 @@ func valueOfMagnitudeWord(normalized string) float64 {
 }
 
 // parseDataUnit returns the size in bytes of a data unit such as MB, KiB, bytes, Mbit, Mbps or the
-// French Mo (octets). hasAmbiguousDayAndMonth is true for a unit such as mb, which may mean bytes or bits.
+// French Mo (octets). isAmbiguous is true for a unit such as mb, which may mean bytes or bits.
 func parseDataUnit(text string) (bytes float64, isAmbiguous, ok bool) {
 	name, perSecond := strings.CutSuffix(text, "ps")
 	factor, rest := 1.0, name

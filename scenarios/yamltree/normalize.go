@@ -50,9 +50,9 @@ func NormalizeSpaces(text string) string {
 	}, text)
 }
 
-// linesInsideBrackets reports for each line whether it begins inside [ or {. Tabs are allowed as
-// indentation there, because JSON is often indented with them. The result may be wrong for a
-// malformed file.
+// linesInsideBrackets reports for each line whether it begins inside a YAML flow collection, that
+// is, inside [] or {}. The caller allows tabs as indentation in such lines, because JSON is often
+// indented with tabs. The result may be wrong for a malformed file.
 func linesInsideBrackets(lines []string) []bool {
 	within := make([]bool, len(lines))
 	depth, quote := 0, byte(0)

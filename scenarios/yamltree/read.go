@@ -16,16 +16,16 @@ import (
 	"github.com/goccy/go-yaml/token"
 )
 
-// Limits on the size of a file. The YAML library recurses for each nesting level and for each key
-// of a block map, and copies the path of every node, so its running time grows with the products of
-// these sizes. Within these limits, the worst file parses in well under a second.
+// These limits keep the parsing time of the worst accepted file well under a second. The YAML
+// library recurses for each nesting level and for each key of a block map, and it copies the path
+// of every node. Its running time therefore grows with the products of these sizes.
 const (
-	MaxSourceBytes        = 1 << 20 // 1 MiB
+	MaxSourceBytes        = 1 << 20 // largest accepted file size, 1 MiB
 	maxTokens             = 200_000
 	maxNestingDepth       = 20
-	maxKeysPerBlockMap    = 1_000 // keys in one block map
+	maxKeysPerBlockMap    = 1_000 // maximum number of keys in one indented (block-style) YAML map
 	maxEmptyValues        = 1_000 // limit on map keys and list entries without a value
-	maxKeyLength          = 100   // Kafka's longest setting name has 62 characters
+	maxKeyLength          = 100   // maximum length of a map key; Kafka's longest setting name has 62 characters
 	maxYAMLIndicatorChars = 200_000
 )
 
@@ -35,7 +35,7 @@ func Read(source []byte, hasSecrets bool) (*Node, []Problem) {
 	if problems := CheckSourceText(source); len(problems) > 0 {
 		return nil, problems
 	}
-	l := &loader{hasSecrets: hasSecrets}
+	l := &treeLoader{hasSecrets: hasSecrets}
 	root := l.load(NormalizeSpaces(strings.ReplaceAll(string(NormalizeText(source)), "\r\n", "\n")))
 	return root, l.problemList
 }
@@ -105,15 +105,15 @@ func (p *problemList) checkLineCharacters(line string, at Position) {
 	}
 }
 
-// A loader converts the YAML library's syntax tree into Nodes.
-type loader struct {
+// A treeLoader converts the YAML library's syntax tree into Nodes.
+type treeLoader struct {
 	problemList
-	hasSecrets bool // strip quoted source text from errors, as it may be a password
+	hasSecrets bool // whether the source may contain passwords, in which case errors must not quote it
 }
 
 // load parses source within the size limits. A panic in the YAML library is reported as a problem
 // with the file, because only malformed files trigger the library's bugs.
-func (l *loader) load(source string) (root *Node) {
+func (l *treeLoader) load(source string) (root *Node) {
 	defer func() {
 		if recovered := recover(); recovered != nil {
 			root = nil
@@ -146,7 +146,7 @@ func tokenPosition(tk *token.Token) Position {
 	return Position{max(1, tk.Position.Line), max(1, tk.Position.Column)}
 }
 
-func (l *loader) reportSyntaxError(err error) {
+func (l *treeLoader) reportSyntaxError(err error) {
 	var yamlErr yaml.Error
 	if !errors.As(err, &yamlErr) {
 		l.add(startOfFile(), "this is not YAML: %v", err)
@@ -155,7 +155,7 @@ func (l *loader) reportSyntaxError(err error) {
 	at, message := tokenPosition(yamlErr.GetToken()), yamlErr.GetMessage()
 	if l.hasSecrets {
 		message, _, _ = strings.Cut(message, `"`)
-		message, _, _ = strings.Cut(message, " character '") // drop the character of an unknown escape sequence
+		message, _, _ = strings.Cut(message, " character '") // Cut off the character that an "unknown escape" error quotes, because it may be part of a password.
 		message = strings.TrimRight(message, ": ")
 	}
 	l.add(at, "this is not YAML: %s; %s", message, syntaxHint(message))
@@ -184,7 +184,7 @@ func syntaxHint(message string) string {
 
 // checkTokens rejects YAML features that scenarios do not support, and input that would take too
 // long to parse. It reports whether the tokens are acceptable.
-func (l *loader) checkTokens(tokens token.Tokens) bool {
+func (l *treeLoader) checkTokens(tokens token.Tokens) bool {
 	before := len(l.problemList)
 	c := tokenChecker{loader: l}
 	for i, tk := range tokens {
@@ -202,15 +202,15 @@ func (l *loader) checkTokens(tokens token.Tokens) bool {
 
 // tokenChecker tracks the nesting of a file token by token, to enforce the limits.
 type tokenChecker struct {
-	loader          *loader
-	openBrackets    []openBracket // currently open brackets
-	openBlocks      []openBlock   // currently open block maps and lists, by column
+	loader          *treeLoader
+	openBrackets    []openBracket // stack of the [ and { brackets that are still open
+	openBlocks      []openBlock   // stack of the enclosing block maps and lists, by increasing indentation
 	documentCount   int
-	sawDocumentEnd  bool // the document end marker (...) was seen
-	sawContent      bool // a token other than a comment or directive was seen
-	directiveLine   int  // line of the last directive
+	sawDocumentEnd  bool // whether the YAML document end marker (...) has been seen
+	sawContent      bool // whether a token other than a comment, directive or document header has been seen
+	directiveLine   int  // line number of the most recent YAML directive, such as %YAML
 	emptyValueCount int
-	aborted         bool // a limit was exceeded, so checking stops
+	aborted         bool // whether checking has stopped because of an exceeded limit or a second document
 }
 
 type openBlock struct{ column, keyCount int }
@@ -322,9 +322,10 @@ func (c *tokenChecker) enterBlock(column int, tk *token.Token) {
 	}
 }
 
-// checkForEmptyValue counts an omitted value after tk, which is the dash or colon that precedes a
-// value. Omitted values are limited, because the YAML parser shifts all following tokens for each
-// one. Outside brackets, a value on a later line must be indented further than its dash or key.
+// checkForEmptyValue counts an empty value if no value follows tk, which is a list dash or a map
+// colon. Outside brackets, a value on a later line must be indented further than its dash or key.
+// The number of empty values is limited, because the YAML parser shifts all following tokens for
+// each one, which is slow.
 func (c *tokenChecker) checkForEmptyValue(tk *token.Token) {
 	next, column := tk.Next, tk.Position.Column
 	if tk.Type == token.MappingValueType && tk.Prev != nil {
@@ -357,7 +358,7 @@ func (c *tokenChecker) countEmptyValue(tk *token.Token) {
 
 // convertNode converts one value of the syntax tree. Constructs that checkTokens rejects cannot
 // occur here.
-func (l *loader) convertNode(from ast.Node) *Node {
+func (l *treeLoader) convertNode(from ast.Node) *Node {
 	n := &Node{Position: tokenPosition(from.GetToken())}
 	switch from := from.(type) {
 	case *ast.MappingNode:
@@ -395,7 +396,7 @@ func (l *loader) convertNode(from ast.Node) *Node {
 }
 
 // convertEntries converts the entries of a map and reports duplicate keys.
-func (l *loader) convertEntries(n *Node, values []*ast.MappingValueNode) {
+func (l *treeLoader) convertEntries(n *Node, values []*ast.MappingValueNode) {
 	if len(values) > 0 && values[0].Key != nil {
 		n.Position = tokenPosition(values[0].Key.GetToken())
 	}
@@ -404,7 +405,7 @@ func (l *loader) convertEntries(n *Node, values []*ast.MappingValueNode) {
 		tk := v.Key.GetToken()
 		e := Entry{Key: tk.Value, Position: tokenPosition(tk), Value: l.convertNode(v.Value)}
 		if e.Value.Kind == Empty {
-			e.Value.Position = e.Position // an empty value uses the position of its key
+			e.Value.Position = e.Position // Give an empty value the position of its key, because it has no text of its own.
 		}
 		if firstPosition, isDuplicate := first[e.Key]; isDuplicate {
 			where := ""

@@ -21,7 +21,7 @@ type Node struct {
 	Kind Kind
 	Position
 	Text    string
-	Quoted  bool // a quoted or block string, which is never a number or boolean
+	Quoted  bool // whether the scalar is a quoted or block string, and so is never a number or boolean
 	Items   []*Node
 	Entries []Entry
 }

@@ -92,7 +92,7 @@ func BenchmarkRandomDraws(b *testing.B) {
 			for range b.N {
 				sum += c.draw(&s)
 			}
-			if sum == 1<<63-25 { // keeps the compiler from optimizing the draws away
+			if sum == 1<<63-25 { // Use the sum, so that the compiler cannot optimize the draws away.
 				b.Log(sum)
 			}
 		})

@@ -17,7 +17,7 @@ import (
 // create streams with New.
 type Stream struct {
 	philoxKey          [2]uint64
-	nextBlockIndex     uint64 // index of the next block to generate
+	nextBlockIndex     uint64 // Philox counter: the index of the next block of four random words
 	outputBlock        [4]uint64
 	unusedWordsInBlock int // number of unused 64-bit words at the end of outputBlock
 }

@@ -69,7 +69,7 @@ func TestDeriveSeedReturnsDistinctSeeds(t *testing.T) {
 
 func TestCopiedStreamYieldsSameValues(t *testing.T) {
 	s := New(1, "e", "p")
-	for step := range 9 { // copy the stream at every position within a block of four random words
+	for step := range 9 { // Copy the stream at every position within a block of four random words.
 		fork := s
 		for i := range 20 {
 			if a, b := fork.Uint64(), (&s).peek(i); a != b {
@@ -152,7 +152,8 @@ func TestIntegersAreUnbiased(t *testing.T) {
 		seven[s.IntN(7)]++
 	}
 	assertUniform(t, "IntN(7)", seven[:])
-	// Without rejection sampling, the bound 3 × 2⁶² would yield multiples of 3 half of the time.
+	// Use the bound 3 × 2⁶² to expose bias: without rejection sampling, half of the results would
+	// be multiples of 3.
 	var remainders [3]int
 	for range 100_000 {
 		v := s.Uint64N(3 << 62)
@@ -178,8 +179,8 @@ func TestFloatConversionsAtExtremeValues(t *testing.T) {
 	}{
 		{"Float64 of 0", word(0).Float64(), 0},
 		{"Float64 of the largest word", word(math.MaxUint64).Float64(), 1 - 0x1p-53},
-		{"OpenFloat64 of 0", word(0).Float64InOpenInterval(), 0x1p-53},
-		{"OpenFloat64 of the largest word", word(math.MaxUint64).Float64InOpenInterval(), 1 - 0x1p-53},
+		{"Float64InOpenInterval of 0", word(0).Float64InOpenInterval(), 0x1p-53},
+		{"Float64InOpenInterval of the largest word", word(math.MaxUint64).Float64InOpenInterval(), 1 - 0x1p-53},
 		{"Exp of 0", word(0).Exp(), 53 * math.Ln2},
 		{"Exp of the largest word", word(math.MaxUint64).Exp(), 0x1p-53},
 	} {
@@ -187,7 +188,8 @@ func TestFloatConversionsAtExtremeValues(t *testing.T) {
 			t.Errorf("%s = %g, want %g", c.name, c.got, c.want)
 		}
 	}
-	// Φ(−8.2095) = 2⁻⁵³, and the upper extreme is symmetric.
+	// The normal draws must range from −8.2095 to 8.2095, because the smallest uniform input is
+	// 2⁻⁵³ = Φ(−8.2095).
 	if low, high := word(0).Norm(), word(math.MaxUint64).Norm(); math.Abs(low+8.2095) > 1e-4 || low != -high {
 		t.Errorf("Norm reaches from %g to %g", low, high)
 	}
@@ -219,10 +221,10 @@ func TestSampleMomentsMatchTheoreticalMoments(t *testing.T) {
 	for _, c := range []struct {
 		name    string
 		draw    func(*Stream) float64
-		moments [6]float64 // raw moments of order 1 to 6
+		moments [6]float64 // theoretical raw moments of the distribution, of order 1 to 6
 	}{
 		{"Float64", (*Stream).Float64, [6]float64{1. / 2, 1. / 3, 1. / 4, 1. / 5, 1. / 6, 1. / 7}},
-		{"OpenFloat64", (*Stream).Float64InOpenInterval, [6]float64{1. / 2, 1. / 3, 1. / 4, 1. / 5, 1. / 6, 1. / 7}},
+		{"Float64InOpenInterval", (*Stream).Float64InOpenInterval, [6]float64{1. / 2, 1. / 3, 1. / 4, 1. / 5, 1. / 6, 1. / 7}},
 		{"Exp", (*Stream).Exp, [6]float64{1, 2, 6, 24, 120, 720}},
 		{"Norm", (*Stream).Norm, [6]float64{0, 1, 0, 3, 0, 15}},
 	} {

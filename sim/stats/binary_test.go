@@ -23,7 +23,7 @@ func TestSketchBinaryRoundTrip(t *testing.T) {
 		if err := decoded.UnmarshalBinary(data); err != nil || !decoded.Equal(s) {
 			t.Errorf("%s: another sketch came back (%v)", name, err)
 		}
-		clear(data) // callers may reuse the buffer after decoding
+		clear(data) // Overwrite the buffer, as callers may do after decoding.
 		if !decoded.Equal(s) {
 			t.Errorf("%s: the sketch shares the memory of its bytes", name)
 		}
@@ -47,7 +47,7 @@ func TestUnmarshalHandlesCorruptData(t *testing.T) {
 			corrupted := append([]byte(nil), data...)
 			corrupted[n] ^= flip
 			if decoded.UnmarshalBinary(corrupted) == nil {
-				decoded.Merge(s) // panics if a bucket index is out of range
+				decoded.Merge(s) // Merge to check that the decoded sketch is usable; this panics if a bucket index is out of range.
 			}
 		}
 	}

@@ -17,7 +17,7 @@ func (s *Sketch) CompactCopy() *Sketch {
 		c.packedBuckets, c.bucketRows = slices.Clone(s.packedBuckets), nil
 		return &c
 	}
-	var scratch [16 << 10]byte // on the stack and usually large enough, so only the copy is allocated
+	var scratch [16 << 10]byte // This stack buffer usually holds all packed buckets, so only the final copy is allocated.
 	packed, next := scratch[:0], 0
 	for b := range s.nonEmptyBuckets() {
 		packed = appendPackedBucket(packed, b, &next)

@@ -37,10 +37,10 @@ func StudentTCriticalValue(nu int, p float64) float64 {
 // similar size.
 type IntervalCalculator struct {
 	tailProb                        float64
-	criticalValueByDegreesOfFreedom map[int]float64 // keyed by degrees of freedom
+	criticalValueByDegreesOfFreedom map[int]float64 // cached critical values of Student's t for tailProb
 }
 
-func (c *IntervalCalculator) halfWidth(n int, p, standardError float64) float64 {
+func (c *IntervalCalculator) intervalHalfWidth(n int, p, standardError float64) float64 {
 	if c.criticalValueByDegreesOfFreedom == nil || c.tailProb != p {
 		*c = IntervalCalculator{p, map[int]float64{}}
 	}
@@ -81,11 +81,11 @@ func (c *IntervalCalculator) MeanInterval(values []float64, confidence float64) 
 	for _, v := range values {
 		squares += float64((v - m) * (v - m))
 	}
-	if squares == 0 { // equal values are common for counts; skip computing the t critical value, which is expensive
+	if squares == 0 { // Skip the expensive t critical value if all values are equal, which is common for counts.
 		return Interval{m, m}
 	}
 	n := float64(len(values))
-	halfWidth := c.halfWidth(len(values), p, math.Sqrt(squares/(n-1)/n))
+	halfWidth := c.intervalHalfWidth(len(values), p, math.Sqrt(squares/(n-1)/n))
 	return Interval{m - halfWidth, m + halfWidth}
 }
 
@@ -123,7 +123,7 @@ func (c *IntervalCalculator) RatioInterval(numerators, denominators []float64, c
 	if squares == 0 {
 		return Interval{ratio, ratio}
 	}
-	halfWidth := c.halfWidth(len(numerators), p, math.Sqrt(squares/(n-1)/n)) / math.Abs(meanDenominator)
+	halfWidth := c.intervalHalfWidth(len(numerators), p, math.Sqrt(squares/(n-1)/n)) / math.Abs(meanDenominator)
 	return Interval{ratio - halfWidth, ratio + halfWidth}
 }
 

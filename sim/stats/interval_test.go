@@ -122,9 +122,10 @@ func TestConfidenceIntervalCoverage(t *testing.T) {
 	assertNear(t, "coverage of a mean of 5", measureCoverage("mean", 0, func(s *rng.Stream) Interval {
 		return MeanInterval(normal(5)(s), 0.95)
 	}), 0.95, 0.014)
-	// Each of 30 simulated runs has a denominator of 50 to 150, and a numerator that is 5 % to 15 %
-	// of it. With only 30 runs, the delta method loses up to one percentage point of coverage, so
-	// the lower tolerance is 0.01 wider.
+	// Each of 30 simulated runs has a denominator of 50 to 150, and a numerator that is 5% to 15%
+	// of it. With only 30 runs, RatioInterval's approximation (the delta method) loses up to one
+	// percentage point of coverage. The test therefore accepts a coverage that is 0.01 lower than
+	// usual.
 	ratio := measureCoverage("ratio", 0.1, func(s *rng.Stream) Interval {
 		var numerators, denominators []float64
 		for range 30 {

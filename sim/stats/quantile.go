@@ -39,7 +39,7 @@ func Median(values []float64) float64 {
 	switch {
 	case n == 0:
 		return math.NaN()
-	case sorted[(n-1)/2] == sorted[n/2]: // the two middle values are equal, which includes the case that both are infinite
+	case sorted[(n-1)/2] == sorted[n/2]: // Return the middle value without averaging if both middle values are equal, even if they are infinite.
 		return sorted[n/2]
 	}
 	return (sorted[(n-1)/2] + sorted[n/2]) / 2
@@ -51,9 +51,9 @@ func checkQuantile(q float64) {
 	}
 }
 
-// quantileRank returns q × n, snapped to an integer if it is within half a unit in the last place
-// of one. For example, 0.07 × 100 is 7.000000000000001 in float64, which must not select the eighth
-// value.
+// quantileRank returns q × n, the rank of the q-quantile among n values. A result within
+// floating-point rounding error of an integer is rounded to that integer. For example, 0.07 × 100
+// is 7.000000000000001 in float64, but must select the seventh value, not the eighth.
 func quantileRank(q, n float64) float64 {
 	x := q * n
 	if whole := math.Round(x); math.Abs(x-whole) <= whole*0x1p-52 {
@@ -75,8 +75,9 @@ func QuantileInterval(values []float64, q, confidence float64) Interval {
 	i := UnboundedInterval()
 	sorted := slices.Clone(values)
 	slices.Sort(sorted)
-	// For a continuous distribution, the number of values below the quantile is Bin(n, q). The r-th
-	// smallest value is above the quantile if fewer than r values are below it.
+	// Find the ranks of the endpoints from the binomial distribution. For n values from a
+	// continuous distribution, the number of values below the q-quantile is Binomial(n, q). The
+	// r-th smallest value lies above the quantile if that number is less than r.
 	low := sort.Search(n, func(k int) bool { return binomialCDF(k, n, q) > p })
 	if low > 0 {
 		i.Low = sorted[low-1]

@@ -33,14 +33,14 @@ func TestQuantileIntervalRanks(t *testing.T) {
 		q    float64
 		want Interval // expected confidence interval for a sample of the values 1 to n
 	}{
-		{5, 0.5, UnboundedInterval()}, // with 5 values, even the interval from minimum to maximum has a coverage of only 1 − 2/2⁵ = 0.9375
+		{5, 0.5, UnboundedInterval()}, // The interval is unbounded, because even the full range of 5 values covers the median with probability only 1 − 2/2⁵ = 0.9375.
 		{6, 0.5, Interval{1, 6}},
 		{8, 0.5, Interval{1, 8}},
 		{9, 0.5, Interval{2, 8}},
 		{10, 0.5, Interval{2, 9}},
 		{20, 0.5, Interval{6, 15}},
 		{30, 0.5, Interval{10, 21}},
-		{20, 0.99, Interval{19, infinite}}, // P(fewer than 19 values are below the quantile) = 0.017
+		{20, 0.99, Interval{19, infinite}}, // The lower bound is the 19th value, because fewer than 19 of 20 values lie below the 0.99-quantile with probability 0.017.
 		{20, 0, Interval{math.Inf(-1), 1}},
 		{20, 1, Interval{20, infinite}},
 		{0, 0.5, UnboundedInterval()},
@@ -100,7 +100,7 @@ func TestBootstrapCoverage(t *testing.T) {
 
 func TestBootstrapDeterminismAndEdgeCases(t *testing.T) {
 	s := rng.New(1, "bootstrap", "replications")
-	sketches := append(correlatedSketches(&s, 15), nil, new(Sketch)) // append two empty sketches
+	sketches := append(correlatedSketches(&s, 15), nil, new(Sketch)) // Append a nil and an empty sketch, which the bootstrap must ignore.
 	qs := []float64{0, 0.5, 0.99, 1}
 	a, b := rng.New(1, "bootstrap", "resamples"), rng.New(1, "bootstrap", "resamples")
 	first := BootstrapQuantiles(sketches, qs, 0.95, 300, &a)

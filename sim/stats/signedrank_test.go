@@ -24,7 +24,7 @@ func bruteForceSignedRankP(differences []float64) float64 {
 			if !positive(i) {
 				continue
 			}
-			for _, other := range sizes { // compute the average rank of this value
+			for _, other := range sizes { // Add the rank of this absolute value, using the average rank for ties.
 				switch {
 				case other < size:
 					w++
@@ -60,7 +60,7 @@ func TestSignedRankEqualsEnumeration(t *testing.T) {
 		for _, shift := range []float64{0, 0.8, 3} {
 			d := normalSample(&s, n, shift)
 			assertNear(t, fmt.Sprintf("p of %d differences around %g", n, shift), WilcoxonSignedRank(d).P, bruteForceSignedRankP(d), 1e-12)
-			for i := range d { // rounding creates ties and zeros
+			for i := range d { // Round the differences to create ties and zeros.
 				d[i] = math.Round(2 * d[i])
 			}
 			if got := WilcoxonSignedRank(d); !math.IsNaN(got.P) {
@@ -119,17 +119,18 @@ func differencesWithRankSum(n, sum int) []float64 {
 	return d
 }
 
-// For 100 differences, with or without ties, and p above 0.001, the normal approximation is at most
-// 2 % below the exact p-value (which would cause false positives) and at most 15 % above it. It
-// tends to be too high for two reasons: the tails of the normal distribution are slightly heavier,
-// and the continuity correction is too large when groups of tied values differ in size.
+// The test compares the normal approximation with the exact p-value for 100 differences, with and
+// without ties, at p above 0.001. The approximation may be at most 2% too low, since that causes
+// false positives, and at most 15% too high. It tends to be too high because the normal
+// distribution has slightly heavier tails. The continuity correction is also too large when groups
+// of tied values differ in size.
 func TestSignedRankNormalApproximationAccuracy(t *testing.T) {
 	for _, shift := range []float64{0, 0.05, 0.1} {
 		for _, resolution := range []float64{1e-9, 0.5} {
 			s := rng.New(8, "signed rank", fmt.Sprint(shift, resolution))
 			d := normalSample(&s, maxDifferencesForExactTest, shift)
 			for i := range d {
-				d[i] = (math.Floor(d[i]/resolution) + 0.5) * resolution // the offset avoids zero differences
+				d[i] = (math.Floor(d[i]/resolution) + 0.5) * resolution // Round to the middle of each step, so that no difference is zero.
 			}
 			ranks, sum := doubledRanks(d)
 			rankTotal, squares := 0, 0.0
@@ -138,7 +139,7 @@ func TestSignedRankNormalApproximationAccuracy(t *testing.T) {
 				squares += float64(r) * float64(r)
 			}
 			deviation := max(2*sum-rankTotal, rankTotal-2*sum)
-			got := WilcoxonSignedRank(append(d, 0)) // a zero difference does not affect the result
+			got := WilcoxonSignedRank(append(d, 0)) // Append a zero difference, which the signed-rank test must ignore.
 			if !got.Exact {
 				t.Fatal("not exact at its greatest size")
 			}
@@ -161,7 +162,7 @@ func TestSignedRankNormalApproximationAccuracy(t *testing.T) {
 		}
 	}
 	got := WilcoxonSignedRank(many)
-	if got.Exact || got.P <= 0 || got.P > 1e-20 { // the binomial p-value is 2 P(X <= 100) = 4.5e-24
+	if got.Exact || got.P <= 0 || got.P > 1e-20 { // With equal absolute values this is a sign test, whose exact p-value is 2 P(X <= 100) = 4.5e-24.
 		t.Errorf("100 of 400 signs: %v", got)
 	}
 }
@@ -191,9 +192,10 @@ func TestSignedRankEdgeCases(t *testing.T) {
 func TestRankTestFalsePositiveRateAndPower(t *testing.T) {
 	const n = 20
 	s := rng.New(3, "tests", "size")
-	// sharedStdDev is the standard deviation of the noise that both values of a pair share, as with
-	// common random numbers; their individual noise has a standard deviation of 1. Rounding to
-	// resolution creates ties.
+	// rejectionRate returns the fraction of simulated sample pairs for which test yields p <= 0.05.
+	// Each value has its own noise with a standard deviation of 1. Both values of a pair also share
+	// noise with a standard deviation of sharedStdDev, as with common random numbers. Values are
+	// rounded to resolution to create ties.
 	rejectionRate := func(runs int, shift, sharedStdDev, resolution float64, test func(a, b []float64) float64) float64 {
 		k := 0.0
 		for range runs {
@@ -217,10 +219,11 @@ func TestRankTestFalsePositiveRateAndPower(t *testing.T) {
 	}
 	unpaired := func(a, b []float64) float64 { return MannWhitney(a, b).P }
 	const fine, coarse = 1e-9, 2.
-	pairedRuns, unpairedRuns := effort.ByTestMode(400, 2000, 4000), effort.ByTestMode(50, 400, 1000) // the Mann-Whitney test is slower
+	pairedRuns, unpairedRuns := effort.ByTestMode(400, 2000, 4000), effort.ByTestMode(50, 400, 1000) // Use fewer runs for the unpaired Mann-Whitney test, because it is slower.
 	tolerance := func(runs int) float64 { return 4 * math.Sqrt(0.05*0.95/float64(runs)) }
-	// Under the exact distribution, the smaller rank sum of 20 differences is at most 52 with
-	// probability 4.84 %.
+	// The expected false positive rate of the signed-rank test is 4.84% rather than 5%, because its
+	// statistic is discrete. That is the probability that the smaller rank sum of 20 differences is
+	// at most 52.
 	assertNear(t, "the size of the signed-rank test", rejectionRate(pairedRuns, 0, 3, fine, paired), 0.0484, tolerance(pairedRuns))
 	assertNear(t, "the size of Mann-Whitney's", rejectionRate(unpairedRuns, 0, 0, fine, unpaired), 0.05, tolerance(unpairedRuns))
 	if got := rejectionRate(pairedRuns, 0, 3, coarse, paired); got > 0.05+tolerance(pairedRuns) {
@@ -229,7 +232,7 @@ func TestRankTestFalsePositiveRateAndPower(t *testing.T) {
 	if got := rejectionRate(unpairedRuns, 0, 0, coarse, unpaired); got > 0.05+tolerance(unpairedRuns) {
 		t.Errorf("Mann-Whitney's test with many ties rejects %.4f of equal laws", got)
 	}
-	const oneStdDevShift = math.Sqrt2 // standard deviation of a pair's difference
+	const oneStdDevShift = math.Sqrt2 // standard deviation of the difference between two values with independent unit noise
 	if got := rejectionRate(pairedRuns, oneStdDevShift, 3, fine, paired); got < 0.95-tolerance(pairedRuns) {
 		t.Errorf("the signed-rank test sees a shift of one deviation in %.3f, want at least 0.95", got)
 	}

@@ -25,7 +25,7 @@ const (
 // shares its memory, so use Merge or CompactCopy to copy one.
 type Sketch struct {
 	totalWeight uint64
-	sumHighWord uint64 // high word of Σ value × weight, which is below 2¹²⁷ because the total weight is below 2⁶⁴
+	sumHighWord uint64 // upper 64 bits of the 128-bit sum of value × weight; it cannot overflow, as the total weight is below 2⁶⁴
 	sumLowWord  uint64
 	min         int64 // smallest value added; undefined while the sketch is empty
 	max         int64
@@ -236,7 +236,7 @@ func (s *Sketch) Quantile(q float64) float64 { return s.Quantiles([]float64{q})[
 func (s *Sketch) Quantiles(qs []float64) []float64 {
 	n, below := float64(s.Count()), 0.0
 	out := make([]float64, 0, len(qs))
-	target := 0.0 // lower bound on the cumulative weight at the next quantile
+	target := 0.0 // cumulative weight that must be reached before the next requested quantile can occur
 	for c := range s.nonEmptyBuckets() {
 		weight := float64(c.weight)
 		for len(out) < len(qs) && below+weight >= target {

@@ -174,7 +174,7 @@ func TestMergeIsOrderIndependent(t *testing.T) {
 func TestCompactCopyIsIndependentAndSmall(t *testing.T) {
 	s := rng.New(1, "sketch", "latencies")
 	var live Sketch
-	for range 100_000 { // latencies in ns, like those of a typical simulation run
+	for range 100_000 { // Add latencies in nanoseconds that resemble those of a typical simulation run.
 		live.Add(int64(s.LognormalDuration(5_000_000, 50_000_000)), 1)
 	}
 	c := live.CompactCopy()
@@ -183,7 +183,8 @@ func TestCompactCopyIsIndependentAndSmall(t *testing.T) {
 	if !c.Equal(before) {
 		t.Error("the compact copy moved with its original")
 	}
-	// The sketch has about 2,000 buckets of two to four bytes each.
+	// The copy must fit in 8 KiB, because the sketch has about 2,000 non-empty buckets of two to
+	// four bytes each.
 	if size := int(unsafe.Sizeof(*c)) + cap(c.packedBuckets); size > 8192 || cap(c.packedBuckets) != len(c.packedBuckets) {
 		t.Errorf("a compact sketch takes %d bytes", size)
 	}
@@ -325,7 +326,7 @@ func TestMergeScaledSetsWeightAndPreservesShape(t *testing.T) {
 		if to.Count() != 1e9 {
 			t.Errorf("the weight is %d, not 1e9", to.Count())
 		}
-		for _, q := range []float64{0, 0.1, 0.5, 0.99, 1} { // each sketch may be off by half a bucket (1/512)
+		for _, q := range []float64{0, 0.1, 0.5, 0.99, 1} { // Allow a relative error of 1/256, because each of the two sketches may be off by half a bucket (1/512).
 			if a, b := scale*from.Quantile(q), to.Quantile(q); math.Abs(a-b) > a/256 {
 				t.Errorf("quantile %v times %v: %v became %v", q, scale, a, b)
 			}

@@ -13,7 +13,7 @@ import (
 type TestResult struct {
 	Statistic float64
 	P         float64
-	Exact     bool // P is exact rather than a large-sample approximation
+	Exact     bool // whether the p-value is exact rather than a large-sample approximation
 }
 
 // noDataResult returns the result of a test on an empty sample.
@@ -23,15 +23,15 @@ func noDataResult() TestResult { return TestResult{Statistic: math.NaN(), P: mat
 func sortedCopy(values []float64) []float64 {
 	sorted := slices.Clone(values)
 	slices.Sort(sorted)
-	if len(sorted) > 0 && math.IsNaN(sorted[0]) { // NaN sorts first
+	if len(sorted) > 0 && math.IsNaN(sorted[0]) { // Check only the first element for NaN, because slices.Sort puts NaNs first.
 		panic("stats: NaN in a sample; leave out what was not observed")
 	}
 	return sorted
 }
 
-// maxExactPairs is the largest product of the sample sizes for which the distribution of U is
-// computed exactly, which takes milliseconds.
-const maxExactPairs = 400
+// maxPairsForExactMannWhitney is the largest product of the two sample sizes for which MannWhitney
+// computes an exact p-value. At this size, the computation takes milliseconds.
+const maxPairsForExactMannWhitney = 400
 
 // MannWhitney performs the Mann-Whitney U test of whether two samples of independent values come
 // from the same distribution, against the alternative that one tends to be larger. U is the number
@@ -53,11 +53,11 @@ func MannWhitney(a, b []float64) TestResult {
 	u, ties := uStatistic(a, b)
 	n, m := len(a), len(b)
 	pairs, total := float64(n)*float64(m), float64(n+m)
-	if n*m <= maxExactPairs {
+	if n*m <= maxPairsForExactMannWhitney {
 		return TestResult{Statistic: u, P: exactMannWhitneyP(a, b, math.Abs(u-pairs/2)), Exact: true}
 	}
 	variance := pairs / 12 * (total + 1 - ties/(total*(total-1)))
-	if variance <= 0 { // all values are equal
+	if variance <= 0 { // Return a p-value of 1, because zero variance means that all values are equal.
 		return TestResult{Statistic: u, P: 1}
 	}
 	z := max(math.Abs(u-pairs/2)-0.5, 0) / math.Sqrt(variance)
@@ -101,8 +101,8 @@ func exactMannWhitneyP(a, b []float64, deviation float64) float64 {
 	size := min(len(a), len(b))
 	pooled := slices.Concat(a, b)
 	slices.Sort(pooled)
-	maxSum := size * 2 * len(pooled)    // upper bound on a subset's sum of doubled ranks
-	counts := make([][]float64, size+1) // number of subsets, by size and rank sum
+	maxSum := size * 2 * len(pooled)    // upper bound on the sum of doubled ranks of any subset of the pooled values
+	counts := make([][]float64, size+1) // counts[k][s] is the number of k-element subsets whose doubled ranks sum to s
 	for i := range counts {
 		counts[i] = make([]float64, maxSum+1)
 	}
@@ -118,7 +118,7 @@ func exactMannWhitneyP(a, b []float64, deviation float64) float64 {
 		first = end
 	}
 	extreme, total := 0.0, 0.0
-	middle := float64(size) * float64(len(pooled)+1) // mean of the sum of doubled ranks
+	middle := float64(size) * float64(len(pooled)+1) // expected sum of the smaller sample's doubled ranks under the null hypothesis
 	for sum, count := range counts[size] {
 		if math.Abs(float64(sum)-middle) >= 2*deviation {
 			extreme += count

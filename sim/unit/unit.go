@@ -30,12 +30,12 @@ type ByteRate float64
 // Rate is a frequency in 1/s: records, requests or events per second.
 type Rate float64
 
-// TimeFor returns how long it takes to transfer b at rate r, rounded up to a whole nanosecond so
+// TransferTime returns how long it takes to transfer b at rate r, rounded up to a whole nanosecond so
 // that a non-empty transfer never takes zero time. It panics if r is not positive: specs are
 // validated on load, so a zero rate here is a bug.
-func (r ByteRate) TimeFor(b Bytes) time.Duration {
+func (r ByteRate) TransferTime(b Bytes) time.Duration {
 	if !(r > 0) {
-		panic(fmt.Sprintf("unit: TimeFor needs a positive rate, got %g B/s", float64(r)))
+		panic(fmt.Sprintf("unit: TransferTime needs a positive rate, got %g B/s", float64(r)))
 	}
 	return time.Duration(math.Ceil(float64(b) / float64(r) * float64(time.Second)))
 }

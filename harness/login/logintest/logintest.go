@@ -19,7 +19,7 @@ import (
 	"software.sslmate.com/src/go-pkcs12"
 )
 
-// An CertificateAuthority is a certificate authority for tests.
+// A CertificateAuthority issues TLS certificates for tests.
 type CertificateAuthority struct {
 	KeyPair
 

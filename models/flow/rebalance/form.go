@@ -28,9 +28,9 @@ func (g *Group) FormGroup(members int) bool {
 			g.queue, g.isClockSuspended, g.OwnershipChanges = newEventQueue(), true, nil
 			return false
 		}
-		g.Run(g.now().Add(time.Second))
+		g.RunUntil(g.now().Add(time.Second))
 	}
-	g.clockOffset = -time.Duration(g.queue.now) // reset the simulation time to 0
+	g.clockOffset = -time.Duration(g.queue.now) // Set the offset so that the simulation time is 0 once the group has formed.
 	return true
 }
 
@@ -44,10 +44,10 @@ func (g *Group) startAsStableGroup(members int) {
 	g.coordinator.InitAsStableGroup(machines)
 	g.applyGroupEffects(g.coordinator.Load(g.queue.now, g.groupEffects[:0]))
 	for i := range int32(members) {
-		g.Start(i)
-		g.Run(g.now().Add(g.config.Config.HeartbeatInterval / time.Duration(members)))
+		g.StartMember(i)
+		g.RunUntil(g.now().Add(g.config.Config.HeartbeatInterval / time.Duration(members)))
 	}
 }
 
-// Rebalances returns the number of rebalances that the group has completed.
-func (g *Group) Rebalances() int { return g.coordinator.RebalanceCount() }
+// RebalanceCount returns the number of rebalances that the group has completed.
+func (g *Group) RebalanceCount() int { return g.coordinator.RebalanceCount() }

@@ -15,36 +15,36 @@ import (
 // A Group simulates the members of a consumer group and their coordinator with Kafka's state
 // machines (models/kafka/groups). Its internal clock is suspended while the group is quiescent, so
 // hours without a rebalance cost nothing. This is safe because every deadline in the state machines
-// is relative to a message. Call Wake before applying any event to the group.
+// is relative to a message. Call ResumeClock before applying any event to the group.
 type Group struct {
-	config                      *scenario.Group
-	oneWayDelay                 time.Duration // latency of one message, including its handling
-	queue                       eventQueue
-	clockOffset                 time.Duration // simulation time minus the event queue's clock
-	coordinator                 *groups.Group
-	Members                     []Member
-	individuallySimulated       []int32 // running members that are not simulated through a representative
-	lockstep                    lockstepMembers
-	payloads                    []eventPayload
-	freePayloadIndexes          []int32  // unused indexes of payloads
-	isClockSuspended            bool     // the event queue's clock is stopped
-	outageEnd                   sim.Time // no broker is reachable before this time
-	membersHaveLatestGeneration bool     // the members know the latest generation
-	lastHeartbeat               sim.Time // last heartbeat or SyncGroup response, by the event queue's clock
-	unresponsiveMembers         []unresponsiveMember
-	OwnershipChanges            []OwnershipChange     // partition assignments and revocations, accumulated until the caller clears them
-	memberEffects               []groups.MemberEffect // scratch buffer, reused between calls
-	groupEffects                []groups.GroupEffect  // scratch buffer, reused between calls
+	config                       *scenario.Group
+	oneWayNetworkDelay           time.Duration // latency of one message, including its handling
+	queue                        eventQueue
+	clockOffset                  time.Duration // simulation time minus the event queue's clock
+	coordinator                  *groups.Group
+	Members                      []Member
+	individuallySimulatedMembers []int32 // indexes of the running members that run their own state machine
+	lockstep                     lockstepMembers
+	eventPayloads                []eventPayload
+	freePayloadIndexes           []int32  // entries of eventPayloads that are free for reuse
+	isClockSuspended             bool     // the event queue's clock is stopped
+	outageEnd                    sim.Time // end of a cluster outage, before which no broker is reachable; 0 if there is none
+	membersHaveLatestGeneration  bool     // the members know the latest generation
+	lastHeartbeat                sim.Time // time of the last heartbeat or SyncGroup response, by the event queue's clock
+	unresponsiveMembers          []unresponsiveMember
+	OwnershipChanges             []OwnershipChange     // partition assignments and revocations, accumulated until the caller clears them
+	memberEffects                []groups.MemberEffect // reusable buffer for the effects that a member's state machine returns
+	groupEffects                 []groups.GroupEffect  // reusable buffer for the effects that the coordinator returns
 
 	IsForming bool // FormGroup is running, and the clock is not yet simulation time
-	// Assign is the task assignor of a Kafka Streams group. It must be set before FormGroup is
+	// AssignStreamsTasks is the task assignor of a Kafka Streams group. It must be set before FormGroup is
 	// called for such a group.
-	Assign func(now sim.Time, roster *groups.GroupMemberList) *groups.GroupAssignment
+	AssignStreamsTasks func(now sim.Time, roster *groups.GroupMemberList) *groups.GroupAssignment
 }
 
-// An unresponsiveMember is a crashed, paused or closed member that the coordinator still lists but
-// that sends no heartbeats. Its session expires in simulation time, because the group's own clock
-// may be suspended.
+// An unresponsiveMember is a crashed, paused or closed member that sends no heartbeats but is still
+// listed by the coordinator. Its session expiry is tracked in simulation time, because the group's
+// own clock may be suspended.
 type unresponsiveMember struct {
 	key           groups.MemberKey
 	sessionEnd    sim.Time
@@ -53,19 +53,19 @@ type unresponsiveMember struct {
 
 // A Member is the consumer client of one group member.
 type Member struct {
-	stateMachine      groups.Member
-	Incarnation       int64 // incremented whenever the process starts or ends
-	Up                bool
-	Paused            bool
-	Leaving           bool          // the member is closing its client
-	deferredEvents    []sim.Event   // events that arrived while the member was paused
-	RestartPending    bool          // the member restarts as soon as it has left
-	PollTime          time.Duration // processing time per poll; 0 if the member waits for records
-	pollNumber        int64         // sequence number of the current poll
-	rebalanceCommitAt sim.Time      // last commit triggered by a rebalance, in simulation time
+	stateMachine       groups.Member
+	Incarnation        int64 // counter that is incremented whenever the member's process starts or ends
+	Up                 bool
+	Paused             bool
+	Leaving            bool          // the member is closing its client
+	deferredEvents     []sim.Event   // events that arrived while the member was paused
+	RestartPending     bool          // the member restarts as soon as it has left
+	PollProcessingTime time.Duration // processing time per poll; 0 if the member waits for records
+	pollNumber         int64         // sequence number of the current poll
+	rebalanceCommitAt  sim.Time      // time of the last offset commit triggered by a rebalance, in simulation time
 
-	isRepresented      bool             // the member runs in lockstep with a representative, which is simulated in its place
-	assignedPartitions []int32          // latest assignment, valid while isRepresented is set
+	isRepresented      bool             // the member is not simulated itself, because another member behaves identically
+	assignedPartitions []int32          // the member's partitions; valid only while another member is simulated in its place
 	key                groups.MemberKey // member key for the coordinator, valid while isRepresented is set
 }
 
@@ -80,34 +80,36 @@ type eventPayload struct {
 // An OwnershipChange records that a member gains or loses a partition, which is identified by its
 // index within the group.
 type OwnershipChange struct {
-	At        sim.Time // simulation time
-	Partition int32
-	Member    int32
-	Assigned  bool
-	CommitAt  sim.Time // time of the commit before a revocation, or Never if there was none
+	At           sim.Time // time of the change, in simulation time
+	Partition    int32
+	Member       int32
+	IsAssignment bool
+	CommitAt     sim.Time // time of the commit before a revocation, or Never if there was none
 }
 
 const (
-	evRequest          sim.Kind = iota + 1 // a request reaches the coordinator; Arg is the payload index
-	evResponse                             // a response reaches a member; Arg is the payload index
-	evTimer                                // a coordinator timer fires; Arg is the payload index
-	evStored                               // the group metadata is stored; Arg is the version of its record
-	evCoordinatorFound                     // Arg is the member's incarnation, as it is for evWake, evRevoked and evClose
-	evWake
-	evRevoked
-	evClose
+	evRequest             sim.Kind = iota + 1 // a request reaches the coordinator; Arg is the payload index
+	evResponse                                // a response reaches a member; Arg is the payload index
+	evTimer                                   // a coordinator timer fires; Arg is the payload index
+	evGroupMetadataStored                     // the group metadata is stored; Arg is the version of its record
+	evCoordinatorFound                        // a member finds the coordinator; Arg is the member's incarnation, as for the next three kinds
+	evWakeMember
+	evPartitionsRevoked
+	evCloseMember
 	evPoll         // a member polls again; Arg is the poll's sequence number
-	eventKindCount // array size, not an event kind
+	eventKindCount // number of event kinds, used as an array size
 )
 
 // New returns a group whose members have not started yet.
 func New(config *scenario.Group, cluster *scenario.Cluster, topics []groups.PartitionCount, oneWayDelay time.Duration) *Group {
-	c := &Group{config: config, oneWayDelay: oneWayDelay, queue: newEventQueue(), coordinator: groups.NewGroup(groups.NewGroupConfig(config, cluster, topics))}
+	c := &Group{config: config, oneWayNetworkDelay: oneWayDelay, queue: newEventQueue(), coordinator: groups.NewGroup(groups.NewGroupConfig(config, cluster, topics))}
 	c.Members = make([]Member, config.MaxMembers())
 	for i := range c.Members {
 		member := groups.NewMemberConfig(config, i, topics)
 		if config.UsesWarmupReplicas() {
-			member.CustomAssignor = func(roster *groups.GroupMemberList) *groups.GroupAssignment { return c.Assign(c.now(), roster) }
+			member.CustomAssignor = func(roster *groups.GroupMemberList) *groups.GroupAssignment {
+				return c.AssignStreamsTasks(c.now(), roster)
+			}
 		}
 		c.Members[i].stateMachine = *groups.NewMember(member)
 	}
@@ -117,14 +119,14 @@ func New(config *scenario.Group, cluster *scenario.Cluster, topics []groups.Part
 
 // IsQuiescent reports whether the group is stable or empty and has no rebalance activity pending.
 func (g *Group) IsQuiescent() bool {
-	if g.isClockSuspended { // only a quiescent group is suspended
+	if g.isClockSuspended { // The clock is suspended only while the group is quiescent.
 		return true
 	}
 	if g.coordinator.State() != groups.GroupStable && g.coordinator.State() != groups.GroupEmpty {
 		return false
 	}
 	live := 0
-	for _, i := range g.individuallySimulated {
+	for _, i := range g.individuallySimulatedMembers {
 		m := &g.Members[i]
 		if m.Paused {
 			continue
@@ -154,8 +156,8 @@ func (g *Group) NextDeadline() sim.Time {
 	return at
 }
 
-// Run advances the group to the given simulation time.
-func (g *Group) Run(until sim.Time) {
+// RunUntil advances the group to the given simulation time.
+func (g *Group) RunUntil(until sim.Time) {
 	if g.outageEnd > 0 && g.outageEnd <= until {
 		g.advanceTo(max(g.outageEnd, g.now()))
 		g.outageEnd, g.isClockSuspended = 0, false
@@ -165,8 +167,9 @@ func (g *Group) Run(until sim.Time) {
 		g.advanceTo(max(x.sessionEnd, g.now()))
 		g.unresponsiveMembers = g.unresponsiveMembers[1:]
 		if g.coordinator.HasMember(x.key) {
-			g.Wake(g.now().Sub(x.lastHeartbeat))
-			// For the other members, a session timeout has the same effect as a LeaveGroup request.
+			g.ResumeClock(g.now().Sub(x.lastHeartbeat))
+			// Simulate the session timeout as a LeaveGroup request, which has the same effect on
+			// the other members.
 			g.applyGroupEffects(g.coordinator.OnRequest(g.queue.now, groups.GroupRequest{Kind: groups.LeaveGroup, Key: x.key}, g.groupEffects[:0]))
 		}
 	}
@@ -189,9 +192,9 @@ func (g *Group) advanceTo(until sim.Time) {
 	g.clockOffset = until.Sub(g.queue.now)
 }
 
-// Wake restarts the clock of a suspended group. The group resumes as if its members had sent their
+// ResumeClock restarts the clock of a suspended group. The group resumes as if its members had sent their
 // last heartbeats sinceHeartbeat ago.
-func (g *Group) Wake(sinceHeartbeat time.Duration) {
+func (g *Group) ResumeClock(sinceHeartbeat time.Duration) {
 	if !g.isClockSuspended || g.outageEnd > 0 {
 		return
 	}
@@ -217,7 +220,7 @@ func (g *Group) Wake(sinceHeartbeat time.Duration) {
 // they drop their partitions and rejoin afterwards. Their sessions start afresh with the restarted
 // coordinator.
 func (g *Group) DisconnectUntil(until sim.Time) {
-	for _, i := range slices.Clone(g.individuallySimulated) {
+	for _, i := range slices.Clone(g.individuallySimulatedMembers) {
 		if m := &g.Members[i]; !m.Paused {
 			g.applyMemberEffects(i, m.stateMachine.OnDisconnect(g.queue.now, g.memberEffects[:0]))
 			g.applyMemberEffects(i, m.stateMachine.OnRequestFailed(g.queue.now, g.memberEffects[:0]))
@@ -229,16 +232,16 @@ func (g *Group) DisconnectUntil(until sim.Time) {
 // now returns the current simulation time.
 func (g *Group) now() sim.Time { return g.queue.now.Add(g.clockOffset) }
 
-// Start starts a member's process. If the member is still leaving, it restarts once it has left.
-func (g *Group) Start(i int32) {
+// StartMember starts a member's process. If the member is still leaving, it restarts once it has left.
+func (g *Group) StartMember(i int32) {
 	m := &g.Members[i]
 	if m.Up {
 		m.RestartPending = m.Leaving
 		return
 	}
-	m.Up, m.Paused, m.Leaving, m.RestartPending, m.PollTime = true, false, false, false, 0
+	m.Up, m.Paused, m.Leaving, m.RestartPending, m.PollProcessingTime = true, false, false, false, 0
 	m.Incarnation++
-	g.individuallySimulated = append(g.individuallySimulated, i)
+	g.individuallySimulatedMembers = append(g.individuallySimulatedMembers, i)
 	now := g.queue.now
 	g.applyMemberEffects(i, m.stateMachine.Start(now, g.memberEffects[:0]))
 	g.applyMemberEffects(i, m.stateMachine.OnPoll(now, g.memberEffects[:0]))
@@ -262,8 +265,8 @@ func (g *Group) startSessionTimeout(i int32, sinceCommit time.Duration) {
 	g.unresponsiveMembers = slices.Insert(g.unresponsiveMembers, at, x)
 }
 
-// Crash kills a member's process. sinceCommit is the time since the member's last commit.
-func (g *Group) Crash(i int32, sinceCommit time.Duration) {
+// CrashMember kills a member's process. sinceCommit is the time since the member's last commit.
+func (g *Group) CrashMember(i int32, sinceCommit time.Duration) {
 	m := &g.Members[i]
 	if !m.Up {
 		return
@@ -275,13 +278,13 @@ func (g *Group) Crash(i int32, sinceCommit time.Duration) {
 	m.stateMachine.Crash()
 }
 
-// Leave makes a member close its client after the remaining time of its current poll. The process
+// CloseMember makes a member close its client after the remaining time of its current poll. The process
 // ends when the member has left.
-func (g *Group) Leave(i int32, remainingPollTime time.Duration) {
+func (g *Group) CloseMember(i int32, remainingPollTime time.Duration) {
 	if m := &g.Members[i]; m.Up && !m.Leaving {
 		g.simulateIndividually(i)
 		m.Leaving = true
-		g.queue.scheduleAfter(remainingPollTime, evClose, sim.Entity(i), m.Incarnation)
+		g.queue.scheduleAfter(remainingPollTime, evCloseMember, sim.Entity(i), m.Incarnation)
 	}
 }
 
@@ -295,7 +298,7 @@ func (g *Group) onMemberLeft(i int32) {
 	}
 	g.endProcess(i)
 	if m.RestartPending {
-		g.Start(i)
+		g.StartMember(i)
 	}
 }
 
@@ -304,13 +307,13 @@ func (g *Group) endProcess(i int32) {
 	m := &g.Members[i]
 	m.Up = false
 	m.Incarnation++
-	g.individuallySimulated = slices.DeleteFunc(g.individuallySimulated, func(k int32) bool { return k == i })
+	g.individuallySimulatedMembers = slices.DeleteFunc(g.individuallySimulatedMembers, func(k int32) bool { return k == i })
 }
 
 // EnforceRebalance makes the group's leader start a rebalance. A leader that is down does nothing,
 // but its absence leads to a rebalance as well.
 func (g *Group) EnforceRebalance() {
-	for _, i := range g.individuallySimulated {
+	for _, i := range g.individuallySimulatedMembers {
 		if m := &g.Members[i]; m.stateMachine.Key() == g.coordinator.Leader() && !m.Paused {
 			g.simulateIndividually(i)
 			g.applyMemberEffects(i, m.stateMachine.EnforceRebalance(g.queue.now, g.memberEffects[:0]))
@@ -319,9 +322,9 @@ func (g *Group) EnforceRebalance() {
 	}
 }
 
-// Pause suspends a member's process. sinceCommit is the time since the member's last commit. The
+// PauseMember suspends a member's process. sinceCommit is the time since the member's last commit. The
 // member keeps its partitions until the group reassigns them.
-func (g *Group) Pause(i int32, sinceCommit time.Duration) {
+func (g *Group) PauseMember(i int32, sinceCommit time.Duration) {
 	if m := &g.Members[i]; m.Up && !m.Paused {
 		g.simulateIndividually(i)
 		m.Paused = true
@@ -332,9 +335,9 @@ func (g *Group) Pause(i int32, sinceCommit time.Duration) {
 // OwnedPartitions returns the partitions that a member's client believes it owns.
 func (g *Group) OwnedPartitions(i int32) []int32 { return g.Members[i].stateMachine.OwnedPartitions() }
 
-// Resume continues a paused member and delivers its deferred events. Actions that need a poll by
+// ResumeMember continues a paused member and delivers its deferred events. Actions that need a poll by
 // the application are delayed by remainingPollTime.
-func (g *Group) Resume(i int32, remainingPollTime time.Duration) {
+func (g *Group) ResumeMember(i int32, remainingPollTime time.Duration) {
 	m := &g.Members[i]
 	if !m.Up || !m.Paused {
 		return
@@ -349,7 +352,7 @@ func (g *Group) Resume(i int32, remainingPollTime time.Duration) {
 	deferred := m.deferredEvents
 	m.deferredEvents = nil
 	for _, e := range deferred {
-		if e.At = g.queue.now; e.Kind == evClose {
+		if e.At = g.queue.now; e.Kind == evCloseMember {
 			g.queue.scheduleAfter(remainingPollTime, e.Kind, e.Entity, e.Arg)
 		} else {
 			g.deliverToMember(&e)
@@ -360,14 +363,14 @@ func (g *Group) Resume(i int32, remainingPollTime time.Duration) {
 	}
 }
 
-// SetPollTime sets how long a member spends processing each poll from now on.
-func (g *Group) SetPollTime(i int32, work time.Duration) {
+// SetPollProcessingTime sets how long a member spends processing each poll from now on.
+func (g *Group) SetPollProcessingTime(i int32, work time.Duration) {
 	m := &g.Members[i]
-	idle := m.PollTime == 0
+	idle := m.PollProcessingTime == 0
 	if idle && work > 0 {
 		g.simulateIndividually(i)
 	}
-	m.PollTime = work
+	m.PollProcessingTime = work
 	if idle && work > 0 && m.Up && !m.Paused {
 		g.startProcessing(i)
 	}
@@ -378,7 +381,7 @@ func (g *Group) startProcessing(i int32) {
 	m := &g.Members[i]
 	m.pollNumber++
 	g.applyMemberEffects(i, m.stateMachine.OnProcessingStarted(g.queue.now, g.memberEffects[:0]))
-	g.queue.scheduleAfter(m.PollTime, evPoll, sim.Entity(i), m.pollNumber)
+	g.queue.scheduleAfter(m.PollProcessingTime, evPoll, sim.Entity(i), m.pollNumber)
 }
 
 func (g *Group) handleEvent(e *sim.Event) {
@@ -387,7 +390,7 @@ func (g *Group) handleEvent(e *sim.Event) {
 		g.onRequest(e)
 	case evTimer:
 		g.applyGroupEffects(g.coordinator.OnTimer(e.At, g.takePayload(e.Arg).timer, g.groupEffects[:0]))
-	case evStored:
+	case evGroupMetadataStored:
 		g.applyGroupEffects(g.coordinator.OnStored(e.At, int32(e.Arg), groups.NoGroupError, g.groupEffects[:0]))
 	default:
 		g.deliverToMember(e)
@@ -398,7 +401,7 @@ func (g *Group) handleEvent(e *sim.Event) {
 func (g *Group) onRequest(e *sim.Event) {
 	x := g.takePayload(e.Arg)
 	g.membersHaveLatestGeneration = x.request.Kind == groups.GroupHeartbeat
-	if g.membersHaveLatestGeneration && g.config.Protocol != scenario.ConsumerProtocol { // with the consumer protocol, each member keeps its own heartbeat phase
+	if g.membersHaveLatestGeneration && g.config.Protocol != scenario.ConsumerProtocol { // Record the group's common heartbeat time. The consumer protocol has one per member.
 		g.lastHeartbeat = e.At
 	}
 	g.applyGroupEffects(g.coordinator.OnRequest(e.At, x.request, g.groupEffects[:0]))
@@ -409,10 +412,10 @@ func (g *Group) deliverToMember(e *sim.Event) {
 	m, i := &g.Members[e.Entity], int32(e.Entity)
 	incarnation := e.Arg
 	if e.Kind == evResponse {
-		incarnation = g.payloads[e.Arg].incarnation
+		incarnation = g.eventPayloads[e.Arg].incarnation
 	}
 	if e.Kind == evPoll {
-		incarnation = m.Incarnation // poll events are validated by pollNumber instead
+		incarnation = m.Incarnation // Skip the incarnation check, because pollNumber identifies stale poll events.
 	}
 	if !m.Up || m.isRepresented || incarnation != m.Incarnation {
 		if e.Kind == evResponse {
@@ -421,7 +424,7 @@ func (g *Group) deliverToMember(e *sim.Event) {
 		return
 	}
 	if m.Paused {
-		if e.Kind != evWake { // Resume wakes the member anyway
+		if e.Kind != evWakeMember { // Defer all events except wake-ups, because ResumeMember wakes the member anyway.
 			m.deferredEvents = append(m.deferredEvents, *e)
 		}
 		return
@@ -429,24 +432,24 @@ func (g *Group) deliverToMember(e *sim.Event) {
 	switch e.Kind {
 	case evResponse:
 		x := g.takePayload(e.Arg).response
-		if x.Kind == groups.SyncGroup { // the heartbeat interval starts at the SyncGroup response
+		if x.Kind == groups.SyncGroup { // Treat a SyncGroup response as a heartbeat, because it starts the heartbeat interval.
 			g.membersHaveLatestGeneration, g.lastHeartbeat = true, e.At
 		}
 		g.applyMemberEffects(i, m.stateMachine.OnResponse(e.At, x, g.memberEffects[:0]))
 	case evCoordinatorFound:
 		g.applyMemberEffects(i, m.stateMachine.OnCoordinatorFound(e.At, g.memberEffects[:0]))
-	case evWake:
+	case evWakeMember:
 		g.applyMemberEffects(i, m.stateMachine.OnWake(e.At, g.memberEffects[:0]))
-	case evRevoked:
+	case evPartitionsRevoked:
 		g.applyMemberEffects(i, m.stateMachine.OnRevoked(e.At, g.memberEffects[:0]))
-	case evClose:
+	case evCloseMember:
 		g.applyMemberEffects(i, m.stateMachine.OnClose(e.At, g.memberEffects[:0]))
 	case evPoll:
 		if e.Arg != m.pollNumber {
 			return
 		}
 		g.applyMemberEffects(i, m.stateMachine.OnPoll(e.At, g.memberEffects[:0]))
-		if m.PollTime > 0 && m.Up {
+		if m.PollProcessingTime > 0 && m.Up {
 			g.startProcessing(i)
 		}
 	}
@@ -466,20 +469,20 @@ func (g *Group) applyMemberEffects(i int32, effects []groups.MemberEffect) {
 			}
 			g.send(evRequest, i, eventPayload{request: e.Request, incarnation: m.Incarnation})
 		case groups.FindCoordinator:
-			g.queue.scheduleAfter(2*g.oneWayDelay, evCoordinatorFound, sim.Entity(i), m.Incarnation)
+			g.queue.scheduleAfter(2*g.oneWayNetworkDelay, evCoordinatorFound, sim.Entity(i), m.Incarnation)
 		case groups.CommitBeforeRevoke:
 			if m.rebalanceCommitAt = g.now(); e.StopDelivery {
 				g.changeOwnership(i, e.Partitions, false, m.rebalanceCommitAt)
 			}
-			g.queue.scheduleAfter(2*g.oneWayDelay, evRevoked, sim.Entity(i), m.Incarnation)
+			g.queue.scheduleAfter(2*g.oneWayNetworkDelay, evPartitionsRevoked, sim.Entity(i), m.Incarnation)
 		case groups.RevokePartitions:
 			g.changeOwnership(i, e.Partitions, false, m.rebalanceCommitAt)
 		case groups.LosePartitions:
 			g.changeOwnership(i, e.Partitions, false, sim.Never)
 		case groups.AssignPartitions:
 			g.changeOwnership(i, e.Partitions, true, sim.Never)
-		case groups.WakeMember:
-			g.queue.schedule(max(e.WakeAt, g.queue.now), evWake, sim.Entity(i), m.Incarnation)
+		case groups.ScheduleMemberWakeUp:
+			g.queue.schedule(max(e.WakeAt, g.queue.now), evWakeMember, sim.Entity(i), m.Incarnation)
 		case groups.MemberFailed:
 		}
 	}
@@ -508,7 +511,7 @@ func (g *Group) changeOwnership(i int32, partitions []int32, assigned bool, comm
 func (g *Group) recordOwnership(i int32, partitions []int32, assigned bool, commit sim.Time) {
 	g.OwnershipChanges = slices.Grow(g.OwnershipChanges, len(partitions))
 	for _, p := range partitions {
-		g.OwnershipChanges = append(g.OwnershipChanges, OwnershipChange{At: g.now(), Partition: p, Member: i, Assigned: assigned, CommitAt: commit})
+		g.OwnershipChanges = append(g.OwnershipChanges, OwnershipChange{At: g.now(), Partition: p, Member: i, IsAssignment: assigned, CommitAt: commit})
 	}
 }
 
@@ -520,10 +523,10 @@ func (g *Group) applyGroupEffects(effects []groups.GroupEffect) {
 		switch e.Kind {
 		case groups.SendGroupResponse:
 			i := int32(e.Response.Key.Member)
-			e.Response.MemberList = g.addRepresentedMembersToRoster(e.Response.MemberList)
+			e.Response.MemberList = g.addRepresentedMembersToList(e.Response.MemberList)
 			g.send(evResponse, i, eventPayload{response: e.Response, incarnation: g.Members[i].Incarnation})
 		case groups.StoreGroupRecord:
-			g.queue.scheduleAfter(g.oneWayDelay, evStored, 0, int64(e.RecordVersion))
+			g.queue.scheduleAfter(g.oneWayNetworkDelay, evGroupMetadataStored, 0, int64(e.RecordVersion))
 		case groups.ScheduleGroupTimer:
 			g.queue.schedule(max(e.Timer.At, g.queue.now), evTimer, 0, g.storePayload(eventPayload{timer: e.Timer}))
 		}
@@ -532,7 +535,7 @@ func (g *Group) applyGroupEffects(effects []groups.GroupEffect) {
 
 // send schedules a message to arrive after the one-way delay.
 func (g *Group) send(kind sim.Kind, i int32, x eventPayload) {
-	g.queue.scheduleAfter(g.oneWayDelay, kind, sim.Entity(i), g.storePayload(x))
+	g.queue.scheduleAfter(g.oneWayNetworkDelay, kind, sim.Entity(i), g.storePayload(x))
 }
 
 // storePayload stores the payload of an event and returns its index.
@@ -540,15 +543,15 @@ func (g *Group) storePayload(x eventPayload) int64 {
 	if n := len(g.freePayloadIndexes); n > 0 {
 		at := g.freePayloadIndexes[n-1]
 		g.freePayloadIndexes = g.freePayloadIndexes[:n-1]
-		g.payloads[at] = x
+		g.eventPayloads[at] = x
 		return int64(at)
 	}
-	g.payloads = append(g.payloads, x)
-	return int64(len(g.payloads) - 1)
+	g.eventPayloads = append(g.eventPayloads, x)
+	return int64(len(g.eventPayloads) - 1)
 }
 
 // takePayload returns a stored payload and frees its slot.
 func (g *Group) takePayload(at int64) eventPayload {
 	g.freePayloadIndexes = append(g.freePayloadIndexes, int32(at))
-	return g.payloads[at]
+	return g.eventPayloads[at]
 }

@@ -34,9 +34,9 @@ func newStableGroup(tb testing.TB, members, partitions int, protocol string) *Gr
 	tb.Helper()
 	c := newTestGroup(tb, members, partitions, "java, protocol: "+protocol)
 	for i := range c.Members {
-		c.Start(int32(i))
+		c.StartMember(int32(i))
 	}
-	c.Run(sim.Time(time.Minute))
+	c.RunUntil(sim.Time(time.Minute))
 	if !c.IsQuiescent() {
 		tb.Fatalf("after a minute the group is %v with %d members", c.coordinator.State(), c.Size())
 	}
@@ -55,18 +55,18 @@ func checkReassignedAfterSessionTimeout(t *testing.T, protocol string, heartbeat
 	t.Helper()
 	c := newStableGroup(t, 4, 12, protocol)
 	hourSeven := sim.Time(7 * time.Hour)
-	c.Run(hourSeven)
+	c.RunUntil(hourSeven)
 	c.OwnershipChanges = nil
-	c.Wake(time.Second)
-	c.Crash(1, time.Hour)
-	c.Run(sim.Time(8 * time.Hour))
+	c.ResumeClock(time.Second)
+	c.CrashMember(1, time.Hour)
+	c.RunUntil(sim.Time(8 * time.Hour))
 	if !c.IsQuiescent() || c.Size() != 3 {
 		t.Fatalf("an hour later the group is %v with %d members", c.coordinator.State(), c.Size())
 	}
 	session := 45 * time.Second // default session.timeout.ms of the Java client
 	got := 0
 	for _, m := range c.OwnershipChanges {
-		if !m.Assigned {
+		if !m.IsAssignment {
 			continue
 		}
 		got++
@@ -89,10 +89,10 @@ func TestFormGroupWithNoMembersOrShortPollInterval(t *testing.T) {
 		t.Fatal("a group without members is not ready")
 	}
 	hourSeven := sim.Time(7 * time.Hour)
-	c.Run(hourSeven)
-	c.Wake(0)
-	c.Start(0)
-	c.Run(hourSeven.Add(10 * time.Second))
+	c.RunUntil(hourSeven)
+	c.ResumeClock(0)
+	c.StartMember(0)
+	c.RunUntil(hourSeven.Add(10 * time.Second))
 	if len(c.OwnershipChanges) != 12 {
 		t.Errorf("the first member has %d of 12 partitions after 10 s", len(c.OwnershipChanges))
 	}
@@ -101,8 +101,8 @@ func TestFormGroupWithNoMembersOrShortPollInterval(t *testing.T) {
 	}
 }
 
-// clientVariants returns the combinations of client and rebalance protocol to test.
-func clientVariants() []string {
+// clientAndProtocolCombinations returns the combinations of client and rebalance protocol to test.
+func clientAndProtocolCombinations() []string {
 	return []string{
 		"java, protocol: cooperative", "java, protocol: eager",
 		"java, protocol: eager, config: {partition.assignment.strategy: sticky}",
@@ -117,44 +117,44 @@ func clientVariants() []string {
 // group, and every partition must have a live owner.
 func TestEveryPartitionHasLiveOwnerAfterRandomFaults(t *testing.T) {
 	effort.SkipIfShort(t)
-	for _, kind := range clientVariants() {
+	for _, kind := range clientAndProtocolCombinations() {
 		for seed := range uint64(25) {
 			random := rng.New(seed, "crew", "test")
 			partitions := 1 + random.IntN(30)
 			c := newTestGroup(t, 13, partitions, kind)
 			for i := range int32(9) {
-				c.Start(i)
+				c.StartMember(i)
 			}
 			now := sim.Time(time.Minute)
-			c.Run(now)
+			c.RunUntil(now)
 			for range 60 {
-				c.Wake(random.UniformDuration(0, 3*time.Second))
+				c.ResumeClock(random.UniformDuration(0, 3*time.Second))
 				for range 1 + random.IntN(4) {
 					i := int32(random.IntN(len(c.Members)))
 					switch random.IntN(5) {
 					case 0:
-						c.Crash(i, time.Hour)
+						c.CrashMember(i, time.Hour)
 					case 1:
-						c.Leave(i, random.UniformDuration(0, time.Second))
+						c.CloseMember(i, random.UniformDuration(0, time.Second))
 					case 2:
-						c.Start(i)
+						c.StartMember(i)
 					case 3:
 						work := random.UniformDuration(0, 5*time.Second)
-						for k := range c.Members[i:] { // a backlog affects many members at once
-							c.SetPollTime(i+int32(k), work)
+						for k := range c.Members[i:] { // Slow down many members at once, as a backlog does.
+							c.SetPollProcessingTime(i+int32(k), work)
 						}
 					case 4:
 						for k := range c.Members {
-							c.SetPollTime(int32(k), 0)
+							c.SetPollProcessingTime(int32(k), 0)
 						}
 					}
 				}
 				now = now.Add(random.UniformDuration(0, 20*time.Second))
-				c.Run(now)
+				c.RunUntil(now)
 			}
-			c.Wake(0)
-			c.Start(0)
-			c.Run(now.Add(20 * time.Minute)) // longer than max.poll.interval.ms
+			c.ResumeClock(0)
+			c.StartMember(0)
+			c.RunUntil(now.Add(20 * time.Minute)) // Run for longer than max.poll.interval.ms so that all timeouts expire.
 			live := 0
 			for i := range c.Members {
 				if c.Members[i].Up {
@@ -168,11 +168,11 @@ func TestEveryPartitionHasLiveOwnerAfterRandomFaults(t *testing.T) {
 			for p := range owners {
 				owners[p] = -1
 			}
-			for _, m := range c.OwnershipChanges { // replay the changes as the flow model does
+			for _, m := range c.OwnershipChanges { // Replay the ownership changes as the flow model does, to find the final owners.
 				switch {
-				case m.Assigned && owners[m.Partition] == -1:
+				case m.IsAssignment && owners[m.Partition] == -1:
 					owners[m.Partition] = m.Member
-				case !m.Assigned && owners[m.Partition] == m.Member:
+				case !m.IsAssignment && owners[m.Partition] == m.Member:
 					owners[m.Partition] = -1
 				}
 			}
@@ -195,13 +195,13 @@ func BenchmarkRebalance(b *testing.B) {
 			b.ReportAllocs()
 			now := sim.Time(time.Minute)
 			for b.Loop() {
-				c.Wake(0)
-				c.Crash(7, time.Hour)
-				c.Run(now.Add(2 * time.Minute))
-				c.Wake(0)
-				c.Start(7)
+				c.ResumeClock(0)
+				c.CrashMember(7, time.Hour)
+				c.RunUntil(now.Add(2 * time.Minute))
+				c.ResumeClock(0)
+				c.StartMember(7)
 				now = now.Add(4 * time.Minute)
-				c.Run(now)
+				c.RunUntil(now)
 				c.OwnershipChanges = c.OwnershipChanges[:0]
 			}
 			if !c.IsQuiescent() || c.Size() != 400 {
@@ -228,18 +228,18 @@ func TestPausedMemberCompletesRebalanceAfterResuming(t *testing.T) {
 	for _, protocol := range []string{"eager", "cooperative", "consumer"} {
 		for step := range 12 {
 			c := newStableGroup(t, 2, 4, protocol)
-			c.Wake(0)
-			c.Crash(1, 0)
+			c.ResumeClock(0)
+			c.CrashMember(1, 0)
 			begins := sim.Time(time.Hour)
-			c.Run(begins)
-			c.Wake(0)
-			c.Start(1)
-			c.Run(begins.Add(time.Duration(step) * time.Millisecond))
-			c.Pause(1, 0)
-			c.Run(begins.Add(5 * time.Second))
-			c.Wake(0)
-			c.Resume(1, 0)
-			c.Run(begins.Add(30 * time.Second))
+			c.RunUntil(begins)
+			c.ResumeClock(0)
+			c.StartMember(1)
+			c.RunUntil(begins.Add(time.Duration(step) * time.Millisecond))
+			c.PauseMember(1, 0)
+			c.RunUntil(begins.Add(5 * time.Second))
+			c.ResumeClock(0)
+			c.ResumeMember(1, 0)
+			c.RunUntil(begins.Add(30 * time.Second))
 			if !c.IsQuiescent() || len(c.OwnedPartitions(1)) != 2 {
 				t.Errorf("%s, paused %d ms after its start: 25 s after its pause it has %v, and the group is %v", protocol, step, c.OwnedPartitions(1), c.coordinator.State())
 			}

@@ -16,7 +16,7 @@ import (
 type lockstepMembers struct {
 	representative   int32
 	representedCount int
-	rosterBuffer     []groups.MemberSubscription // buffer for the member list last sent to the group leader
+	memberListBuffer []groups.MemberSubscription // buffer for the member list last sent to the group leader
 	divergingMembers []int32                     // scratch buffer for detachMembersWithAtypicalAssignment
 }
 
@@ -30,7 +30,7 @@ func (g *Group) startMembersInLockstep(members int) {
 	if members == 0 {
 		return
 	}
-	g.Start(0)
+	g.StartMember(0)
 	for i := 1; i < members; i++ {
 		m := &g.Members[i]
 		m.Up, m.isRepresented = true, true
@@ -48,7 +48,7 @@ func (g *Group) mergeLockstepMembers() {
 	}
 	if g.lockstep.representedCount == 0 {
 		first := int32(len(g.Members))
-		for _, i := range g.individuallySimulated {
+		for _, i := range g.individuallySimulatedMembers {
 			if i < first && g.canRunInLockstep(i) {
 				first = i
 			}
@@ -59,7 +59,7 @@ func (g *Group) mergeLockstepMembers() {
 		g.lockstep.representative = first
 	}
 	representative := &g.Members[g.lockstep.representative]
-	g.individuallySimulated = slices.DeleteFunc(g.individuallySimulated, func(i int32) bool {
+	g.individuallySimulatedMembers = slices.DeleteFunc(g.individuallySimulatedMembers, func(i int32) bool {
 		m := &g.Members[i]
 		if i == g.lockstep.representative || !g.canRunInLockstep(i) || !m.stateMachine.IsInLockstepWith(&representative.stateMachine) || m.stateMachine.Key() == g.coordinator.Leader() {
 			return false
@@ -75,7 +75,7 @@ func (g *Group) mergeLockstepMembers() {
 // representative member instead.
 func (g *Group) canRunInLockstep(i int32) bool {
 	m := &g.Members[i]
-	return !m.Paused && !m.Leaving && m.PollTime == 0 && m.stateMachine.IsInPoll() && len(m.stateMachine.OwnedPartitions()) > 0
+	return !m.Paused && !m.Leaving && m.PollProcessingTime == 0 && m.stateMachine.IsInPoll() && len(m.stateMachine.OwnedPartitions()) > 0
 }
 
 // simulateIndividually detaches a member from the members that run in lockstep, so that it runs its
@@ -101,7 +101,7 @@ func (g *Group) simulateIndividually(i int32) {
 	m.pollNumber++
 	g.coordinator.CloneMember(of, key, m.assignedPartitions)
 	g.duplicatePendingEvents(g.lockstep.representative, i)
-	g.individuallySimulated = append(g.individuallySimulated, i)
+	g.individuallySimulatedMembers = append(g.individuallySimulatedMembers, i)
 	g.applyMemberEffects(i, m.stateMachine.OnWake(g.queue.now, g.memberEffects[:0]))
 }
 
@@ -127,7 +127,7 @@ func (g *Group) promoteToRepresentative(i int32) {
 // clone (to).
 func (g *Group) duplicatePendingEvents(from, to int32) {
 	m := &g.Members[to]
-	for _, kind := range []sim.Kind{evRequest, evResponse, evCoordinatorFound, evRevoked} {
+	for _, kind := range []sim.Kind{evRequest, evResponse, evCoordinatorFound, evPartitionsRevoked} {
 		l := &g.queue.fifoByKind[kind]
 		for at := l.head; at < len(l.events); at++ {
 			e := l.events[at]
@@ -137,9 +137,9 @@ func (g *Group) duplicatePendingEvents(from, to int32) {
 			e.Entity = sim.Entity(to)
 			switch kind {
 			case evRequest:
-				e.Arg = g.storePayload(eventPayload{request: g.payloads[e.Arg].request.CloneFor(m.stateMachine.Key(), m.assignedPartitions), incarnation: m.Incarnation})
+				e.Arg = g.storePayload(eventPayload{request: g.eventPayloads[e.Arg].request.CloneForMember(m.stateMachine.Key(), m.assignedPartitions), incarnation: m.Incarnation})
 			case evResponse:
-				e.Arg = g.storePayload(eventPayload{response: g.payloads[e.Arg].response.CloneFor(m.stateMachine.Key()), incarnation: m.Incarnation})
+				e.Arg = g.storePayload(eventPayload{response: g.eventPayloads[e.Arg].response.CloneForMember(m.stateMachine.Key()), incarnation: m.Incarnation})
 			default:
 				e.Arg = m.Incarnation
 			}
@@ -149,20 +149,20 @@ func (g *Group) duplicatePendingEvents(from, to int32) {
 	}
 }
 
-// addRepresentedMembersToRoster returns the member list for the group leader, extended by the
+// addRepresentedMembersToList returns the member list for the group leader, extended by the
 // members that are simulated through the representative. Each of them has the representative's
 // subscription but its own partitions.
-func (g *Group) addRepresentedMembersToRoster(roster *groups.GroupMemberList) *groups.GroupMemberList {
+func (g *Group) addRepresentedMembersToList(roster *groups.GroupMemberList) *groups.GroupMemberList {
 	if g.lockstep.representedCount == 0 || roster == nil {
 		return roster
 	}
 	var representative groups.MemberSubscription
 	for _, m := range roster.Members {
-		if m.Key.Member == groups.MemberID(g.lockstep.representative) { // the last match is the current incarnation
+		if m.Key.Member == groups.MemberID(g.lockstep.representative) { // Keep the last match, which is the member's current incarnation.
 			representative = m
 		}
 	}
-	all, rest := g.lockstep.rosterBuffer[:0], roster.Members
+	all, rest := g.lockstep.memberListBuffer[:0], roster.Members
 	for i := range g.Members {
 		m, id := &g.Members[i], groups.MemberID(i)
 		for len(rest) > 0 && rest[0].Key.Member <= id {
@@ -178,13 +178,13 @@ func (g *Group) addRepresentedMembersToRoster(roster *groups.GroupMemberList) *g
 		}
 		all = append(all, x)
 	}
-	g.lockstep.rosterBuffer = append(all, rest...)
-	return &groups.GroupMemberList{Members: g.lockstep.rosterBuffer}
+	g.lockstep.memberListBuffer = append(all, rest...)
+	return &groups.GroupMemberList{Members: g.lockstep.memberListBuffer}
 }
 
-// detachMembersWithAtypicalAssignment switches to individual simulation for the lockstep members
-// that a new assignment treats differently from the rest. A typical member keeps its partitions, or
-// receives some if it had revoked them all.
+// detachMembersWithAtypicalAssignment starts to simulate a member individually if a new assignment
+// treats it differently from the other members that share one representative. A typical member
+// keeps its partitions, or receives some if it had revoked them all.
 func (g *Group) detachMembersWithAtypicalAssignment(plan *groups.GroupAssignment) {
 	if g.lockstep.representedCount == 0 {
 		return

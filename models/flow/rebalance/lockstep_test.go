@@ -18,9 +18,9 @@ import (
 // representative, and the other simulates every member.
 func TestLockstepMembersMatchIndividualSimulation(t *testing.T) {
 	differ, total := 0, 0
-	for _, kind := range clientVariants() {
+	for _, kind := range clientAndProtocolCombinations() {
 		if strings.Contains(kind, "protocol: consumer") {
-			continue // with the consumer protocol, every member is always simulated individually
+			continue // Skip the consumer protocol, which always simulates every member individually.
 		}
 		for seed := range uint64(12) {
 			t.Run(fmt.Sprintf("%s/%d", kind, seed), func(t *testing.T) {
@@ -37,7 +37,7 @@ func TestLockstepMembersMatchIndividualSimulation(t *testing.T) {
 					total++
 					// The two groups may have been suspended at different heartbeats, so times can
 					// differ by one heartbeat interval.
-					if late > 3*time.Second || got.Partition != want.Partition || got.Member != want.Member || got.Assigned != want.Assigned || (got.CommitAt == sim.Never) != (want.CommitAt == sim.Never) || want.CommitAt != sim.Never && want.At.Sub(want.CommitAt) != got.At.Sub(got.CommitAt) {
+					if late > 3*time.Second || got.Partition != want.Partition || got.Member != want.Member || got.IsAssignment != want.IsAssignment || (got.CommitAt == sim.Never) != (want.CommitAt == sim.Never) || want.CommitAt != sim.Never && want.At.Sub(want.CommitAt) != got.At.Sub(got.CommitAt) {
 						t.Fatalf("change %d of %d is\n%+v with one member for all, and\n%+v with each by itself", i, len(individual), got, want)
 					}
 				}
@@ -59,20 +59,20 @@ func runRandomEvents(t *testing.T, kind string, seed uint64) (lockstep, individu
 	for k := range variants {
 		c := newTestGroup(t, 13, 30, kind)
 		c.startMembersInLockstep(len(c.Members))
-		c.Run(sim.Time(time.Minute))
+		c.RunUntil(sim.Time(time.Minute))
 		c.OwnershipChanges = c.OwnershipChanges[:0]
 		variants[k] = c
 	}
 	now := sim.Time(time.Minute)
 	for range 40 {
-		for variants[0].isClockSuspended != variants[1].isClockSuspended { // one group is still waiting for a heartbeat
+		for variants[0].isClockSuspended != variants[1].isClockSuspended { // Run both groups until their clocks are both suspended or both running.
 			now = now.Add(time.Second)
-			variants[0].Run(now)
-			variants[1].Run(now)
+			variants[0].RunUntil(now)
+			variants[1].RunUntil(now)
 		}
 		phase, i, action, poll := random.UniformDuration(0, 3*time.Second), int32(random.IntN(13)), random.IntN(5), random.UniformDuration(0, time.Second)
 		for _, c := range variants {
-			c.Wake(phase)
+			c.ResumeClock(phase)
 		}
 		for i := range variants[1].Members {
 			variants[1].simulateIndividually(int32(i))
@@ -86,19 +86,19 @@ func runRandomEvents(t *testing.T, kind string, seed uint64) (lockstep, individu
 		for _, c := range variants {
 			switch action {
 			case 0:
-				c.Crash(i, time.Hour)
+				c.CrashMember(i, time.Hour)
 			case 1:
-				c.Leave(i, poll)
+				c.CloseMember(i, poll)
 			case 2:
-				c.Pause(i, time.Hour)
+				c.PauseMember(i, time.Hour)
 			case 3:
-				c.Resume(i, poll)
+				c.ResumeMember(i, poll)
 			case 4:
 				for i := range c.Members {
-					c.Start(int32(i))
+					c.StartMember(int32(i))
 				}
 			}
-			c.Run(now)
+			c.RunUntil(now)
 		}
 	}
 	for _, c := range variants {
@@ -114,15 +114,15 @@ func TestPromotedRepresentativeKeepsPolling(t *testing.T) {
 	c := newTestGroup(t, 13, 30, "java, protocol: cooperative")
 	c.startMembersInLockstep(13)
 	now := sim.Time(time.Minute)
-	c.Run(now)
+	c.RunUntil(now)
 	for _, work := range []time.Duration{2 * time.Second, 0} {
 		for i := range int32(13) {
-			c.SetPollTime(i, work)
+			c.SetPollProcessingTime(i, work)
 		}
 	}
-	c.Wake(time.Second)
-	c.Crash(0, time.Hour)
-	c.Run(now.Add(20 * time.Minute)) // longer than max.poll.interval.ms
+	c.ResumeClock(time.Second)
+	c.CrashMember(0, time.Hour)
+	c.RunUntil(now.Add(20 * time.Minute)) // Run for longer than max.poll.interval.ms, so that a member that stopped polling leaves.
 	if c.Size() != 12 || c.coordinator.RebalanceCount() != 2 {
 		t.Errorf("one of 13 members died, and the group has %d after %d rebalances", c.Size(), c.coordinator.RebalanceCount())
 	}

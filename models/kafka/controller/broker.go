@@ -41,7 +41,7 @@ type RegisterRequest struct {
 // RegisterResult is the response to a RegisterRequest.
 type RegisterResult struct {
 	Epoch    kafka.BrokerEpoch // broker epoch of the new incarnation; 0 if rejected
-	Rejected bool              // DUPLICATE_BROKER_REGISTRATION: try again after 2 s
+	Rejected bool              // true for DUPLICATE_BROKER_REGISTRATION; the broker retries after 2 s
 }
 
 // Register registers a new incarnation of a broker in the fenced state
@@ -61,7 +61,7 @@ func (c *Controller) Register(now sim.Time, request RegisterRequest, out []kafka
 	if broker.HasSession && !c.isSessionExpired(broker.LastContact, now) {
 		return RegisterResult{Rejected: true}, out
 	}
-	epoch := kafka.BrokerEpoch(c.lastMetadataOffset + 1) // QuorumController.registerBroker: nextWriteOffset
+	epoch := kafka.BrokerEpoch(c.lastMetadataOffset + 1) // The broker epoch is the next metadata offset (QuorumController.registerBroker).
 	overrides := noOverrides()
 	if clean := request.CleanShutdown && request.PreviousEpoch == broker.Epoch; c.config.ELREnabled && !clean {
 		overrides.uncleanShutdownBroker = b
@@ -101,7 +101,7 @@ func (c *Controller) AssignDirectory(b kafka.BrokerID, epoch kafka.BrokerEpoch, 
 		change := c.newPartitionChange(p, electOnline, noOverrides())
 		next, kind := c.applyChange(p, &change)
 		if next == c.partitions[p] {
-			next.PartitionEpoch++ // the directory assignment alone bumps the partition epoch
+			next.PartitionEpoch++ // Assigning a directory bumps the partition epoch even if nothing else changes.
 		}
 		c.storePartition(p, next)
 		out = c.appendMetadataRecord(kafka.MetadataChange{Kind: kafka.PartitionChanged, Election: kind, Partition: p, State: next}, out)
@@ -126,7 +126,7 @@ type HeartbeatResult struct {
 	CaughtUp             bool // the broker has applied its own registration record
 	InControlledShutdown bool
 	ShouldShutdown       bool // the broker may exit
-	StaleEpoch           bool // STALE_BROKER_EPOCH: sent by an old incarnation; all other fields are unset
+	StaleEpoch           bool // true for STALE_BROKER_EPOCH: an old broker process sent the heartbeat; all other fields are unset
 }
 
 // controlState is Kafka's BrokerControlState.
@@ -210,7 +210,7 @@ func (c *Controller) nextControlState(current controlState, broker *brokerRecord
 			return stateControlledShutdown
 		}
 		return stateShutdownNow
-	case stateShutdownNow: // transient: a broker never stays in this state
+	case stateShutdownNow: // This state is transient, so it is never a broker's current state.
 	}
 	return stateShutdownNow
 }
@@ -220,9 +220,9 @@ func (c *Controller) nextControlState(current controlState, broker *brokerRecord
 func (c *Controller) isAppliedByAllBrokers(offset int64) bool {
 	for i := range c.brokers {
 		broker := &c.brokers[i]
-		// After Activate, a broker that was in controlled shutdown counts as active here even
-		// though its registration does not. Kafka's heartbeat manager keeps its own set of active
-		// brokers.
+		// Test controlledShutdownOffset rather than InControlledShutdown, because Kafka's heartbeat
+		// manager keeps its own set of active brokers. After a controller failover, that set
+		// includes brokers whose registration is still in controlled shutdown.
 		if !broker.Fenced && broker.controlledShutdownOffset < 0 && broker.MetadataOffset < offset {
 			return false
 		}
@@ -277,7 +277,7 @@ func (c *Controller) beginControlledShutdown(b kafka.BrokerID, out []kafka.Metad
 
 // FenceOneStaleBroker fences the lowest-numbered broker whose session has expired and returns its id, or
 // NoBroker if there is none (maybeFenceOneStaleBroker). Call it every StaleBrokerCheckPeriod, and
-// TaskRepeatDelay after a pass that fenced a broker. Kafka iterates over a hash map and spends a
+// PeriodicTaskRepeatDelay after a pass that fenced a broker. Kafka iterates over a hash map and spends a
 // separate pass on each expired session of a fenced broker or an obsolete epoch; this method drops
 // such sessions as it scans.
 func (c *Controller) FenceOneStaleBroker(now sim.Time, out []kafka.MetadataChange) (kafka.BrokerID, []kafka.MetadataChange) {

@@ -14,10 +14,10 @@ import (
 // Periods of the active controller's periodic tasks. Each task first runs one period after the
 // controller becomes active (PeriodicTaskControlManager).
 const (
-	// TaskRepeatDelay is the short delay before a periodic controller task runs again when it may
+	// PeriodicTaskRepeatDelay is the short delay before a periodic controller task runs again when it may
 	// have work left, because it just fenced a broker or reached the election limit
 	// (PeriodicTask.DEFAULT_IMMEDIATE_PERIOD_NS).
-	TaskRepeatDelay = 10 * time.Millisecond
+	PeriodicTaskRepeatDelay = 10 * time.Millisecond
 	// maxElectionsPerTask limits the elections in one run of an election task
 	// (ReplicationControlManager.MAX_ELECTIONS_PER_IMBALANCE).
 	maxElectionsPerTask = 1000
@@ -26,21 +26,21 @@ const (
 // StaleBrokerCheckPeriod returns the interval at which the active controller checks for expired
 // broker sessions: an eighth of broker.session.timeout.ms, but at least 1 ms
 // (QuorumController.maybeFenceStaleBrokerPeriodNs). After a check that fenced a broker, the next
-// check follows TaskRepeatDelay later.
+// check follows PeriodicTaskRepeatDelay later.
 func StaleBrokerCheckPeriod(session time.Duration) time.Duration {
 	return max(time.Millisecond, session/8)
 }
 
 // Config holds the startup settings of a controller.
 type Config struct {
-	SessionTimeout time.Duration    // broker.session.timeout.ms, more than 0
-	ELREnabled     bool             // feature eligible.leader.replicas.version = 1
+	SessionTimeout time.Duration    // broker.session.timeout.ms; must be positive
+	ELREnabled     bool             // whether eligible leader replicas are enabled (eligible.leader.replicas.version = 1)
 	Version        scenario.Version // Kafka version whose controller behaviour is modelled
 }
 
 // PartitionInfo describes a partition at creation.
 type PartitionInfo struct {
-	Replicas           []kafka.BrokerID // assignment, preferred leader first, 1 to MaxReplicas
+	Replicas           []kafka.BrokerID // brokers assigned to the partition, preferred leader first; holds 1 to MaxReplicas entries
 	AbsentReplicaCount int              // number of trailing Replicas that do not exist until Reassign adds them
 	MinInsyncReplicas  int              // min.insync.replicas of its topic, at least 1
 	UncleanElection    bool             // unclean.leader.election.enable of its topic
@@ -50,10 +50,10 @@ type PartitionInfo struct {
 type BrokerState struct {
 	Epoch                kafka.BrokerEpoch
 	Fenced               bool
-	InControlledShutdown bool     // stays set until the broker registers again
+	InControlledShutdown bool     // true from the start of a controlled shutdown until the broker registers again
 	HasSession           bool     // the broker has a heartbeat session in this epoch, possibly expired
 	LastContact          sim.Time // time of the last heartbeat; valid only if HasSession
-	MetadataOffset       int64    // metadata offset from the last heartbeat; -1 if none since the registration changed
+	MetadataOffset       int64    // metadata offset reported in the last heartbeat; -1 if none has arrived since the registration changed
 }
 
 // brokerRecord extends BrokerState with fields that are private to the controller.
@@ -61,7 +61,7 @@ type brokerRecord struct {
 	BrokerState
 	incarnation              int32 // id of the broker process; 0 for the initial process
 	registerOffset           int64 // metadata offset of the broker's registration record
-	controlledShutdownOffset int64 // offset that active brokers must reach before this broker exits; -1 unless in controlled shutdown
+	controlledShutdownOffset int64 // metadata offset that active brokers must reach before this broker may exit; -1 unless in controlled shutdown
 	leaderCount              int32 // number of partitions that the broker leads
 	hasEmptyDirectory        bool  // the disk was replaced, and the replicas are not yet assigned to the new log directory
 }
@@ -82,13 +82,13 @@ type partitionSettings struct {
 	uncleanElection   bool
 }
 
-// A Controller holds the state of the metadata log and the soft state of the active controller.
-// There is only one log, so a failover is a call to Activate rather than a new Controller. It
-// follows ReplicationControlManager, ClusterControlManager and BrokerHeartbeatManager. It is
-// passive: the caller must not call it while no controller is active.
+// A Controller models Kafka's active controller, following ReplicationControlManager,
+// ClusterControlManager and BrokerHeartbeatManager. It holds the state of the metadata log and the
+// in-memory heartbeat state. There is only one log, so a failover is a call to Activate rather than
+// a new Controller. The caller must not call a Controller while no controller is active.
 //
-// Input methods append the records they write to a slice owned by the caller, and return that
-// slice. The records of one call form an atomic batch.
+// Methods that handle an input append the metadata records they write to a slice owned by the
+// caller, and return that slice. The records of one call form an atomic batch.
 type Controller struct {
 	config               Config
 	lastMetadataOffset   int64 // offset of the last metadata record
@@ -189,10 +189,10 @@ func (c *Controller) appendMetadataRecord(change kafka.MetadataChange, out []kaf
 	return append(out, change)
 }
 
-// appendBrokerRecord writes a record about broker b. When Kafka replays such a record, the
-// heartbeat manager resets the broker's reported offset, because it has already set the fencing
-// state (BrokerHeartbeatManager.register). The next heartbeat restores the offset; until then, a
-// controlled shutdown of another broker has to wait.
+// appendBrokerRecord writes a metadata record about broker b and resets the metadata offset that b
+// last reported. Kafka's heartbeat manager also resets the offset when it replays such a record,
+// because it has already set the fencing state (BrokerHeartbeatManager.register). The broker's next
+// heartbeat restores the offset. Until then, a controlled shutdown of another broker has to wait.
 func (c *Controller) appendBrokerRecord(kind kafka.MetadataChangeKind, b kafka.BrokerID, out []kafka.MetadataChange) []kafka.MetadataChange {
 	broker := c.broker(b)
 	broker.MetadataOffset = -1

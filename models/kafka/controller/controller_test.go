@@ -171,7 +171,8 @@ func (f *controllerFuzzer) applyRandomInput() {
 		_, out = f.controller.Heartbeat(f.now, HeartbeatRequest{
 			Broker: b, Epoch: epoch, MetadataOffset: f.controller.MetadataOffset() - int64(f.random.IntN(4)),
 			WantFence: f.random.IntN(8) == 0,
-			// A broker never cancels a controlled shutdown.
+			// Keep requesting shutdown once it has begun, because a real broker never cancels a
+			// controlled shutdown.
 			WantShutdown: f.controller.Broker(b).InControlledShutdown || f.random.IntN(8) == 0,
 		}, nil)
 	case 4:
@@ -194,7 +195,7 @@ func (f *controllerFuzzer) applyRandomInput() {
 		if f.random.IntN(4) == 0 {
 			f.controller.Activate(f.now)
 		} else if f.random.IntN(4) == 0 {
-			records = false // one ClearElrRecord produces several changes
+			records = false // Skip the metadata offset check, because one ClearElrRecord produces several changes.
 			first := kafka.PartitionID(f.random.IntN(len(f.replayedPartitions)))
 			out = f.controller.SetTopicConfig(PartitionRange{first, first + 1}, TopicConfig{1 + f.random.IntN(4), f.random.IntN(2) == 0}, nil)
 		}

@@ -21,12 +21,12 @@ type partitionChange struct {
 	acceptableLeaders        kafka.ReplicaSet     // replicas that are unfenced, not shutting down and have an online log directory
 	targetISR                kafka.ReplicaSet     // the requested ISR
 	uncleanShutdownReplicas  kafka.ReplicaSet     // replicas that registered without proof of a clean shutdown and are no longer eligible
-	recovering               bool                 // the requested leader recovery state
+	recovering               bool                 // whether the leader is to be marked as recovering from an unclean election
 	minISR                   int                  // effective min ISR, at least 1
 	replicaOrder             []kafka.ReplicaIndex // order of the target replicas after a reassignment; nil means index order
 	mode                     electionMode
-	elrEnabled               bool // feature eligible.leader.replicas.version = 1
-	allowDeadLastKnownLeader bool // Kafka 4.0 elects the last known leader even if it is down
+	elrEnabled               bool // whether eligible leader replicas are enabled (eligible.leader.replicas.version = 1)
+	allowDeadLastKnownLeader bool // whether the last known leader may be elected while it is down, as in Kafka 4.0
 }
 
 // apply returns the partition state after the change and, if the leader changed, the kind of
@@ -58,7 +58,7 @@ func (change *partitionChange) apply(old kafka.PartitionState) (kafka.PartitionS
 		elr = 0
 	}
 	next.ELR = elr
-	if isr != 0 || change.elrEnabled { // without ELR, the last member stays in the ISR
+	if isr != 0 || change.elrEnabled { // Without ELR, never store an empty ISR: the last member stays in it.
 		next.ISR = isr
 	}
 	next.LastKnownLeader = change.lastKnownLeader(old, leader)

@@ -28,12 +28,12 @@ type AlterPartitionError uint8
 // (core/.../cluster/Partition.scala, handleAlterPartitionError).
 const (
 	AlterOK                      AlterPartitionError = iota + 1
-	AlterStaleBrokerEpoch                            // STALE_BROKER_EPOCH, for the whole request
+	AlterStaleBrokerEpoch                            // STALE_BROKER_EPOCH: the sender's broker epoch is out of date, which fails the whole request
 	AlterUnknownTopicOrPartition                     // UNKNOWN_TOPIC_OR_PARTITION
 	AlterNotController                               // NOT_CONTROLLER: the request has newer epochs than this controller
-	AlterFencedLeaderEpoch                           // FENCED_LEADER_EPOCH: an older leader epoch
-	AlterInvalidRequest                              // INVALID_REQUEST: not the leader, or an impossible ISR
-	AlterInvalidUpdateVersion                        // INVALID_UPDATE_VERSION: an older partition epoch
+	AlterFencedLeaderEpoch                           // FENCED_LEADER_EPOCH: the request's leader epoch is out of date
+	AlterInvalidRequest                              // INVALID_REQUEST: the sender is not the leader, or the requested ISR is invalid
+	AlterInvalidUpdateVersion                        // INVALID_UPDATE_VERSION: the request's partition epoch is out of date
 	AlterIneligibleReplica                           // INELIGIBLE_REPLICA: an ISR member is fenced, shutting down or has a stale epoch
 	AlterNewLeaderElected                            // NEW_LEADER_ELECTED: the change was applied and the leader changed
 )
@@ -87,7 +87,7 @@ func (c *Controller) AlterPartition(request AlterPartitionRequest, out []kafka.M
 	change.recovering = request.Recovering
 	epoch := c.partitions[p].LeaderEpoch
 	out = c.updatePartition(p, &change, out)
-	if c.partitions[p].LeaderEpoch != epoch { // even a re-elected leader would ignore a success response with a newer leader epoch
+	if c.partitions[p].LeaderEpoch != epoch { // Return an error, because a leader ignores a success response with a newer leader epoch, even if re-elected.
 		return AlterPartitionResult{Error: AlterNewLeaderElected}, out
 	}
 	return AlterPartitionResult{Error: AlterOK, State: c.partitions[p]}, out
@@ -150,7 +150,7 @@ func (c *Controller) isEligibleISR(request *AlterPartitionRequest) bool {
 // for at most 1000 partitions per call and without an imbalance threshold
 // (maybeBalancePartitionLeaders). This is the auto.leader.rebalance.enable task, which runs every
 // leader.imbalance.check.interval.seconds. It returns true if it should run again after
-// TaskRepeatDelay.
+// PeriodicTaskRepeatDelay.
 func (c *Controller) ElectPreferredLeaders(out []kafka.MetadataChange) (bool, []kafka.MetadataChange) {
 	before := len(out)
 	for p, ok := c.imbalancedPartitions.firstAtOrAfter(0); ok; p, ok = c.imbalancedPartitions.firstAtOrAfter(p + 1) {
@@ -166,7 +166,7 @@ func (c *Controller) ElectPreferredLeaders(out []kafka.MetadataChange) (bool, []
 // ElectUncleanLeaders elects leaders for leaderless partitions whose topic allows unclean elections, at
 // most 1000 per call (maybeElectUncleanLeaders). The task runs every
 // unclean.leader.election.interval.ms and picks up topics that enabled the setting later. It
-// returns true if it should run again after TaskRepeatDelay.
+// returns true if it should run again after PeriodicTaskRepeatDelay.
 func (c *Controller) ElectUncleanLeaders(out []kafka.MetadataChange) (bool, []kafka.MetadataChange) {
 	before := len(out)
 	for p, ok := c.leaderlessPartitions.firstAtOrAfter(0); ok; p, ok = c.leaderlessPartitions.firstAtOrAfter(p + 1) {
@@ -203,11 +203,11 @@ func (c *Controller) SetTopicConfig(topic PartitionRange, config TopicConfig, ou
 	before := c.settingsByPartition[topic.First]
 	after := partitionSettings{config.MinInsyncReplicas, config.UncleanElection}
 	if after.uncleanElection != before.uncleanElection {
-		c.lastMetadataOffset++ // account for the ConfigRecord
+		c.lastMetadataOffset++ // Advance the metadata offset for the ConfigRecord that Kafka writes.
 	}
 	minISRChanged := after.minInsyncReplicas != before.minInsyncReplicas
 	if minISRChanged && c.config.ELREnabled {
-		c.lastMetadataOffset++ // account for the topic's single ClearElrRecord
+		c.lastMetadataOffset++ // Advance the metadata offset for the one ClearElrRecord that Kafka writes per topic.
 	}
 	for p := topic.First; p < topic.End; p++ {
 		c.settingsByPartition[p] = after

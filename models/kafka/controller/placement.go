@@ -92,7 +92,7 @@ func (l *rackList) placePartition(replicationFactor int, draw func(n int) int) [
 	}
 	first := l.firstRackIndex
 	leader := l.racks[first].nextBroker(l.partitionsSinceShuffle)
-	for leader == kafka.NoBroker { // the epoch restarts after a shuffle, so this rack may appear to have no unused broker
+	for leader == kafka.NoBroker { // Try the next rack: the placement epoch restarts after a shuffle, so a rack can wrongly appear used up.
 		first = (first + 1) % len(l.racks)
 		leader = l.racks[first].nextBroker(l.partitionsSinceShuffle)
 	}

@@ -65,9 +65,10 @@ func TestPlaceReplicas(t *testing.T) {
 			[]int{0, 0, 0, 1},
 			[][]kafka.BrokerID{{3}, {1}, {2}},
 		},
-		// After the shuffle, rack "a" is still first. Its epoch counter is still 0 from the first
-		// partition, and the placer's epoch restarts at 0, so the rack's only broker counts as
-		// used. The next rack therefore provides the leader.
+		// This case checks that a rack can be skipped after a shuffle. Rack "a" is still first, and
+		// its placement epoch is still 0 from the first partition. The placer's epoch also restarts
+		// at 0, so the rack's only broker counts as used. The next rack therefore provides the
+		// leader.
 		"a rack that has had its turn": {
 			[]string{"a", "b", "c"},
 			1,

@@ -66,8 +66,8 @@ type VoterDownCause uint8
 // voters time it out. A stopped leader names a successor.
 const (
 	VoterCrashed     VoterDownCause = iota + 1
-	VoterUnreachable                // paused, or cut off from the majority
-	VoterStopped                    // shut down gracefully
+	VoterUnreachable                // the voter is paused or cut off from the majority
+	VoterStopped                    // the voter shut down gracefully
 )
 
 // QuorumChange describes how an input changed the controller quorum.
@@ -76,7 +76,7 @@ type QuorumChange uint8
 // Quorum changes.
 const (
 	QuorumUnchanged QuorumChange = iota + 1 // no change to the active controller or to a pending election
-	QuorumElecting                          // LeaderID becomes the active controller at ActiveAt, unless the quorum changes again
+	QuorumElecting                          // an election is under way; LeaderID becomes active at LeaderActiveAt unless the quorum changes again
 	QuorumLost                              // no active controller until enough voters are back
 	QuorumResumed                           // the old leader is active again without an election; do not call Activate
 )
@@ -84,15 +84,15 @@ const (
 // QuorumEffect describes what happens to the active controller after a voter goes down or comes
 // back.
 type QuorumEffect struct {
-	Change   QuorumChange
-	LeaderID kafka.BrokerID // the new or resumed leader; set for QuorumElecting and QuorumResumed
-	ActiveAt sim.Time       // when the new leader becomes active; set for QuorumElecting
+	Change         QuorumChange
+	LeaderID       kafka.BrokerID // the new or resumed leader; set for QuorumElecting and QuorumResumed
+	LeaderActiveAt sim.Time       // when the new leader becomes active; set for QuorumElecting
 }
 
 // A voter is one controller of the quorum, as seen by the other controllers.
 type voter struct {
 	id              kafka.BrokerID
-	up              bool
+	isUp            bool
 	grantsPreVoteAt sim.Time // during an election, when the voter starts requesting and granting pre-votes
 }
 
@@ -105,7 +105,7 @@ type Quorum struct {
 	config             QuorumConfig
 	voters             []voter
 	leaderIndex        int      // index of the leader, even if it is unreachable or lacks a majority; -1 if none
-	resignAt           sim.Time // when an isolated leader resigns; Never while it has a majority
+	leaderResignsAt    sim.Time // when an isolated leader resigns; Never while it has a majority
 	pendingLeaderIndex int      // index of the voter that will become active; -1 if no election is pending
 	electionEndsAt     sim.Time
 }
@@ -117,9 +117,9 @@ func NewQuorum(config QuorumConfig, voters []kafka.BrokerID) *Quorum {
 	if len(voters) == 0 || len(voters) > MaxVoters {
 		panic(fmt.Sprintf("controller: a quorum of %d voters", len(voters)))
 	}
-	q := &Quorum{config: config, voters: make([]voter, len(voters)), resignAt: sim.Never, pendingLeaderIndex: -1}
+	q := &Quorum{config: config, voters: make([]voter, len(voters)), leaderResignsAt: sim.Never, pendingLeaderIndex: -1}
 	for i, id := range voters {
-		q.voters[i] = voter{id: id, up: true}
+		q.voters[i] = voter{id: id, isUp: true}
 	}
 	return q
 }
@@ -127,7 +127,7 @@ func NewQuorum(config QuorumConfig, voters []kafka.BrokerID) *Quorum {
 // ActiveController returns the active controller, which is a leader that can commit records. It returns false
 // if there is none.
 func (q *Quorum) ActiveController() (kafka.BrokerID, bool) {
-	if q.leaderIndex < 0 || q.resignAt != sim.Never || !q.voters[q.leaderIndex].up {
+	if q.leaderIndex < 0 || q.leaderResignsAt != sim.Never || !q.voters[q.leaderIndex].isUp {
 		return kafka.NoBroker, false
 	}
 	return q.voters[q.leaderIndex].id, true
@@ -161,14 +161,14 @@ func (q *Quorum) ActiveController() (kafka.BrokerID, bool) {
 // last heard from a majority (LeaderState.CHECK_QUORUM_TIMEOUT_FACTOR).
 func (q *Quorum) OnVoterDown(now sim.Time, id kafka.BrokerID, cause VoterDownCause, draws *QuorumRandomDraws) QuorumEffect {
 	i := q.voterIndex(id)
-	if !q.voters[i].up {
+	if !q.voters[i].isUp {
 		return QuorumEffect{Change: QuorumUnchanged}
 	}
 	_, hadLeader := q.ActiveController()
 	hadLeader = hadLeader || q.pendingLeaderIndex >= 0
-	q.voters[i].up = false
-	if i == q.leaderIndex || !q.hasMajority() && q.resignAt == sim.Never {
-		q.resignAt = now.Add(q.config.FetchTimeout*3/2 - q.timeSinceLastFetch(draws))
+	q.voters[i].isUp = false
+	if i == q.leaderIndex || !q.hasMajority() && q.leaderResignsAt == sim.Never {
+		q.leaderResignsAt = now.Add(q.config.FetchTimeout*3/2 - q.timeSinceLastFetch(draws))
 	}
 	if i == q.leaderIndex {
 		if cause != VoterUnreachable {
@@ -211,20 +211,20 @@ func (q *Quorum) OnVoterDown(now sim.Time, id kafka.BrokerID, cause VoterDownCau
 // Kafka's source code.
 func (q *Quorum) OnVoterUp(now sim.Time, id kafka.BrokerID, draws *QuorumRandomDraws) QuorumEffect {
 	i := q.voterIndex(id)
-	if q.voters[i].up {
+	if q.voters[i].isUp {
 		return QuorumEffect{Change: QuorumUnchanged}
 	}
 	hadMajority := q.hasMajority()
-	q.voters[i].up = true
-	inTime := q.leaderIndex >= 0 && q.voters[q.leaderIndex].up && now < q.resignAt &&
+	q.voters[i].isUp = true
+	inTime := q.leaderIndex >= 0 && q.voters[q.leaderIndex].isUp && now < q.leaderResignsAt &&
 		(q.pendingLeaderIndex < 0 || now < q.voters[q.pendingLeaderIndex].grantsPreVoteAt)
 	switch {
 	case hadMajority && i != q.leaderIndex || !q.hasMajority():
 		return QuorumEffect{Change: QuorumUnchanged}
 	case inTime:
-		q.resignAt, q.pendingLeaderIndex = sim.Never, -1
+		q.leaderResignsAt, q.pendingLeaderIndex = sim.Never, -1
 		return QuorumEffect{Change: QuorumResumed, LeaderID: q.voters[q.leaderIndex].id}
-	case q.pendingLeaderIndex >= 0: // an unreachable leader returned too late
+	case q.pendingLeaderIndex >= 0: // The unreachable leader returned too late to stop the election, so it loses leadership.
 		q.leaderIndex = -1
 		return QuorumEffect{Change: QuorumUnchanged}
 	}
@@ -245,25 +245,26 @@ func (q *Quorum) timeSinceLastFetch(draws *QuorumRandomDraws) time.Duration {
 	return time.Duration(draws.FetchAgeFraction * float64(q.config.FetchInterval))
 }
 
-// CompleteElection must be called at the ActiveAt time of a QuorumElecting effect. It returns the
-// new active controller, for which the caller must call Controller.Activate. It returns false if
-// another change superseded the election.
+// CompleteElection ends a pending election and returns the new active controller. It must be called
+// at the LeaderActiveAt time of a QuorumElecting effect, and the caller must then call
+// Controller.Activate. It returns false if another quorum change superseded the election.
 func (q *Quorum) CompleteElection(now sim.Time) (kafka.BrokerID, bool) {
 	if q.pendingLeaderIndex < 0 || q.electionEndsAt != now {
 		return kafka.NoBroker, false
 	}
-	q.leaderIndex, q.pendingLeaderIndex, q.resignAt = q.pendingLeaderIndex, -1, sim.Never
+	q.leaderIndex, q.pendingLeaderIndex, q.leaderResignsAt = q.pendingLeaderIndex, -1, sim.Never
 	return q.voters[q.leaderIndex].id, true
 }
 
-// scheduleElection finds the first voter whose pre-vote wins: with the live voters ordered by the
-// time they start granting pre-votes, it is the one that completes a majority. If that voter's
-// election is already scheduled, nothing changes. If timersPending is true, fetch timers that have
-// yet to expire decide the order, and the last two voters may split the vote.
+// scheduleElection determines which voter wins the controller election and when it becomes active.
+// Live voters are ordered by the time at which they start granting pre-votes, and the voter that
+// completes a majority wins. Nothing changes if that voter's election is already scheduled.
+// timersPending is true if unexpired fetch timers decide the order; the last two voters may then
+// split the vote.
 func (q *Quorum) scheduleElection(now sim.Time, timersPending bool, draws *QuorumRandomDraws) QuorumEffect {
 	order := make([]int, 0, MaxVoters)
 	for i := range q.voters {
-		if q.voters[i].up {
+		if q.voters[i].isUp {
 			order = append(order, i)
 		}
 	}
@@ -273,7 +274,7 @@ func (q *Quorum) scheduleElection(now sim.Time, timersPending bool, draws *Quoru
 	last := len(q.voters) / 2
 	winner := order[last]
 	if winner == q.pendingLeaderIndex {
-		return QuorumEffect{Change: QuorumUnchanged} // the voter that went down was not needed for the majority
+		return QuorumEffect{Change: QuorumUnchanged} // The pending election stands, because its majority did not need the voter that went down.
 	}
 	preVoteAt, retry := max(now, q.voters[winner].grantsPreVoteAt), time.Duration(0)
 	if timersPending && preVoteAt > now && last > 0 && len(order) == last+1 && preVoteAt.Sub(q.voters[order[last-1]].grantsPreVoteAt) < q.config.PreVoteLatency {
@@ -286,14 +287,14 @@ func (q *Quorum) scheduleElection(now sim.Time, timersPending bool, draws *Quoru
 	q.pendingLeaderIndex = winner
 	spread := time.Duration(draws.ActivationJitterFraction * float64(q.config.MaxActivationJitter))
 	q.electionEndsAt = preVoteAt.Add(retry + q.config.MinActivationDelay + spread)
-	return QuorumEffect{Change: QuorumElecting, LeaderID: q.voters[q.pendingLeaderIndex].id, ActiveAt: q.electionEndsAt}
+	return QuorumEffect{Change: QuorumElecting, LeaderID: q.voters[q.pendingLeaderIndex].id, LeaderActiveAt: q.electionEndsAt}
 }
 
 // hasMajority reports whether more than half of the voters are up.
 func (q *Quorum) hasMajority() bool {
 	up := 0
 	for i := range q.voters {
-		if q.voters[i].up {
+		if q.voters[i].isUp {
 			up++
 		}
 	}

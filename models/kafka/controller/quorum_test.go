@@ -16,10 +16,13 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// In the scripts in testdata/quorum every draw defaults to 0.5. Arguments override the age of the
-// voters' last fetches (age=, a fraction of 500 ms), the delay with which each voter saw the
-// response (skews=(...), fractions of 20 ms in voter order, by default 5 ms apart), the timers of
-// the two candidates in a split vote (retries=(...)) and the phase of a leaderless voter (phase=).
+// TestQuorumScripts runs the controller election scripts in testdata/quorum. Script arguments
+// override the random draws, which default to 0.5 except for the skews:
+//   - age= is the age of the voters' last fetches, as a fraction of 500 ms.
+//   - skews=(...) is the delay with which each voter saw the fetch response, as fractions of 20 ms
+//     in voter order. By default the voters are 5 ms apart.
+//   - retries=(...) sets the timers of the two candidates in a split vote.
+//   - phase= is how far a leaderless voter is through its pre-vote cycle.
 func TestQuorumScripts(t *testing.T) {
 	datadriven.Walk(t, "testdata/quorum", func(t *testing.T, path string) {
 		t.Helper()
@@ -42,9 +45,9 @@ func TestQuorumScripts(t *testing.T) {
 				if d.HasArg("stopped") {
 					cause = VoterStopped
 				}
-				return formatQuorumEffect(q.OnVoterDown(now, kafka.BrokerID(kafkatest.NumberArg(t, d, "voter", 0)), cause, parseRandomDrawArgs(t, d)))
+				return formatQuorumEffect(q.OnVoterDown(now, kafka.BrokerID(kafkatest.IntArg(t, d, "voter", 0)), cause, parseRandomDrawArgs(t, d)))
 			case "up":
-				return formatQuorumEffect(q.OnVoterUp(now, kafka.BrokerID(kafkatest.NumberArg(t, d, "voter", 0)), parseRandomDrawArgs(t, d)))
+				return formatQuorumEffect(q.OnVoterUp(now, kafka.BrokerID(kafkatest.IntArg(t, d, "voter", 0)), parseRandomDrawArgs(t, d)))
 			case "elected":
 				id, ok := q.CompleteElection(now)
 				if !ok {
@@ -71,7 +74,7 @@ func formatQuorumEffect(effect QuorumEffect) string {
 	case QuorumUnchanged:
 		return "as before\n"
 	case QuorumElecting:
-		return fmt.Sprintf("electing %d, active at %s\n", effect.LeaderID, effect.ActiveAt.Sub(0))
+		return fmt.Sprintf("electing %d, active at %s\n", effect.LeaderID, effect.LeaderActiveAt.Sub(0))
 	case QuorumLost:
 		return "no quorum\n"
 	case QuorumResumed:
@@ -114,10 +117,10 @@ func parseRandomDrawArgs(t *testing.T, d *datadriven.TestData) *QuorumRandomDraw
 	return draws
 }
 
-// After the active controller of three voters crashes, failover takes 1.55 to 2.17 s. It takes 1 to
-// 2 s longer if the survivors' timers, spread over 20 ms, are less than 4 ms apart, which has
-// probability 1 − 0.8². The mean is 2 s − 0.25 s (fetch age) + 0.013 s (later skew) + 0.1 s
-// (activation) + 0.36 × 1.33 s.
+// After the active controller of three voters crashes, failover takes 1.55 to 2.17 s. A split vote
+// adds 1 to 2 s. The vote splits if the two survivors' fetch timers expire less than 4 ms apart.
+// The timers are spread over 20 ms, so the probability is 1 − 0.8² = 0.36. The mean is 2 s − 0.25 s
+// (fetch age) + 0.013 s (later skew) + 0.1 s (activation) + 0.36 × 1.33 s.
 func TestThreeVoterFailoverTimeDistribution(t *testing.T) {
 	stream := rng.New(1, "quorum", "test")
 	const n = 100_000
@@ -129,7 +132,7 @@ func TestThreeVoterFailoverTimeDistribution(t *testing.T) {
 			draws.SkewFractionByVoter[i] = stream.Float64()
 		}
 		effect := q.OnVoterDown(0, 101, VoterCrashed, draws)
-		took := effect.ActiveAt.Sub(0)
+		took := effect.LeaderActiveAt.Sub(0)
 		apart := time.Duration(math.Abs(draws.SkewFractionByVoter[1]-draws.SkewFractionByVoter[2]) * float64(20*time.Millisecond))
 		retry := time.Duration(0)
 		if apart < 4*time.Millisecond {

@@ -78,13 +78,13 @@ func (s *controllerScript) runAdminCommand(t *testing.T, d *datadriven.TestData)
 	case "unclean":
 		_, out = s.controller.ElectUncleanLeaders(nil)
 	case "assign-directory":
-		b := kafka.BrokerID(kafkatest.NumberArg(t, d, "broker", 0))
+		b := kafka.BrokerID(kafkatest.IntArg(t, d, "broker", 0))
 		var ok bool
 		if ok, out = s.controller.AssignDirectory(b, s.controller.Broker(b).Epoch, nil); !ok {
 			return "STALE_BROKER_EPOCH\n"
 		}
 	case "config":
-		settings := TopicConfig{kafkatest.NumberArg(t, d, "min", 1), d.HasArg("unclean")}
+		settings := TopicConfig{kafkatest.IntArg(t, d, "min", 1), d.HasArg("unclean")}
 		out = s.controller.SetTopicConfig(PartitionRange{0, kafka.PartitionID(len(s.controller.partitions))}, settings, nil)
 		return fmt.Sprintf("records: %d\n", s.controller.MetadataOffset()-before) + s.formatChanges(out)
 	default:
@@ -120,7 +120,7 @@ func (s *controllerScript) createCluster(t *testing.T, d *datadriven.TestData) {
 		}
 		partitions = append(partitions, info)
 	}
-	s.controller, s.now = New(config, kafkatest.NumberArg(t, d, "brokers", 3), partitions), 0
+	s.controller, s.now = New(config, kafkatest.IntArg(t, d, "brokers", 3), partitions), 0
 }
 
 // sendHeartbeats sends one heartbeat for each listed broker.
@@ -130,8 +130,8 @@ func (s *controllerScript) sendHeartbeats(t *testing.T, d *datadriven.TestData) 
 	for _, b := range kafkatest.BrokersArg(t, d, "broker") {
 		request := HeartbeatRequest{
 			Broker:         b,
-			Epoch:          kafka.BrokerEpoch(kafkatest.NumberArg(t, d, "epoch", int(s.controller.Broker(b).Epoch))),
-			MetadataOffset: int64(kafkatest.NumberArg(t, d, "offset", int(s.controller.MetadataOffset()))),
+			Epoch:          kafka.BrokerEpoch(kafkatest.IntArg(t, d, "epoch", int(s.controller.Broker(b).Epoch))),
+			MetadataOffset: int64(kafkatest.IntArg(t, d, "offset", int(s.controller.MetadataOffset()))),
 			WantFence:      d.HasArg("fence"),
 			WantShutdown:   d.HasArg("shutdown"),
 		}
@@ -145,7 +145,7 @@ func (s *controllerScript) sendHeartbeats(t *testing.T, d *datadriven.TestData) 
 
 func (s *controllerScript) register(t *testing.T, d *datadriven.TestData) string {
 	t.Helper()
-	b := kafka.BrokerID(kafkatest.NumberArg(t, d, "broker", 0))
+	b := kafka.BrokerID(kafkatest.IntArg(t, d, "broker", 0))
 	if !d.HasArg("again") {
 		s.incarnationCount++
 	}
@@ -153,7 +153,7 @@ func (s *controllerScript) register(t *testing.T, d *datadriven.TestData) string
 		Broker:               b,
 		Incarnation:          s.incarnationCount,
 		CleanShutdown:        d.HasArg("clean"),
-		PreviousEpoch:        kafka.BrokerEpoch(kafkatest.NumberArg(t, d, "previous", int(s.controller.Broker(b).Epoch))),
+		PreviousEpoch:        kafka.BrokerEpoch(kafkatest.IntArg(t, d, "previous", int(s.controller.Broker(b).Epoch))),
 		HasEmptyLogDirectory: d.HasArg("empty-directory"),
 	}
 	result, out := s.controller.Register(s.now, request, nil)
@@ -168,13 +168,13 @@ func (s *controllerScript) register(t *testing.T, d *datadriven.TestData) string
 
 func (s *controllerScript) alterPartition(t *testing.T, d *datadriven.TestData) string {
 	t.Helper()
-	b, p := kafka.BrokerID(kafkatest.NumberArg(t, d, "broker", 0)), kafka.PartitionID(kafkatest.NumberArg(t, d, "partition", 0))
+	b, p := kafka.BrokerID(kafkatest.IntArg(t, d, "broker", 0)), kafka.PartitionID(kafkatest.IntArg(t, d, "partition", 0))
 	request := AlterPartitionRequest{Broker: b, Partition: p, Recovering: d.HasArg("recovering")}
-	request.BrokerEpoch = kafka.BrokerEpoch(kafkatest.NumberArg(t, d, "broker-epoch", int(s.controller.Broker(b).Epoch)))
+	request.BrokerEpoch = kafka.BrokerEpoch(kafkatest.IntArg(t, d, "broker-epoch", int(s.controller.Broker(b).Epoch)))
 	if int(p) < len(s.controller.partitions) {
 		state := s.controller.Partition(p)
-		request.LeaderEpoch = kafka.LeaderEpoch(kafkatest.NumberArg(t, d, "leader-epoch", int(state.LeaderEpoch)))
-		request.PartitionEpoch = kafka.PartitionEpoch(kafkatest.NumberArg(t, d, "partition-epoch", int(state.PartitionEpoch)))
+		request.LeaderEpoch = kafka.LeaderEpoch(kafkatest.IntArg(t, d, "leader-epoch", int(state.LeaderEpoch)))
+		request.PartitionEpoch = kafka.PartitionEpoch(kafkatest.IntArg(t, d, "partition-epoch", int(state.PartitionEpoch)))
 		request.ISRBrokerEpochs = make([]kafka.BrokerEpoch, len(s.controller.assignments[p]))
 		for i, member := range s.controller.assignments[p] {
 			request.ISRBrokerEpochs[i] = kafka.NoBrokerEpoch
@@ -184,7 +184,7 @@ func (s *controllerScript) alterPartition(t *testing.T, d *datadriven.TestData) 
 				}
 			}
 			if d.HasArg("member-epochs") {
-				request.ISRBrokerEpochs[i] = kafka.BrokerEpoch(kafkatest.NumberArg(t, d, "member-epochs", 0))
+				request.ISRBrokerEpochs[i] = kafka.BrokerEpoch(kafkatest.IntArg(t, d, "member-epochs", 0))
 			}
 		}
 		if d.HasArg("stranger") {

@@ -25,29 +25,29 @@ func AssignSticky(members []MemberSubscription, topics []PartitionCount, coopera
 	s.partitionCountByMember = make([]int, len(members))
 	s.resolvePreviousOwners()
 	s.keepOwnedPartitions(topics)
-	s.assignRemaining(cooperative)
+	s.assignRemainingPartitions(cooperative)
 	return s.ownerByPartition
 }
 
 type stickyAssignment struct {
 	members                   []MemberSubscription
 	ownerByPartition          []OwnerIndex // resulting owner of each partition
-	previousOwners            []OwnerIndex // by partition: the member entitled to keep it
-	hasMultipleClaimants      []bool       // by partition: claimed by several members of one generation, so none keeps it
-	revokingMemberByPartition []OwnerIndex // by partition: the member that must revoke it
+	previousOwnerByPartition  []OwnerIndex // for each partition, the member that owned it before and is entitled to keep it
+	hasMultipleClaimants      []bool       // for each partition, whether several members of one generation claim it, so that none keeps it
+	revokingMemberByPartition []OwnerIndex // for each partition, the member that must revoke it, or NoOwner
 	partitionCountByMember    []int        // number of partitions assigned to each member so far
 
 	minQuota, maxQuota                                  int
 	expectedMembersAtMaxQuota, currentMembersAtMaxQuota int // allowed and actual number of members at maxQuota, if it exceeds minQuota
 
-	membersBelowMinQuota []OwnerIndex // members below minQuota, in order
+	membersBelowMinQuota []OwnerIndex // members that have fewer than minQuota partitions, in member order
 	membersAtMinQuota    []OwnerIndex // members with minQuota partitions that may get one more partition, in order
 }
 
 // resolvePreviousOwners determines the previous owner of each partition: the claimant with the highest
 // generation, or none if several claim it in the same generation (KAFKA-12984).
 func (s *stickyAssignment) resolvePreviousOwners() {
-	s.previousOwners = slices.Repeat([]OwnerIndex{NoOwner}, len(s.ownerByPartition))
+	s.previousOwnerByPartition = slices.Repeat([]OwnerIndex{NoOwner}, len(s.ownerByPartition))
 	s.hasMultipleClaimants = make([]bool, len(s.ownerByPartition))
 	claimant := slices.Repeat([]OwnerIndex{NoOwner}, len(s.ownerByPartition))
 	for i, m := range s.members {
@@ -55,16 +55,16 @@ func (s *stickyAssignment) resolvePreviousOwners() {
 			other := claimant[p]
 			switch {
 			case other == NoOwner || m.Generation > s.members[other].Generation:
-				s.previousOwners[p], claimant[p] = OwnerIndex(i), OwnerIndex(i)
+				s.previousOwnerByPartition[p], claimant[p] = OwnerIndex(i), OwnerIndex(i)
 			case m.Generation == s.members[other].Generation:
-				s.previousOwners[p], claimant[p] = NoOwner, OwnerIndex(i)
+				s.previousOwnerByPartition[p], claimant[p] = NoOwner, OwnerIndex(i)
 				s.hasMultipleClaimants[p] = true
 			}
 		}
 	}
 	for p, contested := range s.hasMultipleClaimants {
 		if contested {
-			s.previousOwners[p] = NoOwner
+			s.previousOwnerByPartition[p] = NoOwner
 		}
 	}
 }
@@ -74,7 +74,7 @@ func (s *stickyAssignment) resolvePreviousOwners() {
 // that it reports.
 func (s *stickyAssignment) retainablePartitions(i int) []int32 {
 	owned := s.members[i].OwnedPartitions
-	isOwnedByOther := func(p int32) bool { return s.previousOwners[p] != OwnerIndex(i) }
+	isOwnedByOther := func(p int32) bool { return s.previousOwnerByPartition[p] != OwnerIndex(i) }
 	if !slices.ContainsFunc(owned, isOwnedByOther) {
 		return owned
 	}
@@ -92,10 +92,10 @@ func indexesWithinTopic(topics []PartitionCount) []int32 {
 	return index
 }
 
-// keepOwnedPartitions lets each member keep its previous partitions, up to its quota. Kafka
-// iterates over a hash map here, so member order is one of its possible orders.
+// keepOwnedPartitions lets each member keep its previous partitions, up to its quota. It visits the
+// members in list order. Kafka iterates over a hash map here, so any order is valid.
 func (s *stickyAssignment) keepOwnedPartitions(topics []PartitionCount) {
-	var index []int32 // built lazily, since few members exceed their quota
+	var index []int32 // Maps each partition to its index within its topic. It is built lazily, as few members exceed their quota.
 	s.revokingMemberByPartition = slices.Repeat([]OwnerIndex{NoOwner}, len(s.ownerByPartition))
 	for i := range s.members {
 		member, owned := OwnerIndex(i), s.retainablePartitions(i)
@@ -113,7 +113,7 @@ func (s *stickyAssignment) keepOwnedPartitions(topics []PartitionCount) {
 		case s.currentMembersAtMaxQuota < s.expectedMembersAtMaxQuota:
 			s.membersAtMinQuota = append(s.membersAtMinQuota, member)
 		}
-		if quota < len(owned) { // keep the lowest partition indexes, breaking ties by topic
+		if quota < len(owned) { // A member over its quota keeps the partitions with the lowest indexes; ties go to the earlier topic.
 			if index == nil {
 				index = indexesWithinTopic(topics)
 			}
@@ -130,9 +130,9 @@ func (s *stickyAssignment) keepOwnedPartitions(topics []PartitionCount) {
 	}
 }
 
-// assignRemaining assigns the unowned partitions in order: round-robin to the members below
+// assignRemainingPartitions assigns the unowned partitions in order: round-robin to the members below
 // minQuota, then to the members that may take one more.
-func (s *stickyAssignment) assignRemaining(cooperative bool) {
+func (s *stickyAssignment) assignRemainingPartitions(cooperative bool) {
 	turn := 0
 	for p := range s.ownerByPartition {
 		if s.ownerByPartition[p] != NoOwner {

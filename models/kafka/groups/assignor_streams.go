@@ -25,16 +25,16 @@ type TaskPlacement struct {
 	StandbyInstances []int // instances with a standby or warm-up replica
 }
 
-func (p *TaskPlacement) hasInstance(instance int) bool {
+func (p *TaskPlacement) isHostedOnInstance(instance int) bool {
 	return p.ActiveInstance == instance || slices.Contains(p.StandbyInstances, instance)
 }
 
 // StreamsGroup is the input from which the leader of a Kafka Streams group places tasks.
 type StreamsGroup struct {
 	Config               scenario.StreamsConfig
-	ThreadsByInstance    [][]OwnerIndex  // each instance's threads, as indexes into the member list; at least one each
+	ThreadsByInstance    [][]OwnerIndex  // each instance's threads, as indexes into the member list; every instance has at least one
 	ReplicasByTask       [][]TaskReplica // state replicas of each task, ordered by instance
-	LagWithoutLocalState int64           // the lag of an instance that has no replica of a task
+	LagWithoutLocalState int64           // changelog lag, in records, assumed for an instance that has no replica of a task
 }
 
 // PlaceTasks assigns Kafka Streams tasks to instances, starting from a balanced placement. If a
@@ -43,9 +43,10 @@ type StreamsGroup struct {
 // probe result reports whether the placement is provisional, so that a probing rebalance must
 // follow.
 func (s *StreamsGroup) PlaceTasks() (tasks []TaskPlacement, probe bool) {
-	p := taskPlacer{StreamsGroup: s, tasks: make([]TaskPlacement, len(s.ReplicasByTask)), taskCountByInstance: make([]int, len(s.ThreadsByInstance)), warmupsLeft: s.Config.MaxWarmups}
-	p.assignBalanced()
-	// Tasks with the fewest caught-up instances get the warm-up replicas first.
+	p := taskPlacer{StreamsGroup: s, tasks: make([]TaskPlacement, len(s.ReplicasByTask)), taskCountByInstance: make([]int, len(s.ThreadsByInstance)), remainingWarmupReplicas: s.Config.MaxWarmups}
+	p.assignTasksEvenly()
+	// Order the tasks by their number of caught-up replicas, so that those with the fewest get the
+	// limited warm-up replicas first.
 	order := make([]int, len(p.tasks))
 	for t := range order {
 		order[t] = t
@@ -71,16 +72,16 @@ const noInstance = -1
 // taskPlacer holds a placement under construction.
 type taskPlacer struct {
 	*StreamsGroup
-	tasks                 []TaskPlacement
-	taskCountByInstance   []int // active and standby tasks, by instance
-	warmupsLeft           int   // warm-up replicas that may still be assigned
-	needsProbingRebalance bool
+	tasks                   []TaskPlacement
+	taskCountByInstance     []int // number of active and standby tasks on each instance
+	remainingWarmupReplicas int   // number of warm-up replicas that may still be assigned
+	needsProbingRebalance   bool
 }
 
-// assignBalanced assigns the active tasks to the instances round-robin, regardless of where they ran
+// assignTasksEvenly assigns the active tasks to the instances round-robin, regardless of where they ran
 // before, and puts each standby on the least loaded instance that does not have the task.
-func (p *taskPlacer) assignBalanced() {
-	var turns []int // round-robin order; each instance appears once per thread
+func (p *taskPlacer) assignTasksEvenly() {
+	var turns []int // Lists the instances in round-robin order, each one once per thread.
 	for round, more := 0, true; more; round++ {
 		more = false
 		for i, threads := range p.ThreadsByInstance {
@@ -97,7 +98,7 @@ func (p *taskPlacer) assignBalanced() {
 		for range min(p.Config.Standbys, len(p.ThreadsByInstance)-1) {
 			best := noInstance
 			for i := range p.ThreadsByInstance {
-				if p.isLessLoaded(i, best) && !p.tasks[t].hasInstance(i) {
+				if p.isLessLoaded(i, best) && !p.tasks[t].isHostedOnInstance(i) {
 					best = i
 				}
 			}
@@ -173,16 +174,16 @@ func (p *taskPlacer) deferActiveMove(task int) int {
 		return noInstance
 	}
 	x.ActiveInstance, p.needsProbingRebalance = source, true
-	if i := slices.Index(x.StandbyInstances, source); i >= 0 { // active and standby swap roles, which needs no warm-up replica
+	if i := slices.Index(x.StandbyInstances, source); i >= 0 { // If the chosen instance holds a standby, swap the active and standby roles; no warm-up replica is needed.
 		x.StandbyInstances[i] = intended
 		return noInstance
 	}
 	p.taskCountByInstance[source]++
 	p.taskCountByInstance[intended]--
-	if p.warmupsLeft == 0 {
+	if p.remainingWarmupReplicas == 0 {
 		return noInstance
 	}
-	p.warmupsLeft--
+	p.remainingWarmupReplicas--
 	p.addStandby(task, intended)
 	return intended
 }
@@ -192,14 +193,14 @@ func (p *taskPlacer) deferActiveMove(task int) int {
 // allows.
 func (p *taskPlacer) deferStandbyMove(task, intended int) {
 	x := &p.tasks[task]
-	source := p.findMoreCaughtUpInstance(task, intended, func(r TaskReplica) bool { return !x.hasInstance(r.InstanceIndex) })
+	source := p.findMoreCaughtUpInstance(task, intended, func(r TaskReplica) bool { return !x.isHostedOnInstance(r.InstanceIndex) })
 	if source == noInstance {
 		return
 	}
 	p.needsProbingRebalance = true
 	p.addStandby(task, source)
-	if p.warmupsLeft > 0 {
-		p.warmupsLeft--
+	if p.remainingWarmupReplicas > 0 {
+		p.remainingWarmupReplicas--
 		return
 	}
 	x.StandbyInstances = slices.DeleteFunc(x.StandbyInstances, func(i int) bool { return i == intended })

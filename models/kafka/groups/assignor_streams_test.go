@@ -44,7 +44,7 @@ func restoreAllTaskState(s *StreamsGroup, placed []TaskPlacement) {
 	for task := range placed {
 		s.ReplicasByTask[task] = nil
 		for i := range s.ThreadsByInstance {
-			if placed[task].hasInstance(i) {
+			if placed[task].isHostedOnInstance(i) {
 				s.ReplicasByTask[task] = append(s.ReplicasByTask[task], TaskReplica{InstanceIndex: i})
 			}
 		}

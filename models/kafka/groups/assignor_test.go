@@ -24,7 +24,7 @@ func TestAssignorScripts(t *testing.T) {
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			t.Helper()
 			var topics []groups.PartitionCount
-			for _, n := range kafkatest.NumbersArg(t, d, "topics") {
+			for _, n := range kafkatest.IntListArg(t, d, "topics") {
 				topics = append(topics, groups.PartitionCount(n))
 			}
 			members := parseSubscriptions(t, d.Input)

@@ -12,7 +12,7 @@ func AssignUniform(members []MemberSubscription, topics []PartitionCount) []Owne
 		return owners
 	}
 	free := unownedPartitions(members, len(owners))
-	minQuota, extraPartitions := len(owners)/len(members), len(owners)%len(members) // extraPartitions members get minQuota+1
+	minQuota, extraPartitions := len(owners)/len(members), len(owners)%len(members) // Every member gets minQuota partitions, and extraPartitions of the members get one more.
 	remainingQuota := make([]int, len(members))
 	for i := range members {
 		quota, getsExtra := minQuota, extraPartitions > 0
@@ -27,7 +27,7 @@ func AssignUniform(members []MemberSubscription, topics []PartitionCount) []Owne
 			owners[p] = OwnerIndex(i)
 			quota--
 		}
-		if quota > 0 && getsExtra && len(members)-i > extraPartitions { // leave the extra partition for a later member that may already own minQuota+1
+		if quota > 0 && getsExtra && len(members)-i > extraPartitions { // Leave the extra partition to a later member, which may already own minQuota+1 partitions.
 			quota, getsExtra = quota-1, false
 		}
 		if getsExtra {

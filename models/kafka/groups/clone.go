@@ -2,9 +2,10 @@ package groups
 
 import "github.com/kafkasim/kafkasim/sim"
 
-// In a large group, most members go through the same events at the same time. A caller may simulate
-// one representative for all of them and clone it when they diverge. A clone has the
-// representative's state, except for its identity and its partitions.
+// This file clones group members. In a large group, most members go through the same events at the
+// same time. A caller may therefore simulate one representative member for all of them, and clone
+// it when they diverge. A clone has the representative's state, except for its identity and its
+// partitions.
 
 // IsInLockstepWith reports whether two members are idle and will behave identically until an event
 // affects only one of them.
@@ -15,7 +16,7 @@ func (m *Member) IsInLockstepWith(other *Member) bool {
 
 // IsInPoll reports whether the member's application is waiting in poll. It is always true for kgo,
 // whose group loop does not depend on poll.
-func (m *Member) IsInPoll() bool { return m.cfg.isFranzGo() || m.polling }
+func (m *Member) IsInPoll() bool { return m.cfg.isFranzGo() || m.isInsidePoll }
 
 // CloneWithKey returns a copy of m with the given key and last assignment. The caller must call OnWake
 // on the copy, which has no wake-up scheduled yet.
@@ -65,9 +66,9 @@ func (g *Group) RemoveWithoutRebalance(key MemberKey) {
 	}
 }
 
-// CloneFor returns a copy of the request as it would be sent by a cloned member with the given key
+// CloneForMember returns a copy of the request as it would be sent by a cloned member with the given key
 // and assigned partitions.
-func (r GroupRequest) CloneFor(key MemberKey, assigned []int32) GroupRequest {
+func (r GroupRequest) CloneForMember(key MemberKey, assigned []int32) GroupRequest {
 	r.Key, r.GroupAssignment = key, nil
 	if r.Subscription != nil {
 		r.Subscription = r.Subscription.cloneWithAssignment(assigned)
@@ -75,8 +76,8 @@ func (r GroupRequest) CloneFor(key MemberKey, assigned []int32) GroupRequest {
 	return r
 }
 
-// CloneFor returns a copy of the response, addressed to the cloned member with the given key.
-func (r GroupResponse) CloneFor(key MemberKey) GroupResponse {
+// CloneForMember returns a copy of the response, addressed to the cloned member with the given key.
+func (r GroupResponse) CloneForMember(key MemberKey) GroupResponse {
 	r.Key, r.MemberList = key, nil
 	return r
 }

@@ -17,14 +17,14 @@ import (
 // expression subscriptions, racks and group.consumer.max.size are not modelled.
 type consumerGroup struct {
 	consumerGroupState
-	ownerByPartition      []MemberKey      // a member stays the owner until it acknowledges the revocation
+	ownerByPartition      []MemberKey      // current owner of each partition; a member remains the owner until it acknowledges the revocation
 	reconciledMemberCount int              // number of members that have reached the target assignment
-	knownPartitionCounts  []PartitionCount // partitions per topic in the coordinator's metadata; nil means all
-	metadataChanged       bool             // the next heartbeat must bump the group epoch
+	knownPartitionCounts  []PartitionCount // partition count of each topic in the coordinator's metadata; nil means that all partitions exist
+	metadataChanged       bool             // true if the subscription metadata changed, so the next heartbeat must bump the group epoch
 
 	committedState       consumerGroupState    // committed state that a new coordinator will load
 	pendingRecords       []consumerGroupRecord // records being written to the offsets topic, oldest first
-	committedRecordCount int                   // number of leading pendingRecords that are committed; reset once all are
+	committedRecordCount int                   // number of leading pendingRecords that are committed; reset to 0 when all are committed
 }
 
 // A consumerGroupState is the part of a consumer-protocol group that is stored in the offsets topic.
@@ -33,15 +33,15 @@ type consumerGroupState struct {
 	targetAssignmentEpoch Generation // group epoch for which the target assignment was computed
 	targetAssignment      *GroupAssignment
 	targetComputedAt      sim.Time              // when the target assignment was computed; Never if there is none
-	members               []consumerGroupMember // sorted by key
+	members               []consumerGroupMember // members of the group, sorted by member key
 }
 
 // A consumerGroupMember is the coordinator's state for one member (ConsumerGroupMember.java).
 type consumerGroupMember struct {
 	key                         MemberKey
 	isStatic                    bool
-	leftTemporarily             bool // static member that closed its client; it stays in the group until its session expires
-	hasUnreleasedPartitions     bool // waiting for partitions that other members still own (UNRELEASED_PARTITIONS)
+	leftTemporarily             bool // true for a static member that closed its client; it stays in the group until its session expires
+	hasUnreleasedPartitions     bool // true while the member waits for partitions that other members still own (UNRELEASED_PARTITIONS)
 	epoch                       Generation
 	previousEpoch               Generation    // member epoch before the current one
 	subscription                *Subscription // subscription sent when the member joined
@@ -72,7 +72,7 @@ func (m *consumerGroupMember) isReconciledTo(epoch Generation) bool {
 
 func (s *consumerGroupState) memberIndex(key MemberKey) int {
 	if i := int(key.Member); i >= 0 && i < len(s.members) && s.members[i].key == key {
-		return i // fast path: if no member is missing, the member number is the index
+		return i // Skip the search: while no member is missing, a member's number is also its index.
 	}
 	i, found := slices.BinarySearchFunc(s.members, key, compareMemberToKey)
 	if !found {
@@ -251,12 +251,12 @@ func (c *consumerGroup) removeMember(i int) {
 	if m.isReconciledTo(c.targetAssignmentEpoch) {
 		c.reconciledMemberCount--
 	}
-	c.setOwner(NoMember(), m.assignedPartitions)
-	c.setOwner(NoMember(), m.partitionsPendingRevocation)
+	c.setPartitionOwner(NoMember(), m.assignedPartitions)
+	c.setPartitionOwner(NoMember(), m.partitionsPendingRevocation)
 	c.members = slices.Delete(c.members, i, i+1)
 }
 
-func (c *consumerGroup) setOwner(key MemberKey, partitions []int32) {
+func (c *consumerGroup) setPartitionOwner(key MemberKey, partitions []int32) {
 	for _, p := range partitions {
 		c.ownerByPartition[p] = key
 	}
@@ -277,7 +277,7 @@ func (g *Group) onConsumerLeave(r GroupRequest, out []GroupEffect) []GroupEffect
 		if !m.isReconciledTo(c.targetAssignmentEpoch) {
 			c.reconciledMemberCount++
 		}
-		c.setOwner(NoMember(), m.partitionsPendingRevocation)
+		c.setPartitionOwner(NoMember(), m.partitionsPendingRevocation)
 		m.leftTemporarily, m.partitionsPendingRevocation = true, nil
 		m.rebalanceDeadline.cancel()
 		out = g.storeConsumerGroupRecord(consumerGroupRecord{member: *m}, out)
@@ -349,5 +349,5 @@ func (m *consumerGroupMember) startRebalanceTimeout(now sim.Time, out []GroupEff
 	if !m.rebalanceDeadline.set(at) {
 		return out
 	}
-	return append(out, newWakeEffect(RevocationTimer, m.key, at))
+	return append(out, newScheduleTimerEffect(RevocationTimer, m.key, at))
 }

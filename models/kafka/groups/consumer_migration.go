@@ -24,9 +24,9 @@ func (g *Group) upgradeToConsumerProtocol(now sim.Time, out []GroupEffect) []Gro
 	c := &g.consumerProtocol
 	c.consumerGroupState = consumerGroupState{groupEpoch: g.generation, targetAssignmentEpoch: g.generation, targetAssignment: g.assignment, targetComputedAt: sim.Never, members: c.members[:0]}
 	c.ownerByPartition = newOwnerTable(g.cfg.PartitionCounts)
-	c.metadataChanged = true // an upgrade always bumps the group epoch
+	c.metadataChanged = true // Mark the metadata as changed, because a protocol upgrade always bumps the group epoch.
 	for i := range g.members {
-		c.setOwner(g.members[i].key, g.assignment.PartitionsOf(g.members[i].key))
+		c.setPartitionOwner(g.members[i].key, g.assignment.PartitionsOf(g.members[i].key))
 	}
 	g.lastRecordVersion++
 	for i := range g.members {
@@ -94,7 +94,7 @@ func (g *Group) onClassicJoin(now sim.Time, r GroupRequest, out []GroupEffect) [
 	_, out = g.updateMemberAssignment(now, i, effectiveOwnership(r.Subscription), out)
 	m := &c.members[i]
 	m.subscription = r.Subscription
-	out = m.startRebalanceTimeout(now, out) // deadline for the member's SyncGroup
+	out = m.startRebalanceTimeout(now, out) // The member must send its SyncGroup before the rebalance timeout expires.
 	out = g.storeConsumerGroupRecord(consumerGroupRecord{member: *m}, out)
 	response := newResponse(r, NoGroupError)
 	response.Response.Generation, response.RecordVersion = m.epoch, g.lastRecordVersion
@@ -134,7 +134,7 @@ func (g *Group) onClassicRequest(now sim.Time, r GroupRequest, out []GroupEffect
 	case m.epoch < c.groupEpoch || len(m.partitionsPendingRevocation) > 0 || m.hasUnreleasedPartitions && c.areTargetPartitionsReleased(m):
 		response.Response.Error = RebalanceInProgress
 		if m.rebalanceDeadline.expiresAt == sim.Never {
-			out = m.startRebalanceTimeout(now, out) // deadline for the member's JoinGroup
+			out = m.startRebalanceTimeout(now, out) // The member must send its JoinGroup before the rebalance timeout expires.
 		}
 	}
 	return append(out, response)

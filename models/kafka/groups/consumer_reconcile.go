@@ -25,7 +25,7 @@ func (c *GroupConfig) computeTargetAssignment(s *consumerGroupState, known []Par
 		roster.Members[i] = MemberSubscription{Key: m.key, IsStatic: m.isStatic, OwnedPartitions: s.targetAssignment.PartitionsOf(m.key)}
 	}
 	assignor := c.Assignor
-	if c.Protocol != scenario.ConsumerProtocol { // a group upgraded from classic uses uniform, the default in group.consumer.assignors
+	if c.Protocol != scenario.ConsumerProtocol { // A group upgraded from the classic protocol uses the default broker-side assignor (uniform, in group.consumer.assignors).
 		assignor = scenario.StickyAssignor
 	}
 	return assignmentSpec{assignor, scenario.ConsumerProtocol, c.PartitionCounts}.assignKnownPartitions(known, roster)
@@ -44,18 +44,18 @@ func (c *consumerGroup) recountReconciledMembers() {
 // (CurrentAssignmentBuilder.build), and reports whether m changed. reported holds the partitions
 // that the member says it owns; nil means that they are unchanged.
 func (c *consumerGroup) reconcile(m *consumerGroupMember, reported *Subscription) (changed bool) {
-	if len(m.partitionsPendingRevocation) > 0 && stillOwnsAny(reported, m.partitionsPendingRevocation) {
+	if len(m.partitionsPendingRevocation) > 0 && stillOwnsAnyPartition(reported, m.partitionsPendingRevocation) {
 		return false
 	}
 	target := c.targetAssignment.PartitionsOf(m.key)
 	toRevoke := partitionDifference(m.assignedPartitions, target)
-	c.setOwner(NoMember(), m.partitionsPendingRevocation)
-	if len(toRevoke) > 0 && stillOwnsAny(reported, toRevoke) {
+	c.setPartitionOwner(NoMember(), m.partitionsPendingRevocation)
+	if len(toRevoke) > 0 && stillOwnsAnyPartition(reported, toRevoke) {
 		m.assignedPartitions, m.partitionsPendingRevocation, m.hasUnreleasedPartitions = partitionDifference(m.assignedPartitions, toRevoke), toRevoke, false
 		m.previousEpoch = m.epoch
 		return true
 	}
-	c.setOwner(NoMember(), toRevoke)
+	c.setPartitionOwner(NoMember(), toRevoke)
 	assigned, unreleased := make([]int32, 0, len(target)), false
 	for _, p := range target {
 		if c.ownerByPartition[p] == NoMember() || c.ownerByPartition[p] == m.key {
@@ -64,15 +64,15 @@ func (c *consumerGroup) reconcile(m *consumerGroupMember, reported *Subscription
 			unreleased = true
 		}
 	}
-	c.setOwner(m.key, assigned)
+	c.setPartitionOwner(m.key, assigned)
 	changed = m.epoch != c.targetAssignmentEpoch || m.hasUnreleasedPartitions != unreleased || len(m.partitionsPendingRevocation) > 0 || !slices.Equal(m.assignedPartitions, assigned)
 	m.previousEpoch, m.epoch = m.epoch, c.targetAssignmentEpoch
 	m.assignedPartitions, m.partitionsPendingRevocation, m.hasUnreleasedPartitions = assigned, nil, unreleased
 	return changed
 }
 
-// stillOwnsAny reports whether a member still owns any of the partitions according to its
+// stillOwnsAnyPartition reports whether a member still owns any of the partitions according to its
 // heartbeat. A nil subscription means that nothing was revoked.
-func stillOwnsAny(reported *Subscription, partitions []int32) bool {
+func stillOwnsAnyPartition(reported *Subscription, partitions []int32) bool {
 	return reported == nil || len(partitionDifference(partitions, reported.OwnedPartitions)) < len(partitions)
 }

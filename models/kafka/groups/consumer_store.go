@@ -48,7 +48,7 @@ func (c *consumerGroup) onRecordCommitted(version int32, err GroupError) {
 
 func (s *consumerGroupState) applyRecord(r *consumerGroupRecord) {
 	s.groupEpoch, s.targetAssignmentEpoch, s.targetAssignment, s.targetComputedAt = r.groupEpoch, r.targetAssignmentEpoch, r.targetAssignment, r.targetComputedAt
-	if r.isTombstone || r.member.isStatic { // a static member replaces any earlier member of the same instance
+	if r.isTombstone || r.member.isStatic { // Remove the stored member if it was deleted, or if a static member of the same instance replaces it.
 		s.members = slices.DeleteFunc(s.members, func(m consumerGroupMember) bool {
 			return m.key == r.member.key || m.isStatic && m.key.Member == r.member.key.Member
 		})
@@ -71,8 +71,8 @@ func (g *Group) loadConsumerGroup(now sim.Time, out []GroupEffect) []GroupEffect
 	}
 	for i := range c.members {
 		m := &c.members[i]
-		c.setOwner(m.key, m.assignedPartitions)
-		c.setOwner(m.key, m.partitionsPendingRevocation)
+		c.setPartitionOwner(m.key, m.assignedPartitions)
+		c.setPartitionOwner(m.key, m.partitionsPendingRevocation)
 		m.sessionDeadline, m.rebalanceDeadline = noDeadline(), noDeadline()
 		out = setSessionDeadline(&m.sessionDeadline, m.key, now.Add(m.subscription.SessionTimeout), out)
 		out = m.updateRevocationTimeout(now, out)

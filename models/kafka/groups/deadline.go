@@ -6,8 +6,8 @@ import "github.com/kafkasim/kafkasim/sim"
 // It keeps one wake-up scheduled and requests another only if the deadline moves earlier, so a
 // heartbeat can extend a session without emitting an effect.
 type groupDeadline struct {
-	expiresAt sim.Time // Never if no deadline is set
-	wakeAt    sim.Time // time of the scheduled wake-up; wake-ups at other times are stale; Never if none
+	expiresAt sim.Time // time at which the deadline expires; sim.Never if no deadline is set
+	wakeAt    sim.Time // time of the scheduled wake-up, or sim.Never; a wake-up at any other time is ignored
 }
 
 func noDeadline() groupDeadline { return groupDeadline{expiresAt: sim.Never, wakeAt: sim.Never} }

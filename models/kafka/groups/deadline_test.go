@@ -47,8 +47,8 @@ func TestGroupDeadlineMatchesNaiveTimer(t *testing.T) {
 				wakes = append(wakes, due)
 			}
 		}
-		// Each move to an earlier deadline may leave one stale wake-up behind, and stale wake-ups
-		// never schedule another.
+		// Check that pending wake-ups do not pile up. Moving the deadline earlier may leave one
+		// stale wake-up behind, but a stale wake-up never schedules another.
 		if len(wakes) > 50 {
 			t.Fatalf("%d wake-ups under way at %d", len(wakes), now)
 		}

@@ -41,18 +41,18 @@ type Group struct {
 
 	generation              Generation
 	leader                  MemberKey
-	members                 []classicGroupMember // sorted by key, without duplicates
+	members                 []classicGroupMember // members under the classic protocol, sorted by key and without duplicates
 	pendingMembers          []pendingMember
-	lastUnjoinedMemberIndex int              // a member that had not joined at the last check; haveAllJoined checks it first
-	assignment              *GroupAssignment // nil until the generation's leader has sent its assignment
+	lastUnjoinedMemberIndex int              // index of a member that had not joined at the last check; haveAllMembersJoined checks it first
+	assignment              *GroupAssignment // partition assignment of the current generation; nil until the group leader has sent it
 
 	lastIncarnation Incarnation
 
-	joinDeadline              groupDeadline // end of the join phase
-	syncDeadline              groupDeadline // end of the sync phase
+	joinDeadline              groupDeadline // deadline for the join phase of the current rebalance
+	syncDeadline              groupDeadline // deadline for the members to send SyncGroup
 	initialRebalanceDelay     time.Duration // current wait for more members in the first rebalance of an empty group
 	initialRebalanceRemaining time.Duration // time by which the initial rebalance may still be extended
-	isInitialRebalance        bool          // joinDeadline belongs to an initial rebalance
+	isInitialRebalance        bool          // true during the first rebalance of an empty group, which waits for more members to join
 	newMemberAdded            bool
 
 	committedSnapshot *groupSnapshot // committed state that a new coordinator will load
@@ -62,17 +62,17 @@ type Group struct {
 	completedRebalances int
 
 	consumerProtocol           consumerGroup // group state under the consumer protocol, used instead of the classic fields
-	upgradedToConsumerProtocol bool          // converted from the classic protocol to the consumer protocol
+	upgradedToConsumerProtocol bool          // true if the group was converted from the classic protocol to the consumer protocol
 }
 
 // GroupConfig holds the settings of a Group.
 type GroupConfig struct {
 	// InitialRebalanceDelay is group.initial.rebalance.delay.ms, 0 or more.
 	InitialRebalanceDelay time.Duration
-	Protocol              scenario.Protocol // initial protocol; the fields below apply only to the consumer protocol
+	Protocol              scenario.Protocol // rebalance protocol that the group starts with
 	Assignor              scenario.Assignor
-	AssignmentInterval    time.Duration    // group.consumer.assignment.interval.ms, 0 or more
-	PartitionCounts       []PartitionCount // partition counts, including partitions that are added later
+	AssignmentInterval    time.Duration    // minimum time between target assignments (group.consumer.assignment.interval.ms); consumer protocol only
+	PartitionCounts       []PartitionCount // number of partitions of each topic, including partitions added later; consumer protocol only
 }
 
 // usesConsumerProtocol reports whether the group uses the consumer protocol, in which the
@@ -180,8 +180,8 @@ type GroupTimerKind uint8
 // Timers of a group.
 const (
 	SessionTimer    GroupTimerKind = iota + 1 // session timeout of the member named by GroupTimer.Key
-	JoinTimer                                 // end of the join phase
-	SyncTimer                                 // end of the sync phase
+	JoinTimer                                 // timeout of the join phase of a rebalance
+	SyncTimer                                 // timeout for the members to send SyncGroup
 	RevocationTimer                           // consumer protocol: a member's deadline to revoke its partitions
 )
 
@@ -210,11 +210,12 @@ func (g *Group) Leader() MemberKey { return g.leader }
 // MemberCount returns the number of members, including dead ones whose session has not expired.
 func (g *Group) MemberCount() int { return len(g.members) + len(g.consumerProtocol.members) }
 
-// HasMember reports whether the group has a member with this id. A matching generation number does
-// not imply membership: a generation is stored only with its assignment, so a coordinator that
-// takes over before then may reuse the number for other members (GroupMetadataManager.java
-// completeClassicGroupJoin appends nothing for a group with members). Kafka distinguishes them by
-// member id (classic/ClassicGroup.java validateMember).
+// HasMember reports whether the group has a member with this id.
+//
+// A matching generation number does not prove membership. A generation is stored only together with
+// its assignment (GroupMetadataManager.java completeClassicGroupJoin appends nothing for a group
+// with members). A coordinator that takes over before that write may reuse the number for other
+// members. Kafka therefore checks the member id (classic/ClassicGroup.java validateMember).
 func (g *Group) HasMember(key MemberKey) bool {
 	return g.findMember(key) >= 0 || g.consumerProtocol.memberIndex(key) >= 0
 }

@@ -9,16 +9,16 @@ import (
 // A classicGroupMember is the coordinator's state for one member of a classic group
 // (classic/ClassicGroupMember.java).
 type classicGroupMember struct {
-	key             MemberKey
-	isStatic        bool
-	isNew           bool // has not completed a join phase yet
-	awaitingJoin    bool
-	awaitingSync    bool
-	pendingSync     bool // has not yet sent a SyncGroup in this generation
-	joinSequence    uint32
-	syncSequence    uint32
-	subscription    *Subscription
-	sessionDeadline groupDeadline
+	key                 MemberKey
+	isStatic            bool
+	isNew               bool // true until the member completes its first join phase
+	awaitingJoin        bool
+	awaitingSync        bool
+	pendingSync         bool // true until the member sends its SyncGroup in this generation
+	joinRequestSequence uint32
+	syncRequestSequence uint32
+	subscription        *Subscription
+	sessionDeadline     groupDeadline
 }
 
 // hasSatisfiedHeartbeat reports whether the member is exempt from its session timeout. An
@@ -37,10 +37,10 @@ type pendingMember struct {
 // findMember returns the index of the member with the given key, or -1.
 func (g *Group) findMember(key MemberKey) int {
 	if i := int(key.Member); i >= 0 && i < len(g.members) && g.members[i].key == key {
-		return i // fast path: if no member is missing, the member number is the index
+		return i // Skip the search: while no member is missing, a member's number is also its index.
 	}
 	low, high := 0, len(g.members)
-	for low < high { // inlined binary search, because every request looks up its member
+	for low < high { // The binary search is written out for speed, because every request looks up its member.
 		if middle := (low + high) / 2; g.members[middle].key.compare(key) < 0 {
 			low = middle + 1
 		} else {
@@ -66,8 +66,8 @@ func (g *Group) removePendingMember(i int) {
 	g.pendingMembers = slices.Delete(g.pendingMembers, i, i+1)
 }
 
-// haveAllJoined reports whether every known member is waiting for the join phase to end.
-func (g *Group) haveAllJoined() bool {
+// haveAllMembersJoined reports whether every known member is waiting for the join phase to end.
+func (g *Group) haveAllMembersJoined() bool {
 	if len(g.pendingMembers) > 0 {
 		return false
 	}
@@ -127,7 +127,7 @@ func (g *Group) failPendingJoin(i int, err GroupError, out []GroupEffect) []Grou
 		return out
 	}
 	m.awaitingJoin = false
-	return append(out, newResponse(GroupRequest{Kind: JoinGroup, Key: m.key, Sequence: m.joinSequence}, err))
+	return append(out, newResponse(GroupRequest{Kind: JoinGroup, Key: m.key, Sequence: m.joinRequestSequence}, err))
 }
 
 // completePendingSync responds to the pending SyncGroup of member i, if there is one.
@@ -137,7 +137,7 @@ func (g *Group) completePendingSync(i int, err GroupError, out []GroupEffect) []
 		return out
 	}
 	m.awaitingSync = false
-	effect := newResponse(GroupRequest{Kind: SyncGroup, Key: m.key, Sequence: m.syncSequence}, err)
+	effect := newResponse(GroupRequest{Kind: SyncGroup, Key: m.key, Sequence: m.syncRequestSequence}, err)
 	if err == NoGroupError {
 		effect.Response.GroupAssignment = g.assignment
 	}
@@ -156,9 +156,9 @@ func setSessionDeadline(session *groupDeadline, key MemberKey, at sim.Time, out 
 	if !session.set(at) {
 		return out
 	}
-	return append(out, newWakeEffect(SessionTimer, key, at))
+	return append(out, newScheduleTimerEffect(SessionTimer, key, at))
 }
 
-func newWakeEffect(kind GroupTimerKind, key MemberKey, at sim.Time) GroupEffect {
+func newScheduleTimerEffect(kind GroupTimerKind, key MemberKey, at sim.Time) GroupEffect {
 	return GroupEffect{Kind: ScheduleGroupTimer, Timer: GroupTimer{Kind: kind, Key: key, At: at}}
 }

@@ -46,13 +46,15 @@ func (g *Group) onRejoin(now sim.Time, r GroupRequest, out []GroupEffect) []Grou
 	switch g.state {
 	case GroupPreparingRebalance:
 	case GroupCompletingRebalance:
-		// The member is retrying because the response to its first JoinGroup was lost.
+		// If the subscription is unchanged, the member is retrying after a lost JoinGroup response.
+		// Send the response again.
 		if unchanged {
 			return append(out, g.joinResponse(i, r.Sequence))
 		}
 	case GroupStable:
-		// A leader's rejoin always triggers a rebalance, because it may have seen a change that its
-		// subscription does not show.
+		// Answer an unchanged non-leader without a rebalance. A rejoin by the group leader always
+		// triggers one, because the leader may have seen a change that its subscription does not
+		// show.
 		if unchanged && r.Key != g.leader {
 			return append(out, g.joinResponse(i, r.Sequence))
 		}
@@ -83,7 +85,7 @@ func (g *Group) updateMember(i int, r GroupRequest) {
 	m := &g.members[i]
 	m.subscription = r.Subscription
 	m.awaitingJoin = true
-	m.joinSequence = r.Sequence
+	m.joinRequestSequence = r.Sequence
 }
 
 // replaceStaticMember handles a static instance that rejoins after a restart
@@ -100,7 +102,8 @@ func (g *Group) replaceStaticMember(now sim.Time, r GroupRequest, i int, key Mem
 	case GroupStable:
 		return g.storeSnapshot(pendingWrite{reason: writeForStaticRejoin, key: key, previousMember: former}, out)
 	case GroupCompletingRebalance:
-		// The leader may already be computing an assignment with the old member id.
+		// Restart the rebalance, because the leader may already be computing an assignment with the
+		// old member id.
 		return g.prepareRebalance(now, out)
 	case GroupPreparingRebalance:
 		return g.maybeCompleteJoin(now, out)

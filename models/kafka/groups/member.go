@@ -40,19 +40,19 @@ type Member struct {
 
 	ownedPartitions []int32 // partitions that the member may consume; never modified in place
 
-	knownPartitionCounts        []PartitionCount // partitions per topic in the client's metadata; nil means all partitions
+	knownPartitionCounts        []PartitionCount // partition count of each topic in the client's metadata; nil means that all partitions exist
 	partitionCountsAtAssignment []PartitionCount // partitions per topic when the leader computed the assignment
 
 	previousAssignment []int32 // last assignment, remembered by Java's sticky assignor
 	previousGeneration Generation
 
-	pendingGroupAssignment *GroupAssignment // classic protocol: assignment received but not yet applied
+	pendingGroupAssignment *GroupAssignment // assignment received in a SyncGroup response but not yet applied (classic protocol only)
 	targetAssignment       *Assignment      // consumer protocol: latest assignment received; nil if none since joining
 	hasPendingAssignment   bool             // an assignment has been received but not yet applied
 	nextAssignment         []int32          // assignment to apply after the current revocation (classic protocol: kgo only)
 	initialAssignment      *Assignment      // assignment at startup, set by Group.InitAsStableGroup; nil if none
 
-	unreadJoinResponse    GroupResponse // Java: JoinGroup response that stays unread until the next poll
+	unreadJoinResponse    GroupResponse // JoinGroup response that a Java client leaves unread until its next poll
 	hasUnreadJoinResponse bool
 
 	lastRequestSeq       uint32           // sequence number of the last request
@@ -61,32 +61,32 @@ type Member struct {
 	inFlightJoinSeq      uint32           // sequence number of the JoinGroup in flight, or 0
 	inFlightSyncSeq      uint32           // sequence number of the SyncGroup in flight, or 0
 	inFlightHeartbeatSeq uint32           // sequence number of the last heartbeat in flight, or 0
-	needsResend          bool             // kgo: the JoinGroup or SyncGroup in flight must be sent again
+	needsResend          bool             // true if a franz-go client must send its in-flight JoinGroup or SyncGroup again
 	syncGroupAssignment  *GroupAssignment // assignment carried by the SyncGroup in flight
 
 	hasCoordinator            bool // the coordinator is known and connected
 	findingCoordinator        bool // a FindCoordinator lookup is in progress
-	polling                   bool
+	isInsidePoll              bool
 	rejoinNeeded              bool // the member must send a JoinGroup
 	needsJoinPrepare          bool // prepareJoin must run before the next JoinGroup
-	closing                   bool
-	mustReportOwnedPartitions bool // consumer protocol: the next heartbeat lists the owned partitions
-	sessionFailed             bool // kgo: the session failed during a revocation
+	isClosing                 bool
+	mustReportOwnedPartitions bool // true if the next heartbeat must list the owned partitions (consumer protocol only)
+	sessionFailed             bool // true if a franz-go client's group session failed while it was revoking partitions
 	pendingRevocation         revocationKind
 
-	sessionFailures    int      // kgo: consecutive failed sessions
-	retryCount         int      // consecutive retries of a heartbeat (kgo: of any request)
-	requestSentAt      sim.Time // when the last heartbeat (consumer protocol) or first attempt of a request (kgo) was sent
-	retryAt            sim.Time // earliest time for the next JoinGroup or SyncGroup
-	nextHeartbeatAt    sim.Time
-	earlyHeartbeatAt   sim.Time // cooperative kgo: when to send the first heartbeat after a rebalance
-	sessionDeadline    sim.Time // Java: the coordinator is considered lost if it has not responded by then
-	pollDeadline       sim.Time // Java: when max.poll.interval.ms expires
-	revocationDeadline sim.Time // when the current revocation times out
-	retryDeadline      sim.Time // kgo: when the client stops retrying a request
-	wakeAt             sim.Time // time of the scheduled wake-up
-	isLeader           bool
-	hasStaleAssignment bool // kgo: removed from the group but still holding its old partitions
+	sessionFailureCount int      // number of consecutive group sessions that failed (franz-go only)
+	retryCount          int      // number of consecutive retries of a heartbeat, or of any request for franz-go
+	requestSentAt       sim.Time // when the last heartbeat was sent (consumer protocol), or when a request was first attempted (franz-go)
+	nextRetryAt         sim.Time // earliest time for the next JoinGroup or SyncGroup
+	nextHeartbeatAt     sim.Time
+	earlyHeartbeatAt    sim.Time // when a cooperative franz-go member sends its first heartbeat after a rebalance
+	sessionDeadline     sim.Time // time at which a Java client gives up on a coordinator that has not responded
+	pollDeadline        sim.Time // time at which a Java client's max.poll.interval.ms expires
+	revocationDeadline  sim.Time // when the current revocation times out
+	retryDeadline       sim.Time // time at which a franz-go client stops retrying a request
+	wakeAt              sim.Time // time of the scheduled wake-up
+	isLeader            bool
+	hasStaleAssignment  bool // true if a franz-go member was removed from the group but still holds its old partitions
 }
 
 // revocationKind records why a revocation was started, which determines what OnRevoked does next.
@@ -95,8 +95,8 @@ type revocationKind uint8
 const (
 	noRevocation revocationKind = iota
 	revokeBeforeJoin
-	revokeAfterSync   // kgo: revoking partitions missing from the SyncGroup assignment
-	revokeToReconcile // consumer protocol: moving to a new assignment
+	revokeAfterSync   // a franz-go member is revoking the partitions that its SyncGroup response no longer assigns
+	revokeToReconcile // a consumer-protocol member is revoking partitions to reach its new assignment
 	revokeToClose
 )
 
@@ -105,17 +105,17 @@ type MemberConfig struct {
 	Member              MemberID
 	Client              scenario.Client
 	Protocol            scenario.Protocol
-	Assignor            scenario.Assignor // the cooperative protocol requires StickyAssignor
+	Assignor            scenario.Assignor // partition assignor; must be StickyAssignor for the cooperative protocol
 	IsStatic            bool              // group.instance.id is set
-	StaysInGroupOnClose bool              // internal.leave.group.on.close: false
-	PartitionCounts     []PartitionCount  // partition counts, including partitions added later; must not be modified
+	StaysInGroupOnClose bool              // true if the client sends no LeaveGroup when it closes (internal.leave.group.on.close=false)
+	PartitionCounts     []PartitionCount  // number of partitions of each topic, including partitions added later; must not be modified
 	SessionTimeout      time.Duration     // session.timeout.ms
-	HeartbeatInterval   time.Duration     // heartbeat.interval.ms, below SessionTimeout
-	MaxPollInterval     time.Duration     // max.poll.interval.ms; Forever for kgo
-	RebalanceTimeout    time.Duration     // sent in JoinGroup
-	RequestTimeout      time.Duration     // request.timeout.ms; kgo RequestTimeoutOverhead
-	RetryBackoff        time.Duration     // retry.backoff.ms; kgo 250 ms
-	RetryBackoffMax     time.Duration     // retry.backoff.max.ms; kgo 5 s
+	HeartbeatInterval   time.Duration     // heartbeat.interval.ms; must be less than SessionTimeout
+	MaxPollInterval     time.Duration     // max.poll.interval.ms; scenario.Forever for franz-go, which has no such limit
+	RebalanceTimeout    time.Duration     // time that the coordinator waits for this member during a rebalance; sent in JoinGroup
+	RequestTimeout      time.Duration     // request.timeout.ms for Java, or the RequestTimeoutOverhead option for franz-go
+	RetryBackoff        time.Duration     // initial delay before a retry: retry.backoff.ms for Java, 250 ms for franz-go
+	RetryBackoffMax     time.Duration     // maximum delay before a retry: retry.backoff.max.ms for Java, 5 s for franz-go
 	// CustomAssignor, if not nil, replaces Assignor when the member leads a classic group.
 	CustomAssignor func(*GroupMemberList) *GroupAssignment
 }
@@ -166,7 +166,7 @@ func (m *Member) HasStaleAssignment() bool { return m.hasStaleAssignment }
 // IsIdle reports whether the member has its assignment and will only send heartbeats until
 // something else changes the group.
 func (m *Member) IsIdle() bool {
-	return m.state == MemberStable && m.hasCoordinator && !m.rejoinNeeded && !m.closing &&
+	return m.state == MemberStable && m.hasCoordinator && !m.rejoinNeeded && !m.isClosing &&
 		m.pendingRevocation == noRevocation && m.inFlightJoinSeq == 0 && m.inFlightSyncSeq == 0 && !m.hasPendingAssignment && !m.mustReportOwnedPartitions
 }
 

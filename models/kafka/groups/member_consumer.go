@@ -25,7 +25,7 @@ func (m *Member) nextMemberKey() MemberKey {
 
 // MigrateToConsumerProtocol switches a stopped instance to the consumer protocol with the settings in cfg.
 func (m *Member) MigrateToConsumerProtocol(cfg MemberConfig) {
-	const idGap = 1_000_000 // keeps client-generated ids distinct from coordinator-assigned ids
+	const idGap = 1_000_000 // This gap keeps client-generated member ids distinct from those that the coordinator assigned.
 	if !m.cfg.usesConsumerProtocol() {
 		m.cfg = cfg
 		m.lastRequestSeq += idGap
@@ -84,7 +84,7 @@ func (m *Member) finishReconciliation(out []MemberEffect) []MemberEffect {
 // report the owned partitions, or because the interval has elapsed.
 func (m *Member) maybeSendConsumerHeartbeat(now sim.Time, out []MemberEffect) []MemberEffect {
 	isJoining := m.generation == NoGeneration
-	if !m.isRunning() || !m.hasCoordinator || m.inFlightHeartbeatSeq != 0 || now < m.retryAt || isJoining && !m.rejoinNeeded || !isJoining && !m.mustReportOwnedPartitions && m.nextHeartbeatAt > now {
+	if !m.isRunning() || !m.hasCoordinator || m.inFlightHeartbeatSeq != 0 || now < m.nextRetryAt || isJoining && !m.rejoinNeeded || !isJoining && !m.mustReportOwnedPartitions && m.nextHeartbeatAt > now {
 		return out
 	}
 	request := m.newRequest(GroupHeartbeat)
@@ -114,7 +114,7 @@ func (m *Member) onConsumerHeartbeatResponse(now sim.Time, r GroupResponse, out 
 	case NoGroupError:
 		m.retryCount = 0
 		if r.Generation <= 0 {
-			return out // a broker that was replaced as coordinator sends no member epoch
+			return out // Ignore a response without a member epoch, which comes from a broker that is no longer the coordinator.
 		}
 		if m.generation == NoGeneration {
 			m.state, m.rejoinNeeded = MemberStable, false
@@ -129,8 +129,8 @@ func (m *Member) onConsumerHeartbeatResponse(now sim.Time, r GroupResponse, out 
 			m.backOffHeartbeat(now)
 		}
 	case CoordinatorLoading, UnreleasedInstanceID:
-		// UNRELEASED_INSTANCE_ID is fatal to the Java client. The application is then restarted
-		// repeatedly until the old incarnation's session expires. The model retries instead and
+		// Back off and retry. A real Java client treats UNRELEASED_INSTANCE_ID as fatal, and its
+		// application is restarted repeatedly until the old process's session expires. The model
 		// ignores the time that these restarts take.
 		m.backOffHeartbeat(now)
 	case UnknownMemberID, FencedMemberEpoch, StaleMemberEpoch, IllegalGeneration:
@@ -144,9 +144,9 @@ func (m *Member) onConsumerHeartbeatResponse(now sim.Time, r GroupResponse, out 
 // backOffHeartbeat delays the next heartbeat, which will list all owned partitions because the
 // previous heartbeat may not have arrived.
 func (m *Member) backOffHeartbeat(now sim.Time) {
-	m.retryAt = now.Add(m.cfg.backoff(m.retryCount))
+	m.nextRetryAt = now.Add(m.cfg.backoffForRetry(m.retryCount))
 	m.retryCount++
-	m.nextHeartbeatAt, m.mustReportOwnedPartitions = m.retryAt, true
+	m.nextHeartbeatAt, m.mustReportOwnedPartitions = m.nextRetryAt, true
 }
 
 // transitionToFenced handles the loss of membership, like the Java method of that name: the member
@@ -154,7 +154,7 @@ func (m *Member) backOffHeartbeat(now sim.Time) {
 // current one.
 func (m *Member) transitionToFenced(err GroupError, out []MemberEffect) []MemberEffect {
 	out = m.resetMembership(out)
-	if m.closing {
+	if m.isClosing {
 		m.state = MemberLeft
 		return out
 	}

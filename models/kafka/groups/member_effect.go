@@ -25,8 +25,8 @@ const (
 	// AssignPartitions fetches the committed offsets of the newly assigned Partitions and starts
 	// consuming them.
 	AssignPartitions
-	// WakeMember schedules a call to Member.OnWake at the effect's WakeAt time.
-	WakeMember
+	// ScheduleMemberWakeUp schedules a call to Member.OnWake at the effect's WakeAt time.
+	ScheduleMemberWakeUp
 	// MemberFailed reports Error to the application. The client has left the group permanently.
 	MemberFailed
 )
@@ -46,7 +46,7 @@ func (k MemberEffectKind) String() string {
 		return "lose"
 	case AssignPartitions:
 		return "assign"
-	case WakeMember:
+	case ScheduleMemberWakeUp:
 		return "wake"
 	case MemberFailed:
 		return "fail"
@@ -73,13 +73,13 @@ type MemberState uint8
 // states that the Java client does not name.
 const (
 	MemberDown      MemberState = iota // the process is not running
-	MemberUnjoined                     // not part of any generation
+	MemberUnjoined                     // the member is running but is not part of any generation
 	MemberJoining                      // JoinGroup sent (PREPARING_REBALANCE)
 	MemberSyncing                      // SyncGroup sent (COMPLETING_REBALANCE)
 	MemberStable                       // the member has its assignment
-	MemberRejoining                    // committing and revoking before the next JoinGroup (still STABLE in Java)
+	MemberRejoining                    // the member is committing offsets and revoking partitions before its next JoinGroup (still STABLE in Java)
 	MemberLeft                         // the client was closed
-	MemberFenced                       // permanently excluded from the group
+	MemberFenced                       // the member is permanently excluded from the group
 )
 
 // String returns a one-word name for the state.

@@ -38,7 +38,7 @@ func (m *Member) startHeartbeats(now sim.Time) {
 		return
 	}
 	m.sessionDeadline = now.Add(m.cfg.SessionTimeout)
-	if !m.polling {
+	if !m.isInsidePoll {
 		m.pollDeadline = now.Add(m.cfg.MaxPollInterval)
 	}
 }
@@ -72,10 +72,10 @@ func (m *Member) checkHeartbeatTimeouts(now sim.Time, out []MemberEffect) []Memb
 	switch {
 	case m.hasCoordinator && m.sessionDeadline <= now:
 		return m.markCoordinatorUnknown(now, out)
-	case !m.polling && m.pollDeadline <= now:
+	case !m.isInsidePoll && m.pollDeadline <= now:
 		out = m.sendLeave(out)
 		m.pollDeadline = sim.Never
-		if m.cfg.usesConsumerProtocol() { // the member stays out of the group until the next poll
+		if m.cfg.usesConsumerProtocol() { // After a poll timeout, a consumer-protocol member stays out of the group until its next poll.
 			return m.resetMembership(out)
 		}
 		m.resetGeneration(true)
@@ -93,7 +93,7 @@ func (m *Member) onHeartbeatResponse(now sim.Time, r GroupResponse, out []Member
 		}
 	}
 	if r.Sequence <= m.generationStartSeq || !m.isHeartbeating() {
-		return out // the response belongs to an earlier generation
+		return out // Ignore a response from an earlier generation, or one that arrives while heartbeats are stopped.
 	}
 	switch r.Error {
 	case NoGroupError:
@@ -143,7 +143,7 @@ func (m *Member) markCoordinatorUnknown(now sim.Time, out []MemberEffect) []Memb
 	}
 	if m.inFlightHeartbeatSeq != 0 {
 		m.inFlightHeartbeatSeq = 0
-		delay := m.cfg.backoff(m.retryCount)
+		delay := m.cfg.backoffForRetry(m.retryCount)
 		m.retryCount++
 		m.nextHeartbeatAt = now.Add(delay)
 		m.updateRetryDeadline(now, delay)
@@ -151,7 +151,7 @@ func (m *Member) markCoordinatorUnknown(now sim.Time, out []MemberEffect) []Memb
 	if m.inFlightJoinSeq != 0 || m.inFlightSyncSeq != 0 {
 		m.retryJoinOrSyncLater(now)
 	}
-	if m.cfg.isFranzGo() || m.polling || m.isHeartbeating() {
+	if m.cfg.isFranzGo() || m.isInsidePoll || m.isHeartbeating() {
 		return m.findCoordinator(out)
 	}
 	return out
@@ -160,16 +160,16 @@ func (m *Member) markCoordinatorUnknown(now sim.Time, out []MemberEffect) []Memb
 // retryJoinOrSyncLater schedules a retry of the JoinGroup or SyncGroup in flight after a backoff.
 func (m *Member) retryJoinOrSyncLater(now sim.Time) {
 	if m.cfg.isFranzGo() {
-		delay := m.cfg.backoff(m.retryCount)
+		delay := m.cfg.backoffForRetry(m.retryCount)
 		m.retryCount++
-		m.retryAt = now.Add(delay)
+		m.nextRetryAt = now.Add(delay)
 		m.needsResend = true
 		m.updateRetryDeadline(now, delay)
 		return
 	}
 	m.inFlightJoinSeq, m.inFlightSyncSeq = 0, 0
 	m.rejoinNeeded = true
-	m.retryAt = now.Add(m.cfg.RetryBackoff)
+	m.nextRetryAt = now.Add(m.cfg.RetryBackoff)
 }
 
 // recordFirstSendTime records when a request was first sent, because kgo stops retrying one session
@@ -210,7 +210,7 @@ func (m *Member) NextRequestAttempt() (at sim.Time, failures int) {
 		at = min(m.nextHeartbeatAt, m.earlyHeartbeatAt)
 	}
 	if m.isRunning() && m.pendingRevocation == noRevocation && (m.needsResend || m.rejoinNeeded && m.inFlightJoinSeq == 0 && m.inFlightSyncSeq == 0) {
-		at = min(at, m.retryAt)
+		at = min(at, m.nextRetryAt)
 	}
 	return at, m.retryCount
 }

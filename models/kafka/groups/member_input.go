@@ -11,7 +11,7 @@ func (m *Member) OnPoll(now sim.Time, out []MemberEffect) []MemberEffect {
 	if !m.isRunning() || m.cfg.isFranzGo() {
 		return out
 	}
-	m.polling = true
+	m.isInsidePoll = true
 	m.pollDeadline = sim.Never
 	m.rejoinNeeded = m.rejoinNeeded || m.cfg.usesConsumerProtocol() && m.generation == NoGeneration
 	if !m.hasCoordinator {
@@ -30,7 +30,7 @@ func (m *Member) OnProcessingStarted(now sim.Time, out []MemberEffect) []MemberE
 	if !m.isRunning() || m.cfg.isFranzGo() {
 		return out
 	}
-	m.polling = false
+	m.isInsidePoll = false
 	m.pollDeadline = now.Add(m.cfg.MaxPollInterval)
 	return m.scheduleWake(now, out)
 }
@@ -65,7 +65,7 @@ func (m *Member) OnRequestFailed(now sim.Time, out []MemberEffect) []MemberEffec
 	if !m.isRunning() || m.hasCoordinator {
 		return out
 	}
-	if m.cfg.usesConsumerProtocol() { // in the consumer protocol, the member keeps its partitions and retries
+	if m.cfg.usesConsumerProtocol() { // In the consumer protocol, the member keeps its partitions and retries the heartbeat.
 		m.backOffHeartbeat(now)
 		return m.runDueActions(now, out)
 	}
@@ -86,10 +86,10 @@ func (m *Member) OnRevoked(now sim.Time, out []MemberEffect) []MemberEffect {
 // OnClose notifies the member that the application is closing the client, which ends in MemberLeft.
 // A Java client leaves immediately, while kgo first waits for a join in progress.
 func (m *Member) OnClose(now sim.Time, out []MemberEffect) []MemberEffect {
-	if !m.isRunning() || m.closing {
+	if !m.isRunning() || m.isClosing {
 		return out
 	}
-	m.closing = true
+	m.isClosing = true
 	return m.runDueActions(now, out)
 }
 
@@ -103,7 +103,7 @@ func (m *Member) EnforceRebalance(now sim.Time, out []MemberEffect) []MemberEffe
 	return m.runDueActions(now, out)
 }
 
-// OnWake handles the timer that a WakeMember effect scheduled. It acts on expired deadlines and
+// OnWake handles the timer that a ScheduleMemberWakeUp effect scheduled. It acts on expired deadlines and
 // sends any request that is due.
 func (m *Member) OnWake(now sim.Time, out []MemberEffect) []MemberEffect {
 	if m.wakeAt <= now {
@@ -129,9 +129,9 @@ func (m *Member) OnResponse(now sim.Time, r GroupResponse, out []MemberEffect) [
 	if !m.isRunning() || r.Sequence <= m.lastAbandonedSeq {
 		return out
 	}
-	if r.Kind == JoinGroup && !m.cfg.isFranzGo() && !m.polling {
-		// The heartbeat thread is disabled during a join, so the socket is not read until the
-		// application polls again.
+	if r.Kind == JoinGroup && !m.cfg.isFranzGo() && !m.isInsidePoll {
+		// Hold the JoinGroup response until the application polls again. Java's heartbeat thread is
+		// disabled during a join, so nothing reads the socket before then.
 		m.unreadJoinResponse, m.hasUnreadJoinResponse = r, true
 		return out
 	}
@@ -190,11 +190,11 @@ func (m *Member) scheduleWake(now sim.Time, out []MemberEffect) []MemberEffect {
 		return out
 	}
 	next := min(m.revocationDeadline, m.retryDeadline)
-	if m.retryAt > now {
-		next = min(next, m.retryAt)
+	if m.nextRetryAt > now {
+		next = min(next, m.nextRetryAt)
 	}
 	if m.isHeartbeating() {
-		if !m.cfg.isFranzGo() && !m.polling {
+		if !m.cfg.isFranzGo() && !m.isInsidePoll {
 			next = min(next, m.pollDeadline)
 		}
 		if m.hasCoordinator {
@@ -205,11 +205,11 @@ func (m *Member) scheduleWake(now sim.Time, out []MemberEffect) []MemberEffect {
 		return out
 	}
 	m.wakeAt = next
-	return append(out, MemberEffect{Kind: WakeMember, WakeAt: next})
+	return append(out, MemberEffect{Kind: ScheduleMemberWakeUp, WakeAt: next})
 }
 
-// backoff returns the exponential backoff before retry n, counting from 0.
-func (c *MemberConfig) backoff(n int) time.Duration {
+// backoffForRetry returns the exponential backoff before retry n, counting from 0.
+func (c *MemberConfig) backoffForRetry(n int) time.Duration {
 	pause := c.RetryBackoff
 	for ; n > 0 && pause < c.RetryBackoffMax; n-- {
 		pause *= 2

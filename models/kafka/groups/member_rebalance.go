@@ -21,7 +21,7 @@ func (m *Member) newRequest(kind GroupRequestKind) GroupRequest {
 // canRebalance reports whether the member can take the next step of a rebalance now. It cannot
 // while a revocation is in progress. A Java client also needs its application to be inside poll.
 func (m *Member) canRebalance() bool {
-	return m.isRunning() && m.pendingRevocation == noRevocation && (m.cfg.isFranzGo() || m.polling)
+	return m.isRunning() && m.pendingRevocation == noRevocation && (m.cfg.isFranzGo() || m.isInsidePoll)
 }
 
 // advanceRebalance takes the next step of closing, rejoining or applying an assignment
@@ -49,7 +49,7 @@ func (m *Member) advanceRebalance(now sim.Time, out []MemberEffect) []MemberEffe
 	if !m.hasCoordinator {
 		return m.findCoordinator(out)
 	}
-	if now < m.retryAt {
+	if now < m.nextRetryAt {
 		return out
 	}
 	if m.needsResend {
@@ -99,7 +99,7 @@ func (m *Member) finishRevocation(now sim.Time, out []MemberEffect) []MemberEffe
 		if m.generation == NoGeneration {
 			out = m.losePartitions(out)
 		} else if !m.cfg.isCooperative() {
-			out = m.revokeAll(out)
+			out = m.revokeAllPartitions(out)
 		}
 	case revokeAfterSync:
 		if !m.sessionFailed {
@@ -172,7 +172,7 @@ func (m *Member) resendJoinOrSync(now sim.Time, out []MemberEffect) []MemberEffe
 func (m *Member) onJoinComplete(now sim.Time, out []MemberEffect) []MemberEffect {
 	m.hasPendingAssignment, m.joinedAt = false, now
 	m.needsJoinPrepare = true
-	m.retryCount, m.sessionFailures = 0, 0
+	m.retryCount, m.sessionFailureCount = 0, 0
 	assignment := m.pendingGroupAssignment.PartitionsOf(m.key)
 	m.pendingGroupAssignment = nil
 	m.previousAssignment, m.previousGeneration = assignment, m.generation
@@ -194,7 +194,7 @@ func (m *Member) onJoinComplete(now sim.Time, out []MemberEffect) []MemberEffect
 // setOwnedPartitions replaces the member's partitions and emits the revoke and assign effects.
 func (m *Member) setOwnedPartitions(assignment []int32, out []MemberEffect) []MemberEffect {
 	m.hasStaleAssignment = false
-	if slices.Equal(m.ownedPartitions, assignment) { // fast path: most members keep their assignment in most rebalances
+	if slices.Equal(m.ownedPartitions, assignment) { // Return early for speed, because most members keep their assignment in most rebalances.
 		return out
 	}
 	if revoked := partitionDifference(m.ownedPartitions, assignment); len(revoked) > 0 {
@@ -219,7 +219,7 @@ func partitionDifference(a, b []int32) []int32 {
 	return rest
 }
 
-func (m *Member) revokeAll(out []MemberEffect) []MemberEffect {
+func (m *Member) revokeAllPartitions(out []MemberEffect) []MemberEffect {
 	return m.setOwnedPartitions(nil, out)
 }
 
@@ -234,7 +234,7 @@ func (m *Member) losePartitions(out []MemberEffect) []MemberEffect {
 
 // canClose reports whether a requested close can begin. kgo waits for a join in progress to finish.
 func (m *Member) canClose() bool {
-	if !m.closing || !m.isRunning() || m.pendingRevocation == revokeToClose {
+	if !m.isClosing || !m.isRunning() || m.pendingRevocation == revokeToClose {
 		return false
 	}
 	if m.cfg.isFranzGo() {
@@ -246,7 +246,7 @@ func (m *Member) canClose() bool {
 // beginClose starts the close sequence: commit offsets, revoke all partitions and leave the group.
 func (m *Member) beginClose(now sim.Time, out []MemberEffect) []MemberEffect {
 	if m.pendingRevocation == revokeBeforeJoin || m.pendingRevocation == revokeToReconcile {
-		m.pendingRevocation = revokeToClose // a commit is already in flight
+		m.pendingRevocation = revokeToClose // Reuse the offset commit that is already in flight as the final commit before closing.
 		return out
 	}
 	stable := m.state == MemberStable || m.state == MemberRejoining
@@ -262,7 +262,7 @@ func (m *Member) leaveGroup(out []MemberEffect) []MemberEffect {
 	if m.generation == NoGeneration || m.state != MemberStable && m.state != MemberRejoining {
 		out = m.losePartitions(out)
 	} else {
-		out = m.revokeAll(out)
+		out = m.revokeAllPartitions(out)
 	}
 	if !m.cfg.StaysInGroupOnClose {
 		out = m.sendLeave(out)

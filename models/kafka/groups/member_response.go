@@ -90,8 +90,9 @@ func (m *Member) onSyncResponse(now sim.Time, r GroupResponse, out []MemberEffec
 	case NotCoordinator, CoordinatorNotAvailable:
 		return m.markCoordinatorUnknown(now, out)
 	case CoordinatorLoading:
-		// The Java client does not handle this error. It throws an exception, and an application
-		// that keeps polling rejoins.
+		// Retry after a backoff. The real Java client throws an exception for
+		// COORDINATOR_LOAD_IN_PROGRESS in a SyncGroup response, and an application that keeps
+		// polling then rejoins.
 		m.retryJoinOrSyncLater(now)
 	case UnknownMemberID, IllegalGeneration:
 		m.inFlightSyncSeq = 0
@@ -136,8 +137,8 @@ func (m *Member) failSession(now sim.Time, out []MemberEffect) []MemberEffect {
 	out = m.losePartitions(out)
 	m.state = MemberUnjoined
 	m.retryCount = 0
-	m.retryAt = now.Add(m.cfg.backoff(m.sessionFailures))
-	m.sessionFailures++
+	m.nextRetryAt = now.Add(m.cfg.backoffForRetry(m.sessionFailureCount))
+	m.sessionFailureCount++
 	m.rejoinNeeded, m.needsJoinPrepare = true, false
 	m.isLeader = false
 	m.clearInFlightRequests()

@@ -35,7 +35,7 @@ func TestMemberScripts(t *testing.T) {
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			t.Helper()
 			if d.Cmd == "new" {
-				s = memberScript{member: newScriptSim(t, d).members[0], sentRequestsByKind: map[groups.GroupRequestKind][]groups.GroupRequest{}}
+				s = memberScript{member: newGroupSimFromScript(t, d).members[0], sentRequestsByKind: map[groups.GroupRequestKind][]groups.GroupRequest{}}
 				return ""
 			}
 			s.now = sim.Time(kafkatest.DurationArg(t, d, "at", time.Duration(s.now)))
@@ -76,7 +76,7 @@ func (s *memberScript) runCommand(t *testing.T, d *datadriven.TestData) []groups
 		return s.member.OnWake(s.now, nil)
 	case "topics":
 		var known []groups.PartitionCount
-		for _, n := range kafkatest.NumbersArg(t, d, "known") {
+		for _, n := range kafkatest.IntListArg(t, d, "known") {
 			known = append(known, groups.PartitionCount(n))
 		}
 		return s.member.OnTopicMetadata(s.now, known, nil)
@@ -106,9 +106,9 @@ func (s *memberScript) buildResponse(t *testing.T, d *datadriven.TestData) group
 	}
 	response := groups.GroupResponse{
 		Kind: kind, Sequence: request.Sequence, Error: parseGroupError(t, kafkatest.WordArg(d, "error", "NONE")),
-		Key: request.Key, Generation: groups.Generation(kafkatest.NumberArg(t, d, "generation", 1)), Leader: groups.NoMember(),
+		Key: request.Key, Generation: groups.Generation(kafkatest.IntArg(t, d, "generation", 1)), Leader: groups.NoMember(),
 	}
-	if id := kafkatest.NumberArg(t, d, "id", 0); id > 0 {
+	if id := kafkatest.IntArg(t, d, "id", 0); id > 0 {
 		response.Key.Incarnation = groups.Incarnation(id)
 	}
 	if d.HasArg("leader") {
@@ -120,7 +120,7 @@ func (s *memberScript) buildResponse(t *testing.T, d *datadriven.TestData) group
 		for range 6 {
 			plan.OwnerByPartition = append(plan.OwnerByPartition, groups.NoOwner)
 		}
-		for _, p := range kafkatest.NumbersArg(t, d, "plan") {
+		for _, p := range kafkatest.IntListArg(t, d, "plan") {
 			plan.OwnerByPartition[p] = 0
 		}
 		response.GroupAssignment = plan
@@ -146,7 +146,7 @@ func (s *memberScript) formatEffects(effects []groups.MemberEffect) string {
 			if e.StopDelivery {
 				text.WriteString(" and stop")
 			}
-		case groups.WakeMember:
+		case groups.ScheduleMemberWakeUp:
 			fmt.Fprintf(&text, "wake at %v", e.WakeAt)
 		case groups.MemberFailed:
 			fmt.Fprintf(&text, "tell the application: %v", e.Error)

@@ -29,7 +29,7 @@ func (m *Member) hasUnassignedPartitions() bool {
 type assignmentSpec struct {
 	assignor        scenario.Assignor
 	protocol        scenario.Protocol
-	partitionCounts []PartitionCount // partition counts, including partitions that are added later
+	partitionCounts []PartitionCount // number of partitions of each topic, including partitions that are added later
 }
 
 // assignKnownPartitions assigns only the partitions that exist so far. known holds their number for
@@ -39,7 +39,7 @@ func (s assignmentSpec) assignKnownPartitions(known []PartitionCount, roster *Gr
 	if known == nil {
 		return Assign(s.assignor, s.protocol, roster, s.partitionCounts)
 	}
-	var knownIDs []int32 // group-wide numbers of the known partitions, ascending
+	var knownIDs []int32 // Holds the group-wide numbers of the partitions that exist so far, in ascending order.
 	first := int32(0)
 	for i, total := range s.partitionCounts {
 		for p := range int32(known[i]) {

@@ -61,8 +61,8 @@ const NoGeneration Generation = -1
 type Subscription struct {
 	Protocol         scenario.Protocol
 	SessionTimeout   time.Duration // session.timeout.ms, positive
-	RebalanceTimeout time.Duration // Java max.poll.interval.ms, kgo RebalanceTimeout; positive
-	OwnedPartitions  []int32       // owned partitions (eager sticky: previously owned); sorted and immutable
+	RebalanceTimeout time.Duration // rebalance timeout (max.poll.interval.ms for Java, RebalanceTimeout for franz-go); must be positive
+	OwnedPartitions  []int32       // partitions that the member owns, or last owned under the eager sticky assignor; sorted and immutable
 	Generation       Generation    // generation in which OwnedPartitions was assigned
 }
 
@@ -118,10 +118,10 @@ type GroupRequest struct {
 	IsStaticMember     bool // group.instance.id is set
 	IsConsumerProtocol bool // the request belongs to the KIP-848 consumer protocol
 	Key                MemberKey
-	Generation         Generation       // unused in JoinGroup; in the consumer protocol the member epoch, 0 to join
+	Generation         Generation       // the sender's generation, unused in JoinGroup; in the consumer protocol, the member epoch (0 to join)
 	Sequence           uint32           // per-instance request counter, echoed in the response
-	Subscription       *Subscription    // set in JoinGroup; in the consumer protocol, nil if the owned partitions are unchanged
-	GroupAssignment    *GroupAssignment // set in the leader's SyncGroup; nil from other members
+	Subscription       *Subscription    // the sender's subscription, set in JoinGroup; in the consumer protocol, nil if the owned partitions are unchanged
+	GroupAssignment    *GroupAssignment // assignment computed by the group leader, sent in its SyncGroup; nil from other members
 }
 
 // GroupError is the error of a group response.
@@ -139,7 +139,7 @@ const (
 	NotCoordinator
 	CoordinatorNotAvailable
 	CoordinatorLoading // COORDINATOR_LOAD_IN_PROGRESS
-	FencedMemberEpoch  // consumer protocol only, as are StaleMemberEpoch and UnreleasedInstanceID
+	FencedMemberEpoch  // FENCED_MEMBER_EPOCH; this error and those after it occur only in the consumer protocol
 	StaleMemberEpoch
 	UnreleasedInstanceID
 )
@@ -183,14 +183,14 @@ func (e GroupError) String() string {
 type GroupResponse struct {
 	Kind            GroupRequestKind
 	Error           GroupError
-	SkipAssignment  bool       // JoinGroup: a returning static leader must keep the current assignment (KIP-814)
-	Key             MemberKey  // the recipient; with MemberIDRequired, the id to retry with
-	Generation      Generation // set for JoinGroup; in the consumer protocol the member epoch
-	Leader          MemberKey  // set for JoinGroup
+	SkipAssignment  bool       // true in a JoinGroup response if a returning static leader must keep the current assignment (KIP-814)
+	Key             MemberKey  // member id of the recipient; with MemberIDRequired, the id to retry with
+	Generation      Generation // the group's generation in a JoinGroup response; in the consumer protocol, the member epoch
+	Leader          MemberKey  // member id of the group leader; set only in a JoinGroup response
 	Sequence        uint32
-	MemberList      *GroupMemberList // set in the leader's JoinGroup response; nil for other members
-	GroupAssignment *GroupAssignment // set for SyncGroup; nil is an empty assignment
-	Assignment      *Assignment      // consumer protocol only; nil if unchanged
+	MemberList      *GroupMemberList // members of the generation; set only in the leader's JoinGroup response
+	GroupAssignment *GroupAssignment // the group's partition assignment in a SyncGroup response; nil means an empty assignment
+	Assignment      *Assignment      // the member's new assignment in the consumer protocol; nil if it is unchanged
 }
 
 // An Assignment holds the partitions that a coordinator assigns to a member, in ascending order.
@@ -206,7 +206,7 @@ type GroupMemberList struct {
 // each partition has at most one owner.
 type GroupAssignment struct {
 	Members          []MemberKey
-	OwnerByPartition []OwnerIndex // by partition: an index in Members, or NoOwner
+	OwnerByPartition []OwnerIndex // owner of each partition, as an index into Members, or NoOwner
 
 	partitionsByMember [][]int32 // each member's partitions, ascending; nil until withPartitionsByMember builds it
 }
@@ -240,7 +240,7 @@ func (p *GroupAssignment) PartitionsOf(key MemberKey) []int32 {
 		return nil
 	}
 	if p.partitionsByMember != nil {
-		i, found := slices.BinarySearchFunc(p.Members, key, MemberKey.compare) // Members is usually sorted
+		i, found := slices.BinarySearchFunc(p.Members, key, MemberKey.compare) // Try a binary search first, because Members is usually sorted.
 		if !found {
 			i = slices.Index(p.Members, key)
 		}

@@ -76,8 +76,8 @@ func injectRandomEvent(s *groupSim, r *rand.Rand) {
 	case action < 18:
 		s.failCoordinator(time.Duration(r.Int64N(int64(5 * time.Second))))
 	case action < 19:
-		s.storeError = groups.CoordinatorNotAvailable
-		s.scheduleAfter(2*time.Second, func() { s.storeError = groups.NoGroupError })
+		s.recordWriteError = groups.CoordinatorNotAvailable
+		s.scheduleAfter(2*time.Second, func() { s.recordWriteError = groups.NoGroupError })
 	}
 }
 
@@ -113,9 +113,9 @@ func testConvergence(t *testing.T, protocol scenario.Protocol, migrateAt sim.Tim
 				s.runUntil(s.now.Add(time.Duration(r.Int64N(int64(12 * time.Second)))))
 				injectRandomEvent(s, r)
 			}
-			// Convergence takes at most a session timeout, a rebalance that waits for processing,
-			// and a second rebalance for withheld partitions. Waiting twice that long allows for a
-			// failed write.
+			// Give the group time to converge. It needs at most a session timeout, one rebalance
+			// that waits for record processing, and a second rebalance for withheld partitions.
+			// Wait twice that long to allow for a failed write to the offsets topic.
 			s.runUntil(s.now.Add(6 * time.Minute))
 			if !isParticipating(s.members[0]) {
 				s.startMember(0)

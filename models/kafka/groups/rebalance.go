@@ -38,7 +38,7 @@ func (g *Group) prepareRebalance(now sim.Time, out []GroupEffect) []GroupEffect 
 	g.transitionTo(GroupPreparingRebalance)
 	if !initial {
 		g.isInitialRebalance = false
-		if g.haveAllJoined() {
+		if g.haveAllMembersJoined() {
 			return g.completeJoin(now, out)
 		}
 		return g.setJoinDeadline(now.Add(g.rebalanceTimeout()), out)
@@ -62,7 +62,7 @@ func (g *Group) setJoinDeadline(at sim.Time, out []GroupEffect) []GroupEffect {
 	if !g.joinDeadline.set(at) {
 		return out
 	}
-	return append(out, newWakeEffect(JoinTimer, NoMember(), at))
+	return append(out, newScheduleTimerEffect(JoinTimer, NoMember(), at))
 }
 
 // endSyncPhase cancels the sync timeout (removeSyncExpiration).
@@ -76,7 +76,7 @@ func (g *Group) endSyncPhase() {
 // maybeCompleteJoin ends the join phase if all members have joined. An initial rebalance always
 // waits for its delay.
 func (g *Group) maybeCompleteJoin(now sim.Time, out []GroupEffect) []GroupEffect {
-	if g.state != GroupPreparingRebalance || g.previousState == GroupEmpty || !g.haveAllJoined() {
+	if g.state != GroupPreparingRebalance || g.previousState == GroupEmpty || !g.haveAllMembersJoined() {
 		return out
 	}
 	return g.completeJoin(now, out)
@@ -107,7 +107,7 @@ func (g *Group) completeJoin(now sim.Time, out []GroupEffect) []GroupEffect {
 		}
 	}
 	if len(g.members) > 0 && !g.electLeader() {
-		// Only static members remain and none has joined, so keep waiting.
+		// Extend the join phase, because only static members remain and none of them has joined.
 		return g.setJoinDeadline(now.Add(g.rebalanceTimeout()), out)
 	}
 	g.generation++
@@ -122,7 +122,7 @@ func (g *Group) completeJoin(now sim.Time, out []GroupEffect) []GroupEffect {
 		m := &g.members[i]
 		if m.awaitingJoin {
 			m.awaitingJoin = false
-			out = append(out, g.joinResponse(i, m.joinSequence))
+			out = append(out, g.joinResponse(i, m.joinRequestSequence))
 		}
 		m.isNew = false
 		m.pendingSync = true
@@ -130,7 +130,7 @@ func (g *Group) completeJoin(now sim.Time, out []GroupEffect) []GroupEffect {
 	}
 	at := now.Add(g.rebalanceTimeout())
 	if g.syncDeadline.set(at) {
-		out = append(out, newWakeEffect(SyncTimer, NoMember(), at))
+		out = append(out, newScheduleTimerEffect(SyncTimer, NoMember(), at))
 	}
 	return out
 }
@@ -176,7 +176,7 @@ func (g *Group) onSync(r GroupRequest, out []GroupEffect) []GroupEffect {
 	case GroupPreparingRebalance:
 		return append(out, newResponse(r, RebalanceInProgress))
 	case GroupCompletingRebalance:
-		m.awaitingSync, m.syncSequence = true, r.Sequence
+		m.awaitingSync, m.syncRequestSequence = true, r.Sequence
 		m.pendingSync = false
 		if r.Key == g.leader {
 			return g.storeSnapshot(pendingWrite{reason: writeForAssignment, assignment: r.GroupAssignment}, out)
@@ -284,7 +284,7 @@ func (g *Group) onSessionTimer(now sim.Time, t GroupTimer, out []GroupEffect) []
 // completeJoinIfAllJoined ends the join phase if all remaining members have joined after a removal.
 // Unlike maybeCompleteJoin, it also ends an initial rebalance early, as Kafka does.
 func (g *Group) completeJoinIfAllJoined(now sim.Time, out []GroupEffect) []GroupEffect {
-	if g.state != GroupPreparingRebalance || !g.haveAllJoined() {
+	if g.state != GroupPreparingRebalance || !g.haveAllMembersJoined() {
 		return out
 	}
 	return g.completeJoin(now, out)

@@ -20,9 +20,9 @@ import (
 //
 //	new [delay=3s]
 //	begin-load, load, unload, crash
-//	join m=0 [id=1] [isStatic] [owned=(0,1)] [generation=1] [session=45s] [rebalance=60s] [cooperative]
-//	sync m=0 id=1 generation=1 [isStatic] [plan=3] (assigns 3 partitions to the sender)
-//	heartbeat, leave, commit m=0 id=1 generation=1 [isStatic]
+//	join m=0 [id=1] [static] [owned=(0,1)] [generation=1] [session=45s] [rebalance=60s] [cooperative]
+//	sync m=0 id=1 generation=1 [static] [plan=3] (assigns 3 partitions to the sender)
+//	heartbeat, leave, commit m=0 id=1 generation=1 [static]
 //	stored version=1 [error=...]
 //	timer kind=session|join|sync [m=0 id=1] armed=3s (fires the wake-up scheduled for 3s)
 //	state
@@ -66,7 +66,7 @@ func (s *requestScript) runCommand(t *testing.T, d *datadriven.TestData) string 
 	case "state":
 		return fmt.Sprintf("%v, generation %d, %d members, leader %v\n", s.group.State(), s.group.Generation(), s.group.MemberCount(), s.group.Leader())
 	case "stored":
-		version := int32(kafkatest.NumbersArg(t, d, "version")[0])
+		version := int32(kafkatest.IntListArg(t, d, "version")[0])
 		return formatGroupEffects(s.group.OnStored(s.now, version, parseGroupError(t, kafkatest.WordArg(d, "error", "NONE")), nil))
 	case "timer":
 		timer := groups.GroupTimer{Key: s.parseKey(t, d), At: sim.Time(kafkatest.DurationArg(t, d, "armed", 0))}
@@ -88,8 +88,8 @@ func (s *requestScript) runCommand(t *testing.T, d *datadriven.TestData) string 
 func (s *requestScript) parseKey(t *testing.T, d *datadriven.TestData) groups.MemberKey {
 	t.Helper()
 	return groups.MemberKey{
-		Member:      groups.MemberID(kafkatest.NumberArg(t, d, "m", 0)),
-		Incarnation: groups.Incarnation(kafkatest.NumberArg(t, d, "id", 0)),
+		Member:      groups.MemberID(kafkatest.IntArg(t, d, "m", 0)),
+		Incarnation: groups.Incarnation(kafkatest.IntArg(t, d, "id", 0)),
 	}
 }
 
@@ -98,7 +98,7 @@ func (s *requestScript) buildRequest(t *testing.T, d *datadriven.TestData, kind 
 	s.requestCount++
 	r := groups.GroupRequest{
 		Kind: kind, IsStaticMember: d.HasArg("static"), Key: s.parseKey(t, d), Sequence: s.requestCount,
-		Generation: groups.Generation(kafkatest.NumberArg(t, d, "generation", -1)),
+		Generation: groups.Generation(kafkatest.IntArg(t, d, "generation", -1)),
 	}
 	if kind == groups.JoinGroup {
 		r.Subscription = &groups.Subscription{
@@ -109,14 +109,14 @@ func (s *requestScript) buildRequest(t *testing.T, d *datadriven.TestData, kind 
 			r.Subscription.Protocol = scenario.Cooperative
 		}
 		if d.HasArg("owned") {
-			for _, p := range kafkatest.NumbersArg(t, d, "owned") {
+			for _, p := range kafkatest.IntListArg(t, d, "owned") {
 				r.Subscription.OwnedPartitions = append(r.Subscription.OwnedPartitions, int32(p))
 			}
 		}
 	}
 	if kind == groups.SyncGroup && d.HasArg("plan") {
 		r.GroupAssignment = &groups.GroupAssignment{Members: []groups.MemberKey{r.Key}}
-		for range kafkatest.NumberArg(t, d, "plan", 1) {
+		for range kafkatest.IntArg(t, d, "plan", 1) {
 			r.GroupAssignment.OwnerByPartition = append(r.GroupAssignment.OwnerByPartition, 0)
 		}
 	}

@@ -18,7 +18,7 @@ import (
 //
 //	new client=java|kgo protocol=eager|cooperative|consumer [assignor=range|sticky]
 //	... [partitions=(6)] [members=3] [session=45s] [heartbeat=3s]
-//	... [max-poll=300s] [rebalance=...] [delay=3s] [interval=1s] [isStatic]
+//	... [max-poll=300s] [rebalance=...] [delay=3s] [interval=1s] [static]
 //	start m=(0,1): start the processes, with their applications waiting in poll
 //	work m=0 for=20s: keep the application busy processing records
 //	crash m=0: kill the process
@@ -39,7 +39,7 @@ func TestGroupScripts(t *testing.T) {
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			t.Helper()
 			if d.Cmd == "new" {
-				s = newScriptSim(t, d)
+				s = newGroupSimFromScript(t, d)
 				return ""
 			}
 			return runGroupCommand(t, s, d)
@@ -47,8 +47,8 @@ func TestGroupScripts(t *testing.T) {
 	})
 }
 
-// newScriptSim builds the group of a script, using the client's defaults for unspecified settings.
-func newScriptSim(t *testing.T, d *datadriven.TestData) *groupSim {
+// newGroupSimFromScript builds the group of a script, using the client's defaults for unspecified settings.
+func newGroupSimFromScript(t *testing.T, d *datadriven.TestData) *groupSim {
 	t.Helper()
 	cfg := groups.MemberConfig{
 		Client: scenario.Java, Protocol: scenario.Eager, Assignor: scenario.RangeAssignor,
@@ -81,10 +81,10 @@ func newScriptSim(t *testing.T, d *datadriven.TestData) *groupSim {
 		cfg.RebalanceTimeout = cfg.MaxPollInterval
 	}
 	cfg.RebalanceTimeout = kafkatest.DurationArg(t, d, "rebalance", cfg.RebalanceTimeout)
-	for _, n := range kafkatest.NumbersArg(t, d, "partitions", 6) {
+	for _, n := range kafkatest.IntListArg(t, d, "partitions", 6) {
 		cfg.PartitionCounts = append(cfg.PartitionCounts, groups.PartitionCount(n))
 	}
-	members := make([]groups.MemberConfig, kafkatest.NumberArg(t, d, "members", 3))
+	members := make([]groups.MemberConfig, kafkatest.IntArg(t, d, "members", 3))
 	for i := range members {
 		members[i] = cfg
 		members[i].Member = groups.MemberID(i)
@@ -98,7 +98,7 @@ func newScriptSim(t *testing.T, d *datadriven.TestData) *groupSim {
 func runGroupCommand(t *testing.T, s *groupSim, d *datadriven.TestData) string {
 	t.Helper()
 	each := func(do func(i int)) string {
-		for _, i := range kafkatest.NumbersArg(t, d, "m") {
+		for _, i := range kafkatest.IntListArg(t, d, "m") {
 			do(i)
 		}
 		return ""
@@ -121,7 +121,7 @@ func runGroupCommand(t *testing.T, s *groupSim, d *datadriven.TestData) string {
 		s.failCoordinator(length)
 		return ""
 	case "store":
-		s.storeError = parseGroupError(t, kafkatest.WordArg(d, "error", ""))
+		s.recordWriteError = parseGroupError(t, kafkatest.WordArg(d, "error", ""))
 		return ""
 	case "commit":
 		return commitAsScriptedMember(t, s, d)
@@ -139,12 +139,12 @@ func runGroupCommand(t *testing.T, s *groupSim, d *datadriven.TestData) string {
 // commitAsScriptedMember sends an offset commit with the instance and incarnation given in the script.
 func commitAsScriptedMember(t *testing.T, s *groupSim, d *datadriven.TestData) string {
 	t.Helper()
-	as := kafkatest.NumbersArg(t, d, "as")
+	as := kafkatest.IntListArg(t, d, "as")
 	request := groups.GroupRequest{
 		Kind:           groups.OffsetCommit,
 		IsStaticMember: d.HasArg("static"),
 		Key:            groups.MemberKey{Member: groups.MemberID(as[0]), Incarnation: groups.Incarnation(as[1])},
-		Generation:     groups.Generation(kafkatest.NumberArg(t, d, "generation", -1)),
+		Generation:     groups.Generation(kafkatest.IntArg(t, d, "generation", -1)),
 	}
 	err, effects := s.group.OnOffsetCommit(s.now, request, nil)
 	s.applyGroupEffects(effects)

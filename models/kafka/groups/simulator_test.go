@@ -23,30 +23,30 @@ type groupSim struct {
 	members    []*groups.Member
 	apps       []consumerApplication
 
-	configs             []groups.MemberConfig
+	memberConfigs       []groups.MemberConfig
 	protocolMigrationAt sim.Time // members that start after this time use the consumer protocol
 
-	messageDelay     func() time.Duration // one-way message delay
-	storeDelay       time.Duration        // time to commit a group record
-	storeError       groups.GroupError    // result of subsequent group record writes
-	coordinatorUp    bool                 // a coordinator is serving the group
-	coordinatorEpoch int                  // incremented on each coordinator failure
+	messageDelay      func() time.Duration // one-way message delay
+	recordCommitDelay time.Duration        // time to commit a group record
+	recordWriteError  groups.GroupError    // result of subsequent group record writes
+	coordinatorUp     bool                 // a coordinator is serving the group
+	coordinatorEpoch  int                  // counts coordinator failures, so that work begun on a failed coordinator is dropped
 
 	lastDeliveryTimes     [][2]sim.Time // last delivery time from and to each member, to keep connections in order
-	consumersByPartition  [][]int       // by partition: the members that consume it
+	consumersByPartition  [][]int       // for each partition, the indexes of the members that consume it
 	doubleOwnershipErrors []string      // one message for each time that two members consumed the same partition
 	lastLoggedState       groups.GroupState
 	logLines              []string
 
-	answeredRequests   map[uint64]bool     // requests that got a response, keyed by instance and sequence
-	lastHeartbeatError []groups.GroupError // error of each member's last heartbeat
+	answeredRequests           map[uint64]bool     // requests that got a response, keyed by instance and sequence
+	lastHeartbeatErrorByMember []groups.GroupError // error of each member's last heartbeat
 }
 
-// An consumerApplication is the state of the program that uses a consumer.
+// A consumerApplication is the state of the program that uses a consumer.
 type consumerApplication struct {
-	incarnation int // incremented on each start and crash of the process
+	incarnation int // process counter, incremented on each start and crash so that events of an old process are ignored
 	busyUntil   sim.Time
-	isolated    bool // cut off from the coordinator
+	isolated    bool // true while the network between the member and its coordinator is cut
 }
 
 type simEvent struct {
@@ -77,10 +77,10 @@ func newGroupSim(t *testing.T, group groups.GroupConfig, members []groups.Member
 	}
 	group.Protocol, group.Assignor, group.PartitionCounts = members[0].Protocol, members[0].Assignor, members[0].PartitionCounts
 	s := &groupSim{
-		t: t, configs: members, protocolMigrationAt: sim.Never, group: groups.NewGroup(group), messageDelay: delay, storeDelay: 2 * time.Millisecond,
+		t: t, memberConfigs: members, protocolMigrationAt: sim.Never, group: groups.NewGroup(group), messageDelay: delay, recordCommitDelay: 2 * time.Millisecond,
 		apps: make([]consumerApplication, len(members)), lastDeliveryTimes: make([][2]sim.Time, len(members)),
 		consumersByPartition: make([][]int, partitions), coordinatorUp: true,
-		answeredRequests: map[uint64]bool{}, lastHeartbeatError: make([]groups.GroupError, len(members)),
+		answeredRequests: map[uint64]bool{}, lastHeartbeatErrorByMember: make([]groups.GroupError, len(members)),
 	}
 	for _, cfg := range members {
 		s.members = append(s.members, groups.NewMember(cfg))
@@ -139,7 +139,7 @@ func (s *groupSim) startMember(i int) {
 
 // migrateToConsumerProtocol switches member i to the consumer protocol for its next start.
 func (s *groupSim) migrateToConsumerProtocol(i int) {
-	cfg := s.configs[i]
+	cfg := s.memberConfigs[i]
 	cfg.Protocol, cfg.Assignor, cfg.HeartbeatInterval = scenario.ConsumerProtocol, scenario.StickyAssignor, 5*time.Second
 	s.members[i].MigrateToConsumerProtocol(cfg)
 }
@@ -182,7 +182,7 @@ func (s *groupSim) failCoordinator(d time.Duration) {
 	s.coordinatorEpoch++
 	s.coordinatorUp = false
 	s.group.Crash()
-	s.logStateChange()
+	s.logGroupStateChange()
 	for i := range s.members {
 		s.applyMemberEffects(i, s.members[i].OnDisconnect(s.now, nil))
 	}
@@ -213,7 +213,7 @@ func (s *groupSim) applyMemberEffects(i int, effects []groups.MemberEffect) {
 			for _, p := range e.Partitions {
 				s.addPartitionConsumer(int(p), i)
 			}
-		case groups.WakeMember:
+		case groups.ScheduleMemberWakeUp:
 			s.scheduleAt(e.WakeAt, func() {
 				if s.apps[i].incarnation == incarnation {
 					s.applyMemberEffects(i, m.OnWake(s.now, nil))
@@ -300,7 +300,7 @@ func (s *groupSim) commitOffsets(i, incarnation int) {
 }
 
 func (s *groupSim) applyGroupEffects(effects []groups.GroupEffect) {
-	s.logStateChange()
+	s.logGroupStateChange()
 	epoch := s.coordinatorEpoch
 	for _, e := range effects {
 		switch e.Kind {
@@ -309,19 +309,19 @@ func (s *groupSim) applyGroupEffects(effects []groups.GroupEffect) {
 				s.sendResponse(e.Response)
 				break
 			}
-			if r := e.Response; s.storeError != groups.NoGroupError {
-				r.Error = s.storeError
+			if r := e.Response; s.recordWriteError != groups.NoGroupError {
+				r.Error = s.recordWriteError
 				s.sendResponse(r)
 				break
 			}
-			s.scheduleAfter(s.storeDelay, func() {
+			s.scheduleAfter(s.recordCommitDelay, func() {
 				if epoch == s.coordinatorEpoch {
 					s.sendResponse(e.Response)
 				}
 			})
 		case groups.StoreGroupRecord:
-			err := s.storeError
-			s.scheduleAfter(s.storeDelay, func() {
+			err := s.recordWriteError
+			s.scheduleAfter(s.recordCommitDelay, func() {
 				if epoch == s.coordinatorEpoch {
 					s.applyGroupEffects(s.group.OnStored(s.now, e.RecordVersion, err, nil))
 				}
@@ -352,16 +352,16 @@ func requestKey(i int, sequence uint32) uint64 { return uint64(i)<<32 | uint64(s
 
 // logError logs the error in a response, skipping repeated heartbeat errors.
 func (s *groupSim) logError(i int, r groups.GroupResponse) {
-	repeated := r.Kind == groups.GroupHeartbeat && r.Error == s.lastHeartbeatError[i]
+	repeated := r.Kind == groups.GroupHeartbeat && r.Error == s.lastHeartbeatErrorByMember[i]
 	if r.Kind == groups.GroupHeartbeat {
-		s.lastHeartbeatError[i] = r.Error
+		s.lastHeartbeatErrorByMember[i] = r.Error
 	}
 	if r.Error != groups.NoGroupError && !repeated {
 		s.logf("%v hears %v from %v", r.Key, r.Error, r.Kind)
 	}
 }
 
-func (s *groupSim) logStateChange() {
+func (s *groupSim) logGroupStateChange() {
 	if state := s.group.State(); state != s.lastLoggedState {
 		s.lastLoggedState = state
 		s.logf("group: %v, generation %d", state, s.group.Generation())

@@ -124,7 +124,7 @@ func (g *Group) onStaticMemberStored(now sim.Time, s pendingWrite, err GroupErro
 	}
 	m := &g.members[i]
 	if err != NoGroupError {
-		effect := newResponse(GroupRequest{Kind: JoinGroup, Key: MemberKey{Member: s.key.Member}, Sequence: m.joinSequence}, err)
+		effect := newResponse(GroupRequest{Kind: JoinGroup, Key: MemberKey{Member: s.key.Member}, Sequence: m.joinRequestSequence}, err)
 		out = append(out, effect)
 		subscription := s.previousMember.subscription
 		i = g.changeMemberKey(i, s.previousMember.key)
@@ -135,7 +135,7 @@ func (g *Group) onStaticMemberStored(now sim.Time, s pendingWrite, err GroupErro
 		return out
 	}
 	m.awaitingJoin = false
-	effect := g.joinResponse(i, m.joinSequence)
+	effect := g.joinResponse(i, m.joinRequestSequence)
 	effect.Response.SkipAssignment = effect.Response.MemberList != nil
 	return append(out, effect)
 }
@@ -155,7 +155,7 @@ func (g *Group) Load(now sim.Time, out []GroupEffect) []GroupEffect {
 	if g.usesConsumerProtocol() {
 		return g.loadConsumerGroup(now, out)
 	}
-	g.consumerProtocol.pendingRecords, g.consumerProtocol.committedRecordCount = g.consumerProtocol.pendingRecords[:0], 0 // discard the records of an upgrade that was not committed
+	g.consumerProtocol.pendingRecords, g.consumerProtocol.committedRecordCount = g.consumerProtocol.pendingRecords[:0], 0 // Discard the records of a protocol upgrade that was never committed.
 	g.state, g.previousState = GroupEmpty, GroupDead
 	if g.committedSnapshot == nil {
 		g.generation, g.leader, g.assignment = 0, NoMember(), nil

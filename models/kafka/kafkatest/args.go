@@ -32,9 +32,9 @@ func WordArg(d *datadriven.TestData, key, fallback string) string {
 	return fallback
 }
 
-// NumbersArg returns an argument of one or more integers, or fallback if it is absent. Without a
+// IntListArg returns an argument of one or more integers, or fallback if it is absent. Without a
 // fallback, the argument is required.
-func NumbersArg(t *testing.T, d *datadriven.TestData, key string, fallback ...int) []int {
+func IntListArg(t *testing.T, d *datadriven.TestData, key string, fallback ...int) []int {
 	t.Helper()
 	words := argValues(d, key)
 	if len(words) == 0 {
@@ -50,10 +50,10 @@ func NumbersArg(t *testing.T, d *datadriven.TestData, key string, fallback ...in
 	return numbers
 }
 
-// NumberArg returns an integer argument, or fallback if it is absent.
-func NumberArg(t *testing.T, d *datadriven.TestData, key string, fallback int) int {
+// IntArg returns an integer argument, or fallback if it is absent.
+func IntArg(t *testing.T, d *datadriven.TestData, key string, fallback int) int {
 	t.Helper()
-	return NumbersArg(t, d, key, fallback)[0]
+	return IntListArg(t, d, key, fallback)[0]
 }
 
 // DurationArg returns a duration argument, or fallback if it is absent.

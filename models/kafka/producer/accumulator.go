@@ -20,7 +20,7 @@ type accumulator struct {
 
 	partitions              []producerPartition
 	nonEmptyPartitions      indexSet // partitions with queued batches
-	readyPartitions         indexSet // partitions whose first batch may be sent now
+	readyPartitions         indexSet // partitions whose first queued batch may be sent now
 	partitionsInBackoff     indexSet // partitions whose first batch may be in retry backoff
 	leaderlessPartitions    indexSet
 	allPartitions           indexSet // set of every partition, for use as a mask
@@ -35,11 +35,11 @@ type accumulator struct {
 	incompleteBatches batchList
 	lingeringBatches  batchList
 
-	isBufferExhausted  bool // a record is waiting for buffer memory
-	memoryFreed        bool // memory was released since waiting records were last admitted
+	isBufferExhausted  bool // true while a record is waiting for buffer memory
+	wasMemoryFreed     bool // true if buffer memory was released since waiting records were last admitted
 	recordCount        int64
 	memoryUsed         unit.Bytes
-	usedPartitionCount int // number of partitions that have had a batch
+	usedPartitionCount int // number of partitions for which the producer has created at least one batch
 }
 
 // A producerPartition holds a producer's metadata, batches and sequence state for one partition.
@@ -47,29 +47,29 @@ type producerPartition struct {
 	leader               kafka.BrokerID
 	leaderEpoch          kafka.LeaderEpoch // newest leader epoch seen
 	allReplicasInSync    bool              // every replica is in the ISR
-	hasMetadataLoadError bool              // kgo: the last metadata had no leader, so the previous leader is kept
-	awaitingMetadata     bool              // kgo's failing flag: nothing is sent until new metadata arrives
-	muted                bool              // Java with max.in.flight=1: sending is paused while a batch is in flight
-	lastSendSucceeded    bool              // kgo okOnSink: the last response from this leader was a success
-	needsSequenceRewrite bool              // Java: sequences are rewritten at the next epoch bump
-	needsSequenceReset   bool              // kgo needSeqReset: sequences restart at 0 once no batch is in flight
+	hasMetadataLoadError bool              // true if the last metadata listed no leader, so franz-go keeps the previous leader
+	awaitingMetadata     bool              // true while franz-go sends nothing until new metadata arrives (its "failing" flag)
+	muted                bool              // true while a Java producer with max.in.flight=1 holds back sends because a batch is in flight
+	lastSendSucceeded    bool              // true if the last response from the current leader was a success (franz-go's okOnSink)
+	needsSequenceRewrite bool              // true if a Java producer must renumber this partition's batches at the next epoch bump
+	needsSequenceReset   bool              // true if franz-go must restart sequences at 0 once no batch is in flight (needSeqReset)
 	hasHadBatch          bool
 
 	queue                batchList // batches waiting to be sent, in order
 	queuedBatchCount     int32
-	inFlightRequestCount int32          // requests in flight that contain a batch of this partition
-	inFlightBroker       kafka.BrokerID // kgo inflightOnSink: the broker that has the requests in flight
-	bufferedRecordCount  int64          // records not yet completed
+	inFlightRequestCount int32          // number of requests in flight that contain a batch of this partition
+	inFlightBroker       kafka.BrokerID // broker to which this partition's in-flight requests were sent (franz-go's inflightOnSink)
+	bufferedRecordCount  int64          // number of this partition's records that are neither acknowledged nor failed yet
 	// unackedBatches lists unacknowledged batches in sequence order. For franz-go (kgo), these are
 	// the batches sent and not yet answered. For an idempotent Java producer, they are all
 	// incomplete batches that have a sequence number, whether in flight or requeued.
 	unackedBatches batchList
 
 	nextSequence         int32 // sequence of the next batch to be sent
-	firstUnackedSequence int32 // kgo batch0Seq: sequence of the oldest batch
-	lastAckedSequence    int32 // -1 if no batch has been acknowledged
+	firstUnackedSequence int32 // sequence number of the oldest unacknowledged batch (franz-go's batch0Seq)
+	lastAckedSequence    int32 // sequence number of the last acknowledged record; -1 if there is none
 	producerEpoch        int16 // producer epoch that the partition's sequence numbers belong to
-	unresolvedSequence   int32 // Java: sequence after the last expired batch; -1 for none
+	unresolvedSequence   int32 // sequence number that follows the last batch that expired after a retry; -1 if none (Java only)
 }
 
 func newAccumulator(client scenario.Client, config *scenario.ProducerConfig, partitions, brokers int) accumulator {
@@ -109,7 +109,7 @@ func (a *accumulator) reset() {
 	copy(a.leaderlessPartitions, a.allPartitions)
 	a.hasBrokersToDrain = false
 	a.incompleteBatches, a.lingeringBatches = emptyBatchList(), emptyBatchList()
-	a.isBufferExhausted, a.memoryFreed, a.recordCount, a.memoryUsed = false, false, 0, 0
+	a.isBufferExhausted, a.wasMemoryFreed, a.recordCount, a.memoryUsed = false, false, 0, 0
 	a.usedPartitionCount = 0
 }
 
@@ -175,11 +175,11 @@ func (a *accumulator) markBufferExhausted(now sim.Time) {
 
 // endExpiredLingers makes the batches that have lingered for linger.ms ready.
 func (a *accumulator) endExpiredLingers(now sim.Time) {
-	a.stopLingeringAfter(now, a.config.Linger)
+	a.stopLingeringForOlderBatches(now, a.config.Linger)
 }
 
-// stopLingeringAfter makes the batches that have lingered for at least minLinger ready.
-func (a *accumulator) stopLingeringAfter(now sim.Time, minLinger time.Duration) {
+// stopLingeringForOlderBatches makes the batches that have lingered for at least minLinger ready.
+func (a *accumulator) stopLingeringForOlderBatches(now sim.Time, minLinger time.Duration) {
 	for b := a.lingeringBatches.head; b != NoBatch && a.batches[b].lingerStart.Add(minLinger) <= now; b = a.lingeringBatches.head {
 		a.stopLinger(b)
 		a.updateReadiness(now, a.batches[b].Partition)

@@ -28,7 +28,7 @@ type Batch struct {
 	state                  batchState
 	flags                  batchFlags
 	failedAttempts         int32             // number of failed send attempts
-	leaderEpoch            kafka.LeaderEpoch // newest leader epoch known when the batch was last checked
+	leaderEpoch            kafka.LeaderEpoch // newest leader epoch known when the batch was last checked for a leader change
 	attemptsAtLeaderChange int32             // value of failedAttempts when leaderEpoch last increased
 	uncompressedBytes      unit.Bytes        // total size of the records before compression
 	reservedMemory         unit.Bytes        // buffer memory held by this batch
@@ -42,25 +42,25 @@ type batchState uint8
 
 const (
 	batchFree       batchState = iota
-	batchQueued                // in its partition's queue
-	batchSent                  // in a request, not in the queue
+	batchQueued                // the batch is waiting in its partition's send queue
+	batchSent                  // the batch has left its partition's queue in a produce request
 	batchCompleted             // BatchDone was emitted, but a request may still reference the batch
-	batchRecyclable            // no longer referenced by the producer
+	batchRecyclable            // the producer no longer references the batch, so its storage can be reused
 )
 
 // batchFlags is a bit set of batch properties.
 type batchFlags uint16
 
 const (
-	batchClosed           batchFlags = 1 << iota // accepts no more records
-	batchInFlight                                // part of a request in flight
+	batchClosed           batchFlags = 1 << iota // the batch accepts no more records
+	batchInFlight                                // the batch is part of a request in flight
 	batchLingering                               // the batch is waiting for linger.ms to elapse
 	batchHasSequence                             // the batch has been assigned a sequence number
 	batchRetried                                 // the batch was requeued after a failed send
-	batchSequenceReset                           // an epoch bump has rewritten its sequence since it was last sent
-	batchPossiblyInLog                           // kgo: the broker may have appended the batch, so it must not be failed
-	batchAwaitingResponse                        // kgo: has had no response since it was last sent
-	batchFromSplit                               // Java: created by splitting a larger batch
+	batchSequenceReset                           // a producer epoch bump has rewritten the batch's sequence number since it was last sent
+	batchPossiblyInLog                           // the broker may have appended the batch, so an idempotent franz-go producer must not fail it
+	batchAwaitingResponse                        // franz-go has received no response for the batch since it last sent it
+	batchFromSplit                               // the Java client created the batch by splitting one that was too large
 )
 
 // batchListKind identifies one of the linked lists that a batch can be in. It is an index into
@@ -213,7 +213,7 @@ func (a *accumulator) releaseBatch(b BatchID) {
 	if batch.flags&batchInFlight == 0 || a.client == scenario.FranzGo {
 		a.memoryUsed -= batch.reservedMemory
 		batch.reservedMemory = 0
-		a.memoryFreed = true
+		a.wasMemoryFreed = true
 	}
 	if batch.flags&batchInFlight == 0 {
 		batch.state = batchRecyclable

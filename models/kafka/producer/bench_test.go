@@ -89,7 +89,7 @@ func (s *steadyStateDriver) applyEffects(effects []Effect) {
 		case ScheduleWakeUp:
 			s.wakeAt = e.WakeAt
 		case SendProduce:
-			s.inFlight = append(s.inFlight, pendingRequest{e.Request, e.BatchCount, s.now.Add(2 * time.Millisecond)})
+			s.inFlight = append(s.inFlight, pendingRequest{e.RequestID, e.BatchCount, s.now.Add(2 * time.Millisecond)})
 			s.sentBatchCount += int(e.BatchCount)
 		case RequestMetadata:
 			metadata = true

@@ -33,7 +33,7 @@ type recordQueue struct {
 	spareBlock            *recordBlock // an emptied block, kept for reuse to avoid allocations
 }
 
-const recordsPerBlock = 63 // a block takes 1.5 KiB
+const recordsPerBlock = 63 // This count makes one recordBlock about 1.5 KiB in size.
 
 type recordBlock struct {
 	next    *recordBlock
@@ -85,7 +85,7 @@ func (p *Producer) SendRecord(now sim.Time, r Record, out []Effect) (placed Reco
 		return RecordRejected, NoBatch, NoRecord, append(out, Effect{Kind: RecordDropped, RecordID: r.ID, Outcome: reason})
 	}
 	if p.waitingRecords.length == 0 && p.metadata.hasReceivedMetadata {
-		if batch, previous = p.placeRecord(now, r); batch != NoBatch {
+		if batch, previous = p.appendRecordToBuffer(now, r); batch != NoBatch {
 			if p.acc.hasBrokersToDrain || p.acc.batches[batch].RecordCount == 1 {
 				out = p.runDueActions(now, out)
 			}
@@ -119,7 +119,7 @@ func (p *Producer) rejectionReason(r Record) DeliveryOutcome {
 // IsRecordTooLarge reports whether the client rejects a record of the given size, regardless of the
 // topic's settings.
 func IsRecordTooLarge(client scenario.Client, c *scenario.ProducerConfig, size unit.Bytes) bool {
-	if client == scenario.Java { // KafkaProducer.ensureValidRecordSize
+	if client == scenario.Java { // Apply the Java client's size limits (KafkaProducer.ensureValidRecordSize).
 		size += javaBatchOverhead
 		return size > c.MaxRequestSize || int64(size) > c.BufferMemory
 	}
@@ -140,7 +140,7 @@ func (p *Producer) admitWaitingRecords(now sim.Time, out []Effect) []Effect {
 	}
 	for p.waitingRecords.length > 0 {
 		r := p.waitingRecords.front().record
-		batch, previous := p.placeRecord(now, r)
+		batch, previous := p.appendRecordToBuffer(now, r)
 		if batch == NoBatch {
 			p.acc.markBufferExhausted(now)
 			return out
@@ -161,17 +161,17 @@ func (p *Producer) dropExpiredWaitingRecords(now sim.Time, out []Effect) []Effec
 	return out
 }
 
-// placeRecord appends r to a batch of its partition, or returns NoBatch if the buffer is full.
-func (p *Producer) placeRecord(now sim.Time, r Record) (BatchID, int32) {
+// appendRecordToBuffer appends r to a batch of its partition, or returns NoBatch if the buffer is full.
+func (p *Producer) appendRecordToBuffer(now sim.Time, r Record) (BatchID, int32) {
 	if p.client == scenario.FranzGo {
-		return p.placeRecordKgo(now, r)
+		return p.appendRecordToBufferKgo(now, r)
 	}
-	return p.placeRecordJava(now, r)
+	return p.appendRecordToBufferJava(now, r)
 }
 
-// placeRecordJava appends r as the Java client does (RecordAccumulator.append). Each batch reserves
+// appendRecordToBufferJava appends r as the Java client does (RecordAccumulator.append). Each batch reserves
 // batch.size bytes of memory, however few records it ends up holding.
-func (p *Producer) placeRecordJava(now sim.Time, r Record) (BatchID, int32) {
+func (p *Producer) appendRecordToBufferJava(now sim.Time, r Record) (BatchID, int32) {
 	keyed := r.Partition != AnyPartition
 	partition := r.Partition
 	if !keyed {
@@ -181,7 +181,7 @@ func (p *Producer) placeRecordJava(now sim.Time, r Record) (BatchID, int32) {
 		q := &p.acc.partitions[partition]
 		tail := q.queue.tail
 		if !keyed && (tail == NoBatch || p.acc.isFull(tail)) && p.newPartitionPicker(now).updateStickyPartition(0, true) {
-			partition = p.sticky.partition
+			partition = p.stickyPartition.partition
 			continue
 		}
 		if tail != NoBatch && p.acc.batches[tail].flags&batchClosed == 0 {
@@ -206,7 +206,7 @@ func (p *Producer) placeRecordJava(now sim.Time, r Record) (BatchID, int32) {
 func (p *Producer) appendRecordJava(now sim.Time, b BatchID, r Record, keyed bool) (BatchID, int32) {
 	before := p.acc.estimateBatchSize(p.acc.batches[b].uncompressedBytes)
 	if p.acc.batches[b].RecordCount == 0 {
-		before = 0 // a new batch counts its header too (AppendNewBatch)
+		before = 0 // Count the header of a new batch among the appended bytes, as Kafka does (appendNewBatch).
 	}
 	previous := p.acc.appendRecord(b, r)
 	full := p.acc.isFull(b)
@@ -219,9 +219,9 @@ func (p *Producer) appendRecordJava(now sim.Time, b BatchID, r Record, keyed boo
 	return b, previous
 }
 
-// placeRecordKgo appends r as kgo does (Client.produce, doPartition, recBuf.bufferRecord). The buffer
+// appendRecordToBufferKgo appends r as kgo does (Client.produce, doPartition, recBuf.bufferRecord). The buffer
 // limits the number and bytes of records, and the partition is chosen once there is room.
-func (p *Producer) placeRecordKgo(now sim.Time, r Record) (BatchID, int32) {
+func (p *Producer) appendRecordToBufferKgo(now sim.Time, r Record) (BatchID, int32) {
 	if p.acc.recordCount >= p.config.BufferRecords || int64(p.acc.memoryUsed+r.Size) > p.config.BufferMemory {
 		return NoBatch, NoRecord
 	}

@@ -20,27 +20,27 @@ const (
 // A brokerConnection holds a producer's connection state for one broker.
 type brokerConnection struct {
 	state                connectionState
-	unreachable          bool  // the connection was lost or failed to open, and has not reopened
-	missingFromMetadata  bool  // Java: the latest metadata does not list this broker
-	isSecondDialAttempt  bool  // kgo: the current dial is the immediate second attempt
-	hasResponded         bool  // kgo: the broker has responded to at least one request
-	needsBackoff         bool  // kgo: a batch in the current response must be retried after a backoff
-	gotStaleLeaderHint   bool  // kgo: the current response named a leader whose epoch is not newer than the known one
-	needsMetadata        bool  // kgo: a batch in the current response must wait for metadata
-	socketFull           bool  // acks=0: the socket is full and accepts a request only after the broker reads one
-	hasUnreadRequest     bool  // acks=0: the broker has not yet read the last request on a full socket
-	hasLatencyStats      bool  // lastReadyAt and lastDrainedAt are set
-	consecutiveFailures  int32 // consecutive failures of connections (Java) or requests (kgo)
-	connectFailures      int32 // Java: consecutive connection attempts that never opened
+	unreachable          bool  // true if the connection was lost or failed to open, and has not reopened since
+	missingFromMetadata  bool  // true if a Java client's latest metadata does not list this broker
+	isSecondDialAttempt  bool  // true while franz-go makes its immediate second connection attempt after a timeout
+	hasResponded         bool  // true once the broker has responded to a produce request (franz-go only)
+	needsBackoff         bool  // true if a batch in the response being handled must be retried after a backoff (franz-go only)
+	gotStaleLeaderHint   bool  // true if the response being handled named a leader whose epoch is not newer than the known one (franz-go only)
+	needsMetadata        bool  // true if a batch in the response being handled must wait for new metadata (franz-go only)
+	socketFull           bool  // true if, with acks=0, the socket buffer is full and takes a request only after the broker reads one
+	hasUnreadRequest     bool  // true if, with acks=0 and a full socket buffer, the broker has not yet read the last request
+	hasLatencyStats      bool  // true once lastReadyAt and lastDrainedAt have been set
+	consecutiveFailures  int32 // number of consecutive failed connections (Java) or failed requests (franz-go)
+	connectFailureCount  int32 // number of consecutive connection attempts that failed to open (Java only)
 	maxInFlight          int   // maximum number of requests in flight
 	inFlightRequestCount int
-	oldestRequestIndex   int32 // oldest request in flight
+	oldestRequestIndex   int32 // index in connections.requests of the oldest request in flight, or noRequest
 	newestRequestIndex   int32
-	nextDrainPartition   int32    // partition at which the next request begins
+	nextDrainPartition   int32    // partition from which the next produce request starts collecting batches
 	backoffUntil         sim.Time // end of the backoff for connections (Java) or requests (kgo)
-	backoffWakeAt        sim.Time // end of the backoff if a batch is waiting for it; otherwise Never
-	throttledUntil       sim.Time // the broker reads no request until this time because of a quota
-	lastAttemptAt        sim.Time // Java: time of the last connection attempt or disconnect
+	backoffWakeAt        sim.Time // time to wake up for a batch that is waiting for the backoff to end; sim.Never if none is waiting
+	throttledUntil       sim.Time // end of the quota throttle, during which the broker reads no request from this client
+	lastAttemptAt        sim.Time // time of the last connection attempt or disconnect (Java only)
 	lastReadyAt          sim.Time // last time that a batch was ready for this broker
 	lastDrainedAt        sim.Time // last time that a ready batch could actually be sent
 }
@@ -50,7 +50,7 @@ type brokerConnection struct {
 type connections struct {
 	client  scenario.Client
 	config  *scenario.ProducerConfig
-	brokers []brokerConnection // indexed by broker id; entry 0 is unused
+	brokers []brokerConnection // connection state of each broker, indexed by broker id; entry 0 is unused
 
 	requests              []producerRequest
 	firstFreeRequestIndex int32
@@ -113,7 +113,7 @@ func (p *Producer) connect(now sim.Time, id kafka.BrokerID, out []Effect) []Effe
 	b.state, b.lastAttemptAt = connectionPending, now
 	timeout := p.config.ConnectTimeout
 	if p.client == scenario.Java {
-		timeout = p.jitteredBackoff(timeout, p.config.ConnectTimeoutMax, b.connectFailures)
+		timeout = p.jitteredBackoff(timeout, p.config.ConnectTimeoutMax, b.connectFailureCount)
 	}
 	return append(out, Effect{Kind: ConnectTo, Broker: id, Timeout: timeout})
 }
@@ -127,7 +127,7 @@ func (p *Producer) OnConnected(now sim.Time, id kafka.BrokerID, out []Effect) []
 	p.acc.recycleBatches()
 	b.state, b.unreachable, b.isSecondDialAttempt = connectionOpen, false, false
 	if p.client == scenario.Java {
-		b.consecutiveFailures, b.connectFailures, b.backoffUntil = 0, 0, 0
+		b.consecutiveFailures, b.connectFailureCount, b.backoffUntil = 0, 0, 0
 	}
 	p.acc.markBrokerForDrain(id)
 	return p.runDueActions(now, out)
@@ -146,7 +146,7 @@ func (p *Producer) OnConnectFailed(now sim.Time, id kafka.BrokerID, cause Connec
 	b.state, b.unreachable = connectionNone, true
 	switch {
 	case p.client == scenario.Java:
-		b.connectFailures++
+		b.connectFailureCount++
 		p.backOffConnection(now, id)
 	case cause == ConnectionRefused:
 		b.isSecondDialAttempt = false
@@ -206,7 +206,7 @@ func (p *Producer) dropConnection(now sim.Time, id kafka.BrokerID, code ProduceE
 	b.state, b.unreachable = connectionNone, true
 	b.throttledUntil, b.socketFull, b.hasUnreadRequest = 0, false, false
 	if p.client == scenario.Java {
-		b.connectFailures = 0
+		b.connectFailureCount = 0
 		if p.metadata.inFlight && p.metadata.requestBroker == id {
 			p.recordMetadataFailure(now)
 		}

@@ -29,7 +29,7 @@ const AnyPartition int32 = -1
 type Record struct {
 	ID        int32      // non-negative id chosen by the caller
 	Partition int32      // partition determined by the record's key, or AnyPartition
-	Size      unit.Bytes // serialized size
+	Size      unit.Bytes // serialized size of the record
 }
 
 // RecordStatus is the immediate result of submitting a record.
@@ -120,7 +120,7 @@ type BatchResult struct {
 
 // PartitionMetadata describes one partition in a metadata response.
 type PartitionMetadata struct {
-	Leader            kafka.BrokerID // NoBroker if the partition has no leader
+	Leader            kafka.BrokerID // broker that leads the partition, or NoBroker
 	Epoch             kafka.LeaderEpoch
 	AllReplicasInSync bool // every replica is in the ISR
 }
@@ -169,8 +169,8 @@ type EffectKind uint8
 // Kinds of Effect. Each comment names the fields that the kind uses.
 const (
 	// SendProduce sends a produce request on the open connection to Broker. The effect sets
-	// Request, Batch (the first batch; the others follow through Batch.NextInRequest), BatchCount,
-	// RequestBytes and Timeout (how long the broker may wait for acks=all).
+	// RequestID, Batch (the first batch; the others follow through Batch.NextInRequest),
+	// BatchCount, RequestBytes and Timeout (how long the broker may wait for acks=all).
 	SendProduce EffectKind = iota + 1
 	// RequestMetadata requests metadata on the open connection to Broker, or from any reachable
 	// broker if Broker is NoBroker. The caller responds with OnMetadata or OnMetadataFailed.
@@ -208,7 +208,7 @@ type Effect struct {
 	RecordID         int32
 	PreviousRecordID int32 // the record before RecordID in Batch, or NoRecord
 	BatchCount       int32
-	Request          ProduceRequestID
+	RequestID        ProduceRequestID
 	Offset           kafka.Offset
 	WakeAt           sim.Time
 	RequestBytes     unit.Bytes

@@ -60,11 +60,11 @@ func (p *Producer) handleBatchResultJava(now sim.Time, id BatchID, r BatchResult
 		q.lastAckedSequence = max(q.lastAckedSequence, replication.IncrementSequence(b.BaseSequence, b.RecordCount-1))
 	}
 	switch {
-	case b.state == batchCompleted: // the batch expired while in flight
+	case b.state == batchCompleted: // The batch already expired while it was in flight, so only its memory remains to be released.
 		p.acc.releaseBatch(id)
 		return out
 	case success:
-		p.sequences.untrackBatch(&p.acc, q, id)
+		p.sequenceTracker.untrackBatch(&p.acc, q, id)
 		return p.acc.completeBatch(id, OutcomeAcked, r.Error, r.Offset, out)
 	case r.Error == ProduceMessageTooLarge && b.RecordCount > 1:
 		return p.splitBatchJava(q, id, r.RecordsToSplit, out)
@@ -82,7 +82,7 @@ func (p *Producer) canRetry(now sim.Time, q *producerPartition, b *Batch, code P
 	case b.CreatedAt.Add(p.config.DeliveryTimeout) <= now, int64(b.failedAttempts) >= p.config.Retries:
 		return false
 	case p.config.Idempotence:
-		return p.sequences.canRetryIdempotent(q, b, code)
+		return p.sequenceTracker.canRetryIdempotent(q, b, code)
 	}
 	return code.IsRetriable()
 }
@@ -123,13 +123,13 @@ func (p *Producer) failBatchJava(now sim.Time, q *producerPartition, id BatchID,
 	case code.IsRetriable():
 		outcome = OutcomeRetriesExhausted
 	}
-	// After OUT_OF_ORDER_SEQUENCE_NUMBER, or if the batch fails with retries left, the broker has
-	// not accepted its sequence number. The partition's sequence numbers must then restart in a new
-	// producer epoch (TransactionManager.handleFailedBatch).
+	// Request a new producer epoch if the broker has not accepted the batch's sequence number. That
+	// is the case after OUT_OF_ORDER_SEQUENCE_NUMBER, or if the batch fails with retries left. The
+	// partition's sequence numbers then restart (TransactionManager.handleFailedBatch).
 	if b.flags&batchHasSequence != 0 && (code == ProduceOutOfOrderSequence || int64(b.failedAttempts) < p.config.Retries) {
-		p.sequences.requestEpochBump(q)
+		p.sequenceTracker.requestEpochBump(q)
 	}
-	p.sequences.untrackBatch(&p.acc, q, id)
+	p.sequenceTracker.untrackBatch(&p.acc, q, id)
 	return p.acc.completeBatch(id, outcome, code, -1, out)
 }
 
@@ -147,9 +147,9 @@ func (p *Producer) expireBatches(now sim.Time, out []Effect) []Effect {
 			p.acc.dequeue(q, id)
 		}
 		if b.flags&batchHasSequence != 0 && b.flags&batchRetried != 0 {
-			p.sequences.markSequenceUnresolved(q, b)
+			p.sequenceTracker.markSequenceUnresolved(q, b)
 		}
-		p.sequences.untrackBatch(&p.acc, q, id)
+		p.sequenceTracker.untrackBatch(&p.acc, q, id)
 		out = p.acc.completeBatch(id, OutcomeExpired, ProduceOK, -1, out)
 		p.acc.updateReadiness(now, partition)
 	}

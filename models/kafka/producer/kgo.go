@@ -10,9 +10,9 @@ import (
 // a broker after its first response (sink.go firstRespCheck). Until then the limit is one.
 const kgoMaxInFlight = 5
 
-// drainKgo builds a request from the first unsent batch of each partition that the broker leads,
+// drainBatchesKgo builds a request from the first unsent batch of each partition that the broker leads,
 // including batches that are still lingering (sink.createReq).
-func (p *Producer) drainKgo(now sim.Time, id kafka.BrokerID, out []Effect) (drainedBatches, []Effect) {
+func (p *Producer) drainBatchesKgo(now sim.Time, id kafka.BrokerID, out []Effect) (drainedBatches, []Effect) {
 	b := &p.connections.brokers[id]
 	d := drainedBatches{first: NoBatch, last: NoBatch}
 	start := p.acc.firstPartitionToDrain(id, b.nextDrainPartition)
@@ -29,8 +29,9 @@ func (p *Producer) drainKgo(now sim.Time, id kafka.BrokerID, out []Effect) (drai
 func (p *Producer) drainPartitionKgo(now sim.Time, id kafka.BrokerID, partition int32, d *drainedBatches, out []Effect) []Effect {
 	q := &p.acc.partitions[partition]
 	head := q.queue.head
-	// A partition has several requests in flight only after a successful response, because a broker
-	// accepts any sequence from an unknown producer (franz-go #223).
+	// Skip the partition while it waits for metadata. Also skip it if it has a request in flight,
+	// unless that request went to this broker and the last response was a success. The reason is
+	// that a broker accepts any sequence number from an unknown producer (franz-go #223).
 	if q.awaitingMetadata || q.inFlightRequestCount > 0 && (q.inFlightBroker != id || !q.lastSendSucceeded) {
 		return out
 	}
@@ -51,7 +52,7 @@ func (p *Producer) drainPartitionKgo(now sim.Time, id kafka.BrokerID, partition 
 	batch.flags |= batchAwaitingResponse
 	if p.config.Idempotence {
 		batch.flags |= batchHasSequence
-		batch.ProducerID, batch.ProducerEpoch, batch.BaseSequence = p.sequences.producerID, p.sequences.epoch, q.nextSequence
+		batch.ProducerID, batch.ProducerEpoch, batch.BaseSequence = p.sequenceTracker.producerID, p.sequenceTracker.epoch, q.nextSequence
 	}
 	q.nextSequence = replication.IncrementSequence(q.nextSequence, batch.RecordCount)
 	q.inFlightBroker = id
@@ -173,7 +174,7 @@ func (p *Producer) handleBatchResultKgo(now sim.Time, broker kafka.BrokerID, id 
 	partition := b.Partition
 	q := &p.acc.partitions[partition]
 	if b.state == batchCompleted || q.oldestBatch() != id {
-		return out // the batch was already failed or requeued
+		return out // Ignore the result, because the batch was already failed or requeued.
 	}
 	b.flags &^= batchAwaitingResponse
 	if r.Error == ProduceTimedOut || r.Error == ProduceNotEnoughReplicasAfterAppend {
@@ -182,12 +183,13 @@ func (p *Producer) handleBatchResultKgo(now sim.Time, broker kafka.BrokerID, id 
 	q.lastSendSucceeded = false
 	retry := r.Error.IsRetriable() && (int64(b.failedAttempts) <= p.config.Retries || b.flags&batchPossiblyInLog != 0)
 	if r.Error == ProduceOutOfOrderSequence || r.Error == ProduceUnknownProducer || r.Error == ProduceInvalidProducerEpoch {
-		// Data was lost. kgo calls OnDataLoss and starts a new epoch on all partitions, once for
-		// all batches of the old epoch (failProducerID). A fenced transactional producer fails the
-		// batch.
+		// These errors mean that data was lost. franz-go calls OnDataLoss and retries in a new
+		// producer epoch on all partitions. It bumps the epoch only once for all batches of the old
+		// epoch (failProducerID). A fenced transactional producer fails the batch instead of
+		// retrying.
 		retry = !p.config.Transactional || r.Error != ProduceInvalidProducerEpoch
-		if b.ProducerEpoch == p.sequences.epoch {
-			p.sequences.epoch++
+		if b.ProducerEpoch == p.sequenceTracker.epoch {
+			p.sequenceTracker.epoch++
 			for i := range p.acc.partitions {
 				p.acc.partitions[i].needsSequenceReset = true
 			}
@@ -225,7 +227,7 @@ func (p *Producer) retryBatchKgo(now sim.Time, broker kafka.BrokerID, partition 
 	if appended {
 		p.connections.brokers[broker].needsBackoff = true
 	}
-	if q.leader != broker { // the leader changed while the request was in flight
+	if q.leader != broker { // Requeue for the new leader, because the leader changed while the request was in flight.
 		p.acc.requeueInFlight(now, partition)
 		return out
 	}
@@ -317,9 +319,9 @@ func (p *Producer) handleConnectionRefusedKgo(now sim.Time, id kafka.BrokerID, o
 	return out
 }
 
-// handleLoadErrorKgo counts a failed attempt for a leaderless partition's oldest batch, and fails
+// handleMetadataLoadErrorKgo counts a failed attempt for a leaderless partition's oldest batch, and fails
 // the partition's batches if a limit is reached (recBuf.bumpRepeatedLoadErr).
-func (a *accumulator) handleLoadErrorKgo(now sim.Time, partition int32, out []Effect) []Effect {
+func (a *accumulator) handleMetadataLoadErrorKgo(now sim.Time, partition int32, out []Effect) []Effect {
 	first := a.partitions[partition].oldestBatch()
 	if first == NoBatch {
 		return out

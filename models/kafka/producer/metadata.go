@@ -14,16 +14,16 @@ const kgoMinMetadataInterval = 10 * time.Millisecond
 
 // producerMetadata tracks when metadata was last requested and when it may be requested again.
 type producerMetadata struct {
-	hasReceivedMetadata    bool           // at least one response has arrived
-	needsUpdate            bool           // an update is needed
+	hasReceivedMetadata    bool           // true once at least one metadata response has arrived
+	needsUpdate            bool           // true if the client must refresh its metadata as soon as the backoff allows
 	inFlight               bool           // a metadata request is in flight
-	consecutiveFailures    int32          // consecutive failed requests
-	unchangedResponseCount int32          // Java: consecutive responses without a newer leader epoch
-	lastSuccessAt          sim.Time       // time of the last response
-	backoffUntil           sim.Time       // earliest time for the next request
-	initialAge             time.Duration  // age that the first response is assumed to have
-	requestBroker          kafka.BrokerID // Java: broker that the request in flight was sent to; NoBroker for a bootstrap server
-	awaitingConnection     bool           // Java: the request is waiting for a connection attempt to finish
+	consecutiveFailures    int32          // number of consecutive failed metadata requests
+	unchangedResponseCount int32          // number of consecutive metadata responses without a newer leader epoch (Java only)
+	lastSuccessAt          sim.Time       // time of the last successful metadata response
+	backoffUntil           sim.Time       // earliest time at which the next metadata request may be sent
+	initialAge             time.Duration  // age assumed for the first metadata response, which brings the first periodic refresh forward
+	requestBroker          kafka.BrokerID // broker that a Java client sent the in-flight metadata request to; NoBroker for a bootstrap server
+	awaitingConnection     bool           // true while a Java client's metadata request waits for a connection attempt to finish
 }
 
 // nextUpdateAt returns when the next metadata request is due, or Never while one is in flight
@@ -60,7 +60,7 @@ func (p *Producer) refreshMetadata(now sim.Time, out []Effect) []Effect {
 	}
 	m.inFlight, m.requestBroker = true, node
 	if p.client == scenario.FranzGo {
-		m.needsUpdate = false // a trigger during this request causes another update
+		m.needsUpdate = false // Clear the flag on sending, so that a refresh requested while this request is in flight causes another one.
 	}
 	return append(out, Effect{Kind: RequestMetadata, Broker: node})
 }
@@ -166,7 +166,7 @@ func (p *Producer) applyMetadataJava(now sim.Time, partitions []PartitionMetadat
 		partition, v := int32(i), &partitions[i]
 		q := &p.acc.partitions[partition]
 		if v.Epoch < q.leaderEpoch {
-			continue // stale metadata from a lagging broker
+			continue // Ignore stale metadata, which comes from a broker that lags behind the controller.
 		}
 		if v.Epoch > q.leaderEpoch {
 			m.unchangedResponseCount = 0
@@ -188,7 +188,7 @@ func (p *Producer) applyMetadataKgo(now sim.Time, partitions []PartitionMetadata
 			if v.Leader == kafka.NoBroker {
 				q.hasMetadataLoadError = true
 				q.allReplicasInSync = v.AllReplicasInSync
-				out = p.acc.handleLoadErrorKgo(now, partition, out)
+				out = p.acc.handleMetadataLoadErrorKgo(now, partition, out)
 			}
 			p.metadata.needsUpdate = true
 			continue

@@ -16,7 +16,7 @@ const kgoBytesPerStickyPartition = 64 * unit.KiB
 
 // A stickyPartition is the current destination of records without a key.
 type stickyPartition struct {
-	partition     int32 // AnyPartition before the first choice
+	partition     int32 // partition that currently receives records without a key; AnyPartition before the first choice
 	producedBytes unit.Bytes
 }
 
@@ -30,45 +30,46 @@ type partitionPicker struct {
 	knownPartitionCount int
 	acc                 *accumulator
 	connections         *connections
-	sticky              *stickyPartition
+	stickyPartition     *stickyPartition
 	rng                 *rng.Stream
 }
 
 func (p *Producer) newPartitionPicker(now sim.Time) *partitionPicker {
-	return &partitionPicker{now, p.client, p.partitioner, p.config, p.knownPartitionCount, &p.acc, &p.connections, &p.sticky, &p.rng}
+	return &partitionPicker{now, p.client, p.partitioner, p.config, p.knownPartitionCount, &p.acc, &p.connections, &p.stickyPartition, &p.rng}
 }
 
 // stickyPartitionJava returns the Java client's partition for the next record without a key
 // (BuiltInPartitioner.peekCurrentPartitionInfo).
 func (p *partitionPicker) stickyPartitionJava() int32 {
-	if p.sticky.partition == AnyPartition || p.shouldSwitchEarly(p.sticky.partition) {
-		*p.sticky = stickyPartition{partition: p.pickPartitionJava()}
+	if p.stickyPartition.partition == AnyPartition || p.shouldLeaveStickyPartitionEarly(p.stickyPartition.partition) {
+		*p.stickyPartition = stickyPartition{partition: p.pickPartitionJava()}
 	}
-	return p.sticky.partition
+	return p.stickyPartition.partition
 }
 
 // updateStickyPartition counts bytes written to the sticky partition and reports whether a new
 // partition was picked. The partition changes after batch.size bytes if its last batch is full, and
 // after 2 × batch.size bytes in any case (BuiltInPartitioner.updatePartitionInfo).
 func (p *partitionPicker) updateStickyPartition(appended unit.Bytes, complete bool) bool {
-	p.sticky.producedBytes += appended
+	p.stickyPartition.producedBytes += appended
 	size := p.config.BatchSize
-	if p.sticky.producedBytes >= size && complete || p.sticky.producedBytes >= 2*size {
-		*p.sticky = stickyPartition{partition: p.pickPartitionJava()}
+	if p.stickyPartition.producedBytes >= size && complete || p.stickyPartition.producedBytes >= 2*size {
+		*p.stickyPartition = stickyPartition{partition: p.pickPartitionJava()}
 		return true
 	}
 	return false
 }
 
-// pickPartitionJava chooses the next partition: uniformly until every partition has had a batch, and then
-// with a weight of (longest queue + 1 − its own queue), counted in batches
-// (BuiltInPartitioner.nextPartition, updatePartitionLoadStats). Kafka uses the queue lengths last
-// seen by its sender thread, whereas the model uses the current ones.
+// pickPartitionJava chooses the Java client's next sticky partition
+// (BuiltInPartitioner.nextPartition, updatePartitionLoadStats). The choice is uniform until every
+// partition has had a batch. After that, the adaptive partitioner gives each partition the weight
+// (longest queue + 1 − its own queue), counted in batches. Kafka uses the queue lengths last seen
+// by its sender thread, whereas the model uses the current ones.
 func (p *partitionPicker) pickPartitionJava() int32 {
 	best := p.bestPreferenceRank()
 	adaptive := p.config.AdaptivePartitioner && p.acc.usedPartitionCount >= p.knownPartitionCount && p.acc.usedPartitionCount > 1
 	count, longest, queued := p.queueStats(best, adaptive)
-	if count == 0 { // every candidate partition exceeds partitioner.availability.timeout.ms
+	if count == 0 { // Pick uniformly instead, because every candidate partition exceeds partitioner.availability.timeout.ms.
 		adaptive = false
 		count, longest, queued = p.queueStats(best, adaptive)
 	}
@@ -120,7 +121,7 @@ func (p *partitionPicker) exceedsAvailabilityTimeout(partition int32) bool {
 	b := &p.connections.brokers[leader]
 	last := b.lastReadyAt
 	if !p.acc.brokersToDrain.has(int32(leader)) && p.acc.readyPartitions.intersects(p.acc.partitionsLedBy(leader)) {
-		last = p.now // a send was attempted and the broker accepted nothing
+		last = p.now // Count the stall up to now: batches are still ready because the broker accepted none at the last attempt.
 	}
 	return last.Sub(b.lastDrainedAt) > p.config.AvailabilityTimeout
 }
@@ -131,12 +132,12 @@ func (p *partitionPicker) exceedsAvailabilityTimeout(partition int32) bool {
 // any partition becomes writable or unwritable. The model keeps its choice unless the chosen
 // partition itself becomes unwritable.
 func (p *partitionPicker) stickyPartitionKgo(size unit.Bytes) int32 {
-	s := p.sticky
+	s := p.stickyPartition
 	s.producedBytes += size
 	if s.producedBytes >= kgoBytesPerStickyPartition {
 		*s = stickyPartition{partition: AnyPartition, producedBytes: size}
 	}
-	if s.partition == AnyPartition || p.shouldSwitchEarly(s.partition) {
+	if s.partition == AnyPartition || p.shouldLeaveStickyPartitionEarly(s.partition) {
 		s.partition = p.pickPartitionKgo()
 	}
 	return s.partition
@@ -232,10 +233,10 @@ func (p *partitionPicker) bestPreferenceRank() int {
 	return best
 }
 
-// shouldSwitchEarly reports whether to leave the sticky partition before its byte limit. A custom
+// shouldLeaveStickyPartitionEarly reports whether to leave the sticky partition before its byte limit. A custom
 // partitioner switches to a better-ranked partition, kgo switches to one with a leader, and Java's
 // default never switches.
-func (p *partitionPicker) shouldSwitchEarly(partition int32) bool {
+func (p *partitionPicker) shouldLeaveStickyPartitionEarly(partition int32) bool {
 	if p.client == scenario.Java && p.partitioner == scenario.DefaultPartitioner {
 		return false
 	}

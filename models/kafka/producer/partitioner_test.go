@@ -60,11 +60,11 @@ func TestJavaPartitionerPrefersShorterQueues(t *testing.T) {
 	p := newProducerWithQueues(t, scenario.Java, []int32{0, 3, 1})
 	checkPickFrequencies(t, func() int32 { return p.newPartitionPicker(0).pickPartitionJava() }, []float64{4. / 8, 1. / 8, 3. / 8})
 
-	p.acc.setLeader(0, kafka.NoBroker) // the remaining queue lengths 3 and 1 give weights 1 and 3
+	p.acc.setLeader(0, kafka.NoBroker) // Make partition 0 leaderless. The other two, with queue lengths 3 and 1, then get weights 1 and 3.
 	checkPickFrequencies(t, func() int32 { return p.newPartitionPicker(0).pickPartitionJava() }, []float64{0, 1. / 4, 3. / 4})
 
 	p = newProducerWithQueues(t, scenario.Java, []int32{0, 3, 1})
-	p.acc.usedPartitionCount = 2 // one partition has had no batch yet
+	p.acc.usedPartitionCount = 2 // Pretend that one partition has had no batch yet, which makes the choice uniform.
 	checkPickFrequencies(t, func() int32 { return p.newPartitionPicker(0).pickPartitionJava() }, []float64{1. / 3, 1. / 3, 1. / 3})
 
 	p.config.AdaptivePartitioner, p.acc.usedPartitionCount = false, 3

@@ -25,7 +25,7 @@ type Options struct {
 	Partitioner           scenario.Partitioner
 	Config                scenario.ProducerConfig
 	PartitionCount        int   // the topic's partition count, including partitions added later; at least 1
-	InitialPartitionCount int   // partitions that exist when the client starts; 0 means all
+	InitialPartitionCount int   // number of partitions that exist when the client starts; 0 means PartitionCount
 	BrokerCount           int   // number of brokers, with ids 1..BrokerCount
 	ProducerID            int64 // producer id, for idempotence
 	// InitialMetadataAge is how old the first metadata response is assumed to be. It brings the
@@ -67,7 +67,7 @@ type Options struct {
 // TransactionManager}.java, NetworkClient.java, Metadata.java; franz-go pkg/kgo/{sink, producer,
 // metadata, partitioner}.go.
 type Producer struct {
-	config      *scenario.ProducerConfig // immutable; shared with the producer's components
+	config      *scenario.ProducerConfig // producer settings, shared read-only with the producer's components
 	client      scenario.Client
 	partitioner scenario.Partitioner
 	rng         rng.Stream
@@ -75,11 +75,11 @@ type Producer struct {
 
 	acc                 accumulator
 	connections         connections
-	sequences           sequenceTracker
+	sequenceTracker     sequenceTracker
 	metadata            producerMetadata
 	knownPartitionCount int         // number of partitions in the latest metadata
 	waitingRecords      recordQueue // records waiting for buffer memory or metadata
-	sticky              stickyPartition
+	stickyPartition     stickyPartition
 
 	wakeAt sim.Time // time of the scheduled wake-up
 }
@@ -95,9 +95,9 @@ func New(o Options) *Producer {
 	}
 	p := &Producer{
 		config: &o.Config, client: o.Client, partitioner: o.Partitioner, rng: o.RandomStream, knownPartitionCount: o.InitialPartitionCount,
-		acc:         newAccumulator(o.Client, &o.Config, o.PartitionCount, o.BrokerCount),
-		connections: connections{client: o.Client, config: &o.Config, brokers: make([]brokerConnection, o.BrokerCount+1)},
-		sequences:   sequenceTracker{enabled: o.Config.Idempotence && o.Client == scenario.Java},
+		acc:             newAccumulator(o.Client, &o.Config, o.PartitionCount, o.BrokerCount),
+		connections:     connections{client: o.Client, config: &o.Config, brokers: make([]brokerConnection, o.BrokerCount+1)},
+		sequenceTracker: sequenceTracker{enabled: o.Config.Idempotence && o.Client == scenario.Java},
 	}
 	if o.InitialPartitionCount == 0 {
 		p.knownPartitionCount = o.PartitionCount
@@ -112,10 +112,10 @@ func (p *Producer) reset(id int64) {
 	p.crashed = false
 	p.acc.reset()
 	p.connections.reset()
-	p.sequences = sequenceTracker{enabled: p.sequences.enabled, producerID: id}
+	p.sequenceTracker = sequenceTracker{enabled: p.sequenceTracker.enabled, producerID: id}
 	p.waitingRecords.clear()
 	p.metadata = producerMetadata{}
-	p.sticky = stickyPartition{partition: AnyPartition}
+	p.stickyPartition = stickyPartition{partition: AnyPartition}
 	p.wakeAt = sim.Never
 }
 
@@ -150,7 +150,7 @@ func (p *Producer) Crash(now sim.Time, out []Effect) []Effect {
 		out = append(out, Effect{Kind: RecordDropped, RecordID: p.waitingRecords.front().record.ID, Outcome: OutcomeCrashed})
 		p.waitingRecords.pop()
 	}
-	p.reset(p.sequences.producerID)
+	p.reset(p.sequenceTracker.producerID)
 	p.crashed = true
 	return out
 }
@@ -167,11 +167,11 @@ func (p *Producer) Restart(now sim.Time, id int64, out []Effect) []Effect {
 // buffer, sends requests, refreshes metadata and schedules the next wake-up.
 func (p *Producer) runDueActions(now sim.Time, out []Effect) []Effect {
 	for {
-		p.acc.memoryFreed = false
-		p.sequences.resolveAndBumpEpoch(&p.acc, now)
+		p.acc.wasMemoryFreed = false
+		p.sequenceTracker.resolveAndBumpEpoch(&p.acc, now)
 		out = p.admitWaitingRecords(now, out)
 		out = p.sendReadyBatches(now, out)
-		if !p.acc.memoryFreed || p.waitingRecords.length == 0 {
+		if !p.acc.wasMemoryFreed || p.waitingRecords.length == 0 {
 			break
 		}
 	}
@@ -179,7 +179,7 @@ func (p *Producer) runDueActions(now sim.Time, out []Effect) []Effect {
 	return p.scheduleWake(p.nextDeadline(now), out)
 }
 
-// OnWake handles the wake-up requested by a WakeAt effect.
+// OnWake handles the wake-up requested by a ScheduleWakeUp effect.
 func (p *Producer) OnWake(now sim.Time, out []Effect) []Effect {
 	if p.crashed {
 		return out
@@ -210,7 +210,7 @@ func (p *Producer) Flush(now sim.Time, out []Effect) []Effect {
 		return out
 	}
 	p.acc.recycleBatches()
-	p.acc.stopLingeringAfter(now, 0)
+	p.acc.stopLingeringForOlderBatches(now, 0)
 	return p.runDueActions(now, out)
 }
 
@@ -251,8 +251,9 @@ func (p *Producer) nextDeadline(now sim.Time) sim.Time {
 	return min(at, p.metadata.nextUpdateAt(now, p.config.MetadataMaxAge))
 }
 
-// jitteredBackoff returns the producer's next backoff. Java redraws the jitter on every check,
-// whereas the model draws it once.
+// jitteredBackoff returns an exponential backoff with random jitter for the given number of
+// attempts. The Java client draws new jitter each time it checks a backoff, whereas the model draws
+// it once.
 func (p *Producer) jitteredBackoff(base, maxBackoff time.Duration, attempts int32) time.Duration {
 	return ExponentialBackoff(&p.rng, p.client, base, maxBackoff, attempts)
 }

@@ -13,12 +13,12 @@ const noRequest int32 = -1
 
 // A producerRequest is one produce request in flight.
 type producerRequest struct {
-	id                    ProduceRequestID // the low 32 bits are the request's index in connections.requests
+	id                    ProduceRequestID // unique request id; its low 32 bits are the request's index in connections.requests
 	inFlight              bool
 	broker                kafka.BrokerID
 	firstBatch            BatchID
 	batchCount            int32
-	createdWhileThrottled bool // kgo: the request was created during a quota throttle
+	createdWhileThrottled bool // true if franz-go created the request while the broker was throttling the client
 	sentAt                sim.Time
 	deadline              sim.Time // when the request times out and its connection is closed
 	prev, next            int32    // links in the broker's request list, in send order
@@ -82,8 +82,9 @@ func (c *connections) removeInFlightRequest(now sim.Time, index int32) BatchID {
 	} else {
 		c.requests[r.next].prev = r.prev
 		if r.prev == noRequest && c.client == scenario.FranzGo {
-			// kgo starts the read timeout of a response when the previous response has arrived. A
-			// request written before a throttle began gets no extra time.
+			// Restart the next request's timeout, because franz-go starts a response's read timeout
+			// when the previous response arrives. If the request was created during a quota
+			// throttle, the timeout starts when the throttle ends.
 			next, timeoutStart := &c.requests[r.next], now
 			if next.createdWhileThrottled {
 				timeoutStart = max(now, b.throttledUntil)

@@ -62,7 +62,7 @@ type producerScript struct {
 	partitionMetadata []PartitionMetadata
 	nextRecordID      int32
 	recordSizes       []unit.Bytes // size of each record, needed to split a batch that is too large
-	nextInBatch       []int32      // for each record, the next record in its batch
+	nextRecordInBatch []int32      // for each record, the next record in its batch
 	output            strings.Builder
 	suppressOutput    bool
 }
@@ -149,7 +149,7 @@ func applySetting(t *testing.T, c *scenario.ProducerConfig, key, value string) {
 	case "max_request":
 		c.MaxRequestSize = unit.Bytes(kafkatest.ParseInt(t, value))
 	case "compression":
-		c.CompressionRatio = float64(kafkatest.ParseInt(t, value)) / 100 // percentage of the uncompressed size
+		c.CompressionRatio = float64(kafkatest.ParseInt(t, value)) / 100 // The script gives the compressed size as a percentage of the uncompressed size.
 	case "min_age":
 		c.MetadataMinAge = kafkatest.ParseDuration(t, value)
 	case "max_age":
@@ -191,7 +191,7 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) {
 	case "crash":
 		s.printEffects(s.producer.Crash(s.now, nil))
 	case "restart":
-		s.printEffects(s.producer.Restart(s.now, s.producer.sequences.producerID+1, nil))
+		s.printEffects(s.producer.Restart(s.now, s.producer.sequenceTracker.producerID+1, nil))
 	case "buffer":
 		records, memory := s.producer.BufferUsage()
 		fmt.Fprintf(&s.output, "%d records in batches, %d bytes taken, %d waiting\n", records, memory, s.producer.WaitingRecordCount())
@@ -222,9 +222,9 @@ func (s *producerScript) sendRecords(t *testing.T, d *datadriven.TestData) {
 	var runs []recordRange
 	for range n {
 		placed, batch, previous, effects := s.producer.SendRecord(s.now, Record{ID: s.nextRecordID, Partition: int32(part), Size: unit.Bytes(size)}, nil)
-		s.recordSizes, s.nextInBatch = append(s.recordSizes, unit.Bytes(size)), append(s.nextInBatch, NoRecord)
+		s.recordSizes, s.nextRecordInBatch = append(s.recordSizes, unit.Bytes(size)), append(s.nextRecordInBatch, NoRecord)
 		if previous != NoRecord {
-			s.nextInBatch[previous] = s.nextRecordID
+			s.nextRecordInBatch[previous] = s.nextRecordID
 		}
 		status := "refused"
 		switch placed {
@@ -252,7 +252,8 @@ func (s *producerScript) sendRecords(t *testing.T, d *datadriven.TestData) {
 	}
 }
 
-// withoutWakeUps returns effects without the WakeAt effects, which the script handles silently.
+// withoutWakeUps returns effects without the ScheduleWakeUp effects, which the script does not
+// print.
 func withoutWakeUps(effects []Effect) []Effect {
 	var out []Effect
 	for _, e := range effects {
@@ -300,7 +301,7 @@ func (s *producerScript) respond(t *testing.T, d *datadriven.TestData) {
 		results[i] = BatchResult{Error: code, Offset: -1, CurrentLeader: kafka.NoBroker}
 		if code == ProduceMessageTooLarge {
 			b := s.producer.Batch(s.batchInRequest(id, i))
-			for r := b.FirstRecordID; len(results[i].RecordsToSplit) < int(b.RecordCount); r = s.nextInBatch[r] {
+			for r := b.FirstRecordID; len(results[i].RecordsToSplit) < int(b.RecordCount); r = s.nextRecordInBatch[r] {
 				results[i].RecordsToSplit = append(results[i].RecordsToSplit, Record{ID: r, Size: s.recordSizes[r]})
 			}
 		}
@@ -383,7 +384,7 @@ func (s *producerScript) printEffects(effects []Effect) {
 		case ScheduleWakeUp:
 			s.wakeAt = e.WakeAt
 		case SendProduce:
-			s.logf("request %d to broker %d:%s", int64(e.Request)>>32, e.Broker, s.formatBatches(e.Batch))
+			s.logf("request %d to broker %d:%s", int64(e.RequestID)>>32, e.Broker, s.formatBatches(e.Batch))
 		case RequestMetadata:
 			if e.Broker == kafka.NoBroker {
 				s.logf("asks for metadata")

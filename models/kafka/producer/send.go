@@ -44,9 +44,9 @@ func (p *Producer) sendToBroker(now sim.Time, id kafka.BrokerID, out []Effect) [
 		b.lastDrainedAt = now
 		var drained drainedBatches
 		if p.client == scenario.FranzGo {
-			drained, out = p.drainKgo(now, id, out)
+			drained, out = p.drainBatchesKgo(now, id, out)
 		} else {
-			drained = p.drainJava(now, id)
+			drained = p.drainBatchesJava(now, id)
 		}
 		if drained.count == 0 {
 			return out
@@ -57,10 +57,11 @@ func (p *Producer) sendToBroker(now sim.Time, id kafka.BrokerID, out []Effect) [
 	return out
 }
 
-// drainJava builds a request as the Java client does (RecordAccumulator.drainBatchesForOneNode). A
-// partition that must wait for the response to an earlier batch stops the drain, and the next drain
-// starts there, so it blocks the broker's other partitions.
-func (p *Producer) drainJava(now sim.Time, id kafka.BrokerID) drainedBatches {
+// drainBatchesJava collects the batches for one produce request to a broker, as the Java client
+// does (RecordAccumulator.drainBatchesForOneNode). It stops at a partition that must wait for the
+// response to an earlier batch. The next call starts at that partition again, so the partition
+// blocks the broker's other partitions.
+func (p *Producer) drainBatchesJava(now sim.Time, id kafka.BrokerID) drainedBatches {
 	b := &p.connections.brokers[id]
 	d := drainedBatches{first: NoBatch, last: NoBatch}
 	start := p.acc.firstPartitionToDrain(id, b.nextDrainPartition)
@@ -70,13 +71,13 @@ func (p *Producer) drainJava(now sim.Time, id kafka.BrokerID) drainedBatches {
 		if q.muted || p.acc.batches[head].retryAt > now {
 			continue
 		}
-		if d.count > 0 && d.bytes+p.acc.batches[head].Bytes > p.config.MaxRequestSize || p.sequences.shouldStopDrain(&p.acc, q, head) {
+		if d.count > 0 && d.bytes+p.acc.batches[head].Bytes > p.config.MaxRequestSize || p.sequenceTracker.shouldStopDrain(&p.acc, q, head) {
 			b.nextDrainPartition = partition
 			return d
 		}
 		p.acc.maybeUpdateLeaderEpoch(q, &p.acc.batches[head])
 		p.acc.drainBatch(&d, head)
-		p.sequences.assignSequence(&p.acc, q, head)
+		p.sequenceTracker.assignSequence(&p.acc, q, head)
 		q.muted = p.config.MaxInFlight == 1 && p.config.Acks != scenario.AcksNone
 		p.acc.updateReadiness(now, partition)
 	}
@@ -87,7 +88,7 @@ func (p *Producer) drainJava(now sim.Time, id kafka.BrokerID) drainedBatches {
 // sendRequest emits a produce request for the drained batches and marks them as in flight.
 func (p *Producer) sendRequest(now sim.Time, id kafka.BrokerID, d drainedBatches, out []Effect) []Effect {
 	out = append(out, Effect{
-		Kind: SendProduce, Broker: id, Request: p.connections.addInFlightRequest(now, id, &d), Batch: d.first, BatchCount: d.count,
+		Kind: SendProduce, Broker: id, RequestID: p.connections.addInFlightRequest(now, id, &d), Batch: d.first, BatchCount: d.count,
 		RequestBytes: d.bytes, Timeout: p.config.RequestTimeout,
 	})
 	if p.config.Acks == scenario.AcksNone {

@@ -13,8 +13,8 @@ type sequenceTracker struct {
 	enabled                  bool // true for an idempotent Java producer
 	producerID               int64
 	epoch                    int16
-	needsEpochBump           bool // Java: bump the epoch before the next send
-	unresolvedPartitionCount int  // number of partitions with an unresolved sequence
+	needsEpochBump           bool // true if the Java producer must bump its epoch before the next send
+	unresolvedPartitionCount int  // number of partitions where it is unknown whether the broker appended an expired batch
 }
 
 // shouldStopDrain reports whether the partition's first batch must wait for earlier batches
@@ -106,10 +106,10 @@ func (s *sequenceTracker) canRetryIdempotent(q *producerPartition, b *Batch, cod
 		return code.IsRetriable()
 	}
 	if q.unresolvedSequence < 0 && (b.flags&batchSequenceReset != 0 || !q.isNextSequence(b.BaseSequence)) {
-		return true // an earlier batch is still awaiting its response
+		return true // Retry without an epoch bump, because an earlier batch is still awaiting its response.
 	}
 	if q.unresolvedSequence < 0 || b.BaseSequence == q.unresolvedSequence {
-		s.requestEpochBump(q) // the broker is missing an earlier sequence number
+		s.requestEpochBump(q) // Start a new producer epoch, because the broker is missing an earlier sequence number.
 	}
 	return true
 }
@@ -125,7 +125,7 @@ func (s *sequenceTracker) resolveAndBumpEpoch(a *accumulator, now sim.Time) {
 				continue
 			}
 			if !q.isNextSequence(q.nextSequence) {
-				s.requestEpochBump(q) // all batches that were in flight have expired
+				s.requestEpochBump(q) // Start a new producer epoch, because the last batches sent expired without being acknowledged.
 			}
 			q.unresolvedSequence = -1
 			s.unresolvedPartitionCount--

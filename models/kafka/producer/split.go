@@ -36,7 +36,7 @@ func (p *Producer) splitBatchJava(q *producerPartition, id BatchID, records []Re
 		}
 		p.acc.appendRecord(piece, r)
 	}
-	p.sequences.untrackBatch(&p.acc, q, id)
+	p.sequenceTracker.untrackBatch(&p.acc, q, id)
 	return p.acc.completeBatch(id, OutcomeSplit, ProduceMessageTooLarge, -1, out)
 }
 

@@ -17,9 +17,9 @@ import (
 
 // A Manager tracks client quota usage on all brokers of a cluster.
 type Manager struct {
-	windows                windowConfig
+	windowConfig           windowConfig
 	brokerCount            int
-	usageByEntityAndBroker [][]brokerUsage // indexed by quota entity, then by broker
+	usageByEntityAndBroker [][]brokerUsage // measured quota usage, indexed by quota entity (such as a user) and then by broker
 	indexByEntity          map[string]int  // maps a quota entity to its index in usageByEntityAndBroker
 }
 
@@ -28,7 +28,7 @@ type brokerUsage struct{ produceRate, fetchRate, requestTimeRate sampledRate }
 
 // NewManager returns a Manager with no recorded usage.
 func NewManager(c *scenario.Cluster) *Manager {
-	return &Manager{windows: windowConfig{c.Config.QuotaWindows, c.Config.QuotaWindow}, brokerCount: len(c.Brokers), indexByEntity: map[string]int{}}
+	return &Manager{windowConfig: windowConfig{c.Config.QuotaWindows, c.Config.QuotaWindow}, brokerCount: len(c.Brokers), indexByEntity: map[string]int{}}
 }
 
 // ResetBroker clears the usage measured by a broker whose process has restarted. Brokers are
@@ -43,9 +43,9 @@ func (m *Manager) ResetBroker(broker int) {
 // group.
 type Client struct {
 	limits         *scenario.Quota
-	windows        windowConfig
+	windowConfig   windowConfig
 	usageByBroker  []brokerUsage
-	throttledUntil sim.Time      // latest end of a throttle by any broker
+	throttledUntil sim.Time      // latest time until which any broker has throttled the client
 	totalThrottled time.Duration // total throttled time up to throttledUntil
 }
 
@@ -57,7 +57,7 @@ func (m *Manager) NewClient(q *scenario.Quota) *Client {
 		at, m.usageByEntityAndBroker = len(m.usageByEntityAndBroker), append(m.usageByEntityAndBroker, make([]brokerUsage, m.brokerCount))
 		m.indexByEntity[q.Of] = at
 	}
-	return &Client{limits: q, windows: m.windows, usageByBroker: m.usageByEntityAndBroker[at]}
+	return &Client{limits: q, windowConfig: m.windowConfig, usageByBroker: m.usageByEntityAndBroker[at]}
 }
 
 // QuotaEntity returns the name of the quota entity to which the client belongs.
@@ -83,9 +83,9 @@ func (c *Client) RecordFetch(now sim.Time, broker int, bytes int64, threadTime f
 	throttle := max(c.recordRequestTime(now, a, threadTime(0)), c.recordAndThrottle(now, &a.fetchRate, float64(bytes), float64(c.limits.Fetch)))
 	switch {
 	case throttle > 0 && c.limits.Fetch > 0:
-		a.fetchRate.addValue(now, c.windows, -float64(bytes))
-	case throttle == 0 && c.limits.Request > 0: // network thread time counts only if the bytes are actually sent
-		a.requestTimeRate.addValue(now, c.windows, 100*(threadTime(bytes)-threadTime(0)).Seconds())
+		a.fetchRate.addValue(now, c.windowConfig, -float64(bytes))
+	case throttle == 0 && c.limits.Request > 0: // Charge the thread time for sending the bytes only if the response is not throttled and so carries them.
+		a.requestTimeRate.addValue(now, c.windowConfig, 100*(threadTime(bytes)-threadTime(0)).Seconds())
 	}
 	return c.applyThrottle(now, throttle)
 }
@@ -96,21 +96,21 @@ func (c *Client) MaxFetchResponseBytes() int64 {
 	if c == nil || c.limits.Fetch == 0 {
 		return math.MaxInt64
 	}
-	return int64(min(float64(c.limits.Fetch)*float64(c.windows.windowCount-1)*c.windows.windowLength.Seconds(), math.MaxInt32))
+	return int64(min(float64(c.limits.Fetch)*float64(c.windowConfig.windowCount-1)*c.windowConfig.windowLength.Seconds(), math.MaxInt32))
 }
 
 // recordRequestTime records broker thread time against the request quota and returns the throttle
 // time, which is at most one window.
 func (c *Client) recordRequestTime(now sim.Time, a *brokerUsage, threadTime time.Duration) time.Duration {
-	return min(c.recordAndThrottle(now, &a.requestTimeRate, 100*threadTime.Seconds(), c.limits.Request), c.windows.windowLength)
+	return min(c.recordAndThrottle(now, &a.requestTimeRate, 100*threadTime.Seconds(), c.limits.Request), c.windowConfig.windowLength)
 }
 
 func (c *Client) recordAndThrottle(now sim.Time, r *sampledRate, amount, bound float64) time.Duration {
 	if bound == 0 {
 		return 0
 	}
-	r.addValue(now, c.windows, amount)
-	return r.throttleTime(now, c.windows, bound)
+	r.addValue(now, c.windowConfig, amount)
+	return r.throttleTime(now, c.windowConfig, bound)
 }
 
 func (c *Client) applyThrottle(now sim.Time, throttle time.Duration) time.Duration {

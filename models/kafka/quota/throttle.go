@@ -22,9 +22,10 @@ func (t *ReplicationThrottle) RecordBytes(now sim.Time, bytes int64) {
 	t.byteRate.addValue(now, replicationWindows(), float64(bytes))
 }
 
-// IsExceeded reports whether the measured rate is above bound (isQuotaExceeded). Unlike a client's
-// rate, it is measured over the time since the oldest sample, and at least one window (SimpleRate),
-// so idle time before a reassignment does not allow a burst.
+// IsExceeded reports whether the measured replication rate is above bound (isQuotaExceeded). The
+// rate is measured over the time since the oldest sample, but over at least one window
+// (SimpleRate). Unlike with a client quota, idle time before a reassignment therefore does not
+// allow a burst.
 func (t *ReplicationThrottle) IsExceeded(now sim.Time, bound unit.ByteRate) bool {
 	w := replicationWindows()
 	sum, elapsed := t.byteRate.sumAndElapsed(now, w)

@@ -39,9 +39,9 @@ const (
 // Source: storage/.../ProducerStateEntry.java, ProducerAppendInfo.java,
 // UnifiedLog.analyzeAndValidateProducerState.
 type ProducerState struct {
-	batchCount uint8                             // entries used in batches; 0 for an unknown producer
+	batchCount uint8                             // number of entries used in batches; 0 for an unknown producer
 	epoch      int16                             // producer epoch of the retained batches
-	batches    [retainedBatchCount]appendedBatch // oldest first
+	batches    [retainedBatchCount]appendedBatch // the producer's most recently appended batches, oldest first
 }
 
 // appendedBatch holds the sequences and offset of one retained batch.
@@ -67,7 +67,7 @@ func (s *ProducerState) CheckSequence(epoch int16, firstSequence, lastSequence i
 			}
 		}
 	}
-	expected := int32(0) // a new epoch starts at sequence 0
+	expected := int32(0) // Expect sequence 0 unless the batch continues the current producer epoch.
 	if epoch == s.epoch {
 		expected = IncrementSequence(s.batches[s.batchCount-1].lastSequence, 1)
 	}
@@ -106,7 +106,7 @@ func (s *ProducerState) Epoch() int16 {
 // ProducerStates holds the state of every producer that has written to a partition, keyed by
 // producer id (storage/.../ProducerStateManager.java). The zero value is empty and ready to use.
 type ProducerStates struct {
-	producers []producerEntry // sorted by producer id
+	producers []producerEntry // state of each producer, sorted by producer id
 }
 
 // producerEntry is the state of a producer that has written to a partition.

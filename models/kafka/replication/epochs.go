@@ -138,7 +138,7 @@ func (c *EpochCache) CheckFetch(lastEpoch kafka.LeaderEpoch, from, start, end ka
 func (c *EpochCache) TruncationOffset(d DivergingEpoch, logEnd kafka.Offset) kafka.Offset {
 	epoch, end := c.EndOffset(d.Epoch, logEnd)
 	switch epoch {
-	case NoEpoch: // the follower has no end offset for this epoch
+	case NoEpoch: // The follower has no end offset for this epoch, so truncate to the leader's end offset for it.
 		return min(d.EndOffset, logEnd)
 	case d.Epoch:
 		return min(end, d.EndOffset, logEnd)

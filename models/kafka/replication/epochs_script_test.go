@@ -120,19 +120,19 @@ func (s *epochScript) run(t *testing.T, d *datadriven.TestData) string {
 		}
 		return s.cache.format()
 	case "truncate-end":
-		s.cache.TruncateFromEnd(kafka.Offset(kafkatest.NumberArg(t, d, "at", 0)))
+		s.cache.TruncateFromEnd(kafka.Offset(kafkatest.IntArg(t, d, "at", 0)))
 		return s.cache.format()
 	case "truncate-start":
-		s.cache.TruncateFromStart(kafka.Offset(kafkatest.NumberArg(t, d, "at", 0)))
+		s.cache.TruncateFromStart(kafka.Offset(kafkatest.IntArg(t, d, "at", 0)))
 		return s.cache.format()
 	case "latest":
 		return fmt.Sprintf("%d\n", s.cache.Latest())
 	case "end-offset":
-		epoch, end := s.cache.EndOffset(kafka.LeaderEpoch(kafkatest.NumberArg(t, d, "epoch", 0)), kafka.Offset(kafkatest.NumberArg(t, d, "log-end", 0)))
+		epoch, end := s.cache.EndOffset(kafka.LeaderEpoch(kafkatest.IntArg(t, d, "epoch", 0)), kafka.Offset(kafkatest.IntArg(t, d, "log-end", 0)))
 		return fmt.Sprintf("epoch %d ends at %d\n", epoch, end)
 	case "check":
-		verdict, divergence := s.cache.CheckFetch(kafka.LeaderEpoch(kafkatest.NumberArg(t, d, "epoch", -1)), kafka.Offset(kafkatest.NumberArg(t, d, "from", 0)),
-			kafka.Offset(kafkatest.NumberArg(t, d, "start", 0)), kafka.Offset(kafkatest.NumberArg(t, d, "log-end", 0)))
+		verdict, divergence := s.cache.CheckFetch(kafka.LeaderEpoch(kafkatest.IntArg(t, d, "epoch", -1)), kafka.Offset(kafkatest.IntArg(t, d, "from", 0)),
+			kafka.Offset(kafkatest.IntArg(t, d, "start", 0)), kafka.Offset(kafkatest.IntArg(t, d, "log-end", 0)))
 		return formatFetchCheckResult(verdict, divergence) + "\n"
 	default:
 		return s.runLogCommand(t, d)
@@ -150,7 +150,7 @@ func (s *epochScript) runLogCommand(t *testing.T, d *datadriven.TestData) string
 	switch d.Cmd {
 	case "log":
 		d.ScanArgs(t, "name", &name)
-		log = &testLog{start: kafka.Offset(kafkatest.NumberArg(t, d, "start", 0))}
+		log = &testLog{start: kafka.Offset(kafkatest.IntArg(t, d, "start", 0))}
 		s.logs[name] = log
 		for word := range strings.FieldsSeq(d.Input) {
 			epoch, count, _ := strings.Cut(word, "*")
@@ -164,15 +164,15 @@ func (s *epochScript) runLogCommand(t *testing.T, d *datadriven.TestData) string
 			}
 		}
 	case "lead":
-		log.becomeLeader(kafka.LeaderEpoch(kafkatest.NumberArg(t, d, "epoch", 0)))
+		log.becomeLeader(kafka.LeaderEpoch(kafkatest.IntArg(t, d, "epoch", 0)))
 	case "append":
-		for range kafkatest.NumberArg(t, d, "count", 1) {
+		for range kafkatest.IntArg(t, d, "count", 1) {
 			log.append(log.epoch)
 		}
 	case "cut":
-		log.truncate(kafka.Offset(kafkatest.NumberArg(t, d, "to", 0)))
+		log.truncate(kafka.Offset(kafkatest.IntArg(t, d, "to", 0)))
 	case "retain":
-		log.deleteBefore(kafka.Offset(kafkatest.NumberArg(t, d, "from", 0)))
+		log.deleteBefore(kafka.Offset(kafkatest.IntArg(t, d, "from", 0)))
 	case "fetch":
 		return s.fetch(t, d)
 	default:
@@ -189,7 +189,7 @@ func (s *epochScript) fetch(t *testing.T, d *datadriven.TestData) string {
 	d.ScanArgs(t, "follower", &followerName)
 	leader, follower := s.logs[leaderName], s.logs[followerName]
 	var text strings.Builder
-	for range kafkatest.NumberArg(t, d, "rounds", 10) {
+	for range kafkatest.IntArg(t, d, "rounds", 10) {
 		latest := follower.cache.Latest()
 		verdict, divergence, from := follower.fetchOnce(leader, 100)
 		fmt.Fprintf(&text, "from %d, last epoch %d: %s\n", from, latest, formatFetchCheckResult(verdict, divergence))

@@ -20,7 +20,7 @@ const UnknownBrokerEpoch kafka.BrokerEpoch = -2
 
 // A Follower is the leader's state for one follower replica (server/.../replica/ReplicaState.java).
 type Follower struct {
-	LogEnd kafka.Offset // UnknownOffset until the follower has fetched in this leader epoch
+	LogEnd kafka.Offset // the follower's log end offset; UnknownOffset until it has fetched in this leader epoch
 	// LastCaughtUpTime is the last time at which the follower had the leader's entire log.
 	LastCaughtUpTime sim.Time
 	// LastFetchTime is the time of the previous fetch, and LeaderEndAtLastFetch is the leader's log
@@ -104,11 +104,11 @@ func (s ISRState) Maximal() kafka.ReplicaSet {
 type Leader struct {
 	OwnReplicaIndex  kafka.ReplicaIndex
 	Epoch            kafka.LeaderEpoch
-	EpochStartOffset kafka.Offset // the log end when the epoch began
-	HW               kafka.Offset // high watermark
-	MinISR           int          // effective: min(min.insync.replicas, replication factor)
+	EpochStartOffset kafka.Offset // the leader's log end offset when this leader epoch began
+	HW               kafka.Offset // high watermark: the offset below which records are committed and visible to consumers
+	MinISR           int          // effective min ISR: the smaller of min.insync.replicas and the replication factor
 	ISR              ISRState
-	Followers        []Follower // indexed by replica; the leader's own entry is unused
+	Followers        []Follower // state of each follower, indexed by replica; the leader's own entry is unused
 }
 
 // StartEpoch starts a leader epoch (Partition.makeLeader). The replica keeps its high watermark, a
@@ -184,7 +184,7 @@ func (l *Leader) CanAddToISR(i kafka.ReplicaIndex) bool {
 	return !l.ISR.HasPendingChange && !l.ISR.Committed.Has(i) && f.LogEnd >= l.HW && f.LogEnd >= l.EpochStartOffset
 }
 
-// A ISRProposal identifies one AlterPartition request, so that its response can be matched to it.
+// An ISRProposal identifies one AlterPartition request, so that its response can be matched to it.
 type ISRProposal struct {
 	ISR            kafka.ReplicaSet
 	PartitionEpoch kafka.PartitionEpoch

@@ -188,7 +188,7 @@ type testCluster struct {
 	isr                   kafka.ReplicaSet
 	leaderEpoch           kafka.LeaderEpoch
 	partitionEpoch        kafka.PartitionEpoch
-	committedRecordEpochs []kafka.LeaderEpoch // every record that was ever below a high watermark
+	committedRecordEpochs []kafka.LeaderEpoch // leader epoch of every record that was ever below a high watermark, in log order
 }
 
 // With clean elections from the ISR and no lost logs, every record that was ever below a high

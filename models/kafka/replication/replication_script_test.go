@@ -62,14 +62,14 @@ func (s *leaderScript) run(t *testing.T, d *datadriven.TestData) string {
 	case "lead":
 		s.becomeLeader(t, d)
 	case "append":
-		s.logEnd += kafka.Offset(kafkatest.NumberArg(t, d, "count", 1))
+		s.logEnd += kafka.Offset(kafkatest.IntArg(t, d, "count", 1))
 		s.updateHighWatermark()
 	case "fetch":
 		s.fetch(t, d)
 	case "eligible":
 		s.activeReplicas = replicasArg(t, d, "broker")
 	case "min":
-		s.leader.MinISR = kafkatest.NumberArg(t, d, "value", 1)
+		s.leader.MinISR = kafkatest.IntArg(t, d, "value", 1)
 		s.updateHighWatermark()
 	case "check":
 		if out := s.leader.OutOfSyncReplicas(s.now, s.logEnd, lagTimeMax); out != 0 {
@@ -87,7 +87,7 @@ func (s *leaderScript) run(t *testing.T, d *datadriven.TestData) string {
 func (s *leaderScript) runControllerCommand(t *testing.T, d *datadriven.TestData) {
 	t.Helper()
 	isr := replicasArg(t, d, "isr")
-	epoch := kafka.PartitionEpoch(kafkatest.NumberArg(t, d, "partition-epoch", int(s.leader.ISR.PartitionEpoch)))
+	epoch := kafka.PartitionEpoch(kafkatest.IntArg(t, d, "partition-epoch", int(s.leader.ISR.PartitionEpoch)))
 	applied := true
 	switch d.Cmd {
 	case "propose":
@@ -110,16 +110,16 @@ func (s *leaderScript) runControllerCommand(t *testing.T, d *datadriven.TestData
 
 func (s *leaderScript) becomeLeader(t *testing.T, d *datadriven.TestData) {
 	t.Helper()
-	n := kafkatest.NumberArg(t, d, "replicas", len(s.leader.Followers))
+	n := kafkatest.IntArg(t, d, "replicas", len(s.leader.Followers))
 	if n != len(s.leader.Followers) {
 		*s = leaderScript{now: s.now, leader: Leader{Followers: make([]Follower, n)}, activeReplicas: kafka.AllReplicas(n)}
 	}
-	s.leader.MinISR = kafkatest.NumberArg(t, d, "min", max(1, s.leader.MinISR))
-	s.leader.HW = kafka.Offset(kafkatest.NumberArg(t, d, "hw", int(s.leader.HW)))
-	s.logEnd = kafka.Offset(kafkatest.NumberArg(t, d, "end", int(s.logEnd)))
+	s.leader.MinISR = kafkatest.IntArg(t, d, "min", max(1, s.leader.MinISR))
+	s.leader.HW = kafka.Offset(kafkatest.IntArg(t, d, "hw", int(s.leader.HW)))
+	s.logEnd = kafka.Offset(kafkatest.IntArg(t, d, "end", int(s.logEnd)))
 	s.leader.StartEpoch(s.now, 0, kafka.PartitionState{
-		ISR: replicasArg(t, d, "isr"), LeaderEpoch: kafka.LeaderEpoch(kafkatest.NumberArg(t, d, "epoch", int(s.leader.Epoch)+1)),
-		PartitionEpoch: kafka.PartitionEpoch(kafkatest.NumberArg(t, d, "partition-epoch", int(s.leader.ISR.PartitionEpoch)+1)),
+		ISR: replicasArg(t, d, "isr"), LeaderEpoch: kafka.LeaderEpoch(kafkatest.IntArg(t, d, "epoch", int(s.leader.Epoch)+1)),
+		PartitionEpoch: kafka.PartitionEpoch(kafkatest.IntArg(t, d, "partition-epoch", int(s.leader.ISR.PartitionEpoch)+1)),
 	}, s.logEnd, !d.HasArg("again"))
 	s.updateHighWatermark()
 }
@@ -128,9 +128,9 @@ func (s *leaderScript) becomeLeader(t *testing.T, d *datadriven.TestData) {
 // (Partition.updateFollowerFetchState).
 func (s *leaderScript) fetch(t *testing.T, d *datadriven.TestData) {
 	t.Helper()
-	i := kafka.ReplicaIndex(kafkatest.NumberArg(t, d, "from", 0) - 1)
+	i := kafka.ReplicaIndex(kafkatest.IntArg(t, d, "from", 0) - 1)
 	f := &s.leader.Followers[i]
-	f.OnFetch(s.now, kafka.Offset(kafkatest.NumberArg(t, d, "offset", 0)), s.logEnd, kafka.BrokerEpoch(kafkatest.NumberArg(t, d, "broker-epoch", int(registeredBrokerEpoch))))
+	f.OnFetch(s.now, kafka.Offset(kafkatest.IntArg(t, d, "offset", 0)), s.logEnd, kafka.BrokerEpoch(kafkatest.IntArg(t, d, "broker-epoch", int(registeredBrokerEpoch))))
 	if s.leader.CanAddToISR(i) && s.eligibleReplicas().Has(i) {
 		s.propose(s.leader.ISR.Committed.With(i))
 	}

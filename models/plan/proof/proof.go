@@ -17,7 +17,7 @@ type PlanVerification struct {
 	Plan               plan.Plan
 	Results            *result.Set
 	FailureReason      string // why the plan failed; empty if it passed
-	ScalingDoesNotHelp bool   // the plan failed, and adding brokers does not fix it
+	ScalingDoesNotHelp bool   // whether the plan failed for a reason that more brokers do not fix
 	// EarlierFailures describes the smaller clusters of the same instance type that failed.
 	EarlierFailures []string
 }
@@ -45,11 +45,11 @@ func FindPassingPlan(p plan.Plan, tries int, simulate func(*plan.Plan) (*result.
 		case current.FailureReason == "":
 			return current, nil
 		case o != nil && dependsOnlyOnSettings(o) && !set.HasOverloadedBrokers():
-			return current.markUnfixableByScaling("settings decide that (acks, min.insync.replicas), and not how many brokers there are"), nil
+			return current.markUnfixableByMoreBrokers("settings decide that (acks, min.insync.replicas), and not how many brokers there are"), nil
 		case last.Results != nil && !isCloserToObjective(last.Results, set):
-			return last.markUnfixableByScaling("more brokers do not help"), nil
+			return last.markUnfixableByMoreBrokers("more brokers do not help"), nil
 		case len(current.EarlierFailures) == tries && tries > 0 && !set.HasOverloadedBrokers():
-			return first.markUnfixableByScaling(fmt.Sprintf("%d do not hold either", p.Brokers)), nil
+			return first.markUnfixableByMoreBrokers(fmt.Sprintf("%d do not hold either", p.Brokers)), nil
 		case len(current.EarlierFailures) == tries:
 			return current, nil
 		}
@@ -60,14 +60,15 @@ func FindPassingPlan(p plan.Plan, tries int, simulate func(*plan.Plan) (*result.
 	}
 }
 
-// markUnfixableByScaling returns the verification marked as a failure that more brokers do not fix.
-func (pv PlanVerification) markUnfixableByScaling(reason string) PlanVerification {
+// markUnfixableByMoreBrokers returns the verification marked as a failure that more brokers do not fix.
+func (pv PlanVerification) markUnfixableByMoreBrokers(reason string) PlanVerification {
 	pv.FailureReason, pv.ScalingDoesNotHelp = pv.FailureReason+"; "+reason, true
 	return pv
 }
 
-// BestPassingPlanIndex returns the index of the first passing plan, unless another passing plan is clearly
-// cheaper.
+// BestPassingPlanIndex returns the index of the preferred plan among those that passed the
+// simulation. An earlier plan is preferred unless a later one is cheaper by more than
+// plan.MaxPriceRatioForFewerBrokers. It returns 0 if no plan passed.
 func BestPassingPlanIndex(all []PlanVerification) int {
 	best := 0
 	for i := range all {

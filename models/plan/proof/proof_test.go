@@ -16,10 +16,10 @@ func TestBrokersAreAddedOnlyIfTheyFixTheFailure(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		name, metric string
-		observed     func(brokers float64) float64 // the objective passes if the value is at most 1
+		observed     func(brokers float64) float64 // returns the metric's value for a broker count; the objective passes at 1 or less
 		warning      string
 		want         int
-		wantReason   string // empty if the plan must pass
+		wantReason   string // expected part of the failure reason; empty if the plan must pass
 	}{
 		{"mended", "lag.time", func(n float64) float64 { return 16 / (n * n) }, "", 4, ""},
 		{"settings", "records.lost.acked", func(n float64) float64 { return 16 / (n * n) }, "", 3, "settings decide that"},
@@ -40,7 +40,7 @@ func TestBrokersAreAddedOnlyIfTheyFixTheFailure(t *testing.T) {
 			return set, nil
 		}
 		larger := func(p *plan.Plan) plan.Plan { return plan.Plan{Brokers: p.Brokers + 1, Machine: p.Machine} }
-		found, err := proof.FindPassingPlan(plan.Plan{Brokers: 3, Machine: &plan.Machine{Name: "m7g.large"}}, 2, simulate, larger)
+		found, err := proof.FindPassingPlan(plan.Plan{Brokers: 3, Machine: &plan.InstanceType{Name: "m7g.large"}}, 2, simulate, larger)
 		if err != nil || found.Plan.Brokers != c.want || !strings.Contains(found.FailureReason, c.wantReason) || (found.FailureReason == "") != (c.wantReason == "") {
 			t.Errorf("%s: %d brokers are left (%v), want %d: %q", c.name, found.Plan.Brokers, err, c.want, found.FailureReason)
 		}

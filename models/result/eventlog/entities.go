@@ -15,32 +15,32 @@ type Entities struct {
 	BrokerCount     int32
 	ControllerCount int32 // number of dedicated controllers
 	Partitions      []Partition
-	Producers       []Producer // one entry per producer instance
+	Producers       []Producer // all producer instances; a scenario's producer with several instances has several entries
 	Members         []Member
 }
 
 // A Partition describes one partition of a topic.
 type Partition struct {
-	Name         string // topic name and partition number, such as events-0
-	Topic        int32  // index into Spec.Topics; a larger value denotes __consumer_offsets
-	Internal     bool
-	Replicas     []int32        // broker indices (from 0), in assignment order
-	InitialState PartitionState // state before the first event
+	Name            string // topic name and partition number, such as events-0
+	Topic           int32  // index of the topic in Spec.Topics; an index past the end denotes __consumer_offsets
+	IsInternalTopic bool
+	Replicas        []int32        // indices (from 0) of the brokers that host the replicas, in assignment order
+	InitialState    PartitionState // the partition's leader and ISR before the first logged event
 
-	RetrySourceTopic *scenario.Topic // for a partition of a retry topic, the topic whose settings it inherits; otherwise nil
+	RetrySourceTopic *scenario.Topic // the original topic whose settings a retry topic inherits; nil if this is not a retry topic
 }
 
 // A Producer is one instance of a producer.
 type Producer struct {
-	SpecIndex   int32 // index into Spec.Producers
-	Instance    int32 // instance number, from 0
-	IsForwarder bool  // whether the producer republishes the records that a consumer reads, as MirrorMaker does
+	ScenarioProducerIndex int32 // index into Spec.Producers
+	Instance              int32 // instance number, from 0
+	IsForwarder           bool  // whether the producer republishes the records that a consumer reads, as MirrorMaker does
 }
 
 // A Member is one member of a consumer group.
 type Member struct {
 	Group        int32 // index into Spec.Groups
-	IndexInGroup int32 // position within the group, from 0
+	IndexInGroup int32 // index of the member within its consumer group, from 0
 }
 
 // ProducerNode returns the node number of producer instance i.
@@ -52,7 +52,7 @@ func (e *Entities) MemberNode(i int32) int32 { return e.ProducerNode(int32(len(e
 // ProducerName returns the display name of producer instance i.
 func (l *Log) ProducerName(i int32) string {
 	p := &l.Producers[i]
-	spec := &l.Spec.Producers[p.SpecIndex]
+	spec := &l.Spec.Producers[p.ScenarioProducerIndex]
 	if spec.Instances == 1 {
 		return "producer " + spec.Name
 	}

@@ -19,50 +19,50 @@ type Log struct {
 	Spec       *scenario.Spec
 	RunIndex   int
 	EndTime    time.Duration // when the run ended
-	Incomplete bool          // the recorder reached its size limit, so some traffic events are missing
+	Incomplete bool          // whether some traffic events are missing because the event log reached its size limit
 
 	Entities
 
-	Records                 []Record // indexed by record ID, which is in order of creation
+	Records                 []Record // every generated record, indexed by record ID; IDs are assigned in order of creation
 	Batches                 []Batch
 	LongestStallByPartition []ProduceStall // the longest stall of each partition, indexed by partition
 
-	Sends                 []BatchSend
-	ProduceResponses      []ProduceResponse
-	BatchCompletions      []BatchCompletion
-	Disconnects           []Disconnect
-	Throttles             []Throttle
-	DroppedRecords        []DroppedRecord
-	Appends               []LeaderAppend
-	SequenceGaps          []SequenceGap
-	FollowerAppends       []FollowerAppend
-	HighWatermarkAdvances []HighWatermarkAdvance
-	Truncations           []Truncation
-	RetentionDeletions    []RetentionDeletion
-	Fetches               []Fetch
-	Polls                 []Poll
-	PollEnds              []PollEnd
-	ProcessedRecords      []ProcessedRecord
-	ProcessingFailures    []ProcessingFailure
-	Commits               []OffsetCommit
-	PositionChanges       []PositionChange
-	OwnershipChanges      []OwnershipChange
+	BatchSends              []BatchSend
+	ProduceResponses        []ProduceResponse
+	BatchCompletions        []BatchCompletion
+	Disconnects             []Disconnect
+	Throttles               []QuotaThrottle
+	DroppedRecords          []DroppedRecord
+	LeaderAppends           []LeaderAppend
+	SequenceGaps            []SequenceGap
+	FollowerAppends         []FollowerAppend
+	HighWatermarkAdvances   []HighWatermarkAdvance
+	Truncations             []Truncation
+	RetentionDeletions      []RetentionDeletion
+	Fetches                 []Fetch
+	Polls                   []Poll
+	PollProcessingEnds      []PollProcessingEnd
+	ProcessedRecords        []ProcessedRecord
+	ProcessingFailures      []ProcessingFailure
+	OffsetCommits           []OffsetCommit
+	ConsumerPositionChanges []ConsumerPositionChange
+	AssignmentChanges       []AssignmentChange
 
-	Faults              []Fault
-	ProcessEvents       []ProcessEvent
-	Fencings            []Fencing
-	BrokerChanges       []BrokerChange
-	PartitionChanges    []PartitionChange // every committed change of a partition's metadata
-	RoleChanges         []RoleChange
-	ControllerChanges   []ControllerChange
-	GroupStateChanges   []GroupStateChange
-	ServiceSaturations  []ServiceSaturation
-	TransactionTimeouts []TransactionTimeout
-	FullDisks           []FullDisk
+	Faults                    []Fault
+	ProcessEvents             []ProcessEvent
+	Fencings                  []Fencing
+	BrokerRegistrationChanges []BrokerRegistrationChange
+	PartitionChanges          []PartitionChange // every committed change of a partition's metadata
+	ReplicaRoleChanges        []ReplicaRoleChange
+	ControllerChanges         []ControllerChange
+	GroupStateChanges         []GroupStateChange
+	ServiceSaturations        []ServiceSaturation
+	TransactionTimeouts       []TransactionTimeout
+	DiskFullEvents            []DiskFullEvent
 }
 
-// A FullDisk records that a broker halted because its disk was full.
-type FullDisk struct {
+// A DiskFullEvent records that a broker halted because its disk was full.
+type DiskFullEvent struct {
 	At     time.Duration
 	Broker int32
 }
@@ -70,16 +70,16 @@ type FullDisk struct {
 // A TransactionTimeout records that a coordinator aborted a transaction that exceeded
 // transaction.timeout.ms.
 type TransactionTimeout struct {
-	At       time.Duration
-	Producer int32 // index into Entities.Producers
-	Epoch    int32 // the producer epoch of the transaction
+	At            time.Duration
+	Producer      int32 // index into Entities.Producers
+	ProducerEpoch int32 // producer epoch of the aborted transaction
 }
 
-// A Throttle records a broker response that makes a client stop sending for some time because it
+// A QuotaThrottle records a broker response that makes a client stop sending for some time because it
 // exceeded a quota.
-type Throttle struct {
+type QuotaThrottle struct {
 	At, Duration time.Duration
-	Quota        string // identifies the quota that was exceeded
+	QuotaName    string // name of the quota that the client exceeded
 }
 
 // A ServiceSaturation is a period in which a service had no free thread. Services are sampled every
@@ -87,8 +87,8 @@ type Throttle struct {
 type ServiceSaturation struct {
 	From, To          time.Duration
 	Service           int32 // index into Spec.Services
-	BlockedOnService  int32 // index of the service that the threads were waiting for at the start; NoIndex if none
-	BlockedOnInstance int32 // instance (from 0) of the downstream service that most threads were waiting for; NoIndex if none stands out
+	BlockedOnService  int32 // index of the downstream service that the threads were waiting for when the period began, or NoIndex
+	BlockedOnInstance int32 // index of the downstream service instance that blocked most threads; NoIndex if none stands out
 	BlockedOnKafka    bool  // whether the threads were waiting for Kafka
 }
 
@@ -96,9 +96,9 @@ type ServiceSaturation struct {
 type Record struct {
 	At                  time.Duration
 	Producer            int32 // index into Entities.Producers
-	Batch               int32 // index into Log.Batches; NoIndex if the record was never batched
-	IndexInBatch        int32 // position within the batch
-	LostForwardedCopyID int32 // if this record counts as lost because a consumer's forwarded copy was lost, the copy's ID; otherwise 0
+	Batch               int32 // index into Log.Batches of the record's batch; NoIndex if the record was never batched
+	IndexInBatch        int32 // position of the record within its batch
+	LostForwardedCopyID int32 // ID of the republished copy of this record whose loss makes this record count as lost; 0 if none
 	Outcome             RecordOutcome
 }
 
@@ -112,18 +112,18 @@ const (
 	Delivered
 	InFlight
 	LostAcked
-	LostBuffer
+	LostToFullBuffer
 	LostExpired
 	LostUnconfirmed
-	LostClientCrash
-	LostRetention
+	LostToClientCrash
+	LostToRetention
 	LostSkipped
 )
 
 // LossOutcomes returns the record outcomes that count as losses, in the order in which reports list
 // them.
 func LossOutcomes() []RecordOutcome {
-	return []RecordOutcome{LostAcked, LostBuffer, LostExpired, LostUnconfirmed, LostClientCrash, LostRetention, LostSkipped}
+	return []RecordOutcome{LostAcked, LostToFullBuffer, LostExpired, LostUnconfirmed, LostToClientCrash, LostToRetention, LostSkipped}
 }
 
 // MetricName returns the name of the metric that counts records with this outcome, or "" if there is
@@ -136,15 +136,15 @@ func (o RecordOutcome) MetricName() string {
 		return "records.in_flight_at_end"
 	case LostAcked:
 		return "records.lost.acked"
-	case LostBuffer:
+	case LostToFullBuffer:
 		return "records.lost.buffer"
 	case LostExpired:
 		return "records.lost.expired"
 	case LostUnconfirmed:
 		return "records.lost.unconfirmed"
-	case LostClientCrash:
+	case LostToClientCrash:
 		return "records.lost.client_crash"
-	case LostRetention:
+	case LostToRetention:
 		return "records.lost.retention"
 	case LostSkipped:
 		return "records.lost.skipped"
@@ -160,12 +160,12 @@ type Batch struct {
 	Producer                   int32 // index into Entities.Producers; NoIndex for a group's offset commits
 	Partition                  int32
 	AppendCount                int32 // number of times that a leader appended the batch
-	CopiesInFinalLog           int32 // number of copies of the batch in the authoritative log at the end of the run
+	OccurrencesInFinalLog      int32 // number of times that the batch occurs in the partition's final log; above 1 means duplicates
 	TransactionEpoch           int32 // producer epoch of the batch's transaction
-	Acked                      bool  // the producer reported success
+	Acked                      bool  // whether the producer reported the batch as successfully sent
 	DeletedByRetention         bool
-	Aborted                    bool // the batch's transaction was aborted
-	TransactionTimedOut        bool // the batch's transaction was aborted while the producer was still running
+	Aborted                    bool // whether the batch's transaction was aborted
+	TransactionTimedOut        bool // whether the batch's transaction was aborted while its producer was still running
 }
 
 // A ProduceStall is the longest period in which a partition acknowledged nothing while a record was
@@ -200,14 +200,14 @@ type ProduceOutcome uint8
 const (
 	_ ProduceOutcome = iota
 	Acked
-	Expired
+	DeliveryTimeoutExpired
 	RetriesExhausted
-	Fatal
+	FatalProduceError
 	BufferFull
 	NoMetadata
-	TooLarge
-	Crashed
-	BatchSplit // the batch was split, and its records continue in smaller batches
+	RecordTooLarge
+	ProducerCrashed
+	BatchSplit // the producer split the batch and resends its records in smaller batches
 )
 
 // A Disconnect records that a producer's connection to a broker was closed. TimedOut is true if the
@@ -231,7 +231,7 @@ type DroppedRecord struct {
 type LeaderAppend struct {
 	At                       time.Duration
 	Broker, Partition, Batch int32
-	Epoch                    int32
+	LeaderEpoch              int32
 	BaseOffset               int64
 }
 
@@ -273,7 +273,7 @@ type TruncationReason uint8
 // The values of TruncationReason.
 const (
 	_                  TruncationReason = iota
-	DivergedFromLeader                  // the leader had different records at those offsets, or none
+	DivergedFromLeader                  // the replica truncated its log because the leader had different records at those offsets, or none
 	UnsyncedDataLost                    // the machine was lost before the data was flushed to disk
 	DisksLost                           // the broker's disks were lost
 )
@@ -302,9 +302,9 @@ type Poll struct {
 	FromOffset, ToOffset int64
 }
 
-// A PollEnd records that a member's application finished processing its polled records, or
+// A PollProcessingEnd records that a member's application finished processing its polled records, or
 // terminated.
-type PollEnd struct {
+type PollProcessingEnd struct {
 	At     time.Duration
 	Member int32
 }
@@ -334,32 +334,32 @@ type OffsetCommit struct {
 	Error                    string
 }
 
-// A PositionChange records that a group member started to read a partition at an offset.
-type PositionChange struct {
+// A ConsumerPositionChange records that a group member started to read a partition at an offset.
+type ConsumerPositionChange struct {
 	At                time.Duration
 	Member, Partition int32
 	Offset            int64
-	Source            PositionSource
+	Source            StartOffsetSource
 }
 
-// PositionSource indicates how a consumer chose its position in a partition.
-type PositionSource uint8
+// StartOffsetSource indicates how a consumer chose its position in a partition.
+type StartOffsetSource uint8
 
-// The values of PositionSource.
+// The values of StartOffsetSource.
 const (
-	_                    PositionSource = iota
-	FromCommittedOffset                 // the group's committed offset
-	FromAutoOffsetReset                 // auto.offset.reset, because the committed offset is missing or out of range
-	FromEarliest                        // the log start offset, chosen by auto.offset.reset
-	FromLatest                          // the high watermark, chosen by auto.offset.reset
-	FromTruncationOffset                // the offset at which the log was truncated
-	FromLogStart                        // the log start offset, where franz-go resumes after retention deleted its position
-	FromResetByDuration                 // the first record that is recent enough, chosen by auto.offset.reset
-	FromOneMinuteRewind                 // one minute before the last consumed record; franz-go resumes there if it cannot locate a data loss
+	_                    StartOffsetSource = iota
+	FromCommittedOffset                    // the consumer starts at its group's committed offset
+	FromAutoOffsetReset                    // the consumer applies auto.offset.reset, because the committed offset is missing or out of range
+	FromEarliest                           // the consumer starts at the log start offset because of auto.offset.reset
+	FromLatest                             // the consumer starts at the high watermark because of auto.offset.reset
+	FromTruncationOffset                   // the consumer resumes at the offset at which the log was truncated
+	FromLogStart                           // a franz-go consumer resumes at the log start offset after retention deleted its position
+	FromResetByDuration                    // the consumer starts at the first record within the duration set by auto.offset.reset
+	FromOneMinuteRewind                    // a franz-go consumer that cannot locate a data loss resumes one minute before its last record
 )
 
-// An OwnershipChange records that a partition was assigned to a group member or revoked from it.
-type OwnershipChange struct {
+// An AssignmentChange records that a partition was assigned to a group member or revoked from it.
+type AssignmentChange struct {
 	At                time.Duration
 	Member, Partition int32
 	IsAssigned        bool
@@ -368,10 +368,10 @@ type OwnershipChange struct {
 // A Fault records the start or the end of an injected fault on one node. Node is NoIndex if the
 // fault targets network links or a topic.
 type Fault struct {
-	At        time.Duration
-	SpecIndex int32 // index into Spec.Faults
-	Node      int32
-	IsStart   bool
+	At                 time.Duration
+	ScenarioFaultIndex int32 // index into Spec.Faults
+	Node               int32
+	IsStart            bool
 	// NodesBySide holds the nodes on the two sides of a network fault, in ascending order. A side that
 	// contains every client also lists AllClients.
 	NodesBySide [2][]int32
@@ -420,19 +420,19 @@ type Fencing struct {
 	LastHeartbeat time.Duration // time of the broker's last heartbeat, or when the controller became active
 }
 
-// A BrokerChange is a committed metadata record that changes a broker's registration.
-type BrokerChange struct {
+// A BrokerRegistrationChange is a committed metadata record that changes a broker's registration.
+type BrokerRegistrationChange struct {
 	At     time.Duration
 	Broker int32
-	Kind   BrokerChangeKind
+	Kind   RegistrationChangeKind
 }
 
-// BrokerChangeKind is the type of a change to a broker's registration.
-type BrokerChangeKind uint8
+// RegistrationChangeKind is the type of a change to a broker's registration.
+type RegistrationChangeKind uint8
 
-// The values of BrokerChangeKind.
+// The values of RegistrationChangeKind.
 const (
-	_ BrokerChangeKind = iota
+	_ RegistrationChangeKind = iota
 	Registered
 	Fenced
 	Unfenced
@@ -444,15 +444,15 @@ type PartitionChange struct {
 	At            time.Duration
 	Partition     int32
 	Before, After PartitionState
-	Kind          ElectionKind
+	ElectionKind  ElectionKind
 }
 
 // A PartitionState is the controller's metadata for a partition. ISR and ELR are bit sets indexed
 // by position in Partition.Replicas.
 type PartitionState struct {
-	Leader   int32 // broker index (from 0), or NoIndex if there is no leader
-	Epoch    int32
-	ISR, ELR uint32
+	Leader      int32 // index of the leader's broker, from 0; NoIndex if there is no leader
+	LeaderEpoch int32
+	ISR, ELR    uint32
 }
 
 // ElectionKind indicates how a partition leader was elected.
@@ -464,16 +464,16 @@ const (
 	CleanElection
 	PreferredElection
 	UncleanElection
-	LastKnownLeader
+	LastKnownLeaderElection
 )
 
-// A RoleChange records that a broker became the leader or a follower of a partition. LogEndOffset
+// A ReplicaRoleChange records that a broker became the leader or a follower of a partition. LogEndOffset
 // is the end of its log at that time.
-type RoleChange struct {
+type ReplicaRoleChange struct {
 	At                time.Duration
 	Broker, Partition int32
 	IsLeader          bool
-	Epoch             int32
+	LeaderEpoch       int32
 	LogEndOffset      int64
 }
 

@@ -18,55 +18,56 @@ import (
 // file for people and scripts. Data holds the content as gzipped gob values: the Run, the metric
 // names, each replication, and the incidents.
 type partialResultJSON struct {
-	FormatVersion int    `json:"part"`
-	Version       string `json:"version"`
-	Model         string `json:"plane"`
-	Scenario      string `json:"scenario"`
-	SpecSHA256    string `json:"spec_sha256"`
-	Seed          uint64 `json:"seed"`
-	FirstRun      int    `json:"first"`
-	LastRun       int    `json:"last"`
-	CompletedRuns int    `json:"replications"` // number of stored runs; fewer than FirstRun to LastRun if Partial is set
-	Partial       bool   `json:"partial,omitempty"`
-	Command       string `json:"command"` // command line that repeats the simulation, without --part and --json
-	Checksum      uint32 `json:"crc32"`   // CRC-32 of Data
-	Data          []byte `json:"data"`
+	FormatVersion   int    `json:"part"`
+	Version         string `json:"version"`
+	SimulationModel string `json:"plane"`
+	Scenario        string `json:"scenario"`
+	SpecSHA256      string `json:"spec_sha256"`
+	Seed            uint64 `json:"seed"`
+	FirstRun        int    `json:"first"`
+	LastRun         int    `json:"last"`
+	CompletedRuns   int    `json:"replications"` // number of stored runs; less than the requested range if the simulation was interrupted
+	IsInterrupted   bool   `json:"partial,omitempty"`
+	RerunCommand    string `json:"command"` // command line that repeats the simulation, without --part and --json
+	Checksum        uint32 `json:"crc32"`   // CRC-32 checksum of the compressed data
+	Data            []byte `json:"data"`
 }
 
-// A Recorder encodes the runs that one machine simulates, and writes them to a partial result file.
-type Recorder struct {
-	Incidents []result.Incident // faults from which the flow model took outage durations; set after all runs are added
+// A PartialResultRecorder encodes the runs that one machine simulates, and writes them to a partial result file.
+type PartialResultRecorder struct {
+	Incidents []result.Incident // fault simulations that supplied outage durations to the flow model; set after all runs are added
 
-	sharedRunInfo Run
-	runRange      RunRange
-	runCount      int
-	metricNames   []string // observation and series names of the first replication
-	compressed    bytes.Buffer
-	gzipWriter    *gzip.Writer
-	encoder       *gob.Encoder
+	sharedRunInfo  Run
+	runRange       RunRange
+	runCount       int
+	metricNames    []string // names of the metrics and time series in the first run; later runs must match them
+	compressedData bytes.Buffer
+	gzipWriter     *gzip.Writer
+	encoder        *gob.Encoder
 }
 
-// NewRecorder returns a Recorder for the given range of runs.
-func NewRecorder(run Run, span RunRange) (*Recorder, error) {
-	r := &Recorder{sharedRunInfo: run, runRange: span}
-	r.gzipWriter = gzip.NewWriter(&r.compressed)
+// NewRecorder returns a PartialResultRecorder for the given range of runs.
+func NewRecorder(run Run, span RunRange) (*PartialResultRecorder, error) {
+	r := &PartialResultRecorder{sharedRunInfo: run, runRange: span}
+	r.gzipWriter = gzip.NewWriter(&r.compressedData)
 	r.encoder = gob.NewEncoder(r.gzipWriter)
 	return r, r.encode(&r.sharedRunInfo)
 }
 
-func (r *Recorder) encode(value any) error {
+func (r *PartialResultRecorder) encode(value any) error {
 	if err := r.encoder.Encode(value); err != nil {
 		return fmt.Errorf("packing a part: %w", err)
 	}
 	return nil
 }
 
-// Count returns the number of replications added so far.
-func (r *Recorder) Count() int { return r.runCount }
+// RunCount returns the number of replications added so far.
+func (r *PartialResultRecorder) RunCount() int { return r.runCount }
 
-// Add encodes the next run. Like result.Builder, it returns an error if the record outcomes do not
-// add up to the generated records, or if the run reports other metrics than the first run did.
-func (r *Recorder) Add(next result.Replication) error {
+// Add encodes the next run. It returns an error if the delivered, lost and in-flight records do not
+// add up to the generated records. It also returns an error if the run reports different metrics
+// than the first run did.
+func (r *PartialResultRecorder) Add(next result.Replication) error {
 	if err := result.CheckRecordConservation(next); err != nil {
 		return err
 	}
@@ -81,7 +82,7 @@ func (r *Recorder) Add(next result.Replication) error {
 		return fmt.Errorf("run %d observed something else than the first", next.Index+1)
 	}
 	if next.Index > 0 {
-		next.Decisions, next.Operator = nil, nil // a result keeps autoscaler decisions and the operator log only for its first run
+		next.Decisions, next.Operator = nil, nil // Drop the autoscaler decisions and operator log, because a result keeps only those of the first run.
 	}
 	setMetricNames(&next, make([]string, len(names)))
 	r.runCount++
@@ -90,7 +91,7 @@ func (r *Recorder) Add(next result.Replication) error {
 
 // Write finishes the partial result and writes it to w. command is the command line that repeats
 // the simulation, without --part and --json.
-func (r *Recorder) Write(w io.Writer, command string) error {
+func (r *PartialResultRecorder) Write(w io.Writer, command string) error {
 	if err := r.encode(r.Incidents); err != nil {
 		return err
 	}
@@ -102,9 +103,9 @@ func (r *Recorder) Write(w io.Writer, command string) error {
 	encoder.SetEscapeHTML(false)
 	encoder.SetIndent("", "  ")
 	if err := encoder.Encode(&partialResultJSON{
-		FormatVersion: FormatVersion, Version: h.Version, Model: h.Plane, Scenario: h.Scenario, SpecSHA256: h.SpecSHA256, Seed: h.Seed,
-		FirstRun: r.runRange.First, LastRun: r.runRange.Last, CompletedRuns: r.runCount, Partial: r.runCount < r.runRange.Count(), Command: command,
-		Checksum: crc32.ChecksumIEEE(r.compressed.Bytes()), Data: r.compressed.Bytes(),
+		FormatVersion: FormatVersion, Version: h.Version, SimulationModel: h.Plane, Scenario: h.Scenario, SpecSHA256: h.SpecSHA256, Seed: h.Seed,
+		FirstRun: r.runRange.First, LastRun: r.runRange.Last, CompletedRuns: r.runCount, IsInterrupted: r.runCount < r.runRange.Count(), RerunCommand: command,
+		Checksum: crc32.ChecksumIEEE(r.compressedData.Bytes()), Data: r.compressedData.Bytes(),
 	}); err != nil {
 		return fmt.Errorf("writing a part: %w", err)
 	}
@@ -140,7 +141,7 @@ func setMetricNames(r *result.Replication, names []string) {
 // one scenario.
 type PartialResult struct {
 	FileName       string
-	Run            Run
+	SharedRunInfo  Run
 	RunRange       RunRange
 	RerunCommand   string
 	completedRuns  int
@@ -166,20 +167,21 @@ func Read(name string, text []byte) (*PartialResult, error) {
 	case err != nil, f.FirstRun < 1, f.LastRun < f.FirstRun, f.CompletedRuns < 1, f.CompletedRuns > f.LastRun-f.FirstRun+1, f.Checksum != crc32.ChecksumIEEE(f.Data):
 		return nil, errCorruptPartFile
 	}
-	p := &PartialResult{FileName: name, RunRange: RunRange{f.FirstRun, f.LastRun}, RerunCommand: f.Command, completedRuns: f.CompletedRuns, compressedData: f.Data}
+	p := &PartialResult{FileName: name, RunRange: RunRange{f.FirstRun, f.LastRun}, RerunCommand: f.RerunCommand, completedRuns: f.CompletedRuns, compressedData: f.Data}
 	_, err = p.openDecoder()
 	return p, err
 }
 
-// openDecoder decodes p.Run and returns a decoder that is positioned at the values after it.
+// openDecoder decompresses the stored data and decodes its first value into p.SharedRunInfo. It
+// returns a decoder for the remaining values.
 func (p *PartialResult) openDecoder() (*gob.Decoder, error) {
 	gzipReader, err := gzip.NewReader(bytes.NewReader(p.compressedData))
 	if err != nil {
 		return nil, errCorruptPartFile
 	}
 	decoder := gob.NewDecoder(gzipReader)
-	p.Run = Run{}
-	if err := decoder.Decode(&p.Run); err != nil {
+	p.SharedRunInfo = Run{}
+	if err := decoder.Decode(&p.SharedRunInfo); err != nil {
 		return nil, errCorruptPartFile
 	}
 	return decoder, nil

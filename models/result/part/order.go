@@ -27,7 +27,7 @@ func SortAndValidate(parts []*PartialResult) ([]*PartialResult, error) {
 	slices.SortStableFunc(sorted, func(a, b *PartialResult) int {
 		return cmp.Or(cmp.Compare(a.RunRange.First, b.RunRange.First), cmp.Compare(a.RunRange.Last, b.RunRange.Last))
 	})
-	last, lastPart := 0, sorted[0] // the highest run number covered so far, and the partial result that contains it
+	last, lastPart := 0, sorted[0] // last is the highest run number covered so far, and lastPart is the partial result that has it
 	for _, p := range sorted {
 		if p.RunRange.First <= last {
 			overlap := RunRange{p.RunRange.First, min(p.RunRange.Last, last)}
@@ -42,7 +42,7 @@ func SortAndValidate(parts []*PartialResult) ([]*PartialResult, error) {
 			last, lastPart = p.RunRange.Last, p
 		}
 	}
-	return sorted, errors.Join(append(problems, lastPart.missingPartError(RunRange{last + 1, lastPart.Run.Replications}))...)
+	return sorted, errors.Join(append(problems, lastPart.missingPartError(RunRange{last + 1, lastPart.SharedRunInfo.Replications}))...)
 }
 
 // missingPartError returns an error with the command that simulates the missing range of runs, or
@@ -63,7 +63,7 @@ func (p *PartialResult) rerunCommand(s RunRange, file string) string {
 // describeMismatch explains why two partial results do not come from the same simulation. It
 // returns "" if they do.
 func (p *PartialResult) describeMismatch(other *PartialResult) string {
-	a, b := &other.Run, &p.Run
+	a, b := &other.SharedRunInfo, &p.SharedRunInfo
 	switch {
 	case a.Header.Scenario != b.Header.Scenario:
 		return fmt.Sprintf("of the scenarios %s and %s", a.Header.Scenario, b.Header.Scenario)

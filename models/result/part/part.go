@@ -18,7 +18,7 @@ const FormatVersion = 1
 type Run struct {
 	Header       result.Header
 	Warnings     []string        // warnings about the scenario itself
-	Files        []scenario.File // files that the scenario imports
+	Files        []scenario.File // configuration files that the scenario imports
 	Replications int             // total number of runs on all machines
 }
 
@@ -34,8 +34,8 @@ func (s RunRange) String() string { return fmt.Sprintf("%d..%d", s.First, s.Last
 // Merge combines the partial results of all machines into one result. The parts must have been
 // sorted by SortAndValidate. forEach distributes the work and does not affect the result.
 func Merge(parts []*PartialResult, forEach result.ForEachFunc) (*result.Set, error) {
-	builder := result.NewBuilder(parts[0].Run.Header)
-	builder.AddWarnings(parts[0].Run.Warnings)
+	builder := result.NewBuilder(parts[0].SharedRunInfo.Header)
+	builder.AddWarnings(parts[0].SharedRunInfo.Warnings)
 	var incidents []result.Incident
 	for _, p := range parts {
 		partIncidents, err := p.decodeRuns(builder.Add)

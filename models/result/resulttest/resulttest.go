@@ -13,10 +13,10 @@ import (
 // A RunBuilder builds one replication. Record counts default to 0, except records.generated, which
 // defaults to the sum of the delivered, lost and in-flight records.
 type RunBuilder struct {
-	recordCountByName map[string]float64
-	observations      []result.Observation
-	series            []result.Series
-	warnings          []string
+	recordCountByName  map[string]float64
+	metricObservations []result.Observation
+	series             []result.Series
+	warnings           []string
 }
 
 // NewRunBuilder returns a builder for a replication in which nothing happened.
@@ -30,13 +30,13 @@ func (r *RunBuilder) WithRecordCount(name string, n float64) *RunBuilder {
 
 // WithValue adds a count or a gauge. NaN means that nothing was observed.
 func (r *RunBuilder) WithValue(name string, v float64) *RunBuilder {
-	r.observations = append(r.observations, result.Observation{Name: name, Observed: !math.IsNaN(v), Value: v})
+	r.metricObservations = append(r.metricObservations, result.Observation{Name: name, Observed: !math.IsNaN(v), Value: v})
 	return r
 }
 
 // WithRatio adds an observation of a ratio metric.
 func (r *RunBuilder) WithRatio(name string, numerator, denominator float64) *RunBuilder {
-	r.observations = append(r.observations, result.Observation{
+	r.metricObservations = append(r.metricObservations, result.Observation{
 		Name: name, Observed: true, Numerator: numerator, Denominator: denominator,
 	})
 	return r
@@ -49,7 +49,7 @@ func (r *RunBuilder) WithDistribution(name string, values ...int64) *RunBuilder 
 	for _, v := range values {
 		s.Add(v, 1)
 	}
-	r.observations = append(r.observations, result.Observation{Name: name, Observed: len(values) > 0, Distribution: s})
+	r.metricObservations = append(r.metricObservations, result.Observation{Name: name, Observed: len(values) > 0, Distribution: s})
 	return r
 }
 
@@ -81,7 +81,7 @@ func (r *RunBuilder) Build(index int) result.Replication {
 		}
 		out.Observations = append(out.Observations, result.Observation{Name: name, Observed: true, Value: v})
 	}
-	out.Observations = append(out.Observations, r.observations...)
+	out.Observations = append(out.Observations, r.metricObservations...)
 	return out
 }
 

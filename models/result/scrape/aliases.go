@@ -57,18 +57,18 @@ func meterMBeans() []mbean {
 // idle fraction.
 const HandlerIdleTimeMetricName = "kafka_server_kafkarequesthandlerpool_requesthandleravgidlepercent_total"
 
-// AliasFamilies returns the metrics of Families under the alternative names that some exporters
-// use. Several aliases may share a metric name and differ only in the label "name".
+// AliasFamilies returns the metrics of MetricFamilies under the alternative names that some
+// exporters use. Several aliases may share a metric name and differ only in the label "name".
 //   - The JMX exporter without lowercaseOutputName keeps the case:
 //     kafka_server_ReplicaManager_LeaderCount.
 //   - The JMX exporter without rules, as in Amazon MSK, ends the name with the MBean's attribute:
 //     kafka_server_ReplicaManager_Value{name="LeaderCount"}.
 //   - Strimzi's metrics reporter exports a meter as a counter and keeps "persec"
 //     (YammerCollector.java): kafka_server_brokertopicmetrics_messagesinpersec_total.
-func AliasFamilies() (all []Family) {
-	families := Families()
-	find := func(name string) Family {
-		i := slices.IndexFunc(families, func(f Family) bool { return strings.EqualFold(f.Name, name) })
+func AliasFamilies() (all []MetricFamily) {
+	families := MetricFamilies()
+	find := func(name string) MetricFamily {
+		i := slices.IndexFunc(families, func(f MetricFamily) bool { return strings.EqualFold(f.Name, name) })
 		if i < 0 {
 			panic("scrape: an alias of the unknown family " + name)
 		}
@@ -76,33 +76,33 @@ func AliasFamilies() (all []Family) {
 	}
 	for _, m := range gaugeMBeans() {
 		f := find(m.domainAndType + "_" + m.name)
-		all = append(append(all, f.withName(m.domainAndType+"_"+m.name)), m.attributeFamilies("Value", f)...)
+		all = append(append(all, f.withName(m.domainAndType+"_"+m.name)), m.attributeMetricFamilies("Value", f)...)
 	}
 	for _, m := range meterMBeans() {
 		short := m.domainAndType + "_" + strings.TrimSuffix(m.name, "PerSec") + "_total"
 		count := find(short)
 		all = append(all, count.withName(short), count.withName(strings.ToLower(m.domainAndType+"_"+m.name)+"_total"))
-		all = slices.Concat(all, m.attributeFamilies("Count", count), m.movingAverageFamilies(count.mapSeries(ratePerSecond)))
+		all = slices.Concat(all, m.attributeMetricFamilies("Count", count), m.movingAverageFamilies(count.mapSeries(ratePerSecond)))
 	}
 	handlers := mbean{"kafka_server_KafkaRequestHandlerPool", "RequestHandlerAvgIdlePercent"}
-	idle := Family{Job: scenario.JobKafka, buildRows: perBrokerRows(func(n *Node) TimeSeries { return n.RequestHandlerIdleFraction })}
+	idle := MetricFamily{Job: scenario.JobKafka, buildRows: perBrokerMetricRows(func(n *Node) TimeSeries { return n.RequestHandlerIdleFraction })}
 	return slices.Concat(all,
 		handlers.movingAverageFamilies(idle),
-		handlers.attributeFamilies("MeanRate", find(handlers.domainAndType+"_RequestHandlerAvgIdle_Percent")),
-		handlers.attributeFamilies("Count", idle.mapSeries(cumulativeIdleNanoseconds)),
-		[]Family{idle.mapSeries(cumulativeIdleNanoseconds).withName(HandlerIdleTimeMetricName)},
+		handlers.attributeMetricFamilies("MeanRate", find(handlers.domainAndType+"_RequestHandlerAvgIdle_Percent")),
+		handlers.attributeMetricFamilies("Count", idle.mapSeries(cumulativeIdleNanoseconds)),
+		[]MetricFamily{idle.mapSeries(cumulativeIdleNanoseconds).withName(HandlerIdleTimeMetricName)},
 		mskLagFamilies(find("kafka_burrow_partition_lag")),
 	)
 }
 
-func (f Family) withName(name string) Family {
+func (f MetricFamily) withName(name string) MetricFamily {
 	f.Name = name
 	return f
 }
 
-// withNameLabel returns the family with an added label "name". The label is put first because a
-// series may omit the values of the last labels.
-func (f Family) withNameLabel(value string) Family {
+// withNameLabel returns the metric family with an added label called "name", set to value. The new
+// label goes first, because a series may omit the values of trailing labels.
+func (f MetricFamily) withNameLabel(value string) MetricFamily {
 	source := f.buildRows
 	f.LabelNames = append([]string{"name"}, f.LabelNames...)
 	f.buildRows = func(e *Exposition) []metricRow {
@@ -116,7 +116,7 @@ func (f Family) withNameLabel(value string) Family {
 }
 
 // mapSeries returns the metric family with convert applied to each of its time series.
-func (f Family) mapSeries(convert func(Clock, TimeSeries) TimeSeries) Family {
+func (f MetricFamily) mapSeries(convert func(Clock, TimeSeries) TimeSeries) MetricFamily {
 	source := f.buildRows
 	f.buildRows = func(e *Exposition) []metricRow {
 		all := source(e)
@@ -128,19 +128,19 @@ func (f Family) mapSeries(convert func(Clock, TimeSeries) TimeSeries) Family {
 	return f
 }
 
-// attributeFamilies returns the metric family f under the two names that JMX exporters commonly
+// attributeMetricFamilies returns the metric family f under the two names that JMX exporters commonly
 // give to an attribute of this MBean.
-func (m mbean) attributeFamilies(attribute string, f Family) []Family {
-	return []Family{f.withNameLabel(m.name).withName(m.domainAndType + "_" + attribute), f.withName(m.domainAndType + "_" + m.name + "_" + attribute)}
+func (m mbean) attributeMetricFamilies(attribute string, f MetricFamily) []MetricFamily {
+	return []MetricFamily{f.withNameLabel(m.name).withName(m.domainAndType + "_" + attribute), f.withName(m.domainAndType + "_" + m.name + "_" + attribute)}
 }
 
 // movingAverageFamilies returns the 1, 5 and 15 minute rates of a meter, given its rate between
 // consecutive scrapes.
-func (m mbean) movingAverageFamilies(rate Family) []Family {
+func (m mbean) movingAverageFamilies(rate MetricFamily) []MetricFamily {
 	return slices.Concat(
-		m.attributeFamilies("OneMinuteRate", rate.mapSeries(movingAverage(time.Minute))),
-		m.attributeFamilies("FiveMinuteRate", rate.mapSeries(movingAverage(5*time.Minute))),
-		m.attributeFamilies("FifteenMinuteRate", rate.mapSeries(movingAverage(15*time.Minute))),
+		m.attributeMetricFamilies("OneMinuteRate", rate.mapSeries(movingAverage(time.Minute))),
+		m.attributeMetricFamilies("FiveMinuteRate", rate.mapSeries(movingAverage(5*time.Minute))),
+		m.attributeMetricFamilies("FifteenMinuteRate", rate.mapSeries(movingAverage(15*time.Minute))),
 	)
 }
 
@@ -152,12 +152,13 @@ func ratePerSecond(c Clock, count TimeSeries) TimeSeries {
 		if hasValue(now) && !hasValue(before) {
 			return 0
 		}
-		return max(0, now-before) / c.Step.Seconds()
+		return max(0, now-before) / c.ScrapeInterval.Seconds()
 	})
 }
 
-// accumulateSeries returns a running total of l, which it computes by calling add at each scrape
-// from 1 on. Scrapes without a value are skipped. past returns the total at scrape 0 and earlier.
+// accumulateSeries returns a running total of the time series l. From scrape 1 on, it calls add
+// with the total so far and the next value, and skips scrapes without a value. The function past
+// supplies the total for scrape 0 and earlier.
 func accumulateSeries(c Clock, l TimeSeries, past func(k int) float64, add func(total, v float64) float64) TimeSeries {
 	var totals []float64
 	return ComputedSeries(func(k int) float64 {
@@ -165,12 +166,12 @@ func accumulateSeries(c Clock, l TimeSeries, past func(k int) float64, add func(
 			return past(k)
 		}
 		if totals == nil {
-			totals = make([]float64, c.Count)
+			totals = make([]float64, c.ScrapeCount)
 			total := past(0)
 			if !hasValue(total) {
 				total = 0
 			}
-			for i := 1; i < c.Count; i++ {
+			for i := 1; i < c.ScrapeCount; i++ {
 				if totals[i] = l.At(i); hasValue(totals[i]) {
 					total = add(total, totals[i])
 					totals[i] = total
@@ -186,7 +187,7 @@ func accumulateSeries(c Clock, l TimeSeries, past func(k int) float64, add func(
 // at each scrape.
 func movingAverage(timeConstant time.Duration) func(Clock, TimeSeries) TimeSeries {
 	return func(c Clock, rate TimeSeries) TimeSeries {
-		weight := 1 - math.Exp(-c.Step.Seconds()/timeConstant.Seconds())
+		weight := 1 - math.Exp(-c.ScrapeInterval.Seconds()/timeConstant.Seconds())
 		return accumulateSeries(c, rate, rate.At, func(mean, v float64) float64 { return mean + weight*(v-mean) })
 	}
 }
@@ -194,14 +195,14 @@ func movingAverage(timeConstant time.Duration) func(Clock, TimeSeries) TimeSerie
 // cumulativeIdleNanoseconds converts a thread pool's idle fraction into a counter of idle
 // nanoseconds. Kafka's meter counts each thread's idle nanoseconds divided by the size of the pool.
 func cumulativeIdleNanoseconds(c Clock, idle TimeSeries) TimeSeries {
-	step := float64(c.Step.Nanoseconds())
+	step := float64(c.ScrapeInterval.Nanoseconds())
 	past := func(k int) float64 { return idle.At(0) * (float64(HistoryBeforeRun.Nanoseconds()) + float64(k)*step) }
 	return accumulateSeries(c, idle, past, func(total, v float64) float64 { return total + v*step })
 }
 
 // mskLagFamilies returns the consumer lag that Amazon MSK's brokers export, given the lag by group, topic and
 // partition.
-func mskLagFamilies(lag Family) []Family {
+func mskLagFamilies(lag MetricFamily) []MetricFamily {
 	lag.Name, lag.Job, lag.LabelNames = "kafka_consumer_group_ConsumerLagMetrics_Value", scenario.JobKafka, []string{"groupId", "topic", "partition"}
 	total, highest := lag, lag
 	total.buildRows = sumByTopic(lag.buildRows)
@@ -216,7 +217,7 @@ func mskLagFamilies(lag Family) []Family {
 		}
 		return all
 	}
-	return []Family{lag.withNameLabel("OffsetLag"), total.withNameLabel("SumOffsetLag"), highest.withNameLabel("MaxOffsetLag")}
+	return []MetricFamily{lag.withNameLabel("OffsetLag"), total.withNameLabel("SumOffsetLag"), highest.withNameLabel("MaxOffsetLag")}
 }
 
 // maxOfRows returns a time series with the maximum of the given series at each scrape.

@@ -24,13 +24,13 @@ type LabelledSeries struct {
 // An Exposition builds the Prometheus series of a Run on demand. It is not safe for concurrent use.
 type Exposition struct {
 	*Run
-	highWatermarks  []TimeSeries // per partition, including the history before the run
-	leaderResponds  []TimeSeries // per partition: 1 while its leader responds
-	clusterResponds []TimeSeries // per cluster: 1 while any of its brokers responds
+	highWatermarks                  []TimeSeries // high watermark of each partition over time, extrapolated into the time before the run
+	leaderResponsivenessByPartition []TimeSeries // one time series per partition, which is 1 while the partition's leader responds
+	responsivenessSeriesByCluster   []TimeSeries // one time series per cluster, which is 1 while any broker of the cluster responds
 
-	nodeResponds  []TimeSeries    // per node: 1 while it responds to clients
-	exporters     []kafkaExporter // one per cluster
-	allPartitions []Partition     // Run.Partitions, followed by the partitions of the internal topics
+	responsivenessSeriesByNode []TimeSeries    // one time series per node, which is 1 while the node responds to clients
+	kafkaExporterByCluster     []kafkaExporter // simulated kafka_exporter of each cluster
+	allPartitions              []Partition     // Run.Partitions, followed by the partitions of the internal topics
 }
 
 // A metricRow is one time series of a metric family, before the labels of its scrape target are
@@ -38,9 +38,9 @@ type Exposition struct {
 type metricRow struct {
 	nodeIndex    int // index of the node that exposes the series, or externalExporterIndex for a separate exporter
 	clusterIndex int
-	labelValues  []string // values for Family.LabelNames; "" means that the label is absent
+	labelValues  []string // one value for each of MetricFamily.LabelNames; "" means that the label is absent
 	values       TimeSeries
-	job          string // overrides Family.Job if not empty
+	job          string // Prometheus job that scrapes this series; "" means the job of its metric family
 }
 
 const externalExporterIndex = -1
@@ -49,30 +49,30 @@ const externalExporterIndex = -1
 func NewExposition(run *Run) *Exposition {
 	e := &Exposition{Run: run}
 	for i := range run.Nodes {
-		e.nodeResponds = append(e.nodeResponds, e.responsivenessSeries(&run.Nodes[i]))
+		e.responsivenessSeriesByNode = append(e.responsivenessSeriesByNode, e.responsivenessSeries(&run.Nodes[i]))
 	}
 	for i := range run.Partitions {
 		p := &run.Partitions[i]
 		inputs := []TimeSeries{p.Leader}
 		for _, c := range p.ReplicaLogs {
-			inputs = append(inputs, e.nodeResponds[c.Node])
+			inputs = append(inputs, e.responsivenessSeriesByNode[c.NodeIndex])
 		}
 		e.highWatermarks = append(e.highWatermarks, run.extendCounterBeforeRun(p.HighWatermark, p.HighWatermark))
-		e.leaderResponds = append(e.leaderResponds, DerivedSeries(func(k int) float64 {
+		e.leaderResponsivenessByPartition = append(e.leaderResponsivenessByPartition, DerivedSeries(func(k int) float64 {
 			leader := p.Leader.At(k)
-			return BoolToFloat(leader >= 0 && e.nodeResponds[int(leader)].At(k) == 1)
+			return BoolToFloat(leader >= 0 && e.responsivenessSeriesByNode[int(leader)].At(k) == 1)
 		}, inputs...))
 	}
 	for c := range run.Spec.Clusters {
-		e.clusterResponds = append(e.clusterResponds, e.sumOverBrokers(c, e.responsivenessSeries).indicator(func(up float64) bool { return up > 0 }))
-		e.exporters = append(e.exporters, e.newKafkaExporter(c))
+		e.responsivenessSeriesByCluster = append(e.responsivenessSeriesByCluster, e.sumOverBrokers(c, e.responsivenessSeries).indicator(func(up float64) bool { return up > 0 }))
+		e.kafkaExporterByCluster = append(e.kafkaExporterByCluster, e.newKafkaExporter(c))
 	}
 	e.allPartitions = slices.Concat(run.Partitions, e.internalPartitions())
 	return e
 }
 
-// Series returns all series of a metric family.
-func (e *Exposition) Series(f *Family) []LabelledSeries {
+// SeriesOfFamily returns all series of a metric family.
+func (e *Exposition) SeriesOfFamily(f *MetricFamily) []LabelledSeries {
 	var all []LabelledSeries
 	for _, r := range f.buildRows(e) {
 		if r.values.IsAbsent() {
@@ -90,8 +90,8 @@ func (e *Exposition) Series(f *Family) []LabelledSeries {
 // ClusterName returns the name of a cluster as it appears in labels.
 func ClusterName(c *scenario.Cluster) string { return cmp.Or(c.Name, "main") }
 
-// strimziName returns the name of the cluster's Strimzi Kafka resource.
-func strimziName(c *scenario.Cluster) string {
+// strimziClusterName returns the name of the cluster's Strimzi Kafka resource.
+func strimziClusterName(c *scenario.Cluster) string {
 	if c.Strimzi != nil && c.Strimzi.Cluster != "" {
 		return c.Strimzi.Cluster
 	}
@@ -101,15 +101,15 @@ func strimziName(c *scenario.Cluster) string {
 // podName returns the name that Strimzi gives a node's pod: CLUSTER-POOL-ID.
 func (e *Exposition) podName(node int) string {
 	n := &e.Nodes[node]
-	c := &e.Spec.Clusters[n.Cluster]
-	pod := c.Pod(n.ID, n.IsBroker)
-	return fmt.Sprintf("%s-%s-%d", strimziName(c), pod.Pool, pod.NodeID)
+	c := &e.Spec.Clusters[n.ClusterIndex]
+	pod := c.StrimziPodOfNode(n.ID, n.IsBroker)
+	return fmt.Sprintf("%s-%s-%d", strimziClusterName(c), pod.Pool, pod.NodeID)
 }
 
 // volumeClaimName returns the name of a broker's first PersistentVolumeClaim.
 func (e *Exposition) volumeClaimName(broker int) string {
 	n := &e.Nodes[broker]
-	if volume := e.Spec.Clusters[n.Cluster].Pod(n.ID, true).Volume; volume != "" {
+	if volume := e.Spec.Clusters[n.ClusterIndex].StrimziPodOfNode(n.ID, true).Volume; volume != "" {
 		return "data-" + volume + "-" + e.podName(broker)
 	}
 	return "data-" + e.podName(broker)
@@ -120,7 +120,7 @@ func (e *Exposition) volumeClaimName(broker int) string {
 // on port 9404.
 func (e *Exposition) targetLabels(job string, r *metricRow) []scenario.Label {
 	c := &e.Spec.Clusters[r.clusterIndex]
-	component, namespace := strimziName(c)+"-"+job, "kafka"
+	component, namespace := strimziClusterName(c)+"-"+job, "kafka"
 	if c.Strimzi != nil {
 		namespace = cmp.Or(c.Strimzi.Namespace, namespace)
 	}
@@ -135,7 +135,7 @@ func (e *Exposition) targetLabels(job string, r *metricRow) []scenario.Label {
 		{Name: "kubernetes_pod_name", Value: pod},
 		{Name: "namespace", Value: namespace},
 		{Name: "cluster", Value: ClusterName(c)},
-		{Name: "strimzi_io_cluster", Value: strimziName(c)},
+		{Name: "strimzi_io_cluster", Value: strimziClusterName(c)},
 		{Name: "strimzi_io_name", Value: component},
 	}
 	if r.nodeIndex != externalExporterIndex && job == scenario.JobKafka {
@@ -143,7 +143,7 @@ func (e *Exposition) targetLabels(job string, r *metricRow) []scenario.Label {
 		labels = append(labels,
 			scenario.Label{Name: "strimzi_io_kind", Value: "Kafka"},
 			scenario.Label{Name: "strimzi_io_component_type", Value: "kafka"},
-			scenario.Label{Name: "strimzi_io_pool_name", Value: c.Pod(n.ID, n.IsBroker).Pool},
+			scenario.Label{Name: "strimzi_io_pool_name", Value: c.StrimziPodOfNode(n.ID, n.IsBroker).Pool},
 			scenario.Label{Name: "strimzi_io_broker_role", Value: strconv.FormatBool(n.IsBroker)},
 			scenario.Label{Name: "strimzi_io_controller_role", Value: strconv.FormatBool(n.IsController)},
 		)
@@ -154,13 +154,13 @@ func (e *Exposition) targetLabels(job string, r *metricRow) []scenario.Label {
 // newNodeMetricRow returns a series that a broker or controller exposes. It has values only while
 // the node is up.
 func (e *Exposition) newNodeMetricRow(node int, series TimeSeries, values ...string) metricRow {
-	return metricRow{nodeIndex: node, clusterIndex: e.Nodes[node].Cluster, labelValues: values, values: series.maskedBy(e.Nodes[node].Up)}
+	return metricRow{nodeIndex: node, clusterIndex: e.Nodes[node].ClusterIndex, labelValues: values, values: series.maskedBy(e.Nodes[node].UpSeries)}
 }
 
 // newClusterMetricRow returns a series of an exporter that queries the brokers. It has values only
 // while some broker of the cluster responds.
 func (e *Exposition) newClusterMetricRow(cluster int, series TimeSeries, values ...string) metricRow {
-	return metricRow{nodeIndex: externalExporterIndex, clusterIndex: cluster, labelValues: values, values: series.maskedBy(e.clusterResponds[cluster])}
+	return metricRow{nodeIndex: externalExporterIndex, clusterIndex: cluster, labelValues: values, values: series.maskedBy(e.responsivenessSeriesByCluster[cluster])}
 }
 
 // partitionLabelValues returns a partition's topic name and number as label values.
@@ -168,14 +168,14 @@ func (e *Exposition) partitionLabelValues(p *Partition) []string {
 	if p.internalTopic != nil {
 		return []string{p.internalTopic.name, strconv.Itoa(p.Number)}
 	}
-	return []string{e.Spec.Topics[p.Topic].Name, strconv.Itoa(p.Number)}
+	return []string{e.Spec.Topics[p.TopicIndex].Name, strconv.Itoa(p.Number)}
 }
 
 func (e *Exposition) clusterOf(p *Partition) int {
 	if p.internalTopic != nil {
-		return p.internalTopic.cluster
+		return p.internalTopic.clusterIndex
 	}
-	return e.Spec.Topics[p.Topic].Cluster
+	return e.Spec.Topics[p.TopicIndex].Cluster
 }
 
 // brokerIndices returns the indices in Run.Nodes of all brokers.
@@ -194,11 +194,11 @@ func (e *Exposition) brokerIndices() []int {
 func (e *Exposition) sumOverBrokers(cluster int, seriesOf func(*Node) TimeSeries) TimeSeries {
 	var seriesList []TimeSeries
 	for _, b := range e.brokerIndices() {
-		if e.Nodes[b].Cluster == cluster {
+		if e.Nodes[b].ClusterIndex == cluster {
 			seriesList = append(seriesList, seriesOf(&e.Nodes[b]))
 		}
 	}
-	return sumSeries(seriesList, e.Count)
+	return sumSeries(seriesList, e.ScrapeCount)
 }
 
 // sumByLabelPrefix adds up adjacent series that have the same cluster and the same first prefixLen
@@ -212,7 +212,7 @@ func (e *Exposition) sumByLabelPrefix(rows []metricRow, prefixLen int) []metricR
 		for ; len(rows) > 0 && rows[0].clusterIndex == first.clusterIndex && slices.Equal(rows[0].labelValues[:prefixLen], first.labelValues[:prefixLen]); rows = rows[1:] {
 			seriesList = append(seriesList, rows[0].values)
 		}
-		first.labelValues, first.values = first.labelValues[:prefixLen], sumSeries(seriesList, e.Count).maskedBy(DerivedSeries(func(k int) float64 {
+		first.labelValues, first.values = first.labelValues[:prefixLen], sumSeries(seriesList, e.ScrapeCount).maskedBy(DerivedSeries(func(k int) float64 {
 			return BoolToFloat(slices.ContainsFunc(seriesList, func(l TimeSeries) bool { return hasValue(l.At(k)) }))
 		}, seriesList...))
 		sums = append(sums, first)

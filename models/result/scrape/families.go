@@ -7,10 +7,10 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A Family is a Prometheus metric family, named as a particular exporter names it.
-type Family struct {
+// A MetricFamily is a Prometheus metric family, named as a particular exporter names it.
+type MetricFamily struct {
 	Name                  string
-	Job                   string   // usual name of the job that scrapes the exporter; "" if every job has this metric
+	Job                   string   // usual name of the Prometheus job that scrapes this metric; "" if every job has it
 	LabelNames            []string // names of the labels that the exporter sets, in the order of metricRow.labelValues
 	Description           string
 	HasConsumerGroupLabel bool // whether the metric has a consumer group label
@@ -33,19 +33,19 @@ func ResourceLabelNames(spec *scenario.Spec) []string {
 	return all
 }
 
-// Families returns all metric families that alerting rules can query.
-func Families() []Family {
+// MetricFamilies returns all metric families that alerting rules can query.
+func MetricFamilies() []MetricFamily {
 	return slices.Concat(
-		[]Family{{Name: "up", Description: "1 if the scrape succeeded; 0 for a broker that is down or paused, and for kafka_exporter while it hangs", buildRows: (*Exposition).upMetricRows}},
+		[]MetricFamily{{Name: "up", Description: "1 if the scrape succeeded; 0 for a broker that is down or paused, and for kafka_exporter while it hangs", buildRows: (*Exposition).upMetricRows}},
 		withJob(scenario.JobKafka, brokerFamilies()), withJob(scenario.JobKafka, controllerFamilies()), withJob(scenario.JobKafkaExporter, maskFailedExporterScrapes(exporterFamilies())),
 		withJob(scenario.JobBurrow, burrowFamilies()), withJob(scenario.JobKMinion, kminionFamilies()), withJob(scenario.JobKubelet, kubeletFamilies()),
-		withJob(scenario.JobClients, []Family{
-			{Name: kafkaMetricName("records.acked", "producer") + "_total", LabelNames: []string{"client_id"}, Description: "records that a producer had acknowledged", buildRows: (*Exposition).ackedRecordRows},
+		withJob(scenario.JobClients, []MetricFamily{
+			{Name: kafkaMetricName("records.acked", "producer") + "_total", LabelNames: []string{"client_id"}, Description: "records that a producer had acknowledged", buildRows: (*Exposition).ackedRecordMetricRows},
 		}),
 	)
 }
 
-func withJob(job string, families []Family) []Family {
+func withJob(job string, families []MetricFamily) []MetricFamily {
 	for i := range families {
 		families[i].Job = job
 		families[i].HasConsumerGroupLabel = slices.ContainsFunc(families[i].LabelNames, func(l string) bool { return slices.Contains(ConsumerGroupLabelNames(), l) })
@@ -63,65 +63,65 @@ func kafkaMetricName(metric, label string) string {
 // brokerFamilies returns the broker MBeans as the JMX exporter names them. It covers the rules in
 // the exporter's Kafka example and those of Strimzi (examples/metrics/kafka-metrics.yaml), which
 // differ in how they name percentages.
-func brokerFamilies() []Family {
+func brokerFamilies() []MetricFamily {
 	const replicas, handlers = "kafka_server_replicamanager_", "kafka_server_kafkarequesthandlerpool_requesthandleravgidle"
 	const network = "kafka_network_socketserver_networkprocessoravgidle"
 	topic, partition := []string{"topic"}, []string{"topic", "partition"}
-	handlersIdle, networkIdle := (*Exposition).requestHandlerIdleRows, perBrokerRows(func(n *Node) TimeSeries { return n.NetworkThreadIdleFraction })
-	return []Family{
-		{Name: kafkaMetricName("under_replicated", ""), Description: "partitions that a broker leads with fewer replicas in sync than assigned", buildRows: sumOverLedPartitionsRows(underReplicated)},
-		{Name: kafkaMetricName("under_min_isr", ""), Description: "the same with fewer than min.insync.replicas", buildRows: sumOverLedPartitionsRows(underMinISR)},
-		{Name: replicas + "atminisrpartitioncount", Description: "the same with just as many", buildRows: sumOverLedPartitionsRows(atMinISR)},
-		{Name: kafkaMetricName("leaders", ""), Description: "partitions that it leads", buildRows: sumOverLedPartitionsRows(func(*Partition) TimeSeries { return ConstantSeries(1) })},
-		{Name: replicas + "partitioncount", Description: "replicas that it has", buildRows: sumOverReplicasRows(func(c *ReplicaLog) TimeSeries { return c.Bytes.indicator(hasValue) })},
-		{Name: kafkaMetricName("isr.shrinks", "") + "_total", Description: "replicas that left the ISR of a partition that it leads", buildRows: counterWhileLeaderRows(func(p *Partition) TimeSeries { return p.ISRShrinks })},
-		{Name: kafkaMetricName("isr.expands", "") + "_total", Description: "replicas that joined it", buildRows: counterWhileLeaderRows(func(p *Partition) TimeSeries { return p.ISRExpands })},
-		{Name: "kafka_cluster_partition_underreplicated", LabelNames: partition, Description: "1 at the leader of a partition that is under-replicated", buildRows: perReplicaRows(underReplicated)},
-		{Name: "kafka_cluster_partition_underminisr", LabelNames: partition, Description: "1 at the leader of one below min.insync.replicas", buildRows: perReplicaRows(underMinISR)},
-		{Name: "kafka_cluster_partition_atminisr", LabelNames: partition, Description: "1 at the leader of one at min.insync.replicas", buildRows: perReplicaRows(atMinISR)},
-		{Name: "kafka_cluster_partition_insyncreplicascount", LabelNames: partition, Description: "the size of the ISR at the leader, 0 at followers", buildRows: perReplicaRows(isrSize)},
-		{Name: "kafka_cluster_partition_replicascount", LabelNames: partition, Description: "replicas at the leader, 0 at followers", buildRows: perReplicaRows(assignedReplicaCount)},
+	handlersIdle, networkIdle := (*Exposition).requestHandlerIdleRows, perBrokerMetricRows(func(n *Node) TimeSeries { return n.NetworkThreadIdleFraction })
+	return []MetricFamily{
+		{Name: kafkaMetricName("under_replicated", ""), Description: "partitions that a broker leads with fewer replicas in sync than assigned", buildRows: perLeaderSumMetricRows(underReplicatedIndicator)},
+		{Name: kafkaMetricName("under_min_isr", ""), Description: "the same with fewer than min.insync.replicas", buildRows: perLeaderSumMetricRows(underMinISRIndicator)},
+		{Name: replicas + "atminisrpartitioncount", Description: "the same with just as many", buildRows: perLeaderSumMetricRows(atMinISRIndicator)},
+		{Name: kafkaMetricName("leaders", ""), Description: "partitions that it leads", buildRows: perLeaderSumMetricRows(func(*Partition) TimeSeries { return ConstantSeries(1) })},
+		{Name: replicas + "partitioncount", Description: "replicas that it has", buildRows: perBrokerReplicaSumMetricRows(func(c *ReplicaLog) TimeSeries { return c.SizeBytes.indicator(hasValue) })},
+		{Name: kafkaMetricName("isr.shrinks", "") + "_total", Description: "replicas that left the ISR of a partition that it leads", buildRows: perLeaderCounterMetricRows(func(p *Partition) TimeSeries { return p.ISRShrinks })},
+		{Name: kafkaMetricName("isr.expands", "") + "_total", Description: "replicas that joined it", buildRows: perLeaderCounterMetricRows(func(p *Partition) TimeSeries { return p.ISRExpands })},
+		{Name: "kafka_cluster_partition_underreplicated", LabelNames: partition, Description: "1 at the leader of a partition that is under-replicated", buildRows: perReplicaMetricRows(underReplicatedIndicator)},
+		{Name: "kafka_cluster_partition_underminisr", LabelNames: partition, Description: "1 at the leader of one below min.insync.replicas", buildRows: perReplicaMetricRows(underMinISRIndicator)},
+		{Name: "kafka_cluster_partition_atminisr", LabelNames: partition, Description: "1 at the leader of one at min.insync.replicas", buildRows: perReplicaMetricRows(atMinISRIndicator)},
+		{Name: "kafka_cluster_partition_insyncreplicascount", LabelNames: partition, Description: "the size of the ISR at the leader, 0 at followers", buildRows: perReplicaMetricRows(isrSizeSeries)},
+		{Name: "kafka_cluster_partition_replicascount", LabelNames: partition, Description: "replicas at the leader, 0 at followers", buildRows: perReplicaMetricRows(assignedReplicaCountSeries)},
 		{Name: kafkaMetricName("records.acked", "topic") + "_total", LabelNames: topic, Description: "records that the broker appended as a leader, by topic; without the label, of all topics", buildRows: brokerIngressRows(false)},
 		{Name: "kafka_server_brokertopicmetrics_bytesin_total", LabelNames: topic, Description: "their bytes", buildRows: brokerIngressRows(true)},
-		{Name: "kafka_server_kafkaserver_brokerstate", Description: "1 starting, 3 running, 6 shutting down", buildRows: perBrokerRows(func(n *Node) TimeSeries { return n.BrokerState })},
+		{Name: "kafka_server_kafkaserver_brokerstate", Description: "1 starting, 3 running, 6 shutting down", buildRows: perBrokerMetricRows(func(n *Node) TimeSeries { return n.BrokerState })},
 		{Name: handlers + "percent", Description: "idle fraction of the I/O threads since the broker started (`MeanRate`), 0 to 1", buildRows: handlersIdle},
 		{Name: handlers + "_percent", Description: "the same in Strimzi", buildRows: handlersIdle},
 		{Name: network + "percent", Description: "idle fraction of the network threads since the last scrape", buildRows: networkIdle},
 		{Name: network + "_percent", Description: "the same in Strimzi", buildRows: networkIdle},
-		{Name: "kafka_network_requestchannel_requestqueuesize", Description: "requests that wait for an I/O thread", buildRows: perBrokerRows(func(n *Node) TimeSeries { return n.RequestQueueSize })},
+		{Name: "kafka_network_requestchannel_requestqueuesize", Description: "requests that wait for an I/O thread", buildRows: perBrokerMetricRows(func(n *Node) TimeSeries { return n.RequestQueueSize })},
 		{Name: "kafka_log_log_size", LabelNames: partition, Description: "bytes of a replica", buildRows: (*Exposition).logSizeRows},
-		{Name: "kafka_log_logmanager_offlinelogdirectorycount", Description: "always 0: a broker that loses all its log directories stops", buildRows: perBrokerRows(func(*Node) TimeSeries { return ConstantSeries(0) })},
+		{Name: "kafka_log_logmanager_offlinelogdirectorycount", Description: "always 0: a broker that loses all its log directories stops", buildRows: perBrokerMetricRows(func(*Node) TimeSeries { return ConstantSeries(0) })},
 	}
 }
 
 // controllerFamilies returns the controller metrics. Every running controller exposes them, because
 // each one replays the metadata log (ControllerMetadataMetrics.java).
-func controllerFamilies() []Family {
+func controllerFamilies() []MetricFamily {
 	const controller = "kafka_controller_kafkacontroller_"
-	return []Family{
+	return []MetricFamily{
 		{Name: controller + "activecontrollercount", Description: "1 at the active controller, 0 at the others", buildRows: (*Exposition).activeControllerRows},
-		{Name: kafkaMetricName("leaderless", ""), Description: "partitions for which no leader is registered, at each controller", buildRows: perControllerRows(sumOverPartitions(offlinePartitionIndicator))},
-		{Name: controller + "preferredreplicaimbalancecount", Description: "partitions that the preferred replica does not lead", buildRows: perControllerRows(sumOverPartitions(notLedByPreferred))},
-		{Name: controller + "activebrokercount", Description: "brokers that are not fenced", buildRows: perControllerRows(countBrokersByFenced(0))},
-		{Name: controller + "fencedbrokercount", Description: "brokers that are", buildRows: perControllerRows(countBrokersByFenced(1))},
-		{Name: kafkaMetricName("elections.unclean", "") + "_total", Description: "unclean elections", buildRows: perControllerRows(sumOverPartitions(func(p *Partition) TimeSeries { return p.UncleanElections }))},
+		{Name: kafkaMetricName("leaderless", ""), Description: "partitions for which no leader is registered, at each controller", buildRows: perControllerMetricRows(sumOverPartitions(offlinePartitionIndicator))},
+		{Name: controller + "preferredreplicaimbalancecount", Description: "partitions that the preferred replica does not lead", buildRows: perControllerMetricRows(sumOverPartitions(nonPreferredLeaderIndicator))},
+		{Name: controller + "activebrokercount", Description: "brokers that are not fenced", buildRows: perControllerMetricRows(countBrokersByFenced(0))},
+		{Name: controller + "fencedbrokercount", Description: "brokers that are", buildRows: perControllerMetricRows(countBrokersByFenced(1))},
+		{Name: kafkaMetricName("elections.unclean", "") + "_total", Description: "unclean elections", buildRows: perControllerMetricRows(sumOverPartitions(func(p *Partition) TimeSeries { return p.UncleanElections }))},
 	}
 }
 
 // exporterFamilies returns the metrics of danielqsj/kafka_exporter (kafka_exporter.go), which
 // Strimzi also ships.
-func exporterFamilies() []Family {
+func exporterFamilies() []MetricFamily {
 	const partitions = "kafka_topic_partition_"
 	partition, groupLabels := []string{"topic", "partition"}, []string{"consumergroup", "topic", "partition"}
-	return []Family{
-		{Name: "kafka_brokers", Description: "brokers that are not fenced", buildRows: perClusterRows(countBrokersByFenced(0))},
-		{Name: "kafka_topic_partitions", LabelNames: partition[:1], Description: "partitions of a topic", buildRows: sumByTopic(perPartitionRows(func(p *Partition) TimeSeries { return p.Leader.indicator(hasValue) }))},
+	return []MetricFamily{
+		{Name: "kafka_brokers", Description: "brokers that are not fenced", buildRows: perClusterMetricRows(countBrokersByFenced(0))},
+		{Name: "kafka_topic_partitions", LabelNames: partition[:1], Description: "partitions of a topic", buildRows: sumByTopic(perPartitionMetricRows(func(p *Partition) TimeSeries { return p.Leader.indicator(hasValue) }))},
 		{Name: partitions + "current_offset", LabelNames: partition, Description: "the high watermark, while the leader answers", buildRows: highWatermarkRows(hideValuesDuringOutage)},
 		{Name: partitions + "leader", LabelNames: partition, Description: "the leader's id, while there is one", buildRows: (*Exposition).leaderIDRows},
-		{Name: partitions + "leader_is_preferred", LabelNames: partition, Description: "1 where the preferred replica leads", buildRows: perPartitionRows(ledByPreferred)},
-		{Name: partitions + "replicas", LabelNames: partition, Description: "replicas, including those that a reassignment adds", buildRows: perPartitionRows(replicaCountInMetadata)},
-		{Name: partitions + "in_sync_replica", LabelNames: partition, Description: "the size of the ISR", buildRows: perPartitionRows(isrSize)},
-		{Name: partitions + "under_replicated_partition", LabelNames: partition, Description: "1 if the ISR lacks one of these replicas, so also during a reassignment", buildRows: perPartitionRows(exporterUnderReplicated)},
+		{Name: partitions + "leader_is_preferred", LabelNames: partition, Description: "1 where the preferred replica leads", buildRows: perPartitionMetricRows(preferredLeaderIndicator)},
+		{Name: partitions + "replicas", LabelNames: partition, Description: "replicas, including those that a reassignment adds", buildRows: perPartitionMetricRows(replicaCountInMetadata)},
+		{Name: partitions + "in_sync_replica", LabelNames: partition, Description: "the size of the ISR", buildRows: perPartitionMetricRows(isrSizeSeries)},
+		{Name: partitions + "under_replicated_partition", LabelNames: partition, Description: "1 if the ISR lacks one of these replicas, so also during a reassignment", buildRows: perPartitionMetricRows(exporterUnderReplicatedIndicator)},
 		{Name: "kafka_consumergroup_current_offset", LabelNames: groupLabels, Description: "the committed offset, while the coordinator answers", buildRows: committedOffsetRows(hideValuesDuringOutage)},
 		{Name: "kafka_consumergroup_current_offset_sum", LabelNames: groupLabels[:2], Description: "its sum over a topic", buildRows: sumByTopic(committedOffsetRows(hideValuesDuringOutage))},
 		{Name: kafkaMetricName("lag.committed", "group"), LabelNames: groupLabels, Description: "high watermark minus committed offset, while leader and coordinator answer", buildRows: consumerLagRows(hideValuesDuringOutage)},
@@ -132,9 +132,9 @@ func exporterFamilies() []Family {
 
 // burrowFamilies returns the metrics of Burrow itself (core/internal/httpserver/prometheus.go) and
 // of jirwin/burrow_exporter.
-func burrowFamilies() []Family {
+func burrowFamilies() []MetricFamily {
 	partition, burrowLabels, exporterLabels := []string{"topic", "partition"}, []string{"consumer_group", "topic", "partition"}, []string{"group", "topic", "partition"}
-	return []Family{
+	return []MetricFamily{
 		{Name: "burrow_kafka_topic_partition_offset", LabelNames: partition, Description: "the last high watermark that Burrow knows", buildRows: highWatermarkRows(keepValuesDuringOutage)},
 		{Name: "burrow_kafka_consumer_current_offset", LabelNames: burrowLabels, Description: "the committed offset", buildRows: committedOffsetRows(keepValuesDuringOutage)},
 		{Name: "burrow_kafka_consumer_partition_lag", LabelNames: burrowLabels, Description: "their difference", buildRows: consumerLagRows(keepValuesDuringOutage)},
@@ -147,16 +147,17 @@ func burrowFamilies() []Family {
 }
 
 // kminionFamilies returns the metrics of redpanda-data/kminion (docs/metrics.md).
-func kminionFamilies() []Family {
+func kminionFamilies() []MetricFamily {
 	const topic, group = "kminion_kafka_topic_", "kminion_kafka_consumer_group_"
 	partition, groupLabels := []string{"topic_name", "partition_id"}, []string{"group_id", "topic_name", "partition_id"}
-	return []Family{
+	return []MetricFamily{
 		{Name: "kminion_exporter_up", Description: "0 while any broker does not respond or any partition has no leader", buildRows: (*Exposition).kminionUpRows},
 		{Name: topic + "partition_high_water_mark", LabelNames: partition, Description: "the high watermark, while the leader answers", buildRows: highWatermarkRows(hideValuesDuringOutage)},
 		{Name: topic + "high_water_mark_sum", LabelNames: partition[:1], Description: "its sum over a topic", buildRows: sumByTopic(highWatermarkRows(hideValuesDuringOutage))},
 		{Name: topic + "log_dir_size_total_bytes", LabelNames: partition[:1], Description: "bytes of all replicas of a topic", buildRows: (*Exposition).topicSizeRows},
 		{Name: "kminion_kafka_broker_log_dir_size_total_bytes", LabelNames: []string{"broker_id"}, Description: "bytes of all replicas on a broker", buildRows: (*Exposition).logDirSizeRows},
-		// KMinion sends DescribeGroups v6 and skips a group for which the response has an error (collect_consumer_groups.go).
+		// KMinion has no member count for a KIP-848 group. It sends DescribeGroups v6 and skips any
+		// group for which the response has an error (collect_consumer_groups.go).
 		{Name: group + "members", LabelNames: groupLabels[:1], Description: "members of a classic group; absent for a KIP-848 group", buildRows: memberCountRows(math.NaN())},
 		{Name: group + "topic_offset_sum", LabelNames: groupLabels[:2], Description: "committed offsets, over a topic", buildRows: sumByTopic(committedOffsetRows(hideValuesDuringOutage))},
 		{Name: group + "topic_partition_lag", LabelNames: groupLabels, Description: "high watermark minus committed offset", buildRows: consumerLagRows(hideValuesDuringOutage)},
@@ -165,8 +166,8 @@ func kminionFamilies() []Family {
 }
 
 // kubeletFamilies returns the Kubernetes metrics about brokers that Strimzi's alerting rules query.
-func kubeletFamilies() []Family {
-	return []Family{
+func kubeletFamilies() []MetricFamily {
+	return []MetricFamily{
 		{Name: "kubelet_volume_stats_used_bytes", LabelNames: []string{"persistentvolumeclaim"}, Description: "bytes of all replicas on a broker", buildRows: (*Exposition).volumeUsageRows},
 		{
 			Name: "kubelet_volume_stats_capacity_bytes", LabelNames: []string{"persistentvolumeclaim"}, Description: "the size of its disk, where its hardware has one",

@@ -18,9 +18,9 @@ import (
 // the brokers. The partitions are treated as idle. An idle follower never lags, so a replica is in
 // the ISR exactly while its broker is unfenced and not shutting down.
 type internalTopic struct {
-	name            string
-	cluster, minISR int
-	placements      []replicaPlacement // the initial placement, then one per remove_broker fault, in chronological order
+	name                 string
+	clusterIndex, minISR int
+	placements           []replicaPlacement // replica placements in chronological order: the initial one, then one after each broker removal
 }
 
 // A replicaPlacement lists the replicas of each partition, as indices into Run.Nodes. It applies
@@ -90,7 +90,7 @@ func placementHistory[B moves.BrokerID](r *Run, cluster, firstNode int, placed [
 		return f.Kind != scenario.RemoveBroker || f.Target.Cluster != cluster
 	})
 	slices.SortStableFunc(removals, func(a, b scenario.Fault) int { return cmp.Compare(a.At, b.At) })
-	topics := slices.Repeat([]int{len(r.Spec.Topics)}, len(placed)) // an index beyond the scenario's topics denotes an internal topic
+	topics := slices.Repeat([]int{len(r.Spec.Topics)}, len(placed)) // Pass a topic index beyond the scenario's topics, which marks the partitions as internal.
 	for i := range removals {
 		for p, to := range scenario.PlanReassignment(r.Spec, &removals[i], placed, topics) {
 			if to != nil {
@@ -110,7 +110,9 @@ func (e *Exposition) internalPartitions() (all []Partition) {
 	brokers := make([]idleReplicaState, len(e.Nodes))
 	for _, b := range e.brokerIndices() {
 		n := &e.Nodes[b]
-		brokers[b].inSync = DerivedSeries(func(k int) float64 { return BoolToFloat(n.Fenced.At(k) == 0 && n.BrokerState.At(k) != BrokerStopping) }, n.Fenced, n.BrokerState)
+		brokers[b].inSync = DerivedSeries(func(k int) float64 {
+			return BoolToFloat(n.FencedSeries.At(k) == 0 && n.BrokerState.At(k) != BrokerStopping)
+		}, n.FencedSeries, n.BrokerState)
 		brokers[b].leadsPreferredPartitions = e.preferredLeadershipSeries(b, brokers[b].inSync)
 	}
 	for t := range e.internalTopics {
@@ -124,31 +126,32 @@ func (e *Exposition) internalPartitions() (all []Partition) {
 // idleReplicaState is the state that all idle replicas on one broker share.
 type idleReplicaState struct {
 	inSync                   TimeSeries
-	leadsPreferredPartitions TimeSeries // 1 while the broker leads the partitions of which it is the preferred leader
+	leadsPreferredPartitions TimeSeries // time series that is 1 while the broker leads the partitions of which it is the preferred leader
 }
 
-// preferredLeadershipSeries returns a time series that is 1 while a broker leads the partitions of
-// which it is the preferred leader. After an outage, the broker regains leadership when it does so
-// for the scenario's own topics. If it is not a preferred leader in any of those topics, it regains
-// leadership at the controller's next leader imbalance check.
+// preferredLeadershipSeries returns a time series that is 1 while a broker leads the internal
+// partitions of which it is the preferred leader. After an outage, the broker regains these
+// partitions at the same time as its partitions of the scenario's topics. If it is not the
+// preferred leader of any such partition, it regains them at the controller's next leader imbalance
+// check.
 func (e *Exposition) preferredLeadershipSeries(broker int, inSync TimeSeries) TimeSeries {
-	if inSync.IsConstant(0, e.Count) {
+	if inSync.IsConstant(0, e.ScrapeCount) {
 		return inSync
 	}
 	var leads []TimeSeries
 	for i := range e.Partitions {
-		if p := &e.Partitions[i]; len(p.ReplicaLogs) > 1 && p.PreferredLeader.IsConstant(0, e.Count) && p.PreferredLeader.At(0) == float64(broker) {
-			leads = append(leads, ledByPreferred(p))
+		if p := &e.Partitions[i]; len(p.ReplicaLogs) > 1 && p.PreferredLeader.IsConstant(0, e.ScrapeCount) && p.PreferredLeader.At(0) == float64(broker) {
+			leads = append(leads, preferredLeaderIndicator(p))
 		}
 	}
 	if len(leads) > 0 {
-		led := sumSeries(leads, e.Count)
+		led := sumSeries(leads, e.ScrapeCount)
 		return DerivedSeries(func(k int) float64 { return inSync.At(k) * BoolToFloat(led.At(k) > 0) }, inSync, led)
 	}
-	config := &e.Spec.Clusters[e.Nodes[broker].Cluster].Config
+	config := &e.Spec.Clusters[e.Nodes[broker].ClusterIndex].Config
 	var l TimeSeries
 	due := time.Duration(math.MinInt64)
-	for k := range e.Count {
+	for k := range e.ScrapeCount {
 		if inSync.At(k) == 0 {
 			due = scenario.Forever
 		} else if due == scenario.Forever && config.AutoLeaderRebalance {
@@ -168,8 +171,8 @@ func (t *internalTopic) derivePartitionState(number int, brokers []idleReplicaSt
 		changes, nodes = append(changes, x.firstScrapeIndex), append(nodes, x.replicasByPartition[number]...)
 	}
 	for _, b := range slices.Compact(slices.Sorted(slices.Values(nodes))) {
-		changes = slices.Concat(changes, brokers[b].inSync.changePoints, brokers[b].leadsPreferredPartitions.changePoints)
-		p.ReplicaLogs = append(p.ReplicaLogs, ReplicaLog{Node: b})
+		changes = slices.Concat(changes, brokers[b].inSync.changeScrapeIndices, brokers[b].leadsPreferredPartitions.changeScrapeIndices)
+		p.ReplicaLogs = append(p.ReplicaLogs, ReplicaLog{NodeIndex: b})
 	}
 	leader, isr, shrinks, expands := NoLeader, t.placements[0].replicasByPartition[number], 0, 0
 	for _, k := range slices.Compact(slices.Sorted(slices.Values(changes))) {
@@ -190,10 +193,10 @@ func (t *internalTopic) derivePartitionState(number int, brokers []idleReplicaSt
 		p.ISRExpands.Add(k, float64(expands))
 		for c := range p.ReplicaLogs {
 			bytes := math.NaN()
-			if slices.Contains(replicas, p.ReplicaLogs[c].Node) {
+			if slices.Contains(replicas, p.ReplicaLogs[c].NodeIndex) {
 				bytes = 0
 			}
-			p.ReplicaLogs[c].Bytes.Add(k, bytes)
+			p.ReplicaLogs[c].SizeBytes.Add(k, bytes)
 		}
 	}
 	return p

@@ -15,27 +15,27 @@ func (e *Exposition) kminionUpRows() (all []metricRow) {
 	failures := make([][]TimeSeries, len(e.Spec.Clusters))
 	for _, b := range e.brokerIndices() {
 		n := &e.Nodes[b]
-		responds, removed := e.nodeResponds[b], e.unitStepAt(e.removalTime(n))
-		failures[n.Cluster] = append(failures[n.Cluster], DerivedSeries(func(k int) float64 {
+		responds, removed := e.responsivenessSeriesByNode[b], e.zeroThenOneSeries(e.brokerRemovalTime(n))
+		failures[n.ClusterIndex] = append(failures[n.ClusterIndex], DerivedSeries(func(k int) float64 {
 			return BoolToFloat(responds.At(k) == 0 && removed.At(k) == 0)
 		}, responds, removed))
 	}
 	for i := range e.Partitions {
 		p := &e.Partitions[i]
 		failures[e.clusterOf(p)] = append(failures[e.clusterOf(p)], DerivedSeries(func(k int) float64 {
-			return BoolToFloat(hasValue(p.Leader.At(k)) && e.leaderResponds[i].At(k) == 0)
-		}, p.Leader, e.leaderResponds[i]))
+			return BoolToFloat(hasValue(p.Leader.At(k)) && e.leaderResponsivenessByPartition[i].At(k) == 0)
+		}, p.Leader, e.leaderResponsivenessByPartition[i]))
 	}
 	for c := range failures {
-		all = append(all, metricRow{nodeIndex: externalExporterIndex, clusterIndex: c, values: sumSeries(failures[c], e.Count).indicator(func(n float64) bool { return n == 0 })})
+		all = append(all, metricRow{nodeIndex: externalExporterIndex, clusterIndex: c, values: sumSeries(failures[c], e.ScrapeCount).indicator(func(n float64) bool { return n == 0 })})
 	}
 	return all
 }
 
-// removalTime returns when the removal of a broker from its cluster starts, or scenario.Forever.
-func (r *Run) removalTime(n *Node) time.Duration {
+// brokerRemovalTime returns when the removal of a broker from its cluster starts, or scenario.Forever.
+func (r *Run) brokerRemovalTime(n *Node) time.Duration {
 	i := slices.IndexFunc(r.Spec.Faults, func(f scenario.Fault) bool {
-		return f.Kind == scenario.RemoveBroker && f.Target.Cluster == n.Cluster && f.Target.Node == n.ID
+		return f.Kind == scenario.RemoveBroker && f.Target.Cluster == n.ClusterIndex && f.Target.Node == n.ID
 	})
 	if i < 0 {
 		return scenario.Forever

@@ -16,24 +16,26 @@ func hasValue(v float64) bool { return !math.IsNaN(v) }
 
 // The following functions each return one property of a partition as a TimeSeries.
 
-func isrSize(p *Partition) TimeSeries              { return p.ISRSize }
-func assignedReplicaCount(p *Partition) TimeSeries { return p.ReplicaCount }
-func underReplicated(p *Partition) TimeSeries      { return compareSeries(p.ISRSize, p.ReplicaCount, less) }
+func isrSizeSeries(p *Partition) TimeSeries              { return p.ISRSize }
+func assignedReplicaCountSeries(p *Partition) TimeSeries { return p.ReplicaCount }
+func underReplicatedIndicator(p *Partition) TimeSeries {
+	return compareSeries(p.ISRSize, p.ReplicaCount, less)
+}
 
-func underMinISR(p *Partition) TimeSeries { return compareSeries(p.ISRSize, p.MinISR, less) }
+func underMinISRIndicator(p *Partition) TimeSeries { return compareSeries(p.ISRSize, p.MinISR, less) }
 
-func atMinISR(p *Partition) TimeSeries { return compareSeries(p.ISRSize, p.MinISR, equal) }
+func atMinISRIndicator(p *Partition) TimeSeries { return compareSeries(p.ISRSize, p.MinISR, equal) }
 
 func offlinePartitionIndicator(p *Partition) TimeSeries {
 	return compareSeries(p.Leader, ConstantSeries(NoLeader), equal)
 }
 
-func ledByPreferred(p *Partition) TimeSeries {
+func preferredLeaderIndicator(p *Partition) TimeSeries {
 	return compareSeries(p.Leader, p.PreferredLeader, equal)
 }
 
-func notLedByPreferred(p *Partition) TimeSeries {
-	return compareSeries(ledByPreferred(p), ConstantSeries(0), equal)
+func nonPreferredLeaderIndicator(p *Partition) TimeSeries {
+	return compareSeries(preferredLeaderIndicator(p), ConstantSeries(0), equal)
 }
 
 // replicaCountInMetadata returns the number of replicas in a partition's metadata, which includes those
@@ -43,9 +45,9 @@ func replicaCountInMetadata(p *Partition) TimeSeries {
 	return DerivedSeries(func(k int) float64 { return p.ReplicaCount.At(k) + p.AddingReplicas.At(k) }, p.ReplicaCount, p.AddingReplicas)
 }
 
-// exporterUnderReplicated returns a series that is 1 while kafka_exporter considers a partition
+// exporterUnderReplicatedIndicator returns a series that is 1 while kafka_exporter considers a partition
 // under-replicated. Unlike the brokers, the exporter counts replicas that a reassignment is adding.
-func exporterUnderReplicated(p *Partition) TimeSeries {
+func exporterUnderReplicatedIndicator(p *Partition) TimeSeries {
 	return compareSeries(p.ISRSize, replicaCountInMetadata(p), less)
 }
 
@@ -71,10 +73,10 @@ func compareSeries(a, b TimeSeries, holds func(a, b float64) bool) TimeSeries {
 
 func (e *Exposition) upMetricRows() (all []metricRow) {
 	for i := range e.Nodes {
-		all = append(all, metricRow{nodeIndex: i, clusterIndex: e.Nodes[i].Cluster, values: e.Nodes[i].Up, job: scenario.JobKafka})
+		all = append(all, metricRow{nodeIndex: i, clusterIndex: e.Nodes[i].ClusterIndex, values: e.Nodes[i].UpSeries, job: scenario.JobKafka})
 	}
 	for c := range e.Spec.Clusters {
-		all = append(all, metricRow{nodeIndex: externalExporterIndex, clusterIndex: c, values: e.exporters[c].up, job: scenario.JobKafkaExporter})
+		all = append(all, metricRow{nodeIndex: externalExporterIndex, clusterIndex: c, values: e.kafkaExporterByCluster[c].scrapeSuccessSeries, job: scenario.JobKafkaExporter})
 		for _, job := range []string{scenario.JobBurrow, scenario.JobKMinion} {
 			all = append(all, metricRow{nodeIndex: externalExporterIndex, clusterIndex: c, values: ConstantSeries(1), job: job})
 		}
@@ -82,7 +84,7 @@ func (e *Exposition) upMetricRows() (all []metricRow) {
 	return all
 }
 
-func perBrokerRows(seriesOf func(*Node) TimeSeries) metricRowsFunc {
+func perBrokerMetricRows(seriesOf func(*Node) TimeSeries) metricRowsFunc {
 	return func(e *Exposition) (all []metricRow) {
 		for _, b := range e.brokerIndices() {
 			all = append(all, e.newNodeMetricRow(b, seriesOf(&e.Nodes[b])))
@@ -98,24 +100,24 @@ func (e *Exposition) meanRequestHandlerIdleFraction(n *Node) TimeSeries {
 	var means []float64
 	return ComputedSeries(func(k int) float64 {
 		if means == nil {
-			scrapes := float64(HistoryBeforeRun / e.Step)
+			scrapes := float64(HistoryBeforeRun / e.ScrapeInterval)
 			total := scrapes * n.RequestHandlerIdleFraction.At(e.baselineScrapeIndex())
-			for i := range e.Count {
+			for i := range e.ScrapeCount {
 				if n.Incarnation.At(i) != n.Incarnation.At(i-1) {
 					total, scrapes = 0, 0
 				}
-				if n.Up.At(i) == 1 {
+				if n.UpSeries.At(i) == 1 {
 					total, scrapes = total+n.RequestHandlerIdleFraction.At(i), scrapes+1
 				}
 				means = append(means, total/scrapes)
 			}
 		}
-		return means[min(max(k, 0), e.Count-1)]
+		return means[min(max(k, 0), e.ScrapeCount-1)]
 	})
 }
 
 func (e *Exposition) requestHandlerIdleRows() []metricRow {
-	return perBrokerRows(e.meanRequestHandlerIdleFraction)(e)
+	return perBrokerMetricRows(e.meanRequestHandlerIdleFraction)(e)
 }
 
 // zeroUnlessLeader returns a time series that equals l while the given broker leads the partition,
@@ -136,22 +138,22 @@ func (e *Exposition) sumReplicasByBroker(seriesOf func(*Partition, *ReplicaLog) 
 	for i := range e.allPartitions {
 		p := &e.allPartitions[i]
 		for c := range p.ReplicaLogs {
-			seriesList[p.ReplicaLogs[c].Node] = append(seriesList[p.ReplicaLogs[c].Node], seriesOf(p, &p.ReplicaLogs[c]))
+			seriesList[p.ReplicaLogs[c].NodeIndex] = append(seriesList[p.ReplicaLogs[c].NodeIndex], seriesOf(p, &p.ReplicaLogs[c]))
 		}
 	}
 	for _, b := range e.brokerIndices() {
-		all = append(all, e.newNodeMetricRow(b, sumSeries(seriesList[b], e.Count)))
+		all = append(all, e.newNodeMetricRow(b, sumSeries(seriesList[b], e.ScrapeCount)))
 	}
 	return all
 }
 
-func sumOverLedPartitionsRows(seriesOf func(*Partition) TimeSeries) metricRowsFunc {
+func perLeaderSumMetricRows(seriesOf func(*Partition) TimeSeries) metricRowsFunc {
 	return func(e *Exposition) []metricRow {
-		return e.sumReplicasByBroker(func(p *Partition, c *ReplicaLog) TimeSeries { return zeroUnlessLeader(p, c.Node, seriesOf(p)) })
+		return e.sumReplicasByBroker(func(p *Partition, c *ReplicaLog) TimeSeries { return zeroUnlessLeader(p, c.NodeIndex, seriesOf(p)) })
 	}
 }
 
-func sumOverReplicasRows(seriesOf func(*ReplicaLog) TimeSeries) metricRowsFunc {
+func perBrokerReplicaSumMetricRows(seriesOf func(*ReplicaLog) TimeSeries) metricRowsFunc {
 	return func(e *Exposition) []metricRow {
 		return e.sumReplicasByBroker(func(_ *Partition, c *ReplicaLog) TimeSeries { return seriesOf(c) })
 	}
@@ -160,7 +162,7 @@ func sumOverReplicasRows(seriesOf func(*ReplicaLog) TimeSeries) metricRowsFunc {
 // counterIncreaseWhileLeader returns the part of a partition's counter that accrued while the given broker
 // was its leader.
 func counterIncreaseWhileLeader(p *Partition, broker int, count TimeSeries) TimeSeries {
-	leaderChanges := p.Leader.changePoints
+	leaderChanges := p.Leader.changeScrapeIndices
 	if len(leaderChanges) == 1 {
 		if p.Leader.At(0) == float64(broker) {
 			return count
@@ -183,23 +185,25 @@ func counterIncreaseWhileLeader(p *Partition, broker int, count TimeSeries) Time
 	}, p.Leader, count)
 }
 
-func counterWhileLeaderRows(count func(*Partition) TimeSeries) metricRowsFunc {
+func perLeaderCounterMetricRows(count func(*Partition) TimeSeries) metricRowsFunc {
 	return func(e *Exposition) []metricRow {
-		return e.sumReplicasByBroker(func(p *Partition, c *ReplicaLog) TimeSeries { return counterIncreaseWhileLeader(p, c.Node, count(p)) })
+		return e.sumReplicasByBroker(func(p *Partition, c *ReplicaLog) TimeSeries {
+			return counterIncreaseWhileLeader(p, c.NodeIndex, count(p))
+		})
 	}
 }
 
 // recordsAppendedByLeader returns counters of the records that each broker appended as a leader.
 // The map is keyed by broker and topic index, and has one counter per partition.
 func (e *Exposition) recordsAppendedByLeader() map[[2]int][]TimeSeries {
-	seriesList := map[[2]int][]TimeSeries{} // keyed by broker and topic
+	seriesList := map[[2]int][]TimeSeries{} // The key is the pair of broker index and topic index.
 	for i := range e.Partitions {
 		p := &e.Partitions[i]
 		appended := e.extendCounterBeforeRun(p.AppendedRecords, p.AppendedRecords)
 		for _, c := range p.ReplicaLogs {
-			if slices.Contains(p.Leader.values, float64(c.Node)) {
-				at := [2]int{c.Node, p.Topic}
-				seriesList[at] = append(seriesList[at], counterIncreaseWhileLeader(p, c.Node, appended))
+			if slices.Contains(p.Leader.values, float64(c.NodeIndex)) {
+				at := [2]int{c.NodeIndex, p.TopicIndex}
+				seriesList[at] = append(seriesList[at], counterIncreaseWhileLeader(p, c.NodeIndex, appended))
 			}
 		}
 	}
@@ -221,11 +225,11 @@ func brokerIngressRows(inBytes bool) metricRowsFunc {
 				if inBytes {
 					scale = MeanRecordBytes(e.Spec, t)
 				}
-				records := sumSeries(led, e.Count)
+				records := sumSeries(led, e.ScrapeCount)
 				series := DerivedSeries(func(k int) float64 { return math.Floor(scale * records.At(k)) }, records)
 				topics, all = append(topics, series), append(all, e.newNodeMetricRow(b, series, e.Spec.Topics[t].Name))
 			}
-			all = append(all, e.newNodeMetricRow(b, sumSeries(topics, e.Count)))
+			all = append(all, e.newNodeMetricRow(b, sumSeries(topics, e.ScrapeCount)))
 		}
 		return all
 	}
@@ -249,31 +253,31 @@ func MeanRecordBytes(spec *scenario.Spec, topic int) float64 {
 	return bytes / max(records, 1)
 }
 
-// replicaRows returns one time series per replica, exposed by the broker that hosts the replica.
-func (e *Exposition) replicaRows(partitions []Partition, seriesOf func(*Partition, *ReplicaLog) TimeSeries) (all []metricRow) {
+// replicaMetricRows returns one time series per replica, exposed by the broker that hosts the replica.
+func (e *Exposition) replicaMetricRows(partitions []Partition, seriesOf func(*Partition, *ReplicaLog) TimeSeries) (all []metricRow) {
 	for i := range partitions {
 		p := &partitions[i]
 		for c := range p.ReplicaLogs {
-			all = append(all, e.newNodeMetricRow(p.ReplicaLogs[c].Node, seriesOf(p, &p.ReplicaLogs[c]), e.partitionLabelValues(p)...))
+			all = append(all, e.newNodeMetricRow(p.ReplicaLogs[c].NodeIndex, seriesOf(p, &p.ReplicaLogs[c]), e.partitionLabelValues(p)...))
 		}
 	}
 	return all
 }
 
-func perReplicaRows(seriesOf func(*Partition) TimeSeries) metricRowsFunc {
+func perReplicaMetricRows(seriesOf func(*Partition) TimeSeries) metricRowsFunc {
 	return func(e *Exposition) []metricRow {
-		return e.replicaRows(e.allPartitions, func(p *Partition, c *ReplicaLog) TimeSeries { return zeroUnlessLeader(p, c.Node, seriesOf(p)) })
+		return e.replicaMetricRows(e.allPartitions, func(p *Partition, c *ReplicaLog) TimeSeries { return zeroUnlessLeader(p, c.NodeIndex, seriesOf(p)) })
 	}
 }
 
 func (e *Exposition) logSizeRows() []metricRow {
-	return e.replicaRows(e.Partitions, func(_ *Partition, c *ReplicaLog) TimeSeries { return c.Bytes })
+	return e.replicaMetricRows(e.Partitions, func(_ *Partition, c *ReplicaLog) TimeSeries { return c.SizeBytes })
 }
 
 // diskUsageRows returns the bytes stored on each broker, as reported by an external exporter that
 // identifies the broker by the given label value.
 func (e *Exposition) diskUsageRows(label func(broker int) string) []metricRow {
-	all := e.sumReplicasByBroker(func(_ *Partition, c *ReplicaLog) TimeSeries { return c.Bytes })
+	all := e.sumReplicasByBroker(func(_ *Partition, c *ReplicaLog) TimeSeries { return c.SizeBytes })
 	for i := range all {
 		all[i].labelValues, all[i].nodeIndex = []string{label(all[i].nodeIndex)}, externalExporterIndex
 	}
@@ -295,7 +299,7 @@ func volumeCapacityRows(compute func(size, used float64) float64) metricRowsFunc
 		brokers := e.brokerIndices()
 		for i, r := range e.volumeUsageRows() {
 			n, used := &e.Nodes[brokers[i]], r.values
-			if size := float64(e.Spec.Clusters[n.Cluster].Brokers[n.ID-1].Hardware.Disk); size > 0 {
+			if size := float64(e.Spec.Clusters[n.ClusterIndex].Brokers[n.ID-1].Hardware.Disk); size > 0 {
 				r.values = DerivedSeries(func(k int) float64 { return compute(size, used.At(k)) }, used)
 				all = append(all, r)
 			}
@@ -315,16 +319,17 @@ func (e *Exposition) containerLastSeenRows() (all []metricRow) {
 func (e *Exposition) activeControllerRows() (all []metricRow) {
 	for i := range e.Nodes {
 		if e.Nodes[i].IsController {
-			all = append(all, e.newNodeMetricRow(i, e.Nodes[i].ActiveController))
+			all = append(all, e.newNodeMetricRow(i, e.Nodes[i].ActiveControllerSeries))
 		}
 	}
 	return all
 }
 
-// A clusterCountFunc returns a cluster-wide count, such as the number of fenced brokers.
-type clusterCountFunc = func(e *Exposition, cluster int) TimeSeries
+// A clusterWideSeriesFunc returns the time series of a cluster-wide count, such as the number of
+// fenced brokers.
+type clusterWideSeriesFunc = func(e *Exposition, cluster int) TimeSeries
 
-func sumOverPartitions(seriesOf func(*Partition) TimeSeries) clusterCountFunc {
+func sumOverPartitions(seriesOf func(*Partition) TimeSeries) clusterWideSeriesFunc {
 	return func(e *Exposition, cluster int) TimeSeries {
 		var seriesList []TimeSeries
 		for i := range e.allPartitions {
@@ -332,28 +337,28 @@ func sumOverPartitions(seriesOf func(*Partition) TimeSeries) clusterCountFunc {
 				seriesList = append(seriesList, seriesOf(p))
 			}
 		}
-		return sumSeries(seriesList, e.Count)
+		return sumSeries(seriesList, e.ScrapeCount)
 	}
 }
 
-func countBrokersByFenced(fencedValue float64) clusterCountFunc {
+func countBrokersByFenced(fencedValue float64) clusterWideSeriesFunc {
 	return func(e *Exposition, cluster int) TimeSeries {
-		return e.sumOverBrokers(cluster, func(n *Node) TimeSeries { return compareSeries(n.Fenced, ConstantSeries(fencedValue), equal) })
+		return e.sumOverBrokers(cluster, func(n *Node) TimeSeries { return compareSeries(n.FencedSeries, ConstantSeries(fencedValue), equal) })
 	}
 }
 
-func perControllerRows(count clusterCountFunc) metricRowsFunc {
+func perControllerMetricRows(count clusterWideSeriesFunc) metricRowsFunc {
 	return func(e *Exposition) (all []metricRow) {
 		for i := range e.Nodes {
 			if n := &e.Nodes[i]; n.IsController {
-				all = append(all, e.newNodeMetricRow(i, count(e, n.Cluster)))
+				all = append(all, e.newNodeMetricRow(i, count(e, n.ClusterIndex)))
 			}
 		}
 		return all
 	}
 }
 
-func perClusterRows(count clusterCountFunc) metricRowsFunc {
+func perClusterMetricRows(count clusterWideSeriesFunc) metricRowsFunc {
 	return func(e *Exposition) (all []metricRow) {
 		for c := range e.Spec.Clusters {
 			all = append(all, e.cachedMetadataRow(c, count(e, c)))
@@ -362,7 +367,7 @@ func perClusterRows(count clusterCountFunc) metricRowsFunc {
 	}
 }
 
-func perPartitionRows(seriesOf func(*Partition) TimeSeries) metricRowsFunc {
+func perPartitionMetricRows(seriesOf func(*Partition) TimeSeries) metricRowsFunc {
 	return func(e *Exposition) (all []metricRow) {
 		for i := range e.allPartitions {
 			p := &e.allPartitions[i]
@@ -373,7 +378,7 @@ func perPartitionRows(seriesOf func(*Partition) TimeSeries) metricRowsFunc {
 }
 
 func (e *Exposition) leaderIDRows() []metricRow {
-	return perPartitionRows(func(p *Partition) TimeSeries {
+	return perPartitionMetricRows(func(p *Partition) TimeSeries {
 		return DerivedSeries(func(k int) float64 {
 			if leader := p.Leader.At(k); leader >= 0 {
 				return float64(e.Nodes[int(leader)].ID)
@@ -394,21 +399,21 @@ func highWatermarkRows(policy exporterOutageBehavior) metricRowsFunc {
 	return func(e *Exposition) (all []metricRow) {
 		for i := range e.Partitions {
 			p := &e.Partitions[i]
-			all = append(all, metricRow{nodeIndex: externalExporterIndex, clusterIndex: e.clusterOf(p), labelValues: e.partitionLabelValues(p), values: policy(e.highWatermarks[i], e.leaderResponds[i])})
+			all = append(all, metricRow{nodeIndex: externalExporterIndex, clusterIndex: e.clusterOf(p), labelValues: e.partitionLabelValues(p), values: policy(e.highWatermarks[i], e.leaderResponsivenessByPartition[i])})
 		}
 		return all
 	}
 }
 
-// groupPartitionRows returns one time series for each consumer group and each partition that the
+// groupPartitionMetricRows returns one time series for each consumer group and each partition that the
 // group consumes.
-func (e *Exposition) groupPartitionRows(seriesOf func(g *Group, partition int, committed TimeSeries) TimeSeries) (all []metricRow) {
+func (e *Exposition) groupPartitionMetricRows(seriesOf func(g *Group, partition int, committed TimeSeries) TimeSeries) (all []metricRow) {
 	for g := range e.Groups {
 		for _, r := range e.Groups[g].Offsets {
-			p := &e.Partitions[r.Partition]
+			p := &e.Partitions[r.PartitionIndex]
 			all = append(all, metricRow{
 				nodeIndex: externalExporterIndex, clusterIndex: e.clusterOf(p), labelValues: append([]string{e.Spec.Groups[g].Name}, e.partitionLabelValues(p)...),
-				values: seriesOf(&e.Groups[g], r.Partition, r.CommittedOffset),
+				values: seriesOf(&e.Groups[g], r.PartitionIndex, r.CommittedOffset),
 			})
 		}
 	}
@@ -417,8 +422,8 @@ func (e *Exposition) groupPartitionRows(seriesOf func(g *Group, partition int, c
 
 func committedOffsetRows(policy exporterOutageBehavior) metricRowsFunc {
 	return func(e *Exposition) []metricRow {
-		return e.groupPartitionRows(func(g *Group, p int, committed TimeSeries) TimeSeries {
-			return policy(e.extendCounterBeforeRun(committed, e.Partitions[p].HighWatermark), g.CoordinatorUp)
+		return e.groupPartitionMetricRows(func(g *Group, p int, committed TimeSeries) TimeSeries {
+			return policy(e.extendCounterBeforeRun(committed, e.Partitions[p].HighWatermark), g.CoordinatorUpSeries)
 		})
 	}
 }
@@ -426,7 +431,7 @@ func committedOffsetRows(policy exporterOutageBehavior) metricRowsFunc {
 func consumerLagRows(policy exporterOutageBehavior) metricRowsFunc {
 	return func(e *Exposition) []metricRow {
 		baseline := e.baselineScrapeIndex()
-		return e.groupPartitionRows(func(g *Group, p int, committed TimeSeries) TimeSeries {
+		return e.groupPartitionMetricRows(func(g *Group, p int, committed TimeSeries) TimeSeries {
 			end := e.Partitions[p].HighWatermark
 			lag := ComputedSeries(func(k int) float64 {
 				if k <= 0 && hasValue(end.At(0)) {
@@ -434,7 +439,7 @@ func consumerLagRows(policy exporterOutageBehavior) metricRowsFunc {
 				}
 				return max(0, end.At(k)-committed.At(k))
 			})
-			return policy(policy(lag, e.leaderResponds[p]), g.CoordinatorUp)
+			return policy(policy(lag, e.leaderResponsivenessByPartition[p]), g.CoordinatorUpSeries)
 		})
 	}
 }
@@ -455,8 +460,8 @@ func sumByGroup(source metricRowsFunc) metricRowsFunc {
 	return func(e *Exposition) []metricRow { return e.sumByLabelPrefix(source(e), 1) }
 }
 
-func (e *Exposition) ackedRecordRows() (all []metricRow) {
-	for i, acked := range e.AckedRecords {
+func (e *Exposition) ackedRecordMetricRows() (all []metricRow) {
+	for i, acked := range e.AckedRecordsByProducer {
 		p := &e.Spec.Producers[i]
 		all = append(all, metricRow{nodeIndex: externalExporterIndex, clusterIndex: e.Spec.Topics[p.Topic].Cluster, labelValues: []string{p.Name}, values: e.extendCounterBeforeRun(acked, acked)})
 	}

@@ -1,5 +1,5 @@
 // Package scrape models what Prometheus would have scraped during one run. The simulation records
-// the state of brokers, partitions and consumer groups at each scrape in a Run. The Families
+// the state of brokers, partitions and consumer groups at each scrape in a Run. The MetricFamilies
 // function maps that state to the metric names that exporters use.
 package scrape
 
@@ -14,35 +14,35 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// A Clock defines the times at which Prometheus scrapes a run. Scrapes 1 to Count−1 happen while
-// the producers generate load, and scrape 0 shows the cluster just before the load starts.
+// A Clock defines the times at which Prometheus scrapes a run. Scrapes 1 to ScrapeCount−1 happen
+// while the producers generate load, and scrape 0 shows the cluster just before the load starts.
 type Clock struct {
-	Start, Step time.Duration // Start is the time of scrape 0 and is negative
-	Count       int
+	FirstScrapeAt, ScrapeInterval time.Duration // FirstScrapeAt is the time of scrape 0, which is negative because it precedes the run
+	ScrapeCount                   int
 
 	initialMetadataAge time.Duration // age of kafka_exporter's cached metadata at scrape 0
 }
 
-// timeResolution is the interval at which the batch model samples the cluster's state. Scrape times
+// scrapeTimeResolution is the interval at which the batch model samples the cluster's state. Scrape times
 // are multiples of this interval.
-const timeResolution = 50 * time.Millisecond
+const scrapeTimeResolution = 50 * time.Millisecond
 
 // NewClock returns the scrape times of a run. The first scrape has a random offset, because real
 // faults are not synchronized with scrapes.
 func NewClock(spec *scenario.Spec, seed uint64) Clock {
 	step := spec.Scrape.EffectiveInterval()
 	stream := rng.New(seed, "prometheus", "phase")
-	c := Clock{Start: stream.UniformDuration(0, min(step, spec.Duration)-1).Truncate(timeResolution) - step, Step: step}
-	c.Count, c.initialMetadataAge = c.FirstScrapeAtOrAfter(spec.Duration), stream.UniformDuration(0, metadataRefreshInterval-1)
+	c := Clock{FirstScrapeAt: stream.UniformDuration(0, min(step, spec.Duration)-1).Truncate(scrapeTimeResolution) - step, ScrapeInterval: step}
+	c.ScrapeCount, c.initialMetadataAge = c.FirstScrapeAtOrAfter(spec.Duration), stream.UniformDuration(0, metadataRefreshInterval-1)
 	return c
 }
 
 // At returns the time of scrape k, relative to the start of the run.
-func (c Clock) At(k int) time.Duration { return c.Start + time.Duration(k)*c.Step }
+func (c Clock) At(k int) time.Duration { return c.FirstScrapeAt + time.Duration(k)*c.ScrapeInterval }
 
 // FirstScrapeAtOrAfter returns the index of the first scrape at or after the given time.
 func (c Clock) FirstScrapeAtOrAfter(at time.Duration) int {
-	return int((min(at, scenario.Forever/2) - c.Start + c.Step - 1) / c.Step)
+	return int((min(at, scenario.Forever/2) - c.FirstScrapeAt + c.ScrapeInterval - 1) / c.ScrapeInterval)
 }
 
 // maxOffsetSamples is the maximum number of committed offset samples stored for one run. They take
@@ -64,24 +64,24 @@ func CheckMemoryLimit(spec *scenario.Spec) error {
 	return nil
 }
 
-// A Run holds the state of the clusters at each Prometheus scrape of one simulation run. Any
-// TimeSeries in it that is computed on demand must also accept negative scrape indices, which
-// denote the time before the run.
+// A Run holds the state of the clusters at each Prometheus scrape of one simulation run. Scrapes
+// are identified by index, and negative indices denote the time before the run. Every TimeSeries in
+// a Run must accept negative indices, including those that are computed on demand.
 type Run struct {
 	Spec *scenario.Spec // the scenario, including the random faults drawn for this run
 	Clock
-	Nodes        []Node       // the brokers of all clusters, followed by the dedicated controllers
-	Partitions   []Partition  // ordered by topic and partition number
-	Groups       []Group      // indexed like Spec.Groups
-	AckedRecords []TimeSeries // acknowledged records so far, indexed like Spec.Producers
+	Nodes                  []Node       // the brokers of all clusters, followed by the dedicated controllers
+	Partitions             []Partition  // state of every partition, ordered by topic and partition number
+	Groups                 []Group      // state of each consumer group, indexed like Spec.Groups
+	AckedRecordsByProducer []TimeSeries // cumulative count of each producer's acknowledged records, indexed like Spec.Producers
 
 	// SimulateWithoutFaults repeats the run with the same random numbers but without injected
 	// faults. It may be nil.
 	SimulateWithoutFaults func(context.Context) (*Run, error)
 
-	DiskFullAt        time.Duration // when the first disk became full; 0 if none did
-	Overloaded        bool          // some broker had more load than it could handle
-	HasDroppedRecords bool          // producers dropped records or gave up on them
+	DiskFullAt          time.Duration // when the first disk became full; 0 if none did
+	HasOverloadedBroker bool          // whether some broker had more load than it could handle
+	HasDroppedRecords   bool          // whether producers dropped records or gave up on them
 	// HasMaintenance is true if the run has deploys and restarts that Spec.Faults does not list.
 	HasMaintenance bool
 
@@ -90,15 +90,15 @@ type Run struct {
 
 // A Node is a Kafka server process: a broker, a controller or both.
 type Node struct {
-	Cluster, ID            int
+	ClusterIndex, ID       int
 	IsBroker, IsController bool
 
-	Up               TimeSeries // 1 while the process is running and not paused
-	ActiveController TimeSeries // 1 while the node is the active controller
-	Fenced           TimeSeries // 1 while the controller has fenced the broker
-	BrokerState      TimeSeries // BrokerStarting, BrokerRunning or BrokerStopping
+	UpSeries               TimeSeries // time series that is 1 while the process is running and not paused
+	ActiveControllerSeries TimeSeries // time series that is 1 while the node is the active controller
+	FencedSeries           TimeSeries // time series that is 1 while the controller has fenced the broker
+	BrokerState            TimeSeries // the broker's state at each scrape: BrokerStarting, BrokerRunning or BrokerStopping
 
-	Incarnation         TimeSeries           // changes when the broker's process restarts
+	Incarnation         TimeSeries           // identifies the broker's current process; the value changes at each restart
 	UnresponsivePeriods []UnresponsivePeriod // periods in which the broker was unresponsive
 
 	RequestHandlerIdleFraction, NetworkThreadIdleFraction TimeSeries // idle fraction of the I/O threads and the network threads since the previous scrape
@@ -122,37 +122,37 @@ const NoLeader = -1
 // A Partition holds the state of one partition at each scrape. All its time series are NaN while
 // the partition does not exist.
 type Partition struct {
-	Topic, Number int
+	TopicIndex, Number int
 
-	Leader, PreferredLeader       TimeSeries // indices into Run.Nodes, according to the controller's metadata
-	ReplicaCount, ISRSize, MinISR TimeSeries // ReplicaCount excludes AddingReplicas, as the brokers' metrics do
+	Leader, PreferredLeader       TimeSeries // the current and the preferred leader in the controller's metadata, as indices into Run.Nodes
+	ReplicaCount, ISRSize, MinISR TimeSeries // replica count, ISR size and min.insync.replicas; ReplicaCount omits replicas being added
 	AddingReplicas                TimeSeries // number of replicas that a running reassignment is adding
 	HighWatermark                 TimeSeries
 	AppendedRecords               TimeSeries // cumulative number of records appended by the partition's leaders, committed or not
-	ISRShrinks, ISRExpands        TimeSeries // cumulative counts since the start of the run
-	UncleanElections              TimeSeries // cumulative count since the start of the run
+	ISRShrinks, ISRExpands        TimeSeries // cumulative numbers of ISR shrinks and expansions since the start of the run
+	UncleanElections              TimeSeries // cumulative number of unclean leader elections since the start of the run
 	ReplicaLogs                   []ReplicaLog
 
-	internalTopic *internalTopic // set for a partition of an internal topic; Topic, HighWatermark and AppendedRecords are then unset
+	internalTopic *internalTopic // the partition's internal topic, or nil; if set, TopicIndex, HighWatermark and AppendedRecords are unset
 }
 
 // A ReplicaLog holds the log size of one replica of a partition, and the node that stores it.
 type ReplicaLog struct {
-	Node  int
-	Bytes TimeSeries
+	NodeIndex int
+	SizeBytes TimeSeries
 }
 
 // A Group holds the state of a consumer group at each scrape.
 type Group struct {
-	CoordinatorUp TimeSeries // 1 while the group's coordinator responds
-	MemberCount   TimeSeries // number of members according to the coordinator
-	LagSeconds    TimeSeries // age of the oldest record that the group has not processed
-	Offsets       []GroupOffset
+	CoordinatorUpSeries TimeSeries // time series that is 1 while the group's coordinator responds
+	MemberCount         TimeSeries // number of members according to the coordinator
+	LagSeconds          TimeSeries // age of the oldest record that the group has not processed
+	Offsets             []GroupOffset
 }
 
 // A GroupOffset holds a consumer group's committed offset in one partition.
 type GroupOffset struct {
-	Partition       int // index into Run.Partitions
+	PartitionIndex  int // index into Run.Partitions
 	CommittedOffset TimeSeries
 }
 
@@ -170,29 +170,29 @@ func (r *Run) FirstFaultTime() (time.Duration, bool) {
 	return first, first < r.Spec.Duration
 }
 
-// baselineScrapeIndex returns the index of the scrape that represents the cluster's state before
-// the run. This is the last scrape that is both within the first minute and before any injected
-// fault. It returns 0 if there is no such scrape, or if the scrape is so early that hardly any
-// records have been produced.
+// baselineScrapeIndex returns the index of the scrape that shows the cluster's normal state, which
+// is also assumed for the time before the run. It is the last scrape of the first minute that
+// precedes all injected faults. The result is 0 if there is no such scrape, or if the scrape is so
+// early that hardly any records have been produced.
 func (r *Run) baselineScrapeIndex() int {
 	first, _ := r.FirstFaultTime()
-	k := min(r.FirstScrapeAtOrAfter(min(first, time.Minute)), r.Count) - 1
+	k := min(r.FirstScrapeAtOrAfter(min(first, time.Minute)), r.ScrapeCount) - 1
 	if k < 1 || r.At(k) < 2*time.Second {
 		return 0
 	}
 	return k
 }
 
-// extendCounterBeforeRun extrapolates a counter into the time before the run, for alerting rules
-// that look back. Before the run, the counter grows at the initial rate of the reference counter.
-// It stays as far behind the reference as it is at the baseline scrape, as a committed offset
-// trails the high watermark.
+// extendCounterBeforeRun gives a counter a history before the run, so that alerting rules can look
+// back in time. In that history, the counter grows at the initial rate of the reference counter. It
+// trails the reference by the same distance as early in the run. For example, the counter may be a
+// committed offset and the reference the partition's high watermark.
 func (r *Run) extendCounterBeforeRun(counter, reference TimeSeries) TimeSeries {
 	k, behind := r.baselineScrapeIndex(), 0.0
 	if k > 0 {
 		behind = reference.At(k) - counter.At(k)
 	} else {
-		k = r.Count - 1
+		k = r.ScrapeCount - 1
 	}
 	rate := reference.At(k) / max(r.At(k).Seconds(), 1)
 	if !(rate > 0) || math.IsNaN(reference.At(0)) {
@@ -217,7 +217,7 @@ func (r *Run) DegradedPeriods() []TimeRange {
 	for i := range r.Spec.Faults {
 		f := &r.Spec.Faults[i]
 		k, before := r.FirstScrapeAtOrAfter(f.At+min(r.nominalFaultDuration(f), r.Spec.Duration)), max(r.FirstScrapeAtOrAfter(f.At)-1, 0)
-		for k < r.Count && !r.hasRecovered(k, before) {
+		for k < r.ScrapeCount && !r.hasClusterRecovered(k, before) {
 			k++
 		}
 		all = append(all, TimeRange{f.At, r.At(k)})
@@ -238,19 +238,19 @@ func (r *Run) nominalFaultDuration(f *scenario.Fault) time.Duration {
 	return time.Duration(len(c.Brokers)) * (max(f.Duration, c.Config.SessionTimeout) + c.Brokers[0].Hardware.CleanLoad.P99 + f.Pause)
 }
 
-// hasRecovered reports whether the nodes, the ISRs and the consumer lag are no worse at scrape k
-// than at the scrape with the index before.
-func (r *Run) hasRecovered(k, before int) bool {
-	const lagToleranceSeconds = 1 // normal fluctuation of a group's lag
+// hasClusterRecovered reports whether the nodes, the ISRs and the consumer lag at scrape k are no
+// worse than at the scrape beforeFault.
+func (r *Run) hasClusterRecovered(k, beforeFault int) bool {
+	const lagToleranceSeconds = 1 // extra consumer lag that still counts as recovered, because lag always fluctuates
 	for i := range r.Nodes {
-		if n := &r.Nodes[i]; n.Up.At(k) < n.Up.At(before) || n.Fenced.At(k) > n.Fenced.At(before) {
+		if n := &r.Nodes[i]; n.UpSeries.At(k) < n.UpSeries.At(beforeFault) || n.FencedSeries.At(k) > n.FencedSeries.At(beforeFault) {
 			return false
 		}
 	}
 	for i := range r.Partitions {
-		if p := &r.Partitions[i]; p.ISRSize.At(k) < min(p.ISRSize.At(before), p.ReplicaCount.At(k)) || p.AddingReplicas.At(k) > p.AddingReplicas.At(before) {
+		if p := &r.Partitions[i]; p.ISRSize.At(k) < min(p.ISRSize.At(beforeFault), p.ReplicaCount.At(k)) || p.AddingReplicas.At(k) > p.AddingReplicas.At(beforeFault) {
 			return false
 		}
 	}
-	return !slices.ContainsFunc(r.Groups, func(g Group) bool { return g.LagSeconds.At(k) > 2*g.LagSeconds.At(before)+lagToleranceSeconds })
+	return !slices.ContainsFunc(r.Groups, func(g Group) bool { return g.LagSeconds.At(k) > 2*g.LagSeconds.At(beforeFault)+lagToleranceSeconds })
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// TestSeriesDocIsUpToDate checks that docs/series.md matches scrape.Families. GOLDEN=update
+// TestSeriesDocIsUpToDate checks that docs/series.md matches scrape.MetricFamilies. GOLDEN=update
 // regenerates the page.
 func TestSeriesDocIsUpToDate(t *testing.T) {
 	t.Parallel()
@@ -24,7 +24,7 @@ func TestSeriesDocIsUpToDate(t *testing.T) {
 	want, _, _ := strings.Cut(string(text), mark)
 	want += mark
 	job := "none"
-	for _, f := range scrape.Families() {
+	for _, f := range scrape.MetricFamilies() {
 		if f.Job != job {
 			heading := "Job `" + f.Job + "`"
 			if job = f.Job; job == "" {
@@ -51,7 +51,7 @@ func TestExportedMetricsAreAvailableToAlertRules(t *testing.T) {
 	t.Parallel()
 	for _, m := range scenario.Metrics() {
 		for _, k := range m.KafkaNames {
-			if !slices.ContainsFunc(scrape.Families(), func(f scrape.Family) bool { return strings.TrimSuffix(f.Name, "_total") == k.Name }) {
+			if !slices.ContainsFunc(scrape.MetricFamilies(), func(f scrape.MetricFamily) bool { return strings.TrimSuffix(f.Name, "_total") == k.Name }) {
 				t.Errorf("no family is called %s", k.Name)
 			}
 		}

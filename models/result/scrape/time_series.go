@@ -8,9 +8,9 @@ import (
 // A TimeSeries has one value per Prometheus scrape, or NaN where there is no value. Most series
 // stay constant for hours, so only their changes are stored. The zero TimeSeries has no values.
 type TimeSeries struct {
-	changePoints []int // scrapes at which the value changes, ascending; the first value also applies to earlier scrapes
-	values       []float64
-	valueAt      func(k int) float64 // if set, computes the value at each scrape in place of the stored changes
+	changeScrapeIndices []int // ascending indices of the scrapes at which the value changes; earlier scrapes take the first value
+	values              []float64
+	valueAt             func(k int) float64 // optional function that computes the value at scrape k; if set, no values are stored
 }
 
 // ComputedSeries returns a time series whose value may change at every scrape and is computed on
@@ -19,7 +19,7 @@ func ComputedSeries(at func(k int) float64) TimeSeries { return TimeSeries{value
 
 // ConstantSeries returns a time series that always has the value v.
 func ConstantSeries(v float64) TimeSeries {
-	return TimeSeries{changePoints: []int{0}, values: []float64{v}}
+	return TimeSeries{changeScrapeIndices: []int{0}, values: []float64{v}}
 }
 
 // StepSeries returns a time series whose value can change only at the given scrapes.
@@ -42,8 +42,8 @@ func DerivedSeries(at func(k int) float64, inputs ...TimeSeries) TimeSeries {
 		if inputs[i].valueAt != nil {
 			return ComputedSeries(at)
 		}
-		if len(inputs[i].changePoints) > 1 {
-			changes = append(changes, inputs[i].changePoints[1:]...)
+		if len(inputs[i].changeScrapeIndices) > 1 {
+			changes = append(changes, inputs[i].changeScrapeIndices[1:]...)
 		}
 	}
 	return StepSeries(changes, at)
@@ -52,7 +52,7 @@ func DerivedSeries(at func(k int) float64, inputs ...TimeSeries) TimeSeries {
 // Add records the value at scrape k, which must be later than all scrapes added before.
 func (ts *TimeSeries) Add(k int, v float64) {
 	if n := len(ts.values); n == 0 || math.Float64bits(ts.values[n-1]) != math.Float64bits(v) {
-		ts.changePoints, ts.values = append(ts.changePoints, k), append(ts.values, v)
+		ts.changeScrapeIndices, ts.values = append(ts.changeScrapeIndices, k), append(ts.values, v)
 	}
 }
 
@@ -66,16 +66,16 @@ func (ts *TimeSeries) At(k int) float64 {
 	case len(ts.values) == 0:
 		return math.NaN()
 	}
-	i, _ := slices.BinarySearch(ts.changePoints, k+1)
+	i, _ := slices.BinarySearch(ts.changeScrapeIndices, k+1)
 	return ts.values[max(i-1, 0)]
 }
 
 // IsConstant reports whether the series is known to have the same value at all scrapes in [from,
 // to].
 func (ts *TimeSeries) IsConstant(from, to int) bool {
-	i, _ := slices.BinarySearch(ts.changePoints, from+1)
+	i, _ := slices.BinarySearch(ts.changeScrapeIndices, from+1)
 	i = max(i, 1)
-	return ts.valueAt == nil && (i >= len(ts.changePoints) || ts.changePoints[i] > to)
+	return ts.valueAt == nil && (i >= len(ts.changeScrapeIndices) || ts.changeScrapeIndices[i] > to)
 }
 
 // IsAbsent reports whether the series is known to have no value at any scrape.

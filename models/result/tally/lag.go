@@ -18,7 +18,7 @@ const MaxLagSeries = 64
 // committed-offset lag.
 type lagSeriesLayout struct {
 	firstSeriesIndex int            // index of the first series of committed lag
-	keys             []lagSeriesKey // one key per series; empty if there is one series per group
+	keys             []lagSeriesKey // group, topic and partition of each lag series; empty if there is only one series per group
 }
 
 // A lagSeriesKey identifies a series of committed lag. It covers a whole topic if partition is
@@ -72,7 +72,7 @@ func lagSeriesKeys(spec *scenario.Spec, perPartition bool) []lagSeriesKey {
 
 // CommittedLagSeriesIndex returns the index of the series that includes a partition's committed lag. It
 // returns false if there is none, as for a partition that was added during the run.
-func (l *SeriesLayout) CommittedLagSeriesIndex(group, topic, partition int) (index int, ok bool) {
+func (l *TimeSeriesLayout) CommittedLagSeriesIndex(group, topic, partition int) (index int, ok bool) {
 	if l.committedLagSeries.keys == nil {
 		return l.committedLagSeries.firstSeriesIndex + group, true
 	}
@@ -83,7 +83,7 @@ func (l *SeriesLayout) CommittedLagSeriesIndex(group, topic, partition int) (ind
 }
 
 // HasLagPerPartition reports whether every consumed partition has its own series of committed lag.
-func (l *SeriesLayout) HasLagPerPartition() bool {
+func (l *TimeSeriesLayout) HasLagPerPartition() bool {
 	return len(l.committedLagSeries.keys) > 0 && l.committedLagSeries.keys[0].partition != allPartitions
 }
 

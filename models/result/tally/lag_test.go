@@ -26,7 +26,7 @@ func TestCommittedLagSeriesCountIsBounded(t *testing.T) {
 			spec.Topics = append(spec.Topics, scenario.Topic{Name: fmt.Sprint("t", i), Partitions: c.partitions})
 			spec.Groups[0].Topics = append(spec.Groups[0].Topics, i)
 		}
-		l := NewSeriesLayout(spec)
+		l := NewTimeSeriesLayout(spec)
 		first := slices.IndexFunc(l.Names, func(name string) bool { return strings.HasPrefix(name, "lag.committed") })
 		if got := l.Names[first:]; !slices.Equal(got, c.want) {
 			t.Errorf("%d topics of %d partitions: %v, want %v", c.topics, c.partitions, got, c.want)

@@ -2,20 +2,21 @@ package tally
 
 import "time"
 
-// addNodeMetrics adds the time that consumers waited for nodes and the node-seconds used, if any
+// addKubernetesNodeMetrics adds two metrics about the Kubernetes nodes that run consumers: the
+// longest wait for a node, and the total running time of the nodes. It adds nothing if no consumer
 // group runs on a node pool.
-func (c *Counts) addNodeMetrics(l *observationList) {
-	var labelled observationList
+func (c *Counts) addKubernetesNodeMetrics(l *metricValueList) {
+	var labelled metricValueList
 	longest := time.Duration(0)
 	for i := range c.Groups {
 		if g := &c.Spec.Groups[i]; g.Nodes != nil {
-			longest = max(longest, c.Groups[i].LongestWaitForNode)
-			labelled.addValue("nodes.wait", FormatLabel("group", g.Name), c.Groups[i].LongestWaitForNode.Seconds())
+			longest = max(longest, c.Groups[i].LongestWaitForKubernetesNode)
+			labelled.addValue("nodes.wait", FormatLabel("group", g.Name), c.Groups[i].LongestWaitForKubernetesNode.Seconds())
 			labelled.addValue("nodes.time", FormatLabel("group", g.Name), c.Groups[i].NodeSeconds)
 		}
 	}
 	if len(labelled.items) > 0 {
-		l.addValue("nodes.time", "", c.NodeSeconds)
+		l.addValue("nodes.time", "", c.ConsumerNodeSeconds)
 		l.addValue("nodes.wait", "", longest.Seconds())
 		l.items = append(l.items, labelled.items...)
 	}
@@ -23,8 +24,8 @@ func (c *Counts) addNodeMetrics(l *observationList) {
 
 // addQuotaMetrics adds the throttled time of each client that has a quota, and the maximum over
 // those clients.
-func (c *Counts) addQuotaMetrics(l *observationList) {
-	var labelled observationList
+func (c *Counts) addQuotaMetrics(l *metricValueList) {
+	var labelled metricValueList
 	longest := time.Duration(0)
 	add := func(label string, throttled time.Duration) {
 		longest = max(longest, throttled)

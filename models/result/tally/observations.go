@@ -10,32 +10,32 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// An observationList accumulates the observations of one replication.
-type observationList struct{ items []result.Observation }
+// A metricValueList collects the metric values of one run, as a list of result.Observation.
+type metricValueList struct{ items []result.Observation }
 
-func (l *observationList) addValue(name, label string, v float64) {
+func (l *metricValueList) addValue(name, label string, v float64) {
 	l.addOptionalValue(name, label, v, true)
 }
 
-func (l *observationList) addCount(name, label string, n int64) {
+func (l *metricValueList) addCount(name, label string, n int64) {
 	l.addOptionalValue(name, label, float64(n), true)
 }
 
-func (l *observationList) addOptionalValue(name, label string, v float64, observed bool) {
+func (l *metricValueList) addOptionalValue(name, label string, v float64, observed bool) {
 	l.items = append(l.items, result.Observation{Name: name + label, Observed: observed, Value: v})
 }
 
-func (l *observationList) addUtilization(name, label string, u Utilization) {
+func (l *metricValueList) addUtilization(name, label string, u Utilization) {
 	l.addOptionalValue(name, label, u.BusyFraction, u.Known)
 }
 
-func (l *observationList) addRatio(name, label string, numerator, denominator float64) {
+func (l *metricValueList) addRatio(name, label string, numerator, denominator float64) {
 	l.items = append(l.items, result.Observation{
 		Name: name + label, Observed: denominator > 0, Numerator: numerator, Denominator: denominator,
 	})
 }
 
-func (l *observationList) addDistribution(name, label string, d *stats.Sketch) {
+func (l *metricValueList) addDistribution(name, label string, d *stats.Sketch) {
 	o := result.Observation{Name: name + label}
 	if d.Count() > 0 {
 		o.Observed, o.Distribution = true, d
@@ -43,40 +43,40 @@ func (l *observationList) addDistribution(name, label string, d *stats.Sketch) {
 	l.items = append(l.items, o)
 }
 
-// Observations converts the counts to observations. Their order is always the same for a given
-// Spec.
-func (c *Counts) Observations() []result.Observation {
-	l := &observationList{}
+// MetricObservations converts the raw counts of a run to one observation per metric. For a given
+// scenario, the observations are always in the same order.
+func (c *Counts) MetricObservations() []result.Observation {
+	l := &metricValueList{}
 	c.addWorstCaseLossMetrics(l)
 	c.addRecordAndRebalanceCounts(l)
 	c.addLatencyAndPartitionMetrics(l)
 	c.addGroupMetrics(l)
-	c.addNodeMetrics(l)
+	c.addKubernetesNodeMetrics(l)
 	c.addQuotaMetrics(l)
 	c.addBrokerMetrics(l)
 	c.addServiceMetrics(l)
-	c.addOperationMetrics(l)
+	c.addMaintenanceAndDiskMetrics(l)
 	return l.items
 }
 
-// UnfinishedWarnings returns a warning for everything that was incomplete when the run ended:
+// UnfinishedActivityWarnings returns a warning for everything that was incomplete when the run ended:
 // consumer lag that had not drained, service requests in flight, and cluster operations.
-func (c *Counts) UnfinishedWarnings() (warnings []string) {
+func (c *Counts) UnfinishedActivityWarnings() (warnings []string) {
 	for g := range c.Groups {
 		if c.Groups[g].LagPeak.IsUndrained() {
 			warnings = append(warnings, "group "+c.Spec.Groups[g].Name+" had not drained its lag when the run ended, so lag.drain has no value there")
 		}
 	}
-	for i := range c.Requests {
-		if r := &c.Requests[i]; result.TooManyInFlight(float64(r.InFlight), float64(r.Total)) {
+	for i := range c.RequestCountsByCaller {
+		if r := &c.RequestCountsByCaller[i]; result.HasTooManyRequestsInFlight(float64(r.InFlight), float64(r.Total)) {
 			warnings = append(warnings, "requests of "+c.Spec.Requests[i].Name+" still waited when the run ended, and requests.availability leaves those out; give them a timeout, or the run a longer drain")
 		}
 	}
-	return append(warnings, c.operationWarnings()...)
+	return append(warnings, c.maintenanceAndDiskWarnings()...)
 }
 
 // addWorstCaseLossMetrics adds loss.bound.acked, the worst-case loss of acknowledged records.
-func (c *Counts) addWorstCaseLossMetrics(l *observationList) {
+func (c *Counts) addWorstCaseLossMetrics(l *metricValueList) {
 	c.forEachProducerGrouping(func(label string, producers []int) {
 		bound := int64(0)
 		for _, p := range producers {
@@ -111,7 +111,7 @@ func (c *Counts) producerIndices() (all []int, byTopic [][]int) {
 
 // addRecordAndRebalanceCounts adds the record counts in total, per topic and per producer, and the rebalances of all
 // groups combined.
-func (c *Counts) addRecordAndRebalanceCounts(l *observationList) {
+func (c *Counts) addRecordAndRebalanceCounts(l *metricValueList) {
 	c.forEachProducerGrouping(func(label string, producers []int) {
 		var sum RecordCounts
 		for _, p := range producers {
@@ -125,40 +125,40 @@ func (c *Counts) addRecordAndRebalanceCounts(l *observationList) {
 	})
 }
 
-// addProduceRate adds the metric produce.rate, in acknowledged records per second. It counts only
-// the synchronous producers among those given, which wait for each acknowledgement before they send
-// the next record.
-func (c *Counts) addProduceRate(l *observationList, label string, producers []int) {
+// addProduceRate adds the metric produce.rate, in acknowledged records per second. Of the given
+// producers, it counts only the synchronous ones. A synchronous producer waits for each
+// acknowledgement before it sends the next record.
+func (c *Counts) addProduceRate(l *metricValueList, label string, producers []int) {
 	acked, anySynchronous := int64(0), false
 	for _, p := range producers {
 		if c.Spec.Producers[p].Arrivals == scenario.SendAfterAck {
 			acked, anySynchronous = acked+c.Producers[p].Acked, true
 		}
 	}
-	l.addOptionalValue("produce.rate", label, float64(acked)/c.LoadDuration.Seconds(), anySynchronous && c.LoadDuration > 0)
+	l.addOptionalValue("produce.rate", label, float64(acked)/c.LoadPhaseDuration.Seconds(), anySynchronous && c.LoadPhaseDuration > 0)
 }
 
-func (l *observationList) addRecordCounts(label string, r *RecordCounts) {
+func (l *metricValueList) addRecordCounts(label string, r *RecordCounts) {
 	l.addCount("records.generated", label, r.Generated)
 	l.addCount("records.acked", label, r.Acked)
 	l.addCount("records.delivered", label, r.Delivered)
 	l.addCount("records.lost.acked", label, r.LostAcked)
-	l.addCount("records.lost.buffer", label, r.LostBuffer)
+	l.addCount("records.lost.buffer", label, r.LostToFullBuffer)
 	l.addCount("records.lost.expired", label, r.LostExpired)
 	l.addCount("records.lost.unconfirmed", label, r.LostUnconfirmed)
-	l.addCount("records.lost.client_crash", label, r.LostClientCrash)
-	l.addCount("records.lost.retention", label, r.LostRetention)
+	l.addCount("records.lost.client_crash", label, r.LostToClientCrash)
+	l.addCount("records.lost.retention", label, r.LostToRetention)
 	l.addCount("records.lost.skipped", label, r.LostSkipped)
-	l.addCount("records.in_flight_at_end", label, r.InFlight)
+	l.addCount("records.in_flight_at_end", label, r.InFlightAtEnd)
 	l.addCount("records.truncated", label, r.Truncated)
 	l.addCount("records.phantom", label, r.WrittenButReportedFailed)
 	l.addCount("records.duplicated.produced", label, r.DuplicatedWrites)
-	l.addRatio("produce.success", label, float64(r.Generated-r.LostBuffer-r.LostExpired-r.WrittenButReportedFailed), float64(r.Generated))
+	l.addRatio("produce.success", label, float64(r.Generated-r.LostToFullBuffer-r.LostExpired-r.WrittenButReportedFailed), float64(r.Generated))
 }
 
 // addRebalanceMetrics adds the total number of rebalances and the longest rebalance pause of the given
 // groups.
-func (l *observationList) addRebalanceMetrics(label string, groups []Group) {
+func (l *metricValueList) addRebalanceMetrics(label string, groups []Group) {
 	count, pause, paused := int64(0), time.Duration(0), false
 	for g := range groups {
 		count += groups[g].Rebalances
@@ -171,13 +171,13 @@ func (l *observationList) addRebalanceMetrics(label string, groups []Group) {
 
 // addLatencyAndPartitionMetrics adds the latency, consumption, stall, fencing and election metrics,
 // both overall and per topic or producer.
-func (c *Counts) addLatencyAndPartitionMetrics(l *observationList) {
+func (c *Counts) addLatencyAndPartitionMetrics(l *metricValueList) {
 	spec := c.Spec
 	all, producersByTopic := c.producerIndices()
 	l.addDistribution("produce.latency", "", c.mergedProduceLatency(all))
 	allConsumption, byTopic := c.consumptionByTopic()
 	l.addConsumptionMetrics("", allConsumption)
-	l.addCount("fencings", "", c.Fencings)
+	l.addCount("fencings", "", c.BrokerFencingCount)
 	c.addPartitionMetrics(l, "", 0, len(c.Topics))
 	for t, label := range topicLabels(spec) {
 		c.addPartitionMetrics(l, label, t, t+1)
@@ -213,13 +213,13 @@ func (c *Counts) consumptionByTopic() (all []TopicConsumption, byTopic [][]Topic
 
 // addConsumptionMetrics adds the duplicate, ordering, retry and delivery latency metrics, aggregated over
 // the given consumption counts.
-func (l *observationList) addConsumptionMetrics(label string, consumption []TopicConsumption) {
+func (l *metricValueList) addConsumptionMetrics(label string, consumption []TopicConsumption) {
 	duplicated, outOfOrder, delivery := int64(0), int64(0), new(stats.Sketch)
 	retried, dead, canFail := int64(0), int64(0), false
 	for i := range consumption {
-		retried, dead, canFail = retried+consumption[i].Retried, dead+consumption[i].DeadLettered, canFail || consumption[i].CanProcessingFail
-		duplicated += consumption[i].Duplicated
-		outOfOrder += consumption[i].OutOfOrder
+		retried, dead, canFail = retried+consumption[i].RetriedRecords, dead+consumption[i].DeadLetteredRecords, canFail || consumption[i].CanProcessingFail
+		duplicated += consumption[i].DuplicatedRecords
+		outOfOrder += consumption[i].OutOfOrderRecords
 		delivery.Merge(consumption[i].DeliveryLatency)
 	}
 	l.addCount("records.duplicated.consumed", label, duplicated)
@@ -240,10 +240,10 @@ func (c *Counts) totalPartitionLifetimeNanos(topic int) float64 {
 	}
 	slices.SortStableFunc(expansions, func(a, b *scenario.Fault) int { return cmp.Compare(a.At, b.At) })
 	count := c.Spec.Topics[topic].Partitions
-	sum := float64(c.LoadDuration) * float64(count)
+	sum := float64(c.LoadPhaseDuration) * float64(count)
 	for _, f := range expansions {
 		added := max(0, f.Partitions-count)
-		sum += float64(max(0, c.LoadDuration-f.At)) * float64(added)
+		sum += float64(max(0, c.LoadPhaseDuration-f.At)) * float64(added)
 		count += added
 	}
 	return sum
@@ -251,7 +251,7 @@ func (c *Counts) totalPartitionLifetimeNanos(topic int) float64 {
 
 // addPartitionMetrics adds the availability, election and ISR metrics, aggregated over the topics
 // with indices in [from, to).
-func (c *Counts) addPartitionMetrics(l *observationList, label string, from, to int) {
+func (c *Counts) addPartitionMetrics(l *metricValueList, label string, from, to int) {
 	var sum Topic
 	failover, totalTime := new(stats.Sketch), 0.0
 	for t := from; t < to; t++ {
@@ -286,10 +286,10 @@ func (c *Counts) addPartitionMetrics(l *observationList, label string, from, to 
 // addGroupMetrics adds the metrics of each consumer group, and overall values for all groups.
 // Depending on the metric, the overall value is that of the worst group, the merged distribution of
 // all groups, or their sum.
-func (c *Counts) addGroupMetrics(l *observationList) {
+func (c *Counts) addGroupMetrics(l *metricValueList) {
 	l.addDistribution("lag.records", "", c.groupSketchWithLargestMax(func(g *Group) *stats.Sketch { return g.LagRecords }))
 	l.addDistribution("lag.time", "", c.groupSketchWithLargestMax(func(g *Group) *stats.Sketch { return g.LagTime }))
-	l.addDistribution("lag.committed", "", c.groupSketchWithLargestMax(func(g *Group) *stats.Sketch { return g.LagCommitted }))
+	l.addDistribution("lag.committed", "", c.groupSketchWithLargestMax(func(g *Group) *stats.Sketch { return g.CommittedOffsetLag }))
 	drain, drained, undrained := time.Duration(0), false, false
 	used, members := time.Duration(0), new(stats.Sketch)
 	for i := range c.Groups {
@@ -297,9 +297,9 @@ func (c *Counts) addGroupMetrics(l *observationList) {
 		if d, ok := g.LagPeak.DrainTime(); ok {
 			drain, drained = max(drain, d), true
 		}
-		undrained = undrained || g.LagPeak.IsUndrained() // if any group has not drained, the overall drain time is unknown
+		undrained = undrained || g.LagPeak.IsUndrained() // The overall lag drain time is unknown if any group's lag has not drained.
 		used += c.totalPodRunTime(i)
-		members.Merge(g.MemberCounts)
+		members.Merge(g.MemberCountDistribution)
 	}
 	l.addOptionalValue("lag.drain", "", drain.Seconds(), drained && !undrained)
 	for i := range c.Groups {
@@ -314,18 +314,18 @@ func (c *Counts) addGroupMetrics(l *observationList) {
 		l.addConsumptionMetrics(label, g.ConsumptionByTopic)
 		l.addDistribution("lag.records", label, g.LagRecords)
 		l.addDistribution("lag.time", label, g.LagTime)
-		l.addDistribution("lag.committed", label, g.LagCommitted)
+		l.addDistribution("lag.committed", label, g.CommittedOffsetLag)
 		d, ok := g.LagPeak.DrainTime()
 		l.addOptionalValue("lag.drain", label, d.Seconds(), ok)
 		l.markLastUnfinished(g.LagPeak.TimeSincePeak(), g.LagPeak.IsUndrained())
-		l.addDistribution("consumers.members", label, g.MemberCounts)
+		l.addDistribution("consumers.members", label, g.MemberCountDistribution)
 		l.addValue("consumers.time", label, c.totalPodRunTime(i).Seconds())
 	}
 }
 
 // totalPodRunTime returns the total time for which a group's pods ran.
 func (c *Counts) totalPodRunTime(group int) time.Duration {
-	return c.Groups[group].MemberTime / time.Duration(c.Spec.Groups[group].ConsumersPerPod())
+	return c.Groups[group].TotalMemberRunTime / time.Duration(c.Spec.Groups[group].ConsumersPerPod())
 }
 
 // groupSketchWithLargestMax calls sketchOf for each consumer group and returns the sketch with the
@@ -341,7 +341,7 @@ func (c *Counts) groupSketchWithLargestMax(sketchOf func(g *Group) *stats.Sketch
 }
 
 // addBrokerMetrics adds the network, disk and utilization metrics of the brokers.
-func (c *Counts) addBrokerMetrics(l *observationList) {
+func (c *Counts) addBrokerMetrics(l *metricValueList) {
 	merge := func(sketchOf func(b *Broker) *stats.Sketch) *stats.Sketch {
 		sum := new(stats.Sketch)
 		for i := range c.Brokers {
@@ -349,15 +349,15 @@ func (c *Counts) addBrokerMetrics(l *observationList) {
 		}
 		return sum
 	}
-	l.addDistribution("network.in", "", merge(func(b *Broker) *stats.Sketch { return b.NetworkIn }))
-	l.addDistribution("network.out", "", merge(func(b *Broker) *stats.Sketch { return b.NetworkOut }))
-	l.addDistribution("disk.write", "", merge(func(b *Broker) *stats.Sketch { return b.DiskWrite }))
+	l.addDistribution("network.in", "", merge(func(b *Broker) *stats.Sketch { return b.NetworkInBytesPerSecond }))
+	l.addDistribution("network.out", "", merge(func(b *Broker) *stats.Sketch { return b.NetworkOutBytesPerSecond }))
+	l.addDistribution("disk.write", "", merge(func(b *Broker) *stats.Sketch { return b.DiskWriteBytesPerSecond }))
 	l.addUtilization("broker.utilization", "", c.MeanUtilization)
-	for _, r := range c.Resources {
+	for _, r := range c.UtilizationByResource {
 		l.addUtilization("broker.utilization", FormatLabel("resource", r.Name), r.MeanUtilization)
 	}
 	l.addUtilization("broker.utilization.peak", "", c.PeakUtilization)
-	for _, r := range c.Resources {
+	for _, r := range c.UtilizationByResource {
 		l.addUtilization("broker.utilization.peak", FormatLabel("resource", r.Name), r.PeakUtilization)
 	}
 	labels := brokerLabels(c.Spec)
@@ -365,8 +365,8 @@ func (c *Counts) addBrokerMetrics(l *observationList) {
 		b, label := &c.Brokers[i], labels[i]
 		l.addUtilization("broker.utilization", label, b.MeanUtilization)
 		l.addUtilization("broker.utilization.peak", label, b.PeakUtilization)
-		l.addDistribution("network.in", label, b.NetworkIn)
-		l.addDistribution("network.out", label, b.NetworkOut)
-		l.addDistribution("disk.write", label, b.DiskWrite)
+		l.addDistribution("network.in", label, b.NetworkInBytesPerSecond)
+		l.addDistribution("network.out", label, b.NetworkOutBytesPerSecond)
+		l.addDistribution("disk.write", label, b.DiskWriteBytesPerSecond)
 	}
 }

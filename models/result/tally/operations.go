@@ -11,15 +11,15 @@ import (
 // ClusterOperations records the maintenance tasks that ran on a cluster and its disk usage. Times are
 // relative to the start of the run.
 type ClusterOperations struct {
-	Reassignments, Restarts []MaintenanceTask
-	MaxDiskUsedFraction     float64       // highest fraction of any disk that was in use
-	DiskFullAt              time.Duration // when the first disk became full; valid only if MaxDiskUsedFraction is 1
+	Reassignments, RollingRestarts []MaintenanceTask
+	MaxDiskUsedFraction            float64       // highest fraction of any disk that was in use
+	DiskFullAt                     time.Duration // when the first disk became full; valid only if MaxDiskUsedFraction is 1
 }
 
 // A MaintenanceTask is a partition reassignment or a rolling restart.
 type MaintenanceTask struct {
-	Name     string        // name for warnings, such as "the reassign of line 12"
-	From, To time.Duration // start and end of the task; To is scenario.Forever if it did not finish
+	Name                  string        // name of the task as it appears in warnings, such as "the reassign of line 12"
+	StartedAt, FinishedAt time.Duration // start and end of the task; FinishedAt is scenario.Forever if it did not finish
 }
 
 // NewTaskForFault returns a task, not yet finished, for an entry in the scenario's fault list that
@@ -44,14 +44,14 @@ func (o *ClusterOperations) RecordDiskUsage(at time.Duration, usedFraction float
 	return usedFraction >= 1
 }
 
-// addOperationMetrics adds the reassignment, restart and disk metrics that apply to the scenario.
-func (c *Counts) addOperationMetrics(l *observationList) {
-	o := &c.Operations
+// addMaintenanceAndDiskMetrics adds the reassignment, restart and disk metrics that apply to the scenario.
+func (c *Counts) addMaintenanceAndDiskMetrics(l *metricValueList) {
+	o := &c.ClusterOperations
 	if c.Spec.HasReplicaMoves() {
 		c.addLongestTaskDuration(l, "reassign.time", o.Reassignments)
 	}
 	if slices.ContainsFunc(c.Spec.Clusters, func(cluster scenario.Cluster) bool { return cluster.Operator != nil }) {
-		c.addLongestTaskDuration(l, "restart.time", o.Restarts)
+		c.addLongestTaskDuration(l, "restart.time", o.RollingRestarts)
 	}
 	if c.Spec.HasDiskCapacityLimit() {
 		l.addValue("disk.used", "", o.MaxDiskUsedFraction)
@@ -59,40 +59,41 @@ func (c *Counts) addOperationMetrics(l *observationList) {
 	}
 }
 
-// addLongestTaskDuration adds the duration of the longest task. The metric has a value only if all tasks
-// finished during the load phase, because tasks finish sooner without load.
-func (c *Counts) addLongestTaskDuration(l *observationList, metric string, tasks []MaintenanceTask) {
+// addLongestTaskDuration adds a metric with the duration of the longest reassignment or restart.
+// The metric has a value only if all tasks finished while the producers were still generating load.
+// A task that continues without load speeds up, so its duration would be misleading.
+func (c *Counts) addLongestTaskDuration(l *metricValueList, metric string, tasks []MaintenanceTask) {
 	longest, ended := time.Duration(0), len(tasks) > 0
 	for _, t := range tasks {
-		if ended = ended && t.To <= c.Spec.Duration; ended {
-			longest = max(longest, t.To-t.From)
+		if ended = ended && t.FinishedAt <= c.Spec.Duration; ended {
+			longest = max(longest, t.FinishedAt-t.StartedAt)
 		}
 	}
 	l.addOptionalValue(metric, "", longest.Seconds(), ended)
 	for _, t := range tasks {
-		l.markLastUnfinished(max(0, c.Spec.Duration-t.From), t.To > c.Spec.Duration)
+		l.markLastUnfinished(max(0, c.Spec.Duration-t.StartedAt), t.FinishedAt > c.Spec.Duration)
 	}
 }
 
 // markLastUnfinished marks the most recently added observation as unfinished if inProgress is true.
 // elapsed is how long the measured activity, such as a reassignment, had lasted by the end of the
 // run.
-func (l *observationList) markLastUnfinished(elapsed time.Duration, inProgress bool) {
+func (l *metricValueList) markLastUnfinished(elapsed time.Duration, inProgress bool) {
 	if o := &l.items[len(l.items)-1]; inProgress {
 		o.Unfinished, o.Elapsed = true, max(o.Elapsed, elapsed.Seconds())
 	}
 }
 
-// operationWarnings returns a warning for each unfinished task, one if replicas were still out of
+// maintenanceAndDiskWarnings returns a warning for each unfinished task, one if replicas were still out of
 // sync, and one if a disk was full.
-func (c *Counts) operationWarnings() (warnings []string) {
-	o := &c.Operations
-	for i, t := range slices.Concat(o.Reassignments, o.Restarts) {
+func (c *Counts) maintenanceAndDiskWarnings() (warnings []string) {
+	o := &c.ClusterOperations
+	for i, t := range slices.Concat(o.Reassignments, o.RollingRestarts) {
 		metric := "reassign.time"
 		if i >= len(o.Reassignments) {
 			metric = "restart.time"
 		}
-		if text := t.Name + " had not finished when the load ended, so " + metric + " has no value"; t.To > c.Spec.Duration && !slices.Contains(warnings, text) {
+		if text := t.Name + " had not finished when the load ended, so " + metric + " has no value"; t.FinishedAt > c.Spec.Duration && !slices.Contains(warnings, text) {
 			warnings = append(warnings, text)
 		}
 	}

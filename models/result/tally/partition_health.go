@@ -6,19 +6,19 @@ import "github.com/kafkasim/kafkasim/scenarios/scenario"
 // respond.
 type PartitionState struct {
 	ReplicaCount, ISRSize, MinISR int
-	AddingReplicaCount            int // replicas that a reassignment is adding; they do not count as under-replication (Partition.isUnderReplicated)
+	AddingReplicaCount            int // number of replicas being added by a reassignment; Kafka's Partition.isUnderReplicated ignores them
 
-	HasLeader               bool // a leader is assigned, and its process is running and registered
-	LeaderResponds          bool // the leader responds to clients
-	HasUnresponsiveFollower bool // a follower in the ISR does not respond to the leader
-	AcksAll                 bool // producers wait for the whole ISR (acks=all)
+	HasLeader               bool // whether the partition has a leader whose process is running and registered
+	IsLeaderResponsive      bool // whether the leader responds to clients
+	HasUnresponsiveFollower bool // whether some follower in the ISR does not respond to the leader
+	UsesAcksAll             bool // whether producers wait for the whole ISR (acks=all)
 }
 
 // A PartitionHealth lists the problems of a partition at one point in time. Simulations and
 // measurements of real Kafka both use it to compute availability.
 type PartitionHealth struct {
 	Leaderless, UnderReplicated, UnderMinISR bool
-	Unavailable                              bool // a write with the producers' acks setting would have to wait for recovery
+	Unavailable                              bool // whether writes are blocked until the partition recovers, given the producers' acks setting
 }
 
 // Health returns the problems that follow from the partition's state.
@@ -27,6 +27,6 @@ func (p *PartitionState) Health() PartitionHealth {
 		Leaderless: !p.HasLeader, UnderReplicated: p.ISRSize < p.ReplicaCount-p.AddingReplicaCount,
 		UnderMinISR: p.ISRSize < scenario.EffectiveMinISR(p.MinISR, p.ReplicaCount),
 	}
-	h.Unavailable = h.Leaderless || !p.LeaderResponds || p.AcksAll && (h.UnderMinISR || p.HasUnresponsiveFollower)
+	h.Unavailable = h.Leaderless || !p.IsLeaderResponsive || p.UsesAcksAll && (h.UnderMinISR || p.HasUnresponsiveFollower)
 	return h
 }

@@ -3,12 +3,12 @@ package tally
 import "github.com/kafkasim/kafkasim/scenarios/scenario"
 
 // Indices of the time series that every run has. The series of consumer groups, brokers and
-// services come after them (see SeriesLayout).
+// services come after them (see TimeSeriesLayout).
 const (
-	SeriesGeneratedRate = iota // records/s, averaged over one sampling interval
-	SeriesAckedRate
-	SeriesLeaderless // number of partitions without a leader
-	SeriesUnderReplicated
+	GeneratedRateSeriesIndex = iota // series of generated records per second, averaged over each sampling interval
+	AckedRateSeriesIndex
+	LeaderlessSeriesIndex // series of the number of partitions without a leader
+	UnderReplicatedSeriesIndex
 	firstGroupSeriesIndex
 )
 
@@ -21,8 +21,8 @@ const (
 
 // Offsets of the time series of one broker, for SeriesLayout.BrokerSeriesIndex.
 const (
-	SeriesLeaderCount = iota // number of partitions that the broker leads
-	SeriesNetworkIn          // bytes/s, averaged over one sampling interval
+	SeriesLeaderCount = iota // series of the number of partitions that the broker leads
+	SeriesNetworkIn          // series of the bytes per second that the broker receives, averaged over each sampling interval
 	SeriesNetworkOut
 	SeriesDiskWrite
 	seriesPerBroker
@@ -32,9 +32,9 @@ const (
 // recorded. A chart with more lines would be unreadable.
 const MaxBrokersWithSeries = 24
 
-// SeriesLayout assigns a name and an index to each time series of a replication, simulated or
+// TimeSeriesLayout assigns a name and an index to each time series of a replication, simulated or
 // measured.
-type SeriesLayout struct {
+type TimeSeriesLayout struct {
 	Names                   []string
 	groupCount              int
 	brokerCount             int // number of brokers that have time series
@@ -43,9 +43,9 @@ type SeriesLayout struct {
 	firstServiceSeriesIndex int // index of the first series about requests and services
 }
 
-// NewSeriesLayout returns the layout of a scenario's time series.
-func NewSeriesLayout(spec *scenario.Spec) SeriesLayout {
-	l := SeriesLayout{
+// NewTimeSeriesLayout returns the layout of a scenario's time series.
+func NewTimeSeriesLayout(spec *scenario.Spec) TimeSeriesLayout {
+	l := TimeSeriesLayout{
 		Names:      []string{"records.generated", "records.acked", "leaderless", "under_replicated"},
 		groupCount: len(spec.Groups),
 	}
@@ -76,33 +76,35 @@ func NewSeriesLayout(spec *scenario.Spec) SeriesLayout {
 }
 
 // GroupSeriesIndex returns the index of a series of group g. offset is SeriesLagRecords or SeriesLagTime.
-func (l *SeriesLayout) GroupSeriesIndex(g, offset int) int {
+func (l *TimeSeriesLayout) GroupSeriesIndex(g, offset int) int {
 	return firstGroupSeriesIndex + seriesPerGroup*g + offset
 }
 
 // DeliveredSeriesIndex returns the index of the series of delivered records per second. A record is
 // delivered once every group that consumes it has processed it.
-func (l *SeriesLayout) DeliveredSeriesIndex() int {
+func (l *TimeSeriesLayout) DeliveredSeriesIndex() int {
 	return firstGroupSeriesIndex + seriesPerGroup*l.groupCount
 }
 
 // UnderMinISRSeriesIndex returns the index of the series that counts partitions below
 // min.insync.replicas.
-func (l *SeriesLayout) UnderMinISRSeriesIndex() int { return l.DeliveredSeriesIndex() + 1 }
+func (l *TimeSeriesLayout) UnderMinISRSeriesIndex() int { return l.DeliveredSeriesIndex() + 1 }
 
 // BrokerCount returns the number of brokers that have time series: all of them, or 0 if there are
 // more than MaxBrokersWithSeries.
-func (l *SeriesLayout) BrokerCount() int { return l.brokerCount }
+func (l *TimeSeriesLayout) BrokerCount() int { return l.brokerCount }
 
 // BrokerSeriesIndex returns the index of a series of broker b. Brokers are numbered from 0 across all
 // clusters.
-func (l *SeriesLayout) BrokerSeriesIndex(b, offset int) int {
+func (l *TimeSeriesLayout) BrokerSeriesIndex(b, offset int) int {
 	return l.firstBrokerSeriesIndex + seriesPerBroker*b + offset
 }
 
 // RequestRateSeriesIndex returns the index of the series of requests per second. The series of answered
 // requests follows it. Both exist only if the scenario has services.
-func (l *SeriesLayout) RequestRateSeriesIndex() int { return l.firstServiceSeriesIndex }
+func (l *TimeSeriesLayout) RequestRateSeriesIndex() int { return l.firstServiceSeriesIndex }
 
 // ServiceBusySeriesIndex returns the index of the series with the fraction of busy threads in service i.
-func (l *SeriesLayout) ServiceBusySeriesIndex(i int) int { return l.firstServiceSeriesIndex + 2 + i }
+func (l *TimeSeriesLayout) ServiceBusySeriesIndex(i int) int {
+	return l.firstServiceSeriesIndex + 2 + i
+}

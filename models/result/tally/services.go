@@ -1,25 +1,25 @@
 package tally
 
 // addServiceMetrics adds the outcomes of service requests and the utilization of each service.
-func (c *Counts) addServiceMetrics(l *observationList) {
+func (c *Counts) addServiceMetrics(l *metricValueList) {
 	var all RequestCounts
-	for i := range c.Requests {
-		r := &c.Requests[i]
-		if len(c.Spec.ReachablePublishingServices(c.Spec.Requests[i].To)) == 0 { // without Kafka in the path, a write is visible as soon as it is answered
+	for i := range c.RequestCountsByCaller {
+		r := &c.RequestCountsByCaller[i]
+		if len(c.Spec.ReachablePublishingServices(c.Spec.Requests[i].To)) == 0 { // If a request never reaches Kafka, its write is visible once it is answered, so reuse the latency.
 			r.TimeUntilWriteVisible = r.Latency
 		}
 		all.add(r)
 	}
-	l.addRequestCounts("", &all, len(c.Requests) > 0)
-	for i := range c.Requests {
-		l.addRequestCounts(FormatLabel("caller", c.Spec.Requests[i].Name), &c.Requests[i], true)
+	l.addRequestCounts("", &all, len(c.RequestCountsByCaller) > 0)
+	for i := range c.RequestCountsByCaller {
+		l.addRequestCounts(FormatLabel("caller", c.Spec.Requests[i].Name), &c.RequestCountsByCaller[i], true)
 	}
 	for i := range c.Services {
-		l.addRatio("service.busy", FormatLabel("service", c.Spec.Services[i].Name), c.Services[i].BusySeconds, c.Services[i].ThreadSeconds)
+		l.addRatio("service.busy", FormatLabel("service", c.Spec.Services[i].Name), c.Services[i].BusyThreadSeconds, c.Services[i].AvailableThreadSeconds)
 	}
 }
 
-func (l *observationList) addRequestCounts(label string, r *RequestCounts, observed bool) {
+func (l *metricValueList) addRequestCounts(label string, r *RequestCounts, observed bool) {
 	for _, c := range []struct {
 		name  string
 		count int64

@@ -12,11 +12,11 @@ import (
 
 // RecordCounts counts a producer's records by outcome, such as delivered or lost.
 type RecordCounts struct {
-	Generated, Acked, Delivered                                     int64
-	LostAcked, LostBuffer, LostExpired                              int64
-	LostUnconfirmed, LostClientCrash                                int64
-	LostRetention, LostSkipped                                      int64
-	InFlight, Truncated, WrittenButReportedFailed, DuplicatedWrites int64
+	Generated, Acked, Delivered                                          int64
+	LostAcked, LostToFullBuffer, LostExpired                             int64
+	LostUnconfirmed, LostToClientCrash                                   int64
+	LostToRetention, LostSkipped                                         int64
+	InFlightAtEnd, Truncated, WrittenButReportedFailed, DuplicatedWrites int64
 }
 
 // add adds the counts in o to r.
@@ -25,13 +25,13 @@ func (r *RecordCounts) add(o *RecordCounts) {
 	r.Acked += o.Acked
 	r.Delivered += o.Delivered
 	r.LostAcked += o.LostAcked
-	r.LostBuffer += o.LostBuffer
+	r.LostToFullBuffer += o.LostToFullBuffer
 	r.LostExpired += o.LostExpired
 	r.LostUnconfirmed += o.LostUnconfirmed
-	r.LostClientCrash += o.LostClientCrash
-	r.LostRetention += o.LostRetention
+	r.LostToClientCrash += o.LostToClientCrash
+	r.LostToRetention += o.LostToRetention
 	r.LostSkipped += o.LostSkipped
-	r.InFlight += o.InFlight
+	r.InFlightAtEnd += o.InFlightAtEnd
 	r.Truncated += o.Truncated
 	r.WrittenButReportedFailed += o.WrittenButReportedFailed
 	r.DuplicatedWrites += o.DuplicatedWrites
@@ -41,7 +41,7 @@ func (r *RecordCounts) add(o *RecordCounts) {
 type Producer struct {
 	RecordCounts
 	MaxPossibleAckedLoss int64         // maximum number of acknowledged records that the injected faults could have lost
-	Latency              *stats.Sketch // produce.latency in ns
+	Latency              *stats.Sketch // distribution of the produce latency, in nanoseconds
 
 	ThrottledTime time.Duration // time for which the producer's quota throttled it
 }
@@ -50,46 +50,48 @@ type Producer struct {
 type Topic struct {
 	CleanElections, UncleanElections, ISRShrinks, ISRExpands int64
 	LongestProduceStall                                      time.Duration // longest produce stall of any partition
-	// These durations are summed over the topic's partitions.
+	// These fields hold how long the topic's partitions spent in each unhealthy state, summed over
+	// the partitions.
 	LeaderlessTime, UnderReplicatedTime, UnderMinISRTime, UnavailableTime time.Duration
 
-	FailoverTimes          *stats.Sketch // leader.failover in ns
+	FailoverTimes          *stats.Sketch // distribution of the leader failover times, in nanoseconds
 	LongestPendingFailover time.Duration // longest time that any partition had been waiting for a new leader when the run ended
-	// HasRecoveringReplica is true if the run ended while a replica was out of sync and its broker
-	// was not down permanently. UnderReplicatedTime is then only a lower bound.
+	// HasRecoveringReplica is true if, at the end of the run, an out-of-sync replica could still
+	// catch up because its broker was not down permanently. UnderReplicatedTime is then only a
+	// lower bound.
 	HasRecoveringReplica bool
 }
 
 // A TopicConsumption holds the counts of one consumer group for one topic.
 type TopicConsumption struct {
-	Duplicated, OutOfOrder int64
-	DeliveryLatency        *stats.Sketch // delivery.latency in ns
-	CanProcessingFail      bool          // whether the scenario lets the processing of some records fail
-	Retried, DeadLettered  int64
+	DuplicatedRecords, OutOfOrderRecords int64
+	DeliveryLatency                      *stats.Sketch // distribution of the end-to-end delivery latency of records, in nanoseconds
+	CanProcessingFail                    bool          // whether the scenario lets the processing of some records fail
+	RetriedRecords, DeadLetteredRecords  int64
 }
 
 // A Group holds the counts of one consumer group.
 type Group struct {
 	Rebalances            int64
-	LongestRebalancePause time.Duration // longest rebalance pause
+	LongestRebalancePause time.Duration // longest pause in consumption that a rebalance caused
 	HasRebalancePause     bool          // whether any rebalance pause occurred
 	LagPeak               LagPeakTracker
 
-	LagRecords, LagTime, LagCommitted *stats.Sketch // consumer lag in records, in ns, and by committed offsets; weighted by duration in ns
-	MemberCounts                      *stats.Sketch // group size; each sample is weighted by its duration in ns
-	MemberTime                        time.Duration
-	LongestWaitForNode                time.Duration // longest time that a member waited for a node
-	NodeSeconds                       float64       // total running time of the nodes in the group's node pool, in seconds
-	ThrottledTime                     time.Duration // time for which the group's quota throttled it
+	LagRecords, LagTime, CommittedOffsetLag *stats.Sketch // distributions of consumer lag in records, in ns, and by committed offsets; each sample is weighted by its duration in ns
+	MemberCountDistribution                 *stats.Sketch // distribution of the number of members; each sample is weighted by its duration in ns
+	TotalMemberRunTime                      time.Duration
+	LongestWaitForKubernetesNode            time.Duration // longest time that a member waited for a Kubernetes node to run on
+	NodeSeconds                             float64       // total running time of the nodes in the group's node pool, in seconds
+	ThrottledTime                           time.Duration // time for which the group's quota throttled it
 
-	ConsumptionByTopic []TopicConsumption // indexed like the group's Topics in the Spec
+	ConsumptionByTopic []TopicConsumption // counts for each topic that the group consumes, in the order of the group's Topics in the scenario
 }
 
 // RequestCounts counts the requests of one service caller by outcome. A request and all its retries
 // count as one.
 type RequestCounts struct {
 	Total, Answered, Failed, Dropped, InFlight int64
-	Latency                                    stats.Sketch // latency of answered requests, in ns
+	Latency                                    stats.Sketch // distribution of the latency of answered requests, in nanoseconds
 	TimeUntilWriteVisible                      stats.Sketch // time from a request until all services and consumers have processed it (view.age), in ns
 }
 
@@ -106,7 +108,7 @@ func (r *RequestCounts) add(o *RequestCounts) {
 
 // A Service holds the available and the busy thread-seconds of one service while the producers were
 // generating load.
-type Service struct{ ThreadSeconds, BusySeconds float64 }
+type Service struct{ AvailableThreadSeconds, BusyThreadSeconds float64 }
 
 // A Utilization is the fraction of time for which a resource was busy. BusyFraction is valid only
 // if Known is true.
@@ -117,9 +119,9 @@ type Utilization struct {
 
 // A Broker holds the throughput and utilization of one broker.
 type Broker struct {
-	NetworkIn, NetworkOut, DiskWrite *stats.Sketch // distribution of the throughput, in bytes/s
-	MeanUtilization                  Utilization   // utilization of the broker's busiest resource during the load phase
-	PeakUtilization                  Utilization   // utilization of the broker's busiest resource in the busiest second
+	NetworkInBytesPerSecond, NetworkOutBytesPerSecond, DiskWriteBytesPerSecond *stats.Sketch // distributions of the broker's network and disk throughput, in bytes per second
+	MeanUtilization                                                            Utilization   // utilization of the broker's busiest resource during the load phase
+	PeakUtilization                                                            Utilization   // utilization of the broker's busiest resource in the busiest second
 }
 
 // A ResourceUtilization holds the utilization of one kind of resource, such as CPU or disk, on the
@@ -131,28 +133,28 @@ type ResourceUtilization struct {
 
 // Counts holds all raw counts of one run.
 type Counts struct {
-	Spec               *scenario.Spec
-	LoadDuration       time.Duration   // how long producers generated records
-	Producers          []Producer      // indexed like Spec.Producers
-	HasMaxPossibleLoss bool            // whether Producer.MaxPossibleAckedLoss is known
-	HasThrottledTimes  bool            // whether the ThrottledTime of producers and groups is known
-	Topics             []Topic         // indexed like Spec.Topics
-	Groups             []Group         // indexed like Spec.Groups
-	Brokers            []Broker        // brokers of all clusters, starting with broker 1
-	Requests           []RequestCounts // indexed like Spec.Requests
-	Services           []Service       // indexed like Spec.Services
-	Fencings           int64
-	MeanUtilization    Utilization // utilization of the busiest resource on any broker during the load phase
-	PeakUtilization    Utilization // utilization of the busiest resource on any broker in the busiest second
-	Resources          []ResourceUtilization
+	Spec                  *scenario.Spec
+	LoadPhaseDuration     time.Duration   // how long producers generated records
+	Producers             []Producer      // counts of each producer, indexed like Spec.Producers
+	HasMaxPossibleLoss    bool            // whether this run computed the worst-case loss, Producer.MaxPossibleAckedLoss
+	HasThrottledTimes     bool            // whether this run measured how long quotas throttled its producers and groups
+	Topics                []Topic         // counts of each topic, indexed like Spec.Topics
+	Groups                []Group         // counts of each consumer group, indexed like Spec.Groups
+	Brokers               []Broker        // throughput and utilization of each broker in all clusters, starting with broker 1
+	RequestCountsByCaller []RequestCounts // request outcomes of each caller of a service, indexed like Spec.Requests
+	Services              []Service       // thread usage of each service, indexed like Spec.Services
+	BrokerFencingCount    int64
+	MeanUtilization       Utilization // utilization of the busiest resource on any broker during the load phase
+	PeakUtilization       Utilization // utilization of the busiest resource on any broker in the busiest second
+	UtilizationByResource []ResourceUtilization
 
-	NodeSeconds float64 // total node-seconds of all nodes that run consumers, during the load phase
-	Operations  ClusterOperations
+	ConsumerNodeSeconds float64 // total node-seconds of all nodes that run consumers, during the load phase
+	ClusterOperations   ClusterOperations
 }
 
 // A LagPeakTracker tracks the peak of a consumer group's lag and how long that lag takes to drain.
 type LagPeakTracker struct {
-	baselineLag  int64 // lag at the end of the warm-up
+	baselineLag  int64 // consumer lag at the end of the warm-up, which is the reference level for draining
 	peakLag      int64
 	peakAt       time.Duration
 	drainedAt    time.Duration

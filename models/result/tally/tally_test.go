@@ -58,19 +58,19 @@ func TestOverallMetricsAggregatePerLabelMetrics(t *testing.T) {
 			Groups:    []scenario.Group{{Name: "g", Topics: []int{0, 1}}, {Name: "h", Topics: []int{1}}},
 			Faults:    []scenario.Fault{{At: 4 * time.Second, Kind: scenario.AddPartitions, Topic: 1, Partitions: 3}},
 		},
-		LoadDuration: 10 * time.Second,
-		Producers:    []tally.Producer{{RecordCounts: tally.RecordCounts{Generated: 3}, Latency: newSketch(1)}, {RecordCounts: tally.RecordCounts{Generated: 4, LostBuffer: 1, LostExpired: 1, WrittenButReportedFailed: 1}, Latency: newSketch(5, 9)}},
+		LoadPhaseDuration: 10 * time.Second,
+		Producers:         []tally.Producer{{RecordCounts: tally.RecordCounts{Generated: 3}, Latency: newSketch(1)}, {RecordCounts: tally.RecordCounts{Generated: 4, LostToFullBuffer: 1, LostExpired: 1, WrittenButReportedFailed: 1}, Latency: newSketch(5, 9)}},
 		Topics: []tally.Topic{
 			{LongestProduceStall: time.Second, UnavailableTime: 6 * time.Second, CleanElections: 1, FailoverTimes: newSketch(7)},
 			{LongestProduceStall: 3 * time.Second, CleanElections: 2},
 		},
 		Groups: []tally.Group{
-			{Rebalances: 1, LongestRebalancePause: time.Second, HasRebalancePause: true, LagRecords: newSketch(8), ConsumptionByTopic: []tally.TopicConsumption{{Duplicated: 2}, {}}},
-			{Rebalances: 1, LagRecords: newSketch(4, 4, 4), ConsumptionByTopic: []tally.TopicConsumption{{Duplicated: 5}}},
+			{Rebalances: 1, LongestRebalancePause: time.Second, HasRebalancePause: true, LagRecords: newSketch(8), ConsumptionByTopic: []tally.TopicConsumption{{DuplicatedRecords: 2}, {}}},
+			{Rebalances: 1, LagRecords: newSketch(4, 4, 4), ConsumptionByTopic: []tally.TopicConsumption{{DuplicatedRecords: 5}}},
 		},
 	}
 	seen := map[string]result.Observation{}
-	for _, o := range s.Observations() {
+	for _, o := range s.MetricObservations() {
 		if _, isDuplicate := seen[o.Name]; isDuplicate {
 			t.Errorf("%s is there twice", o.Name)
 		}
@@ -91,7 +91,7 @@ func TestOverallMetricsAggregatePerLabelMetrics(t *testing.T) {
 	if d := seen["lag.records"].Distribution; d.Count() != 1 || d.Max() != 8 {
 		t.Error("lag.records is not that of the worst group")
 	}
-	if o := seen["produce.availability"]; o.Numerator != 36e9 || o.Denominator != 42e9 { // the two added partitions exist for 6 s
+	if o := seen["produce.availability"]; o.Numerator != 36e9 || o.Denominator != 42e9 { // The total is 42 partition-seconds: 3 partitions for 10 s, plus 2 added partitions for 6 s.
 		t.Errorf("produce.availability %v of %v", o.Numerator, o.Denominator)
 	}
 	if o := seen["produce.success"]; o.Numerator != 4 || o.Denominator != 7 {

@@ -15,34 +15,35 @@ import (
 // instead of extrapolated, such as a fault or an overload.
 type continuousSimulation struct {
 	*daySimulation
-	testbed                   *serviceTestbed
-	speedupStages             []speedupStage
-	appliedFaults             []*scenario.Fault
-	requestStats              []requestOutcomeStats
-	startedRequestsBySource   []float64 // requests started per request source, multiplied by the speedup
-	arrivalsInCurrentStage    float64   // requests and records simulated since the speedup last changed
-	stableSince               sim.Time  // testbed time of the last backlog, fault change or produce stall
-	hasBacklog                bool
-	backlogFarExceedsTimeouts bool  // the oldest queued request is at least twice as old as the longest total timeout
-	speedupHalvingCount       int   // times the speedup has been halved since the backlog began
-	speedupForNewBacklog      int64 // speedup to return to when a new backlog begins
+	testbed                     *serviceTestbed
+	speedupStages               []speedupStage
+	appliedFaults               []*scenario.Fault
+	requestStats                []requestOutcomeStats
+	startedCountByRequestSource []float64 // estimated requests started per request source: the simulated count times the speedup
+	arrivalsInCurrentStage      float64   // number of requests and records simulated since the speedup last changed
+	lastDisruptionAt            sim.Time  // testbed time of the last backlog, fault change or produce stall
+	hasBacklog                  bool
+	backlogFarExceedsTimeouts   bool  // whether the oldest queued request has waited twice as long as any request takes to time out
+	speedupHalvingCount         int   // times the speedup has been halved since the backlog began
+	speedupForNewBacklog        int64 // speedup factor to drop to when the next backlog begins
 }
 
 // A speedupStage is a period of a continuous simulation in which one simulated second represents
 // speedup seconds of the day.
 type speedupStage struct {
-	testbedStart, dayStart sim.Time // start of the stage on the testbed's clock and on the day's clock
-	speedup                int64
+	testbedStart, dayStart sim.Time // start time of the stage on the accelerated testbed clock, and in the simulated day
+	speedupFactor          int64
 }
 
 const (
 	// minQueuedTicksForBacklog is the number of consecutive queue checks at which a service
 	// instance must have waiting calls to count as having a backlog.
 	minQueuedTicksForBacklog = 5
-	// The speedup is doubled only after at least minArrivalsPerSpeedupStage requests and records,
-	// and after minSettleTimesPerSpeedupStage times the services' settling time. Most incidents
-	// then end before any speedup, and few calls are in flight when the speedup changes, compared
-	// with the calls simulated.
+	// These constants set the minimum length of a period at one speedup, before the speedup is
+	// doubled. The period must simulate minArrivalsPerSpeedupStage requests and records. It must
+	// also last minSettleTimesPerSpeedupStage times the services' settling time. As a result, most
+	// incidents end before any speedup, and only a small share of calls is in flight when the
+	// speedup changes.
 	minArrivalsPerSpeedupStage    = 2 * targetArrivalsPerSteadyState
 	minSettleTimesPerSpeedupStage = 4
 	// maxSpeedupHalvings limits how often the speedup is halved during one backlog. The limit is
@@ -57,7 +58,7 @@ const (
 // simulateUntilSettled simulates the services call by call until they have settled and keep up with
 // the load, or the day is over.
 func (ds *daySimulation) simulateUntilSettled(ctx context.Context) error {
-	cs := &continuousSimulation{daySimulation: ds, requestStats: make([]requestOutcomeStats, len(ds.requestRateCurves)), startedRequestsBySource: make([]float64, len(ds.requestRateCurves)), speedupForNewBacklog: 1}
+	cs := &continuousSimulation{daySimulation: ds, requestStats: make([]requestOutcomeStats, len(ds.requestRateCurves)), startedCountByRequestSource: make([]float64, len(ds.requestRateCurves)), speedupForNewBacklog: 1}
 	cs.warmUp()
 	from, loadEnds, last := ds.now, sim.Time(ds.spec.Duration), sim.Time(ds.spec.Duration+ds.spec.Drain)
 	for ds.now < loadEnds || ds.now < last && !cs.testbed.serviceRun.IsIdle() {
@@ -65,7 +66,7 @@ func (ds *daySimulation) simulateUntilSettled(ctx context.Context) error {
 			return err
 		}
 		cs.simulateNextTick(last)
-		if ds.now >= loadEnds || cs.testbed.now.Sub(cs.stableSince) < ds.settleTime || ds.isDisruptionNow() {
+		if ds.now >= loadEnds || cs.testbed.now.Sub(cs.lastDisruptionAt) < ds.settleTime || ds.isDisruptionNow() {
 			continue
 		}
 		steady, err := ds.currentSteadyState()
@@ -78,9 +79,9 @@ func (ds *daySimulation) simulateUntilSettled(ctx context.Context) error {
 	}
 	for caller := range cs.requestStats {
 		n, ended := ds.RequestsBetween(caller, from, ds.now), &cs.requestStats[caller]
-		if ds.now >= last && cs.startedRequestsBySource[caller] > ended.total() {
-			open := n * (1 - ended.total()/cs.startedRequestsBySource[caller])
-			ds.outcome.unfinishedRequestsBySource[caller], n = open, n-open
+		if ds.now >= last && cs.startedCountByRequestSource[caller] > ended.total() {
+			open := n * (1 - ended.total()/cs.startedCountByRequestSource[caller])
+			ds.outcome.unfinishedCountByRequestSource[caller], n = open, n-open
 		}
 		ds.outcome.requestStats[caller].addScaled(ended, n)
 	}
@@ -90,14 +91,14 @@ func (ds *daySimulation) simulateUntilSettled(ctx context.Context) error {
 // warmUp creates the testbed and runs it briefly with the load and faults from just before the
 // current time, so that the services do not start idle.
 func (cs *continuousSimulation) warmUp() {
-	cs.testbed = cs.newTestbed(cs.maxCallingConsumers, rng.DeriveSeed(cs.Seed, uint64(cs.now)), cs.onRequestEnd)
+	cs.testbed = cs.newTestbed(cs.maxCallingConsumersByGroup, rng.DeriveSeed(cs.Seed, uint64(cs.now)), cs.onRequestEnd)
 	cs.testbed.publishOutcome = cs.drawPublishOutcome
 	if cs.now > 0 {
 		cs.applyFaultsActiveAt(cs.now - 1)
-		cs.testbed.runAtLoad(cs.meanRates(max(0, cs.now.Add(-cs.tickInterval)), cs.now), warmupTicks*cs.tickInterval)
+		cs.testbed.runAtLoad(cs.meanArrivalRates(max(0, cs.now.Add(-cs.tickInterval)), cs.now), warmupTicks*cs.tickInterval)
 		cs.testbed.resetCounters()
 	}
-	cs.speedupStages, cs.stableSince = []speedupStage{{cs.testbed.now, cs.now, 1}}, cs.testbed.now
+	cs.speedupStages, cs.lastDisruptionAt = []speedupStage{{cs.testbed.now, cs.now, 1}}, cs.testbed.now
 }
 
 // applyFaultsActiveAt starts and ends faults on the testbed so that they match those active at the given
@@ -117,21 +118,21 @@ func (cs *continuousSimulation) applyFaultsActiveAt(at sim.Time) {
 	cs.appliedFaults = active
 }
 
-// simulateNextTick simulates the services for one tick, which represents speedup ticks of the day,
-// and appends the results to the day's outcome.
+// simulateNextTick simulates the services for one step (a tick) and appends the results to the
+// day's outcome. With a speedup of n, the step represents n ticks of the day.
 func (cs *continuousSimulation) simulateNextTick(last sim.Time) {
 	if cs.isDisruptionNow() {
-		if cs.stableSince = cs.testbed.now; !cs.hasBacklog {
+		if cs.lastDisruptionAt = cs.testbed.now; !cs.hasBacklog {
 			cs.startSpeedupStage(1)
 		}
 	}
 	cs.applyFaultsActiveAt(cs.now)
-	speedup := cs.speedupStages[len(cs.speedupStages)-1].speedup
+	speedup := cs.speedupStages[len(cs.speedupStages)-1].speedupFactor
 	x := IntervalResult{From: cs.now, To: min(cs.now.Add(time.Duration(speedup)*cs.tickInterval), firstAfter(cs.sortedDisruptionTimes, cs.now), last)}
 	if loadEnds := sim.Time(cs.spec.Duration); cs.now < loadEnds {
 		x.To = min(x.To, loadEnds)
 	}
-	load, took, answered := cs.meanRates(x.From, x.To), x.To.Sub(x.From)/time.Duration(speedup), cs.answeredRequestCount()
+	load, took, answered := cs.meanArrivalRates(x.From, x.To), x.To.Sub(x.From)/time.Duration(speedup), cs.answeredRequestCount()
 	x.BusyThreadSecondsByService = cs.testbed.runAtLoad(load, took)
 	x.AnsweredRequests = cs.answeredRequestCount() - answered
 	for i := range x.BusyThreadSecondsByService {
@@ -139,12 +140,12 @@ func (cs *continuousSimulation) simulateNextTick(last sim.Time) {
 		x.PublishedRecordsByService = append(x.PublishedRecordsByService, cs.testbed.publishedRecordsByService[i]*float64(speedup))
 		cs.outcome.totalSecondsToPublishByService[i] += cs.testbed.totalSecondsToPublishByService[i] * float64(speedup)
 	}
-	for caller, n := range cs.testbed.startedRequestsBySource {
-		cs.startedRequestsBySource[caller] += n * float64(speedup)
+	for caller, n := range cs.testbed.startedCountByRequestSource {
+		cs.startedCountByRequestSource[caller] += n * float64(speedup)
 	}
 	cs.testbed.resetCounters()
 	cs.arrivalsInCurrentStage += sum(load) * took.Seconds()
-	cs.outcome.Intervals, cs.outcome.PublishRatesMayDeviate, cs.now = append(cs.outcome.Intervals, x), true, x.To
+	cs.outcome.Intervals, cs.outcome.PublishRatesMayDifferFromBaseline, cs.now = append(cs.outcome.Intervals, x), true, x.To
 	cs.recordBacklogs(&x)
 	cs.adjustSpeedup(speedup)
 }
@@ -162,8 +163,8 @@ func (cs *continuousSimulation) recordBacklogs(x *IntervalResult) {
 	for i := range cs.spec.Services {
 		n := cs.spec.Services[i].Instances
 		if slices.Max(queued[:n]) >= minQueuedTicksForBacklog {
-			all := &cs.outcome.Backlogs
-			if at := slices.IndexFunc(*all, func(b BacklogPeriod) bool { return b.Service == i && b.To == x.From }); at >= 0 {
+			all := &cs.outcome.BacklogPeriods
+			if at := slices.IndexFunc(*all, func(b BacklogPeriod) bool { return b.ServiceIndex == i && b.To == x.From }); at >= 0 {
 				(*all)[at].To = x.To
 			} else {
 				*all = append(*all, BacklogPeriod{i, x.From, x.To})
@@ -178,10 +179,10 @@ func (cs *continuousSimulation) recordBacklogs(x *IntervalResult) {
 // outcome there. Each new backlog lowers it less, because a service at its limit builds up backlogs
 // repeatedly.
 func (cs *continuousSimulation) adjustSpeedup(speedup int64) {
-	was, hadSettled := cs.hasBacklog, cs.testbed.now.Sub(cs.stableSince) >= cs.settleTime
+	was, hadSettled := cs.hasBacklog, cs.testbed.now.Sub(cs.lastDisruptionAt) >= cs.settleTime
 	isStalled := slices.ContainsFunc(cs.ProduceStalls, func(x ProduceStall) bool { return x.From <= cs.now && cs.now < x.ResumeAt })
 	if cs.hasBacklog = slices.Max(cs.testbed.consecutiveQueuedTicksByInstance) >= minQueuedTicksForBacklog || cs.hasLagOnSharedService(cs.testbed); cs.hasBacklog || isStalled {
-		cs.stableSince = cs.testbed.now
+		cs.lastDisruptionAt = cs.testbed.now
 	}
 	wasDeep := cs.backlogFarExceedsTimeouts
 	cs.backlogFarExceedsTimeouts = cs.oldestQueuedRequestAge() >= 2*cs.maxTimeUntilRequestFails
@@ -221,7 +222,7 @@ func (cs *continuousSimulation) minSpeedupStageDuration(speedup int64) time.Dura
 // changeSpeedupAndScaleBacklogs switches to a new speedup. It resizes the queues and the consumer
 // lag so that they represent the same amount of work as before.
 func (cs *continuousSimulation) changeSpeedupAndScaleBacklogs(speedup int64, change func(instance int)) {
-	before := cs.speedupStages[len(cs.speedupStages)-1].speedup
+	before := cs.speedupStages[len(cs.speedupStages)-1].speedupFactor
 	cs.startSpeedupStage(speedup)
 	for i, samples := range cs.testbed.consecutiveQueuedTicksByInstance {
 		if samples >= minQueuedTicksForBacklog {
@@ -243,16 +244,18 @@ func (cs *continuousSimulation) startSpeedupStage(speedup int64) {
 func (cs *continuousSimulation) toDayTime(at sim.Time) (speedup int64, day sim.Time) {
 	for i := len(cs.speedupStages) - 1; i >= 0; i-- {
 		if s := &cs.speedupStages[i]; s.testbedStart <= at {
-			return s.speedup, s.dayStart.Add(time.Duration(s.speedup) * at.Sub(s.testbedStart))
+			return s.speedupFactor, s.dayStart.Add(time.Duration(s.speedupFactor) * at.Sub(s.testbedStart))
 		}
 	}
 	return 0, -1
 }
 
-// onRequestEnd counts a finished request, weighted by the speedup at its start. A request without a
-// timeout may have waited in a backlog that was shrunk when the speedup rose. Such a request also
-// stands for the removed ones, so it is weighted by the speedup at its end, and its latency is
-// measured in time of day.
+// onRequestEnd counts a finished request. One simulated request represents several real ones, so it
+// is weighted by the speedup factor at its start.
+//
+// A long-waiting request without a timeout is an exception. Its backlog may have been halved when
+// the speedup rose, so it also represents the removed requests. It is weighted by the speedup at
+// its end, and its latency is measured in time of day.
 func (cs *continuousSimulation) onRequestEnd(now, since sim.Time, caller int, outcome services.RequestOutcome) {
 	weight, made := cs.toDayTime(since)
 	took := now.Sub(since)
@@ -273,7 +276,7 @@ func (cs *continuousSimulation) drawPublishOutcome(now sim.Time, service int) (t
 	ackLatency, draw := pickRandom(cs.AckLatenciesByService[service], &cs.testbed.random), cs.testbed.random.Float64()
 	for i := range cs.ProduceStalls {
 		x := &cs.ProduceStalls[i]
-		if x.Service != service || day < x.From || day >= x.Until {
+		if x.ServiceIndex != service || day < x.From || day >= x.Until {
 			continue
 		}
 		if draw -= x.StalledFraction; draw < 0 {

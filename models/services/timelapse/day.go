@@ -16,9 +16,9 @@ import (
 // simulated day.
 type DayInput struct {
 	*Model
-	Faults                []scenario.Fault // faults of all kinds, including randomly drawn ones
+	Faults                []scenario.Fault // injected faults of all kinds, including the randomly timed ones
 	Seed                  uint64
-	AckLatenciesByService [][]time.Duration // per service, equally likely ack latencies; empty if it does not wait for acks
+	AckLatenciesByService [][]time.Duration // sample of Kafka ack latencies per service; empty for a service that does not wait for acks
 	ProduceStalls         []ProduceStall
 	// RecordsForGroup returns the number of records that arrive for a consumer group between two
 	// times, and PeakGroupRate returns the group's highest rate per second.
@@ -32,11 +32,11 @@ type DayInput struct {
 // A ProduceStall is a period in which Kafka delays the acknowledgement of a fraction of a service's
 // records.
 type ProduceStall struct {
-	Service         int
-	From, Until     sim.Time // records published in this interval wait until ResumeAt
+	ServiceIndex    int
+	From, Until     sim.Time // start and end of the period in which published records are delayed until ResumeAt
 	ResumeAt        sim.Time
 	StalledFraction float64
-	Timeout         time.Duration // a record that would wait longer than this fails
+	Timeout         time.Duration // longest that a record waits for its acknowledgement before it fails
 }
 
 // An IntervalResult holds the services' results for a short part of a day.
@@ -49,27 +49,27 @@ type IntervalResult struct {
 
 // A DayOutcome holds the services' results for one simulated day.
 type DayOutcome struct {
-	Intervals              []IntervalResult // consecutive, in time order
-	Requests               []tally.RequestCounts
-	MeanTimeToPublish      []time.Duration // mean time from a request to its published record, per service
-	PublishRatesMayDeviate bool            // the publish rates may differ from those of a day without failed calls
-	Backlogs               []BacklogPeriod
+	Intervals                         []IntervalResult // results of consecutive intervals of the day, in time order
+	RequestCounts                     []tally.RequestCounts
+	MeanTimeToPublish                 []time.Duration // mean time from a request to its published record, per service
+	PublishRatesMayDifferFromBaseline bool            // whether the publish rates may differ from those of a day without failed calls
+	BacklogPeriods                    []BacklogPeriod
 
 	requestStats                   []requestOutcomeStats
-	unfinishedRequestsBySource     []float64 // requests still in flight at the end, per request source
+	unfinishedCountByRequestSource []float64 // requests still in flight at the end, per request source
 	totalSecondsToPublishByService []float64
 }
 
 // A BacklogPeriod is a period in which a service did not keep up with its load.
 type BacklogPeriod struct {
-	Service  int
-	From, To sim.Time
+	ServiceIndex int
+	From, To     sim.Time
 }
 
 // Simulate runs the services through the day.
 func (d *DayInput) Simulate(ctx context.Context) (*DayOutcome, error) {
-	out := &DayOutcome{requestStats: make([]requestOutcomeStats, len(d.requestRateCurves)), unfinishedRequestsBySource: make([]float64, len(d.requestRateCurves)), totalSecondsToPublishByService: make([]float64, len(d.spec.Services))}
-	ds := daySimulation{DayInput: d, outcome: out, sortedDisruptionTimes: d.disruptionTimes(), peakRatesBySource: d.peakRates()}
+	out := &DayOutcome{requestStats: make([]requestOutcomeStats, len(d.requestRateCurves)), unfinishedCountByRequestSource: make([]float64, len(d.requestRateCurves)), totalSecondsToPublishByService: make([]float64, len(d.spec.Services))}
+	ds := daySimulation{DayInput: d, outcome: out, sortedDisruptionTimes: d.disruptionTimes(), peakRequestAndRecordRates: d.peakArrivalRates()}
 	ds.intervalBoundaryTimes = slices.Compact(slices.Sorted(slices.Values(slices.Concat(d.intervalBoundaries, ds.sortedDisruptionTimes))))
 	for ds.now < sim.Time(d.spec.Duration) {
 		steady, err := ds.currentSteadyState()
@@ -83,7 +83,7 @@ func (d *DayInput) Simulate(ctx context.Context) (*DayOutcome, error) {
 		}
 	}
 	for _, x := range ds.requestCountsBySteadyState {
-		for caller, n := range x.requestsBySource {
+		for caller, n := range x.countByRequestSource {
 			out.requestStats[caller].addScaled(&x.steadyState.requestStats[caller], n)
 		}
 	}
@@ -111,13 +111,13 @@ func (d *DayInput) disruptionTimes() (at []sim.Time) {
 	return slices.Compact(at)
 }
 
-// peakRates returns the highest rate of each request source, followed by that of each consumer
+// peakArrivalRates returns the highest rate of each request source, followed by that of each consumer
 // group that calls services.
-func (d *DayInput) peakRates() (all []float64) {
+func (d *DayInput) peakArrivalRates() (all []float64) {
 	for _, c := range d.requestRateCurves {
 		all = append(all, float64(c.MaxRate(0, c.End())))
 	}
-	for g, members := range d.maxCallingConsumers {
+	for g, members := range d.maxCallingConsumersByGroup {
 		if all = append(all, 0); members > 0 {
 			all[len(all)-1] = d.PeakGroupRate(g)
 		}
@@ -125,13 +125,13 @@ func (d *DayInput) peakRates() (all []float64) {
 	return all
 }
 
-// meanRates returns the mean rate of each request source and consumer group between two times, in
-// the order of peakRates.
-func (d *DayInput) meanRates(from, to sim.Time) (all []float64) {
+// meanArrivalRates returns the mean arrival rates between two times: the request rate of each
+// request source, followed by the record rate of each consumer group.
+func (d *DayInput) meanArrivalRates(from, to sim.Time) (all []float64) {
 	for caller := range d.requestRateCurves {
 		all = append(all, d.RequestsBetween(caller, from, to)/to.Sub(from).Seconds())
 	}
-	for g, members := range d.maxCallingConsumers {
+	for g, members := range d.maxCallingConsumersByGroup {
 		if all = append(all, 0); members > 0 {
 			all[len(all)-1] = d.RecordsForGroup(g, from, to) / to.Sub(from).Seconds()
 		}
@@ -142,9 +142,9 @@ func (d *DayInput) meanRates(from, to sim.Time) (all []float64) {
 // loadAndFaultsBetween returns the rounded load and the active faults for an interval in which no
 // injected fault starts or ends.
 func (d *DayInput) loadAndFaultsBetween(from, to sim.Time, peaks []float64) *LoadState {
-	s := &LoadState{ratesBySource: d.meanRates(from, to), faults: d.activeFaults(from)}
-	for i := range s.ratesBySource {
-		s.ratesBySource[i] = roundUpToLoadLevel(s.ratesBySource[i], peaks[i])
+	s := &LoadState{requestAndRecordRates: d.meanArrivalRates(from, to), faults: d.activeFaults(from)}
+	for i := range s.requestAndRecordRates {
+		s.requestAndRecordRates[i] = roundUpToLoadLevel(s.requestAndRecordRates[i], peaks[i])
 	}
 	return s
 }
@@ -168,9 +168,9 @@ func (d *DayInput) finalizeOutcome(o *DayOutcome) {
 		r := tally.RequestCounts{Total: round(d.RequestsBetween(caller, 0, sim.Time(d.spec.Duration))), Latency: e.latency}
 		r.Failed = min(round(e.countByOutcome[services.Failed]), r.Total)
 		r.Dropped = min(round(e.countByOutcome[services.Dropped]), r.Total-r.Failed)
-		r.InFlight = min(round(o.unfinishedRequestsBySource[caller]), r.Total-r.Failed-r.Dropped)
+		r.InFlight = min(round(o.unfinishedCountByRequestSource[caller]), r.Total-r.Failed-r.Dropped)
 		r.Answered = r.Total - r.Failed - r.Dropped - r.InFlight
-		o.Requests = append(o.Requests, r)
+		o.RequestCounts = append(o.RequestCounts, r)
 	}
 	for i, seconds := range o.totalSecondsToPublishByService {
 		records := 0.0
@@ -188,15 +188,15 @@ type daySimulation struct {
 	now                        sim.Time
 	sortedDisruptionTimes      []sim.Time
 	intervalBoundaryTimes      []sim.Time // precomputed interval boundaries, plus fault and stall times
-	peakRatesBySource          []float64
+	peakRequestAndRecordRates  []float64
 	requestCountsBySteadyState []steadyStateRequestCounts
 }
 
-// A steadyStateRequestCounts counts, per request source, the requests that arrived while the
-// services were in one steady state and kept up with the load.
+// A steadyStateRequestCounts counts the requests that arrived while the services were in one steady
+// state. The counts are kept per request source and are later used to scale that state's results.
 type steadyStateRequestCounts struct {
-	steadyState      *SteadyState
-	requestsBySource []float64
+	steadyState          *SteadyState
+	countByRequestSource []float64
 }
 
 // firstAfter returns the first of the sorted times that is later than at, or sim.Never if there is
@@ -217,7 +217,7 @@ func (ds *daySimulation) isDisruptionNow() bool {
 // currentSteadyState returns how the services would perform from now to the end of the current
 // interval, ignoring any earlier backlog.
 func (ds *daySimulation) currentSteadyState() (*SteadyState, error) {
-	return ds.CachedSteadyState(ds.loadAndFaultsBetween(ds.now, firstAfter(ds.intervalBoundaryTimes, ds.now), ds.peakRatesBySource))
+	return ds.CachedSteadyState(ds.loadAndFaultsBetween(ds.now, firstAfter(ds.intervalBoundaryTimes, ds.now), ds.peakRequestAndRecordRates))
 }
 
 // extrapolateSteadyState advances to the end of the current interval without simulating calls. It
@@ -230,15 +230,15 @@ func (ds *daySimulation) extrapolateSteadyState(s *SteadyState) {
 	}
 	for caller := range ds.requestRateCurves {
 		n, e := ds.RequestsBetween(caller, x.From, x.To), &s.requestStats[caller]
-		ds.requestCountsBySteadyState[at].requestsBySource[caller] += n
+		ds.requestCountsBySteadyState[at].countByRequestSource[caller] += n
 		x.AnsweredRequests += n * (1 - (e.total()-e.countByOutcome[services.Answered])/max(1, e.total()))
 	}
-	arrivals := sum(ds.meanRates(x.From, x.To)) * x.To.Sub(x.From).Seconds()
+	arrivals := sum(ds.meanArrivalRates(x.From, x.To)) * x.To.Sub(x.From).Seconds()
 	for i := range ds.spec.Services {
 		records := 0.0
 		if ds.spec.Services[i].Publishes != nil {
 			records = s.publishedRecordsPerCall[i] * ds.totalCallsBetween(i, x.From, x.To)
-			ds.outcome.PublishRatesMayDeviate = ds.outcome.PublishRatesMayDeviate || s.publishedRecordsPerCall[i] != 1
+			ds.outcome.PublishRatesMayDifferFromBaseline = ds.outcome.PublishRatesMayDifferFromBaseline || s.publishedRecordsPerCall[i] != 1
 		}
 		x.BusyThreadSecondsByService, x.PublishedRecordsByService = append(x.BusyThreadSecondsByService, s.threadSecondsPerArrival[i]*arrivals), append(x.PublishedRecordsByService, records)
 		ds.outcome.totalSecondsToPublishByService[i] += s.meanSecondsToPublish[i] * records
@@ -257,11 +257,11 @@ type ProcessingTime struct {
 // ProcessingTimes returns the processing times of a group that calls services, in time order and
 // starting at time 0.
 func (d *DayInput) ProcessingTimes(group int) ([]ProcessingTime, error) {
-	boundaries, peaks := append(d.disruptionTimes(), 0), d.peakRates()
+	boundaries, peaks := append(d.disruptionTimes(), 0), d.peakArrivalRates()
 	if d.sharesServiceByGroup[group] {
 		boundaries = append(boundaries, d.intervalBoundaries...)
 	} else {
-		clear(peaks) // only this group calls its services, so other load does not affect it
+		clear(peaks) // Ignore all other load, because only this consumer group calls these services.
 	}
 	peaks[len(d.requestRateCurves)+group] = 0
 	slices.Sort(boundaries)
@@ -274,7 +274,7 @@ func (d *DayInput) ProcessingTimes(group int) ([]ProcessingTime, error) {
 		for _, query := range []struct {
 			members          int
 			secondsPerRecord *float64
-		}{{1, &x.SecondsPerRecordAlone}, {d.maxCallingConsumers[group], &x.SecondsPerRecordAllBacklogged}} {
+		}{{1, &x.SecondsPerRecordAlone}, {d.maxCallingConsumersByGroup[group], &x.SecondsPerRecordAllBacklogged}} {
 			s.backloggedGroupIndex, s.backloggedConsumers = group, query.members
 			steady, err := d.CachedSteadyState(s)
 			if err != nil {

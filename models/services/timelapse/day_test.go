@@ -47,7 +47,7 @@ requests: [{name: web, to: db, rate: {shape: diurnal, peak: 3500/s, peak_to_trou
 	// At the highest speedup, one simulation step covers 256 s, and the outage lasts 7.7 h. The
 	// tolerance of 4 % allows for one step at each end of the outage, and as much again for
 	// randomness.
-	got := float64(out.Requests[0].Failed)
+	got := float64(out.RequestCounts[0].Failed)
 	if t.Logf("%.4g requests fail, and %.4g in the fluid limit", got, want); math.Abs(got/want-1) > 0.04 {
 		t.Fail()
 	}

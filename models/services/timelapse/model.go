@@ -28,23 +28,23 @@ import (
 // A Model holds the precomputed data about a scenario's services that all simulated days share. It
 // is read-only.
 type Model struct {
-	spec                     *scenario.Spec
-	requestRateCurves        []*workload.Curve // rate of each request source
-	callsPerRequest          [][]float64       // calls that one request causes, indexed by request source and service
-	maxCallingConsumers      []int             // most consumers that call services at once, per group
-	sharesServiceByGroup     []bool            // per consumer group, whether it calls a service that has other callers too
-	tickInterval             time.Duration     // length of one simulation step, after which the queues are checked
-	maxTimeUntilRequestFails time.Duration     // longest time until a request with a timeout finally fails
-	settleTime               time.Duration     // how long the services need to settle after a fault or stall
-	intervalBoundaries       []sim.Time        // sorted times that divide the day into intervals of nearly constant load
+	spec                       *scenario.Spec
+	requestRateCurves          []*workload.Curve // rate of each request source
+	callsPerRequest            [][]float64       // calls that one request causes, indexed by request source and service
+	maxCallingConsumersByGroup []int             // most consumers that call services at once, per group
+	sharesServiceByGroup       []bool            // per consumer group, whether it calls a service that has other callers too
+	tickInterval               time.Duration     // length of one simulation step, after which the queues are checked
+	maxTimeUntilRequestFails   time.Duration     // longest time until a request with a timeout finally fails
+	settleTime                 time.Duration     // time that the services need to return to a steady state after a fault or produce stall
+	intervalBoundaries         []sim.Time        // sorted times that divide the day into intervals of nearly constant load
 }
 
 const (
 	// intervalsPerDay is the number of intervals into which the scenario's duration is divided: one
 	// per minute of a day.
 	intervalsPerDay = 1440
-	// loadLevelCount is the number of load levels between zero and the peak. Each level is simulated at
-	// its upper end.
+	// loadLevelCount is the number of equal steps between zero and the peak rate. Each rate is
+	// rounded up to the next step, so that only a few distinct loads need to be simulated.
 	loadLevelCount = 32
 	// minTicksToDetectBacklog is the number of consecutive queue checks needed to distinguish a
 	// lasting backlog from a transient queue.
@@ -55,7 +55,7 @@ const (
 func NewModel(spec *scenario.Spec) *Model {
 	m := &Model{spec: spec, intervalBoundaries: []sim.Time{sim.Time(spec.Duration)}}
 	for i := range spec.Services {
-		m.tickInterval += 4 * (spec.Services[i].Time.Time + 2*spec.Services[i].Network) // one simulation step must be long compared with a call
+		m.tickInterval += 4 * (spec.Services[i].Time.Time + 2*spec.Services[i].Network) // Make a simulation step at least four times as long as one call to every service.
 	}
 	m.tickInterval = max(m.tickInterval, time.Second)
 	for at := time.Duration(0); at < spec.Duration; at += max(spec.Duration/intervalsPerDay, m.tickInterval) {
@@ -76,7 +76,7 @@ func NewModel(spec *scenario.Spec) *Model {
 	m.intervalBoundaries = slices.Compact(m.intervalBoundaries)
 	callers := slices.Clone(m.callsPerRequest)
 	for g := range spec.Groups {
-		m.maxCallingConsumers = append(m.maxCallingConsumers, countCallingConsumers(spec, &spec.Groups[g]))
+		m.maxCallingConsumersByGroup = append(m.maxCallingConsumersByGroup, countCallingConsumers(spec, &spec.Groups[g]))
 		callers = append(callers, spec.CallFanOut(spec.Groups[g].Processing.Calls...))
 	}
 	for own := len(m.callsPerRequest); own < len(callers); own++ {
@@ -98,8 +98,9 @@ func countCallingConsumers(spec *scenario.Spec, g *scenario.Group) int {
 	return min(g.MaxMembers(), partitions)
 }
 
-// hasSharedService reports whether the caller with index one uses a service that another caller
-// uses too. callers holds the calls per service of each request source and consumer group.
+// hasSharedService reports whether a caller shares any service with another caller. A caller is a
+// request source or a consumer group. callers[i][s] is the number of calls that caller i makes to
+// service s, and one is the index of the caller to check.
 func hasSharedService(callers [][]float64, one int) bool {
 	for other := range callers {
 		for s, calls := range callers[other] {
@@ -112,7 +113,7 @@ func hasSharedService(callers [][]float64, one int) bool {
 }
 
 // MaxCallingConsumers returns the most consumers of a group that call services at the same time.
-func (m *Model) MaxCallingConsumers(group int) int { return m.maxCallingConsumers[group] }
+func (m *Model) MaxCallingConsumers(group int) int { return m.maxCallingConsumersByGroup[group] }
 
 // RequestsBetween returns the number of requests that the request source with index caller makes
 // between two times.
@@ -158,6 +159,6 @@ func roundUpToLoadLevel(rate, peak float64) float64 {
 	if peak <= 0 {
 		return 0
 	}
-	const rounding = 1e-6 // tolerance for a sum of rates that equals the peak
+	const rounding = 1e-6 // tolerance that keeps floating-point error from rounding a rate up by a whole level
 	return math.Ceil(rate/peak*loadLevelCount-rounding) * peak / loadLevelCount
 }

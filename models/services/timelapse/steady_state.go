@@ -15,8 +15,8 @@ import (
 
 // A LoadState is a constant load and a set of active faults that the services face for a while.
 type LoadState struct {
-	ratesBySource []float64 // per second: requests of each source, then records of each consumer group
-	faults        []*scenario.Fault
+	requestAndRecordRates []float64 // requests/s of each request source, followed by records/s of each consumer group
+	faults                []*scenario.Fault
 	// If backloggedConsumers is positive, the simulation measures how fast that many consumers of
 	// the consumer group process a backlog.
 	backloggedGroupIndex, backloggedConsumers int
@@ -24,7 +24,7 @@ type LoadState struct {
 
 // CacheKey returns a string that is equal for equal states with the same acknowledgement latencies.
 func (s *LoadState) CacheKey(acks [][]time.Duration) string {
-	parts := []any{s.ratesBySource, s.backloggedGroupIndex, s.backloggedConsumers}
+	parts := []any{s.requestAndRecordRates, s.backloggedGroupIndex, s.backloggedConsumers}
 	for _, times := range acks {
 		if len(times) > 0 {
 			parts = append(parts, times[0], times[len(times)-1])
@@ -39,10 +39,10 @@ func (s *LoadState) CacheKey(acks [][]time.Duration) string {
 // A SteadyState describes how the services perform under a constant load and fixed faults. It is
 // shared and must not be modified.
 type SteadyState struct {
-	keepsUpWithLoad         bool // if false, the other fields are not valid
+	keepsUpWithLoad         bool // whether the services keep up with the load; if false, the other fields are not valid
 	requestStats            []requestOutcomeStats
 	threadSecondsPerArrival []float64 // per service, thread time used for each incoming request or record
-	publishedRecordsPerCall []float64 // records published per expected call, per service
+	publishedRecordsPerCall []float64 // records published per service, divided by the calls it would get if none failed
 	meanSecondsToPublish    []float64 // seconds from a request to its published record, per service
 	secondsPerRecord        float64   // seconds per record for a consumer with a backlog; 0 if not measured
 }
@@ -58,7 +58,7 @@ func (st *requestOutcomeStats) total() float64 { return sum(st.countByOutcome[:]
 // addScaled adds the outcomes in o, scaled so that they represent the given number of requests.
 func (st *requestOutcomeStats) addScaled(o *requestOutcomeStats, requests float64) {
 	if o.total() == 0 {
-		st.countByOutcome[services.Answered] += requests // the rate is so low that no request was simulated
+		st.countByOutcome[services.Answered] += requests // No request was simulated at this low rate, so count all requests as answered.
 		return
 	}
 	for outcome, n := range o.countByOutcome {
@@ -85,11 +85,11 @@ const (
 // equally likely acknowledgement latencies for each service.
 func (m *Model) SimulateSteadyState(s *LoadState, acks [][]time.Duration) *SteadyState {
 	out := &SteadyState{requestStats: make([]requestOutcomeStats, len(m.requestRateCurves))}
-	members := slices.Clone(m.maxCallingConsumers)
+	members := slices.Clone(m.maxCallingConsumersByGroup)
 	if s.backloggedConsumers > 0 {
 		members[s.backloggedGroupIndex] = s.backloggedConsumers
 	}
-	isCounting, seed := false, rng.New(m.spec.Seed, "services", s.CacheKey(nil)) // derive the seed from the load and faults, so that each load level gets independent draws
+	isCounting, seed := false, rng.New(m.spec.Seed, "services", s.CacheKey(nil)) // Derive the seed from the load and faults, so that each load level gets independent draws.
 	tb := m.newTestbed(members, seed.Uint64(), func(now, since sim.Time, caller int, outcome services.RequestOutcome) {
 		if isCounting {
 			out.requestStats[caller].addOutcome(outcome, now.Sub(since), 1)
@@ -105,12 +105,12 @@ func (m *Model) SimulateSteadyState(s *LoadState, acks [][]time.Duration) *Stead
 		out.secondsPerRecord = m.measureSecondsPerRecord(tb, s)
 		return out
 	}
-	tb.runAtLoad(s.ratesBySource, warmupTicks*m.tickInterval)
+	tb.runAtLoad(s.requestAndRecordRates, warmupTicks*m.tickInterval)
 	tb.resetCounters()
 	isCounting, out.threadSecondsPerArrival = true, make([]float64, len(tb.busyThreadSeconds))
 	queued, ticks := make([]int, len(tb.consecutiveQueuedTicksByInstance)), 0
-	for ; ticks < minTicksToDetectBacklog || ticks < maxTicksPerSteadyState && sum(s.ratesBySource)*(time.Duration(ticks)*m.tickInterval).Seconds() < targetArrivalsPerSteadyState; ticks++ {
-		for i, busy := range tb.runAtLoad(s.ratesBySource, m.tickInterval) {
+	for ; ticks < minTicksToDetectBacklog || ticks < maxTicksPerSteadyState && sum(s.requestAndRecordRates)*(time.Duration(ticks)*m.tickInterval).Seconds() < targetArrivalsPerSteadyState; ticks++ {
+		for i, busy := range tb.runAtLoad(s.requestAndRecordRates, m.tickInterval) {
 			out.threadSecondsPerArrival[i] += busy
 		}
 		for i, inARow := range tb.consecutiveQueuedTicksByInstance {
@@ -120,10 +120,11 @@ func (m *Model) SimulateSteadyState(s *LoadState, acks [][]time.Duration) *Stead
 			return out
 		}
 	}
-	// An overloaded instance has waiting calls at nearly every check, however slowly its queue
-	// grows. The services keep up if no instance has them at 3/4 of the checks or more.
+	// Treat the services as overloaded if any instance had waiting calls at 3/4 of the checks or
+	// more. An overloaded instance has waiting calls at nearly every check, however slowly its
+	// queue grows.
 	out.keepsUpWithLoad = 4*slices.Max(queued) < 3*ticks && !m.hasLagOnSharedService(tb)
-	m.convertTotalsToAverages(out, tb, sum(s.ratesBySource)*(time.Duration(ticks)*m.tickInterval).Seconds())
+	m.convertTotalsToAverages(out, tb, sum(s.requestAndRecordRates)*(time.Duration(ticks)*m.tickInterval).Seconds())
 	return out
 }
 
@@ -131,11 +132,11 @@ func (m *Model) SimulateSteadyState(s *LoadState, acks [][]time.Duration) *Stead
 func (m *Model) convertTotalsToAverages(out *SteadyState, tb *serviceTestbed, arrivals float64) {
 	for i := range out.threadSecondsPerArrival {
 		calls := 0.0
-		for caller, n := range tb.startedRequestsBySource {
+		for caller, n := range tb.startedCountByRequestSource {
 			calls += n * m.callsPerRequest[caller][i]
 		}
 		share := tb.publishedRecordsByService[i] / max(1, calls)
-		if calls == 0 || share > 0.99 && share < 1.01 { // a deviation under 1 % comes from calls in flight at the start or end
+		if calls == 0 || share > 0.99 && share < 1.01 { // Treat a deviation under 1 % as none, because it comes from calls in flight at the start or end.
 			share = 1
 		}
 		out.threadSecondsPerArrival[i] /= max(1, arrivals)
@@ -145,13 +146,13 @@ func (m *Model) convertTotalsToAverages(out *SteadyState, tb *serviceTestbed, ar
 
 // measureSecondsPerRecord returns the seconds that a consumer with a backlog needs per record.
 func (m *Model) measureSecondsPerRecord(tb *serviceTestbed, s *LoadState) float64 {
-	const polls = 5 // measure several polls per consumer, because threads go idle only at the end of a poll
+	const polls = 5 // minimum polls to measure per consumer; threads go idle only at the end of a poll
 	g, poll := &tb.groups[s.backloggedGroupIndex], float64(s.backloggedConsumers*recordsPerPoll(&m.spec.Groups[s.backloggedGroupIndex]))
 	tb.giveUnlimitedBacklog(s.backloggedGroupIndex)
-	tb.runAtLoad(s.ratesBySource, m.tickInterval)
+	tb.runAtLoad(s.requestAndRecordRates, m.tickInterval)
 	from, ticks := g.processedRecords, 0
 	for ; ticks < maxTicksPerSteadyState/minTicksToDetectBacklog && g.processedRecords-from < max(polls*poll, targetArrivalsPerSteadyState/minTicksToDetectBacklog); ticks++ {
-		tb.runAtLoad(s.ratesBySource, m.tickInterval)
+		tb.runAtLoad(s.requestAndRecordRates, m.tickInterval)
 	}
 	return min(maxSecondsPerRecord, float64(s.backloggedConsumers*ticks)*m.tickInterval.Seconds()/(g.processedRecords-from))
 }
@@ -172,7 +173,7 @@ func (st *requestOutcomeStats) addOutcome(outcome services.RequestOutcome, took 
 
 // resetCounters resets the testbed's request and publication counters.
 func (tb *serviceTestbed) resetCounters() {
-	clear(tb.startedRequestsBySource)
+	clear(tb.startedCountByRequestSource)
 	clear(tb.publishedRecordsByService)
 	clear(tb.totalSecondsToPublishByService)
 }

@@ -18,17 +18,17 @@ type serviceTestbed struct {
 	serviceRun      *services.Run
 	now             sim.Time
 	ratesValidUntil sim.Time        // end of the period for which the current rates apply
-	arrivalSources  []arrivalSource // the scenario's request sources, then one record source per group
+	arrivalSources  []arrivalSource // arrival generators: one per request source, followed by one per consumer group
 	groups          []consumerGroup
 	consumers       []consumer
 	random          rng.Stream
 
-	startedRequestsBySource          []float64     // requests per request source since the last resetCounters
-	publishedRecordsByService        []float64     // records per service since the last resetCounters
+	startedCountByRequestSource      []float64     // number of requests started per request source since the last resetCounters
+	publishedRecordsByService        []float64     // number of records published per service since the last resetCounters
 	totalSecondsToPublishByService   []float64     // total seconds from request to published record, per service
 	busyThreadSeconds                []float64     // cumulative thread time per service, up to the last runAtLoad call
 	consecutiveQueuedTicksByInstance []int         // per instance, consecutive checks at which calls were waiting for a thread
-	negligibleQueueWait              time.Duration // a queue whose oldest request is younger than this counts as empty
+	negligibleQueueWait              time.Duration // longest wait at which a queue still counts as empty
 	// publishOutcome returns the acknowledgement latency of a record that a service publishes, and
 	// whether publishing succeeds.
 	publishOutcome func(now sim.Time, service int) (time.Duration, bool)
@@ -43,7 +43,7 @@ type arrivalSource struct {
 
 // A consumerGroup is a group of consumers that call services.
 type consumerGroup struct {
-	firstConsumer, consumerCount, nextConsumer int     // range in testbed.consumers, and round-robin position
+	firstConsumer, consumerCount, nextConsumer int     // the group's first index and count in serviceTestbed.consumers, and its round-robin position
 	processedRecords                           float64 // total records that the group has processed
 }
 
@@ -51,23 +51,23 @@ type consumerGroup struct {
 // the batch model.
 type consumer struct {
 	group                            int
-	lag                              int // records waiting at the brokers
-	polledRecords, recordsInProgress int // polled records that wait for a thread, and those that have one
+	lag                              int // number of records that the consumer has not polled yet
+	polledRecords, recordsInProgress int // number of polled records that wait for a thread, and number being processed
 }
 
 // The kinds of testbed events.
 const (
 	evService     sim.Kind = iota
-	evArrival              // a request or record arrives; the entity is an index into arrivalSources
-	evPublishDone          // a publish ends; the entity is 1 on success, and the argument is its ticket
+	evArrival              // a request or record arrives; the event's entity is an index into arrivalSources
+	evPublishDone          // Kafka responds to a published record; the event's entity is 1 on success, and its argument identifies the call
 )
 
 // newTestbed returns a testbed with the given number of consumers in each group.
 func (m *Model) newTestbed(members []int, seed uint64, onRequestEnd func(now, since sim.Time, caller int, outcome services.RequestOutcome)) *serviceTestbed {
-	const negligibleWaitsPerSample = 20 // with a 1 % overload, the queue wait reaches 1/20 of a tick during the warm-up
+	const tickToNegligibleWaitRatio = 20 // Waits under 1/20 of a step are negligible. A 1 % overload reaches that wait during the warm-up.
 	spec := m.spec
 	tb := &serviceTestbed{
-		spec: spec, negligibleQueueWait: m.tickInterval / negligibleWaitsPerSample, random: rng.New(seed, "services", "lapse"), startedRequestsBySource: make([]float64, len(spec.Requests)),
+		spec: spec, negligibleQueueWait: m.tickInterval / tickToNegligibleWaitRatio, random: rng.New(seed, "services", "lapse"), startedCountByRequestSource: make([]float64, len(spec.Requests)),
 		publishedRecordsByService: make([]float64, len(spec.Services)), totalSecondsToPublishByService: make([]float64, len(spec.Services)), busyThreadSeconds: make([]float64, len(spec.Services)),
 	}
 	for i := range spec.Requests {
@@ -85,7 +85,7 @@ func (m *Model) newTestbed(members []int, seed uint64, onRequestEnd func(now, si
 		tb.arrivalSources[i].normalizedGapToNextArrival = tb.drawNormalizedArrivalGap(i)
 	}
 	tb.serviceRun = services.New(services.Options{
-		Services: spec.Services, Requests: spec.Requests, ServicesCalledByGroup: calls, Seed: seed, Environment: tb, OnRequestEnd: onRequestEnd,
+		Services: spec.Services, RequestSources: spec.Requests, ServicesCalledByGroup: calls, Seed: seed, Environment: tb, OnRequestEnd: onRequestEnd,
 		Engine: &tb.engine, EventKind: evService, WarmupEnd: sim.Never, End: sim.Never,
 	})
 	tb.consecutiveQueuedTicksByInstance = make([]int, tb.serviceRun.InstanceCount())
@@ -125,7 +125,7 @@ func (tb *serviceTestbed) runAtLoad(load []float64, d time.Duration) []float64 {
 	}
 	busy := make([]float64, len(tb.busyThreadSeconds))
 	for i, s := range tb.serviceRun.ThreadUsage(tb.now) {
-		busy[i], tb.busyThreadSeconds[i] = s.BusySeconds-tb.busyThreadSeconds[i], s.BusySeconds
+		busy[i], tb.busyThreadSeconds[i] = s.BusyThreadSeconds-tb.busyThreadSeconds[i], s.BusyThreadSeconds
 	}
 	return busy
 }
@@ -144,12 +144,12 @@ func (tb *serviceTestbed) scheduleNextArrival(now sim.Time, i int) {
 
 func (tb *serviceTestbed) onArrival(now sim.Time, source int) {
 	tb.scheduleNextArrival(now, source)
-	if source < len(tb.startedRequestsBySource) {
-		tb.startedRequestsBySource[source]++
+	if source < len(tb.startedCountByRequestSource) {
+		tb.startedCountByRequestSource[source]++
 		tb.serviceRun.StartRequest(now, source)
 		return
 	}
-	if g := &tb.groups[source-len(tb.startedRequestsBySource)]; g.consumerCount > 0 {
+	if g := &tb.groups[source-len(tb.startedCountByRequestSource)]; g.consumerCount > 0 {
 		g.nextConsumer = (g.nextConsumer + 1) % g.consumerCount
 		tb.consumers[g.firstConsumer+g.nextConsumer].lag++
 		tb.processRecords(now, g.firstConsumer+g.nextConsumer)
@@ -188,9 +188,9 @@ func (tb *serviceTestbed) OnResponse(now sim.Time, consumerID int32, _ int64, _ 
 
 // Publish implements services.Environment.
 func (tb *serviceTestbed) Publish(now sim.Time, p services.PublishedRecord) {
-	tb.publishedRecordsByService[p.Service]++
-	tb.totalSecondsToPublishByService[p.Service] += now.Sub(p.RequestStart).Seconds()
-	after, succeeded := tb.publishOutcome(now, p.Service)
+	tb.publishedRecordsByService[p.ServiceIndex]++
+	tb.totalSecondsToPublishByService[p.ServiceIndex] += now.Sub(p.RequestStart).Seconds()
+	after, succeeded := tb.publishOutcome(now, p.ServiceIndex)
 	if !succeeded {
 		tb.engine.Schedule(now.Add(after), evPublishDone, 0, p.CompletionTicket)
 		return

@@ -31,21 +31,21 @@ import (
 // Options configures the simulations on which alert rules are tested.
 type Options struct {
 	DetectionDeadline time.Duration // time within which a failure must be detected
-	HealthyDays       int           // days without failures to simulate; 0 means a month, or fewer for a large cluster
-	RunsPerFailure    int           // runs per failure
+	HealthyDayCount   int           // number of days without failures to simulate; 0 means a month, or less for a large cluster
+	RunsPerFailure    int           // number of times to simulate each failure, with different seeds
 	Cache             *models.Cache
-	Progress          func(what string, done, total int) // never called concurrently; may be nil
+	ReportProgress    func(what string, done, total int) // receives the progress of each stage; it is never called concurrently and may be nil
 }
 
 // A Drill holds the simulated failures of a cluster, against which alert rules can be evaluated.
 type Drill struct {
 	Options
-	userSpec        *scenario.Spec
-	faultFreeSpec   *scenario.Spec // the user's scenario without its faults
-	modelName       string         // simulation model, "flow" or "batch"; some failures need the batch model anyway
-	baseline        *failure       // control run without any fault
-	failures        []*failure
-	skippedFailures []string
+	userSpec          *scenario.Spec
+	faultFreeSpec     *scenario.Spec // the user's scenario without its faults
+	modelName         string         // default simulation model, "flow" or "batch"; failures that "flow" lacks use "batch"
+	faultFreeBaseline *failure       // simulation without any fault, against which the impact of failures is compared
+	failures          []*failure
+	skippedFailures   []string
 }
 
 // New simulates a standard set of failures on a scenario, which must have topics and producers.
@@ -54,33 +54,33 @@ func New(ctx context.Context, spec *scenario.Spec, options Options) (*Drill, err
 	if len(problems) > 0 {
 		return nil, problems[0]
 	}
-	base.Faults, base.Warnings = nil, nil // drop randomly occurring faults too, so that healthy days have none
+	base.Faults, base.Warnings = nil, nil // Remove randomly occurring faults too, so that the simulated healthy days have none.
 	d := &Drill{Options: options, userSpec: spec, faultFreeSpec: base, modelName: "flow"}
 	if _, err := models.ChooseModel(base, "flow"); err != nil {
 		d.modelName = "batch"
 	}
-	if d.HealthyDays == 0 {
-		d.HealthyDays = d.defaultHealthyDays()
+	if d.HealthyDayCount == 0 {
+		d.HealthyDayCount = d.defaultHealthyDays()
 	}
 	if err := scrape.CheckMemoryLimit(d.healthyDaySpec(0)); err != nil {
 		return nil, err
 	}
 	d.planFailures()
-	all := append([]*failure{d.baseline}, d.failures...)
+	all := append([]*failure{d.faultFreeBaseline}, d.failures...)
 	if err := d.runParallel("failures", len(all), func(i int) error { return d.runFailure(ctx, all[i]) }); err != nil {
 		return nil, err
 	}
-	if d.baseline.skipReason != "" {
-		return nil, errors.New(d.baseline.skipReason)
+	if d.faultFreeBaseline.skipReason != "" {
+		return nil, errors.New(d.faultFreeBaseline.skipReason)
 	}
 	d.failures = slices.DeleteFunc(d.failures, func(f *failure) bool {
 		if f.skipReason != "" {
 			d.skippedFailures = append(d.skippedFailures, f.name+": "+f.skipReason)
 		}
-		if f.lostRecords <= 2*d.baseline.lostRecords { // ignore losses that also occur without a fault, such as skipped records
-			f.lostRecords = 0
+		if f.meanLostRecordsPerRun <= 2*d.faultFreeBaseline.meanLostRecordsPerRun { // Ignore losses of up to twice those of the fault-free run, which may skip records too.
+			f.meanLostRecordsPerRun = 0
 		}
-		f.violatedObjectives = slices.DeleteFunc(f.violatedObjectives, func(objective string) bool { return slices.Contains(d.baseline.violatedObjectives, objective) })
+		f.violatedObjectives = slices.DeleteFunc(f.violatedObjectives, func(objective string) bool { return slices.Contains(d.faultFreeBaseline.violatedObjectives, objective) })
 		return f.skipReason != ""
 	})
 	return d, nil
@@ -95,8 +95,8 @@ func (d *Drill) runParallel(stage string, n int, do func(i int) error) error {
 		errs[i] = do(i)
 		mu.Lock()
 		defer mu.Unlock()
-		if done++; d.Progress != nil && errs[i] == nil {
-			d.Progress(stage, done, n)
+		if done++; d.ReportProgress != nil && errs[i] == nil {
+			d.ReportProgress(stage, done, n)
 		}
 	})
 	if i := slices.IndexFunc(errs, func(err error) bool { return err != nil }); i >= 0 {
@@ -109,7 +109,7 @@ func (d *Drill) runParallel(stage string, n int, do func(i int) error) error {
 // run order.
 func (d *Drill) optionsCollectingScrapes(model string, runs *[]*scrape.Run) models.Options {
 	return models.Options{
-		Plane: model, Workers: 1, Cache: d.Cache, SamplesPerIncident: 1, // the flow model must simulate each incident at least once
+		Plane: model, Workers: 1, Cache: d.Cache, SamplesPerIncident: 1, // Simulate each incident once, which is the minimum for the flow model.
 		EvaluateAlerts: func(_ context.Context, run *scrape.Run) ([]result.Alert, error) {
 			*runs = append(*runs, run)
 			return nil, nil
@@ -124,26 +124,26 @@ func (d *Drill) runFailure(ctx context.Context, f *failure) error {
 		return nil
 	}
 	model := d.modelName
-	if missing, _ := flow.FindUnsupported(f.spec); missing != "" || f.isUserDefined {
+	if missing, _ := flow.FindUnsupportedFault(f.spec); missing != "" || f.isUserDefined {
 		model = "auto"
 	}
-	set, err := models.Simulate(ctx, f.spec, d.optionsCollectingScrapes(model, &f.runs))
+	set, err := models.Simulate(ctx, f.spec, d.optionsCollectingScrapes(model, &f.scrapedRuns))
 	if err != nil {
 		f.skipReason = err.Error()
 		return ctx.Err()
 	}
-	for n, run := range f.runs { // trim each run to the period in which rules are evaluated
+	for n, run := range f.scrapedRuns { // Trim each run to the period in which alert rules are evaluated.
 		spec := *run.Spec
 		spec.Duration = min(spec.Duration, f.startsAt+d.observationPeriod())
-		if len(spec.Faults) == 0 && f != d.baseline { // a load change injects no fault, so add a dummy fault to mark its start
+		if len(spec.Faults) == 0 && f != d.faultFreeBaseline { // This failure only changes the load, so add a dummy fault to mark when it starts.
 			spec.Faults = []scenario.Fault{{At: f.startsAt, Kind: scenario.ProducerCrash, Duration: scenario.Forever}}
-			run.SimulateWithoutFaults = func(context.Context) (*scrape.Run, error) { return d.baseline.runs[n], nil }
+			run.SimulateWithoutFaults = func(context.Context) (*scrape.Run, error) { return d.faultFreeBaseline.scrapedRuns[n], nil }
 		}
-		run.Spec, run.Count = &spec, min(run.Count, run.FirstScrapeAtOrAfter(spec.Duration))
+		run.Spec, run.ScrapeCount = &spec, min(run.ScrapeCount, run.FirstScrapeAtOrAfter(spec.Duration))
 	}
 	for _, name := range result.LostRecordMetricNames() {
 		if m, found := set.Metric(name); found && m.Mean > 0 {
-			f.lostRecords += m.Mean
+			f.meanLostRecordsPerRun += m.Mean
 		}
 	}
 	for i, o := range objectives.Evaluate(set, f.spec) {
@@ -162,8 +162,8 @@ func (d *Drill) runFailure(ctx context.Context, f *failure) error {
 // if there are none.
 func (f *failure) describeImpact() string {
 	var parts []string
-	if f.lostRecords > 0 {
-		parts = append(parts, "loses "+result.FormatCount(int(math.Ceil(result.RoundSignificant(f.lostRecords, 3))), "record"))
+	if f.meanLostRecordsPerRun > 0 {
+		parts = append(parts, "loses "+result.FormatCount(int(math.Ceil(result.RoundSignificant(f.meanLostRecordsPerRun, 3))), "record"))
 	}
 	if len(f.violatedObjectives) > 0 {
 		parts = append(parts, "breaks "+strings.Join(f.violatedObjectives, ", "))
@@ -177,7 +177,7 @@ func (f *failure) isSignificant() bool { return f.isPermanent || f.describeImpac
 // concurrently with the scrapes of each day. The restarts and pauses injected on these days count
 // as maintenance, not as failures.
 func (d *Drill) forEachHealthyDay(ctx context.Context, stage string, first int, visit func(day int, run *scrape.Run) error) error {
-	return d.runParallel(stage, d.HealthyDays, func(day int) error {
+	return d.runParallel(stage, d.HealthyDayCount, func(day int) error {
 		var runs []*scrape.Run
 		if _, err := models.Rerun(ctx, d.healthyDaySpec(first+day), d.optionsCollectingScrapes(d.modelName, &runs), first+day); err != nil {
 			return fmt.Errorf("a healthy day: %w", err)
@@ -193,23 +193,23 @@ func (d *Drill) forEachHealthyDay(ctx context.Context, stage string, first int, 
 // GenerateRules fits its thresholds.
 func (d *Drill) EvaluateRules(ctx context.Context, rules *alerts.Rules) (*quality.Quality, error) {
 	q := &quality.Quality{
-		Scenario: d.userSpec.Name, DetectionDeadline: d.DetectionDeadline.Seconds(), ScrapeInterval: d.faultFreeSpec.Scrape.EffectiveInterval().Seconds(), HealthyDays: d.HealthyDays, HealthyDayDescription: d.describeHealthyDay(),
+		Scenario: d.userSpec.Name, DetectionDeadline: d.DetectionDeadline.Seconds(), ScrapeInterval: d.faultFreeSpec.Scrape.EffectiveInterval().Seconds(), HealthyDayCount: d.HealthyDayCount, HealthyDayDescription: d.describeHealthyDay(),
 		SkippedFailures: append([]string{}, d.skippedFailures...), Limitations: []string{},
 	}
-	days := make([][]result.Alert, d.HealthyDays)
-	if err := d.forEachHealthyDay(ctx, "healthy days", (d.HealthyDays+daysPerWeek-1)/daysPerWeek*daysPerWeek, func(day int, run *scrape.Run) (err error) {
+	days := make([][]result.Alert, d.HealthyDayCount)
+	if err := d.forEachHealthyDay(ctx, "healthy days", (d.HealthyDayCount+daysPerWeek-1)/daysPerWeek*daysPerWeek, func(day int, run *scrape.Run) (err error) {
 		days[day], err = rules.Evaluate(ctx, run)
 		return err
 	}); err != nil {
 		return nil, err
 	}
-	q.AddHealthyDays(result.AggregateAlerts(days), float64(d.HealthyDays)*d.healthyDaySpec(0).Duration.Seconds())
+	q.AddHealthyDays(result.AggregateAlerts(days), float64(d.HealthyDayCount)*d.healthyDaySpec(0).Duration.Seconds())
 	all := d.failures
 	fired := make([][]result.Alert, len(all))
 	if err := d.runParallel("rules on failures", len(all), func(i int) (err error) {
-		runs := make([][]result.Alert, len(all[i].runs))
+		runs := make([][]result.Alert, len(all[i].scrapedRuns))
 		for n := 0; n < len(runs) && err == nil; n++ {
-			runs[n], err = rules.Evaluate(ctx, all[i].runs[n])
+			runs[n], err = rules.Evaluate(ctx, all[i].scrapedRuns[n])
 		}
 		fired[i] = result.AggregateAlerts(runs)
 		return err
@@ -223,7 +223,7 @@ func (d *Drill) EvaluateRules(ctx context.Context, rules *alerts.Rules) (*qualit
 				predictPendingFirings(&failureAlerts[k], d.DetectionDeadline)
 			}
 		}
-		q.AddFailure(quality.Failure{Name: f.name, Impact: f.describeImpact(), IsSignificant: f.isSignificant(), Runs: len(f.runs)}, failureAlerts)
+		q.AddFailure(quality.Failure{Name: f.name, Impact: f.describeImpact(), IsSignificant: f.isSignificant(), RunCount: len(f.scrapedRuns)}, failureAlerts)
 	}
 	q.FindRedundantRules()
 	return q, nil

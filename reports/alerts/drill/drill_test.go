@@ -63,7 +63,7 @@ consumers: [{group: billing, topics: [orders], members: 3, processing: {time: 10
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	d, err := New(t.Context(), spec, Options{DetectionDeadline: 4 * time.Minute, HealthyDays: 2, RunsPerFailure: 1, Cache: &models.Cache{}})
+	d, err := New(t.Context(), spec, Options{DetectionDeadline: 4 * time.Minute, HealthyDayCount: 2, RunsPerFailure: 1, Cache: &models.Cache{}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,19 +15,20 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// A failure is one kind of failure, with the scenario that simulates it and the results.
+// A failure is one kind of incident that alert rules are tested against, such as a broker crash. It
+// holds the scenario that simulates the incident and the simulation results.
 type failure struct {
 	name              string
 	spec              *scenario.Spec
 	startsAt          time.Duration
-	isPermanent       bool   // persists until an operator intervenes
-	isUserDefined     bool   // built from the faults in the user's scenario
+	isPermanent       bool   // true if the failure persists until an operator intervenes
+	isUserDefined     bool   // true if the failure was built from the faults in the user's scenario
 	expectedAlertName string // name of the generated alert rule that should detect this failure
 	skipReason        string // why the failure was not simulated; "" if it was
 
-	runs               []*scrape.Run
-	lostRecords        float64  // mean number of records lost per run
-	violatedObjectives []string // expressions of the objectives that the failure violates
+	scrapedRuns           []*scrape.Run
+	meanLostRecordsPerRun float64  // mean number of records lost per run
+	violatedObjectives    []string // expressions of the objectives that the failure violates
 }
 
 // observationPeriod returns how long rules are evaluated after a failure starts. Published rule
@@ -44,13 +45,13 @@ func (d *Drill) observationPeriod() time.Duration {
 func (d *Drill) planFailures() {
 	at := time.Minute
 	if d.modelName == "flow" {
-		at = 10 * time.Minute // gives autoscalers time to stabilize
+		at = 10 * time.Minute // Start the failures later, to give autoscalers time to stabilize.
 	}
 	peak := func(c *scenario.RateCurve) unit.Rate { return slices.Max(d.recordRatesOverDay(c)) }
 	trough := func(c *scenario.RateCurve) unit.Rate { return slices.Min(d.recordRatesOverDay(c)) }
 	add := func(f failure, load func(*scenario.RateCurve) unit.Rate, faults func(*scenario.Spec) []scenario.Fault) {
 		f.startsAt, f.spec = at, d.constantLoadSpec(at+d.observationPeriod(), load)
-		if f.spec.Faults = faults(f.spec); len(f.spec.Faults) == 0 { // the failure does not apply to this cluster
+		if f.spec.Faults = faults(f.spec); len(f.spec.Faults) == 0 { // No faults means that the failure does not apply to this cluster, so skip it.
 			return
 		}
 		for i := range f.spec.Faults {
@@ -60,30 +61,30 @@ func (d *Drill) planFailures() {
 		d.shrinkForBatchModel(&f)
 		d.failures = append(d.failures, &f)
 	}
-	d.baseline = &failure{spec: d.constantLoadSpec(at+d.observationPeriod(), peak), startsAt: at}
+	d.faultFreeBaseline = &failure{spec: d.constantLoadSpec(at+d.observationPeriod(), peak), startsAt: at}
 	d.planUserDefinedFailures()
 	const forever = scenario.Forever
-	add(failure{name: "a broker dies", expectedAlertName: brokerDownAlert}, peak, leaderFaults(scenario.BrokerCrash, forever))
-	add(failure{name: "a broker freezes", expectedAlertName: brokerDownAlert}, peak, leaderFaults(scenario.BrokerPause, forever))
+	add(failure{name: "a broker dies", expectedAlertName: brokerDownAlert}, peak, leaderFaultBuilder(scenario.BrokerCrash, forever))
+	add(failure{name: "a broker freezes", expectedAlertName: brokerDownAlert}, peak, leaderFaultBuilder(scenario.BrokerPause, forever))
 	add(failure{name: "two brokers die", expectedAlertName: underMinISRAlert}, peak, twoBrokerCrashFaults)
 	add(failure{name: "a rack is lost", expectedAlertName: underReplicatedAlert}, peak, rackLossFaults)
 	add(failure{name: "a leader is cut off from the other servers", expectedAlertName: underReplicatedAlert}, peak, leaderIsolationFaults)
 	add(failure{name: "most controllers die", expectedAlertName: noControllerAlert}, peak, quorumLossFaults)
-	add(failure{name: "a broker crashes and is back in 30 s"}, peak, leaderFaults(scenario.BrokerCrash, 30*time.Second))
-	add(failure{name: "a leader pauses for 15 s"}, peak, leaderFaults(scenario.BrokerPause, 15*time.Second))
-	add(failure{name: "a broker loses its disks and is back in 2 min"}, peak, leaderFaults(scenario.DiskLoss, 2*time.Minute))
-	add(failure{name: "a consumer crashes and is back in 1 min"}, peak, consumerFaults(scenario.ConsumerCrash, 1, time.Minute, 0))
-	add(failure{name: "a consumer hangs", expectedAlertName: partitionLagAlert}, peak, consumerFaults(scenario.SlowDownstream, 1, forever, 0.01))
-	add(failure{name: "consumers manage 70 % of the load", expectedAlertName: lagHighAlert}, peak, consumerFaults(scenario.SlowDownstream, 0, forever, 0.7))
-	add(failure{name: "all consumers die", expectedAlertName: lagHighAlert}, peak, consumerFaults(scenario.ConsumerCrash, 0, forever, 0))
-	if slices.ContainsFunc(loadCurves(d.faultFreeSpec), func(c *scenario.RateCurve) bool { return trough(c) > 0 && peak(c) > 1.5*trough(c) }) {
-		add(failure{name: "all consumers die at the lowest load", expectedAlertName: lagHighAlert}, trough, consumerFaults(scenario.ConsumerCrash, 0, forever, 0))
+	add(failure{name: "a broker crashes and is back in 30 s"}, peak, leaderFaultBuilder(scenario.BrokerCrash, 30*time.Second))
+	add(failure{name: "a leader pauses for 15 s"}, peak, leaderFaultBuilder(scenario.BrokerPause, 15*time.Second))
+	add(failure{name: "a broker loses its disks and is back in 2 min"}, peak, leaderFaultBuilder(scenario.DiskLoss, 2*time.Minute))
+	add(failure{name: "a consumer crashes and is back in 1 min"}, peak, consumerFaultBuilder(scenario.ConsumerCrash, 1, time.Minute, 0))
+	add(failure{name: "a consumer hangs", expectedAlertName: partitionLagAlert}, peak, consumerFaultBuilder(scenario.SlowDownstream, 1, forever, 0.01))
+	add(failure{name: "consumers manage 70 % of the load", expectedAlertName: lagHighAlert}, peak, consumerFaultBuilder(scenario.SlowDownstream, 0, forever, 0.7))
+	add(failure{name: "all consumers die", expectedAlertName: lagHighAlert}, peak, consumerFaultBuilder(scenario.ConsumerCrash, 0, forever, 0))
+	if slices.ContainsFunc(allRateCurves(d.faultFreeSpec), func(c *scenario.RateCurve) bool { return trough(c) > 0 && peak(c) > 1.5*trough(c) }) {
+		add(failure{name: "all consumers die at the lowest load", expectedAlertName: lagHighAlert}, trough, consumerFaultBuilder(scenario.ConsumerCrash, 0, forever, 0))
 	}
 	noTraffic := &failure{name: "producers stop writing", expectedAlertName: topicSilentAlert, isPermanent: true, startsAt: at, spec: d.constantLoadSpec(at+d.observationPeriod(), peak)}
-	for _, c := range loadCurves(noTraffic.spec) {
+	for _, c := range allRateCurves(noTraffic.spec) {
 		*c = scenario.RateCurve{Shape: scenario.StepRate, Peak: c.Peak, Weekend: 1, Points: []scenario.RatePoint{{Rate: c.Peak}, {At: at}}}
 	}
-	noTraffic.spec.Objectives = nil // the scenario's objectives are meaningless once producers stop sending
+	noTraffic.spec.Objectives = nil // Drop the scenario's objectives, which are meaningless once producers stop sending.
 	d.failures = append(d.failures, noTraffic)
 }
 
@@ -116,16 +117,16 @@ func (d *Drill) planUserDefinedFailures() {
 	}
 }
 
-// maxBatchModelEvents limits the number of simulation events for a failure that only the batch
-// model supports, when all other failures use the faster flow model. Simulating that many events
-// takes about a second.
+// maxBatchModelEvents limits the number of simulation events in one run of a failure; that many
+// take about a second. It applies when a scenario uses the fast flow model, but one of its failures
+// needs the slower batch model.
 const maxBatchModelEvents = 3e6
 
 // shrinkForBatchModel makes a failure cheap enough for the batch model if the flow model does not
 // support it. It shortens the run and lowers the load if necessary. The failure's effect on the
 // brokers does not depend on duration or load.
 func (d *Drill) shrinkForBatchModel(f *failure) {
-	if missing, _ := flow.FindUnsupported(f.spec); missing == "" || d.modelName == "batch" {
+	if missing, _ := flow.FindUnsupportedFault(f.spec); missing == "" || d.modelName == "batch" {
 		return
 	}
 	if lacking := f.spec.UnsupportedBy(scenario.BatchModel); len(lacking) > 0 {
@@ -137,7 +138,7 @@ func (d *Drill) shrinkForBatchModel(f *failure) {
 		f.spec.Faults[i].At = f.startsAt
 	}
 	if total := offeredRecordsPerSecond(f.spec, -1); batch.EstimateEvents(f.spec) > maxBatchModelEvents && total > 100 {
-		for _, c := range loadCurves(f.spec) {
+		for _, c := range allRateCurves(f.spec) {
 			c.Peak *= unit.Rate(100 / total)
 		}
 		f.name += ", at 100 records/s"
@@ -151,7 +152,7 @@ func (d *Drill) shrinkForBatchModel(f *failure) {
 // returns.
 func (d *Drill) constantLoadSpec(duration time.Duration, level func(*scenario.RateCurve) unit.Rate) *scenario.Spec {
 	spec := d.cloneFaultFreeSpec(duration)
-	for _, c := range loadCurves(spec) {
+	for _, c := range allRateCurves(spec) {
 		*c = scenario.RateCurve{Shape: scenario.ConstantRate, Peak: level(c), Weekend: 1}
 	}
 	for i := range spec.Groups {
@@ -211,7 +212,7 @@ func faultsPerCluster(spec *scenario.Spec, faults func(c *scenario.Cluster, lead
 	return all
 }
 
-func leaderFaults(kind scenario.FaultKind, duration time.Duration) func(*scenario.Spec) []scenario.Fault {
+func leaderFaultBuilder(kind scenario.FaultKind, duration time.Duration) func(*scenario.Spec) []scenario.Fault {
 	return func(spec *scenario.Spec) []scenario.Fault {
 		return faultsPerCluster(spec, func(_ *scenario.Cluster, leader scenario.Target) []scenario.Fault {
 			return []scenario.Fault{{Kind: kind, Target: leader, Duration: duration}}
@@ -271,10 +272,10 @@ func quorumLossFaults(spec *scenario.Spec) []scenario.Fault {
 	})
 }
 
-// consumerFaults returns a function that builds one fault per consumer group. The fault targets the
+// consumerFaultBuilder returns a function that builds one fault per consumer group. The fault targets the
 // given member, or all members if member is 0. If capacityRatio is positive, the fault slows each
 // target until it can process only that fraction of its load.
-func consumerFaults(kind scenario.FaultKind, member int, duration time.Duration, capacityRatio float64) func(*scenario.Spec) []scenario.Fault {
+func consumerFaultBuilder(kind scenario.FaultKind, member int, duration time.Duration, capacityRatio float64) func(*scenario.Spec) []scenario.Fault {
 	return func(spec *scenario.Spec) (all []scenario.Fault) {
 		for i := range spec.Groups {
 			g := &spec.Groups[i]

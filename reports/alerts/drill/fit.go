@@ -47,11 +47,11 @@ func (s *ruleTemplate) computeSustainedPeaks(values []float64, from, to, length 
 // the simulated values of its expression.
 type fittedRule struct {
 	ruleTemplate
-	peaksByHealthyDay []sustainedPeaks   // the expression's sustained peaks on each day without failures
-	peaksByFailureRun [][]sustainedPeaks // indexed by failure and run; covers the time up to the detection deadline
+	peaksByHealthyDay []sustainedPeaks   // for each day without failures, the highest values that the rule's expression sustained
+	peaksByFailureRun [][]sustainedPeaks // highest values sustained before the detection deadline, indexed by failure and run
 
 	forDurationInScrapes int     // the rule's "for" duration in scrapes; −1 if every duration causes false alarms
-	threshold            float64 // fitted threshold; its reciprocal if the rule alerts on low values
+	threshold            float64 // fitted alert threshold; stored as its reciprocal if the rule alerts on low values
 }
 
 // A failureRun identifies one run of one failure.
@@ -63,13 +63,13 @@ func (d *Drill) evaluateRuleTemplates(ctx context.Context) ([]*fittedRule, error
 	var all []*fittedRule
 	var expressions []string
 	for _, s := range d.ruleTemplates() {
-		all, expressions = append(all, &fittedRule{ruleTemplate: s, peaksByHealthyDay: make([]sustainedPeaks, d.HealthyDays), peaksByFailureRun: make([][]sustainedPeaks, len(d.failures))}), append(expressions, s.expr)
+		all, expressions = append(all, &fittedRule{ruleTemplate: s, peaksByHealthyDay: make([]sustainedPeaks, d.HealthyDayCount), peaksByFailureRun: make([][]sustainedPeaks, len(d.failures))}), append(expressions, s.expr)
 	}
 	length := int(d.observationPeriod() / d.faultFreeSpec.Scrape.EffectiveInterval())
 	if err := d.forEachHealthyDay(ctx, "thresholds", 0, func(day int, run *scrape.Run) error {
 		values, err := alerts.MaxValuePerScrape(ctx, run, expressions)
 		for i := range values {
-			all[i].peaksByHealthyDay[day] = all[i].computeSustainedPeaks(values[i], 0, run.Count, length)
+			all[i].peaksByHealthyDay[day] = all[i].computeSustainedPeaks(values[i], 0, run.ScrapeCount, length)
 		}
 		return err
 	}); err != nil {
@@ -77,7 +77,7 @@ func (d *Drill) evaluateRuleTemplates(ctx context.Context) ([]*fittedRule, error
 	}
 	return all, d.runParallel("signals in failures", len(d.failures), func(n int) error {
 		f := d.failures[n]
-		for _, run := range f.runs {
+		for _, run := range f.scrapedRuns {
 			values, err := alerts.MaxValuePerScrape(ctx, run, expressions)
 			if err != nil {
 				return err
@@ -85,7 +85,7 @@ func (d *Drill) evaluateRuleTemplates(ctx context.Context) ([]*fittedRule, error
 			// values[0] belongs to scrape 1. The last scrape before the detection deadline is
 			// excluded, because in another run the scrapes may come up to one interval later.
 			from := run.FirstScrapeAtOrAfter(f.startsAt) - 1
-			to := max(from+1, run.FirstScrapeAtOrAfter(f.startsAt+d.DetectionDeadline-run.Step)-1)
+			to := max(from+1, run.FirstScrapeAtOrAfter(f.startsAt+d.DetectionDeadline-run.ScrapeInterval)-1)
 			for i := range values {
 				all[i].peaksByFailureRun[n] = append(all[i].peaksByFailureRun[n], all[i].computeSustainedPeaks(values[i], from, to, length))
 			}
@@ -102,7 +102,7 @@ func (d *Drill) fitRules(all []*fittedRule) {
 	for _, x := range all {
 		var targets []failureRun
 		for n, f := range d.failures {
-			for run := range f.runs {
+			for run := range f.scrapedRuns {
 				if s := (failureRun{n, run}); f.expectedAlertName == x.name || f.isSignificant() && f.expectedAlertName == "" && !detected[s] {
 					targets = append(targets, s)
 				}
@@ -110,7 +110,7 @@ func (d *Drill) fitRules(all []*fittedRule) {
 		}
 		x.chooseForDurationAndThreshold(targets, int(d.DetectionDeadline/d.faultFreeSpec.Scrape.EffectiveInterval())-1)
 		for n, f := range d.failures {
-			for run := range f.runs {
+			for run := range f.scrapedRuns {
 				detected[failureRun{n, run}] = detected[failureRun{n, run}] || x.forDurationInScrapes >= 0 && x.peaksByFailureRun[n][run][x.forDurationInScrapes] > x.threshold
 			}
 		}
@@ -123,12 +123,13 @@ func (d *Drill) fitRules(all []*fittedRule) {
 // without false alarms and the peak of the weakest detected failure.
 const minThresholdFactor, maxThresholdFactor = 1.5, 6
 
-// minThresholdWithoutFalseAlarms returns the lowest threshold that does not fire on healthy days with a "for"
-// duration of forDurationInScrapes, or +Inf if there is none.
+// minThresholdWithoutFalseAlarms returns the lowest threshold at which the rule does not fire on
+// the simulated days without failures, or +Inf if there is none. forScrapes is the rule's "for"
+// duration, in scrapes.
 func (x *fittedRule) minThresholdWithoutFalseAlarms(forScrapes int) float64 {
 	worst := 0.0
 	for _, p := range x.peaksByHealthyDay {
-		worst = max(worst, p[max(forScrapes-1, 0)]) // on another day, the same spike may last one scrape longer
+		worst = max(worst, p[max(forScrapes-1, 0)]) // Use a window one scrape shorter, because the same spike may last longer on another day.
 	}
 	switch {
 	case x.conditionKind != booleanCondition:
@@ -169,7 +170,7 @@ func (x *fittedRule) chooseForDurationAndThreshold(targets []failureRun, deadlin
 		return
 	}
 	x.forDurationInScrapes = best[len(best)/2]
-	if x.conditionKind == booleanCondition && !slices.ContainsFunc(x.peaksByHealthyDay, func(p sustainedPeaks) bool { return p[0] > 0 }) { // the condition never holds on healthy days, so use the shortest "for"
+	if x.conditionKind == booleanCondition && !slices.ContainsFunc(x.peaksByHealthyDay, func(p sustainedPeaks) bool { return p[0] > 0 }) { // If the condition never holds on healthy days, use the shortest "for" duration.
 		x.forDurationInScrapes = best[0]
 	}
 	_, gap := x.countDetectedFailureRuns(targets, x.forDurationInScrapes)

@@ -29,9 +29,9 @@ const (
 const (
 	loadChangeInterval           = 5 * time.Minute
 	relativeLoadStdDev           = 0.05 // standard deviation of the load, as a fraction of the load
-	loadNoiseAutocorrelation     = 0.7  // correlation of the load noise between consecutive steps
+	loadNoiseAutocorrelation     = 0.7  // correlation between the random load variations of consecutive 5-minute intervals
 	brokerDowntime               = 30 * time.Second
-	delayBetweenBrokerRestarts   = time.Minute // wait between the restarts of two brokers
+	delayBetweenBrokerRestarts   = time.Minute // time between consecutive broker restarts in a rolling restart
 	consumerDowntime             = 15 * time.Second
 	delayBetweenConsumerRestarts = 10 * time.Second
 	brokerGCPause                = 2 * time.Second
@@ -69,7 +69,7 @@ func (d *Drill) cloneFaultFreeSpec(duration time.Duration) *scenario.Spec {
 	return &spec
 }
 
-func loadCurves(spec *scenario.Spec) (all []*scenario.RateCurve) {
+func allRateCurves(spec *scenario.Spec) (all []*scenario.RateCurve) {
 	for i := range spec.Producers {
 		all = append(all, &spec.Producers[i].Rate)
 	}
@@ -111,7 +111,7 @@ func (d *Drill) healthyDaySpec(number int) *scenario.Spec {
 		spec.Duration = batchModelDayLength
 	}
 	random := rng.New(spec.Seed, fmt.Sprint("healthy day/", number), "events")
-	for _, c := range loadCurves(spec) {
+	for _, c := range allRateCurves(spec) {
 		noisy, noise := scenario.RateCurve{Shape: scenario.TraceRate, Weekend: 1}, random.Norm()
 		for i, level := range d.recordRatesOverDay(c) {
 			noise = loadNoiseAutocorrelation*noise + math.Sqrt(1-loadNoiseAutocorrelation*loadNoiseAutocorrelation)*random.Norm()
@@ -168,7 +168,7 @@ func (d *Drill) consumerDeploymentFaults(group scenario.Target, at time.Duration
 	}
 	for m := range g.Members {
 		group.Node = m + 1
-		wave := time.Duration(g.PodOf(m)*deploymentBatchCount/g.InitialPodCount()) * (f.Duration + g.Startup + f.Pause)
+		wave := time.Duration(g.PodOfConsumer(m)*deploymentBatchCount/g.InitialPodCount()) * (f.Duration + g.Startup + f.Pause)
 		all = append(all, scenario.Fault{At: at + wave, Kind: scenario.ConsumerStop, Target: group, Duration: f.Duration, Topic: -1})
 	}
 	return all

@@ -28,11 +28,11 @@ const (
 // are fitted later.
 type ruleTemplate struct {
 	name                    string
-	scopeLabels             []scenario.Label // labels of the rule's cluster, topic or consumer group; may be empty
-	expr                    string           // PromQL: a complete condition, or the value to compare with the threshold
+	scopeLabels             []scenario.Label // labels that identify the cluster, topic or consumer group that the rule covers; may be empty
+	expr                    string           // PromQL expression: either a complete condition or a value to compare with the threshold
 	conditionKind           conditionKind
 	minThreshold            float64 // lower bound for the fitted threshold
-	minForDurationInScrapes int     // lower bound for "for": healthy real clusters can meet the condition this long
+	minForDurationInScrapes int     // shortest allowed "for" duration, since healthy real clusters can briefly meet the condition
 	severity                string
 	summary                 string // template for the summary annotation
 	firstResponseAdvice     string // what the operator should do first when the alert fires
@@ -47,9 +47,9 @@ const (
 	alertBelowThreshold
 )
 
-// selector returns a PromQL selector for a metric with the job label, the cluster's labels and any
+// metricSelector returns a PromQL selector for a metric with the job label, the cluster's labels and any
 // additional labels.
-func (d *Drill) selector(name, job string, cluster int, more ...scenario.Label) string {
+func (d *Drill) metricSelector(name, job string, cluster int, more ...scenario.Label) string {
 	all := slices.Concat([]scenario.Label{{Name: "job", Value: d.faultFreeSpec.Scrape.JobName(job)}}, d.faultFreeSpec.Scrape.Labels, d.clusterLabels(cluster), more)
 	var parts []string
 	for _, l := range all {
@@ -89,7 +89,7 @@ func (d *Drill) rateWindow() string {
 }
 
 func (d *Drill) clusterRuleTemplates(c int) []ruleTemplate {
-	jmx := func(name string) string { return d.selector(name, scenario.JobKafka, c) }
+	jmx := func(name string) string { return d.metricSelector(name, scenario.JobKafka, c) }
 	scope := d.clusterLabels(c)
 	all := []ruleTemplate{
 		{
@@ -113,11 +113,12 @@ func (d *Drill) clusterRuleTemplates(c int) []ruleTemplate {
 		},
 	}
 	if !slices.ContainsFunc(d.faultFreeSpec.Groups, func(g scenario.Group) bool { return g.Cluster == c }) {
-		return all // only consumer lag rules need kafka_exporter, so do not monitor it
+		return all // Without consumer groups, no rule needs kafka_exporter, so add no alert for the exporter.
 	}
-	// After a broker stops responding, the exporter hangs for one or two of its timeouts and then recovers.
+	// Add an alert for kafka_exporter being down. Its "for" duration is at least two exporter
+	// timeouts, because an unresponsive broker can make a healthy exporter hang for that long.
 	return append(all, ruleTemplate{
-		name: exporterDownAlert, scopeLabels: scope, expr: d.selector("up", scenario.JobKafkaExporter, c) + " == 0", severity: "warning",
+		name: exporterDownAlert, scopeLabels: scope, expr: d.metricSelector("up", scenario.JobKafkaExporter, c) + " == 0", severity: "warning",
 		minForDurationInScrapes: max(1, int(2*scrape.ExporterTimeout/d.faultFreeSpec.Scrape.EffectiveInterval())),
 		summary:                 "Prometheus cannot scrape kafka_exporter, so the consumer lag alerts cannot fire.",
 		firstResponseAdvice:     "Check that the exporter is running. It hangs while a broker in the cluster's metadata does not respond to it.",
@@ -131,7 +132,7 @@ func (d *Drill) topicRuleTemplates(t int) (all []ruleTemplate) {
 	// These rules read the brokers' own metrics. kafka_exporter counts a reassignment as under-replication,
 	// and hangs when a broker stops responding.
 	anyPartition := func(name string) string {
-		return "sum(" + d.selector("kafka_cluster_partition_"+name, scenario.JobKafka, topic.Cluster, label) + ") > 0"
+		return "sum(" + d.metricSelector("kafka_cluster_partition_"+name, scenario.JobKafka, topic.Cluster, label) + ") > 0"
 	}
 	if minISR := topic.EffectiveMinISR(); minISR > 1 {
 		all = append(all, ruleTemplate{
@@ -147,10 +148,10 @@ func (d *Drill) topicRuleTemplates(t int) (all []ruleTemplate) {
 			firstResponseAdvice: "Find the broker that they have in common with kafka-topics.sh --describe --under-replicated-partitions, and look at its process, disk and network.",
 		})
 	}
-	if offeredRecordsPerSecond(d.baseline.spec, t) > 0 {
+	if offeredRecordsPerSecond(d.faultFreeBaseline.spec, t) > 0 {
 		all = append(all, ruleTemplate{
 			name: topicSilentAlert, scopeLabels: scope, conditionKind: alertBelowThreshold, severity: "warning",
-			expr:                "sum(rate(" + d.selector("kafka_server_brokertopicmetrics_messagesin_total", scenario.JobKafka, topic.Cluster, label) + "[" + d.rateWindow() + "]))",
+			expr:                "sum(rate(" + d.metricSelector("kafka_server_brokertopicmetrics_messagesin_total", scenario.JobKafka, topic.Cluster, label) + "[" + d.rateWindow() + "]))",
 			summary:             topic.Name + " gets {{ $value | humanize }} records a second, far less than at any time of a healthy day.",
 			firstResponseAdvice: "If no alert about brokers fires, look at the producers: whether they run, and which errors they log.",
 		})
@@ -166,19 +167,19 @@ func (d *Drill) consumerGroupRuleTemplates(g int) []ruleTemplate {
 	// are in phase with the commits show only part of that lag.
 	uncommitted, partitions := 0.0, 0
 	for _, t := range group.Topics {
-		uncommitted += minThresholdFactor * offeredRecordsPerSecond(d.baseline.spec, t) * group.Config.AutoCommitInterval.Seconds()
+		uncommitted += minThresholdFactor * offeredRecordsPerSecond(d.faultFreeBaseline.spec, t) * group.Config.AutoCommitInterval.Seconds()
 		partitions += d.faultFreeSpec.Topics[t].Partitions
 	}
-	const minLagRecords = 10 // a smaller lag is insignificant at any rate
+	const minLagRecords = 10 // lowest lag threshold, in records; a smaller lag is insignificant at any rate
 	return []ruleTemplate{
 		{
 			name: lagHighAlert, scopeLabels: scope, conditionKind: alertAboveThreshold, minThreshold: max(minLagRecords, uncommitted), severity: "critical",
-			expr:                "sum(" + d.selector("kafka_consumergroup_lag_sum", scenario.JobKafkaExporter, group.Cluster, label) + ")",
+			expr:                "sum(" + d.metricSelector("kafka_consumergroup_lag_sum", scenario.JobKafkaExporter, group.Cluster, label) + ")",
 			summary:             group.Name + " is {{ $value | humanize }} records behind, more and for longer than in a deploy.",
 			firstResponseAdvice: "Run kafka-consumer-groups.sh --describe --group " + group.Name + ". Without members, start them; else look at what they call, or add members.",
 		}, {
 			name: partitionLagAlert, scopeLabels: scope, conditionKind: alertAboveThreshold, minThreshold: max(minLagRecords, uncommitted/float64(partitions)), severity: "warning",
-			expr:                "max(" + d.selector("kafka_consumergroup_lag", scenario.JobKafkaExporter, group.Cluster, label) + ")",
+			expr:                "max(" + d.metricSelector("kafka_consumergroup_lag", scenario.JobKafkaExporter, group.Cluster, label) + ")",
 			summary:             group.Name + " is {{ $value | humanize }} records behind on one partition.",
 			firstResponseAdvice: "Find the member that has it with kafka-consumer-groups.sh --describe --group " + group.Name + ", and see what it waits for; restart it if it hangs.",
 		},

@@ -162,7 +162,7 @@ func (d *Drill) failsToDetectExpectedFailure(x *fittedRule, q *quality.Quality) 
 // describeFalseAlarmsNeededToDetect describes how many false alarms it would take to detect a
 // failure in all of its runs. It reports on the rule that would have the fewest.
 func (d *Drill) describeFalseAlarmsNeededToDetect(all []*fittedRule, failure int) string {
-	fewest, sentence := d.HealthyDays+1, "it does not show in any series at every phase of scrapes that are "+result.FormatQuantity(d.faultFreeSpec.Scrape.EffectiveInterval().Seconds(), "s")+" apart"
+	fewest, sentence := d.HealthyDayCount+1, "it does not show in any series at every phase of scrapes that are "+result.FormatQuantity(d.faultFreeSpec.Scrape.EffectiveInterval().Seconds(), "s")+" apart"
 	for _, x := range all {
 		for forScrapes := range x.peaksByHealthyDay[0] {
 			level, noisy := math.Inf(1), 0
@@ -176,7 +176,7 @@ func (d *Drill) describeFalseAlarmsNeededToDetect(all []*fittedRule, failure int
 			}
 			if level > x.minThreshold && noisy < fewest {
 				fewest, sentence = noisy, fmt.Sprintf("it looks like a restart, a deploy or a pause, and a %s that fires for it would fire, or all but fire, on %d of %s",
-					x.name, noisy, result.FormatCount(d.HealthyDays, "healthy day"))
+					x.name, noisy, result.FormatCount(d.HealthyDayCount, "healthy day"))
 			}
 		}
 	}

@@ -14,15 +14,15 @@ import (
 // Times are in seconds.
 type Quality struct {
 	Scenario              string     `json:"scenario"`
-	DetectionDeadline     float64    `json:"within"`          // time within which a failure must be detected
-	ScrapeInterval        float64    `json:"scrape_interval"` // time between scrapes, which limits the precision of detection times
-	HealthyDays           int        `json:"healthy_days"`
-	HealthyDayDescription string     `json:"healthy"` // the routine events, such as deployments, of a day without failures
+	DetectionDeadline     float64    `json:"within"`          // time within which an alert must fire after a failure starts, in seconds
+	ScrapeInterval        float64    `json:"scrape_interval"` // seconds between scrapes, which limits the precision of detection times
+	HealthyDayCount       int        `json:"healthy_days"`
+	HealthyDayDescription string     `json:"healthy"` // description of the routine events, such as deployments, on a simulated day without failures
 	Rules                 []Rule     `json:"rules"`
 	Failures              []Failure  `json:"failures"`
 	RedundantRules        [][]string `json:"same"`    // groups of rules that detect the same failures at the same time
 	SkippedFailures       []string   `json:"skipped"` // failures that were not simulated, with the reasons
-	Limitations           []string   `json:"limits"`  // sentences on failures that generated rules cannot detect in time without false alarms
+	Limitations           []string   `json:"limits"`  // sentences that explain where the generated rules cannot be both timely and free of false alarms
 }
 
 // A Rule holds the false alarm rate and the errors of all alerting rules with one name, from
@@ -30,7 +30,7 @@ type Quality struct {
 type Rule struct {
 	Name                string   `json:"rule"`
 	FalseAlarmsPerMonth float64  `json:"false_a_month"`
-	AlwaysFires         bool     `json:"always,omitempty"` // the rule fires more than half of the time on days without failures
+	AlwaysFires         bool     `json:"always,omitempty"` // true if the rule fires more than half of the time on days without failures
 	UnknownSelectors    []string `json:"unknown,omitempty"`
 	LacksSeries         bool     `json:"blind,omitempty"`
 	Error               string   `json:"error,omitempty"`
@@ -44,12 +44,12 @@ type Rule struct {
 // A Failure is one kind of simulated failure and how the rules responded to it.
 type Failure struct {
 	Name              string      `json:"failure"`
-	Impact            string      `json:"harm"`    // describes lost records and violated objectives; "" if there are none
-	IsSignificant     bool        `json:"matters"` // the failure has an impact, or persists until an operator intervenes
-	Runs              int         `json:"runs"`
-	DetectionsByRule  []Detection `json:"alerts"`  // one entry for each rule, in the order of Quality.Rules
-	EarliestDetection Detection   `json:"first"`   // earliest alert in each run; its Rule is the most reliable, then fastest, rule
-	DetectedInTime    bool        `json:"noticed"` // some rule fired within the detection deadline in every run
+	Impact            string      `json:"harm"`    // description of the lost records and violated objectives; "" if there are none
+	IsSignificant     bool        `json:"matters"` // true if the failure has an impact or persists until an operator intervenes
+	RunCount          int         `json:"runs"`
+	DetectionsByRule  []Detection `json:"alerts"`  // how often and how soon each rule fired, in the order of Quality.Rules
+	EarliestDetection Detection   `json:"first"`   // timing of the first alert from any rule; Rule names the rule that fired most often, then soonest
+	DetectedInTime    bool        `json:"noticed"` // true if, in every run, some rule fired within the detection deadline
 }
 
 // A Detection records how often and how soon a rule fired for a failure.
@@ -67,7 +67,7 @@ const DaysPerMonth = 30
 func (q *Quality) AddHealthyDays(healthy []result.Alert, seconds float64) {
 	for _, a := range result.MergeAlertsByName(healthy) {
 		q.Rules = append(q.Rules, Rule{
-			Name: a.Rule, FalseAlarmsPerMonth: float64(a.False) * DaysPerMonth / float64(q.HealthyDays), AlwaysFires: float64(a.FalseTime) > seconds/2, UnknownSelectors: a.Unknown, LacksSeries: a.Blind, Error: a.Error,
+			Name: a.Rule, FalseAlarmsPerMonth: float64(a.False) * DaysPerMonth / float64(q.HealthyDayCount), AlwaysFires: float64(a.FalseTime) > seconds/2, UnknownSelectors: a.Unknown, LacksSeries: a.Blind, Error: a.Error,
 			SimilarSeries: a.Nearest, ReportedProblem: a.DescribeProblemsWithoutFault(),
 		})
 	}
@@ -79,7 +79,7 @@ func (q *Quality) AddFailure(f Failure, alerts []result.Alert) {
 	for i := range named {
 		indexByName[named[i].Rule] = i
 	}
-	first := slices.Repeat([]float64{math.NaN()}, f.Runs)
+	first := slices.Repeat([]float64{math.NaN()}, f.RunCount)
 	best := Detection{}
 	for i := range q.Rules {
 		r := &q.Rules[i]
@@ -94,7 +94,7 @@ func (q *Quality) AddFailure(f Failure, alerts []result.Alert) {
 		f.DetectionsByRule = append(f.DetectionsByRule, detection)
 	}
 	f.EarliestDetection = Detection{best.Rule, len(result.DropNaN(first)), result.SummarizeAlertDelays(first)}
-	f.DetectedInTime = f.EarliestDetection.FiredRunCount == f.Runs && float64(f.EarliestDetection.TimeToFire.Max) <= q.DetectionDeadline
+	f.DetectedInTime = f.EarliestDetection.FiredRunCount == f.RunCount && float64(f.EarliestDetection.TimeToFire.Max) <= q.DetectionDeadline
 	q.Failures = append(q.Failures, f)
 }
 

@@ -9,20 +9,20 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// IsUnchanged reports whether two versions of a scenario give the same results, so that only one
+// IsScenarioUnchanged reports whether two versions of a scenario give the same results, so that only one
 // needs to be simulated. Equal hashes are not enough if the scenario has alert rules: the hash
 // omits Strimzi's pod names, which a rule may use to select time series.
-func IsUnchanged(before, now *scenario.Spec) bool {
+func IsScenarioUnchanged(before, now *scenario.Spec) bool {
 	samePods := func(a, b scenario.Cluster) bool { return reflect.DeepEqual(a.Strimzi, b.Strimzi) }
 	return before.SHA256 == now.SHA256 && (len(now.Alerts) == 0 || slices.EqualFunc(before.Clusters, now.Clusters, samePods))
 }
 
-// checkAlerts reports alerts that a fault triggered in the baseline but no longer triggers. If only
-// the rules changed, the alert was silenced, which fails the check. If the cluster changed too, the
-// alert may no longer be needed, so the finding is informational; an objective can still require
-// the alert.
+// checkAlerts reports each alert that an injected fault triggered in the baseline but no longer
+// triggers. If only the alert rules changed, the alert was silenced, and the check fails. If the
+// cluster changed too, the alert may no longer be needed, so the finding is only informational. To
+// require the alert in that case, a scenario needs an objective on it.
 func (c *ScenarioReport) checkAlerts(in *Input) {
-	if in.Baseline == nil || in.Scope == ScopeNone {
+	if in.Baseline == nil || in.ComparisonScope == ScopeNone {
 		return
 	}
 	now := result.MergeAlertsByName(in.Current.Set.Alerts)
@@ -39,7 +39,7 @@ func (c *ScenarioReport) checkAlerts(in *Input) {
 		switch i, found := byRule[was.Rule]; {
 		case !found:
 			f.Severity, f.Message = SeverityFailure, "the alert "+was.Rule+" has no rule any more"
-		case now[i].Blind && in.Scope == ScopePerTopic: // the time series that the rule queries may have moved to another scenario
+		case now[i].Blind && in.ComparisonScope == ScopePerTopic: // Do not fail the check, because the rule's time series may have moved to another scenario.
 			f.Message = "the alert " + was.Rule + " has no series in this scenario"
 		case now[i].Blind:
 			f.Severity, f.Message = SeverityFailure, "the alert "+was.Rule+" is silenced: no series matches "+now[i].DescribeUnmatchedSelectors()

@@ -24,34 +24,34 @@ const FormatVersion = 1
 type Baseline struct {
 	FormatVersion int             `yaml:"baseline"`
 	Scenarios     []BaselineEntry `yaml:"scenarios"`
-	IsComplete    bool            `yaml:"complete"` // the last key in the file; if it is missing, the file was truncated
+	IsComplete    bool            `yaml:"complete"` // end-of-file marker; false means that the file was truncated
 }
 
-// An BaselineEntry is one scenario stored in a baseline.
+// A BaselineEntry is one scenario stored in a baseline.
 type BaselineEntry struct {
 	Name             string            `yaml:"scenario"`
-	Source           string            `yaml:"source"` // path of the scenario file
+	ScenarioPath     string            `yaml:"source"`
 	Guarantees       []string          `yaml:"guarantees"`
-	KeyFiguresByName map[string]string `yaml:"figures"`
-	Overrides        []string          `yaml:"set"` // --set overrides, as PATH=VALUE
+	KeyMetricsByName map[string]string `yaml:"figures"`
+	Overrides        []string          `yaml:"set"` // the scenario's --set overrides, each as PATH=VALUE
 	ScenarioText     string            `yaml:"text"`
 	Files            []scenario.File   `yaml:"files"` // files that the scenario reads, such as Kafka settings
 }
 
 // NewEntry returns the baseline entry for a scenario that was read from source.
-func NewEntry(source string, spec *scenario.Spec, guarantees []string, figures []KeyFigure) BaselineEntry {
-	e := BaselineEntry{Name: spec.Name, Source: source, Guarantees: guarantees, ScenarioText: spec.Text, Files: spec.Files, KeyFiguresByName: map[string]string{}}
+func NewEntry(source string, spec *scenario.Spec, guarantees []string, figures []KeyMetricValue) BaselineEntry {
+	e := BaselineEntry{Name: spec.Name, ScenarioPath: source, Guarantees: guarantees, ScenarioText: spec.Text, Files: spec.Files, KeyMetricsByName: map[string]string{}}
 	for _, o := range spec.Overrides {
 		e.Overrides = append(e.Overrides, o.String())
 	}
 	for _, f := range figures {
-		e.KeyFiguresByName[f.Name] = f.Value
+		e.KeyMetricsByName[f.Name] = f.Value
 	}
 	return e
 }
 
-// Find returns the entry of the named scenario, or nil if the baseline has none.
-func (b *Baseline) Find(name string) *BaselineEntry {
+// FindEntry returns the entry of the named scenario, or nil if the baseline has none.
+func (b *Baseline) FindEntry(name string) *BaselineEntry {
 	if b == nil {
 		return nil
 	}
@@ -69,7 +69,7 @@ func (b *Baseline) WithEntry(e BaselineEntry) *Baseline {
 	if b != nil {
 		out.Scenarios = slices.Clone(b.Scenarios)
 	}
-	if old := out.Find(e.Name); old != nil {
+	if old := out.FindEntry(e.Name); old != nil {
 		*old = e
 		return out
 	}
@@ -89,11 +89,11 @@ func Read(source []byte) (*Baseline, error) {
 	var b Baseline
 	err := yaml.Unmarshal(source, &b)
 	switch {
-	case !hasKey(source, "baseline:"):
+	case !hasTopLevelKey(source, "baseline:"):
 		return nil, errors.New("this is no baseline; write one with --update-baseline under another name")
 	case err == nil && b.FormatVersion != FormatVersion || b.FormatVersion > FormatVersion:
 		return nil, fmt.Errorf("the baseline has format %d, and this version reads format %d; use a newer kafkasim", b.FormatVersion, FormatVersion)
-	case err != nil && !hasKey(source, "complete:"), err == nil && !b.IsComplete:
+	case err != nil && !hasTopLevelKey(source, "complete:"), err == nil && !b.IsComplete:
 		return nil, errors.New("the end of the file is missing; take it from version control, or delete it and write it again with --update-baseline")
 	case err != nil:
 		first, _, _ := strings.Cut(err.Error(), "\n")
@@ -118,8 +118,8 @@ func findConflictMarker(source []byte) int {
 	return 0
 }
 
-// hasKey reports whether any line of source begins with key.
-func hasKey(source []byte, key string) bool {
+// hasTopLevelKey reports whether any line of source begins with key.
+func hasTopLevelKey(source []byte, key string) bool {
 	return bytes.HasPrefix(source, []byte(key)) || bytes.Contains(source, []byte("\n"+key))
 }
 
@@ -146,12 +146,12 @@ func (b *Baseline) Write(w io.Writer) error {
 }
 
 func (e *BaselineEntry) write(out *strings.Builder) {
-	fmt.Fprintf(out, "\n- scenario: %s\n  source: %s\n", quoteYAML(e.Name), quoteYAML(e.Source))
+	fmt.Fprintf(out, "\n- scenario: %s\n  source: %s\n", quoteYAML(e.Name), quoteYAML(e.ScenarioPath))
 	writeYAMLList(out, "guarantees", e.Guarantees)
-	if len(e.KeyFiguresByName) > 0 {
+	if len(e.KeyMetricsByName) > 0 {
 		out.WriteString("  figures:\n")
 		for _, f := range keyMetricStatistics() {
-			if value, ok := e.KeyFiguresByName[f.title()]; ok {
+			if value, ok := e.KeyMetricsByName[f.title()]; ok {
 				fmt.Fprintf(out, "    %s: %s\n", f.title(), quoteYAML(value))
 			}
 		}

@@ -12,12 +12,12 @@ import (
 func exampleBaseline() *Baseline {
 	return &Baseline{Scenarios: []BaselineEntry{
 		{
-			Name: "payments", Source: "kafka/payments.yaml", Guarantees: []string{"app → events: 2 copies when a record is acknowledged"},
-			KeyFiguresByName: map[string]string{"records.lost.acked": "12.3", "produce.stall": "8.7 s"}, Overrides: []string{"seed=7"},
+			Name: "payments", ScenarioPath: "kafka/payments.yaml", Guarantees: []string{"app → events: 2 copies when a record is acknowledged"},
+			KeyMetricsByName: map[string]string{"records.lost.acked": "12.3", "produce.stall": "8.7 s"}, Overrides: []string{"seed=7"},
 			ScenarioText: "scenario: payments\n\n# a comment with ünicode → and a \"quote\"\nduration: 1 min\n",
 			Files:        []scenario.File{{Name: "server.properties", Text: "min.insync.replicas=2\n"}},
 		},
-		{Name: "42", Source: "-", ScenarioText: "scenario: 42"},
+		{Name: "42", ScenarioPath: "-", ScenarioText: "scenario: 42"},
 	}}
 }
 
@@ -39,8 +39,8 @@ func TestBaselineRoundTrip(t *testing.T) {
 		t.Fatalf("%v\n%s", err, text)
 	}
 	for _, e := range want.Scenarios {
-		if found := got.Find(e.Name); found == nil || found.ScenarioText != e.ScenarioText || !reflect.DeepEqual(found.Files, e.Files) ||
-			!reflect.DeepEqual(found.Guarantees, e.Guarantees) || !reflect.DeepEqual(found.Overrides, e.Overrides) || len(found.KeyFiguresByName) != len(e.KeyFiguresByName) {
+		if found := got.FindEntry(e.Name); found == nil || found.ScenarioText != e.ScenarioText || !reflect.DeepEqual(found.Files, e.Files) ||
+			!reflect.DeepEqual(found.Guarantees, e.Guarantees) || !reflect.DeepEqual(found.Overrides, e.Overrides) || len(found.KeyMetricsByName) != len(e.KeyMetricsByName) {
 			t.Errorf("%s came back as %+v\n%s", e.Name, found, text)
 		}
 	}
@@ -81,7 +81,7 @@ func FuzzBaselineText(f *testing.F) {
 		if text == "" || strings.ToValidUTF8(text, "") != text || strings.Contains(text, "<<<<<<<") || strings.Contains(text, ">>>>>>>") || strings.Contains(text, "=======") {
 			t.Skip()
 		}
-		b := &Baseline{Scenarios: []BaselineEntry{{Name: "x" + text, Source: text, ScenarioText: text, Files: []scenario.File{{Name: text, Text: text}}, Guarantees: []string{text}}}}
+		b := &Baseline{Scenarios: []BaselineEntry{{Name: "x" + text, ScenarioPath: text, ScenarioText: text, Files: []scenario.File{{Name: text, Text: text}}, Guarantees: []string{text}}}}
 		out := writeToString(t, b)
 		got, err := Read([]byte(out))
 		if err != nil {

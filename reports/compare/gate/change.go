@@ -15,46 +15,46 @@ import (
 // totals, only the per-topic values, or none.
 type ComparisonScope uint8
 
-// The scopes of a comparison with the baseline.
+// The sets of metrics that can be compared between a scenario and its baseline version.
 const (
 	ScopeTotals   ComparisonScope = iota
-	ScopePerTopic                 // topics moved between scenarios, so the totals are not comparable
-	ScopeNone                     // the scenario only shares topics with the baseline scenario, so no metrics are compared
+	ScopePerTopic                 // compare only per-topic metrics, because topics moved between scenarios
+	ScopeNone                     // compare no metrics, because the two scenarios merely share some topics
 )
 
-// A Change describes the differences between a scenario and the baseline that can be found without
+// A ScenarioChange describes the differences between a scenario and the baseline that can be found without
 // simulation.
-type Change struct {
+type ScenarioChange struct {
 	StoredScenario                                      // the closest matching scenario in the baseline
-	OriginScenarios                            []string // names of the baseline scenarios from which this scenario's topics come
-	Scope                                      ComparisonScope
-	WeakenedGuarantees, StrengthenedGuarantees []string // descriptions of changed guarantees; the first list includes loosened objectives
+	MatchedBaselineNames                       []string // names of the baseline scenarios from which this scenario's topics come
+	ComparisonScope                            ComparisonScope
+	WeakenedGuarantees, StrengthenedGuarantees []string // descriptions of the changed guarantees; loosened objectives count as weakened
 	UntestedFaults                             []string // descriptions of injected faults that the objectives are no longer tested against
 	Notes                                      []string // remarks on renamed, split, added or removed scenarios, topics and clients
 	renames                                    renameTable
 }
 
-// changeOf describes how a current scenario differs from the baseline scenarios that it was matched
+// changeFromBaseline describes how a current scenario differs from the baseline scenarios that it was matched
 // with. It returns nil for a new scenario.
-func changeOf(to *scenarioNode) *Change {
+func changeFromBaseline(to *scenarioNode) *ScenarioChange {
 	if len(to.links) == 0 {
 		return nil
 	}
 	first := to.links[0]
-	c := &Change{StoredScenario: StoredScenario{first.from.entry, first.from.spec}, Scope: scopeOf(first), renames: first.renames}
+	c := &ScenarioChange{StoredScenario: StoredScenario{first.baseline.baselineEntry, first.baseline.spec}, ComparisonScope: comparisonScopeOf(first), renames: first.renames}
 	for _, l := range to.links {
-		c.OriginScenarios = append(c.OriginScenarios, l.from.entry.Name)
+		c.MatchedBaselineNames = append(c.MatchedBaselineNames, l.baseline.baselineEntry.Name)
 		c.WeakenedGuarantees, c.StrengthenedGuarantees = append(c.WeakenedGuarantees, describeGuaranteeChanges(l.guaranteeDiff.Weaker)...), append(c.StrengthenedGuarantees, describeGuaranteeChanges(l.guaranteeDiff.Stronger)...)
-		switch origin := fmt.Sprintf("scenario %s (%s)", l.from.entry.Name, l.from.source); {
+		switch origin := fmt.Sprintf("scenario %s (%s)", l.baseline.baselineEntry.Name, l.baseline.filePath); {
 		case l != first || !to.hasWholeScenarioMatch:
 			var moved []string
 			for _, t := range l.topicPairs {
-				moved = append(moved, to.guaranteeSetup.TopicName(t.After))
+				moved = append(moved, to.guaranteeSetup.TopicName(t.NewIndex))
 			}
 			c.Notes = append(c.Notes, "topics compared with "+origin+": "+abbreviateNames(moved))
-		case l.from.entry.Name != to.spec.Name:
+		case l.baseline.baselineEntry.Name != to.spec.Name:
 			c.Notes = append(c.Notes, "renamed: compared with "+origin)
-		case path.Base(l.from.source) != path.Base(to.source): // ignore the directory, which depends on where `kafkasim check` is run
+		case path.Base(l.baseline.filePath) != path.Base(to.filePath): // Compare only the file names, because the directory depends on where `kafkasim check` runs.
 			c.Notes = append(c.Notes, "file renamed: compared with "+origin)
 		}
 		c.addRenameNotes(l)
@@ -71,15 +71,15 @@ func changeOf(to *scenarioNode) *Change {
 	return c
 }
 
-func scopeOf(l *scenarioLink) ComparisonScope {
+func comparisonScopeOf(l *scenarioLink) ComparisonScope {
 	switch {
-	case len(l.from.links) == 1 && len(l.to.links) == 1 && l.to.hasWholeScenarioMatch:
+	case len(l.baseline.links) == 1 && len(l.current.links) == 1 && l.current.hasWholeScenarioMatch:
 		return ScopeTotals
-	case l.to.hasWholeScenarioMatch || !l.from.hasWholeScenarioMatch:
+	case l.current.hasWholeScenarioMatch || !l.baseline.hasWholeScenarioMatch:
 		return ScopePerTopic
 	}
-	moved := l.from.movedOrRenamedTopicIndexes(false)
-	if slices.ContainsFunc(l.topicPairs, func(t guarantee.Pair) bool { return slices.Contains(moved, t.Before) }) {
+	moved := l.baseline.movedOrRenamedTopicIndexes(false)
+	if slices.ContainsFunc(l.topicPairs, func(t guarantee.Pair) bool { return slices.Contains(moved, t.OldIndex) }) {
 		return ScopePerTopic
 	}
 	return ScopeNone
@@ -88,7 +88,7 @@ func scopeOf(l *scenarioLink) ComparisonScope {
 // entityKinds returns the kinds of named entities to which guarantees apply.
 func entityKinds() []string { return []string{"topic", "producer", "group"} }
 
-func (c *Change) addNote(verb, kind string, names []string) {
+func (c *ScenarioChange) addNote(verb, kind string, names []string) {
 	if len(names) > 1 {
 		kind += "s"
 	}
@@ -98,7 +98,7 @@ func (c *Change) addNote(verb, kind string, names []string) {
 }
 
 // addRenameNotes adds notes about the topics, producers and groups that were renamed, split or merged.
-func (c *Change) addRenameNotes(l *scenarioLink) {
+func (c *ScenarioChange) addRenameNotes(l *scenarioLink) {
 	for _, kind := range entityKinds() {
 		var renamed, split, merged []string
 		names := l.renames[kind]
@@ -122,10 +122,11 @@ func (c *Change) addRenameNotes(l *scenarioLink) {
 	}
 }
 
-// addRemovalNotes adds notes about the topics, producers, consumer groups and injected faults of a
-// baseline scenario that no longer appear in any current scenario matched with it.
+// addRemovalNotes adds notes about what was removed from a baseline scenario. The notes cover the
+// topics, producers, consumer groups and injected faults that none of the matching current
+// scenarios has.
 func addRemovalNotes(from *scenarioNode) {
-	c := from.links[0].to.change
+	c := from.links[0].current.changeFromBaseline
 	for _, kind := range entityKinds() {
 		var kept []string
 		for _, l := range from.links {
@@ -137,7 +138,7 @@ func addRemovalNotes(from *scenarioNode) {
 	}
 	faults := 0
 	for _, l := range from.links {
-		faults += len(l.to.spec.Faults)
+		faults += len(l.current.spec.Faults)
 	}
 	if n := len(from.spec.Faults) - faults; n > 0 {
 		c.Notes = append(c.Notes, result.FormatCount(n, "fault")+" removed, so the objectives are tested against fewer failures")
@@ -175,7 +176,7 @@ func describeGuaranteeChanges(changes []guarantee.Change) []string {
 // ReportDeleted returns a failing report for a deleted scenario, because its objectives were
 // removed with it. The second result is false if the scenario had no objectives.
 func ReportDeleted(s StoredScenario) (ScenarioReport, bool) {
-	c := ScenarioReport{Name: s.Entry.Name, Source: s.Entry.Source}
+	c := ScenarioReport{Name: s.Entry.Name, Source: s.Entry.ScenarioPath}
 	for i := range s.Spec.Objectives {
 		c.Findings = append(c.Findings, Finding{Severity: SeverityFailure, Message: "objective removed with its scenario: " + s.Spec.Objectives[i].Expression})
 	}

@@ -21,25 +21,27 @@ type ScenarioResult struct {
 // An Input holds the current and baseline versions of one scenario, and the options for checking
 // it.
 type Input struct {
-	Source  string
-	Current ScenarioResult
-	// CurrentFigures holds the key metric values of the current scenario. They come from the number
-	// of runs configured in the scenario, like the values stored in a baseline.
-	CurrentFigures []KeyFigure
+	ScenarioPath string
+	Current      ScenarioResult
+	// CurrentKeyMetrics holds the key metric values of the current scenario. They are computed with
+	// the scenario's configured number of runs, so that they are comparable with the values in the
+	// baseline file.
+	CurrentKeyMetrics []KeyMetricValue
 	// Baseline is the stored version of the scenario, rerun with this version of kafkasim, or nil
 	// if the baseline file does not contain the scenario. IsUnchanged is true if the stored and
 	// current versions give the same results.
-	Baseline        *ScenarioResult
-	IsUnchanged     bool
-	BaselineFigures map[string]string // key figures stored in the baseline file
-	// WeakenedGuarantees, StrengthenedGuarantees, Notes and Scope are copied from the Change that
-	// Match returned for the scenario.
+	Baseline           *ScenarioResult
+	IsUnchanged        bool
+	BaselineKeyMetrics map[string]string // key metric values stored in the baseline file, by metric name
+	// WeakenedGuarantees, StrengthenedGuarantees, Notes and ComparisonScope describe how the
+	// scenario differs from its baseline version. They are copied from the ScenarioChange that
+	// MatchWithBaseline returned.
 	WeakenedGuarantees, StrengthenedGuarantees, Notes []string
-	Scope                                             ComparisonScope
-	SignificanceLevel                                 float64 // significance level for this scenario's tests
-	FailOnVersionDrift                                bool    // also fail if the scenario is unchanged but this kafkasim version gives different results
-	ReportOnly                                        bool    // if there is no baseline, report failed objectives without failing the check
-	RefutedGuarantee                                  string  // description of a guarantee that the runs violated
+	ComparisonScope                                   ComparisonScope
+	SignificanceLevel                                 float64 // significance level for comparing this scenario's metrics with the baseline
+	FailOnVersionDrift                                bool    // whether to fail if an unchanged scenario gives different results with this kafkasim version
+	ReportOnly                                        bool    // whether failed objectives are merely reported when there is no baseline
+	ViolatedGuarantee                                 string  // description of a guarantee that the simulated runs violated; "" if none
 }
 
 // regressionTolerancePercent is the largest regression of a metric, in percent of its baseline
@@ -49,19 +51,19 @@ const regressionTolerancePercent = 5
 // Evaluate checks one simulated scenario against its objectives and its baseline.
 func Evaluate(in *Input) (ScenarioReport, error) {
 	c := EvaluateWithoutRuns(in)
-	c.RunCount, c.IsNew, c.TotalObjectives = in.Current.Set.Replications, in.Baseline == nil, len(in.Current.Set.Objectives)
-	c.IsUnchanged = in.Baseline != nil && in.IsUnchanged && len(in.WeakenedGuarantees) == 0 // enabling compaction weakens a guarantee without changing the results
-	if in.RefutedGuarantee != "" {
-		c.Findings = append(c.Findings, Finding{Severity: SeverityFailure, Message: in.RefutedGuarantee})
+	c.RunCount, c.IsNew, c.TotalObjectiveCount = in.Current.Set.Replications, in.Baseline == nil, len(in.Current.Set.Objectives)
+	c.IsUnchanged = in.Baseline != nil && in.IsUnchanged && len(in.WeakenedGuarantees) == 0 // A weakened guarantee is a change even if the results are equal, as when compaction is enabled.
+	if in.ViolatedGuarantee != "" {
+		c.Findings = append(c.Findings, Finding{Severity: SeverityFailure, Message: in.ViolatedGuarantee})
 	}
 	c.checkObjectives(in)
 	c.checkAlerts(in)
 	switch {
-	case in.Baseline == nil, in.Scope == ScopeNone:
+	case in.Baseline == nil, in.ComparisonScope == ScopeNone:
 	case in.IsUnchanged:
-		c.checkVersionDrift(in)
+		c.checkKafkasimVersionDrift(in)
 	default:
-		if err := c.compareKeyFigures(in); err != nil {
+		if err := c.compareKeyMetrics(in); err != nil {
 			return c, err
 		}
 	}
@@ -75,9 +77,9 @@ func Evaluate(in *Input) (ScenarioReport, error) {
 // EvaluateWithoutRuns returns the findings that need no simulation: scenario warnings, changed
 // guarantees and notes.
 func EvaluateWithoutRuns(in *Input) ScenarioReport {
-	c := ScenarioReport{Name: in.Current.Spec.Name, Source: in.Source}
+	c := ScenarioReport{Name: in.Current.Spec.Name, Source: in.ScenarioPath}
 	for i := range in.Current.Spec.Warnings {
-		if w := &in.Current.Spec.Warnings[i]; w.Doubt && !in.ReportOnly { // in ReportOnly mode, the scenario's warnings have already been printed
+		if w := &in.Current.Spec.Warnings[i]; w.Doubt && !in.ReportOnly { // Skip warnings in ReportOnly mode, where they have already been printed.
 			c.Findings = append(c.Findings, Finding{Severity: SeverityWarning, Message: "warning: " + w.Message, Line: w.Line})
 		}
 	}
@@ -108,13 +110,13 @@ func (c *ScenarioReport) checkObjectives(in *Input) {
 	for i := range in.Current.Set.Objectives {
 		o := &in.Current.Set.Objectives[i]
 		if o.Verdict == result.Pass {
-			c.PassedObjectives++
+			c.PassedObjectiveCount++
 			continue
 		}
 		f := Finding{Severity: SeverityFailure, Message: o.Expression + ": " + o.Verdict.String(), Detail: o.Words, Line: findObjectiveLine(in.Current.Spec.Text, o.Expression)}
 		if o.Verdict == result.Fail {
 			f.Message = o.Expression + " does not hold"
-			if o.Observed == o.Observed { // a value equals itself unless it is NaN
+			if o.Observed == o.Observed { // Add the observed value unless it is NaN.
 				f.Message += ": it is " + result.FormatQuantity(o.Observed, o.Unit)
 			}
 		} else {
@@ -151,13 +153,13 @@ func findObjectiveLine(text, expression string) int {
 	return strings.Count(before, "\n") + 1
 }
 
-// checkVersionDrift reports key metric values that differ from those in the baseline file although
+// checkKafkasimVersionDrift reports key metric values that differ from those in the baseline file although
 // the scenario is unchanged. Such differences are caused by a different kafkasim version.
-func (c *ScenarioReport) checkVersionDrift(in *Input) {
-	if in.BaselineFigures == nil || in.Current.Set.Partial {
+func (c *ScenarioReport) checkKafkasimVersionDrift(in *Input) {
+	if in.BaselineKeyMetrics == nil || in.Current.Set.Partial {
 		return
 	}
-	differences := describeChangedFigures(in.BaselineFigures, in.CurrentFigures)
+	differences := describeChangedKeyMetrics(in.BaselineKeyMetrics, in.CurrentKeyMetrics)
 	if len(differences) == 0 {
 		return
 	}
@@ -170,20 +172,20 @@ func (c *ScenarioReport) checkVersionDrift(in *Input) {
 	c.Findings = append(c.Findings, f)
 }
 
-// compareKeyFigures compares the key figures of the current and baseline scenarios in paired runs, and
-// adds findings for regressions and improvements.
-func (c *ScenarioReport) compareKeyFigures(in *Input) error {
+// compareKeyMetrics compares the key metrics of the current and baseline scenarios in paired runs,
+// and adds findings for regressions and improvements.
+func (c *ScenarioReport) compareKeyMetrics(in *Input) error {
 	metrics := comparedRowTitles()
-	if in.Scope == ScopePerTopic {
+	if in.ComparisonScope == ScopePerTopic {
 		metrics = perTopicRowPatterns()
 	} else if in.Baseline.Set.Years != nil && in.Current.Set.Years != nil {
 		c.compareYearlyDurability(in.Baseline.Set, in.Current.Set)
 		metrics = slices.DeleteFunc(metrics, isCoveredByYearlyDurability)
 	}
 	comparison, err := compare.Compare(compare.Input{Set: in.Baseline.Set}, compare.Input{Set: in.Current.Set}, compare.Options{
-		Alpha: in.SignificanceLevel, MetricPatterns: metrics, FailOnRegression: true, TolerancePercent: regressionTolerancePercent,
+		SignificanceLevel: in.SignificanceLevel, MetricPatterns: metrics, FailOnRegression: true, TolerancePercent: regressionTolerancePercent,
 	})
-	if in.Scope == ScopePerTopic && (errors.Is(err, compare.ErrNoMetric) || err == nil && len(comparison.Rows) == 0) {
+	if in.ComparisonScope == ScopePerTopic && (errors.Is(err, compare.ErrNoMetric) || err == nil && len(comparison.Rows) == 0) {
 		c.Findings = append(c.Findings, Finding{Severity: SeverityNotice, Message: "figures were not compared, because the baseline's totals cover other topics"})
 		return nil
 	}
@@ -214,7 +216,7 @@ func (c *ScenarioReport) compareKeyFigures(in *Input) error {
 	if len(better) > 0 {
 		c.Findings = append(c.Findings, Finding{Severity: SeverityInfo, Message: "better: " + strings.Join(better, "; ")})
 	}
-	if comparison.RegressionCheck.Verdict == compare.GateNoData {
+	if comparison.RegressionCheck.Verdict == compare.RegressionCheckNoData {
 		c.Findings = append(c.Findings, Finding{Severity: SeverityInconclusive, Message: "too few runs to compare the figures with the baseline's"})
 	}
 	return nil
@@ -229,5 +231,5 @@ func isNegligibleDurabilityDrop(r *compare.Row) bool {
 	if !strings.HasPrefix(r.Metric, "durability.") {
 		return false
 	}
-	return math.Log10(1-float64(r.EstimateB.Value))-math.Log10(1-float64(r.EstimateA.Value)) < ninesTolerance // nines are −log10 of the fraction lost
+	return math.Log10(1-float64(r.EstimateB.Value))-math.Log10(1-float64(r.EstimateA.Value)) < ninesTolerance // A durability in nines is −log10 of the fraction of records lost.
 }

@@ -66,15 +66,15 @@ func TestEvaluateClassifiesChanges(t *testing.T) {
 		{"hardly a worse figure", Input{Current: ScenarioResult{spec, resultWithLosses(t, 103)}, Baseline: before(100)}, StateOK, ""},
 		{
 			"another version of the program",
-			Input{Current: ScenarioResult{spec, resultWithLosses(t, 9)}, Baseline: before(9), IsUnchanged: true, BaselineFigures: map[string]string{"records.lost.acked": "8"}, CurrentFigures: []KeyFigure{{"records.lost.acked", "9"}}},
+			Input{Current: ScenarioResult{spec, resultWithLosses(t, 9)}, Baseline: before(9), IsUnchanged: true, BaselineKeyMetrics: map[string]string{"records.lost.acked": "8"}, CurrentKeyMetrics: []KeyMetricValue{{"records.lost.acked", "9"}}},
 			StateOK, "records.lost.acked 8 → 9",
 		},
 		{
 			"another version, for this repository",
-			Input{Current: ScenarioResult{spec, resultWithLosses(t, 9)}, Baseline: before(9), IsUnchanged: true, BaselineFigures: map[string]string{"records.lost.acked": "8"}, CurrentFigures: []KeyFigure{{"records.lost.acked", "9"}}, FailOnVersionDrift: true},
+			Input{Current: ScenarioResult{spec, resultWithLosses(t, 9)}, Baseline: before(9), IsUnchanged: true, BaselineKeyMetrics: map[string]string{"records.lost.acked": "8"}, CurrentKeyMetrics: []KeyMetricValue{{"records.lost.acked", "9"}}, FailOnVersionDrift: true},
 			StateRegressed, "other figures",
 		},
-		{"a refuted guarantee", Input{Current: ScenarioResult{spec, resultWithLosses(t, 9)}, RefutedGuarantee: "records are lost"}, StateRegressed, "records are lost"},
+		{"a refuted guarantee", Input{Current: ScenarioResult{spec, resultWithLosses(t, 9)}, ViolatedGuarantee: "records are lost"}, StateRegressed, "records are lost"},
 		{"a standard fault without a baseline", Input{Current: ScenarioResult{spec, resultWithLosses(t, 9, objectiveResult(none, result.Fail))}, ReportOnly: true}, StateNew, "does not hold"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

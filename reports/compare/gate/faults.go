@@ -13,9 +13,9 @@ import (
 // faultCoverage counts the injected faults of one kind that a scenario's objectives are tested
 // against. Each failure in a replayed failure trace counts as one fault.
 type faultCoverage struct {
-	hasRandomFaults bool          // a random process causes faults throughout the run
-	scheduledCount  int           // faults that begin at a fixed time before the end of the run
-	lastFaultStart  time.Duration // start time of the last scheduled fault
+	hasRandomFaults     bool          // whether faults are injected at random times throughout the run
+	scheduledFaultCount int           // number of faults injected at a fixed time before the run ends
+	lastFaultStart      time.Duration // start time of the last scheduled fault
 	// startedInWarmupCount counts the scheduled faults that begin during the warm-up.
 	// endedInWarmupCount counts the faults that both begin and end during the warm-up.
 	startedInWarmupCount, endedInWarmupCount int
@@ -27,7 +27,7 @@ func faultCoverageOf(spec *scenario.Spec, kind scenario.FaultKind) faultCoverage
 		if at >= spec.Duration {
 			return
 		}
-		e.scheduledCount, e.lastFaultStart = e.scheduledCount+1, max(e.lastFaultStart, at)
+		e.scheduledFaultCount, e.lastFaultStart = e.scheduledFaultCount+1, max(e.lastFaultStart, at)
 		if at < spec.Warmup {
 			e.startedInWarmupCount++
 			if length <= spec.Warmup-at {
@@ -44,17 +44,18 @@ func faultCoverageOf(spec *scenario.Spec, kind scenario.FaultKind) faultCoverage
 			e.hasRandomFaults = true
 		default:
 			for _, failure := range f.Process.Failures {
-				add(failure.At, 0) // the failure's duration may be random, so only its start counts
+				add(failure.At, 0) // Pass a duration of 0, because a replayed failure's duration may be random.
 			}
 		}
 	}
 	return e
 }
 
-func (e faultCoverage) hasFaults() bool { return e.hasRandomFaults || e.scheduledCount > 0 }
+func (e faultCoverage) hasFaults() bool { return e.hasRandomFaults || e.scheduledFaultCount > 0 }
 
-// findUntestedFaults finds the injected faults that a baseline scenario's objectives are no longer
-// tested against, and records them in the Change of the matching current scenario.
+// findUntestedFaults finds the injected faults of a baseline scenario that were removed or no
+// longer affect the objectives. It records them in the ScenarioChange of the matching current
+// scenario.
 func findUntestedFaults(from *scenarioNode) {
 	if len(from.spec.Objectives) == 0 {
 		return
@@ -66,37 +67,36 @@ func findUntestedFaults(from *scenarioNode) {
 		}
 		kept := false
 		for _, l := range from.links {
-			is := faultCoverageOf(l.to.spec, kind)
+			is := faultCoverageOf(l.current.spec, kind)
 			if !is.hasFaults() {
 				continue
 			}
 			kept = true
 			if text := describeHiddenFault(l, kind, was, is); text != "" {
-				l.to.change.UntestedFaults = append(l.to.change.UntestedFaults, text)
+				l.current.changeFromBaseline.UntestedFaults = append(l.current.changeFromBaseline.UntestedFaults, text)
 			}
 		}
 		if !kept {
-			c := from.links[0].to.change
+			c := from.links[0].current.changeFromBaseline
 			c.UntestedFaults = append(c.UntestedFaults, fmt.Sprintf("fault removed: the objectives are no longer tested against any %s fault", kind))
 		}
 	}
 }
 
-// describeHiddenFault explains why an injected fault no longer affects the objectives although the
-// scenario still contains it: the run now ends too early, or the fault falls within the warm-up. It
-// returns "" if neither applies.
+// describeHiddenFault explains why an injected fault no longer affects the objectives. Either the
+// run now ends too early, or the fault falls within the warm-up. It returns "" if neither applies.
 func describeHiddenFault(l *scenarioLink, kind scenario.FaultKind, was, is faultCoverage) string {
-	before, after := l.from.spec, l.to.spec
+	before, after := l.baseline.spec, l.current.spec
 	formatDuration := func(d time.Duration) string { return result.FormatQuantity(d.Seconds(), "s") }
 	isShorter := func(now, old time.Duration) bool {
 		return now.Seconds() < old.Seconds()*(1-regressionTolerancePercent/100.0)
 	}
 	// The warm-up hides an injected fault from the objectives if, compared with the baseline, more
 	// faults fall within the warm-up and fewer fall after it.
-	hides := func(old, now int) bool { return now > old && is.scheduledCount-now < was.scheduledCount-old }
+	hides := func(old, now int) bool { return now > old && is.scheduledFaultCount-now < was.scheduledFaultCount-old }
 	random := was.hasRandomFaults && is.hasRandomFaults
 	switch {
-	case is.scheduledCount < was.scheduledCount && was.lastFaultStart >= after.Duration:
+	case is.scheduledFaultCount < was.scheduledFaultCount && was.lastFaultStart >= after.Duration:
 		return fmt.Sprintf("duration shortened: the run ends at %s, so the objectives are no longer tested against the %s fault at %s",
 			formatDuration(after.Duration), kind, formatDuration(was.lastFaultStart))
 	case random && isShorter(after.Duration, before.Duration):

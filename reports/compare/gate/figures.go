@@ -6,9 +6,9 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// A KeyFigure is the name and formatted value of one important metric of a scenario. The baseline
+// A KeyMetricValue is the name and formatted value of one important metric of a scenario. The baseline
 // file stores it for people who review the diff.
-type KeyFigure struct{ Name, Value string }
+type KeyMetricValue struct{ Name, Value string }
 
 // A metricStatistic selects one statistic of a metric: its mean per run, its pooled ratio, or a
 // quantile.
@@ -54,7 +54,8 @@ func comparedRowTitles() []string {
 	return titles
 }
 
-// perTopicRowPatterns returns patterns that match the per-topic rows of the key figures.
+// perTopicRowPatterns returns wildcard patterns that select the per-topic form of each key metric
+// for a comparison.
 func perTopicRowPatterns() []string {
 	titles := make([]string, 0, len(keyMetricStatistics()))
 	for _, f := range keyMetricStatistics() {
@@ -71,10 +72,10 @@ func (f metricStatistic) title() string {
 	return f.metric + " " + f.quantileName
 }
 
-// KeyFigures returns the figures of a result that a baseline stores. Unobserved metrics and zero
-// counts are omitted.
-func KeyFigures(set *result.Set) []KeyFigure {
-	var all []KeyFigure
+// KeyMetricValues returns the formatted metric values of a result that a baseline file stores.
+// Unobserved metrics and zero counts are omitted.
+func KeyMetricValues(set *result.Set) []KeyMetricValue {
+	var all []KeyMetricValue
 	for _, f := range keyMetricStatistics() {
 		m, found := set.Metric(f.metric)
 		if !found {
@@ -84,8 +85,8 @@ func KeyFigures(set *result.Set) []KeyFigure {
 		if f.quantile > 0 {
 			value = quantileOf(m, f.quantile)
 		}
-		if text := result.FormatQuantity(value, m.Unit); value == value && (value != 0 || m.Kind != result.Count) { // value == value excludes NaN
-			all = append(all, KeyFigure{f.title(), text})
+		if text := result.FormatQuantity(value, m.Unit); value == value && (value != 0 || m.Kind != result.Count) { // Omit NaN values and zero counts.
+			all = append(all, KeyMetricValue{f.title(), text})
 		}
 	}
 	return all
@@ -105,9 +106,9 @@ func quantileOf(m *result.Metric, p float64) float64 {
 	return m.Mean
 }
 
-// describeChangedFigures describes each figure that differs between before and after. A missing
-// figure counts as 0.
-func describeChangedFigures(before map[string]string, after []KeyFigure) []string {
+// describeChangedKeyMetrics describes each key metric whose value differs between before and after.
+// A missing metric counts as 0.
+func describeChangedKeyMetrics(before map[string]string, after []KeyMetricValue) []string {
 	now := map[string]string{}
 	for _, f := range after {
 		now[f.Name] = f.Value

@@ -6,8 +6,8 @@
 // significantly worse in paired runs. Optionally, it also fails if a metric differs only because
 // the kafkasim version changed.
 //
-// Match pairs the scenarios with the baseline and performs the comparisons that need no simulation.
-// Evaluate adds the findings from the simulated runs.
+// MatchWithBaseline pairs the scenarios with the baseline and performs the comparisons that need no
+// simulation. Evaluate adds the findings from the simulated runs.
 package gate
 
 import (
@@ -22,7 +22,7 @@ type CheckState uint8
 const (
 	StateOK           CheckState = iota // the scenario is no worse than in the baseline
 	StateNew                            // the scenario is not in the baseline, and passes all checks
-	StateInconclusive                   // not enough data to decide
+	StateInconclusive                   // the runs gave too little data to decide whether the scenario passes
 	StateRegressed                      // the scenario fails a check that the baseline passed
 	StateInvalid                        // the file is not a valid scenario
 )
@@ -49,11 +49,11 @@ type Severity uint8
 
 // The severities of a finding, from lowest to highest.
 const (
-	SeverityInfo         Severity = iota // for information only
-	SeverityNotice                       // a rename, addition or removal; always shown
-	SeverityWarning                      // the scenario's files may not mean what their author intended
-	SeverityPreexisting                  // a problem that the baseline also has
-	SeverityInconclusive                 // not enough data to decide
+	SeverityInfo         Severity = iota // the finding is informational and does not affect the check
+	SeverityNotice                       // the finding reports a rename, addition or removal, and is always shown
+	SeverityWarning                      // the finding warns of a probable mistake in the scenario's files
+	SeverityPreexisting                  // the finding reports a problem that the baseline already had
+	SeverityInconclusive                 // the runs gave too little data to decide whether the check passes
 	SeverityFailure
 )
 
@@ -61,23 +61,23 @@ const (
 type Finding struct {
 	Severity Severity
 	Message  string
-	Detail   string // supporting evidence; may be empty
+	Detail   string // evidence that supports Message; may be empty
 	File     string // file that the finding refers to; "" for the scenario file
 	Line     int    // line number in File; 0 if no line applies
 }
 
 // A ScenarioReport holds the outcome of checking one scenario.
 type ScenarioReport struct {
-	Name             string
-	Source           string // file path, or the name of a built-in scenario
-	RunCount         int
-	PassedObjectives int
-	TotalObjectives  int
-	IsNew            bool
-	IsUnchanged      bool // the scenario gives the same results as its baseline version
-	IsInvalid        bool
-	Findings         []Finding // sorted by descending severity
-	ElapsedSeconds   float64   // wall-clock duration of the check
+	Name                 string
+	Source               string // path of the scenario file, or the name of a built-in scenario
+	RunCount             int
+	PassedObjectiveCount int
+	TotalObjectiveCount  int
+	IsNew                bool
+	IsUnchanged          bool // whether the scenario gives the same results as its baseline version
+	IsInvalid            bool
+	Findings             []Finding // findings of the check, sorted by descending severity
+	ElapsedSeconds       float64   // wall-clock duration of the check
 }
 
 // State returns the scenario's overall state, derived from its most severe finding.
@@ -114,13 +114,13 @@ func (c *ScenarioReport) sortFindings() {
 
 // A Report holds the outcomes of all scenarios checked by one command.
 type Report struct {
-	BaselinePath string // "" if there is no baseline file
+	BaselinePath string // path of the baseline file; "" if there is none
 	Scenarios    []ScenarioReport
-	Notes        []string // remarks that do not belong to a single scenario
+	Notes        []string // remarks on the whole check rather than on one scenario
 }
 
-// CountInState returns the number of scenarios in the given state.
-func (r *Report) CountInState(state CheckState) int {
+// CountScenariosInState returns the number of scenarios in the given state.
+func (r *Report) CountScenariosInState(state CheckState) int {
 	n := 0
 	for i := range r.Scenarios {
 		if r.Scenarios[i].State() == state {
@@ -130,9 +130,9 @@ func (r *Report) CountInState(state CheckState) int {
 	return n
 }
 
-// SortedWorstFirst returns the scenario reports ordered from the worst state to the best. Reports
+// ScenariosWorstFirst returns the scenario reports ordered from the worst state to the best. Reports
 // in the same state keep their order.
-func (r *Report) SortedWorstFirst() []ScenarioReport {
+func (r *Report) ScenariosWorstFirst() []ScenarioReport {
 	reports := slices.Clone(r.Scenarios)
 	slices.SortStableFunc(reports, func(a, b ScenarioReport) int { return cmp.Compare(b.State(), a.State()) })
 	return reports

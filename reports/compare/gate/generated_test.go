@@ -17,34 +17,34 @@ import (
 // possible values, so topics and clients often look alike and are hard to match.
 type testProject struct {
 	random      *rand.Rand
-	files       []*testFile
+	files       []*testScenarioFile
 	nameCounter int
 }
 
-type testFile struct {
+type testScenarioFile struct {
 	path, name, comment                       string
 	rackCount, durationSeconds, warmupSeconds int
-	crashTimesSeconds                         []int // seconds at which a broker crashes
+	crashTimesSeconds                         []int // times at which a broker crashes, in seconds since the start of the run
 	objectives                                []string
 	topics                                    []*testTopic
 	isNotInBaseline                           bool
 }
 
 type testTopic struct {
-	name                             string
-	partitions, replicas, minISR     int
-	retentionMS, retentionBytes      int
-	cleanupPolicy                    string
-	uncleanElection, isNotInBaseline bool
-	producers, consumerGroups        []*testClient
+	name                                  string
+	partitions, replicationFactor, minISR int
+	retentionMS, retentionBytes           int
+	cleanupPolicy                         string
+	uncleanElection, isNotInBaseline      bool
+	producers, consumerGroups             []*testClient
 }
 
 type testClient struct {
 	name                        string
 	producerRateOrConsumerCount int
-	producerConfigOrCommitMode  string // a producer's config, or a group's commit mode
-	offsetReset                 string
-	maxLagSeconds               int // limit of the group's lag objective; 0 for none
+	producerConfigOrCommitMode  string // YAML config of a producer, or commit mode of a consumer group
+	autoOffsetReset             string
+	maxLagSeconds               int // limit of the consumer group's lag objective; 0 if it has no objective
 	isNotInBaseline             bool
 }
 
@@ -63,20 +63,20 @@ func (p *testProject) newProducer(setting string) *testClient {
 }
 
 func (p *testProject) newGroup(commit string) *testClient {
-	return &testClient{name: p.newName(), producerRateOrConsumerCount: pickOne(p, 2, 4), producerConfigOrCommitMode: commit, offsetReset: "earliest", maxLagSeconds: 60}
+	return &testClient{name: p.newName(), producerRateOrConsumerCount: pickOne(p, 2, 4), producerConfigOrCommitMode: commit, autoOffsetReset: "earliest", maxLagSeconds: 60}
 }
 
 func (p *testProject) newTopic() *testTopic {
 	return &testTopic{
-		name: p.newName(), partitions: pickOne(p, 6, 12), replicas: 3, minISR: 2, retentionMS: pickOne(p, 86400000, 604800000), retentionBytes: pickOne(p, -1, 1<<30),
+		name: p.newName(), partitions: pickOne(p, 6, 12), replicationFactor: 3, minISR: 2, retentionMS: pickOne(p, 86400000, 604800000), retentionBytes: pickOne(p, -1, 1<<30),
 		cleanupPolicy:  "delete",
 		producers:      []*testClient{p.newProducer(safeProducerConfig), p.newProducer(pickOne(p, safeProducerConfig, "acks: 1"))},
 		consumerGroups: []*testClient{p.newGroup(safeCommitMode), p.newGroup(pickOne(p, safeCommitMode, "before_processing"))},
 	}
 }
 
-func (p *testProject) addFile(topics ...*testTopic) *testFile {
-	f := &testFile{path: p.newName() + ".yaml", name: p.newName(), rackCount: 3, durationSeconds: 60, crashTimesSeconds: []int{20, 40}, topics: topics}
+func (p *testProject) addFile(topics ...*testTopic) *testScenarioFile {
+	f := &testScenarioFile{path: p.newName() + ".yaml", name: p.newName(), rackCount: 3, durationSeconds: 60, crashTimesSeconds: []int{20, 40}, topics: topics}
 	f.objectives = []string{"records.lost.acked == 0", "max(produce.stall) < 30 s"}
 	p.files = append(p.files, f)
 	return f
@@ -89,7 +89,7 @@ func newProject(seed uint64) *testProject {
 	return p
 }
 
-func (f *testFile) toYAML() string {
+func (f *testScenarioFile) toYAML() string {
 	var topics, producers, groups, faults []string
 	for _, at := range f.crashTimesSeconds {
 		faults = append(faults, fmt.Sprintf("{at: %d s, kind: broker_crash, target: broker 1, duration: 5 s}", at))
@@ -97,12 +97,12 @@ func (f *testFile) toYAML() string {
 	objectives := slices.Clone(f.objectives)
 	for _, t := range f.topics {
 		topics = append(topics, fmt.Sprintf("{name: %s, partitions: %d, replication_factor: %d, config: {min.insync.replicas: %d, retention.ms: %d, retention.bytes: %d, unclean.leader.election.enable: %t, cleanup.policy: %q}}",
-			t.name, t.partitions, t.replicas, t.minISR, t.retentionMS, t.retentionBytes, t.uncleanElection, t.cleanupPolicy))
+			t.name, t.partitions, t.replicationFactor, t.minISR, t.retentionMS, t.retentionBytes, t.uncleanElection, t.cleanupPolicy))
 		for _, c := range t.producers {
 			producers = append(producers, fmt.Sprintf("{name: %s, topic: %s, rate: %d/s, record_size: 1 KB, config: {%s}}", c.name, t.name, c.producerRateOrConsumerCount, c.producerConfigOrCommitMode))
 		}
 		for _, c := range t.consumerGroups {
-			groups = append(groups, fmt.Sprintf("{group: %s, topics: [%s], members: %d, processing: {time: 1 ms}, commit: %s, config: {auto.offset.reset: %s}}", c.name, t.name, c.producerRateOrConsumerCount, c.producerConfigOrCommitMode, c.offsetReset))
+			groups = append(groups, fmt.Sprintf("{group: %s, topics: [%s], members: %d, processing: {time: 1 ms}, commit: %s, config: {auto.offset.reset: %s}}", c.name, t.name, c.producerRateOrConsumerCount, c.producerConfigOrCommitMode, c.autoOffsetReset))
 			if c.maxLagSeconds > 0 {
 				objectives = append(objectives, fmt.Sprintf("max(lag.time{group=%s}) < %d s", c.name, c.maxLagSeconds))
 			}
@@ -124,8 +124,8 @@ func mustParse(t *testing.T, text string) *scenario.Spec {
 	return spec
 }
 
-// parse parses the project's files. The cache maps scenario text to its parsed form.
-func (p *testProject) parse(t *testing.T, cache map[string]*scenario.Spec) []CurrentScenario {
+// parseScenarioFiles parses the project's files. The cache maps scenario text to its parsed form.
+func (p *testProject) parseScenarioFiles(t *testing.T, cache map[string]*scenario.Spec) []CurrentScenario {
 	t.Helper()
 	var all []CurrentScenario
 	for _, f := range p.files {
@@ -138,12 +138,12 @@ func (p *testProject) parse(t *testing.T, cache map[string]*scenario.Spec) []Cur
 	return all
 }
 
-func (p *testProject) pickFile() *testFile {
-	return pickOne(p, slices.DeleteFunc(slices.Clone(p.files), func(f *testFile) bool { return f.isNotInBaseline })...)
+func (p *testProject) pickFile() *testScenarioFile {
+	return pickOne(p, slices.DeleteFunc(slices.Clone(p.files), func(f *testScenarioFile) bool { return f.isNotInBaseline })...)
 }
 
 // pickTopic picks a random topic that existed in the baseline, or was split from a baseline topic.
-func (p *testProject) pickTopic() (*testFile, *testTopic) {
+func (p *testProject) pickTopic() (*testScenarioFile, *testTopic) {
 	f := p.pickFile()
 	return f, pickOne(p, slices.DeleteFunc(slices.Clone(f.topics), func(t *testTopic) bool { return t.isNotInBaseline })...)
 }
@@ -185,7 +185,7 @@ func (p *testProject) splitClients(clients []*testClient) []*testClient {
 	return halves
 }
 
-func (p *testProject) renameAll() {
+func (p *testProject) renameAllEntitiesAndFiles() {
 	p.forEachTopic(func(t *testTopic) {
 		t.name = p.newName()
 		p.renameClients(t.producers)
@@ -196,7 +196,7 @@ func (p *testProject) renameAll() {
 	}
 }
 
-func (p *testProject) reorder() {
+func (p *testProject) reverseAllLists() {
 	slices.Reverse(p.files)
 	p.forEachTopic(func(t *testTopic) { slices.Reverse(t.producers); slices.Reverse(t.consumerGroups) })
 	for _, f := range p.files {
@@ -205,7 +205,7 @@ func (p *testProject) reorder() {
 	}
 }
 
-func (p *testProject) splitFile() {
+func (p *testProject) moveTopicToNewFile() {
 	f := p.pickFile()
 	p.addFile(f.topics[0])
 	f.topics = f.topics[1:]
@@ -224,17 +224,17 @@ func editOfAllTopics(change func(*testProject, *testTopic)) func(*testProject) {
 	return func(p *testProject) { p.forEachTopic(func(t *testTopic) { change(p, t) }) }
 }
 
-func cosmeticEdits() []projectEdit {
+func harmlessScenarioEdits() []projectEdit {
 	return []projectEdit{
 		{"add a comment", func(p *testProject) { p.pickFile().comment = "a comment" }},
-		{"reorder", (*testProject).reorder},
+		{"reorder", (*testProject).reverseAllLists},
 		{"rename producers", editOfAllTopics(func(p *testProject, t *testTopic) { p.renameClients(t.producers) })},
 		{"rename groups", editOfAllTopics(func(p *testProject, t *testTopic) { p.renameClients(t.consumerGroups) })},
 		{"rename topics", editOfAllTopics(func(p *testProject, t *testTopic) { t.name = p.newName() })},
 		{"rename a scenario", func(p *testProject) { p.pickFile().name = p.newName() }},
 		{"rename a file", func(p *testProject) { p.pickFile().path = "moved/" + p.newName() + ".yaml" }},
-		{"rename everything", (*testProject).renameAll},
-		{"rename and reorder everything", func(p *testProject) { p.renameAll(); p.reorder() }},
+		{"rename everything", (*testProject).renameAllEntitiesAndFiles},
+		{"rename and reorder everything", func(p *testProject) { p.renameAllEntitiesAndFiles(); p.reverseAllLists() }},
 		{"split producers", editOfAllTopics(func(p *testProject, t *testTopic) { t.producers = append(t.producers, p.splitClients(t.producers)...) })},
 		{"split and rename producers", editOfAllTopics(func(p *testProject, t *testTopic) {
 			t.producers = append(t.producers, p.splitClients(t.producers)...)
@@ -249,8 +249,8 @@ func cosmeticEdits() []projectEdit {
 			half.name, half.producers, half.consumerGroups = p.newName(), p.splitClients(t.producers), p.splitClients(t.consumerGroups)
 			f.topics = append(f.topics, &half)
 		}},
-		{"split a file", (*testProject).splitFile},
-		{"split a file and rename everything", func(p *testProject) { p.splitFile(); p.renameAll() }},
+		{"split a file", (*testProject).moveTopicToNewFile},
+		{"split a file and rename everything", func(p *testProject) { p.moveTopicToNewFile(); p.renameAllEntitiesAndFiles() }},
 		{"merge files", func(p *testProject) {
 			p.files[0].topics, p.files = append(p.files[0].topics, p.files[1].topics...), p.files[:1]
 		}},
@@ -258,11 +258,11 @@ func cosmeticEdits() []projectEdit {
 			t.producers = append(t.producers, &testClient{name: p.newName(), producerRateOrConsumerCount: 30, producerConfigOrCommitMode: safeProducerConfig, isNotInBaseline: true})
 		})},
 		{"add a group", editOfRandomTopic(func(p *testProject, t *testTopic) {
-			t.consumerGroups = append(t.consumerGroups, &testClient{name: p.newName(), producerRateOrConsumerCount: 1, producerConfigOrCommitMode: "after_processing", offsetReset: "latest", isNotInBaseline: true})
+			t.consumerGroups = append(t.consumerGroups, &testClient{name: p.newName(), producerRateOrConsumerCount: 1, producerConfigOrCommitMode: "after_processing", autoOffsetReset: "latest", isNotInBaseline: true})
 		})},
 		{"add a weak topic", func(p *testProject) {
 			f, t := p.pickFile(), p.newTopic()
-			t.replicas, t.minISR, t.retentionMS, t.isNotInBaseline = 1, 1, 60000, true
+			t.replicationFactor, t.minISR, t.retentionMS, t.isNotInBaseline = 1, 1, 60000, true
 			f.topics = append(f.topics, t)
 		}},
 		{"add a file", func(p *testProject) { p.addFile(p.newTopic()).isNotInBaseline = true }},
@@ -277,7 +277,7 @@ func cosmeticEdits() []projectEdit {
 	}
 }
 
-func weakeningEdits() []projectEdit {
+func guaranteeWeakeningEdits() []projectEdit {
 	producer := func(setting string) func(*testProject) {
 		return func(p *testProject) { p.pickClient(safeProducerConfig).producerConfigOrCommitMode = setting }
 	}
@@ -286,7 +286,7 @@ func weakeningEdits() []projectEdit {
 		{"acks=0", producer("acks: 0")},
 		{"no idempotence", producer("acks: all, enable.idempotence: false")},
 		{"a new producer with acks=0", editOfRandomTopic(func(p *testProject, t *testTopic) { t.producers = append(t.producers, p.newProducer("acks: 0")) })},
-		{"fewer replicas", editOfRandomTopic(func(_ *testProject, t *testTopic) { t.replicas = 2 })},
+		{"fewer replicas", editOfRandomTopic(func(_ *testProject, t *testTopic) { t.replicationFactor = 2 })},
 		{"lower min.insync.replicas", editOfRandomTopic(func(_ *testProject, t *testTopic) { t.minISR = 1 })},
 		{"unclean elections", editOfRandomTopic(func(_ *testProject, t *testTopic) { t.uncleanElection = true })},
 		{"shorter retention", editOfRandomTopic(func(_ *testProject, t *testTopic) { t.retentionMS = 60000 })},
@@ -311,7 +311,7 @@ func weakeningEdits() []projectEdit {
 		}},
 		{"fewer racks", func(p *testProject) { p.pickFile().rackCount = 2 }},
 		{"commit before processing", func(p *testProject) { p.pickClient(safeCommitMode).producerConfigOrCommitMode = "before_processing" }},
-		{"auto.offset.reset=latest", func(p *testProject) { p.pickClient(safeCommitMode).offsetReset = "latest" }},
+		{"auto.offset.reset=latest", func(p *testProject) { p.pickClient(safeCommitMode).autoOffsetReset = "latest" }},
 		{"remove an objective", func(p *testProject) { f := p.pickFile(); f.objectives = f.objectives[1:] }},
 		{"loosen an objective", func(p *testProject) {
 			p.pickFile().objectives = []string{"records.lost.acked < 5", "max(produce.stall) < 30 s"}
@@ -320,7 +320,7 @@ func weakeningEdits() []projectEdit {
 		{"loosen a group's objective", func(p *testProject) { p.pickClient(safeCommitMode).maxLagSeconds = 61 }},
 		{"delete a file", func(p *testProject) {
 			f := p.pickFile()
-			p.files = slices.DeleteFunc(p.files, func(o *testFile) bool { return o == f })
+			p.files = slices.DeleteFunc(p.files, func(o *testScenarioFile) bool { return o == f })
 		}},
 	}
 }
@@ -330,9 +330,9 @@ func weakeningEdits() []projectEdit {
 func checkWithoutRuns(before, after []CurrentScenario) (failures, notes []string) {
 	var stored []StoredScenario
 	for _, c := range before {
-		stored = append(stored, StoredScenario{&BaselineEntry{Name: c.Spec.Name, Source: c.Source}, c.Spec})
+		stored = append(stored, StoredScenario{&BaselineEntry{Name: c.Spec.Name, ScenarioPath: c.FilePath}, c.Spec})
 	}
-	changes, deleted := Match(stored, after)
+	changes, deleted := MatchWithBaseline(stored, after)
 	for _, c := range changes {
 		if c != nil {
 			failures, notes = slices.Concat(failures, c.WeakenedGuarantees, c.UntestedFaults), append(notes, c.Notes...)
@@ -350,18 +350,18 @@ func TestCosmeticEditsPassAndDoNotMaskRegressions(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(effort.ByTestMode(1, 2, 20)) {
 		cache := map[string]*scenario.Spec{}
-		before := newProject(seed).parse(t, cache)
-		for _, cosmetic := range cosmeticEdits() {
+		before := newProject(seed).parseScenarioFiles(t, cache)
+		for _, cosmetic := range harmlessScenarioEdits() {
 			p := newProject(seed)
 			cosmetic.apply(p)
-			if failures, _ := checkWithoutRuns(before, p.parse(t, cache)); len(failures) > 0 {
+			if failures, _ := checkWithoutRuns(before, p.parseScenarioFiles(t, cache)); len(failures) > 0 {
 				t.Errorf("seed %d: %q fails: %q", seed, cosmetic.name, failures)
 			}
-			for _, weakening := range weakeningEdits() {
+			for _, weakening := range guaranteeWeakeningEdits() {
 				p := newProject(seed)
 				cosmetic.apply(p)
 				weakening.apply(p)
-				if failures, notes := checkWithoutRuns(before, p.parse(t, cache)); len(failures) == 0 {
+				if failures, notes := checkWithoutRuns(before, p.parseScenarioFiles(t, cache)); len(failures) == 0 {
 					t.Errorf("seed %d: %q hides %q; notes: %q", seed, cosmetic.name, weakening.name, notes)
 				}
 			}

@@ -12,9 +12,9 @@ import (
 
 // A changedLine is a line of a scenario or settings file that differs from the baseline.
 type changedLine struct {
-	setting string // name of the changed setting; "" for other scenario text
-	file    string
-	line    int
+	settingName string // name of the changed Kafka setting; "" if the line is other scenario text
+	file        string
+	lineNumber  int
 }
 
 // SetFindingLocations sets the file and line of each failing or inconclusive finding to the edit
@@ -32,8 +32,8 @@ func (c *ScenarioReport) SetFindingLocations(before, now *scenario.Spec) {
 		if isOnNewLine := f.Line > 0 && !slices.Contains(old, lines[f.Line-1]); isOnNewLine || f.Severity < SeverityInconclusive || len(all) == 0 {
 			continue
 		}
-		matchIndex := slices.IndexFunc(all, func(c changedLine) bool { return c.setting != "" && strings.Contains(f.Message, c.setting) })
-		f.File, f.Line = all[max(matchIndex, 0)].file, all[max(matchIndex, 0)].line
+		matchIndex := slices.IndexFunc(all, func(c changedLine) bool { return c.settingName != "" && strings.Contains(f.Message, c.settingName) })
+		f.File, f.Line = all[max(matchIndex, 0)].file, all[max(matchIndex, 0)].lineNumber
 	}
 }
 
@@ -44,9 +44,9 @@ func findChangedLines(before, now *scenario.Spec) []changedLine {
 	forEachSetting(before, func(key string, e scenario.EffectiveSetting) { previous[key] = e })
 	var all []changedLine
 	forEachSetting(now, func(key string, e scenario.EffectiveSetting) {
-		from := e.Source
-		if e.DefaultSource != "" { // the setting now has its default value, so point at the file that used to set it
-			from, _, _ = strings.Cut(previous[key].Source, ":")
+		from := e.SourceLocation
+		if e.DefaultSource != "" { // The setting reverted to its default, so point at the file that used to set it.
+			from, _, _ = strings.Cut(previous[key].SourceLocation, ":")
 		}
 		if previous[key].Value != e.Value && e.Status == kafkaconfig.Modelled && from != "" && from != "--set" {
 			all = append(all, parseChangedLine(e.Name, from, now.Source))

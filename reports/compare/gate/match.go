@@ -17,60 +17,60 @@ type StoredScenario struct {
 
 // A CurrentScenario is a scenario that is being checked against the baseline.
 type CurrentScenario struct {
-	Source string // file path, with forward slashes
-	Spec   *scenario.Spec
+	FilePath string // path of the scenario file, with forward slashes
+	Spec     *scenario.Spec
 }
 
 // A scenarioLink connects a baseline scenario to a current scenario that contains some or all of
 // the baseline scenario's topics.
 type scenarioLink struct {
-	from, to      *scenarioNode
-	topicPairs    []guarantee.Pair
-	guaranteeDiff guarantee.Diff
-	renames       renameTable
+	baseline, current *scenarioNode
+	topicPairs        []guarantee.Pair
+	guaranteeDiff     guarantee.Diff
+	renames           renameTable
 }
 
 // A scenarioNode is a stored or current scenario together with its links to matching scenarios.
 type scenarioNode struct {
-	source                string
-	entry                 *BaselineEntry // nil for a current scenario
+	filePath              string
+	baselineEntry         *BaselineEntry // the scenario's entry in the baseline file; nil for a current scenario
 	spec                  *scenario.Spec
 	guaranteeSetup        *guarantee.Setup
 	links                 []*scenarioLink // links to matching scenarios, with the closest match first
-	hasWholeScenarioMatch bool            // links[0] matches the scenario as a whole, not just some moved topics
-	change                *Change         // differences from the baseline; set only for a current scenario with a match
+	hasWholeScenarioMatch bool            // whether links[0] matches the entire scenario rather than only some moved topics
+	changeFromBaseline    *ScenarioChange // differences from the baseline; set only for a current scenario with a match
 }
 
-// Match finds the baseline scenarios with which each current scenario is compared, and performs all
-// comparisons that need no simulation. It tracks scenarios that were renamed, moved, split or
-// merged. Each element of stored must either share its name with a current scenario or come from a
-// file that no longer exists.
+// MatchWithBaseline finds the baseline scenarios with which each current scenario is compared, and
+// performs all comparisons that need no simulation. It tracks scenarios that were renamed, moved,
+// split or merged. Each element of stored must either share its name with a current scenario or
+// come from a file that no longer exists.
 //
-// Match returns one Change per current scenario, which is nil for a new scenario. It also returns
-// the deleted baseline scenarios, whose topics appear in no current scenario.
-func Match(stored []StoredScenario, current []CurrentScenario) (changes []*Change, deleted []StoredScenario) {
+// It returns one ScenarioChange per current scenario, which is nil for a new scenario. It also
+// returns the deleted baseline scenarios, whose topics appear in no current scenario.
+func MatchWithBaseline(stored []StoredScenario, current []CurrentScenario) (changes []*ScenarioChange, deleted []StoredScenario) {
 	before, after := make([]*scenarioNode, len(stored)), make([]*scenarioNode, len(current))
 	for i, s := range stored {
-		before[i] = &scenarioNode{source: s.Entry.Source, entry: s.Entry, spec: s.Spec, guaranteeSetup: guarantee.NewSetup(s.Spec)}
+		before[i] = &scenarioNode{filePath: s.Entry.ScenarioPath, baselineEntry: s.Entry, spec: s.Spec, guaranteeSetup: guarantee.NewSetup(s.Spec)}
 	}
 	for i, c := range current {
-		after[i] = &scenarioNode{source: c.Source, spec: c.Spec, guaranteeSetup: guarantee.NewSetup(c.Spec)}
+		after[i] = &scenarioNode{filePath: c.FilePath, spec: c.Spec, guaranteeSetup: guarantee.NewSetup(c.Spec)}
 	}
-	linkPairsWhere(before, after, func(from, to *scenarioNode) bool { return from.entry.Name == to.spec.Name })
-	linkPairsWhere(before, after, func(from, to *scenarioNode) bool { return from.source == to.source })
-	linkMostSimilar(before, after)
+	linkScenariosWhere(before, after, func(from, to *scenarioNode) bool { return from.baselineEntry.Name == to.spec.Name })
+	linkScenariosWhere(before, after, func(from, to *scenarioNode) bool { return from.filePath == to.filePath })
+	linkMostSimilarScenarios(before, after)
 	linkMovedTopics(before, after, guarantee.SameName)
 	linkMovedTopics(before, after, guarantee.SameWorkload)
 	for _, from := range before {
 		for _, l := range from.links {
 			l.addSplitTopics()
-			l.guaranteeDiff = guarantee.Compare(from.guaranteeSetup, l.to.guaranteeSetup, l.topicPairs)
-			l.renames = renamesOf(l)
+			l.guaranteeDiff = guarantee.Compare(from.guaranteeSetup, l.current.guaranteeSetup, l.topicPairs)
+			l.renames = buildRenameTable(l)
 		}
 	}
 	for _, to := range after {
-		to.change = changeOf(to)
-		changes = append(changes, to.change)
+		to.changeFromBaseline = changeFromBaseline(to)
+		changes = append(changes, to.changeFromBaseline)
 	}
 	for i, from := range before {
 		if len(from.links) == 0 {
@@ -84,13 +84,13 @@ func Match(stored []StoredScenario, current []CurrentScenario) (changes []*Chang
 	return changes, deleted
 }
 
-// addLink adds pairs of topics to the link between two scenarios, creating the link if needed.
-func addLink(from, to *scenarioNode, topics []guarantee.Pair) {
-	if i := slices.IndexFunc(from.links, func(l *scenarioLink) bool { return l.to == to }); i >= 0 {
+// addScenarioLink adds pairs of topics to the link between two scenarios, creating the link if needed.
+func addScenarioLink(from, to *scenarioNode, topics []guarantee.Pair) {
+	if i := slices.IndexFunc(from.links, func(l *scenarioLink) bool { return l.current == to }); i >= 0 {
 		from.links[i].topicPairs = append(from.links[i].topicPairs, topics...)
 		return
 	}
-	l := &scenarioLink{from: from, to: to, topicPairs: topics}
+	l := &scenarioLink{baseline: from, current: to, topicPairs: topics}
 	from.links, to.links = append(from.links, l), append(to.links, l)
 }
 
@@ -98,23 +98,23 @@ func matchAllTopics(from, to *scenarioNode) []guarantee.Pair {
 	return guarantee.MatchTopics(from.guaranteeSetup, to.guaranteeSetup, from.guaranteeSetup.AllTopicIndices(), to.guaranteeSetup.AllTopicIndices(), guarantee.AnySimilarity)
 }
 
-// linkPairsWhere links baseline and current scenarios one to one wherever isSame returns true. It
+// linkScenariosWhere links baseline and current scenarios one to one wherever isSame returns true. It
 // skips scenarios that are already matched as a whole.
-func linkPairsWhere(before, after []*scenarioNode, isSame func(from, to *scenarioNode) bool) {
+func linkScenariosWhere(before, after []*scenarioNode, isSame func(from, to *scenarioNode) bool) {
 	for _, from := range before {
 		for _, to := range after {
 			if !from.hasWholeScenarioMatch && !to.hasWholeScenarioMatch && isSame(from, to) {
-				addLink(from, to, matchAllTopics(from, to))
+				addScenarioLink(from, to, matchAllTopics(from, to))
 				from.hasWholeScenarioMatch, to.hasWholeScenarioMatch = true, true
 			}
 		}
 	}
 }
 
-// linkMostSimilar links baseline and current scenarios whose name and file path have both changed.
+// linkMostSimilarScenarios links baseline and current scenarios whose name and file path have both changed.
 // Two scenarios can be linked only if they share a topic. The pairs with the most similar text are
 // linked first.
-func linkMostSimilar(before, after []*scenarioNode) {
+func linkMostSimilarScenarios(before, after []*scenarioNode) {
 	type option struct {
 		from, to   *scenarioNode
 		similarity float64
@@ -129,7 +129,7 @@ func linkMostSimilar(before, after []*scenarioNode) {
 	}
 	slices.SortStableFunc(candidates, func(a, b option) int { return cmp.Compare(b.similarity, a.similarity) })
 	for _, o := range candidates {
-		linkPairsWhere([]*scenarioNode{o.from}, []*scenarioNode{o.to}, func(from, to *scenarioNode) bool { return len(matchAllTopics(from, to)) > 0 })
+		linkScenariosWhere([]*scenarioNode{o.from}, []*scenarioNode{o.to}, func(from, to *scenarioNode) bool { return len(matchAllTopics(from, to)) > 0 })
 	}
 }
 
@@ -160,7 +160,7 @@ func textSimilarity(a, b *scenario.Spec) float64 {
 func linkMovedTopics(before, after []*scenarioNode, evidence guarantee.MatchStrictness) {
 	for _, from := range before {
 		for _, to := range after {
-			if from.hasWholeScenarioMatch && from.links[0].to == to {
+			if from.hasWholeScenarioMatch && from.links[0].current == to {
 				continue
 			}
 			left := from.unpairedTopicIndexes()
@@ -171,7 +171,7 @@ func linkMovedTopics(before, after []*scenarioNode, evidence guarantee.MatchStri
 				continue
 			}
 			if topics := guarantee.MatchTopics(from.guaranteeSetup, to.guaranteeSetup, left, to.unpairedTopicIndexes(), evidence); len(topics) > 0 {
-				addLink(from, to, topics)
+				addScenarioLink(from, to, topics)
 			}
 		}
 	}
@@ -180,16 +180,16 @@ func linkMovedTopics(before, after []*scenarioNode, evidence guarantee.MatchStri
 // addSplitTopics handles a topic that moved to another scenario and was split into several topics
 // there. It adds a pair to the link for the original topic and each new topic.
 func (l *scenarioLink) addSplitTopics() {
-	unpaired := l.to.unpairedTopicIndexes()
-	if len(unpaired) == 0 || l.from.hasWholeScenarioMatch && l == l.from.links[0] { // a whole-scenario match has already paired the split topics
+	unpaired := l.current.unpairedTopicIndexes()
+	if len(unpaired) == 0 || l.baseline.hasWholeScenarioMatch && l == l.baseline.links[0] { // Nothing is left to pair: either all topics are paired, or the whole-scenario match handled the splits.
 		return
 	}
 	var from, to []int
 	for _, t := range l.topicPairs {
-		from, to = append(from, t.Before), append(to, t.After)
+		from, to = append(from, t.OldIndex), append(to, t.NewIndex)
 	}
-	for _, t := range guarantee.MatchTopics(l.from.guaranteeSetup, l.to.guaranteeSetup, from, append(to, unpaired...), guarantee.AnySimilarity) {
-		if slices.Contains(unpaired, t.After) {
+	for _, t := range guarantee.MatchTopics(l.baseline.guaranteeSetup, l.current.guaranteeSetup, from, append(to, unpaired...), guarantee.AnySimilarity) {
+		if slices.Contains(unpaired, t.NewIndex) {
 			l.topicPairs = append(l.topicPairs, t)
 		}
 	}
@@ -201,28 +201,29 @@ func (n *scenarioNode) unpairedTopicIndexes() []int {
 	paired := make([]bool, len(n.spec.Topics))
 	for _, l := range n.links {
 		for _, t := range l.topicPairs {
-			if n == l.from {
-				paired[t.Before] = true
+			if n == l.baseline {
+				paired[t.OldIndex] = true
 			} else {
-				paired[t.After] = true
+				paired[t.NewIndex] = true
 			}
 		}
 	}
 	return slices.DeleteFunc(n.guaranteeSetup.AllTopicIndices(), func(t int) bool { return paired[t] })
 }
 
-// movedOrRenamedTopicIndexes returns the topics of a baseline scenario that its closest current
-// match does not have under the same name. If forNewScenario is true and both the name and the file
-// of the baseline scenario are gone, it returns all topics, because any new scenario may have been
-// split from the old one.
+// movedOrRenamedTopicIndexes returns the topics of a baseline scenario whose names are missing from
+// the best-matching current scenario.
+//
+// It returns all topics if forNewScenario is true and the best match has both a different name and
+// a different file. In that case any new scenario may have been split from the baseline scenario.
 func (n *scenarioNode) movedOrRenamedTopicIndexes(forNewScenario bool) []int {
 	l := n.links[0]
-	if forNewScenario && n.entry.Name != l.to.spec.Name && n.source != l.to.source {
+	if forNewScenario && n.baselineEntry.Name != l.current.spec.Name && n.filePath != l.current.filePath {
 		return n.guaranteeSetup.AllTopicIndices()
 	}
 	kept := make([]bool, len(n.spec.Topics))
 	for _, t := range l.topicPairs {
-		kept[t.Before] = kept[t.Before] || n.spec.Topics[t.Before].Name == l.to.spec.Topics[t.After].Name
+		kept[t.OldIndex] = kept[t.OldIndex] || n.spec.Topics[t.OldIndex].Name == l.current.spec.Topics[t.NewIndex].Name
 	}
 	return slices.DeleteFunc(n.guaranteeSetup.AllTopicIndices(), func(t int) bool { return kept[t] })
 }

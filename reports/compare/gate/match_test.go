@@ -120,7 +120,7 @@ func TestLoosenedObjectivesAreDetected(t *testing.T) {
 		{"produce.availability >= 99.9 %", "produce.availability >= 99 %", false},
 		{"durability.acked >= 0.999999999999", "durability.acked >= 0.99999999999", false},
 		{"max(lag.time) < 5 s", "max(lag.time) <= 5 s", false},
-		{"max(lag.time) < 5 s", "max(lag.time{group=billing}) < 5 s", true}, // billing is the only consumer group
+		{"max(lag.time) < 5 s", "max(lag.time{group=billing}) < 5 s", true}, // These are equivalent, because billing is the only consumer group.
 		{"max(lag.time) < 5 s", "mean(lag.time) < 5 s", false},
 		{"max(lag.time) < 30 s", "p99(lag.time{group=billing}) < 1 min", false},
 		{"p99(produce.latency) < 1 s", "p95(produce.latency) < 1 s", false},
@@ -151,10 +151,10 @@ func TestPodRenameCountsAsChangeOnlyWithAlertRules(t *testing.T) {
 	spec := func(cluster string, ruleFiles int) *scenario.Spec {
 		return &scenario.Spec{Clusters: []scenario.Cluster{{Strimzi: &scenario.StrimziNames{Cluster: cluster}}}, Alerts: make([]scenario.RuleFile, ruleFiles)}
 	}
-	if IsUnchanged(spec("prod", 1), spec("main", 1)) {
+	if IsScenarioUnchanged(spec("prod", 1), spec("main", 1)) {
 		t.Error("renamed pods count as unchanged although there are alert rules")
 	}
-	if !IsUnchanged(spec("prod", 1), spec("prod", 1)) || !IsUnchanged(spec("prod", 0), spec("main", 0)) {
+	if !IsScenarioUnchanged(spec("prod", 1), spec("prod", 1)) || !IsScenarioUnchanged(spec("prod", 0), spec("main", 0)) {
 		t.Error("a scenario with the same results counts as changed")
 	}
 }
@@ -166,7 +166,7 @@ func TestApplyRenamesMakesBaselineEqualRenamedScenario(t *testing.T) {
 	text := shopScenario + "objectives:\n  - max(lag.time{group=billing}) < 5 s\n"
 	before := mustParse(t, text)
 	now := mustParse(t, strings.NewReplacer("orders", "sales", "pay", "web", "web", "pay", "billing", "ledger").Replace(text))
-	changes, _ := Match([]StoredScenario{{&BaselineEntry{Name: "shop"}, before}}, []CurrentScenario{{Spec: now}})
+	changes, _ := MatchWithBaseline([]StoredScenario{{&BaselineEntry{Name: "shop"}, before}}, []CurrentScenario{{Spec: now}})
 	aligned, renamed := changes[0].ApplyRenames(before, now)
 	if !renamed || !aligned.EqualIgnoringAlerts(now) || !reflect.DeepEqual(aligned.Objectives, now.Objectives) {
 		t.Errorf("renamed: %t, aligned: %+v", renamed, aligned)

@@ -15,7 +15,7 @@ type normalizedObjective struct {
 	scenario.Objective
 	metricOrAlertName string // metric name without labels, or alert(RULE)
 	labels            []scenario.Label
-	metric            scenario.Metric // zero value for an objective on an alert
+	metricDefinition  scenario.Metric // the metric's catalogue entry; zero for an objective on an alert
 }
 
 func normalizeObjective(o *scenario.Objective) normalizedObjective {
@@ -26,7 +26,7 @@ func normalizeObjective(o *scenario.Objective) normalizedObjective {
 	}
 	subject, labels := result.SplitMetricName(o.Metric)
 	c.metricOrAlertName = subject
-	c.metric, _ = scenario.MetricByName(subject)
+	c.metricDefinition, _ = scenario.MetricByName(subject)
 	for pair := range strings.SplitSeq(strings.Trim(labels, "{}"), ",") {
 		if name, value, found := strings.Cut(pair, "="); found {
 			c.labels = append(c.labels, scenario.Label{Name: name, Value: value})
@@ -39,12 +39,12 @@ func normalizeObjective(o *scenario.Objective) normalizedObjective {
 		c.Aggregate, c.Quantile = scenario.AggregateQuantile, 0.5
 	case scenario.AggregateMean, scenario.AggregateMin, scenario.AggregateMax, scenario.AggregateQuantile, scenario.AggregateProbability:
 	}
-	// Rewrite equivalent forms to a single one. Metrics are never negative, so a mean of 0 implies
-	// 0 in every run. Counts are integers, so a maximum below 1 is a maximum of 0.
+	// Normalize equivalent objectives to one form. Metrics are never negative, so a mean of 0
+	// implies 0 in every run. Counts are integers, so a maximum below 1 is a maximum of 0.
 	if c.Op == scenario.OpEqual && c.Value == 0 {
 		c.Op = scenario.OpLessEqual
 	}
-	if c.Aggregate == scenario.AggregateMax && c.metric.Kind == scenario.CountMetric && c.Op == scenario.OpLess && c.Value == 1 {
+	if c.Aggregate == scenario.AggregateMax && c.metricDefinition.Kind == scenario.CountMetric && c.Op == scenario.OpLess && c.Value == 1 {
 		c.Op, c.Value = scenario.OpLessEqual, 0
 	}
 	if c.Aggregate == scenario.AggregateMean && c.Op == scenario.OpLessEqual && c.Value == 0 {
@@ -135,12 +135,12 @@ func (c normalizedObjective) isAsStrictAs(other normalizedObjective) bool {
 	switch {
 	case c.Alert != nil && (c.Alert.Never || other.Alert.Never):
 		return c.Alert.Never == other.Alert.Never
-	case other.Op == scenario.OpGreaterEqual && other.Value == 0: // "metric >= 0" is always true
+	case other.Op == scenario.OpGreaterEqual && other.Value == 0: // Any objective implies "metric >= 0", because metrics are never negative.
 		return true
 	case !boundImplies(c.Op, c.Value, other.Op, other.Value):
 		return false
 	case c.Aggregate == scenario.AggregateProbability || other.Aggregate == scenario.AggregateProbability:
-		return c.Aggregate == other.Aggregate && c.hasStricterProbabilityEvent(other)
+		return c.Aggregate == other.Aggregate && c.isEventAtLeastAsStrictAs(other)
 	case c.Aggregate == other.Aggregate && isAlmostEqual(c.Quantile, other.Quantile):
 		return true
 	case isUpperBound(other.Op):
@@ -149,10 +149,11 @@ func (c normalizedObjective) isAsStrictAs(other normalizedObjective) bool {
 	return isLowerBound(other.Op) && (c.aggregateAsQuantile() == 0 || c.aggregateAsQuantile() < other.aggregateAsQuantile())
 }
 
-// hasStricterProbabilityEvent compares two objectives of the form P(event) and reports whether c's
-// event makes c at least as strict as other. An upper limit on the probability is stricter if the
-// event is wider. A lower limit is stricter if the event is narrower.
-func (c normalizedObjective) hasStricterProbabilityEvent(other normalizedObjective) bool {
+// isEventAtLeastAsStrictAs compares the inner conditions of two probability objectives, such as
+// P(produce.stall > 10 s) <= 1 %. It reports whether c's condition is at least as strict as
+// other's. With an upper limit on the probability, a condition that is true more often is stricter.
+// With a lower limit, a condition that is true less often is stricter.
+func (c normalizedObjective) isEventAtLeastAsStrictAs(other normalizedObjective) bool {
 	wider, narrower := boundImplies(other.InnerOp, other.InnerValue, c.InnerOp, c.InnerValue), boundImplies(c.InnerOp, c.InnerValue, other.InnerOp, other.InnerValue)
 	return wider && narrower || wider && isUpperBound(other.Op) || narrower && isLowerBound(other.Op)
 }
@@ -163,30 +164,30 @@ func (c normalizedObjective) coversLabelsOf(other normalizedObjective) bool {
 	subset := func(a, b []scenario.Label) bool {
 		return !slices.ContainsFunc(a, func(l scenario.Label) bool { return !slices.Contains(b, l) })
 	}
-	if c.Alert != nil && !c.Alert.Never { // an objective that requires an alert is stricter with more labels, because fewer alerts match
+	if c.Alert != nil && !c.Alert.Never { // If an alert must fire, more labels make the objective stricter, because fewer alerts match.
 		return subset(other.labels, c.labels)
 	}
-	wider := c.Alert != nil || c.boundsEveryValue() || c.metric.Kind == scenario.CountMetric && isUpperBound(c.Op) && c.Aggregate != scenario.AggregateProbability
+	wider := c.Alert != nil || c.limitsEveryObservation() || c.metricDefinition.Kind == scenario.CountMetric && isUpperBound(c.Op) && c.Aggregate != scenario.AggregateProbability
 	return subset(c.labels, other.labels) && (wider || len(c.labels) == len(other.labels))
 }
 
-// boundsEveryValue reports whether the objective limits every individual observation, as a limit on
-// the maximum does. Such an objective holds for the unlabeled metric if and only if it holds for
-// each label value, such as each topic.
-func (c normalizedObjective) boundsEveryValue() bool {
-	if c.metric.Kind == scenario.DistributionMetric {
+// limitsEveryObservation reports whether the objective limits every individual observation, as a
+// limit on the maximum does. Such an objective holds for all topics together exactly when it holds
+// for each topic. This is also true of other labels.
+func (c normalizedObjective) limitsEveryObservation() bool {
+	if c.metricDefinition.Kind == scenario.DistributionMetric {
 		return c.aggregateAsQuantile() == 1 && isUpperBound(c.Op) || c.aggregateAsQuantile() == 0 && isLowerBound(c.Op)
 	}
 	return c.aggregateAsQuantile() == 1 && c.Op == scenario.OpLessEqual && c.Value == 0
 }
 
 // findWeakenedObjectives finds the objectives of a baseline scenario that were removed or loosened,
-// and records them in the Change of the matching current scenario.
+// and records them in the ScenarioChange of the matching current scenario.
 func findWeakenedObjectives(from *scenarioNode) {
 	current := make([][]normalizedObjective, len(from.links))
 	for i, l := range from.links {
-		for k := range l.to.spec.Objectives {
-			current[i] = append(current[i], normalizeObjective(&l.to.spec.Objectives[k]))
+		for k := range l.current.spec.Objectives {
+			current[i] = append(current[i], normalizeObjective(&l.current.spec.Objectives[k]))
 		}
 	}
 	for i := range from.spec.Objectives {
@@ -203,7 +204,7 @@ func findWeakenedObjectives(from *scenarioNode) {
 		}); j >= 0 {
 			text = "objective loosened: " + current[k][j].Expression + "; before: " + was.Expression
 		}
-		c := from.links[k].to.change
+		c := from.links[k].current.changeFromBaseline
 		c.WeakenedGuarantees = append(c.WeakenedGuarantees, text)
 	}
 }
@@ -218,20 +219,20 @@ func findLinkMissingObjective(from *scenarioNode, was normalizedObjective, curre
 	for k, l := range from.links {
 		switch required := requiredObjectives(l, was); {
 		case len(required) == 0:
-		case slices.ContainsFunc(required, func(r normalizedObjective) bool { return !isImpliedBy(r, current[k], l.to.spec) }):
+		case slices.ContainsFunc(required, func(r normalizedObjective) bool { return !isImpliedBy(r, current[k], l.current.spec) }):
 			lacking = append(lacking, k)
 		case was.Alert != nil:
 			return -1
 		default:
-			covered[-1] = true // placeholder: some current scenario keeps the objective, even if no topics are paired
+			covered[-1] = true // Use the dummy key -1 to record that the objective was kept, even if no topics are paired.
 			for _, t := range l.topicPairs {
-				covered[t.Before] = true
+				covered[t.OldIndex] = true
 			}
 		}
 	}
 	for _, k := range lacking {
 		for _, t := range from.links[k].topicPairs {
-			if !covered[t.Before] {
+			if !covered[t.OldIndex] {
 				return k
 			}
 		}
@@ -247,18 +248,18 @@ func findLinkMissingObjective(from *scenarioNode, was normalizedObjective, curre
 // topic or client needs its own objective. The result is empty if the current scenario does not
 // have that topic or client.
 func requiredObjectives(l *scenarioLink, stored normalizedObjective) []normalizedObjective {
-	isGroupMetric := slices.Contains(stored.metric.Labels, "group") && !slices.Contains(stored.metric.Labels, "producer")
-	if isGroupMetric && len(l.to.spec.Groups) == 0 && len(l.from.links) > 1 {
+	isGroupMetric := slices.Contains(stored.metricDefinition.AllowedLabels, "group") && !slices.Contains(stored.metricDefinition.AllowedLabels, "producer")
+	if isGroupMetric && len(l.current.spec.Groups) == 0 && len(l.baseline.links) > 1 {
 		return nil
 	}
 	required := []normalizedObjective{stored}
 	for i, label := range stored.labels {
 		kind := entityKindOf(label.Name)
-		if !slices.Contains(entityNamesOf(l.from.spec, kind), label.Value) {
-			continue // not a renamable entity: a broker, a resource or an alert label
+		if !slices.Contains(entityNamesOf(l.baseline.spec, kind), label.Value) {
+			continue // Keep the label as it is, because broker, resource and alert labels are never renamed.
 		}
 		successors := l.renames[kind].newNamesByOldName[label.Value]
-		if len(successors) == 0 && slices.Contains(entityNamesOf(l.to.spec, kind), label.Value) {
+		if len(successors) == 0 && slices.Contains(entityNamesOf(l.current.spec, kind), label.Value) {
 			continue
 		}
 		var next []normalizedObjective
@@ -286,12 +287,12 @@ func isImpliedBy(required normalizedObjective, current []normalizedObjective, sp
 	for _, kind := range append(entityKinds(), "cluster") {
 		names, r := entityNamesOf(spec, kind), required
 		at := slices.IndexFunc(r.labels, func(l scenario.Label) bool { return l.Name == kind })
-		if at >= 0 && len(names) == 1 { // a label is redundant if the scenario has only one entity of that kind, such as one topic
+		if at >= 0 && len(names) == 1 { // Try again without the label, which is redundant if there is only one topic, group or the like.
 			if r.labels = slices.Delete(slices.Clone(r.labels), at, at+1); implied(r) {
 				return true
 			}
 		}
-		if at < 0 && (len(names) == 1 || len(names) > 1 && r.boundsEveryValue()) && !slices.ContainsFunc(names, func(name string) bool {
+		if at < 0 && (len(names) == 1 || len(names) > 1 && r.limitsEveryObservation()) && !slices.ContainsFunc(names, func(name string) bool {
 			r.labels = append(slices.Clone(required.labels), scenario.Label{Name: kind, Value: name})
 			return !implied(r)
 		}) {

@@ -9,22 +9,22 @@ import (
 
 // renameTable maps the names in a baseline scenario to the names in a current scenario. Its key is
 // the kind of entity: topic, producer, group, cluster, service or caller.
-type renameTable map[string]nameMap
+type renameTable map[string]entityRenames
 
 type namePair struct{ oldName, newName string }
 
-// A nameMap holds the matched old and new names of one kind of entity, including names that did not
-// change.
-type nameMap struct {
-	pairs                                []namePair // ordered from the most certain match to the least
+// An entityRenames holds the matched old and new names of one kind of entity, such as topics. It
+// includes names that did not change.
+type entityRenames struct {
+	pairs                                []namePair // matched old and new names, with the most certain match first
 	newNamesByOldName, oldNamesByNewName map[string][]string
 }
 
-func newNameMap(before, after []string, pairs []guarantee.Pair) nameMap {
-	m := nameMap{newNamesByOldName: map[string][]string{}, oldNamesByNewName: map[string][]string{}}
+func newEntityRenames(before, after []string, pairs []guarantee.Pair) entityRenames {
+	m := entityRenames{newNamesByOldName: map[string][]string{}, oldNamesByNewName: map[string][]string{}}
 	seen := map[namePair]bool{}
 	for _, p := range pairs {
-		if r := (namePair{before[p.Before], after[p.After]}); !seen[r] {
+		if r := (namePair{before[p.OldIndex], after[p.NewIndex]}); !seen[r] {
 			seen[r] = true
 			m.pairs = append(m.pairs, r)
 			m.newNamesByOldName[r.oldName], m.oldNamesByNewName[r.newName] = append(m.newNamesByOldName[r.oldName], r.newName), append(m.oldNamesByNewName[r.newName], r.oldName)
@@ -33,15 +33,15 @@ func newNameMap(before, after []string, pairs []guarantee.Pair) nameMap {
 	return m
 }
 
-func renamesOf(l *scenarioLink) renameTable {
-	before, after := l.from.spec, l.to.spec
+func buildRenameTable(l *scenarioLink) renameTable {
+	before, after := l.baseline.spec, l.current.spec
 	var clusters []guarantee.Pair
 	for _, t := range l.topicPairs {
-		clusters = append(clusters, guarantee.Pair{Before: before.Topics[t.Before].Cluster, After: after.Topics[t.After].Cluster})
+		clusters = append(clusters, guarantee.Pair{OldIndex: before.Topics[t.OldIndex].Cluster, NewIndex: after.Topics[t.NewIndex].Cluster})
 	}
 	out := renameTable{}
 	add := func(kind string, pairs []guarantee.Pair) {
-		out[kind] = newNameMap(entityNamesOf(before, kind), entityNamesOf(after, kind), pairs)
+		out[kind] = newEntityRenames(entityNamesOf(before, kind), entityNamesOf(after, kind), pairs)
 	}
 	add("topic", l.topicPairs)
 	add("producer", l.guaranteeDiff.Producers)
@@ -62,7 +62,7 @@ func pairByNameThenOrder(before, after []string) []guarantee.Pair {
 			name, added = added[0], added[1:]
 		}
 		if j := slices.Index(after, name); j >= 0 {
-			pairs = append(pairs, guarantee.Pair{Before: i, After: j})
+			pairs = append(pairs, guarantee.Pair{OldIndex: i, NewIndex: j})
 		}
 	}
 	return pairs
@@ -105,13 +105,13 @@ func entityNamesOf(s *scenario.Spec, kind string) []string {
 
 // currentName translates a name in the baseline scenario to the corresponding name in the current
 // scenario. Two different baseline names never translate to the same name.
-func (m nameMap) currentName(oldName string) string {
+func (m entityRenames) currentName(oldName string) string {
 	for _, newName := range m.newNamesByOldName[oldName] {
 		if m.oldNamesByNewName[newName][0] == oldName {
 			return newName
 		}
 	}
-	if len(m.oldNamesByNewName[oldName]) > 0 { // another entity has taken over the old name, so add a suffix to keep them distinct
+	if len(m.oldNamesByNewName[oldName]) > 0 { // Another entity now has the old name, so add a suffix to keep the two distinct.
 		return oldName + "~"
 	}
 	return oldName
@@ -123,7 +123,7 @@ func (m nameMap) currentName(oldName string) string {
 //
 // A baseline objective that is equivalent to a current objective also takes the current wording, so
 // that a preexisting failure is recognized.
-func (c *Change) ApplyRenames(before, now *scenario.Spec) (aligned *scenario.Spec, renamed bool) {
+func (c *ScenarioChange) ApplyRenames(before, now *scenario.Spec) (aligned *scenario.Spec, renamed bool) {
 	s := *before
 	s.Topics, s.Producers, s.Groups = slices.Clone(s.Topics), slices.Clone(s.Producers), slices.Clone(s.Groups)
 	s.Clusters, s.Services, s.Requests = slices.Clone(s.Clusters), slices.Clone(s.Services), slices.Clone(s.Requests)
@@ -153,7 +153,7 @@ func (c *Change) ApplyRenames(before, now *scenario.Spec) (aligned *scenario.Spe
 		}
 	}
 	if renamed {
-		s.SHA256 += "/" + now.SHA256 // change the hash, because caches are keyed by it
+		s.SHA256 += "/" + now.SHA256 // Change the hash, so that caches do not confuse the renamed scenario with the original.
 	}
 	return &s, renamed
 }

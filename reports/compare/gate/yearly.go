@@ -21,13 +21,13 @@ func (c *ScenarioReport) compareYearlyDurability(before, now *result.Set) {
 		message := fmt.Sprintf("%s %s → %s", x.name, formatNines(was), formatNines(is))
 		switch {
 		case hasSignificantlyFewerNines(is, was):
-			c.Findings = append(c.Findings, Finding{Severity: SeverityFailure, Message: "worse: " + message, Detail: describeLargestIncrease(before.Years, now.Years, x.lossPrefix)})
-			return // the end-to-end durability would only repeat this finding
+			c.Findings = append(c.Findings, Finding{Severity: SeverityFailure, Message: "worse: " + message, Detail: describeLargestLossIncrease(before.Years, now.Years, x.lossPrefix)})
+			return // Stop at the first finding, because the end-to-end durability would only repeat it.
 		case hasSignificantlyFewerNines(was, is):
 			c.Findings = append(c.Findings, Finding{Severity: SeverityInfo, Message: "better: " + message})
 			return
 		case is.Mean+ninesTolerance < was.Mean:
-			c.Findings = append(c.Findings, Finding{Severity: SeverityInfo, Message: "worse, but not for certain: " + message, Detail: describeLargestIncrease(before.Years, now.Years, x.lossPrefix)})
+			c.Findings = append(c.Findings, Finding{Severity: SeverityInfo, Message: "worse, but not for certain: " + message, Detail: describeLargestLossIncrease(before.Years, now.Years, x.lossPrefix)})
 			return
 		}
 	}
@@ -47,9 +47,9 @@ func formatNines(m *result.Metric) string {
 	return result.FormatQuantity(m.Mean, "")
 }
 
-// describeLargestIncrease describes the cause whose expected losses grew most, among the kinds of
+// describeLargestLossIncrease describes the cause whose expected losses grew most, among the kinds of
 // loss that start with lossPrefix.
-func describeLargestIncrease(before, now *result.YearlyResult, lossPrefix string) string {
+func describeLargestLossIncrease(before, now *result.YearlyResult, lossPrefix string) string {
 	largest, message := 0.0, ""
 	for i := range now.Parts {
 		p := &now.Parts[i]
@@ -70,8 +70,8 @@ func describeLargestIncrease(before, now *result.YearlyResult, lossPrefix string
 	return message
 }
 
-// isCoveredByYearlyDurability reports whether the named figure is a record count or a durability
-// metric. compareYearlyDurability already checks these for results of the yearly model.
+// isCoveredByYearlyDurability reports whether the named metric is a record count or a durability.
+// compareYearlyDurability already checks these metrics for results of the yearly model.
 func isCoveredByYearlyDurability(figure string) bool {
 	return strings.HasPrefix(figure, "records.") || strings.HasPrefix(figure, "durability.")
 }

@@ -17,11 +17,11 @@ import (
 // are in UTC, are converted to that local time.
 type runClock struct {
 	startTime            timeseries.ClockTime
-	hasExplicitStartTime bool          // the traffic trace or the user gave the start time; otherwise midnight is assumed
+	hasExplicitStartTime bool          // whether the traffic trace or the user gave the start time; if not, midnight is assumed
 	utcOffset            time.Duration // how far local time is ahead of UTC
-	hasUserUTCOffset     bool          // the user specified the UTC offset
-	isOffsetAmbiguous    bool          // the UTC offset is needed but could not be inferred
-	isUTC                bool          // all timestamps and the local time are in UTC
+	hasUserUTCOffset     bool          // whether the user specified the UTC offset
+	isOffsetAmbiguous    bool          // whether the UTC offset is needed but could not be inferred
+	isUTC                bool          // whether all timestamps and the run's local time are in UTC
 }
 
 // newRunClock returns the clock of a run, given the start times from its traffic trace and from the
@@ -54,10 +54,12 @@ func (c *runClock) startTimeOfDay() time.Duration { return timeOfDay(c.localTime
 // timeOfDay returns the time since the most recent midnight.
 func timeOfDay(at time.Duration) time.Duration { return (at%day + day) % day }
 
-// offsetFromRunStart returns the offset of a file's first timestamp from the start of the run. If
-// the file and the run overlap by at least a quarter of the shorter of the two, their dates are
-// used. Otherwise only the times of day are matched. If wraps is true, measurements from the
-// following day may fill in the same times of day at the start of the run.
+// offsetFromRunStart returns the offset of a measurement file's first timestamp from the start of
+// the simulated run.
+//
+// Dates are used if the file and the run overlap by at least a quarter of the shorter one.
+// Otherwise only the times of day are matched. If wraps is true, the caller may use the file's next
+// day to fill in the start of the run.
 func (c *runClock) offsetFromRunStart(t *timeseries.Times, end time.Duration) (offset time.Duration, wraps bool) {
 	if !t.IsWallClock {
 		return 0, false
@@ -67,15 +69,15 @@ func (c *runClock) offsetFromRunStart(t *timeseries.Times, end time.Duration) (o
 	if t.Date != 0 && c.startTime.Date != 0 && min(end, offset+span)-max(0, offset) >= min(end, span)/4 {
 		return offset, false
 	}
-	if offset = timeOfDay(offset); offset > time.Hour && offset-day+span >= end { // the file's second day covers the whole run, so use that day
+	if offset = timeOfDay(offset); offset > time.Hour && offset-day+span >= end { // Use the file's second day, because it covers the whole run.
 		return offset - day, false
 	}
 	return offset, true
 }
 
-// alignColumn shifts a column onto the timeline of a run that lasts until end, and drops the values
+// alignColumnWithRun shifts a column onto the timeline of a run that lasts until end, and drops the values
 // outside the run.
-func (c *runClock) alignColumn(t *timeseries.Times, column *MeasuredColumn, end time.Duration) MeasuredColumn {
+func (c *runClock) alignColumnWithRun(t *timeseries.Times, column *MeasuredColumn, end time.Duration) MeasuredColumn {
 	offset, wraps := c.offsetFromRunStart(t, end)
 	after := column.shiftAndClip(0, end, offset)
 	if !wraps {
@@ -117,7 +119,7 @@ func (c *runClock) inferUTCOffset(run *simulatedTraffic, all []Measurements) (wa
 	if c.hasExplicitStartTime {
 		add(&c.startTime, "the run")
 	}
-	var otherZone []*Measurements // files that have a time zone while the run has none, or vice versa
+	var otherZone []*Measurements // files in which a time zone is present but missing from the run's start time, or vice versa
 	for i := range all {
 		if m := &all[i]; m.Times.IsWallClock {
 			add(&m.Times.ClockTime, m.fileName())
@@ -134,7 +136,7 @@ func (c *runClock) inferUTCOffset(run *simulatedTraffic, all []Measurements) (wa
 		return ""
 	}
 	best, isConfident := bestFittingOffset(utcOffsets(), func(utcOffset time.Duration) float64 {
-		return run.shapeMismatch(&runClock{startTime: c.startTime, hasExplicitStartTime: true, utcOffset: utcOffset}, otherZone)
+		return run.trafficShapeError(&runClock{startTime: c.startTime, hasExplicitStartTime: true, utcOffset: utcOffset}, otherZone)
 	})
 	switch {
 	case isConfident && best != declaredOffset:
@@ -152,10 +154,10 @@ func (c *runClock) inferUTCOffset(run *simulatedTraffic, all []Measurements) (wa
 // suggestStartTime returns a warning if the simulated and measured traffic would fit much better
 // with the run starting at another time of day. Otherwise it returns "".
 func (c *runClock) suggestStartTime(run *simulatedTraffic, all []Measurements) (warning string) {
-	if c.isOffsetAmbiguous { // inferUTCOffset has already warned that the clocks may be misaligned
+	if c.isOffsetAmbiguous { // Suggest nothing, because inferUTCOffset has already warned about misaligned clocks.
 		return ""
 	}
-	const quarter, minShift = 15 * time.Minute, 30 * time.Minute // time zones differ by at least 30 minutes
+	const quarter, minShift = 15 * time.Minute, 30 * time.Minute // Try only shifts of 30 minutes or more, the usual minimum between time zones.
 	var clocked []*Measurements
 	for i := range all {
 		if all[i].Times.IsWallClock {
@@ -169,11 +171,11 @@ func (c *runClock) suggestStartTime(run *simulatedTraffic, all []Measurements) (
 	}
 	best, lowest := time.Duration(0), math.Inf(1)
 	for offset := minShift; offset <= day-minShift; offset += quarter {
-		if fitError := run.shapeMismatch(later(offset), clocked); fitError < lowest {
+		if fitError := run.trafficShapeError(later(offset), clocked); fitError < lowest {
 			best, lowest = offset, fitError
 		}
 	}
-	currentError := run.shapeMismatch(c, clocked)
+	currentError := run.trafficShapeError(c, clocked)
 	if currentError < 0.02*0.02 || !(lowest < currentError/4) {
 		return ""
 	}

@@ -10,8 +10,8 @@ import (
 // A MeasuredColumn is the time series of one measured quantity in a file.
 type MeasuredColumn struct {
 	Quantity      Quantity
-	ConsumerGroup string // consumer group; "" for all groups combined
-	curve
+	ConsumerGroup string // name of the consumer group; "" for all groups combined
+	sampledSeries
 	hasGapBefore   []bool        // for each value, whether monitoring was down since the previous value
 	sampleInterval time.Duration // median interval between consecutive values
 }
@@ -43,12 +43,12 @@ func (c *MeasuredColumn) detectIntervalAndGaps() {
 	}
 }
 
-// detectGaps reports for each timestamp whether monitoring was down before it. This is the case if
-// nearby timestamps are regularly spaced, but this timestamp follows the previous one after more
-// than three times the usual interval. Irregular data, such as values recorded by hand, has no
-// gaps.
+// detectGaps reports for each timestamp whether monitoring was down just before it. A gap is an
+// interval more than three times as long as the nearby intervals. Gaps are detected only where the
+// nearby timestamps are regularly spaced, so irregular data, such as values recorded by hand, has
+// none.
 func detectGaps(at []time.Duration) []bool {
-	const windowRadius = 3 // intervals on each side that define the usual spacing
+	const windowRadius = 3 // number of intervals on each side that are used to find the usual spacing
 	all := make([]bool, len(at))
 	for i := 1; i < len(at); i++ {
 		var nearbySteps []time.Duration
@@ -107,7 +107,7 @@ func (c *MeasuredColumn) valueAt(at time.Duration) float64 {
 // reports incoming traffic as such averages too.
 func (c *MeasuredColumn) downsample(step time.Duration) MeasuredColumn {
 	means := *c
-	means.curve = curve{isStepwise: true}
+	means.sampledSeries = sampledSeries{isStepwise: true}
 	sum, count := 0.0, 0
 	for i, value := range c.values {
 		sum, count = sum+value, count+1

@@ -7,15 +7,15 @@ import (
 	"time"
 )
 
-// A curve is a time series of values at increasing times.
-type curve struct {
+// A sampledSeries is a time series of values at increasing times.
+type sampledSeries struct {
 	times      []time.Duration
 	values     []float64
 	isStepwise bool // if true, each value is the mean since the previous time; if false, values are interpolated linearly
 }
 
-// interpolate returns the curve's value at a time between samples i-1 and i.
-func (c *curve) interpolate(i int, when time.Duration) float64 {
+// interpolate returns the series' value at a time between samples i-1 and i.
+func (c *sampledSeries) interpolate(i int, when time.Duration) float64 {
 	if c.isStepwise {
 		return c.values[i]
 	}
@@ -23,9 +23,9 @@ func (c *curve) interpolate(i int, when time.Duration) float64 {
 	return c.values[i-1] + share*(c.values[i]-c.values[i-1])
 }
 
-// resample returns the curve evaluated at the given times, with NaN for times outside its range.
-func (c *curve) resample(at []time.Duration) curve {
-	other := curve{times: at}
+// resample returns the series evaluated at the given times, with NaN for times outside its range.
+func (c *sampledSeries) resample(at []time.Duration) sampledSeries {
+	other := sampledSeries{times: at}
 	for _, when := range at {
 		i, _ := slices.BinarySearch(c.times, when)
 		value := math.NaN()
@@ -42,18 +42,19 @@ func (c *curve) resample(at []time.Duration) curve {
 // A timeSpan is a continuous period of time.
 type timeSpan struct{ from, to time.Duration }
 
-// A curveSummary holds the integral, mean and peak of a curve.
-type curveSummary struct {
+// A seriesSummary holds the integral, mean and peak of a time series.
+type seriesSummary struct {
 	integral, mean, peak float64
 	peakTime             time.Duration
 }
 
 // isSteady reports whether the peak is within 1 % of the mean.
-func (s *curveSummary) isSteady() bool { return s.peak <= 1.01*s.mean }
+func (s *seriesSummary) isSteady() bool { return s.peak <= 1.01*s.mean }
 
-// summarize returns the integral, time-weighted mean and peak of the curve within the given spans.
-func (c *curve) summarize(spans []timeSpan) curveSummary {
-	s := curveSummary{peak: math.Inf(-1)}
+// summarize returns the integral, time-weighted mean and peak of the series within the given time
+// spans.
+func (c *sampledSeries) summarize(spans []timeSpan) seriesSummary {
+	s := seriesSummary{peak: math.Inf(-1)}
 	length := 0.0
 	for _, in := range spans {
 		before, last := in.from, math.NaN()

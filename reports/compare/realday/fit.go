@@ -12,18 +12,18 @@ import (
 // simulatedTraffic is the incoming record rate of a run. Its shape is used to align the run's clock
 // with a file's timestamps.
 type simulatedTraffic struct {
-	curve
-	runDuration time.Duration // duration of the run
+	sampledSeries
+	runDuration time.Duration
 }
 
 func simulatedTrafficOf(set *result.Set, end time.Duration) simulatedTraffic {
 	return simulatedTraffic{combineSeries(set, RecordRate, findSeries(set, RecordRate, "")), end}
 }
 
-// shapeMismatch returns the mean squared difference between the shapes of the measured and simulated
+// trafficShapeError returns the mean squared difference between the shapes of the measured and simulated
 // traffic, ignoring their scale. It is 0 for identical shapes and infinite if they overlap too
 // little.
-func (t *simulatedTraffic) shapeMismatch(c *runClock, measured []*Measurements) float64 {
+func (t *simulatedTraffic) trafficShapeError(c *runClock, measured []*Measurements) float64 {
 	const minSamples = 8
 	sum, count := 0.0, 0
 	for _, m := range measured {
@@ -31,7 +31,7 @@ func (t *simulatedTraffic) shapeMismatch(c *runClock, measured []*Measurements) 
 			if m.Columns[i].Quantity.isPerConsumerGroup() {
 				continue
 			}
-			aligned := c.alignColumn(&m.Times, &m.Columns[i], t.runDuration)
+			aligned := c.alignColumnWithRun(&m.Times, &m.Columns[i], t.runDuration)
 			var simulated, observed []float64
 			for k, at := range t.times {
 				if value := aligned.valueAt(at); !math.IsNaN(value) {
@@ -62,8 +62,9 @@ func normalizedMSE(a, b []float64) float64 {
 	return sum / float64(len(a))
 }
 
-// bestFittingOffset returns the candidate time offset with the smallest error. isConfident is true
-// if every candidate at least an hour away from the best one has more than twice its error.
+// bestFittingOffset returns the candidate time offset with the smallest error. It also reports
+// whether the fit is unambiguous. That is the case if all candidates an hour or more away have over
+// twice the smallest error.
 func bestFittingOffset(candidates []time.Duration, errorAt func(time.Duration) float64) (best time.Duration, isConfident bool) {
 	all := make([]float64, len(candidates))
 	minError := math.Inf(1)

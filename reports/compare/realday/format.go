@@ -18,7 +18,7 @@ func (s *SeriesComparison) Title() string {
 	return title
 }
 
-// RowLabel returns the label of one of the series' rows, such as "highest lag".
+// RowLabel returns the label of one summary statistic of the series, such as "highest lag".
 func (s *SeriesComparison) RowLabel(r *SummaryRow) string {
 	groupSuffix := ""
 	if s.ConsumerGroup != "" {
@@ -26,11 +26,11 @@ func (s *SeriesComparison) RowLabel(r *SummaryRow) string {
 	}
 	value := s.Quantity.names().valueNameInSentence
 	switch r.Statistic {
-	case Total:
+	case StatisticTotal:
 		return s.Quantity.String() + groupSuffix + ", all together"
-	case Peak:
+	case StatisticPeak:
 		return "highest " + value + groupSuffix
-	case Average:
+	case StatisticAverage:
 		return value + groupSuffix + " on average"
 	}
 	return ""
@@ -44,11 +44,11 @@ func (s *SeriesComparison) FormatRowValue(r *SummaryRow, value float64) string {
 		value = math.Round(value/digit) * digit
 	}
 	unit := s.Quantity.Unit()
-	if s.Quantity == ByteRate && r.Statistic == Total {
+	if s.Quantity == ByteRate && r.Statistic == StatisticTotal {
 		unit = "bytes"
 	}
 	text := result.FormatQuantity(value, unit)
-	if s.Quantity == RecordRate && r.Statistic == Peak {
+	if s.Quantity == RecordRate && r.Statistic == StatisticPeak {
 		text += "/s"
 	}
 	return text
@@ -68,11 +68,11 @@ const noDifferenceText = "the same"
 // DescribeDifference describes the simulated value relative to the measured one, such as "17 %
 // less".
 func (r *SummaryRow) DescribeDifference() string {
-	change := r.Simulated/r.Measured - 1
+	change := r.SimulatedValue/r.MeasuredValue - 1
 	switch {
-	case r.Simulated == r.Measured:
+	case r.SimulatedValue == r.MeasuredValue:
 		return noDifferenceText
-	case r.Measured == 0:
+	case r.MeasuredValue == 0:
 		return "more than none"
 	case change >= 1:
 		return result.FormatNumber(1+change) + " times as much"
@@ -94,9 +94,9 @@ func formatPercent(share float64) string {
 }
 
 // DescribePeakShift describes how much earlier or later the simulated peak occurs than the measured
-// one. It returns "" if the row is not a peak or either peak is zero.
+// peak. It returns "" if the row's statistic is not the peak, or if either peak is zero.
 func (r *SummaryRow) DescribePeakShift() string {
-	if r.Statistic != Peak || r.Simulated == 0 || r.Measured == 0 {
+	if r.Statistic != StatisticPeak || r.SimulatedValue == 0 || r.MeasuredValue == 0 {
 		return ""
 	}
 	shift := (r.SimulatedPeakTime - r.MeasuredPeakTime).Round(time.Second)

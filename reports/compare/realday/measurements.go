@@ -14,15 +14,17 @@ import (
 
 // Measurements holds the time series read from one file of monitoring data.
 type Measurements struct {
-	Source   string
+	FilePath string
 	Times    timeseries.Times
 	Columns  []MeasuredColumn
-	Warnings []string // ambiguities in how the file was interpreted
-	Notes    []string // explanations of how the file was read
+	Warnings []string // warnings about ambiguous contents of the measurement file
+	Notes    []string // explanations of how the measurement file was interpreted
 }
 
 // fileName returns the name of the source file without its directory.
-func (m *Measurements) fileName() string { return m.Source[strings.LastIndexAny(m.Source, `/\`)+1:] }
+func (m *Measurements) fileName() string {
+	return m.FilePath[strings.LastIndexAny(m.FilePath, `/\`)+1:]
+}
 
 // quantityColumns holds the table columns that together make up one measured quantity: a single
 // spreadsheet column, or all Prometheus series with the same metric name.
@@ -30,7 +32,7 @@ type quantityColumns struct {
 	name          string
 	columnIndexes []int
 	quantity      Quantity
-	consumerGroup string // simulated consumer group that the columns belong to, if any
+	consumerGroup string // name of the simulated consumer group that the columns belong to; "" if none
 }
 
 // Read parses measurements over time. The input is either a table exported from a spreadsheet or
@@ -38,7 +40,7 @@ type quantityColumns struct {
 // unless the user declared it with a nonzero declaredQuantity. The groups argument lists the
 // consumer groups of the simulated run.
 func Read(source string, text []byte, declaredQuantity Quantity, groups []string) (*Measurements, error) {
-	m := &Measurements{Source: source}
+	m := &Measurements{FilePath: source}
 	t, err := timeseries.Read(text)
 	if err == nil {
 		m.Times = t.Times()
@@ -51,7 +53,7 @@ func Read(source string, text []byte, declaredQuantity Quantity, groups []string
 }
 
 func (m *Measurements) readTable(t *timeseries.Table, declaredQuantity Quantity, groups []string) error {
-	sets, ignored, err := m.selectColumns(t, declaredQuantity, groups)
+	sets, ignored, err := m.selectComparableColumns(t, declaredQuantity, groups)
 	if err != nil {
 		return err
 	}
@@ -100,9 +102,9 @@ func (m *Measurements) describeInterpretation(sets []quantityColumns) string {
 	return "In " + m.fileName() + " " + strings.Replace(joinNames(description), " as ", " is read as ", 1)
 }
 
-// prefixHeadings prepends the standard heading of the given quantity to the heading of each column,
+// prependQuantityToHeadings prepends the standard heading of the given quantity to the heading of each column,
 // so that the table reader interprets the columns as that quantity.
-func (cols *quantityColumns) prefixHeadings(t *timeseries.Table, kind Quantity) {
+func (cols *quantityColumns) prependQuantityToHeadings(t *timeseries.Table, kind Quantity) {
 	for _, column := range cols.columnIndexes {
 		t.Headings[column] = kind.names().columnHeading + " " + t.Headings[column]
 	}
@@ -134,16 +136,16 @@ func (cols *quantityColumns) combinedValues(t *timeseries.Table) (timeseries.Hea
 	return m, maxValues, nil
 }
 
-// CheckNoDuplicates returns an error if two files contain the same quantity for the same consumer
+// CheckNoDuplicateQuantities returns an error if two files contain the same quantity for the same consumer
 // group.
-func CheckNoDuplicates(all []Measurements) error {
+func CheckNoDuplicateQuantities(all []Measurements) error {
 	for i := range all {
 		for _, column := range all[i].Columns {
 			for k := range all[:i] {
 				if slices.ContainsFunc(all[k].Columns, func(other MeasuredColumn) bool {
 					return other.Quantity == column.Quantity && other.ConsumerGroup == column.ConsumerGroup
 				}) {
-					return fmt.Errorf("both %s and %s have %s; leave one out, or add them up in one file", all[k].Source, all[i].Source, column.Quantity)
+					return fmt.Errorf("both %s and %s have %s; leave one out, or add them up in one file", all[k].FilePath, all[i].FilePath, column.Quantity)
 				}
 			}
 		}
@@ -168,9 +170,9 @@ func groupColumnsByQuantity(t *timeseries.Table) []quantityColumns {
 	return all
 }
 
-// selectColumns returns the table columns that can be compared with a run, grouped by quantity, and
+// selectComparableColumns returns the table columns that can be compared with a run, grouped by quantity, and
 // the names of the ignored columns.
-func (m *Measurements) selectColumns(t *timeseries.Table, declaredQuantity Quantity, groups []string) (sets []quantityColumns, ignored []string, err error) {
+func (m *Measurements) selectComparableColumns(t *timeseries.Table, declaredQuantity Quantity, groups []string) (sets []quantityColumns, ignored []string, err error) {
 	all := groupColumnsByQuantity(t)
 	if len(all) == 0 {
 		return nil, nil, errors.New("there are no numbers beside the times")
@@ -180,7 +182,7 @@ func (m *Measurements) selectColumns(t *timeseries.Table, declaredQuantity Quant
 	}
 	hasHeadings := t.HasLabeledSeries || slices.ContainsFunc(all, func(cols quantityColumns) bool { return cols.name != "" })
 	for i, cols := range all {
-		if !hasHeadings { // without headings, assume that the columns are record rate, lag and consumer count
+		if !hasHeadings { // Without headings, assume that the columns are record rate, lag and consumer count, in that order.
 			cols.quantity = append([]Quantity{RecordRate, TotalLagRecords, ConsumerCount}, make([]Quantity, i)...)[i]
 			cols.name = "column " + strconv.Itoa(i+2)
 		} else {
@@ -190,8 +192,8 @@ func (m *Measurements) selectColumns(t *timeseries.Table, declaredQuantity Quant
 			ignored = append(ignored, cols.name)
 			continue
 		}
-		if cols.quantity == LagTime && quantityFromKeywords(t.Headings[cols.columnIndexes[0]]) != LagTime { // the heading lacks a time unit, as in EstimatedMaxTimeLag
-			cols.prefixHeadings(t, LagTime)
+		if cols.quantity == LagTime && quantityFromKeywords(t.Headings[cols.columnIndexes[0]]) != LagTime { // Add a time unit to a heading that lacks one, such as EstimatedMaxTimeLag.
+			cols.prependQuantityToHeadings(t, LagTime)
 		}
 		sets = append(sets, cols)
 	}
@@ -202,16 +204,16 @@ func (m *Measurements) selectColumns(t *timeseries.Table, declaredQuantity Quant
 	if t.HasLabeledSeries && all[0].name == "" {
 		problem = "an answer to sum(...) or rate(...) has no name"
 	}
-	return nil, nil, fmt.Errorf("%s; say what it holds, as in --with lag=%s: %s", problem, m.Source, DescribeQuantityPrefixes())
+	return nil, nil, fmt.Errorf("%s; say what it holds, as in --with lag=%s: %s", problem, m.FilePath, DescribeQuantityPrefixes())
 }
 
 // selectColumnsOfQuantity returns the table columns that match the quantity declared by the user,
 // and the names of the ignored columns.
 func (m *Measurements) selectColumnsOfQuantity(t *timeseries.Table, all []quantityColumns, declaredQuantity Quantity, groups []string) (sets []quantityColumns, ignored []string, err error) {
 	matches := func(cols quantityColumns) bool {
-		return len(all) == 1 || cols.quantity.baseQuantity() == declaredQuantity.baseQuantity()
+		return len(all) == 1 || cols.quantity.unitIndependentQuantity() == declaredQuantity.unitIndependentQuantity()
 	}
-	if !slices.ContainsFunc(all, matches) && declaredQuantity.isPerConsumerGroup() { // the headings may be just consumer group names
+	if !slices.ContainsFunc(all, matches) && declaredQuantity.isPerConsumerGroup() { // No heading names the quantity, so look for headings that name a consumer group.
 		matches = func(cols quantityColumns) bool { return consumerGroupNamedIn(cols.name, groups) != "" }
 	}
 	if !slices.ContainsFunc(all, matches) {
@@ -224,9 +226,9 @@ func (m *Measurements) selectColumnsOfQuantity(t *timeseries.Table, all []quanti
 		}
 		// A column heading may refine the quantity that the user declared by giving a unit, such as
 		// lag in ms. Otherwise the declared quantity applies.
-		if cols.quantity != declaredQuantity && (cols.quantity.baseQuantity() != declaredQuantity || cols.quantity == 0) {
-			cols.prefixHeadings(t, declaredQuantity)
-			if cols.quantity = quantityFromKeywords(t.Headings[cols.columnIndexes[0]]); cols.quantity.baseQuantity() != declaredQuantity.baseQuantity() {
+		if cols.quantity != declaredQuantity && (cols.quantity.unitIndependentQuantity() != declaredQuantity || cols.quantity == 0) {
+			cols.prependQuantityToHeadings(t, declaredQuantity)
+			if cols.quantity = quantityFromKeywords(t.Headings[cols.columnIndexes[0]]); cols.quantity.unitIndependentQuantity() != declaredQuantity.unitIndependentQuantity() {
 				cols.quantity = declaredQuantity
 			}
 		}
@@ -254,7 +256,7 @@ func (m *Measurements) splitAllByConsumerGroup(t *timeseries.Table, sets []quant
 				all = append(all, next)
 			case all[index].consumerGroup == next.consumerGroup:
 				return nil, nil, fmt.Errorf("both %s and %s are %s; leave one", all[index].name, next.name, next.quantity)
-			case next.consumerGroup == "": // prefer columns that name a consumer group to columns that do not
+			case next.consumerGroup == "": // Ignore the column without a consumer group, because another column names one.
 				ignored = append(ignored, next.name)
 			default:
 				ignored = append(ignored, all[index].name)

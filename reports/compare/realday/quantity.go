@@ -11,7 +11,7 @@ import (
 // lag.
 type Quantity uint8
 
-// The quantities that can be compared.
+// The quantities for which a simulation can be compared with measurements.
 const (
 	RecordRate      Quantity = iota + 1 // incoming records per second
 	ByteRate                            // incoming bytes per second
@@ -23,11 +23,11 @@ const (
 
 // quantityNames holds the names used for a Quantity on the command line and in reports.
 type quantityNames struct {
-	metricName          string // metric name in a result; also accepted in --with NAME=FILE
-	shortName           string // abbreviation accepted in --with NAME=FILE
+	metricName          string // name of the metric in a result, which --with NAME=FILE also accepts
+	flagAbbreviation    string // short name of the quantity for --with NAME=FILE
 	nameInSentence      string // name of the quantity in report text, such as "records in"
 	valueNameInSentence string // name of one value in report text, such as "rate of records in"
-	chartTitle          string // chart title
+	chartTitle          string
 	unit                string
 	// columnHeading is a table column heading that timeseries.ParseHeading recognizes as this
 	// quantity.
@@ -66,9 +66,9 @@ func (q Quantity) isPerConsumerGroup() bool { return q >= TotalLagRecords }
 // the maximum rather than the sum.
 func (q Quantity) aggregatesByMax() bool { return q == MaxPartitionLag || q == LagTime }
 
-// baseQuantity returns the quantity regardless of its unit: TotalLagRecords for all kinds of
+// unitIndependentQuantity returns the quantity regardless of its unit: TotalLagRecords for all kinds of
 // consumer lag, and RecordRate for both traffic rates.
-func (q Quantity) baseQuantity() Quantity {
+func (q Quantity) unitIndependentQuantity() Quantity {
 	switch q {
 	case ByteRate:
 		return RecordRate
@@ -102,7 +102,7 @@ func allQuantities() []Quantity {
 func DescribeQuantityPrefixes() string {
 	var names []string
 	for _, q := range allQuantities() {
-		if name := q.names().shortName; name != "" {
+		if name := q.names().flagAbbreviation; name != "" {
 			names = append(names, name+"=")
 		}
 	}
@@ -116,7 +116,7 @@ func CutQuantityPrefix(argument string) (Quantity, string) {
 	name, path, _ := strings.Cut(argument, "=")
 	name = strings.ReplaceAll(strings.ToLower(name), "_", ".")
 	for _, q := range allQuantities() {
-		if w := q.names(); path != "" && (name == w.metricName || name == w.shortName) {
+		if w := q.names(); path != "" && (name == w.metricName || name == w.flagAbbreviation) {
 			return q, path
 		}
 	}

@@ -19,46 +19,46 @@ const day = 24 * time.Hour
 // run.
 type Comparison struct {
 	Scenario                 string
-	MeasurementFileNames     []string // names of the files with the measurements
+	MeasurementFileNames     []string
 	Origin                   result.Origin
 	Replications             int
-	HasTimeOfDay             bool          // the measurements carry times of day
-	IsUTC                    bool          // times of day are in UTC
-	StartTimeOfDay           time.Duration // time of day at which the run begins
+	HasTimeOfDay             bool          // whether the measurements have wall-clock times rather than elapsed times
+	IsUTC                    bool          // whether the times of day are in UTC
+	StartTimeOfDay           time.Duration // time of day at which the simulated run begins
 	OverlapStart, OverlapEnd time.Duration // period with both simulated and measured data, as offsets into the run
 	Faults                   []result.Fault
 	Series                   []SeriesComparison
-	Warnings                 []string // ambiguities and omitted data, shown before the results
-	Notes                    []string // explanations of how the files were interpreted
+	Warnings                 []string // warnings about ambiguous or omitted measurements, shown before the results
+	Notes                    []string // explanations of how the measurement files were interpreted
 }
 
 // A SeriesComparison holds the simulated and measured values of one quantity at the run's sample times.
 // Missing values are NaN.
 type SeriesComparison struct {
 	Quantity                   Quantity
-	ConsumerGroup              string // consumer group; "" for all groups combined
-	Times                      []time.Duration
-	Simulated                  []float64 // mean over replications; nil if the run lacks this series
-	SimulatedMin, SimulatedMax []float64 // minimum and maximum over replications; nil if unknown
-	Measured                   []float64
+	ConsumerGroup              string // name of the consumer group; "" for all groups combined
+	SampleTimes                []time.Duration
+	SimulatedValues            []float64 // mean over replications at each sample time; nil if the simulation lacks this series
+	SimulatedMin, SimulatedMax []float64 // minimum and maximum over replications at each sample time; nil if unknown
+	MeasuredValues             []float64
 	SummaryRows                []SummaryRow
 }
 
 // A SummaryRow holds the simulated and measured values of one summary statistic.
 type SummaryRow struct {
 	Statistic                           Statistic
-	Simulated, Measured                 float64
-	SimulatedPeakTime, MeasuredPeakTime time.Duration // time of the peak, as an offset into the run
+	SimulatedValue, MeasuredValue       float64
+	SimulatedPeakTime, MeasuredPeakTime time.Duration // times of the simulated and measured peaks, as offsets into the run
 }
 
 // Statistic identifies how a time series is summarized: by its total, peak or average.
 type Statistic uint8
 
-// The statistics by which a series is compared.
+// The statistics by which a simulated time series is compared with a measured one.
 const (
-	Total   Statistic = iota + 1 // integral of a rate over the compared period
-	Peak                         // highest value, with its time
-	Average                      // time-weighted mean
+	StatisticTotal   Statistic = iota + 1 // integral of a rate over the compared period
+	StatisticPeak                         // highest value of the time series
+	StatisticAverage                      // time-weighted mean of the time series
 )
 
 // ValidateStartTime returns an error if startTime is neither empty nor a valid start time for a
@@ -86,15 +86,15 @@ func Compare(set *result.Set, measured []Measurements, startTime string) (*Compa
 	t := simulatedTrafficOf(set, d.OverlapEnd)
 	d.addWarning(c.inferUTCOffset(&t, measured))
 	d.StartTimeOfDay, d.IsUTC = c.startTimeOfDay(), c.isUTC
-	columns, err := d.alignColumns(&c, set.Grid.Step, measured)
+	columns, err := d.alignMeasurementsWithRun(&c, set.Grid.Step, measured)
 	if err != nil {
 		return nil, err
 	}
 	d.addWarning(c.suggestStartTime(&t, measured))
-	d.warnOfGaps(columns)
+	d.warnOfMeasurementGaps(columns)
 	slices.SortStableFunc(columns, func(a, b MeasuredColumn) int { return int(a.Quantity) - int(b.Quantity) })
 	for i := range columns {
-		d.Series = append(d.Series, d.compareColumn(set, &columns[i]))
+		d.Series = append(d.Series, d.compareColumnWithSimulation(set, &columns[i]))
 	}
 	return d, nil
 }
@@ -106,9 +106,9 @@ func (d *Comparison) addWarning(message string) {
 	}
 }
 
-// alignColumns shifts all measured columns onto the run's timeline, and narrows OverlapStart and
+// alignMeasurementsWithRun shifts all measured columns onto the run's timeline, and narrows OverlapStart and
 // OverlapEnd to the period that all columns cover.
-func (d *Comparison) alignColumns(c *runClock, step time.Duration, measured []Measurements) ([]MeasuredColumn, error) {
+func (d *Comparison) alignMeasurementsWithRun(c *runClock, step time.Duration, measured []Measurements) ([]MeasuredColumn, error) {
 	var columns []MeasuredColumn
 	end := d.OverlapEnd
 	for i := range measured {
@@ -121,14 +121,14 @@ func (d *Comparison) alignColumns(c *runClock, step time.Duration, measured []Me
 		}
 		d.addWarning(c.dayMismatchWarning(m, end))
 		for k := range m.Columns {
-			column := c.alignColumn(&m.Times, &m.Columns[k], end)
+			column := c.alignColumnWithRun(&m.Times, &m.Columns[k], end)
 			if len(m.Columns[k].times) < 2 {
-				return nil, fmt.Errorf("%s has %s of %s; at least 2 are needed", m.Source, result.FormatCount(len(m.Columns[k].times), "value"), column.Quantity)
+				return nil, fmt.Errorf("%s has %s of %s; at least 2 are needed", m.FilePath, result.FormatCount(len(m.Columns[k].times), "value"), column.Quantity)
 			}
 			if len(column.times) < 2 {
 				return nil, d.noOverlapError(m, end)
 			}
-			if !column.Quantity.isPerConsumerGroup() && 2*column.sampleInterval <= step { // average high-resolution measurements, whose peaks would otherwise exceed the run's
+			if !column.Quantity.isPerConsumerGroup() && 2*column.sampleInterval <= step { // Average fine-grained rates over the simulation's step, or their peaks would be higher than the simulated ones.
 				column = column.downsample(step)
 				d.Notes = append(d.Notes, fmt.Sprintf("Rates are means of %s, as the run has them", result.FormatQuantity(step.Seconds(), "s")))
 			}
@@ -148,19 +148,19 @@ func (d *Comparison) alignColumns(c *runClock, step time.Duration, measured []Me
 // noOverlapError returns the error for a file whose measurements do not overlap the run in time.
 func (d *Comparison) noOverlapError(m *Measurements, end time.Duration) error {
 	if !m.Times.IsWallClock {
-		return fmt.Errorf("%s has less than two values within the %s of the run", m.Source, result.FormatQuantity(end.Seconds(), "s"))
+		return fmt.Errorf("%s has less than two values within the %s of the run", m.FilePath, result.FormatQuantity(end.Seconds(), "s"))
 	}
 	example := ""
 	if m.Times.HasZone {
 		example = fmt.Sprintf(", as in --starts %s+02:00 where clocks are 2 h ahead of UTC", FormatTimeOfDay(d.StartTimeOfDay))
 	}
 	return fmt.Errorf("%s begins at %s, and the run lasts from %s to %s: say with --starts at what time of day the run begins%s",
-		m.Source, m.Times.ClockTime.FormatTimeOfDay(), FormatTimeOfDay(d.StartTimeOfDay), FormatTimeOfDay(d.StartTimeOfDay+end), example)
+		m.FilePath, m.Times.ClockTime.FormatTimeOfDay(), FormatTimeOfDay(d.StartTimeOfDay), FormatTimeOfDay(d.StartTimeOfDay+end), example)
 }
 
-// warnOfGaps warns about periods of the run for which the files have no measurements, such as
+// warnOfMeasurementGaps warns about periods of the run for which the files have no measurements, such as
 // monitoring outages.
-func (d *Comparison) warnOfGaps(columns []MeasuredColumn) {
+func (d *Comparison) warnOfMeasurementGaps(columns []MeasuredColumn) {
 	type gap struct {
 		description string
 		kinds       []string
@@ -171,7 +171,7 @@ func (d *Comparison) warnOfGaps(columns []MeasuredColumn) {
 		if len(spans) < 2 {
 			continue
 		}
-		description := d.describeGaps(spans)
+		description := d.describeMeasurementGaps(spans)
 		index := slices.IndexFunc(all, func(g gap) bool { return g.description == description })
 		if index < 0 {
 			index, all = len(all), append(all, gap{description: description})
@@ -187,9 +187,9 @@ func (d *Comparison) warnOfGaps(columns []MeasuredColumn) {
 	}
 }
 
-// describeGaps describes the gaps between consecutive periods with measurements. For several gaps,
+// describeMeasurementGaps describes the gaps between consecutive periods with measurements. For several gaps,
 // it gives their count, their total length and the longest gap.
-func (d *Comparison) describeGaps(spans []timeSpan) string {
+func (d *Comparison) describeMeasurementGaps(spans []timeSpan) string {
 	var total time.Duration
 	var longest timeSpan
 	for i := 1; i < len(spans); i++ {

@@ -57,7 +57,7 @@ func measuredValuesAt(hour float64) (rate, lag, members float64) {
 	if hour > 12 && hour <= 18 {
 		rate = 2000
 	}
-	if hour > 12.5 && hour < 13.5 { // 30 min later and 25 % higher than the simulated peak
+	if hour > 12.5 && hour < 13.5 { // The measured lag peak is 30 min later and 25 % higher than the simulated peak.
 		lag = 7500 * (1 - math.Abs(hour-13)*2)
 	}
 	return rate, lag, members
@@ -87,7 +87,7 @@ func TestCompareAlignsDatesAndTimeZones(t *testing.T) {
 	for _, c := range []struct {
 		name, traceStartTime, userStartTime string
 		file                                string
-		wantWarning                         string // "" if no warning is expected
+		wantWarning                         string // text of the expected warning; "" if no warning is expected
 	}{
 		{"times of day", "", "", measuredCSV("15:04", march, day, 0), ""},
 		{"from one afternoon to the next", "", "", measuredCSV("15:04", march.Add(14*time.Hour+20*time.Minute), day, 0), ""},
@@ -117,13 +117,13 @@ func TestCompareAlignsDatesAndTimeZones(t *testing.T) {
 		total, peak, members := d.Series[0].SummaryRows[0], d.Series[1].SummaryRows[0], d.Series[2].SummaryRows[0]
 		// The simulated and the measured day both total 108 million records. At each of the two
 		// rate changes, interpolation is off by at most half of a 15-minute step.
-		if want := 108e6; math.Abs(total.Simulated-want) > 1000*900 || math.Abs(total.Measured-want) > 1000*900 {
-			t.Errorf("%s: %g records simulated, %g measured; want %g", c.name, total.Simulated, total.Measured, want)
+		if want := 108e6; math.Abs(total.SimulatedValue-want) > 1000*900 || math.Abs(total.MeasuredValue-want) > 1000*900 {
+			t.Errorf("%s: %g records simulated, %g measured; want %g", c.name, total.SimulatedValue, total.MeasuredValue, want)
 		}
-		if peak.Simulated != 6000 || peak.Measured != 7500 || peak.MeasuredPeakTime-peak.SimulatedPeakTime != 30*time.Minute {
+		if peak.SimulatedValue != 6000 || peak.MeasuredValue != 7500 || peak.MeasuredPeakTime-peak.SimulatedPeakTime != 30*time.Minute {
 			t.Errorf("%s: the peaks are %+v", c.name, peak)
 		}
-		if members.Simulated != 10 || math.Abs(members.Measured-8) > 1e-9 {
+		if members.SimulatedValue != 10 || math.Abs(members.MeasuredValue-8) > 1e-9 {
 			t.Errorf("%s: the members are %+v", c.name, members)
 		}
 		want := "Highest lag: simulated 20 % less, 30 min earlier. Number of members on average: simulated 25 % more."
@@ -149,8 +149,8 @@ func TestAfternoonRunAlignsByTimeOfDay(t *testing.T) {
 	for traceStartTime, userStartTime := range map[string]string{"": "14:30", "2026-03-31T14:30:00": "", "2026-03-31T09:00:00": "14:30"} {
 		set.About.Begins = traceStartTime
 		d := mustCompare(t, set, file, userStartTime)
-		if r := d.Series[0].SummaryRows[0]; r.Measured != 3 || d.FormatTime(r.MeasuredPeakTime) != "15:30" || d.Series[0].Measured[1] != 1.5 {
-			t.Errorf("the run begins at %q, and the user says %q: the peak is %+v on %v", traceStartTime, userStartTime, r, d.Series[0].Measured)
+		if r := d.Series[0].SummaryRows[0]; r.MeasuredValue != 3 || d.FormatTime(r.MeasuredPeakTime) != "15:30" || d.Series[0].MeasuredValues[1] != 1.5 {
+			t.Errorf("the run begins at %q, and the user says %q: the peak is %+v on %v", traceStartTime, userStartTime, r, d.Series[0].MeasuredValues)
 		}
 	}
 }
@@ -165,7 +165,7 @@ func TestAmbiguousMeasurementsProduceWarnings(t *testing.T) {
 		}
 		return text
 	}
-	without := func(from, to string) string { // returns a day of measurements with a range of rows removed
+	without := func(from, to string) string { // The helper returns a day of measurements without the rows between two times of day.
 		text := measuredCSV("15:04", march, day, 0)
 		return text[:strings.Index(text, "\n"+from)] + text[strings.Index(text, "\n"+to):]
 	}
@@ -195,14 +195,14 @@ func TestMonitoringGapIsExcludedFromSimulatedAndMeasuredData(t *testing.T) {
 		text += fmt.Sprintf("%d:00,%s\n", hour, values)
 	}
 	d := mustCompare(t, simulatedDay(""), text, "")
-	if r := d.Series[0].SummaryRows[0]; r.Simulated != 1000*14*3600 || r.Measured != r.Simulated {
+	if r := d.Series[0].SummaryRows[0]; r.SimulatedValue != 1000*14*3600 || r.MeasuredValue != r.SimulatedValue {
 		t.Errorf("records of 14 hours: %+v", r)
 	}
-	if r := d.Series[1].SummaryRows[0]; r.Simulated != 0 || r.Measured != 7 {
+	if r := d.Series[1].SummaryRows[0]; r.SimulatedValue != 0 || r.MeasuredValue != 7 {
 		t.Errorf("the highest lag of 14 hours: %+v", r)
 	}
-	if at := 13 * 4; !math.IsNaN(d.Series[1].Measured[at]) {
-		t.Errorf("the figure has %v at 13:00", d.Series[1].Measured[at])
+	if at := 13 * 4; !math.IsNaN(d.Series[1].MeasuredValues[at]) {
+		t.Errorf("the figure has %v at 13:00", d.Series[1].MeasuredValues[at])
 	}
 }
 
@@ -210,7 +210,7 @@ func TestMonitoringGapIsExcludedFromSimulatedAndMeasuredData(t *testing.T) {
 func TestShortFileDoesNotSuggestOtherStartTime(t *testing.T) {
 	t.Parallel()
 	d := mustCompare(t, simulatedDay("2026-03-31T13:00:00"), "time,records/s\n12:00,1000\n13:00,1000\n14:00,1000\n", "")
-	if message := strings.Join(d.Warnings, " "); d.Series[0].SummaryRows[0].Measured != 2*1000*3600 || strings.Contains(message, "fits") {
+	if message := strings.Join(d.Warnings, " "); d.Series[0].SummaryRows[0].MeasuredValue != 2*1000*3600 || strings.Contains(message, "fits") {
 		t.Errorf("%+v, %q; want the records of two hours, and no advice", d.Series[0].SummaryRows[0], message)
 	}
 }
@@ -223,7 +223,7 @@ func TestFineSamplesAreDownsampledToRunStep(t *testing.T) {
 	for minute := 0; minute <= 24*60; minute++ {
 		text += fmt.Sprintf("%d,%d\n", minute*60, 500+minute%2*1000)
 	}
-	if r := mustCompare(t, simulatedDay(""), text, "").Series[0].SummaryRows[1]; r.Statistic != Peak || r.Measured > 1100 {
+	if r := mustCompare(t, simulatedDay(""), text, "").Series[0].SummaryRows[1]; r.Statistic != StatisticPeak || r.MeasuredValue > 1100 {
 		t.Errorf("the highest rate is %+v; want one of a quarter of an hour, near 1,000/s", r)
 	}
 }
@@ -245,13 +245,13 @@ func TestEachConsumerGroupIsComparedSeparately(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		m.Columns[0].sampleInterval = 0 // prevent resampling the run at the file's coarse times
+		m.Columns[0].sampleInterval = 0 // Clear the interval, so that Compare does not resample the simulation at the file's three times.
 		d, err := Compare(set, []Measurements{*m}, "")
 		if err != nil {
 			t.Fatal(err)
 		}
-		if l := &d.Series[0]; fmt.Sprint(l.RowLabel(&l.SummaryRows[0]), " ", l.SummaryRows[0].Simulated) != want {
-			t.Errorf("%s: %s %g; want %s", heading, l.RowLabel(&l.SummaryRows[0]), l.SummaryRows[0].Simulated, want)
+		if l := &d.Series[0]; fmt.Sprint(l.RowLabel(&l.SummaryRows[0]), " ", l.SummaryRows[0].SimulatedValue) != want {
+			t.Errorf("%s: %s %g; want %s", heading, l.RowLabel(&l.SummaryRows[0]), l.SummaryRows[0].SimulatedValue, want)
 		}
 	}
 }

@@ -11,12 +11,13 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// minSamplesForPeaks is the number of measured values needed to trust a peak. Widely spaced
-// measurements with fewer values get a warning that they may miss the peak.
+// minSamplesForPeaks is the number of measured values needed to trust a measured peak. If a file
+// has fewer values and they are widely spaced, the user is warned that the peak may have been
+// missed.
 const minSamplesForPeaks = 48
 
-// compareColumn compares one measured column with the run's series of the same quantity.
-func (d *Comparison) compareColumn(set *result.Set, c *MeasuredColumn) SeriesComparison {
+// compareColumnWithSimulation compares one measured column with the run's series of the same quantity.
+func (d *Comparison) compareColumnWithSimulation(set *result.Set, c *MeasuredColumn) SeriesComparison {
 	series := SeriesComparison{Quantity: c.Quantity}
 	if c.Quantity.isPerConsumerGroup() && len(ConsumerGroups(set)) > 1 {
 		series.ConsumerGroup = cmp.Or(c.ConsumerGroup, "all groups")
@@ -24,22 +25,22 @@ func (d *Comparison) compareColumn(set *result.Set, c *MeasuredColumn) SeriesCom
 	all := findSeries(set, c.Quantity, c.ConsumerGroup)
 	run := combineSeries(set, c.Quantity, all)
 	for _, at := range sampleTimes(set) {
-		series.Times, series.Measured = append(series.Times, at), append(series.Measured, c.valueAt(at))
+		series.SampleTimes, series.MeasuredValues = append(series.SampleTimes, at), append(series.MeasuredValues, c.valueAt(at))
 	}
 	spans := c.gapFreePeriods(d.OverlapStart, d.OverlapEnd)
 	measured := c.summarize(spans)
 	if run.times == nil {
 		if m, found := set.Metric("consumers.members"); found && series.Quantity == ConsumerCount {
-			series.SummaryRows = []SummaryRow{{Statistic: Average, Simulated: m.Mean, Measured: measured.mean}}
+			series.SummaryRows = []SummaryRow{{Statistic: StatisticAverage, SimulatedValue: m.Mean, MeasuredValue: measured.mean}}
 		}
 		return series
 	}
-	series.Simulated = run.values
+	series.SimulatedValues = run.values
 	if len(all) == 1 && set.Replications > 1 && c.Quantity != ByteRate {
-		series.SimulatedMin, series.SimulatedMax = all[0].Min[:len(series.Times)], all[0].Max[:len(series.Times)]
+		series.SimulatedMin, series.SimulatedMax = all[0].Min[:len(series.SampleTimes)], all[0].Max[:len(series.SampleTimes)]
 	}
 	simulated := run.summarize(spans)
-	if c.sampleInterval > 4*set.Grid.Step { // sparse measurements miss peaks, so sample the simulated series at the same times
+	if c.sampleInterval > 4*set.Grid.Step { // Sparse measurements miss peaks, so for fairness sample the simulated series at the same times.
 		sampled := run.resample(c.times)
 		total := simulated.integral
 		simulated = sampled.summarize(spans)
@@ -93,17 +94,17 @@ func ConsumerGroups(set *result.Set) []string {
 	return names
 }
 
-// combineSeries combines the mean values of several time series into one curve, by sum or by
-// maximum depending on the quantity. The curve is empty if there is no data.
-func combineSeries(set *result.Set, kind Quantity, series []*result.SeriesSummary) curve {
+// combineSeries combines the mean values of several time series into one series, by sum or by
+// maximum depending on the quantity. The result is empty if there is no data.
+func combineSeries(set *result.Set, kind Quantity, series []*result.SeriesSummary) sampledSeries {
 	factor := 1.0
 	if kind == ByteRate {
 		factor = set.About.RecordSize
 	}
 	if len(series) == 0 || factor == 0 || set.Grid.Count == 0 {
-		return curve{}
+		return sampledSeries{}
 	}
-	c := curve{times: sampleTimes(set), isStepwise: !kind.isPerConsumerGroup()}
+	c := sampledSeries{times: sampleTimes(set), isStepwise: !kind.isPerConsumerGroup()}
 	for i := range c.times {
 		value := 0.0
 		for _, s := range series {
@@ -116,9 +117,9 @@ func combineSeries(set *result.Set, kind Quantity, series []*result.SeriesSummar
 		c.values = append(c.values, value)
 	}
 	switch {
-	case kind == MaxPartitionLag && slices.Max(c.values) == 0: // the flow model does not track per-partition lag
-		return curve{}
-	case c.isStepwise && len(c.times) > 1: // the first sample has no preceding interval to measure a rate over
+	case kind == MaxPartitionLag && slices.Max(c.values) == 0: // Treat an all-zero series as missing, because the flow model does not track per-partition lag.
+		return sampledSeries{}
+	case c.isStepwise && len(c.times) > 1: // Copy the second rate to the first sample, which has no preceding interval to average over.
 		c.values[0] = c.values[1]
 	}
 	return c
@@ -126,12 +127,12 @@ func combineSeries(set *result.Set, kind Quantity, series []*result.SeriesSummar
 
 // buildSummaryRows returns the summary statistics (total, peak or average) that are compared for
 // the series' quantity.
-func (s *SeriesComparison) buildSummaryRows(simulated, measured curveSummary) []SummaryRow {
-	peak := SummaryRow{Peak, simulated.peak, measured.peak, simulated.peakTime, measured.peakTime}
-	average := SummaryRow{Statistic: Average, Simulated: simulated.mean, Measured: measured.mean}
+func (s *SeriesComparison) buildSummaryRows(simulated, measured seriesSummary) []SummaryRow {
+	peak := SummaryRow{StatisticPeak, simulated.peak, measured.peak, simulated.peakTime, measured.peakTime}
+	average := SummaryRow{Statistic: StatisticAverage, SimulatedValue: simulated.mean, MeasuredValue: measured.mean}
 	switch {
 	case !s.Quantity.isPerConsumerGroup():
-		return []SummaryRow{{Statistic: Total, Simulated: simulated.integral, Measured: measured.integral}, peak}
+		return []SummaryRow{{Statistic: StatisticTotal, SimulatedValue: simulated.integral, MeasuredValue: measured.integral}, peak}
 	case s.Quantity != ConsumerCount:
 		return []SummaryRow{peak, average}
 	case simulated.isSteady() && measured.isSteady():

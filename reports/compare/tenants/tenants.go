@@ -25,47 +25,47 @@ const (
 // run, and the dedicated layout has one per tenant.
 type ClusterRun struct {
 	Layout          string
-	TenantIndex     int // index of the tenant that owns the cluster; only for LayoutDedicatedClusters
+	TenantIndex     int // index of the tenant that owns the cluster; used only with LayoutDedicatedClusters
 	Spec            *scenario.Spec
 	Set             *result.Set
-	MonthlyPriceUSD float64 // USD for the brokers; 0 if unknown
+	MonthlyPriceUSD float64 // monthly price of the brokers; 0 if unknown
 }
 
 // A Table compares the results of all layouts. `kafkasim compare --tenants --json` writes it as
 // JSON.
 type Table struct {
-	Version          string         `json:"version"` // kafkasim version that produced the table
-	Scenario         string         `json:"scenario"`
-	Model            string         `json:"plane"`
-	Replications     int            `json:"replications"`
-	Seed             uint64         `json:"seed"`
-	Layouts          []LayoutResult `json:"ways"`
-	Notes            []string       `json:"notes"`
-	Warnings         []string       `json:"warnings"`
-	ScenarioWarnings []string       `json:"doubts,omitempty"` // scenario warnings shown before the results, without duplicates
+	Version          string                `json:"version"` // kafkasim version that produced the table
+	Scenario         string                `json:"scenario"`
+	Model            string                `json:"plane"`
+	Replications     int                   `json:"replications"`
+	Seed             uint64                `json:"seed"`
+	ClusterLayouts   []ClusterLayoutResult `json:"ways"`
+	Notes            []string              `json:"notes"`
+	Warnings         []string              `json:"warnings"`
+	ScenarioWarnings []string              `json:"doubts,omitempty"` // scenario warnings shown before the results, without duplicates
 
 	ScenarioText string `json:"-"` // source text of the scenario file
 }
 
-// A LayoutResult holds the size and cost of one cluster layout, and each tenant's results in it.
-type LayoutResult struct {
+// A ClusterLayoutResult holds the size and cost of one cluster layout, and each tenant's results in it.
+type ClusterLayoutResult struct {
 	Name                     string         `json:"name"`
 	BrokerCount              int            `json:"brokers"`
-	DedicatedControllerCount int            `json:"controllers"` // controllers that run on dedicated instances
-	MonthlyPriceUSD          float64        `json:"price"`       // USD for the brokers; 0 if unknown
+	DedicatedControllerCount int            `json:"controllers"` // number of controllers that run on their own instances
+	MonthlyPriceUSD          float64        `json:"price"`       // monthly price of the brokers; 0 if unknown
 	Tenants                  []TenantResult `json:"tenants"`
 }
 
-// A TenantResult holds one tenant's metrics, averaged over the runs. Each latency, lag or throttle
-// time is in seconds, and is that of the tenant's worst-affected client.
+// A TenantResult holds one tenant's metrics, averaged over the runs. Latency, lag and throttle time
+// are in seconds. Each is the highest value among the tenant's clients.
 type TenantResult struct {
 	Name               string        `json:"name"`
-	ClusterBrokerCount int           `json:"brokers"` // size of the cluster that hosts the tenant
+	ClusterBrokerCount int           `json:"brokers"` // number of brokers in the cluster that hosts the tenant
 	ProduceLatencyP50  result.Figure `json:"produce_latency_p50"`
 	ProduceLatencyP99  result.Figure `json:"produce_latency_p99"`
 	MaxLagSeconds      result.Figure `json:"lag_time_max"`
 	ThrottledSeconds   result.Figure `json:"throttled_time"`
-	LostRecords        result.Figure `json:"records_lost"` // summed over all of the tenant's topics
+	LostRecords        result.Figure `json:"records_lost"` // number of lost records, summed over the tenant's producers
 }
 
 // NewTable builds the comparison table from runs. Runs of the same layout must be adjacent, and
@@ -79,9 +79,9 @@ func NewTable(all []scenario.Tenant, runs []ClusterRun, notes []string) *Table {
 	for i := range runs {
 		run := &runs[i]
 		if i == 0 || run.Layout != runs[i-1].Layout {
-			t.Layouts = append(t.Layouts, LayoutResult{Name: run.Layout})
+			t.ClusterLayouts = append(t.ClusterLayouts, ClusterLayoutResult{Name: run.Layout})
 		}
-		layout, c, prefix := &t.Layouts[len(t.Layouts)-1], &run.Spec.Clusters[0], run.Layout
+		layout, c, prefix := &t.ClusterLayouts[len(t.ClusterLayouts)-1], &run.Spec.Clusters[0], run.Layout
 		layout.BrokerCount, layout.DedicatedControllerCount, layout.MonthlyPriceUSD = layout.BrokerCount+len(c.Brokers), layout.DedicatedControllerCount+c.Controllers, layout.MonthlyPriceUSD+run.MonthlyPriceUSD
 		for k := range all {
 			if run.Layout != LayoutDedicatedClusters || run.TenantIndex == k {
@@ -150,7 +150,7 @@ const noisyNeighborFactor, negligibleSeconds = 1.5, 0.01
 // Summary describes which tenant suffers most from noisy neighbors, how much quotas and dedicated
 // clusters help, and how many brokers the dedicated clusters need.
 func (t *Table) Summary() string {
-	shared, islands := &t.Layouts[0], &t.Layouts[len(t.Layouts)-1]
+	shared, islands := &t.ClusterLayouts[0], &t.ClusterLayouts[len(t.ClusterLayouts)-1]
 	cost := fmt.Sprintf("Islands take %s instead of %d.", result.FormatCount(islands.BrokerCount, "broker"), shared.BrokerCount)
 	summary, worstRatio := "No tenant fares much worse on the shared cluster than alone. ", noisyNeighborFactor
 	for _, f := range []struct {
@@ -162,14 +162,16 @@ func (t *Table) Summary() string {
 		{"the consumers of %s lag by up to %s", func(x *TenantResult) result.Figure { return x.MaxLagSeconds }},
 	} {
 		for k := range shared.Tenants {
-			figure := func(w *LayoutResult) string { return result.FormatQuantity(float64(f.value(&w.Tenants[k])), "s") }
+			figure := func(w *ClusterLayoutResult) string {
+				return result.FormatQuantity(float64(f.value(&w.Tenants[k])), "s")
+			}
 			ratio := float64(f.value(&shared.Tenants[k])) / max(negligibleSeconds, float64(f.value(&islands.Tenants[k])))
-			if !(ratio > worstRatio) || islands.Tenants[k].ClusterBrokerCount > shared.BrokerCount { // if its dedicated cluster is larger than the shared one, the tenant is slowed by its own load
+			if !(ratio > worstRatio) || islands.Tenants[k].ClusterBrokerCount > shared.BrokerCount { // Skip a tenant whose dedicated cluster is larger than the shared one, because its own load slows it down.
 				continue
 			}
 			worstRatio, summary = ratio, "On the shared cluster "+fmt.Sprintf(f.summary, shared.Tenants[k].Name, figure(shared))
-			if t.Layouts[1].Name == LayoutQuotas {
-				summary += "; with quotas " + figure(&t.Layouts[1])
+			if t.ClusterLayouts[1].Name == LayoutQuotas {
+				summary += "; with quotas " + figure(&t.ClusterLayouts[1])
 			}
 			summary += "; alone " + figure(islands) + ". "
 		}

@@ -23,7 +23,7 @@ func AutoscalerOverrides(spec *scenario.Spec, key, kind string) (overrides []str
 	group, hasSuffix := strings.CutSuffix(key, ".autoscaler.kind")
 	name, hasPrefix := strings.CutPrefix(group, "consumers.")
 	i := slices.IndexFunc(spec.Groups, func(g scenario.Group) bool {
-		matches, _ := path.Match(name, g.Name) // a consumer group that is declared with a count is addressed by a wildcard name
+		matches, _ := path.Match(name, g.Name) // Match with wildcards, which is how a consumer group declared with a count is addressed.
 		return matches
 	})
 	if number, err := strconv.Atoi(name); err == nil && i < 0 && number < len(spec.Groups) {
@@ -40,8 +40,8 @@ func AutoscalerOverrides(spec *scenario.Spec, key, kind string) (overrides []str
 		return nil, ""
 	}
 	b := autoscalerBuilder{originalConfig: original, podRecordsPerSecond: podRecordsPerSecond(g)}
-	b.kind, _ = autoscale.FindKind(kind)
-	if g.Startup > 0 { // keep the startup time, which may have been set on the autoscaler
+	b.newKind, _ = autoscale.FindKind(kind)
+	if g.Startup > 0 { // Set the startup time on the group, because it may have come from the autoscaler being replaced.
 		overrides = []string{group + ".startup=" + formatMetricValue(g.Startup.Seconds(), "lag_time")}
 	}
 	if kind == "fixed" {
@@ -50,16 +50,16 @@ func AutoscalerOverrides(spec *scenario.Spec, key, kind string) (overrides []str
 			maxPods = g.InitialPodCount()
 		}
 		b.addSetting("min", strconv.Itoa(maxPods))
-		b.rationale = "as many members as there may be at the peak"
+		b.settingsExplanation = "as many members as there may be at the peak"
 		overrides = append(overrides, fmt.Sprintf("%s.members=%d", group, g.MembersKeyValueForPods(maxPods)))
-	} else if kind != "schedule" { // a scheduled autoscaler has no limits or target, only its timetable
+	} else if kind != "schedule" { // Add limits and a target, except to a scheduled autoscaler, which has only a timetable.
 		b.addCommonSettings()
-		b.addTarget()
+		b.addScalingTarget()
 	}
 	value := "{" + strings.Join(append([]string{"kind: " + kind}, b.yamlEntries...), ", ") + "}"
 	note = kind + " runs as " + value
-	if b.rationale != "" {
-		note += ": " + b.rationale
+	if b.settingsExplanation != "" {
+		note += ": " + b.settingsExplanation
 	}
 	return append(overrides, group+".autoscaler="+value), note + "."
 }
@@ -80,20 +80,20 @@ func partitionCount(spec *scenario.Spec, g *scenario.Group) int {
 // podRecordsPerSecond returns the rate at which one pod can process records, or 0 if it is
 // unlimited.
 func podRecordsPerSecond(g *scenario.Group) float64 {
-	if g.Processing.TotalTime() <= 0 {
+	if g.Processing.TotalTimePerRecord() <= 0 {
 		return 0
 	}
-	return float64(g.Processing.Threads*g.ConsumersPerPod()) / g.Processing.TotalTime().Seconds()
+	return float64(g.Processing.Threads*g.ConsumersPerPod()) / g.Processing.TotalTimePerRecord().Seconds()
 }
 
 // An autoscalerBuilder converts an existing autoscaler configuration into one for another kind of
 // autoscaler.
 type autoscalerBuilder struct {
-	kind                autoscale.Kind
+	newKind             autoscale.Kind
 	originalConfig      *autoscale.Config
 	podRecordsPerSecond float64
-	yamlEntries         []string // "key: value" pairs in scenario syntax
-	rationale           string
+	yamlEntries         []string // the new autoscaler's settings, each as "key: value"
+	settingsExplanation string
 }
 
 func (b *autoscalerBuilder) addSetting(key, value string) {
@@ -104,7 +104,7 @@ func (b *autoscalerBuilder) addSetting(key, value string) {
 // metric_delay if they differ from their defaults.
 func (b *autoscalerBuilder) addCommonSettings() {
 	minPods := b.originalConfig.Min
-	if !b.kind.CanScaleToZero { // this kind of autoscaler needs at least one pod, because it cannot scale up from zero
+	if !b.newKind.CanScaleToZero { // Keep at least one pod, because this kind of autoscaler cannot scale up from zero.
 		minPods = max(minPods, 1)
 	}
 	b.addSetting("min", strconv.Itoa(minPods))
@@ -119,28 +119,28 @@ func (b *autoscalerBuilder) addCommonSettings() {
 	}
 }
 
-// addTarget adds the scaling metric and its target per consumer. The original target is kept if the
+// addScalingTarget adds the scaling metric and its target per consumer. The original target is kept if the
 // new kind can scale on the same metric.
-func (b *autoscalerBuilder) addTarget() {
+func (b *autoscalerBuilder) addScalingTarget() {
 	metric, target := scalingTarget(b.originalConfig)
-	key := slices.IndexFunc(b.kind.ConfigKeys, func(k autoscale.ConfigKey) bool { return k.Name == b.kind.TargetConfigKey })
+	key := slices.IndexFunc(b.newKind.ConfigKeys, func(k autoscale.ConfigKey) bool { return k.Name == b.newKind.TargetConfigKey })
 	switch {
-	case key < 0: // this kind of autoscaler has no target setting
-	case b.kind.DefaultMetric != "" && metric == b.kind.DefaultMetric:
-		b.addSetting(b.kind.TargetConfigKey, formatMetricValue(target, metric))
-	case b.kind.DefaultMetric != "":
-		b.rationale = fmt.Sprintf("its own %s is %s", b.kind.TargetConfigKey, b.kind.ConfigKeys[key].Default)
+	case key < 0: // Add nothing, because this kind of autoscaler has no target setting.
+	case b.newKind.DefaultMetric != "" && metric == b.newKind.DefaultMetric:
+		b.addSetting(b.newKind.TargetConfigKey, formatMetricValue(target, metric))
+	case b.newKind.DefaultMetric != "":
+		b.settingsExplanation = fmt.Sprintf("its own %s is %s", b.newKind.TargetConfigKey, b.newKind.ConfigKeys[key].Default)
 	default:
 		if target == 0 {
 			metric, target = "records_per_second", defaultTargetUtilization*b.podRecordsPerSecond
 			if target == 0 {
-				return // the scenario parser will report the missing target
+				return // Leave the target unset; the scenario parser will report that it is missing.
 			}
-			b.rationale = fmt.Sprintf("its target is %v %% of what a member can process", 100*defaultTargetUtilization)
+			b.settingsExplanation = fmt.Sprintf("its target is %v %% of what a member can process", 100*defaultTargetUtilization)
 		}
 		b.addSetting("metric", metric)
-		b.addSetting(b.kind.TargetConfigKey, formatMetricValue(target, metric))
-		if b.kind.Name == "threshold" { // scale down below half the target, so that going from two consumers to one stays under the target
+		b.addSetting(b.newKind.TargetConfigKey, formatMetricValue(target, metric))
+		if b.newKind.Name == "threshold" { // Scale down only below half the target, so that halving two consumers to one stays under the target.
 			b.addSetting("scale_down_below", formatMetricValue(target/2, metric))
 		}
 	}
@@ -154,7 +154,7 @@ const defaultTargetUtilization = 0.7
 // is 0 if none is set.
 func scalingTarget(a *autoscale.Config) (metric string, target float64) {
 	key, target := a.TargetKeyAndValue()
-	if key == "target" && a.Metric == "cpu" { // the CPU target is relative to the pod's CPU request
+	if key == "target" && a.Metric == "cpu" { // Convert the CPU target from a fraction of the pod's CPU request to a fraction of busy time.
 		target /= a.CPUWhenBusy()
 	}
 	return a.Metric, target

@@ -15,7 +15,7 @@ const maxColumns, maxYearlyColumns = 7, 10
 
 // selectColumns returns one column for each metric used by an objective, followed by as many
 // generally useful columns as fit.
-func selectColumns(runs []OptionRun) []Column {
+func selectColumns(runs []VariantRun) []Column {
 	var columns []Column
 	for i := range runs[0].Spec.Objectives {
 		c := objectiveColumn(&runs[0].Spec.Objectives[i])
@@ -27,11 +27,11 @@ func selectColumns(runs []OptionRun) []Column {
 	candidates, limit := candidateColumns(runs)
 	for _, c := range candidates {
 		isDuplicate := slices.ContainsFunc(columns, func(other Column) bool { return other.Metric == c.Metric })
-		isRelevant := slices.ContainsFunc(runs, func(r OptionRun) bool { return c.valueOf(&r) >= c.minValueToShow })
+		isRelevant := slices.ContainsFunc(runs, func(r VariantRun) bool { return c.valueOf(&r) >= c.minValueToShow })
 		if isDuplicate || !isRelevant {
 			continue
 		}
-		if c.IsSameInAllRuns = isConstantAcrossRuns(&c, runs); !c.IsSameInAllRuns && c.Name != totalLostColumnName {
+		if c.IsSameInAllVariants = isConstantAcrossRuns(&c, runs); !c.IsSameInAllVariants && c.Name != totalLostColumnName {
 			if varyingCount++; len(runs[0].Spec.Objectives)+varyingCount > limit {
 				continue
 			}
@@ -39,13 +39,13 @@ func selectColumns(runs []OptionRun) []Column {
 		columns = append(columns, c)
 	}
 	for i := range columns {
-		columns[i].fillUnit(runs)
+		columns[i].setUnitFromMetric(runs)
 	}
 	return columns
 }
 
-// fillUnit sets a column's unit from its metric if the column has none.
-func (c *Column) fillUnit(runs []OptionRun) {
+// setUnitFromMetric sets a column's unit from its metric if the column has none.
+func (c *Column) setUnitFromMetric(runs []VariantRun) {
 	for k := range runs {
 		if m, found := runs[k].Set.Metric(c.Metric); found && c.Unit == "" {
 			c.Unit = m.Unit
@@ -53,16 +53,17 @@ func (c *Column) fillUnit(runs []OptionRun) {
 	}
 }
 
-// hasDeliveryGuarantee reports whether any consumer group in the run sets its delivery semantics,
-// which affect latency.
-func hasDeliveryGuarantee(run OptionRun) bool {
+// setsDeliverySemantics reports whether any consumer group in the run sets its delivery semantics,
+// such as at-most-once. That setting affects latency, so the table then gets a delivery latency
+// column.
+func setsDeliverySemantics(run VariantRun) bool {
 	return slices.ContainsFunc(run.Spec.Groups, func(g scenario.Group) bool { return g.Delivery != 0 })
 }
 
 // isConstantAcrossRuns reports whether a column has the same value in all runs.
-func isConstantAcrossRuns(c *Column, runs []OptionRun) bool {
+func isConstantAcrossRuns(c *Column, runs []VariantRun) bool {
 	first := c.valueOf(&runs[0])
-	return !slices.ContainsFunc(runs, func(r OptionRun) bool { return c.valueOf(&r) != first })
+	return !slices.ContainsFunc(runs, func(r VariantRun) bool { return c.valueOf(&r) != first })
 }
 
 // defaultColumns returns the columns that are useful for any scenario: lost records, producer
@@ -90,22 +91,22 @@ func defaultColumns() []Column {
 const totalLostColumnName = "records.lost"
 
 func silentlyLostColumn() Column {
-	return Column{Name: "lost.in_silence", Title: "silently lost", Metric: "lost.in_silence", Unit: "records", valueOf: func(run *OptionRun) float64 {
-		return float64(lossesOf(run).SilentlyLostRecords)
+	return Column{Name: "lost.in_silence", Title: "silently lost", Metric: "lost.in_silence", Unit: "records", valueOf: func(run *VariantRun) float64 {
+		return float64(lostRecordCountsOf(run).SilentlyLostRecords)
 	}}
 }
 
 func rejectedRecordsColumn() Column {
-	return Column{Name: "lost.seen_to_fail", Title: "rejected", Metric: "lost.seen_to_fail", Unit: "records", valueOf: func(run *OptionRun) float64 {
-		return float64(lossesOf(run).RejectedRecords)
+	return Column{Name: "lost.seen_to_fail", Title: "rejected", Metric: "lost.seen_to_fail", Unit: "records", valueOf: func(run *VariantRun) float64 {
+		return float64(lostRecordCountsOf(run).RejectedRecords)
 	}}
 }
 
-// PriceColumn and LatencyColumn name two columns that are not simulated metrics: the monthly price,
+// PriceColumnName and LatencyColumnName name two columns that are not simulated metrics: the monthly price,
 // and the p99 produce latency without faults.
 const (
-	PriceColumn   = "price"
-	LatencyColumn = "p99(quiet_produce_latency)"
+	PriceColumnName   = "price"
+	LatencyColumnName = "p99(quiet_produce_latency)"
 )
 
 // yearlyModelColumns returns the columns for results of the yearly model: durability, availability,
@@ -114,10 +115,10 @@ func yearlyModelColumns() []Column {
 	return []Column{
 		silentlyLostColumn(),
 		rejectedRecordsColumn(),
-		{Name: PriceColumn, Title: "USD per month", Metric: PriceColumn, Unit: "USD", valueOf: func(run *OptionRun) float64 { return nanIfZero(run.MonthlyPriceUSD) }},
+		{Name: PriceColumnName, Title: "USD per month", Metric: PriceColumnName, Unit: "USD", valueOf: func(run *VariantRun) float64 { return nanIfZero(run.MonthlyPriceUSD) }},
 		newMaxColumn("produce.stall", "longest stall"),
 		newMeanColumn("durability.acked.nines", "nines acked"),
-		{Name: LatencyColumn, Title: "p99 latency", Metric: "years.quiet_produce_latency", Unit: "s", valueOf: func(run *OptionRun) float64 {
+		{Name: LatencyColumnName, Title: "p99 latency", Metric: "years.quiet_produce_latency", Unit: "s", valueOf: func(run *VariantRun) float64 {
 			return nanIfZero(run.Set.Years.Latency.P99)
 		}},
 		newMeanColumn("produce.availability", "write availability"),
@@ -135,17 +136,17 @@ func nanIfZero(x float64) float64 {
 
 // candidateColumns returns the columns that may be shown for the runs, in order of priority, and
 // the maximum number to show.
-func candidateColumns(runs []OptionRun) (columns []Column, limit int) {
+func candidateColumns(runs []VariantRun) (columns []Column, limit int) {
 	switch {
 	case runs[0].Set.Years != nil:
 		return slices.Concat(yearlyModelColumns(), defaultColumns()), maxYearlyColumns
-	case slices.ContainsFunc(runs, hasDeliveryGuarantee):
+	case slices.ContainsFunc(runs, setsDeliverySemantics):
 		return append([]Column{newMedianColumn("delivery.latency", "delivery, median")}, defaultColumns()...), maxColumns
 	}
 	return defaultColumns(), maxColumns
 }
 
-func totalLostRecords(run *OptionRun) float64 {
+func totalLostRecords(run *VariantRun) float64 {
 	sum := 0.0
 	for _, name := range result.LostRecordMetricNames() {
 		if m, found := run.Set.Metric(name); found && m.Mean > 0 {
@@ -159,7 +160,7 @@ func totalLostRecords(run *OptionRun) float64 {
 const noticeableDelaySeconds = 1
 
 func newMaxColumn(metric, title string) Column {
-	return Column{Name: "max(" + metric + ")", Title: title, Metric: metric, minValueToShow: noticeableDelaySeconds, valueOf: func(run *OptionRun) float64 {
+	return Column{Name: "max(" + metric + ")", Title: title, Metric: metric, minValueToShow: noticeableDelaySeconds, valueOf: func(run *VariantRun) float64 {
 		if m, found := run.Set.Metric(metric); found {
 			return run.Set.EstimateMax(m).Value
 		}
@@ -169,14 +170,14 @@ func newMaxColumn(metric, title string) Column {
 
 // newMedianColumn returns a column with the median of a distribution metric.
 func newMedianColumn(metric, title string) Column {
-	return Column{Name: "p50(" + metric + ")", Title: title, Metric: metric, valueOf: func(run *OptionRun) float64 {
+	return Column{Name: "p50(" + metric + ")", Title: title, Metric: metric, valueOf: func(run *VariantRun) float64 {
 		return quantileOf(run, metric, 0.5)
 	}}
 }
 
 // quantileOf returns the recorded quantile p of a distribution metric, or NaN if the run does not
 // have it.
-func quantileOf(run *OptionRun, metric string, p float64) float64 {
+func quantileOf(run *VariantRun, metric string, p float64) float64 {
 	if m, found := run.Set.Metric(metric); found {
 		for _, q := range m.Quantiles {
 			if q.P == p {
@@ -188,7 +189,7 @@ func quantileOf(run *OptionRun, metric string, p float64) float64 {
 }
 
 func newMeanColumn(metric, title string) Column {
-	c := Column{Name: metric, Title: title, Metric: metric, valueOf: func(run *OptionRun) float64 {
+	c := Column{Name: metric, Title: title, Metric: metric, valueOf: func(run *VariantRun) float64 {
 		if m, found := run.Set.Metric(metric); found {
 			return m.Mean
 		}
@@ -203,7 +204,7 @@ func newMeanColumn(metric, title string) Column {
 // objectiveColumn returns a column with the observed value of an objective.
 func objectiveColumn(o *scenario.Objective) Column {
 	name := objectiveStatistic(o)
-	c := Column{Name: name, Title: columnTitle(name), Metric: o.Metric, IsUsedByObjective: true, valueOf: func(run *OptionRun) float64 {
+	c := Column{Name: name, Title: columnTitle(name), Metric: o.Metric, IsUsedByObjective: true, valueOf: func(run *VariantRun) float64 {
 		for i := range run.Set.Objectives {
 			if i < len(run.Spec.Objectives) && objectiveStatistic(&run.Spec.Objectives[i]) == name {
 				return run.Set.Objectives[i].Observed

@@ -9,10 +9,11 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// describeDurabilityChoice summarizes a comparison made with the yearly model: which option loses
-// the fewest records, what that option costs, and which losses occur with every option. The summary
-// should let the user choose an option without reading the table. It returns "" for other models.
-func (t *Table) describeDurabilityChoice() string {
+// describeDurabilityTradeOff summarizes a comparison of scenario variants made with the yearly
+// model. It states which variant loses the fewest records, what that variant costs, and which
+// losses all variants have. The user should be able to choose without reading the table. It returns
+// "" for other models.
+func (t *Table) describeDurabilityTradeOff() string {
 	if t.Runs[0].Set.Years == nil {
 		return ""
 	}
@@ -27,20 +28,20 @@ func (t *Table) describeDurabilityChoice() string {
 	var sentences []string
 	if len(counted) > 1 {
 		silent := func(i int) float64 { return float64(t.Rows[i].Losses.SilentlyLostRecords) }
-		best, worst := t.minMaxRows(counted, silent)
+		best, worst := t.rowsWithMinAndMaxValue(counted, silent)
 		if r := t.RecommendedRowIndex; r != nil && silent(*r) == silent(best) {
 			best = *r
 		}
 		sentences = append(sentences, t.describeSilentLoss(best, worst), t.describeDurabilityCost(best, worst, counted))
 	}
 	for _, i := range uncounted {
-		sentences = append(sentences, "Losses with "+t.optionLabel(i)+" are not counted here, because the producer never learns of them.")
+		sentences = append(sentences, "Losses with "+t.variantLabel(i)+" are not counted here, because the producer never learns of them.")
 	}
 	return strings.Join(slices.DeleteFunc(sentences, func(w string) bool { return w == "" }), " ")
 }
 
-// minMaxRows returns the rows with the smallest and the largest value. Ties go to the earlier row.
-func (t *Table) minMaxRows(rows []int, valueOf func(int) float64) (minRow, maxRow int) {
+// rowsWithMinAndMaxValue returns the rows with the smallest and the largest value. Ties go to the earlier row.
+func (t *Table) rowsWithMinAndMaxValue(rows []int, valueOf func(int) float64) (minRow, maxRow int) {
 	minRow, maxRow = rows[0], rows[0]
 	for _, i := range rows {
 		if valueOf(i) < valueOf(minRow) {
@@ -53,8 +54,9 @@ func (t *Table) minMaxRows(rows []int, valueOf func(int) float64) (minRow, maxRo
 	return minRow, maxRow
 }
 
-// optionLabel returns the name of the option in row i for use in a sentence, such as "acks=all".
-func (t *Table) optionLabel(i int) string {
+// variantLabel returns the name of the scenario variant in row i for use in a sentence, such as
+// "acks=all".
+func (t *Table) variantLabel(i int) string {
 	if len(t.VariedKeys) == 1 && t.RowName(i) == t.Rows[i].VariedValues[0] {
 		return t.RowNameHeading() + "=" + t.RowName(i)
 	}
@@ -73,9 +75,9 @@ func (t *Table) describeSilentLoss(best, worst int) string {
 	case least > most*(1-notableRelativeDifference):
 		return "With every option, " + lose + "."
 	case least < 1:
-		return fmt.Sprintf("With %s, %s; with %s, none %s.", t.optionLabel(worst), lose, t.optionLabel(best), none)
+		return fmt.Sprintf("With %s, %s; with %s, none %s.", t.variantLabel(worst), lose, t.variantLabel(best), none)
 	}
-	return fmt.Sprintf("With %s, %s; with %s, %s.", t.optionLabel(worst), lose, t.optionLabel(best), formatApproximate(least))
+	return fmt.Sprintf("With %s, %s; with %s, %s.", t.variantLabel(worst), lose, t.variantLabel(best), formatApproximate(least))
 }
 
 // formatAckedTotalSuffix returns " of N", where N is the number of records acknowledged in a row's run,
@@ -87,8 +89,8 @@ func (t *Table) formatAckedTotalSuffix(row int) string {
 	return ""
 }
 
-// notableRelativeDifference is the smallest relative difference that is likely to affect the choice of an
-// option.
+// notableRelativeDifference is the smallest relative difference between two scenario variants that
+// is likely to affect which one the user chooses.
 const notableRelativeDifference = 0.1
 
 // describeDurabilityCost describes what the most durable option costs compared with the least
@@ -97,10 +99,10 @@ const notableRelativeDifference = 0.1
 func (t *Table) describeDurabilityCost(best, worst int, rows []int) string {
 	var costs []string
 	for _, c := range yearlyModelColumns() {
-		phrase := map[string]string{LatencyColumn: "a write takes %s instead of %s (p99)", PriceColumn: "the cluster costs %s per month instead of %s"}[c.Name]
+		phrase := map[string]string{LatencyColumnName: "a write takes %s instead of %s (p99)", PriceColumnName: "the cluster costs %s per month instead of %s"}[c.Name]
 		is, was := c.valueOf(&t.Runs[best]), c.valueOf(&t.Runs[worst])
 		text := func(x float64) string { return result.FormatQuantity(result.RoundSignificant(x, 2), c.Unit) }
-		if c.Name == PriceColumn {
+		if c.Name == PriceColumnName {
 			text = formatDollars
 		}
 		if phrase != "" && is > was*(1+notableRelativeDifference) {
@@ -108,7 +110,7 @@ func (t *Table) describeDurabilityCost(best, worst int, rows []int) string {
 		}
 	}
 	failed := func(i int) float64 { return float64(t.Rows[i].Losses.RejectedRecords) }
-	least, _ := t.minMaxRows(rows, failed)
+	least, _ := t.rowsWithMinAndMaxValue(rows, failed)
 	unavoidableFormat := "With every option, at least %s records are rejected " + t.describeYearlyModelPeriod() + "%s."
 	if added := failed(best) - failed(worst); added > max(1, minReportedRelativeDifference*failed(best)) {
 		costs = append(costs, fmt.Sprintf("%s more records are rejected %s%s", formatApproximate(added), t.describeYearlyModelPeriod(), t.describeMainRejectionCause(best, worst)))
@@ -127,9 +129,10 @@ func (t *Table) describeDurabilityCost(best, worst int, rows []int) string {
 // mentioning.
 const minReportedRelativeDifference = 0.01
 
-// describeMainRejectionCause compares the rejected records of row with those of referenceRow. It
-// returns " (mostly: CAUSE)" if one cause accounts for more than half of the excess, and ""
-// otherwise. If referenceRow is -1, it considers all of the row's rejected records.
+// describeMainRejectionCause explains why one row of the table has more rejected records than
+// referenceRow. It returns " (mostly: CAUSE)" if one cause accounts for more than half of the
+// additional records, and "" otherwise. If referenceRow is -1, it considers all of the row's
+// rejected records.
 func (t *Table) describeMainRejectionCause(row, referenceRow int) string {
 	byCause, total := map[string]float64{}, 0.0
 	add := func(row int, sign float64) {

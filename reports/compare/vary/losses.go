@@ -9,10 +9,10 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// Losses splits a run's lost records by whether the producing application was notified. Both counts
+// LostRecordCounts splits a run's lost records by whether the producing application was notified. Both counts
 // are NaN if a producer uses acks=0 in the flow or yearly model, because only the batch model
 // counts those losses.
-type Losses struct {
+type LostRecordCounts struct {
 	// SilentlyLostRecords counts records that were acknowledged or considered sent, but never reached every
 	// consumer.
 	SilentlyLostRecords result.Figure `json:"in_silence"`
@@ -26,11 +26,11 @@ func rejectedLossMetrics() []string {
 	return []string{"records.lost.buffer", "records.lost.expired", "records.lost.client_crash"}
 }
 
-func lossesOf(run *OptionRun) Losses {
+func lostRecordCountsOf(run *VariantRun) LostRecordCounts {
 	if !HasCompleteLossCounts(run) {
-		return Losses{result.Figure(math.NaN()), result.Figure(math.NaN())}
+		return LostRecordCounts{result.Figure(math.NaN()), result.Figure(math.NaN())}
 	}
-	l := Losses{}
+	l := LostRecordCounts{}
 	for _, name := range result.LostRecordMetricNames() {
 		m, found := run.Set.Metric(name)
 		switch {
@@ -46,13 +46,13 @@ func lossesOf(run *OptionRun) Losses {
 
 // usesAcksZero reports whether any producer in the run uses acks=0, and therefore never learns of
 // its losses.
-func usesAcksZero(run *OptionRun) bool {
+func usesAcksZero(run *VariantRun) bool {
 	return slices.ContainsFunc(run.Spec.Producers, func(p scenario.Producer) bool { return p.Config.Acks == scenario.AcksNone })
 }
 
 // HasCompleteLossCounts reports whether the run's result includes all producer losses. The flow and
 // yearly models do not count records lost with acks=0.
-func HasCompleteLossCounts(run *OptionRun) bool {
+func HasCompleteLossCounts(run *VariantRun) bool {
 	return run.Set.Plane == "batch" || !usesAcksZero(run)
 }
 
@@ -68,7 +68,7 @@ func isLossMetric(metric string) bool {
 // do not count all losses (see HasCompleteLossCounts).
 func withNaNForIncompleteLossCounts(c Column) Column {
 	valueOf := c.valueOf
-	c.valueOf = func(run *OptionRun) float64 {
+	c.valueOf = func(run *VariantRun) float64 {
 		if !HasCompleteLossCounts(run) {
 			return math.NaN()
 		}

@@ -10,26 +10,27 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// These factors compare two options by one ranking criterion, such as lost records. If an option's
-// value is more than reportedDrawbackRatio times the other's, the summary reports the drawback. If
-// it is more than decisiveDrawbackRatio times the other's, the drawback also counts against
-// recommending the option, unless an objective already sets a limit for that criterion. Both
-// factors are heuristics: run-to-run noise and a difference of one timeout stay below
+// These ratios decide when one scenario variant is much worse than another on a criterion such as
+// lost records. Above reportedDrawbackRatio, the summary mentions the drawback. Above
+// decisiveDrawbackRatio, the drawback also counts against recommending the variant, unless an
+// objective already limits that criterion.
+//
+// Both ratios are heuristics. Run-to-run noise and a difference of one timeout stay below
 // reportedDrawbackRatio.
 const (
 	reportedDrawbackRatio = 3
 	decisiveDrawbackRatio = 10
 )
 
-// A rankingCriterion is a value by which options are ranked, whether or not an objective refers to it.
-// Lower is better.
+// A rankingCriterion is a quantity, such as lost records, by which scenario variants are ranked.
+// Lower is better. It applies even if no objective refers to the quantity.
 type rankingCriterion struct {
-	phraseFormat            string // has one %s for the value, as in "stalls writes for up to %s"
+	drawbackFormat          string // format string that describes the value, such as "stalls writes for up to %s"
 	unit                    string
-	negligibleValue         float64  // when two options are compared, the better value counts as at least this
-	penaltyWeight           int      // penalty for being decisively worse on this criterion; 0 if it is only reported
-	objectiveMetricPrefixes []string // metric prefixes of the objectives that limit this criterion
-	valueOf                 func(*OptionRun) float64
+	minComparedValue        float64  // floor for the better of two compared values, so that tiny values do not inflate their ratio
+	penaltyWeight           int      // ranking penalty for a variant that is much worse on this criterion; 0 means report only
+	objectiveMetricPrefixes []string // prefixes of the metric names by which an objective can limit this criterion
+	valueOf                 func(*VariantRun) float64
 }
 
 // rankingCriteria returns the criteria by which options are ranked, most important first. Silently
@@ -47,7 +48,7 @@ func rankingCriteria() []rankingCriterion {
 	}
 }
 
-func produceLatencyP99(run *OptionRun) float64 {
+func produceLatencyP99(run *VariantRun) float64 {
 	if run.Set.Years != nil {
 		return nanIfZero(run.Set.Years.Latency.P99)
 	}
@@ -56,8 +57,8 @@ func produceLatencyP99(run *OptionRun) float64 {
 
 // isWorseByFactor reports whether the criterion's value is more than factor times as large in run a as in
 // run b.
-func (c *rankingCriterion) isWorseByFactor(a, b *OptionRun, factor float64) bool {
-	return c.valueOf(a) > factor*max(c.valueOf(b), c.negligibleValue) // the comparison is false if either value is NaN
+func (c *rankingCriterion) isWorseByFactor(a, b *VariantRun, factor float64) bool {
+	return c.valueOf(a) > factor*max(c.valueOf(b), c.minComparedValue) // The comparison is false if either value is NaN.
 }
 
 // hasObjective reports whether the scenario has an objective that limits the criterion.
@@ -78,8 +79,9 @@ func (t *Table) passingRows() (rows []int) {
 }
 
 // chooseRecommendedRow returns the index of the best row that meets all objectives, or nil if no
-// row does. It prefers the row with the lowest penalty for being far worse than another passing
-// row, then the cheapest row, then the first.
+// row does. A row is penalized for each ranking criterion on which it is far worse than another
+// passing row. The row with the lowest penalty wins. Ties go to the cheaper row, and then to the
+// earlier row.
 func (t *Table) chooseRecommendedRow() *int {
 	rows := t.passingRows()
 	if len(rows) == 0 {
@@ -105,9 +107,11 @@ func (t *Table) chooseRecommendedRow() *int {
 	return &best
 }
 
-// describeRecommendation returns a sentence that names the recommended option and its price. It
-// returns "" if no option passes. Except for the yearly model, it also returns "" if the first
-// passing option is the recommended one, because the summary names that option anyway.
+// describeRecommendation returns a sentence that names the recommended scenario variant and its
+// price. It returns "" if no variant meets the objectives.
+//
+// It also returns "" if the recommended variant is the first passing one, which the summary names
+// anyway. This omission does not apply to the yearly model.
 func (t *Table) describeRecommendation() string {
 	if t.RecommendedRowIndex == nil {
 		return ""
@@ -116,7 +120,7 @@ func (t *Table) describeRecommendation() string {
 	if *t.RecommendedRowIndex == *t.FirstPassingRowIndex && run.Set.Years == nil {
 		return ""
 	}
-	sentence := "Recommended: " + t.optionLabel(*t.RecommendedRowIndex) + ". It meets all objectives"
+	sentence := "Recommended: " + t.variantLabel(*t.RecommendedRowIndex) + ". It meets all objectives"
 	if run.MonthlyPriceUSD > 0 {
 		sentence += " and costs about " + formatDollars(run.MonthlyPriceUSD) + " per month"
 	}
@@ -126,36 +130,35 @@ func (t *Table) describeRecommendation() string {
 	return sentence + "."
 }
 
-// longStallSeconds is the shortest write stall that the recommendation always mentions, even if all
-// passing options stall as long. It is the default of delivery.timeout.ms, after which a Java
-// producer expires its records.
+// longStallSeconds is the write stall from which the recommendation always mentions the stall. It
+// is the default of delivery.timeout.ms, after which a Java producer expires its records.
 const longStallSeconds = 120
 
-// describeTradeOffs compares the recommended option with the other passing ones. It explains why an
-// earlier or cheaper option is not recommended, and where the recommended option is far worse than
-// another.
+// describeTradeOffs compares the recommended scenario variant with the other variants that meet the
+// objectives. It explains why an earlier or cheaper variant is not recommended. It also lists the
+// criteria on which the recommended variant is far worse than another.
 func (t *Table) describeTradeOffs() (sentences []string) {
 	if t.RecommendedRowIndex == nil {
 		return nil
 	}
 	chosen, rows := *t.RecommendedRowIndex, t.passingRows()
-	cheapest, _ := t.minMaxRows(rows, func(i int) float64 { return t.Runs[i].MonthlyPriceUSD })
+	cheapest, _ := t.rowsWithMinAndMaxValue(rows, func(i int) float64 { return t.Runs[i].MonthlyPriceUSD })
 	for _, row := range slices.Compact([]int{*t.FirstPassingRowIndex, cheapest}) {
 		if worse := t.describeDrawbacks(row, chosen); len(worse) > 0 {
 			sentences = append(sentences, fmt.Sprintf("The option %s also passes and %s, but it %s.",
-				t.optionLabel(row), t.describeCostDifference(row, chosen), strings.Join(worse, ", and ")))
+				t.variantLabel(row), t.describeCostDifference(row, chosen), strings.Join(worse, ", and ")))
 		}
 	}
-	var best []int // rows already mentioned as the best option for some criterion
+	var best []int // indexes of the rows that a sentence has already named as the better alternative
 	for _, c := range rankingCriteria() {
 		better := slices.DeleteFunc(slices.Clone(rows), func(i int) bool { return !c.isWorseByFactor(&t.Runs[chosen], &t.Runs[i], reportedDrawbackRatio) })
 		if len(better) == 0 {
 			continue
 		}
-		if row, _ := t.minMaxRows(better, func(i int) float64 { return c.valueOf(&t.Runs[i]) }); !slices.Contains(best, row) {
+		if row, _ := t.rowsWithMinAndMaxValue(better, func(i int) float64 { return c.valueOf(&t.Runs[i]) }); !slices.Contains(best, row) {
 			best = append(best, row)
 			sentences = append(sentences, fmt.Sprintf("Compared with %s, which also passes and %s, %s %s.",
-				t.optionLabel(row), t.describeCostDifference(row, chosen), t.optionLabel(chosen), strings.Join(t.describeDrawbacks(chosen, row), ", and ")))
+				t.variantLabel(row), t.describeCostDifference(row, chosen), t.variantLabel(chosen), strings.Join(t.describeDrawbacks(chosen, row), ", and ")))
 		}
 	}
 	return sentences
@@ -173,7 +176,7 @@ func (t *Table) describeDrawbacks(row, other int) (list []string) {
 		if c.unit == "records" {
 			figure, instead = formatApproximate(value)+" records "+t.describeRecordCountPeriod(), formatApproximate(otherValue)
 		}
-		list = append(list, fmt.Sprintf(c.phraseFormat, figure)+" instead of "+instead)
+		list = append(list, fmt.Sprintf(c.drawbackFormat, figure)+" instead of "+instead)
 	}
 	return list
 }

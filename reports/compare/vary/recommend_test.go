@@ -13,7 +13,7 @@ import (
 )
 
 // yearlyRun returns a run of the yearly model with one objective on the given metric.
-func yearlyRun(name, objective string, verdict result.Verdict, price, silent, rejected float64) OptionRun {
+func yearlyRun(name, objective string, verdict result.Verdict, price, silent, rejected float64) VariantRun {
 	run := runWithVerdicts(name, verdict)
 	run.MonthlyPriceUSD, run.Spec.Objectives = price, []scenario.Objective{{Metric: objective}}
 	run.Set.Years = &result.YearlyResult{Span: 1}
@@ -37,7 +37,7 @@ func TestRecommendationWeighsDrawbacksAndObjectives(t *testing.T) {
 			"Compared with rf=3, which also passes and costs $2,000 more per month, rf=2 rejects 130 million records per year instead of 5.5 million.",
 		}},
 	} {
-		table := NewTable([]string{"rf"}, []OptionRun{
+		table := NewTable([]string{"rf"}, []VariantRun{
 			yearlyRun("1", c.objective, result.Fail, 5000, 900, 0),
 			yearlyRun("2", c.objective, result.Pass, 7000, 0, 130e6),
 			yearlyRun("3", c.objective, result.Pass, 9000, 0, 5.5e6),
@@ -66,7 +66,7 @@ func TestSummaryStatesEveryDrawbackOfRecommendation(t *testing.T) {
 	for seed := range uint64(300) {
 		random := rng.New(seed, "vary", "options")
 		figure := func() float64 { return []float64{0, 10, 50, 2000, 1e6}[random.IntN(5)] }
-		runs := []OptionRun{yearlyRun("0", "produce.availability", result.Pass, 1000, figure(), figure())}
+		runs := []VariantRun{yearlyRun("0", "produce.availability", result.Pass, 1000, figure(), figure())}
 		for i := range 1 + random.IntN(5) {
 			verdict := []result.Verdict{result.Pass, result.Pass, result.Fail}[random.IntN(3)]
 			runs = append(runs, yearlyRun(fmt.Sprint(i+1), "produce.availability", verdict, 500*float64(1+random.IntN(4)), figure(), figure()))
@@ -91,7 +91,7 @@ func TestSummaryStatesEveryDrawbackOfRecommendation(t *testing.T) {
 
 func TestWarnsWhenReplicationFactorEqualsMinISR(t *testing.T) {
 	t.Parallel()
-	var runs []OptionRun
+	var runs []VariantRun
 	for _, factor := range []string{"2", "3"} {
 		spec, problems := scenarios.Parse("s.yaml", []byte(`{scenario: s, duration: 1 h, cluster: {brokers: 3},
   topics: [{name: orders, partitions: 3, replication_factor: `+factor+`, config: {min.insync.replicas: 2}}],
@@ -99,7 +99,7 @@ func TestWarnsWhenReplicationFactorEqualsMinISR(t *testing.T) {
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}
-		runs = append(runs, OptionRun{VariedValues: []string{factor}, Spec: spec, Set: new(result.Set)})
+		runs = append(runs, VariantRun{VariedValues: []string{factor}, Spec: spec, Set: new(result.Set)})
 	}
 	if got := NewTable([]string{"rf"}, runs, nil).Warnings; len(got) != 1 || !strings.HasPrefix(got[0], "with 2: the replication factor of orders equals min.insync.replicas") {
 		t.Errorf("warnings: %q", got)
@@ -108,7 +108,7 @@ func TestWarnsWhenReplicationFactorEqualsMinISR(t *testing.T) {
 
 func TestClosestOptionIsNamedIfNonePasses(t *testing.T) {
 	t.Parallel()
-	var runs []OptionRun
+	var runs []VariantRun
 	for i, lag := range []float64{50, 31, 30} {
 		run := runWithVerdicts(fmt.Sprint(i+1), result.Fail)
 		run.Spec.Objectives = []scenario.Objective{{Metric: "lag.time", Value: 10}}

@@ -9,17 +9,18 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// RunNames returns a short display name for each run, given its value for each key. With one key
-// the name is the value; with several it lists each key and value.
-func RunNames(keys []string, values [][]string) []string {
+// VariantNames returns a short display name for each scenario variant, given its value for each
+// varied key. With one key, the name is the value. With several keys, the name lists each key and
+// value.
+func VariantNames(keys []string, values [][]string) []string {
 	names := make([]string, len(values))
 	for k, key := range keys {
 		all := make([]string, len(values))
 		for i := range values {
 			all[i] = values[i][k]
 		}
-		for i, name := range shortNames(all) {
-			label := strings.Replace(shortKeyName(key), "replication_factor", "RF", 1) // abbreviate the key, to leave room for the table's other columns
+		for i, name := range shortValueNames(all) {
+			label := strings.Replace(shortKeyName(key), "replication_factor", "RF", 1) // Abbreviate the key to leave room for the table's other columns.
 			switch {
 			case len(keys) == 1:
 				names[i] = name
@@ -61,7 +62,7 @@ func (t *Table) Legend() []string {
 		for i := range t.Rows {
 			values = append(values, t.Rows[i].VariedValues[k])
 		}
-		for i, name := range shortNames(values) {
+		for i, name := range shortValueNames(values) {
 			if name != values[i] && !slices.Contains(values[:i], values[i]) {
 				out = append(out, name+": "+values[i])
 			}
@@ -73,7 +74,7 @@ func (t *Table) Legend() []string {
 // Summary returns the recommendation and its trade-offs as text. For the yearly model, it also
 // describes the cost of durability.
 func (t *Table) Summary() string {
-	overview, tradeOffs := []string{t.describeDurabilityChoice(), t.describePassingOptions()}, t.describeTradeOffs()
+	overview, tradeOffs := []string{t.describeDurabilityTradeOff(), t.describePassingVariants()}, t.describeTradeOffs()
 	sentences := slices.Concat(overview, tradeOffs)
 	if first := t.describeRecommendation(); first != "" {
 		sentences = slices.Concat([]string{first}, tradeOffs, overview)
@@ -81,9 +82,9 @@ func (t *Table) Summary() string {
 	return strings.Join(slices.DeleteFunc(sentences, func(s string) bool { return s == "" }), " ")
 }
 
-// describePassingOptions describes which options meet all objectives, and which options have an
+// describePassingVariants describes which scenario variants meet all objectives, and which have an
 // inconclusive verdict.
-func (t *Table) describePassingOptions() string {
+func (t *Table) describePassingVariants() string {
 	subject := fmt.Sprintf("the %d values of %s", len(t.Rows), t.VariedKeys[0])
 	if len(t.VariedKeys) > 1 {
 		subject = fmt.Sprintf("the %d combinations of %s", len(t.Rows), strings.Join(t.VariedKeys, " and "))
@@ -91,7 +92,7 @@ func (t *Table) describePassingOptions() string {
 	if t.Rows[0].Verdict == "" {
 		return "These are " + subject + ". The scenario has no objectives, so that none of them can be said to be enough."
 	}
-	text, until := "None of "+subject+" surely meets all objectives"+t.describeAlwaysFailingObjectives()+"."+t.describeClosestOption(), len(t.Rows)
+	text, until := "None of "+subject+" surely meets all objectives"+t.describeAlwaysFailingObjectives()+"."+t.describeClosestFailingVariant(), len(t.Rows)
 	if t.FirstPassingRowIndex != nil {
 		until = *t.FirstPassingRowIndex
 		text = "Of " + subject + ", " + t.RowName(until) + " is the first that meets all objectives." + t.describeFewestConsumerHours()
@@ -138,10 +139,10 @@ func (t *Table) describeAlwaysFailingObjectives() string {
 	return ": each fails " + strings.Join(all, " and ")
 }
 
-// describeClosestOption finds the first objective that every option fails, and names the option
-// that comes closest to meeting it. If several options are about equally close, it names the first.
-// It returns "" if all options miss the objective by about the same amount.
-func (t *Table) describeClosestOption() string {
+// describeClosestFailingVariant finds the first objective that every scenario variant fails, and
+// names the variant that comes closest to meeting it. If several variants are about equally close,
+// it names the first. It returns "" if all variants miss the objective by about the same amount.
+func (t *Table) describeClosestFailingVariant() string {
 	for k := range t.Runs[0].Spec.Objectives {
 		if !t.isObjectiveFailedByAllRows(k) {
 			continue
@@ -151,25 +152,26 @@ func (t *Table) describeClosestOption() string {
 			gaps[i] = math.Abs(float64(t.Rows[i].Objectives[k].Observed) - t.Runs[i].Spec.Objectives[k].Value)
 		}
 		threshold := slices.Min(gaps) * (1 + notableRelativeDifference)
-		if !(slices.Max(gaps) > threshold) { // the negated comparison also catches NaN
+		if !(slices.Max(gaps) > threshold) { // Name no variant if all miss the objective by a similar amount, or if a value is NaN.
 			return ""
 		}
 		row := slices.IndexFunc(gaps, func(gap float64) bool { return gap <= threshold })
 		o := t.Rows[row].Objectives[k]
-		return fmt.Sprintf(" The closest is %s, with %s.", t.optionLabel(row), result.FormatQuantity(float64(o.Observed), o.Unit))
+		return fmt.Sprintf(" The closest is %s, with %s.", t.variantLabel(row), result.FormatQuantity(float64(o.Observed), o.Unit))
 	}
 	return ""
 }
 
-// describeFewestConsumerHours names the passing option that needs the fewest consumer hours. It
-// returns "" if that option saves hardly any hours over the recommended option.
+// describeFewestConsumerHours names the scenario variant that meets the objectives with the fewest
+// consumer hours. It returns "" if that variant saves hardly any hours over the recommended
+// variant.
 func (t *Table) describeFewestConsumerHours() string {
 	k := slices.IndexFunc(t.Columns, func(c Column) bool { return c.Unit == "member-seconds" })
 	if k < 0 {
 		return ""
 	}
 	hours := func(i int) float64 { return float64(t.Rows[i].ColumnValues[k]) }
-	best, _ := t.minMaxRows(t.passingRows(), hours)
+	best, _ := t.rowsWithMinAndMaxValue(t.passingRows(), hours)
 	if !(hours(best) < hours(*t.RecommendedRowIndex)*(1-minReportedRelativeDifference)) {
 		return ""
 	}
@@ -181,7 +183,7 @@ func (t *Table) describeFewestConsumerHours() string {
 func (t *Table) DescribeConstantColumns() []string {
 	var out []string
 	for k := range t.Columns {
-		if c := &t.Columns[k]; c.IsSameInAllRuns && c.Name != totalLostColumnName {
+		if c := &t.Columns[k]; c.IsSameInAllVariants && c.Name != totalLostColumnName {
 			out = append(out, c.Title+" "+t.FormatCell(0, k))
 		}
 	}
@@ -194,11 +196,11 @@ func (t *Table) DescribeConstantColumns() []string {
 func (t *Table) IsColumnShown(column int) bool {
 	c := &t.Columns[column]
 	repeats := c.Name == "records.lost.acked" &&
-		slices.ContainsFunc(t.Columns, func(c Column) bool { return c.Name == silentlyLostColumn().Name && !c.IsSameInAllRuns }) &&
+		slices.ContainsFunc(t.Columns, func(c Column) bool { return c.Name == silentlyLostColumn().Name && !c.IsSameInAllVariants }) &&
 		!slices.ContainsFunc(t.Rows, func(r Row) bool {
 			return r.ColumnValues[column] != r.Losses.SilentlyLostRecords && !math.IsNaN(float64(r.Losses.SilentlyLostRecords))
 		})
-	return !c.IsSameInAllRuns && !repeats && c.Name != totalLostColumnName
+	return !c.IsSameInAllVariants && !repeats && c.Name != totalLostColumnName
 }
 
 // FormatCell formats the value in a row and column. A value that is only a lower bound, such as the
@@ -206,7 +208,7 @@ func (t *Table) IsColumnShown(column int) bool {
 func (t *Table) FormatCell(row, column int) string {
 	c, value := &t.Columns[column], float64(t.Rows[row].ColumnValues[column])
 	text := c.FormatValue(value)
-	if m, found := t.Runs[row].Set.Metric(c.Metric); found && m.Bound && !math.IsNaN(value) { // the value is NaN if the objective was proved from the configuration instead of measured
+	if m, found := t.Runs[row].Set.Metric(c.Metric); found && m.Bound && !math.IsNaN(value) { // Do not prefix NaN, which is the value of an objective that was proved from the configuration.
 		return "≥ " + text
 	}
 	return text
@@ -214,7 +216,7 @@ func (t *Table) FormatCell(row, column int) string {
 
 // FormatValue formats a value in the column's unit.
 func (c *Column) FormatValue(value float64) string {
-	if c.Unit == "member-seconds" || c.Unit == "node-seconds" { // shown in hours, as the column heading states
+	if c.Unit == "member-seconds" || c.Unit == "node-seconds" { // Convert seconds to hours, the unit in the column heading.
 		return result.FormatNumber(value / 3600)
 	}
 	return result.FormatQuantity(value, c.Unit)

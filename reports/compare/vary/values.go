@@ -15,7 +15,7 @@ func SplitValues(text string) ([]string, error) {
 	from := 0
 	for i, c := range text {
 		quoted := len(closers) > 0 && (closers[len(closers)-1] == '"' || closers[len(closers)-1] == '\'')
-		canOpenQuote := strings.TrimSpace(text[from:i]) == "" || len(closers) > 0 // an apostrophe within a word does not start a quote
+		canOpenQuote := strings.TrimSpace(text[from:i]) == "" || len(closers) > 0 // A quote can open only at the start of a value or inside brackets, so "day's" opens none.
 		switch {
 		case len(closers) > 0 && c == closers[len(closers)-1]:
 			closers = closers[:len(closers)-1]
@@ -41,13 +41,16 @@ func SplitValues(text string) ([]string, error) {
 	return values, nil
 }
 
-// maxNameLength is the length, in characters, of the longest value that a table shows verbatim.
-const maxNameLength = 26
+// maxValueNameLength is the length, in characters, of the longest value that a table shows verbatim.
+const maxValueNameLength = 26
 
-// shortNames returns a short display name for each value of a varied key. Equal values get the same
-// name. In order of preference, the name is the value itself, the YAML map entries in which the
-// values differ, the map's "kind" entry, or "value N".
-func shortNames(all []string) []string {
+// shortValueNames returns a short display name for each value of a varied scenario key. Equal
+// values get the same name. It uses the first of these forms that is short and unique:
+//   - the value itself;
+//   - the YAML map entries in which the values differ;
+//   - the "kind" entry of the YAML map;
+//   - "value N".
+func shortValueNames(all []string) []string {
 	values := slices.Clone(all)
 	for i := len(values) - 1; i > 0; i-- {
 		if slices.Contains(values[:i], values[i]) {
@@ -59,7 +62,7 @@ func shortNames(all []string) []string {
 		names[i] = fmt.Sprintf("value %d", i+1)
 	}
 	for _, candidates := range [][]string{kindEntriesOfMaps(values), distinguishingEntries(values), values} {
-		if areDistinct(candidates) && !slices.ContainsFunc(candidates, func(name string) bool { return name == "" || len([]rune(name)) > maxNameLength }) {
+		if areDistinct(candidates) && !slices.ContainsFunc(candidates, func(name string) bool { return name == "" || len([]rune(name)) > maxValueNameLength }) {
 			names = candidates
 		}
 	}

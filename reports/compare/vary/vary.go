@@ -1,6 +1,6 @@
-// Package vary compares runs of one scenario with different values for one or more scenario keys,
-// such as the number of brokers. It recommends the best of the options that meet the scenario's
-// objectives.
+// Package vary compares variants of one scenario. Each variant, or option, has different values for
+// one or more scenario keys, such as the number of brokers. The package recommends the best of the
+// variants that meet the scenario's objectives.
 package vary
 
 import (
@@ -14,17 +14,17 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// An OptionRun is one option under comparison: the scenario with one value for each varied key, and
-// its evaluated result.
-type OptionRun struct {
+// A VariantRun holds one variant of a scenario and its simulation result. A variant sets one value
+// for each scenario key given to --vary.
+type VariantRun struct {
 	VariedValues    []string // the value of each varied scenario key, as the user wrote it
 	Spec            *scenario.Spec
 	Set             *result.Set
-	MonthlyPriceUSD float64 // cluster cost in USD; 0 if unknown
+	MonthlyPriceUSD float64 // monthly price of the cluster; 0 if unknown
 }
 
-// A Table compares the runs of all options, one per row. `kafkasim compare --vary --json` writes it
-// as JSON.
+// A Table compares the results of several variants of a scenario, one per row. `kafkasim compare
+// --vary --json` writes it as JSON.
 type Table struct {
 	Version              string   `json:"version"` // kafkasim version that produced the table
 	Scenario             string   `json:"scenario"`
@@ -35,35 +35,35 @@ type Table struct {
 	Columns              []Column `json:"columns"`
 	Rows                 []Row    `json:"rows"`
 	FirstPassingRowIndex *int     `json:"first"`       // index of the first row that meets all objectives; nil if none
-	RecommendedRowIndex  *int     `json:"recommended"` // index of the best row that meets all objectives; nil if none
-	Notes                []string `json:"notes"`       // remarks, such as settings derived from a varied value
+	RecommendedRowIndex  *int     `json:"recommended"` // index of the best row that meets all objectives; nil if no row does
+	Notes                []string `json:"notes"`       // remarks for the user, such as which settings were derived from a varied value
 	Warnings             []string `json:"warnings"`
 	ScenarioWarnings     []string `json:"doubts,omitempty"` // warnings about the scenario itself, which are shown before the results
 
-	Runs     []OptionRun `json:"-"`
+	Runs     []VariantRun `json:"-"`
 	rowNames []string
 }
 
-// A Column is one statistic that the table shows for every run.
+// A Column is one statistic that the comparison table shows for every scenario variant.
 type Column struct {
-	Name              string `json:"name"`   // in objective syntax, such as max(lag.time)
-	Title             string `json:"title"`  // human-readable heading
-	Metric            string `json:"metric"` // metric name, including labels
-	Unit              string `json:"unit"`
-	IsUsedByObjective bool   `json:"objective"` // an objective refers to this statistic
-	IsSameInAllRuns   bool   `json:"same"`      // equal in all runs, and not used by an objective
+	Name                string `json:"name"`   // name of the statistic in objective syntax, such as max(lag.time)
+	Title               string `json:"title"`  // column heading shown to the user
+	Metric              string `json:"metric"` // metric name, including labels
+	Unit                string `json:"unit"`
+	IsUsedByObjective   bool   `json:"objective"` // whether an objective refers to this statistic
+	IsSameInAllVariants bool   `json:"same"`      // whether all rows have the same value; always false for a column that an objective uses
 
-	valueOf        func(*OptionRun) float64
-	minValueToShow float64 // the column is included only if some run reaches this value
+	valueOf        func(*VariantRun) float64
+	minValueToShow float64 // threshold that at least one row's value must reach for the column to be included
 }
 
-// A Row holds the results of one run.
+// A Row holds the results of one scenario variant.
 type Row struct {
 	VariedValues []string           `json:"values"` // the value of each varied scenario key
 	Verdict      string             `json:"verdict,omitempty"`
 	Objectives   []ObjectiveOutcome `json:"objectives"`
-	ColumnValues []result.Figure    `json:"figures"` // one per column, in base units
-	Losses       Losses             `json:"lost"`
+	ColumnValues []result.Figure    `json:"figures"` // the row's value for each of Table.Columns, in base units
+	Losses       LostRecordCounts   `json:"lost"`
 }
 
 // An ObjectiveOutcome is the verdict and observed value of one objective in one run.
@@ -76,7 +76,7 @@ type ObjectiveOutcome struct {
 
 // NewTable builds the comparison table from runs. There must be at least one run, and all runs must
 // have the same objectives.
-func NewTable(keys []string, runs []OptionRun, notes []string) *Table {
+func NewTable(keys []string, runs []VariantRun, notes []string) *Table {
 	first := runs[0].Set
 	t := &Table{
 		Version: first.Version, Scenario: first.Scenario, Model: first.Plane, Replications: first.Replications, Seed: first.Seed,
@@ -87,10 +87,10 @@ func NewTable(keys []string, runs []OptionRun, notes []string) *Table {
 	for i := range runs {
 		values[i] = runs[i].VariedValues
 	}
-	t.rowNames = RunNames(keys, values)
+	t.rowNames = VariantNames(keys, values)
 	for i := range runs {
 		run := &runs[i]
-		row := Row{VariedValues: run.VariedValues, Objectives: []ObjectiveOutcome{}, Losses: lossesOf(run)}
+		row := Row{VariedValues: run.VariedValues, Objectives: []ObjectiveOutcome{}, Losses: lostRecordCountsOf(run)}
 		for k := range t.Columns {
 			row.ColumnValues = append(row.ColumnValues, result.Figure(t.Columns[k].valueOf(run)))
 		}
@@ -99,7 +99,7 @@ func NewTable(keys []string, runs []OptionRun, notes []string) *Table {
 			row.Objectives = append(row.Objectives, ObjectiveOutcome{o.Expression, o.Verdict.String(), result.Figure(o.Observed), o.Unit})
 		}
 		if len(row.Objectives) > 0 {
-			verdict := verdictOf(run)
+			verdict := combinedObjectiveVerdict(run)
 			row.Verdict = verdict.String()
 			if verdict == result.Pass && t.FirstPassingRowIndex == nil {
 				first := i
@@ -109,7 +109,7 @@ func NewTable(keys []string, runs []OptionRun, notes []string) *Table {
 		t.Rows = append(t.Rows, row)
 	}
 	t.RecommendedRowIndex = t.chooseRecommendedRow()
-	if strings.Contains(t.Summary(), "$") || slices.ContainsFunc(t.Columns, func(c Column) bool { return c.Name == PriceColumn }) {
+	if strings.Contains(t.Summary(), "$") || slices.ContainsFunc(t.Columns, func(c Column) bool { return c.Name == PriceColumnName }) {
 		t.Notes = append(t.Notes, priceNote)
 	}
 	t.collectWarnings()
@@ -119,9 +119,9 @@ func NewTable(keys []string, runs []OptionRun, notes []string) *Table {
 const priceNote = "Prices are AWS list prices for the scenario's brokers, their volumes, controllers and cross-zone traffic. " +
 	"Hardware that is not an AWS instance type is priced as the cheapest type that carries the load."
 
-// verdictOf returns the combined verdict of a run's objectives. An objective on losses cannot pass
-// if the run's model does not count all losses.
-func verdictOf(run *OptionRun) result.Verdict {
+// combinedObjectiveVerdict returns the worst verdict of a run's objectives. If the run has an
+// objective on lost records but its model does not count all losses, a pass becomes NoData.
+func combinedObjectiveVerdict(run *VariantRun) result.Verdict {
 	verdict := worstVerdict(run.Set.Objectives)
 	if verdict == result.Pass && !HasCompleteLossCounts(run) && slices.ContainsFunc(run.Spec.Objectives, func(o scenario.Objective) bool { return isLossMetric(o.Metric) }) {
 		return result.NoData

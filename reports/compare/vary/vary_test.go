@@ -46,7 +46,7 @@ func TestLongValuesGetShortNames(t *testing.T) {
 		},
 		{[]string{strings.Repeat("a", 30), strings.Repeat("b", 30)}, []string{"value 1", "value 2"}},
 	} {
-		if got := shortNames(c.values); !slices.Equal(got, c.want) {
+		if got := shortValueNames(c.values); !slices.Equal(got, c.want) {
 			t.Errorf("%q are called %q, want %q", c.values, got, c.want)
 		}
 	}
@@ -110,20 +110,20 @@ func TestSwitchingAutoscalerKindKeepsSharedSettings(t *testing.T) {
 }
 
 // runWithVerdicts returns a run whose objectives have the given verdicts.
-func runWithVerdicts(value string, verdicts ...result.Verdict) OptionRun {
+func runWithVerdicts(value string, verdicts ...result.Verdict) VariantRun {
 	set := &result.Set{Replications: 1}
 	for _, v := range verdicts {
 		set.Objectives = append(set.Objectives, result.ObjectiveResult{Expression: "x < 1", Verdict: v})
 	}
-	return OptionRun{VariedValues: []string{value}, Spec: &scenario.Spec{}, Set: set}
+	return VariantRun{VariedValues: []string{value}, Spec: &scenario.Spec{}, Set: set}
 }
 
 // The summary must name the passing option with the fewest consumer hours if it is not the first
 // passing option.
 func TestSummaryNamesOptionWithFewestConsumerHours(t *testing.T) {
 	t.Parallel()
-	var runs []OptionRun
-	for i, hours := range []float64{1, 9, 5, 7} { // the option with the fewest hours fails its objective
+	var runs []VariantRun
+	for i, hours := range []float64{1, 9, 5, 7} { // The first variant needs the fewest consumer hours, but fails its objective.
 		run := runWithVerdicts(string(rune('a'+i)), result.Pass)
 		if i == 0 {
 			run = runWithVerdicts("a", result.Fail)
@@ -140,27 +140,27 @@ func TestSummaryNamesOptionWithFewestConsumerHours(t *testing.T) {
 func TestSummaryNamesFirstPassingOption(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		runs        []OptionRun
+		runs        []VariantRun
 		first       int
 		wantSummary string
 	}{
 		{
-			[]OptionRun{runWithVerdicts("1", result.Pass, result.Fail), runWithVerdicts("2", result.Pass, result.Pass), runWithVerdicts("3", result.Pass)},
+			[]VariantRun{runWithVerdicts("1", result.Pass, result.Fail), runWithVerdicts("2", result.Pass, result.Pass), runWithVerdicts("3", result.Pass)},
 			1,
 			"Of the 3 values of k, 2 is the first that meets all objectives.",
 		},
 		{
-			[]OptionRun{runWithVerdicts("1", result.Inconclusive), runWithVerdicts("2", result.Pass)},
+			[]VariantRun{runWithVerdicts("1", result.Inconclusive), runWithVerdicts("2", result.Pass)},
 			1,
 			"Of the 2 values of k, 2 is the first that meets all objectives. Whether 1 does cannot be said yet: more runs may tell.",
 		},
-		{[]OptionRun{runWithVerdicts("1", result.Fail), runWithVerdicts("2", result.Fail)}, -1, "None of the 2 values of k meets all objectives: each fails x < 1."},
+		{[]VariantRun{runWithVerdicts("1", result.Fail), runWithVerdicts("2", result.Fail)}, -1, "None of the 2 values of k meets all objectives: each fails x < 1."},
 		{
-			[]OptionRun{runWithVerdicts("1", result.NoData), runWithVerdicts("2", result.Fail)},
+			[]VariantRun{runWithVerdicts("1", result.NoData), runWithVerdicts("2", result.Fail)},
 			-1,
 			"None of the 2 values of k surely meets all objectives. Whether 1 does cannot be said yet: more runs may tell.",
 		},
-		{[]OptionRun{runWithVerdicts("1"), runWithVerdicts("2")}, -1, "These are the 2 values of k. The scenario has no objectives, so that none of them can be said to be enough."},
+		{[]VariantRun{runWithVerdicts("1"), runWithVerdicts("2")}, -1, "These are the 2 values of k. The scenario has no objectives, so that none of them can be said to be enough."},
 	} {
 		table := NewTable([]string{"k"}, c.runs, nil)
 		first := -1
@@ -175,13 +175,13 @@ func TestSummaryNamesFirstPassingOption(t *testing.T) {
 
 func TestDurabilityOfLosslessRunIsShownAsLowerBound(t *testing.T) {
 	t.Parallel()
-	run := func(bound bool) OptionRun {
-		return OptionRun{Set: &result.Set{Metrics: []result.Metric{{Name: "durability.acked.nines", Unit: "nines", Mean: 8, Bound: bound}}}}
+	run := func(bound bool) VariantRun {
+		return VariantRun{Set: &result.Set{Metrics: []result.Metric{{Name: "durability.acked.nines", Unit: "nines", Mean: 8, Bound: bound}}}}
 	}
 	table := Table{
 		Columns: []Column{{Metric: "durability.acked.nines", Unit: "nines"}},
 		Rows:    []Row{{ColumnValues: []result.Figure{8}}, {ColumnValues: []result.Figure{8}}, {ColumnValues: []result.Figure{result.Figure(math.NaN())}}},
-		Runs:    []OptionRun{run(true), run(false), run(true)},
+		Runs:    []VariantRun{run(true), run(false), run(true)},
 	}
 	if lossless, others := table.FormatCell(0, 0), table.FormatCell(1, 0); lossless != "≥ 8" || others != "8" {
 		t.Errorf("%q without a loss, %q with one", lossless, others)
@@ -196,25 +196,25 @@ func TestDurabilityOfLosslessRunIsShownAsLowerBound(t *testing.T) {
 // must neither be rated best nor meet an objective on losses.
 func TestYearlySummaryDescribesDurabilityTradeOff(t *testing.T) {
 	t.Parallel()
-	run := func(value string, acks scenario.Acks, acked, buffer, latency float64) OptionRun {
+	run := func(value string, acks scenario.Acks, acked, buffer, latency float64) VariantRun {
 		spec := &scenario.Spec{Producers: []scenario.Producer{{Config: scenario.ProducerConfig{Acks: acks}}}, Objectives: []scenario.Objective{{Metric: "durability.end_to_end", Expression: "x > 1"}}}
 		set := &result.Set{Years: &result.YearlyResult{Span: 1, Latency: result.BaselineLatency{P99: latency}}, Metrics: []result.Metric{
 			{Name: "records.acked", Mean: 3.2e10}, {Name: "records.lost.acked", Mean: acked}, {Name: "records.lost.buffer", Mean: buffer},
 		}, Objectives: []result.ObjectiveResult{{Expression: "x > 1", Verdict: result.Pass}}}
 		set.Plane = "years"
 		set.Years.Parts = []result.LossByCause{{Cause: "the power", Lost: "lost.buffer", Records: 2e6}, {Cause: "a roll-out", Lost: "lost.buffer", Records: buffer - 2e6}}
-		return OptionRun{VariedValues: []string{value}, Spec: spec, Set: set}
+		return VariantRun{VariedValues: []string{value}, Spec: spec, Set: set}
 	}
 	none, one, all := run("0", scenario.AcksNone, 0, 10, 0.001), run("1", scenario.AcksLeader, 1313, 2e6, 0.005), run("all", scenario.AcksAll, 0, 2.05e6, 0.009)
 	for _, c := range []struct {
-		runs  []OptionRun
+		runs  []VariantRun
 		first int
 		want  string
 	}{
-		{[]OptionRun{one, all}, 0, "With acks=1, 1,300 of 32 billion acknowledged records are silently lost per year; with acks=all, none in any failure that was simulated. " +
+		{[]VariantRun{one, all}, 0, "With acks=1, 1,300 of 32 billion acknowledged records are silently lost per year; with acks=all, none in any failure that was simulated. " +
 			"In exchange, a write takes 9 ms instead of 5 ms (p99), and 50,000 more records are rejected per year (mostly: a roll-out). " +
 			"With every option, at least 2 million records are rejected per year (mostly: the power)."},
-		{[]OptionRun{none, all, one}, 1, "Losses with acks=0 are not counted here"},
+		{[]VariantRun{none, all, one}, 1, "Losses with acks=0 are not counted here"},
 	} {
 		table := NewTable([]string{"producers.p.config.acks"}, c.runs, nil)
 		if got := table.Summary(); !strings.Contains(got, c.want) || *table.FirstPassingRowIndex != c.first {
