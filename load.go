@@ -27,7 +27,7 @@ func Load(name string, assignments ...string) (*scenario.Spec, error) {
 	overrides := make([]scenario.Override, len(assignments))
 	for i, assignment := range assignments {
 		var err error
-		if overrides[i], err = parse.ParseOverride(assignment); err != nil {
+		if overrides[i], err = parse.OverrideFlag(assignment); err != nil {
 			return nil, fmt.Errorf("override %s: %w", assignment, err)
 		}
 	}

@@ -35,7 +35,7 @@ func parseOverrides(t *testing.T, setArgs []string) []scenario.Override {
 	t.Helper()
 	overrides := make([]scenario.Override, 0, len(setArgs))
 	for _, text := range setArgs {
-		o, err := parse.ParseOverride(text)
+		o, err := parse.OverrideFlag(text)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -83,7 +83,7 @@ func TestOverridesSuggestedInCommentsAreValid(t *testing.T) {
 				if !strings.HasPrefix(line, "#") {
 					continue
 				}
-				o, err := parse.ParseOverride(strings.ReplaceAll(match[1], `"`, ""))
+				o, err := parse.OverrideFlag(strings.ReplaceAll(match[1], `"`, ""))
 				if err != nil {
 					t.Errorf("%s suggests %s: %v", e.Name, match[1], err)
 					continue
@@ -169,7 +169,7 @@ func mustParseOverrides(t *testing.T, overrides ...string) []Override {
 	t.Helper()
 	var all []Override
 	for _, text := range overrides {
-		o, err := parse.ParseOverride(text)
+		o, err := parse.OverrideFlag(text)
 		if err != nil {
 			t.Fatalf("ParseOverride(%q): %v", text, err)
 		}

@@ -39,7 +39,7 @@ func maskSecrets(arg string) string {
 		address.User = nil
 		return address.String()
 	}
-	if override, err := parse.ParseOverride(arg); err == nil && override.ContainsSecret() {
+	if override, err := parse.OverrideFlag(arg); err == nil && override.ContainsSecret() {
 		return override.Path + "=********"
 	}
 	return arg

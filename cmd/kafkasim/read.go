@@ -126,7 +126,7 @@ func (s *session) readInput(name string, maxBytes int64) ([]byte, error) {
 func parseOverrides(setFlagValues []string) ([]scenario.Override, error) {
 	all := make([]scenario.Override, 0, len(setFlagValues))
 	for _, assignment := range setFlagValues {
-		override, err := parse.ParseOverride(assignment)
+		override, err := parse.OverrideFlag(assignment)
 		if err != nil {
 			return nil, usageError(fmt.Errorf("--set %s: %w", assignment, err))
 		}

@@ -46,7 +46,7 @@ func measureHealthy(ctx context.Context, spec *scenario.Spec, o realKafkaOptions
 		options.JavaCalibrationSpec = calibrate.HealthyJavaScenario()
 	}
 	busy := calibrate.AwaitIdle(ctx, idleWaitTimeout)
-	set, readings, err := measure.MeasureHealthy(ctx, spec, options)
+	set, readings, err := measure.RunHealthyCluster(ctx, spec, options)
 	direct := calibrate.HardwareReadings{BrokerStartToFirstFetchTimes: readings.BrokerStartTimes, ClientCPUPerRequest: readings.ClientCPUPerRequest, JavaClientCPUPerRequest: readings.JavaClientCPUPerRequest, IdleBrokerCoresUsed: readings.IdleBrokerCoresUsed, BackgroundCoresUsed: readings.OverheadCoresUsed, GCIntervals: readings.GCIntervals, GCPauses: readings.GCPauses}
 	return calibrate.Measurement{Spec: spec, Results: set, HardwareReadings: direct, BackgroundCPUUtilization: busy}, err
 }

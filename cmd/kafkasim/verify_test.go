@@ -97,7 +97,7 @@ func fakeKafkaMeasurement(_ context.Context, spec *scenario.Spec, o realKafkaOpt
 // fakeCalibration returns the built-in "container" profile as the local machine's hardware.
 func fakeCalibration(_ context.Context, o verifyCalibrationOptions) (*calibratedHardware, error) {
 	source, found := scenario.HardwareSource("container")
-	machine, _, problems := parse.ParseHardware("container", source)
+	machine, _, problems := parse.HardwareProfile("container", source)
 	if !found || len(problems) > 0 {
 		return nil, errors.New("no profile")
 	}

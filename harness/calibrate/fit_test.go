@@ -24,7 +24,7 @@ import (
 func containerHardware(t *testing.T) scenario.Hardware {
 	t.Helper()
 	source, found := scenario.HardwareSource("container")
-	h, _, problems := parse.ParseHardware("container.yaml", source)
+	h, _, problems := parse.HardwareProfile("container.yaml", source)
 	if !found || len(problems) > 0 {
 		t.Fatal(problems)
 	}

@@ -25,7 +25,7 @@ type calibrationData struct {
 	Warnings          []string             `json:"warnings"`
 }
 
-// Write writes the profile in the format that parse.ParseHardware and Read accept. The hardware
+// Write writes the profile in the format that parse.HardwareProfile and Read accept. The hardware
 // parameters come first, with the uncertainty of each estimated one, followed by the calibration
 // data.
 func (p *Profile) Write(w io.Writer) error {
@@ -132,7 +132,7 @@ func hardwareKeysOf(parameter string) []string {
 // treated as having no uncertainty. The error describes the first problem and the number of further
 // problems.
 func Read(name string, source []byte) (*Profile, error) {
-	h, text, problems := parse.ParseHardware(name, source)
+	h, text, problems := parse.HardwareProfile(name, source)
 	if len(problems) > 0 {
 		return nil, fmt.Errorf("%w%s", problems[0], andMoreSuffix(len(problems)-1))
 	}

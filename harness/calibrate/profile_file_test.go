@@ -29,7 +29,7 @@ func TestProfileFileRoundTrip(t *testing.T) {
 	if !slices.Equal(p.SampleHardware(5, 1), got.SampleHardware(5, 1)) {
 		t.Error("its draws are others")
 	}
-	h, _, problems := parse.ParseHardware("mine.yaml", []byte(text))
+	h, _, problems := parse.HardwareProfile("mine.yaml", []byte(text))
 	if len(problems) > 0 || *h != p.Hardware {
 		t.Errorf("the language reads it as %+v, %v", h, problems)
 	}

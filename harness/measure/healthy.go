@@ -38,10 +38,10 @@ func (m *HostMeasurements) add(o *HostMeasurements) {
 	m.GCPauses = append(m.GCPauses, o.GCPauses...)
 }
 
-// MeasureHealthy measures a scenario without faults, like Measure, and then measures broker startup
+// RunHealthyCluster measures a scenario without faults, like Measure, and then measures broker startup
 // time by gracefully restarting each broker of the idle cluster in turn. The generic warm-up is
 // skipped, so the scenario's own warm-up must include the full load.
-func MeasureHealthy(ctx context.Context, spec *scenario.Spec, o Options) (set *result.Set, measured HostMeasurements, err error) {
+func RunHealthyCluster(ctx context.Context, spec *scenario.Spec, o Options) (set *result.Set, measured HostMeasurements, err error) {
 	o.specIncludesWarmup = true
 	set, err = measureWithFinalStep(ctx, spec, o, func(ctx context.Context, l *liveCluster) (err error) {
 		measured = l.hostMeasurements

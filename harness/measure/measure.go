@@ -33,7 +33,7 @@ type Options struct {
 	// it. If Cluster is nil, a new cluster is started.
 	Cluster *cluster.Cluster
 
-	// JavaCalibrationSpec, if not nil, is a second scenario that MeasureHealthy runs on the same
+	// JavaCalibrationSpec, if not nil, is a second scenario that RunHealthyCluster runs on the same
 	// cluster to measure the CPU time per request of Java clients.
 	JavaCalibrationSpec *scenario.Spec
 

@@ -25,9 +25,10 @@ func recordsLostPerFault(s *testRunner, p, id int) []float64 {
 }
 
 // TestFlushMessagesLimitsMachineLoss checks that a log is flushed after flush.messages records,
-// regardless of older dirty pages in other logs (UnifiedLog.append, flush). A machine loss takes
-// fewer than that many records, also from a follower and from __consumer_offsets. A topic without
-// flushing loses all 15 s, since nothing has been written back yet.
+// regardless of older dirty pages in other logs (UnifiedLog.append, flush). When a machine is
+// lost, such a log loses fewer than flush.messages records. This also holds for a follower and for
+// __consumer_offsets. A topic without flushing loses everything written in the 15 s before the
+// fault, because the kernel has not yet written any of it to disk.
 func TestFlushMessagesLimitsMachineLoss(t *testing.T) {
 	s := testScenario{
 		clusterYAML: defaultCluster + ", config: {log.flush.interval.messages: 10}",

@@ -201,8 +201,8 @@ func (c *setupComparison) compareGroupGuarantees() {
 			return "group " + withFormerName(was.items[p.OldIndex].name, is.items[p.NewIndex].name) + " on " + c.after.TopicName(is.topicIndexByItem[p.NewIndex])
 		})
 	}
-	// Consumer groups read independently of each other. A newly added group therefore counts as
-	// weaker only if it may skip records while all old groups had at-least-once delivery.
+	// Consumer groups read independently of each other. Adding a group weakens the topic's
+	// guarantees in only one case: the new group may skip records, and none of the old groups could.
 	c.compareAddedClients(was, is, paired, func(old, added int, _ Pair) []guaranteeDelta {
 		return slices.DeleteFunc(between(old, added), func(d guaranteeDelta) bool {
 			return d.Kind != NoSkippedRecords || commitGuarantee(&c.after.groups[is.clientIndexByItem[added]]).Level > 0

@@ -23,7 +23,7 @@ func mustParse(tb testing.TB, source string, set ...string) *scenario.Spec {
 	tb.Helper()
 	var overrides []scenario.Override
 	for _, text := range set {
-		o, err := parse.ParseOverride(text)
+		o, err := parse.OverrideFlag(text)
 		if err != nil {
 			tb.Fatal(err)
 		}

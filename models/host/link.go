@@ -30,10 +30,10 @@ type Link struct {
 	busyTime                time.Duration
 }
 
-// NewLink returns an idle link with full credit. It sustains the base rate, and a full bucket
-// allows the burst rate for the duration credit.
-func NewLink(base, burst unit.ByteRate, credit time.Duration) Link {
-	return Link{bandwidthBucket: NewTokenBucket(float64(base), float64(burst), float64(burst-base)*credit.Seconds())}
+// NewLink returns an idle network link. It sustains the base rate indefinitely, and can send at the
+// burst rate for burstDuration before its token bucket is empty.
+func NewLink(base, burst unit.ByteRate, burstDuration time.Duration) Link {
+	return Link{bandwidthBucket: NewTokenBucket(float64(base), float64(burst), float64(burst-base)*burstDuration.Seconds())}
 }
 
 // Send queues a message of b bytes at now and returns when its last byte has left. The caller adds

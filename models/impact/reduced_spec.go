@@ -41,8 +41,8 @@ const (
 	// duration of the full scenario. The run ends earlier once the cluster has recovered as far as
 	// it can.
 	maxRecoveryTime = 5 * time.Minute
-	// unreachableSessionTimeout is a consumer session timeout that no incident reaches, because the
-	// flow model simulates rebalances itself.
+	// unreachableSessionTimeout is a consumer session timeout that is longer than any sampled
+	// incident. Sessions must not expire there, because the flow model simulates rebalances itself.
 	unreachableSessionTimeout = time.Hour
 	// defaultFetchMaxWait is Kafka's default for how long a broker holds a fetch that finds no
 	// records.

@@ -32,7 +32,7 @@ func (s ReplicaSet) exactLossRate() (rate float64, ok bool) {
 	if lostIndex < 0 {
 		return 0, true // The loss rate is zero, because no combination of outages takes down all replicas.
 	}
-	return 1 / rates.meanFirstPassageTime(0, lostIndex), true
+	return 1 / rates.meanFirstPassageTime(lostIndex), true
 }
 
 // transitionsFromState returns the Markov chain's transitions out of a state. All repair times of the

@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// meanFirstPassageTime returns the mean time to get from one state to another, or +Inf if the chain
+// meanFirstPassageTime returns the mean time to get from state 0 to state to, or +Inf if the chain
 // may never get there.
 //
 // It eliminates states one by one, together with the time spent in them, until only the two remain.
@@ -17,7 +17,8 @@ import (
 // Markov chains, Operations Research 33 (1985); Dayar and Akar, Computing moments of first passage
 // times to a subset of states in Markov chains, SIAM Journal on Matrix Analysis and Applications 27
 // (2005).
-func (r rateMatrix) meanFirstPassageTime(from, to int) float64 {
+func (r rateMatrix) meanFirstPassageTime(to int) float64 {
+	const from = 0
 	r.mustBeValid()
 	if from == to {
 		return 0

@@ -55,7 +55,7 @@ func TestMeanTimeToLossMatchesPublishedValues(t *testing.T) {
 	} {
 		name := fmt.Sprintf("%d copies, failure %g, serial %v: ", c.replicaCount, c.failureRate, c.serial)
 		rates := replicaFailureMarkovChain(c.replicaCount, c.failureRate, 1, c.serial)
-		checkClose(t, name+"mean time to loss", rates.meanFirstPassageTime(0, c.replicaCount), c.mean, c.tolerance)
+		checkClose(t, name+"mean time to loss", rates.meanFirstPassageTime(c.replicaCount), c.mean, c.tolerance)
 	}
 }
 
@@ -67,7 +67,7 @@ func TestMeanTimeToLossMatchesXORingElephantsPaper(t *testing.T) {
 	const block, petabyte, gigabit = 256 << 20, 1 << 50, 1 << 30 / 8
 	repairs := 86_400 / (float64(block) / gigabit) // This is the number of blocks that can be repaired per day.
 	sets := 30.0 * petabyte / (3 * block)
-	checkClose(t, "days to a loss", replicaFailureMarkovChain(3, 1/(4*365.0), repairs, true).meanFirstPassageTime(0, 3)/sets, 2.3079e10, 3e-5)
+	checkClose(t, "days to a loss", replicaFailureMarkovChain(3, 1/(4*365.0), repairs, true).meanFirstPassageTime(3)/sets, 2.3079e10, 3e-5)
 }
 
 // TestTinyRatesKeepFullPrecision checks events whose probability is below the machine epsilon. For
@@ -83,13 +83,13 @@ func TestTinyRatesKeepFullPrecision(t *testing.T) {
 		m = 1/rates[down][down+1] + repairRate/rates[down][down+1]*m
 		sum += m
 	}
-	checkClose(t, "time until six are lost", rates.meanFirstPassageTime(0, 6), sum, 1e-14)
+	checkClose(t, "time until six are lost", rates.meanFirstPassageTime(6), sum, 1e-14)
 }
 
 func TestAbsorbingStateGivesInfiniteMeanTime(t *testing.T) {
 	rates := rateMatrix{{0, 1, 3}, {0, 0, 0}, {0, 0, 0}}
-	if got := rates.meanFirstPassageTime(0, 1); !math.IsInf(got, 1) {
+	if got := rates.meanFirstPassageTime(1); !math.IsInf(got, 1) {
 		t.Errorf("mean time to what may never come = %v", got)
 	}
-	checkClose(t, "mean time to what comes", rateMatrix{{0, 4}, {0, 0}}.meanFirstPassageTime(0, 1), 0.25, 0)
+	checkClose(t, "mean time to what comes", rateMatrix{{0, 4}, {0, 0}}.meanFirstPassageTime(1), 0.25, 0)
 }

@@ -49,8 +49,8 @@ func TestInvalidInputPanics(t *testing.T) {
 		{"from 0 runs", func() {
 			SimulateLossPaths(ReplicaSet{ReplicaCount: 2, Outages: perReplicaOutages(2, negative)}, 0, 0, 1)
 		}},
-		{"rate from state 0 to 1 is -1", func() { rateMatrix{{0, -1}, {0, 0}}.meanFirstPassageTime(0, 1) }},
-		{"rates to 1 of 2 states", func() { rateMatrix{{0}, {0, 0}}.meanFirstPassageTime(0, 1) }},
+		{"rate from state 0 to 1 is -1", func() { rateMatrix{{0, -1}, {0, 0}}.meanFirstPassageTime(1) }},
+		{"rates to 1 of 2 states", func() { rateMatrix{{0}, {0, 0}}.meanFirstPassageTime(1) }},
 	} {
 		func() {
 			defer func() {

@@ -36,7 +36,7 @@ type Recommendation struct {
 	Plans        []Plan            // plans to compare side by side: the best one, then up to two runners-up
 	Alternatives []AlternativePlan // plans for the remaining instance types, sorted by price
 	Rejected     []RejectedInstanceType
-	PlansByLoad  []PlanForLoadLevel // the cheapest plan for the low, expected and high load
+	PlansByLoad  []CheapestForLoadLevel // the cheapest plan for the low, expected and high load
 	Tradeoffs    []Tradeoff
 	// LoadFactorAtFullVolumes is the multiple of the highest demand at which the volumes must be enlarged.
 	// It is 0 if the plan uses no volumes.
@@ -62,9 +62,9 @@ type AlternativePlan struct {
 	BottleneckAtBestPlanSize ResourceUsage
 }
 
-// A PlanForLoadLevel is the cheapest capacity plan for the low, expected or high load of a
+// A CheapestForLoadLevel is the cheapest capacity plan for the low, expected or high load of a
 // SizingRequest.
-type PlanForLoadLevel struct {
+type CheapestForLoadLevel struct {
 	LoadFactor    float64 // load as a multiple of the expected demand
 	Plan          Plan
 	MaxLoadFactor float64 // highest multiple of the expected demand that the plan handles if its volumes are enlarged
@@ -95,7 +95,7 @@ func (c *Catalogue) Recommend(req *SizingRequest) Recommendation {
 	for _, f := range req.loadFactors() {
 		d := req.Demand.Scaled(f)
 		if candidates, _ := ChoosePlans(c, &d); len(candidates) > 0 {
-			a.PlansByLoad = append(a.PlansByLoad, PlanForLoadLevel{f, candidates[0], f * candidates[0].SafeGrowthFactor(&d)})
+			a.PlansByLoad = append(a.PlansByLoad, CheapestForLoadLevel{f, candidates[0], f * candidates[0].SafeGrowthFactor(&d)})
 		}
 	}
 	c.AnalyzeBestPlan(&a, req)

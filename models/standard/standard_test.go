@@ -18,7 +18,7 @@ func parseScenario(t *testing.T, source string, set ...string) *scenario.Spec {
 	t.Helper()
 	var overrides []scenario.Override
 	for _, text := range set {
-		o, err := parse.ParseOverride(text)
+		o, err := parse.OverrideFlag(text)
 		if err != nil {
 			t.Fatal(err)
 		}

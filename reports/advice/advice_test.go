@@ -23,7 +23,7 @@ func mustParse(tb testing.TB, text string, flags ...string) *scenario.Spec {
 	tb.Helper()
 	var changes []scenario.Override
 	for _, s := range flags {
-		change, err := parse.ParseOverride(s)
+		change, err := parse.OverrideFlag(s)
 		if err != nil {
 			tb.Fatal(err)
 		}

@@ -15,7 +15,7 @@ import (
 func applySetFlags(spec *scenario.Spec, flags []string) *scenario.Spec {
 	changes := slices.Clone(spec.Overrides)
 	for _, flag := range flags {
-		change, err := parse.ParseOverride(flag)
+		change, err := parse.OverrideFlag(flag)
 		if err != nil {
 			return nil
 		}

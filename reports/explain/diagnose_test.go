@@ -53,7 +53,7 @@ func simulateTestdataScenario(t *testing.T, name, model string, flags ...string)
 	}
 	var changes []scenario.Override
 	for _, s := range append([]string{"runs=1"}, flags...) {
-		change, err := parse.ParseOverride(s)
+		change, err := parse.OverrideFlag(s)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -225,7 +225,7 @@ consumers: [{group: h, topics: [t], processing: {time: 1 ms}, autoscaler: {kind:
 	if !strings.HasPrefix(explanation.RootCause, "unknown: ") || len(explanation.Rules)+len(explanation.Fixes) > 0 {
 		t.Errorf("the cause is %q, with the rules %v and the fixes %v", explanation.RootCause, explanation.Rules, explanation.Fixes)
 	}
-	if scaling, _ := explain.ExplainScaling(set, explanation); scaling.RootCause != explanation.RootCause || len(scaling.Rules) > 0 {
+	if scaling, _ := explain.AutoscalerDecisions(set, explanation); scaling.RootCause != explanation.RootCause || len(scaling.Rules) > 0 {
 		t.Errorf("the autoscaler's section gives the cause %q and the rules %v", scaling.RootCause, scaling.Rules)
 	}
 }

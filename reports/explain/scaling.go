@@ -20,11 +20,11 @@ const (
 	maxDecisionsAfterPeak  = 4
 )
 
-// ExplainScaling lists an autoscaler's decisions around the peak of its consumer group's lag, in a
+// AutoscalerDecisions lists an autoscaler's decisions around the peak of its consumer group's lag, in a
 // result with a single run. It picks the autoscaled group that lagged most, and returns false if
 // there is none. The argument lag is the diagnosis of the run's worst lag. If that diagnosis
 // concerns the same group, it supplies the root cause and selects the advice.
-func ExplainScaling(set *result.Set, lag *Explanation) (Explanation, bool) {
+func AutoscalerDecisions(set *result.Set, lag *Explanation) (Explanation, bool) {
 	group, at, lagSeconds := mostLaggingAutoscaledGroup(set)
 	if group == "" {
 		return Explanation{}, false

@@ -44,7 +44,7 @@ func TestExplainScalingListsDecisionsAroundPeakLag(t *testing.T) {
 		{[]result.Decision{newScalingDecision(20, 8, 4, 4, ""), newScalingDecision(29, 4, 8, 8, ""), newScalingDecision(40, 8, 6, 6, "")}, "took members away and added some again soon after"},
 		{[]result.Decision{newScalingDecision(5, 8, 4, 4, ""), newScalingDecision(29, 4, 8, 8, ""), newScalingDecision(40, 8, 6, 6, "")}, "had the members that it wanted"},
 	} {
-		explanation, found := explain.ExplainScaling(newLaggingResult(c.decisions...), nil)
+		explanation, found := explain.AutoscalerDecisions(newLaggingResult(c.decisions...), nil)
 		if !found {
 			t.Fatal("nothing is told")
 		}
@@ -64,7 +64,7 @@ func TestExplainScalingListsDecisionsAroundPeakLag(t *testing.T) {
 			t.Errorf("a fault half an hour later is told of:\n%s", text.String())
 		}
 	}
-	if _, found := explain.ExplainScaling(&result.Set{}, nil); found {
+	if _, found := explain.AutoscalerDecisions(&result.Set{}, nil); found {
 		t.Error("something is told where no group has an autoscaler")
 	}
 }

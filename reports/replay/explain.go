@@ -88,7 +88,7 @@ func (r *Replayer) writeScalingExplanation(ctx context.Context, text *bytes.Buff
 			return err
 		}
 	}
-	explanation, found := explain.ExplainScaling(singleRun, lag)
+	explanation, found := explain.AutoscalerDecisions(singleRun, lag)
 	if !found {
 		return nil
 	}

@@ -38,7 +38,7 @@ func recordScenarioEvents(t *testing.T, name string, sets ...string) *eventlog.L
 	}
 	overrides := make([]scenario.Override, 0, len(sets))
 	for _, set := range sets {
-		o, err := parse.ParseOverride(set)
+		o, err := parse.OverrideFlag(set)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -16,7 +16,7 @@ type Verification struct {
 	Partial        bool             `json:"partial,omitempty"` // true if the verification was interrupted before all scenarios and repetitions finished
 	Verdict        Verdict          `json:"verdict"`
 	Explanation    []string         `json:"words"`          // sentences that explain the verdict
-	CoverageGate   *CoverageGate    `json:"gate,omitempty"` // test of the overall interval coverage; if not nil, it alone decides the verdict
+	CoverageGate   *CoverageGate    `json:"gate,omitempty"` // tests whether enough measured values lie in their prediction intervals; if not nil, it alone decides the verdict
 	TestParameters TestParameters   `json:"method"`
 	OverallSummary Summary          `json:"pooled"`  // interval coverage and prediction errors of all scenarios together
 	AccuracyGoals  []AccuracyGoal   `json:"goals"`   // accuracy targets, and whether these scenarios meet them

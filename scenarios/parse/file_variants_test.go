@@ -88,7 +88,7 @@ func TestCommonMistakesGetHints(t *testing.T) {
 		"cluster.kafka=4.2":                          "",
 		"runs=5":                                     "",
 	} {
-		override, err := ParseOverride(change)
+		override, err := OverrideFlag(change)
 		if err != nil {
 			t.Fatal(err)
 		}

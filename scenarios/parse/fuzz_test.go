@@ -151,7 +151,7 @@ func FuzzOverride(f *testing.F) {
 		f.Fatal(err)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		o, err := ParseOverride(text)
+		o, err := OverrideFlag(text)
 		if err != nil {
 			return
 		}

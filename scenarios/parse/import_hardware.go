@@ -7,11 +7,11 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// ParseHardware parses a hardware profile: a map of parameters and an optional calibration record,
+// HardwareProfile parses a hardware profile: a map of parameters and an optional calibration record,
 // which is returned verbatim. The file either sets every parameter, or inherits the missing ones
 // from the shipped profile named by its profile key. If there are problems, they are returned in
 // file order and the profile is nil.
-func ParseHardware(name string, source []byte) (h *scenario.Hardware, calibration string, problems []scenario.Problem) {
+func HardwareProfile(name string, source []byte) (h *scenario.Hardware, calibration string, problems []scenario.Problem) {
 	r := &parser{fileName: name}
 	root := loadYAML(r, source, position{})
 	if root == nil {

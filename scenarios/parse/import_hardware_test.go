@@ -23,7 +23,7 @@ func TestHardwareProfilesRoundTrip(t *testing.T) {
 		if !strings.Contains(file.String(), "# counted\n") {
 			t.Errorf("%s: the note is gone:\n%s", name, file.String())
 		}
-		got, calibration, problems := ParseHardware("some/where/"+name+".yaml", file.Bytes())
+		got, calibration, problems := HardwareProfile("some/where/"+name+".yaml", file.Bytes())
 		if len(problems) > 0 || calibration != "" {
 			t.Fatalf("%s: %v, calibration %q", name, problems, calibration)
 		}
@@ -34,7 +34,7 @@ func TestHardwareProfilesRoundTrip(t *testing.T) {
 		if !found {
 			t.Fatalf("%s has no source", name)
 		}
-		if shipped, _, problems := ParseHardware(name, source); len(problems) > 0 || *shipped != *want {
+		if shipped, _, problems := HardwareProfile(name, source); len(problems) > 0 || *shipped != *want {
 			t.Errorf("%s: its own file reads as %+v, %v", name, shipped, problems)
 		}
 	}
@@ -55,12 +55,12 @@ func TestCleanLogLoadTimeIsConstantWithoutP99(t *testing.T) {
 			old = append(old, line)
 		}
 	}
-	h, _, problems := ParseHardware("old.yaml", []byte(strings.Join(old, "")))
+	h, _, problems := HardwareProfile("old.yaml", []byte(strings.Join(old, "")))
 	if base := shippedProfile(t, "container").CleanLoad; len(problems) > 0 || h.CleanLoad != (scenario.Latency{Median: base.Median, P99: base.Median}) {
 		t.Errorf("%+v, %v", h, problems)
 	}
 	// The limit for clean_load is higher than for other latencies, so 2 min is valid.
-	h, _, problems = ParseHardware("new.yaml", []byte("profile: container\nclean_load: 2 min\n"))
+	h, _, problems = HardwareProfile("new.yaml", []byte("profile: container\nclean_load: 2 min\n"))
 	if base := shippedProfile(t, "container").CleanLoad; len(problems) > 0 ||
 		h.CleanLoad != (scenario.Latency{Median: 2 * time.Minute, P99: scaledP99(2*time.Minute, base)}) {
 		t.Errorf("%+v, %v", h, problems)
@@ -108,7 +108,7 @@ func TestScenarioLoadsHardwareProfileFile(t *testing.T) {
 func TestProfileFilesKeepTheirCalibration(t *testing.T) {
 	t.Parallel()
 	source := "profile: i3en.2xlarge\nwakeup: 0.2 ms\ncalibration: |\n  {\"a\": [1, 2],\n   \"b\": \"# no comment\"}\n"
-	h, calibration, problems := ParseHardware("mine.yaml", []byte(source))
+	h, calibration, problems := HardwareProfile("mine.yaml", []byte(source))
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
@@ -147,7 +147,7 @@ func TestReportsErrorsInProfileFiles(t *testing.T) {
 		},
 		{"- cores\n", "p.yaml:1:1: the profile is a list; it must be a map of a machine's figures, as in cores: 4"},
 	} {
-		h, _, problems := ParseHardware("p.yaml", []byte(c.source))
+		h, _, problems := HardwareProfile("p.yaml", []byte(c.source))
 		if h != nil || len(problems) != 1 || problems[0].Error() != c.want {
 			t.Errorf("%q: %v, want %s", c.source, problems, c.want)
 		}

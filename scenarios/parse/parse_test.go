@@ -35,7 +35,7 @@ func mustParseOverrides(t *testing.T, set ...string) []scenario.Override {
 	t.Helper()
 	var all []scenario.Override
 	for _, text := range set {
-		o, err := ParseOverride(text)
+		o, err := OverrideFlag(text)
 		if err != nil {
 			t.Fatalf("ParseOverride(%q): %v", text, err)
 		}

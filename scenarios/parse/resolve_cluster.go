@@ -158,7 +158,7 @@ func (s *resolver) loadProfileFile(name string, pos position) *scenario.Hardware
 		s.errorf(pos, "hardware: %v", err)
 		return nil
 	}
-	hw, _, problems := ParseHardware(name, source)
+	hw, _, problems := HardwareProfile(name, source)
 	if len(problems) > 0 {
 		s.errorf(pos, "hardware: %v", problems[0])
 		return nil

@@ -40,7 +40,7 @@ func parseMultiTenant(t *testing.T, sets ...string) (*scenario.Spec, []scenario.
 	t.Helper()
 	var overrides []scenario.Override
 	for _, text := range sets {
-		o, err := ParseOverride(text)
+		o, err := OverrideFlag(text)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -11,12 +11,12 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
-// ParseOverride parses PATH=VALUE. The path starts at the top-level keys of the file. List entries
+// OverrideFlag parses PATH=VALUE. The path starts at the top-level keys of the file. List entries
 // are selected by name or by 0-based index, as in producers.playback.instances or faults.0.at.
 // Below config, client_options and hardware, the rest of the path is a single key, as in
 // topics.events.config.min.insync.replicas. A value that starts with [ or { is parsed as YAML; any
 // other value is taken literally.
-func ParseOverride(text string) (scenario.Override, error) {
+func OverrideFlag(text string) (scenario.Override, error) {
 	path, v, ok := strings.Cut(text, "=")
 	path, v = strings.TrimSpace(path), strings.TrimSpace(v)
 	switch {

@@ -83,11 +83,11 @@ func TestInvalidOverrideErrorsNameThePath(t *testing.T) {
 func TestParseOverrideRequiresPathAndValue(t *testing.T) {
 	t.Parallel()
 	for _, text := range []string{"", "replications", "=3", "replications=", " = "} {
-		if o, err := ParseOverride(text); err == nil {
+		if o, err := OverrideFlag(text); err == nil {
 			t.Errorf("ParseOverride(%q) = %+v", text, o)
 		}
 	}
-	if o, err := ParseOverride(" a.b = c=d "); err != nil || o != (scenario.Override{Path: "a.b", Value: "c=d"}) {
+	if o, err := OverrideFlag(" a.b = c=d "); err != nil || o != (scenario.Override{Path: "a.b", Value: "c=d"}) {
 		t.Errorf("ParseOverride = %+v, %v", o, err)
 	}
 }

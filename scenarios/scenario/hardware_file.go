@@ -41,7 +41,7 @@ func (h *Hardware) Validate() []Problem {
 	return append(problems, hardwareConflicts(h, nil)...)
 }
 
-// WriteHardware writes a profile in the format that parse.ParseHardware reads: one figure per line,
+// WriteHardware writes a profile in the format that parse.HardwareProfile reads: one figure per line,
 // in the documented key order, each followed by its entry in notes as a comment. Parsing the output
 // gives the same profile, exact to the nanosecond and byte, except that the name comes from the
 // file name.

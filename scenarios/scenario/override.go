@@ -14,7 +14,7 @@ type Override struct {
 	Value string // the new value, in the YAML syntax of a scenario file
 }
 
-// String returns the override as PATH=VALUE, the form that parse.ParseOverride reads.
+// String returns the override as PATH=VALUE, the form that parse.OverrideFlag reads.
 func (o Override) String() string { return o.Path + "=" + o.Value }
 
 // ContainsSecret reports whether the override contains a secret, such as a password.

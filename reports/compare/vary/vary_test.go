@@ -91,7 +91,7 @@ func TestSwitchingAutoscalerKindKeepsSharedSettings(t *testing.T) {
 		}
 		var sets []scenario.Override
 		for _, change := range changes {
-			o, err := parse.ParseOverride(change)
+			o, err := parse.OverrideFlag(change)
 			if err != nil {
 				t.Fatal(err)
 			}
