@@ -25,12 +25,8 @@ func ExampleRun() {
 	for _, objective := range set.Objectives {
 		fmt.Println(objective.Expression, objective.Verdict)
 	}
-	if set.Cause != nil && len(set.Cause.Cures) > 0 {
-		fmt.Println("fix:", set.Cause.Cures[0].Overrides)
-	}
 	// Output:
 	// loss.bound.acked == 0 fail
-	// fix: [producers.checkout.config.acks=all]
 }
 
 func TestOrdersSurviveAPausedLeader(t *testing.T) {

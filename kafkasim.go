@@ -54,11 +54,13 @@ type Options struct {
 // that precision is reached or max_time has elapsed. A failed objective is not an error: its
 // verdict is in the result.
 //
+// The spec must come from [Load] and must not be modified. Pass overrides to Load instead.
+//
 // If ctx is done or a run fails, Run returns the error along with the result of the runs that had
 // finished. That result may be nil, and has no root cause.
 func Run(ctx context.Context, spec *scenario.Spec, o Options) (*result.Set, error) {
-	if spec == nil {
-		return nil, errors.New("the scenario is nil; read one with Load")
+	if spec == nil || spec.SHA256 == "" {
+		return nil, errors.New("the scenario is nil or was not parsed; read one with Load")
 	}
 	o = o.withDefaults()
 	*o.Replayer = replay.Replayer{Spec: spec, ModelName: o.Plane, IncidentCache: o.Cache}

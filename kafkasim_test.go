@@ -30,6 +30,7 @@ func TestRunRejectsInvalidSpecAndOptions(t *testing.T) {
 		want    string
 	}{
 		{nil, kafkasim.Options{}, "the scenario is nil"},
+		{&scenario.Spec{}, kafkasim.Options{}, "read one with Load"},
 		{mustLoad(t, ordersScenarioPath), kafkasim.Options{Plane: "days"}, "auto, batch, flow and years"},
 		{mustLoad(t, "testdata/alerts.yaml"), kafkasim.Options{}, "set Options.Alerts"},
 	} {

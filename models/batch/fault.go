@@ -152,7 +152,7 @@ func (inj *injector) injectFault(now sim.Time, f *scenario.Fault, n nodeID) {
 	case scenario.AddPartitions:
 		inj.addPartitions(now, f.Topic, f.Partitions)
 	default:
-		panic("batch: nobody knows how to do a " + f.Kind.String())
+		panic("batch: injectFault has no case for " + f.Kind.String())
 	}
 }
 

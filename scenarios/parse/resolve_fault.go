@@ -89,10 +89,18 @@ func (s *resolver) checkFaultTime(f *rawFault, n *node) {
 	}
 }
 
+// kindSpecificFaultKeys returns the keys that only some fault kinds accept.
+func kindSpecificFaultKeys() []string {
+	return []string{
+		"between", "delay", "jitter", "loss", "factor", "share", "config", "topic", "partitions",
+		"pause", "protocol", "to", "topics", "count", "throttle", "offsets", "every",
+	}
+}
+
 // checkFaultKeys checks that a fault has the required keys of its kind and no keys of other kinds.
 func (s *resolver) checkFaultKeys(f *rawFault, n *node, rule scenario.FaultSyntax) {
 	kind := f.kind.val
-	for _, key := range []string{"between", "delay", "jitter", "loss", "factor", "share", "config", "topic", "partitions", "pause", "protocol", "to", "topics", "count", "throttle", "offsets", "every"} {
+	for _, key := range kindSpecificFaultKeys() {
 		given := n.get(key)
 		switch {
 		case given == nil && key == "between" && f.target.isSet(): // Leave it to resolveFaultTarget to report target: used in place of between:.
