@@ -1,0 +1,181 @@
+package agreement
+
+import (
+	"fmt"
+	"math"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+	"text/template"
+
+	"gonum.org/v1/gonum/stat"
+
+	"github.com/kafkasim/kafkasim/internal/effort"
+	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/rng"
+)
+
+const (
+	templateSuffix = ".tmpl"
+	// reducedBrokerCount is the size of the cluster from which the flow model samples incidents
+	// (minReducedBrokers in models/impact).
+	reducedBrokerCount = 12
+	fullRunCount       = 30
+	screeningRunCount  = 4
+	relativeTolerance  = 0.2
+)
+
+// TestModelsAgree requires the flow model's loss, stall and lag to be within 20 % or two standard
+// errors of the batch model's. The fault or feature must at least double one of those figures, so
+// that the comparison cannot pass by ignoring it.
+//
+// `make long` compares three scenarios per template with 30 runs each. `make test` compares one,
+// and uses 30 runs only if the first four differ by more than 20 %.
+func TestModelsAgree(t *testing.T) {
+	effort.SkipIfShort(t)
+	files, err := filepath.Glob("testdata/*" + templateSuffix)
+	if err != nil || len(files) == 0 {
+		t.Fatalf("found %d templates: %v", len(files), err)
+	}
+	for _, file := range files {
+		t.Run(strings.TrimSuffix(filepath.Base(file), templateSuffix), func(t *testing.T) {
+			for seed := range effort.ByTestMode(0, 1, 3) {
+				t.Run(fmt.Sprint(seed), func(t *testing.T) { compareModels(t, file, seed) })
+			}
+		})
+	}
+}
+
+func compareModels(t *testing.T, file string, seed int) {
+	t.Helper()
+	text, cache := generate(t, file, seed, true), new(models.Cache)
+	t.Log(text)
+	control := simulate(t, generate(t, file, seed, false), "batch", 2, nil)
+	runs := effort.ByTestMode(0, screeningRunCount, fullRunCount)
+	figures := collectFigures(control, simulate(t, text, "batch", runs, nil), simulate(t, text, "flow", runs, cache))
+	if runs < fullRunCount && slices.ContainsFunc(figures, func(f figure) bool { return !f.isClose() }) {
+		runs = fullRunCount
+		figures = collectFigures(control, simulate(t, text, "batch", runs, nil), simulate(t, text, "flow", runs, cache))
+	}
+	for _, f := range figures {
+		if f.isNegligible() {
+			continue
+		}
+		t.Logf("%s: %.4g in the flow model, %.4g in the batch model (standard error %.2g, %d runs), %.4g in the control",
+			f.name, f.flow, f.batch, f.standardError, runs, f.control)
+		if !f.isClose() && math.Abs(f.flow-f.batch) > 2*f.standardError {
+			t.Errorf("%s differs by more than 20 %% and two standard errors", f.name)
+		}
+	}
+	if !slices.ContainsFunc(figures, func(f figure) bool { return f.batch >= max(2*f.control, f.negligibleBelow) }) {
+		t.Error("the fault or feature doubles none of the compared figures; make it more severe")
+	}
+}
+
+// A figure holds the mean over all runs of one compared quantity.
+type figure struct {
+	name                 string
+	control, batch, flow float64
+	standardError        float64 // of the difference between batch and flow
+	negligibleBelow      float64
+}
+
+func (f figure) isNegligible() bool { return max(f.batch, f.flow) < f.negligibleBelow }
+
+func (f figure) isClose() bool {
+	return f.isNegligible() || math.Abs(f.flow-f.batch) <= relativeTolerance*f.batch
+}
+
+// collectFigures returns the figures to compare. The flow model times incidents to about a second,
+// so a stall or lag that is below one second in both models counts as none.
+func collectFigures(control, batch, flow *result.Set) []figure {
+	recordsPerSecond := stat.Mean(sumPerRun(batch, "value", "records.generated"), nil) / batch.About.Duration.Seconds()
+	var figures []figure
+	for _, q := range []struct {
+		name, statistic string
+		metrics         []string
+		negligibleBelow float64
+	}{
+		{"records lost after their acknowledgement", "value", []string{"records.lost.acked", "records.lost.retention", "records.lost.skipped"}, 1},
+		{"records lost before their acknowledgement", "value", []string{"records.lost.buffer", "records.lost.expired", "records.lost.client_crash", "records.lost.unconfirmed"}, 1},
+		{"produce.stall", "value", []string{"produce.stall"}, 1},
+		{"max(lag.time)", "max", []string{"lag.time"}, 1},
+		{"max(lag.records)", "max", []string{"lag.records"}, recordsPerSecond},
+	} {
+		f, variance := figure{name: q.name, negligibleBelow: q.negligibleBelow}, 0.0
+		f.control = stat.Mean(sumPerRun(control, q.statistic, q.metrics...), nil)
+		for _, model := range []struct {
+			set  *result.Set
+			mean *float64
+		}{{batch, &f.batch}, {flow, &f.flow}} {
+			values := sumPerRun(model.set, q.statistic, q.metrics...)
+			*model.mean = stat.Mean(values, nil)
+			variance += stat.Variance(values, nil) / float64(len(values))
+		}
+		f.standardError = math.Sqrt(variance)
+		figures = append(figures, f)
+	}
+	return figures
+}
+
+// sumPerRun returns, for each run, the sum of one statistic over the named metrics. A metric that
+// has no value in a run, such as the lag of a scenario without consumers, counts as 0.
+func sumPerRun(set *result.Set, statistic string, metrics ...string) []float64 {
+	sums := make([]float64, set.Replications)
+	for _, name := range metrics {
+		m, ok := set.Metric(name)
+		if !ok {
+			if !slices.ContainsFunc(scenario.Metrics(), func(m scenario.Metric) bool { return m.Name == name }) {
+				panic("agreement: unknown metric " + name)
+			}
+			continue
+		}
+		for i, v := range m.PerRunValues(statistic) {
+			if !math.IsNaN(v) {
+				sums[i] += v
+			}
+		}
+	}
+	return sums
+}
+
+// generate returns the scenario of a template for a seed, with or without the fault or feature
+// under test.
+func generate(t *testing.T, file string, seed int, enabled bool) string {
+	t.Helper()
+	random := rng.New(uint64(seed), "agreement", filepath.Base(file))
+	pick := func(choices ...any) any { return choices[random.IntN(len(choices))] }
+	parsed, err := template.New(filepath.Base(file)).Funcs(template.FuncMap{"pick": pick}).ParseFiles(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var text strings.Builder
+	if err := parsed.Execute(&text, struct{ Enabled bool }{enabled}); err != nil {
+		t.Fatal(err)
+	}
+	return text.String()
+}
+
+func simulate(t *testing.T, text, model string, runs int, cache *models.Cache) *result.Set {
+	t.Helper()
+	spec, problems := scenarios.Parse("generated.yaml", []byte(text), []scenario.Override{{Path: "replications", Value: fmt.Sprint(runs)}})
+	if len(problems) > 0 {
+		t.Fatalf("invalid scenario: %v\n%s", problems, text)
+	}
+	if brokers := len(spec.Clusters[0].Brokers); brokers <= reducedBrokerCount {
+		t.Fatalf("the cluster has %d brokers, but must have more than the reduced one's %d", brokers, reducedBrokerCount)
+	}
+	// Each run of the flow model draws one sample of an incident. With fewer samples than runs, the
+	// standard error over the runs would be too small.
+	options := models.Options{Plane: model, Workers: runtime.GOMAXPROCS(0), Cache: cache, SamplesPerIncident: 10 * fullRunCount}
+	set, err := models.Simulate(t.Context(), spec, options)
+	if err != nil {
+		t.Fatalf("%s model: %v", model, err)
+	}
+	return set
+}

@@ -1,0 +1,14 @@
+// Package agreement tests that the flow model agrees with the batch model for each fault and
+// feature, on clusters that are larger than the reduced ones from which the flow model samples. It
+// contains only tests.
+//
+// Each file in testdata is a text/template that generates scenarios:
+//
+//   - {{pick 15 18 24}} is one of its arguments, chosen by the seed.
+//   - {{if .Enabled}}...{{end}} encloses the fault or feature under test. The same scenario without
+//     it is the control. Call pick outside of this block, so that both get the same values.
+//
+// To see the figures of one template:
+//
+//	go test ./models/agreement -v -run 'TestModelsAgree/^broker_crash$'
+package agreement
