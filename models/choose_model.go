@@ -2,10 +2,8 @@ package models
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/kafkasim/kafkasim/models/batch"
-	"github.com/kafkasim/kafkasim/models/flow"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -18,7 +16,7 @@ const maxEventsForBatchModel = 20e6
 // requested is "" or "auto", it picks the yearly model for long scenarios with random faults, and
 // otherwise prefers the batch model unless it would be slow.
 func ChooseModel(spec *scenario.Spec, requested string) (string, error) {
-	batchErr, flowErr := checkBatchModelSupport(spec), checkFlowModelSupport(spec)
+	batchErr, flowErr := checkBatchModelSupport(spec), checkFeatureSupport(spec, scenario.FlowModel)
 	switch requested {
 	case "batch":
 		return "batch", batchErr
@@ -33,68 +31,32 @@ func ChooseModel(spec *scenario.Spec, requested string) (string, error) {
 	default:
 		return "", fmt.Errorf("there is no plane %s; there are auto, batch, flow and years", requested)
 	}
-	exceededLimit := describeExceededBatchModelLimit(spec)
-	switch {
-	case batchErr == nil && exceededLimit == "":
+	if batchErr == nil && isSmallEnoughForBatchModel(spec) {
 		return "batch", nil
-	case flowErr == nil:
-		return "flow", nil
 	}
-	return "", noSuitableModelError(spec, batchErr, exceededLimit)
+	return "flow", flowErr
 }
 
 // checkBatchModelSupport returns an error if the batch model cannot run spec.
 func checkBatchModelSupport(spec *scenario.Spec) error {
-	if unsupported := spec.UnsupportedBy(scenario.BatchModel); len(unsupported) > 0 {
-		return fmt.Errorf("scenario %s: %s", spec.Name, unsupported[0].Message)
+	if err := checkFeatureSupport(spec, scenario.BatchModel); err != nil {
+		return err
 	}
 	return checkSharedDiskLimit(spec)
 }
 
-// checkFlowModelSupport returns an error if the flow model cannot run spec.
-func checkFlowModelSupport(spec *scenario.Spec) error {
-	if unsupported := spec.UnsupportedBy(scenario.FlowModel); len(unsupported) > 0 {
+// checkFeatureSupport returns an error if spec uses a feature that a model does not support.
+func checkFeatureSupport(spec *scenario.Spec, model scenario.ModelSet) error {
+	if unsupported := spec.UnsupportedBy(model); len(unsupported) > 0 {
 		return fmt.Errorf("scenario %s: %s", spec.Name, unsupported[0].Message)
-	}
-	if feature, line := flow.FindUnsupportedFault(spec); feature != "" {
-		return fmt.Errorf("%s:%d: not yet supported: a day with %s; leave it out, or simulate a few minutes around it with --plane batch", spec.Source, line, feature)
 	}
 	return nil
 }
 
-// noSuitableModelError returns the error for a scenario that the flow model does not support and
-// for which the batch model is not chosen either. The batch model may lack a feature, reject the
-// scenario with batchErr, or be too slow for its size.
-func noSuitableModelError(spec *scenario.Spec, batchErr error, exceededLimit string) error {
-	feature, line := flow.FindUnsupportedFault(spec)
-	unsupported := spec.UnsupportedBy(scenario.BatchModel)
-	switch {
-	case feature != "" && len(unsupported) > 0:
-		p := unsupported[0]
-		flowOnlyFeature, _, _ := strings.Cut(strings.TrimPrefix(p.Message, "not yet supported by the batch plane: "), "; ")
-		p.Message = fmt.Sprintf("%s can be simulated as a day only, and %s (line %d) only batch by batch; leave one of them out", flowOnlyFeature, feature, line)
-		return p
-	case batchErr != nil:
-		return batchErr
-	case feature == "": // Take the unsupported feature and its line from the problem that the parser reported.
-		p := spec.UnsupportedBy(scenario.FlowModel)[0]
-		feature, _, _ = strings.Cut(strings.TrimPrefix(p.Message, "not yet supported: a day with "), "; ")
-		line = p.Line
-	}
-	return scenario.Problem{File: spec.Source, Line: line, Column: 1, Message: fmt.Sprintf(
-		"%s can only be simulated batch by batch, which takes long for %s; leave it out, simulate a shorter time or lower rates, or force it with --plane batch", feature, exceededLimit)}
-}
-
-// describeExceededBatchModelLimit returns the partition or event count, as text, that is too large
-// for the batch model to be chosen automatically. It returns "" if spec is small enough.
-func describeExceededBatchModelLimit(spec *scenario.Spec) string {
-	if partitions := countPartitions(spec); partitions > maxPartitionsForBatchModel {
-		return fmt.Sprintf("%d partitions", partitions)
-	}
-	if events := batch.EstimateEvents(spec); events > maxEventsForBatchModel {
-		return fmt.Sprintf("about %.0f million events a run", events/1e6)
-	}
-	return ""
+// isSmallEnoughForBatchModel reports whether the batch model simulates a run of spec in a few
+// seconds.
+func isSmallEnoughForBatchModel(spec *scenario.Spec) bool {
+	return countPartitions(spec) <= maxPartitionsForBatchModel && batch.EstimateEvents(spec) <= maxEventsForBatchModel
 }
 
 // maxPartitionsForBatchModel is the most partitions for which the batch model is chosen automatically.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/flow"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/years"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -56,7 +57,10 @@ func checkYearlyModelSupport(spec *scenario.Spec) error {
 				spec.Source, g.Name, len(spec.Clusters[g.Cluster].Brokers))
 		}
 	}
-	return checkFlowModelSupport(spec)
+	if feature, line := flow.FindUnsupportedFault(spec); feature != "" {
+		return fmt.Errorf("%s:%d: the yearly model adds up outages, which does not work with %s; remove it, or simulate less than 30 days", spec.Source, line, feature)
+	}
+	return checkFeatureSupport(spec, scenario.YearlyModel)
 }
 
 // simulateYearlyModel runs the yearly model. It doubles the number of simulations per kind of

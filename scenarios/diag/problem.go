@@ -30,8 +30,9 @@ type ModelSet uint8
 
 // Simulation models.
 const (
-	BatchModel ModelSet = 1 << iota // the batch model simulates every record batch and request as an event
-	FlowModel                       // the flow model simulates hours or days as rates, backlogs and consumer counts
+	BatchModel  ModelSet = 1 << iota // the batch model simulates every record batch and request as an event
+	FlowModel                        // the flow model simulates hours or days as rates, backlogs and consumer counts
+	YearlyModel                      // the yearly model adds up the impacts of random incidents
 
-	AllModels = BatchModel | FlowModel
+	AllModels = BatchModel | FlowModel | YearlyModel
 )

@@ -58,7 +58,7 @@ func (s *resolver) checkNodePoolSupport(group int, f *rawConsumerGroup) {
 	case g.CanReassignConnectTasks():
 		s.markUnsupported(f.nodePool.node, "nodes for tasks of Kafka Connect, which move to other workers instead of waiting for one; leave nodes out")
 	case g.Forward != nil && s.spec.SharesNodePool(group):
-		s.requireBatchModel(f.nodePool.node, "a group that forwards what it reads and shares its nodes (pool: NAME gives it its own)")
+		s.excludeYearlyModel(f.nodePool.node, "a group that forwards what it reads and shares its nodes (pool: NAME gives it its own)")
 	}
 }
 

@@ -63,9 +63,6 @@ func (s *resolver) checkQuotaSupport(p *scenario.Producer, n *node) {
 	if !p.Config.Quota.LimitsProducers() || len(p.TopicIndexes()) == 0 || p.Topic >= len(s.spec.Topics) {
 		return
 	}
-	if p.Arrivals == scenario.SendPerServiceCall {
-		s.requireBatchModel(n, "a quota for the producer of a service")
-	}
 	cluster := s.spec.Topics[p.Topic].Cluster
 	evacuated := slices.ContainsFunc(s.spec.Faults, func(f scenario.Fault) bool {
 		return f.Kind == scenario.ClusterEvacuation && f.Target.Cluster == cluster

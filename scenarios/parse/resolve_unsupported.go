@@ -27,10 +27,11 @@ func (s *resolver) requireFlowModel(n *node, feature string) {
 	s.markUnsupportedByModels(scenario.BatchModel, n, "not yet supported by the batch plane: "+feature)
 }
 
-// requireBatchModel records that the scenario uses a feature that the flow model does not
-// implement.
-func (s *resolver) requireBatchModel(n *node, feature string) {
-	s.markUnsupportedByModels(scenario.FlowModel, n, "not yet supported: a day with "+feature+"; simulate a few minutes with --plane batch")
+// excludeYearlyModel records that the scenario uses a feature whose effects the yearly model cannot
+// add up from single incidents.
+func (s *resolver) excludeYearlyModel(n *node, feature string) {
+	s.markUnsupportedByModels(scenario.YearlyModel, n, "the yearly model adds up single incidents, which does not work with "+feature+
+		"; remove that, or simulate less than 30 days")
 }
 
 func (s *resolver) markUnsupportedByModels(models scenario.ModelSet, n *node, feature string) {
@@ -63,53 +64,12 @@ func (s *resolver) collectUnsupported() {
 		s.checkGroupSupport(&s.spec.Groups[i], &f.consumers.val[i].val)
 		s.checkNodePoolSupport(i, &f.consumers.val[i].val)
 	}
-	if peakServiceCallRate(s.spec) > maxFlowModelServiceCallRate {
-		s.requireBatchModel(f.services.node, "services that get more than "+quantity.FormatInt(maxFlowModelServiceCallRate)+" calls a second (divide instances and rates alike)")
-	}
 	for i := range s.spec.Clusters {
 		if s.spec.Clusters[i].Operator != nil {
-			s.requireBatchModel(s.rawClusterAt(i).val.operator.node, "an operator")
+			s.excludeYearlyModel(s.rawClusterAt(i).val.operator.node, "an operator")
 		}
 	}
 	slices.SortStableFunc(s.spec.Unsupported, compareByPosition)
-}
-
-// maxFlowModelServiceCallRate is the highest number of service calls per second that the flow model
-// supports. The flow model simulates several minutes of service calls one by one, so higher rates
-// would take too long.
-const maxFlowModelServiceCallRate = 250_000
-
-// peakServiceCallRate returns the total service calls per second if all loads peak at the same time.
-func peakServiceCallRate(s *scenario.Spec) (all float64) {
-	add := func(c *scenario.RateCurve, called ...int) {
-		for _, n := range s.CallFanOut(called...) {
-			all += n * maxCurveRate(c)
-		}
-	}
-	for i := range s.Requests {
-		add(&s.Requests[i].Rate, s.Requests[i].To)
-	}
-	for g := range s.Groups {
-		for p := 0; p < len(s.Producers) && len(s.Groups[g].Processing.Calls) > 0; p++ {
-			if slices.Contains(s.Groups[g].Topics, s.Producers[p].Topic) {
-				add(&s.Producers[p].Rate, s.Groups[g].Processing.Calls...)
-			}
-		}
-	}
-	return all
-}
-
-// maxCurveRate returns an upper bound on the rate of a curve, assuming that its bursts do not
-// overlap.
-func maxCurveRate(c *scenario.RateCurve) float64 {
-	peak, burst := c.Peak, 1.0
-	for _, p := range c.Points {
-		peak = max(peak, p.Rate)
-	}
-	for _, b := range c.Bursts {
-		burst = max(burst, b.Factor)
-	}
-	return float64(peak) * burst
 }
 
 func (s *resolver) checkProducerSupport(p *scenario.Producer, f *rawProducer) {
@@ -120,7 +80,7 @@ func (s *resolver) checkProducerSupport(p *scenario.Producer, f *rawProducer) {
 		s.requireFlowModel(f.standbyTarget.node, "a standby")
 	}
 	if p.Arrivals == scenario.SendAfterAck {
-		s.requireBatchModel(f.arrivalProcess.node, "producers that wait for each acknowledgement (after_ack)")
+		s.excludeYearlyModel(f.arrivalProcess.node, "producers that wait for each acknowledgement (after_ack)")
 	}
 }
 
@@ -132,31 +92,23 @@ func (s *resolver) checkGroupSupport(g *scenario.Group, f *rawConsumerGroup) {
 		s.requireFlowModel(f.stateStore.node, "a group with state")
 	}
 	if p := &f.processing.val; p.failures.isSet() || !g.Processing.Failing.RetriesCallsForever() {
-		s.requireBatchModel(cmp.Or(p.failures.node, p.onFailure.node, p.retries.node), "records whose processing fails")
-	}
-	if slices.ContainsFunc(g.Processing.Calls, func(to int) bool { return len(s.spec.ReachablePublishingServices(to)) > 0 }) {
-		s.requireBatchModel(f.processing.val.calledServices.node, "a group that calls a service that publishes")
+		s.excludeYearlyModel(cmp.Or(p.failures.node, p.onFailure.node, p.retries.node), "records whose processing fails")
 	}
 	if divertsFailedRecords(g.Processing.Failing) && g.Forward != nil {
 		s.markUnsupported(f.forwardTarget.val.topic.node, "a group that forwards what it reads and puts records aside whose processing fails; use on_failure: block or skip")
 	}
 	if f.deliveryGuarantee.val == scenario.ExactlyOnce {
-		s.requireBatchModel(f.deliveryGuarantee.node, "a group that processes exactly once")
+		s.excludeYearlyModel(f.deliveryGuarantee.node, "a group that processes exactly once")
 	}
 }
 
 func (s *resolver) checkFaultSupport(f *scenario.Fault, raw *rawFault) {
-	if f.Kind == scenario.ServiceCrash && f.Target.Kind == scenario.TargetService && s.spec.Services[f.Target.Service].Publishes != nil {
-		s.requireBatchModel(raw.kind.node, "the crash of a service that publishes")
-	}
 	switch {
 	case f.Process != nil:
 		if n := expectedFaultCount(s.spec, f); n > maxRandomFaults {
 			s.markUnsupported(raw.failureDistribution.node, fmt.Sprintf("a random fault that comes about %s times in a run; at most %s are drawn, so make the times between failures longer",
 				quantity.FormatInt(int64(min(n, math.MaxInt32))), quantity.FormatInt(maxRandomFaults)))
 		}
-	case f.Protocol != 0:
-		s.requireBatchModel(raw.newGroupProtocol.node, "a group that migrates to another protocol")
 	case f.Kind == scenario.ClusterEvacuation:
 		s.requireFlowModel(raw.kind.node, "an evacuation")
 	case slices.ContainsFunc(slices.Concat(f.Between[0], f.Between[1]), targetsAllMembers):

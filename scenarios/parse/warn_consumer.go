@@ -24,7 +24,7 @@ func (s *resolver) warnAboutConsumer(g *scenario.Group, f *yamlValue[rawConsumer
 	default:
 		return
 	}
-	s.markUnsupportedByModels(scenario.FlowModel, f.node, "not yet supported: a day with a group that its settings keep from reading ("+g.Name+"); change them as the warning says, or simulate a few minutes with --plane batch")
+	s.excludeYearlyModel(f.node, "a group whose settings keep it from reading ("+g.Name+")")
 }
 
 // warnAboutRetryBackoff warns about blocking retries that wait for max.poll.interval.ms or longer.

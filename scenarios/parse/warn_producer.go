@@ -1,7 +1,6 @@
 package parse
 
 import (
-	"fmt"
 	"strings"
 	"time"
 
@@ -19,8 +18,7 @@ func (s *resolver) warnAboutProducer(p *scenario.Producer, f *yamlValue[rawProdu
 		if limit := topic.Config.MaxMessageBytes; size > int64(limit) {
 			s.warn(f.node.pos, "the brokers refuse a record of %s: topic %s takes batches of %s; set its max.message.bytes, or the cluster's message.max.bytes, to %d or more",
 				quantity.FormatBytes(p.RecordSize.Mean), topic.Name, quantity.FormatBytes(limit), size)
-			s.markUnsupportedByModels(scenario.FlowModel, f.node, fmt.Sprintf("not yet supported: a day with records that the brokers refuse; set the max.message.bytes of topic %s to %d or more, or simulate a few minutes with --plane batch",
-				topic.Name, size))
+			s.excludeYearlyModel(f.node, "records that exceed the max.message.bytes of topic "+topic.Name)
 		}
 	}
 	s.warnAboutTransactionTimeout("producer "+p.Name, p, f.node)

@@ -48,8 +48,9 @@ const (
 // BatchModel and FlowModel identify the simulation models in a ModelSet. The batch model simulates
 // every request, and the flow model simulates rates.
 const (
-	BatchModel = diag.BatchModel
-	FlowModel  = diag.FlowModel
+	BatchModel  = diag.BatchModel
+	FlowModel   = diag.FlowModel
+	YearlyModel = diag.YearlyModel
 )
 
 // Client libraries.

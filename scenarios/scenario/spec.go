@@ -14,7 +14,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	stored "github.com/kafkasim/kafkasim/scenarios/scenario/internal/scenarios"
@@ -102,20 +101,8 @@ func (s *Spec) UnsupportedBy(model ModelSet) []Problem {
 }
 
 // BlockingProblems returns the reasons why no model can run the scenario, or nil if some model can.
-// If some features are unsupported by every model, it returns only those features. Otherwise each
-// model lacks a different feature, and it returns all unsupported features.
-func (s *Spec) BlockingProblems() []Problem {
-	var common []Problem
-	for _, p := range s.Unsupported {
-		if p.Planes == diag.AllModels {
-			common = append(common, p)
-		}
-	}
-	if len(common) == 0 && len(s.UnsupportedBy(BatchModel)) > 0 && len(s.UnsupportedBy(FlowModel)) > 0 {
-		return s.Unsupported
-	}
-	return common
-}
+// The flow model supports everything that another model supports.
+func (s *Spec) BlockingProblems() []Problem { return s.UnsupportedBy(FlowModel) }
 
 // StartClockTime returns the wall-clock time at which the run starts, taken from the first trace
 // with timestamps. It returns "" if no trace has timestamps.
