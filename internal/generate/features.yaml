@@ -156,6 +156,7 @@ features:
   state: {consumers: {readers: {state: {size: 5 GB, checkpoint: 1 min, restore: 50 MB/s}}}}
   nodes: {consumers: {readers: {nodes: &nodes {members: 2, start: 20 s, spare: 1, idle: 1 min, evict_after: 5 s, pool: apps, reserved: true}}}}
   records that never succeed: {consumers: {readers: {processing: {failures: {share: 1 %, lasts: forever}, retries: {after: [200 ms], then: block}}}}}
+  listed zones: {producers: {app: {zones: ["1"]}}, consumers: {readers: {zones: ["1", "2"]}}}
 
   # Autoscalers; each kind is under enums.
   autoscaler from a manifest: {consumers: {readers: {autoscaler: {from: scaledobject.yaml}}}}
@@ -204,12 +205,14 @@ features:
 
 enums:
   cluster.kafka: {each: {cluster: {kafka: $value}}}
+  cluster.leaders: {each: {cluster: {leaders: $value}}}
   cluster.operator.restart: {each: {cluster: {operator: {restart: $value}}}}
 
   producers.arrivals: {each: {producers: {app: {arrivals: $value}}}}
   producers.client: {each: {producers: {app: {client: $value}}}}
   producers.keys: {each: {producers: {app: {keys: $value}}}}
   producers.partitioner: {each: {producers: {app: {partitioner: $value}}}}
+  producers.zones: {each: {producers: {app: {zones: $value}}}}
   producers.rate.shape:
     each: {producers: {app: {rate: {shape: $value}}}}
     with:
@@ -225,6 +228,7 @@ enums:
     with: {exactly_once: {consumers: {readers: {forward: out}}}}
   consumers.framework: {each: {consumers: {readers: {framework: $value}}}}
   consumers.protocol: {each: {consumers: {readers: {protocol: $value}}}}
+  consumers.zones: {each: {consumers: {readers: {zones: $value}}}}
   consumers.processing.distribution:
     each: {consumers: {readers: {processing: {distribution: $value}}}}
     with: {lognormal: {consumers: {readers: {processing: {time: 0.2 ms, p99: 1 ms}}}}}
@@ -320,6 +324,7 @@ enums:
       machine_loss: {faults: {$value: *outage}}
       disk_loss: {faults: {$value: *outage}}
       rack_loss: {faults: {$value: {target: rack 1, duration: $outage}}}
+      zone_loss: {faults: {$value: {target: zone 2, duration: $outage}}, producers: {app: {instances: 3, zones: all}}, consumers: {readers: {zones: all}}}
       partition: {faults: {$value: {between: [[broker 1], [broker 2, broker 3, active controller]], duration: $outage}}}
       network_delay: {faults: {$value: {target: $broker, delay: 80 ms, jitter: 20 ms, duration: $outage}}}
       network_loss: {faults: {$value: {target: $broker, loss: 10 %, duration: $outage}}}
@@ -361,7 +366,7 @@ enums:
   faults.each:
     each: {faults: {unit: {process: exponential, mtbf: $mtbf, each: $value, kind: $kind, duration: $outage}}}
     variables:
-      kind: {broker: broker_pause, disk: disk_loss, machine: machine_loss, rack: rack_loss, cluster: broker_crash, controller: controller_crash, client: consumer_crash}
+      kind: {broker: broker_pause, disk: disk_loss, machine: machine_loss, rack: rack_loss, zone: zone_loss, cluster: broker_crash, controller: controller_crash, client: consumer_crash}
   faults.fleet: {each: {faults: {fleet: {fleet: $value}}}}
   faults.rates: {each: {faults: {fleet: {fleet: aws_ebs, rates: $value}}}}
 

@@ -48,6 +48,7 @@ type rawProducer struct {
 	needsRate                   bool // whether rate is a required key
 	standbyTarget               yamlValue[rawStandbyTarget]
 	instanceCount               yamlValue[int]
+	zones                       rawZones
 	rawLoad
 	compressionRatio      yamlValue[float64]
 	arrivalProcess        yamlValue[scenario.ArrivalProcess]
@@ -68,6 +69,7 @@ func producerSchema(f *rawProducer) mapSchema {
 		{"cluster", "which of clusters the topic is in, if several have one of that name", false, nameDecoder(&f.cluster)},
 		{"standby", "where new records go while nothing is acknowledged, as in {topic: events, after: 30 s, back: 10 min}", false, mapDecoder(&f.standbyTarget, standbySchema)},
 		{"instances", "how many equal clients share the rate; 1", false, intDecoder(&f.instanceCount, 1, maxClients)},
+		f.zones.field("instances"),
 		{"rate", "of all instances together, as in 2000/s for records or 60 MB/s for their bytes, or a curve", f.needsRate, f.rateDecoder()},
 		{"record_size", "of a serialized record before compression, as in 1 KiB, or {mean: 1 KiB, p99: 8 KiB}; rates in bytes are also before compression", f.needsRecordSize, f.recordSizeDecoder()},
 		{"compression_ratio", compressionRatioDoc, false, floatDecoder(&f.compressionRatio, 1, maxCompressionRatio)},
@@ -155,6 +157,7 @@ type rawConsumerGroup struct {
 	forwardTarget              yamlValue[rawForwardTarget]
 	stateStore                 yamlValue[rawConsumerState]
 	nodePool                   yamlValue[rawNodePool]
+	zones                      rawZones
 }
 
 func consumerGroupSchema(f *rawConsumerGroup) mapSchema {
@@ -165,6 +168,7 @@ func consumerGroupSchema(f *rawConsumerGroup) mapSchema {
 		{"topics", "what it reads, as in [events]", true, listDecoder(&f.topics, maxTopics, referenceDecoder)},
 		{"members", "how many members it has; with an autoscaler, at the start; beside concurrency, how many pods", false, intDecoder(&f.memberCount, 1, maxClients)},
 		{"concurrency", "how many members each pod runs; members, the autoscaler and nodes then count pods; 1", false, intDecoder(&f.membersPerPod, 1, maxThreads)},
+		f.zones.field("pods"),
 		{"protocol", "how it rebalances; cooperative for franz-go, eager for java", false, enumDecoder(&f.protocol,
 			enumChoice[scenario.Protocol]{"eager", scenario.Eager}, enumChoice[scenario.Protocol]{"cooperative", scenario.Cooperative}, enumChoice[scenario.Protocol]{"consumer", scenario.ConsumerProtocol})},
 		{"processing", "the work on a record, as in {time: 0.5 ms, distribution: exponential, threads: 1}", true, mapDecoder(&f.processing, processingSchema)},

@@ -58,7 +58,7 @@ func faultDecoder(f *yamlValue[rawFault]) decoder {
 func faultSchema(f *rawFault) mapSchema {
 	return mapSchema{"a fault", []mapField{
 		{"at", "when it begins, as in 30 s", false, durationDecoder(&f.startTime, 0)},
-		{"kind", "what breaks, as in broker_crash", true, enumDecoder(&f.kind, faultKindChoices()...)},
+		{"kind", "what breaks, as in broker_crash", true, enumDecoder(&f.kind, append(faultKindChoices(), zoneLossAlias())...)},
 		{"target", "what it hits, as in leader of events-0", false, stringDecoder(&f.target)},
 		{"to", "evacuation: where producers go, as in cluster standby; reassign: the brokers that are to have the replicas, as in [4, 5, 6]", false, unionDecoder{
 			scalar: stringDecoder(&f.evacuationTarget), list: listDecoder(&f.targetBrokers, maxBrokers, func(b *yamlValue[int]) decoder { return intDecoder(b, 1, maxBrokers) }),
@@ -172,6 +172,7 @@ func failingComponentChoices() []enumChoice[string] {
 		{"disk", "disk"},
 		{"machine", "machine"},
 		{"rack", "rack"},
+		{"zone", "rack"},
 		{"cluster", "cluster"},
 		{"controller", "controller"},
 		{"client", "client"},
@@ -179,7 +180,7 @@ func failingComponentChoices() []enumChoice[string] {
 }
 
 func failingComponentListText() string {
-	return "broker, disk, machine, rack, cluster, controller or client"
+	return "broker, disk, machine, rack (or zone), cluster, controller or client"
 }
 
 func machineKindChoices() []enumChoice[scenario.MachineKind] {

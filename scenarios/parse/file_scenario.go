@@ -104,6 +104,7 @@ type rawCluster struct {
 	config         yamlValue[[]scenario.Setting]
 	manifestPath   yamlValue[string]
 	operator       yamlValue[rawOperator]
+	isBalanced     yamlValue[bool]
 }
 
 func clusterSchema(f *rawCluster) mapSchema {
@@ -126,6 +127,8 @@ func clusterSchema(f *rawCluster) mapSchema {
 			scalar: intDecoder(&f.rackCount, 1, maxBrokers),
 			list:   listDecoder(&f.rackNames, maxBrokers, nameDecoder),
 		}.toDecoder()},
+		{"leaders", "how replicas and preferred leaders are placed: kafka, as when a topic is created, or balanced, evenly over the brokers as Cruise Control leaves them; kafka", false, enumDecoder(&f.isBalanced,
+			enumChoice[bool]{"kafka", false}, enumChoice[bool]{"balanced", true})},
 		{"hardware", "the machine that each broker runs on: a profile's name or file, or a map; container", false, hardwareDecoder(&f.hardware)},
 		{"features", "Kafka's feature flags", false, mapDecoder(&f.features, featureFlagsSchema)},
 		{"config", "broker settings under Kafka's names, as in {num.replica.fetchers: 1}", false, configDecoder(&f.config)},

@@ -35,6 +35,9 @@ func (s *resolver) resolveProducer(v *yamlValue[rawProducer]) scenario.Producer 
 		Arrivals: f.arrivalProcess.orDefault(scenario.PoissonArrivals), Client: f.clientLibrary.orDefault(scenario.Java), Partitioner: f.partitioner.orDefault(scenario.DefaultPartitioner),
 	}
 	s.resolveProducerTopics(&p, f)
+	if p.Topic < len(s.spec.Topics) {
+		p.Zones = s.resolveZones(&f.zones, s.spec.Topics[p.Topic].Cluster)
+	}
 	p.Standby = s.resolveStandby(&p, f)
 	p.Rate = s.resolveRateCurve(&f.rawLoad)
 	p.RecordSize = s.resolveRecordSize(&f.rawLoad)
@@ -158,6 +161,7 @@ func (s *resolver) resolveConsumerGroup(v *yamlValue[rawConsumerGroup]) scenario
 	s.resolveProcessing(&g, f)
 	s.resolveGroupSize(&g, v)
 	s.resolveStartupTime(&g, f)
+	g.Zones = s.resolveZones(&f.zones, g.Cluster)
 	g.Nodes = s.resolveNodePool(&g, &f.nodePool)
 	g.Forward, g.State = s.resolveForwardTopic(&g, f), s.resolveConsumerState(f)
 	s.resolveDeliveryGuarantee(&g, f)

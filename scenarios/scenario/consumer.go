@@ -74,6 +74,9 @@ type Group struct {
 	// of pods. This is the case when Concurrency was imported from an application's configuration
 	// file.
 	MembersAreConsumers bool `json:"-"`
+	// Zones lists the racks of the group's cluster over which its pods are spread in round-robin
+	// order. If it is empty, no rack loss affects the pods.
+	Zones []string `json:",omitempty"`
 }
 
 // MaxMembers returns the largest number of members that the group can have at one time.

@@ -63,6 +63,9 @@ type Producer struct {
 	Settings      []Setting     `json:",omitempty"` // producer settings as written, for real clients; not hashed
 	Options       []Setting     `json:",omitempty"` // the client_options key as written in the scenario file; not hashed
 	OtherSettings []Setting     `json:"-"`          // Kafka settings that were converted to scenario keys or are not simulated
+	// Zones lists the racks of the producer's cluster over which its instances are spread in
+	// round-robin order. If it is empty, no rack loss affects the instances.
+	Zones []string `json:",omitempty"`
 }
 
 // TopicIndexes returns the topics that the producer writes to, as ascending indexes into
