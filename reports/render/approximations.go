@@ -19,19 +19,41 @@ func (p *printer) writeApproximations() {
 	}
 }
 
-// writeApproximationFootnote writes a footnote below the pass or fail results of the service level
-// objectives. The footnote names the metrics in those objectives that the flow model only
-// approximates, if there are any.
+// writeApproximationFootnote writes one line below the result that lists what the flow model only
+// approximates. Metrics that an objective uses are named, and the others are summarized by subject.
 func (p *printer) writeApproximationFootnote() {
-	var names []string
+	var approximated, names []string
+	for i := range p.results.Approximations {
+		approximated = append(approximated, p.results.Approximations[i].Metrics...)
+	}
 	for i := range p.results.Objectives {
 		name, _, _ := strings.Cut(p.results.Objectives[i].Metric, "{")
-		coversMetric := func(a result.Approximation) bool { return slices.Contains(a.Metrics, name) }
-		if !slices.Contains(names, name) && slices.ContainsFunc(p.results.Approximations, coversMetric) {
+		if !slices.Contains(names, name) && slices.Contains(approximated, name) {
 			names = append(names, name)
 		}
 	}
+	approximated = slices.DeleteFunc(approximated, func(name string) bool { return slices.Contains(names, name) })
+	for _, subject := range []struct {
+		name     string
+		prefixes []string
+	}{
+		{"losses", []string{"records.lost.", "records.truncated"}},
+		{"stalls", []string{"produce.stall"}},
+		{"latency", []string{"produce.latency", "delivery.latency", "requests.latency"}},
+		{"lag", []string{"lag.time", "lag.records", "lag.drain"}},
+		{"broker load", []string{"network.", "disk.", "broker.utilization"}},
+	} {
+		belongs := func(name string) bool {
+			return slices.ContainsFunc(subject.prefixes, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
+		}
+		if slices.ContainsFunc(approximated, belongs) {
+			names = append(names, subject.name)
+		}
+	}
+	if len(names) == 0 && len(approximated) > 0 {
+		names = approximated[:1]
+	}
 	if len(names) > 0 {
-		p.writeParagraph("", styleFaint, sanitizeLine("The flow model approximates "+strings.Join(names, ", ")+" in this scenario; --full gives the reasons."))
+		p.writeParagraph("", styleFaint, sanitizeLine("Approximated: "+strings.Join(names, ", ")+". --full explains why."))
 	}
 }
