@@ -50,9 +50,9 @@ func TestIntroductoryScenarioUsesBatchModel(t *testing.T) {
 	}
 }
 
-// TestChooseModelExplainsWhyNoModelFits checks that the error names the two incompatible features,
-// or reports that the batch model would take too long.
-func TestChooseModelExplainsWhyNoModelFits(t *testing.T) {
+// TestChooseModelFindsAModelForEveryCombination checks that a scenario goes to the flow model if it
+// is too large for the batch model, or has a feature that only the flow model supports.
+func TestChooseModelFindsAModelForEveryCombination(t *testing.T) {
 	t.Parallel()
 	const text = `scenario: apart
 duration: 30 s
@@ -63,37 +63,43 @@ consumers: [{group: g, topics: [t], members: 2, processing: {time: 0.2 ms}}]
 faults: [{at: 8 s, kind: add_partitions, topic: t, partitions: 6}]
 `
 	for _, c := range []struct{ path, value, want string }{
-		{"seed", "2", ""},
-		{"consumers.g.state", "{size: 1 GB}", "a group with state can be simulated as a day only, and the fault add_partitions (line 7) only batch by batch"},
-		{"producers.p.rate", "1M/s", "apart.yaml:7:1: the fault add_partitions can only be simulated batch by batch, which takes long for about"},
+		{"seed", "2", "batch"},
+		{"consumers.g.state", "{size: 1 GB}", "flow"},
+		{"producers.p.rate", "1M/s", "flow"},
 	} {
 		spec, problems := scenarios.Parse("apart.yaml", []byte(text), []scenario.Override{{Path: c.path, Value: c.value}})
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}
-		if _, err := ChooseModel(spec, "auto"); (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
-			t.Errorf("%s=%s: %v, want %q", c.path, c.value, err, c.want)
+		if model, err := ChooseModel(spec, "auto"); err != nil || model != c.want {
+			t.Errorf("%s=%s: got %q and %v, want %q", c.path, c.value, model, err, c.want)
 		}
 	}
 }
 
-// TestChooseModelNamesBatchOnlySetting uses a scenario that is too long for the batch model, with a
-// consumer setting that the flow model does not support. The error must name that setting.
-func TestChooseModelNamesBatchOnlySetting(t *testing.T) {
+// TestYearlyModelNamesWhatItCannotAddUp checks that a fault or feature that the yearly model does
+// not support is rejected with the reason, rather than ignored.
+func TestYearlyModelNamesWhatItCannotAddUp(t *testing.T) {
 	t.Parallel()
 	const text = `scenario: long
-duration: 1000 h
-cluster: {brokers: 3}
+duration: 365 d
+cluster: {brokers: 3, controllers: 3}
 topics: [{name: t, partitions: 3, replication_factor: 3}]
 producers: [{name: p, topic: t, rate: 100/s, record_size: 1 KiB}]
-consumers: [{group: g, topics: [t], members: 2, processing: {time: 0.2 ms, failures: {share: 1 %, lasts: 1 s}}}]
+consumers: [{group: g, topics: [t], members: 2, processing: {time: 0.2 ms}}]
+faults: [{kind: broker_crash, process: exponential, mtbf: 4000 h, duration: 5 min}]
 `
-	spec, problems := scenarios.Parse("long.yaml", []byte(text), nil)
-	if len(problems) > 0 {
-		t.Fatal(problems)
-	}
-	const want = "long.yaml:6:1: records whose processing fails can only be simulated batch by batch"
-	if _, err := ChooseModel(spec, "auto"); err == nil || !strings.Contains(err.Error(), want) {
-		t.Errorf("%v, want %q", err, want)
+	for _, c := range []struct{ path, value, want string }{
+		{"seed", "2", ""},
+		{"consumers.g.processing.failures", "{share: 1 %, lasts: 1 s}", "does not work with records whose processing fails"},
+		{"faults.0.kind", "controller_crash", "does not work with the fault controller_crash"},
+	} {
+		spec, problems := scenarios.Parse("long.yaml", []byte(text), []scenario.Override{{Path: c.path, Value: c.value}})
+		if len(problems) > 0 {
+			t.Fatal(problems)
+		}
+		if _, err := ChooseModel(spec, "auto"); (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%s=%s: got %v, want %q", c.path, c.value, err, c.want)
+		}
 	}
 }

@@ -25,9 +25,6 @@ func runScenario(t *testing.T, text string, set ...scenario.Override) result.Rep
 	if unsupported := spec.UnsupportedBy(scenario.FlowModel); len(unsupported) > 0 {
 		t.Fatal(unsupported)
 	}
-	if what, _ := FindUnsupportedFault(spec); what != "" {
-		t.Fatal(what)
-	}
 	out, err := New(spec).NewRunner(impact.NewSampler(spec, impact.Options{SamplesPerIncident: 12, Workers: 2, Cache: &incidentSampleCache})).Run(context.Background(), 0)
 	if err != nil {
 		t.Fatal(err)

@@ -1,7 +1,6 @@
 package flow
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/effort"
@@ -79,29 +78,6 @@ faults: [`+fault+"]\n")
 			if lost > bound || (bound > 0) == (name == "safe") {
 				t.Errorf("%s: %s loses %g acknowledged records, of %g at most", fault, name, lost, bound)
 			}
-		}
-	}
-}
-
-// TestControllerFaultsAreUnsupported checks that a fault on a controller is rejected rather than
-// applied to all brokers.
-func TestControllerFaultsAreUnsupported(t *testing.T) {
-	t.Parallel()
-	const text = `scenario: quorum
-duration: 24 h
-cluster: {brokers: 6, controllers: 3, racks: 3}
-topics:
-  - {name: events, partitions: 12, replication_factor: 3}
-faults:
-  - {at: 3 h, kind: machine_loss, target: broker 1, duration: 5 min}
-`
-	for target, want := range map[string]bool{"broker 1": true, "controller 101": false, "active controller": false} {
-		spec, problems := scenarios.Parse("day.yaml", []byte(strings.Replace(text, "broker 1", target, 1)), nil)
-		if len(problems) > 0 {
-			t.Fatal(problems)
-		}
-		if what, _ := FindUnsupportedFault(spec); (what == "") != want {
-			t.Errorf("%s: a day lacks %q", target, what)
 		}
 	}
 }

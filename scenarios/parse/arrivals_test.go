@@ -13,7 +13,7 @@ func TestAfterAckProducerNeedsAcksAndBatchModel(t *testing.T) {
 	t.Parallel()
 	source := scenarioWithCluster("{brokers: 3}") + "producers: [{name: p, topic: t, record_size: 1 KiB, arrivals: after_ack}]\n"
 	s := mustParse(t, source)
-	if flowUnsupported := s.UnsupportedBy(scenario.FlowModel); len(s.UnsupportedBy(scenario.BatchModel)) > 0 || len(flowUnsupported) != 1 || !strings.Contains(flowUnsupported[0].Message, "after_ack") {
+	if yearlyUnsupported := s.UnsupportedBy(scenario.YearlyModel); len(s.UnsupportedBy(scenario.BatchModel)) > 0 || len(yearlyUnsupported) != 1 || !strings.Contains(yearlyUnsupported[0].Message, "after_ack") {
 		t.Errorf("unsupported: %+v", s.Unsupported)
 	}
 	for set, want := range map[string]string{

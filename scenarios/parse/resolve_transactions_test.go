@@ -73,7 +73,7 @@ func TestRejectsConflictingDeliverySettings(t *testing.T) {
 			t.Errorf("%s: %v", keys, problems)
 		}
 	}
-	if flowUnsupported := mustParse(t, scenarioWithGroupKeys("forward: u, delivery: exactly_once")).UnsupportedBy(scenario.FlowModel); len(flowUnsupported) != 1 || !strings.Contains(flowUnsupported[0].Message, "exactly once") {
-		t.Errorf("a day says %v", flowUnsupported)
+	if yearlyUnsupported := mustParse(t, scenarioWithGroupKeys("forward: u, delivery: exactly_once")).UnsupportedBy(scenario.YearlyModel); len(yearlyUnsupported) != 1 || !strings.Contains(yearlyUnsupported[0].Message, "exactly once") {
+		t.Errorf("the yearly model lacks %v", yearlyUnsupported)
 	}
 }

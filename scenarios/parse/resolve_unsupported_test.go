@@ -7,8 +7,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A feature that the batch model lacks does not prevent the flow model from running, and vice
-// versa. A scenario is unrunnable only if each model lacks some feature that the scenario uses.
+// A feature that the batch model lacks does not prevent the flow model from running. A scenario
+// is unrunnable only if the flow model lacks a feature too.
 func TestUnsupportedFeaturesAreTrackedPerModel(t *testing.T) {
 	t.Parallel()
 	s := mustParse(t, multiTopicScenario)
@@ -22,14 +22,8 @@ func TestUnsupportedFeaturesAreTrackedPerModel(t *testing.T) {
 	if s.BlockingProblems() != nil {
 		t.Errorf("no plane runs it: %v", s.BlockingProblems())
 	}
-	neither := mustParse(t, multiTopicScenario, "consumers=[{group: g, topics: [plays], members: 1, processing: {time: 1 ms}}]",
-		"faults=[{at: 10 s, kind: partition, between: [[members of g], [broker 1]], duration: 5 s}]")
-	if b, f, both := len(neither.UnsupportedBy(scenario.BatchModel)), len(neither.UnsupportedBy(scenario.FlowModel)), neither.BlockingProblems(); b != 2 || f != 1 || len(both) != 1 || both[0].Line > 0 {
-		t.Errorf("%d and %d lacks, want 2 and 1; in the way is %+v, want the members", b, f, both)
-	}
-	// If each model lacks a different feature, both features are reported.
-	split := scenario.Spec{Unsupported: []scenario.Problem{{Message: "a", Planes: scenario.BatchModel}, {Message: "b", Planes: scenario.FlowModel}}}
-	if len(split.BlockingProblems()) != 2 {
-		t.Errorf("in the way is %+v, want both", split.BlockingProblems())
+	neither := mustParse(t, multiTopicScenario, "faults=[{kind: broker_crash, process: exponential, mtbf: 1 ms, duration: 1 s}]")
+	if b, blocking := neither.UnsupportedBy(scenario.BatchModel), neither.BlockingProblems(); len(b) != 2 || len(blocking) != 1 || !strings.Contains(blocking[0].Message, "a random fault") {
+		t.Errorf("the batch model lacks %+v, and all models lack %+v; want two problems, of which the random fault blocks the run", b, blocking)
 	}
 }

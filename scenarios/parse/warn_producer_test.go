@@ -19,8 +19,8 @@ topics: [{name: t, partitions: 1, replication_factor: 3}]
 producers: [{name: p, topic: t, rate: 1/s, record_size: 2000000 B, client: java, config: {max.request.size: 4000000}}]
 `
 	oversized := mustParse(t, source)
-	if len(oversized.UnsupportedBy(scenario.FlowModel)) != 1 || len(oversized.UnsupportedBy(scenario.BatchModel)) > 0 {
-		t.Errorf("only a day would count them as written: %+v", oversized.Unsupported)
+	if len(oversized.UnsupportedBy(scenario.YearlyModel)) != 1 || len(oversized.UnsupportedBy(scenario.BatchModel)) > 0 {
+		t.Errorf("only the yearly model must reject the records: %+v", oversized.Unsupported)
 	}
 	warnings := oversized.Warnings
 	if len(warnings) != 1 || warnings[0].Line != 5 || !strings.Contains(warnings[0].Message, "to 2000061 or more") {
