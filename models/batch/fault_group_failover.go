@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/models/kafka/mirror"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
-	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 // applyGroupFailoverOffsets sets a group's committed offsets to those that it would find after failing over to
@@ -51,8 +51,7 @@ func (inj *injector) mostAdvancedReplica(p kafka.PartitionID) *replica {
 // target cluster on its own schedule (MirrorCheckpointTask.poll, syncGroupOffset; kafka.md C.6).
 func (inj *injector) translatedOffsets(now sim.Time, group int, interval time.Duration) []kafka.Offset {
 	g, partitions := &inj.cluster.consumers.groups[group], inj.topology.groups[group].partitions
-	phases := rng.New(inj.seed, "group/"+inj.topology.spec.Groups[group].Name, "checkpoints")
-	last := now.Add(-phases.UniformDuration(0, interval) - phases.UniformDuration(0, interval))
+	last := now.Add(-mirror.DrawCheckpointAge(inj.seed, inj.topology.spec.Groups[group].Name, interval))
 	translated, committed := slices.Repeat([]kafka.Offset{-1}, len(partitions)), slices.Repeat([]kafka.Offset{-1}, len(partitions))
 	if inj.topology.offsetsTopicIndex < 0 {
 		return translated
@@ -69,32 +68,8 @@ func (inj *injector) translatedOffsets(now sim.Time, group int, interval time.Du
 		for partitionIndex := range partitions {
 			log := &inj.mostAdvancedReplica(partitions[partitionIndex].partition).log
 			written := sort.Search(len(log.entries), func(i int) bool { return inj.cluster.batches[log.entries[i].batch].firstAppendAt > at })
-			translated[partitionIndex] = max(translated[partitionIndex], translateOffset(committed[partitionIndex], log.offsetAfter(log.firstPosition+int64(written)-1)))
+			translated[partitionIndex] = max(translated[partitionIndex], mirror.TranslateOffset(committed[partitionIndex], log.offsetAfter(log.firstPosition+int64(written)-1)))
 		}
 	}
 	return translated
-}
-
-// recordsPerOffsetSync is the number of records between two offset syncs of MirrorMaker 2, which is
-// one more than the default offset.lag.max (OffsetSyncWriter.PartitionState.update).
-const recordsPerOffsetSync = 100 + 1
-
-// translateOffset returns the offset to which MirrorMaker 2 translates a committed offset, given
-// the log end offset. The result is one past the latest retained offset sync at or below the
-// committed offset (OffsetSyncStore.translateDownstream).
-//
-// MirrorMaker retains syncs at exponentially growing distances (OffsetSyncStore.updateSyncArray).
-// If syncs are evenly spaced and numbered from 0, it retains the first sync and the latest one. For
-// each power of two, it also retains the sync whose number is the second most recent multiple of
-// that power.
-func translateOffset(committed, end kafka.Offset) kafka.Offset {
-	if committed <= 0 {
-		return committed
-	}
-	latest := max(0, end-1) / recordsPerOffsetSync
-	sync := latest
-	for step := kafka.Offset(1); sync*recordsPerOffsetSync > committed; step *= 2 {
-		sync = max(0, latest/step-1) * step
-	}
-	return min(committed, sync*recordsPerOffsetSync+1)
 }

@@ -1,4 +1,4 @@
-package batch
+package mirror
 
 import (
 	"math"
@@ -18,7 +18,7 @@ func TestMirrorMakerOffsetTranslationMatchesKafka(t *testing.T) {
 		const from, period = 1_000_000, 2048 * recordsPerOffsetSync // Test one full period, after which the pattern of retained offset syncs repeats.
 		var sum, maximum kafka.Offset
 		for end := kafka.Offset(from); end < from+period; end++ {
-			reread := end - want.lag - translateOffset(end-want.lag, end)
+			reread := end - want.lag - TranslateOffset(end-want.lag, end)
 			if reread < 0 {
 				t.Fatalf("lag %d at %d: %d records are skipped", want.lag, end, -reread)
 			}
@@ -32,7 +32,7 @@ func TestMirrorMakerOffsetTranslationMatchesKafka(t *testing.T) {
 		}
 	}
 	for _, c := range []struct{ committed, end, want kafka.Offset }{{-1, 10, -1}, {0, 0, 0}, {10, 10, 1}, {202, 250, 202}, {31_200, 40_000, 25_857}} {
-		if got := translateOffset(c.committed, c.end); got != c.want {
+		if got := TranslateOffset(c.committed, c.end); got != c.want {
 			t.Errorf("offset %d of %d is translated to %d, want %d", c.committed, c.end, got, c.want)
 		}
 	}

@@ -1,0 +1,42 @@
+// Package mirror implements how MirrorMaker 2 translates a consumer group's committed offsets to
+// those of another cluster (kafka.md C.6).
+package mirror
+
+import (
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/sim/rng"
+)
+
+// DrawCheckpointAge returns the random age of the latest translation of a group's offsets that has
+// reached the target cluster. One task translates the offsets and another writes them, each once
+// per interval and with its own phase (MirrorCheckpointTask.poll, syncGroupOffset).
+func DrawCheckpointAge(seed uint64, group string, interval time.Duration) time.Duration {
+	phases := rng.New(seed, "group/"+group, "checkpoints")
+	return phases.UniformDuration(0, interval) + phases.UniformDuration(0, interval)
+}
+
+// recordsPerOffsetSync is the number of records between two offset syncs of MirrorMaker 2, which is
+// one more than the default offset.lag.max (OffsetSyncWriter.PartitionState.update).
+const recordsPerOffsetSync = 100 + 1
+
+// TranslateOffset returns the offset to which MirrorMaker 2 translates a committed offset, given
+// the log end offset. The result is one past the latest retained offset sync at or below the
+// committed offset (OffsetSyncStore.translateDownstream).
+//
+// MirrorMaker retains syncs at exponentially growing distances (OffsetSyncStore.updateSyncArray).
+// If syncs are evenly spaced and numbered from 0, it retains the first sync and the latest one. For
+// each power of two, it also retains the sync whose number is the second most recent multiple of
+// that power.
+func TranslateOffset(committed, end kafka.Offset) kafka.Offset {
+	if committed <= 0 {
+		return committed
+	}
+	latest := max(0, end-1) / recordsPerOffsetSync
+	sync := latest
+	for step := kafka.Offset(1); sync*recordsPerOffsetSync > committed; step *= 2 {
+		sync = max(0, latest/step-1) * step
+	}
+	return min(committed, sync*recordsPerOffsetSync+1)
+}
