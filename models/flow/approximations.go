@@ -69,7 +69,7 @@ func (p *precomputedScenario) conditions() conditions {
 		c.hasAcksZeroProducer = c.hasAcksZeroProducer || x.Config.Acks == scenario.AcksNone
 		c.hasTransactions = c.hasTransactions || x.Config.Transactional
 		c.hasBursts = c.hasBursts || len(x.Rate.Bursts) > 0
-		c.hasThrottledProducer = c.hasThrottledProducer || p.producers[i].throttle != nil
+		c.hasThrottledProducer = c.hasThrottledProducer || p.producers[i].backlog != nil
 	}
 	for i := range p.spec.Groups {
 		g := &p.spec.Groups[i]

@@ -57,7 +57,7 @@ func (sm *simulation) addBaselineMetrics() error {
 		}
 	}
 	for _, g := range sm.groups {
-		g.addProducerThrottleDelay(sm.producers)
+		g.addProducerDelay()
 	}
 	return nil
 }

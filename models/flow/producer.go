@@ -21,9 +21,10 @@ type producerState struct {
 	spec             *scenario.Producer
 	producerIndex    int
 	clusterIndex     int
-	rateCurve        *workload.Curve   // the producer's rate after any quota throttling
-	throttle         *producerThrottle // effect of a quota on the producer; nil if it is never throttled
-	forwardedSources []*recordStream   // the records that a forwarding group consumes and rewrites; nil for a regular producer
+	rateCurve        *workload.Curve // the rate that the brokers accept under quotas and write limits
+	quota            *quotaAllowance // nil if the producer has no quota
+	backlog          *backlogOutcome // effect of quotas and write limits; nil if they never delay a record
+	forwardedSources []*recordStream // the records that a forwarding group consumes and rewrites; nil for a regular producer
 	writeStalls      []writeStall
 	recordCounts     tally.RecordCounts
 	latency          stats.Sketch

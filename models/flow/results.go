@@ -80,8 +80,8 @@ func (sm *simulation) producerResults(i int, unprocessed *unprocessedRecords) ta
 	r.InFlightAtEnd += unanswered
 	r.Delivered = left
 	out := tally.Producer{RecordCounts: *r, MaxPossibleAckedLoss: bound, Latency: &w.latency}
-	if w.throttle != nil {
-		out.ThrottledTime = w.throttle.throttledTime
+	if w.backlog != nil {
+		out.ThrottledTime = w.backlog.throttledTime
 	}
 	return out
 }

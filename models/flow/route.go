@@ -148,7 +148,7 @@ func (sm *simulation) computeStalledRecordOutcomes() {
 	for i := range sm.producers {
 		sm.producers[i].computeStalledRecordOutcomes(loadEnd, last)
 		sm.producers[i].recordCounts.LostToFullBuffer = sm.droppedRecords(i)
-		sm.producers[i].addThrottleEffects()
+		sm.producers[i].addBacklogEffects()
 	}
 	for i := range sm.streams {
 		if s := &sm.streams[i]; s.producerClientIndex == noIndex {

@@ -28,6 +28,7 @@ type simulation struct {
 	forcedSampleNumberOfFirstIncident int             // which batch model run (from 1) the first incident uses; 0 picks one at random
 	producers                         []producerState // copy of the scenario's producers, with their state in this run
 	writeStalls                       []streamStall
+	writeLimits                       []writeLimit
 	forwardingStallsByGroup           [][]streamStall // write stalls of the records that each consumer group forwards
 	topicResults                      []tally.Topic
 	groups                            []*consumerGroup
@@ -84,6 +85,7 @@ func (sm *simulation) simulateBrokerFaults() error {
 		return err
 	}
 	sm.countPreferredElections()
+	sm.applyWriteLimits()
 	sm.computeStalledRecordOutcomes()
 	return nil
 }

@@ -21,6 +21,7 @@ type recordStream struct {
 	partitionCount            int
 	config                    *scenario.ProducerConfig // settings of the clients that write the record stream
 	meanRecordBytes           unit.Bytes               // mean record size on the wire, after compression
+	producerDelay             *producerDelay           // how long the records wait in the producer's backlog; nil if they never do
 	dropPeriods               []timeSpan               // periods of this run in which the producer drops records
 	isRerouted                bool                     // the producer writes to this topic only during activePeriods, due to failover or evacuation
 	activePeriods             []timeSpan               // periods in which the producer writes to this topic; used only if isRerouted is set

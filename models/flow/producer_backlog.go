@@ -1,0 +1,294 @@
+package flow
+
+import (
+	"math"
+	"slices"
+	"sort"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/kafka/producer"
+	"github.com/kafkasim/kafkasim/models/workload"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// A producerBacklog simulates the records that queue in a producer client while brokers accept
+// fewer than the application sends. It follows models/kafka/producer: a record waits outside the
+// buffer for at most max.block.ms, and inside it until it is accepted or delivery.timeout.ms
+// expires. All partitions share the buffer, so slow partitions also hold up the others.
+type producerBacklog struct {
+	spec                      *scenario.Producer
+	streams                   []backlogStream
+	bufferCapacity            float64 // records that fit into the buffers of all instances
+	quota                     producerQuota
+	futureLimits              []writeLimit // sorted by start time
+	activeLimits              []writeLimit
+	hasExtraLimits            bool       // the lanes include limits that were passed to advanceTo
+	rateChanges               []sim.Time // future times at which the offered rate or its destination changes abruptly
+	now, warmupEnd, loadEnd   sim.Time
+	shortestStep, longestStep time.Duration
+	stepLength                time.Duration // length of the next step
+	blockedRecords            float64       // records that wait for space in the buffer
+	blockedSince              sim.Time      // when the oldest blocked record was sent; now if there is none
+	acceptedRate              stepCurve
+	outcome                   backlogOutcome
+}
+
+// A backlogStream holds the part of a producerBacklog that belongs to one record stream.
+type backlogStream struct {
+	index           int          // index into simulation.streams
+	offered         recordStream // the record stream at the application's rate
+	lanes           []writeLane
+	isAdaptive      bool    // the partitioner prefers partitions with short queues
+	recordsPerRound float64 // records in one batch per partition and producer instance
+	share           float64 // fraction of the client's new records that belong to the stream
+	offeredInStep   float64
+	acceptedInStep  float64
+	acceptedRate    stepCurve // scaled to the whole producer, like recordStream.rateCurve
+	delay           producerDelay
+	longestAckGap   time.Duration
+}
+
+const (
+	// minBacklogSteps and maxBacklogSteps bound the step length of a producerBacklog to between one
+	// second and one minute in a 24-hour run.
+	minBacklogSteps, maxBacklogSteps = 24 * 60, 24 * 60 * 60
+	// maxBacklogChangePerStep is the fraction by which a backlog may change in one step.
+	maxBacklogChangePerStep = 0.05
+)
+
+// newProducerBacklog returns an empty backlog without any record streams.
+func (p *precomputedScenario) newProducerBacklog(w *producerState) *producerBacklog {
+	b := &producerBacklog{
+		spec: w.spec, bufferCapacity: float64(w.spec.Instances) * w.bufferCapacityRecords(), quota: producerQuota{allowance: w.quota, streams: p.streams},
+		warmupEnd: sim.Time(p.spec.Warmup), shortestStep: max(2*shortestGroupStep, p.spec.Duration/maxBacklogSteps), longestStep: max(time.Second, p.spec.Duration/minBacklogSteps),
+	}
+	b.outcome.offeredRate = w.generatedRate()
+	b.stepLength, b.loadEnd = b.shortestStep, b.outcome.offeredRate.End()
+	b.rateChanges = append(b.outcome.offeredRate.Breakpoints(), b.warmupEnd, b.loadEnd)
+	slices.Sort(b.rateChanges)
+	return b
+}
+
+// addStream adds one of the client's record streams.
+func (b *producerBacklog) addStream(index int, s *recordStream) {
+	c := &b.spec.Config
+	recordsPerBatch := max(1, math.Floor(float64(c.BatchSize)/producer.EstimatedCompressedSize(c, float64(max(1, b.spec.RecordSize.Mean)))))
+	x := backlogStream{
+		index: index, offered: *s, lanes: []writeLane{{width: 1, maxRate: math.Inf(1)}},
+		isAdaptive:      b.spec.Keys.Count == 0 && (c.AdaptivePartitioner || b.spec.Client == scenario.FranzGo || b.spec.Partitioner != scenario.DefaultPartitioner),
+		recordsPerRound: recordsPerBatch * float64(s.partitionCount*b.spec.Instances),
+	}
+	x.offered.setAcceptedRate(b.outcome.offeredRate, nil)
+	b.streams = append(b.streams, x)
+	for _, active := range s.activePeriods {
+		b.rateChanges = append(b.rateChanges, active.from, active.to)
+	}
+	slices.Sort(b.rateChanges)
+}
+
+// advanceTo simulates the backlog until end, or until the load has ended and the backlog is empty.
+// extra holds write limits that apply for this whole time, in addition to the backlog's own.
+func (b *producerBacklog) advanceTo(end sim.Time, extra []writeLimit) {
+	rebuild := b.hasExtraLimits || len(extra) > 0
+	b.hasExtraLimits = len(extra) > 0
+	for ; b.now < end && (b.now < b.loadEnd || b.heldRecords() > 0); rebuild = false {
+		until := min(end, b.updateLimits(extra, rebuild), b.now.Add(b.longestStep))
+		for len(b.rateChanges) > 0 && b.rateChanges[0] <= b.now {
+			b.rateChanges, b.stepLength = b.rateChanges[1:], b.shortestStep
+		}
+		if len(b.rateChanges) > 0 {
+			until = min(until, b.rateChanges[0])
+		}
+		before := b.heldRecords()
+		if before > 0 || b.exceedsLimit(timeSpan{b.now, until}) {
+			until = min(until, b.now.Add(b.stepLength))
+		}
+		step := timeSpan{b.now, until}
+		b.runStep(step)
+		longest := min(b.longestStep, 4*b.stepLength)
+		if change := math.Abs(b.heldRecords() - before); change > 0 {
+			longest = time.Duration(min(float64(longest), float64(step.to.Sub(step.from))*maxBacklogChangePerStep*before/change))
+		}
+		b.stepLength = max(b.shortestStep, longest)
+	}
+}
+
+// heldRecords returns the number of records that wait in the client.
+func (b *producerBacklog) heldRecords() float64 {
+	n := b.blockedRecords
+	for k := range b.streams {
+		n += b.streams[k].queuedRecords()
+	}
+	return n
+}
+
+func (s *backlogStream) queuedRecords() (n float64) {
+	for i := range s.lanes {
+		n += s.lanes[i].queued
+	}
+	return n
+}
+
+// exceedsLimit reports whether the offered rate exceeds a write limit or the quota during a period.
+func (b *producerBacklog) exceedsLimit(x timeSpan) bool {
+	total := 0.0
+	for k := range b.streams {
+		s := &b.streams[k]
+		peak := s.offered.peakRate(x.from, x.to)
+		if total += peak; slices.ContainsFunc(s.lanes, func(l writeLane) bool { return peak*l.width > l.maxRate }) {
+			return true
+		}
+	}
+	return total > b.quota.maxRate(x)
+}
+
+// offeredRecords returns how many records the application passes to the client between two times.
+func (b *producerBacklog) offeredRecords(from, to sim.Time) (n float64) {
+	for k := range b.streams {
+		n += b.streams[k].offered.recordsBetween(from, to)
+	}
+	return n
+}
+
+// runStep simulates one step, in which the limits are constant.
+func (b *producerBacklog) runStep(step timeSpan) {
+	seconds, offered, heldBefore := step.to.Sub(step.from).Seconds(), 0.0, b.heldRecords()
+	for k := range b.streams {
+		s := &b.streams[k]
+		s.offeredInStep = s.offered.recordsBetween(step.from, step.to)
+		offered += s.offeredInStep
+	}
+	allowed := b.quota.beginStep(step)
+	for k := range b.streams {
+		s := &b.streams[k]
+		if offered > 0 {
+			s.share = s.offeredInStep / offered
+		}
+		for i := range s.lanes {
+			l := &s.lanes[i]
+			if l.capacity = l.maxRate * seconds; s.share > 0 {
+				l.capacity = min(l.capacity, allowed*s.share*l.width)
+			}
+		}
+	}
+	created := b.admitRecords(step, offered)
+	accepted := 0.0
+	for k := range b.streams {
+		accepted += b.acceptRecords(&b.streams[k], step, created)
+	}
+	if isAtQuota := b.quota.endStep(step, accepted); heldBefore > 0 || b.heldRecords() > 0 || accepted < offered-recordCountEpsilon {
+		b.outcome.backlogTime += step.to.Sub(step.from)
+		if isAtQuota {
+			b.outcome.throttledTime += step.to.Sub(step.from)
+		}
+	}
+	b.recordAcceptedRates(step, accepted-offered)
+	b.now = step.to
+}
+
+// bisectionSteps is the number of halvings with which a producerBacklog solves for a record count.
+const bisectionSteps = 30
+
+// admitRecords moves as many blocked and new records into the buffer as fit, and drops those that
+// have waited for max.block.ms. It returns when the application sent the admitted records.
+func (b *producerBacklog) admitRecords(step timeSpan, offered float64) (created timeSpan) {
+	waiting := b.blockedRecords + offered
+	created = timeSpan{b.blockedSince, min(step.to, b.loadEnd)}
+	if b.tryAdmit(step, waiting) {
+		b.blockedRecords, b.blockedSince = 0, step.to
+		return created
+	}
+	admitted, tooMany := 0.0, waiting
+	for range bisectionSteps {
+		if middle := (admitted + tooMany) / 2; b.tryAdmit(step, middle) {
+			admitted = middle
+		} else {
+			tooMany = middle
+		}
+	}
+	b.tryAdmit(step, admitted)
+	oldest := step.to.Add(-min(b.spec.Config.MaxBlock, step.to.Sub(b.blockedSince)))
+	if b.blockedRecords = b.offeredRecords(oldest, step.to); b.blockedRecords < waiting-admitted {
+		b.outcome.droppedRecords += waiting - admitted - b.blockedRecords
+	} else {
+		b.blockedRecords = waiting - admitted
+		oldest = oldest.Add(time.Millisecond * time.Duration(sort.Search(int(step.to.Sub(oldest)/time.Millisecond), func(i int) bool {
+			return b.offeredRecords(oldest.Add(time.Duration(i)*time.Millisecond), step.to) <= b.blockedRecords
+		})))
+	}
+	b.blockedSince, created.to = oldest, min(created.to, oldest)
+	return created
+}
+
+// tryAdmit sets the inflow of all lanes for the given number of records, and reports whether the
+// buffer can hold what is left of them at the end of the step.
+func (b *producerBacklog) tryAdmit(step timeSpan, records float64) bool {
+	buffered := 0.0
+	for k := range b.streams {
+		s := &b.streams[k]
+		s.distribute(records * s.share)
+		for i := range s.lanes {
+			remaining, _ := s.lanes[i].remainingAfter(step, b.spec.Config.DeliveryTimeout)
+			buffered += remaining
+		}
+	}
+	return buffered <= b.bufferCapacity+recordCountEpsilon
+}
+
+// acceptRecords completes a step for the lanes of one stream, and returns how many records the
+// brokers accept.
+func (b *producerBacklog) acceptRecords(s *backlogStream, step, created timeSpan) float64 {
+	s.acceptedInStep = 0
+	longest, isMeasured := time.Duration(0), step.from >= b.warmupEnd
+	for i := range s.lanes {
+		l := &s.lanes[i]
+		accepted, expired := l.advance(step, created, b.spec.Config.DeliveryTimeout)
+		s.acceptedInStep, b.outcome.expiredRecords = s.acceptedInStep+accepted, b.outcome.expiredRecords+expired
+		before := l.delay
+		if l.delay = step.to.Sub(b.blockedSince); l.queued > 0 {
+			l.delay = step.to.Sub(l.created.from)
+		}
+		if !isMeasured {
+			continue
+		}
+		if l.queued > 0 {
+			s.longestAckGap = max(s.longestAckGap, s.ackGap(l, step))
+		}
+		if accepted > 0 && max(before, l.delay) > 0 {
+			s.delay.addRecords(before, l.delay, accepted)
+			longest = max(longest, before, l.delay)
+		}
+	}
+	if isMeasured {
+		s.delay.addStep(step, s.acceptedInStep, longest)
+	}
+	return s.acceptedInStep
+}
+
+// ackGap returns the time between two acknowledgements for a partition of a lane with a backlog. A
+// request carries one batch per partition, and the broker serves the instances in turn.
+func (s *backlogStream) ackGap(l *writeLane, step timeSpan) time.Duration {
+	steps := min(l.queued, l.width*s.recordsPerRound) / l.capacity
+	return time.Duration(min(float64(step.to.Sub(l.queuedSince)), steps*float64(step.to.Sub(step.from))))
+}
+
+// recordAcceptedRates extends the accepted rates by one step. surplus is the number of accepted
+// records minus that of offered ones. Records that go elsewhere count at the offered rate, because
+// a record stream's curve covers the whole producer.
+func (b *producerBacklog) recordAcceptedRates(step timeSpan, surplus float64) {
+	generated := b.outcome.offeredRate.Integral(step.to) - b.outcome.offeredRate.Integral(step.from)
+	b.acceptedRate.add(step, generated+surplus)
+	for k := range b.streams {
+		s := &b.streams[k]
+		s.acceptedRate.add(step, generated+(s.acceptedInStep-s.offeredInStep)/s.offered.fractionOfProducerRate)
+	}
+}
+
+// generatedRate returns the rate at which the application generates records.
+func (ps *producerState) generatedRate() *workload.Curve {
+	if ps.backlog == nil {
+		return ps.rateCurve
+	}
+	return ps.backlog.offeredRate
+}

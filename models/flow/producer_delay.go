@@ -1,0 +1,158 @@
+package flow
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/workload"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/stats"
+	"github.com/kafkasim/kafkasim/sim/unit"
+)
+
+// A backlogOutcome holds the effect of a producerBacklog on its producer.
+type backlogOutcome struct {
+	offeredRate                                   *workload.Curve // the application's rate
+	queuedRecords, droppedRecords, expiredRecords float64         // numbers of records that still wait at the end, were dropped, and have expired
+	delayedRecords                                float64         // number of records that the latency sketch includes
+	latency                                       stats.Sketch
+	backlogTime, throttledTime                    time.Duration // how long records queued, and for how much of that time a quota was the cause
+}
+
+// A producerDelay describes how long the accepted records of a record stream waited in the producer,
+// after the warm-up.
+type producerDelay struct {
+	latency                         stats.Sketch // waiting times of the delayed records
+	delayedRecords, acceptedRecords float64
+	duration                        time.Duration // total time in which delayed records were accepted
+	samples                         []delaySample // sorted by time
+}
+
+// A delaySample holds the longest wait of a record that was accepted during a period.
+type delaySample struct {
+	timeSpan
+	longest time.Duration
+}
+
+// addRecords adds records whose waiting times are spread evenly between two values.
+func (d *producerDelay) addRecords(first, last time.Duration, records float64) {
+	// Round the running total, so that steps with less than one record still add up.
+	addUniformDistribution(&d.latency, first, last, float64(roundToInt(d.delayedRecords+records)-roundToInt(d.delayedRecords)))
+	d.delayedRecords += records
+}
+
+// addStep records how many records were accepted in a step, and the longest wait among them.
+func (d *producerDelay) addStep(step timeSpan, accepted float64, longest time.Duration) {
+	if d.acceptedRecords += accepted; longest > 0 {
+		d.duration, d.samples = d.duration+step.to.Sub(step.from), append(d.samples, delaySample{step, longest})
+	}
+}
+
+// finishDelay returns the stream's delay, or nil if no record was delayed.
+func (s *backlogStream) finishDelay() *producerDelay {
+	if s.delay.delayedRecords == 0 {
+		return nil
+	}
+	return &s.delay
+}
+
+// A stepCurve builds a rate curve from consecutive steps.
+type stepCurve struct {
+	points []scenario.RatePoint
+	end    sim.Time
+}
+
+// add appends a step with the given number of records. It extends the previous step if their rates
+// differ only by rounding errors.
+func (c *stepCurve) add(step timeSpan, records float64) {
+	rate := max(0, records) / step.to.Sub(step.from).Seconds()
+	if n := len(c.points); n == 0 || math.Abs(float64(c.points[n-1].Rate)-rate) > 1e-9*rate {
+		c.points = append(c.points, scenario.RatePoint{At: time.Duration(step.from), Rate: unit.Rate(rate)})
+	}
+	c.end = step.to
+}
+
+func (c *stepCurve) curve() *workload.Curve {
+	return workload.NewCurve(scenario.RateCurve{Shape: scenario.StepRate, Weekend: 1, Points: c.points}, time.Duration(c.end))
+}
+
+// setAcceptedRate replaces the record stream's rate curve and its delay in the producer.
+func (s *recordStream) setAcceptedRate(curve *workload.Curve, delay *producerDelay) {
+	s.rateCurve, s.integralCache, s.producerDelay = curve, [2]cachedIntegral{}, delay
+}
+
+// setBacklog stores the outcome of a finished backlog, and replaces the producer's rate with the
+// accepted rate.
+func (ps *producerState) setBacklog(b *producerBacklog) {
+	b.outcome.queuedRecords = b.heldRecords()
+	for k := range b.streams {
+		b.outcome.latency.Merge(&b.streams[k].delay.latency)
+		b.outcome.delayedRecords += b.streams[k].delay.delayedRecords
+	}
+	ps.backlog, ps.rateCurve = &b.outcome, b.acceptedRate.curve()
+}
+
+// generatedRecords returns how many records the application generates between two times, including
+// those that the brokers do not accept.
+func (ps *producerState) generatedRecords(from, to sim.Time) float64 {
+	if ps.backlog == nil {
+		return ps.offeredRecords(from, to)
+	}
+	return ps.backlog.offeredRate.Integral(to) - ps.backlog.offeredRate.Integral(from)
+}
+
+// addBacklogEffects adds the losses and latency caused by a backlog to those caused by incidents.
+func (ps *producerState) addBacklogEffects() {
+	h := ps.backlog
+	if h == nil {
+		return
+	}
+	ps.recordCounts.LostToFullBuffer += int64(h.droppedRecords)
+	ps.recordCounts.LostExpired += int64(h.expiredRecords)
+	ps.recordCounts.InFlightAtEnd += int64(h.queuedRecords)
+	ps.latency.Merge(&h.latency)
+	ps.delayedRecords += h.delayedRecords
+}
+
+// addProducerDelay adds the time that records waited in producers to the group's delivery latency
+// and lag. As in the batch model, a record's age counts from when the application sent it.
+func (g *consumerGroup) addProducerDelay() {
+	v := &g.metrics
+	for k := range g.streams {
+		s := &g.streams[k]
+		d := s.producerDelay
+		if d == nil {
+			continue
+		}
+		late, all := d.delayedRecords/d.acceptedRecords*s.recordsBetween(v.warmupEnd, s.rateCurve.End()), v.deliveryLatencyByTopic[s.groupTopicIndex]
+		v.deliveryLatencyByTopic = slices.Clone(v.deliveryLatencyByTopic) // Copy the slice before changing it, because several groups may share it.
+		v.deliveryLatencyByTopic[s.groupTopicIndex] = stats.Sketch{}
+		v.deliveryLatencyByTopic[s.groupTopicIndex].MergeScaled(&all, 1, max(0, float64(all.Count())-late))
+		v.deliveryLatencyByTopic[s.groupTopicIndex].MergeScaled(&d.latency, 1, late)
+		// Add the delays to the lag distribution, weighted by the time that the group spends
+		// processing the delayed records.
+		processing := min(d.duration.Seconds(), late*g.secondsPerRecord(&consumer{slowdownFactor: 1})) * float64(time.Second)
+		var ages stats.Sketch
+		ages.MergeScaled(&v.lagTime, 1, max(float64(v.lagTime.Count())-processing, float64(v.lagTime.Count())*minRetainedLagWeight))
+		ages.MergeScaled(&d.latency, 1, processing)
+		v.lagTime = ages
+		v.raiseLagSeries(d.samples)
+	}
+}
+
+// minRetainedLagWeight is the smallest fraction of a group's own lag distribution that remains after
+// producer delays are added. It preserves the group's highest lag.
+const minRetainedLagWeight = 1e-3
+
+// raiseLagSeries raises the age of the oldest record at each time series point to the delay of the
+// records that arrived since the previous point.
+func (gm *groupMetrics) raiseLagSeries(samples []delaySample) {
+	interval := sim.Time(gm.timeSeriesInterval)
+	for _, x := range samples {
+		for k := int(x.from/interval) + 1; k < len(gm.lagSeries) && sim.Time(k-1)*interval < x.to; k++ {
+			gm.lagSeries[k].oldestRecordAge = max(gm.lagSeries[k].oldestRecordAge, x.longest)
+		}
+	}
+}
