@@ -115,3 +115,39 @@ func (s *servers) catchUpMetadata(now sim.Time, b nodeID) {
 	s.failConsumerFetches(now)
 	s.completeReplicaFetches(now)
 }
+
+// scheduleMetadataCatchUp schedules a broker's catch-up on the metadata that it missed. The broker
+// first applies the response to its pending fetch, then fetches the remaining records, and learns
+// in one more round trip that they are committed.
+func (s *servers) scheduleMetadataCatchUp(at sim.Time, b nodeID) {
+	if s.cluster.controlPlane.activeController < 0 {
+		s.net.brokers[b].metadataStalledAt = at
+		return // The broker cannot catch up yet, because there is no active controller to fetch from.
+	}
+	delay := 2 * s.net.machines.drawMetadataApplyTime(int(b))
+	for range 4 {
+		delay += s.net.drawOneWayDelay(s.cluster.controlPlane.activeController, b, int32(b))
+	}
+	s.engine.Schedule(at.Add(delay), evMetadataCatchUp, b, int64(s.net.processes[b].incarnation))
+}
+
+// resumeMetadataFetching schedules the metadata catch-up of a broker that was partitioned from the
+// active controller. Its pending fetch failed after the quorum fetch timeout, and it has been
+// trying to reconnect since then (kafka.md J.5).
+func (s *servers) resumeMetadataFetching(now sim.Time, b nodeID) {
+	br := &s.net.brokers[b]
+	if !br.metadataStalled || s.cluster.controlPlane.activeController < 0 || !s.net.canReach(b, s.cluster.controlPlane.activeController) || s.net.processes[b].paused || !s.net.processes[b].up {
+		return
+	}
+	s.cluster.trackBrokerRecovery(b)
+	at := br.metadataStalledAt.Add(s.topology.cluster.Config.QuorumFetchTimeout)
+	s.scheduleMetadataCatchUp(s.net.reconnectTime(int32(b), b, at, now, 0), b)
+}
+
+// resumeStalledMetadataFetches lets all brokers that missed metadata catch up, if they can reach the
+// active controller. It is called when a network partition heals or a controller becomes active.
+func (s *servers) resumeStalledMetadataFetches(now sim.Time) {
+	for b := range s.net.brokers {
+		s.resumeMetadataFetching(now, nodeID(b))
+	}
+}

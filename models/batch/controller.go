@@ -313,6 +313,7 @@ func (s *servers) activateController(now sim.Time, node nodeID) {
 		s.commitBatchesThrough(now, len(c.metadataBatches)-1)
 	}
 	s.scheduleControllerTasks(now.Add(controllerActivationTime))
+	s.resumeStalledMetadataFetches(now)
 }
 
 // controllerActivationTime is the time from when a new controller grants every broker a session
@@ -394,6 +395,7 @@ func (s *servers) applyQuorumEffect(now sim.Time, e controller.QuorumEffect) {
 			s.engine.Schedule(now.Add(c.commitDelay), evMetadataCommit, c.activeController, int64(len(c.metadataBatches)-1))
 		}
 		s.scheduleControllerTasks(now)
+		s.resumeStalledMetadataFetches(now)
 	case controller.QuorumUnchanged:
 	}
 }

@@ -227,7 +227,7 @@ func (inj *injector) resumeBroker(now sim.Time, b nodeID) {
 				at = at.Add(inj.net.drawOneWayDelay(b, nodeID(inj.topology.controllerNodeIDs[0]), int32(b)))
 			}
 		}
-		inj.scheduleMetadataCatchUp(at, b)
+		inj.servers.scheduleMetadataCatchUp(at, b)
 	}
 	for f := inj.servers.fetcherBetween(b, 0, 0); f < inj.servers.fetcherBetween(b+1, 0, 0); f++ {
 		inj.servers.maybeSendReplicaFetch(now, f)
@@ -237,21 +237,6 @@ func (inj *injector) resumeBroker(now sim.Time, b nodeID) {
 // quorumReconnectBackoff is the delay before a broker reconnects to the controller quorum
 // (KafkaRaftManager.buildNetworkClient, reconnectBackoffMs).
 const quorumReconnectBackoff = 50 * time.Millisecond
-
-// scheduleMetadataCatchUp schedules a broker's catch-up on the metadata that it missed. The broker
-// first applies the response to its pending fetch, then fetches the remaining records, and learns
-// in one more round trip that they are committed.
-func (inj *injector) scheduleMetadataCatchUp(at sim.Time, b nodeID) {
-	if inj.cluster.controlPlane.activeController < 0 {
-		inj.net.brokers[b].metadataStalledAt = at
-		return // The broker cannot catch up yet, because there is no active controller to fetch from.
-	}
-	delay := 2 * inj.net.machines.drawMetadataApplyTime(int(b))
-	for range 4 {
-		delay += inj.net.drawOneWayDelay(inj.cluster.controlPlane.activeController, b, int32(b))
-	}
-	inj.engine.Schedule(at.Add(delay), evMetadataCatchUp, b, int64(inj.net.processes[b].incarnation))
-}
 
 // onMetadataCatchUp applies the metadata that a broker missed, unless it has lost contact with the
 // controller again.
@@ -340,9 +325,7 @@ func (inj *injector) healLinks(now sim.Time, f *scenario.Fault, a *faultProgress
 		}
 		inj.servers.releaseBlockedMessages(now)
 		inj.onConnectivityChanged(now)
-		for b := range inj.net.brokers {
-			inj.resumeMetadataFetching(now, nodeID(b))
-		}
+		inj.servers.resumeStalledMetadataFetches(now)
 	}
 	a.linkIndexes = nil
 	inj.net.linkFaultCount--
@@ -359,19 +342,6 @@ func (inj *injector) reconnectHeartbeatChannel(now sim.Time, b nodeID, healed []
 		return
 	}
 	br.heartbeatReconnectAt = inj.net.reconnectTime(int32(b), b, br.reconnectStartByChannel[heartbeatChannel], now, 2*inj.topology.cluster.Config.HeartbeatInterval)
-}
-
-// resumeMetadataFetching schedules the metadata catch-up of a broker that was partitioned from the
-// active controller. Its pending fetch failed after the quorum fetch timeout, and it has been
-// trying to reconnect since then (kafka.md J.5).
-func (inj *injector) resumeMetadataFetching(now sim.Time, b nodeID) {
-	br := &inj.net.brokers[b]
-	if !br.metadataStalled || inj.cluster.controlPlane.activeController < 0 || !inj.net.canReach(b, inj.cluster.controlPlane.activeController) || inj.net.processes[b].paused || !inj.net.processes[b].up {
-		return
-	}
-	inj.cluster.trackBrokerRecovery(b)
-	at := br.metadataStalledAt.Add(inj.topology.cluster.Config.QuorumFetchTimeout)
-	inj.scheduleMetadataCatchUp(inj.net.reconnectTime(int32(b), b, at, now, 0), b)
 }
 
 // onConnectivityChanged updates the controller quorum and the availability metrics after a network
