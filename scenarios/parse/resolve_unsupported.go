@@ -111,7 +111,5 @@ func (s *resolver) checkFaultSupport(f *scenario.Fault, raw *rawFault) {
 		}
 	case f.Kind == scenario.ClusterEvacuation:
 		s.requireFlowModel(raw.kind.node, "an evacuation")
-	case slices.ContainsFunc(slices.Concat(f.Between[0], f.Between[1]), targetsAllMembers):
-		s.markUnsupported(raw.endpointsByNetworkSide.node, "all members of a group as a target; write a fault for each, as in member 1 of GROUP")
 	}
 }
