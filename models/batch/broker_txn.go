@@ -435,7 +435,7 @@ func (p *topology) addTransactionStateTopic() {
 		pp := &p.producers[i]
 		pp.txnStatePartition = -1
 		if spec := &p.spec.Producers[pp.specIndex]; spec.Config.Transactional {
-			pp.txnStatePartition = kafka.PartitionID(len(p.partitions) + addUsedPartition(&usedPartitions, coordinatorPartitionFor(entityName(spec.Name, pp.instanceIndex), config.TransactionsPartitions)))
+			pp.txnStatePartition = kafka.PartitionID(len(p.partitions) + addUsedPartition(&usedPartitions, CoordinatorPartitionFor(entityName(spec.Name, pp.instanceIndex), config.TransactionsPartitions)))
 		}
 	}
 	if len(usedPartitions) == 0 {

@@ -17,15 +17,22 @@ import (
 // estimate.
 const votingStartupFraction = 1.0 / 2
 
+// FirstActiveVoterIndex returns the index among a cluster's voters of the controller that is active
+// at the start of the run with the given seed. Unless the cluster names one, it is chosen uniformly
+// at random.
+func FirstActiveVoterIndex(c *scenario.Cluster, seed uint64) int {
+	if c.FirstActiveVoter > 0 {
+		return c.FirstActiveVoter - 1
+	}
+	stream := rng.New(seed, "controllers", "first leader")
+	return stream.IntN(c.VoterCount())
+}
+
 // initialVoters returns the controllers, starting with the one that is active at the start of a
-// replication. The active controller is chosen uniformly at random.
+// replication.
 func (s *servers) initialVoters() []kafka.BrokerID {
 	n := len(s.topology.controllerNodeIDs)
-	first := 0
-	if n > 1 {
-		stream := rng.New(s.seed, "controllers", "first leader")
-		first = stream.IntN(n)
-	}
+	first := FirstActiveVoterIndex(s.topology.cluster, s.seed)
 	voters := make([]kafka.BrokerID, 0, n)
 	for i := range n {
 		voters = append(voters, kafka.BrokerID(s.topology.controllerNodeIDs[(first+i)%n]))

@@ -199,7 +199,7 @@ func (p *topology) addClients() error {
 		if err := p.subscribeGroupToTopics(g, &gp); err != nil {
 			return err
 		}
-		gp.offsetsPartitionIndex = addUsedPartition(&usedPartitions, coordinatorPartitionFor(g.Name, config.OffsetsPartitions))
+		gp.offsetsPartitionIndex = addUsedPartition(&usedPartitions, CoordinatorPartitionFor(g.Name, config.OffsetsPartitions))
 		p.groups = append(p.groups, gp)
 	}
 	if len(usedPartitions) > 0 && p.cluster.CanCreateOffsetsTopic() {
@@ -252,10 +252,10 @@ func (p *topology) subscribeGroupToTopics(g *scenario.Group, gp *groupInfo) erro
 	return nil
 }
 
-// coordinatorPartitionFor returns the __consumer_offsets partition of a group ID, or the
+// CoordinatorPartitionFor returns the __consumer_offsets partition of a group ID, or the
 // __transaction_state partition of a transactional.id: abs(name.hashCode()) mod partitions
 // (GroupCoordinatorService.partitionFor, TransactionStateManager.partitionFor).
-func coordinatorPartitionFor(name string, partitions int) int {
+func CoordinatorPartitionFor(name string, partitions int) int {
 	return int(javaHash(name)&0x7fffffff) % partitions
 }
 

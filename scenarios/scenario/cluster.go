@@ -26,6 +26,9 @@ type Cluster struct {
 	// BalancedLeaders is true if replicas and preferred leaders are spread evenly over the brokers
 	// (leaders: balanced) instead of being placed as Kafka does when it creates a topic.
 	BalancedLeaders bool `json:",omitempty"`
+	// FirstActiveVoter is the position, from 1, of the controller that is active at the start of a
+	// run. With 0, each run draws one. Only the reduced scenarios of models/impact set it.
+	FirstActiveVoter int `json:",omitempty"`
 }
 
 // Version is a Kafka release line.
