@@ -25,7 +25,7 @@ func ChooseModel(spec *scenario.Spec, requested string) (string, error) {
 	case "years":
 		return "years", checkYearlyModelSupport(spec)
 	case "", "auto":
-		if needsYearlyModel(spec) {
+		if spec.NeedsYearlyModel() {
 			return "years", checkYearlyModelSupport(spec)
 		}
 	default:

@@ -3,8 +3,6 @@ package models
 import (
 	"context"
 	"fmt"
-	"slices"
-	"time"
 
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/flow"
@@ -24,15 +22,6 @@ const multiFaultSampleCount = 2
 // maxSamplesPerIncidentClass is the number of simulations per kind of incident at which the yearly
 // model stops doubling that number to improve precision.
 const maxSamplesPerIncidentClass = 200
-
-// minDurationForYearlyModel is the shortest duration for which the yearly model is chosen automatically.
-const minDurationForYearlyModel = 30 * 24 * time.Hour
-
-// needsYearlyModel reports whether a scenario has random faults and lasts at least
-// minDurationForYearlyModel.
-func needsYearlyModel(spec *scenario.Spec) bool {
-	return spec.Duration >= minDurationForYearlyModel && slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool { return f.Process != nil })
-}
 
 // checkYearlyModelSupport returns an error if the yearly model cannot run spec.
 func checkYearlyModelSupport(spec *scenario.Spec) error {

@@ -108,6 +108,12 @@ func UnsupportedFaultReasons(spec *scenario.Spec) []string {
 		if t := specificClientTarget(f); t != nil {
 			why = "a network fault cannot be limited to " + spec.DescribeTarget(t) + ", because all clients connect from one address; name clients instead, or use consumer_pause"
 		}
+		if f.Move != nil && f.Move.MovesPerBroker != nil {
+			why = "all partitions are reassigned at once; remove moves_per_broker"
+		}
+		if f.Kind.Traits().Scope == scenario.AffectsBrokers && spec.Clusters[f.Target.Cluster].FullLogs {
+			why = "real brokers start with empty logs, which they recover and copy faster than full ones; write logs: empty"
+		}
 		if f.Process != nil {
 			why = "random faults are not measured; give it a time (at: ...)"
 		}

@@ -197,6 +197,7 @@ features:
   client cut off: {faults: {client cut: {kind: partition, between: [[$client], [broker 1, broker 2, broker 3]], duration: $outage}}}
   client delayed: {faults: {client delay: {kind: network_delay, target: $client, delay: 300 ms, duration: $outage}}}
   deploy: {faults: {deploy: {kind: rolling_restart, target: members of readers, duration: 3 s, pause: 2 s}}}
+  limited reassignment: {faults: {limited: {kind: add_brokers, count: 1, moves_per_broker: 1}}}
   unthrottled replacement: {faults: {replacement: {kind: replace_broker, target: $broker, duration: $outage}}}
   correlated failures:
     faults: {correlated: {process: exponential, mtbf: $rare, each: cluster, kind: machine_loss, together: 2, within: 10 s, emptied: 50 %, duration: {exponential: $outage}}}
@@ -206,6 +207,7 @@ features:
 enums:
   cluster.kafka: {each: {cluster: {kafka: $value}}}
   cluster.leaders: {each: {cluster: {leaders: $value}}}
+  cluster.logs: {each: {cluster: {logs: $value}}}
   cluster.operator.restart: {each: {cluster: {operator: {restart: $value}}}}
 
   producers.arrivals: {each: {producers: {app: {arrivals: $value}}}}

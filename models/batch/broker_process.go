@@ -241,13 +241,30 @@ func (m *machines) DrawProcessExitDelay(b int) time.Duration {
 func (s *servers) drawStartupScheduleFromLogState(b nodeID) startupSchedule {
 	work := LogRecovery{ThreadCount: s.topology.cluster.Config.RecoveryThreads}
 	if br := &s.net.brokers[b]; !br.shutdownFile.exists && !br.diskWiped {
-		for _, r := range s.cluster.replicasByBroker[b] {
-			work.BytesToRecover += unit.Bytes(s.cluster.replicas[r].log.activeSegmentBytes)
-		}
+		work.BytesToRecover = s.activeSegmentBytesOn(b)
 		work.LogCount = len(s.cluster.replicasByBroker[b]) + s.unusedOffsetsReplicasPerBroker()
 		work.PageCacheLost = !s.net.machines.host.IsCached(int(b), s.net.machines.host.BytesAppended(int(b))-1)
 	}
 	return s.net.machines.DrawStartupSchedule(int(b), work)
+}
+
+// activeSegmentBytesOn returns the total size of a broker's active segments. The data that full logs
+// hold at the start is not simulated, so their segments count with their mean size.
+func (s *servers) activeSegmentBytesOn(b nodeID) (total unit.Bytes) {
+	spec := s.topology.spec
+	var rates []float64
+	if s.topology.cluster.FullLogs {
+		rates = spec.PartitionWriteRatesByTopic(0)
+	}
+	for _, r := range s.cluster.replicasByBroker[b] {
+		rep := &s.cluster.replicas[r]
+		bytes := unit.Bytes(rep.log.activeSegmentBytes)
+		if t := int(s.topology.partitions[rep.partition].topicIndex); t < len(rates) && rates[t] > 0 {
+			bytes = unit.Bytes(spec.Topics[t].MeanActiveSegmentBytes(rates[t], spec.InitialLogAge(t)))
+		}
+		total += bytes
+	}
+	return total
 }
 
 // unusedOffsetsReplicasPerBroker returns the number of __consumer_offsets replicas per broker that no group

@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/models/result/tally"
+	"github.com/kafkasim/kafkasim/scenarios/moves"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -21,6 +22,8 @@ type replicaTransfer struct {
 	started                        bool
 	oldAssignments, newAssignments [][]kafka.BrokerID // per partition: the replicas before and after a reassignment
 	pendingPartitions              []kafka.PartitionID
+	limiter                        *moves.Limiter[kafka.BrokerID] // nil if all partitions move at once
+	isMovingByPartition            []bool                         // for a reassignment: submitted to the controller and not finished
 
 	replacedBroker  nodeID        // broker whose machine is being replaced; -1 for a partition reassignment
 	downtime        time.Duration // how long the replaced broker has no machine
@@ -45,6 +48,10 @@ func (inj *injector) beginReplicaTransfer(now sim.Time, i int32, f *scenario.Fau
 	} else {
 		planned := inj.topology.reassignments[slices.IndexFunc(inj.topology.reassignments, func(r scenario.Reassignment[kafka.BrokerID]) bool { return r.FaultIndex == int(i) })]
 		m.oldAssignments, m.newAssignments = planned.ReplicasBefore, planned.ReplicasAfter
+		m.isMovingByPartition = make([]bool, len(m.newAssignments))
+		if limit := f.Move.MovesPerBroker; limit != nil {
+			m.limiter = moves.NewLimiter[kafka.BrokerID](*limit)
+		}
 	}
 	inj.logInjectedFault(now, i, max(m.replacedBroker, nodeID(eventlog.NoIndex)), true)
 	inj.addReplicaTransfer(now, m, tally.NewTaskForFault(f))
@@ -56,6 +63,9 @@ func (inj *injector) addReplicaTransfer(now sim.Time, m replicaTransfer, task ta
 	for p := range inj.topology.partitions {
 		if id := kafka.PartitionID(p); m.replacedBroker < 0 && m.newAssignments[p] != nil || m.replacedBroker >= 0 && inj.cluster.replicaOnBroker(id, int(m.replacedBroker)) >= 0 {
 			m.pendingPartitions = append(m.pendingPartitions, id)
+			if m.limiter != nil {
+				m.limiter.Add(p, m.oldAssignments[p], m.newAssignments[p])
+			}
 		}
 	}
 	if inj.faults.replicaTransfers = append(inj.faults.replicaTransfers, m); len(inj.faults.replicaTransfers) == 1 {
@@ -105,10 +115,8 @@ func (inj *injector) finishReplicaTransfer(now sim.Time, m *replicaTransfer) {
 func (inj *injector) advanceReassignment(now sim.Time, m *replicaTransfer, earlier []replicaTransfer) {
 	c := &inj.cluster.controlPlane
 	if m.started {
-		m.pendingPartitions = slices.DeleteFunc(m.pendingPartitions, func(p kafka.PartitionID) bool {
-			latest := c.stateMachine.Partition(p)
-			return !latest.IsReassigning() && c.committedPartitionStates[p].PartitionEpoch == latest.PartitionEpoch
-		})
+		inj.removeMovedPartitions(m)
+		inj.submitNextMoves(now, m)
 		return
 	}
 	if c.activeController < 0 || slices.ContainsFunc(earlier, func(e replicaTransfer) bool {
@@ -116,12 +124,53 @@ func (inj *injector) advanceReassignment(now sim.Time, m *replicaTransfer, earli
 	}) {
 		return
 	}
-	m.started = true
-	inj.updateReplicationThrottles()
-	inj.servers.pendingMetadataChanges = inj.servers.pendingMetadataChanges[:0]
-	for _, p := range m.pendingPartitions {
-		inj.servers.pendingMetadataChanges = c.stateMachine.Reassign(p, m.newAssignments[p], inj.servers.pendingMetadataChanges)
+	if m.started = true; m.limiter == nil {
+		inj.submitMoves(now, m, m.pendingPartitions)
 	}
+	inj.submitNextMoves(now, m)
+}
+
+// removeMovedPartitions removes the partitions whose reassignment is complete from the pending list.
+func (inj *injector) removeMovedPartitions(m *replicaTransfer) {
+	c, before := &inj.cluster.controlPlane, len(m.pendingPartitions)
+	m.pendingPartitions = slices.DeleteFunc(m.pendingPartitions, func(p kafka.PartitionID) bool {
+		latest := c.stateMachine.Partition(p)
+		if !m.isMovingByPartition[p] || latest.IsReassigning() || c.committedPartitionStates[p].PartitionEpoch != latest.PartitionEpoch {
+			return false
+		}
+		if m.isMovingByPartition[p] = false; m.limiter != nil {
+			m.limiter.Finish(int(p))
+		}
+		return true
+	})
+	if m.limiter != nil && len(m.pendingPartitions) < before {
+		inj.updateReplicationThrottles()
+	}
+}
+
+// submitNextMoves submits the partitions of a reassignment with moves_per_broker that have a free
+// slot.
+func (inj *injector) submitNextMoves(now sim.Time, m *replicaTransfer) {
+	if m.limiter == nil || inj.cluster.controlPlane.activeController < 0 {
+		return
+	}
+	var partitions []kafka.PartitionID
+	for _, p := range m.limiter.Start() {
+		partitions = append(partitions, kafka.PartitionID(p))
+	}
+	if len(partitions) > 0 {
+		inj.submitMoves(now, m, partitions)
+	}
+}
+
+// submitMoves throttles the given partitions of a reassignment and submits them to the controller.
+func (inj *injector) submitMoves(now sim.Time, m *replicaTransfer, partitions []kafka.PartitionID) {
+	inj.servers.pendingMetadataChanges = inj.servers.pendingMetadataChanges[:0]
+	for _, p := range partitions {
+		m.isMovingByPartition[p] = true
+		inj.servers.pendingMetadataChanges = inj.cluster.controlPlane.stateMachine.Reassign(p, m.newAssignments[p], inj.servers.pendingMetadataChanges)
+	}
+	inj.updateReplicationThrottles()
 	inj.servers.appendToMetadataLog(now, noMessage)
 }
 
@@ -196,6 +245,7 @@ func (inj *injector) throttleFlagFor(m *replicaTransfer, rep *replica) uint8 {
 			return throttledLeader
 		}
 	case m.newAssignments[p] == nil:
+	case m.limiter != nil && !m.isMovingByPartition[p]: // Cruise Control throttles only the moves in progress (ReplicationThrottleHelper).
 	case slices.Contains(m.oldAssignments[p], id):
 		return throttledLeader
 	case slices.Contains(m.newAssignments[p], id):

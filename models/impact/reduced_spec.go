@@ -140,6 +140,7 @@ func formatTargets(targets ...scenario.Target) []string {
 func (s *Sampler) reducedCluster(clusterIndex, brokers, utilizationPercent int) scenario.Cluster {
 	c := s.spec.Clusters[clusterIndex]
 	c.Name, c.Settings, c.Operator = "", nil, nil
+	c.FullLogs = false // The flow model adds the time of a log recovery itself.
 	c.Controllers, c.Combined, c.Added = c.VoterCount(), 0, 0
 	racks := c.Racks()
 	c.ControllerRacks = make([]string, c.Controllers)

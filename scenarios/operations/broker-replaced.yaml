@@ -20,6 +20,7 @@ cluster:
   brokers: 3
   racks: 3
   hardware: m7g.xlarge
+  logs: empty
   operator: {replace_after: 1 min, throttle: 10 MB/s}
 
 topics:

@@ -19,6 +19,7 @@ seed: 1
 
 cluster:
   brokers: 4
+  logs: empty
   hardware: {profile: m5.large-gp3, network_burst: 100 MB/s}
   config: {replica.fetch.response.max.bytes: 1048576}
 

@@ -20,7 +20,7 @@ type rawFault struct {
 	randomDuration                                             yamlValue[rawRandomDuration]
 	endpointsByNetworkSide                                     yamlValue[[]yamlValue[[]yamlValue[string]]]
 	packetLossFraction, slowdownFactor, errorFraction          yamlValue[float64]
-	newPartitionCount, addedBrokerCount                        yamlValue[int]
+	newPartitionCount, addedBrokerCount, movesPerBroker        yamlValue[int]
 	topics                                                     yamlValue[[]yamlValue[string]]
 	failoverOffsetMode                                         yamlValue[scenario.MirrorResumeOffsets]
 	offsetSyncInterval                                         yamlValue[time.Duration]
@@ -68,6 +68,7 @@ func faultSchema(f *rawFault) mapSchema {
 		{"every", "group_switch: how often MirrorMaker 2 translates offsets, and how often it writes them; 60 s", false, durationDecoder(&f.offsetSyncInterval, time.Second)},
 		{"count", "add_brokers: how many", false, intDecoder(&f.addedBrokerCount, 1, maxBrokers)},
 		{"throttle", "faults that move data: what each broker may send of it, and get, as in 50 MB/s; no limit", false, throughputDecoder(&f.throttle)},
+		{"moves_per_broker", "reassign, add_brokers, remove_broker: how many partitions move to or from one broker at once, as in 5 with Cruise Control; all", false, intDecoder(&f.movesPerBroker, 1, maxPartitions)},
 		{"topic", "config_change, add_partitions: the topic", false, referenceDecoder(&f.topic)},
 		{"partitions", "add_partitions: how many the topic has then", false, intDecoder(&f.newPartitionCount, 2, maxPartitions)},
 		{"cluster", "which of clusters the target is in", false, nameDecoder(&f.cluster)},

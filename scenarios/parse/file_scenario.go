@@ -105,6 +105,7 @@ type rawCluster struct {
 	manifestPath   yamlValue[string]
 	operator       yamlValue[rawOperator]
 	isBalanced     yamlValue[bool]
+	hasFullLogs    yamlValue[bool]
 }
 
 func clusterSchema(f *rawCluster) mapSchema {
@@ -129,6 +130,8 @@ func clusterSchema(f *rawCluster) mapSchema {
 		}.toDecoder()},
 		{"leaders", "how replicas and preferred leaders are placed: kafka, as when a topic is created, or balanced, evenly over the brokers as Cruise Control leaves them; kafka", false, enumDecoder(&f.isBalanced,
 			enumChoice[bool]{"kafka", false}, enumChoice[bool]{"balanced", true})},
+		{"logs", "what the logs hold at the start: empty, or full, which is what their retention keeps at the mean rate (7 days if it is unlimited); empty", false, enumDecoder(&f.hasFullLogs,
+			enumChoice[bool]{"empty", false}, enumChoice[bool]{"full", true})},
 		{"hardware", "the machine that each broker runs on: a profile's name or file, or a map; container", false, hardwareDecoder(&f.hardware)},
 		{"features", "Kafka's feature flags", false, mapDecoder(&f.features, featureFlagsSchema)},
 		{"config", "broker settings under Kafka's names, as in {num.replica.fetchers: 1}", false, configDecoder(&f.config)},

@@ -47,7 +47,7 @@ func (s *resolver) resolveClusters() {
 func (s *resolver) resolveCluster(name string, v *yamlValue[rawCluster]) scenario.Cluster {
 	f := &v.val
 	c := scenario.Cluster{Name: name, Version: f.kafkaVersion.orDefault(scenario.V43), Strimzi: s.strimziNamesByCluster[name]}
-	c.BalancedLeaders = f.isBalanced.val
+	c.BalancedLeaders, c.FullLogs = f.isBalanced.val, f.hasFullLogs.val
 	s.warnAboutOldVersion(&f.kafkaVersion)
 	c.ELR = f.features.val.isELREnabled(c.Version)
 	if !s.hasTooManyProblems() {

@@ -93,7 +93,7 @@ func (s *resolver) checkFaultTime(f *rawFault, n *node) {
 func kindSpecificFaultKeys() []string {
 	return []string{
 		"between", "delay", "jitter", "loss", "factor", "share", "config", "topic", "partitions",
-		"pause", "protocol", "to", "topics", "count", "throttle", "offsets", "every",
+		"pause", "protocol", "to", "topics", "count", "throttle", "offsets", "every", "moves_per_broker",
 	}
 }
 

@@ -40,6 +40,9 @@ func (s *resolver) registerAddedBrokers() map[*rawFault][]int {
 func (s *resolver) resolveReassignment(out *scenario.Fault, v *yamlValue[rawFault], rule scenario.FaultSyntax, cluster int) {
 	f := &v.val
 	out.Move, out.Duration = &scenario.ReplicaMove{Throttle: f.throttle.orDefault(scenario.Unthrottled), Fill: s.addedBrokerIDsByFault[f]}, scenario.Forever
+	if f.movesPerBroker.valid {
+		out.Move.MovesPerBroker = new(f.movesPerBroker.val)
+	}
 	if duration := v.node.get("duration"); out.Kind == scenario.ReplaceBroker {
 		out.Move.Away = f.duration.val
 	} else if duration != nil {

@@ -11,7 +11,7 @@ import (
 // reassignScenario produces 3 MB/s to six partitions, which are on the first three of six brokers.
 const reassignScenario = `scenario: x
 duration: 10 min
-cluster: {brokers: 6}
+cluster: {brokers: 6, logs: empty}
 topics: [{name: t, assignment: [[1, 2, 3], [2, 3, 1], [3, 1, 2], [1, 2, 3], [2, 3, 1], [3, 1, 2]]}]
 producers: [{name: p, topic: t, rate: 3 MB/s, record_size: 1 KB}]
 `

@@ -65,6 +65,7 @@ func (s *resolver) collectUnsupported() {
 		s.checkNodePoolSupport(i, &f.consumers.val[i].val)
 	}
 	for i := range s.spec.Clusters {
+		s.checkFullLogsSupport(i)
 		if s.spec.Clusters[i].Operator != nil {
 			s.excludeYearlyModel(s.rawClusterAt(i).val.operator.node, "an operator")
 		}

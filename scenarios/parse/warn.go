@@ -29,6 +29,7 @@ func (s *resolver) collectWarnings() {
 		s.warnAboutOffsetsTopic(i, f)
 		s.warnAboutBurstCredit(i, f.node.pos)
 		s.warnAboutThrottles(i)
+		s.warnAboutInitialLogs(i, f)
 		s.warnAboutFullDisks(i, f.node.pos)
 	}
 	consumed := consumedTopics(s.spec)

@@ -10,7 +10,7 @@ import (
 // second for the given time. Deleted segments stay on disk for file.delete.delay.ms, so the disk
 // holds the log as it was that long ago plus everything written since.
 func peakDiskUsage(s *scenario.Spec, topic int, rate float64, elapsed time.Duration) float64 {
-	delay := min(elapsed, s.Topics[topic].Config.FileDeleteDelay)
+	delay := min(elapsed+s.InitialLogAge(topic), s.Topics[topic].Config.FileDeleteDelay)
 	return s.RetainedBytes(topic, rate, elapsed-delay, 1) + rate*delay.Seconds()
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/scenarios/moves"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -65,6 +66,28 @@ func (t *throttledTraffic) addReplacedBroker(l *replicaLayout, inflow []float64,
 	}
 }
 
+// addReassignment adds the traffic of the partitions that a fault moves at once, and applies the
+// whole reassignment to l.
+func (t *throttledTraffic) addReassignment(s *scenario.Spec, f *scenario.Fault, l *replicaLayout, inflow []float64) {
+	before, after := slices.Clone(l.replicasByPartition), scenario.PlanReassignment(s, f, l.replicasByPartition, l.topicIndexByPartition)
+	var moving []int
+	for p, to := range after {
+		if to != nil {
+			moving, l.replicasByPartition[p] = append(moving, p), to
+		}
+	}
+	if limit := f.Move.MovesPerBroker; limit != nil {
+		limiter := moves.NewLimiter[int](*limit)
+		for _, p := range moving {
+			limiter.Add(p, before[p], after[p])
+		}
+		moving = limiter.Start()
+	}
+	for _, p := range moving {
+		t.addPartition(inflow[l.topicIndexByPartition[p]], before[p], slices.DeleteFunc(slices.Clone(after[p]), func(b int) bool { return slices.Contains(before[p], b) }))
+	}
+}
+
 // warnAboutThrottles warns about reassignments that never finish because new records use up the
 // throttle.
 func (s *resolver) warnAboutThrottles(cluster int) {
@@ -87,12 +110,7 @@ func (s *resolver) warnAboutThrottles(cluster int) {
 		if f.Kind == scenario.ReplaceBroker {
 			t.addReplacedBroker(&l, inflow, max(1, f.Target.Node))
 		} else {
-			for p, to := range scenario.PlanReassignment(s.spec, f, l.replicasByPartition, l.topicIndexByPartition) {
-				if from := l.replicasByPartition[p]; to != nil {
-					t.addPartition(inflow[l.topicIndexByPartition[p]], from, slices.DeleteFunc(slices.Clone(to), func(b int) bool { return slices.Contains(from, b) }))
-					l.replicasByPartition[p] = to
-				}
-			}
+			t.addReassignment(s.spec, f, &l, inflow)
 		}
 		if given := &s.file.faults.val[i].val.throttle; given.valid {
 			s.warnIfThrottleTooLow(&t, &given.node.pos, float64(f.Move.Throttle))
@@ -135,8 +153,12 @@ func (s *resolver) warnAboutFullDisks(cluster int, pos position) {
 			until = s.spec.Faults[i].At
 		}
 		if b, full := firstFullDisk(s.spec, cluster, &l, inflow, until); b != nil {
-			s.warnCaveat(pos, "the disk of broker %d (%s) is full after about %s at this rate and retention%s, and the broker stops; "+
-				"keep less (retention.ms, retention.bytes), or add disk or brokers", b.ID, quantity.FormatBytes(b.Hardware.Disk), formatRoughDuration(float64(max(from, full))), moved)
+			when := "after about " + formatRoughDuration(float64(max(from, full)))
+			if s.spec.Clusters[cluster].FullLogs && max(from, full) < time.Millisecond {
+				when = "from the start"
+			}
+			s.warnCaveat(pos, "the disk of broker %d (%s) is full %s at this rate and retention%s, and the broker stops; "+
+				"keep less (retention.ms, retention.bytes), or add disk or brokers", b.ID, quantity.FormatBytes(b.Hardware.Disk), when, moved)
 			return
 		}
 		if i < 0 || s.spec.Faults[i].Kind == scenario.ReplaceBroker {

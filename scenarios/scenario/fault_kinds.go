@@ -218,15 +218,15 @@ func AllFaultTraits() []FaultTraits { //nolint:funlen // the function is a singl
 		},
 		{
 			Name: "reassign", Description: "the replicas of `topics` move to the brokers in `to`", Scope: AffectsBrokers,
-			YAMLSyntax: FaultSyntax{RequiredKeys: []string{"to"}, OptionalKeys: []string{"topics", "throttle"}},
+			YAMLSyntax: FaultSyntax{RequiredKeys: []string{"to"}, OptionalKeys: []string{"topics", "throttle", "moves_per_broker"}},
 		},
 		{
 			Name: "add_brokers", Description: "`count` empty brokers take their share of the replicas", Scope: AffectsBrokers,
-			YAMLSyntax: FaultSyntax{RequiredKeys: []string{"count"}, OptionalKeys: []string{"throttle"}},
+			YAMLSyntax: FaultSyntax{RequiredKeys: []string{"count"}, OptionalKeys: []string{"throttle", "moves_per_broker"}},
 		},
 		{
 			Name: "remove_broker", Description: "a broker's replicas move to the others; then it stops", Scope: AffectsBrokers,
-			YAMLSyntax: FaultSyntax{AllowedTargets: []TargetKind{TargetBroker}, OptionalKeys: []string{"throttle"}},
+			YAMLSyntax: FaultSyntax{AllowedTargets: []TargetKind{TargetBroker}, OptionalKeys: []string{"throttle", "moves_per_broker"}},
 		},
 		{
 			Name: "replace_broker", Description: "a broker stops, and after `duration` an empty machine with its id copies its replicas", Scope: AffectsBrokers, StopsTarget: true, DestroysData: true,

@@ -25,6 +25,9 @@ type ReplicaMove struct {
 	Onto     []int         // IDs of the brokers that host the topics after the move, ascending; nil for ReplaceBroker
 	Fill     []int         // IDs of the brokers, a subset of Onto, that take over replicas from other brokers
 	Away     time.Duration // for ReplaceBroker faults, the downtime until the new machine starts
+	// MovesPerBroker is the most partitions that move to or from one broker at once (moves.Limiter).
+	// It is nil if all partitions move at once.
+	MovesPerBroker *int `json:",omitempty"`
 }
 
 // MovesReplicas reports whether faults of this kind copy replicas between brokers, as a

@@ -59,13 +59,13 @@ func (s *Spec) PartitionWriteRatesByTopic(from time.Duration) []float64 {
 }
 
 // RetainedBytes estimates the size of one of a topic's partitions after it has received rate bytes
-// per second for the elapsed time. Brokers delete only whole segments at periodic checks, so a log
-// can exceed its retention by up to one segment plus one check interval. overshoot is the fraction
-// of that excess to include, at most 1.
+// per second for the elapsed time of the run, and for InitialLogAge before it. Brokers delete only
+// whole segments at periodic checks, so a log can exceed its retention by up to one segment plus one
+// check interval. overshoot is the fraction of that excess to include, at most 1.
 func (s *Spec) RetainedBytes(topic int, rate float64, elapsed time.Duration, overshoot float64) float64 {
 	c := &s.Topics[topic].Config
 	maxExcess := min(float64(c.SegmentBytes), rate*c.SegmentTime.Seconds()) + rate*s.Clusters[s.Topics[topic].Cluster].Config.RetentionCheckInterval.Seconds()
-	return min(rate*elapsed.Seconds(), min(rate*c.RetentionTime.Seconds(), float64(c.RetentionBytes))+overshoot*maxExcess)
+	return min(rate*(elapsed.Seconds()+s.InitialLogAge(topic).Seconds()), min(rate*c.RetentionTime.Seconds(), float64(c.RetentionBytes))+overshoot*maxExcess)
 }
 
 // HasDiskCapacityLimit reports whether any broker's disk has a known size and can therefore fill

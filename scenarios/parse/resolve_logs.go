@@ -1,0 +1,94 @@
+package parse
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// firstLogCopy returns the earliest time at which a broker of the cluster may have to copy whole
+// logs, and the cause. The cause is empty if that never happens.
+func firstLogCopy(s *scenario.Spec, cluster int) (at time.Duration, cause string) {
+	at = scenario.Forever
+	for i := range s.Faults {
+		f := &s.Faults[i]
+		if f.Target.Cluster != cluster || f.At >= at {
+			continue
+		}
+		switch {
+		case f.Move != nil || f.Kind == scenario.DiskLoss || f.Process != nil && f.Process.Emptied > 0:
+			at, cause = f.At, "the "+f.Kind.String()
+		case s.Clusters[cluster].HasAutomaticBrokerReplacement() && f.Target.Kind != scenario.TargetGroupMember:
+			at, cause = f.At, "a replacement by the operator"
+		}
+	}
+	return at, cause
+}
+
+// checkFullLogsSupport requires the flow model if the results depend on the data that full logs
+// hold at the start. The batch model accounts for that data only in the time of a log recovery.
+func (s *resolver) checkFullLogsSupport(cluster int) {
+	if !s.spec.Clusters[cluster].FullLogs {
+		return
+	}
+	_, cause := firstLogCopy(s.spec, cluster)
+	switch {
+	case cause != "":
+	case s.spec.HasDiskCapacityLimit():
+		cause = "a disk size"
+	case mayDeleteUnreadRecords(s.spec, cluster):
+		cause = "a retention that is shorter than the run"
+	default:
+		return
+	}
+	s.requireFlowModel(s.rawClusterAt(cluster).val.hasFullLogs.node, "logs: full together with "+cause+"; write logs: empty")
+}
+
+// mayDeleteUnreadRecords reports whether a consumed topic of the cluster retains less than the run
+// writes to it.
+func mayDeleteUnreadRecords(s *scenario.Spec, cluster int) bool {
+	rates := s.PartitionWriteRatesByTopic(0)
+	for i, isConsumed := range consumedTopics(s) {
+		t := &s.Topics[i]
+		if isConsumed && t.Cluster == cluster && (t.Config.RetentionTime < s.Duration+s.Drain || float64(t.Config.RetentionBytes) < rates[i]*s.Duration.Seconds()) {
+			return true
+		}
+	}
+	return false
+}
+
+// warnAboutInitialLogs warns if the results depend on an assumption about the size of the logs.
+func (s *resolver) warnAboutInitialLogs(cluster int, f *yamlValue[rawCluster]) {
+	if s.spec.NeedsYearlyModel() { // The yearly model always fills the logs.
+		return
+	}
+	at, cause := firstLogCopy(s.spec, cluster)
+	if s.spec.Clusters[cluster].FullLogs {
+		s.warnAboutFullLogs(cluster, f.val.hasFullLogs.node.pos, cause != "" || s.spec.HasDiskCapacityLimit())
+		return
+	}
+	// A file that names the container profile describes the test clusters of kafkasim verify, which
+	// are always new.
+	if cause == "" || f.val.hasFullLogs.isSet() || f.val.hardware.profileName.val == "container" {
+		return
+	}
+	for i, rate := range s.spec.PartitionWriteRatesByTopic(0) {
+		if t := &s.spec.Topics[i]; t.Cluster == cluster && t.Config.RetentionTime > at && float64(t.Config.RetentionBytes) > rate*at.Seconds() {
+			s.warnCaveat(f.node.pos, "the logs start empty, so for %s, brokers copy only the records of this run and finish too soon; "+
+				"add logs: full to the cluster to start with what retention keeps, or logs: empty if the cluster is new", cause)
+			return
+		}
+	}
+}
+
+func (s *resolver) warnAboutFullLogs(cluster int, pos position, sizeMatters bool) {
+	if i := slices.IndexFunc(s.spec.Topics, func(t scenario.Topic) bool { return t.Cluster == cluster && t.HasUnlimitedRetention() }); i >= 0 && sizeMatters {
+		s.warnCaveat(pos, "topic %s has unlimited retention, so logs: full assumes that it holds %s of records; set retention.ms to the age of its oldest record",
+			s.spec.Topics[i].Name, quantity.FormatDuration(scenario.UnlimitedLogAge))
+	}
+	if slices.ContainsFunc(s.spec.Faults, func(f scenario.Fault) bool { return f.Switch != nil && f.Switch.Offsets == scenario.EarliestOffsets }) {
+		s.warnCaveat(pos, "a group_switch with offsets: earliest rereads only the records of this run, although the logs start full; its lag and duplicates are too low")
+	}
+}

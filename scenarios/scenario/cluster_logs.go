@@ -1,0 +1,47 @@
+package scenario
+
+import (
+	"slices"
+	"time"
+)
+
+const (
+	// UnlimitedLogAge is how much traffic a full log holds if neither retention.ms nor
+	// retention.bytes limits it. It is Kafka's default retention (log.retention.hours=168).
+	UnlimitedLogAge = 7 * 24 * time.Hour
+	// steadyStateLogAge is long enough for a log to reach any retention limit.
+	steadyStateLogAge = 100 * Year
+)
+
+// MinDurationForYearlyModel is the shortest duration for which the yearly model is chosen automatically.
+const MinDurationForYearlyModel = 30 * 24 * time.Hour
+
+// NeedsYearlyModel reports whether the scenario is long and has random faults, so that the yearly
+// model runs it unless the user selects another model.
+func (s *Spec) NeedsYearlyModel() bool {
+	return s.Duration >= MinDurationForYearlyModel && slices.ContainsFunc(s.Faults, func(f Fault) bool { return f.Process != nil })
+}
+
+// HasUnlimitedRetention reports whether the topic never deletes a record.
+func (t *Topic) HasUnlimitedRetention() bool {
+	return t.Config.RetentionTime >= steadyStateLogAge && t.Config.RetentionBytes == Unbounded
+}
+
+// InitialLogAge returns how long a topic has received its mean rate before the run starts. It is 0
+// unless the cluster has logs: full. Retention limits how much of that traffic the logs still hold.
+func (s *Spec) InitialLogAge(topic int) time.Duration {
+	switch t := &s.Topics[topic]; {
+	case !s.Clusters[t.Cluster].FullLogs:
+		return 0
+	case t.HasUnlimitedRetention():
+		return UnlimitedLogAge
+	}
+	return steadyStateLogAge
+}
+
+// MeanActiveSegmentBytes returns the mean size of the active segment of a log that has received rate
+// bytes per second for the given time. A segment rolls at segment.bytes or after segment.ms
+// (LogSegment.shouldRoll), and is half full on average.
+func (t *Topic) MeanActiveSegmentBytes(rate float64, age time.Duration) float64 {
+	return min(float64(t.Config.SegmentBytes), rate*min(t.Config.SegmentTime, age).Seconds()) / 2
+}
