@@ -119,6 +119,7 @@ func (g *consumerGroup) observeOffsets() {
 		g.observeTopicOffsets(topic, from, to)
 		from = to
 	}
+	s.observedState.Partitions = g.withoutUncreatedPartitions(s.offsetsByPartition)
 }
 
 // observeTopicOffsets computes the end offsets and committed offsets of one topic. The topic's

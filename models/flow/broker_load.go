@@ -41,7 +41,7 @@ func (sm *simulation) steadyIntervals() []steadyInterval {
 		boundaries = append(boundaries, min(sm.extraLoads[i].from, loadEnd), min(sm.extraLoads[i].to, loadEnd))
 	}
 	history := &sm.cluster.interimLeaders
-	leaderChanges := history.rewind()
+	leaderChanges := append(history.rewind(), sm.cluster.topics.changeTimes()...)
 	for _, s := range sm.cluster.reassignments {
 		leaderChanges = append(leaderChanges, s.completedAt)
 	}
@@ -104,7 +104,7 @@ func (sm *simulation) divideTrafficAmongBrokers(w *steadyInterval, states []brok
 	groupCounts := sm.groupCountsByTopic()
 	for i := range sm.streams {
 		s := &sm.streams[i]
-		for n := range s.partitionCount {
+		for n := range sm.topicAt(s.topicIndex, w.from).Partitions {
 			replicas := sm.cluster.replicasLeaderFirst(int32(sm.cluster.firstPartitionByTopic[s.topicIndex]+n), w.from)
 			w.addPartitionTraffic(replicas, states, i, s.recordFractionOfPartition(n), groupCounts[s.topicIndex])
 		}

@@ -139,6 +139,7 @@ func (cs *catchUpSimulator) run() {
 		if cs.now < cs.jobs[0].dueAt {
 			cs.idleUntil(cs.jobs[0].dueAt)
 		}
+		cs.cluster.setTopicsToTime(cs.now)
 		if cs.now >= cs.regularLoad.validUntil {
 			cs.measureLoad()
 		}

@@ -77,7 +77,7 @@ func (g *consumerGroup) observeTotalOffsets() {
 		behind += g.commitTracker.uncommittedRecords(g, k, g.now)
 		end += g.autoscaler.arrivedRecordsByStream[k]
 	}
-	g.autoscaler.totalOffsets[0] = autoscale.PartitionOffsets{LogEnd: int64(end), Committed: int64(max(0, end-behind)), MergedPartitionCount: len(g.partitions) - 1}
+	g.autoscaler.totalOffsets[0] = autoscale.PartitionOffsets{LogEnd: int64(end), Committed: int64(max(0, end-behind)), MergedPartitionCount: g.createdPartitionCount() - 1}
 	g.autoscaler.observedState.Partitions = g.autoscaler.totalOffsets[:]
 }
 

@@ -44,7 +44,7 @@ func (sm *simulation) logSizes(at sim.Time, excess float64) []float64 {
 	})
 	for t := range sm.spec.Topics {
 		for p := sm.cluster.firstPartitionByTopic[t]; p < sm.cluster.firstPartitionByTopic[t]+sm.spec.Topics[t].Partitions; p++ {
-			all[p] = sm.spec.RetainedBytes(t, all[p], at.Sub(0), excess)
+			all[p] = sm.limitByEarlierRetention(sm.specAt(at).RetainedBytes(t, all[p], at.Sub(0), excess), t, all[p], at, excess)
 		}
 	}
 	return all

@@ -57,14 +57,16 @@ type consumerGroup struct {
 	nodes                     groupNodes
 	quota                     consumerQuota
 	timeline                  groupTimeline
+	growth                    groupGrowth
 }
 
 // A consumedStream is a record stream (one producer's records for one topic) as seen by a consumer
 // group that reads it.
 type consumedStream struct {
 	*recordStream
-	groupTopicIndex int     // index of the topic in the group's list of topics
-	abortedFraction float64 // share of records in aborted transactions, which the group skips
+	groupTopicIndex  int       // index of the topic in the group's list of topics
+	abortedFraction  float64   // share of records in aborted transactions, which the group skips
+	currentFractions []float64 // share of each partition at the group's time; nil unless the topic gains partitions
 }
 
 // A groupPartition holds a group's state for one partition.
@@ -169,6 +171,7 @@ func (g *consumerGroup) formGroup() {
 			g.blockedPartitions = append(g.blockedPartitions, int32(p))
 		}
 	}
+	g.setAsideAddedPartitions()
 	g.metrics.initialRebalanceCount = g.membership.RebalanceCount()
 	g.metrics.recordMemberCount(g)
 }

@@ -18,6 +18,7 @@ type memberEvent struct {
 	slowdownFactor float64  // slowdown factor of a slow_downstream fault
 	faultIndex     int      // index into Spec.Faults, for faultOnAllMembers and nodeFails
 	outageEnd      sim.Time // end of the cluster outage; set only for a clusterGoesDown event
+	action         func()   // if not nil, the event only calls this function
 }
 
 type memberEventKind uint8
@@ -131,7 +132,7 @@ func (g *consumerGroup) applyEvent(f *memberEvent) {
 		return
 	}
 	g.keepsUpUntil = 0
-	g.membership.ResumeClock(time.Duration(g.random.Float64() * float64(g.spec.Config.HeartbeatInterval)))
+	g.resumeMembershipClock()
 	switch f.kind {
 	case faultOnAllMembers, serviceLatencyChanges, nodeFails, memberRescheduled: // These events are handled earlier in this function or by its caller.
 	case clusterGoesDown:
@@ -233,9 +234,12 @@ func (g *consumerGroup) advanceAndApplyEvents(next sim.Time) {
 	for len(g.pendingEvents) > 0 && g.pendingEvents[0].at <= g.now {
 		f := g.pendingEvents[0]
 		g.pendingEvents = g.pendingEvents[1:]
-		if f.kind == serviceLatencyChanges {
+		switch {
+		case f.action != nil:
+			f.action()
+		case f.kind == serviceLatencyChanges:
 			g.updateServiceWait()
-		} else {
+		default:
 			g.applyEvent(&f)
 		}
 	}

@@ -149,7 +149,7 @@ func (g *consumerGroup) includeInFetch(p int32) bool {
 func (g *consumerGroup) refillBuffer(m *consumer, at sim.Time, records float64) {
 	partitions := 0.0
 	for k := range g.streams {
-		partitions += m.recordFractionByStream[k] * float64(g.streams[k].partitionCount)
+		partitions += m.recordFractionByStream[k] * float64(g.createdPartitionCountOf(&g.streams[k]))
 	}
 	partitions = max(1, partitions)
 	m.brokerBacklog.fetchInto(max(1, float64(g.spec.Config.PartitionFetchMax)/g.meanRecordBytes, records/partitions), partitions, &m.fetchBuffer, g.includeInFetch)

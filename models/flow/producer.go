@@ -25,6 +25,7 @@ type producerState struct {
 	quota            *quotaAllowance // nil if the producer has no quota
 	backlog          *backlogOutcome // effect of quotas and write limits; nil if they never delay a record
 	forwardedSources []*recordStream // the records that a forwarding group consumes and rewrites; nil for a regular producer
+	crashEffects     *crashEffects   // nil if no instance crashes
 	writeStalls      []writeStall
 	recordCounts     tally.RecordCounts
 	latency          stats.Sketch
@@ -226,7 +227,7 @@ type partitionRerouteTimes struct{ leaderlessAt, underMinISRAt sim.Time }
 func (sm *simulation) rerouteTimesFor(at sim.Time, class *affectedPartitionSet, o *impact.Outcome, othersWritable time.Duration) partitionRerouteTimes {
 	ends, _ := sm.loadAndRunEnd()
 	times := partitionRerouteTimes{sim.Never, sim.Never}
-	if len(class.partitions) < sm.spec.Topics[class.topicIndex].Partitions {
+	if len(class.partitions) < sm.topicAt(class.topicIndex, at).Partitions {
 		session := sm.spec.Clusters[sm.spec.Topics[class.topicIndex].Cluster].Config.SessionTimeout
 		if o.LeaderlessTime > 0 {
 			times.leaderlessAt = at.Add(max(o.ProduceStall.From+session+metadataRefreshDelay, min(o.ProduceStall.To, ends.Sub(at))-o.LeaderlessTime+session+metadataRefreshDelay, othersWritable))

@@ -21,7 +21,8 @@ type producerBacklog struct {
 	streams                   []backlogStream
 	bufferCapacity            float64 // records that fit into the buffers of all instances
 	quota                     producerQuota
-	futureLimits              []writeLimit // sorted by start time
+	futureLimits              []writeLimit    // sorted by start time
+	futureCrashes             []producerCrash // sorted by time
 	activeLimits              []writeLimit
 	hasExtraLimits            bool       // the lanes include limits that were passed to advanceTo
 	rateChanges               []sim.Time // future times at which the offered rate or its destination changes abruptly
@@ -64,6 +65,9 @@ func (p *precomputedScenario) newProducerBacklog(w *producerState) *producerBack
 		warmupEnd: sim.Time(p.spec.Warmup), shortestStep: max(2*shortestGroupStep, p.spec.Duration/maxBacklogSteps), longestStep: max(time.Second, p.spec.Duration/minBacklogSteps),
 	}
 	b.outcome.offeredRate = w.generatedRate()
+	if w.crashEffects != nil {
+		b.futureCrashes = w.crashEffects.crashes
+	}
 	b.stepLength, b.loadEnd = b.shortestStep, b.outcome.offeredRate.End()
 	b.rateChanges = append(b.outcome.offeredRate.Breakpoints(), b.warmupEnd, b.loadEnd)
 	slices.Sort(b.rateChanges)
@@ -100,6 +104,7 @@ func (b *producerBacklog) advanceTo(end sim.Time, extra []writeLimit) {
 		if len(b.rateChanges) > 0 {
 			until = min(until, b.rateChanges[0])
 		}
+		b.dropCrashedRecords()
 		before := b.heldRecords()
 		if before > 0 || b.exceedsLimit(timeSpan{b.now, until}) {
 			until = min(until, b.now.Add(b.stepLength))

@@ -16,6 +16,7 @@ import (
 type backlogOutcome struct {
 	offeredRate                                   *workload.Curve // the application's rate
 	queuedRecords, droppedRecords, expiredRecords float64         // numbers of records that still wait at the end, were dropped, and have expired
+	crashedRecords                                float64         // number of records that were waiting when their instance crashed
 	delayedRecords                                float64         // number of records that the latency sketch includes
 	latency                                       stats.Sketch
 	backlogTime, throttledTime                    time.Duration // how long records queued, and for how much of that time a quota was the cause
@@ -97,6 +98,9 @@ func (ps *producerState) setBacklog(b *producerBacklog) {
 // generatedRecords returns how many records the application generates between two times, including
 // those that the brokers do not accept.
 func (ps *producerState) generatedRecords(from, to sim.Time) float64 {
+	if e := ps.crashEffects; e != nil {
+		return e.generatedRate.Integral(to) - e.generatedRate.Integral(from)
+	}
 	if ps.backlog == nil {
 		return ps.offeredRecords(from, to)
 	}

@@ -19,8 +19,9 @@ type reassignment struct {
 }
 
 // setPlacementToTime applies or reverts reassignments until the replica placement matches the given
-// time.
+// time. It does the same for changes to topics.
 func (c *cluster) setPlacementToTime(now sim.Time) {
+	c.setTopicsToTime(now)
 	before := c.appliedReassignmentCount
 	for ; c.appliedReassignmentCount < len(c.reassignments) && c.reassignments[c.appliedReassignmentCount].completedAt <= now; c.appliedReassignmentCount++ {
 		c.replicasByPartition[c.reassignments[c.appliedReassignmentCount].partition] = c.reassignments[c.appliedReassignmentCount].newReplicas
@@ -37,6 +38,9 @@ func (c *cluster) setPlacementToTime(now sim.Time) {
 func (c *cluster) indexHostedPartitions() {
 	c.partitionsByBroker = make([][]int32, len(c.brokers))
 	for p, replicas := range c.replicasByPartition {
+		if !c.isCreated(int32(p)) {
+			continue
+		}
 		for _, b := range replicas {
 			c.partitionsByBroker[b-1] = append(c.partitionsByBroker[b-1], int32(p))
 		}

@@ -12,7 +12,7 @@ import (
 // buildCounts returns all counts of the run except the broker load. Every record is counted under
 // exactly one outcome.
 func (sm *simulation) buildCounts() *tally.Counts {
-	s := &tally.Counts{Spec: sm.spec, HasMaxPossibleLoss: true, HasThrottledTimes: true, LoadPhaseDuration: sm.spec.Duration, BrokerFencingCount: roundToInt(sm.fencedBrokerCount), Topics: sm.topicResults, ClusterOperations: sm.clusterOperations}
+	s := &tally.Counts{Spec: sm.specAt(-1), HasMaxPossibleLoss: true, HasThrottledTimes: true, LoadPhaseDuration: sm.spec.Duration, BrokerFencingCount: roundToInt(sm.fencedBrokerCount), Topics: sm.topicResults, ClusterOperations: sm.clusterOperations}
 	sm.markRecoveringTopics()
 	unprocessed := sm.unprocessedByProducer()
 	for i := range sm.producers {
@@ -62,6 +62,8 @@ func (sm *simulation) producerResults(i int, unprocessed *unprocessedRecords) ta
 	r.Truncated, r.WrittenButReportedFailed, r.DuplicatedWrites = roundToInt(lost.truncated), roundToInt(lost.writtenButReportedFailed), roundToInt(lost.duplicated)
 	unanswered := r.InFlightAtEnd
 	r.Acked = r.Generated - r.LostToFullBuffer - r.LostExpired - unanswered
+	r.LostToClientCrash = min(roundToInt(w.recordsLostToCrashes()), max(0, r.Acked))
+	r.Acked -= r.LostToClientCrash
 	bound := roundToInt(lost.ackedLossBound)
 	if r.LostAcked = roundToInt(lost.lostAcked); sm.priorUptime == 0 { // Cap losses at the acknowledged records, because two incidents may count the same ones.
 		r.LostAcked, bound = min(r.LostAcked, r.Acked), min(bound, r.Acked)

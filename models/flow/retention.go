@@ -13,10 +13,11 @@ import (
 // consumer group lags. All partitions are treated as having the mean size, even if keys make their
 // sizes differ.
 type retentionTracker struct {
-	config        *scenario.TopicConfig
-	checkInterval time.Duration // value of the broker setting log.retention.check.interval.ms
-	checkPhase    sim.Time      // time since the last retention check when the run starts
-	deletedBefore sim.Time      // creation time before which retention has deleted all records
+	config         *scenario.TopicConfig
+	earlierConfigs []earlierConfig // the topic's settings before each config change so far
+	checkInterval  time.Duration   // value of the broker setting log.retention.check.interval.ms
+	checkPhase     sim.Time        // time since the last retention check when the run starts
+	deletedBefore  sim.Time        // creation time before which retention has deleted all records
 }
 
 // newRetentionTrackers returns a retention tracker for each of the group's topics. Each tracker
@@ -49,19 +50,32 @@ func (g *consumerGroup) applyRetention(from, to sim.Time) {
 		if oldest >= to { // Skip the retention check, because the group has no unread records.
 			continue
 		}
-		for {
-			end := g.segmentRollTime(topic, l.deletedBefore, to)
-			overSizeLimit := l.config.RetentionBytes != scenario.Unbounded && g.meanPartitionBytes(topic, end, to) >= float64(l.config.RetentionBytes)
-			if !overSizeLimit && !g.isSegmentExpired(topic, l.deletedBefore, end, to) {
-				break
-			}
-			if l.deletedBefore = end; end >= to {
-				break
-			}
-		}
+		g.deleteOldSegments(topic, to)
 		if l.deletedBefore > oldest {
 			g.deleteUnreadRecordsBefore(topic, l.deletedBefore)
 		}
+	}
+}
+
+// deleteOldSegments advances the start of a topic's logs as a retention check at the given time does.
+func (g *consumerGroup) deleteOldSegments(topic int, at sim.Time) {
+	for l := &g.retentionByTopic[topic]; l.deletedBefore < at; {
+		end := g.segmentEnd(topic, l.deletedBefore, at)
+		overSizeLimit := l.config.RetentionBytes != scenario.Unbounded && g.meanPartitionBytes(topic, end, at) >= float64(l.config.RetentionBytes)
+		if !overSizeLimit && !g.isSegmentExpired(topic, l.deletedBefore, end, at) {
+			return
+		}
+		l.deletedBefore = end
+	}
+}
+
+// catchUpOnRetention applies the latest retention check to a topic's log start, which is not
+// tracked while the group keeps up. It does nothing if the topic's settings have changed since.
+func (g *consumerGroup) catchUpOnRetention(topic int) {
+	l := &g.retentionByTopic[topic]
+	check := l.nextRetentionCheck(g.now).Add(-l.checkInterval)
+	if n := len(l.earlierConfigs); n == 0 || l.earlierConfigs[n-1].until <= check {
+		g.deleteOldSegments(topic, check)
 	}
 }
 
@@ -88,7 +102,7 @@ func (g *consumerGroup) meanPartitionBytes(topic int, from, to sim.Time) float64
 	sum := 0.0
 	for k := range g.streams {
 		if s := &g.streams[k]; s.groupTopicIndex == topic {
-			sum += s.recordStream.recordsBetween(from, to) * float64(s.meanRecordBytes) / float64(s.partitionCount)
+			sum += s.recordStream.recordsBetween(from, to) * float64(s.meanRecordBytes) / float64(g.createdPartitionCountOf(s))
 		}
 	}
 	return sum
@@ -96,8 +110,7 @@ func (g *consumerGroup) meanPartitionBytes(topic int, from, to sim.Time) float64
 
 // segmentRollTime returns when a segment that begins at start rolls because of its size or age
 // (LogSegment.shouldRoll). It returns now for the active segment.
-func (g *consumerGroup) segmentRollTime(topic int, start, now sim.Time) sim.Time {
-	config := g.retentionByTopic[topic].config
+func (g *consumerGroup) segmentRollTime(topic int, config *scenario.TopicConfig, start, now sim.Time) sim.Time {
 	latest := now
 	if config.SegmentTime < now.Sub(start) {
 		latest = start.Add(config.SegmentTime)

@@ -146,7 +146,9 @@ func (sm *simulation) computeStalledRecordOutcomes() {
 	sm.recordReroutedStalls()
 	loadEnd, last := sm.loadAndRunEnd()
 	for i := range sm.producers {
+		endedByCrashes := sm.producers[i].splitStallsAtCrashes()
 		sm.producers[i].computeStalledRecordOutcomes(loadEnd, last)
+		sm.producers[i].countStalledCrashLosses(endedByCrashes)
 		sm.producers[i].recordCounts.LostToFullBuffer = sm.droppedRecords(i)
 		sm.producers[i].addBacklogEffects()
 	}
@@ -205,6 +207,9 @@ func (ps *producerState) merge(other *producerState) {
 	ps.recordCounts.LostToFullBuffer += other.recordCounts.LostToFullBuffer
 	ps.recordCounts.LostExpired += other.recordCounts.LostExpired
 	ps.recordCounts.InFlightAtEnd += other.recordCounts.InFlightAtEnd
+	if ps.crashEffects != nil {
+		ps.crashEffects.stalledLosses = append(ps.crashEffects.stalledLosses, other.crashEffects.stalledLosses...)
+	}
 	ps.latency.Merge(&other.latency)
 	ps.delayedRecords += other.delayedRecords
 	ps.writeStalls = append(ps.writeStalls, other.writeStalls...)

@@ -79,7 +79,7 @@ func (r *Runner) simulate(ctx context.Context, number, turn int) (*simulation, e
 			d.updateForwardedStreams(i)
 		}
 	}
-	d.warnings = append(d.warnings, d.quotaWarnings...)
+	d.warnings = append(d.warnings, slices.Concat(d.quotaWarnings, d.crashWarnings)...)
 	return d, d.applyCacheEviction()
 }
 
@@ -104,7 +104,11 @@ func (sm *simulation) prepareGroup(i int) (err error) {
 	if err = sm.attachServiceLatency(i, g); err != nil {
 		return err
 	}
+	sm.scheduleAddedPartitions(g)
 	g.formGroup()
+	sm.scheduleRetentionChanges(g)
+	sm.scheduleGroupSwitches(i, g)
+	sm.omitCrashedRecordsFromOutages(i, g)
 	sm.applyForwardingBackpressure(i)
 	slices.SortStableFunc(sm.readOutagesByGroup[i], func(a, b readOutage) int { return int(a.from - b.from) })
 	g.scheduleFaults(spec, i)

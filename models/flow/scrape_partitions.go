@@ -49,8 +49,9 @@ func (s *scraper) partitionSeries(d *simulation, p int32, interimLeaders []inter
 		TopicIndex: t, Number: number, Leader: s.stepSeries(changes, h.leaderAt), ISRSize: s.stepSeries(changes, h.isrSizeAt), AddingReplicas: s.stepSeries(changes, h.addingReplicaCount),
 		HighWatermark: s.recordCountSeries(d, p, uncommitted), AppendedRecords: s.recordCountSeries(d, p, unappended),
 		PreferredLeader: s.stepSeries(changes, func(at sim.Time) float64 { return float64(h.replicasAt(at)[0] - 1) }),
-		ReplicaCount:    s.stepSeries(changes, func(at sim.Time) float64 { return float64(len(h.replicasAt(at))) }), MinISR: scrape.ConstantSeries(float64(h.minISR)),
-		ISRShrinks: count(func(b *partitionImpact) (float64, time.Duration) { return b.ISRShrinks, b.ISRShrinkDelay }),
+		ReplicaCount:    s.stepSeries(changes, func(at sim.Time) float64 { return float64(len(h.replicasAt(at))) }),
+		MinISR:          s.stepSeries(d.cluster.topics.changeTimes(), func(at sim.Time) float64 { return float64(d.topicAt(t, at).EffectiveMinISR()) }),
+		ISRShrinks:      count(func(b *partitionImpact) (float64, time.Duration) { return b.ISRShrinks, b.ISRShrinkDelay }),
 		ISRExpands: count(func(b *partitionImpact) (float64, time.Duration) {
 			return b.ISRExpands, b.ISRShrinkDelay + b.UnderReplicatedTime
 		}),
@@ -64,7 +65,7 @@ func (s *scraper) partitionSeries(d *simulation, p int32, interimLeaders []inter
 				return math.NaN()
 			}
 			rate := size * (out.HighWatermark.At(k) - out.HighWatermark.At(from)) / max(now.Sub(max(s.scrapeTime(from), 0)), time.Millisecond).Seconds()
-			return math.Floor(d.spec.RetainedBytes(t, rate, now.Sub(0), meanRetentionExcess))
+			return math.Floor(d.limitByEarlierRetention(d.specAt(now).RetainedBytes(t, rate, now.Sub(0), meanRetentionExcess), t, rate, now, meanRetentionExcess))
 		})})
 	}
 	return out
@@ -214,7 +215,7 @@ func (s *scraper) recordCountSeries(d *simulation, p int32, stalls func(*recordS
 		shares[i] = d.streams[stream].recordFractionOfPartition(number)
 		stalled[i] = slices.SortedFunc(slices.Values(stalls(&d.streams[stream])), func(a, b timeSpan) int { return cmp.Compare(b.from, a.from) })
 	}
-	if len(streams) == 1 && len(stalled[0]) == 0 { // Use a fast path for one producer without stalls, as the series is read millions of times.
+	if len(streams) == 1 && len(stalled[0]) == 0 && d.streams[streams[0]].partitioning == nil { // Use a fast path for one producer without stalls, as the series is read millions of times.
 		share, arrived := shares[0], s.cumulativeRecordsByStream[streams[0]]
 		return scrape.ComputedSeries(func(k int) float64 { return math.Floor(share * arrived[max(k, 0)]) })
 	}
@@ -228,10 +229,10 @@ func (s *scraper) recordCountSeries(d *simulation, p int32, stalls func(*recordS
 					until = x.from
 				}
 			}
-			if until == s.scrapeTime(k) {
+			if until == s.scrapeTime(k) && d.streams[stream].partitioning == nil {
 				total += shares[i] * s.cumulativeRecordsByStream[stream][k]
 			} else {
-				total += shares[i] * d.streams[stream].recordsBetween(0, max(until, 0))
+				total += d.streams[stream].recordsInPartition(number, max(until, 0))
 			}
 		}
 		return math.Floor(total)
@@ -303,6 +304,10 @@ func (x *groupScraper) recordCommittedOffsets(g *consumerGroup, at, stepEnds sim
 				continue
 			}
 			share := s.recordFractionOfPartition(part.partitionNumber)
+			if s.partitioning != nil { // Correct for the partition's earlier shares.
+				earlier := (1-s.abortedFraction)*s.recordsInPartition(part.partitionNumber, at) - share*x.arrivedRecordsByStream[k]
+				end, offset = end+earlier, offset+earlier
+			}
 			if end += share * x.arrivedRecordsByStream[k]; hasBacklog {
 				offset += share * s.recordsBetween(0, stepEnds)
 			} else {

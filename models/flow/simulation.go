@@ -24,9 +24,11 @@ type simulation struct {
 	sampler                           *impact.Sampler
 	seed                              uint64
 	cluster                           cluster
-	random                            rng.Stream      // random numbers for choosing among the batch model's runs of an incident
-	forcedSampleNumberOfFirstIncident int             // which batch model run (from 1) the first incident uses; 0 picks one at random
-	producers                         []producerState // copy of the scenario's producers, with their state in this run
+	random                            rng.Stream        // random numbers for choosing among the batch model's runs of an incident
+	forcedSampleNumberOfFirstIncident int               // which batch model run (from 1) the first incident uses; 0 picks one at random
+	producers                         []producerState   // copy of the scenario's producers, with their state in this run
+	crashesByProducer                 [][]producerCrash // nil if no producer crashes
+	crashWarnings                     []string
 	writeStalls                       []streamStall
 	writeLimits                       []writeLimit
 	forwardingStallsByGroup           [][]streamStall // write stalls of the records that each consumer group forwards
@@ -66,6 +68,8 @@ func (p *precomputedScenario) newSimulation(ctx context.Context, sampler *impact
 		topicResults: make([]tally.Topic, len(p.spec.Topics)), readOutagesByGroup: make([][]readOutage, len(p.spec.Groups)), groups: make([]*consumerGroup, len(p.spec.Groups)),
 		forwardingStallsByGroup: make([][]streamStall, len(p.spec.Groups)), nodePools: nodes.New(p.spec, 0),
 	}
+	d.resolveProducerCrashes()
+	d.applyTopicFaults()
 	for t := range d.topicResults {
 		d.topicResults[t].FailoverTimes = new(stats.Sketch)
 	}
@@ -75,6 +79,7 @@ func (p *precomputedScenario) newSimulation(ctx context.Context, sampler *impact
 // simulateBrokerFaults applies all broker faults and reassignments, and computes their effect on
 // producers.
 func (sm *simulation) simulateBrokerFaults() error {
+	sm.applyProducerCrashes()
 	sm.resolveFaults()
 	for _, x := range groupIntoIncidents(sm.brokerFaults, &sm.cluster) {
 		if err := sm.applyIncident(&x); err != nil {
@@ -139,6 +144,7 @@ func (sm *simulation) applyIncident(x *incident) error {
 		faults, brokers := x.batchModelFaults(replicaCounts, first, end)
 		request := impact.Incident{TopicIndex: topic, Faults: faults, AffectedBrokerCount: brokers, RatePerPartition: sm.meanPartitionRate(topic, at), LogAge: min(sm.priorUptime+at.Sub(0), sm.spec.Topics[topic].Config.RetentionTime), Rack: x.firstFailedRack(&sm.cluster)}
 		request.PlacementClasses, request.AffectedLeaderFraction = sm.affectedPlacementClasses(classes[:n])
+		sm.applyTopicHistory(&request, x)
 		if sm.firstIncident == nil {
 			sm.firstIncident = &SampledIncident{request, draw}
 		}
@@ -203,7 +209,7 @@ func (sm *simulation) timeUntilOthersWritable(classes []affectedPartitionSet, ou
 			soonest = min(soonest, outcomes[i].ProduceStall.To)
 		}
 	}
-	if affected < sm.spec.Topics[classes[one].topicIndex].Partitions {
+	if affected < sm.createdPartitionCount(classes[one].topicIndex) {
 		return 0
 	}
 	return soonest

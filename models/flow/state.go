@@ -67,6 +67,10 @@ func (t *statefulGroupTracker) restorePartition(g *consumerGroup, p, member int3
 	if t == nil {
 		return at
 	}
+	if slices.Contains(g.growth.unwrittenPartitions, p) || t.stateHolderByPartition[p] == (stateHolder{}) && g.growth.createdCounts != nil {
+		t.setStateHolder(g, p, member) // An added partition has no state yet.
+		return at
+	}
 	if holder := (stateHolder{member, g.membership.Members[member].Incarnation}); t.stateHolderByPartition[p] != holder {
 		t.stateHolderByPartition[p] = holder
 		t.restoreEndByMember[member] = max(t.restoreEndByMember[member], at).Add(t.restoreTime)

@@ -12,12 +12,13 @@ import (
 // A recordStream is the flow of records from one producer to one topic.
 type recordStream struct {
 	producerIndex, topicIndex int
-	producerClientIndex       int             // index into precomputedScenario.producers; noIndex if a group forwards the records
-	forwardingGroupIndex      int             // index of the group that forwards the record stream, or noIndex
-	sourceStreamIndex         int             // index of the stream that this one forwards or replaces after failover; else its own index
-	rateCurve                 *workload.Curve // the producer's total record rate
-	fractionOfProducerRate    float64         // share of the producer's records that go to this topic
-	recordFractionByPartition []float64       // fraction of the records that goes to each partition; nil if they are spread evenly
+	producerClientIndex       int                  // index into precomputedScenario.producers; noIndex if a group forwards the records
+	forwardingGroupIndex      int                  // index of the group that forwards the record stream, or noIndex
+	sourceStreamIndex         int                  // index of the stream that this one forwards or replaces after failover; else its own index
+	rateCurve                 *workload.Curve      // the producer's total record rate
+	fractionOfProducerRate    float64              // share of the producer's records that go to this topic
+	recordFractionByPartition []float64            // fraction of the records that goes to each partition; nil if they are spread evenly
+	partitioning              *partitioningHistory // how recordFractionByPartition changes; nil unless the topic gains partitions
 	partitionCount            int
 	config                    *scenario.ProducerConfig // settings of the clients that write the record stream
 	meanRecordBytes           unit.Bytes               // mean record size on the wire, after compression

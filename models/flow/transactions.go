@@ -54,19 +54,25 @@ func (p *precomputedScenario) fractionLostToAborts(producer int) (share float64)
 	return min(share, 1)
 }
 
-// fractionSurvivingAborts returns the fraction of a record stream that reaches consumers despite
-// aborted transactions. As in the batch model, aborted records count as delivered only if the topic
-// has consumers and all of them read uncommitted records.
-func (p *precomputedScenario) fractionSurvivingAborts(stream int) float64 {
-	s := &p.streams[stream]
-	share := 1 - s.abortedRecordFraction(p.spec)
+// losesAbortedRecords reports whether a topic's aborted records count as lost. As in the batch
+// model, they count as delivered only if the topic has consumers and all of them read uncommitted
+// records.
+func (p *precomputedScenario) losesAbortedRecords(topic int) bool {
 	read, committed := false, false
 	for g := range p.spec.Groups {
-		if group := &p.spec.Groups[g]; slices.Contains(group.Topics, s.topicIndex) {
+		if group := &p.spec.Groups[g]; slices.Contains(group.Topics, topic) {
 			read, committed = true, committed || group.Config.ReadCommitted
 		}
 	}
-	if read && !committed {
+	return !read || committed
+}
+
+// fractionSurvivingAborts returns the fraction of a record stream that reaches consumers despite
+// aborted transactions.
+func (p *precomputedScenario) fractionSurvivingAborts(stream int) float64 {
+	s := &p.streams[stream]
+	share := 1 - s.abortedRecordFraction(p.spec)
+	if !p.losesAbortedRecords(s.topicIndex) {
 		share = 1
 	}
 	downstream := 1.0

@@ -32,7 +32,11 @@ type Incident struct {
 	// LogAge is how long the topic had been accumulating records when the first fault started. A
 	// partition whose last replica is destroyed loses all of them.
 	LogAge time.Duration
-	Rack   string // rack of the first failed broker; only used to label racks when the incident is replayed
+	// EarlierConfigChanges are the topic settings that changed before the first fault, in order.
+	// ConfigChanges are config_change faults during the incident, timed like Faults.
+	EarlierConfigChanges []scenario.ConfigChangeValue
+	ConfigChanges        []scenario.Fault
+	Rack                 string // rack of the first failed broker; only used to label racks when the incident is replayed
 }
 
 // A PlacementClass describes where the replicas of a partition are, preferred leader first: each is

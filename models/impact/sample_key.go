@@ -16,6 +16,7 @@ import (
 type sampleKey struct {
 	topicIndex               int
 	faults                   []scenario.Fault
+	earlierConfigChanges     []scenario.ConfigChangeValue
 	affectedBrokerCount      int // number of brokers that the faults affect
 	placementClasses         []PlacementClass
 	affectedBrokersShareRack bool          // whether the affected brokers are all in one rack
@@ -66,6 +67,7 @@ type recordRateBracket struct {
 // recordRateBracketFor returns the record rates at which an incident is simulated.
 func (s *Sampler) recordRateBracketFor(incident *Incident, t *compressedTimeline) recordRateBracket {
 	low := sampleKey{topicIndex: incident.TopicIndex, faults: t.faults, placementClasses: s.simulatedPlacementClasses(incident), log2Rate: stallTimingLog2Rate, utilizationPercent: roundUtilization(incident.Utilization), warmup: t.warmup}
+	low.earlierConfigChanges = incident.EarlierConfigChanges
 	low.affectedBrokerCount, low.affectedBrokersShareRack = s.affectedBrokerCount(incident)
 	low.faults = slices.DeleteFunc(low.faults, func(f scenario.Fault) bool {
 		return f.Target.Kind == scenario.TargetBroker && f.Target.Node > low.affectedBrokerCount

@@ -185,6 +185,7 @@ func (s *Sampler) FencedBrokerCount(ctx context.Context, incident Incident, draw
 func (s *Sampler) getOrSimulateIncident(ctx context.Context, k *sampleKey, draw int) (*incidentSampleSet, *batch.FaultImpact, error) {
 	set, err := s.sampleSetsByRequest.get(ctx, k.encode(), func(ctx context.Context) (*incidentSampleSet, error) {
 		spec := s.reducedSpec(k)
+		k.applyConfigChanges(spec)
 		return s.sampleSets.get(ctx, cacheKey(spec), func(context.Context) (*incidentSampleSet, error) {
 			model, err := batch.New(spec)
 			return &incidentSampleSet{key: *k, spec: spec, model: model}, err

@@ -21,9 +21,9 @@ type compressedTimeline struct {
 
 // timelineOf returns the timeline of an incident, with its waits shortened and rounded.
 func (s *Sampler) timelineOf(incident *Incident) *compressedTimeline {
-	t := &compressedTimeline{faults: slices.Clone(incident.Faults), warmup: warmupFor(incident)}
+	t := &compressedTimeline{faults: incident.faultsWithConfigChanges(), warmup: warmupFor(incident)}
 	t.logAgeBeyondWarmup = max(0, incident.LogAge-t.warmup)
-	original := batch.FaultBoundaryTimes(incident.Faults)
+	original := batch.FaultBoundaryTimes(t.faults)
 	longest := s.maxSimulatedWait(incident)
 	for i := range original {
 		at := time.Duration(0)
@@ -126,7 +126,7 @@ func (s *Sampler) maxISRRejoinTime(incident *Incident, instant time.Duration) ti
 // least one replica but fewer than min.insync.replicas.
 func (s *Sampler) fallsBelowMinISR(incident *Incident) bool {
 	topic := &s.spec.Topics[incident.TopicIndex]
-	minISR := scenario.EffectiveMinISR(topic.Config.MinInsyncReplicas, topic.ReplicationFactor)
+	minISR := scenario.EffectiveMinISR(incident.highestMinISR(topic.Config), topic.ReplicationFactor)
 	return s.topicClientsByIndex[incident.TopicIndex].hasAcksAllProducer() && slices.ContainsFunc(incident.PlacementClasses, func(c PlacementClass) bool {
 		remaining := strings.Count(string(c), "\x00")
 		return remaining > 0 && remaining < minISR

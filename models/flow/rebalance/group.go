@@ -23,7 +23,8 @@ type Group struct {
 	clockOffset                  time.Duration // simulation time minus the event queue's clock
 	coordinator                  *groups.Group
 	Members                      []Member
-	individuallySimulatedMembers []int32 // indexes of the running members that run their own state machine
+	individuallySimulatedMembers []int32                 // indexes of the running members that run their own state machine
+	partitionCounts              []groups.PartitionCount // partitions of each topic that exist now; nil if no topic gains any
 	lockstep                     lockstepMembers
 	eventPayloads                []eventPayload
 	freePayloadIndexes           []int32  // entries of eventPayloads that are free for reuse
@@ -243,6 +244,7 @@ func (g *Group) StartMember(i int32) {
 	m.Incarnation++
 	g.individuallySimulatedMembers = append(g.individuallySimulatedMembers, i)
 	now := g.queue.now
+	m.stateMachine.OnTopicMetadata(now, g.partitionCounts, nil) // A member that is not running returns no effects.
 	g.applyMemberEffects(i, m.stateMachine.Start(now, g.memberEffects[:0]))
 	g.applyMemberEffects(i, m.stateMachine.OnPoll(now, g.memberEffects[:0]))
 }

@@ -1,0 +1,163 @@
+package flow
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/models/kafka/mirror"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// A groupSwitch is a group_switch fault: the members stop, and then restart at the offsets that
+// they find in a mirror of their topics. As in the batch model, the mirror has every record, so the
+// group's own topics stand for it.
+type groupSwitch struct {
+	group             *consumerGroup
+	fault             *scenario.Fault
+	stoppedMembers    []int32
+	translatedOffsets []kafka.Offset // by partition, the highest offset that MirrorMaker 2 has translated; -1 if there is none
+}
+
+// denseCheckpointCount is the number of MirrorMaker 2's most recent checkpoints that are all
+// simulated. Earlier ones are thinned out, because they matter only for a group that has made
+// little progress since then.
+const denseCheckpointCount = 64
+
+// scheduleGroupSwitches schedules the group_switch faults of a group.
+func (sm *simulation) scheduleGroupSwitches(group int, g *consumerGroup) {
+	for i := range sm.spec.Faults {
+		f := &sm.spec.Faults[i]
+		if f.Kind != scenario.GroupSwitchToMirror || f.Target.Group != group {
+			continue
+		}
+		s := &groupSwitch{group: g, fault: f, translatedOffsets: slices.Repeat([]kafka.Offset{-1}, len(g.partitions))}
+		g.scheduleAction(sim.Time(f.At), func() {
+			if !s.stopMembers() {
+				sm.warnings = append(sm.warnings, skippedFaultWarning(i, f))
+			}
+		})
+		if f.Switch.Offsets != scenario.TranslatedOffsets || f.Duration == scenario.Forever {
+			continue
+		}
+		last := f.At + f.Duration - mirror.DrawCheckpointAge(sm.seed, g.spec.Name, f.Switch.Every)
+		for n := 0; time.Duration(n)*f.Switch.Every < last; n += 1 + n/denseCheckpointCount*denseCheckpointCount/8 {
+			g.scheduleAction(sim.Time(last-time.Duration(n)*f.Switch.Every), s.translateOffsets)
+		}
+	}
+}
+
+// stopMembers closes the running members, and reports whether there were any.
+func (s *groupSwitch) stopMembers() bool {
+	g := s.group
+	for i := range g.membership.Members {
+		if m := &g.membership.Members[i]; m.Up && !m.Paused && !m.Leaving {
+			s.stoppedMembers = append(s.stoppedMembers, int32(i))
+			g.applyEvent(&memberEvent{at: g.now, member: int32(i), kind: memberLeaves})
+		}
+	}
+	if len(s.stoppedMembers) > 0 {
+		g.scheduleAction(g.now.Add(s.fault.Duration), s.finish)
+	}
+	return len(s.stoppedMembers) > 0
+}
+
+// translateOffsets simulates one checkpoint of MirrorMaker 2, which never moves an offset backward.
+func (s *groupSwitch) translateOffsets() {
+	g := s.group
+	for p := range g.partitions {
+		end := g.logEndOffset(p, g.now)
+		uncommitted, hasBacklog := g.partitionBacklog(int32(p), g.now)
+		if !hasBacklog {
+			uncommitted = end - g.logEndOffset(p, max(0, g.members[g.partitions[p].ownerIndex].lastCommitTime(g, g.now)))
+		}
+		if committed := kafka.Offset(end - uncommitted); committed > 0 {
+			s.translatedOffsets[p] = max(s.translatedOffsets[p], mirror.TranslateOffset(committed, kafka.Offset(end)))
+		}
+	}
+}
+
+// finish moves the group's offsets and restarts the members, as soon as they have all stopped.
+func (s *groupSwitch) finish() {
+	g := s.group
+	if slices.ContainsFunc(s.stoppedMembers, func(i int32) bool { return g.membership.Members[i].Up && g.membership.Members[i].Leaving }) {
+		g.scheduleAction(g.now.Add(shortestGroupStep), s.finish)
+		return
+	}
+	g.applyOwnershipChanges()
+	for topic := range g.retentionByTopic {
+		g.catchUpOnRetention(topic)
+	}
+	for _, p := range g.blockedPartitions {
+		if g.partitions[p].ownerIndex == noOwner {
+			s.moveOffset(p)
+		}
+	}
+	for _, i := range s.stoppedMembers {
+		g.scheduleEvent(memberEvent{at: g.now.Add(g.spec.Startup), member: i, kind: memberStarts})
+	}
+}
+
+// moveOffset sets the offset at which the next owner of a partition starts.
+func (s *groupSwitch) moveOffset(p int32) {
+	g, x := s.group, &s.group.partitions[p]
+	logStart := g.logEndOffset(int(p), g.retentionByTopic[x.topicIndex].deletedBefore)
+	switch translated := float64(s.translatedOffsets[p]); {
+	case s.fault.Switch.Offsets == scenario.LatestOffsets:
+		g.skipBacklog(p)
+	case s.fault.Switch.Offsets == scenario.EarliestOffsets:
+		g.rewind(p, logStart)
+	case translated >= logStart:
+		g.rewind(p, translated)
+	case !resetsToLatest(&g.spec.Config): // Without a valid offset, the consumer follows auto.offset.reset.
+		g.rewind(p, logStart)
+	default:
+		x.resetsToLatest = true
+	}
+}
+
+// logEndOffset returns how many of the run's records one of the group's partitions has received by
+// the given time, without those that the group skips because they are aborted.
+func (g *consumerGroup) logEndOffset(p int, at sim.Time) (offset float64) {
+	x := &g.partitions[p]
+	for k := range g.streams {
+		if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex {
+			offset += float64((1 - s.abortedFraction) * s.recordsInPartition(x.partitionNumber, at))
+		}
+	}
+	return offset
+}
+
+// skipBacklog moves the position in a blocked partition to the end of the log.
+func (g *consumerGroup) skipBacklog(p int32) {
+	x := &g.partitions[p]
+	if x.recordsVisibleAt <= g.now { // Otherwise the new records are still waiting in their producers.
+		g.moveArrivalsToBacklog(p)
+	}
+	for k := range x.backlog {
+		g.attributeRecordsToStreams(&x.backlog[k], nil, x.topicIndex, countAsSkipped)
+	}
+	x.backlog, x.baselineInFlightRecords, x.resetsToLatest = x.backlog[:0], 0, false
+}
+
+// rewind moves the position in a blocked partition back to the given offset, so that the records
+// from there on are processed again.
+func (g *consumerGroup) rewind(p int32, offset float64) {
+	x := &g.partitions[p]
+	x.resetsToLatest = false
+	position := g.logEndOffset(int(p), g.now) - g.blockedBacklog(p, g.now)
+	if position-offset <= recordCountEpsilon {
+		return
+	}
+	timeOf := func(offset float64) sim.Time {
+		return firstTimeAbove(0, g.now, offset, func(at sim.Time) float64 { return g.logEndOffset(int(p), at) })
+	}
+	x.backlog = slices.Insert(x.backlog, 0, recordRange{count: position - offset, from: timeOf(offset), to: timeOf(max(offset, position-1)), partition: p, redelivered: true})
+}
+
+// resetsToLatest reports whether a group's consumers skip to the end of a partition for which they
+// find no offset.
+func resetsToLatest(c *scenario.ConsumerConfig) bool {
+	return !c.ResetEarliest && !c.ResetNone && c.ResetDuration == 0
+}

@@ -1,0 +1,355 @@
+package flow
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/workload"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/rng"
+)
+
+// A producerCrash is a period in which some instances of a producer are down. It ends at Never if
+// they do not restart.
+type producerCrash struct {
+	timeSpan
+	instances       []int   // indexes of the instances that crash
+	runningFraction float64 // their fraction of the instances that were running
+}
+
+// crashEffects holds what producer_crash faults do to one producer client.
+type crashEffects struct {
+	crashes       []producerCrash // sorted by time
+	generatedRate *workload.Curve // the application's rate, including the records that crashes lose
+	survivingRate *workload.Curve // generatedRate without the records that are offered to a dead instance, unsent or aborted
+	stalledLosses []stalledLoss
+}
+
+// A stalledLoss is the number of records that were waiting for a stalled partition when their
+// producer crashed.
+type stalledLoss struct {
+	at      sim.Time
+	records float64
+}
+
+// resolveProducerCrashes determines which running instances each producer_crash fault kills.
+func (sm *simulation) resolveProducerCrashes() {
+	var faults []int
+	for i := range sm.spec.Faults {
+		if sm.spec.Faults[i].Kind == scenario.ProducerCrash {
+			faults = append(faults, i)
+		}
+	}
+	if len(faults) == 0 {
+		return
+	}
+	slices.SortStableFunc(faults, func(a, b int) int { return cmp.Compare(sm.spec.Faults[a].At, sm.spec.Faults[b].At) })
+	sm.crashesByProducer = make([][]producerCrash, len(sm.spec.Producers))
+	restartTimes := make([][]sim.Time, len(sm.spec.Producers)) // by producer and instance, the end of the latest crash
+	for _, i := range faults {
+		f := &sm.spec.Faults[i]
+		producer := f.Target.Producer
+		if restartTimes[producer] == nil {
+			restartTimes[producer] = make([]sim.Time, sm.spec.Producers[producer].Instances)
+		}
+		c, running := producerCrash{timeSpan: timeSpan{sim.Time(f.At), sim.Time(f.At).Add(f.Duration)}}, 0
+		for n, restartAt := range restartTimes[producer] {
+			if restartAt > c.from {
+				continue
+			}
+			if running++; f.Target.Node == 0 || f.Target.Node == n+1 {
+				c.instances, restartTimes[producer][n] = append(c.instances, n), c.to
+			}
+		}
+		if len(c.instances) > 0 {
+			c.runningFraction = float64(len(c.instances)) / float64(running)
+			sm.crashesByProducer[producer] = append(sm.crashesByProducer[producer], c)
+		} else if text := skippedFaultWarning(i, f); !slices.Contains(sm.crashWarnings, text) {
+			sm.crashWarnings = append(sm.crashWarnings, text)
+		}
+	}
+}
+
+// crashesOf returns the crashes of a producer, sorted by time.
+func (sm *simulation) crashesOf(producer int) []producerCrash {
+	if sm.crashesByProducer == nil {
+		return nil
+	}
+	return sm.crashesByProducer[producer]
+}
+
+// applyProducerCrashes removes the records that crashes lose from the rates of the producers, so
+// that brokers and consumers never see them. These are the records that are offered to an instance
+// while it is down, and those that it has not sent or committed when it crashes.
+func (sm *simulation) applyProducerCrashes() {
+	_, last := sm.loadAndRunEnd()
+	for producer, crashes := range sm.crashesByProducer {
+		if len(crashes) == 0 {
+			continue
+		}
+		spec, generated := &sm.spec.Producers[producer], sm.producers[producer].generatedRate()
+		surviving := generated.WithBursts(downtimeFactors(crashes, spec.Instances, generated.End()))
+		if spec.Arrivals == scenario.SendAfterAck { // A dead instance sends nothing, so nothing is lost while it is down.
+			generated = surviving
+		}
+		surviving = surviving.WithBursts(sm.recordsInMemoryFactors(producer, crashes))
+		for i := range sm.streams {
+			if sm.streams[i].producerIndex == producer {
+				sm.streams[i].setAcceptedRate(surviving, nil)
+			}
+		}
+		for client := range sm.producers {
+			w := &sm.producers[client]
+			if w.producerIndex != producer {
+				continue
+			}
+			w.rateCurve, w.backlog, w.crashEffects = surviving, nil, &crashEffects{crashes: crashes, generatedRate: generated, survivingRate: surviving}
+			if w.quota != nil {
+				b := sm.newClientBacklog(client)
+				b.advanceTo(last, nil)
+				sm.applyBacklog(client, b)
+			}
+		}
+		sm.updateForwardedRates()
+	}
+}
+
+// downtimeFactors returns the fraction of a producer's instances that are running, for each period
+// before end in which some are down.
+func downtimeFactors(crashes []producerCrash, instances int, end sim.Time) (factors []scenario.Burst) {
+	type change struct {
+		at   sim.Time
+		down int
+	}
+	changes := make([]change, 0, 2*len(crashes))
+	for _, c := range crashes {
+		changes = append(changes, change{min(c.from, end), len(c.instances)}, change{min(c.to, end), -len(c.instances)})
+	}
+	slices.SortStableFunc(changes, func(a, b change) int { return cmp.Compare(a.at, b.at) })
+	down := 0
+	for i, x := range changes[:len(changes)-1] {
+		if down += x.down; down > 0 && changes[i+1].at > x.at {
+			factors = append(factors, scenario.Burst{At: x.at.Sub(0), Hold: changes[i+1].at.Sub(x.at), Factor: 1 - float64(down)/float64(instances)})
+		}
+	}
+	return factors
+}
+
+// recordsInMemoryFactors returns the factors that remove the last records before each crash: those
+// of unsent batches, and those of the open transaction. It also holds back the read_committed
+// consumers of that transaction.
+func (sm *simulation) recordsInMemoryFactors(producer int, crashes []producerCrash) (factors []scenario.Burst) {
+	spec := &sm.spec.Producers[producer]
+	random := rng.New(sm.seed, "producer/"+spec.Name, "crashes")
+	for i := range crashes {
+		c := &crashes[i]
+		age := sm.meanUnsentTime(producer, c.from)
+		if spec.Config.Transactional {
+			if open := sm.abortOpenTransactions(producer, c, &random); slices.ContainsFunc(spec.TopicIndexes(), sm.losesAbortedRecords) {
+				age = max(age, open)
+			}
+		}
+		if age = min(age, c.from.Sub(0)); age > 0 {
+			factors = append(factors, scenario.Burst{At: c.from.Sub(0) - age, Hold: age, Factor: 1 - c.runningFraction})
+		}
+	}
+	return factors
+}
+
+// meanUnsentTime returns the mean age of the oldest record that a healthy producer instance has not
+// sent. A batch is sent after linger.ms or when it is full (RecordAccumulator.batchReady), so on
+// average half of that time has passed. Without keys, an instance fills one batch at a time.
+func (sm *simulation) meanUnsentTime(producer int, at sim.Time) time.Duration {
+	w := &sm.producers[producer]
+	bytesPerSecond := float64(w.generatedRate().Rate(at-1)) * float64(compressedSize(w.spec, &w.spec.Config)) / float64(w.spec.Instances)
+	if bytesPerSecond == 0 {
+		return 0
+	}
+	if w.spec.Keys.Count > 0 {
+		bytesPerSecond /= float64(sm.topicAt(w.spec.Topic, at).Partitions)
+	}
+	return time.Duration(min(w.spec.Config.Linger.Seconds(), float64(w.spec.Config.BatchSize)/bytesPerSecond) / 2 * float64(time.Second))
+}
+
+// abortOpenTransactions draws the transaction that each crashed instance leaves open, and returns
+// their mean age. A transaction holds the last stable offset of its partitions until the restarted
+// instance aborts it (TransactionCoordinator.handleInitProducerId), or the coordinator does at its
+// first check after transaction.timeout.ms (abortTimedOutTransactions).
+func (sm *simulation) abortOpenTransactions(producer int, c *producerCrash, random *rng.Stream) (meanAge time.Duration) {
+	spec := &sm.spec.Producers[producer]
+	check := sm.spec.Clusters[sm.spec.Topics[spec.Topic].Cluster].Config.TransactionCheckInterval
+	open := make([]timeSpan, len(c.instances))
+	for n := range open {
+		age := random.UniformDuration(0, min(spec.CommitEvery, spec.Config.TransactionTimeout, c.from.Sub(0)))
+		open[n].from, meanAge = c.from.Add(-age), meanAge+age/time.Duration(len(open))
+		open[n].to = min(c.to, open[n].from.Add(spec.Config.TransactionTimeout).Add(random.UniformDuration(0, check)))
+	}
+	sm.cluster.setTopicsToTime(c.from)
+	for i := range sm.streams {
+		s := &sm.streams[i]
+		if s.producerIndex != producer || s.forwardingGroupIndex != noIndex {
+			continue
+		}
+		for partition := range s.partitionCount {
+			held := timeSpan{from: sim.Never}
+			for _, x := range open {
+				if random.Float64() < s.chanceOfWriting(spec, partition, s.rateAt(c.from-1)*c.from.Sub(x.from).Seconds()/float64(spec.Instances)) {
+					held = timeSpan{min(held.from, x.from), max(held.to, x.to)}
+				}
+			}
+			sm.holdBackCommittedReads(s.topicIndex, partition, held)
+		}
+	}
+	return meanAge
+}
+
+// chanceOfWriting returns the probability that at least one of the given mean number of consecutive
+// records of one instance goes to a partition. Without keys, the partition changes once per batch.
+func (s *recordStream) chanceOfWriting(spec *scenario.Producer, partition int, records float64) float64 {
+	choices := records
+	if spec.Keys.Count == 0 {
+		choices = min(records, 1+records*float64(s.meanRecordBytes)/float64(max(1, s.config.BatchSize)))
+	}
+	return 1 - math.Exp(-choices*s.recordFractionOfPartition(partition))
+}
+
+// holdBackCommittedReads blocks a partition for its read_committed groups during a period.
+func (sm *simulation) holdBackCommittedReads(topic, partition int, held timeSpan) {
+	for g := 0; held.from < held.to && g < len(sm.spec.Groups); g++ {
+		group := &sm.spec.Groups[g]
+		k := slices.Index(group.Topics, topic)
+		if k < 0 || !group.Config.ReadCommitted {
+			continue
+		}
+		index := partition
+		for _, t := range group.Topics[:k] {
+			index += sm.spec.Topics[t].Partitions
+		}
+		sm.readOutagesByGroup[g] = append(sm.readOutagesByGroup[g], readOutage{from: held.from, partition: int32(index), memberResumeTimes: []consumerResumeTime{{at: held.to}}})
+	}
+}
+
+// splitStallsAtCrashes ends a producer's stalls for the records that crashed instances hold, and
+// continues them for later records. It returns the parts that end in a crash.
+func (ps *producerState) splitStallsAtCrashes() (ended []writeStall) {
+	if ps.crashEffects == nil {
+		return nil
+	}
+	for _, c := range ps.crashEffects.crashes {
+		for i := range len(ps.writeStalls) {
+			x := ps.writeStalls[i]
+			if c.from <= x.from || c.from >= x.to {
+				continue
+			}
+			part := x.recordFraction * c.runningFraction
+			lost := writeStall{timeSpan{x.from, c.from}, min(x.stallsNewRecordsUntil, c.from), part}
+			ended, ps.writeStalls[i].recordFraction = append(ended, lost), x.recordFraction-part
+			ps.writeStalls = append(ps.writeStalls, lost)
+			if c.from < x.stallsNewRecordsUntil {
+				ps.addStall(writeStall{timeSpan{c.from, x.to}, x.stallsNewRecordsUntil, part})
+			}
+		}
+		ps.writeStalls = slices.DeleteFunc(ps.writeStalls, func(x writeStall) bool { return x.recordFraction <= 0 })
+	}
+	return ended
+}
+
+// countStalledCrashLosses counts the records that were neither dropped nor expired when crashes
+// ended the given stalls.
+func (ps *producerState) countStalledCrashLosses(ended []writeStall) {
+	for _, x := range ended {
+		full := timeSpan{}
+		if i := slices.IndexFunc(ps.dropPeriods, func(h timeSpan) bool { return h.from < x.to && x.from < h.to }); i >= 0 {
+			full = ps.dropPeriods[i]
+		}
+		records := -ps.expiredRecords(&x, full)
+		for _, admitted := range subtractSpans([]timeSpan{{x.from, x.stallsNewRecordsUntil}}, unionSpans(ps.dropPeriods)) {
+			records += float64(x.recordFraction * ps.offeredRecords(admitted.from, admitted.to))
+		}
+		ps.crashEffects.stalledLosses = append(ps.crashEffects.stalledLosses, stalledLoss{x.to, max(0, records)})
+	}
+}
+
+// stalledRecordsLostBy returns how many stalled records crashes have lost by the given time.
+func (e *crashEffects) stalledRecordsLostBy(now sim.Time) (records float64) {
+	if e == nil {
+		return 0
+	}
+	for _, x := range e.stalledLosses {
+		if x.at <= now {
+			records += x.records
+		}
+	}
+	return records
+}
+
+// recordsLostToCrashes returns how many of a producer's records crashes lose in the whole run.
+func (ps *producerState) recordsLostToCrashes() float64 {
+	e := ps.crashEffects
+	if e == nil {
+		return 0
+	}
+	records := e.generatedRate.Integral(sim.Never) - e.survivingRate.Integral(sim.Never) + e.stalledRecordsLostBy(sim.Never)
+	if ps.backlog != nil {
+		records += ps.backlog.crashedRecords
+	}
+	return records
+}
+
+// dropCrashedRecords removes the records that instances hold in the backlog when they crash.
+func (b *producerBacklog) dropCrashedRecords() {
+	for ; len(b.futureCrashes) > 0 && b.futureCrashes[0].from <= b.now; b.futureCrashes = b.futureCrashes[1:] {
+		part := b.futureCrashes[0].runningFraction
+		b.outcome.crashedRecords += float64(part * b.heldRecords())
+		b.blockedRecords *= 1 - part
+		for k := range b.streams {
+			for i := range b.streams[k].lanes {
+				b.streams[k].lanes[i].queued *= 1 - part
+			}
+		}
+	}
+}
+
+// omitCrashedRecordsFromOutages keeps the records that producers lose during a write stall from
+// reaching a group afterwards. It treats them as the oldest of the waiting records, like those that
+// expire.
+func (sm *simulation) omitCrashedRecordsFromOutages(group int, g *consumerGroup) {
+	for k := 0; sm.crashesByProducer != nil && k < len(sm.readOutagesByGroup[group]); k++ {
+		x := &sm.readOutagesByGroup[group][k]
+		start, topic := max(x.from, x.producerExpiryCutoff), g.spec.Topics[g.partitions[x.partition].topicIndex]
+		lost := 0.0
+		for _, i := range sm.streamIndexesByTopic[topic] {
+			s, lostUntil := &sm.streams[i], start
+			for _, c := range sm.crashesOf(s.producerIndex) {
+				if s.forwardingGroupIndex == noIndex && start < c.from && c.from < x.recordsVisibleAt {
+					lostUntil = lostUntil.Add(scaleDuration(c.from.Sub(lostUntil), c.runningFraction))
+				}
+			}
+			lost += s.recordsBetween(start, lostUntil)
+		}
+		if lost > 0 {
+			x.producerExpiryCutoff = firstTimeAbove(start, x.recordsVisibleAt, lost, func(at sim.Time) (records float64) {
+				for _, i := range sm.streamIndexesByTopic[topic] {
+					records += sm.streams[i].recordsBetween(start, at)
+				}
+				return records
+			})
+		}
+	}
+}
+
+// firstTimeAbove returns, to a millisecond, the first time between low and high at which a
+// growing count exceeds the target, or high if it never does.
+func firstTimeAbove(low, high sim.Time, target float64, count func(at sim.Time) float64) sim.Time {
+	for high.Sub(low) > time.Millisecond {
+		if middle := low + (high-low)/2; count(middle) > target+recordCountEpsilon {
+			high = middle
+		} else {
+			low = middle
+		}
+	}
+	return high
+}
