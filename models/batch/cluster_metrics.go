@@ -159,6 +159,7 @@ func (c *cluster) closeAckGap(now sim.Time, v *partitionMetrics) {
 func (c *cluster) countAckedBatch(now sim.Time, i producerID, id batchID) {
 	s := &c.metrics.produceLatency[c.topology.producers[i].specIndex]
 	warmupEnd := c.metrics.warmupEnd
+	c.throughputMeter.onAcked(now, id)
 	if c.topology.producers[i].member < 0 {
 		c.metrics.ackedRecords += int64(c.batches[id].recordCount)
 		c.scraper.onAcked(c.topology.producers[i].specIndex, c.batches[id].recordCount)
@@ -195,6 +196,7 @@ func (c *cluster) countProcessedRecord(at sim.Time, group int, p *polledRecord) 
 		}
 	}
 	c.inFlightMeter.onProcessed(group, p.batch, at)
+	c.throughputMeter.onProcessed(at, group, p)
 	g := &c.consumers.groups[group]
 	last := &g.lastRecordByProducerPartition[subscribed.firstProducerPairIndex+c.topology.producers[c.batches[p.batch].producer].indexInTopic]
 	if p.record < *last {

@@ -35,9 +35,10 @@ type Runner struct {
 	model *Model
 	world world
 	// Optional meters that collect more detail than the result contains. Each is nil when unused.
-	partitionMeter *partitionMeter
-	inFlightMeter  *inFlightMeter
-	scraper        *scraper
+	partitionMeter  *partitionMeter
+	inFlightMeter   *inFlightMeter
+	throughputMeter *throughputMeter
+	scraper         *scraper
 }
 
 // NewRunner returns a Runner for the model's scenario.
@@ -70,6 +71,7 @@ func (r *Runner) run(ctx context.Context, index int, rec *eventLogRecorder) (out
 	}()
 	w.reset(r.model.prepared, index)
 	w.partitionMeter, w.inFlightMeter, w.scraper = r.partitionMeter, r.inFlightMeter, r.scraper
+	w.throughputMeter = r.throughputMeter
 	w.scraper.begin(w)
 	if rec != nil {
 		rec.begin(w)

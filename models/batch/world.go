@@ -55,9 +55,10 @@ type env struct {
 	engine           sim.Engine
 
 	recorderHooks
-	partitionMeter *partitionMeter // collects per-partition metrics; nil unless they are requested
-	scraper        *scraper        // simulates Prometheus scrapes; nil unless they are requested
-	inFlightMeter  *inFlightMeter  // measures the records in flight; nil unless that is requested
+	partitionMeter  *partitionMeter  // collects per-partition metrics; nil unless they are requested
+	scraper         *scraper         // simulates Prometheus scrapes; nil unless they are requested
+	throughputMeter *throughputMeter // measures the throughput of each partition; nil unless that is requested
+	inFlightMeter   *inFlightMeter   // measures the records in flight; nil unless that is requested
 
 	createdPartitionCountByTopic []int // per topic: the number of partitions created so far
 	topicConfig                  []scenario.TopicConfig

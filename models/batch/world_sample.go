@@ -33,6 +33,7 @@ func (w *world) onSamplingTick(now sim.Time) {
 	w.injector.stopBrokersWithFullDisks(now)
 	w.sampleTimeSeries(now)
 	w.scraper.onSamplingTick(w, now)
+	w.throughputMeter.onSamplingTick(now)
 	w.logServiceSaturation(now)
 	for g := range w.cluster.consumers.groups {
 		up := w.cluster.runningMemberCount(g)

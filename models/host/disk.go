@@ -39,6 +39,12 @@ func DirtyHeadroomBytes(h *scenario.Hardware, load float64) float64 {
 	return dirtyThrottleRatio*memory - min(dirtyBackgroundRatio*memory, load*dirtyPageExpiry.Seconds()/2)
 }
 
+// ThrottledDirtyBytes returns how many bytes are dirty while Linux limits writers to the speed of
+// the disk (see throttleWriter).
+func ThrottledDirtyBytes(h *scenario.Hardware) float64 {
+	return (dirtyThrottleRatio + dirtyLimitRatio) / 2 * float64(h.PageCache)
+}
+
 // maxThrottlePause is the longest single pause that Linux imposes on a writer (MAX_PAUSE in
 // mm/page-writeback.c).
 const maxThrottlePause = 200 * time.Millisecond

@@ -30,6 +30,7 @@ type Cache struct {
 	sampleSets        memo[*incidentSampleSet]
 	baselines         memo[*Baseline]
 	groupBaselines    memo[*GroupBaseline]
+	degradations      memo[*degradationSample]
 	idleProbabilities memo[float64]
 	steadyStates      memo[*timelapse.SteadyState]
 }

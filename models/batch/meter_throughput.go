@@ -1,0 +1,187 @@
+package batch
+
+import (
+	"context"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/host"
+	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/stats"
+)
+
+// ProgressIntervalCount is the number of equal intervals into which a Progress divides the load.
+const ProgressIntervalCount = 30
+
+// Progress holds the number of records that passed one point in each interval of the load.
+type Progress [ProgressIntervalCount]int64
+
+// PartitionThroughput describes how records moved through one partition during a run.
+type PartitionThroughput struct {
+	Writes map[int]*WriteThroughput // keyed by the index into Spec.Producers
+	Reads  map[int]*ReadThroughput  // keyed by the index into Spec.Groups
+
+	// These count the records that the leader appended, that its slowest follower appended, and
+	// that passed the high watermark.
+	Appended, Replicated, Committed Progress
+
+	// These cover the time after the warm-up.
+	UnderReplicatedTime, UnderMinISRTime, LongestWriteStall time.Duration
+}
+
+// WriteThroughput describes one producer's writes to a partition.
+type WriteThroughput struct {
+	Offered, Acked Progress
+	Latency        stats.Sketch // produce latency after the warm-up, in nanoseconds
+}
+
+// ReadThroughput describes one consumer group's reads from a partition.
+type ReadThroughput struct {
+	Processed    Progress
+	Latency      stats.Sketch // end-to-end latency after the warm-up, in nanoseconds
+	MemberNumber int          // the member that owns the partition at the end, from 1; 0 if there is none
+}
+
+// MeasureThroughput performs the simulation run with the given index, as Run does. It also returns
+// the throughput of each partition of the scenario's topics. The brokers in throttledBrokerIDs
+// start with so many dirty pages that Linux limits their writes to the speed of the disk.
+func (r *Runner) MeasureThroughput(ctx context.Context, runIndex int, throttledBrokerIDs []int) (result.Replication, []PartitionThroughput, error) {
+	t := r.model.prepared.topology
+	m := &throughputMeter{world: &r.world, throttledBrokerIDs: throttledBrokerIDs}
+	for i := range t.partitions {
+		if !t.topics[t.partitions[i].topicIndex].internal { // Internal topics come last, so partition IDs are valid indexes.
+			m.partitions = append(m.partitions, PartitionThroughput{Writes: map[int]*WriteThroughput{}, Reads: map[int]*ReadThroughput{}})
+		}
+	}
+	m.offsets = make([]replicationOffsets, len(m.partitions))
+	r.throughputMeter = m
+	defer func() { r.throughputMeter = nil }()
+	out, err := r.Run(ctx, runIndex)
+	if err != nil {
+		return out, nil, err
+	}
+	m.finish()
+	return out, m.partitions, nil
+}
+
+// A throughputMeter collects the results of MeasureThroughput. A nil meter does nothing.
+type throughputMeter struct {
+	world              *world
+	partitions         []PartitionThroughput
+	offsets            []replicationOffsets // by partition, as of the previous sampling tick
+	throttledBrokerIDs []int                // brokers whose page caches are still to be filled
+}
+
+type replicationOffsets struct{ appended, replicated, committed kafka.Offset }
+
+// add counts records that passed at the given time. Times outside of the load are ignored.
+func (m *throughputMeter) add(p *Progress, at sim.Time, records int64) {
+	if since, load := at.Sub(sim.Time(prologueDuration)), m.world.topology.spec.Duration; since >= 0 && since < load {
+		p[since*ProgressIntervalCount/load] += records
+	}
+}
+
+func (m *throughputMeter) writesOf(b *batchState) *WriteThroughput {
+	writes, producer := m.partitions[b.partition].Writes, m.world.topology.producers[b.producer].specIndex
+	if writes[producer] == nil {
+		writes[producer] = new(WriteThroughput)
+	}
+	return writes[producer]
+}
+
+func (m *throughputMeter) readsOf(p kafka.PartitionID, group int) *ReadThroughput {
+	reads := m.partitions[p].Reads
+	if reads[group] == nil {
+		reads[group] = new(ReadThroughput)
+	}
+	return reads[group]
+}
+
+// onAcked counts the records of an acknowledged batch.
+func (m *throughputMeter) onAcked(now sim.Time, id batchID) {
+	if m != nil {
+		m.countAcked(now, id)
+	}
+}
+
+func (m *throughputMeter) countAcked(now sim.Time, id batchID) {
+	c := &m.world.cluster
+	writes := m.writesOf(&c.batches[id])
+	m.add(&writes.Acked, now, int64(c.batches[id].recordCount))
+	for r := c.batches[id].firstRecord; r >= 0 && now >= c.metrics.warmupEnd; r = c.records[r].nextInBatch {
+		writes.Latency.Add(int64(now.Sub(c.records[r].createdAt)), 1)
+	}
+}
+
+// onProcessed counts a record that a group has processed for the first time.
+func (m *throughputMeter) onProcessed(at sim.Time, group int, p *polledRecord) {
+	if m != nil {
+		m.countProcessed(at, group, p)
+	}
+}
+
+func (m *throughputMeter) countProcessed(at sim.Time, group int, p *polledRecord) {
+	c := &m.world.cluster
+	reads := m.readsOf(c.batches[p.batch].partition, group)
+	if m.add(&reads.Processed, at, 1); at >= c.metrics.warmupEnd {
+		reads.Latency.Add(int64(at.Sub(c.records[p.record].createdAt)), 1)
+	}
+}
+
+// onSamplingTick records the offsets and the health of each partition.
+func (m *throughputMeter) onSamplingTick(now sim.Time) {
+	if m == nil || now < sim.Time(prologueDuration) {
+		return
+	}
+	w := m.world
+	for _, id := range m.throttledBrokerIDs {
+		w.net.machines.AppendToPageCache(id-1, now, int64(host.ThrottledDirtyBytes(w.net.machines.host.Hardware(id-1))))
+	}
+	m.throttledBrokerIDs = nil
+	for p := range m.partitions {
+		out, health := &m.partitions[p], &w.cluster.metrics.partitions[p]
+		if now >= w.cluster.metrics.warmupEnd && health.UnderReplicated {
+			out.UnderReplicatedTime += metricSampleInterval
+		}
+		if now >= w.cluster.metrics.warmupEnd && health.UnderMinISR {
+			out.UnderMinISRTime += metricSampleInterval
+		}
+		leader, hasLeader := w.cluster.leaderOf(kafka.PartitionID(p))
+		if !hasLeader {
+			continue
+		}
+		before, current := m.offsets[p], replicationOffsets{leader.log.endOffset, leader.log.endOffset, leader.highWatermark}
+		for i := range w.cluster.replicaAssignments[p] {
+			current.replicated = min(current.replicated, w.cluster.replicas[w.topology.partitions[p].firstReplica+i].log.endOffset)
+		}
+		m.add(&out.Appended, now, int64(current.appended-before.appended))
+		m.add(&out.Replicated, now, int64(current.replicated-before.replicated))
+		m.add(&out.Committed, now, int64(current.committed-before.committed))
+		m.offsets[p] = current
+	}
+}
+
+// finish adds what is known only at the end of the run.
+func (m *throughputMeter) finish() {
+	w := m.world
+	for id := range w.cluster.batches {
+		b := &w.cluster.batches[id]
+		if b.outcome == batchFromGroupCoordinator || int(b.partition) >= len(m.partitions) {
+			continue
+		}
+		writes := m.writesOf(b)
+		for r := b.firstRecord; r >= 0; r = w.cluster.records[r].nextInBatch {
+			m.add(&writes.Offered, w.cluster.records[r].createdAt, 1)
+		}
+	}
+	for p := range m.partitions {
+		m.partitions[p].LongestWriteStall = w.cluster.metrics.partitions[p].longestAckGap
+	}
+	for g := range w.topology.groups {
+		info := &w.topology.groups[g]
+		for i, owner := range w.cluster.consumers.groups[g].ownerByPartition[:info.nonRetryPartitionCount] {
+			m.readsOf(info.partitions[i].partition, g).MemberNumber = max(0, int(owner)-info.firstMember+1)
+		}
+	}
+}

@@ -1,0 +1,327 @@
+package impact
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/tally"
+	"github.com/kafkasim/kafkasim/sim/stats"
+)
+
+// A degradationSample is the summary of one simulation of a degraded cluster.
+type degradationSample struct {
+	topics []sampledTopic
+	groups []sampledGroup
+}
+
+type sampledTopic struct {
+	leaders           []sampledLeader // indexed by simulated broker ID - 1
+	partitions        []PartitionReplication
+	longestWriteStall time.Duration
+}
+
+// A sampledLeader sums up the partitions of a topic that one broker leads. They share their client
+// connections, so they queue up together.
+type sampledLeader struct {
+	partitionCount  float64
+	writes          map[int]*sampledQueue // keyed by writer
+	reads           map[int]*sampledQueue // keyed by simulated group
+	hasWriteBacklog bool                  // records queue up without bound before they are committed
+}
+
+type sampledGroup struct {
+	lagTime, lagRecords *stats.Sketch
+	connections         []sampledConnection
+}
+
+// A sampledConnection sums up the partitions that one member fetches from one leader.
+type sampledConnection struct {
+	sampledQueue
+	leaderID, memberNumber int
+	partitionCount         float64
+}
+
+// A sampledQueue counts the records that entered and left one stage of the pipeline.
+type sampledQueue struct {
+	in, out batch.Progress
+	latency stats.Sketch
+}
+
+func (q *sampledQueue) add(in, out *batch.Progress, latency *stats.Sketch) {
+	for i := range in {
+		q.in[i], q.out[i] = q.in[i]+in[i], q.out[i]+out[i]
+	}
+	if latency != nil {
+		q.latency.Merge(latency)
+	}
+}
+
+const (
+	// warmupIntervals is the number of intervals in a simulation's warm-up, which is its first third.
+	warmupIntervals = batch.ProgressIntervalCount / 3
+	// minDeficit is the smallest shortfall of throughput that a simulation can tell from noise.
+	minDeficit = 0.02
+)
+
+// deficit returns the fraction of the arriving records by which the queue grows after the warm-up.
+// It is 0 unless the queue was always longer in the last third of the simulation than ever in the
+// first third, which is true for linear growth and unlikely for a queue that only fluctuates.
+func (q *sampledQueue) deficit() float64 {
+	var length, longestAtFirst int64
+	for i := range q.in {
+		switch length += q.in[i] - q.out[i]; {
+		case i < warmupIntervals:
+			longestAtFirst = max(longestAtFirst, length)
+		case i >= 2*warmupIntervals && length <= longestAtFirst:
+			return 0
+		}
+	}
+	if d := 1 - afterWarmup(&q.out)/max(1, afterWarmup(&q.in)); d >= minDeficit && afterWarmup(&q.in) > 0 {
+		return d
+	}
+	return 0
+}
+
+func afterWarmup(p *batch.Progress) (records float64) {
+	for _, n := range p[warmupIntervals:] {
+		records += float64(n)
+	}
+	return records
+}
+
+func (r *reducedDegradation) measuredSeconds() float64 {
+	return (r.spec.Duration - r.spec.Warmup).Seconds()
+}
+
+func (r *reducedDegradation) summarize(out result.Replication, partitions []batch.PartitionThroughput) *degradationSample {
+	s, runs := new(degradationSample), []baselineRun{{result: out}}
+	for g := range r.spec.Groups {
+		label := tally.FormatLabel("group", r.spec.Groups[g].Name)
+		s.groups = append(s.groups, sampledGroup{lagTime: mergedDistribution(runs, "lag.time"+label), lagRecords: mergedDistribution(runs, "lag.records"+label)})
+	}
+	for t := range r.spec.Topics {
+		topic := sampledTopic{leaders: make([]sampledLeader, len(r.keptBrokerIDs))}
+		for p, replicas := range r.spec.Topics[t].Assignment {
+			x := &partitions[p]
+			replication := PartitionReplication{
+				FollowerDeficit: (&sampledQueue{in: x.Appended, out: x.Replicated}).deficit(), CommitDeficit: (&sampledQueue{in: x.Appended, out: x.Committed}).deficit(),
+				UnderReplicatedFraction: min(1, x.UnderReplicatedTime.Seconds()/r.measuredSeconds()), UnderMinISRFraction: min(1, x.UnderMinISRTime.Seconds()/r.measuredSeconds()),
+			}
+			topic.partitions, topic.longestWriteStall = append(topic.partitions, replication), max(topic.longestWriteStall, x.LongestWriteStall)
+			leader := &topic.leaders[replicas[0]-1]
+			leader.addPartition(x)
+			leader.hasWriteBacklog = leader.hasWriteBacklog || replication.CommitDeficit > 0
+			for g, reads := range x.Reads { // order: each group has its own sums
+				s.groups[g].addPartition(replicas[0], &x.Committed, reads)
+			}
+		}
+		for b := range topic.leaders {
+			for _, q := range topic.leaders[b].writes { // order: any backlog sets the flag
+				topic.leaders[b].hasWriteBacklog = topic.leaders[b].hasWriteBacklog || q.deficit() > 0
+			}
+		}
+		s.topics, partitions = append(s.topics, topic), partitions[r.spec.Topics[t].Partitions:]
+	}
+	return s
+}
+
+func (l *sampledLeader) addPartition(x *batch.PartitionThroughput) {
+	if l.partitionCount++; l.writes == nil {
+		l.writes, l.reads = map[int]*sampledQueue{}, map[int]*sampledQueue{}
+	}
+	queue := func(all map[int]*sampledQueue, client int) *sampledQueue {
+		if all[client] == nil {
+			all[client] = new(sampledQueue)
+		}
+		return all[client]
+	}
+	for i, w := range x.Writes { // order: each writer has its own sums
+		queue(l.writes, i).add(&w.Offered, &w.Acked, &w.Latency)
+	}
+	for g, reads := range x.Reads { // order: each group has its own sums
+		queue(l.reads, g).add(&x.Committed, &reads.Processed, &reads.Latency)
+	}
+}
+
+func (g *sampledGroup) addPartition(leaderID int, committed *batch.Progress, reads *batch.ReadThroughput) {
+	at := slices.IndexFunc(g.connections, func(c sampledConnection) bool { return c.leaderID == leaderID && c.memberNumber == reads.MemberNumber })
+	if at < 0 {
+		at, g.connections = len(g.connections), append(g.connections, sampledConnection{leaderID: leaderID, memberNumber: reads.MemberNumber})
+	}
+	g.connections[at].partitionCount++
+	g.connections[at].add(committed, &reads.Processed, nil)
+}
+
+// scaleUp applies the results of the simulated partitions to the real ones.
+func (r *reducedDegradation) scaleUp(sample *degradationSample) *DegradedState {
+	s := &DegradedState{Writers: make([]DegradedWrites, len(r.Writers)), Groups: make([]*DegradedReads, len(r.full.Groups))}
+	leadersByTopic := make([][]int, len(r.Topics)) // for each real partition, the index of the simulated leader that represents its own
+	for t := range r.Topics {
+		topic := DegradedReplication{LongestWriteStall: sample.topics[t].longestWriteStall}
+		for _, p := range r.matchPartitions(t) {
+			topic.Partitions, leadersByTopic[t] = append(topic.Partitions, sample.topics[t].partitions[p]), append(leadersByTopic[t], r.spec.Topics[t].Assignment[p][0]-1)
+		}
+		s.Topics = append(s.Topics, topic)
+	}
+	for i := range r.Writers {
+		t := r.Writers[i].Topic
+		r.scaleUpWrites(&s.Writers[i], i, sample.topics[t].leaders, leadersByTopic[t])
+	}
+	for g, original := range r.groupIndexes {
+		s.Groups[original] = r.scaleUpReads(g, sample, leadersByTopic)
+	}
+	return s
+}
+
+// matchPartitions returns, for each real partition of a topic, the simulated partition that is most
+// like it. Real partitions take turns among equally good matches.
+func (r *reducedDegradation) matchPartitions(t int) []int {
+	matches := make([]int, len(r.Topics[t].Replicas))
+	if r.hasRealPlacement[t] {
+		for p := range matches {
+			matches[p] = p
+		}
+		return matches
+	}
+	candidates, turns := map[role][]int{}, map[role]int{}
+	for p, classes := range partitionClasses(r.spec.Topics[t].Assignment, func(id int) role { return r.roles[r.keptBrokerIDs[id-1]-1] }) {
+		for _, c := range classes {
+			candidates[c] = append(candidates[c], p)
+		}
+	}
+	for p, classes := range partitionClasses(r.Topics[t].Replicas, func(id int) role { return r.roles[id-1] }) {
+		c := classes[slices.IndexFunc(classes[:], func(c role) bool { return len(candidates[c]) > 0 })]
+		matches[p] = candidates[c][turns[c]%len(candidates[c])]
+		turns[c]++
+	}
+	return matches
+}
+
+// partitionClasses describes each partition in four ways, from the most specific to the most
+// general. The first includes whether its leader has a degraded follower in any partition, because
+// a broker answers the requests of a connection in order.
+func partitionClasses(placement [][]int, roleOfBroker func(id int) role) [][4]role {
+	classes, hasDegradedFollower := make([][4]role, len(placement)), map[int]bool{}
+	for p, replicas := range placement {
+		followers := make([]role, 0, len(replicas))
+		for _, id := range replicas[1:] {
+			followers = append(followers, roleOfBroker(id))
+			hasDegradedFollower[replicas[0]] = hasDegradedFollower[replicas[0]] || roleOfBroker(id) != ""
+		}
+		slices.Sort(followers)
+		classes[p][2] = "led by " + roleOfBroker(replicas[0])
+		classes[p][1] = classes[p][2] + " with"
+		for _, f := range followers {
+			classes[p][1] += "/" + f
+		}
+	}
+	for p, replicas := range placement {
+		if classes[p][0] = classes[p][1] + " alone"; hasDegradedFollower[replicas[0]] {
+			classes[p][0] = classes[p][1] + " behind others"
+		}
+	}
+	return classes
+}
+
+// sketchWeight is the total weight of a merged latency distribution. Weights are integers, so it
+// must be large.
+const sketchWeight = 1e9
+
+func (p *PartialLatency) add(latency *stats.Sketch, recordFraction float64) {
+	if latency.Count() > 0 {
+		p.Latency.MergeScaled(latency, 1, recordFraction*sketchWeight)
+		p.RecordFraction += recordFraction
+	}
+}
+
+// scaleUpWrites computes the limits and the latency of one writer. Keys determine the share of each
+// partition. Without keys, the shares are those that the partitioner chose in the simulation.
+func (r *reducedDegradation) scaleUpWrites(out *DegradedWrites, writer int, leaders []sampledLeader, leaderByPartition []int) {
+	w := &r.Writers[writer]
+	shares, multiples, total := make([]float64, len(leaders)), make([]float64, len(leaders)), 0.0
+	for p, b := range leaderByPartition {
+		if q := leaders[b].writes[writer]; q != nil {
+			share := afterWarmup(&q.in) / leaders[b].partitionCount
+			if w.RecordFractionByPartition != nil {
+				share = w.RecordFractionByPartition[p]
+			}
+			shares[b], multiples[b], total = shares[b]+share, multiples[b]+1/leaders[b].partitionCount, total+share
+		}
+	}
+	for b, share := range shares {
+		if share == 0 {
+			continue
+		}
+		switch q := leaders[b].writes[writer]; {
+		case q.deficit() == 0:
+			out.add(&q.latency, share/total)
+		case w.RecordFractionByPartition == nil:
+			out.Limits = append(out.Limits, ThroughputLimit{share / total, share / total * float64(w.Rate.Peak) * (1 - q.deficit())})
+		default:
+			out.Limits = append(out.Limits, ThroughputLimit{share / total, multiples[b] * afterWarmup(&q.out) / r.measuredSeconds()})
+		}
+	}
+}
+
+// scaleUpReads computes the fetch limits, the latency and the lag of one simulated group.
+func (r *reducedDegradation) scaleUpReads(g int, sample *degradationSample, leadersByTopic [][]int) *DegradedReads {
+	out := &DegradedReads{
+		DeliveryByTopic: make([]PartialLatency, len(r.Topics)), fetchLimits: r.fetchLimitsOf(g, sample.groups[g].connections), brokerRoles: r.roles, faults: r.Faults, groupIndex: r.groupIndexes[g],
+	}
+	hasBacklog := out.HasFetchLimit()
+	for _, t := range r.spec.Groups[g].Topics {
+		out.LagRecordsScale += 1 / r.partitionShare(t) / float64(len(r.spec.Groups[g].Topics))
+		leaders := sample.topics[t].leaders
+		shares, total := make([]float64, len(leaders)), 0.0
+		for _, b := range leadersByTopic[t] {
+			share := afterWarmup(&leaders[b].reads[g].in) / leaders[b].partitionCount
+			shares[b], total = shares[b]+share, total+share
+			hasBacklog = hasBacklog || leaders[b].hasWriteBacklog
+		}
+		for b, share := range shares {
+			if share > 0 && !leaders[b].hasWriteBacklog && leaders[b].reads[g].deficit() == 0 {
+				out.DeliveryByTopic[t].add(&leaders[b].reads[g].latency, share/total)
+			}
+		}
+	}
+	if !hasBacklog {
+		out.LagTime, out.LagRecords = sample.groups[g].lagTime, sample.groups[g].lagRecords
+	}
+	return out
+}
+
+// fetchLimitsOf returns the mean records per second and partition for each kind of connection on
+// which a simulated group falls behind.
+func (r *reducedDegradation) fetchLimitsOf(g int, connections []sampledConnection) map[connectionRoles]float64 {
+	sums := map[connectionRoles]*sampledConnection{}
+	for i := range connections {
+		c := &connections[i]
+		roles := connectionRoles{r.roles[r.keptBrokerIDs[c.leaderID-1]-1], r.simulatedMemberRole(g, c.memberNumber)}
+		if sums[roles] == nil {
+			sums[roles] = new(sampledConnection)
+		}
+		sums[roles].partitionCount += c.partitionCount
+		sums[roles].add(&c.in, &c.out, nil)
+	}
+	limits := map[connectionRoles]float64{}
+	for roles, c := range sums { // order: each entry is independent
+		if c.deficit() > 0 {
+			limits[roles] = afterWarmup(&c.out) / c.partitionCount / r.measuredSeconds()
+		}
+	}
+	return limits
+}
+
+// simulatedMemberRole returns the role of a simulated member. If it represents several real
+// members, that is the most specific of their roles.
+func (r *reducedDegradation) simulatedMemberRole(g, memberNumber int) (longest role) {
+	original := r.groupIndexes[g]
+	for n := memberNumber; n <= r.full.Groups[original].MaxMembers(); n += r.spec.Groups[g].Members {
+		if x := memberRole(r.Faults, original, n); len(x) > len(longest) {
+			longest = x
+		}
+	}
+	return longest
+}
