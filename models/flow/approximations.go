@@ -14,7 +14,7 @@ import (
 func (m *Model) Approximations() []result.Approximation {
 	c := m.precomputed.conditions()
 	var list []result.Approximation
-	for _, a := range slices.Concat(c.brokerApproximations(), c.producerApproximations(), c.consumerApproximations()) {
+	for _, a := range slices.Concat(c.brokerApproximations(), c.producerApproximations(), c.consumerApproximations(), m.precomputed.operatorApproximations()) {
 		if a.applies {
 			list = append(list, result.Approximation{Metrics: a.metrics, Statistics: a.statistics, Bias: a.bias, Reason: a.reason})
 		}

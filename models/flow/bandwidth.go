@@ -85,8 +85,7 @@ func (cs *catchUpSimulator) measureLoad() {
 		c := &cs.bandwidthByBroker[b]
 		c.regularTraffic, c.hostedPartitions, c.isCatchingUp = traffic{}, c.hostedPartitions[:0], false
 	}
-	for i := range cs.brokerFaults {
-		b := &cs.brokerFaults[i]
+	for _, b := range cs.faults {
 		for _, at := range []sim.Time{b.at, cs.cluster.fetchResumeTime(b)} {
 			if at > cs.now {
 				l.validUntil = min(l.validUntil, at)
@@ -282,7 +281,7 @@ func (cs *catchUpSimulator) timeUntilFetchRatesChange(longest time.Duration) tim
 
 // addBandwidthDemands adds a bandwidth demand for each lagging replica of a partition that is able to fetch.
 func (cs *catchUpSimulator) addBandwidthDemands(j *catchUpJob, t *partitionMove) {
-	if t.completedAt != sim.Never && !j.isThrottled() {
+	if t.completedAt != sim.Never && (!j.isThrottled() || j.limiter != nil) { // Cruise Control removes the throttle of each finished move.
 		return
 	}
 	p := t.partition

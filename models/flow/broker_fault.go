@@ -24,6 +24,8 @@ type brokerFault struct {
 	failedControllerIDs []int // IDs of the controllers that fail too, numbered from 101 as in the batch model
 	scenarioFault       *scenario.Fault
 	replacementFault    *scenario.Fault // fault that replaces the broker with an empty machine, or nil
+	isOperatorStop      bool            // the fault is a step of an operator's rolling restart
+	plannedDowntime     time.Duration   // downtime without an operator, while targets are resolved; see assumeReplacement
 }
 
 // restartAt returns the time at which the brokers are running again.

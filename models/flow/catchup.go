@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/tally"
+	"github.com/kafkasim/kafkasim/scenarios/moves"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -14,18 +15,27 @@ import (
 // A catchUpJob is a reassignment, or the catch-up of brokers that return after a fault.
 type catchUpJob struct {
 	fault             *scenario.Fault // the reassignment or broker replacement that causes the job; nil for a broker restart
-	reassignmentIndex int             // index into Operations.Reassignments, if fault is set
+	taskIndexes       []int           // entries of ClusterOperations.Reassignments that end with the job
 	dueAt             sim.Time
 	brokerFault       *brokerFault    // the fault from which the brokers return; nil for a reassignment
 	moves             []partitionMove // partitions that the job must replicate, sorted by partition
 	pendingMoveCount  int             // number of moves that have not finished
 	isStarted         bool
-	startedAt         sim.Time // actual start time; later than dueAt if the job had to wait for another job
+	lastMoveStartedAt sim.Time
+	limiter           *moves.Limiter[kafka.BrokerID] // selects the next indexes into moves; nil if all partitions move at once
 }
 
 // isThrottled reports whether the job has a replication throttle.
 func (j *catchUpJob) isThrottled() bool {
 	return j.fault != nil && j.fault.Move.Throttle != scenario.Unthrottled
+}
+
+// moveIndexOf returns the index into moves of a partition, or -1 if the job does not move it.
+func (j *catchUpJob) moveIndexOf(partition int32) int {
+	if i, found := slices.BinarySearchFunc(j.moves, partition, func(x partitionMove, p int32) int { return cmp.Compare(x.partition, p) }); found {
+		return i
+	}
+	return -1
 }
 
 // A partitionMove is the replication of one partition to the brokers that lack its data.
@@ -51,6 +61,8 @@ type catchUpSimulator struct {
 	clusterIndex            int // index into Spec.Clusters
 	brokers                 []kafka.BrokerID
 	jobs                    []catchUpJob
+	faults                  []*brokerFault   // the run's broker faults, to which the operator adds its own
+	operator                *clusterOperator // nil if the cluster has none
 	now                     sim.Time
 	stepNumber              int
 	replicasByPartition     [][]kafka.BrokerID                 // brokers currently assigned to each partition
@@ -68,10 +80,15 @@ type catchUpSimulator struct {
 func (sm *simulation) simulateCatchUp() {
 	sm.cluster.setPlacementToTime(-1)
 	sm.cluster.reassignments, sm.extraLoads, sm.contentionByTopic, sm.clusterOperations.Reassignments = nil, nil, nil, nil
+	sm.clusterOperations.RollingRestarts, sm.cluster.operators = nil, make([]*clusterOperator, len(sm.spec.Clusters))
+	sm.restorePlannedDowntimes()
 	for clusterIndex := range sm.spec.Clusters {
 		h := catchUpSimulator{simulation: sm, clusterIndex: clusterIndex, brokers: sm.cluster.brokersOf(clusterIndex), jobs: sm.catchUpJobsOf(clusterIndex)}
-		if len(h.jobs) == 0 {
+		if h.startOperator(); len(h.jobs) == 0 && h.operator == nil {
 			continue
+		}
+		for i := range sm.brokerFaults {
+			h.faults = append(h.faults, &sm.brokerFaults[i])
 		}
 		h.fetcherPools, h.bandwidthByBroker = make(map[[2]kafka.BrokerID]*fetcherPool), make([]brokerBandwidth, len(sm.cluster.brokers)+1)
 		h.replicasByPartition, h.laggingByPartition = slices.Clone(sm.cluster.replicasByPartition), make([][]*laggingReplica, len(sm.cluster.replicasByPartition))
@@ -80,6 +97,7 @@ func (sm *simulation) simulateCatchUp() {
 			h.bandwidthByBroker[b].burstCredit = newBurstCredit(sm.cluster.brokers[b-1].Hardware)
 		}
 		h.run()
+		h.storeOperatorFaults()
 	}
 	slices.SortStableFunc(sm.cluster.reassignments, func(a, b reassignment) int { return cmp.Compare(a.completedAt, b.completedAt) })
 }
@@ -97,7 +115,7 @@ func (sm *simulation) catchUpJobsOf(clusterIndex int) (jobs []catchUpJob) {
 	slices.SortStableFunc(jobs, func(a, b catchUpJob) int { return cmp.Compare(a.dueAt, b.dueAt) })
 	for i := range jobs {
 		if jobs[i].fault != nil {
-			jobs[i].reassignmentIndex, sm.clusterOperations.Reassignments = len(sm.clusterOperations.Reassignments), append(sm.clusterOperations.Reassignments, tally.NewTaskForFault(jobs[i].fault))
+			jobs[i].taskIndexes, sm.clusterOperations.Reassignments = []int{len(sm.clusterOperations.Reassignments)}, append(sm.clusterOperations.Reassignments, tally.NewTaskForFault(jobs[i].fault))
 		}
 	}
 	return jobs
@@ -130,14 +148,20 @@ func (sm *simulation) reassignmentJobs(clusterIndex int) (jobs []catchUpJob) {
 }
 
 // run simulates all catch-up jobs of the cluster. Each step ends when the next replica catches up.
-// To limit the number of steps, a step lasts at least 1 % of the time since the most recent job
+// To limit the number of steps, a step lasts at least 1 % of the time since the most recent move
 // started.
 func (cs *catchUpSimulator) run() {
 	const steps, shortestStep = 100, 100 * time.Millisecond
 	loadEnd, _ := cs.loadAndRunEnd()
-	for len(cs.jobs) > 0 && max(cs.now, cs.jobs[0].dueAt) < loadEnd {
-		if cs.now < cs.jobs[0].dueAt {
-			cs.idleUntil(cs.jobs[0].dueAt)
+	for cs.now < loadEnd {
+		cs.applyOperatorAction()
+		dueAt := loadEnd
+		if len(cs.jobs) > 0 {
+			dueAt = min(dueAt, cs.jobs[0].dueAt)
+		}
+		if cs.now < dueAt {
+			cs.idleUntil(cs.pollOperator(dueAt))
+			continue
 		}
 		cs.cluster.setTopicsToTime(cs.now)
 		if cs.now >= cs.regularLoad.validUntil {
@@ -147,7 +171,7 @@ func (cs *catchUpSimulator) run() {
 		if cs.jobs = slices.DeleteFunc(cs.jobs, isFinished); slices.ContainsFunc(cs.jobs, hasStarted) {
 			minStep := max(cs.now.Sub(youngest)/steps, shortestStep)
 			soonest := cs.allocateBandwidth(min(max(minStep, catchUpSampleInterval), next.Sub(cs.now)))
-			cs.runStep(min(max(soonest, minStep), next.Sub(cs.now)))
+			cs.runStep(cs.pollOperator(min(cs.now.Add(max(soonest, minStep)), next)).Sub(cs.now))
 			cs.jobs = slices.DeleteFunc(cs.jobs, isFinished)
 		}
 		// Record the average catch-up traffic when no job runs or the averaging period is over. The
@@ -156,6 +180,7 @@ func (cs *catchUpSimulator) run() {
 			cs.recordCatchUpTraffic()
 		}
 	}
+	cs.applyOperatorAction()
 	cs.recordUnfinishedJobs()
 	cs.recordCatchUpTraffic()
 }
@@ -175,6 +200,11 @@ func (cs *catchUpSimulator) recordUnfinishedJobs() {
 	}
 }
 
+// isInCluster reports whether a fault takes down brokers of the simulated cluster.
+func (cs *catchUpSimulator) isInCluster(b *brokerFault) bool {
+	return len(b.brokers) > 0 && cs.cluster.clusterOf(b.brokers[0]) == cs.clusterIndex
+}
+
 // idleUntil skips a period without any job, during which the disks flush their dirty pages.
 func (cs *catchUpSimulator) idleUntil(at sim.Time) {
 	cs.now = at
@@ -188,7 +218,7 @@ func hasStarted(j catchUpJob) bool { return j.isStarted }
 func isFinished(j catchUpJob) bool { return j.isStarted && j.pendingMoveCount == 0 }
 
 // startDueJobs starts the jobs that are due. It returns the due time of the next job (at most
-// limit) and the start time of the youngest running job.
+// limit) and the latest start of a move in a running job.
 func (cs *catchUpSimulator) startDueJobs(limit sim.Time) (next, youngest sim.Time) {
 	for i := range cs.jobs {
 		j := &cs.jobs[i]
@@ -198,7 +228,12 @@ func (cs *catchUpSimulator) startDueJobs(limit sim.Time) (next, youngest sim.Tim
 		if !j.isStarted && !cs.isBlockedByEarlierJob(i) {
 			cs.startJob(j)
 		}
-		youngest = max(youngest, j.startedAt)
+		if j.limiter != nil {
+			for _, k := range j.limiter.Start() {
+				cs.startMove(j, &j.moves[k])
+			}
+		}
+		youngest = max(youngest, j.lastMoveStartedAt)
 	}
 	return limit, youngest
 }
@@ -208,8 +243,7 @@ func (cs *catchUpSimulator) startDueJobs(limit sim.Time) (next, youngest sim.Tim
 func (cs *catchUpSimulator) isBlockedByEarlierJob(job int) bool {
 	for i := range cs.jobs[:job] {
 		for _, t := range cs.jobs[i].moves {
-			_, both := slices.BinarySearchFunc(cs.jobs[job].moves, t.partition, func(x partitionMove, p int32) int { return cmp.Compare(x.partition, p) })
-			if both && cs.jobs[i].brokerFault == nil && (!cs.jobs[i].isStarted || t.completedAt == sim.Never) {
+			if cs.jobs[job].moveIndexOf(t.partition) >= 0 && cs.jobs[i].brokerFault == nil && (!cs.jobs[i].isStarted || t.completedAt == sim.Never) {
 				return true
 			}
 		}
@@ -217,32 +251,45 @@ func (cs *catchUpSimulator) isBlockedByEarlierJob(job int) bool {
 	return false
 }
 
-// startJob starts a job. The new replicas of a reassignment must fetch the whole log.
+// startJob starts a job. With moves_per_broker, its moves only enter the limiter's queue.
 func (cs *catchUpSimulator) startJob(j *catchUpJob) {
 	if j.brokerFault != nil {
 		j.moves, j.brokerFault.catchUpTime = cs.partitionsToCatchUp(j), scenario.Forever
 	}
-	j.isStarted, j.startedAt, j.pendingMoveCount = true, cs.now, len(j.moves)
+	j.isStarted, j.lastMoveStartedAt, j.pendingMoveCount = true, cs.now, len(j.moves)
+	if j.fault != nil && j.fault.Move.MovesPerBroker != nil {
+		j.limiter = moves.NewLimiter[kafka.BrokerID](*j.fault.Move.MovesPerBroker)
+	}
 	for i := range j.moves {
 		t := &j.moves[i]
-		t.startedAt, t.completedAt = cs.now, sim.Never
-		if j.brokerFault == nil {
-			for _, b := range t.addedBrokers() {
-				t.replicas = append(t.replicas, laggingReplica{broker: b, missingBytes: cs.logSize(t.partition)})
-			}
+		if t.startedAt, t.completedAt = sim.Never, sim.Never; j.limiter != nil {
+			j.limiter.Add(i, t.oldReplicas, t.newReplicas)
+		} else {
+			cs.startMove(j, t)
 		}
-		if j.isThrottled() {
-			for _, b := range slices.Concat(t.oldReplicas, t.newReplicas) {
-				cs.bandwidthByBroker[b].throttleBytesPerSecond = float64(j.fault.Move.Throttle)
-			}
-		}
-		cs.changeReplicasAndUpdateTraffic(t.partition, func() {
-			for k := range t.replicas {
-				cs.laggingByPartition[t.partition] = append(cs.laggingByPartition[t.partition], &t.replicas[k])
-			}
-		})
 	}
 	cs.finishIfComplete(j)
+}
+
+// startMove starts to replicate one partition. The new replicas of a reassignment must fetch the
+// whole log.
+func (cs *catchUpSimulator) startMove(j *catchUpJob, t *partitionMove) {
+	t.startedAt, j.lastMoveStartedAt = cs.now, cs.now
+	if j.brokerFault == nil {
+		for _, b := range t.addedBrokers() {
+			t.replicas = append(t.replicas, laggingReplica{broker: b, missingBytes: cs.logSize(t.partition)})
+		}
+	}
+	if j.isThrottled() {
+		for _, b := range slices.Concat(t.oldReplicas, t.newReplicas) {
+			cs.bandwidthByBroker[b].throttleBytesPerSecond = float64(j.fault.Move.Throttle)
+		}
+	}
+	cs.changeReplicasAndUpdateTraffic(t.partition, func() {
+		for k := range t.replicas {
+			cs.laggingByPartition[t.partition] = append(cs.laggingByPartition[t.partition], &t.replicas[k])
+		}
+	})
 }
 
 // finishIfComplete records the end of a job if all of its partitions have caught up.
@@ -250,8 +297,11 @@ func (cs *catchUpSimulator) finishIfComplete(j *catchUpJob) {
 	if j.pendingMoveCount > 0 {
 		return
 	}
-	if j.fault != nil {
-		cs.clusterOperations.Reassignments[j.reassignmentIndex].FinishedAt = cs.now.Sub(0)
+	for _, i := range j.taskIndexes {
+		cs.clusterOperations.Reassignments[i].FinishedAt = cs.now.Sub(0)
+	}
+	if cs.operator != nil && j.fault != nil && j.fault.Kind == scenario.RemoveBroker {
+		cs.operator.isRemoved[cs.brokers[j.fault.Target.Node-1]] = true
 	}
 	if j.brokerFault != nil {
 		cs.recordCatchUpTimes(j)
@@ -259,11 +309,13 @@ func (cs *catchUpSimulator) finishIfComplete(j *catchUpJob) {
 	}
 }
 
-// forEachActiveMove calls visit for each partition move of the running jobs.
+// forEachActiveMove calls visit for each partition move that a running job has started.
 func (cs *catchUpSimulator) forEachActiveMove(visit func(j *catchUpJob, t *partitionMove)) {
 	for i := 0; i < len(cs.jobs) && cs.jobs[i].dueAt <= cs.now; i++ {
 		for k := 0; cs.jobs[i].isStarted && k < len(cs.jobs[i].moves); k++ {
-			visit(&cs.jobs[i], &cs.jobs[i].moves[k])
+			if t := &cs.jobs[i].moves[k]; t.startedAt != sim.Never {
+				visit(&cs.jobs[i], t)
+			}
 		}
 	}
 }
@@ -295,6 +347,9 @@ func (cs *catchUpSimulator) runStep(step time.Duration) {
 				c := &cs.bandwidthByBroker[t.replicas[i].broker]
 				c.hostedPartitions = append(c.hostedPartitions, t.partition)
 			}
+		}
+		if j.limiter != nil {
+			j.limiter.Finish(j.moveIndexOf(t.partition))
 		}
 		cs.finishIfComplete(j)
 	})

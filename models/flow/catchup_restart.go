@@ -74,8 +74,8 @@ func (c *cluster) fetchResumeTime(b *brokerFault) sim.Time {
 // result is indexed by broker ID.
 func (cs *catchUpSimulator) activeFaultsByBrokerAt(at sim.Time) []*brokerFault {
 	all := make([]*brokerFault, len(cs.bandwidthByBroker))
-	for i := range cs.brokerFaults {
-		if b := &cs.brokerFaults[i]; b.at <= at && at < cs.cluster.fetchResumeTime(b) {
+	for _, b := range cs.faults {
+		if b.at <= at && at < cs.cluster.fetchResumeTime(b) {
 			for _, x := range b.brokers {
 				all[x] = b
 			}

@@ -20,6 +20,7 @@ type cluster struct {
 	interimLeaders           leaderHistory      // periods in which a partition is led by a broker other than its preferred leader
 	reassignments            []reassignment     // partition reassignments of the run, sorted by completion time
 	appliedReassignmentCount int                // number of reassignments that the current replica placement includes
+	operators                []*clusterOperator // by scenario cluster; nil for a cluster without an operator
 	topics                   *topicHistory      // nil unless a fault changes a topic
 }
 

@@ -36,11 +36,29 @@ func (sm *simulation) partitionWriteRates(at sim.Time) []float64 {
 	return sm.bytesByPartition(func(s *recordStream) float64 { return s.rateAt(at) })
 }
 
+// priorRecordRate returns the records per second that a stream wrote before the run. It is the
+// run's mean rate if the logs start full, and 0 otherwise.
+func (sm *simulation) priorRecordRate(s *recordStream) float64 {
+	if sm.spec.InitialLogAge(s.topicIndex) == 0 {
+		return 0
+	}
+	return s.recordsBetween(0, sim.Time(sm.spec.Duration)) / sm.spec.Duration.Seconds()
+}
+
+// recordsAppendedBetween is like recordsBetween, but the times may lie before the run.
+func (sm *simulation) recordsAppendedBetween(s *recordStream, from, to sim.Time) float64 {
+	n := s.recordsBetween(max(0, from), max(0, to))
+	if from < 0 {
+		n += float64(sm.priorRecordRate(s) * min(0, to).Sub(from).Seconds())
+	}
+	return n
+}
+
 // logSizes returns the size of each partition's log in bytes.
 func (sm *simulation) logSizes(at sim.Time, excess float64) []float64 {
 	all := sm.bytesByPartition(func(s *recordStream) float64 {
-		kept := max(time.Millisecond, min(at.Sub(0), sm.spec.Topics[s.topicIndex].Config.RetentionTime))
-		return s.recordsBetween(max(0, at.Add(-kept)), at) / kept.Seconds()
+		kept := max(time.Millisecond, min(at.Sub(0)+sm.spec.InitialLogAge(s.topicIndex), sm.spec.Topics[s.topicIndex].Config.RetentionTime))
+		return sm.recordsAppendedBetween(s, at.Add(-kept), at) / kept.Seconds()
 	})
 	for t := range sm.spec.Topics {
 		for p := sm.cluster.firstPartitionByTopic[t]; p < sm.cluster.firstPartitionByTopic[t]+sm.spec.Topics[t].Partitions; p++ {
@@ -57,11 +75,11 @@ func (sm *simulation) replicaDiskSizes(at sim.Time) []float64 {
 	all := make([]float64, len(sm.cluster.replicasByPartition))
 	byDelay := make(map[time.Duration][]float64)
 	for t := range sm.spec.Topics {
-		delay := min(at.Sub(0), sm.spec.Topics[t].Config.FileDeleteDelay)
+		delay := min(at.Sub(0)+sm.spec.InitialLogAge(t), sm.spec.Topics[t].Config.FileDeleteDelay)
 		if byDelay[delay] == nil {
 			then := at.Add(-delay)
 			bytes := sm.logSizes(then, maxRetentionExcess)
-			for p, written := range sm.bytesByPartition(func(s *recordStream) float64 { return s.recordsBetween(then, at) }) {
+			for p, written := range sm.bytesByPartition(func(s *recordStream) float64 { return sm.recordsAppendedBetween(s, then, at) }) {
 				bytes[p] += written
 			}
 			byDelay[delay] = bytes
@@ -75,10 +93,12 @@ func (sm *simulation) replicaDiskSizes(at sim.Time) []float64 {
 // simulateDiskUsage tracks disk usage through the run and returns the broker crashes caused by full
 // disks. Brokers whose disks fill up between the same two samples crash together.
 func (sm *simulation) simulateDiskUsage() (diskFull []brokerFault) {
-	sm.clusterOperations = tally.ClusterOperations{Reassignments: sm.clusterOperations.Reassignments}
+	sm.clusterOperations = tally.ClusterOperations{Reassignments: sm.clusterOperations.Reassignments, RollingRestarts: sm.clusterOperations.RollingRestarts}
 	loadEnd, _ := sm.loadAndRunEnd()
 	step := max(sm.spec.Duration/loadSamplesPerRun, time.Millisecond)
-	before, logs := make([]float64, len(sm.cluster.brokers)), make([]float64, len(sm.cluster.replicasByPartition))
+	sm.cluster.setPlacementToTime(0)
+	logs := sm.replicaDiskSizes(0)
+	before := sm.diskUsageByBroker(0, logs)
 	var moved []float64 // size of the partition at the end of each finished reassignment
 	for from := sim.Time(0); from < loadEnd; from = from.Add(step) {
 		to := min(from.Add(step), loadEnd)
@@ -98,7 +118,11 @@ func (sm *simulation) simulateDiskUsage() (diskFull []brokerFault) {
 				continue
 			}
 			if used >= size {
-				crash.at, crash.brokers = min(crash.at, from.Add(scaleDuration(to.Sub(from), (size-before[i])/(used-before[i])))), append(crash.brokers, b)
+				fullAt := from // Logs that start full may not fit in the first place.
+				if before[i] < size {
+					fullAt = from.Add(scaleDuration(to.Sub(from), (size-before[i])/(used-before[i])))
+				}
+				crash.at, crash.brokers = min(crash.at, fullAt), append(crash.brokers, b)
 			} else {
 				sm.clusterOperations.RecordDiskUsage(to.Sub(0), used/size)
 			}

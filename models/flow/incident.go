@@ -43,7 +43,10 @@ func (x *incident) overlaps(b *brokerFault, c *cluster) bool {
 		if ends := earlier.inSyncAt(); ends != sim.Never && b.at >= ends.Add(minRejoinTime) {
 			continue
 		}
-		if earlier.scenarioFault == b.scenarioFault && b.scenarioFault.Kind == scenario.RollingRestart && earlier.catchUpTime <= b.scenarioFault.Pause {
+		if c.isSeparatedByOperator(earlier, b) {
+			continue
+		}
+		if earlier.scenarioFault == b.scenarioFault && b.scenarioFault.Kind == scenario.RollingRestart && !b.isOperatorStop && earlier.catchUpTime <= b.scenarioFault.Pause {
 			continue // Keep the steps of a rolling restart separate if each broker catches up during the pause.
 		}
 		for _, e := range earlier.brokers {

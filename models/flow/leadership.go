@@ -110,7 +110,7 @@ func (sm *simulation) electLeader(p int32, b *brokerFault, states []brokerState,
 	first, until := replicas[0], b.at
 	if next > 0 {
 		if restoredAt[first] == 0 {
-			restoredAt[first] = sm.preferredElectionTime(first, b.at)
+			restoredAt[first] = min(sm.preferredElectionTime(first, b.at), sm.operatorElectionTime(first, b.at))
 		}
 		until = restoredAt[first]
 	}

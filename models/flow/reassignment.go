@@ -14,7 +14,7 @@ import (
 type reassignment struct {
 	partition                int32
 	oldReplicas, newReplicas []kafka.BrokerID
-	startedAt, completedAt   sim.Time // start and end of the move; completedAt is Never if it outlasts the load
+	startedAt, completedAt   sim.Time // start and end of the move; Never if the load ends first
 	copiedFraction           float64  // fraction of the log that the new replicas hold when the move or the load ends
 }
 

@@ -40,7 +40,7 @@ func (sm *simulation) appendFaultWithLogRecovery(all []brokerFault, b brokerFaul
 	lostCache := b.kind == scenario.MachineLoss || b.kind == scenario.RackLoss
 	unclean := interruptRecovery(all, &b) || lostCache || b.kind == scenario.BrokerCrash
 	if !unclean || b.losesLogs() || b.downtime == scenario.Forever {
-		return append(all, b)
+		return append(all, sm.assumeReplacement(b))
 	}
 	c, active := &sm.cluster, sm.activeSegmentSizes(b.at.Add(-b.timeSinceLastAppend))
 	for _, x := range b.brokers {
@@ -54,7 +54,7 @@ func (sm *simulation) appendFaultWithLogRecovery(all []brokerFault, b brokerFaul
 	if b.logRecoveryTime < minCatchUpTime {
 		b.logRecoveryTime = 0
 	}
-	return append(all, b)
+	return append(all, sm.assumeReplacement(b))
 }
 
 // activeSegmentSizes returns the size of each partition's active segment in bytes. A segment rolls
@@ -65,12 +65,15 @@ func (sm *simulation) activeSegmentSizes(at sim.Time) []float64 {
 	sinceRoll := sm.bytesByPartition(func(s *recordStream) float64 {
 		return s.recordsBetween(at-at%sim.Time(max(1, sm.spec.Topics[s.topicIndex].Config.SegmentTime)), at)
 	})
+	meanRates := sm.bytesByPartition(sm.priorRecordRate)
 	for p, bytes := range written {
 		topic, _ := sm.cluster.topicOf(int32(p))
 		config, rate := &sm.spec.Topics[topic].Config, bytes/max(at.Sub(0), time.Millisecond).Seconds()
 		switch size := float64(config.SegmentBytes); {
-		case sm.clusterLifetime > 0: // At a random cluster age, the active segment is half full on average.
-			written[p] = min(size, rate*min(config.SegmentTime, sm.clusterLifetime).Seconds()) / 2
+		case sm.clusterLifetime > 0:
+			written[p] = sm.spec.Topics[topic].MeanActiveSegmentBytes(rate, sm.clusterLifetime)
+		case sm.spec.InitialLogAge(topic) > 0:
+			written[p] = sm.spec.Topics[topic].MeanActiveSegmentBytes(meanRates[p], sm.spec.InitialLogAge(topic))
 		case rate*config.SegmentTime.Seconds() < size:
 			written[p] = math.Mod(sinceRoll[p], size)
 		default:

@@ -18,6 +18,7 @@ type retentionTracker struct {
 	checkInterval  time.Duration   // value of the broker setting log.retention.check.interval.ms
 	checkPhase     sim.Time        // time since the last retention check when the run starts
 	deletedBefore  sim.Time        // creation time before which retention has deleted all records
+	priorRate      float64         // bytes/s that a partition received before the run; 0 if the logs start empty
 }
 
 // newRetentionTrackers returns a retention tracker for each of the group's topics. Each tracker
@@ -28,7 +29,15 @@ func (g *consumerGroup) newRetentionTrackers(spec *scenario.Spec, seed uint64) [
 	checks := spec.Clusters[g.spec.Cluster].Config.RetentionCheckInterval
 	for _, t := range g.spec.Topics {
 		random := rng.New(seed, "topic/"+spec.Topics[t].Name, "looks at old segments")
-		logs = append(logs, retentionTracker{config: &spec.Topics[t].Config, checkInterval: checks, checkPhase: sim.Time(random.UniformDuration(0, checks))})
+		l := retentionTracker{config: &spec.Topics[t].Config, checkInterval: checks, checkPhase: sim.Time(random.UniformDuration(0, checks))}
+		if age := spec.InitialLogAge(t); age > 0 {
+			l.priorRate = spec.PartitionWriteRatesByTopic(0)[t]
+			if l.priorRate > 0 { // The run starts at a random point of the active segment. The group has read all older ones.
+				segmentSeconds := 2 * spec.Topics[t].MeanActiveSegmentBytes(l.priorRate, age) / l.priorRate
+				l.deletedBefore = -sim.Time(scaleDuration(time.Second, segmentSeconds*random.Float64()))
+			}
+		}
+		logs = append(logs, l)
 	}
 	return logs
 }
@@ -99,10 +108,10 @@ func (g *consumerGroup) isSegmentExpired(topic int, start, end, now sim.Time) bo
 // meanPartitionBytes returns the mean number of bytes written to a partition of a topic between two
 // times.
 func (g *consumerGroup) meanPartitionBytes(topic int, from, to sim.Time) float64 {
-	sum := 0.0
+	sum := g.retentionByTopic[topic].priorRate * min(0, to).Sub(min(0, from)).Seconds()
 	for k := range g.streams {
 		if s := &g.streams[k]; s.groupTopicIndex == topic {
-			sum += s.recordStream.recordsBetween(from, to) * float64(s.meanRecordBytes) / float64(g.createdPartitionCountOf(s))
+			sum += s.recordStream.recordsBetween(max(0, from), max(0, to)) * float64(s.meanRecordBytes) / float64(g.createdPartitionCountOf(s))
 		}
 	}
 	return sum

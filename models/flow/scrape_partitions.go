@@ -58,6 +58,10 @@ func (s *scraper) partitionSeries(d *simulation, p int32, interimLeaders []inter
 		UncleanElections: count(func(b *partitionImpact) (float64, time.Duration) { return b.UncleanElections, b.LeaderlessTime }),
 	}
 	size, kept := scrape.MeanRecordBytes(d.spec, t), max(1, int(topic.Config.RetentionTime/s.scrapedMetrics.ScrapeInterval))
+	priorRate := 0.0
+	for _, i := range d.streamIndexesByTopic[t] {
+		priorRate += float64(d.priorRecordRate(&d.streams[i]) * d.streams[i].recordFractionOfPartition(number) * size)
+	}
 	for _, b := range h.allHostingBrokers() {
 		out.ReplicaLogs = append(out.ReplicaLogs, scrape.ReplicaLog{NodeIndex: int(b) - 1, SizeBytes: scrape.ComputedSeries(func(k int) float64 {
 			now, from := max(s.scrapeTime(k), 0), max(k-kept, 0)
@@ -65,6 +69,9 @@ func (s *scraper) partitionSeries(d *simulation, p int32, interimLeaders []inter
 				return math.NaN()
 			}
 			rate := size * (out.HighWatermark.At(k) - out.HighWatermark.At(from)) / max(now.Sub(max(s.scrapeTime(from), 0)), time.Millisecond).Seconds()
+			if window := min(d.spec.InitialLogAge(t), topic.Config.RetentionTime); now.Sub(0) < window { // The log still holds records from before the run.
+				rate = priorRate + float64((rate-priorRate)*float64(now)/float64(window))
+			}
 			return math.Floor(d.limitByEarlierRetention(d.specAt(now).RetainedBytes(t, rate, now.Sub(0), meanRetentionExcess), t, rate, now, meanRetentionExcess))
 		})})
 	}

@@ -1,0 +1,316 @@
+package flow
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/tally"
+	"github.com/kafkasim/kafkasim/scenarios/operator"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// A clusterOperator runs the operator of one cluster inside the catch-up simulation, because its
+// decisions depend on which replicas are in sync. Package operator makes the decisions, as in the
+// batch model. Each broker that it stops or replaces becomes a brokerFault.
+type clusterOperator struct {
+	*operator.Operator
+	config          *scenario.Cluster
+	pendingRestarts []*scenario.Fault // rolling restarts that have not been requested yet, in time order
+	restartFaults   []*scenario.Fault // rolling restarts that are requested and not finished; the first is in progress
+	action          operator.Action   // result of the latest poll, to be applied when the step ends
+	checkedUntil    sim.Time          // the scenario's faults up to this time have been checked for targets that are down
+
+	// These slices are indexed by global broker ID.
+	isRemoved, hasLostLeadership []bool
+	isLeaderCandidate            []bool       // the broker has lost its leadership and is fully in sync again
+	electionTimes                [][]sim.Time // when the operator made the broker the leader of its partitions again
+
+	activeControllerID int // in combined mode, the broker that leads the quorum, from 1; 0 if there is none
+}
+
+// startOperator starts the cluster's operator, if it has one.
+func (cs *catchUpSimulator) startOperator() {
+	config := &cs.spec.Clusters[cs.clusterIndex]
+	if config.Operator == nil {
+		return
+	}
+	n := len(cs.cluster.brokers) + 1
+	o := &clusterOperator{
+		Operator: operator.New(*config.Operator, len(cs.brokers)), config: config, checkedUntil: -1,
+		isRemoved: make([]bool, n), hasLostLeadership: make([]bool, n), isLeaderCandidate: make([]bool, n), electionTimes: make([][]sim.Time, n),
+	}
+	for i := range cs.spec.Faults {
+		if f := &cs.spec.Faults[i]; cs.spec.IsOperatorRestart(f) && f.Target.Cluster == cs.clusterIndex {
+			o.pendingRestarts = append(o.pendingRestarts, f)
+		}
+	}
+	slices.SortStableFunc(o.pendingRestarts, func(a, b *scenario.Fault) int { return cmp.Compare(a.At, b.At) })
+	cs.operator, cs.cluster.operators[cs.clusterIndex] = o, o
+}
+
+// pollOperator lets the operator observe the cluster from now on. It returns the time of the
+// operator's next action or of the next change of a broker's state, but at most until.
+func (cs *catchUpSimulator) pollOperator(until sim.Time) sim.Time {
+	// During a long wait, the operator is polled less often, which delays an action by at most 0.1 %
+	// of that wait.
+	const pollsPerWait = 1000
+	o := cs.operator
+	if o == nil {
+		return until
+	}
+	state, validUntil := cs.clusterStateForOperator()
+	if until = min(until, validUntil); len(o.pendingRestarts) > 0 {
+		until = min(until, sim.Time(o.pendingRestarts[0].At))
+	}
+	for at := cs.now; at < until; {
+		interval := operator.PollInterval
+		if at > cs.now {
+			interval = max(interval, (at.Sub(0)-o.Log[len(o.Log)-1].At)/pollsPerWait)
+		}
+		at = min(until, at.Add(interval))
+		// The time of StartBroker is already part of the fault that stopped the broker.
+		if action := o.Reconcile(at.Sub(0), state); action.Kind != operator.Wait && action.Kind != operator.StartBroker {
+			o.action = action
+			return at
+		}
+	}
+	return until
+}
+
+// applyOperatorAction carries out the action that pollOperator found, and starts the scenario's
+// faults that are due.
+func (cs *catchUpSimulator) applyOperatorAction() {
+	o := cs.operator
+	if o == nil {
+		return
+	}
+	broker := kafka.BrokerID(cs.cluster.brokerIDOffsets[cs.clusterIndex] + o.action.TargetID)
+	switch o.action.Kind {
+	case operator.StopBroker:
+		cs.stopBroker(broker, o.restartFaults[0])
+	case operator.ReplaceBroker:
+		cs.replaceBroker(broker)
+	case operator.ElectLeaders:
+		for _, b := range cs.brokers {
+			if o.isLeaderCandidate[b] {
+				o.hasLostLeadership[b], o.electionTimes[b] = false, append(o.electionTimes[b], cs.now)
+			}
+		}
+	case operator.FinishRollingRestart:
+		cs.clusterOperations.RollingRestarts[o.action.TargetID].FinishedAt, o.restartFaults = cs.now.Sub(0), o.restartFaults[1:]
+	case operator.Wait, operator.StartBroker:
+	}
+	o.action = operator.Action{}
+	for ; len(o.pendingRestarts) > 0 && sim.Time(o.pendingRestarts[0].At) <= cs.now; o.pendingRestarts = o.pendingRestarts[1:] {
+		cs.requestRollingRestart(o.pendingRestarts[0])
+	}
+	cs.checkTargetsOfDueFaults()
+}
+
+func (cs *catchUpSimulator) requestRollingRestart(f *scenario.Fault) {
+	roll := operator.RollingRestart{ID: len(cs.clusterOperations.RollingRestarts), Downtime: f.Duration, PauseBetweenBrokers: f.Pause}
+	for _, b := range cs.cluster.targetBrokers(&f.Target, nil, cs.now, nil) { // A rolling restart has no random target.
+		roll.BrokerIDs = append(roll.BrokerIDs, int(b)-cs.cluster.brokerIDOffsets[cs.clusterIndex])
+	}
+	cs.clusterOperations.RollingRestarts = append(cs.clusterOperations.RollingRestarts, tally.NewTaskForFault(f))
+	cs.operator.restartFaults = append(cs.operator.restartFaults, f)
+	cs.operator.RequestRollingRestart(roll)
+}
+
+// stopBroker adds the fault for one step of the rolling restart f.
+func (cs *catchUpSimulator) stopBroker(broker kafka.BrokerID, f *scenario.Fault) {
+	b := cs.cluster.restartStep(f, broker, cs.now)
+	b.isOperatorStop = true
+	cs.addFault(&b, nil)
+}
+
+// replaceBroker adds the fault that replaces a broker with an empty one. It takes the place of the
+// fault that has kept the broker from serving.
+func (cs *catchUpSimulator) replaceBroker(broker kafka.BrokerID) {
+	f := &scenario.Fault{At: cs.now.Sub(0), Kind: scenario.ReplaceBroker, Topic: -1, Move: &scenario.ReplicaMove{Throttle: cs.operator.config.Operator.Throttle}}
+	var active []brokerFault
+	var tasks []int
+	for _, b := range slices.Clone(cs.faults) {
+		if b.at > cs.now || !cs.isInCluster(b) || cs.now >= cs.cluster.fetchResumeTime(b) {
+			continue
+		}
+		if active = append(active, *b); slices.Contains(b.brokers, broker) {
+			outage := &active[len(active)-1]
+			outage.downtime = scenario.Forever // The outage may have reached the broker's startup or log recovery.
+			if len(b.brokers) > 1 {
+				outage.failedControllerIDs = nil // They stay down with the other brokers.
+			}
+			tasks = append(tasks, cs.removeBrokerFromFault(b, broker)...)
+		}
+	}
+	active = appendBrokerReplacement(cs.spec, active, f, broker)
+	tasks = append(tasks, len(cs.clusterOperations.Reassignments))
+	cs.clusterOperations.Reassignments = append(cs.clusterOperations.Reassignments, tally.NewBrokerReplacementTask(f.At))
+	cs.addFault(&active[len(active)-1], tasks)
+}
+
+// addFault adds a fault that the operator causes, and the catch-up that follows it. The end of the
+// catch-up finishes the given entries of ClusterOperations.Reassignments.
+func (cs *catchUpSimulator) addFault(b *brokerFault, tasks []int) {
+	cs.faults, cs.regularLoad.validUntil = append(cs.faults, b), cs.now
+	if !b.needsCatchUp() {
+		return
+	}
+	job := catchUpJob{fault: b.replacementFault, taskIndexes: tasks, dueAt: cs.cluster.fetchResumeTime(b), brokerFault: b}
+	i := len(cs.jobs)
+	for i > 0 && cs.jobs[i-1].dueAt > job.dueAt {
+		i--
+	}
+	cs.jobs = slices.Insert(cs.jobs, i, job)
+}
+
+// removeBrokerFromFault removes a broker from a fault whose catch-up has not started. A fault
+// without brokers is dropped, and the tasks that its catch-up would have finished are returned.
+func (cs *catchUpSimulator) removeBrokerFromFault(b *brokerFault, broker kafka.BrokerID) (tasks []int) {
+	cs.regularLoad.validUntil = cs.now
+	if b.brokers = slices.DeleteFunc(slices.Clone(b.brokers), func(x kafka.BrokerID) bool { return x == broker }); len(b.brokers) > 0 {
+		return nil
+	}
+	cs.faults = slices.DeleteFunc(cs.faults, func(x *brokerFault) bool { return x == b })
+	if i := slices.IndexFunc(cs.jobs, func(j catchUpJob) bool { return j.brokerFault == b }); i >= 0 {
+		tasks, cs.jobs = cs.jobs[i].taskIndexes, slices.Delete(cs.jobs, i, i+1)
+	}
+	return tasks
+}
+
+// checkTargetsOfDueFaults handles the scenario's faults that begin now and hit a broker that is down
+// because of the operator, which was not known when their targets were resolved. As in the batch
+// model, such a broker is skipped, unless the fault replaces it.
+func (cs *catchUpSimulator) checkTargetsOfDueFaults() {
+	from := cs.operator.checkedUntil
+	cs.operator.checkedUntil = cs.now
+	isDue := func(b *brokerFault) bool {
+		return from < b.at && b.at <= cs.now && !b.isOperatorStop && isBrokerFault(b.kind) && cs.isInCluster(b)
+	}
+	if !slices.ContainsFunc(cs.faults, isDue) {
+		return
+	}
+	for _, b := range slices.Clone(cs.faults) {
+		if isDue(b) {
+			cs.checkTargets(b)
+		}
+	}
+}
+
+func (cs *catchUpSimulator) checkTargets(b *brokerFault) {
+	for _, broker := range b.brokers {
+		i := slices.IndexFunc(cs.faults, func(x *brokerFault) bool {
+			return (x.at < b.at || x.at == b.at && x.isOperatorStop) && b.at < x.restartAt() && isBrokerFault(x.kind) && slices.Contains(x.brokers, broker)
+		})
+		switch {
+		case i < 0:
+		case b.replacementFault == nil:
+			cs.removeBrokerFromFault(b, broker)
+		default:
+			outage := cs.faults[i]
+			b.at, b.kind, b.downtime = outage.at, outage.kind, b.downtime+b.at.Sub(outage.at)
+			tasks := cs.removeBrokerFromFault(outage, broker)
+			if k := slices.IndexFunc(cs.jobs, func(j catchUpJob) bool { return j.brokerFault == b }); k >= 0 {
+				cs.jobs[k].taskIndexes = append(cs.jobs[k].taskIndexes, tasks...)
+			}
+		}
+	}
+	for i := 0; len(b.brokers) == 0 && i < len(cs.spec.Faults); i++ {
+		if f := &cs.spec.Faults[i]; f == b.scenarioFault && !slices.Contains(cs.warnings, skippedFaultWarning(i, f)) {
+			cs.warnings = append(cs.warnings, skippedFaultWarning(i, f))
+		}
+	}
+}
+
+// assumeReplacement ends a long outage at the time when the cluster's operator will normally replace
+// its brokers, so that later faults can hit them again. restorePlannedDowntimes undoes this before
+// the operator runs.
+func (sm *simulation) assumeReplacement(b brokerFault) brokerFault {
+	if len(b.brokers) == 0 {
+		return b
+	}
+	if c := &sm.spec.Clusters[sm.cluster.clusterOf(b.brokers[0])]; c.HasAutomaticBrokerReplacement() && isBrokerFault(b.kind) && b.downtime > c.Operator.ReplaceAfter {
+		b.plannedDowntime, b.downtime = b.downtime, c.Operator.ReplaceAfter
+	}
+	return b
+}
+
+func (sm *simulation) restorePlannedDowntimes() {
+	for i := range sm.brokerFaults {
+		if b := &sm.brokerFaults[i]; b.plannedDowntime > 0 {
+			b.downtime, b.plannedDowntime = b.plannedDowntime, 0
+		}
+	}
+}
+
+// storeOperatorFaults replaces the run's broker faults with the list that the operator has changed.
+func (cs *catchUpSimulator) storeOperatorFaults() {
+	if cs.operator == nil {
+		return
+	}
+	all := make([]brokerFault, len(cs.faults))
+	for i, b := range cs.faults {
+		all[i] = *b
+	}
+	slices.SortStableFunc(all, func(a, b brokerFault) int { return cmp.Compare(a.at, b.at) })
+	cs.cluster.markQuorumLoss(cs.spec, all)
+	cs.brokerFaults = all
+}
+
+// isSeparatedByOperator reports whether one of two faults is a step of an operator's rolling restart,
+// and the earlier fault is over in all partitions that the later one hits. Such faults are separate
+// incidents, however soon they follow each other.
+func (c *cluster) isSeparatedByOperator(earlier, later *brokerFault) bool {
+	if !earlier.isOperatorStop && !later.isOperatorStop || len(earlier.brokers) == 0 || later.at < c.servingAt(earlier) {
+		return false
+	}
+	return !slices.ContainsFunc(earlier.partitionCatchUps, func(x partitionCatchUp) bool {
+		return later.at < c.fetchResumeTime(earlier).Add(x.duration) && later.affectsAnyBroker(c.replicasByPartition[x.partition])
+	})
+}
+
+// operatorElectionTime returns the first time after at when the operator makes a broker the leader
+// of its partitions again.
+func (sm *simulation) operatorElectionTime(broker kafka.BrokerID, at sim.Time) sim.Time {
+	if o := sm.cluster.operators[sm.cluster.clusterOf(broker)]; o != nil {
+		if i := slices.IndexFunc(o.electionTimes[broker], func(t sim.Time) bool { return t > at }); i >= 0 {
+			return o.electionTimes[broker][i]
+		}
+	}
+	return sim.Never
+}
+
+// operatorLog returns the logs of all operators in time order. With several clusters, each goal
+// starts with the name of its cluster.
+func (sm *simulation) operatorLog() (all []operator.Entry) {
+	for _, o := range sm.cluster.operators {
+		for i := 0; o != nil && i < len(o.Log); i++ {
+			if all = append(all, o.Log[i]); len(sm.spec.Clusters) > 1 {
+				all[len(all)-1].Goal = o.config.Name + ": " + o.Log[i].Goal
+			}
+		}
+	}
+	slices.SortStableFunc(all, func(a, b operator.Entry) int { return cmp.Compare(a.At, b.At) })
+	return all
+}
+
+// operatorApproximations returns the limitations that apply to operators and to logs that start
+// full.
+func (p *precomputedScenario) operatorApproximations() []approximation {
+	hasFault := func(is func(f scenario.Fault) bool) bool { return slices.ContainsFunc(p.spec.Faults, is) }
+	hasCluster := func(is func(c scenario.Cluster) bool) bool { return slices.ContainsFunc(p.spec.Clusters, is) }
+	return []approximation{
+		{
+			applies: hasFault(func(f scenario.Fault) bool { return p.spec.IsOperatorRestart(&f) }), metrics: []string{"restart.time"},
+			reason: "Each broker takes the median time to stop and start, and the operator does not wait for Kafka's internal topics.",
+		},
+		{
+			applies: hasCluster(func(c scenario.Cluster) bool { return c.FullLogs }) && hasFault(func(f scenario.Fault) bool { return f.Kind.Traits().DestroysData }),
+			bias:    result.TooLow, metrics: []string{"records.lost.acked", "records.truncated"},
+			reason: "If a partition loses all replicas, only the records of this run count as lost, although its log started full.",
+		},
+	}
+}
