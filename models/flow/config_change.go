@@ -38,7 +38,7 @@ func (sm *simulation) applyTopicHistory(request *impact.Incident, x *incident) {
 			case at <= start:
 				request.EarlierConfigChanges = append(request.EarlierConfigChanges, setting)
 			case at < min(end, last) && sm.keepsUncleanElectionSetting(topic, setting.Name, change.from, at):
-				request.ConfigChanges = append(request.ConfigChanges, scenario.Fault{Kind: scenario.ConfigChange, At: at.Sub(start), Duration: scenario.Forever, Change: []scenario.ConfigChangeValue{setting}})
+				request.ConfigChanges = append(request.ConfigChanges, scenario.Fault{Kind: scenario.ConfigChange, At: at.Sub(start), Change: []scenario.ConfigChangeValue{setting}})
 			}
 		}
 	}

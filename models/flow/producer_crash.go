@@ -232,6 +232,17 @@ func (sm *simulation) holdBackCommittedReads(topic, partition int, held timeSpan
 	}
 }
 
+// longestWaitBetweenCrashes returns the longest part of a stall in which a record stream's producer
+// does not lose all of its waiting records in a crash.
+func (sm *simulation) longestWaitBetweenCrashes(s *recordStream, stall timeSpan) (longest time.Duration) {
+	for _, c := range sm.crashesOf(s.producerIndex) {
+		if s.forwardingGroupIndex == noIndex && c.runningFraction == 1 && c.from < stall.to && c.to > stall.from {
+			longest, stall.from = max(longest, c.from.Sub(stall.from)), min(c.to, stall.to)
+		}
+	}
+	return max(longest, stall.to.Sub(stall.from))
+}
+
 // splitStallsAtCrashes ends a producer's stalls for the records that crashed instances hold, and
 // continues them for later records. It returns the parts that end in a crash.
 func (ps *producerState) splitStallsAtCrashes() (ended []writeStall) {

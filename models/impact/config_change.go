@@ -18,9 +18,17 @@ func DependsOnTopicSetting(name string) bool {
 	return slices.Contains([]string{"min.insync.replicas", UncleanElectionSetting, "flush.messages", "flush.ms"}, name)
 }
 
-// faultsWithConfigChanges returns the incident's faults followed by its config changes.
+// configChangeSettleTime is how long a simulation runs at least after a config change. It covers
+// an election and the clients' discovery of the new leader (leaderDiscoveryTime).
+const configChangeSettleTime = 3 * waitGranularity
+
+// faultsWithConfigChanges returns the incident's faults followed by its config changes. The batch
+// model never reverts a change, so its duration only keeps the simulation from ending too early.
 func (x *Incident) faultsWithConfigChanges() []scenario.Fault {
 	changes := slices.Clone(x.ConfigChanges)
+	for i := range changes {
+		changes[i].Duration = configChangeSettleTime
+	}
 	slices.SortStableFunc(changes, func(a, b scenario.Fault) int { return cmp.Compare(a.At, b.At) })
 	return slices.Concat(x.Faults, changes)
 }

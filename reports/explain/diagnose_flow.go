@@ -29,6 +29,8 @@ func (rd *runDiagnoser) diagnoseFlowModel(metric string) *Explanation {
 		return &Explanation{Title: title, FailureMode: "unanswered requests", RootCause: why}
 	case eventlog.LostToRetention.MetricName():
 		return rd.explanationForFailureMode(metric, "retention")
+	case eventlog.LostToClientCrash.MetricName():
+		return rd.explainFlowProducerCrash(metric)
 	case eventlog.LostSkipped.MetricName():
 		return rd.explainSkippedRecords()
 	case eventlog.LostAcked.MetricName(), eventlog.LostUnconfirmed.MetricName(), MetricDuplicatedProduced:
@@ -249,6 +251,9 @@ func copiesWholeReplicas(f *scenario.Fault) bool { return f.Move != nil || f.Kin
 // explainSkippedRecords explains records that a group never processed.
 func (rd *runDiagnoser) explainSkippedRecords() *Explanation {
 	metric, topic := eventlog.LostSkipped.MetricName(), rd.topicWithLargestMetric(eventlog.LostSkipped.MetricName())
+	if explanation := rd.blameOffsetReset(metric, topic); explanation != nil {
+		return explanation
+	}
 	for i := range rd.spec.Groups {
 		g := &rd.spec.Groups[i]
 		reads := topic == nil || slices.ContainsFunc(g.Topics, func(t int) bool { return &rd.spec.Topics[t] == topic })
@@ -265,6 +270,9 @@ func (rd *runDiagnoser) explainReprocessedRecords() *Explanation {
 	g := rd.groupWithLargestMetric(MetricDuplicatedConsumed)
 	if g == nil {
 		return rd.unknownExplanation(MetricDuplicatedConsumed, "the result does not show which group processed them")
+	}
+	if explanation := rd.blameGroupSwitchForDuplicates(g); explanation != nil {
+		return explanation
 	}
 	rebalances, triggers := int(rd.metricValue("rebalances{group="+g.Name+"}")), rd.rebalanceTriggers(g)
 	if rebalances == 0 && len(triggers) == 0 {
@@ -317,6 +325,9 @@ func exceedsPollInterval(g *scenario.Group, factor float64) bool {
 
 // targetsGroup reports whether a fault is aimed at consumers of a group.
 func (rd *runDiagnoser) targetsGroup(f *scenario.Fault, g *scenario.Group) bool {
+	if f.Kind == scenario.AddPartitions {
+		return slices.Contains(g.Topics, f.Topic)
+	}
 	if f.Target.Kind == scenario.TargetGroupMember || f.Kind == scenario.NodeLoss {
 		return rd.spec.Groups[f.Target.Group].Name == g.Name
 	}

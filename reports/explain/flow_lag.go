@@ -96,6 +96,7 @@ func (p *lagPeak) findCause() *Explanation {
 			return p.newLagExplanation(failureModeQuota, describeFlowModelThrottling(set, spec, g, p.peakLag/2))
 		},
 		p.blameOverload,
+		p.blameClientOrTopicFault,
 		p.blameBrokerOutage,
 		func() *Explanation { return p.newLagExplanation("fault", p.describeCausingFault()) },
 		func() *Explanation {

@@ -1,0 +1,48 @@
+package flow
+
+import (
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// clientAndTopicFaultApproximations lists the known limitations of producer_crash, config_change,
+// add_partitions and group_switch.
+func (p *precomputedScenario) clientAndTopicFaultApproximations(c *conditions) []approximation {
+	has := func(kind scenario.FaultKind) bool {
+		return slices.ContainsFunc(p.spec.Faults, func(f scenario.Fault) bool { return f.Kind == kind })
+	}
+	enablesUncleanElections := slices.ContainsFunc(p.spec.Faults, func(f scenario.Fault) bool {
+		return slices.ContainsFunc(f.Change, func(v scenario.ConfigChangeValue) bool { return v.Name == impact.UncleanElectionSetting })
+	})
+	lag := []string{"delivery.latency", "lag.time", "lag.records", "lag.committed", "lag.drain"}
+	return []approximation{
+		{
+			applies: has(scenario.ProducerCrash) && c.hasWriteStall, bias: result.TooLow, metrics: lag,
+			reason: "A producer that crashes during a stall loses all waiting records, although a few of them may have reached the log.",
+		},
+		{
+			applies: has(scenario.ProducerCrash) && c.hasTransactions, metrics: append([]string{"records.acked", "records.lost.client_crash"}, lag...),
+			reason: "The age of a crashed producer's open transaction is drawn at random, and its records count as never written.",
+		},
+		{
+			applies: enablesUncleanElections && c.hasBrokerFault,
+			metrics: append([]string{"produce.stall", "produce.latency", "leaderless.time", "records.lost.expired", "records.lost.buffer"}, lag...),
+			reason:  "Once unclean elections are enabled, the wait for the controller's next periodic election is drawn at random.",
+		},
+		{
+			applies: has(scenario.AddPartitions) && c.hasConsumers, metrics: append([]string{"records.lost.skipped", "rebalance.pause"}, lag...),
+			reason: "Clients discover added partitions at a periodic metadata refresh. Earlier refreshes after errors are left out.",
+		},
+		{
+			applies: has(scenario.AddPartitions) && (c.hasBrokerFault || c.hasReassignment), metrics: []string{"under_replicated.time", "reassign.time"},
+			reason: "A topic's existing data counts as spread over its added partitions, and an outage that began earlier does not affect them.",
+		},
+		{
+			applies: has(scenario.GroupSwitchToMirror), metrics: []string{"records.duplicated.consumed", "rebalance.pause"},
+			reason: "Offsets are translated from each partition's mean rate, so the distance to the last offset sync is an estimate.",
+		},
+	}
+}
