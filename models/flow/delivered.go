@@ -89,7 +89,7 @@ func (g *consumerGroup) processedByTopic(now sim.Time) []float64 {
 	counts := make([]float64, len(g.spec.Topics))
 	for k, n := range done {
 		if s := &g.streams[k]; s.forwardingGroupIndex == noIndex {
-			counts[s.groupTopicIndex] += n
+			counts[s.groupTopicIndex] += float64(n * (1 - skippedRecordFraction(g.spec)))
 		}
 	}
 	return counts

@@ -56,6 +56,7 @@ type consumerGroup struct {
 	coldReads                 coldReadModel
 	nodes                     groupNodes
 	quota                     consumerQuota
+	failing                   failingRecords
 	timeline                  groupTimeline
 	growth                    groupGrowth
 }
@@ -128,6 +129,9 @@ func newConsumerGroup(spec *scenario.Spec, group int, streams []recordStream, on
 	g.blockedArrivalsByStream, g.meanRecordBytes = make([]float64, len(g.streams)), g.meanRecordSize()
 	g.unprocessedCountsByStream, g.oneWayNetworkDelay, g.processingCost = make([]unprocessedRecords, len(g.streams)), oneWayDelay, newProcessingCost(config, oneWayDelay)
 	g.membership = rebalance.New(config, &spec.Clusters[config.Cluster], topics, oneWayDelay)
+	if at := spec.ProtocolMigrationTime(group); at != scenario.Forever {
+		g.membership.MigrateFrom(at, spec.GroupAfterProtocolMigration(group), topics)
+	}
 	g.failedToForm = !spec.Clusters[config.Cluster].CanCreateOffsetsTopic()
 	g.stateTracker = g.newStatefulGroupTracker()
 	g.retentionByTopic = g.newRetentionTrackers(spec, seed)
@@ -213,7 +217,7 @@ func (g *consumerGroup) recordsArrivingFor(m *consumer) float64 {
 // advanceTo simulates the group up to the given time.
 func (g *consumerGroup) advanceTo(end sim.Time) {
 	for g.now < end {
-		if at := g.lagFreeUntil(end); at > g.now {
+		if at := g.lagFreeUntil(g.limitToNextFailure(end)); at > g.now {
 			g.skipLagFreePeriod(at)
 			continue
 		}
@@ -231,6 +235,7 @@ func (g *consumerGroup) advanceTo(end sim.Time) {
 
 // skipLagFreePeriod advances the group over a period in which no backlog builds up.
 func (g *consumerGroup) skipLagFreePeriod(until sim.Time) {
+	g.skipSuccessfulRecords(until)
 	g.metrics.recordLagFreePeriod(g, until)
 	g.membership.RunUntil(until)
 	g.now = until
@@ -269,6 +274,9 @@ func (g *consumerGroup) nextStepLength() (step, slice time.Duration) {
 	if !g.membership.IsQuiescent() {
 		slice = min(slice, 4*shortestGroupStep)
 		return slice, slice
+	}
+	if step = g.retryStepLength(slice); step > 0 {
+		return step, step
 	}
 	if step = g.stepLengthDuringOutage(); step > slice {
 		return step, step
@@ -325,7 +333,7 @@ func (g *consumerGroup) oldestRecordAge() time.Duration {
 			first = min(first, max(x.blockedSince, x.earliestAppendTime))
 		}
 	}
-	return g.now.Sub(first)
+	return max(g.now.Sub(first), g.failing.blocking.oldestRecordAge)
 }
 
 // keepUpLookahead is how far ahead lagFreeUntil checks that a consumer group keeps up with its
@@ -424,6 +432,7 @@ func (g *consumerGroup) runStep(next sim.Time, slice time.Duration) {
 	for k := range g.streams {
 		g.arrivalsByStream[k] = g.streams[k].recordsBetween(g.now, next)
 	}
+	g.beginRetryStep(next)
 	seconds := next.Sub(g.now).Seconds()
 	if g.hasOverloadedMember(seconds) {
 		for i := range g.members {
@@ -435,6 +444,7 @@ func (g *consumerGroup) runStep(next sim.Time, slice time.Duration) {
 	g.coldReads.beginStep(g, next)
 	g.quota.beginStep(g, next)
 	got := g.advanceLaggingMembers(next, slice)
+	g.endRetryStep(next)
 	g.quota.endStep(g, next)
 	g.metrics.recordStep(g, next, got)
 	g.applyRetention(g.now, next)

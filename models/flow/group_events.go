@@ -138,6 +138,7 @@ func (g *consumerGroup) applyEvent(f *memberEvent) {
 	case clusterGoesDown:
 		g.handleClusterOutage(f.outageEnd)
 	case memberCrashes:
+		g.leaveTransactionOpen(f.member, memberStarts)
 		g.markLagging(f.member)
 		// The flow model tracks the size of polls but not their start times, so the crash comes at
 		// a random point of the poll.
@@ -153,6 +154,7 @@ func (g *consumerGroup) applyEvent(f *memberEvent) {
 		g.membership.StartMember(f.member)
 	case memberPauses:
 		if c.Up && !c.Paused {
+			g.leaveTransactionOpen(f.member, memberResumes)
 			g.markLagging(f.member)
 			g.membership.PauseMember(f.member, g.now.Sub(m.lastCommitTime(g, g.now)))
 			g.pauseMember(f.member)
@@ -206,6 +208,7 @@ func runGroups(groups ...*consumerGroup) {
 		g.metrics.recordMemberCount(g)
 		g.metrics.deliveryProgress.appendTimeSeriesPoint(g, g.now, g.now) // Append the final record counts, which also apply to all later points.
 		g.countRemainingBacklog()
+		g.countFailedRecords()
 	}
 }
 

@@ -85,7 +85,7 @@ func (g *consumerGroup) applyNodeEvent(f *memberEvent) bool {
 
 // groupsToSimulateTogether returns the sets of consumer groups that are simulated together, in
 // simulation order. Groups that share a node pool compete for capacity, so they form one set. These
-// sets come last, because no other group consumes their output.
+// sets come last; estimateOutputOfPooledGroups provides the records that they forward.
 func groupsToSimulateTogether(spec *scenario.Spec, order []int) (all [][]int) {
 	var pools [][]int
 	for _, g := range order {

@@ -37,6 +37,7 @@ func (g *consumerGroup) revokePartition(v *rebalance.OwnershipChange) {
 	if x.blockedSince == sim.Never { // The partition was being consumed, so move its records from the member to its backlog.
 		g.identicalMemberSetsStale = true
 		share := g.partitionFractionOfMember(v.Partition, m)
+		g.passOnFailingRecord(v.Partition, v.Member, share)
 		done, since := g.processedSinceCommit(m, v)
 		if redelivered := done * share; redelivered > recordCountEpsilon {
 			x.backlog = append(x.backlog, recordRange{count: redelivered, from: since, to: v.At, partition: v.Partition, redelivered: true})
@@ -133,7 +134,7 @@ func (g *consumerGroup) processedSinceCommit(m *consumer, v *rebalance.Ownership
 		return m.uncommittedRecords, v.CommitAt
 	case v.CommitAt != sim.Never:
 		return g.arrivalsBetween(m, v.CommitAt, v.At), v.CommitAt
-	case g.spec.Commit != scenario.CommitAfterProcessing:
+	case g.spec.Commit != scenario.CommitAfterProcessing && g.spec.Delivery != scenario.ExactlyOnce:
 		return 0, since // No earlier poll is uncommitted, because the member commits each poll.
 	case m.isLagging:
 		return m.uncommittedRecords, since
@@ -205,7 +206,7 @@ func (g *consumerGroup) unblockPartitions() {
 	}()
 	g.blockedPartitions = slices.DeleteFunc(g.blockedPartitions, func(p int32) bool {
 		x := &g.partitions[p]
-		if !g.isReadableAt(p, g.now) {
+		if !g.isReadableAt(p, g.now) || g.staysBlockedForRetries(p) {
 			return false
 		}
 		if x.resetsToLatest { // Skip the whole backlog, because the offset is reset to the end of the log.

@@ -30,7 +30,7 @@ func (g *consumerGroup) advanceMember(i int32, next sim.Time, slice time.Duratio
 			}
 			addArrivals(min(next, at.Add(slice-at.Sub(g.now)%slice)))
 		}
-		if m.pollRecordCount == 0 && (c.Leaving || !g.startPoll(m, at, g.pollsToCombine(m, next.Sub(at)))) {
+		if m.pollRecordCount == 0 && (c.Leaving || !g.startPoll(i, at, g.pollsToCombine(m, next.Sub(at)))) {
 			at = arrivedUntil
 			continue
 		}
@@ -94,8 +94,9 @@ func (m *consumer) unprocessedRecords() float64 { return m.queuedRecords() + m.p
 // startPoll gives a member the records in its client's buffer and reports whether there were any.
 // It also refills the buffer, because both the Java and the franz-go client fetch again as soon as
 // the application has taken a broker's records.
-func (g *consumerGroup) startPoll(m *consumer, at sim.Time, polls float64) bool {
-	limit := polls * g.maxPollRecords()
+func (g *consumerGroup) startPoll(member int32, at sim.Time, polls float64) bool {
+	m, limit := &g.members[member], g.limitPollToNextFailure(member, polls*g.maxPollRecords())
+	polls = math.Ceil(limit / g.maxPollRecords())
 	if m.fetchBuffer.recordCount <= recordCountEpsilon {
 		if m.brokerBacklog.recordCount <= recordCountEpsilon {
 			return false
@@ -123,7 +124,9 @@ func (g *consumerGroup) startPoll(m *consumer, at sim.Time, polls float64) bool 
 	}
 	m.pollStart = at
 	m.pollEnd = at.Add(g.processingTime(m, at, m.pollRecordCount) + time.Duration(polls)*g.commitLatency())
-	g.metrics.recordPoll(g, m, at)
+	if g.addRetriesToPoll(member, polls) {
+		g.metrics.recordPoll(g, m, at)
+	}
 	return true
 }
 

@@ -14,6 +14,7 @@ import (
 type processingCost struct {
 	workSecondsPerRecord           float64 // application's processing time per record on one thread, in seconds
 	threadCount                    float64
+	attemptsPerRecord              float64 // mean number of attempts, including the retries of processing.failures
 	clientOverheadSecondsPerRecord float64 // client library overhead per record
 	maxPollRecords                 float64 // value of the consumer setting max.poll.records
 	commitLatency                  time.Duration
@@ -26,10 +27,12 @@ type processingCost struct {
 
 func newProcessingCost(group *scenario.Group, oneWayDelay time.Duration) processingCost {
 	p := processingCost{
-		workSecondsPerRecord: group.Processing.Time.Seconds(), threadCount: float64(max(1, group.Processing.Threads)),
+		workSecondsPerRecord: group.Processing.Time.Seconds(), threadCount: float64(max(1, group.Processing.Threads)), attemptsPerRecord: 1,
 		clientOverheadSecondsPerRecord: host.ClientCPUCostOf(group.Client).PerConsumedRecord.Seconds(), maxPollRecords: float64(max(1, group.Config.MaxPollRecords)),
 	}
-	if group.Commit == scenario.CommitAfterEachPoll {
+	if group.Delivery == scenario.ExactlyOnce {
+		p.commitLatency = transactionCommitLatency(group, p.maxPollRecords*(p.workSecondsPerRecord/p.threadCount+p.clientOverheadSecondsPerRecord), oneWayDelay)
+	} else if group.Commit == scenario.CommitAfterEachPoll {
 		p.commitLatency = 4 * oneWayDelay // A commit takes one round trip to the coordinator and another to replicate the offsets.
 	}
 	p.commitSecondsPerRecord = p.commitLatency.Seconds() / p.maxPollRecords
@@ -42,7 +45,8 @@ func (g *consumerGroup) secondsPerRecord(m *consumer) float64 {
 }
 
 func (g *consumerGroup) secondsPerRecordWithServiceWait(m *consumer, serviceWaitSeconds float64) float64 {
-	return max(g.processingCost.workSecondsPerRecord*m.slowdownFactor/g.processingCost.threadCount+g.processingCost.clientOverheadSecondsPerRecord+serviceWaitSeconds, m.diskSecondsPerRecord, m.throttleSecondsPerRecord)
+	c := &g.processingCost
+	return max(c.attemptsPerRecord*(c.workSecondsPerRecord*m.slowdownFactor/c.threadCount+c.clientOverheadSecondsPerRecord+serviceWaitSeconds), m.diskSecondsPerRecord, m.throttleSecondsPerRecord)
 }
 
 // maxThroughput returns how many records per second a member can process.
@@ -59,7 +63,7 @@ func (g *consumerGroup) commitLatency() time.Duration { return g.processingCost.
 // serviceWaitSeconds returns how long a member waits for downstream services per record, beyond its
 // own processing time. The running members share the capacity of the services.
 func (g *consumerGroup) serviceWaitSeconds(x *timelapse.ProcessingTime) float64 {
-	return max(0, max(x.SecondsPerRecordAlone, x.SecondsPerRecordAllBacklogged*min(1, float64(g.metrics.runningMemberCount)/g.processingCost.maxConcurrentServiceCallers))-g.processingCost.workSecondsPerRecord/g.processingCost.threadCount)
+	return g.secondsForFailedCalls(x) + max(0, max(x.SecondsPerRecordAlone, x.SecondsPerRecordAllBacklogged*min(1, float64(g.metrics.runningMemberCount)/g.processingCost.maxConcurrentServiceCallers))-g.processingCost.workSecondsPerRecord/g.processingCost.threadCount)
 }
 
 // updateServiceWait recomputes the service wait after the service latency or the number of running
@@ -69,6 +73,7 @@ func (g *consumerGroup) updateServiceWait() {
 		return
 	}
 	for len(g.processingCost.serviceLatencies) > 1 && g.processingCost.serviceLatencies[1].From <= g.now {
+		g.countFailedCalls()
 		g.processingCost.serviceLatencies = g.processingCost.serviceLatencies[1:]
 	}
 	if waits := g.serviceWaitSeconds(&g.processingCost.serviceLatencies[0]); waits != g.processingCost.serviceWaitSecondsPerRecord {

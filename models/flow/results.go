@@ -101,8 +101,12 @@ func (g *consumerGroup) groupResults() tally.Group {
 		LagRecords: &v.lagRecords, LagTime: &v.lagTime, CommittedOffsetLag: &v.committedLag, MemberCountDistribution: &v.memberCountDistribution, TotalMemberRunTime: v.totalMemberUptime,
 		ThrottledTime: g.quota.throttledTime,
 	}
+	if g.spec.Delivery == scenario.ExactlyOnce { // Records are processed again only after their transaction was aborted.
+		clear(v.duplicatesByTopic)
+	}
 	for k := range g.spec.Topics {
 		out.ConsumptionByTopic = append(out.ConsumptionByTopic, tally.TopicConsumption{DuplicatedRecords: roundToInt(v.duplicatesByTopic[k]), DeliveryLatency: &v.deliveryLatencyByTopic[k]})
 	}
+	g.addFailureResults(out.ConsumptionByTopic)
 	return out
 }

@@ -65,19 +65,11 @@ func (r *Runner) simulate(ctx context.Context, number, turn int) (*simulation, e
 		}
 		d.warnings = append(d.warnings, d.serviceBacklogWarnings()...)
 	}
-	for _, turn := range d.jointlySimulatedGroups {
-		groups := make([]*consumerGroup, len(turn))
-		for k, i := range turn {
-			if err := d.prepareGroup(i); err != nil {
-				return nil, err
-			}
-			groups[k] = d.groups[i]
-		}
-		runGroups(groups...)
-		for _, i := range turn {
-			d.extraLoads = append(d.extraLoads, d.groups[i].coldReads.diskReadLoads...)
-			d.updateForwardedStreams(i)
-		}
+	if err := d.estimateOutputOfPooledGroups(); err != nil {
+		return nil, err
+	}
+	if err := d.simulateGroups(); err != nil {
+		return nil, err
 	}
 	d.warnings = append(d.warnings, slices.Concat(d.quotaWarnings, d.crashWarnings)...)
 	return d, d.applyCacheEviction()
@@ -110,6 +102,7 @@ func (sm *simulation) prepareGroup(i int) (err error) {
 	sm.scheduleGroupSwitches(i, g)
 	sm.omitCrashedRecordsFromOutages(i, g)
 	sm.applyForwardingBackpressure(i)
+	sm.blockOnOpenTransactions(i)
 	slices.SortStableFunc(sm.readOutagesByGroup[i], func(a, b readOutage) int { return int(a.from - b.from) })
 	g.scheduleFaults(spec, i)
 	for _, x := range sm.clusterOutages {
@@ -118,6 +111,8 @@ func (sm *simulation) prepareGroup(i int) (err error) {
 		}
 	}
 	g.timeline, sm.groups[i] = groupTimeline{sm.readOutagesByGroup[i], loadEnd, last}, g
+	sm.blockGroupThatCannotRead(i)
+	g.prepareFailingRecords(sm.seed)
 	return nil
 }
 

@@ -37,6 +37,7 @@ type simulation struct {
 	nodePools                         *nodes.NodePools // nodes on which group members run
 	lagFreeGroups                     []*consumerGroup // consumer groups that never lagged; equivalent groups share their latency distributions
 	readOutagesByGroup                [][]readOutage   // periods in which each consumer group cannot read a partition
+	openTransactions                  []openTransaction
 	fencedBrokerCount                 float64
 	lossesByProducer                  []recordLosses // records of each producer that incidents lost, truncated or duplicated
 	unhealthyPeriods                  []unhealthyPartitionPeriod
@@ -171,6 +172,7 @@ func (sm *simulation) applyIncident(x *incident) error {
 			sm.applyIncidentOutcome(at, &classes[i], &outcomes[i], sm.timeUntilOthersWritable(classes[:n], outcomes, i), draw)
 		}
 		sm.applyHeadOfLineBlocking(at, classes[:n], outcomes)
+		sm.stallExactlyOnceGroups(at, classes[:n], outcomes)
 		sm.electInterimLeaders(x, classes[:n], outcomes)
 		sm.recordClusterOutage(x, outcomes)
 		classes = classes[n:]

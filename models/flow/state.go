@@ -91,6 +91,9 @@ func (g *consumerGroup) commitInterval() time.Duration {
 	if g.spec.State != nil {
 		return g.spec.State.Checkpoint
 	}
+	if g.spec.Delivery == scenario.ExactlyOnce {
+		return g.spec.Writer.CommitEvery
+	}
 	if g.spec.Commit != scenario.CommitAfterProcessing { // The member commits every poll, so auto.commit.interval.ms does not apply.
 		return minCommitInterval
 	}

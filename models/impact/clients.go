@@ -90,6 +90,10 @@ func (c *topicClients) addGroup(g scenario.Group) {
 	g.Name, g.Cluster, g.Topics, g.Members, g.Settings, g.Autoscaler = "", 0, []int{0}, 0, nil, nil
 	g.Startup, g.Forward, g.Writer, g.State, g.Nodes = 0, nil, nil, nil, nil
 	g.Concurrency, g.MembersAreConsumers = 0, false
+	makeReadable(&g)
+	if g.Delivery == scenario.ExactlyOnce { // Without its producer, the group commits each poll directly.
+		g.Delivery = 0
+	}
 	g.Processing = scenario.Processing{Distribution: scenario.FixedDistribution, Threads: 1}
 	g.Config.SessionTimeout, g.Config.Quota = unreachableSessionTimeout, scenario.Quota{}
 	kind := slices.IndexFunc(c.distinctConsumerGroups, func(o scenario.Group) bool { return reflect.DeepEqual(o, g) })
@@ -99,6 +103,14 @@ func (c *topicClients) addGroup(g scenario.Group) {
 	}
 	c.configIndexByGroup = append(c.configIndexByGroup, kind)
 	c.maxRequestTimeout = max(c.maxRequestTimeout, g.Config.RequestTimeout)
+}
+
+// makeReadable replaces settings that would keep a simulated group from reading. The flow model
+// blocks such a group itself.
+func makeReadable(g *scenario.Group) {
+	if g.Config.ResetNone {
+		g.Config.ResetNone, g.Config.ResetEarliest = false, true
+	}
 }
 
 // peakRate returns the highest rate of c. It never returns 0, because callers divide by it.

@@ -28,6 +28,8 @@ const (
 	groupBaselineRunCount     = 4
 	baselineWarmup            = 2 * time.Second // simulated time before measuring starts, so that clients can reach all partitions
 	groupBaselineDuration     = 6 * time.Second
+	maxGroupBaselineDuration  = 10 * time.Minute
+	baselineFetchCount        = 4         // number of waits for fetch.min.bytes that a baseline covers
 	groupBaselineRecordBudget = 1_000_000 // limit on the records simulated over all runs; the number of runs is reduced to fit
 	groupBaselineMemberCount  = 3         // usual limit on the number of simulated consumers in a group
 	maxPartitionsPerMember    = 4         // limit on the number of partitions that carry one simulated consumer's load
@@ -95,6 +97,9 @@ func (s *Sampler) groupBaselineSpec(topic, group int, rate unit.Rate, utilizatio
 	k := sampleKey{topicIndex: topic, utilizationPercent: utilization, isRateSensitive: true}
 	totalRate := rate * unit.Rate(share*float64(members))
 	duration := max(groupBaselineDuration, s.longestTransaction(topic, &g))
+	if c := &g.Config; g.Client == scenario.Java && c.FetchMinBytes > 1 && c.FetchMaxWait >= c.RequestTimeout { // Only fetch.min.bytes ends a fetch, so simulate several waits for it.
+		duration = max(duration, min(maxGroupBaselineDuration, baselineFetchCount*s.spec.EstimateFetchWait(&g, g.Members).BrokerWaitTime))
+	}
 	runs := groupBaselineRecordBudget / (float64(totalRate) * (baselineWarmup + duration).Seconds())
 	scale = max(1, 1/runs)
 	spec := &scenario.Spec{
@@ -110,17 +115,36 @@ func (s *Sampler) groupBaselineSpec(topic, group int, rate unit.Rate, utilizatio
 		spec.Producers[i].Instances = max(1, int(math.Round(float64(s.topicClientsByIndex[topic].distinctProducerConfigs[i].Instances*members)/active)))
 	}
 	g.Name, g.Cluster, g.Topics, g.Members, g.Settings, g.Autoscaler = "group", 0, []int{0}, members, nil, nil
+	writer := g.Writer
 	g.Forward, g.Writer, g.State, g.Nodes, g.Startup, g.Config = nil, nil, nil, nil, 0, withLongPollFetch(g.Config)
 	g.Config.Quota, g.Concurrency, g.MembersAreConsumers = scenario.Quota{}, 0, false
+	g.Processing.Failing = nil // The flow model adds the retries, which may last much longer than this scenario.
+	makeReadable(&g)
+	if g.Delivery == scenario.ExactlyOnce {
+		addOutputTopic(spec, &g, *writer)
+	}
 	spec.Groups, spec.Services = []scenario.Group{g}, s.servicesCalledBy(&g)
 	return spec, scale
+}
+
+// addOutputTopic makes a group of a scaled-down scenario forward its records to a second topic. An
+// exactly-once group needs it, because its records count as processed when their transaction
+// commits.
+func addOutputTopic(spec *scenario.Spec, g *scenario.Group, writer scenario.Producer) {
+	output := spec.Topics[0]
+	output.Name, output.Config.MaxMessageBytes = "output", max(output.Config.MaxMessageBytes, writer.Config.MaxRequestSize)
+	writer.Name, writer.Topic, writer.Instances, writer.Settings, writer.Config.Quota = g.Name, len(spec.Topics), g.Members, nil, scenario.Quota{}
+	spec.Topics, g.Forward, g.Writer = append(spec.Topics, output), &writer.Topic, &writer
 }
 
 // longestTransaction returns how long an open transaction can hold back a group that consumes a
 // topic.
 func (s *Sampler) longestTransaction(topic int, g *scenario.Group) (longest time.Duration) {
+	if g.Delivery == scenario.ExactlyOnce {
+		longest = min(g.Writer.CommitEvery, g.Writer.Config.TransactionTimeout)
+	}
 	if !g.Config.ReadCommitted {
-		return 0
+		return longest
 	}
 	checkInterval := s.spec.Clusters[s.spec.Topics[topic].Cluster].Config.TransactionCheckInterval
 	for _, p := range s.topicClientsByIndex[topic].distinctProducerConfigs {

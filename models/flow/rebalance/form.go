@@ -18,9 +18,14 @@ const maxFormationTime = time.Hour
 func (g *Group) FormGroup(members int) bool {
 	g.IsForming = true
 	defer func() { g.IsForming = false }()
-	if g.config.Protocol == scenario.ConsumerProtocol {
+	switch {
+	case g.config.Protocol == scenario.ConsumerProtocol:
 		g.startAsStableGroup(members)
-	} else {
+	case g.migration != nil:
+		for i := range int32(members) {
+			g.StartMember(i)
+		}
+	default:
 		g.startMembersInLockstep(members)
 	}
 	for g.isClockSuspended = members == 0; !g.isClockSuspended; {

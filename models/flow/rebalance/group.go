@@ -26,6 +26,8 @@ type Group struct {
 	individuallySimulatedMembers []int32                 // indexes of the running members that run their own state machine
 	partitionCounts              []groups.PartitionCount // partitions of each topic that exist now; nil if no topic gains any
 	lockstep                     lockstepMembers
+	migration                    *migration // nil if the group keeps its protocol
+	delayedPollsEnd              sim.Time   // latest Member.delayedPollAt; the clock keeps running until then
 	eventPayloads                []eventPayload
 	freePayloadIndexes           []int32  // entries of eventPayloads that are free for reuse
 	isClockSuspended             bool     // the event queue's clock is stopped
@@ -55,7 +57,9 @@ type unresponsiveMember struct {
 // A Member is the consumer client of one group member.
 type Member struct {
 	stateMachine       groups.Member
-	Incarnation        int64 // counter that is incremented whenever the member's process starts or ends
+	config             *scenario.Group // the group's settings, which change when the member migrates
+	delayedPollAt      sim.Time        // time of the poll that DelayNextPoll scheduled, by the event queue's clock
+	Incarnation        int64           // counter that is incremented whenever the member's process starts or ends
 	Up                 bool
 	Paused             bool
 	Leaving            bool          // the member is closing its client
@@ -112,7 +116,7 @@ func New(config *scenario.Group, cluster *scenario.Cluster, topics []groups.Part
 				return c.AssignStreamsTasks(c.now(), roster)
 			}
 		}
-		c.Members[i].stateMachine = *groups.NewMember(member)
+		c.Members[i].stateMachine, c.Members[i].config = *groups.NewMember(member), config
 	}
 	c.applyGroupEffects(c.coordinator.Load(0, c.groupEffects[:0]))
 	return c
@@ -186,7 +190,7 @@ func (g *Group) advanceTo(until sim.Time) {
 			return
 		}
 		g.handleEvent(&e)
-		if g.isClockSuspended = g.membersHaveLatestGeneration && !g.queue.fifoByKind[evResponse].hasEvents() && g.IsQuiescent(); g.isClockSuspended {
+		if g.isClockSuspended = g.membersHaveLatestGeneration && g.queue.now >= g.delayedPollsEnd && !g.queue.fifoByKind[evResponse].hasEvents() && g.IsQuiescent(); g.isClockSuspended {
 			g.mergeLockstepMembers()
 		}
 	}
@@ -243,6 +247,7 @@ func (g *Group) StartMember(i int32) {
 	m.Up, m.Paused, m.Leaving, m.RestartPending, m.PollProcessingTime = true, false, false, false, 0
 	m.Incarnation++
 	g.individuallySimulatedMembers = append(g.individuallySimulatedMembers, i)
+	g.migrateIfDue(i)
 	now := g.queue.now
 	m.stateMachine.OnTopicMetadata(now, g.partitionCounts, nil) // A member that is not running returns no effects.
 	g.applyMemberEffects(i, m.stateMachine.Start(now, g.memberEffects[:0]))
@@ -256,10 +261,11 @@ func (g *Group) StartMember(i int32) {
 func (g *Group) startSessionTimeout(i int32, sinceCommit time.Duration) {
 	m, sinceHeartbeat := &g.Members[i].stateMachine, g.queue.now.Sub(g.lastHeartbeat)%g.config.Config.HeartbeatInterval
 	sinceContact := min(sinceHeartbeat, sinceCommit)
-	if g.config.Protocol == scenario.ConsumerProtocol {
+	config := g.Members[i].config
+	if config.Protocol == scenario.ConsumerProtocol {
 		sinceContact = m.SinceLastHeartbeat(g.queue.now)
 	}
-	x := unresponsiveMember{key: m.Key(), lastHeartbeat: g.now().Add(-sinceHeartbeat), sessionEnd: g.now().Add(g.config.Config.SessionTimeout - sinceContact)}
+	x := unresponsiveMember{key: m.Key(), lastHeartbeat: g.now().Add(-sinceHeartbeat), sessionEnd: g.now().Add(config.Config.SessionTimeout - sinceContact)}
 	at := len(g.unresponsiveMembers)
 	for at > 0 && g.unresponsiveMembers[at-1].sessionEnd > x.sessionEnd {
 		at--
@@ -373,9 +379,26 @@ func (g *Group) SetPollProcessingTime(i int32, work time.Duration) {
 		g.simulateIndividually(i)
 	}
 	m.PollProcessingTime = work
-	if idle && work > 0 && m.Up && !m.Paused {
+	if idle && work > 0 && m.Up && !m.Paused && g.queue.now >= m.delayedPollAt {
 		g.startProcessing(i)
 	}
+}
+
+// DelayNextPoll keeps a member from polling for the given time, so that its client may leave the
+// group after max.poll.interval.ms.
+func (g *Group) DelayNextPoll(i int32, delay time.Duration) {
+	m := &g.Members[i]
+	if !m.Up || m.Paused || delay <= 0 {
+		return
+	}
+	g.ResumeClock(0)
+	g.simulateIndividually(i)
+	m.pollNumber++
+	m.delayedPollAt = g.queue.now.Add(delay)
+	g.delayedPollsEnd = max(g.delayedPollsEnd, m.delayedPollAt+1)
+	g.applyMemberEffects(i, m.stateMachine.OnPoll(g.queue.now, g.memberEffects[:0]))
+	g.applyMemberEffects(i, m.stateMachine.OnProcessingStarted(g.queue.now, g.memberEffects[:0]))
+	g.queue.scheduleAfter(delay, evPoll, sim.Entity(i), m.pollNumber)
 }
 
 // startProcessing makes a member start to process one poll.
@@ -403,7 +426,7 @@ func (g *Group) handleEvent(e *sim.Event) {
 func (g *Group) onRequest(e *sim.Event) {
 	x := g.takePayload(e.Arg)
 	g.membersHaveLatestGeneration = x.request.Kind == groups.GroupHeartbeat
-	if g.membersHaveLatestGeneration && g.config.Protocol != scenario.ConsumerProtocol { // Record the group's common heartbeat time. The consumer protocol has one per member.
+	if g.membersHaveLatestGeneration && g.Members[e.Entity].config.Protocol != scenario.ConsumerProtocol { // Record the group's common heartbeat time. The consumer protocol has one per member.
 		g.lastHeartbeat = e.At
 	}
 	g.applyGroupEffects(g.coordinator.OnRequest(e.At, x.request, g.groupEffects[:0]))

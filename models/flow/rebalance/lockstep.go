@@ -43,7 +43,7 @@ func (g *Group) startMembersInLockstep(members int) {
 // representative member. It does nothing with the consumer protocol, where each member has its own
 // heartbeat phase.
 func (g *Group) mergeLockstepMembers() {
-	if g.config.Protocol == scenario.ConsumerProtocol || g.queue.fifoByKind[evRequest].hasEvents() || g.queue.fifoByKind[evResponse].hasEvents() {
+	if g.config.Protocol == scenario.ConsumerProtocol || g.migration != nil || g.queue.fifoByKind[evRequest].hasEvents() || g.queue.fifoByKind[evResponse].hasEvents() {
 		return
 	}
 	if g.lockstep.representedCount == 0 {

@@ -252,6 +252,7 @@ func (ds *daySimulation) extrapolateSteadyState(s *SteadyState) {
 type ProcessingTime struct {
 	From                                                 sim.Time
 	SecondsPerRecordAlone, SecondsPerRecordAllBacklogged float64
+	FailedFraction                                       float64 // fraction of attempts that fail; 0 if the group repeats each call until it succeeds
 }
 
 // ProcessingTimes returns the processing times of a group that calls services, in time order and

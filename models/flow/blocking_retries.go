@@ -1,0 +1,348 @@
+package flow
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// blockingRetries simulates on_failure: block, one failing record at a time. A failing record
+// blocks a retryQueue: its partition, or its whole member if the consumer sleeps during the backoff
+// (retry_sleep.go).
+//
+// A partition is held from just before a failure until it has caught up again. A held partition is
+// one of the group's blockedPartitions, so lag, retention, autoscalers and scrapes see its backlog.
+// Its owner processes that backlog in advanceHeldPartitions.
+type blockingRetries struct {
+	queues           []retryQueue // one per partition, or one per member; nil if no record blocks
+	failuresPerEvent float64      // number of failures that are simulated as one longer failure
+	minStepLength    time.Duration
+	heldCount        int           // number of held partitions
+	oldestRecordAge  time.Duration // age of the oldest blocked record at the end of the last step
+	budgets          []memberBudget
+	peakRateByStream []float64 // scratch buffer of limitToNextFailure
+	// inheritedFailures holds, for each partition, when the record first failed that its previous
+	// owner was sleeping for, or Never. It is used only if consumers sleep.
+	inheritedFailures []sim.Time
+}
+
+// A retryQueue is a sequence of records that a failing record blocks.
+type retryQueue struct {
+	recordsUntilFailure float64
+	retryEnd            sim.Time // when the current or last failing record is finished
+	failingRecordTime   sim.Time // creation time of that record
+	isHeld              bool
+	sleep               retrySleep
+}
+
+// A memberBudget is the capacity that a member has for its held partitions in one step.
+type memberBudget struct {
+	heldRecords  float64 // arrivals in its held partitions
+	seconds      float64 // processing time that is left
+	speed        float64 // records per second at which a held partition catches up
+	startSeconds float64 // processing time at the start of the step
+}
+
+// These limits keep the simulation of blocking retries to a few seconds per run.
+const (
+	maxSimulatedFailures = 3_000_000
+	maxRetryQueueSteps   = 6_000_000 // steps multiplied by retry queues
+)
+
+// retryQueueCount returns how many failing records can block a group at the same time.
+func retryQueueCount(g *scenario.Group, partitions int) int {
+	if g.Processing.Failing.BackoffBlocksConsumer() {
+		return g.MaxMembers()
+	}
+	return partitions
+}
+
+func (g *consumerGroup) prepareBlockingRetries() {
+	f, b := &g.failing, &g.failing.blocking
+	b.queues = make([]retryQueue, retryQueueCount(g.spec, len(g.partitions)))
+	queues, runSeconds, blockedSeconds := float64(len(b.queues)), g.timeline.runEnd.Sub(0).Seconds(), f.schedule.duration.Seconds()
+	failures := min(f.policy.Share*g.recordsBetween(0, g.timeline.loadEnd), queues*runSeconds/blockedSeconds)
+	b.failuresPerEvent = max(1, math.Ceil(failures/maxSimulatedFailures))
+	b.minStepLength = min(longestGroupStep, time.Duration(min(runSeconds, failures*blockedSeconds)*queues/maxRetryQueueSteps*float64(time.Second)))
+	for i := range b.queues {
+		b.queues[i] = retryQueue{recordsUntilFailure: f.drawFailureGap() - 1, sleep: retrySleep{inheritedFailureAt: sim.Never, missedPollAt: sim.Never}}
+	}
+	b.budgets, b.peakRateByStream = make([]memberBudget, len(g.members)), make([]float64, len(g.streams))
+	b.inheritedFailures = slices.Repeat([]sim.Time{sim.Never}, len(g.partitions))
+}
+
+// drawFailureGap returns the number of records from one simulated failure to the next. For merged
+// failures, it has the mean and variance of a sum of that many gaps.
+func (f *failingRecords) drawFailureGap() float64 {
+	n, mean := f.blocking.failuresPerEvent, 1/f.policy.Share
+	return float64(n*mean) + float64((drawGeometric(&f.random, f.policy.Share)-mean)*math.Sqrt(n))
+}
+
+// beginRetries blocks a queue from the given time, and counts the outcome if the run includes it.
+func (g *consumerGroup) beginRetries(q *retryQueue, at sim.Time, s *retrySchedule) {
+	f := &g.failing
+	q.recordsUntilFailure, q.retryEnd = f.drawFailureGap(), g.timeline.runEnd.Add(time.Second)
+	if seconds := s.duration.Seconds() * f.blocking.failuresPerEvent; seconds <= g.timeline.runEnd.Sub(at).Seconds() {
+		q.retryEnd = at.Add(scaleDuration(s.duration, f.blocking.failuresPerEvent))
+		f.counts.addOutcome(s.outcome, f.blocking.failuresPerEvent)
+	}
+}
+
+// recordsOfQueue returns the part of the given records per stream that goes to retry queue i.
+func (g *consumerGroup) recordsOfQueue(i int, recordsByStream []float64) (sum float64) {
+	for k, n := range recordsByStream {
+		if g.failing.policy.BackoffBlocksConsumer() {
+			sum += float64(g.members[i].recordFractionByStream[k] * n)
+		} else if x, s := &g.partitions[i], &g.streams[k]; s.groupTopicIndex == x.topicIndex {
+			sum += float64(s.recordFractionOfPartition(x.partitionNumber) * n)
+		}
+	}
+	return sum
+}
+
+// limitToNextFailure returns a time, at most end, before which no record blocks a group that keeps
+// up.
+func (g *consumerGroup) limitToNextFailure(end sim.Time) sim.Time {
+	b := &g.failing.blocking
+	if b.queues == nil || len(g.laggingMembers) > 0 || len(g.blockedPartitions) > 0 {
+		return end
+	}
+	end = min(end, g.now.Add(keepUpLookahead))
+	for k := range g.streams {
+		b.peakRateByStream[k] = g.streams[k].peakRate(g.now, end)
+	}
+	seconds := end.Sub(g.now).Seconds()
+	for i := range b.queues {
+		if rate := g.recordsOfQueue(i, b.peakRateByStream); rate*seconds > b.queues[i].recordsUntilFailure {
+			if seconds = b.queues[i].recordsUntilFailure / max(rate, recordCountEpsilon); seconds < max(shortestGroupStep, b.minStepLength).Seconds() {
+				return g.now
+			}
+			end = g.now.Add(time.Duration(seconds * float64(time.Second)))
+		}
+	}
+	return end
+}
+
+// skipSuccessfulRecords counts the records of a lag-free period towards the next failures.
+func (g *consumerGroup) skipSuccessfulRecords(until sim.Time) {
+	b := &g.failing.blocking
+	if b.queues == nil {
+		return
+	}
+	for k := range g.streams {
+		g.arrivalsByStream[k] = g.streams[k].recordsBetween(g.now, until)
+	}
+	for i := range b.queues {
+		b.queues[i].recordsUntilFailure = max(0, b.queues[i].recordsUntilFailure-g.recordsOfQueue(i, g.arrivalsByStream))
+	}
+	b.oldestRecordAge = 0
+}
+
+// beginRetryStep finds the queues that reach a failing record in the step that ends at next.
+func (g *consumerGroup) beginRetryStep(next sim.Time) {
+	switch {
+	case g.failing.blocking.queues == nil:
+	case g.failing.policy.BackoffBlocksConsumer():
+		g.markMembersThatWillSleep()
+	default:
+		g.holdPartitionsThatWillFail(next.Sub(g.now).Seconds())
+	}
+}
+
+// endRetryStep completes a step after the lagging members have been advanced.
+func (g *consumerGroup) endRetryStep(next sim.Time) {
+	switch {
+	case g.failing.blocking.queues == nil:
+	case g.failing.policy.BackoffBlocksConsumer():
+		g.measureSleepingMembers(next)
+	default:
+		g.advanceHeldPartitions(next)
+	}
+}
+
+func (g *consumerGroup) isConsuming(member int32) bool {
+	c := &g.membership.Members[member]
+	return c.Up && !c.Paused
+}
+
+// holdPartitionsThatWillFail moves the partitions that reach a failing record in this step, with
+// their backlog, from their owners to the held partitions.
+func (g *consumerGroup) holdPartitionsThatWillFail(seconds float64) {
+	b := &g.failing.blocking
+	for p := range g.partitions {
+		x, q := &g.partitions[p], &b.queues[p]
+		if x.blockedSince != sim.Never || !g.isConsuming(x.ownerIndex) {
+			continue
+		}
+		m, records, share := &g.members[x.ownerIndex], g.recordsOfQueue(p, g.arrivalsByStream), 0.0
+		if m.isLagging {
+			share = g.partitionFractionOfMember(int32(p), m)
+			records = min(records+float64(share*m.queuedRecords()), share*seconds*g.maxThroughput(m))
+		}
+		if records <= q.recordsUntilFailure {
+			q.recordsUntilFailure -= records
+			continue
+		}
+		if m.isLagging {
+			x.backlog = m.fetchBuffer.removePartition(int32(p), share, x.backlog)
+			x.backlog = m.brokerBacklog.removePartition(int32(p), share, x.backlog)
+		}
+		g.adjustMemberShares(int32(p), x.ownerIndex, -1)
+		x.blockedSince, q.isHeld = g.now, true
+		g.blockedPartitions, b.heldCount = append(g.blockedPartitions, int32(p)), b.heldCount+1
+	}
+}
+
+// staysBlockedForRetries is called when a blocked partition is readable, and reports whether it is
+// held. A partition whose backlog contains a failing record becomes held.
+func (g *consumerGroup) staysBlockedForRetries(p int32) bool {
+	b, x := &g.failing.blocking, &g.partitions[p]
+	if b.queues == nil {
+		return false
+	}
+	if g.failing.policy.BackoffBlocksConsumer() {
+		g.inheritFailingRecord(p)
+		return false
+	}
+	q := &b.queues[p]
+	if isHeld := !x.resetsToLatest && (q.isHeld || g.blockedBacklog(p, g.now) > q.recordsUntilFailure); isHeld && !q.isHeld {
+		q.isHeld, b.heldCount = true, b.heldCount+1
+	} else if !isHeld && q.isHeld {
+		q.isHeld, q.retryEnd, b.heldCount = false, 0, b.heldCount-1
+	}
+	return q.isHeld
+}
+
+// canProcessHeldPartition reports whether p is held and its owner can read it.
+func (g *consumerGroup) canProcessHeldPartition(p int32) bool {
+	return g.failing.blocking.queues[p].isHeld && g.isReadableAt(p, g.now) && g.isConsuming(g.partitions[p].ownerIndex)
+}
+
+// advanceHeldPartitions processes the held partitions until next, and returns those that have
+// caught up to their owners.
+func (g *consumerGroup) advanceHeldPartitions(next sim.Time) {
+	b := &g.failing.blocking
+	if b.oldestRecordAge = 0; b.heldCount == 0 {
+		return
+	}
+	g.computeMemberBudgets(next.Sub(g.now).Seconds())
+	undelayed, n := 0.0, len(g.blockedPartitions)
+	first := g.failing.random.IntN(n) // Vary the order, because the first partitions may use up the budget.
+	for i := range n {
+		if p := g.blockedPartitions[(first+i)%n]; g.canProcessHeldPartition(p) {
+			undelayed += g.processHeldPartition(p, next)
+			b.oldestRecordAge = max(b.oldestRecordAge, next.Sub(oldestTimestamp(g.partitions[p].backlog, next)))
+		}
+	}
+	if next > g.metrics.warmupEnd {
+		g.metrics.lagFreeLoadHistogram.add(g.recordsBetween(g.now, next)/next.Sub(g.now).Seconds(), 0, undelayed)
+	}
+	for _, i := range g.laggingMembers { // The time spent on held partitions delays the member's current poll.
+		if m, x := &g.members[i], &b.budgets[i]; m.pollRecordCount > 0 {
+			m.pollEnd = m.pollEnd.Add(time.Duration((x.startSeconds - x.seconds) * float64(time.Second)))
+		}
+	}
+	g.blockedPartitions = slices.DeleteFunc(g.blockedPartitions, func(p int32) bool {
+		x := &g.partitions[p]
+		if len(x.backlog) > 0 || x.blockedSince != next || !g.canProcessHeldPartition(p) {
+			return false
+		}
+		x.blockedSince, b.queues[p].isHeld, b.heldCount = sim.Never, false, b.heldCount-1
+		g.adjustMemberShares(p, x.ownerIndex, 1)
+		return true
+	})
+}
+
+// computeMemberBudgets determines how much of a step each member has for its held partitions: the
+// time that its other partitions leave, and at least their fair share.
+func (g *consumerGroup) computeMemberBudgets(seconds float64) {
+	b := &g.failing.blocking
+	clear(b.budgets)
+	for _, p := range g.blockedPartitions {
+		if owner := g.partitions[p].ownerIndex; b.queues[p].isHeld && owner != noOwner {
+			b.budgets[owner].heldRecords += g.recordsOfQueue(int(p), g.arrivalsByStream) + recordCountEpsilon
+		}
+	}
+	for i := range b.budgets {
+		m, x := &g.members[i], &b.budgets[i]
+		if x.heldRecords == 0 {
+			continue
+		}
+		other, throughput := g.recordsArrivingFor(m), g.maxThroughput(m)
+		share := x.heldRecords / (x.heldRecords + other)
+		if m.unprocessedRecords() <= recordCountEpsilon {
+			share = max(share, 1-other/(throughput*seconds))
+		}
+		x.seconds, x.startSeconds, x.speed = share*seconds, share*seconds, share*throughput
+	}
+}
+
+// processHeldPartition processes a held partition's records in order until next. It returns the
+// number of records that did not wait.
+func (g *consumerGroup) processHeldPartition(p int32, next sim.Time) (undelayed float64) {
+	f, x := &g.failing, &g.partitions[p]
+	q, budget, throughput := &f.blocking.queues[p], &f.blocking.budgets[x.ownerIndex], g.maxThroughput(&g.members[x.ownerIndex])
+	g.metrics.endRebalancePause(x, g.now)
+	if x.blockedSince < next {
+		waiting := recordQueue{ranges: x.backlog}
+		waiting.add(recordRange{count: g.arrivedWhileBlocked(p, next), from: min(next, max(x.blockedSince, x.earliestAppendTime)), to: next, partition: p})
+		x.backlog, x.blockedSince, x.baselineInFlightRecords = waiting.ranges, next, 0
+	}
+	if oldestTimestamp(x.backlog, next) > q.failingRecordTime { // Retention has deleted the failing record.
+		q.retryEnd = 0
+	}
+	done := 0
+	for at := max(g.now, q.retryEnd); done < len(x.backlog) && at < next; {
+		l := &x.backlog[done]
+		switch {
+		case l.count <= recordCountEpsilon:
+			done++
+		case q.recordsUntilFailure <= recordCountEpsilon && !l.redelivered:
+			g.beginRetries(q, max(at, l.from), &f.schedule)
+			at, q.failingRecordTime = q.retryEnd, l.from
+			f.counts.retried += f.blocking.failuresPerEvent
+		default:
+			limit := min(next.Sub(at).Seconds()*budget.speed, budget.seconds*throughput)
+			if limit <= recordCountEpsilon {
+				at = next
+				continue
+			}
+			records, hadToWait := 0.0, false
+			at, records, hadToWait = g.processHeldRange(l, q, at, limit, budget.speed)
+			if budget.seconds -= records / throughput; !hadToWait {
+				undelayed += records
+			}
+		}
+	}
+	x.backlog = slices.DeleteFunc(x.backlog, func(l recordRange) bool { return l.count <= recordCountEpsilon })
+	return undelayed
+}
+
+// negligibleWait is the wait below which a held partition counts as having caught up.
+const negligibleWait = time.Millisecond
+
+// processHeldRange processes up to limit records from the front of l at the given records per
+// second. It stops at a failing record, and when it has caught up with the arrivals.
+func (g *consumerGroup) processHeldRange(l *recordRange, q *retryQueue, at sim.Time, limit, speed float64) (end sim.Time, records float64, hadToWait bool) {
+	records, wait := min(l.count, limit), at.Sub(l.from)
+	if gain := l.to.Sub(l.from).Seconds()/l.count - 1/speed; wait > negligibleWait && gain > 0 {
+		records = min(records, max(1, wait.Seconds()/gain))
+	}
+	if !l.redelivered {
+		records = min(records, q.recordsUntilFailure)
+		q.recordsUntilFailure -= records
+	}
+	first, rest := l.split(records)
+	*l, end = rest, max(first.to, at.Add(time.Duration(records/speed*float64(time.Second))))
+	hadToWait = first.redelivered || max(wait, end.Sub(first.to)) > negligibleWait
+	switch topic := g.topicOf(&first); {
+	case first.redelivered:
+		g.metrics.duplicatesByTopic[topic] += records
+	case hadToWait && first.from >= g.metrics.warmupEnd:
+		addUniformDistribution(&g.metrics.deliveryLatencyByTopic[topic], wait, end.Sub(first.to), records)
+	}
+	return end, records, hadToWait
+}

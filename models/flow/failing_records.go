@@ -1,0 +1,261 @@
+package flow
+
+import (
+	"math"
+	"slices"
+	"sort"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/result/tally"
+	"github.com/kafkasim/kafkasim/models/services/timelapse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/rng"
+	"github.com/kafkasim/kafkasim/sim/stats"
+)
+
+// failingRecords tracks the records that a group fails to process, because of processing.failures
+// or a failed service call. Its zero value describes a group without failures.
+type failingRecords struct {
+	policy      *scenario.ProcessingFailures
+	schedule    retrySchedule
+	attemptTime time.Duration
+	random      rng.Stream
+	blocking    blockingRetries
+
+	counts           failureCounts
+	retryTopicDelays []retryTopicDelay
+
+	callsCountedUntil   sim.Time // end of the periods whose failed service calls have been counted
+	backlogAtCallsCount float64  // the group's backlog at callsCountedUntil
+}
+
+// failureCounts holds the numbers of failed records by outcome. The outcomes overlap: a retried
+// record may also be skipped or dead-lettered.
+type failureCounts struct{ retried, skipped, deadLettered, outOfOrder, awaitingRetry float64 }
+
+// addOutcome counts records that the consumer gave up on. It ignores any other outcome.
+func (c *failureCounts) addOutcome(outcome scenario.FailureAction, records float64) {
+	switch outcome {
+	case scenario.SkipRecord:
+		c.skipped += records
+	case scenario.DeadLetter:
+		c.deadLettered += records
+	case scenario.BlockAndRetry, scenario.RetryTopic:
+	}
+}
+
+// A retryTopicDelay is a number of records that spend the same time in the retry topic.
+type retryTopicDelay struct {
+	records float64
+	delay   time.Duration
+}
+
+// prepareFailingRecords sets up the group's processing failures, if it has any.
+func (g *consumerGroup) prepareFailingRecords(seed uint64) {
+	policy, f := g.spec.Processing.Failing, &g.failing
+	if policy == nil {
+		return
+	}
+	f.policy, f.random = policy, rng.New(seed, "group/"+g.spec.Name, "failures")
+	f.attemptTime = g.spec.Processing.Time + 2*g.oneWayNetworkDelay + 1 // The consumer fetches the record again for each attempt.
+	f.schedule = newRetrySchedule(policy, policy.Lasts, f.attemptTime)
+	// A consumer that sleeps makes its attempts during the blocked time. Retries without a backoff
+	// add only one record to each poll.
+	if len(policy.Pauses) > 0 && !policy.BackoffBlocksConsumer() {
+		g.processingCost.attemptsPerRecord += float64(policy.Share * f.schedule.retries)
+	}
+	if policy.Then == scenario.BlockAndRetry && policy.Share > 0 {
+		g.prepareBlockingRetries()
+	}
+}
+
+// secondsForFailedCalls returns the time per record that a member spends on retries of failed
+// service calls. The calling thread sleeps during a blocking backoff, and under Spring the whole
+// consumer does (onServiceCallFailed in models/batch).
+func (g *consumerGroup) secondsForFailedCalls(x *timelapse.ProcessingTime) float64 {
+	if x.FailedFraction == 0 {
+		return 0
+	}
+	policy := g.spec.Processing.Failing
+	r := expectedCallRetries(policy, func(time.Duration) float64 { return x.FailedFraction })
+	attempts := r.retries * x.SecondsPerRecordAlone
+	switch {
+	case policy.Then != scenario.BlockAndRetry: // Records from the retry topic wait for no thread, and fail at most once per backoff.
+		return min(r.retries, float64(len(policy.Pauses))) * x.SecondsPerRecordAlone
+	case policy.Backoff != scenario.SleepBetweenPolls:
+		r.backoffSeconds /= g.processingCost.threadCount
+	}
+	return min(attempts+r.backoffSeconds, time.Hour.Seconds()) // The limit keeps the length of a poll from overflowing.
+}
+
+// callFailureSamples is the number of first attempts, spread evenly over a period, from which the
+// outcomes of the period's failed calls are averaged. Late attempts are retried after the period.
+const callFailureSamples = 64
+
+// countFailedCalls counts the records whose service calls have failed since the last count. It must
+// be called before the services' current behavior is replaced by the next one.
+func (g *consumerGroup) countFailedCalls() {
+	f, periods := &g.failing, g.processingCost.serviceLatencies
+	if f.policy == nil || len(periods) == 0 {
+		return
+	}
+	from, length := f.callsCountedUntil, g.now.Sub(f.callsCountedUntil)
+	available := f.backlogAtCallsCount + g.recordsBetween(from, g.now)
+	f.callsCountedUntil = g.now
+	f.backlogAtCallsCount, _ = g.totalLag(g.now)
+	if periods[0].FailedFraction == 0 || length <= 0 {
+		return
+	}
+	capacity := float64(min(g.metrics.runningMemberCount, len(g.partitions))) * length.Seconds() * g.maxThroughput(&consumer{slowdownFactor: 1})
+	records := min(available, capacity) / callFailureSamples
+	for i := range callFailureSamples {
+		at := from.Add(scaleDuration(length, (float64(i)+0.5)/callFailureSamples))
+		r := expectedCallRetries(f.policy, func(elapsed time.Duration) float64 {
+			next := sort.Search(len(periods), func(k int) bool { return periods[k].From > at.Add(elapsed) })
+			return periods[max(0, next-1)].FailedFraction
+		})
+		f.counts.retried += float64(records * r.retried)
+		f.counts.addOutcome(f.policy.Then, records*r.abandoned)
+		f.counts.addOutcome(f.policy.Last, records*r.abandoned)
+		if f.policy.Then == scenario.RetryTopic && r.retried > 0 {
+			delay := min(r.backoffSeconds/r.retried, max(length.Seconds(), slices.Max(f.policy.Pauses).Seconds()*float64(len(f.policy.Pauses))))
+			if f.policy.Last == scenario.SkipRecord {
+				r.retried -= r.abandoned
+			}
+			g.countRetryTopicDelay(records*r.retried, time.Duration(delay*float64(time.Second)))
+		}
+	}
+	if f.policy.Then == scenario.BlockAndRetry && g.now < g.timeline.loadEnd { // Each running member is in the middle of a record, which counts as retried.
+		f.counts.retried += float64(periods[0].FailedFraction * float64(g.metrics.runningMemberCount))
+	}
+}
+
+// recordsBetween returns the number of records that arrive for the group between two times.
+func (g *consumerGroup) recordsBetween(from, to sim.Time) (sum float64) {
+	for k := range g.streams {
+		sum += g.streams[k].recordsBetween(from, to)
+	}
+	return sum
+}
+
+// countRetryTopicDelay counts records that the group finishes after a delay in its retry topic.
+// Such a record is out of order if its producer instance wrote another record to its partition in
+// the meantime.
+func (g *consumerGroup) countRetryTopicDelay(records float64, delay time.Duration) {
+	instances := 0
+	for k := range g.streams {
+		instances += g.nodes.simulation.spec.Producers[g.streams[k].producerIndex].Instances
+	}
+	end := g.timeline.loadEnd
+	rate := g.recordsBetween(0, end) / end.Sub(0).Seconds() / float64(max(1, instances)*len(g.partitions))
+	g.failing.counts.outOfOrder -= float64(records * math.Expm1(-rate*delay.Seconds())) // Poisson arrivals
+	g.failing.retryTopicDelays = append(g.failing.retryTopicDelays, retryTopicDelay{records, delay})
+}
+
+// countFailedRecords completes the failure counts at the end of the run, and moves the records that
+// were skipped or still wait in the retry topic to the group's unprocessed records.
+func (g *consumerGroup) countFailedRecords() {
+	f := &g.failing
+	if f.policy == nil {
+		return
+	}
+	g.countFailedCalls()
+	processed, total := g.processedByStream()
+	if total <= 0 {
+		return
+	}
+	if f.policy.Then != scenario.BlockAndRetry {
+		g.countNonBlockingFailures(total)
+	}
+	for k, n := range processed {
+		g.unprocessedCountsByStream[k].skipped += min(n, f.counts.skipped*n/total)
+		g.unprocessedCountsByStream[k].pending += min(n, f.counts.awaitingRetry*n/total)
+	}
+}
+
+// processedByStream returns how many records of each stream the group has attempted to process, and
+// their sum.
+func (g *consumerGroup) processedByStream() (counts []float64, total float64) {
+	for k, e := range g.unprocessedCountsByStream {
+		n := max(0, g.streams[k].recordsBetween(0, g.now)-e.pending-e.skipped-e.deleted)
+		counts, total = append(counts, n), total+n
+	}
+	return counts, total
+}
+
+// countNonBlockingFailures draws how many of the processed records failed, and counts their
+// outcomes.
+func (g *consumerGroup) countNonBlockingFailures(processed float64) {
+	f := &g.failing
+	failed := drawBinomial(&f.random, processed, f.policy.Share)
+	if f.policy.Then == scenario.RetryTopic {
+		f.counts.retried += failed
+		finishedBefore := g.timeline.runEnd.Add(-min(f.schedule.duration, g.timeline.runEnd.Sub(0)))
+		f.counts.awaitingRetry = failed * min(1, g.recordsBetween(min(finishedBefore, g.now), g.now)/processed)
+		if failed -= f.counts.awaitingRetry; failed > 0 && f.schedule.outcome != scenario.SkipRecord {
+			g.countRetryTopicDelay(failed, f.schedule.duration)
+		}
+	}
+	f.counts.addOutcome(f.schedule.outcome, failed)
+}
+
+// drawBinomial returns the number of successes in n trials with probability p each. It uses the
+// normal approximation if at least minMeanForNormalApproximation successes are expected.
+func drawBinomial(random *rng.Stream, n, p float64) (successes float64) {
+	const minMeanForNormalApproximation = 100
+	if mean := n * p; mean >= minMeanForNormalApproximation {
+		return min(n, max(0, math.Round(mean+float64(random.Norm()*math.Sqrt(mean*(1-p))))))
+	}
+	for p > 0 {
+		if n -= drawGeometric(random, p); n < 0 {
+			break
+		}
+		successes++
+	}
+	return successes
+}
+
+// drawGeometric returns the number of trials up to and including the first success.
+func drawGeometric(random *rng.Stream, p float64) float64 {
+	return 1 + math.Floor(random.Exp()/-math.Log1p(-p))
+}
+
+// addFailureResults adds the counts of failed records to the group's results, divided among its
+// topics by their processed records, and adds the delays of the retry topic to the latencies.
+func (g *consumerGroup) addFailureResults(topics []tally.TopicConsumption) {
+	f := &g.failing
+	if f.policy == nil {
+		return
+	}
+	all := max(g.recordsBetween(0, g.now), recordCountEpsilon)
+	for t := range topics {
+		share, out := 0.0, &topics[t]
+		for k := range g.streams {
+			if g.streams[k].groupTopicIndex == t {
+				share += g.streams[k].recordsBetween(0, g.now) / all
+			}
+		}
+		out.CanProcessingFail, out.RetriedRecords, out.DeadLetteredRecords = true, roundToInt(share*f.counts.retried), roundToInt(share*f.counts.deadLettered)
+		out.OutOfOrderRecords += roundToInt(share * f.counts.outOfOrder)
+		out.DeliveryLatency = f.withRetryTopicDelays(out.DeliveryLatency, all)
+	}
+}
+
+// withRetryTopicDelays returns a copy of a latency distribution in which the retried fraction of
+// all records is delayed.
+func (f *failingRecords) withRetryTopicDelays(latency *stats.Sketch, allRecords float64) *stats.Sketch {
+	if len(f.retryTopicDelays) == 0 {
+		return latency
+	}
+	out, weight := new(stats.Sketch), float64(latency.Count())
+	undelayed := weight
+	for _, d := range f.retryTopicDelays {
+		var delayed stats.Sketch
+		mergeWithOffset(&delayed, latency, float64(d.delay))
+		out.MergeScaled(&delayed, 1, weight*d.records/allRecords)
+		undelayed -= weight * d.records / allRecords
+	}
+	out.MergeScaled(latency, 1, undelayed)
+	return out
+}
