@@ -70,13 +70,15 @@ const noIndex = -1
 // stream, and the same periods in which records are dropped.
 func (s *recordStream) copyActiveAndDropPeriods(original *recordStream) {
 	s.isRerouted, s.activePeriods, s.dropPeriods = original.isRerouted, original.activePeriods, original.dropPeriods
+	s.oversizedPeriods = original.oversizedPeriods
 }
 
 // A forwardBacklog tracks the records that a forwarding consumer group, such as MirrorMaker, has
 // yet to write to its destination topic. It covers the periods in which the group lags.
 type forwardBacklog struct {
-	samples   []backlogSample
-	isLagging bool
+	samples     []backlogSample
+	isLagging   bool
+	tracksCalls bool // the backlog is needed although the group forwards nothing, because its calls publish records
 }
 
 type backlogSample struct {
@@ -91,7 +93,7 @@ const backlogSampleInterval = 5 * time.Second
 
 // recordStep samples the backlog, if necessary, after a step that began at from.
 func (t *forwardBacklog) recordStep(g *consumerGroup, from sim.Time) {
-	if g.spec.Forward == nil {
+	if g.spec.Forward == nil && !t.tracksCalls {
 		return
 	}
 	behind := len(g.laggingMembers) > 0 || len(g.blockedPartitions) > 0

@@ -2,14 +2,10 @@ package flow
 
 import (
 	"math"
-	"sort"
 
-	"github.com/kafkasim/kafkasim/models/kafka/producer"
-	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
-	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
 // applyForwardingBackpressure makes a forwarding group stop consuming while it cannot write to its
@@ -97,15 +93,11 @@ func (sm *simulation) failTasksOnOversizedRecords(group int) {
 // oversizedRecordFraction returns the share of a record stream's records that the producer or the
 // topic rejects as too large.
 func (sm *simulation) oversizedRecordFraction(w *scenario.Producer, s *recordStream) float64 {
-	sizes := workload.NewSizeSampler(sm.spec.Producers[s.producerIndex].RecordSize)
-	isRejected := func(size int) bool {
-		return producer.IsRecordTooLarge(w.Client, &w.Config, unit.Bytes(size)) || sm.spec.Topics[s.topicIndex].IsRecordTooLarge(w, unit.Bytes(size))
+	_, fraction := oversizedFractions(w, sm.spec.Producers[s.producerIndex].RecordSize, &sm.spec.Topics[s.topicIndex])
+	if upstream := sm.streams[s.sourceStreamIndex].oversizedFractionAt(sim.Time(sm.spec.Duration)); fraction > upstream { // Leave out the records that never reach the source topic.
+		return (fraction - upstream) / (1 - upstream)
 	}
-	most := int(sizes.PracticalMaxSize())
-	if !isRejected(most) {
-		return 0
-	}
-	return sizes.FractionAbove(unit.Bytes(sort.Search(most, isRejected) - 1))
+	return 0
 }
 
 // timeAtRecordCount returns the time at which a partition has received the given number of records

@@ -32,6 +32,7 @@ type precomputedScenario struct {
 	clusterLifetime        time.Duration          // upper bound on the random cluster age at the start of the run; 0 for new clusters
 	networkDelayByCluster  []time.Duration        // one-way latency between a client and each cluster, including request handling
 	serviceModel           *timelapse.Model       // model of the services around Kafka; nil if the scenario has none
+	publishingGroups       publishingGroups
 }
 
 // targetSeriesPointCount is the approximate number of time series points during the load.
@@ -71,7 +72,9 @@ func NewWithKeyDistributionCache(spec *scenario.Spec, keyShares *workload.Partit
 		t := p.precomputed.streams[i].topicIndex
 		p.precomputed.streamIndexesByTopic[t] = append(p.precomputed.streamIndexesByTopic[t], i)
 	}
+	p.precomputed.addRecordsPublishedForGroups()
 	p.precomputed.addQuotas()
+	p.precomputed.configureServiceModel()
 	for i := range spec.Clusters {
 		h := spec.Clusters[i].Brokers[0].Hardware
 		p.precomputed.networkDelayByCluster = append(p.precomputed.networkDelayByCluster, h.RTTCrossRack.Median/2+h.CPUPerRequest+h.ClientDelay.Median+h.Wakeup.Median)

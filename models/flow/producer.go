@@ -26,6 +26,7 @@ type producerState struct {
 	backlog          *backlogOutcome // effect of quotas and write limits; nil if they never delay a record
 	forwardedSources []*recordStream // the records that a forwarding group consumes and rewrites; nil for a regular producer
 	crashEffects     *crashEffects   // nil if no instance crashes
+	oversizedStreams []*recordStream // the record streams in which some records are too large
 	writeStalls      []writeStall
 	recordCounts     tally.RecordCounts
 	latency          stats.Sketch

@@ -18,6 +18,7 @@ type producerCrash struct {
 	timeSpan
 	instances       []int   // indexes of the instances that crash
 	runningFraction float64 // their fraction of the instances that were running
+	stopsService    bool    // the service that owns the instances crashes too, so it offers them no records
 }
 
 // crashEffects holds what producer_crash faults do to one producer client.
@@ -35,11 +36,12 @@ type stalledLoss struct {
 	records float64
 }
 
-// resolveProducerCrashes determines which running instances each producer_crash fault kills.
+// resolveProducerCrashes determines which running instances each producer_crash fault kills. The
+// crash of a service instance also kills its producer.
 func (sm *simulation) resolveProducerCrashes() {
 	var faults []int
 	for i := range sm.spec.Faults {
-		if sm.spec.Faults[i].Kind == scenario.ProducerCrash {
+		if crashedProducerOf(sm.spec, &sm.spec.Faults[i]) != noIndex {
 			faults = append(faults, i)
 		}
 	}
@@ -51,11 +53,11 @@ func (sm *simulation) resolveProducerCrashes() {
 	restartTimes := make([][]sim.Time, len(sm.spec.Producers)) // by producer and instance, the end of the latest crash
 	for _, i := range faults {
 		f := &sm.spec.Faults[i]
-		producer := f.Target.Producer
+		producer := crashedProducerOf(sm.spec, f)
 		if restartTimes[producer] == nil {
 			restartTimes[producer] = make([]sim.Time, sm.spec.Producers[producer].Instances)
 		}
-		c, running := producerCrash{timeSpan: timeSpan{sim.Time(f.At), sim.Time(f.At).Add(f.Duration)}}, 0
+		c, running := producerCrash{timeSpan: timeSpan{sim.Time(f.At), sim.Time(f.At).Add(f.Duration)}, stopsService: f.Kind == scenario.ServiceCrash}, 0
 		for n, restartAt := range restartTimes[producer] {
 			if restartAt > c.from {
 				continue
@@ -67,10 +69,21 @@ func (sm *simulation) resolveProducerCrashes() {
 		if len(c.instances) > 0 {
 			c.runningFraction = float64(len(c.instances)) / float64(running)
 			sm.crashesByProducer[producer] = append(sm.crashesByProducer[producer], c)
-		} else if text := skippedFaultWarning(i, f); !slices.Contains(sm.crashWarnings, text) {
+		} else if text := skippedFaultWarning(i, f); !c.stopsService && !slices.Contains(sm.crashWarnings, text) {
 			sm.crashWarnings = append(sm.crashWarnings, text)
 		}
 	}
+}
+
+// crashedProducerOf returns the index of the producer whose instances a fault kills, or noIndex.
+func crashedProducerOf(spec *scenario.Spec, f *scenario.Fault) int {
+	switch {
+	case f.Kind == scenario.ProducerCrash:
+		return f.Target.Producer
+	case f.Kind == scenario.ServiceCrash && spec.Services[f.Target.Service].Publishes != nil:
+		return *spec.Services[f.Target.Service].Publishes
+	}
+	return noIndex
 }
 
 // crashesOf returns the crashes of a producer, sorted by time.
@@ -91,9 +104,10 @@ func (sm *simulation) applyProducerCrashes() {
 			continue
 		}
 		spec, generated := &sm.spec.Producers[producer], sm.producers[producer].generatedRate()
-		surviving := generated.WithBursts(downtimeFactors(crashes, spec.Instances, generated.End()))
-		if spec.Arrivals == scenario.SendAfterAck { // A dead instance sends nothing, so nothing is lost while it is down.
-			generated = surviving
+		surviving := generated
+		// The rate of a synchronous producer or of a crashed service already lacks the dead instances.
+		if offered := slices.DeleteFunc(slices.Clone(crashes), func(c producerCrash) bool { return c.stopsService }); len(offered) > 0 && spec.Arrivals != scenario.SendAfterAck {
+			surviving = generated.WithBursts(downtimeFactors(offered, spec.Instances, generated.End()))
 		}
 		surviving = surviving.WithBursts(sm.recordsInMemoryFactors(producer, crashes))
 		for i := range sm.streams {
@@ -107,7 +121,7 @@ func (sm *simulation) applyProducerCrashes() {
 				continue
 			}
 			w.rateCurve, w.backlog, w.crashEffects = surviving, nil, &crashEffects{crashes: crashes, generatedRate: generated, survivingRate: surviving}
-			if w.quota != nil {
+			if w.quota != nil && spec.Arrivals != scenario.SendAfterAck {
 				b := sm.newClientBacklog(client)
 				b.advanceTo(last, nil)
 				sm.applyBacklog(client, b)
@@ -167,6 +181,9 @@ func (sm *simulation) meanUnsentTime(producer int, at sim.Time) time.Duration {
 	bytesPerSecond := float64(w.generatedRate().Rate(at-1)) * float64(compressedSize(w.spec, &w.spec.Config)) / float64(w.spec.Instances)
 	if bytesPerSecond == 0 {
 		return 0
+	}
+	if w.spec.Arrivals == scenario.SendAfterAck { // Each record has a batch of its own, which waits for the whole of linger.ms.
+		return w.spec.Config.Linger
 	}
 	if w.spec.Keys.Count > 0 {
 		bytesPerSecond /= float64(sm.topicAt(w.spec.Topic, at).Partitions)

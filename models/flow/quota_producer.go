@@ -2,6 +2,8 @@ package flow
 
 import (
 	"math"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A producerQuota applies a quota to a producerBacklog, step by step.
@@ -16,7 +18,9 @@ type producerQuota struct {
 // result holds for all runs in which nothing else limits the producer's writes.
 func (p *precomputedScenario) throttleProducer(producer int, a *quotaAllowance) {
 	w := &p.producers[producer]
-	w.quota = a
+	if w.quota = a; w.spec.Arrivals == scenario.SendAfterAck { // It slows down instead of building a backlog.
+		return
+	}
 	b := p.newProducerBacklog(w)
 	all := p.newStream(producer, w.spec.Topic, 1, w.rateCurve)
 	b.addStream(noIndex, &all)

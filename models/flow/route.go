@@ -164,6 +164,7 @@ func (sm *simulation) computeStalledRecordOutcomes() {
 		sm.producers[sm.producers[producerCount+i].producerIndex].merge(&sm.producers[producerCount+i])
 	}
 	sm.producers = sm.producers[:producerCount]
+	sm.countOversizedRecords()
 }
 
 // assignStallsToProducers gives each write stall to the producer client whose records are stalled.

@@ -50,9 +50,9 @@ func (r *Runner) Run(ctx context.Context, number int) (result.Replication, error
 	return out, nil
 }
 
-// simulate runs the broker faults, the services and the consumer groups of one run.
-func (r *Runner) simulate(ctx context.Context, number, turn int) (*simulation, error) {
-	d := r.model.precomputed.newSimulation(ctx, r.sampler, rng.DeriveSeed(r.model.precomputed.spec.Seed, uint64(number)))
+// simulatePass runs the broker faults, the services and the consumer groups of one run.
+func (r *Runner) simulatePass(ctx context.Context, p *precomputedScenario, number, turn int) (*simulation, error) {
+	d := p.newSimulation(ctx, r.sampler, rng.DeriveSeed(p.spec.Seed, uint64(number)))
 	d.forcedSampleNumberOfFirstIncident, d.scraper = turn, r.scraper
 	d.scraper.start(d)
 	if err := d.simulateBrokerFaults(); err != nil {
@@ -60,7 +60,7 @@ func (r *Runner) simulate(ctx context.Context, number, turn int) (*simulation, e
 	}
 	if d.serviceModel != nil {
 		var err error
-		if d, err = d.simulateServices(&r.model.precomputed, turn); err != nil {
+		if d, err = d.simulateServices(p, turn); err != nil {
 			return nil, err
 		}
 		d.warnings = append(d.warnings, d.serviceBacklogWarnings()...)

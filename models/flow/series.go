@@ -105,7 +105,7 @@ func (sm *simulation) unacknowledgedRecords(now sim.Time) float64 {
 }
 
 func (ps *producerState) unacknowledgedRecords(now sim.Time) float64 {
-	sum := ps.crashEffects.stalledRecordsLostBy(now)
+	sum := ps.crashEffects.stalledRecordsLostBy(now) + ps.rejectedRecords(now)
 	for _, h := range ps.dropPeriods {
 		if h.from < now {
 			sum += ps.offeredRecords(h.from, min(h.to, now))

@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/models/services/timelapse"
 	"github.com/kafkasim/kafkasim/models/workload"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/stats"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -26,6 +27,9 @@ type serviceRun struct {
 func (p *precomputedScenario) offeredRateCurveOf(producer int) *workload.Curve {
 	if s := p.spec.ServiceOwningProducer(producer); s >= 0 {
 		return p.serviceModel.BaselinePublishRate(s)
+	}
+	if p.spec.Producers[producer].Arrivals == scenario.SendAfterAck {
+		return p.estimateSynchronousRate(producer)
 	}
 	return workload.NewCurve(p.spec.Producers[producer].Rate, p.spec.Duration)
 }
@@ -59,13 +63,9 @@ func (sm *simulation) simulateServices(p *precomputedScenario, forcedSample int)
 	if !out.PublishRatesMayDifferFromBaseline || !slices.ContainsFunc(sm.producers, func(w producerState) bool { return sm.spec.ServiceOwningProducer(w.producerIndex) >= 0 }) {
 		return sm, nil
 	}
+	p = p.withPublishRates(p.publishingGroups.processedRateByGroup, func(service int) *workload.Curve { return services.PublishRate(out, service) })
 	rerun := p.newSimulation(sm.ctx, sm.sampler, sm.seed)
 	rerun.forcedSampleNumberOfFirstIncident, rerun.serviceRun = forcedSample, sm.serviceRun
-	for i := range sm.spec.Services {
-		if by := sm.spec.Services[i].Publishes; by != nil {
-			rerun.setProducerRate(*by, services.PublishRate(out, i))
-		}
-	}
 	return rerun, rerun.simulateBrokerFaults()
 }
 
@@ -90,16 +90,17 @@ func sumStreams(p *precomputedScenario, streams []recordStream, group int, value
 	return sum
 }
 
-// setProducerRate replaces the rate curve of a producer and its record streams.
-func (sm *simulation) setProducerRate(producer int, curve *workload.Curve) {
-	for i := range sm.producers {
-		if sm.producers[i].producerIndex == producer {
-			sm.producers[i].rateCurve = curve
+// setProducerRate replaces the rate of a producer's clients and record streams, and discards any
+// backlog that was computed for the previous rate.
+func setProducerRate(clients []producerState, streams []recordStream, producer int, curve *workload.Curve) {
+	for i := range clients {
+		if w := &clients[i]; w.producerIndex == producer {
+			w.rateCurve, w.backlog = curve, nil
 		}
 	}
-	for i := range sm.streams {
-		if sm.streams[i].producerIndex == producer {
-			sm.streams[i].rateCurve = curve
+	for i := range streams {
+		if streams[i].producerIndex == producer {
+			streams[i].setAcceptedRate(curve, nil)
 		}
 	}
 }
@@ -116,6 +117,11 @@ func (sm *simulation) addServiceWaitsForKafka(services *timelapse.DayInput, serv
 		return nil
 	}
 	w := &sm.producers[*s.Publishes]
+	for _, c := range sm.crashesOf(*s.Publishes) {
+		if !c.stopsService { // A call fails at once if only the producer of its instance is down.
+			services.ProduceStalls = append(services.ProduceStalls, timelapse.ProduceStall{ServiceIndex: service, From: c.from, Until: c.to, ResumeAt: c.to, StalledFraction: float64(len(c.instances)) / float64(s.Instances)})
+		}
+	}
 	if !s.Acknowledged {
 		loadEnd, _ := sm.loadAndRunEnd()
 		for _, stalls := range w.overlappingStalls() {
@@ -230,6 +236,8 @@ func (sm *simulation) attachServiceLatency(group int, g *consumerGroup) (err err
 	if g.processingCost.serviceLatencies, err = sm.serviceRun.ProcessingTimes(group); err != nil {
 		return err
 	}
+	g.forwardBacklog.tracksCalls = callsPublishingService(sm.spec, g.spec)
+	sm.blockGroupOnPublishStalls(group, g)
 	g.processingCost.maxConcurrentServiceCallers = float64(sm.serviceModel.MaxCallingConsumers(group))
 	for _, x := range g.processingCost.serviceLatencies[1:] {
 		g.scheduleEvent(memberEvent{at: x.From, kind: serviceLatencyChanges})

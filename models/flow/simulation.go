@@ -80,6 +80,10 @@ func (p *precomputedScenario) newSimulation(ctx context.Context, sampler *impact
 // simulateBrokerFaults applies all broker faults and reassignments, and computes their effect on
 // producers.
 func (sm *simulation) simulateBrokerFaults() error {
+	sm.rejectOversizedRecords()
+	if err := sm.simulateSynchronousProducers(); err != nil { // Faults are sampled at this rate, and then reduce it.
+		return err
+	}
 	sm.applyProducerCrashes()
 	sm.resolveFaults()
 	for _, x := range groupIntoIncidents(sm.brokerFaults, &sm.cluster) {
@@ -91,6 +95,9 @@ func (sm *simulation) simulateBrokerFaults() error {
 		return err
 	}
 	sm.countPreferredElections()
+	if err := sm.simulateSynchronousProducers(); err != nil {
+		return err
+	}
 	sm.applyWriteLimits()
 	sm.computeStalledRecordOutcomes()
 	return nil

@@ -24,6 +24,7 @@ type recordStream struct {
 	meanRecordBytes           unit.Bytes               // mean record size on the wire, after compression
 	producerDelay             *producerDelay           // how long the records wait in the producer's backlog; nil if they never do
 	dropPeriods               []timeSpan               // periods of this run in which the producer drops records
+	oversizedPeriods          []oversizedPeriod        // periods of this run in which some records are rejected as too large
 	isRerouted                bool                     // the producer writes to this topic only during activePeriods, due to failover or evacuation
 	activePeriods             []timeSpan               // periods in which the producer writes to this topic; used only if isRerouted is set
 	integralCache             [2]cachedIntegral        // the two most recently computed integrals of rateCurve
@@ -59,6 +60,15 @@ func compressedSize(p *scenario.Producer, c *scenario.ProducerConfig) unit.Bytes
 // recordsBetween returns the number of records that the record stream delivers to its topic between
 // two times.
 func (s *recordStream) recordsBetween(from, to sim.Time) float64 {
+	if s.oversizedPeriods == nil {
+		return s.sentRecords(from, to)
+	}
+	rejected, _ := s.oversizedRecords(from, to)
+	return s.sentRecords(from, to) - rejected
+}
+
+// sentRecords is like recordsBetween, but includes the records that are rejected as too large.
+func (s *recordStream) sentRecords(from, to sim.Time) float64 {
 	n := s.offeredRecords(from, to)
 	for _, h := range s.dropPeriods {
 		if a, b := max(from, h.from), min(to, h.to); a < b {
@@ -103,7 +113,7 @@ func (s *recordStream) rateAt(at sim.Time) float64 {
 	if s.isRerouted && !slices.ContainsFunc(s.activePeriods, func(w timeSpan) bool { return w.from <= at && at < w.to }) {
 		return 0
 	}
-	return s.fractionOfProducerRate * float64(s.rateCurve.Rate(at))
+	return s.fractionOfProducerRate * float64(s.rateCurve.Rate(at)) * (1 - s.oversizedFractionAt(at))
 }
 
 // peakRate returns an upper bound on the record stream's records per second between two times.

@@ -12,15 +12,15 @@ import (
 // The acks argument holds the latencies of Kafka's produce acknowledgements, as in
 // timelapse.DayInput.
 func (s *Sampler) SteadyState(ctx context.Context, plan *timelapse.Model, state *timelapse.LoadState, acks [][]time.Duration) (*timelapse.SteadyState, error) {
-	return s.steadyStates.get(ctx, s.spec.SHA256+state.CacheKey(acks), func(ctx context.Context) (*timelapse.SteadyState, error) {
+	return s.steadyStates.get(ctx, plan.CacheKey()+state.CacheKey(acks), func(ctx context.Context) (*timelapse.SteadyState, error) {
 		defer s.pool.acquire("services at the load of an hour")()
 		return plan.SimulateSteadyState(state, acks), ctx.Err()
 	})
 }
 
 // servicesCalledBy returns a copy of all the scenario's services, or nil if the consumer group g
-// calls none. The copies publish no records. This is safe because a service that a group calls,
-// directly or indirectly, never publishes.
+// calls none. The copies publish no records, because the scaled-down scenario has only the topic
+// that the group reads.
 func (s *Sampler) servicesCalledBy(g *scenario.Group) (all []scenario.Service) {
 	if len(g.Processing.Calls) == 0 {
 		return nil

@@ -12,6 +12,7 @@ type call struct {
 	mergedCallCount      int64         // number of identical calls merged into this entry; 1 once the call has a thread
 	consumerCallTag      int64         // the tag passed to Run.CallFromConsumer
 	threadAcquiredAt     sim.Time      // when the call got a thread; sim.Never if it has none
+	workDoneAt           sim.Time      // when the call's own service time ended
 	isInThreadHolderList bool          // whether this entry is listed in Run.callsHoldingThreads
 	parentCall           callID        // the call that waits for this one, or noCall
 	childCall            callID        // the call that this one waits for, or noCall
@@ -106,11 +107,8 @@ func (r *Run) sendCall(now sim.Time, parent callID) {
 	p := &r.callParticipants[parentCall.executingParticipant]
 	to := participantID(p.downstreamServiceIndices[parentCall.downstreamCallIndex])
 	s := &r.callParticipants[to]
-	parentCall.childCall, c.parentCall, c.executingParticipant, c.instanceIndex = id, parent, to, s.firstInstanceIndex+s.nextRoundRobinInstance
+	parentCall.childCall, c.parentCall, c.executingParticipant, c.instanceIndex = id, parent, to, s.nextInstance()
 	c.requestStartedAt, c.requestSourceIndex, c.sentAt, c.mergedCallCount = parentCall.requestStartedAt, parentCall.requestSourceIndex, now, parentCall.mergedCallCount
-	if s.nextRoundRobinInstance++; s.nextRoundRobinInstance == s.instanceCount {
-		s.nextRoundRobinInstance = 0
-	}
 	if p.timeout < forever {
 		if p.pendingTimeouts.add(pendingAttempt{now.Add(p.timeout), id, c.generation}, r.calls) {
 			r.opts.Engine.Schedule(now.Add(p.timeout), r.opts.EventKind, parentCall.executingParticipant, evTimeoutCheck<<callGenerationBits)
@@ -163,6 +161,7 @@ func (r *Run) startCallOnThread(now sim.Time, id callID) {
 // rate, and otherwise continues with its downstream calls.
 func (r *Run) onWorkDone(now sim.Time, id callID) {
 	c := &r.calls[id]
+	c.workDoneAt = now
 	if successRate := r.instances[c.instanceIndex].successRate; successRate < 1 && !r.callParticipants[c.executingParticipant].random.Bernoulli(successRate) {
 		r.finishCall(now, id, false)
 		return
@@ -175,7 +174,16 @@ func (r *Run) finishCall(now sim.Time, id callID, succeeded bool) {
 	c := &r.calls[id]
 	r.recordThreadTime(now, c)
 	c.threadAcquiredAt, c.isQueuedOrRunning = sim.Never, false
-	inst := &r.instances[c.instanceIndex]
+	if inst := &r.instances[c.instanceIndex]; inst.idleTimeRatio > 0 {
+		r.idleThreadAfter(now, c)
+	} else {
+		r.releaseThread(now, inst)
+	}
+	r.sendResponse(now, id, succeeded)
+}
+
+// releaseThread passes a thread of an instance to its next queued call, if there is one.
+func (r *Run) releaseThread(now sim.Time, inst *serviceInstance) {
 	switch next := inst.queueHead; {
 	case next == noCall:
 		inst.freeThreads++
@@ -185,7 +193,6 @@ func (r *Run) finishCall(now sim.Time, id callID, succeeded bool) {
 		inst.queueHead = r.calls[next].next
 		r.startCallOnThread(now, next)
 	}
-	r.sendResponse(now, id, succeeded)
 }
 
 // sendResponse sends a call's response to its parent, after the network delay.

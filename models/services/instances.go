@@ -13,9 +13,12 @@ import (
 // A serviceInstance is one process of a service.
 type serviceInstance struct {
 	serviceIndex          int32
-	freeThreads           int32  // number of idle threads
-	queueHead, queueTail  callID // FIFO queue of calls that wait for a thread
-	activeCrashFaultCount int32  // number of active faults that keep the instance down
+	threadCount           int32
+	incarnation           uint32  // number of crashes, to detect stale events
+	idleTimeRatio         float64 // time that a thread idles after a call, relative to the call; 0 at full size
+	freeThreads           int32   // number of idle threads
+	queueHead, queueTail  callID  // FIFO queue of calls that wait for a thread
+	activeCrashFaultCount int32   // number of active faults that keep the instance down
 	slowdownFactor        float64
 	successRate           float64 // fraction of responses that are not errors
 	faults                []InstanceFault
@@ -79,7 +82,8 @@ func (i *serviceInstance) recomputeFaultEffects() {
 // connections are closed.
 func (r *Run) crashInstance(now sim.Time, i int32) {
 	inst := &r.instances[i]
-	inst.freeThreads, inst.queueHead, inst.queueTail = int32(r.opts.Services[inst.serviceIndex].Threads), noCall, noCall
+	inst.freeThreads, inst.queueHead, inst.queueTail = inst.threadCount, noCall, noCall
+	inst.incarnation++
 	r.scratchCallIDs = r.scratchCallIDs[:0]
 	for id := range r.calls {
 		c := &r.calls[id]
@@ -105,15 +109,16 @@ func (r *Run) crashInstance(now sim.Time, i int32) {
 
 // A serviceTimeDistribution is the distribution of a service time, with its parameters precomputed.
 type serviceTimeDistribution struct {
-	kind           scenario.Distribution
-	nominalTime    time.Duration
-	lognormalSigma float64
+	kind              scenario.Distribution
+	nominalTime, mean time.Duration
+	lognormalSigma    float64
 }
 
 func newServiceTimeDistribution(t *scenario.ServiceTime) serviceTimeDistribution {
-	d := serviceTimeDistribution{kind: t.Distribution, nominalTime: t.Time}
+	d := serviceTimeDistribution{kind: t.Distribution, nominalTime: t.Time, mean: t.Time}
 	if d.kind == scenario.LognormalDistribution {
 		d.lognormalSigma = math.Log(float64(t.P99)/float64(t.Time)) / rng.StdNormalP99
+		d.mean = time.Duration(float64(t.Time) * math.Exp(d.lognormalSigma*d.lognormalSigma/2))
 	}
 	return d
 }

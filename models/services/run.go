@@ -29,6 +29,7 @@ type Options struct {
 	Services              []scenario.Service
 	RequestSources        []scenario.RequestSource
 	RequestRateCurves     []*workload.Curve // rate of each request source; if nil, start requests with Run.StartRequest
+	Reductions            []*Reduction      // how each service is scaled down to the instances in Services; nil at full size
 	ServicesCalledByGroup [][]int           // the services that each consumer group calls
 	SkipsRetriesByGroup   []bool            // per consumer group, whether failed calls are not retried; nil retries all
 	Seed                  uint64
@@ -97,8 +98,10 @@ type callParticipant struct {
 
 	// The remaining fields are set only for services, not for request sources or consumer groups.
 	publishesToKafka                  bool
-	firstInstanceIndex, instanceCount int32 // index of the service's first instance in Run.instances, and its number of instances
-	nextRoundRobinInstance            int32 // round-robin position within the service's instances
+	firstInstanceIndex, instanceCount int32      // index of the service's first instance in Run.instances, and its number of instances
+	nextRoundRobinInstance            int32      // round-robin position within the service's instances
+	reduction                         *Reduction // nil at full size
+	nextPoolInstance                  int32      // round-robin position within the reduction's pool
 	networkDelay                      time.Duration
 	serviceTime                       serviceTimeDistribution
 	random                            rng.Stream
@@ -115,7 +118,10 @@ func New(o Options) *Run {
 			networkDelay: s.Network, publishesToKafka: s.Publishes != nil, serviceTime: newServiceTimeDistribution(&s.Time), random: rng.New(o.Seed, "service/"+s.Name, "times"),
 		})
 		for range s.Instances {
-			r.instances = append(r.instances, serviceInstance{serviceIndex: int32(i), freeThreads: int32(s.Threads), queueHead: noCall, queueTail: noCall, slowdownFactor: 1, successRate: 1})
+			r.instances = append(r.instances, serviceInstance{serviceIndex: int32(i), threadCount: int32(s.Threads), freeThreads: int32(s.Threads), queueHead: noCall, queueTail: noCall, slowdownFactor: 1, successRate: 1})
+		}
+		if o.Reductions != nil {
+			r.applyReduction(i, o.Reductions[i])
 		}
 	}
 	for i := range o.RequestSources {
@@ -148,6 +154,7 @@ const (
 	evPublishAcked                   // a call's published record was acknowledged
 	evPublishFailed                  // a call's published record was rejected
 	evSplitCallDeadline              // a call that was split from a merged queue entry may have timed out
+	evThreadIdleEnds                 // a thread of a scaled-down instance is available again; the entity is the instance
 )
 
 const callGenerationBits = 32
@@ -166,6 +173,11 @@ func (r *Run) HandleEvent(now sim.Time, id sim.Entity, arg int64) {
 		return
 	case evTimeoutCheck:
 		r.onTimeoutCheck(now, id)
+		return
+	case evThreadIdleEnds:
+		if inst := &r.instances[id]; inst.incarnation == uint32(arg) {
+			r.releaseThread(now, inst)
+		}
 		return
 	}
 	if r.calls[id].generation != uint32(arg) {

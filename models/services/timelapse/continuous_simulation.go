@@ -134,17 +134,17 @@ func (cs *continuousSimulation) simulateNextTick(last sim.Time) {
 	}
 	load, took, answered := cs.meanArrivalRates(x.From, x.To), x.To.Sub(x.From)/time.Duration(speedup), cs.answeredRequestCount()
 	x.BusyThreadSecondsByService = cs.testbed.runAtLoad(load, took)
-	x.AnsweredRequests = cs.answeredRequestCount() - answered
+	x.AnsweredRequests = (cs.answeredRequestCount() - answered) * cs.scaleFactor
 	for i := range x.BusyThreadSecondsByService {
 		x.BusyThreadSecondsByService[i] *= float64(speedup)
-		x.PublishedRecordsByService = append(x.PublishedRecordsByService, cs.testbed.publishedRecordsByService[i]*float64(speedup))
-		cs.outcome.totalSecondsToPublishByService[i] += cs.testbed.totalSecondsToPublishByService[i] * float64(speedup)
+		x.PublishedRecordsByService = append(x.PublishedRecordsByService, cs.testbed.publishedRecordsByService[i]*float64(speedup)*cs.scaleFactor)
+		cs.outcome.totalSecondsToPublishByService[i] += cs.testbed.totalSecondsToPublishByService[i] * float64(speedup) * cs.scaleFactor
 	}
 	for caller, n := range cs.testbed.startedCountByRequestSource {
 		cs.startedCountByRequestSource[caller] += n * float64(speedup)
 	}
 	cs.testbed.resetCounters()
-	cs.arrivalsInCurrentStage += sum(load) * took.Seconds()
+	cs.arrivalsInCurrentStage += sum(load) * took.Seconds() / cs.scaleFactor
 	cs.outcome.Intervals, cs.outcome.PublishRatesMayDifferFromBaseline, cs.now = append(cs.outcome.Intervals, x), true, x.To
 	cs.recordBacklogs(&x)
 	cs.adjustSpeedup(speedup)
@@ -161,7 +161,7 @@ func (cs *continuousSimulation) answeredRequestCount() (n float64) {
 func (cs *continuousSimulation) recordBacklogs(x *IntervalResult) {
 	queued := cs.testbed.consecutiveQueuedTicksByInstance
 	for i := range cs.spec.Services {
-		n := cs.spec.Services[i].Instances
+		n := cs.simulatedServices[i].Instances
 		if slices.Max(queued[:n]) >= minQueuedTicksForBacklog {
 			all := &cs.outcome.BacklogPeriods
 			if at := slices.IndexFunc(*all, func(b BacklogPeriod) bool { return b.ServiceIndex == i && b.To == x.From }); at >= 0 {
@@ -237,6 +237,7 @@ func (cs *continuousSimulation) changeSpeedupAndScaleBacklogs(speedup int64, cha
 // startSpeedupStage makes one simulated second represent speedup seconds of the day from now on.
 func (cs *continuousSimulation) startSpeedupStage(speedup int64) {
 	cs.speedupStages, cs.arrivalsInCurrentStage = append(cs.speedupStages, speedupStage{cs.testbed.now, cs.now, speedup}), 0
+	cs.testbed.speedup = float64(speedup)
 }
 
 // toDayTime converts a time on the testbed's accelerated clock to the time of day, and returns the

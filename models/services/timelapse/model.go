@@ -10,6 +10,7 @@
 //     ends. A backlog grows and shrinks with the difference of two rates, so this scaling preserves
 //     its course (the fluid limit of a queue: Chen and Yao, Fundamentals of Queueing Networks,
 //     2001, ch. 6), while service times and timeouts are unchanged.
+//   - Services that get very many calls are scaled down together with their load (ScaleDown).
 //
 // The package does not model Kafka. The caller supplies acknowledgement latencies and the records
 // that groups receive, and gets back the published rates and the consumers' processing times.
@@ -20,6 +21,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/services"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -30,13 +32,20 @@ import (
 type Model struct {
 	spec                       *scenario.Spec
 	requestRateCurves          []*workload.Curve // rate of each request source
-	callsPerRequest            [][]float64       // calls that one request causes, indexed by request source and service
+	callsPerArrival            [][]float64       // calls to each service per request of each source, followed by those per record of each group
 	maxCallingConsumersByGroup []int             // most consumers that call services at once, per group
 	sharesServiceByGroup       []bool            // per consumer group, whether it calls a service that has other callers too
 	tickInterval               time.Duration     // length of one simulation step, after which the queues are checked
 	maxTimeUntilRequestFails   time.Duration     // longest time until a request with a timeout finally fails
 	settleTime                 time.Duration     // time that the services need to return to a steady state after a fault or produce stall
 	intervalBoundaries         []sim.Time        // sorted times that divide the day into intervals of nearly constant load
+	publishLimits              []PublishLimit    // per service
+
+	scaleFactor       float64                  // number of real calls that one simulated call represents
+	simulatedServices []scenario.Service       // the scenario's services, scaled down by scaleFactor
+	simulatedRequests []scenario.RequestSource // the scenario's request sources, with scaled-down retry buffers
+	reductions        []*services.Reduction    // per service; nil at full size
+	reductionKey      string                   // identifies the reductions
 }
 
 const (
@@ -53,7 +62,10 @@ const (
 
 // NewModel precomputes the data for simulating a scenario's services.
 func NewModel(spec *scenario.Spec) *Model {
-	m := &Model{spec: spec, intervalBoundaries: []sim.Time{sim.Time(spec.Duration)}}
+	m := &Model{
+		spec: spec, intervalBoundaries: []sim.Time{sim.Time(spec.Duration)}, publishLimits: make([]PublishLimit, len(spec.Services)),
+		scaleFactor: 1, simulatedServices: spec.Services, simulatedRequests: spec.Requests,
+	}
 	for i := range spec.Services {
 		m.tickInterval += 4 * (spec.Services[i].Time.Time + 2*spec.Services[i].Network) // Make a simulation step at least four times as long as one call to every service.
 	}
@@ -63,7 +75,7 @@ func NewModel(spec *scenario.Spec) *Model {
 	}
 	for i := range spec.Requests {
 		q := &spec.Requests[i]
-		m.requestRateCurves, m.callsPerRequest = append(m.requestRateCurves, workload.NewCurve(q.Rate, spec.Duration)), append(m.callsPerRequest, spec.CallFanOut(q.To))
+		m.requestRateCurves, m.callsPerArrival = append(m.requestRateCurves, workload.NewCurve(q.Rate, spec.Duration)), append(m.callsPerArrival, spec.CallFanOut(q.To))
 		m.intervalBoundaries = append(m.intervalBoundaries, m.requestRateCurves[i].Breakpoints()...)
 		attemptSeconds := q.Backoff.Seconds()
 		if q.Timeout != scenario.Forever {
@@ -74,13 +86,12 @@ func NewModel(spec *scenario.Spec) *Model {
 	m.settleTime = max(m.maxTimeUntilRequestFails, minTicksToDetectBacklog*m.tickInterval)
 	slices.Sort(m.intervalBoundaries)
 	m.intervalBoundaries = slices.Compact(m.intervalBoundaries)
-	callers := slices.Clone(m.callsPerRequest)
 	for g := range spec.Groups {
 		m.maxCallingConsumersByGroup = append(m.maxCallingConsumersByGroup, countCallingConsumers(spec, &spec.Groups[g]))
-		callers = append(callers, spec.CallFanOut(spec.Groups[g].Processing.Calls...))
+		m.callsPerArrival = append(m.callsPerArrival, spec.CallFanOut(spec.Groups[g].Processing.Calls...))
 	}
-	for own := len(m.callsPerRequest); own < len(callers); own++ {
-		m.sharesServiceByGroup = append(m.sharesServiceByGroup, hasSharedService(callers, own))
+	for own := len(spec.Requests); own < len(m.callsPerArrival); own++ {
+		m.sharesServiceByGroup = append(m.sharesServiceByGroup, hasSharedService(m.callsPerArrival, own))
 	}
 	return m
 }
@@ -124,7 +135,7 @@ func (m *Model) RequestsBetween(caller int, from, to sim.Time) float64 {
 // CallsBetween returns the number of calls to a service that the request source with index caller
 // causes between two times, if no call fails.
 func (m *Model) CallsBetween(caller, service int, from, to sim.Time) float64 {
-	return m.callsPerRequest[caller][service] * m.RequestsBetween(caller, from, to)
+	return m.callsPerArrival[caller][service] * m.RequestsBetween(caller, from, to)
 }
 
 func (m *Model) totalCallsBetween(service int, from, to sim.Time) (sum float64) {
@@ -134,7 +145,8 @@ func (m *Model) totalCallsBetween(service int, from, to sim.Time) (sum float64) 
 	return sum
 }
 
-// BaselinePublishRate returns the rate at which a service publishes records if no call fails.
+// BaselinePublishRate returns the rate at which requests make a service publish records if no call
+// fails. It excludes the calls of consumers.
 func (m *Model) BaselinePublishRate(service int) *workload.Curve {
 	var all []IntervalResult
 	for i := 1; i < len(m.intervalBoundaries); i++ {

@@ -109,7 +109,7 @@ func (m *Model) SimulateSteadyState(s *LoadState, acks [][]time.Duration) *Stead
 	tb.resetCounters()
 	isCounting, out.threadSecondsPerArrival = true, make([]float64, len(tb.busyThreadSeconds))
 	queued, ticks := make([]int, len(tb.consecutiveQueuedTicksByInstance)), 0
-	for ; ticks < minTicksToDetectBacklog || ticks < maxTicksPerSteadyState && sum(s.requestAndRecordRates)*(time.Duration(ticks)*m.tickInterval).Seconds() < targetArrivalsPerSteadyState; ticks++ {
+	for ; ticks < minTicksToDetectBacklog || ticks < maxTicksPerSteadyState && sum(s.requestAndRecordRates)*(time.Duration(ticks)*m.tickInterval).Seconds() < targetArrivalsPerSteadyState*m.scaleFactor; ticks++ {
 		for i, busy := range tb.runAtLoad(s.requestAndRecordRates, m.tickInterval) {
 			out.threadSecondsPerArrival[i] += busy
 		}
@@ -123,7 +123,7 @@ func (m *Model) SimulateSteadyState(s *LoadState, acks [][]time.Duration) *Stead
 	// Treat the services as overloaded if any instance had waiting calls at 3/4 of the checks or
 	// more. An overloaded instance has waiting calls at nearly every check, however slowly its
 	// queue grows.
-	out.keepsUpWithLoad = 4*slices.Max(queued) < 3*ticks && !m.hasLagOnSharedService(tb)
+	out.keepsUpWithLoad = 4*slices.Max(queued) < 3*ticks && !m.hasLagOnSharedService(tb) && !tb.exceedsQuota(time.Duration(ticks)*m.tickInterval)
 	m.convertTotalsToAverages(out, tb, sum(s.requestAndRecordRates)*(time.Duration(ticks)*m.tickInterval).Seconds())
 	return out
 }
@@ -133,7 +133,7 @@ func (m *Model) convertTotalsToAverages(out *SteadyState, tb *serviceTestbed, ar
 	for i := range out.threadSecondsPerArrival {
 		calls := 0.0
 		for caller, n := range tb.startedCountByRequestSource {
-			calls += n * m.callsPerRequest[caller][i]
+			calls += n * m.callsPerArrival[caller][i]
 		}
 		share := tb.publishedRecordsByService[i] / max(1, calls)
 		if calls == 0 || share > 0.99 && share < 1.01 { // Treat a deviation under 1 % as none, because it comes from calls in flight at the start or end.
@@ -147,14 +147,24 @@ func (m *Model) convertTotalsToAverages(out *SteadyState, tb *serviceTestbed, ar
 // measureSecondsPerRecord returns the seconds that a consumer with a backlog needs per record.
 func (m *Model) measureSecondsPerRecord(tb *serviceTestbed, s *LoadState) float64 {
 	const polls = 5 // minimum polls to measure per consumer; threads go idle only at the end of a poll
-	g, poll := &tb.groups[s.backloggedGroupIndex], float64(s.backloggedConsumers*recordsPerPoll(&m.spec.Groups[s.backloggedGroupIndex]))
+	g, spec := &tb.groups[s.backloggedGroupIndex], &m.spec.Groups[s.backloggedGroupIndex]
+	poll := float64(g.consumerCount * recordsPerPoll(spec))
+	for i := range tb.publishQueues { // Measure the sustained rate, without the initial burst that a quota allows.
+		tb.publishQueues[i].BurstSeconds = 0
+	}
 	tb.giveUnlimitedBacklog(s.backloggedGroupIndex)
 	tb.runAtLoad(s.requestAndRecordRates, m.tickInterval)
 	from, ticks := g.processedRecords, 0
 	for ; ticks < maxTicksPerSteadyState/minTicksToDetectBacklog && g.processedRecords-from < max(polls*poll, targetArrivalsPerSteadyState/minTicksToDetectBacklog); ticks++ {
 		tb.runAtLoad(s.requestAndRecordRates, m.tickInterval)
 	}
-	return min(maxSecondsPerRecord, float64(s.backloggedConsumers*ticks)*m.tickInterval.Seconds()/(g.processedRecords-from))
+	// When scaled down, a single consumer is limited by the latency per thread, and a whole group by
+	// the capacity of the services.
+	consumers := float64(s.backloggedConsumers) / m.scaleFactor
+	if s.backloggedConsumers == 1 {
+		consumers = float64(g.threadCount) / float64(max(1, spec.Processing.Threads))
+	}
+	return min(maxSecondsPerRecord, consumers*float64(ticks)*m.tickInterval.Seconds()/(g.processedRecords-from))
 }
 
 // hasLagOnSharedService reports whether a consumer lags by more than one poll while its group calls
@@ -176,6 +186,9 @@ func (tb *serviceTestbed) resetCounters() {
 	clear(tb.startedCountByRequestSource)
 	clear(tb.publishedRecordsByService)
 	clear(tb.totalSecondsToPublishByService)
+	for i := range tb.publishQueues {
+		tb.publishQueues[i].recordCount = 0
+	}
 }
 
 // pickRandom returns a random element of choices, or 0 if it is empty.

@@ -13,7 +13,7 @@ import (
 // A serviceTestbed runs the services of a scenario without Kafka. Requests and records arrive at
 // the rates passed to runAtLoad.
 type serviceTestbed struct {
-	spec            *scenario.Spec
+	*Model
 	engine          sim.Engine
 	serviceRun      *services.Run
 	now             sim.Time
@@ -22,9 +22,11 @@ type serviceTestbed struct {
 	groups          []consumerGroup
 	consumers       []consumer
 	random          rng.Stream
+	publishQueues   []publishQueue // per service
+	speedup         float64        // seconds of the day that one simulated second represents
 
 	startedCountByRequestSource      []float64     // number of requests started per request source since the last resetCounters
-	publishedRecordsByService        []float64     // number of records published per service since the last resetCounters
+	publishedRecordsByService        []float64     // records that requests made each service publish since the last resetCounters
 	totalSecondsToPublishByService   []float64     // total seconds from request to published record, per service
 	busyThreadSeconds                []float64     // cumulative thread time per service, up to the last runAtLoad call
 	consecutiveQueuedTicksByInstance []int         // per instance, consecutive checks at which calls were waiting for a thread
@@ -44,6 +46,7 @@ type arrivalSource struct {
 // A consumerGroup is a group of consumers that call services.
 type consumerGroup struct {
 	firstConsumer, consumerCount, nextConsumer int     // the group's first index and count in serviceTestbed.consumers, and its round-robin position
+	threadCount                                int     // threads per consumer
 	processedRecords                           float64 // total records that the group has processed
 }
 
@@ -67,17 +70,21 @@ func (m *Model) newTestbed(members []int, seed uint64, onRequestEnd func(now, si
 	const tickToNegligibleWaitRatio = 20 // Waits under 1/20 of a step are negligible. A 1 % overload reaches that wait during the warm-up.
 	spec := m.spec
 	tb := &serviceTestbed{
-		spec: spec, negligibleQueueWait: m.tickInterval / tickToNegligibleWaitRatio, random: rng.New(seed, "services", "lapse"), startedCountByRequestSource: make([]float64, len(spec.Requests)),
+		Model: m, speedup: 1, negligibleQueueWait: m.tickInterval / tickToNegligibleWaitRatio, random: rng.New(seed, "services", "lapse"), startedCountByRequestSource: make([]float64, len(spec.Requests)),
 		publishedRecordsByService: make([]float64, len(spec.Services)), totalSecondsToPublishByService: make([]float64, len(spec.Services)), busyThreadSeconds: make([]float64, len(spec.Services)),
 	}
 	for i := range spec.Requests {
 		tb.arrivalSources = append(tb.arrivalSources, arrivalSource{isEvenlySpaced: spec.Requests[i].Arrivals == scenario.EvenlySpacedArrivals})
 	}
+	for _, l := range m.publishLimits {
+		tb.publishQueues = append(tb.publishQueues, publishQueue{PublishLimit: l})
+	}
 	calls := make([][]int, len(spec.Groups))
 	for g := range spec.Groups {
 		calls[g] = spec.Groups[g].Processing.Calls
-		tb.arrivalSources, tb.groups = append(tb.arrivalSources, arrivalSource{}), append(tb.groups, consumerGroup{firstConsumer: len(tb.consumers), consumerCount: members[g]})
-		for range members[g] {
+		count, threads := m.reducedGroupSize(g, members[g])
+		tb.arrivalSources, tb.groups = append(tb.arrivalSources, arrivalSource{}), append(tb.groups, consumerGroup{firstConsumer: len(tb.consumers), consumerCount: count, threadCount: threads})
+		for range count {
 			tb.consumers = append(tb.consumers, consumer{group: g})
 		}
 	}
@@ -85,7 +92,7 @@ func (m *Model) newTestbed(members []int, seed uint64, onRequestEnd func(now, si
 		tb.arrivalSources[i].normalizedGapToNextArrival = tb.drawNormalizedArrivalGap(i)
 	}
 	tb.serviceRun = services.New(services.Options{
-		Services: spec.Services, RequestSources: spec.Requests, ServicesCalledByGroup: calls, Seed: seed, Environment: tb, OnRequestEnd: onRequestEnd,
+		Services: m.simulatedServices, Reductions: m.reductions, RequestSources: m.simulatedRequests, ServicesCalledByGroup: calls, Seed: seed, Environment: tb, OnRequestEnd: onRequestEnd,
 		Engine: &tb.engine, EventKind: evService, WarmupEnd: sim.Never, End: sim.Never,
 	})
 	tb.consecutiveQueuedTicksByInstance = make([]int, tb.serviceRun.InstanceCount())
@@ -100,11 +107,11 @@ func (tb *serviceTestbed) drawNormalizedArrivalGap(source int) float64 {
 }
 
 // runAtLoad runs the testbed for duration d at the given load, and returns the busy thread-seconds
-// of each service in that time.
+// of each service in that time. Both have their real size, unlike the testbed's counters.
 func (tb *serviceTestbed) runAtLoad(load []float64, d time.Duration) []float64 {
 	tb.ratesValidUntil = tb.now.Add(d)
 	for i := range tb.arrivalSources {
-		tb.arrivalSources[i].rate = load[i]
+		tb.arrivalSources[i].rate = load[i] / tb.scaleFactor
 		tb.scheduleNextArrival(tb.now, i)
 	}
 	for at, _ := tb.engine.NextEventTime(); at <= tb.ratesValidUntil; at, _ = tb.engine.NextEventTime() {
@@ -125,7 +132,7 @@ func (tb *serviceTestbed) runAtLoad(load []float64, d time.Duration) []float64 {
 	}
 	busy := make([]float64, len(tb.busyThreadSeconds))
 	for i, s := range tb.serviceRun.ThreadUsage(tb.now) {
-		busy[i], tb.busyThreadSeconds[i] = s.BusyThreadSeconds-tb.busyThreadSeconds[i], s.BusyThreadSeconds
+		busy[i], tb.busyThreadSeconds[i] = (s.BusyThreadSeconds-tb.busyThreadSeconds[i])*tb.scaleFactor, s.BusyThreadSeconds
 	}
 	return busy
 }
@@ -173,7 +180,7 @@ func (tb *serviceTestbed) processRecords(now sim.Time, i int) {
 		c.polledRecords = min(c.lag, recordsPerPoll(g))
 		c.lag -= c.polledRecords
 	}
-	for ; c.polledRecords > 0 && c.recordsInProgress < max(1, g.Processing.Threads); c.polledRecords, c.recordsInProgress = c.polledRecords-1, c.recordsInProgress+1 {
+	for ; c.polledRecords > 0 && c.recordsInProgress < tb.groups[c.group].threadCount; c.polledRecords, c.recordsInProgress = c.polledRecords-1, c.recordsInProgress+1 {
 		tb.serviceRun.CallFromConsumer(now.Add(g.Processing.Time), c.group, int32(i), 0)
 	}
 }
@@ -188,10 +195,14 @@ func (tb *serviceTestbed) OnResponse(now sim.Time, consumerID int32, _ int64, _ 
 
 // Publish implements services.Environment.
 func (tb *serviceTestbed) Publish(now sim.Time, p services.PublishedRecord) {
-	tb.publishedRecordsByService[p.ServiceIndex]++
-	tb.totalSecondsToPublishByService[p.ServiceIndex] += now.Sub(p.RequestStart).Seconds()
+	if p.RequestSourceIndex >= 0 { // The caller counts the records that consumers cause, because it tracks their lag.
+		tb.publishedRecordsByService[p.ServiceIndex]++
+		tb.totalSecondsToPublishByService[p.ServiceIndex] += now.Sub(p.RequestStart).Seconds()
+	}
 	after, succeeded := tb.publishOutcome(now, p.ServiceIndex)
-	if !succeeded {
+	throttled, isAccepted := tb.waitForQuota(now, p.ServiceIndex)
+	after += throttled
+	if failed := tb.publishLimits[p.ServiceIndex].FailedFraction; !succeeded || !isAccepted || failed > 0 && tb.random.Float64() < failed {
 		tb.engine.Schedule(now.Add(after), evPublishDone, 0, p.CompletionTicket)
 		return
 	}
@@ -209,9 +220,13 @@ func (tb *serviceTestbed) giveUnlimitedBacklog(group int) {
 
 // setFaultActive starts or ends a fault on the instances that it targets.
 func (tb *serviceTestbed) setFaultActive(f *scenario.Fault, active bool) {
-	for n := range tb.spec.Services[f.Target.Service].Instances {
+	target := f.Target.Node - 1
+	if target >= 0 && tb.IsScaledDown() {
+		target = tb.reductions[f.Target.Service].SeparateInstance(target)
+	}
+	for n := range tb.simulatedServices[f.Target.Service].Instances {
 		switch {
-		case f.Target.Node != 0 && f.Target.Node != n+1:
+		case target >= 0 && target != n:
 		case active:
 			tb.serviceRun.InjectFault(tb.now, f.Target.Service, n, services.InstanceFaultOf(f))
 		default:

@@ -1,0 +1,229 @@
+package flow
+
+import (
+	"context"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/services/timelapse"
+	"github.com/kafkasim/kafkasim/models/workload"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// callsPublishingService reports whether a service publishes records when a group processes one.
+func callsPublishingService(spec *scenario.Spec, g *scenario.Group) bool {
+	return slices.ContainsFunc(g.Processing.Calls, func(to int) bool { return len(spec.ReachablePublishingServices(to)) > 0 })
+}
+
+// publishingGroups describes the consumer groups whose calls make services publish records.
+type publishingGroups struct {
+	processedRateByGroup []*workload.Curve // records/s that each group processes; nil for other groups
+	chainLength          int               // most such groups that a record and its successors pass through
+	hasLoop              bool              // some group reads records that its own calls cause
+}
+
+// addRecordsPublishedForGroups adds the records that services publish when groups call them, assuming
+// that the groups keep up. Each round reaches the next group in a chain.
+func (p *precomputedScenario) addRecordsPublishedForGroups() {
+	callers := 0
+	for g := range p.spec.Groups {
+		if callsPublishingService(p.spec, &p.spec.Groups[g]) {
+			callers++
+		}
+	}
+	for x := &p.publishingGroups; callers > 0; x.chainLength++ {
+		rates := p.processedRates(p.streams, nil)
+		if haveEqualTotals(rates, x.processedRateByGroup) {
+			return
+		}
+		if x.hasLoop = x.chainLength == callers; x.hasLoop {
+			return
+		}
+		x.processedRateByGroup = rates
+		p.setPublishRates(p.serviceModel.BaselinePublishRate)
+	}
+}
+
+// haveEqualTotals reports whether two lists of optional curves have the same numbers of records.
+func haveEqualTotals(a, b []*workload.Curve) bool {
+	return slices.EqualFunc(a, b, func(x, y *workload.Curve) bool {
+		return x == y || math.Abs(x.Integral(x.End())-y.Integral(y.End())) < 0.5
+	})
+}
+
+// processedRates returns the rate at which each group that calls a publishing service processes
+// records: its input minus the growth of its backlog. groups is nil before any has been simulated.
+func (p *precomputedScenario) processedRates(streams []recordStream, groups []*consumerGroup) []*workload.Curve {
+	rates := make([]*workload.Curve, len(p.spec.Groups))
+	for g := range rates {
+		if !callsPublishingService(p.spec, &p.spec.Groups[g]) {
+			continue
+		}
+		var backlog forwardBacklog
+		if groups != nil {
+			backlog = groups[g].forwardBacklog
+		}
+		var rate stepCurve
+		processed := 0.0
+		for _, at := range p.processedRateBoundaries(streams, g, &backlog) {
+			arrived := sumStreams(p, streams, g, func(s *recordStream) float64 { return s.recordsBetween(0, at) })
+			total := max(processed, arrived-backlog.recordsAt(at))
+			rate.add(timeSpan{rate.end, at}, total-processed)
+			processed = total
+		}
+		rates[g] = rate.curve()
+	}
+	return rates
+}
+
+// processedRateBoundaries returns the sorted times after 0 between which a group's rate counts as
+// constant.
+func (p *precomputedScenario) processedRateBoundaries(streams []recordStream, group int, backlog *forwardBacklog) []sim.Time {
+	end, _ := p.loadAndRunEnd()
+	for _, t := range p.spec.Groups[group].Topics {
+		for _, i := range p.streamIndexesByTopic[t] {
+			end = max(end, streams[i].rateCurve.End())
+		}
+	}
+	times := []sim.Time{0, end}
+	for at := sim.Time(0); at < end; at = at.Add(max(time.Second, p.spec.Duration/minBacklogSteps)) {
+		times = append(times, at)
+	}
+	for i := range backlog.samples {
+		times = append(times, backlog.samples[i].at)
+	}
+	slices.Sort(times)
+	return slices.Compact(times)[1:]
+}
+
+// recordsAt returns the size of the backlog at the given time, interpolated between its samples.
+func (t *forwardBacklog) recordsAt(at sim.Time) float64 {
+	next, _ := slices.BinarySearchFunc(t.samples, at+1, func(x backlogSample, at sim.Time) int { return int(x.at - at) })
+	if next == 0 {
+		return 0
+	}
+	before, after, weight := &t.samples[next-1], &t.samples[next-1], 0.0
+	if next < len(t.samples) {
+		after = &t.samples[next]
+		weight = float64(at-before.at) / float64(after.at-before.at)
+	}
+	records := 0.0
+	for k, n := range before.unforwardedByStream {
+		records += n + float64(weight*(after.unforwardedByStream[k]-n))
+	}
+	return records
+}
+
+// setPublishRates sets the rate of each service's producer. It is the sum of the records that requests
+// cause, which fromRequests returns, and those that groups cause.
+func (p *precomputedScenario) setPublishRates(fromRequests func(service int) *workload.Curve) {
+	for i := range p.spec.Services {
+		producer := p.spec.Services[i].Publishes
+		if producer == nil {
+			continue
+		}
+		curve := fromRequests(i)
+		for g, processed := range p.publishingGroups.processedRateByGroup {
+			if calls := p.spec.CallFanOut(p.spec.Groups[g].Processing.Calls...)[i]; calls > 0 {
+				curve = addStepCurves(curve, processed, calls)
+			}
+		}
+		setProducerRate(p.producers, p.streams, *producer, curve)
+		if quota := p.producers[*producer].quota; quota != nil {
+			p.throttleProducer(*producer, quota)
+		}
+	}
+}
+
+// withPublishRates returns a copy of the scenario on which setPublishRates was called.
+func (p *precomputedScenario) withPublishRates(processedRateByGroup []*workload.Curve, fromRequests func(service int) *workload.Curve) *precomputedScenario {
+	clone := *p
+	clone.producers, clone.streams, clone.publishingGroups.processedRateByGroup = slices.Clone(p.producers), slices.Clone(p.streams), processedRateByGroup
+	clone.setPublishRates(fromRequests)
+	return &clone
+}
+
+// addStepCurves returns a + weight × b for two piecewise constant curves.
+func addStepCurves(a, b *workload.Curve, weight float64) *workload.Curve {
+	times := slices.Concat(a.Breakpoints(), b.Breakpoints(), []sim.Time{a.End(), b.End()})
+	slices.Sort(times)
+	var sum stepCurve
+	for _, at := range slices.Compact(times)[1:] {
+		sum.add(timeSpan{sum.end, at}, a.Integral(at)-a.Integral(sum.end)+float64(weight*(b.Integral(at)-b.Integral(sum.end))))
+	}
+	return sum.curve()
+}
+
+// simulate runs one replication. The records that a service publishes for a group depend on the
+// group's lag, which is known only at the end. The run is then repeated with those records, once for
+// each such group in a chain.
+func (r *Runner) simulate(ctx context.Context, number, turn int) (*simulation, error) {
+	p := &r.model.precomputed
+	for repeats := p.publishingGroups.chainLength; ; repeats-- {
+		d, err := r.simulatePass(ctx, p, number, turn)
+		if err != nil || repeats == 0 {
+			return d, err
+		}
+		rates := d.processedRates(d.streams, d.groups)
+		hasLagged := slices.ContainsFunc(d.groups, func(g *consumerGroup) bool { return len(g.forwardBacklog.samples) > 0 })
+		if !hasLagged && haveEqualTotals(rates, p.publishingGroups.processedRateByGroup) {
+			return d, nil
+		}
+		p = p.withPublishRates(rates, p.serviceModel.BaselinePublishRate)
+	}
+}
+
+// configureServiceModel passes the groups' peak rates and the limits of the services' producers to
+// the service model.
+func (p *precomputedScenario) configureServiceModel() {
+	if p.serviceModel == nil {
+		return
+	}
+	p.serviceModel.ScaleDown(func(g int) float64 { return p.peakGroupInputRate(&p.spec.Groups[g]) })
+	for i := range p.spec.Services {
+		if s := &p.spec.Services[i]; s.Publishes != nil {
+			p.serviceModel.SetPublishLimit(i, p.publishLimitOf(&p.producers[*s.Publishes], s.Acknowledged))
+		}
+	}
+}
+
+// publishLimitOf returns how a service's producer holds up or fails the service's calls. A service
+// that does not wait for acknowledgements waits only for space in the buffer, which also becomes
+// free when records expire.
+func (p *precomputedScenario) publishLimitOf(w *producerState, waitsForAck bool) (l timelapse.PublishLimit) {
+	c := &w.spec.Config
+	byClient, total := oversizedFractions(w.spec, w.spec.RecordSize, &p.spec.Topics[w.spec.Topic])
+	if l.FailedFraction = byClient; waitsForAck && c.Acks != scenario.AcksNone {
+		l.FailedFraction = total
+	}
+	if w.quota == nil {
+		return l
+	}
+	loadEnd, _ := p.loadAndRunEnd()
+	l.RecordsPerSecond, l.BurstSeconds, l.Timeout = w.quota.minAllowedRate(p.streams, 0, loadEnd), w.quota.burstWindow.Seconds(), c.DeliveryTimeout
+	if !waitsForAck {
+		buffer := float64(w.spec.Instances) * w.bufferCapacityRecords()
+		l.RecordsPerSecond, l.Timeout = max(l.RecordsPerSecond, buffer/c.DeliveryTimeout.Seconds()), c.MaxBlock
+		l.BurstSeconds += buffer / l.RecordsPerSecond
+	}
+	return l
+}
+
+// blockGroupOnPublishStalls stops a group while a service that it calls waits for Kafka. A poll ends
+// only when all of its records are processed, so a single stalled call holds up a member.
+func (sm *simulation) blockGroupOnPublishStalls(group int, g *consumerGroup) {
+	calls := sm.spec.CallFanOut(g.spec.Processing.Calls...)
+	var stalled []timeSpan
+	for _, x := range sm.serviceRun.ProduceStalls {
+		if calls[x.ServiceIndex] > 0 && x.Timeout > 0 {
+			stalled = append(stalled, timeSpan{x.From, min(x.ResumeAt, x.Until.Add(x.Timeout))})
+		}
+	}
+	for _, x := range unionSpans(stalled) {
+		for p := range sm.groupPartitionCount(group) {
+			sm.readOutagesByGroup[group] = append(sm.readOutagesByGroup[group], readOutage{from: x.from, partition: int32(p), memberResumeTimes: []consumerResumeTime{{at: x.to}}})
+		}
+	}
+}

@@ -1,0 +1,338 @@
+package flow
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/kafka/producer"
+	"github.com/kafkasim/kafkasim/models/workload"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/stats"
+)
+
+// A synchronousProducer simulates a producer with arrivals: after_ack. Each instance has one record
+// in flight, so it sends at most one record per acknowledgement latency (Little's law), and none
+// while it waits for a stalled partition. As in the batch model, records that the scenario's rate
+// asks for in the meantime are sent later. Instances are counted as fractions.
+type synchronousProducer struct {
+	spec             *scenario.Producer
+	demand           *workload.Curve // the scenario's rate, which is an upper limit
+	secondsPerRecord float64         // mean acknowledgement latency
+	quota            producerQuota
+	limits           []writeLimit // each for the whole producer
+	stalls           []blockingStall
+	crashes          []producerCrash
+	warmupEnd        sim.Time
+
+	blockedInstances           float64
+	dueRecords, blockedRecords float64 // records that active and blocked instances have yet to generate
+	resentRecords              float64 // records that blocked their instance at the start of the current step
+	rate                       stepCurve
+	outcome                    backlogOutcome
+	atFullSpeed, slowedDown    busyInstances
+}
+
+// busyInstances sums the periods in which instances send without a pause.
+type busyInstances struct{ records, instanceSeconds float64 }
+
+// A blockingStall is a write stall and the instances that wait for it, oldest first.
+type blockingStall struct {
+	writeStall
+	waiting []waitingInstances
+}
+
+type waitingInstances struct {
+	since sim.Time
+	count float64
+}
+
+const (
+	// Steps start short after each change, because instances block within a few records, and then
+	// last a fixed fraction of the time since the change.
+	shortestSynchronousStep = 20 * time.Millisecond
+	synchronousStepDivisor  = 4
+	// stepsPerDeliveryTimeout sets how exactly the records of a long stall expire.
+	stepsPerDeliveryTimeout = 32
+)
+
+// newSynchronousProducer returns a producer that nothing but the given latency slows down.
+func (p *precomputedScenario) newSynchronousProducer(index int, latency time.Duration) *synchronousProducer {
+	spec := &p.spec.Producers[index]
+	return &synchronousProducer{spec: spec, demand: workload.NewCurve(spec.Rate, p.spec.Duration), secondsPerRecord: latency.Seconds(), warmupEnd: sim.Time(p.spec.Warmup)}
+}
+
+// estimateSynchronousRate returns the rate of a synchronous producer before its latency is sampled.
+func (p *precomputedScenario) estimateSynchronousRate(index int) *workload.Curve {
+	return p.newSynchronousProducer(index, impact.EstimateSynchronousLatency(p.spec, &p.spec.Producers[index])).simulate()
+}
+
+// simulateSynchronousProducers sets the rates of the synchronous producers from their sampled
+// latency and from the write stalls and write limits known so far. It then removes those stalls and
+// limits, because they cause no backlog in the client.
+func (sm *simulation) simulateSynchronousProducers() error {
+	for i := range sm.spec.Producers {
+		spec := &sm.spec.Producers[i]
+		if spec.Arrivals != scenario.SendAfterAck {
+			continue
+		}
+		latency, err := sm.sampler.SynchronousLatency(sm.ctx, i, sm.producerIndexInTopic(i))
+		if err != nil {
+			return err
+		}
+		mean := impact.EstimateSynchronousLatency(sm.spec, spec)
+		if latency.Count() > 0 {
+			mean = time.Duration(latency.Mean())
+		}
+		sp := sm.newSynchronousProducer(i, mean)
+		sp.quota = producerQuota{allowance: sm.producers[i].quota, streams: sm.precomputedScenario.streams}
+		sp.stalls, sp.limits = sm.takeStallsOf(i), sm.takeLimitsOf(i)
+		sp.crashes = sm.crashesOf(i)
+		curve := sp.simulate()
+		setProducerRate(sm.producers, sm.streams, i, curve)
+		_, last := sm.loadAndRunEnd()
+		sp.finish(latency, last)
+		w := &sm.producers[i]
+		if w.backlog = &sp.outcome; w.crashEffects != nil { // Keep the unsent and aborted records that applyProducerCrashes has counted.
+			sp.outcome.crashedRecords += w.crashEffects.generatedRate.Integral(sim.Never) - w.crashEffects.survivingRate.Integral(sim.Never)
+			w.crashEffects = &crashEffects{generatedRate: curve, survivingRate: curve}
+		}
+	}
+	return nil
+}
+
+// isWrittenBy reports whether a producer writes the record stream itself.
+func (s *recordStream) isWrittenBy(producer int) bool {
+	return s.producerIndex == producer && s.forwardingGroupIndex == noIndex
+}
+
+// takeStallsOf removes a producer's write stalls from the simulation and returns them.
+func (sm *simulation) takeStallsOf(producer int) (stalls []blockingStall) {
+	sm.assignStallsToProducers()
+	if sm.spec.Producers[producer].Standby != nil && sm.failOverToStandbys() {
+		sm.assignStallsToProducers()
+	}
+	sm.recordReroutedStalls()
+	for i := range sm.producers {
+		for _, x := range sm.producers[i].writeStalls {
+			if sm.producers[i].producerIndex == producer {
+				stalls = append(stalls, blockingStall{writeStall: x})
+			}
+		}
+	}
+	sm.writeStalls = slices.DeleteFunc(sm.writeStalls, func(x streamStall) bool { return sm.streams[x.streamIndex].isWrittenBy(producer) })
+	return stalls
+}
+
+// takeLimitsOf removes a producer's write limits from the simulation and returns them as limits on
+// its total rate. An instance waits for the slow partitions, so they set the pace for all.
+func (sm *simulation) takeLimitsOf(producer int) (limits []writeLimit) {
+	for _, l := range sm.writeLimits {
+		if s := &sm.streams[l.streamIndex]; s.isWrittenBy(producer) && l.recordFraction > 0 {
+			l.maxRecordsPerSecond /= l.recordFraction * s.fractionOfProducerRate
+			limits = append(limits, l)
+		}
+	}
+	sm.writeLimits = slices.DeleteFunc(sm.writeLimits, func(l writeLimit) bool { return sm.streams[l.streamIndex].isWrittenBy(producer) })
+	return limits
+}
+
+// simulate runs the producer until the load ends and returns the rate at which it generates records.
+func (sp *synchronousProducer) simulate() *workload.Curve {
+	end := sp.demand.End()
+	changes := append(sp.demand.Breakpoints(), sp.warmupEnd, end)
+	for i := range sp.stalls {
+		changes = append(changes, sp.stalls[i].from, sp.stalls[i].stallsNewRecordsUntil, sp.stalls[i].to)
+	}
+	for _, c := range sp.crashes {
+		changes = append(changes, c.from, c.to)
+	}
+	for _, l := range sp.limits {
+		changes = append(changes, l.from, l.to)
+	}
+	slices.Sort(changes)
+	now := sim.Time(0)
+	for _, next := range changes {
+		for changedAt := now; now < min(next, end); {
+			step := timeSpan{now, min(next, end, now.Add(sp.stepLength(now, changedAt)))}
+			sp.applyCrashes(now)
+			sp.releaseInstances(step)
+			sp.runStep(step)
+			now = step.to
+		}
+	}
+	sp.outcome.offeredRate = sp.rate.curve()
+	return sp.outcome.offeredRate
+}
+
+func (sp *synchronousProducer) stepLength(now, changedAt sim.Time) time.Duration {
+	duration := sp.demand.End().Sub(0)
+	length := max(time.Second, duration/minBacklogSteps)
+	isStalled := slices.ContainsFunc(sp.stalls, func(x blockingStall) bool { return x.from <= now && now < x.to })
+	if isStalled {
+		length = min(length, max(duration/maxBacklogSteps, sp.spec.Config.DeliveryTimeout/stepsPerDeliveryTimeout))
+	}
+	if isStalled || len(sp.stalls)+len(sp.crashes) > 0 && sp.dueRecords+sp.blockedRecords > 0 {
+		length = min(length, now.Sub(changedAt)/synchronousStepDivisor)
+	}
+	return max(length, shortestSynchronousStep)
+}
+
+// recordsPerPartitionChoice returns how many records in a row an instance sends to one partition.
+// Without keys, both clients keep a partition for a number of bytes (models/kafka/producer).
+func (sp *synchronousProducer) recordsPerPartitionChoice() float64 {
+	if sp.spec.Keys.Count > 0 {
+		return 1
+	}
+	return producer.RecordsPerStickyPartition(sp.spec.Client, &sp.spec.Config, sp.spec.RecordSize.Mean)
+}
+
+// releaseInstances resumes the instances whose stall has ended or whose record expires. An instance
+// that keeps its partition blocks again with its next record.
+func (sp *synchronousProducer) releaseInstances(step timeSpan) {
+	middle, stays := step.from+(step.to-step.from)/2, 1-1/sp.recordsPerPartitionChoice()
+	for i := range sp.stalls {
+		x, expired := &sp.stalls[i], 0.0
+		for len(x.waiting) > 0 && (x.to <= step.from || middle.Sub(x.waiting[0].since) > sp.spec.Config.DeliveryTimeout) {
+			expired += sp.endWait(x.waiting[0], min(x.to, middle))
+			x.waiting = x.waiting[1:]
+		}
+		if x.from == step.from { // The instances that have just chosen a stalled partition block at once.
+			expired = (float64(sp.spec.Instances) - sp.blockedInstances) * min(1, x.recordFraction)
+		}
+		if again := min(stays*expired, sp.dueRecords); again > 0 && step.from < x.stallsNewRecordsUntil {
+			sp.block(x, step.from, again)
+			sp.dueRecords, sp.resentRecords = sp.dueRecords-again, sp.resentRecords+again
+		}
+	}
+}
+
+// applyCrashes stops and restarts the instances whose crash begins or ends now. They count as blocked
+// while they are down, and lose the records that wait for a stalled partition.
+func (sp *synchronousProducer) applyCrashes(now sim.Time) {
+	for i := range sp.crashes {
+		if c := &sp.crashes[i]; c.to == now && c.from < now {
+			sp.unblock(float64(len(c.instances)))
+		}
+	}
+	for i := range sp.crashes {
+		c := &sp.crashes[i]
+		if c.from != now || c.to == now {
+			continue
+		}
+		sp.blockedInstances += float64(len(c.instances))
+		for k := range sp.stalls {
+			for n := range sp.stalls[k].waiting {
+				w := &sp.stalls[k].waiting[n]
+				lost := float64(w.count * c.runningFraction)
+				w.count, sp.blockedInstances, sp.outcome.crashedRecords = w.count-lost, sp.blockedInstances-lost, sp.outcome.crashedRecords+lost
+			}
+		}
+	}
+}
+
+// unblock resumes instances, which then owe their share of the records that were not generated.
+func (sp *synchronousProducer) unblock(instances float64) {
+	due := sp.blockedRecords * instances / max(instances, sp.blockedInstances, recordCountEpsilon)
+	sp.dueRecords, sp.blockedRecords, sp.blockedInstances = sp.dueRecords+due, sp.blockedRecords-due, max(0, sp.blockedInstances-instances)
+}
+
+func (sp *synchronousProducer) block(x *blockingStall, at sim.Time, instances float64) {
+	x.waiting, sp.blockedInstances = append(x.waiting, waitingInstances{at, instances}), sp.blockedInstances+instances
+}
+
+// endWait resumes instances at the given time, and returns the number of their records that expired.
+func (sp *synchronousProducer) endWait(w waitingInstances, at sim.Time) (expired float64) {
+	sp.unblock(w.count)
+	o := &sp.outcome
+	if at.Sub(w.since) > sp.spec.Config.DeliveryTimeout {
+		o.expiredRecords += w.count
+		return w.count
+	}
+	if w.since >= sp.warmupEnd { // Round the running total, so that fractions of an instance add up.
+		addUniformDistribution(&o.latency, at.Sub(w.since), at.Sub(w.since), float64(roundToInt(o.delayedRecords+w.count)-roundToInt(o.delayedRecords)))
+		o.delayedRecords += w.count
+	}
+	return 0
+}
+
+// runStep generates the records of one step. Each choice of a partition blocks an instance with the
+// probability that the partition is stalled, so the number of active instances falls exponentially.
+func (sp *synchronousProducer) runStep(step timeSpan) {
+	seconds, instances := step.to.Sub(step.from).Seconds(), float64(sp.spec.Instances)
+	active, demand := max(recordCountEpsilon, instances-sp.blockedInstances), sp.demand.Integral(step.to)-sp.demand.Integral(step.from)
+	wanted, fullSpeed := sp.dueRecords+demand*active/instances, active*seconds/sp.secondsPerRecord
+	records := min(wanted, fullSpeed, sp.quota.beginStep(step))
+	for _, l := range sp.limits {
+		if l.from <= step.from && step.from < l.to {
+			records = min(records, l.maxRecordsPerSecond*seconds)
+		}
+	}
+	busy := &sp.slowedDown
+	if records == wanted || step.from < sp.warmupEnd {
+		busy = new(busyInstances)
+	} else if records == fullSpeed {
+		busy = &sp.atFullSpeed
+	}
+	activeShare := sp.blockInstances(step, active, records)
+	records, active = records*activeShare, active*activeShare
+	busy.records, busy.instanceSeconds = busy.records+records, busy.instanceSeconds+float64(active*seconds)
+	sp.dueRecords, sp.blockedRecords = max(0, sp.dueRecords+demand*active/instances-records), sp.blockedRecords+float64(demand*(1-active/instances))
+	if sp.quota.endStep(step, records) {
+		sp.outcome.throttledTime += step.to.Sub(step.from)
+	}
+	sp.rate.add(step, records+sp.resentRecords)
+	sp.resentRecords = 0
+}
+
+// blockInstances blocks the instances that choose a stalled partition in a step, in which they would
+// otherwise send the given records. It returns the mean fraction of the step that they are active.
+func (sp *synchronousProducer) blockInstances(step timeSpan, active, records float64) float64 {
+	stalledFraction := func(x *blockingStall) float64 {
+		if x.from <= step.from && step.from < x.stallsNewRecordsUntil {
+			return x.recordFraction
+		}
+		return 0
+	}
+	stalled := 0.0
+	for i := range sp.stalls {
+		stalled += stalledFraction(&sp.stalls[i])
+	}
+	exposure := min(1, stalled) * records / active / sp.recordsPerPartitionChoice()
+	if exposure <= 0 {
+		return 1
+	}
+	blockedShare := -math.Expm1(-exposure)
+	at := step.from.Add(scaleDuration(step.to.Sub(step.from), min(0.5, 1/exposure)))
+	for i := range sp.stalls {
+		if f := stalledFraction(&sp.stalls[i]); f > 0 {
+			sp.block(&sp.stalls[i], at, active*blockedShare*f/stalled)
+		}
+	}
+	return blockedShare / exposure
+}
+
+// finish settles the records that still wait when the load ends, and adds the latency of the records
+// that were sent without a pause. latency is the one at full speed.
+func (sp *synchronousProducer) finish(latency *stats.Sketch, runEnd sim.Time) {
+	o := &sp.outcome
+	for i := range sp.stalls {
+		x := &sp.stalls[i]
+		for _, w := range x.waiting {
+			if x.to > runEnd && runEnd.Sub(w.since) <= sp.spec.Config.DeliveryTimeout {
+				o.queuedRecords += w.count
+			} else {
+				sp.endWait(w, min(x.to, runEnd))
+			}
+		}
+	}
+	o.expiredRecords, o.queuedRecords = math.Round(o.expiredRecords), math.Round(o.queuedRecords)
+	for _, b := range []busyInstances{sp.atFullSpeed, sp.slowedDown} {
+		if b.records >= 1 {
+			o.latency.MergeScaled(latency, b.instanceSeconds/b.records/sp.secondsPerRecord, b.records)
+			o.delayedRecords += b.records
+		}
+	}
+}

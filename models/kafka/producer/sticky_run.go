@@ -1,0 +1,18 @@
+package producer
+
+import (
+	"math"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/unit"
+)
+
+// RecordsPerStickyPartition returns how many records without a key a client writes to one partition
+// before it picks the next, if each record has the given size and a batch of its own
+// (updateStickyPartition and stickyPartitionKgo).
+func RecordsPerStickyPartition(client scenario.Client, c *scenario.ProducerConfig, size unit.Bytes) float64 {
+	if client != scenario.Java {
+		return math.Ceil(float64(kgoBytesPerStickyPartition) / float64(size))
+	}
+	return max(1, math.Ceil(float64(c.BatchSize)/(float64(javaBatchOverhead)+EstimatedCompressedSize(c, float64(size)))))
+}
