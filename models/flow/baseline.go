@@ -78,6 +78,7 @@ func (sm *simulation) addBaselineProduceLatency(producer int) error {
 	if err != nil {
 		return err
 	}
+	contended += sm.addDegradedProduceLatency(producer)
 	for i := range c.buckets {
 		if c.buckets[i].recordCount == 0 {
 			continue
@@ -117,8 +118,12 @@ func (sm *simulation) addBaselineConsumerMetrics(group int, g *consumerGroup) er
 	if err != nil {
 		return err
 	}
+	degradedTime, err := sm.addDegradedConsumerMetrics(group, g, baselines, contended, contendedTime)
+	if err != nil {
+		return err
+	}
 	v := &g.metrics
-	neverLagged := v.lagTime.Count() == 0 // true if the group kept up for the whole run
+	neverLagged := v.lagTime.Count() == 0 && len(sm.degradedPeriods) == 0 // true if the group was healthy for the whole run
 	if at := slices.IndexFunc(sm.lagFreeGroups, func(o *consumerGroup) bool {
 		return slices.Equal(o.metrics.baselines, baselines) && len(o.spec.Topics) == len(g.spec.Topics)
 	}); neverLagged && at >= 0 {
@@ -129,8 +134,8 @@ func (sm *simulation) addBaselineConsumerMetrics(group int, g *consumerGroup) er
 		v.addInFlightLag(baselines)
 	}
 	for _, b := range baselines {
-		v.lagRecords.MergeScaled(b.baseline.LagRecords, b.memberCountRatio, b.durationNanos)
-		v.lagTime.MergeScaled(b.baseline.LagTime, 1, b.durationNanos*(1-contendedTime))
+		v.lagRecords.MergeScaled(b.baseline.LagRecords, b.memberCountRatio, b.durationNanos*(1-degradedTime))
+		v.lagTime.MergeScaled(b.baseline.LagTime, 1, b.durationNanos*(1-contendedTime-degradedTime))
 		v.committedLag.MergeScaled(b.baseline.CommittedLag, b.memberCountRatio, b.durationNanos)
 		for k := range v.deliveryLatencyByTopic {
 			v.deliveryLatencyByTopic[k].MergeScaled(b.baseline.DeliveryLatency, 1, b.recordCount*(1-contended[k])/float64(len(v.deliveryLatencyByTopic)))

@@ -186,11 +186,7 @@ func (sm *simulation) addContendedConsumerMetrics(group int, g *consumerGroup, b
 	if sm.contentionByTopic == nil {
 		return records, 0, nil
 	}
-	var delivery, lag stats.Sketch // delivery latency and lag in the absence of catch-up traffic
-	for _, b := range baselines {
-		delivery.MergeScaled(b.baseline.DeliveryLatency, 1, b.recordCount)
-		lag.MergeScaled(b.baseline.LagTime, 1, b.durationNanos)
-	}
+	delivery, lag := mergeBaselines(baselines)
 	ends, _ := sm.loadAndRunEnd()
 	for k, topic := range g.spec.Topics {
 		all, err := sm.sampleContentionLatencies(topic)
@@ -208,17 +204,27 @@ func (sm *simulation) addContendedConsumerMetrics(group int, g *consumerGroup, b
 				return nil, 0, err
 			}
 			share := min(1-records[k], x.affectedRecords/total)
-			mergeWithQuantileDelay(&g.metrics.deliveryLatencyByTopic[k], &delivery, x.DeliveryLatencyByGroup[groupIndex], healthy.DeliveryLatencyByGroup[groupIndex], share*float64(delivery.Count())/float64(len(records)))
+			mergeWithQuantileDelay(&g.metrics.deliveryLatencyByTopic[k], delivery, x.DeliveryLatencyByGroup[groupIndex], healthy.DeliveryLatencyByGroup[groupIndex], share*float64(delivery.Count())/float64(len(records)))
 			records[k] += share
 			// A group's lag is that of its worst partition, so time in which several topics are
 			// affected counts only once.
 			if more := min(1, x.durationNanos/float64(ends.Sub(0)-sm.spec.Warmup)) - time; more > 0 {
-				mergeWithQuantileDelay(&g.metrics.lagTime, &lag, x.LagTimeByGroup[groupIndex], healthy.LagTimeByGroup[groupIndex], more*float64(lag.Count()))
+				mergeWithQuantileDelay(&g.metrics.lagTime, lag, x.LagTimeByGroup[groupIndex], healthy.LagTimeByGroup[groupIndex], more*float64(lag.Count()))
 				time += more
 			}
 		}
 	}
 	return records, time, nil
+}
+
+// mergeBaselines returns a group's delivery latency and time lag during healthy operation.
+func mergeBaselines(baselines []weightedBaseline) (delivery, lag *stats.Sketch) {
+	delivery, lag = new(stats.Sketch), new(stats.Sketch)
+	for _, b := range baselines {
+		delivery.MergeScaled(b.baseline.DeliveryLatency, 1, b.recordCount)
+		lag.MergeScaled(b.baseline.LagTime, 1, b.durationNanos)
+	}
+	return delivery, lag
 }
 
 // groupIndexInTopic returns a group's position among the groups that consume a topic.

@@ -57,6 +57,8 @@ type consumerGroup struct {
 	nodes                     groupNodes
 	quota                     consumerQuota
 	failing                   failingRecords
+	fetchLimits               []fetchLimit // current and future fetch limits, in time order
+	fetchLimitedMembers       []int32      // members that a fetch limit slows down in the current step
 	timeline                  groupTimeline
 	growth                    groupGrowth
 }
@@ -103,7 +105,7 @@ type consumer struct {
 	uncommittedRecords       float64  // records processed since the last commit
 	nextCommitAt             sim.Time // time of the member's next periodic commit; valid only while the member lags
 	rebalanceCommitAt        sim.Time // time of the last commit triggered by a rebalance
-	diskSecondsPerRecord     float64  // time to fetch one record from disk; 0 if the disk is no bottleneck
+	diskSecondsPerRecord     float64  // time to fetch one record from disk or under a fetchLimit; 0 if fetching is no bottleneck
 	throttleSecondsPerRecord float64  // minimum time per record under the quota in the current step
 }
 
@@ -388,7 +390,7 @@ func (g *consumerGroup) canKeepUpUntil(end sim.Time) bool {
 	for k := range g.streams {
 		g.arrivalsByStream[k] = g.streams[k].peakRate(g.now, end)
 	}
-	return !g.hasOverloadedMember(1) && !g.quota.isExceededBefore(g, end)
+	return !g.hasOverloadedMember(1) && !g.quota.isExceededBefore(g, end) && !g.exceedsFetchLimitBefore(end)
 }
 
 // hasOverloadedMember reports whether any member that has no lag yet receives more records from
@@ -442,10 +444,12 @@ func (g *consumerGroup) runStep(next sim.Time, slice time.Duration) {
 		}
 	}
 	g.coldReads.beginStep(g, next)
+	g.applyFetchLimits(next)
 	g.quota.beginStep(g, next)
 	got := g.advanceLaggingMembers(next, slice)
 	g.endRetryStep(next)
 	g.quota.endStep(g, next)
+	g.clearFetchLimits()
 	g.metrics.recordStep(g, next, got)
 	g.applyRetention(g.now, next)
 	g.now = next

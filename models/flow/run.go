@@ -86,6 +86,7 @@ func (sm *simulation) prepareGroup(i int) (err error) {
 	g.metrics.initialize(sm.precomputedScenario, i)
 	g.metrics.scraper = sm.scraper.newGroupScraper(sm, i, g)
 	g.coldReads, g.nodes = sm.newColdReadModel(spec.Groups[i].Cluster), groupNodes{sm.nodePools, i, sm}
+	g.fetchLimits = sm.fetchLimitsOf(i)
 	g.quota = consumerQuota{allowance: sm.groupQuotas[i], streams: sm.streams}
 	for k := range g.streams {
 		loadEnd = max(loadEnd, g.streams[k].rateCurve.End())

@@ -43,6 +43,7 @@ type simulation struct {
 	unhealthyPeriods                  []unhealthyPartitionPeriod
 	firstIncident                     *SampledIncident
 	brokerFaults                      []brokerFault
+	degradedPeriods                   []degradedPeriod
 	clusterOutages                    []clusterOutage
 	extraLoads                        []extraBrokerLoad
 	serviceRun                        serviceRun
@@ -95,6 +96,9 @@ func (sm *simulation) simulateBrokerFaults() error {
 		return err
 	}
 	sm.countPreferredElections()
+	if err := sm.simulateDegradations(); err != nil {
+		return err
+	}
 	if err := sm.simulateSynchronousProducers(); err != nil {
 		return err
 	}

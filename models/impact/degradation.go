@@ -32,7 +32,8 @@ type Degradation struct {
 
 // A DegradedTopic is a topic of a degraded cluster.
 type DegradedTopic struct {
-	TopicIndex int     // index into Spec.Topics
+	TopicIndex int // index into Spec.Topics
+	Config     scenario.TopicConfig
 	Replicas   [][]int // broker IDs for each partition, leader first
 }
 
@@ -40,7 +41,7 @@ type DegradedTopic struct {
 // Topic is an index into Degradation.Topics.
 type Writer struct {
 	scenario.Producer
-	RecordFractionByPartition []float64 // nil if the records have no keys
+	RecordFractionByPartition []float64 // even if the records have no keys
 }
 
 // A DegradedState describes the throughput and the latency of a degraded cluster.

@@ -1,6 +1,7 @@
 package impact
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -236,33 +237,31 @@ func (p *PartialLatency) add(latency *stats.Sketch, recordFraction float64) {
 	}
 }
 
-// scaleUpWrites computes the limits and the latency of one writer. Keys determine the share of each
-// partition. Without keys, the shares are those that the partitioner chose in the simulation.
+// scaleUpWrites computes the limits and the latency of one writer. Latencies are weighted by the
+// records that each leader received in the simulation, because a partitioner may avoid slow leaders.
 func (r *reducedDegradation) scaleUpWrites(out *DegradedWrites, writer int, leaders []sampledLeader, leaderByPartition []int) {
-	w := &r.Writers[writer]
-	shares, multiples, total := make([]float64, len(leaders)), make([]float64, len(leaders)), 0.0
+	shares, multiples := make([]float64, len(leaders)), make([]float64, len(leaders))
+	offered := 0.0
 	for p, b := range leaderByPartition {
 		if q := leaders[b].writes[writer]; q != nil {
-			share := afterWarmup(&q.in) / leaders[b].partitionCount
-			if w.RecordFractionByPartition != nil {
-				share = w.RecordFractionByPartition[p]
-			}
-			shares[b], multiples[b], total = shares[b]+share, multiples[b]+1/leaders[b].partitionCount, total+share
+			shares[b] += r.Writers[writer].RecordFractionByPartition[p]
+			multiples[b] += 1 / leaders[b].partitionCount
+			offered += afterWarmup(&q.in) / leaders[b].partitionCount
 		}
 	}
-	for b, share := range shares {
-		if share == 0 {
-			continue
-		}
+	for b, multiple := range multiples {
 		switch q := leaders[b].writes[writer]; {
+		case multiple == 0:
 		case q.deficit() == 0:
-			out.add(&q.latency, share/total)
-		case w.RecordFractionByPartition == nil:
-			out.Limits = append(out.Limits, ThroughputLimit{share / total, share / total * float64(w.Rate.Peak) * (1 - q.deficit())})
+			out.add(&q.latency, multiple*afterWarmup(&q.in)/max(1, offered))
 		default:
-			out.Limits = append(out.Limits, ThroughputLimit{share / total, multiples[b] * afterWarmup(&q.out) / r.measuredSeconds()})
+			out.Limits = append(out.Limits, ThroughputLimit{shares[b], multiple * afterWarmup(&q.out) / r.measuredSeconds()})
 		}
 	}
+	// Order the limits by severity, so that the same part of the records is slowest in consecutive states.
+	slices.SortStableFunc(out.Limits, func(a, b ThroughputLimit) int {
+		return cmp.Compare(a.RecordsPerSecond*b.RecordFraction, b.RecordsPerSecond*a.RecordFraction)
+	})
 }
 
 // scaleUpReads computes the fetch limits, the latency and the lag of one simulated group.

@@ -183,6 +183,7 @@ func (r *reducedDegradation) addTopic(t int) {
 	topic := r.full.Topics[r.Topics[t].TopicIndex]
 	isGeneric := topic.Assignment == nil && r.isBalanced(t)
 	topic.Name, topic.Cluster, topic.Settings, topic.Assignment = fmt.Sprint("topic-", t+1), 0, nil, nil
+	topic.Config = r.Topics[t].Config
 	topic.Config.RetentionTime, topic.Config.RetentionBytes = scenario.Forever, scenario.Unbounded
 	if isGeneric {
 		racks := make([]string, len(r.keptBrokerIDs))

@@ -1,0 +1,215 @@
+package flow
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/rng"
+	"github.com/kafkasim/kafkasim/sim/unit"
+)
+
+// isDegradation reports whether a fault slows down a network, a disk or a CPU without stopping it.
+func isDegradation(f *scenario.Fault) bool {
+	return f.Kind == scenario.NetworkDelay || f.Kind == scenario.NetworkLoss && f.Loss < 1 || f.Kind == scenario.SlowDisk || f.Kind == scenario.SlowCPU
+}
+
+// A degradedPeriod is a period in which a cluster is degraded in one way.
+type degradedPeriod struct {
+	timeSpan
+	request               impact.Degradation
+	streamIndexesByWriter []int
+	streamSharesByWriter  []float64             // fraction of its record stream that each writer sends
+	atPeakLoad            *impact.DegradedState // determines the limits
+	atMeanLoad            *impact.DegradedState // determines the latency
+}
+
+// simulateDegradations samples the throughput and the latency of each cluster while it is degraded,
+// and turns them into write limits, fetch limits and replication lag.
+func (sm *simulation) simulateDegradations() error {
+	if !slices.ContainsFunc(sm.spec.Faults, func(f scenario.Fault) bool { return isDegradation(&f) }) {
+		return nil
+	}
+	random := rng.New(sm.seed, "degradations", "draws")
+	for clusterIndex, faults := range sm.resolveDegradations() {
+		periods, err := sm.sampleDegradedPeriods(clusterIndex, faults, &random)
+		if err != nil {
+			return err
+		}
+		for i := range periods {
+			sm.applyDegradedWrites(&periods[i])
+		}
+		sm.applyReplicationLag(periods)
+		sm.degradedPeriods = append(sm.degradedPeriods, periods...)
+	}
+	return nil
+}
+
+// sampleDegradedPeriods returns the degraded periods of one cluster in time order.
+func (sm *simulation) sampleDegradedPeriods(clusterIndex int, faults []degradingFault, random *rng.Stream) (periods []degradedPeriod, err error) {
+	disks := sm.throttledDiskPeriods(clusterIndex, faults)
+	boundaries := sm.degradationBoundaries(faults, disks)
+	shrinkAt := sim.Never // when the followers that are falling behind leave the ISR
+	for i := 1; i < len(boundaries); i++ {
+		x := sm.newDegradedPeriod(clusterIndex, timeSpan{boundaries[i-1], boundaries[i]}, faults, disks)
+		if len(x.request.Faults) == 0 || len(x.request.Writers) == 0 {
+			shrinkAt = sim.Never
+			continue
+		}
+		draw := random.IntN(sm.sampler.SampleCount())
+		if err := sm.sampleDegradedPeriod(&x, draw); err != nil {
+			return nil, err
+		}
+		if !x.atPeakLoad.HasLaggingFollower() {
+			shrinkAt = sim.Never
+		} else if limit := sm.spec.Clusters[clusterIndex].Config.ReplicaLagTimeMax; shrinkAt == sim.Never {
+			// Leaders check their followers every half of replica.lag.time.max.ms
+			// (ReplicaManager.startup), each with its own phase. This is the mean.
+			shrinkAt = x.from.Add(limit + limit/4)
+		}
+		after := x
+		if x.to = min(x.to, shrinkAt); x.from < x.to {
+			periods = append(periods, x)
+		}
+		if after.from = max(after.from, shrinkAt); after.from < after.to {
+			after.request.AfterISRShrink = true
+			if err := sm.sampleDegradedPeriod(&after, draw); err != nil {
+				return nil, err
+			}
+			periods = append(periods, after)
+		}
+	}
+	return periods, nil
+}
+
+// degradationBoundaries returns the sorted times at which the degradation of a cluster changes.
+func (sm *simulation) degradationBoundaries(faults []degradingFault, disks []throttledDiskPeriod) (times []sim.Time) {
+	for i := range faults {
+		f := &faults[i]
+		times = append(times, f.from, f.to)
+		for k := range sm.brokerFaults {
+			if b := &sm.brokerFaults[k]; b.at < f.to && f.from < b.restartAt() && slices.ContainsFunc(b.brokers, f.namesBroker) {
+				times = append(times, max(f.from, b.at), min(f.to, b.restartAt()))
+			}
+		}
+	}
+	for _, d := range disks {
+		times = append(times, d.from, d.to)
+	}
+	slices.Sort(times)
+	return slices.Compact(times)
+}
+
+// newDegradedPeriod describes a cluster and its active faults during a period.
+func (sm *simulation) newDegradedPeriod(clusterIndex int, span timeSpan, faults []degradingFault, disks []throttledDiskPeriod) degradedPeriod {
+	x := degradedPeriod{timeSpan: span, request: impact.Degradation{ClusterIndex: clusterIndex, Duration: span.to.Sub(span.from)}}
+	active := slices.DeleteFunc(slices.Clone(faults), func(f degradingFault) bool { return span.from < f.from || f.to <= span.from })
+	if len(active) == 0 {
+		return x
+	}
+	offset := sm.cluster.brokerIDOffsets[clusterIndex]
+	for _, d := range disks {
+		if d.from <= span.from && span.from < d.to {
+			x.request.ThrottledBrokerIDs = append(x.request.ThrottledBrokerIDs, int(d.broker)-offset)
+			x.request.IsDiskCreditUsedUp = x.request.IsDiskCreditUsedUp || d.isCreditUsedUp
+		}
+	}
+	sm.cluster.setPlacementToTime(span.from)
+	load := sm.loadSpanOf(span)
+	for t := range sm.spec.Topics {
+		writers := len(x.request.Writers)
+		for _, i := range sm.streamIndexesByTopic[t] {
+			if sm.spec.Topics[t].Cluster == clusterIndex && sm.streams[i].peakRate(load.from, load.to) > 0 {
+				sm.addWriters(&x, i, active)
+			}
+		}
+		if len(x.request.Writers) > writers {
+			x.request.Topics = append(x.request.Topics, impact.DegradedTopic{TopicIndex: t, Config: sm.specAt(span.from).Topics[t].Config, Replicas: sm.localPlacementOf(t)})
+		}
+	}
+	for i := range active {
+		if f, ok := sm.faultForSampler(&active[i], span.from); ok {
+			x.request.Faults = append(x.request.Faults, f)
+		}
+	}
+	return x
+}
+
+// loadSpanOf returns the part of a period in which producers generate records. For a period after
+// the end of the load, it is the load's last second, because producers may still hold a backlog.
+func (sm *simulation) loadSpanOf(x timeSpan) timeSpan {
+	loadEnd, _ := sm.loadAndRunEnd()
+	return timeSpan{min(x.from, max(0, loadEnd.Add(-time.Second))), min(x.to, loadEnd)}
+}
+
+// localPlacementOf returns the replicas of a topic's partitions, with the broker IDs that they have
+// within their cluster.
+func (sm *simulation) localPlacementOf(topic int) [][]int {
+	placement, offset := make([][]int, sm.spec.Topics[topic].Partitions), sm.cluster.brokerIDOffsets[sm.spec.Topics[topic].Cluster]
+	for n := range placement {
+		for _, b := range sm.cluster.replicasByPartition[sm.cluster.firstPartitionByTopic[topic]+n] {
+			placement[n] = append(placement[n], int(b)-offset)
+		}
+	}
+	return placement
+}
+
+// sampleDegradedPeriod samples a period at its peak load, and also at its mean load if that is
+// much lower.
+func (sm *simulation) sampleDegradedPeriod(x *degradedPeriod, draw int) (err error) {
+	load := sm.loadSpanOf(x.timeSpan)
+	peak, mean := x.request, x.request
+	peak.Writers, mean.Writers = slices.Clone(peak.Writers), slices.Clone(mean.Writers)
+	peakSum, meanSum := 0.0, 0.0
+	for w, i := range x.streamIndexesByWriter {
+		s := &sm.streams[i]
+		highest, peakRate, meanRate := s.peakRate(0, s.rateCurve.End()), s.peakRate(load.from, load.to), s.recordsBetween(load.from, load.to)/load.to.Sub(load.from).Seconds()
+		peak.Writers[w].Rate.Peak = unit.Rate(x.streamSharesByWriter[w] * roundRateUp(peakRate, highest))
+		mean.Writers[w].Rate.Peak = unit.Rate(x.streamSharesByWriter[w] * roundRateUp(meanRate, highest))
+		peakSum, meanSum = peakSum+peakRate, meanSum+meanRate
+	}
+	if x.atPeakLoad, err = sm.sampler.Degradation(sm.ctx, &peak, draw); err != nil {
+		return err
+	}
+	if x.atMeanLoad = x.atPeakLoad; meanSum*math.Sqrt2 < peakSum {
+		x.atMeanLoad, err = sm.sampler.Degradation(sm.ctx, &mean, draw)
+	}
+	return err
+}
+
+// roundRateUp rounds a rate up to highest divided by a power of √2, so that periods with similar
+// loads share their samples.
+func roundRateUp(rate, highest float64) float64 {
+	const maxHalvings = 10
+	return highest * math.Exp2(-min(bucketsPerDoubling*maxHalvings, math.Floor(max(0, bucketsPerDoubling*math.Log2(highest/rate))))/bucketsPerDoubling)
+}
+
+// applyDegradedWrites adds the write limits and the longest write stalls of a period.
+func (sm *simulation) applyDegradedWrites(x *degradedPeriod) {
+	offsetByStream := map[int]float64{}
+	for w, i := range x.streamIndexesByWriter {
+		offset := offsetByStream[i]
+		for _, l := range x.atPeakLoad.Writers[w].Limits {
+			fraction := l.RecordFraction * x.streamSharesByWriter[w]
+			sm.writeLimits = append(sm.writeLimits, writeLimit{timeSpan: x.timeSpan, streamIndex: i, recordFraction: fraction, maxRecordsPerSecond: l.RecordsPerSecond, fractionOffset: offset})
+			offset += fraction
+		}
+		offsetByStream[i] += x.streamSharesByWriter[w]
+	}
+	if measured := sm.measuredPartOf(x.timeSpan); measured.from < measured.to {
+		for k, topic := range x.request.Topics {
+			t := &sm.topicResults[topic.TopicIndex]
+			t.LongestProduceStall = max(t.LongestProduceStall, x.atPeakLoad.Topics[k].LongestWriteStall)
+		}
+	}
+}
+
+// measuredPartOf returns the part of a period between the warm-up and the end of the load. It is
+// empty or reversed if there is none.
+func (sm *simulation) measuredPartOf(x timeSpan) timeSpan {
+	loadEnd, _ := sm.loadAndRunEnd()
+	return timeSpan{max(x.from, sim.Time(sm.spec.Warmup)), min(x.to, loadEnd)}
+}

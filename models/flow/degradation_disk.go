@@ -1,0 +1,120 @@
+package flow
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/host"
+	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/unit"
+)
+
+// A throttledDiskPeriod is a period in which a broker's page cache can no longer absorb a slow
+// disk, so that the disk limits the broker's writes.
+type throttledDiskPeriod struct {
+	timeSpan
+	broker         kafka.BrokerID
+	isCreditUsedUp bool // the disk writes at its base speed, although it can burst
+}
+
+const (
+	// A slow disk is simulated in steps of at least minDiskStep, and in at most maxDiskSteps steps.
+	minDiskStep  = 250 * time.Millisecond
+	maxDiskSteps = 2000
+	// diskWarmup is how long a disk is simulated before it slows down. It exceeds the 35 s after
+	// which Linux writes back any dirty page, so that the usual number of pages is dirty.
+	diskWarmup = time.Minute
+)
+
+// throttledDiskPeriods simulates the page cache of each broker whose disk slows down.
+func (sm *simulation) throttledDiskPeriods(clusterIndex int, faults []degradingFault) (periods []throttledDiskPeriod) {
+	if !slices.ContainsFunc(faults, func(f degradingFault) bool { return f.scenarioFault.Kind == scenario.SlowDisk }) {
+		return nil
+	}
+	for _, b := range sm.cluster.brokersOf(clusterIndex) {
+		sharers := []kafka.BrokerID{b}
+		if sm.cluster.brokers[b-1].Hardware.DiskShared {
+			sharers = sm.cluster.brokersOf(clusterIndex)
+		}
+		own := slices.DeleteFunc(slices.Clone(faults), func(f degradingFault) bool {
+			return f.scenarioFault.Kind != scenario.SlowDisk || !slices.ContainsFunc(sharers, f.namesBroker)
+		})
+		spans := make([]timeSpan, len(own))
+		for i := range own {
+			spans[i] = own[i].timeSpan
+		}
+		for _, span := range unionSpans(spans) {
+			periods = append(periods, sm.simulateSlowDisk(b, sharers, own, span)...)
+		}
+	}
+	return periods
+}
+
+// simulateSlowDisk feeds a broker's load to the batch model's disk, and returns when the page cache
+// cannot take all of it. sharers are the brokers that write to the disk.
+func (sm *simulation) simulateSlowDisk(broker kafka.BrokerID, sharers []kafka.BrokerID, faults []degradingFault, span timeSpan) (periods []throttledDiskPeriod) {
+	machine := *sm.cluster.brokers[broker-1].Hardware
+	machine.PageCache *= unit.Bytes(len(sharers))
+	disk, full := host.NewDisk(&machine, 1, 0), host.ThrottledDirtyBytes(&machine)
+	sm.cluster.setPlacementToTime(span.from)
+	bytesPerRecord := sm.hostedBytesPerRecord(sharers)
+	for now := max(0, span.from.Add(-diskWarmup)); now < span.to; {
+		next := min(span.from, now.Add(time.Second))
+		if now >= span.from { // Keep the steps short at first, because a small page cache fills within seconds.
+			next = min(span.to, now.Add(max(minDiskStep, min(now.Sub(span.from)/20, span.to.Sub(span.from)/maxDiskSteps))))
+		}
+		load, wanted := sm.loadSpanOf(timeSpan{now, next}), 0.0
+		for i, bytes := range bytesPerRecord {
+			wanted += bytes * sm.streams[i].recordsBetween(load.from, load.to) * float64(next-now) / float64(load.to-load.from)
+		}
+		factor := slowdownFactorAt(faults, scenario.SlowDisk, now)
+		disk.SetSlowdown(now, factor)
+		dirty, written := float64(disk.DirtyBytes(now, 0)), disk.BytesWritten(now, 0)
+		trial := disk
+		trial.Append(now, 0, unit.Bytes(wanted))
+		excess := float64(trial.DirtyBytes(next, 0)) - max(full, dirty)
+		if excess > 0 && now >= span.from {
+			disk.Append(now, 0, unit.Bytes(max(0, wanted-excess)))
+			rate := float64(disk.BytesWritten(next, 0)-written) / next.Sub(now).Seconds() * factor
+			x := throttledDiskPeriod{timeSpan{now, next}, broker, machine.DiskBurst > machine.DiskWrite && rate < float64(machine.DiskWrite+machine.DiskBurst)/2}
+			if n := len(periods); n > 0 && periods[n-1].to == now && periods[n-1].isCreditUsedUp == x.isCreditUsedUp {
+				periods[n-1].to = next
+			} else {
+				periods = append(periods, x)
+			}
+		} else {
+			disk = trial
+		}
+		now = next
+	}
+	return periods
+}
+
+// hostedBytesPerRecord returns, for each record stream, the mean bytes that one of its records adds
+// to the logs of the given brokers.
+func (sm *simulation) hostedBytesPerRecord(brokers []kafka.BrokerID) []float64 {
+	bytes := make([]float64, len(sm.streams))
+	for _, b := range brokers {
+		for _, p := range sm.cluster.partitionsByBroker[b-1] {
+			topic, number := sm.cluster.topicOf(p)
+			for _, i := range sm.streamIndexesByTopic[topic] {
+				bytes[i] += float64(sm.streams[i].meanRecordBytes) * sm.streams[i].recordFractionOfPartition(number)
+			}
+		}
+	}
+	return bytes
+}
+
+// slowdownFactorAt returns the factor of the latest active fault of a kind, or 1 if there is none.
+// The faults must be in time order.
+func slowdownFactorAt(faults []degradingFault, kind scenario.FaultKind, at sim.Time) float64 {
+	factor := 1.0
+	for i := range faults {
+		if f := &faults[i]; f.scenarioFault.Kind == kind && f.from <= at && at < f.to {
+			factor = f.scenarioFault.Factor
+		}
+	}
+	return factor
+}

@@ -1,0 +1,197 @@
+package flow
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/rng"
+)
+
+// A degradingFault is a degradation with its targets resolved within one cluster. The second side
+// is empty unless the fault has the key between.
+type degradingFault struct {
+	timeSpan
+	scenarioFault *scenario.Fault
+	sides         [2]degradedNodes
+}
+
+// degradedNodes lists the nodes on one side of a degradingFault.
+type degradedNodes struct {
+	brokers       []kafka.BrokerID
+	others        []scenario.Target // dedicated controllers and clients
+	writerIndexes []int             // the writers of the current degradedPeriod that the clients include
+}
+
+func (n *degradedNodes) isEmpty() bool { return len(n.brokers)+len(n.others) == 0 }
+
+func (f *degradingFault) namesBroker(b kafka.BrokerID) bool {
+	return slices.Contains(f.sides[0].brokers, b) || slices.Contains(f.sides[1].brokers, b)
+}
+
+// resolveDegradations returns the degradations of each cluster in time order.
+func (sm *simulation) resolveDegradations() [][]degradingFault {
+	all := make([][]degradingFault, len(sm.spec.Clusters))
+	random := rng.New(sm.seed, "degradations", "random targets")
+	_, last := sm.loadAndRunEnd()
+	for i := range sm.spec.Faults {
+		f := &sm.spec.Faults[i]
+		span := timeSpan{sim.Time(f.At), min(last, sim.Time(f.At).Add(f.Duration))}
+		if !isDegradation(f) || span.to <= span.from {
+			continue
+		}
+		sm.cluster.setPlacementToTime(span.from)
+		targets, isSkipped := f.Between, true
+		if len(targets[0]) == 0 {
+			targets[0] = []scenario.Target{f.Target}
+		}
+		for c := range all {
+			x := degradingFault{timeSpan: span, scenarioFault: f}
+			for side := range targets {
+				for k := range targets[side] {
+					sm.addDegradedNodes(&x.sides[side], f, &targets[side][k], c, &random)
+				}
+			}
+			if !x.sides[0].isEmpty() && x.sides[1].isEmpty() == (len(targets[1]) == 0) {
+				all[c], isSkipped = append(all[c], x), false
+			}
+		}
+		if text := skippedDegradationWarning(i, f); isSkipped && !slices.Contains(sm.warnings, text) {
+			sm.warnings = append(sm.warnings, text)
+		}
+	}
+	for c := range all {
+		slices.SortStableFunc(all[c], func(a, b degradingFault) int { return cmp.Compare(a.from, b.from) })
+	}
+	return all
+}
+
+func skippedDegradationWarning(i int, f *scenario.Fault) string {
+	if f.IsSampled {
+		return scenario.SkippedRandomFaultsWarning
+	}
+	return fmt.Sprintf("fault %d (line %d) at %s was skipped: its targets match no running node within one cluster", i+1, f.Line, f.At)
+}
+
+// addDegradedNodes adds the nodes that a target names in one cluster, as resolveNetworkFaultTarget
+// does in the batch model.
+func (sm *simulation) addDegradedNodes(n *degradedNodes, f *scenario.Fault, t *scenario.Target, clusterIndex int, random *rng.Stream) {
+	switch t.Kind { //nolint:exhaustive // all other targets are brokers
+	case scenario.TargetClients:
+		if t.IncludesAllClientsOf(clusterIndex) {
+			n.others = append(n.others, scenario.Target{Kind: scenario.TargetClients})
+		}
+	case scenario.TargetProducer:
+		n.others = append(n.others, scenario.Target{Kind: t.Kind, Producer: t.Producer, Node: t.Node})
+	case scenario.TargetService:
+		if producer := sm.spec.Services[t.Service].Publishes; producer != nil {
+			n.others = append(n.others, scenario.Target{Kind: scenario.TargetProducer, Producer: *producer, Node: t.Node})
+		}
+	case scenario.TargetGroupMember:
+		n.others = append(n.others, scenario.Target{Kind: t.Kind, Group: t.Group, Node: t.Node})
+	case scenario.TargetConsumerNode: // Pods are placed later, so only the first member is known to be on its own node.
+		n.others = append(n.others, scenario.Target{Kind: scenario.TargetGroupMember, Group: t.Group, Node: 1})
+	case scenario.TargetController, scenario.TargetActiveController:
+		if t.Cluster == clusterIndex {
+			sm.addDegradedController(n, t, random)
+		}
+	default:
+		if t.Cluster != clusterIndex {
+			return
+		}
+		n.brokers = append(n.brokers, sm.cluster.targetBrokers(t, sm.brokerFaults, sim.Time(f.At), random)...)
+		for _, id := range f.AffectedControllerIDs(&sm.spec.Clusters[clusterIndex], t) {
+			n.others = append(n.others, scenario.Target{Kind: scenario.TargetController, Node: id})
+		}
+	}
+}
+
+// addDegradedController adds a dedicated controller, or the broker that runs the controller in
+// combined mode.
+func (sm *simulation) addDegradedController(n *degradedNodes, t *scenario.Target, random *rng.Stream) {
+	c, id := &sm.spec.Clusters[t.Cluster], t.Node
+	if c.Controllers > 0 {
+		n.others = append(n.others, scenario.Target{Kind: t.Kind, Node: id})
+		return
+	}
+	if voters := c.VoterBrokerIndexes(); t.Kind == scenario.TargetActiveController {
+		id = voters[random.IntN(len(voters))] + 1
+	}
+	n.brokers = append(n.brokers, kafka.BrokerID(sm.cluster.brokerIDOffsets[t.Cluster]+id))
+}
+
+// addWriters adds the clients of a record stream to a period's request. An instance that a fault
+// names is a writer of its own, and the other instances form another.
+func (sm *simulation) addWriters(x *degradedPeriod, streamIndex int, faults []degradingFault) {
+	s := &sm.streams[streamIndex]
+	w := impact.Writer{Producer: sm.spec.Producers[s.producerIndex], RecordFractionByPartition: make([]float64, s.partitionCount)}
+	client := scenario.Target{Kind: scenario.TargetProducer, Producer: s.producerIndex}
+	if s.forwardingGroupIndex != noIndex {
+		g := &sm.spec.Groups[s.forwardingGroupIndex]
+		w.Client, w.Config, w.Instances, w.CommitEvery, w.Arrivals = g.Writer.Client, g.Writer.Config, max(1, g.Members), g.Writer.CommitEvery, scenario.PoissonArrivals
+		client = scenario.Target{Kind: scenario.TargetGroupMember, Group: s.forwardingGroupIndex}
+	}
+	w.Topic, w.Rate = len(x.request.Topics), scenario.RateCurve{}
+	for n := range w.RecordFractionByPartition {
+		w.RecordFractionByPartition[n] = s.recordFractionOfPartition(n)
+	}
+	instances, named := w.Instances, namedInstances(faults, client, w.Instances)
+	for _, number := range append(named, 0) {
+		if w.Instances = 1; number == 0 {
+			w.Instances = instances - len(named)
+		}
+		if w.Instances == 0 {
+			continue
+		}
+		instance := client
+		instance.Node = number
+		for i := range faults {
+			for side := range faults[i].sides {
+				if n := &faults[i].sides[side]; slices.Contains(n.others, client) || slices.Contains(n.others, instance) {
+					n.writerIndexes = append(n.writerIndexes, len(x.request.Writers))
+				}
+			}
+		}
+		x.request.Writers, x.streamIndexesByWriter = append(x.request.Writers, w), append(x.streamIndexesByWriter, streamIndex)
+		x.streamSharesByWriter = append(x.streamSharesByWriter, float64(w.Instances)/float64(instances))
+	}
+}
+
+// namedInstances returns the sorted numbers of a client's instances that faults name individually.
+func namedInstances(faults []degradingFault, client scenario.Target, instances int) (numbers []int) {
+	for i := range faults {
+		for _, t := range slices.Concat(faults[i].sides[0].others, faults[i].sides[1].others) {
+			if client.Node = t.Node; t == client && t.Node > 0 && t.Node <= instances {
+				numbers = append(numbers, t.Node)
+			}
+		}
+	}
+	slices.Sort(numbers)
+	return slices.Compact(numbers)
+}
+
+// faultForSampler returns a fault in the form that impact.Degradation requires, without the brokers
+// that are down. ok is false if a side of the fault has no node left.
+func (sm *simulation) faultForSampler(x *degradingFault, at sim.Time) (f scenario.Fault, ok bool) {
+	f = *x.scenarioFault
+	for side := range x.sides {
+		n := &x.sides[side]
+		f.Between[side] = slices.DeleteFunc(slices.Clone(n.others), func(t scenario.Target) bool { return t.Kind == scenario.TargetProducer })
+		for _, w := range n.writerIndexes {
+			f.Between[side] = append(f.Between[side], scenario.Target{Kind: scenario.TargetProducer, Producer: w})
+		}
+		for _, b := range n.brokers {
+			if !isDown(sm.brokerFaults, b, at) {
+				f.Between[side] = append(f.Between[side], scenario.Target{Kind: scenario.TargetBroker, Node: int(b) - sm.cluster.brokerIDOffsets[sm.cluster.clusterOf(b)]})
+			}
+		}
+		if len(f.Between[side]) == 0 && !n.isEmpty() {
+			return f, false
+		}
+	}
+	return f, true
+}

@@ -1,0 +1,106 @@
+package flow
+
+import (
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// A fetchLimit is a period in which some members of a group cannot fetch records as fast as they
+// arrive. A consumer has one fetch in flight per broker, so a slow broker or a long round trip
+// limits its throughput.
+type fetchLimit struct {
+	timeSpan
+	reads           *impact.DegradedReads
+	replicasByTopic [][][]int // by the group's topic index and partition, leader first; nil for a topic without records
+}
+
+// fetchLimitsOf returns the fetch limits of a group in time order.
+func (sm *simulation) fetchLimitsOf(group int) (limits []fetchLimit) {
+	topics := sm.spec.Groups[group].Topics
+	for i := range sm.degradedPeriods {
+		x := &sm.degradedPeriods[i]
+		if reads := x.atPeakLoad.Groups[group]; reads != nil && reads.HasFetchLimit() {
+			l := fetchLimit{x.timeSpan, reads, make([][][]int, len(topics))}
+			for _, t := range x.request.Topics {
+				if at := slices.Index(topics, t.TopicIndex); at >= 0 {
+					l.replicasByTopic[at] = t.Replicas
+				}
+			}
+			limits = append(limits, l)
+		}
+	}
+	return limits
+}
+
+// limitedFetches sums up the partitions of one member that have a fetch limit.
+type limitedFetches struct {
+	isLimited                     bool
+	arrivals, maxRecordsPerSecond float64 // arrivals has the unit of consumerGroup.arrivalsByStream
+}
+
+// limitedFetchesByMember applies a limit to the current owners of the partitions.
+func (g *consumerGroup) limitedFetchesByMember(l *fetchLimit) []limitedFetches {
+	all := make([]limitedFetches, len(g.members))
+	for p := range g.partitions {
+		x := &g.partitions[p]
+		if x.ownerIndex == noOwner || x.blockedSince != sim.Never || x.partitionNumber >= len(l.replicasByTopic[x.topicIndex]) {
+			continue
+		}
+		rate, ok := l.reads.FetchLimit(int(x.ownerIndex)+1, l.replicasByTopic[x.topicIndex][x.partitionNumber][0])
+		if !ok {
+			continue
+		}
+		f := &all[x.ownerIndex]
+		f.isLimited, f.maxRecordsPerSecond = true, f.maxRecordsPerSecond+rate
+		for k := range g.streams {
+			if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex {
+				f.arrivals += g.arrivalsByStream[k] * s.recordFractionOfPartition(x.partitionNumber)
+			}
+		}
+	}
+	return all
+}
+
+// exceedsFetchLimitBefore reports whether records may arrive faster than a member can fetch them
+// before end. g.arrivalsByStream must hold the peak rates up to that time.
+func (g *consumerGroup) exceedsFetchLimitBefore(end sim.Time) bool {
+	return slices.ContainsFunc(g.fetchLimits, func(l fetchLimit) bool {
+		return l.from < end && g.now < l.to && slices.ContainsFunc(g.limitedFetchesByMember(&l), func(f limitedFetches) bool { return f.arrivals > f.maxRecordsPerSecond })
+	})
+}
+
+// minFetchRate keeps the time per record finite for a member that can fetch nothing, in records/s.
+const minFetchRate = 1
+
+// applyFetchLimits sets the fetch time per record of each member for the next step. A member still
+// receives all records of its other partitions, so its backlog grows only by what the limited ones
+// cannot deliver.
+func (g *consumerGroup) applyFetchLimits(next sim.Time) {
+	for len(g.fetchLimits) > 0 && g.fetchLimits[0].to <= g.now {
+		g.fetchLimits = g.fetchLimits[1:]
+	}
+	if len(g.fetchLimits) == 0 || g.now < g.fetchLimits[0].from {
+		return
+	}
+	seconds := next.Sub(g.now).Seconds()
+	for i, f := range g.limitedFetchesByMember(&g.fetchLimits[0]) {
+		m := &g.members[i]
+		if f.arrivals > f.maxRecordsPerSecond*seconds {
+			g.markLagging(int32(i))
+		}
+		if f.isLimited && m.isLagging {
+			m.diskSecondsPerRecord = max(m.diskSecondsPerRecord, 1/max(minFetchRate, f.maxRecordsPerSecond+(g.recordsArrivingFor(m)-f.arrivals)/seconds))
+			g.fetchLimitedMembers = append(g.fetchLimitedMembers, int32(i))
+		}
+	}
+}
+
+// clearFetchLimits undoes applyFetchLimits at the end of a step.
+func (g *consumerGroup) clearFetchLimits() {
+	for _, i := range g.fetchLimitedMembers {
+		g.members[i].diskSecondsPerRecord = 0
+	}
+	g.fetchLimitedMembers = g.fetchLimitedMembers[:0]
+}
