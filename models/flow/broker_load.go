@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -267,6 +268,9 @@ func (sm *simulation) fillBrokerLoad(s *tally.Counts, intervals []steadyInterval
 		s.Brokers[b] = tally.Broker{NetworkInBytesPerSecond: new(stats.Sketch), NetworkOutBytesPerSecond: new(stats.Sketch)}
 		s.Brokers[b].DiskWriteBytesPerSecond = s.Brokers[b].NetworkInBytesPerSecond // Share one sketch, because a broker writes all incoming bytes to disk.
 		machines[b] = machineUsage{hardware: brokers[b].Hardware, burstCredit: newBurstCredit(brokers[b].Hardware)}
+		if sm.overloadedResourcesByBroker != nil {
+			machines[b].wasOverloadedByResource = sm.overloadedResourcesByBroker[b]
+		}
 	}
 	step := max(sm.spec.Duration/time.Duration(min(loadSamplesPerRun, max(24, maxBrokerLoadSamples/len(brokers)))), time.Second)
 	var over overloadStats
@@ -283,13 +287,13 @@ func (sm *simulation) fillBrokerLoad(s *tally.Counts, intervals []steadyInterval
 				}
 				s.Brokers[b].NetworkInBytesPerSecond.Add(int64(t.networkIn), uint64(x.seconds+1))
 				s.Brokers[b].NetworkOutBytesPerSecond.Add(int64(t.networkOut), uint64(x.seconds+1))
-				if use := machines[b].addTraffic(&t, x.seconds); !w.usesSpareCapacity {
+				if use := machines[b].addTraffic(&t, x.seconds); w.extraTrafficByBroker != nil && !w.usesSpareCapacity { // simulateOverload covers the regular traffic.
 					over.recordOverloads(x.at, &machines[b], &use)
 				}
 			}
 		}
 	}
-	sm.warnings = append(sm.warnings, over.warnings()...)
+	sm.warnings = append(sm.warnings, over.warnings(sm.spec.Duration, result.UnsimulatedOverloadSuffix)...)
 	fillUtilization(s, machines)
 }
 

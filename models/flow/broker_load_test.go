@@ -79,11 +79,12 @@ func TestDiskOverloadsWhenBurstCreditRunsOut(t *testing.T) {
 	use := func(overrides ...string) (*tally.Counts, []string) {
 		d := newTestSimulation(t, sixBrokerScenario, append(overrides, "cluster.hardware.disk_write", "10 MB/s")...)
 		s := new(tally.Counts)
+		d.applyWriteLimits()
 		d.fillBrokerLoad(s, d.steadyIntervals())
 		return s, d.warnings
 	}
 	_, warnings := use("cluster.hardware.disk_burst", "30 MB/s", "cluster.hardware.disk_credit", "30 min")
-	const want = "6 brokers get more than their disk can do, first about 1 h into the run, when their burst credit has ended: what has to wait for that a day does not count"
+	const want = "6 brokers get more than their disk can do, first about 1 h into the run, when their burst credit has ended"
 	if len(warnings) != 1 || warnings[0] != want {
 		t.Errorf("the day warns %q, want %q", warnings, want)
 	}

@@ -29,6 +29,7 @@ type producerBacklog struct {
 	now, warmupEnd, loadEnd   sim.Time
 	shortestStep, longestStep time.Duration
 	stepLength                time.Duration // length of the next step
+	isFull                    bool          // the buffer was full in the last step
 	blockedRecords            float64       // records that wait for space in the buffer
 	blockedSince              sim.Time      // when the oldest blocked record was sent; now if there is none
 	acceptedRate              stepCurve
@@ -37,17 +38,18 @@ type producerBacklog struct {
 
 // A backlogStream holds the part of a producerBacklog that belongs to one record stream.
 type backlogStream struct {
-	index           int          // index into simulation.streams
-	offered         recordStream // the record stream at the application's rate
-	lanes           []writeLane
-	isAdaptive      bool    // the partitioner prefers partitions with short queues
-	recordsPerRound float64 // records in one batch per partition and producer instance
-	share           float64 // fraction of the client's new records that belong to the stream
-	offeredInStep   float64
-	acceptedInStep  float64
-	acceptedRate    stepCurve // scaled to the whole producer, like recordStream.rateCurve
-	delay           producerDelay
-	longestAckGap   time.Duration
+	index               int          // index into simulation.streams
+	offered             recordStream // the record stream at the application's rate
+	lanes               []writeLane
+	isAdaptive          bool    // the partitioner prefers partitions with short queues
+	recordsPerRound     float64 // records in one batch per partition and producer instance
+	share               float64 // fraction of the client's new records that belong to the stream
+	offeredInStep       float64
+	acceptedInStep      float64
+	acceptedSinceCharge float64   // accepted records that the overloadSimulator has not yet charged to the brokers
+	acceptedRate        stepCurve // scaled to the whole producer, like recordStream.rateCurve
+	delay               producerDelay
+	longestAckGap       time.Duration
 }
 
 const (
@@ -200,7 +202,7 @@ const bisectionSteps = 30
 func (b *producerBacklog) admitRecords(step timeSpan, offered float64) (created timeSpan) {
 	waiting := b.blockedRecords + offered
 	created = timeSpan{b.blockedSince, min(step.to, b.loadEnd)}
-	if b.tryAdmit(step, waiting) {
+	if b.isFull = !b.tryAdmit(step, waiting); !b.isFull {
 		b.blockedRecords, b.blockedSince = 0, step.to
 		return created
 	}
@@ -254,6 +256,7 @@ func (b *producerBacklog) acceptRecords(s *backlogStream, step, created timeSpan
 		if l.delay = step.to.Sub(b.blockedSince); l.queued > 0 {
 			l.delay = step.to.Sub(l.created.from)
 		}
+		l.delay = max(l.delay, l.brokerDelay)
 		if !isMeasured {
 			continue
 		}
@@ -268,6 +271,7 @@ func (b *producerBacklog) acceptRecords(s *backlogStream, step, created timeSpan
 	if isMeasured {
 		s.delay.addStep(step, s.acceptedInStep, longest)
 	}
+	s.acceptedSinceCharge += s.acceptedInStep
 	return s.acceptedInStep
 }
 

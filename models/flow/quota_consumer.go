@@ -1,27 +1,42 @@
 package flow
 
 import (
+	"math"
 	"time"
 
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A consumerQuota enforces a group's fetch quota. Members that keep up receive all their records.
+// A consumerQuota enforces a group's fetch quota and the limits that brokers put on its rate.
+// Members that keep up receive all their records.
 // Lagging members divide the rest of the quota in proportion to their partitions.
 type consumerQuota struct {
-	allowance          *quotaAllowance // the group's fetch limits; nil if it has no quota
-	streams            []recordStream  // all record streams of the simulation, including those of other clients
-	burstCreditRecords float64         // records that may be fetched in a burst; negative if overdrawn
-	backlogAtStepStart float64         // records waiting for lagging members when the step began
-	stepBudgetRecords  float64         // records that lagging members may fetch in the step
-	lastLaggingStepEnd sim.Time        // end of the last step in which a member lagged
-	throttledTime      time.Duration
+	allowance                    *quotaAllowance // the group's fetch limits; nil if it has no quota
+	streams                      []recordStream  // all record streams of the simulation, including those of other clients
+	readLimits, forwardingLimits groupRateLimits
+	isStepLimited                bool     // a quota or limit applies in the current step
+	burstCreditRecords           float64  // records that may be fetched in a burst; negative if overdrawn
+	backlogAtStepStart           float64  // records waiting for lagging members when the step began
+	stepBudgetRecords            float64  // records that lagging members may fetch in the step
+	lastLaggingStepEnd           sim.Time // end of the last step in which a member lagged
+	throttledTime                time.Duration
+}
+
+// maxRate returns the records per second that the group may consume throughout a period, or +Inf,
+// and whether a quota is the tightest limit.
+func (q *consumerQuota) maxRate(from, to sim.Time) (rate float64, isQuota bool) {
+	if rate = min(q.readLimits.minRate(from, to), q.forwardingLimits.minRate(from, to)); q.allowance == nil {
+		return rate, false
+	}
+	allowed := q.allowance.minAllowedRate(q.streams, from, to)
+	return min(rate, allowed), allowed <= rate
 }
 
 // isExceededBefore reports whether the arrival rate may exceed the quota before end.
 // g.arrivalsByStream must hold the peak rates up to that time.
 func (q *consumerQuota) isExceededBefore(g *consumerGroup, end sim.Time) bool {
-	return q.allowance != nil && g.totalArrivingRecords() > q.allowance.minAllowedRate(q.streams, g.now, end)
+	rate, _ := q.maxRate(g.now, end)
+	return g.totalArrivingRecords() > rate
 }
 
 // totalArrivingRecords returns the number of records that arrive for all members in the current step.
@@ -35,10 +50,11 @@ func (g *consumerGroup) totalArrivingRecords() float64 {
 
 // beginStep sets the throttle of each lagging member for the next step.
 func (q *consumerQuota) beginStep(g *consumerGroup, next sim.Time) {
-	if q.allowance == nil {
+	maxRate, isQuota := q.maxRate(g.now, next)
+	if q.isStepLimited = !math.IsInf(maxRate, 1); !q.isStepLimited {
 		return
 	}
-	seconds, maxRate := next.Sub(g.now).Seconds(), q.allowance.minAllowedRate(q.streams, g.now, next)
+	seconds := next.Sub(g.now).Seconds()
 	if g.totalArrivingRecords() > maxRate*seconds {
 		for i := range g.members {
 			if g.recordsArrivingFor(&g.members[i]) > 0 {
@@ -46,7 +62,10 @@ func (q *consumerQuota) beginStep(g *consumerGroup, next sim.Time) {
 			}
 		}
 	}
-	window := q.allowance.burstWindow
+	window := time.Duration(0)
+	if isQuota {
+		window = q.allowance.burstWindow
+	}
 	if q.lastLaggingStepEnd < g.now || g.now == 0 { // No member lagged before this step, so derive the burst credit from recent arrivals.
 		q.burstCreditRecords = window.Seconds() * maxRate
 		for k := range g.streams {
@@ -70,14 +89,14 @@ func (q *consumerQuota) beginStep(g *consumerGroup, next sim.Time) {
 			throttled = throttled || m.throttleSecondsPerRecord > unthrottled
 		}
 	}
-	if q.burstCreditRecords = min(q.burstCreditRecords, window.Seconds()*maxRate); throttled {
+	if q.burstCreditRecords = min(q.burstCreditRecords, window.Seconds()*maxRate); throttled && isQuota {
 		q.throttledTime += next.Sub(g.now)
 	}
 }
 
 // endStep charges the records that lagging members fetched in a step to the quota.
 func (q *consumerQuota) endStep(g *consumerGroup, next sim.Time) {
-	if q.allowance == nil || len(g.laggingMembers) == 0 {
+	if !q.isStepLimited || len(g.laggingMembers) == 0 {
 		return
 	}
 	q.burstCreditRecords, q.lastLaggingStepEnd = q.burstCreditRecords+q.stepBudgetRecords-q.backlogAtStepStart, next

@@ -88,6 +88,7 @@ func (sm *simulation) prepareGroup(i int) (err error) {
 	g.coldReads, g.nodes = sm.newColdReadModel(spec.Groups[i].Cluster), groupNodes{sm.nodePools, i, sm}
 	g.fetchLimits = sm.fetchLimitsOf(i)
 	g.quota = consumerQuota{allowance: sm.groupQuotas[i], streams: sm.streams}
+	sm.applyGroupRateLimits(i, g)
 	for k := range g.streams {
 		loadEnd = max(loadEnd, g.streams[k].rateCurve.End())
 	}

@@ -31,7 +31,9 @@ type simulation struct {
 	crashWarnings                     []string
 	writeStalls                       []streamStall
 	writeLimits                       []writeLimit
-	forwardingStallsByGroup           [][]streamStall // write stalls of the records that each consumer group forwards
+	readLimits                        []writeLimit               // limits on the rate at which each group can read a record stream
+	overloadedResourcesByBroker       [][resourcesPerBroker]bool // resources that the regular traffic overloads; nil if it cannot
+	forwardingStallsByGroup           [][]streamStall            // write stalls of the records that each consumer group forwards
 	topicResults                      []tally.Topic
 	groups                            []*consumerGroup
 	nodePools                         *nodes.NodePools // nodes on which group members run

@@ -1,12 +1,7 @@
 package flow
 
 import (
-	"fmt"
-	"math"
-	"time"
-
 	"github.com/kafkasim/kafkasim/models/host"
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -66,43 +61,12 @@ func fillUtilization(s *tally.Counts, machines []machineUsage) {
 	s.UtilizationByResource = append(s.UtilizationByResource, network)
 }
 
-// overloadStats counts, for each resource, the brokers whose demand exceeds their capacity once any
-// burst credit is used up.
-type overloadStats [4]struct {
-	brokers        int
-	firstAt        sim.Time
-	hadBurstCredit bool
-}
-
 // recordOverloads counts the resources of a machine that are overloaded for the first time.
 func (o *overloadStats) recordOverloads(at sim.Time, m *machineUsage, use *[4]float64) {
 	for r, share := range use {
-		if share <= 1 || m.wasOverloadedByResource[r] {
-			continue
+		if share > 1 && !m.wasOverloadedByResource[r] {
+			m.wasOverloadedByResource[r] = true
+			o.add(r, at, m.burstCredit.canBurst(host.Resource(r)))
 		}
-		m.wasOverloadedByResource[r] = true
-		if x := &o[r]; x.brokers == 0 || at < x.firstAt {
-			x.firstAt = at
-		}
-		o[r].brokers++
-		o[r].hadBurstCredit = o[r].hadBurstCredit || m.burstCredit.canBurst(host.Resource(r))
 	}
-}
-
-// warnings returns one warning per overloaded resource. Times are rounded to half an hour so that
-// all replications produce the same text.
-func (o *overloadStats) warnings() []string {
-	var messages []string
-	for r := range o {
-		x := &o[r]
-		if x.brokers == 0 {
-			continue
-		}
-		text := result.OverloadWarningPrefix(x.brokers, host.Resource(r).String()) + fmt.Sprintf(", first about %g h into the run", math.Round(2*time.Duration(x.firstAt).Hours())/2)
-		if x.hadBurstCredit {
-			text += ", when their burst credit has ended"
-		}
-		messages = append(messages, text+": what has to wait for that a day does not count")
-	}
-	return messages
 }

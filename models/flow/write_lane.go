@@ -13,6 +13,7 @@ import (
 type writeLane struct {
 	start, width      float64       // position and size of the lane, as fractions of the record stream
 	maxRate           float64       // records/s that the brokers accept; +Inf without a limit
+	brokerDelay       time.Duration // least time until a record is accepted
 	queued            float64       // number of records in the buffer
 	buffered, created timeSpan      // when the queued records entered the buffer, and when the application sent them
 	queuedSince       sim.Time      // when the lane was last empty

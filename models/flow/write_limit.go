@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"time"
 
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -17,17 +18,27 @@ type writeLimit struct {
 	// fractionOffset places the part within the stream: it covers the fractions from fractionOffset
 	// to fractionOffset + recordFraction. Where simultaneous limits overlap, the tightest applies.
 	fractionOffset float64
+	brokerDelay    time.Duration // time that requests wait in the brokers even if the producer has no backlog
 }
 
-// applyWriteLimits simulates the backlog of every producer client whose writes are limited, and
-// replaces the rates of its record streams with the rates that the brokers accept.
+// applyWriteLimits simulates the backlog of every producer client whose writes are limited, by
+// sm.writeLimits or by the capacity of the brokers. It replaces the rates of the client's record
+// streams with the rates that the brokers accept.
 func (sm *simulation) applyWriteLimits() {
-	if len(sm.writeLimits) == 0 {
+	intervals := sm.findOverloadIntervals()
+	if len(sm.writeLimits) == 0 && intervals == nil {
 		return
 	}
+	backlogs := make([]*producerBacklog, len(sm.producers))
+	for client := range backlogs {
+		backlogs[client] = sm.newClientBacklog(client)
+	}
+	if intervals != nil {
+		sm.simulateOverload(intervals, backlogs)
+	}
 	_, last := sm.loadAndRunEnd()
-	for client := range sm.producers {
-		if b := sm.newClientBacklog(client); len(b.futureLimits) > 0 {
+	for client, b := range backlogs {
+		if intervals != nil || len(b.futureLimits) > 0 {
 			b.advanceTo(last, nil)
 			sm.applyBacklog(client, b)
 		}
@@ -57,7 +68,7 @@ func (sm *simulation) newClientBacklog(client int) *producerBacklog {
 
 // applyBacklog stores the results of a client's backlog in the client and its record streams.
 func (sm *simulation) applyBacklog(client int, b *producerBacklog) {
-	if b.outcome.backlogTime == 0 {
+	if b.outcome.backlogTime == 0 && !slices.ContainsFunc(b.streams, func(s backlogStream) bool { return s.delay.delayedRecords > 0 }) {
 		return
 	}
 	sm.producers[client].setBacklog(b)
@@ -132,7 +143,7 @@ func (s *backlogStream) rebuildLanes(limits []writeLimit) {
 		lane := writeLane{start: start, width: end - start, maxRate: math.Inf(1)}
 		for i := range own {
 			if l, middle := &own[i], (start+end)/2; l.fractionOffset < middle && middle < l.fractionOffset+l.recordFraction {
-				lane.maxRate = min(lane.maxRate, l.maxRecordsPerSecond*lane.width/l.recordFraction)
+				lane.maxRate, lane.brokerDelay = min(lane.maxRate, l.maxRecordsPerSecond*lane.width/l.recordFraction), max(lane.brokerDelay, l.brokerDelay)
 			}
 		}
 		for i := range s.lanes {

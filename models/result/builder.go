@@ -322,7 +322,7 @@ func (b *Builder) Build() *Set { return b.BuildWith(ForEachSequential) }
 // forEach.
 func (b *Builder) BuildWith(forEach ForEachFunc) *Set {
 	s := &Set{Header: b.header, Replications: b.runCount, Warnings: slices.Concat(b.scenarioWarnings, b.runWarnings.formattedWarnings(b.runCount)), Decisions: b.scalingDecisions, Operator: b.operatorLog}
-	s.About.Doubts = slices.Concat(s.About.Doubts, slices.DeleteFunc(slices.Clone(s.Warnings), func(w string) bool { return !IsOverloadWarning(w) }))
+	s.About.Doubts = slices.Concat(s.About.Doubts, slices.DeleteFunc(slices.Clone(s.Warnings), func(w string) bool { return !isUnsimulatedOverloadWarning(w) }))
 	s.Metrics = b.buildMetrics(forEach)
 	s.Ledger, s.Alerts = summarizeRecordCounts(s), b.alerts.aggregatedAlerts()
 	if len(b.seriesAccumulators) > 0 {

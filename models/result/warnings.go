@@ -7,12 +7,11 @@ import (
 )
 
 // These text fragments occur in the warning about overloaded brokers, and IsOverloadWarning
-// searches for them. The warning means that the simulated latencies ignore the effects of the
-// overload.
+// searches for them.
 const overloadPluralText, overloadSingularText = " get more than their ", "1 broker gets more than its "
 
 // OverloadWarningPrefix returns the beginning of a warning that the load on some brokers exceeds the
-// capacity of a resource. The flow model does not simulate the effects of such an overload.
+// capacity of a resource.
 func OverloadWarningPrefix(brokers int, resource string) string {
 	if brokers == 1 {
 		return overloadSingularText + resource + " can do"
@@ -27,6 +26,31 @@ func IsOverloadWarning(warning string) bool {
 
 // HasOverloadedBrokers reports whether the Set has a warning about overloaded brokers.
 func (s *Set) HasOverloadedBrokers() bool { return slices.ContainsFunc(s.Warnings, IsOverloadWarning) }
+
+// UnsimulatedOverloadSuffix ends an overload warning if the results ignore the overload's effects.
+const UnsimulatedOverloadSuffix = ": the cause is catch-up traffic or reads from disk, and its effect on producers is not simulated"
+
+// isUnsimulatedOverloadWarning reports whether a warning contains UnsimulatedOverloadSuffix.
+func isUnsimulatedOverloadWarning(warning string) bool {
+	return strings.Contains(warning, UnsimulatedOverloadSuffix)
+}
+
+// HasUnsimulatedOverload reports whether the results ignore the effects of an overload.
+func (s *Set) HasUnsimulatedOverload() bool {
+	return slices.ContainsFunc(s.Warnings, isUnsimulatedOverloadWarning)
+}
+
+// ParseOverloadWarning returns the resource that a warning about a simulated overload names, and the
+// text after its prefix without the count of runs. It returns false for any other warning.
+func ParseOverloadWarning(warning string) (resource, details string, ok bool) {
+	_, rest, ok := strings.Cut(warning, overloadPluralText)
+	if !ok {
+		_, rest, ok = strings.Cut(warning, overloadSingularText)
+	}
+	resource, details, _ = strings.Cut(rest, " can do")
+	details, _, _ = strings.Cut(details, " (in ")
+	return resource, details, ok && !isUnsimulatedOverloadWarning(warning)
+}
 
 // maxWarnings limits the number of distinct warnings in a result. The limit is needed because a
 // warning that mentions a time has a different text in every run.

@@ -97,6 +97,7 @@ func (p *lagPeak) findCause() *Explanation {
 		},
 		p.blameOverload,
 		p.blameClientOrTopicFault,
+		p.blameDelayByBrokerOverload,
 		p.blameBrokerOutage,
 		func() *Explanation { return p.newLagExplanation("fault", p.describeCausingFault()) },
 		func() *Explanation {

@@ -154,11 +154,14 @@ func (c *trafficCoverage) acksZeroNoDataReason(metricName string, scope metricSc
 	return "with acks=0 no record is acknowledged, so that no such loss is seen; judge records.lost.unconfirmed"
 }
 
-// isAffectedByBrokerOverload reports whether brokers were overloaded and the metric depends on their
-// backlog, which the flow model does not simulate.
+// isAffectedByBrokerOverload reports whether brokers were overloaded and the metric depends on an
+// effect that the flow model does not simulate. Followers that leave the ISR are one such effect.
 func (ev *objectiveEvaluator) isAffectedByBrokerOverload() bool {
 	metricName, _ := result.SplitMetricName(ev.metric.Name)
-	return (trafficRequirementOf(metricName) != needsNoRecords || strings.HasPrefix(metricName, "under_")) && ev.results.HasOverloadedBrokers()
+	if strings.HasPrefix(metricName, "under_") {
+		return ev.results.HasOverloadedBrokers()
+	}
+	return trafficRequirementOf(metricName) != needsNoRecords && ev.results.HasUnsimulatedOverload()
 }
 
 // A metricTrafficRequirement is the traffic that a metric needs in order to be meaningful.

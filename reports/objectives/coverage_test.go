@@ -220,7 +220,7 @@ func TestObjectivesDoNotPassWhenBrokersAreOverloaded(t *testing.T) {
 			r.WithRecordCount("lost.buffer", 0).WithValue("produce.stall", 2).WithValue("under_replicated.time", 2).WithValue("consumers.time", 2)
 		}
 		set := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), runs...)
-		set.Warnings = []string{result.OverloadWarningPrefix(3, "disk")}
+		set.Warnings = []string{result.OverloadWarningPrefix(3, "disk") + result.UnsimulatedOverloadSuffix}
 		if got := objectives.Evaluate(set, &scenario.Spec{Objectives: []scenario.Objective{c.objective}})[0]; got.Verdict != c.want {
 			t.Errorf("%s: %v, want %v: %s", c.objective.Metric, got.Verdict, c.want, got.Words)
 		}

@@ -101,7 +101,7 @@ func evaluateObjective(ev *objectiveEvaluator) result.ObjectiveResult {
 	}
 	out := ev.adjustForUnfinishedRuns(ev.evaluateAggregate())
 	if out.verdict != result.Fail && ev.isAffectedByBrokerOverload() { // Withhold any verdict but Fail, because the broker overload that was not simulated could only worsen the metric.
-		return objectiveOutcome{reason: "brokers get more than they can do, and what has to wait for that is not simulated; run some minutes with --plane batch"}.toResult(o, unit)
+		return objectiveOutcome{reason: "brokers are overloaded, and the effect on this metric is not simulated; run some minutes with --plane batch"}.toResult(o, unit)
 	}
 	out.runsNeeded = out.totalRunsNeeded(ev.results.Replications)
 	return out.toResult(o, unit)

@@ -135,7 +135,7 @@ func summarizeLosses(set *result.Set) []summaryLine {
 	if len(lost) > 0 {
 		return []summaryLine{{"Lost", strings.Join(lost, "; ") + set.DescribeTruncatedRecords(), styleError}}
 	}
-	if set.HasOverloadedBrokers() {
+	if set.HasUnsimulatedOverload() {
 		return []summaryLine{{"Lost", "not known, for the reason above", styleWarning}}
 	}
 	if truncated := set.DescribeTruncatedRecords(); truncated != "" {

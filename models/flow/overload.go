@@ -1,0 +1,294 @@
+package flow
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/host"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// An overloadSimulator turns the capacity of the brokers' CPUs, networks and disks into write
+// limits. It advances together with the producers' backlogs, because a producer with a backlog asks
+// for more than its regular rate, and only accepted records use up burst credit.
+type overloadSimulator struct {
+	sm           *simulation
+	resources    brokerResources
+	backlogs     []*producerBacklog // by producer client
+	writers      []overloadWriter   // by record stream
+	lanes        []*leaderLane
+	longestDelay time.Duration // longest time that a record waited in a producer in the previous period
+}
+
+// An overloadWriter is the writer of one record stream: a producer client or a forwarding group.
+type overloadWriter struct {
+	queue           *backlogStream // nil if a group forwards the records
+	lanes           []*leaderLane
+	ledFraction     float64 // fraction of the records whose partitions have a leader
+	instances       float64
+	isAdaptive      bool
+	hasFullBuffer   bool
+	isLimited       bool    // a saturated resource limits one of the lanes in the current period
+	heldRecords     float64 // records that wait in the producer, or in the source topic of a forwarding group
+	offered, demand float64 // records/s that arrive, and that the writer would write to clear its backlog as well
+	surplus         float64 // accepted minus offered records/s in the previous period
+	readRate        float64 // records/s that consumers got when their reads were last limited
+}
+
+// maxOverloadWork limits the number of periods times the number of resource uses in a run, so that
+// clusters with thousands of lanes get longer periods.
+const maxOverloadWork = 20_000_000
+
+// findOverloadIntervals returns the intervals in which the leaders do not change, or nil if no
+// broker can be overloaded in this run.
+func (sm *simulation) findOverloadIntervals() (intervals []timeSpan) {
+	busy := 0.0
+	for c := range sm.spec.Clusters {
+		busy = max(busy, sm.peakLoadInBrokers(sm.streams, c))
+	}
+	if busy <= 1 {
+		return nil
+	}
+	steady, resources, mayBeExceeded := sm.steadyIntervals(), sm.newBrokerResources(), false
+	for i := 0; i < len(steady); {
+		w := steady[i]
+		for i++; i < len(steady) && &steady[i].leaderCountsByBroker[0] == &w.leaderCountsByBroker[0]; i++ { // Join intervals that differ only in their extra loads.
+			w.to = steady[i].to
+		}
+		intervals, mayBeExceeded = append(intervals, timeSpan{w.from, w.to}), mayBeExceeded || resources.mayBeExceeded(sm.streams, &w)
+	}
+	if !mayBeExceeded {
+		return nil
+	}
+	_, intervals[len(intervals)-1].to = sm.loadAndRunEnd()
+	return intervals
+}
+
+// simulateOverload advances the backlogs of all producer clients under the brokers' capacity.
+func (sm *simulation) simulateOverload(intervals []timeSpan, backlogs []*producerBacklog) {
+	o := &overloadSimulator{sm: sm, resources: sm.newBrokerResources(), backlogs: backlogs, writers: make([]overloadWriter, len(sm.streams))}
+	var rateChanges []sim.Time
+	for _, b := range backlogs {
+		rateChanges = append(rateChanges, b.rateChanges...)
+		for k := range b.streams {
+			s := &b.streams[k]
+			o.writers[s.index] = overloadWriter{queue: s, instances: float64(b.spec.Instances), isAdaptive: s.isAdaptive}
+		}
+	}
+	for i := range sm.streams {
+		if g := sm.streams[i].forwardingGroupIndex; o.writers[i].queue == nil && g != noIndex {
+			o.writers[i].instances = float64(max(1, sm.spec.Groups[g].Members))
+		}
+	}
+	slices.Sort(rateChanges)
+	sm.cluster.interimLeaders.rewind()
+	for _, x := range intervals {
+		sm.cluster.interimLeaders.advanceTo(x.from)
+		sm.cluster.setPlacementToTime(x.from)
+		o.buildLeaderLanes(x.from)
+		length := o.periodLength()
+		for at := x.from; at < x.to && (at < sim.Time(sm.spec.Duration) || o.hasBacklog()); {
+			next := min(x.to, at.Add(length))
+			if i, _ := slices.BinarySearch(rateChanges, at.Add(length/periodSubdivisions)); i < len(rateChanges) {
+				next = min(next, rateChanges[i])
+			}
+			o.runPeriod(timeSpan{at, next})
+			at = next
+		}
+	}
+	o.reportOverloads()
+}
+
+// periodSubdivisions is the largest number of parts into which changes of the offered rates divide a
+// period.
+const periodSubdivisions = 16
+
+// periodLength returns for how long one division of the brokers' capacity applies.
+func (o *overloadSimulator) periodLength() time.Duration {
+	uses := 1
+	for _, l := range o.lanes {
+		uses += len(l.uses)
+	}
+	return max(time.Second, o.sm.spec.Duration/time.Duration(min(minBacklogSteps, max(loadSamplesPerRun, maxOverloadWork/uses))))
+}
+
+func (o *overloadSimulator) hasBacklog() bool {
+	for i := range o.writers {
+		if o.writers[i].heldRecords > 0 {
+			return true
+		}
+	}
+	for i := range o.resources.indexes {
+		if o.resources.all[o.resources.indexes[i][host.NetworkOut]].backlog > 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// runPeriod divides the capacity for one period and advances the backlogs through it.
+func (o *overloadSimulator) runPeriod(x timeSpan) {
+	seconds := x.to.Sub(x.from).Seconds()
+	o.resources.beginPeriod(seconds)
+	for i := range o.writers {
+		o.setDemand(i, x)
+	}
+	isContended := o.hasBacklog()
+	for i := range o.resources.all {
+		if r := &o.resources.all[i]; r.used > r.capacity*(1+saturationTolerance) {
+			r.overloadedAt, isContended = min(r.overloadedAt, x.from), true
+		}
+	}
+	limits := make([][]writeLimit, len(o.backlogs))
+	if isContended {
+		o.allocateCapacity()
+		for i := range o.writers {
+			if client := o.sm.streams[i].producerClientIndex; o.writers[i].queue != nil {
+				limits[client] = o.appendWriteLimits(limits[client], i, x)
+			} else {
+				o.limitForwarding(i, x)
+			}
+		}
+	}
+	for client, b := range o.backlogs {
+		b.advanceTo(x.to, limits[client])
+	}
+	o.chargeAcceptedRecords(seconds)
+	o.limitReads(x)
+	o.resources.endPeriod(seconds)
+}
+
+// setDemand computes how many records per second the writer of stream i offers and wants to write
+// in a period, and adds the offered load to the resources.
+func (o *overloadSimulator) setDemand(i int, x timeSpan) {
+	w, s, seconds := &o.writers[i], &o.sm.streams[i], x.to.Sub(x.from).Seconds()
+	unassigned, allowed := w.heldRecords, math.Inf(1) // unassigned counts the held records that are not queued in a lane
+	if w.queue == nil {
+		source := &o.sm.streams[s.sourceStreamIndex]
+		w.surplus = o.writers[s.sourceStreamIndex].surplus * s.fractionOfProducerRate / max(source.fractionOfProducerRate, recordCountEpsilon)
+		w.offered = max(0, s.recordsBetween(x.from, x.to)/seconds+w.surplus)
+	} else {
+		b := o.backlogs[s.producerClientIndex]
+		w.offered, unassigned = w.queue.offered.recordsBetween(x.from, x.to)/seconds, b.blockedRecords*w.queue.share
+		w.hasFullBuffer, allowed = b.isFull, b.quota.maxRate(x)*s.fractionOfProducerRate
+	}
+	w.demand, w.isLimited = w.ledFraction*min(allowed, w.offered+w.heldRecords/seconds), false
+	for _, l := range w.lanes {
+		l.rate, l.demand = l.width*min(allowed, w.offered), math.Inf(1)
+		l.addLoad(l.rate)
+		if !w.isAdaptive {
+			l.demand = float64(l.width*(w.offered+unassigned/seconds)) + w.queue.queuedIn(l.start, l.width)/seconds
+		}
+	}
+}
+
+// queuedIn returns how many records are queued for a part of the stream. s may be nil.
+func (s *backlogStream) queuedIn(start, width float64) float64 {
+	part := writeLane{start: start, width: width}
+	for i := 0; s != nil && i < len(s.lanes); i++ {
+		part.inherit(&s.lanes[i])
+	}
+	return part.queued
+}
+
+// maxRate returns how many records per second the lane may write. This is its allocation, raised
+// until its busiest resource would be saturated.
+func (l *leaderLane) maxRate() float64 {
+	if l.rate == 0 {
+		return math.Inf(1)
+	}
+	return l.rate / min(1, l.utilization())
+}
+
+// appendWriteLimits appends the limits of stream i for a period. A producer that gets all that it
+// wants from a saturated broker has no rate limit, but its requests wait for one round of the
+// others.
+func (o *overloadSimulator) appendWriteLimits(limits []writeLimit, i int, x timeSpan) []writeLimit {
+	w := &o.writers[i]
+	for _, l := range w.lanes {
+		limit := writeLimit{timeSpan: x, streamIndex: i, fractionOffset: l.start, recordFraction: l.width, maxRecordsPerSecond: math.Inf(1)}
+		if w.isLimited || w.heldRecords > 0 {
+			limit.maxRecordsPerSecond = l.maxRate()
+		} else if limit.brokerDelay = min(o.longestDelay, l.roundDuration()); limit.brokerDelay == 0 {
+			continue
+		}
+		limits = append(limits, limit)
+	}
+	return limits
+}
+
+// roundDuration returns how long the lane's slowest saturated resource needs to serve a request of
+// every connection, or 0 if none is saturated.
+func (l *leaderLane) roundDuration() (longest time.Duration) {
+	for _, u := range l.uses {
+		if u.limitsWrite {
+			longest = max(longest, u.resource.roundDuration)
+		}
+	}
+	return longest
+}
+
+// limitForwarding limits the group that forwards stream i to the pace of its slowest lane.
+func (o *overloadSimulator) limitForwarding(i int, x timeSpan) {
+	w := &o.writers[i]
+	if !w.isLimited && w.heldRecords == 0 {
+		return
+	}
+	rate, seconds := math.Inf(1), x.to.Sub(x.from).Seconds()
+	for _, l := range w.lanes {
+		rate = min(rate, l.maxRate()/l.width)
+	}
+	o.sm.writeLimits = append(o.sm.writeLimits, writeLimit{timeSpan: x, streamIndex: i, recordFraction: 1, maxRecordsPerSecond: rate})
+	accepted := min(rate, w.offered+w.heldRecords/seconds)
+	w.heldRecords, w.surplus, w.hasFullBuffer = max(0, w.heldRecords+float64((w.offered-rate)*seconds)), w.surplus+accepted-w.offered, rate < w.offered+w.heldRecords/seconds
+	for _, l := range w.lanes {
+		l.rate = accepted * l.width
+	}
+}
+
+// chargeAcceptedRecords sets the load of the resources to what the brokers accepted in a period,
+// and updates the writers from their backlogs.
+func (o *overloadSimulator) chargeAcceptedRecords(seconds float64) {
+	for i := range o.resources.all {
+		o.resources.all[i].used = 0
+	}
+	o.longestDelay = 0
+	for i := range o.writers {
+		w, scale := &o.writers[i], 1.0
+		if s := w.queue; s != nil {
+			accepted := s.acceptedSinceCharge / seconds
+			w.heldRecords, w.surplus, s.acceptedSinceCharge = s.queuedRecords()+float64(o.backlogs[o.sm.streams[i].producerClientIndex].blockedRecords*s.share), accepted-w.offered, 0
+			scale = min(1, accepted*w.ledFraction/max(w.allocatedRate(), recordCountEpsilon))
+			for k := range s.lanes {
+				if s.lanes[k].queued > 0 {
+					o.longestDelay = max(o.longestDelay, s.lanes[k].delay)
+				}
+			}
+		}
+		for _, l := range w.lanes {
+			l.rate *= scale
+			l.addLoad(l.rate)
+		}
+	}
+}
+
+// limitReads limits the consumers of the streams whose leaders accept more than they can send, which
+// happens only if some producers do not wait for replication. All readers of a link slow down by the
+// same factor, and a group is limited by its slowest leader.
+func (o *overloadSimulator) limitReads(x timeSpan) {
+	for i := range o.writers {
+		w, factor, isLimited := &o.writers[i], math.Inf(1), false
+		for _, l := range w.lanes {
+			if r := l.outboundLink; r.backlog > 0 || r.used > r.capacity*(1+saturationTolerance) {
+				factor, isLimited = min(factor, r.capacity/r.used), true
+			}
+		}
+		if rate := w.allocatedRate(); isLimited && rate > 0 {
+			w.readRate = factor * rate / w.ledFraction
+		}
+		if isLimited && w.readRate > 0 {
+			o.sm.readLimits = append(o.sm.readLimits, writeLimit{timeSpan: x, streamIndex: i, recordFraction: 1, maxRecordsPerSecond: w.readRate})
+		}
+	}
+}

@@ -1,0 +1,94 @@
+package flow
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/host"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// overloadStats counts, for each resource, the brokers whose demand exceeds their capacity once any
+// burst credit is used up.
+type overloadStats [resourcesPerBroker]struct {
+	brokers        int
+	firstAt        sim.Time
+	hadBurstCredit bool
+}
+
+// add counts one broker whose resource is first overloaded at the given time.
+func (o *overloadStats) add(resource int, at sim.Time, hadBurstCredit bool) {
+	x := &o[resource]
+	if x.brokers == 0 || at < x.firstAt {
+		x.firstAt = at
+	}
+	x.brokers, x.hadBurstCredit = x.brokers+1, x.hadBurstCredit || hadBurstCredit
+}
+
+// warnings returns one warning per overloaded resource, each ending in suffix. Times are rounded so
+// that replications produce the same text.
+func (o *overloadStats) warnings(duration time.Duration, suffix string) []string {
+	precision := 30 * time.Minute
+	for _, shorter := range []time.Duration{5 * time.Minute, time.Minute, 10 * time.Second} {
+		if duration < 4*precision {
+			precision = shorter
+		}
+	}
+	var messages []string
+	for r := range o {
+		x := &o[r]
+		if x.brokers == 0 {
+			continue
+		}
+		text := result.OverloadWarningPrefix(x.brokers, host.Resource(r).String())
+		if at := time.Duration(x.firstAt).Round(precision); at > 0 {
+			text += ", first about " + result.FormatQuantity(at.Seconds(), "s") + " into the run"
+		}
+		if x.hadBurstCredit {
+			text += ", when their burst credit has ended"
+		}
+		messages = append(messages, text+suffix)
+	}
+	return messages
+}
+
+// reportOverloads stores which resources the regular traffic overloaded, and warns about them.
+func (o *overloadSimulator) reportOverloads() {
+	var stats overloadStats
+	sm := o.sm
+	sm.overloadedResourcesByBroker = make([][resourcesPerBroker]bool, len(o.resources.indexes))
+	for b := range o.resources.indexes {
+		for kind, i := range o.resources.indexes[b] {
+			if r := &o.resources.all[i]; r.overloadedAt != sim.Never {
+				sm.overloadedResourcesByBroker[b][kind] = true
+				stats.add(kind, r.overloadedAt, r.bucket.Capacity > 0 && r.overloadedAt > 0)
+			}
+		}
+	}
+	sm.warnings = append(sm.warnings, stats.warnings(sm.spec.Duration, "")...)
+}
+
+// overloadApproximations returns the limitations that apply if the mean load of a cluster's brokers
+// can exceed their capacity, with all brokers up or after the loss of a zone.
+func (p *precomputedScenario) overloadApproximations() []approximation {
+	applies, available := false, 1.0
+	if slices.ContainsFunc(p.spec.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.RackLoss }) {
+		available = 2.0 / 3
+	}
+	for c := range p.spec.Clusters {
+		applies = applies || p.peakLoadInBrokers(p.streams, c) > available*float64(len(p.spec.Clusters[c].Brokers))
+	}
+	return []approximation{
+		{
+			applies: applies,
+			metrics: []string{"produce.latency", "produce.stall", "delivery.latency", "lag.time", "lag.records", "records.lost.buffer", "records.lost.expired"},
+			reason:  "The load can exceed the brokers' sustained capacity. The model divides that capacity evenly and ignores request timeouts and retries.",
+		},
+		{
+			applies: applies, bias: result.TooLow, metrics: []string{"under_replicated.time", "under_min_isr.time"},
+			reason: "The followers of an overloaded broker are assumed to stay in the ISR.",
+		},
+	}
+}
