@@ -163,7 +163,11 @@ func (m *Model) stepCurveFromIntervals(all []IntervalResult, records func(*Inter
 		x := &all[i]
 		c.Points = append(c.Points, scenario.RatePoint{At: time.Duration(x.From), Rate: rateOf(records(x), x.To.Sub(x.From))})
 	}
-	return workload.NewCurve(c, m.spec.Duration)
+	end := m.spec.Duration
+	if n := len(all); n > 0 && all[n-1].To.Sub(0) > end+m.tickInterval { // Keep the records of a backlog that outlasts the load.
+		end = all[n-1].To.Sub(0)
+	}
+	return workload.NewCurve(c, end)
 }
 
 // roundUpToLoadLevel rounds a rate up to the next multiple of peak/loadLevelCount.
