@@ -62,6 +62,8 @@ func (s *Sampler) sampleBaseline(ctx context.Context, topic int, rate unit.Rate,
 		if traffic.Rate > 0 {
 			addFillerTopicReassignment(spec, traffic)
 			description = "writes beside a move"
+		} else {
+			ensureHeadroom(spec, spec.Topics[0].ReplicationFactor)
 		}
 		return s.baselines.get(ctx, fmt.Sprint(cacheKey(spec), traffic), func(ctx context.Context) (*Baseline, error) {
 			runs, err := runReplications(ctx, &s.pool, description, spec, runRecordingInFlight)
