@@ -53,11 +53,11 @@ type throttledRequestShape struct {
 // addQuotas computes the allowance of every client with a quota and throttles the producers that
 // exceed theirs.
 func (p *precomputedScenario) addQuotas() {
-	producerCount := len(p.spec.Producers)
+	producerCount := len(p.producers)
 	usages := make([][]quotaUsage, producerCount+len(p.spec.Groups))
-	for i := range p.spec.Producers {
-		if x := &p.spec.Producers[i]; x.Config.Quota.LimitsProducers() {
-			usages[i] = p.producerQuotaUsages(x, func(s *recordStream) bool { return s.forwardingGroupIndex == noIndex && s.producerIndex == i })
+	for i := range p.producers {
+		if w := &p.producers[i]; w.spec.Config.Quota.LimitsProducers() {
+			usages[i] = p.producerQuotaUsages(w.spec, w.clusterIndex, func(s *recordStream) bool { return s.producerClientIndex == i })
 		}
 	}
 	for g := range p.spec.Groups {
@@ -69,7 +69,7 @@ func (p *precomputedScenario) addQuotas() {
 		switch {
 		case len(all) == 0:
 		case i < producerCount:
-			p.addQuotaWarnings("producer "+p.spec.Producers[i].Name, all)
+			p.addQuotaWarnings("producer "+p.producers[i].spec.Name, all)
 			p.throttleProducer(i, p.newQuotaAllowance(all, shared))
 		default:
 			p.addQuotaWarnings("group "+p.spec.Groups[i-producerCount].Name, all)
@@ -158,11 +158,11 @@ func (p *precomputedScenario) streamsWhere(matches func(*recordStream) bool) (fo
 	return found
 }
 
-// producerQuotaUsages returns the quotas that apply to a producer. The function belongs selects the
-// record streams that the producer writes.
-func (p *precomputedScenario) producerQuotaUsages(x *scenario.Producer, belongs func(*recordStream) bool) []quotaUsage {
+// producerQuotaUsages returns the quotas that apply to a producer in one cluster. The function
+// belongs selects the record streams that the producer writes there.
+func (p *precomputedScenario) producerQuotaUsages(x *scenario.Producer, cluster int, belongs func(*recordStream) bool) []quotaUsage {
 	return p.newQuotaUsages(&x.Config.Quota, "producer_byte_rate", x.Config.Quota.Produce, throttledRequestShape{
-		streamIndexes: p.streamsWhere(belongs), cluster: p.spec.Topics[x.Topic].Cluster, usesAdaptivePartitioner: x.Keys.Count == 0 && x.Config.AdaptivePartitioner,
+		streamIndexes: p.streamsWhere(belongs), cluster: cluster, usesAdaptivePartitioner: x.Keys.Count == 0 && x.Config.AdaptivePartitioner,
 		bytesPerPartition: x.Config.BatchSize, maxRequestBytes: x.Config.MaxRequestSize, clientCount: 1,
 	})
 }
@@ -179,7 +179,7 @@ func (p *precomputedScenario) groupQuotaUsages(group int) (all []quotaUsage) {
 		all = p.newQuotaUsages(&g.Config.Quota, "consumer_byte_rate", g.Config.Quota.Fetch, h)
 	}
 	if g.Writer != nil && g.Writer.Config.Quota.LimitsProducers() {
-		all = append(all, p.producerQuotaUsages(g.Writer, func(s *recordStream) bool { return s.forwardingGroupIndex == group })...)
+		all = append(all, p.producerQuotaUsages(g.Writer, p.spec.Topics[g.Writer.Topic].Cluster, func(s *recordStream) bool { return s.forwardingGroupIndex == group })...)
 	}
 	return all
 }

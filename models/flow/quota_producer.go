@@ -2,6 +2,7 @@ package flow
 
 import (
 	"math"
+	"slices"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -21,6 +22,9 @@ func (p *precomputedScenario) throttleProducer(producer int, a *quotaAllowance) 
 	if w.quota = a; w.spec.Arrivals == scenario.SendAfterAck { // It slows down instead of building a backlog.
 		return
 	}
+	if p.hasQuotaOnReroutedWrites(producer) { // Its rate in each cluster depends on the run (applyWriteLimits).
+		return
+	}
 	b := p.newProducerBacklog(w)
 	all := p.newStream(producer, w.spec.Topic, 1, w.rateCurve)
 	b.addStream(noIndex, &all)
@@ -34,6 +38,27 @@ func (p *precomputedScenario) throttleProducer(producer int, a *quotaAllowance) 
 			s.setAcceptedRate(w.rateCurve, b.streams[0].finishDelay())
 		}
 	}
+}
+
+// hasQuotaOnReroutedWrites reports whether a producer client has a quota, and its producer sometimes
+// writes to another cluster. Each cluster enforces the quota separately.
+func (p *precomputedScenario) hasQuotaOnReroutedWrites(client int) bool {
+	return p.producers[client].spec.Config.Quota.LimitsProducers() && slices.ContainsFunc(p.streams, func(s recordStream) bool { return s.producerClientIndex == client && s.isRerouted })
+}
+
+// rerouteClientsWithQuotas determines the failovers to standbys early if a quota depends on them. It
+// returns the clients whose quota has yet to be applied.
+func (sm *simulation) rerouteClientsWithQuotas() (clients []int) {
+	for client := range sm.producers {
+		if sm.hasQuotaOnReroutedWrites(client) {
+			clients = append(clients, client)
+		}
+	}
+	if len(clients) > 0 {
+		sm.assignStallsToProducers()
+		sm.failOverToStandbys()
+	}
+	return clients
 }
 
 // maxRate returns the records per second that the quota allows throughout a period.

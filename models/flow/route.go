@@ -211,6 +211,14 @@ func (ps *producerState) merge(other *producerState) {
 	if ps.crashEffects != nil {
 		ps.crashEffects.stalledLosses = append(ps.crashEffects.stalledLosses, other.crashEffects.stalledLosses...)
 	}
+	if other.backlog != nil {
+		merged := backlogOutcome{offeredRate: ps.rateCurve}
+		if ps.backlog != nil {
+			merged = *ps.backlog
+		}
+		merged.throttledTime += other.backlog.throttledTime
+		ps.backlog = &merged
+	}
 	ps.latency.Merge(&other.latency)
 	ps.delayedRecords += other.delayedRecords
 	ps.writeStalls = append(ps.writeStalls, other.writeStalls...)

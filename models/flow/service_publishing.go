@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/services/timelapse"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -183,32 +182,10 @@ func (p *precomputedScenario) configureServiceModel() {
 	}
 	p.serviceModel.ScaleDown(func(g int) float64 { return p.peakGroupInputRate(&p.spec.Groups[g]) })
 	for i := range p.spec.Services {
-		if s := &p.spec.Services[i]; s.Publishes != nil {
-			p.serviceModel.SetPublishLimit(i, p.publishLimitOf(&p.producers[*s.Publishes], s.Acknowledged))
+		if p.spec.Services[i].Publishes != nil {
+			p.serviceModel.SetPublishLimit(i, p.quotaPublishLimit(i))
 		}
 	}
-}
-
-// publishLimitOf returns how a service's producer holds up or fails the service's calls. A service
-// that does not wait for acknowledgements waits only for space in the buffer, which also becomes
-// free when records expire.
-func (p *precomputedScenario) publishLimitOf(w *producerState, waitsForAck bool) (l timelapse.PublishLimit) {
-	c := &w.spec.Config
-	byClient, total := oversizedFractions(w.spec, w.spec.RecordSize, &p.spec.Topics[w.spec.Topic])
-	if l.FailedFraction = byClient; waitsForAck && c.Acks != scenario.AcksNone {
-		l.FailedFraction = total
-	}
-	if w.quota == nil {
-		return l
-	}
-	loadEnd, _ := p.loadAndRunEnd()
-	l.RecordsPerSecond, l.BurstSeconds, l.Timeout = w.quota.minAllowedRate(p.streams, 0, loadEnd), w.quota.burstWindow.Seconds(), c.DeliveryTimeout
-	if !waitsForAck {
-		buffer := float64(w.spec.Instances) * w.bufferCapacityRecords()
-		l.RecordsPerSecond, l.Timeout = max(l.RecordsPerSecond, buffer/c.DeliveryTimeout.Seconds()), c.MaxBlock
-		l.BurstSeconds += buffer / l.RecordsPerSecond
-	}
-	return l
 }
 
 // blockGroupOnPublishStalls stops a group while a service that it calls waits for Kafka. A poll ends

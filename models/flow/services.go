@@ -54,6 +54,7 @@ func (sm *simulation) simulateServices(p *precomputedScenario, forcedSample int)
 		if err := sm.addServiceWaitsForKafka(services, i); err != nil {
 			return nil, err
 		}
+		sm.addPublishSlowdowns(services, i)
 	}
 	out, err := services.Simulate(sm.ctx)
 	if err != nil {
@@ -139,14 +140,20 @@ func (sm *simulation) addServiceWaitsForKafka(services *timelapse.DayInput, serv
 	if err != nil || q.ProduceLatencyByProducer[sm.producerIndexInTopic(w.producerIndex)].Count() == 0 {
 		return err
 	}
+	services.AckLatenciesByService[service] = ackLatencyQuantiles(q.ProduceLatencyByProducer[sm.producerIndexInTopic(w.producerIndex)])
+	return nil
+}
+
+// ackLatencyQuantiles returns equally likely values of a latency.
+func ackLatencyQuantiles(latency *stats.Sketch) (values []time.Duration) {
 	shares := make([]float64, ackLatencyQuantileCount)
 	for i := range shares {
 		shares[i] = (float64(i) + 0.5) / ackLatencyQuantileCount
 	}
-	for _, ns := range q.ProduceLatencyByProducer[sm.producerIndexInTopic(w.producerIndex)].Quantiles(shares) {
-		services.AckLatenciesByService[service] = append(services.AckLatenciesByService[service], time.Duration(ns))
+	for _, ns := range latency.Quantiles(shares) {
+		values = append(values, time.Duration(ns))
 	}
-	return nil
+	return values
 }
 
 // fillServiceResults fills in the results of the services and their callers.

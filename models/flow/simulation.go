@@ -84,7 +84,7 @@ func (p *precomputedScenario) newSimulation(ctx context.Context, sampler *impact
 // producers.
 func (sm *simulation) simulateBrokerFaults() error {
 	sm.rejectOversizedRecords()
-	if err := sm.simulateSynchronousProducers(); err != nil { // Faults are sampled at this rate, and then reduce it.
+	if _, err := sm.simulateSynchronousProducers(); err != nil { // Faults are sampled at this rate, and then reduce it.
 		return err
 	}
 	sm.applyProducerCrashes()
@@ -101,10 +101,9 @@ func (sm *simulation) simulateBrokerFaults() error {
 	if err := sm.simulateDegradations(); err != nil {
 		return err
 	}
-	if err := sm.simulateSynchronousProducers(); err != nil {
+	if err := sm.limitProducers(); err != nil {
 		return err
 	}
-	sm.applyWriteLimits()
 	sm.computeStalledRecordOutcomes()
 	return nil
 }

@@ -18,21 +18,36 @@ import (
 // while it waits for a stalled partition. As in the batch model, records that the scenario's rate
 // asks for in the meantime are sent later. Instances are counted as fractions.
 type synchronousProducer struct {
-	spec             *scenario.Producer
-	demand           *workload.Curve // the scenario's rate, which is an upper limit
-	secondsPerRecord float64         // mean acknowledgement latency
-	quota            producerQuota
-	limits           []writeLimit // each for the whole producer
-	stalls           []blockingStall
-	crashes          []producerCrash
-	warmupEnd        sim.Time
-
+	synchronousInput
 	blockedInstances           float64
 	dueRecords, blockedRecords float64 // records that active and blocked instances have yet to generate
 	resentRecords              float64 // records that blocked their instance at the start of the current step
 	rate                       stepCurve
 	outcome                    backlogOutcome
 	atFullSpeed, slowedDown    busyInstances
+}
+
+// A synchronousInput holds everything that determines the rate of a synchronous producer.
+type synchronousInput struct {
+	index             int // into Spec.Producers
+	spec              *scenario.Producer
+	demand            *workload.Curve // the scenario's rate, which is an upper limit
+	latency           *stats.Sketch   // acknowledgement latency at full speed
+	secondsPerRecord  float64         // its mean
+	degradedLatencies []degradedLatency
+	quota             producerQuota
+	limits            []writeLimit    // each for the whole producer
+	acceptedRate      *workload.Curve // the most that overloaded brokers accept; nil if they are not overloaded
+	stalls            []blockingStall
+	crashes           []producerCrash
+	unsentRecords     float64 // records that the crashes lose apart from stalled ones
+	warmupEnd         sim.Time
+}
+
+// A degradedLatency is the mean acknowledgement latency while a cluster is degraded.
+type degradedLatency struct {
+	timeSpan
+	secondsPerRecord float64
 }
 
 // busyInstances sums the periods in which instances send without a pause.
@@ -58,49 +73,95 @@ const (
 	stepsPerDeliveryTimeout = 32
 )
 
-// newSynchronousProducer returns a producer that nothing but the given latency slows down.
-func (p *precomputedScenario) newSynchronousProducer(index int, latency time.Duration) *synchronousProducer {
+// newSynchronousInput returns the input for a producer that only its estimated latency slows down.
+func (p *precomputedScenario) newSynchronousInput(index int) synchronousInput {
 	spec := &p.spec.Producers[index]
-	return &synchronousProducer{spec: spec, demand: workload.NewCurve(spec.Rate, p.spec.Duration), secondsPerRecord: latency.Seconds(), warmupEnd: sim.Time(p.spec.Warmup)}
+	return synchronousInput{
+		index: index, spec: spec, demand: workload.NewCurve(spec.Rate, p.spec.Duration), warmupEnd: sim.Time(p.spec.Warmup),
+		secondsPerRecord: impact.EstimateSynchronousLatency(p.spec, spec).Seconds(),
+	}
 }
 
 // estimateSynchronousRate returns the rate of a synchronous producer before its latency is sampled.
 func (p *precomputedScenario) estimateSynchronousRate(index int) *workload.Curve {
-	return p.newSynchronousProducer(index, impact.EstimateSynchronousLatency(p.spec, &p.spec.Producers[index])).simulate()
+	return (&synchronousProducer{synchronousInput: p.newSynchronousInput(index)}).simulate()
 }
 
 // simulateSynchronousProducers sets the rates of the synchronous producers from their sampled
-// latency and from the write stalls and write limits known so far. It then removes those stalls and
-// limits, because they cause no backlog in the client.
-func (sm *simulation) simulateSynchronousProducers() error {
+// latency and from the faults known so far. It removes their write stalls and write limits from the
+// simulation, because these cause no backlog in the client.
+func (sm *simulation) simulateSynchronousProducers() (all []*synchronousProducer, err error) {
 	for i := range sm.spec.Producers {
-		spec := &sm.spec.Producers[i]
-		if spec.Arrivals != scenario.SendAfterAck {
+		if sm.spec.Producers[i].Arrivals != scenario.SendAfterAck {
 			continue
 		}
-		latency, err := sm.sampler.SynchronousLatency(sm.ctx, i, sm.producerIndexInTopic(i))
-		if err != nil {
-			return err
+		in, w := sm.newSynchronousInput(i), &sm.producers[i]
+		if in.latency, err = sm.sampler.SynchronousLatency(sm.ctx, i, sm.producerIndexInTopic(i)); err != nil {
+			return nil, err
 		}
-		mean := impact.EstimateSynchronousLatency(sm.spec, spec)
-		if latency.Count() > 0 {
-			mean = time.Duration(latency.Mean())
+		if in.latency.Count() > 0 {
+			in.secondsPerRecord = time.Duration(in.latency.Mean()).Seconds()
 		}
-		sp := sm.newSynchronousProducer(i, mean)
-		sp.quota = producerQuota{allowance: sm.producers[i].quota, streams: sm.precomputedScenario.streams}
-		sp.stalls, sp.limits = sm.takeStallsOf(i), sm.takeLimitsOf(i)
-		sp.crashes = sm.crashesOf(i)
-		curve := sp.simulate()
-		setProducerRate(sm.producers, sm.streams, i, curve)
-		_, last := sm.loadAndRunEnd()
-		sp.finish(latency, last)
-		w := &sm.producers[i]
-		if w.backlog = &sp.outcome; w.crashEffects != nil { // Keep the unsent and aborted records that applyProducerCrashes has counted.
-			sp.outcome.crashedRecords += w.crashEffects.generatedRate.Integral(sim.Never) - w.crashEffects.survivingRate.Integral(sim.Never)
-			w.crashEffects = &crashEffects{generatedRate: curve, survivingRate: curve}
+		in.quota = producerQuota{allowance: w.quota, streams: sm.precomputedScenario.streams}
+		in.stalls, in.limits, in.crashes, in.degradedLatencies = sm.takeStallsOf(i), sm.takeLimitsOf(i), sm.crashesOf(i), sm.degradedLatenciesOf(i)
+		if e := w.crashEffects; e != nil {
+			in.unsentRecords = e.generatedRate.Integral(sim.Never) - e.survivingRate.Integral(sim.Never)
+		}
+		all = append(all, sm.runSynchronousProducer(&in))
+	}
+	return all, nil
+}
+
+// runSynchronousProducer simulates a producer and stores its rate and outcome in the simulation.
+func (sm *simulation) runSynchronousProducer(in *synchronousInput) *synchronousProducer {
+	sp := &synchronousProducer{synchronousInput: *in}
+	sp.stalls, sp.outcome.crashedRecords = slices.Clone(in.stalls), in.unsentRecords
+	for i := range sp.stalls {
+		sp.stalls[i].waiting = nil
+	}
+	curve := sp.simulate()
+	_, last := sm.loadAndRunEnd()
+	sp.finish(last)
+	setProducerRate(sm.producers, sm.streams, in.index, curve)
+	w := &sm.producers[in.index]
+	if w.backlog = &sp.outcome; w.crashEffects != nil {
+		w.crashEffects = &crashEffects{generatedRate: curve, survivingRate: curve}
+	}
+	return sp
+}
+
+// limitProducers applies all write limits. Overloaded brokers would give a synchronous producer a
+// backlog, so it is simulated again and slowed down to the rate that they accept.
+func (sm *simulation) limitProducers() error {
+	synchronous, err := sm.simulateSynchronousProducers()
+	if err != nil {
+		return err
+	}
+	sm.applyWriteLimits()
+	for _, sp := range synchronous {
+		if w := &sm.producers[sp.index]; w.backlog != &sp.outcome {
+			sp.acceptedRate = w.rateCurve
+			sm.runSynchronousProducer(&sp.synchronousInput)
 		}
 	}
 	return nil
+}
+
+// degradedLatenciesOf returns a producer's latency in each degraded period. Instances with different
+// latencies count by their rates.
+func (sm *simulation) degradedLatenciesOf(producer int) (all []degradedLatency) {
+	for k := range sm.degradedPeriods {
+		x, share, rate := &sm.degradedPeriods[k], 0.0, 0.0
+		for w, i := range x.streamIndexesByWriter {
+			if latency := &x.atPeakLoad.Writers[w].Latency; sm.streams[i].isWrittenBy(producer) && latency.Count() > 0 {
+				share, rate = share+x.streamSharesByWriter[w], rate+x.streamSharesByWriter[w]/time.Duration(latency.Mean()).Seconds()
+			}
+		}
+		if rate > 0 {
+			all = append(all, degradedLatency{x.timeSpan, share / rate})
+		}
+	}
+	return all
 }
 
 // isWrittenBy reports whether a producer writes the record stream itself.
@@ -146,6 +207,9 @@ func (sp *synchronousProducer) simulate() *workload.Curve {
 	for i := range sp.stalls {
 		changes = append(changes, sp.stalls[i].from, sp.stalls[i].stallsNewRecordsUntil, sp.stalls[i].to)
 	}
+	for _, x := range sp.degradedLatencies {
+		changes = append(changes, x.from, x.to)
+	}
 	for _, c := range sp.crashes {
 		changes = append(changes, c.from, c.to)
 	}
@@ -174,7 +238,7 @@ func (sp *synchronousProducer) stepLength(now, changedAt sim.Time) time.Duration
 	if isStalled {
 		length = min(length, max(duration/maxBacklogSteps, sp.spec.Config.DeliveryTimeout/stepsPerDeliveryTimeout))
 	}
-	if isStalled || len(sp.stalls)+len(sp.crashes) > 0 && sp.dueRecords+sp.blockedRecords > 0 {
+	if isStalled || len(sp.stalls)+len(sp.crashes)+len(sp.degradedLatencies) > 0 && sp.dueRecords+sp.blockedRecords > 0 {
 		length = min(length, now.Sub(changedAt)/synchronousStepDivisor)
 	}
 	return max(length, shortestSynchronousStep)
@@ -263,15 +327,14 @@ func (sp *synchronousProducer) endWait(w waitingInstances, at sim.Time) (expired
 func (sp *synchronousProducer) runStep(step timeSpan) {
 	seconds, instances := step.to.Sub(step.from).Seconds(), float64(sp.spec.Instances)
 	active, demand := max(recordCountEpsilon, instances-sp.blockedInstances), sp.demand.Integral(step.to)-sp.demand.Integral(step.from)
-	wanted, fullSpeed := sp.dueRecords+demand*active/instances, active*seconds/sp.secondsPerRecord
-	records := min(wanted, fullSpeed, sp.quota.beginStep(step))
-	for _, l := range sp.limits {
-		if l.from <= step.from && step.from < l.to {
-			records = min(records, l.maxRecordsPerSecond*seconds)
-		}
+	latency, degraded := sp.secondsPerRecord, slices.IndexFunc(sp.degradedLatencies, func(x degradedLatency) bool { return x.from <= step.from && step.from < x.to })
+	if degraded >= 0 {
+		latency = max(latency, sp.degradedLatencies[degraded].secondsPerRecord)
 	}
+	wanted, fullSpeed := sp.dueRecords+demand*active/instances, active*seconds/latency
+	records := min(wanted, fullSpeed, sp.quota.beginStep(step), sp.maxAcceptedRecords(step))
 	busy := &sp.slowedDown
-	if records == wanted || step.from < sp.warmupEnd {
+	if records == wanted || step.from < sp.warmupEnd || degraded >= 0 { // Their latency comes from the baseline or the degraded cluster.
 		busy = new(busyInstances)
 	} else if records == fullSpeed {
 		busy = &sp.atFullSpeed
@@ -285,6 +348,20 @@ func (sp *synchronousProducer) runStep(step timeSpan) {
 	}
 	sp.rate.add(step, records+sp.resentRecords)
 	sp.resentRecords = 0
+}
+
+// maxAcceptedRecords returns the most records that the brokers accept in a step.
+func (sp *synchronousProducer) maxAcceptedRecords(step timeSpan) float64 {
+	records := math.Inf(1)
+	if sp.acceptedRate != nil {
+		records = sp.acceptedRate.Integral(step.to) - sp.acceptedRate.Integral(step.from)
+	}
+	for _, l := range sp.limits {
+		if l.from <= step.from && step.from < l.to {
+			records = min(records, l.maxRecordsPerSecond*step.to.Sub(step.from).Seconds())
+		}
+	}
+	return records
 }
 
 // blockInstances blocks the instances that choose a stalled partition in a step, in which they would
@@ -315,8 +392,8 @@ func (sp *synchronousProducer) blockInstances(step timeSpan, active, records flo
 }
 
 // finish settles the records that still wait when the load ends, and adds the latency of the records
-// that were sent without a pause. latency is the one at full speed.
-func (sp *synchronousProducer) finish(latency *stats.Sketch, runEnd sim.Time) {
+// that were sent without a pause.
+func (sp *synchronousProducer) finish(runEnd sim.Time) {
 	o := &sp.outcome
 	for i := range sp.stalls {
 		x := &sp.stalls[i]
@@ -331,7 +408,7 @@ func (sp *synchronousProducer) finish(latency *stats.Sketch, runEnd sim.Time) {
 	o.expiredRecords, o.queuedRecords = math.Round(o.expiredRecords), math.Round(o.queuedRecords)
 	for _, b := range []busyInstances{sp.atFullSpeed, sp.slowedDown} {
 		if b.records >= 1 {
-			o.latency.MergeScaled(latency, b.instanceSeconds/b.records/sp.secondsPerRecord, b.records)
+			o.latency.MergeScaled(sp.latency, b.instanceSeconds/b.records/sp.secondsPerRecord, b.records)
 			o.delayedRecords += b.records
 		}
 	}

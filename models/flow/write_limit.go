@@ -25,8 +25,9 @@ type writeLimit struct {
 // sm.writeLimits or by the capacity of the brokers. It replaces the rates of the client's record
 // streams with the rates that the brokers accept.
 func (sm *simulation) applyWriteLimits() {
+	throttled := sm.rerouteClientsWithQuotas()
 	intervals := sm.findOverloadIntervals()
-	if len(sm.writeLimits) == 0 && intervals == nil {
+	if len(sm.writeLimits)+len(throttled) == 0 && intervals == nil {
 		return
 	}
 	backlogs := make([]*producerBacklog, len(sm.producers))
@@ -38,7 +39,7 @@ func (sm *simulation) applyWriteLimits() {
 	}
 	_, last := sm.loadAndRunEnd()
 	for client, b := range backlogs {
-		if intervals != nil || len(b.futureLimits) > 0 {
+		if intervals != nil || len(b.futureLimits) > 0 || slices.Contains(throttled, client) {
 			b.advanceTo(last, nil)
 			sm.applyBacklog(client, b)
 		}

@@ -279,6 +279,9 @@ func (r *reducedDegradation) addProducers() {
 		p, share := clients.distinctProducerConfigs[0], r.partitionShare(w.Topic)
 		p.Name, p.Topic, p.Keys = fmt.Sprint("producer-", i+1), w.Topic, w.Keys
 		p.Rate = scenario.RateCurve{Shape: scenario.ConstantRate, Peak: w.Rate.Peak * unit.Rate(share), Weekend: 1}
+		if p.Arrivals == scenario.SendAfterAck { // Each instance has one record in flight, so their number is the load.
+			p.Instances = max(1, int(math.Round(float64(p.Instances)*share)))
+		}
 		if share < 1 && w.Keys.Count > 0 {
 			p.Keys = scenario.KeyDistribution{Count: max(evenSpreadKeyCount, minKeysForEvenLoad*r.spec.Topics[w.Topic].Partitions)}
 		}

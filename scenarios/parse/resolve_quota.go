@@ -1,7 +1,6 @@
 package parse
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
@@ -54,20 +53,5 @@ func (s *resolver) resolveQuota(q *scenario.Quota, client string, user *yamlValu
 		s.errorf(user.node.pos, "user: %s has quotas, and so has the config of %s; keep them in one place", user.val, client)
 	default:
 		*q = shared
-	}
-}
-
-// checkQuotaSupport marks a producer as unsupported if it combines a quota with a feature that the
-// models cannot simulate with quotas.
-func (s *resolver) checkQuotaSupport(p *scenario.Producer, n *node) {
-	if !p.Config.Quota.LimitsProducers() || len(p.TopicIndexes()) == 0 || p.Topic >= len(s.spec.Topics) {
-		return
-	}
-	cluster := s.spec.Topics[p.Topic].Cluster
-	evacuated := slices.ContainsFunc(s.spec.Faults, func(f scenario.Fault) bool {
-		return f.Kind == scenario.ClusterEvacuation && f.Target.Cluster == cluster
-	})
-	if evacuated || p.Standby != nil {
-		s.markUnsupported(n, "a quota for a producer that turns to another cluster; leave the quota out")
 	}
 }

@@ -55,7 +55,6 @@ func (s *resolver) collectUnsupported() {
 	}
 	for i := range f.producers.val {
 		s.checkProducerSupport(&s.spec.Producers[i], &f.producers.val[i].val)
-		s.checkQuotaSupport(&s.spec.Producers[i], f.producers.val[i].node)
 	}
 	for i := range s.spec.Faults {
 		s.checkFaultSupport(&s.spec.Faults[i], &f.faults.val[i].val)

@@ -116,6 +116,7 @@ func (cs *continuousSimulation) applyFaultsActiveAt(at sim.Time) {
 		}
 	}
 	cs.appliedFaults = active
+	cs.testbed.setSlowdowns(cs.activeSlowdowns(at))
 }
 
 // simulateNextTick simulates the services for one step (a tick) and appends the results to the

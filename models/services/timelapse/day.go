@@ -20,6 +20,7 @@ type DayInput struct {
 	Seed                  uint64
 	AckLatenciesByService [][]time.Duration // sample of Kafka ack latencies per service; empty for a service that does not wait for acks
 	ProduceStalls         []ProduceStall
+	PublishSlowdowns      []PublishSlowdown
 	// RecordsForGroup returns the number of records that arrive for a consumer group between two
 	// times, and PeakGroupRate returns the group's highest rate per second.
 	RecordsForGroup func(group int, from, to sim.Time) float64
@@ -96,13 +97,16 @@ func (d *DayInput) PublishRate(o *DayOutcome, service int) *workload.Curve {
 	return d.stepCurveFromIntervals(o.Intervals, func(x *IntervalResult) float64 { return x.PublishedRecordsByService[service] })
 }
 
-// disruptionTimes returns the sorted times at which service faults start or end and produce stalls
-// start.
+// disruptionTimes returns the sorted times at which service faults and publish slowdowns start or
+// end, and produce stalls start.
 func (d *DayInput) disruptionTimes() (at []sim.Time) {
 	for i := range d.Faults {
 		if f := &d.Faults[i]; f.Kind.Traits().Scope == scenario.AffectsServices {
 			at = append(at, sim.Time(f.At), sim.Time(f.At).Add(f.Duration))
 		}
+	}
+	for i := range d.PublishSlowdowns {
+		at = append(at, d.PublishSlowdowns[i].From, d.PublishSlowdowns[i].To)
 	}
 	for _, x := range d.ProduceStalls {
 		at = append(at, x.From)
@@ -142,7 +146,7 @@ func (d *DayInput) meanArrivalRates(from, to sim.Time) (all []float64) {
 // loadAndFaultsBetween returns the rounded load and the active faults for an interval in which no
 // injected fault starts or ends.
 func (d *DayInput) loadAndFaultsBetween(from, to sim.Time, peaks []float64) *LoadState {
-	s := &LoadState{requestAndRecordRates: d.meanArrivalRates(from, to), faults: d.activeFaults(from)}
+	s := &LoadState{requestAndRecordRates: d.meanArrivalRates(from, to), faults: d.activeFaults(from), slowdowns: d.activeSlowdowns(from)}
 	for i := range s.requestAndRecordRates {
 		s.requestAndRecordRates[i] = roundUpToLoadLevel(s.requestAndRecordRates[i], peaks[i])
 	}

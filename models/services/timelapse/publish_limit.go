@@ -9,7 +9,7 @@ import (
 // A PublishLimit describes how Kafka restricts the records of a service. The zero value does not
 // restrict them.
 type PublishLimit struct {
-	RecordsPerSecond float64       // rate that a quota allows; 0 without a quota
+	RecordsPerSecond float64       // rate that a quota or the brokers allow; 0 without a limit
 	BurstSeconds     float64       // seconds' worth of records above that rate that make no call wait
 	Timeout          time.Duration // longest that a call waits for the quota before it fails
 	FailedFraction   float64       // fraction of the calls that fail because their record is too large
@@ -21,9 +21,10 @@ func (m *Model) SetPublishLimit(service int, l PublishLimit) { m.publishLimits[s
 // A publishQueue applies a PublishLimit on a testbed, as a token bucket with a queue.
 type publishQueue struct {
 	PublishLimit
-	spentBurstSeconds float64  // part of BurstSeconds that is used up
-	busyUntil         sim.Time // testbed time at which the last waiting record is accepted
-	recordCount       float64  // records since the last resetCounters, including those of consumers' calls
+	addedLatencies    []time.Duration // of the active slowdown
+	spentBurstSeconds float64         // part of BurstSeconds that is used up
+	busyUntil         sim.Time        // testbed time at which the last waiting record is accepted
+	recordCount       float64         // records since the last resetCounters, including those of consumers' calls
 }
 
 // waitForQuota returns how long a service's record waits for its quota, and whether it is accepted.
@@ -54,4 +55,42 @@ func (tb *serviceTestbed) exceedsQuota(d time.Duration) bool {
 		}
 	}
 	return false
+}
+
+// A PublishSlowdown is a period in which slow or overloaded brokers hold up a service's records.
+type PublishSlowdown struct {
+	ServiceIndex   int
+	From, To       sim.Time
+	AddedLatencies []time.Duration // equally likely additions to the acknowledgement latency; may be empty
+	Limit          PublishLimit    // replaces the service's own limit if it allows a lower rate
+}
+
+// activeSlowdowns returns the publish slowdowns that are active at the given time.
+func (d *DayInput) activeSlowdowns(at sim.Time) (all []*PublishSlowdown) {
+	for i := range d.PublishSlowdowns {
+		if x := &d.PublishSlowdowns[i]; x.From <= at && at < x.To {
+			all = append(all, x)
+		}
+	}
+	return all
+}
+
+// setSlowdowns replaces the testbed's publish slowdowns.
+func (tb *serviceTestbed) setSlowdowns(active []*PublishSlowdown) {
+	for i := range tb.publishQueues {
+		q := &tb.publishQueues[i]
+		q.PublishLimit, q.addedLatencies = tb.publishLimits[i], nil
+		for _, x := range active {
+			if x.ServiceIndex != i {
+				continue
+			}
+			if len(x.AddedLatencies) > 0 {
+				q.addedLatencies = x.AddedLatencies
+			}
+			if rate := x.Limit.RecordsPerSecond; rate > 0 && (q.RecordsPerSecond == 0 || rate < q.RecordsPerSecond) {
+				q.PublishLimit = x.Limit
+			}
+		}
+		q.spentBurstSeconds = min(q.spentBurstSeconds, q.BurstSeconds)
+	}
 }

@@ -17,6 +17,7 @@ import (
 type LoadState struct {
 	requestAndRecordRates []float64 // requests/s of each request source, followed by records/s of each consumer group
 	faults                []*scenario.Fault
+	slowdowns             []*PublishSlowdown
 	// If backloggedConsumers is positive, the simulation measures how fast that many consumers of
 	// the consumer group process a backlog.
 	backloggedGroupIndex, backloggedConsumers int
@@ -32,6 +33,9 @@ func (s *LoadState) CacheKey(acks [][]time.Duration) string {
 	}
 	for _, f := range s.faults {
 		parts = append(parts, f.Target.Service, f.Target.Node, services.InstanceFaultOf(f))
+	}
+	for _, x := range s.slowdowns {
+		parts = append(parts, x.ServiceIndex, x.AddedLatencies, x.Limit)
 	}
 	return fmt.Sprint(parts...)
 }
@@ -101,6 +105,7 @@ func (m *Model) SimulateSteadyState(s *LoadState, acks [][]time.Duration) *Stead
 	for _, f := range s.faults {
 		tb.setFaultActive(f, true)
 	}
+	tb.setSlowdowns(s.slowdowns)
 	if s.backloggedConsumers > 0 {
 		out.secondsPerRecord = m.measureSecondsPerRecord(tb, s)
 		return out

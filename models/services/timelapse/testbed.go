@@ -201,7 +201,7 @@ func (tb *serviceTestbed) Publish(now sim.Time, p services.PublishedRecord) {
 	}
 	after, succeeded := tb.publishOutcome(now, p.ServiceIndex)
 	throttled, isAccepted := tb.waitForQuota(now, p.ServiceIndex)
-	after += throttled
+	after += throttled + pickRandom(tb.publishQueues[p.ServiceIndex].addedLatencies, &tb.random)
 	if failed := tb.publishLimits[p.ServiceIndex].FailedFraction; !succeeded || !isAccepted || failed > 0 && tb.random.Float64() < failed {
 		tb.engine.Schedule(now.Add(after), evPublishDone, 0, p.CompletionTicket)
 		return

@@ -1,0 +1,120 @@
+package flow
+
+import (
+	"math"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/services/timelapse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/stats"
+)
+
+// publishLimitAt returns how a service's producer holds up or fails the service's calls if brokers
+// accept the given records/s, or any rate if that is 0. A service that does not wait for
+// acknowledgements waits only for space in the buffer, which also becomes free when records expire.
+func (p *precomputedScenario) publishLimitAt(service int, rate float64) (l timelapse.PublishLimit) {
+	s := &p.spec.Services[service]
+	w := &p.producers[*s.Publishes]
+	c := &w.spec.Config
+	byClient, total := oversizedFractions(w.spec, w.spec.RecordSize, &p.spec.Topics[w.spec.Topic])
+	if l.FailedFraction = byClient; s.Acknowledged && c.Acks != scenario.AcksNone {
+		l.FailedFraction = total
+	}
+	if l.RecordsPerSecond, l.Timeout = rate, c.DeliveryTimeout; rate > 0 && !s.Acknowledged {
+		buffer := float64(w.spec.Instances) * w.bufferCapacityRecords()
+		l.RecordsPerSecond, l.Timeout = max(rate, buffer/c.DeliveryTimeout.Seconds()), c.MaxBlock
+		l.BurstSeconds = buffer / l.RecordsPerSecond
+	}
+	return l
+}
+
+// quotaPublishLimit returns the limit that applies to a service's records for the whole run.
+func (p *precomputedScenario) quotaPublishLimit(service int) timelapse.PublishLimit {
+	quota := p.producers[*p.spec.Services[service].Publishes].quota
+	if quota == nil {
+		return p.publishLimitAt(service, 0)
+	}
+	loadEnd, _ := p.loadAndRunEnd()
+	l := p.publishLimitAt(service, quota.minAllowedRate(p.streams, 0, loadEnd))
+	l.BurstSeconds += quota.burstWindow.Seconds()
+	return l
+}
+
+// addPublishSlowdowns passes to the service model when degraded or overloaded brokers hold up the
+// records of a service. The service's usual acknowledgement latencies must already be set.
+func (sm *simulation) addPublishSlowdowns(services *timelapse.DayInput, service int) {
+	producer := sm.spec.Services[service].Publishes
+	if producer == nil {
+		return
+	}
+	add := func(x timeSpan, latencies []time.Duration, rate float64) {
+		if len(latencies) > 0 || rate > 0 {
+			services.PublishSlowdowns = append(services.PublishSlowdowns, timelapse.PublishSlowdown{ServiceIndex: service, From: x.from, To: x.to, AddedLatencies: latencies, Limit: sm.publishLimitAt(service, rate)})
+		}
+	}
+	for k := range sm.degradedPeriods {
+		x := &sm.degradedPeriods[k]
+		latency, rate := sm.degradedWritesOf(x, *producer)
+		add(x.timeSpan, addedLatencies(latency, services.AckLatenciesByService[service]), rate)
+	}
+	if b := sm.producers[*producer].backlog; b == nil || b.throttledTime == b.backlogTime {
+		return
+	}
+	for i := range sm.streams {
+		if s := &sm.streams[i]; s.isWrittenBy(*producer) {
+			for _, x := range s.backloggedRates() {
+				add(x.timeSpan, nil, x.maxRecordsPerSecond)
+			}
+		}
+	}
+}
+
+// degradedWritesOf returns a producer's latency in a degraded period. If it has keys, it cannot avoid
+// slow partitions, and maxRate is the rate at which the slowest still keep up. Otherwise it is 0.
+func (sm *simulation) degradedWritesOf(x *degradedPeriod, producer int) (latency *stats.Sketch, maxRate float64) {
+	const totalWeight = 1e6
+	latency = new(stats.Sketch)
+	for w, i := range x.streamIndexesByWriter {
+		if !sm.streams[i].isWrittenBy(producer) {
+			continue
+		}
+		latency.MergeScaled(&x.atMeanLoad.Writers[w].Latency, 1, totalWeight*x.streamSharesByWriter[w])
+		for _, l := range x.atPeakLoad.Writers[w].Limits {
+			if rate := max(minGroupRate, l.RecordsPerSecond/(l.RecordFraction*x.streamSharesByWriter[w])); sm.spec.Producers[producer].Keys.Count > 0 && (maxRate == 0 || rate < maxRate) {
+				maxRate = rate
+			}
+		}
+	}
+	return latency, maxRate
+}
+
+// addedLatencies returns by how much each quantile of a latency exceeds the usual one.
+func addedLatencies(latency *stats.Sketch, usual []time.Duration) (added []time.Duration) {
+	if len(usual) == 0 || latency.Count() == 0 {
+		return nil
+	}
+	for i, d := range ackLatencyQuantiles(latency) {
+		added = append(added, max(0, d-usual[i]))
+	}
+	return added
+}
+
+// acceptedRateTolerance is the relative change of an accepted rate that starts a new period.
+const acceptedRateTolerance = 0.05
+
+// backloggedRates returns the periods in which the stream's records queue in the producer, with the
+// rate that the brokers accept.
+func (s *recordStream) backloggedRates() (list groupRateLimits) {
+	if s.producerDelay == nil {
+		return nil
+	}
+	for _, x := range s.producerDelay.samples {
+		rate := max(minGroupRate, s.sentRecords(x.from, x.to)/x.to.Sub(x.from).Seconds())
+		if n := len(list) - 1; n >= 0 && list[n].to == x.from && math.Abs(rate-list[n].maxRecordsPerSecond) <= acceptedRateTolerance*rate {
+			list[n].to = x.to
+		} else {
+			list = append(list, groupRateLimit{x.timeSpan, rate})
+		}
+	}
+	return list
+}
