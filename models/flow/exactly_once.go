@@ -101,19 +101,20 @@ func (sm *simulation) forwardsKeys(group int) bool {
 	})
 }
 
-// An openTransaction is a transaction that its consumer does not end, because it has crashed or is
-// paused. Consumers with read_committed cannot read past its first record in any partition.
+// An openTransaction is a transaction that its consumer does not end, because it has crashed, is
+// paused or waits for a broker. Consumers with read_committed cannot read past its first record
+// in any partition.
 type openTransaction struct {
 	timeSpan
 	topicIndex       int
 	partitionNumbers []int
 }
 
-// leaveTransactionOpen records the open transaction of an exactly-once member that crashes or is
-// paused now. The transaction ends with the member's next event of the kind endedBy
+// leaveTransactionOpen records the open transaction of an exactly-once member that stops now.
+// The transaction ends when the member resumes or restarts
 // (TransactionCoordinator.handleInitProducerId), or at the coordinator's first check after
 // transaction.timeout.ms (TransactionCoordinator.abortTimedOutTransactions).
-func (g *consumerGroup) leaveTransactionOpen(member int32, endedBy memberEventKind) {
+func (g *consumerGroup) leaveTransactionOpen(member int32, resumesAt sim.Time) {
 	if g.spec.Delivery != scenario.ExactlyOnce || !g.isConsuming(member) {
 		return
 	}
@@ -124,10 +125,7 @@ func (g *consumerGroup) leaveTransactionOpen(member int32, endedBy memberEventKi
 	}
 	began := max(0, m.lastCommitTime(g, g.now))
 	check := g.random.UniformDuration(0, sm.spec.Clusters[g.spec.Cluster].Config.TransactionCheckInterval)
-	t := openTransaction{timeSpan: timeSpan{began, began.Add(w.Config.TransactionTimeout + check)}, topicIndex: *g.spec.Forward}
-	if i := slices.IndexFunc(g.pendingEvents, func(e memberEvent) bool { return e.kind == endedBy && e.member == member }); i >= 0 {
-		t.to = min(t.to, g.pendingEvents[i].at)
-	}
+	t := openTransaction{timeSpan: timeSpan{began, min(resumesAt, began.Add(w.Config.TransactionTimeout+check))}, topicIndex: *g.spec.Forward}
 	written, outputs := 1+records*g.now.Sub(began).Seconds()/w.CommitEvery.Seconds(), sm.spec.Topics[t.topicIndex].Partitions
 	if sm.forwardsKeys(g.nodes.groupIndex) {
 		for p := range g.partitions {
@@ -146,6 +144,19 @@ func (g *consumerGroup) leaveTransactionOpen(member int32, endedBy memberEventKi
 	sm.openTransactions = append(sm.openTransactions, t)
 }
 
+// leaveTransactionOpenUntilEvent is like leaveTransactionOpen for a member that resumes with its
+// next event of the given kind.
+func (g *consumerGroup) leaveTransactionOpenUntilEvent(member int32, kind memberEventKind) {
+	if g.spec.Delivery != scenario.ExactlyOnce {
+		return
+	}
+	resumesAt := sim.Never
+	if i := slices.IndexFunc(g.pendingEvents, func(e memberEvent) bool { return e.kind == kind && e.member == member }); i >= 0 {
+		resumesAt = g.pendingEvents[i].at
+	}
+	g.leaveTransactionOpen(member, resumesAt)
+}
+
 // maxDrawsPerPartition is a number of random draws per partition that hits nearly every partition.
 const maxDrawsPerPartition = 10
 
@@ -161,7 +172,10 @@ func (sm *simulation) blockOnOpenTransactions(group int) {
 				continue
 			}
 			for _, n := range t.partitionNumbers {
-				sm.readOutagesByGroup[group] = append(sm.readOutagesByGroup[group], readOutage{from: t.from, partition: int32(first + n), memberResumeTimes: []consumerResumeTime{{at: t.to}}})
+				sm.readOutagesByGroup[group] = append(sm.readOutagesByGroup[group], readOutage{
+					from: t.from, partition: int32(first + n), memberResumeTimes: []consumerResumeTime{{at: t.to}},
+					recordsUnreadAtStart: 1, // The transaction's first record ages even if no other record arrives.
+				})
 			}
 		}
 		first += sm.spec.Topics[topic].Partitions

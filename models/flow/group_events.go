@@ -138,7 +138,7 @@ func (g *consumerGroup) applyEvent(f *memberEvent) {
 	case clusterGoesDown:
 		g.handleClusterOutage(f.outageEnd)
 	case memberCrashes:
-		g.leaveTransactionOpen(f.member, memberStarts)
+		g.leaveTransactionOpenUntilEvent(f.member, memberStarts)
 		g.markLagging(f.member)
 		// The flow model tracks the size of polls but not their start times, so the crash comes at
 		// a random point of the poll.
@@ -154,7 +154,7 @@ func (g *consumerGroup) applyEvent(f *memberEvent) {
 		g.membership.StartMember(f.member)
 	case memberPauses:
 		if c.Up && !c.Paused {
-			g.leaveTransactionOpen(f.member, memberResumes)
+			g.leaveTransactionOpenUntilEvent(f.member, memberResumes)
 			g.markLagging(f.member)
 			g.membership.PauseMember(f.member, g.now.Sub(m.lastCommitTime(g, g.now)))
 			g.pauseMember(f.member)

@@ -14,7 +14,7 @@ func (g *consumerGroup) applyOwnershipChanges() {
 	for k := range g.membership.OwnershipChanges {
 		v := &g.membership.OwnershipChanges[k]
 		x := &g.partitions[v.Partition]
-		if v.IsAssignment && x.ownerIndex != noOwner && g.membership.Members[x.ownerIndex].Paused { // Revoke the partition on behalf of a paused owner, which cannot notice the loss.
+		if v.IsAssignment && x.ownerIndex != noOwner && g.membership.IsUnresponsive(x.ownerIndex) { // Revoke the partition on behalf of a paused or sleeping owner, which cannot notice the loss.
 			g.revokePartition(&rebalance.OwnershipChange{At: v.At, Partition: v.Partition, Member: x.ownerIndex, CommitAt: sim.Never})
 		}
 		switch {
@@ -37,7 +37,7 @@ func (g *consumerGroup) revokePartition(v *rebalance.OwnershipChange) {
 	if x.blockedSince == sim.Never { // The partition was being consumed, so move its records from the member to its backlog.
 		g.identicalMemberSetsStale = true
 		share := g.partitionFractionOfMember(v.Partition, m)
-		g.passOnFailingRecord(v.Partition, v.Member, share)
+		g.passOnFailingRecord(v.Partition, v.Member)
 		done, since := g.processedSinceCommit(m, v)
 		if redelivered := done * share; redelivered > recordCountEpsilon {
 			x.backlog = append(x.backlog, recordRange{count: redelivered, from: since, to: v.At, partition: v.Partition, redelivered: true})
@@ -159,6 +159,7 @@ func (m *consumer) lastCommitTime(g *consumerGroup, at sim.Time) sim.Time {
 func (g *consumerGroup) blockPartition(t *readOutage) {
 	x := &g.partitions[t.partition]
 	if t.blocksAllOwnerPartitions && x.ownerIndex != noOwner {
+		g.leaveTransactionOpen(x.ownerIndex, t.memberResumeTimes[0].at)
 		for p := range g.partitions {
 			if g.partitions[p].ownerIndex == x.ownerIndex {
 				g.blockPartition(&readOutage{partition: int32(p), memberResumeTimes: t.memberResumeTimes})

@@ -57,6 +57,14 @@ func (g *consumerGroup) measureSleepingMembers(next sim.Time) {
 	}
 }
 
+// refetchAfterSleep orders the backlog of a member that has just slept by partition, as a fetch
+// returns it. The last partition's records therefore wait for the retries of all others.
+func (g *consumerGroup) refetchAfterSleep(member int32, at sim.Time) {
+	if q := g.sleepQueueOf(member); q != nil && at == q.retryEnd && g.failing.blocking.ordersByPartition && g.members[member].hasUniformBacklog() {
+		g.splitBacklogByPartition(member)
+	}
+}
+
 // limitPollToNextFailure returns how many of limit records a member's next poll may contain.
 func (g *consumerGroup) limitPollToNextFailure(member int32, limit float64) float64 {
 	switch q := g.sleepQueueOf(member); {
@@ -121,14 +129,20 @@ func (g *consumerGroup) beginSleep(q *retryQueue, m *consumer) {
 	}
 }
 
-// passOnFailingRecord is called when a member loses partition p, which has the given share of its
-// records. If the member is sleeping for a record of p, the next owner gets that record.
-func (g *consumerGroup) passOnFailingRecord(p, member int32, share float64) {
+// passOnFailingRecord is called when a member loses partition p. If the member is sleeping for a
+// record of p, the next owner gets that record.
+func (g *consumerGroup) passOnFailingRecord(p, member int32) {
 	f, m, q := &g.failing, &g.members[member], g.sleepQueueOf(member)
 	if q == nil || q.retryEnd <= g.now || len(m.currentPollRecords) == 0 {
 		return
 	}
-	if of := m.currentPollRecords[0].partition; of != p && (of != allPartitions || f.random.Float64() >= share+recordCountEpsilon) {
+	if m.currentPollRecords[0].partition == allPartitions {
+		failing := g.drawPartitionOf(member, p)
+		for k := range m.currentPollRecords {
+			m.currentPollRecords[k].partition = failing
+		}
+	}
+	if m.currentPollRecords[0].partition != p {
 		return
 	}
 	f.blocking.inheritedFailures[p] = q.sleep.firstFailureAt
@@ -143,6 +157,20 @@ func (g *consumerGroup) passOnFailingRecord(p, member int32, share float64) {
 		m.pollEnd = max(g.now, q.sleep.nextPollAt)
 	}
 	q.sleep.missedPollAt = sim.Never
+}
+
+// drawPartitionOf returns the partition of a random record of a member, or fallback if the member
+// receives no records.
+func (g *consumerGroup) drawPartitionOf(member, fallback int32) int32 {
+	draw := g.failing.random.Float64()
+	for p := range g.partitions {
+		if x := &g.partitions[p]; x.ownerIndex == member && x.blockedSince == sim.Never {
+			if draw -= g.partitionFractionOfMember(int32(p), &g.members[member]); draw < 0 {
+				return int32(p)
+			}
+		}
+	}
+	return fallback
 }
 
 // inheritFailingRecord makes the new owner of partition p retry the record that the previous owner

@@ -245,6 +245,7 @@ func (g *Group) StartMember(i int32) {
 		return
 	}
 	m.Up, m.Paused, m.Leaving, m.RestartPending, m.PollProcessingTime = true, false, false, false, 0
+	m.delayedPollAt = 0
 	m.Incarnation++
 	g.individuallySimulatedMembers = append(g.individuallySimulatedMembers, i)
 	g.migrateIfDue(i)
@@ -399,6 +400,12 @@ func (g *Group) DelayNextPoll(i int32, delay time.Duration) {
 	g.applyMemberEffects(i, m.stateMachine.OnPoll(g.queue.now, g.memberEffects[:0]))
 	g.applyMemberEffects(i, m.stateMachine.OnProcessingStarted(g.queue.now, g.memberEffects[:0]))
 	g.queue.scheduleAfter(delay, evPoll, sim.Entity(i), m.pollNumber)
+}
+
+// IsUnresponsive reports whether a member cannot notice that it has lost partitions, because it is
+// paused or its next poll is delayed.
+func (g *Group) IsUnresponsive(i int32) bool {
+	return g.Members[i].Paused || g.queue.now < g.Members[i].delayedPollAt
 }
 
 // startProcessing makes a member start to process one poll.
