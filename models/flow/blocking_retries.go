@@ -48,7 +48,7 @@ type memberBudget struct {
 
 // These limits keep the simulation of blocking retries to a few seconds per run.
 const (
-	maxSimulatedFailures = 3_000_000
+	maxSimulatedFailures = 6_000_000
 	maxRetryQueueSteps   = 6_000_000 // steps multiplied by retry queues
 )
 
@@ -60,13 +60,19 @@ func retryQueueCount(g *scenario.Group, partitions int) int {
 	return partitions
 }
 
+// retryResolution returns how many failures to merge and the shortest step that keep a run within
+// maxSimulatedFailures and maxRetryQueueSteps.
+// Each of the failures blocks one of the queues for the given time.
+func retryResolution(failures float64, queues int, blocked, run time.Duration) (failuresPerEvent float64, minStep time.Duration) {
+	failures = min(failures, float64(queues)*run.Seconds()/blocked.Seconds())
+	busySeconds := min(run.Seconds(), failures*blocked.Seconds())
+	return max(1, math.Ceil(failures/maxSimulatedFailures)), min(longestGroupStep, time.Duration(busySeconds*float64(queues)/maxRetryQueueSteps*float64(time.Second)))
+}
+
 func (g *consumerGroup) prepareBlockingRetries() {
 	f, b := &g.failing, &g.failing.blocking
 	b.queues = make([]retryQueue, retryQueueCount(g.spec, len(g.partitions)))
-	queues, runSeconds, blockedSeconds := float64(len(b.queues)), g.timeline.runEnd.Sub(0).Seconds(), f.schedule.duration.Seconds()
-	failures := min(f.policy.Share*g.recordsBetween(0, g.timeline.loadEnd), queues*runSeconds/blockedSeconds)
-	b.failuresPerEvent = max(1, math.Ceil(failures/maxSimulatedFailures))
-	b.minStepLength = min(longestGroupStep, time.Duration(min(runSeconds, failures*blockedSeconds)*queues/maxRetryQueueSteps*float64(time.Second)))
+	b.failuresPerEvent, b.minStepLength = retryResolution(f.policy.Share*g.recordsBetween(0, g.timeline.loadEnd), len(b.queues), f.schedule.duration, g.timeline.runEnd.Sub(0))
 	for i := range b.queues {
 		b.queues[i] = retryQueue{recordsUntilFailure: f.drawFailureGap() - 1, sleep: retrySleep{inheritedFailureAt: sim.Never, missedPollAt: sim.Never}}
 	}
@@ -75,10 +81,17 @@ func (g *consumerGroup) prepareBlockingRetries() {
 }
 
 // drawFailureGap returns the number of records from one simulated failure to the next. For merged
-// failures, it has the mean and variance of a sum of that many gaps.
-func (f *failingRecords) drawFailureGap() float64 {
-	n, mean := f.blocking.failuresPerEvent, 1/f.policy.Share
-	return float64(n*mean) + float64((drawGeometric(&f.random, f.policy.Share)-mean)*math.Sqrt(n))
+// failures it is the sum of their gaps, which is nearly normal from maxSummedGaps on.
+func (f *failingRecords) drawFailureGap() (records float64) {
+	const maxSummedGaps = 16
+	n, p := f.blocking.failuresPerEvent, f.policy.Share
+	if n > maxSummedGaps {
+		return max(n, (n+float64(f.random.Norm()*math.Sqrt(n*(1-p))))/p)
+	}
+	for range int(n) {
+		records += drawGeometric(&f.random, p)
+	}
+	return records
 }
 
 // beginRetries blocks a queue from the given time, and counts the outcome if the run includes it.

@@ -115,33 +115,50 @@ type openTransaction struct {
 // (TransactionCoordinator.handleInitProducerId), or at the coordinator's first check after
 // transaction.timeout.ms (TransactionCoordinator.abortTimedOutTransactions).
 func (g *consumerGroup) leaveTransactionOpen(member int32, resumesAt sim.Time) {
-	if g.spec.Delivery != scenario.ExactlyOnce || !g.isConsuming(member) {
-		return
-	}
 	sm, m, w := g.nodes.simulation, &g.members[member], g.spec.Writer
-	records := g.arrivalsBetween(m, g.now.Add(-w.CommitEvery), g.now) + min(m.unprocessedRecords(), w.CommitEvery.Seconds()*g.maxThroughput(m))
-	if g.random.Float64() >= records/(1+records) { // After a commit, no transaction is open until the next record arrives.
+	if g.spec.Delivery != scenario.ExactlyOnce || !g.isConsuming(member) || resumesAt <= m.transactionStalledUntil && g.now < m.transactionStalledUntil {
 		return
 	}
 	began := max(0, m.lastCommitTime(g, g.now))
 	check := g.random.UniformDuration(0, sm.spec.Clusters[g.spec.Cluster].Config.TransactionCheckInterval)
 	t := openTransaction{timeSpan: timeSpan{began, min(resumesAt, began.Add(w.Config.TransactionTimeout+check))}, topicIndex: *g.spec.Forward}
-	written, outputs := 1+records*g.now.Sub(began).Seconds()/w.CommitEvery.Seconds(), sm.spec.Topics[t.topicIndex].Partitions
-	if sm.forwardsKeys(g.nodes.groupIndex) {
-		for p := range g.partitions {
-			x := &g.partitions[p]
-			if x.ownerIndex == member && g.random.Float64() > math.Pow(1-g.partitionFractionOfMember(int32(p), m), written) {
-				t.partitionNumbers = append(t.partitionNumbers, x.partitionNumber%outputs)
+	m.transactionStalledUntil = resumesAt
+	if t.partitionNumbers = g.drawTransactionPartitions(member, g.now.Sub(began)); len(t.partitionNumbers) > 0 {
+		sm.openTransactions = append(sm.openTransactions, t)
+	}
+}
+
+// drawTransactionPartitions returns the output partitions to which a member has written in a
+// transaction of the given age. A member without recent records has no open transaction.
+func (g *consumerGroup) drawTransactionPartitions(member int32, age time.Duration) (numbers []int) {
+	sm, total := g.nodes.simulation, 0.0
+	outputs, hasKeys := sm.spec.Topics[*g.spec.Forward].Partitions, sm.forwardsKeys(g.nodes.groupIndex)
+	for p := range g.partitions {
+		x := &g.partitions[p]
+		if x.ownerIndex != member {
+			continue
+		}
+		records := 0.0
+		for k := range g.streams {
+			if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex {
+				records += s.recordFractionOfPartition(x.partitionNumber) * s.rateAt(g.now) * age.Seconds()
 			}
 		}
-	} else { // The sticky partitioner switches to a random partition after each batch.size bytes.
-		for range min(int(1+written*g.meanRecordBytes/float64(max(1, w.Config.BatchSize))), maxDrawsPerPartition*outputs) {
-			t.partitionNumbers = append(t.partitionNumbers, g.random.IntN(outputs))
+		if g.members[member].unprocessedRecords() < 1 && g.random.Exp() >= records { // No record has arrived, assuming Poisson arrivals.
+			continue
+		}
+		if total += max(1, records); hasKeys {
+			numbers = append(numbers, x.partitionNumber%outputs)
 		}
 	}
-	slices.Sort(t.partitionNumbers)
-	t.partitionNumbers = slices.Compact(t.partitionNumbers)
-	sm.openTransactions = append(sm.openTransactions, t)
+	if !hasKeys { // The sticky partitioner switches to a random partition after each batch.size bytes.
+		batches := math.Ceil(total * g.meanRecordBytes / float64(max(1, g.spec.Writer.Config.BatchSize)))
+		for range min(int(batches), maxDrawsPerPartition*outputs) {
+			numbers = append(numbers, g.random.IntN(outputs))
+		}
+	}
+	slices.Sort(numbers)
+	return slices.Compact(numbers)
 }
 
 // leaveTransactionOpenUntilEvent is like leaveTransactionOpen for a member that resumes with its

@@ -65,7 +65,7 @@ func (g *consumerGroup) prepareFailingRecords(seed uint64) {
 	if len(policy.Pauses) > 0 && !policy.BackoffBlocksConsumer() {
 		g.processingCost.attemptsPerRecord += float64(policy.Share * f.schedule.retries)
 	}
-	if policy.Then == scenario.BlockAndRetry && policy.Share > 0 {
+	if blocksOnFailingRecords(g.spec) {
 		g.prepareBlockingRetries()
 	}
 }

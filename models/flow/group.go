@@ -105,6 +105,7 @@ type consumer struct {
 	uncommittedRecords       float64  // records processed since the last commit
 	nextCommitAt             sim.Time // time of the member's next periodic commit; valid only while the member lags
 	rebalanceCommitAt        sim.Time // time of the last commit triggered by a rebalance
+	transactionStalledUntil  sim.Time // when the exactly-once member resumes from its latest stall
 	diskSecondsPerRecord     float64  // time to fetch one record from disk or under a fetchLimit; 0 if fetching is no bottleneck
 	throttleSecondsPerRecord float64  // minimum time per record under the quota in the current step
 }

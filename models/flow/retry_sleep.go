@@ -57,14 +57,6 @@ func (g *consumerGroup) measureSleepingMembers(next sim.Time) {
 	}
 }
 
-// refetchAfterSleep orders the backlog of a member that has just slept by partition, as a fetch
-// returns it. The last partition's records therefore wait for the retries of all others.
-func (g *consumerGroup) refetchAfterSleep(member int32, at sim.Time) {
-	if q := g.sleepQueueOf(member); q != nil && at == q.retryEnd && g.failing.blocking.ordersByPartition && g.members[member].hasUniformBacklog() {
-		g.splitBacklogByPartition(member)
-	}
-}
-
 // limitPollToNextFailure returns how many of limit records a member's next poll may contain.
 func (g *consumerGroup) limitPollToNextFailure(member int32, limit float64) float64 {
 	switch q := g.sleepQueueOf(member); {

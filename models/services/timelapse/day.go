@@ -285,9 +285,11 @@ func (d *DayInput) ProcessingTimes(group int) ([]ProcessingTime, error) {
 			if err != nil {
 				return nil, err
 			}
-			*query.secondsPerRecord = steady.secondsPerRecord
+			if *query.secondsPerRecord = steady.secondsPerRecord; query.members == 1 {
+				x.FailedFraction = steady.failedFraction
+			}
 		}
-		if n := len(all); n == 0 || all[n-1].SecondsPerRecordAlone != x.SecondsPerRecordAlone || all[n-1].SecondsPerRecordAllBacklogged != x.SecondsPerRecordAllBacklogged {
+		if n := len(all); n == 0 || all[n-1].FailedFraction != x.FailedFraction || all[n-1].SecondsPerRecordAlone != x.SecondsPerRecordAlone || all[n-1].SecondsPerRecordAllBacklogged != x.SecondsPerRecordAllBacklogged {
 			all = append(all, x)
 		}
 	}

@@ -49,6 +49,7 @@ type SteadyState struct {
 	publishedRecordsPerCall []float64 // records published per service, divided by the calls it would get if none failed
 	meanSecondsToPublish    []float64 // seconds from a request to its published record, per service
 	secondsPerRecord        float64   // seconds per record for a consumer with a backlog; 0 if not measured
+	failedFraction          float64   // fraction of that consumer's attempts that fail
 }
 
 // requestOutcomeStats holds the outcome counts and latencies of the requests from one source.
@@ -108,6 +109,8 @@ func (m *Model) SimulateSteadyState(s *LoadState, acks [][]time.Duration) *Stead
 	tb.setSlowdowns(s.slowdowns)
 	if s.backloggedConsumers > 0 {
 		out.secondsPerRecord = m.measureSecondsPerRecord(tb, s)
+		g := &tb.groups[s.backloggedGroupIndex]
+		out.failedFraction = g.failedRecords / max(1, g.processedRecords)
 		return out
 	}
 	tb.runAtLoad(s.requestAndRecordRates, warmupTicks*m.tickInterval)

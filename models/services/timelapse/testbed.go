@@ -48,6 +48,7 @@ type consumerGroup struct {
 	firstConsumer, consumerCount, nextConsumer int     // the group's first index and count in serviceTestbed.consumers, and its round-robin position
 	threadCount                                int     // threads per consumer
 	processedRecords                           float64 // total records that the group has processed
+	failedRecords                              float64 // those of processedRecords whose service calls failed
 }
 
 // A consumer polls the available records, and polls again when it has processed all of them, as in
@@ -79,9 +80,9 @@ func (m *Model) newTestbed(members []int, seed uint64, onRequestEnd func(now, si
 	for _, l := range m.publishLimits {
 		tb.publishQueues = append(tb.publishQueues, publishQueue{PublishLimit: l})
 	}
-	calls := make([][]int, len(spec.Groups))
+	calls, skipsRetries := make([][]int, len(spec.Groups)), make([]bool, len(spec.Groups))
 	for g := range spec.Groups {
-		calls[g] = spec.Groups[g].Processing.Calls
+		calls[g], skipsRetries[g] = spec.Groups[g].Processing.Calls, !spec.Groups[g].Processing.Failing.RetriesCallsForever()
 		count, threads := m.reducedGroupSize(g, members[g])
 		tb.arrivalSources, tb.groups = append(tb.arrivalSources, arrivalSource{}), append(tb.groups, consumerGroup{firstConsumer: len(tb.consumers), consumerCount: count, threadCount: threads})
 		for range count {
@@ -92,7 +93,7 @@ func (m *Model) newTestbed(members []int, seed uint64, onRequestEnd func(now, si
 		tb.arrivalSources[i].normalizedGapToNextArrival = tb.drawNormalizedArrivalGap(i)
 	}
 	tb.serviceRun = services.New(services.Options{
-		Services: m.simulatedServices, Reductions: m.reductions, RequestSources: m.simulatedRequests, ServicesCalledByGroup: calls, Seed: seed, Environment: tb, OnRequestEnd: onRequestEnd,
+		Services: m.simulatedServices, Reductions: m.reductions, RequestSources: m.simulatedRequests, ServicesCalledByGroup: calls, SkipsRetriesByGroup: skipsRetries, Seed: seed, Environment: tb, OnRequestEnd: onRequestEnd,
 		Engine: &tb.engine, EventKind: evService, WarmupEnd: sim.Never, End: sim.Never,
 	})
 	tb.consecutiveQueuedTicksByInstance = make([]int, tb.serviceRun.InstanceCount())
@@ -185,9 +186,12 @@ func (tb *serviceTestbed) processRecords(now sim.Time, i int) {
 	}
 }
 
-// OnResponse implements services.Environment. The testbed's consumers have no failure handling and
-// retry until they succeed.
-func (tb *serviceTestbed) OnResponse(now sim.Time, consumerID int32, _ int64, _ bool) {
+// OnResponse implements services.Environment. The testbed's consumers only count failed attempts,
+// because the flow model applies their on_failure policy.
+func (tb *serviceTestbed) OnResponse(now sim.Time, consumerID int32, _ int64, ok bool) {
+	if !ok {
+		tb.groups[tb.consumers[consumerID].group].failedRecords++
+	}
 	tb.consumers[consumerID].recordsInProgress--
 	tb.groups[tb.consumers[consumerID].group].processedRecords++
 	tb.processRecords(now, int(consumerID))

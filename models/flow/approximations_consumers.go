@@ -1,0 +1,97 @@
+package flow
+
+import (
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+func (p *precomputedScenario) hasGroup(matches func(g *scenario.Group) bool) bool {
+	return slices.ContainsFunc(p.spec.Groups, func(g scenario.Group) bool { return matches(&g) })
+}
+
+// blocksOnFailingRecords reports whether processing.failures holds up a group's other records.
+func blocksOnFailingRecords(g *scenario.Group) bool {
+	f := g.Processing.Failing
+	return f != nil && f.Then == scenario.BlockAndRetry && f.Share > 0
+}
+
+// hasCoarseRetries reports whether the blocking retries of a group are so many that the flow model
+// merges failures or takes steps longer than a retry.
+func (p *precomputedScenario) hasCoarseRetries(g *scenario.Group) bool {
+	if !blocksOnFailingRecords(g) {
+		return false
+	}
+	f, partitions := g.Processing.Failing, 0
+	for _, t := range g.Topics {
+		partitions += p.spec.Topics[t].Partitions
+	}
+	blocked := newRetrySchedule(f, f.Lasts, max(g.Processing.Time, negligibleWait)).duration
+	merged, step := retryResolution(f.Share*p.peakGroupInputRate(g)*p.spec.Duration.Seconds(), retryQueueCount(g, partitions), blocked, p.spec.Duration)
+	return merged > 1 || max(step, shortestGroupStep) > blocked/timeSlicesPerStep
+}
+
+// failingRecordApproximations lists the limitations of the simulation of failing records.
+func (p *precomputedScenario) failingRecordApproximations() []approximation {
+	lagAndLatency := []string{"lag.time", "lag.records", "lag.committed", "lag.drain", "delivery.latency"}
+	blocksPartitions := func(g *scenario.Group) bool {
+		return blocksOnFailingRecords(g) && !g.Processing.Failing.BackoffBlocksConsumer()
+	}
+	sleeps := p.hasGroup(func(g *scenario.Group) bool { return blocksOnFailingRecords(g) && !blocksPartitions(g) })
+	return []approximation{
+		{
+			applies: p.hasGroup(p.hasCoarseRetries), metrics: lagAndLatency,
+			reason: "Blocking retries are too many or too short to time each one. Their total cost is kept, but single waits are blurred.",
+		},
+		{
+			applies: sleeps, bias: result.TooLow, metrics: []string{"lag.time", "delivery.latency"}, statistics: []string{"p99", "max"},
+			reason: "A consumer that sleeps between retries works through its backlog partition by partition, but the model takes the oldest records first.",
+		},
+		{
+			applies: sleeps, bias: result.TooLow, metrics: []string{"rebalances", "rebalance.pause"},
+			reason: "Rebalances wait only for a retry backoff that exceeds max.poll.interval.ms on its own.",
+		},
+		{
+			applies: p.hasGroup(blocksPartitions), bias: result.TooLow, metrics: []string{"records.duplicated.consumed", "lag.committed", "throttled.time"},
+			reason: "A partition that catches up after a failing record commits at once and is not limited by quotas or disk reads.",
+		},
+		{
+			applies: p.hasGroup(func(g *scenario.Group) bool {
+				return len(g.Processing.Calls) > 0 && !g.Processing.Failing.RetriesCallsForever()
+			}),
+			metrics: append([]string{"records.retried", "records.dead_lettered", "records.lost.skipped", "records.out_of_order"}, lagAndLatency...),
+			reason:  "Failed service calls are counted from their average rate, and their retries add no load to the services.",
+		},
+		{
+			applies: p.hasGroup(func(g *scenario.Group) bool {
+				return g.Processing.Failing != nil && g.Processing.Failing.Then == scenario.RetryTopic
+			}),
+			bias: result.TooLow, metrics: []string{"network.in", "network.out", "disk.write", "consumers.time"},
+			reason: "The retry topic adds no broker traffic, is not affected by faults, and does not prolong the run.",
+		},
+	}
+}
+
+// groupFeatureApproximations lists the limitations for failing records, exactly-once groups and
+// fetches that outlast their timeout.
+func (p *precomputedScenario) groupFeatureApproximations(c *conditions) []approximation {
+	exactlyOnce := p.hasGroup(func(g *scenario.Group) bool { return g.Delivery == scenario.ExactlyOnce })
+	return append(p.failingRecordApproximations(), []approximation{
+		{
+			applies: exactlyOnce && (c.hasBrokerFault || c.hasRebalances), metrics: []string{"lag.time", "lag.records", "lag.committed", "lag.drain", "delivery.latency"},
+			reason: "The coordinators of exactly-once consumers are placed at random, and their delayed output is spread over all partitions.",
+		},
+		{
+			applies: p.pooledForwardingDepth() > 0 && c.hasRebalances, bias: result.TooLow, metrics: []string{"lag.time", "lag.records", "delivery.latency"}, statistics: []string{"p99", "max"},
+			reason: "The delayed output of a forwarding group is spread over all partitions, although keys concentrate it on a few.",
+		},
+		{
+			applies: p.hasGroup(func(g *scenario.Group) bool {
+				return g.Client == scenario.Java && g.Config.FetchMinBytes > 1 && g.Config.FetchMaxWait >= g.Config.RequestTimeout
+			}),
+			metrics: []string{"lag.time", "lag.records", "delivery.latency", "records.in_flight_at_end", "records.delivered"},
+			reason:  "The wait for fetch.min.bytes is sampled on a few partitions, and the last records count as read although they fill no fetch.",
+		},
+	}...)
+}
