@@ -78,7 +78,7 @@ func (cs *catchUpSimulator) observePartitions(s *operator.ClusterState, isFenced
 			continue
 		}
 		first := cs.cluster.firstPartitionByTopic[t]
-		for p := first; p < first+cs.spec.Topics[t].Partitions; p++ {
+		for p := first; p < first+topics[t].Partitions; p++ {
 			cs.observePartition(s, int32(p), topics[t].Config.MinInsyncReplicas, isFenced)
 		}
 	}
