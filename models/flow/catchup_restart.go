@@ -118,7 +118,7 @@ func (cs *catchUpSimulator) partitionsToCatchUp(j *catchUpJob) (moves []partitio
 			}
 		}
 		hasSource := slices.ContainsFunc(t.newReplicas, func(x kafka.BrokerID) bool { return !slices.Contains(b.brokers, x) && cs.isInSync(p, x) })
-		if missing >= 1 && len(t.replicas) > 0 && hasSource {
+		if missing >= 1 && len(t.replicas) > 0 && (hasSource || cs.waitsForLastLeader(p, b)) {
 			moves = append(moves, t)
 			estimatedSeconds += missing / cs.spareBandwidth(t.replicas[0].broker)
 		}
@@ -127,6 +127,24 @@ func (cs *catchUpSimulator) partitionsToCatchUp(j *catchUpJob) (moves []partitio
 		return nil
 	}
 	return moves
+}
+
+// waitsForLastLeader reports whether the returning brokers of b cannot lead an offline partition, and
+// therefore stay out of its ISR until a replica that failed later is back. They are not eligible if
+// the ISR still had min.insync.replicas members after they left (KIP-966). Only an operator needs
+// this distinction, because the batch model decides the election itself.
+func (cs *catchUpSimulator) waitsForLastLeader(p int32, b *brokerFault) bool {
+	topic, _ := cs.cluster.topicOf(p)
+	if cs.operator == nil || cs.spec.Topics[topic].Config.UncleanElection {
+		return false
+	}
+	failedLater, oneReturns := 0, false
+	for _, x := range cs.replicasByPartition[p] {
+		if later := cs.regularLoad.activeFaultByBroker[x]; later != nil && later.at > b.at && cs.findLaggingReplica(p, x) == nil {
+			failedLater, oneReturns = failedLater+1, oneReturns || later.downtime != scenario.Forever && !later.losesLogs()
+		}
+	}
+	return oneReturns && failedLater >= cs.spec.Topics[topic].EffectiveMinISR()
 }
 
 // allReplicasLost reports whether all replicas of a partition are down and will return with empty

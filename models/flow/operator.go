@@ -20,8 +20,9 @@ type clusterOperator struct {
 	config          *scenario.Cluster
 	pendingRestarts []*scenario.Fault // rolling restarts that have not been requested yet, in time order
 	restartFaults   []*scenario.Fault // rolling restarts that are requested and not finished; the first is in progress
-	action          operator.Action   // result of the latest poll, to be applied when the step ends
-	checkedUntil    sim.Time          // the scenario's faults up to this time have been checked for targets that are down
+	replacements    []*brokerFault
+	action          operator.Action // result of the latest poll, to be applied when the step ends
+	checkedUntil    sim.Time        // the scenario's faults up to this time have been checked for targets that are down
 
 	// These slices are indexed by global broker ID.
 	isRemoved, hasLostLeadership []bool
@@ -131,25 +132,38 @@ func (cs *catchUpSimulator) stopBroker(broker kafka.BrokerID, f *scenario.Fault)
 // fault that has kept the broker from serving.
 func (cs *catchUpSimulator) replaceBroker(broker kafka.BrokerID) {
 	f := &scenario.Fault{At: cs.now.Sub(0), Kind: scenario.ReplaceBroker, Topic: -1, Move: &scenario.ReplicaMove{Throttle: cs.operator.config.Operator.Throttle}}
-	var active []brokerFault
+	b := &brokerFault{at: cs.now, kind: scenario.BrokerStop, brokers: []kafka.BrokerID{broker}, scenarioFault: f, replacementFault: f}
 	var tasks []int
-	for _, b := range slices.Clone(cs.faults) {
-		if b.at > cs.now || !cs.isInCluster(b) || cs.now >= cs.cluster.fetchResumeTime(b) {
+	for _, outage := range slices.Clone(cs.faults) {
+		if !slices.Contains(outage.brokers, broker) || outage.at > cs.now || cs.now >= cs.cluster.fetchResumeTime(outage) {
 			continue
 		}
-		if active = append(active, *b); slices.Contains(b.brokers, broker) {
-			outage := &active[len(active)-1]
-			outage.downtime = scenario.Forever // The outage may have reached the broker's startup or log recovery.
-			if len(b.brokers) > 1 {
-				outage.failedControllerIDs = nil // They stay down with the other brokers.
-			}
-			tasks = append(tasks, cs.removeBrokerFromFault(b, broker)...)
+		if outage.at <= b.at {
+			b.at, b.kind = outage.at, outage.kind
 		}
+		if len(outage.brokers) == 1 { // Otherwise the controllers stay down with the other brokers.
+			b.failedControllerIDs = outage.failedControllerIDs
+		}
+		tasks = append(tasks, cs.removeBrokerFromFault(outage, broker)...)
 	}
-	active = appendBrokerReplacement(cs.spec, active, f, broker)
+	b.downtime = max(cs.now.Sub(b.at), operator.PollInterval)
 	tasks = append(tasks, len(cs.clusterOperations.Reassignments))
 	cs.clusterOperations.Reassignments = append(cs.clusterOperations.Reassignments, tally.NewBrokerReplacementTask(f.At))
-	cs.addFault(&active[len(active)-1], tasks)
+	cs.operator.replacements = append(cs.operator.replacements, b)
+	cs.addFault(b, tasks)
+}
+
+// losesLastReplica reports whether all other replicas of some partition fail before the replacement b
+// has caught up. Only then does its empty disk lose records.
+func (cs *catchUpSimulator) losesLastReplica(b *brokerFault) bool {
+	survives := func(broker kafka.BrokerID) bool {
+		return !slices.ContainsFunc(cs.faults, func(x *brokerFault) bool {
+			return x.at <= b.inSyncAt() && b.restartAt() < x.inSyncAt() && slices.Contains(x.brokers, broker)
+		})
+	}
+	return slices.ContainsFunc(cs.replicasByPartition, func(replicas []kafka.BrokerID) bool {
+		return b.affectsAnyBroker(replicas) && !slices.ContainsFunc(replicas, func(x kafka.BrokerID) bool { return !slices.Contains(b.brokers, x) && survives(x) })
+	})
 }
 
 // addFault adds a fault that the operator causes, and the catch-up that follows it. The end of the
@@ -250,6 +264,11 @@ func (sm *simulation) restorePlannedDowntimes() {
 func (cs *catchUpSimulator) storeOperatorFaults() {
 	if cs.operator == nil {
 		return
+	}
+	for _, b := range cs.operator.replacements {
+		if cs.losesLastReplica(b) {
+			b.kind = scenario.DiskLoss
+		}
 	}
 	all := make([]brokerFault, len(cs.faults))
 	for i, b := range cs.faults {
