@@ -42,7 +42,8 @@
 // and those of brokers that return (catchup_restart.go) after log recovery (recovery.go).
 // bandwidth.go divides the capacity of machines, fetchers and throttles among these replicas, and
 // contention.go adds the resulting client latency. reassignment.go updates the replica placement,
-// and disks.go computes log sizes and detects full disks.
+// and disks.go computes log sizes and detects full disks. operator.go runs a cluster's operator inside
+// that simulation, on the state that operator_state.go derives from it.
 //
 // Broker traffic beyond the regular load is an extraBrokerLoad. bandwidth.go creates it for replicas that
 // catch up, and cold_reads.go for consumers that have fallen out of the page cache. burst_credit.go

@@ -1,11 +1,15 @@
 package flow
 
 import (
+	"fmt"
+	"math"
+	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 // controllerHeartbeatWait approximates how long a broker waits for the controller's permission to shut down,
@@ -27,6 +31,23 @@ func (sm *simulation) appendRollingRestart(all []brokerFault, f *scenario.Fault,
 		at = at.Add(step.downtime + c.brokers[b-1].Hardware.CleanLoad.Median + controllerHeartbeatWait + f.Pause)
 	}
 	return all
+}
+
+// hasRequestInPurgatory reports whether a produce request waits at the leader of a partition that
+// falls below min.insync.replicas during a period. That is certain if a follower fails. A follower that
+// shuts down cleanly fetches until it leaves the ISR, so a request waits only if it arrives within the
+// last replication round trip. Arrivals are taken to be a Poisson process.
+func (sm *simulation) hasRequestInPurgatory(p int32, during timeSpan) bool {
+	if slices.ContainsFunc(sm.brokerFaults, func(b brokerFault) bool {
+		return b.kind != scenario.BrokerStop && b.at <= during.to && during.from < b.inSyncAt()
+	}) {
+		return true
+	}
+	topic, number := sm.cluster.topicOf(p)
+	roundTrip := 2 * sm.networkDelayByCluster[sm.spec.Topics[topic].Cluster]
+	arrivals := float64(sm.meanPartitionRate(topic, during.from)) * roundTrip.Seconds()
+	random := rng.New(sm.seed, fmt.Sprint("partition/", sm.spec.Topics[topic].Name, "-", number, "/", int64(during.from)), "requests in purgatory")
+	return random.Float64() >= math.Exp(-arrivals)
 }
 
 // restartStep returns the fault with which the rolling restart f stops one broker. The configured

@@ -491,7 +491,7 @@ func (sm *simulation) applyHeadOfLineBlocking(at sim.Time, classes []affectedPar
 			if outcomes[i].UnderMinISRTime > 0 { // Cap the wait at the request timeout, as the leader rejects new writes below min ISR at once.
 				wait.To = min(wait.To, wait.From+sm.maxRequestTimeout(topic))
 			}
-			if classes[i].placement[0] == 0 && wait.To > leader.To {
+			if classes[i].placement[0] == 0 && wait.To > leader.To && (outcomes[i].UnderMinISRTime == 0 || sm.hasRequestInPurgatory(p, timeSpan{at, at.Add(wait.To)})) {
 				*leader = wait
 			}
 		}
