@@ -3,8 +3,6 @@ package render
 import (
 	"slices"
 	"strings"
-
-	"github.com/kafkasim/kafkasim/models/result"
 )
 
 // writeApproximations lists the metrics that the model estimates only roughly, with the reasons.
