@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/kafkasim/kafkasim/models/placement"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -48,12 +49,16 @@ func (a *admin) groupID(group int) string {
 }
 
 // createTopics creates the scenario's topics and waits until every partition has a leader and a
-// full ISR. Kafka places the replicas unless the scenario specifies an assignment.
+// full ISR. Kafka places the replicas unless the scenario specifies an assignment or balanced
+// leaders.
 func (a *admin) createTopics(ctx context.Context) error {
 	request := kmsg.NewPtrCreateTopicsRequest()
 	request.TimeoutMillis = int32(adminTimeout.Milliseconds())
+	assignments := placement.Assignments(a.spec, a.spec.Seed)
 	for i := range a.spec.Topics {
-		request.Topics = append(request.Topics, topicRequest(placeOnInitialBrokers(&a.spec.Clusters[0], a.spec.Topics[i])))
+		topic := a.spec.Topics[i]
+		topic.Assignment = assignments[i]
+		request.Topics = append(request.Topics, topicRequest(placeOnInitialBrokers(&a.spec.Clusters[0], topic)))
 	}
 	response, err := request.RequestWith(ctx, a.client)
 	if err != nil {

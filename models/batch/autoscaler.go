@@ -5,6 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/nodes"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/zones"
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -21,6 +22,7 @@ type groupScaler struct {
 	desiredMemberCount int              // target number of consumers; always a multiple of the consumers per pod
 	readyAtByMember    []sim.Time       // per member: the time at which its process finishes starting
 	decisionHistory    autoscale.History
+	deployment         *zones.Deployment // zones of the group's pods; nil if no zone outage affects them
 
 	autoscalerInput        autoscale.GroupState
 	lastEvaluationAt       sim.Time
@@ -67,6 +69,7 @@ func (s *groupScaler) scaleTo(w *world, now sim.Time, pods int) {
 	first := w.topology.firstMemberNode + w.topology.groups[s.groupIndex].firstMember
 	for n := before; n < pods; n++ {
 		m := nodes.PodID{GroupIndex: s.groupIndex, PodIndex: n}
+		s.deployment.PlacePod(n, timeSinceScenarioStart(now))
 		w.injector.schedulePodStart(w.cluster.consumers.nodePools.SchedulePod(now, m), m)
 	}
 	for n := before - 1; n >= pods; n-- {

@@ -14,7 +14,7 @@ import (
 // startMember starts a consumer's process and its Kafka client.
 func (cl *clients) startMember(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	if !m.down {
+	if !m.down || cl.postponeMemberStart(now, i) {
 		return
 	}
 	cl.net.startProcess(m.node)

@@ -4,6 +4,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
 	"github.com/kafkasim/kafkasim/models/nodes"
+	"github.com/kafkasim/kafkasim/models/zones"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -38,6 +39,7 @@ func (cl *clients) resetConsumers() {
 		}
 		c.groups = append(c.groups, state)
 		c.scalerByGroup = append(c.scalerByGroup, newGroupScaler(&p.spec.Groups[g], g, cl.seed))
+		c.scalerByGroup[g].deployment = zones.ForGroup(p.spec, g)
 	}
 	for i := range p.members {
 		cl.addMember(i)

@@ -88,6 +88,7 @@ const (
 	evServiceResponse                             // a record's service calls have returned (member, work number and record)
 	evReassignmentPoll                            // the progress of reassignments and broker replacements is checked
 	evOperatorPoll                                // the Kubernetes operator checks the state of the cluster
+	evProducerRestart                             // a producer instance restarts after the outage of its zone (producer)
 
 	eventKindCount // number of event kinds, including the unused kind 0
 )

@@ -67,6 +67,9 @@ func (inj *injector) onFaultStart(now sim.Time, i int32) {
 	}
 	a := &inj.faults.progressByFault[i]
 	a.started = true
+	if f.Kind == scenario.RackLoss {
+		inj.crashClientsInZone(now, i)
+	}
 	if f.Kind == scenario.NodeLoss {
 		inj.injectNodeLoss(now, i, f, a)
 		return

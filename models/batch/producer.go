@@ -29,6 +29,10 @@ func (cl *clients) onGenerateRecord(now sim.Time, i producerID, generation int64
 		cl.scheduleNextRecord(i)
 	}
 	if p.down {
+		i = cl.replacementProducer(now, i)
+		p = &cl.cluster.producers[i]
+	}
+	if p.down {
 		cl.produceRecord(now, i, producer.AnyPartition, 0)
 		return
 	}
@@ -469,7 +473,7 @@ func (cl *clients) crashProducer(now sim.Time, i producerID) {
 // restartProducer restarts a crashed producer instance with a new producer ID.
 func (cl *clients) restartProducer(now sim.Time, i producerID) {
 	p := &cl.cluster.producers[i]
-	if !p.down {
+	if !p.down || cl.postponeProducerStart(now, i) {
 		return
 	}
 	cl.initTransactions(now, i)
@@ -545,4 +549,5 @@ func (cl *clients) resetProducers() {
 		}
 		s.kgo.reset(p.brokerCount)
 	}
+	cl.assignProducersToZones()
 }

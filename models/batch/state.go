@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/kafka/replication"
 	"github.com/kafkasim/kafkasim/models/workload"
+	"github.com/kafkasim/kafkasim/models/zones"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -267,7 +268,9 @@ type producerState struct {
 	down                         bool
 	generation                   int64
 	kgo                          kgoClient
-	txnProgress                  txnProgress // progress of the producer's transactions; unused by non-transactional producers
+	txnProgress                  txnProgress       // progress of the producer's transactions; unused by non-transactional producers
+	deployment                   *zones.Deployment // zones of the producer's instances; nil if no zone outage affects them
+	lastReplacement              int               // instance that received this one's latest record during a zone outage
 }
 
 // A brokerRegistration is a broker's entry in the cluster metadata, as seen by the controller or by

@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/failures"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/controller"
+	"github.com/kafkasim/kafkasim/models/placement"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -56,8 +57,7 @@ type topicInfo struct {
 	subscribers           []topicSubscriber
 	producerCount         int // number of producer instances that write to the topic
 	// isMinISRChangedByFault reports whether a fault in the scenario changes min.insync.replicas.
-	isMinISRChangedByFault    bool
-	explicitReplicaAssignment [][]int
+	isMinISRChangedByFault bool
 	// usedInternalPartitions lists the partition numbers of an internal topic that some client uses. Only
 	// those partitions are simulated.
 	usedInternalPartitions   []int
@@ -137,7 +137,7 @@ func newTopology(spec *scenario.Spec) (*topology, error) {
 	}
 	for i := range p.spec.Topics {
 		t := &p.spec.Topics[i]
-		p.addTopic(topicInfo{name: t.Name, partitionCount: finalPartitionCount(p.spec, i), initialPartitionCount: t.Partitions, replicationFactor: t.ReplicationFactor, config: t.Config, explicitReplicaAssignment: t.Assignment})
+		p.addTopic(topicInfo{name: t.Name, partitionCount: finalPartitionCount(p.spec, i), initialPartitionCount: t.Partitions, replicationFactor: t.ReplicationFactor, config: t.Config})
 	}
 	for i := range spec.Faults {
 		for _, c := range spec.Faults[i].Change {
@@ -184,7 +184,7 @@ func (p *topology) addClients() error {
 	for i := range p.spec.Producers {
 		topic := &p.topics[p.spec.Producers[i].Topic]
 		for n := range p.spec.Producers[i].Instances {
-			p.producers = append(p.producers, producerInfo{specIndex: i, instanceIndex: n, indexInTopic: topic.producerCount, rack: p.brokerRacks[n%p.brokerCount], member: -1})
+			p.producers = append(p.producers, producerInfo{specIndex: i, instanceIndex: n, indexInTopic: topic.producerCount, rack: p.clientRack(p.spec.Producers[i].Zones, n, n), member: -1})
 			topic.producerCount++
 		}
 	}
@@ -194,7 +194,7 @@ func (p *topology) addClients() error {
 		g := &p.spec.Groups[i]
 		gp := groupInfo{firstMember: len(p.members), maxMembers: g.MaxMembers(), protocolMigrationAt: p.spec.ProtocolMigrationTime(i)}
 		for n := range gp.maxMembers {
-			p.members = append(p.members, memberInfo{groupIndex: i, indexInGroup: n, rack: p.brokerRacks[n%p.brokerCount], producer: -1})
+			p.members = append(p.members, memberInfo{groupIndex: i, indexInGroup: n, rack: p.clientRack(g.Zones, g.PodOfConsumer(n), n), producer: -1})
 		}
 		if err := p.subscribeGroupToTopics(g, &gp); err != nil {
 			return err
@@ -260,10 +260,11 @@ func CoordinatorPartitionFor(name string, partitions int) int {
 }
 
 // drawReplicaAssignments returns the replica assignment of every partition for one replication. Topics
-// without an explicit assignment use Kafka's placement algorithm. A topic's random draws depend
-// only on the seed and its name.
+// without an explicit or balanced assignment use Kafka's placement algorithm, whose random draws
+// depend only on the seed and the topic's name.
 func (p *topology) drawReplicaAssignments(seed uint64) [][]kafka.BrokerID {
 	out := make([][]kafka.BrokerID, 0, len(p.partitions))
+	assignments := placement.Assignments(p.spec, seed)
 	for i := range p.topics {
 		t := &p.topics[i]
 		stream := rng.New(seed, "topic/"+t.name, "placement")
@@ -277,8 +278,8 @@ func (p *topology) drawReplicaAssignments(seed uint64) [][]kafka.BrokerID {
 			}
 			continue
 		}
-		if t.explicitReplicaAssignment != nil {
-			out = append(out, t.explicitAssignment()...)
+		if i < len(assignments) && assignments[i] != nil {
+			out = append(out, toBrokerIDs(assignments[i])...)
 		} else {
 			out = append(out, place(t.initialPartitionCount)...)
 		}
@@ -289,10 +290,10 @@ func (p *topology) drawReplicaAssignments(seed uint64) [][]kafka.BrokerID {
 	return out
 }
 
-// explicitAssignment returns the replica assignment that the scenario specifies for the topic.
-func (t *topicInfo) explicitAssignment() [][]kafka.BrokerID {
-	out := make([][]kafka.BrokerID, len(t.explicitReplicaAssignment))
-	for i, replicas := range t.explicitReplicaAssignment {
+// toBrokerIDs converts a replica assignment in the form of scenario.Topic.Assignment.
+func toBrokerIDs(assignment [][]int) [][]kafka.BrokerID {
+	out := make([][]kafka.BrokerID, len(assignment))
+	for i, replicas := range assignment {
 		for _, b := range replicas {
 			out[i] = append(out[i], kafka.BrokerID(b))
 		}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/zones"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -85,6 +86,7 @@ func (p *precomputedScenario) conditions() conditions {
 }
 
 func (c *conditions) addFault(spec *scenario.Spec, f *scenario.Fault) {
+	c.hasRebalances = c.hasRebalances || slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool { return zones.StopsGroup(spec, f, &g) })
 	if f.Move != nil {
 		c.hasReassignment, c.hasReplicationThrottle = true, c.hasReplicationThrottle || f.Move.Throttle != scenario.Unthrottled
 	}

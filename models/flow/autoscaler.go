@@ -56,6 +56,7 @@ func (g *consumerGroup) evaluateAutoscaler() {
 	d := s.scaler.Evaluate(&s.observedState)
 	s.decisionHistory.AddIfChanged(time.Duration(g.now), s.desiredPodCount, d)
 	for s.desiredPodCount < d.Members && s.desiredPodCount < g.spec.MaxPods() {
+		g.deployment.PlacePod(s.desiredPodCount, g.now.Sub(0))
 		g.schedulePod(s.desiredPodCount)
 		s.desiredPodCount++
 	}

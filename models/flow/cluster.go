@@ -5,6 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/controller"
+	"github.com/kafkasim/kafkasim/models/placement"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -38,12 +39,13 @@ func placeReplicas(spec *scenario.Spec, seed uint64) cluster {
 		}
 		racks[i] = racks[i][:len(spec.Clusters[i].InitialBrokers())]
 	}
+	assignments := placement.Assignments(spec, seed)
 	for t := range spec.Topics {
 		topic := &spec.Topics[t]
 		c.firstPartitionByTopic = append(c.firstPartitionByTopic, len(c.replicasByPartition))
 		offset := kafka.BrokerID(c.brokerIDOffsets[topic.Cluster])
-		if topic.Assignment != nil {
-			c.replicasByPartition = append(c.replicasByPartition, explicitAssignment(topic.Assignment, offset)...)
+		if assignments[t] != nil {
+			c.replicasByPartition = append(c.replicasByPartition, explicitAssignment(assignments[t], offset)...)
 			continue
 		}
 		random := rng.New(seed, "topic/"+topic.Name, "placement")

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/rebalance"
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
+	"github.com/kafkasim/kafkasim/models/zones"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -55,6 +56,7 @@ type consumerGroup struct {
 	forwardBacklog            forwardBacklog // records not yet written to the destination topic; used only if the group forwards records
 	coldReads                 coldReadModel
 	nodes                     groupNodes
+	deployment                *zones.Deployment // zones of the group's pods; nil if no zone outage affects them
 	quota                     consumerQuota
 	failing                   failingRecords
 	fetchLimits               []fetchLimit // current and future fetch limits, in time order

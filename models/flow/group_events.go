@@ -16,7 +16,7 @@ type memberEvent struct {
 	member         int32
 	kind           memberEventKind
 	slowdownFactor float64  // slowdown factor of a slow_downstream fault
-	faultIndex     int      // index into Spec.Faults, for faultOnAllMembers and nodeFails
+	faultIndex     int      // index into Spec.Faults, for faultOnAllMembers, nodeFails and zoneFails
 	outageEnd      sim.Time // end of the cluster outage; set only for a clusterGoesDown event
 	action         func()   // if not nil, the event only calls this function
 }
@@ -36,12 +36,14 @@ const (
 	serviceLatencyChanges
 	nodeFails
 	memberRescheduled // the member moves to another node
+	zoneFails
 )
 
 // scheduleFaults schedules the scenario's faults that affect members of the group. A fault on all
 // members is expanded only when it occurs, because an autoscaler may change the group's size.
 func (g *consumerGroup) scheduleFaults(spec *scenario.Spec, group int) {
 	g.faults = spec.Faults
+	g.scheduleZoneOutages(spec, group)
 	for i := range spec.Faults {
 		f := &spec.Faults[i]
 		switch begins, _ := memberEventKindsForFault(f.Kind); {
@@ -122,7 +124,7 @@ func (g *consumerGroup) applyEvent(f *memberEvent) {
 	if f.kind == memberStarts && int(f.member) >= g.desiredMemberCount() {
 		return // Do not start a member that the autoscaler has removed in the meantime.
 	}
-	if g.applyNodeEvent(f) {
+	if g.applyZoneEvent(f) || g.applyNodeEvent(f) {
 		return
 	}
 	m, c := &g.members[f.member], &g.membership.Members[f.member]
@@ -134,7 +136,7 @@ func (g *consumerGroup) applyEvent(f *memberEvent) {
 	g.keepsUpUntil = 0
 	g.resumeMembershipClock()
 	switch f.kind {
-	case faultOnAllMembers, serviceLatencyChanges, nodeFails, memberRescheduled: // These events are handled earlier in this function or by its caller.
+	case faultOnAllMembers, serviceLatencyChanges, nodeFails, zoneFails, memberRescheduled: // These events are handled earlier in this function or by its caller.
 	case clusterGoesDown:
 		g.handleClusterOutage(f.outageEnd)
 	case memberCrashes:

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka/controller"
 	"github.com/kafkasim/kafkasim/models/workload"
+	"github.com/kafkasim/kafkasim/models/zones"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -25,7 +26,7 @@ func Bounds(spec *scenario.Spec) []Bound {
 		blocksForever = blocksForever && tp.Config.MaxBlock == scenario.Forever
 		noDuplicates = noDuplicates && tp.avoidsDuplicates(len(spec.Faults) == 0)
 	}
-	crashes := slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.ProducerCrash })
+	crashes := slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.ProducerCrash }) || zones.StopsAnyProducer(spec)
 	return []Bound{
 		SumTerms("records.lost.acked", "records", "no fault of the scenario can take an acknowledged record", lost),
 		zeroOrUnknownBound("records.lost.buffer", "producers wait until their buffers have room", blocksForever),

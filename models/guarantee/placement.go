@@ -169,6 +169,8 @@ func maxLeadersPerBroker(c *scenario.Cluster, t *scenario.Topic) int {
 	}
 	parts := n
 	switch {
+	case t.Assignment == nil && c.BalancedLeaders:
+		parts = len(c.InitialBrokers())
 	case t.Assignment != nil || brokersInRack != racks[n-1]:
 		parts = 1
 	case gcd == 1 && (t.ReplicationFactor >= n || brokersInRack == 1):

@@ -54,7 +54,7 @@ func clientsByTopic(spec *scenario.Spec) []topicClients {
 // addProducer adds p with an unbounded buffer, no delivery timeout and no quota, because the flow
 // model accounts for those limits itself.
 func (c *topicClients) addProducer(p scenario.Producer) {
-	p.Name, p.Topic, p.Topics, p.Standby, p.Settings, p.Options = "", 0, nil, nil, nil, nil
+	p.Name, p.Topic, p.Topics, p.Standby, p.Settings, p.Options, p.Zones = "", 0, nil, nil, nil, nil, nil
 	p.Config.BufferMemory, p.Config.BufferRecords = scenario.Unbounded, scenario.Unbounded
 	p.Config.MaxBlock, p.Config.DeliveryTimeout, p.Config.Quota = scenario.Forever, scenario.Forever, scenario.Quota{}
 	if p.Arrivals == scenario.SendPerServiceCall { // Use Poisson arrivals, because the scaled-down scenario has no service calls to trigger sends.
@@ -89,7 +89,7 @@ const evenSpreadKeyCount = 10_000
 func (c *topicClients) addGroup(g scenario.Group) {
 	g.Name, g.Cluster, g.Topics, g.Members, g.Settings, g.Autoscaler = "", 0, []int{0}, 0, nil, nil
 	g.Startup, g.Forward, g.Writer, g.State, g.Nodes = 0, nil, nil, nil, nil
-	g.Concurrency, g.MembersAreConsumers = 0, false
+	g.Concurrency, g.MembersAreConsumers, g.Zones = 0, false, nil
 	makeReadable(&g)
 	if g.Delivery == scenario.ExactlyOnce { // Without its producer, the group commits each poll directly.
 		g.Delivery = 0

@@ -139,7 +139,7 @@ func formatTargets(targets ...scenario.Target) []string {
 // controllers are dedicated, so the caller decides whether a fault affects one.
 func (s *Sampler) reducedCluster(clusterIndex, brokers, utilizationPercent int) scenario.Cluster {
 	c := s.spec.Clusters[clusterIndex]
-	c.Name, c.Settings, c.Operator = "", nil, nil
+	c.Name, c.Settings, c.Operator, c.BalancedLeaders = "", nil, nil, false
 	c.FullLogs = false // The flow model adds the time of a log recovery itself.
 	c.Controllers, c.Combined, c.Added = c.VoterCount(), 0, 0
 	racks := c.Racks()

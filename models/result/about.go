@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/zones"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -20,6 +21,7 @@ type About struct {
 	RecordSize  float64       // mean record size after compression, in bytes; 0 if producers differ
 	Compression string        // sentence that lists the compression ratios used; "" if nothing is compressed
 	Settings    string        // summary of the imported Kafka settings and of the fixed pod counts; "" if there are none
+	ZoneClients string        // sentence that states which clients go down with a lost zone; "" if no client has zones or no zone is lost
 	Faults      []Fault       // scheduled faults, in scenario order
 	Random      []string      // one description per randomly timed fault, such as "broker crash: each broker, at random"
 	Doubts      []string      // warnings that the result may not apply to the user's cluster; reports show them first
@@ -47,7 +49,7 @@ const NoEndTime time.Duration = -1
 func NewAbout(spec *scenario.Spec) About {
 	a := About{
 		Description: spec.Description, Text: spec.Text, Duration: spec.Duration, Warmup: spec.Warmup, Begins: spec.StartClockTime(), Doubts: spec.AmbiguityWarnings(),
-		RecordSize: commonRecordSize(spec), Compression: spec.DescribeCompressionRatios(),
+		RecordSize: commonRecordSize(spec), Compression: spec.DescribeCompressionRatios(), ZoneClients: zones.Describe(spec),
 	}
 	if len(spec.Files) > 0 {
 		if sources, usesFiles := spec.SummarizeSettingSources(); usesFiles {

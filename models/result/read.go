@@ -101,6 +101,7 @@ type (
 		RecordSizeBytes    Figure      `json:"record_size,omitempty"`
 		CompressionSummary string      `json:"compression,omitempty"`
 		SettingsSummary    string      `json:"settings,omitempty"`
+		ZoneClients        string      `json:"zone_clients,omitempty"`
 		Faults             []faultJSON `json:"faults"`
 		RandomFaults       []string    `json:"random_faults,omitempty"`
 		Caveats            []string    `json:"doubts,omitempty"`

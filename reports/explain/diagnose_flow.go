@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
+	"github.com/kafkasim/kafkasim/models/zones"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -328,6 +329,9 @@ func (rd *runDiagnoser) targetsGroup(f *scenario.Fault, g *scenario.Group) bool 
 	if f.Kind == scenario.AddPartitions {
 		return slices.Contains(g.Topics, f.Topic)
 	}
+	if f.Kind == scenario.RackLoss {
+		return zones.StopsGroup(rd.spec, f, g)
+	}
 	if f.Target.Kind == scenario.TargetGroupMember || f.Kind == scenario.NodeLoss {
 		return rd.spec.Groups[f.Target.Group].Name == g.Name
 	}
@@ -336,5 +340,5 @@ func (rd *runDiagnoser) targetsGroup(f *scenario.Fault, g *scenario.Group) bool 
 
 // killsConsumer reports whether a fault removes a consumer from a group without a final commit.
 func (rd *runDiagnoser) killsConsumer(f *scenario.Fault, g *scenario.Group) bool {
-	return rd.targetsGroup(f, g) && (f.Kind == scenario.ConsumerCrash || f.Kind == scenario.ConsumerPause || f.Kind == scenario.NodeLoss)
+	return rd.targetsGroup(f, g) && (f.Kind == scenario.ConsumerCrash || f.Kind == scenario.ConsumerPause || f.Kind == scenario.NodeLoss || f.Kind == scenario.RackLoss)
 }

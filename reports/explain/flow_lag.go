@@ -217,7 +217,7 @@ func (p *lagPeak) describeCausingFault() string {
 		case f.Kind.Traits().Scope == scenario.AffectsServices:
 			affects = affectsCalledService(spec.CallFanOut(g.Processing.Calls...), f, from, p.peakTime)
 		case targetsBrokers(f):
-			affects = p.isCausedByBrokerFault(f, from, isOngoing)
+			affects = p.isCausedByBrokerFault(f, from, isOngoing) || f.Kind == scenario.RackLoss && isOngoing && p.targetsGroup(f, g)
 		case f.Kind == scenario.ClusterEvacuation:
 			affects = f.At >= from || isOngoing && f.To == g.Cluster
 		default:

@@ -9,10 +9,12 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// summarizeZoneLossAssumption returns a summary line stating the assumption that clients keep
-// running when an availability zone is lost. It returns nil if no zone is lost, or if the scenario
-// also injects faults that stop clients.
+// summarizeZoneLossAssumption returns a summary line that states what happens to clients when an
+// availability zone is lost. It returns nil if no zone is lost.
 func summarizeZoneLossAssumption(set *result.Set) []summaryLine {
+	if set.About.ZoneClients != "" {
+		return []summaryLine{{label: "Assumed", text: set.About.ZoneClients}}
+	}
 	faults := slices.Clone(set.About.Random)
 	for _, f := range set.About.Faults {
 		faults = append(faults, f.Words)
@@ -23,10 +25,14 @@ func summarizeZoneLossAssumption(set *result.Set) []summaryLine {
 			return slices.Contains(kinds, kind)
 		})
 	}
-	if !has("rack loss") || has("consumer crash", "producer crash", "node loss") {
+	if !has("rack loss") {
 		return nil
 	}
-	return []summaryLine{{label: "Assumed", text: "producers and consumers keep running when the zone is lost; add consumer_crash or producer_crash faults for those that run in it"}}
+	text := "producers and consumers keep running when the zone is lost"
+	if has("consumer crash", "producer crash", "node loss") {
+		text += ", unless another fault stops them"
+	}
+	return []summaryLine{{label: "Assumed", text: text + "; add zones: all to those that run in the cluster's zones"}}
 }
 
 // summarizeLeaderImbalance returns a summary line if a cluster's busiest broker starts with far
@@ -62,7 +68,7 @@ func summarizeLeaderImbalance(set *result.Set) []summaryLine {
 			clusterSuffix = " of " + strings.TrimSuffix(strings.TrimPrefix(clusters[k], "{cluster="), ",")
 		}
 		return []summaryLine{{label: "Balance", text: fmt.Sprintf(
-			"the brokers%s lead %.0f to %.0f partitions each, where %.0f would be even; set a topic's assignment to change that", clusterSuffix, least, most, even)}}
+			"the brokers%s lead %.0f to %.0f partitions each, where %.0f would be even; set leaders: balanced in the cluster, or a topic's assignment, to change that", clusterSuffix, least, most, even)}}
 	}
 	return nil
 }

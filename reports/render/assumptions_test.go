@@ -88,8 +88,12 @@ func TestSummaryNotesThatClientsAreAssumedToSurviveZoneLoss(t *testing.T) {
 		t.Errorf("a zone loss: %q", got)
 	}
 	set.About.Faults = append(set.About.Faults, result.Fault{Words: "consumer crash: member 1 of g"})
-	if got := summaryText(summarizeZoneLossAssumption(set)); got != "" {
+	if got := summaryText(summarizeZoneLossAssumption(set)); !strings.Contains(got, "unless another fault stops them; add zones: all") {
 		t.Errorf("a zone loss in which a consumer dies too: %q", got)
+	}
+	set.About.ZoneClients = "a lost zone takes down 1 of 3 members of g until it returns"
+	if got := summaryText(summarizeZoneLossAssumption(set)); got != set.About.ZoneClients {
+		t.Errorf("a zone loss that takes clients down: %q", got)
 	}
 }
 

@@ -1,0 +1,113 @@
+package batch
+
+import (
+	"github.com/kafkasim/kafkasim/models/zones"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// Clients that run in a zone crash when their rack is lost. Their restart is scheduled at once, and
+// any other attempt to start them is postponed until the zone returns.
+
+// clientRack returns the rack in which a producer instance or a consumer runs. pod is the number of
+// its process, and n is its own number. Clients without zones are spread like the brokers.
+func (p *topology) clientRack(clientZones []string, pod, n int) string {
+	if len(clientZones) > 0 {
+		return clientZones[pod%len(clientZones)]
+	}
+	return p.brokerRacks[n%p.brokerCount]
+}
+
+// crashClientsInZone kills the producer instances and consumers that run in the rack that a fault
+// takes down.
+func (inj *injector) crashClientsInZone(now sim.Time, fault int32) {
+	for i := range inj.cluster.producers {
+		if o := inj.clients.zoneOutageOfProducer(now, producerID(i)); o != nil && o.FaultIndex == int(fault) && !inj.cluster.producers[i].down {
+			inj.logInjectedFault(now, fault, inj.producerNode(producerID(i)), true)
+			inj.clients.crashProducer(now, producerID(i))
+			inj.clients.postponeProducerStart(now, producerID(i))
+		}
+	}
+	for group := range inj.topology.groups {
+		g, deployment := &inj.topology.spec.Groups[group], inj.cluster.consumers.scalerByGroup[group].deployment
+		for _, pod := range deployment.PodsLostTo(int(fault)) {
+			if g.CanReassignConnectTasks() {
+				deployment.PlacePod(pod, timeSinceScenarioStart(now))
+			}
+			for number := range g.ConsumersOfPod(pod) {
+				inj.crashMemberInZone(now, fault, inj.nodeOfMember(group, number))
+			}
+		}
+	}
+}
+
+// crashMemberInZone kills a consumer whose zone is lost, and schedules its restart. A Kafka Connect
+// task restarts on a surviving worker instead of waiting for the zone.
+func (inj *injector) crashMemberInZone(now sim.Time, fault int32, n nodeID) {
+	i := inj.memberOf(n)
+	if inj.cluster.consumers.members[i].down {
+		return
+	}
+	inj.logInjectedFault(now, fault, n, true)
+	if p := &inj.net.processes[n]; p.paused {
+		inj.clients.rescheduleProcessing(p.pausedAt, now, i)
+	}
+	inj.clients.crashMember(now, i)
+	inj.rescheduleConnectTask(now, &scenario.Fault{Kind: scenario.ConsumerCrash}, n)
+	inj.clients.postponeMemberStart(now, i)
+}
+
+// postponeMemberStart reports whether a consumer's zone is down. If so, it schedules the consumer's
+// start for when the zone has returned.
+func (cl *clients) postponeMemberStart(now sim.Time, i memberID) bool {
+	m := &cl.cluster.consumers.members[i]
+	g := &cl.topology.spec.Groups[m.groupIndex]
+	o := cl.cluster.consumers.scalerByGroup[m.groupIndex].deployment.OutageOf(g.PodOfConsumer(m.indexInGroup), timeSinceScenarioStart(now))
+	if o != nil && o.To != scenario.Forever {
+		cl.engine.Schedule(sim.Time(prologueDuration).Add(o.To).Add(g.Startup), evStartOrStopScaledMember, m.node, 0)
+	}
+	return o != nil
+}
+
+// postponeProducerStart is postponeMemberStart for a producer instance.
+func (cl *clients) postponeProducerStart(now sim.Time, i producerID) bool {
+	o := cl.zoneOutageOfProducer(now, i)
+	if o != nil && o.To != scenario.Forever {
+		cl.engine.Schedule(sim.Time(prologueDuration).Add(o.To), evProducerRestart, sim.Entity(i), 0)
+	}
+	return o != nil
+}
+
+// zoneOutageOfProducer returns the outage of a producer instance's zone, or nil if the zone is up.
+func (cl *clients) zoneOutageOfProducer(now sim.Time, i producerID) *zones.Outage {
+	return cl.cluster.producers[i].deployment.OutageOf(cl.topology.producers[i].instanceIndex, timeSinceScenarioStart(now))
+}
+
+// assignProducersToZones gives the instances of each producer their shared deployment.
+func (cl *clients) assignProducersToZones() {
+	var deployment *zones.Deployment
+	for i, p := range cl.topology.producers {
+		if p.instanceIndex == 0 {
+			deployment = zones.ForProducer(cl.topology.spec, p.specIndex)
+		}
+		cl.cluster.producers[i].deployment = deployment
+	}
+}
+
+// replacementProducer returns the instance that receives a record for the dead instance i. If i is
+// down with its zone, a load balancer sends its records to the running instances in turn.
+// Otherwise, or if no instance is running, the result is i.
+func (cl *clients) replacementProducer(now sim.Time, i producerID) producerID {
+	if cl.zoneOutageOfProducer(now, i) == nil {
+		return i
+	}
+	info, dead := &cl.topology.producers[i], &cl.cluster.producers[i]
+	first := int(i) - info.instanceIndex
+	instances := cl.cluster.producers[first : first+cl.topology.spec.Producers[info.specIndex].Instances]
+	for range instances {
+		if dead.lastReplacement = (dead.lastReplacement + 1) % len(instances); !instances[dead.lastReplacement].down {
+			return producerID(first + dead.lastReplacement)
+		}
+	}
+	return i
+}
