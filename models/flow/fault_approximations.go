@@ -5,6 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/zones"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -24,7 +25,7 @@ func (p *precomputedScenario) clientAndTopicFaultApproximations(c *conditions) [
 			reason: "A producer that crashes during a stall loses all waiting records, although a few of them may have reached the log.",
 		},
 		{
-			applies: has(scenario.ProducerCrash) && c.hasTransactions, metrics: append([]string{"records.acked", "records.lost.client_crash"}, lag...),
+			applies: (has(scenario.ProducerCrash) || zones.StopsAnyProducer(p.spec)) && c.hasTransactions, metrics: append([]string{"records.acked", "records.lost.client_crash"}, lag...),
 			reason: "The age of a crashed producer's open transaction is drawn at random, and its records count as never written.",
 		},
 		{

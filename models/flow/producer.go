@@ -161,7 +161,7 @@ func (ps *producerState) dropPeriod(stalls []writeStall, loadEnd sim.Time) timeS
 // bufferFullPeriod returns the period from when stalled records fill the buffers until no more
 // records join the stalls.
 func (ps *producerState) bufferFullPeriod(stalls []writeStall, loadEnd sim.Time) timeSpan {
-	buffered, capacity := 0.0, float64(ps.spec.Instances)*ps.bufferCapacityRecords()
+	buffered, capacity := 0.0, ps.bufferCount(earliestStallStart(stalls))*ps.bufferCapacityRecords()
 	for _, x := range stalls {
 		buffered += ps.bufferedRecords(x.clampTo(loadEnd))
 	}
@@ -194,7 +194,7 @@ func (ps *producerState) bufferedRecords(x writeStall) float64 {
 // so even a long stall uses limited space. A stall that ends within that timeout of the last stall
 // is treated as ending together with it.
 func (ps *producerState) bufferDrainTime(stalls []writeStall, loadEnd sim.Time) sim.Time {
-	last, capacity := latestStallEnd(stalls), float64(ps.spec.Instances)*ps.bufferCapacityRecords()
+	last, capacity := latestStallEnd(stalls), ps.bufferCount(earliestStallStart(stalls))*ps.bufferCapacityRecords()
 	for _, x := range slices.SortedStableFunc(slices.Values(stalls), func(a, b writeStall) int { return cmp.Compare(b.to, a.to) }) {
 		if capacity -= ps.bufferedRecords(x.clampTo(loadEnd)); capacity >= 0 {
 			continue

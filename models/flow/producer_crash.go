@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/workload"
+	"github.com/kafkasim/kafkasim/models/zones"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -19,6 +20,7 @@ type producerCrash struct {
 	instances       []int   // indexes of the instances that crash
 	runningFraction float64 // their fraction of the instances that were running
 	stopsService    bool    // the service that owns the instances crashes too, so it offers them no records
+	isWithZone      bool    // the instances are down with their zone, so the running ones take over their traffic
 }
 
 // crashEffects holds what producer_crash faults do to one producer client.
@@ -37,11 +39,13 @@ type stalledLoss struct {
 }
 
 // resolveProducerCrashes determines which running instances each producer_crash fault kills. The
-// crash of a service instance also kills its producer.
+// crash of a service instance also kills its producer, and a rack loss kills the instances that
+// run in the rack.
 func (sm *simulation) resolveProducerCrashes() {
 	var faults []int
+	losesZone := zones.StopsAnyProducer(sm.spec)
 	for i := range sm.spec.Faults {
-		if crashedProducerOf(sm.spec, &sm.spec.Faults[i]) != noIndex {
+		if f := &sm.spec.Faults[i]; crashedProducerOf(sm.spec, f) != noIndex || losesZone && f.Kind == scenario.RackLoss {
 			faults = append(faults, i)
 		}
 	}
@@ -53,6 +57,10 @@ func (sm *simulation) resolveProducerCrashes() {
 	restartTimes := make([][]sim.Time, len(sm.spec.Producers)) // by producer and instance, the end of the latest crash
 	for _, i := range faults {
 		f := &sm.spec.Faults[i]
+		if f.Kind == scenario.RackLoss {
+			sm.crashProducersInZone(i, restartTimes)
+			continue
+		}
 		producer := crashedProducerOf(sm.spec, f)
 		if restartTimes[producer] == nil {
 			restartTimes[producer] = make([]sim.Time, sm.spec.Producers[producer].Instances)
@@ -72,6 +80,9 @@ func (sm *simulation) resolveProducerCrashes() {
 		} else if text := skippedFaultWarning(i, f); !c.stopsService && !slices.Contains(sm.crashWarnings, text) {
 			sm.crashWarnings = append(sm.crashWarnings, text)
 		}
+	}
+	for _, crashes := range sm.crashesByProducer {
+		slices.SortStableFunc(crashes, func(a, b producerCrash) int { return cmp.Compare(a.from, b.from) })
 	}
 }
 
@@ -131,22 +142,31 @@ func (sm *simulation) applyProducerCrashes() {
 	}
 }
 
-// downtimeFactors returns the fraction of a producer's instances that are running, for each period
-// before end in which some are down.
+// downtimeFactors returns the fraction of a producer's records that reach a running instance, for
+// each period before end in which some do not.
 func downtimeFactors(crashes []producerCrash, instances int, end sim.Time) (factors []scenario.Burst) {
 	type change struct {
-		at   sim.Time
-		down int
+		at             sim.Time
+		down, rerouted int // change in the number of dead instances, and of those whose traffic moves to the others
 	}
 	changes := make([]change, 0, 2*len(crashes))
 	for _, c := range crashes {
-		changes = append(changes, change{min(c.from, end), len(c.instances)}, change{min(c.to, end), -len(c.instances)})
+		rerouted := 0
+		if c.isWithZone {
+			rerouted = len(c.instances)
+		}
+		changes = append(changes, change{min(c.from, end), len(c.instances), rerouted}, change{min(c.to, end), -len(c.instances), -rerouted})
 	}
 	slices.SortStableFunc(changes, func(a, b change) int { return cmp.Compare(a.at, b.at) })
-	down := 0
+	down, rerouted := 0, 0
 	for i, x := range changes[:len(changes)-1] {
-		if down += x.down; down > 0 && changes[i+1].at > x.at {
-			factors = append(factors, scenario.Burst{At: x.at.Sub(0), Hold: changes[i+1].at.Sub(x.at), Factor: 1 - float64(down)/float64(instances)})
+		down, rerouted = down+x.down, rerouted+x.rerouted
+		unserved := down - rerouted
+		if down == instances {
+			unserved = down
+		}
+		if unserved > 0 && changes[i+1].at > x.at {
+			factors = append(factors, scenario.Burst{At: x.at.Sub(0), Hold: changes[i+1].at.Sub(x.at), Factor: 1 - float64(unserved)/float64(instances)})
 		}
 	}
 	return factors
@@ -161,7 +181,7 @@ func (sm *simulation) recordsInMemoryFactors(producer int, crashes []producerCra
 	for i := range crashes {
 		c := &crashes[i]
 		age := sm.meanUnsentTime(producer, c.from)
-		if spec.Config.Transactional {
+		if spec.Config.Transactional && c.runningFraction > 0 {
 			if open := sm.abortOpenTransactions(producer, c, &random); slices.ContainsFunc(spec.TopicIndexes(), sm.losesAbortedRecords) {
 				age = max(age, open)
 			}

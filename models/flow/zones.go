@@ -46,3 +46,53 @@ func (g *consumerGroup) failZone(fault int) {
 		}
 	}
 }
+
+// crashProducersInZone adds the crashes of the producer instances that run in the rack that a fault
+// takes down. restartTimes holds the end of each instance's latest crash, by producer.
+func (sm *simulation) crashProducersInZone(fault int, restartTimes [][]sim.Time) {
+	f := &sm.spec.Faults[fault]
+	outage := timeSpan{sim.Time(f.At), sim.Time(f.At).Add(f.Duration)}
+	for producer := range sm.spec.Producers {
+		lost := zones.ForProducer(sm.spec, producer).PodsLostTo(fault)
+		if len(lost) == 0 {
+			continue
+		}
+		if restartTimes[producer] == nil {
+			restartTimes[producer] = make([]sim.Time, sm.spec.Producers[producer].Instances)
+		}
+		restartAt, crashes := restartTimes[producer], sm.crashesByProducer[producer]
+		c, running := producerCrash{timeSpan: outage, isWithZone: true}, 0
+		for _, at := range restartAt {
+			if at <= outage.from {
+				running++
+			}
+		}
+		for _, n := range lost {
+			if restartAt[n] <= outage.from {
+				c.instances = append(c.instances, n)
+			} else if restartAt[n] < outage.to { // The instance is down already, and now cannot restart before its zone returns.
+				crashes = append(crashes, producerCrash{timeSpan: timeSpan{restartAt[n], outage.to}, instances: []int{n}, isWithZone: true})
+			}
+			restartAt[n] = max(restartAt[n], outage.to)
+		}
+		if len(c.instances) > 0 {
+			c.runningFraction = float64(len(c.instances)) / float64(running)
+			crashes = append(crashes, c)
+		}
+		sm.crashesByProducer[producer] = crashes
+	}
+}
+
+// bufferCount returns the number of instances that buffer a producer's records at the given time.
+// Instances that are down with their zone do not, because the others take over their traffic.
+func (ps *producerState) bufferCount(at sim.Time) float64 {
+	n := ps.spec.Instances
+	if ps.crashEffects != nil {
+		for _, c := range ps.crashEffects.crashes {
+			if c.isWithZone && c.from <= at && at < c.to {
+				n -= len(c.instances)
+			}
+		}
+	}
+	return float64(max(1, n))
+}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/zones"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -12,6 +13,10 @@ func (rd *runDiagnoser) explainFlowProducerCrash(metric string) *Explanation {
 	explanation := rd.explanationForFailureMode(metric, "no process")
 	p := rd.producerWithLargestMetric(metric)
 	if p == nil {
+		return explanation
+	}
+	if cause := rd.describeProducerLostWithZone(p); cause != "" {
+		explanation.RootCause = cause
 		return explanation
 	}
 	explanation.RootCause = "producer " + p.Name + " crashed"
@@ -23,6 +28,21 @@ func (rd *runDiagnoser) explainFlowProducerCrash(metric string) *Explanation {
 		explanation.RootCause += "; its open transactions were aborted"
 	}
 	return explanation
+}
+
+// describeProducerLostWithZone describes the loss of a producer's records with their zone. It
+// returns "" if no rack loss stops the producer, or if a producer_crash may.
+func (rd *runDiagnoser) describeProducerLostWithZone(p *scenario.Producer) string {
+	crashes := func(f scenario.Fault) bool {
+		return rd.crashedProducer(&f) == p || f.Kind == scenario.ProducerCrash && f.Process != nil
+	}
+	if slices.ContainsFunc(rd.spec.Faults, crashes) || !slices.ContainsFunc(rd.spec.Faults, func(f scenario.Fault) bool { return zones.StopsProducer(rd.spec, &f, p) }) {
+		return ""
+	}
+	if min(len(p.Zones), p.Instances) == 1 {
+		return "producer " + p.Name + " runs only in zone " + p.Zones[0] + ", so no instance could send its records while that zone was down"
+	}
+	return "instances of producer " + p.Name + " went down with their zone, losing the records that they had not yet sent or committed"
 }
 
 // crashedProducer returns the producer that a planned producer_crash kills, or nil for any other

@@ -32,8 +32,6 @@ type Fault struct {
 	Process *FaultProcess // distribution of a random fault's occurrences; nil if it occurs once, at At
 	// IsSampled is true if the fault was sampled from a random fault process for a single run.
 	IsSampled bool `json:"-"`
-	// LostZone is set in a client crash that a model derives from a rack loss. It names the rack.
-	LostZone string `json:"-"`
 
 	Move   *ReplicaMove  `json:",omitempty"` // reassignment parameters; nil unless the fault moves replicas
 	Switch *MirrorSwitch `json:",omitempty"` // mirror failover parameters; nil unless Kind is GroupSwitchToMirror
