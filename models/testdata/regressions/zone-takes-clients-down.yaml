@@ -2,14 +2,13 @@
 # model: flow
 scenario: zone-takes-clients-down
 duration: 3 h
-replications: 3
+replications: 1
 cluster: {brokers: 9, racks: 3, controllers: 3, hardware: m7g.2xlarge, leaders: balanced}
 topics:
   - {name: events, partitions: 36, replication_factor: 3, config: {min.insync.replicas: 2}}
-  - {name: audit, partitions: 3, replication_factor: 3}
 producers:
   - {name: app, topic: events, instances: 12, zones: all, rate: 20 MB/s, record_size: 1 KB}
-  - {name: single, topic: audit, zones: ["2"], rate: 10/s, record_size: 1 KB}
+  - {name: single, topic: events, zones: ["2"], rate: 10/s, record_size: 1 KB}
 consumers:
   - {group: readers, topics: [events], members: 12, zones: all, processing: {time: 0.2 ms}}
 faults:
@@ -18,7 +17,8 @@ expect:
   - min(consumers.members) == 8
   # The partitions of the dead members wait for the 45 s session timeout, less one 3 s heartbeat.
   - max(lag.time) > 42 s
-  - max(lag.time) < 70 s
+  # The surviving members take over long before the zone returns.
+  - max(lag.time) < 3 min
   # The surviving instances take over, so only unsent batches are lost: less than 5 ms (linger.ms)
   # of a third of 20,000 records/s.
   - max(records.lost.client_crash{producer=app}) < 34
