@@ -30,7 +30,7 @@ func (c *cluster) placeAddedPartitions(initial, final *scenario.Spec, seed uint6
 			racks = append(racks, b.Rack)
 		}
 		random := rng.New(seed, "topic/"+topic.Name, "placement")
-		if topic.Assignment == nil { // Skip the draws of the initial placement.
+		if topic.Assignment == nil && !initial.Clusters[topic.Cluster].BalancedLeaders { // Skip the draws of the initial placement.
 			controller.PlaceReplicas(racks, topic.Partitions, topic.ReplicationFactor, random.IntN)
 		}
 		for _, replicas := range controller.PlaceReplicas(racks, added, topic.ReplicationFactor, random.IntN) {

@@ -86,6 +86,7 @@ type groupPartition struct {
 	backlog                     []recordRange // unprocessed records left by the previous owner
 	baselineInFlightRecords     float64       // records of the backlog that would be in flight anyway and so do not count as lag
 	resetsToLatest              bool          // retention deleted the next record to read, so the consumer skips to the log end
+	skipsUntil                  sim.Time      // the next owner skips the backlog up to this time; 0 if it skips nothing
 	fetchesToSkip               int           // number of the owner's next fetches that will omit this partition
 }
 

@@ -57,6 +57,11 @@ func (sm *simulation) scheduleAddedPartitions(g *consumerGroup) {
 	g.membership.SetPartitionCounts(g.growth.createdCounts)
 	if t := g.stateTracker; t != nil { // The state is that of the initial partitions.
 		t.restoreTime = scaleDuration(t.restoreTime, float64(len(g.partitions))/float64(g.createdPartitionCount()))
+		if t.taskStores != nil {
+			t.taskStores.fullRestoreTime = t.restoreTime
+			sm.warnings = append(sm.warnings, "group "+g.spec.Name+" is assumed to own the added partitions from the start, but a stateful Kafka Streams "+
+				"application stops when its input topic has more partitions than its changelog topics")
+		}
 	}
 	for k := range g.streams {
 		if h := g.streams[k].partitioning; h != nil {

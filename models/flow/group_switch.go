@@ -14,6 +14,7 @@ import (
 // they find in a mirror of their topics. As in the batch model, the mirror has every record, so the
 // group's own topics stand for it.
 type groupSwitch struct {
+	simulation        *simulation
 	group             *consumerGroup
 	fault             *scenario.Fault
 	stoppedMembers    []int32
@@ -32,7 +33,7 @@ func (sm *simulation) scheduleGroupSwitches(group int, g *consumerGroup) {
 		if f.Kind != scenario.GroupSwitchToMirror || f.Target.Group != group {
 			continue
 		}
-		s := &groupSwitch{group: g, fault: f, translatedOffsets: slices.Repeat([]kafka.Offset{-1}, len(g.partitions))}
+		s := &groupSwitch{simulation: sm, group: g, fault: f, translatedOffsets: slices.Repeat([]kafka.Offset{-1}, len(g.partitions))}
 		g.scheduleAction(sim.Time(f.At), func() {
 			if !s.stopMembers() {
 				sm.warnings = append(sm.warnings, skippedFaultWarning(i, f))
@@ -102,19 +103,44 @@ func (s *groupSwitch) finish() {
 // moveOffset sets the offset at which the next owner of a partition starts.
 func (s *groupSwitch) moveOffset(p int32) {
 	g, x := s.group, &s.group.partitions[p]
-	logStart := g.logEndOffset(int(p), g.retentionByTopic[x.topicIndex].deletedBefore)
+	logStart := g.logEndOffset(int(p), max(0, g.retentionByTopic[x.topicIndex].deletedBefore))
 	switch translated := float64(s.translatedOffsets[p]); {
 	case s.fault.Switch.Offsets == scenario.LatestOffsets:
-		g.skipBacklog(p)
+		g.seekToEnd(p)
 	case s.fault.Switch.Offsets == scenario.EarliestOffsets:
 		g.rewind(p, logStart)
-	case translated >= logStart:
-		g.rewind(p, translated)
+		s.rewindBeforeRun(p)
+	case translated >= logStart, logStart == 0 && g.retentionByTopic[x.topicIndex].priorRate > 0: // With full logs, offsets were translated before the run.
+		g.rewind(p, max(0, translated))
 	case !resetsToLatest(&g.spec.Config): // Without a valid offset, the consumer follows auto.offset.reset.
 		g.rewind(p, logStart)
 	default:
 		x.resetsToLatest = true
 	}
+}
+
+// rewindBeforeRun adds the records that a full log still holds from before the run to the front of
+// a partition's backlog.
+func (s *groupSwitch) rewindBeforeRun(p int32) {
+	sm, g, x := s.simulation, s.group, &s.group.partitions[p]
+	topic, tracker := g.spec.Topics[x.topicIndex], &g.retentionByTopic[x.topicIndex]
+	if tracker.priorRate == 0 || tracker.deletedBefore > 0 || x.partitionNumber >= sm.topicAt(topic, -1).Partitions {
+		return
+	}
+	bytes := sm.specAt(g.now).RetainedBytes(topic, tracker.priorRate, g.now.Sub(0), meanRetentionExcess)
+	seconds := sm.limitByEarlierRetention(bytes, topic, tracker.priorRate, g.now, meanRetentionExcess)/tracker.priorRate - g.now.Sub(0).Seconds()
+	if seconds <= 0 {
+		return
+	}
+	tracker.deletedBefore = -sim.Time(scaleDuration(time.Second, seconds))
+	old := recordRange{from: tracker.deletedBefore, partition: p, redelivered: true}
+	for k := range g.streams {
+		if in := &g.streams[k]; in.groupTopicIndex == x.topicIndex {
+			meanRate := in.recordsBetween(0, sim.Time(sm.spec.Duration)) / sm.spec.Duration.Seconds()
+			old.count += float64(in.recordFractionOfPartition(x.partitionNumber) * meanRate * seconds)
+		}
+	}
+	x.backlog = slices.Insert(x.backlog, 0, old)
 }
 
 // logEndOffset returns how many of the run's records one of the group's partitions has received by
@@ -129,23 +155,35 @@ func (g *consumerGroup) logEndOffset(p int, at sim.Time) (offset float64) {
 	return offset
 }
 
-// skipBacklog moves the position in a blocked partition to the end of the log.
-func (g *consumerGroup) skipBacklog(p int32) {
+// seekToEnd makes the next owner of a blocked partition start at the current end of the log. Until
+// then, the records before it still count as lag.
+func (g *consumerGroup) seekToEnd(p int32) {
 	x := &g.partitions[p]
 	if x.recordsVisibleAt <= g.now { // Otherwise the new records are still waiting in their producers.
 		g.moveArrivalsToBacklog(p)
 	}
-	for k := range x.backlog {
-		g.attributeRecordsToStreams(&x.backlog[k], nil, x.topicIndex, countAsSkipped)
+	x.skipsUntil, x.resetsToLatest = g.now, false
+}
+
+// applySeek skips the part of a newly assigned partition's backlog that seekToEnd has passed.
+func (g *consumerGroup) applySeek(x *groupPartition) {
+	if x.skipsUntil == 0 {
+		return
 	}
-	x.backlog, x.baselineInFlightRecords, x.resetsToLatest = x.backlog[:0], 0, false
+	x.backlog = slices.DeleteFunc(x.backlog, func(l recordRange) bool {
+		if l.to <= x.skipsUntil {
+			g.attributeRecordsToStreams(&l, nil, x.topicIndex, countAsSkipped)
+		}
+		return l.to <= x.skipsUntil
+	})
+	x.skipsUntil, x.baselineInFlightRecords = 0, 0
 }
 
 // rewind moves the position in a blocked partition back to the given offset, so that the records
 // from there on are processed again.
 func (g *consumerGroup) rewind(p int32, offset float64) {
 	x := &g.partitions[p]
-	x.resetsToLatest = false
+	x.skipsUntil, x.resetsToLatest = 0, false
 	position := g.logEndOffset(int(p), g.now) - g.blockedBacklog(p, g.now)
 	if position-offset <= recordCountEpsilon {
 		return

@@ -20,6 +20,7 @@ func (g *consumerGroup) applyOwnershipChanges() {
 		switch {
 		case v.IsAssignment && x.ownerIndex == noOwner:
 			x.ownerIndex = v.Member
+			g.applySeek(x)
 			// The new owner fetches the committed offset and then records, which takes two round
 			// trips.
 			g.delayUntilRestored(v.Partition, v.Member, v.At.Add(4*g.oneWayNetworkDelay))

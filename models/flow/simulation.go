@@ -303,7 +303,7 @@ func (sm *simulation) stallPartition(p int32, gap timeSpan, others partitionRero
 		if s.topicIndex != topic {
 			continue
 		}
-		until, waited := gap.to, gap.to.Sub(gap.from)
+		until, waited := gap.to, sm.longestWaitBetweenCrashes(s, gap)
 		if reroute := others.rerouteTimeFor(&sm.spec.Producers[s.producerIndex]); reroute < gap.to {
 			until = reroute
 			if limit := s.config.DeliveryTimeout; limit != scenario.Forever {

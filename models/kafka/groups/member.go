@@ -166,7 +166,7 @@ func (m *Member) HasStaleAssignment() bool { return m.hasStaleAssignment }
 // IsIdle reports whether the member has its assignment and will only send heartbeats until
 // something else changes the group.
 func (m *Member) IsIdle() bool {
-	return m.state == MemberStable && m.hasCoordinator && !m.rejoinNeeded && !m.isClosing &&
+	return m.state == MemberStable && m.hasCoordinator && !m.rejoinNeeded && !m.isClosing && !m.hasUnassignedPartitions() &&
 		m.pendingRevocation == noRevocation && m.inFlightJoinSeq == 0 && m.inFlightSyncSeq == 0 && !m.hasPendingAssignment && !m.mustReportOwnedPartitions
 }
 
