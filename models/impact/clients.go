@@ -39,7 +39,7 @@ func clientsByTopic(spec *scenario.Spec) []topicClients {
 			if w := forwarders[t]; w != nil && !slices.Contains(p.TopicIndexes(), t) {
 				p.Client, p.Config, p.Instances, p.CommitEvery = w.Client, w.Config, w.Instances, w.CommitEvery
 			}
-			p.Rate = scenario.RateCurve{Shape: scenario.ConstantRate, Peak: peakRate(&p.Rate) / unit.Rate(len(p.TopicIndexes())), Weekend: 1}
+			p.Rate = scenario.RateCurve{Shape: scenario.ConstantRate, Peak: estimatePeakRate(spec, &spec.Producers[i]) / unit.Rate(len(p.TopicIndexes())), Weekend: 1}
 			topics[t].addProducer(p)
 		}
 	}

@@ -227,6 +227,9 @@ func (s *Sampler) reducedProducers(k *sampleKey, rate unit.Rate) []scenario.Prod
 		p.Rate.Peak = unit.Rate(math.Exp2(math.Round(math.Log2(float64(p.Rate.Peak / producers[0].Rate.Peak)))))
 		if !k.isRateSensitive { // Normalize the producer, so that more topics share cached runs. Keys spread records evenly.
 			p.Rate.Peak, p.Keys = 1, scenario.KeyDistribution{Count: evenSpreadKeyCount}
+			if p.Arrivals == scenario.SendAfterAck { // Keep sending during a stall, so that every partition shows when it recovers.
+				p.Arrivals = scenario.PoissonArrivals
+			}
 			p.Instances = 1 << bits.Len(uint(p.Instances-1))
 			size := unit.Bytes(1) << bits.Len64(uint64(p.RecordSize.Mean-1))
 			if !slices.ContainsFunc(k.faults, isPause) { // Cap the record size, except for pauses, where it determines how many records fit in socket buffers.

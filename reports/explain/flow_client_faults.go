@@ -23,7 +23,9 @@ func (rd *runDiagnoser) explainFlowProducerCrash(metric string) *Explanation {
 	if i := slices.IndexFunc(rd.spec.Faults, func(f scenario.Fault) bool { return rd.crashedProducer(&f) == p }); i >= 0 {
 		explanation.RootCause += " at " + formatDuration(rd.spec.Faults[i].At)
 	}
-	explanation.RootCause += ", losing the records in its memory and those offered while it was down"
+	if explanation.RootCause += ", losing the records in its memory"; p.Arrivals.IsOpenLoop() {
+		explanation.RootCause += " and those offered while it was down"
+	}
 	if p.Config.Transactional {
 		explanation.RootCause += "; its open transactions were aborted"
 	}
@@ -45,9 +47,12 @@ func (rd *runDiagnoser) describeProducerLostWithZone(p *scenario.Producer) strin
 	return "instances of producer " + p.Name + " went down with their zone, losing the records that they had not yet sent or committed"
 }
 
-// crashedProducer returns the producer that a planned producer_crash kills, or nil for any other
-// fault.
+// crashedProducer returns the producer that a planned producer_crash or service_crash kills, or nil
+// for any other fault.
 func (rd *runDiagnoser) crashedProducer(f *scenario.Fault) *scenario.Producer {
+	if f.Kind == scenario.ServiceCrash && f.Process == nil && rd.spec.Services[f.Target.Service].Publishes != nil {
+		return &rd.spec.Producers[*rd.spec.Services[f.Target.Service].Publishes]
+	}
 	if f.Kind != scenario.ProducerCrash || f.Process != nil {
 		return nil
 	}
