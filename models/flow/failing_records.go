@@ -120,14 +120,13 @@ func (g *consumerGroup) countFailedCalls() {
 		f.counts.addOutcome(f.policy.Last, records*r.abandoned)
 		if f.policy.Then == scenario.RetryTopic && r.retried > 0 {
 			delay := min(r.backoffSeconds/r.retried, max(length.Seconds(), slices.Max(f.policy.Pauses).Seconds()*float64(len(f.policy.Pauses))))
-			if f.policy.Last == scenario.SkipRecord {
-				r.retried -= r.abandoned
+			recovered := records * (r.retried - r.abandoned)
+			g.countReorderedRecords(recovered, time.Duration(delay*float64(time.Second))) // A record that fails every attempt is followed by others that do.
+			if f.policy.Last != scenario.SkipRecord {
+				recovered = records * r.retried
 			}
-			g.countRetryTopicDelay(records*r.retried, time.Duration(delay*float64(time.Second)))
+			f.retryTopicDelays = append(f.retryTopicDelays, retryTopicDelay{recovered, time.Duration(delay * float64(time.Second))})
 		}
-	}
-	if f.policy.Then == scenario.BlockAndRetry && g.now < g.timeline.loadEnd { // Each running member is in the middle of a record, which counts as retried.
-		f.counts.retried += float64(periods[0].FailedFraction * float64(g.metrics.runningMemberCount))
 	}
 }
 
@@ -139,10 +138,10 @@ func (g *consumerGroup) recordsBetween(from, to sim.Time) (sum float64) {
 	return sum
 }
 
-// countRetryTopicDelay counts records that the group finishes after a delay in its retry topic.
+// countReorderedRecords is given records that the group finishes after a delay in its retry topic.
 // Such a record is out of order if its producer instance wrote another record to its partition in
 // the meantime.
-func (g *consumerGroup) countRetryTopicDelay(records float64, delay time.Duration) {
+func (g *consumerGroup) countReorderedRecords(records float64, delay time.Duration) {
 	instances := 0
 	for k := range g.streams {
 		instances += g.nodes.simulation.spec.Producers[g.streams[k].producerIndex].Instances
@@ -150,7 +149,6 @@ func (g *consumerGroup) countRetryTopicDelay(records float64, delay time.Duratio
 	end := g.timeline.loadEnd
 	rate := g.recordsBetween(0, end) / end.Sub(0).Seconds() / float64(max(1, instances)*len(g.partitions))
 	g.failing.counts.outOfOrder -= float64(records * math.Expm1(-rate*delay.Seconds())) // Poisson arrivals
-	g.failing.retryTopicDelays = append(g.failing.retryTopicDelays, retryTopicDelay{records, delay})
 }
 
 // countFailedRecords completes the failure counts at the end of the run, and moves the records that
@@ -194,7 +192,8 @@ func (g *consumerGroup) countNonBlockingFailures(processed float64) {
 		finishedBefore := g.timeline.runEnd.Add(-min(f.schedule.duration, g.timeline.runEnd.Sub(0)))
 		f.counts.awaitingRetry = failed * min(1, g.recordsBetween(min(finishedBefore, g.now), g.now)/processed)
 		if failed -= f.counts.awaitingRetry; failed > 0 && f.schedule.outcome != scenario.SkipRecord {
-			g.countRetryTopicDelay(failed, f.schedule.duration)
+			g.countReorderedRecords(failed, f.schedule.duration)
+			f.retryTopicDelays = append(f.retryTopicDelays, retryTopicDelay{failed, f.schedule.duration})
 		}
 	}
 	f.counts.addOutcome(f.schedule.outcome, failed)
