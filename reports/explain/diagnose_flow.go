@@ -258,6 +258,9 @@ func (rd *runDiagnoser) explainSkippedRecords() *Explanation {
 	for i := range rd.spec.Groups {
 		g := &rd.spec.Groups[i]
 		reads := topic == nil || slices.ContainsFunc(g.Topics, func(t int) bool { return &rd.spec.Topics[t] == topic })
+		if explanation := rd.explainSkippedFailures(metric, g); reads && explanation != nil {
+			return explanation
+		}
 		if reads && g.Commit == scenario.CommitBeforeProcessing && rd.metricValue("rebalances{group="+g.Name+"}") > 0 {
 			return rd.explanationForFailureMode(metric, "committed before it was processed")
 		}

@@ -95,6 +95,8 @@ func (p *lagPeak) findCause() *Explanation {
 		func() *Explanation {
 			return p.newLagExplanation(failureModeQuota, describeFlowModelThrottling(set, spec, g, p.peakLag/2))
 		},
+		p.blameUnreadableGroup,
+		p.blameConstantBlocking,
 		p.blameOverload,
 		p.blameClientOrTopicFault,
 		p.blameDelayByBrokerOverload,
@@ -107,6 +109,7 @@ func (p *lagPeak) findCause() *Explanation {
 			return p.newLagExplanation(failureModeFetchWait, describeFetchWaitLag(spec, g, p.consumerCountBeforeLag, p.peakLag))
 		},
 		p.blameOpenTransactions,
+		p.blameFailingRecords,
 		p.blameAutoscalerDecision,
 		p.blameRebalance,
 		p.blameLowHeadroom,
