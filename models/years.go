@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/flow"
+	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/years"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"

@@ -62,6 +62,11 @@ func (g *consumerGroup) attributeRecordsToStreams(l *recordRange, m *consumer, t
 	if l.redelivered || l.count <= 0 {
 		return
 	}
+	// Weighing the streams integrates their rate curves, which is slow for a backlog of many ranges.
+	if len(g.streams) == 1 && topic == anyTopic {
+		add(&g.unprocessedCountsByStream[0], l.count)
+		return
+	}
 	total := g.topicWeightInRange(l, m, topic)
 	if total == 0 { // No record in the range belongs to the topic, so there is nothing to count.
 		return
