@@ -15,7 +15,7 @@ import (
 func (m *Model) Approximations() []result.Approximation {
 	c := m.precomputed.conditions()
 	var list []result.Approximation
-	for _, a := range slices.Concat(c.brokerApproximations(), c.producerApproximations(), m.precomputed.sourceApproximations(&c), c.consumerApproximations(), m.precomputed.clientAndTopicFaultApproximations(&c), m.precomputed.operatorApproximations()) {
+	for _, a := range slices.Concat(c.brokerApproximations(), c.producerApproximations(), m.precomputed.sourceApproximations(&c), c.consumerApproximations(), m.precomputed.outageApproximations(), m.precomputed.clientAndTopicFaultApproximations(&c), m.precomputed.operatorApproximations()) {
 		if a.applies {
 			list = append(list, result.Approximation{Metrics: a.metrics, Statistics: a.statistics, Bias: a.bias, Reason: a.reason})
 		}
@@ -90,7 +90,8 @@ func (c *conditions) addFault(spec *scenario.Spec, f *scenario.Fault) {
 	if f.Move != nil {
 		c.hasReassignment, c.hasReplicationThrottle = true, c.hasReplicationThrottle || f.Move.Throttle != scenario.Unthrottled
 	}
-	if !isBrokerFault(f.Kind) || f.Target.Kind == scenario.TargetGroupMember {
+	isCombinedController := isControllerFault(f) && spec.Clusters[f.Target.Cluster].Controllers == 0
+	if !isPartitionFault(f) && !isCombinedController && (!isBrokerFault(f.Kind) || f.Target.Kind == scenario.TargetGroupMember) {
 		c.hasRebalances = c.hasRebalances || f.Target.Kind == scenario.TargetGroupMember && f.Kind != scenario.SlowDownstream || f.Kind == scenario.NodeLoss
 		c.hasSlowDownstream = c.hasSlowDownstream || f.Kind == scenario.SlowDownstream
 		return

@@ -23,9 +23,11 @@ type brokerFault struct {
 	brokers             []kafka.BrokerID
 	failedControllerIDs []int // IDs of the controllers that fail too, numbered from 101 as in the batch model
 	scenarioFault       *scenario.Fault
-	replacementFault    *scenario.Fault // fault that replaces the broker with an empty machine, or nil
-	isOperatorStop      bool            // the fault is a step of an operator's rolling restart
-	plannedDowntime     time.Duration   // downtime without an operator, while targets are resolved; see assumeReplacement
+	partition           *networkPartition // the network partition that cuts off the brokers, whose processes keep running; nil for other faults
+	canRejoinAt         sim.Time          // first time with an active controller after the brokers have caught up; 0 if unknown
+	replacementFault    *scenario.Fault   // fault that replaces the broker with an empty machine, or nil
+	isOperatorStop      bool              // the fault is a step of an operator's rolling restart
+	plannedDowntime     time.Duration     // downtime without an operator, while targets are resolved; see assumeReplacement
 }
 
 // restartAt returns the time at which the brokers are running again.
@@ -50,56 +52,80 @@ func (b *brokerFault) outOfSyncTime() time.Duration {
 // inSyncAt returns the time at which the brokers have caught up.
 func (b *brokerFault) inSyncAt() sim.Time { return b.at.Add(b.outOfSyncTime()) }
 
+// keepsRunning reports whether the brokers' processes survive the fault, so that they need no restart.
+func (b *brokerFault) keepsRunning() bool {
+	return b.kind == scenario.BrokerPause || b.partition != nil
+}
+
 // resolveBrokerFaults resolves the targets of the scenario's broker faults and returns them in time
-// order, together with the crashes in diskFull. It returns a warning for each fault that has no
-// live target.
+// order, together with the crashes in diskFull. It also resolves the controller faults and network
+// partitions, and stores them in sm. It returns a warning for each fault that has no live target.
 func (sm *simulation) resolveBrokerFaults(diskFull []brokerFault, random *rng.Stream) (all []brokerFault, warnings []string) {
 	spec, c := sm.spec, &sm.cluster
-	all = slices.Clone(diskFull)
+	all, sm.controllerOutages, sm.networkPartitions = slices.Clone(diskFull), nil, nil
 	faults := make([]int, 0, len(spec.Faults))
 	for i := range spec.Faults {
-		if f := &spec.Faults[i]; isBrokerFault(f.Kind) && f.Target.Kind != scenario.TargetGroupMember {
+		if f := &spec.Faults[i]; isBrokerFault(f.Kind) && f.Target.Kind != scenario.TargetGroupMember || isControllerFault(f) || isPartitionFault(f) {
 			faults = append(faults, i)
 		}
 	}
 	slices.SortStableFunc(faults, func(a, b int) int { return int(spec.Faults[a].At - spec.Faults[b].At) })
 	for _, group := range groupSimultaneousFaults(spec, faults) {
-		i := group[0]
-		f := &spec.Faults[i]
-		at := sim.Time(f.At)
-		c.setPlacementToTime(at)
-		var brokers []kafka.BrokerID
-		for _, k := range group {
-			brokers = append(brokers, c.targetBrokers(&spec.Faults[k].Target, all, at, random)...)
+		f, skipReason := &spec.Faults[group[0]], ""
+		c.setPlacementToTime(sim.Time(f.At))
+		switch {
+		case isPartitionFault(f):
+			all, skipReason = sm.appendNetworkPartition(all, f, random)
+		case isControllerFault(f):
+			all, skipReason = sm.appendControllerFault(all, f)
+		default:
+			all, skipReason = sm.appendBrokerFault(all, group, random)
 		}
-		slices.Sort(brokers)
-		brokers = slices.Compact(brokers)
-		if len(brokers) == 0 && f.Target.Kind == scenario.TargetRack {
-			continue // Skip a rack that holds only controllers, because the flow model simulates only brokers.
-		}
-		if f.Kind == scenario.ReplaceBroker && len(brokers) > 0 {
-			all = appendBrokerReplacement(spec, all, f, brokers[0])
-			interruptRecovery(all[:len(all)-1], &all[len(all)-1])
+		if skipReason == "" {
 			continue
 		}
-		if f.Kind == scenario.RollingRestart {
-			all = sm.appendRollingRestart(all, f, brokers)
-			continue
+		if text := describeSkippedFault(group[0], f, skipReason); !slices.Contains(warnings, text) {
+			warnings = append(warnings, text)
 		}
-		brokers = slices.DeleteFunc(brokers, func(b kafka.BrokerID) bool { return isDown(all, b, at) })
-		if len(brokers) == 0 {
-			if text := skippedFaultWarning(i, f); !slices.Contains(warnings, text) {
-				warnings = append(warnings, text)
-			}
-			continue
-		}
-		all = sm.appendFaultWithLogRecovery(all, brokerFault{at: at, kind: f.Kind, downtime: f.Duration, brokers: brokers, failedControllerIDs: votersInLostRack(&spec.Clusters[f.Target.Cluster], f), scenarioFault: f})
 	}
 	runEnd := sim.Time(spec.Duration + spec.Drain) // Drop faults after the end of the run, which a slow rolling restart can produce.
 	all = slices.DeleteFunc(all, func(b brokerFault) bool { return b.at >= runEnd })
 	slices.SortStableFunc(all, func(a, b brokerFault) int { return int(a.at - b.at) })
 	c.markQuorumLoss(spec, all)
 	return all, warnings
+}
+
+// targetIsDown is the reason for skipping a fault whose target is not running.
+const targetIsDown = "its target is down already"
+
+// appendBrokerFault resolves the targets of a group of identical faults and appends them to all as
+// one fault. The second result is the reason why the fault was skipped, if it was.
+func (sm *simulation) appendBrokerFault(all []brokerFault, group []int, random *rng.Stream) ([]brokerFault, string) {
+	spec, f := sm.spec, &sm.spec.Faults[group[0]]
+	at, controllerIDs := sim.Time(f.At), votersInLostRack(&spec.Clusters[f.Target.Cluster], f)
+	var brokers []kafka.BrokerID
+	for _, k := range group {
+		brokers = append(brokers, sm.cluster.targetBrokers(&spec.Faults[k].Target, all, at, random)...)
+	}
+	slices.Sort(brokers)
+	brokers = slices.Compact(brokers)
+	for _, id := range f.AffectedControllerIDs(&spec.Clusters[f.Target.Cluster], &f.Target) {
+		sm.stopController(f, id-firstControllerID)
+	}
+	switch {
+	case len(brokers) == 0 && f.Target.Kind == scenario.TargetRack: // The rack holds only controllers.
+		return all, ""
+	case f.Kind == scenario.ReplaceBroker && len(brokers) > 0:
+		all = appendBrokerReplacement(spec, all, f, brokers[0])
+		interruptRecovery(all[:len(all)-1], &all[len(all)-1])
+		return all, ""
+	case f.Kind == scenario.RollingRestart:
+		return sm.appendRollingRestart(all, f, brokers), ""
+	}
+	if brokers = slices.DeleteFunc(brokers, func(b kafka.BrokerID) bool { return isDown(all, b, at) }); len(brokers) == 0 {
+		return all, targetIsDown
+	}
+	return sm.appendFaultWithLogRecovery(all, brokerFault{at: at, kind: f.Kind, downtime: f.Duration, brokers: brokers, failedControllerIDs: controllerIDs, scenarioFault: f}), ""
 }
 
 // minFaultsToMerge is the smallest number of identical, simultaneous broker faults that are merged
@@ -118,7 +144,7 @@ func groupSimultaneousFaults(spec *scenario.Spec, faults []int) (groups [][]int)
 		f, group := &spec.Faults[i], []int{i}
 		for _, k := range faults[n+1:] {
 			other := &spec.Faults[k]
-			if other.At != f.At || f.Target.Kind != scenario.TargetBroker || f.Kind == scenario.ReplaceBroker || f.Kind == scenario.RollingRestart {
+			if other.At != f.At || f.Target.Kind != scenario.TargetBroker || isPartitionFault(f) || f.Kind == scenario.ReplaceBroker || f.Kind == scenario.RollingRestart {
 				break
 			}
 			if other.Kind == f.Kind && other.Duration == f.Duration && other.Target.Kind == f.Target.Kind && other.Target.Cluster == f.Target.Cluster {
@@ -138,10 +164,15 @@ func groupSimultaneousFaults(spec *scenario.Spec, faults []int) (groups [][]int)
 
 // skippedFaultWarning returns the warning for fault i, whose target is already down.
 func skippedFaultWarning(i int, f *scenario.Fault) string {
+	return describeSkippedFault(i, f, targetIsDown)
+}
+
+// describeSkippedFault returns the warning for fault i, which was skipped for the given reason.
+func describeSkippedFault(i int, f *scenario.Fault, reason string) string {
 	if f.IsSampled {
 		return scenario.SkippedRandomFaultsWarning
 	}
-	return fmt.Sprintf("fault %d (line %d) at %s was skipped: its target is down already", i+1, f.Line, f.At)
+	return fmt.Sprintf("fault %d (line %d) at %s was skipped: %s", i+1, f.Line, f.At, reason)
 }
 
 // markQuorumLoss finds the faults that cost a cluster its controller quorum in combined mode, where
@@ -172,13 +203,13 @@ func (c *cluster) markQuorumLoss(spec *scenario.Spec, all []brokerFault) {
 // that the batch model uses for them.
 func (c *cluster) colocatedControllers(spec *scenario.Spec, b *brokerFault) []int {
 	clusterIndex := c.clusterOf(b.brokers[0])
-	if spec.Clusters[clusterIndex].Controllers > 0 {
+	if spec.Clusters[clusterIndex].Controllers > 0 || b.partition != nil {
 		return nil
 	}
 	var voters []int
 	for i, v := range spec.Clusters[clusterIndex].VoterBrokerIndexes() {
 		if slices.Contains(b.brokers, kafka.BrokerID(c.brokerIDOffsets[clusterIndex]+v+1)) {
-			voters = append(voters, 101+i)
+			voters = append(voters, firstControllerID+i)
 		}
 	}
 	return voters
@@ -193,7 +224,7 @@ func votersInLostRack(c *scenario.Cluster, f *scenario.Fault) []int {
 	var voters []int
 	for i, rack := range c.VoterRacks() {
 		if rack == f.Target.Rack {
-			voters = append(voters, 101+i)
+			voters = append(voters, firstControllerID+i)
 		}
 	}
 	return voters
@@ -215,10 +246,10 @@ func isDown(all []brokerFault, broker kafka.BrokerID, at sim.Time) bool {
 }
 
 // activeFaultIndex returns the index of the fault that keeps a broker down at the given time, or
-// -1.
+// -1. A broker that is only cut off is not down.
 func activeFaultIndex(all []brokerFault, broker kafka.BrokerID, at sim.Time) int {
 	return slices.IndexFunc(all, func(b brokerFault) bool {
-		return b.at <= at && at < b.restartAt() && slices.Contains(b.brokers, broker)
+		return b.at <= at && at < b.restartAt() && b.partition == nil && slices.Contains(b.brokers, broker)
 	})
 }
 

@@ -149,7 +149,7 @@ func TestRackLossIncidentIncludesAllBrokersOfRack(t *testing.T) {
 	t.Parallel()
 	d := newTestSimulation(t, sixBrokerScenario)
 	lost := brokerFault{kind: scenario.RackLoss, downtime: time.Minute, brokers: []kafka.BrokerID{1, 4}, scenarioFault: new(scenario.Fault)}
-	x := incident{[]brokerFault{lost}}
+	x := incident{brokerFaults: []brokerFault{lost}}
 	_, numbers := x.classifyPartitions(&d.cluster)
 	if faults, brokers := x.batchModelFaults(numbers, 0, 0); numbers[0] != 1 || brokers != 2 || len(faults) != 2 {
 		t.Errorf("a partition stands on %d of them, and %d die by %d faults; want 1, 2 and 2", numbers[0], brokers, len(faults))

@@ -112,6 +112,7 @@ func (sm *simulation) catchUpJobsOf(clusterIndex int) (jobs []catchUpJob) {
 			jobs = append(jobs, catchUpJob{fault: b.replacementFault, dueAt: sm.cluster.fetchResumeTime(b), brokerFault: b})
 		}
 	}
+	jobs = append(jobs, sm.partitionCatchUpJobs(clusterIndex)...)
 	slices.SortStableFunc(jobs, func(a, b catchUpJob) int { return cmp.Compare(a.dueAt, b.dueAt) })
 	for i := range jobs {
 		if jobs[i].fault != nil {

@@ -31,8 +31,9 @@ type partitionCatchUp struct {
 }
 
 // needsCatchUp reports whether the brokers return and then have to fetch the data that they missed.
+// A network partition has its own catch-up job.
 func (b *brokerFault) needsCatchUp() bool {
-	return b.downtime != scenario.Forever && (b.kind != scenario.BrokerPause || b.downtime >= minPauseForCatchUp || b.replacementFault != nil)
+	return b.downtime != scenario.Forever && b.partition == nil && (b.kind != scenario.BrokerPause || b.downtime >= minPauseForCatchUp || b.replacementFault != nil)
 }
 
 // losesLogs reports whether the brokers return with empty disks.
@@ -64,7 +65,7 @@ func (b *brokerFault) outOfSyncTimeOfPartitions(first, end int32) time.Duration 
 
 // fetchResumeTime returns the time at which the brokers of a fault start fetching again.
 func (c *cluster) fetchResumeTime(b *brokerFault) sim.Time {
-	if b.kind == scenario.BrokerPause && b.replacementFault == nil {
+	if b.keepsRunning() && b.replacementFault == nil {
 		return b.restartAt()
 	}
 	return b.logRecoveryEnd().Add(c.brokers[b.brokers[0]-1].Hardware.CleanLoad.Median)
@@ -109,7 +110,7 @@ func (cs *catchUpSimulator) partitionsToCatchUp(j *catchUpJob) (moves []partitio
 		t := partitionMove{reassignment: reassignment{partition: p, newReplicas: cs.replicasByPartition[p]}}
 		for _, x := range t.newReplicas {
 			switch earlier := cs.findLaggingReplica(p, x); {
-			case !slices.Contains(b.brokers, x):
+			case !cs.missedRecords(b, p, x):
 				t.oldReplicas = append(t.oldReplicas, x)
 			case earlier != nil: // The broker failed again while catching up, so update its existing lagging replica.
 				earlier.missingBytes = max(earlier.missingBytes, missing)
@@ -117,7 +118,7 @@ func (cs *catchUpSimulator) partitionsToCatchUp(j *catchUpJob) (moves []partitio
 				t.replicas = append(t.replicas, laggingReplica{broker: x, missingBytes: missing})
 			}
 		}
-		hasSource := slices.ContainsFunc(t.newReplicas, func(x kafka.BrokerID) bool { return !slices.Contains(b.brokers, x) && cs.isInSync(p, x) })
+		hasSource := slices.ContainsFunc(t.newReplicas, func(x kafka.BrokerID) bool { return !cs.missedRecords(b, p, x) && cs.isInSync(p, x) })
 		if missing >= 1 && len(t.replicas) > 0 && (hasSource || cs.waitsForLastLeader(p, b)) {
 			moves = append(moves, t)
 			estimatedSeconds += missing / cs.spareBandwidth(t.replicas[0].broker)
@@ -163,6 +164,9 @@ func (cs *catchUpSimulator) writableTimeFraction(p int32, b *brokerFault, outage
 		} else {
 			since = max(since, outages[x].at)
 		}
+	}
+	if b.partition != nil {
+		up, since = cs.inSyncCountDuringPartition(b, p), b.at
 	}
 	if cs.acceptsWrites(p, up) {
 		return 1

@@ -54,6 +54,7 @@ type consumerGroup struct {
 	autoscaler                *autoscalerState // nil if the group has no autoscaler
 	commitTracker             commitTracker
 	forwardBacklog            forwardBacklog // records not yet written to the destination topic; used only if the group forwards records
+	connectivity              groupConnectivity
 	coldReads                 coldReadModel
 	nodes                     groupNodes
 	deployment                *zones.Deployment // zones of the group's pods; nil if no zone outage affects them

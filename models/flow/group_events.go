@@ -33,6 +33,7 @@ const (
 	memberSlowdownEnds
 	faultOnAllMembers
 	clusterGoesDown
+	connectivityChanges // a member loses or regains its connection to a broker
 	serviceLatencyChanges
 	nodeFails
 	memberRescheduled // the member moves to another node
@@ -124,7 +125,7 @@ func (g *consumerGroup) applyEvent(f *memberEvent) {
 	if f.kind == memberStarts && int(f.member) >= g.desiredMemberCount() {
 		return // Do not start a member that the autoscaler has removed in the meantime.
 	}
-	if g.applyZoneEvent(f) || g.applyNodeEvent(f) {
+	if g.deferStartUntilReconnect(f) || g.applyZoneEvent(f) || g.applyNodeEvent(f) {
 		return
 	}
 	m, c := &g.members[f.member], &g.membership.Members[f.member]
@@ -137,6 +138,8 @@ func (g *consumerGroup) applyEvent(f *memberEvent) {
 	g.resumeMembershipClock()
 	switch f.kind {
 	case faultOnAllMembers, serviceLatencyChanges, nodeFails, zoneFails, memberRescheduled: // These events are handled earlier in this function or by its caller.
+	case connectivityChanges:
+		g.updateConnectivity()
 	case clusterGoesDown:
 		g.handleClusterOutage(f.outageEnd)
 	case memberCrashes:

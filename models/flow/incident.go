@@ -13,7 +13,10 @@ import (
 
 // An incident is a set of overlapping broker faults. Each fault starts before the replicas affected
 // by an earlier fault are back in sync.
-type incident struct{ brokerFaults []brokerFault }
+type incident struct {
+	brokerFaults []brokerFault
+	context      *incidentContext // nil if no network partition or controller outage affects the incident
+}
 
 // minRejoinTime is the minimum time from a broker's return until its replicas are in sync. It
 // covers startup and rejoining the ISR.
@@ -28,7 +31,7 @@ func groupIntoIncidents(all []brokerFault, c *cluster) []incident {
 		c.setPlacementToTime(b.at)
 		i := slices.IndexFunc(list, func(x incident) bool { return x.overlaps(&b, c) })
 		if i < 0 {
-			list = append(list, incident{[]brokerFault{b}})
+			list = append(list, incident{brokerFaults: []brokerFault{b}})
 			continue
 		}
 		list[i].brokerFaults = append(list[i].brokerFaults, b)
@@ -40,7 +43,7 @@ func groupIntoIncidents(all []brokerFault, c *cluster) []incident {
 func (x *incident) overlaps(b *brokerFault, c *cluster) bool {
 	for i := range x.brokerFaults {
 		earlier := &x.brokerFaults[i]
-		if ends := earlier.inSyncAt(); ends != sim.Never && b.at >= ends.Add(minRejoinTime) {
+		if ends := max(earlier.inSyncAt(), earlier.canRejoinAt); ends != sim.Never && b.at >= ends.Add(minRejoinTime) {
 			continue
 		}
 		if c.isSeparatedByOperator(earlier, b) {
@@ -162,9 +165,10 @@ func placementClassOf(faultNumbers, first []int, staggered bool) impact.Placemen
 // it has recovered its logs and caught up, because it is out of sync until then.
 func (x *incident) batchModelFaults(replicaCounts []int, first, end int32) (faults []scenario.Fault, brokers int) {
 	latest := make([][]int, len(x.brokerFaults)) // for each broker fault: index into faults of the latest fault on each of its brokers
+	var represented []kafka.BrokerID             // for each broker of the incident, a real broker that is hit in the same way
 	add := func(i, n int) {
 		for range n {
-			brokers++
+			brokers, represented = brokers+1, append(represented, x.brokerFaults[i].brokers[0])
 			latest[i] = append(latest[i], len(faults))
 			faults = append(faults, x.batchModelFault(i, x.brokerFaults[i].kind, scenario.Target{Kind: scenario.TargetBroker, Node: brokers}, first, end))
 		}
@@ -191,7 +195,7 @@ func (x *incident) batchModelFaults(replicaCounts []int, first, end int32) (faul
 			}
 		}
 	}
-	return faults, brokers
+	return x.withContextFaults(faults, represented), brokers
 }
 
 // firstFaultOnSameBrokers returns the index of the first fault that hits the same brokers as fault
@@ -214,7 +218,8 @@ func (x *incident) brokerCount() (n int) {
 // mergeFaults merges a broker's second fault into the first if the broker has not rejoined the ISR
 // by then, and reports whether it did.
 func mergeFaults(first, second *scenario.Fault) bool {
-	if first.Duration != scenario.Forever && second.At > first.At+first.Duration {
+	isPartition := first.Kind == scenario.NetworkPartition || second.Kind == scenario.NetworkPartition
+	if isPartition || first.Duration != scenario.Forever && second.At > first.At+first.Duration {
 		return false
 	}
 	if second.Duration == scenario.Forever {

@@ -51,10 +51,14 @@ func (x *incident) replicaFaultsOf(c *cluster, partition int32) []guarantee.Repl
 		b := &x.brokerFaults[i]
 		stops := func(r kafka.BrokerID) bool { return slices.Contains(b.brokers, r) }
 		left := slices.DeleteFunc(slices.Clone(c.replicasByPartition[partition]), stops)
+		if b.partition != nil { // A network partition stops no replica, but any of them may be deposed or fall behind.
+			all = append(all, guarantee.ReplicaFault{Kind: b.kind, StartAt: b.at.Sub(0), RestartAt: b.restartAt().Sub(0), InSyncAt: b.inSyncAt().Add(minRejoinTime).Sub(0), MayAffectLeader: true, IsCompound: true})
+			continue
+		}
 		all = append(all, guarantee.ReplicaFault{
 			Kind: b.kind, StartAt: b.at.Sub(0), RestartAt: b.restartAt().Sub(0), InSyncAt: b.inSyncAt().Add(minRejoinTime).Sub(0), StoppedReplicaCount: len(c.replicasByPartition[partition]) - len(left),
 			MayAffectLeader: i > 0 || stops(c.leaderAt(partition, b.at)), DestroysData: b.kind.Traits().DestroysData,
 		})
 	}
-	return guarantee.MergeOverlappingFaults(slices.DeleteFunc(all, func(h guarantee.ReplicaFault) bool { return h.StoppedReplicaCount == 0 }))
+	return guarantee.MergeOverlappingFaults(slices.DeleteFunc(all, func(h guarantee.ReplicaFault) bool { return h.StoppedReplicaCount == 0 && !h.IsCompound }))
 }

@@ -40,6 +40,7 @@ func (g *consumerGroup) revokePartition(v *rebalance.OwnershipChange) {
 		share := g.partitionFractionOfMember(v.Partition, m)
 		g.passOnFailingRecord(v.Partition, v.Member)
 		done, since := g.processedSinceCommit(m, v)
+		g.redeliverUncommitted(v.Member, v.Partition, since)
 		if redelivered := done * share; redelivered > recordCountEpsilon {
 			x.backlog = append(x.backlog, recordRange{count: redelivered, from: since, to: v.At, partition: v.Partition, redelivered: true})
 		}
@@ -239,7 +240,7 @@ func (g *consumerGroup) unblockPartitions() {
 // isReadableAt reports whether a blocked partition has an owner that can read it at the given time.
 func (g *consumerGroup) isReadableAt(p int32, now sim.Time) bool {
 	x := &g.partitions[p]
-	return x.ownerIndex != noOwner && max(x.consumableAt, x.recordsVisibleAt) <= now
+	return x.ownerIndex != noOwner && max(x.consumableAt, x.recordsVisibleAt) <= now && g.connectivity.canFetch(x.ownerIndex, p, now)
 }
 
 // arrivedWhileBlocked returns how many records have arrived in a partition since it became blocked.

@@ -104,7 +104,7 @@ func (r *reassignment) addedBrokers() []kafka.BrokerID {
 func (sm *simulation) changeLeaders(at sim.Time, class *affectedPartitionSet) error {
 	sm.cluster.setPlacementToTime(at - 1)
 	t := &sm.spec.Topics[class.topicIndex]
-	x := incident{[]brokerFault{{at: at, kind: scenario.BrokerStop, downtime: minRejoinTime, brokers: sm.cluster.replicasByPartition[class.partitions[0]][:1], scenarioFault: &scenario.Fault{Topic: -1}}}}
+	x := incident{brokerFaults: []brokerFault{{at: at, kind: scenario.BrokerStop, downtime: minRejoinTime, brokers: sm.cluster.replicasByPartition[class.partitions[0]][:1], scenarioFault: &scenario.Fault{Topic: -1}}}}
 	sm.addAckedLossBound(&x, class)
 	o, draw := impact.Outcome{CleanElections: 1}, sm.pickIncidentSampleIndex()
 	if t.ReplicationFactor > t.EffectiveMinISR() {

@@ -107,6 +107,7 @@ func (sm *simulation) prepareGroup(i int) (err error) {
 	sm.blockOnOpenTransactions(i)
 	slices.SortStableFunc(sm.readOutagesByGroup[i], func(a, b readOutage) int { return int(a.from - b.from) })
 	g.scheduleFaults(spec, i)
+	sm.scheduleConnectivityChanges(i, g)
 	for _, x := range sm.clusterOutages {
 		if x.clusterIndex == spec.Groups[i].Cluster {
 			g.scheduleEvent(memberEvent{at: x.from, kind: clusterGoesDown, outageEnd: x.to})

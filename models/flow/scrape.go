@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"cmp"
 	"context"
 	"math"
 	"slices"
@@ -115,15 +116,19 @@ func (sm *simulation) fencedPeriod(b *brokerFault) timeSpan {
 		cluster := sm.cluster.clusterOf(b.brokers[0])
 		x.from = sm.nextQuorumTime(cluster, b.at.Add(sm.spec.Clusters[cluster].Config.SessionTimeout))
 	}
-	if b.kind != scenario.BrokerPause && x.to != sim.Never {
+	if !b.keepsRunning() && x.to != sim.Never {
 		x.to = x.to.Add(sm.cluster.brokers[b.brokers[0]-1].Hardware.CleanLoad.Median)
 	}
+	x.to = sm.quorumOf(sm.cluster.clusterOf(b.brokers[0])).nextActiveTime(x.to)
 	return x
 }
 
 // nextQuorumTime returns the first time, from the given one on, at which a majority of a cluster's
 // controllers is running. It returns sim.Never if there is no such time.
 func (sm *simulation) nextQuorumTime(cluster int, at sim.Time) sim.Time {
+	if history := sm.quorumOf(cluster); history != nil {
+		return history.nextActiveTime(at)
+	}
 	for at != sim.Never {
 		var down []int
 		next := sim.Never
@@ -167,6 +172,10 @@ func (s *scraper) addBrokersAndControllers(d *simulation) {
 				continue
 			}
 			out := d.fencedPeriod(x)
+			if x.partition != nil {
+				fenced = append(fenced, out)
+				continue
+			}
 			down, fenced, starts = append(down, timeSpan{x.at, x.restartAt()}), append(fenced, out), append(starts, timeSpan{x.restartAt(), out.to})
 			if x.kind != scenario.BrokerPause {
 				restarts = append(restarts, x.restartAt())
@@ -175,6 +184,7 @@ func (s *scraper) addBrokersAndControllers(d *simulation) {
 				stalls = append(stalls, scrape.UnresponsivePeriod{From: time.Duration(x.at), To: time.Duration(x.restartAt()), FencedAt: time.Duration(out.from)})
 			}
 		}
+		stalls = d.appendClientIsolation(stalls, kafka.BrokerID(b+1), fenced)
 		slices.Sort(restarts)
 		s.scrapedMetrics.Nodes = append(s.scrapedMetrics.Nodes, scrape.Node{
 			ClusterIndex: d.cluster.clusterOf(kafka.BrokerID(b + 1)), ID: broker.ID, IsBroker: true, UnresponsivePeriods: stalls,
@@ -188,8 +198,25 @@ func (s *scraper) addBrokersAndControllers(d *simulation) {
 	s.addControllers(d)
 }
 
-// addControllers records the controllers of each cluster. The first running voter is active as long
-// as a majority is running.
+// appendClientIsolation appends the periods in which a network partition separates a broker from all
+// clients. fenced holds the periods in which the broker is fenced.
+func (sm *simulation) appendClientIsolation(stalls []scrape.UnresponsivePeriod, b kafka.BrokerID, fenced []timeSpan) []scrape.UnresponsivePeriod {
+	for _, p := range sm.networkPartitions {
+		if p.clusterIndex != sm.cluster.clusterOf(b) || !p.brokerSides[b].isCutOffFrom(p.clientSides) {
+			continue
+		}
+		x := scrape.UnresponsivePeriod{From: time.Duration(p.from), To: time.Duration(p.to), FencedAt: scenario.Forever}
+		if i := slices.IndexFunc(fenced, p.overlaps); i >= 0 {
+			x.FencedAt = time.Duration(max(p.from, fenced[i].from))
+		}
+		stalls = append(stalls, x)
+	}
+	slices.SortStableFunc(stalls, func(a, b scrape.UnresponsivePeriod) int { return cmp.Compare(a.From, b.From) })
+	return stalls
+}
+
+// addControllers records the controllers of each cluster. Without a quorum history, the first
+// running voter is active as long as a majority is running.
 func (s *scraper) addControllers(d *simulation) {
 	for c := range d.spec.Clusters {
 		voters := s.addVoters(d, c)
@@ -207,6 +234,9 @@ func (s *scraper) addControllers(d *simulation) {
 				}
 				return scrape.BoolToFloat(2*running > float64(len(up)) && before == 0) * up[i].At(k)
 			}, up...)
+			if history := d.quorumOf(c); history != nil {
+				s.scrapedMetrics.Nodes[v].ActiveControllerSeries = s.twoValuedSeries(history.activePeriodsOf(i), 1, 0)
+			}
 		}
 	}
 }
@@ -220,14 +250,14 @@ func (s *scraper) addVoters(d *simulation, cluster int) (nodes []int) {
 			nodes = append(nodes, d.cluster.brokerIDOffsets[cluster]+b)
 		}
 	}
-	for id := 101; id < 101+c.Controllers; id++ {
+	for voter := range c.Controllers {
 		var down []timeSpan
-		for i := range d.brokerFaults {
-			if x := &d.brokerFaults[i]; d.cluster.clusterOf(x.brokers[0]) == cluster && slices.Contains(x.failedControllerIDs, id) {
-				down = append(down, timeSpan{x.at, x.restartAt()})
+		for _, x := range d.controllerOutages {
+			if x.clusterIndex == cluster && x.voter == voter {
+				down = append(down, x.timeSpan)
 			}
 		}
-		nodes, s.scrapedMetrics.Nodes = append(nodes, len(s.scrapedMetrics.Nodes)), append(s.scrapedMetrics.Nodes, scrape.Node{ClusterIndex: cluster, ID: id, UpSeries: s.twoValuedSeries(down, 0, 1)})
+		nodes, s.scrapedMetrics.Nodes = append(nodes, len(s.scrapedMetrics.Nodes)), append(s.scrapedMetrics.Nodes, scrape.Node{ClusterIndex: cluster, ID: firstControllerID + voter, UpSeries: s.twoValuedSeries(down, 0, 1)})
 	}
 	return nodes
 }

@@ -46,6 +46,11 @@ type simulation struct {
 	firstIncident                     *SampledIncident
 	brokerFaults                      []brokerFault
 	degradedPeriods                   []degradedPeriod
+	controllerOutages                 []voterOutage // outages of dedicated controllers
+	networkPartitions                 []*networkPartition
+	quorumByCluster                   []quorumHistory // nil unless needsQuorumHistory holds
+	recordReleases                    []recordRelease
+	memberCutsByGroup                 [][]memberCut // nil if no consumer is cut off from a broker
 	clusterOutages                    []clusterOutage
 	extraLoads                        []extraBrokerLoad
 	serviceRun                        serviceRun
@@ -89,7 +94,8 @@ func (sm *simulation) simulateBrokerFaults() error {
 	}
 	sm.applyProducerCrashes()
 	sm.resolveFaults()
-	for _, x := range groupIntoIncidents(sm.brokerFaults, &sm.cluster) {
+	sm.simulateQuorums()
+	for _, x := range sm.incidents() {
 		if err := sm.applyIncident(&x); err != nil {
 			return err
 		}
@@ -117,6 +123,7 @@ func (sm *simulation) resolveFaults() {
 		targets := rng.New(sm.seed, "faults", "random targets")
 		sm.brokerFaults, sm.warnings = sm.resolveBrokerFaults(full, &targets)
 		sm.simulateCatchUp()
+		sm.copyCatchUpOfFencedBrokers()
 	}
 	find(nil)
 	if len(sm.cluster.reassignments) > 0 && len(sm.brokerFaults) > 0 {
@@ -154,41 +161,62 @@ func (sm *simulation) applyIncident(x *incident) error {
 		}
 		first := int32(sm.cluster.firstPartitionByTopic[topic])
 		end := first + int32(sm.spec.Topics[topic].Partitions)
+		sm.placeClientsOfTopic(x, topic)
 		faults, brokers := x.batchModelFaults(replicaCounts, first, end)
 		request := impact.Incident{TopicIndex: topic, Faults: faults, AffectedBrokerCount: brokers, RatePerPartition: sm.meanPartitionRate(topic, at), LogAge: min(sm.priorUptime+at.Sub(0), sm.spec.Topics[topic].Config.RetentionTime), Rack: x.firstFailedRack(&sm.cluster)}
 		request.PlacementClasses, request.AffectedLeaderFraction = sm.affectedPlacementClasses(classes[:n])
 		sm.applyTopicHistory(&request, x)
-		if sm.firstIncident == nil {
-			sm.firstIncident = &SampledIncident{request, draw}
+		request.StartsWithFirstController, request.ClientAge = x.context != nil, at.Sub(0)
+		sample := topicSample{request: request, replicaCounts: replicaCounts, classes: classes[:n], draw: draw, firstWriteStall: len(sm.writeStalls)}
+		if len(faults) > 0 { // A network partition may affect only some clients.
+			if err := sm.applyIncidentToTopic(x, &sample, !fencingsCounted); err != nil {
+				return err
+			}
+			fencingsCounted = true
 		}
-		outcomes, err := sm.sampler.Outcomes(sm.ctx, request, draw)
+		if err := sm.applyClientPartitions(x, &sample); err != nil {
+			return err
+		}
+		classes = classes[n:]
+	}
+	return nil
+}
+
+// applyIncidentToTopic samples the impact of an incident on one topic, stores it in t and applies it.
+func (sm *simulation) applyIncidentToTopic(x *incident, t *topicSample, countsFencings bool) error {
+	at, request, classes, draw := x.brokerFaults[0].at, t.request, t.classes, t.draw
+	first := int32(sm.cluster.firstPartitionByTopic[request.TopicIndex])
+	end := first + int32(sm.spec.Topics[request.TopicIndex].Partitions)
+	if sm.firstIncident == nil {
+		sm.firstIncident = &SampledIncident{request, draw}
+	}
+	outcomes, err := sm.sampler.Outcomes(sm.ctx, request, draw)
+	if err != nil {
+		return err
+	}
+	if countsFencings {
+		fencings, err := sm.sampler.FencedBrokerCount(sm.ctx, request, draw)
 		if err != nil {
 			return err
 		}
-		if !fencingsCounted {
-			fencings, err := sm.sampler.FencedBrokerCount(sm.ctx, request, draw)
-			if err != nil {
-				return err
-			}
-			sm.fencedBrokerCount += float64(fencings) * float64(x.brokerCount()) / float64(max(1, brokers))
-			fencingsCounted = true
-		}
-		for i := range outcomes {
-			sm.addAckedLossBound(x, &classes[i])
-			classes[i].timesInSyncBeforeSlowest = x.timesInSyncBeforeSlowest(&sm.cluster, classes[i].partitions, first, end)
-		}
-		if err := sm.resampleOfflinePartitions(x, &request, replicaCounts, classes[:n], outcomes, draw); err != nil {
-			return err
-		}
-		for i := range outcomes {
-			sm.applyIncidentOutcome(at, &classes[i], &outcomes[i], sm.timeUntilOthersWritable(classes[:n], outcomes, i), draw)
-		}
-		sm.applyHeadOfLineBlocking(at, classes[:n], outcomes)
-		sm.stallExactlyOnceGroups(at, classes[:n], outcomes)
-		sm.electInterimLeaders(x, classes[:n], outcomes)
-		sm.recordClusterOutage(x, outcomes)
-		classes = classes[n:]
+		sm.fencedBrokerCount += float64(fencings) * float64(x.brokerCount()) / float64(max(1, request.AffectedBrokerCount))
 	}
+	for i := range outcomes {
+		sm.addAckedLossBound(x, &classes[i])
+		classes[i].timesInSyncBeforeSlowest = x.timesInSyncBeforeSlowest(&sm.cluster, classes[i].partitions, first, end)
+	}
+	if err := sm.resampleOfflinePartitions(x, &request, t.replicaCounts, classes, outcomes, draw); err != nil {
+		return err
+	}
+	for i := range outcomes {
+		x.adjustOutcome(classes[i].partitions, &outcomes[i])
+		sm.applyIncidentOutcome(at, &classes[i], &outcomes[i], sm.timeUntilOthersWritable(classes, outcomes, i), draw)
+	}
+	sm.applyHeadOfLineBlocking(at, classes, outcomes)
+	sm.stallExactlyOnceGroups(at, classes, outcomes)
+	sm.electInterimLeaders(x, classes, outcomes)
+	sm.recordClusterOutage(x, outcomes)
+	t.outcomes = outcomes
 	return nil
 }
 

@@ -58,3 +58,9 @@ func subtractSpans(list, excluded []timeSpan) []timeSpan {
 	}
 	return left
 }
+
+// contains reports whether the span includes the given time.
+func (s timeSpan) contains(at sim.Time) bool { return s.from <= at && at < s.to }
+
+// overlaps reports whether two spans have any time in common.
+func (s timeSpan) overlaps(other timeSpan) bool { return max(s.from, other.from) < min(s.to, other.to) }

@@ -2,6 +2,7 @@ package impact
 
 import (
 	"context"
+	"slices"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -33,19 +34,15 @@ func (s *Sampler) addInFlightRecordRisk(ctx context.Context, incident *Incident,
 }
 
 // allBrokerFaultsMatchAndStartTogether reports whether there is at least one broker fault and all broker faults satisfy
-// matches and start at the same instant. Controller crashes are ignored.
+// matches and start at the same instant. Faults of controllers are ignored.
 func allBrokerFaultsMatchAndStartTogether(faults []scenario.Fault, matches func(scenario.Fault) bool) bool {
-	found := false
-	for i := range faults {
-		if faults[i].Kind == scenario.ControllerCrash {
-			continue
-		}
-		if !matches(faults[i]) || faults[i].At != faults[0].At {
-			return false
-		}
-		found = true
-	}
-	return found
+	faults = slices.DeleteFunc(slices.Clone(faults), affectsOnlyController)
+	return len(faults) > 0 && !slices.ContainsFunc(faults, func(f scenario.Fault) bool { return !matches(f) || f.At != faults[0].At })
+}
+
+// affectsOnlyController reports whether f stops a controller, which is dedicated in a reduced scenario.
+func affectsOnlyController(f scenario.Fault) bool {
+	return f.Kind == scenario.ControllerCrash || f.Target.Kind == scenario.TargetController
 }
 
 // isPause reports whether f pauses a broker. A paused leader later resumes as if nothing had

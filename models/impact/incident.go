@@ -17,18 +17,24 @@ import (
 // An Incident is a sequence of faults as it affects one topic of the full scenario.
 type Incident struct {
 	TopicIndex int // index into Spec.Topics of the full scenario
-	// Faults are in chronological order, and their start times are relative to the first fault.
+	// Faults are in chronological order, and their start times are relative to the first fault that
+	// affects a broker. Faults of controllers may precede it.
 	// Their brokers are numbered within the incident, from 1 to AffectedBrokerCount. When many
 	// brokers fail in the same way, as in a rack outage, PlacementClasses mentions only the
 	// lowest-numbered few. The other brokers still need faults, because a client that contacts an
 	// arbitrary broker may pick a dead one. TargetEachBroker means all brokers that the incident does
-	// not affect.
+	// not affect. In a network partition, TargetProducer and TargetGroupMember mean all producers and
+	// all consumers.
 	Faults                 []scenario.Fault
 	AffectedBrokerCount    int              // number of brokers that the faults affect
 	RatePerPartition       unit.Rate        // records/s per partition
 	Utilization            float64          // fraction of the brokers' busiest resource (CPU, network or disk) that other load uses
 	PlacementClasses       []PlacementClass // replica placements of the topic's affected partitions
 	AffectedLeaderFraction float64          // fraction of the topic's partitions led by the affected brokers; 0 if unknown
+	// StartsWithFirstController is true if controller 101 is active before the first fault.
+	// Otherwise each simulation draws the active controller.
+	StartsWithFirstController bool
+	ClientAge                 time.Duration // how long the clients had been running when the first fault started
 	// LogAge is how long the topic had been accumulating records when the first fault started. A
 	// partition whose last replica is destroyed loses all of them.
 	LogAge time.Duration

@@ -74,6 +74,9 @@ func (s *Sampler) reducedSpec(k *sampleKey) *scenario.Spec {
 			}
 		}
 	}
+	if k.startsWithFirstController {
+		cluster.FirstActiveVoter = 1
+	}
 	topic := *original
 	topic.Name, topic.Cluster, topic.Settings = "topic", 0, nil
 	topic.Config.RetentionTime, topic.Config.RetentionBytes = scenario.Forever, scenario.Unbounded // Disable retention here, because the flow model applies it.
@@ -88,7 +91,7 @@ func (s *Sampler) reducedSpec(k *sampleKey) *scenario.Spec {
 	}
 	for _, f := range k.faults {
 		f.At += k.warmup
-		f.Between = [2][]scenario.Target{k.expandWildcardTargets(f.Between[0], len(cluster.Brokers)), k.expandWildcardTargets(f.Between[1], len(cluster.Brokers))}
+		f.Between = [2][]scenario.Target{k.expandWildcardTargets(f.Between[0], spec), k.expandWildcardTargets(f.Between[1], spec)}
 		spec.Faults = append(spec.Faults, f)
 	}
 	if instants := batch.FaultBoundaryTimes(spec.Faults); len(instants) > 0 {
@@ -97,17 +100,26 @@ func (s *Sampler) reducedSpec(k *sampleKey) *scenario.Spec {
 	return spec
 }
 
-// expandWildcardTargets replaces TargetEachBroker in one side of a network partition with all
-// unaffected brokers.
-func (k *sampleKey) expandWildcardTargets(side []scenario.Target, brokers int) []scenario.Target {
+// expandWildcardTargets replaces the targets in one side of a network partition that stand for all
+// unaffected brokers, all producers or all consumers of a reduced scenario.
+func (k *sampleKey) expandWildcardTargets(side []scenario.Target, spec *scenario.Spec) []scenario.Target {
 	var expanded []scenario.Target
 	for _, t := range side {
-		if t.Kind != scenario.TargetEachBroker {
+		switch t.Kind { //nolint:exhaustive // other targets are no wildcards
+		case scenario.TargetEachBroker:
+			for b := k.affectedBrokerCount + 1; b <= len(spec.Clusters[0].Brokers); b++ {
+				expanded = append(expanded, scenario.Target{Kind: scenario.TargetBroker, Node: b})
+			}
+		case scenario.TargetProducer:
+			for i := range spec.Producers {
+				expanded = append(expanded, scenario.Target{Kind: t.Kind, Producer: i})
+			}
+		case scenario.TargetGroupMember:
+			for i := range spec.Groups {
+				expanded = append(expanded, scenario.Target{Kind: t.Kind, Group: i})
+			}
+		default:
 			expanded = append(expanded, t)
-			continue
-		}
-		for b := k.affectedBrokerCount + 1; b <= brokers; b++ {
-			expanded = append(expanded, scenario.Target{Kind: scenario.TargetBroker, Node: b})
 		}
 	}
 	return expanded

@@ -14,17 +14,18 @@ import (
 // A sampleKey is the cache key for the simulations of an incident. It describes the incident with
 // its load and waiting times rounded, so that similar incidents share simulations.
 type sampleKey struct {
-	topicIndex               int
-	faults                   []scenario.Fault
-	earlierConfigChanges     []scenario.ConfigChangeValue
-	affectedBrokerCount      int // number of brokers that the faults affect
-	placementClasses         []PlacementClass
-	affectedBrokersShareRack bool          // whether the affected brokers are all in one rack
-	unaffectedPartitionCount int           // number of partitions without a replica on an affected broker
-	isRateSensitive          bool          // whether the record rate and the partitioner affect the outcome
-	log2Rate                 int           // base-2 logarithm of the rate in records/s per partition
-	utilizationPercent       int           // percentage of broker capacity used by other load
-	warmup                   time.Duration // simulated time before the first fault
+	topicIndex                int
+	faults                    []scenario.Fault
+	earlierConfigChanges      []scenario.ConfigChangeValue
+	affectedBrokerCount       int // number of brokers that the faults affect
+	placementClasses          []PlacementClass
+	affectedBrokersShareRack  bool          // whether the affected brokers are all in one rack
+	unaffectedPartitionCount  int           // number of partitions without a replica on an affected broker
+	isRateSensitive           bool          // whether the record rate and the partitioner affect the outcome
+	log2Rate                  int           // base-2 logarithm of the rate in records/s per partition
+	utilizationPercent        int           // percentage of broker capacity used by other load
+	warmup                    time.Duration // simulated time before the first fault
+	startsWithFirstController bool
 }
 
 // encode returns a string that uniquely identifies k.
@@ -69,9 +70,7 @@ func (s *Sampler) recordRateBracketFor(incident *Incident, t *compressedTimeline
 	low := sampleKey{topicIndex: incident.TopicIndex, faults: t.faults, placementClasses: s.simulatedPlacementClasses(incident), log2Rate: stallTimingLog2Rate, utilizationPercent: roundUtilization(incident.Utilization), warmup: t.warmup}
 	low.earlierConfigChanges = incident.EarlierConfigChanges
 	low.affectedBrokerCount, low.affectedBrokersShareRack = s.affectedBrokerCount(incident)
-	low.faults = slices.DeleteFunc(low.faults, func(f scenario.Fault) bool {
-		return f.Target.Kind == scenario.TargetBroker && f.Target.Node > low.affectedBrokerCount
-	})
+	low.faults, low.startsWithFirstController = withoutBrokersAbove(low.faults, low.affectedBrokerCount), incident.StartsWithFirstController
 	clients := &s.topicClientsByIndex[incident.TopicIndex]
 	if clients.rateHalvingsForLargeRecords() > 0 && slices.ContainsFunc(low.faults, isPause) { // Lower the rate for large records, because a pause is simulated with their full size.
 		low.log2Rate = min(stallTimingLog2Rate, int(math.Round(clients.log2Rate(incident.RatePerPartition))))
@@ -93,6 +92,17 @@ func (s *Sampler) recordRateBracketFor(incident *Incident, t *compressedTimeline
 	high := low
 	high.log2Rate++
 	return recordRateBracket{low, high, even, exact - float64(low.log2Rate), float64(incident.RatePerPartition) / math.Exp2(exact)}
+}
+
+// withoutBrokersAbove removes the brokers that the reduced scenario leaves out from a list of faults.
+func withoutBrokersAbove(faults []scenario.Fault, count int) []scenario.Fault {
+	isLeftOut := func(t scenario.Target) bool { return t.Kind == scenario.TargetBroker && t.Node > count }
+	for i := range faults {
+		for s, side := range faults[i].Between {
+			faults[i].Between[s] = slices.DeleteFunc(slices.Clone(side), isLeftOut)
+		}
+	}
+	return slices.DeleteFunc(faults, func(f scenario.Fault) bool { return isLeftOut(f.Target) })
 }
 
 // healthyPartitionCount returns how many unaffected partitions producers can switch to in a reduced

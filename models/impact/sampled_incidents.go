@@ -164,16 +164,43 @@ func describeFault(f *scenario.Fault) string {
 	case scenario.BrokerPause:
 		return "a broker is paused " + describeDuration(f.Duration)
 	case scenario.MachineLoss:
+		if affectsOnlyController(*f) {
+			return "a controller's machine is lost"
+		}
 		return "a broker's machine is lost"
 	case scenario.DiskLoss:
 		return "a broker loses its disks"
 	case scenario.NetworkPartition:
-		return "a broker is cut off " + describeDuration(f.Duration)
+		return describeIsolatedNodes(f) + " cut off " + describeDuration(f.Duration)
 	case scenario.ControllerCrash:
 		return "a controller dies"
 	default:
 		return strings.ReplaceAll(f.Kind.String(), "_", " ")
 	}
+}
+
+// describeIsolatedNodes names the side of a network partition that has fewer brokers.
+func describeIsolatedNodes(f *scenario.Fault) string {
+	var brokers [2]int
+	for s, side := range f.Between {
+		for _, t := range side {
+			if t.Kind == scenario.TargetBroker {
+				brokers[s]++
+			} else if t.Kind == scenario.TargetEachBroker || t.Kind == scenario.TargetCluster {
+				brokers[s] += minReducedBrokers
+			}
+		}
+	}
+	s := slices.Index(brokers[:], min(brokers[0], brokers[1]))
+	switch {
+	case brokers[s] == 1:
+		return "a broker is"
+	case brokers[s] > 1:
+		return "brokers are"
+	case slices.ContainsFunc(f.Between[s], func(t scenario.Target) bool { return t.Kind == scenario.TargetController }):
+		return "controllers are"
+	}
+	return "clients are"
 }
 
 func describeDuration(d time.Duration) string {

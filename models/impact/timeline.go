@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -15,13 +16,13 @@ type compressedTimeline struct {
 	warmup                 time.Duration    // simulated time before the first fault
 	faults                 []scenario.Fault // the incident's faults, with start times and durations on the simulation's clock
 	faultEventTimes        []time.Duration  // simulated times at which faults begin or end
-	cumulativeSkippedTimes []time.Duration  // total time skipped up to each fault start or end
+	cumulativeSkippedTimes []time.Duration  // incident time minus simulated time at each fault start or end
 	logAgeBeyondWarmup     time.Duration    // part of the log's age at the first fault that the warmup does not simulate
 }
 
 // timelineOf returns the timeline of an incident, with its waits shortened and rounded.
 func (s *Sampler) timelineOf(incident *Incident) *compressedTimeline {
-	t := &compressedTimeline{faults: incident.faultsWithConfigChanges(), warmup: warmupFor(incident)}
+	t := &compressedTimeline{faults: incident.faultsWithConfigChanges(), warmup: max(warmupFor(incident), s.metadataAge(incident))}
 	t.logAgeBeyondWarmup = max(0, incident.LogAge-t.warmup)
 	original := batch.FaultBoundaryTimes(t.faults)
 	longest := s.maxSimulatedWait(incident)
@@ -31,7 +32,7 @@ func (s *Sampler) timelineOf(incident *Incident) *compressedTimeline {
 			at = t.faultEventTimes[i-1] + s.roundFaultInterval(original[i]-original[i-1], max(longest, s.maxISRRejoinTime(incident, original[i-1])))
 		}
 		t.faultEventTimes = append(t.faultEventTimes, at)
-		t.cumulativeSkippedTimes = append(t.cumulativeSkippedTimes, original[i]-original[0]-at)
+		t.cumulativeSkippedTimes = append(t.cumulativeSkippedTimes, original[i]-max(0, original[0])-at)
 	}
 	instant := func(at time.Duration) time.Duration {
 		i, _ := slices.BinarySearch(original, at)
@@ -59,7 +60,7 @@ func (t *compressedTimeline) timeSkippedBeforeEvent(instant int) time.Duration {
 // hasMachineLossAt reports whether a machine loss starts at the instant with the given index.
 func (t *compressedTimeline) hasMachineLossAt(instant int) bool {
 	return slices.ContainsFunc(t.faults, func(f scenario.Fault) bool {
-		return f.Kind == scenario.MachineLoss && f.At == t.faultEventTimes[instant]
+		return f.Kind == scenario.MachineLoss && !affectsOnlyController(f) && f.At == t.faultEventTimes[instant]
 	})
 }
 
@@ -73,6 +74,19 @@ func warmupFor(incident *Incident) time.Duration {
 		return writebackTime
 	}
 	return incidentWarmup
+}
+
+// metadataAge returns the rounded time since the producers' last periodic metadata refresh, or 0 if it
+// does not matter. It matters in a network partition unless all producers use acks=all: a deposed
+// leader keeps acknowledging their records, so only that refresh moves them to the new leader.
+func (s *Sampler) metadataAge(incident *Incident) time.Duration {
+	clients := &s.topicClientsByIndex[incident.TopicIndex]
+	isPartition := slices.ContainsFunc(incident.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.NetworkPartition })
+	needsRefresh := slices.ContainsFunc(clients.distinctProducerConfigs, func(p scenario.Producer) bool { return p.Config.Acks != scenario.AcksAll })
+	if !isPartition || !needsRefresh || clients.maxMetadataAge <= 0 || clients.maxMetadataAge > maxUnroundedWait {
+		return 0
+	}
+	return (incident.ClientAge % clients.maxMetadataAge).Truncate(waitGranularity)
 }
 
 // toIncidentTime converts a simulated time to the corresponding time in the incident.
@@ -99,9 +113,11 @@ func (s *Sampler) maxSimulatedWait(incident *Incident) time.Duration {
 			longest = max(longest, 2*session+leaderDiscoveryTime+s.topicClientsByIndex[incident.TopicIndex].maxRequestTimeout+connectTimeoutAllowance)
 		case scenario.BrokerPause:
 			longest = max(longest, 2*session+leaderDiscoveryTime+s.topicClientsByIndex[incident.TopicIndex].maxRequestTimeout)
-		case scenario.NetworkPartition: // Wait for a metadata refresh, because until then clients may write to the old leader.
-			clients := &s.topicClientsByIndex[incident.TopicIndex]
-			longest = max(longest, 2*session+leaderDiscoveryTime+max(clients.maxRequestTimeout, clients.maxMetadataAge))
+		case scenario.NetworkPartition:
+			// Wait for a metadata refresh, because until then clients may write to the old leader. Also
+			// wait until leaders have removed the followers that they cannot reach from the ISR.
+			clients, config := &s.topicClientsByIndex[incident.TopicIndex], &s.spec.Clusters[s.spec.Topics[incident.TopicIndex].Cluster].Config
+			longest = max(longest, 2*session+leaderDiscoveryTime+max(guarantee.MaxFollowerLag(config)+clients.maxRequestTimeout+connectTimeoutAllowance, clients.maxMetadataAge))
 		default:
 			longest = max(longest, 2*session+leaderDiscoveryTime)
 		}

@@ -62,6 +62,7 @@ type Member struct {
 	Incarnation        int64           // counter that is incremented whenever the member's process starts or ends
 	Up                 bool
 	Paused             bool
+	isDisconnected     bool          // the member cannot reach the coordinator
 	Leaving            bool          // the member is closing its client
 	deferredEvents     []sim.Event   // events that arrived while the member was paused
 	RestartPending     bool          // the member restarts as soon as it has left
@@ -133,7 +134,7 @@ func (g *Group) IsQuiescent() bool {
 	live := 0
 	for _, i := range g.individuallySimulatedMembers {
 		m := &g.Members[i]
-		if m.Paused {
+		if m.isSilent() {
 			continue
 		}
 		if live++; m.Leaving || !m.stateMachine.IsIdle() || m.stateMachine.Generation() != g.coordinator.Generation() {
@@ -226,7 +227,7 @@ func (g *Group) ResumeClock(sinceHeartbeat time.Duration) {
 // coordinator.
 func (g *Group) DisconnectUntil(until sim.Time) {
 	for _, i := range slices.Clone(g.individuallySimulatedMembers) {
-		if m := &g.Members[i]; !m.Paused {
+		if m := &g.Members[i]; !m.isSilent() {
 			g.applyMemberEffects(i, m.stateMachine.OnDisconnect(g.queue.now, g.memberEffects[:0]))
 			g.applyMemberEffects(i, m.stateMachine.OnRequestFailed(g.queue.now, g.memberEffects[:0]))
 		}
@@ -314,7 +315,7 @@ func (g *Group) onMemberLeft(i int32) {
 // endProcess marks a member's process as terminated.
 func (g *Group) endProcess(i int32) {
 	m := &g.Members[i]
-	m.Up = false
+	m.Up, m.isDisconnected = false, false
 	m.Incarnation++
 	g.individuallySimulatedMembers = slices.DeleteFunc(g.individuallySimulatedMembers, func(k int32) bool { return k == i })
 }
@@ -323,7 +324,7 @@ func (g *Group) endProcess(i int32) {
 // but its absence leads to a rebalance as well.
 func (g *Group) EnforceRebalance() {
 	for _, i := range g.individuallySimulatedMembers {
-		if m := &g.Members[i]; m.stateMachine.Key() == g.coordinator.Leader() && !m.Paused {
+		if m := &g.Members[i]; m.stateMachine.Key() == g.coordinator.Leader() && !m.isSilent() {
 			g.simulateIndividually(i)
 			g.applyMemberEffects(i, m.stateMachine.EnforceRebalance(g.queue.now, g.memberEffects[:0]))
 			return
@@ -336,8 +337,9 @@ func (g *Group) EnforceRebalance() {
 func (g *Group) PauseMember(i int32, sinceCommit time.Duration) {
 	if m := &g.Members[i]; m.Up && !m.Paused {
 		g.simulateIndividually(i)
-		m.Paused = true
-		g.startSessionTimeout(i, sinceCommit)
+		if m.Paused = true; !m.isDisconnected {
+			g.startSessionTimeout(i, sinceCommit)
+		}
 	}
 }
 
@@ -351,7 +353,9 @@ func (g *Group) ResumeMember(i int32, remainingPollTime time.Duration) {
 	if !m.Up || !m.Paused {
 		return
 	}
-	m.Paused = false
+	if m.Paused = false; m.isDisconnected {
+		return
+	}
 	g.unresponsiveMembers = slices.DeleteFunc(g.unresponsiveMembers, func(x unresponsiveMember) bool { return x.key == m.stateMachine.Key() })
 	if remainingPollTime > 0 {
 		m.pollNumber++
@@ -380,7 +384,7 @@ func (g *Group) SetPollProcessingTime(i int32, work time.Duration) {
 		g.simulateIndividually(i)
 	}
 	m.PollProcessingTime = work
-	if idle && work > 0 && m.Up && !m.Paused && g.queue.now >= m.delayedPollAt {
+	if idle && work > 0 && m.Up && !m.isSilent() && g.queue.now >= m.delayedPollAt {
 		g.startProcessing(i)
 	}
 }
@@ -389,7 +393,7 @@ func (g *Group) SetPollProcessingTime(i int32, work time.Duration) {
 // group after max.poll.interval.ms.
 func (g *Group) DelayNextPoll(i int32, delay time.Duration) {
 	m := &g.Members[i]
-	if !m.Up || m.Paused || delay <= 0 {
+	if !m.Up || m.isSilent() || delay <= 0 {
 		return
 	}
 	g.ResumeClock(0)
@@ -403,9 +407,9 @@ func (g *Group) DelayNextPoll(i int32, delay time.Duration) {
 }
 
 // IsUnresponsive reports whether a member cannot notice that it has lost partitions, because it is
-// paused or its next poll is delayed.
+// paused or disconnected, or its next poll is delayed.
 func (g *Group) IsUnresponsive(i int32) bool {
-	return g.Members[i].Paused || g.queue.now < g.Members[i].delayedPollAt
+	return g.Members[i].isSilent() || g.queue.now < g.Members[i].delayedPollAt
 }
 
 // startProcessing makes a member start to process one poll.
@@ -455,7 +459,7 @@ func (g *Group) deliverToMember(e *sim.Event) {
 		}
 		return
 	}
-	if m.Paused {
+	if m.isSilent() {
 		if e.Kind != evWakeMember { // Defer all events except wake-ups, because ResumeMember wakes the member anyway.
 			m.deferredEvents = append(m.deferredEvents, *e)
 		}

@@ -75,7 +75,7 @@ func (g *Group) mergeLockstepMembers() {
 // representative member instead.
 func (g *Group) canRunInLockstep(i int32) bool {
 	m := &g.Members[i]
-	return !m.Paused && !m.Leaving && m.PollProcessingTime == 0 && m.stateMachine.IsInPoll() && len(m.stateMachine.OwnedPartitions()) > 0
+	return !m.isSilent() && !m.Leaving && m.PollProcessingTime == 0 && m.stateMachine.IsInPoll() && len(m.stateMachine.OwnedPartitions()) > 0
 }
 
 // simulateIndividually detaches a member from the members that run in lockstep, so that it runs its

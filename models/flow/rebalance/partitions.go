@@ -17,7 +17,7 @@ func (g *Group) RefreshMetadata() (isComplete bool) {
 	for i := range g.Members {
 		switch m := &g.Members[i]; {
 		case !m.Up || m.isRepresented:
-		case m.Paused:
+		case m.isSilent():
 			isComplete = false
 		default:
 			g.applyMemberEffects(int32(i), m.stateMachine.OnTopicMetadata(g.queue.now, g.partitionCounts, g.memberEffects[:0]))

@@ -1,0 +1,268 @@
+package flow
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// An incidentContext holds the network partitions and controller outages that are simulated together
+// with the broker faults of an incident.
+type incidentContext struct {
+	partitions []*networkPartition
+	outages    []voterOutage
+	// window is the period to simulate. It starts early enough for an election to be over, or a
+	// quorum to be lost, before the first broker is affected. Earlier faults are moved to its start,
+	// because a cluster without an active controller does not change.
+	window      timeSpan
+	runEnd      sim.Time
+	voterCount  int
+	activeVoter int // the active controller at the start of the window; it is the reduced cluster's first
+	// producerSides and memberSides hold, for each partition, the sides that the clients of the
+	// reduced scenario are on.
+	producerSides, memberSides []sideSet
+}
+
+// incidents returns the incidents of a run, in the order in which they begin.
+func (sm *simulation) incidents() []incident {
+	if sm.quorumByCluster == nil {
+		return groupIntoIncidents(sm.brokerFaults, &sm.cluster)
+	}
+	all := slices.DeleteFunc(slices.Clone(sm.brokerFaults), func(b brokerFault) bool { return b.partition != nil })
+	for _, p := range sm.networkPartitions {
+		if b := p.faultOf(sm.affectedBrokers(p)); len(b.brokers) > 0 {
+			b.catchUpTime = p.catchUp.catchUpTime
+			all = append(all, b)
+		}
+	}
+	slices.SortStableFunc(all, func(a, b brokerFault) int { return cmp.Compare(a.at, b.at) })
+	for i := range all {
+		if b := &all[i]; b.inSyncAt() != sim.Never {
+			b.canRejoinAt = sm.quorumOf(sm.cluster.clusterOf(b.brokers[0])).nextActiveTime(b.inSyncAt())
+		}
+	}
+	list := groupIntoIncidents(all, &sm.cluster)
+	for i := range list {
+		sm.addContext(&list[i])
+	}
+	return list
+}
+
+// addContext adds the network partitions and controller outages that can affect an incident. It adds
+// none if a controller is active throughout and no broker is cut off.
+func (sm *simulation) addContext(x *incident) {
+	start, clusterIndex := x.brokerFaults[0].at, sm.cluster.clusterOf(x.brokerFaults[0].brokers[0])
+	cluster, history := &sm.spec.Clusters[clusterIndex], sm.quorumOf(clusterIndex)
+	_, runEnd := sm.loadAndRunEnd()
+	c := &incidentContext{runEnd: runEnd, voterCount: cluster.VoterCount()}
+	// An election takes one fetch timeout, and up to two election timeouts if the vote splits. Brokers
+	// then need up to a session to find the new controller.
+	c.window.from = max(0, start.Add(-cluster.Config.QuorumFetchTimeout-2*cluster.Config.QuorumElectionTimeout-cluster.Config.SessionTimeout))
+	for i := range x.brokerFaults {
+		b := &x.brokerFaults[i]
+		b.failedControllerIDs = nil
+		last := max(b.at, b.canRejoinAt)
+		if b.partition != nil {
+			c.partitions, last = append(c.partitions, b.partition), max(last, b.partition.to)
+		}
+		c.window.to = max(c.window.to, history.nextActiveTime(last.Add(cluster.Config.SessionTimeout+minRejoinTime)))
+	}
+	if len(c.partitions) == 0 && !slices.ContainsFunc(history, func(q quorumPeriod) bool { return !q.isActive && q.overlaps(c.window) }) {
+		return
+	}
+	for _, p := range sm.networkPartitions {
+		if p.clusterIndex == clusterIndex && p.overlaps(c.window) && unionOfSides(p.voterSides) == bothSides && !slices.Contains(c.partitions, p) {
+			c.partitions = append(c.partitions, p)
+		}
+	}
+	c.outages = slices.DeleteFunc(sm.voterOutages(clusterIndex, sm.brokerFaults), func(o voterOutage) bool {
+		losesQuorum := slices.ContainsFunc(history, func(q quorumPeriod) bool { return !q.hasMajority && q.overlaps(o.timeSpan) })
+		return !o.overlaps(c.window) || o.kind == scenario.BrokerStop && !losesQuorum // A controller that shuts down hands over at once.
+	})
+	c.activeVoter = history.periodAt(c.window.from - 1).voter
+	c.producerSides, c.memberSides = make([]sideSet, len(c.partitions)), make([]sideSet, len(c.partitions))
+	x.context = c
+	x.splitIntoInterchangeableBrokers()
+}
+
+// splitIntoInterchangeableBrokers splits the incident's faults so that the brokers of each are hit by
+// the same faults and are on the same sides of all network partitions.
+func (x *incident) splitIntoInterchangeableBrokers() {
+	keys := map[kafka.BrokerID]string{}
+	for i := range x.brokerFaults {
+		f := &x.brokerFaults[i]
+		for _, b := range f.brokers {
+			if keys[b] += fmt.Sprint(" ", i); f.partition != nil {
+				keys[b] += fmt.Sprint(":", f.partition.brokerSides[b])
+			}
+		}
+	}
+	var split []brokerFault
+	for i := range x.brokerFaults {
+		for rest := slices.Clone(x.brokerFaults[i].brokers); len(rest) > 0; {
+			part, key := x.brokerFaults[i], keys[rest[0]]
+			part.brokers = slices.DeleteFunc(slices.Clone(rest), func(b kafka.BrokerID) bool { return keys[b] != key })
+			split, rest = append(split, part), slices.DeleteFunc(rest, func(b kafka.BrokerID) bool { return keys[b] == key })
+		}
+	}
+	x.brokerFaults = split
+}
+
+// withContextFaults returns the faults of an incident's brokers, plus its network partitions and
+// controller outages. represented holds the broker that each broker of the incident stands for.
+func (x *incident) withContextFaults(faults []scenario.Fault, represented []kafka.BrokerID) []scenario.Fault {
+	c, start := x.context, x.brokerFaults[0].at
+	if c == nil {
+		return faults
+	}
+	faults = slices.DeleteFunc(faults, func(f scenario.Fault) bool { return f.Kind == scenario.NetworkPartition })
+	for i, p := range c.partitions {
+		if f := c.faultDuring(p.timeSpan, scenario.NetworkPartition, start); c.setSides(&f, i, represented) {
+			faults = append(faults, f)
+		}
+	}
+	if len(faults) == 0 {
+		return nil
+	}
+	for _, o := range c.outages {
+		f, voter := c.faultDuring(o.timeSpan, o.kind, start), c.voterTarget(o.voter)
+		switch o.kind { //nolint:exhaustive // voterFaultKind returns no other kinds
+		case scenario.BrokerPause: // The reduced cluster's controllers are dedicated and cannot be paused, so cut this one off.
+			f.Kind, f.Between[0] = scenario.NetworkPartition, []scenario.Target{voter}
+			f.Between[1] = slices.DeleteFunc(c.voterTargets(func(int) bool { return true }), func(t scenario.Target) bool { return t == voter })
+			f.Between[1] = append(f.Between[1], scenario.Target{Kind: scenario.TargetCluster})
+		case scenario.BrokerStop:
+			f.Kind, f.Target = scenario.ControllerCrash, voter
+		default:
+			f.Target = voter
+		}
+		faults = append(faults, f)
+	}
+	slices.SortStableFunc(faults, func(a, b scenario.Fault) int { return cmp.Compare(a.At, b.At) })
+	return faults
+}
+
+// faultDuring returns a fault for the part of a period that lies in the simulated window, with times
+// relative to start. A fault that outlasts the run ends just after it, because the batch model
+// measures a stall only when it ends.
+func (c *incidentContext) faultDuring(period timeSpan, kind scenario.FaultKind, start sim.Time) scenario.Fault {
+	from := max(period.from, c.window.from)
+	f := scenario.Fault{Kind: kind, At: from.Sub(start), Duration: scenario.Forever, Topic: noIndex}
+	if period.to <= c.window.to {
+		f.Duration = min(period.to, max(from, c.runEnd).Add(time.Second)).Sub(from)
+	}
+	return f
+}
+
+// voterTarget returns the reduced cluster's controller that represents a voter.
+func (c *incidentContext) voterTarget(voter int) scenario.Target {
+	return scenario.Target{Kind: scenario.TargetController, Node: firstControllerID + (voter-c.activeVoter+c.voterCount)%c.voterCount}
+}
+
+// voterTargets returns the reduced cluster's controllers that represent the selected voters, in
+// ascending order.
+func (c *incidentContext) voterTargets(isSelected func(voter int) bool) (targets []scenario.Target) {
+	for i := range c.voterCount {
+		if v := (c.activeVoter + i) % c.voterCount; isSelected(v) {
+			targets = append(targets, c.voterTarget(v))
+		}
+	}
+	return targets
+}
+
+// setSides fills in the reduced cluster's nodes on the two sides of partition i. It reports whether
+// both sides have any.
+func (c *incidentContext) setSides(f *scenario.Fault, i int, represented []kafka.BrokerID) bool {
+	p := c.partitions[i]
+	for s := range f.Between {
+		side := firstSide << s
+		add := func(sides sideSet, t scenario.Target) {
+			if sides&side != 0 {
+				f.Between[s] = append(f.Between[s], t)
+			}
+		}
+		f.Between[s] = c.voterTargets(func(v int) bool { return p.voterSides[v]&side != 0 })
+		for n, b := range represented {
+			add(p.brokerSides[b], scenario.Target{Kind: scenario.TargetBroker, Node: n + 1})
+		}
+		add(p.otherBrokerSides, scenario.Target{Kind: scenario.TargetEachBroker})
+		add(p.clientSides, scenario.Target{Kind: scenario.TargetClients})
+		add(c.producerSides[i]&^p.clientSides, scenario.Target{Kind: scenario.TargetProducer})
+		add(c.memberSides[i]&^p.clientSides, scenario.Target{Kind: scenario.TargetGroupMember})
+	}
+	return len(f.Between[0]) > 0 && len(f.Between[1]) > 0
+}
+
+// adjustOutcome adds the catch-up after the incident's network partitions to a sampled outcome, and
+// removes the events that the sample has only because its faults end just after the run.
+func (x *incident) adjustOutcome(partitions []int32, o *impact.Outcome) {
+	if x.context == nil {
+		return
+	}
+	catchUp, remaining := time.Duration(0), x.context.runEnd.Sub(x.brokerFaults[0].at)
+	for _, p := range x.context.partitions {
+		catchUp = max(catchUp, p.meanCatchUpTime(partitions))
+	}
+	for _, d := range []*time.Duration{&o.UnderReplicatedTime, &o.UnderMinISRTime} {
+		if *d > 0 && *d != scenario.Forever {
+			*d += catchUp
+		}
+	}
+	if o.FailoverTime > remaining {
+		o.FailoverTime, o.CleanElections, o.UncleanElections = 0, 0, 0
+	}
+	if o.ISRShrinkDelay > remaining {
+		o.ISRShrinks = 0
+	}
+	if o.UnderReplicatedTime > remaining-o.ISRShrinkDelay {
+		o.ISRExpands = 0
+	}
+}
+
+// outageApproximations lists what the flow model approximates in network partitions and controller
+// faults.
+func (p *precomputedScenario) outageApproximations() []approximation {
+	var hasPartition, namesProducer, namesMembers, namesPart bool
+	for i := range p.spec.Faults {
+		f := &p.spec.Faults[i]
+		if !isPartitionFault(f) {
+			continue
+		}
+		hasPartition = true
+		for _, t := range slices.Concat([]scenario.Target{f.Target}, f.Between[0], f.Between[1]) {
+			namesProducer = namesProducer || t.Kind == scenario.TargetProducer || t.Kind == scenario.TargetService
+			namesMembers = namesMembers || t.Kind == scenario.TargetGroupMember || t.Kind == scenario.TargetConsumerNode || t.Kind == scenario.TargetClients
+			namesPart = namesPart || t.Kind == scenario.TargetConsumerNode || t.Kind == scenario.TargetService && t.Node > 0
+		}
+	}
+	hasKeylessProducer := slices.ContainsFunc(p.spec.Producers, func(x scenario.Producer) bool { return x.Keys.Count == 0 })
+	lag := []string{"lag.time", "lag.records", "lag.committed", "lag.drain", "delivery.latency"}
+	return []approximation{
+		{
+			applies: hasPartition, metrics: []string{"network.in", "network.out", "disk.write", "broker.utilization.peak"},
+			reason: "Broker traffic during a network partition includes the records of clients that are cut off or stalled.",
+		},
+		{
+			applies: namesProducer && len(p.spec.Producers) > 1, metrics: []string{"delivery.latency", "lag.records", "unavailable.time"},
+			reason: "If only some producers of a topic are cut off, consumers process their stalled records both on time and after the stall.",
+		},
+		{
+			applies: hasKeylessProducer && needsQuorumHistory(p.spec), metrics: []string{"records.lost.buffer", "records.lost.expired"},
+			reason: "The records that a producer without keys sends to a stalled partition are estimated from its partitioner's weights.",
+		},
+		{
+			applies: namesMembers, metrics: []string{"records.duplicated.consumed", "rebalance.pause", "lag.committed"},
+			reason: "A consumer that cannot reach its coordinator stops reading a partition when it is reassigned, and reconnects at an estimated time.",
+		},
+		{
+			applies: namesPart, metrics: append([]string{"records.lost.buffer", "records.lost.expired"}, lag...),
+			reason: "A consumer node that is cut off counts as its group's first pod only, and a service instance shares the buffers of all instances.",
+		},
+	}
+}

@@ -1,0 +1,411 @@
+package flow
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/models/kafka/controller"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/rng"
+)
+
+// A topicSample is the sampled impact of an incident on one topic.
+type topicSample struct {
+	request         impact.Incident
+	replicaCounts   []int
+	classes         []affectedPartitionSet
+	outcomes        []impact.Outcome // one for each class
+	draw            int
+	firstWriteStall int // index into simulation.writeStalls of the first stall that the sample caused
+	releases        []recordRelease
+}
+
+// A recordRelease is the end of a stall in which a partition kept receiving the records of other
+// producers. Consumers then receive the stalled records at once.
+type recordRelease struct {
+	streamStall
+	stallIndex      int // index into simulation.writeStalls while the incident is applied
+	partitionNumber int
+}
+
+// sidesOfStream returns the sides that the writer of a record stream is on, and the fraction of its
+// instances that are. A forwarding group is on the sides that contain all of its members.
+func (p *networkPartition) sidesOfStream(s *recordStream) (sides sideSet, share float64) {
+	if s.forwardingGroupIndex == noIndex {
+		return p.producerSides[s.producerIndex], p.producerShare[s.producerIndex]
+	}
+	members := p.memberSides[s.forwardingGroupIndex]
+	sides = unionOfSides(members)
+	for _, m := range members {
+		sides &= m
+	}
+	return sides, 1
+}
+
+// placeClientsOfTopic puts the producers of the reduced scenario on the sides that all producers of a
+// topic share. applyClientPartitions covers the clients that are on further sides.
+func (sm *simulation) placeClientsOfTopic(x *incident, topic int) {
+	c := x.context
+	if c == nil {
+		return
+	}
+	clear(c.memberSides)
+	clear(c.producerSides)
+	for i, p := range c.partitions {
+		for k, s := range sm.streamIndexesByTopic[topic] {
+			sides, share := p.sidesOfStream(&sm.streams[s])
+			if k > 0 {
+				sides &= c.producerSides[i]
+			}
+			if c.producerSides[i] = sides; share < 1 {
+				c.producerSides[i] = 0
+			}
+		}
+	}
+}
+
+// applyClientPartitions samples an incident again for each producer and consumer that network
+// partitions separate from more brokers than the topic's other clients.
+func (sm *simulation) applyClientPartitions(x *incident, t *topicSample) error {
+	if x.context == nil {
+		return nil
+	}
+	shared := slices.Clone(x.context.producerSides)
+	for _, i := range sm.streamIndexesByTopic[t.request.TopicIndex] {
+		if err := sm.cutOffStream(x, t, i, shared); err != nil {
+			return err
+		}
+	}
+	copy(x.context.producerSides, shared)
+	sm.avoidStalledPartitions(sm.writeStalls[t.firstWriteStall:])
+	for _, r := range t.releases {
+		r.streamStall = sm.writeStalls[r.stallIndex]
+		sm.recordReleases = append(sm.recordReleases, r)
+	}
+	for g, n := 0, 0; g < len(sm.spec.Groups); g++ {
+		if !slices.Contains(sm.spec.Groups[g].Topics, t.request.TopicIndex) {
+			continue
+		}
+		if err := sm.cutOffMembers(x, t, g, n); err != nil {
+			return err
+		}
+		n++
+	}
+	return nil
+}
+
+// resample returns the outcomes of an incident with the clients on the sides that its context holds
+// now, or nil if no fault affects them.
+func (sm *simulation) resample(x *incident, t *topicSample) ([]impact.Outcome, error) {
+	request := t.request
+	first := int32(sm.cluster.firstPartitionByTopic[request.TopicIndex])
+	if request.Faults, _ = x.batchModelFaults(t.replicaCounts, first, first+int32(sm.spec.Topics[request.TopicIndex].Partitions)); len(request.Faults) == 0 {
+		return nil, nil
+	}
+	if sm.firstIncident == nil {
+		sm.firstIncident = &SampledIncident{request, t.draw}
+	}
+	return sm.sampler.Outcomes(sm.ctx, request, t.draw)
+}
+
+// cutOffStream replaces the write stalls and losses of a record stream if its writer is on other
+// sides than the shared ones. The topic's longest stall does not change, because its partitions keep
+// acknowledging the records of other producers.
+func (sm *simulation) cutOffStream(x *incident, t *topicSample, stream int, shared []sideSet) error {
+	s, c, cutShare := &sm.streams[stream], x.context, 0.0
+	for i, p := range c.partitions {
+		sides, share := p.sidesOfStream(s)
+		if c.producerSides[i] = sides; sides != shared[i] {
+			cutShare = max(cutShare, share)
+		}
+	}
+	if cutShare == 0 {
+		return nil
+	}
+	outcomes, err := sm.resample(x, t)
+	if err != nil {
+		return err
+	}
+	for i := t.firstWriteStall; i < len(sm.writeStalls) && outcomes != nil; i++ {
+		if stall := &sm.writeStalls[i]; stall.streamIndex == stream {
+			stall.recordFraction *= 1 - cutShare
+		}
+	}
+	at, losses := x.brokerFaults[0].at, &sm.lossesByProducer[s.producerIndex]
+	for i := range outcomes {
+		o, fraction := &outcomes[i], 0.0
+		gap := timeSpan{at.Add(o.ProduceStall.From), min(at.Add(o.ProduceStall.To), c.runEnd+1)}
+		for _, p := range t.classes[i].partitions {
+			_, number := sm.cluster.topicOf(p)
+			share := cutShare * s.recordFractionOfPartition(number)
+			if fraction += share; gap.to <= gap.from {
+				continue
+			}
+			if s.forwardingGroupIndex == noIndex && gap.to < c.runEnd && (t.outcomes == nil || t.outcomes[i].ProduceStall.To < o.ProduceStall.To/2) {
+				t.releases = append(t.releases, recordRelease{stallIndex: len(sm.writeStalls), partitionNumber: number})
+			}
+			sm.recordStall(streamStall{timeSpan: gap, stallsNewRecordsUntil: gap.to, streamIndex: stream, recordFraction: share})
+		}
+		if rate := float64(t.request.RatePerPartition); rate > 0 && t.outcomes != nil && s.config.Acks == scenario.AcksLeader {
+			partitions := fraction * s.rateAt(at) / rate // the stream's records, in units of one partition's traffic
+			losses.lostAcked += float64(partitions * max(0, o.LostAckedRecords-t.outcomes[i].LostAckedRecords))
+			losses.truncated += float64(partitions * max(0, o.TruncatedRecords-t.outcomes[i].TruncatedRecords))
+		}
+	}
+	return nil
+}
+
+// A memberCut describes the members of a group that network partitions separate from the same
+// brokers, for one topic.
+type memberCut struct {
+	isAffected  []bool       // indexed by member
+	fetchStalls [][]timeSpan // for each of the group's partitions, the sampled stalls of several consumers; nil if it stays reachable
+	draw        int
+}
+
+// stallOf returns the period in which a member cannot fetch a partition. It is empty if the member
+// is not affected.
+func (c *memberCut) stallOf(member, p int32) timeSpan {
+	if stalls := c.fetchStalls[p]; c.isAffected[member] && len(stalls) > 0 {
+		return stalls[(int(member)+c.draw)%len(stalls)]
+	}
+	return timeSpan{}
+}
+
+// sidesOfMember returns the sides that a member of a group is on.
+func (p *networkPartition) sidesOfMember(group, member int) sideSet {
+	if p.memberSides[group] == nil {
+		return p.clientSides
+	}
+	return p.clientSides | p.memberSides[group][member]
+}
+
+// cutOffMembers records when the members of a group cannot fetch the partitions of a topic. The group
+// is the one with the given position among the topic's groups.
+func (sm *simulation) cutOffMembers(x *incident, t *topicSample, group, position int) error {
+	c, spec := x.context, &sm.spec.Groups[group]
+	sides := make([][]sideSet, spec.MaxMembers())
+	for m := range sides {
+		for _, p := range c.partitions {
+			sides[m] = append(sides[m], p.sidesOfMember(group, m))
+		}
+	}
+	for m := range sides {
+		isAlike := func(other []sideSet) bool { return slices.Equal(other, sides[m]) }
+		if unionOfSides(sides[m]) == 0 || slices.IndexFunc(sides, isAlike) < m {
+			continue
+		}
+		copy(c.memberSides, sides[m])
+		outcomes, err := sm.resample(x, t)
+		if err != nil {
+			return err
+		}
+		cut := memberCut{draw: t.draw, fetchStalls: sm.fetchStallsByPartition(x.brokerFaults[0].at, spec, t, outcomes, position)}
+		for _, other := range sides {
+			cut.isAffected = append(cut.isAffected, isAlike(other))
+		}
+		if sm.memberCutsByGroup == nil {
+			sm.memberCutsByGroup = make([][]memberCut, len(sm.spec.Groups))
+		}
+		sm.memberCutsByGroup[group] = append(sm.memberCutsByGroup[group], cut)
+	}
+	return nil
+}
+
+// fetchStallsByPartition returns the sampled fetch stalls for each partition of a group. A gap no
+// longer than twice the wait of an empty fetch is no stall.
+func (sm *simulation) fetchStallsByPartition(at sim.Time, g *scenario.Group, t *topicSample, outcomes []impact.Outcome, position int) [][]timeSpan {
+	first, count := 0, 0
+	for _, topic := range g.Topics {
+		if topic == t.request.TopicIndex {
+			first = count
+		}
+		count += sm.spec.Topics[topic].Partitions
+	}
+	byPartition := make([][]timeSpan, count)
+	for i := range outcomes {
+		var stalls []timeSpan
+		for _, s := range outcomes[i].ConsumerGroupOutcomes[position].FetchStalls {
+			if s.To-s.From > max(2*g.Config.FetchMaxWait, time.Second) {
+				stalls = append(stalls, timeSpan{at.Add(s.From), at.Add(s.To)})
+			}
+		}
+		for _, p := range t.classes[i].partitions {
+			_, number := sm.cluster.topicOf(p)
+			byPartition[first+number] = stalls
+		}
+	}
+	return byPartition
+}
+
+// groupConnectivity holds the effects of network partitions on the members of a group.
+type groupConnectivity struct {
+	cuts               []memberCut
+	withoutCoordinator [][]timeSpan  // for each member, the periods in which it cannot reach the coordinator; nil if all can
+	releasedRecords    []recordRange // records that reach a partition at once at the end of their range, in that order
+}
+
+// scheduleConnectivityChanges schedules an event wherever a member of a group loses or regains a
+// partition leader or its coordinator.
+func (sm *simulation) scheduleConnectivityChanges(group int, g *consumerGroup) {
+	if sm.memberCutsByGroup != nil {
+		g.connectivity.cuts = sm.memberCutsByGroup[group]
+	}
+	var times []sim.Time
+	g.connectivity.releasedRecords = sm.releasedRecordsOf(g)
+	for _, r := range g.connectivity.releasedRecords {
+		times = append(times, r.to)
+	}
+	for i := range g.connectivity.cuts {
+		for _, s := range slices.Concat(g.connectivity.cuts[i].fetchStalls...) {
+			times = append(times, s.from, s.to)
+		}
+	}
+	for _, p := range sm.networkPartitions {
+		if p.clusterIndex != g.spec.Cluster || p.anyClientSides() == 0 || g.failedToForm {
+			continue
+		}
+		coordinator := sm.coordinatorAt(g.spec, min(p.to-1, p.from.Add(sm.spec.Clusters[p.clusterIndex].Config.SessionTimeout)))
+		for m := range g.members {
+			if !p.sidesOfMember(group, m).isCutOffFrom(p.brokerSides[coordinator]) {
+				continue
+			}
+			if g.connectivity.withoutCoordinator == nil {
+				g.connectivity.withoutCoordinator = make([][]timeSpan, len(g.members))
+			}
+			period := timeSpan{p.from, g.connectivity.reconnectTime(int32(m), p.to)}
+			g.connectivity.withoutCoordinator[m], times = unionSpans(append(g.connectivity.withoutCoordinator[m], period)), append(times, period.from, period.to)
+		}
+	}
+	slices.Sort(times)
+	for _, at := range slices.Compact(times) {
+		g.scheduleEvent(memberEvent{at: at, kind: connectivityChanges})
+	}
+}
+
+// releasedRecordsOf returns the stalled records that reach a group's partitions when their producers
+// reconnect. Older records have expired.
+func (sm *simulation) releasedRecordsOf(g *consumerGroup) (ranges []recordRange) {
+	for _, r := range sm.recordReleases {
+		s := &sm.streams[r.streamIndex]
+		p := slices.IndexFunc(g.partitions, func(x groupPartition) bool {
+			return x.partitionNumber == r.partitionNumber && x.topicIndex == slices.Index(g.spec.Topics, s.topicIndex)
+		})
+		from := r.to.Add(-min(s.config.DeliveryTimeout, r.to.Sub(r.from)))
+		if count := r.recordFraction * s.recordsBetween(from, r.to); p >= 0 && count >= 1 {
+			ranges = append(ranges, recordRange{count: count, from: from, to: r.to, partition: int32(p)})
+		}
+	}
+	slices.SortStableFunc(ranges, func(a, b recordRange) int { return cmp.Compare(a.to, b.to) })
+	return ranges
+}
+
+// coordinatorAt returns the leader of a group's partition of __consumer_offsets, which is placed as
+// in the batch model. It returns the preferred leader if all replicas are down.
+func (sm *simulation) coordinatorAt(g *scenario.Group, at sim.Time) kafka.BrokerID {
+	c := &sm.spec.Clusters[g.Cluster]
+	var racks []string
+	for _, b := range c.InitialBrokers() {
+		racks = append(racks, b.Rack)
+	}
+	random := rng.New(sm.seed, "topic/__consumer_offsets", "placement")
+	replicas := controller.PlaceReplicas(racks, c.Config.OffsetsPartitions, c.Config.OffsetsReplicationFactor, random.IntN)[batch.CoordinatorPartitionFor(g.Name, c.Config.OffsetsPartitions)]
+	states, offset := sm.brokerStatesAt(at), kafka.BrokerID(sm.cluster.brokerIDOffsets[g.Cluster])
+	return offset + replicas[max(0, slices.IndexFunc(replicas, func(b kafka.BrokerID) bool { return states[offset+b] == brokerInSync }))]
+}
+
+// reconnectTime returns when a member reaches a broker again after a network partition heals. The
+// connection to the coordinator is assumed to recover together with the first one to a leader.
+func (c *groupConnectivity) reconnectTime(member int32, healsAt sim.Time) sim.Time {
+	at := sim.Never
+	for i := range c.cuts {
+		for p := range c.cuts[i].fetchStalls {
+			if s := c.cuts[i].stallOf(member, int32(p)); s.from < healsAt && healsAt <= s.to {
+				at = min(at, s.to)
+			}
+		}
+	}
+	if at == sim.Never {
+		return healsAt
+	}
+	return at
+}
+
+// canFetch reports whether a member can reach the leader of a partition at the given time.
+func (c *groupConnectivity) canFetch(member, p int32, at sim.Time) bool {
+	for i := range c.cuts {
+		if c.cuts[i].stallOf(member, p).contains(at) {
+			return false
+		}
+	}
+	return true
+}
+
+// coordinatorOutageAt returns the period without a coordinator that a member is in at the given
+// time, or false if there is none.
+func (c *groupConnectivity) coordinatorOutageAt(member int32, at sim.Time) (timeSpan, bool) {
+	if c.withoutCoordinator != nil {
+		for _, s := range c.withoutCoordinator[member] {
+			if s.contains(at) {
+				return s, true
+			}
+		}
+	}
+	return timeSpan{}, false
+}
+
+// updateConnectivity delivers released records, blocks the partitions whose owners cannot reach their
+// leaders, and suspends or resumes the heartbeats of members.
+func (g *consumerGroup) updateConnectivity() {
+	for c := &g.connectivity; len(c.releasedRecords) > 0 && c.releasedRecords[0].to <= g.now; c.releasedRecords = c.releasedRecords[1:] {
+		r := c.releasedRecords[0]
+		g.blockPartition(&readOutage{partition: r.partition})
+		g.partitions[r.partition].backlog = append(g.partitions[r.partition].backlog, r)
+	}
+	for i := range g.partitions {
+		if x := &g.partitions[i]; x.ownerIndex != noOwner && !g.connectivity.canFetch(x.ownerIndex, int32(i), g.now) {
+			g.blockPartition(&readOutage{partition: int32(i)})
+		}
+	}
+	for i := range int32(len(g.members)) {
+		_, isCutOff := g.connectivity.coordinatorOutageAt(i, g.now)
+		g.membership.SetDisconnected(i, isCutOff, g.now.Sub(g.members[i].lastCommitTime(g, g.now)))
+	}
+	g.applyOwnershipChanges()
+	if at := g.membership.NextDeadline(); g.now < at && at != sim.Never { // Wake the group when a session expires, because it may have no lag.
+		g.scheduleEvent(memberEvent{at: at, kind: connectivityChanges})
+	}
+}
+
+// deferStartUntilReconnect postpones the start of a member that could not reach its coordinator, and
+// reports whether it did.
+func (g *consumerGroup) deferStartUntilReconnect(f *memberEvent) bool {
+	s, isCutOff := g.connectivity.coordinatorOutageAt(f.member, g.now)
+	if !isCutOff || f.kind != memberStarts {
+		return false
+	}
+	later := *f
+	later.at = s.to
+	g.scheduleEvent(later)
+	return true
+}
+
+// redeliverUncommitted adds to a revoked partition's backlog the records that its owner processed
+// while it could not reach the coordinator, up to the commit that it would have made at until. A
+// member that reconnects learns of its removal with its next heartbeat.
+func (g *consumerGroup) redeliverUncommitted(member, p int32, until sim.Time) {
+	s, ok := g.connectivity.coordinatorOutageAt(member, g.now)
+	if !ok {
+		s, ok = g.connectivity.coordinatorOutageAt(member, g.now.Add(-g.spec.Config.HeartbeatInterval))
+	}
+	if !ok || until <= s.from || !g.connectivity.canFetch(member, p, s.from+(min(s.to, until)-s.from)/2) {
+		return
+	}
+	m, x := &g.members[member], &g.partitions[p]
+	x.backlog = append(x.backlog, recordRange{count: g.partitionFractionOfMember(p, m) * g.arrivalsBetween(m, s.from, until), from: s.from, to: until, partition: p, redelivered: true})
+}
