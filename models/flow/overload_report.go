@@ -83,8 +83,12 @@ func (p *precomputedScenario) overloadApproximations() []approximation {
 	return []approximation{
 		{
 			applies: applies,
-			metrics: []string{"produce.latency", "produce.stall", "delivery.latency", "lag.time", "lag.records", "records.lost.buffer", "records.lost.expired"},
+			metrics: []string{"produce.latency", "produce.stall", "delivery.latency", "lag.time", "lag.records", "records.lost.buffer"},
 			reason:  "The load can exceed the brokers' sustained capacity. The model divides that capacity evenly and ignores request timeouts and retries.",
+		},
+		{
+			applies: applies, bias: result.TooLow, metrics: []string{"records.lost.expired"},
+			reason: "Once records expire in an overloaded producer, real throughput falls further. The model keeps the brokers fully used.",
 		},
 		{
 			applies: applies, bias: result.TooLow, metrics: []string{"under_replicated.time", "under_min_isr.time"},

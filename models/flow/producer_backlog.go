@@ -263,6 +263,9 @@ func (b *producerBacklog) acceptRecords(s *backlogStream, step, created timeSpan
 		if l.queued > 0 {
 			s.longestAckGap = max(s.longestAckGap, s.ackGap(l, step))
 		}
+		if b.spec.Client == scenario.Java { // The oldest batch is sent first, so it expires in flight (expireBatches in models/kafka/producer).
+			s.longestAckGap = max(s.longestAckGap, l.expiringFor)
+		}
 		if accepted > 0 && max(before, l.delay) > 0 {
 			s.delay.addRecords(before, l.delay, accepted)
 			longest = max(longest, before, l.delay)

@@ -17,6 +17,7 @@ type writeLane struct {
 	queued            float64       // number of records in the buffer
 	buffered, created timeSpan      // when the queued records entered the buffer, and when the application sent them
 	queuedSince       sim.Time      // when the lane was last empty
+	expiringFor       time.Duration // for how long records have been expiring without a break
 	delay             time.Duration // age of the next record to be accepted, at the end of the last step
 	capacity, inflow  float64       // records that can be accepted, and that enter the buffer, in the current step
 }
@@ -29,7 +30,7 @@ func (l *writeLane) inherit(old *writeLane) {
 	}
 	records := old.queued * overlap / old.width
 	if records > l.queued || l.queued == 0 { // Take the times from the lane that contributes the most records.
-		l.buffered, l.created, l.queuedSince, l.delay = old.buffered, old.created, old.queuedSince, old.delay
+		l.buffered, l.created, l.queuedSince, l.delay, l.expiringFor = old.buffered, old.created, old.queuedSince, old.delay, old.expiringFor
 	}
 	l.queued += records
 }
@@ -64,6 +65,9 @@ func (l *writeLane) bufferedSpan(step timeSpan) timeSpan {
 func (l *writeLane) advance(step, created timeSpan, timeout time.Duration) (accepted, expired float64) {
 	all := l.queued + l.inflow
 	remaining, expired := l.remainingAfter(step, timeout)
+	if l.expiringFor += step.to.Sub(step.from); expired == 0 {
+		l.expiringFor = 0
+	}
 	l.buffered = l.bufferedSpan(step)
 	if l.queued == 0 {
 		l.created, l.queuedSince = created, step.from

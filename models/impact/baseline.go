@@ -55,6 +55,9 @@ func (s *Sampler) sampleBaseline(ctx context.Context, topic int, rate unit.Rate,
 	clients := &s.topicClientsByIndex[topic]
 	load := clients.log2Rate(rate * unit.Rate(clients.simulatedProducerFraction()))
 	k := sampleKey{topicIndex: topic, warmup: baselineWarmup, unaffectedPartitionCount: min(baselinePartitionCount, s.spec.Topics[topic].Partitions), isRateSensitive: true, utilizationPercent: roundUtilization(utilization), log2Rate: min(int(math.Round(load)), baselineMaxLog2Rate)}
+	if traffic.Rate == 0 {
+		s.lowerRateToCapacity(&k)
+	}
 	b, err := s.baselinesByRequest.get(ctx, fmt.Sprint(k.encode(), traffic), func(ctx context.Context) (*Baseline, error) {
 		spec := s.reducedSpec(&k)
 		spec.Replications, spec.Duration = baselineRunCount, baselineWarmup+baselineDuration
@@ -62,8 +65,6 @@ func (s *Sampler) sampleBaseline(ctx context.Context, topic int, rate unit.Rate,
 		if traffic.Rate > 0 {
 			addFillerTopicReassignment(spec, traffic)
 			description = "writes beside a move"
-		} else {
-			ensureHeadroom(spec, spec.Topics[0].ReplicationFactor)
 		}
 		return s.baselines.get(ctx, fmt.Sprint(cacheKey(spec), traffic), func(ctx context.Context) (*Baseline, error) {
 			runs, err := runReplications(ctx, &s.pool, description, spec, runRecordingInFlight)
