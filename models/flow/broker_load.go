@@ -293,7 +293,7 @@ func (sm *simulation) fillBrokerLoad(s *tally.Counts, intervals []steadyInterval
 			}
 		}
 	}
-	sm.warnings = append(sm.warnings, over.warnings(sm.spec.Duration, result.UnsimulatedOverloadSuffix)...)
+	sm.warnings = append(sm.warnings, over.warnings(result.UnsimulatedOverloadSuffix)...)
 	fillUtilization(s, machines)
 }
 

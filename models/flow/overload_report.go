@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -29,13 +30,7 @@ func (o *overloadStats) add(resource int, at sim.Time, hadBurstCredit bool) {
 
 // warnings returns one warning per overloaded resource, each ending in suffix. Times are rounded so
 // that replications produce the same text.
-func (o *overloadStats) warnings(duration time.Duration, suffix string) []string {
-	precision := 30 * time.Minute
-	for _, shorter := range []time.Duration{5 * time.Minute, time.Minute, 10 * time.Second} {
-		if duration < 4*precision {
-			precision = shorter
-		}
-	}
+func (o *overloadStats) warnings(suffix string) []string {
 	var messages []string
 	for r := range o {
 		x := &o[r]
@@ -43,8 +38,8 @@ func (o *overloadStats) warnings(duration time.Duration, suffix string) []string
 			continue
 		}
 		text := result.OverloadWarningPrefix(x.brokers, host.Resource(r).String())
-		if at := time.Duration(x.firstAt).Round(precision); at > 0 {
-			text += ", first about " + result.FormatQuantity(at.Seconds(), "s") + " into the run"
+		if at := formatRoughTime(time.Duration(x.firstAt)); at != "" {
+			text += ", first about " + at + " into the run"
 		}
 		if x.hadBurstCredit {
 			text += ", when their burst credit has ended"
@@ -52,6 +47,21 @@ func (o *overloadStats) warnings(duration time.Duration, suffix string) []string
 		messages = append(messages, text+suffix)
 	}
 	return messages
+}
+
+// formatRoughTime formats a time with one or two significant digits, or returns "" if it rounds to 0.
+func formatRoughTime(at time.Duration) string {
+	switch {
+	case at >= 45*time.Minute:
+		return fmt.Sprintf("%g h", at.Round(30*time.Minute).Hours())
+	case at >= 5*time.Minute:
+		return fmt.Sprintf("%g min", at.Round(5*time.Minute).Minutes())
+	case at >= time.Minute:
+		return fmt.Sprintf("%g min", at.Round(time.Minute).Minutes())
+	case at >= 5*time.Second:
+		return fmt.Sprintf("%g s", at.Round(10*time.Second).Seconds())
+	}
+	return ""
 }
 
 // reportOverloads stores which resources the regular traffic overloaded, and warns about them.
@@ -67,7 +77,7 @@ func (o *overloadSimulator) reportOverloads() {
 			}
 		}
 	}
-	sm.warnings = append(sm.warnings, stats.warnings(sm.spec.Duration, "")...)
+	sm.warnings = append(sm.warnings, stats.warnings("")...)
 }
 
 // overloadApproximations returns the limitations that apply if the mean load of a cluster's brokers

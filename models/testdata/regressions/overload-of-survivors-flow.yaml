@@ -1,6 +1,7 @@
 # Three brokers send 90 MB/s each, to one follower and two groups. While broker 1 is down, broker 2
 # has 150 MB/s to send over a link of 100 MB/s, so it accepts 600 of 900 records/s. After 10 min,
 # 180,000 records wait, and the last of them for 300 s. The producer blocks without a time limit.
+# The flow model assumes that a buffer was filled at an even rate, so it may be up to 20 % lower.
 # model: flow
 scenario: overload-of-survivors-flow
 duration: 2 h
@@ -20,7 +21,7 @@ consumers:
   - {group: b, topics: [events], members: 3, processing: {time: 0.1 ms}}
 faults: [{at: 10 min, kind: broker_stop, target: broker 1, duration: 30 min}]
 expect:
-  - max(produce.latency) > 280 s
+  - max(produce.latency) > 240 s
   - max(produce.latency) < 320 s
   - records.lost.buffer == 0
   - records.in_flight_at_end == 0
