@@ -25,7 +25,8 @@ func blockingTime(f *scenario.ProcessingFailures) (total time.Duration) {
 }
 
 // blameConstantBlocking attributes a lag to failing records if they would cause it without any
-// fault: one record blocks for half of the lag, or the retries take most of the group's time.
+// fault: one record blocks for half of the lag, the retries take most of the group's time, or the
+// group often lags half as much.
 func (p *lagPeak) blameConstantBlocking() *Explanation {
 	const busyThreshold = 0.8
 	f := p.group.Processing.Failing
@@ -36,10 +37,23 @@ func (p *lagPeak) blameConstantBlocking() *Explanation {
 	if f.BackoffBlocksConsumer() {
 		queues = min(queues, p.maxConsumerCount)
 	}
-	if blocked < p.peakLag/2 && p.arrivalRate(0, p.runDiagnoser.spec.Duration)*f.Share*blocked.Seconds() < busyThreshold*float64(queues) {
+	if blocked < p.peakLag/2 && !p.lagsOften() && p.arrivalRate(0, p.runDiagnoser.spec.Duration)*f.Share*blocked.Seconds() < busyThreshold*float64(queues) {
 		return nil
 	}
 	return p.blameFailingRecords()
+}
+
+// lagsOften reports whether the lag reaches half of its peak in a tenth of the run or more,
+// and neither a write stall nor a rebalance accounts for it.
+func (p *lagPeak) lagsOften() bool {
+	series, _ := p.results.SeriesByName(MetricLag + "{group=" + p.group.Name + "}")
+	points := 0
+	for _, seconds := range series.Max {
+		if seconds >= p.peakLag.Seconds()/2 {
+			points++
+		}
+	}
+	return 10*points >= len(series.Max) && p.metricDuration(MetricStall) < p.peakLag/2 && p.metricDuration("rebalance.pause{group="+p.group.Name+"}") < p.peakLag*3/4
 }
 
 // blameFailingRecords attributes a lag to blocking retries. It returns nil if there were none.
