@@ -198,3 +198,15 @@ func (sm *simulation) blockOnOpenTransactions(group int) {
 		first += sm.spec.Topics[topic].Partitions
 	}
 }
+
+// countUncommittableRecords counts all records of an exactly-once group as pending if every one of
+// its transactions times out.
+func (sm *simulation) countUncommittableRecords(g *consumerGroup) {
+	if g.spec.Delivery != scenario.ExactlyOnce || g.spec.Writer.AbortedRecordFraction(&sm.spec.Clusters[g.spec.Cluster].Config) < 1 {
+		return
+	}
+	processed, _ := g.processedByStream()
+	for k, n := range processed {
+		g.unprocessedCountsByStream[k].pending += n
+	}
+}

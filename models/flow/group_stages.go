@@ -22,6 +22,7 @@ func (sm *simulation) simulateGroups() error {
 		for _, i := range set {
 			sm.extraLoads = append(sm.extraLoads, sm.groups[i].coldReads.diskReadLoads...)
 			sm.updateForwardedStreams(i)
+			sm.countUncommittableRecords(sm.groups[i])
 		}
 	}
 	return nil
