@@ -89,6 +89,6 @@ func (s *resolver) warnAboutFullLogs(cluster int, pos position, sizeMatters bool
 			s.spec.Topics[i].Name, quantity.FormatDuration(scenario.UnlimitedLogAge))
 	}
 	if slices.ContainsFunc(s.spec.Faults, func(f scenario.Fault) bool { return f.Switch != nil && f.Switch.Offsets == scenario.EarliestOffsets }) {
-		s.warnCaveat(pos, "a group_switch with offsets: earliest rereads only the records of this run, although the logs start full; its lag and duplicates are too low")
+		s.warnCaveat(pos, "in the batch model, a group_switch with offsets: earliest rereads only the records of this run, although the logs start full; use --plane flow to include the older ones")
 	}
 }
