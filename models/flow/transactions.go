@@ -68,11 +68,12 @@ func (p *precomputedScenario) losesAbortedRecords(topic int) bool {
 }
 
 // fractionSurvivingAborts returns the fraction of a record stream that reaches consumers despite
-// aborted transactions.
+// aborted transactions. An exactly-once group loses none, because it processes them again.
 func (p *precomputedScenario) fractionSurvivingAborts(stream int) float64 {
 	s := &p.streams[stream]
 	share := 1 - s.abortedRecordFraction(p.spec)
-	if !p.losesAbortedRecords(s.topicIndex) {
+	isRetried := s.forwardingGroupIndex != noIndex && p.spec.Groups[s.forwardingGroupIndex].Delivery == scenario.ExactlyOnce
+	if isRetried || !p.losesAbortedRecords(s.topicIndex) {
 		share = 1
 	}
 	downstream := 1.0
