@@ -24,6 +24,11 @@ func (p *precomputedScenario) sourceApproximations(c *conditions) []approximatio
 			reason:  "A producer with arrivals: after_ack has few records in flight, but faults are timed with a steady flow of records.",
 		},
 		{
+			applies: slices.ContainsFunc(p.producers, func(w producerState) bool { return w.spec.Arrivals == scenario.SendAfterAck && p.isNearQuota(w.quota) }),
+			metrics: []string{"produce.rate", "records.generated", "produce.latency", "produce.stall", "lag.time"},
+			reason:  "A producer with arrivals: after_ack waits for one throttling broker at a time, but the model gives it the quota of all brokers.",
+		},
+		{
 			applies: p.hasOversizedRecordsThatFailOthers(), bias: result.TooLow, metrics: []string{"records.lost.expired"},
 			reason: "A record that is too large also fails the rest of its franz-go batch or transaction. The model counts only the record.",
 		},

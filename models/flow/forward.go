@@ -91,6 +91,17 @@ type backlogSample struct {
 // hundreds of records at a time, so their rate is smooth only over several polls.
 const backlogSampleInterval = 5 * time.Second
 
+// callBacklogSampleInterval replaces backlogSampleInterval for a group whose calls publish records.
+// A service that recovers releases their backlog within seconds.
+const callBacklogSampleInterval = 500 * time.Millisecond
+
+func (t *forwardBacklog) sampleInterval() time.Duration {
+	if t.tracksCalls {
+		return callBacklogSampleInterval
+	}
+	return backlogSampleInterval
+}
+
 // recordStep samples the backlog, if necessary, after a step that began at from.
 func (t *forwardBacklog) recordStep(g *consumerGroup, from sim.Time) {
 	if g.spec.Forward == nil && !t.tracksCalls {
@@ -106,7 +117,7 @@ func (t *forwardBacklog) recordStep(g *consumerGroup, from sim.Time) {
 			last = t.samples[n-1].unforwardedByStream
 		}
 		t.samples = append(t.samples, backlogSample{at: from, unforwardedByStream: last, isLagging: true})
-	case behind && g.now.Sub(t.samples[n-1].at) < backlogSampleInterval:
+	case behind && g.now.Sub(t.samples[n-1].at) < t.sampleInterval():
 		return
 	}
 	t.samples, t.isLagging = append(t.samples, backlogSample{at: g.now, unforwardedByStream: g.unprocessedByStream(), isLagging: behind}), behind
@@ -114,6 +125,9 @@ func (t *forwardBacklog) recordStep(g *consumerGroup, from sim.Time) {
 
 // unprocessedByStream returns how many records of each record stream the group has not processed.
 func (g *consumerGroup) unprocessedByStream() []float64 {
+	if g.forwardBacklog.tracksCalls {
+		return g.uncalledByStream()
+	}
 	ends := g.unprocessedCountsByStream
 	g.unprocessedCountsByStream = slices.Clone(ends)
 	g.countRemainingBacklog()

@@ -97,6 +97,17 @@ func (p *precomputedScenario) processedRateBoundaries(streams []recordStream, gr
 	return slices.Compact(times)[1:]
 }
 
+// uncalledByStream returns for how many records of each record stream the group has made no calls.
+// Calls are spread over the duration of a poll.
+func (g *consumerGroup) uncalledByStream() []float64 {
+	records := make([]float64, len(g.streams))
+	g.subtractBacklog(records, g.now)
+	for k := range records {
+		records[k] = g.unprocessedCountsByStream[k].skipped + g.unprocessedCountsByStream[k].deleted - records[k]
+	}
+	return records
+}
+
 // recordsAt returns the size of the backlog at the given time, interpolated between its samples.
 func (t *forwardBacklog) recordsAt(at sim.Time) float64 {
 	next, _ := slices.BinarySearchFunc(t.samples, at+1, func(x backlogSample, at sim.Time) int { return int(x.at - at) })

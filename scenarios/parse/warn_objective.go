@@ -14,7 +14,7 @@ func (s *resolver) warnAboutVacuousObjectives() {
 		s.warnAboutFaultInWarmup(i)
 	}
 	for i := range s.spec.Producers {
-		if p := &s.spec.Producers[i]; isZeroRate(&p.Rate) {
+		if p := &s.spec.Producers[i]; isZeroRate(&p.Rate) && !s.publishesForGroup(i) {
 			s.warn(s.file.producers.val[i].node.pos, "producer %s writes nothing: its rate is 0; give it one", p.Name)
 		}
 	}
@@ -104,4 +104,15 @@ func isZeroRate(c *scenario.RateCurve) bool {
 		maxRate = max(maxRate, p.Rate)
 	}
 	return maxRate == 0
+}
+
+// publishesForGroup reports whether a producer belongs to a service that some group's calls reach.
+func (s *resolver) publishesForGroup(producer int) bool {
+	service := s.spec.ServiceOwningProducer(producer)
+	for i := 0; service >= 0 && i < len(s.spec.Groups); i++ {
+		if s.spec.CallFanOut(s.spec.Groups[i].Processing.Calls...)[service] > 0 {
+			return true
+		}
+	}
+	return false
 }
