@@ -10,7 +10,7 @@ import (
 )
 
 // clientAndTopicFaultApproximations lists the known limitations of producer_crash, config_change,
-// add_partitions and group_switch.
+// add_partitions, group_switch and of clients that go down with their zone.
 func (p *precomputedScenario) clientAndTopicFaultApproximations(c *conditions) []approximation {
 	has := func(kind scenario.FaultKind) bool {
 		return slices.ContainsFunc(p.spec.Faults, func(f scenario.Fault) bool { return f.Kind == kind })
@@ -20,6 +20,7 @@ func (p *precomputedScenario) clientAndTopicFaultApproximations(c *conditions) [
 	})
 	lag := []string{"delivery.latency", "lag.time", "lag.records", "lag.committed", "lag.drain"}
 	return []approximation{
+		p.zoneApproximation(),
 		{
 			applies: has(scenario.ProducerCrash) && c.hasWriteStall, bias: result.TooLow, metrics: lag,
 			reason: "A producer that crashes during a stall loses all waiting records, although a few of them may have reached the log.",

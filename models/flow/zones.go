@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/zones"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -95,4 +96,12 @@ func (ps *producerState) bufferCount(at sim.Time) float64 {
 		}
 	}
 	return float64(max(1, n))
+}
+
+// zoneApproximation returns the known limitation of consumers that go down with their zone.
+func (p *precomputedScenario) zoneApproximation() approximation {
+	return approximation{
+		applies: zones.StopsAnyGroup(p.spec), bias: result.TooLow, metrics: []string{"rebalance.pause", "delivery.latency", "lag.time", "lag.records", "lag.committed", "lag.drain"},
+		reason: "If a group's coordinator is in the lost zone, the sessions of the dead consumers expire later, because the new coordinator restarts their timeouts.",
+	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/failures"
 	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/zones"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -128,7 +129,28 @@ func (l *clusterLayout) sampleSingleFailureIncident(fault, n, sampleCount int) i
 	draws := rng.New(l.spec.Seed, fmt.Sprintf("year/fault %d/%d", fault, n), "incident")
 	phase := (float64(n) + draws.Float64()) / float64(sampleCount)
 	at := incidentWarmupTime + time.Duration(phase*float64(l.loadCyclePeriod))
-	return incident{faults: l.sampleFaultsOfFailure(fault, at, n, &draws), runIndex: n}
+	faults := l.sampleFaultsOfFailure(fault, at, n, &draws)
+	if len(faults) == 1 && faults[0].Target.Kind == scenario.TargetRack && l.stopsClients(fault) {
+		faults[0].Target = l.rackOfSample(fault, n)
+	}
+	return incident{faults: faults, runIndex: n}
+}
+
+// stopsClients reports whether a fault with random targets takes clients down with their zone.
+func (l *clusterLayout) stopsClients(fault int) bool {
+	f := &l.spec.Faults[fault]
+	return f.Kind == scenario.RackLoss && f.Process.Law != scenario.TraceFileFaults && (zones.StopsAnyProducer(l.spec) || zones.StopsAnyGroup(l.spec))
+}
+
+// rackOfSample returns the rack that fails in the n-th incident of a fault. The racks take turns,
+// because they differ in their clients and a few random draws could miss the one that matters.
+func (l *clusterLayout) rackOfSample(fault, n int) scenario.Target {
+	racks := l.possibleTargetsByFault[fault]
+	if len(racks)%downtimeStratumCount == 0 { // Shift each round, so that a rack does not always get the same downtime.
+		n += n / len(racks)
+	}
+	first := rng.New(l.spec.Seed, fmt.Sprintf("year/fault %d", fault), "first rack")
+	return racks[(first.IntN(len(racks))+n)%len(racks)]
 }
 
 // sampleFaultsOfFailure draws one occurrence of a random fault at the given time, and returns the concrete

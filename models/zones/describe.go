@@ -24,7 +24,11 @@ func Describe(spec *scenario.Spec) string {
 	if len(lost) > maxClientsListed {
 		lost = append(lost[:maxClientsListed-1], fmt.Sprintf("parts of %d more clients", len(lost)-maxClientsListed+1))
 	}
-	text := "a lost zone takes down " + strings.Join(lost, ", ") + " until it returns"
+	list := lost[len(lost)-1]
+	if len(lost) > 1 {
+		list = strings.Join(lost[:len(lost)-1], ", ") + " and " + list
+	}
+	text := "a lost zone takes down " + list + " until it returns"
 	if len(producers) > 0 {
 		text += "; surviving producer instances, if any, take over the traffic"
 	}

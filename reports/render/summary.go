@@ -37,7 +37,7 @@ func buildSummary(set *result.Set) []summaryLine {
 	}
 	lines := summarizeInputWarnings(set)
 	if set.Years != nil {
-		return append(lines, summarizeYearlyModelResult(set)...)
+		return append(append(lines, summarizeYearlyModelResult(set)...), summarizeZoneLossAssumption(set)...)
 	}
 	for _, summarize := range summaryLineBuilders() {
 		lines = append(lines, summarize(set)...)

@@ -2,6 +2,7 @@
 # model: batch
 scenario: zone-takes-clients-down-batch
 duration: 60 s
+drain: 0 s
 replications: 2
 cluster: {brokers: 3, racks: 3, controllers: 3, leaders: balanced}
 topics:
@@ -22,11 +23,11 @@ faults:
   - {at: 5 s, kind: producer_crash, target: producer single, duration: 10 s}
 expect:
   # 2 members for 30 s and 3 for 30 s.
-  - mean(consumers.members{group=fixed}) > 2.45
-  - mean(consumers.members{group=fixed}) < 2.55
-  # 3 members for 10 s, 2 for 10 s, 5 for 20 s and 6 for 20 s: 4.5 on average.
-  - mean(consumers.members{group=scaled}) > 4.4
-  - mean(consumers.members{group=scaled}) < 4.6
+  - min(consumers.time{group=fixed}) > 149 s
+  - max(consumers.time{group=fixed}) < 151 s
+  # 3 members for 10 s, 2 for 10 s, 5 for 20 s and 6 for 20 s.
+  - min(consumers.time{group=scaled}) > 269 s
+  - max(consumers.time{group=scaled}) < 271 s
   # At most the one record that the dead instance had not sent.
   - max(records.lost.client_crash{producer=app}) <= 1
   # 10/s from 5 s to 40 s.

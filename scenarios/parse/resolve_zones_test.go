@@ -1,0 +1,47 @@
+package parse
+
+import (
+	"slices"
+	"strings"
+	"testing"
+)
+
+func scenarioWithZones(cluster, zones string) string {
+	return scenarioWithCluster(cluster) + "producers: [{name: p, topic: t, rate: 1/s, record_size: 1 KB, zones: " + zones + "}]\n" +
+		"consumers: [{group: g, topics: [t], members: 3, processing: {time: 1 ms}, zones: " + zones + "}]\n"
+}
+
+func TestZoneIsAnotherNameForRack(t *testing.T) {
+	t.Parallel()
+	source := scenarioWithCluster("{brokers: 3, racks: 3, controllers: 3}") +
+		"faults: [{at: 1 s, kind: rack_loss, target: rack 2}, {process: exponential, mtbf: 1 h, each: rack, kind: rack_loss, duration: 1 s}]\n"
+	renamed := strings.NewReplacer("rack_loss", "zone_loss", ": rack", ": zone").Replace(source)
+	if mustParse(t, source).ComputeHash() != mustParse(t, renamed).ComputeHash() {
+		t.Errorf("the hash changes in:\n%s", renamed)
+	}
+}
+
+func TestResolvesZonesOfClients(t *testing.T) {
+	t.Parallel()
+	for zones, want := range map[string][]string{"all": {"a", "b", "c"}, "[c, a]": {"c", "a"}} {
+		spec := mustParse(t, scenarioWithZones("{brokers: 6, racks: [a, b, c]}", zones))
+		if !slices.Equal(spec.Producers[0].Zones, want) || !slices.Equal(spec.Groups[0].Zones, want) {
+			t.Errorf("zones: %s resolves to %v and %v", zones, spec.Producers[0].Zones, spec.Groups[0].Zones)
+		}
+	}
+}
+
+func TestRejectsInvalidZones(t *testing.T) {
+	t.Parallel()
+	const racks = "{brokers: 3, racks: [a, b, c]}"
+	for _, c := range []struct{ cluster, zones, want string }{
+		{"{brokers: 3}", "all", "the cluster has no racks"},
+		{racks, "[]", "zones has no entry"},
+		{racks, "[d]", "there is no rack d"},
+		{racks, "[a, a]", "a is given twice"},
+	} {
+		if got := mustReject(t, scenarioWithZones(c.cluster, c.zones)); !strings.Contains(got, c.want) {
+			t.Errorf("zones: %s: %s", c.zones, got)
+		}
+	}
+}
