@@ -56,5 +56,9 @@
 // the groups that forward or read a limited stream. overload.go derives write limits from the
 // capacity of the brokers (broker_capacity.go), which overload_shares.go divides among producers.
 //
+// producer_crash.go removes the records of crashed producers from their rates. topic_history.go
+// tracks each topic's settings (config_change.go) and partitions (add_partitions.go,
+// group_add_partitions.go) over time. group_switch.go moves a group to the offsets of a mirror.
+//
 // TestFlowModelAccuracy in package models compares the flow model with the batch model.
 package flow

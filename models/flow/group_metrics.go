@@ -18,6 +18,7 @@ type groupMetrics struct {
 	backlogSizesByLagFreeFraction [5]stats.Sketch // backlog sizes, by the fraction of the load read without lag: 0, 1/4, ..., 1
 	lagPeak                       tally.LagPeakTracker
 	duplicatesByTopic             []float64 // records processed twice, by topic
+	rewoundByTopic                []float64 // committed records that a group_switch makes the group process again, by topic
 	identicalMemberCount          float64   // number of identical members that the member being simulated stands for
 	longestRebalancePause         time.Duration
 	hadRebalancePause             bool

@@ -140,6 +140,7 @@ func (s *groupSwitch) rewindBeforeRun(p int32) {
 			old.count += float64(in.recordFractionOfPartition(x.partitionNumber) * meanRate * seconds)
 		}
 	}
+	g.metrics.rewoundByTopic[x.topicIndex] += old.count
 	x.backlog = slices.Insert(x.backlog, 0, old)
 }
 
@@ -188,6 +189,7 @@ func (g *consumerGroup) rewind(p int32, offset float64) {
 	if position-offset <= recordCountEpsilon {
 		return
 	}
+	g.metrics.rewoundByTopic[x.topicIndex] += position - offset
 	timeOf := func(offset float64) sim.Time {
 		return firstTimeAbove(0, g.now, offset, func(at sim.Time) float64 { return g.logEndOffset(int(p), at) })
 	}

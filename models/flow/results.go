@@ -101,8 +101,10 @@ func (g *consumerGroup) groupResults() tally.Group {
 		LagRecords: &v.lagRecords, LagTime: &v.lagTime, CommittedOffsetLag: &v.committedLag, MemberCountDistribution: &v.memberCountDistribution, TotalMemberRunTime: v.totalMemberUptime,
 		ThrottledTime: g.quota.throttledTime,
 	}
-	if g.spec.Delivery == scenario.ExactlyOnce { // Records are processed again only after their transaction was aborted.
-		clear(v.duplicatesByTopic)
+	if g.spec.Delivery == scenario.ExactlyOnce { // Records are processed again only after their transaction was aborted, or after a group_switch.
+		for k, rewound := range v.rewoundByTopic {
+			v.duplicatesByTopic[k] = min(v.duplicatesByTopic[k], rewound)
+		}
 	}
 	for k := range g.spec.Topics {
 		out.ConsumptionByTopic = append(out.ConsumptionByTopic, tally.TopicConsumption{DuplicatedRecords: roundToInt(v.duplicatesByTopic[k]), DeliveryLatency: &v.deliveryLatencyByTopic[k]})

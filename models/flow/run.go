@@ -134,5 +134,6 @@ func (sm *simulation) scalingDecisions() []result.Decision {
 func (gm *groupMetrics) initialize(p *precomputedScenario, group int) {
 	topics := len(p.spec.Groups[group].Topics)
 	gm.warmupEnd, gm.timeSeriesInterval, gm.tracksLagByPartition, gm.identicalMemberCount = sim.Time(p.spec.Warmup), p.timeGrid.Step, p.seriesLayout.HasLagPerPartition(), 1
+	gm.rewoundByTopic = make([]float64, topics)
 	gm.deliveryLatencyByTopic, gm.duplicatesByTopic = make([]stats.Sketch, topics), make([]float64, topics)
 }

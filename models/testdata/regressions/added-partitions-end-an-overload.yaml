@@ -2,7 +2,7 @@
 # model: flow
 scenario: added-partitions-end-an-overload
 duration: 3 h
-replications: 2
+replications: 6
 cluster: {brokers: 6, racks: 3, controllers: 3, hardware: m7g.2xlarge}
 topics: [{name: events, partitions: 6, replication_factor: 3, config: {min.insync.replicas: 2}}]
 producers: [{name: app, topic: events, instances: 6, rate: 7200/s, record_size: 2 KB}]
