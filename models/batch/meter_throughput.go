@@ -34,6 +34,13 @@ type PartitionThroughput struct {
 type WriteThroughput struct {
 	Offered, Acked Progress
 	Latency        stats.Sketch // produce latency after the warm-up, in nanoseconds
+	LateAcks       []LateAck    // acknowledgements after the end of the load, which the other fields exclude
+}
+
+// A LateAck is the acknowledgement of one batch after the end of the load.
+type LateAck struct {
+	At          sim.Time
+	RecordCount int64
 }
 
 // ReadThroughput describes one consumer group's reads from a partition.
@@ -108,6 +115,10 @@ func (m *throughputMeter) onAcked(now sim.Time, id batchID) {
 func (m *throughputMeter) countAcked(now sim.Time, id batchID) {
 	c := &m.world.cluster
 	writes := m.writesOf(&c.batches[id])
+	if now >= m.world.loadEndTime {
+		writes.LateAcks = append(writes.LateAcks, LateAck{now, int64(c.batches[id].recordCount)})
+		return
+	}
 	m.add(&writes.Acked, now, int64(c.batches[id].recordCount))
 	for r := c.batches[id].firstRecord; r >= 0 && now >= c.metrics.warmupEnd; r = c.records[r].nextInBatch {
 		writes.Latency.Add(int64(now.Sub(c.records[r].createdAt)), 1)
@@ -124,14 +135,14 @@ func (m *throughputMeter) onProcessed(at sim.Time, group int, p *polledRecord) {
 func (m *throughputMeter) countProcessed(at sim.Time, group int, p *polledRecord) {
 	c := &m.world.cluster
 	reads := m.readsOf(c.batches[p.batch].partition, group)
-	if m.add(&reads.Processed, at, 1); at >= c.metrics.warmupEnd {
+	if m.add(&reads.Processed, at, 1); at >= c.metrics.warmupEnd && at < m.world.loadEndTime {
 		reads.Latency.Add(int64(at.Sub(c.records[p.record].createdAt)), 1)
 	}
 }
 
 // onSamplingTick records the offsets and the health of each partition.
 func (m *throughputMeter) onSamplingTick(now sim.Time) {
-	if m == nil || now < sim.Time(prologueDuration) {
+	if m == nil || now < sim.Time(prologueDuration) || now >= m.world.loadEndTime {
 		return
 	}
 	w := m.world

@@ -41,6 +41,9 @@ func (sm *simulation) steadyIntervals() []steadyInterval {
 	for i := range sm.extraLoads {
 		boundaries = append(boundaries, min(sm.extraLoads[i].from, loadEnd), min(sm.extraLoads[i].to, loadEnd))
 	}
+	for i := range sm.degradedPeriods {
+		boundaries = append(boundaries, min(sm.degradedPeriods[i].from, loadEnd), min(sm.degradedPeriods[i].to, loadEnd))
+	}
 	history := &sm.cluster.interimLeaders
 	leaderChanges := append(history.rewind(), sm.cluster.topics.changeTimes()...)
 	for _, s := range sm.cluster.reassignments {
@@ -278,6 +281,7 @@ func (sm *simulation) fillBrokerLoad(s *tally.Counts, intervals []steadyInterval
 		w := &intervals[i]
 		samples := sm.sampleLoad(max(w.from, sim.Time(sm.spec.Warmup)), w.to, step)
 		for b := range machines { // Process one broker at a time, for CPU cache locality.
+			machines[b].slowdown = sm.slowdownOf(kafka.BrokerID(b+1), w.from)
 			for k := range samples {
 				x := &samples[k]
 				t := w.brokerTraffic(b, x.bytesPerSecond)

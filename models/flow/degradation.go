@@ -20,7 +20,7 @@ func isDegradation(f *scenario.Fault) bool {
 // A degradedPeriod is a period in which a cluster is degraded in one way.
 type degradedPeriod struct {
 	timeSpan
-	request               impact.Degradation
+	request               impact.Degradation // at the mean load, once the period has been sampled
 	streamIndexesByWriter []int
 	streamSharesByWriter  []float64             // fraction of its record stream that each writer sends
 	atPeakLoad            *impact.DegradedState // determines the limits
@@ -43,6 +43,7 @@ func (sm *simulation) simulateDegradations() error {
 			sm.applyDegradedWrites(&periods[i])
 		}
 		sm.applyReplicationLag(periods)
+		sm.warnOfBrokerFaultsDuring(periods)
 		sm.degradedPeriods = append(sm.degradedPeriods, periods...)
 	}
 	return nil
@@ -171,6 +172,7 @@ func (sm *simulation) sampleDegradedPeriod(x *degradedPeriod, draw int) (err err
 		mean.Writers[w].Rate.Peak = unit.Rate(x.streamSharesByWriter[w] * roundRateUp(meanRate, highest))
 		peakSum, meanSum = peakSum+peakRate, meanSum+meanRate
 	}
+	x.request = mean
 	if x.atPeakLoad, err = sm.sampler.Degradation(sm.ctx, &peak, draw); err != nil {
 		return err
 	}
@@ -187,6 +189,10 @@ func roundRateUp(rate, highest float64) float64 {
 	return highest * math.Exp2(-min(bucketsPerDoubling*maxHalvings, math.Floor(max(0, bucketsPerDoubling*math.Log2(highest/rate))))/bucketsPerDoubling)
 }
 
+// recoveryLimitDuration is how long after a degraded period the speed of a healthy connection limits
+// the producers' backlog. It is enough to write any backlog that has not expired.
+const recoveryLimitDuration = 10 * time.Minute
+
 // applyDegradedWrites adds the write limits and the longest write stalls of a period.
 func (sm *simulation) applyDegradedWrites(x *degradedPeriod) {
 	offsetByStream := map[int]float64{}
@@ -194,7 +200,12 @@ func (sm *simulation) applyDegradedWrites(x *degradedPeriod) {
 		offset := offsetByStream[i]
 		for _, l := range x.atPeakLoad.Writers[w].Limits {
 			fraction := l.RecordFraction * x.streamSharesByWriter[w]
-			sm.writeLimits = append(sm.writeLimits, writeLimit{timeSpan: x.timeSpan, streamIndex: i, recordFraction: fraction, maxRecordsPerSecond: l.RecordsPerSecond, fractionOffset: offset})
+			limit := writeLimit{timeSpan: x.timeSpan, streamIndex: i, recordFraction: fraction, maxRecordsPerSecond: l.RecordsPerSecond, fractionOffset: offset}
+			sm.writeLimits = append(sm.writeLimits, limit)
+			limit.timeSpan, limit.maxRecordsPerSecond = timeSpan{x.to, x.to.Add(recoveryLimitDuration)}, l.RecoveryRecordsPerSecond
+			if limit.maxRecordsPerSecond > fraction*sm.streams[i].peakRate(limit.from, limit.to) { // A lower rate is noise, or an overload that simulateOverload covers.
+				sm.writeLimits = append(sm.writeLimits, limit)
+			}
 			offset += fraction
 		}
 		offsetByStream[i] += x.streamSharesByWriter[w]

@@ -1,11 +1,13 @@
 package flow
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/stats"
+	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
 // addDegradedProduceLatency adds the latencies of the records that a producer sent to a degraded
@@ -41,14 +43,14 @@ func (sm *simulation) addDegradedConsumerMetrics(group int, g *consumerGroup, ba
 		if reads == nil || span.to <= span.from {
 			continue
 		}
-		var healthyLag *stats.Sketch
+		var healthyLag, slowest *stats.Sketch
 		for t := range x.request.Topics {
 			topic := x.request.Topics[t].TopicIndex
 			at := slices.Index(g.spec.Topics, topic)
 			if at < 0 {
 				continue
 			}
-			healthy, err := sm.sampler.Baseline(sm.ctx, topic, sm.meanPartitionRate(topic, span.from), 0)
+			healthy, err := sm.sampler.Baseline(sm.ctx, topic, x.partitionRateOf(t), 0)
 			if err != nil {
 				return 0, err
 			}
@@ -56,9 +58,13 @@ func (sm *simulation) addDegradedConsumerMetrics(group int, g *consumerGroup, ba
 			share := min(1-records[at], degraded.RecordFraction*sm.topicRecordsDuring(topic, span)/max(recordCountEpsilon, sm.topicRecordsDuring(topic, whole)))
 			mergeWithQuantileDelay(&g.metrics.deliveryLatencyByTopic[at], delivery, &degraded.Latency, healthy.DeliveryLatencyByGroup[groupIndex], share*float64(delivery.Count())/float64(len(records)))
 			records[at], healthyLag = records[at]+share, healthy.LagTimeByGroup[groupIndex]
+			if degraded.Latency.Count() > 0 && (slowest == nil || degraded.Latency.Max() > slowest.Max()) {
+				slowest = &degraded.Latency
+			}
 		}
-		if share := min(1-contendedTime-time, float64(span.to-span.from)/float64(whole.to-whole.from)); reads.LagTime != nil && healthyLag != nil {
-			mergeWithQuantileDelay(&g.metrics.lagTime, lag, reads.LagTime, healthyLag, share*float64(lag.Count()))
+		if share := min(1-contendedTime-time, float64(span.to-span.from)/float64(whole.to-whole.from)); slowest != nil {
+			// If some records queue up, the sampled lag is unusable. The age of the others stands in.
+			mergeWithQuantileDelay(&g.metrics.lagTime, lag, cmp.Or(reads.LagTime, slowest), healthyLag, share*float64(lag.Count()))
 			g.metrics.addDegradedLagRecords(baselines, reads, share)
 			time += share
 		}
@@ -73,9 +79,21 @@ func (gm *groupMetrics) addDegradedLagRecords(baselines []weightedBaseline, read
 	for _, b := range baselines {
 		healthy.MergeScaled(b.baseline.LagRecords, b.memberCountRatio, b.durationNanos)
 	}
-	inFlight.MergeScaled(reads.LagRecords, reads.LagRecordsScale, float64(reads.LagRecords.Count()))
+	if reads.LagRecords != nil {
+		inFlight.MergeScaled(reads.LagRecords, reads.LagRecordsScale, float64(reads.LagRecords.Count()))
+	}
 	none.Add(0, 1)
 	mergeWithQuantileDelay(&gm.lagRecords, &healthy, &inFlight, &none, share*float64(healthy.Count()))
+}
+
+// partitionRateOf returns the mean offered rate per partition for a topic of the period's request.
+func (x *degradedPeriod) partitionRateOf(topic int) (rate unit.Rate) {
+	for i := range x.request.Writers {
+		if w := &x.request.Writers[i]; w.Topic == topic {
+			rate += w.Rate.Peak
+		}
+	}
+	return rate / unit.Rate(len(x.request.Topics[topic].Replicas))
 }
 
 // topicRecordsDuring returns the number of records that a topic receives during a period.

@@ -71,9 +71,6 @@ func (g *consumerGroup) exceedsFetchLimitBefore(end sim.Time) bool {
 	})
 }
 
-// minFetchRate keeps the time per record finite for a member that can fetch nothing, in records/s.
-const minFetchRate = 1
-
 // applyFetchLimits sets the fetch time per record of each member for the next step. A member still
 // receives all records of its other partitions, so its backlog grows only by what the limited ones
 // cannot deliver.
@@ -91,16 +88,25 @@ func (g *consumerGroup) applyFetchLimits(next sim.Time) {
 			g.markLagging(int32(i))
 		}
 		if f.isLimited && m.isLagging {
-			m.diskSecondsPerRecord = max(m.diskSecondsPerRecord, 1/max(minFetchRate, f.maxRecordsPerSecond+(g.recordsArrivingFor(m)-f.arrivals)/seconds))
+			m.throttleSecondsPerRecord = max(m.throttleSecondsPerRecord, 1/max(minGroupRate, f.maxRecordsPerSecond+(g.recordsArrivingFor(m)-f.arrivals)/seconds))
 			g.fetchLimitedMembers = append(g.fetchLimitedMembers, int32(i))
 		}
 	}
 }
 
+// limitPollToFetchRate returns how many of the given records a member's next poll can contain. Under
+// a fetch limit, a poll returns only what has arrived, which is taken to be one second's worth.
+func (g *consumerGroup) limitPollToFetchRate(member int32, records float64) float64 {
+	if _, isLimited := slices.BinarySearch(g.fetchLimitedMembers, member); isLimited {
+		return min(records, max(1, 1/g.members[member].throttleSecondsPerRecord))
+	}
+	return records
+}
+
 // clearFetchLimits undoes applyFetchLimits at the end of a step.
 func (g *consumerGroup) clearFetchLimits() {
 	for _, i := range g.fetchLimitedMembers {
-		g.members[i].diskSecondsPerRecord = 0
+		g.members[i].throttleSecondsPerRecord = 0
 	}
 	g.fetchLimitedMembers = g.fetchLimitedMembers[:0]
 }

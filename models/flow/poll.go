@@ -95,7 +95,7 @@ func (m *consumer) unprocessedRecords() float64 { return m.queuedRecords() + m.p
 // It also refills the buffer, because both the Java and the franz-go client fetch again as soon as
 // the application has taken a broker's records.
 func (g *consumerGroup) startPoll(member int32, at sim.Time, polls float64) bool {
-	m, limit := &g.members[member], g.limitPollToNextFailure(member, polls*g.maxPollRecords())
+	m, limit := &g.members[member], g.limitPollToNextFailure(member, g.limitPollToFetchRate(member, polls*g.maxPollRecords()))
 	polls = math.Ceil(limit / g.maxPollRecords())
 	if m.fetchBuffer.recordCount <= recordCountEpsilon {
 		if m.brokerBacklog.recordCount <= recordCountEpsilon {

@@ -11,6 +11,7 @@ import (
 type machineUsage struct {
 	hardware                *scenario.Hardware
 	burstCredit             burstCredit
+	slowdown                machineSlowdown
 	elapsedSeconds          float64
 	busySecondsByResource   [4]float64 // time for which each resource (CPU, network in, network out, disk) was busy
 	peakUtilization         [4]float64 // highest utilization, by resource
@@ -22,7 +23,7 @@ type machineUsage struct {
 func (m *machineUsage) addTraffic(t *traffic, seconds float64) [4]float64 {
 	use := m.burstCredit.chargeTraffic(t, m.hardware, seconds)
 	m.elapsedSeconds += seconds
-	for r, share := range use {
+	for r, share := range m.slowdown.apply(use, m.hardware) {
 		m.busySecondsByResource[r] += share * seconds
 		m.peakUtilization[r] = max(m.peakUtilization[r], share)
 	}

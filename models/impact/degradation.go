@@ -58,7 +58,12 @@ type DegradedWrites struct {
 }
 
 // A ThroughputLimit is the highest rate at which brokers accept a fraction of a writer's records.
-type ThroughputLimit struct{ RecordFraction, RecordsPerSecond float64 }
+type ThroughputLimit struct {
+	RecordFraction, RecordsPerSecond float64
+	// RecoveryRecordsPerSecond is how fast the backlog is written once the faults have ended, or 0
+	// if it was too small to measure.
+	RecoveryRecordsPerSecond float64
+}
 
 // PartialLatency is the latency of the fraction of some records that does not queue up without
 // bound.
@@ -121,7 +126,18 @@ func (s *DegradedState) HasLaggingFollower() bool {
 // draw argument selects one of several simulations, if they are cheap enough.
 func (s *Sampler) Degradation(ctx context.Context, d *Degradation, draw int) (*DegradedState, error) {
 	r := s.reduceDegradedCluster(d, draw)
-	sample, err := s.degradations.get(ctx, fmt.Sprint(cacheKey(r.spec), r.throttledBrokerIDs), func(ctx context.Context) (*degradationSample, error) {
+	sample, err := s.simulateDegradation(ctx, r)
+	if err == nil && r.extendFor(sample) {
+		sample, err = s.simulateDegradation(ctx, r)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return r.scaleUp(sample), nil
+}
+
+func (s *Sampler) simulateDegradation(ctx context.Context, r *reducedDegradation) (*degradationSample, error) {
+	return s.degradations.get(ctx, fmt.Sprint(cacheKey(r.spec), r.throttledBrokerIDs), func(ctx context.Context) (*degradationSample, error) {
 		model, err := batch.New(r.spec)
 		if err != nil {
 			return nil, err
@@ -135,10 +151,6 @@ func (s *Sampler) Degradation(ctx context.Context, d *Degradation, draw int) (*D
 		}
 		return r.summarize(out, partitions), nil
 	})
-	if err != nil {
-		return nil, err
-	}
-	return r.scaleUp(sample), nil
 }
 
 // A role lists the sides of the faults that name a node. Nodes with the same role are

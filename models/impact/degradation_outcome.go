@@ -6,8 +6,10 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -46,8 +48,22 @@ type sampledConnection struct {
 
 // A sampledQueue counts the records that entered and left one stage of the pipeline.
 type sampledQueue struct {
-	in, out batch.Progress
-	latency stats.Sketch
+	in, out      batch.Progress
+	latency      stats.Sketch
+	lateAcks     []batch.LateAck // cleared once recoveryRate is known
+	recoveryRate float64         // records/s at which the queue drained after the faults
+}
+
+// measureRecoveryRate computes the rate of the second half of the late acknowledgements. The first
+// half includes requests that were sent during the faults.
+func (q *sampledQueue) measureRecoveryRate() {
+	slices.SortStableFunc(q.lateAcks, func(a, b batch.LateAck) int { return cmp.Compare(a.At, b.At) })
+	if acks := q.lateAcks[len(q.lateAcks)/2:]; len(acks) > 1 && acks[len(acks)-1].At > acks[0].At {
+		for _, ack := range acks[1:] {
+			q.recoveryRate += float64(ack.RecordCount) / acks[len(acks)-1].At.Sub(acks[0].At).Seconds()
+		}
+	}
+	q.lateAcks = nil
 }
 
 func (q *sampledQueue) add(in, out *batch.Progress, latency *stats.Sketch) {
@@ -110,6 +126,9 @@ func (r *reducedDegradation) summarize(out result.Replication, partitions []batc
 				FollowerDeficit: (&sampledQueue{in: x.Appended, out: x.Replicated}).deficit(), CommitDeficit: (&sampledQueue{in: x.Appended, out: x.Committed}).deficit(),
 				UnderReplicatedFraction: min(1, x.UnderReplicatedTime.Seconds()/r.measuredSeconds()), UnderMinISRFraction: min(1, x.UnderMinISRTime.Seconds()/r.measuredSeconds()),
 			}
+			if replication.UnderReplicatedFraction == 0 && r.isLagBoundedByAcks(t, &x.Replicated) {
+				replication.FollowerDeficit, replication.CommitDeficit = 0, 0
+			}
 			topic.partitions, topic.longestWriteStall = append(topic.partitions, replication), max(topic.longestWriteStall, x.LongestWriteStall)
 			leader := &topic.leaders[replicas[0]-1]
 			leader.addPartition(x)
@@ -119,13 +138,32 @@ func (r *reducedDegradation) summarize(out result.Replication, partitions []batc
 			}
 		}
 		for b := range topic.leaders {
-			for _, q := range topic.leaders[b].writes { // order: any backlog sets the flag
+			for _, q := range topic.leaders[b].writes { // order: queues are independent, and any backlog sets the flag
+				q.measureRecoveryRate()
 				topic.leaders[b].hasWriteBacklog = topic.leaders[b].hasWriteBacklog || q.deficit() > 0
 			}
 		}
 		s.topics, partitions = append(s.topics, topic), partitions[r.spec.Topics[t].Partitions:]
 	}
 	return s
+}
+
+// isLagBoundedByAcks reports whether a partition's followers stay in the ISR although their lag may
+// still be growing. With acks=all, each connection has one batch awaiting replication, because a
+// broker reads no further request until it has responded (SocketServer mutes the channel). The
+// followers only have to fetch those batches within replica.lag.time.max.ms.
+func (r *reducedDegradation) isLagBoundedByAcks(topic int, replicated *batch.Progress) bool {
+	records := 0.0
+	for i := range r.Writers {
+		switch w := &r.Writers[i]; {
+		case w.Topic != topic:
+		case w.Config.Acks != scenario.AcksAll:
+			return false
+		default:
+			records += float64(w.Instances) * max(1, float64(w.Config.BatchSize)/producer.EstimatedCompressedSize(&w.Config, float64(max(1, w.RecordSize.Mean))))
+		}
+	}
+	return records < afterWarmup(replicated)/r.measuredSeconds()*r.full.Clusters[r.ClusterIndex].Config.ReplicaLagTimeMax.Seconds()
 }
 
 func (l *sampledLeader) addPartition(x *batch.PartitionThroughput) {
@@ -140,6 +178,7 @@ func (l *sampledLeader) addPartition(x *batch.PartitionThroughput) {
 	}
 	for i, w := range x.Writes { // order: each writer has its own sums
 		queue(l.writes, i).add(&w.Offered, &w.Acked, &w.Latency)
+		l.writes[i].lateAcks = append(l.writes[i].lateAcks, w.LateAcks...)
 	}
 	for g, reads := range x.Reads { // order: each group has its own sums
 		queue(l.reads, g).add(&x.Committed, &reads.Processed, &reads.Latency)
@@ -255,7 +294,7 @@ func (r *reducedDegradation) scaleUpWrites(out *DegradedWrites, writer int, lead
 		case q.deficit() == 0:
 			out.add(&q.latency, multiple*afterWarmup(&q.in)/max(1, offered))
 		default:
-			out.Limits = append(out.Limits, ThroughputLimit{shares[b], multiple * afterWarmup(&q.out) / r.measuredSeconds()})
+			out.Limits = append(out.Limits, ThroughputLimit{shares[b], multiple * afterWarmup(&q.out) / r.measuredSeconds(), multiple * q.recoveryRate})
 		}
 	}
 	// Order the limits by severity, so that the same part of the records is slowest in consecutive states.

@@ -26,8 +26,10 @@ const (
 	minDegradationTime       = 4500 * time.Millisecond
 	maxDegradationTime       = time.Minute
 	// A simulation covers minDelaysPerSimulation one-way delays, so that queues fill within its
-	// warm-up. For that, it may exceed the budget by a factor of maxBudgetOverrun.
+	// warm-up, and minStallsPerSimulation times the longest gap between acknowledgements. For that,
+	// it may exceed the budget by a factor of maxBudgetOverrun.
 	minDelaysPerSimulation = 60
+	minStallsPerSimulation = 15
 	maxBudgetOverrun       = 6
 	// balanceTolerance is how far the partition counts of a degraded broker may be from the
 	// cluster's mean for a generic placement to represent the real one.
@@ -65,40 +67,68 @@ func (s *Sampler) reduceDegradedCluster(d *Degradation, draw int) *reducedDegrad
 		r.build(s, size, 0)
 	}
 	affordable := r.affordableTime()
-	duration := r.simulatedTime(affordable)
+	var delay time.Duration
+	for i := range r.Faults {
+		delay += r.Faults[i].Delay + r.Faults[i].Jitter
+	}
+	duration := max(min(affordable, r.longestUsefulTime()), minDegradationTime, min(minDelaysPerSimulation*min(delay, time.Minute), maxBudgetOverrun*affordable))
 	if variant := draw % min(max(1, int(affordable/duration)), s.sampleCount); variant > 0 {
 		r.build(s, size, variant)
 	}
-	r.spec.Duration, r.spec.Warmup = duration, duration/3
-	if c := &r.spec.Clusters[0].Config; d.AfterISRShrink { // Let followers leave the ISR within the warm-up. That takes up to 1.5 times the limit.
-		c.ReplicaLagTimeMax = min(c.ReplicaLagTimeMax, r.spec.Warmup/2)
+	r.setDuration(duration)
+	return r
+}
+
+// setDuration sets the length of the load. The faults end with it, so that the simulation also
+// shows how fast the backlog drains.
+func (r *reducedDegradation) setDuration(d time.Duration) {
+	const step = batch.ProgressIntervalCount * 50 * time.Millisecond // Make each interval a whole number of the batch model's sampling ticks.
+	d = d.Round(step)
+	r.spec.Duration, r.spec.Warmup, r.spec.Drain = d, d/3, d
+	for i := range r.spec.Faults {
+		r.spec.Faults[i].Duration = d
+	}
+	if c := &r.spec.Clusters[0].Config; r.AfterISRShrink { // Let followers leave the ISR within the warm-up. That takes up to 1.5 times the limit.
+		c.ReplicaLagTimeMax = min(r.full.Clusters[r.ClusterIndex].Config.ReplicaLagTimeMax, r.spec.Warmup/2)
 		c.ReplicaFetchWaitMax = min(c.ReplicaFetchWaitMax, c.ReplicaLagTimeMax/2)
 	}
-	return r
+}
+
+// extendFor lengthens the simulation if a sample had too few acknowledgements per partition to
+// measure their rate, and reports whether it did.
+func (r *reducedDegradation) extendFor(sample *degradationSample) bool {
+	var stall time.Duration
+	for t := range sample.topics {
+		if !slices.ContainsFunc(sample.topics[t].partitions, func(p PartitionReplication) bool { return p.UnderMinISRFraction > 0 }) {
+			stall = max(stall, sample.topics[t].longestWriteStall)
+		}
+	}
+	wanted := min(minStallsPerSimulation*stall, r.longestUsefulTime(), maxBudgetOverrun*r.affordableTime())
+	if wanted < r.spec.Duration*3/2 {
+		return false
+	}
+	spec := *r.spec // Copy the scenario, because an idle runner may still refer to it.
+	spec.Faults, spec.Clusters, r.spec = slices.Clone(spec.Faults), slices.Clone(spec.Clusters), &spec
+	r.setDuration(wanted)
+	return true
 }
 
 // affordableTime returns how long the scenario can be simulated within the budget.
 func (r *reducedDegradation) affordableTime() time.Duration {
 	probe := *r.spec
-	probe.Duration = time.Minute
+	probe.Duration, probe.Drain = time.Minute, 0
 	seconds := probe.Duration.Seconds() * degradationEventBudget / max(1, batch.EstimateEvents(&probe))
 	return time.Duration(min(seconds, 1e6) * float64(time.Second))
 }
 
-// simulatedTime returns the duration of the simulation. It is no longer than necessary for the
-// degradation, whose duration is rounded up to a power of two.
-func (r *reducedDegradation) simulatedTime(affordable time.Duration) time.Duration {
-	duration := min(affordable, maxDegradationTime, time.Second<<int(math.Ceil(math.Log2(max(1, r.Duration.Seconds())))))
+// longestUsefulTime returns the duration of the degradation, rounded up to a power of two and
+// limited to maxDegradationTime.
+func (r *reducedDegradation) longestUsefulTime() time.Duration {
+	d := min(maxDegradationTime, time.Second<<int(math.Ceil(math.Log2(max(1, r.Duration.Seconds())))))
 	if !r.AfterISRShrink { // End before any follower can leave the ISR.
-		duration = min(duration, r.spec.Clusters[0].Config.ReplicaLagTimeMax)
+		d = min(d, r.full.Clusters[r.ClusterIndex].Config.ReplicaLagTimeMax)
 	}
-	var delay time.Duration
-	for i := range r.Faults {
-		delay += r.Faults[i].Delay + r.Faults[i].Jitter
-	}
-	duration = max(duration, minDegradationTime, min(minDelaysPerSimulation*min(delay, time.Minute), maxBudgetOverrun*affordable))
-	const step = batch.ProgressIntervalCount * 50 * time.Millisecond // Make each interval a whole number of the batch model's sampling ticks.
-	return duration.Round(step)
+	return d
 }
 
 // build creates the scenario on about the given number of brokers.
@@ -313,7 +343,7 @@ func (r *reducedDegradation) addGroups() {
 	}
 }
 
-// addFaults adds the faults with renumbered targets. They last for the whole simulation.
+// addFaults adds the faults with renumbered targets.
 func (r *reducedDegradation) addFaults() {
 	for i := range r.Faults {
 		original := &r.Faults[i]

@@ -1,0 +1,85 @@
+package flow
+
+import (
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/host"
+	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// machineSlowdown holds the factors by which faults slow down a broker's CPU and disk. A factor is 0
+// without a fault.
+type machineSlowdown struct{ cpu, disk float64 }
+
+// slowdownOf returns the slowdown of a broker at the given time. The latest fault of each kind applies.
+func (sm *simulation) slowdownOf(broker kafka.BrokerID, at sim.Time) (s machineSlowdown) {
+	clusterIndex := sm.cluster.clusterOf(broker)
+	target := scenario.Target{Kind: scenario.TargetBroker, Node: int(broker) - sm.cluster.brokerIDOffsets[clusterIndex]}
+	for i := range sm.degradedPeriods {
+		x := &sm.degradedPeriods[i]
+		for k := 0; x.request.ClusterIndex == clusterIndex && x.from <= at && at < x.to && k < len(x.request.Faults); k++ {
+			switch f := &x.request.Faults[k]; {
+			case !slices.Contains(f.Between[0], target):
+			case f.Kind == scenario.SlowCPU:
+				s.cpu = f.Factor
+			case f.Kind == scenario.SlowDisk:
+				s.disk = f.Factor
+			}
+		}
+	}
+	return s
+}
+
+// apply returns the utilization of a slowed machine, given that of a healthy one.
+func (s machineSlowdown) apply(use [4]float64, h *scenario.Hardware) [4]float64 {
+	if s.cpu > 0 {
+		idle := h.CPUIdle / float64(max(1, h.Cores))
+		use[host.CPU] = min(1, idle+float64((use[host.CPU]-idle)*s.cpu))
+	}
+	if s.disk > 0 {
+		use[host.DiskBusyTime] = min(1, use[host.DiskBusyTime]*s.disk)
+	}
+	return use
+}
+
+// warnOfBrokerFaultsDuring warns if a broker fails while its cluster is degraded. The impact of
+// such a failure is sampled from a cluster that is otherwise healthy.
+func (sm *simulation) warnOfBrokerFaultsDuring(periods []degradedPeriod) {
+	const text = "a broker is down while its cluster is degraded, and the two are simulated separately; " +
+		"slow followers can make a failover lose more records and leave fewer replicas in sync"
+	for i := range periods {
+		x := &periods[i]
+		if !slices.Contains(sm.warnings, text) && slices.ContainsFunc(sm.brokerFaults, func(b brokerFault) bool {
+			return b.at < x.to && x.from < b.restartAt() && len(b.brokers) > 0 && sm.cluster.clusterOf(b.brokers[0]) == x.request.ClusterIndex
+		}) {
+			sm.warnings = append(sm.warnings, text)
+		}
+	}
+}
+
+// degradationApproximations lists the limitations of network delay, packet loss, slow disks and
+// slow CPUs.
+func (p *precomputedScenario) degradationApproximations() []approximation {
+	has := func(matches func(f *scenario.Fault) bool) bool {
+		return slices.ContainsFunc(p.spec.Faults, func(f scenario.Fault) bool { return isDegradation(&f) && matches(&f) })
+	}
+	isDegraded := has(func(*scenario.Fault) bool { return true })
+	return []approximation{
+		{
+			applies: isDegraded, metrics: []string{"produce.latency", "delivery.latency", "produce.stall", "lag.time", "lag.records", "lag.committed", "lag.drain"},
+			reason: "A degraded cluster is sampled briefly. Queues are extrapolated from its throughput, and rare long delays are missed.",
+		},
+		{
+			applies: has(func(f *scenario.Fault) bool { return f.Kind.Traits().Scope == scenario.AffectsNetwork }), bias: result.TooLow,
+			metrics: []string{"rebalances", "isr.shrinks", "under_replicated.time", "records.duplicated.produced", "records.duplicated.consumed"},
+			reason:  "Timeouts on a slow or lossy network cause no rebalances, elections or duplicates, and rare ISR changes are missed.",
+		},
+		{
+			applies: isDegraded, metrics: []string{"network.in", "network.out", "disk.write", "broker.utilization", "broker.utilization.peak"},
+			reason: "A degraded broker's load leaves out its lag as a follower, its catch-up and the CPU time per request.",
+		},
+	}
+}
