@@ -73,6 +73,10 @@ func (p *precomputedScenario) degradationApproximations() []approximation {
 			reason: "A degraded cluster is sampled briefly. Queues are extrapolated from its throughput, and rare long delays are missed.",
 		},
 		{
+			applies: isDegraded, bias: result.TooLow, metrics: []string{"produce.stall"},
+			reason: "Once a producer's buffer is full, a partition can wait behind all requests in flight. The sample has no full buffer.",
+		},
+		{
 			applies: has(func(f *scenario.Fault) bool { return f.Kind.Traits().Scope == scenario.AffectsNetwork }), bias: result.TooLow,
 			metrics: []string{"rebalances", "isr.shrinks", "under_replicated.time", "records.duplicated.produced", "records.duplicated.consumed"},
 			reason:  "Timeouts on a slow or lossy network cause no rebalances, elections or duplicates, and rare ISR changes are missed.",

@@ -110,8 +110,8 @@ type consumer struct {
 	nextCommitAt             sim.Time // time of the member's next periodic commit; valid only while the member lags
 	rebalanceCommitAt        sim.Time // time of the last commit triggered by a rebalance
 	transactionStalledUntil  sim.Time // when the exactly-once member resumes from its latest stall
-	diskSecondsPerRecord     float64  // time to fetch one record from disk or under a fetchLimit; 0 if fetching is no bottleneck
-	throttleSecondsPerRecord float64  // minimum time per record under the quota in the current step
+	diskSecondsPerRecord     float64  // time to fetch one record from disk; 0 if the disk is no bottleneck
+	throttleSecondsPerRecord float64  // minimum time per record under the quota or a fetchLimit in the current step
 }
 
 // newConsumerGroup returns the initial state of a group, without any backlog. Call formGroup to
@@ -449,8 +449,8 @@ func (g *consumerGroup) runStep(next sim.Time, slice time.Duration) {
 		}
 	}
 	g.coldReads.beginStep(g, next)
-	g.applyFetchLimits(next)
 	g.quota.beginStep(g, next)
+	g.applyFetchLimits(next)
 	got := g.advanceLaggingMembers(next, slice)
 	g.endRetryStep(next)
 	g.quota.endStep(g, next)

@@ -30,7 +30,7 @@ const (
 	// it may exceed the budget by a factor of maxBudgetOverrun.
 	minDelaysPerSimulation = 60
 	minStallsPerSimulation = 15
-	maxBudgetOverrun       = 6
+	maxBudgetOverrun       = 8
 	// balanceTolerance is how far the partition counts of a degraded broker may be from the
 	// cluster's mean for a generic placement to represent the real one.
 	balanceTolerance = 0.15
@@ -116,7 +116,12 @@ func (r *reducedDegradation) extendFor(sample *degradationSample) bool {
 // affordableTime returns how long the scenario can be simulated within the budget.
 func (r *reducedDegradation) affordableTime() time.Duration {
 	probe := *r.spec
-	probe.Duration, probe.Drain = time.Minute, 0
+	probe.Duration, probe.Drain, probe.Producers = time.Minute, 0, slices.Clone(probe.Producers)
+	for i := range probe.Producers { // EstimateEvents assumes one open batch per instance, but keys open one per partition.
+		if p := &probe.Producers[i]; p.Keys.Count > 0 {
+			p.Config.Linger /= time.Duration(probe.Topics[p.Topic].Partitions)
+		}
+	}
 	seconds := probe.Duration.Seconds() * degradationEventBudget / max(1, batch.EstimateEvents(&probe))
 	return time.Duration(min(seconds, 1e6) * float64(time.Second))
 }

@@ -102,6 +102,7 @@ func (p *lagPeak) findCause() *Explanation {
 		p.blameDelayByBrokerOverload,
 		p.blameBrokerOutage,
 		func() *Explanation { return p.newLagExplanation("fault", p.describeCausingFault()) },
+		p.blameDelayByDegradation,
 		func() *Explanation {
 			return p.newLagExplanation("state", describeStateTransferLag(set, spec, g, p.runIndex, p.peakTime, p.peakLag.Seconds()))
 		},
