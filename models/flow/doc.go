@@ -34,6 +34,9 @@
 // broker load, the time series, the baseline latency and lag, and the record counts, in the same
 // tally.Counts that the batch model fills.
 //
+// synchronous_producer.go computes the rate of producers that wait for each acknowledgement, and
+// oversized.go removes the records that are too large.
+//
 // Between stages 2 and 3, services.go simulates the services around Kafka
 // (models/services/timelapse). Its input is how long writes stall. Its outputs are the records that
 // services publish and the speed of the consumers that call them.

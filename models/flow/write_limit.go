@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -77,8 +78,9 @@ func (sm *simulation) applyBacklog(client int, b *producerBacklog) {
 		x := &b.streams[k]
 		s := &sm.streams[x.index]
 		s.setAcceptedRate(x.acceptedRate.curve(), x.finishDelay())
-		t := &sm.topicResults[s.topicIndex]
-		t.LongestProduceStall = max(t.LongestProduceStall, x.longestAckGap)
+		if t := &sm.topicResults[s.topicIndex]; b.spec.Arrivals != scenario.SendAfterAck { // limitProducers discards the backlog of a synchronous producer.
+			t.LongestProduceStall = max(t.LongestProduceStall, x.longestAckGap)
+		}
 	}
 }
 

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/models/zones"
@@ -27,14 +26,19 @@ func (rd *runDiagnoser) diagnoseFlowModel(metric string) *Explanation {
 		if why == "" {
 			return rd.unknownExplanation(metric, "the result has no time series of requests")
 		}
-		return &Explanation{Title: title, FailureMode: "unanswered requests", RootCause: why}
+		return &Explanation{Title: title, FailureMode: "unanswered requests", RootCause: why + rd.describeThrottledService()}
 	case eventlog.LostToRetention.MetricName():
 		return rd.explanationForFailureMode(metric, "retention")
 	case eventlog.LostToClientCrash.MetricName():
 		return rd.explainFlowProducerCrash(metric)
 	case eventlog.LostSkipped.MetricName():
 		return rd.explainSkippedRecords()
-	case eventlog.LostAcked.MetricName(), eventlog.LostUnconfirmed.MetricName(), MetricDuplicatedProduced:
+	case eventlog.LostUnconfirmed.MetricName():
+		if explanation := rd.blameOversizedRecords(metric); explanation != nil {
+			return explanation
+		}
+		return rd.explainFailoverLossOrDuplicates(metric)
+	case eventlog.LostAcked.MetricName(), MetricDuplicatedProduced:
 		return rd.explainFailoverLossOrDuplicates(metric)
 	}
 	return rd.explainFailedWrites(metric)
@@ -194,22 +198,7 @@ func (rd *runDiagnoser) explainRejectedWrites(metric string) *Explanation {
 	if why := describeTransactionTimeouts(rd.spec); why != "" {
 		return &Explanation{Title: "Transactions time out before they are committed.", FailureMode: failureModeTransactionTimeout, RootCause: why}
 	}
-	p := rd.producerWithLargestMetric(metric)
-	if p == nil {
-		return nil
-	}
-	topic, label := &rd.spec.Topics[p.Topic], "{producer="+p.Name+"}"
-	setting, limit := "max.request.size", p.Config.MaxRequestSize
-	if float64(topic.Config.MaxMessageBytes) < float64(limit)*p.Config.CompressionRatio {
-		setting, limit = "max.message.bytes of topic "+topic.Name, topic.Config.MaxMessageBytes
-	}
-	if 2*guarantee.OversizeFraction(p, limit)*rd.metricValue("records.generated"+label) < rd.metricValue(metric+label) {
-		return nil
-	}
-	return &Explanation{
-		Title: rd.titleForMetric(metric), FailureMode: "too large",
-		RootCause: fmt.Sprintf("producer %s sends records that are larger than %s (%s)", p.Name, setting, formatBytes(int64(limit))),
-	}
+	return rd.blameOversizedRecords(metric)
 }
 
 // explainThrottledWrites attributes failed writes to a quota if brokers throttled the producer for
