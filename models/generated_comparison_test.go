@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"math"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -12,7 +14,6 @@ import (
 	"gonum.org/v1/gonum/stat"
 
 	"github.com/kafkasim/kafkasim/internal/effort"
-	"github.com/kafkasim/kafkasim/models/flow"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -38,15 +39,27 @@ func TestFlowModelAgreesWithBatchModel(t *testing.T) {
 	}
 }
 
-func TestGeneratorCoversTheFaultsOfTheFlowModel(t *testing.T) {
+// TestEveryFaultIsComparedBetweenModels checks that each fault kind is compared either by
+// TestFlowModelAgreesWithBatchModel or by a template of package agreement.
+func TestEveryFaultIsComparedBetweenModels(t *testing.T) {
+	files, err := filepath.Glob("agreement/testdata/*.tmpl")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var templates strings.Builder
+	for _, file := range files {
+		text, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		templates.Write(text)
+	}
 	generated := faultKindsSupportedByBothModels()
 	for _, kind := range scenario.AllFaultKinds() {
-		fault := scenario.Fault{Kind: kind}
-		unsupported, _ := flow.FindUnsupportedFault(&scenario.Spec{Faults: []scenario.Fault{fault}})
 		// Exempt cluster evacuation, because it needs two clusters and the batch model simulates
 		// only one.
-		if unsupported == "" && kind != scenario.ClusterEvacuation && !slices.Contains(generated, kind) {
-			t.Errorf("the flow model accepts %s, but addFaultSupportedByBothModels does not generate it", kind)
+		if kind != scenario.ClusterEvacuation && !slices.Contains(generated, kind) && !strings.Contains(templates.String(), "kind: "+kind.String()) {
+			t.Errorf("no scenario compares %s between the models; add a template to agreement/testdata", kind)
 		}
 	}
 }

@@ -111,7 +111,7 @@ func addFaultSupportedByBothModels(d *scenarioDraft, kind scenario.FaultKind) bo
 	}
 	// The throttle leaves room for the producer's traffic, so that a reassignment finishes.
 	throttle := fmt.Sprintf("throttle: %d KB/s", 3*d.recordsPerSecond*d.recordSizeBytes/1000)
-	switch kind { //nolint:exhaustive // TestGeneratorCoversTheFaultsOfTheFlowModel checks that none is missing
+	switch kind { //nolint:exhaustive // package agreement compares the other faults
 	case scenario.BrokerCrash, scenario.BrokerStop, scenario.BrokerPause, scenario.MachineLoss, scenario.DiskLoss:
 		add("target: %s, duration: %d s", randomChoice(d, "leader of events-0", "broker 2"), duration)
 	case scenario.ReplaceBroker:

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/kafkasim/kafkasim/models/flow"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/years"
@@ -26,7 +25,7 @@ const maxSamplesPerIncidentClass = 200
 // checkYearlyModelSupport returns an error if the yearly model cannot run spec.
 func checkYearlyModelSupport(spec *scenario.Spec) error {
 	if len(spec.Services) > 0 {
-		return fmt.Errorf("%s: not yet supported: years with services; leave them out, or simulate some days with --plane flow", spec.Source)
+		return fmt.Errorf("%s: the yearly model adds up single incidents, which does not work with services; remove them, or simulate less than 30 days", spec.Source)
 	}
 	for i := range spec.Faults {
 		f := &spec.Faults[i]
@@ -46,7 +45,7 @@ func checkYearlyModelSupport(spec *scenario.Spec) error {
 				spec.Source, g.Name, len(spec.Clusters[g.Cluster].Brokers))
 		}
 	}
-	if feature, line := flow.FindUnsupportedFault(spec); feature != "" {
+	if feature, line := years.FindUnsupportedFault(spec); feature != "" {
 		return fmt.Errorf("%s:%d: the yearly model adds up outages, which does not work with %s; remove it, or simulate less than 30 days", spec.Source, line, feature)
 	}
 	return checkFeatureSupport(spec, scenario.YearlyModel)

@@ -54,7 +54,7 @@ func EstimateEvents(spec *scenario.Spec) float64 {
 	brokers := float64(len(spec.Clusters[0].Brokers))
 	config := &spec.Clusters[0].Config
 	fetchers := brokers * brokers * float64(config.ReplicaFetchers)
-	if spec.Clusters[0].Operator != nil { // Count only fetchers that have replicas to fetch. An overestimate would hurt operator-managed clusters, which are large and cannot use the flow model.
+	if spec.Clusters[0].Operator != nil { // Count only fetchers that have replicas to fetch. Operator-managed clusters have many brokers, so the estimate above is far too high.
 		followers := len(spec.Groups) * config.OffsetsReplicationFactor
 		for i := range spec.Topics {
 			followers += spec.Topics[i].Partitions * (spec.Topics[i].ReplicationFactor - 1)

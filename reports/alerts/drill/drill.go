@@ -18,7 +18,6 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/models/flow"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/scrape"
 	"github.com/kafkasim/kafkasim/reports/alerts"
@@ -120,11 +119,8 @@ func (d *Drill) optionsCollectingScrapes(model string, runs *[]*scrape.Run) mode
 // runFailure simulates a failure and records its impact. If the failure cannot be simulated, it
 // records the reason in skipReason.
 func (d *Drill) runFailure(ctx context.Context, f *failure) error {
-	if f.skipReason != "" {
-		return nil
-	}
 	model := d.modelName
-	if missing, _ := flow.FindUnsupportedFault(f.spec); missing != "" || f.isUserDefined {
+	if f.isUserDefined {
 		model = "auto"
 	}
 	set, err := models.Simulate(ctx, f.spec, d.optionsCollectingScrapes(model, &f.scrapedRuns))

@@ -7,8 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/batch"
-	"github.com/kafkasim/kafkasim/models/flow"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/scrape"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -58,7 +56,6 @@ func (d *Drill) planFailures() {
 			f.spec.Faults[i].At, f.spec.Faults[i].Topic = at, -1
 		}
 		f.isPermanent = f.spec.Faults[0].Duration == scenario.Forever
-		d.shrinkForBatchModel(&f)
 		d.failures = append(d.failures, &f)
 	}
 	d.faultFreeBaseline = &failure{spec: d.constantLoadSpec(at+d.observationPeriod(), peak), startsAt: at}
@@ -114,37 +111,6 @@ func (d *Drill) planUserDefinedFailures() {
 	}
 	if len(faults) > 0 {
 		d.skippedFailures = append(d.skippedFailures, fmt.Sprintf("%s of the scenario's own: the first %d failures of a week at most are taken", result.FormatCount(len(faults), "fault"), maxUserDefinedFailures))
-	}
-}
-
-// maxBatchModelEvents limits the number of simulation events in one run of a failure; that many
-// take about a second. It applies when a scenario uses the fast flow model, but one of its failures
-// needs the slower batch model.
-const maxBatchModelEvents = 3e6
-
-// shrinkForBatchModel makes a failure cheap enough for the batch model if the flow model does not
-// support it. It shortens the run and lowers the load if necessary. The failure's effect on the
-// brokers does not depend on duration or load.
-func (d *Drill) shrinkForBatchModel(f *failure) {
-	if missing, _ := flow.FindUnsupportedFault(f.spec); missing == "" || d.modelName == "batch" {
-		return
-	}
-	if lacking := f.spec.UnsupportedBy(scenario.BatchModel); len(lacking) > 0 {
-		f.skipReason = "a day does not have this fault, and the scenario cannot be simulated batch by batch"
-		return
-	}
-	f.startsAt, f.spec.Duration = time.Minute, time.Minute+d.DetectionDeadline+time.Second
-	for i := range f.spec.Faults {
-		f.spec.Faults[i].At = f.startsAt
-	}
-	if total := offeredRecordsPerSecond(f.spec, -1); batch.EstimateEvents(f.spec) > maxBatchModelEvents && total > 100 {
-		for _, c := range allRateCurves(f.spec) {
-			c.Peak *= unit.Rate(100 / total)
-		}
-		f.name += ", at 100 records/s"
-	}
-	if batch.EstimateEvents(f.spec) > maxBatchModelEvents {
-		f.skipReason = "a day does not have this fault, and the cluster is too large to be simulated batch by batch for minutes"
 	}
 }
 

@@ -1,0 +1,39 @@
+package years
+
+import "github.com/kafkasim/kafkasim/scenarios/scenario"
+
+// FindUnsupportedFault returns a description and the line number of the first random fault that the
+// yearly model cannot add up. The description is empty if there is none. The model handles brokers
+// that go down and faults of consumers. The impact of other faults depends on what else happens at
+// the same time.
+func FindUnsupportedFault(spec *scenario.Spec) (what string, line int) {
+	for i := range spec.Faults {
+		switch f := &spec.Faults[i]; f.Kind { //nolint:exhaustive // the default case rejects all other faults
+		case scenario.ConsumerCrash, scenario.ConsumerStop, scenario.ConsumerPause, scenario.SlowDownstream:
+		case scenario.BrokerCrash, scenario.BrokerStop, scenario.BrokerPause, scenario.MachineLoss, scenario.DiskLoss, scenario.RackLoss:
+			if targetsController(f) {
+				return "a controller as the target of " + f.Kind.String(), f.Line
+			}
+		default:
+			return "the fault " + f.Kind.String(), f.Line
+		}
+	}
+	return "", 0
+}
+
+// targetsController reports whether a fault, or any failure of its random process, targets a
+// controller.
+func targetsController(f *scenario.Fault) bool {
+	targets := []scenario.Target{f.Target}
+	if f.Process != nil {
+		for _, failure := range f.Process.Failures {
+			targets = append(targets, failure.Target)
+		}
+	}
+	for _, t := range targets {
+		if t.Kind == scenario.TargetController || t.Kind == scenario.TargetActiveController {
+			return true
+		}
+	}
+	return false
+}
