@@ -141,7 +141,7 @@ func TestUnsupportedServiceScenariosAreRejected(t *testing.T) {
 		{"flow", "consumers.g.processing.calls", "[api]", "a group that calls a service that publishes"},
 		{"flow", "consumers.g.processing.on_failure", "skip", "records whose processing fails"},
 		{"flow", "requests.devices.rate.peak", "200000/s", "more than 250,000 calls a second"},
-		{"years", "duration", "8760 h", "years with services"},
+		{"years", "duration", "8760 h", "does not work with services"},
 	} {
 		spec, problems := scenarios.Parse("day.yaml", []byte(queuedCallScenario), []scenario.Override{{Path: c.path, Value: c.value}})
 		if len(problems) > 0 {
