@@ -143,7 +143,11 @@ func (s *servers) releaseBlockedMessages(now sim.Time) {
 			timer := s.retransmitTimerFor(m)
 			resendAt = timer.firstRetransmitAfter(m.leftMachineAt, now)
 		case controllerChannelFor(m.requestSubtype) == alterPartitionChannel:
-			resendAt = s.net.reconnectTime(m.rngIndex, m.from, br.reconnectStartByChannel[alterPartitionChannel], now, 0)
+			from := br.reconnectStartByChannel[alterPartitionChannel]
+			if from == sim.Never { // The channel has turned to another controller since it sent the request.
+				from = min(now, m.leftMachineAt)
+			}
+			resendAt = s.net.reconnectTime(m.rngIndex, m.from, from, now, 0)
 		case !br.heartbeatInFlight || m.requestNumber != int64(br.heartbeatNumber) || br.heartbeatStartedAt.Add(s.topology.cluster.Config.HeartbeatInterval) <= br.heartbeatReconnectAt:
 			s.net.freeMessage(id) // Discard the heartbeat request, because it expired before it could be sent.
 			continue
