@@ -4,7 +4,7 @@
 # in these 720 s, which is 1.44 million.
 scenario: scaled-down-services-flow
 duration: 3 h
-replications: 1
+replications: 2
 services:
   store: {instances: 200, threads: 32, time: 4 ms}
 requests: [{name: devices, to: store, rate: 400000/s, timeout: 500 ms}]
