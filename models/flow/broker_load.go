@@ -45,7 +45,7 @@ func (sm *simulation) steadyIntervals() []steadyInterval {
 		boundaries = append(boundaries, min(sm.degradedPeriods[i].from, loadEnd), min(sm.degradedPeriods[i].to, loadEnd))
 	}
 	history := &sm.cluster.interimLeaders
-	leaderChanges := append(history.rewind(), sm.cluster.topics.changeTimes()...)
+	leaderChanges := slices.Concat(history.rewind(), sm.cluster.topics.changeTimes(), sm.partitionBoundaries())
 	for _, s := range sm.cluster.reassignments {
 		leaderChanges = append(leaderChanges, s.completedAt)
 	}
@@ -110,7 +110,7 @@ func (sm *simulation) divideTrafficAmongBrokers(w *steadyInterval, states []brok
 		s := &sm.streams[i]
 		for n := range sm.topicAt(s.topicIndex, w.from).Partitions {
 			replicas := sm.cluster.replicasLeaderFirst(int32(sm.cluster.firstPartitionByTopic[s.topicIndex]+n), w.from)
-			w.addPartitionTraffic(replicas, states, i, s.recordFractionOfPartition(n), groupCounts[s.topicIndex])
+			w.addPartitionTraffic(sm.reachableReplicas(replicas, states, w.from), states, i, s.recordFractionOfPartition(n), groupCounts[s.topicIndex])
 		}
 	}
 }

@@ -9,7 +9,9 @@
 // Stage 1 simulates broker faults. broker_fault.go resolves their targets, and incident.go combines
 // faults that affect the same replica set. simulation.go samples the impact of each incident on
 // each class of partitions. leadership.go tracks which broker leads a partition until the preferred
-// leader is restored.
+// leader is restored. controller_quorum.go tracks the active controller, and network_partition.go
+// resolves the sides of network partitions. incident_partition.go adds both to the incidents, and
+// partition_clients.go handles the clients that are cut off.
 //
 // Stage 2 simulates producers. producer.go, route.go and standby.go compute which records are
 // buffered, dropped, expired or rerouted while partitions are unavailable. The remaining records

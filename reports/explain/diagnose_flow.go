@@ -129,7 +129,7 @@ func (rd *runDiagnoser) blameLongestStall(metric string) *Explanation {
 // brokerFaults returns the scenario's broker faults in chronological order.
 func (rd *runDiagnoser) brokerFaults() (faults []*scenario.Fault) {
 	for i := range rd.spec.Faults {
-		if f := &rd.spec.Faults[i]; targetsBrokers(f) {
+		if f := &rd.spec.Faults[i]; rd.disruptsBrokers(f) {
 			faults = append(faults, f)
 		}
 	}

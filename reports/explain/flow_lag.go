@@ -220,7 +220,9 @@ func (p *lagPeak) describeCausingFault() string {
 		switch {
 		case f.Kind.Traits().Scope == scenario.AffectsServices:
 			affects = affectsCalledService(spec.CallFanOut(g.Processing.Calls...), f, from, p.peakTime)
-		case targetsBrokers(f):
+		case blocksAllTraffic(f):
+			affects = p.isCausedByPartition(f, from)
+		case p.disruptsBrokers(f):
 			affects = p.isCausedByBrokerFault(f, from, isOngoing) || f.Kind == scenario.RackLoss && isOngoing && p.targetsGroup(f, g)
 		case f.Kind == scenario.ClusterEvacuation:
 			affects = f.At >= from || isOngoing && f.To == g.Cluster
