@@ -36,8 +36,8 @@ type synchronousInput struct {
 	secondsPerRecord  float64         // its mean
 	degradedLatencies []degradedLatency
 	quota             producerQuota
-	limits            []writeLimit    // each for the whole producer
-	acceptedRate      *workload.Curve // the most that overloaded brokers accept; nil if they are not overloaded
+	limits            []writeLimit      // each for the whole producer
+	acceptedRates     []*workload.Curve // the most that the brokers accept, for each cluster in which a backlog would form
 	stalls            []blockingStall
 	crashes           []producerCrash
 	unsentRecords     float64 // records that the crashes lose apart from stalled ones
@@ -139,8 +139,12 @@ func (sm *simulation) limitProducers() error {
 	}
 	sm.applyWriteLimits()
 	for _, sp := range synchronous {
-		if w := &sm.producers[sp.index]; w.backlog != &sp.outcome {
-			sp.acceptedRate = w.rateCurve
+		for client := range sm.producers {
+			if w := &sm.producers[client]; w.producerIndex == sp.index && w.backlog != nil && w.backlog != &sp.outcome {
+				sp.acceptedRates = append(sp.acceptedRates, w.rateCurve)
+			}
+		}
+		if len(sp.acceptedRates) > 0 {
 			sm.runSynchronousProducer(&sp.synchronousInput)
 		}
 	}
@@ -353,8 +357,8 @@ func (sp *synchronousProducer) runStep(step timeSpan) {
 // maxAcceptedRecords returns the most records that the brokers accept in a step.
 func (sp *synchronousProducer) maxAcceptedRecords(step timeSpan) float64 {
 	records := math.Inf(1)
-	if sp.acceptedRate != nil {
-		records = sp.acceptedRate.Integral(step.to) - sp.acceptedRate.Integral(step.from)
+	for _, rate := range sp.acceptedRates {
+		records = min(records, rate.Integral(step.to)-rate.Integral(step.from))
 	}
 	for _, l := range sp.limits {
 		if l.from <= step.from && step.from < l.to {
