@@ -155,6 +155,7 @@ func (s *servers) releaseBlockedMessages(now sim.Time) {
 			resendAt = max(now, br.heartbeatReconnectAt)
 		}
 		s.net.scheduleArrival(resendAt.Add(s.net.drawMessageDelay(m)), id)
+		s.net.lastRetransmitAt = max(s.net.lastRetransmitAt, resendAt)
 	}
 	s.net.blockedMessages = kept
 }

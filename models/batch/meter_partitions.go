@@ -240,6 +240,9 @@ func (m *partitionMeter) sampleAndCheckRecovery(w *world, now sim.Time) bool {
 	if len(m.statesAtFaultBoundaries) < len(m.faultBoundaryTimes) || now < m.faultBoundaryTimes[len(m.faultBoundaryTimes)-1] || !w.areRollingRestartsDone() {
 		return false
 	}
+	if w.net.lastRetransmitAt > 0 && now < w.net.lastRetransmitAt.Add(maxHealthyAckLatency) {
+		return false // Wait for retransmissions, because a request that its client has given up on may still be appended.
+	}
 	if !m.hasRecoveryTargetOffsets {
 		down := w.permanentlyDownBrokers()
 		for p := range w.topology.partitions {

@@ -87,6 +87,7 @@ type network struct {
 	linkFaults           []linkFault // network faults on each link, indexed by linkIndex; nil until the first one is injected
 	linkFaultCount       int
 	blockedMessages      []msgID
+	lastRetransmitAt     sim.Time // when the last message that a healed network partition had blocked is sent again
 	connections          connectionPool
 	machines             machines
 	brokers              []broker

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -255,6 +256,11 @@ func (p *precomputedScenario) outageApproximations() []approximation {
 		{
 			applies: hasKeylessProducer && needsQuorumHistory(p.spec), metrics: []string{"records.lost.buffer", "records.lost.expired"},
 			reason: "The records that a producer without keys sends to a stalled partition are estimated from its partitioner's weights.",
+		},
+		{
+			applies: (namesProducer || namesMembers) && slices.ContainsFunc(p.spec.Producers, func(x scenario.Producer) bool { return !x.Config.Idempotence }),
+			bias:    result.TooLow, metrics: []string{"lag.time", "records.duplicated.produced"}, statistics: []string{"value", "max"},
+			reason: "Without idempotence, a request that TCP retransmits after a network partition is appended again. The model counts too few of them, and not their age.",
 		},
 		{
 			applies: namesMembers, metrics: []string{"records.duplicated.consumed", "rebalance.pause", "lag.committed"},
