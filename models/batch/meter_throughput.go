@@ -28,6 +28,8 @@ type PartitionThroughput struct {
 
 	// These cover the time after the warm-up.
 	UnderReplicatedTime, UnderMinISRTime, LongestWriteStall time.Duration
+	// LongestWarmupStall is the longest wait for an acknowledgement during the warm-up.
+	LongestWarmupStall time.Duration
 }
 
 // WriteThroughput describes one producer's writes to a partition.
@@ -157,6 +159,9 @@ func (m *throughputMeter) onSamplingTick(now sim.Time) {
 		}
 		if now >= w.cluster.metrics.warmupEnd && health.UnderMinISR {
 			out.UnderMinISRTime += metricSampleInterval
+		}
+		if now < w.cluster.metrics.warmupEnd && health.unackedRecords > 0 {
+			out.LongestWarmupStall = max(out.LongestWarmupStall, now.Sub(health.ackGapStart))
 		}
 		leader, hasLeader := w.cluster.leaderOf(kafka.PartitionID(p))
 		if !hasLeader {

@@ -201,6 +201,7 @@ func (sm *simulation) applyDegradedWrites(x *degradedPeriod) {
 		for _, l := range x.atPeakLoad.Writers[w].Limits {
 			fraction := l.RecordFraction * x.streamSharesByWriter[w]
 			limit := writeLimit{timeSpan: x.timeSpan, streamIndex: i, recordFraction: fraction, maxRecordsPerSecond: l.RecordsPerSecond, fractionOffset: offset}
+			limit.hasSampledAckGap = l.RecordsPerSecond > 0 // Without any acknowledgement, the gap outlasts the sample.
 			sm.writeLimits = append(sm.writeLimits, limit)
 			limit.timeSpan, limit.maxRecordsPerSecond = timeSpan{x.to, x.to.Add(recoveryLimitDuration)}, l.RecoveryRecordsPerSecond
 			if limit.maxRecordsPerSecond > fraction*sm.streams[i].peakRate(limit.from, limit.to) { // A lower rate is noise, or an overload that simulateOverload covers.

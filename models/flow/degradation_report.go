@@ -73,8 +73,9 @@ func (p *precomputedScenario) degradationApproximations() []approximation {
 			reason: "A degraded cluster is sampled briefly. Queues are extrapolated from its throughput, and rare long delays are missed.",
 		},
 		{
-			applies: isDegraded, bias: result.TooLow, metrics: []string{"produce.stall"},
-			reason: "Once a producer's buffer is full, a partition can wait behind all requests in flight. The sample has no full buffer.",
+			applies: has(func(f *scenario.Fault) bool { return f.Kind == scenario.SlowDisk }) && len(p.spec.Faults) > 1, bias: result.TooHigh,
+			metrics: []string{"records.lost.buffer", "records.lost.expired"},
+			reason:  "A slow disk's page cache fills at the offered load, even while another fault holds the producers back.",
 		},
 		{
 			applies: has(func(f *scenario.Fault) bool { return f.Kind.Traits().Scope == scenario.AffectsNetwork }), bias: result.TooLow,

@@ -13,6 +13,10 @@
 // resolves the sides of network partitions. incident_partition.go adds both to the incidents, and
 // partition_clients.go handles the clients that are cut off.
 //
+// degradation.go samples the throughput and latency of a cluster with a slow network, disk or CPU.
+// The results become write limits, fetch limits (fetch_limit.go) and replication lag
+// (degradation_replication.go). degradation_disk.go finds when a page cache stops absorbing a slow disk.
+//
 // Stage 2 simulates producers. producer.go, route.go and standby.go compute which records are
 // buffered, dropped, expired or rerouted while partitions are unavailable. The remaining records
 // form streams: the records that one producer writes to one topic, by time and partition.

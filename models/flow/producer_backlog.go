@@ -254,13 +254,13 @@ func (b *producerBacklog) acceptRecords(s *backlogStream, step, created timeSpan
 		s.acceptedInStep, b.outcome.expiredRecords = s.acceptedInStep+accepted, b.outcome.expiredRecords+expired
 		before := l.delay
 		if l.delay = step.to.Sub(b.blockedSince); l.queued > 0 {
-			l.delay = step.to.Sub(l.created.from)
+			l.delay = step.to.Sub(l.created.oldest())
 		}
 		l.delay = max(l.delay, l.brokerDelay)
 		if !isMeasured {
 			continue
 		}
-		if l.queued > 0 {
+		if l.queued > 0 && !l.hasSampledAckGap {
 			s.longestAckGap = max(s.longestAckGap, s.ackGap(l, step))
 		}
 		if b.spec.Client == scenario.Java { // The oldest batch is sent first, so it expires in flight (expireBatches in models/kafka/producer).

@@ -8,18 +8,20 @@ import (
 )
 
 // A writeLane is a part of a record stream whose partitions accept writes at the same speed. It
-// holds the part's records in the producer's buffer, which are assumed to have entered at an even
-// rate.
+// holds the part's records in the producer's buffer. For their expiry, they are assumed to have
+// entered it at an even rate.
 type writeLane struct {
-	start, width      float64       // position and size of the lane, as fractions of the record stream
-	maxRate           float64       // records/s that the brokers accept; +Inf without a limit
-	brokerDelay       time.Duration // least time until a record is accepted
-	queued            float64       // number of records in the buffer
-	buffered, created timeSpan      // when the queued records entered the buffer, and when the application sent them
-	queuedSince       sim.Time      // when the lane was last empty
-	expiringFor       time.Duration // for how long records have been expiring without a break
-	delay             time.Duration // age of the next record to be accepted, at the end of the last step
-	capacity, inflow  float64       // records that can be accepted, and that enter the buffer, in the current step
+	start, width     float64       // position and size of the lane, as fractions of the record stream
+	maxRate          float64       // records/s that the brokers accept; +Inf without a limit
+	brokerDelay      time.Duration // least time until a record is accepted
+	hasSampledAckGap bool          // copied from the tightest writeLimit
+	queued           float64       // number of records in the buffer
+	buffered         timeSpan      // when the queued records entered the buffer
+	created          sendTimes     // when the application sent the queued records
+	queuedSince      sim.Time      // when the lane was last empty
+	expiringFor      time.Duration // for how long records have been expiring without a break
+	delay            time.Duration // age of the next record to be accepted, at the end of the last step
+	capacity, inflow float64       // records that can be accepted, and that enter the buffer, in the current step
 }
 
 // inherit takes over the records of an earlier lane, in proportion to the overlap of the two lanes.
@@ -70,14 +72,14 @@ func (l *writeLane) advance(step, created timeSpan, timeout time.Duration) (acce
 	}
 	l.buffered = l.bufferedSpan(step)
 	if l.queued == 0 {
-		l.created, l.queuedSince = created, step.from
-	} else if l.inflow > 0 {
-		l.created.to = created.to
+		l.created, l.queuedSince = sendTimes{}, step.from
+	}
+	if remaining > 0 {
+		l.created.advance(l.queued, recordCohort{created, l.inflow}, all-remaining)
 	}
 	if l.queued = remaining; remaining > 0 {
 		gone := 1 - remaining/all
 		l.buffered.from = l.buffered.from.Add(scaleDuration(l.buffered.to.Sub(l.buffered.from), gone))
-		l.created.from = l.created.from.Add(scaleDuration(l.created.to.Sub(l.created.from), gone))
 	}
 	return max(0, all-remaining-expired), expired
 }

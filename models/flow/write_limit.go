@@ -18,8 +18,9 @@ type writeLimit struct {
 	recordFraction, maxRecordsPerSecond float64
 	// fractionOffset places the part within the stream: it covers the fractions from fractionOffset
 	// to fractionOffset + recordFraction. Where simultaneous limits overlap, the tightest applies.
-	fractionOffset float64
-	brokerDelay    time.Duration // time that requests wait in the brokers even if the producer has no backlog
+	fractionOffset   float64
+	brokerDelay      time.Duration // time that requests wait in the brokers even if the producer has no backlog
+	hasSampledAckGap bool          // the gaps between acknowledgements were sampled, so the backlog does not estimate them
 }
 
 // applyWriteLimits simulates the backlog of every producer client whose writes are limited, by
@@ -146,6 +147,9 @@ func (s *backlogStream) rebuildLanes(limits []writeLimit) {
 		lane := writeLane{start: start, width: end - start, maxRate: math.Inf(1)}
 		for i := range own {
 			if l, middle := &own[i], (start+end)/2; l.fractionOffset < middle && middle < l.fractionOffset+l.recordFraction {
+				if l.maxRecordsPerSecond*lane.width/l.recordFraction < lane.maxRate {
+					lane.hasSampledAckGap = l.hasSampledAckGap
+				}
 				lane.maxRate, lane.brokerDelay = min(lane.maxRate, l.maxRecordsPerSecond*lane.width/l.recordFraction), max(lane.brokerDelay, l.brokerDelay)
 			}
 		}

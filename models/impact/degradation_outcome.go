@@ -22,7 +22,10 @@ type degradationSample struct {
 type sampledTopic struct {
 	leaders           []sampledLeader // indexed by simulated broker ID - 1
 	partitions        []PartitionReplication
-	longestWriteStall time.Duration
+	longestWriteStall time.Duration // after the warm-up
+	// onsetStall is the longest stall as the faults begin. It is often the longest of all, because
+	// small requests use up max.in.flight before batches have formed for all partitions.
+	onsetStall time.Duration
 }
 
 // A sampledLeader sums up the partitions of a topic that one broker leads. They share their client
@@ -130,6 +133,9 @@ func (r *reducedDegradation) summarize(out result.Replication, partitions []batc
 				replication.FollowerDeficit, replication.CommitDeficit = 0, 0
 			}
 			topic.partitions, topic.longestWriteStall = append(topic.partitions, replication), max(topic.longestWriteStall, x.LongestWriteStall)
+			if !r.AfterISRShrink {
+				topic.onsetStall = max(topic.onsetStall, x.LongestWarmupStall)
+			}
 			leader := &topic.leaders[replicas[0]-1]
 			leader.addPartition(x)
 			leader.hasWriteBacklog = leader.hasWriteBacklog || replication.CommitDeficit > 0
@@ -199,7 +205,7 @@ func (r *reducedDegradation) scaleUp(sample *degradationSample) *DegradedState {
 	s := &DegradedState{Writers: make([]DegradedWrites, len(r.Writers)), Groups: make([]*DegradedReads, len(r.full.Groups))}
 	leadersByTopic := make([][]int, len(r.Topics)) // for each real partition, the index of the simulated leader that represents its own
 	for t := range r.Topics {
-		topic := DegradedReplication{LongestWriteStall: sample.topics[t].longestWriteStall}
+		topic := DegradedReplication{LongestWriteStall: max(sample.topics[t].longestWriteStall, sample.topics[t].onsetStall)}
 		for _, p := range r.matchPartitions(t) {
 			topic.Partitions, leadersByTopic[t] = append(topic.Partitions, sample.topics[t].partitions[p]), append(leadersByTopic[t], r.spec.Topics[t].Assignment[p][0]-1)
 		}
