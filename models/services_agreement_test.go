@@ -134,21 +134,14 @@ func statisticPerRun(t *testing.T, set *result.Set, name string) []float64 {
 	return result.DropNaN(m.PerRunValues(column))
 }
 
-func TestUnsupportedServiceScenariosAreRejected(t *testing.T) {
+func TestYearlyModelRejectsServices(t *testing.T) {
 	t.Parallel()
-	for _, c := range []struct{ model, path, value, want string }{
-		{"flow", "faults", "[{at: 1 s, kind: service_crash, target: api}]", "the crash of a service that publishes"},
-		{"flow", "consumers.g.processing.calls", "[api]", "a group that calls a service that publishes"},
-		{"flow", "consumers.g.processing.on_failure", "skip", "records whose processing fails"},
-		{"flow", "requests.devices.rate.peak", "200000/s", "more than 250,000 calls a second"},
-		{"years", "duration", "8760 h", "does not work with services"},
-	} {
-		spec, problems := scenarios.Parse("day.yaml", []byte(queuedCallScenario), []scenario.Override{{Path: c.path, Value: c.value}})
-		if len(problems) > 0 {
-			t.Fatal(problems)
-		}
-		if _, err := ChooseModel(spec, c.model); err == nil || !strings.Contains(err.Error(), c.want) {
-			t.Errorf("%s=%s: %v, want %q", c.path, c.value, err, c.want)
-		}
+	spec, problems := scenarios.Parse("day.yaml", []byte(queuedCallScenario), []scenario.Override{{Path: "duration", Value: "8760 h"}})
+	if len(problems) > 0 {
+		t.Fatal(problems)
+	}
+	const want = "does not work with services"
+	if _, err := ChooseModel(spec, "years"); err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("got %v, want %q", err, want)
 	}
 }

@@ -71,7 +71,7 @@ func (r *Runner) simulatePass(ctx context.Context, p *precomputedScenario, numbe
 	if err := d.simulateGroups(); err != nil {
 		return nil, err
 	}
-	d.warnings = append(d.warnings, slices.Concat(d.quotaWarnings, d.crashWarnings)...)
+	d.warnings = append(d.warnings, slices.Concat(d.quotaWarnings, d.crashWarnings, d.combinationWarnings())...)
 	return d, d.applyCacheEviction()
 }
 

@@ -1,0 +1,59 @@
+package flow
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// combinationWarnings returns a warning for each combination of features in the scenario whose
+// interaction the flow model leaves out, and which can change the result by a large factor.
+func (p *precomputedScenario) combinationWarnings() (warnings []string) {
+	movesOffsets := slices.ContainsFunc(p.spec.Faults, func(f scenario.Fault) bool {
+		return f.Kind == scenario.AddPartitions || f.Kind == scenario.GroupSwitchToMirror
+	})
+	changesMessageLimit := slices.ContainsFunc(p.spec.Faults, func(f scenario.Fault) bool {
+		return slices.ContainsFunc(f.Change, func(v scenario.ConfigChangeValue) bool { return v.Name == "max.message.bytes" })
+	})
+	hasFullLogs := slices.ContainsFunc(p.spec.Clusters, func(c scenario.Cluster) bool { return c.FullLogs })
+	hasProducer := func(matches func(scenario.Producer) bool) bool { return slices.ContainsFunc(p.spec.Producers, matches) }
+	for _, c := range []struct {
+		applies bool
+		text    string
+	}{
+		{
+			p.hasGroup(hasPollsLongerThanTransactionTimeout),
+			"A full poll of an exactly-once group takes longer than transaction.timeout.ms, so the group may never work off a backlog. This is not simulated. Lower max.poll.records or raise the timeout.",
+		},
+		{
+			movesOffsets && p.hasGroup(func(g *scenario.Group) bool { return g.Config.ResetDuration > 0 }),
+			"auto.offset.reset=by_duration is simulated as earliest for added partitions and after a group switch, so too few records may count as skipped.",
+		},
+		{
+			changesMessageLimit && (len(p.spec.Services) > 0 || p.hasGroup(func(g *scenario.Group) bool { return g.Forward != nil })),
+			"The change of max.message.bytes is not simulated for service calls or for groups that forward records.",
+		},
+		{
+			hasFullLogs && hasProducer(func(x scenario.Producer) bool { return x.Arrivals == scenario.SendAfterAck }),
+			"The logs start without earlier records of producers with arrivals: after_ack, so replication may finish too early.",
+		},
+		{
+			hasProducer(func(x scenario.Producer) bool { return x.Arrivals == scenario.SendAfterAck && len(x.Zones) > 0 }),
+			"The surviving instances of a producer with arrivals: after_ack do not take over the traffic of a lost zone.",
+		},
+	} {
+		if c.applies {
+			warnings = append(warnings, c.text)
+		}
+	}
+	return warnings
+}
+
+func hasPollsLongerThanTransactionTimeout(g *scenario.Group) bool {
+	if g.Delivery != scenario.ExactlyOnce || g.Writer == nil {
+		return false
+	}
+	timePerRecord := g.Processing.Time / time.Duration(max(1, g.Processing.Threads))
+	return timePerRecord.Seconds()*float64(g.Config.MaxPollRecords) > g.Writer.Config.TransactionTimeout.Seconds()
+}
