@@ -87,12 +87,12 @@ cluster: {brokers: 3, controllers: 3}
 topics: [{name: t, partitions: 3, replication_factor: 3}]
 producers: [{name: p, topic: t, rate: 100/s, record_size: 1 KiB}]
 consumers: [{group: g, topics: [t], members: 2, processing: {time: 0.2 ms}}]
-faults: [{kind: broker_crash, process: exponential, mtbf: 4000 h, duration: 5 min}]
+faults: [{kind: broker_crash, each: broker, process: exponential, mtbf: 4000 h, duration: 5 min}]
 `
 	for _, c := range []struct{ path, value, want string }{
 		{"seed", "2", ""},
 		{"consumers.g.processing.failures", "{share: 1 %, lasts: 1 s}", "does not work with records whose processing fails"},
-		{"faults.0.kind", "controller_crash", "does not work with the fault controller_crash"},
+		{"faults", "[{kind: controller_crash, each: controller, process: exponential, mtbf: 4000 h, duration: 5 min}]", "does not work with the fault controller_crash"},
 	} {
 		spec, problems := scenarios.Parse("long.yaml", []byte(text), []scenario.Override{{Path: c.path, Value: c.value}})
 		if len(problems) > 0 {

@@ -7,6 +7,7 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -56,9 +57,10 @@ func TestEveryFaultIsComparedBetweenModels(t *testing.T) {
 	}
 	generated := faultKindsSupportedByBothModels()
 	for _, kind := range scenario.AllFaultKinds() {
+		inTemplate := regexp.MustCompile(`(kind: |")` + kind.String() + `\b`) // The quote matches an argument of pick.
 		// Exempt cluster evacuation, because it needs two clusters and the batch model simulates
 		// only one.
-		if kind != scenario.ClusterEvacuation && !slices.Contains(generated, kind) && !strings.Contains(templates.String(), "kind: "+kind.String()) {
+		if kind != scenario.ClusterEvacuation && !slices.Contains(generated, kind) && !inTemplate.MatchString(templates.String()) {
 			t.Errorf("no scenario compares %s between the models; add a template to agreement/testdata", kind)
 		}
 	}

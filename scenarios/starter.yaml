@@ -17,7 +17,7 @@ cluster:
                         # [{rack: 1}, {rack: 2}, {rack: 3}]; 0 for combined mode
   racks: 3              # brokers and controllers are spread over them in turn
   hardware: container   # a profile, or as in {profile: m5.large-gp3, cores: 4}
-  logs: full            # start with what retention keeps; empty for a new cluster
+  logs: full            # as retention fills them; empty for a new cluster
   config:               # broker settings
     num.replica.fetchers: 1
 

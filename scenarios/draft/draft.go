@@ -156,7 +156,7 @@ func (f *clusterConfigFile) renderScenario() []byte {
 	if f.rackCount > 0 {
 		line("  racks: %d          # < zones that they are spread over", f.rackCount)
 	}
-	line("  logs: full        # start with what retention keeps; empty for a new cluster")
+	line("  logs: full        # as retention fills them; empty for a new cluster")
 	if settings := f.brokerConfigOverrides; !f.isManifest {
 		line("  config: {%s}", strings.Join(append([]string{"file: " + strconv.Quote(f.path)}, settings...), ", "))
 	} else if len(settings) > 0 {

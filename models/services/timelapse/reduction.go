@@ -15,6 +15,8 @@ const (
 	// at their real size. Busier services are scaled down to about reducedCallRate.
 	maxFullSizeCallRate = 25_000
 	reducedCallRate     = 5_000
+	// maxFullSizeCallCount is the number of calls up to which a short run needs no scaling at any rate.
+	maxFullSizeCallCount = 2e6
 	// maxSimulatedCallRate bounds the run time if a small service limits the scaling.
 	maxSimulatedCallRate = 100_000
 	// A smaller service has longer random waits at the same utilization. They are of the order of
@@ -34,7 +36,7 @@ func (m *Model) ScaleDown(peakGroupRate func(group int) float64) {
 			calls[i] += float64(n * rate)
 		}
 	}
-	if sum(calls) <= maxFullSizeCallRate {
+	if sum(calls) <= maxFullSizeCallRate || sum(calls)*m.spec.Duration.Seconds() <= maxFullSizeCallCount {
 		return
 	}
 	factor := sum(calls) / reducedCallRate

@@ -10,5 +10,5 @@ services:
 requests: [{name: devices, to: store, rate: 400000/s, timeout: 500 ms}]
 faults: [{at: 1 h, kind: service_slow, target: instance 7 of store, factor: 10, duration: 10 min}]
 expect:
-  - requests.failed > 1370000
-  - requests.failed < 1510000
+  - min(requests.failed) > 1370000
+  - max(requests.failed) < 1510000

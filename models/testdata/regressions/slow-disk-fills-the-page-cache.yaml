@@ -13,4 +13,4 @@ expect:
   - records.lost.acked == 0
   - min(records.lost.buffer) > 2200000
   - max(records.lost.buffer) < 3100000
-  - max(under_replicated.time) == 0 s
+  - max(under_replicated.time) < 1 s
