@@ -169,7 +169,9 @@ func (r *reducedDegradation) isLagBoundedByAcks(topic int, replicated *batch.Pro
 			records += float64(w.Instances) * max(1, float64(w.Config.BatchSize)/producer.EstimatedCompressedSize(&w.Config, float64(max(1, w.RecordSize.Mean))))
 		}
 	}
-	return records < afterWarmup(replicated)/r.measuredSeconds()*r.full.Clusters[r.ClusterIndex].Config.ReplicaLagTimeMax.Seconds()
+	// A simulation that is much shorter than the limit may not contain even one such fetch.
+	limit := r.full.Clusters[r.ClusterIndex].Config.ReplicaLagTimeMax
+	return r.spec.Duration < limit*3/4 || records < afterWarmup(replicated)/r.measuredSeconds()*limit.Seconds()
 }
 
 func (l *sampledLeader) addPartition(x *batch.PartitionThroughput) {
