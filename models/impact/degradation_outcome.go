@@ -302,13 +302,27 @@ func (r *reducedDegradation) scaleUpWrites(out *DegradedWrites, writer int, lead
 		case q.deficit() == 0:
 			out.add(&q.latency, multiple*afterWarmup(&q.in)/max(1, offered))
 		default:
-			out.Limits = append(out.Limits, ThroughputLimit{shares[b], multiple * afterWarmup(&q.out) / r.measuredSeconds(), multiple * q.recoveryRate})
+			out.Limits = append(out.Limits, ThroughputLimit{shares[b], multiple * r.ackRate(q), multiple * q.recoveryRate})
 		}
 	}
 	// Order the limits by severity, so that the same part of the records is slowest in consecutive states.
 	slices.SortStableFunc(out.Limits, func(a, b ThroughputLimit) int {
 		return cmp.Compare(a.RecordsPerSecond*b.RecordFraction, b.RecordsPerSecond*a.RecordFraction)
 	})
+}
+
+// ackRate returns the records per second that a leader acknowledged after the warm-up. If there were
+// none although the ISR was complete, its acknowledgements are merely rarer than the simulation is
+// long, and those of the warm-up give the rate.
+func (r *reducedDegradation) ackRate(q *sampledQueue) float64 {
+	if records := afterWarmup(&q.out); records > 0 || r.AfterISRShrink {
+		return records / r.measuredSeconds()
+	}
+	var records int64
+	for _, n := range q.out {
+		records += n
+	}
+	return float64(records) / r.spec.Duration.Seconds()
 }
 
 // scaleUpReads computes the fetch limits, the latency and the lag of one simulated group.
