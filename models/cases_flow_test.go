@@ -52,16 +52,15 @@ func TestFlowModelBaselineLatencyWithLargeRecords(t *testing.T) {
 	}
 }
 
-// TestFlowModelGivesNoVerdictOnOverloadedDisks uses disks too slow for the load, so that the batch
-// model drops records. The flow model must then report "no data" for every objective instead of
-// passing it.
-func TestFlowModelGivesNoVerdictOnOverloadedDisks(t *testing.T) {
+// TestOverloadedDisksFailTheObjectives uses disks too slow for the load, so that the batch model
+// drops records. The flow model must then fail the objectives on latency and losses.
+func TestOverloadedDisksFailTheObjectives(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	spec := loadTestdataScenario(t, "disks-write-half")
 	for _, o := range objectives.Evaluate(simulateWithModel(t, spec, "flow", nil), spec) {
-		if o.Verdict != result.NoData {
-			t.Errorf("%s: %v, want no data: %s", o.Expression, o.Verdict, o.Words)
+		if o.Verdict != result.Fail {
+			t.Errorf("%s: %v, want fail: %s", o.Expression, o.Verdict, o.Words)
 		}
 	}
 	set := simulateWithModel(t, loadTestdataScenario(t, "disks-write-half", "duration=2 min", "replications=1"), "batch", nil)
