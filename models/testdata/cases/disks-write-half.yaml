@@ -1,5 +1,5 @@
 scenario: disks-write-half
-description: Disks write half of what comes. Records are late and lost, which a day does not simulate; so it says nothing of that.
+description: The disks can write only half of the load, so records are late and dropped.
 duration: 6 h
 runs: 30
 cluster: {brokers: 3, hardware: {profile: m7g.xlarge, disk_write: 10 MB/s, disk_read: 10 MB/s, page_cache: 100 MiB}}
