@@ -30,7 +30,6 @@ func (p *printer) writeApproximationFootnote() {
 			names = append(names, name)
 		}
 	}
-	approximated = slices.DeleteFunc(approximated, func(name string) bool { return slices.Contains(names, name) })
 	for _, subject := range []struct {
 		name     string
 		prefixes []string
@@ -44,7 +43,7 @@ func (p *printer) writeApproximationFootnote() {
 		belongs := func(name string) bool {
 			return slices.ContainsFunc(subject.prefixes, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
 		}
-		if slices.ContainsFunc(approximated, belongs) {
+		if slices.ContainsFunc(approximated, belongs) && !slices.ContainsFunc(names, belongs) {
 			names = append(names, subject.name)
 		}
 	}
