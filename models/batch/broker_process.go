@@ -259,7 +259,7 @@ func (s *servers) activeSegmentBytesOn(b nodeID) (total unit.Bytes) {
 	for _, r := range s.cluster.replicasByBroker[b] {
 		rep := &s.cluster.replicas[r]
 		bytes := unit.Bytes(rep.log.activeSegmentBytes)
-		if t := int(s.topology.partitions[rep.partition].topicIndex); t < len(rates) && rates[t] > 0 {
+		if t := s.topology.partitions[rep.partition].topicIndex; t < len(rates) && rates[t] > 0 {
 			bytes = unit.Bytes(spec.Topics[t].MeanActiveSegmentBytes(rates[t], spec.InitialLogAge(t)))
 		}
 		total += bytes

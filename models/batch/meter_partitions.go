@@ -253,6 +253,11 @@ func (m *partitionMeter) sampleAndCheckRecovery(w *world, now sim.Time) bool {
 		}
 		m.hasRecoveryTargetOffsets = true
 	}
+	return m.haveConsumersRecovered(w)
+}
+
+// haveConsumersRecovered reports whether all groups have reached their recovery target offsets.
+func (m *partitionMeter) haveConsumersRecovered(w *world) bool {
 	for g := range w.topology.groups {
 		for groupPartition, read := range w.topology.groups[g].partitions {
 			// Recovery is incomplete while a consumer is behind its target offset. It is also

@@ -323,8 +323,8 @@ func (g *consumerGroup) processHeldPartition(p int32, next sim.Time) (undelayed 
 				at = next
 				continue
 			}
-			records, hadToWait := 0.0, false
-			at, records, hadToWait = g.processHeldRange(l, q, at, limit, budget.speed)
+			end, records, hadToWait := g.processHeldRange(l, q, at, limit, budget.speed)
+			at = end
 			if budget.seconds -= records / throughput; !hadToWait {
 				undelayed += records
 			}

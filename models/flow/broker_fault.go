@@ -71,7 +71,8 @@ func (sm *simulation) resolveBrokerFaults(diskFull []brokerFault, random *rng.St
 	}
 	slices.SortStableFunc(faults, func(a, b int) int { return int(spec.Faults[a].At - spec.Faults[b].At) })
 	for _, group := range groupSimultaneousFaults(spec, faults) {
-		f, skipReason := &spec.Faults[group[0]], ""
+		f := &spec.Faults[group[0]]
+		var skipReason string
 		c.setPlacementToTime(sim.Time(f.At))
 		switch {
 		case isPartitionFault(f):

@@ -51,11 +51,7 @@ func (sm *simulation) resolveDegradations() [][]degradingFault {
 		}
 		for c := range all {
 			x := degradingFault{timeSpan: span, scenarioFault: f}
-			for side := range targets {
-				for k := range targets[side] {
-					sm.addDegradedNodes(&x.sides[side], f, &targets[side][k], c, &random)
-				}
-			}
+			sm.resolveDegradedSides(&x, targets, c, &random)
 			if !x.sides[0].isEmpty() && x.sides[1].isEmpty() == (len(targets[1]) == 0) {
 				all[c], isSkipped = append(all[c], x), false
 			}
@@ -68,6 +64,15 @@ func (sm *simulation) resolveDegradations() [][]degradingFault {
 		slices.SortStableFunc(all[c], func(a, b degradingFault) int { return cmp.Compare(a.from, b.from) })
 	}
 	return all
+}
+
+// resolveDegradedSides adds the nodes that the targets select in one cluster to the sides of x.
+func (sm *simulation) resolveDegradedSides(x *degradingFault, targets [2][]scenario.Target, cluster int, random *rng.Stream) {
+	for side := range targets {
+		for k := range targets[side] {
+			sm.addDegradedNodes(&x.sides[side], x.scenarioFault, &targets[side][k], cluster, random)
+		}
+	}
 }
 
 func skippedDegradationWarning(i int, f *scenario.Fault) string {

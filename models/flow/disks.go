@@ -118,11 +118,7 @@ func (sm *simulation) simulateDiskUsage() (diskFull []brokerFault) {
 				continue
 			}
 			if used >= size {
-				fullAt := from // Logs that start full may not fit in the first place.
-				if before[i] < size {
-					fullAt = from.Add(scaleDuration(to.Sub(from), (size-before[i])/(used-before[i])))
-				}
-				crash.at, crash.brokers = min(crash.at, fullAt), append(crash.brokers, b)
+				crash.at, crash.brokers = min(crash.at, diskFullTime(timeSpan{from, to}, before[i], used, size)), append(crash.brokers, b)
 			} else {
 				sm.clusterOperations.RecordDiskUsage(to.Sub(0), used/size)
 			}
@@ -186,4 +182,12 @@ func (sm *simulation) pendingDeletionBytesByBroker(at sim.Time, sizes []float64)
 func (sm *simulation) isWritable(p int32, diskFull []brokerFault, at sim.Time) bool {
 	left := len(slices.DeleteFunc(slices.Clone(sm.cluster.replicasByPartition[p]), func(b kafka.BrokerID) bool { return isDown(diskFull, b, at) }))
 	return sm.acceptsWrites(p, left)
+}
+
+// diskFullTime returns when a disk fills up whose usage grows from before to after bytes in a step.
+func diskFullTime(step timeSpan, before, after, size float64) sim.Time {
+	if before >= size { // Logs that start full may not fit in the first place.
+		return step.from
+	}
+	return step.from.Add(scaleDuration(step.to.Sub(step.from), (size-before)/(after-before)))
 }

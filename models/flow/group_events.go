@@ -143,16 +143,7 @@ func (g *consumerGroup) applyEvent(f *memberEvent) {
 	case clusterGoesDown:
 		g.handleClusterOutage(f.outageEnd)
 	case memberCrashes:
-		g.leaveTransactionOpenUntilEvent(f.member, memberStarts)
-		g.markLagging(f.member)
-		// The flow model tracks the size of polls but not their start times, so the crash comes at
-		// a random point of the poll.
-		work := m.pollEnd.Sub(m.pollStart)
-		m.pollStart = g.now.Add(-time.Duration(g.random.Float64() * float64(work)))
-		m.pollEnd = m.pollStart.Add(work)
-		g.membership.CrashMember(f.member, g.now.Sub(m.lastCommitTime(g, g.now)))
-		g.applyOwnershipChanges()
-		m.currentPollRecords, m.pollRecordCount, g.identicalMemberSetsStale = m.currentPollRecords[:0], 0, true
+		g.crashMember(f.member)
 	case memberLeaves:
 		g.membership.CloseMember(f.member, m.remainingPollTime(g.now))
 	case memberStarts:
@@ -176,6 +167,21 @@ func (g *consumerGroup) applyEvent(f *memberEvent) {
 		g.slowedMemberCount--
 	}
 	g.metrics.recordMemberCount(g)
+}
+
+// crashMember stops a member without a commit or a LeaveGroup request.
+func (g *consumerGroup) crashMember(member int32) {
+	m := &g.members[member]
+	g.leaveTransactionOpenUntilEvent(member, memberStarts)
+	g.markLagging(member)
+	// The flow model tracks the size of polls but not their start times, so the crash comes at
+	// a random point of the poll.
+	work := m.pollEnd.Sub(m.pollStart)
+	m.pollStart = g.now.Add(-time.Duration(g.random.Float64() * float64(work)))
+	m.pollEnd = m.pollStart.Add(work)
+	g.membership.CrashMember(member, g.now.Sub(m.lastCommitTime(g, g.now)))
+	g.applyOwnershipChanges()
+	m.currentPollRecords, m.pollRecordCount, g.identicalMemberSetsStale = m.currentPollRecords[:0], 0, true
 }
 
 // remainingPollTime returns how long the member needs to finish its current poll.

@@ -97,17 +97,8 @@ func (sm *simulation) resolvePartition(f *scenario.Fault, clusterIndex int, all 
 			}
 		}
 	}
-	if isClient := f.Target.Kind == scenario.TargetClients || f.Target.IsSpecificClient(); hasOneTarget && (isClient || f.Target.Cluster == clusterIndex) {
-		for _, rest := range [][]sideSet{p.brokerSides, p.voterSides} {
-			for i := range rest {
-				if rest[i] == 0 {
-					rest[i] = secondSide
-				}
-			}
-		}
-		if !isClient {
-			p.clientSides = secondSide
-		}
+	if hasOneTarget {
+		p.addRestToSecondSide(&f.Target)
 	}
 	for v := range p.voterSides {
 		if b := sm.voterBroker(clusterIndex, v); b != kafka.NoBroker {
@@ -115,6 +106,24 @@ func (sm *simulation) resolvePartition(f *scenario.Fault, clusterIndex int, all 
 		}
 	}
 	return p, ""
+}
+
+// addRestToSecondSide puts all nodes that the fault's only target does not select on the second side.
+func (p *networkPartition) addRestToSecondSide(target *scenario.Target) {
+	isClient := target.Kind == scenario.TargetClients || target.IsSpecificClient()
+	if !isClient && target.Cluster != p.clusterIndex {
+		return
+	}
+	for _, rest := range [][]sideSet{p.brokerSides, p.voterSides} {
+		for i := range rest {
+			if rest[i] == 0 {
+				rest[i] = secondSide
+			}
+		}
+	}
+	if !isClient {
+		p.clientSides = secondSide
+	}
 }
 
 // addClients puts the clients that a target selects on a side, and reports whether the target
@@ -139,12 +148,7 @@ func (p *networkPartition) addClients(spec *scenario.Spec, t *scenario.Target, s
 	case scenario.TargetProducer:
 		p.producerSides[t.Producer], p.producerShare[t.Producer] = p.producerSides[t.Producer]|side, 1
 	case scenario.TargetService:
-		if i := spec.Services[t.Service].Publishes; i != nil {
-			p.producerSides[*i] |= side
-			if p.producerShare[*i] = min(1, p.producerShare[*i]+1/float64(spec.Producers[*i].Instances)); t.Node == 0 {
-				p.producerShare[*i] = 1
-			}
-		}
+		p.addServiceProducer(spec, t, side)
 	case scenario.TargetGroupMember:
 		addMembers(t.Group, func(m int) bool { return t.Node == 0 || t.Node == m+1 })
 	case scenario.TargetConsumerNode:
@@ -160,6 +164,16 @@ func (p *networkPartition) addClients(spec *scenario.Spec, t *scenario.Target, s
 		return false
 	}
 	return true
+}
+
+// addServiceProducer puts the producer of the targeted service instances on a side.
+func (p *networkPartition) addServiceProducer(spec *scenario.Spec, t *scenario.Target, side sideSet) {
+	if i := spec.Services[t.Service].Publishes; i != nil {
+		p.producerSides[*i] |= side
+		if p.producerShare[*i] = min(1, p.producerShare[*i]+1/float64(spec.Producers[*i].Instances)); t.Node == 0 {
+			p.producerShare[*i] = 1
+		}
+	}
 }
 
 // addServers puts the brokers and controllers that a target selects on a side. It returns the reason

@@ -53,19 +53,24 @@ func (cs *catchUpSimulator) observeBrokers(s *operator.ClusterState) (isFenced [
 		if cs.now < b.at || cs.now >= servingAt {
 			continue
 		}
+		state := operator.Down
+		if cs.now < exitedAt {
+			state = operator.Unready
+		}
 		for _, x := range b.brokers {
-			isFenced[x] = isFenced[x] || cs.now >= fencedAt
-			if s.BrokerStates[x-cs.brokers[0]] = operator.Down; cs.now < exitedAt {
-				s.BrokerStates[x-cs.brokers[0]] = operator.Unready
-			}
+			isFenced[x], s.BrokerStates[x-cs.brokers[0]] = isFenced[x] || cs.now >= fencedAt, state
 		}
 	}
+	cs.markRemovedBrokers(s)
+	return isFenced, validUntil
+}
+
+func (cs *catchUpSimulator) markRemovedBrokers(s *operator.ClusterState) {
 	for i, x := range cs.brokers {
 		if cs.operator.isRemoved[x] {
 			s.BrokerStates[i] = operator.Removed
 		}
 	}
-	return isFenced, validUntil
 }
 
 // observePartitions fills in the partition counts, and the brokers that Strimzi must not restart.

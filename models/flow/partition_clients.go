@@ -136,6 +136,14 @@ func (sm *simulation) cutOffStream(x *incident, t *topicSample, stream int, shar
 			stall.recordFraction *= 1 - cutShare
 		}
 	}
+	sm.applyCutOffOutcomes(x, t, stream, cutShare, outcomes)
+	return nil
+}
+
+// applyCutOffOutcomes records the write stalls and losses of the share of a record stream that is cut
+// off.
+func (sm *simulation) applyCutOffOutcomes(x *incident, t *topicSample, stream int, cutShare float64, outcomes []impact.Outcome) {
+	s, c := &sm.streams[stream], x.context
 	at, losses := x.brokerFaults[0].at, &sm.lossesByProducer[s.producerIndex]
 	for i := range outcomes {
 		o, fraction := &outcomes[i], 0.0
@@ -157,7 +165,6 @@ func (sm *simulation) cutOffStream(x *incident, t *topicSample, stream int, shar
 			losses.truncated += float64(partitions * max(0, o.TruncatedRecords-t.outcomes[i].TruncatedRecords))
 		}
 	}
-	return nil
 }
 
 // A memberCut describes the members of a group that network partitions separate from the same

@@ -61,28 +61,35 @@ func (sm *simulation) resolveProducerCrashes() {
 			sm.crashProducersInZone(i, restartTimes)
 			continue
 		}
-		producer := crashedProducerOf(sm.spec, f)
-		if restartTimes[producer] == nil {
-			restartTimes[producer] = make([]sim.Time, sm.spec.Producers[producer].Instances)
-		}
-		c, running := producerCrash{timeSpan: timeSpan{sim.Time(f.At), sim.Time(f.At).Add(f.Duration)}, stopsService: f.Kind == scenario.ServiceCrash}, 0
-		for n, restartAt := range restartTimes[producer] {
-			if restartAt > c.from {
-				continue
-			}
-			if running++; f.Target.Node == 0 || f.Target.Node == n+1 {
-				c.instances, restartTimes[producer][n] = append(c.instances, n), c.to
-			}
-		}
-		if len(c.instances) > 0 {
-			c.runningFraction = float64(len(c.instances)) / float64(running)
-			sm.crashesByProducer[producer] = append(sm.crashesByProducer[producer], c)
-		} else if text := skippedFaultWarning(i, f); !c.stopsService && !slices.Contains(sm.crashWarnings, text) {
-			sm.crashWarnings = append(sm.crashWarnings, text)
-		}
+		sm.crashTargetedProducers(i, restartTimes)
 	}
 	for _, crashes := range sm.crashesByProducer {
 		slices.SortStableFunc(crashes, func(a, b producerCrash) int { return cmp.Compare(a.from, b.from) })
+	}
+}
+
+// crashTargetedProducers kills the running instances that fault i targets, and updates their entries
+// in restartTimes.
+func (sm *simulation) crashTargetedProducers(i int, restartTimes [][]sim.Time) {
+	f := &sm.spec.Faults[i]
+	producer := crashedProducerOf(sm.spec, f)
+	if restartTimes[producer] == nil {
+		restartTimes[producer] = make([]sim.Time, sm.spec.Producers[producer].Instances)
+	}
+	c, running := producerCrash{timeSpan: timeSpan{sim.Time(f.At), sim.Time(f.At).Add(f.Duration)}, stopsService: f.Kind == scenario.ServiceCrash}, 0
+	for n, restartAt := range restartTimes[producer] {
+		if restartAt > c.from {
+			continue
+		}
+		if running++; f.Target.Node == 0 || f.Target.Node == n+1 {
+			c.instances, restartTimes[producer][n] = append(c.instances, n), c.to
+		}
+	}
+	if len(c.instances) > 0 {
+		c.runningFraction = float64(len(c.instances)) / float64(running)
+		sm.crashesByProducer[producer] = append(sm.crashesByProducer[producer], c)
+	} else if text := skippedFaultWarning(i, f); !c.stopsService && !slices.Contains(sm.crashWarnings, text) {
+		sm.crashWarnings = append(sm.crashWarnings, text)
 	}
 }
 

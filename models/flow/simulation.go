@@ -524,6 +524,12 @@ func (sm *simulation) applyHeadOfLineBlocking(at sim.Time, classes []affectedPar
 			}
 		}
 	}
+	sm.stallUnaffectedPartitions(topic, at, until, affected)
+}
+
+// stallUnaffectedPartitions stalls the acks=all writes to each unaffected partition of a topic for the
+// interval that until holds for its leader.
+func (sm *simulation) stallUnaffectedPartitions(topic int, at sim.Time, until []impact.TimeInterval, affected map[int32]bool) {
 	for i := range sm.streams {
 		s := &sm.streams[i]
 		if s.topicIndex != topic || s.config.Acks != scenario.AcksAll {

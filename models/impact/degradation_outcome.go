@@ -144,14 +144,19 @@ func (r *reducedDegradation) summarize(out result.Replication, partitions []batc
 			}
 		}
 		for b := range topic.leaders {
-			for _, q := range topic.leaders[b].writes { // order: queues are independent, and any backlog sets the flag
-				q.measureRecoveryRate()
-				topic.leaders[b].hasWriteBacklog = topic.leaders[b].hasWriteBacklog || q.deficit() > 0
-			}
+			topic.leaders[b].measureWriteQueues()
 		}
 		s.topics, partitions = append(s.topics, topic), partitions[r.spec.Topics[t].Partitions:]
 	}
 	return s
+}
+
+// measureWriteQueues measures the recovery rate of each write queue and notes whether any has a backlog.
+func (l *sampledLeader) measureWriteQueues() {
+	for _, q := range l.writes { // order: queues are independent, and any backlog sets the flag
+		q.measureRecoveryRate()
+		l.hasWriteBacklog = l.hasWriteBacklog || q.deficit() > 0
+	}
 }
 
 // isLagBoundedByAcks reports whether a partition's followers stay in the ISR although their lag may

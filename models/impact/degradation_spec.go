@@ -284,10 +284,7 @@ func (r *reducedDegradation) keptPartitions(placement [][]int) (kept [][]int) {
 		if !isNeeded && (len(kept) > 0 || p < len(placement)-1) {
 			continue
 		}
-		ids := make([]int, len(replicas))
-		for i, id := range replicas {
-			ids[i] = slices.Index(r.keptBrokerIDs, id) + 1
-		}
+		ids := r.reducedBrokerIDs(replicas)
 		for i, id := range replicas {
 			for tries := 0; ids[i] == 0; tries++ { // Accept any role after one full round.
 				next = (next + 1) % len(r.keptBrokerIDs)
@@ -299,6 +296,15 @@ func (r *reducedDegradation) keptPartitions(placement [][]int) (kept [][]int) {
 		kept = append(kept, ids)
 	}
 	return kept
+}
+
+// reducedBrokerIDs returns the ID of each broker in the reduced cluster, or 0 if it is not kept.
+func (r *reducedDegradation) reducedBrokerIDs(brokers []int) []int {
+	ids := make([]int, len(brokers))
+	for i, id := range brokers {
+		ids[i] = slices.Index(r.keptBrokerIDs, id) + 1
+	}
+	return ids
 }
 
 // partitionShare returns the fraction of a topic's partitions that is simulated.
