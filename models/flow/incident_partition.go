@@ -250,6 +250,11 @@ func (p *precomputedScenario) outageApproximations() []approximation {
 			reason: "Broker traffic during a network partition includes the records of clients that are cut off or stalled.",
 		},
 		{
+			applies: hasPartition && len(p.spec.Groups) > 0, bias: result.TooHigh, metrics: lag,
+			reason: "A consumer of an isolated leader is sampled with one partition, so it may keep asking that broker for metadata until the network heals. " +
+				"A consumer with partitions on many brokers usually finds the new leader after metadata.max.age.ms.",
+		},
+		{
 			applies: namesProducer && len(p.spec.Producers) > 1, metrics: []string{"delivery.latency", "lag.records", "unavailable.time"},
 			reason: "If only some producers of a topic are cut off, consumers process their stalled records both on time and after the stall.",
 		},

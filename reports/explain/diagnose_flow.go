@@ -185,6 +185,15 @@ func describeFault(spec *scenario.Spec, f *scenario.Fault) string {
 	return (&result.Fault{Words: spec.DescribeFault(f)}).Describe()
 }
 
+// conjunctionFor returns the word that introduces the description of a fault. Operations are described
+// by a noun phrase, such as "a rolling restart of all brokers", and other faults by a clause.
+func conjunctionFor(f *scenario.Fault) string {
+	if slices.Contains([]scenario.FaultKind{scenario.RollingRestart, scenario.Reassign, scenario.AddBrokers, scenario.RemoveBroker}, f.Kind) {
+		return "during"
+	}
+	return "when"
+}
+
 // describeFaultWithTime describes a fault and its time.
 func describeFaultWithTime(spec *scenario.Spec, f *scenario.Fault) string {
 	return describeFault(spec, f) + " at " + formatDuration(f.At)

@@ -230,7 +230,7 @@ func (p *lagPeak) describeCausingFault() string {
 			affects = (p.targetsGroup(f, g) || p.targetsUpstreamGroup(f)) && (f.At >= from || isOngoing && f.Kind == scenario.SlowDownstream)
 		}
 		if affects {
-			return fmt.Sprintf("%s fell behind when %s", g.Name, describeFaultWithTime(spec, f))
+			return fmt.Sprintf("%s fell behind %s %s", g.Name, conjunctionFor(f), describeFaultWithTime(spec, f))
 		}
 	}
 	return ""

@@ -102,7 +102,7 @@ func recordLossKinds() []recordLossKind {
 		{"records.lost.buffer", "record that a full producer buffer dropped", "records that a full producer buffer dropped"},
 		{"records.lost.expired", "record that its producer gave up on", "records that producers gave up on"},
 		{"records.lost.unconfirmed", "record that was sent with acks=0", "records that were sent with acks=0"},
-		{"records.lost.client_crash", "record that was in the memory of a producer that died", "records that were in the memory of producers that died"},
+		{"records.lost.client_crash", "record that a crashed producer held or could not send", "records that crashed producers held or could not send"},
 		{"records.lost.retention", "record that was deleted before it was read", "records that were deleted before they were read"},
 		{"records.lost.skipped", "record that a group never processed", "records that a group never processed"},
 	}
