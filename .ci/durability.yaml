@@ -1362,10 +1362,10 @@ scenarios:
   - "topic main:payments, topic standby:payments: records are retained for 7 days"
   figures:
     records.generated: "94,608,000,000"
-    records.lost.buffer: "37,430"
+    records.lost.buffer: "33,150"
     records.lost.expired: "1,982"
     durability.acked: "100 %"
-    durability.end_to_end: "99.999958 %"
+    durability.end_to_end: "99.999963 %"
     produce.availability: "99.99958 %"
     produce.stall: "11.15 min"
     consumers.time: "756,864,000 member-s"
