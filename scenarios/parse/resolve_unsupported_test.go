@@ -22,7 +22,7 @@ func TestUnsupportedFeaturesAreTrackedPerModel(t *testing.T) {
 	if s.BlockingProblems() != nil {
 		t.Errorf("no plane runs it: %v", s.BlockingProblems())
 	}
-	neither := mustParse(t, multiTopicScenario, "faults=[{kind: broker_crash, each: broker, process: exponential, mtbf: 1 ms, duration: 1 s}]")
+	neither := mustParse(t, multiTopicScenario, "duration=1 h", "faults=[{kind: broker_pause, each: broker, process: exponential, mtbf: 1 ms, duration: 1 ms}]")
 	if b, blocking := neither.UnsupportedBy(scenario.BatchModel), neither.BlockingProblems(); len(b) != 2 || len(blocking) != 1 || !strings.Contains(blocking[0].Message, "a random fault") {
 		t.Errorf("the batch model lacks %+v, and all models lack %+v; want two problems, of which the random fault blocks the run", b, blocking)
 	}
