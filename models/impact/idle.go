@@ -38,7 +38,8 @@ func idleFraction(runs []baselineRun, spec *scenario.Spec) float64 {
 	perMember, fetchMaxWait := spec.Topics[0].Partitions/spec.Groups[0].Members, spec.Groups[0].Config.FetchMaxWait
 	idle, total := time.Duration(0), time.Duration(0)
 	for i := range runs {
-		for memberPartitions := range slices.Chunk(runs[i].inFlightRecordsByPartition, perMember) {
+		consumed := runs[i].inFlightRecordsByPartition[:spec.Topics[0].Partitions] // An exactly-once group also has an output topic.
+		for memberPartitions := range slices.Chunk(consumed, perMember) {
 			idle += idleTime(memberPartitions, spec.Duration, fetchMaxWait)
 			total += spec.Duration - baselineWarmup
 		}
