@@ -88,7 +88,21 @@ func (s *resolver) warnAboutFullLogs(cluster int, pos position, sizeMatters bool
 		s.warnCaveat(pos, "topic %s has unlimited retention, so logs: full assumes that it holds %s of records; set retention.ms to the age of its oldest record",
 			s.spec.Topics[i].Name, quantity.FormatDuration(scenario.UnlimitedLogAge))
 	}
+	s.warnIfLogsExceedLocalDisk(cluster, pos)
 	if slices.ContainsFunc(s.spec.Faults, func(f scenario.Fault) bool { return f.Switch != nil && f.Switch.Offsets == scenario.EarliestOffsets }) {
 		s.warnCaveat(pos, "in the batch model, a group_switch with offsets: earliest rereads only the records of this run, although the logs start full; use --plane flow to include the older ones")
+	}
+}
+
+// warnIfLogsExceedLocalDisk warns if full logs do not fit on the local disks of the fullest broker's
+// instance type. A disk size in the scenario has its own warning (warnAboutFullDisks).
+func (s *resolver) warnIfLogsExceedLocalDisk(cluster int, pos position) {
+	l := approximateReplicaLayout(s.spec, cluster)
+	usage := l.peakDiskUsageByBroker(s.spec, cluster, s.spec.PartitionWriteRatesByTopic(0), 0)
+	used := slices.Max(usage)
+	b := &s.spec.Clusters[cluster].Brokers[slices.Index(usage, used)]
+	if size := b.Hardware.LocalDiskSize(); b.Hardware.Disk == 0 && size > 0 && used > float64(size) {
+		s.warnCaveat(pos, "the full logs need %.1f TB on broker %d, but its instance type has only %.1f TB, and the simulation assumes that they fit; "+
+			"lower retention.ms or retention.bytes, add brokers, or set hardware.disk to the real size", used/1e12, b.ID, float64(size)/1e12)
 	}
 }

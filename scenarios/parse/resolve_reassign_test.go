@@ -70,3 +70,23 @@ func TestWarnsAboutDisksThatWillFill(t *testing.T) {
 		}
 	}
 }
+
+// A week of 10 MB/s is 6 TB on each broker, and an i3en.2xlarge has 5 TB.
+func TestWarnsIfFullLogsExceedTheLocalDisk(t *testing.T) {
+	t.Parallel()
+	const text = `scenario: s
+duration: 1 h
+cluster: {brokers: 3, logs: full}
+topics: [{name: t, partitions: 6, replication_factor: 3}]
+producers: [{name: p, topic: t, rate: 10 MB/s, record_size: 10 KB}]
+`
+	for hardware, want := range map[string]bool{
+		"i3en.2xlarge": true, "{profile: i3en.2xlarge, cores: 4}": true,
+		"i3en.3xlarge": false, "m7g.xlarge": false, "{profile: i3en.2xlarge, disk: 8 TB}": false,
+	} {
+		got := strings.Join(mustParse(t, text, "cluster.hardware="+hardware).AmbiguityWarnings(), "")
+		if strings.Contains(got, "instance type has only 5.0 TB") != want {
+			t.Errorf("%s: %q", hardware, got)
+		}
+	}
+}

@@ -178,13 +178,9 @@ func (s *resolver) warnAboutFullDisks(cluster int, pos position) {
 func firstFullDisk(s *scenario.Spec, cluster int, l *replicaLayout, inflow []float64, until time.Duration) (full *scenario.Broker, at time.Duration) {
 	brokers := s.Clusters[cluster].Brokers
 	fullAt := func(at time.Duration) *scenario.Broker {
-		used := make([]float64, len(brokers))
-		for p, replicas := range l.replicasByPartition {
-			bytes := peakDiskUsage(s, l.topicIndexByPartition[p], inflow[l.topicIndexByPartition[p]], at)
-			for _, id := range replicas {
-				if used[id-1] += bytes; brokers[id-1].Hardware.Disk > 0 && used[id-1] >= float64(brokers[id-1].Hardware.Disk) {
-					return &brokers[id-1]
-				}
+		for i, used := range l.peakDiskUsageByBroker(s, cluster, inflow, at) {
+			if size := brokers[i].Hardware.Disk; size > 0 && used >= float64(size) {
+				return &brokers[i]
 			}
 		}
 		return nil

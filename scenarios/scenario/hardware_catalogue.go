@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/goccy/go-yaml"
 
@@ -20,6 +21,7 @@ type catalogMachine struct {
 	NetworkBurst      string  `yaml:"network_burst"`
 	EBSBandwidth      string  `yaml:"volumes"`
 	EBSBurstBandwidth string  `yaml:"volumes_burst"`
+	Disk              string  `yaml:"disk"`
 	DiskWrite         string  `yaml:"disk_write"`
 	DiskRead          string  `yaml:"disk_read"`
 	PricePerHour      float64 `yaml:"price_per_hour"`
@@ -45,6 +47,18 @@ func HardwareNames() []string {
 		}
 	}
 	return names
+}
+
+// LocalDiskSize returns the size of the local disks of the AWS instance type that the profile is
+// based on. It returns 0 if the instance uses volumes or is not in the catalog.
+func (h *Hardware) LocalDiskSize() unit.Bytes {
+	name, _, _ := strings.Cut(h.Name, ",")
+	for _, m := range catalogMachines() {
+		if size, err := quantity.ParseSize(m.Disk); m.Name == name && err == nil {
+			return size
+		}
+	}
+	return 0
 }
 
 // An instance without local disks gets a 1 TiB gp3 volume at its baseline throughput, like the
