@@ -81,7 +81,7 @@ func (s *session) measureScenario(ctx context.Context, name string, o measureOpt
 	if o.repetitions < 1 {
 		return usageError(fmt.Errorf("--repetitions %d: at least 1 is needed", o.repetitions))
 	}
-	specs, err := s.readScenarios([]string{name}, o.overrides)
+	specs, err := s.readScenariosForRealKafka([]string{name}, o.overrides)
 	if err != nil {
 		return err
 	}

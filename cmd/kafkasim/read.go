@@ -167,6 +167,28 @@ func (s *session) readScenarios(names, setFlagValues []string) ([]*scenario.Spec
 	return s.parseScenarios(texts, scenarioText.parse)
 }
 
+// readScenariosForRealKafka is like readScenarios, but overrides logs: full, because brokers in new
+// containers have no data. It prints a note for each scenario that it changes.
+func (s *session) readScenariosForRealKafka(names, setFlagValues []string) ([]*scenario.Spec, error) {
+	texts, err := s.readScenarioTexts(names, setFlagValues)
+	if err != nil {
+		return nil, err
+	}
+	return s.parseScenarios(texts, func(t scenarioText) (*scenario.Spec, []scenario.Problem) {
+		spec, problems := t.parse()
+		if len(problems) > 0 || len(spec.Clusters) > 1 || !spec.Clusters[0].FullLogs {
+			return spec, problems
+		}
+		path := "cluster.logs"
+		if name := spec.Clusters[0].Name; name != "" {
+			path = "clusters." + name + ".logs"
+		}
+		s.logf("%s: using %s=empty instead of full, because brokers in new containers have no data. Full logs take longer to recover and copy.", spec.Name, path)
+		t.overrides = append(slices.Clone(t.overrides), scenario.Override{Path: path, Value: "empty"})
+		return t.parse()
+	})
+}
+
 // parseScenarios parses every text with parseFunc. If any is invalid, it prints the problems of all of
 // them and returns an error with exitInvalidInput.
 func (s *session) parseScenarios(texts []scenarioText, parseFunc func(scenarioText) (*scenario.Spec, []scenario.Problem)) ([]*scenario.Spec, error) {

@@ -247,7 +247,7 @@ func (s *session) readVerifyInputs(names []string, o *verifyOptions) ([]*scenari
 	if o.savedMeasurementDir != "" {
 		return s.readSavedMeasurements(names, o)
 	}
-	specs, err := s.readScenarios(names, o.overrides)
+	specs, err := s.readScenariosForRealKafka(names, o.overrides)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -451,3 +451,22 @@ func TestVerifyReportsMissingContainerEngine(t *testing.T) {
 		t.Errorf("exit code %d, stderr %q", got.exitCode, got.stderr)
 	}
 }
+
+// TestVerifyEmptiesFullLogs covers the path from init, which writes logs: full, to verify.
+func TestVerifyEmptiesFullLogs(t *testing.T) {
+	t.Parallel()
+	p := fakeProgram()
+	p.checkMeasurable = func(spec *scenario.Spec) error {
+		if spec.Clusters[0].FullLogs {
+			return errors.New("the logs are full")
+		}
+		return nil
+	}
+	got, dir := executeVerify(t, p, "--set", "cluster.logs=full", "--keep", "$DIR/kept", "--quiet")
+	if got.exitCode != exitOK || !strings.Contains(got.stderr, "using cluster.logs=empty") {
+		t.Fatalf("exit code %d: %s", got.exitCode, got.stderr)
+	}
+	if got, _ := executeVerify(t, p, "--measured", filepath.Join(dir, "kept"), "--hardware", "any", "--quiet"); got.exitCode != exitOK {
+		t.Errorf("with --measured, exit code %d: %s", got.exitCode, got.stderr)
+	}
+}
