@@ -127,6 +127,14 @@ func TestDiagnoseFindsRootCause(t *testing.T) {
 		{"a rebalance", "consumer-returns", both, nil, []expectation{{explain.MetricLag, "rebalanced"}}},
 		{"a replaced broker", "re-replication", flow, nil, []expectation{{explain.MetricStall, "behind re-replication traffic after broker 1 was replaced"}}},
 		{
+			"a broker that the operator replaces", "re-replication", flow,
+			[]string{
+				"faults=[{at: 4 min, kind: broker_stop, target: broker 1}]", "cluster.operator={replace_after: 2 min}", "duration=10 min",
+				"consumers=[{group: g, topics: [jobs], members: 1, processing: {time: 1 ms}}]",
+			},
+			[]expectation{{explain.MetricLag, "re-replication after the operator replaced broker 1"}},
+		},
+		{
 			"a broker that catches up", "re-replication", batch,
 			[]string{"faults=[{at: 1 min, kind: broker_stop, target: broker 1, duration: 3 min}]", "duration=5 min"},
 			[]expectation{{explain.MetricStall, "behind re-replication traffic of broker 1"}},

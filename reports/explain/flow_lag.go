@@ -406,15 +406,29 @@ func (p *lagPeak) blameBrokerRecoveryOrRandomFault() *Explanation {
 			cause = f
 		}
 	}
-	if cause == nil {
-		return nil
-	}
 	series, found := p.results.SeriesByName("under_replicated")
 	k := int((p.startTime - p.results.Grid.Start) / p.results.Grid.Step)
 	catchingUp := found && k < len(series.Max) && max(series.Max[k], series.Max[max(0, k-1)]) > 0
+	if replacement := p.describeReplacementSince(cause); catchingUp && replacement != "" {
+		return p.newLagExplanation(failureModeReReplication, fmt.Sprintf("%s fell behind during the re-replication after %s", p.group.Name, replacement))
+	}
+	if cause == nil {
+		return nil
+	}
 	moving := cause.Move != nil && (p.metricValue("reassign.time") == 0 || cause.At+p.metricDuration("reassign.time") >= p.startTime-p.results.Grid.Step)
 	if !moving && (!catchingUp || cause.Duration == scenario.Forever) {
 		return nil
 	}
 	return p.newLagExplanation(failureModeReReplication, fmt.Sprintf("%s fell behind during the re-replication after %s", p.group.Name, describeFaultWithTime(p.runDiagnoser.spec, cause)))
+}
+
+// describeReplacementSince describes the operator's last replacement of a broker between a fault,
+// which may be nil, and the peak of the lag. It returns "" if there is none.
+func (p *lagPeak) describeReplacementSince(f *scenario.Fault) (text string) {
+	for _, e := range p.results.Operator {
+		if broker, ok := e.ReplacedBroker(); ok && e.At <= p.peakTime && (f == nil || e.At >= f.At) {
+			text = "the operator replaced " + broker + " at " + formatRoundedDuration(e.At)
+		}
+	}
+	return text
 }

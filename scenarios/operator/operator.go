@@ -88,6 +88,10 @@ type Entry struct {
 	Goal, State, Step string
 }
 
+// ReplacedBroker returns the broker that the entry's step replaces, such as "broker 2", and whether
+// the step is a replacement.
+func (e Entry) ReplacedBroker() (string, bool) { return strings.CutPrefix(e.Step, "replace ") }
+
 type restartPhase uint8
 
 const (
