@@ -2,6 +2,7 @@ package models_test
 
 import (
 	"math"
+	"strings"
 	"testing"
 
 	"gonum.org/v1/gonum/stat"
@@ -194,5 +195,24 @@ func TestPartitionerAvoidsPartitionBelowMinISR(t *testing.T) {
 		"producers=[{name: app, topic: events, rate: 4000/s, record_size: 1 KiB, client: java, partitioner: avoid_under_replicated, config: {acks: all, max.block.ms: 0}}]")
 	if got < 500 || got > 4000 {
 		t.Errorf("%.0f records expired, want 500 to 4,000", got)
+	}
+}
+
+// TestReassignmentReportsItsLimitAndProgress ends the load after half of the 98.5 min that the moves
+// take. With a throttle of 10 MB/s, they gain 9 MB/s instead of 58.8 MB/s.
+func TestReassignmentReportsItsLimitAndProgress(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		override, limit string
+		copied          float64
+	}{
+		{"faults.0.throttle=300 MB/s", "moves_per_broker: 1, because a replica fetcher copies only about 60 MB/s", 0.5},
+		{"faults.0.throttle=10 MB/s", "the throttle", 0.5 * 9 / 58.8},
+		{"faults.0.moves_per_broker=4", "num.replica.fetchers=1", 0.5 * 2 * 57.8 / 58.8},
+	} {
+		_, set := runRegressionScenario(t, "one-move-is-limited-by-its-fetcher", "duration=50.25 min", c.override)
+		if got := set.Reassignment; got == nil || !strings.HasPrefix(got.LimitedBy, c.limit) || math.Abs(got.CopiedFraction-c.copied) > 0.01 {
+			t.Errorf("%s: got %+v, want %.2f copied and the limit %q", c.override, got, c.copied, c.limit)
+		}
 	}
 }

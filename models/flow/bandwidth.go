@@ -224,6 +224,7 @@ const (
 type bandwidthDemand struct {
 	*laggingReplica
 	partition          int32
+	limits             *copyLimits                       // those of the replica's job
 	budgets            [budgetKindCount]*bandwidthBudget // remaining bandwidth of each resource; nil if the replica does not use the resource
 	fetchRateIncrement float64
 }
@@ -296,7 +297,7 @@ func (cs *catchUpSimulator) addBandwidthDemands(j *catchUpJob, t *partitionMove)
 		}
 		from, to := &cs.bandwidthByBroker[leader], &cs.bandwidthByBroker[c.broker]
 		cs.assignFetcher(p, c)
-		x := bandwidthDemand{laggingReplica: c, partition: p, budgets: [budgetKindCount]*bandwidthBudget{sourceNetworkBudget: &from.networkOutBudget, destinationBrokerBudget: &to.networkInBudget, fetcherThreadBudget: &c.fetcher.bandwidthBudget}}
+		x := bandwidthDemand{laggingReplica: c, partition: p, limits: &j.limits, budgets: [budgetKindCount]*bandwidthBudget{sourceNetworkBudget: &from.networkOutBudget, destinationBrokerBudget: &to.networkInBudget, fetcherThreadBudget: &c.fetcher.bandwidthBudget}}
 		// The leader reads from disk if the replica's missing data has left the page cache. The
 		// cache holds only the most recent writes, across all of the leader's partitions.
 		if c.readsFromDisk = c.missingBytes*from.regularTraffic.diskWrite > cs.regularLoad.bytesPerSecondByPartition[p]*float64(cs.cluster.brokers[leader-1].Hardware.PageCache); c.readsFromDisk {

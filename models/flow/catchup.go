@@ -23,6 +23,7 @@ type catchUpJob struct {
 	isStarted         bool
 	lastMoveStartedAt sim.Time
 	limiter           *moves.Limiter[kafka.BrokerID] // selects the next indexes into moves; nil if all partitions move at once
+	limits            copyLimits
 }
 
 // isThrottled reports whether the job has a replication throttle.
@@ -190,14 +191,18 @@ func (cs *catchUpSimulator) run() {
 func (cs *catchUpSimulator) recordUnfinishedJobs() {
 	for i := range cs.jobs {
 		j := &cs.jobs[i]
+		if !j.isStarted {
+			continue
+		}
 		for _, t := range j.moves {
 			if t.completedAt == sim.Never && j.brokerFault == nil {
 				cs.cluster.reassignments = append(cs.cluster.reassignments, t.reassignment)
 			}
 		}
-		if j.brokerFault != nil && j.isStarted {
+		if j.brokerFault != nil {
 			cs.recordCatchUpTimes(j)
 		}
+		cs.recordJobDetails(j)
 	}
 }
 
@@ -301,6 +306,7 @@ func (cs *catchUpSimulator) finishIfComplete(j *catchUpJob) {
 	for _, i := range j.taskIndexes {
 		cs.clusterOperations.Reassignments[i].FinishedAt = cs.now.Sub(0)
 	}
+	cs.recordJobDetails(j)
 	if cs.operator != nil && j.fault != nil && j.fault.Kind == scenario.RemoveBroker {
 		cs.operator.isRemoved[cs.brokers[j.fault.Target.Node-1]] = true
 	}
@@ -326,6 +332,9 @@ func (cs *catchUpSimulator) runStep(step time.Duration) {
 	during := timeSpan{cs.now, cs.now.Add(step)}
 	cs.applyCatchUpTraffic(during)
 	cs.recordContention(during)
+	for i := range cs.bandwidthDemands {
+		cs.bandwidthDemands[i].limits.record(&cs.bandwidthDemands[i], step)
+	}
 	cs.now = during.to
 	cs.forEachActiveMove(func(j *catchUpJob, t *partitionMove) {
 		if t.completedAt != sim.Never {

@@ -331,5 +331,11 @@ func (p *precomputedScenario) operatorApproximations() []approximation {
 			bias:    result.TooLow, metrics: []string{"records.lost.acked", "records.truncated"},
 			reason: "If a partition loses all replicas, only the records of this run count as lost, although its log started full.",
 		},
+		{
+			applies: p.spec.HasDiskCapacityLimit() && (hasFault(func(f scenario.Fault) bool { return f.Kind == scenario.ReplaceBroker }) ||
+				hasCluster(func(c scenario.Cluster) bool { return c.HasAutomaticBrokerReplacement() })),
+			bias: result.TooLow, metrics: []string{"under_replicated.time", "under_min_isr.time", "produce.stall"},
+			reason: "If a broker is replaced after its disk was full, the disk of the replacement does not fill up again.",
+		},
 	}
 }

@@ -26,6 +26,7 @@ type Builder struct {
 	runWarnings           warningCollector
 	scalingDecisions      []Decision // autoscaler decisions of the first run
 	operatorLog           []operator.Entry
+	reassignment          *ReassignmentDetails
 	alerts                alertAggregator
 	scenarioWarnings      []string // warnings about the scenario itself, independent of any run
 }
@@ -148,7 +149,7 @@ func (b *Builder) initAccumulators(r Replication) error {
 		seenSeries[name] = true
 		series[i].name = name
 	}
-	b.metricAccumulators, b.seriesAccumulators, b.scalingDecisions, b.operatorLog = columns, series, r.Decisions, r.Operator
+	b.metricAccumulators, b.seriesAccumulators, b.scalingDecisions, b.operatorLog, b.reassignment = columns, series, r.Decisions, r.Operator, r.Reassignment
 	b.durabilityScopes = findDurabilityScopes(columns, index)
 	names := make([]string, 0, len(columns)+len(columns)/4)
 	for i := range columns {
@@ -321,7 +322,7 @@ func (b *Builder) Build() *Set { return b.BuildWith(ForEachSequential) }
 // BuildWith is like Build but distributes the work with forEach. The result does not depend on
 // forEach.
 func (b *Builder) BuildWith(forEach ForEachFunc) *Set {
-	s := &Set{Header: b.header, Replications: b.runCount, Warnings: slices.Concat(b.scenarioWarnings, b.runWarnings.formattedWarnings(b.runCount)), Decisions: b.scalingDecisions, Operator: b.operatorLog}
+	s := &Set{Header: b.header, Replications: b.runCount, Warnings: slices.Concat(b.scenarioWarnings, b.runWarnings.formattedWarnings(b.runCount)), Decisions: b.scalingDecisions, Operator: b.operatorLog, Reassignment: b.reassignment}
 	s.About.Doubts = slices.Concat(s.About.Doubts, slices.DeleteFunc(slices.Clone(s.Warnings), func(w string) bool { return !isUnsimulatedOverloadWarning(w) }))
 	s.Metrics = b.buildMetrics(forEach)
 	s.Ledger, s.Alerts = summarizeRecordCounts(s), b.alerts.aggregatedAlerts()

@@ -71,6 +71,7 @@ type (
 		Guarantees           []Guarantee                        `json:"guarantees,omitempty"`
 		ScalingDecisions     []scalingDecisionJSON              `json:"decisions,omitempty"`
 		OperatorLog          []operatorLogEntryJSON             `json:"operator,omitempty"`
+		Reassignment         *ReassignmentDetails               `json:"reassignment,omitempty"`
 		YearlyResult         *yearlyResultJSON                  `json:"years,omitempty"`
 		IncidentDescriptions []string                           `json:"incidents,omitempty"`
 
@@ -180,7 +181,7 @@ func (f *resultJSON) decodeResult(errs *decodeErrors) *Set {
 	f.decodeRecordCounts(s, errs)
 	f.decodeSeries(s, errs)
 	f.decodeFingerprints(s, errs)
-	s.Decisions, s.Operator = f.decodeScalingDecisions(errs), f.decodeOperatorLog(errs)
+	s.Decisions, s.Operator, s.Reassignment = f.decodeScalingDecisions(errs), f.decodeOperatorLog(errs), f.Reassignment
 	s.Guarantees = f.Guarantees
 	for i, g := range s.Guarantees {
 		if g.Kind == "" || len(g.Subjects) == 0 || g.Level < 0 {

@@ -16,9 +16,10 @@ type Replication struct {
 	Observations []Observation
 	Series       []Series
 	Warnings     []string
-	Decisions    []Decision       // decisions of all autoscalers in this run, in chronological order
-	Operator     []operator.Entry // log of the cluster's Kubernetes operator
-	Alerts       []Alert          // outcome of the alerting rules in this run
+	Decisions    []Decision           // decisions of all autoscalers in this run, in chronological order
+	Operator     []operator.Entry     // log of the cluster's Kubernetes operator
+	Reassignment *ReassignmentDetails // the longest reassignment; nil if there is none or the model reports no details
+	Alerts       []Alert              // outcome of the alerting rules in this run
 }
 
 // An Observation is the value of one metric in one run. The metric's kind in the catalogue

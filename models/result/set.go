@@ -24,12 +24,13 @@ type Set struct {
 	Series       []SeriesSummary // time series aggregated over all runs, sorted by name
 	Fingerprints []uint64        // hash of each run's simulated events; empty for measured results
 	Warnings     []string
-	Decisions    []Decision       // autoscaler decisions of the first run, in chronological order
-	Operator     []operator.Entry // log of the Kubernetes operator's actions in the first run
-	Cause        *Cause           // root cause of the worst loss or stall; nil if there was none or it was not diagnosed
-	Years        *YearlyResult    // additional results of the yearly durability model; nil for other models
-	Alerts       []Alert          // outcome of each Prometheus alerting rule, in rule order; empty if there are no rules
-	Incidents    []string         // descriptions of the fault simulations that supplied outage durations to the flow model
+	Decisions    []Decision           // autoscaler decisions of the first run, in chronological order
+	Operator     []operator.Entry     // log of the Kubernetes operator's actions in the first run
+	Reassignment *ReassignmentDetails // the longest reassignment of the first run; nil if there are no details
+	Cause        *Cause               // root cause of the worst loss or stall; nil if there was none or it was not diagnosed
+	Years        *YearlyResult        // additional results of the yearly durability model; nil for other models
+	Alerts       []Alert              // outcome of each Prometheus alerting rule, in rule order; empty if there are no rules
+	Incidents    []string             // descriptions of the fault simulations that supplied outage durations to the flow model
 }
 
 // A Header describes which scenario was run and how. All its fields are known before the first run

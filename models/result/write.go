@@ -40,7 +40,7 @@ func (s *Set) toJSON() *resultJSON {
 	for i := range s.Decisions {
 		f.ScalingDecisions = append(f.ScalingDecisions, s.Decisions[i].toJSON())
 	}
-	f.OperatorLog = encodeOperatorLog(s.Operator)
+	f.OperatorLog, f.Reassignment = encodeOperatorLog(s.Operator), s.Reassignment
 	return f
 }
 

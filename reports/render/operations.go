@@ -2,6 +2,7 @@ package render
 
 import (
 	"fmt"
+	"math"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
@@ -11,7 +12,7 @@ import (
 // restarts, the actions of the simulated cluster operator, and disk usage.
 func summarizeOperations(set *result.Set) (lines []summaryLine) {
 	if text, ok := describeOperationDuration(set, "reassign.time"); ok {
-		lines = append(lines, summaryLine{label: "Move", text: text})
+		lines = append(lines, summaryLine{label: "Move", text: text + describeReassignment(set)})
 	}
 	if text, ok := describeOperationDuration(set, "restart.time"); ok {
 		lines = append(lines, summaryLine{label: "Restart", text: text})
@@ -42,6 +43,22 @@ func describeOperationDuration(set *result.Set, metric string) (string, bool) {
 	return "", false
 }
 
+// describeReassignment returns the progress of an unfinished reassignment and the limit of its speed,
+// as a suffix for the summary line. It returns "" if the result has no such details.
+func describeReassignment(set *result.Set) (suffix string) {
+	r := set.Reassignment
+	if r == nil {
+		return ""
+	}
+	if m, found := set.Metric("reassign.time"); found && math.IsNaN(m.Mean) {
+		suffix = fmt.Sprintf(", with %.0f %% of the data copied", math.Floor(100*r.CopiedFraction))
+	}
+	if r.LimitedBy != "" {
+		suffix += "; limited by " + r.LimitedBy
+	}
+	return suffix
+}
+
 // observedRunsSuffix returns a phrase such as ", in 3 of 20 runs", or "" if the metric has a value
 // in every run.
 func observedRunsSuffix(set *result.Set, m *result.Metric) string {
@@ -56,7 +73,7 @@ func observedRunsSuffix(set *result.Set, m *result.Metric) string {
 func describeOperatorActions(set *result.Set) string {
 	var actions []string
 	for _, e := range set.Operator {
-		if broker, ok := strings.CutPrefix(e.Step, "replace "); ok && len(actions) < maxAutoscalersInSummary {
+		if broker, ok := e.ReplacedBroker(); ok && len(actions) < maxAutoscalersInSummary {
 			actions = append(actions, "replaced "+broker+" at "+formatRounded(e.At.Seconds(), "s"))
 		}
 	}

@@ -82,7 +82,7 @@ func (r *PartialResultRecorder) Add(next result.Replication) error {
 		return fmt.Errorf("run %d observed something else than the first", next.Index+1)
 	}
 	if next.Index > 0 {
-		next.Decisions, next.Operator = nil, nil // Drop the autoscaler decisions and operator log, because a result keeps only those of the first run.
+		next.Decisions, next.Operator, next.Reassignment = nil, nil, nil // A result keeps these only for the first run.
 	}
 	setMetricNames(&next, make([]string, len(names)))
 	r.runCount++

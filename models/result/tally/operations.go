@@ -1,10 +1,12 @@
 package tally
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -18,20 +20,30 @@ type ClusterOperations struct {
 
 // A MaintenanceTask is a partition reassignment or a rolling restart.
 type MaintenanceTask struct {
-	Name                  string        // name of the task as it appears in warnings, such as "the reassign of line 12"
-	StartedAt, FinishedAt time.Duration // start and end of the task; FinishedAt is scenario.Forever if it did not finish
+	Name                  string                      // name of the task as it appears in warnings, such as "the reassign of line 12"
+	StartedAt, FinishedAt time.Duration               // start and end of the task; FinishedAt is scenario.Forever if it did not finish
+	Details               *result.ReassignmentDetails // set only by the flow model, once it has copied data
 }
 
 // NewTaskForFault returns a task, not yet finished, for an entry in the scenario's fault list that
 // starts a reassignment or a restart.
 func NewTaskForFault(f *scenario.Fault) MaintenanceTask {
-	return MaintenanceTask{fmt.Sprintf("the %s of line %d", f.Kind, f.Line), f.At, scenario.Forever}
+	return MaintenanceTask{Name: fmt.Sprintf("the %s of line %d", f.Kind, f.Line), StartedAt: f.At, FinishedAt: scenario.Forever}
 }
 
 // NewBrokerReplacementTask returns the unfinished task for a broker replacement that the operator starts
 // at the given time.
 func NewBrokerReplacementTask(at time.Duration) MaintenanceTask {
-	return MaintenanceTask{"the operator's replacement of a broker", at, scenario.Forever}
+	return MaintenanceTask{Name: "the operator's replacement of a broker", StartedAt: at, FinishedAt: scenario.Forever}
+}
+
+// LongestReassignment returns the details of the reassignment that determines reassign.time: the
+// earliest unfinished one, or else the longest. It returns nil if there are none.
+func (o *ClusterOperations) LongestReassignment() *result.ReassignmentDetails {
+	if len(o.Reassignments) == 0 {
+		return nil
+	}
+	return slices.MaxFunc(o.Reassignments, func(a, b MaintenanceTask) int { return cmp.Compare(a.FinishedAt-a.StartedAt, b.FinishedAt-b.StartedAt) }).Details
 }
 
 // RecordDiskUsage records the fraction of a disk that is in use at a given time, and reports

@@ -1,0 +1,86 @@
+package flow
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// copyLimits records which resources have limited the replicas of a catch-up job.
+type copyLimits struct {
+	secondsByBudget [budgetKindCount]float64 // time for which each resource was the scarcest, summed over the replicas
+	fetcherBytes    float64                  // bytes that the fetchers could copy while they were the scarcest resource
+}
+
+// record adds a step in which a replica fetched at the rate that divideBandwidthFairly granted.
+func (l *copyLimits) record(d *bandwidthDemand, step time.Duration) {
+	scarcest := sourceNetworkBudget
+	for kind, b := range d.budgets {
+		if b != nil && b.remainingBytesPerSecond < d.budgets[scarcest].remainingBytesPerSecond {
+			scarcest = kind
+		}
+	}
+	l.secondsByBudget[scarcest] += step.Seconds()
+	if scarcest == fetcherThreadBudget {
+		l.fetcherBytes += float64(d.fetcherPool.maxBytesPerSecondPerFetcher * step.Seconds())
+	}
+}
+
+// recordJobDetails stores the progress and the main limit of a job that has finished, or that is
+// still running when the load ends.
+func (cs *catchUpSimulator) recordJobDetails(j *catchUpJob) {
+	for _, i := range j.taskIndexes {
+		cs.clusterOperations.Reassignments[i].Details = &result.ReassignmentDetails{CopiedFraction: cs.copiedFraction(j), LimitedBy: cs.describeCopyLimit(j)}
+	}
+}
+
+// copiedFraction returns the fraction of their logs that the new replicas of a started job hold.
+func (cs *catchUpSimulator) copiedFraction(j *catchUpJob) float64 {
+	total, missing := 0.0, 0.0
+	for i := range j.moves {
+		t := &j.moves[i]
+		size := cs.logSize(t.partition)
+		if t.startedAt == sim.Never {
+			bytes := float64(size * float64(len(t.addedBrokers())))
+			total, missing = total+bytes, missing+bytes
+		}
+		for k := range t.replicas {
+			total, missing = total+size, missing+min(size, t.replicas[k].missingBytes)
+		}
+	}
+	return 1 - missing/max(total, 1)
+}
+
+// describeCopyLimit names the resource that limited a job's replicas for the longest time. It
+// returns "" if the job copied nothing.
+func (cs *catchUpSimulator) describeCopyLimit(j *catchUpJob) string {
+	seconds := slices.Max(j.limits.secondsByBudget[:])
+	if seconds == 0 {
+		return ""
+	}
+	formatRate := func(rate float64) string { return result.FormatQuantity(result.RoundSignificant(rate, 2), "bytes/s") }
+	cluster := &cs.spec.Clusters[cs.clusterIndex]
+	switch slices.Index(j.limits.secondsByBudget[:], seconds) {
+	case sourceNetworkBudget:
+		return "the network of the leaders"
+	case sourceDiskBudget:
+		return "the disks of the leaders"
+	case destinationBrokerBudget:
+		if rate := cluster.ReReplicationRate(); rate > 0 {
+			return "the brokers that receive the data, whose failure preset allows at most " + formatRate(float64(rate))
+		}
+		return "the disks or network of the brokers that receive the data"
+	case leaderThrottleBudget:
+		return "the throttle on the leaders"
+	case followerThrottleBudget:
+		return "the throttle on the brokers that receive the data"
+	}
+	setting := fmt.Sprintf("num.replica.fetchers=%d", cluster.Config.ReplicaFetchers)
+	if slices.ContainsFunc(j.moves, func(t partitionMove) bool { return t.startedAt != j.moves[0].startedAt }) { // Some moves waited for a slot.
+		setting = fmt.Sprintf("moves_per_broker: %d", *j.fault.Move.MovesPerBroker)
+	}
+	return setting + ", because a replica fetcher copies only about " + formatRate(j.limits.fetcherBytes/seconds)
+}

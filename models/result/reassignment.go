@@ -1,0 +1,7 @@
+package result
+
+// ReassignmentDetails describes a reassignment or a broker replacement in the flow model.
+type ReassignmentDetails struct {
+	CopiedFraction float64 `json:"copied"`               // fraction of the data that the new replicas had when the load ended
+	LimitedBy      string  `json:"limited_by,omitempty"` // what limited the copy rate for the longest time, as a phrase
+}
