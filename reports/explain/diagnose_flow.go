@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
@@ -228,20 +229,46 @@ func (rd *runDiagnoser) explainThrottledWrites(metric string) *Explanation {
 // blameReReplication attributes slow writes to re-replication if their latency was much longer than
 // any failover stall. The flow model counts that delay in produce.latency, not in produce.stall.
 func (rd *runDiagnoser) blameReReplication(metric string) *Explanation {
-	faults, latency := rd.brokerFaults(), rd.metricDuration("produce.latency")
-	if metric != MetricStall || len(faults) == 0 || latency < 2*rd.metricDuration(MetricStall) || rd.metricValue("throttled.time") > 0 {
-		return nil
-	}
-	f := faults[max(0, slices.IndexFunc(faults, copiesWholeReplicas))]
-	if f.Process != nil || !copiesWholeReplicas(f) && rd.metricValue("under_replicated.time") == 0 {
+	cause, latency := rd.describeReReplicationCause(), rd.metricDuration("produce.latency")
+	if metric != MetricStall || cause == "" {
 		return nil
 	}
 	explanation := &Explanation{
 		Title: fmt.Sprintf("Acknowledgements took up to %s.", formatRoundedDuration(latency)), FailureMode: failureModeReReplication,
-		RootCause: fmt.Sprintf("live records waited up to %s behind re-replication traffic after %s", formatRoundedDuration(latency), describeFaultWithTime(rd.spec, f)),
+		RootCause: fmt.Sprintf("live records waited up to %s behind re-replication traffic after %s", formatRoundedDuration(latency), cause),
 	}
 	explanation.Rules = []KafkaRule{sharedReplicaFetcherRule()}
 	return explanation
+}
+
+// describeReReplicationCause describes the event after which re-replication delayed writes for much
+// longer than any failover stall. It returns "" if there is none.
+func (rd *runDiagnoser) describeReReplicationCause() string {
+	faults := rd.brokerFaults()
+	if len(faults) == 0 || rd.metricDuration("produce.latency") < 2*rd.metricDuration(MetricStall) || rd.metricValue("throttled.time") > 0 {
+		return ""
+	}
+	f := faults[max(0, slices.IndexFunc(faults, copiesWholeReplicas))]
+	switch {
+	case f.Process != nil:
+		return ""
+	case copiesWholeReplicas(f):
+		return describeFaultWithTime(rd.spec, f)
+	case rd.metricValue("under_replicated.time") == 0:
+		return ""
+	}
+	return cmp.Or(rd.describeOperatorReplacement(f, scenario.Forever), describeFaultWithTime(rd.spec, f))
+}
+
+// describeOperatorReplacement describes the operator's last replacement of a broker between a fault,
+// which may be nil, and the given time. It returns "" if there is none.
+func (rd *runDiagnoser) describeOperatorReplacement(after *scenario.Fault, until time.Duration) (text string) {
+	for _, e := range rd.results.Operator {
+		if broker, ok := e.ReplacedBroker(); ok && e.At <= until && (after == nil || e.At >= after.At) {
+			text = "the operator replaced " + broker + " at " + formatRoundedDuration(e.At)
+		}
+	}
+	return text
 }
 
 // copiesWholeReplicas reports whether a fault makes brokers copy whole replicas.

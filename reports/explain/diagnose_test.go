@@ -132,7 +132,7 @@ func TestDiagnoseFindsRootCause(t *testing.T) {
 				"faults=[{at: 4 min, kind: broker_stop, target: broker 1}]", "cluster.operator={replace_after: 2 min}", "duration=10 min",
 				"consumers=[{group: g, topics: [jobs], members: 1, processing: {time: 1 ms}}]",
 			},
-			[]expectation{{explain.MetricLag, "re-replication after the operator replaced broker 1"}},
+			[]expectation{{explain.MetricLag, "re-replication after the operator replaced broker 1"}, {explain.MetricStall, "after the operator replaced broker 1"}},
 		},
 		{
 			"a broker that catches up", "re-replication", batch,

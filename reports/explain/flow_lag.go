@@ -19,6 +19,7 @@ type lagPeak struct {
 	*consumerGroupLoad
 	startTime, peakTime time.Duration // times at which the consumer group began to lag and at which its lag peaked
 	peakLag             time.Duration
+	isMissingFromSeries bool // the time series does not show the peak, so its time is unknown
 	// consumerCountBeforeLag is the number of consumers just before the group fell behind.
 	// maxConsumerCount is the largest number of consumers between then and the peak of the lag.
 	consumerCountBeforeLag, maxConsumerCount int
@@ -40,12 +41,13 @@ func (rd *runDiagnoser) explainFlowLag() *Explanation {
 		first--
 	}
 	lag := rd.metricDuration(MetricLag + "{group=" + g.Name + "}")
-	if series.Max[peak] < lag.Seconds()/2 { // If the time series missed the lag peak, search the whole run for the cause.
+	isMissing := series.Max[peak] < lag.Seconds()/2
+	if isMissing { // Search the whole run for the cause.
 		first, peak = 0, len(series.Max)-1
 	}
 	p := &lagPeak{
 		runDiagnoser: rd, consumerGroupLoad: rd.estimateGroupLoad(g), startTime: rd.results.Grid.At(first), peakTime: rd.results.Grid.At(peak),
-		peakLag: lag, consumerCountBeforeLag: g.Members, maxConsumerCount: g.Members,
+		peakLag: lag, isMissingFromSeries: isMissing, consumerCountBeforeLag: g.Members, maxConsumerCount: g.Members,
 	}
 	if members, found := rd.results.SeriesByName("consumers.members{group=" + g.Name + "}"); found {
 		p.consumerCountBeforeLag = int(math.Round(members.Mean[max(0, first-1)]))
@@ -101,6 +103,7 @@ func (p *lagPeak) findCause() *Explanation {
 		p.blameClientOrTopicFault,
 		p.blameDelayByBrokerOverload,
 		p.blameBrokerOutage,
+		p.blameDelayByReReplication,
 		func() *Explanation { return p.newLagExplanation("fault", p.describeCausingFault()) },
 		p.blameDelayByDegradation,
 		func() *Explanation {
@@ -409,8 +412,8 @@ func (p *lagPeak) blameBrokerRecoveryOrRandomFault() *Explanation {
 	series, found := p.results.SeriesByName("under_replicated")
 	k := int((p.startTime - p.results.Grid.Start) / p.results.Grid.Step)
 	catchingUp := found && k < len(series.Max) && max(series.Max[k], series.Max[max(0, k-1)]) > 0
-	if replacement := p.describeReplacementSince(cause); catchingUp && replacement != "" {
-		return p.newLagExplanation(failureModeReReplication, fmt.Sprintf("%s fell behind during the re-replication after %s", p.group.Name, replacement))
+	if replacement := p.describeOperatorReplacement(cause, p.peakTime); catchingUp && replacement != "" {
+		return p.newReReplicationExplanation(replacement)
 	}
 	if cause == nil {
 		return nil
@@ -419,16 +422,19 @@ func (p *lagPeak) blameBrokerRecoveryOrRandomFault() *Explanation {
 	if !moving && (!catchingUp || cause.Duration == scenario.Forever) {
 		return nil
 	}
-	return p.newLagExplanation(failureModeReReplication, fmt.Sprintf("%s fell behind during the re-replication after %s", p.group.Name, describeFaultWithTime(p.runDiagnoser.spec, cause)))
+	return p.newReReplicationExplanation(describeFaultWithTime(p.runDiagnoser.spec, cause))
 }
 
-// describeReplacementSince describes the operator's last replacement of a broker between a fault,
-// which may be nil, and the peak of the lag. It returns "" if there is none.
-func (p *lagPeak) describeReplacementSince(f *scenario.Fault) (text string) {
-	for _, e := range p.results.Operator {
-		if broker, ok := e.ReplacedBroker(); ok && e.At <= p.peakTime && (f == nil || e.At >= f.At) {
-			text = "the operator replaced " + broker + " at " + formatRoundedDuration(e.At)
-		}
+// blameDelayByReReplication attributes a lag to records that waited behind re-replication traffic in
+// a replica fetcher. The flow model adds that delay to lag.time, but not to its time series.
+func (p *lagPeak) blameDelayByReReplication() *Explanation {
+	cause := p.describeReReplicationCause()
+	if cause == "" || !p.isMissingFromSeries || 2*p.metricDuration("produce.latency") < p.peakLag {
+		return nil
 	}
-	return text
+	return p.newReReplicationExplanation(cause)
+}
+
+func (p *lagPeak) newReReplicationExplanation(cause string) *Explanation {
+	return p.newLagExplanation(failureModeReReplication, fmt.Sprintf("%s fell behind during the re-replication after %s", p.group.Name, cause))
 }
