@@ -20,11 +20,6 @@ func (p *precomputedScenario) clientAndTopicFaultApproximations(c *conditions) [
 	})
 	lag := []string{"delivery.latency", "lag.time", "lag.records", "lag.committed", "lag.drain"}
 	return []approximation{
-		p.zoneApproximation(),
-		{
-			applies: has(scenario.ProducerCrash) && c.hasWriteStall, bias: result.TooLow, metrics: lag,
-			reason: "A producer that crashes during a stall loses all waiting records, although a few of them may have reached the log.",
-		},
 		{
 			applies: (has(scenario.ProducerCrash) || zones.StopsAnyProducer(p.spec)) && c.hasTransactions, metrics: append([]string{"records.acked", "records.lost.client_crash"}, lag...),
 			reason: "The age of a crashed producer's open transaction is drawn at random, and its records count as never written.",

@@ -85,6 +85,7 @@ type groupPartition struct {
 	consumableAt                sim.Time      // earliest time at which the owner can consume the partition
 	unownedSince                sim.Time      // when the partition lost its owner; Never if it has an owner
 	backlog                     []recordRange // unprocessed records left by the previous owner
+	aboveHighWatermark          recordRange   // records of crashed producers that become visible when the outage ends
 	baselineInFlightRecords     float64       // records of the backlog that would be in flight anyway and so do not count as lag
 	resetsToLatest              bool          // retention deleted the next record to read, so the consumer skips to the log end
 	skipsUntil                  sim.Time      // the next owner skips the backlog up to this time; 0 if it skips nothing
@@ -103,6 +104,7 @@ type consumer struct {
 	pollStart                sim.Time      // when processing of the current poll began
 	pollEnd                  sim.Time
 	isLagging                bool
+	isDrainingWriteStall     bool // the member lags because producers flush their buffers after a write stall
 	pause                    pauseState
 	slowdownFactor           float64  // factor by which faults multiply the processing time
 	commitPhase              sim.Time // offset of automatic commits within the commit interval
@@ -466,7 +468,7 @@ func (g *consumerGroup) runStep(next sim.Time, slice time.Duration) {
 		if m.queuedRecords() > recordCountEpsilon || m.pollRecordCount > 0 || g.membership.Members[i].Paused {
 			return false
 		}
-		m.isLagging, g.identicalMemberSetsStale = false, true
+		m.isLagging, m.isDrainingWriteStall, g.identicalMemberSetsStale = false, false, true
 		for k, w := range m.recordFractionByStream {
 			g.maxMemberShareByStream[k] = max(g.maxMemberShareByStream[k], w)
 		}

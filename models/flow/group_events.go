@@ -274,6 +274,8 @@ type readOutage struct {
 	isForwarded              bool     // the records come from a forwarding group, so their age counts from when they reach the log
 	producerExpiryCutoff     sim.Time // records produced before this time expire in their producers
 	recordsUnreadAtStart     float64  // number of records that were unread when the outage began
+	waitsForFollower         bool     // the leader appends records, but a failed follower in the ISR holds back the high watermark
+	appendedRecords          float64  // records from before producerExpiryCutoff that reach the log nevertheless
 	memberResumeTimes        []consumerResumeTime
 	firstMemberResumeIndex   int  // index into memberResumeTimes that the first member uses
 	blocksAllOwnerPartitions bool // the outage blocks all partitions of the member that owns this partition

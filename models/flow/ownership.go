@@ -189,6 +189,9 @@ func (g *consumerGroup) blockPartition(t *readOutage) {
 		x.backlog = append(x.backlog, recordRange{count: t.recordsUnreadAtStart, from: g.now, to: g.now, partition: t.partition})
 		x.baselineInFlightRecords += t.recordsUnreadAtStart
 	}
+	if t.appendedRecords > 0 {
+		x.aboveHighWatermark = recordRange{count: t.appendedRecords, from: g.now, to: g.now, partition: t.partition}
+	}
 	if t.producerExpiryCutoff > x.blockedSince {
 		if n := g.arrivedWhileBlocked(t.partition, g.now); n > recordCountEpsilon {
 			x.backlog = append(x.backlog, recordRange{count: n, from: x.blockedSince, to: g.now, partition: t.partition})
@@ -229,9 +232,13 @@ func (g *consumerGroup) unblockPartitions() {
 		if len(x.backlog) == 0 && arrived <= recordCountEpsilon {
 			g.metrics.endRebalancePause(x, g.now)
 		}
-		x.backlog, x.baselineInFlightRecords = x.backlog[:0], 0
+		m.brokerBacklog.add(x.aboveHighWatermark)
+		x.backlog, x.baselineInFlightRecords, x.aboveHighWatermark = x.backlog[:0], 0, recordRange{}
 		m.brokerBacklog.add(recordRange{count: arrived, from: max(x.blockedSince, x.earliestAppendTime), to: g.now, partition: p})
 		x.blockedSince, x.fetchesToSkip = sim.Never, g.random.IntN(maxSkippedFetches+1)
+		if g.now.Sub(x.recordsVisibleAt) <= 2*shortestGroupStep { // The owner's fetch was waiting when writes resumed.
+			m.isDrainingWriteStall, x.fetchesToSkip = true, 0
+		}
 		g.adjustMemberShares(p, x.ownerIndex, 1)
 		return true
 	})

@@ -97,7 +97,8 @@ func (m *consumer) unprocessedRecords() float64 { return m.queuedRecords() + m.p
 func (g *consumerGroup) startPoll(member int32, at sim.Time, polls float64) bool {
 	m, limit := &g.members[member], g.limitPollToNextFailure(member, g.limitPollToFetchRate(member, polls*g.maxPollRecords()))
 	polls = math.Ceil(limit / g.maxPollRecords())
-	if m.fetchBuffer.recordCount <= recordCountEpsilon {
+	wasEmpty := m.fetchBuffer.recordCount <= recordCountEpsilon
+	if wasEmpty {
 		if m.brokerBacklog.recordCount <= recordCountEpsilon {
 			return false
 		}
@@ -111,6 +112,12 @@ func (g *consumerGroup) startPoll(member int32, at sim.Time, polls float64) bool
 		for _, l := range others {
 			m.brokerBacklog.append(l)
 		}
+	}
+	if m.isDrainingWriteStall && wasEmpty {
+		// Producers need many round trips to flush their buffers, so a waiting fetch returns only a part
+		// of the backlog. Full polls would keep the members in phase and overstate the peak of the lag.
+		polls = 1
+		limit = min(limit, max(1, g.random.Float64()*min(g.maxPollRecords(), m.fetchBuffer.recordCount)))
 	}
 	if polls > 1 && m.fetchBuffer.recordCount < limit {
 		g.refillBuffer(m, at, limit-m.fetchBuffer.recordCount)

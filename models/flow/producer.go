@@ -106,6 +106,9 @@ func (ps *producerState) computeStalledRecordOutcomes(loadEnd, last sim.Time) {
 				left += max(0, n-expired)
 				continue
 			}
+			if ps.crashEffects.hasCrashAt(x.to) { // The records are never acknowledged, so they have no latency.
+				continue
+			}
 			longest := min(x.to.Sub(x.from), ps.spec.Config.DeliveryTimeout) // Cap the latency at the delivery timeout, because older records have expired.
 			addUniformDistribution(&ps.latency, min(longest, x.to.Sub(x.stallsNewRecordsUntil)), longest, n-expired)
 		}

@@ -294,6 +294,10 @@ func (ps *producerState) splitStallsAtCrashes() (ended []writeStall) {
 		return nil
 	}
 	for _, c := range ps.crashEffects.crashes {
+		resumesAt := c.from
+		if len(c.instances) == ps.spec.Instances {
+			resumesAt = c.to
+		}
 		for i := range len(ps.writeStalls) {
 			x := ps.writeStalls[i]
 			if c.from <= x.from || c.from >= x.to {
@@ -303,8 +307,8 @@ func (ps *producerState) splitStallsAtCrashes() (ended []writeStall) {
 			lost := writeStall{timeSpan{x.from, c.from}, min(x.stallsNewRecordsUntil, c.from), part}
 			ended, ps.writeStalls[i].recordFraction = append(ended, lost), x.recordFraction-part
 			ps.writeStalls = append(ps.writeStalls, lost)
-			if c.from < x.stallsNewRecordsUntil {
-				ps.addStall(writeStall{timeSpan{c.from, x.to}, x.stallsNewRecordsUntil, part})
+			if resumesAt < x.stallsNewRecordsUntil {
+				ps.addStall(writeStall{timeSpan{resumesAt, x.to}, x.stallsNewRecordsUntil, part})
 			}
 		}
 		ps.writeStalls = slices.DeleteFunc(ps.writeStalls, func(x writeStall) bool { return x.recordFraction <= 0 })
@@ -312,12 +316,17 @@ func (ps *producerState) splitStallsAtCrashes() (ended []writeStall) {
 	return ended
 }
 
+// hasCrashAt reports whether instances crash at the given time.
+func (e *crashEffects) hasCrashAt(at sim.Time) bool {
+	return e != nil && slices.ContainsFunc(e.crashes, func(c producerCrash) bool { return c.from == at })
+}
+
 // countStalledCrashLosses counts the records that were neither dropped nor expired when crashes
 // ended the given stalls.
 func (ps *producerState) countStalledCrashLosses(ended []writeStall) {
 	for _, x := range ended {
 		full := timeSpan{}
-		if i := slices.IndexFunc(ps.dropPeriods, func(h timeSpan) bool { return h.from < x.to && x.from < h.to }); i >= 0 {
+		if i := slices.IndexFunc(ps.dropPeriods, x.overlaps); i >= 0 {
 			full = ps.dropPeriods[i]
 		}
 		records := -ps.expiredRecords(&x, full)
@@ -368,32 +377,50 @@ func (b *producerBacklog) dropCrashedRecords() {
 	}
 }
 
+// appendedRequestsPerConnection is how many requests of a crashed producer reach the log if they wait
+// for a failed follower. As in the batch model, the leader appends the request in its purgatory, and
+// reads one more before it notices the closed connection. Each counts as one record.
+const appendedRequestsPerConnection = 2
+
 // omitCrashedRecordsFromOutages keeps the records that producers lose during a write stall from
 // reaching a group afterwards. It treats them as the oldest of the waiting records, like those that
 // expire.
 func (sm *simulation) omitCrashedRecordsFromOutages(group int, g *consumerGroup) {
 	for k := 0; sm.crashesByProducer != nil && k < len(sm.readOutagesByGroup[group]); k++ {
 		x := &sm.readOutagesByGroup[group][k]
-		start, topic := max(x.from, x.producerExpiryCutoff), g.spec.Topics[g.partitions[x.partition].topicIndex]
-		lost := 0.0
-		for _, i := range sm.streamIndexesByTopic[topic] {
-			s, lostUntil := &sm.streams[i], start
-			for _, c := range sm.crashesOf(s.producerIndex) {
-				if s.forwardingGroupIndex == noIndex && start < c.from && c.from < x.recordsVisibleAt {
-					lostUntil = lostUntil.Add(scaleDuration(c.from.Sub(lostUntil), c.runningFraction))
-				}
+		start, p := max(x.from, x.producerExpiryCutoff), &g.partitions[x.partition]
+		streams, lost := sm.streamIndexesByTopic[g.spec.Topics[p.topicIndex]], 0.0
+		for _, i := range streams {
+			s := &sm.streams[i]
+			if s.forwardingGroupIndex != noIndex || x.waitsForFollower && s.config.Acks != scenario.AcksAll { // Without acks=all, the records are already in the log.
+				continue
 			}
-			lost += s.recordsBetween(start, lostUntil)
+			records := sm.recordsCrashedDuring(s, timeSpan{start, x.recordsVisibleAt})
+			if lost += records; x.waitsForFollower {
+				x.appendedRecords += min(float64(appendedRequestsPerConnection*sm.spec.Producers[s.producerIndex].Instances), records*s.recordFractionOfPartition(p.partitionNumber))
+			}
 		}
 		if lost > 0 {
 			x.producerExpiryCutoff = firstTimeAbove(start, x.recordsVisibleAt, lost, func(at sim.Time) (records float64) {
-				for _, i := range sm.streamIndexesByTopic[topic] {
+				for _, i := range streams {
 					records += sm.streams[i].recordsBetween(start, at)
 				}
 				return records
 			})
 		}
 	}
+}
+
+// recordsCrashedDuring returns how many records of a stream are lost in crashes if all of them wait
+// in their producer for the given period.
+func (sm *simulation) recordsCrashedDuring(s *recordStream, stall timeSpan) float64 {
+	lostUntil := stall.from
+	for _, c := range sm.crashesOf(s.producerIndex) {
+		if stall.from < c.from && c.from < stall.to {
+			lostUntil = lostUntil.Add(scaleDuration(c.from.Sub(lostUntil), c.runningFraction))
+		}
+	}
+	return s.recordsBetween(stall.from, lostUntil)
 }
 
 // firstTimeAbove returns, to a millisecond, the first time between low and high at which a

@@ -101,6 +101,7 @@ func (sm *simulation) prepareGroup(i int) (err error) {
 	}
 	sm.scheduleAddedPartitions(g)
 	g.formGroup()
+	g.membership.SessionEnd = sm.sessionEnd
 	sm.scheduleRetentionChanges(g)
 	sm.scheduleGroupSwitches(i, g)
 	sm.omitCrashedRecordsFromOutages(i, g)

@@ -52,6 +52,7 @@ type simulation struct {
 	recordReleases                    []recordRelease
 	memberCutsByGroup                 [][]memberCut // nil if no consumer is cut off from a broker
 	clusterOutages                    []clusterOutage
+	failovers                         []failover
 	extraLoads                        []extraBrokerLoad
 	serviceRun                        serviceRun
 	contentionByTopic                 [][contentionKindCount]catchUpContention // competition of each topic's records with catch-up traffic; nil if no replica caught up
@@ -216,6 +217,7 @@ func (sm *simulation) applyIncidentToTopic(x *incident, t *topicSample, countsFe
 	sm.stallExactlyOnceGroups(at, classes, outcomes)
 	sm.electInterimLeaders(x, classes, outcomes)
 	sm.recordClusterOutage(x, outcomes)
+	sm.recordFailover(x, outcomes)
 	t.outcomes = outcomes
 	return nil
 }
@@ -433,6 +435,7 @@ func (sm *simulation) addReadOutages(p int32, at sim.Time, o *impact.Outcome, dr
 			if groupIndex < len(o.ConsumerGroupOutcomes) {
 				if x, ok := sm.sampleReadOutage(at, &o.ConsumerGroupOutcomes[groupIndex], o.ProduceStall.To); ok {
 					x.partition, x.firstMemberResumeIndex, x.producerExpiryCutoff, x.isForwarded = int32(first+number), draw, max(x.producerExpiryCutoff, sm.recordExpiryCutoff(topic, at.Add(o.ProduceStall.To))), sm.hasOnlyForwardedRecords(topic)
+					x.waitsForFollower = o.FailoverTime == 0 && o.LeaderlessTime == 0 && x.from.Add(metadataRefreshDelay) < at.Add(o.ISRShrinkDelay)
 					sm.readOutagesByGroup[g] = append(sm.readOutagesByGroup[g], x)
 				}
 			}

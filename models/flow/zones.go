@@ -1,7 +1,6 @@
 package flow
 
 import (
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/zones"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -90,18 +89,10 @@ func (ps *producerState) bufferCount(at sim.Time) float64 {
 	n := ps.spec.Instances
 	if ps.crashEffects != nil {
 		for _, c := range ps.crashEffects.crashes {
-			if c.isWithZone && c.from <= at && at < c.to {
+			if c.isWithZone && c.contains(at) {
 				n -= len(c.instances)
 			}
 		}
 	}
 	return float64(max(1, n))
-}
-
-// zoneApproximation returns the known limitation of consumers that go down with their zone.
-func (p *precomputedScenario) zoneApproximation() approximation {
-	return approximation{
-		applies: zones.StopsAnyGroup(p.spec), bias: result.TooLow, metrics: []string{"rebalance.pause", "delivery.latency", "lag.time", "lag.records", "lag.committed", "lag.drain"},
-		reason: "If a group's coordinator is in the lost zone, the sessions of the dead consumers expire later, because the new coordinator restarts their timeouts.",
-	}
 }

@@ -43,6 +43,8 @@ type Group struct {
 	// AssignStreamsTasks is the task assignor of a Kafka Streams group. It must be set before FormGroup is
 	// called for such a group.
 	AssignStreamsTasks func(now sim.Time, roster *groups.GroupMemberList) *groups.GroupAssignment
+	// SessionEnd, if not nil, returns when the session of an unresponsive member expires.
+	SessionEnd func(group *scenario.Group, lastContact sim.Time, timeout time.Duration) sim.Time
 }
 
 // An unresponsiveMember is a crashed, paused or closed member that sends no heartbeats but is still
@@ -268,6 +270,9 @@ func (g *Group) startSessionTimeout(i int32, sinceCommit time.Duration) {
 		sinceContact = m.SinceLastHeartbeat(g.queue.now)
 	}
 	x := unresponsiveMember{key: m.Key(), lastHeartbeat: g.now().Add(-sinceHeartbeat), sessionEnd: g.now().Add(config.Config.SessionTimeout - sinceContact)}
+	if g.SessionEnd != nil {
+		x.sessionEnd = g.SessionEnd(config, g.now().Add(-sinceContact), config.Config.SessionTimeout)
+	}
 	at := len(g.unresponsiveMembers)
 	for at > 0 && g.unresponsiveMembers[at-1].sessionEnd > x.sessionEnd {
 		at--
