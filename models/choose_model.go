@@ -1,6 +1,7 @@
 package models
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/kafkasim/kafkasim/models/batch"
@@ -16,10 +17,13 @@ const maxEventsForBatchModel = 20e6
 // requested is "" or "auto", it picks the yearly model for long scenarios with random faults, and
 // otherwise prefers the batch model unless it would be slow.
 func ChooseModel(spec *scenario.Spec, requested string) (string, error) {
-	batchErr, flowErr := checkBatchModelSupport(spec), checkFeatureSupport(spec, scenario.FlowModel)
+	batchErr, flowErr := CheckBatchModelSupport(spec), firstProblem(spec, spec.BlockingProblems())
 	switch requested {
 	case "batch":
-		return "batch", batchErr
+		if batchErr != nil && flowErr == nil {
+			return "batch", fmt.Errorf("%w; remove --plane batch", batchErr)
+		}
+		return "batch", flowErr
 	case "flow":
 		return "flow", flowErr
 	case "years":
@@ -29,7 +33,7 @@ func ChooseModel(spec *scenario.Spec, requested string) (string, error) {
 			return "years", checkYearlyModelSupport(spec)
 		}
 	default:
-		return "", fmt.Errorf("there is no plane %s; there are auto, batch, flow and years", requested)
+		return "", fmt.Errorf("--plane %s is not valid; the values are auto, batch, flow and years", requested)
 	}
 	if batchErr == nil && isSmallEnoughForBatchModel(spec) {
 		return "batch", nil
@@ -37,18 +41,18 @@ func ChooseModel(spec *scenario.Spec, requested string) (string, error) {
 	return "flow", flowErr
 }
 
-// checkBatchModelSupport returns an error if the batch model cannot run spec.
-func checkBatchModelSupport(spec *scenario.Spec) error {
-	if err := checkFeatureSupport(spec, scenario.BatchModel); err != nil {
+// CheckBatchModelSupport returns an error if the batch model cannot run spec.
+func CheckBatchModelSupport(spec *scenario.Spec) error {
+	if err := firstProblem(spec, spec.UnsupportedBy(scenario.BatchModel)); err != nil {
 		return err
 	}
-	return checkSharedDiskLimit(spec)
+	return cmp.Or(checkSharedDiskLimit(spec), batch.CheckGroupLimit(spec))
 }
 
-// checkFeatureSupport returns an error if spec uses a feature that a model does not support.
-func checkFeatureSupport(spec *scenario.Spec, model scenario.ModelSet) error {
-	if unsupported := spec.UnsupportedBy(model); len(unsupported) > 0 {
-		return fmt.Errorf("scenario %s: %s", spec.Name, unsupported[0].Message)
+// firstProblem returns the first of a scenario's problems as an error, or nil if there is none.
+func firstProblem(spec *scenario.Spec, problems []scenario.Problem) error {
+	if len(problems) > 0 {
+		return fmt.Errorf("scenario %s: %s", spec.Name, problems[0].Message)
 	}
 	return nil
 }
@@ -84,8 +88,8 @@ func checkSharedDiskLimit(spec *scenario.Spec) error {
 		}
 	}
 	if shared > maxBrokersPerSharedDisk {
-		return fmt.Errorf("not yet supported: %d brokers of scenario %s on one shared disk; the hardware profile shares it under at most %d, "+
-			"so use fewer brokers, or a profile of machines of their own such as m7g.xlarge", shared, spec.Name, maxBrokersPerSharedDisk)
+		return fmt.Errorf("scenario %s: the batch model cannot simulate %d brokers on one shared disk (the limit is %d, and a profile such as m7g.xlarge gives each broker its own)",
+			spec.Name, shared, maxBrokersPerSharedDisk)
 	}
 	return nil
 }

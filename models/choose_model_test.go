@@ -29,10 +29,10 @@ func TestHighRateDayUsesFlowModel(t *testing.T) {
 		t.Errorf("a day at 200,000 records/s gets %q, %v", model, err)
 	}
 	if model, err := ChooseModel(spec, "batch"); model != "batch" || err != nil {
-		t.Errorf("who insists on the batch plane gets %q, %v", model, err)
+		t.Errorf("--plane batch gets %q, %v", model, err)
 	}
 	if _, err := ChooseModel(spec, "fluid"); err == nil || !strings.Contains(err.Error(), "auto, batch, flow and years") {
-		t.Errorf("a plane that is none: %v", err)
+		t.Errorf("an unknown model: %v", err)
 	}
 }
 
@@ -66,6 +66,8 @@ faults: [{at: 8 s, kind: add_partitions, topic: t, partitions: 6}]
 		{"seed", "2", "batch"},
 		{"consumers.g.state", "{size: 1 GB}", "flow"},
 		{"producers.p.rate", "1M/s", "flow"},
+		{"consumers", "[{group: g-*, count: 32, topics: [t], members: 1, processing: {time: 0.2 ms}}]", "batch"},
+		{"consumers", "[{group: g-*, count: 33, topics: [t], members: 1, processing: {time: 0.2 ms}}]", "flow"},
 	} {
 		spec, problems := scenarios.Parse("apart.yaml", []byte(text), []scenario.Override{{Path: c.path, Value: c.value}})
 		if len(problems) > 0 {
@@ -73,6 +75,9 @@ faults: [{at: 8 s, kind: add_partitions, topic: t, partitions: 6}]
 		}
 		if model, err := ChooseModel(spec, "auto"); err != nil || model != c.want {
 			t.Errorf("%s=%s: got %q and %v, want %q", c.path, c.value, model, err, c.want)
+		}
+		if _, err := ChooseModel(spec, "batch"); err != nil && !strings.HasSuffix(err.Error(), "; remove --plane batch") {
+			t.Errorf("%s=%s: the error %q does not show the correction", c.path, c.value, err)
 		}
 	}
 }

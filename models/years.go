@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/years"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -25,7 +26,7 @@ const maxSamplesPerIncidentClass = 200
 // checkYearlyModelSupport returns an error if the yearly model cannot run spec.
 func checkYearlyModelSupport(spec *scenario.Spec) error {
 	if len(spec.Services) > 0 {
-		return fmt.Errorf("%s: the yearly model adds up single incidents, which does not work with services; remove them, or simulate less than 30 days", spec.Source)
+		return fmt.Errorf("%s: %s", spec.Source, parse.YearlyModelRejection("services"))
 	}
 	for i := range spec.Faults {
 		f := &spec.Faults[i]
@@ -37,7 +38,7 @@ func checkYearlyModelSupport(spec *scenario.Spec) error {
 		}
 	}
 	if spec.HasDiskCapacityLimit() || spec.HasReplicaMoves() {
-		return fmt.Errorf("%s: years know neither disks that fill nor an operator that replaces brokers; leave disk and replace_after out, or simulate a day", spec.Source)
+		return fmt.Errorf("%s: %s", spec.Source, parse.YearlyModelRejection("a disk size or an operator's replace_after"))
 	}
 	for i := range spec.Groups {
 		if g := &spec.Groups[i]; !spec.Clusters[g.Cluster].CanCreateOffsetsTopic() { // Reject a group that can never start, because the impact of incidents on it cannot be measured.
@@ -46,9 +47,9 @@ func checkYearlyModelSupport(spec *scenario.Spec) error {
 		}
 	}
 	if feature, line := years.FindUnsupportedFault(spec); feature != "" {
-		return fmt.Errorf("%s:%d: the yearly model adds up outages, which does not work with %s; remove it, or simulate less than 30 days", spec.Source, line, feature)
+		return fmt.Errorf("%s:%d: %s", spec.Source, line, parse.YearlyModelRejection(feature))
 	}
-	return checkFeatureSupport(spec, scenario.YearlyModel)
+	return firstProblem(spec, spec.UnsupportedBy(scenario.YearlyModel))
 }
 
 // simulateYearlyModel runs the yearly model. It doubles the number of simulations per kind of

@@ -262,7 +262,7 @@ func (s *session) checkVerifiable(specs []*scenario.Spec) error {
 	}
 	var problems []error
 	for _, spec := range specs {
-		_, err := models.ChooseModel(spec, "batch")
+		err := models.CheckBatchModelSupport(spec)
 		if err == nil {
 			err = s.checkMeasurable(spec)
 		}

@@ -37,18 +37,22 @@ variables:
     hardware: [container, m7g.xlarge]
     partitions: [3, 6]
     rate: [20/s, 50/s]
+    traffic: [traffic.csv]
+    more_partitions: [9]
     work: [0.5 ms, 5 ms, 40 ms]
     at: [0 s, 5 s, 10 s, 10 s, 12 s, 20 s, 45 s]
     outage: [1 s, 12 s, 12 s, 35 s, 70 s]
     period: [20 s, 1 min]
     mtbf: [2 min]
     rare: [10 min]
-  flow:
+  flow: # too large for the batch model, unless the scenario has no producer
     duration: [3 h, 24 h]
     brokers: [6, 12, 30]
     hardware: [m7g.2xlarge, i3en.2xlarge, m5.large-gp2]
     partitions: [6, 24, 120]
-    rate: [200/s, 2000/s, 20 MB/s]
+    rate: [500/s, 2000/s, 20 MB/s]
+    traffic: [busy.csv]
+    more_partitions: [144]
     work: [0.05 ms, 0.2 ms]
     at: [0 s, 20 min, 1 h, 1 h, 61 min, 179 min]
     outage: [20 s, 2 min, 2 min, 10 min, 5 h]
@@ -61,6 +65,8 @@ variables:
     hardware: [m7g.2xlarge]
     partitions: [3, 6]
     rate: [50/s, 500/s]
+    traffic: [traffic.csv]
+    more_partitions: [9]
     work: [0.2 ms]
     at: [1 h]
     outage: [20 s, 10 min]
@@ -126,7 +132,7 @@ features:
   several topics for a producer: {producers: {app: {topic: null, topics: [events, out]}}}
   transactions: {producers: {app: {transactions: {every: 1 s}}}}
   transactions that time out: {producers: {app: {transactions: {every: 20 s}, config: {transaction.timeout.ms: 5000}}}}
-  traffic from a file: {producers: {app: {rate: &traffic {shape: trace, file: traffic.csv, column: records/s}}}}
+  traffic from a file: {producers: {app: {rate: {shape: trace, file: $traffic, column: records/s}}}}
   users:
     users: {team: {config: {producer_byte_rate: 10 MB/s, consumer_byte_rate: 40 KB/s}}, _manifest: {from: users.yaml}}
     producers: {app: {user: team}}
@@ -187,8 +193,14 @@ features:
       store: {instances: 2, threads: 4, time: 2 ms}
       shop: {instances: 2, threads: 8, time: {median: 2 ms, p99: 20 ms}, calls: [store], timeout: 100 ms, retries: 1, backoff: 10 ms, network: 1 ms}
     requests: {buyers: {to: shop, rate: 30/s}}
+  service publishes to a topic of two clusters:
+    clusters: *clusters
+    topics: {_evacuated: &evacuated {name: events, cluster: other, partitions: 3, replication_factor: 3}}
+    producers: {gateway: {}}
+    services: {gateway: {instances: 2, threads: 8, time: 1 ms, publishes: events}}
+    requests: {devices: {to: gateway, rate: 20/s}}
   overloaded service: {services: {slow: {instances: 1, threads: 1, time: 50 ms}}, requests: {crowd: {to: slow, rate: 50/s}}}
-  requests from a file: {services: *store, requests: {replay: {to: store, rate: *traffic}}}
+  requests from a file: {services: *store, requests: {replay: {to: store, rate: {shape: trace, file: traffic.csv, column: records/s}}}}
 
   # Additional faults, beyond the one generated for each kind.
   broker never returns: {faults: {gone: {kind: broker_crash, target: $broker}}}
@@ -339,11 +351,11 @@ enums:
       slow_downstream: {faults: {$value: {target: $member, factor: 20, duration: $outage}}}
       producer_crash: {faults: {$value: {target: producer app, duration: $outage}}}
       config_change: {faults: {$value: {topic: events, config: {min.insync.replicas: 2, retention.ms: 10000}}}}
-      add_partitions: {faults: {$value: {topic: events, partitions: 9}}}
+      add_partitions: {faults: {$value: {topic: events, partitions: $more_partitions}}}
       rolling_restart: {faults: {$value: {target: each, duration: 3 s}}}
       evacuation:
         clusters: *clusters
-        topics: {_evacuated: {name: events, cluster: other, partitions: 3, replication_factor: 3}}
+        topics: {_evacuated: *evacuated}
         faults: {$value: {target: cluster main, to: cluster other, duration: $outage}}
       service_slow: {services: *store, requests: &web {web: {to: store, rate: 50/s}}, faults: {$value: {target: $instance, factor: 100, duration: $outage}}}
       service_crash: {services: *store, requests: *web, faults: {$value: {target: $instance, duration: $outage}}}
@@ -378,6 +390,7 @@ files:
   producer.properties: "delivery.timeout.ms=8000\nrequest.timeout.ms=3000\nmax.block.ms=1000\nbuffer.memory=262144\n"
   consumer.properties: "max.poll.records=10\nmax.poll.interval.ms=10000\nauto.offset.reset=earliest\n"
   traffic.csv: "time,records/s\n00:00,20\n06:00,90\n12:00,250\n18:00,120\n24:00,20\n"
+  busy.csv: "time,records/s\n00:00,400\n06:00,1800\n12:00,5000\n18:00,2400\n24:00,400\n"
   failures.csv: "time,target\n10 s,broker 1\n25 s,broker 2\n"
   rules.yaml: |
     groups:

@@ -47,6 +47,7 @@ type failedRecordState struct {
 	originalRecord polledRecord // the record as polled from its source topic, not from a retry topic
 	firstFailureAt sim.Time     // time of the first failed attempt
 	failureCount   int
+	isDeadLettered bool
 	// failuresByNode counts each consumer's failed attempts to process this record. It is used only
 	// if the retry backoff blocks the consumer thread. Such a thread keeps the count in memory, so
 	// the partition's next owner starts again from zero.
@@ -252,12 +253,30 @@ func (cl *clients) countRetryOrDeadLetterOutcome(at sim.Time, i memberID, r *pol
 		x := cl.cluster.consumers.groups[m.groupIndex].failedRecords[cl.originalRecord(r.record, int32(m.groupIndex))]
 		first = &x.originalRecord
 	}
-	if r.result == attemptDeadLettered && cl.cluster.records[first.record].processedByGroupMask>>cl.topology.groups[m.groupIndex].processedByBitIndex&1 == 0 {
-		cl.consumptionCountsOf(m, first).deadLettered++
+	if r.result == attemptDeadLettered {
+		cl.countDeadLetter(m, first)
 	}
 	if first != r {
 		cl.logRecordProcessed(at, i, first)
 		cl.cluster.countProcessedRecord(at, m.groupIndex, first)
+	}
+}
+
+// countDeadLetter counts a record that a group has dead-lettered, unless the group has finished the
+// record before. An exactly-once group dead-letters a record again after an aborted transaction.
+func (cl *clients) countDeadLetter(m *memberState, r *polledRecord) {
+	failedRecords := cl.cluster.consumers.groups[m.groupIndex].failedRecords
+	x := failedRecords[r.record]
+	if x.isDeadLettered {
+		return
+	}
+	x.isDeadLettered = true
+	failedRecords[r.record] = x
+	if cl.cluster.records[r.record].processedByGroupMask>>cl.topology.groups[m.groupIndex].processedByBitIndex&1 == 0 {
+		cl.consumptionCountsOf(m, r).deadLettered++
+	}
+	if ledger := &cl.cluster.forwardingLedger; m.config.Writer != nil {
+		ledger.deadLetters = append(ledger.deadLetters, forwardSource{record: r.record, forwardingGroupIndex: int32(m.groupIndex)})
 	}
 }
 

@@ -15,10 +15,15 @@ func (inj *injector) injectNodeLoss(now sim.Time, i int32, f *scenario.Fault, a 
 		return
 	}
 	for _, m := range lost {
+		movesTasks := inj.cluster.consumers.nodePools.HasConnectWorker(now, m.GroupIndex)
 		for number := range inj.topology.spec.Groups[m.GroupIndex].ConsumersOfPod(m.PodIndex) {
 			n := inj.nodeOfMember(m.GroupIndex, number)
 			a.affectedNodes = append(a.affectedNodes, n)
-			inj.cluster.consumers.scalerByGroup[m.GroupIndex].readyAtByMember[number] = sim.Never
+			if movesTasks {
+				inj.rescheduleConnectTask(now, &scenario.Fault{Kind: scenario.ConsumerCrash}, n)
+			} else {
+				inj.cluster.consumers.scalerByGroup[m.GroupIndex].readyAtByMember[number] = sim.Never
+			}
 			inj.logInjectedFault(now, i, n, true)
 			if p := &inj.net.processes[n]; p.paused {
 				inj.clients.rescheduleProcessing(p.pausedAt, now, inj.memberOf(n))
@@ -33,9 +38,14 @@ func (inj *injector) injectNodeLoss(now sim.Time, i int32, f *scenario.Fault, a 
 // still needs the consumer.
 func (inj *injector) rescheduleMember(now sim.Time, i memberID) {
 	x := &inj.cluster.consumers.members[i]
-	if s := &inj.cluster.consumers.scalerByGroup[x.groupIndex]; x.indexInGroup < s.desiredMemberCount && s.readyAtByMember[x.indexInGroup] == sim.Never {
-		m := nodes.PodID{GroupIndex: x.groupIndex, PodIndex: inj.groupSpecOf(i).PodOfConsumer(x.indexInGroup)}
-		inj.schedulePodStart(inj.cluster.consumers.nodePools.SchedulePod(now, m), m)
+	s := &inj.cluster.consumers.scalerByGroup[x.groupIndex]
+	if x.indexInGroup >= s.desiredMemberCount {
+		return
+	}
+	pod := nodes.PodID{GroupIndex: x.groupIndex, PodIndex: inj.groupSpecOf(i).PodOfConsumer(x.indexInGroup)}
+	nodeReadyAt := inj.cluster.consumers.nodePools.SchedulePod(now, pod)
+	if s.readyAtByMember[x.indexInGroup] == sim.Never { // A Kafka Connect task that moves to another worker does not wait for the pod.
+		inj.schedulePodStart(nodeReadyAt, pod)
 	}
 }
 

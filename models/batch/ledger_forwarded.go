@@ -11,6 +11,7 @@ import (
 type forwardedRecordTracker struct {
 	sourceByRecordID  []forwardSource          // source of each forwarded record, indexed by the forwarded record's ID
 	outcomeByRecordID []eventlog.RecordOutcome // final outcome by record ID; empty if no consumer group forwards records
+	deadLetters       []forwardSource          // records that a forwarding group has dead-lettered instead of forwarding them
 }
 
 // A forwardSource identifies the source record of a forwarded copy and the group that forwarded it.
@@ -101,6 +102,9 @@ func (w *world) applyForwardedCopyOutcomes(counts []outcomeCounts) {
 // forwardOutcomes returns the outcome of each record's forwarded copies, indexed by record ID.
 func (w *world) forwardOutcomes(forwarders []uint32) []forwardOutcome {
 	all := make([]forwardOutcome, len(w.cluster.records))
+	for _, from := range w.cluster.forwardingLedger.deadLetters { // A dead letter counts as delivered.
+		all[from.record].deliveredGroupMask |= 1 << w.topology.groups[from.forwardingGroupIndex].processedByBitIndex
+	}
 	for id, from := range slices.Backward(w.cluster.forwardingLedger.sourceByRecordID) { // Iterate backward so that each forwarded copy is resolved before its source, which has a lower ID.
 		if from.record < 0 {
 			continue

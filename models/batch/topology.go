@@ -1,7 +1,6 @@
 package batch
 
 import (
-	"fmt"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/failures"
@@ -223,16 +222,9 @@ func (p *topology) addClients() error {
 
 // subscribeGroupToTopics builds a group's list of partitions and assigns the group a bit in
 // record.processedByGroupMask.
-func (p *topology) subscribeGroupToTopics(g *scenario.Group, gp *groupInfo) error {
-	var usedBits uint32
-	for _, t := range g.Topics {
-		usedBits |= p.topics[t].subscriberGroupMask
-	}
-	for gp.processedByBitIndex < maxGroupsPerTopic && usedBits&(1<<gp.processedByBitIndex) != 0 {
-		gp.processedByBitIndex++
-	}
-	if gp.processedByBitIndex == maxGroupsPerTopic {
-		return fmt.Errorf("not yet supported: more than %d groups that share a topic (group %s)", maxGroupsPerTopic, g.Name)
+func (p *topology) subscribeGroupToTopics(g *scenario.Group, gp *groupInfo) (err error) {
+	if gp.processedByBitIndex, err = freeGroupBit(g, func(topic int) uint32 { return p.topics[topic].subscriberGroupMask }); err != nil {
+		return err
 	}
 	gp.firstSubscriptionIndex = p.subscriptionCount
 	for _, t := range g.Topics {

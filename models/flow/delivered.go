@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -89,7 +90,7 @@ func (g *consumerGroup) processedByTopic(now sim.Time) []float64 {
 	counts := make([]float64, len(g.spec.Topics))
 	for k, n := range done {
 		if s := &g.streams[k]; s.forwardingGroupIndex == noIndex {
-			counts[s.groupTopicIndex] += float64(n * (1 - skippedRecordFraction(g.spec)))
+			counts[s.groupTopicIndex] += float64(n * (1 - abandonedFraction(g.spec, scenario.SkipRecord)))
 		}
 	}
 	return counts

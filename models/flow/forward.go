@@ -52,7 +52,7 @@ func (p *precomputedScenario) addForwardedStreams() {
 				if p.streams[i].topicIndex != t {
 					continue
 				}
-				read := (1 - p.streams[i].abortedFractionSkippedBy(p.spec, &p.spec.Groups[g])) * (1 - skippedRecordFraction(&p.spec.Groups[g]))
+				read := (1 - p.streams[i].abortedFractionSkippedBy(p.spec, &p.spec.Groups[g])) * forwardedFraction(&p.spec.Groups[g])
 				s := p.newStream(p.streams[i].producerIndex, *to, read*p.streams[i].fractionOfProducerRate, p.streams[i].rateCurve)
 				s.producerClientIndex, s.forwardingGroupIndex, s.sourceStreamIndex, s.config = noIndex, g, i, &p.spec.Groups[g].Writer.Config
 				s.meanRecordBytes = compressedSize(&p.spec.Producers[s.producerIndex], s.config)
@@ -153,7 +153,7 @@ func (sm *simulation) updateForwardedStreams(group int) {
 		}
 		for k := range g.streams {
 			if g.streams[k].recordStream == &sm.streams[s.sourceStreamIndex] {
-				s.rateCurve, s.fractionOfProducerRate = g.forwardBacklog.forwardingRateCurve(k, g.streams[k]), 1-skippedRecordFraction(g.spec)
+				s.rateCurve, s.fractionOfProducerRate = g.forwardBacklog.forwardingRateCurve(k, g.streams[k]), forwardedFraction(g.spec)
 				s.integralCache = [2]cachedIntegral{}
 				s.copyActiveAndDropPeriods(&recordStream{})
 			}

@@ -55,6 +55,10 @@ func (g *consumerGroup) failNode(fault int) {
 	for _, m := range lost {
 		other := d.groups[m.GroupIndex]
 		other.cancelPodStart(m.PodIndex)
+		if g.nodes.pools.HasConnectWorker(g.now, m.GroupIndex) {
+			other.moveConnectTasks(m.PodIndex, g.now, rescheduleAt)
+			continue
+		}
 		for i := range other.spec.ConsumersOfPod(m.PodIndex) {
 			if other.membership.Members[i].Up {
 				other.scheduleEvent(memberEvent{at: g.now, member: int32(i), kind: memberCrashes})
@@ -62,6 +66,19 @@ func (g *consumerGroup) failNode(fault int) {
 			other.scheduleEvent(memberEvent{at: rescheduleAt, member: int32(i), kind: memberRescheduled})
 		}
 	}
+}
+
+// moveConnectTasks restarts the tasks of a Kafka Connect worker on the surviving workers after its
+// node is lost. The worker's pod still gets a new node, but the tasks do not wait for it.
+func (g *consumerGroup) moveConnectTasks(pod int, lostAt, rescheduleAt sim.Time) {
+	for i := range g.spec.ConsumersOfPod(pod) {
+		g.scheduleFault(&scenario.Fault{Kind: scenario.ConsumerCrash, Duration: scenario.Forever}, int32(i), lostAt)
+	}
+	g.scheduleEvent(memberEvent{at: rescheduleAt, action: func() {
+		if pod < g.spec.PodCountForConsumers(g.desiredMemberCount()) {
+			g.nodes.pools.SchedulePod(g.now, g.nodes.pod(pod))
+		}
+	}})
 }
 
 // applyNodeEvent applies the node-related part of an event and reports whether the event is fully
@@ -78,7 +95,7 @@ func (g *consumerGroup) applyNodeEvent(f *memberEvent) bool {
 		}
 		return true
 	case memberStarts: // Ignore the start while the member's pod is still waiting for a node.
-		return l.pools.NodeReadyAt(l.pod(pod)) > g.now
+		return l.pools.NodeReadyAt(l.pod(pod)) > g.now && !l.pools.HasConnectWorker(g.now, l.groupIndex)
 	}
 	return false
 }

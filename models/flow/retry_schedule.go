@@ -51,13 +51,19 @@ func givesUp(a scenario.FailureAction) bool {
 	return a == scenario.SkipRecord || a == scenario.DeadLetter
 }
 
-// skippedRecordFraction returns the fraction of its records that a group skips because of
-// processing.failures.
-func skippedRecordFraction(g *scenario.Group) float64 {
-	if f := g.Processing.Failing; f != nil && newRetrySchedule(f, f.Lasts, max(g.Processing.Time, 1)).outcome == scenario.SkipRecord {
+// abandonedFraction returns the fraction of its records that a group gives up on with the given
+// outcome, SkipRecord or DeadLetter, because of processing.failures.
+func abandonedFraction(g *scenario.Group, outcome scenario.FailureAction) float64 {
+	if f := g.Processing.Failing; f != nil && newRetrySchedule(f, f.Lasts, max(g.Processing.Time, 1)).outcome == outcome {
 		return f.Share
 	}
 	return 0
+}
+
+// forwardedFraction returns the fraction of its records that a forwarding group writes to its
+// output topic.
+func forwardedFraction(g *scenario.Group) float64 {
+	return 1 - abandonedFraction(g, scenario.SkipRecord) - abandonedFraction(g, scenario.DeadLetter)
 }
 
 // callRetries holds the expected values for one record whose service calls may fail.

@@ -12,6 +12,7 @@
 package nodes
 
 import (
+	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result/tally"
@@ -122,6 +123,13 @@ func (p *NodePools) NodeReadyAt(m PodID) sim.Time {
 		return n.readyAt
 	}
 	return sim.Never
+}
+
+// HasConnectWorker reports whether a group runs Kafka Connect tasks and one of its workers is on a
+// ready node. That worker takes over the tasks of lost workers, so they do not wait for a node.
+func (p *NodePools) HasConnectWorker(now sim.Time, group int) bool {
+	return p.hasNodes(group) && p.spec.Groups[group].CanReassignConnectTasks() &&
+		slices.ContainsFunc(p.assignmentsByGroupAndPod[group], func(a podAssignment) bool { return a.node != nil && a.node.readyAt <= now })
 }
 
 // ReleasePod removes a pod from its node. If a waiting pod takes over the freed capacity, moved is

@@ -129,7 +129,7 @@ func suggestDeadLetterTopic(fc *fixContext) []Fix {
 // while they wait for a retry.
 func suggestRetryTopic(fc *fixContext) []Fix {
 	f := failurePolicyOf(fc)
-	if f == nil || f.Lasts == scenario.Forever || f.Then == scenario.RetryTopic {
+	if f == nil || f.Lasts == scenario.Forever || f.Then == scenario.RetryTopic || fc.group.Forward != nil { // The batch model could not test the fix on a forwarding group.
 		return nil
 	}
 	return []Fix{{
@@ -155,9 +155,9 @@ func suggestFewerProcessingRetries(fc *fixContext) []Fix {
 }
 
 // failurePolicyOf returns the group's settings for processing failures. It returns nil if there is
-// no group, or if the group forwards its records and so cannot change how it handles failures.
+// no group.
 func failurePolicyOf(fc *fixContext) *scenario.ProcessingFailures {
-	if fc.group == nil || fc.group.Forward != nil {
+	if fc.group == nil {
 		return nil
 	}
 	return fc.group.Processing.Failing

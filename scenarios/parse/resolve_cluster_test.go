@@ -64,15 +64,14 @@ func TestOnlyFlowModelSupportsSeveralClusters(t *testing.T) {
 	}
 	var got []string
 	for _, p := range s.UnsupportedBy(scenario.BatchModel) {
-		feature, _, _ := strings.Cut(strings.TrimPrefix(p.Message, "not yet supported by the batch plane: "), ";")
-		got = append(got, feature)
+		got = append(got, strings.TrimPrefix(p.Message, "the batch model cannot simulate "))
 	}
 	want := `more than one cluster in a run
 a standby
 a group with state
 an evacuation`
 	if text := strings.Join(got, "\n"); text != want {
-		t.Errorf("the batch plane lacks\n%s\nwant\n%s", text, want)
+		t.Errorf("the batch model lacks\n%s\nwant\n%s", text, want)
 	}
 }
 

@@ -47,6 +47,9 @@ func (s *resolver) newGroupProducer(g *scenario.Group, f *rawConsumerGroup, topi
 	if f.hasFramework.valid && p.Client == scenario.Java {
 		framework := frameworkByName(f.hasFramework.node.text)
 		for _, h := range framework.addDefaults(kafkaconfig.ProducerScope, nil) {
+			if h.kafkaName == "enable.idempotence" && merged.val.transactions.valid {
+				continue // Kafka Connect enables idempotence for transactions (Worker.exactlyOnceSourceTaskProducerConfigs).
+			}
 			if !slices.ContainsFunc(entry.val.config.val, func(x scenario.Setting) bool { return x.Name == h.kafkaName }) {
 				merged.val.config.val = append(slices.Clip(merged.val.config.val), scenario.Setting{Name: h.kafkaName, Value: h.value, DefaultSource: framework.name})
 			}

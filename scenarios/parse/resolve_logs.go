@@ -43,7 +43,7 @@ func (s *resolver) checkFullLogsSupport(cluster int) {
 	default:
 		return
 	}
-	s.requireFlowModel(s.rawClusterAt(cluster).val.hasFullLogs.node, "logs: full together with "+cause+"; write logs: empty")
+	s.requireFlowModel(s.rawClusterAt(cluster).val.hasFullLogs.node, "logs: full together with "+cause)
 }
 
 // mayDeleteUnreadRecords reports whether a consumed topic of the cluster retains less than the run

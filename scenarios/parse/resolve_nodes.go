@@ -49,19 +49,6 @@ func (s *resolver) resolveNodePool(g *scenario.Group, v *yamlValue[rawNodePool])
 	return &n
 }
 
-// checkNodePoolSupport marks a consumer group as unsupported if it combines a node pool with a
-// feature that the models cannot simulate with node pools.
-func (s *resolver) checkNodePoolSupport(group int, f *rawConsumerGroup) {
-	g := &s.spec.Groups[group]
-	switch {
-	case g.Nodes == nil:
-	case g.CanReassignConnectTasks():
-		s.markUnsupported(f.nodePool.node, "nodes for tasks of Kafka Connect, which move to other workers instead of waiting for one; leave nodes out")
-	case g.Forward != nil && s.spec.SharesNodePool(group):
-		s.excludeYearlyModel(f.nodePool.node, "a group that forwards what it reads and shares its nodes (pool: NAME gives it its own)")
-	}
-}
-
 // resolveGroupNodeTarget resolves the target "node of GROUP", which is the node of the group's
 // first member.
 func (s *resolver) resolveGroupNodeTarget(t scenario.Target, w parsedTarget) (scenario.Target, error) {

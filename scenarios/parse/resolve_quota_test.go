@@ -88,7 +88,7 @@ func TestReportsQuotaAndNodePoolMistakes(t *testing.T) {
 		{"consumers.g.nodes.reserved=true", "there is no spare room to reserve"},
 		{"consumers.g.nodes={members: 4, start: 3 min, pool: x}; consumers.h.nodes.pool=x", "group g describes the nodes of x differently"},
 		{"consumers.0={group: g, topics: [c], members: 2, processing: {time: 1 ms}}; faults=[{at: 1 s, kind: node_loss, target: node of g}]", "names a group without nodes"},
-		{"consumers.g.forward=a", "does not work with a group that forwards what it reads and shares its nodes"},
+		{"consumers.g.forward=a", "does not work with a forwarding group that shares its nodes"},
 	} {
 		spec, problems := parseMultiTenant(t, strings.Split(c.sets, "; ")...)
 		if spec != nil {

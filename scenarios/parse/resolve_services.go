@@ -79,13 +79,22 @@ func (s *resolver) resolveServiceProducer(v *scenario.Service, raw *yamlValue[ra
 		s.errorf(topic.node.pos, "publishes: producer %s has a topic and a rate of its own; leave them out there, as its records are those of the service", v.Name)
 		return nil
 	}
-	to, err := s.lookupTopic(topic.val, -1)
+	entry := *s.takeSettingsOnlyProducer(v.Name, "service "+v.Name+" gives its producer the records, so that has only a client, settings, transactions, keys and a partitioner",
+		"client", "cluster", "config", "client_options", "transactions", "keys", "partitioner", "user", "compression_ratio")
+	cluster, ok := s.lookupCluster(&entry.val.cluster)
+	if !ok {
+		return nil
+	}
+	if cluster < 0 && len(s.clustersWithTopic(topic.val)) > 1 {
+		s.errorf(topic.node.pos, "publishes: %s is in several clusters; name one under producers, as in {name: %s, cluster: %s}",
+			quantity.QuoteName(topic.val), v.Name, s.exampleClusterName(s.clustersWithTopic(topic.val)))
+		return nil
+	}
+	to, err := s.lookupTopic(topic.val, cluster)
 	if err != nil {
 		s.errorf(topic.node.pos, "publishes: %s %v", quantity.QuoteName(topic.val), err)
 		return nil
 	}
-	entry := *s.takeSettingsOnlyProducer(v.Name, "service "+v.Name+" gives its producer the records, so that has only a client, settings, transactions, keys and a partitioner",
-		"client", "config", "client_options", "transactions", "keys", "partitioner", "user", "compression_ratio")
 	p := scenario.Producer{
 		Name: v.Name, Topic: to, Instances: v.Instances, Arrivals: scenario.SendPerServiceCall, Client: entry.val.clientLibrary.orDefault(scenario.Java), Partitioner: entry.val.partitioner.orDefault(scenario.DefaultPartitioner),
 		Rate: scenario.RateCurve{Shape: scenario.ConstantRate, Weekend: 1}, RecordSize: fixedRecordSize(defaultRequestSize), Keys: scenario.KeyDistribution{Count: entry.val.keys.val.count.val, Skew: entry.val.keys.val.zipfExponent.val},

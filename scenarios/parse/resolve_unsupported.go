@@ -11,11 +11,6 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// divertsFailedRecords reports whether failed records go to a retry topic or a dead letter topic.
-func divertsFailedRecords(f *scenario.ProcessingFailures) bool {
-	return f != nil && (f.Then == scenario.DeadLetter || f.Then == scenario.RetryTopic || f.Last == scenario.DeadLetter)
-}
-
 // markUnsupported records that the scenario uses a feature that no model implements.
 func (s *resolver) markUnsupported(n *node, feature string) {
 	s.markUnsupportedByModels(diag.AllModels, n, "not yet supported: "+feature)
@@ -24,14 +19,18 @@ func (s *resolver) markUnsupported(n *node, feature string) {
 // requireFlowModel records that the scenario uses a feature that the batch model does not
 // implement.
 func (s *resolver) requireFlowModel(n *node, feature string) {
-	s.markUnsupportedByModels(scenario.BatchModel, n, "not yet supported by the batch plane: "+feature)
+	s.markUnsupportedByModels(scenario.BatchModel, n, "the batch model cannot simulate "+feature)
 }
 
 // excludeYearlyModel records that the scenario uses a feature whose effects the yearly model cannot
 // add up from single incidents.
 func (s *resolver) excludeYearlyModel(n *node, feature string) {
-	s.markUnsupportedByModels(scenario.YearlyModel, n, "the yearly model adds up single incidents, which does not work with "+feature+
-		"; remove that, or simulate less than 30 days")
+	s.markUnsupportedByModels(scenario.YearlyModel, n, YearlyModelRejection(feature))
+}
+
+// YearlyModelRejection returns the message for a feature or fault that the yearly model rejects.
+func YearlyModelRejection(feature string) string {
+	return "the yearly model adds up single incidents, which does not work with " + feature + "; remove that, or simulate less than 30 days"
 }
 
 func (s *resolver) markUnsupportedByModels(models scenario.ModelSet, n *node, feature string) {
@@ -61,7 +60,9 @@ func (s *resolver) collectUnsupported() {
 	}
 	for i := range f.consumers.val {
 		s.checkGroupSupport(&s.spec.Groups[i], &f.consumers.val[i].val)
-		s.checkNodePoolSupport(i, &f.consumers.val[i].val)
+		if s.spec.Groups[i].Forward != nil && s.spec.SharesNodePool(i) {
+			s.excludeYearlyModel(f.consumers.val[i].val.nodePool.node, "a forwarding group that shares its nodes (pool: NAME gives it its own)")
+		}
 	}
 	for i := range s.spec.Clusters {
 		s.checkFullLogsSupport(i)
@@ -74,7 +75,7 @@ func (s *resolver) collectUnsupported() {
 
 func (s *resolver) checkProducerSupport(p *scenario.Producer, f *rawProducer) {
 	if len(p.Topics) > 1 {
-		s.requireFlowModel(f.topics.node, "a producer that writes to several topics; write one for each")
+		s.requireFlowModel(f.topics.node, "a producer that writes to several topics")
 	}
 	if f.standbyTarget.isSet() {
 		s.requireFlowModel(f.standbyTarget.node, "a standby")
@@ -94,8 +95,8 @@ func (s *resolver) checkGroupSupport(g *scenario.Group, f *rawConsumerGroup) {
 	if p := &f.processing.val; p.failures.isSet() || !g.Processing.Failing.RetriesCallsForever() {
 		s.excludeYearlyModel(cmp.Or(p.failures.node, p.onFailure.node, p.retries.node), "records whose processing fails")
 	}
-	if divertsFailedRecords(g.Processing.Failing) && g.Forward != nil {
-		s.markUnsupported(f.forwardTarget.val.topic.node, "a group that forwards what it reads and puts records aside whose processing fails; use on_failure: block or skip")
+	if x := g.Processing.Failing; x != nil && x.Then == scenario.RetryTopic && g.Forward != nil { // The batch model's producers write to one topic each.
+		s.requireFlowModel(f.forwardTarget.val.topic.node, "a group that both forwards records and uses a retry topic")
 	}
 	if f.deliveryGuarantee.val == scenario.ExactlyOnce {
 		s.excludeYearlyModel(f.deliveryGuarantee.node, "a group that processes exactly once")
@@ -106,7 +107,7 @@ func (s *resolver) checkFaultSupport(f *scenario.Fault, raw *rawFault) {
 	switch {
 	case f.Process != nil:
 		if n := expectedFaultCount(s.spec, f); n > maxRandomFaults {
-			s.markUnsupported(raw.failureDistribution.node, fmt.Sprintf("a random fault that comes about %s times in a run; at most %s are drawn, so make the times between failures longer",
+			s.markUnsupported(raw.failureDistribution.node, fmt.Sprintf("a random fault that occurs about %s times in a run; the limit is %s, so increase the time between failures",
 				quantity.FormatInt(int64(min(n, math.MaxInt32))), quantity.FormatInt(maxRandomFaults)))
 		}
 	case f.Kind == scenario.ClusterEvacuation:
