@@ -39,14 +39,17 @@ func (p *precomputedScenario) failingRecordApproximations() []approximation {
 		return blocksOnFailingRecords(g) && !g.Processing.Failing.BackoffBlocksConsumer()
 	}
 	sleeps := p.hasGroup(func(g *scenario.Group) bool { return blocksOnFailingRecords(g) && !blocksPartitions(g) })
+	usesRetryTopic := p.hasGroup(func(g *scenario.Group) bool {
+		return g.Processing.Failing != nil && g.Processing.Failing.Then == scenario.RetryTopic
+	})
 	return []approximation{
 		{
 			applies: p.hasGroup(p.hasCoarseRetries), metrics: lagAndLatency,
 			reason: "Blocking retries are too many or too short to time each one. Their total cost is kept, but single waits are blurred.",
 		},
 		{
-			applies: sleeps, bias: result.TooLow, metrics: []string{"lag.time", "delivery.latency"}, statistics: []string{"p99", "max"},
-			reason: "A consumer that sleeps between retries works through its backlog partition by partition, but the model takes the oldest records first.",
+			applies: sleeps, metrics: []string{"lag.time", "lag.records", "delivery.latency"}, statistics: []string{"p99", "max"},
+			reason: "A consumer that sleeps between retries works through its backlog partition by partition, in an order that is only estimated.",
 		},
 		{
 			applies: sleeps, bias: result.TooLow, metrics: []string{"rebalances", "rebalance.pause"},
@@ -64,10 +67,11 @@ func (p *precomputedScenario) failingRecordApproximations() []approximation {
 			reason:  "Failed service calls are counted from their average rate, and their retries add no load to the services.",
 		},
 		{
-			applies: p.hasGroup(func(g *scenario.Group) bool {
-				return g.Processing.Failing != nil && g.Processing.Failing.Then == scenario.RetryTopic
-			}),
-			bias: result.TooLow, metrics: []string{"network.in", "network.out", "disk.write", "consumers.time"},
+			applies: usesRetryTopic, bias: result.TooHigh, metrics: lagAndLatency, statistics: []string{"p99", "max"},
+			reason: "Attempts from the retry topic are charged at the first failure. A group that lags makes them later, so its lag grows more slowly.",
+		},
+		{
+			applies: usesRetryTopic, bias: result.TooLow, metrics: []string{"network.in", "network.out", "disk.write", "consumers.time"},
 			reason: "The retry topic adds no broker traffic, is not affected by faults, and does not prolong the run.",
 		},
 	}

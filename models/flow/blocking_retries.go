@@ -24,9 +24,10 @@ type blockingRetries struct {
 	oldestRecordAge  time.Duration // age of the oldest blocked record at the end of the last step
 	budgets          []memberBudget
 	peakRateByStream []float64 // scratch buffer of limitToNextFailure
-	// inheritedFailures holds, for each partition, when the record first failed that its previous
-	// owner was sleeping for, or Never. It is used only if consumers sleep.
-	inheritedFailures []sim.Time
+
+	// The remaining fields are used only if consumers sleep.
+	failedRecords map[int32]failedRecord // failed records that wait for their next attempt, by partition
+	seeksBack     bool                   // each attempt is a poll of its own
 }
 
 // A retryQueue is a sequence of records that a failing record blocks.
@@ -72,12 +73,14 @@ func retryResolution(failures float64, queues int, blocked, run time.Duration) (
 func (g *consumerGroup) prepareBlockingRetries() {
 	f, b := &g.failing, &g.failing.blocking
 	b.queues = make([]retryQueue, retryQueueCount(g.spec, len(g.partitions)))
-	b.failuresPerEvent, b.minStepLength = retryResolution(f.policy.Share*g.recordsBetween(0, g.timeline.loadEnd), len(b.queues), f.schedule.duration, g.timeline.runEnd.Sub(0))
+	failures, run := f.policy.Share*g.recordsBetween(0, g.timeline.loadEnd), g.timeline.runEnd.Sub(0)
+	b.failuresPerEvent, b.minStepLength = retryResolution(failures, len(b.queues), f.schedule.duration, run)
+	b.seeksBack = b.failuresPerEvent == 1 && canSimulateSeeks(g.spec, failures, len(g.partitions), run)
+	b.failedRecords = map[int32]failedRecord{}
 	for i := range b.queues {
-		b.queues[i] = retryQueue{recordsUntilFailure: f.drawFailureGap() - 1, sleep: retrySleep{inheritedFailureAt: sim.Never, missedPollAt: sim.Never}}
+		b.queues[i] = retryQueue{recordsUntilFailure: f.drawFailureGap() - 1, sleep: retrySleep{missedPollAt: sim.Never}}
 	}
 	b.budgets, b.peakRateByStream = make([]memberBudget, len(g.members)), make([]float64, len(g.streams))
-	b.inheritedFailures = slices.Repeat([]sim.Time{sim.Never}, len(g.partitions))
 }
 
 // drawFailureGap returns the number of records from one simulated failure to the next. For merged
@@ -97,7 +100,7 @@ func (f *failingRecords) drawFailureGap() (records float64) {
 // beginRetries blocks a queue from the given time, and counts the outcome if the run includes it.
 func (g *consumerGroup) beginRetries(q *retryQueue, at sim.Time, s *retrySchedule) {
 	f := &g.failing
-	q.recordsUntilFailure, q.retryEnd = f.drawFailureGap(), g.timeline.runEnd.Add(time.Second)
+	q.retryEnd = g.timeline.runEnd.Add(time.Second)
 	if seconds := s.duration.Seconds() * f.blocking.failuresPerEvent; seconds <= g.timeline.runEnd.Sub(at).Seconds() {
 		q.retryEnd = at.Add(scaleDuration(s.duration, f.blocking.failuresPerEvent))
 		f.counts.addOutcome(s.outcome, f.blocking.failuresPerEvent)
@@ -213,11 +216,7 @@ func (g *consumerGroup) holdPartitionsThatWillFail(seconds float64) {
 // held. A partition whose backlog contains a failing record becomes held.
 func (g *consumerGroup) staysBlockedForRetries(p int32) bool {
 	b, x := &g.failing.blocking, &g.partitions[p]
-	if b.queues == nil {
-		return false
-	}
-	if g.failing.policy.BackoffBlocksConsumer() {
-		g.inheritFailingRecord(p)
+	if b.queues == nil || g.failing.policy.BackoffBlocksConsumer() {
 		return false
 	}
 	q := &b.queues[p]
@@ -315,7 +314,7 @@ func (g *consumerGroup) processHeldPartition(p int32, next sim.Time) (undelayed 
 			done++
 		case q.recordsUntilFailure <= recordCountEpsilon && !l.redelivered:
 			g.beginRetries(q, max(at, l.from), &f.schedule)
-			at, q.failingRecordTime = q.retryEnd, l.from
+			at, q.failingRecordTime, q.recordsUntilFailure = q.retryEnd, l.from, f.drawFailureGap()
 			f.counts.retried += f.blocking.failuresPerEvent
 		default:
 			limit := min(next.Sub(at).Seconds()*budget.speed, budget.seconds*throughput)

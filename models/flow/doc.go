@@ -32,7 +32,7 @@
 //   - nodes.go: members that wait for a node. Groups that share nodes are simulated together.
 //   - commits.go: the records that members have not committed.
 //   - ownership.go, retention.go and state.go: ownership changes, retention and state restoration.
-//   - failing_records.go, blocking_retries.go and retry_sleep.go: records whose processing fails.
+//   - failing_records.go, blocking_retries.go and retry_*.go: records whose processing fails.
 //   - exactly_once.go: commits that stall, and transactions that stay open.
 //   - forward.go and mirror.go: groups that forward records, and stop while they cannot write.
 //

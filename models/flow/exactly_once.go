@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"time"
@@ -80,7 +81,7 @@ func (sm *simulation) writeStallsByPartition(classes []affectedPartitionSet, out
 // its records meet. A record with a key keeps its partition number. Other records reach every
 // output partition.
 func (sm *simulation) stallOnOutputPartitions(group int, stalls []impact.TimeInterval, stall func(partition int, during impact.TimeInterval)) {
-	longest := slices.MaxFunc(stalls, func(a, b impact.TimeInterval) int { return int(a.To - b.To) })
+	longest := slices.MaxFunc(stalls, func(a, b impact.TimeInterval) int { return cmp.Compare(a.To, b.To) })
 	first, hasKeys := 0, sm.forwardsKeys(group)
 	for _, t := range sm.spec.Groups[group].Topics {
 		for n := range sm.spec.Topics[t].Partitions {

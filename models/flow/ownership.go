@@ -42,7 +42,7 @@ func (g *consumerGroup) revokePartition(v *rebalance.OwnershipChange) {
 		done, since := g.processedSinceCommit(m, v)
 		g.redeliverUncommitted(v.Member, v.Partition, since)
 		if redelivered := done * share; redelivered > recordCountEpsilon {
-			x.backlog = append(x.backlog, recordRange{count: redelivered, from: since, to: v.At, partition: v.Partition, redelivered: true})
+			x.backlog = append(x.backlog, recordRange{count: redelivered, from: max(0, since), to: v.At, partition: v.Partition, redelivered: true})
 		}
 		m.uncommittedRecords = done * (1 - share)
 		x.backlog = g.returnInFlightRecords(v, m, share, x.backlog)

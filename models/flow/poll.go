@@ -38,6 +38,7 @@ func (g *consumerGroup) advanceMember(i int32, next sim.Time, slice time.Duratio
 			break
 		}
 		at = m.pollEnd
+		g.seekToFailedRecord(i)
 		g.finishPoll(m)
 	}
 	if arrivedUntil < next {
@@ -122,7 +123,7 @@ func (g *consumerGroup) startPoll(member int32, at sim.Time, polls float64) bool
 	if polls > 1 && m.fetchBuffer.recordCount < limit {
 		g.refillBuffer(m, at, limit-m.fetchBuffer.recordCount)
 	}
-	m.currentPollRecords = m.fetchBuffer.take(limit, m.currentPollRecords[:0])
+	m.currentPollRecords = m.fetchBuffer.take(g.limitPollToFailedRecord(m, limit), m.currentPollRecords[:0])
 	for k := range m.currentPollRecords {
 		m.pollRecordCount += m.currentPollRecords[k].count
 	}

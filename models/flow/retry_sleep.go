@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -8,15 +9,22 @@ import (
 )
 
 // A retrySleep is the state of a member that sleeps between the attempts of a failing record, as
-// Spring and Kafka Streams consumers do. The record forms a poll of its own, which lasts for all of
-// its attempts.
+// Spring and Kafka Streams consumers do. The record forms a poll of its own. That poll lasts for all
+// of its attempts, or for one attempt and its backoff if the member seeks back (retry_seek.go).
 type retrySleep struct {
-	firstFailureAt     sim.Time
-	outcome            scenario.FailureAction // outcome that has been counted for the record
-	inheritedFailureAt sim.Time               // first failure of the next record under a previous owner, or Never
+	record    failedRecord
+	outcome   scenario.FailureAction // outcome that has been counted for the record
+	seeksBack bool                   // the record returns to its partition when the poll ends
 	// From missedPollAt until nextPollAt the member does not poll, which exceeds
 	// max.poll.interval.ms. missedPollAt is Never if no such period is pending.
 	missedPollAt, nextPollAt sim.Time
+}
+
+// A failedRecord is a record that has failed at least once and is not finished.
+type failedRecord struct {
+	firstFailureAt sim.Time
+	member         int32 // member that made the latest attempt
+	attempts       int   // number of that member's failed attempts
 }
 
 // sleepQueueOf returns the retry queue of a member that sleeps during backoffs, or nil.
@@ -69,8 +77,37 @@ func (g *consumerGroup) limitPollToNextFailure(member int32, limit float64) floa
 	}
 }
 
+// limitPollToFailedRecord returns how many of limit records a member takes from its fetch buffer, so
+// that a record that has failed before forms a poll of its own.
+func (g *consumerGroup) limitPollToFailedRecord(m *consumer, limit float64) float64 {
+	if len(g.failing.blocking.failedRecords) == 0 {
+		return limit
+	}
+	before := 0.0
+	for _, l := range m.fetchBuffer.ranges[m.fetchBuffer.headIndex:] {
+		switch {
+		case before >= limit:
+			return limit
+		case !g.startsWithFailedRecord(l):
+			before += l.count
+		case before > recordCountEpsilon:
+			return before
+		default:
+			return before + min(1, l.count)
+		}
+	}
+	return limit
+}
+
+// startsWithFailedRecord reports whether a range belongs to a partition whose next record has failed
+// before.
+func (g *consumerGroup) startsWithFailedRecord(l recordRange) bool {
+	_, found := g.failing.blocking.failedRecords[l.partition]
+	return found && l.count > recordCountEpsilon && !l.redelivered
+}
+
 // addRetriesToPoll extends the poll that a member has just begun if its record fails. It reports
-// whether the poll ends within the run.
+// whether the poll finishes its records within the run.
 func (g *consumerGroup) addRetriesToPoll(member int32, polls float64) bool {
 	f, m, q := &g.failing, &g.members[member], g.sleepQueueOf(member)
 	if f.policy == nil {
@@ -82,33 +119,38 @@ func (g *consumerGroup) addRetriesToPoll(member int32, polls float64) bool {
 	if q == nil {
 		return true
 	}
-	if q.recordsUntilFailure <= recordCountEpsilon {
-		g.beginSleep(q, m)
+	q.sleep.seeksBack = false
+	switch k := slices.IndexFunc(m.currentPollRecords, g.startsWithFailedRecord); {
+	case k >= 0:
+		p := m.currentPollRecords[k].partition
+		g.beginSleep(member, f.blocking.failedRecords[p])
+		delete(f.blocking.failedRecords, p)
+	case q.recordsUntilFailure <= recordCountEpsilon:
+		f.counts.retried += f.blocking.failuresPerEvent
+		q.recordsUntilFailure = f.drawFailureGap() - m.pollRecordCount
+		g.beginSleep(member, failedRecord{firstFailureAt: sim.Never})
+	default:
+		q.recordsUntilFailure -= m.pollRecordCount
 	}
-	q.recordsUntilFailure -= m.pollRecordCount
-	return m.pollEnd <= g.timeline.runEnd
+	return m.pollEnd <= g.timeline.runEnd && !q.sleep.seeksBack
 }
 
-// beginSleep starts the retries of the record in a member's poll. A member counts its attempts from
-// zero even if a previous owner of the partition has already tried the record.
-func (g *consumerGroup) beginSleep(q *retryQueue, m *consumer) {
-	f := &g.failing
-	at, schedule := max(m.pollEnd, oldestTimestamp(m.currentPollRecords, sim.Never-1)), f.schedule
-	if len(m.currentPollRecords) == 0 || at > g.timeline.runEnd {
+// beginSleep makes an attempt on the record in a member's poll, and extends the poll by the retries
+// that follow. A member counts its attempts from zero even if a previous owner of the partition has
+// already tried the record.
+func (g *consumerGroup) beginSleep(member int32, r failedRecord) {
+	f, m, q := &g.failing, &g.members[member], g.sleepQueueOf(member)
+	at := max(m.pollEnd, oldestTimestamp(m.currentPollRecords, sim.Never-1)) // The record may arrive later in the time slice.
+	if at > g.timeline.runEnd {
 		at = m.pollEnd
 	}
-	first := min(at, q.sleep.inheritedFailureAt)
-	switch remaining := f.policy.Lasts - at.Sub(first); {
-	case q.sleep.inheritedFailureAt == sim.Never:
-		f.counts.retried += f.blocking.failuresPerEvent
-	case f.policy.Lasts == scenario.Forever:
-	case remaining <= 0:
-		schedule = retrySchedule{}
-	default:
-		schedule = newRetrySchedule(f.policy, remaining, f.attemptTime)
+	if r.member != member {
+		r.member, r.attempts = member, 0
 	}
+	r.firstFailureAt, r.attempts = min(r.firstFailureAt, at), r.attempts+1
+	schedule, seeksBack := f.scheduleAfterAttempt(r, at)
 	g.beginRetries(q, at, &schedule)
-	m.pollEnd, q.sleep = q.retryEnd, retrySleep{firstFailureAt: first, inheritedFailureAt: sim.Never, missedPollAt: sim.Never}
+	m.pollEnd, q.sleep = q.retryEnd, retrySleep{record: r, seeksBack: seeksBack, missedPollAt: sim.Never}
 	if q.retryEnd <= g.timeline.runEnd {
 		q.sleep.outcome = schedule.outcome
 	}
@@ -121,29 +163,48 @@ func (g *consumerGroup) beginSleep(q *retryQueue, m *consumer) {
 	}
 }
 
+// scheduleAfterAttempt returns the retries that follow an attempt within the same poll, and whether
+// the consumer then seeks back for a further attempt.
+func (f *failingRecords) scheduleAfterAttempt(r failedRecord, at sim.Time) (s retrySchedule, seeksBack bool) {
+	elapsed, backoffs := at.Sub(r.firstFailureAt), f.policy.Pauses
+	switch {
+	case elapsed > 0 && elapsed >= f.policy.Lasts:
+		return retrySchedule{}, false
+	case f.blocking.seeksBack && r.attempts > len(backoffs) && givesUp(f.policy.Last):
+		return retrySchedule{outcome: f.policy.Last}, false
+	case f.blocking.seeksBack:
+		backoff := backoffs[min(r.attempts, len(backoffs))-1]
+		return retrySchedule{duration: backoff, longestBackoff: backoff}, true
+	case elapsed == 0 || f.policy.Lasts == scenario.Forever:
+		return f.schedule, false
+	}
+	return newRetrySchedule(f.policy, f.policy.Lasts-elapsed, f.attemptTime), false
+}
+
+// assignFailedRecord returns the partition of the failing record in a member's poll. It draws one if
+// the poll is spread over all of the member's partitions.
+func (g *consumerGroup) assignFailedRecord(member, fallback int32) int32 {
+	records := g.members[member].currentPollRecords
+	p := records[len(records)-1].partition
+	if p == allPartitions {
+		p = g.drawPartitionOf(member, fallback)
+	}
+	for k := range records {
+		records[k].partition = p
+	}
+	return p
+}
+
 // passOnFailingRecord is called when a member loses partition p. If the member is sleeping for a
 // record of p, the next owner gets that record.
 func (g *consumerGroup) passOnFailingRecord(p, member int32) {
 	f, m, q := &g.failing, &g.members[member], g.sleepQueueOf(member)
-	if q == nil || q.retryEnd <= g.now || len(m.currentPollRecords) == 0 {
+	if q == nil || q.retryEnd <= g.now || len(m.currentPollRecords) == 0 || g.assignFailedRecord(member, p) != p {
 		return
 	}
-	if m.currentPollRecords[0].partition == allPartitions {
-		failing := g.drawPartitionOf(member, p)
-		for k := range m.currentPollRecords {
-			m.currentPollRecords[k].partition = failing
-		}
-	}
-	if m.currentPollRecords[0].partition != p {
-		return
-	}
-	f.blocking.inheritedFailures[p] = q.sleep.firstFailureAt
+	f.blocking.failedRecords[p] = q.sleep.record
 	f.counts.addOutcome(q.sleep.outcome, -f.blocking.failuresPerEvent)
-	x := &g.partitions[p]
-	for _, l := range m.currentPollRecords {
-		l.partition = p
-		x.backlog = append(x.backlog, l)
-	}
+	g.partitions[p].backlog = append(g.partitions[p].backlog, m.currentPollRecords...)
 	m.currentPollRecords, m.pollEnd, q.retryEnd = m.currentPollRecords[:0], g.now, g.now
 	if q.sleep.missedPollAt == sim.Never { // A member that was removed from the group still finishes its sleep.
 		m.pollEnd = max(g.now, q.sleep.nextPollAt)
@@ -163,15 +224,6 @@ func (g *consumerGroup) drawPartitionOf(member, fallback int32) int32 {
 		}
 	}
 	return fallback
-}
-
-// inheritFailingRecord makes the new owner of partition p retry the record that the previous owner
-// did not finish.
-func (g *consumerGroup) inheritFailingRecord(p int32) {
-	if since := &g.failing.blocking.inheritedFailures[p]; *since != sim.Never {
-		q := g.sleepQueueOf(g.partitions[p].ownerIndex)
-		q.recordsUntilFailure, q.sleep.inheritedFailureAt, *since = 0, *since, sim.Never
-	}
 }
 
 // retryStepLength returns the step length of a group with blocking retries, given the usual time

@@ -1,0 +1,94 @@
+package flow
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// maxSeekWork keeps the simulation of seeks to a few seconds per run. It limits the product of the
+// number of seeks, the group's partitions and the partitions per member.
+const maxSeekWork = 20_000_000
+
+// canSimulateSeeks reports whether a group seeks back after each failed attempt, and does so rarely
+// enough to simulate each seek. Otherwise all attempts on a record form one poll.
+func canSimulateSeeks(g *scenario.Group, failures float64, partitions int, run time.Duration) bool {
+	f := g.Processing.Failing
+	if f.Backoff != scenario.SleepBetweenPolls {
+		return false
+	}
+	attemptTime := max(g.Processing.Time, negligibleWait)
+	s := newRetrySchedule(f, f.Lasts, attemptTime)
+	period := s.duration.Seconds() / s.retries
+	if s.duration == scenario.Forever {
+		period = (f.Pauses[len(f.Pauses)-1] + attemptTime).Seconds()
+	}
+	seeks := min(failures*s.duration.Seconds(), float64(g.MaxMembers())*run.Seconds()) / period
+	return seeks*float64(partitions)*max(1, float64(partitions)/float64(max(1, g.Members))) <= maxSeekWork
+}
+
+// seekToFailedRecord ends a Spring consumer's backoff. The consumer seeks back to the failed record
+// and fetches again (SeekUtils.doSeeks in Spring Kafka, seekToBlockedRecords in models/batch). It
+// gets its backlog partition by partition, so other partitions can overtake the failed record, and
+// their own failures postpone its retry.
+func (g *consumerGroup) seekToFailedRecord(member int32) {
+	b, m, q := &g.failing.blocking, &g.members[member], g.sleepQueueOf(member)
+	if q == nil || !q.sleep.seeksBack || len(m.currentPollRecords) == 0 {
+		return
+	}
+	if p := g.assignFailedRecord(member, allPartitions); p != allPartitions {
+		b.failedRecords[p] = q.sleep.record
+	}
+	waiting := g.inFetchOrder(member, slices.Concat(m.currentPollRecords, m.fetchBuffer.ranges[m.fetchBuffer.headIndex:], m.brokerBacklog.ranges[m.brokerBacklog.headIndex:]))
+	m.currentPollRecords, m.pollRecordCount = m.currentPollRecords[:0], 0
+	m.fetchBuffer.setRanges(m.fetchBuffer.ranges[:0])
+	m.brokerBacklog.setRanges(m.brokerBacklog.ranges[:0])
+	for _, l := range waiting {
+		m.brokerBacklog.add(l)
+	}
+}
+
+// inFetchOrder returns a member's backlog divided by partition, in the order in which the member
+// receives it after a seek. The brokers respond in a random order. A partition that had caught up
+// comes later than those with a backlog of their own, because its pending fetch has returned with
+// the first new record, and the next fetch waits until that record is polled.
+func (g *consumerGroup) inFetchOrder(member int32, backlog []recordRange) (ordered []recordRange) {
+	ranks := map[int32]float64{}
+	rank := func(ranges []recordRange, offset float64) {
+		for _, l := range ranges {
+			if _, found := ranks[l.partition]; !found {
+				ranks[l.partition] = offset + g.failing.random.Float64()
+			}
+		}
+	}
+	for _, l := range backlog {
+		ordered = g.appendByPartition(ordered, member, l)
+	}
+	rank(backlog, 0)
+	rank(ordered, 1)
+	slices.SortStableFunc(ordered, func(x, y recordRange) int { return cmp.Compare(ranks[x.partition], ranks[y.partition]) })
+	return ordered
+}
+
+// appendByPartition appends a range of a member's backlog to out. It divides a range that covers all
+// partitions among those that the member can read.
+func (g *consumerGroup) appendByPartition(out []recordRange, member int32, l recordRange) []recordRange {
+	if l.partition != allPartitions {
+		return append(out, l)
+	}
+	total := l.count
+	for p := range g.partitions {
+		if x := &g.partitions[p]; x.ownerIndex == member && x.blockedSince == sim.Never {
+			part := l
+			part.partition, part.count = int32(p), min(l.count, total*g.partitionFractionOfMember(int32(p), &g.members[member]))
+			out, l.count = append(out, part), l.count-part.count
+		}
+	}
+	if l.count > recordCountEpsilon { // The member has no readable partition.
+		out = append(out, l)
+	}
+	return out
+}
