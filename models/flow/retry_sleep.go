@@ -22,9 +22,8 @@ type retrySleep struct {
 
 // A failedRecord is a record that has failed at least once and is not finished.
 type failedRecord struct {
-	firstFailureAt sim.Time
-	member         int32 // member that made the latest attempt
-	attempts       int   // number of that member's failed attempts
+	firstFailureAt   sim.Time
+	attemptsByMember map[int32]int // nil unless members seek back
 }
 
 // sleepQueueOf returns the retry queue of a member that sleeps during backoffs, or nil.
@@ -136,19 +135,20 @@ func (g *consumerGroup) addRetriesToPoll(member int32, polls float64) bool {
 }
 
 // beginSleep makes an attempt on the record in a member's poll, and extends the poll by the retries
-// that follow. A member counts its attempts from zero even if a previous owner of the partition has
-// already tried the record.
+// that follow. Each member counts only its own attempts.
 func (g *consumerGroup) beginSleep(member int32, r failedRecord) {
 	f, m, q := &g.failing, &g.members[member], g.sleepQueueOf(member)
 	at := max(m.pollEnd, oldestTimestamp(m.currentPollRecords, sim.Never-1)) // The record may arrive later in the time slice.
 	if at > g.timeline.runEnd {
 		at = m.pollEnd
 	}
-	if r.member != member {
-		r.member, r.attempts = member, 0
+	if r.firstFailureAt = min(r.firstFailureAt, at); f.blocking.seeksBack {
+		if r.attemptsByMember == nil {
+			r.attemptsByMember = map[int32]int{}
+		}
+		r.attemptsByMember[member]++
 	}
-	r.firstFailureAt, r.attempts = min(r.firstFailureAt, at), r.attempts+1
-	schedule, seeksBack := f.scheduleAfterAttempt(r, at)
+	schedule, seeksBack := f.scheduleAfterAttempt(r.attemptsByMember[member], at.Sub(r.firstFailureAt))
 	g.beginRetries(q, at, &schedule)
 	m.pollEnd, q.sleep = q.retryEnd, retrySleep{record: r, seeksBack: seeksBack, missedPollAt: sim.Never}
 	if q.retryEnd <= g.timeline.runEnd {
@@ -164,16 +164,17 @@ func (g *consumerGroup) beginSleep(member int32, r failedRecord) {
 }
 
 // scheduleAfterAttempt returns the retries that follow an attempt within the same poll, and whether
-// the consumer then seeks back for a further attempt.
-func (f *failingRecords) scheduleAfterAttempt(r failedRecord, at sim.Time) (s retrySchedule, seeksBack bool) {
-	elapsed, backoffs := at.Sub(r.firstFailureAt), f.policy.Pauses
+// the consumer then seeks back for a further attempt. elapsed is the time since the record first
+// failed.
+func (f *failingRecords) scheduleAfterAttempt(attempts int, elapsed time.Duration) (s retrySchedule, seeksBack bool) {
+	backoffs := f.policy.Pauses
 	switch {
 	case elapsed > 0 && elapsed >= f.policy.Lasts:
 		return retrySchedule{}, false
-	case f.blocking.seeksBack && r.attempts > len(backoffs) && givesUp(f.policy.Last):
+	case f.blocking.seeksBack && attempts > len(backoffs) && givesUp(f.policy.Last):
 		return retrySchedule{outcome: f.policy.Last}, false
 	case f.blocking.seeksBack:
-		backoff := backoffs[min(r.attempts, len(backoffs))-1]
+		backoff := backoffs[min(attempts, len(backoffs))-1]
 		return retrySchedule{duration: backoff, longestBackoff: backoff}, true
 	case elapsed == 0 || f.policy.Lasts == scenario.Forever:
 		return f.schedule, false
