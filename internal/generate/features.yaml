@@ -50,7 +50,7 @@ variables:
     brokers: [6, 12, 30]
     hardware: [m7g.2xlarge, i3en.2xlarge, m5.large-gp2]
     partitions: [6, 24, 120]
-    rate: [500/s, 2000/s, 20 MB/s]
+    rate: [1000/s, 2000/s, 20 MB/s]
     traffic: [busy.csv]
     more_partitions: [144]
     work: [0.05 ms, 0.2 ms]
@@ -390,7 +390,7 @@ files:
   producer.properties: "delivery.timeout.ms=8000\nrequest.timeout.ms=3000\nmax.block.ms=1000\nbuffer.memory=262144\n"
   consumer.properties: "max.poll.records=10\nmax.poll.interval.ms=10000\nauto.offset.reset=earliest\n"
   traffic.csv: "time,records/s\n00:00,20\n06:00,90\n12:00,250\n18:00,120\n24:00,20\n"
-  busy.csv: "time,records/s\n00:00,400\n06:00,1800\n12:00,5000\n18:00,2400\n24:00,400\n"
+  busy.csv: "time,records/s\n00:00,1000\n06:00,1800\n12:00,5000\n18:00,2400\n24:00,1000\n"
   failures.csv: "time,target\n10 s,broker 1\n25 s,broker 2\n"
   rules.yaml: |
     groups:

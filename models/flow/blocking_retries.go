@@ -62,8 +62,7 @@ func retryQueueCount(g *scenario.Group, partitions int) int {
 }
 
 // retryResolution returns how many failures to merge and the shortest step that keep a run within
-// maxSimulatedFailures and maxRetryQueueSteps.
-// Each of the failures blocks one of the queues for the given time.
+// maxSimulatedFailures and maxRetryQueueSteps. Each failure blocks one queue for the time blocked.
 func retryResolution(failures float64, queues int, blocked, run time.Duration) (failuresPerEvent float64, minStep time.Duration) {
 	failures = min(failures, float64(queues)*run.Seconds()/blocked.Seconds())
 	busySeconds := min(run.Seconds(), failures*blocked.Seconds())
@@ -233,8 +232,8 @@ func (g *consumerGroup) canProcessHeldPartition(p int32) bool {
 	return g.failing.blocking.queues[p].isHeld && g.isReadableAt(p, g.now) && g.isConsuming(g.partitions[p].ownerIndex)
 }
 
-// advanceHeldPartitions processes the held partitions until next, and returns those that have
-// caught up to their owners.
+// advanceHeldPartitions processes the held partitions until next, and gives those that have caught
+// up back to their owners.
 func (g *consumerGroup) advanceHeldPartitions(next sim.Time) {
 	b := &g.failing.blocking
 	if b.oldestRecordAge = 0; b.heldCount == 0 {

@@ -119,15 +119,23 @@ func (g *consumerGroup) countFailedCalls() {
 		f.counts.addOutcome(f.policy.Then, records*r.abandoned)
 		f.counts.addOutcome(f.policy.Last, records*r.abandoned)
 		if f.policy.Then == scenario.RetryTopic && r.retried > 0 {
-			delay := min(r.backoffSeconds/r.retried, max(length.Seconds(), slices.Max(f.policy.Pauses).Seconds()*float64(len(f.policy.Pauses))))
-			recovered := records * (r.retried - r.abandoned)
-			g.countReorderedRecords(recovered, time.Duration(delay*float64(time.Second))) // A record that fails every attempt is followed by others that do.
-			if f.policy.Last != scenario.SkipRecord {
-				recovered = records * r.retried
-			}
-			f.retryTopicDelays = append(f.retryTopicDelays, retryTopicDelay{recovered, time.Duration(delay * float64(time.Second))})
+			g.countCallsInRetryTopic(records, r, length)
 		}
 	}
+}
+
+// countCallsInRetryTopic counts the delays and the reordering among records whose failed service
+// calls are retried through the retry topic. length is how long the services behave as they do now.
+func (g *consumerGroup) countCallsInRetryTopic(records float64, r callRetries, length time.Duration) {
+	f := &g.failing
+	longest := max(length, scaleDuration(slices.Max(f.policy.Pauses), float64(len(f.policy.Pauses))))
+	delay := time.Duration(min(r.backoffSeconds/r.retried, longest.Seconds()) * float64(time.Second))
+	delivered := records * (r.retried - r.abandoned)
+	g.countReorderedRecords(delivered, delay) // Abandoned records stay in order, because the records behind them also fail every attempt.
+	if f.policy.Last != scenario.SkipRecord {
+		delivered = records * r.retried
+	}
+	f.retryTopicDelays = append(f.retryTopicDelays, retryTopicDelay{delivered, delay})
 }
 
 // recordsBetween returns the number of records that arrive for the group between two times.
@@ -138,9 +146,9 @@ func (g *consumerGroup) recordsBetween(from, to sim.Time) (sum float64) {
 	return sum
 }
 
-// countReorderedRecords is given records that the group finishes after a delay in its retry topic.
-// Such a record is out of order if its producer instance wrote another record to its partition in
-// the meantime.
+// countReorderedRecords counts how many of the records that wait for delay in the retry topic are
+// processed out of order. That happens if the record's producer instance writes another record to
+// its partition in the meantime.
 func (g *consumerGroup) countReorderedRecords(records float64, delay time.Duration) {
 	instances := 0
 	for k := range g.streams {
@@ -255,6 +263,6 @@ func (f *failingRecords) withRetryTopicDelays(latency *stats.Sketch, allRecords 
 		out.MergeScaled(&delayed, 1, weight*d.records/allRecords)
 		undelayed -= weight * d.records / allRecords
 	}
-	out.MergeScaled(latency, 1, undelayed)
+	out.MergeScaled(latency, 1, max(0, undelayed))
 	return out
 }

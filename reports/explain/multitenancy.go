@@ -141,6 +141,9 @@ func suggestSpareNodes(fc *fixContext) (all []Fix) {
 		return nil
 	}
 	g, n := fc.group, fc.group.Nodes
+	if g.CanReassignConnectTasks() && g.Autoscaler == nil && g.InitialPodCount() > n.Members { // Lost tasks move to the workers on other nodes.
+		return nil
+	}
 	if shares := fc.spec.SharesNodePool(slices.IndexFunc(fc.spec.Groups, func(x scenario.Group) bool { return x.Name == g.Name })); shares && n.Spare > 0 && !n.Reserved {
 		all = append(all, Fix{
 			Description: "the spare room of " + g.Name + " reserved for it", TradeOff: "other groups wait for nodes more often", Overrides: fc.groupOverrides("nodes.reserved", true),
