@@ -9,6 +9,7 @@ import (
 // into "the leader of events-0 was paused".
 func (f *Fault) Describe() string {
 	kind, target, _ := strings.Cut(f.Words, ": ")
+	target, severity, _ := strings.Cut(target, " (")
 	subject, verb := target, " was "
 	switch first, _, _ := strings.Cut(target, " "); first {
 	case "leader", "follower", "active", "node":
@@ -30,20 +31,30 @@ func (f *Fault) Describe() string {
 		return "the disks of " + subject + " were lost"
 	case "partition":
 		return describeNetworkPartition(target)
-	case "slow disk":
-		return "the disk of " + subject + " was slow"
+	case "slow disk", "slow cpu", "network delay", "network loss":
+		return describeDegradation(kind, subject, strings.TrimSuffix(severity, ")"))
 	case "rolling restart":
 		return "a rolling restart of " + subject
 	case "slow downstream":
 		return "processing slowed down in " + subject
 	case "service errors":
 		return subject + " answered with errors"
-	case "network delay":
-		return "messages " + describeAffectedTraffic(subject) + " were delayed"
-	case "network loss":
-		return "packets " + describeAffectedTraffic(subject) + " were lost"
 	}
 	return cmp.Or(describeAdminOperation(kind, subject, target), f.Words)
+}
+
+// describeDegradation describes a slow disk, CPU or network. severity is empty in the results of older
+// releases.
+func describeDegradation(kind, subject, severity string) string {
+	switch kind {
+	case "slow disk":
+		return "the disk of " + subject + " was " + cmp.Or(severity, "slow")
+	case "slow cpu":
+		return "the CPU of " + subject + " was " + cmp.Or(severity, "slow")
+	case "network delay":
+		return strings.TrimSuffix("messages "+describeAffectedTraffic(subject)+" were delayed by "+severity, " by ")
+	}
+	return strings.TrimPrefix(severity+" of the packets "+describeAffectedTraffic(subject)+" were lost", " of the ")
 }
 
 // describeAdminOperation describes a fault that is an administrative operation, such as a reassignment.

@@ -23,6 +23,9 @@ faults:
   - {at: 7 s, kind: partition, between: [[broker 1], [broker 2, clients]], duration: 5 s}
   - {at: 8 s, kind: rolling_restart, target: each}
   - {at: 9 s, kind: broker_pause, target: follower of events-0, duration: 1 s}
+  - {at: 10 s, kind: network_delay, target: broker 1, delay: 20 ms, jitter: 5 ms, duration: 1 s}
+  - {at: 11 s, kind: network_loss, target: broker 1, loss: 7 %, duration: 1 s}
+  - {at: 12 s, kind: slow_disk, target: broker 1, factor: 2.5, duration: 1 s}
 `)
 	var got []string
 	for i := range spec.Faults {
@@ -36,7 +39,10 @@ rack loss: rack b
 controller crash: active controller
 partition: broker 1 from broker 2, clients
 rolling restart: each
-broker pause: follower of events-0`
+broker pause: follower of events-0
+network delay: broker 1 (20 ms ± 5 ms)
+network loss: broker 1 (7 %)
+slow disk: broker 1 (2.5 times slower)`
 	if text := strings.Join(got, "\n"); text != want {
 		t.Errorf("faults are told as\n%s\nwant\n%s", text, want)
 	}

@@ -3,16 +3,34 @@ package scenario
 import (
 	"fmt"
 	"strings"
+
+	"github.com/kafkasim/kafkasim/scenarios/quantity"
 )
 
 // DescribeFault returns a fault's kind and target in the terms of the scenario file, such as
-// "broker crash: leader of events-0".
+// "broker crash: leader of events-0". A degradation adds its severity: "network delay: broker 1 (20 ms)".
 func (s *Spec) DescribeFault(f *Fault) string {
 	kind := strings.ReplaceAll(f.Kind.String(), "_", " ")
 	if target := s.describeFaultTarget(f); target != "" {
-		return kind + ": " + target
+		return kind + ": " + target + describeSeverity(f)
 	}
 	return kind
+}
+
+// describeSeverity returns the delay, loss or factor of a degradation in parentheses after a space,
+// or "" for other faults.
+func describeSeverity(f *Fault) string {
+	switch {
+	case f.Kind == NetworkDelay && f.Jitter > 0:
+		return " (" + quantity.FormatDuration(f.Delay) + " ± " + quantity.FormatDuration(f.Jitter) + ")"
+	case f.Kind == NetworkDelay:
+		return " (" + quantity.FormatDuration(f.Delay) + ")"
+	case f.Kind == NetworkLoss:
+		return fmt.Sprintf(" (%.6g %%)", 100*f.Loss)
+	case f.Kind == SlowDisk || f.Kind == SlowCPU:
+		return fmt.Sprintf(" (%.6g times slower)", f.Factor)
+	}
+	return ""
 }
 
 // describeFaultTarget describes what a fault affects.
