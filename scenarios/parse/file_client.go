@@ -244,7 +244,7 @@ func rateCurveSchema(f *rawRateCurve) mapSchema {
 		{"peak", "diurnal: the highest rate, as in 1M/s", false, recordRateDecoder(&f.peakRate, f.meanRecordSize)},
 		{"peak_to_trough", "diurnal: the highest rate over the lowest", false, floatDecoder(&f.peakToTroughRatio, 1, 1e6)},
 		{"period", "diurnal: from one peak to the next; 24 h", false, durationDecoder(&f.period, time.Second)},
-		{"phase", "diurnal: the peak is at period/2 + phase; 0 h", false, durationDecoder(&f.phaseShift, 0)},
+		{"phase", "diurnal: the peak is at period/2 + phase; 0 h", false, signedDurationDecoder(&f.phaseShift)},
 		{"weekend", "diurnal: what the rate is multiplied by on days 6 and 7 of a week; 1", false, ratioDecoder(&f.weekendFactor, 0, 100)},
 		{"steps", "steps: as in [{at: 0 s, rate: 100/s}, {at: 1 min, rate: 200/s}]", false, listDecoder(&f.rateSteps, maxTracePoints, point)},
 		{"points", "trace: as steps, with straight lines between the points", false, listDecoder(&f.tracePoints, maxTracePoints, point)},

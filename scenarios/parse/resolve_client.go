@@ -225,8 +225,9 @@ func (s *resolver) resolveRateCurve(f *rawLoad) scenario.RateCurve {
 		out.Period = c.period.orDefault(scenario.Day)
 		out.Phase = c.phaseShift.val
 		out.Weekend = c.weekendFactor.orDefault(1)
-		if out.Phase >= out.Period && c.phaseShift.valid {
-			s.errorf(c.phaseShift.node.pos, "phase: %s is not less than the period of %s; write what is left after whole periods", quantity.FormatDuration(out.Phase), quantity.FormatDuration(out.Period))
+		if period := max(1, out.Period); (out.Phase < 0 || out.Phase >= period) && c.phaseShift.valid {
+			s.errorf(c.phaseShift.node.pos, "phase: must be at least 0 and less than the period of %s; write %s, which puts the peak at the same time",
+				quantity.FormatDuration(period), quantity.FormatDuration((out.Phase%period+period)%period))
 		}
 		if weeks := s.spec.Duration / (7 * max(1, out.Period)); out.Weekend != 1 && weeks > maxWeeksWithWeekendFactor {
 			s.errorf(c.weekendFactor.node.pos, "weekend: with a period of %s the run has %d weeks, and at most %d are simulated; choose a longer period, or leave weekend out", quantity.FormatDuration(out.Period), weeks, maxWeeksWithWeekendFactor)

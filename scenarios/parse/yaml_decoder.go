@@ -178,6 +178,19 @@ func durationDecoder(dst *yamlValue[time.Duration], low time.Duration) decoder {
 	}, quantityJSONSchema(quantity.DurationDimension()))
 }
 
+// signedDurationDecoder decodes a duration that may be negative, so that the caller can reject it
+// with a correction.
+func signedDurationDecoder(dst *yamlValue[time.Duration]) decoder {
+	return scalarDecoder(dst, func(text string) (time.Duration, error) {
+		text, isNegative := strings.CutPrefix(text, "-")
+		v, err := quantity.DecodeDuration(text)
+		if isNegative {
+			v = -v
+		}
+		return v, err
+	}, quantityJSONSchema(quantity.DurationDimension()))
+}
+
 // sizeDecoder decodes a data size with a unit, from 1 byte to high.
 func sizeDecoder(dst *yamlValue[unit.Bytes], high unit.Bytes) decoder {
 	return scalarDecoder(dst, func(text string) (unit.Bytes, error) {
