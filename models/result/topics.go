@@ -50,6 +50,14 @@ func FormatNames(noun string, names []string) string {
 	case n > maxShown+1:
 		return noun + "s " + strings.Join(names[:maxShown], ", ") + " and " + strconv.Itoa(n-maxShown) + " others"
 	default:
-		return noun + "s " + strings.Join(names[:n-1], ", ") + " and " + names[n-1]
+		return noun + "s " + JoinWithAnd(names)
 	}
+}
+
+// JoinWithAnd joins items as in "a, b and c".
+func JoinWithAnd(items []string) string {
+	if last := len(items) - 1; last > 0 {
+		return strings.Join(items[:last], ", ") + " and " + items[last]
+	}
+	return strings.Join(items, "")
 }
