@@ -23,7 +23,7 @@ func (ex *explainer) blameProduceStall(p int32, producer *scenario.Producer, fro
 	}
 	var failureMode string
 	switch longest := max(causes.timeLeaderless, causes.timeBelowMinISR, causes.timeLeaderPaused, causes.timeLeaderCrashed, causes.timeLeaderStopped, causes.timeFollowerStalled(), causes.timeLeaderUnreachable); {
-	case causes.timeWithoutController > (to-from)/2 && ex.Spec.Clusters[0].VoterCount() < safeReplicationFactor:
+	case causes.timeWithoutController > (to-from)/2 && (ex.Spec.Clusters[0].VoterCount() < safeReplicationFactor || causes.timeWithoutController > ex.brokerConfig().SessionTimeout):
 		failureMode = "no controller"
 	case ex.topicOf(p).NeedsAllReplicasForMinISR() && causes.timeBelowMinISR > 0 && 4*causes.timeBelowMinISR >= longest: // Blame min.insync.replicas even if another cause, such as a failover, lasted up to four times as long.
 		failureMode = ex.blameUnderMinISR(p)
