@@ -91,7 +91,7 @@ func (r *Rerunner) findFixes(ctx context.Context, spec *scenario.Spec, set *resu
 		fixes = append(fixes, fix)
 		fix.Effect.FailsObjective = best.fixedScenario.describeFailingObjectives(fixes...) != ""
 		previous, metric = best.fixedScenario, nextMetricToReduce(best.fixedScenario, metric)
-		isUrgent := len(fixes) == 1 && metric == dominantLossMetric(set, target)
+		isUrgent := len(fixes) == 1 && metric == largerLossMetric(set, target, dominantLossFactor)
 		if metric == "" || !s.hasBudgetLeft() && !isUrgent {
 			break
 		}
@@ -157,7 +157,7 @@ func selectConfirmationRuns(set *result.Set, metric string, budget float64) []in
 //   - the current metric, if it is still large enough to report and no objective allows its value;
 //   - the most severe remaining record loss, if the current metric is also a loss.
 func nextMetricToReduce(s *scenarioWithFixes, metric string) string {
-	if larger := dominantLossMetric(s.originalResult, metric); larger != "" && s.estimateMetric(larger) > dominantLossFactor*s.estimateMetric(metric) {
+	if larger := largerLossMetric(s.originalResult, metric, dominantLossFactor); larger != "" && s.estimateMetric(larger) > dominantLossFactor*s.estimateMetric(metric) {
 		return larger
 	}
 	if isLargeEnoughToReport(metric, s.estimateMetric(metric)) && !s.isWithinObjectives(metric) {

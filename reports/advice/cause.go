@@ -65,13 +65,13 @@ func (r *Rerunner) Explain(ctx context.Context, spec *scenario.Spec, set *result
 }
 
 // storeCauseAndFixes stores an explanation's root cause in a simulation result, together with fixes
-// that were tested by simulation. If another kind of record loss is far larger than the explained
-// one, its cause is stored too.
+// that were tested by simulation. If another kind of record loss is larger than the explained one,
+// its cause is stored too.
 func (r *Rerunner) storeCauseAndFixes(ctx context.Context, spec *scenario.Spec, set *result.Set, explanation *explain.Explanation, budget float64) (err error) {
 	cause := explanation.Cause()
 	set.Cause, cause.Cures = cause, nil
 	var larger *explain.Explanation
-	if metric := dominantLossMetric(set, explanation.Metric); metric != "" {
+	if metric := largerLossMetric(set, explanation.Metric, 1); metric != "" {
 		if larger, err = r.diagnoseRun(ctx, spec, set, metric, explain.SelectRun(set, metric, 0)); err != nil {
 			return err
 		}
@@ -83,17 +83,17 @@ func (r *Rerunner) storeCauseAndFixes(ctx context.Context, spec *scenario.Spec, 
 		return nil
 	}
 	cause.Cures, err = r.findFixes(ctx, spec, set, explanation.Metric, explain.ToResultFixes(explanation.Fixes), budget)
-	if err == nil && len(cause.Cures) == 0 && larger.HasCause() {
+	if err == nil && len(cause.Cures) == 0 && larger.HasCause() && largerLossMetric(set, explanation.Metric, dominantLossFactor) != "" {
 		cause.Cures, err = r.findFixes(ctx, spec, set, larger.Metric, explain.ToResultFixes(larger.Fixes), budget)
 	}
 	return err
 }
 
-// dominantLossMetric returns the name of the loss metric with the largest mean in a result, if that
-// loss is far larger than the loss that metric counts. It returns "" otherwise.
-func dominantLossMetric(set *result.Set, metric string) string {
+// largerLossMetric returns the name of the loss metric with the largest mean in a result, if that
+// loss is more than factor times the loss that metric counts. It returns "" otherwise.
+func largerLossMetric(set *result.Set, metric string, factor float64) string {
 	largest := explain.MetricWithLargestMean(set, explain.LossMetrics())
-	if !isLossMetric(metric) || summaryMetricValue(set, largest) <= dominantLossFactor*summaryMetricValue(set, metric) {
+	if !isLossMetric(metric) || summaryMetricValue(set, largest) <= factor*summaryMetricValue(set, metric) {
 		return ""
 	}
 	return largest
