@@ -112,7 +112,7 @@ func (s *session) measureScenario(ctx context.Context, name string, o measureOpt
 	case err != nil:
 		return errors.Join(runError, err)
 	case interrupted:
-		return &exitError{exitInterrupted, fmt.Errorf("%s: interrupted; the result is of %d of %d repetitions", spec.Name, set.Replications, o.repetitions)}
+		return &exitError{exitInterrupted, fmt.Errorf("%s: interrupted after %d of %d repetitions; the result covers only the finished ones", spec.Name, set.Replications, o.repetitions)}
 	case runError != nil:
 		return runError
 	}

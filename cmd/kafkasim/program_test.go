@@ -64,7 +64,7 @@ func TestInterruptReportsFinishedRuns(t *testing.T) {
 	if got.exitCode != exitInterrupted {
 		t.Errorf("exit code %d, want %d", got.exitCode, exitInterrupted)
 	}
-	if !strings.Contains(got.stderr, "interrupted; the result is of 2 of 20 runs") {
+	if !strings.Contains(got.stderr, "interrupted after 2 of 20 runs; the result covers only the finished runs") {
 		t.Errorf("stderr does not say how far it came:\n%s", got.stderr)
 	}
 	if !strings.Contains(strings.ToLower(got.stdout), "partial") {

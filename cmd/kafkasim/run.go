@@ -178,7 +178,7 @@ func (s *session) runScenario(ctx context.Context, spec *scenario.Spec, o runOpt
 		return exitRuntimeError, err
 	}
 	if interrupted {
-		return exitInterrupted, &exitError{exitInterrupted, fmt.Errorf("%s: interrupted; the result is of %s", spec.Name, formatRunCount(set.Replications, spec.Replications))}
+		return exitInterrupted, interruptedAfterRuns(spec, set.Replications)
 	}
 	if o.replayFlags.isRequested() {
 		if err := runInterruptibly(ctx, func() error { return s.explainAndTrace(ctx, &replayer, &o, out.traceFile) }); err != nil {
@@ -240,4 +240,12 @@ func (s *session) writeResult(set *result.Set, jsonPath string, file *outputFile
 	}
 	_, err := s.stdout.Write(table.Bytes())
 	return errors.Join(<-jsonErr, err)
+}
+
+// interruptedAfterRuns returns the error for an interrupt after the given number of runs.
+func interruptedAfterRuns(spec *scenario.Spec, finished int) error {
+	if finished == spec.Replications {
+		return &exitError{exitInterrupted, fmt.Errorf("%s: interrupted after the simulation had finished; the figures are complete, but the cause and fixes may be missing", spec.Name)}
+	}
+	return &exitError{exitInterrupted, fmt.Errorf("%s: interrupted after %s; the result covers only the finished runs", spec.Name, formatRunCount(finished, spec.Replications))}
 }
