@@ -66,7 +66,8 @@ func (sm *simulation) simulateServices(p *precomputedScenario, forcedSample int)
 	}
 	p = p.withPublishRates(p.publishingGroups.processedRateByGroup, func(service int) *workload.Curve { return services.PublishRate(out, service) })
 	rerun := p.newSimulation(sm.ctx, sm.sampler, sm.seed)
-	rerun.forcedSampleNumberOfFirstIncident, rerun.serviceRun = forcedSample, sm.serviceRun
+	rerun.forcedSampleNumberOfFirstIncident, rerun.serviceRun, rerun.scraper = forcedSample, sm.serviceRun, sm.scraper
+	rerun.scraper.start(rerun)
 	return rerun, rerun.simulateBrokerFaults()
 }
 
