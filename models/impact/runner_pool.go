@@ -57,12 +57,12 @@ func runReplications[T any](ctx context.Context, p *runnerPool, description stri
 		})
 	}
 	wg.Wait()
-	return out, firstErrorPreferringNonCancellation(errs)
+	return out, FirstError(errs)
 }
 
-// firstErrorPreferringNonCancellation returns the first error that is not a cancellation, or the first cancellation if
-// there is no other error.
-func firstErrorPreferringNonCancellation(errs []error) error {
+// FirstError returns the first error that is not a cancellation, or the first cancellation if there
+// is no other error.
+func FirstError(errs []error) error {
 	var first error
 	for _, err := range errs {
 		if err != nil && (first == nil || isCanceled(first) && !isCanceled(err)) {

@@ -2,7 +2,6 @@ package years
 
 import (
 	"context"
-	"errors"
 	"sync"
 	"time"
 
@@ -124,18 +123,6 @@ func (s *Study) progressCounter(description string, total int) func() {
 			s.Progress(description, done, total)
 		}
 	}
-}
-
-// firstErrorPreferringNonCancellation returns the first error that is not a cancellation, or a cancellation if there is
-// no other error.
-func firstErrorPreferringNonCancellation(errs []error) error {
-	var found error
-	for _, err := range errs {
-		if err != nil && (found == nil || errors.Is(found, context.Canceled)) {
-			found = err
-		}
-	}
-	return found
 }
 
 func outageDuration(o flow.Outage) time.Duration { return o.To.Sub(o.From) }

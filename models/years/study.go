@@ -109,7 +109,7 @@ func (s *Study) simulateIncidents(ctx context.Context, description string, incid
 		}
 		reportDone()
 	})
-	return firstErrorPreferringNonCancellation(errs)
+	return impact.FirstError(errs)
 }
 
 const (

@@ -233,10 +233,7 @@ func joinWithLimit(items []string, limit int) string {
 	if len(items) > limit {
 		items = append(slices.Clone(items[:limit-1]), fmt.Sprintf("%d more", len(items)-limit+1))
 	}
-	if last := len(items) - 1; last > 0 {
-		return strings.Join(items[:last], ", ") + " and " + items[last]
-	}
-	return strings.Join(items, "")
+	return result.JoinWithAnd(items)
 }
 
 // summarizeUnevaluatedRules briefly lists the alert rules that failed to evaluate or that have a

@@ -140,7 +140,7 @@ func describeListedDecisions(set *result.Set, all, shown []result.Decision, chan
 	if omitted > omittedChanges {
 		out = append(out, result.FormatCount(omitted-omittedChanges, "decision")+" at which it kept the size")
 	}
-	return text + where + " Left out are " + joinWithAnd(out) + "."
+	return text + where + " Left out are " + result.JoinWithAnd(out) + "."
 }
 
 // describeBlockedScalingReasons counts the reasons that prevented an autoscaler from resizing a group, most

@@ -68,10 +68,7 @@ func (r *metricRowState) formatValues(values []float64) string {
 	for i, v := range values {
 		texts[i] = result.FormatQuantity(v, r.Unit)
 	}
-	if len(texts) < 2 {
-		return strings.Join(texts, "")
-	}
-	return strings.Join(texts[:len(texts)-1], ", ") + " and " + texts[len(texts)-1]
+	return result.JoinWithAnd(texts)
 }
 
 // FormatInterval formats the prediction interval with its unit.

@@ -6,7 +6,6 @@ import (
 	"math"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
@@ -218,8 +217,5 @@ func joinNames(names []string) string {
 	if more := len(names) - maxNames; more > 1 {
 		names = append(slices.Clone(names[:maxNames]), strconv.Itoa(more)+" more")
 	}
-	if len(names) < 2 {
-		return strings.Join(names, "")
-	}
-	return strings.Join(names[:len(names)-1], ", ") + " and " + names[len(names)-1]
+	return result.JoinWithAnd(names)
 }
