@@ -199,10 +199,8 @@ func (s *Sampler) checkSupported(incident *Incident) error {
 		switch kind := incident.Faults[i].Kind; kind { //nolint:exhaustive // the default case rejects all other faults
 		case scenario.BrokerCrash, scenario.BrokerStop, scenario.BrokerPause, scenario.MachineLoss, scenario.DiskLoss,
 			scenario.ControllerCrash, scenario.NetworkPartition:
-		case scenario.NetworkDelay, scenario.NetworkLoss, scenario.SlowDisk:
-			return fmt.Errorf("not yet supported: a day with the fault %s, which makes requests slower and not impossible; simulate some minutes around it with --plane batch", kind)
 		default:
-			return fmt.Errorf("not yet supported: a day with the fault %s", kind)
+			return fmt.Errorf("the fault %s cannot be sampled as a broker outage; simulate a few minutes around it with --plane batch", kind)
 		}
 	}
 	return nil

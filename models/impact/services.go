@@ -13,7 +13,7 @@ import (
 // timelapse.DayInput.
 func (s *Sampler) SteadyState(ctx context.Context, plan *timelapse.Model, state *timelapse.LoadState, acks [][]time.Duration) (*timelapse.SteadyState, error) {
 	return s.steadyStates.get(ctx, plan.CacheKey()+state.CacheKey(acks), func(ctx context.Context) (*timelapse.SteadyState, error) {
-		defer s.pool.acquire("services at the load of an hour")()
+		defer s.pool.acquire("services at a constant load")()
 		return plan.SimulateSteadyState(state, acks), ctx.Err()
 	})
 }
