@@ -182,6 +182,10 @@ func nextMetadataRefresh(seed uint64, client string, maxAge time.Duration, after
 	case maxAge <= 0:
 		return after
 	}
-	random := rng.New(seed, client, "metadata age")
-	return after.Add(maxAge - (after.Sub(0)+random.UniformDuration(0, maxAge))%maxAge)
+	return nextPeriodicTime(after, maxAge, rng.New(seed, client, "metadata age"))
+}
+
+// nextPeriodicTime returns when a periodic task with a random phase next runs after the given time.
+func nextPeriodicTime(after sim.Time, interval time.Duration, phase rng.Stream) sim.Time {
+	return after.Add(interval - (after.Sub(0)+phase.UniformDuration(0, interval))%interval)
 }

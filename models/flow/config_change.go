@@ -56,8 +56,7 @@ func (sm *simulation) keepsUncleanElectionSetting(topic int, name string, from, 
 func (sm *simulation) nextUncleanElectionChance(x *incident, topic int, enabledAt sim.Time) sim.Time {
 	clusterIndex := sm.spec.Topics[topic].Cluster
 	interval := max(sm.spec.Clusters[clusterIndex].Config.UncleanElectionInterval, 1)
-	random := rng.New(sm.seed, fmt.Sprint("cluster/", clusterIndex+1), "unclean elections")
-	next := enabledAt.Add(interval - (enabledAt.Sub(0)+random.UniformDuration(0, interval))%interval)
+	next := nextPeriodicTime(enabledAt, interval, rng.New(sm.seed, fmt.Sprint("cluster/", clusterIndex+1), "unclean elections"))
 	for i := range x.brokerFaults {
 		for _, at := range []sim.Time{x.brokerFaults[i].at, x.brokerFaults[i].inSyncAt()} {
 			if at >= enabledAt {

@@ -22,8 +22,8 @@ type groupSwitch struct {
 }
 
 // denseCheckpointCount is the number of MirrorMaker 2's most recent checkpoints that are all
-// simulated. Earlier ones are thinned out, because they matter only for a group that has made
-// little progress since then.
+// simulated. Earlier ones are an eighth of their age apart, because they matter only for a group
+// that has made little progress since then.
 const denseCheckpointCount = 64
 
 // scheduleGroupSwitches schedules the group_switch faults of a group.
@@ -43,8 +43,11 @@ func (sm *simulation) scheduleGroupSwitches(group int, g *consumerGroup) {
 			continue
 		}
 		last := f.At + f.Duration - mirror.DrawCheckpointAge(sm.seed, g.spec.Name, f.Switch.Every)
-		for n := 0; time.Duration(n)*f.Switch.Every < last; n += 1 + n/denseCheckpointCount*denseCheckpointCount/8 {
+		for n := 0; time.Duration(n)*f.Switch.Every < last; n++ { // n counts checkpoints backward from the last one.
 			g.scheduleAction(sim.Time(last-time.Duration(n)*f.Switch.Every), s.translateOffsets)
+			if n >= denseCheckpointCount {
+				n += n / 8
+			}
 		}
 	}
 }

@@ -72,7 +72,7 @@ func (s *recordStream) oversizedRecords(from, to sim.Time) (total, reported floa
 // oversizedFractionAt returns the fraction of the record stream that is too large at the given time.
 func (s *recordStream) oversizedFractionAt(at sim.Time) float64 {
 	for _, x := range s.oversizedPeriods {
-		if x.from <= at && at < x.to {
+		if x.contains(at) {
 			return x.fraction
 		}
 	}

@@ -55,13 +55,15 @@ func (sm *simulation) resolveProducerCrashes() {
 	slices.SortStableFunc(faults, func(a, b int) int { return cmp.Compare(sm.spec.Faults[a].At, sm.spec.Faults[b].At) })
 	sm.crashesByProducer = make([][]producerCrash, len(sm.spec.Producers))
 	restartTimes := make([][]sim.Time, len(sm.spec.Producers)) // by producer and instance, the end of the latest crash
+	for p := range restartTimes {
+		restartTimes[p] = make([]sim.Time, sm.spec.Producers[p].Instances)
+	}
 	for _, i := range faults {
-		f := &sm.spec.Faults[i]
-		if f.Kind == scenario.RackLoss {
+		if sm.spec.Faults[i].Kind == scenario.RackLoss {
 			sm.crashProducersInZone(i, restartTimes)
-			continue
+		} else {
+			sm.crashTargetedProducers(i, restartTimes)
 		}
-		sm.crashTargetedProducers(i, restartTimes)
 	}
 	for _, crashes := range sm.crashesByProducer {
 		slices.SortStableFunc(crashes, func(a, b producerCrash) int { return cmp.Compare(a.from, b.from) })
@@ -73,9 +75,6 @@ func (sm *simulation) resolveProducerCrashes() {
 func (sm *simulation) crashTargetedProducers(i int, restartTimes [][]sim.Time) {
 	f := &sm.spec.Faults[i]
 	producer := crashedProducerOf(sm.spec, f)
-	if restartTimes[producer] == nil {
-		restartTimes[producer] = make([]sim.Time, sm.spec.Producers[producer].Instances)
-	}
 	c, running := producerCrash{timeSpan: timeSpan{sim.Time(f.At), sim.Time(f.At).Add(f.Duration)}, stopsService: f.Kind == scenario.ServiceCrash}, 0
 	for n, restartAt := range restartTimes[producer] {
 		if restartAt > c.from {

@@ -169,17 +169,17 @@ func addStepCurves(a, b *workload.Curve, weight float64) *workload.Curve {
 // simulate runs one replication. The records that a service publishes for a group depend on the
 // group's lag, which is known only at the end. The run is then repeated with those records, once for
 // each such group in a chain.
-func (r *Runner) simulate(ctx context.Context, number, turn int) (*simulation, error) {
+func (r *Runner) simulate(ctx context.Context, number, forcedSample int) (*simulation, error) {
 	p := &r.model.precomputed
 	for repeats := p.publishingGroups.chainLength; ; repeats-- {
-		d, err := r.simulatePass(ctx, p, number, turn)
+		sm, err := r.simulatePass(ctx, p, number, forcedSample)
 		if err != nil || repeats == 0 {
-			return d, err
+			return sm, err
 		}
-		rates := d.processedRates(d.streams, d.groups)
-		hasLagged := slices.ContainsFunc(d.groups, func(g *consumerGroup) bool { return len(g.forwardBacklog.samples) > 0 })
+		rates := sm.processedRates(sm.streams, sm.groups)
+		hasLagged := slices.ContainsFunc(sm.groups, func(g *consumerGroup) bool { return len(g.forwardBacklog.samples) > 0 })
 		if !hasLagged && haveEqualTotals(rates, p.publishingGroups.processedRateByGroup) {
-			return d, nil
+			return sm, nil
 		}
 		p = p.withPublishRates(rates, p.serviceModel.BaselinePublishRate)
 	}

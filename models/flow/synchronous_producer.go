@@ -238,7 +238,7 @@ func (sp *synchronousProducer) simulate() *workload.Curve {
 func (sp *synchronousProducer) stepLength(now, changedAt sim.Time) time.Duration {
 	duration := sp.demand.End().Sub(0)
 	length := max(time.Second, duration/minBacklogSteps)
-	isStalled := slices.ContainsFunc(sp.stalls, func(x blockingStall) bool { return x.from <= now && now < x.to })
+	isStalled := slices.ContainsFunc(sp.stalls, func(x blockingStall) bool { return x.contains(now) })
 	if isStalled {
 		length = min(length, max(duration/maxBacklogSteps, sp.spec.Config.DeliveryTimeout/stepsPerDeliveryTimeout))
 	}
@@ -262,15 +262,15 @@ func (sp *synchronousProducer) recordsPerPartitionChoice() float64 {
 func (sp *synchronousProducer) releaseInstances(step timeSpan) {
 	middle, stays := step.from+(step.to-step.from)/2, 1-1/sp.recordsPerPartitionChoice()
 	for i := range sp.stalls {
-		x, expired := &sp.stalls[i], 0.0
+		x, choosing := &sp.stalls[i], 0.0 // instances that are about to send a record to the stalled partitions
 		for len(x.waiting) > 0 && (x.to <= step.from || middle.Sub(x.waiting[0].since) > sp.spec.Config.DeliveryTimeout) {
-			expired += sp.endWait(x.waiting[0], min(x.to, middle))
+			choosing += sp.endWait(x.waiting[0], min(x.to, middle))
 			x.waiting = x.waiting[1:]
 		}
 		if x.from == step.from { // The instances that have just chosen a stalled partition block at once.
-			expired = (float64(sp.spec.Instances) - sp.blockedInstances) * min(1, x.recordFraction)
+			choosing = (float64(sp.spec.Instances) - sp.blockedInstances) * min(1, x.recordFraction)
 		}
-		if again := min(stays*expired, sp.dueRecords); again > 0 && step.from < x.stallsNewRecordsUntil {
+		if again := min(stays*choosing, sp.dueRecords); again > 0 && step.from < x.stallsNewRecordsUntil {
 			sp.block(x, step.from, again)
 			sp.dueRecords, sp.resentRecords = sp.dueRecords-again, sp.resentRecords+again
 		}
@@ -331,7 +331,8 @@ func (sp *synchronousProducer) endWait(w waitingInstances, at sim.Time) (expired
 func (sp *synchronousProducer) runStep(step timeSpan) {
 	seconds, instances := step.to.Sub(step.from).Seconds(), float64(sp.spec.Instances)
 	active, demand := max(recordCountEpsilon, instances-sp.blockedInstances), sp.demand.Integral(step.to)-sp.demand.Integral(step.from)
-	latency, degraded := sp.secondsPerRecord, slices.IndexFunc(sp.degradedLatencies, func(x degradedLatency) bool { return x.from <= step.from && step.from < x.to })
+	latency := sp.secondsPerRecord
+	degraded := slices.IndexFunc(sp.degradedLatencies, func(x degradedLatency) bool { return x.contains(step.from) })
 	if degraded >= 0 {
 		latency = max(latency, sp.degradedLatencies[degraded].secondsPerRecord)
 	}
@@ -361,7 +362,7 @@ func (sp *synchronousProducer) maxAcceptedRecords(step timeSpan) float64 {
 		records = min(records, rate.Integral(step.to)-rate.Integral(step.from))
 	}
 	for _, l := range sp.limits {
-		if l.from <= step.from && step.from < l.to {
+		if l.contains(step.from) {
 			records = min(records, l.maxRecordsPerSecond*step.to.Sub(step.from).Seconds())
 		}
 	}

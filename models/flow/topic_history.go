@@ -5,7 +5,7 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -47,9 +47,7 @@ func (sm *simulation) applyTopicFaults() {
 	for _, f := range faults {
 		spec := cloneTopics(h.periods[len(h.periods)-1].spec)
 		topic := &spec.Topics[f.Topic]
-		for _, c := range f.Change {
-			_ = kafkaconfig.ApplyTopicSetting(&topic.Config, c.Name, c.Value) // The parser has validated the value, so only a setting that no model uses fails.
-		}
+		impact.ApplyTopicSettings(&topic.Config, f.Change)
 		if f.Partitions > topic.Partitions {
 			topic.Partitions = f.Partitions
 			h.runSpec.Topics[f.Topic].Partitions, h.runSpec.Topics[f.Topic].Assignment = f.Partitions, nil

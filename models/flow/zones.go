@@ -57,9 +57,6 @@ func (sm *simulation) crashProducersInZone(fault int, restartTimes [][]sim.Time)
 		if len(lost) == 0 {
 			continue
 		}
-		if restartTimes[producer] == nil {
-			restartTimes[producer] = make([]sim.Time, sm.spec.Producers[producer].Instances)
-		}
 		restartAt, crashes := restartTimes[producer], sm.crashesByProducer[producer]
 		c, running := producerCrash{timeSpan: outage, isWithZone: true}, 0
 		for _, at := range restartAt {

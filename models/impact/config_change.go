@@ -33,8 +33,9 @@ func (x *Incident) faultsWithConfigChanges() []scenario.Fault {
 	return slices.Concat(x.Faults, changes)
 }
 
-// applySettings changes the settings of a topic. The parser has validated the values.
-func applySettings(config *scenario.TopicConfig, settings []scenario.ConfigChangeValue) {
+// ApplyTopicSettings changes the settings of a topic. The parser has validated the values, so only a
+// setting that no model uses can fail.
+func ApplyTopicSettings(config *scenario.TopicConfig, settings []scenario.ConfigChangeValue) {
 	for _, s := range settings {
 		_ = kafkaconfig.ApplyTopicSetting(config, s.Name, s.Value)
 	}
@@ -42,10 +43,10 @@ func applySettings(config *scenario.TopicConfig, settings []scenario.ConfigChang
 
 // highestMinISR returns the highest min.insync.replicas that a topic has during the incident.
 func (x *Incident) highestMinISR(config scenario.TopicConfig) int {
-	applySettings(&config, x.EarlierConfigChanges)
+	ApplyTopicSettings(&config, x.EarlierConfigChanges)
 	highest := config.MinInsyncReplicas
 	for i := range x.ConfigChanges {
-		applySettings(&config, x.ConfigChanges[i].Change)
+		ApplyTopicSettings(&config, x.ConfigChanges[i].Change)
 		highest = max(highest, config.MinInsyncReplicas)
 	}
 	return highest
@@ -58,7 +59,7 @@ const promptUncleanElectionInterval = 100 * time.Millisecond
 // applyConfigChanges gives a reduced scenario the topic settings at the start of its incident, and
 // makes its controller act promptly on later changes.
 func (k *sampleKey) applyConfigChanges(spec *scenario.Spec) {
-	applySettings(&spec.Topics[0].Config, k.earlierConfigChanges)
+	ApplyTopicSettings(&spec.Topics[0].Config, k.earlierConfigChanges)
 	if slices.ContainsFunc(k.faults, func(f scenario.Fault) bool { return len(f.Change) > 0 && f.Change[0].Name == UncleanElectionSetting }) {
 		spec.Clusters[0].Config.UncleanElectionInterval = promptUncleanElectionInterval
 	}
