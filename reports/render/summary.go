@@ -278,10 +278,14 @@ func summarizeWriteStalls(set *result.Set) []summaryLine {
 // is the leaderless time summed over partitions. Dividing it by the failover time of one partition
 // (leader.failover) gives an estimate of the partition count. That estimate is too high if some
 // partitions stayed leaderless until their brokers returned. If it exceeds the number of elections,
-// only totalSeconds is reported.
+// only totalSeconds is reported. If a partition can lose its leader more than once, the estimate
+// counts failovers.
 func describeLeaderlessTime(set *result.Set, totalSeconds float64) string {
 	failoverSeconds, elections := metricMean(set, "leader.failover"), metricMean(set, "elections.clean")+metricMean(set, "elections.unclean")
 	if n := math.Round(totalSeconds / failoverSeconds); failoverSeconds > 0 && n >= 1 && n < 1e9 && (elections == 0 || n <= math.Ceil(elections)) {
+		if _, hasRollingRestart := set.Metric("restart.time"); hasRollingRestart || len(set.About.Faults) > 1 || len(set.About.Random) > 0 {
+			return result.FormatCount(int(n), "failover") + perRunSuffix(set) + " took " + formatRounded(totalSeconds/n, "s") + " on average"
+		}
 		return result.FormatCount(int(n), "partition") + " had no leader for " + formatRounded(totalSeconds/n, "s") + perRunSuffix(set)
 	}
 	return "partitions had no leader, for " + formatRounded(totalSeconds, "s") + " if their times are summed" + perRunSuffix(set)

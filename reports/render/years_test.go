@@ -74,4 +74,8 @@ func TestLeaderlessPartitionCountNeverExceedsElections(t *testing.T) {
 	if got, want := describeLeaderlessTime(set, 32), "4 partitions had no leader for 8 s"; got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
+	set.About.Faults = make([]result.Fault, 2) // The same partitions may fail over twice.
+	if got, want := describeLeaderlessTime(set, 32), "4 failovers took 8 s on average"; got != want {
+		t.Errorf("%q, want %q", got, want)
+	}
 }
