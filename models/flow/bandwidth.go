@@ -73,7 +73,7 @@ const minLoadSamples = 24
 func (cs *catchUpSimulator) measureLoad() {
 	l := &cs.regularLoad
 	ends, _ := cs.loadAndRunEnd()
-	l.sampledAt, l.validUntil = cs.now, min(ends, cs.now.Add(max(min(catchUpSampleInterval, cs.spec.Duration/minLoadSamples), cs.spec.Duration/loadSamplesPerRun)))
+	l.sampledAt, l.validUntil = cs.now, min(ends, cs.nextConnectivityChange(), cs.now.Add(max(min(catchUpSampleInterval, cs.spec.Duration/minLoadSamples), cs.spec.Duration/loadSamplesPerRun)))
 	l.bytesPerSecondByPartition, l.activeFaultByBroker, l.ratesByStream = cs.partitionWriteRates(cs.now), cs.activeFaultsByBrokerAt(cs.now), l.ratesByStream[:0]
 	for i := range cs.streams {
 		l.ratesByStream = append(l.ratesByStream, cs.streams[i].rateAt(cs.now))
@@ -292,7 +292,7 @@ func (cs *catchUpSimulator) addBandwidthDemands(j *catchUpJob, t *partitionMove)
 	}
 	for i := range t.replicas {
 		c := &t.replicas[i]
-		if c.fetchBytesPerSecond, c.sourceBroker = 0, leader; c.missingBytes == 0 || leader == kafka.NoBroker || cs.regularLoad.activeFaultByBroker[c.broker] != nil {
+		if c.fetchBytesPerSecond, c.sourceBroker = 0, leader; c.missingBytes == 0 || leader == kafka.NoBroker || cs.regularLoad.activeFaultByBroker[c.broker] != nil || cs.isLinkCut(leader, c.broker) {
 			continue
 		}
 		from, to := &cs.bandwidthByBroker[leader], &cs.bandwidthByBroker[c.broker]

@@ -17,6 +17,7 @@ type brokerFault struct {
 	kind                scenario.FaultKind
 	downtime            time.Duration      // how long the brokers are down; Forever if they never return
 	logRecoveryTime     time.Duration      // duration of the log recovery after an unclean shutdown
+	registrationWait    time.Duration      // how long the restarted brokers wait for a reachable controller
 	timeSinceLastAppend time.Duration      // time since the logs last grew, if the fault interrupts a recovery
 	catchUpTime         time.Duration      // time that the slowest partition needs to catch up; Forever if it never does
 	partitionCatchUps   []partitionCatchUp // catch-up time of each partition that needs any, sorted by partition
@@ -46,7 +47,16 @@ func (b *brokerFault) outOfSyncTime() time.Duration {
 	if b.downtime == scenario.Forever || b.catchUpTime == scenario.Forever {
 		return scenario.Forever
 	}
-	return b.downtime + b.logRecoveryTime + b.catchUpTime
+	return b.outOfSyncTimeWith(b.catchUpTime)
+}
+
+// outOfSyncTimeWith returns the time from the fault until a catch-up of the given length has ended.
+// Without a catch-up, the wait for a controller is left to the sampled incident.
+func (b *brokerFault) outOfSyncTimeWith(catchUp time.Duration) time.Duration {
+	if catchUp > 0 {
+		catchUp += b.registrationWait
+	}
+	return b.downtime + b.logRecoveryTime + catchUp
 }
 
 // inSyncAt returns the time at which the brokers have caught up.

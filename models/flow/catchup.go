@@ -64,6 +64,7 @@ type catchUpSimulator struct {
 	jobs                    []catchUpJob
 	faults                  []*brokerFault   // the run's broker faults, to which the operator adds its own
 	operator                *clusterOperator // nil if the cluster has none
+	quorum                  quorumHistory    // empty if no controller outage or network partition can delay a job
 	now                     sim.Time
 	stepNumber              int
 	replicasByPartition     [][]kafka.BrokerID                 // brokers currently assigned to each partition
@@ -85,6 +86,7 @@ func (sm *simulation) simulateCatchUp() {
 	sm.restorePlannedDowntimes()
 	for clusterIndex := range sm.spec.Clusters {
 		h := catchUpSimulator{simulation: sm, clusterIndex: clusterIndex, brokers: sm.cluster.brokersOf(clusterIndex), jobs: sm.catchUpJobsOf(clusterIndex)}
+		h.delayJobsUntilControllerIsActive()
 		if h.startOperator(); len(h.jobs) == 0 && h.operator == nil {
 			continue
 		}
@@ -114,13 +116,17 @@ func (sm *simulation) catchUpJobsOf(clusterIndex int) (jobs []catchUpJob) {
 		}
 	}
 	jobs = append(jobs, sm.partitionCatchUpJobs(clusterIndex)...)
-	slices.SortStableFunc(jobs, func(a, b catchUpJob) int { return cmp.Compare(a.dueAt, b.dueAt) })
+	sortByDueTime(jobs)
 	for i := range jobs {
 		if jobs[i].fault != nil {
 			jobs[i].taskIndexes, sm.clusterOperations.Reassignments = []int{len(sm.clusterOperations.Reassignments)}, append(sm.clusterOperations.Reassignments, tally.NewTaskForFault(jobs[i].fault))
 		}
 	}
 	return jobs
+}
+
+func sortByDueTime(jobs []catchUpJob) {
+	slices.SortStableFunc(jobs, func(a, b catchUpJob) int { return cmp.Compare(a.dueAt, b.dueAt) })
 }
 
 // reassignmentJobs returns the jobs that move partitions of a cluster to other brokers.
@@ -347,7 +353,7 @@ func (cs *catchUpSimulator) runStep(step time.Duration) {
 				missing = max(missing, c.missingBytes)
 			}
 		}
-		if t.copiedFraction = max(0, 1-missing/cs.logSize(t.partition)); missing > 0 {
+		if t.copiedFraction = max(0, 1-missing/cs.logSize(t.partition)); missing > 0 || j.brokerFault == nil && !cs.hasController() {
 			return
 		}
 		if t.completedAt, j.pendingMoveCount = cs.now, j.pendingMoveCount-1; j.brokerFault == nil {

@@ -60,7 +60,7 @@ func (b *brokerFault) outOfSyncTimeOfPartitions(first, end int32) time.Duration 
 		}
 		longest = max(longest, c.duration)
 	}
-	return b.downtime + b.logRecoveryTime + longest
+	return b.outOfSyncTimeWith(longest)
 }
 
 // fetchResumeTime returns the time at which the brokers of a fault start fetching again.
@@ -68,7 +68,7 @@ func (c *cluster) fetchResumeTime(b *brokerFault) sim.Time {
 	if b.keepsRunning() && b.replacementFault == nil {
 		return b.restartAt()
 	}
-	return b.logRecoveryEnd().Add(c.brokers[b.brokers[0]-1].Hardware.CleanLoad.Median)
+	return b.logRecoveryEnd().Add(c.brokers[b.brokers[0]-1].Hardware.CleanLoad.Median + b.registrationWait)
 }
 
 // activeFaultsByBrokerAt returns the fault that keeps each broker from fetching at the given time, or nil. The
@@ -169,7 +169,7 @@ func (cs *catchUpSimulator) writableTimeFraction(p int32, b *brokerFault, outage
 		up, since = cs.inSyncCountDuringPartition(b, p), b.at
 	}
 	if cs.acceptsWrites(p, up) {
-		return 1
+		return cs.writableFractionAfterFencing(p, b)
 	}
 	return float64(since-b.at) / float64(cs.now-b.at)
 }

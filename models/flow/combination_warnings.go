@@ -16,8 +16,6 @@ func (p *precomputedScenario) combinationWarnings() (warnings []string) {
 	changesMessageLimit := slices.ContainsFunc(p.spec.Faults, func(f scenario.Fault) bool {
 		return slices.ContainsFunc(f.Change, func(v scenario.ConfigChangeValue) bool { return v.Name == "max.message.bytes" })
 	})
-	cutsOffControllers := slices.ContainsFunc(p.spec.Faults, func(f scenario.Fault) bool { return isPartitionFault(&f) || isControllerFault(&f) })
-	hasOperator := slices.ContainsFunc(p.spec.Clusters, func(c scenario.Cluster) bool { return c.Operator != nil })
 	hasFullLogs := slices.ContainsFunc(p.spec.Clusters, func(c scenario.Cluster) bool { return c.FullLogs })
 	hasProducer := func(matches func(scenario.Producer) bool) bool { return slices.ContainsFunc(p.spec.Producers, matches) }
 	for _, c := range []struct {
@@ -35,10 +33,6 @@ func (p *precomputedScenario) combinationWarnings() (warnings []string) {
 		{
 			changesMessageLimit && (len(p.spec.Services) > 0 || p.hasGroup(func(g *scenario.Group) bool { return g.Forward != nil })),
 			"The change of max.message.bytes is not simulated for service calls or for groups that forward records.",
-		},
-		{
-			cutsOffControllers && (hasOperator || p.spec.HasReplicaMoves()),
-			"Operators and reassignments are simulated as if the controllers and all network links were available, so they may finish too early.",
 		},
 		{
 			hasFullLogs && hasProducer(func(x scenario.Producer) bool { return x.Arrivals == scenario.SendAfterAck }),

@@ -23,7 +23,7 @@ faults: [{at: 1 h, kind: add_partitions, topic: t, partitions: 6}]
 		{"consumers.g.processing.time", "200 ms", "transaction.timeout.ms"}, // 500 records take 100 s.
 		{"consumers.g.config", "{auto.offset.reset: 'by_duration:PT1M'}", "by_duration"},
 		{"faults", "[{at: 1 h, kind: config_change, topic: u, config: {max.message.bytes: 500}}]", "max.message.bytes"},
-		{"faults", "[{at: 1 h, kind: partition, between: [[broker 1], [broker 2]]}, {at: 1 h, kind: add_brokers, count: 3}]", "finish too early"},
+		{"faults", "[{at: 1 h, kind: partition, between: [[broker 1], [broker 2]]}, {at: 1 h, kind: add_brokers, count: 3}]", ""},
 		{"cluster.logs", "full", "without earlier records"},
 		{"producers.p.zones", "all", "lost zone"},
 	} {

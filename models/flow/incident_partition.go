@@ -215,6 +215,9 @@ func (x *incident) adjustOutcome(partitions []int32, o *impact.Outcome) {
 			*d += catchUp
 		}
 	}
+	if len(x.context.partitions) > 0 && o.CleanElections+o.UncleanElections > 0 {
+		showLagOnceWritten(o)
+	}
 	if o.FailoverTime > remaining {
 		o.FailoverTime, o.CleanElections, o.UncleanElections = 0, 0, 0
 	}
@@ -243,6 +246,8 @@ func (p *precomputedScenario) outageApproximations() []approximation {
 		}
 	}
 	hasKeylessProducer := slices.ContainsFunc(p.spec.Producers, func(x scenario.Producer) bool { return x.Keys.Count == 0 })
+	usesTransactions := slices.ContainsFunc(p.spec.Producers, func(x scenario.Producer) bool { return x.Config.Transactional }) ||
+		p.hasGroup(func(g *scenario.Group) bool { return g.Delivery == scenario.ExactlyOnce })
 	lag := []string{"lag.time", "lag.records", "lag.committed", "lag.drain", "delivery.latency"}
 	return []approximation{
 		{
@@ -251,8 +256,11 @@ func (p *precomputedScenario) outageApproximations() []approximation {
 		},
 		{
 			applies: hasPartition && len(p.spec.Groups) > 0, bias: result.TooHigh, metrics: lag,
-			reason: "A consumer of an isolated leader is sampled with one partition, so it may keep asking that broker for metadata until the network heals. " +
-				"A consumer with partitions on many brokers usually finds the new leader after metadata.max.age.ms.",
+			reason: "If a group's coordinator is isolated together with leaders, the group may rebalance and find the new leaders sooner than in the model.",
+		},
+		{
+			applies: hasPartition && usesTransactions, bias: result.TooLow, metrics: append([]string{"produce.stall", "produce.latency"}, lag...),
+			reason: "A client that a network partition separates only from its transaction coordinator keeps committing in the model.",
 		},
 		{
 			applies: namesProducer && len(p.spec.Producers) > 1, metrics: []string{"delivery.latency", "lag.records", "unavailable.time"},
@@ -261,6 +269,10 @@ func (p *precomputedScenario) outageApproximations() []approximation {
 		{
 			applies: hasKeylessProducer && needsQuorumHistory(p.spec), metrics: []string{"records.lost.buffer", "records.lost.expired"},
 			reason: "The records that a producer without keys sends to a stalled partition are estimated from its partitioner's weights.",
+		},
+		{
+			applies: hasKeylessProducer && hasPartition && len(p.spec.Groups) > 0, bias: result.TooHigh, metrics: []string{"lag.records", "lag.time"},
+			reason: "After a long network partition, the queued records of a producer without keys reach the consumers at once in the model.",
 		},
 		{
 			applies: (namesProducer || namesMembers) && slices.ContainsFunc(p.spec.Producers, func(x scenario.Producer) bool { return !x.Config.Idempotence }),

@@ -41,6 +41,9 @@ type networkPartition struct {
 	// reduced cluster's unaffected brokers represent them.
 	otherBrokerSides sideSet
 	catchUp          brokerFault // catch-up of the replicas on both sides after the partition heals
+	fencedBrokers    []kafka.BrokerID
+	fencedAt         sim.Time // when the sessions of cut-off brokers expire, even if none is fenced
+	deposed          deposedLeaders
 }
 
 // isPartitionFault reports whether a fault lets no packets through between two sets of nodes.
@@ -63,8 +66,8 @@ func (sm *simulation) appendNetworkPartition(all []brokerFault, f *scenario.Faul
 		}
 		sm.networkPartitions, skipReason = append(sm.networkPartitions, p), ""
 		p.catchUp = p.faultOf(slices.DeleteFunc(sm.cluster.brokersOf(clusterIndex), func(b kafka.BrokerID) bool { return p.brokerSides[b] == 0 }))
-		if fenced := sm.fencedBrokers(p, all); len(fenced) > 0 {
-			all = append(all, p.faultOf(fenced))
+		if p.fencedBrokers, p.fencedAt = sm.findFencedBrokers(p, all); len(p.fencedBrokers) > 0 {
+			all = append(all, p.faultOf(p.fencedBrokers))
 		}
 	}
 	return all, skipReason
@@ -229,22 +232,21 @@ func (sm *simulation) isCutOffFromController(p *networkPartition, b kafka.Broker
 	return p.brokerSides[b].isCutOffFrom(p.voterSides[voter]) && b != sm.voterBroker(p.clusterIndex, voter)
 }
 
-// fencedBrokers returns the brokers that lose their partitions because they cannot reach the active
-// controller when their sessions expire. A broker that is cut off only from other brokers or from
-// clients keeps sending heartbeats, and is not fenced. If all brokers are fenced, none can take
-// over, and all keep serving with their last metadata.
-func (sm *simulation) fencedBrokers(p *networkPartition, all []brokerFault) []kafka.BrokerID {
-	history := sm.simulateQuorum(p.clusterIndex, all)
-	at := history.nextActiveTime(p.from.Add(sm.spec.Clusters[p.clusterIndex].Config.SessionTimeout))
-	if at >= p.to {
-		return nil
+// findFencedBrokers returns the brokers that lose their partitions because they cannot reach the
+// active controller when their sessions expire, and that time. A broker that is cut off only from other
+// brokers or from clients keeps sending heartbeats, and is not fenced. If all brokers are fenced, none
+// can take over, and all keep serving with their last metadata.
+func (sm *simulation) findFencedBrokers(p *networkPartition, all []brokerFault) (fenced []kafka.BrokerID, at sim.Time) {
+	history, cluster := sm.simulateQuorum(p.clusterIndex, all), &sm.spec.Clusters[p.clusterIndex]
+	if at = history.nextActiveTime(p.from.Add(cluster.Config.SessionTimeout)); at >= p.to {
+		return nil, at
 	}
 	active := history.periodAt(at).voter
-	fenced := slices.DeleteFunc(sm.cluster.brokersOf(p.clusterIndex), func(b kafka.BrokerID) bool { return !sm.isCutOffFromController(p, b, active) })
-	if len(fenced) == len(sm.spec.Clusters[p.clusterIndex].Brokers) {
-		return nil
+	fenced = slices.DeleteFunc(sm.cluster.brokersOf(p.clusterIndex), func(b kafka.BrokerID) bool { return !sm.isCutOffFromController(p, b, active) })
+	if len(fenced) == len(cluster.Brokers) {
+		return nil, at
 	}
-	return fenced
+	return fenced, at
 }
 
 // affectedBrokers returns the brokers whose partitions must be sampled, and sets

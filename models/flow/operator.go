@@ -17,12 +17,13 @@ import (
 // batch model. Each broker that it stops or replaces becomes a brokerFault.
 type clusterOperator struct {
 	*operator.Operator
-	config          *scenario.Cluster
-	pendingRestarts []*scenario.Fault // rolling restarts that have not been requested yet, in time order
-	restartFaults   []*scenario.Fault // rolling restarts that are requested and not finished; the first is in progress
-	replacements    []*brokerFault
-	action          operator.Action // result of the latest poll, to be applied when the step ends
-	checkedUntil    sim.Time        // the scenario's faults up to this time have been checked for targets that are down
+	config             *scenario.Cluster
+	pendingRestarts    []*scenario.Fault // rolling restarts that have not been requested yet, in time order
+	restartFaults      []*scenario.Fault // rolling restarts that are requested and not finished; the first is in progress
+	replacements       []*brokerFault
+	lastCommittedState *operator.ClusterState // latest observation while a controller was active
+	action             operator.Action        // result of the latest poll, to be applied when the step ends
+	checkedUntil       sim.Time               // the scenario's faults up to this time have been checked for targets that are down
 
 	// These slices are indexed by global broker ID.
 	isRemoved, hasLostLeadership []bool
@@ -96,7 +97,7 @@ func (cs *catchUpSimulator) applyOperatorAction() {
 		cs.replaceBroker(broker)
 	case operator.ElectLeaders:
 		for _, b := range cs.brokers {
-			if o.isLeaderCandidate[b] {
+			if o.isLeaderCandidate[b] && cs.hasController() {
 				o.hasLostLeadership[b], o.electionTimes[b] = false, append(o.electionTimes[b], cs.now)
 			}
 		}
@@ -173,6 +174,7 @@ func (cs *catchUpSimulator) addFault(b *brokerFault, tasks []int) {
 	if !b.needsCatchUp() {
 		return
 	}
+	cs.delayRegistration(b)
 	job := catchUpJob{fault: b.replacementFault, taskIndexes: tasks, dueAt: cs.cluster.fetchResumeTime(b), brokerFault: b}
 	i := len(cs.jobs)
 	for i > 0 && cs.jobs[i-1].dueAt > job.dueAt {

@@ -28,8 +28,8 @@ func (cs *catchUpSimulator) clusterStateForOperator() (s *operator.ClusterState,
 		s.RestartBlockedPerBroker = make([]bool, len(cs.brokers))
 		cs.operator.observeQuorum(s)
 	}
-	cs.observePartitions(s, isFenced)
-	return s, validUntil
+	cs.observeCommittedPartitions(s, isFenced)
+	return s, min(validUntil, cs.nextConnectivityChange())
 }
 
 // observeBrokers fills in the state of each broker. It returns which brokers have left all ISRs, by
@@ -96,7 +96,9 @@ func (cs *catchUpSimulator) observePartitions(s *operator.ClusterState, isFenced
 
 func (cs *catchUpSimulator) observePartition(s *operator.ClusterState, p int32, minISR int, isFenced []bool) {
 	o, replicas := cs.operator, cs.replicasByPartition[p]
-	isInISR := func(i int) bool { return !isFenced[replicas[i]] && cs.findLaggingReplica(p, replicas[i]) == nil }
+	isInISR := func(i int) bool {
+		return !isFenced[replicas[i]] && cs.findLaggingReplica(p, replicas[i]) == nil && !cs.hasLeftISRWhileCutOff(p, replicas[i])
+	}
 	isr := 0
 	for i, b := range replicas {
 		if isInISR(i) {

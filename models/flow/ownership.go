@@ -265,7 +265,7 @@ func (g *consumerGroup) arrivedWhileBlocked(p int32, now sim.Time) float64 {
 	sum := 0.0
 	for k := range g.streams {
 		if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex {
-			sum += s.recordFractionOfPartition(x.partitionNumber) * g.blockedArrivalsByStream[k]
+			sum += s.recordFractionOfPartition(x.partitionNumber) * (g.blockedArrivalsByStream[k] - s.avoidedRecords(x, now))
 		}
 	}
 	return sum

@@ -57,6 +57,7 @@ func (sm *simulation) placeClientsOfTopic(x *incident, topic int) {
 	clear(c.memberSides)
 	clear(c.producerSides)
 	for i, p := range c.partitions {
+		sm.recordLeadersBefore(p)
 		for k, s := range sm.streamIndexesByTopic[topic] {
 			sides, share := p.sidesOfStream(&sm.streams[s])
 			if k > 0 {
@@ -75,6 +76,9 @@ func (sm *simulation) applyClientPartitions(x *incident, t *topicSample) error {
 	if x.context == nil {
 		return nil
 	}
+	for _, p := range x.context.partitions {
+		p.recordDeposedLeaders(t)
+	}
 	shared := slices.Clone(x.context.producerSides)
 	for _, i := range sm.streamIndexesByTopic[t.request.TopicIndex] {
 		if err := sm.cutOffStream(x, t, i, shared); err != nil {
@@ -82,7 +86,7 @@ func (sm *simulation) applyClientPartitions(x *incident, t *topicSample) error {
 		}
 	}
 	copy(x.context.producerSides, shared)
-	sm.avoidStalledPartitions(sm.writeStalls[t.firstWriteStall:])
+	sm.avoidStalledPartitions(t.firstWriteStall)
 	for _, r := range t.releases {
 		r.streamStall = sm.writeStalls[r.stallIndex]
 		sm.recordReleases = append(sm.recordReleases, r)
@@ -274,25 +278,37 @@ func (sm *simulation) scheduleConnectivityChanges(group int, g *consumerGroup) {
 		}
 	}
 	for _, p := range sm.networkPartitions {
-		if p.clusterIndex != g.spec.Cluster || p.anyClientSides() == 0 || g.failedToForm {
+		if p.clusterIndex != g.spec.Cluster || g.failedToForm {
 			continue
 		}
-		coordinator := sm.coordinatorAt(g.spec, min(p.to-1, p.from.Add(sm.spec.Clusters[p.clusterIndex].Config.SessionTimeout)))
-		for m := range g.members {
-			if !p.sidesOfMember(group, m).isCutOffFrom(p.brokerSides[coordinator]) {
-				continue
-			}
-			if g.connectivity.withoutCoordinator == nil {
-				g.connectivity.withoutCoordinator = make([][]timeSpan, len(g.members))
-			}
-			period := timeSpan{p.from, g.connectivity.reconnectTime(int32(m), p.to)}
-			g.connectivity.withoutCoordinator[m], times = unionSpans(append(g.connectivity.withoutCoordinator[m], period)), append(times, period.from, period.to)
+		if slices.Contains(p.deposed.isDeposed, true) {
+			sm.scheduleMetadataRefresh(p, group, g, p.fencedAt)
+		}
+		if p.anyClientSides() != 0 {
+			times = append(times, sm.cutOffFromCoordinator(p, group, g)...)
 		}
 	}
 	slices.Sort(times)
 	for _, at := range slices.Compact(times) {
 		g.scheduleEvent(memberEvent{at: at, kind: connectivityChanges})
 	}
+}
+
+// cutOffFromCoordinator records the periods in which a network partition separates the members of a
+// group from their coordinator, and returns the times at which they start and end.
+func (sm *simulation) cutOffFromCoordinator(p *networkPartition, group int, g *consumerGroup) (times []sim.Time) {
+	c, coordinator := &g.connectivity, sm.coordinatorAt(g.spec, min(p.to-1, p.fencedAt))
+	for m := range g.members {
+		if !p.sidesOfMember(group, m).isCutOffFrom(p.brokerSides[coordinator]) {
+			continue
+		}
+		if c.withoutCoordinator == nil {
+			c.withoutCoordinator = make([][]timeSpan, len(g.members))
+		}
+		period := timeSpan{p.from, c.reconnectTime(int32(m), p.to)}
+		c.withoutCoordinator[m], times = unionSpans(append(c.withoutCoordinator[m], period)), append(times, period.from, period.to)
+	}
+	return times
 }
 
 // releasedRecordsOf returns the stalled records that reach a group's partitions when their producers

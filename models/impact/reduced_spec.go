@@ -94,11 +94,16 @@ func (s *Sampler) reducedSpec(k *sampleKey) *scenario.Spec {
 		f.Between = [2][]scenario.Target{k.expandWildcardTargets(f.Between[0], spec), k.expandWildcardTargets(f.Between[1], spec)}
 		spec.Faults = append(spec.Faults, f)
 	}
+	for i := 0; i < len(spec.Groups) && slices.ContainsFunc(k.faults, isPartition); i++ {
+		spec.Groups[i].Config.MetadataMaxAge = scenario.Forever // The flow model simulates the refreshes that lead consumers away from a deposed leader.
+	}
 	if instants := batch.FaultBoundaryTimes(spec.Faults); len(instants) > 0 {
 		spec.Duration = instants[len(instants)-1] + min(maxRecoveryTime, s.spec.Duration+s.spec.Drain)
 	}
 	return spec
 }
+
+func isPartition(f scenario.Fault) bool { return f.Kind == scenario.NetworkPartition }
 
 // expandWildcardTargets replaces the targets in one side of a network partition that stand for all
 // unaffected brokers, all producers or all consumers of a reduced scenario.

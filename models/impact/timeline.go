@@ -81,9 +81,8 @@ func warmupFor(incident *Incident) time.Duration {
 // leader keeps acknowledging their records, so only that refresh moves them to the new leader.
 func (s *Sampler) metadataAge(incident *Incident) time.Duration {
 	clients := &s.topicClientsByIndex[incident.TopicIndex]
-	isPartition := slices.ContainsFunc(incident.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.NetworkPartition })
 	needsRefresh := slices.ContainsFunc(clients.distinctProducerConfigs, func(p scenario.Producer) bool { return p.Config.Acks != scenario.AcksAll })
-	if !isPartition || !needsRefresh || clients.maxMetadataAge <= 0 || clients.maxMetadataAge > maxUnroundedWait {
+	if !slices.ContainsFunc(incident.Faults, isPartition) || !needsRefresh || clients.maxMetadataAge <= 0 || clients.maxMetadataAge > maxUnroundedWait {
 		return 0
 	}
 	return (incident.ClientAge % clients.maxMetadataAge).Truncate(waitGranularity)
