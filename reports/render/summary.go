@@ -252,14 +252,6 @@ func summarizeProcessingFailures(set *result.Set) []summaryLine {
 	return []summaryLine{{label: "Failures", text: strings.Join(all, ", ")}}
 }
 
-// joinWithAnd joins parts as in "a, b and c". There must be at least one part.
-func joinWithAnd(parts []string) string {
-	if len(parts) == 1 {
-		return parts[0]
-	}
-	return strings.Join(parts[:len(parts)-1], ", ") + " and " + parts[len(parts)-1]
-}
-
 // minNoticeableSeconds is the shortest stall, lag or wait that the summary reports.
 const minNoticeableSeconds = 1
 
@@ -381,5 +373,5 @@ func summarizeServiceRequests(set *result.Set) []summaryLine {
 	if answered > 0.99*total { // Show more digits near 100 %, because three significant digits would round 99.96 % to 100 %.
 		answeredPercent = result.FormatPercent(answered / total)
 	}
-	return []summaryLine{{"Requests", answeredPercent + " of " + formatRounded(total, "records") + perRunSuffix(set) + " were answered; " + joinWithAnd(unanswered), styleError}}
+	return []summaryLine{{"Requests", answeredPercent + " of " + formatRounded(total, "records") + perRunSuffix(set) + " were answered; " + result.JoinWithAnd(unanswered), styleError}}
 }
