@@ -67,11 +67,11 @@ func (sm *simulation) addBaselineProduceLatency(producer int) error {
 	w, topic := &sm.producers[producer], sm.spec.Producers[producer].Topic
 	var c loadHistogram
 	total := 0.0
-	end := w.rateCurve.End()
+	end, highest := w.rateCurve.End(), sm.peakPartitionRate(topic)
 	for at := sim.Time(sm.spec.Warmup); at < end; at = at.Add(baselineSampleInterval) {
 		next := min(at.Add(baselineSampleInterval), end)
 		records := w.offeredRecords(at, next)
-		c.add(float64(sm.meanPartitionRate(topic, at))*float64(sm.spec.Topics[topic].Partitions), next.Sub(at), records)
+		c.add(float64(min(highest, sm.meanPartitionRate(topic, at)))*float64(sm.spec.Topics[topic].Partitions), next.Sub(at), records)
 		total += records
 	}
 	contended, err := sm.addContendedProduceLatency(producer)
@@ -205,11 +205,17 @@ func (sm *simulation) sampleGroupBaselines(group int, g *consumerGroup) ([]weigh
 }
 
 // peakPartitionRate returns the peak records per second of a topic, divided by its number of
-// partitions.
+// partitions. It leaves out the much higher rates at which producers drain a backlog, because
+// baselines describe a steady load.
 func (sm *simulation) peakPartitionRate(topic int) unit.Rate {
 	sum := 0.0
 	for _, i := range sm.streamIndexesByTopic[topic] {
-		sum += sm.streams[i].peakRate(0, sm.streams[i].rateCurve.End())
+		s := &sm.streams[i]
+		peak := s.peakRate(0, s.rateCurve.End())
+		if b := sm.producers[s.producerIndex].backlog; b != nil {
+			peak = min(peak, s.fractionOfProducerRate*float64(b.offeredRate.MaxRate(0, b.offeredRate.End())))
+		}
+		sum += peak
 	}
 	return unit.Rate(sum / float64(sm.spec.Topics[topic].Partitions))
 }

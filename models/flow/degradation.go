@@ -35,7 +35,11 @@ func (sm *simulation) simulateDegradations() error {
 	}
 	random := rng.New(sm.seed, "degradations", "draws")
 	for clusterIndex, faults := range sm.resolveDegradations() {
-		periods, err := sm.sampleDegradedPeriods(clusterIndex, faults, &random)
+		disks, err := sm.throttledDiskPeriods(clusterIndex, faults, random)
+		if err != nil {
+			return err
+		}
+		periods, err := sm.sampleDegradedPeriods(clusterIndex, faults, disks, &random)
 		if err != nil {
 			return err
 		}
@@ -50,8 +54,7 @@ func (sm *simulation) simulateDegradations() error {
 }
 
 // sampleDegradedPeriods returns the degraded periods of one cluster in time order.
-func (sm *simulation) sampleDegradedPeriods(clusterIndex int, faults []degradingFault, random *rng.Stream) (periods []degradedPeriod, err error) {
-	disks := sm.throttledDiskPeriods(clusterIndex, faults)
+func (sm *simulation) sampleDegradedPeriods(clusterIndex int, faults []degradingFault, disks []throttledDiskPeriod, random *rng.Stream) (periods []degradedPeriod, err error) {
 	boundaries := sm.degradationBoundaries(faults, disks)
 	shrinkAt := sim.Never // when the followers that are falling behind leave the ISR
 	for i := 1; i < len(boundaries); i++ {
@@ -195,15 +198,15 @@ const recoveryLimitDuration = 10 * time.Minute
 
 // applyDegradedWrites adds the write limits and the longest write stalls of a period.
 func (sm *simulation) applyDegradedWrites(x *degradedPeriod) {
-	offsetByStream := map[int]float64{}
+	offsetByStream, slowsFetches := map[int]float64{}, slices.ContainsFunc(x.request.Faults, affectsFetches)
 	for w, i := range x.streamIndexesByWriter {
 		offset := offsetByStream[i]
 		for _, l := range x.atPeakLoad.Writers[w].Limits {
 			fraction := l.RecordFraction * x.streamSharesByWriter[w]
-			limit := writeLimit{timeSpan: x.timeSpan, streamIndex: i, recordFraction: fraction, maxRecordsPerSecond: l.RecordsPerSecond, fractionOffset: offset}
+			limit := writeLimit{timeSpan: x.timeSpan, streamIndex: i, recordFraction: fraction, maxRecordsPerSecond: l.RecordsPerSecond, fractionOffset: offset, slowsFetches: slowsFetches}
 			limit.hasSampledAckGap = l.RecordsPerSecond > 0 // Without any acknowledgement, the gap outlasts the sample.
 			sm.writeLimits = append(sm.writeLimits, limit)
-			limit.timeSpan, limit.maxRecordsPerSecond = timeSpan{x.to, x.to.Add(recoveryLimitDuration)}, l.RecoveryRecordsPerSecond
+			limit.timeSpan, limit.maxRecordsPerSecond, limit.slowsFetches = timeSpan{x.to, x.to.Add(recoveryLimitDuration)}, l.RecoveryRecordsPerSecond, false
 			if limit.maxRecordsPerSecond > fraction*sm.streams[i].peakRate(limit.from, limit.to) { // A lower rate is noise, or an overload that simulateOverload covers.
 				sm.writeLimits = append(sm.writeLimits, limit)
 			}
@@ -217,6 +220,12 @@ func (sm *simulation) applyDegradedWrites(x *degradedPeriod) {
 			t.LongestProduceStall = max(t.LongestProduceStall, x.atPeakLoad.Topics[k].LongestWriteStall)
 		}
 	}
+}
+
+// affectsFetches reports whether a fault of an impact.Degradation slows down the fetches of consumers.
+// A slow disk does not, because they read from the page cache.
+func affectsFetches(f scenario.Fault) bool {
+	return f.Kind != scenario.SlowDisk && slices.ContainsFunc(f.Between[0], func(t scenario.Target) bool { return t.Kind != scenario.TargetProducer })
 }
 
 // measuredPartOf returns the part of a period between the warm-up and the end of the load. It is

@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/rng"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -28,10 +29,17 @@ const (
 	diskWarmup = time.Minute
 )
 
-// throttledDiskPeriods simulates the page cache of each broker whose disk slows down.
-func (sm *simulation) throttledDiskPeriods(clusterIndex int, faults []degradingFault) (periods []throttledDiskPeriod) {
+// throttledDiskPeriods simulates the page cache of each broker whose disk slows down. Other faults
+// may hold back the writes that fill it, so it first samples the cluster with no throttled disk.
+func (sm *simulation) throttledDiskPeriods(clusterIndex int, faults []degradingFault, random rng.Stream) (periods []throttledDiskPeriod, err error) {
 	if !slices.ContainsFunc(faults, func(f degradingFault) bool { return f.scenarioFault.Kind == scenario.SlowDisk }) {
-		return nil
+		return nil, nil
+	}
+	var unthrottled []degradedPeriod
+	if slices.ContainsFunc(faults, func(f degradingFault) bool { return f.scenarioFault.Kind != scenario.SlowDisk }) {
+		if unthrottled, err = sm.sampleDegradedPeriods(clusterIndex, faults, nil, &random); err != nil {
+			return nil, err
+		}
 	}
 	for _, b := range sm.cluster.brokersOf(clusterIndex) {
 		sharers := []kafka.BrokerID{b}
@@ -46,28 +54,34 @@ func (sm *simulation) throttledDiskPeriods(clusterIndex int, faults []degradingF
 			spans[i] = own[i].timeSpan
 		}
 		for _, span := range unionSpans(spans) {
-			periods = append(periods, sm.simulateSlowDisk(b, sharers, own, span)...)
+			periods = append(periods, sm.simulateSlowDisk(b, sharers, own, span, unthrottled)...)
 		}
 	}
-	return periods
+	return periods, nil
 }
 
 // simulateSlowDisk feeds a broker's load to the batch model's disk, and returns when the page cache
-// cannot take all of it. sharers are the brokers that write to the disk.
-func (sm *simulation) simulateSlowDisk(broker kafka.BrokerID, sharers []kafka.BrokerID, faults []degradingFault, span timeSpan) (periods []throttledDiskPeriod) {
+// cannot take all of it. sharers are the brokers that write to the disk. unthrottled holds the
+// periods in which other faults may reduce that load.
+func (sm *simulation) simulateSlowDisk(broker kafka.BrokerID, sharers []kafka.BrokerID, faults []degradingFault, span timeSpan, unthrottled []degradedPeriod) (periods []throttledDiskPeriod) {
 	machine := *sm.cluster.brokers[broker-1].Hardware
 	machine.PageCache *= unit.Bytes(len(sharers))
 	disk, full := host.NewDisk(&machine, 1, 0), host.ThrottledDirtyBytes(&machine)
 	sm.cluster.setPlacementToTime(span.from)
-	bytesPerRecord := sm.hostedBytesPerRecord(sharers)
+	bytesPerRecord, period, appended := sm.hostedBytesPerRecord(sharers), noIndex, 1.0
 	for now := max(0, span.from.Add(-diskWarmup)); now < span.to; {
 		next := min(span.from, now.Add(time.Second))
 		if now >= span.from { // Keep the steps short at first, because a small page cache fills within seconds.
 			next = min(span.to, now.Add(max(minDiskStep, min(now.Sub(span.from)/20, span.to.Sub(span.from)/maxDiskSteps))))
 		}
+		if i := slices.IndexFunc(unthrottled, func(x degradedPeriod) bool { return x.from <= now && now < x.to }); i != period {
+			if period, appended = i, 1; i >= 0 {
+				appended = sm.appendedFraction(&unthrottled[i], sharers)
+			}
+		}
 		load, wanted := sm.loadSpanOf(timeSpan{now, next}), 0.0
 		for i, bytes := range bytesPerRecord {
-			wanted += bytes * sm.streams[i].recordsBetween(load.from, load.to) * float64(next-now) / float64(load.to-load.from)
+			wanted += appended * bytes * sm.streams[i].recordsBetween(load.from, load.to) * float64(next-now) / float64(load.to-load.from)
 		}
 		factor := slowdownFactorAt(faults, scenario.SlowDisk, now)
 		disk.SetSlowdown(now, factor)
@@ -90,6 +104,24 @@ func (sm *simulation) simulateSlowDisk(broker kafka.BrokerID, sharers []kafka.Br
 		now = next
 	}
 	return periods
+}
+
+// appendedFraction returns the fraction of the offered bytes that the given brokers append to their
+// logs during a period.
+func (sm *simulation) appendedFraction(x *degradedPeriod, brokers []kafka.BrokerID) float64 {
+	bytes := sm.bytesByPartition(func(s *recordStream) float64 { return s.peakRate(x.from, x.to) })
+	offered, missing := recordCountEpsilon, 0.0
+	for k, topic := range x.request.Topics {
+		for n, r := range x.atPeakLoad.Topics[k].Partitions {
+			p := sm.cluster.firstPartitionByTopic[topic.TopicIndex] + n
+			for _, b := range sm.cluster.replicasByPartition[p] {
+				if slices.Contains(brokers, b) {
+					offered, missing = offered+bytes[p], missing+float64(bytes[p]*r.AppendDeficit)
+				}
+			}
+		}
+	}
+	return 1 - missing/offered
 }
 
 // hostedBytesPerRecord returns, for each record stream, the mean bytes that one of its records adds

@@ -17,7 +17,7 @@ func (sm *simulation) addDegradedProduceLatency(producer int) (records float64) 
 		x := &sm.degradedPeriods[k]
 		span := sm.measuredPartOf(x.timeSpan)
 		for w, i := range x.streamIndexesByWriter {
-			if s := &sm.streams[i]; s.producerIndex == producer && s.forwardingGroupIndex == noIndex && span.from < span.to {
+			if s := &sm.streams[i]; s.isWrittenBy(producer) && span.from < span.to {
 				writes := &x.atMeanLoad.Writers[w]
 				n := s.recordsBetween(span.from, span.to) * x.streamSharesByWriter[w] * writes.RecordFraction
 				sm.producers[producer].latency.MergeScaled(&writes.Latency, 1, n)

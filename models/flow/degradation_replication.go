@@ -53,7 +53,7 @@ func (sm *simulation) growReplicationLag(x *degradedPeriod, lags []replicationLa
 			}
 			l.commitDelay += scaleDuration(x.to.Sub(x.from), r.CommitDeficit)
 			if r.FollowerDeficit > 0 {
-				l.follower, l.missingBytes = sm.slowestFollower(x, topic.Replicas[n]), l.missingBytes+r.FollowerDeficit*written[p]
+				l.follower, l.missingBytes = sm.slowestFollower(x, topic.Replicas[n]), l.missingBytes+float64(r.FollowerDeficit*written[p])
 			}
 			if x.request.AfterISRShrink || r.FollowerDeficit == 0 { // Before the ISR shrinks, only random timeouts count.
 				l.underReplicated.extend(load.to, scaleDuration(max(0, load.to.Sub(x.from)), r.UnderReplicatedFraction))

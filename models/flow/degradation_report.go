@@ -6,6 +6,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/zones"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -67,15 +68,16 @@ func (p *precomputedScenario) degradationApproximations() []approximation {
 		return slices.ContainsFunc(p.spec.Faults, func(f scenario.Fault) bool { return isDegradation(&f) && matches(&f) })
 	}
 	isDegraded := has(func(*scenario.Fault) bool { return true })
+	losesProducers := zones.StopsAnyProducer(p.spec) || slices.ContainsFunc(p.spec.Faults, func(f scenario.Fault) bool { return crashedProducerOf(p.spec, &f) != noIndex })
 	return []approximation{
 		{
 			applies: isDegraded, metrics: []string{"produce.latency", "delivery.latency", "produce.stall", "lag.time", "lag.records", "lag.committed", "lag.drain"},
 			reason: "A degraded cluster is sampled briefly. Queues are extrapolated from its throughput, and rare long delays are missed.",
 		},
 		{
-			applies: has(func(f *scenario.Fault) bool { return f.Kind == scenario.SlowDisk }) && len(p.spec.Faults) > 1, bias: result.TooHigh,
+			applies: isDegraded && losesProducers, bias: result.TooLow,
 			metrics: []string{"records.lost.buffer", "records.lost.expired"},
-			reason:  "A slow disk's page cache fills at the offered load, even while another fault holds the producers back.",
+			reason:  "The throughput of a degraded cluster is sampled with the connections of all producer instances, even while some are down.",
 		},
 		{
 			applies: has(func(f *scenario.Fault) bool { return f.Kind.Traits().Scope == scenario.AffectsNetwork }), bias: result.TooLow,

@@ -2,7 +2,6 @@ package flow
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/impact"
@@ -56,7 +55,7 @@ func (sm *simulation) resolveDegradations() [][]degradingFault {
 				all[c], isSkipped = append(all[c], x), false
 			}
 		}
-		if text := skippedDegradationWarning(i, f); isSkipped && !slices.Contains(sm.warnings, text) {
+		if text := describeSkippedFault(i, f, "its targets match no running node within one cluster"); isSkipped && !slices.Contains(sm.warnings, text) {
 			sm.warnings = append(sm.warnings, text)
 		}
 	}
@@ -73,13 +72,6 @@ func (sm *simulation) resolveDegradedSides(x *degradingFault, targets [2][]scena
 			sm.addDegradedNodes(&x.sides[side], x.scenarioFault, &targets[side][k], cluster, random)
 		}
 	}
-}
-
-func skippedDegradationWarning(i int, f *scenario.Fault) string {
-	if f.IsSampled {
-		return scenario.SkippedRandomFaultsWarning
-	}
-	return fmt.Sprintf("fault %d (line %d) at %s was skipped: its targets match no running node within one cluster", i+1, f.Line, f.At)
 }
 
 // addDegradedNodes adds the nodes that a target names in one cluster, as resolveNetworkFaultTarget

@@ -207,7 +207,7 @@ func (l *leaderLane) maxRate() float64 {
 func (o *overloadSimulator) appendWriteLimits(limits []writeLimit, i int, x timeSpan) []writeLimit {
 	w := &o.writers[i]
 	for _, l := range w.lanes {
-		limit := writeLimit{timeSpan: x, streamIndex: i, fractionOffset: l.start, recordFraction: l.width, maxRecordsPerSecond: math.Inf(1)}
+		limit := writeLimit{timeSpan: x, streamIndex: i, fractionOffset: l.start, recordFraction: l.width, maxRecordsPerSecond: math.Inf(1), slowsFetches: l.outboundLink.isSaturated()}
 		if w.isLimited || w.heldRecords > 0 {
 			limit.maxRecordsPerSecond = l.maxRate()
 		} else if limit.brokerDelay = min(o.longestDelay, l.roundDuration()); limit.brokerDelay == 0 {

@@ -87,8 +87,12 @@ func (p *precomputedScenario) overloadApproximations() []approximation {
 	if slices.ContainsFunc(p.spec.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.RackLoss }) {
 		available = 2.0 / 3
 	}
+	streams := slices.Clone(p.streams)
+	for i := range streams { // Any run may fail over to a standby topic.
+		streams[i].isRerouted = streams[i].isRerouted && p.spec.Producers[streams[i].producerIndex].Standby == nil
+	}
 	for c := range p.spec.Clusters {
-		applies = applies || p.peakLoadInBrokers(p.streams, c) > available*float64(len(p.spec.Clusters[c].Brokers))
+		applies = applies || p.peakLoadInBrokers(streams, c) > available*float64(len(p.spec.Clusters[c].Brokers))
 	}
 	return []approximation{
 		{
@@ -97,8 +101,13 @@ func (p *precomputedScenario) overloadApproximations() []approximation {
 			reason:  "The load can exceed the brokers' sustained capacity. The model divides that capacity evenly and ignores request timeouts and retries.",
 		},
 		{
-			applies: applies, bias: result.TooLow, metrics: []string{"records.lost.expired"},
-			reason: "Once records expire in an overloaded producer, real throughput falls further. The model keeps the brokers fully used.",
+			applies: applies, bias: result.TooLow, metrics: []string{"records.lost.buffer", "records.lost.expired"},
+			reason: "The model uses saturated network links fully. In the batch model, a link that is saturated in both directions carries 10 to 25 % less.",
+		},
+		{
+			applies: applies || slices.ContainsFunc(p.spec.Faults, func(f scenario.Fault) bool { return isDegradation(&f) }),
+			metrics: []string{"produce.stall", "records.acked", "records.phantom"},
+			reason:  "If a backlog reaches delivery.timeout.ms, batches also expire in flight. How many are still acknowledged is an estimate.",
 		},
 		{
 			applies: applies, bias: result.TooLow, metrics: []string{"under_replicated.time", "under_min_isr.time"},

@@ -216,9 +216,14 @@ func (ps *producerState) bufferDrainTime(stalls []writeStall, loadEnd sim.Time) 
 func (ps *producerState) bufferCapacityRecords() float64 {
 	c, size := &ps.spec.Config, float64(max(1, ps.spec.RecordSize.Mean))
 	if ps.spec.Client == scenario.Java && float64(c.BatchSize) > size {
-		return math.Floor(float64(c.BufferMemory)/float64(c.BatchSize)) * max(1, math.Floor(float64(c.BatchSize)/producer.EstimatedCompressedSize(c, size)))
+		return math.Floor(float64(c.BufferMemory)/float64(c.BatchSize)) * recordsPerFullBatch(ps.spec)
 	}
 	return min(float64(c.BufferMemory)/size, float64(c.BufferRecords))
+}
+
+// recordsPerFullBatch returns how many records of the mean size fit into one batch of a producer.
+func recordsPerFullBatch(p *scenario.Producer) float64 {
+	return max(1, math.Floor(float64(p.Config.BatchSize)/producer.EstimatedCompressedSize(&p.Config, float64(max(1, p.RecordSize.Mean)))))
 }
 
 // partitionRerouteTimes holds the times at which clients learn that a partition has no leader or too few

@@ -6,7 +6,6 @@ import (
 	"sort"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -19,10 +18,11 @@ import (
 type producerBacklog struct {
 	spec                      *scenario.Producer
 	streams                   []backlogStream
-	bufferCapacity            float64 // records that fit into the buffers of all instances
+	recordsPerBuffer          float64 // records that fit into the buffer of one instance
+	bufferCapacity            float64 // records that fit into the buffers of the running instances
 	quota                     producerQuota
 	futureLimits              []writeLimit    // sorted by start time
-	futureCrashes             []producerCrash // sorted by time
+	crashes, futureCrashes    []producerCrash // sorted by time
 	activeLimits              []writeLimit
 	hasExtraLimits            bool       // the lanes include limits that were passed to advanceTo
 	rateChanges               []sim.Time // future times at which the offered rate or its destination changes abruptly
@@ -63,27 +63,28 @@ const (
 // newProducerBacklog returns an empty backlog without any record streams.
 func (p *precomputedScenario) newProducerBacklog(w *producerState) *producerBacklog {
 	b := &producerBacklog{
-		spec: w.spec, bufferCapacity: float64(w.spec.Instances) * w.bufferCapacityRecords(), quota: producerQuota{allowance: w.quota, streams: p.streams},
+		spec: w.spec, recordsPerBuffer: w.bufferCapacityRecords(), quota: producerQuota{allowance: w.quota, streams: p.streams},
 		warmupEnd: sim.Time(p.spec.Warmup), shortestStep: max(2*shortestGroupStep, p.spec.Duration/maxBacklogSteps), longestStep: max(time.Second, p.spec.Duration/minBacklogSteps),
 	}
 	b.outcome.offeredRate = w.generatedRate()
-	if w.crashEffects != nil {
-		b.futureCrashes = w.crashEffects.crashes
-	}
 	b.stepLength, b.loadEnd = b.shortestStep, b.outcome.offeredRate.End()
 	b.rateChanges = append(b.outcome.offeredRate.Breakpoints(), b.warmupEnd, b.loadEnd)
+	if w.crashEffects != nil {
+		b.crashes, b.futureCrashes = w.crashEffects.crashes, w.crashEffects.crashes
+	}
+	for _, c := range b.crashes {
+		b.rateChanges = append(b.rateChanges, c.from, min(c.to, b.loadEnd))
+	}
 	slices.Sort(b.rateChanges)
 	return b
 }
 
 // addStream adds one of the client's record streams.
 func (b *producerBacklog) addStream(index int, s *recordStream) {
-	c := &b.spec.Config
-	recordsPerBatch := max(1, math.Floor(float64(c.BatchSize)/producer.EstimatedCompressedSize(c, float64(max(1, b.spec.RecordSize.Mean)))))
 	x := backlogStream{
 		index: index, offered: *s, lanes: []writeLane{{width: 1, maxRate: math.Inf(1)}},
-		isAdaptive:      b.spec.Keys.Count == 0 && (c.AdaptivePartitioner || b.spec.Client == scenario.FranzGo || b.spec.Partitioner != scenario.DefaultPartitioner),
-		recordsPerRound: recordsPerBatch * float64(s.partitionCount*b.spec.Instances),
+		isAdaptive:      b.spec.Keys.Count == 0 && (b.spec.Config.AdaptivePartitioner || b.spec.Client == scenario.FranzGo || b.spec.Partitioner != scenario.DefaultPartitioner),
+		recordsPerRound: recordsPerFullBatch(b.spec) * float64(s.partitionCount*b.spec.Instances),
 	}
 	x.offered.setAcceptedRate(b.outcome.offeredRate, nil)
 	b.streams = append(b.streams, x)
@@ -107,6 +108,7 @@ func (b *producerBacklog) advanceTo(end sim.Time, extra []writeLimit) {
 			until = min(until, b.rateChanges[0])
 		}
 		b.dropCrashedRecords()
+		b.bufferCapacity = b.recordsPerBuffer * b.runningInstances()
 		before := b.heldRecords()
 		if before > 0 || b.exceedsLimit(timeSpan{b.now, until}) {
 			until = min(until, b.now.Add(b.stepLength))
@@ -119,6 +121,17 @@ func (b *producerBacklog) advanceTo(end sim.Time, extra []writeLimit) {
 		}
 		b.stepLength = max(b.shortestStep, longest)
 	}
+}
+
+// runningInstances returns how many instances of the producer are up, or 1 if none is.
+func (b *producerBacklog) runningInstances() float64 {
+	n := b.spec.Instances
+	for _, c := range b.crashes {
+		if c.from <= b.now && b.now < c.to {
+			n -= len(c.instances)
+		}
+	}
+	return float64(max(1, n))
 }
 
 // heldRecords returns the number of records that wait in the client.
@@ -247,42 +260,46 @@ func (b *producerBacklog) tryAdmit(step timeSpan, records float64) bool {
 // brokers accept.
 func (b *producerBacklog) acceptRecords(s *backlogStream, step, created timeSpan) float64 {
 	s.acceptedInStep = 0
-	longest, isMeasured := time.Duration(0), step.from >= b.warmupEnd
+	sample, isMeasured := delaySample{timeSpan: step}, step.from >= b.warmupEnd
 	for i := range s.lanes {
 		l := &s.lanes[i]
-		accepted, expired := l.advance(step, created, b.spec.Config.DeliveryTimeout)
-		s.acceptedInStep, b.outcome.expiredRecords = s.acceptedInStep+accepted, b.outcome.expiredRecords+expired
 		before := l.delay
-		if l.delay = step.to.Sub(b.blockedSince); l.queued > 0 {
-			l.delay = step.to.Sub(l.created.oldest())
-		}
-		l.delay = max(l.delay, l.brokerDelay)
-		if !isMeasured {
+		accepted := b.advanceLane(s, l, step, created)
+		if s.acceptedInStep += accepted; !isMeasured {
 			continue
 		}
 		if l.queued > 0 && !l.hasSampledAckGap {
 			s.longestAckGap = max(s.longestAckGap, s.ackGap(l, step))
 		}
-		if b.spec.Client == scenario.Java { // The oldest batch is sent first, so it expires in flight (expireBatches in models/kafka/producer).
-			s.longestAckGap = max(s.longestAckGap, l.expiringFor)
-		}
+		s.longestAckGap = max(s.longestAckGap, s.expiryStall(l, step, b.isFull))
 		if accepted > 0 && max(before, l.delay) > 0 {
 			s.delay.addRecords(before, l.delay, accepted)
-			longest = max(longest, before, l.delay)
+			sample.longest, sample.hasSlowFetches = max(sample.longest, before, l.delay), sample.hasSlowFetches || l.slowsFetches
 		}
 	}
 	if isMeasured {
-		s.delay.addStep(step, s.acceptedInStep, longest)
+		s.delay.addStep(sample, s.acceptedInStep)
 	}
 	s.acceptedSinceCharge += s.acceptedInStep
 	return s.acceptedInStep
 }
 
-// ackGap returns the time between two acknowledgements for a partition of a lane with a backlog. A
-// request carries one batch per partition, and the broker serves the instances in turn.
-func (s *backlogStream) ackGap(l *writeLane, step timeSpan) time.Duration {
-	steps := min(l.queued, l.width*s.recordsPerRound) / l.capacity
-	return time.Duration(min(float64(step.to.Sub(l.queuedSince)), steps*float64(step.to.Sub(step.from))))
+// advanceLane completes a step for one lane, and returns how many records the brokers accept.
+func (b *producerBacklog) advanceLane(s *backlogStream, l *writeLane, step, created timeSpan) float64 {
+	c := &b.spec.Config
+	accepted, expired := l.advance(step, created, c.DeliveryTimeout)
+	b.outcome.expiredRecords += expired
+	if b.spec.Client == scenario.Java && c.Acks != scenario.AcksNone && s.expiresInFlight(l, step, expired) {
+		l.expiringFor, b.outcome.phantomRecords = l.expiringFor+step.to.Sub(step.from), b.outcome.phantomRecords+accepted
+	} else {
+		l.expiringFor = 0
+	}
+	if l.delay = step.to.Sub(b.blockedSince); l.queued > 0 {
+		inBuffer := min(c.DeliveryTimeout, step.to.Sub(l.buffered.oldest()))
+		l.delay = inBuffer + min(c.MaxBlock, step.to.Sub(l.created.oldest())-inBuffer) // Apply the limits, because cohorts only approximate the times.
+	}
+	l.delay = max(l.delay, l.brokerDelay)
+	return accepted
 }
 
 // recordAcceptedRates extends the accepted rates by one step. surplus is the number of accepted

@@ -17,6 +17,7 @@ type backlogOutcome struct {
 	offeredRate                                   *workload.Curve // the application's rate
 	queuedRecords, droppedRecords, expiredRecords float64         // numbers of records that still wait at the end, were dropped, and have expired
 	crashedRecords                                float64         // number of records that were waiting when their instance crashed
+	phantomRecords                                float64         // number of records that were written, but expired before their acknowledgement
 	delayedRecords                                float64         // number of records that the latency sketch includes
 	latency                                       stats.Sketch
 	backlogTime, throttledTime                    time.Duration // how long records queued, and for how much of that time a quota was the cause
@@ -27,14 +28,14 @@ type backlogOutcome struct {
 type producerDelay struct {
 	latency                         stats.Sketch // waiting times of the delayed records
 	delayedRecords, acceptedRecords float64
-	duration                        time.Duration // total time in which delayed records were accepted
 	samples                         []delaySample // sorted by time
 }
 
 // A delaySample holds the longest wait of a record that was accepted during a period.
 type delaySample struct {
 	timeSpan
-	longest time.Duration
+	longest        time.Duration
+	hasSlowFetches bool // fetches are slow too, so some delayed record is always on its way to a consumer
 }
 
 // addRecords adds records whose waiting times are spread evenly between two values.
@@ -45,9 +46,9 @@ func (d *producerDelay) addRecords(first, last time.Duration, records float64) {
 }
 
 // addStep records how many records were accepted in a step, and the longest wait among them.
-func (d *producerDelay) addStep(step timeSpan, accepted float64, longest time.Duration) {
-	if d.acceptedRecords += accepted; longest > 0 {
-		d.duration, d.samples = d.duration+step.to.Sub(step.from), append(d.samples, delaySample{step, longest})
+func (d *producerDelay) addStep(step delaySample, accepted float64) {
+	if d.acceptedRecords += accepted; step.longest > 0 {
+		d.samples = append(d.samples, step)
 	}
 }
 
@@ -116,6 +117,7 @@ func (ps *producerState) addBacklogEffects() {
 	ps.recordCounts.LostToFullBuffer += int64(h.droppedRecords)
 	ps.recordCounts.LostExpired += int64(h.expiredRecords)
 	ps.recordCounts.InFlightAtEnd += int64(h.queuedRecords)
+	ps.recordCounts.WrittenButReportedFailed += int64(h.phantomRecords)
 	ps.latency.Merge(&h.latency)
 	ps.delayedRecords += h.delayedRecords
 }
@@ -135,15 +137,28 @@ func (g *consumerGroup) addProducerDelay() {
 		v.deliveryLatencyByTopic[s.groupTopicIndex] = stats.Sketch{}
 		v.deliveryLatencyByTopic[s.groupTopicIndex].MergeScaled(&all, 1, max(0, float64(all.Count())-late))
 		v.deliveryLatencyByTopic[s.groupTopicIndex].MergeScaled(&d.latency, 1, late)
-		// Add the delays to the lag distribution, weighted by the time that the group spends
-		// processing the delayed records.
-		processing := min(d.duration.Seconds(), late*g.secondsPerRecord(&consumer{slowdownFactor: 1})) * float64(time.Second)
-		var ages stats.Sketch
-		ages.MergeScaled(&v.lagTime, 1, max(float64(v.lagTime.Count())-processing, float64(v.lagTime.Count())*minRetainedLagWeight))
-		ages.MergeScaled(&d.latency, 1, processing)
-		v.lagTime = ages
+		v.addDelayToLagTime(d, late*g.secondsPerRecord(&consumer{slowdownFactor: 1}))
 		v.raiseLagSeries(d.samples)
 	}
+}
+
+// addDelayToLagTime adds the delays of records to the time lag, for as long as those records are in
+// the log but not yet processed. Where fetches are fast, that is only the time to process them.
+func (gm *groupMetrics) addDelayToLagTime(d *producerDelay, processingSeconds float64) {
+	var ages stats.Sketch
+	var fast, slow time.Duration
+	for _, x := range d.samples {
+		if length := x.to.Sub(x.from); x.hasSlowFetches {
+			slow += length
+			ages.Add(int64(x.longest), uint64(length))
+		} else {
+			fast += length
+		}
+	}
+	processing, own := min(fast.Seconds(), processingSeconds)*float64(time.Second), float64(gm.lagTime.Count())
+	ages.MergeScaled(&gm.lagTime, 1, max(own-processing-float64(slow), own*minRetainedLagWeight))
+	ages.MergeScaled(&d.latency, 1, processing)
+	gm.lagTime = ages
 }
 
 // minRetainedLagWeight is the smallest fraction of a group's own lag distribution that remains after

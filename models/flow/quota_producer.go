@@ -46,17 +46,13 @@ func (p *precomputedScenario) hasQuotaOnReroutedWrites(client int) bool {
 	return p.producers[client].spec.Config.Quota.LimitsProducers() && slices.ContainsFunc(p.streams, func(s recordStream) bool { return s.producerClientIndex == client && s.isRerouted })
 }
 
-// rerouteClientsWithQuotas determines the failovers to standbys early if a quota depends on them. It
-// returns the clients whose quota has yet to be applied.
-func (sm *simulation) rerouteClientsWithQuotas() (clients []int) {
+// reroutedClientsWithQuotas returns the clients whose quota depends on the run's failovers, and so
+// has yet to be applied.
+func (sm *simulation) reroutedClientsWithQuotas() (clients []int) {
 	for client := range sm.producers {
 		if sm.hasQuotaOnReroutedWrites(client) {
 			clients = append(clients, client)
 		}
-	}
-	if len(clients) > 0 {
-		sm.assignStallsToProducers()
-		sm.failOverToStandbys()
 	}
 	return clients
 }

@@ -59,7 +59,8 @@ func (sm *simulation) producerResults(i int, unprocessed *unprocessedRecords) ta
 	w, lost := &sm.producers[i], &sm.lossesByProducer[i]
 	r := &w.recordCounts
 	r.Generated = roundToInt(w.generatedRecords(0, w.rateCurve.End()))
-	r.Truncated, r.WrittenButReportedFailed, r.DuplicatedWrites = roundToInt(lost.truncated), roundToInt(lost.writtenButReportedFailed), roundToInt(lost.duplicated)
+	expiredInFlight := r.WrittenButReportedFailed
+	r.Truncated, r.WrittenButReportedFailed, r.DuplicatedWrites = roundToInt(lost.truncated), expiredInFlight+roundToInt(lost.writtenButReportedFailed), roundToInt(lost.duplicated)
 	unanswered := r.InFlightAtEnd
 	r.Acked = r.Generated - r.LostToFullBuffer - r.LostExpired - unanswered
 	r.LostToClientCrash = min(roundToInt(w.recordsLostToCrashes()), max(0, r.Acked))
@@ -80,7 +81,7 @@ func (sm *simulation) producerResults(i int, unprocessed *unprocessedRecords) ta
 		left -= *x.to
 	}
 	r.InFlightAtEnd += unanswered
-	r.Delivered = left
+	r.Delivered, r.Acked = left, r.Acked-min(expiredInFlight, max(0, r.Acked-r.LostAcked))
 	out := tally.Producer{RecordCounts: *r, MaxPossibleAckedLoss: bound, Latency: &w.latency}
 	if w.backlog != nil {
 		out.ThrottledTime = w.backlog.throttledTime

@@ -208,6 +208,7 @@ func (ps *producerState) merge(other *producerState) {
 	ps.recordCounts.LostToFullBuffer += other.recordCounts.LostToFullBuffer
 	ps.recordCounts.LostExpired += other.recordCounts.LostExpired
 	ps.recordCounts.InFlightAtEnd += other.recordCounts.InFlightAtEnd
+	ps.recordCounts.WrittenButReportedFailed += other.recordCounts.WrittenButReportedFailed
 	if ps.crashEffects != nil {
 		ps.crashEffects.stalledLosses = append(ps.crashEffects.stalledLosses, other.crashEffects.stalledLosses...)
 	}

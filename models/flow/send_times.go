@@ -22,6 +22,26 @@ const maxCohortRateRatio = 1.25
 // oldest returns when the oldest queued record was sent.
 func (s *sendTimes) oldest() sim.Time { return s.cohorts[0].from }
 
+// fractionSince returns the fraction of the records that were sent at or after the given time.
+func (s *sendTimes) fractionSince(at sim.Time) float64 {
+	if s.count == 0 || at <= s.oldest() {
+		return 1
+	}
+	since, total := 0.0, 0.0
+	for _, c := range s.cohorts[:s.count] {
+		since, total = since+float64(c.records*c.fractionSince(at)), total+c.records
+	}
+	return since / max(total, recordCountEpsilon)
+}
+
+// fractionSince returns the fraction of the span that is at or after the given time.
+func (x timeSpan) fractionSince(at sim.Time) float64 {
+	if at <= x.from {
+		return 1
+	}
+	return float64(max(0, x.to-at)) / float64(max(1, x.to-x.from))
+}
+
 // advance rescales the cohorts to the given number of queued records, appends new ones, and removes
 // the given number of the oldest.
 func (s *sendTimes) advance(queued float64, added recordCohort, removed float64) {

@@ -105,6 +105,7 @@ func (sm *simulation) simulateBrokerFaults() error {
 		return err
 	}
 	sm.countPreferredElections()
+	sm.routeToStandbys()
 	if err := sm.simulateDegradations(); err != nil {
 		return err
 	}

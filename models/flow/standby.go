@@ -20,6 +20,15 @@ func (ps *producerState) standbyPeriods(s *scenario.Standby, loadEnd sim.Time) [
 	return unionSpans(periods)
 }
 
+// routeToStandbys determines the failovers before any write limit is computed, so that degradations,
+// overloads and quotas see the traffic of the standby topics.
+func (sm *simulation) routeToStandbys() {
+	if slices.ContainsFunc(sm.spec.Producers, func(p scenario.Producer) bool { return p.Standby != nil }) {
+		sm.assignStallsToProducers()
+		sm.failOverToStandbys()
+	}
+}
+
 // recordReroutedStalls records the longest write stall for record streams that are sometimes
 // rerouted to another cluster. After the producer switches, its last stalled record expires after
 // delivery.timeout.ms.

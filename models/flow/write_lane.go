@@ -8,31 +8,35 @@ import (
 )
 
 // A writeLane is a part of a record stream whose partitions accept writes at the same speed. It
-// holds the part's records in the producer's buffer. For their expiry, they are assumed to have
-// entered it at an even rate.
+// holds the part's records in the producer's buffer.
 type writeLane struct {
 	start, width     float64       // position and size of the lane, as fractions of the record stream
 	maxRate          float64       // records/s that the brokers accept; +Inf without a limit
 	brokerDelay      time.Duration // least time until a record is accepted
 	hasSampledAckGap bool          // copied from the tightest writeLimit
+	slowsFetches     bool          // set by any writeLimit
 	queued           float64       // number of records in the buffer
-	buffered         timeSpan      // when the queued records entered the buffer
-	created          sendTimes     // when the application sent the queued records
-	queuedSince      sim.Time      // when the lane was last empty
-	expiringFor      time.Duration // for how long records have been expiring without a break
-	delay            time.Duration // age of the next record to be accepted, at the end of the last step
 	capacity, inflow float64       // records that can be accepted, and that enter the buffer, in the current step
+	laneTimes
+}
+
+// laneTimes holds the ages of a writeLane's queued records.
+type laneTimes struct {
+	created, buffered sendTimes     // when the application sent the records, and when they entered the buffer
+	queuedSince       sim.Time      // when the lane was last empty
+	expiringFor       time.Duration // for how long batches have been expiring in flight
+	delay             time.Duration // age of the next record to be accepted, at the end of the last step
 }
 
 // inherit takes over the records of an earlier lane, in proportion to the overlap of the two lanes.
 func (l *writeLane) inherit(old *writeLane) {
 	overlap := min(l.start+l.width, old.start+old.width) - max(l.start, old.start)
-	if overlap <= 0 {
+	if overlap < minLaneWidth {
 		return
 	}
 	records := old.queued * overlap / old.width
 	if records > l.queued || l.queued == 0 { // Take the times from the lane that contributes the most records.
-		l.buffered, l.created, l.queuedSince, l.delay, l.expiringFor = old.buffered, old.created, old.queuedSince, old.delay, old.expiringFor
+		l.laneTimes = old.laneTimes
 	}
 	l.queued += records
 }
@@ -40,26 +44,18 @@ func (l *writeLane) inherit(old *writeLane) {
 // remainingAfter returns how many records are still queued after a step, and how many expire in it
 // because they have been in the buffer for longer than timeout.
 func (l *writeLane) remainingAfter(step timeSpan, timeout time.Duration) (remaining, expired float64) {
-	all, buffered := l.queued+l.inflow, l.bufferedSpan(step)
-	if remaining = all - l.capacity; remaining <= recordCountEpsilon {
+	if remaining = l.queued + l.inflow - l.capacity; remaining <= recordCountEpsilon {
 		return 0, 0
 	}
-	if step.to.Sub(buffered.from) > timeout {
-		fresh := all * max(0, buffered.to.Sub(step.to.Add(-timeout)).Seconds()) / max(buffered.to.Sub(buffered.from), 1).Seconds()
-		expired = max(0, remaining-fresh)
+	if timeout >= step.to.Sub(0) {
+		return remaining, 0
 	}
-	return remaining - expired, expired
-}
-
-// bufferedSpan returns when the queued records and those of the current step entered the buffer.
-func (l *writeLane) bufferedSpan(step timeSpan) timeSpan {
-	switch {
-	case l.queued == 0:
-		return step
-	case l.inflow == 0:
-		return l.buffered
+	cutoff := step.to.Add(-timeout)
+	fresh := float64(l.queued*l.buffered.fractionSince(cutoff)) + float64(l.inflow*step.fractionSince(cutoff))
+	if remaining-fresh <= recordCountEpsilon {
+		return remaining, 0
 	}
-	return timeSpan{l.buffered.from, step.to}
+	return fresh, remaining - fresh
 }
 
 // advance completes a step. created is when the application sent the records that enter the buffer
@@ -67,20 +63,14 @@ func (l *writeLane) bufferedSpan(step timeSpan) timeSpan {
 func (l *writeLane) advance(step, created timeSpan, timeout time.Duration) (accepted, expired float64) {
 	all := l.queued + l.inflow
 	remaining, expired := l.remainingAfter(step, timeout)
-	if l.expiringFor += step.to.Sub(step.from); expired == 0 {
-		l.expiringFor = 0
-	}
-	l.buffered = l.bufferedSpan(step)
 	if l.queued == 0 {
-		l.created, l.queuedSince = sendTimes{}, step.from
+		l.laneTimes = laneTimes{queuedSince: step.from, delay: l.delay}
 	}
 	if remaining > 0 {
 		l.created.advance(l.queued, recordCohort{created, l.inflow}, all-remaining)
+		l.buffered.advance(l.queued, recordCohort{step, l.inflow}, all-remaining)
 	}
-	if l.queued = remaining; remaining > 0 {
-		gone := 1 - remaining/all
-		l.buffered.from = l.buffered.from.Add(scaleDuration(l.buffered.to.Sub(l.buffered.from), gone))
-	}
+	l.queued = remaining
 	return max(0, all-remaining-expired), expired
 }
 
@@ -92,9 +82,14 @@ func (s *backlogStream) distribute(records float64) {
 	if !s.isAdaptive || len(s.lanes) == 1 {
 		return
 	}
-	excess, spare := 0.0, 0.0
-	for i := range s.lanes {
-		excess, spare = excess+s.excessInflow(&s.lanes[i], records), spare+s.lanes[i].spareCapacity(records)
+	excess, spare := s.excessAndSpare(records, 0)
+	sharedQueue := 0.0
+	if excess > spare { // All lanes queue up, and the partitioner keeps their queues level.
+		for i := range s.lanes {
+			sharedQueue += s.lanes[i].queued + s.lanes[i].inflow - s.lanes[i].capacity
+		}
+		sharedQueue = max(0, sharedQueue)
+		excess, spare = s.excessAndSpare(records, sharedQueue)
 	}
 	moved := min(excess, spare)
 	if moved == 0 {
@@ -102,26 +97,83 @@ func (s *backlogStream) distribute(records float64) {
 	}
 	for i := range s.lanes {
 		l := &s.lanes[i]
-		l.inflow = max(0, l.inflow+moved*(l.spareCapacity(records)/spare-s.excessInflow(l, records)/excess))
+		l.inflow = max(0, l.inflow+moved*(l.spareCapacity(records, sharedQueue)/spare-s.excessInflow(l, records, sharedQueue)/excess))
 	}
 }
 
-// spareCapacity returns how many more records, at most limit, the lane can accept in the current
-// step.
-func (l *writeLane) spareCapacity(limit float64) float64 {
-	return min(limit, max(0, l.capacity-l.queued-l.inflow))
+// excessAndSpare sums excessInflow and spareCapacity over the lanes. Each lane may queue its share
+// of sharedQueue records.
+func (s *backlogStream) excessAndSpare(records, sharedQueue float64) (excess, spare float64) {
+	for i := range s.lanes {
+		l := &s.lanes[i]
+		excess, spare = excess+s.excessInflow(l, records, sharedQueue), spare+l.spareCapacity(records, sharedQueue)
+	}
+	return excess, spare
+}
+
+// spareCapacity returns how many more records, at most limit, the lane can take in the current
+// step without queuing more than its share of sharedQueue.
+func (l *writeLane) spareCapacity(limit, sharedQueue float64) float64 {
+	return min(limit, max(0, l.capacity+float64(l.width*sharedQueue)-l.queued-l.inflow))
 }
 
 // excessInflow returns how many of a step's records an adaptive partitioner would rather send to
 // other lanes. It weights a partition by (longest queue + 1 − its own queue), in batches
-// (pickPartitionJava in models/kafka/producer). The queue of a slow partition therefore settles at
-// one batch less than the ratio of the rates of the other partitions and its own. The requests in
-// flight hold further batches.
-func (s *backlogStream) excessInflow(l *writeLane, records float64) float64 {
+// (pickPartitionJava in models/kafka/producer). The queue of a slow partition therefore exceeds
+// the others by one batch less than the ratio of their rates and its own. The requests in flight
+// hold further batches.
+func (s *backlogStream) excessInflow(l *writeLane, records, sharedQueue float64) float64 {
 	if math.IsInf(l.capacity, 1) {
 		return 0
 	}
 	ratio := max(1, (records-l.capacity)/(1-l.width)/(max(l.capacity, recordCountEpsilon)/l.width))
 	settled := (ratio - 1 + float64(s.offered.config.MaxInFlight)) * l.width * s.recordsPerRound
-	return min(l.inflow, max(0, l.queued+l.inflow-l.capacity-settled))
+	return min(l.inflow, max(0, l.queued+l.inflow-l.capacity-settled-float64(l.width*sharedQueue)))
+}
+
+// requestInterval returns the time in which a lane with a backlog completes one request of each
+// producer instance, in seconds. A request carries one batch per partition.
+func (s *backlogStream) requestInterval(l *writeLane, step timeSpan) float64 {
+	return min(l.queued, l.width*s.recordsPerRound) / l.capacity * step.to.Sub(step.from).Seconds()
+}
+
+// ackGap returns the time between two acknowledgements for a partition of a lane with a backlog. The
+// broker serves the instances in turn.
+func (s *backlogStream) ackGap(l *writeLane, step timeSpan) time.Duration {
+	return time.Duration(min(step.to.Sub(l.queuedSince).Seconds(), s.requestInterval(l, step)) * float64(time.Second))
+}
+
+// expiresInFlight reports whether the batches that a lane writes in a step expire before their
+// acknowledgement arrives. The Java client sends the oldest batch first, and also expires batches in
+// flight (expireBatches in models/kafka/producer). This starts when queued records expire, and lasts
+// until the next batch has enough time left for the requests ahead of it.
+func (s *backlogStream) expiresInFlight(l *writeLane, step timeSpan, expired float64) bool {
+	c := s.offered.config
+	if expired > 0 || l.queued == 0 || l.expiringFor == 0 {
+		return expired > 0
+	}
+	return (c.DeliveryTimeout - step.to.Sub(l.buffered.oldest())).Seconds() < float64(c.MaxInFlight)*s.requestInterval(l, step)
+}
+
+// expiryStall returns how long the partitions of a lane whose batches expire in flight go without an
+// acknowledgement.
+//
+// While the buffer has space, they get none at all. A full buffer makes records expire in waves, one
+// per delivery.timeout.ms: the records that entered at the offered rate expire, and new ones replace
+// them just as quickly. Between waves, records enter as fast as they leave, so the time that the next
+// batch has left is a random walk. It takes n² requests on average to cover n requests in flight.
+// If that fits between two waves, the stall ends there.
+func (s *backlogStream) expiryStall(l *writeLane, step timeSpan, isBufferFull bool) time.Duration {
+	if !isBufferFull || l.expiringFor == 0 || l.capacity == 0 {
+		return l.expiringFor
+	}
+	seconds, timeout, inFlight := step.to.Sub(step.from).Seconds(), s.offered.config.DeliveryTimeout.Seconds(), float64(s.offered.config.MaxInFlight)
+	perWave, excessRate := max(0, l.queued-l.capacity/seconds*timeout), (float64(s.offeredInStep*l.width)-l.capacity)/seconds
+	if excessRate <= 0 { // The load has fallen, so the earlier steps have the longest stall.
+		return 0
+	}
+	if stall := perWave/excessRate + float64(inFlight*inFlight*s.requestInterval(l, step)); stall < timeout {
+		return min(l.expiringFor, time.Duration(stall*float64(time.Second)))
+	}
+	return l.expiringFor
 }

@@ -21,13 +21,14 @@ type writeLimit struct {
 	fractionOffset   float64
 	brokerDelay      time.Duration // time that requests wait in the brokers even if the producer has no backlog
 	hasSampledAckGap bool          // the gaps between acknowledgements were sampled, so the backlog does not estimate them
+	slowsFetches     bool          // the cause of the limit also slows down the fetches of consumers
 }
 
 // applyWriteLimits simulates the backlog of every producer client whose writes are limited, by
 // sm.writeLimits or by the capacity of the brokers. It replaces the rates of the client's record
 // streams with the rates that the brokers accept.
 func (sm *simulation) applyWriteLimits() {
-	throttled := sm.rerouteClientsWithQuotas()
+	throttled := sm.reroutedClientsWithQuotas()
 	intervals := sm.findOverloadIntervals()
 	if len(sm.writeLimits)+len(throttled) == 0 && intervals == nil {
 		return
@@ -150,6 +151,7 @@ func (s *backlogStream) rebuildLanes(limits []writeLimit) {
 				if l.maxRecordsPerSecond*lane.width/l.recordFraction < lane.maxRate {
 					lane.hasSampledAckGap = l.hasSampledAckGap
 				}
+				lane.slowsFetches = lane.slowsFetches || l.slowsFetches
 				lane.maxRate, lane.brokerDelay = min(lane.maxRate, l.maxRecordsPerSecond*lane.width/l.recordFraction), max(lane.brokerDelay, l.brokerDelay)
 			}
 		}

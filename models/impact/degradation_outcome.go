@@ -125,7 +125,12 @@ func (r *reducedDegradation) summarize(out result.Replication, partitions []batc
 		topic := sampledTopic{leaders: make([]sampledLeader, len(r.keptBrokerIDs))}
 		for p, replicas := range r.spec.Topics[t].Assignment {
 			x := &partitions[p]
+			appends := sampledQueue{out: x.Appended}
+			for _, w := range x.Writes { // order: sums of integers
+				appends.add(&w.Offered, new(batch.Progress), nil)
+			}
 			replication := PartitionReplication{
+				AppendDeficit:   appends.deficit(),
 				FollowerDeficit: (&sampledQueue{in: x.Appended, out: x.Replicated}).deficit(), CommitDeficit: (&sampledQueue{in: x.Appended, out: x.Committed}).deficit(),
 				UnderReplicatedFraction: min(1, x.UnderReplicatedTime.Seconds()/r.measuredSeconds()), UnderMinISRFraction: min(1, x.UnderMinISRTime.Seconds()/r.measuredSeconds()),
 			}
