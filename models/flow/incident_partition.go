@@ -260,7 +260,8 @@ func (p *precomputedScenario) outageApproximations() []approximation {
 		},
 		{
 			applies: hasPartition && usesTransactions, bias: result.TooLow, metrics: append([]string{"produce.stall", "produce.latency"}, lag...),
-			reason: "A client that a network partition separates only from its transaction coordinator keeps committing in the model.",
+			reason: "A transactional producer that is cut off from one leader or from its transaction coordinator stalls on all partitions. " +
+				"In the model, only the partitions whose leaders it cannot reach stall.",
 		},
 		{
 			applies: namesProducer && len(p.spec.Producers) > 1, metrics: []string{"delivery.latency", "lag.records", "unavailable.time"},
