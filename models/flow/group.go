@@ -31,6 +31,8 @@ type consumerGroup struct {
 	blockedPartitions         []int32            // partitions that no member is consuming
 	hasJustUnblockedPartition bool               // a blocked partition has just become readable
 	slowedMemberCount         int                // number of members that process more slowly than usual
+	stepCount                 int                // number of steps simulated so far
+	rebalanceProgressAt       sim.Time           // when the current rebalance began or last moved a partition; Never outside a rebalance
 	now                       sim.Time
 	arrivalsByStream          []float64 // records that arrive in the current step, for each producer and topic
 	readableFractionByStream  []float64 // for each producer and topic, the fraction of records in partitions that are being consumed
@@ -244,6 +246,7 @@ func (g *consumerGroup) advanceTo(end sim.Time) {
 
 // skipLagFreePeriod advances the group over a period in which no backlog builds up.
 func (g *consumerGroup) skipLagFreePeriod(until sim.Time) {
+	g.rebalanceProgressAt = sim.Never
 	g.skipSuccessfulRecords(until)
 	g.metrics.recordLagFreePeriod(g, until)
 	g.membership.RunUntil(until)
@@ -279,11 +282,11 @@ func (g *consumerGroup) nextStepLength() (step, slice time.Duration) {
 	if g.hasJustUnblockedPartition { // Use short steps, because the backlog of an unblocked partition may clear quickly.
 		return 2 * shortestGroupStep, 2 * shortestGroupStep
 	}
-	slice = min(max(g.oldestRecordAge()/lagAgeToStepRatio, shortestGroupStep), longestGroupStep)
-	if !g.membership.IsQuiescent() {
-		slice = min(slice, 4*shortestGroupStep)
+	if !g.membership.IsQuiescentFor(longestGroupStep) {
+		slice = g.timeSliceUpTo(g.longestRebalanceStep())
 		return slice, slice
 	}
+	slice, g.rebalanceProgressAt = g.timeSliceUpTo(longestGroupStep), sim.Never
 	if step = g.retryStepLength(slice); step > 0 {
 		return step, step
 	}
@@ -295,6 +298,20 @@ func (g *consumerGroup) nextStepLength() (step, slice time.Duration) {
 	}
 	step = max(slice, min(timeSlicesPerStep*slice, maxStepWithUniformBacklog), g.minStepLength)
 	return step, step / timeSlicesPerStep
+}
+
+// timeSliceUpTo returns the time slice that suits the age of the backlog, at most limit.
+func (g *consumerGroup) timeSliceUpTo(limit time.Duration) time.Duration {
+	return min(max(g.oldestRecordAgeUpTo(limit*lagAgeToStepRatio)/lagAgeToStepRatio, shortestGroupStep), limit)
+}
+
+// longestRebalanceStep limits the step during a rebalance, because ownership changes take effect at
+// the end of a step. The limit grows while the rebalance waits for a member that retries a record.
+func (g *consumerGroup) longestRebalanceStep() time.Duration {
+	if g.rebalanceProgressAt == sim.Never || !g.membership.HasDelayedPoll() {
+		g.rebalanceProgressAt = g.now
+	}
+	return min(max(g.now.Sub(g.rebalanceProgressAt)/lagAgeToStepRatio, 4*shortestGroupStep), longestGroupStep)
 }
 
 // stepLengthDuringOutage returns the longest step for a group whose only backlog is in partitions
@@ -330,12 +347,23 @@ func (g *consumerGroup) stepLengthDuringOutage() time.Duration {
 
 // oldestRecordAge returns the age of the oldest waiting record.
 func (g *consumerGroup) oldestRecordAge() time.Duration {
+	return g.oldestRecordAgeUpTo(scenario.Forever)
+}
+
+// oldestRecordAgeUpTo is like oldestRecordAge, but stops searching at an age of at least limit.
+func (g *consumerGroup) oldestRecordAgeUpTo(limit time.Duration) time.Duration {
 	first := g.now
 	for _, i := range g.distinctLaggingMembers() {
+		if g.now.Sub(first) >= limit {
+			break
+		}
 		m := &g.members[i]
 		first = min(first, m.brokerBacklog.oldestTimestamp(g.now), m.fetchBuffer.oldestTimestamp(g.now), oldestTimestamp(m.currentPollRecords, g.now))
 	}
 	for _, p := range g.blockedPartitions {
+		if g.now.Sub(first) >= limit {
+			break
+		}
 		x := &g.partitions[p]
 		first = min(first, oldestTimestamp(x.backlog, g.now))
 		if x.recordsVisibleAt <= g.now {
@@ -460,6 +488,7 @@ func (g *consumerGroup) runStep(next sim.Time, slice time.Duration) {
 	g.metrics.recordStep(g, next, got)
 	g.applyRetention(g.now, next)
 	g.now = next
+	g.mergeOldBacklog()
 	g.membership.RunUntil(next)
 	g.applyOwnershipChanges()
 	g.unblockPartitions()

@@ -86,7 +86,9 @@ func (s *groupSwitch) translateOffsets() {
 func (s *groupSwitch) finish() {
 	g := s.group
 	if slices.ContainsFunc(s.stoppedMembers, func(i int32) bool { return g.membership.Members[i].Up && g.membership.Members[i].Leaving }) {
-		g.scheduleAction(g.now.Add(shortestGroupStep), s.finish)
+		// Check less often as the wait grows, because a member that retries a record may never stop.
+		waited := g.now.Sub(sim.Time(s.fault.At)) - s.fault.Duration
+		g.scheduleAction(g.now.Add(min(max(waited/lagAgeToStepRatio, shortestGroupStep), longestGroupStep)), s.finish)
 		return
 	}
 	g.applyOwnershipChanges()

@@ -14,6 +14,7 @@ func (g *consumerGroup) applyOwnershipChanges() {
 	for k := range g.membership.OwnershipChanges {
 		v := &g.membership.OwnershipChanges[k]
 		x := &g.partitions[v.Partition]
+		g.rebalanceProgressAt = g.now
 		if v.IsAssignment && x.ownerIndex != noOwner && g.membership.IsUnresponsive(x.ownerIndex) { // Revoke the partition on behalf of a paused or sleeping owner, which cannot notice the loss.
 			g.revokePartition(&rebalance.OwnershipChange{At: v.At, Partition: v.Partition, Member: x.ownerIndex, CommitAt: sim.Never})
 		}

@@ -138,7 +138,11 @@ type fetchAllowance struct {
 func countPartitionBacklogs(ranges []recordRange) float64 {
 	n := 0.0
 	for i := range ranges {
-		if p := ranges[i].partition; p != allPartitions && !slices.ContainsFunc(ranges[:i], func(l recordRange) bool { return l.partition == p }) {
+		p := ranges[i].partition
+		if p == allPartitions || i > 0 && ranges[i-1].partition == p { // Most ranges follow one of the same partition.
+			continue
+		}
+		if !slices.ContainsFunc(ranges[:i], func(l recordRange) bool { return l.partition == p }) {
 			n++
 		}
 	}
@@ -230,8 +234,8 @@ func (q *recordQueue) oldestTimestamp(now sim.Time) sim.Time {
 // empty.
 func oldestTimestamp(ranges []recordRange, now sim.Time) sim.Time {
 	for i := range ranges {
-		if ranges[i].count > recordCountEpsilon {
-			now = min(now, ranges[i].from)
+		if l := &ranges[i]; l.from < now && l.count > recordCountEpsilon {
+			now = l.from
 		}
 	}
 	return now

@@ -125,32 +125,6 @@ func New(config *scenario.Group, cluster *scenario.Cluster, topics []groups.Part
 	return c
 }
 
-// IsQuiescent reports whether the group is stable or empty and has no rebalance activity pending.
-func (g *Group) IsQuiescent() bool {
-	if g.isClockSuspended { // The clock is suspended only while the group is quiescent.
-		return true
-	}
-	if g.coordinator.State() != groups.GroupStable && g.coordinator.State() != groups.GroupEmpty {
-		return false
-	}
-	live := 0
-	for _, i := range g.individuallySimulatedMembers {
-		m := &g.Members[i]
-		if m.isSilent() {
-			continue
-		}
-		if live++; m.Leaving || !m.stateMachine.IsIdle() || m.stateMachine.Generation() != g.coordinator.Generation() {
-			return false
-		}
-	}
-	for i := range g.unresponsiveMembers {
-		if g.coordinator.HasMember(g.unresponsiveMembers[i].key) {
-			live++
-		}
-	}
-	return live == g.coordinator.MemberCount()
-}
-
 // NextDeadline returns the next time at which a quiescent group changes without outside input,
 // because a session expires or a cluster outage ends.
 func (g *Group) NextDeadline() sim.Time {
