@@ -35,7 +35,6 @@ func BenchmarkFullDayRun(b *testing.B) {
 			if len(problems) > 0 {
 				b.Fatal(problems)
 			}
-			spec.Faults = spec.Faults[3:]
 			r := New(spec).NewRunner(impact.NewSampler(spec, impact.Options{SamplesPerIncident: 12, Workers: 2}))
 			for number := range 2 { // Run both seeds once before timing, to fill the cache of sampled incidents.
 				if _, err := r.Run(context.Background(), number); err != nil {
