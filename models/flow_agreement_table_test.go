@@ -39,7 +39,7 @@ func writeModelDifferenceTable(t *testing.T, all []modelDifference) {
 		return
 	}
 	var b strings.Builder
-	b.WriteString("| | scenarios | typically off by | most, beyond doubt |\n|---|---|---|---|\n")
+	b.WriteString("| Metric | Scenarios | Median error | Largest significant error |\n|---|---|---|---|\n")
 	for _, m := range comparedMetrics() {
 		var ofMetric []modelDifference
 		for _, d := range all {
