@@ -59,12 +59,16 @@ func (sm *simulation) producerResults(i int, unprocessed *unprocessedRecords) ta
 	w, lost := &sm.producers[i], &sm.lossesByProducer[i]
 	r := &w.recordCounts
 	r.Generated = roundToInt(w.generatedRecords(0, w.rateCurve.End()))
+	unassigned := r.Generated
+	for _, n := range []*int64{&r.InFlightAtEnd, &r.LostExpired, &r.LostToFullBuffer} { // They are rounded separately, so their sum can exceed the total if nothing is acknowledged.
+		*n = min(*n, unassigned)
+		unassigned -= *n
+	}
 	expiredInFlight := r.WrittenButReportedFailed
 	r.Truncated, r.WrittenButReportedFailed, r.DuplicatedWrites = roundToInt(lost.truncated), expiredInFlight+roundToInt(lost.writtenButReportedFailed), roundToInt(lost.duplicated)
 	unanswered := r.InFlightAtEnd
-	r.Acked = r.Generated - r.LostToFullBuffer - r.LostExpired - unanswered
-	r.LostToClientCrash = min(roundToInt(w.recordsLostToCrashes()), max(0, r.Acked))
-	r.Acked -= r.LostToClientCrash
+	r.LostToClientCrash = min(roundToInt(w.recordsLostToCrashes()), unassigned)
+	r.Acked = unassigned - r.LostToClientCrash
 	bound := roundToInt(lost.ackedLossBound)
 	if r.LostAcked = roundToInt(lost.lostAcked); sm.priorUptime == 0 { // Cap losses at the acknowledged records, because two incidents may count the same ones.
 		r.LostAcked, bound = min(r.LostAcked, r.Acked), min(bound, r.Acked)
