@@ -36,13 +36,21 @@ func (sm *simulation) partitionWriteRates(at sim.Time) []float64 {
 	return sm.bytesByPartition(func(s *recordStream) float64 { return s.rateAt(at) })
 }
 
-// priorRecordRate returns the records per second that a stream wrote before the run. It is the
-// run's mean rate if the logs start full, and 0 otherwise.
+// priorRecordRate returns the records per second that a stream wrote before the run, or 0 if the logs
+// start empty. The run's own mean is used only if the brokers set the rate, because it would spread a
+// burst or the peak hours of a day over the whole retention time.
 func (sm *simulation) priorRecordRate(s *recordStream) float64 {
-	if sm.spec.InitialLogAge(s.topicIndex) == 0 {
+	if sm.spec.InitialLogAge(s.topicIndex) == 0 || !s.isActiveAt(0) {
 		return 0
 	}
-	return s.recordsBetween(0, sim.Time(sm.spec.Duration)) / sm.spec.Duration.Seconds()
+	runMean := func() float64 { return s.recordsBetween(0, sim.Time(sm.spec.Duration)) / sm.spec.Duration.Seconds() }
+	switch producer := &sm.spec.Producers[s.producerIndex]; {
+	case !producer.Arrivals.IsOpenLoop():
+		return runMean()
+	case producer.Config.Quota.LimitsProducers():
+		return min(s.typicalRate, runMean())
+	}
+	return s.typicalRate
 }
 
 // recordsAppendedBetween is like recordsBetween, but the times may lie before the run.

@@ -17,6 +17,7 @@ type recordStream struct {
 	sourceStreamIndex         int                  // index of the stream that this one forwards or replaces after failover; else its own index
 	rateCurve                 *workload.Curve      // the producer's total record rate
 	fractionOfProducerRate    float64              // share of the producer's records that go to this topic
+	typicalRate               float64              // mean records/s that the scenario offers, without bursts and over a whole diurnal period
 	recordFractionByPartition []float64            // fraction of the records that goes to each partition; nil if they are spread evenly
 	partitioning              *partitioningHistory // how recordFractionByPartition changes; nil unless the topic gains partitions
 	partitionCount            int
@@ -44,7 +45,7 @@ func (p *precomputedScenario) newStream(producer, topic int, fraction float64, c
 	from := &p.spec.Producers[producer]
 	s := recordStream{
 		producerIndex: producer, forwardingGroupIndex: noIndex, topicIndex: topic, rateCurve: curve, fractionOfProducerRate: fraction, partitionCount: p.spec.Topics[topic].Partitions,
-		meanRecordBytes: compressedSize(from, &from.Config), config: &from.Config,
+		meanRecordBytes: compressedSize(from, &from.Config), config: &from.Config, typicalRate: fraction * from.Rate.MeanRate(0, p.spec.Duration),
 	}
 	if from.Keys.Count > 0 {
 		s.recordFractionByPartition = p.partitionShareCache.RecordFractionsByPartition(from.Keys, s.partitionCount)
@@ -109,9 +110,14 @@ func (s *recordStream) cumulativeRecords(at sim.Time) float64 {
 	return n
 }
 
+// isActiveAt reports whether the producer writes to the stream's topic at the given time.
+func (s *recordStream) isActiveAt(at sim.Time) bool {
+	return !s.isRerouted || slices.ContainsFunc(s.activePeriods, func(w timeSpan) bool { return w.from <= at && at < w.to })
+}
+
 // rateAt returns the record stream's records per second at the given time.
 func (s *recordStream) rateAt(at sim.Time) float64 {
-	if s.isRerouted && !slices.ContainsFunc(s.activePeriods, func(w timeSpan) bool { return w.from <= at && at < w.to }) {
+	if !s.isActiveAt(at) {
 		return 0
 	}
 	return s.fractionOfProducerRate * float64(s.rateCurve.Rate(at)) * (1 - s.oversizedFractionAt(at))

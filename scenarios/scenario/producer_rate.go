@@ -45,9 +45,9 @@ type Burst struct {
 	Factor                float64
 }
 
-// meanRate returns the approximate mean rate between two times, ignoring bursts. For a diurnal
+// MeanRate returns the approximate mean rate between two times, ignoring bursts. For a diurnal
 // curve it returns the mean over a whole day.
-func (c *RateCurve) meanRate(from, to time.Duration) float64 {
+func (c *RateCurve) MeanRate(from, to time.Duration) float64 {
 	switch c.Shape {
 	case DiurnalRate:
 		return float64(c.Peak+c.Trough) / 2

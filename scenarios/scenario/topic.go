@@ -51,7 +51,7 @@ func (s *Spec) PartitionWriteRatesByTopic(from time.Duration) []float64 {
 	for i := range s.Producers {
 		if p := &s.Producers[i]; p.Arrivals != SendAfterAck {
 			for _, t := range p.TopicIndexes() {
-				add(t, p.Rate.meanRate(from, s.Duration)*float64(p.RecordSize.Mean)*p.Config.CompressionRatio/float64(len(p.TopicIndexes())), 0)
+				add(t, p.Rate.MeanRate(from, s.Duration)*float64(p.RecordSize.Mean)*p.Config.CompressionRatio/float64(len(p.TopicIndexes())), 0)
 			}
 		}
 	}
