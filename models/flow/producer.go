@@ -21,12 +21,13 @@ type producerState struct {
 	spec             *scenario.Producer
 	producerIndex    int
 	clusterIndex     int
-	rateCurve        *workload.Curve // the rate that the brokers accept under quotas and write limits
-	quota            *quotaAllowance // nil if the producer has no quota
-	backlog          *backlogOutcome // effect of quotas and write limits; nil if they never delay a record
-	forwardedSources []*recordStream // the records that a forwarding group consumes and rewrites; nil for a regular producer
-	crashEffects     *crashEffects   // nil if no instance crashes
-	oversizedStreams []*recordStream // the record streams in which some records are too large
+	rateCurve        *workload.Curve  // the rate that the brokers accept under quotas and write limits
+	quota            *quotaAllowance  // nil if the producer has no quota
+	backlog          *backlogOutcome  // effect of quotas and write limits; nil if they never delay a record
+	forwardedSources []*recordStream  // the records that a forwarding group consumes and rewrites; nil for a regular producer
+	crashEffects     *crashEffects    // nil if no instance crashes
+	oversizedStreams []*recordStream  // the record streams in which some records are too large
+	limitedClients   []*producerState // the merged clients for other clusters that had a backlog
 	writeStalls      []writeStall
 	recordCounts     tally.RecordCounts
 	latency          stats.Sketch

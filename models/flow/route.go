@@ -219,6 +219,9 @@ func (ps *producerState) merge(other *producerState) {
 		}
 		merged.throttledTime += other.backlog.throttledTime
 		ps.backlog = &merged
+		if ps.spec.Arrivals != scenario.SendAfterAck { // It sends fewer records instead of leaving them unacknowledged.
+			ps.limitedClients = append(ps.limitedClients, other)
+		}
 	}
 	ps.latency.Merge(&other.latency)
 	ps.delayedRecords += other.delayedRecords

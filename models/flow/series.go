@@ -106,6 +106,9 @@ func (sm *simulation) unacknowledgedRecords(now sim.Time) float64 {
 
 func (ps *producerState) unacknowledgedRecords(now sim.Time) float64 {
 	sum := ps.crashEffects.stalledRecordsLostBy(now) + ps.rejectedRecords(now)
+	for _, c := range ps.limitedClients {
+		sum += c.backlog.offeredRate.Integral(now) - c.rateCurve.Integral(now)
+	}
 	for _, h := range ps.dropPeriods {
 		if h.from < now {
 			sum += ps.offeredRecords(h.from, min(h.to, now))
