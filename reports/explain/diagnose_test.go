@@ -94,6 +94,8 @@ func TestDiagnoseFindsRootCause(t *testing.T) {
 		want       []expectation
 	}{
 		{"a full disk", "full-disk-small", both, nil, []expectation{{bufferLossMetric, "a disk was full at "}, {explain.MetricStall, "a disk was full at "}}},
+		{"logs that never fit", "full-disk-small", flow, []string{"cluster.logs=full"}, []expectation{{bufferLossMetric, "a disk was full at "}}},
+		{"an overloaded standby", "../../../../models/testdata/regressions/standby-is-overloaded", flow, nil, []expectation{{bufferLossMetric, "disk capacity"}}},
 		{"no spare replica", "no-spare-replica", both, nil, []expectation{{bufferLossMetric, noSpareReplicaCause}, {explain.MetricStall, noSpareReplicaCause}, {explain.MetricLag, noSpareReplicaCause}}},
 		{
 			"a spare replica", "no-spare-replica", batch,

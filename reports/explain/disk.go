@@ -69,8 +69,7 @@ func (ex *explainer) isUnrelatedFailover(full eventlog.DiskFullEvent) bool {
 
 // diskFullAt returns when the first disk filled up in the run, and whether any did.
 func (rd *runDiagnoser) diskFullAt() (at time.Duration, full bool) {
-	at = rd.metricDuration("disk.full.after")
-	return at, at > 0
+	return rd.metricDuration("disk.full.after"), rd.metricValue("disk.used") >= 1
 }
 
 // explainFullDisk attributes failed writes to a full disk. It returns nil if no disk filled up, or
