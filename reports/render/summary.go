@@ -275,8 +275,8 @@ func summarizeWriteStalls(set *result.Set) []summaryLine {
 func describeLeaderlessTime(set *result.Set, totalSeconds float64) string {
 	failoverSeconds, elections := metricMean(set, "leader.failover"), metricMean(set, "elections.clean")+metricMean(set, "elections.unclean")
 	if n := math.Round(totalSeconds / failoverSeconds); failoverSeconds > 0 && n >= 1 && n < 1e9 && (elections == 0 || n <= math.Ceil(elections)) {
-		if _, hasRollingRestart := set.Metric("restart.time"); hasRollingRestart || len(set.About.Faults) > 1 || len(set.About.Random) > 0 {
-			return result.FormatCount(int(n), "failover") + perRunSuffix(set) + " took " + formatRounded(totalSeconds/n, "s") + " on average"
+		if _, hasRollingRestart := set.Metric("restart.time"); n > 1 && (hasRollingRestart || len(set.About.Faults) > 1 || len(set.About.Random) > 0) {
+			return result.FormatCount(int(n), "failover") + " of " + formatRounded(totalSeconds/n, "s") + " each" + perRunSuffix(set)
 		}
 		return result.FormatCount(int(n), "partition") + " had no leader for " + formatRounded(totalSeconds/n, "s") + perRunSuffix(set)
 	}

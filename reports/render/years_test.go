@@ -75,7 +75,7 @@ func TestLeaderlessPartitionCountNeverExceedsElections(t *testing.T) {
 		t.Errorf("%q, want %q", got, want)
 	}
 	set.About.Faults = make([]result.Fault, 2) // The same partitions may fail over twice.
-	if got, want := describeLeaderlessTime(set, 32), "4 failovers took 8 s on average"; got != want {
+	if got, want := describeLeaderlessTime(set, 32), "4 failovers of 8 s each"; got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
 }
