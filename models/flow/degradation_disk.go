@@ -70,10 +70,7 @@ func (sm *simulation) simulateSlowDisk(broker kafka.BrokerID, sharers []kafka.Br
 	sm.cluster.setPlacementToTime(span.from)
 	bytesPerRecord, period, appended := sm.hostedBytesPerRecord(sharers), noIndex, 1.0
 	for now := max(0, span.from.Add(-diskWarmup)); now < span.to; {
-		next := min(span.from, now.Add(time.Second))
-		if now >= span.from { // Keep the steps short at first, because a small page cache fills within seconds.
-			next = min(span.to, now.Add(max(minDiskStep, min(now.Sub(span.from)/20, span.to.Sub(span.from)/maxDiskSteps))))
-		}
+		next := nextDiskStep(now, span)
 		if i := slices.IndexFunc(unthrottled, func(x degradedPeriod) bool { return x.from <= now && now < x.to }); i != period {
 			if period, appended = i, 1; i >= 0 {
 				appended = sm.appendedFraction(&unthrottled[i], sharers)
@@ -104,6 +101,15 @@ func (sm *simulation) simulateSlowDisk(broker kafka.BrokerID, sharers []kafka.Br
 		now = next
 	}
 	return periods
+}
+
+// nextDiskStep returns the end of the step that starts now, before or during a slow disk's period.
+// The steps are short at first, because a small page cache fills within seconds.
+func nextDiskStep(now sim.Time, slow timeSpan) sim.Time {
+	if now < slow.from {
+		return min(slow.from, now.Add(time.Second))
+	}
+	return min(slow.to, now.Add(max(minDiskStep, min(now.Sub(slow.from)/20, slow.to.Sub(slow.from)/maxDiskSteps))))
 }
 
 // appendedFraction returns the fraction of the offered bytes that the given brokers append to their
