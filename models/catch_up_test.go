@@ -1,6 +1,7 @@
 package models_test
 
 import (
+	"fmt"
 	"math"
 	"strings"
 	"testing"
@@ -195,6 +196,20 @@ func TestPartitionerAvoidsPartitionBelowMinISR(t *testing.T) {
 		"producers=[{name: app, topic: events, rate: 4000/s, record_size: 1 KiB, client: java, partitioner: avoid_under_replicated, config: {acks: all, max.block.ms: 0}}]")
 	if got < 500 || got > 4000 {
 		t.Errorf("%.0f records expired, want 500 to 4,000", got)
+	}
+}
+
+// TestReassignmentBlamesSlotsThatLeaveLeadersIdle moves two partitions from different leaders to the
+// same three brokers. Each leader's throttle is divided among three replicas, so a second slot
+// doubles the speed.
+func TestReassignmentBlamesSlotsThatLeaveLeadersIdle(t *testing.T) {
+	t.Parallel()
+	for slots, want := range []string{"moves_per_broker: 1, which lets only some leaders send at a time, and by the throttle on the leaders", "the throttle on the leaders"} {
+		_, set := runRegressionScenario(t, "one-move-is-limited-by-its-fetcher", "duration=10 min", "cluster.brokers=6", "topics.events.assignment=[[1, 2, 3], [2, 3, 1]]",
+			"faults.0.to=[4, 5, 6]", "faults.0.throttle=30 MB/s", fmt.Sprintf("faults.0.moves_per_broker=%d", slots+1))
+		if got := set.Reassignment; got == nil || got.LimitedBy != want {
+			t.Errorf("%d slots: got %+v, want the limit %q", slots+1, got, want)
+		}
 	}
 }
 

@@ -338,9 +338,7 @@ func (cs *catchUpSimulator) runStep(step time.Duration) {
 	during := timeSpan{cs.now, cs.now.Add(step)}
 	cs.applyCatchUpTraffic(during)
 	cs.recordContention(during)
-	for i := range cs.bandwidthDemands {
-		cs.bandwidthDemands[i].limits.record(&cs.bandwidthDemands[i], step)
-	}
+	cs.recordCopyLimits(step)
 	cs.now = during.to
 	cs.forEachActiveMove(func(j *catchUpJob, t *partitionMove) {
 		if t.completedAt != sim.Never {

@@ -11,8 +11,10 @@ import (
 
 // copyLimits records which resources have limited the replicas of a catch-up job.
 type copyLimits struct {
-	secondsByBudget [budgetKindCount]float64 // time for which each resource was the scarcest, summed over the replicas
-	fetcherBytes    float64                  // bytes that the fetchers could copy while they were the scarcest resource
+	secondsByBudget   [budgetKindCount]float64 // time for which each resource was the scarcest, summed over the replicas
+	fetcherBytes      float64                  // bytes that the fetchers could copy while they were the scarcest resource
+	idleLeaderSeconds float64                  // part of the time limited by a leader in which hasIdleLeader was true
+	hasIdleLeader     bool                     // in the current step, a move waits for a slot although its leader sends nothing
 }
 
 // record adds a step in which a replica fetched at the rate that divideBandwidthFairly granted.
@@ -26,6 +28,26 @@ func (l *copyLimits) record(d *bandwidthDemand, step time.Duration) {
 	l.secondsByBudget[scarcest] += step.Seconds()
 	if scarcest == fetcherThreadBudget {
 		l.fetcherBytes += float64(d.fetcherPool.maxBytesPerSecondPerFetcher * step.Seconds())
+	}
+	if l.hasIdleLeader && isLeaderBudget(scarcest) {
+		l.idleLeaderSeconds += step.Seconds()
+	}
+}
+
+func isLeaderBudget(kind int) bool {
+	return kind == sourceNetworkBudget || kind == sourceDiskBudget || kind == leaderThrottleBudget
+}
+
+// recordCopyLimits records what limits each lagging replica in a step.
+func (cs *catchUpSimulator) recordCopyLimits(step time.Duration) {
+	for i := range cs.jobs {
+		j := &cs.jobs[i]
+		j.limits.hasIdleLeader = j.limiter != nil && slices.ContainsFunc(j.moves, func(t partitionMove) bool {
+			return t.startedAt == sim.Never && cs.bandwidthByBroker[t.oldReplicas[0]].outboundCatchUp.replicaCount == 0
+		})
+	}
+	for i := range cs.bandwidthDemands {
+		cs.bandwidthDemands[i].limits.record(&cs.bandwidthDemands[i], step)
 	}
 }
 
@@ -63,18 +85,22 @@ func (cs *catchUpSimulator) describeCopyLimit(j *catchUpJob) string {
 	}
 	formatRate := func(rate float64) string { return result.FormatQuantity(result.RoundSignificant(rate, 2), "bytes/s") }
 	cluster := &cs.spec.Clusters[cs.clusterIndex]
-	switch slices.Index(j.limits.secondsByBudget[:], seconds) {
+	kind, slots := slices.Index(j.limits.secondsByBudget[:], seconds), ""
+	if isLeaderBudget(kind) && j.limits.idleLeaderSeconds > seconds/2 { // More slots would let more leaders send.
+		slots = fmt.Sprintf("moves_per_broker: %d, which lets only some leaders send at a time, and by ", *j.fault.Move.MovesPerBroker)
+	}
+	switch kind {
 	case sourceNetworkBudget:
-		return "the network of the leaders"
+		return slots + "the network of the leaders"
 	case sourceDiskBudget:
-		return "the disks of the leaders"
+		return slots + "the disks of the leaders"
 	case destinationBrokerBudget:
 		if rate := cluster.ReReplicationRate(); rate > 0 {
 			return "the brokers that receive the data, whose failure preset allows at most " + formatRate(float64(rate))
 		}
 		return "the disks or network of the brokers that receive the data"
 	case leaderThrottleBudget:
-		return "the throttle on the leaders"
+		return slots + "the throttle on the leaders"
 	case followerThrottleBudget:
 		return "the throttle on the brokers that receive the data"
 	}
