@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result/tally"
@@ -39,7 +40,8 @@ type groupMetrics struct {
 
 	memberCountDistribution stats.Sketch
 	totalMemberUptime       time.Duration
-	runningMemberCount      int // number of running members
+	runningMemberCount      int        // number of running members, without those that are closing
+	closingTimes            []sim.Time // when the closing members finish their last poll, in ascending order
 	memberCountChangedAt    sim.Time
 }
 
@@ -66,7 +68,7 @@ func (gm *groupMetrics) appendTimeSeriesPoints(g *consumerGroup, until sim.Time,
 		if at > until {
 			break
 		}
-		gm.maxLagSinceLastPoint.memberCount = gm.runningMemberCount
+		gm.maxLagSinceLastPoint.memberCount = gm.memberCountAt(at)
 		gm.lagSeries = append(gm.lagSeries, gm.maxLagSinceLastPoint)
 		gm.deliveryProgress.appendTimeSeriesPoint(g, at, until)
 		gm.committedLags = g.appendCommittedLag(gm.committedLags, at, lag)
@@ -76,18 +78,38 @@ func (gm *groupMetrics) appendTimeSeriesPoints(g *consumerGroup, until sim.Time,
 	gm.scraper.scrapeUntil(g, until, age)
 }
 
+// memberCountAt returns the number of members at a time since the last recordMemberCount. As in the
+// batch model, it includes the closing members that have not finished their last poll.
+func (gm *groupMetrics) memberCountAt(at sim.Time) int {
+	closed, _ := slices.BinarySearch(gm.closingTimes, at+1)
+	return gm.runningMemberCount + len(gm.closingTimes) - closed
+}
+
+// addMemberUptime records a period in which the number of members is constant.
+func (gm *groupMetrics) addMemberUptime(until sim.Time) {
+	count := gm.memberCountAt(gm.memberCountChangedAt)
+	gm.totalMemberUptime += time.Duration(count) * until.Sub(gm.memberCountChangedAt)
+	if from := max(gm.memberCountChangedAt, gm.warmupEnd); until > from {
+		gm.memberCountDistribution.Add(int64(count), uint64(until.Sub(from)))
+	}
+	gm.memberCountChangedAt = until
+}
+
 // recordMemberCount records the number of members that are running from now on.
 func (gm *groupMetrics) recordMemberCount(g *consumerGroup) {
-	gm.totalMemberUptime += time.Duration(gm.runningMemberCount) * g.now.Sub(gm.memberCountChangedAt)
-	if from := max(gm.memberCountChangedAt, gm.warmupEnd); g.now > from {
-		gm.memberCountDistribution.Add(int64(gm.runningMemberCount), uint64(g.now.Sub(from)))
+	for _, at := range gm.closingTimes {
+		gm.addMemberUptime(min(at, g.now))
 	}
-	gm.runningMemberCount, gm.memberCountChangedAt = 0, g.now
+	gm.addMemberUptime(g.now)
+	gm.runningMemberCount, gm.closingTimes = 0, gm.closingTimes[:0]
 	for i := range g.membership.Members {
 		if m := &g.membership.Members[i]; m.Up && (!m.Leaving || m.RestartPending) {
 			gm.runningMemberCount++
+		} else if m.Up && m.ClosesAt > g.now {
+			gm.closingTimes = append(gm.closingTimes, m.ClosesAt)
 		}
 	}
+	slices.Sort(gm.closingTimes)
 	gm.deliveryProgress.maxRunningMembers = max(gm.deliveryProgress.maxRunningMembers, gm.runningMemberCount)
 	g.updateServiceWait()
 }

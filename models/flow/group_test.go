@@ -51,6 +51,7 @@ func simulateGroupWithSeed(spec *scenario.Spec, seed uint64) *consumerGroup {
 	loadEnd, last := p.precomputed.loadAndRunEnd()
 	g.scheduleFaults(spec, 0)
 	g.timeline = groupTimeline{nil, loadEnd, last}
+	g.prepareFailingRecords(seed)
 	runGroups(g)
 	g.metrics.addInFlightLag(nil)
 	return g

@@ -67,6 +67,7 @@ type Member struct {
 	isDisconnected     bool          // the member cannot reach the coordinator
 	Leaving            bool          // the member is closing its client
 	deferredEvents     []sim.Event   // events that arrived while the member was paused
+	ClosesAt           sim.Time      // when a leaving member finishes its last poll
 	RestartPending     bool          // the member restarts as soon as it has left
 	PollProcessingTime time.Duration // processing time per poll; 0 if the member waits for records
 	pollNumber         int64         // sequence number of the current poll
@@ -272,7 +273,7 @@ func (g *Group) CrashMember(i int32, sinceCommit time.Duration) {
 func (g *Group) CloseMember(i int32, remainingPollTime time.Duration) {
 	if m := &g.Members[i]; m.Up && !m.Leaving {
 		g.simulateIndividually(i)
-		m.Leaving = true
+		m.Leaving, m.ClosesAt = true, g.now().Add(remainingPollTime)
 		g.queue.scheduleAfter(remainingPollTime, evCloseMember, sim.Entity(i), m.Incarnation)
 	}
 }
