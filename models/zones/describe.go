@@ -22,7 +22,7 @@ func Describe(spec *scenario.Spec) string {
 	}
 	hasSurvivors := len(lost) < len(spec.Producers)+len(spec.Groups)
 	if len(lost) > maxClientsListed {
-		lost = append(lost[:maxClientsListed-1], fmt.Sprintf("parts of %d more clients", len(lost)-maxClientsListed+1))
+		lost = append(lost[:maxClientsListed-1], fmt.Sprintf("instances of %d other clients", len(lost)-maxClientsListed+1))
 	}
 	list := lost[len(lost)-1]
 	if len(lost) > 1 {

@@ -284,8 +284,8 @@ func suggestUnkeyedRecords(fc *fixContext) []Fix {
 	for i := range fc.spec.Producers {
 		if p := &fc.spec.Producers[i]; p.Keys.Count > 0 {
 			fixes = append(fixes, Fix{
-				Description: fmt.Sprintf("records of producer %s without keys: they go to the partitions that answer", p.Name),
-				TradeOff:    "records that belong together are in several partitions, and lose their order",
+				Description: fmt.Sprintf("remove the record keys of producer %s: it can then avoid slow partitions", p.Name),
+				TradeOff:    "related records are spread over several partitions and lose their order",
 				Overrides:   []scenario.Override{{Path: "producers." + p.Name + ".keys", Value: "none"}},
 			})
 		}

@@ -194,21 +194,24 @@ func (rd *runDiagnoser) unknownExplanation(metric, ruledOut string) *Explanation
 
 // titleForMetric returns a sentence that states the value of a metric in the run.
 func (rd *runDiagnoser) titleForMetric(metric string) string {
-	records := result.FormatNumber(math.Round(rd.metricValue(metric))) + " records"
+	records := result.FormatNumber(math.Round(rd.metricValue(metric))) + " records were"
+	if math.Round(rd.metricValue(metric)) == 1 {
+		records = "1 record was"
+	}
 	switch metric {
 	case MetricStall:
 		return fmt.Sprintf("Writes to a partition stalled for up to %s.", formatRoundedDuration(rd.metricDuration(metric)))
 	case MetricLag:
 		return fmt.Sprintf("Consumers lagged by up to %s.", formatRoundedDuration(rd.metricDuration(metric)))
 	case MetricDuplicatedProduced:
-		return records + " were written twice."
+		return records + " written twice."
 	case MetricDuplicatedConsumed:
-		return records + " were processed twice."
+		return records + " processed twice."
 	}
 	if !strings.HasPrefix(metric, "records.") {
 		return "Some requests got no answer."
 	}
-	return records + " were lost."
+	return records + " lost."
 }
 
 // metricValue returns the value of a metric in the run, or its maximum if it is a distribution. It
