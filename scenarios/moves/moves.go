@@ -6,7 +6,10 @@
 // Control.
 package moves
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // A BrokerID identifies a broker. IDs start at 1.
 type BrokerID interface{ ~int | ~int32 }
@@ -39,16 +42,7 @@ func PlanReassignment[B BrokerID](assignments [][]B, topics []int, request Reass
 			to++
 		}
 		p.rebalanceTopic(next[from:to])
-	}
-	for i, replicas := range next {
-		if slices.Equal(replicas, assignments[i]) {
-			next[i] = nil
-			continue
-		}
-		p.leaderCountByBroker[assignments[i][0]]--
-		leader := slices.MinFunc(replicas, func(a, b B) int { return p.leaderCountByBroker[a] - p.leaderCountByBroker[b] })
-		replicas[slices.Index(replicas, leader)], replicas[0] = replicas[0], leader
-		p.leaderCountByBroker[leader]++
+		p.pickLeaders(assignments[from:to], next[from:to])
 	}
 	return next
 }
@@ -79,12 +73,38 @@ func (p *planner[B]) rebalanceTopic(partitions [][]B) {
 		}
 	}
 	mean := float64(total) / float64(len(p.TargetBrokers))
-	for _, replicas := range partitions {
-		for range replicas {
-			if !p.moveOneReplicaForBalance(replicas, mean) {
-				break
-			}
+	// Each pass moves at most one replica of a partition. Moving several would make one leader send
+	// the log several times, and would take a slot on each of the new brokers.
+	for moved := true; moved; {
+		moved = false
+		for _, replicas := range partitions {
+			moved = p.moveOneReplicaForBalance(replicas, mean) || moved
 		}
+	}
+}
+
+// pickLeaders picks the preferred leaders of the partitions of one topic that change, and sets the
+// other entries of next to nil. It balances the leaders of the topic first, then those of all topics.
+func (p *planner[B]) pickLeaders(previous, next [][]B) {
+	topicLeaders := make([]int, len(p.leaderCountByBroker))
+	for _, replicas := range previous {
+		if len(replicas) > 0 {
+			topicLeaders[replicas[0]]++
+		}
+	}
+	for i, replicas := range next {
+		if slices.Equal(replicas, previous[i]) {
+			next[i] = nil
+			continue
+		}
+		topicLeaders[previous[i][0]]--
+		p.leaderCountByBroker[previous[i][0]]--
+		leader := slices.MinFunc(replicas, func(a, b B) int {
+			return cmp.Or(topicLeaders[a]-topicLeaders[b], p.leaderCountByBroker[a]-p.leaderCountByBroker[b])
+		})
+		replicas[slices.Index(replicas, leader)], replicas[0] = replicas[0], leader
+		topicLeaders[leader]++
+		p.leaderCountByBroker[leader]++
 	}
 }
 

@@ -67,3 +67,26 @@ func TestReassignmentMovesFewReplicasAndBalancesBrokers(t *testing.T) {
 		}
 	}
 }
+
+// TestAddedBrokersReceiveDifferentPartitions adds three brokers to nine. They need a quarter of the
+// replicas, so no partition has to move twice, and each should lead a twelfth of each topic.
+func TestAddedBrokersReceiveDifferentPartitions(t *testing.T) {
+	t.Parallel()
+	assignments, topics := placeRoundRobin(72, 3, 9), slices.Concat(make([]int, 36), slices.Repeat([]int{1}, 36))
+	request := ReassignmentRequest{slices.Repeat([]string{"a", "b", "c"}, 4), []int{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12}, []int{10, 11, 12}}
+	var leaderCounts [2][13]int
+	for p, to := range PlanReassignment(assignments, topics, request) {
+		if to == nil {
+			continue
+		}
+		leaderCounts[topics[p]][to[0]]++
+		if added := slices.DeleteFunc(slices.Clone(to), func(b int) bool { return b < 10 }); len(added) != 1 {
+			t.Errorf("partition %d moves from %v to %v, want one new replica", p, assignments[p], to)
+		}
+	}
+	for topic, counts := range leaderCounts {
+		if added := counts[10:]; slices.Min(added) < 2 || slices.Max(added) > 4 {
+			t.Errorf("the new brokers lead %v partitions of topic %d, want about 3 each", added, topic)
+		}
+	}
+}
