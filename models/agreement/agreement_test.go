@@ -68,13 +68,24 @@ func compareModels(t *testing.T, file string, seed int) {
 		}
 		t.Logf("%s: %.4g in the flow model, %.4g in the batch model (standard error %.2g, %d runs), %.4g in the control",
 			f.name, f.flow, f.batch, f.standardError, runs, f.control)
-		if !f.isClose() && math.Abs(f.flow-f.batch) > 2*f.standardError {
-			t.Errorf("%s differs by more than 20 %% and two standard errors", f.name)
+		if limit := toleranceOf(text, f.name); math.Abs(f.flow-f.batch) > max(limit*f.batch, 2*f.standardError) {
+			t.Errorf("%s differs by more than %.0f %% and two standard errors", f.name, 100*limit)
 		}
 	}
 	if !slices.ContainsFunc(figures, func(f figure) bool { return f.batch >= max(2*f.control, f.negligibleBelow) }) {
 		t.Error("the fault or feature doubles none of the compared figures; make it more severe")
 	}
+}
+
+// toleranceOf returns the relative tolerance of a figure: 20 %, unless the scenario declares a known
+// gap.
+func toleranceOf(scenarioText, figureName string) float64 {
+	_, rest, _ := strings.Cut(scenarioText, "# known gap: "+figureName+" differs by up to ")
+	var percent float64
+	if _, err := fmt.Sscan(rest, &percent); err != nil {
+		return relativeTolerance
+	}
+	return percent / 100
 }
 
 // A figure holds the mean over all runs of one compared quantity.

@@ -21,6 +21,10 @@ func (p *precomputedScenario) clientAndTopicFaultApproximations(c *conditions) [
 	lag := []string{"delivery.latency", "lag.time", "lag.records", "lag.committed", "lag.drain"}
 	return []approximation{
 		{
+			applies: has(scenario.ProducerCrash) && c.hasWriteStall, bias: result.TooLow, metrics: []string{"lag.time"}, statistics: []string{"max"},
+			reason: "If a producer crashes during a stall, only a few old records reach the consumers, and their brief lag can be missed.",
+		},
+		{
 			applies: (has(scenario.ProducerCrash) || zones.StopsAnyProducer(p.spec)) && c.hasTransactions, metrics: append([]string{"records.acked", "records.lost.client_crash"}, lag...),
 			reason: "The age of a crashed producer's open transaction is drawn at random, and its records count as never written.",
 		},
