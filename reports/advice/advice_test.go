@@ -192,7 +192,7 @@ consumers: [{group: billing, topics: [orders], members: 5, processing: {time: 3.
 			"an autoscaler that a burst takes by surprise", `scenario: burst
 duration: 15 min
 runs: 4
-cluster: {brokers: 3}
+cluster: {brokers: 3, hardware: i3en.2xlarge}
 topics: [{name: orders, partitions: 24, replication_factor: 3}]
 producers: [{name: shop, topic: orders, rate: {shape: steps, steps: [{at: 0 s, rate: 20k/s}, {at: 5 min, rate: 80k/s}, {at: 7 min, rate: 20k/s}]}, record_size: 1 KiB}]
 consumers: [{group: billing, topics: [orders], members: 4, startup: 10 s, processing: {time: 0.1 ms}, autoscaler: {kind: keda, lag_threshold: 20000, min: 3, max: 24}}]
