@@ -21,6 +21,11 @@ func (p *precomputedScenario) clientAndTopicFaultApproximations(c *conditions) [
 	lag := []string{"delivery.latency", "lag.time", "lag.records", "lag.committed", "lag.drain"}
 	return []approximation{
 		{
+			applies: c.hasWriteStall && impact.HasVeryLongTimeout(p.spec), bias: result.TooHigh,
+			metrics: append([]string{"produce.stall", "produce.latency", "records.lost.expired", "records.lost.buffer"}, lag...),
+			reason:  "An incident is simulated for at most 30 minutes per step, so a longer timeout never ends a stall.",
+		},
+		{
 			applies: has(scenario.ProducerCrash) && c.hasWriteStall, bias: result.TooLow, metrics: []string{"lag.time"}, statistics: []string{"max"},
 			reason: "If a producer crashes during a stall, only a few old records reach the consumers, and their brief lag can be missed.",
 		},

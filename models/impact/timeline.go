@@ -124,7 +124,20 @@ func (s *Sampler) maxSimulatedWait(incident *Incident) time.Duration {
 	if s.fallsBelowMinISR(incident) { // Wait for the request timeout, because records appended before the ISR shrank block until then.
 		longest = max(longest, 2*session+leaderDiscoveryTime+s.topicClientsByIndex[incident.TopicIndex].maxRequestTimeout)
 	}
-	return longest
+	return min(longest, simulatedWaitLimit)
+}
+
+// simulatedWaitLimit bounds the simulated time between two fault events, because timeouts can be set
+// to weeks. A longer timeout does not expire in a sampled incident.
+const simulatedWaitLimit = 30 * time.Minute
+
+// HasVeryLongTimeout reports whether a timeout of the scenario may outlast simulatedWaitLimit. It
+// compares with half the limit, because a broker's and a client's timeout can follow each other.
+func HasVeryLongTimeout(spec *scenario.Spec) bool {
+	const limit = simulatedWaitLimit / 2
+	return slices.ContainsFunc(spec.Clusters, func(c scenario.Cluster) bool { return guarantee.MaxFollowerLag(&c.Config) > limit }) ||
+		slices.ContainsFunc(spec.Producers, func(p scenario.Producer) bool { return max(p.Config.RequestTimeout, p.Config.MetadataMaxAge) > limit }) ||
+		slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool { return g.Config.RequestTimeout > limit })
 }
 
 // maxISRRejoinTime returns how long a broker that restarts at the given instant can take to rejoin the
