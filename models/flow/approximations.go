@@ -189,6 +189,11 @@ func (c *conditions) producerApproximations() []approximation {
 			reason:  "A transaction that waits for one partition holds up its producer's other partitions, which the model leaves out.",
 		},
 		{
+			applies: c.hasTransactions && c.hasWriteStall,
+			metrics: []string{"produce.stall", "records.lost.expired", "records.lost.buffer", "records.in_flight_at_end", "records.delivered"},
+			reason:  "In a long outage, a transactional producer holds back its records for all partitions, and indefinitely without its coordinator. The model stalls only the unavailable partitions.",
+		},
+		{
 			applies: c.hasWriteStall && c.hasConsumers, bias: result.TooLow, metrics: []string{"records.out_of_order"},
 			reason: "Records that a producer retries after a broker failure are not counted as reordered.",
 		},

@@ -120,8 +120,11 @@ func (sm *simulation) appendBrokerFault(all []brokerFault, group []int, random *
 	}
 	slices.Sort(brokers)
 	brokers = slices.Compact(brokers)
+	skipReason := targetIsDown
 	for _, id := range f.AffectedControllerIDs(&spec.Clusters[f.Target.Cluster], &f.Target) {
-		sm.stopController(f, id-firstControllerID)
+		if sm.stopController(f, id-firstControllerID) {
+			skipReason = ""
+		}
 	}
 	switch {
 	case len(brokers) == 0 && f.Target.Kind == scenario.TargetRack: // The rack holds only controllers.
@@ -134,7 +137,7 @@ func (sm *simulation) appendBrokerFault(all []brokerFault, group []int, random *
 		return sm.appendRollingRestart(all, f, brokers), ""
 	}
 	if brokers = slices.DeleteFunc(brokers, func(b kafka.BrokerID) bool { return isDown(all, b, at) }); len(brokers) == 0 {
-		return all, targetIsDown
+		return all, skipReason
 	}
 	return sm.appendFaultWithLogRecovery(all, brokerFault{at: at, kind: f.Kind, downtime: f.Duration, brokers: brokers, failedControllerIDs: controllerIDs, scenarioFault: f}), ""
 }

@@ -290,7 +290,7 @@ func (q *quorumSimulation) completeElectionBy(at sim.Time) {
 
 // simulateQuorums computes the quorum history of each cluster, if the scenario needs it.
 func (sm *simulation) simulateQuorums() {
-	if !needsQuorumHistory(sm.spec) {
+	if !needsQuorumHistory(sm.spec) && !sm.losesRackWithoutLiveBrokers() {
 		return
 	}
 	for c := range sm.spec.Clusters {
@@ -299,7 +299,30 @@ func (sm *simulation) simulateQuorums() {
 	sm.warnings = append(sm.warnings, sm.quorumLossWarnings()...)
 }
 
-// quorumOf returns the quorum history of a cluster. It is empty unless needsQuorumHistory holds.
+// losesRackWithoutLiveBrokers reports whether a rack loss stops a controller while the rack's brokers
+// are already down. No broker fault then carries the controller's failure into an incident.
+func (sm *simulation) losesRackWithoutLiveBrokers() bool {
+	_, last := sm.loadAndRunEnd()
+	return slices.ContainsFunc(sm.controllerOutages, func(o voterOutage) bool {
+		return o.from < last && !slices.ContainsFunc(sm.brokerFaults, func(b brokerFault) bool {
+			return b.at == o.from && slices.Contains(b.failedControllerIDs, firstControllerID+o.voter)
+		})
+	})
+}
+
+// nextActiveControllerTime returns the first time, from the given one on, at which a cluster has an
+// active controller, or Never. It also covers the scenarios that keep no quorum history.
+func (sm *simulation) nextActiveControllerTime(clusterIndex int, at sim.Time) sim.Time {
+	history := sm.quorumOf(clusterIndex)
+	if history == nil && slices.ContainsFunc(sm.brokerFaults, func(b brokerFault) bool {
+		return len(b.failedControllerIDs) > 0 && b.at <= at && at < b.restartAt()
+	}) {
+		history = sm.simulateQuorum(clusterIndex, sm.brokerFaults)
+	}
+	return history.nextActiveTime(at)
+}
+
+// quorumOf returns the quorum history of a cluster. It is empty unless simulateQuorums has computed it.
 func (sm *simulation) quorumOf(clusterIndex int) quorumHistory {
 	if sm.quorumByCluster == nil {
 		return nil

@@ -125,7 +125,7 @@ func (g *consumerGroup) subtractBacklog(processed []float64, now sim.Time) {
 	}
 	for _, p := range g.blockedPartitions {
 		x := &g.partitions[p]
-		subtract(countUnprocessed(x.backlog)+g.arrivedWhileBlocked(p, now), func(k int) float64 {
+		subtract(countUnprocessed(x.backlog)+x.neverVisibleRecords+g.arrivedWhileBlocked(p, now), func(k int) float64 {
 			if g.streams[k].groupTopicIndex != x.topicIndex {
 				return 0
 			}

@@ -48,6 +48,7 @@ func (g *consumerGroup) countRemainingBacklog() {
 		for k := range x.backlog {
 			g.attributeRecordsToStreams(&x.backlog[k], nil, anyTopic, countAsPending)
 		}
+		g.attributeRecordsToStreams(&recordRange{count: x.neverVisibleRecords, to: g.now, partition: p}, nil, anyTopic, countAsPending)
 		g.attributeRecordsToStreams(&recordRange{count: g.arrivedWhileBlocked(p, g.now), from: x.blockedSince, to: g.now, partition: p}, nil, anyTopic, countAsPending)
 	}
 }

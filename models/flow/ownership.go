@@ -170,7 +170,8 @@ func (g *consumerGroup) blockPartition(t *readOutage) {
 		}
 		return
 	}
-	hidden := t.recordsVisibleAt
+	hidden, wasHidden := t.recordsVisibleAt, x.recordsVisibleAt > g.now
+	x.acceptsWrites = x.acceptsWrites || t.acceptsWrites
 	if t.isForwarded {
 		x.earliestAppendTime = max(x.recordsVisibleAt, hidden)
 	}
@@ -194,9 +195,7 @@ func (g *consumerGroup) blockPartition(t *readOutage) {
 		x.aboveHighWatermark = recordRange{count: t.appendedRecords, from: g.now, to: g.now, partition: t.partition}
 	}
 	if t.producerExpiryCutoff > x.blockedSince {
-		if n := g.arrivedWhileBlocked(t.partition, g.now); n > recordCountEpsilon {
-			x.backlog = append(x.backlog, recordRange{count: n, from: x.blockedSince, to: g.now, partition: t.partition})
-		}
+		g.keepArrivals(t, wasHidden)
 		g.recordExpired(x, timeSpan{max(x.blockedSince, g.now), max(t.producerExpiryCutoff, g.now)})
 		x.blockedSince = t.producerExpiryCutoff
 	}
@@ -291,7 +290,7 @@ func (g *consumerGroup) totalLag(now sim.Time) (all, visible float64) {
 	visible = all
 	for _, p := range g.blockedPartitions {
 		n := max(0, g.blockedBacklog(p, now)-g.partitions[p].baselineInFlightRecords)
-		if all += n; g.partitions[p].recordsVisibleAt > now || g.isReadableAt(p, now) {
+		if all += n + g.partitions[p].neverVisibleRecords; g.partitions[p].recordsVisibleAt > now || g.isReadableAt(p, now) {
 			n -= g.arrivedWhileBlocked(p, now)
 		}
 		visible += n

@@ -134,6 +134,11 @@ func (ps *producerState) expiredRecords(x *writeStall, full timeSpan) float64 {
 		return 0
 	}
 	until := min(x.stallsNewRecordsUntil, x.to.Add(-limit))
+	if ps.spec.Config.Transactional && limit > 0 {
+		// The commit blocks until its records expire. The application holds newer records back until
+		// then, so their timeout starts up to one timeout late (tryAddRecordToTxn in models/batch).
+		until = min(until, x.from.Add(x.to.Sub(x.from).Truncate(limit)-limit))
+	}
 	if full.to <= full.from {
 		return x.recordFraction * ps.offeredRecords(x.from, until)
 	}
@@ -238,12 +243,16 @@ func (sm *simulation) rerouteTimesFor(at sim.Time, class *affectedPartitionSet, 
 	ends, _ := sm.loadAndRunEnd()
 	times := partitionRerouteTimes{sim.Never, sim.Never}
 	if len(class.partitions) < sm.topicAt(class.topicIndex, at).Partitions {
-		session := sm.spec.Clusters[sm.spec.Topics[class.topicIndex].Cluster].Config.SessionTimeout
+		clusterIndex := sm.spec.Topics[class.topicIndex].Cluster
+		session := sm.spec.Clusters[clusterIndex].Config.SessionTimeout
 		if o.LeaderlessTime > 0 {
 			times.leaderlessAt = at.Add(max(o.ProduceStall.From+session+metadataRefreshDelay, min(o.ProduceStall.To, ends.Sub(at))-o.LeaderlessTime+session+metadataRefreshDelay, othersWritable))
 		}
 		if o.UnderMinISRTime > 0 {
 			times.underMinISRAt = at.Add(max(o.ProduceStall.From+session+metadataRefreshDelay, othersWritable))
+		}
+		for _, t := range []*sim.Time{&times.leaderlessAt, &times.underMinISRAt} { // The metadata does not change without an active controller.
+			*t = sm.nextActiveControllerTime(clusterIndex, *t)
 		}
 	}
 	return times

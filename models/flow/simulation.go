@@ -48,7 +48,7 @@ type simulation struct {
 	degradedPeriods                   []degradedPeriod
 	controllerOutages                 []voterOutage // outages of dedicated controllers
 	networkPartitions                 []*networkPartition
-	quorumByCluster                   []quorumHistory // nil unless needsQuorumHistory holds
+	quorumByCluster                   []quorumHistory // nil unless a fault depends on the active controller
 	recordReleases                    []recordRelease
 	memberCutsByGroup                 [][]memberCut // nil if no consumer is cut off from a broker
 	clusterOutages                    []clusterOutage
@@ -213,6 +213,7 @@ func (sm *simulation) applyIncidentToTopic(x *incident, t *topicSample, countsFe
 	for i := range outcomes {
 		x.adjustOutcome(classes[i].partitions, &outcomes[i])
 		sm.applyIncidentOutcome(at, &classes[i], &outcomes[i], sm.timeUntilOthersWritable(classes, outcomes, i), draw)
+		sm.blockReadsUntilRunEnds(x, &classes[i], outcomes[i].ProduceStall)
 	}
 	sm.applyHeadOfLineBlocking(at, classes, outcomes)
 	sm.stallExactlyOnceGroups(at, classes, outcomes)
@@ -435,7 +436,10 @@ func (sm *simulation) addReadOutages(p int32, at sim.Time, o *impact.Outcome, dr
 			}
 			if groupIndex < len(o.ConsumerGroupOutcomes) {
 				if x, ok := sm.sampleReadOutage(at, &o.ConsumerGroupOutcomes[groupIndex], o.ProduceStall.To); ok {
-					x.partition, x.firstMemberResumeIndex, x.producerExpiryCutoff, x.isForwarded = int32(first+number), draw, max(x.producerExpiryCutoff, sm.recordExpiryCutoff(topic, at.Add(o.ProduceStall.To))), sm.hasOnlyForwardedRecords(topic)
+					x.partition, x.firstMemberResumeIndex, x.isForwarded = int32(first+number), draw, sm.hasOnlyForwardedRecords(topic)
+					if x.recordsVisibleAt > at.Add(o.ProduceStall.From) { // Otherwise the write stall belongs to a later fault.
+						x.producerExpiryCutoff = max(x.producerExpiryCutoff, sm.recordExpiryCutoff(topic, at.Add(o.ProduceStall.To)))
+					}
 					x.waitsForFollower = o.FailoverTime == 0 && o.LeaderlessTime == 0 && x.from.Add(metadataRefreshDelay) < at.Add(o.ISRShrinkDelay)
 					sm.readOutagesByGroup[g] = append(sm.readOutagesByGroup[g], x)
 				}

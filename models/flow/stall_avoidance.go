@@ -25,6 +25,7 @@ type stallAvoidance struct {
 	timeSpan                                 // period in which new records join the stall
 	expiredUntil                    sim.Time // records that are sent before this time expire
 	expiredMultiple, storedMultiple float64  // before and after expiredUntil
+	stalledFraction                 float64  // fraction of the partitions that producers avoid
 }
 
 // avoidStalledPartitions adjusts the records that join the write stalls of one incident, from index
@@ -56,7 +57,7 @@ func (sm *simulation) avoidStalledPartitions(first int) {
 func (sm *simulation) avoidanceOf(x streamStall, stalls []streamStall) stallAvoidance {
 	s, until := &sm.streams[x.streamIndex], x.stallsNewRecordsUntil
 	p, seconds := &sm.spec.Producers[s.producerIndex], until.Sub(x.from).Seconds()
-	a := stallAvoidance{timeSpan{x.from, until}, x.from, 1, 1}
+	a := stallAvoidance{timeSpan{x.from, until}, x.from, 1, 1, 0}
 	stalledFraction := 0.0
 	for _, other := range stalls {
 		if other.streamIndex == x.streamIndex && other.contains(x.from+(until-x.from)/2) {
@@ -67,6 +68,7 @@ func (sm *simulation) avoidanceOf(x streamStall, stalls []streamStall) stallAvoi
 	if rate == 0 || stalledFraction == 0 || stalledFraction >= allRecordsFractionThreshold || p.Partitioner == scenario.DefaultPartitioner && p.Client == scenario.Java && !s.config.AdaptivePartitioner {
 		return a
 	}
+	a.stalledFraction = stalledFraction
 	evenRate := rate / float64(s.partitionCount)
 	sentBy := func(seconds float64) float64 { return evenRate * min(seconds, customPartitionerReactionTime.Seconds()) }
 	if p.Partitioner == scenario.DefaultPartitioner {
@@ -176,7 +178,8 @@ func (q *stalledQueues) choiceTimes(horizon float64, random *rng.Stream) (times 
 
 // avoidedRecords returns how many of the stream's records so far were steered away from a blocked
 // partition. The caller scales the result by the partition's share. The partition's stall is the one
-// that ends closest to the time at which its records become visible.
+// that ends closest to the time at which its records become visible. The result is negative for a
+// partition that accepts writes, because it receives the records that avoid other partitions.
 func (s consumedStream) avoidedRecords(x *groupPartition, now sim.Time) float64 {
 	blocked := timeSpan{x.blockedSince, min(now, x.recordsVisibleAt)}
 	var closest *stallAvoidance
@@ -189,5 +192,11 @@ func (s consumedStream) avoidedRecords(x *groupPartition, now sim.Time) float64 
 	if closest == nil {
 		return 0
 	}
-	return (1 - closest.storedMultiple) * s.recordsBetween(max(blocked.from, closest.from), min(blocked.to, closest.to))
+	from, to := max(blocked.from, closest.from), min(blocked.to, closest.to)
+	if x.acceptsWrites {
+		middle := min(to, max(from, closest.expiredUntil))
+		steered := float64((1-closest.expiredMultiple)*s.recordsBetween(from, middle)) + float64((1-closest.storedMultiple)*s.recordsBetween(middle, to))
+		return -steered * closest.stalledFraction / (1 - closest.stalledFraction)
+	}
+	return (1 - closest.storedMultiple) * s.recordsBetween(from, to)
 }

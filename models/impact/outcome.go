@@ -34,7 +34,10 @@ func (set *incidentSampleSet) outcomePerGroupConfig(measured *batch.FaultImpact,
 		}
 		first += set.key.partitionCountForPlacement(c)
 	}
-	return mergePartitionImpacts(measured.Partitions[first:first+set.key.partitionCountForPlacement(class)], t, float64(set.key.rate()))
+	partitions := measured.Partitions[first : first+set.key.partitionCountForPlacement(class)]
+	o := mergePartitionImpacts(partitions, t, float64(set.key.rate()))
+	o.ProduceStall = set.addHiddenStall(o.ProduceStall, partitions, t)
+	return o
 }
 
 // mergePartitionImpacts combines partitions with the same replica placement into one Outcome.
