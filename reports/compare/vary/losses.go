@@ -11,7 +11,7 @@ import (
 
 // LostRecordCounts splits a run's lost records by whether the producing application was notified. Both counts
 // are NaN if a producer uses acks=0 in the flow or yearly model, because only the batch model
-// counts those losses.
+// counts all of those losses.
 type LostRecordCounts struct {
 	// SilentlyLostRecords counts records that were acknowledged or considered sent, but never reached every
 	// consumer.
@@ -51,7 +51,7 @@ func usesAcksZero(run *VariantRun) bool {
 }
 
 // HasCompleteLossCounts reports whether the run's result includes all producer losses. The flow and
-// yearly models do not count records lost with acks=0.
+// yearly models miss some records that are lost with acks=0.
 func HasCompleteLossCounts(run *VariantRun) bool {
 	return run.Set.Plane == "batch" || !usesAcksZero(run)
 }
