@@ -85,6 +85,8 @@ func (sm *simulation) producerResults(i int, unprocessed *unprocessedRecords) ta
 		left -= *x.to
 	}
 	r.InFlightAtEnd += unanswered
+	// A backlog counts its phantom records without regard to incidents, which may expire the same ones.
+	r.WrittenButReportedFailed = min(r.WrittenButReportedFailed, r.Generated-r.LostToFullBuffer-r.LostExpired)
 	r.Delivered, r.Acked = left, r.Acked-min(expiredInFlight, max(0, r.Acked-r.LostAcked))
 	out := tally.Producer{RecordCounts: *r, MaxPossibleAckedLoss: bound, Latency: &w.latency}
 	if w.backlog != nil {
