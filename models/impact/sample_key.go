@@ -133,7 +133,15 @@ func (s *Sampler) affectedBrokerCount(incident *Incident) (brokers int, sameRack
 	}
 	clusterSize := len(s.spec.Clusters[s.spec.Topics[incident.TopicIndex].Cluster].Brokers)
 	share := float64(min(clusterSize, minReducedBrokers)) / float64(clusterSize)
-	brokers = min(incident.AffectedBrokerCount, max(highestInClasses, int(math.Round(float64(incident.AffectedBrokerCount)*share))))
+	firstTarget := incident.AffectedBrokerCount // Keep one fault even if the placements mention only brokers that are cut off from other clients.
+	for i := range incident.Faults {
+		if t := &incident.Faults[i].Target; t.Kind == scenario.TargetBroker {
+			firstTarget = min(firstTarget, t.Node)
+		} else {
+			firstTarget = 0
+		}
+	}
+	brokers = min(incident.AffectedBrokerCount, max(highestInClasses, firstTarget, int(math.Round(float64(incident.AffectedBrokerCount)*share))))
 	return brokers, brokers > 1 && maxPerPartition == 1
 }
 
