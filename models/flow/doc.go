@@ -12,7 +12,8 @@
 // leader is restored. controller_quorum.go tracks the active controller, and network_partition.go
 // resolves the sides of network partitions. incident_partition.go adds both to the incidents, and
 // partition_clients.go handles the clients that are cut off. permanent_outage.go blocks the
-// partitions whose high watermark never advances again.
+// partitions whose high watermark never advances again. deposed_leader.go moves consumers away from an
+// isolated leader, and catchup_controller.go delays catch-up while no controller is reachable.
 //
 // degradation.go samples the throughput and latency of a cluster with a slow network, disk or CPU.
 // The results become write limits, fetch limits (fetch_limit.go) and replication lag

@@ -103,9 +103,8 @@ func (p *precomputedScenario) clientIndexFor(producer, cluster int) int {
 }
 
 // failOverToStandbys redirects producers to their standby topics while their primary clusters
-// acknowledge nothing. It reports whether any producer fails over.
-func (sm *simulation) failOverToStandbys() bool {
-	failedOver := false
+// acknowledge nothing.
+func (sm *simulation) failOverToStandbys() {
 	loadEnd, _ := sm.loadAndRunEnd()
 	for i := range sm.spec.Producers {
 		standby := sm.spec.Producers[i].Standby
@@ -116,7 +115,6 @@ func (sm *simulation) failOverToStandbys() bool {
 		if len(standbyPeriods) == 0 {
 			continue
 		}
-		failedOver = true
 		for k := range sm.streams {
 			if s := &sm.streams[k]; s.producerIndex == i && s.forwardingGroupIndex == noIndex && s.sourceStreamIndex != k && s.topicIndex == standby.Topic {
 				primary := &sm.streams[s.sourceStreamIndex]
@@ -125,7 +123,6 @@ func (sm *simulation) failOverToStandbys() bool {
 			}
 		}
 	}
-	return failedOver
 }
 
 // A streamStall is a period in which a fraction of one producer's records for one topic is not
@@ -140,9 +137,6 @@ type streamStall struct {
 // computeStalledRecordOutcomes computes whether stalled records are eventually acknowledged, dropped or expired.
 func (sm *simulation) computeStalledRecordOutcomes() {
 	sm.assignStallsToProducers()
-	if sm.failOverToStandbys() {
-		sm.assignStallsToProducers()
-	}
 	sm.recordReroutedStalls()
 	loadEnd, last := sm.loadAndRunEnd()
 	for i := range sm.producers {

@@ -176,9 +176,6 @@ func (s *recordStream) isWrittenBy(producer int) bool {
 // takeStallsOf removes a producer's write stalls from the simulation and returns them.
 func (sm *simulation) takeStallsOf(producer int) (stalls []blockingStall) {
 	sm.assignStallsToProducers()
-	if sm.spec.Producers[producer].Standby != nil && sm.failOverToStandbys() {
-		sm.assignStallsToProducers()
-	}
 	sm.recordReroutedStalls()
 	for i := range sm.producers {
 		for _, x := range sm.producers[i].writeStalls {
