@@ -70,7 +70,7 @@ func (g *consumerGroup) keepArrivals(t *readOutage, wasHidden bool) {
 }
 
 // highWatermarkStopTime returns when the high watermark of a class of partitions stops for the rest of
-// the run, or Never. It stops when a replica is lost for good and either fewer than min.insync.replicas
+// the run, or Never. It stops when a replica is permanently lost and either fewer than min.insync.replicas
 // remain (Partition.maybeIncrementLeaderHW) or no controller removes the replica from the ISR.
 func (sm *simulation) highWatermarkStopTime(x *incident, class *affectedPartitionSet) sim.Time {
 	_, last := sm.loadAndRunEnd()

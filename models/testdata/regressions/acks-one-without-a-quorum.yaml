@@ -1,4 +1,4 @@
-# Rack 1 holds two brokers and the quorum, and is lost for good at 10 s. Its brokers are never
+# Rack 1 holds two brokers and the quorum, and is permanently lost at 10 s. Its brokers are never
 # fenced, so the producer keeps choosing their partitions. The third broker acknowledges records, but
 # its high watermark stops, so they are neither delivered nor counted as lag.
 # model: flow

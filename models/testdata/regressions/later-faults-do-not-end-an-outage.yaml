@@ -1,4 +1,4 @@
-# Rack 1 holds two brokers and the quorum, and is lost for good at 10 s. Writes stall for the
+# Rack 1 holds two brokers and the quorum, and is permanently lost at 10 s. Writes stall for the
 # remaining 350 s, although the transactional producer sends nothing while its commit is blocked.
 # Only the 200 records from before the fault are delivered.
 # model: flow
