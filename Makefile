@@ -1,6 +1,8 @@
 # The commands for developing kafkasim. They need Go and git. Modules are downloaded from the Go
 # module proxy on first use.
 
+# Which scenario `make run` runs: a file, or a name from `kafkasim list`.
+SCENARIO ?= docs/examples/orders.yaml
 # How long each fuzz target runs in `make fuzz`.
 FUZZTIME ?= 30s
 # Which benchmarks `make bench` runs, as a regular expression.
@@ -33,13 +35,9 @@ help: ## print this help
 	@echo 'usage: make TARGET'
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
-run: bin/kafkasim ## build, then show a loss and its fix (SCENARIO=NAME runs that one, and writes out/report.html)
-ifdef SCENARIO
+run: bin/kafkasim ## build, run the README's scenario (or SCENARIO=NAME), and write out/report.html
 	@mkdir -p out
-	@bin/kafkasim run $(SCENARIO) --report out/report.html || [ $$? = 99 ] # an objective that fails is an answer
-else
-	@bin/kafkasim compare frozen-leader --set-b producers.playback.config.acks=all --quiet
-endif
+	@bin/kafkasim run $(SCENARIO) --report out/report.html || [ $$? = 99 ] # a failed objective is a valid result
 
 build: ## build bin/kafkasim
 	@go build -o bin/kafkasim ./cmd/kafkasim
@@ -54,7 +52,7 @@ dist: ## build archives for Linux, macOS and Windows with their checksums, in di
 	@version=$$(sed -n 's/^const Version = "\(.*\)"$$/\1/p' kafkasim.go); \
 	for platform in $(PLATFORMS); do \
 		name=kafkasim-$$version-$${platform%/*}-$${platform#*/}; \
-		mkdir '$(DIST)'/$$name && tar cf - *.md docs docs/kafka.md | tar xf - -C '$(DIST)'/$$name && \
+		mkdir '$(DIST)'/$$name && tar cf - *.md docs | tar xf - -C '$(DIST)'/$$name && \
 		CGO_ENABLED=0 GOOS=$${platform%/*} GOARCH=$${platform#*/} go build -trimpath -ldflags='-s -w' -o '$(DIST)'/$$name/ ./cmd/kafkasim && \
 		tar czf '$(DIST)'/$$name.tar.gz -C '$(DIST)' $$name && rm -r '$(DIST)'/$$name || exit 1; \
 	done

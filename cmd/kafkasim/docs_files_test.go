@@ -28,10 +28,28 @@ func TestDocsShowValidFiles(t *testing.T) {
 	}
 }
 
+// TestDocsCheckerDetectsOutdatedExampleFiles checks that a block that quotes a file in docs/ must
+// equal that file.
+func TestDocsCheckerDetectsOutdatedExampleFiles(t *testing.T) {
+	t.Parallel()
+	const path = "docs/examples/orders.yaml"
+	block := codeBlock{language: "yaml", text: "# " + path + "\n" + mustReadFile(t, filepath.Join(repoRoot, path))}
+	if problem := block.validationProblem(t, "", ""); problem != "" {
+		t.Errorf("an exact copy is rejected: %s", problem)
+	}
+	block.text += "seed: 2\n"
+	if problem := block.validationProblem(t, "", ""); !strings.Contains(problem, "differs from "+path) {
+		t.Errorf("an outdated copy gives %q, want a report of the difference", problem)
+	}
+}
+
 // validationProblem returns a description of what is wrong with the file shown in the code block,
 // or "" if it is valid.
 func (b codeBlock) validationProblem(t *testing.T, dir, fullScenario string) string {
 	t.Helper()
+	if path, content, ok := b.quotedExampleFile(); ok { // TestDocs runs the file itself.
+		return exampleFileProblem(t, path, content)
+	}
 	switch b.language {
 	case "", "sh", "bash":
 	case "json":
@@ -63,6 +81,16 @@ func (b codeBlock) validationProblem(t *testing.T, dir, fullScenario string) str
 		}
 	default:
 		return "no test reads " + b.language
+	}
+	return ""
+}
+
+// exampleFileProblem returns "" if content equals the repository's file at path, and otherwise a
+// description of the problem.
+func exampleFileProblem(t *testing.T, path, content string) string {
+	t.Helper()
+	if content != mustReadFile(t, filepath.Join(repoRoot, path)) {
+		return "this block differs from " + path
 	}
 	return ""
 }

@@ -77,13 +77,20 @@ func (b codeBlock) shellCommands() []docCommand {
 }
 
 // fileName returns the file name in the block's leading comment, as in "# kafka/payments.yaml", or
-// "".
+// "". It also returns "" for a file in docs/, which the user does not have to create.
 func (b codeBlock) fileName() string {
 	name := regexp.MustCompile(`^# ([\w./-]+\.[a-z]+)\b`).FindStringSubmatch(b.text)
-	if name == nil || b.language == "" {
+	if name == nil || b.language == "" || strings.HasPrefix(name[1], "docs/") {
 		return ""
 	}
 	return name[1]
+}
+
+// quotedExampleFile reports whether the block quotes a file in docs/, which its first line names,
+// as in "# docs/examples/orders.yaml". It returns the file's path and the quoted content.
+func (b codeBlock) quotedExampleFile() (path, content string, ok bool) {
+	comment, content, _ := strings.Cut(b.text, "\n")
+	return strings.TrimPrefix(comment, "# "), content, strings.HasPrefix(comment, "# docs/")
 }
 
 // writeFileUnder writes a file inside folder. It never follows a symlink that leads out of the
