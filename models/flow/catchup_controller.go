@@ -16,16 +16,15 @@ import (
 
 // quorumForCatchUp returns the quorum history that a cluster's catch-up simulation observes. It is
 // empty if a controller is always active, apart from the elections that broker faults cause. It does
-// not include the controllers that an operator restarts.
+// not include the controllers that an operator restarts. It cannot use quorumByCluster, because the
+// catch-up simulation still adds and prolongs broker faults.
 func (sm *simulation) quorumForCatchUp(clusterIndex int) quorumHistory {
-	if needsQuorumHistory(sm.spec) {
-		return sm.simulateQuorum(clusterIndex, sm.brokerFaults)
-	}
+	history := sm.simulateQuorum(clusterIndex, sm.brokerFaults)
 	hasOperations := sm.spec.Clusters[clusterIndex].Operator != nil || sm.spec.HasReplicaMoves()
-	if hasOperations && slices.ContainsFunc(sm.brokerFaults, func(b brokerFault) bool { return b.failedControllerIDs != nil }) {
-		if h := sm.simulateQuorum(clusterIndex, sm.brokerFaults); slices.ContainsFunc(h, func(p quorumPeriod) bool { return !p.hasMajority }) {
-			return h
-		}
+	brokerFaultsEndMajority := slices.ContainsFunc(sm.brokerFaults, func(b brokerFault) bool { return b.failedControllerIDs != nil }) &&
+		slices.ContainsFunc(history, func(p quorumPeriod) bool { return !p.hasMajority })
+	if needsQuorumHistory(sm.spec) || hasOperations && brokerFaultsEndMajority {
+		return history
 	}
 	return nil
 }

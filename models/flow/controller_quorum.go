@@ -288,15 +288,14 @@ func (q *quorumSimulation) completeElectionBy(at sim.Time) {
 	q.electionEndsAt = sim.Never
 }
 
-// simulateQuorums computes the quorum history of each cluster, if the scenario needs it.
+// simulateQuorums computes the quorum history of each cluster, once all faults are resolved.
 func (sm *simulation) simulateQuorums() {
-	if !needsQuorumHistory(sm.spec) && !sm.losesRackWithoutLiveBrokers() {
-		return
-	}
 	for c := range sm.spec.Clusters {
 		sm.quorumByCluster = append(sm.quorumByCluster, sm.simulateQuorum(c, sm.brokerFaults))
 	}
-	sm.warnings = append(sm.warnings, sm.quorumLossWarnings()...)
+	if sm.hasQuorumFault = needsQuorumHistory(sm.spec) || sm.losesRackWithoutLiveBrokers(); sm.hasQuorumFault {
+		sm.warnings = append(sm.warnings, sm.quorumLossWarnings()...)
+	}
 }
 
 // losesRackWithoutLiveBrokers reports whether a rack loss stops a controller while the rack's brokers
@@ -311,20 +310,20 @@ func (sm *simulation) losesRackWithoutLiveBrokers() bool {
 }
 
 // nextActiveControllerTime returns the first time, from the given one on, at which a cluster has an
-// active controller, or Never. It also covers the scenarios that keep no quorum history.
+// active controller, or Never.
 func (sm *simulation) nextActiveControllerTime(clusterIndex int, at sim.Time) sim.Time {
-	history := sm.quorumOf(clusterIndex)
-	if history == nil && slices.ContainsFunc(sm.brokerFaults, func(b brokerFault) bool {
+	if !sm.hasQuorumFault && !slices.ContainsFunc(sm.brokerFaults, func(b brokerFault) bool {
 		return len(b.failedControllerIDs) > 0 && b.at <= at && at < b.restartAt()
 	}) {
-		history = sm.simulateQuorum(clusterIndex, sm.brokerFaults)
+		return at
 	}
-	return history.nextActiveTime(at)
+	return sm.quorumByCluster[clusterIndex].nextActiveTime(at)
 }
 
-// quorumOf returns the quorum history of a cluster. It is empty unless simulateQuorums has computed it.
+// quorumOf returns the quorum history of a cluster. It is empty unless hasQuorumFault is set, because
+// sampled incidents already include the elections that broker faults cause.
 func (sm *simulation) quorumOf(clusterIndex int) quorumHistory {
-	if sm.quorumByCluster == nil {
+	if !sm.hasQuorumFault {
 		return nil
 	}
 	return sm.quorumByCluster[clusterIndex]

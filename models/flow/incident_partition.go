@@ -32,7 +32,7 @@ type incidentContext struct {
 
 // incidents returns the incidents of a run, in the order in which they begin.
 func (sm *simulation) incidents() []incident {
-	if sm.quorumByCluster == nil {
+	if !sm.hasQuorumFault {
 		return groupIntoIncidents(sm.brokerFaults, &sm.cluster)
 	}
 	all := slices.DeleteFunc(slices.Clone(sm.brokerFaults), func(b brokerFault) bool { return b.partition != nil })

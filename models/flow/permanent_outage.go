@@ -37,18 +37,9 @@ func (sm *simulation) blockReadsUntilRunEnds(x *incident, class *affectedPartiti
 
 // addPermanentReadOutage adds an outage to each partition of a class, for each group that consumes it.
 func (sm *simulation) addPermanentReadOutage(class *affectedPartitionSet, outage readOutage) {
-	for g := range sm.spec.Groups {
-		topics := sm.spec.Groups[g].Topics
-		position, first := slices.Index(topics, class.topicIndex), 0
-		if position < 0 {
-			continue
-		}
-		for _, t := range topics[:position] {
-			first += sm.spec.Topics[t].Partitions
-		}
-		for _, p := range class.partitions {
-			_, number := sm.cluster.topicOf(p)
-			outage.partition = int32(first + number)
+	for _, p := range class.partitions {
+		for g, index := range sm.groupsConsuming(sm.cluster.topicOf(p)) {
+			outage.partition = index
 			sm.readOutagesByGroup[g] = append(sm.readOutagesByGroup[g], outage)
 		}
 	}

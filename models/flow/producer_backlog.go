@@ -108,7 +108,7 @@ func (b *producerBacklog) advanceTo(end sim.Time, extra []writeLimit) {
 			until = min(until, b.rateChanges[0])
 		}
 		b.dropCrashedRecords()
-		b.bufferCapacity = b.recordsPerBuffer * b.runningInstances()
+		b.bufferCapacity = b.recordsPerBuffer * runningInstances(b.spec, b.crashes, b.now)
 		before := b.heldRecords()
 		if before > 0 || b.exceedsLimit(timeSpan{b.now, until}) {
 			until = min(until, b.now.Add(b.stepLength))
@@ -121,17 +121,6 @@ func (b *producerBacklog) advanceTo(end sim.Time, extra []writeLimit) {
 		}
 		b.stepLength = max(b.shortestStep, longest)
 	}
-}
-
-// runningInstances returns how many instances of the producer are up, or 1 if none is.
-func (b *producerBacklog) runningInstances() float64 {
-	n := b.spec.Instances
-	for _, c := range b.crashes {
-		if c.from <= b.now && b.now < c.to {
-			n -= len(c.instances)
-		}
-	}
-	return float64(max(1, n))
 }
 
 // heldRecords returns the number of records that wait in the client.

@@ -111,6 +111,18 @@ func (sm *simulation) crashesOf(producer int) []producerCrash {
 	return sm.crashesByProducer[producer]
 }
 
+// runningInstances returns how many instances of a producer the crashes leave running at the given
+// time, or 1 if they leave none.
+func runningInstances(spec *scenario.Producer, crashes []producerCrash, at sim.Time) float64 {
+	n := spec.Instances
+	for _, c := range crashes {
+		if c.contains(at) {
+			n -= len(c.instances)
+		}
+	}
+	return float64(max(1, n))
+}
+
 // applyProducerCrashes removes the records that crashes lose from the rates of the producers, so
 // that brokers and consumers never see them. These are the records that are offered to an instance
 // while it is down, and those that it has not sent or committed when it crashes.
@@ -261,17 +273,10 @@ func (s *recordStream) chanceOfWriting(spec *scenario.Producer, partition int, r
 
 // holdBackCommittedReads blocks a partition for its read_committed groups during a period.
 func (sm *simulation) holdBackCommittedReads(topic, partition int, held timeSpan) {
-	for g := 0; held.from < held.to && g < len(sm.spec.Groups); g++ {
-		group := &sm.spec.Groups[g]
-		k := slices.Index(group.Topics, topic)
-		if k < 0 || !group.Config.ReadCommitted {
-			continue
+	for g, index := range sm.groupsConsuming(topic, partition) {
+		if held.from < held.to && sm.spec.Groups[g].Config.ReadCommitted {
+			sm.readOutagesByGroup[g] = append(sm.readOutagesByGroup[g], readOutage{from: held.from, partition: index, memberResumeTimes: []consumerResumeTime{{at: held.to}}})
 		}
-		index := partition
-		for _, t := range group.Topics[:k] {
-			index += sm.spec.Topics[t].Partitions
-		}
-		sm.readOutagesByGroup[g] = append(sm.readOutagesByGroup[g], readOutage{from: held.from, partition: int32(index), memberResumeTimes: []consumerResumeTime{{at: held.to}}})
 	}
 }
 

@@ -2,6 +2,7 @@ package flow
 
 import (
 	"context"
+	"iter"
 	"slices"
 	"time"
 
@@ -48,7 +49,8 @@ type simulation struct {
 	degradedPeriods                   []degradedPeriod
 	controllerOutages                 []voterOutage // outages of dedicated controllers
 	networkPartitions                 []*networkPartition
-	quorumByCluster                   []quorumHistory // nil unless a fault depends on the active controller
+	quorumByCluster                   []quorumHistory
+	hasQuorumFault                    bool // a fault depends on the active controller, or stops only controllers
 	recordReleases                    []recordRelease
 	memberCutsByGroup                 [][]memberCut // nil if no consumer is cut off from a broker
 	clusterOutages                    []clusterOutage
@@ -426,26 +428,39 @@ func (sm *simulation) distributeUnconfirmedLosses(p int32, at sim.Time, records 
 func (sm *simulation) addReadOutages(p int32, at sim.Time, o *impact.Outcome, draw int) {
 	sm.scraper.recordImpact(p, at, o)
 	topic, number := sm.cluster.topicOf(p)
-	groupIndex := 0
-	for g := range sm.spec.Groups {
-		first := 0
-		for _, t := range sm.spec.Groups[g].Topics {
-			if t != topic {
-				first += sm.spec.Topics[t].Partitions
+	outcomes := o.ConsumerGroupOutcomes
+	for g, index := range sm.groupsConsuming(topic, number) {
+		if len(outcomes) == 0 {
+			break
+		}
+		if x, ok := sm.sampleReadOutage(at, &outcomes[0], o.ProduceStall.To); ok {
+			x.partition, x.firstMemberResumeIndex, x.isForwarded = index, draw, sm.hasOnlyForwardedRecords(topic)
+			if x.recordsVisibleAt > at.Add(o.ProduceStall.From) { // Otherwise the write stall belongs to a later fault.
+				x.producerExpiryCutoff = max(x.producerExpiryCutoff, sm.recordExpiryCutoff(topic, at.Add(o.ProduceStall.To)))
+			}
+			x.waitsForFollower = o.FailoverTime == 0 && o.LeaderlessTime == 0 && x.from.Add(metadataRefreshDelay) < at.Add(o.ISRShrinkDelay)
+			sm.readOutagesByGroup[g] = append(sm.readOutagesByGroup[g], x)
+		}
+		outcomes = outcomes[1:]
+	}
+}
+
+// groupsConsuming yields each group that consumes a partition of a topic, and the index of the
+// partition in that group's consumerGroup.partitions.
+func (sm *simulation) groupsConsuming(topic, partition int) iter.Seq2[int, int32] {
+	return func(yield func(int, int32) bool) {
+		for g := range sm.spec.Groups {
+			topics, index := sm.spec.Groups[g].Topics, partition
+			position := slices.Index(topics, topic)
+			if position < 0 {
 				continue
 			}
-			if groupIndex < len(o.ConsumerGroupOutcomes) {
-				if x, ok := sm.sampleReadOutage(at, &o.ConsumerGroupOutcomes[groupIndex], o.ProduceStall.To); ok {
-					x.partition, x.firstMemberResumeIndex, x.isForwarded = int32(first+number), draw, sm.hasOnlyForwardedRecords(topic)
-					if x.recordsVisibleAt > at.Add(o.ProduceStall.From) { // Otherwise the write stall belongs to a later fault.
-						x.producerExpiryCutoff = max(x.producerExpiryCutoff, sm.recordExpiryCutoff(topic, at.Add(o.ProduceStall.To)))
-					}
-					x.waitsForFollower = o.FailoverTime == 0 && o.LeaderlessTime == 0 && x.from.Add(metadataRefreshDelay) < at.Add(o.ISRShrinkDelay)
-					sm.readOutagesByGroup[g] = append(sm.readOutagesByGroup[g], x)
-				}
+			for _, t := range topics[:position] {
+				index += sm.spec.Topics[t].Partitions
 			}
-			groupIndex++
-			break
+			if !yield(g, int32(index)) {
+				return
+			}
 		}
 	}
 }

@@ -1,6 +1,8 @@
 package flow
 
 import (
+	"slices"
+
 	"github.com/kafkasim/kafkasim/models/zones"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -83,13 +85,9 @@ func (sm *simulation) crashProducersInZone(fault int, restartTimes [][]sim.Time)
 // bufferCount returns the number of instances that buffer a producer's records at the given time.
 // Instances that are down with their zone do not, because the others take over their traffic.
 func (ps *producerState) bufferCount(at sim.Time) float64 {
-	n := ps.spec.Instances
+	var crashes []producerCrash
 	if ps.crashEffects != nil {
-		for _, c := range ps.crashEffects.crashes {
-			if c.isWithZone && c.contains(at) {
-				n -= len(c.instances)
-			}
-		}
+		crashes = slices.DeleteFunc(slices.Clone(ps.crashEffects.crashes), func(c producerCrash) bool { return !c.isWithZone })
 	}
-	return float64(max(1, n))
+	return runningInstances(ps.spec, crashes, at)
 }
