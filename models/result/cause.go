@@ -19,6 +19,15 @@ type Cause struct {
 	Steps    []TimelineEvent // events that led to the problem, in chronological order
 	Rules    []KafkaBehavior
 	Cures    []Fix // suggested fixes, the most direct one first
+	// Others holds the causes of the result's other losses, stalls, duplicates and lag. It leaves out
+	// causes that are unknown or that Why already names.
+	Others []OtherCause
+}
+
+// An OtherCause is the root cause of a problem other than the one that a Cause explains in detail.
+type OtherCause struct {
+	Metric string `json:"metric"`
+	Why    string `json:"why"`
 }
 
 // A Machine is a broker or a dedicated controller, together with what happened to it in the
@@ -98,6 +107,7 @@ type (
 		Timeline            []timelineEventJSON `json:"steps"`
 		KafkaBehaviors      []KafkaBehavior     `json:"rules"`
 		Fixes               []Fix               `json:"cures"`
+		Others              []OtherCause        `json:"others,omitempty"`
 	}
 	timelineEventJSON struct {
 		AtSeconds   Figure `json:"at"`
@@ -111,7 +121,7 @@ func (c *Cause) toJSON() *causeJSON {
 	}
 	f := &causeJSON{
 		ExplainedMetric: c.Metric, RunNumber: c.Run, AtSeconds: Figure(c.At.Seconds()), IncidentDescription: c.Where, Title: c.Title, ShortReason: c.Why, Topics: c.Topics,
-		Machines: nonNilCopy(c.Machines), Timeline: []timelineEventJSON{}, KafkaBehaviors: nonNilCopy(c.Rules), Fixes: nonNilCopy(c.Cures),
+		Machines: nonNilCopy(c.Machines), Timeline: []timelineEventJSON{}, KafkaBehaviors: nonNilCopy(c.Rules), Fixes: nonNilCopy(c.Cures), Others: c.Others,
 	}
 	for _, s := range c.Steps {
 		f.Timeline = append(f.Timeline, timelineEventJSON{Figure(s.At.Seconds()), s.Words})
@@ -133,7 +143,7 @@ func (f *resultJSON) decodeCause(errs *decodeErrors) *Cause {
 	}
 	c := &Cause{
 		Metric: in.ExplainedMetric, Run: in.RunNumber, At: secondsToDuration(in.AtSeconds), Where: in.IncidentDescription, Title: in.Title, Why: in.ShortReason, Topics: in.Topics,
-		Machines: in.Machines, Rules: in.KafkaBehaviors, Cures: in.Fixes,
+		Machines: in.Machines, Rules: in.KafkaBehaviors, Cures: in.Fixes, Others: in.Others,
 	}
 	for _, s := range in.Timeline {
 		c.Steps = append(c.Steps, TimelineEvent{secondsToDuration(s.AtSeconds), s.Description})

@@ -2,6 +2,7 @@ package advice
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"time"
 
@@ -79,6 +80,9 @@ func (r *Rerunner) storeCauseAndFixes(ctx context.Context, spec *scenario.Spec, 
 	if larger.HasCause() && !strings.Contains(explanation.RootCause, larger.RootCause) {
 		cause.Why = "most records are lost because " + larger.RootCause + "; a smaller loss has another cause: " + explanation.RootCause
 	}
+	if err := r.addOtherCauses(ctx, spec, set); err != nil {
+		return err
+	}
 	if budget < 1 {
 		return nil
 	}
@@ -87,6 +91,31 @@ func (r *Rerunner) storeCauseAndFixes(ctx context.Context, spec *scenario.Spec, 
 		cause.Cures, err = r.findFixes(ctx, spec, set, larger.Metric, explain.ToResultFixes(larger.Fixes), budget)
 	}
 	return err
+}
+
+// addOtherCauses adds the causes of a result's other problems to its root cause: those of the largest
+// loss, the write stall, the duplicates and the lag.
+func (r *Rerunner) addOtherCauses(ctx context.Context, spec *scenario.Spec, set *result.Set) error {
+	cause, named := set.Cause, set.Cause.Why
+	metrics := slices.Concat([]string{explain.MetricStall}, explain.DuplicateMetrics(), []string{explain.MetricLag})
+	if !isLossMetric(cause.Metric) { // Otherwise Why already names the cause of the largest loss.
+		metrics = slices.Insert(metrics, 0, explain.MetricWithLargestMean(set, explain.LossMetrics()))
+	}
+	for _, metric := range metrics {
+		run := explain.SelectRunPreferring(set, metric, cause.Run-1) // Each further run costs another replay.
+		if run < 0 || metric == cause.Metric {
+			continue
+		}
+		explanation, err := r.diagnoseRun(ctx, spec, set, metric, run)
+		if err != nil {
+			return err
+		}
+		if explanation.HasCause() && !strings.Contains(named, explanation.RootCause) {
+			cause.Others = append(cause.Others, result.OtherCause{Metric: metric, Why: explanation.RootCause})
+			named += "\n" + explanation.RootCause
+		}
+	}
+	return nil
 }
 
 // largerLossMetric returns the name of the loss metric with the largest mean in a result, if that

@@ -32,6 +32,17 @@ func SelectRun(set *result.Set, metric string, onlyRun int) int {
 	return best
 }
 
+// SelectRunPreferring returns the preferred run (0-based) if the metric is worth explaining in it and
+// has at least half the value of the run that SelectRun chooses. Otherwise it returns that run.
+func SelectRunPreferring(set *result.Set, metric string, preferred int) int {
+	value := func(run int) float64 { return (&runDiagnoser{results: set, runIndex: run}).metricValue(metric) }
+	run := SelectRun(set, metric, 0)
+	if SelectRun(set, metric, preferred+1) >= 0 && 2*value(preferred) >= value(run) {
+		return preferred
+	}
+	return run
+}
+
 // MetricsByPriority returns the names of the metrics to explain, the most important first. Metrics
 // that caused an objective to fail come first, followed by losses, stalls, duplicates and lag. Lag
 // moves ahead of stalls if it is much longer.

@@ -26,7 +26,7 @@ const suggestedFlagLabel = "Try"
 // a line to the summary, add a function here. A function may return no lines.
 func summaryLineBuilders() []func(*result.Set) []summaryLine {
 	return []func(*result.Set) []summaryLine{
-		summarizeFaults, summarizeZoneLossAssumption, summarizeAlerts, summarizeOperations, summarizeProduceRate, summarizeServiceRequests, summarizeLosses, summarizeDuplicates, summarizeProcessingFailures, summarizeWriteStalls, summarizeLeaderImbalance, summarizeLag, summarizeThrottling, summarizeAutoscalers, summarizeWaitsForNodes, summarizeConsumerCost, summarizeRootCause,
+		summarizeFaults, summarizeZoneLossAssumption, summarizeAlerts, summarizeOperations, summarizeProduceRate, summarizeServiceRequests, summarizeLosses, summarizeDuplicates, summarizeProcessingFailures, summarizeWriteStalls, summarizeLeaderImbalance, summarizeLag, summarizeThrottling, summarizeAutoscalers, summarizeWaitsForNodes, summarizeConsumerCost, summarizeRootCause, summarizeOtherCauses,
 	}
 }
 

@@ -1,0 +1,33 @@
+package advice_test
+
+import (
+	"testing"
+
+	"github.com/kafkasim/kafkasim/models"
+)
+
+// A lost zone takes the unsent records of a producer instance, the leader of a partition, and a
+// consumer with uncommitted offsets. Each problem has its own cause.
+func TestSummaryNamesCauseOfEachProblem(t *testing.T) {
+	t.Parallel()
+	spec := mustParse(t, `scenario: zone
+duration: 80 s
+runs: 1
+cluster: {brokers: 3, racks: [a, b, c], controllers: 3, config: {offsets.topic.num.partitions: 1}}
+topics: [{name: clicks, partitions: 3, replication_factor: 3}]
+producers: [{name: web, topic: clicks, instances: 3, zones: all, record_size: 1 KB, rate: 60/s, keys: {count: 1000}, config: {linger.ms: 500}}]
+consumers: [{group: g, topics: [clicks], members: 3, zones: all, processing: {time: 1 ms}}]
+faults: [{at: 12 s, kind: zone_loss, target: zone b}]
+`)
+	for _, model := range []string{"batch", "flow"} {
+		t.Run(model, func(t *testing.T) {
+			t.Parallel()
+			set := simulateAndExplain(t, spec, models.Options{Plane: model, Workers: 1, Cache: new(models.Cache)})
+			if set.Cause.Metric != "records.lost.client_crash" {
+				t.Errorf("the root cause explains %s, want the loss", set.Cause.Metric)
+			}
+			checkSummaryContains(t, renderSummary(t, set),
+				"Also cause of the write stall: the leader's machine was lost", "cause of the duplicate processing: ", "last committed offset", "cause of the lag: ")
+		})
+	}
+}
