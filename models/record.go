@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/batch"
@@ -54,7 +55,22 @@ func recordReplay(ctx context.Context, replay *impact.Replay) (*eventlog.Log, re
 			}
 		}
 	}
+	if log != nil && replay.Incident != nil {
+		labelSample(log, replay.Incident)
+	}
 	return log, replication, err
+}
+
+// labelSample marks an event log as the sample of an incident, and adds the full disks that its
+// crashes stand in for.
+func labelSample(log *eventlog.Log, x *impact.Incident) {
+	log.IsSample, log.IncidentStart = true, x.ClientAge
+	for _, f := range log.Faults {
+		standIn := &log.Spec.Faults[f.ScenarioFaultIndex]
+		if f.IsStart && standIn.Kind == scenario.BrokerCrash && standIn.Duration == scenario.Forever && slices.Contains(x.FullDiskBrokers, standIn.Target.Node) {
+			log.DiskFullEvents = append(log.DiskFullEvents, eventlog.DiskFullEvent{At: f.At, Broker: f.Node})
+		}
+	}
 }
 
 // An IncidentCause describes a kind of incident and its expected number per run.
@@ -75,6 +91,9 @@ func (y *YearlyStudy) RecordTypicalIncident(ctx context.Context, metric string) 
 		return nil, IncidentCause{}, err
 	}
 	log, _, err := recordReplay(ctx, replay.Replay)
+	if log != nil {
+		log.IsSample = true
+	}
 	return log, IncidentCause{replay.Cause, replay.ExpectedCountPerRun}, err
 }
 

@@ -27,6 +27,7 @@ type brokerFault struct {
 	partition           *networkPartition // the network partition that cuts off the brokers, whose processes keep running; nil for other faults
 	canRejoinAt         sim.Time          // first time with an active controller after the brokers have caught up; 0 if unknown
 	replacementFault    *scenario.Fault   // fault that replaces the broker with an empty machine, or nil
+	isDiskFull          bool              // the brokers halt because their disks are full
 	isOperatorStop      bool              // the fault is a step of an operator's rolling restart
 	plannedDowntime     time.Duration     // downtime without an operator, while targets are resolved; see assumeReplacement
 }

@@ -116,7 +116,7 @@ func (sm *simulation) simulateDiskUsage() (diskFull []brokerFault) {
 				logs[p] = bytes
 			}
 		}
-		crash := brokerFault{at: to, kind: scenario.BrokerCrash, downtime: scenario.Forever, scenarioFault: &scenario.Fault{Topic: -1}}
+		crash := brokerFault{at: to, kind: scenario.BrokerCrash, downtime: scenario.Forever, isDiskFull: true, scenarioFault: &scenario.Fault{Topic: -1}}
 		moved = sm.cluster.appendReassignedPartitionSizes(moved, logs)
 		undeleted := sm.pendingDeletionBytesByBroker(to, moved)
 		for i, used := range sm.diskUsageByBroker(to, logs) {

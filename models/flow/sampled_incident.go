@@ -2,6 +2,7 @@ package flow
 
 import (
 	"context"
+	"slices"
 
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -31,5 +32,20 @@ func (r *Runner) firstIncident(ctx context.Context, number, forcedSample int) (*
 	d := r.model.precomputed.newSimulation(ctx, r.sampler, rng.DeriveSeed(r.model.precomputed.spec.Seed, uint64(number)))
 	d.forcedSampleNumberOfFirstIncident = forcedSample
 	err := d.simulateBrokerFaults()
+	if d.firstIncident != nil {
+		d.firstIncident.Incident.FullDiskBrokers = d.fullDiskBrokers(&d.firstIncident.Incident)
+	}
 	return d.firstIncident, err
+}
+
+// fullDiskBrokers returns the brokers of an incident whose crash stands in for a full disk.
+func (sm *simulation) fullDiskBrokers(x *impact.Incident) (brokers []int) {
+	for i := range x.Faults {
+		f := &x.Faults[i]
+		isSameCrash := func(b brokerFault) bool { return b.isDiskFull && b.kind == f.Kind && b.at.Sub(0) == x.ClientAge+f.At }
+		if slices.ContainsFunc(sm.brokerFaults, isSameCrash) {
+			brokers = append(brokers, f.Target.Node)
+		}
+	}
+	return brokers
 }

@@ -43,6 +43,7 @@ type Incident struct {
 	EarlierConfigChanges []scenario.ConfigChangeValue
 	ConfigChanges        []scenario.Fault
 	Rack                 string // rack of the first failed broker; only used to label racks when the incident is replayed
+	FullDiskBrokers      []int  // brokers whose crash stands in for a full disk; only used to label the crash in a replay
 }
 
 // A PlacementClass describes where the replicas of a partition are, preferred leader first: each is

@@ -76,6 +76,7 @@ type Replay struct {
 	Spec                  *scenario.Spec
 	SpecWithOriginalNames *scenario.Spec // Spec with the topic and client names of the full scenario
 	RunIndex              int            // zero-based number of the run to repeat
+	Incident              *Incident      // the incident that Spec simulates; nil if the sampler did not create Spec
 }
 
 // Replay returns the scenario and run index needed to rerun one simulation of an incident. The draw
@@ -95,7 +96,7 @@ func (s *Sampler) Replay(ctx context.Context, incident Incident, draw int) (*Rep
 	}
 	trimmed := *set.spec // Copy the scenario and shorten it to end when the cluster has recovered.
 	trimmed.Duration = time.Duration(math.Ceil(measured.RecoveredAt.Seconds())) * time.Second
-	return &Replay{&trimmed, s.withOriginalNames(trimmed, &incident), draw % s.sampleCount}, nil
+	return &Replay{&trimmed, s.withOriginalNames(trimmed, &incident), draw % s.sampleCount, &incident}, nil
 }
 
 // withOriginalNames returns a scaled-down scenario with names from the full one. It uses the names

@@ -27,7 +27,7 @@ func (e *Explanation) Cause() *result.Cause {
 		c.Machines, c.Topics = summarizeMachines(e.eventLog), lostRecordTopics(e.eventLog, e.Metric)
 	}
 	if e.IsSampledIncident {
-		c.Where = "in the incident that it drew, simulated by itself"
+		c.Where, c.Title = "based on a sampled incident", e.Title+" "+e.timelineIntro
 	}
 	if first := slices.IndexFunc(e.Steps, func(s TimelineStep) bool { return s.isAboutRecordOrStall }); first >= 0 {
 		c.At = e.Steps[first].At

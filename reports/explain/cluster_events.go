@@ -265,8 +265,12 @@ func (ex *explainer) formatCausingFault(event *eventlog.ProcessEvent) string {
 	return ""
 }
 
-// faultName returns the 1-based number and the kind of a scenario's fault.
+// faultName returns the 1-based number and the kind of a scenario's fault. The faults of a sample are
+// not the user's, so they have neither.
 func (ex *explainer) faultName(index int32) string {
+	if ex.IsSample {
+		return "a stand-in fault"
+	}
 	f := &ex.Spec.Faults[index]
 	return fmt.Sprintf("fault %d, %s", index+1, f.Kind)
 }

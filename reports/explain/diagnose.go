@@ -81,7 +81,9 @@ func (rd *runDiagnoser) explainFromEvents(metric string) *Explanation {
 	if !found {
 		return nil
 	}
-	explanation.IsSampledIncident = rd.results.Plane != "batch"
+	if s.IsSample {
+		rd.introduceSample(&explanation, s.IncidentStart)
+	}
 	return &explanation
 }
 

@@ -62,7 +62,7 @@ func (rd *runDiagnoser) explainFailoverLossOrDuplicates(metric string) *Explanat
 	if explanation == nil {
 		explanation = rd.explainEstimatedLossOrDuplicates(metric)
 	}
-	if at, full := rd.diskFullAt(); full && len(rd.brokerFaults()) == 0 && explanation.FailureMode != failureModeUnknown {
+	if at, full := rd.diskFullAt(); full && explanation.HasCause() && (len(rd.brokerFaults()) == 0 || explanation.startsWithFullDisk()) {
 		explanation.RootCause = describeFullDisk(rd.spec, at) + "; " + explanation.RootCause
 	}
 	return explanation

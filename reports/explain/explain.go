@@ -64,6 +64,7 @@ type Explanation struct {
 	UsesClockTime     bool // true if times are printed as hh:mm:ss, as in runs of an hour or more
 	IsSampledIncident bool // true if the timeline comes from a separate simulation of one incident on a scaled-down cluster
 
+	timelineIntro      string        // what a sampled incident is and what happened in it; "" for other timelines
 	eventLog           *eventlog.Log // the log that the timeline was built from, or nil
 	stallOrLagDuration time.Duration // duration of the explained stall or consumer lag, as recorded in eventLog
 }
@@ -113,7 +114,11 @@ func Explain(log *eventlog.Log, metric string) (Explanation, bool) {
 	if ex.explanation.RootCause == "" {
 		ex.explanation.FailureMode, ex.explanation.RootCause = failureModeUnknown, formatUnknownCause("the events of the run match no known cause")
 	}
-	ex.attributeToFullDisk()
+	if log.IsSample {
+		ex.removeFaultOverrides()
+	} else { // In a sample, the diagnoser blames a full disk, because it has the real time and disk size.
+		ex.attributeToFullDisk()
+	}
 	if log.Incomplete {
 		ex.addKafkaRule("The run was too long to be followed whole: what is told here may lack its end.", "this program")
 	}

@@ -39,7 +39,7 @@ func (ex *explainer) explainLag() bool {
 	if w.memberIndex >= 0 {
 		ex.addTimelineStep(w.to, "%s has processed it", ex.MemberName(w.memberIndex))
 	} else {
-		ex.addTimelineStep(w.to, "the run ends, and %s has not processed it", g.Name)
+		ex.addTimelineStep(w.to, "the %s ends, and %s has not processed it", ex.runNoun(), g.Name)
 	}
 	ex.addConsumerGroupSteps(group, w.partitionIndex, w.from-time.Second, w.to)
 	ex.addClusterSteps(w.partitionIndex, w.from-ex.timelineLookbackDuration(w.partitionIndex, w.from), w.to, -1)

@@ -365,7 +365,7 @@ func (ex *explainer) blameLossWithoutNewLeader(p int32, producer *scenario.Produ
 		return
 	}
 	ex.explanation.FailureMode = "no leader at the end"
-	ex.addTimelineStep(ex.EndTime, "the run ends; of the logs of %s the most recent one does not hold the record", ex.Partitions[p].Name)
+	ex.addTimelineStep(ex.EndTime, "the %s ends; of the logs of %s the most recent one does not hold the record", ex.runNoun(), ex.Partitions[p].Name)
 	ex.addAcksOneRule(producer.Config.Acks)
 	ex.addElectionRule()
 	ex.addTruncationRule()

@@ -24,8 +24,8 @@ func (ex *explainer) explainStall() bool {
 	s := ex.LongestStallByPartition[p]
 	ex.explanation.stallOrLagDuration = longest
 	name := ex.Partitions[p].Name
-	ex.explanation.Title = fmt.Sprintf("%s acknowledged nothing for %s (from %s to %s) although records waited: the longest stall of this run.",
-		name, formatDuration(longest), formatSeconds(s.From), formatSeconds(s.To))
+	ex.explanation.Title = fmt.Sprintf("%s acknowledged nothing for %s (from %s to %s) although records waited: the longest stall of this %s.",
+		name, formatDuration(longest), formatSeconds(s.From), formatSeconds(s.To), ex.runNoun())
 	id, waitingCount := ex.recordsWaitingAtStallEnd(p, s)
 	ex.addStallStartStep(p, s)
 	if id >= 0 {
@@ -104,7 +104,7 @@ func (ex *explainer) addStallStartStep(p int32, s eventlog.ProduceStall) {
 			return
 		}
 	}
-	if s.From == ex.Spec.Warmup {
+	if s.From == ex.Spec.Warmup && !ex.IsSample {
 		ex.addTimelineStep(s.From, "the warm-up ends, and the stall begins to count")
 		return
 	}
@@ -129,5 +129,5 @@ func (ex *explainer) addStallEndStep(p int32, s eventlog.ProduceStall) {
 		ex.addTimelineStep(s.To, "the last record that waited is given up: nobody waits any more")
 		return
 	}
-	ex.addTimelineStep(s.To, "the run ends, and nothing was acknowledged until then")
+	ex.addTimelineStep(s.To, "the %s ends, and nothing was acknowledged until then", ex.runNoun())
 }

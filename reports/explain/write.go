@@ -18,6 +18,10 @@ func Write(to io.Writer, e *Explanation, width int) error {
 	if e.RootCause != "" {
 		w.writeParagraph("Root cause: ", "  ", e.RootCause)
 	}
+	if e.timelineIntro != "" {
+		w.writeLine("")
+		w.writeParagraph("", "", e.timelineIntro)
+	}
 	if len(e.Steps) > 0 {
 		w.writeLine("")
 	}

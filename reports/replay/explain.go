@@ -54,8 +54,6 @@ func (r *Replayer) writeExplanation(ctx context.Context, text *bytes.Buffer, x m
 		return err
 	case explanation == nil:
 		return bug.Errorf("run %d counts %s, but its trace has no explanation for it", x.runIndex+1, x.metric)
-	case explanation.IsSampledIncident:
-		text.WriteString(": the incident that it took its times from, on a few brokers")
 	}
 	text.WriteString("\n")
 	return explain.Write(text, explanation, width)

@@ -155,6 +155,8 @@ func (t *tracer) processName(pid int32) string {
 // threadName returns the display name of a thread in a trace process.
 func (t *tracer) threadName(pid, tid int32) string {
 	switch {
+	case pid == t.firstPIDs.faults && t.IsSample:
+		return "stand-in fault: " + t.Spec.Faults[tid-1].Kind.String()
 	case pid == t.firstPIDs.faults:
 		f := &t.Spec.Faults[tid-1]
 		return fmt.Sprintf("fault %d: %s", tid, f.Kind)

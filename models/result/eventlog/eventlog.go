@@ -21,6 +21,12 @@ type Log struct {
 	EndTime    time.Duration // when the run ended
 	Incomplete bool          // whether some traffic events are missing because the event log reached its size limit
 
+	// IsSample is true for an incident that the flow or yearly model simulated separately. The faults
+	// in Spec are then stand-ins, which differ from the user's in number, kind, target and time.
+	IsSample bool
+	// IncidentStart is when a sampled incident began in the run of the flow model.
+	IncidentStart time.Duration
+
 	Entities
 
 	Records                 []Record // every generated record, indexed by record ID; IDs are assigned in order of creation
