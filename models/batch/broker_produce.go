@@ -72,6 +72,7 @@ func (s *servers) appendProducedBatch(now sim.Time, b int, id msgID, i int32, ac
 	rep := &s.cluster.replicas[r]
 	part.leaderEpoch = rep.leaderEpoch
 	if acksAll && !rep.leaderState.HasMinISR() {
+		s.cluster.transactions.addPartitionOfRejectedBatch(&s.cluster.batches[part.batch])
 		part.errorCode = uint8(producer.ProduceNotEnoughReplicas)
 		return now
 	}

@@ -1,6 +1,7 @@
 package batch
 
 import (
+	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
@@ -74,6 +75,17 @@ func (t *transactionTable) addPartition(producer producerID, p kafka.PartitionID
 	}
 	t.openTxnStartsByPartition[p] = append(t.openTxnStartsByPartition[p], txnFirstOffset{producer, offset})
 	open.partitions = append(open.partitions, p)
+}
+
+// addPartitionOfRejectedBatch makes a transaction need a marker in the partition of a batch that
+// was not appended. The leader adds the partition before it checks min.insync.replicas.
+func (t *transactionTable) addPartitionOfRejectedBatch(b *batchState) {
+	if !t.containsBatch(b) {
+		return
+	}
+	if open := &t.byProducer[b.producer]; !open.markersPending && !slices.Contains(open.partitions, b.partition) {
+		open.partitions = append(open.partitions, b.partition)
+	}
 }
 
 // isOpen reports whether a producer has a transaction that is undecided or whose markers are not
@@ -173,14 +185,22 @@ func (s *servers) txnCoordinator(now sim.Time, i producerID, from nodeID) (*repl
 		return nil, txnCoordinatorUnresponsive
 	case !s.canCommitWrites(leader):
 		return nil, txnCoordinatorUnavailable
+	case s.hasUnresponsiveFollower(leader):
+		return nil, txnCoordinatorUnresponsive
 	}
+	return leader, txnCoordinatorReady
+}
+
+// hasUnresponsiveFollower reports whether a leader's writes wait for an in-sync follower that is down,
+// paused or cut off.
+func (s *servers) hasUnresponsiveFollower(leader *replica) bool {
 	base := s.topology.partitions[leader.partition].firstReplica
 	for k := range leader.leaderState.Followers {
 		if other := &s.cluster.replicas[base+k]; other != leader && leader.leaderState.ISR.Committed.Has(other.indexInAssignment) && (!s.cluster.isUpAndNotPaused(other.broker) || !s.net.canReach(leader.broker, other.broker)) {
-			return nil, txnCoordinatorUnresponsive
+			return true
 		}
 	}
-	return leader, txnCoordinatorReady
+	return false
 }
 
 // isUnresponsiveTo reports whether requests from a node to broker b get neither a response nor a
@@ -345,7 +365,7 @@ func (s *servers) onTxnMarkers(now sim.Time, i producerID) {
 	rest := t.partitions[:0]
 	for _, p := range t.partitions {
 		leader, hasLeader := s.cluster.leaderOf(p)
-		if status != txnCoordinatorReady || !hasLeader || !s.canCommitWrites(leader) {
+		if status != txnCoordinatorReady || !hasLeader || !s.canCommitWrites(leader) || s.hasUnresponsiveFollower(leader) {
 			rest = append(rest, p)
 			continue
 		}

@@ -82,7 +82,7 @@ type partitionMetrics struct {
 
 	leaderlessTime, underReplicatedTime, underMinISRTime, unavailableTime time.Duration
 
-	unackedRecords     int64    // records that are waiting for an acknowledgement
+	unackedRecords     int64    // records that are waiting for an acknowledgement, including those held back during a commit
 	ackGapStart        sim.Time // start of the current wait for an acknowledgement: the last one, or the first record after an idle time
 	longestAckGap      time.Duration
 	longestAckGapStart sim.Time // start of the longest gap between acknowledgements
@@ -134,12 +134,16 @@ func (c *cluster) addUnackedRecords(now sim.Time, p kafka.PartitionID, n int64) 
 // an acknowledgement.
 func (c *cluster) trackBatchCompleted(now sim.Time, id batchID) {
 	b := &c.batches[id]
-	v := &c.metrics.partitions[b.partition]
 	if b.outcome == batchAcked {
-		c.closeAckGap(now, v)
+		c.closeAckGap(now, &c.metrics.partitions[b.partition])
 	}
-	v.unackedRecords -= int64(b.recordCount)
-	if v.unackedRecords == 0 && b.outcome != batchAcked {
+	c.removeUnackedRecords(now, b.partition, int64(b.recordCount))
+}
+
+// removeUnackedRecords removes n records from those waiting for an acknowledgement from a partition.
+func (c *cluster) removeUnackedRecords(now sim.Time, p kafka.PartitionID, n int64) {
+	v := &c.metrics.partitions[p]
+	if v.unackedRecords -= n; v.unackedRecords == 0 {
 		c.closeAckGap(now, v)
 	}
 }

@@ -296,6 +296,9 @@ func (cl *clients) onBatchDone(now sim.Time, i producerID, e *producer.Effect) {
 	case producer.OutcomeExpired, producer.OutcomeRetriesExhausted, producer.OutcomeFatal, producer.OutcomeBufferFull,
 		producer.OutcomeNoMetadata, producer.OutcomeTooLarge, producer.OutcomeSplit:
 		b.outcome = batchFailed
+		if e.Outcome == producer.OutcomeExpired || e.Outcome == producer.OutcomeRetriesExhausted {
+			p.txnProgress.hasFailedBatch = true
+		}
 		// Mark the batch as aborted if its producer was fenced. Also check the batch's own epoch,
 		// because one response can fail several batches and the application may have started a new
 		// transaction after the first failure.
@@ -460,7 +463,7 @@ func (cl *clients) crashProducer(now sim.Time, i producerID) {
 	node := cl.producerNode(i)
 	cl.logProcessEvent(now, node, eventlog.Killed)
 	cl.applyProducerEffects(now, i, p.stateMachine.Crash(now, cl.producerEffectBuffer[:0]))
-	cl.discardTxnOnCrash(i)
+	cl.discardTxnOnCrash(now, i)
 	p.down = true
 	cl.net.killProcess(now, node, false)
 	for b := range p.connectedIncarnationByBroker {

@@ -1,6 +1,7 @@
 package batch
 
 import (
+	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -12,6 +13,7 @@ type txnProgress struct {
 	producerEpoch  int32             // producer epoch that the application sends with
 	isOpen         bool              // whether records have been sent since the last commit
 	hasSentOffsets bool              // whether the group coordinator has accepted the transaction's offsets
+	hasFailedBatch bool              // whether the client has given up on a batch, so that the transaction cannot commit
 	heldRecords    []producer.Record // records held back during a commit, to be sent after it completes
 }
 
@@ -32,6 +34,7 @@ func (cl *clients) tryAddRecordToTxn(now sim.Time, i producerID, r producer.Reco
 	s := &cl.cluster.producers[i].txnProgress
 	if s.stage != txnWriting {
 		s.heldRecords = append(s.heldRecords, r)
+		cl.cluster.addUnackedRecords(now, cl.partitionOfHeldRecord(i, r), 1)
 		return false
 	}
 	if !s.isOpen {
@@ -40,6 +43,23 @@ func (cl *clients) tryAddRecordToTxn(now sim.Time, i producerID, r producer.Reco
 		cl.engine.Schedule(now.Add(cl.topology.spec.Producers[cl.topology.producers[i].specIndex].CommitEvery), evTxnCommitDue, cl.producerNode(i), s.generation)
 	}
 	return true
+}
+
+// partitionOfHeldRecord returns the partition for which a held record waits in produce.stall.
+// Records without keys have no partition yet, so they are spread evenly.
+func (cl *clients) partitionOfHeldRecord(i producerID, r producer.Record) kafka.PartitionID {
+	topic := &cl.topology.topics[cl.cluster.producers[i].topicIndex]
+	if r.Partition == producer.AnyPartition {
+		return topic.firstPartition + kafka.PartitionID(int(r.ID)%topic.initialPartitionCount)
+	}
+	return topic.firstPartition + kafka.PartitionID(r.Partition)
+}
+
+// endWaitOfHeldRecords stops counting held records as waiting, because they were sent or discarded.
+func (cl *clients) endWaitOfHeldRecords(now sim.Time, i producerID, held []producer.Record) {
+	for _, r := range held {
+		cl.cluster.removeUnackedRecords(now, cl.partitionOfHeldRecord(i, r), 1)
+	}
 }
 
 // onTransactionCommitDue starts committing a producer's transaction, or retries its request to the
@@ -79,6 +99,10 @@ func (cl *clients) endTxnIfFlushed(now sim.Time, i producerID) {
 // a request.
 func (cl *clients) endTransaction(now sim.Time, i producerID) {
 	p := &cl.cluster.producers[i]
+	if cl.topology.producers[i].member < 0 && (p.txnProgress.hasFailedBatch || cl.isProducerFenced(i)) {
+		cl.abortFailedTxn(now, i)
+		return
+	}
 	if cl.isProducerFenced(i) {
 		cl.recoverFromTxnAbort(now, i)
 		return
@@ -99,13 +123,32 @@ func (cl *clients) endTransaction(now sim.Time, i producerID) {
 	if t := &cl.cluster.transactions.byProducer[i]; t.startedAt != sim.Never && !t.markersPending {
 		answered, done := cl.servers.commitTransaction(now, i)
 		if !done {
-			cl.engine.Schedule(now.Add(max(p.config.RetryBackoff, concurrentTxnRetryBackoff)), evTxnCommitDue, cl.producerNode(i), p.txnProgress.generation)
+			cl.retryEndTransaction(now, i)
 			return
 		}
 		at, p.txnProgress.producerEpoch = answered, t.producerEpoch
 	}
 	p.txnProgress.stage = txnEnded
 	cl.engine.Schedule(at, evTxnCommitted, cl.producerNode(i), p.txnProgress.generation)
+}
+
+// retryEndTransaction repeats a producer's request to its coordinator after a backoff.
+func (cl *clients) retryEndTransaction(now sim.Time, i producerID) {
+	p := &cl.cluster.producers[i]
+	cl.engine.Schedule(now.Add(max(p.config.RetryBackoff, concurrentTxnRetryBackoff)), evTxnCommitDue, cl.producerNode(i), p.txnProgress.generation)
+}
+
+// abortFailedTxn aborts a transaction that has timed out or contains a failed batch
+// (TransactionManager.maybeTransitionToErrorState). The application blocks until the coordinator is
+// available and has written all pending markers. Until then, both EndTxn and InitProducerId fail with
+// CONCURRENT_TRANSACTIONS (TransactionCoordinator.prepareInitProducerIdTransit).
+func (cl *clients) abortFailedTxn(now sim.Time, i producerID) {
+	if _, status := cl.servers.txnCoordinator(now, i, cl.producerNode(i)); status != txnCoordinatorReady || cl.cluster.transactions.byProducer[i].markersPending {
+		cl.retryEndTransaction(now, i)
+		return
+	}
+	cl.servers.abortTransaction(now, i)
+	cl.recoverFromTxnAbort(now, i)
 }
 
 // isProducerFenced reports whether the coordinator has aborted a producer's transaction and the application
@@ -154,7 +197,7 @@ func (cl *clients) onTransactionEnded(now sim.Time, i producerID, generation int
 	if p.down || p.txnProgress.generation != generation {
 		return
 	}
-	p.txnProgress.stage, p.txnProgress.isOpen, p.txnProgress.hasSentOffsets = txnWriting, false, false
+	p.txnProgress.stage, p.txnProgress.isOpen, p.txnProgress.hasSentOffsets, p.txnProgress.hasFailedBatch = txnWriting, false, false, false
 	held := p.txnProgress.heldRecords
 	p.txnProgress.heldRecords = nil
 	for _, r := range held {
@@ -162,6 +205,7 @@ func (cl *clients) onTransactionEnded(now sim.Time, i producerID, generation int
 			cl.passRecordToClientLibrary(now, i, r)
 		}
 	}
+	cl.endWaitOfHeldRecords(now, i, held)
 	if p.txnProgress.heldRecords == nil {
 		p.txnProgress.heldRecords = held[:0]
 	}
@@ -172,8 +216,9 @@ func (cl *clients) onTransactionEnded(now sim.Time, i producerID, generation int
 
 // discardTxnOnCrash resets a crashed producer's transaction state and counts its held records as
 // lost.
-func (cl *clients) discardTxnOnCrash(i producerID) {
+func (cl *clients) discardTxnOnCrash(now sim.Time, i producerID) {
 	s := &cl.cluster.producers[i].txnProgress
+	cl.endWaitOfHeldRecords(now, i, s.heldRecords)
 	for _, r := range s.heldRecords {
 		cl.cluster.countDroppedRecord(i, recordID(r.ID), producer.OutcomeCrashed)
 	}
@@ -185,6 +230,7 @@ func (cl *clients) discardTxnOnCrash(i producerID) {
 func (cl *clients) abortConsumerTxn(now sim.Time, i producerID) {
 	p := &cl.cluster.producers[i]
 	cl.servers.abortTransaction(now, i)
+	cl.endWaitOfHeldRecords(now, i, p.txnProgress.heldRecords)
 	p.txnProgress = txnProgress{generation: p.txnProgress.generation + 1, producerEpoch: cl.cluster.transactions.byProducer[i].producerEpoch, heldRecords: p.txnProgress.heldRecords[:0]}
 	cl.onConsumerTxnAborted(now, cl.servers.exactlyOnceMemberOf(i))
 }
