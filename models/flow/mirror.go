@@ -37,7 +37,7 @@ func (sm *simulation) blockGroupOnFullProducerBuffers(group int) {
 	for _, x := range sm.forwardingStallsByGroup[group] {
 		if all := w.offeredRecords(x.from, x.stallsNewRecordsUntil); all > 0 {
 			part := sm.streams[sm.streams[x.streamIndex].sourceStreamIndex].recordsBetween(x.from, x.stallsNewRecordsUntil) / all
-			w.addStall(writeStall{x.timeSpan, x.stallsNewRecordsUntil, part * x.recordFraction})
+			w.addStall(writeStall{x.timeSpan, x.stallsNewRecordsUntil, part * x.recordFraction, x.kind})
 		}
 	}
 	loadEnds, _ := sm.loadAndRunEnd()

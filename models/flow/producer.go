@@ -40,7 +40,17 @@ type writeStall struct {
 	timeSpan
 	stallsNewRecordsUntil sim.Time // time until which newly produced records join the stall
 	recordFraction        float64  // fraction of the producer's records that stall
+	kind                  stallKind
 }
+
+// A stallKind determines what happens to the records of a stall.
+type stallKind uint8
+
+const (
+	waitsInBuffer      stallKind = iota // the records fill the client's buffer and expire after delivery.timeout.ms
+	waitsForCommit                      // the application holds the records back, without a limit
+	failsInTransaction                  // the records are lost when their transaction is aborted
+)
 
 // offeredRecords returns how many records the producer offers between two times.
 func (ps *producerState) offeredRecords(from, to sim.Time) float64 {
@@ -60,7 +70,7 @@ func (ps *producerState) addStall(x writeStall) {
 		return
 	}
 	for i := range ps.writeStalls {
-		if ps.writeStalls[i].timeSpan == x.timeSpan && ps.writeStalls[i].stallsNewRecordsUntil == x.stallsNewRecordsUntil {
+		if ps.writeStalls[i].timeSpan == x.timeSpan && ps.writeStalls[i].stallsNewRecordsUntil == x.stallsNewRecordsUntil && ps.writeStalls[i].kind == x.kind {
 			ps.writeStalls[i].recordFraction += x.recordFraction
 			return
 		}
@@ -110,7 +120,10 @@ func (ps *producerState) computeStalledRecordOutcomes(loadEnd, last sim.Time) {
 			if ps.crashEffects.hasCrashAt(x.to) { // The records are never acknowledged, so they have no latency.
 				continue
 			}
-			longest := min(x.to.Sub(x.from), ps.spec.Config.DeliveryTimeout) // Cap the latency at the delivery timeout, because older records have expired.
+			longest := x.to.Sub(x.from)
+			if x.kind == waitsInBuffer { // Older records have expired.
+				longest = min(longest, ps.spec.Config.DeliveryTimeout)
+			}
 			addUniformDistribution(&ps.latency, min(longest, x.to.Sub(x.stallsNewRecordsUntil)), longest, n-expired)
 		}
 		ps.recordCounts.LostExpired, ps.recordCounts.InFlightAtEnd = ps.recordCounts.LostExpired+roundToInt(lost), ps.recordCounts.InFlightAtEnd+roundToInt(left)
@@ -129,16 +142,14 @@ func (x writeStall) clampTo(end sim.Time) writeStall {
 // expiredRecords returns how many records expire during a stall. Records offered while the buffer
 // is full never enter it, so they do not expire.
 func (ps *producerState) expiredRecords(x *writeStall, full timeSpan) float64 {
+	if x.kind == failsInTransaction {
+		return x.recordFraction * ps.offeredRecords(x.from, x.stallsNewRecordsUntil)
+	}
 	limit := ps.spec.Config.DeliveryTimeout
-	if limit == scenario.Forever || x.to.Sub(x.from) <= limit {
+	if x.kind == waitsForCommit || limit == scenario.Forever || x.to.Sub(x.from) <= limit {
 		return 0
 	}
 	until := min(x.stallsNewRecordsUntil, x.to.Add(-limit))
-	if ps.spec.Config.Transactional && limit > 0 {
-		// The commit blocks until its records expire. The application holds newer records back until
-		// then, so their timeout starts up to one timeout late (tryAddRecordToTxn in models/batch).
-		until = min(until, x.from.Add(x.to.Sub(x.from).Truncate(limit)-limit))
-	}
 	if full.to <= full.from {
 		return x.recordFraction * ps.offeredRecords(x.from, until)
 	}
@@ -193,8 +204,11 @@ func (ps *producerState) bufferFullPeriod(stalls []writeStall, loadEnd sim.Time)
 	return timeSpan{from.Add(time.Duration(float64(until.Sub(from)) * capacity / offered)), until}
 }
 
-// bufferedRecords returns how many records of a stall have not expired when it ends.
+// bufferedRecords returns how many records of a stall are in the client's buffer when it ends.
 func (ps *producerState) bufferedRecords(x writeStall) float64 {
+	if x.kind != waitsInBuffer {
+		return 0
+	}
 	return x.recordFraction*ps.offeredRecords(x.from, x.stallsNewRecordsUntil) - ps.expiredRecords(&x, timeSpan{})
 }
 

@@ -132,6 +132,7 @@ type streamStall struct {
 	stallsNewRecordsUntil sim.Time // time until which newly produced records join the stall
 	streamIndex           int
 	recordFraction        float64
+	kind                  stallKind
 }
 
 // computeStalledRecordOutcomes computes whether stalled records are eventually acknowledged, dropped or expired.
@@ -170,11 +171,11 @@ func (sm *simulation) assignStallsToProducers() {
 		s := &sm.streams[x.streamIndex]
 		w := &sm.producers[s.producerClientIndex]
 		if !s.isRerouted {
-			w.addStall(writeStall{x.timeSpan, x.stallsNewRecordsUntil, s.fractionOfProducerRate * x.recordFraction})
+			w.addStall(writeStall{x.timeSpan, x.stallsNewRecordsUntil, s.fractionOfProducerRate * x.recordFraction, x.kind})
 			continue
 		}
 		for _, y := range intersectSpans([]timeSpan{{x.from, x.stallsNewRecordsUntil}}, s.activePeriods) { // Stall only the records sent while the producer was routed to this topic.
-			w.addStall(writeStall{timeSpan{y.from, x.to}, y.to, s.fractionOfProducerRate * x.recordFraction})
+			w.addStall(writeStall{timeSpan{y.from, x.to}, y.to, s.fractionOfProducerRate * x.recordFraction, x.kind})
 		}
 	}
 }

@@ -41,6 +41,7 @@ type simulation struct {
 	lagFreeGroups                     []*consumerGroup // consumer groups that never lagged; equivalent groups share their latency distributions
 	readOutagesByGroup                [][]readOutage   // periods in which each consumer group cannot read a partition
 	openTransactions                  []openTransaction
+	transactionOutages                transactionOutages
 	fencedBrokerCount                 float64
 	lossesByProducer                  []recordLosses // records of each producer that incidents lost, truncated or duplicated
 	unhealthyPeriods                  []unhealthyPartitionPeriod
@@ -107,6 +108,7 @@ func (sm *simulation) simulateBrokerFaults() error {
 		return err
 	}
 	sm.countPreferredElections()
+	sm.stallTransactionalProducers()
 	sm.routeToStandbys()
 	if err := sm.simulateDegradations(); err != nil {
 		return err
@@ -183,7 +185,7 @@ func (sm *simulation) applyIncident(x *incident) error {
 		}
 		classes = classes[n:]
 	}
-	return nil
+	return sm.sampleCoordinatorOutages(x, draw)
 }
 
 // applyIncidentToTopic samples the impact of an incident on one topic, stores it in t and applies it.
@@ -219,6 +221,7 @@ func (sm *simulation) applyIncidentToTopic(x *incident, t *topicSample, countsFe
 	}
 	sm.applyHeadOfLineBlocking(at, classes, outcomes)
 	sm.stallExactlyOnceGroups(at, classes, outcomes)
+	sm.recordMarkerOutages(x, classes, outcomes)
 	sm.electInterimLeaders(x, classes, outcomes)
 	sm.recordClusterOutage(x, outcomes)
 	sm.recordFailover(x, outcomes)
@@ -344,7 +347,7 @@ func (sm *simulation) stallPartition(p int32, gap timeSpan, others partitionRero
 				waited = min(waited, until.Sub(gap.from)+limit)
 			}
 		}
-		sm.recordStall(streamStall{gap, until, i, s.recordFractionOfPartition(number)})
+		sm.recordStall(streamStall{gap, until, i, s.recordFractionOfPartition(number), waitsInBuffer})
 		if !s.isRerouted { // Skip records that may go to another cluster, which recordReroutedStalls handles later.
 			longest = max(longest, waited)
 		}
@@ -472,14 +475,15 @@ func (sm *simulation) hasOnlyForwardedRecords(topic int) bool {
 
 // recordExpiryCutoff returns the time before which all stalled records of a topic expire in their
 // producers. resume is when writes succeed again; it is returned unchanged if the run ends first.
-// Records of a forwarding group never expire, because the group retries them.
+// Records of a forwarding group never expire, because the group retries them. Nor do those that wait
+// for a commit.
 func (sm *simulation) recordExpiryCutoff(topic int, resume sim.Time) sim.Time {
 	if _, last := sm.loadAndRunEnd(); resume > last {
 		return resume
 	}
 	longest := time.Duration(0)
 	for _, i := range sm.streamIndexesByTopic[topic] {
-		if longest = max(longest, sm.streams[i].config.DeliveryTimeout); sm.streams[i].forwardingGroupIndex != noIndex {
+		if longest = max(longest, sm.streams[i].config.DeliveryTimeout); sm.streams[i].forwardingGroupIndex != noIndex || sm.isHeldDuringCommits(&sm.streams[i]) {
 			longest = scenario.Forever
 		}
 	}
@@ -561,7 +565,7 @@ func (sm *simulation) stallUnaffectedPartitions(topic int, at sim.Time, until []
 		for n := range s.partitionCount {
 			p := int32(sm.cluster.firstPartitionByTopic[topic] + n)
 			if wait := until[sm.cluster.leaderAt(p, at)-1]; wait.To > wait.From && !affected[p] {
-				sm.recordStall(streamStall{timeSpan{at.Add(wait.From), at.Add(wait.To)}, at.Add(wait.To), i, s.recordFractionOfPartition(n)})
+				sm.recordStall(streamStall{timeSpan{at.Add(wait.From), at.Add(wait.To)}, at.Add(wait.To), i, s.recordFractionOfPartition(n), waitsInBuffer})
 				sm.addReadOutages(p, at, &impact.Outcome{ProduceStall: wait, ConsumerGroupOutcomes: sm.readStallsForAllGroups(topic, wait)}, 0)
 			}
 		}

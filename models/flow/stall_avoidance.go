@@ -36,7 +36,7 @@ func (sm *simulation) avoidStalledPartitions(first int) {
 	stalls := slices.Clone(sm.writeStalls[first:])
 	for i, x := range stalls {
 		s, joining := &sm.streams[x.streamIndex], timeSpan{x.from, x.stallsNewRecordsUntil}
-		if sm.spec.Producers[s.producerIndex].Keys.Count > 0 || joining.to <= joining.from {
+		if sm.spec.Producers[s.producerIndex].Keys.Count > 0 || sm.isHeldDuringCommits(s) || joining.to <= joining.from {
 			continue
 		}
 		k := slices.IndexFunc(s.stallAvoidances, func(a stallAvoidance) bool { return a.timeSpan == joining })

@@ -17,6 +17,7 @@ type topicClients struct {
 	distinctProducerConfigs []scenario.Producer // one producer per configuration, with the instances and peak rates of all that share it
 	configIndexByProducer   []int               // for each producer of the topic, an index into distinctProducerConfigs
 	producerInstanceCount   int                 // total number of instances of the topic's producers
+	isForwardedTo           bool                // the producers stand for a forwarding group
 	distinctConsumerGroups  []scenario.Group
 	configIndexByGroup      []int         // for each group of the topic, an index into distinctConsumerGroups
 	maxRequestTimeout       time.Duration // longest time that any client waits for an unresponsive broker
@@ -38,6 +39,7 @@ func clientsByTopic(spec *scenario.Spec) []topicClients {
 			p := spec.Producers[i]
 			if w := forwarders[t]; w != nil && !slices.Contains(p.TopicIndexes(), t) {
 				p.Client, p.Config, p.Instances, p.CommitEvery = w.Client, w.Config, w.Instances, w.CommitEvery
+				topics[t].isForwardedTo = true
 			}
 			p.Rate = scenario.RateCurve{Shape: scenario.ConstantRate, Peak: estimatePeakRate(spec, &spec.Producers[i]) / unit.Rate(len(p.TopicIndexes())), Weekend: 1}
 			topics[t].addProducer(p)

@@ -35,9 +35,7 @@ func (set *incidentSampleSet) outcomePerGroupConfig(measured *batch.FaultImpact,
 		first += set.key.partitionCountForPlacement(c)
 	}
 	partitions := measured.Partitions[first : first+set.key.partitionCountForPlacement(class)]
-	o := mergePartitionImpacts(partitions, t, float64(set.key.rate()))
-	o.ProduceStall = set.addHiddenStall(o.ProduceStall, partitions, t)
-	return o
+	return mergePartitionImpacts(partitions, t, float64(set.key.rate()))
 }
 
 // mergePartitionImpacts combines partitions with the same replica placement into one Outcome.

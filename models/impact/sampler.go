@@ -57,6 +57,7 @@ type Sampler struct {
 	groupBaselinesByRequest    memo[*GroupBaseline]
 	idleProbabilitiesByRequest memo[float64]
 	usedSamples                incidentSampleTracker
+	transactionState           *Sampler // samples __transaction_state; nil if no producer needs it
 	*Cache
 }
 
@@ -83,11 +84,13 @@ func NewSampler(spec *scenario.Spec, options Options) *Sampler {
 	if options.ExtrapolateHighRates {
 		maxLoad, minCount = approximateMaxLog2Rate, 1
 	}
-	return &Sampler{
+	s := &Sampler{
 		Cache: cache, maxLog2Rate: maxLoad,
 		topicClientsByIndex: clientsByTopic(spec), spec: spec, sampleCount: max(minCount, sampleCount), unroundedWaitTimes: configuredFaultIntervals(spec),
 		pool: runnerPool{semaphore: make(chan struct{}, max(1, options.Workers)), onProgress: options.Progress},
 	}
+	s.transactionState = s.newTransactionStateSampler(options)
+	return s
 }
 
 // SampleCount returns how many different simulations are available for each kind of incident.
@@ -187,6 +190,7 @@ func (s *Sampler) getOrSimulateIncident(ctx context.Context, k *sampleKey, draw 
 	set, err := s.sampleSetsByRequest.get(ctx, k.encode(), func(ctx context.Context) (*incidentSampleSet, error) {
 		spec := s.reducedSpec(k)
 		k.applyConfigChanges(spec)
+		s.topicClientsByIndex[k.topicIndex].removeTransactions(spec.Producers)
 		return s.sampleSets.get(ctx, cacheKey(spec), func(context.Context) (*incidentSampleSet, error) {
 			model, err := batch.New(spec)
 			return &incidentSampleSet{key: *k, spec: spec, model: model}, err

@@ -1,0 +1,193 @@
+package flow
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/rng"
+)
+
+// A transactionalInstance simulates the transactions of one producer instance during outages. A commit
+// waits for all records of its transaction and for the coordinator. The application holds newer records
+// back until then, and sends them in the next transaction (producer_transactions.go in models/batch).
+type transactionalInstance struct {
+	client             *producerState
+	partitionStalls    []writeStall
+	markerOutages      []markerOutage // partitionFraction is relative to all records of the client
+	coordinatorOutages []timeSpan     // including the periods in which markers are pending
+	checkInterval      time.Duration  // how often the coordinator looks for transactions that have timed out
+	runEnd             sim.Time
+	random             *rng.Stream
+}
+
+// A delayedTransaction is a transaction that waits for an outage, or whose records have waited for the
+// previous transaction.
+type delayedTransaction struct {
+	records            timeSpan // when its records were offered
+	sentAt             sim.Time // when it began
+	stalledAt          sim.Time // when it sent the first record that stalls
+	stalledRecordsFrom sim.Time // earlier records are acknowledged without delay
+	earliestBlockAt    sim.Time // its stall blocks no consumer before this time
+	stalledFraction    float64  // fraction of its records that are not acknowledged before flushedAt
+	flushedAt          sim.Time // when its last record is acknowledged or expires
+	decidedAt          sim.Time // when the coordinator commits or aborts it
+	endedAt            sim.Time // when the application can begin the next transaction
+	isAborted          bool
+}
+
+// stallTimingError is the precision of the sampled start of a stall (maxHealthyResponseGap in
+// models/impact).
+const stallTimingError = time.Second
+
+// simulate returns the delayed transactions of the run, in order.
+func (t *transactionalInstance) simulate() (list []delayedTransaction) {
+	for now := sim.Time(0); ; {
+		x, trigger := t.nextStalledTransaction(now)
+		if trigger == nil {
+			return list
+		}
+		for {
+			t.flush(&x, trigger)
+			t.end(&x)
+			if list, now = append(list, x), x.endedAt; now <= x.records.to {
+				break
+			}
+			x, trigger = delayedTransaction{records: timeSpan{x.records.to, now}, sentAt: now, stalledAt: now, stalledRecordsFrom: x.records.to, earliestBlockAt: x.earliestBlockAt}, nil
+		}
+	}
+}
+
+// stalls returns everything that can keep a record from being acknowledged. No record is appended
+// without the coordinator, which has to add its partition to the transaction first.
+func (t *transactionalInstance) stalls() []writeStall {
+	all := slices.Clone(t.partitionStalls)
+	for _, x := range t.coordinatorOutages {
+		all = append(all, writeStall{timeSpan: x, stallsNewRecordsUntil: x.to, recordFraction: 1})
+	}
+	return all
+}
+
+// nextStalledTransaction draws the first transaction after now that sends a record into a stall, and
+// returns it with that stall. The stall is nil if there is no such transaction.
+func (t *transactionalInstance) nextStalledTransaction(now sim.Time) (x delayedTransaction, trigger *writeStall) {
+	x.stalledAt = min(t.client.rateCurve.End(), t.runEnd)
+	stalls := t.stalls()
+	for i := range stalls {
+		s := &stalls[i]
+		from, until := max(now, s.from), min(s.stallsNewRecordsUntil, x.stalledAt)
+		if from >= until {
+			continue
+		}
+		if needed := t.random.Exp(); t.meanStalledChoices(timeSpan{from, until}, s.recordFraction) > needed {
+			x.stalledAt, trigger = firstTimeAbove(from, until, needed, func(at sim.Time) float64 { return t.meanStalledChoices(timeSpan{from, at}, s.recordFraction) }), s
+		}
+	}
+	if trigger == nil {
+		return x, nil
+	}
+	// A transaction begins with its first record, so a cycle lasts one commit interval plus the mean
+	// time between two records.
+	every := t.client.spec.CommitEvery
+	rate := float64(t.client.rateCurve.Rate(x.stalledAt-1)) / float64(t.client.spec.Instances)
+	cycle := every + time.Duration(min(1/rate, x.stalledAt.Sub(now).Seconds())*float64(time.Second))
+	x.sentAt = max(now, x.stalledAt.Add(-max(0, t.random.UniformDuration(0, cycle)-(cycle-every))))
+	x.records = timeSpan{max(now, x.sentAt.Add(every-cycle)), x.sentAt.Add(every)}
+	x.stalledRecordsFrom = max(now, x.stalledAt.Add(every-cycle))
+	x.earliestBlockAt = max(now, trigger.from.Add(-every-stallTimingError))
+	return x, trigger
+}
+
+// meanStalledChoices returns how often the instance is expected to choose one of a fraction of the
+// partitions for the records of a period. Without keys, it chooses once per batch.
+func (t *transactionalInstance) meanStalledChoices(period timeSpan, fraction float64) float64 {
+	if period.to <= period.from {
+		return 0
+	}
+	spec := t.client.spec
+	records := t.client.offeredRecords(period.from, period.to) / float64(spec.Instances)
+	if spec.Keys.Count == 0 && fraction < allRecordsFractionThreshold {
+		records = min(records, 1+records/recordsPerFullBatch(spec))
+	}
+	return records * fraction
+}
+
+// flush determines which stalls a transaction waits for, and until when. trigger, if not nil, is known
+// to be one of them.
+func (t *transactionalInstance) flush(x *delayedTransaction, trigger *writeStall) {
+	x.flushedAt = x.sentAt
+	for _, s := range t.stalls() {
+		if s.from > x.records.to || s.stallsNewRecordsUntil <= x.stalledAt && (trigger == nil || s != *trigger) {
+			continue
+		}
+		exposed := x.records
+		if trigger != nil {
+			exposed.from = max(x.stalledAt, s.from)
+		}
+		if trigger != nil && s == *trigger || t.meanStalledChoices(exposed, s.recordFraction) > t.random.Exp() {
+			x.stalledFraction, x.flushedAt = min(1, x.stalledFraction+s.recordFraction), max(x.flushedAt, s.to)
+		}
+	}
+	if expiresAt := x.stalledAt.Add(t.client.spec.Config.DeliveryTimeout); expiresAt < min(x.flushedAt, t.runEnd) {
+		x.flushedAt, x.isAborted = expiresAt, true
+	}
+}
+
+// end determines when and how a flushed transaction ends. Pending markers keep the application from
+// ending a transaction or beginning the next one, just as a coordinator outage does (abortFailedTxn in
+// models/batch).
+func (t *transactionalInstance) end(x *delayedTransaction) {
+	x.decidedAt = t.coordinatorAvailableAt(max(x.flushedAt, x.records.to))
+	timesOutAt := t.coordinatorAvailableAt(t.coordinatorAvailableAt(x.sentAt).Add(t.client.spec.Config.TransactionTimeout)).Add(t.random.UniformDuration(0, t.checkInterval))
+	x.endedAt = x.decidedAt
+	if timesOutAt < min(x.flushedAt, t.runEnd) {
+		x.decidedAt, x.isAborted = timesOutAt, true
+	}
+	if x.isAborted {
+		t.coordinatorOutages = unionSpans(append(t.coordinatorOutages, timeSpan{x.decidedAt + 1, t.markersWrittenAt(x)}))
+		x.endedAt = t.coordinatorAvailableAt(x.endedAt)
+	}
+	x.endedAt = min(x.endedAt, max(x.records.to, t.runEnd+1))
+}
+
+// coordinatorAvailableAt returns the first time from at on at which the coordinator accepts requests.
+func (t *transactionalInstance) coordinatorAvailableAt(at sim.Time) sim.Time {
+	if i := slices.IndexFunc(t.coordinatorOutages, func(x timeSpan) bool { return x.contains(at) }); i >= 0 {
+		return t.coordinatorOutages[i].to
+	}
+	return at
+}
+
+// markersWrittenAt draws when all partitions of an aborted transaction have their markers. A partition
+// without a leader belongs to the transaction only if it received a record before the outage.
+func (t *transactionalInstance) markersWrittenAt(x *delayedTransaction) sim.Time {
+	at, withLeader, choices := x.decidedAt, 0.0, 0.0
+	for _, m := range t.markerOutages {
+		switch {
+		case !m.contains(x.decidedAt):
+		case m.hasLeader:
+			at, withLeader, choices = max(at, m.to), withLeader+m.partitionFraction, choices+t.meanStalledChoices(x.records, m.partitionFraction)
+		case x.sentAt < m.from:
+			at, choices = max(at, m.to), choices+t.meanStalledChoices(timeSpan{x.records.from, m.from}, m.partitionFraction)
+		}
+	}
+	// At least one record has stalled, so the chance is no less than the share of the stalled partitions
+	// that have a leader.
+	if t.random.Float64() < max(withLeader/t.stalledFractionAt(x.decidedAt), 1-math.Exp(-choices)) {
+		return at
+	}
+	return x.decidedAt
+}
+
+// stalledFractionAt returns the fraction of the records whose partitions stall at the given time. It is
+// never 0.
+func (t *transactionalInstance) stalledFractionAt(at sim.Time) float64 {
+	fraction := recordCountEpsilon
+	for _, s := range t.partitionStalls {
+		if s.contains(at) {
+			fraction += s.recordFraction
+		}
+	}
+	return fraction
+}
