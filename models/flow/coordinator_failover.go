@@ -4,9 +4,13 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/models/kafka/controller"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 // A failover holds how long an incident's brokers take to lose their leaderships.
@@ -46,4 +50,62 @@ func (sm *simulation) sessionEnd(g *scenario.Group, lastContact sim.Time, timeou
 		}
 	}
 	return lastContact.Add(timeout)
+}
+
+// A coordinatorPeriod is a period in which a group's coordinator does not change.
+type coordinatorPeriod struct {
+	timeSpan
+	broker kafka.BrokerID
+}
+
+// coordinatorAt returns a group's coordinator at the given time.
+func (sm *simulation) coordinatorAt(g *scenario.Group, at sim.Time) kafka.BrokerID {
+	periods := sm.coordinatorPeriods(g)
+	return periods[slices.IndexFunc(periods, func(p coordinatorPeriod) bool { return at < p.to })].broker
+}
+
+// coordinatorPeriods returns the consecutive leaders of a group's partition of __consumer_offsets. As in
+// electLeader, the first in-sync replica takes over at the start of a fault, and leads until it fails
+// or the preferred leader is restored.
+func (sm *simulation) coordinatorPeriods(g *scenario.Group) []coordinatorPeriod {
+	replicas, session := sm.coordinatorReplicas(g), sm.spec.Clusters[g.Cluster].Config.SessionTimeout
+	periods, restoredAt := []coordinatorPeriod{{timeSpan{0, sim.Never}, replicas[0]}}, sim.Never
+	elect := func(at sim.Time, broker kafka.BrokerID) {
+		periods[len(periods)-1].to = at
+		periods, restoredAt = append(periods, coordinatorPeriod{timeSpan{at, sim.Never}, broker}), sim.Never
+	}
+	for i := range sm.brokerFaults {
+		b := &sm.brokerFaults[i]
+		if restoredAt <= b.at {
+			elect(restoredAt, replicas[0])
+		}
+		if !slices.Contains(b.brokers, periods[len(periods)-1].broker) || b.keepsRunning() && b.downtime < session {
+			continue
+		}
+		states := sm.brokerStatesAt(b.at)
+		next := max(0, slices.IndexFunc(replicas, func(r kafka.BrokerID) bool { return states[r] == brokerInSync }))
+		if elect(b.at, replicas[next]); next > 0 {
+			restoredAt = min(sm.preferredElectionTime(replicas[0], b.at), sm.operatorElectionTime(replicas[0], b.at))
+		}
+	}
+	if restoredAt != sim.Never {
+		elect(restoredAt, replicas[0])
+	}
+	return periods
+}
+
+// coordinatorReplicas returns the replicas of a group's partition of __consumer_offsets, which is placed
+// as in the batch model.
+func (sm *simulation) coordinatorReplicas(g *scenario.Group) []kafka.BrokerID {
+	c := &sm.spec.Clusters[g.Cluster]
+	var racks []string
+	for _, b := range c.InitialBrokers() {
+		racks = append(racks, b.Rack)
+	}
+	random := rng.New(sm.seed, "topic/__consumer_offsets", "placement")
+	replicas := controller.PlaceReplicas(racks, c.Config.OffsetsPartitions, c.Config.OffsetsReplicationFactor, random.IntN)[batch.CoordinatorPartitionFor(g.Name, c.Config.OffsetsPartitions)]
+	for i := range replicas {
+		replicas[i] += kafka.BrokerID(sm.cluster.brokerIDOffsets[g.Cluster])
+	}
+	return replicas
 }

@@ -24,7 +24,7 @@ const minRejoinTime = 20 * time.Second
 
 // groupIntoIncidents groups the broker faults that the batch model must simulate together. Two
 // faults belong together if the later one affects one of the same partitions before the earlier one
-// is over.
+// is over. A fault that overlaps several incidents merges them.
 func groupIntoIncidents(all []brokerFault, c *cluster) []incident {
 	var list []incident
 	for _, b := range all {
@@ -34,9 +34,23 @@ func groupIntoIncidents(all []brokerFault, c *cluster) []incident {
 			list = append(list, incident{brokerFaults: []brokerFault{b}})
 			continue
 		}
+		for k := len(list) - 1; k > i; k-- {
+			if list[k].overlaps(&b, c) {
+				list[i].brokerFaults = append(list[i].brokerFaults, list[k].brokerFaults...)
+				slices.SortStableFunc(list[i].brokerFaults, compareFaultTimes)
+				list = slices.Delete(list, k, k+1)
+			}
+		}
 		list[i].brokerFaults = append(list[i].brokerFaults, b)
 	}
 	return list
+}
+
+func compareFaultTimes(a, b brokerFault) int { return cmp.Compare(a.at, b.at) }
+
+// isStaggered reports whether the incident's faults begin at different times.
+func (x *incident) isStaggered() bool {
+	return x.brokerFaults[len(x.brokerFaults)-1].at != x.brokerFaults[0].at
 }
 
 // overlaps reports whether a later fault belongs to the incident.
@@ -91,10 +105,9 @@ func (x *incident) classifyPartitions(c *cluster) (classes []affectedPartitionSe
 	for b := 1; b < len(replicaCounts); b++ {
 		first[b] = first[b-1] + replicaCounts[b-1]
 	}
-	staggered := slices.ContainsFunc(x.brokerFaults, func(b brokerFault) bool { return b.at != x.brokerFaults[0].at })
 	for i, p := range affected {
 		topic, _ := c.topicOf(p)
-		class := placementClassOf(faultNumbers[i], first, staggered)
+		class := x.placementClassOf(faultNumbers[i], first)
 		at := slices.IndexFunc(classes, func(k affectedPartitionSet) bool { return k.topicIndex == topic && k.placement == class })
 		if at < 0 {
 			at = len(classes)
@@ -141,8 +154,8 @@ func countOccurrences(faultNumbers []int, of int) int {
 // placementClassOf encodes which replicas of a partition fail. Each failed replica gets the number
 // of its broker within the incident, and each other replica gets 0. If the brokers fail at
 // different times, the order of the followers is kept, because it determines whether the new leader
-// fails too.
-func placementClassOf(faultNumbers, first []int, staggered bool) impact.PlacementClass {
+// fails too, or is cut off.
+func (x *incident) placementClassOf(faultNumbers, first []int) impact.PlacementClass {
 	class := make([]byte, len(faultNumbers))
 	used := make([]int, len(first))
 	for i, m := range faultNumbers {
@@ -151,7 +164,7 @@ func placementClassOf(faultNumbers, first []int, staggered bool) impact.Placemen
 			class[i] = byte(first[m-1] + used[m-1])
 		}
 	}
-	if staggered && class[0] != 0 && slices.Contains(class, 0) {
+	if x.isStaggered() && class[0] != 0 && (slices.Contains(class, 0) || x.hasNetworkPartition()) {
 		return impact.PlacementClass(class)
 	}
 	slices.SortFunc(class[1:], func(a, b byte) int { // Sort the followers so that the failed brokers come first, in ascending order.

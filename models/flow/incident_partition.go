@@ -30,10 +30,30 @@ type incidentContext struct {
 	producerSides, memberSides []sideSet
 }
 
+// hasNetworkPartition reports whether a network partition is simulated with the incident.
+func (x *incident) hasNetworkPartition() bool {
+	return x.context != nil && len(x.context.partitions) > 0
+}
+
 // incidents returns the incidents of a run, in the order in which they begin.
 func (sm *simulation) incidents() []incident {
+	list := groupIntoIncidents(sm.faultsToSample(), &sm.cluster)
+	for i := range list {
+		if sm.hasQuorumFault {
+			sm.addContext(&list[i])
+		}
+		if list[i].context != nil || len(list[i].brokerFaults) > 1 {
+			list[i].splitIntoInterchangeableBrokers()
+		}
+	}
+	return list
+}
+
+// faultsToSample returns the broker faults in time order. A network partition is a fault of all
+// brokers that it affects, and not only of the fenced ones.
+func (sm *simulation) faultsToSample() []brokerFault {
 	if !sm.hasQuorumFault {
-		return groupIntoIncidents(sm.brokerFaults, &sm.cluster)
+		return sm.brokerFaults
 	}
 	all := slices.DeleteFunc(slices.Clone(sm.brokerFaults), func(b brokerFault) bool { return b.partition != nil })
 	for _, p := range sm.networkPartitions {
@@ -42,17 +62,13 @@ func (sm *simulation) incidents() []incident {
 			all = append(all, b)
 		}
 	}
-	slices.SortStableFunc(all, func(a, b brokerFault) int { return cmp.Compare(a.at, b.at) })
+	slices.SortStableFunc(all, compareFaultTimes)
 	for i := range all {
 		if b := &all[i]; b.inSyncAt() != sim.Never {
 			b.canRejoinAt = sm.quorumOf(sm.cluster.clusterOf(b.brokers[0])).nextActiveTime(b.inSyncAt())
 		}
 	}
-	list := groupIntoIncidents(all, &sm.cluster)
-	for i := range list {
-		sm.addContext(&list[i])
-	}
-	return list
+	return all
 }
 
 // addContext adds the network partitions and controller outages that can affect an incident. It adds
@@ -89,7 +105,6 @@ func (sm *simulation) addContext(x *incident) {
 	c.activeVoter = history.periodAt(c.window.from - 1).voter
 	c.producerSides, c.memberSides = make([]sideSet, len(c.partitions)), make([]sideSet, len(c.partitions))
 	x.context = c
-	x.splitIntoInterchangeableBrokers()
 }
 
 // splitIntoInterchangeableBrokers splits the incident's faults so that the brokers of each are hit by
@@ -110,6 +125,7 @@ func (x *incident) splitIntoInterchangeableBrokers() {
 			part, key := x.brokerFaults[i], keys[rest[0]]
 			part.brokers = slices.DeleteFunc(slices.Clone(rest), func(b kafka.BrokerID) bool { return keys[b] != key })
 			split, rest = append(split, part), slices.DeleteFunc(rest, func(b kafka.BrokerID) bool { return keys[b] == key })
+			x.brokerFaults[i].failedControllerIDs = nil // The first part stops the fault's controllers.
 		}
 	}
 	x.brokerFaults = split
@@ -215,7 +231,7 @@ func (x *incident) adjustOutcome(partitions []int32, o *impact.Outcome) {
 			*d += catchUp
 		}
 	}
-	if len(x.context.partitions) > 0 && o.CleanElections+o.UncleanElections > 0 {
+	if x.hasNetworkPartition() && o.CleanElections+o.UncleanElections > 0 {
 		showLagOnceWritten(o)
 	}
 	if o.FailoverTime > remaining {

@@ -5,13 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/impact"
-	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/models/kafka/controller"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
-	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 // A topicSample is the sampled impact of an incident on one topic.
@@ -297,16 +293,18 @@ func (sm *simulation) scheduleConnectivityChanges(group int, g *consumerGroup) {
 // cutOffFromCoordinator records the periods in which a network partition separates the members of a
 // group from their coordinator, and returns the times at which they start and end.
 func (sm *simulation) cutOffFromCoordinator(p *networkPartition, group int, g *consumerGroup) (times []sim.Time) {
-	c, coordinator := &g.connectivity, sm.coordinatorAt(g.spec, min(p.to-1, p.fencedAt))
-	for m := range g.members {
-		if !p.sidesOfMember(group, m).isCutOffFrom(p.brokerSides[coordinator]) {
-			continue
+	c := &g.connectivity
+	for _, coordinator := range sm.coordinatorPeriods(g.spec) {
+		for m := range g.members {
+			if !coordinator.overlaps(p.timeSpan) || !p.sidesOfMember(group, m).isCutOffFrom(p.brokerSides[coordinator.broker]) {
+				continue
+			}
+			if c.withoutCoordinator == nil {
+				c.withoutCoordinator = make([][]timeSpan, len(g.members))
+			}
+			period := timeSpan{max(p.from, coordinator.from), min(c.reconnectTime(int32(m), p.to), coordinator.to)}
+			c.withoutCoordinator[m], times = unionSpans(append(c.withoutCoordinator[m], period)), append(times, period.from, period.to)
 		}
-		if c.withoutCoordinator == nil {
-			c.withoutCoordinator = make([][]timeSpan, len(g.members))
-		}
-		period := timeSpan{p.from, c.reconnectTime(int32(m), p.to)}
-		c.withoutCoordinator[m], times = unionSpans(append(c.withoutCoordinator[m], period)), append(times, period.from, period.to)
 	}
 	return times
 }
@@ -326,20 +324,6 @@ func (sm *simulation) releasedRecordsOf(g *consumerGroup) (ranges []recordRange)
 	}
 	slices.SortStableFunc(ranges, func(a, b recordRange) int { return cmp.Compare(a.to, b.to) })
 	return ranges
-}
-
-// coordinatorAt returns the leader of a group's partition of __consumer_offsets, which is placed as
-// in the batch model. It returns the preferred leader if all replicas are down.
-func (sm *simulation) coordinatorAt(g *scenario.Group, at sim.Time) kafka.BrokerID {
-	c := &sm.spec.Clusters[g.Cluster]
-	var racks []string
-	for _, b := range c.InitialBrokers() {
-		racks = append(racks, b.Rack)
-	}
-	random := rng.New(sm.seed, "topic/__consumer_offsets", "placement")
-	replicas := controller.PlaceReplicas(racks, c.Config.OffsetsPartitions, c.Config.OffsetsReplicationFactor, random.IntN)[batch.CoordinatorPartitionFor(g.Name, c.Config.OffsetsPartitions)]
-	states, offset := sm.brokerStatesAt(at), kafka.BrokerID(sm.cluster.brokerIDOffsets[g.Cluster])
-	return offset + replicas[max(0, slices.IndexFunc(replicas, func(b kafka.BrokerID) bool { return states[offset+b] == brokerInSync }))]
 }
 
 // reconnectTime returns when a member reaches a broker again after a network partition heals. The

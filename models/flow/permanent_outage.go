@@ -16,7 +16,7 @@ import (
 // cannot see, and if a network partition would otherwise make unwritten records count as lag.
 func (sm *simulation) blockReadsUntilRunEnds(x *incident, class *affectedPartitionSet, writeStall impact.TimeInterval) {
 	acksEarly := slices.ContainsFunc(sm.streamIndexesByTopic[class.topicIndex], func(i int) bool { return sm.streams[i].config.Acks != scenario.AcksAll })
-	if !acksEarly && (x.context == nil || len(x.context.partitions) == 0) {
+	if !acksEarly && !x.hasNetworkPartition() {
 		return
 	}
 	stopsAt := sm.highWatermarkStopTime(x, class)
@@ -55,7 +55,7 @@ func (g *consumerGroup) keepArrivals(t *readOutage, wasHidden bool) {
 	case n <= recordCountEpsilon:
 	case t.producerExpiryCutoff > g.timeline.runEnd && (wasHidden || g.now.Sub(x.blockedSince) <= max(2*g.spec.Config.FetchMaxWait, time.Second)):
 		x.neverVisibleRecords += n
-	default:
+	case n >= 1: // A fraction of a record would count with its full age in lag.time.
 		x.backlog = append(x.backlog, recordRange{count: n, from: x.blockedSince, to: g.now, partition: t.partition})
 	}
 }
