@@ -197,11 +197,14 @@ func (gm *groupMetrics) recordPoll(g *consumerGroup, m *consumer, at sim.Time) {
 			gm.duplicatesByTopic[topic] += l.count * gm.identicalMemberCount
 			continue
 		}
-		if l.from < gm.warmupEnd {
-			continue
-		}
 		end := at.Add(time.Duration(float64(took) * l.count / m.pollRecordCount))
-		addUniformDistribution(&gm.deliveryLatencyByTopic[topic], at.Sub(l.from), end.Sub(l.to), l.count*gm.identicalMemberCount)
+		switch {
+		case l.from >= gm.warmupEnd:
+			addUniformDistribution(&gm.deliveryLatencyByTopic[topic], at.Sub(l.from), end.Sub(l.to), l.count*gm.identicalMemberCount)
+		case l.to > gm.warmupEnd: // Measure only the records that were created after the warm-up.
+			share := float64(l.to-gm.warmupEnd) / float64(l.to-l.from)
+			addUniformDistribution(&gm.deliveryLatencyByTopic[topic], end.Sub(gm.warmupEnd)-scaleDuration(end.Sub(at), share), end.Sub(l.to), share*l.count*gm.identicalMemberCount)
+		}
 		at = end
 	}
 }

@@ -98,8 +98,8 @@ func (ps *producerState) overlappingStalls() (groups [][]writeStall) {
 
 // computeStalledRecordOutcomes computes the outcome of stalled records. Records are dropped while the buffer is
 // full and expire after the delivery timeout. Records that still wait at the end of the run count
-// as in flight.
-func (ps *producerState) computeStalledRecordOutcomes(loadEnd, last sim.Time) {
+// as in flight. Records of the warm-up have no latency (countAckedBatch in models/batch).
+func (ps *producerState) computeStalledRecordOutcomes(warmupEnd, loadEnd, last sim.Time) {
 	for _, stalls := range ps.overlappingStalls() {
 		full, lost, left := ps.dropPeriod(stalls, loadEnd), 0.0, 0.0
 		for _, x := range stalls {
@@ -109,7 +109,9 @@ func (ps *producerState) computeStalledRecordOutcomes(loadEnd, last sim.Time) {
 			}
 			n, expired := x.recordFraction*ps.offeredRecords(x.from, x.stallsNewRecordsUntil), ps.expiredRecords(&x, full)
 			lost += expired
-			ps.delayedRecords += n
+			measuredFrom := max(x.from, min(warmupEnd, x.stallsNewRecordsUntil))
+			unmeasured := float64(x.recordFraction * ps.offeredRecords(x.from, measuredFrom))
+			ps.delayedRecords += n - unmeasured
 			if endless {
 				if from, to := max(full.from, x.from), min(full.to, x.stallsNewRecordsUntil); from < to {
 					n -= x.recordFraction * ps.offeredRecords(from, to)
@@ -120,11 +122,11 @@ func (ps *producerState) computeStalledRecordOutcomes(loadEnd, last sim.Time) {
 			if ps.crashEffects.hasCrashAt(x.to) { // The records are never acknowledged, so they have no latency.
 				continue
 			}
-			longest := x.to.Sub(x.from)
+			longest := x.to.Sub(measuredFrom)
 			if x.kind == waitsInBuffer { // Older records have expired.
 				longest = min(longest, ps.spec.Config.DeliveryTimeout)
 			}
-			addUniformDistribution(&ps.latency, min(longest, x.to.Sub(x.stallsNewRecordsUntil)), longest, n-expired)
+			addUniformDistribution(&ps.latency, min(longest, x.to.Sub(x.stallsNewRecordsUntil)), longest, n-max(expired, unmeasured))
 		}
 		ps.recordCounts.LostExpired, ps.recordCounts.InFlightAtEnd = ps.recordCounts.LostExpired+roundToInt(lost), ps.recordCounts.InFlightAtEnd+roundToInt(left)
 		if full.to > full.from {

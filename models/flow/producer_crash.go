@@ -282,7 +282,9 @@ func (sm *simulation) holdBackCommittedReads(topic, partition int, held timeSpan
 
 // longestWaitBetweenCrashes returns the longest part of a stall in which a record stream's producer
 // does not lose all of its waiting records in a crash.
+// The warm-up does not count.
 func (sm *simulation) longestWaitBetweenCrashes(s *recordStream, stall timeSpan) (longest time.Duration) {
+	stall.from = sm.measuredPartOf(stall).from
 	for _, c := range sm.crashesOf(s.producerIndex) {
 		if s.forwardingGroupIndex == noIndex && c.runningFraction == 1 && c.from < stall.to && c.to > stall.from {
 			longest, stall.from = max(longest, c.from.Sub(stall.from)), min(c.to, stall.to)

@@ -142,7 +142,7 @@ func (sm *simulation) computeStalledRecordOutcomes() {
 	loadEnd, last := sm.loadAndRunEnd()
 	for i := range sm.producers {
 		endedByCrashes := sm.producers[i].splitStallsAtCrashes()
-		sm.producers[i].computeStalledRecordOutcomes(loadEnd, last)
+		sm.producers[i].computeStalledRecordOutcomes(sim.Time(sm.spec.Warmup), loadEnd, last)
 		sm.producers[i].countStalledCrashLosses(endedByCrashes)
 		sm.producers[i].recordCounts.LostToFullBuffer = sm.droppedRecords(i)
 		sm.producers[i].addBacklogEffects()

@@ -344,7 +344,7 @@ func (sm *simulation) stallPartition(p int32, gap timeSpan, others partitionRero
 		if reroute := others.rerouteTimeFor(&sm.spec.Producers[s.producerIndex]); reroute < gap.to {
 			until = reroute
 			if limit := s.config.DeliveryTimeout; limit != scenario.Forever {
-				waited = min(waited, until.Sub(gap.from)+limit)
+				waited = min(waited, until.Sub(sm.measuredPartOf(gap).from)+limit)
 			}
 		}
 		sm.recordStall(streamStall{gap, until, i, s.recordFractionOfPartition(number), waitsInBuffer})

@@ -39,6 +39,7 @@ func (sm *simulation) recordReroutedStalls() {
 			continue
 		}
 		for _, y := range intersectSpans([]timeSpan{{x.from, x.stallsNewRecordsUntil}}, s.activePeriods) {
+			y.from = sm.measuredPartOf(y).from
 			waited := x.to.Sub(y.from)
 			if limit := sm.spec.Producers[s.producerIndex].Config.DeliveryTimeout; limit != scenario.Forever {
 				waited = min(waited, y.to.Sub(y.from)+limit)
