@@ -136,7 +136,7 @@ func (sm *simulation) longestCommonWait(streams []int, shares []instanceShare) (
 	if len(streams) == 0 || slices.ContainsFunc(streams, func(i int) bool { return sm.streams[i].isRerouted }) { // See recordReroutedStalls.
 		return 0
 	}
-	common := []timeSpan{{0, sim.Never}}
+	common := []timeSpan{{sim.Time(sm.spec.Warmup), sim.Never}}
 	for _, s := range shares {
 		var waits []timeSpan
 		for _, x := range s.history.readOutages(false, sim.Never) {

@@ -15,14 +15,18 @@ import (
 // explanation and returns the failure mode. It does not add timeline events; addClusterSteps does
 // that.
 func (ex *explainer) blameProduceStall(p int32, producer *scenario.Producer, from, to time.Duration) string {
+	p = ex.partitionBlockingCommit(p, producer, from, to)
 	isAcksAll := producer.Config.Acks == scenario.AcksAll
 	causes := ex.measureStallCauses(p, from, to)
 	ex.measureProducerLinkFaults(&causes, p, producer, from, to)
+	if ex.isTransactionState(p) {
+		return ex.blameTransactionCoordinator(p, &causes, from, to)
+	}
 	if !isAcksAll {
 		causes.timeFollowerDown, causes.timeFollowerUnreachable, causes.timeBelowMinISR = 0, 0, 0
 	}
 	var failureMode string
-	switch longest := max(causes.timeLeaderless, causes.timeBelowMinISR, causes.timeLeaderPaused, causes.timeLeaderCrashed, causes.timeLeaderStopped, causes.timeFollowerStalled(), causes.timeLeaderUnreachable); {
+	switch longest := causes.longest(); {
 	case causes.timeWithoutController > (to-from)/2 && (ex.Spec.Clusters[0].VoterCount() < safeReplicationFactor || causes.timeWithoutController > ex.brokerConfig().SessionTimeout):
 		failureMode = "no controller"
 	case ex.topicOf(p).NeedsAllReplicasForMinISR() && causes.timeBelowMinISR > 0 && 4*causes.timeBelowMinISR >= longest: // Blame min.insync.replicas even if another cause, such as a failover, lasted up to four times as long.
@@ -111,6 +115,11 @@ type stallCauseDurations struct {
 	isProducerCutOff bool
 }
 
+// longest returns how long the main cause lasted.
+func (d *stallCauseDurations) longest() time.Duration {
+	return max(d.timeLeaderless, d.timeBelowMinISR, d.timeLeaderPaused, d.timeLeaderCrashed, d.timeLeaderStopped, d.timeFollowerStalled(), d.timeLeaderUnreachable)
+}
+
 // timeFollowerStalled returns how long an in-sync follower did not fetch, for any reason.
 func (d *stallCauseDurations) timeFollowerStalled() time.Duration {
 	return max(d.timeFollowerDown, d.timeFollowerUnreachable)
@@ -190,6 +199,9 @@ func (ex *explainer) minISR(p int32) int {
 	replicas := len(ex.Partitions[p].Replicas)
 	if topic := ex.topicOf(p); topic != nil {
 		return scenario.EffectiveMinISR(topic.Config.MinInsyncReplicas, replicas)
+	}
+	if ex.isTransactionState(p) {
+		return scenario.EffectiveMinISR(ex.brokerConfig().TransactionsMinISR, replicas)
 	}
 	return scenario.EffectiveMinISR(ex.brokerConfig().OffsetsMinInsyncReplicas, replicas)
 }

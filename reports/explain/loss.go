@@ -37,6 +37,11 @@ func (ex *explainer) explainLoss(outcome eventlog.RecordOutcome) bool {
 		}
 		ex.explainBufferLoss(id)
 	case eventlog.LostExpired:
+		if r := &ex.Records[id]; ex.wasAbortedByApplication(r) {
+			title("was in a transaction that was aborted after a batch failed")
+			ex.explainFailedTransaction(r)
+			break
+		}
 		if r := &ex.Records[id]; r.Batch >= 0 && ex.Batches[r.Batch].TransactionTimedOut {
 			title("was in a transaction that timed out")
 			ex.explainTransactionTimeout(r)

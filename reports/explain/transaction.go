@@ -28,15 +28,47 @@ func (ex *explainer) explainAbandonedTransaction(r *eventlog.Record, died time.D
 	ex.addManualFix("an application that sends again what it had not committed", "it keeps its input until the commit")
 }
 
+// transactionTimeoutOf returns the index into TransactionTimeouts of a record's transaction, or -1.
+func (ex *explainer) transactionTimeoutOf(r *eventlog.Record) int {
+	return slices.IndexFunc(ex.TransactionTimeouts, func(x eventlog.TransactionTimeout) bool {
+		return x.Producer == r.Producer && x.ProducerEpoch == ex.Batches[r.Batch].TransactionEpoch
+	})
+}
+
+// wasAbortedByApplication reports whether a record's transaction was aborted because one of its batches
+// failed.
+func (ex *explainer) wasAbortedByApplication(r *eventlog.Record) bool {
+	return r.Batch >= 0 && ex.Batches[r.Batch].TransactionTimedOut && ex.transactionTimeoutOf(r) < 0
+}
+
+// explainFailedTransaction explains a record in a transaction that its application aborted.
+func (ex *explainer) explainFailedTransaction(r *eventlog.Record) {
+	batch, failedAt := &ex.Batches[r.Batch], ex.EndTime
+	for i := range ex.BatchCompletions {
+		e := &ex.BatchCompletions[i]
+		if b := &ex.Batches[e.Batch]; e.Outcome != eventlog.Acked && b.Producer == batch.Producer && b.TransactionEpoch == batch.TransactionEpoch {
+			batch, failedAt = b, e.At
+			break
+		}
+	}
+	producer := &ex.Spec.Producers[ex.Producers[r.Producer].ScenarioProducerIndex]
+	from := max(r.At, failedAt-min(failedAt, producer.Config.DeliveryTimeout))
+	ex.addSendSteps(r.Batch, failedAt)
+	ex.addClusterSteps(batch.Partition, from-ex.timelineLookbackDuration(batch.Partition, from), failedAt, -1)
+	ex.addTimelineStep(failedAt, "a batch for %s fails, so the application has to abort the transaction", ex.Partitions[batch.Partition].Name)
+	ex.addKafkaRule("A transaction cannot commit after one of its batches has failed. Consumers with isolation.level=read_committed skip all of its records.",
+		"clients/.../producer/internals/TransactionManager.java, maybeTransitionToErrorState")
+	ex.explanation.FailureMode = ex.blameProduceStall(batch.Partition, producer, min(from, failedAt), failedAt)
+	ex.addManualFix("an application that resends the records of an aborted transaction", "it keeps its input until the commit")
+}
+
 const failureModeTransactionTimeout = "transaction timeout"
 
 // explainTransactionTimeout explains a record in a transaction that the coordinator aborted while its producer was running.
 func (ex *explainer) explainTransactionTimeout(r *eventlog.Record) {
 	ex.explanation.FailureMode = failureModeTransactionTimeout
 	aborted := r.At
-	if i := slices.IndexFunc(ex.TransactionTimeouts, func(x eventlog.TransactionTimeout) bool {
-		return x.Producer == r.Producer && x.ProducerEpoch == ex.Batches[r.Batch].TransactionEpoch
-	}); i >= 0 {
+	if i := ex.transactionTimeoutOf(r); i >= 0 {
 		aborted = ex.TransactionTimeouts[i].At
 	}
 	producer := &ex.Spec.Producers[ex.Producers[r.Producer].ScenarioProducerIndex]
