@@ -40,7 +40,6 @@ type conditions struct {
 	hasBrokerFault         bool
 	hasWriteStall          bool // some fault stalls writes: it is no clean shutdown, or it leaves too few replicas
 	losesOnlyReplica       bool
-	hasSharedHost          bool // several brokers share a CPU, network or disk
 	hasReassignment        bool
 	hasReplicationThrottle bool // a reassignment has a replication throttle
 
@@ -62,10 +61,6 @@ const (
 
 func (p *precomputedScenario) conditions() conditions {
 	c := conditions{hasProducers: len(p.spec.Producers) > 0, hasConsumers: len(p.spec.Groups) > 0}
-	c.hasSharedHost = slices.ContainsFunc(p.spec.Clusters, func(cluster scenario.Cluster) bool {
-		h := cluster.Brokers[0].Hardware
-		return len(cluster.Brokers) > 1 && (h.CPUShared || h.NetworkShared || h.DiskShared)
-	})
 	for i := range p.spec.Faults {
 		c.addFault(p.spec, &p.spec.Faults[i])
 	}
@@ -141,10 +136,6 @@ func (c *conditions) brokerApproximations() []approximation {
 		{
 			applies: c.hasProducers, bias: result.TooLow, metrics: []string{"broker.utilization.peak"},
 			reason: "Utilization is computed from average rates, without bursts of a few seconds.",
-		},
-		{
-			applies: c.hasProducers && c.hasSharedHost, bias: result.TooLow, metrics: []string{"broker.utilization", "broker.utilization.peak"},
-			reason: "The brokers share one host, but utilization counts only the traffic of a single broker.",
 		},
 		{
 			applies: c.hasBrokerFault, bias: result.TooLow,

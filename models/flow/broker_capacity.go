@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/host"
-	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -39,13 +38,8 @@ func (sm *simulation) newBrokerResources() brokerResources {
 	brokers := sm.cluster.brokers
 	rs := brokerResources{all: make([]brokerResource, resourcesPerBroker*len(brokers)), indexes: make([][resourcesPerBroker]int, len(brokers))}
 	for b := range brokers {
-		h, first, sharers := brokers[b].Hardware, b, 1
-		if h.CPUShared || h.NetworkShared || h.DiskShared {
-			c := sm.cluster.clusterOf(kafka.BrokerID(b + 1))
-			offset := sm.cluster.brokerIDOffsets[c]
-			first, sharers, _ = scenario.BrokersWithSameHardware(sm.spec.Clusters[c].Brokers, b-offset)
-			first += offset
-		}
+		h := brokers[b].Hardware
+		first, sharers := sm.hostOf(b)
 		credit, cores := newBurstCredit(h), spareCores(h, sharers)
 		buckets := [resourcesPerBroker]host.TokenBucket{host.NewTokenBucket(cores, cores, 0), credit.inboundBucket, credit.outboundBucket, credit.diskBucket}
 		for r, isShared := range [resourcesPerBroker]bool{h.CPUShared, h.NetworkShared, h.NetworkShared, h.DiskShared} {

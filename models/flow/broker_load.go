@@ -192,6 +192,11 @@ func (t *traffic) diskWriteEquivalent(h *scenario.Hardware) float64 {
 	return t.diskWrite + t.diskRead*float64(h.DiskWrite)/float64(h.DiskRead)
 }
 
+// cpuUtilization returns the fraction of a machine's cores that one broker with this traffic uses.
+func (t *traffic) cpuUtilization(h *scenario.Hardware) float64 {
+	return (h.CPUIdle + (t.networkIn+t.networkOut)/1e6*h.CPUPerMB.Seconds()) / float64(max(1, h.Cores))
+}
+
 // brokerTraffic returns the regular traffic of a broker, given the bytes/s of each record stream.
 func (iv *steadyInterval) brokerTraffic(broker int, bytes []float64) traffic {
 	var t traffic
@@ -200,6 +205,16 @@ func (iv *steadyInterval) brokerTraffic(broker int, bytes []float64) traffic {
 		t.networkOut += bytes[x.streamIndex] * x.sentToFollowersAndConsumers
 	}
 	t.diskWrite = t.networkIn
+	return t
+}
+
+// totalBrokerTraffic returns the sum of a broker's regular and extra traffic.
+func (iv *steadyInterval) totalBrokerTraffic(broker int, bytes []float64) traffic {
+	t := iv.brokerTraffic(broker, bytes)
+	if iv.extraTrafficByBroker != nil {
+		t.add(&iv.extraTrafficByBroker[broker])
+		t.networkIn, t.networkOut, t.diskWrite = max(0, t.networkIn), max(0, t.networkOut), max(0, t.diskWrite)
+	}
 	return t
 }
 
@@ -271,6 +286,7 @@ func (sm *simulation) fillBrokerLoad(s *tally.Counts, intervals []steadyInterval
 		s.Brokers[b] = tally.Broker{NetworkInBytesPerSecond: new(stats.Sketch), NetworkOutBytesPerSecond: new(stats.Sketch)}
 		s.Brokers[b].DiskWriteBytesPerSecond = s.Brokers[b].NetworkInBytesPerSecond // Share one sketch, because a broker writes all incoming bytes to disk.
 		machines[b] = machineUsage{hardware: brokers[b].Hardware, burstCredit: newBurstCredit(brokers[b].Hardware)}
+		machines[b].firstBrokerOnHost, machines[b].brokersOnHost = sm.hostOf(b)
 		if sm.overloadedResourcesByBroker != nil {
 			machines[b].wasOverloadedByResource = sm.overloadedResourcesByBroker[b]
 		}
@@ -280,18 +296,21 @@ func (sm *simulation) fillBrokerLoad(s *tally.Counts, intervals []steadyInterval
 	for i := range intervals {
 		w := &intervals[i]
 		samples := sm.sampleLoad(max(w.from, sim.Time(sm.spec.Warmup)), w.to, step)
-		for b := range machines { // Process one broker at a time, for CPU cache locality.
+		for b := range machines {
 			machines[b].slowdown = sm.slowdownOf(kafka.BrokerID(b+1), w.from)
+		}
+		hostLoads := w.sumHostLoads(machines, samples)
+		for b := range machines { // Process one broker at a time, for CPU cache locality.
 			for k := range samples {
 				x := &samples[k]
-				t := w.brokerTraffic(b, x.bytesPerSecond)
-				if w.extraTrafficByBroker != nil {
-					t.add(&w.extraTrafficByBroker[b])
-					t.networkIn, t.networkOut, t.diskWrite = max(0, t.networkIn), max(0, t.networkOut), max(0, t.diskWrite)
-				}
+				t := w.totalBrokerTraffic(b, x.bytesPerSecond)
 				s.Brokers[b].NetworkInBytesPerSecond.Add(int64(t.networkIn), uint64(x.seconds+1))
 				s.Brokers[b].NetworkOutBytesPerSecond.Add(int64(t.networkOut), uint64(x.seconds+1))
-				if use := machines[b].addTraffic(&t, x.seconds); w.extraTrafficByBroker != nil && !w.usesSpareCapacity { // simulateOverload covers the regular traffic.
+				var total *hostLoad
+				if loads := hostLoads[machines[b].firstBrokerOnHost]; loads != nil {
+					total = &loads[k]
+				}
+				if use := machines[b].addTraffic(&t, total, x.seconds); w.extraTrafficByBroker != nil && !w.usesSpareCapacity { // simulateOverload covers the regular traffic.
 					over.recordOverloads(x.at, &machines[b], &use)
 				}
 			}

@@ -24,7 +24,7 @@ func newBurstCredit(h *scenario.Hardware) burstCredit {
 // each resource. A value above 1 means that the resource is overloaded.
 func (c *burstCredit) chargeTraffic(t *traffic, h *scenario.Hardware, seconds float64) [4]float64 {
 	var use [4]float64
-	use[host.CPU] = (h.CPUIdle + (t.networkIn+t.networkOut)/1e6*h.CPUPerMB.Seconds()) / float64(max(1, h.Cores))
+	use[host.CPU] = t.cpuUtilization(h)
 	use[host.NetworkIn] = drawFromBucket(&c.inboundBucket, t.networkIn, seconds)
 	use[host.NetworkOut] = drawFromBucket(&c.outboundBucket, t.networkOut, seconds)
 	use[host.DiskBusyTime] = drawFromBucket(&c.diskBucket, t.diskWriteEquivalent(h), seconds)

@@ -36,14 +36,20 @@ func (sm *simulation) slowdownOf(broker kafka.BrokerID, at sim.Time) (s machineS
 
 // apply returns the utilization of a slowed machine, given that of a healthy one.
 func (s machineSlowdown) apply(use [4]float64, h *scenario.Hardware) [4]float64 {
-	if s.cpu > 0 {
-		idle := h.CPUIdle / float64(max(1, h.Cores))
-		use[host.CPU] = min(1, idle+float64((use[host.CPU]-idle)*s.cpu))
-	}
+	use[host.CPU] = s.applyToCPU(use[host.CPU], h)
 	if s.disk > 0 {
 		use[host.DiskBusyTime] = min(1, use[host.DiskBusyTime]*s.disk)
 	}
 	return use
+}
+
+// applyToCPU returns the CPU utilization of a slowed broker, given that of a healthy one.
+func (s machineSlowdown) applyToCPU(use float64, h *scenario.Hardware) float64 {
+	if s.cpu == 0 {
+		return use
+	}
+	idle := h.CPUIdle / float64(max(1, h.Cores))
+	return min(1, idle+float64((use-idle)*s.cpu))
 }
 
 // warnOfBrokerFaultsDuring warns if a broker fails while its cluster is degraded. The impact of

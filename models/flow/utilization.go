@@ -10,6 +10,8 @@ import (
 // A machineUsage accumulates the resource usage of one broker's machine.
 type machineUsage struct {
 	hardware                *scenario.Hardware
+	firstBrokerOnHost       int // index of the first broker on the same host
+	brokersOnHost           int
 	burstCredit             burstCredit
 	slowdown                machineSlowdown
 	elapsedSeconds          float64
@@ -18,12 +20,26 @@ type machineUsage struct {
 	wasOverloadedByResource [4]bool    // whether the demand for each resource has ever exceeded its capacity
 }
 
-// addTraffic adds the given seconds of traffic and returns the utilization of each resource during
-// that time.
-func (m *machineUsage) addTraffic(t *traffic, seconds float64) [4]float64 {
-	use := m.burstCredit.chargeTraffic(t, m.hardware, seconds)
+// addTraffic adds the given seconds of a broker's traffic and returns the utilization of each
+// resource during that time. total is the load of the broker's host, or nil if the broker has the host
+// to itself. As in host.Usage, the utilization of a shared resource includes the work of all brokers.
+func (m *machineUsage) addTraffic(own *traffic, total *hostLoad, seconds float64) [4]float64 {
+	h, t, cpu, slowdown := m.hardware, *own, own.cpuUtilization(m.hardware), m.slowdown
+	if total != nil {
+		if h.CPUShared {
+			cpu, slowdown.cpu = total.cpu, 0
+		}
+		if h.NetworkShared {
+			t.networkIn, t.networkOut = total.traffic.networkIn, total.traffic.networkOut
+		}
+		if h.DiskShared {
+			t.diskWrite, t.diskRead, slowdown.disk = total.traffic.diskWrite, total.traffic.diskRead, total.diskSlowdown
+		}
+	}
+	use := m.burstCredit.chargeTraffic(&t, h, seconds)
+	use[host.CPU] = cpu
 	m.elapsedSeconds += seconds
-	for r, share := range m.slowdown.apply(use, m.hardware) {
+	for r, share := range slowdown.apply(use, h) {
 		m.busySecondsByResource[r] += share * seconds
 		m.peakUtilization[r] = max(m.peakUtilization[r], share)
 	}
