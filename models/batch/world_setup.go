@@ -247,6 +247,12 @@ func (w *world) scheduleInitialEvents() {
 // stable by the time the load begins. It equals the clients' default heartbeat interval.
 const maxGroupStartDelay = 3 * time.Second
 
+// MeanConsumerAgeAtStart estimates how long a consumer has been running at the scenario's time 0.
+// startClients starts it within one heartbeat interval, in the first half of the prologue.
+func MeanConsumerAgeAtStart(heartbeatInterval time.Duration) time.Duration {
+	return prologueDuration - min(heartbeatInterval, prologueDuration/2)/2
+}
+
 // startClients starts the members of each consumer group together, and the producers one second
 // before their load. In a real group, all heartbeats have been in phase since the last rebalance
 // (docs/kafka.md J.8). Each group gets a random start time, so that an injected fault can occur at

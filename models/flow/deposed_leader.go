@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -46,10 +47,6 @@ func (p *networkPartition) recordDeposedLeaders(t *topicSample) {
 	}
 }
 
-// batchPrologue mirrors prologueDuration in models/batch. Consumers start at most one heartbeat
-// interval into this period, which precedes the run.
-const batchPrologue = 10 * time.Second
-
 // scheduleMetadataRefresh schedules a group's first periodic metadata refresh after the given time.
 // The refreshes are counted from the mean start time of the consumers.
 func (sm *simulation) scheduleMetadataRefresh(p *networkPartition, group int, g *consumerGroup, after sim.Time) {
@@ -57,7 +54,7 @@ func (sm *simulation) scheduleMetadataRefresh(p *networkPartition, group int, g 
 	if interval == scenario.Forever {
 		return
 	}
-	age := after.Sub(0) + batchPrologue - min(g.spec.Config.HeartbeatInterval, batchPrologue/2)/2
+	age := after.Sub(0) + batch.MeanConsumerAgeAtStart(g.spec.Config.HeartbeatInterval)
 	if at := after.Add(interval - age%interval); at < p.to {
 		g.scheduleEvent(memberEvent{at: at, action: func() {
 			if !sm.refreshMetadata(p, group, g) {
