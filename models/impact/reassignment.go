@@ -95,12 +95,24 @@ func addFillerTopicReassignment(spec *scenario.Spec, traffic ReassignmentTraffic
 		c.Brokers[1].Hardware, throttle = &follower, scenario.Unthrottled
 	}
 	start := max(fillTime+time.Second, baselineWarmup)
+	delayMeasuredProducers(spec, start-baselineWarmup)
 	spec.Faults = []scenario.Fault{{
 		At: start, Kind: scenario.Reassign, Duration: scenario.Forever, Topic: -1,
 		Move: &scenario.ReplicaMove{Throttle: throttle, Topics: []int{1}, Onto: []int{destination}},
 	}}
 	spec.Warmup = start + c.Config.ReplicaFetchBackoff // Delay measuring, because a follower may back off until the leader sees the reassignment.
 	spec.Duration = spec.Warmup + reassignmentMeasurementTime
+}
+
+// delayMeasuredProducers keeps the producers whose latency is measured idle until the given time.
+// Filling the filler topic can take longer than the measurement, and their small records would cause
+// most of the events in that time.
+func delayMeasuredProducers(spec *scenario.Spec, until time.Duration) {
+	for i := range spec.Producers {
+		if p := &spec.Producers[i]; p.Topic == 0 && until > 0 {
+			p.Rate = scenario.RateCurve{Shape: scenario.StepRate, Weekend: 1, Points: []scenario.RatePoint{{}, {At: until, Rate: p.Rate.Peak}}}
+		}
+	}
 }
 
 // measuredTopicByteRate returns the compressed traffic of the producers whose latency is measured.
