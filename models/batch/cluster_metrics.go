@@ -135,7 +135,7 @@ func (c *cluster) addUnackedRecords(now sim.Time, p kafka.PartitionID, n int64) 
 func (c *cluster) trackBatchCompleted(now sim.Time, id batchID) {
 	b := &c.batches[id]
 	if b.outcome == batchAcked {
-		c.closeAckGap(now, &c.metrics.partitions[b.partition])
+		c.closeAckGap(now, b.partition)
 	}
 	c.removeUnackedRecords(now, b.partition, int64(b.recordCount))
 }
@@ -144,14 +144,16 @@ func (c *cluster) trackBatchCompleted(now sim.Time, id batchID) {
 func (c *cluster) removeUnackedRecords(now sim.Time, p kafka.PartitionID, n int64) {
 	v := &c.metrics.partitions[p]
 	if v.unackedRecords -= n; v.unackedRecords == 0 {
-		c.closeAckGap(now, v)
+		c.closeAckGap(now, p)
 	}
 }
 
 // closeAckGap ends the current interval in which a partition acknowledged no records, and updates
 // the partition's longest such interval.
-func (c *cluster) closeAckGap(now sim.Time, v *partitionMetrics) {
+func (c *cluster) closeAckGap(now sim.Time, p kafka.PartitionID) {
+	v := &c.metrics.partitions[p]
 	from := max(v.ackGapStart, c.metrics.warmupEnd)
+	c.partitionMeter.onAckGap(p, from, now)
 	if gap := now.Sub(from); gap > v.longestAckGap {
 		v.longestAckGap, v.longestAckGapStart = gap, from
 	}

@@ -24,7 +24,8 @@ type FaultImpact struct {
 type PartitionImpact struct {
 	TopicIndex, PartitionNumber int
 
-	LongestWriteStall Interval // longest wait for an acknowledgement; ends at Forever if none ever arrives
+	LongestWriteStall Interval   // longest wait for an acknowledgement; ends at Forever if none ever arrives
+	WriteStalls       []Interval // all waits longer than maxHealthyAckLatency, in time order
 
 	Leaderless, UnderReplicated, UnderMinISR, Unavailable time.Duration
 
@@ -67,6 +68,9 @@ type GroupImpact struct {
 	LongestDeliveryDelay Interval // longest time from a record's generation to its processing
 	LongestFetchGap      Interval // longest time without a fetch response, even an empty one
 	OutOfOrderRecords    int64
+	// DeliveryDelays holds the longest delay of each period in which records were delayed by more than
+	// maxHealthyAckLatency, in time order.
+	DeliveryDelays []Interval
 	// DelayVisibleAsLag is the final part of LongestDeliveryDelay, during which the record was
 	// below the high watermark and therefore counted as consumer lag.
 	DelayVisibleAsLag time.Duration
@@ -74,6 +78,8 @@ type GroupImpact struct {
 
 // An Interval is a span of time, measured from the start of the scenario.
 type Interval struct{ From, To time.Duration }
+
+func (i Interval) length() time.Duration { return i.To - i.From }
 
 // MeasureImpact performs the simulation run with the given index, as Run does, but stops at full
 // recovery and returns the impact on each partition. Recovery is complete when the faults are over,
@@ -105,6 +111,7 @@ type partitionMeter struct {
 }
 
 type partitionChangeStats struct {
+	writeStalls                                                                  []Interval
 	failoverTime, firstISRShrinkAt                                               time.Duration
 	cleanElections, preferredElections, uncleanElections, isrShrinks, isrExpands int64
 }
@@ -178,14 +185,30 @@ func (m *partitionMeter) setUnackedSince(p kafka.PartitionID, since sim.Time) {
 	}
 }
 
-// onDelivered updates a consumer group's longest delay from generation to processing. It is called
-// when the group processes a record for the first time.
+// onAckGap records a period in which a partition acknowledged no records, unless it is short.
+func (m *partitionMeter) onAckGap(p kafka.PartitionID, from, to sim.Time) {
+	if m != nil && to.Sub(from) > maxHealthyAckLatency {
+		c := &m.changeStatsByPartition[p]
+		c.writeStalls = append(c.writeStalls, Interval{From: timeSinceScenarioStart(from), To: timeSinceScenarioStart(to)})
+	}
+}
+
+// onDelivered updates a consumer group's delays from generation to processing. It is called when the
+// group processes a record for the first time.
 func (m *partitionMeter) onDelivered(group int, groupPartition groupPartitionID, generated, now sim.Time) {
 	if m == nil {
 		return
 	}
-	if read := &m.groupImpacts[group][groupPartition]; now.Sub(generated) > read.LongestDeliveryDelay.To-read.LongestDeliveryDelay.From {
-		read.LongestDeliveryDelay, read.DelayVisibleAsLag = Interval{From: timeSinceScenarioStart(generated), To: timeSinceScenarioStart(now)}, m.lagDurations[group][groupPartition]
+	read, delay := &m.groupImpacts[group][groupPartition], Interval{From: timeSinceScenarioStart(generated), To: timeSinceScenarioStart(now)}
+	if delay.length() > read.LongestDeliveryDelay.length() {
+		read.LongestDeliveryDelay, read.DelayVisibleAsLag = delay, m.lagDurations[group][groupPartition]
+	}
+	switch last := len(read.DeliveryDelays) - 1; {
+	case delay.length() <= maxHealthyAckLatency:
+	case last < 0 || delay.From >= read.DeliveryDelays[last].To:
+		read.DeliveryDelays = append(read.DeliveryDelays, delay)
+	case delay.length() > read.DeliveryDelays[last].length():
+		read.DeliveryDelays[last] = delay
 	}
 	m.lagDurations[group][groupPartition] = 0
 }
@@ -209,7 +232,7 @@ func (m *partitionMeter) onFetchResponse(group int, groupPartition groupPartitio
 		return
 	}
 	last := &m.lastFetchResponseAt[group][groupPartition]
-	if gap := &m.groupImpacts[group][groupPartition].LongestFetchGap; now.Sub(max(*last, from)) > gap.To-gap.From {
+	if gap := &m.groupImpacts[group][groupPartition].LongestFetchGap; now.Sub(max(*last, from)) > gap.length() {
 		*gap = Interval{From: timeSinceScenarioStart(max(*last, from)), To: timeSinceScenarioStart(now)}
 	}
 	*last = now
@@ -351,7 +374,7 @@ func (m *partitionMeter) partitionImpacts(w *world) []PartitionImpact {
 			break // Stop at the first internal topic, because all remaining topics are internal too.
 		}
 		impact := PartitionImpact{
-			TopicIndex: at.topicIndex, PartitionNumber: at.numberInTopic, FailoverTime: c.failoverTime, FirstISRShrinkAt: c.firstISRShrinkAt,
+			TopicIndex: at.topicIndex, PartitionNumber: at.numberInTopic, FailoverTime: c.failoverTime, FirstISRShrinkAt: c.firstISRShrinkAt, WriteStalls: c.writeStalls,
 			Leaderless: v.leaderlessTime, UnderReplicated: v.underReplicatedTime, UnderMinISR: v.underMinISRTime, Unavailable: v.unavailableTime,
 			CleanElections: c.cleanElections, PreferredElections: c.preferredElections, UncleanElections: c.uncleanElections, ISRShrinks: c.isrShrinks, ISRExpands: c.isrExpands,
 			SteadyStateLosses: make([]RecordLossCounts, len(m.faultBoundaryTimes)),

@@ -144,7 +144,7 @@ func (w *world) finishRun() {
 		v := &w.cluster.metrics.partitions[p]
 		if v.unackedRecords > 0 {
 			w.partitionMeter.setUnackedSince(kafka.PartitionID(p), v.ackGapStart)
-			w.cluster.closeAckGap(now, v)
+			w.cluster.closeAckGap(now, kafka.PartitionID(p))
 		}
 		w.cluster.updateAvailability(now, kafka.PartitionID(p))
 	}

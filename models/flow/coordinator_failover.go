@@ -7,10 +7,8 @@ import (
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/models/kafka/controller"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
-	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 // A failover holds how long an incident's brokers take to lose their leaderships.
@@ -68,7 +66,8 @@ func (sm *simulation) coordinatorAt(g *scenario.Group, at sim.Time) kafka.Broker
 // electLeader, the first in-sync replica takes over at the start of a fault, and leads until it fails
 // or the preferred leader is restored.
 func (sm *simulation) coordinatorPeriods(g *scenario.Group) []coordinatorPeriod {
-	replicas, session := sm.coordinatorReplicas(g), sm.spec.Clusters[g.Cluster].Config.SessionTimeout
+	c := &sm.spec.Clusters[g.Cluster].Config
+	replicas := sm.placeInternalTopic("__consumer_offsets", g.Cluster, c.OffsetsPartitions, c.OffsetsReplicationFactor)[batch.CoordinatorPartitionFor(g.Name, c.OffsetsPartitions)]
 	periods, restoredAt := []coordinatorPeriod{{timeSpan{0, sim.Never}, replicas[0]}}, sim.Never
 	elect := func(at sim.Time, broker kafka.BrokerID) {
 		periods[len(periods)-1].to = at
@@ -79,7 +78,7 @@ func (sm *simulation) coordinatorPeriods(g *scenario.Group) []coordinatorPeriod 
 		if restoredAt <= b.at {
 			elect(restoredAt, replicas[0])
 		}
-		if !slices.Contains(b.brokers, periods[len(periods)-1].broker) || b.keepsRunning() && b.downtime < session {
+		if !slices.Contains(b.brokers, periods[len(periods)-1].broker) || b.keepsRunning() && b.downtime < c.SessionTimeout {
 			continue
 		}
 		states := sm.brokerStatesAt(b.at)
@@ -92,20 +91,4 @@ func (sm *simulation) coordinatorPeriods(g *scenario.Group) []coordinatorPeriod 
 		elect(restoredAt, replicas[0])
 	}
 	return periods
-}
-
-// coordinatorReplicas returns the replicas of a group's partition of __consumer_offsets, which is placed
-// as in the batch model.
-func (sm *simulation) coordinatorReplicas(g *scenario.Group) []kafka.BrokerID {
-	c := &sm.spec.Clusters[g.Cluster]
-	var racks []string
-	for _, b := range c.InitialBrokers() {
-		racks = append(racks, b.Rack)
-	}
-	random := rng.New(sm.seed, "topic/__consumer_offsets", "placement")
-	replicas := controller.PlaceReplicas(racks, c.Config.OffsetsPartitions, c.Config.OffsetsReplicationFactor, random.IntN)[batch.CoordinatorPartitionFor(g.Name, c.Config.OffsetsPartitions)]
-	for i := range replicas {
-		replicas[i] += kafka.BrokerID(sm.cluster.brokerIDOffsets[g.Cluster])
-	}
-	return replicas
 }

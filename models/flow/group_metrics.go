@@ -168,7 +168,7 @@ func (gm *groupMetrics) recordLagAfterUnblock(g *consumerGroup) {
 		backlog += m.unprocessedRecords()
 		lag += max(0, m.unprocessedRecords()-workSeconds*g.maxThroughput(m))
 	}
-	if lag < 1 && backlog < minObservableBacklog {
+	if lag <= recordCountEpsilon && backlog < minObservableBacklog { // A record lags until it is fully processed.
 		return
 	}
 	gm.previousStepLag.lagRecords, gm.previousStepLag.oldestRecordAge = max(gm.previousStepLag.lagRecords, lag), max(gm.previousStepLag.oldestRecordAge, g.oldestRecordAge())

@@ -147,17 +147,21 @@ func (sm *simulation) applyCutOffOutcomes(x *incident, t *topicSample, stream in
 	at, losses := x.brokerFaults[0].at, &sm.lossesByProducer[s.producerIndex]
 	for i := range outcomes {
 		o, fraction := &outcomes[i], 0.0
-		gap := timeSpan{at.Add(o.ProduceStall.From), min(at.Add(o.ProduceStall.To), c.runEnd+1)}
+		limitStallsToRun(o, c.runEnd.Sub(at))
 		for _, p := range t.classes[i].partitions {
 			_, number := sm.cluster.topicOf(p)
 			share := cutShare * s.recordFractionOfPartition(number)
-			if fraction += share; gap.to <= gap.from {
-				continue
+			fraction += share
+			for _, stall := range o.ProduceStalls() {
+				gap := timeSpan{at.Add(stall.From), at.Add(stall.To)}
+				if gap.to <= gap.from {
+					continue
+				}
+				if s.forwardingGroupIndex == noIndex && gap.to < c.runEnd && (t.outcomes == nil || t.outcomes[i].ProduceStall.To < stall.To/2) {
+					t.releases = append(t.releases, recordRelease{stallIndex: len(sm.writeStalls), partitionNumber: number})
+				}
+				sm.recordStall(streamStall{timeSpan: gap, stallsNewRecordsUntil: gap.to, streamIndex: stream, recordFraction: share})
 			}
-			if s.forwardingGroupIndex == noIndex && gap.to < c.runEnd && (t.outcomes == nil || t.outcomes[i].ProduceStall.To < o.ProduceStall.To/2) {
-				t.releases = append(t.releases, recordRelease{stallIndex: len(sm.writeStalls), partitionNumber: number})
-			}
-			sm.recordStall(streamStall{timeSpan: gap, stallsNewRecordsUntil: gap.to, streamIndex: stream, recordFraction: share})
 		}
 		if rate := float64(t.request.RatePerPartition); rate > 0 && t.outcomes != nil && s.config.Acks == scenario.AcksLeader {
 			partitions := fraction * s.rateAt(at) / rate // the stream's records, in units of one partition's traffic

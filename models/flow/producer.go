@@ -253,19 +253,19 @@ func recordsPerFullBatch(p *scenario.Producer) float64 {
 type partitionRerouteTimes struct{ leaderlessAt, underMinISRAt sim.Time }
 
 // rerouteTimesFor returns when producers without keys can stop writing to the partitions that an
-// incident affects. othersWritable is the time from the incident's start until the topic's other
-// partitions accept writes.
-func (sm *simulation) rerouteTimesFor(at sim.Time, class *affectedPartitionSet, o *impact.Outcome, othersWritable time.Duration) partitionRerouteTimes {
+// incident affects, during one of its stalls. othersWritable is the time from the incident's start
+// until the topic's other partitions accept writes.
+func (sm *simulation) rerouteTimesFor(at sim.Time, class *affectedPartitionSet, o *impact.Outcome, stall impact.TimeInterval, othersWritable time.Duration) partitionRerouteTimes {
 	ends, _ := sm.loadAndRunEnd()
 	times := partitionRerouteTimes{sim.Never, sim.Never}
 	if len(class.partitions) < sm.topicAt(class.topicIndex, at).Partitions {
 		clusterIndex := sm.spec.Topics[class.topicIndex].Cluster
 		session := sm.spec.Clusters[clusterIndex].Config.SessionTimeout
 		if o.LeaderlessTime > 0 {
-			times.leaderlessAt = at.Add(max(o.ProduceStall.From+session+metadataRefreshDelay, min(o.ProduceStall.To, ends.Sub(at))-o.LeaderlessTime+session+metadataRefreshDelay, othersWritable))
+			times.leaderlessAt = at.Add(max(stall.From+session+metadataRefreshDelay, min(stall.To, ends.Sub(at))-o.LeaderlessTime+session+metadataRefreshDelay, othersWritable))
 		}
 		if o.UnderMinISRTime > 0 {
-			times.underMinISRAt = at.Add(max(o.ProduceStall.From+session+metadataRefreshDelay, othersWritable))
+			times.underMinISRAt = at.Add(max(stall.From+session+metadataRefreshDelay, othersWritable))
 		}
 		for _, t := range []*sim.Time{&times.leaderlessAt, &times.underMinISRAt} { // The metadata does not change without an active controller.
 			*t = sm.nextActiveControllerTime(clusterIndex, *t)

@@ -2,7 +2,6 @@ package flow
 
 import (
 	"context"
-	"iter"
 	"slices"
 	"time"
 
@@ -281,7 +280,7 @@ func (sm *simulation) applyIncidentOutcome(at sim.Time, class *affectedPartition
 	}{{&o.LeaderlessTime, 0}, {&o.UnavailableTime, 0}, {&o.UnderReplicatedTime, o.ISRShrinkDelay}, {&o.UnderMinISRTime, o.ISRShrinkDelay}} {
 		*x.lasts = min(*x.lasts, max(0, loadEnd.Sub(at)-x.after)) // Count even a permanent outage only until the load ends.
 	}
-	o.ProduceStall.To = min(o.ProduceStall.To, last.Sub(at)+1) // Cap the stall just past the end of the run, so that its records still count as pending.
+	limitStallsToRun(o, last.Sub(at))
 	t.LeaderlessTime += scaleDuration(o.LeaderlessTime, n) - sm.leaderlessCountedUntil.addAndReturnOverlap(class.partitions, at, o.LeaderlessTime)
 	t.UnderMinISRTime += scaleDuration(o.UnderMinISRTime, n) - sm.underMinISRCountedUntil.addAndReturnOverlap(class.partitions, at.Add(o.ISRShrinkDelay), o.UnderMinISRTime)
 	t.UnavailableTime += scaleDuration(o.UnavailableTime, n) - sm.unavailableCountedUntil.addAndReturnOverlap(class.partitions, at, o.UnavailableTime)
@@ -294,7 +293,12 @@ func (sm *simulation) applyIncidentOutcome(at sim.Time, class *affectedPartition
 	t.ISRExpands += roundToInt(o.ISRExpands * n)
 	sm.recordUnhealthyPartitions(tally.LeaderlessSeriesIndex, at, o.LeaderlessTime, len(class.partitions))
 	sm.recordUnhealthyPartitions(sm.seriesLayout.UnderMinISRSeriesIndex(), at.Add(o.ISRShrinkDelay), o.UnderMinISRTime, len(class.partitions))
-	reroute := sm.rerouteTimesFor(at, class, o, othersWritable)
+	for _, stall := range o.ProduceStalls() {
+		reroute := sm.rerouteTimesFor(at, class, o, stall, othersWritable)
+		for _, p := range class.partitions {
+			t.LongestProduceStall = max(t.LongestProduceStall, sm.stallPartition(p, timeSpan{at.Add(stall.From), at.Add(stall.To)}, reroute))
+		}
+	}
 	for i, p := range class.partitions {
 		outcome := o
 		if class.timesInSyncBeforeSlowest != nil && slowest != scenario.Forever {
@@ -303,11 +307,20 @@ func (sm *simulation) applyIncidentOutcome(at sim.Time, class *affectedPartition
 		}
 		t.UnderReplicatedTime += outcome.UnderReplicatedTime
 		sm.recordUnhealthyPartitions(tally.UnderReplicatedSeriesIndex, at.Add(o.ISRShrinkDelay), outcome.UnderReplicatedTime, 1)
-		t.LongestProduceStall = max(t.LongestProduceStall, sm.stallPartition(p, timeSpan{at.Add(o.ProduceStall.From), at.Add(o.ProduceStall.To)}, reroute))
 		tail := float64(o.UnreplicatedRecords.DrawRecordCount(sm.random.Float64()))
 		sm.distributeLosses(p, class.ackedRecordsSafeByStream, at, at.Add(max(0, o.UnderReplicatedTime-o.LeaderlessTime)), recordLosses{lostAcked: o.LostAckedRecords + tail, truncated: o.TruncatedRecords + tail, writtenButReportedFailed: o.PhantomRecords, duplicated: o.DuplicatedRecords})
 		sm.distributeUnconfirmedLosses(p, at, o.LostAcksZeroRecords)
 		sm.addReadOutages(p, at, outcome, draw)
+	}
+}
+
+// limitStallsToRun ends the write stalls of an outcome just after the remaining time of the run, so that
+// their records still count as pending.
+func limitStallsToRun(o *impact.Outcome, remaining time.Duration) {
+	o.ProduceStall.To = min(o.ProduceStall.To, remaining+1)
+	o.OtherProduceStalls = slices.DeleteFunc(o.OtherProduceStalls, func(s impact.TimeInterval) bool { return s.From >= remaining })
+	for i := range o.OtherProduceStalls {
+		o.OtherProduceStalls[i].To = min(o.OtherProduceStalls[i].To, remaining+1)
 	}
 }
 
@@ -425,111 +438,6 @@ func (sm *simulation) distributeUnconfirmedLosses(p int32, at sim.Time, records 
 			sm.lossesByProducer[sm.streams[i].producerIndex].lostUnconfirmed += records * rates[k] / total
 		}
 	}
-}
-
-// addReadOutages records a read outage of a partition for each group that consumes it.
-func (sm *simulation) addReadOutages(p int32, at sim.Time, o *impact.Outcome, draw int) {
-	sm.scraper.recordImpact(p, at, o)
-	topic, number := sm.cluster.topicOf(p)
-	outcomes := o.ConsumerGroupOutcomes
-	for g, index := range sm.groupsConsuming(topic, number) {
-		if len(outcomes) == 0 {
-			break
-		}
-		if x, ok := sm.sampleReadOutage(at, &outcomes[0], o.ProduceStall.To); ok {
-			x.partition, x.firstMemberResumeIndex, x.isForwarded = index, draw, sm.hasOnlyForwardedRecords(topic)
-			if x.recordsVisibleAt > at.Add(o.ProduceStall.From) { // Otherwise the write stall belongs to a later fault.
-				x.producerExpiryCutoff = max(x.producerExpiryCutoff, sm.recordExpiryCutoff(topic, at.Add(o.ProduceStall.To)))
-			}
-			x.waitsForFollower = o.FailoverTime == 0 && o.LeaderlessTime == 0 && x.from.Add(metadataRefreshDelay) < at.Add(o.ISRShrinkDelay)
-			sm.readOutagesByGroup[g] = append(sm.readOutagesByGroup[g], x)
-		}
-		outcomes = outcomes[1:]
-	}
-}
-
-// groupsConsuming yields each group that consumes a partition of a topic, and the index of the
-// partition in that group's consumerGroup.partitions.
-func (sm *simulation) groupsConsuming(topic, partition int) iter.Seq2[int, int32] {
-	return func(yield func(int, int32) bool) {
-		for g := range sm.spec.Groups {
-			topics, index := sm.spec.Groups[g].Topics, partition
-			position := slices.Index(topics, topic)
-			if position < 0 {
-				continue
-			}
-			for _, t := range topics[:position] {
-				index += sm.spec.Topics[t].Partitions
-			}
-			if !yield(g, int32(index)) {
-				return
-			}
-		}
-	}
-}
-
-// hasOnlyForwardedRecords reports whether all records of a topic are written by forwarding groups.
-func (sm *simulation) hasOnlyForwardedRecords(topic int) bool {
-	return !slices.ContainsFunc(sm.streamIndexesByTopic[topic], func(i int) bool { return sm.streams[i].forwardingGroupIndex == noIndex })
-}
-
-// recordExpiryCutoff returns the time before which all stalled records of a topic expire in their
-// producers. resume is when writes succeed again; it is returned unchanged if the run ends first.
-// Records of a forwarding group never expire, because the group retries them. Nor do those that wait
-// for a commit.
-func (sm *simulation) recordExpiryCutoff(topic int, resume sim.Time) sim.Time {
-	if _, last := sm.loadAndRunEnd(); resume > last {
-		return resume
-	}
-	longest := time.Duration(0)
-	for _, i := range sm.streamIndexesByTopic[topic] {
-		if longest = max(longest, sm.streams[i].config.DeliveryTimeout); sm.streams[i].forwardingGroupIndex != noIndex || sm.isHeldDuringCommits(&sm.streams[i]) {
-			longest = scenario.Forever
-		}
-	}
-	return resume.Add(-longest)
-}
-
-// sampleReadOutage returns the outage that one group experiences in a partition, or false if the
-// group is not affected. The group may still have unread records when the leader becomes
-// unresponsive. In that case, the outage delays those records until a fetch succeeds, and adds no
-// further delay to other records.
-func (sm *simulation) sampleReadOutage(at sim.Time, r *impact.GroupOutcome, written time.Duration) (x readOutage, ok bool) {
-	x, ok = readOutageFromStalls(at, r.DeliveryDelays, r.VisibleLagIntervals, written)
-	if r.UnconsumedRecords.IsEmpty() {
-		return x, ok
-	}
-	n := r.UnconsumedRecords.DrawRecordCount(sm.random.Float64())
-	if n == 0 {
-		return x, ok
-	}
-	silent, ok := readOutageFromStalls(at, r.FetchStalls, nil, written)
-	silent.recordsUnreadAtStart, silent.producerExpiryCutoff = float64(n), min(x.from, at.Add(written))
-	return silent, ok
-}
-
-// readOutageFromStalls builds a read outage from the sampled stalls of individual consumers. It
-// returns false if no consumer stalls.
-func readOutageFromStalls(at sim.Time, consumers, lags []impact.TimeInterval, written time.Duration) (x readOutage, ok bool) {
-	x.from, x.recordsVisibleAt = sim.Never, sim.Never
-	for i, stall := range consumers {
-		if stall.To <= stall.From {
-			continue
-		}
-		x.from, x.recordsVisibleAt = min(x.from, at.Add(stall.From)), min(x.recordsVisibleAt, at.Add(stall.To))
-		resume := consumerResumeTime{at: at.Add(stall.To)}
-		if i < len(lags) && lags[i].To > 0 {
-			resume.lagVisibleAt = at.Add(lags[i].From)
-		}
-		x.memberResumeTimes = append(x.memberResumeTimes, resume)
-	}
-	if len(x.memberResumeTimes) == 0 {
-		return x, false
-	}
-	if resume := at.Add(written); resume > x.from { // If writes resume before the consumers do, new records are visible from then on.
-		x.recordsVisibleAt = min(x.recordsVisibleAt, resume)
-	}
-	return x, true
 }
 
 // applyHeadOfLineBlocking stalls acks=all writes to healthy partitions that share a leader with a

@@ -54,7 +54,8 @@ type PlacementClass string // one byte per replica; for example, "\x01\x00\x00" 
 // An Outcome is the effect of one simulated incident on a partition with a given replica placement
 // (see PlacementClass).
 type Outcome struct {
-	ProduceStall          TimeInterval // longest interval in which a record waited for its acknowledgement
+	ProduceStall          TimeInterval   // longest interval in which a record waited for its acknowledgement
+	OtherProduceStalls    []TimeInterval // further stalls, if faults begin at different times
 	ConsumerGroupOutcomes []GroupOutcome
 
 	LeaderlessTime, UnderReplicatedTime, UnderMinISRTime, UnavailableTime time.Duration
@@ -81,6 +82,7 @@ type GroupOutcome struct {
 	DeliveryDelays      []TimeInterval // for each consumer, the longest wait of a record from send to consumption
 	FetchStalls         []TimeInterval // for each consumer, the longest interval without a fetch response
 	VisibleLagIntervals []TimeInterval // for each consumer, the last part of the delivery delay, which shows as lag; may be empty
+	OtherDeliveryDelays []TimeInterval // further delays of one consumer, if faults begin at different times
 	OutOfOrderRecords   float64
 
 	// UnconsumedRecords is the distribution of the number of records that were not yet consumed

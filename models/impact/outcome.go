@@ -75,6 +75,7 @@ func mergePartitionImpacts(partitions []batch.PartitionImpact, t *compressedTime
 			o.ConsumerGroupOutcomes[g].OutOfOrderRecords += share * float64(p.Groups[g].OutOfOrderRecords)
 		}
 	}
+	o.addOtherStalls(&partitions[0], t)
 	return o
 }
 

@@ -1,0 +1,121 @@
+package flow
+
+import (
+	"iter"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// addReadOutages records a read outage of a partition for each group that consumes it.
+func (sm *simulation) addReadOutages(p int32, at sim.Time, o *impact.Outcome, draw int) {
+	sm.scraper.recordImpact(p, at, o)
+	topic, number := sm.cluster.topicOf(p)
+	position := 0
+	for g, index := range sm.groupsConsuming(topic, number) {
+		if position == len(o.ConsumerGroupOutcomes) {
+			break
+		}
+		for _, delays := range o.ReadOutages(position) {
+			stall := o.ProduceStallOf(&delays)
+			x, ok := sm.sampleReadOutage(at, &delays, stall.To)
+			if !ok {
+				continue
+			}
+			x.partition, x.firstMemberResumeIndex, x.isForwarded = index, draw, sm.hasOnlyForwardedRecords(topic)
+			if x.recordsVisibleAt > at.Add(stall.From) { // Otherwise the write stall belongs to a later fault.
+				x.producerExpiryCutoff = max(x.producerExpiryCutoff, sm.recordExpiryCutoff(topic, at.Add(stall.To)))
+			}
+			x.waitsForFollower = o.FailoverTime == 0 && o.LeaderlessTime == 0 && x.from.Add(metadataRefreshDelay) < at.Add(o.ISRShrinkDelay)
+			sm.readOutagesByGroup[g] = append(sm.readOutagesByGroup[g], x)
+		}
+		position++
+	}
+}
+
+// groupsConsuming yields each group that consumes a partition of a topic, and the index of the
+// partition in that group's consumerGroup.partitions.
+func (sm *simulation) groupsConsuming(topic, partition int) iter.Seq2[int, int32] {
+	return func(yield func(int, int32) bool) {
+		for g := range sm.spec.Groups {
+			topics, index := sm.spec.Groups[g].Topics, partition
+			position := slices.Index(topics, topic)
+			if position < 0 {
+				continue
+			}
+			for _, t := range topics[:position] {
+				index += sm.spec.Topics[t].Partitions
+			}
+			if !yield(g, int32(index)) {
+				return
+			}
+		}
+	}
+}
+
+// hasOnlyForwardedRecords reports whether all records of a topic are written by forwarding groups.
+func (sm *simulation) hasOnlyForwardedRecords(topic int) bool {
+	return !slices.ContainsFunc(sm.streamIndexesByTopic[topic], func(i int) bool { return sm.streams[i].forwardingGroupIndex == noIndex })
+}
+
+// recordExpiryCutoff returns the time before which all stalled records of a topic expire in their
+// producers. resume is when writes succeed again; it is returned unchanged if the run ends first.
+// Records of a forwarding group never expire, because the group retries them. Nor do those that wait
+// for a commit.
+func (sm *simulation) recordExpiryCutoff(topic int, resume sim.Time) sim.Time {
+	if _, last := sm.loadAndRunEnd(); resume > last {
+		return resume
+	}
+	longest := time.Duration(0)
+	for _, i := range sm.streamIndexesByTopic[topic] {
+		if longest = max(longest, sm.streams[i].config.DeliveryTimeout); sm.streams[i].forwardingGroupIndex != noIndex || sm.isHeldDuringCommits(&sm.streams[i]) {
+			longest = scenario.Forever
+		}
+	}
+	return resume.Add(-longest)
+}
+
+// sampleReadOutage returns the outage that one group experiences in a partition, or false if the
+// group is not affected. The group may still have unread records when the leader becomes
+// unresponsive. In that case, the outage delays those records until a fetch succeeds, and adds no
+// further delay to other records.
+func (sm *simulation) sampleReadOutage(at sim.Time, r *impact.GroupOutcome, written time.Duration) (x readOutage, ok bool) {
+	x, ok = readOutageFromStalls(at, r.DeliveryDelays, r.VisibleLagIntervals, written)
+	if r.UnconsumedRecords.IsEmpty() {
+		return x, ok
+	}
+	n := r.UnconsumedRecords.DrawRecordCount(sm.random.Float64())
+	if n == 0 {
+		return x, ok
+	}
+	silent, ok := readOutageFromStalls(at, r.FetchStalls, nil, written)
+	silent.recordsUnreadAtStart, silent.producerExpiryCutoff = float64(n), min(x.from, at.Add(written))
+	return silent, ok
+}
+
+// readOutageFromStalls builds a read outage from the sampled stalls of individual consumers. It
+// returns false if no consumer stalls.
+func readOutageFromStalls(at sim.Time, consumers, lags []impact.TimeInterval, written time.Duration) (x readOutage, ok bool) {
+	x.from, x.recordsVisibleAt = sim.Never, sim.Never
+	for i, stall := range consumers {
+		if stall.To <= stall.From {
+			continue
+		}
+		x.from, x.recordsVisibleAt = min(x.from, at.Add(stall.From)), min(x.recordsVisibleAt, at.Add(stall.To))
+		resume := consumerResumeTime{at: at.Add(stall.To)}
+		if i < len(lags) && lags[i].To > 0 {
+			resume.lagVisibleAt = at.Add(lags[i].From)
+		}
+		x.memberResumeTimes = append(x.memberResumeTimes, resume)
+	}
+	if len(x.memberResumeTimes) == 0 {
+		return x, false
+	}
+	if resume := at.Add(written); resume > x.from { // If writes resume before the consumers do, new records are visible from then on.
+		x.recordsVisibleAt = min(x.recordsVisibleAt, resume)
+	}
+	return x, true
+}
