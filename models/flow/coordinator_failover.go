@@ -4,7 +4,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -46,4 +48,47 @@ func (sm *simulation) sessionEnd(g *scenario.Group, lastContact sim.Time, timeou
 		}
 	}
 	return lastContact.Add(timeout)
+}
+
+// A coordinatorPeriod is a period in which a group's coordinator does not change.
+type coordinatorPeriod struct {
+	timeSpan
+	broker kafka.BrokerID
+}
+
+// coordinatorAt returns a group's coordinator at the given time.
+func (sm *simulation) coordinatorAt(g *scenario.Group, at sim.Time) kafka.BrokerID {
+	periods := sm.coordinatorPeriods(g)
+	return periods[slices.IndexFunc(periods, func(p coordinatorPeriod) bool { return at < p.to })].broker
+}
+
+// coordinatorPeriods returns the consecutive leaders of a group's partition of __consumer_offsets. As in
+// electLeader, the first in-sync replica takes over at the start of a fault, and leads until it fails
+// or the preferred leader is restored.
+func (sm *simulation) coordinatorPeriods(g *scenario.Group) []coordinatorPeriod {
+	c := &sm.spec.Clusters[g.Cluster].Config
+	replicas := sm.placeInternalTopic("__consumer_offsets", g.Cluster, c.OffsetsPartitions, c.OffsetsReplicationFactor)[batch.CoordinatorPartitionFor(g.Name, c.OffsetsPartitions)]
+	periods, restoredAt := []coordinatorPeriod{{timeSpan{0, sim.Never}, replicas[0]}}, sim.Never
+	elect := func(at sim.Time, broker kafka.BrokerID) {
+		periods[len(periods)-1].to = at
+		periods, restoredAt = append(periods, coordinatorPeriod{timeSpan{at, sim.Never}, broker}), sim.Never
+	}
+	for i := range sm.brokerFaults {
+		b := &sm.brokerFaults[i]
+		if restoredAt <= b.at {
+			elect(restoredAt, replicas[0])
+		}
+		if !slices.Contains(b.brokers, periods[len(periods)-1].broker) || b.keepsRunning() && b.downtime < c.SessionTimeout {
+			continue
+		}
+		states := sm.brokerStatesAt(b.at)
+		next := max(0, slices.IndexFunc(replicas, func(r kafka.BrokerID) bool { return states[r] == brokerInSync }))
+		if elect(b.at, replicas[next]); next > 0 {
+			restoredAt = min(sm.preferredElectionTime(replicas[0], b.at), sm.operatorElectionTime(replicas[0], b.at))
+		}
+	}
+	if restoredAt != sim.Never {
+		elect(restoredAt, replicas[0])
+	}
+	return periods
 }

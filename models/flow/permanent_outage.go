@@ -16,7 +16,7 @@ import (
 // cannot see, and if a network partition would otherwise make unwritten records count as lag.
 func (sm *simulation) blockReadsUntilRunEnds(x *incident, class *affectedPartitionSet, writeStall impact.TimeInterval) {
 	acksEarly := slices.ContainsFunc(sm.streamIndexesByTopic[class.topicIndex], func(i int) bool { return sm.streams[i].config.Acks != scenario.AcksAll })
-	if !acksEarly && (x.context == nil || len(x.context.partitions) == 0) {
+	if !acksEarly && !x.hasNetworkPartition() {
 		return
 	}
 	stopsAt := sm.highWatermarkStopTime(x, class)
@@ -37,18 +37,9 @@ func (sm *simulation) blockReadsUntilRunEnds(x *incident, class *affectedPartiti
 
 // addPermanentReadOutage adds an outage to each partition of a class, for each group that consumes it.
 func (sm *simulation) addPermanentReadOutage(class *affectedPartitionSet, outage readOutage) {
-	for g := range sm.spec.Groups {
-		topics := sm.spec.Groups[g].Topics
-		position, first := slices.Index(topics, class.topicIndex), 0
-		if position < 0 {
-			continue
-		}
-		for _, t := range topics[:position] {
-			first += sm.spec.Topics[t].Partitions
-		}
-		for _, p := range class.partitions {
-			_, number := sm.cluster.topicOf(p)
-			outage.partition = int32(first + number)
+	for _, p := range class.partitions {
+		for g, index := range sm.groupsConsuming(sm.cluster.topicOf(p)) {
+			outage.partition = index
 			sm.readOutagesByGroup[g] = append(sm.readOutagesByGroup[g], outage)
 		}
 	}
@@ -64,7 +55,7 @@ func (g *consumerGroup) keepArrivals(t *readOutage, wasHidden bool) {
 	case n <= recordCountEpsilon:
 	case t.producerExpiryCutoff > g.timeline.runEnd && (wasHidden || g.now.Sub(x.blockedSince) <= max(2*g.spec.Config.FetchMaxWait, time.Second)):
 		x.neverVisibleRecords += n
-	default:
+	case n >= 1: // A fraction of a record would count with its full age in lag.time.
 		x.backlog = append(x.backlog, recordRange{count: n, from: x.blockedSince, to: g.now, partition: t.partition})
 	}
 }

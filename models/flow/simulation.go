@@ -40,6 +40,7 @@ type simulation struct {
 	lagFreeGroups                     []*consumerGroup // consumer groups that never lagged; equivalent groups share their latency distributions
 	readOutagesByGroup                [][]readOutage   // periods in which each consumer group cannot read a partition
 	openTransactions                  []openTransaction
+	transactionOutages                transactionOutages
 	fencedBrokerCount                 float64
 	lossesByProducer                  []recordLosses // records of each producer that incidents lost, truncated or duplicated
 	unhealthyPeriods                  []unhealthyPartitionPeriod
@@ -48,7 +49,8 @@ type simulation struct {
 	degradedPeriods                   []degradedPeriod
 	controllerOutages                 []voterOutage // outages of dedicated controllers
 	networkPartitions                 []*networkPartition
-	quorumByCluster                   []quorumHistory // nil unless a fault depends on the active controller
+	quorumByCluster                   []quorumHistory
+	hasQuorumFault                    bool // a fault depends on the active controller, or stops only controllers
 	recordReleases                    []recordRelease
 	memberCutsByGroup                 [][]memberCut // nil if no consumer is cut off from a broker
 	clusterOutages                    []clusterOutage
@@ -105,6 +107,7 @@ func (sm *simulation) simulateBrokerFaults() error {
 		return err
 	}
 	sm.countPreferredElections()
+	sm.stallTransactionalProducers()
 	sm.routeToStandbys()
 	if err := sm.simulateDegradations(); err != nil {
 		return err
@@ -181,7 +184,7 @@ func (sm *simulation) applyIncident(x *incident) error {
 		}
 		classes = classes[n:]
 	}
-	return nil
+	return sm.sampleCoordinatorOutages(x, draw)
 }
 
 // applyIncidentToTopic samples the impact of an incident on one topic, stores it in t and applies it.
@@ -217,6 +220,7 @@ func (sm *simulation) applyIncidentToTopic(x *incident, t *topicSample, countsFe
 	}
 	sm.applyHeadOfLineBlocking(at, classes, outcomes)
 	sm.stallExactlyOnceGroups(at, classes, outcomes)
+	sm.recordMarkerOutages(x, classes, outcomes)
 	sm.electInterimLeaders(x, classes, outcomes)
 	sm.recordClusterOutage(x, outcomes)
 	sm.recordFailover(x, outcomes)
@@ -276,7 +280,7 @@ func (sm *simulation) applyIncidentOutcome(at sim.Time, class *affectedPartition
 	}{{&o.LeaderlessTime, 0}, {&o.UnavailableTime, 0}, {&o.UnderReplicatedTime, o.ISRShrinkDelay}, {&o.UnderMinISRTime, o.ISRShrinkDelay}} {
 		*x.lasts = min(*x.lasts, max(0, loadEnd.Sub(at)-x.after)) // Count even a permanent outage only until the load ends.
 	}
-	o.ProduceStall.To = min(o.ProduceStall.To, last.Sub(at)+1) // Cap the stall just past the end of the run, so that its records still count as pending.
+	limitStallsToRun(o, last.Sub(at))
 	t.LeaderlessTime += scaleDuration(o.LeaderlessTime, n) - sm.leaderlessCountedUntil.addAndReturnOverlap(class.partitions, at, o.LeaderlessTime)
 	t.UnderMinISRTime += scaleDuration(o.UnderMinISRTime, n) - sm.underMinISRCountedUntil.addAndReturnOverlap(class.partitions, at.Add(o.ISRShrinkDelay), o.UnderMinISRTime)
 	t.UnavailableTime += scaleDuration(o.UnavailableTime, n) - sm.unavailableCountedUntil.addAndReturnOverlap(class.partitions, at, o.UnavailableTime)
@@ -289,7 +293,12 @@ func (sm *simulation) applyIncidentOutcome(at sim.Time, class *affectedPartition
 	t.ISRExpands += roundToInt(o.ISRExpands * n)
 	sm.recordUnhealthyPartitions(tally.LeaderlessSeriesIndex, at, o.LeaderlessTime, len(class.partitions))
 	sm.recordUnhealthyPartitions(sm.seriesLayout.UnderMinISRSeriesIndex(), at.Add(o.ISRShrinkDelay), o.UnderMinISRTime, len(class.partitions))
-	reroute := sm.rerouteTimesFor(at, class, o, othersWritable)
+	for _, stall := range o.ProduceStalls() {
+		reroute := sm.rerouteTimesFor(at, class, o, stall, othersWritable)
+		for _, p := range class.partitions {
+			t.LongestProduceStall = max(t.LongestProduceStall, sm.stallPartition(p, timeSpan{at.Add(stall.From), at.Add(stall.To)}, reroute))
+		}
+	}
 	for i, p := range class.partitions {
 		outcome := o
 		if class.timesInSyncBeforeSlowest != nil && slowest != scenario.Forever {
@@ -298,11 +307,20 @@ func (sm *simulation) applyIncidentOutcome(at sim.Time, class *affectedPartition
 		}
 		t.UnderReplicatedTime += outcome.UnderReplicatedTime
 		sm.recordUnhealthyPartitions(tally.UnderReplicatedSeriesIndex, at.Add(o.ISRShrinkDelay), outcome.UnderReplicatedTime, 1)
-		t.LongestProduceStall = max(t.LongestProduceStall, sm.stallPartition(p, timeSpan{at.Add(o.ProduceStall.From), at.Add(o.ProduceStall.To)}, reroute))
 		tail := float64(o.UnreplicatedRecords.DrawRecordCount(sm.random.Float64()))
 		sm.distributeLosses(p, class.ackedRecordsSafeByStream, at, at.Add(max(0, o.UnderReplicatedTime-o.LeaderlessTime)), recordLosses{lostAcked: o.LostAckedRecords + tail, truncated: o.TruncatedRecords + tail, writtenButReportedFailed: o.PhantomRecords, duplicated: o.DuplicatedRecords})
 		sm.distributeUnconfirmedLosses(p, at, o.LostAcksZeroRecords)
 		sm.addReadOutages(p, at, outcome, draw)
+	}
+}
+
+// limitStallsToRun ends the write stalls of an outcome just after the remaining time of the run, so that
+// their records still count as pending.
+func limitStallsToRun(o *impact.Outcome, remaining time.Duration) {
+	o.ProduceStall.To = min(o.ProduceStall.To, remaining+1)
+	o.OtherProduceStalls = slices.DeleteFunc(o.OtherProduceStalls, func(s impact.TimeInterval) bool { return s.From >= remaining })
+	for i := range o.OtherProduceStalls {
+		o.OtherProduceStalls[i].To = min(o.OtherProduceStalls[i].To, remaining+1)
 	}
 }
 
@@ -339,10 +357,10 @@ func (sm *simulation) stallPartition(p int32, gap timeSpan, others partitionRero
 		if reroute := others.rerouteTimeFor(&sm.spec.Producers[s.producerIndex]); reroute < gap.to {
 			until = reroute
 			if limit := s.config.DeliveryTimeout; limit != scenario.Forever {
-				waited = min(waited, until.Sub(gap.from)+limit)
+				waited = min(waited, until.Sub(sm.measuredPartOf(gap).from)+limit)
 			}
 		}
-		sm.recordStall(streamStall{gap, until, i, s.recordFractionOfPartition(number)})
+		sm.recordStall(streamStall{gap, until, i, s.recordFractionOfPartition(number), waitsInBuffer})
 		if !s.isRerouted { // Skip records that may go to another cluster, which recordReroutedStalls handles later.
 			longest = max(longest, waited)
 		}
@@ -422,97 +440,6 @@ func (sm *simulation) distributeUnconfirmedLosses(p int32, at sim.Time, records 
 	}
 }
 
-// addReadOutages records a read outage of a partition for each group that consumes it.
-func (sm *simulation) addReadOutages(p int32, at sim.Time, o *impact.Outcome, draw int) {
-	sm.scraper.recordImpact(p, at, o)
-	topic, number := sm.cluster.topicOf(p)
-	groupIndex := 0
-	for g := range sm.spec.Groups {
-		first := 0
-		for _, t := range sm.spec.Groups[g].Topics {
-			if t != topic {
-				first += sm.spec.Topics[t].Partitions
-				continue
-			}
-			if groupIndex < len(o.ConsumerGroupOutcomes) {
-				if x, ok := sm.sampleReadOutage(at, &o.ConsumerGroupOutcomes[groupIndex], o.ProduceStall.To); ok {
-					x.partition, x.firstMemberResumeIndex, x.isForwarded = int32(first+number), draw, sm.hasOnlyForwardedRecords(topic)
-					if x.recordsVisibleAt > at.Add(o.ProduceStall.From) { // Otherwise the write stall belongs to a later fault.
-						x.producerExpiryCutoff = max(x.producerExpiryCutoff, sm.recordExpiryCutoff(topic, at.Add(o.ProduceStall.To)))
-					}
-					x.waitsForFollower = o.FailoverTime == 0 && o.LeaderlessTime == 0 && x.from.Add(metadataRefreshDelay) < at.Add(o.ISRShrinkDelay)
-					sm.readOutagesByGroup[g] = append(sm.readOutagesByGroup[g], x)
-				}
-			}
-			groupIndex++
-			break
-		}
-	}
-}
-
-// hasOnlyForwardedRecords reports whether all records of a topic are written by forwarding groups.
-func (sm *simulation) hasOnlyForwardedRecords(topic int) bool {
-	return !slices.ContainsFunc(sm.streamIndexesByTopic[topic], func(i int) bool { return sm.streams[i].forwardingGroupIndex == noIndex })
-}
-
-// recordExpiryCutoff returns the time before which all stalled records of a topic expire in their
-// producers. resume is when writes succeed again; it is returned unchanged if the run ends first.
-// Records of a forwarding group never expire, because the group retries them.
-func (sm *simulation) recordExpiryCutoff(topic int, resume sim.Time) sim.Time {
-	if _, last := sm.loadAndRunEnd(); resume > last {
-		return resume
-	}
-	longest := time.Duration(0)
-	for _, i := range sm.streamIndexesByTopic[topic] {
-		if longest = max(longest, sm.streams[i].config.DeliveryTimeout); sm.streams[i].forwardingGroupIndex != noIndex {
-			longest = scenario.Forever
-		}
-	}
-	return resume.Add(-longest)
-}
-
-// sampleReadOutage returns the outage that one group experiences in a partition, or false if the
-// group is not affected. The group may still have unread records when the leader becomes
-// unresponsive. In that case, the outage delays those records until a fetch succeeds, and adds no
-// further delay to other records.
-func (sm *simulation) sampleReadOutage(at sim.Time, r *impact.GroupOutcome, written time.Duration) (x readOutage, ok bool) {
-	x, ok = readOutageFromStalls(at, r.DeliveryDelays, r.VisibleLagIntervals, written)
-	if r.UnconsumedRecords.IsEmpty() {
-		return x, ok
-	}
-	n := r.UnconsumedRecords.DrawRecordCount(sm.random.Float64())
-	if n == 0 {
-		return x, ok
-	}
-	silent, ok := readOutageFromStalls(at, r.FetchStalls, nil, written)
-	silent.recordsUnreadAtStart, silent.producerExpiryCutoff = float64(n), min(x.from, at.Add(written))
-	return silent, ok
-}
-
-// readOutageFromStalls builds a read outage from the sampled stalls of individual consumers. It
-// returns false if no consumer stalls.
-func readOutageFromStalls(at sim.Time, consumers, lags []impact.TimeInterval, written time.Duration) (x readOutage, ok bool) {
-	x.from, x.recordsVisibleAt = sim.Never, sim.Never
-	for i, stall := range consumers {
-		if stall.To <= stall.From {
-			continue
-		}
-		x.from, x.recordsVisibleAt = min(x.from, at.Add(stall.From)), min(x.recordsVisibleAt, at.Add(stall.To))
-		resume := consumerResumeTime{at: at.Add(stall.To)}
-		if i < len(lags) && lags[i].To > 0 {
-			resume.lagVisibleAt = at.Add(lags[i].From)
-		}
-		x.memberResumeTimes = append(x.memberResumeTimes, resume)
-	}
-	if len(x.memberResumeTimes) == 0 {
-		return x, false
-	}
-	if resume := at.Add(written); resume > x.from { // If writes resume before the consumers do, new records are visible from then on.
-		x.recordsVisibleAt = min(x.recordsVisibleAt, resume)
-	}
-	return x, true
-}
-
 // applyHeadOfLineBlocking stalls acks=all writes to healthy partitions that share a leader with a
 // stalled partition. A broker answers the requests of one connection in order, so one delayed
 // response delays everything that the client has sent to that leader.
@@ -546,7 +473,7 @@ func (sm *simulation) stallUnaffectedPartitions(topic int, at sim.Time, until []
 		for n := range s.partitionCount {
 			p := int32(sm.cluster.firstPartitionByTopic[topic] + n)
 			if wait := until[sm.cluster.leaderAt(p, at)-1]; wait.To > wait.From && !affected[p] {
-				sm.recordStall(streamStall{timeSpan{at.Add(wait.From), at.Add(wait.To)}, at.Add(wait.To), i, s.recordFractionOfPartition(n)})
+				sm.recordStall(streamStall{timeSpan{at.Add(wait.From), at.Add(wait.To)}, at.Add(wait.To), i, s.recordFractionOfPartition(n), waitsInBuffer})
 				sm.addReadOutages(p, at, &impact.Outcome{ProduceStall: wait, ConsumerGroupOutcomes: sm.readStallsForAllGroups(topic, wait)}, 0)
 			}
 		}

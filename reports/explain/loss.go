@@ -37,6 +37,11 @@ func (ex *explainer) explainLoss(outcome eventlog.RecordOutcome) bool {
 		}
 		ex.explainBufferLoss(id)
 	case eventlog.LostExpired:
+		if r := &ex.Records[id]; ex.wasAbortedByApplication(r) {
+			title("was in a transaction that was aborted after a batch failed")
+			ex.explainFailedTransaction(r)
+			break
+		}
 		if r := &ex.Records[id]; r.Batch >= 0 && ex.Batches[r.Batch].TransactionTimedOut {
 			title("was in a transaction that timed out")
 			ex.explainTransactionTimeout(r)
@@ -365,7 +370,7 @@ func (ex *explainer) blameLossWithoutNewLeader(p int32, producer *scenario.Produ
 		return
 	}
 	ex.explanation.FailureMode = "no leader at the end"
-	ex.addTimelineStep(ex.EndTime, "the run ends; of the logs of %s the most recent one does not hold the record", ex.Partitions[p].Name)
+	ex.addTimelineStep(ex.EndTime, "the %s ends; of the logs of %s the most recent one does not hold the record", ex.runNoun(), ex.Partitions[p].Name)
 	ex.addAcksOneRule(producer.Config.Acks)
 	ex.addElectionRule()
 	ex.addTruncationRule()
