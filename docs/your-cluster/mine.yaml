@@ -1,21 +1,21 @@
-# The Kafka cluster at kafka1:9093, id Zg1iImslHifgu_HfsADn8w, as it was on 2026-12-22 at 21:56 UTC.
-# No cluster tells everything: check what is marked as a guess, and fill in what is
-# marked to be filled in; then `kafkasim run` predicts what it would do.
+# Snapshot of the Kafka cluster at kafka1:9093, id Zg1iImslHifgu_HfsADn8w, taken on 2026-12-22 at 21:56 UTC.
+# Some values cannot be read from a cluster. Check those marked as a guess, and replace
+# any fill-in placeholders. Then simulate the cluster with `kafkasim run`.
 scenario: found
 description: The cluster at kafka1:9093.
 duration: 60 s          # how long the producers write
-drain: 30 s             # how long to wait afterwards for what is under way
-warmup: 10 s            # left out of latency, lag and stall figures
-runs: 20                # the same again with other random numbers
+drain: 30 s             # extra time for records that are still in flight
+warmup: 10 s            # excluded from latency, lag and stall metrics
+runs: 20                # each run uses different random numbers
 seed: 1
 
 cluster:
-  kafka: "4.3"  # by the requests that the brokers answer; metadata.version is 30, of 4.3
+  kafka: "4.3"  # inferred from the brokers' API versions; metadata.version is 30 (Kafka 4.3)
   brokers:
     - {rack: "1"}
     - {rack: "2"}
     - {rack: "3"}
-  controllers: 1  # dedicated ones: 101
+  controllers: 1  # dedicated controllers: 101
   hardware: container  # a guess: a profile, or a map such as {profile: m5.large-gp3, cores: 4}
   features: {eligible_leader_replicas: true}
   config:
@@ -28,7 +28,7 @@ cluster:
     # not modelled: share.coordinator.state.topic.replication.factor = 3
     # not modelled: transaction.state.log.min.isr = 2
     transaction.state.log.replication.factor: 3
-  # Left out: 24 settings of addresses, directories, roles and security.
+  # Omitted: 24 settings for addresses, directories, roles and security.
 
 topics:
   - name: audit
@@ -62,13 +62,13 @@ topics:
     assignment: [[2, 3, 1], [3, 1, 2], [1, 2, 3]]
     config: {min.insync.replicas: 2}
 
-# Kafka knows who has written, not who writes: one producer stands for all of a topic's.
+# Kafka does not list active producers, so each topic gets one producer for all its traffic.
 producers:
   - name: audit
     topic: audit
     instances: 1        # a guess
     rate: 57.9/s         # 597 records in 10.314s
-    record_size: 51 B  # the mean in its logs: compressed, with the overhead of batches
+    record_size: 51 B  # mean size on disk: compressed, including batch overhead
     compression_ratio: 1  # record_size is already compressed
     client: java        # a guess: java or franz-go
     config: {acks: all} # a guess
@@ -76,7 +76,7 @@ producers:
     topic: clicks
     instances: 1        # a guess
     rate: 57.2/s         # 590 records in 10.314s
-    record_size: 50 B  # the mean in its logs: compressed, with the overhead of batches
+    record_size: 50 B  # mean size on disk: compressed, including batch overhead
     compression_ratio: 1  # record_size is already compressed
     client: java        # a guess: java or franz-go
     config: {acks: all} # a guess
@@ -84,7 +84,7 @@ producers:
     topic: invoices
     instances: 1        # a guess
     rate: 57.8/s         # 596 records in 10.314s
-    record_size: 51 B  # the mean in its logs: compressed, with the overhead of batches
+    record_size: 51 B  # mean size on disk: compressed, including batch overhead
     compression_ratio: 1  # record_size is already compressed
     client: java        # a guess: java or franz-go
     config: {acks: all} # a guess
@@ -92,7 +92,7 @@ producers:
     topic: orders
     instances: 1        # a guess
     rate: 57.2/s         # 590 records in 10.314s
-    record_size: 50 B  # the mean in its logs: compressed, with the overhead of batches
+    record_size: 50 B  # mean size on disk: compressed, including batch overhead
     compression_ratio: 1  # record_size is already compressed
     client: java        # a guess: java or franz-go
     config: {acks: all} # a guess
@@ -100,7 +100,7 @@ producers:
     topic: parcels
     instances: 1        # a guess
     rate: 56.4/s         # 582 records in 10.314s
-    record_size: 50 B  # the mean in its logs: compressed, with the overhead of batches
+    record_size: 50 B  # mean size on disk: compressed, including batch overhead
     compression_ratio: 1  # record_size is already compressed
     client: java        # a guess: java or franz-go
     config: {acks: all} # a guess
@@ -108,7 +108,7 @@ producers:
     topic: payments
     instances: 1        # a guess
     rate: 57.9/s         # 597 records in 10.314s
-    record_size: 51 B  # the mean in its logs: compressed, with the overhead of batches
+    record_size: 51 B  # mean size on disk: compressed, including batch overhead
     compression_ratio: 1  # record_size is already compressed
     client: java        # a guess: java or franz-go
     config: {acks: all} # a guess
@@ -118,25 +118,25 @@ consumers:
     topics: [orders, payments]
     members: 2
     protocol: cooperative
-    processing: {time: 0.5 ms, distribution: exponential}  # a guess: the application's work on a record
-    client: franz-go  # by its client id
-    # Its commits are 0 records behind.
+    processing: {time: 0.5 ms, distribution: exponential}  # a guess: processing time per record
+    client: franz-go  # inferred from the client ID
+    # Its lag is 0 records.
   - group: reports
     topics: [audit, clicks, invoices]
     members: 1
     protocol: cooperative
-    processing: {time: 0.5 ms, distribution: exponential}  # a guess: the application's work on a record
-    client: franz-go  # by its client id
-    # Its commits are 0 records behind.
+    processing: {time: 0.5 ms, distribution: exponential}  # a guess: processing time per record
+    client: franz-go  # inferred from the client ID
+    # Its lag is 0 records.
   - group: shipping
     topics: [parcels]
     members: 1
     protocol: cooperative
-    processing: {time: 0.5 ms, distribution: exponential}  # a guess: the application's work on a record
-    client: franz-go  # by its client id
-    # Its commits are 0 records behind.
+    processing: {time: 0.5 ms, distribution: exponential}  # a guess: processing time per record
+    client: franz-go  # inferred from the client ID
+    # Its lag is 0 records.
 
-# What breaks, and what must hold:
+# Uncomment to inject a fault and set objectives:
 # faults:
 #   - {at: 20 s, kind: broker_crash, target: leader of audit-0, duration: 20 s}
 # objectives:

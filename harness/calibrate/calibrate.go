@@ -86,7 +86,7 @@ type Options struct {
 // measurements, options and program version always give the same profile.
 func Fit(ctx context.Context, measurements []Measurement, o Options) (*Profile, error) {
 	if len(measurements) == 0 {
-		return nil, errors.New("there is nothing to fit a profile to")
+		return nil, errors.New("there are no measurements to fit a profile to")
 	}
 	if o.ReportProgress == nil {
 		o.ReportProgress = func(int) {}
@@ -224,7 +224,7 @@ func (s *hardwareProfileSearch) checkEnoughMeasuredValues() error {
 		}
 	}
 	if available < len(s.fittedParams) {
-		return fmt.Errorf("the measurement has %d figures to fit to where %d are needed", available, len(s.fittedParams))
+		return fmt.Errorf("the measurement has only %d data points, but the fit needs %d", available, len(s.fittedParams))
 	}
 	return nil
 }
@@ -290,8 +290,7 @@ const highCorrelationThreshold = 0.9
 // addMeasurementWarnings adds warnings about problems that occurred while the cluster was measured.
 func (p *Profile) addMeasurementWarnings() {
 	if busy := p.Provenance.Machine.BackgroundCPUUtilization; busy > 1-minIdleFraction {
-		p.Warnings = append(p.Warnings, fmt.Sprintf("something else had %.0f %% of the machine's processors when the measurement began: "+
-			"the profile is that of a busy machine", 100*busy))
+		p.Warnings = append(p.Warnings, fmt.Sprintf("other processes used %.0f %% of the CPU when the measurement began, so the profile describes a busy machine", 100*busy))
 	}
 	for _, r := range p.Provenance.Measurements {
 		var disturbances []string
@@ -303,7 +302,7 @@ func (p *Profile) addMeasurementWarnings() {
 			}
 		}
 		if n := len(disturbances); n > 0 {
-			p.Warnings = append(p.Warnings, fmt.Sprintf("the measurement of %s was disturbed, %s%s; leave the machine to it and calibrate again",
+			p.Warnings = append(p.Warnings, fmt.Sprintf("the measurement of %s was disturbed, %s%s; stop other work on this machine and calibrate again",
 				r.Scenario, disturbances[0], andMoreSuffix(n-1)))
 		}
 	}
@@ -318,8 +317,8 @@ func (p *Profile) addCPUContentionWarning() {
 		}
 	}
 	if peakCores > cpuContentionThreshold*cores {
-		p.Warnings = append(p.Warnings, fmt.Sprintf("brokers alone kept %.1f of %.0f processors busy: on so slow a machine latencies are mostly waits "+
-			"for a processor, which are predicted less well; use a quicker one, or one with more processors", peakCores, cores))
+		p.Warnings = append(p.Warnings, fmt.Sprintf("the brokers alone used %.1f of %.0f cores, so latencies are mostly CPU waits, which are predicted "+
+			"less accurately; use a faster machine or one with more cores", peakCores, cores))
 	}
 }
 
@@ -338,18 +337,18 @@ func (p *Profile) addFitWarnings() {
 	}
 	if poorCount > 0 {
 		w := &p.MetricComparisons[worst]
-		p.Warnings = append(p.Warnings, fmt.Sprintf("the fit is poor: %d of %d figures are more than %.0f %% off, most of all the %s of %s, "+
-			"measured %s and simulated %s", poorCount, len(p.MetricComparisons), 100*poorFitRelativeError, w.Statistic, w.Metric, w.formatValue(w.Measured), w.formatValue(w.FittedPrediction)))
+		p.Warnings = append(p.Warnings, fmt.Sprintf("the fit is poor: %d of %d values are more than %.0f %% off; the worst is the %s of %s, measured %s "+
+			"and simulated %s", poorCount, len(p.MetricComparisons), 100*poorFitRelativeError, w.Statistic, w.Metric, w.formatValue(w.Measured), w.formatValue(w.FittedPrediction)))
 	}
 	for i := range p.Parameters {
 		a := &p.Parameters[i]
 		if !a.DeterminedByData {
-			p.Warnings = append(p.Warnings, fmt.Sprintf("%s is not identified by the measurements: it is mostly what %s has it to be", a.Name, p.Provenance.InitialProfileName))
+			p.Warnings = append(p.Warnings, fmt.Sprintf("the measurements do not determine %s, so its value comes mostly from the profile %s", a.Name, p.Provenance.InitialProfileName))
 		}
 		for k := range i {
 			b := &p.Parameters[k]
 			if r := p.Covariance[i][k] / (a.LogStdError * b.LogStdError); math.Abs(r) > highCorrelationThreshold {
-				p.Warnings = append(p.Warnings, fmt.Sprintf("%s and %s are known only together (correlation %.2f)", b.Name, a.Name, r))
+				p.Warnings = append(p.Warnings, fmt.Sprintf("%s and %s cannot be estimated separately (correlation %.2f)", b.Name, a.Name, r))
 			}
 		}
 	}

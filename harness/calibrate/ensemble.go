@@ -50,7 +50,7 @@ func (s *hardwareProfileSearch) searchEnsemble(ctx context.Context) (best []floa
 			return best, nil
 		}
 		if points, err = s.updateEnsemble(points, predicted); err != nil {
-			return nil, fmt.Errorf("move the search for a profile on: %w", err)
+			return nil, fmt.Errorf("cannot update the parameter estimates: %w", err)
 		}
 	}
 }
@@ -64,14 +64,14 @@ func (s *hardwareProfileSearch) updateEnsemble(points, predicted [][]float64) ([
 	x, targetValues := centerColumns(points), centerColumns(predicted)
 	var regression mat.Dense
 	if err := regression.Solve(x, targetValues); err != nil {
-		return nil, fmt.Errorf("slopes: %w", err)
+		return nil, fmt.Errorf("cannot estimate gradients: %w", err)
 	}
 	jacobian := mat.DenseCopyOf(regression.T())
 	var covariance, precision mat.SymDense
 	stat.CovarianceMatrix(&covariance, x, nil)
 	var cholesky mat.Cholesky
 	if !cholesky.Factorize(&covariance) {
-		return nil, errors.New("all places are in one plane")
+		return nil, errors.New("the covariance matrix is singular")
 	}
 	if err := cholesky.InverseTo(&precision); err != nil {
 		return nil, err
@@ -82,7 +82,7 @@ func (s *hardwareProfileSearch) updateEnsemble(points, predicted [][]float64) ([
 		hessian.AddSym(hessian, &precision)
 		var step mat.VecDense
 		if !cholesky.Factorize(hessian) {
-			return nil, errors.New("the cost has no least place")
+			return nil, errors.New("the cost function has no minimum")
 		}
 		if err := cholesky.SolveVecTo(&step, descent); err != nil {
 			return nil, err

@@ -288,7 +288,7 @@ func (s *hardwareProfileSearch) solveTrustRegionStep(x, simulated []float64, jac
 	// also returns an error when its line search cannot improve further.
 	found, err := optimize.Minimize(linear, start, nil, &optimize.BFGS{})
 	if found == nil || !(found.F <= linear.Func(start)) {
-		return nil, errors.Join(errors.New("no step: the simulations gave no slopes"), err)
+		return nil, errors.Join(errors.New("cannot improve the fit: the simulations gave no gradient"), err)
 	}
 	for i := range found.X {
 		found.X[i] = min(max(found.X[i], -radius), radius)
@@ -373,11 +373,11 @@ func (s *hardwareProfileSearch) parameterCovariance(simulated []float64, jacobia
 	}
 	var cholesky mat.Cholesky
 	if !cholesky.Factorize(hessian) {
-		return nil, errors.New("the parameters' covariance cannot be found: the simulations gave no slopes")
+		return nil, errors.New("cannot estimate the parameters' covariance: the simulations gave no gradient")
 	}
 	var inverse mat.SymDense
 	if err := cholesky.InverseTo(&inverse); err != nil {
-		return nil, fmt.Errorf("the parameters' covariance: %w", err)
+		return nil, fmt.Errorf("cannot estimate the parameters' covariance: %w", err)
 	}
 	return &inverse, nil
 }

@@ -192,7 +192,7 @@ func checkHealthy(spec *scenario.Spec, set *result.Set) error {
 		return fmt.Errorf("scenario %s has faults; a profile is fitted to healthy runs only", spec.Name)
 	}
 	if set.Replications == 0 {
-		return fmt.Errorf("nothing was measured of %s", spec.Name)
+		return fmt.Errorf("there are no measurements of %s", spec.Name)
 	}
 	var failures []string
 	for _, name := range []string{"fencings", "elections.clean", "elections.unclean", "isr.shrinks", "records.lost.acked", "records.lost.expired"} {
@@ -202,7 +202,7 @@ func checkHealthy(spec *scenario.Spec, set *result.Set) error {
 	}
 	if len(failures) > 0 {
 		return errors.New("the cluster was not healthy while " + spec.Name + " was measured (" + strings.Join(failures, ", ") +
-			"); nothing is fitted to that: leave the machine to the calibration and repeat it")
+			"); stop other work on this machine and calibrate again")
 	}
 	return nil
 }

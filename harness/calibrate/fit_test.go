@@ -319,7 +319,7 @@ func TestFitWarnsAboutUnidentifiedParameters(t *testing.T) {
 			t.Errorf("%s: identified %v", q.Name, q.DeterminedByData)
 		}
 		if unobservable && (q.UncertaintyFactor() < 1.5 || !slices.ContainsFunc(p.Warnings, func(w string) bool {
-			return strings.HasPrefix(w, q.Name+" is not identified by the measurements")
+			return strings.HasPrefix(w, "the measurements do not determine "+q.Name+",")
 		})) {
 			t.Errorf("%s: %+v, warnings %q", q.Name, q, p.Warnings)
 		}
@@ -345,7 +345,7 @@ func TestPoorFitProducesWarning(t *testing.T) {
 		return set, nil
 	}
 	p := mustFit(t, testOptions(t, slow, 2), m)
-	if len(p.Warnings) == 0 || !strings.HasPrefix(p.Warnings[0], "the fit is poor: ") || !strings.Contains(p.Warnings[0], " of 61 figures are more than 25 % off, most of all the ") ||
+	if len(p.Warnings) == 0 || !strings.HasPrefix(p.Warnings[0], "the fit is poor: ") || !strings.Contains(p.Warnings[0], " of 61 values are more than 25 % off; the worst is the ") ||
 		!strings.Contains(p.Warnings[0], "of produce.latency{producer=large-all}, measured") {
 		t.Errorf("warnings %q", p.Warnings)
 	}
@@ -366,9 +366,9 @@ func TestFitWarnsAboutInterferenceDuringMeasurement(t *testing.T) {
 	o := testOptions(t, fakeSimulate, 1)
 	p := mustFit(t, o, m)
 	want := []string{
-		"something else had 87 % of the machine's processors when the measurement began: the profile is that of a busy machine",
+		"other processes used 87 % of the CPU when the measurement began, so the profile describes a busy machine",
 		"the JVM compiles in one tier",
-		"the measurement of calibration was disturbed, the clock jumped (and 1 more); leave the machine to it and calibrate again",
+		"the measurement of calibration was disturbed, the clock jumped (and 1 more); stop other work on this machine and calibrate again",
 	}
 	if len(p.Warnings) < 3 || !slices.Equal(p.Warnings[:3], want) {
 		t.Errorf("warnings %q, want %q first", p.Warnings, want)
@@ -377,7 +377,7 @@ func TestFitWarnsAboutInterferenceDuringMeasurement(t *testing.T) {
 
 func TestCPUContentionProducesWarning(t *testing.T) {
 	t.Parallel()
-	const wantPrefix = "brokers alone kept 1.4 of 2 processors busy: "
+	const wantPrefix = "the brokers alone used 1.4 of 2 cores, "
 	for _, test := range []struct {
 		cores       int
 		wantWarning bool
@@ -409,7 +409,7 @@ func TestFitRejectsUnhealthyOrEmptyMeasurements(t *testing.T) {
 	}
 	empty := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), resulttest.NewRunBuilder())
 	_, err = Fit(t.Context(), []Measurement{{Spec: m.Spec, Results: empty}}, testOptions(t, fakeSimulate, 1))
-	if err == nil || !strings.Contains(err.Error(), "has 0 figures to fit to where 11 are needed") {
+	if err == nil || !strings.Contains(err.Error(), "has only 0 data points, but the fit needs 11") {
 		t.Errorf("a run without latencies: %v", err)
 	}
 	if _, err := Fit(t.Context(), nil, testOptions(t, fakeSimulate, 1)); err == nil {

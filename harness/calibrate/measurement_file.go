@@ -36,7 +36,7 @@ func ReadMeasurement(text []byte) (Measurement, error) {
 	decoder.DisallowUnknownFields()
 	var k measurementFile
 	if err := decoder.Decode(&k); err != nil || len(k.Result) == 0 {
-		return Measurement{}, errors.New("this is not what calibrate --json writes")
+		return Measurement{}, errors.New("this file was not written by calibrate --json")
 	}
 	set, err := result.Read(bytes.NewReader(k.Result))
 	if err != nil {
@@ -45,9 +45,9 @@ func ReadMeasurement(text []byte) (Measurement, error) {
 	spec := healthyScenarioByHash(set.SpecSHA256)
 	switch {
 	case set.Scenario != HealthyScenario().Name || set.Origin != result.Measured:
-		return Measurement{}, fmt.Errorf("this is a %s result of %s and not what a calibration measured", set.Origin, set.Scenario)
+		return Measurement{}, fmt.Errorf("this is a %s result of %s, not a calibration measurement", set.Origin, set.Scenario)
 	case spec == nil:
-		return Measurement{}, errors.New("this was measured by another version of kafkasim, whose calibration had another scenario")
+		return Measurement{}, errors.New("this was measured by a version of kafkasim with a different calibration scenario; calibrate again")
 	}
 	return Measurement{Spec: spec, Results: set, HardwareReadings: k.Readings, BackgroundCPUUtilization: k.BackgroundCPUUtilization}, nil
 }

@@ -58,9 +58,9 @@ func (p *EstimatedParameter) UncertaintyFactor() float64 { return math.Exp(1.96 
 // formatReadingCount returns the number of readings as text, such as "read 3 times".
 func (p *EstimatedParameter) formatReadingCount() string {
 	if p.ReadingCount == 1 {
-		return "read once"
+		return "measured once"
 	}
-	return fmt.Sprintf("read %d times", p.ReadingCount)
+	return fmt.Sprintf("measured %d times", p.ReadingCount)
 }
 
 // maxSampledStdErrors limits how many standard errors a randomly drawn hardware parameter may lie

@@ -34,12 +34,12 @@ func (p *Profile) Write(w io.Writer) error {
 		out.WriteString(strings.TrimRight("# "+fmt.Sprintf(format, args...), " ") + "\n")
 	}
 	provenance := &p.Provenance
-	comment("A machine as kafkasim %s calibrated it on %s, from healthy runs only.", provenance.ProgramVersion, provenance.Date)
+	comment("Hardware profile calibrated by kafkasim %s on %s, from healthy runs only.", provenance.ProgramVersion, provenance.Date)
 	comment("%s", provenance.Machine)
 	if kafka := provenance.formatKafkaSetup(); kafka != "" {
 		comment("%s", kafka)
 	}
-	comment("What was not found is as in %s. Factors are 95 %% intervals to both sides.", p.Provenance.InitialProfileName)
+	comment("Values that were not fitted come from %s. Factors give two-sided 95 %% intervals.", p.Provenance.InitialProfileName)
 	for _, warning := range p.Warnings {
 		comment("Warning: %s.", strings.TrimSuffix(warning, "."))
 	}
@@ -103,7 +103,7 @@ func (p *Profile) commentsByHardwareKey() map[string]string {
 			note = fmt.Sprintf("%s, within a factor of %.2f", q.formatReadingCount(), q.UncertaintyFactor())
 		}
 		if !q.DeterminedByData {
-			note += ", not identified"
+			note += ", not determined by the data"
 		}
 		for _, key := range hardwareKeysOf(q.Name) {
 			notes[key] = note
@@ -142,10 +142,10 @@ func Read(name string, source []byte) (*Profile, error) {
 	}
 	c := calibrationData{RunToRunLogStdDev: priorRunToRunLogStdDev} // Default to the prior estimate, because older files lack this field.
 	if err := json.Unmarshal([]byte(text), &c); err != nil {
-		return nil, fmt.Errorf("%s: the calibration is not as kafkasim writes it: %w; calibrate again, or remove it", name, err)
+		return nil, fmt.Errorf("%s: the calibration section is malformed: %w; calibrate again, or remove it", name, err)
 	}
 	if err := c.validate(h); err != nil {
-		return nil, fmt.Errorf("%s: the calibration: %w; calibrate again, or remove it", name, err)
+		return nil, fmt.Errorf("%s: the calibration section is invalid: %w; calibrate again, or remove it", name, err)
 	}
 	p.Parameters, p.Covariance, p.MetricComparisons, p.RunToRunLogStdDev = c.Parameters, c.Covariance, c.Comparisons, c.RunToRunLogStdDev
 	p.Provenance, p.Warnings = c.Provenance, c.Warnings
@@ -174,14 +174,14 @@ func (c *calibrationData) validate(h *scenario.Hardware) error {
 		coord, found := logScaleParameterByName(q.Name)
 		switch {
 		case !found:
-			return fmt.Errorf("there is no parameter %s", q.Name)
+			return fmt.Errorf("unknown parameter %s", q.Name)
 		case len(c.Covariance[i]) != len(c.Parameters):
 			return fmt.Errorf("%s has %d entries of covariance for %d parameters", q.Name, len(c.Covariance[i]), len(c.Parameters))
 		case !(q.Value > 0) || math.IsInf(q.Value, 0) || !(q.LogStdError >= 0):
 			return fmt.Errorf("%s is %g with a deviation of %g", q.Name, q.Value, q.LogStdError)
 		}
 		if x := coord.getLogValue(h); math.Abs(x-math.Log(q.Value)) > roundTripLogTolerance {
-			return fmt.Errorf("%s is %s in the figures and %s where they were found", q.Name, formatParameter(q.Name, math.Exp(x)), formatParameter(q.Name, q.Value))
+			return fmt.Errorf("%s is %s in the profile but %s in its calibration section", q.Name, formatParameter(q.Name, math.Exp(x)), formatParameter(q.Name, q.Value))
 		}
 	}
 	return nil

@@ -34,9 +34,9 @@ func TestProfileFileRoundTrip(t *testing.T) {
 		t.Errorf("the language reads it as %+v, %v", h, problems)
 	}
 	for _, want := range []string{
-		"# A machine as kafkasim 0.1.0 calibrated it on 2026-01-31, from healthy runs only.\n",
+		"# Hardware profile calibrated by kafkasim 0.1.0 on 2026-01-31, from healthy runs only.\n",
 		"# 2 cores, linux/amd64\n",
-		"\ncpu_per_request: 0.2", "# fitted, within a factor of 1.", ", not identified\n", "\nclean_load: 3 s\n", "\ncalibration: |\n  {\"parameters\": [\n",
+		"\ncpu_per_request: 0.2", "# fitted, within a factor of 1.", ", not determined by the data\n", "\nclean_load: 3 s\n", "\ncalibration: |\n  {\"parameters\": [\n",
 	} {
 		if !strings.Contains(text, want) {
 			t.Errorf("the file lacks %q:\n%.1500s", want, text)
@@ -70,10 +70,10 @@ func TestReadRejectsInvalidProfiles(t *testing.T) {
 	begin := strings.Index(good, "\ncpu_per_mb: ") + 1
 	paramLine := good[begin : begin+strings.IndexByte(good[begin:], '\n')]
 	for _, c := range []struct{ source, want string }{
-		{replace(paramLine, "cpu_per_mb: 1 ms"), "p.yaml: the calibration: cpu_per_mb is 1 ms in the figures and "},
-		{replace(`{"name":"wakeup"`, `{"name":"wakeups"`), "p.yaml: the calibration: there is no parameter wakeups; calibrate again, or remove it"},
-		{replace(`"covariance": [`, `"covariance": [[1],`), "p.yaml: the calibration: 11 parameters have 12 rows of covariance"},
-		{replace(`{"parameters"`, `"parameters"`), "p.yaml: the calibration is not as kafkasim writes it: "},
+		{replace(paramLine, "cpu_per_mb: 1 ms"), "p.yaml: the calibration section is invalid: cpu_per_mb is 1 ms in the profile but "},
+		{replace(`{"name":"wakeup"`, `{"name":"wakeups"`), "p.yaml: the calibration section is invalid: unknown parameter wakeups; calibrate again, or remove it"},
+		{replace(`"covariance": [`, `"covariance": [[1],`), "p.yaml: the calibration section is invalid: 11 parameters have 12 rows of covariance"},
+		{replace(`{"parameters"`, `"parameters"`), "p.yaml: the calibration section is malformed: "},
 		{"cores: many\nprofile: container\nspeed: fast\n", `p.yaml:1:8: cores: "many" is not a whole number; Kafka takes plain numbers without units here (and 1 more)`},
 	} {
 		if p, err := Read("p.yaml", []byte(c.source)); err == nil || !strings.HasPrefix(err.Error(), c.want) {
@@ -102,11 +102,11 @@ func TestWriteTextFormatsCalibrationReport(t *testing.T) {
 		t.Fatal(err)
 	}
 	const want = `parameter        before   after    95 % interval
-cpu_per_request  120 µs  250 µs  227 µs … 276 µs          fitted
-rtt_spread          0.3    0.31    0.142 … 0.679  not identified
-clean_load          2 s   3.5 s  2.36 s … 5.18 s    read 4 times
+cpu_per_request  120 µs  250 µs  227 µs … 276 µs            fitted
+rtt_spread          0.3    0.31    0.142 … 0.679    not determined
+clean_load          2 s   3.5 s  2.36 s … 5.18 s  measured 4 times
 
-measured, simulated more      p50           mean        p90     p99
+measured, simulation error    p50           mean        p90     p99
 produce.latency{producer=a}  1 ms  +10 %       –          –    4 ms  -25 %
 delivery.latency{topic=b}       –         200 µs  +0 %    –       –
 

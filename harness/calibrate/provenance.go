@@ -67,11 +67,11 @@ func (p *Profile) SummaryLines() []string {
 		q := &p.Parameters[i]
 		line := fmt.Sprintf("%s %s within a factor of %.2f", q.Name, formatParameter(q.Name, q.Value), q.UncertaintyFactor())
 		if !q.DeterminedByData {
-			line += ", not identified"
+			line += ", not determined by the data"
 		}
 		lines = append(lines, line)
 	}
-	lines = append(lines, fmt.Sprintf("one life of a cluster is up to %.0f %% slower or faster than the next", 100*1.96*p.RunToRunLogStdDev))
+	lines = append(lines, fmt.Sprintf("latency varies by up to %.0f %% from one cluster start to the next", 100*1.96*p.RunToRunLogStdDev))
 	for _, w := range p.Warnings {
 		lines = append(lines, "warning: "+w)
 	}

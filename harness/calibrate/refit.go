@@ -13,7 +13,7 @@ import (
 // calibration scenario.
 func Refit(ctx context.Context, old *Profile, o Options) (*Profile, error) {
 	if len(old.MetricComparisons) == 0 {
-		return nil, errors.New("the profile does not say what it was fitted to")
+		return nil, errors.New("the profile does not contain the measurements that it was fitted to")
 	}
 	if o.ReportProgress == nil {
 		o.ReportProgress = func(int) {}
@@ -48,7 +48,7 @@ func (s *hardwareProfileSearch) loadMeasuredTargets(old *Profile) (stdErrors []f
 	for _, run := range old.Provenance.Measurements {
 		spec := healthyScenarioByHash(run.SpecSHA256)
 		if spec == nil {
-			return nil, errors.New("the profile is of another version of kafkasim, whose calibration had another scenario: measure again")
+			return nil, errors.New("the profile comes from a version of kafkasim with a different calibration scenario; calibrate again")
 		}
 		s.specs = append(s.specs, spec.WithHardware(&s.initialHardware))
 		s.repetitionsBySpec = append(s.repetitionsBySpec, run.Repetitions)
@@ -67,7 +67,7 @@ func (s *hardwareProfileSearch) loadMeasuredTargets(old *Profile) (stdErrors []f
 		}
 	}
 	if len(points) > 0 {
-		return nil, fmt.Errorf("the profile's points are not those of its %d measurements: the %s of %s is not where it belongs",
+		return nil, fmt.Errorf("the profile's data points do not match its %d measurements: the %s of %s is out of place",
 			len(s.specs), points[0].Statistic, points[0].Metric)
 	}
 	return stdErrors, s.checkEnoughMeasuredValues()

@@ -20,7 +20,7 @@ func (p *Profile) WriteText(w io.Writer) error {
 		case q.Source == SourceMeasuredDirectly:
 			source = q.formatReadingCount()
 		case !q.DeterminedByData:
-			source = "not identified"
+			source = "not determined"
 		}
 		before := formatParameter(q.Name, q.InitialValue)
 		if q.InitialValue == 0 {
@@ -45,7 +45,7 @@ func (p *Profile) WriteText(w io.Writer) error {
 // errors, with one row per metric of each measurement.
 func (p *Profile) relativeErrorTable() [][]string {
 	kinds := latencyStatisticNames()
-	head := []string{"measured, simulated more"}
+	head := []string{"measured, simulation error"}
 	for _, k := range kinds {
 		head = append(head, k, "")
 	}

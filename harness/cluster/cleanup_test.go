@@ -79,7 +79,7 @@ func TestRealFailedStartLeavesNoResources(t *testing.T) {
 	o := realKafkaOptions(t)
 	o.JavaOptions = []string{"-XX:NoSuchOption"}
 	_, err := Start(t.Context(), parseClusterSpec(t, `{brokers: 1}`), 0, o)
-	if err == nil || !strings.Contains(err.Error(), "did not start; its last lines are") || !strings.Contains(err.Error(), "NoSuchOption") {
+	if err == nil || !strings.Contains(err.Error(), "did not start; its log ends with:") || !strings.Contains(err.Error(), "NoSuchOption") {
 		t.Errorf("a broker that cannot start: %v", err)
 	}
 	if left := resourcesOwnedByTestProcess(t, o.ContainerEngine); !left.isEmpty() {
@@ -157,7 +157,7 @@ func TestRealUnremovableNetworkIsLogged(t *testing.T) {
 		t.Fatal(err)
 	}
 	var logOutput strings.Builder
-	if err := removeRunResources(t.Context(), o.ContainerEngine, c.runID, &logOutput); err != nil || !strings.Contains(logOutput.String(), "stays behind until the engine is started again") {
+	if err := removeRunResources(t.Context(), o.ContainerEngine, c.runID, &logOutput); err != nil || !strings.Contains(logOutput.String(), "remains until the container engine restarts") {
 		t.Errorf("a network that cannot go: %v, and in words %q", err, logOutput.String())
 	}
 	if err := errors.Join(other.Close(), c.Close()); err != nil {

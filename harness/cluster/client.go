@@ -47,7 +47,7 @@ func (c *Cluster) CheckJavaClientImage() error {
 	if c.options.Image.KafkaVersion != "" {
 		version = " KAFKA_VERSION=" + c.options.Image.KafkaVersion
 	}
-	return fmt.Errorf("the image %s has no Java clients; `make kafka-image%s` builds one that has, which serves them whatever brokers run from", c.options.Image.Name, version)
+	return fmt.Errorf("the image %s has no Java clients; build one with `make kafka-image%s` (the brokers can still use another image)", c.options.Image.Name, version)
 }
 
 // StartJavaClient starts a Java client whose workload is described in file. The file's directory is

@@ -32,7 +32,7 @@ func (c *Cluster) Close() error {
 	defer cancel()
 	c.removeContainersAndNetworks(ctx)
 	if err := removeRunResources(ctx, c.engine, c.runID, c.options.ProgressLog); err != nil {
-		return fmt.Errorf("not all of the cluster could be removed (docker ps -a --filter label=%s=%s shows it): %w", runIDLabel, c.runID, err)
+		return fmt.Errorf("the cluster was not completely removed (see docker ps -a --filter label=%s=%s): %w", runIDLabel, c.runID, err)
 	}
 	c.closed = true
 	return nil
@@ -66,12 +66,12 @@ func RemoveOrphanedClusters(ctx context.Context, e *engine.Engine, log io.Writer
 		return err
 	}
 	for _, runID := range orphans {
-		_, _ = fmt.Fprintf(log, "removing what is left of cluster %s, whose process is gone\n", runID)
+		_, _ = fmt.Fprintf(log, "removing the orphaned cluster %s\n", runID)
 		engineCtx, cancel := detachedContext(ctx)
 		err := removeRunResources(engineCtx, e, runID, log)
 		cancel()
 		if err != nil {
-			return fmt.Errorf("the remains of an earlier run cannot be removed: %w", err)
+			return fmt.Errorf("cannot remove the containers of an earlier run: %w", err)
 		}
 	}
 	return nil
@@ -168,7 +168,7 @@ func removeRunResources(ctx context.Context, e *engine.Engine, runID string, log
 		case onlyNetworksSince.IsZero():
 			onlyNetworksSince = time.Now()
 		case time.Since(onlyNetworksSince) > networkRemovalTimeout:
-			_, _ = fmt.Fprintf(log, "a network of cluster %s stays behind until the engine is started again: %v\n", runID, err)
+			_, _ = fmt.Fprintf(log, "a network of cluster %s remains until the container engine restarts: %v\n", runID, err)
 			return nil
 		}
 		select {

@@ -82,7 +82,7 @@ func Start(ctx context.Context, spec *scenario.Spec, clusterIndex int, o Options
 	}
 	lay.securityProtocol, lay.extraServerProperties = o.SecurityProtocol, o.ExtraServerProperties
 	if releaseLine := kafkaMinorVersion(lay.spec.Version); o.Image.KafkaVersion != "" && !strings.HasPrefix(o.Image.KafkaVersion, releaseLine+".") {
-		return nil, fmt.Errorf("the scenario is of Kafka %s and the image %s has %s; take an image of the same line", releaseLine, o.Image.Name, o.Image.KafkaVersion)
+		return nil, fmt.Errorf("the scenario uses Kafka %s, but the image %s has %s; use an image of the same minor version", releaseLine, o.Image.Name, o.Image.KafkaVersion)
 	}
 	if o.ProgressLog == nil {
 		o.ProgressLog = io.Discard

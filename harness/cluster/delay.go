@@ -25,7 +25,7 @@ type delayQueueKey struct {
 // the kernel lets all packets through.
 func (c *Cluster) InjectDelay(ctx context.Context, a, b []FaultEndpoint, delay, jitter time.Duration) (*NetworkFault, error) {
 	if delay <= 0 || jitter < 0 || jitter > delay {
-		return nil, fmt.Errorf("packets cannot be held back for %v ± %v", delay, jitter)
+		return nil, fmt.Errorf("invalid packet delay %v ± %v", delay, jitter)
 	}
 	if err := c.CheckNetworkTools(); err != nil {
 		return nil, err

@@ -221,7 +221,7 @@ func TestRealDelayReportsQueueFailureOnHeal(t *testing.T) {
 			t.Fatal("packets are still held back, or lost")
 		}
 	}
-	if _, err := fault.Heal(t.Context()); err == nil || !strings.Contains(err.Error(), "held back for a part of the time only") {
+	if _, err := fault.Heal(t.Context()); err == nil || !strings.Contains(err.Error(), "delayed for only part of the fault") {
 		t.Errorf("healing a delay that has ended: %v", err)
 	}
 }

@@ -66,7 +66,7 @@ func (n *Node) openDelayQueue(number uint16, match string) (*delayQueue, error) 
 		random: rand.New(rand.NewChaCha8([32]byte(randomBytes(32)))),
 	}
 	if err := q.open(ctx); err != nil {
-		return nil, errors.Join(fmt.Errorf("the packets of %s cannot be held back: %w", n, err), q.close())
+		return nil, errors.Join(fmt.Errorf("cannot delay the packets of %s: %w", n, err), q.close())
 	}
 	q.releaseLoopWG.Go(q.releaseLoop)
 	return q, nil
@@ -124,7 +124,7 @@ func openRawSocket() (int, error) {
 func (q *delayQueue) handleQueuedPacket(a nfqueue.Attribute) int {
 	now := time.Now()
 	if a.PacketID == nil || a.Payload == nil {
-		return q.handleQueueError(errors.New("the kernel told of a packet without its number or its header"))
+		return q.handleQueueError(errors.New("the kernel reported a packet without an ID or a header"))
 	}
 	p := delayedPacket{id: *a.PacketID, flow: tcpFlowKeyOf(*a.Payload)}
 	if q.rawSocketFD >= 0 {
@@ -208,14 +208,14 @@ func (q *delayQueue) deliveryError() error {
 	err := q.err
 	q.mu.Unlock()
 	if err != nil {
-		return fmt.Errorf("packets of %s were held back for a part of the time only: %w", q.node, err)
+		return fmt.Errorf("the packets of %s were delayed for only part of the fault: %w", q.node, err)
 	}
 	queues, err := os.ReadFile(fmt.Sprintf("/proc/%d/net/netfilter/nfnetlink_queue", q.node.sidecarPID))
 	if err != nil {
-		return fmt.Errorf("nobody knows whether all packets of %s went on: %w", q.node, err)
+		return fmt.Errorf("cannot check whether all delayed packets of %s were delivered: %w", q.node, err)
 	}
 	if lost := parseDroppedPackets(string(queues), q.queueNumber); lost != 0 {
-		return fmt.Errorf("%d packets of %s were lost instead of held back: there were too many at a time", lost, q.node)
+		return fmt.Errorf("%d packets of %s were dropped instead of delayed, because the queue overflowed", lost, q.node)
 	}
 	return nil
 }

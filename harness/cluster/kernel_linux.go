@@ -15,7 +15,7 @@ import (
 // namespace after it returns.
 func (n *Node) runInNetNamespace(work func() error) error {
 	if n.sidecarPID == 0 {
-		return errors.New("that takes root, on the machine on which the container engine runs")
+		return errors.New("this requires root on the host of the container engine")
 	}
 	namespace, err := os.Open(fmt.Sprintf("/proc/%d/ns/net", n.sidecarPID))
 	if err != nil {

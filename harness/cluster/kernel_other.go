@@ -9,7 +9,7 @@ import (
 
 // errNotLinux is returned on other operating systems, where the engine runs containers in a Linux
 // virtual machine. Its kernel is not accessible, so packets cannot be delayed.
-var errNotLinux = errors.New("that takes Linux, on the machine on which the container engine runs")
+var errNotLinux = errors.New("this requires running on the Linux host of the container engine")
 
 type delayQueue struct {
 	node     *Node

@@ -57,7 +57,7 @@ type nodeConfig struct {
 // Without dedicated controllers, some brokers also act as controllers, as in the simulator.
 func newLayout(spec *scenario.Cluster) (*clusterLayout, error) {
 	if len(spec.Brokers) > maxBrokers || spec.Controllers > maxControllers {
-		return nil, fmt.Errorf("%d brokers and %d controllers are too many for one machine; at most %d and %d are possible",
+		return nil, fmt.Errorf("%d brokers and %d controllers are too many for one machine; the limits are %d and %d",
 			len(spec.Brokers), spec.Controllers, maxBrokers, maxControllers)
 	}
 	l := &clusterLayout{spec: spec}

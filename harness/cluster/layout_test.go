@@ -140,8 +140,8 @@ func TestStartRejectsUnsupportedClusters(t *testing.T) {
 	for _, c := range []struct {
 		cluster, kafka, want string
 	}{
-		{`{brokers: 91}`, "4.3.1", "91 brokers and 1 controllers are too many for one machine; at most 90 and 100 are possible"},
-		{`{brokers: 1, kafka: "4.1"}`, "4.3.1", "the scenario is of Kafka 4.1 and the image some/image:tag has 4.3.1; take an image of the same line"},
+		{`{brokers: 91}`, "4.3.1", "91 brokers and 1 controllers are too many for one machine; the limits are 90 and 100"},
+		{`{brokers: 1, kafka: "4.1"}`, "4.3.1", "the scenario uses Kafka 4.1, but the image some/image:tag has 4.3.1; use an image of the same minor version"},
 	} {
 		_, err := Start(t.Context(), parseClusterSpec(t, c.cluster), 0, Options{Image: image.Image{Name: "some/image:tag", KafkaVersion: c.kafka}})
 		if err == nil || err.Error() != c.want {

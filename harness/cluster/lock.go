@@ -19,7 +19,7 @@ func AcquireMachineLock(ctx context.Context) (release func(), err error) {
 	path := filepath.Join(os.TempDir(), "kafkasim-kafka.lock")
 	file, err := os.OpenFile(path, os.O_CREATE|os.O_RDONLY, 0o644) //nolint:gosec // other users must be able to open the lock file
 	if err != nil {
-		return nil, fmt.Errorf("the lock that keeps real clusters apart cannot be opened: %w", err)
+		return nil, fmt.Errorf("cannot open the lock file that prevents concurrent measurements: %w", err)
 	}
 	for {
 		err := unix.Flock(int(file.Fd()), unix.LOCK_EX|unix.LOCK_NB)
@@ -27,11 +27,11 @@ func AcquireMachineLock(ctx context.Context) (release func(), err error) {
 			return func() { _ = file.Close() }, nil
 		}
 		if !errors.Is(err, unix.EWOULDBLOCK) && !errors.Is(err, unix.EINTR) {
-			return nil, errors.Join(fmt.Errorf("%s cannot be locked: %w", path, err), file.Close())
+			return nil, errors.Join(fmt.Errorf("cannot lock %s: %w", path, err), file.Close())
 		}
 		select {
 		case <-ctx.Done():
-			return nil, errors.Join(fmt.Errorf("another process runs real Kafka on this machine (it holds %s): %w", path, ctx.Err()), file.Close())
+			return nil, errors.Join(fmt.Errorf("another process is running real Kafka on this machine (it holds %s): %w", path, ctx.Err()), file.Close())
 		case <-time.After(100 * time.Millisecond):
 		}
 	}

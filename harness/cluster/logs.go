@@ -37,7 +37,7 @@ func (n *Node) containerLogs(ctx context.Context, tail string) ([]byte, error) {
 		err = errors.Join(err, stream.Close())
 	}
 	if err != nil {
-		return nil, fmt.Errorf("the log of %s cannot be read: %w", n, engine.ExplainError(err))
+		return nil, fmt.Errorf("cannot read the log of %s: %w", n, engine.ExplainError(err))
 	}
 	return lines.Bytes(), nil
 }
@@ -79,7 +79,7 @@ func (n *Node) MetadataLog(ctx context.Context) ([]byte, error) {
 	const script = `for f in ` + dataDirectory + `/__cluster_metadata-0/*.log; do [ ! -e "$f" ] || cat "$f"; done`
 	raw, err := n.execInSidecar(ctx, "sh", "-c", script)
 	if err != nil {
-		return nil, fmt.Errorf("the metadata log of %s cannot be read: %w", n, err)
+		return nil, fmt.Errorf("cannot read the metadata log of %s: %w", n, err)
 	}
 	return trimPartialBatch(raw), nil
 }

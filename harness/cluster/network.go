@@ -68,7 +68,7 @@ func (c *Cluster) PartitionNetwork(ctx context.Context, a, b []FaultEndpoint) (*
 // independently for each packet and direction. An empty b means all other nodes and the clients.
 func (c *Cluster) InjectPacketLoss(ctx context.Context, a, b []FaultEndpoint, loss float64) (*NetworkFault, error) {
 	if loss <= 0 || loss > 1 {
-		return nil, fmt.Errorf("a loss of %v is not a probability above 0", loss)
+		return nil, fmt.Errorf("packet loss %v is out of range; it must be above 0 and at most 1", loss)
 	}
 	if len(b) == 0 {
 		b = c.endpointsExcept(a)
@@ -124,7 +124,7 @@ func (c *Cluster) CheckNetworkTools() error {
 	if c.options.Image.HasNetworkTools {
 		return nil
 	}
-	return fmt.Errorf("the image %s has no tools to disturb a network, and no other image with them is there; `make kafka-image` builds one", c.options.Image.SidecarImage)
+	return fmt.Errorf("network faults need tools that the image %s lacks; build a suitable image with `make kafka-image`", c.options.Image.SidecarImage)
 }
 
 // iptablesMatchesOnOneSide returns, by node, the iptables chains and matches for the packets between a and
@@ -242,11 +242,11 @@ func (n *Node) updateIptables(ctx context.Context, table string, rules []string,
 	defer cancel()
 	out, err := n.execInSidecar(engineCtx, "sh", "-c", `printf %s "$1" | iptables-restore -w 5 -n && date +%s%N`, "sh", text.String())
 	if err != nil {
-		return time.Time{}, fmt.Errorf("the packet filter of %s cannot be changed: %w", n, err)
+		return time.Time{}, fmt.Errorf("cannot change the packet filter of %s: %w", n, err)
 	}
 	ns, err := strconv.ParseInt(strings.TrimSpace(string(out)), 10, 64)
 	if err != nil {
-		return time.Time{}, fmt.Errorf("the packet filter of %s was changed, nobody knows when: %w", n, err)
+		return time.Time{}, fmt.Errorf("cannot determine when the packet filter of %s was changed: %w", n, err)
 	}
 	return time.Unix(0, ns), nil
 }

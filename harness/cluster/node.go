@@ -70,12 +70,12 @@ func (n *Node) Start(ctx context.Context) (time.Time, error) {
 		return time.Time{}, err
 	}
 	if state.Running {
-		return time.Time{}, fmt.Errorf("%s cannot be started: it runs", n)
+		return time.Time{}, fmt.Errorf("cannot start %s: it is already running", n)
 	}
 	engineCtx, cancel := detachedContext(ctx)
 	defer cancel()
 	if err := n.kafkaContainer.Start(engineCtx); err != nil {
-		return time.Time{}, fmt.Errorf("%s cannot be started: %w", n, engine.ExplainError(err))
+		return time.Time{}, fmt.Errorf("cannot start %s: %w", n, engine.ExplainError(err))
 	}
 	if state, err = n.containerState(ctx); err != nil {
 		return time.Time{}, err
@@ -85,7 +85,7 @@ func (n *Node) Start(ctx context.Context) (time.Time, error) {
 	n.process, n.pid = findLocalProcess(state.Pid, n.kafkaContainer.GetContainerID())
 	began, err := time.Parse(time.RFC3339Nano, state.StartedAt)
 	if err != nil {
-		return time.Time{}, fmt.Errorf("the engine does not say when %s was started: %w", n, err)
+		return time.Time{}, fmt.Errorf("the container engine reported no start time for %s: %w", n, err)
 	}
 	return began, nil
 }
@@ -117,7 +117,7 @@ func (n *Node) WaitForExit(ctx context.Context) (time.Time, error) {
 	wait := n.dockerClient().ContainerWait(ctx, n.kafkaContainer.GetContainerID(), client.ContainerWaitOptions{Condition: container.WaitConditionNotRunning})
 	select {
 	case err := <-wait.Error:
-		return time.Time{}, fmt.Errorf("no word of the end of %s: %w", n, engine.ExplainError(err))
+		return time.Time{}, fmt.Errorf("cannot wait for %s to exit: %w", n, engine.ExplainError(err))
 	case <-wait.Result:
 	}
 	state, err := n.containerState(ctx)
@@ -126,7 +126,7 @@ func (n *Node) WaitForExit(ctx context.Context) (time.Time, error) {
 	}
 	ended, err := time.Parse(time.RFC3339Nano, state.FinishedAt)
 	if err != nil {
-		return time.Time{}, fmt.Errorf("the engine does not say when %s ended: %w", n, err)
+		return time.Time{}, fmt.Errorf("the container engine reported no exit time for %s: %w", n, err)
 	}
 	return ended, nil
 }
@@ -157,10 +157,10 @@ func (n *Node) WipeData(ctx context.Context) error {
 		return err
 	}
 	if state.Running {
-		return fmt.Errorf("%s runs: its data can only be destroyed while it does not", n)
+		return fmt.Errorf("cannot delete the data of %s while it is running", n)
 	}
 	if _, err := n.execInSidecar(ctx, "sh", "-c", "rm -rf "+volumeMountPath+"/*"); err != nil {
-		return fmt.Errorf("the data of %s cannot be destroyed: %w", n, err)
+		return fmt.Errorf("cannot delete the data of %s: %w", n, err)
 	}
 	return nil
 }
@@ -170,9 +170,9 @@ func (n *Node) sendSignal(ctx context.Context, s syscall.Signal) (time.Time, err
 	at, err := n.cluster.signalContainerProcess(ctx, n.process, n.kafkaContainer.GetContainerID(), s)
 	switch {
 	case errors.Is(err, errProcessGone):
-		return time.Time{}, fmt.Errorf("%s does not run", n)
+		return time.Time{}, fmt.Errorf("%s is not running", n)
 	case err != nil:
-		return time.Time{}, fmt.Errorf("%s cannot be sent a signal: %w", n, err)
+		return time.Time{}, fmt.Errorf("cannot send a signal to %s: %w", n, err)
 	}
 	return at, nil
 }
@@ -204,7 +204,7 @@ func (c *Cluster) signalContainerProcess(ctx context.Context, process *os.Proces
 func (n *Node) containerState(ctx context.Context) (*container.State, error) {
 	state, err := n.kafkaContainer.State(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("the engine does not say how %s is: %w", n, engine.ExplainError(err))
+		return nil, fmt.Errorf("cannot get the state of %s: %w", n, engine.ExplainError(err))
 	}
 	return state, nil
 }

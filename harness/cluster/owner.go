@@ -20,7 +20,7 @@ type ownerProcess struct {
 func currentOwnerProcess() (ownerProcess, error) {
 	host, err := os.Hostname()
 	if err != nil {
-		return ownerProcess{}, fmt.Errorf("this machine's name cannot be had: %w", err)
+		return ownerProcess{}, fmt.Errorf("cannot get the host name: %w", err)
 	}
 	pid := fmt.Sprint(os.Getpid())
 	return ownerProcess{host: host, bootID: readBootID(), pid: pid, startTimeTicks: processStartTime(pid)}, nil

@@ -41,10 +41,10 @@ func (c *Cluster) labels() map[string]string {
 // external connectivity, so published ports always go through the client network.
 func (c *Cluster) createNetworks(ctx context.Context) (err error) {
 	if c.networks[0], c.layout.clientSubnet, err = c.createNetwork(ctx); err != nil {
-		return fmt.Errorf("the network for clients cannot be made: %w", err)
+		return fmt.Errorf("cannot create the client network: %w", err)
 	}
 	if c.networks[1], c.layout.internalSubnet, err = c.createNetwork(ctx, network.WithInternal()); err != nil {
-		return fmt.Errorf("the network for brokers and controllers cannot be made: %w", err)
+		return fmt.Errorf("cannot create the network for brokers and controllers: %w", err)
 	}
 	return nil
 }
@@ -87,7 +87,7 @@ func (n *Node) startSidecar(ctx context.Context) error {
 		err = n.inspectSidecar(ctx)
 	}
 	if err != nil {
-		return fmt.Errorf("the pod of %s cannot be made: %w", n, engine.ExplainError(err))
+		return fmt.Errorf("cannot create the pod of %s: %w", n, engine.ExplainError(err))
 	}
 	return nil
 }
@@ -174,7 +174,7 @@ func (n *Node) createKafkaContainer(ctx context.Context) error {
 	defer cancel()
 	var err error
 	if n.kafkaContainer, err = n.cluster.engine.CreateContainer(engineCtx, n.kafkaContainerRequest()); err != nil {
-		return fmt.Errorf("the container of %s cannot be made: %w", n, engine.ExplainError(err))
+		return fmt.Errorf("cannot create the container of %s: %w", n, engine.ExplainError(err))
 	}
 	_, err = n.Start(ctx)
 	return err

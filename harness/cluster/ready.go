@@ -59,7 +59,7 @@ func (n *Node) watchForExit(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return fmt.Errorf("%s did not start; its last lines are\n%s", n, strings.TrimSpace(string(lines)))
+	return fmt.Errorf("%s did not start; its log ends with:\n%s", n, strings.TrimSpace(string(lines)))
 }
 
 // awaitReady polls a broker until it is ready. It returns immediately for a dedicated controller,
@@ -100,7 +100,7 @@ func (n *Node) checkReady(ctx context.Context) error {
 	}
 	metadata, ok := response.(*kmsg.MetadataResponse)
 	if want := len(n.cluster.layout.spec.Brokers); !ok || len(metadata.Brokers) != want {
-		return fmt.Errorf("it knows %d of %d brokers", len(metadata.Brokers), want)
+		return fmt.Errorf("the metadata lists only %d of %d brokers", len(metadata.Brokers), want)
 	}
 	return checkQuorumCaughtUp(ctx, broker)
 }
@@ -119,7 +119,7 @@ func checkQuorumCaughtUp(ctx context.Context, broker *kgo.Broker) error {
 	}
 	quorum, ok := response.(*kmsg.DescribeQuorumResponse)
 	if !ok || len(quorum.Topics) != 1 || len(quorum.Topics[0].Partitions) != 1 {
-		return errors.New("it does not know the controllers")
+		return errors.New("the controller quorum is not reported yet")
 	}
 	for _, voter := range quorum.Topics[0].Partitions[0].CurrentVoters {
 		if voter.LogEndOffset < 0 {

@@ -64,22 +64,22 @@ func (n *Node) ResourceUsage(ctx context.Context) (ResourceUsage, error) {
 	}
 	u := ResourceUsage{At: time.Now()}
 	if err := readInterfaceBytes(n.sidecarPID, &u); err != nil {
-		return ResourceUsage{}, fmt.Errorf("what %s uses cannot be read: %w", n, err)
+		return ResourceUsage{}, fmt.Errorf("cannot read the resource usage of %s: %w", n, err)
 	}
 	var err error
 	if u.DiskBytesWritten, err = volumeUsedBytes(fmt.Sprintf("/proc/%d/root%s", n.sidecarPID, volumeMountPath)); err != nil {
-		return ResourceUsage{}, fmt.Errorf("what the volume of %s holds cannot be read: %w", n, err)
+		return ResourceUsage{}, fmt.Errorf("cannot read the volume usage of %s: %w", n, err)
 	}
 	cpu, err := n.readProcessCPU()
 	if err != nil && !errors.Is(err, os.ErrNotExist) && !errors.Is(err, errProcessGone) {
-		return ResourceUsage{}, fmt.Errorf("what %s uses cannot be read: %w", n, err)
+		return ResourceUsage{}, fmt.Errorf("cannot read the resource usage of %s: %w", n, err)
 	}
 	n.cpuUsage.recordSample(&u, cpu)
 	return u, nil
 }
 
 // errProcessGone indicates that a process has already exited.
-var errProcessGone = errors.New("the process has ended")
+var errProcessGone = errors.New("the process has exited")
 
 // readInterfaceBytes reads a node's network byte counters from /proc/PID/net/dev. In that file,
 // each interface name is followed by eight receive counters and eight transmit counters. The first
@@ -168,15 +168,15 @@ func (n *Node) usageFromEngine(ctx context.Context) (ResourceUsage, error) {
 func (n *Node) containerStats(ctx context.Context, target testcontainers.Container) (*containerStatsResponse, error) {
 	response, err := n.dockerClient().ContainerStats(ctx, target.GetContainerID(), client.ContainerStatsOptions{})
 	if err != nil {
-		return nil, fmt.Errorf("the engine does not say what %s uses: %w", n, engine.ExplainError(err))
+		return nil, fmt.Errorf("cannot read the resource usage of %s: %w", n, engine.ExplainError(err))
 	}
 	text, err := io.ReadAll(response.Body)
 	if err := errors.Join(err, response.Body.Close()); err != nil {
-		return nil, fmt.Errorf("the engine does not say what %s uses: %w", n, engine.ExplainError(err))
+		return nil, fmt.Errorf("cannot read the resource usage of %s: %w", n, engine.ExplainError(err))
 	}
 	var stats containerStatsResponse
 	if err := json.Unmarshal(text, &stats); err != nil {
-		return nil, fmt.Errorf("the engine does not say what %s uses: %w", n, err)
+		return nil, fmt.Errorf("cannot read the resource usage of %s: %w", n, err)
 	}
 	return &stats, nil
 }

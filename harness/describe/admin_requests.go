@@ -127,12 +127,12 @@ func (f *clusterFetcher) fetchLogOffsets(ctx context.Context) error {
 	}
 	starts, err := f.admin.ListStartOffsets(ctx, names...)
 	if err != nil {
-		return f.handleRequestError(ctx, "where logs begin", err)
+		return f.handleRequestError(ctx, "the log start offsets", err)
 	}
 	f.endOffsetsFirstReadAt = time.Now()
 	ends, err := f.admin.ListEndOffsets(ctx, names...)
 	if err != nil {
-		return f.handleRequestError(ctx, "where logs end", err)
+		return f.handleRequestError(ctx, "the log end offsets", err)
 	}
 	for i := range f.cluster.Topics {
 		t := &f.cluster.Topics[i]
@@ -159,7 +159,7 @@ func listedOffset(resp kadm.ListedOffsets, topic string, partition int) int64 {
 func (f *clusterFetcher) fetchLogSizes(ctx context.Context) error {
 	resp, err := f.admin.DescribeAllLogDirs(ctx, nil)
 	if err != nil {
-		return f.handleRequestError(ctx, "the sizes of the logs", err)
+		return f.handleRequestError(ctx, "the log sizes", err)
 	}
 	var hidden []string
 	resp.Each(func(d kadm.DescribedLogDir) {
@@ -261,7 +261,7 @@ func (f *clusterFetcher) fetchGroupLag(ctx context.Context) error {
 		g := &f.cluster.Groups[i]
 		commits := all[g.Name]
 		if commits.Err != nil {
-			if err := f.handleRequestError(ctx, "what group "+g.Name+" has committed", commits.Err); err != nil {
+			if err := f.handleRequestError(ctx, "the committed offsets of group "+g.Name+" has committed", commits.Err); err != nil {
 				return err
 			}
 			continue

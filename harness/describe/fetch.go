@@ -39,7 +39,7 @@ func Fetch(ctx context.Context, address string, credentials login.Login, sampleI
 		kgo.RequestRetries(2), kgo.RetryTimeout(2*brokerTimeout), kgo.DisableClientMetrics(),
 	)...)
 	if err != nil {
-		return nil, fmt.Errorf("%s cannot be asked: %w", address, err)
+		return nil, fmt.Errorf("cannot connect to %s: %w", address, err)
 	}
 	defer client.Close()
 	f := &clusterFetcher{
@@ -57,7 +57,7 @@ func Fetch(ctx context.Context, address string, credentials login.Login, sampleI
 		}
 	}
 	if f.clusterAccessDenied {
-		f.cluster.FetchProblems = append(f.cluster.FetchProblems, "topics and groups that no ACL lets this user describe: there may be some")
+		f.cluster.FetchProblems = append(f.cluster.FetchProblems, "topics and groups that this user has no Describe ACL for, if there are any")
 	}
 	if sampleInterval > 0 {
 		if err := f.resampleEndOffsets(ctx, sampleInterval); err != nil {
@@ -79,25 +79,25 @@ func checkReachable(ctx context.Context, address string, credentials login.Login
 		return timeoutOrCancelError(ctx, address)
 	}
 	if why := login.ExplainAuthError(err); why != "" {
-		return fmt.Errorf("what answers at %s %s", address, why)
+		return fmt.Errorf("the server at %s %s", address, why)
 	}
 	var dnsErr *net.DNSError
 	var netErr net.Error
 	switch {
 	case errors.Is(err, syscall.ECONNREFUSED):
-		return fmt.Errorf("no broker answers at %s: the connection is refused", address)
+		return fmt.Errorf("cannot reach a broker at %s: connection refused", address)
 	case errors.As(err, &dnsErr):
-		return fmt.Errorf("no broker answers at %s: there is no host of this name", address)
+		return fmt.Errorf("cannot reach a broker at %s: unknown host", address)
 	case errors.As(err, &netErr) && netErr.Timeout():
-		return fmt.Errorf("no broker answers at %s: no connection within %v", address, brokerTimeout)
+		return fmt.Errorf("cannot reach a broker at %s: no connection within %v", address, brokerTimeout)
 	}
-	return fmt.Errorf("no broker answers at %s: %w", address, err)
+	return fmt.Errorf("cannot reach a broker at %s: %w", address, err)
 }
 
 // timeoutOrCancelError returns a timeout message if ctx passed its deadline, and ctx.Err() otherwise.
 func timeoutOrCancelError(ctx context.Context, address string) error {
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		return fmt.Errorf("the cluster at %s did not answer in time", address)
+		return fmt.Errorf("the cluster at %s did not respond in time; increase --timeout", address)
 	}
 	return ctx.Err()
 }
@@ -150,7 +150,7 @@ func (f *clusterFetcher) fetchMetadata(ctx context.Context) error {
 		c.Topics = append(c.Topics, topic)
 	}
 	if len(c.Brokers) == 0 {
-		return fmt.Errorf("%s names no brokers", c.BootstrapAddress)
+		return fmt.Errorf("%s returned no brokers", c.BootstrapAddress)
 	}
 	return f.fetchVersions(ctx)
 }
@@ -163,12 +163,12 @@ func (f *clusterFetcher) explainFirstRequestError(ctx context.Context, err error
 	}
 	var netErr net.Error
 	if errors.As(err, &netErr) && netErr.Timeout() || errors.Is(err, context.DeadlineExceeded) {
-		return fmt.Errorf("what listens at %s did not answer a request of Kafka's within %v: is it a broker?", f.cluster.BootstrapAddress, brokerTimeout)
+		return fmt.Errorf("the server at %s did not respond to a Kafka request within %v; is it a broker?", f.cluster.BootstrapAddress, brokerTimeout)
 	}
 	if why := login.ExplainAuthError(err); why != "" {
-		return fmt.Errorf("what answers at %s %s", f.cluster.BootstrapAddress, why)
+		return fmt.Errorf("the server at %s %s", f.cluster.BootstrapAddress, why)
 	}
-	return fmt.Errorf("what answers at %s does not speak Kafka's protocol, or wants another security.protocol than %s, which --command-config FILE says as for Kafka's own tools (%w)",
+	return fmt.Errorf("the server at %s is not a Kafka broker, or does not use security.protocol %s; pass your client.properties with --command-config FILE (%w)",
 		f.cluster.BootstrapAddress, f.credentials.SecurityProtocol(), err)
 }
 
@@ -186,7 +186,7 @@ func (f *clusterFetcher) fetchVersions(ctx context.Context) error {
 		if guess := v.VersionGuess(); c.SoftwareVersion == "" {
 			c.SoftwareVersion = guess
 		} else if c.SoftwareVersion != guess {
-			c.FetchProblems = append(c.FetchProblems, fmt.Sprintf("one version for all: broker %d seems to run %s, others %s", v.NodeID, guess, c.SoftwareVersion))
+			c.FetchProblems = append(c.FetchProblems, fmt.Sprintf("a single Kafka version: broker %d seems to run %s, others %s", v.NodeID, guess, c.SoftwareVersion))
 		}
 		raw := v.Raw()
 		if raw == nil || raw.FinalizedFeaturesEpoch < 0 {
@@ -211,7 +211,7 @@ func (f *clusterFetcher) unreachableBrokerError(ctx context.Context, id int32, e
 	if ctx.Err() != nil {
 		return timeoutOrCancelError(ctx, f.cluster.BootstrapAddress)
 	}
-	return fmt.Errorf("the cluster says that broker %d is at %s, where it does not answer from here: %w", id, f.brokerAddresses[id], err)
+	return fmt.Errorf("broker %d advertises the address %s, which is unreachable from here: %w", id, f.brokerAddresses[id], err)
 }
 
 // handleRequestError adds a failed request to Cluster.FetchProblems, so that fetching can continue.
@@ -230,10 +230,10 @@ func (f *clusterFetcher) recordUnavailable(what string, err error) {
 	case errors.Is(err, io.EOF):
 		why = "the connection was closed"
 	case errors.Is(err, kerr.ClusterAuthorizationFailed):
-		why = "no ACL lets this user describe the cluster"
+		why = "this user has no Describe ACL for the cluster"
 		f.clusterAccessDenied = true
 	case errors.Is(err, kerr.TopicAuthorizationFailed), errors.Is(err, kerr.GroupAuthorizationFailed):
-		why = "no ACL lets this user describe them"
+		why = "this user has no Describe ACL for them"
 	}
 	f.cluster.FetchProblems = append(f.cluster.FetchProblems, what+": "+why)
 }
@@ -249,7 +249,7 @@ func (f *clusterFetcher) resampleEndOffsets(ctx context.Context, sampleInterval 
 	elapsed := time.Since(f.endOffsetsFirstReadAt)
 	ends, err := f.admin.ListEndOffsets(ctx, f.userTopicNames()...)
 	if err != nil {
-		return f.handleRequestError(ctx, "the ends of the logs, the second time", err)
+		return f.handleRequestError(ctx, "the second sample of the log end offsets", err)
 	}
 	f.cluster.OffsetSampleInterval = elapsed.Round(time.Millisecond)
 	for i := range f.cluster.Topics {

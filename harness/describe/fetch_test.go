@@ -90,7 +90,7 @@ func TestFetchDescribesTopicsAndGroups(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"group: billing___co", "members: 1", "client: franz-go", "protocol: cooperative", "5 records behind", "{min.insync.replicas: 2}", ratePlaceholder} {
+	for _, want := range []string{"group: billing___co", "members: 1", "client: franz-go", "protocol: cooperative", "lag is 5 records", "{min.insync.replicas: 2}", ratePlaceholder} {
 		if !strings.Contains(string(text), want) {
 			t.Errorf("no %q in\n%s", want, text)
 		}
@@ -156,7 +156,7 @@ func TestProduceRatesAreDerivedFromTwoEndOffsetReadings(t *testing.T) {
 	if len(spec.Producers) != 1 || spec.Producers[0].Name != "events" || spec.Producers[0].Rate.Peak <= 0 {
 		t.Errorf("the producers are %+v", spec.Producers)
 	}
-	if !strings.Contains(string(text), "# Nobody wrote to audit.log") {
+	if !strings.Contains(string(text), "# No records were written to audit.log") {
 		t.Errorf("nothing is said about the other topic in\n%s", text)
 	}
 }
@@ -196,11 +196,11 @@ func TestFetchExplainsConnectionErrors(t *testing.T) {
 	closing := startTCPServer(t, func(conn net.Conn) { _ = conn.Close() }) // This server closes each connection at once, as a TLS listener does for a plaintext client.
 	silent := startTCPServer(t, func(conn net.Conn) { _, _ = io.Copy(io.Discard, conn) })
 	for _, c := range []struct{ name, address, want string }{
-		{"nobody listens", closed, "no broker answers at " + closed + ": the connection is refused"},
-		{"no such host", "no-such-host.invalid:9092", "no broker answers at no-such-host.invalid:9092: there is no host of this name"},
-		{"a web server", web, "does not speak Kafka's protocol"},
-		{"closes at once", closing, "or wants another security.protocol than PLAINTEXT"},
-		{"silence", silent, "did not answer in time"},
+		{"nobody listens", closed, "cannot reach a broker at " + closed + ": connection refused"},
+		{"no such host", "no-such-host.invalid:9092", "cannot reach a broker at no-such-host.invalid:9092: unknown host"},
+		{"a web server", web, "is not a Kafka broker"},
+		{"closes at once", closing, "or does not use security.protocol PLAINTEXT"},
+		{"silence", silent, "did not respond in time"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			ctx, stop := context.WithTimeout(t.Context(), 5*time.Second)

@@ -46,7 +46,7 @@ func (w *scenarioWriter) userTopicsOfGroup(g *Group) []string {
 func (w *scenarioWriter) omittedGroupComment(g *Group, topics []string) string {
 	why := "has no members"
 	if len(g.Members) > 0 {
-		why = "reads no topic of these"
+		why = "reads none of these topics"
 	}
 	text := fmt.Sprintf("  # Group %q %s", sanitizeLine(g.Name), why)
 	if len(topics) > 0 {
@@ -63,7 +63,7 @@ func (w *scenarioWriter) consumerGroupYAMLLines(g *Group, topics []string) []str
 	name := w.sanitizeName("group", g.Name)
 	var lines []string
 	if strings.Trim(name, `"`) != g.Name {
-		lines = append(lines, fmt.Sprintf("  # The group is called %q there.", sanitizeLine(g.Name)))
+		lines = append(lines, fmt.Sprintf("  # The group's original name is %q.", sanitizeLine(g.Name)))
 	}
 	processing := w.processingTimeYAMLLine(g, topics)
 	for i, t := range topics {
@@ -72,7 +72,7 @@ func (w *scenarioWriter) consumerGroupYAMLLines(g *Group, topics []string) []str
 	protocol, remark := rebalanceProtocolOf(g)
 	client := "client: java  # a guess: java or franz-go"
 	if slices.ContainsFunc(g.Members, func(m Member) bool { return m.ClientID == "kgo" }) {
-		client = "client: franz-go  # by its client id"
+		client = "client: franz-go  # inferred from the client ID"
 	}
 	lines = append(
 		lines,
@@ -84,10 +84,10 @@ func (w *scenarioWriter) consumerGroupYAMLLines(g *Group, topics []string) []str
 		"    "+client,
 	)
 	if !slices.ContainsFunc(g.Members, func(m Member) bool { return !m.IsStatic }) {
-		lines = append(lines, "    config: {group.instance.id: given}  # its members are static")
+		lines = append(lines, "    config: {group.instance.id: given}  # static membership")
 	}
 	if g.State != "" && g.State != "Stable" {
-		lines = append(lines, "    # It was not stable: "+sanitizeLine(g.State)+".")
+		lines = append(lines, "    # The group was not stable. Its state was "+sanitizeLine(g.State)+".")
 	}
 	if lag := describeLag(g); lag != "" {
 		lines = append(lines, "    # "+strings.ToUpper(lag[:1])+lag[1:]+".")
@@ -123,7 +123,7 @@ func describeLag(g *Group) string {
 			largest = l
 		}
 	}
-	text := fmt.Sprintf("its commits are %d records behind", total)
+	text := fmt.Sprintf("its lag is %d records", total)
 	if total > 0 && len(g.PartitionLags) > 1 {
 		text += fmt.Sprintf(", %d of them in %s-%d", largest.LagRecords, largest.Topic, largest.Partition)
 	}

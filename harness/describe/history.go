@@ -115,7 +115,7 @@ func (w *scenarioWriter) busiestTopics() []string {
 // processingTimeYAMLLine returns the YAML line for a group's processing time per record, estimated from the
 // group's lag history where possible.
 func (w *scenarioWriter) processingTimeYAMLLine(g *Group, topics []string) string {
-	const guess = "processing: {time: 0.5 ms, distribution: exponential}  # a guess: the application's work on a record"
+	const guess = "processing: {time: 0.5 ms, distribution: exponential}  # a guess: processing time per record"
 	if w.cluster.MetricHistory == nil {
 		return guess
 	}
@@ -127,9 +127,9 @@ func (w *scenarioWriter) processingTimeYAMLLine(g *Group, topics []string) strin
 	}
 	estimate, known := w.cluster.MetricHistory.EstimateProcessingTime(g.Name, topics, len(g.Members), partitions)
 	if !known {
-		return guess + "; its lag never fell for long enough to tell"
+		return guess + "; the lag never fell for long enough to estimate it"
 	}
-	return fmt.Sprintf("processing: {time: %s, distribution: exponential}  # from %s in which its lag fell: %s to %s",
+	return fmt.Sprintf("processing: {time: %s, distribution: exponential}  # estimated from %s of falling lag: %s to %s",
 		formatDuration(estimate.Median), formatDuration(estimate.FallingLagDuration), formatDuration(estimate.P5), formatDuration(estimate.P95))
 }
 

@@ -32,11 +32,11 @@ func (s *securedCluster) checkLogins() {
 		{"SCRAM-SHA-512", s.clientProperties("SCRAM-SHA-512", "admin", testUserPassword), "", 6, ""},
 		{"OAUTHBEARER with claims", s.tlsProperties + bearer + "unsecuredLoginStringClaim_sub=admin;", "", 6, ""},
 		{"OAUTHBEARER with an endpoint", s.tlsProperties + bearer + "clientId=kafkasim clientSecret=hunter2;\nsasl.oauthbearer.token.endpoint.url=" + endpoint.URL, "", 6, ""},
-		{"one topic alone", s.clientProperties("SCRAM-SHA-512", "viewer", testUserPassword), "", 1, "the settings of brokers 1, 2, 3: no ACL lets this user describe the cluster"},
-		{"all but a topic", s.clientProperties("SCRAM-SHA-512", "keeper", testUserPassword), "", 1, "the topics audit, clicks, invoices, parcels, payments: no ACL lets this user describe them"},
-		{"a wrong password", s.clientProperties("SCRAM-SHA-512", "viewer", "hunter3"), "refuses the login", 0, ""},
-		{"no login", strings.Replace(s.tlsProperties, "SASL_SSL", "SSL", 1), "wants another security.protocol than SSL", 0, ""},
-		{"no TLS", "", "wants another security.protocol than PLAINTEXT", 0, ""},
+		{"one topic alone", s.clientProperties("SCRAM-SHA-512", "viewer", testUserPassword), "", 1, "the settings of brokers 1, 2, 3: this user has no Describe ACL for the cluster"},
+		{"all but a topic", s.clientProperties("SCRAM-SHA-512", "keeper", testUserPassword), "", 1, "the topics audit, clicks, invoices, parcels, payments: this user has no Describe ACL for them"},
+		{"a wrong password", s.clientProperties("SCRAM-SHA-512", "viewer", "hunter3"), "rejected the credentials", 0, ""},
+		{"no login", strings.Replace(s.tlsProperties, "SASL_SSL", "SSL", 1), "does not use security.protocol SSL", 0, ""},
+		{"no TLS", "", "does not use security.protocol PLAINTEXT", 0, ""},
 	} {
 		s.Run(c.name, func(t *testing.T) {
 			l, err := login.ParseClientProperties("client.properties", []byte(c.config), os.ReadFile)

@@ -30,7 +30,7 @@ func (c *Cluster) ScenarioYAML() ([]byte, error) {
 	measured := func(string) ([]byte, error) { return c.HistoryCSV(), nil }
 	if _, problems := parse.Scenario("found", filled, parse.Options{ReadFile: measured}); len(problems) > 0 {
 		p := problems[0]
-		return nil, fmt.Errorf("what was found at %s cannot be written as a scenario: %s", c.BootstrapAddress, p.Message)
+		return nil, fmt.Errorf("cannot describe the cluster at %s as a scenario: %s", c.BootstrapAddress, p.Message)
 	}
 	return w.out.Bytes(), nil
 }
@@ -74,11 +74,11 @@ func (w *scenarioWriter) writeHeader() {
 	if c.ID != "" {
 		idText = ", id " + sanitizeLine(c.ID) + ","
 	}
-	w.writeLine("# The Kafka cluster at %s%s as it was on %s.", c.BootstrapAddress, idText, c.FetchedAt.UTC().Format("2006-01-02 at 15:04 UTC"))
-	w.writeLine("# No cluster tells everything: check what is marked as a guess, and fill in what is")
-	w.writeLine("# marked to be filled in; then `kafkasim run` predicts what it would do.")
+	w.writeLine("# Snapshot of the Kafka cluster at %s%s taken on %s.", c.BootstrapAddress, idText, c.FetchedAt.UTC().Format("2006-01-02 at 15:04 UTC"))
+	w.writeLine("# Some values cannot be read from a cluster. Check those marked as a guess, and replace")
+	w.writeLine("# any fill-in placeholders. Then simulate the cluster with `kafkasim run`.")
 	for _, text := range c.FetchProblems {
-		w.writeLine("# Unknown: %s.", sanitizeLine(text))
+		w.writeLine("# Could not read %s.", sanitizeLine(text))
 	}
 	for _, text := range c.MetricHistoryWarnings {
 		w.writeLine("# Warning: %s.", sanitizeLine(text))
@@ -86,13 +86,13 @@ func (w *scenarioWriter) writeHeader() {
 	w.writeLine("scenario: found")
 	w.writeLine("description: The cluster at %s.", c.BootstrapAddress)
 	if c.MetricHistory != nil {
-		w.writeLine("duration: %s          # as Prometheus was asked for", formatDuration(c.MetricHistory.Duration()))
+		w.writeLine("duration: %s          # the period queried from Prometheus", formatDuration(c.MetricHistory.Duration()))
 	} else {
 		w.writeLine("duration: 60 s          # how long the producers write")
-		w.writeLine("drain: 30 s             # how long to wait afterwards for what is under way")
-		w.writeLine("warmup: 10 s            # left out of latency, lag and stall figures")
+		w.writeLine("drain: 30 s             # extra time for records that are still in flight")
+		w.writeLine("warmup: 10 s            # excluded from latency, lag and stall metrics")
 	}
-	w.writeLine("runs: 20                # the same again with other random numbers")
+	w.writeLine("runs: 20                # each run uses different random numbers")
 	w.writeLine("seed: 1")
 }
 
@@ -106,7 +106,7 @@ func (w *scenarioWriter) writeCluster() {
 	w.writeLine("  hardware: container  # a guess: a profile, or a map such as {profile: m5.large-gp3, cores: 4}")
 	switch {
 	case c.ELRVersion == Unknown:
-		w.writeLine("  # features: {eligible_leader_replicas: true}  # unknown; on in clusters that began with 4.1 or later")
+		w.writeLine("  # features: {eligible_leader_replicas: true}  # unknown; enabled in clusters created with 4.1 or later")
 	default:
 		w.writeLine("  features: {eligible_leader_replicas: %t}", c.ELRVersion > 0)
 	}
@@ -119,11 +119,11 @@ func (w *scenarioWriter) writeBrokers() {
 		racks[w.cluster.Brokers[i].ID] = w.cluster.Brokers[i].Rack
 	}
 	if !w.hasSequentialIDs() {
-		w.writeLine("  # Brokers are numbered from 1 here, in the order of their ids: %s.", formatIDs(w.brokerIDs))
+		w.writeLine("  # Brokers are renumbered from 1, in the order of their IDs: %s.", formatIDs(w.brokerIDs))
 	}
 	for _, id := range w.brokerIDs {
 		if _, here := racks[id]; !here {
-			w.writeLine("  # Broker %d (id %d) has replicas and was not there.", w.scenarioBrokerNumber(id), id)
+			w.writeLine("  # Broker %d (id %d) has replicas but was offline.", w.scenarioBrokerNumber(id), id)
 		}
 	}
 	if !w.hasRacks() {
@@ -159,7 +159,7 @@ func (w *scenarioWriter) hasSequentialIDs() bool {
 func (w *scenarioWriter) writeControllers() {
 	voters := w.cluster.QuorumVoterIDs
 	if voters == nil {
-		w.writeLine("  controllers: 1  # a guess: dedicated ones, or 0 if brokers are the controllers")
+		w.writeLine("  controllers: 1  # a guess: the number of dedicated controllers, or 0 for combined mode")
 		return
 	}
 	combined := 0
@@ -172,15 +172,15 @@ func (w *scenarioWriter) writeControllers() {
 	case combined == 0:
 		guess := ""
 		if len(voters) > 1 && w.hasRacks() {
-			guess = "; a guess: one in each rack in turn, else say where, as in [{rack: NAME}, …]"
+			guess = "; a guess: spread evenly over the racks; to place them, use [{rack: NAME}, …]"
 		}
-		w.writeLine("  controllers: %d  # dedicated ones: %s%s", len(voters), formatIDs(voters), guess)
+		w.writeLine("  controllers: %d  # dedicated controllers: %s%s", len(voters), formatIDs(voters), guess)
 	case combined == len(w.brokerIDs) && combined == len(voters) && combined <= 3:
-		w.writeLine("  controllers: 0  # the brokers are the controllers")
+		w.writeLine("  controllers: 0  # combined mode: the brokers are also the controllers")
 	case combined == len(voters):
-		w.writeLine("  controllers: 0  # brokers with ids %s are the controllers; a scenario takes three, one in each rack in turn", formatIDs(voters))
+		w.writeLine("  controllers: 0  # combined mode on broker IDs %s; the simulation uses three, spread over the racks", formatIDs(voters))
 	default:
-		w.writeLine("  controllers: %d  # a guess: the controllers are %s, some of them brokers, which a scenario cannot say", len(voters)-combined, formatIDs(voters))
+		w.writeLine("  controllers: %d  # a guess: some of the controllers (%s) are also brokers, which a scenario cannot express", len(voters)-combined, formatIDs(voters))
 	}
 }
 
@@ -249,7 +249,7 @@ func (w *scenarioWriter) writeExampleFaults() {
 	if topics := w.userTopics(); len(topics) > 0 {
 		target = "leader of " + topics[0].Name + "-0"
 	}
-	w.writeLine("\n# What breaks, and what must hold:")
+	w.writeLine("\n# Uncomment to inject a fault and set objectives:")
 	w.writeLine("# faults:")
 	at, duration := "20 s", "20 s"
 	if w.cluster.MetricHistory != nil {

@@ -61,7 +61,7 @@ func unusualCluster() *Cluster {
 			{Name: "log.cleaner.threads", Value: "3"},
 			{Name: "listeners", Value: "PLAINTEXT://:9092"},
 			{Name: "sasl.jaas.config", Sensitive: true},
-			{Name: "some.password", Value: "do not tell"},
+			{Name: "some.password", Value: "could not be detected"},
 		}
 	}
 	compact := roundRobinTopic("1.of-many", 12, 3, 1001, 12, 7)
@@ -130,7 +130,7 @@ func TestScenarioMatchesGoldenFiles(t *testing.T) {
 					t.Errorf("%s", p.Message)
 				}
 			}
-			if strings.Contains(string(text), "do not tell") {
+			if strings.Contains(string(text), "could not be detected") {
 				t.Error("it tells a password")
 			}
 		})
@@ -163,11 +163,11 @@ func TestScenarioDescribesControllerQuorum(t *testing.T) {
 		want   string
 	}{
 		{nil, "controllers: 1  # a guess"},
-		{[]int32{101, 102, 103}, "controllers: 3  # dedicated ones: 101, 102, 103"},
-		{[]int32{1, 2, 3}, "controllers: 0  # the brokers are the controllers"},
-		{[]int32{1}, "controllers: 0  # brokers with ids 1 are the controllers; a scenario takes three, one in each rack in turn"},
+		{[]int32{101, 102, 103}, "controllers: 3  # dedicated controllers: 101, 102, 103"},
+		{[]int32{1, 2, 3}, "controllers: 0  # combined mode: the brokers are also the controllers"},
+		{[]int32{1}, "controllers: 0  # combined mode on broker IDs 1; the simulation uses three, spread over the racks"},
 		{[]int32{1, 101, 102}, "controllers: 2  # a guess"},
-		{[]int32{101, 102}, "controllers: 2  # dedicated ones: 101, 102; a guess: one in each rack in turn"},
+		{[]int32{101, 102}, "controllers: 2  # dedicated controllers: 101, 102; a guess: spread evenly over the racks"},
 	} {
 		cluster := typicalCluster()
 		cluster.QuorumVoterIDs = c.voters
@@ -211,13 +211,13 @@ func TestDetectVersion(t *testing.T) {
 		metadata int16
 		want     string
 	}{
-		{"v4.1", 27, "4.1: by the requests that the brokers answer; metadata.version is 27, of 4.1"},
-		{"v4.3", 21, "4.3: by the requests that the brokers answer; metadata.version is 21, of 3.x"},
-		{"between v4.1 and v4.2", 0, "4.1: by the requests that the brokers answer, between v4.1 and v4.2"},
-		{"v3.9", 21, "4.0: the cluster runs 3.9, which is not modelled: the nearest that is; metadata.version is 21, of 3.x"},
-		{"at least v4.4", 0, "4.3: the cluster runs 4.4, which is not modelled: the nearest that is"},
-		{"unknown custom version", 29, "4.2: by its metadata.version; metadata.version is 29, of 4.2"},
-		{"", 0, "4.3: a guess: the brokers do not tell"},
+		{"v4.1", 27, "4.1: inferred from the brokers' API versions; metadata.version is 27 (Kafka 4.1)"},
+		{"v4.3", 21, "4.3: inferred from the brokers' API versions; metadata.version is 21 (Kafka 3.x)"},
+		{"between v4.1 and v4.2", 0, "4.1: inferred from the brokers' API versions, between v4.1 and v4.2"},
+		{"v3.9", 21, "4.0: the cluster runs 3.9, which is not modelled; this is the nearest supported version; metadata.version is 21 (Kafka 3.x)"},
+		{"at least v4.4", 0, "4.3: the cluster runs 4.4, which is not modelled; this is the nearest supported version"},
+		{"unknown custom version", 29, "4.2: inferred from metadata.version; metadata.version is 29 (Kafka 4.2)"},
+		{"", 0, "4.3: a guess: the version could not be detected"},
 	} {
 		version, why := detectVersion(c.software, c.metadata)
 		if got := version + ": " + why; got != c.want {

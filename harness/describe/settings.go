@@ -34,7 +34,7 @@ func (w *scenarioWriter) writeBrokerConfig() {
 		w.writeLine("    %s", l)
 	}
 	if omitted > 0 {
-		w.writeLine("  # Left out: %d settings of addresses, directories, roles and security.", omitted)
+		w.writeLine("  # Omitted: %d settings for addresses, directories, roles and security.", omitted)
 	}
 }
 
@@ -107,7 +107,7 @@ func (w *scenarioWriter) offsetsTopicConfigLines() []string {
 	if i < 0 || len(w.cluster.Topics[i].Partitions) == 0 {
 		return nil
 	}
-	const remark = "  # as __consumer_offsets has it"
+	const remark = "  # read from __consumer_offsets"
 	partitions := w.cluster.Topics[i].Partitions
 	var lines []string
 	names := w.brokerSettingNames()

@@ -12,7 +12,7 @@ func (w *scenarioWriter) writeTopics() {
 	w.writeLine("\ntopics:")
 	userTopics := w.userTopics()
 	if len(userTopics) == 0 {
-		w.writeLine("  # The cluster has no topics of anybody's; this one is an example.")
+		w.writeLine("  # The cluster has no user topics. This one is an example.")
 		w.writeLine("  - {name: events, partitions: 6, replication_factor: %d}", min(3, max(1, len(w.brokerIDs))))
 	}
 	for _, t := range userTopics {
@@ -35,7 +35,7 @@ func (w *scenarioWriter) writeReplicaAssignment(t *Topic) {
 	var rows []string
 	for _, p := range t.Partitions {
 		if len(p.Replicas) != rf || rf == 0 {
-			w.writeLine("    # Its partitions have from %d replicas up, as while they are moved: where they are is left out.", rf)
+			w.writeLine("    # Partitions have %d or more replicas, as during a reassignment, so the assignment is omitted.", rf)
 			return
 		}
 		row := make([]string, rf)
@@ -85,7 +85,7 @@ func (w *scenarioWriter) writeTopicConfig(t *Topic) {
 // writeProducers writes one producer for each topic that receives records or whose traffic is
 // unknown.
 func (w *scenarioWriter) writeProducers() {
-	w.writeLine("\n# Kafka knows who has written, not who writes: one producer stands for all of a topic's.")
+	w.writeLine("\n# Kafka does not list active producers, so each topic gets one producer for all its traffic.")
 	var lines []string
 	for _, t := range w.userTopics() {
 		lines = append(lines, w.producerYAMLLines(t)...)
@@ -101,26 +101,26 @@ func (w *scenarioWriter) writeProducers() {
 }
 
 func (w *scenarioWriter) producerYAMLLines(t *Topic) []string {
-	rate := ratePlaceholder + "       # records a second"
+	rate := ratePlaceholder + "       # records per second"
 	historyRate, hasHistory := w.rateLineFromHistory(t)
 	switch {
 	case hasHistory && historyRate == "":
-		return []string{fmt.Sprintf("  # Nobody wrote to %s within %s.", t.Name, formatDuration(w.cluster.MetricHistory.Duration()))}
+		return []string{fmt.Sprintf("  # No records were written to %s within %s.", t.Name, formatDuration(w.cluster.MetricHistory.Duration()))}
 	case hasHistory:
 		rate = historyRate
 	case w.cluster.OffsetSampleInterval > 0:
 		n, known := recordsBetweenOffsetSamples(t)
 		switch {
 		case !known:
-			return []string{fmt.Sprintf("  # Nobody could say where the logs of %s end.", t.Name)}
+			return []string{fmt.Sprintf("  # The log end offsets of %s could not be read.", t.Name)}
 		case n == 0:
-			return []string{fmt.Sprintf("  # Nobody wrote to %s within %v.", t.Name, w.cluster.OffsetSampleInterval)}
+			return []string{fmt.Sprintf("  # No records were written to %s within %v.", t.Name, w.cluster.OffsetSampleInterval)}
 		}
 		rate = fmt.Sprintf("rate: %s         # %d records in %v", formatRate(float64(n)/w.cluster.OffsetSampleInterval.Seconds()), n, w.cluster.OffsetSampleInterval)
 	}
 	size := "record_size: 1 KiB  # a guess"
 	if bytes, known := meanRecordSize(t); known {
-		size = fmt.Sprintf("record_size: %d B  # the mean in its logs: compressed, with the overhead of batches", bytes)
+		size = fmt.Sprintf("record_size: %d B  # mean size on disk: compressed, including batch overhead", bytes)
 	}
 	return []string{
 		"  - name: " + quoteIfNeeded(t.Name),

@@ -12,12 +12,12 @@ func detectVersion(software string, metadata int16) (version, why string) {
 	release := releaseOfMetadataVersion(metadata)
 	metadataNote := ""
 	if metadata > 0 {
-		metadataNote = fmt.Sprintf("; metadata.version is %d, of %s", metadata, release)
+		metadataNote = fmt.Sprintf("; metadata.version is %d (Kafka %s)", metadata, release)
 	}
 	if found := regexp.MustCompile(`v(\d+\.\d+)`).FindStringSubmatch(software); found != nil {
 		version, why = nearestModelledVersion(found[1])
 		if why == "" {
-			why = "by the requests that the brokers answer"
+			why = "inferred from the brokers' API versions"
 			if software != "v"+version {
 				why += ", " + sanitizeLine(software)
 			}
@@ -27,11 +27,11 @@ func detectVersion(software string, metadata int16) (version, why string) {
 	if metadata > 0 {
 		version, why = nearestModelledVersion(release)
 		if why == "" {
-			why = "by its metadata.version"
+			why = "inferred from metadata.version"
 		}
 		return version, why + metadataNote
 	}
-	return "4.3", "a guess: the brokers do not tell"
+	return "4.3", "a guess: the version could not be detected"
 }
 
 // nearestModelledVersion returns the modelled Kafka version closest to release, and a remark if the
@@ -42,9 +42,9 @@ func nearestModelledVersion(release string) (version, remark string) {
 		return release, ""
 	}
 	if strings.HasPrefix(release, "4.") {
-		return "4.3", "the cluster runs " + release + ", which is not modelled: the nearest that is"
+		return "4.3", "the cluster runs " + release + ", which is not modelled; this is the nearest supported version"
 	}
-	return "4.0", "the cluster runs " + release + ", which is not modelled: the nearest that is"
+	return "4.0", "the cluster runs " + release + ", which is not modelled; this is the nearest supported version"
 }
 
 // releaseOfMetadataVersion returns the Kafka release that introduced a level of metadata.version

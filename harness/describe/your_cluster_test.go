@@ -214,8 +214,8 @@ func TestRealYourCluster(t *testing.T) {
 		t.Error("it tells a password")
 	}
 	for _, want := range []string{ // Check that the generated scenario has the settings that the cluster was started with.
-		`kafka: "4.3"  # by the requests that the brokers answer; metadata.version is 30, of 4.3`,
-		"    - {rack: a}\n    - {rack: b}\n    - {rack: c}\n", "controllers: 1  # dedicated ones: 101",
+		`kafka: "4.3"  # inferred from the brokers' API versions; metadata.version is 30 (Kafka 4.3)`,
+		"    - {rack: a}\n    - {rack: b}\n    - {rack: c}\n", "controllers: 1  # dedicated controllers: 101",
 		"features: {eligible_leader_replicas: true}", "    num.replica.fetchers: 2\n", "{min.insync.replicas: 2}",
 		"  - group: billing\n    topics: [orders, payments]\n    members: 2\n    protocol: cooperative\n", "client: franz-go",
 	} {

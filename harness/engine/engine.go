@@ -37,7 +37,7 @@ type Engine struct {
 func Connect(ctx context.Context, out io.Writer) (*Engine, error) {
 	docker, err := client.New(client.FromEnv)
 	if err != nil {
-		return nil, fmt.Errorf("DOCKER_HOST=%s does not name a container engine: %w", os.Getenv("DOCKER_HOST"), err)
+		return nil, fmt.Errorf("DOCKER_HOST=%s is not a valid container engine address: %w", os.Getenv("DOCKER_HOST"), err)
 	}
 	defer func() { _ = docker.Close() }()
 	_, checkErr := checkEngine(ctx, docker)

@@ -57,14 +57,14 @@ func TestConnectExplainsUnusableEngine(t *testing.T) {
 	t.Run("none", func(t *testing.T) {
 		t.Setenv("DOCKER_HOST", "unix://"+filepath.Join(t.TempDir(), "no.sock"))
 		_, err := Connect(t.Context(), io.Discard)
-		if err == nil || !strings.HasPrefix(err.Error(), "no container engine answers; start Docker, or name the engine of docker's context: export DOCKER_HOST=$(docker context inspect -f '{{.Endpoints.docker.Host}}'): ") {
+		if err == nil || !strings.HasPrefix(err.Error(), "cannot connect to a container engine; start Docker, or select its current context with export DOCKER_HOST=$(docker context inspect -f '{{.Endpoints.docker.Host}}'): ") {
 			t.Errorf("got %v", err)
 		}
 	})
 	t.Run("no address", func(t *testing.T) {
 		t.Setenv("DOCKER_HOST", "here")
 		_, err := Connect(t.Context(), io.Discard)
-		if err == nil || !strings.HasPrefix(err.Error(), "DOCKER_HOST=here does not name a container engine: ") {
+		if err == nil || !strings.HasPrefix(err.Error(), "DOCKER_HOST=here is not a valid container engine address: ") {
 			t.Errorf("got %v", err)
 		}
 	})
@@ -85,7 +85,7 @@ func TestConnectDisablesReaperWithoutImage(t *testing.T) {
 		t.Errorf("%d processors, want 2; the reaper is off: %v", e.CPUCount, e.Config().RyukDisabled)
 	}
 	logged := output.String()
-	if strings.Count(logged, "without a reaper, whose image testcontainers/ryuk:") != 1 || !strings.Contains(logged, "Server Version: 20.10.24") {
+	if strings.Count(logged, "the reaper image testcontainers/ryuk:") != 1 || !strings.Contains(logged, "Server Version: 20.10.24") {
 		t.Errorf("it is not said once that there is no reaper, or testcontainers' words are missing:\n%s", logged)
 	}
 	e.Logger.Printf("✅ Container created: %s", "1234")
@@ -138,10 +138,10 @@ func TestExplainErrorWrapsOriginalError(t *testing.T) {
 		t.Errorf("nothing is wrong, and yet %v", err)
 	}
 	for _, c := range []struct{ text, want string }{
-		{"write /var/lib/docker/x: no space left on device", "the disk of the container engine is full"},
-		{"dial unix /var/run/docker.sock: connect: permission denied", "does not let this user in"},
-		{"reaper: new reaper: run container: it failed", "do without it: export TESTCONTAINERS_RYUK_DISABLED=true"},
-		{"fork/exec: cannot allocate memory", "not enough memory"},
+		{"write /var/lib/docker/x: no space left on device", "the container engine's disk is full"},
+		{"dial unix /var/run/docker.sock: connect: permission denied", "this user has no access"},
+		{"reaper: new reaper: run container: it failed", "disable it with export TESTCONTAINERS_RYUK_DISABLED=true"},
+		{"fork/exec: cannot allocate memory", "out of memory"},
 		{"something new", "something new"},
 	} {
 		cause := errors.New(c.text)

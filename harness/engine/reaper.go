@@ -27,7 +27,7 @@ func disableReaperIfUnavailable(ctx context.Context, docker client.APIClient, ou
 	if _, err := inspectOrPullImage(ctx, docker, name, noAuth); err == nil || ctx.Err() != nil {
 		return ctx.Err()
 	}
-	_, _ = fmt.Fprintf(out, "without a reaper, whose image %s cannot be had: what a killed run leaves behind, the next one removes\n", name)
+	_, _ = fmt.Fprintf(out, "the reaper image %s is unavailable; if this run is killed, the next run removes its containers\n", name)
 	return os.Setenv(disableVar, "true")
 }
 

@@ -31,7 +31,7 @@ func (e *Executor) injectClientFault(i int, f *scenario.Fault) (healFunc, error)
 		affected = append(affected, p)
 	}
 	if len(affected) == 0 {
-		e.recordFaultSkipped(i, "its target is down already")
+		e.recordFaultSkipped(i, "its target is already down")
 		return nil, nil //nolint:nilnil // a skipped fault needs no heal function
 	}
 	e.recordFaultInjected(i, first, nil)
@@ -128,7 +128,7 @@ func applyClientFault(p Process, f *scenario.Fault) (time.Time, error) {
 	case scenario.SlowDownstream:
 		return p.SetSlowdown(f.Factor)
 	default:
-		return time.Time{}, fmt.Errorf("%s is no fault of a client", f.Kind)
+		return time.Time{}, fmt.Errorf("%s is not a client fault", f.Kind)
 	}
 }
 

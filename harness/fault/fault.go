@@ -112,17 +112,17 @@ func UnsupportedFaultReasons(spec *scenario.Spec) []string {
 			why = "all partitions are reassigned at once; remove moves_per_broker"
 		}
 		if f.Kind.Traits().Scope == scenario.AffectsBrokers && spec.Clusters[f.Target.Cluster].FullLogs {
-			why = "real brokers start with empty logs, which they recover and copy faster than full ones; write logs: empty"
+			why = "real brokers start with empty logs, which they recover and copy faster than full ones; set logs: empty"
 		}
 		if f.Process != nil {
-			why = "random faults are not measured; give it a time (at: ...)"
+			why = "random faults cannot be measured; give the fault a fixed time (at: ...)"
 		}
 		if why != "" {
 			reasons = append(reasons, fmt.Sprintf("fault %d (line %d): %s", i+1, f.Line, why))
 		}
 	}
 	if spec.HasDiskCapacityLimit() {
-		reasons = append(reasons, "disks with a size (hardware.disk): all containers write to one file system")
+		reasons = append(reasons, "a disk size (hardware.disk) cannot be enforced, because all containers share one file system")
 	}
 	return reasons
 }
@@ -243,7 +243,7 @@ func (e *Executor) RestoreCluster(ctx context.Context) error {
 		case nodeRunning:
 		}
 		if err != nil {
-			errs = append(errs, fmt.Errorf("bring node %d back: %w", node, err))
+			errs = append(errs, fmt.Errorf("restart node %d: %w", node, err))
 		}
 		e.nodeStates[node] = nodeRunning
 	}
@@ -309,7 +309,7 @@ func (e *Executor) inject(ctx context.Context, i int, f *scenario.Fault) (healFu
 	case scenario.BrokerCrash, scenario.BrokerStop, scenario.BrokerPause, scenario.DiskLoss, scenario.ControllerCrash:
 		return e.injectNodeFault(ctx, i, f)
 	default:
-		return nil, fmt.Errorf("%s cannot be done to a container", f.Kind)
+		return nil, fmt.Errorf("%s cannot be injected into a container", f.Kind)
 	}
 }
 

@@ -316,7 +316,7 @@ func TestOutcomesRecordActualInjectionAndHealTimes(t *testing.T) {
 	if got := first.HealedAt.Sub(testbed.startTime); got != 12*time.Second {
 		t.Errorf("the broker was back at %s, want 12s: it takes two to stop", got)
 	}
-	if second.SkipReason != "its target is down already" || !second.InjectedAt.IsZero() {
+	if second.SkipReason != "its target is already down" || !second.InjectedAt.IsZero() {
 		t.Errorf("the second stop: %+v", second)
 	}
 	testbed = &fakeTestbed{leaderID: 2}

@@ -25,7 +25,7 @@ func (e *Executor) injectNodeFault(ctx context.Context, i int, f *scenario.Fault
 	}
 	nodes = slices.DeleteFunc(nodes, func(n int) bool { return e.nodeStateOf(n) != nodeRunning })
 	if skipReason == "" && len(nodes) == 0 {
-		skipReason = "its target is down already"
+		skipReason = "its target is already down"
 	}
 	if skipReason != "" {
 		e.recordFaultSkipped(i, skipReason)
@@ -284,7 +284,7 @@ func (e *Executor) resolveTargetNodes(ctx context.Context, f *scenario.Fault, t 
 		return append(nodes, f.AffectedControllerIDs(&e.spec.Clusters[0], t)...), "", nil
 	case scenario.NoTarget, scenario.TargetGroupMember, scenario.TargetProducer, scenario.TargetClients, scenario.TargetService, scenario.TargetConsumerNode:
 	}
-	return nil, "", errors.New("its target names no broker and no controller")
+	return nil, "", errors.New("its target is neither a broker nor a controller")
 }
 
 // resolveReplicaTarget returns a partition's leader or its first running follower, depending on the

@@ -53,9 +53,9 @@ func Resolve(ctx context.Context, docker client.APIClient, name, version string)
 	info, err := engine.EnsureImage(ctx, docker, name)
 	switch {
 	case err != nil && explicit:
-		return Image{}, fmt.Errorf("the image %s cannot be had: %w", name, err)
+		return Image{}, fmt.Errorf("cannot pull the image %s: %w", name, err)
 	case err != nil:
-		return Image{}, fmt.Errorf("there is no image of Kafka %s: %s is not there (`make kafka-image KAFKA_VERSION=%s` builds it) and %s cannot be had: %w",
+		return Image{}, fmt.Errorf("no image of Kafka %s is available: %s does not exist (build it with `make kafka-image KAFKA_VERSION=%s`), and %s cannot be pulled: %w",
 			version, kafkasimImage, version, official, err)
 	}
 	found := imageFromInspect(name, &info)

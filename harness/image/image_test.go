@@ -88,13 +88,13 @@ func TestResolveSelectsImage(t *testing.T) {
 		{
 			name:               "neither can be had",
 			labelsByLocalImage: map[string]map[string]string{},
-			wantErr:            "there is no image of Kafka 4.3.1: kafkasim/kafka:4.3.1 is not there (`make kafka-image KAFKA_VERSION=4.3.1` builds it) and apache/kafka:4.3.1 cannot be had: ",
+			wantErr:            "no image of Kafka 4.3.1 is available: kafkasim/kafka:4.3.1 does not exist (build it with `make kafka-image KAFKA_VERSION=4.3.1`), and apache/kafka:4.3.1 cannot be pulled: ",
 		},
 		{
 			name:               "the one asked for cannot be had",
 			labelsByLocalImage: map[string]map[string]string{"kafkasim/kafka:4.3.1": kafkasimLabels("4.3.1")},
 			requestedImage:     "own:latest",
-			wantErr:            "the image own:latest cannot be had: ",
+			wantErr:            "cannot pull the image own:latest: ",
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {

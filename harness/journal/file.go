@@ -120,7 +120,7 @@ func decode(data []byte) (File, error) {
 	}
 	line, rest, found := bytes.Cut(rest, []byte{'\n'})
 	if !found {
-		return File{}, errors.New("its header is not whole")
+		return File{}, errors.New("its header is truncated")
 	}
 	var f File
 	if err := json.Unmarshal(line, &f.Header); err != nil {
@@ -130,7 +130,7 @@ func decode(data []byte) (File, error) {
 	for len(rest) >= entrySize {
 		e := decodeEntry((*[entrySize]byte)(rest))
 		if e.Kind < ClientReady || e.Kind > RecordPublishedForRequest {
-			return File{}, fmt.Errorf("entry %d is damaged: it is of %v", len(f.Entries), e.Kind)
+			return File{}, fmt.Errorf("entry %d is corrupt: it has %v", len(f.Entries), e.Kind)
 		}
 		f.Entries = append(f.Entries, e)
 		rest = rest[entrySize:]

@@ -84,9 +84,9 @@ func TestReadReportsCorruption(t *testing.T) {
 	for _, c := range []struct{ data, wantErr string }{
 		{"", "not a journal"},
 		{"PNG", "not a journal"},
-		{fileMagic + `{"role":`, "not whole"},
+		{fileMagic + `{"role":`, "header is truncated"},
 		{fileMagic + "{]\n", "cannot be read"},
-		{string(zeroKind), "entry 0 is damaged"},
+		{string(zeroKind), "entry 0 is corrupt"},
 	} {
 		path := filepath.Join(dir, "bad")
 		if err := os.WriteFile(path, []byte(c.data), 0o600); err != nil {

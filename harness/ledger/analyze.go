@@ -67,7 +67,7 @@ func Analyze(o *RunObservations) (result.Replication, error) {
 		r, err = (&runAnalyzer{runObservations: &trimmed, spec: o.Spec}).analyze()
 	}
 	if err != nil {
-		return result.Replication{}, fmt.Errorf("account: %w", err)
+		return result.Replication{}, fmt.Errorf("record accounting: %w", err)
 	}
 	return r, nil
 }
@@ -78,7 +78,7 @@ func (a *runAnalyzer) analyze() (result.Replication, error) {
 	a.runEnd, a.loadEnd = a.toScenarioTime(a.runObservations.RunEndTime), min(a.toScenarioTime(a.runObservations.LoadEnd), a.toScenarioTime(a.runObservations.RunEndTime))
 	a.warmupEnd, a.drainedAt = a.spec.Warmup, a.runEnd
 	if a.runEnd <= 0 {
-		return result.Replication{}, errors.New("the run was over before its time 0")
+		return result.Replication{}, errors.New("the run ended before the load began")
 	}
 	for _, step := range []func() error{
 		a.readServices, a.readProducers, a.readForwardedRecords, a.readFaultHistory, a.readPartitions, a.indexFinalLogs, a.readConsumerGroups,

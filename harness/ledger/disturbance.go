@@ -52,7 +52,7 @@ func (a *runAnalyzer) checkLoadGeneratorDelay(clientName string, delays *stats.S
 	}
 	p99, maxDelay := time.Duration(delays.Quantile(0.99)), time.Duration(delays.Max())
 	if p99 > maxLoadGeneratorDelayP99 || maxDelay > maxLoadGeneratorDelay {
-		a.addDisturbance("the load generator of %s was late by up to %s (99th percentile %s) for reasons of its own",
+		a.addDisturbance("the load generator of %s fell behind schedule by up to %s (99th percentile %s), for reasons unrelated to Kafka",
 			clientName, maxDelay.Round(time.Millisecond), p99.Round(100*time.Microsecond))
 	}
 }
@@ -80,7 +80,7 @@ func (a *runAnalyzer) checkLateGroupAssignments() {
 	}
 	for g := range a.groupLedgers {
 		if late := a.groupLedgers[g].fullyAssignedAt(); skipped > 0 && late > 0 {
-			a.addDisturbance("group %s had all its partitions only %s after the load had begun, and skipped what came before",
+			a.addDisturbance("group %s was fully assigned only %s after the load began, and skipped the earlier records",
 				a.spec.Groups[g].Name, late.Round(time.Millisecond))
 		}
 	}
@@ -118,14 +118,14 @@ func (a *runAnalyzer) checkClockSamples() {
 	if n := len(a.runObservations.ClockSamples); n > 1 {
 		first, last := &a.runObservations.ClockSamples[0], &a.runObservations.ClockSamples[n-1]
 		if externalCores := float64(last.ExternalCPUTime-first.ExternalCPUTime) / float64(last.MonotonicTime-first.MonotonicTime); externalCores > maxCoresUsedByOtherProcesses {
-			a.addDisturbance("others had %.2f processors of the machine", externalCores)
+			a.addDisturbance("other processes used %.2f cores", externalCores)
 		}
 	}
 	if jump.Abs() > maxClockJump {
 		a.addDisturbance("the wall clock jumped by %s", jump.Round(time.Millisecond))
 	}
 	if gap > maxClockSampleGap {
-		a.addDisturbance("the machine stood still for %s", gap.Round(time.Millisecond))
+		a.addDisturbance("the machine froze for %s", gap.Round(time.Millisecond))
 	}
 }
 
@@ -133,7 +133,7 @@ func (a *runAnalyzer) checkClockSamples() {
 // sample although its leader was responsive.
 func (a *runAnalyzer) checkWatermarkGaps() {
 	if len(a.runObservations.Watermarks) == 0 && len(a.groupLedgers) > 0 {
-		a.addDisturbance("nobody asked for high watermarks, so lags are not known")
+		a.addDisturbance("high watermarks were not sampled, so lag is unknown")
 		return
 	}
 	worst, worstPartition, gapStart := time.Duration(0), Partition{}, scenarioTime(0)
@@ -143,7 +143,7 @@ func (a *runAnalyzer) checkWatermarkGaps() {
 		}
 	})
 	if worst > maxWatermarkSampleGap {
-		a.addDisturbance("no high watermark of %s was heard for %s from %s on", a.partitionName(worstPartition),
+		a.addDisturbance("the high watermark of %s was not sampled for %s, starting at %s", a.partitionName(worstPartition),
 			worst.Round(time.Millisecond), gapStart.Round(time.Millisecond))
 	}
 }

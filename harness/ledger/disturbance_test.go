@@ -15,20 +15,20 @@ func TestExternalInterferenceProducesWarnings(t *testing.T) {
 	t.Parallel()
 	for want, disturb := range map[string]func(s *syntheticRun){
 		"": func(*syntheticRun) {},
-		"repetition 1 was disturbed: the load generator of producer p was late by up to 250ms": func(s *syntheticRun) {
+		"repetition 1 was disturbed: the load generator of producer p fell behind schedule by up to 250ms": func(s *syntheticRun) {
 			p := s.addProducer(0)
 			s.observations.RecordScheduledTimes[0][0] = []time.Duration{millis(5)}
 			p.addEntry(millis(300), journal.Entry{Kind: journal.RecordSent, ScheduledAtUnixNanos: runStartTime().Add(millis(5)).UnixNano(), LoadGeneratorDelayNanos: int64(millis(250))})
 			p.shutDown()
 		},
-		"repetition 1 was disturbed: producer p was not there": func(s *syntheticRun) {
+		"repetition 1 was disturbed: producer p was not running": func(s *syntheticRun) {
 			p := s.addProducer(0)
 			s.observations.RecordScheduledTimes[0][0] = []time.Duration{millis(5)}
 			p.send(millis(10))
 			p.shutDown()
 		},
-		"repetition 1 was disturbed: member 1 of group g died unasked at -3s": func(s *syntheticRun) { s.addConsumer(1, 0) },
-		"repetition 1 was disturbed: group g had all its partitions only 200ms after the load had begun": func(s *syntheticRun) {
+		"repetition 1 was disturbed: member 1 of group g exited unexpectedly at -3s": func(s *syntheticRun) { s.addConsumer(1, 0) },
+		"repetition 1 was disturbed: group g was fully assigned only 200ms after the load began": func(s *syntheticRun) {
 			p, m := s.addProducer(0), s.addConsumer(1)
 			skipped, read := p.send(millis(100)), p.send(millis(300))
 			p.ackSend(millis(105), skipped, 0, 0)
@@ -44,11 +44,11 @@ func TestExternalInterferenceProducesWarnings(t *testing.T) {
 				s.observations.ClockSamples[100+i].WallTime = s.observations.ClockSamples[100+i].WallTime.Add(-millis(30))
 			}
 		},
-		"repetition 1 was disturbed: the machine stood still for 1.24s": func(s *syntheticRun) {
+		"repetition 1 was disturbed: the machine froze for 1.24s": func(s *syntheticRun) {
 			s.observations.ClockSamples = append(s.observations.ClockSamples[:100], s.observations.ClockSamples[130:]...)
 		},
-		"repetition 1 was disturbed: no high watermark of events-0 was heard for 1.24s from 2.96s on": func(s *syntheticRun) { s.removeWatermarks(3*time.Second, millis(4200)) },
-		"repetition 1 was disturbed: nobody asked for high watermarks":                                func(s *syntheticRun) { s.observations.Watermarks = nil },
+		"repetition 1 was disturbed: the high watermark of events-0 was not sampled for 1.24s, starting at 2.96s": func(s *syntheticRun) { s.removeWatermarks(3*time.Second, millis(4200)) },
+		"repetition 1 was disturbed: high watermarks were not sampled":                                            func(s *syntheticRun) { s.observations.Watermarks = nil },
 	} {
 		t.Run(want, func(t *testing.T) {
 			t.Parallel()

@@ -60,7 +60,7 @@ func (a *runAnalyzer) readFaultHistory() error {
 	for i := range a.runObservations.Faults {
 		f := &a.runObservations.Faults[i]
 		if f.FaultIndex < 0 || f.FaultIndex >= len(a.spec.Faults) {
-			return fmt.Errorf("fault %d is none of the scenario's %d", f.FaultIndex, len(a.spec.Faults))
+			return fmt.Errorf("fault %d does not exist; the scenario has %d", f.FaultIndex, len(a.spec.Faults))
 		}
 		if !f.At.IsZero() && f.SkipReason == "" {
 			a.addFaultToHistory(f, &a.spec.Faults[f.FaultIndex])

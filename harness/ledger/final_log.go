@@ -93,7 +93,7 @@ func (a *runAnalyzer) indexFinalLog(at Partition) error {
 	for _, l := range a.runObservations.FinalLogsByPartition[at] {
 		r := a.recordByID(l.ID)
 		if r == nil || r.topicIndex != at.Topic || !r.sent {
-			return fmt.Errorf("%s has at offset %d a record that nobody has sent there: %+v", a.partitionName(at), l.Offset, l.ID)
+			return fmt.Errorf("%s has a record at offset %d that was never sent to it: %+v", a.partitionName(at), l.Offset, l.ID)
 		}
 		if l.Offset < log.startOffset {
 			return fmt.Errorf("%s begins at offset %d, and has a record at %d", a.partitionName(at), log.startOffset, l.Offset)
@@ -185,7 +185,7 @@ func (a *runAnalyzer) classifyRecords() error {
 		classified := s.Delivered + s.LostAcked + s.LostToFullBuffer + s.LostExpired + s.LostUnconfirmed + s.LostToClientCrash +
 			s.LostToRetention + s.LostSkipped + s.InFlightAtEnd
 		if classified != s.Generated {
-			return errors.New("producer " + a.spec.Producers[p].Name + ": not every record has exactly one end")
+			return errors.New("producer " + a.spec.Producers[p].Name + ": not every record has exactly one outcome")
 		}
 	}
 	return nil

@@ -60,7 +60,7 @@ func (a *runAnalyzer) readForwarderJournal(file *journal.File) error {
 		case journal.RecordSent:
 			original := a.recordByID(processed[logPosition{partitionOf(e), e.Offset}])
 			if original == nil {
-				return errors.New("a member has copied a record that it has not processed")
+				return errors.New("a consumer forwarded a record that it had not processed")
 			}
 			a.forwardedIndexByID[e.RecordID] = len(a.forwardedRecords)
 			a.forwardedRecords = append(a.forwardedRecords, &forwardedRecord{groupIndex: file.Header.SpecIndex, sourceRecord: original, trackedRecord: trackedRecord{

@@ -119,7 +119,7 @@ func (a *runAnalyzer) readConsumerGroups() error {
 		for m := 1; m <= spec.MaxMembers(); m++ {
 			files := a.journalsOf(journal.RoleConsumer, g, m)
 			if len(files) == 0 && m <= spec.Members {
-				return fmt.Errorf("member %d of group %s has left no journal", m, spec.Name)
+				return fmt.Errorf("member %d of group %s wrote no journal", m, spec.Name)
 			}
 			for _, file := range files {
 				if err := a.readConsumerJournal(b, m, file); err != nil {
@@ -231,7 +231,7 @@ func (a *runAnalyzer) memberCrashTime(group, member int, file *journal.File) sce
 		return t.Kind == scenario.TargetGroupMember && t.Group == group && t.Node == member
 	})
 	if !expected {
-		a.addDisturbance("member %d of group %s died unasked at %s", member, a.spec.Groups[group].Name, last)
+		a.addDisturbance("member %d of group %s exited unexpectedly at %s", member, a.spec.Groups[group].Name, last)
 		return last
 	}
 	return min(at, a.runEnd)

@@ -112,7 +112,7 @@ func TestUnexpectedProducerCrashProducesWarning(t *testing.T) {
 	s.observations.RecordScheduledTimes[0][0] = append(s.observations.RecordScheduledTimes[0][0], millis(9000))
 	got := s.analyzeWithIdleClients()
 	got.checkRecordCounts(map[string]float64{"generated": 2, "lost.client_crash": 2})
-	if len(got.Warnings) != 1 || !strings.HasPrefix(got.Warnings[0], "repetition 1 was disturbed: producer p died unasked at 500ms") {
+	if len(got.Warnings) != 1 || !strings.HasPrefix(got.Warnings[0], "repetition 1 was disturbed: producer p exited unexpectedly at 500ms") {
 		t.Errorf("warnings: %q", got.Warnings)
 	}
 }
@@ -229,7 +229,7 @@ func TestRunEndsWhenAllRecordsAreConsumed(t *testing.T) {
 func TestInconsistentObservationsReturnError(t *testing.T) {
 	t.Parallel()
 	for want, change := range map[string]func(s *syntheticRun){
-		"a record that nobody has sent": func(s *syntheticRun) { s.setFinalLog(0, journal.RecordID{SequenceNumber: 7}) },
+		"that was never sent to it": func(s *syntheticRun) { s.setFinalLog(0, journal.RecordID{SequenceNumber: 7}) },
 		"two records at offset 0": func(s *syntheticRun) {
 			p := s.addProducer(0)
 			a := p.send(millis(1))
@@ -237,7 +237,7 @@ func TestInconsistentObservationsReturnError(t *testing.T) {
 			s.setFinalLog(0, a)
 			s.setFinalLog(0, a)
 		},
-		"ended twice": func(s *syntheticRun) {
+		"completed twice": func(s *syntheticRun) {
 			p := s.addProducer(0)
 			a := p.send(millis(1))
 			p.ackSend(millis(2), a, 0, 0)
@@ -250,7 +250,7 @@ func TestInconsistentObservationsReturnError(t *testing.T) {
 			p.send(millis(3))
 		},
 		"never sent": func(s *syntheticRun) { s.addProducer(0).ackSend(millis(3), journal.RecordID{}, 0, 0) },
-		"which the scenario": func(s *syntheticRun) {
+		"which is not in the send schedule": func(s *syntheticRun) {
 			s.addProducer(0).send(millis(1))
 			s.observations.RecordScheduledTimes[0][0] = nil
 		},
@@ -267,9 +267,9 @@ func TestInconsistentObservationsReturnError(t *testing.T) {
 		"without having polled": func(s *syntheticRun) {
 			s.addConsumer(1, 0).addEntry(millis(5), journal.Entry{Kind: journal.RecordProcessed})
 		},
-		"is missing":        func(s *syntheticRun) { s.addIdleClients(); s.observations.RecordScheduledTimes = nil },
-		"before its time 0": func(s *syntheticRun) { s.observations.RunEndTime = runStartTime() },
-		"fault 3 is none":   func(s *syntheticRun) { s.observations.Faults = []ledger.AppliedFault{{FaultIndex: 3}} },
+		"is missing":             func(s *syntheticRun) { s.addIdleClients(); s.observations.RecordScheduledTimes = nil },
+		"before the load began":  func(s *syntheticRun) { s.observations.RunEndTime = runStartTime() },
+		"fault 3 does not exist": func(s *syntheticRun) { s.observations.Faults = []ledger.AppliedFault{{FaultIndex: 3}} },
 	} {
 		t.Run(want, func(t *testing.T) {
 			t.Parallel()

@@ -87,7 +87,7 @@ func (a *runAnalyzer) readPartitions() error {
 		}
 	}
 	if n := len(a.spec.Groups); n > maxConsumerGroups {
-		return fmt.Errorf("%d groups; at most %d are told apart", n, maxConsumerGroups)
+		return fmt.Errorf("the scenario has %d groups, but at most %d can be measured", n, maxConsumerGroups)
 	}
 	for g := range a.spec.Groups {
 		for _, t := range a.spec.Groups[g].Topics {

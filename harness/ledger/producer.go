@@ -79,7 +79,7 @@ func (a *runAnalyzer) recordByID(id journal.RecordID) *trackedRecord {
 // readProducers reads the send status of every record from the producers' journals.
 func (a *runAnalyzer) readProducers() error {
 	if len(a.runObservations.RecordScheduledTimes) != len(a.spec.Producers) {
-		return fmt.Errorf("what the scenario offers to its %d producers is missing", len(a.spec.Producers))
+		return fmt.Errorf("the send schedule of the scenario's %d producers is missing", len(a.spec.Producers))
 	}
 	a.producerLedgers = make([]producerLedger, len(a.spec.Producers))
 	for p := range a.spec.Producers {
@@ -104,7 +104,7 @@ func (a *runAnalyzer) readProducer(p int) error {
 	}
 	files := a.producerJournals(p)
 	if len(files) == 0 {
-		return errors.New("it has left no journal")
+		return errors.New("it wrote no journal")
 	}
 	for k, file := range files {
 		progress := make([]sendProgress, len(pl.recordsByInstance))
@@ -113,7 +113,7 @@ func (a *runAnalyzer) readProducer(p int) error {
 			return err
 		}
 		if k == 0 && slices.ContainsFunc(progress, func(l sendProgress) bool { return l.firstSequence > 0 }) {
-			a.addDisturbance("producer %s was not there when the load began", a.spec.Producers[p].Name)
+			a.addDisturbance("producer %s was not running when the load began", a.spec.Producers[p].Name)
 		}
 		if err := a.readSendOutcomes(p, file); err != nil {
 			return err
@@ -137,7 +137,7 @@ func (a *runAnalyzer) readSentRecords(p int, file *journal.File, progress []send
 			continue
 		}
 		if int(e.RecordID.ProducerIndex) != p || int(e.RecordID.InstanceIndex) >= len(progress) {
-			return false, fmt.Errorf("its journal tells of producer %d, instance %d", e.RecordID.ProducerIndex, e.RecordID.InstanceIndex)
+			return false, fmt.Errorf("its journal has an entry for producer %d, instance %d", e.RecordID.ProducerIndex, e.RecordID.InstanceIndex)
 		}
 		l := &progress[e.RecordID.InstanceIndex]
 		if e.Kind == journal.ShutdownCompleted {
@@ -156,7 +156,7 @@ func (a *runAnalyzer) markSent(e *journal.Entry, l *sendProgress) error {
 	r := a.recordByID(e.RecordID)
 	switch {
 	case r == nil:
-		return fmt.Errorf("it sent record %d, which the scenario has not", e.RecordID.SequenceNumber)
+		return fmt.Errorf("it sent record %d, which is not in the send schedule", e.RecordID.SequenceNumber)
 	case a.unixToScenarioTime(e.ScheduledAtUnixNanos) != r.scheduledAt:
 		return fmt.Errorf("record %d was due at %s by its journal and at %s by the scenario", e.RecordID.SequenceNumber, a.unixToScenarioTime(e.ScheduledAtUnixNanos), r.scheduledAt)
 	case r.sent:
@@ -199,7 +199,7 @@ func (a *runAnalyzer) readSendOutcomes(p int, file *journal.File) error {
 			continue // Ignore a result that arrived after the run ended, so that the record counts as in flight.
 		}
 		if r.status != sendPending {
-			return fmt.Errorf("record %d of instance %d ended twice", e.RecordID.SequenceNumber, e.RecordID.InstanceIndex)
+			return fmt.Errorf("record %d of instance %d completed twice", e.RecordID.SequenceNumber, e.RecordID.InstanceIndex)
 		}
 		switch {
 		case e.Kind == journal.RecordAcked:
@@ -259,7 +259,7 @@ func (a *runAnalyzer) producerCrashTime(p int, file *journal.File) scenarioTime 
 	last := a.lastEntryTime(file)
 	at, expected := a.findKillTime(scenario.ProducerCrash, last, func(t *scenario.Target) bool { return t.Producer == p })
 	if !expected {
-		a.addDisturbance("producer %s died unasked at %s", a.spec.Producers[p].Name, last)
+		a.addDisturbance("producer %s exited unexpectedly at %s", a.spec.Producers[p].Name, last)
 		return last
 	}
 	return at

@@ -40,7 +40,7 @@ func (a *runAnalyzer) readServices() error {
 	for i := range a.spec.Requests {
 		files := a.journalsOf(journal.RoleRequestGenerator, i, 0)
 		if len(files) != 1 {
-			return fmt.Errorf("requests of %s have left %d journals", a.spec.Requests[i].Name, len(files))
+			return fmt.Errorf("caller %s wrote %d journals instead of 1", a.spec.Requests[i].Name, len(files))
 		}
 		b.requestCountsByCaller = append(b.requestCountsByCaller, a.readRequests(a.spec.Requests[i].Name, files[0]))
 	}
@@ -115,7 +115,7 @@ func (a *runAnalyzer) appendBusyThreadChanges(file *journal.File, changes []busy
 	}
 	at, expected := a.serviceInstanceCrashTime(file)
 	if !expected {
-		a.addDisturbance("instance %d of %s died unasked at %s", file.Header.MemberNumber, a.spec.Services[file.Header.SpecIndex].Name, at)
+		a.addDisturbance("instance %d of %s exited unexpectedly at %s", file.Header.MemberNumber, a.spec.Services[file.Header.SpecIndex].Name, at)
 	}
 	return append(changes, busyThreadCountChange{at, -busyThreads})
 }

@@ -125,6 +125,6 @@ func (m *consumer) endTransaction(ctx context.Context) {
 		}
 	}
 	if err != nil {
-		_, _ = fmt.Fprintf(m.stderr, "a transaction did not end: %v\n", err)
+		_, _ = fmt.Fprintf(m.stderr, "cannot end a transaction: %v\n", err)
 	}
 }

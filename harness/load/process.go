@@ -219,7 +219,7 @@ func (p *Process) RequestShutdown() error { return p.sendCommand(controlCommand{
 // on.
 func (p *Process) SetSlowdown(factor float64) error {
 	if factor <= 0 {
-		return fmt.Errorf("load: processing cannot take %g times as long", factor)
+		return fmt.Errorf("load: slowdown factor %g must be greater than 0", factor)
 	}
 	return p.sendCommand(controlCommand{SlowdownFactor: factor})
 }
@@ -263,7 +263,7 @@ func (t *tailBuffer) errorSuffix() string {
 	t.mutex.Lock()
 	defer t.mutex.Unlock()
 	if text := strings.TrimSpace(string(t.data)); text != "" {
-		return "; it said: " + text
+		return "; stderr: " + text
 	}
 	return ""
 }

@@ -46,9 +46,9 @@ type ClientProcessConfig struct {
 func (p *ClientProcessConfig) validate() error {
 	switch {
 	case p.Spec == nil:
-		return errors.New("load: a plan without a scenario")
+		return errors.New("load: the plan has no scenario")
 	case len(p.Seeds) == 0:
-		return errors.New("load: a plan without brokers to ask")
+		return errors.New("load: the plan has no bootstrap servers")
 	case p.Role == journal.RoleProducer && p.Index >= 0 && p.Index < len(p.Spec.Producers),
 		p.Role == journal.RoleConsumer && p.Index >= 0 && p.Index < len(p.Spec.Groups) && p.Member > 0,
 		p.Role == journal.RoleService && p.Index >= 0 && p.Index < len(p.Spec.Services) && p.Member > 0,

@@ -197,7 +197,7 @@ func (in *producerInstance) commitTransaction() {
 		err = in.client.EndTransaction(ctx, kgo.TryCommit)
 	}
 	if err != nil {
-		_, _ = fmt.Fprintf(in.stderr, "a transaction did not end: %v\n", err)
+		_, _ = fmt.Fprintf(in.stderr, "cannot end a transaction: %v\n", err)
 	}
 	in.commitDeadlineNanos = 0
 	in.produceBlockedTime.add(called, nowNanos())
@@ -209,7 +209,7 @@ func (in *producerInstance) beginTransaction() {
 		return
 	}
 	if err := in.client.BeginTransaction(); err != nil {
-		_, _ = fmt.Fprintf(in.stderr, "a transaction did not begin: %v\n", err)
+		_, _ = fmt.Fprintf(in.stderr, "cannot begin a transaction: %v\n", err)
 	}
 	in.commitDeadlineNanos = nowNanos() + int64(in.spec.CommitEvery)
 }

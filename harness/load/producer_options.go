@@ -87,7 +87,7 @@ func (s *clientOptions) setCompression(name string, incompressibleFraction float
 	case "zstd":
 		codec = kgo.ZstdCompression()
 	default:
-		return fmt.Errorf("no compression %q", name)
+		return fmt.Errorf("unknown compression type %q", name)
 	}
 	s.set("ProducerBatchCompression", name, kgo.ProducerBatchCompression(codec))
 	s.addJournalNote("value", fmt.Sprintf("%.1f %% of each value is noise, with which batches compress as the models assume", 100*incompressibleFraction))

@@ -32,7 +32,7 @@ const (
 )
 
 // errParentGone ends a client process whose parent has exited.
-var errParentGone = errors.New("load: whoever gave the commands is gone")
+var errParentGone = errors.New("load: the parent process has exited")
 
 // A clientRunner holds the state of a running client process. It exists in the child process; the
 // parent controls the child through a Process.

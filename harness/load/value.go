@@ -58,7 +58,7 @@ func fillRandom(b []byte, seed uint64) {
 func DecodeRecordValue(value []byte) (id journal.RecordID, scheduledAt int64, err error) {
 	order := binary.BigEndian
 	if len(value) < recordValueHeaderBytes || order.Uint32(value) != recordValueMagic {
-		return id, 0, errors.New("load: not the value of a record of this program")
+		return id, 0, errors.New("load: the record was not written by kafkasim")
 	}
 	id = journal.RecordID{ProducerIndex: order.Uint16(value[4:]), InstanceIndex: order.Uint16(value[6:]), SequenceNumber: order.Uint64(value[8:])}
 	return id, int64(order.Uint64(value[16:])), nil

@@ -27,7 +27,7 @@ func (f *propertiesFile) loadAWSCredentials(options map[string]string) awsCreden
 		keys = awsCredentials{}
 	}
 	if keys.accessKeyID == "" || keys.secretAccessKey == "" {
-		f.addProblem(jaasConfigKey, "needs keys: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_SHARED_CREDENTIALS_FILE to a file that has them for the profile")
+		f.addProblem(jaasConfigKey, "needs AWS credentials; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or point AWS_SHARED_CREDENTIALS_FILE to a file with the profile's keys")
 	}
 	return keys
 }

@@ -19,9 +19,9 @@ func parseLoginModule(text string) (jaasLoginModule, error) {
 	m := jaasLoginModule{class: t.next().text, options: map[string]string{}}
 	switch flag := strings.ToLower(t.next().text); {
 	case m.class == "":
-		return m, errors.New("names no login module")
+		return m, errors.New("has no login module")
 	case flag != "required" && flag != "requisite" && flag != "sufficient" && flag != "optional":
-		return m, errors.New("has no `required` behind the login module")
+		return m, errors.New("needs `required` after the login module")
 	}
 	last := "the login module"
 	for {
@@ -29,15 +29,15 @@ func parseLoginModule(text string) (jaasLoginModule, error) {
 		switch {
 		case name.punctuation == ';':
 			if t.next() != (jaasToken{}) {
-				return m, errors.New("goes on behind its semicolon; one login module is allowed, and a value with blanks, =, ; or / needs quotes")
+				return m, errors.New("has text after its semicolon; only one login module is allowed, and a value that contains spaces, =, ; or / needs quotes")
 			}
 			return m, nil
 		case name == (jaasToken{}):
-			return m, errors.New("does not end with a semicolon; a value with / in it needs quotes")
+			return m, errors.New("does not end with a semicolon; a value that contains / needs quotes")
 		}
 		equals, value := t.next(), t.next()
 		if name.punctuation != 0 || equals.punctuation != '=' || value.punctuation != 0 || value == (jaasToken{}) {
-			return m, errors.New("is no list of NAME=VALUE behind " + last + "; a value with blanks, =, ; or / needs quotes")
+			return m, errors.New("needs NAME=VALUE options after " + last + "; a value that contains spaces, =, ; or / needs quotes")
 		}
 		m.options[name.text] = value.text
 		if known := isKnownJAASOption(name.text); known {

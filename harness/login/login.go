@@ -62,7 +62,7 @@ func (l *Login) SecurityProtocol() string { return cmp.Or(l.securityProtocol, "P
 
 // errPlaintextListener indicates that the broker closed the connection during the TLS handshake, as
 // a listener without TLS does.
-var errPlaintextListener = errors.New("the connection was closed instead of agreeing on TLS")
+var errPlaintextListener = errors.New("the connection was closed during the TLS handshake")
 
 // Dial connects to a broker and, if TLS is configured, performs the handshake.
 func (l *Login) Dial(ctx context.Context, network, address string) (net.Conn, error) {

@@ -197,8 +197,8 @@ func TestBrokerCertificateVerification(t *testing.T) {
 		{"by its subject", "localhost:" + named, trusting(authority), ""},
 		{"another host's", "localhost:" + other, trusting(authority), "has a certificate for another host"},
 		{"another host's, and any will do", "localhost:" + other, append(trusting(authority), anyHost), ""},
-		{"another authority's", "localhost:" + named, append(trusting(logintest.NewCertificateAuthority(t)), anyHost), "has a certificate that nobody signed whom you trust"},
-		{"without one of its own", "localhost:" + named, trusting(authority)[:3], "ends the TLS connection (certificate required)"},
+		{"another authority's", "localhost:" + named, append(trusting(logintest.NewCertificateAuthority(t)), anyHost), "has a certificate from an untrusted authority"},
+		{"without one of its own", "localhost:" + named, trusting(authority)[:3], "closed the TLS connection (certificate required)"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
@@ -233,7 +233,7 @@ func TestTLSToPlaintextListenerIsExplained(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err = l.Dial(t.Context(), "tcp", listener.Addr().String()); ExplainAuthError(err) != "does not speak TLS, which security.protocol asks for" {
+	if _, err = l.Dial(t.Context(), "tcp", listener.Addr().String()); ExplainAuthError(err) != "does not use TLS; check security.protocol" {
 		t.Errorf("%v", err)
 	}
 }
@@ -250,18 +250,18 @@ func TestInvalidSecuritySettingsAreRejected(t *testing.T) {
 	}{
 		{"acks=all\nbootstrap.servers=a:1\ngroup.id=x\nschema.registry.url=b", ""},
 		{"security.protocol=SASL_PLAINTEXT\nsasl.mechanism=SCRAM-SHA-512\n" + jaas, ""},
-		{"secuirty.protocol=SASL_SSL", "client.properties:1: secuirty.protocol is no setting of Kafka's clients; did you mean security.protocol?"},
-		{"\nssl.truststore.pasword=" + testSecret, "client.properties:2: ssl.truststore.pasword is no setting of Kafka's clients; did you mean ssl.truststore.password?"},
+		{"secuirty.protocol=SASL_SSL", "client.properties:1: secuirty.protocol is not a Kafka client setting; did you mean security.protocol?"},
+		{"\nssl.truststore.pasword=" + testSecret, "client.properties:2: ssl.truststore.pasword is not a Kafka client setting; did you mean ssl.truststore.password?"},
 		{"ssl.engine.factory.class=my.Own", "client.properties:1: ssl.engine.factory.class is not supported"},
-		{"security.protocol=TLS", "client.properties:1: security.protocol is none of PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL"},
-		{"security.protocol=SASL_PLAINTEXT\n" + jaas, "client.properties: sasl.mechanism is missing, which means GSSAPI (Kerberos); supported are PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER, AWS_MSK_IAM"},
-		{"security.protocol=SASL_PLAINTEXT\nsasl.mechanism=GSSAPI", "client.properties:2: sasl.mechanism is not supported; supported are PLAIN"},
-		{"security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN", "client.properties: sasl.jaas.config is missing; write there what the file of java.security.auth.login.config has in KafkaClient { … }"},
-		{"security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config=P required password=" + testSecret + "/b;", "client.properties:3: sasl.jaas.config does not end with a semicolon; a value with / in it needs quotes"},
-		{"security.protocol=SASL_PLAINTEXT\nsasl.mechanism=OAUTHBEARER\n" + jaas, "client.properties:3: sasl.jaas.config names a Java class that is not supported with OAUTHBEARER"},
+		{"security.protocol=TLS", "client.properties:1: security.protocol must be one of PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL"},
+		{"security.protocol=SASL_PLAINTEXT\n" + jaas, "client.properties: sasl.mechanism is missing, which means GSSAPI (Kerberos); use one of PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER, AWS_MSK_IAM"},
+		{"security.protocol=SASL_PLAINTEXT\nsasl.mechanism=GSSAPI", "client.properties:2: sasl.mechanism is not supported; use one of PLAIN"},
+		{"security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN", "client.properties: sasl.jaas.config is missing; copy it from the KafkaClient { … } section of your java.security.auth.login.config file"},
+		{"security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config=P required password=" + testSecret + "/b;", "client.properties:3: sasl.jaas.config does not end with a semicolon; a value that contains / needs quotes"},
+		{"security.protocol=SASL_PLAINTEXT\nsasl.mechanism=OAUTHBEARER\n" + jaas, "client.properties:3: sasl.jaas.config is a Java class that is not supported with OAUTHBEARER"},
 		{"security.protocol=SSL\nssl.truststore.location=" + store + "\nssl.truststore.password=" + testSecret, "client.properties:2: ssl.truststore.location cannot be opened: its password is wrong, or the file is damaged"},
 		{"security.protocol=SSL\nssl.truststore.location=missing.jks", "client.properties:2: ssl.truststore.location cannot be read: open missing.jks"},
-		{"config.providers=file\nsecurity.protocol=SASL_SSL\nsasl.mechanism=${file:/a:b}", "client.properties:3: sasl.mechanism has its value from config.providers"},
+		{"config.providers=file\nsecurity.protocol=SASL_SSL\nsasl.mechanism=${file:/a:b}", "client.properties:3: sasl.mechanism uses config.providers"},
 	} {
 		_, err := readProperties(t, c.text)
 		if c.want == "" && err != nil || c.want != "" && (err == nil || !strings.HasPrefix(err.Error(), c.want)) {
@@ -317,7 +317,7 @@ func TestOAuthTokenSources(t *testing.T) {
 	if requestCount != 1 {
 		t.Errorf("the endpoint was asked %d times for one token", requestCount)
 	}
-	if _, err = firstSASLMessage(t, module+`clientId=other clientSecret="`+testSecret+`";`, at); err == nil || !strings.HasSuffix(err.Error(), ": it says invalid_client") || strings.Contains(err.Error(), testSecret) {
+	if _, err = firstSASLMessage(t, module+`clientId=other clientSecret="`+testSecret+`";`, at); err == nil || !strings.HasSuffix(err.Error(), ": it returned the error invalid_client") || strings.Contains(err.Error(), testSecret) {
 		t.Errorf("with the wrong credentials: %v", err)
 	}
 	if message, err = firstSASLMessage(t, module+`unsecuredLoginStringClaim_sub="alice";`); err != nil || !strings.Contains(message, "Bearer eyJhbGciOiJub25lIn0.") {
@@ -334,7 +334,7 @@ func TestAWSCredentialSources(t *testing.T) {
 	for _, name := range []string{"AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN", "AWS_SHARED_CREDENTIALS_FILE", "AWS_PROFILE"} {
 		t.Setenv(name, "")
 	}
-	if _, err := readProperties(t, "security.protocol=SASL_SSL", module+";", handler); err == nil || !strings.Contains(err.Error(), "needs keys: set AWS_ACCESS_KEY_ID") {
+	if _, err := readProperties(t, "security.protocol=SASL_SSL", module+";", handler); err == nil || !strings.Contains(err.Error(), "needs AWS credentials; set AWS_ACCESS_KEY_ID") {
 		t.Errorf("without keys: %v", err)
 	}
 	t.Setenv("AWS_SHARED_CREDENTIALS_FILE", logintest.WriteTempFile(t, "credentials", []byte("[default]\naws_access_key_id = OTHER\n[ops]\naws_access_key_id = OPS\naws_secret_access_key = "+testSecret+"\n")))

@@ -35,7 +35,7 @@ func (f *propertiesFile) newTokenSource(options map[string]string) oauthTokenSou
 		token := strings.TrimSpace(string(f.readFile(setting, tokenURL.Path)))
 		return func(context.Context) (string, error) { return token, nil }
 	case err != nil || tokenURL.Host == "" || tokenURL.Scheme != "https" && tokenURL.Scheme != "http":
-		f.addProblem(setting, "is no URL that begins with https://, http:// or file://")
+		f.addProblem(setting, "must be a URL that begins with https://, http:// or file://")
 		return nil
 	}
 	return cachedTokenSource(f.endpointTokenSource(tokenURL, options))
@@ -55,7 +55,7 @@ func (f *propertiesFile) endpointTokenSource(tokenURL *url.URL, options map[stri
 	id := f.settingOrJAASOption("sasl.oauthbearer.client.credentials.client.id", options, "clientId")
 	secret := f.settingOrJAASOption("sasl.oauthbearer.client.credentials.client.secret", options, "clientSecret")
 	if id == "" || secret == "" {
-		f.addProblem(jaasConfigKey, `has no clientId="…" with clientSecret="…"`)
+		f.addProblem(jaasConfigKey, `needs clientId="…" and clientSecret="…"`)
 	}
 	if f.valueBySetting["sasl.oauthbearer.header.urlencode"] == "true" {
 		id, secret = url.QueryEscape(id), url.QueryEscape(secret)
@@ -65,18 +65,18 @@ func (f *propertiesFile) endpointTokenSource(tokenURL *url.URL, options map[stri
 		form.Set("scope", scope)
 	}
 	client := &http.Client{Timeout: dialTimeout, CheckRedirect: func(*http.Request, []*http.Request) error {
-		return errors.New("it sends the credentials elsewhere")
+		return errors.New("it redirects the request, and credentials are not sent to a redirect target")
 	}}
 	for option := range options {
 		if strings.HasPrefix(option, "ssl.") { // Reject ssl.* JAAS options, because custom TLS settings for the token endpoint are not supported.
-			f.addProblem(jaasConfigKey, "has options of TLS, which are not supported; this machine must trust the endpoint's certificate")
+			f.addProblem(jaasConfigKey, "has TLS options, which are not supported; this machine must trust the endpoint's certificate")
 			break
 		}
 	}
 	return func(ctx context.Context) (string, error) {
 		token, err := requestToken(ctx, client, tokenURL, id, secret, form)
 		if err != nil {
-			return "", fmt.Errorf("no token from %s: %w", tokenURL.Host, err)
+			return "", fmt.Errorf("cannot get a token from %s: %w", tokenURL.Host, err)
 		}
 		return token, nil
 	}
@@ -85,7 +85,7 @@ func (f *propertiesFile) endpointTokenSource(tokenURL *url.URL, options map[stri
 func requestToken(ctx context.Context, client *http.Client, tokenURL *url.URL, id, secret string, form url.Values) (string, error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, tokenURL.String(), strings.NewReader(form.Encode()))
 	if err != nil {
-		return "", errors.New("the URL cannot be asked")
+		return "", errors.New("the URL is invalid")
 	}
 	request.SetBasicAuth(id, secret)
 	request.Header.Set("Content-Type", "application/x-www-form-urlencoded")
@@ -106,11 +106,11 @@ func requestToken(ctx context.Context, client *http.Client, tokenURL *url.URL, i
 	err = json.NewDecoder(io.LimitReader(response.Body, maxBodyBytes)).Decode(&body)
 	switch {
 	case regexp.MustCompile(`^[a-z_]{1,40}$`).MatchString(body.Error): // Report only error codes such as invalid_client, because free text may contain secrets.
-		return "", fmt.Errorf("it says %s", body.Error)
+		return "", fmt.Errorf("it returned the error %s", body.Error)
 	case response.StatusCode != http.StatusOK:
-		return "", fmt.Errorf("it answers %d", response.StatusCode)
+		return "", fmt.Errorf("it returned HTTP %d", response.StatusCode)
 	case err != nil || body.Token == "":
-		return "", errors.New("its answer has no access_token")
+		return "", errors.New("its response has no access_token")
 	}
 	return body.Token, nil
 }
@@ -139,7 +139,7 @@ func cachedTokenSource(fetch oauthTokenSource) oauthTokenSource {
 func (f *propertiesFile) unsecuredTokenSource(options map[string]string) oauthTokenSource {
 	const claimPrefix = "unsecuredLoginStringClaim_"
 	if options[claimPrefix+"sub"] == "" {
-		f.addProblem(jaasConfigKey, `needs sasl.oauthbearer.token.endpoint.url beside it, or %ssub="…"`, claimPrefix)
+		f.addProblem(jaasConfigKey, `needs either sasl.oauthbearer.token.endpoint.url or %ssub="…"`, claimPrefix)
 		return nil
 	}
 	return func(context.Context) (string, error) {

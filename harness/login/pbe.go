@@ -30,7 +30,7 @@ const (
 // a corrupt key does not take minutes to decrypt. OpenSSL uses 2,048 iterations.
 const maxKeyDerivationIterations = 5_000_000
 
-var errKeyPassword = errors.New("has a key that cannot be opened: ssl.key.password is wrong, or the key is not PKCS#8")
+var errKeyPassword = errors.New("has a key that cannot be decrypted: ssl.key.password is wrong, or the key is not PKCS#8")
 
 // decryptKey decrypts a PKCS#8 EncryptedPrivateKeyInfo.
 func decryptKey(der []byte, password string) (crypto.PrivateKey, error) {

@@ -31,9 +31,9 @@ func parseProperties(name string, source []byte, open func(string) ([]byte, erro
 		case known:
 			f.addProblem(setting, "is not supported")
 		case isSecuritySetting(suggestion):
-			f.addProblem(setting, "is no setting of Kafka's clients; did you mean %s?", suggestion)
+			f.addProblem(setting, "is not a Kafka client setting; did you mean %s?", suggestion)
 		case isSecuritySetting(setting):
-			f.addProblem(setting, "is no setting of Kafka's clients")
+			f.addProblem(setting, "is not a Kafka client setting")
 		}
 	})
 	if err != nil {
@@ -41,7 +41,7 @@ func parseProperties(name string, source []byte, open func(string) ([]byte, erro
 	}
 	for setting, value := range f.valueBySetting {
 		if strings.HasPrefix(value, "${") && f.valueBySetting["config.providers"] != "" {
-			f.addProblem(setting, "has its value from config.providers, which is not supported; write the value itself, or the name of a file that has it")
+			f.addProblem(setting, "uses config.providers, which is not supported; use the value itself, or the name of a file that contains it")
 		}
 	}
 	return f, nil
@@ -114,7 +114,7 @@ func (f *propertiesFile) enumValue(setting string, allowed ...string) string {
 	}
 	at := slices.IndexFunc(allowed, func(k string) bool { return strings.EqualFold(k, value) })
 	if at < 0 {
-		f.addProblem(setting, "is none of %s", strings.Join(allowed, ", "))
+		f.addProblem(setting, "must be one of %s", strings.Join(allowed, ", "))
 		return ""
 	}
 	return allowed[at]

@@ -55,11 +55,11 @@ func (f *propertiesFile) saslMechanism() sasl.Mechanism {
 		if f.valueBySetting[setting] == "" {
 			reason = "is missing, which means GSSAPI (Kerberos)"
 		}
-		f.addProblem(setting, "%s; supported are %s", reason, strings.Join(names, ", "))
+		f.addProblem(setting, "%s; use one of %s", reason, strings.Join(names, ", "))
 		return nil
 	}
 	if f.valueBySetting[jaasConfigKey] == "" {
-		f.addProblem(jaasConfigKey, "is missing; write there what the file of java.security.auth.login.config has in KafkaClient { … }")
+		f.addProblem(jaasConfigKey, "is missing; copy it from the KafkaClient { … } section of your java.security.auth.login.config file")
 		return nil
 	}
 	m, err := parseLoginModule(f.valueBySetting[jaasConfigKey])
@@ -78,7 +78,7 @@ func (f *propertiesFile) saslMechanism() sasl.Mechanism {
 // name is ignored, because applications that bundle Kafka's client often relocate (shade) it.
 func (f *propertiesFile) checkJavaClass(setting, name string, spec saslMechanismSpec) {
 	if name != "" && !slices.Contains(spec.allowedJavaClasses, name[strings.LastIndexByte(name, '.')+1:]) {
-		f.addProblem(setting, "names a Java class that is not supported with %s; supported are %s", spec.name, strings.Join(spec.allowedJavaClasses, ", "))
+		f.addProblem(setting, "is a Java class that is not supported with %s; use one of %s", spec.name, strings.Join(spec.allowedJavaClasses, ", "))
 	}
 }
 
@@ -86,7 +86,7 @@ func (f *propertiesFile) checkJavaClass(setting, name string, spec saslMechanism
 // either is missing.
 func (f *propertiesFile) usernameAndPassword(options map[string]string) (user, password string) {
 	if options["username"] == "" || options["password"] == "" {
-		f.addProblem(jaasConfigKey, `has no username="…" with password="…"`)
+		f.addProblem(jaasConfigKey, `needs username="…" and password="…"`)
 	}
 	return options["username"], options["password"]
 }

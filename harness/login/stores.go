@@ -32,7 +32,7 @@ func readJKSOrPKCS12(source []byte, password string, keyPassword *string) (certS
 	case bytes.HasPrefix(source, []byte{0x30}): // A PKCS12 file starts with 0x30, the tag of an ASN.1 sequence.
 		return readPKCS12(source, password)
 	case bytes.Contains(source, []byte("-----BEGIN")):
-		return certStore{}, errors.New("is a PEM file, which Kafka's tools read with the type PEM")
+		return certStore{}, errors.New("is a PEM file; set the store's type to PEM")
 	}
 	return certStore{}, errors.New("is neither a JKS nor a PKCS12 file")
 }
@@ -80,7 +80,7 @@ func (s *certStore) addJKSEntry(all keystore.KeyStore, alias string, keyPassword
 	}
 	entry, err := all.GetPrivateKeyEntry(alias, []byte(*keyPassword))
 	if err != nil {
-		return errors.New("has a key that cannot be opened: ssl.key.password is wrong")
+		return errors.New("has a key that cannot be decrypted: ssl.key.password is wrong")
 	}
 	key, err := x509.ParsePKCS8PrivateKey(entry.PrivateKey)
 	if err != nil {
@@ -118,7 +118,7 @@ func readPKCS12(source []byte, password string) (s certStore, err error) {
 	}
 	key, first, others, err := pkcs12.DecodeChain(source, password)
 	if err != nil {
-		return s, errors.New("has neither one key with its certificates nor certificates that are marked as trusted, as `keytool -importcert` makes them")
+		return s, errors.New("contains neither a single key with its certificates nor trusted certificates; add a trusted certificate with `keytool -importcert`")
 	}
 	s.trustedCerts = append([]*x509.Certificate{first}, others...)
 	if chain := certificateChainForKey(key, s.trustedCerts); chain != nil {
@@ -155,7 +155,7 @@ func readPEM(text string, keyPassword *string) (s certStore, err error) {
 		der, err := base64.StdEncoding.DecodeString(strings.Join(strings.Fields(block[2]), ""))
 		switch {
 		case err != nil:
-			return s, errors.New("has a PEM block that cannot be read; a key must be PKCS#8, as `openssl pkcs8 -topk8` writes it")
+			return s, errors.New("has an unreadable PEM block; convert a key to PKCS#8 with `openssl pkcs8 -topk8`")
 		case strings.HasSuffix(block[1], "CERTIFICATE"):
 			if s.trustedCerts, err = appendCertificate(s.trustedCerts, der); err != nil {
 				return s, err
@@ -163,7 +163,7 @@ func readPEM(text string, keyPassword *string) (s certStore, err error) {
 		case key != nil || keyPassword == nil || !strings.HasSuffix(block[1], "PRIVATE KEY"):
 		case *keyPassword == "":
 			if key, err = x509.ParsePKCS8PrivateKey(der); err != nil {
-				return s, errors.New("has a key that cannot be read without a password, or that is not PKCS#8, as `openssl pkcs8 -topk8` writes it")
+				return s, errors.New("has a key that needs a password or is not PKCS#8; set ssl.key.password, or convert the key with `openssl pkcs8 -topk8`")
 			}
 		default:
 			if key, err = decryptKey(der, *keyPassword); err != nil {

@@ -31,7 +31,7 @@ func (f *propertiesFile) tlsConfig() (*tls.Config, certVerifier) {
 	inline := strings.TrimSpace(f.valueBySetting["ssl.keystore.certificate.chain"] + "\n" + f.valueBySetting["ssl.keystore.key"])
 	if keystore, given := f.loadStore("ssl.keystore", inline, new(f.valueBySetting["ssl.key.password"])); given {
 		if config.Certificates = keystore.keyPairs; len(keystore.keyPairs) == 0 && len(f.problems) == 0 {
-			f.addProblem("ssl.keystore.type", "has no key with its certificates")
+			f.addProblem("ssl.keystore.type", "has no private key with a certificate chain")
 		}
 	}
 	f.setTLSVersions(config)
@@ -47,7 +47,7 @@ func (f *propertiesFile) loadStore(prefix, inline string, keyPassword *string) (
 	var err error
 	switch {
 	case inline != "" && (kind != "PEM" || path != ""):
-		f.addProblem(prefix+".type", "must be PEM where certificates stand in the file itself, and then there is no %s", location)
+		f.addProblem(prefix+".type", "must be PEM for inline certificates, and %s must not be set", location)
 	case inline != "":
 		location = prefix + ".type"
 		s, err = readPEM(inline, keyPassword)

@@ -101,7 +101,7 @@ func topicRequest(t *scenario.Topic) kmsg.CreateTopicsRequestTopic {
 func (a *admin) waitForFullISR(ctx context.Context, timeout time.Duration) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	last := errors.New("nothing was heard from the cluster")
+	last := errors.New("the cluster did not respond")
 	for {
 		details, err := a.kadm.ListTopics(ctx, a.topicNames()...)
 		if err == nil {
@@ -149,11 +149,11 @@ func (a *admin) leaderAndReplicas(ctx context.Context, topic, partition int) (in
 	name := a.spec.Topics[topic].Name
 	details, err := a.kadm.ListTopics(ctx, name)
 	if err != nil {
-		return 0, nil, fmt.Errorf("ask for the leader of %s-%d: %w", name, partition, err)
+		return 0, nil, fmt.Errorf("look up the leader of %s-%d: %w", name, partition, err)
 	}
 	p, found := details[name].Partitions[int32(partition)]
 	if !found {
-		return 0, nil, fmt.Errorf("the cluster does not know %s-%d", name, partition)
+		return 0, nil, fmt.Errorf("partition %s-%d does not exist", name, partition)
 	}
 	replicas := make([]int, len(p.Replicas))
 	for i, b := range p.Replicas {
@@ -171,10 +171,10 @@ func (a *admin) activeController(ctx context.Context) (int, error) {
 	request.Topics = append(request.Topics, topic)
 	response, err := request.RequestWith(ctx, a.client)
 	if err != nil {
-		return 0, fmt.Errorf("ask for the active controller: %w", err)
+		return 0, fmt.Errorf("look up the active controller: %w", err)
 	}
 	if err := responseError(response.ErrorCode, response.ErrorMessage); err != nil {
-		return 0, fmt.Errorf("ask for the active controller: %w", err)
+		return 0, fmt.Errorf("look up the active controller: %w", err)
 	}
 	for _, t := range response.Topics {
 		for _, p := range t.Partitions {

@@ -61,7 +61,7 @@ func (r *repetition) recordIdleCPU(ctx context.Context) error {
 		}
 		return all, nil
 	}
-	r.logProgress("at rest")
+	r.logProgress("measuring idle CPU usage")
 	before, err := sampleBrokers()
 	if err != nil || !fault.SleepUntil(ctx, time.Now().Add(idleSampleDuration)) {
 		return errors.Join(err, ctx.Err())

@@ -113,7 +113,7 @@ func (l *liveCluster) waitUntilSafeToStop(ctx context.Context, n *cluster.Node) 
 			return nil
 		}
 		if !fault.SleepUntil(ctx, time.Now().Add(pollInterval)) {
-			return fmt.Errorf("no other broker came to have all that %s has: %w", n, errors.Join(ctx.Err(), err))
+			return fmt.Errorf("no other broker caught up with %s: %w", n, errors.Join(ctx.Err(), err))
 		}
 	}
 }
@@ -145,5 +145,5 @@ func (l *liveCluster) measureRestartTime(ctx context.Context, n *cluster.Node) (
 			return 0, ctx.Err()
 		}
 	}
-	return 0, fmt.Errorf("%s was started and did not follow anybody within %s", n, restartTimeout)
+	return 0, fmt.Errorf("%s was started but did not begin to replicate within %s", n, restartTimeout)
 }

@@ -103,7 +103,7 @@ func (l *liveCluster) reset(ctx context.Context) error {
 		err = errors.Join(err, response.Err)
 	}
 	if err != nil {
-		return fmt.Errorf("delete the topics of the repetition before: %w", err)
+		return fmt.Errorf("delete the topics of the previous repetition: %w", err)
 	}
 	return l.restorePreferredLeaders(ctx)
 }

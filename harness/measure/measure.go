@@ -58,14 +58,14 @@ func Check(spec *scenario.Spec) error {
 	reasons := unsupportedClientReasons(spec)
 	reasons = append(reasons, fault.UnsupportedFaultReasons(spec)...)
 	if n := len(spec.Clusters); n != 1 {
-		reasons = append(reasons, fmt.Sprintf("it has %d clusters; one is measured at a time", n))
+		reasons = append(reasons, fmt.Sprintf("it has %d clusters, but only one can be measured at a time", n))
 	}
 	for i := range spec.Groups {
 		if spec.Groups[i].Processing.Failing != nil {
-			reasons = append(reasons, "group "+spec.Groups[i].Name+" fails to process some records; leave processing.failures out")
+			reasons = append(reasons, "group "+spec.Groups[i].Name+" has processing failures; remove processing.failures")
 		}
 		if spec.Groups[i].Nodes != nil {
-			reasons = append(reasons, "the members of group "+spec.Groups[i].Name+" run as processes of this machine, and wait for no node; leave nodes out")
+			reasons = append(reasons, "the consumers of group "+spec.Groups[i].Name+" run as local processes, not on nodes; remove nodes")
 		}
 	}
 	reasons = append(reasons, unsupportedServiceReasons(spec)...)
@@ -153,7 +153,7 @@ func (m *measurement) runWithRetries(ctx context.Context, i int) (result.Replica
 			return replication, nil
 		}
 		m.retriesLeft--
-		_, _ = fmt.Fprintf(m.options.Log, "%s: %s; it is repeated\n", m.spec.Name, replication.Warnings[at])
+		_, _ = fmt.Fprintf(m.options.Log, "%s: %s; repeating it\n", m.spec.Name, replication.Warnings[at])
 	}
 }
 
@@ -166,7 +166,7 @@ func (m *measurement) runRepetition(ctx context.Context, i int) (result.Replicat
 	}
 	if m.cluster != nil {
 		if err := m.cluster.reset(ctx); err != nil {
-			r.logProgress("the cluster is not as good as new, so another one is started: " + err.Error())
+			r.logProgress("cannot reset the cluster, so a new one is started: " + err.Error())
 			if err := m.closeCluster(); err != nil {
 				return result.Replication{}, err
 			}

@@ -48,7 +48,7 @@ func (a *admin) readFinalLogState(ctx context.Context, seeds []string) (*finalLo
 		}
 		response, err := a.kadm.FetchOffsets(ctx, a.groupID(g))
 		if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
-			return nil, fmt.Errorf("read what group %s has committed: %w", a.spec.Groups[g].Name, err)
+			return nil, fmt.Errorf("read the committed offsets of group %s: %w", a.spec.Groups[g].Name, err)
 		}
 		for _, o := range response.Offsets().Sorted() {
 			if t := a.topicIndex(o.Topic); t >= 0 {
@@ -67,14 +67,14 @@ func (a *admin) listLogOffsets(ctx context.Context, r *finalLogState) error {
 		err = starts.Error()
 	}
 	if err != nil {
-		return fmt.Errorf("ask where the logs begin: %w", err)
+		return fmt.Errorf("read the log start offsets: %w", err)
 	}
 	ends, err := a.kadm.ListEndOffsets(ctx, names...)
 	if err == nil {
 		err = ends.Error()
 	}
 	if err != nil {
-		return fmt.Errorf("ask where the logs end: %w", err)
+		return fmt.Errorf("read the log end offsets: %w", err)
 	}
 	for t := range a.spec.Topics {
 		for p := range a.spec.Topics[t].Partitions {

@@ -158,15 +158,15 @@ func removeStaleTempDirs(log io.Writer) {
 			continue
 		}
 		if err := os.RemoveAll(folder); err == nil {
-			_, _ = fmt.Fprintf(log, "removed %s, which a run that was killed had left\n", folder)
+			_, _ = fmt.Fprintf(log, "removed %s, left over from a killed run\n", folder)
 		}
 	}
 }
 
 // userlandProxyWarning is added to the result if the container engine publishes ports through a
 // userland proxy.
-const userlandProxyWarning = "the container engine publishes ports through a proxy that accepts connections for a dead broker too, so clients look elsewhere " +
-	`later than they would; set "userland-proxy": false in its daemon.json and start it again`
+const userlandProxyWarning = "the container engine's userland proxy accepts connections for dead brokers, so clients fail over " +
+	`later than they normally would; set "userland-proxy": false in daemon.json and restart the engine`
 
 // prepare warms up the cluster, creates the topics and starts the clients.
 func (r *repetition) prepare(ctx context.Context) error {
@@ -206,7 +206,7 @@ func (r *repetition) runWarmUp(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("warm up: %w", err)
 	}
-	r.logProgress(fmt.Sprintf("warm after %.0f s, p95 by second %v", w.Duration.Seconds(), w.P95LatencyByWindow))
+	r.logProgress(fmt.Sprintf("warmed up after %.0f s; p95 latency per second: %v", w.Duration.Seconds(), w.P95LatencyByWindow))
 	if !w.IsLatencyStable {
 		reason := fmt.Sprintf("latencies had not settled after a warm-up of %.0f s", w.Duration.Seconds())
 		r.warnings = append(r.warnings, result.DisturbedMeasurementWarning(r.index+1, reason))
@@ -274,7 +274,7 @@ func cpuPerRequest(file *journal.File) []time.Duration {
 
 // collectObservations reads the client journals, the partition logs and the metadata log after a run.
 func (r *repetition) collectObservations(ctx context.Context, faults *fault.Executor) error {
-	r.logProgress("reading back")
+	r.logProgress("reading the logs back")
 	if err := r.testbed.stopClients(); err != nil {
 		r.warnings = append(r.warnings, result.DisturbedMeasurementWarning(r.index+1, err.Error()))
 	}
@@ -293,7 +293,7 @@ func (r *repetition) collectObservations(ctx context.Context, faults *fault.Exec
 		return err
 	}
 	if err := r.testbed.waitForFullISR(ctx, recoveryTimeout); err != nil {
-		r.warnings = append(r.warnings, "the logs were read before the cluster was whole again: "+err.Error())
+		r.warnings = append(r.warnings, "the logs were read before the cluster had fully recovered: "+err.Error())
 	}
 	fault.SleepUntil(ctx, time.Now().Add(offsetPropagationDelay))
 	logState, err := r.testbed.readFinalLogState(ctx, r.testbed.cluster.BootstrapServers())
@@ -392,6 +392,6 @@ func (r *repetition) saveRawFile(name string, content []byte) {
 		err = os.WriteFile(filepath.Join(r.rawDataDir(), name), content, 0o644)
 	}
 	if err != nil {
-		_, _ = fmt.Fprintf(r.options.Log, "cannot keep %s: %v\n", name, err)
+		_, _ = fmt.Fprintf(r.options.Log, "cannot save %s: %v\n", name, err)
 	}
 }

@@ -188,9 +188,9 @@ func unsupportedScalerReason(spec *scenario.Spec, group int) string {
 	}
 	switch metrics := g.Autoscaler.Metrics(); {
 	case slices.Contains(metrics, "cpu"):
-		return "its autoscaler follows cpu, and a client process here waits instead of working; let it follow records_per_second"
+		return "its autoscaler uses cpu, but measured consumers sleep instead of using CPU; scale on records_per_second instead"
 	case slices.Contains(metrics, "lag_time"):
-		return "its autoscaler follows lag_time, which nobody can ask a cluster for; let it follow lag"
+		return "its autoscaler uses lag_time, which a real cluster does not report; scale on lag instead"
 	}
 	for i := range spec.Faults {
 		f := &spec.Faults[i]

@@ -113,8 +113,8 @@ func TestCheckRejectsUnsupportedAutoscalers(t *testing.T) {
 	}
 	crash := "faults:\n  - {at: 4 s, kind: consumer_crash, target: member 1 of readers}\n"
 	for _, c := range []struct{ from, to, want string }{
-		{"metric: lag, scale_up_above: 10, scale_down_below: 1,", "metric: cpu, scale_up_above: 0.9, scale_down_below: 0.1,", "follows cpu"},
-		{"metric: lag, scale_up_above: 10, scale_down_below: 1,", "metric: lag_time, scale_up_above: 10 s, scale_down_below: 1 s,", "follows lag_time"},
+		{"metric: lag, scale_up_above: 10, scale_down_below: 1,", "metric: cpu, scale_up_above: 0.9, scale_down_below: 0.1,", "uses cpu"},
+		{"metric: lag, scale_up_above: 10, scale_down_below: 1,", "metric: lag_time, scale_up_above: 10 s, scale_down_below: 1 s,", "uses lag_time"},
 		{"consumers:\n", crash + "consumers:\n", "would both start and stop members"},
 	} {
 		err := Check(mustParseScenario(t, strings.Replace(autoscalingScenario, c.from, c.to, 1)))

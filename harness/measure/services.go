@@ -29,17 +29,17 @@ func unsupportedServiceReasons(spec *scenario.Spec) []string {
 			continue
 		}
 		if p := &spec.Producers[*s.Publishes]; p.Client != scenario.FranzGo {
-			reasons = append(reasons, fmt.Sprintf("service %s publishes, which services do with franz-go here; add producers: [{name: %s, client: franz-go}]", s.Name, s.Name))
+			reasons = append(reasons, fmt.Sprintf("service %s can publish only with franz-go; add producers: [{name: %s, client: franz-go}]", s.Name, s.Name))
 		} else if p.Config.Transactional {
-			reasons = append(reasons, fmt.Sprintf("service %s publishes in transactions, which no service does here; leave them out", s.Name))
+			reasons = append(reasons, fmt.Sprintf("service %s publishes in transactions, which cannot be measured; remove the transactions", s.Name))
 		}
 	}
 	if instances > maxServiceInstances {
-		reasons = append(reasons, fmt.Sprintf("its services have %d instances, and at most %d processes are started for them; divide instances and rates alike", instances, maxServiceInstances))
+		reasons = append(reasons, fmt.Sprintf("its services have %d instances, but the limit is %d; reduce instances and rates by the same factor", instances, maxServiceInstances))
 	}
 	for i := range spec.Groups {
 		if g := &spec.Groups[i]; len(g.Processing.Calls) > 0 && g.Client != scenario.FranzGo {
-			reasons = append(reasons, fmt.Sprintf("group %s calls services, which members on franz-go alone do here; add client: franz-go", g.Name))
+			reasons = append(reasons, fmt.Sprintf("group %s calls services, which requires franz-go; add client: franz-go", g.Name))
 		}
 	}
 	return reasons

@@ -133,7 +133,7 @@ func (c *client) Start() (time.Time, error) {
 	waitCtx, cancel := context.WithTimeout(c.ctx, clientExitTimeout)
 	defer cancel()
 	if err := c.currentProcess().Wait(waitCtx); err != nil && waitCtx.Err() != nil {
-		return time.Time{}, fmt.Errorf("%s did not end: %w", c.name(), err)
+		return time.Time{}, fmt.Errorf("%s did not exit: %w", c.name(), err)
 	}
 	at := time.Now()
 	return at, c.start()
@@ -222,7 +222,7 @@ func (s *testbed) waitForClients(ctx context.Context, loadStart time.Time) error
 			continue
 		}
 		if err := c.currentProcess().WaitReady(ctx); err != nil {
-			return fmt.Errorf("%s was not ready when the load should begin: %w", c.name(), err)
+			return fmt.Errorf("%s was not ready when the load was due to begin: %w", c.name(), err)
 		}
 	}
 	return nil

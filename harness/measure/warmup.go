@@ -136,7 +136,7 @@ func (a *admin) waitForCoordinators(ctx context.Context) error {
 			return nil
 		}
 		if !fault.SleepUntil(ctx, time.Now().Add(warmupRetryBackoff)) {
-			return fmt.Errorf("the offsets topic was not there within %s: %w", maxWarmup, err)
+			return fmt.Errorf("the offsets topic was not created within %s: %w", maxWarmup, err)
 		}
 	}
 }
@@ -231,10 +231,10 @@ func unsupportedClientReasons(spec *scenario.Spec) []string {
 			continue
 		}
 		if p.Client != scenario.FranzGo {
-			reasons = append(reasons, fmt.Sprintf("producer %s has arrivals: after_ack, which clients on franz-go alone do here; add client: franz-go", p.Name))
+			reasons = append(reasons, fmt.Sprintf("producer %s has arrivals: after_ack, which requires franz-go; add client: franz-go", p.Name))
 		}
 		if slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.ProducerCrash && f.Target.Producer == i }) {
-			reasons = append(reasons, fmt.Sprintf("producer %s is killed, and has arrivals: after_ack; what it would have done next is not known here", p.Name))
+			reasons = append(reasons, fmt.Sprintf("producer %s has arrivals: after_ack and crashes, so its unsent records cannot be counted; remove the fault or change arrivals", p.Name))
 		}
 	}
 	for i := range spec.Groups {
@@ -255,11 +255,11 @@ func unsupportedForwardingReason(spec *scenario.Spec, g *scenario.Group) string 
 	case g.Writer == nil:
 		return ""
 	case g.Writer.Client != g.Client:
-		return "reads and writes with the libraries of two languages; give its producer the same client"
+		return "consumes and produces with different client libraries; give its producer the same client"
 	case slices.ContainsFunc(spec.Groups, func(x scenario.Group) bool {
 		return x.Writer != nil && slices.Contains(g.Topics, x.Writer.Topic)
 	}):
-		return "copies what another group has written; one such step is measured at a time"
+		return "forwards the output of another group, but only one forwarding step can be measured"
 	}
 	return ""
 }

@@ -82,7 +82,7 @@ func (d *decoder) decodeBatch(b []byte) (int, error) {
 		return 0, errEndOfLog // An all-zero header is preallocated space that has not been written yet, so the log ends here.
 	}
 	if length < batchHeaderSize-offsetAndLengthSize {
-		return 0, fmt.Errorf("a length of %d", length)
+		return 0, fmt.Errorf("invalid length %d", length)
 	}
 	if offsetAndLengthSize+length > int64(len(b)) {
 		return 0, errEndOfLog
@@ -97,7 +97,7 @@ func (d *decoder) decodeBatch(b []byte) (int, error) {
 	}
 	attributes := order.Uint16(b[attributesOffset:])
 	if attributes&compressionMask != 0 {
-		return 0, fmt.Errorf("compression %d, which a metadata log has not", attributes&compressionMask)
+		return 0, fmt.Errorf("unexpected compression type %d", attributes&compressionMask)
 	}
 	batch := batchHeader{
 		baseOffset: int64(order.Uint64(b)), isControl: attributes&controlBatchBit != 0,

@@ -287,14 +287,14 @@ func TestDecodeReportsCorruption(t *testing.T) {
 	tiny := leaderFailoverMetadataLog().data
 	binary.BigEndian.PutUint32(tiny[8:], 3)
 	for want, log := range map[string][]byte{
-		"not introduced: 01":             change.data,
-		"broker that the log has not":    fence.data,
+		"unknown topic: 01":              change.data,
+		"unknown broker":                 fence.data,
 		"type 2 and version 0 cannot be": short.data,
 		"envelope version 2":             frame.data,
-		"compression 1":                  compressed.data,
+		"compression type 1":             compressed.data,
 		"checksum":                       flipped,
 		"record format 1":                magic,
-		"a length of 3":                  tiny,
+		"invalid length 3":               tiny,
 	} {
 		if _, err := metadatalog.Decode(log); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("want an error with %q, got %v", want, err)

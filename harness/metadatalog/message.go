@@ -76,7 +76,7 @@ func (d *decoder) applyRemoveTopic(r *protocolReader, c MetadataChange) error {
 	c.Kind, c.TopicID = TopicRemoved, r.uuid()
 	t, known := d.topics[c.TopicID]
 	if !known {
-		return fmt.Errorf("it removes a topic that the log has not introduced: %x", c.TopicID)
+		return fmt.Errorf("it removes an unknown topic: %x", c.TopicID)
 	}
 	c.Topic = t.name
 	delete(d.topics, c.TopicID)
@@ -107,7 +107,7 @@ func (d *decoder) applyPartitionRecord(r *protocolReader, version uint64, c Meta
 	})
 	t, known := d.topics[c.TopicID]
 	if !known {
-		return fmt.Errorf("it registers a partition of a topic that the log has not introduced: %x", c.TopicID)
+		return fmt.Errorf("it registers a partition of an unknown topic: %x", c.TopicID)
 	}
 	t.partitions[c.Partition] = s
 	c.Topic, c.PartitionRegistration = t.name, *s
@@ -123,11 +123,11 @@ func (d *decoder) applyPartitionChange(r *protocolReader, c MetadataChange) erro
 	c.Kind, c.Partition, c.TopicID = PartitionChanged, r.int32(), r.uuid()
 	t, known := d.topics[c.TopicID]
 	if !known {
-		return fmt.Errorf("it changes a partition of a topic that the log has not introduced: %x", c.TopicID)
+		return fmt.Errorf("it changes a partition of an unknown topic: %x", c.TopicID)
 	}
 	s, known := t.partitions[c.Partition]
 	if !known {
-		return fmt.Errorf("it changes a partition that the log has not introduced: %s-%d", t.name, c.Partition)
+		return fmt.Errorf("it changes an unknown partition: %s-%d", t.name, c.Partition)
 	}
 	before := *s
 	r.readTaggedFields(func(tag uint64, field *protocolReader) { applyPartitionChangeField(s, tag, field) })
@@ -240,7 +240,7 @@ func (d *decoder) applyBrokerChange(key uint64, r *protocolReader, c MetadataCha
 	}
 	b, known := d.brokers[c.NodeID]
 	if !known {
-		return fmt.Errorf("it changes a broker that the log has not introduced: %d", c.NodeID)
+		return fmt.Errorf("it changes an unknown broker: %d", c.NodeID)
 	}
 	switch key {
 	case apiKeyUnregisterBroker:

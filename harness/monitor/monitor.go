@@ -87,7 +87,7 @@ func FetchHistory(ctx context.Context, p *Prometheus, q HistoryRequest) (*Histor
 		covered := sampleCoverage(found)
 		if covered == 0 {
 			if len(item.knownNames) > 0 {
-				history.MissingMetricDescriptions = append(history.MissingMetricDescriptions, item.description+": Prometheus has none of this cluster under a name of the usual exporters")
+				history.MissingMetricDescriptions = append(history.MissingMetricDescriptions, item.description+": Prometheus has no matching series from the common exporters for this cluster")
 			}
 			continue
 		}
@@ -164,7 +164,7 @@ func (p *Prometheus) checkNoDuplicateSeries(ctx context.Context, over timeRange,
 	for i := range counts {
 		name := counts[i].Metric[m.topicOrGroupLabel]
 		if slices.Contains(known, name) && len(counts[i].Values) > 0 && math.Floor(parseSampleValue(counts[i].Values[0])) > float64(maxSeries) {
-			return fmt.Errorf("Prometheus has %s of %s several times, as where two clusters have it or two exporters watch one; say whose counts, as in --prometheus-labels 'cluster=\"a\"'", m.name, name)
+			return fmt.Errorf("Prometheus has duplicate %s series for %s, probably from two clusters or two exporters; select one, as in --prometheus-labels 'cluster=\"a\"'", m.name, name)
 		}
 	}
 	return err

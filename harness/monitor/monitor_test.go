@@ -127,7 +127,7 @@ func TestRealPrometheus(t *testing.T) {
 		t.Errorf("a record takes %+v, want 2 ms", work)
 	}
 	q.LabelMatchers = ""
-	if _, err := FetchHistory(t.Context(), p, q); err == nil || !strings.Contains(err.Error(), "kafka_topic_partition_current_offset of events several times") {
+	if _, err := FetchHistory(t.Context(), p, q); err == nil || !strings.Contains(err.Error(), "duplicate kafka_topic_partition_current_offset series for events") {
 		t.Errorf("of two clusters: %v", err)
 	}
 }

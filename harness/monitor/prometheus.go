@@ -38,7 +38,7 @@ func NewPrometheus(address, login, tenant string) (*Prometheus, error) {
 	case err != nil || baseURL.Host == "" || baseURL.Scheme != "http" && baseURL.Scheme != "https":
 		return nil, errors.New("--prometheus takes a URL such as http://prometheus:9090")
 	case baseURL.User != nil || baseURL.RawQuery != "":
-		return nil, errors.New("--prometheus takes a URL without a login in it; --prometheus-login names a file that has it")
+		return nil, errors.New("--prometheus takes a URL without credentials or a query; put the credentials in a file and pass --prometheus-login FILE")
 	case strings.ContainsFunc(tenant, func(r rune) bool { return r <= ' ' || r > '~' }):
 		return nil, errors.New("--prometheus-tenant takes an ID of printable ASCII characters without spaces, such as team-a")
 	}
@@ -69,7 +69,7 @@ func (p *Prometheus) queryRange(ctx context.Context, s timeRange, query string) 
 		if urlErr, ok := errors.AsType[*url.Error](err); ok {
 			err = urlErr.Err
 		}
-		return nil, fmt.Errorf("no Prometheus answers at %s: %w", p.baseURL.Host, err)
+		return nil, fmt.Errorf("cannot reach Prometheus at %s: %w", p.baseURL.Host, err)
 	}
 	defer func() { _ = response.Body.Close() }() // The error is ignored, because the body was only read.
 	text, err := io.ReadAll(io.LimitReader(response.Body, maxResponseBytes))
@@ -77,7 +77,7 @@ func (p *Prometheus) queryRange(ctx context.Context, s timeRange, query string) 
 	case response.StatusCode/100 != 2:
 		return nil, p.statusError(response, text)
 	case err != nil:
-		return nil, fmt.Errorf("the answer of Prometheus at %s broke off: %w", p.baseURL.Host, err)
+		return nil, fmt.Errorf("the response of Prometheus at %s was cut short: %w", p.baseURL.Host, err)
 	case len(text) == maxResponseBytes:
 		return nil, fmt.Errorf("the response of Prometheus at %s exceeds %d MiB; select fewer series with --prometheus-labels", p.baseURL.Host, maxResponseBytes>>20)
 	case !json.Valid(text):

@@ -37,8 +37,8 @@ func (p *Prometheus) statusError(response *http.Response, body []byte) error {
 	case p.tenant == "" && strings.Contains(strings.ToLower(reason), "no org id"): // Mimir and Cortex return "no org id" if the tenant header is missing.
 		return fmt.Errorf("%s; it requires a tenant, so add --prometheus-tenant ID", status)
 	case denied && p.tenant == "":
-		return fmt.Errorf("Prometheus at %s refuses the login (%d); --prometheus-login names a file with a bearer token, or with NAME:PASSWORD. "+
-			"A multi-tenant server also needs --prometheus-tenant ID", p.baseURL.Host, code)
+		return fmt.Errorf("Prometheus at %s denied access (HTTP %d); pass a file with a bearer token or NAME:PASSWORD to "+
+			"--prometheus-login. A multi-tenant server also needs --prometheus-tenant ID", p.baseURL.Host, code)
 	case denied:
 		return fmt.Errorf("%s; check --prometheus-login and --prometheus-tenant", status)
 	case code == http.StatusNotFound:

@@ -103,7 +103,7 @@ func TestMostCompleteMetricIsChosenAndGapsAreReported(t *testing.T) {
 		t.Errorf("with two hours of a day: %+v, %v", history, err)
 	}
 	late.duplicateSeriesCount = 1
-	if _, err := fetchFromMock(t, "", "", mockHandler(late)); err == nil || !strings.Contains(err.Error(), "several times") {
+	if _, err := fetchFromMock(t, "", "", mockHandler(late)); err == nil || !strings.Contains(err.Error(), "has duplicate") {
 		t.Errorf("with duplicate series and without the last sample: %v", err)
 	}
 }
@@ -136,7 +136,7 @@ func TestHTTPErrorMessages(t *testing.T) {
 		{500, "", "cannot check ops:hunter2", "HTTP 500 Internal Server Error: cannot check [redacted];"},
 		{404, "", "", "HTTP 404 Not Found; there is no /api/v1/query_range"},
 		{401, "", "no org id\n", "HTTP 401 Unauthorized: no org id; it requires a tenant, so add --prometheus-tenant"},
-		{403, "", "", "refuses the login (403)"},
+		{403, "", "", "denied access (HTTP 403)"},
 		{301, "/prom/api/v1/query_range", "", "/prom/api/v1/query_range; use --prometheus http://127.0.0.1:"},
 		{302, "/login?state=hunter2", "", "HTTP 302 Found, a redirect to http://127.0.0.1:"},
 		{307, "/api/v1/query_range", "", "HTTP 307 Temporary Redirect, a redirect to"}, // This response redirects to itself, causing a redirect loop.

@@ -1,34 +1,34 @@
-# The Kafka cluster at 10.0.0.1:9092 as it was on 2026-11-21 at 12:30 UTC.
-# No cluster tells everything: check what is marked as a guess, and fill in what is
-# marked to be filled in; then `kafkasim run` predicts what it would do.
-# Unknown: the controllers: CLUSTER_AUTHORIZATION_FAILED: no way.
+# Snapshot of the Kafka cluster at 10.0.0.1:9092 taken on 2026-11-21 at 12:30 UTC.
+# Some values cannot be read from a cluster. Check those marked as a guess, and replace
+# any fill-in placeholders. Then simulate the cluster with `kafkasim run`.
+# Could not read the controllers: CLUSTER_AUTHORIZATION_FAILED: no way.
 scenario: found
 description: The cluster at 10.0.0.1:9092.
 duration: 60 s          # how long the producers write
-drain: 30 s             # how long to wait afterwards for what is under way
-warmup: 10 s            # left out of latency, lag and stall figures
-runs: 20                # the same again with other random numbers
+drain: 30 s             # extra time for records that are still in flight
+warmup: 10 s            # excluded from latency, lag and stall metrics
+runs: 20                # each run uses different random numbers
 seed: 1
 
 cluster:
-  kafka: "4.3"  # the cluster runs 4.4, which is not modelled: the nearest that is; metadata.version is 31, of 4.4 or later
-  # Brokers are numbered from 1 here, in the order of their ids: 7, 12, 1001, 2000.
-  # Broker 4 (id 2000) has replicas and was not there.
+  kafka: "4.3"  # the cluster runs 4.4, which is not modelled; this is the nearest supported version; metadata.version is 31 (Kafka 4.4 or later)
+  # Brokers are renumbered from 1, in the order of their IDs: 7, 12, 1001, 2000.
+  # Broker 4 (id 2000) has replicas but was offline.
   brokers:
     - {rack: zone_a}
     - {}  # without a rack
     - {rack: b}
     - {}  # without a rack
-  controllers: 1  # a guess: dedicated ones, or 0 if brokers are the controllers
+  controllers: 1  # a guess: the number of dedicated controllers, or 0 for combined mode
   hardware: container  # a guess: a profile, or a map such as {profile: m5.large-gp3, cores: 4}
-  # features: {eligible_leader_replicas: true}  # unknown; on in clusters that began with 4.1 or later
+  # features: {eligible_leader_replicas: true}  # unknown; enabled in clusters created with 4.1 or later
   config:
     # not modelled: log.cleaner.threads = 3
     min.insync.replicas: 2
     num.replica.fetchers: 4  # broker 3 has 8
-    offsets.topic.num.partitions: 5  # as __consumer_offsets has it
-    offsets.topic.replication.factor: 1  # as __consumer_offsets has it
-  # Left out: 3 settings of addresses, directories, roles and security.
+    offsets.topic.num.partitions: 5  # read from __consumer_offsets
+    offsets.topic.replication.factor: 1  # read from __consumer_offsets
+  # Omitted: 3 settings for addresses, directories, roles and security.
 
 topics:
   - name: "1.of-many"
@@ -41,60 +41,60 @@ topics:
   - name: moving
     partitions: 4
     replication_factor: 2
-    # Its partitions have from 2 replicas up, as while they are moved: where they are is left out.
+    # Partitions have 2 or more replicas, as during a reassignment, so the assignment is omitted.
   - name: on-a-dead-one
     partitions: 1
     replication_factor: 1
     assignment: [[4]]
 
-# Kafka knows who has written, not who writes: one producer stands for all of a topic's.
+# Kafka does not list active producers, so each topic gets one producer for all its traffic.
 producers:
   - name: "1.of-many"
     topic: "1.of-many"
     instances: 1        # a guess
-    rate: fill-in       # records a second
-    record_size: 300 B  # the mean in its logs: compressed, with the overhead of batches
+    rate: fill-in       # records per second
+    record_size: 300 B  # mean size on disk: compressed, including batch overhead
     compression_ratio: 1  # record_size is already compressed
     client: java        # a guess: java or franz-go
     config: {acks: all} # a guess
   - name: moving
     topic: moving
     instances: 1        # a guess
-    rate: fill-in       # records a second
-    record_size: 300 B  # the mean in its logs: compressed, with the overhead of batches
+    rate: fill-in       # records per second
+    record_size: 300 B  # mean size on disk: compressed, including batch overhead
     compression_ratio: 1  # record_size is already compressed
     client: java        # a guess: java or franz-go
     config: {acks: all} # a guess
   - name: on-a-dead-one
     topic: on-a-dead-one
     instances: 1        # a guess
-    rate: fill-in       # records a second
-    record_size: 300 B  # the mean in its logs: compressed, with the overhead of batches
+    rate: fill-in       # records per second
+    record_size: 300 B  # mean size on disk: compressed, including batch overhead
     compression_ratio: 1  # record_size is already compressed
     client: java        # a guess: java or franz-go
     config: {acks: all} # a guess
 
 consumers:
-  # The group is called "a b" there.
+  # The group's original name is "a b".
   - group: a_b
     topics: ["1.of-many"]
     members: 1
     protocol: eager  # its assignor is "roundrobin"
-    processing: {time: 0.5 ms, distribution: exponential}  # a guess: the application's work on a record
-    client: franz-go  # by its client id
-    config: {group.instance.id: given}  # its members are static
-    # It was not stable: PreparingRebalance.
-  # The group is called "a_b" there.
+    processing: {time: 0.5 ms, distribution: exponential}  # a guess: processing time per record
+    client: franz-go  # inferred from the client ID
+    config: {group.instance.id: given}  # static membership
+    # The group was not stable. Its state was PreparingRebalance.
+  # The group's original name is "a_b".
   - group: a_b-2
     topics: ["1.of-many", moving]
     members: 1
     protocol: consumer  # KIP-848
-    processing: {time: 0.5 ms, distribution: exponential}  # a guess: the application's work on a record
+    processing: {time: 0.5 ms, distribution: exponential}  # a guess: processing time per record
     client: java  # a guess: java or franz-go
-  # Group "left long ago" has no members, and has read moving; its commits are 77 records behind.
-  # Group "elsewhere" reads no topic of these.
+  # Group "left long ago" has no members, and has read moving; its lag is 77 records.
+  # Group "elsewhere" reads none of these topics.
 
-# What breaks, and what must hold:
+# Uncomment to inject a fault and set objectives:
 # faults:
 #   - {at: 20 s, kind: broker_crash, target: leader of 1.of-many-0, duration: 20 s}
 # objectives:
