@@ -33,7 +33,7 @@ func ChooseModel(spec *scenario.Spec, requested string) (string, error) {
 			return "years", checkYearlyModelSupport(spec)
 		}
 	default:
-		return "", fmt.Errorf("--plane %s is not valid; the values are auto, batch, flow and years", requested)
+		return "", fmt.Errorf("--plane %s is not valid; use auto, batch, flow or years", requested)
 	}
 	if batchErr == nil && isSmallEnoughForBatchModel(spec) {
 		return "batch", nil

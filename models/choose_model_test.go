@@ -31,7 +31,7 @@ func TestHighRateDayUsesFlowModel(t *testing.T) {
 	if model, err := ChooseModel(spec, "batch"); model != "batch" || err != nil {
 		t.Errorf("--plane batch gets %q, %v", model, err)
 	}
-	if _, err := ChooseModel(spec, "fluid"); err == nil || !strings.Contains(err.Error(), "auto, batch, flow and years") {
+	if _, err := ChooseModel(spec, "fluid"); err == nil || !strings.Contains(err.Error(), "auto, batch, flow or years") {
 		t.Errorf("an unknown model: %v", err)
 	}
 }

@@ -35,7 +35,7 @@ func newFaultFreeRunner(spec *scenario.Spec, model string, options Options) faul
 			_, scrapes, err = runAndAnnotateScrapes(ctx, newRunner(), number)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("the run without faults, which alerts are compared with: %w", err)
+			return nil, fmt.Errorf("the fault-free run that detects false alarms failed: %w", err)
 		}
 		return scrapes, nil
 	}

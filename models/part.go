@@ -18,7 +18,7 @@ func SimulateRunRange(ctx context.Context, spec *scenario.Spec, options Options,
 		return nil, err
 	}
 	if name == "years" {
-		return nil, fmt.Errorf("scenario %s spans years, whose runs are all drawn from the same incidents; run it on one machine", spec.Name)
+		return nil, fmt.Errorf("--part cannot split scenario %s, because all runs of the yearly model share the same simulated incidents; run it on one machine", spec.Name)
 	}
 	prepared, err := prepareModel(spec, name, options)
 	if err != nil {

@@ -18,7 +18,7 @@ import (
 
 // ErrNoIncident is returned when a run of the flow model has no broker fault, and therefore no
 // incident to inspect.
-var ErrNoIncident = errors.New("it breaks no broker, so there is no incident to look into")
+var ErrNoIncident = errors.New("no broker fails in this run, so there is no incident to inspect")
 
 // RecordEventLog reruns the replication of spec with the given zero-based number and returns its
 // event log. The result is the same as in Simulate. For the flow model, it records the first

@@ -190,7 +190,7 @@ func expectedWarnings(name string) []string {
 	case "throttle-below-the-traffic":
 		return []string{"is below the traffic", "had not finished"}
 	case "disk-fills":
-		return []string{"is full after about", "a disk was full"}
+		return []string{"is full after about", "its disk was full"}
 	case "never-woken":
 		return []string{"it never starts", "had not drained"}
 	}

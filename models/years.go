@@ -32,9 +32,9 @@ func checkYearlyModelSupport(spec *scenario.Spec) error {
 		f := &spec.Faults[i]
 		switch {
 		case f.Process == nil:
-			return fmt.Errorf("%s:%d: years are made of what comes at random, and this fault has a time; leave it out, or say how often it comes, as in process: exponential, mtbf: 4000 h", spec.Source, f.Line)
+			return fmt.Errorf("%s:%d: the yearly model supports only random faults, but this fault has a fixed time; remove it, or give it a frequency, as in process: exponential, mtbf: 4000 h", spec.Source, f.Line)
 		case f.Process.Duration.Mean == scenario.Forever:
-			return fmt.Errorf("%s:%d: over years what fails comes back, and this fault does not say when; write a duration, as in duration: 1 h", spec.Source, f.Line)
+			return fmt.Errorf("%s:%d: the yearly model needs every fault to end, but this fault has no duration; add one, as in duration: 1 h", spec.Source, f.Line)
 		}
 	}
 	if spec.HasDiskCapacityLimit() || spec.HasReplicaMoves() {
@@ -42,7 +42,7 @@ func checkYearlyModelSupport(spec *scenario.Spec) error {
 	}
 	for i := range spec.Groups {
 		if g := &spec.Groups[i]; !spec.Clusters[g.Cluster].CanCreateOffsetsTopic() { // Reject a group that can never start, because the impact of incidents on it cannot be measured.
-			return fmt.Errorf("%s: group %s never starts, and reads nothing for years; set offsets.topic.replication.factor: %d in the cluster's config, or leave the group out",
+			return fmt.Errorf("%s: group %s can never start, because the offsets topic cannot be created; set offsets.topic.replication.factor: %d in the cluster's config, or remove the group",
 				spec.Source, g.Name, len(spec.Clusters[g.Cluster].Brokers))
 		}
 	}
@@ -105,7 +105,7 @@ func addSensitivityAnalysis(ctx context.Context, y *result.YearlyResult, study *
 		for _, x := range []struct {
 			name  string
 			rates scenario.FailureRateLevel
-		}{{"low rates of failures", scenario.LowFailureRates}, {"likely rates", scenario.LikelyFailureRates}, {"high rates", scenario.HighFailureRates}} {
+		}{{"low failure rates", scenario.LowFailureRates}, {"likely failure rates", scenario.LikelyFailureRates}, {"high failure rates", scenario.HighFailureRates}} {
 			other := study
 			if variant := spec.WithFailureRates(x.rates); variant != spec {
 				var err error
@@ -117,7 +117,7 @@ func addSensitivityAnalysis(ctx context.Context, y *result.YearlyResult, study *
 		}
 	}
 	if other := study.WithoutHumanError(); other != nil {
-		y.Cases = append(y.Cases, other.DurabilitySummary("without mistakes of people"))
+		y.Cases = append(y.Cases, other.DurabilitySummary("without human error"))
 	}
 	return nil
 }

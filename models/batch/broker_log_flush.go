@@ -48,7 +48,7 @@ func (s *servers) warnIfFlushMsIsIneffective() {
 	}
 	for i := range s.topology.spec.Topics {
 		if s.topology.spec.Topics[i].Config.FlushTime != scenario.Forever {
-			s.addWarning("flush.ms and log.flush.interval.ms sync nothing but once, 30 s after a broker's start: how often brokers look is log.flush.scheduler.interval.ms, which is not set")
+			s.addWarning("flush.ms and log.flush.interval.ms cause only one flush, 30 s after a broker starts; set log.flush.scheduler.interval.ms to flush periodically")
 			return
 		}
 	}

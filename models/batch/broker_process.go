@@ -182,7 +182,7 @@ func (s *servers) onRegistrationTimeout(now sim.Time, b nodeID) {
 	if br.epoch != kafka.NoBrokerEpoch {
 		return
 	}
-	s.addWarning(fmt.Sprintf("broker %d found no controller to register with for %s (initial.broker.registration.timeout.ms) and exited; nobody starts it again",
+	s.addWarning(fmt.Sprintf("broker %d found no controller to register with for %s (initial.broker.registration.timeout.ms), exited and was not restarted",
 		b+1, s.topology.cluster.Config.RegistrationTimeout))
 	s.shutDownCleanly(now, b)
 	br.registrationFailed = true

@@ -198,7 +198,7 @@ func (c *cluster) maxAckedLossByProducer() []int64 {
 // maxAckedLossByProducer.
 func (c *cluster) checkLossIsExplained(b *batchState) {
 	if !c.mayHaveLostBatch(c.engine.Now(), b) {
-		c.failInvariant("%d acknowledged records of %s, appended at %s, are gone, and no fault of the replication can have cost them",
+		c.failInvariant("%d acknowledged records of %s, appended at %s, were lost, but no replication fault explains the loss",
 			b.recordCount, c.partitionName(b.partition), b.firstAppendAt.Sub(sim.Time(prologueDuration)))
 	}
 }

@@ -238,7 +238,7 @@ func (cl *clients) applyMemberEffect(now sim.Time, i memberID, e *groups.MemberE
 		m.stateMachineWakeAt = e.WakeAt
 		cl.engine.Schedule(max(now, e.WakeAt), evMemberTimer, m.node, int64(e.WakeAt))
 	case groups.MemberFailed:
-		cl.addWarning("a member of group " + m.config.Name + " left for good: " + e.Error.String())
+		cl.addWarning("a consumer in group " + m.config.Name + " left the group permanently: " + e.Error.String())
 	}
 }
 

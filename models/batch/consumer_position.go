@@ -26,7 +26,7 @@ func (cl *clients) resetPosition(now sim.Time, i memberID, o *ownedPartition) {
 	switch {
 	case c.ResetNone:
 		o.isConsumptionStopped = true
-		cl.addWarning("a member of group " + m.config.Name + " stopped: the log has no position for it, and auto.offset.reset is none")
+		cl.addWarning("a consumer in group " + m.config.Name + " stopped because it has no valid offset and auto.offset.reset is none")
 	case c.ResetDuration > 0 && m.isFranzGo():
 		o.fetchOffset, o.positionHint = positionAtAgeBeforeNewest, int64(c.ResetDuration)
 	case c.ResetDuration > 0:

@@ -24,7 +24,7 @@ func (inj *injector) beginLinkFault(now sim.Time, i int32, f *scenario.Fault, a 
 		return
 	}
 	if a.linkIndexes = inj.linksBetween(sides); len(a.linkIndexes) == 0 {
-		inj.warnFaultSkipped(i, f, "no connection runs between its two sides; clients connect only to brokers")
+		inj.warnFaultSkipped(i, f, "there is no connection between its two sides; clients connect only to brokers")
 		return
 	}
 	if inj.net.linkFaults == nil {

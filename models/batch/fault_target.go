@@ -27,7 +27,7 @@ func (inj *injector) resolveTarget(f *scenario.Fault, t *scenario.Target) (nodes
 		nodes = inj.resolveMemberTarget(t)
 	case scenario.TargetProducer, scenario.TargetRack:
 		if nodes = inj.resolveProducerOrRackTarget(f, t); len(nodes) == 0 {
-			return nil, "no broker stands there"
+			return nil, "no broker is in that rack"
 		}
 	case scenario.TargetRandomBroker:
 		up := inj.liveBrokers()
@@ -48,7 +48,7 @@ func (inj *injector) resolveTarget(f *scenario.Fault, t *scenario.Target) (nodes
 				nodes = append(nodes, nodeID(inj.topology.firstMemberNode+i))
 			}
 		default:
-			return nil, "it names no node"
+			return nil, "its target matches no node"
 		}
 	}
 	if kind == scenario.RollingRestart && t.Kind == scenario.TargetGroupMember {
@@ -124,7 +124,7 @@ func (inj *injector) filterRunningNodes(nodes []nodeID, kind scenario.FaultKind)
 		}
 	}
 	if len(up) == 0 {
-		return nil, "its target is down already"
+		return nil, "its target is already down"
 	}
 	return up, ""
 }

@@ -60,7 +60,7 @@ func (w *world) checkMessageLeaks() {
 		case free[id] && c.referencedMessages[id]:
 			w.failInvariant("message %d is used after it was freed", id)
 		case !free[id] && !c.referencedMessages[id]:
-			w.failInvariant("message %d of kind %d from node %d to node %d is in use, and nobody has it", id, kind, w.net.messages[id].from, w.net.messages[id].to)
+			w.failInvariant("message %d of kind %d from node %d to node %d is allocated but unreferenced", id, kind, w.net.messages[id].from, w.net.messages[id].to)
 		}
 		if !free[id] && (kind == msgGroupRequest || kind == msgGroupReply || kind == msgOffsetCommit || kind == msgOffsetCommitReply) {
 			calls++

@@ -98,7 +98,7 @@ func TestOverlappingNetworkFaultsHealIndependently(t *testing.T) {
 
 func TestNetworkFaultBetweenClientsIsSkipped(t *testing.T) {
 	_, rep, _ := runWithAndWithoutRecorder(t, mustParse(t, allClientKindsScenario+"  - {at: 1 s, kind: partition, between: [[producer app], [members of read]]}\n"), 0)
-	if !strings.Contains(strings.Join(rep.Warnings, "\n"), "no connection runs between its two sides") {
+	if !strings.Contains(strings.Join(rep.Warnings, "\n"), "there is no connection between its two sides") {
 		t.Errorf("warnings: %q", rep.Warnings)
 	}
 }

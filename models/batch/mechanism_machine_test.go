@@ -352,7 +352,7 @@ topics:
 producers:
   - {name: p, topic: t, rate: 10/s, record_size: 500 B}
 `
-	const want = "scenario full: 1.1 processors are always in use under broker 1 (cpu_idle of every broker there, and cpu_other), and its machine has 1 (cores)"
+	const want = "scenario full: background load uses 1.1 cores on the host of broker 1 (cpu_idle of each broker plus cpu_other), but the host has only 1"
 	if _, err := New(mustParse(t, full)); err == nil || !strings.HasPrefix(err.Error(), want) {
 		t.Errorf("got %v", err)
 	}

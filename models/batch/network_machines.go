@@ -226,8 +226,8 @@ func validateCPUCapacity(spec *scenario.Spec, brokers []scenario.Broker) error {
 		h := brokers[b].Hardware
 		_, sharers, _ := scenario.BrokersWithSameHardware(brokers, b)
 		if taken := h.BackgroundCPUCores(sharers); taken >= float64(h.Cores) {
-			return fmt.Errorf("scenario %s: %.3g processors are always in use under broker %d (cpu_idle of every broker there, and cpu_other), and its machine has %d (cores); "+
-				"give it more, or fewer brokers", spec.Name, taken, brokers[b].ID, h.Cores)
+			return fmt.Errorf("scenario %s: background load uses %.3g cores on the host of broker %d (cpu_idle of each broker plus "+
+				"cpu_other), but the host has only %d; increase cores or use fewer brokers", spec.Name, taken, brokers[b].ID, h.Cores)
 		}
 	}
 	return nil

@@ -77,7 +77,7 @@ func (w *world) checkAckedLossBounds(s *tally.Counts) {
 	}
 	for _, c := range append(parts, sums...) {
 		if c.lost > c.bound {
-			w.failInvariant("%d acknowledged records are lost, and the faults of the replication can cost %d at most", c.lost, c.bound)
+			w.failInvariant("%d acknowledged records were lost, but the replication faults explain at most %d", c.lost, c.bound)
 		}
 	}
 }
@@ -178,7 +178,7 @@ func (w *world) addServiceCounts(s *tally.Counts) {
 		r := &s.RequestCountsByCaller[i]
 		r.TimeUntilWriteVisible = w.cluster.metrics.viewAgeByCaller[i]
 		if r.Total != r.Answered+r.Failed+r.Dropped+r.InFlight {
-			w.failInvariant("of %d requests %d are answered, %d failed, %d dropped and %d under way", r.Total, r.Answered, r.Failed, r.Dropped, r.InFlight)
+			w.failInvariant("the outcomes of %d requests do not add up: %d answered, %d failed, %d dropped and %d in flight", r.Total, r.Answered, r.Failed, r.Dropped, r.InFlight)
 		}
 	}
 }

@@ -108,7 +108,7 @@ func (sm *simulation) resolveBrokerFaults(diskFull []brokerFault, random *rng.St
 }
 
 // targetIsDown is the reason for skipping a fault whose target is not running.
-const targetIsDown = "its target is down already"
+const targetIsDown = "its target is already down"
 
 // appendBrokerFault resolves the targets of a group of identical faults and appends them to all as
 // one fault. The second result is the reason why the fault was skipped, if it was.

@@ -84,7 +84,7 @@ func TestDiskOverloadsWhenBurstCreditRunsOut(t *testing.T) {
 		return s, d.warnings
 	}
 	_, warnings := use("cluster.hardware.disk_burst", "30 MB/s", "cluster.hardware.disk_credit", "30 min")
-	const want = "6 brokers get more than their disk can do, first about 1 h into the run, when their burst credit has ended"
+	const want = "6 brokers are overloaded (bottleneck: disk), first about 1 h into the run, after their burst credits run out"
 	if len(warnings) != 1 || warnings[0] != want {
 		t.Errorf("the day warns %q, want %q", warnings, want)
 	}

@@ -55,7 +55,7 @@ func isPartitionFault(f *scenario.Fault) bool {
 // the controller fences are appended to all. The second result is the reason why the fault was
 // skipped, if it was.
 func (sm *simulation) appendNetworkPartition(all []brokerFault, f *scenario.Fault, random *rng.Stream) ([]brokerFault, string) {
-	skipReason := "no connection runs between its two sides; clients connect only to brokers"
+	skipReason := "there is no connection between its two sides; clients connect only to brokers"
 	for clusterIndex := range sm.spec.Clusters {
 		p, reason := sm.resolvePartition(f, clusterIndex, all, random)
 		if reason != "" {

@@ -42,7 +42,7 @@ func (o *overloadStats) warnings(suffix string) []string {
 			text += ", first about " + at + " into the run"
 		}
 		if x.hadBurstCredit {
-			text += ", when their burst credit has ended"
+			text += ", after their burst credits run out"
 		}
 		messages = append(messages, text+suffix)
 	}

@@ -27,9 +27,9 @@ func (p *precomputedScenario) addQuotaWarnings(client string, claims []quotaUsag
 		})
 		switch busy := requests * host.RequestThreadTime(cluster.Brokers[0].Hardware, 0).Seconds(); {
 		case c.key.settingName == requestPercentageQuota && 100*busy > c.requestPercentageLimit:
-			p.quotaWarnings = append(p.quotaWarnings, client+" is throttled by request_percentage at its peak until its requests are larger: what that adds to latency and lag a day does not count; simulate a few minutes with --plane batch")
+			p.quotaWarnings = append(p.quotaWarnings, client+" is throttled by request_percentage at peak load until its requests grow larger; the flow model does not count the added latency and lag, so simulate a few minutes with --plane batch")
 		case hasBrokerFault && peak > c.maxRecordsPerSecond*(brokers-1)/brokers:
-			p.quotaWarnings = append(p.quotaWarnings, client+" is at its "+c.key.settingName+" where a broker is down, as each of the others allows no more than before: a day counts with the quota of all brokers; simulate the fault with --plane batch")
+			p.quotaWarnings = append(p.quotaWarnings, client+" reaches its "+c.key.settingName+" while a broker is down, because the quota applies per broker; the flow model assumes the quota of all brokers, so simulate the fault with --plane batch")
 		}
 	}
 }

@@ -28,14 +28,14 @@ func Bounds(spec *scenario.Spec) []Bound {
 	}
 	crashes := slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.ProducerCrash }) || zones.StopsAnyProducer(spec)
 	return []Bound{
-		SumTerms("records.lost.acked", "records", "no fault of the scenario can take an acknowledged record", lost),
-		zeroOrUnknownBound("records.lost.buffer", "producers wait until their buffers have room", blocksForever),
-		zeroOrUnknownBound("records.lost.client_crash", "no producer dies", !crashes),
-		zeroOrUnknownBound("records.lost.skipped", "groups go on behind what they have processed", groupsNeverSkip(spec)),
-		zeroOrUnknownBound("records.duplicated.produced", "no retry writes a record twice", noDuplicates && len(lost) == 0),
+		SumTerms("records.lost.acked", "records", "no fault in the scenario can lose an acknowledged record", lost),
+		zeroOrUnknownBound("records.lost.buffer", "producers block while their buffers are full", blocksForever),
+		zeroOrUnknownBound("records.lost.client_crash", "no producer crashes", !crashes),
+		zeroOrUnknownBound("records.lost.skipped", "no consumer group can skip a record", groupsNeverSkip(spec)),
+		zeroOrUnknownBound("records.duplicated.produced", "retries never duplicate a record", noDuplicates && len(lost) == 0),
 		zeroOrUnknownBound("records.duplicated.consumed", "there is no consumer group", len(spec.Groups) == 0),
 		SumTerms("produce.stall", "s", "nothing is written", stall),
-		SumTerms("leaderless.time", "s", "no fault takes a leader's process away", leaderlessTimeTerms(spec)),
+		SumTerms("leaderless.time", "s", "no fault kills a leader", leaderlessTimeTerms(spec)),
 	}
 }
 
@@ -52,18 +52,18 @@ func UnknownBound(metric, unit string) Bound {
 	return Bound{Metric: metric, Unit: unit, None: needsRunReason, Terms: []Term{}}
 }
 
-const needsRunReason = "`run` tells"
+const needsRunReason = "use `kafkasim run` to find out"
 
 func unknownTerm(subject string) Term {
-	return Term{Name: "no bound", Of: subject, Formula: "none is computed", Inputs: []Input{}, None: needsRunReason}
+	return Term{Name: "no bound", Of: subject, Formula: "not calculated", Inputs: []Input{}, None: needsRunReason}
 }
 
 // BoundAssumptions returns the assumptions under which the results of Bounds hold, as sentences for
 // a report.
 func BoundAssumptions() []string {
 	return []string{
-		"Until its first fault the cluster is healthy and carries its load: every replica is in sync, and a write is acknowledged within 1 s after its linger.",
-		"A step that nothing holds up takes 1 s at most: the commit of a metadata record and its way to every broker, a request that is answered.",
+		"Before the first fault, the cluster is healthy and keeps up with its load: all replicas are in sync, and a write is acknowledged within linger.ms plus 1 s.",
+		"A protocol step that is not blocked takes at most 1 s. Examples are answering a request, or committing a metadata record and propagating it to all brokers.",
 		"Clients spread records without keys evenly over partitions.",
 	}
 }
@@ -153,9 +153,9 @@ func (tp *topicProducer) ackedLossTerms(spec *scenario.Spec) (terms []Term) {
 		peak := tp.topicRateFraction * float64(workload.NewCurve(tp.Rate, spec.Duration).MaxRate(sim.Time(from), sim.Time(to)))
 		share := min(1, float64(rf.StoppedBrokerCount)*partitionsLed/float64(t.Partitions))
 		terms = append(terms, Term{
-			Name: "what the next leader may lack", Of: tp.Name, Fault: rf.faultRef(),
-			Formula: "peak rate × share that the broker leads × time at risk: for which a replica in sync may be behind, again when the broker returns, and a pause",
-			Inputs:  []Input{{"peak rate", peak, "1/s"}, {"share", share, "ratio"}, durationInput("time at risk", risk), durationInput("a replica may be behind", MaxFollowerLag(config))},
+			Name: "records missing on the new leader", Of: tp.Name, Fault: rf.faultRef(),
+			Formula: "peak rate × share led by the broker × time at risk (the maximum follower lag, counted again when the broker returns, plus any pause)",
+			Inputs:  []Input{{"peak rate", peak, "1/s"}, {"share", share, "ratio"}, durationInput("time at risk", risk), durationInput("maximum follower lag", MaxFollowerLag(config))},
 			Result:  math.Ceil(peak * share * risk.Seconds()),
 		})
 	}
@@ -205,10 +205,10 @@ func (tp *topicProducer) produceStallTerm(spec *scenario.Spec) Term {
 		if rf.Kind == scenario.BrokerPause || !rf.isSingleBrokerOutage(spec, t) || t.ReplicationFactor-1 < requiredReplicas || c.Quota.LimitsProducers() {
 			return unknownTerm(tp.Name)
 		}
-		in := append(failoverDelays(spec, t.Cluster), durationInput("metadata and back-offs of the client", 2*max(c.MetadataMinAge, c.RetryBackoffMax)),
-			durationInput("linger.ms", c.Linger), durationInput("a write", maxProtocolStepTime))
+		in := append(failoverDelays(spec, t.Cluster), durationInput("client metadata refresh and backoff", 2*max(c.MetadataMinAge, c.RetryBackoffMax)),
+			durationInput("linger.ms", c.Linger), durationInput("produce request", maxProtocolStepTime))
 		if sum := sumInputs(in); sum > longest.Result {
-			longest = Term{Name: "until others lead and clients know it", Of: tp.Name, Fault: rf.faultRef(), Formula: "the sum", Inputs: in, Result: sum}
+			longest = Term{Name: "leader failover and client recovery", Of: tp.Name, Fault: rf.faultRef(), Formula: "the sum of these delays", Inputs: in, Result: sum}
 		}
 	}
 	return longest
@@ -239,7 +239,7 @@ func leaderlessTimeTerms(spec *scenario.Spec) (terms []Term) {
 			}
 			in, partitionsLed := failoverDelays(spec, t.Cluster), float64(maxLeadersPerBroker(&spec.Clusters[t.Cluster], t))
 			terms = append(terms, Term{
-				Name: "until others lead", Of: t.Name, Fault: rf.faultRef(), Formula: "partitions that a broker leads × the sum of the times",
+				Name: "leader failover", Of: t.Name, Fault: rf.faultRef(), Formula: "partitions led by a broker × the sum of these delays",
 				Inputs: append([]Input{{"partitions", partitionsLed, ""}}, in...), Result: partitionsLed * sumInputs(in),
 			})
 		}
@@ -263,11 +263,11 @@ func failoverDelays(spec *scenario.Spec, cluster int) []Input {
 		partitions += spec.Topics[i].Partitions
 	}
 	in := []Input{
-		durationInput("broker.session.timeout.ms", b.SessionTimeout), durationInput("check for silent brokers", controller.StaleBrokerCheckPeriod(b.SessionTimeout)),
-		durationInput("commit and its way", maxProtocolStepTime), durationInput("partitions taken one by one", time.Duration(partitions)*10*time.Millisecond),
+		durationInput("broker.session.timeout.ms", b.SessionTimeout), durationInput("check for expired sessions", controller.StaleBrokerCheckPeriod(b.SessionTimeout)),
+		durationInput("metadata commit and propagation", maxProtocolStepTime), durationInput("leader change for each partition", time.Duration(partitions)*10*time.Millisecond),
 	}
 	if c.Controllers == 0 { // Add a controller election, because in combined mode the crashed broker may be the active controller.
-		in = append(in, durationInput("a successor of the controller", 3*b.QuorumFetchTimeout+4*b.QuorumElectionTimeout))
+		in = append(in, durationInput("controller failover", 3*b.QuorumFetchTimeout+4*b.QuorumElectionTimeout))
 	}
 	return in
 }

@@ -60,19 +60,19 @@ func TestSettingChangeWeakensOnlyAffectedGuarantees(t *testing.T) {
 		wantKinds        []string
 		wantText         string
 	}{
-		{"producers.checkout.config.acks=1", "acks=1", []string{AckedReplicas, NoDuplicates, OrderedRetries}, "is lost with that broker"},
-		{"topics.orders.replication_factor=2", "replication_factor=2", []string{BrokerOutageTolerance, RackOutageTolerance}, "while a broker is down writes stop"},
-		{"topics.orders.config.min.insync.replicas=1", "min.insync.replicas=1", []string{AckedReplicas}, "is lost with that broker"},
-		{"topics.orders.config.unclean.leader.election.enable=true", "unclean.leader.election.enable=true", []string{CleanElections}, "they are gone"},
-		{"producers.checkout.config.enable.idempotence=false", "enable.idempotence=false", []string{NoDuplicates, OrderedRetries}, "may be duplicated"},
-		{"cluster.racks=2", "racks=2", []string{RackLossTolerance, RackOutageTolerance}, "may take acknowledged records with it"},
-		{"cluster.controllers=1", "controllers=1", []string{RackOutageTolerance}, "take the majority of controllers with it"},
-		{"cluster.features.eligible_leader_replicas=false", "eligible_leader_replicas=false", []string{PowerLossSafety}, "come back without its newest records"},
+		{"producers.checkout.config.acks=1", "acks=1", []string{AckedReplicas, NoDuplicates, OrderedRetries}, "is lost if that broker fails"},
+		{"topics.orders.replication_factor=2", "replication_factor=2", []string{BrokerOutageTolerance, RackOutageTolerance}, "while a broker is down, writes stop"},
+		{"topics.orders.config.min.insync.replicas=1", "min.insync.replicas=1", []string{AckedReplicas}, "is lost if that broker fails"},
+		{"topics.orders.config.unclean.leader.election.enable=true", "unclean.leader.election.enable=true", []string{CleanElections}, "become leader and lose acknowledged records"},
+		{"producers.checkout.config.enable.idempotence=false", "enable.idempotence=false", []string{NoDuplicates, OrderedRetries}, "may duplicate a record"},
+		{"cluster.racks=2", "racks=2", []string{RackLossTolerance, RackOutageTolerance}, "losing a rack may lose acknowledged records"},
+		{"cluster.controllers=1", "controllers=1", []string{RackOutageTolerance}, "break the controller quorum"},
+		{"cluster.features.eligible_leader_replicas=false", "eligible_leader_replicas=false", []string{PowerLossSafety}, "may lose its newest records"},
 		{"topics.orders.config.retention.ms=60000", "retention.ms=60000", []string{RetentionTime}, "before: for 7 days"},
 		{"topics.orders.config.retention.bytes=1048576", "retention.bytes=1048576", []string{RetentionBytes}, "up to 1 MiB per partition"},
 		{"consumers.billing.commit=before_processing", "commit=before_processing", []string{NoSkippedRecords}, "are skipped"},
 		{"consumers.billing.delivery=at_most_once", "delivery=at_most_once", []string{NoSkippedRecords}, "are skipped"},
-		{"consumers.billing.config.auto.offset.reset=latest", "auto.offset.reset=latest", []string{OffsetReset}, "skips what is there"},
+		{"consumers.billing.config.auto.offset.reset=latest", "auto.offset.reset=latest", []string{OffsetReset}, "existing records are skipped"},
 	} {
 		other := mustParse(t, safeScenario, c.set)
 		weaker := compareSpecs(good, other).Weaker

@@ -31,7 +31,7 @@ func ackedReplicasGuarantee(acks scenario.Acks, t *topicTraits) Guarantee {
 	g := Guarantee{Kind: AckedReplicas, Settings: []string{acksSetting(acks)}}
 	switch acks {
 	case scenario.AcksNone:
-		g.Words = "nobody says whether a record has arrived: what is lost on its way is lost unnoticed"
+		g.Words = "records are not acknowledged, so they can be silently lost in transit"
 		return g
 	case scenario.AcksLeader:
 		g.Level = 1
@@ -42,8 +42,8 @@ func ackedReplicasGuarantee(acks scenario.Acks, t *topicTraits) Guarantee {
 			g.Settings = append(g.Settings, replicationFactorSetting(t))
 		}
 	}
-	if g.Words = "a record may have 1 replica when it is acknowledged, and is lost with that broker"; g.Level > 1 {
-		g.Words = fmt.Sprintf("at least %d replicas when a record is acknowledged, so that %s may be lost for good", g.Level, result.FormatCount(g.Level-1, "broker"))
+	if g.Words = "an acknowledged record may have only 1 replica, and is lost if that broker fails"; g.Level > 1 {
+		g.Words = fmt.Sprintf("an acknowledged record has at least %d replicas, so it survives the permanent loss of %s", g.Level, result.FormatCount(g.Level-1, "broker"))
 	}
 	return g
 }
@@ -52,7 +52,7 @@ func ackedReplicasGuarantee(acks scenario.Acks, t *topicTraits) Guarantee {
 // an acknowledged record. The lost racks together must hold fewer replicas than such a record is
 // certain to have.
 func rackLossGuarantee(acked *Guarantee, t *topicTraits, c *clusterTraits) Guarantee {
-	g := Guarantee{Kind: RackLossTolerance, Words: "a rack that is lost may take acknowledged records with it", Settings: acked.Settings}
+	g := Guarantee{Kind: RackLossTolerance, Words: "losing a rack may lose acknowledged records", Settings: acked.Settings}
 	if acked.Level < 2 {
 		return g
 	}
@@ -61,12 +61,12 @@ func rackLossGuarantee(acked *Guarantee, t *topicTraits, c *clusterTraits) Guara
 	case len(c.brokersPerRack) == 0:
 		g.Words = noRacksText
 	case g.Level > 0:
-		g.Words = fmt.Sprintf("%s may be lost for good, and every acknowledged record is still there", result.FormatCount(g.Level, "rack"))
+		g.Words = fmt.Sprintf("acknowledged records survive the permanent loss of %s", result.FormatCount(g.Level, "rack"))
 	}
 	return g
 }
 
-const noRacksText = "no broker names its rack, so that all replicas may be in one"
+const noRacksText = "the brokers have no racks, so all replicas may be in the same rack"
 
 // placementSettings returns the settings that determine which racks hold a topic's replicas.
 func placementSettings(t *topicTraits, c *clusterTraits) []string {
@@ -119,11 +119,11 @@ func finishOutageGuarantee(g Guarantee, quorumTolerance int, noun string, c *clu
 	}
 	switch {
 	case g.Level > 0:
-		g.Words = fmt.Sprintf("writes go on while %s down", formatCountWithIsOrAre(g.Level, noun))
+		g.Words = fmt.Sprintf("writes continue while %s down", formatCountWithIsOrAre(g.Level, noun))
 	case limited:
-		g.Words = fmt.Sprintf("a %s may take the majority of controllers with it: nobody is elected then, and writes stop", noun)
+		g.Words = fmt.Sprintf("losing a %s may break the controller quorum, which stops leader elections and writes", noun)
 	default:
-		g.Words = fmt.Sprintf("while a %s is down writes stop where it has a replica", noun)
+		g.Words = fmt.Sprintf("while a %s is down, writes stop on the partitions that have a replica there", noun)
 	}
 	return g
 }
@@ -148,16 +148,16 @@ func powerLossGuarantee(acked *Guarantee, t *topicTraits, c *clusterTraits) Guar
 	case acked.Level > 0 && t.flushesEachRecord:
 		g.Level, g.Settings = 2, []string{"flush.messages=1"}
 	case acked.Level < 2:
-		g.Words = "a machine that loses its power may take acknowledged records: its memory may have the only copy"
+		g.Words = "a power failure may lose acknowledged records whose only replica is not yet flushed to disk"
 		return g
 	case !c.hasEligibleLeaderReplicas:
 		g.Level, g.Settings = 1, []string{fmt.Sprintf(elr, false)}
-		g.Words = "the last replica in sync may lose its power, come back without its newest records, and lead"
+		g.Words = "the last in-sync replica may lose its newest records in a power failure and still become leader"
 		return g
 	default:
 		g.Level, g.Settings = 2, append(slices.Clone(acked.Settings), fmt.Sprintf(elr, true))
 	}
-	g.Words = "no machine's memory has the only copy of an acknowledged record"
+	g.Words = "acknowledged records survive a power failure on one machine"
 	return g
 }
 
@@ -168,10 +168,10 @@ func powerLossGuarantee(acked *Guarantee, t *topicTraits, c *clusterTraits) Guar
 func electionGuarantee(t *topicTraits) Guarantee {
 	g := Guarantee{Kind: CleanElections, Settings: []string{fmt.Sprintf("unclean.leader.election.enable=%t", t.uncleanElection)}}
 	if t.uncleanElection {
-		g.Words = "where nobody in sync is left, a broker that lacks acknowledged records may lead, and they are gone"
+		g.Words = "if no in-sync replica is left, an out-of-sync replica may become leader and lose acknowledged records"
 		return g
 	}
-	g.Level, g.Words = 1, "while one replica has not crashed, nobody is elected who lacks committed records"
+	g.Level, g.Words = 1, "the elected leader has all committed records, unless every replica has crashed"
 	return g
 }
 
@@ -197,7 +197,7 @@ func producerTraitsOf(p *scenario.Producer) producerTraits {
 // Source: kafka.md B.1, B.3 (ProducerConfig.java, postProcessAndValidateIdempotenceConfigs).
 func retryGuarantees(p *producerTraits) []Guarantee {
 	noDuplicates, order := Guarantee{Kind: NoDuplicates, Level: 1}, Guarantee{Kind: OrderedRetries, Level: 1}
-	noDuplicates.Words, order.Words = "no retry writes a record twice", "records keep their order in a partition, whatever is sent again"
+	noDuplicates.Words, order.Words = "retries never duplicate a record", "retries never reorder the records of a partition"
 	switch {
 	case p.idempotence:
 		noDuplicates.Settings = []string{"enable.idempotence=true"}
@@ -206,7 +206,7 @@ func retryGuarantees(p *producerTraits) []Guarantee {
 	case !p.canRetry:
 		noDuplicates.Settings = []string{"retries=0"}
 	default:
-		noDuplicates.Level, noDuplicates.Words = 0, "a record that is sent again may be duplicated"
+		noDuplicates.Level, noDuplicates.Words = 0, "a retry may duplicate a record"
 		noDuplicates.Settings = []string{"enable.idempotence=false"}
 		if p.acks != scenario.AcksAll {
 			noDuplicates.Settings = []string{acksSetting(p.acks)}
@@ -216,7 +216,7 @@ func retryGuarantees(p *producerTraits) []Guarantee {
 	if noDuplicates.Level == 0 {
 		order.Settings = append(slices.Clone(noDuplicates.Settings), fmt.Sprintf("max.in.flight.requests.per.connection=%d", p.maxInFlight))
 		if p.maxInFlight > 1 {
-			order.Level, order.Words = 0, "a record that is sent again may come behind later ones"
+			order.Level, order.Words = 0, "a retry may reorder records"
 		}
 	}
 	return []Guarantee{noDuplicates, order}
@@ -247,21 +247,21 @@ func groupTraitsOf(g *scenario.Group) groupTraits {
 // Source: kafka.md C.3.
 func commitGuarantee(g *groupTraits) Guarantee {
 	out := Guarantee{Kind: NoSkippedRecords, Level: 1}
-	repeats := "when a member dies what it has done since the last %s, up to %s, is done again, and nothing is skipped"
+	repeats := "if a consumer crashes, its work since the last %s (up to %s) is repeated, and no record is skipped"
 	switch {
 	case g.isStateful:
 		out.Words = fmt.Sprintf(repeats, "checkpoint", formatDuration(g.commitInterval))
 		out.Settings = []string{"checkpoint=" + formatDuration(g.commitInterval)}
 	case g.delivery == scenario.ExactlyOnce:
-		out.Level, out.Words = 3, "when a member dies nobody sees what it had written since its last commit, and that is done again: nothing is skipped or there twice"
+		out.Level, out.Words = 3, "if a consumer crashes, its uncommitted output is discarded and the work is repeated, so no record is skipped or duplicated"
 		out.Settings = []string{"delivery=exactly_once"}
 	case g.commitMode == scenario.CommitBeforeProcessing:
-		out.Level, out.Words = 0, "when a member dies the records that it has taken and not processed are skipped"
+		out.Level, out.Words = 0, "if a consumer crashes, the records that it has fetched but not processed are skipped"
 		if out.Settings = []string{"commit=before_processing"}; g.delivery == scenario.AtMostOnce {
 			out.Settings = []string{"delivery=at_most_once"}
 		}
 	case g.commitMode == scenario.CommitAfterEachPoll:
-		out.Level, out.Words = 2, "when a member dies the records of its last poll are done again, and nothing is skipped"
+		out.Level, out.Words = 2, "if a consumer crashes, the records of its last poll are processed again, and no record is skipped"
 		out.Settings = []string{"commit=after_each_poll"}
 	default:
 		out.Words = fmt.Sprintf(repeats, "commit", formatDuration(g.commitInterval))
@@ -279,15 +279,15 @@ func offsetResetGuarantee(g *groupTraits) Guarantee {
 	var reset string
 	switch {
 	case g.resetEarliest:
-		reset, out.Words = "earliest", "a partition without a committed offset is read from its beginning"
+		reset, out.Words = "earliest", "a partition without a committed offset is read from the beginning"
 	case g.resetNone:
-		reset, out.Words = "none", "where it has no committed offset it stops with an error, and skips nothing"
+		reset, out.Words = "none", "without a committed offset, the consumer stops with an error and skips nothing"
 	case g.resetDuration > 0:
 		out.Level, reset = 1, "by_duration"
-		out.Words = fmt.Sprintf("in a partition without a committed offset it skips what is older than %s", formatDuration(g.resetDuration))
+		out.Words = fmt.Sprintf("in a partition without a committed offset, records older than %s are skipped", formatDuration(g.resetDuration))
 	default:
 		out.Level, reset = 0, "latest"
-		out.Words = "in a partition without a committed offset, such as a new one, it skips what is there"
+		out.Words = "in a partition without a committed offset, such as a new one, existing records are skipped"
 	}
 	out.Settings = []string{"auto.offset.reset=" + reset}
 	return out

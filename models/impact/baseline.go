@@ -61,10 +61,10 @@ func (s *Sampler) sampleBaseline(ctx context.Context, topic int, rate unit.Rate,
 	b, err := s.baselinesByRequest.get(ctx, fmt.Sprint(k.encode(), traffic), func(ctx context.Context) (*Baseline, error) {
 		spec := s.reducedSpec(&k)
 		spec.Replications, spec.Duration = baselineRunCount, baselineWarmup+baselineDuration
-		description := "a quiet day"
+		description := "a healthy cluster"
 		if traffic.Rate > 0 {
 			addFillerTopicReassignment(spec, traffic)
-			description = "writes beside a move"
+			description = "writes during a reassignment"
 		}
 		return s.baselines.get(ctx, fmt.Sprint(cacheKey(spec), traffic), func(ctx context.Context) (*Baseline, error) {
 			runs, err := runReplications(ctx, &s.pool, description, spec, runRecordingInFlight)

@@ -67,7 +67,7 @@ func roundGroupRate(rate, maxRate unit.Rate) unit.Rate {
 // scaled-down scenario spec. The result is cached.
 func (s *Sampler) simulateGroupBaseline(ctx context.Context, spec *scenario.Spec) (*GroupBaseline, error) {
 	return s.groupBaselines.get(ctx, cacheKey(spec), func(ctx context.Context) (*GroupBaseline, error) {
-		runs, err := runReplications(ctx, &s.pool, "readers at rest", spec, func(ctx context.Context, r *batch.Runner, i int) (baselineRun, error) {
+		runs, err := runReplications(ctx, &s.pool, "consumers without faults", spec, func(ctx context.Context, r *batch.Runner, i int) (baselineRun, error) {
 			out, err := r.Run(ctx, i)
 			return baselineRun{result: out}, err
 		})

@@ -23,7 +23,7 @@ func (s *Sampler) IdleProbability(ctx context.Context, topic, group int, rate, m
 			return 0, nil
 		}
 		return s.idleProbabilities.get(ctx, cacheKey(spec), func(ctx context.Context) (float64, error) {
-			runs, err := runReplications(ctx, &s.pool, "readers at rest", spec, runRecordingInFlight)
+			runs, err := runReplications(ctx, &s.pool, "consumers without faults", spec, runRecordingInFlight)
 			if err != nil {
 				return 0, err
 			}

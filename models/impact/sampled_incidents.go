@@ -206,7 +206,7 @@ func describeIsolatedNodes(f *scenario.Fault) string {
 
 func describeDuration(d time.Duration) string {
 	if d == scenario.Forever {
-		return "for good"
+		return "permanently"
 	}
 	return fmt.Sprintf("for %v", d)
 }

@@ -35,9 +35,9 @@ func (e Estimate) Warning() string {
 	case e.RunCount == 0:
 		return ""
 	case e.RunsWithEvent == 0:
-		return fmt.Sprintf("none of %d simulated runs met it: there is no upper bound", e.RunCount)
+		return fmt.Sprintf("the event occurred in none of %d simulated runs, so there is no upper bound", e.RunCount)
 	case e.EffectiveSampleSize < minEffectiveSampleSize:
-		return fmt.Sprintf("of %d simulated runs as few as %.0f carry the answer, one alone %.0f %% of it",
+		return fmt.Sprintf("of %d simulated runs, only about %.0f determine the estimate, and one contributes %.0f %% of it",
 			e.RunCount, math.Ceil(e.EffectiveSampleSize), 100*e.LargestWeightShare)
 	default:
 		return ""

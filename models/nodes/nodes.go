@@ -159,7 +159,7 @@ func (p *NodePools) unassignPod(now sim.Time, m PodID) {
 }
 
 // NodeFaultSkipReason explains why a node fault that affects no pod is skipped.
-const NodeFaultSkipReason = "the first member of its group runs on no node"
+const NodeFaultSkipReason = "the first consumer of its group is not running on a node"
 
 // LoseNode removes the node that a fault targets. It returns the pods that were on the node and the
 // time at which they are rescheduled. No pods are returned if the group's first pod is not running.

@@ -109,19 +109,19 @@ func (c *Catalogue) validate() error {
 	var errs []error
 	problem := func(format string, args ...any) { errs = append(errs, fmt.Errorf(format, args...)) }
 	if c.Currency == "" || c.Region == "" || c.PriceDate == "" {
-		problem("currency, region and priced (the day of the prices) are needed: prices say nothing without them")
+		problem("currency, region and priced (the date of the prices) are required")
 	}
 	if c.ZoneTransferPrice < 0 || c.ObjectStoragePrice < 0 {
-		problem("zone_transfer, object_storage: a price is negative")
+		problem("zone_transfer and object_storage must not be negative")
 	}
 	if len(c.Machines) == 0 {
-		problem("machines: there are none")
+		problem("machines is empty; list at least one instance type")
 	}
 	seen := map[string]bool{}
 	for i := range c.Machines {
 		m := &c.Machines[i]
 		if m.Name == "" || seen[m.Name] {
-			problem("machines[%d] %s: each machine has a name of its own", i, m.Name)
+			problem("machines[%d] %s: each machine needs a unique name", i, m.Name)
 		}
 		seen[m.Name] = true
 		if text := m.describeMissingFields(len(c.Volumes) > 0); text != "" {
@@ -130,7 +130,7 @@ func (c *Catalogue) validate() error {
 	}
 	for i := range c.Volumes {
 		if v := &c.Volumes[i]; v.Name == "" || v.Throughput <= 0 || v.MaxSize <= 0 || v.PricePerGiBMonth < 0 || v.IOPSPerGiB < 0 || v.PricePerMiB < 0 {
-			problem("volumes[%d] %s: name, price, throughput and largest are needed", i, v.Name)
+			problem("volumes[%d] %s: name, price, throughput and largest are required", i, v.Name)
 		}
 	}
 	return errors.Join(errs...)
@@ -140,10 +140,10 @@ func (c *Catalogue) validate() error {
 // "" if it is complete.
 func (m *InstanceType) describeMissingFields(hasVolumes bool) string {
 	if m.Cores < 1 || m.RelativeCPUSpeed <= 0 || m.Network <= 0 || m.PageCache <= 0 || m.PricePerHour <= 0 {
-		return "cores, speed, network, page_cache and price_per_hour are needed"
+		return "cores, speed, network, page_cache and price_per_hour are required"
 	}
 	if m.LocalDiskSize > 0 && m.DiskWrite > 0 && m.DiskRead > 0 || m.LocalDiskSize == 0 && m.VolumeBandwidth > 0 && hasVolumes {
 		return ""
 	}
-	return "it needs disk, disk_write and disk_read, or volumes (what it moves to and from them) and volumes in the catalogue"
+	return "set disk, disk_write and disk_read for local disks, or set volumes (the instance's volume bandwidth) and list volumes in the catalogue"
 }

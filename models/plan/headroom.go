@@ -87,7 +87,7 @@ func QuotaWarnings(spec *scenario.Spec) (warnings []string) {
 			partitions += spec.Topics[t].Partitions
 		}
 		if most := quota * unit.ByteRate(min(partitions, len(spec.Clusters[0].Brokers))); quota > 0 && peak > most {
-			warnings = append(warnings, fmt.Sprintf("%s is throttled at its peak of %s: %s lets %s through", client,
+			warnings = append(warnings, fmt.Sprintf("%s is throttled at its peak of %s, because %s allows only %s", client,
 				result.FormatQuantity(float64(peak), "bytes/s"), name, result.FormatQuantity(float64(most), "bytes/s")))
 		}
 	}

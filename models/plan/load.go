@@ -43,10 +43,10 @@ func (d *Demand) SetLoad(l DailyLoad) {
 // occur at different times.
 func (d *Demand) SetLoadFromScenario(spec *scenario.Spec) error {
 	if len(spec.Clusters) > 1 {
-		return errors.New("it has several clusters; plan one at a time, with a file each")
+		return errors.New("the scenario has several clusters; plan them one at a time, each in its own file")
 	}
 	if i := slices.IndexFunc(spec.Producers, isClosedLoop); i >= 0 {
-		return fmt.Errorf("producer %s is as fast as its answers (arrivals: after_ack), so its load is not known; give it a rate and other arrivals", spec.Producers[i].Name)
+		return fmt.Errorf("the load of producer %s is unknown, because it depends on latency (arrivals: after_ack); give it a rate and a different arrivals value", spec.Producers[i].Name)
 	}
 	var in, written, read, kept, deleted, replicas float64
 	for t := range spec.Topics {
@@ -60,11 +60,11 @@ func (d *Demand) SetLoadFromScenario(spec *scenario.Spec) error {
 		deleted += float64(one.PendingDeleteBytes) * one.ReplicationFactor
 		replicas += float64(topic.Partitions) * one.ReplicationFactor
 		if one.PeakIngress > 0 && hasUnlimitedRetention(topic) {
-			return fmt.Errorf("topic %s is kept forever: no disk is large enough; give it a time, as in --set topics.%s.config.retention.ms=604800000", topic.Name, topic.Name)
+			return fmt.Errorf("topic %s has unlimited retention, so no disk is large enough; set a limit, as in --set topics.%s.config.retention.ms=604800000", topic.Name, topic.Name)
 		}
 	}
 	if in == 0 {
-		return errors.New("nothing is produced in it")
+		return errors.New("the scenario has no traffic; add a producer with a rate")
 	}
 	d.PeakIngress, d.ReplicationFactor, d.ConsumerGroupsPerByte = unit.ByteRate(in), written/in, read/in
 	d.RetainedBytes, d.PendingDeleteBytes = unit.Bytes(kept/d.ReplicationFactor), unit.Bytes(deleted/d.ReplicationFactor)

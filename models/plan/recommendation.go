@@ -165,7 +165,7 @@ func (c *Catalogue) findTradeoffs(d *Demand, best *Plan) []Tradeoff {
 	if today := unit.Bytes(float64(d.PeakIngress) * d.MeanToPeakRatio * day.Seconds()); d.TieredBytes == 0 && c.ObjectStoragePrice > 0 && d.RetainedBytes > 3*today/2 {
 		less = *d
 		less.TieredBytes, less.RetainedBytes = d.RetainedBytes, today
-		try("with all but the last day of it in object storage (tiered storage)", less)
+		try("with tiered storage, keeping one day on local disks", less)
 	}
 	if best.BindingConstraint.State == Rereplicating {
 		less = *d
@@ -175,12 +175,12 @@ func (c *Catalogue) findTradeoffs(d *Demand, best *Plan) []Tradeoff {
 	if d.ReplicationFactor > 2 {
 		less = *d
 		less.ReplicationFactor--
-		try("with one replica less", less)
+		try("with one replica fewer", less)
 	}
 	if d.ToleratedFailure == ZoneLost {
 		less = *d
 		less.Zones, less.ToleratedFailure = 1, BrokerLost
-		try("in one zone only, and down with it", less)
+		try("in a single zone, which does not survive a zone outage", less)
 	}
 	return all
 }

@@ -24,20 +24,20 @@ func (d *Demand) ChooseReplicationFactor(objectives []scenario.Objective) (reaso
 	switch {
 	case d.ToleratedFailure != Healthy:
 		d.ReplicationFactor = defaultReplicationFactor
-		reason = fmt.Sprintf("replication factor 3, so that each acknowledged record is still on two brokers with %s, and writes go on", d.ToleratedFailure)
+		reason = fmt.Sprintf("replication factor 3, so that writes continue with %s and each acknowledged record is still on two brokers", d.ToleratedFailure)
 	case required == 0:
 		d.ReplicationFactor = defaultReplicationFactor
-		return "replication factor 3, as usual: nothing says how much must hold"
+		return "replication factor 3, the usual choice, because no failure or durability objective requires another"
 	}
 	least := d.ReplicationFactor
 	for d.ReplicationFactor < maxReplicationFactor && d.durabilityNines() < required {
 		d.ReplicationFactor++
 	}
 	if required > 0 && (d.ReplicationFactor > least || reason == "") {
-		reason = fmt.Sprintf("replication factor %g, which keeps %.1f nines where brokers lose their disks one by one", d.ReplicationFactor, d.durabilityNines())
+		reason = fmt.Sprintf("replication factor %g, which gives %.1f nines of durability against independent disk failures", d.ReplicationFactor, d.durabilityNines())
 		if fewer := *d; d.ReplicationFactor > 1 {
 			fewer.ReplicationFactor--
-			reason += fmt.Sprintf("; %g would keep %.1f", fewer.ReplicationFactor, fewer.durabilityNines())
+			reason += fmt.Sprintf("; %g would give %.1f", fewer.ReplicationFactor, fewer.durabilityNines())
 		}
 	}
 	return reason

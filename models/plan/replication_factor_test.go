@@ -24,11 +24,11 @@ func TestReplicationFactorMeetsDurabilityObjective(t *testing.T) {
 	}{
 		{ZoneLost, nil, 3, "with a zone lost"},
 		{ZoneLost, nines(4), 3, "with a zone lost"},
-		{Healthy, nil, 3, "as usual"},
-		{Healthy, nines(3), 1, "factor 1, which keeps 3.0 nines"},
-		{Healthy, nines(5), 2, "1 would keep 3.0"},
+		{Healthy, nil, 3, "the usual choice"},
+		{Healthy, nines(3), 1, "factor 1, which gives 3.0 nines"},
+		{Healthy, nines(5), 2, "1 would give 3.0"},
 		{Healthy, []scenario.Objective{{Metric: "durability.acked", Op: scenario.OpGreater, Value: 0.99999}}, 2, "factor 2"},
-		{BrokerLost, nines(12), 4, "3 would keep"},
+		{BrokerLost, nines(12), 4, "3 would give"},
 	} {
 		d := typicalDemand()
 		d.ToleratedFailure = c.toleratedFailure

@@ -71,7 +71,7 @@ func peakIngress(spec *scenario.Spec, topic int) unit.ByteRate {
 
 func trafficTerm(spec *scenario.Spec, topic int, d *Demand, formula string, traffic unit.ByteRate) guarantee.Term {
 	return guarantee.Term{
-		Name: "records of a topic", Of: spec.Topics[topic].Name, Formula: formula, Result: float64(traffic),
+		Name: "topic traffic", Of: spec.Topics[topic].Name, Formula: formula, Result: float64(traffic),
 		Inputs: []guarantee.Input{
 			{Name: "bytes in", Value: float64(d.PeakIngress), Unit: "bytes/s"},
 			{Name: "RF", Value: d.ReplicationFactor},
@@ -88,7 +88,7 @@ func diskUsageTerm(spec *scenario.Spec, topic int, d *Demand) guarantee.Term {
 	t := &spec.Topics[topic]
 	brokers, partitions, segment := float64(len(spec.Clusters[t.Cluster].Brokers)), float64(t.Partitions), float64(t.Config.SegmentBytes)
 	term := guarantee.Term{
-		Name: "records of a topic", Of: t.Name, Formula: "RF × (bytes kept + bytes awaiting deletion + partitions × segment) ÷ brokers",
+		Name: "topic traffic", Of: t.Name, Formula: "RF × (bytes kept + bytes awaiting deletion + partitions × segment) ÷ brokers",
 		Inputs: []guarantee.Input{
 			{Name: "bytes kept", Value: float64(d.RetainedBytes), Unit: "bytes"},
 			{Name: "bytes awaiting deletion", Value: float64(d.PendingDeleteBytes), Unit: "bytes"},
@@ -100,7 +100,7 @@ func diskUsageTerm(spec *scenario.Spec, topic int, d *Demand) guarantee.Term {
 		Result: d.ReplicationFactor * (float64(d.RetainedBytes+d.PendingDeleteBytes) + partitions*segment) / brokers,
 	}
 	if hasUnlimitedRetention(t) {
-		term.Result, term.None = 0, "nothing of topic "+t.Name+" is ever deleted"
+		term.Result, term.None = 0, "topic "+t.Name+" has unlimited retention"
 	}
 	return term
 }

@@ -51,7 +51,7 @@ func (c AlertCause) FalseAlarmReason() string {
 	case PendingBeforeFault:
 		return "it was already pending before the fault"
 	case FiredWhileHealthy:
-		return "it fired while nothing was broken"
+		return "it fired while the cluster was healthy"
 	case CausedByFault, PendingAfterFault, CausedByOtherProblem:
 	}
 	return ""

@@ -51,8 +51,9 @@ func KEDAStuckWarnings(decisions []Decision, end time.Duration) (messages []stri
 		}
 		if until-d.At > autoscale.DownscaleStabilizationWindow {
 			warnedGroups = append(warnedGroups, d.Group)
-			messages = append(messages, fmt.Sprintf("KEDA kept group %s at %s however much waited: it asks for no more members than there are partitions, and the last ones are within the tolerance of its HPA, "+
-				"which is 10 %% if nothing else is said; write ensureEvenDistributionOfPartitions: \"true\" in its trigger, or a smaller tolerance in its scaleUp", d.Group, d.DescribeGroupSize(d.To, d.To)))
+			messages = append(messages, fmt.Sprintf("KEDA kept group %s at %s despite its lag. KEDA requests at most one consumer per partition, and the "+
+				"last step is within the HPA's tolerance (10 %% by default). Set ensureEvenDistributionOfPartitions: "+
+				"\"true\" in the trigger, or a smaller tolerance in scaleUp", d.Group, d.DescribeGroupSize(d.To, d.To)))
 		}
 	}
 	return messages

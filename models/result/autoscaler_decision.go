@@ -80,7 +80,7 @@ func (d *Decision) DescribeMetric() string {
 	case "max_lag":
 		return "a lag of " + FormatNumber(math.Round(d.Saw)) + " records in the worst partition"
 	case "average_lag":
-		return "a lag of " + FormatNumber(math.Round(d.Saw)) + " records in a partition on average"
+		return "a lag of " + FormatNumber(math.Round(d.Saw)) + " records per partition on average"
 	case "lag", "total_lag":
 		text = "a lag of " + FormatNumber(math.Round(d.Saw)) + " records"
 	case "lag_time":
@@ -88,12 +88,12 @@ func (d *Decision) DescribeMetric() string {
 	case "records_per_second":
 		text = FormatNumber(math.Round(d.Saw)) + " records/s"
 	case "cpu":
-		return FormatPercent(math.Round(1000*d.Saw)/1000) + " of a " + d.ScalingUnit() + "'s time in use"
+		return FormatPercent(math.Round(1000*d.Saw)/1000) + " CPU utilization per " + d.ScalingUnit()
 	default:
 		return ""
 	}
 	if d.Each {
-		text += " a " + d.ScalingUnit()
+		text += " per " + d.ScalingUnit()
 	}
 	return text
 }
@@ -103,25 +103,25 @@ func (d *Decision) DescribeMetric() string {
 func (d *Decision) DescribeScalingLimit() string {
 	switch d.Held {
 	case "tolerance":
-		return "near enough to its target"
+		return "within the tolerance of the target"
 	case "cool-down":
-		return "cool-down after the last change"
+		return "cooldown after the last change"
 	case "stabilization":
-		return "what it wanted before still counted"
+		return "held by the stabilization window"
 	case "policy":
-		return "no more at a time, by its policy"
+		return "limited by the scaling policy"
 	case "minimum":
-		return "its minimum"
+		return "at the minimum size"
 	case "maximum":
-		return "its maximum"
+		return "at the maximum size"
 	case "partitions":
-		return "no partition for another member"
+		return "limited by the number of partitions"
 	case "tolerance of KEDA's HPA":
-		return "the HPA's tolerance, as KEDA asks for no more members than partitions"
+		return "within the HPA's tolerance, because KEDA requests at most one consumer per partition"
 	case "waiting":
-		return "waited for more points, or for members to start"
+		return "waiting for more data points, or for consumers to start"
 	case "no metric":
-		return "nothing to see"
+		return "no metric available"
 	}
 	return d.Held
 }

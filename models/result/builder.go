@@ -144,7 +144,7 @@ func (b *Builder) initAccumulators(r Replication) error {
 	for i := range r.Series {
 		name := r.Series[i].Name
 		if seenSeries[name] || name == "grid" {
-			return fmt.Errorf("replication %d: the series %q stands twice, or has the grid's name", r.Index, name)
+			return fmt.Errorf("replication %d: the series name %q is duplicated or reserved", r.Index, name)
 		}
 		seenSeries[name] = true
 		series[i].name = name

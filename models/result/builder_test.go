@@ -58,7 +58,7 @@ func TestBuilderRejectsInvalidRuns(t *testing.T) {
 		{"an unknown metric", series(1, 2).WithValue("produce.lateness", 1).Build(0), result.Replication{}, "produce.lateness, which is not in the catalogue"},
 		{"a derived metric", series(1, 2).WithValue("durability.acked.nines", 1).Build(0), result.Replication{}, "follows from other metrics"},
 		{"a metric twice", series(1, 2).WithValue("fencings", 1).WithValue("fencings", 1).Build(0), result.Replication{}, "observed fencings twice"},
-		{"a series twice", series(1, 2).WithSeries("rate", 1, 2).Build(0), result.Replication{}, `the series "rate" stands twice`},
+		{"a series twice", series(1, 2).WithSeries("rate", 1, 2).Build(0), result.Replication{}, `the series name "rate" is duplicated`},
 		{"an infinite gauge", series(1, 2).WithValue("lag.drain", math.Inf(1)).Build(0), result.Replication{}, "the gauge lag.drain is +Inf"},
 		{"a ratio above 1", series(1, 2).WithRatio("produce.availability", 3, 2).Build(0), result.Replication{}, "the ratio produce.availability is 3 of 2"},
 	} {

@@ -139,7 +139,7 @@ func (f *resultJSON) decodeCause(errs *decodeErrors) *Cause {
 		return nil
 	}
 	if in.RunNumber < 1 || in.RunNumber > f.Replications {
-		errs.addf("cause: it is told of run %d of %d", in.RunNumber, f.Replications)
+		errs.addf("cause: run %d does not exist; the result has %d runs", in.RunNumber, f.Replications)
 	}
 	c := &Cause{
 		Metric: in.ExplainedMetric, Run: in.RunNumber, At: secondsToDuration(in.AtSeconds), Where: in.IncidentDescription, Title: in.Title, Why: in.ShortReason, Topics: in.Topics,

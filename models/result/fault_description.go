@@ -27,6 +27,8 @@ func (f *Fault) Describe() string {
 		return subject + verb + participle
 	}
 	switch kind {
+	case "machine loss":
+		return describeMachineLoss(subject)
 	case "disk loss":
 		return "the disks of " + subject + " were lost"
 	case "partition":
@@ -38,9 +40,20 @@ func (f *Fault) Describe() string {
 	case "slow downstream":
 		return "processing slowed down in " + subject
 	case "service errors":
-		return subject + " answered with errors"
+		return subject + " returned errors"
 	}
 	return cmp.Or(describeAdminOperation(kind, subject, target), f.Words)
+}
+
+// describeMachineLoss describes the loss of the machines that run the subject.
+func describeMachineLoss(subject string) string {
+	switch {
+	case strings.HasPrefix(subject, "cluster "), strings.HasPrefix(subject, "rack "):
+		return "all brokers in " + subject + " went down"
+	case subject == "all brokers":
+		return "the machines of all brokers went down"
+	}
+	return "the machine of " + subject + " went down"
 }
 
 // describeDegradation describes a slow disk, CPU or network. severity is empty in the results of older
@@ -85,7 +98,7 @@ func pastTenseVerbByFaultKind() map[string]string {
 	return map[string]string{
 		"broker crash": "killed", "controller crash": "killed", "consumer crash": "killed", "producer crash": "killed", "service crash": "killed",
 		"broker pause": "paused", "consumer pause": "paused", "broker stop": "stopped", "consumer stop": "stopped",
-		"machine loss": "lost with its machine", "rack loss": "lost", "node loss": "lost", "service slow": "slow", "replace broker": "replaced",
+		"rack loss": "lost", "node loss": "lost", "service slow": "slow", "replace broker": "replaced",
 	}
 }
 

@@ -22,7 +22,9 @@ func TestFaultsAreDescribedAsSentences(t *testing.T) {
 		"slow cpu: each (3 times slower)":                             "the CPU of all brokers was 3 times slower",
 		"slow downstream: member 1 of readers":                        "processing slowed down in member 1 of readers",
 		"service slow: instance 3 of cassandra":                       "instance 3 of cassandra was slow",
-		"service errors: cassandra":                                   "cassandra answered with errors",
+		"service errors: cassandra":                                   "cassandra returned errors",
+		"machine loss: broker 2":                                      "the machine of broker 2 went down",
+		"machine loss: cluster east":                                  "all brokers in cluster east went down",
 		"evacuation: cluster east to cluster west":                    "the load moved from cluster east to cluster west",
 	} {
 		if got := (&result.Fault{Words: words}).Describe(); got != want {

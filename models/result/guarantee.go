@@ -43,23 +43,23 @@ func (g *Guarantee) Summary() (promise string, holds bool) {
 	case "copies":
 		return fmt.Sprintf("%d replicas of each acknowledged record", max(2, g.Level)), g.Level > 1
 	case "racks.lost":
-		return "no loss with " + countOf("rack") + " gone", holds
+		return "no loss with " + countOf("rack") + " lost", holds
 	case "brokers.away":
 		return "writes with " + countOf("broker") + " down", holds
 	case "racks.away":
 		return "writes with " + countOf("rack") + " down", holds
 	case "on_disk":
-		return "no loss by a power cut", g.Level > 1
+		return "no loss on power failure", g.Level > 1
 	case "clean_leaders":
 		return "clean elections", holds
 	case "no_duplicates":
-		return "no duplicates by retries", holds
+		return "no duplicates from retries", holds
 	case "in_order":
 		return "order within a partition", holds
 	case "none_skipped":
-		return "nothing skipped when a consumer dies", holds
+		return "nothing skipped when a consumer crashes", holds
 	case "from_positions":
-		return "new partitions read from their beginning", g.Level > 1
+		return "new partitions read from the beginning", g.Level > 1
 	}
 	return g.Words, holds
 }

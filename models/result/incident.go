@@ -54,9 +54,9 @@ func (i *Incident) describe() string {
 	draws := slices.CompactFunc(i.Draws, func(a, b Draw) bool { return a.Number == b.Number })
 	text := i.What
 	if i.Rate > 0 {
-		text += " at " + FormatNumber(math.Round(i.Rate)) + " records/s a partition"
+		text += " at " + FormatNumber(math.Round(i.Rate)) + " records/s per partition"
 	}
-	return fmt.Sprintf("%s: no writes %s, no readers %s where it led; %d incidents simulated", text,
+	return fmt.Sprintf("%s: on the affected partitions, writes stall %s and reads stall %s; %d incidents simulated", text,
 		describeMeanDuration(draws, func(d Draw) time.Duration { return d.Writes }), describeMeanDuration(draws, func(d Draw) time.Duration { return d.Reads }), len(draws))
 }
 
@@ -66,7 +66,7 @@ func describeMeanDuration(draws []Draw, durationOf func(Draw) time.Duration) str
 	sum := 0.0
 	for _, d := range draws {
 		if durationOf(d) == scenario.Forever {
-			return "from then on"
+			return "indefinitely"
 		}
 		sum += durationOf(d).Seconds()
 	}

@@ -23,10 +23,10 @@ func Read(r io.Reader) (*Set, error) {
 		return nil, fmt.Errorf("this is not a result file: %w", simplifyDecodeError(err))
 	}
 	if _, err := decoder.Token(); !errors.Is(err, io.EOF) {
-		return nil, errors.New("this is not a result file: something follows after its end")
+		return nil, errors.New("this is not a result file: it has extra data after the JSON")
 	}
 	if f.PartFormatVersion > 0 {
-		return nil, errors.New("this is a part of a run; `kafkasim merge` makes the result of all parts")
+		return nil, errors.New("this is a partial result; combine all parts with `kafkasim merge`")
 	}
 	errs := decodeErrors{}
 	s := f.decodeResult(&errs)
@@ -43,7 +43,7 @@ func simplifyDecodeError(err error) error {
 	case errors.Is(err, io.EOF):
 		return errors.New("it is empty")
 	case errors.Is(err, io.ErrUnexpectedEOF):
-		return errors.New("it ends too early")
+		return errors.New("it is truncated")
 	}
 	return err
 }
@@ -161,7 +161,7 @@ func (f *resultJSON) decodeResult(errs *decodeErrors) *Set {
 		Alerts:       f.Alerts,
 	}
 	if f.Version == nil || f.Metrics == nil {
-		errs.addf("version or metrics is missing: is it a result of kafkasim?")
+		errs.addf("version or metrics is missing; is this a kafkasim result?")
 		return nil
 	}
 	s.Version = *f.Version
@@ -240,12 +240,12 @@ func perRunStatisticNames(k Kind) []string {
 
 func decodeInterval(ends numbers, location string, errs *decodeErrors) Interval {
 	if len(ends) != 2 {
-		errs.addf("%s: ci95 has %d ends, not 2", location, len(ends))
+		errs.addf("%s: ci95 has %d values, not 2", location, len(ends))
 		return UnknownInterval()
 	}
 	i := Interval{ends[0], ends[1]}
 	if i.Low > i.High {
-		errs.addf("%s: ci95 ends below where it begins: %v, %v", location, i.Low, i.High)
+		errs.addf("%s: the limits of ci95 are reversed: %v, %v", location, i.Low, i.High)
 	}
 	return i
 }
@@ -275,7 +275,7 @@ func (f *resultJSON) decodeRecordCounts(s *Set, errs *decodeErrors) {
 	}
 	for _, e := range f.RecordCounts {
 		if !slices.Contains(names, e.name) {
-			errs.addf("ledger: %s is not one of its counts", e.name)
+			errs.addf("ledger: %s is not a record count", e.name)
 		}
 	}
 }

@@ -12,7 +12,7 @@ func (f *scenarioInfoJSON) decode(errs *decodeErrors) About {
 		Duration: secondsToDuration(f.DurationSeconds), Warmup: secondsToDuration(f.WarmupSeconds), Random: f.RandomFaults, Doubts: f.Caveats, Begins: f.StartTime, RecordSize: float64(f.RecordSizeBytes), Settings: f.SettingsSummary,
 	}
 	if !(f.DurationSeconds > 0) || !(f.WarmupSeconds >= 0) {
-		errs.addf("about: the duration or the warmup is no time")
+		errs.addf("about: the duration or the warmup is invalid")
 	}
 	for i, in := range f.Faults {
 		if !(in.StartSeconds >= 0) || in.EndSeconds < in.StartSeconds {
@@ -43,7 +43,7 @@ func (f *histogramJSON) decode(location string, errs *decodeErrors) *Histogram {
 		isValid = isValid && share >= 0 && share <= 1+1e-9
 	}
 	if !isValid {
-		errs.addf("%s: the histogram has %d edges and %d shares, or they are in disorder", location, len(h.Edges), len(h.Shares))
+		errs.addf("%s: the histogram is invalid (%d edges and %d shares)", location, len(h.Edges), len(h.Shares))
 		return nil
 	}
 	return h

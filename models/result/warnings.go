@@ -6,22 +6,37 @@ import (
 	"strings"
 )
 
-// These text fragments occur in the warning about overloaded brokers, and IsOverloadWarning
-// searches for them.
-const overloadPluralText, overloadSingularText = " get more than their ", "1 broker gets more than its "
+// overloadMarker precedes the name of the resource in a warning about overloaded brokers.
+const overloadMarker = " overloaded (bottleneck: "
 
 // OverloadWarningPrefix returns the beginning of a warning that the load on some brokers exceeds the
 // capacity of a resource.
 func OverloadWarningPrefix(brokers int, resource string) string {
 	if brokers == 1 {
-		return overloadSingularText + resource + " can do"
+		return "1 broker is" + overloadMarker + resource + ")"
 	}
-	return fmt.Sprintf("%d brokers%s%s can do", brokers, overloadPluralText, resource)
+	return fmt.Sprintf("%d brokers are%s%s)", brokers, overloadMarker, resource)
+}
+
+// cutOverloadWarning returns the resource that an overload warning names, and the text after its
+// prefix. It also recognizes the wording in the stored results of earlier releases.
+func cutOverloadWarning(warning string) (resource, details string, ok bool) {
+	for _, form := range []struct{ before, after string }{
+		{overloadMarker, ")"},
+		{" get more than their ", " can do"},
+		{"1 broker gets more than its ", " can do"},
+	} {
+		if _, rest, found := strings.Cut(warning, form.before); found {
+			return strings.Cut(rest, form.after)
+		}
+	}
+	return "", "", false
 }
 
 // IsOverloadWarning reports whether a warning was built with OverloadWarningPrefix.
 func IsOverloadWarning(warning string) bool {
-	return strings.Contains(warning, overloadPluralText) || strings.Contains(warning, overloadSingularText)
+	_, _, ok := cutOverloadWarning(warning)
+	return ok
 }
 
 // HasOverloadedBrokers reports whether the Set has a warning about overloaded brokers.
@@ -43,11 +58,7 @@ func (s *Set) HasUnsimulatedOverload() bool {
 // ParseOverloadWarning returns the resource that a warning about a simulated overload names, and the
 // text after its prefix without the count of runs. It returns false for any other warning.
 func ParseOverloadWarning(warning string) (resource, details string, ok bool) {
-	_, rest, ok := strings.Cut(warning, overloadPluralText)
-	if !ok {
-		_, rest, ok = strings.Cut(warning, overloadSingularText)
-	}
-	resource, details, _ = strings.Cut(rest, " can do")
+	resource, details, ok = cutOverloadWarning(warning)
 	details, _, _ = strings.Cut(details, " (in ")
 	return resource, details, ok && !isUnsimulatedOverloadWarning(warning)
 }

@@ -60,7 +60,7 @@ func newFaultBuilder(spec *scenario.Spec) faultBuilder {
 func standardFaults(spec *scenario.Spec) []standardFault {
 	fb := newFaultBuilder(spec)
 	if fb.targetTopic == nil {
-		return []standardFault{{description: "all standard faults", skipReason: "no producer writes anything"}}
+		return []standardFault{{description: "all standard faults", skipReason: "the scenario has no traffic"}}
 	}
 	leader := "leader of " + fb.targetTopic.Name + "-0"
 	duration := fb.downtime + fb.startupTime + recoveryTime + fb.catchUpTime(fb.downtime)
@@ -93,7 +93,7 @@ func (fb *faultBuilder) clusterYAMLField() string {
 func (fb *faultBuilder) twoBrokerCrashFault(leader string, duration time.Duration) standardFault {
 	f := standardFault{name: "two-brokers-crash", description: "two brokers crash at once", duration: duration}
 	if n := len(fb.cluster.Brokers); n < 3 {
-		f.skipReason = fmt.Sprintf("the cluster has %s, and nothing would be left of it", result.FormatCount(n, "broker"))
+		f.skipReason = fmt.Sprintf("the cluster has only %s", result.FormatCount(n, "broker"))
 		return f
 	}
 	// Crash the follower first. If the leader crashed first, the flow model would immediately
@@ -112,7 +112,7 @@ func (fb *faultBuilder) rackLossFault(duration time.Duration) standardFault {
 	f := standardFault{name: "rack-loss", description: "a rack is lost", duration: duration}
 	racks := slices.DeleteFunc(fb.cluster.Racks(), func(rack string) bool { return rack == "" })
 	if len(racks) < 2 {
-		f.skipReason = "the brokers stand in no racks, or all in one; cluster.racks says in which"
+		f.skipReason = "the brokers are not spread over racks; set cluster.racks"
 		return f
 	}
 	brokers := func(rack string) (n int) {
@@ -136,9 +136,9 @@ func (fb *faultBuilder) rackLossFault(duration time.Duration) standardFault {
 // isolatedLeaderFault returns a network partition that separates a leader from all other servers, but
 // not from its clients.
 func (fb *faultBuilder) isolatedLeaderFault(leader string, duration time.Duration) standardFault {
-	f := standardFault{name: "leader-cut-off", description: "a leader is cut off from the other servers, and not from its clients", duration: duration}
+	f := standardFault{name: "leader-cut-off", description: "a leader is cut off from the other servers, but not from its clients", duration: duration}
 	if len(fb.cluster.Brokers) < 2 {
-		f.skipReason = "the cluster has 1 broker"
+		f.skipReason = "the cluster has only 1 broker"
 		return f
 	}
 	var others []string // all servers on the other side of the partition; listing the leader here does not cut it off from itself
@@ -167,17 +167,17 @@ func (fb *faultBuilder) rollingRestartFault() standardFault {
 	const stop, pause = 3 * time.Second, 15 * time.Second
 	perBroker := stop + max(fb.cluster.Config.SessionTimeout, fb.startupTime) + pause
 	available := maxFaultCaseDuration - faultStart - recoveryTime
-	f := standardFault{name: "rolling-restart", description: "all brokers restart, one after the other"}
+	f := standardFault{name: "rolling-restart", description: "a rolling restart of all brokers"}
 	brokers, target := len(fb.cluster.Brokers), "each"
 	if time.Duration(brokers)*perBroker > available {
 		if racks := fb.cluster.Racks(); len(racks) > 1 && racks[0] != "" {
-			f.description, target = "the brokers of a rack restart, one after the other", "rack "+racks[0]
+			f.description, target = "a rolling restart of one rack", "rack "+racks[0]
 			brokers = len(slices.DeleteFunc(slices.Clone(fb.cluster.Brokers), func(b scenario.Broker) bool { return b.Rack != racks[0] }))
 		}
 	}
 	f.duration = time.Duration(brokers)*perBroker + recoveryTime
 	if f.duration > maxFaultCaseDuration-faultStart {
-		f.skipReason = fmt.Sprintf("%d brokers take about %s, and a case lasts %s at most",
+		f.skipReason = fmt.Sprintf("restarting %d brokers takes about %s, but a standard fault may last at most %s",
 			brokers, result.FormatQuantity(f.duration.Seconds(), "s"), result.FormatQuantity(maxFaultCaseDuration.Seconds(), "s"))
 		return f
 	}
@@ -191,7 +191,7 @@ func (fb *faultBuilder) consumerCrashFault() standardFault {
 	f := standardFault{name: "consumer-crash", description: "a consumer crashes"}
 	at := slices.IndexFunc(fb.spec.Groups, func(g scenario.Group) bool { return g.Members > 0 })
 	if at < 0 {
-		f.skipReason = "there is no consumer group, or none that begins with a member"
+		f.skipReason = "no consumer group starts with a consumer"
 		return f
 	}
 	g := &fb.spec.Groups[at]

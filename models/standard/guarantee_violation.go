@@ -17,7 +17,7 @@ func DescribeGuaranteeViolation(spec *scenario.Spec, set *result.Set) string {
 		lost, found := set.Metric("records.lost.acked{producer=" + p.Name + "}")
 		guaranteed := !slices.ContainsFunc(p.TopicIndexes(), func(t int) bool { return !guarantee.PreservesAcked(spec, p, t) })
 		if found && lost.Mean > 0 && guaranteed {
-			return fmt.Sprintf("%s acknowledged records are lost in a run, although the setup guarantees none", result.FormatNumber(lost.Mean))
+			return fmt.Sprintf("%s acknowledged records are lost per run, although the settings guarantee no loss", result.FormatNumber(lost.Mean))
 		}
 	}
 	return ""

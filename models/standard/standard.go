@@ -72,7 +72,7 @@ func parseWithOverrides(spec *scenario.Spec, set []scenario.Override, read parse
 		return nil, errors.New(problems[0].Message)
 	}
 	if _, err := models.ChooseModel(other, "auto"); err != nil { // Blame the injected fault for the error, because the scenario ran without it.
-		return nil, errors.New("the scenario runs as a day, which does not know this fault")
+		return nil, errors.New("the scenario needs the flow model, which does not support this fault")
 	}
 	return other, nil
 }

@@ -129,10 +129,10 @@ func TestInapplicableFaultsAreSkipped(t *testing.T) {
 	}{
 		{"one broker", "scenario: one\nduration: 1 min\ncluster: {brokers: 1}\ntopics: [{name: t, partitions: 1, replication_factor: 1}]\n" +
 			"producers: [{name: p, topic: t, rate: 1/s, record_size: 1 KiB, client: java}]\n", nil, []string{
-			"two brokers crash at once: the cluster has 1 broker", "a rack is lost: the brokers stand in no racks", "a leader is cut off", "a consumer crashes: there is no consumer group",
+			"two brokers crash at once: the cluster has only 1 broker", "a rack is lost: the brokers are not spread over racks", "a leader is cut off", "a consumer crashes: no consumer group starts with a consumer",
 		}},
-		{"too many brokers to restart", ordersScenario, []string{"cluster.brokers=60", "cluster.racks=[a]"}, []string{"a rack is lost", "all brokers restart, one after the other: 60 brokers take about"}},
-		{"nobody writes", "scenario: idle\nduration: 1 min\ncluster: {brokers: 3}\ntopics: [{name: t, partitions: 1, replication_factor: 1}]\n", nil, []string{"no producer writes"}},
+		{"too many brokers to restart", ordersScenario, []string{"cluster.brokers=60", "cluster.racks=[a]"}, []string{"a rack is lost", "a rolling restart of all brokers: restarting 60 brokers takes about"}},
+		{"nobody writes", "scenario: idle\nduration: 1 min\ncluster: {brokers: 3}\ntopics: [{name: t, partitions: 1, replication_factor: 1}]\n", nil, []string{"the scenario has no traffic"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
@@ -154,7 +154,7 @@ func TestInapplicableFaultsAreSkipped(t *testing.T) {
 func TestStandardFaultsApplyToEveryShippedScenario(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
-	reasons := []string{"stand in no racks", "there is no consumer group", "runs as a day", "a case lasts", "has 1 broker"}
+	reasons := []string{"are not spread over racks", "no consumer group starts with a consumer", "needs the flow model", "a standard fault may last", "has only 1 broker"}
 	for _, e := range scenarios.Embedded() {
 		spec, problems := scenarios.Parse(e.Name, e.Source, nil)
 		if len(problems) > 0 {

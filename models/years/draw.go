@@ -1,6 +1,7 @@
 package years
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 
@@ -18,7 +19,7 @@ func (s *Study) SampleRunResult(number int) result.Replication {
 	copy(run, s.metrics.faultFreeValues)
 	for i := range s.incidentClasses {
 		k := &s.incidentClasses[i]
-		draws := rng.New(rng.DeriveSeed(s.layout.spec.Seed, uint64(number)), fmt.Sprintf("year/%d", i), k.name)
+		draws := rng.New(rng.DeriveSeed(s.layout.spec.Seed, uint64(number)), fmt.Sprintf("year/%d", i), cmp.Or(k.rngStreamName, k.name))
 		for range s.sampleIncidentCount(k, &draws) {
 			x := &k.simulatedIncidents[draws.IntN(len(k.simulatedIncidents))]
 			for c := range run {

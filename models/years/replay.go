@@ -43,7 +43,7 @@ func (s *Study) ReplayTypicalIncident(ctx context.Context, metric string) (*Repl
 		return nil, err
 	}
 	replay, err := s.samplerFor(x).Replay(ctx, drawn.Incident, drawn.SampleIndex)
-	return &Replay{replay, s.incidentClasses[k].describe("on a few brokers like yours"), s.incidentClasses[k].expectedCountPerRun}, err
+	return &Replay{replay, s.incidentClasses[k].describe("on a smaller cluster with the same hardware"), s.incidentClasses[k].expectedCountPerRun}, err
 }
 
 // describe returns the name of this kind of incident, followed by note in parentheses if note is

@@ -100,7 +100,7 @@ func compressFaultTimeline(faults []scenario.Fault) (shortened []scenario.Fault,
 		if original > time.Hour {
 			original = original.Round(time.Hour / 10)
 		}
-		shortenedNote = fmt.Sprintf("for %s, here for %s", result.FormatQuantity(original.Round(time.Second).Seconds(), "s"), result.FormatQuantity(simulated.Seconds(), "s"))
+		shortenedNote = fmt.Sprintf("lasting %s, shortened to %s", result.FormatQuantity(original.Round(time.Second).Seconds(), "s"), result.FormatQuantity(simulated.Seconds(), "s"))
 	}
 	return shortened, at[last] + replayCooldown, shortenedNote
 }

@@ -18,8 +18,8 @@ func TestReplaySpecKeepsOriginalCluster(t *testing.T) {
 		rate          float64 // expected records/s of the replay; 0 if there is no replay
 		note          string
 	}{
-		{"1000/s", "5", 500, "for 6 h, here for 120 s"},
-		{"1M/s", "5", 3906, "for 6 h, here for 120 s, with 0.8 % of the load"},
+		{"1000/s", "5", 500, "lasting 6 h, shortened to 120 s"},
+		{"1M/s", "5", 3906, "lasting 6 h, shortened to 120 s, with 0.8 % of the load"},
 		{"1000/s", "200", 0, ""},
 	} {
 		spec, problems := scenarios.Parse("s.yaml", []byte(`scenario: s

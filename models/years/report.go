@@ -36,7 +36,7 @@ func (s *Study) Report() *result.YearlyResult {
 	}
 	for _, name := range result.LostRecordMetricNames() {
 		if lost := s.metrics.faultFreeValueOf(name); lost > 0 {
-			y.Parts = append(y.Parts, result.LossByCause{Cause: "no failure: the load alone", Lost: strings.TrimPrefix(name, "records."), Records: lost, CI95: result.Interval{Low: lost, High: lost}})
+			y.Parts = append(y.Parts, result.LossByCause{Cause: "normal load, without a failure", Lost: strings.TrimPrefix(name, "records."), Records: lost, CI95: result.Interval{Low: lost, High: lost}})
 		}
 	}
 	y.Parts = mergeByCause(y.Parts)

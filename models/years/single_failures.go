@@ -31,7 +31,7 @@ func (s *Study) addSingleFailures(ctx context.Context) error {
 		for i := range s.incidentClasses {
 			s.incidentClasses[i].simulatedIncidents, s.incidentClasses[i].cannotLoseAckedRecords = s.BaseStudy.incidentClasses[i].simulatedIncidents, s.BaseStudy.incidentClasses[i].cannotLoseAckedRecords
 		}
-	} else if err := s.sampleSingleFailures(ctx, "one at a time", s.incidentClasses, s.SamplesPerIncidentClass, false); err != nil {
+	} else if err := s.sampleSingleFailures(ctx, "single failures", s.incidentClasses, s.SamplesPerIncidentClass, false); err != nil {
 		return err
 	}
 	s.singleFailureClassCount = len(s.incidentClasses)
@@ -101,7 +101,8 @@ func (l *clusterLayout) incidentClassOfFault(fault int) incidentClass {
 	return incidentClass{name: l.describeFault(f), expectedCountPerRun: l.frequencyPerRun(f), isHumanError: f.Process.Human, faultIndexes: []int{fault}}
 }
 
-// describeFault returns the name under which a random fault appears in reports.
+// describeFault returns the name under which a random fault appears in reports. The name also
+// selects a random stream in SampleRunResult, so rewording it changes the results.
 func (l *clusterLayout) describeFault(f *scenario.Fault) string {
 	if f.Process.Cause != "" {
 		return f.Process.Cause

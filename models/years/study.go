@@ -49,6 +49,7 @@ type Study struct {
 // samples.
 type incidentClass struct {
 	name                      string
+	rngStreamName             string  // selects the random numbers of a run, so it must never change; if empty, name does
 	expectedCountPerRun       float64 // expected number of incidents per run
 	isHumanError              bool
 	cannotLoseAckedRecords    bool       // whether analysis rules out losing acknowledged records, regardless of simulation results

@@ -82,11 +82,14 @@ func (s *Study) addAllReplicasLostIncidents(ctx context.Context) error {
 		}
 	}
 	for _, x := range []struct {
-		name            string
-		paths           []replicaSetLossSequence
-		cannotLoseAcked bool
-	}{{"all copies, one by one", harmful, false}, {"all copies away for a while", harmless, true}} {
-		if err := s.addLossSequenceIncidents(ctx, incidentClass{name: x.name, cannotLoseAckedRecords: x.cannotLoseAcked, frequencyRelativeError: relativeError, frequencyWarning: warning}, x.paths); err != nil {
+		name, rngStreamName string
+		paths               []replicaSetLossSequence
+		cannotLoseAcked     bool
+	}{
+		{"all replicas lost in succession", "all copies, one by one", harmful, false},
+		{"all replicas temporarily down", "all copies away for a while", harmless, true},
+	} {
+		if err := s.addLossSequenceIncidents(ctx, incidentClass{name: x.name, rngStreamName: x.rngStreamName, cannotLoseAckedRecords: x.cannotLoseAcked, frequencyRelativeError: relativeError, frequencyWarning: warning}, x.paths); err != nil {
 			return err
 		}
 	}

@@ -47,12 +47,12 @@ func (s *Study) Warnings() []string {
 	var all []string
 	acked := s.metrics.measureOfColumn(s.metrics.indexOf(metricLostAcked))
 	if w := s.sampleWeightSummaryOf(acked); w.effectiveSampleSize > 0 && w.effectiveSampleSize < minEffectiveSamples {
-		all = append(all, fmt.Sprintf("of %d simulated incidents as few as %.0f carry the acknowledged records that are lost, one alone %.0f %% of them: their interval may be too narrow; ask for more with precision",
+		all = append(all, fmt.Sprintf("the interval for lost acknowledged records may be too narrow: of %d simulated incidents, only about %.0f determine the estimate, and one contributes %.0f %% of it; add the precision key to simulate more",
 			w.sampleCount, math.Ceil(w.effectiveSampleSize), 100*w.largestIncidentShare))
 	}
 	for i := range s.incidentClasses {
 		if k := &s.incidentClasses[i]; k.frequencyWarning != "" && k.expectedCountPerRun*s.impactPerIncident(k, acked).high > negligibleLossFraction*s.expectedPerRun(acked).mean {
-			all = append(all, "how often partitions lose all copies, one by one: "+k.frequencyWarning)
+			all = append(all, "the frequency of losing all replicas in succession is uncertain: "+k.frequencyWarning)
 		}
 	}
 	return all

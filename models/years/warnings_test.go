@@ -21,10 +21,10 @@ func TestWarnsWhenFewIncidentsDominate(t *testing.T) {
 		t.Errorf("equal incidents are doubted: %q", warnings)
 	}
 	skewed := study(1100)
-	if warnings := strings.Join(skewed.Warnings(), "\n"); !strings.Contains(warnings, "of 12 simulated incidents as few as 2 carry") || !strings.Contains(warnings, "one alone 91 %") {
+	if warnings := strings.Join(skewed.Warnings(), "\n"); !strings.Contains(warnings, "of 12 simulated incidents, only about 2 determine") || !strings.Contains(warnings, "one contributes 91 %") {
 		t.Errorf("%q", warnings)
 	}
-	skewed.incidentClasses[0].simulatedIncidents[7].metricImpacts, skewed.incidentClasses[0].frequencyWarning = metricValues{10}, "of 100 simulated runs as few as 3 carry the answer"
+	skewed.incidentClasses[0].simulatedIncidents[7].metricImpacts, skewed.incidentClasses[0].frequencyWarning = metricValues{10}, "of 100 simulated runs, only about 3 determine the estimate"
 	if warnings := skewed.Warnings(); len(warnings) != 1 || !strings.HasSuffix(warnings[0], skewed.incidentClasses[0].frequencyWarning) {
 		t.Errorf("how often they come is not doubted: %q", warnings)
 	}

@@ -135,7 +135,7 @@ services: {db: {instances: 2, threads: 10, time: 5 ms}}
 requests: [{name: web, to: db, rate: 100/s}]
 faults: [{at: 5 s, kind: service_errors, target: instance 1 of db, share: 10 %}]
 `,
-			"instance 1 of db answered with errors", "requests.web.retries=2", "timeout",
+			"instance 1 of db returned errors", "requests.web.retries=2", "timeout",
 		}, {
 			"callers who never give up", `scenario: open
 duration: 20 s

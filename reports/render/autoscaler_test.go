@@ -63,15 +63,15 @@ func TestReportListsLargestAutoscalerChanges(t *testing.T) {
 	for _, want := range []string{
 		"## What the autoscaler of g did",
 		"Its 24 changes, and when it was held back most, in the first run. Left out are 18 decisions at which it kept the size.",
-		"| 12:00:00 | 14 → 64 | 90 % of a member's time in use | 64 |  |",
-		"| 00:30:00 | 3 | 95 % of a member's time in use | 12 | cool-down after the last change |",
-		"What let it keep the size, and how often: cool-down after the last change (24).",
+		"| 12:00:00 | 14 → 64 | 90 % CPU utilization per member | 64 |  |",
+		"| 00:30:00 | 3 | 95 % CPU utilization per member | 12 | cooldown after the last change |",
+		"What let it keep the size, and how often: cooldown after the last change (24).",
 	} {
 		if !strings.Contains(text, want) {
 			t.Errorf("no %q in\n%s", want, text)
 		}
 	}
-	if n := strings.Count(text, " of a member's time in use |"); n != maxListedScalingDecisions {
+	if n := strings.Count(text, " CPU utilization per member |"); n != maxListedScalingDecisions {
 		t.Errorf("%d decisions are listed, want %d", n, maxListedScalingDecisions)
 	}
 }

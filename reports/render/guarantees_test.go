@@ -31,9 +31,9 @@ func TestTerminalShowsWeakestGuaranteeOfEachKind(t *testing.T) {
 	}}}
 	_, got, _ := strings.Cut(renderTerminal(t, set, render.TerminalOptions{Width: 80, ShowAllTables: true}), "\n\nguaranteed: ")
 	want := `writes with 1 broker down, clean elections, nothing skipped when a
-            consumer dies, new partitions read from their beginning, and 1 more
+            consumer crashes, new partitions read from the beginning, and 1 more
 not guaranteed: 2 replicas of each acknowledged record (a → t: acks=1); writes
-                with a rack down (controllers=1); no duplicates by retries,
+                with a rack down (controllers=1); no duplicates from retries,
                 order within a partition (acks=1)
 `
 	if got != want {

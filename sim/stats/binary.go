@@ -8,7 +8,7 @@ import (
 )
 
 // errCorruptSketch is returned by UnmarshalBinary for data that MarshalBinary cannot have produced.
-var errCorruptSketch = errors.New("a sketch is damaged")
+var errCorruptSketch = errors.New("the encoded sketch is corrupt")
 
 // MarshalBinary implements encoding.BinaryMarshaler. The encoding is lossless: UnmarshalBinary
 // restores an equal sketch.

@@ -45,11 +45,11 @@ func FindPassingPlan(p plan.Plan, tries int, simulate func(*plan.Plan) (*result.
 		case current.FailureReason == "":
 			return current, nil
 		case o != nil && dependsOnlyOnSettings(o) && !set.HasOverloadedBrokers():
-			return current.markUnfixableByMoreBrokers("settings decide that (acks, min.insync.replicas), and not how many brokers there are"), nil
+			return current.markUnfixableByMoreBrokers("this depends on acks and min.insync.replicas, not on the number of brokers"), nil
 		case last.Results != nil && !isCloserToObjective(last.Results, set):
 			return last.markUnfixableByMoreBrokers("more brokers do not help"), nil
 		case len(current.EarlierFailures) == tries && tries > 0 && !set.HasOverloadedBrokers():
-			return first.markUnfixableByMoreBrokers(fmt.Sprintf("%d do not hold either", p.Brokers)), nil
+			return first.markUnfixableByMoreBrokers(fmt.Sprintf("%d brokers also fail", p.Brokers)), nil
 		case len(current.EarlierFailures) == tries:
 			return current, nil
 		}
@@ -103,7 +103,7 @@ func DescribeFailure(set *result.Set) string {
 		return set.Warnings[i]
 	}
 	if o := firstFailedObjective(set); o != nil {
-		return fmt.Sprintf("%s, and it was %s", o.Expression, result.FormatQuantity(o.Observed, o.Unit))
+		return fmt.Sprintf("%s failed with %s", o.Expression, result.FormatQuantity(o.Observed, o.Unit))
 	}
 	return ""
 }

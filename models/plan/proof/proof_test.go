@@ -22,11 +22,11 @@ func TestBrokersAreAddedOnlyIfTheyFixTheFailure(t *testing.T) {
 		wantReason   string // expected part of the failure reason; empty if the plan must pass
 	}{
 		{"mended", "lag.time", func(n float64) float64 { return 16 / (n * n) }, "", 4, ""},
-		{"settings", "records.lost.acked", func(n float64) float64 { return 16 / (n * n) }, "", 3, "settings decide that"},
-		{"a year's nines", "durability.acked.nines", func(n float64) float64 { return 16 / (n * n) }, "", 3, "settings decide that"},
+		{"settings", "records.lost.acked", func(n float64) float64 { return 16 / (n * n) }, "", 3, "depends on acks and min.insync.replicas"},
+		{"a year's nines", "durability.acked.nines", func(n float64) float64 { return 16 / (n * n) }, "", 3, "depends on acks and min.insync.replicas"},
 		{"a hot partition", "lag.time", func(float64) float64 { return 100 }, "", 3, "more brokers do not help"},
-		{"client time-outs", "lag.time", func(n float64) float64 { return 900 / (n * n) }, "", 3, "5 do not hold either"},
-		{"too small by far", "lag.time", func(n float64) float64 { return 900 / (n * n) }, "3 brokers get more than their disk can do", 5, "get more than"},
+		{"client time-outs", "lag.time", func(n float64) float64 { return 900 / (n * n) }, "", 3, "5 brokers also fail"},
+		{"too small by far", "lag.time", func(n float64) float64 { return 900 / (n * n) }, "3 brokers are overloaded (bottleneck: disk)", 5, "are overloaded"},
 	} {
 		simulate := func(p *plan.Plan) (*result.Set, error) {
 			o := result.ObjectiveResult{Expression: c.metric, Metric: c.metric, Observed: c.observed(float64(p.Brokers)), Limit: 1}

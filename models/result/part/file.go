@@ -56,7 +56,7 @@ func NewRecorder(run Run, span RunRange) (*PartialResultRecorder, error) {
 
 func (r *PartialResultRecorder) encode(value any) error {
 	if err := r.encoder.Encode(value); err != nil {
-		return fmt.Errorf("packing a part: %w", err)
+		return fmt.Errorf("cannot encode the partial result: %w", err)
 	}
 	return nil
 }
@@ -79,7 +79,7 @@ func (r *PartialResultRecorder) Add(next result.Replication) error {
 		}
 	}
 	if !slices.Equal(names, r.metricNames) {
-		return fmt.Errorf("run %d observed something else than the first", next.Index+1)
+		return fmt.Errorf("run %d reported different metrics than the first run", next.Index+1)
 	}
 	if next.Index > 0 {
 		next.Decisions, next.Operator, next.Reassignment = nil, nil, nil // A result keeps these only for the first run.
@@ -96,7 +96,7 @@ func (r *PartialResultRecorder) Write(w io.Writer, command string) error {
 		return err
 	}
 	if err := r.gzipWriter.Close(); err != nil {
-		return fmt.Errorf("packing a part: %w", err)
+		return fmt.Errorf("cannot encode the partial result: %w", err)
 	}
 	h := &r.sharedRunInfo.Header
 	encoder := json.NewEncoder(w)
@@ -107,7 +107,7 @@ func (r *PartialResultRecorder) Write(w io.Writer, command string) error {
 		FirstRun: r.runRange.First, LastRun: r.runRange.Last, CompletedRuns: r.runCount, IsInterrupted: r.runCount < r.runRange.Count(), RerunCommand: command,
 		Checksum: crc32.ChecksumIEEE(r.compressedData.Bytes()), Data: r.compressedData.Bytes(),
 	}); err != nil {
-		return fmt.Errorf("writing a part: %w", err)
+		return fmt.Errorf("cannot write the partial result: %w", err)
 	}
 	return nil
 }
@@ -149,7 +149,7 @@ type PartialResult struct {
 }
 
 // errCorruptPartFile is returned for a partial result file whose content is corrupt.
-var errCorruptPartFile = errors.New("the part is damaged; copy it again, or run it again")
+var errCorruptPartFile = errors.New("the file is corrupt; copy it again, or rerun this part")
 
 // Read parses the content of a partial result file. name is the file name, which is used in error
 // messages.
@@ -159,11 +159,11 @@ func Read(name string, text []byte) (*PartialResult, error) {
 	syntaxErr, isSyntaxError := errors.AsType[*json.SyntaxError](err)
 	switch {
 	case isSyntaxError && syntaxErr.Offset >= int64(len(text)):
-		return nil, errors.New("the end of the file is missing; copy it again, or run the part again")
+		return nil, errors.New("the file is truncated; copy it again, or rerun this part")
 	case f.FormatVersion > FormatVersion:
 		return nil, fmt.Errorf("the part has format %d, and this version reads up to %d; use a newer kafkasim", f.FormatVersion, FormatVersion)
 	case f.FormatVersion < 1:
-		return nil, errors.New("this is no part of a run; `kafkasim run FILE --part FIRST..LAST --json PART.json` writes one")
+		return nil, errors.New("this is not a partial result; create one with `kafkasim run FILE --part FIRST..LAST --json PART.json`")
 	case err != nil, f.FirstRun < 1, f.LastRun < f.FirstRun, f.CompletedRuns < 1, f.CompletedRuns > f.LastRun-f.FirstRun+1, f.Checksum != crc32.ChecksumIEEE(f.Data):
 		return nil, errCorruptPartFile
 	}

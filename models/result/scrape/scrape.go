@@ -58,8 +58,8 @@ func CheckMemoryLimit(spec *scenario.Spec) error {
 		}
 	}
 	if scrapes := int(spec.Duration / spec.Scrape.EffectiveInterval()); scrapes*partitionCount > maxOffsetSamples {
-		return fmt.Errorf("scenario %s: alert rules would be evaluated on %d scrapes of %d partitions, which is too much; "+
-			"simulate a shorter time, or scrape less often, as with --set scrape.interval=1min", spec.Name, scrapes, partitionCount)
+		return fmt.Errorf("scenario %s is too large for alert rules (%d scrapes of %d partitions); shorten it, or scrape less "+
+			"often, as in --set scrape.interval=1min", spec.Name, scrapes, partitionCount)
 	}
 	return nil
 }

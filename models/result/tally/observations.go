@@ -64,12 +64,12 @@ func (c *Counts) MetricObservations() []result.Observation {
 func (c *Counts) UnfinishedActivityWarnings() (warnings []string) {
 	for g := range c.Groups {
 		if c.Groups[g].LagPeak.IsUndrained() {
-			warnings = append(warnings, "group "+c.Spec.Groups[g].Name+" had not drained its lag when the run ended, so lag.drain has no value there")
+			warnings = append(warnings, "group "+c.Spec.Groups[g].Name+" had not drained its lag when the run ended, so it has no value for lag.drain")
 		}
 	}
 	for i := range c.RequestCountsByCaller {
 		if r := &c.RequestCountsByCaller[i]; result.HasTooManyRequestsInFlight(float64(r.InFlight), float64(r.Total)) {
-			warnings = append(warnings, "requests of "+c.Spec.Requests[i].Name+" still waited when the run ended, and requests.availability leaves those out; give them a timeout, or the run a longer drain")
+			warnings = append(warnings, "requests from "+c.Spec.Requests[i].Name+" were still pending when the run ended and are excluded from requests.availability; set a timeout or a longer drain")
 		}
 	}
 	return append(warnings, c.maintenanceAndDiskWarnings()...)

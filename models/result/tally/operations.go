@@ -28,7 +28,7 @@ type MaintenanceTask struct {
 // NewTaskForFault returns a task, not yet finished, for an entry in the scenario's fault list that
 // starts a reassignment or a restart.
 func NewTaskForFault(f *scenario.Fault) MaintenanceTask {
-	return MaintenanceTask{Name: fmt.Sprintf("the %s of line %d", f.Kind, f.Line), StartedAt: f.At, FinishedAt: scenario.Forever}
+	return MaintenanceTask{Name: fmt.Sprintf("the %s on line %d", f.Kind, f.Line), StartedAt: f.At, FinishedAt: scenario.Forever}
 }
 
 // NewBrokerReplacementTask returns the unfinished task for a broker replacement that the operator starts
@@ -113,7 +113,7 @@ func (c *Counts) maintenanceAndDiskWarnings() (warnings []string) {
 		warnings = append(warnings, "some replicas were still out of sync when the run ended, so under_replicated.time is only a lower bound")
 	}
 	if o.MaxDiskUsedFraction >= 1 {
-		warnings = append(warnings, "a disk was full, and its broker stopped; disk.full.after says when")
+		warnings = append(warnings, "a broker stopped because its disk was full; see disk.full.after for the time")
 	}
 	return warnings
 }

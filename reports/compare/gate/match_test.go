@@ -40,9 +40,9 @@ func TestEditsProduceExpectedFailuresAndNotes(t *testing.T) {
 		failure, note string
 	}{
 		{"swapped names", []string{"name: pay", "name: web", "name: web", "name: pay"}, "", "producers renamed: pay to web, web to pay"},
-		{"swapped acks", []string{"acks: all}", "acks: 1}", "acks: 1}", "acks: all}"}, "pay → orders: a record may have 1 replica", ""},
+		{"swapped acks", []string{"acks: all}", "acks: 1}", "acks: 1}", "acks: all}"}, "pay → orders: an acknowledged record may have only 1 replica", ""},
 		{"acks=1 without a guarantee to lose", []string{"acks: all, enable", "acks: 1, enable"}, "agent → logs: the leader acknowledges", ""},
-		{"a move to a weaker topic", []string{"pay, topic: orders", "till, topic: logs"}, "till (was pay) → logs (was orders): a record may have 1 replica", "renamed: pay to till"},
+		{"a move to a weaker topic", []string{"pay, topic: orders", "till, topic: logs"}, "till (was pay) → logs (was orders): an acknowledged record may have only 1 replica", "renamed: pay to till"},
 		{"a topic without producers", []string{"1, replication_factor: 3", "1, replication_factor: 1"}, "topic idle: while a broker is down", ""},
 		{"fewer partitions under a size limit", []string{"partitions: 6", "partitions: 3"}, "up to 1 GiB per partition in 3 partitions", ""},
 		{"longer retention", []string{"retention.bytes: 1073741824", "retention.ms: -1"}, "", ""},
