@@ -1,15 +1,15 @@
 # One step of a workflow that checks scenarios in a pull request: docs/ci.md.
 name: kafkasim
-description: Fail a change that makes a Kafka cluster lose, stall or lag more
+description: Fail a change that increases data loss, write stalls or consumer lag in a Kafka cluster
 inputs:
   scenarios:
-    description: Files and folders with scenarios, with spaces between them
+    description: Scenario files and folders, separated by spaces
     default: kafka/
   baseline:
-    description: What held when it was committed
+    description: The committed baseline file to compare with
     default: kafka/baseline.yaml
   flags:
-    description: More flags of kafkasim check, such as --faults standard
+    description: Extra flags for kafkasim check, such as --faults standard
     default: ""
 runs:
   using: composite
@@ -36,6 +36,6 @@ runs:
         SCENARIOS: ${{ inputs.scenarios }}
         BASELINE: ${{ inputs.baseline }}
         FLAGS: ${{ inputs.flags }}
-      # 98: it cannot be said yet, which is a warning.
+      # Exit code 98 (inconclusive) is only a warning.
       run: |
         "$RUNNER_TEMP/kafkasim/kafkasim" check $SCENARIOS --baseline "$BASELINE" --summary "$GITHUB_STEP_SUMMARY" $FLAGS || [ $? = 98 ]

@@ -103,5 +103,5 @@ func (o Options) withDefaults() Options {
 }
 
 func rejectAlerts(spec *scenario.Spec, _ string) (models.AlertEvaluator, error) {
-	return nil, fmt.Errorf("scenario %s has alert rules; set Options.Alerts to Load of package reports/alerts to evaluate them", spec.Name)
+	return nil, fmt.Errorf("scenario %s has alert rules; to evaluate them, set Options.Alerts to alerts.Load from package reports/alerts", spec.Name)
 }

@@ -38,7 +38,7 @@ func simulateUntilPrecisionReached(ctx context.Context, simulate models.Simulato
 		set = last
 	}
 	if set == nil || set.Replications == 0 {
-		return set, errors.New("time was up before the first run was done; give precision a longer max_time")
+		return set, errors.New("the time limit expired before the first run finished; increase precision.max_time")
 	}
 	set.Partial = true
 	return set, nil

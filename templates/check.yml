@@ -9,13 +9,13 @@ spec:
       description: Stage that the job runs in; it must be one of the project's stages
       default: test
     scenarios:
-      description: Files and folders with scenarios, with spaces between them
+      description: Scenario files and folders, separated by spaces
       default: kafka/
     baseline:
-      description: What held when it was committed
+      description: The committed baseline file to compare with
       default: kafka/baseline.yaml
     flags:
-      description: More flags of kafkasim check, such as --faults standard
+      description: Extra flags for kafkasim check, such as --faults standard
       default: ""
 ---
 # The job has no rules, so it runs in the pipelines that the project already has. A rule for merge

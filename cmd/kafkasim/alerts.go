@@ -30,12 +30,14 @@ func (s *session) alertsCommand() *cobra.Command {
 	var o alertsOptions
 	cmd := &cobra.Command{
 		Use:   "alerts FILE|NAME",
-		Short: "Write Prometheus' alert rules for a cluster, or judge yours",
-		Long: "Put a scenario's cluster through failures and healthy days, and print a rule file for Prometheus:\n" +
-			"rules for the cluster, each topic and each group, with thresholds that detect the failures in time\n" +
-			"and stay quiet through deploys and restarts. How good they are goes to stderr.\n\n" +
-			"With --alerts or --judge, print how good your rules are instead: when each fires for each failure,\n" +
-			"its false alarms a month, which failure nobody notices, and which rules say the same.",
+		Short: "Generate Prometheus alert rules, or test your own",
+		Long: "Simulate failures and healthy days on a scenario's cluster, and print a Prometheus rule file with " +
+			"alerts for the cluster, each topic and each consumer group. The thresholds detect the failures in " +
+			"time, but do not fire during deployments and restarts. A report on the rules' quality goes to " +
+			"stderr.\n\n" +
+			"With --alerts or --judge, test your own rules instead. The report shows when each rule fires for " +
+			"each failure, its false alarms per month, the failures that no rule detects, and the rules that are " +
+			"redundant.",
 		Example: "  kafkasim alerts mine.yaml --within 5min > rules.yaml\n" +
 			"  kafkasim alerts mine.yaml --alerts rules.yaml",
 		Args: argCountBetween(1, 1),
@@ -43,14 +45,14 @@ func (s *session) alertsCommand() *cobra.Command {
 	}
 	addOverrideFlag(cmd, &o.overrides)
 	flags := cmd.Flags()
-	flags.StringArrayVar(&s.alertRuleFiles, "alerts", nil, "judge the rules of a rule `FILE` or a PrometheusRule; repeatable")
-	flags.BoolVar(&o.shouldEvaluateRules, "judge", false, "judge the rules that the scenario names under alerts:")
-	flags.StringVar(&o.detectWithin, "within", "5min", "the `TIME` within which a failure is to be detected")
-	flags.IntVar(&o.HealthyDayCount, "days", 0, "how many healthy days are simulated, a `NUMBER`, instead of 30, or fewer of a large cluster")
-	flags.IntVar(&o.RunsPerFailure, "replications", 3, "how often each failure is run, a `NUMBER`")
-	flags.StringVar(&o.jsonPath, "json", "", "write how good the rules are as JSON to `FILE`, or to stdout if that is -")
-	flags.BoolVar(&o.quiet, "quiet", false, "print the result and errors, and nothing else")
-	flags.BoolVar(&s.printAllTables, "full", false, "name every selector that matches no series")
+	flags.StringArrayVar(&s.alertRuleFiles, "alerts", nil, "test the rules in `FILE` (a rule file or a PrometheusRule); repeatable")
+	flags.BoolVar(&o.shouldEvaluateRules, "judge", false, "test the rules listed under the scenario's alerts key")
+	flags.StringVar(&o.detectWithin, "within", "5min", "maximum `TIME` to detect a failure")
+	flags.IntVar(&o.HealthyDayCount, "days", 0, "simulate `N` healthy days (default 30, or fewer for a large cluster)")
+	flags.IntVar(&o.RunsPerFailure, "replications", 3, "simulate each failure `N` times")
+	flags.StringVar(&o.jsonPath, "json", "", "write the quality report as JSON to `FILE` (- for stdout)")
+	flags.BoolVar(&o.quiet, "quiet", false, "print only the result and errors")
+	flags.BoolVar(&s.printAllTables, "full", false, "list every selector that matches no series")
 	return cmd
 }
 
@@ -64,17 +66,17 @@ func (o *alertsOptions) validate(spec *scenario.Spec) (err error) {
 	case err != nil:
 		return usageError(fmt.Errorf("--within %s %w", o.detectWithin, err))
 	case o.DetectionDeadline < step || o.DetectionDeadline > 6*time.Hour:
-		return usageError(fmt.Errorf("--within %s: write a time from %v, which is between two scrapes, to 6h", o.detectWithin, step))
+		return usageError(fmt.Errorf("--within %s is out of range; use a time from %v (the scrape interval) to 6h", o.detectWithin, step))
 	case o.HealthyDayCount < 0 || o.HealthyDayCount > 3660:
-		return usageError(fmt.Errorf("--days %d: write a number from 1 to 3660", o.HealthyDayCount))
+		return usageError(fmt.Errorf("--days %d is out of range; use 1 to 3660", o.HealthyDayCount))
 	case o.RunsPerFailure < 1 || o.RunsPerFailure > 1000:
-		return usageError(fmt.Errorf("--runs %d: write a number from 1 to 1000", o.RunsPerFailure))
+		return usageError(fmt.Errorf("--runs %d is out of range; use 1 to 1000", o.RunsPerFailure))
 	case o.shouldEvaluateRules && len(spec.Alerts) == 0:
-		return usageError(fmt.Errorf("--judge: %s names no rules; name their file with --alerts", spec.Name))
+		return usageError(fmt.Errorf("--judge: %s has no alert rules; pass a rule file with --alerts FILE", spec.Name))
 	case o.jsonPath == "-" && !o.shouldEvaluateRules:
-		return usageError(errors.New("--json -: stdout has the rules; name a file"))
+		return usageError(errors.New("--json - is not possible because the rules go to stdout; use --json FILE"))
 	case len(spec.Topics) == 0 || len(spec.Producers) == 0:
-		return usageError(fmt.Errorf("scenario %s has no producer that writes to a topic, so there is nothing to watch", spec.Name))
+		return usageError(fmt.Errorf("scenario %s has no traffic to alert on; add a producer that writes to a topic", spec.Name))
 	}
 	return nil
 }

@@ -15,12 +15,12 @@ func (s *session) boundsCommand() *cobra.Command {
 	var jsonPath string
 	cmd := &cobra.Command{
 		Use:   "bounds FILE|NAME",
-		Short: "Print upper bounds of what a scenario can cost",
-		Long: "Print what a scenario can cost at most, from the scenario alone: 0 where its settings promise\n" +
-			"that, and what brokers that fail one at a time can take, with the formula and the numbers in\n" +
-			"it. No run goes beyond that. Of the rest nothing is known without a run.\n" +
-			"Below stands what a broker moves and keeps.\n\n" +
-			"With --json - stdout is the JSON alone.",
+		Short: "Calculate the worst-case loss and stall, without simulating",
+		Long: "Calculate upper bounds on a scenario's record loss and stall time without running it. A bound is 0 " +
+			"if the settings rule the problem out. If brokers fail one at a time, the bound is shown with its " +
+			"formula and inputs. No run exceeds these bounds. Other cases have no bound and need `kafkasim run`.\n\n" +
+			"The output also shows the network traffic and disk usage per broker.\n\n" +
+			"With --json -, stdout contains only the JSON.",
 		Example: "  kafkasim bounds leader-crash-acks-1\n" +
 			"  kafkasim bounds mine.yaml --set producers.playback.config.acks=all",
 		Args: argCountBetween(1, 1),
@@ -29,7 +29,7 @@ func (s *session) boundsCommand() *cobra.Command {
 		},
 	}
 	addOverrideFlag(cmd, &overrides)
-	cmd.Flags().StringVar(&jsonPath, "json", "", "write the bounds as JSON to `FILE`, or to stdout if that is -")
+	cmd.Flags().StringVar(&jsonPath, "json", "", "write the bounds as JSON to `FILE` (- for stdout)")
 	return cmd
 }
 

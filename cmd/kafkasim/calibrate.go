@@ -45,29 +45,30 @@ func (s *session) calibrateCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "calibrate",
 		Short: "Measure this machine's hardware profile with real Kafka",
-		Long: "Measure a healthy Kafka cluster in containers on this machine at several levels of load, and\n" +
-			"find the hardware profile with which the simulator has the same latencies. Only runs without\n" +
-			"faults are used. The profile's file says how sure each figure is, and how\n" +
-			"near the simulator comes to each measured one; `kafkasim verify --hardware FILE` reads it, and so\n" +
-			"does a scenario of which it is the hardware, as with --set cluster.hardware=FILE.\n\n" +
-			"It needs a Docker engine and an image, as `kafkasim measure` does, takes about two minutes, waits\n" +
-			"for the machine to be at rest, and wants it for itself.",
+		Long: "Measure a healthy Kafka cluster in containers on this machine at several load levels, and fit a " +
+			"hardware profile that reproduces its latencies in the simulator. Only runs without faults are used. " +
+			"The profile records the uncertainty of each parameter and how closely the simulation matches each " +
+			"measurement.\n\n" +
+			"Use the profile with `kafkasim verify --hardware FILE`, or in any scenario with --set " +
+			"cluster.hardware=FILE.\n\n" +
+			"Like `kafkasim measure`, this command needs Docker and a Kafka image. It waits until the machine is " +
+			"idle and takes about two minutes. Do not run other work in the meantime.",
 		Example: "  kafkasim calibrate --out profile.yaml --plot fitted.svg",
 		Args:    argCountBetween(0, 0),
 		RunE:    func(cmd *cobra.Command, _ []string) error { return s.runCalibrate(cmd.Context(), &o) },
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&o.profilePath, "out", "", "write the profile to `FILE`, or to stdout instead of the table if that is -")
-	flags.StringVar(&o.plotPath, "plot", "", "draw fitted against measured latencies into `FILE`, an SVG or a PNG by its name")
-	flags.StringVar(&o.jsonPath, "json", "", "write what was measured as JSON to `FILE`")
-	flags.StringArrayVar(&o.measurementPaths, "from", nil, "fit to earlier measurements instead of measuring: a `FILE` from --json (repeatable), or one profile.yaml to fit again")
-	flags.StringVar(&o.initialHardwareProfile, "base", "container", "the profile that the fit begins with, a `NAME` or a file: what is not found stays as in it")
-	flags.IntVar(&o.repetitions, "repetitions", calibrationRepetitions, "how often the cluster is measured, a `NUMBER`, each time a new one")
-	flags.Uint64Var(&o.seed, "seed", 1, "the seed of the load and of the simulations, a `NUMBER`")
-	flags.StringVar(&o.kafkaImage, "image", "", "the `IMAGE` to run Kafka from, instead of kafkasim/kafka or apache/kafka")
-	flags.StringVar(&o.artifactDir, "keep", "", "keep the raw artefacts of the measurement in `DIR`")
-	flags.BoolVar(&o.quiet, "quiet", false, "print the result and errors, and no progress")
-	flags.IntVar(&o.parallelism, "parallel", runtime.GOMAXPROCS(0), "run a `NUMBER` of simulations at a time; the profile does not depend on it")
+	flags.StringVar(&o.profilePath, "out", "", "write the profile to `FILE` (- for stdout, in place of the table)")
+	flags.StringVar(&o.plotPath, "plot", "", "plot fitted against measured latencies in `FILE` (.svg or .png)")
+	flags.StringVar(&o.jsonPath, "json", "", "write the measurements as JSON to `FILE`")
+	flags.StringArrayVar(&o.measurementPaths, "from", nil, "skip measuring, and fit to `FILE`: earlier --json output (repeatable) or a single profile.yaml")
+	flags.StringVar(&o.initialHardwareProfile, "base", "container", "start from `PROFILE`, a name or a file; parameters that are not fitted keep its values")
+	flags.IntVar(&o.repetitions, "repetitions", calibrationRepetitions, "measure `N` times, each on a new cluster")
+	flags.Uint64Var(&o.seed, "seed", 1, "use `N` as the random seed for the load and the simulations")
+	flags.StringVar(&o.kafkaImage, "image", "", "run Kafka from `IMAGE` instead of kafkasim/kafka or apache/kafka")
+	flags.StringVar(&o.artifactDir, "keep", "", "save the raw measurement data in `DIR`")
+	flags.BoolVar(&o.quiet, "quiet", false, "hide progress messages")
+	flags.IntVar(&o.parallelism, "parallel", runtime.GOMAXPROCS(0), "run `N` simulations at a time; does not affect the profile")
 	return cmd
 }
 
@@ -76,15 +77,15 @@ func (s *session) calibrateCommand() *cobra.Command {
 func (o *calibrateFlags) validate() error {
 	switch {
 	case o.repetitions < 1:
-		return usageError(fmt.Errorf("--repetitions %d: at least 1 is needed", o.repetitions))
+		return usageError(fmt.Errorf("--repetitions %d is out of range; use 1 or more", o.repetitions))
 	case o.parallelism < 1:
-		return usageError(fmt.Errorf("--parallel %d: at least 1 is needed", o.parallelism))
+		return usageError(fmt.Errorf("--parallel %d is out of range; use 1 or more", o.parallelism))
 	case o.plotPath != "" && !strings.HasSuffix(o.plotPath, ".svg") && !strings.HasSuffix(o.plotPath, ".png"):
-		return usageError(fmt.Errorf("--plot %s: the name must end in .svg or .png", o.plotPath))
+		return usageError(fmt.Errorf("--plot %s: the file name must end in .svg or .png", o.plotPath))
 	case o.jsonPath == "-":
-		return usageError(errors.New("--json -: what was measured goes to a file; name it"))
+		return usageError(errors.New("--json cannot write measurements to stdout; use --json FILE"))
 	case len(o.measurementPaths) > 0 && o.jsonPath != "":
-		return usageError(errors.New("--json writes what is measured, and --from measures nothing; give one of them"))
+		return usageError(errors.New("--json cannot be combined with --from, which takes no new measurements; remove one of them"))
 	}
 	return nil
 }
@@ -166,7 +167,7 @@ func (s *session) readOrTakeMeasurements(ctx context.Context, o *calibrateFlags)
 	for i, path := range o.measurementPaths {
 		text, err := s.files.read(path, maxInputBytes)
 		if err != nil {
-			return nil, fmt.Errorf("cannot read what was measured: %w", err)
+			return nil, fmt.Errorf("cannot read the measurements: %w", err)
 		}
 		if measured[i], err = calibrate.ReadMeasurement(text); err != nil {
 			return nil, fmt.Errorf("%s: %w", path, err)
@@ -222,7 +223,7 @@ func (s *session) loadProfile(name string) (*calibrate.Profile, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		builtin, found := scenario.HardwareSource(name)
 		if !found {
-			return nil, usageError(fmt.Errorf("there is no file and no profile %s", name))
+			return nil, usageError(fmt.Errorf("no file or built-in hardware profile is named %s", name))
 		}
 		source, err = builtin, nil
 	}
@@ -258,7 +259,7 @@ func (s *session) hardwareForVerify(ctx context.Context, o verifyCalibrationOpti
 	if err != nil {
 		return nil, err
 	}
-	o.reportProgress("fitting a profile to it")
+	o.reportProgress("fitting a hardware profile")
 	p, err := calibrate.Fit(ctx, []calibrate.Measurement{m}, options)
 	if err != nil {
 		return nil, err

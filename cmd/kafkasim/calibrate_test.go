@@ -81,7 +81,7 @@ func TestCalibrateWritesFittedProfile(t *testing.T) {
 	if got.exitCode != exitOK || got.stderr != "" {
 		t.Fatalf("exit code %d, stderr %q", got.exitCode, got.stderr)
 	}
-	for _, want := range []string{"\ncpu_per_request       120 µs   3", "produce.latency{producer=light-all}", "warning: rtt is not identified"} {
+	for _, want := range []string{"\ncpu_per_request       120 µs   3", "produce.latency{producer=light-all}", "warning: the measurements do not determine rtt"} {
 		if !strings.Contains(got.stdout, want) {
 			t.Errorf("stdout lacks %q:\n%s", want, got.stdout)
 		}
@@ -153,15 +153,15 @@ func TestCalibrateRejectsInvalidInput(t *testing.T) {
 		code int
 		want string
 	}{
-		{[]string{"--repetitions", "0"}, exitUsage, "--repetitions 0: at least 1 is needed"},
-		{[]string{"--parallel", "0"}, exitUsage, "--parallel 0: at least 1 is needed"},
-		{[]string{"--plot", "f.pdf"}, exitUsage, "--plot f.pdf: the name must end in .svg or .png"},
-		{[]string{"--from", file, "--json", "m.json"}, exitUsage, "give one of them"},
-		{[]string{"--base", "nothing"}, exitUsage, "there is no file and no profile nothing"},
+		{[]string{"--repetitions", "0"}, exitUsage, "--repetitions 0 is out of range; use 1 or more"},
+		{[]string{"--parallel", "0"}, exitUsage, "--parallel 0 is out of range; use 1 or more"},
+		{[]string{"--plot", "f.pdf"}, exitUsage, "--plot f.pdf: the file name must end in .svg or .png"},
+		{[]string{"--from", file, "--json", "m.json"}, exitUsage, "--json cannot be combined with --from"},
+		{[]string{"--base", "nothing"}, exitUsage, "no file or built-in hardware profile is named nothing"},
 		{[]string{"--base", file}, exitInvalidInput, "a setting has a single value"},
-		{[]string{"--from", "calibrate_test.go"}, exitRuntimeError, "calibrate_test.go: this is not what calibrate --json writes"},
-		{[]string{"--from", file}, exitRuntimeError, "is a simulated result of calibration and not what a calibration measured"},
-		{[]string{"--from", "../../scenarios/hardware/container.yaml"}, exitRuntimeError, "the profile does not say what it was fitted to"},
+		{[]string{"--from", "calibrate_test.go"}, exitRuntimeError, "calibrate_test.go: this file was not written by calibrate --json"},
+		{[]string{"--from", file}, exitRuntimeError, "is a simulated result of calibration, not a calibration measurement"},
+		{[]string{"--from", "../../scenarios/hardware/container.yaml"}, exitRuntimeError, "the profile does not contain the measurements that it was fitted to"},
 		{[]string{"more"}, exitUsage, `unexpected argument "more"`},
 	} {
 		got := executeCalibrate(fakeSlowMachineMeasurement, append(c.args, "--out", out)...)

@@ -42,12 +42,13 @@ func (s *session) checkCommand() *cobra.Command {
 	var seed uint64
 	cmd := &cobra.Command{
 		Use:   "check FILE|NAME|FOLDER...",
-		Short: "Fail a change that makes a cluster lose, stall or lag more",
-		Long: "Judge scenarios for a pull request: their objectives, and with --baseline what a change of the\n" +
-			"scenario or of the settings that it reads costs: guarantees, which need no run, and figures, in\n" +
-			"runs of the old and the new setup that share their random numbers.\n\n" +
-			"Exit codes: 0 nothing is worse; 98 it cannot be said yet; 99 something is worse, or an\n" +
-			"objective fails that held; 104 a scenario is invalid.",
+		Short: "Fail a CI build if a change increases loss, stalls or lag",
+		Long: "Check scenarios in a pull request. The command evaluates each scenario's objectives. With " +
+			"--baseline, it also detects regressions caused by a change to a scenario or to the configuration " +
+			"files that it imports. Guarantees are compared without simulating. Metrics are compared by running " +
+			"the old and the new version with the same random numbers.\n\n" +
+			"Exit codes: 0 no regression; 98 inconclusive; 99 a regression, or an objective that passed before " +
+			"now fails; 104 invalid scenario.",
 		Example: "  kafkasim check kafka/ --baseline kafka/baseline.yaml --update-baseline\n" +
 			"  kafkasim check kafka/ --baseline kafka/baseline.yaml --summary summary.md\n" +
 			"  kafkasim check payments.yaml --baseline kafka/baseline.yaml --guarantees",
@@ -62,17 +63,17 @@ func (s *session) checkCommand() *cobra.Command {
 	addOverrideFlag(cmd, &o.overrides)
 	s.addAlertsFlag(cmd)
 	flags := cmd.Flags()
-	flags.StringVar(&o.baselinePath, "baseline", "", "compare with what held when `FILE` was written")
-	flags.BoolVar(&o.updateBaseline, "update-baseline", false, "write the baseline instead: what holds now is what a later change is compared with")
+	flags.StringVar(&o.baselinePath, "baseline", "", "compare with the baseline in `FILE`")
+	flags.BoolVar(&o.updateBaseline, "update-baseline", false, "save the current results as the new baseline")
 	flags.StringVar(&o.junitPath, "junit", "", "write the result as JUnit XML to `FILE`")
 	flags.StringVar(&o.summaryPath, "summary", "", "write the result as Markdown to `FILE`, such as \"$GITHUB_STEP_SUMMARY\"")
-	flags.StringVar(&o.faultSetName, "faults", "own", "what breaks: `own|standard`; standard takes a fixed set of faults instead of each scenario's own")
-	flags.BoolVar(&o.guaranteesOnly, "guarantees", false, "compare guarantees alone, which takes no run")
-	flags.BoolVar(&o.failOnVersionDrift, "figures", false, "fail also where only another version of kafkasim changed the figures")
-	flags.DurationVar(&o.maxTime, "max-time", time.Minute, "add runs until every verdict is settled, for at most this `TIME` in all")
-	flags.Uint64Var(&seed, "seed", 0, "the seed, a `NUMBER`, instead of the scenarios'")
+	flags.StringVar(&o.faultSetName, "faults", "own", "the `FAULTS` to inject: own (each scenario's faults) or standard (a built-in set)")
+	flags.BoolVar(&o.guaranteesOnly, "guarantees", false, "compare only guarantees, without simulating")
+	flags.BoolVar(&o.failOnVersionDrift, "figures", false, "also fail if metrics changed only because of a different kafkasim version")
+	flags.DurationVar(&o.maxTime, "max-time", time.Minute, "add runs until all verdicts are conclusive, for at most `TIME` in total")
+	flags.Uint64Var(&seed, "seed", 0, "use `N` as the random seed instead of each scenario's seed")
 	addSimulationFlags(cmd, &o.modelName, &o.quiet)
-	flags.IntVar(&o.parallelism, "parallel", runtime.GOMAXPROCS(0), "at most a `NUMBER` of runs at a time, fewer where memory is short")
+	flags.IntVar(&o.parallelism, "parallel", runtime.GOMAXPROCS(0), "simulate up to `N` runs at a time, or fewer if memory is low")
 	return cmd
 }
 
@@ -80,17 +81,17 @@ func (s *session) checkCommand() *cobra.Command {
 func (o *checkOptions) validate() error {
 	switch {
 	case o.faultSetName != "own" && o.faultSetName != "standard":
-		return usageError(fmt.Errorf("--faults %s: there are own and standard", o.faultSetName))
+		return usageError(fmt.Errorf("--faults %s is not valid; use own or standard", o.faultSetName))
 	case o.baselinePath == "-" || o.junitPath == "-" || o.summaryPath == "-":
-		return usageError(errors.New("--baseline, --junit and --summary are files; name them, since stdout has the result as text"))
+		return usageError(errors.New("--baseline, --junit and --summary cannot use stdout, which shows the text report; give a file name"))
 	case o.maxTime <= 0:
-		return usageError(fmt.Errorf("--max-time %v: write a time, as in 60s", o.maxTime))
+		return usageError(fmt.Errorf("--max-time %v is out of range; use a positive duration such as 60s", o.maxTime))
 	case o.guaranteesOnly && (o.updateBaseline || o.faultSetName == "standard"):
-		return usageError(errors.New("--guarantees runs nothing; leave out --update-baseline and --faults"))
+		return usageError(errors.New("--guarantees does not simulate; remove --update-baseline and --faults"))
 	case o.guaranteesOnly && o.baselinePath == "":
-		return usageError(errors.New("--guarantees needs a --baseline to compare with"))
+		return usageError(errors.New("--guarantees needs a baseline to compare with; add --baseline FILE"))
 	case o.updateBaseline && o.faultSetName == "standard":
-		return usageError(errors.New("--update-baseline keeps the scenarios; --faults standard takes its faults from no baseline, so leave one of them out"))
+		return usageError(errors.New("--update-baseline cannot be combined with --faults standard, because a baseline stores each scenario's own faults; remove one of them"))
 	}
 	return (&runOptions{modelName: o.modelName, parallelism: o.parallelism}).validate(1)
 }
@@ -124,7 +125,7 @@ func (s *session) runCheck(ctx context.Context, names []string, o *checkOptions)
 	}
 	report := &gate.Report{BaselinePath: o.baselinePath}
 	if skippedFiles > 0 {
-		report.Notes = append(report.Notes, result.FormatCount(skippedFiles, "other YAML file")+" without scenario: at the top, left out")
+		report.Notes = append(report.Notes, result.FormatCount(skippedFiles, "other YAML file")+" skipped (no top-level scenario key)")
 	}
 	candidates, invalid, problems := parseCheckedScenarios(texts)
 	out, err := s.createCheckOutputs(o)
@@ -133,7 +134,7 @@ func (s *session) runCheck(ctx context.Context, names []string, o *checkOptions)
 	}
 	if len(invalid) > 0 {
 		report.Scenarios = invalid
-		report.Notes = append(report.Notes, "nothing was run: fix the errors first")
+		report.Notes = append(report.Notes, "Nothing was run. Fix the errors first.")
 		s.logf("%s", strings.TrimRight(problems, "\n"))
 		return errors.Join(s.writeCheckReport(report, out), silentExitError(report.ExitCode()))
 	}
@@ -145,7 +146,7 @@ func (s *session) runCheck(ctx context.Context, names []string, o *checkOptions)
 	if err != nil {
 		if ctx.Err() != nil && len(report.Scenarios) > 0 { // After an interrupt, report the finished scenarios but do not update the baseline.
 			s.files.setResultPartial(true)
-			report.Notes = append(report.Notes, fmt.Sprintf("interrupted: %d of %s were judged", len(report.Scenarios), result.FormatCount(len(candidates), "scenario")))
+			report.Notes = append(report.Notes, fmt.Sprintf("Interrupted after checking %d of %s.", len(report.Scenarios), result.FormatCount(len(candidates), "scenario")))
 			return errors.Join(s.writeCheckReport(report, out), err)
 		}
 		return err
@@ -168,7 +169,7 @@ func parseCheckedScenarios(texts []scenarioText) (candidates []checkedScenario, 
 	for _, t := range texts {
 		spec, problems := t.parse()
 		if len(problems) == 0 && fileByName[spec.Name] != "" {
-			problems = []scenario.Problem{{File: t.name, Message: fmt.Sprintf("the scenario has the name of %s; a baseline tells them apart by it", fileByName[spec.Name])}}
+			problems = []scenario.Problem{{File: t.name, Message: fmt.Sprintf("the scenario has the same name as the one in %s; rename one, because a baseline identifies scenarios by name", fileByName[spec.Name])}}
 		}
 		if len(problems) > 0 {
 			c := gate.ScenarioReport{Name: t.name, Source: t.name, IsInvalid: true}
@@ -252,7 +253,7 @@ func (s *session) writeCheckReport(r *gate.Report, out checkOutputs) error {
 // check` process may have changed the file in the meantime.
 func (s *session) updateBaseline(removed []string, entries []gate.BaselineEntry, o *checkOptions, report *gate.Report, out checkOutputs) error {
 	if slices.ContainsFunc(entries, func(e gate.BaselineEntry) bool { return e.Name == "" }) {
-		report.Notes = append(report.Notes, o.baselinePath+" was not written: time was up before all runs were done; give them longer with --max-time")
+		report.Notes = append(report.Notes, o.baselinePath+" was not written because the runs did not finish in time. Increase --max-time.")
 		return errors.Join(s.writeCheckReport(report, out), silentExitError(report.ExitCode()))
 	}
 	var next *gate.Baseline
@@ -269,9 +270,9 @@ func (s *session) updateBaseline(removed []string, entries []gate.BaselineEntry,
 	for i := range report.Scenarios {
 		report.Scenarios[i].MarkFindingsPreexisting()
 	}
-	note := fmt.Sprintf("written: %s, with %s; commit it", o.baselinePath, result.FormatCount(len(next.Scenarios), "scenario"))
+	note := fmt.Sprintf("Wrote %s with %s. Commit this file.", o.baselinePath, result.FormatCount(len(next.Scenarios), "scenario"))
 	if len(removed) > 0 {
-		note += "; left out, as they were deleted or renamed: " + strings.Join(removed, ", ")
+		note += " Removed because they were deleted or renamed: " + strings.Join(removed, ", ")
 	}
 	report.Notes = append(report.Notes, note)
 	return s.writeCheckReport(report, out)

@@ -51,10 +51,10 @@ func (s *session) findScenarios(names []string, baseline string) (found []string
 			return nil
 		})
 		if err != nil {
-			return nil, 0, fmt.Errorf("looking for scenarios: %w", err)
+			return nil, 0, fmt.Errorf("cannot search for scenarios: %w", err)
 		}
 		if len(found) == before {
-			return nil, 0, usageError(fmt.Errorf("%s has no scenario: a file is one if scenario: stands at its top", name))
+			return nil, 0, usageError(fmt.Errorf("no scenarios found in %s; a scenario file has a top-level scenario key", name))
 		}
 	}
 	return found, skippedFiles, nil
@@ -81,7 +81,7 @@ func isScenario(source []byte) bool {
 func (s *session) readBaseline(path string, update bool) (*gate.Baseline, error) {
 	if path == "" {
 		if update {
-			return nil, usageError(errors.New("--update-baseline needs --baseline FILE, which says where it is written"))
+			return nil, usageError(errors.New("--update-baseline needs a file to write; add --baseline FILE"))
 		}
 		return nil, nil
 	}
@@ -94,7 +94,7 @@ func (s *session) readBaseline(path string, update bool) (*gate.Baseline, error)
 	case errors.Is(err, fs.ErrNotExist) && update:
 		return nil, nil
 	case errors.Is(err, fs.ErrNotExist):
-		return nil, usageError(fmt.Errorf("there is no baseline %s; write it with --update-baseline, and commit it", path))
+		return nil, usageError(fmt.Errorf("baseline %s does not exist; create it with --update-baseline and commit it", path))
 	case err != nil:
 		return nil, fmt.Errorf("cannot read the baseline: %w", err)
 	}
@@ -109,7 +109,7 @@ func (s *session) readBaseline(path string, update bool) (*gate.Baseline, error)
 func baselineEntrySpec(e *gate.BaselineEntry) (*scenario.Spec, error) {
 	spec, err := parseStoredSpec(e.ScenarioPath, e.ScenarioText, e.Overrides, e.Files)
 	if err != nil {
-		return nil, fmt.Errorf("the baseline's scenario cannot be read any more (%w); write it again with --update-baseline", err)
+		return nil, fmt.Errorf("the scenario stored in the baseline is no longer valid (%w); recreate the baseline with --update-baseline", err)
 	}
 	return spec, nil
 }

@@ -36,10 +36,10 @@ type removedScenarios struct {
 func (r *removedScenarios) addToReport(report *gate.Report) {
 	report.Scenarios = append(report.Scenarios, r.deletedScenarioReports...)
 	if len(r.deletedNames) > 0 {
-		report.Notes = append(report.Notes, "in the baseline, and deleted or renamed since, so that nothing is compared with it: "+strings.Join(r.deletedNames, ", "))
+		report.Notes = append(report.Notes, "In the baseline, but not compared because they were deleted or renamed: "+strings.Join(r.deletedNames, ", "))
 	}
 	if len(r.notFoundNames) > 0 {
-		report.Notes = append(report.Notes, "in the baseline, but not checked because the file was not found: "+strings.Join(r.notFoundNames, ", "))
+		report.Notes = append(report.Notes, "In the baseline, but not checked because the file was not found: "+strings.Join(r.notFoundNames, ", "))
 	}
 }
 

@@ -26,7 +26,7 @@ const familywiseAlpha = 0.05
 const minPairedRuns = 16
 
 // errMaxTimeExceeded reports that --max-time expired before a scenario's first run finished.
-var errMaxTimeExceeded = errors.New("time was up before the first run was done")
+var errMaxTimeExceeded = errors.New("the time limit expired before the first run finished")
 
 // A scenarioChecker evaluates the scenarios of one `kafkasim check` invocation.
 type scenarioChecker struct {
@@ -101,7 +101,7 @@ func (ck *scenarioChecker) simulateCurrentAndBaseline(ctx context.Context, b *ch
 func (ck *scenarioChecker) simulateBaseline(ctx context.Context, b *checkedScenario, aligned *scenario.Spec, renamed bool, runs int) (*result.Set, error) {
 	run := func(spec scenario.Spec) (*result.Set, error) {
 		spec.Seed, spec.Replications = b.spec.Seed, runs
-		return ck.simulateWithDeadline(ctx, &spec, b.spec.Name+" as it was", nil)
+		return ck.simulateWithDeadline(ctx, &spec, b.spec.Name+" (baseline)", nil)
 	}
 	if !renamed || len(aligned.Alerts) == 0 {
 		return run(*aligned)

@@ -9,7 +9,7 @@ import (
 func (s *session) clientProcessCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:    "client-process FILE",
-		Short:  "Be one client of a measured run, as the plan in FILE says",
+		Short:  "Run one client of a measurement, configured by FILE",
 		Hidden: true,
 		Args:   argCountBetween(1, 1),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -40,18 +40,18 @@ func commandReferenceMarkdown(root *cobra.Command) string {
 			about = c.Short + "."
 		}
 		fmt.Fprintf(&out, "\n## %s\n\n`%s`\n\n%s\n", c.Name(), strings.TrimSuffix(c.UseLine(), " [flags]"), about)
-		heading := "\n| flag | |\n|---|---|\n"
+		heading := "\n| Flag | Description |\n|---|---|\n"
 		c.LocalFlags().VisitAll(func(f *pflag.Flag) {
 			if f.Hidden || f.Name == "help" {
 				return
 			}
 			value, description := pflag.UnquoteUsage(f)
-			if f.DefValue != "" && f.DefValue != "false" && f.DefValue != "0" && f.DefValue != "[]" && f.Name != "parallel" { // Omit empty defaults, and the default of --parallel, which depends on the machine.
-				description += "; by default " + f.DefValue
+			if f.DefValue != "" && f.DefValue != "0s" && f.DefValue != "false" && f.DefValue != "0" && f.DefValue != "[]" && f.Name != "parallel" { // Omit empty defaults, and the default of --parallel, which depends on the machine.
+				description += " (default `" + f.DefValue + "`)"
 			}
 			fmt.Fprintf(&out, "%s| `%s` | %s |\n", heading, strings.TrimSpace("--"+f.Name+" "+strings.ReplaceAll(value, "|", `\|`)), strings.ReplaceAll(description, "|", `\|`))
 			heading = ""
 		})
 	}
-	return "\n| command | |\n|---|---|\n" + list.String() + out.String()
+	return "\n| Command | Description |\n|---|---|\n" + list.String() + out.String()
 }

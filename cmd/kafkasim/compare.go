@@ -37,23 +37,26 @@ type compareOptions struct {
 	measuredDayOptions                measuredDayOptions
 }
 
+// compareHelp is the description that `kafkasim help compare` prints.
+const compareHelp = "Compare B with A. Each is a scenario (a file or a built-in name) or a result saved by `kafkasim run " +
+	"--json`. Scenarios are run with the same seed and the same number of runs, so each run of A is " +
+	"paired with a run of B that has the same random numbers.\n\n" +
+	"With --vary, run scenario A once for each value of a key. The table has one row per value and shows " +
+	"the first that meets all objectives.\n\n" +
+	"With --with, compare A with a day of production metrics: lag, consumer count and traffic at the " +
+	"same time of day.\n\n" +
+	"With --tenants, compare how each tenant of scenario A performs on a shared cluster, on a shared " +
+	"cluster with quotas, and on a dedicated cluster.\n\n" +
+	"Exit codes: 0 success; 104 invalid scenario. With --fail-on-regression: 99 a metric got worse; 98 " +
+	"too little data to decide."
+
 func (s *session) compareCommand() *cobra.Command {
 	var o compareOptions
 	var seed uint64
 	cmd := &cobra.Command{
 		Use:   "compare A B",
-		Short: "Compare two results, a real day, or several values",
-		Long: "Compare B with A. Each is a result that `kafkasim run --json` wrote, or a scenario, file or\n" +
-			"name, which is run first. Both are run with one seed and equally many runs, so that\n" +
-			"run r of both meets the same random numbers and is compared with its counterpart.\n\n" +
-			"With --with, A is compared with a day that was measured: lag, members and traffic over the same\n" +
-			"time of day.\n\n" +
-			"With --vary, A is a scenario that is run with one value after another for any of its keys: a\n" +
-			"row for each, and the first that meets all objectives.\n\n" +
-			"With --tenants, A is a scenario of several tenants: what each gets on the cluster that they\n" +
-			"share, with its quotas, and on a cluster of its own.\n\n" +
-			"Exit codes: 0 done; with --fail-on-regression 99 if something got worse, and 98 if there is\n" +
-			"too little data to say; 104 a scenario is invalid.",
+		Short: "Compare two scenarios or results, or try several settings",
+		Long:  compareHelp,
 		Example: "  kafkasim compare leader-crash-acks-1 leader-crash-acks-all\n" +
 			"  kafkasim compare mine.yaml --set-b producers.playback.config.acks=all\n" +
 			"  kafkasim compare baseline.json mine.yaml --fail-on-regression=5 \\\n" +
@@ -66,7 +69,7 @@ func (s *session) compareCommand() *cobra.Command {
 				o.seed = &seed
 			}
 			if cmd.Flags().Changed("replications") && o.runCount < 1 {
-				return usageError(fmt.Errorf("--runs %d: at least 1 is needed", o.runCount))
+				return usageError(fmt.Errorf("--runs %d is out of range; use 1 or more", o.runCount))
 			}
 			if o.shouldCompareTenants {
 				return s.compareTenants(cmd.Context(), args, &o)
@@ -93,20 +96,20 @@ func (s *session) compareCommand() *cobra.Command {
 	o.measuredDayOptions.addFlags(cmd)
 	addVaryFlag(cmd, &o.varyFlagValues)
 	flags := cmd.Flags()
-	flags.BoolVar(&o.shouldCompareTenants, "tenants", false, "instead of B, A without its quotas, and each of its tenants on a cluster of its own")
-	flags.StringArrayVar(&o.overridesA, "set-a", nil, "as --set, of A alone, `PATH=VALUE`; repeatable")
-	flags.StringArrayVar(&o.overridesB, "set-b", nil, "as --set, of B alone, `PATH=VALUE`; repeatable")
-	flags.Uint64Var(&seed, "seed", 0, "the seed of both, a `NUMBER`, instead of A's")
-	flags.IntVar(&o.runCount, "replications", 0, "how many runs of both, a `NUMBER`, instead of the greater one of theirs and at least 12")
-	flags.StringArrayVar(&o.metricGlobs, "metric", nil, "compare only metrics whose name with labels, or rows whose title, fits `GLOB`, in which * stands for anything; repeatable")
-	flags.Float64Var(&o.significanceLevel, "alpha", 0.05, "the level of the tests, a `NUMBER`: how often a difference may be seen where there is none")
-	flags.StringVar(&o.regressionThreshold, "fail-on-regression", "", "end with 99 if a metric that has a better side is worse in B, by more than `PERCENT` where that is given")
+	flags.BoolVar(&o.shouldCompareTenants, "tenants", false, "compare A's tenants on a shared cluster, with and without quotas, and on dedicated clusters; replaces B")
+	flags.StringArrayVar(&o.overridesA, "set-a", nil, "override a key in A only, as `PATH=VALUE`; repeatable")
+	flags.StringArrayVar(&o.overridesB, "set-b", nil, "override a key in B only, as `PATH=VALUE`; repeatable")
+	flags.Uint64Var(&seed, "seed", 0, "use `N` as the random seed for both sides instead of A's seed")
+	flags.IntVar(&o.runCount, "replications", 0, "simulate `N` runs per side (default: the larger of the two run counts, at least 12)")
+	flags.StringArrayVar(&o.metricGlobs, "metric", nil, "compare only the metrics (with labels) or row titles that match `GLOB`, where * matches any text; repeatable")
+	flags.Float64Var(&o.significanceLevel, "alpha", 0.05, "significance `LEVEL`: the accepted probability of reporting a difference that does not exist")
+	flags.StringVar(&o.regressionThreshold, "fail-on-regression", "", "exit with 99 if a metric is worse in B, optionally by more than `PERCENT`")
 	flags.Lookup("fail-on-regression").NoOptDefVal = "0"
-	flags.StringVar(&o.jsonPath, "json", "", "write the comparison as JSON to `FILE`, or to stdout if that is -")
-	flags.StringVar(&o.markdownPath, "markdown", "", "write the comparison as Markdown to `FILE`, or to stdout if that is -")
+	flags.StringVar(&o.jsonPath, "json", "", "write the comparison as JSON to `FILE` (- for stdout)")
+	flags.StringVar(&o.markdownPath, "markdown", "", "write the comparison as Markdown to `FILE` (- for stdout)")
 	addSimulationFlags(cmd, &o.modelName, &o.quiet)
 	o.yearsToSimulate.addFlags(cmd)
-	flags.IntVar(&o.parallelism, "parallel", runtime.GOMAXPROCS(0), "at most a `NUMBER` of runs at a time, fewer where memory is short; the result does not depend on it")
+	flags.IntVar(&o.parallelism, "parallel", runtime.GOMAXPROCS(0), "simulate up to `N` runs at a time, or fewer if memory is low; does not affect the results")
 	s.addFullOutputFlag(cmd)
 	return cmd
 }
@@ -120,15 +123,15 @@ func (o *compareOptions) validate(names []string) (percent float64, err error) {
 	case names[0] == "-" && names[1] == "-":
 		return 0, usageError(errors.New("only one of A and B can be read from stdin"))
 	case o.jsonPath == "-" && o.markdownPath == "-":
-		return 0, usageError(errors.New("--json - and --markdown - cannot both have stdout"))
+		return 0, usageError(errors.New("--json and --markdown cannot both write to stdout; give one of them a file name"))
 	case !(o.significanceLevel > 0 && o.significanceLevel < 1):
-		return 0, usageError(fmt.Errorf("--alpha %v: a level lies between 0 and 1", o.significanceLevel))
+		return 0, usageError(fmt.Errorf("--alpha %v is out of range; use a value between 0 and 1, such as 0.05", o.significanceLevel))
 	case o.regressionThreshold == "":
 		return 0, nil
 	}
 	percent, err = strconv.ParseFloat(o.regressionThreshold, 64)
 	if err != nil || !(percent >= 0) {
-		return 0, usageError(fmt.Errorf("--fail-on-regression=%s: write a number of percent, 0 or more", o.regressionThreshold))
+		return 0, usageError(fmt.Errorf("--fail-on-regression=%s is not valid; use a percentage of 0 or more, such as 5", o.regressionThreshold))
 	}
 	return percent, nil
 }

@@ -80,7 +80,7 @@ func (s *session) readComparisonInput(name string) (comparisonInput, error) {
 		return comparisonInput{text: s.withAlertRules(t), Input: in}, nil
 	}
 	if len(s.alertRuleFiles) > 0 {
-		return comparisonInput{}, usageError(fmt.Errorf("--alerts: %s is a result, which has no scrapes any more; give its scenario, or write it with `kafkasim run --alerts`", name))
+		return comparisonInput{}, usageError(fmt.Errorf("--alerts cannot be applied to the saved result %s; pass its scenario, or create the result with `kafkasim run --alerts`", name))
 	}
 	if in.Set, err = result.Read(bytes.NewReader(yamltree.NormalizeText(data))); err != nil {
 		return comparisonInput{}, usageError(fmt.Errorf("%s: %w", name, err))
@@ -98,11 +98,11 @@ func rejectOverridesOnResults(sides []comparisonInput, sideOverrides [][]string,
 		}
 		results++
 		if len(sideOverrides[i]) > 0 {
-			return usageError(fmt.Errorf("--set-%s: %s is a result, which nothing can change; give its scenario", letter, sides[i].Source))
+			return usageError(fmt.Errorf("--set-%s cannot change the saved result %s; pass its scenario instead", letter, sides[i].Source))
 		}
 	}
 	if results == len(sides) && (len(o.overrides) > 0 || o.seed != nil || o.runCount > 0) {
-		return usageError(errors.New("--set, --seed and --runs are for scenarios; A and B are results, which nothing can change"))
+		return usageError(errors.New("--set, --seed and --runs apply only to scenarios, but A and B are saved results; remove these flags or pass the scenarios"))
 	}
 	return nil
 }

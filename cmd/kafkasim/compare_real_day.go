@@ -28,10 +28,11 @@ type measuredDayOptions struct {
 
 func (o *measuredDayOptions) addFlags(cmd *cobra.Command) {
 	flags := cmd.Flags()
-	flags.StringArrayVar(&o.measurementFiles, "with", nil, "instead of B, a `FILE` of a real day: CSV with a time, records/s in, lag and members, or series of Prometheus; "+
-		"as in lag=FILE where it does not say what it holds; repeatable")
-	flags.StringVar(&o.startTime, "starts", "", "with --with: the time of day, `HH:MM`, at which the simulated run begins, if its traffic does not say; also with a date, or a zone as in 14:30+02:00")
-	flags.StringVar(&o.report.path, "report", "", "write the comparison as one HTML page with figures to `FILE`")
+	flags.StringArrayVar(&o.measurementFiles, "with", nil, "compare A with production metrics in `FILE`: a CSV file with time, incoming records/s, lag and "+
+		"consumer count, or a Prometheus export; use a prefix such as lag=FILE if the file does not name its "+
+		"metric; replaces B; repeatable")
+	flags.StringVar(&o.startTime, "starts", "", "with --with, start the simulated run at `HH:MM` if its traffic has no start time; may include a date or a UTC offset, as in 14:30+02:00")
+	flags.StringVar(&o.report.path, "report", "", "write the comparison as an HTML page with charts to `FILE`")
 }
 
 // validate returns a usage error if --with or --starts conflicts with the arguments or the other
@@ -40,17 +41,17 @@ func (o *measuredDayOptions) validate(names []string, other *compareOptions) err
 	if len(o.measurementFiles) == 0 {
 		switch {
 		case len(names) < 2:
-			return usageError(errors.New("missing argument; usage: kafkasim compare A B [flags], A --with FILE for a real day, or A --vary PATH=VALUE,VALUE"))
+			return usageError(errors.New("missing argument; usage: kafkasim compare A B, kafkasim compare A --vary PATH=VALUE,VALUE or kafkasim compare A --with FILE"))
 		case o.startTime != "":
-			return usageError(errors.New("--starts goes with --with"))
+			return usageError(errors.New("--starts requires --with FILE"))
 		}
 		return nil
 	}
 	if len(names) > 1 {
-		return usageError(fmt.Errorf("unexpected argument %s: --with takes the place of B", names[1]))
+		return usageError(fmt.Errorf("unexpected argument %s; --with takes only one scenario or result", names[1]))
 	}
 	if other.jsonPath != "" || other.regressionThreshold != "" || len(other.metricGlobs)+len(other.overridesA)+len(other.overridesB) > 0 {
-		return usageError(errors.New("--json, --metric, --fail-on-regression, --set-a and --set-b are for two results, and not for --with"))
+		return usageError(errors.New("--with cannot be combined with --json, --metric, --fail-on-regression, --set-a or --set-b"))
 	}
 	if err := realday.ValidateStartTime(o.startTime); err != nil {
 		return usageError(fmt.Errorf("--starts %s %w", o.startTime, err))
@@ -135,13 +136,13 @@ func (s *session) readMeasurementFiles(args, groups []string) ([]realday.Measure
 		kind, path := realday.CutQuantityPrefix(argument)
 		text, err := s.files.read(path, maxMeasurementFileBytes)
 		if exitCode(err) == exitInvalidInput {
-			return nil, usageError(fmt.Errorf("%w; save a value a minute, or only the columns for records in, lag and members", err))
+			return nil, usageError(fmt.Errorf("%w; export one value per minute, or only the columns for incoming records, lag and consumer count", err))
 		}
 		if errors.Is(err, fs.ErrNotExist) && kind == 0 && strings.Contains(path, "=") {
-			return nil, usageError(fmt.Errorf("--with %s: what a file holds is said by %s", path, realday.DescribeQuantityPrefixes()))
+			return nil, usageError(fmt.Errorf("--with %s: no such file; to name the metric in a file, use %s", path, realday.DescribeQuantityPrefixes()))
 		}
 		if err != nil {
-			return nil, fmt.Errorf("cannot read what was measured: %w", err)
+			return nil, fmt.Errorf("cannot read the measurements: %w", err)
 		}
 		m, err := realday.Read(path, text, kind, groups)
 		if err != nil {

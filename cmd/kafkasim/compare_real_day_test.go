@@ -20,7 +20,7 @@ func TestCompareRejectsOversizedMeasurementFile(t *testing.T) {
 	}
 	var stdout, stderr strings.Builder
 	code := run(t.Context(), []string{"compare", "frozen-leader", "--with", path}, strings.NewReader(""), &stdout, &stderr)
-	const want = "measured.csv has 129 MiB, and such a file may have at most 128 MiB; save a value a minute, or only the columns"
+	const want = "measured.csv is too large (129 MiB); the limit is 128 MiB; export one value per minute, or only the columns"
 	if code != exitUsage || !strings.Contains(stderr.String(), want) {
 		t.Errorf("exit code %d, %s; want %q", code, stderr.String(), want)
 	}

@@ -24,18 +24,18 @@ func (s *session) compareTenants(ctx context.Context, names []string, o *compare
 	}
 	all := spec.Tenants()
 	if n := len(all); n < 2 || n > maxScenarioVariants {
-		return usageError(fmt.Errorf("--tenants: %s has %d, and 2 to %d are compared; a tenant is topics with all who write and read them", spec.Name, n, maxScenarioVariants))
+		return usageError(fmt.Errorf("--tenants: the number of tenants in %s is %d, but must be 2 to %d; a tenant is a set of topics with all their producers and consumers", spec.Name, n, maxScenarioVariants))
 	}
 	model, err := models.ChooseModel(spec, o.modelName) // Choose one model for all cluster layouts, because only the batch model simulates queueing at brokers.
 	if err != nil {
 		return &exitError{exitInvalidInput, err}
 	}
 	if o.modelName = model; model == "years" {
-		return usageError(errors.New("--tenants compares minutes or days; give the scenario a shorter duration"))
+		return usageError(errors.New("--tenants does not support the yearly model; shorten the scenario's duration to minutes or days"))
 	}
 	runs, notes := tenantClusterLayouts(base, spec, all)
 	if model == "flow" {
-		notes = append(notes, "A day does not count what waits for an overloaded broker; simulate the minutes around a burst with --plane batch.")
+		notes = append(notes, "The flow model does not count queueing at an overloaded broker. Simulate the minutes around a burst with --plane batch.")
 	}
 	out, err := s.createCompareOutputs(o)
 	if err = errors.Join(err, o.measuredDayOptions.report.createFile(s)); err != nil {
@@ -67,9 +67,9 @@ func (s *session) compareTenants(ctx context.Context, names []string, o *compare
 func (s *session) readMultiTenantScenario(names []string, o *compareOptions) (scenarioText, *scenario.Spec, error) {
 	switch {
 	case len(names) > 1:
-		return scenarioText{}, nil, usageError(fmt.Errorf("unexpected argument %s: --tenants takes the place of B", names[1]))
+		return scenarioText{}, nil, usageError(fmt.Errorf("unexpected argument %s; --tenants takes only one scenario", names[1]))
 	case len(o.varyFlagValues)+len(o.measuredDayOptions.measurementFiles)+len(o.metricGlobs)+len(o.overridesA)+len(o.overridesB) > 0 || o.regressionThreshold != "" || o.measuredDayOptions.startTime != "" || o.yearsToSimulate != 0:
-		return scenarioText{}, nil, usageError(errors.New("--tenants does not go with --vary, --with, --starts, --years, --metric, --fail-on-regression, --set-a and --set-b"))
+		return scenarioText{}, nil, usageError(errors.New("--tenants cannot be combined with --vary, --with, --starts, --years, --metric, --fail-on-regression, --set-a or --set-b"))
 	}
 	if err := o.validateVaryFlags(names); err != nil {
 		return scenarioText{}, nil, err
@@ -83,7 +83,7 @@ func (s *session) readMultiTenantScenario(names []string, o *compareOptions) (sc
 	case err != nil:
 		return scenarioText{}, nil, err
 	case len(specs[0].Clusters) != 1 || len(specs[0].Services) > 0:
-		return scenarioText{}, nil, usageError(errors.New("--tenants takes a scenario of one cluster that they share, without services"))
+		return scenarioText{}, nil, usageError(errors.New("--tenants requires a scenario with exactly one cluster and no services"))
 	}
 	return texts[0], specs[0], nil
 }
@@ -92,17 +92,17 @@ func (s *session) readMultiTenantScenario(names []string, o *compareOptions) (sc
 // dedicated cluster per tenant) and explanatory notes for the report.
 func tenantClusterLayouts(base scenarioText, spec *scenario.Spec, all []scenario.Tenant) (runs []tenants.ClusterRun, notes []string) {
 	runs = []tenants.ClusterRun{{Layout: tenants.LayoutShared, Spec: spec.WithoutQuotas()}}
-	notes = []string{"An island has the same machines and faults, and as many brokers as its tenant's peak takes with one of them lost."}
+	notes = []string{"A dedicated cluster has the same hardware and faults, and enough brokers for its tenant's peak load with one broker down."}
 	if spec.HasQuotas() {
 		runs = append(runs, tenants.ClusterRun{Layout: tenants.LayoutQuotas, Spec: spec})
 	} else {
-		notes = append(notes, "The scenario has no quotas; --set producers."+spec.Producers[0].Name+".config.producer_byte_rate=10MB/s gives a producer one.")
+		notes = append(notes, "The scenario has no quotas. To add one, use --set producers."+spec.Producers[0].Name+".config.producer_byte_rate=10MB/s.")
 	}
 	for k := range all {
 		dedicated, err := dedicatedClusterSpec(base, spec, &all[k])
 		if err != nil {
 			dedicated = spec.WithOnlyTenant(&all[k])
-			notes = append(notes, fmt.Sprintf("The island of %s is as large as the shared cluster: %v.", all[k].Name, err))
+			notes = append(notes, fmt.Sprintf("The dedicated cluster of %s is as large as the shared cluster: %v.", all[k].Name, err))
 		}
 		runs = append(runs, tenants.ClusterRun{Layout: tenants.LayoutDedicatedClusters, TenantIndex: k, Spec: dedicated})
 	}
@@ -126,7 +126,7 @@ func dedicatedClusterSpec(base scenarioText, spec *scenario.Spec, t *scenario.Te
 	b, minBrokers := plan.CapacityOf(hardware), max(q.Demand.MinBrokers, min(len(c.InitialBrokers()), c.Config.OffsetsReplicationFactor))
 	n := q.Demand.FewestSufficientBrokers(&b, minBrokers, max(minBrokers, replicas))
 	if n == 0 {
-		return nil, errors.New("it has too few partitions for as many brokers as its peak takes")
+		return nil, errors.New("the tenant has too few partitions for the number of brokers that its peak load needs")
 	}
 	if n == len(c.InitialBrokers()) {
 		return spec.WithOnlyTenant(t), nil
@@ -137,7 +137,7 @@ func dedicatedClusterSpec(base scenarioText, spec *scenario.Spec, t *scenario.Te
 		return nil, fmt.Errorf("with %d brokers, %s", n, problems[0].Message)
 	}
 	if hardware.NetworkShared || slices.ContainsFunc(slices.Concat(c.Brokers, resized.Clusters[0].Brokers), func(x scenario.Broker) bool { return *x.Hardware != *hardware }) {
-		return nil, errors.New("its brokers do not each have a machine of the cluster's hardware")
+		return nil, errors.New("the brokers share a host or differ in their hardware")
 	}
 	return resized.WithOnlyTenant(t), nil
 }

@@ -36,20 +36,20 @@ type scenarioVariant struct {
 }
 
 func addVaryFlag(cmd *cobra.Command, vary *[]string) {
-	cmd.Flags().StringArrayVar(vary, "vary", nil, "instead of B, several values for a key of A, `PATH=VALUE,VALUE,…`; twice: each with each")
+	cmd.Flags().StringArrayVar(vary, "vary", nil, "run A with each value in `PATH=V1,V2`; repeat to try all combinations; replaces B")
 }
 
 // validateVaryFlags returns a usage error if an argument or flag conflicts with --vary.
 func (o *compareOptions) validateVaryFlags(names []string) error {
 	switch {
 	case len(names) > 1:
-		return usageError(fmt.Errorf("unexpected argument %s: --vary takes the place of B", names[1]))
+		return usageError(fmt.Errorf("unexpected argument %s; --vary takes only one scenario", names[1]))
 	case len(o.measuredDayOptions.measurementFiles) > 0 || o.measuredDayOptions.startTime != "":
-		return usageError(errors.New("--with and --starts compare a result with a real day, and not with --vary"))
+		return usageError(errors.New("--vary cannot be combined with --with or --starts"))
 	case o.regressionThreshold != "" || len(o.metricGlobs)+len(o.overridesA)+len(o.overridesB) > 0:
-		return usageError(errors.New("--metric, --fail-on-regression, --set-a and --set-b are for A and B, and not for --vary"))
+		return usageError(errors.New("--vary cannot be combined with --metric, --fail-on-regression, --set-a or --set-b"))
 	case o.jsonPath == "-" && o.markdownPath == "-":
-		return usageError(errors.New("--json - and --markdown - cannot both have stdout"))
+		return usageError(errors.New("--json and --markdown cannot both write to stdout; give one of them a file name"))
 	}
 	return (&runOptions{modelName: o.modelName, parallelism: o.parallelism}).validate(1)
 }
@@ -62,19 +62,19 @@ func expandVaryFlags(varyFlagValues []string) (keys []string, out []scenarioVari
 		key, list, found := strings.Cut(text, "=")
 		key = strings.TrimSpace(key)
 		if !found || key == "" {
-			return nil, nil, usageError(fmt.Errorf("--vary %s: write PATH=VALUE,VALUE, as in producers.playback.config.acks=1,all", text))
+			return nil, nil, usageError(fmt.Errorf("--vary %s is not valid; use PATH=VALUE,VALUE, as in producers.playback.config.acks=1,all", text))
 		}
 		values, err := vary.SplitValues(list)
 		isSecret := func(value string) bool { return scenario.Override{Path: key, Value: value}.ContainsSecret() }
 		switch {
 		case isSecret(list) || slices.ContainsFunc(values, isSecret):
-			return nil, nil, usageError(fmt.Errorf("--vary %s: a password or a private key changes nothing in a run; vary something else", key))
+			return nil, nil, usageError(fmt.Errorf("--vary %s: passwords and private keys do not affect the results; vary another key", key))
 		case err != nil:
 			return nil, nil, usageError(fmt.Errorf("--vary %s: %w", key, err))
 		case slices.Contains(keys, key):
-			return nil, nil, usageError(fmt.Errorf("--vary %s: it is given twice; write all its values into one", key))
+			return nil, nil, usageError(fmt.Errorf("--vary %s is given twice; list all its values in one flag", key))
 		case len(out)*len(values) > maxScenarioVariants:
-			return nil, nil, usageError(fmt.Errorf("--vary %s: these are %d runs; a table has at most %d", key, len(out)*len(values), maxScenarioVariants))
+			return nil, nil, usageError(fmt.Errorf("--vary %s gives %d combinations, but the limit is %d; use fewer values", key, len(out)*len(values), maxScenarioVariants))
 		}
 		keys = append(keys, key)
 		before := out
@@ -90,7 +90,7 @@ func expandVaryFlags(varyFlagValues []string) (keys []string, out []scenarioVari
 		}
 	}
 	if len(out) < 2 {
-		return nil, nil, usageError(fmt.Errorf("--vary %s: that is one value; write several, as in 1,2, or use run with --set", keys[0]))
+		return nil, nil, usageError(fmt.Errorf("--vary %s has only one value; list several, as in 1,2, or use `kafkasim run --set`", keys[0]))
 	}
 	return keys, out, nil
 }
@@ -110,7 +110,7 @@ func (s *session) compareScenarioVariants(ctx context.Context, names []string, o
 	case err != nil:
 		return err
 	case input.Set != nil:
-		return usageError(fmt.Errorf("%s is a result, in which nothing can be varied; give its scenario", names[0]))
+		return usageError(fmt.Errorf("--vary cannot change the saved result %s; pass its scenario instead", names[0]))
 	}
 	commonOverrides := o.commonOverrides()
 	notes, err := addAutoscalerSwitchOverrides(input.text, commonOverrides, keys, variants)
@@ -172,7 +172,7 @@ func (s *session) simulateScenarioVariants(ctx context.Context, variants []scena
 			if ctx.Err() == nil || len(runs) < 2 {
 				return nil, nil, wrapIfInterrupted(ctx, fmt.Errorf("%s: %w", spec.Name, err))
 			}
-			interrupted = &exitError{exitInterrupted, fmt.Errorf("interrupted; these are the first %d of %d", len(runs), len(variants))}
+			interrupted = &exitError{exitInterrupted, fmt.Errorf("interrupted; showing the first %d of %d variants", len(runs), len(variants))}
 			break
 		}
 		runs = append(runs, vary.VariantRun{VariedValues: variants[i].variedValues, Spec: spec, Set: set, MonthlyPriceUSD: monthlyClusterPrice(spec)})

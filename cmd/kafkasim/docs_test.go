@@ -57,7 +57,7 @@ func TestDocsCheckerDetectsBrokenPages(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ text, want string }{
 		{"```\nbin/kafkasim version\n```", ""},
-		{"```\nbin/kafkasim verzion\n```", "there is no command"},
+		{"```\nbin/kafkasim verzion\n```", "unknown command"},
 		{"```\nbin/kafkasim version && false\n```", "ends with 1"},
 		{"```\nbin/kafkasim check frozen-leader\n```", "ends with 99"},
 		{"```\nbin/kafkasim run <your scenario>\n```", "nobody has filled in"},

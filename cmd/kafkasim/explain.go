@@ -26,11 +26,11 @@ type replayOptions struct {
 // addFlags registers --trace, --explain and --run on cmd.
 func (o *replayOptions) addFlags(cmd *cobra.Command) {
 	flags := cmd.Flags()
-	flags.StringVar(&o.tracePath, "trace", "", "write what happens in one run to `FILE`, for ui.perfetto.dev or chrome://tracing")
-	flags.StringVar(&o.metricsToExplain, "explain", "", "explain step by step how the first record was lost or duplicated, the longest stall, lag, and autoscalers;\n"+
-		"`WHAT` names what, as in --explain=lost.buffer or --explain=all")
+	flags.StringVar(&o.tracePath, "trace", "", "write a trace of one run to `FILE`, for ui.perfetto.dev or chrome://tracing")
+	flags.StringVar(&o.metricsToExplain, "explain", "", "show a timeline of the first lost or duplicated record, the longest stall, the lag and the "+
+		"autoscalers; select a `METRIC` with --explain=lost.buffer or --explain=all")
 	flags.Lookup("explain").NoOptDefVal = replay.SelectWorstMetrics
-	flags.IntVar(&o.runNumber, "replication", 0, "look into this one with --trace and --explain, a `NUMBER` from 1, instead of the first in which it happened")
+	flags.IntVar(&o.runNumber, "replication", 0, "use run `N` (counted from 1) for --trace and --explain instead of the first run with the problem")
 }
 
 // isRequested reports whether --trace or --explain was given.
@@ -41,20 +41,20 @@ func (o *replayOptions) isRequested() bool { return o.tracePath != "" || o.metri
 func (o *replayOptions) validate(names []string, jsonPath string) error {
 	switch {
 	case o.tracePath != "" && len(names) > 1:
-		return usageError(errors.New("--trace holds one run of one scenario; run them one at a time"))
+		return usageError(errors.New("--trace supports only one scenario; run them one at a time"))
 	case o.metricsToExplain != "" && jsonPath == "-":
-		return usageError(errors.New("--json - leaves no room for --explain on stdout; write the JSON to a file"))
+		return usageError(errors.New("--explain and --json - cannot both write to stdout; use --json FILE"))
 	case o.tracePath == "-":
-		return usageError(errors.New("--trace - : a trace goes to a file, as in --trace run.trace.json"))
+		return usageError(errors.New("--trace cannot write to stdout; use a file, as in --trace run.trace.json"))
 	case o.runNumber != 0 && !o.isRequested():
-		return usageError(errors.New("--run says which one --trace or --explain looks into; neither is asked for"))
+		return usageError(errors.New("--run selects a run for --trace or --explain; add one of them, or use --runs to set the number of runs"))
 	case o.runNumber < 0:
-		return usageError(fmt.Errorf("--run %d: they are counted from 1", o.runNumber))
+		return usageError(fmt.Errorf("--run %d is out of range; runs are numbered from 1", o.runNumber))
 	}
 	for _, name := range names {
 		topicErr := replay.ExplainRequest{MetricNames: name}.Validate()
 		if _, statErr := os.Stat(name); topicErr == nil && statErr != nil && o.metricsToExplain == replay.SelectWorstMetrics {
-			return usageError(fmt.Errorf("%s is what --explain can tell of, and no scenario; write --explain=%s", name, name))
+			return usageError(fmt.Errorf("%s is a value for --explain, not a scenario; use --explain=%s", name, name))
 		}
 	}
 	return usageError(o.replayRequest().Validate())
@@ -101,7 +101,7 @@ func (s *session) writeTrace(eventLog *eventlog.Log, file *outputFile, quiet boo
 		s.logf("trace of run %d: %s events, %s in %s; open it at ui.perfetto.dev", eventLog.RunIndex+1,
 			result.FormatNumber(float64(events)), result.FormatQuantity(float64(text.Len()), "bytes"), file.displayName)
 		if eventLog.Incomplete {
-			s.logf("the run had more events than were written down: the trace lacks the traffic of its end")
+			s.logf("the trace is incomplete: the run exceeded the event limit, so the traffic at its end is missing")
 		}
 	}
 	return nil

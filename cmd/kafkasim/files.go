@@ -45,8 +45,8 @@ type protectedFile struct {
 
 // Reasons why an output may not overwrite a file. Each follows the file name in an error message.
 const (
-	fileIsInputMessage  = "is read by this command, and would be overwritten; write to another file"
-	fileIsOutputMessage = "is named for two outputs of this command; give each a file of its own"
+	fileIsInputMessage  = "is an input of this command and would be overwritten; choose another output file"
+	fileIsOutputMessage = "is used for two outputs of this command; choose a different file for each"
 )
 
 // protectFromOverwrite records a file that no output of this command may overwrite. It ignores devices and
@@ -85,7 +85,7 @@ func (m *fileManager) read(path string, maxBytes int64) ([]byte, error) {
 	info, err := f.Stat()
 	m.protectFromOverwrite(info, err, fileIsInputMessage)
 	if err == nil && info.Size() > maxBytes {
-		return nil, fileTooLargeError(fmt.Sprintf("%s has %d MiB", path, 1+(info.Size()-1)>>20), maxBytes)
+		return nil, fileTooLargeError(fmt.Sprintf("%s is too large (%d MiB)", path, 1+(info.Size()-1)>>20), maxBytes)
 	}
 	return readAtMost(maxBytes, path, f)
 }
@@ -111,13 +111,13 @@ const (
 func readAtMost(maxBytes int64, name string, r io.Reader) ([]byte, error) {
 	text, err := io.ReadAll(io.LimitReader(r, maxBytes+1))
 	if err == nil && int64(len(text)) > maxBytes {
-		return nil, fileTooLargeError(name+" has more", maxBytes)
+		return nil, fileTooLargeError(name+" is too large", maxBytes)
 	}
 	return text, err
 }
 
 func fileTooLargeError(prefix string, maxBytes int64) error {
-	return &exitError{exitInvalidInput, fmt.Errorf("%s, and such a file may have at most %d MiB", prefix, maxBytes>>20)}
+	return &exitError{exitInvalidInput, fmt.Errorf("%s; the limit is %d MiB", prefix, maxBytes>>20)}
 }
 
 // disableSync makes later commits skip fsync, so that the program can exit quickly.
@@ -349,7 +349,7 @@ func (f *outputFile) moveIntoPlace() error {
 		f.manager.protectedFiles = append(f.manager.protectedFiles, protectedFile{info, fileIsOutputMessage})
 	}
 	if f.displayName != originalName {
-		f.manager.logf("%s stays as it was; what is done so far is in %s", originalName, f.displayName)
+		f.manager.logf("%s was left unchanged; the partial result is in %s", originalName, f.displayName)
 	}
 	return nil
 }

@@ -1,61 +1,91 @@
 package main
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
-	"regexp"
+	"maps"
+	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/kafkasim/kafkasim/reports/render"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
 // addSimulationFlags registers --plane and --quiet, which every subcommand that simulates has.
 func addSimulationFlags(cmd *cobra.Command, model *string, quiet *bool) {
-	cmd.Flags().StringVar(model, "plane", "auto", "which model simulates it: `auto|batch|flow|years`; batch simulates every request, flow a day by its rates, years add up what fails at random, and auto chooses by the scenario's length")
-	cmd.Flags().BoolVar(quiet, "quiet", false, "print the result and errors, and no progress")
+	cmd.Flags().StringVar(model, "plane", "auto", "the simulation `MODEL`: batch simulates every request, flow simulates hours or days as rates, years adds up random failures, and auto chooses one for the scenario")
+	cmd.Flags().BoolVar(quiet, "quiet", false, "hide progress messages")
 }
 
-// normalizeFlagName maps --replications and --replication to --runs and --run. The help shows only
-// the short names, but the long names are accepted as aliases.
-func normalizeFlagName(_ *pflag.FlagSet, name string) pflag.NormalizedName {
-	switch name {
-	case "replications":
-		name = "runs"
-	case "replication":
-		name = "run"
+// flagAliases maps the alternative names of flags to the names that the help shows.
+func flagAliases() map[string]string {
+	return map[string]string{
+		"replications":       "runs",
+		"replication":        "run",
+		"rf":                 "copies",
+		"replication-factor": "copies",
 	}
-	return pflag.NormalizedName(name)
+}
+
+// normalizeFlagName resolves an alias to the name of its flag.
+func normalizeFlagName(_ *pflag.FlagSet, name string) pflag.NormalizedName {
+	return pflag.NormalizedName(cmp.Or(flagAliases()[name], name))
 }
 
 // addFullOutputFlag registers --full, which every subcommand that prints a result has.
 func (s *session) addFullOutputFlag(cmd *cobra.Command) {
-	cmd.Flags().BoolVar(&s.printAllTables, "full", false, "print all tables below what happened and the verdicts")
+	cmd.Flags().BoolVar(&s.printAllTables, "full", false, "print all result tables after the summary")
 }
 
 // terminalOptions returns the width, color and verbosity for printing a result.
 func (s *session) terminalOptions() render.TerminalOptions {
-	return render.TerminalOptions{Width: s.outputWidth(), UseColour: s.shouldUseColour(), ShowAllTables: s.printAllTables, Footer: "All numbers: --full."}
+	return render.TerminalOptions{Width: s.outputWidth(), UseColour: s.shouldUseColour(), ShowAllTables: s.printAllTables, Footer: "Add --full for all tables."}
 }
 
-// rewriteFlagError replaces pflag's message for an invalid flag value with one that describes the
-// valid values. The original message ends with the raw error of the parsing function.
+// rewriteFlagError replaces pflag's message for an unknown flag or an invalid value with one that
+// shows the correction.
 func rewriteFlagError(cmd *cobra.Command, err error) error {
-	parts := regexp.MustCompile(`(?s)^invalid argument "(.*)" for "(?:-., )?--([a-z-]+)" flag: `).FindStringSubmatch(err.Error())
-	if parts == nil {
+	if unknown, ok := errors.AsType[*pflag.NotExistError](err); ok {
+		return usageError(unknownFlagError(cmd, unknown))
+	}
+	invalid, ok := errors.AsType[*pflag.InvalidValueError](err)
+	if !ok {
 		return usageError(err)
 	}
-	flag := cmd.Flags().Lookup(parts[2])
-	if flag == nil {
-		return usageError(err)
-	}
-	switch flag.Value.Type() {
-	case "uint64":
-		err = fmt.Errorf("--%s %s: write a whole number from 0 to 18446744073709551615", flag.Name, parts[1])
-	case "int":
-		err = fmt.Errorf("--%s %s: write a whole number", flag.Name, parts[1])
-	case "bool":
-		err = fmt.Errorf("--%s %s: write true or false, or the flag alone", flag.Name, parts[1])
+	flag := invalid.GetFlag()
+	expected, ok := map[string]string{
+		"uint64":   "a whole number from 0 to 18446744073709551615",
+		"int":      "a whole number",
+		"float64":  "a number, such as 1.5",
+		"bool":     "true or false, or omit the value",
+		"duration": "a duration, such as 90s or 5m",
+	}[flag.Value.Type()]
+	if ok {
+		err = fmt.Errorf("--%s %s is not valid; use %s", flag.Name, invalid.GetValue(), expected)
 	}
 	return usageError(err)
+}
+
+// unknownFlagError suggests the command's most similar flag, or points to the help if none is close.
+func unknownFlagError(cmd *cobra.Command, unknown *pflag.NotExistError) error {
+	dashes, name := "--", unknown.GetSpecifiedName()
+	if letters := unknown.GetSpecifiedShortnames(); letters != "" { // pflag reads -json as the shorthands -j, -s, -o and -n.
+		dashes = "-"
+		name, _, _ = strings.Cut(letters, "=")
+	}
+	var names []string
+	cmd.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, f.Name) })
+	for _, alias := range slices.Sorted(maps.Keys(flagAliases())) {
+		if cmd.Flags().Lookup(alias) != nil {
+			names = append(names, alias)
+		}
+	}
+	if nearest := diag.Suggest(name, names); nearest != "" {
+		return fmt.Errorf("unknown flag %s%s; did you mean --%s?", dashes, name, nearest)
+	}
+	return fmt.Errorf("unknown flag %s%s; `%s --help` lists the flags", dashes, name, cmd.CommandPath())
 }

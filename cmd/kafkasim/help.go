@@ -9,7 +9,7 @@ import (
 // arrangeCommandsInHelp lists the named commands first in the help, because new users need them most.
 // It also installs the usage template, which ends with the exit codes.
 func arrangeCommandsInHelp(root *cobra.Command, first ...string) {
-	root.AddGroup(&cobra.Group{ID: "first", Title: "To begin with:"}, &cobra.Group{ID: "more", Title: "More:"})
+	root.AddGroup(&cobra.Group{ID: "first", Title: "Getting started:"}, &cobra.Group{ID: "more", Title: "Other commands:"})
 	for _, c := range root.Commands() {
 		c.GroupID = "more"
 		for _, name := range first {
@@ -74,9 +74,14 @@ Flags:
 {{.LocalFlags.FlagUsagesWrapped 80 | trimTrailingWhitespaces}}{{end}}
 {{- if not .HasParent}}
 
-Exit codes: 0 done, and no objective failed; 1 something broke; 2 wrong usage;
-98 an objective or a prediction is inconclusive or has no data; 99 one failed,
-or compare found something worse; 104 the scenario is invalid; 130 interrupted.
+Exit codes:
+    0  success, and no objective failed
+    1  runtime error
+    2  invalid flags or arguments
+   98  an objective or a prediction is inconclusive or has no data
+   99  an objective or a prediction failed, or a metric regressed
+  104  the scenario is invalid
+  130  interrupted
 
-"kafkasim help COMMAND" tells more of one.{{end}}
+Run "kafkasim help COMMAND" for a command's flags and examples.{{end}}
 `

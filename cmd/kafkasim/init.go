@@ -20,15 +20,15 @@ func (s *session) initCommand() *cobra.Command {
 	var settings, properties string
 	cmd := &cobra.Command{
 		Use:   "init [FILE]",
-		Short: "Write a scenario to start from, or one of your own cluster",
-		Long: "Write a commented scenario to start from, to stdout or to a file that does not exist yet.\n\n" +
-			"With --from it is a short one that reads how your cluster is set up from its server.properties\n" +
-			"or Strimzi's kafka.yaml, and runs at once.\n\n" +
-			"With --from-cluster it is a scenario of the Kafka cluster that a broker belongs to: its\n" +
-			"brokers, controllers, settings, topics, and groups. Rates are left to be filled in, or\n" +
-			"taken from two looks at the ends of the logs with --look. Nothing is changed there.\n" +
-			"--command-config takes the client.properties with which Kafka's own tools log in, and\n" +
-			"--prometheus a day or more of traffic, lag and members from where you watch the cluster.",
+		Short: "Create a starter scenario, or one from your own cluster",
+		Long: "Write a commented starter scenario to stdout or to a new file.\n\n" +
+			"With --from, write a short scenario that imports your cluster's server.properties or Strimzi " +
+			"kafka.yaml. It is ready to run.\n\n" +
+			"With --from-cluster, connect to a running cluster and describe its brokers, controllers, settings, " +
+			"topics and consumer groups. The cluster is not modified. For TLS or SASL, pass the " +
+			"client.properties that you use with Kafka's own tools to --command-config.\n\n" +
+			"Produce rates are left for you to fill in. To measure them instead, use --look, which samples the " +
+			"log end offsets twice, or --prometheus, which imports a day or more of traffic, lag and consumer counts.",
 		Example: "  kafkasim init mine.yaml && kafkasim run mine.yaml\n" +
 			"  kafkasim init --from server.properties mine.yaml\n" +
 			"  kafkasim init --from-cluster localhost:9092 --look 10s mine.yaml\n" +
@@ -41,7 +41,7 @@ func (s *session) initCommand() *cobra.Command {
 			}
 			if len(args) == 1 {
 				if args[0] == "" {
-					return usageError(errors.New("the name of the file is empty"))
+					return usageError(errors.New("the file name is empty; give a name such as mine.yaml, or omit it to write to stdout"))
 				}
 				if err := checkNotExists(args[0]); err != nil {
 					return err
@@ -52,7 +52,7 @@ func (s *session) initCommand() *cobra.Command {
 			var err error
 			switch {
 			case file != "" && (from.isRequested(cmd) || settings != "" && properties != ""):
-				return usageError(errors.New("--from, --from-properties and --from-cluster: give one of them"))
+				return usageError(errors.New("use only one of --from, --from-properties and --from-cluster"))
 			case file != "":
 				text, err = s.scenarioFromConfigFile(file, target)
 			case from.isRequested(cmd):
@@ -69,8 +69,8 @@ func (s *session) initCommand() *cobra.Command {
 		},
 	}
 	from.addFlags(cmd)
-	cmd.Flags().StringVar(&settings, "from", "", "write one of the cluster that `FILE` is of: server.properties, or manifests of Strimzi")
-	cmd.Flags().StringVar(&properties, "from-properties", "", "the same, of a broker's settings in `FILE`")
+	cmd.Flags().StringVar(&settings, "from", "", "import the cluster from `FILE`: server.properties or Strimzi manifests")
+	cmd.Flags().StringVar(&properties, "from-properties", "", "import the broker settings in `FILE`, like --from")
 	return cmd
 }
 
@@ -78,7 +78,7 @@ func (s *session) initCommand() *cobra.Command {
 func checkNotExists(path string) error {
 	switch _, err := os.Lstat(path); {
 	case err == nil:
-		return usageError(fmt.Errorf("%s exists already, and is left as it is", path))
+		return usageError(fmt.Errorf("%s already exists and was not changed; choose another file name", path))
 	case !errors.Is(err, fs.ErrNotExist):
 		return fmt.Errorf("cannot write: %w", err)
 	}
@@ -95,9 +95,9 @@ func (s *session) writeNewScenario(path string, text []byte) error {
 		return err
 	}
 	if _, problems := parse.Scenario(path, text, parse.Options{ReadFile: s.relativeFileReader(path)}); len(problems) > 0 {
-		s.logf("%s is written; fill in what it marks, then `kafkasim run %s` runs it", path, result.ShellQuote(path))
+		s.logf("Wrote %s. Fill in the marked values, then run: kafkasim run %s", path, result.ShellQuote(path))
 		return nil
 	}
-	s.logf("%s is written; `kafkasim run %s` runs it", path, result.ShellQuote(path))
+	s.logf("Wrote %s. Next, run: kafkasim run %s", path, result.ShellQuote(path))
 	return nil
 }

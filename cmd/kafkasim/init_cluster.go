@@ -36,15 +36,15 @@ type fromClusterFlags struct {
 }
 
 func (f *fromClusterFlags) addFlags(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&f.brokerAddress, "from-cluster", "", "describe the cluster that the broker at `HOST:PORT` belongs to")
-	cmd.Flags().StringVar(&f.commandConfigPath, "command-config", "", "log in as Kafka's own tools do with this `FILE`: TLS, SASL")
-	cmd.Flags().DurationVar(&f.offsetSampleInterval, "look", 0, "take rates from two looks at the ends of the logs, this long apart, as in 10s")
-	cmd.Flags().StringVar(&f.prometheusURL, "prometheus", "", "take rates, lag and members from the Prometheus at `URL`, into a table beside the scenario")
-	cmd.Flags().StringVar(&f.prometheusCredentialsPath, "prometheus-login", "", "log in to Prometheus with what `FILE` has: a bearer token, or NAME:PASSWORD")
+	cmd.Flags().StringVar(&f.brokerAddress, "from-cluster", "", "describe the running cluster with the bootstrap server `HOST:PORT`")
+	cmd.Flags().StringVar(&f.commandConfigPath, "command-config", "", "read TLS and SASL settings from `FILE`, as Kafka's own tools do")
+	cmd.Flags().DurationVar(&f.offsetSampleInterval, "look", 0, "measure produce rates by sampling the log end offsets twice, `TIME` apart, as in 10s")
+	cmd.Flags().StringVar(&f.prometheusURL, "prometheus", "", "import rates, lag and consumer counts from the Prometheus at `URL` into a CSV file next to the scenario")
+	cmd.Flags().StringVar(&f.prometheusCredentialsPath, "prometheus-login", "", "read Prometheus credentials from `FILE`: a bearer token or NAME:PASSWORD")
 	cmd.Flags().StringVar(&f.prometheusTenant, "prometheus-tenant", "", "send this tenant `ID` in the X-Scope-OrgID header, as Mimir and Cortex require")
-	cmd.Flags().StringVar(&f.prometheusLabels, "prometheus-labels", "", "take only series with these `LABELS`, as in 'cluster=\"orders\"'")
-	cmd.Flags().StringVar(&f.historyLookback, "past", "", "how much of the past to ask Prometheus for: `TIME` from 1h to 14d, by default a day")
-	cmd.Flags().DurationVar(&f.timeout, "timeout", 30*time.Second, "how long the cluster may take to answer all that it is asked")
+	cmd.Flags().StringVar(&f.prometheusLabels, "prometheus-labels", "", "select only series with these `LABELS`, as in 'cluster=\"orders\"'")
+	cmd.Flags().StringVar(&f.historyLookback, "past", "", "query this much `TIME` of history from Prometheus, from 1h to 14d (default 1d)")
+	cmd.Flags().DurationVar(&f.timeout, "timeout", 30*time.Second, "maximum `TIME` for all requests to the cluster")
 }
 
 // isRequested reports whether --from-cluster or one of its related flags was given.
@@ -57,19 +57,19 @@ func (f *fromClusterFlags) isRequested(cmd *cobra.Command) bool {
 // validate returns an error if a flag is out of range or lacks a flag that it depends on.
 func (f *fromClusterFlags) validate() error {
 	if f.brokerAddress == "" {
-		return errors.New("--command-config, --look, --prometheus and --timeout belong to --from-cluster HOST:PORT")
+		return errors.New("--command-config, --look, --prometheus and --timeout require --from-cluster HOST:PORT")
 	}
 	host, port, err := net.SplitHostPort(f.brokerAddress)
 	number, portErr := strconv.Atoi(port)
 	switch {
 	case err != nil || host == "" || portErr != nil || number < 1 || number > 65535:
-		return fmt.Errorf("--from-cluster %q is no address of a broker; write HOST:PORT, as in localhost:9092", f.brokerAddress)
+		return fmt.Errorf("--from-cluster %q is not a broker address; use HOST:PORT, as in localhost:9092", f.brokerAddress)
 	case f.offsetSampleInterval < 0 || f.offsetSampleInterval > 24*time.Hour:
 		return fmt.Errorf("--look %v is out of range; it must be from 0s to 24h", f.offsetSampleInterval)
 	case f.timeout <= 0:
 		return fmt.Errorf("--timeout %v is out of range; it must be more than 0s", f.timeout)
 	case f.prometheusURL == "" && f.prometheusCredentialsPath+f.prometheusTenant+f.prometheusLabels+f.historyLookback != "":
-		return errors.New("--prometheus-tenant, --prometheus-login, --prometheus-labels and --past belong to --prometheus URL")
+		return errors.New("--prometheus-tenant, --prometheus-login, --prometheus-labels and --past require --prometheus URL")
 	}
 	return nil
 }
@@ -82,7 +82,7 @@ func (s *session) readClientCredentials(config string) (login.Login, error) {
 	}
 	text, err := s.files.read(config, maxInputBytes)
 	if err != nil {
-		return login.Login{}, usageError(fmt.Errorf("cannot read the login: %w", err))
+		return login.Login{}, usageError(fmt.Errorf("cannot read the credentials: %w", err))
 	}
 	credentials, err := login.ParseClientProperties(config, text, func(path string) ([]byte, error) { return s.files.read(path, maxInputBytes) })
 	if err != nil {
@@ -108,7 +108,7 @@ func (s *session) scenarioFromCluster(ctx context.Context, flags *fromClusterFla
 	limited, stop := context.WithTimeout(ctx, flags.timeout+flags.offsetSampleInterval)
 	defer stop()
 	if flags.offsetSampleInterval > 0 {
-		s.logf("looking at %s for %v", flags.brokerAddress, flags.offsetSampleInterval)
+		s.logf("measuring the traffic of %s for %v", flags.brokerAddress, flags.offsetSampleInterval)
 	}
 	cluster, err := describe.Fetch(limited, flags.brokerAddress, credentials, flags.offsetSampleInterval)
 	if err == nil && history != nil {
@@ -116,13 +116,13 @@ func (s *session) scenarioFromCluster(ctx context.Context, flags *fromClusterFla
 		err = cluster.FetchHistory(limited, history.prometheus, flags.prometheusLabels, history.lookback)
 	}
 	if ctx.Err() != nil {
-		return nil, &exitError{exitInterrupted, errors.New("interrupted before the cluster was described; nothing is written")}
+		return nil, &exitError{exitInterrupted, errors.New("interrupted while reading the cluster; nothing was written")}
 	}
 	if err != nil {
 		return nil, err
 	}
 	for _, text := range cluster.FetchProblems {
-		s.logf("unknown: %s", text)
+		s.logf("could not read %s", text)
 	}
 	for _, text := range cluster.MetricHistoryWarnings {
 		s.logf("warning: %s", text)
@@ -153,7 +153,7 @@ func (s *session) newMetricHistoryQuery(flags *fromClusterFlags, target string) 
 		return nil, nil //nolint:nilnil // nil means that no Prometheus URL was given
 	}
 	if target == "" {
-		return nil, usageError(errors.New("--prometheus writes a table beside the scenario; name the scenario's file"))
+		return nil, usageError(errors.New("--prometheus writes a CSV file next to the scenario, so the scenario needs a file name, such as mine.yaml"))
 	}
 	p := &metricHistoryQuery{csvPath: strings.TrimSuffix(target, filepath.Ext(target)) + ".measured.csv"}
 	if err := checkNotExists(p.csvPath); err != nil {
@@ -161,12 +161,12 @@ func (s *session) newMetricHistoryQuery(flags *fromClusterFlags, target string) 
 	}
 	var err error
 	if p.lookback, err = quantity.ParseDuration(cmp.Or(flags.historyLookback, "1d")); err != nil || p.lookback < time.Hour || p.lookback > 14*24*time.Hour {
-		return nil, usageError(fmt.Errorf("--past %q is no time from 1h to 14d", flags.historyLookback))
+		return nil, usageError(fmt.Errorf("--past %q is not valid; use a duration from 1h to 14d", flags.historyLookback))
 	}
 	var token []byte
 	if flags.prometheusCredentialsPath != "" {
 		if token, err = s.files.read(flags.prometheusCredentialsPath, maxInputBytes); err != nil {
-			return nil, usageError(fmt.Errorf("cannot read the login: %w", err))
+			return nil, usageError(fmt.Errorf("cannot read the credentials: %w", err))
 		}
 	}
 	if p.prometheus, err = monitor.NewPrometheus(flags.prometheusURL, string(token), flags.prometheusTenant); err != nil {

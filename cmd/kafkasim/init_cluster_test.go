@@ -30,7 +30,7 @@ func TestInitFromCluster(t *testing.T) {
 
 	path := filepath.Join(t.TempDir(), "found.yaml")
 	got := executeCommand(nil, "init", "--from-cluster", address, path)
-	if got.exitCode != exitOK || got.stdout != "" || !strings.Contains(got.stderr, "fill in what it marks") {
+	if got.exitCode != exitOK || got.stdout != "" || !strings.Contains(got.stderr, "Fill in the marked values") {
 		t.Fatalf("%+v", got)
 	}
 	text, err := os.ReadFile(path)
@@ -48,7 +48,7 @@ func TestInitFromCluster(t *testing.T) {
 	}
 
 	got = executeCommand(nil, "init", "--from-cluster", address, "--look", "50ms")
-	if got.exitCode != exitOK || !strings.Contains(got.stdout, "# Nobody wrote to events") || strings.Contains(got.stdout, "fill-in") {
+	if got.exitCode != exitOK || !strings.Contains(got.stdout, "# No records were written to events") || strings.Contains(got.stdout, "fill-in") {
 		t.Errorf("%+v", got)
 	}
 }
@@ -64,7 +64,7 @@ func TestInterruptedInitWritesNoFile(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "found.yaml")
 	time.AfterFunc(500*time.Millisecond, func() { sendInterrupt(t) })
 	got := executeCommand(nil, "init", "--from-cluster", cluster.ListenAddrs()[0], "--look", "1h", path)
-	if got.exitCode != exitInterrupted || !strings.Contains(got.stderr, "interrupted before the cluster was described; nothing is written") {
+	if got.exitCode != exitInterrupted || !strings.Contains(got.stderr, "interrupted while reading the cluster; nothing was written") {
 		t.Errorf("%+v", got)
 	}
 	if _, err := os.Lstat(path); !os.IsNotExist(err) {
@@ -144,11 +144,11 @@ func TestInitFromPrometheus(t *testing.T) {
 		t.Fatal(err)
 	}
 	args := []string{"init", "--from-cluster", cluster.ListenAddrs()[0], "--prometheus", startFakePrometheus(t, "hunter2"), path}
-	if got := executeCommand(nil, args...); got.exitCode != exitRuntimeError || !strings.Contains(got.stderr, "refuses the login (401); --prometheus-login names a file") {
+	if got := executeCommand(nil, args...); got.exitCode != exitRuntimeError || !strings.Contains(got.stderr, "denied access (HTTP 401); pass a file with a bearer token or NAME:PASSWORD to --prometheus-login") {
 		t.Errorf("without a token: %+v", got)
 	}
 	args = append(args, "--prometheus-login", token)
-	if got := executeCommand(nil, args...); got.exitCode != exitOK || !strings.Contains(got.stderr, "runs it") || strings.Contains(got.stderr, "hunter2") {
+	if got := executeCommand(nil, args...); got.exitCode != exitOK || !strings.Contains(got.stderr, "Next, run: kafkasim run") || strings.Contains(got.stderr, "hunter2") {
 		t.Fatalf("%+v", got)
 	}
 	got := executeCommand(models.Simulate, "run", path, "--quiet", "--runs", "2", "--json", "-")
@@ -161,7 +161,7 @@ func TestInitFromPrometheus(t *testing.T) {
 	if err := os.Remove(path); err != nil {
 		t.Fatal(err)
 	}
-	if got := executeCommand(nil, args...); got.exitCode != exitUsage || !strings.Contains(got.stderr, "mine.measured.csv exists already, and is left as it is") {
+	if got := executeCommand(nil, args...); got.exitCode != exitUsage || !strings.Contains(got.stderr, "mine.measured.csv already exists and was not changed") {
 		t.Errorf("where there is a table: %+v", got)
 	}
 }

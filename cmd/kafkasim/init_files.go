@@ -22,7 +22,7 @@ func (s *session) scenarioFromConfigFile(configPath, target string) ([]byte, err
 	}
 	settingPattern := regexp.MustCompile(`(?m)^\s*(export\s+)?([a-z]+\.[a-z.]+|listeners|KAFKA_\w+)\s*[=: ]`) // The pattern matches a line that sets a broker property or a KAFKA_ environment variable.
 	if !draft.IsManifest(source) && !settingPattern.Match(yamltree.NormalizeText(source)) {
-		return nil, usageError(fmt.Errorf("%s has no settings of a broker; --from takes server.properties or Strimzi's manifests", configPath))
+		return nil, usageError(fmt.Errorf("%s contains no broker settings; --from accepts server.properties or Strimzi manifests", configPath))
 	}
 	text, problems := draft.Generate(pathRelativeToScenario(target, configPath), target, source, s.relativeFileReader(target))
 	if len(problems) == 0 {
@@ -32,7 +32,7 @@ func (s *session) scenarioFromConfigFile(configPath, target string) ([]byte, err
 	for i := range problems { // Keep only the messages, because line numbers would refer to a scenario file that was never written.
 		messages[i] = problems[i].Message
 	}
-	return nil, &exitError{exitInvalidInput, errors.New("no scenario comes of that:\n" + strings.Join(slices.Compact(messages), "\n"))}
+	return nil, &exitError{exitInvalidInput, errors.New("cannot create a scenario from this file:\n" + strings.Join(slices.Compact(messages), "\n"))}
 }
 
 // pathRelativeToScenario returns path relative to the directory of the scenario file target, or an

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/spf13/cobra"
 
@@ -21,22 +22,30 @@ type scenarioListing struct {
 	Description      string `json:"description"`
 }
 
+// validationFolder holds the scenarios that check the simulator against real Kafka.
+const validationFolder = "verify"
+
 func (s *session) listCommand() *cobra.Command {
-	var asJSON bool
+	var asJSON, showAll bool
 	cmd := &cobra.Command{
 		Use:   "list",
-		Short: "List the embedded scenarios by the question that they answer",
-		Args:  argCountBetween(0, 0),
+		Short: "List the built-in scenarios",
+		Long: "List the built-in scenarios, grouped by the question that they answer. The validation scenarios, " +
+			"which check the simulator against real Kafka, appear only with --all or --json.",
+		Args: argCountBetween(0, 0),
 		RunE: func(*cobra.Command, []string) error {
 			all := embeddedScenarios()
 			if asJSON {
 				return s.printJSON(all)
 			}
-			_, err := s.stdout.Write(formatScenarioList(all, s.outputWidth()))
-			return err
+			if showAll {
+				return s.print(formatScenarioList(all, s.outputWidth()))
+			}
+			return s.print(formatShortScenarioList(all, s.outputWidth()))
 		},
 	}
-	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
+	cmd.Flags().BoolVar(&showAll, "all", false, "include the validation scenarios, and do not shorten descriptions")
+	cmd.Flags().BoolVar(&asJSON, "json", false, "print all scenarios as JSON")
 	return cmd
 }
 
@@ -58,22 +67,66 @@ func embeddedScenarios() []scenarioListing {
 // each description.
 func formatScenarioList(all []scenarioListing, width int) []byte {
 	var out bytes.Buffer
-	nameWidth := 0
-	for _, l := range all {
-		nameWidth = max(nameWidth, len(l.Name))
-	}
-	question := ""
-	for _, l := range all {
-		if l.QuestionAnswered != question {
-			if question != "" {
-				out.WriteString("\n")
-			}
-			question = l.QuestionAnswered
-			fmt.Fprintf(&out, "%s\n", question)
+	for i, group := range groupByQuestion(all) {
+		if i > 0 {
+			out.WriteString("\n")
 		}
-		render.WriteHangingIndent(&out, fmt.Sprintf("  %-*s  ", nameWidth, l.Name), firstSentence(l.Description), width)
+		render.WriteHangingIndent(&out, "", group[0].QuestionAnswered, width)
+		for _, l := range group {
+			render.WriteHangingIndent(&out, nameColumn(l.Name, group), firstSentence(l.Description), width)
+		}
 	}
 	return out.Bytes()
+}
+
+// formatShortScenarioList is like formatScenarioList, but fits on two screens. It omits the
+// validation scenarios and shortens each description to one line.
+func formatShortScenarioList(all []scenarioListing, width int) []byte {
+	var out bytes.Buffer
+	shown := slices.DeleteFunc(slices.Clone(all), func(l scenarioListing) bool { return l.Folder == validationFolder })
+	for _, group := range groupByQuestion(shown) {
+		render.WriteHangingIndent(&out, "", group[0].QuestionAnswered, width)
+		for _, l := range group {
+			name := nameColumn(l.Name, group)
+			fmt.Fprintf(&out, "%s%s\n", name, truncateWords(firstSentence(l.Description), width-len(name)))
+		}
+	}
+	out.WriteString("\n")
+	render.WriteHangingIndent(&out, "", "Run a scenario with `kafkasim run NAME`, or read it with `kafkasim show NAME`.", width)
+	render.WriteHangingIndent(&out, "", fmt.Sprintf("Add --all for unshortened descriptions and %d validation scenarios.", len(all)-len(shown)), width)
+	return out.Bytes()
+}
+
+// groupByQuestion splits scenarios that are sorted by question into one slice per question.
+func groupByQuestion(all []scenarioListing) (groups [][]scenarioListing) {
+	for i, l := range all {
+		if i == 0 || l.QuestionAnswered != all[i-1].QuestionAnswered {
+			groups = append(groups, nil)
+		}
+		groups[len(groups)-1] = append(groups[len(groups)-1], l)
+	}
+	return groups
+}
+
+// nameColumn indents a scenario's name and pads it to the longest name in its group.
+func nameColumn(name string, group []scenarioListing) string {
+	longest := 0
+	for _, l := range group {
+		longest = max(longest, len(l.Name))
+	}
+	return fmt.Sprintf("  %-*s  ", longest, name)
+}
+
+// truncateWords drops words from the end of text until it fits in width columns, and marks the
+// omission with an ellipsis.
+func truncateWords(text string, width int) string {
+	if utf8.RuneCountInString(text) <= width {
+		return text
+	}
+	for text != "" && utf8.RuneCountInString(text) >= width {
+		text = text[:max(0, strings.LastIndexByte(text, ' '))]
+	}
+	return strings.TrimRight(text, ",;:") + "…"
 }
 
 // firstSentence returns text up to and including the first period that is followed by a space, with

@@ -1,6 +1,43 @@
 package main
 
-import "testing"
+import (
+	"strings"
+	"testing"
+	"unicode/utf8"
+)
+
+func TestShortListFitsOnTwoScreens(t *testing.T) {
+	t.Parallel()
+	const maxLines = 110
+	all := embeddedScenarios()
+	short, full := string(formatShortScenarioList(all, helpColumns)), string(formatScenarioList(all, helpColumns))
+	if n := strings.Count(short, "\n"); n > maxLines {
+		t.Errorf("the list has %d lines, want at most %d", n, maxLines)
+	}
+	for line := range strings.SplitSeq(short+full, "\n") {
+		if utf8.RuneCountInString(line) > helpColumns {
+			t.Errorf("the line is wider than %d columns: %s", helpColumns, line)
+		}
+	}
+	for _, l := range all {
+		row := "\n  " + l.Name + " "
+		if got, want := strings.Contains(short, row), l.Folder != validationFolder; got != want {
+			t.Errorf("%s is in the short list: %t, want %t", l.Name, got, want)
+		}
+		if !strings.Contains(full, row) {
+			t.Errorf("%s is missing from the full list", l.Name)
+		}
+	}
+}
+
+func TestTruncateWords(t *testing.T) {
+	t.Parallel()
+	for width, want := range map[int]string{15: "One, two three.", 14: "One, two…", 9: "One, two…", 8: "One…", 3: "…", -1: "…"} {
+		if got := truncateWords("One, two three.", width); got != want {
+			t.Errorf("width %d: got %q, want %q", width, got, want)
+		}
+	}
+}
 
 func TestFirstSentence(t *testing.T) {
 	t.Parallel()

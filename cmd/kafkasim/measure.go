@@ -46,13 +46,13 @@ func (s *session) measureCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "measure FILE|NAME",
 		Short: "Run a scenario on real Kafka in containers",
-		Long: "Run a scenario on real Kafka: a cluster in containers on this machine, the scenario's clients\n" +
-			"on franz-go or Kafka's own library, its faults. Every record is accounted for by its own id; the\n" +
-			"result has the same metrics as that of `kafkasim run`.\n\n" +
-			"It needs a Docker engine, some 3 GiB of free memory, and Kafka's image or one built by\n" +
-			"`make kafka-image`, which Java clients and faults of the network need; a network_delay also needs\n" +
-			"Linux and root. Nothing is left behind. A repetition takes the scenario's duration and about a\n" +
-			"minute more.",
+		Long: "Run a scenario on a real Kafka cluster in containers on this machine, with the scenario's faults " +
+			"and with franz-go or Java clients. Every record is tracked by its own ID. The result has the same " +
+			"metrics as that of `kafkasim run`.\n\n" +
+			"You need Docker, about 3 GiB of free memory and a Kafka image. Java clients and network faults need " +
+			"the image that `make kafka-image` builds. A network_delay fault also needs Linux and root.\n\n" +
+			"Each repetition takes the scenario's duration plus about a minute. All containers are removed " +
+			"afterwards.",
 		Example: "  kafkasim measure leader-kill-acks-all --repetitions 3 --json measured.json",
 		Args:    argCountBetween(1, 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -64,13 +64,13 @@ func (s *session) measureCommand() *cobra.Command {
 	}
 	addOverrideFlag(cmd, &o.overrides)
 	flags := cmd.Flags()
-	flags.Uint64Var(&o.seed, "seed", 0, "the seed of arrivals and keys, a `NUMBER`, instead of the scenario's")
-	flags.IntVar(&o.repetitions, "repetitions", 3, "how often it is run, a `NUMBER`")
-	flags.StringVar(&o.image, "image", "", "the `IMAGE` to run Kafka from, instead of kafkasim/kafka or apache/kafka")
-	flags.StringVar(&o.jsonPath, "json", "", "write the result as JSON to `FILE`, or to stdout if that is -")
+	flags.Uint64Var(&o.seed, "seed", 0, "use `N` as the random seed for arrivals and keys instead of the scenario's seed")
+	flags.IntVar(&o.repetitions, "repetitions", 3, "run the scenario `N` times")
+	flags.StringVar(&o.image, "image", "", "run Kafka from `IMAGE` instead of kafkasim/kafka or apache/kafka")
+	flags.StringVar(&o.jsonPath, "json", "", "write the result as JSON to `FILE` (- for stdout)")
 	o.report.addFlags(cmd)
-	flags.StringVar(&o.artifactDir, "keep", "", "keep journals, metadata logs and the brokers' and controllers' logs in `DIRECTORY`")
-	flags.BoolVar(&o.quiet, "quiet", false, "print the result and errors, and no progress")
+	flags.StringVar(&o.artifactDir, "keep", "", "save the client journals, metadata logs, and broker and controller logs in `DIR`")
+	flags.BoolVar(&o.quiet, "quiet", false, "hide progress messages")
 	s.addFullOutputFlag(cmd)
 	return cmd
 }
@@ -79,7 +79,7 @@ func (s *session) measureCommand() *cobra.Command {
 // `kafkasim run`.
 func (s *session) measureScenario(ctx context.Context, name string, o measureOptions) error {
 	if o.repetitions < 1 {
-		return usageError(fmt.Errorf("--repetitions %d: at least 1 is needed", o.repetitions))
+		return usageError(fmt.Errorf("--repetitions %d is out of range; use 1 or more", o.repetitions))
 	}
 	specs, err := s.readScenariosForRealKafka([]string{name}, o.overrides)
 	if err != nil {
@@ -101,7 +101,7 @@ func (s *session) measureScenario(ctx context.Context, name string, o measureOpt
 	interrupted := ctx.Err() != nil && errors.Is(runError, ctx.Err())
 	if set == nil || set.Replications == 0 {
 		if interrupted {
-			return &exitError{exitInterrupted, fmt.Errorf("%s: interrupted before the first repetition was done", spec.Name)}
+			return &exitError{exitInterrupted, fmt.Errorf("%s: interrupted before the first repetition finished", spec.Name)}
 		}
 		return runError
 	}

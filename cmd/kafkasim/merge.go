@@ -19,12 +19,13 @@ func (s *session) mergeCommand() *cobra.Command {
 	var o runOptions
 	cmd := &cobra.Command{
 		Use:   "merge PART...",
-		Short: "Make one result of the parts that several machines have run",
-		Long: "Make the result that `kafkasim run` would have had on one machine, to the last byte, of the parts\n" +
-			"that several have run with --part. It needs the parts alone, in any order, and simulates one run again at most,\n" +
-			"to say what caused the worst.",
-		Example: "  kafkasim run mine.yaml --runs 400 --part 1..200 --json part-1.json    # here\n" +
-			"  kafkasim run mine.yaml --runs 400 --part 201..400 --json part-2.json  # there\n" +
+		Short: "Merge partial results from several machines",
+		Long: "Merge the partial results that `kafkasim run --part` wrote on several machines. The merged result " +
+			"is byte for byte the same as if one machine had done all the runs.\n\n" +
+			"Only the part files are needed, in any order. At most one run is simulated again, to find the root " +
+			"cause of the worst outcome.",
+		Example: "  kafkasim run mine.yaml --runs 400 --part 1..200 --json part-1.json    # host 1\n" +
+			"  kafkasim run mine.yaml --runs 400 --part 201..400 --json part-2.json  # host 2\n" +
 			"  kafkasim merge part-1.json part-2.json --json result.json --report report.html",
 		Args: argCountBetween(1, math.MaxInt),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -32,10 +33,10 @@ func (s *session) mergeCommand() *cobra.Command {
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&o.jsonPath, "json", "", "write the result as JSON to `FILE`, or to stdout if that is -")
+	flags.StringVar(&o.jsonPath, "json", "", "write the result as JSON to `FILE` (- for stdout)")
 	o.openMetricsOutput.addFlags(cmd)
 	o.report.addFlags(cmd)
-	flags.BoolVar(&o.quiet, "quiet", false, "print the result and errors, and no progress")
+	flags.BoolVar(&o.quiet, "quiet", false, "hide progress messages")
 	s.addFullOutputFlag(cmd)
 	return cmd
 }
@@ -104,7 +105,7 @@ func specFromPartialResults(run *part.Run) (*scenario.Spec, error) {
 	about := &run.Header.About
 	spec, err := parseStoredSpec(run.Header.Scenario, about.Text, about.Overrides, run.Files)
 	if err != nil {
-		return nil, fmt.Errorf("this version cannot read the parts' scenario any more (%w); merge them with kafkasim %s", err, run.Header.Version)
+		return nil, fmt.Errorf("this version cannot read the scenario stored in the parts (%w); merge them with kafkasim %s", err, run.Header.Version)
 	}
 	return spec, nil
 }

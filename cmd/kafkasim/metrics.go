@@ -23,7 +23,7 @@ func (s *session) metricsCommand() *cobra.Command {
 	var asJSON bool
 	cmd := &cobra.Command{
 		Use:   "metrics",
-		Short: "List what a result holds and an objective can judge",
+		Short: "List the metrics available in results and objectives",
 		Args:  argCountBetween(0, 0),
 		RunE: func(*cobra.Command, []string) error {
 			all := listMetrics()
@@ -61,7 +61,8 @@ func formatMetricList(all []metricListing, width int) []byte {
 		row(m)
 	}
 	out.WriteByte('\n')
-	render.WriteHangingIndent(&out, "", "Without a label a metric is the total or the worst of all; with one, as in lag.records{group=readers}, "+
-		"it is that of a cluster, topic, producer, group or broker. With --json the labels of each are listed.", width)
+	render.WriteHangingIndent(&out, "", "Without a label, a metric is the total or the worst value overall. A label selects one cluster, "+
+		"topic, producer, group or broker, as in lag.records{group=readers}. Use --json to list the labels "+
+		"of each metric.", width)
 	return out.Bytes()
 }

@@ -151,7 +151,7 @@ func TestPartialResultDoesNotOverwriteCompleteResult(t *testing.T) {
 		t.Errorf("exit code %d", got.exitCode)
 	}
 	for _, want := range []string{
-		"result.json stays as it was; what is done so far is in result.partial.json", "report: page.partial.html",
+		"result.json was left unchanged; the partial result is in result.partial.json", "report: page.partial.html",
 	} {
 		if !strings.Contains(got.stderr, want) {
 			t.Errorf("stderr lacks %q:\n%s", want, got.stderr)

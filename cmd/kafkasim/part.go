@@ -23,7 +23,7 @@ type runRangeFlag struct {
 }
 
 func (f *runRangeFlag) addFlags(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&f.rawValue, "part", "", "only these runs, `FIRST..LAST` as in 201..400, and write them to --json for \"kafkasim merge\"")
+	cmd.Flags().StringVar(&f.rawValue, "part", "", "simulate only runs `FIRST..LAST`, as in 201..400, and write them to --json for \"kafkasim merge\"")
 }
 
 // validate parses --part and rejects flags that need the complete result.
@@ -38,17 +38,17 @@ func (f *runRangeFlag) validate(o *runOptions) error {
 	}
 	switch {
 	case f.runRange.First < 1 || f.runRange.Last < f.runRange.First:
-		return usageError(fmt.Errorf("--part %s: write the first and the last run, counted from 1, as in 201..400", f.rawValue))
+		return usageError(fmt.Errorf("--part %s is not valid; give the first and last run, counted from 1, as in 201..400", f.rawValue))
 	case o.jsonPath == "":
-		return usageError(errors.New("--part needs --json PART.json, the file for `kafkasim merge`"))
+		return usageError(errors.New("--part needs an output file for `kafkasim merge`; add --json PART.json"))
 	case o.report.path != "":
-		return usageError(errors.New("--report shows the whole result, and a part is none; give --report to `kafkasim merge`"))
+		return usageError(errors.New("--report needs the complete result and cannot be combined with --part; pass --report to `kafkasim merge`"))
 	case o.openMetricsOutput.path != "":
-		return usageError(errors.New("--metrics is of the whole result, and a part is none; give --metrics to `kafkasim merge`"))
+		return usageError(errors.New("--metrics needs the complete result and cannot be combined with --part; pass --metrics to `kafkasim merge`"))
 	case o.replayFlags.metricsToExplain != "":
-		return usageError(errors.New("--explain looks for what happened in the whole result, and a part is none; do a few runs with --explain and without --part"))
+		return usageError(errors.New("--explain needs the complete result and cannot be combined with --part; remove --part and use fewer --runs"))
 	case o.replayFlags.tracePath != "":
-		return usageError(errors.New("--trace looks for what happened in the whole result, and a part is none; do a few runs with --trace and without --part"))
+		return usageError(errors.New("--trace needs the complete result and cannot be combined with --part; remove --part and use fewer --runs"))
 	}
 	return nil
 }
@@ -58,12 +58,12 @@ func (f *runRangeFlag) validate(o *runOptions) error {
 func (f *runRangeFlag) validateForSpec(spec *scenario.Spec) error {
 	switch {
 	case spec.Precision != nil:
-		return usageError(fmt.Errorf("%s asks for precision: how many runs that takes is known from the results of all, and a part has its own alone; "+
-			"take precision out of the scenario, and say with --runs how many there shall be", spec.Name))
+		return usageError(fmt.Errorf("--part cannot split %s, because its precision key chooses the number of runs from the complete "+
+			"result; remove precision and set --runs instead", spec.Name))
 	case len(spec.Alerts) > 0:
-		return usageError(fmt.Errorf("--part: a part does not keep what alert rules did; leave them out, or run %s on one machine", spec.Name))
+		return usageError(fmt.Errorf("--part does not support alert rules; remove them, or run %s on one machine", spec.Name))
 	case f.runRange.Last > spec.Replications:
-		return usageError(fmt.Errorf("--part %s: %s has %d runs; give all parts the same --runs, that of all together", f.runRange, spec.Name, spec.Replications))
+		return usageError(fmt.Errorf("--part %s is out of range, because %s has %d runs; pass the total number of runs to every part with --runs", f.runRange, spec.Name, spec.Replications))
 	}
 	return nil
 }
@@ -102,7 +102,7 @@ func (s *session) runReplicationRange(ctx context.Context, spec *scenario.Spec, 
 	case err != nil:
 		return err
 	case interrupted:
-		return &exitError{exitInterrupted, fmt.Errorf("%s: interrupted; the part has %s, and has to be run again", spec.Name, formatRunCount(recorder.RunCount(), runRange.Count()))}
+		return &exitError{exitInterrupted, fmt.Errorf("%s: interrupted after %s; run this part again", spec.Name, formatRunCount(recorder.RunCount(), runRange.Count()))}
 	case !o.quiet:
 		s.logf("part: %s, runs %s of %d", o.jsonPath, runRange, spec.Replications)
 	}

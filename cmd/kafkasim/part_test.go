@@ -34,7 +34,7 @@ func TestMergeRejectsInterruptedPartialResult(t *testing.T) {
 	if code := p.run(t.Context(), args, strings.NewReader(""), &stdout, &stderr); code != exitInterrupted || stdout.String() != "" {
 		t.Errorf("exit code %d, want %d; stdout %q", code, exitInterrupted, stdout.String())
 	}
-	if !strings.Contains(stderr.String(), "has to be run again") || !strings.Contains(mustReadFile(t, path), `"partial": true`) {
+	if !strings.Contains(stderr.String(), "run this part again") || !strings.Contains(mustReadFile(t, path), `"partial": true`) {
 		t.Errorf("neither stderr nor the file may hide that it is partial:\n%s", stderr.String())
 	}
 	got := executeCommand(nil, "merge", path)
@@ -51,12 +51,12 @@ func TestMergeRejectsCorruptPartialResult(t *testing.T) {
 	intact := mustReadFile(t, "testdata/part-1.json")
 	data := strings.Index(intact, `"data": "`) + len(`"data": "`)
 	for name, c := range map[string]struct{ text, want string }{
-		"cut":     {intact[:len(intact)-100], "the end of the file is missing"},
-		"empty":   {"", "the end of the file is missing"},
-		"begin":   {intact[:data+20] + "AAAA" + intact[data+24:], "the part is damaged; copy it again, or run it again"},
-		"middle":  {intact[:data+2000] + "AAAA" + intact[data+2004:], "the part is damaged"},
+		"cut":     {intact[:len(intact)-100], "the file is truncated"},
+		"empty":   {"", "the file is truncated"},
+		"begin":   {intact[:data+20] + "AAAA" + intact[data+24:], "the file is corrupt; copy it again, or rerun this part"},
+		"middle":  {intact[:data+2000] + "AAAA" + intact[data+2004:], "the file is corrupt"},
 		"newer":   {strings.Replace(intact, `"part": 1`, `"part": 2`, 1), "format 2, and this version reads up to 1; use a newer kafkasim"},
-		"no part": {"scenario: mine", "this is no part of a run"},
+		"no part": {"scenario: mine", "this is not a partial result"},
 	} {
 		path := filepath.Join(t.TempDir(), "part.json")
 		if err := os.WriteFile(path, []byte(c.text), 0o600); err != nil {

@@ -51,43 +51,46 @@ func (s *session) planCommand() *cobra.Command {
 	o := defaultPlanOptions()
 	cmd := &cobra.Command{
 		Use:   "plan [FILE|NAME]",
-		Short: "Find the cheapest cluster that carries a load",
-		Long: "Say which cluster carries a load, and what breaks first: the cheapest one, the next two, and why\n" +
-			"not the other machines. The load comes from flags, or from a scenario.",
+		Short: "Find the cheapest cluster for a workload",
+		Long: "Size a cluster for a workload. The output shows the cheapest cluster, the next two alternatives, " +
+			"the resource that saturates first, and why other instance types were not chosen. Describe the " +
+			"workload with flags or with a scenario.\n\n" +
+			"With --cluster, report the capacity of an existing cluster instead.",
 		Example: "  kafkasim plan --in 200MB/s --groups 2 --retention 3d --survive zone\n" +
-			"  kafkasim plan --in 150..250MB/s --swing 5",
+			"  kafkasim plan --in 150..250MB/s --swing 5\n" +
+			"  kafkasim plan --cluster mine.yaml",
 		Args: argCountBetween(0, 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return s.runPlan(cmd.Context(), cmd.Flags().Changed, args, &o)
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&o.ingressRate, "in", "", "what producers write at the peak after compression, a `RATE` such as 200MB/s or, in records, 1M/s, or a range such as 150..250MB/s")
-	f.Float64Var(&o.peakToTroughRatio, "swing", o.peakToTroughRatio, "peak over trough of a day, a `NUMBER`; 1: the same all day")
-	f.IntVar(&o.consumerGroupCount, "groups", o.consumerGroupCount, "a `NUMBER` of consumer groups that read everything")
-	f.StringVar(&o.retention, "retention", o.retention, "how long records are kept, a `TIME`")
-	f.StringVar(&o.localRetention, "local-retention", "", "how long they stay on disks, a `TIME`; older ones lie in object storage")
-	f.IntVar(&o.replicationFactor, "copies", 0, "the replication factor, a `NUMBER`; without it as many replicas as --survive and objectives of durability take")
-	f.StringVar(&o.failureToSurvive, "survive", o.failureToSurvive, "what may be lost at the peak: `nothing|broker|zone`")
-	f.StringVar(&o.recordSize, "record", o.recordSize, "mean `SIZE` of a record")
-	f.StringVar(&o.throughputPerConsumer, "member", o.throughputPerConsumer, "what one consumer processes, a `RATE` in bytes or, as in 2500/s, in records")
-	f.StringVar(&o.consumerDowntimeAndCatchUpTime, "catch-up", o.consumerDowntimeAndCatchUpTime, "consumers that were all down for the first time have caught up after the second: `AWAY/LEVEL`")
-	f.BoolVar(&o.autoscale, "autoscale", false, "consumers come and go with the load, by KEDA")
-	f.StringVar(&o.reReplicationTime, "refill", o.reReplicationTime, "a disk that is lost for good has its data back within this `TIME`; 0s: whenever")
-	f.StringArrayVar(&o.objectives, "objective", nil, "what must hold, an `OBJECTIVE` as in a scenario, such as 'p99(produce.latency) < 50 ms' (repeatable)")
-	f.Float64Var(&o.monthlyGrowthPercent, "growth", o.monthlyGrowthPercent, "how much the load grows in a month, in `PERCENT`")
-	f.StringVar(&o.cataloguePath, "catalogue", "", "machines, volumes and prices of your own, a `FILE`; docs/planning.md has its form")
-	f.StringVar(&o.instanceTypeGlob, "machines", o.instanceTypeGlob, "choose among machines whose names match `GLOB`, as in 'm7g.*'")
-	f.StringVar(&o.existingClusterScenario, "cluster", "", "say what the cluster of the scenario `FILE` carries, how long that lasts, and what more brokers bring")
-	f.StringVar(&o.addedWorkloadPath, "add", "", "with --cluster: say whether it carries the topics, producers and consumers of `FILE` too; ends with 99 if not")
-	f.StringVar(&o.diskSize, "disk", "", "with --cluster: the `SIZE` of each broker's disks, such as 2TB")
-	f.StringVar(&o.scenarioOutPath, "write", "", "write the cheapest plan as a scenario to `FILE`, for run, check and compare")
+	f.StringVar(&o.ingressRate, "in", "", "peak produce `RATE` after compression, in bytes (200MB/s), in records (1M/s) or as a range (150..250MB/s)")
+	f.Float64Var(&o.peakToTroughRatio, "swing", o.peakToTroughRatio, "`RATIO` of the daily peak to the daily trough; 1 means constant traffic")
+	f.IntVar(&o.consumerGroupCount, "groups", o.consumerGroupCount, "plan for `N` consumer groups that each read all records")
+	f.StringVar(&o.retention, "retention", o.retention, "retention `TIME`")
+	f.StringVar(&o.localRetention, "local-retention", "", "retention `TIME` on the brokers' disks; older records are in tiered storage")
+	f.IntVar(&o.replicationFactor, "copies", 0, "use replication factor `N` (default: what --survive and durability objectives require); also --rf or --replication-factor")
+	f.StringVar(&o.failureToSurvive, "survive", o.failureToSurvive, "the `FAILURE` to survive at peak load: nothing, broker or zone")
+	f.StringVar(&o.recordSize, "record", o.recordSize, "mean record `SIZE`")
+	f.StringVar(&o.throughputPerConsumer, "member", o.throughputPerConsumer, "processing `RATE` of one consumer, in bytes or in records (2500/s)")
+	f.StringVar(&o.consumerDowntimeAndCatchUpTime, "catch-up", o.consumerDowntimeAndCatchUpTime, "how long all consumers may be down, and how long they may then take to catch up, as `DOWN/CATCHUP`")
+	f.BoolVar(&o.autoscale, "autoscale", false, "scale the consumers with KEDA")
+	f.StringVar(&o.reReplicationTime, "refill", o.reReplicationTime, "maximum `TIME` to re-replicate a lost disk; 0s means no limit")
+	f.StringArrayVar(&o.objectives, "objective", nil, "an `OBJECTIVE` to meet, such as 'p99(produce.latency) < 50 ms'; repeatable")
+	f.Float64Var(&o.monthlyGrowthPercent, "growth", o.monthlyGrowthPercent, "monthly traffic growth in `PERCENT`")
+	f.StringVar(&o.cataloguePath, "catalogue", "", "read your own instance types, volumes and prices from `FILE`; see docs/planning.md")
+	f.StringVar(&o.instanceTypeGlob, "machines", o.instanceTypeGlob, "consider only instance types that match `GLOB`, as in 'm7g.*'")
+	f.StringVar(&o.existingClusterScenario, "cluster", "", "report the capacity of the cluster in scenario `FILE`, how long it will last, and the effect of adding brokers")
+	f.StringVar(&o.addedWorkloadPath, "add", "", "with --cluster, check whether the topics, producers and consumers in `FILE` also fit; exit with 99 if not")
+	f.StringVar(&o.diskSize, "disk", "", "with --cluster, the disk `SIZE` per broker, such as 2TB")
+	f.StringVar(&o.scenarioOutPath, "write", "", "write the cheapest plan to `FILE` as a scenario for run, check and compare")
 	addOverrideFlag(cmd, &o.overrides)
 	o.report.addFlags(cmd)
-	f.BoolVar(&o.skipSimulation, "no-proof", false, "only the arithmetic: run none of the plans through a day")
-	f.DurationVar(&o.maxTime, "max-time", o.maxTime, "prove plans for at most this `TIME`, and say what is left to prove")
-	f.BoolVar(&o.quiet, "quiet", false, "print the result and errors, and no progress")
-	f.StringVar(&o.jsonPath, "json", "", "write the answer as JSON to `FILE`, or to stdout if that is -")
+	f.BoolVar(&o.skipSimulation, "no-proof", false, "only calculate the plans, without simulating them")
+	f.DurationVar(&o.maxTime, "max-time", o.maxTime, "simulate plans for at most `TIME`, and list those that remain unverified")
+	f.BoolVar(&o.quiet, "quiet", false, "hide progress messages")
+	f.StringVar(&o.jsonPath, "json", "", "write the result as JSON to `FILE` (- for stdout)")
 	return cmd
 }
 
@@ -103,10 +106,10 @@ type capacityPlanningState struct {
 func (s *session) runPlan(ctx context.Context, isFlagSet func(flag string) bool, args []string, o *planOptions) error {
 	if o.existingClusterScenario != "" {
 		if len(args) > 0 {
-			return usageError(errors.New("--cluster asks what the cluster of a scenario carries, and no other load"))
+			return usageError(errors.New("--cluster takes the workload from its own scenario; remove the other scenario, or pass extra load with --add FILE"))
 		}
 		if o.scenarioOutPath != "" { // Warn instead of failing, because released versions accepted --write together with --cluster.
-			s.logf("kafkasim: --write: nothing is written, as --cluster plans no other cluster; `kafkasim plan FILE --write NEW` does")
+			s.logf("kafkasim: --write is ignored with --cluster; to write a planned cluster, use `kafkasim plan FILE --write NEW`")
 		}
 		return s.reportClusterCapacity(isFlagSet, o)
 	}
@@ -156,19 +159,19 @@ func (s *session) runPlan(ctx context.Context, isFlagSet func(flag string) bool,
 // --cluster.
 func (o *planOptions) validate(args []string) error {
 	if o.addedWorkloadPath != "" {
-		return usageError(errors.New("--add belongs to --cluster, which names the scenario of the cluster to add to"))
+		return usageError(errors.New("--add requires --cluster FILE, the scenario of the existing cluster"))
 	}
 	if o.diskSize != "" {
-		return usageError(errors.New("--disk belongs to --cluster; a plan chooses its disks"))
+		return usageError(errors.New("--disk requires --cluster FILE; for a new cluster, plan chooses the disk size"))
 	}
 	if len(o.overrides) > 0 && len(args) == 0 {
-		return usageError(errors.New("--set changes a scenario; name the one to plan for"))
+		return usageError(errors.New("--set requires a scenario, as in kafkasim plan mine.yaml --set PATH=VALUE"))
 	}
 	if o.scenarioOutPath == "-" {
-		return usageError(errors.New("--write -: a scenario goes to a file; name it"))
+		return usageError(errors.New("--write cannot write to stdout; use --write FILE"))
 	}
 	if o.maxTime <= 0 {
-		return usageError(fmt.Errorf("--max-time %v: write a time, as in 5m", o.maxTime))
+		return usageError(fmt.Errorf("--max-time %v is out of range; use a positive duration such as 5m", o.maxTime))
 	}
 	return nil
 }
@@ -192,14 +195,14 @@ func (s *session) fillPlanRequest(p *capacityPlanningState, isFlagSet func(flag 
 	if len(args) == 0 {
 		p.ObjectiveExpressions = o.objectives
 		if isFlagSet("copies") && o.replicationFactor < 1 {
-			return usageError(fmt.Errorf("--copies %d: there are 1 to 9", o.replicationFactor))
+			return usageError(fmt.Errorf("--copies: %d is out of range; use a replication factor from 1 to 9", o.replicationFactor))
 		}
 		p.Request, p.DailyLoad, p.ReplicationFactorReason, err = o.planRequestFromFlags()
 		return usageError(err)
 	}
 	for _, flag := range []string{"swing", "groups", "retention", "local-retention", "copies", "objective", "autoscale"} {
 		if isFlagSet(flag) {
-			return usageError(fmt.Errorf("--%s: the scenario says it", flag))
+			return usageError(fmt.Errorf("--%s cannot be combined with a scenario, which already defines it; edit the scenario or use --set", flag))
 		}
 	}
 	l, err := s.readPlanWorkload(args[0], isFlagSet, o)
@@ -254,7 +257,7 @@ func (s *session) loadMachineCatalogue(o *planOptions) (*plan.Catalogue, error) 
 		return !matches
 	})
 	if len(c.Machines) == 0 {
-		return nil, usageError(fmt.Errorf("--machines %s: there are %s", o.instanceTypeGlob, strings.Join(names, ", ")))
+		return nil, usageError(fmt.Errorf("--machines %s matches no instance type; choose from %s", o.instanceTypeGlob, strings.Join(names, ", ")))
 	}
 	return c, nil
 }
@@ -279,24 +282,24 @@ func (o *planOptions) planRequestFromFlags() (q *plan.SizingRequest, l plan.Dail
 	errs.add("in", err)
 	retention, err := quantity.ParseDuration(o.retention)
 	if err == nil && retention <= 0 {
-		err = errors.New("nothing is kept; write a time such as 3d")
+		err = errors.New("the retention must be greater than 0, such as 3d")
 	}
 	errs.add("retention", err)
 	switch {
 	case o.peakToTroughRatio < 1:
-		errs.add("swing", fmt.Errorf("%g: the peak is at least as high as the trough", o.peakToTroughRatio))
+		errs.add("swing", fmt.Errorf("%g is out of range; use a peak-to-trough ratio of 1 or more", o.peakToTroughRatio))
 	case o.consumerGroupCount < 0 || o.consumerGroupCount > 100:
-		errs.add("groups", fmt.Errorf("%d: there are 0 to 100", o.consumerGroupCount))
+		errs.add("groups", fmt.Errorf("%d is out of range; use 0 to 100", o.consumerGroupCount))
 	case o.replicationFactor < 0 || o.replicationFactor > 9:
-		errs.add("copies", fmt.Errorf("%d: there are 1 to 9", o.replicationFactor))
+		errs.add("copies", fmt.Errorf("%d is out of range; use a replication factor from 1 to 9", o.replicationFactor))
 	case o.replicationFactor == 1 && q.Demand.ToleratedFailure != plan.Healthy:
-		errs.add("copies", errors.New("what has one replica is down with its broker; ask for --survive nothing, or for more replicas"))
+		errs.add("copies", errors.New("a partition with one replica cannot survive a broker failure; use --survive nothing or a higher replication factor"))
 	}
 	l = plan.DailyLoad{Peak: likely, PeakToTrough: o.peakToTroughRatio, Retention: retention}
 	if o.localRetention != "" {
 		l.LocalRetention, err = quantity.ParseDuration(o.localRetention)
 		if err == nil && (l.LocalRetention <= 0 || l.LocalRetention > retention) {
-			err = fmt.Errorf("%s: it must be more than nothing, and at most --retention", o.localRetention)
+			err = fmt.Errorf("%s is out of range; it must be greater than 0 and at most --retention", o.localRetention)
 		}
 		errs.add("local-retention", err)
 	}
@@ -380,7 +383,7 @@ func parseObjectives(list []string, groups int) ([]scenario.Objective, error) {
 // such as "1M/s", which is multiplied by recordSize. The likely value is the midpoint of the range.
 func parseRateRange(text string, recordSize unit.Bytes) (low, likely, high unit.ByteRate, err error) {
 	if text == "" {
-		return 0, 1, 0, errors.New("say how much is written at the peak, as in --in 200MB/s, or name a scenario that says it")
+		return 0, 1, 0, errors.New("the peak produce rate is missing; add --in 200MB/s, for example, or pass a scenario")
 	}
 	from, to, isRange := strings.Cut(text, "..")
 	if !isRange {
@@ -401,7 +404,7 @@ func parseRateRange(text string, recordSize unit.Bytes) (low, likely, high unit.
 		}
 	}
 	if high < low {
-		return 0, 1, 0, fmt.Errorf("%s: write the lower rate first", text)
+		return 0, 1, 0, fmt.Errorf("%s is not a valid range; put the lower rate first", text)
 	}
 	return low, (low + high) / 2, high, nil
 }
@@ -419,7 +422,7 @@ func parseRate(text string, recordSize unit.Bytes) (unit.ByteRate, error) {
 
 func requirePositiveRate(text string, r unit.ByteRate, err error) error {
 	if err == nil && r <= 0 {
-		return fmt.Errorf("%s: it must be more than nothing", text)
+		return fmt.Errorf("%s is out of range; the rate must be greater than 0", text)
 	}
 	return err
 }
@@ -429,13 +432,13 @@ func requirePositiveRate(text string, r unit.ByteRate, err error) error {
 func parseCatchUpTimes(text string) (downtime, recoveryTime time.Duration, err error) {
 	first, second, ok := strings.Cut(text, "/")
 	if !ok {
-		return 0, 0, fmt.Errorf("%s: write two times, as in 10min/30min", text)
+		return 0, 0, fmt.Errorf("%s is not valid; give the downtime and the catch-up time, as in 10min/30min", text)
 	}
 	if downtime, err = quantity.ParseDuration(first); err == nil {
 		recoveryTime, err = quantity.ParseDuration(second)
 	}
 	if err == nil && downtime > 0 && recoveryTime == 0 {
-		err = errors.New("nobody catches up at once; give the second time")
+		err = errors.New("the catch-up time must be greater than 0, as in 10min/30min")
 	}
 	return downtime, recoveryTime, err
 }
@@ -449,5 +452,5 @@ func parseFailureToSurvive(text string) (plan.ClusterState, error) {
 	case "zone":
 		return plan.ZoneLost, nil
 	}
-	return plan.Healthy, fmt.Errorf("%s: there are nothing, broker and zone", text)
+	return plan.Healthy, fmt.Errorf("%s is not valid; use nothing, broker or zone", text)
 }

@@ -29,7 +29,7 @@ func (s *session) reportClusterCapacity(isFlagSet func(flag string) bool, o *pla
 	b.DiskSize = c.Brokers[0].Hardware.Disk
 	if o.diskSize != "" {
 		if b.DiskSize, err = quantity.ParseSize(o.diskSize); err != nil || b.DiskSize <= 0 {
-			return usageError(fmt.Errorf("--disk %s: write a size such as 2TB", o.diskSize))
+			return usageError(fmt.Errorf("--disk %s is not valid; use a size such as 2TB", o.diskSize))
 		}
 	}
 	if err := checkSameHardware(c); err != nil {

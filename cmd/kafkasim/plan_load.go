@@ -36,7 +36,7 @@ func (s *session) readPlanWorkload(name string, isFlagSet func(flag string) bool
 	}
 	switch hasLoad := plan.HasTraffic(w.spec); {
 	case hasLoad && isFlagSet("in"):
-		return nil, usageError(fmt.Errorf("--in: the scenario says it; --set producers.%s.rate=%s changes it", w.spec.Producers[0].Name, o.ingressRate))
+		return nil, usageError(fmt.Errorf("--in cannot be combined with a scenario that has its own rates; use --set producers.%s.rate=%s", w.spec.Producers[0].Name, o.ingressRate))
 	case !hasLoad && len(w.spec.Topics) > 0 && len(w.spec.Clusters) == 1:
 		if err := w.assignTopicRates(isFlagSet("in"), o); err != nil {
 			return nil, err
@@ -45,7 +45,7 @@ func (s *session) readPlanWorkload(name string, isFlagSet func(flag string) bool
 			return nil, err
 		}
 	case len(blanks) > 0:
-		w.assumedLoadNote = "what is marked fill-in counts as nothing, unless --set gives it a rate"
+		w.assumedLoadNote = "rates marked fill-in count as 0; set them with --set"
 	}
 	return w, w.writeOverridesIntoSource(o.overrides)
 }
@@ -74,7 +74,7 @@ func (w *planWorkload) assignTopicRates(hasRateFlag bool, o *planOptions) error 
 		}
 		likely, w.minLoadFactor, w.maxLoadFactor = middle, float64(low/middle), float64(high/middle)
 	} else {
-		w.assumedLoadNote = fmt.Sprintf("the scenario does not say how much is written: %s are assumed for %s; --in 50MB/s says how much it is",
+		w.assumedLoadNote = fmt.Sprintf("the scenario has no produce rate, so %s is assumed for %s; set the actual rate with --in, as in --in 50MB/s",
 			result.FormatQuantity(float64(likely), "bytes/s"), result.FormatCount(topics, "topic"))
 	}
 	w.scenarioText.overrides = append(w.scenarioText.overrides, plan.RateOverrides(w.spec, likely, recordSize)...)
@@ -94,7 +94,7 @@ func (w *planWorkload) writeOverridesIntoSource(setFlagValues []string) error {
 	w.scenarioText.source, w.scenarioText.overrides = []byte(plan.ApplyOverrides(string(w.scenarioText.source), w.scenarioText.overrides)), nil
 	spec, problems := w.scenarioText.parse()
 	if len(problems) > 0 || spec.SHA256 != w.spec.SHA256 {
-		return usageError(fmt.Errorf("--set %s: a planned scenario cannot have that; write it into %s", strings.Join(setFlagValues, " --set "), w.scenarioText.name))
+		return usageError(fmt.Errorf("--set %s cannot be applied to the planned scenario; make this change in %s", strings.Join(setFlagValues, " --set "), w.scenarioText.name))
 	}
 	w.spec = spec
 	return nil

@@ -43,14 +43,14 @@ func TestPlanReadsLoadFromScenario(t *testing.T) {
 		code            int
 		wantOutput      string
 	}{
-		{"a blank", blank, nil, exitOK, "2.048 MB/s are assumed for 2 topics"},
+		{"a blank", blank, nil, exitOK, "2.048 MB/s is assumed for 2 topics"},
 		{"a blank with a load", blank, []string{"--in", "1MB/s"}, exitOK, "carry 1 MB/s, "},
 		{"a blank with a range", blank, []string{"--in", "1..3MB/s"}, exitOK, "carry 3 MB/s, "},
 		{"a blank that is filled in", blank, []string{"--set", "producers.app.rate=500/s"}, exitOK, "carry 512 KB/s, "},
 		{"nobody writes", "", []string{"--in", "1MB/s", "--set", finiteRetention}, exitOK, "carry 1 MB/s, "},
 		{"kept forever", "", []string{"--in", "1MB/s"}, exitUsage, "--set topics.idle.config.retention.ms="},
 		{"one that breaks brokers", blank + "faults: [{at: 1 s, kind: broker_crash, target: broker 5}, {at: 1 s, kind: rack_loss, target: rack c}]\n", nil, exitOK, "3 m7g.large"},
-		{"two loads", strings.Replace(blank, "fill-in", "10/s", 1), []string{"--in", "1MB/s"}, exitUsage, "--in: the scenario says it"},
+		{"two loads", strings.Replace(blank, "fill-in", "10/s", 1), []string{"--in", "1MB/s"}, exitUsage, "--in cannot be combined with a scenario"},
 	} {
 		if err := os.WriteFile(file, []byte(discoveredClusterScenario+c.extraYAML), 0o600); err != nil {
 			t.Fatal(err)
@@ -66,7 +66,7 @@ func TestPlanReadsLoadFromScenario(t *testing.T) {
 			t.Errorf("%s: the planned scenario ends with %d:\n%s\n%s", c.name, got.exitCode, got.stderr, mustReadFile(t, planned))
 		}
 	}
-	if got := executeCommand(nil, "plan", "--cluster", file, "--write", planned); got.exitCode != exitOK || !strings.Contains(got.stderr, "nothing is written") {
+	if got := executeCommand(nil, "plan", "--cluster", file, "--write", planned); got.exitCode != exitOK || !strings.Contains(got.stderr, "--write is ignored with --cluster") {
 		t.Errorf("--cluster with --write: %+v", got)
 	}
 }

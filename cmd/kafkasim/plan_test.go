@@ -28,7 +28,7 @@ func simulatorOverloadedBelow(minBrokers int) models.Simulator {
 		set := emptyPartialResult(spec, spec.Replications)
 		set.Partial = false
 		if n := len(spec.Clusters[0].Brokers); n < minBrokers {
-			set.Warnings = []string{fmt.Sprintf("%d brokers get more than their disk can do", n)}
+			set.Warnings = []string{fmt.Sprintf("%d brokers are overloaded (bottleneck: disk)", n)}
 		}
 		return set, nil
 	}
@@ -41,7 +41,7 @@ func TestOverloadedCapacityPlanGetsMoreBrokers(t *testing.T) {
 	written, jsonPath, page := filepath.Join(dir, "cluster.yaml"), filepath.Join(dir, "plan.json"), filepath.Join(dir, "plan.html")
 	args := []string{"plan", "--in", "20MB/s", "--retention", "1d", "--machines", "m7g.large", "--quiet", "--write", written, "--json", jsonPath, "--report", page}
 	got := executeCommand(simulatorOverloadedBelow(12), args...)
-	if got.exitCode != exitOK || !strings.Contains(got.stdout, "3 m7g.large: 3 brokers get more than their disk can do; so there are more") ||
+	if got.exitCode != exitOK || !strings.Contains(got.stdout, "3 m7g.large: 3 brokers are overloaded (bottleneck: disk); so there are more") ||
 		!strings.Contains(got.stdout, "so it is 12 m7g.large") {
 		t.Errorf("exit code %d, stdout:\n%s\nstderr: %s", got.exitCode, got.stdout, got.stderr)
 	}
@@ -119,7 +119,7 @@ func TestInterruptedPlanWritesResultsSoFar(t *testing.T) {
 		<-ctx.Done()
 		return nil, ctx.Err()
 	}, "plan", "--in", "20MB/s", "--quiet", "--json", jsonPath, "--write", cluster)
-	if got.exitCode != exitInterrupted || !strings.Contains(got.stderr, "interrupted; 1 of the 3 plans are proven") || !strings.Contains(got.stdout, " carry 20 MB/s") {
+	if got.exitCode != exitInterrupted || !strings.Contains(got.stderr, "interrupted; 1 of 3 plans were simulated") || !strings.Contains(got.stdout, " carry 20 MB/s") {
 		t.Errorf("exit code %d, stdout:\n%s\nstderr: %s", got.exitCode, got.stdout, got.stderr)
 	}
 	var decoded capacity.RecommendationJSON
@@ -143,7 +143,7 @@ func TestInterruptLeavesRemainingPlansUnverified(t *testing.T) {
 		<-ctx.Done()
 		return nil, ctx.Err()
 	}, "plan", "--in", "20MB/s", "--quiet")
-	if got.exitCode != exitInterrupted || !strings.Contains(got.stdout, "get more than their disk can do") || strings.Contains(got.stdout, "none of the plans") {
+	if got.exitCode != exitInterrupted || !strings.Contains(got.stdout, "are overloaded (bottleneck: disk)") || strings.Contains(got.stdout, "none of the plans") {
 		t.Errorf("exit code %d, stdout:\n%s\nstderr: %s", got.exitCode, got.stdout, got.stderr)
 	}
 }
@@ -159,7 +159,7 @@ func TestPlanStopsAddingBrokersIfLagDoesNotImprove(t *testing.T) {
 		set.Metrics = []result.Metric{{Name: "lag.drain", Unit: "s", Kind: result.Gauge, Samples: []result.PerRunValues{{Name: "value", Values: slices.Repeat([]float64{7200}, 30)}}}}
 		return set, nil
 	}, "plan", "--in", "20MB/s", "--machines", "m7g.large", "--quiet")
-	if got.exitCode != exitObjectiveFailed || simulations != 2 || !strings.Contains(got.stdout, "it was 2 h; more brokers do not help") {
+	if got.exitCode != exitObjectiveFailed || simulations != 2 || !strings.Contains(got.stdout, "failed with 2 h; more brokers do not help") {
 		t.Errorf("exit code %d after %d days, stdout:\n%s", got.exitCode, simulations, got.stdout)
 	}
 }

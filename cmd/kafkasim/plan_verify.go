@@ -34,7 +34,7 @@ func (s *session) verifyPlans(ctx context.Context, p *capacityPlanningState, o *
 		return nil, err
 	}
 	if err != nil {
-		exitErr = earlyStopError(ctx, fmt.Sprintf("%d of the %d plans are proven", len(verifications), len(p.Recommendation.Plans)))
+		exitErr = earlyStopError(ctx, fmt.Sprintf("%d of %d plans were simulated", len(verifications), len(p.Recommendation.Plans)))
 	}
 	p.noteUnverifiedPlans(ctx, p.Recommendation.Plans[len(verifications):], o)
 	if len(verifications) > 0 {
@@ -93,10 +93,10 @@ func (p *capacityPlanningState) noteUnverifiedPlans(ctx context.Context, plans [
 	if len(names) == 0 {
 		return
 	}
-	message, hint := "not simulated", "--machines "+plans[0].Machine.Name+" proves that one"
+	message, hint := "not simulated", "use --machines "+plans[0].Machine.Name+" to simulate the first of them"
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		message += fmt.Sprintf(" within %v", o.maxTime)
-		hint = fmt.Sprintf("--max-time %.0fm gives them longer", math.Ceil(10*o.maxTime.Minutes()))
+		hint = fmt.Sprintf("allow more time with --max-time %.0fm", math.Ceil(10*o.maxTime.Minutes()))
 	}
 	p.NotSimulatedReason = message + ": " + strings.Join(names, ", ") + "; " + hint
 }

@@ -31,7 +31,7 @@ func (s *session) verifyYearlyObjectives(ctx context.Context, p *capacityPlannin
 		set, err := s.simulateForVerdicts(ctx, year, kafkasim.Options{Plane: "years"}, s.newProgressDisplay(year, o.quiet), nil)
 		switch {
 		case ctx.Err() != nil:
-			exitErr = earlyStopError(ctx, "the year is not summed up")
+			exitErr = earlyStopError(ctx, "the yearly simulation did not finish")
 		case err != nil:
 			return nil, err
 		default:

@@ -115,11 +115,12 @@ func (s *session) print(text []byte) error {
 func (s *session) rootCommand() *cobra.Command {
 	root := &cobra.Command{
 		Use:   "kafkasim",
-		Short: "Predict what a Kafka cluster loses, how long it stalls and how far its consumers lag",
-		Long: "Kafkasim predicts what an Apache Kafka cluster loses, how long it stalls and\n" +
-			"how far its consumers lag when something breaks, from a scenario file.",
-		Example: "  kafkasim run frozen-leader                          what a paused leader costs\n" +
-			"  kafkasim init mine.yaml && kafkasim run mine.yaml   your own cluster",
+		Short: "Predict data loss, write stalls and consumer lag in a Kafka cluster",
+		Long: "Kafkasim simulates failures in an Apache Kafka cluster. From a scenario file, it\n" +
+			"predicts how many records are lost, how long writes stall and how far consumers\n" +
+			"lag.",
+		Example: "  kafkasim run frozen-leader                          # run a built-in scenario\n" +
+			"  kafkasim init mine.yaml && kafkasim run mine.yaml   # start your own",
 		SilenceErrors:              true,
 		SilenceUsage:               true,
 		DisableFlagsInUseLine:      true,
@@ -156,7 +157,7 @@ func rejectUnknownSubcommand(root *cobra.Command, args []string) error {
 	}
 	suggestions := root.SuggestionsFor(args[0])
 	if len(suggestions) > 0 {
-		return usageError(fmt.Errorf("there is no command %q; did you mean %s?", args[0], strings.Join(suggestions, " or ")))
+		return usageError(fmt.Errorf("unknown command %q; did you mean %s?", args[0], strings.Join(suggestions, " or ")))
 	}
 	var all []string
 	for _, c := range root.Commands() {
@@ -164,7 +165,7 @@ func rejectUnknownSubcommand(root *cobra.Command, args []string) error {
 			all = append(all, c.Name())
 		}
 	}
-	return usageError(fmt.Errorf("there is no command %q; there are %s", args[0], strings.Join(all, ", ")))
+	return usageError(fmt.Errorf("unknown command %q; the commands are %s", args[0], strings.Join(all, ", ")))
 }
 
 // argCountBetween returns a validator that requires between minArgs and maxArgs positional

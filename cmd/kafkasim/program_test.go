@@ -14,6 +14,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"unicode"
 	"unicode/utf8"
 
 	"github.com/kafkasim/kafkasim/models"
@@ -287,7 +288,7 @@ func TestStdoutOnFullDiskIsAnError(t *testing.T) {
 func TestHelpFitsANarrowTerminal(t *testing.T) {
 	names := []string{"kafkasim"}
 	for line := range strings.SplitSeq(executeCommand(nil, "help").stdout, "\n") {
-		if words := strings.Fields(line); strings.HasPrefix(line, "  ") && len(words) > 1 && words[0] != "kafkasim" && words[0][0] != '-' {
+		if words := strings.Fields(line); strings.HasPrefix(line, "  ") && len(words) > 1 && words[0] != "kafkasim" && unicode.IsLetter(rune(words[0][0])) {
 			names = append(names, words[0])
 		}
 	}

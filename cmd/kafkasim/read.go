@@ -36,17 +36,17 @@ func (s *session) readScenarioText(name string) (scenarioText, error) {
 	if name == "-" {
 		source, err := s.readInput(name, maxInputBytes)
 		if err == nil && isResultJSON(source) {
-			err = usageError(errors.New("stdin has a result, and no scenario; `kafkasim report -` shows it"))
+			err = usageError(errors.New("stdin contains a result, not a scenario; view it with `kafkasim report -`"))
 		}
 		return scenarioText{name: "stdin", source: source}, err
 	}
 	source, err := s.files.read(name, maxInputBytes)
 	if err == nil {
 		if isResultJSON(source) {
-			return scenarioText{}, usageError(fmt.Errorf("%s is a result, and no scenario; `kafkasim report %s` shows it", name, result.ShellQuote(name)))
+			return scenarioText{}, usageError(fmt.Errorf("%s is a result, not a scenario; view it with `kafkasim report %s`", name, result.ShellQuote(name)))
 		}
 		if filepath.Ext(name) == ".properties" || draft.IsManifest(source) {
-			return scenarioText{}, usageError(fmt.Errorf("%s says how a cluster is set up, and is no scenario; `kafkasim init --from %s mine.yaml` writes one", name, result.ShellQuote(name)))
+			return scenarioText{}, usageError(fmt.Errorf("%s is a cluster configuration, not a scenario; create a scenario from it with `kafkasim init --from %s mine.yaml`", name, result.ShellQuote(name)))
 		}
 		return scenarioText{name: name, source: source, readFile: s.relativeFileReader(name)}, nil
 	}
@@ -57,9 +57,9 @@ func (s *session) readScenarioText(name string) (scenarioText, error) {
 		return scenarioText{name: name, source: embedded.Source, readFile: s.relativeFileReader(name)}, nil
 	}
 	if !errors.Is(err, fs.ErrNotExist) {
-		return scenarioText{}, usageError(fmt.Errorf("%s is a directory; name a scenario in it", name))
+		return scenarioText{}, usageError(fmt.Errorf("%s is a directory; pass a scenario file in it", name))
 	}
-	return scenarioText{}, unknownScenarioError("there is no file and no embedded scenario", name)
+	return scenarioText{}, unknownScenarioError("no file or built-in scenario is named", name)
 }
 
 // unknownScenarioError returns a usage error for a scenario that does not exist, and suggests the
@@ -68,7 +68,7 @@ func unknownScenarioError(message, name string) error {
 	if suggestion := scenarios.SuggestName(name); suggestion != "" {
 		return usageError(fmt.Errorf("%s %s; did you mean %s?", message, name, suggestion))
 	}
-	return usageError(fmt.Errorf("%s %s; `kafkasim list` shows those that there are", message, name))
+	return usageError(fmt.Errorf("%s %s; `kafkasim list` shows the built-in scenarios", message, name))
 }
 
 // isResultJSON reports whether source is a saved result. A complete result has a "metrics" key, and
@@ -137,7 +137,7 @@ func parseOverrides(setFlagValues []string) ([]scenario.Override, error) {
 
 // addOverrideFlag registers the repeatable --set flag on cmd.
 func addOverrideFlag(cmd *cobra.Command, setFlagValues *[]string) {
-	cmd.Flags().StringArrayVar(setFlagValues, "set", nil, "give a key of the scenario another value, `PATH=VALUE`; repeatable")
+	cmd.Flags().StringArrayVar(setFlagValues, "set", nil, "override a scenario key, as `PATH=VALUE`; repeatable")
 }
 
 // readScenarioTexts reads the named scenarios and attaches the --set overrides and --alerts files

@@ -75,7 +75,7 @@ func (o *realKafkaOptions) harnessOptions(ctx context.Context, spec *scenario.Sp
 	}
 	self, err := os.Executable()
 	if err != nil {
-		return measure.Options{}, fmt.Errorf("find this program, which its client processes run: %w", err)
+		return measure.Options{}, fmt.Errorf("cannot locate the kafkasim executable to start client processes: %w", err)
 	}
 	return measure.Options{
 		Engine: e, Image: kafkaImage, Repetitions: o.repetitions, MaxRetries: o.maxRetries, Seed: o.seed, Version: version,

@@ -12,7 +12,7 @@ import (
 
 // errNoKafka is returned on Windows, which lacks the signals used to pause and kill cluster
 // processes.
-var errNoKafka = errors.New("real Kafka is measured on Linux and macOS; simulations run here too")
+var errNoKafka = errors.New("measuring real Kafka requires Linux or macOS; only simulations run on Windows")
 
 func measureKafka(context.Context, *scenario.Spec, realKafkaOptions) (*result.Set, error) {
 	return nil, errNoKafka

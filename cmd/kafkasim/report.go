@@ -29,10 +29,10 @@ func (s *session) reportCommand() *cobra.Command {
 	var o reportOptions
 	cmd := &cobra.Command{
 		Use:   "report RESULT.json",
-		Short: "Render a saved result again",
-		Long: "Render a report from the JSON of `kafkasim run`, `measure` or `verify`: everything that a report\n" +
-			"shows is in it, so the page is the one that --report wrote. Without a flag the tables are\n" +
-			"printed, as after the run.",
+		Short: "Create a report from a saved result",
+		Long: "Create a report from the JSON that `kafkasim run`, `measure` or `verify` saved. The JSON contains " +
+			"all the data, so the HTML page is identical to the one from --report. Without flags, the result is " +
+			"printed as it was after the run.",
 		Example: "  kafkasim run leader-crash-acks-1 --json result.json --quiet\n" +
 			"  kafkasim report result.json --html report.html --png figures\n" +
 			"  kafkasim report result.json --markdown - >> review.md",
@@ -42,10 +42,10 @@ func (s *session) reportCommand() *cobra.Command {
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&o.htmlPath, "html", "", "write one HTML page with figures to `FILE`")
-	flags.StringVar(&o.markdownPath, "markdown", "", "write Markdown to `FILE`, or to stdout if that is -")
-	flags.StringVar(&o.pngDir, "png", "", "write the figures as PNG into `DIR`")
-	flags.BoolVar(&o.quiet, "quiet", false, "print the result and errors, and no progress")
+	flags.StringVar(&o.htmlPath, "html", "", "write an HTML page with charts to `FILE`")
+	flags.StringVar(&o.markdownPath, "markdown", "", "write Markdown to `FILE` (- for stdout)")
+	flags.StringVar(&o.pngDir, "png", "", "write the charts as PNG files to `DIR`")
+	flags.BoolVar(&o.quiet, "quiet", false, "hide progress messages")
 	s.addFullOutputFlag(cmd)
 	return cmd
 }
@@ -73,13 +73,13 @@ func (s *session) runReport(name string, o *reportOptions) error {
 	r, err := s.parseSavedReport(text)
 	switch {
 	case err != nil && isScenario(text):
-		return fmt.Errorf("%s: this is not a result file but a scenario; `kafkasim run %s` runs it", name, result.ShellQuote(name))
+		return fmt.Errorf("%s is a scenario, not a result; run it with `kafkasim run %s`", name, result.ShellQuote(name))
 	case err != nil:
 		return fmt.Errorf("%s: %w", name, err)
 	}
 	page := reportFlag{path: o.htmlPath}
 	if o.htmlPath == "-" {
-		return usageError(errors.New("--html -: a page goes to a file; name it"))
+		return usageError(errors.New("--html cannot write to stdout; use --html FILE"))
 	}
 	if err := page.createFile(s); err != nil {
 		return err
@@ -110,7 +110,7 @@ func (s *session) writePNGFigures(o *reportOptions, r *reportRenderers) error {
 			return err
 		}
 		if !o.quiet {
-			s.logf("figures: %d in %s", len(folder.figures), dir)
+			s.logf("charts: %d in %s", len(folder.figures), dir)
 		}
 	}
 	return nil

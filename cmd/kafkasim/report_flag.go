@@ -19,13 +19,13 @@ type reportFlag struct {
 }
 
 func (f *reportFlag) addFlags(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&f.path, "report", "", "write a report with figures as one HTML page to `FILE`")
+	cmd.Flags().StringVar(&f.path, "report", "", "write an HTML report with charts to `FILE`")
 }
 
 // validate returns a usage error if --report is used with more than one scenario.
 func (f *reportFlag) validate(scenarioCount int) error {
 	if f.path != "" && scenarioCount > 1 {
-		return usageError(errors.New("--report shows one scenario; run them one at a time"))
+		return usageError(errors.New("--report supports only one scenario; run them one at a time"))
 	}
 	return nil
 }
@@ -34,7 +34,7 @@ func (f *reportFlag) validate(scenarioCount int) error {
 // simulation.
 func (f *reportFlag) createFile(s *session) (err error) {
 	if f.path == "-" {
-		return usageError(errors.New("--report -: a page goes to a file; name it"))
+		return usageError(errors.New("--report cannot write to stdout; use --report FILE"))
 	}
 	f.file, err = s.files.createOutput(f.path)
 	return err

@@ -42,10 +42,12 @@ func (s *session) runCommand() *cobra.Command {
 	var o runOptions
 	cmd := &cobra.Command{
 		Use:   "run FILE|NAME...",
-		Short: "Run scenarios, and say what is lost and how long it stalls",
-		Long: "Run scenarios, files or names of embedded ones (see `kafkasim list`), and print the result.\n\n" +
-			"The result goes to stdout, progress and words go to stderr. With --json - stdout is the JSON alone.\n" +
-			"With --part several machines share the runs of one scenario; see `kafkasim help merge`.",
+		Short: "Simulate scenarios and report loss, stalls and lag",
+		Long: "Simulate one or more scenarios and print the results. A scenario is a file or a built-in name from " +
+			"`kafkasim list`.\n\n" +
+			"Results go to stdout. Progress and errors go to stderr. With --json -, stdout contains only the " +
+			"JSON.\n\n" +
+			"To split the runs of a scenario across machines, use --part and see `kafkasim help merge`.",
 		Example: "  kafkasim run leader-crash-acks-1\n" +
 			"  kafkasim run mine.yaml --set producers.playback.config.acks=all",
 		Args: argCountBetween(1, math.MaxInt),
@@ -55,7 +57,7 @@ func (s *session) runCommand() *cobra.Command {
 			}
 			if cmd.Flags().Changed("replications") {
 				if o.runCount < 1 {
-					return usageError(fmt.Errorf("--runs %d: at least 1 is needed", o.runCount))
+					return usageError(fmt.Errorf("--runs %d is out of range; use 1 or more", o.runCount))
 				}
 				o.overrides = append(o.overrides, "replications="+strconv.Itoa(o.runCount))
 			}
@@ -65,15 +67,15 @@ func (s *session) runCommand() *cobra.Command {
 	addOverrideFlag(cmd, &o.overrides)
 	s.addAlertsFlag(cmd)
 	flags := cmd.Flags()
-	flags.Uint64Var(&o.seed, "seed", 0, "the seed, a `NUMBER`, instead of the scenario's")
-	flags.IntVar(&o.runCount, "replications", 0, "how often the scenario is run, each time with other random numbers, a `NUMBER`, instead of the scenario's")
-	flags.StringVar(&o.jsonPath, "json", "", "write the result as JSON to `FILE`, or to stdout if that is -")
+	flags.Uint64Var(&o.seed, "seed", 0, "use `N` as the random seed instead of the scenario's seed")
+	flags.IntVar(&o.runCount, "replications", 0, "simulate `N` runs, each with different random numbers (default: the scenario's runs)")
+	flags.StringVar(&o.jsonPath, "json", "", "write the result as JSON to `FILE` (- for stdout)")
 	o.runRange.addFlags(cmd)
 	o.openMetricsOutput.addFlags(cmd)
 	o.report.addFlags(cmd)
 	addSimulationFlags(cmd, &o.modelName, &o.quiet)
 	o.yearsToSimulate.addFlags(cmd)
-	flags.IntVar(&o.parallelism, "parallel", runtime.GOMAXPROCS(0), "at most a `NUMBER` of runs at a time, fewer where memory is short; the result does not depend on it")
+	flags.IntVar(&o.parallelism, "parallel", runtime.GOMAXPROCS(0), "simulate up to `N` runs at a time, or fewer if memory is low; does not affect the results")
 	o.replayFlags.addFlags(cmd)
 	s.addFullOutputFlag(cmd)
 	return cmd
@@ -85,13 +87,13 @@ func (o *runOptions) validate(scenarioCount int) error {
 	switch o.modelName {
 	case "auto", "batch", "flow", "years":
 	default:
-		return usageError(fmt.Errorf("--plane %s: there are auto, batch, flow and years", o.modelName))
+		return usageError(fmt.Errorf("--plane %s is not valid; use auto, batch, flow or years", o.modelName))
 	}
 	if o.parallelism < 1 {
-		return usageError(fmt.Errorf("--parallel %d: at least 1 is needed", o.parallelism))
+		return usageError(fmt.Errorf("--parallel %d is out of range; use 1 or more", o.parallelism))
 	}
 	if o.jsonPath != "" && scenarioCount > 1 {
-		return usageError(errors.New("--json holds the result of one scenario; run them one at a time"))
+		return usageError(errors.New("--json supports only one scenario; run them one at a time"))
 	}
 	if err := o.runRange.validate(o); err != nil {
 		return err
@@ -123,7 +125,7 @@ func (s *session) runScenarios(ctx context.Context, names []string, o runOptions
 	}
 	for _, spec := range specs {
 		if n := o.replayFlags.runNumber; n > spec.Replications {
-			return usageError(fmt.Errorf("--run %d: %s has %d", n, spec.Name, spec.Replications))
+			return usageError(fmt.Errorf("--run %d is out of range; the last run of %s is %d", n, spec.Name, spec.Replications))
 		}
 	}
 	out, err := s.createRunOutputs(&o)
@@ -189,7 +191,7 @@ func (s *session) runScenario(ctx context.Context, spec *scenario.Spec, o runOpt
 }
 
 func interruptedBeforeFirstRun(spec *scenario.Spec) error {
-	return &exitError{exitInterrupted, fmt.Errorf("%s: interrupted before the first run was done", spec.Name)}
+	return &exitError{exitInterrupted, fmt.Errorf("%s: interrupted before the first run finished", spec.Name)}
 }
 
 func (s *session) modelOptions(o *runOptions, p progressDisplay) models.Options {
@@ -219,7 +221,7 @@ func (s *session) renderResult(w io.Writer, set *result.Set) error {
 	options := s.terminalOptions()
 	uneventful := set.Plane == "flow" && len(set.Incidents)+len(set.Decisions) == 0 && set.Cause == nil // Omit the --explain hint if a flow model result has no incident, autoscaler decision or root cause.
 	if set.Origin == result.Simulated && !uneventful {
-		options.Footer += " Root cause, step by step: kafkasim run --explain."
+		options.Footer += " For a timeline, use kafkasim run --explain."
 	}
 	return render.WriteTerminal(w, set, options)
 }
@@ -236,7 +238,7 @@ func (s *session) writeResult(set *result.Set, jsonPath string, file *outputFile
 	}()
 	var table bytes.Buffer
 	if err := s.renderResult(&table, set); err != nil {
-		return errors.Join(<-jsonErr, fmt.Errorf("draw the table: %w", err))
+		return errors.Join(<-jsonErr, fmt.Errorf("cannot format the result: %w", err))
 	}
 	_, err := s.stdout.Write(table.Bytes())
 	return errors.Join(<-jsonErr, err)

@@ -26,8 +26,8 @@ const defaultMetricsStartTime = "2026-01-01T00:00:00Z"
 
 func (m *metricsFlag) addFlags(cmd *cobra.Command) {
 	flags := cmd.Flags()
-	flags.StringVar(&m.path, "metrics", "", "write the time lines and final counters as OpenMetrics to `FILE`, for `promtool tsdb create-blocks-from openmetrics`")
-	flags.StringVar(&m.startTimeText, "metrics-epoch", defaultMetricsStartTime, "the `TIME` (RFC 3339) in --metrics at which the run begins")
+	flags.StringVar(&m.path, "metrics", "", "write the time series and final counters to `FILE` in OpenMetrics format, for \"promtool tsdb create-blocks-from openmetrics\"")
+	flags.StringVar(&m.startTimeText, "metrics-epoch", defaultMetricsStartTime, "start `TIME` of the run in the --metrics file, in RFC 3339 format")
 }
 
 // validate checks --metrics and parses --metrics-epoch.
@@ -36,13 +36,13 @@ func (m *metricsFlag) validate(scenarioCount int) (err error) {
 	case m.path == "":
 		return nil
 	case scenarioCount > 1:
-		return usageError(errors.New("--metrics holds the time lines of one scenario; run them one at a time"))
+		return usageError(errors.New("--metrics supports only one scenario; run them one at a time"))
 	case m.path == "-":
-		return usageError(errors.New("--metrics -: time lines go to a file; name it"))
+		return usageError(errors.New("--metrics cannot write to stdout; use --metrics FILE"))
 	}
 	m.startTime, err = time.Parse(time.RFC3339, m.startTimeText)
 	if err != nil || m.startTime.Unix() < 0 || m.startTime.Year() > maxMetricsStartYear {
-		return usageError(fmt.Errorf("--metrics-epoch %s: write a time from 1970 to %d as in %s", m.startTimeText, maxMetricsStartYear, defaultMetricsStartTime))
+		return usageError(fmt.Errorf("--metrics-epoch %s is not valid; use a time from 1970 to %d, such as %s", m.startTimeText, maxMetricsStartYear, defaultMetricsStartTime))
 	}
 	return nil
 }

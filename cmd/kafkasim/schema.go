@@ -12,9 +12,9 @@ import (
 func (s *session) schemaCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "schema [PATH]",
-		Short: "Print the JSON Schema of scenarios, or explain one key",
-		Long: "Print the JSON Schema of the scenario language, for editors. With a PATH it is told in words what\n" +
-			"may stand there.",
+		Short: "Print the scenario JSON Schema, or describe one key",
+		Long: "Print the JSON Schema of scenario files, for use in editors. With a PATH, describe that key and its " +
+			"allowed values instead.",
 		Example: "  kafkasim schema faults.kind\n" +
 			"  kafkasim schema producers.config",
 		Args: argCountBetween(0, 1),

@@ -16,10 +16,11 @@ func (s *session) settingsCommand() *cobra.Command {
 	var asJSON bool
 	cmd := &cobra.Command{
 		Use:   "settings FILE|NAME [SETTING|PATH...]",
-		Short: "List the settings in effect, and where each comes from",
-		Long: "List every setting in effect of clusters, topics, producers and consumer groups: its value, the line\n" +
-			"that says it or whose default it is, and whether it can change an answer. Name settings, or paths as\n" +
-			"--set takes them, to see these alone.",
+		Short: "List the effective settings and where each comes from",
+		Long: "List the effective settings of all clusters, topics, producers and consumer groups. Each row shows " +
+			"the value, the line that sets it or the source of its default, and whether it can affect the " +
+			"results.\n\n" +
+			"To filter the list, add setting names or paths in the form that --set uses.",
 		Example: "  kafkasim settings mine.yaml\n" +
 			"  kafkasim settings mine.yaml producers.playback\n" +
 			"  kafkasim settings mine.yaml acks min.insync.replicas",
@@ -47,7 +48,7 @@ func (s *session) runSettings(name string, filters, overrides []string, asJSON b
 	all := specs[0].EffectiveSettings()
 	for _, w := range filters {
 		if len(settings.Filter(all, []string{w})) == 0 {
-			return usageError(fmt.Errorf("%s has no setting %s in effect, and nothing of this path; `kafkasim settings %s` lists all", name, w, name))
+			return usageError(fmt.Errorf("no setting or path in %s matches %s; `kafkasim settings %s` lists all settings", name, w, name))
 		}
 	}
 	if len(filters) > 0 {

@@ -65,8 +65,8 @@ func (s *session) validateCommand() *cobra.Command {
 	var asJSON bool
 	cmd := &cobra.Command{
 		Use:   "validate FILE|NAME...",
-		Short: "Say what is wrong with scenarios, or that nothing is",
-		Long:  "Say everything that is wrong with scenarios, each problem with its line, or that they are valid.\nThe exit code is 104 if one is not; a warning of what is hardly meant changes nothing.",
+		Short: "Check scenario files for errors",
+		Long:  "Check scenarios without running them, and report every problem with its line number. The exit code is 104 if a scenario is invalid. Warnings about likely mistakes do not affect the exit code.",
 		Args:  argCountBetween(1, math.MaxInt),
 		RunE: func(_ *cobra.Command, args []string) error {
 			return s.runValidate(args, overrides, asJSON)
@@ -182,7 +182,7 @@ func problemsPreventingRun(spec *scenario.Spec) []scenario.Problem {
 func (s *session) printJSON(v any) error {
 	text, err := json.MarshalIndent(v, "", "  ")
 	if err != nil {
-		return fmt.Errorf("write JSON: %w", err)
+		return fmt.Errorf("cannot write JSON: %w", err)
 	}
 	_, err = s.stdout.Write(append(text, '\n'))
 	return err

@@ -61,19 +61,20 @@ func (s *session) verifyCommand() *cobra.Command {
 	var o verifyOptions
 	cmd := &cobra.Command{
 		Use:   "verify FILE|NAME...|--suite SUITE",
-		Short: "Say how well real Kafka is predicted",
-		Long: "Calibrate this machine, predict scenarios, run them on real Kafka in containers, and compare\n" +
-			"what was measured with the prediction, metric by metric and all together.\n\n" +
-			"It needs what `kafkasim measure --help` says, and a machine at rest. A scenario takes about five\n" +
-			"minutes, two of them for the calibration.\n\n" +
-			"Exit codes: 0 the predictions hold; 98 too little was measured to say; 99 a prediction missed;\n" +
-			"104 a scenario is invalid or cannot be measured. A correct model exits with 99 in at most\n" +
-			"1 of 20 runs.\n" +
-			"A metric fails only for a value that lies outside of its interval by more than 1 % of the nearest\n" +
-			"end; of a share, like availability, 1 % of the end or of what it lacks to 100 %, whichever is less.\n\n" +
-			"With --measured DIR nothing runs: what `verify --keep DIR` measured before, or\n" +
-			"`measure --json DIR/NAME/measured.json`, is predicted again, with the --set of then. A --set of now\n" +
-			"changes the predictions only, which answers whether another setting would explain what was measured.",
+		Short: "Check the simulator's predictions against real Kafka",
+		Long: "Calibrate this machine, simulate the scenarios, run them on real Kafka in containers, and compare " +
+			"the measurements with the predictions, per metric and overall.\n\n" +
+			"The requirements are those of `kafkasim measure`, and the machine must be idle. One scenario takes " +
+			"about five minutes, including two for the calibration.\n\n" +
+			"A metric fails only if a measured value is outside its prediction interval by more than 1 % of the " +
+			"nearest limit. For a ratio such as availability, the margin is 1 % of the limit or of its distance " +
+			"from 100 %, whichever is less.\n\n" +
+			"With --measured DIR, Kafka is not started. The command reuses the measurements saved by `verify " +
+			"--keep DIR` or `measure --json DIR/NAME/measured.json`, along with their --set overrides. A new " +
+			"--set changes only the predictions, so you can test whether a different setting explains the " +
+			"measurements.\n\n" +
+			"Exit codes: 0 the predictions hold; 98 too few measurements to decide; 99 a prediction missed; 104 " +
+			"a scenario is invalid or cannot be measured. A correct model exits with 99 at most 1 time in 20.",
 		Example: "  kafkasim verify leader-crash-acks-1\n" +
 			"  kafkasim verify mine.yaml other.yaml --hardware profile.yaml --plots plots\n" +
 			"  kafkasim verify leader-kill-acks-all --measured kept \\\n" +
@@ -95,7 +96,7 @@ func (s *session) verifyCommand() *cobra.Command {
 			}
 			for _, name := range []string{"repetitions", "image"} {
 				if o.savedMeasurementDir != "" && cmd.Flags().Changed(name) {
-					return usageError(fmt.Errorf("--%s is for measuring, and --measured %s says that it was done before", name, o.savedMeasurementDir))
+					return usageError(fmt.Errorf("--%s cannot be combined with --measured %s, which reuses earlier measurements", name, o.savedMeasurementDir))
 				}
 			}
 			return s.verifyScenarios(cmd.Context(), names, &o)
@@ -103,22 +104,22 @@ func (s *session) verifyCommand() *cobra.Command {
 	}
 	addOverrideFlag(cmd, &o.overrides)
 	flags := cmd.Flags()
-	flags.StringVar(&o.suiteName, "suite", "", "verify a suite instead of named scenarios: `short|java|all`, a few that stand for all of them, those with Java clients, or all")
-	flags.IntVar(&o.measuredRepetitions, "repetitions", defaultMeasuredRepetitions, "how often real Kafka runs each scenario, a `NUMBER`")
-	flags.IntVar(&o.maxRetries, "repeat-disturbed", 2, "repeat at most a `NUMBER` of a scenario's repetitions that something else on the machine disturbed")
-	flags.IntVar(&o.simulatedRunCount, "replications", 0, fmt.Sprintf("how many runs predict each scenario, a `NUMBER`; by default %d, or %d for one scenario alone", defaultVerifyRunCount, singleScenarioVerifyRunCount))
-	flags.Uint64Var(&o.seed, "seed", 0, "the seed, a `NUMBER`, instead of the scenario's")
-	flags.StringVar(&o.kafkaImage, "image", "", "the `IMAGE` to run Kafka from, instead of kafkasim/kafka or apache/kafka")
-	flags.StringVar(&o.hardwareProfile, "hardware", "", "the calibrated profile of this machine, a `FILE`, instead of calibrating it now")
-	flags.StringVar(&o.savedMeasurementDir, "measured", "", "what was measured before, a `DIR` that --keep wrote, instead of measuring now")
-	flags.StringVar(&o.requiredCoveragePercent, "pooled", "", "judge only overall coverage: at least `PERCENT` of all measured values must lie in their intervals; by default 95")
+	flags.StringVar(&o.suiteName, "suite", "", "verify a built-in `SUITE`: short (a representative sample), java (scenarios with Java clients) or all")
+	flags.IntVar(&o.measuredRepetitions, "repetitions", defaultMeasuredRepetitions, "run each scenario `N` times on real Kafka")
+	flags.IntVar(&o.maxRetries, "repeat-disturbed", 2, "per scenario, retry up to `N` repetitions that other activity on the machine disturbed")
+	flags.IntVar(&o.simulatedRunCount, "replications", 0, fmt.Sprintf("simulate `N` runs per scenario (default %d, or %d for a single scenario)", defaultVerifyRunCount, singleScenarioVerifyRunCount))
+	flags.Uint64Var(&o.seed, "seed", 0, "use `N` as the random seed instead of the scenario's seed")
+	flags.StringVar(&o.kafkaImage, "image", "", "run Kafka from `IMAGE` instead of kafkasim/kafka or apache/kafka")
+	flags.StringVar(&o.hardwareProfile, "hardware", "", "use this machine's hardware profile in `FILE` instead of calibrating")
+	flags.StringVar(&o.savedMeasurementDir, "measured", "", "reuse the measurements that --keep saved in `DIR`")
+	flags.StringVar(&o.requiredCoveragePercent, "pooled", "", "check only overall coverage: at least `PERCENT` of all measured values must be within their intervals (default 95)")
 	flags.Lookup("pooled").NoOptDefVal = "95"
-	flags.StringVar(&o.jsonPath, "json", "", "write the verification as JSON to `FILE`, or to stdout if that is -")
+	flags.StringVar(&o.jsonPath, "json", "", "write the verification as JSON to `FILE` (- for stdout)")
 	o.report.addFlags(cmd)
-	flags.StringVar(&o.plotDir, "plots", "", "draw predicted and measured over each other into `DIR`, as SVG and PNG")
-	flags.StringVar(&o.artifactDir, "keep", "", "keep the predicted and the measured results and the raw artefacts in `DIR`")
-	flags.BoolVar(&o.quiet, "quiet", false, "print the result and errors, and no progress")
-	flags.IntVar(&o.parallelism, "parallel", runtime.GOMAXPROCS(0), "at most a `NUMBER` of runs at a time, fewer where memory is short; the result does not depend on it")
+	flags.StringVar(&o.plotDir, "plots", "", "write SVG and PNG charts of predictions and measurements to `DIR`")
+	flags.StringVar(&o.artifactDir, "keep", "", "save the predictions, measurements and raw data in `DIR`")
+	flags.BoolVar(&o.quiet, "quiet", false, "hide progress messages")
+	flags.IntVar(&o.parallelism, "parallel", runtime.GOMAXPROCS(0), "simulate up to `N` runs at a time, or fewer if memory is low; does not affect the results")
 	return cmd
 }
 
@@ -126,12 +127,12 @@ func (s *session) verifyCommand() *cobra.Command {
 func (o *verifyOptions) scenarioNames(args []string) ([]string, error) {
 	switch {
 	case o.suiteName != "" && len(args) > 0:
-		return nil, usageError(fmt.Errorf("--suite %s says which scenarios; give it or names", o.suiteName))
+		return nil, usageError(fmt.Errorf("--suite %s cannot be combined with scenario names; use one or the other", o.suiteName))
 	case o.suiteName != "":
 		if names := scenarios.Suites()[o.suiteName]; names != nil {
 			return names, nil
 		}
-		return nil, usageError(fmt.Errorf("--suite %s: there are short, java and all", o.suiteName))
+		return nil, usageError(fmt.Errorf("--suite %s is not valid; use short, java or all", o.suiteName))
 	case len(args) == 0:
 		return nil, usageError(errors.New("missing argument; usage: kafkasim verify FILE|NAME...|--suite SUITE [flags]"))
 	}
@@ -143,13 +144,13 @@ func (o *verifyOptions) scenarioNames(args []string) ([]string, error) {
 func (o *verifyOptions) validate() error {
 	switch method := verify.DefaultTestParameters(); {
 	case o.measuredRepetitions < 1:
-		return usageError(fmt.Errorf("--repetitions %d: at least 1 is needed, and %d for a verdict", o.measuredRepetitions, method.MinRepetitions))
+		return usageError(fmt.Errorf("--repetitions %d is out of range; use 1 or more, and at least %d for a verdict", o.measuredRepetitions, method.MinRepetitions))
 	case o.maxRetries < 0:
-		return usageError(fmt.Errorf("--repeat-disturbed %d: 0 repeats none", o.maxRetries))
+		return usageError(fmt.Errorf("--repeat-disturbed %d is out of range; use 0 or more", o.maxRetries))
 	case o.simulatedRunCount < method.MinReplications:
-		return usageError(fmt.Errorf("--runs %d: a prediction interval of 95 %% needs at least %d", o.simulatedRunCount, method.MinReplications))
+		return usageError(fmt.Errorf("--runs %d is too low; a 95 %% prediction interval needs at least %d runs", o.simulatedRunCount, method.MinReplications))
 	case o.parallelism < 1:
-		return usageError(fmt.Errorf("--parallel %d: at least 1 is needed", o.parallelism))
+		return usageError(fmt.Errorf("--parallel %d is out of range; use 1 or more", o.parallelism))
 	}
 	_, err := o.requiredIntervalCoverage()
 	return err
@@ -165,7 +166,7 @@ func (o *verifyOptions) requiredIntervalCoverage() (coverage float64, err error)
 	maxPercent := 100 * verify.DefaultTestParameters().Confidence
 	percent, err := strconv.ParseFloat(o.requiredCoveragePercent, 64)
 	if err != nil || !(percent > 0 && percent <= maxPercent) {
-		return 0, usageError(fmt.Errorf("--pooled=%s: write a number of percent, above 0 and at most %g", o.requiredCoveragePercent, maxPercent))
+		return 0, usageError(fmt.Errorf("--pooled=%s is not valid; use a percentage above 0 and at most %g", o.requiredCoveragePercent, maxPercent))
 	}
 	return percent / 100, nil
 }
@@ -235,7 +236,7 @@ func (o *verifyOptions) logProgress(s *session, format string, args ...any) {
 func checkUniqueNames(specs []*scenario.Spec) error {
 	for i, spec := range specs {
 		if slices.ContainsFunc(specs[:i], func(other *scenario.Spec) bool { return other.Name == spec.Name }) {
-			return usageError(fmt.Errorf("the scenario %s is named twice", spec.Name))
+			return usageError(fmt.Errorf("scenario %s is listed twice", spec.Name))
 		}
 	}
 	return nil
@@ -341,7 +342,7 @@ func (v *predictionVerifier) predict(ctx context.Context, spec *scenario.Spec) (
 // several files cannot go to stdout.
 func makeOutputDir(path string) error {
 	if path == "-" {
-		return usageError(errors.New("-: several files go to a folder; name it"))
+		return usageError(errors.New("cannot write several files to stdout; give a directory instead of -"))
 	}
 	if err := os.MkdirAll(path, 0o777); err != nil {
 		return fmt.Errorf("cannot write: %w", err)

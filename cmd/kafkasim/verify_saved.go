@@ -24,7 +24,7 @@ func (s *session) readSavedMeasurements(names []string, o *verifyOptions) ([]*sc
 	if o.hardwareProfile == "" {
 		o.hardwareProfile = filepath.Join(o.savedMeasurementDir, "calibration", "profile.yaml")
 		if _, err := s.files.readUnprotected(o.hardwareProfile); errors.Is(err, fs.ErrNotExist) {
-			return nil, nil, usageError(fmt.Errorf("--measured %s: there is no %s; name the profile of the machine that it was measured on with --hardware", o.savedMeasurementDir, o.hardwareProfile))
+			return nil, nil, usageError(fmt.Errorf("--measured %s: %s does not exist; pass the profile of the machine that took the measurements with --hardware FILE", o.savedMeasurementDir, o.hardwareProfile))
 		}
 	}
 	texts, err := s.readScenarioTexts(names, o.overrides)
@@ -62,14 +62,14 @@ func (s *session) readSavedMeasurements(names []string, o *verifyOptions) ([]*sc
 func (s *session) readSavedMeasurement(path string, t scenarioText) (*result.Set, []scenario.Override, error) {
 	source, err := s.readPlainOrGzip(path)
 	if err != nil {
-		return nil, nil, fmt.Errorf("cannot read what was measured: %w", err)
+		return nil, nil, fmt.Errorf("cannot read the measurements: %w", err)
 	}
 	set, err := result.Read(bytes.NewReader(source))
 	if err != nil {
 		return nil, nil, fmt.Errorf("%s: %w", path, err)
 	}
 	if set.Origin != result.Measured {
-		return nil, nil, fmt.Errorf("%s is a %s result, and not a measured one", path, set.Origin)
+		return nil, nil, fmt.Errorf("%s is a %s result, not a measured one", path, set.Origin)
 	}
 	savedOverrides, err := parseOverrides(set.About.Overrides)
 	if err != nil {
@@ -81,7 +81,7 @@ func (s *session) readSavedMeasurement(path string, t scenarioText) (*result.Set
 		return spec
 	})
 	if !found {
-		return nil, nil, fmt.Errorf("%s was measured with another version of %s (spec %.12s)", path, set.Scenario, set.SpecSHA256)
+		return nil, nil, fmt.Errorf("%s was measured with a different version of scenario %s (spec %.12s)", path, set.Scenario, set.SpecSHA256)
 	}
 	return set, changes, nil
 }

@@ -225,14 +225,14 @@ func TestVerifyReusesSavedMeasurements(t *testing.T) {
 		return nil, io.EOF
 	}
 	reuseArgs := append(baseArgs, "--measured", filepath.Join(dir, "keep"), "--json", "-")
-	if got, _ := executeVerify(t, p, reuseArgs...); got.exitCode != exitUsage || !strings.Contains(got.stderr, "name the profile of the machine that it was measured on with --hardware") {
+	if got, _ := executeVerify(t, p, reuseArgs...); got.exitCode != exitUsage || !strings.Contains(got.stderr, "pass the profile of the machine that took the measurements with --hardware") {
 		t.Errorf("without a profile: exit code %d, stderr %q", got.exitCode, got.stderr)
 	}
 	reuseArgs = append(reuseArgs, "--hardware", "container")
 	if got, _ := executeVerify(t, p, reuseArgs...); got.exitCode != exitOK || got.stdout != first.stdout {
 		t.Errorf("exit code %d, stderr %q; it says\n%.400s\nwhere the first said\n%.400s", got.exitCode, got.stderr, got.stdout, first.stdout)
 	}
-	if got, _ := executeVerify(t, p, append(reuseArgs, "--repetitions", "2")...); got.exitCode != exitUsage || !strings.Contains(got.stderr, "--repetitions is for measuring") {
+	if got, _ := executeVerify(t, p, append(reuseArgs, "--repetitions", "2")...); got.exitCode != exitUsage || !strings.Contains(got.stderr, "--repetitions cannot be combined with --measured") {
 		t.Errorf("with --repetitions: exit code %d, stderr %q", got.exitCode, got.stderr)
 	}
 
@@ -263,7 +263,7 @@ func TestVerifyReusesSavedMeasurements(t *testing.T) {
 	if err := os.WriteFile(other, []byte(strings.Replace(mustReadFile(t, other), `"spec_sha256": "`, `"spec_sha256": "f`, 1)), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if got, _ := executeVerify(t, p, reuseArgs...); got.exitCode != exitRuntimeError || !strings.Contains(got.stderr, "was measured with another version of small") {
+	if got, _ := executeVerify(t, p, reuseArgs...); got.exitCode != exitRuntimeError || !strings.Contains(got.stderr, "was measured with a different version of scenario small") {
 		t.Errorf("of another version: exit code %d, stderr %q", got.exitCode, got.stderr)
 	}
 }
@@ -424,9 +424,9 @@ func TestVerifyRejectsInvalidInput(t *testing.T) {
 		wantStderr string
 	}{
 		{"transactions", []string{"--set", "producers.playback.config.transactional.id=mine"}, exitInvalidInput, "playback has a transactional.id"},
-		{"too few replications", []string{"--replications", "38"}, exitUsage, "a prediction interval of 95 % needs at least 39"},
-		{"no repetitions", []string{"--repetitions", "0"}, exitUsage, "at least 1 is needed, and 2 for a verdict"},
-		{"a scenario twice", []string{"$DIR/small.yaml"}, exitUsage, "small is named twice"},
+		{"too few replications", []string{"--replications", "38"}, exitUsage, "a 95 % prediction interval needs at least 39"},
+		{"no repetitions", []string{"--repetitions", "0"}, exitUsage, "use 1 or more, and at least 2 for a verdict"},
+		{"a scenario twice", []string{"$DIR/small.yaml"}, exitUsage, "small is listed twice"},
 		{"a folder that cannot be", []string{"--plots", "$DIR/small.yaml/plots"}, exitRuntimeError, "cannot write"},
 		{"an invalid scenario", []string{"--set", "duration=0 s"}, exitInvalidInput, "duration"},
 	} {

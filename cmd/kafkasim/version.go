@@ -15,7 +15,7 @@ const version = kafkasim.Version
 func (s *session) versionCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "version",
-		Short: "Print the version of this program",
+		Short: "Print the kafkasim version",
 		Args:  argCountBetween(0, 0),
 		RunE: func(*cobra.Command, []string) error {
 			_, err := fmt.Fprint(s.stdout, versionText())
@@ -53,7 +53,7 @@ func buildCommitLine() string {
 			revision = setting.Value
 		case "vcs.modified":
 			if setting.Value == "true" {
-				changed = " with changes that are not committed"
+				changed = " with uncommitted changes"
 			}
 		}
 	}

@@ -13,14 +13,14 @@ import (
 type yearsFlag int
 
 func (y *yearsFlag) addFlags(cmd *cobra.Command) {
-	cmd.Flags().IntVar((*int)(y), "years", 0, "what a `NUMBER` of years cost, in place of the scenario's duration: with the failures that it draws at random, else with those that its machines usually have")
+	cmd.Flags().IntVar((*int)(y), "years", 0, "simulate `N` years instead of the scenario's duration, with its random faults or, if it has none, typical hardware failures")
 }
 
 // applyToSpecs replaces each spec with one that lasts y years, unless y is 0. It returns a usage
 // error if y is out of range.
 func (y yearsFlag) applyToSpecs(specs []*scenario.Spec) error {
 	if y < 0 || y > 100 {
-		return usageError(fmt.Errorf("--years %d: write a whole number from 1 to 100", int(y)))
+		return usageError(fmt.Errorf("--years %d is out of range; use 1 to 100", int(y)))
 	}
 	for i := range specs {
 		if y > 0 {
