@@ -210,7 +210,8 @@ func (load *consumerGroupLoad) describeGroupSizeLimit(consumers int) (failureMod
 }
 
 func (load *consumerGroupLoad) formatPeriod(o overloadPeriod) string {
-	return fmt.Sprintf("from %s to %s", result.FormatTimeInRun(o.from, load.spec.Duration), result.FormatTimeInRun(o.to, load.spec.Duration))
+	clock := result.NewClock(load.spec.StartClockTime(), load.spec.Duration)
+	return fmt.Sprintf("from %s to %s", clock.Format(o.from), clock.Format(o.to))
 }
 
 // formatConsumerCapacityPrefix returns the start of a clause about capacity, such as "3 consumers handle".

@@ -19,7 +19,7 @@ import (
 const failureModeFullDisk = "full disk"
 
 func describeFullDisk(spec *scenario.Spec, at time.Duration) string {
-	return fmt.Sprintf("a disk was full at %s, which stopped its broker", result.FormatTimeInRun(at, spec.Duration))
+	return fmt.Sprintf("a disk was full at %s, which stopped its broker", result.NewClock(spec.StartClockTime(), spec.Duration).Format(at))
 }
 
 // blameFullDisk sets the explanation's root cause, Kafka rule and fixes for a disk in the given
