@@ -36,7 +36,8 @@ func requireChromium(t *testing.T) string {
 	return path
 }
 
-// layoutInspectionScript is appended to a copy of a report page to find elements that overflow. The page
+// layoutInspectionScript is appended to a copy of a report page to find elements that overflow,
+// chart labels that overlap, and headings that break inside a word. The page
 // is shown in an iframe, because Chromium's window cannot be narrower than 500 pixels. The script
 // writes its findings as JSON into the parent page.
 const layoutInspectionScript = `<script>
@@ -55,10 +56,26 @@ let texts = 0;
 for (const svg of document.querySelectorAll("svg")) {
   const paper = svg.getBoundingClientRect();
   if (paper.width === 0) found.push("a figure without a width");
+  const placed = [];
   for (const e of svg.querySelectorAll("text")) {
     const box = e.getBoundingClientRect();
+    if (!e.textContent) continue;
     texts++;
+    for (const [other, o] of placed) {
+      if (Math.min(box.right, o.right) - Math.max(box.left, o.left) > 1 && Math.min(box.bottom, o.bottom) - Math.max(box.top, o.top) > 3) found.push("in a figure, " + name(e) + " overlaps " + name(other));
+    }
+    placed.push([e, box]);
     if (box.left < paper.left - 1 || box.right > paper.right + 1 || box.top < paper.top - 1 || box.bottom > paper.bottom + 1) found.push("in a figure, " + name(e) + " leaves the paper");
+  }
+}
+for (const e of document.querySelectorAll("h1, h2, h3, th, dt, figcaption b")) {
+  const node = e.lastChild;
+  if (!node || node.nodeType !== Node.TEXT_NODE) continue;
+  for (const word of node.data.matchAll(/[A-Za-z]+/g)) {
+    const range = document.createRange();
+    range.setStart(node, word.index);
+    range.setEnd(node, word.index + word[0].length);
+    if (range.getClientRects().length > 1) found.push(name(e) + " breaks inside " + word[0]);
   }
 }
 const told = parent.document.getElementById("found");
@@ -186,8 +203,8 @@ consumers:
 `
 
 // TestReportsRenderInBrowser renders every kind of report at desktop and phone widths. It checks
-// that nothing is logged to the console, no element overflows the window or its container, and no
-// label extends beyond its figure.
+// that nothing is logged to the console, no element overflows the window or its container, no
+// label overlaps another or extends beyond its figure, and no heading breaks inside a word.
 func TestReportsRenderInBrowser(t *testing.T) {
 	chromium := requireChromium(t)
 	dir := t.TempDir()
@@ -240,18 +257,19 @@ func savePageForReview(t *testing.T, page string) {
 	}
 }
 
-// TestPageInspectionDetectsOverflow checks that inspectPage reports a line that is too wide and a
-// label outside its figure.
+// TestPageInspectionDetectsOverflow checks that inspectPage reports a line that is too wide, a
+// label outside its figure, overlapping labels and a broken word.
 func TestPageInspectionDetectsOverflow(t *testing.T) {
 	chromium := requireChromium(t)
 	page := filepath.Join(t.TempDir(), "bad.html")
 	bad := `<!DOCTYPE html><meta name="viewport" content="width=device-width"><body><p style="white-space:nowrap">` + strings.Repeat("wide ", 200) +
-		`</p><svg viewBox="0 0 100 20" width="100"><text x="90" y="10">outside</text></svg></body>`
+		`</p><svg viewBox="0 0 100 20" width="100"><text x="90" y="10">outside</text><text x="70" y="10">covered</text></svg>` +
+		`<h2 style="width:40px;overflow-wrap:anywhere">objectives</h2></body>`
 	if err := os.WriteFile(page, []byte(bad), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	text := strings.Join(inspectPage(t, chromium, page)[400].Found, "\n")
-	for _, want := range []string{`the page is \d+ wide, its window 400`, `P "wide .* needs`, `"outside" leaves the paper`} {
+	for _, want := range []string{`the page is \d+ wide, its window 400`, `P "wide .* needs`, `"outside" leaves the paper`, `"covered" overlaps text "outside"`, `breaks inside objectives`} {
 		if !regexp.MustCompile(want).MatchString(text) {
 			t.Errorf("nobody saw %s in:\n%s", want, text)
 		}

@@ -62,7 +62,7 @@ objectives: ["alert(Down) < 1 h", "alert(Disk) < 1 h", "alert(Lag) < 1 h"]
 		if err := render.WriteTerminal(&out, x.set, render.TerminalOptions{}); err != nil {
 			t.Fatal(err)
 		}
-		summary, _, _ := strings.Cut(out.String(), "\nobjectives")
+		_, summary, _ := strings.Cut(out.String(), "\nDetails\n")
 		if text := strings.Join(strings.Fields(summary), " "); strings.Count(text, "fires without any injected fault") != len(c.want) {
 			t.Errorf("%s: want a sentence for each of %v, got\n%s", name, c.want, &out)
 		}

@@ -27,6 +27,8 @@ type ClusterReport struct {
 	sections       []reportSection
 	scenarioSource []byte
 	jsonValue      any
+	keyFigures     []render.CapacityPlanFigure
+	usages         []plan.ResourceUsage // resource usages of a broker, for the chart
 }
 
 // CapacityReport describes how much load the cluster can sustain, which resource runs out first, and how
@@ -34,7 +36,15 @@ type ClusterReport struct {
 func (c *Cluster) CapacityReport() *ClusterReport {
 	headline, sections := describeClusterCapacity(c.PlanningRequest, c.BrokerCapacity, &c.Spec.Clusters[0])
 	sections = slices.Concat(inputWarningSections(c.Spec, c.LoadAssumption), []reportSection{compressionSection(c.Spec)}, sections)
-	return &ClusterReport{headline: headline, sections: sections, scenarioSource: c.ScenarioSource, jsonValue: newClusterJSON(c.Spec, c.PlanningRequest, c.BrokerCapacity)}
+	return c.newReport(headline, sections, &c.PlanningRequest.Demand, len(c.Spec.Clusters[0].Brokers), newClusterJSON(c.Spec, c.PlanningRequest, c.BrokerCapacity))
+}
+
+// newReport returns a report on the given number of the cluster's brokers under the demand d.
+func (c *Cluster) newReport(headline string, sections []reportSection, d *plan.Demand, brokers int, jsonValue any) *ClusterReport {
+	usages := d.ResourceUsages(c.BrokerCapacity, brokers)
+	return &ClusterReport{
+		headline: headline, sections: sections, scenarioSource: c.ScenarioSource, jsonValue: jsonValue, keyFigures: clusterKeyFigures(d, brokers, usages), usages: usages,
+	}
 }
 
 // Text returns the report in lines of at most width columns.
@@ -46,7 +56,10 @@ func (r *ClusterReport) JSON() any { return r.jsonValue }
 
 // WriteHTML writes the capacity report as a single HTML page.
 func (r *ClusterReport) WriteHTML(w io.Writer, version string) error {
-	page := render.CapacityPlanPage{Headline: r.headline, SubtitleItems: []string{"kafkasim " + version}, Sections: toHTMLSections(r.sections), ScenarioYAML: string(r.scenarioSource)}
+	page := render.CapacityPlanPage{
+		Headline: r.headline, SubtitleItems: []string{"kafkasim " + version}, ScenarioYAML: string(r.scenarioSource), KeyFigures: r.keyFigures, Chart: utilizationChart(r.usages),
+	}
+	page.Sections, page.Caveats = toHTMLSections(r.sections)
 	return render.WriteCapacityPlanHTML(w, &page)
 }
 

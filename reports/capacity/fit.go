@@ -25,7 +25,7 @@ func (c *Cluster) ReportOnAddedLoad(name string, spec *scenario.Spec, after *pla
 	without, with := utilizationSection(before.Demand.ResourceUsages(b, n)), utilizationSection(after.Demand.ResourceUsages(b, n))
 	without.title, with.title = "a broker without it", "a broker with it"
 	sections := append(inputWarningSections(spec, c.LoadAssumption), compressionSection(spec), without, with, headroomSection(&fit, before, after, b, spec))
-	return &ClusterReport{headline: headline, sections: sections, scenarioSource: c.ScenarioSource, jsonValue: fitJSON}, fit.Fits
+	return c.newReport(headline, sections, &after.Demand, n, fitJSON), fit.Fits
 }
 
 // addedLoadHeadline returns one sentence on whether the added load fits and which resource is the

@@ -19,6 +19,8 @@ type reportSection struct {
 	title     string
 	tableRows [][]string
 	sentences []string
+
+	isInputWarning bool // whether the sentences warn that the input may have been misread
 }
 
 // sections returns the sections of the report that follow the headline.
@@ -37,7 +39,7 @@ func (p *Planner) sections() []reportSection {
 // inputWarningSections returns the section that opens a report with warnings about possibly
 // misinterpreted scenario files and assumptions about the load. It returns nil if there are none.
 func inputWarningSections(spec *scenario.Spec, loadAssumption string) []reportSection {
-	section := reportSection{title: "warning"}
+	section := reportSection{title: "warning", isInputWarning: true}
 	if spec != nil {
 		section.sentences = spec.AmbiguityWarnings()
 	}
@@ -283,7 +285,7 @@ func (p *Planner) loadRangeSection() reportSection {
 }
 
 func (p *Planner) savingsSection() reportSection {
-	section, cost := reportSection{title: "cheaper"}, &p.Recommendation.Plans[0].Cost
+	section, cost := reportSection{title: "savings per month"}, &p.Recommendation.Plans[0].Cost
 	if cost.FollowerFetchSavings > 0 {
 		section.addLinef("with groups that read from the nearest replica (client.rack): %s less", p.formatPrice(cost.FollowerFetchSavings))
 	}
@@ -292,7 +294,7 @@ func (p *Planner) savingsSection() reportSection {
 		section.addLinef("with as many consumers as the hour needs, by an autoscaler: %s less", p.formatPrice(saved))
 	}
 	for _, c := range p.Recommendation.Tradeoffs {
-		section.addLinef("%s: %s, %s", c.RelaxedRequirement, describeCluster(&c.Plan), p.formatPrice(c.Plan.Cost.Total()))
+		section.addLinef("%s: %s less (%s)", c.RelaxedRequirement, p.formatPrice(cost.Total()-c.Plan.Cost.Total()), describeCluster(&c.Plan))
 	}
 	return section
 }

@@ -93,9 +93,6 @@ func tickLabel(v float64, digits int) string {
 // hourTicks places ticks at multiples of whole hours on an axis whose values are in seconds.
 type hourTicks struct{}
 
-// hourAxisThresholdSeconds is the length from which a time axis is labeled in hours.
-const hourAxisThresholdSeconds = 2 * 3600
-
 // Ticks implements plot.Ticker.
 func (hourTicks) Ticks(low, high float64) []plot.Tick {
 	const maxTicks = 9

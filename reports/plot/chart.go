@@ -13,30 +13,41 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// A timeChart plots several time series in one figure, with markers for faults and alerts.
+// A timeChart plots several time series in one figure, with markers for faults and other events.
 type timeChart struct {
-	unit         string
-	lines        []chartLine
-	faults       []result.Fault
-	alertMarks   []*faultMark
-	warmup       time.Duration
-	loadDuration time.Duration // time at which producers stop sending; 0 if unknown
-	xAxis        timeAxis
+	unit    string
+	lines   []chartLine
+	markers []marker
+	xAxis   timeAxis
+	yLimit  float64 // value at which the y axis ends if a line exceeds it; 0 if the axis covers all values
 }
 
-// A timeAxis defines how a chart labels time. The zero value shows seconds since the load began.
+// newTimeChart returns a chart of a scenario's run that marks the warm-up, the faults and the end of
+// the load.
+func newTimeChart(about *result.About, unit string, lines ...chartLine) *timeChart {
+	return &timeChart{unit: unit, lines: lines, markers: append(faultMarkers(about.Faults), phaseMarkers(about)...), xAxis: timeAxisOf(about.Clock())}
+}
+
+// A timeAxis defines how a chart labels time.
 type timeAxis struct {
 	label      string
 	ticker     plot.Ticker
-	formatTime func(at float64) string // formats a time given in seconds since the load began
+	formatTime func(at float64) string // formats a time given in seconds since the start of the run
 }
 
-// orDefault returns t, or the default axis in seconds if t is the zero value.
-func (t timeAxis) orDefault() timeAxis {
-	if t.ticker == nil {
-		return timeAxis{"time since the load began [s]", linearTicks{}, func(at float64) string { return result.FormatQuantity(at, "s") }}
+// timeAxisOf returns an axis that shows times in the same way as the text of a report.
+func timeAxisOf(clock result.Clock) timeAxis {
+	const minClockAxisLength = 2 * time.Minute // A shorter run would have fewer than two ticks.
+	format := func(at float64) string { return clock.Format(secondsToDuration(at)) }
+	switch {
+	case clock.HasTimeOfDay && clock.RunLength >= minClockAxisLength:
+		return timeAxis{"time of day", timeOfDayTicks{clock.StartTimeOfDay}, format}
+	case clock.RunLength > 24*time.Hour:
+		return timeAxis{"time since start [h]", hourTicks{}, format}
+	case clock.RunLength >= time.Hour:
+		return timeAxis{"time since start [hh:mm]", timeOfDayTicks{}, format}
 	}
-	return t
+	return timeAxis{"time since start [s]", linearTicks{}, func(at float64) string { return result.FormatQuantity(at, "s") }}
 }
 
 // A chartLine is one time series in a chart, with its label and style.
@@ -45,13 +56,12 @@ type chartLine struct {
 	label          string
 	colour         color.NRGBA
 	bandColour     color.NRGBA // fill color of the line's min-max band; fully transparent for no band
-	bandLegendNoun string      // noun that completes the band's legend text, such as "replications" in "range over replications"
+	bandLegendNoun string      // noun that completes the band's legend text, such as "runs" in "range over runs"
 	dashPattern    []vg.Length
 }
 
-// yAxisHeadroomFactor is the height of the y axis relative to the highest value. It leaves space for fault
-// labels.
-const yAxisHeadroomFactor = 1.15
+// yAxisHeadroomFactor is the height of the y axis relative to the highest value.
+const yAxisHeadroomFactor = 1.05
 
 // maxTooltips is the maximum number of tooltips along a chart's time axis.
 const maxTooltips = 120
@@ -74,15 +84,17 @@ func (ch *timeChart) toFigure(name, title, subtitle string, height vg.Length) *F
 			f.legendEntries = append(f.legendEntries, areaLegend("range over "+l.bandLegendNoun, l.bandColour))
 		}
 	}
-	if len(ch.faults) > 0 {
-		f.legendEntries = append(f.legendEntries, lineLegend("fault", violet(), 3, 2))
-	}
-	if len(ch.alertMarks) > 0 {
-		f.legendEntries = append(f.legendEntries, lineLegend("alert", textColour(), 1, 2))
-	}
 	p := ch.buildPanel()
-	f.draw = p.Draw
-	f.tooltips = func(c draw.Canvas) []tooltip { return ch.tooltips(p, p.DataCanvas(c)) }
+	lane := newLabelLane(p, ch.markers)
+	f.height += lane.height() + f.extraLegendHeight()
+	f.draw = func(c draw.Canvas) {
+		body := draw.Crop(c, 0, 0, 0, -lane.height())
+		p.Draw(body)
+		lane.draw(p.DataCanvas(body))
+	}
+	f.tooltips = func(c draw.Canvas) []tooltip {
+		return ch.tooltips(p, p.DataCanvas(draw.Crop(c, 0, 0, 0, -lane.height())))
+	}
 	return f
 }
 
@@ -96,33 +108,33 @@ func (ch *timeChart) yAxisUnitAndMax() (m displayUnit, maxValue float64) {
 			maxValue = max(maxValue, maxOrZero(l.meanValues))
 		}
 	}
+	if ch.yLimit > 0 {
+		maxValue = min(maxValue, ch.yLimit)
+	}
 	return displayUnitFor(ch.unit, maxValue), maxValue
 }
 
 func (ch *timeChart) buildPanel() *plot.Plot {
 	m, maxValue := ch.yAxisUnitAndMax()
 	p := newPanel()
-	times := ch.xAxis.orDefault()
-	p.X.Label.Text, p.Y.Label.Text = times.label, m.axisLabel()
-	p.X.Tick.Marker, p.Y.Tick.Marker = times.ticker, linearTicks{}
+	p.X.Label.Text, p.Y.Label.Text = ch.xAxis.label, m.axisLabel()
+	p.X.Tick.Marker, p.Y.Tick.Marker = ch.xAxis.ticker, linearTicks{}
 	first := &ch.lines[0]
 	p.X.Min, p.X.Max = first.timesSeconds[0], first.timesSeconds[0]
 	for i := range ch.lines {
 		p.X.Min, p.X.Max = min(p.X.Min, ch.lines[i].timesSeconds[0]), max(p.X.Max, ch.lines[i].lastTimeWithValue())
 	}
-	if ch.xAxis.ticker == nil && p.X.Max-p.X.Min >= hourAxisThresholdSeconds {
-		p.X.Label.Text, p.X.Tick.Marker = "time since the load began [h]", hourTicks{}
-	}
 	p.Y.Min, p.Y.Max = 0, maxValue*m.conversionFactor*yAxisHeadroomFactor
 	if p.Y.Max == 0 {
 		p.Y.Max = 1
 	}
-	if m.symbol == "partitions" || m.symbol == "records" {
+	if m.symbol == "partitions" || m.symbol == "records" || m.symbol == "members" {
 		p.Y.Max = max(p.Y.Max, 5) // Extend the axis to at least 5, so that a count gets whole-number ticks.
 	}
-	p.Add(newGrid(), &warmupShading{ch.warmup.Seconds()})
-	for _, mark := range append(faultMarks(ch.faults), ch.alertMarks...) {
-		p.Add(mark)
+	yMax := p.Y.Max
+	p.Add(newGrid())
+	for i := range ch.markers {
+		p.Add(&ch.markers[i])
 	}
 	for i := range ch.lines {
 		if l := &ch.lines[i]; l.bandColour.A > 0 {
@@ -133,9 +145,7 @@ func (ch *timeChart) buildPanel() *plot.Plot {
 		l := &ch.lines[i]
 		p.Add(l.timeSeries.lineSegments(m.conversionFactor, draw.LineStyle{Color: l.colour, Width: 1.4, Dashes: l.dashPattern})...)
 	}
-	if end := ch.loadDuration.Seconds(); end > 0 && end < p.X.Max {
-		p.Add(&loadEndMarker{end})
-	}
+	p.Y.Max = yMax // Restore the limit, because adding a line extends the axis to its highest value.
 	return p
 }
 
@@ -169,7 +179,7 @@ func (ch *timeChart) tooltips(p *plot.Plot, c draw.Canvas) []tooltip {
 // tooltipText returns the tooltip for sample i, with one line per series and per fault or alert
 // event. It returns "" if no series has a value there.
 func (ch *timeChart) tooltipText(i int, at, step float64) string {
-	lines := []string{"at " + ch.xAxis.orDefault().formatTime(at)}
+	lines := []string{"at " + ch.xAxis.formatTime(at)}
 	for k := range ch.lines {
 		l := &ch.lines[k]
 		if i >= len(l.meanValues) || math.IsNaN(l.meanValues[i]) {
@@ -184,8 +194,8 @@ func (ch *timeChart) tooltipText(i int, at, step float64) string {
 	if len(lines) == 1 {
 		return ""
 	}
-	for _, mark := range append(faultMarks(ch.faults), ch.alertMarks...) {
-		if event := mark.describeEventAt(at, step); event != "" {
+	for k := range ch.markers {
+		if event := ch.markers[k].describeEventAt(at, step, ch.xAxis.formatTime); event != "" {
 			lines = append(lines, event)
 		}
 	}
@@ -200,35 +210,13 @@ func formatQuantity(v float64, unit string) string {
 	return result.FormatQuantity(v, unit)
 }
 
-// warmupShading shades the warm-up period, which latency, lag and stall metrics exclude.
-type warmupShading struct{ endSeconds float64 }
-
-// Plot implements plot.Plotter.
-func (w *warmupShading) Plot(c draw.Canvas, p *plot.Plot) {
-	if !(w.endSeconds > p.X.Min) {
-		return
-	}
-	x, _ := p.Transforms(&c)
-	c.SetColor(warmupShade())
-	right := x(min(w.endSeconds, p.X.Max))
-	c.Fill(vg.Rectangle{Min: c.Min, Max: vg.Point{X: right, Y: c.Max.Y}}.Path())
-	style := textStyle(tickFontSize, mutedColour(), false)
-	if text := "warm-up"; style.Width(text)+4 < right-c.Min.X {
-		c.FillText(style, vg.Point{X: c.Min.X + 2, Y: c.Max.Y - 1}, text)
-	}
-}
-
-// A loadEndMarker marks the time at which producers stop generating records.
-type loadEndMarker struct{ atSeconds float64 }
-
-// Plot implements plot.Plotter.
-func (l *loadEndMarker) Plot(c draw.Canvas, p *plot.Plot) {
-	x, _ := p.Transforms(&c)
-	at := x(l.atSeconds)
-	c.StrokeLine2(draw.LineStyle{Color: mutedColour(), Width: 0.8, Dashes: []vg.Length{1, 2}}, at, c.Min.Y, at, c.Max.Y)
-	style := textStyle(tickFontSize, mutedColour(), false)
-	text := "load ends"
-	drawLabel(c, style, vg.Point{X: max(at-3-style.Width(text), c.Min.X), Y: c.Min.Y + tickFontSize + 3}, text)
+// drawLabel draws text on a translucent background, so that it stays legible on top of lines.
+func drawLabel(c draw.Canvas, style draw.TextStyle, at vg.Point, text string) {
+	c.SetColor(labelBackground())
+	c.Fill(vg.Rectangle{
+		Min: vg.Point{X: at.X - 1, Y: at.Y - style.Font.Size}, Max: vg.Point{X: at.X + style.Width(text) + 1, Y: at.Y + 1},
+	}.Path())
+	c.FillText(style, at, text)
 }
 
 // A verticalLine marks a value in a distribution plot, with an optional label.

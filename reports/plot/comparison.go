@@ -12,9 +12,9 @@ import (
 func ComparisonFigures(a, b *result.Set) []*Figure {
 	var figures []*Figure
 	for _, metric := range []struct{ base, title, unit string }{
-		{"records.acked", "Records acknowledged a second", "records/s"},
-		{"lag.time", "Age of the oldest unprocessed record", "s"},
-		{"consumers.members", "Members", "members"},
+		{"records.acked", "Acknowledged records per second", "records/s"},
+		{"lag.time", "Consumer lag", "s"},
+		{"consumers.members", "Group size", "members"},
 		{"leaderless", "Partitions without a leader", "partitions"},
 		{"under_min_isr", "Partitions under min ISR", "partitions"},
 	} {
@@ -32,7 +32,7 @@ func ComparisonFigures(a, b *result.Set) []*Figure {
 			}
 			title := metric.title
 			if group != "" {
-				title += ", " + group
+				title += " of " + group
 			}
 			if f := seriesComparisonFigure(a, b, name, title, metric.unit); f != nil && len(figures) < maxComparisonFigures {
 				figures = append(figures, f)
@@ -53,12 +53,12 @@ func seriesComparisonFigure(a, b *result.Set, name, title, unit string) *Figure 
 	if !hasA || !hasB || slices.EqualFunc(inA.Mean, inB.Mean, func(x, y float64) bool { return x == y || x != x && y != y }) {
 		return nil
 	}
-	ch := &timeChart{unit: unit, warmup: a.About.Warmup, loadDuration: a.About.Duration, lines: []chartLine{
-		{timeSeries: seriesFromResult(a, inA), label: "A", colour: orange()},
-		{timeSeries: seriesFromResult(b, inB), label: "B", colour: blue()},
-	}}
-	if slices.Equal(a.About.Faults, b.About.Faults) {
-		ch.faults = a.About.Faults
+	about := a.About
+	if !slices.Equal(a.About.Faults, b.About.Faults) {
+		about.Faults = nil
 	}
-	return ch.toFigure("comparison-"+name, title, "means over runs", timeChartHeight)
+	ch := newTimeChart(&about, unit,
+		chartLine{timeSeries: seriesFromResult(a, inA), label: "A", colour: orange()},
+		chartLine{timeSeries: seriesFromResult(b, inB), label: "B", colour: blue()})
+	return ch.toFigure("comparison-"+name, title, "mean of all runs", timeChartHeight)
 }

@@ -148,9 +148,9 @@ func (z logTicksWithZero) Ticks(low, high float64) []plot.Tick {
 }
 
 func (d *distribution) toFigure(set *result.Set, m *result.Metric) *Figure {
-	description := "everything observed in " + result.FormatCount(set.Replications, runNoun(set))
+	description := "all observations in " + result.FormatCount(set.Replications, runNoun(set))
 	if d.sortedValuesPerRun != nil {
-		description = "one value a " + runNoun(set) + ", " + result.FormatCount(len(d.sortedValuesPerRun), runNoun(set))
+		description = "one value per " + runNoun(set) + ", " + result.FormatCount(len(d.sortedValuesPerRun), runNoun(set))
 	}
 	a := d.buildAxis()
 	histogram, cdf := d.histogramPanel(&a), d.cdfPanel(&a)
@@ -217,7 +217,7 @@ func (d *distribution) histogramPanel(a *valueAxis) *plot.Plot {
 // cdfPanel returns the lower panel, which shows the percentage of observations at or below each
 // value.
 func (d *distribution) cdfPanel(a *valueAxis) *plot.Plot {
-	p := d.basePanel(a, "at most [%]")
+	p := d.basePanel(a, "cumulative [%]")
 	p.Y.Min, p.Y.Max = 0, 100
 	line := plotter.XYs{{X: a.coordinateOf(d.binEdges[0]), Y: 0}}
 	if d.sortedValuesPerRun != nil {

@@ -100,22 +100,46 @@ func (f *Figure) titleHeight() vg.Length {
 	return titleFontSize + subtitleFontSize + 12
 }
 
-// drawLegend draws the legend entries side by side, wrapping as needed, and returns the top of the
-// last line.
-func (f *Figure) drawLegend(c draw.Canvas, top vg.Length) vg.Length {
-	style := textStyle(labelFontSize, textColour(), false)
-	x := c.Min.X
+// legendLineHeight is the distance between two lines of a legend, in points.
+const legendLineHeight = labelFontSize + 5
+
+// A legendPosition is the place of a legend entry, with its text shortened to fit the figure.
+type legendPosition struct {
+	x    vg.Length // distance from the left margin
+	line int
+	text string
+}
+
+// layOutLegend places the legend entries side by side, wrapping as needed.
+func (f *Figure) layOutLegend() []legendPosition {
+	style, width := textStyle(labelFontSize, textColour(), false), f.width-2*marginPoints
+	var positions []legendPosition
+	var next legendPosition
 	for _, k := range f.legendEntries {
-		if x > c.Min.X && x+22+style.Width(k.text) > c.Max.X {
-			x, top = c.Min.X, top-labelFontSize-5
+		next.text = ellipsize(style, k.text, width-22)
+		if next.x > 0 && next.x+22+style.Width(next.text) > width {
+			next.x, next.line = 0, next.line+1
 		}
-		box := vg.Rectangle{Min: vg.Point{X: x, Y: top - labelFontSize - 1}, Max: vg.Point{X: x + 18, Y: top}}
-		k.drawSymbol(c, box)
-		x += 22
-		c.FillText(style, vg.Point{X: x, Y: top}, k.text)
-		x += style.Width(k.text) + 14
+		positions = append(positions, next)
+		next.x += 22 + style.Width(next.text) + 14
 	}
-	return top
+	return positions
+}
+
+// extraLegendHeight returns the height of the legend's lines after the first. The legend must not be
+// empty.
+func (f *Figure) extraLegendHeight() vg.Length {
+	return legendLineHeight * vg.Length(f.layOutLegend()[len(f.legendEntries)-1].line)
+}
+
+// drawLegend draws the legend and returns the top of its last line.
+func (f *Figure) drawLegend(c draw.Canvas, top vg.Length) vg.Length {
+	for i, at := range f.layOutLegend() {
+		x, y := c.Min.X+at.x, top-legendLineHeight*vg.Length(at.line)
+		f.legendEntries[i].drawSymbol(c, vg.Rectangle{Min: vg.Point{X: x, Y: y - labelFontSize - 1}, Max: vg.Point{X: x + 18, Y: y}})
+		c.FillText(textStyle(labelFontSize, textColour(), false), vg.Point{X: x + 22, Y: y}, at.text)
+	}
+	return top - f.extraLegendHeight()
 }
 
 // textStyle returns a sans-serif text style anchored at the upper left corner.
@@ -132,6 +156,7 @@ func textStyle(size vg.Length, colour color.Color, bold bool) draw.TextStyle {
 func blue() color.NRGBA              { return color.NRGBA{0x00, 0x72, 0xb2, 0xff} } // color of predicted values
 func translucentBlue() color.NRGBA   { return color.NRGBA{0x56, 0xb4, 0xe9, 0x50} } // fill color of prediction intervals and ranges
 func orange() color.NRGBA            { return color.NRGBA{0xd5, 0x5e, 0x00, 0xff} } // color of measured values
+func green() color.NRGBA             { return color.NRGBA{0x00, 0x9e, 0x73, 0xff} } // color of recoveries and recommendations
 func violet() color.NRGBA            { return color.NRGBA{0x8a, 0x3f, 0x6e, 0xff} } // color of fault markers
 func faultShade() color.NRGBA        { return color.NRGBA{0xcc, 0x79, 0xa7, 0x28} } // shading while a fault lasts
 func textColour() color.NRGBA        { return color.NRGBA{0x22, 0x22, 0x22, 0xff} }
@@ -142,7 +167,7 @@ func labelBackground() color.NRGBA   { return color.NRGBA{0xff, 0xff, 0xff, 0xb0
 func warmupShade() color.NRGBA       { return color.NRGBA{0x66, 0x66, 0x66, 0x18} } // shading of the warm-up period
 func translucentOrange() color.NRGBA { return color.NRGBA{0xd5, 0x5e, 0x00, 0x38} } // fill color of the range of measured values
 func seriesPalette() []color.NRGBA {
-	return []color.NRGBA{blue(), orange(), {0x00, 0x9e, 0x73, 0xff}, {0xcc, 0x79, 0xa7, 0xff}, {0xe6, 0x9f, 0x00, 0xff}, {0x56, 0xb4, 0xe9, 0xff}}
+	return []color.NRGBA{blue(), orange(), green(), {0xcc, 0x79, 0xa7, 0xff}, {0xe6, 0x9f, 0x00, 0xff}, {0x56, 0xb4, 0xe9, 0xff}}
 }
 
 // lineLegend returns a legend entry for a line.

@@ -123,7 +123,7 @@ func CSSVariables() []CSSVariable {
 		{"orange", orange(), "#FF8C42"},
 		{"violet", violet(), "#D69AC3"},
 		{"mauve", faultShade(), "#CC79A7"},
-		{"green", seriesPalette()[2], "#2BC79A"},
+		{"green", green(), "#2BC79A"},
 		{"yellow", seriesPalette()[4], "#F0B93A"},
 	} {
 		light := hexColour(v.light.R, v.light.G, v.light.B)

@@ -27,12 +27,12 @@ func VerificationOverviewFigure(s *verify.ScenarioResult) *Figure {
 	}
 	f := &Figure{
 		Name: "overview", Title: s.Name + ": " + string(s.Verdict),
-		Subtitle: fmt.Sprintf("%d of %d measured values inside their 95 %% interval; all drawn equally wide",
+		Subtitle: fmt.Sprintf("%d of %d measured values are inside their 95 %% interval",
 			s.Summary.ValuesInsideInterval, s.Summary.MeasuredValueCount),
 		width: figureWidth, height: vg.Length(128 + overviewRowHeight*len(o.rows)),
 		legendEntries: []legendEntry{
 			areaLegend("95 % interval for one repetition", translucentBlue()), lineLegend("predicted median", blue()),
-			dotLegend("measured, inside", insideIntervalDotStyle()), dotLegend("outside", outsideIntervalDotStyle()), dotLegend("farther outside", offScaleDotStyle()),
+			dotLegend("measured, inside", insideIntervalDotStyle()), dotLegend("outside", outsideIntervalDotStyle()), dotLegend("off scale", offScaleDotStyle()),
 		},
 		draw: o.draw,
 	}
@@ -91,7 +91,7 @@ func (o *overviewChart) draw(c draw.Canvas) {
 	}
 	foot := textStyle(tickFontSize, mutedColour(), false)
 	foot.XAlign = draw.XCenter
-	c.FillText(foot, vg.Point{X: (c.Min.X + c.Max.X) / 2, Y: bottom - 3}, "half widths of the interval from its middle, −3 … 3")
+	c.FillText(foot, vg.Point{X: (c.Min.X + c.Max.X) / 2, Y: bottom - 3}, "Each row is scaled to the width of its interval.")
 }
 
 // ellipsize replaces the middle of text with an ellipsis if the text is wider than width.

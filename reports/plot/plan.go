@@ -24,21 +24,14 @@ type ResourceLimit struct {
 // the capacity of its instance. Loads are averaged over replications.
 func ResourceLimitFigures(set *result.Set, limits []ResourceLimit) []*Figure {
 	var figures []*Figure
-	about := &set.About
 	for _, limit := range limits {
 		busiest := busiestBrokerLoad(set, &limit)
 		if busiest == nil {
 			continue // Skip the chart, because a result with many brokers has no per-broker series.
 		}
-		flat := slices.Repeat([]float64{limit.Capacity}, len(busiest.timesSeconds))
-		capacity := &timeSeries{timesSeconds: busiest.timesSeconds, minValues: flat, meanValues: flat, maxValues: flat}
-		ch := &timeChart{
-			unit: limit.Unit, faults: about.Faults, warmup: about.Warmup, loadDuration: about.Duration,
-			lines: []chartLine{
-				{timeSeries: busiest, label: "the busiest broker", colour: blue()},
-				{timeSeries: capacity, label: "what it sustains", colour: orange(), dashPattern: []vg.Length{3, 2}},
-			},
-		}
+		ch := newTimeChart(&set.About, limit.Unit,
+			chartLine{timeSeries: busiest, label: "busiest broker", colour: blue()},
+			chartLine{timeSeries: busiest.constantLike(limit.Capacity), label: "sustained capacity", colour: orange(), dashPattern: []vg.Length{3, 2}})
 		if f := ch.toFigure("plan-"+limit.Name, limit.Title, set.Scenario, timeChartHeight); f != nil {
 			figures = append(figures, f)
 		}

@@ -157,9 +157,9 @@ func TestVerificationPlotsEveryMetricThatAffectsVerdict(t *testing.T) {
 	}
 	for name, wantText := range map[string][]string{
 		"overview":         {"leader-crash-acks-1: pass", "produce.latency p99", "95 % interval for one repetition"},
-		"produce.latency":  {"everything observed, pooled", "p50: ", "[ms]", "10 ms", "99.9", "120 runs predicted, 5 repetitions measured"},
-		"produce.stall":    {"share at most this", "[s]"},
-		"time-lag.records": {"broker crash", "consumer crash", "time since the load began [s]", "range over repetitions"},
+		"produce.latency":  {"all observations, pooled", "p50: ", "[ms]", "10 ms", "99.9", "120 runs predicted, 5 repetitions measured"},
+		"produce.stall":    {"cumulative probability", "[s]"},
+		"time-lag.records": {"broker crash", "consumer crash", "time since start [s]", "range over repetitions"},
 	} {
 		for _, w := range wantText {
 			if !strings.Contains(svgs[name], w) {

@@ -26,7 +26,7 @@ func predictionPanel(row *verify.MetricRow) *plot.Plot {
 	m := displayUnitFor(row.Unit, slices.Max(all))
 	p := newPanel()
 	p.X.Label.Text = m.axisLabel()
-	p.Y.Label.Text = "share at most this"
+	p.Y.Label.Text = "cumulative probability"
 	p.X.Tick.Marker, p.Y.Tick.Marker = linearTicks{narrowPanelTickCount}, linearTicks{}
 	p.Title.Text = fmt.Sprintf("%s: %d of %d inside", row.Statistic, row.ValuesInsideInterval, row.MeasuredValueCount)
 	if row.Statistic == "value" {
@@ -128,7 +128,7 @@ func pooledPercentilePanel(data *verify.PlotData, metric string) *plot.Plot {
 	}
 	d := &data.Distributions[at]
 	p := newPanel()
-	p.Title.Text = "everything observed, pooled"
+	p.Title.Text = "all observations, pooled"
 	p.X.Label.Text = "percentile"
 	p.X.Tick.Marker = percentileTicks{}
 	lowest, highest := valueRange(d.Low, d.High, d.Measured)

@@ -7,6 +7,7 @@ import (
 
 	"gonum.org/v1/plot"
 
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare/realday"
 )
 
@@ -16,12 +17,12 @@ func SimulatedVsMeasuredDayFigures(d *realday.Comparison) []*Figure {
 	var figures []*Figure
 	for i := range d.Series {
 		l := &d.Series[i]
-		ch := &timeChart{unit: l.Quantity.Unit(), faults: d.Faults}
+		ch := &timeChart{unit: l.Quantity.Unit(), markers: faultMarkers(d.Faults), xAxis: timeAxisOf(result.Clock{RunLength: d.OverlapEnd})}
 		if d.HasTimeOfDay {
 			ch.xAxis = timeAxis{"time of day", timeOfDayTicks{d.StartTimeOfDay}, func(at float64) string { return d.FormatTime(secondsToDuration(at)) }}
 		}
 		if l.SimulatedValues != nil {
-			simulated := chartLine{timeSeries: timeSeriesFromComparison(l, l.SimulatedValues), label: "simulated", colour: blue(), bandLegendNoun: "replications"}
+			simulated := chartLine{timeSeries: timeSeriesFromComparison(l, l.SimulatedValues), label: "simulated", colour: blue(), bandLegendNoun: "runs"}
 			if l.SimulatedMin != nil {
 				simulated.minValues, simulated.maxValues, simulated.bandColour = l.SimulatedMin, l.SimulatedMax, translucentBlue()
 			}
@@ -29,7 +30,7 @@ func SimulatedVsMeasuredDayFigures(d *realday.Comparison) []*Figure {
 		}
 		ch.lines = append(ch.lines, chartLine{timeSeries: timeSeriesFromComparison(l, l.MeasuredValues), label: "measured", colour: orange()})
 		name := "day-" + strings.ReplaceAll(l.Quantity.String(), " ", "-")
-		if f := ch.toFigure(name, l.Title(), d.Scenario+", and what was measured", timeChartHeight); f != nil {
+		if f := ch.toFigure(name, l.Title(), d.Scenario+"; simulated and measured", timeChartHeight); f != nil {
 			figures = append(figures, f)
 		}
 	}
@@ -56,16 +57,24 @@ const maxTimeOfDayTicks = 7
 // Ticks implements plot.Ticker. Ticks fall on round clock times.
 func (t timeOfDayTicks) Ticks(low, high float64) []plot.Tick {
 	from, to := secondsToDuration(low)+t.startTimeOfDay, secondsToDuration(high)+t.startTimeOfDay
-	minutes := 1
+	minutes, maxTicks := 1, time.Duration(maxTimeOfDayTicks)
+	spansDays := to-from > 25*time.Hour // Allow an hour for the drain period after a run of one day.
+	if spansDays {
+		maxTicks = maxTimeOfDayTicks - 2 // Labels that include the day are twice as wide.
+	}
 	for _, next := range []int{2, 5, 10, 15, 30, 60, 120, 180, 240, 360, 720, 1440, 2880, 10080} {
-		if to-from > maxTimeOfDayTicks*time.Duration(minutes)*time.Minute {
+		if to-from > maxTicks*time.Duration(minutes)*time.Minute {
 			minutes = next
 		}
 	}
 	step := time.Duration(minutes) * time.Minute
 	var ticks []plot.Tick
 	for at := (from + step - 1).Truncate(step); at <= to; at += step {
-		ticks = append(ticks, plot.Tick{Value: (at - t.startTimeOfDay).Seconds(), Label: realday.FormatTimeOfDay(at)})
+		label := realday.FormatTimeOfDay(at)
+		if !spansDays && at > 24*time.Hour {
+			label = realday.FormatTimeOfDay(at % (24 * time.Hour))
+		}
+		ticks = append(ticks, plot.Tick{Value: (at - t.startTimeOfDay).Seconds(), Label: label})
 	}
 	return ticks
 }

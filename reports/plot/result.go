@@ -11,31 +11,29 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// timeChartHeight is the height of a time chart including its title, in points.
-const timeChartHeight = 240
+// timeChartHeight is the height of a time chart including its title, in points. Marker labels
+// and further legend lines add to it.
+const timeChartHeight = 220
 
 // ResultTimeCharts plots a result over time: record rates, lag, partition health, leaders and
 // broker load. Each chart marks the injected faults.
 func ResultTimeCharts(set *result.Set) []*Figure {
 	builder := timeChartBuilder{set: set}
-	builder.addChart("time-records", "Records a second: produced, acknowledged, delivered", "records/s",
-		builder.chartLineForSeries("records.generated", "produced", seriesPalette()[1]),
-		builder.chartLineForSeries("records.acked", "acknowledged", blue()),
-		builder.chartLineForSeries("records.delivered", "delivered", seriesPalette()[2], 4, 2))
-	builder.addChart("time-requests", "Requests a second: made, answered", "requests/s",
-		builder.chartLineForSeries("requests.total", "made", seriesPalette()[1]), builder.chartLineForSeries("requests.answered", "answered", blue()))
-	builder.addChartByLabel("service.busy", "service", "time-service-busy", "Threads of services that work or wait for another service", "ratio")
-	builder.addChartByLabel("lag.records", "group", "time-lag-records", "Lag of consumer groups, in records", "records")
-	builder.addChartByLabel("lag.time", "group", "time-lag-time", "Lag of consumer groups: age of the oldest unprocessed record", "s")
-	builder.addChartByLabel("consumers.members", "group", "time-members", "Members of consumer groups", "members")
-	builder.addChart("time-partitions", "Partitions without leader, under-replicated, under min ISR", "partitions",
+	builder.addChart("time-records", "Records per second", "records/s",
+		append(builder.writeLines(), builder.chartLineForSeries("records.delivered", "delivered", green(), 4, 2))...)
+	builder.addChart("time-requests", "Requests per second", "requests/s", builder.requestLines()...)
+	builder.addChartByLabel("service.busy", "service", "time-service-busy", "Busy threads by service", "ratio")
+	builder.addChartByLabel("lag.records", "group", "time-lag-records", "Consumer lag in records", "records")
+	builder.addChartByLabel("lag.time", "group", "time-lag-time", "Consumer lag (age of the oldest unprocessed record)", "s")
+	builder.addChartByLabel("consumers.members", "group", "time-members", "Consumer group size", "members")
+	builder.addChart("time-partitions", "Unhealthy partitions", "partitions",
 		builder.chartLineForSeries("under_replicated", "under-replicated", seriesPalette()[4]),
 		builder.chartLineForSeries("under_min_isr", "under min ISR", blue(), 4, 2),
-		builder.chartLineForSeries("leaderless", "without leader", orange()))
-	builder.addChartByLabel("leaders", "broker", "time-leaders", "Leaders: partitions that each broker leads", "partitions")
-	builder.addChartByLabel("network.in", "broker", "time-network-in", "Network in, by broker", "bytes/s")
-	builder.addChartByLabel("network.out", "broker", "time-network-out", "Network out, by broker", "bytes/s")
-	builder.addChartByLabel("disk.write", "broker", "time-disk-write", "Written to disk, by broker", "bytes/s")
+		builder.chartLineForSeries("leaderless", "no leader", orange()))
+	builder.addChartByLabel("leaders", "broker", "time-leaders", "Partition leaders by broker", "partitions")
+	builder.addChartByLabel("network.in", "broker", "time-network-in", "Network in by broker", "bytes/s")
+	builder.addChartByLabel("network.out", "broker", "time-network-out", "Network out by broker", "bytes/s")
+	builder.addChartByLabel("disk.write", "broker", "time-disk-write", "Disk writes by broker", "bytes/s")
 	return builder.figures
 }
 
@@ -58,9 +56,19 @@ func (b *timeChartBuilder) chartLineForSeries(name, label string, colour color.N
 	return l
 }
 
+// writeLines returns the rates of produced and of acknowledged records.
+func (b *timeChartBuilder) writeLines() []chartLine {
+	return []chartLine{b.chartLineForSeries("records.generated", "produced", orange()), b.chartLineForSeries("records.acked", "acknowledged", blue())}
+}
+
+// requestLines returns the rates of sent and of answered requests.
+func (b *timeChartBuilder) requestLines() []chartLine {
+	return []chartLine{b.chartLineForSeries("requests.total", "sent", orange()), b.chartLineForSeries("requests.answered", "answered", blue())}
+}
+
 func (b *timeChartBuilder) addChart(name, title, unit string, lines ...chartLine) *Figure {
-	about := &b.set.About
-	ch := &timeChart{unit: unit, lines: lines, faults: about.Faults, alertMarks: alertMarks(b.set), warmup: about.Warmup, loadDuration: about.Duration}
+	ch := newTimeChart(&b.set.About, unit, lines...)
+	ch.markers = append(ch.markers, alertMarkers(b.set)...)
 	f := ch.toFigure(name, title, subtitleOf(b.set), timeChartHeight)
 	if f != nil {
 		b.figures = append(b.figures, f)
@@ -91,7 +99,7 @@ func (b *timeChartBuilder) addChartByLabel(base, key, name, title, unit string) 
 		lines[0].bandColour, lines[0].bandLegendNoun = translucentBlue(), runNoun(b.set)+"s"
 	}
 	if f := b.addChart(name, title, unit, lines...); f != nil && len(lines) < len(all) {
-		note := fmt.Sprintf("the %d highest of %s", len(lines), result.FormatCount(len(all), key))
+		note := fmt.Sprintf("top %d of %s", len(lines), result.FormatCount(len(all), key))
 		f.Subtitle, f.HTMLCaption = f.Subtitle+"; "+note, note
 	}
 }

@@ -27,14 +27,10 @@ func VerificationTimeCharts(s *verify.ScenarioResult) []*Figure {
 	var figures []*Figure
 	for i := range s.PlotData.TimeSeries {
 		l := &s.PlotData.TimeSeries[i]
-		ch := &timeChart{
-			unit: seriesUnit(l.Name), faults: about.Faults, warmup: about.Warmup, loadDuration: about.Duration,
-			lines: []chartLine{
-				{timeSeries: seriesFromBand(s.PlotData, &l.Predicted), label: "predicted mean", colour: blue(), bandColour: translucentBlue(), bandLegendNoun: "replications"},
-				{timeSeries: seriesFromBand(s.PlotData, &l.Measured), label: "measured mean", colour: orange(), bandColour: translucentOrange(), bandLegendNoun: "repetitions"},
-			},
-		}
-		if f := ch.toFigure("time-"+l.Name, l.Name+" over time", s.Name, 250); f != nil {
+		ch := newTimeChart(&about, seriesUnit(l.Name),
+			chartLine{timeSeries: seriesFromBand(s.PlotData, &l.Predicted), label: "predicted mean", colour: blue(), bandColour: translucentBlue(), bandLegendNoun: "runs"},
+			chartLine{timeSeries: seriesFromBand(s.PlotData, &l.Measured), label: "measured mean", colour: orange(), bandColour: translucentOrange(), bandLegendNoun: "repetitions"})
+		if f := ch.toFigure("time-"+l.Name, l.Name+" over time", s.Name, timeChartHeight); f != nil {
 			figures = append(figures, f)
 		}
 	}
@@ -150,4 +146,10 @@ func (t *timeSeries) lineSegments(scale float64, style draw.LineStyle) []plot.Pl
 	}
 	flush()
 	return out
+}
+
+// constantLike returns a series with the sample times of t and a constant value.
+func (t *timeSeries) constantLike(value float64) *timeSeries {
+	flat := slices.Repeat([]float64{value}, len(t.timesSeconds))
+	return &timeSeries{timesSeconds: t.timesSeconds, minValues: flat, meanValues: flat, maxValues: flat}
 }

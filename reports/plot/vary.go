@@ -1,7 +1,6 @@
 package plot
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/kafkasim/kafkasim/reports/compare/vary"
@@ -17,11 +16,11 @@ const maxVariantComparisonFigures = 6
 func VariantComparisonFigures(t *vary.Table) []*Figure {
 	var figures []*Figure
 	for _, metric := range []struct{ base, title, unit string }{
-		{"lag.time", "Age of the oldest unprocessed record", "s"},
-		{"consumers.members", "Members", "members"},
+		{"lag.time", "Consumer lag", "s"},
+		{"consumers.members", "Group size", "members"},
 	} {
 		for _, s := range (&timeChartBuilder{set: t.Runs[0].Set}).seriesWithLabel(metric.base, "group") {
-			if f := variantComparisonFigure(t, s.Name, metric.title+", "+lineLabel(s.Name, "group"), metric.unit); f != nil && len(figures) < maxVariantComparisonFigures {
+			if f := variantComparisonFigure(t, s.Name, metric.title+" of "+lineLabel(s.Name, "group"), metric.unit); f != nil && len(figures) < maxVariantComparisonFigures {
 				figures = append(figures, f)
 			}
 		}
@@ -32,8 +31,7 @@ func VariantComparisonFigures(t *vary.Table) []*Figure {
 // variantComparisonFigure plots the named series of all runs, or returns nil if it is the same in all of
 // them.
 func variantComparisonFigure(t *vary.Table, name, title, unit string) *Figure {
-	about := &t.Runs[0].Set.About
-	ch := &timeChart{unit: unit, faults: about.Faults, warmup: about.Warmup, loadDuration: about.Duration}
+	ch := newTimeChart(&t.Runs[0].Set.About, unit)
 	colours, differ := seriesPalette(), false
 	for i := range t.Runs[:min(len(t.Runs), maxLinesPerChart)] {
 		set := t.Runs[i].Set
@@ -53,5 +51,5 @@ func variantComparisonFigure(t *vary.Table, name, title, unit string) *Figure {
 	if !differ {
 		return nil
 	}
-	return ch.toFigure("varied-"+name, title, fmt.Sprintf("%s; means", t.Scenario), timeChartHeight)
+	return ch.toFigure("varied-"+name, title, t.Scenario+"; mean of all runs", timeChartHeight)
 }

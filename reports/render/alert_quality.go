@@ -4,64 +4,67 @@ import (
 	"fmt"
 	"io"
 	"math"
-	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/alerts/quality"
 )
 
-// WriteAlertQuality writes an assessment of alert rules as text: a summary, a list of failures, and
-// a table of detection times by rule and failure. It fails only if writing to w fails.
+// WriteAlertQuality writes an assessment of alert rules as text: the verdict, the problems of the
+// rules, a list of failures, and a table of detection times by rule and failure. It fails only if
+// writing to w fails.
 func WriteAlertQuality(w io.Writer, q *quality.Quality, options TerminalOptions) error {
-	p := printer{terminalWidth: min(max(options.Width, minWidth), maxWidth), useColour: options.UseColour}
-	p.writeParagraph("", styleBold, sanitizeLine(q.Scenario+": "+SummarizeAlertQuality(q)))
-	p.writeSimulatedFailures(q)
-	p.writeDetectionMatrix(q)
-	p.writeLine("")
-	writeNote := func(label string, s style, text string) {
-		if text != "" {
-			p.writeParagraph(label+spaces(len("Not simulated")+spacesBetweenColumns-displayWidth(label)), s, sanitizeLine(text))
-		}
-	}
-	var undetected, neverFired []string
+	d := &document{title: q.Scenario, verdict: verdict{headline: capitalize(SummarizeAlertQuality(q)), style: styleSuccess}}
+	var undetected []string
 	for i := range q.Failures {
 		if f := &q.Failures[i]; f.IsSignificant && !f.DetectedInTime {
 			undetected = append(undetected, f.Name)
 		}
 	}
-	writeNote("Unnoticed", styleError, strings.Join(undetected, "; "))
-	for _, text := range q.Limitations {
-		writeNote("Why", styleWarning, text)
+	if len(undetected) > 0 {
+		d.verdict.details, d.verdict.style = "Not detected in time: "+strings.Join(undetected, "; ")+".", styleError
+	} else if q.FalseAlarmsPerMonth() > 0 {
+		d.verdict.style = styleWarning
 	}
+	d.sections = []section{
+		{title: "Failures", blocks: simulatedFailureBlocks(q)},
+		{title: "Time to detect, in min:s", blocks: detectionMatrixBlocks(q)},
+		{title: "Details", blocks: []block{summarizeAlertRules(q, options.ShowAllTables)}},
+	}
+	return d.writeTerminal(w, options)
+}
+
+// summarizeAlertRules returns lines on the rules that are redundant, silent or cannot be evaluated,
+// and on the limits of the assessment.
+func summarizeAlertRules(q *quality.Quality, showsEachRule bool) (lines summaryList) {
+	add := func(label string, s style, texts ...string) {
+		for _, text := range texts {
+			lines = append(lines, summaryLine{label, text, s})
+		}
+	}
+	add("Why", styleWarning, q.Limitations...)
 	for _, names := range q.RedundantRules {
-		writeNote("Say the same", styleNormal, joinWithLimit(names, math.MaxInt))
+		add("Redundant", styleNormal, result.JoinWithAnd(names))
 	}
 	var rules []result.Alert
+	var neverFired []string
 	for i, r := range q.Rules {
-		if rules = append(rules, result.Alert{Rule: r.Name, Unknown: r.UnknownSelectors, Nearest: r.SimilarSeries, Blind: r.LacksSeries, Error: r.Error}); !r.LacksSeries && r.Error == "" && !q.DetectsAnyFailure(i) && r.FalseAlarmsPerMonth == 0 && r.ReportedProblem == "" {
+		rules = append(rules, result.Alert{Rule: r.Name, Unknown: r.UnknownSelectors, Nearest: r.SimilarSeries, Blind: r.LacksSeries, Error: r.Error})
+		if r.ReportedProblem != "" {
+			add("Real problem", styleWarning, r.Name+" "+r.ReportedProblem)
+		} else if !r.LacksSeries && r.Error == "" && !q.DetectsAnyFailure(i) && r.FalseAlarmsPerMonth == 0 {
 			neverFired = append(neverFired, r.Name)
 		}
-		if r.ReportedProblem != "" {
-			writeNote("Real trouble", styleWarning, r.Name+" "+r.ReportedProblem)
-		}
 	}
-	writeNote("Never fire", styleNormal, joinWithLimit(neverFired, math.MaxInt))
-	sentences := summarizeUnevaluatedRules(rules)
-	if options.ShowAllTables {
-		sentences = describeUnevaluatedRules(rules)
+	add("Never fired", styleNormal, result.JoinWithAnd(neverFired))
+	if showsEachRule {
+		add("Warning", styleWarning, describeUnevaluatedRules(rules)...)
+	} else {
+		add("Warning", styleWarning, summarizeUnevaluatedRules(rules)...)
 	}
-	for _, text := range sentences {
-		writeNote("Warning", styleWarning, text)
-	}
-	for _, text := range q.SkippedFailures {
-		writeNote("Not simulated", styleWarning, text)
-	}
-	writeNote("Healthy days", styleFaint, q.HealthyDayDescription)
-	if _, err := io.WriteString(w, p.out.String()); err != nil {
-		return fmt.Errorf("writing the table: %w", err)
-	}
-	return nil
+	add("Not simulated", styleWarning, q.SkippedFailures...)
+	add("Healthy days", styleFaint, q.HealthyDayDescription)
+	return lines
 }
 
 // SummarizeAlertQuality returns one sentence on how many significant failures the alert rules
@@ -75,20 +78,19 @@ func SummarizeAlertQuality(q *quality.Quality) string {
 			}
 		}
 	}
-	falseAlarmText := "no false alarm in " + result.FormatCount(q.HealthyDayCount, "healthy day")
+	falseAlarmText := "no false alarms in " + result.FormatCount(q.HealthyDayCount, "healthy day")
 	if n := q.FalseAlarmsPerMonth(); n > 0 {
-		falseAlarmText = fmt.Sprintf("%s a month, by %s", result.FormatCount(int(math.Ceil(n)), "false alarm"), result.FormatCount(q.HealthyDayCount, "healthy day"))
+		falseAlarmText = fmt.Sprintf("%s per month (estimated from %s)", result.FormatCount(int(math.Ceil(n)), "false alarm"), result.FormatCount(q.HealthyDayCount, "healthy day"))
 	}
-	return fmt.Sprintf("the rules detect %d of %s that last or do harm within %s, with %s.", detected, result.FormatCount(significant, "failure"), formatMinutesSeconds(q.DetectionDeadline), falseAlarmText)
+	return fmt.Sprintf("the rules detect %d of %s within %s, with %s.", detected, result.FormatCount(significant, "serious failure"), formatMinutesSeconds(q.DetectionDeadline), falseAlarmText)
 }
 
 // failureColumnLetter returns the letter (A, B, ...) that identifies the simulated failure with the
 // given index in the table of alert detection times.
 func failureColumnLetter(failure int) string { return string(rune('A' + failure)) }
 
-// writeSimulatedFailures lists each simulated failure with its impact and the first alert that detected it.
-func (p *printer) writeSimulatedFailures(q *quality.Quality) {
-	p.writeLine("")
+// simulatedFailureBlocks lists each simulated failure with its impact and the first alert that detected it.
+func simulatedFailureBlocks(q *quality.Quality) (blocks []block) {
 	for i := range q.Failures {
 		f := &q.Failures[i]
 		text, s := "no alert", styleNormal
@@ -100,19 +102,20 @@ func (p *printer) writeSimulatedFailures(q *quality.Quality) {
 		}
 		switch {
 		case !f.IsSignificant:
-			text, s = "no harm; "+text, styleFaint
+			text, s = "no impact; "+text, styleFaint
 		case !f.DetectedInTime:
 			s = styleError
 		}
-		p.writeParagraph(failureColumnLetter(i)+spaces(spacesBetweenColumns), s, sanitizeLine(f.Name+": "+strings.TrimPrefix(f.Impact+"; "+text, "; ")))
+		blocks = append(blocks, paragraph{failureColumnLetter(i) + spaces(spacesBetweenColumns), s, f.Name + ": " + strings.TrimPrefix(f.Impact+"; "+text, "; ")})
 	}
+	return blocks
 }
 
-// writeDetectionMatrix writes a table of alert detection times, with a row for each alert rule that
+// detectionMatrixBlocks returns a table of alert detection times, with a row for each alert rule that
 // ever fires and a column for each detected failure. The table is split if it exceeds the terminal
 // width.
-func (p *printer) writeDetectionMatrix(q *quality.Quality) {
-	matrix := &table{title: "fires after min:s", headers: []columnHeader{{"false a\u00a0month", 0}}}
+func detectionMatrixBlocks(q *quality.Quality) []block {
+	matrix := &table{title: "rule", headers: []columnHeader{{"false alarms per\u00a0month", 0}}, isSplitToFit: true}
 	var detected []*quality.Failure
 	for i := range q.Failures {
 		if f := &q.Failures[i]; f.EarliestDetection.FiredRunCount > 0 {
@@ -121,7 +124,7 @@ func (p *printer) writeDetectionMatrix(q *quality.Quality) {
 	}
 	hasPartialDetection := false
 	for i, r := range q.Rules {
-		x := tableRow{name: sanitizeLine(r.Name), cells: []string{result.FormatNumber(math.Ceil(r.FalseAlarmsPerMonth))}}
+		x := tableRow{name: r.Name, cells: []string{result.FormatNumber(math.Ceil(r.FalseAlarmsPerMonth))}}
 		if r.AlwaysFires {
 			x.cells[0] = "always"
 		}
@@ -133,33 +136,10 @@ func (p *printer) writeDetectionMatrix(q *quality.Quality) {
 			matrix.rows = append(matrix.rows, x)
 		}
 	}
-	p.writeSplitTable(matrix)
 	if hasPartialDetection {
-		p.writeParagraph("", styleFaint, "~ in some runs only")
+		return []block{matrix, faintParagraph("~ The rule fired in some runs only.")}
 	}
-}
-
-// writeSplitTable writes a wide table as several narrower tables. Each narrower table has as many
-// columns as fit in the terminal, and only the rows that have a value in those columns.
-func (p *printer) writeSplitTable(wideTable *table) {
-	for from := 0; from < len(wideTable.headers); {
-		t := &table{title: wideTable.title, hasTwoLineHeaders: from == 0}
-		wideTable.hasTwoLineHeaders = t.hasTwoLineHeaders
-		to, width := from, min(wideTable.rowNameColumnWidth(), p.terminalWidth*9/20)
-		for ; to < len(wideTable.headers); to++ {
-			if width += spacesBetweenColumns + wideTable.columnWidths([]int{to})[0]; width > p.terminalWidth && to > from {
-				break
-			}
-		}
-		t.headers = wideTable.headers[from:to]
-		for _, r := range wideTable.rows {
-			if r.cells = r.cells[from:to]; slices.ContainsFunc(r.cells, func(text string) bool { return text != missingValuePlaceholder }) {
-				t.rows = append(t.rows, r)
-			}
-		}
-		p.writeTable(t)
-		from = to
-	}
+	return []block{matrix}
 }
 
 func formatDetectionTime(t *quality.Detection, runs int) string {

@@ -126,12 +126,12 @@ func describeFaultDetection(a *result.Alert, cause string) string {
 		if n < a.Faulted {
 			text += fmt.Sprintf(", in %d of %s", n, result.FormatCount(a.Faulted, "run"))
 		} else if latest := formatMinutesSeconds(float64(a.After.Max)); latest != formatMinutesSeconds(float64(a.After.P50)) {
-			text += ", at the latest " + latest
+			text += " (at most " + latest + ")"
 		}
 		return buildAlertSentence(a, result.CausedByFault, text, maxAlertInstancesInSummary)
 	}
 	if due := result.SummarizeAlertDelays(a.Due); due.P50.Known() {
-		text := "was still pending when the load ended; it fires " + formatMinutesSeconds(float64(due.P50)) + " after " + cause + " if that lasts"
+		text := "was still pending when the load ended; it would fire " + formatMinutesSeconds(float64(due.P50)) + " after " + cause + " if the problem persisted"
 		return buildAlertSentence(a, result.PendingAfterFault, text, maxAlertInstancesInSummary)
 	}
 	return ""
@@ -210,7 +210,7 @@ func describeUndetectedProblem(set *result.Set, forConsumerGroups bool) string {
 	if forConsumerGroups || slices.ContainsFunc(set.Alerts, func(a result.Alert) bool { return !a.Blind && a.RunsWithFaultDetected() > 0 }) {
 		return ""
 	}
-	if slices.ContainsFunc(result.LostRecordMetricNames(), func(name string) bool { return metricMean(set, name) > 0 }) {
+	if hasLostRecords(set) {
 		return "records were lost"
 	}
 	if stall := metricMax(set, "produce.stall"); stall >= pagingThresholdSeconds {
@@ -259,7 +259,7 @@ func summarizeUnevaluatedRules(alerts []result.Alert) (sentences []string) {
 			}
 		}
 	}
-	for kind, suffix := range slices.Backward([]string{" judged in part", " not judged"}) {
+	for kind, suffix := range slices.Backward([]string{" only partly evaluated", " not evaluated"}) {
 		if len(rules[kind]) > 0 {
 			sentences = append(sentences, joinWithLimit(rules[kind], maxSummaryAlerts)+suffix+": no series matches "+formatUnmatchedSelectors(selectors[kind], similarSeriesBySelector))
 		}
@@ -290,9 +290,9 @@ func describeUnevaluatedRules(alerts []result.Alert) (sentences []string) {
 		if a.Error != "" {
 			sentences = append(sentences, a.Rule+" cannot be evaluated: "+a.Error)
 		}
-		text := " judged in part"
+		text := " only partly evaluated"
 		if a.Blind {
-			text = " not judged"
+			text = " not evaluated"
 		}
 		if len(a.Unknown) > 0 {
 			sentences = append(sentences, a.Rule+text+": no series matches "+a.DescribeUnmatchedSelectors())
@@ -303,14 +303,14 @@ func describeUnevaluatedRules(alerts []result.Alert) (sentences []string) {
 
 // alertsTable returns a table with one row for each alert that could be evaluated.
 func alertsTable(alerts []result.Alert) *table {
-	t := &table{title: "alerts", headers: []columnHeader{{"fired in", 0}, {"after", 0}, {"at the latest", 1}, {"false", 0}}}
+	t := &table{title: "rule", headers: []columnHeader{{"runs fired", 0}, {"median delay", 0}, {"max delay", 1}, {"false alarms", 0}}, hasTwoLineHeaders: true}
 	for i := range alerts {
 		if a := &alerts[i]; !a.Blind {
 			after := formatMinutesSeconds(float64(a.After.P50))
 			if a.RunsWithFaultDetected() == 0 && len(result.DropNaN(a.Due)) > 0 {
 				after = "pending"
 			}
-			t.rows = append(t.rows, tableRow{name: sanitizeLine(a.Title()), cells: []string{
+			t.rows = append(t.rows, tableRow{name: a.Title(), cells: []string{
 				fmt.Sprintf("%d of %d", a.Fired, a.Runs), after, formatMinutesSeconds(float64(a.After.Max)), result.FormatNumber(float64(a.False)),
 			}})
 		}
@@ -318,29 +318,17 @@ func alertsTable(alerts []result.Alert) *table {
 	return t
 }
 
-// writeAlerts writes the alerts table with its notes and warnings.
-func (p *printer) writeAlerts() {
-	p.writeTable(alertsTable(p.results.Alerts))
-	for _, text := range describeAlertInstances(p.results.Alerts) {
-		p.writeParagraph("  ", styleNormal, sanitizeLine(text))
+// alertSection returns the alerts table with its notes and warnings.
+func alertSection(set *result.Set) section {
+	s := section{id: "alerts", title: "Alerts", visibility: inFullOutputAndPages}
+	if len(set.Alerts) > 0 {
+		s.blocks = []block{
+			alertsTable(set.Alerts),
+			faintParagraph("Times are measured from the start of the first fault. A false alarm is a firing without a fault or other problem, counted over all runs."),
+			append(bullets(styleNormal, describeAlertInstances(set.Alerts)...), bullets(styleWarning, describeUnevaluatedRules(set.Alerts)...)...),
+		}
 	}
-	for _, text := range describeUnevaluatedRules(p.results.Alerts) {
-		p.writeParagraph("! ", styleWarning, sanitizeLine(text))
-	}
-}
-
-func alertSection(p *printer) section {
-	blocks := []contentBlock{{table: alertsTable(p.results.Alerts)}}
-	if len(p.results.Alerts) > 0 {
-		blocks = append(blocks, labelledBlock("", styleFaint, "Times count from the start of the first fault. False: firings without a fault or other trouble, in all runs."))
-	}
-	for _, text := range describeAlertInstances(p.results.Alerts) {
-		blocks = append(blocks, labelledBlock("", styleNormal, text))
-	}
-	for _, text := range describeUnevaluatedRules(p.results.Alerts) {
-		blocks = append(blocks, labelledBlock("Warning: ", styleWarning, text))
-	}
-	return section{"alerts", "Alerts", blocks}
+	return s
 }
 
 // alertComparisonTable compares the alerts of two results, matched by rule name.
@@ -351,7 +339,7 @@ func alertComparisonTable(a, b []result.Alert) *table {
 		for _, x := range result.MergeAlertsByName(alerts) {
 			i, found := rowByRule[x.Rule]
 			if !found {
-				i, t.rows = len(t.rows), append(t.rows, tableRow{name: sanitizeLine(x.Rule), cells: []string{"no such rule", "no such rule"}})
+				i, t.rows = len(t.rows), append(t.rows, tableRow{name: x.Rule, cells: []string{"no such rule", "no such rule"}})
 				rowByRule[x.Rule] = i
 			}
 			t.rows[i].cells[side] = formatAlertOutcome(&x)
@@ -367,7 +355,7 @@ func formatAlertOutcome(a *result.Alert) string {
 	case a.Blind:
 		return "no series"
 	case a.Error != "" && a.Fired == 0:
-		return "fails"
+		return "error"
 	case n > 0:
 		if text = formatMinutesSeconds(float64(a.After.P50)); n < a.Faulted {
 			text += fmt.Sprintf(" in %d of %d", n, a.Faulted)

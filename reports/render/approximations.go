@@ -3,29 +3,32 @@ package render
 import (
 	"slices"
 	"strings"
+
+	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// writeApproximations lists the metrics that the model estimates only roughly, with the reasons.
-func (p *printer) writeApproximations() {
-	if len(p.results.Approximations) == 0 {
-		return
+// approximationSection lists the incidents that the batch model simulated on behalf of the flow
+// model, and the metrics that the flow model estimates only roughly.
+func approximationSection(set *result.Set) section {
+	var approximations []string
+	for i := range set.Approximations {
+		approximations = append(approximations, set.Approximations[i].String())
 	}
-	p.writeLine("")
-	p.writeLine(p.colourize(styleBold, "approximations"))
-	for i := range p.results.Approximations {
-		p.writeParagraph("  ", styleFaint, sanitizeLine(p.results.Approximations[i].String()))
-	}
+	return section{visibility: inFullOutputAndPages, blocks: []block{
+		section{id: "incidents", title: "Incidents simulated in detail", isCollapsed: true, blocks: []block{bullets(styleNormal, set.Incidents...)}},
+		section{id: "approximations", title: "Approximations", isCollapsed: true, blocks: []block{bullets(styleNormal, approximations...)}},
+	}}
 }
 
-// writeApproximationFootnote writes one line below the result that lists what the flow model only
+// approximationFootnote returns one line that lists what the flow model only
 // approximates. Metrics that an objective uses are named, and the others are summarized by subject.
-func (p *printer) writeApproximationFootnote() {
+func approximationFootnote(set *result.Set) string {
 	var approximated, names []string
-	for i := range p.results.Approximations {
-		approximated = append(approximated, p.results.Approximations[i].Metrics...)
+	for i := range set.Approximations {
+		approximated = append(approximated, set.Approximations[i].Metrics...)
 	}
-	for i := range p.results.Objectives {
-		name, _, _ := strings.Cut(p.results.Objectives[i].Metric, "{")
+	for i := range set.Objectives {
+		name, _, _ := strings.Cut(set.Objectives[i].Metric, "{")
 		if !slices.Contains(names, name) && slices.Contains(approximated, name) {
 			names = append(names, name)
 		}
@@ -50,7 +53,8 @@ func (p *printer) writeApproximationFootnote() {
 	if len(names) == 0 && len(approximated) > 0 {
 		names = approximated[:1]
 	}
-	if len(names) > 0 {
-		p.writeParagraph("", styleFaint, sanitizeLine("Approximated: "+strings.Join(names, ", ")+". --full explains why."))
+	if len(names) == 0 {
+		return ""
 	}
+	return "Approximated: " + strings.Join(names, ", ") + ". --full explains why."
 }

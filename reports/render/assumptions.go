@@ -32,7 +32,7 @@ func summarizeZoneLossAssumption(set *result.Set) []summaryLine {
 	if has("consumer crash", "producer crash", "node loss") {
 		text += ", unless another fault stops them"
 	}
-	return []summaryLine{{label: "Assumed", text: text + "; add zones: all to those that run in the cluster's zones"}}
+	return []summaryLine{{label: "Assumed", text: text + "; if they run in the cluster's zones, add `zones: all` to them"}}
 }
 
 // summarizeLeaderImbalance returns a summary line if a cluster's busiest broker starts with far
@@ -68,7 +68,7 @@ func summarizeLeaderImbalance(set *result.Set) []summaryLine {
 			clusterSuffix = " of " + strings.TrimSuffix(strings.TrimPrefix(clusters[k], "{cluster="), ",")
 		}
 		return []summaryLine{{label: "Balance", text: fmt.Sprintf(
-			"the brokers%s lead %.0f to %.0f partitions each, where %.0f would be even; set leaders: balanced in the cluster, or a topic's assignment, to change that", clusterSuffix, least, most, even)}}
+			"the brokers%s lead %.0f to %.0f partitions each, where %.0f would be even; to spread the leaders, set `leaders: balanced` in the cluster or `assignment` in a topic", clusterSuffix, least, most, even)}}
 	}
 	return nil
 }

@@ -65,11 +65,11 @@ func TestSummaryReportsTimeOfPeakLag(t *testing.T) {
 		lagRecords []float64
 		want       string
 	}{
-		{"flow", []float64{0, 0, 100, 0, 0, 0}, []float64{0, 0, 9, 0, 0, 0}, "lagged by up to 100 s at about 30 s; caught up within 60 s"},
-		{"flow", []float64{0, 9, 20, 50, 80, 100}, []float64{0, 9, 7, 5, 3, 1}, "lagged by up to 100 s at about 90 s; the backlog peaked at about 10 s and was gone 60 s later"},
+		{"flow", []float64{0, 0, 100, 0, 0, 0}, []float64{0, 0, 9, 0, 0, 0}, "lag of g reached 100 s at about 30 s; caught up within 60 s"},
+		{"flow", []float64{0, 9, 20, 50, 80, 100}, []float64{0, 9, 7, 5, 3, 1}, "lag of g reached 100 s at about 90 s; the backlog peaked at about 10 s and was cleared 60 s later"},
 		// The peak lag fell between two points of the time series, so the summary gives no time for
 		// it.
-		{"batch", []float64{0, 0, 0, 2, 0, 0}, []float64{0, 0, 0, 1, 0, 0}, "lagged by up to 100 s; caught up within 60 s"},
+		{"batch", []float64{0, 0, 0, 2, 0, 0}, []float64{0, 0, 0, 1, 0, 0}, "lag of g reached 100 s; caught up within 60 s"},
 	} {
 		set := resultWithMetrics(gaugeMetric("lag.drain", 60), gaugeMetric("lag.time", 100), gaugeMetric("lag.time{group=g}", 100))
 		set.Plane, set.Grid, set.About.Duration = c.model, result.Grid{Step: 20 * time.Second, Count: 6}, time.Hour
@@ -88,7 +88,7 @@ func TestSummaryNotesThatClientsAreAssumedToSurviveZoneLoss(t *testing.T) {
 		t.Errorf("a zone loss: %q", got)
 	}
 	set.About.Faults = append(set.About.Faults, result.Fault{Words: "consumer crash: member 1 of g"})
-	if got := summaryText(summarizeZoneLossAssumption(set)); !strings.Contains(got, "unless another fault stops them; add zones: all") {
+	if got := summaryText(summarizeZoneLossAssumption(set)); !strings.Contains(got, "unless another fault stops them; if they run in the cluster's zones, add `zones: all`") {
 		t.Errorf("a zone loss in which a consumer dies too: %q", got)
 	}
 	set.About.ZoneClients = "a lost zone takes down 1 of 3 members of g until it returns"

@@ -53,7 +53,7 @@ func summarizeAutoscalers(set *result.Set) []summaryLine {
 			_, n := scalingDecisionsOfGroup(set, group)
 			changes += n
 		}
-		return []summaryLine{{label: "Scaling", text: fmt.Sprintf("%d groups changed their size %s", len(groups), result.FormatCount(changes, "time"))}}
+		return []summaryLine{{label: "Scaling", text: fmt.Sprintf("%d groups were resized %s", len(groups), formatOccurrenceCount(changes))}}
 	}
 	var all []summaryLine
 	for _, group := range groups {
@@ -66,39 +66,33 @@ func summarizeAutoscalers(set *result.Set) []summaryLine {
 		for i := range decisions {
 			least, most = min(least, decisions[i].To), max(most, decisions[i].To)
 		}
-		all = append(all, summaryLine{label: "Scaling", text: fmt.Sprintf("%s had %s, in %s",
-			group, decisions[0].DescribeGroupSize(least, most), result.FormatCount(changes, "change"))})
+		all = append(all, summaryLine{label: "Scaling", text: fmt.Sprintf("%s had %s and was resized %s",
+			group, decisions[0].DescribeGroupSize(least, most), formatOccurrenceCount(changes))})
 	}
 	return all
 }
 
-// autoscalerSection returns the section on autoscaler decisions and their reasons. It has one table
-// per consumer group, collapsed if there are several groups.
+// autoscalerSection returns a collapsed section for each autoscaled group, with the autoscaler's
+// decisions and their reasons.
 func autoscalerSection(set *result.Set) section {
-	s := section{id: "autoscalers", title: "What the autoscalers did"}
-	groups := autoscaledGroups(set)
-	for _, group := range groups {
-		title := "What the autoscaler of " + group + " did"
-		if len(groups) == 1 {
-			s.title, s.blocks = title, scalingDecisionBlocks(set, group)
-			return s
-		}
-		s.blocks = append(s.blocks, contentBlock{collapsedSections: []section{{title: title, blocks: scalingDecisionBlocks(set, group)}}})
+	s := section{id: "autoscalers", visibility: inPagesOnly}
+	for _, group := range autoscaledGroups(set) {
+		s.blocks = append(s.blocks, section{title: "Autoscaler decisions for " + group, isCollapsed: true, blocks: scalingDecisionBlocks(set, group)})
 	}
 	return s
 }
 
-func scalingDecisionBlocks(set *result.Set, group string) []contentBlock {
+func scalingDecisionBlocks(set *result.Set, group string) []block {
 	all, changes := scalingDecisionsOfGroup(set, group)
 	shown := selectLargestScalingDecisions(all)
 	anyLimited := slices.ContainsFunc(shown, func(d result.Decision) bool { return d.Held != "" })
-	t := &table{title: "at", headers: []columnHeader{{all[0].ScalingUnit() + "s", 0}, {"it saw", 0}, {"it wanted", 0}}}
+	t := &table{title: "time", headers: []columnHeader{{all[0].ScalingUnit() + "s", 0}, {"observed", 0}, {"desired", 0}}}
 	if anyLimited {
-		t.headers = append(t.headers, columnHeader{"held back by", 0})
+		t.headers = append(t.headers, columnHeader{"limited by", 0})
 	}
 	for i := range shown {
 		d := &shown[i]
-		r := tableRow{name: formatTimestamp(d.At, set.About.Duration), cells: []string{
+		r := tableRow{name: formatTimestamp(d.At, set.About.Clock()), cells: []string{
 			fmt.Sprintf("%d → %d", d.From, d.To), d.DescribeMetric(), result.FormatNumber(float64(d.Wanted)),
 		}}
 		if anyLimited {
@@ -109,7 +103,7 @@ func scalingDecisionBlocks(set *result.Set, group string) []contentBlock {
 		}
 		t.rows = append(t.rows, r)
 	}
-	return []contentBlock{paragraphBlock(describeListedDecisions(set, all, shown, changes)), {table: t}, paragraphBlock(describeBlockedScalingReasons(all))}
+	return []block{plainParagraph(describeListedDecisions(set, all, shown, changes)), t, plainParagraph(describeBlockedScalingReasons(all))}
 }
 
 // describeListedDecisions returns a caption that states which autoscaler decisions the table shows
@@ -117,11 +111,11 @@ func scalingDecisionBlocks(set *result.Set, group string) []contentBlock {
 func describeListedDecisions(set *result.Set, all, shown []result.Decision, changes int) string {
 	where := "."
 	if set.Replications > 1 {
-		where = ", in the first run."
+		where = " in the first run."
 	}
 	omitted := len(all) - len(shown)
 	if omitted == 0 {
-		return "Each time at which it decided something else than before" + where
+		return "The table shows each decision that differed from the previous one" + where
 	}
 	omittedChanges := changes // Start from all changes of the group's size; the loop subtracts those that the table lists.
 	for i := range shown {
@@ -129,18 +123,18 @@ func describeListedDecisions(set *result.Set, all, shown []result.Decision, chan
 			omittedChanges--
 		}
 	}
-	text := fmt.Sprintf("Its %d largest changes", len(shown))
+	text := fmt.Sprintf("The table shows the %d largest changes", len(shown))
 	if omittedChanges == 0 {
-		text = fmt.Sprintf("Its %s, and when it was held back most", result.FormatCount(changes, "change"))
+		text = fmt.Sprintf("The table shows %s and the most strongly limited decisions", result.FormatCount(changes, "change"))
 	}
 	var out []string
 	if omittedChanges > 0 {
 		out = append(out, result.FormatCount(omittedChanges, "more change"))
 	}
 	if omitted > omittedChanges {
-		out = append(out, result.FormatCount(omitted-omittedChanges, "decision")+" at which it kept the size")
+		out = append(out, result.FormatCount(omitted-omittedChanges, "decision")+" to keep the size")
 	}
-	return text + where + " Left out are " + result.JoinWithAnd(out) + "."
+	return text + where + " It omits " + result.JoinWithAnd(out) + "."
 }
 
 // describeBlockedScalingReasons counts the reasons that prevented an autoscaler from resizing a group, most
@@ -162,7 +156,7 @@ func describeBlockedScalingReasons(all []result.Decision) string {
 	for i, r := range reasons {
 		reasons[i] = fmt.Sprintf("%s (%s)", r, result.FormatNumber(float64(counts[r])))
 	}
-	return "What let it keep the size, and how often: " + strings.Join(reasons, "; ") + "."
+	return "Reasons for keeping the size, with their counts: " + strings.Join(reasons, "; ") + "."
 }
 
 // selectLargestScalingDecisions returns at most maxListedScalingDecisions autoscaler decisions, in
@@ -183,12 +177,15 @@ func selectLargestScalingDecisions(all []result.Decision) []result.Decision {
 
 func absDiff(a, b int) int { return max(a-b, b-a) }
 
-// formatTimestamp formats a time since the start of a run: as hh:mm:ss if the run lasts an hour or
-// more, and otherwise in seconds.
-func formatTimestamp(at, duration time.Duration) string {
-	if duration < time.Hour {
+// formatTimestamp formats a time since the start of a run: as hh:mm:ss if the run has a time of day
+// or lasts an hour or more, and otherwise in seconds.
+func formatTimestamp(at time.Duration, clock result.Clock) string {
+	if clock.RunLength < time.Hour && !clock.HasTimeOfDay {
 		return fmt.Sprintf("%.1f s", at.Seconds())
 	}
-	s := int(at.Seconds())
+	s := int((clock.StartTimeOfDay + at).Seconds())
+	if clock.HasTimeOfDay && clock.RunLength <= 24*time.Hour {
+		s %= 24 * 3600
+	}
 	return fmt.Sprintf("%02d:%02d:%02d", s/3600, s/60%60, s%60)
 }

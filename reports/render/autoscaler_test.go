@@ -40,10 +40,10 @@ func TestSummaryReportsAutoscalerChanges(t *testing.T) {
 		manyGroups.Decisions = append(manyGroups.Decisions, result.Decision{Group: g, From: 4, To: 5, Wanted: 9})
 	}
 	for want, set := range map[string]*result.Set{
-		"Scaling: g had 2 to 74 members, in 23 changes":                               hourlyScalingResult(23),
-		"Scaling: g had 2 to 5 members, in 3 changes. Scaling: h stayed at 4 members": twoGroups,
-		"Scaling: 4 groups changed their size 6 times":                                manyGroups,
-		"": {Replications: 1},
+		"Scaling: g had 2 to 74 members and was resized 23 times":                               hourlyScalingResult(23),
+		"Scaling: g had 2 to 5 members and was resized 3 times. Scaling: h stayed at 4 members": twoGroups,
+		"Scaling: 4 groups were resized 6 times":                                                manyGroups,
+		"":                                                                                      {Replications: 1},
 	} {
 		if got := summaryAsOneLine(set); got != want {
 			t.Errorf("%q, want %q", got, want)
@@ -61,11 +61,11 @@ func TestReportListsLargestAutoscalerChanges(t *testing.T) {
 	}
 	text := page.String()
 	for _, want := range []string{
-		"## What the autoscaler of g did",
-		"Its 24 changes, and when it was held back most, in the first run. Left out are 18 decisions at which it kept the size.",
+		"## Autoscaler decisions for g",
+		"The table shows 24 changes and the most strongly limited decisions in the first run. It omits 18 decisions to keep the size.",
 		"| 12:00:00 | 14 → 64 | 90 % CPU utilization per member | 64 |  |",
 		"| 00:30:00 | 3 | 95 % CPU utilization per member | 12 | cooldown after the last change |",
-		"What let it keep the size, and how often: cooldown after the last change (24).",
+		"Reasons for keeping the size, with their counts: cooldown after the last change (24).",
 	} {
 		if !strings.Contains(text, want) {
 			t.Errorf("no %q in\n%s", want, text)

@@ -9,80 +9,105 @@ import (
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
 )
 
-// WriteCheckReport writes the result of `kafkasim check` as text: one line per scenario, followed
-// by the findings that need attention. No line exceeds options.Width. It fails only if writing to w
-// fails.
+// WriteCheckReport writes the result of `kafkasim check` as text: the verdict, and one line per
+// scenario with the findings that need attention. No line exceeds options.Width. It fails only if
+// writing to w fails.
 func WriteCheckReport(w io.Writer, r *gate.Report, options TerminalOptions) error {
-	width := options.Width
-	if width == 0 {
-		width = defaultWidth
-	}
-	p := printer{terminalWidth: min(max(width, minWidth), maxWidth), useColour: options.UseColour}
-	for i := range r.Scenarios {
-		p.writeCheckedScenario(&r.Scenarios[i])
-	}
-	if len(r.Scenarios) > 1 {
-		p.writeLine("")
-		p.writeParagraph("", styleBold, result.FormatCount(len(r.Scenarios), "scenario")+": "+formatScenarioCountsByState(r))
+	return checkReport(r, checkOutcomes(r, false)).writeTerminal(w, options)
+}
+
+// maxJobSummaryBytes limits the size of a CI job summary. GitHub Actions accepts 1 MiB per workflow
+// step.
+const maxJobSummaryBytes = 1<<20 - 8192
+
+// WriteCheckMarkdown writes the result of `kafkasim check` as a CI job summary, with all findings.
+// Scenarios and notes that do not fit in maxJobSummaryBytes are omitted, and only the number of
+// omitted scenarios is shown. It fails only if writing to w fails.
+func WriteCheckMarkdown(w io.Writer, r *gate.Report) error {
+	outcomes, size := checkOutcomes(r, true), 0
+	shortened := *r
+	shortened.Notes = nil
+	for i := range outcomes {
+		entrySize := len(outcomes[i].markdown()) + 1
+		if size+entrySize > maxJobSummaryBytes {
+			shortened.Notes = []string{result.FormatCount(len(outcomes)-i, "scenario") + " left out: the summary would be too long."}
+			outcomes = outcomes[:i]
+			break
+		}
+		size += entrySize
 	}
 	for _, note := range r.Notes {
-		p.writeParagraph("", styleFaint, sanitizeLine(note))
+		if noteSize := len(escapeMarkdown(note)) + 2; size+noteSize < maxJobSummaryBytes+2048 {
+			shortened.Notes, size = append(shortened.Notes, note), size+noteSize
+		}
 	}
-	if _, err := io.WriteString(w, p.out.String()); err != nil {
-		return fmt.Errorf("writing what was checked: %w", err)
-	}
-	return nil
+	return checkReport(&shortened, outcomes).writeMarkdown(w)
 }
 
-// checkStateColumnWidth is the width, including padding, of the column that shows each scenario's
-// outcome in `kafkasim check`, such as "ok" or "worse".
-const checkStateColumnWidth = 11
-
-func (p *printer) writeCheckedScenario(c *gate.ScenarioReport) {
-	state := c.State()
-	label := state.String() + spaces(checkStateColumnWidth-len(state.String()))
-	heading := sanitizeLine(c.Name)
-	if details := describeCheckedScenario(c); details != "" {
-		heading += ": " + details
-	}
-	p.writeCheckInputWarnings(c)
-	p.writeParagraph(label, checkStateStyle(state), heading)
-	if c.IsInvalid {
-		return // Skip the findings, because the CLI prints the errors of an invalid scenario separately.
-	}
-	for i := range c.Findings {
-		f := &c.Findings[i]
-		if state == gate.StateOK && f.Severity == gate.SeverityInfo && f.Detail == "" {
-			continue // Skip informational findings of a passing scenario; the CI job summary lists them.
-		}
-		if f.Severity == gate.SeverityWarning {
-			continue // Skip warnings, because writeCheckInputWarnings has already written them.
-		}
-		text := sanitizeLine(f.Message)
-		if f.Severity == gate.SeverityPreexisting {
-			text = "known: " + text
-		}
-		if f.Detail != "" {
-			text += " (" + sanitizeLine(f.Detail) + ")"
-		}
-		p.writeParagraph(spaces(checkStateColumnWidth)+"- ", styleNormal, text)
-	}
+func checkReport(r *gate.Report, outcomes outcomeList) *document {
+	return &document{title: "kafkasim check", verdict: checkVerdict(r), lead: []block{outcomes}, sections: []section{
+		{blocks: paragraphs(faintParagraph, r.Notes...)},
+		{visibility: inPagesOnly, blocks: []block{paragraph{"Baseline: ", styleFaint, r.BaselinePath}}},
+	}}
 }
 
-// writeCheckInputWarnings writes the name of a scenario in `kafkasim check`, followed by any
-// warnings about possibly misinterpreted input files. It is called before the scenario's verdict is
-// written.
-func (p *printer) writeCheckInputWarnings(c *gate.ScenarioReport) {
-	nameWritten := false
-	for i := range c.Findings {
-		if f := &c.Findings[i]; f.Severity == gate.SeverityWarning {
-			if !nameWritten {
-				p.writeParagraph("", styleNormal, sanitizeLine(c.Name)+":")
+// checkVerdict states whether the check passes. The worst state of any scenario decides.
+func checkVerdict(r *gate.Report) verdict {
+	count := func(state gate.CheckState, singular, plural string) string {
+		n := r.CountScenariosInState(state)
+		if n > 1 {
+			singular = plural
+		}
+		return fmt.Sprintf("%d of %s %s.", n, result.FormatCount(len(r.Scenarios), "scenario"), singular)
+	}
+	v := verdict{headline: "The check passes.", style: styleSuccess}
+	switch {
+	case r.CountScenariosInState(gate.StateInvalid) > 0:
+		v = verdict{headline: "The check fails: " + count(gate.StateInvalid, "is invalid", "are invalid"), style: styleError}
+	case r.CountScenariosInState(gate.StateRegressed) > 0:
+		v = verdict{headline: "The check fails: " + count(gate.StateRegressed, "has a new problem", "have new problems"), style: styleError}
+	case r.CountScenariosInState(gate.StateInconclusive) > 0:
+		v = verdict{headline: "The check is inconclusive: " + count(gate.StateInconclusive, "has no verdict yet", "have no verdict yet"), style: styleWarning}
+	}
+	if len(r.Scenarios) > 1 {
+		v.details = result.FormatCount(len(r.Scenarios), "scenario") + ": " + formatScenarioCountsByState(r) + "."
+	}
+	warnings := 0
+	for i := range r.Scenarios {
+		for _, f := range r.Scenarios[i].Findings {
+			if f.Severity == gate.SeverityWarning {
+				warnings++
 			}
-			nameWritten = true
-			p.writeParagraph("  - ", styleWarning, sanitizeLine(f.Message))
 		}
 	}
+	v.notice = caveatNotice(warnings)
+	return v
+}
+
+// checkOutcomes lists the checked scenarios, worst first. Unless showsAllFindings is set, it omits
+// the plain informational findings of a passing scenario, and the errors of an invalid scenario,
+// which the command prints separately.
+func checkOutcomes(r *gate.Report, showsAllFindings bool) (list outcomeList) {
+	for _, c := range r.ScenariosWorstFirst() {
+		state := c.State()
+		o := outcome{label: state.String(), style: checkStateStyle(state), name: c.Name, evidence: describeCheckedScenario(&c)}
+		for _, f := range c.Findings {
+			isRoutine := state == gate.StateOK && f.Severity == gate.SeverityInfo && f.Detail == ""
+			if showsAllFindings || f.Severity == gate.SeverityWarning || !c.IsInvalid && !isRoutine {
+				o.notes = append(o.notes, checkFindingNote(f))
+			}
+		}
+		list = append(list, o)
+	}
+	return list
+}
+
+func checkFindingNote(f gate.Finding) outcomeNote {
+	note := outcomeNote{text: f.Message, detail: f.Detail, isMinor: f.Severity < gate.SeverityInconclusive && f.Severity != gate.SeverityWarning}
+	if f.Severity == gate.SeverityPreexisting {
+		note.text = "known: " + note.text
+	}
+	return note
 }
 
 func checkStateStyle(s gate.CheckState) style {
@@ -106,13 +131,13 @@ func describeCheckedScenario(c *gate.ScenarioReport) string {
 	}
 	var parts []string
 	if c.TotalObjectiveCount > 0 {
-		parts = append(parts, fmt.Sprintf("%d of %s", c.PassedObjectiveCount, result.FormatCount(c.TotalObjectiveCount, "objective")))
+		parts = append(parts, fmt.Sprintf("%d of %s met", c.PassedObjectiveCount, result.FormatCount(c.TotalObjectiveCount, "objective")))
 	}
 	if c.RunCount > 0 {
 		parts = append(parts, result.FormatCount(c.RunCount, "run"))
 	}
 	if c.IsUnchanged {
-		parts = append(parts, "no change that counts")
+		parts = append(parts, "unchanged")
 	}
 	if c.IsNew {
 		parts = append(parts, "not in the baseline")

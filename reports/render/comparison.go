@@ -1,76 +1,91 @@
 package render
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"math"
+	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare"
+	"github.com/kafkasim/kafkasim/reports/plot"
 )
 
-// WriteComparison writes a comparison of result B with result A as text: the two scenarios, their
-// injected faults, and the key metrics that differ. If no key metric differs, it lists the other
-// metrics that differ. With options.ShowAllTables it also writes the statistical method and one
-// table per metric group. Warnings come last. No line exceeds options.Width. It fails only if
-// writing to w fails.
+// WriteComparison writes a comparison of result B with result A as text: which is better, the two
+// scenarios, and the key metrics that differ. If no key metric differs, it lists the other metrics
+// that differ. With options.ShowAllTables it also writes the statistical method and one table per
+// metric group. No line exceeds options.Width. It fails only if writing to w fails.
 func WriteComparison(w io.Writer, c *compare.Comparison, options TerminalOptions) error {
-	width := options.Width
-	if width == 0 {
-		width = defaultWidth
-	}
-	p := printer{terminalWidth: min(max(width, minWidth), maxWidth), useColour: options.UseColour, showFullOutput: options.ShowAllTables}
-	p.writeComparedResultHeader("A", &c.A)
-	p.writeComparedResultHeader("B", &c.B)
-	p.writeInputWarnings(c.ScenarioWarnings)
-	if sentences := summarizeComparison(c); len(sentences) > 0 {
-		p.writeLine("")
-		p.writeParagraph("", styleBold, sanitizeLine(strings.Join(sentences, " ")))
-	}
-	differences := keyDifferencesTable(c)
-	if !p.showFullOutput && len(differences.rows) == 0 {
-		differences = allDifferencesTable(c)
-	}
-	p.writeTable(differences)
-	p.writeTable(alertComparisonTable(c.A.Alerts, c.B.Alerts))
-	if p.showFullOutput {
-		p.writeLine("")
-		p.writeParagraph("", styleNormal, sanitizeLine(strings.Join(c.Methodology, " ")))
-		for _, group := range metricGroupNames(c) {
-			p.writeTable(metricGroupComparisonTable(c, group))
-		}
-		p.writeOmittedComparisonRows(c)
-	} else if len(differences.rows) == 0 {
-		p.writeLine("")
-		p.writeParagraph("", styleNormal, fmt.Sprintf("Nothing surely differs by %g %% or more in %s.", 100*minShownRelativeChange, describeComparedRunCounts(c)))
-	} else {
-		p.writeParagraph("", styleFaint, describeComparedRunCounts(c)+"; what hardly or not surely differs is left out")
-	}
-	p.writeWarnings(c.Warnings)
-	if g := c.RegressionCheck; g != nil {
-		p.writeLine("")
-		p.writeParagraph(string(g.Verdict)+spaces(spacesBetweenColumns), regressionCheckStyle(g.Verdict), sanitizeLine(g.Message))
-	}
-	if !p.showFullOutput && options.Footer != "" {
-		p.writeLine("")
-		p.writeParagraph("", styleFaint, options.Footer)
-	}
-	if _, err := io.WriteString(w, p.out.String()); err != nil {
-		return fmt.Errorf("writing the table: %w", err)
-	}
-	return nil
+	return comparisonReport(c).writeTerminal(w, options)
 }
 
-// writeComparedResultHeader writes the name of one compared result and, in full output, its metadata.
-func (p *printer) writeComparedResultHeader(letter string, s *compare.ResultDescription) {
-	p.writeParagraph(letter+spaces(spacesBetweenColumns), styleBold, sanitizeLine(comparedResultName(s)))
-	if !p.showFullOutput {
-		return
+// WriteComparisonMarkdown writes a comparison as Markdown, for a pull request or a wiki. It fails
+// only if writing to w fails.
+func WriteComparisonMarkdown(w io.Writer, c *compare.Comparison) error {
+	return comparisonReport(c).writeMarkdown(w)
+}
+
+// WriteComparisonHTML writes a comparison of two results as one HTML page. It adds charts of both
+// results over time, their root causes and their scenarios.
+func WriteComparisonHTML(w io.Writer, c *compare.Comparison, a, b *result.Set) error {
+	d := comparisonReport(c,
+		section{id: "time", title: "Over time", blocks: []block{chartGrid{build: func() []*plot.Figure { return plot.ComparisonFigures(a, b) }}}},
+		section{id: "cause-a", title: "Root cause in A", isCollapsed: true, blocks: rootCauseBlocks(a)},
+		section{id: "cause-b", title: "Root cause in B", isCollapsed: true, blocks: rootCauseBlocks(b)})
+	d.sections = append(d.sections,
+		section{title: "Scenario A", isCollapsed: true, blocks: scenarioBlocks(&a.About, a.SpecSHA256)},
+		section{title: "Scenario B", isCollapsed: true, blocks: scenarioBlocks(&b.About, b.SpecSHA256)})
+	return d.writeHTML(w)
+}
+
+// comparisonReport builds the report document for a comparison. resultSections precede the tables of
+// all metrics.
+func comparisonReport(c *compare.Comparison, resultSections ...section) *document {
+	leading := leadingDifferences(c)
+	d := &document{
+		title: c.A.Scenario + " vs. " + c.B.Scenario, verdict: comparisonVerdict(c), keyFigures: comparisonKeyFigures(leading),
+		chart:    func() *plot.Figure { return comparisonChart(c, leading) },
+		lead:     []block{summarizeComparedResults(c)},
+		metadata: []string{describeComparedRunCounts(c), prefixIfAny("kafkasim ", c.Version)},
 	}
-	for _, line := range joinAndWrap(comparedResultMetadata(s), ", ", p.terminalWidth-3) {
-		p.writeLine(spaces(3) + line)
+	if c.A.Scenario == c.B.Scenario {
+		d.title = c.A.Scenario + ": A vs. B"
 	}
+	d.setCaveats(c.ScenarioWarnings)
+	differences, _ := notableDifferences(c)
+	all := []block{summaryList{
+		{label: "A", text: joinNonEmpty(comparedResultMetadata(&c.A), ", ")}, {label: "B", text: joinNonEmpty(comparedResultMetadata(&c.B), ", ")},
+	}, plainParagraph(strings.Join(c.Methodology, " "))}
+	for _, group := range metricGroupNames(c) {
+		all = append(all, metricGroupComparisonTable(c, group))
+	}
+	all = append(all, section{blocks: []block{bullets(styleFaint, describeOmittedComparisonRows(c)...)}})
+	d.sections = slices.Concat([]section{
+		{id: "differences", title: "Significant differences", blocks: []block{differencesTable(differences)}},
+		{id: "alerts", title: "Alerts", blocks: []block{alertComparisonTable(c.A.Alerts, c.B.Alerts)}},
+		warningSection(c.Warnings, nil),
+	}, resultSections, []section{{id: "metrics", title: "All metrics", visibility: inFullOutputAndPages, isCollapsed: true, blocks: all}})
+	return d
+}
+
+// summarizeComparedResults returns the names of the two results and their faults.
+func summarizeComparedResults(c *compare.Comparison) summaryList {
+	lines := summaryList{{label: "A", text: comparedResultName(&c.A)}, {label: "B", text: comparedResultName(&c.B)}}
+	var faults [2]string
+	for i, s := range []*compare.ResultDescription{&c.A, &c.B} {
+		if s.About != nil {
+			faults[i] = describeFaults(s.About)
+		}
+	}
+	switch {
+	case faults[0] != faults[1]:
+		return append(lines, summaryLine{label: "Fault in A", text: cmp.Or(faults[0], "none")}, summaryLine{label: "Fault in B", text: cmp.Or(faults[1], "none")})
+	case faults[0] != "":
+		return append(lines, summaryLine{label: "Fault", text: faults[0]})
+	}
+	return lines
 }
 
 // comparedResultName returns the scenario name of a compared result, followed by its overrides.
@@ -84,17 +99,11 @@ func comparedResultName(s *compare.ResultDescription) string {
 // comparedResultMetadata returns the origin (simulated or measured), model, run count, seed,
 // scenario hash and kafkasim version of one of the two compared results.
 func comparedResultMetadata(s *compare.ResultDescription) []string {
-	parts := []string{s.Origin, s.Model, result.FormatCount(s.Replications, "run"), fmt.Sprintf("seed %d", s.Seed)}
+	parts := []string{s.Origin, modelName(s.Model), result.FormatCount(s.Replications, "run"), fmt.Sprintf("seed %d", s.Seed)}
 	if s.Partial {
 		parts = append(parts, "partial")
 	}
-	if s.SpecSHA256 != "" {
-		parts = append(parts, "spec "+s.SpecSHA256[:min(len(s.SpecSHA256), 12)])
-	}
-	if s.Version != "" {
-		parts = append(parts, "kafkasim "+s.Version)
-	}
-	return parts
+	return append(parts, shortSpecHash(s.SpecSHA256), prefixIfAny("kafkasim ", s.Version))
 }
 
 // metricGroupNames returns the distinct names of the metric groups to which a comparison's rows
@@ -116,14 +125,14 @@ func metricGroupNames(c *compare.Comparison) []string {
 func metricGroupComparisonTable(c *compare.Comparison, group string) *table {
 	t := &table{
 		title:   group,
-		headers: []columnHeader{{"A", 1}, {"±", 3}, {"B", 1}, {"±", 3}, {"change", 0}, {"in a pair, 95 %", 5}, {"p", 2}, {"n", 4}},
+		headers: []columnHeader{{"A", 1}, {"±", 3}, {"B", 1}, {"±", 3}, {"change", 0}, {"paired, 95 %", 5}, {"p", 2}, {"n", 4}},
 	}
 	for i := range c.Rows {
 		r := &c.Rows[i]
 		if r.CategoryHeading != group || r.Verdict == compare.Equal || !isComparisonRowShown(r) {
 			continue
 		}
-		t.rows = append(t.rows, tableRow{name: sanitizeLine(comparisonRowTitle(r)), cells: []string{
+		t.rows = append(t.rows, tableRow{name: comparisonRowTitle(r), cells: []string{
 			formatEstimate(&r.EstimateA, r.Unit), formatErrorMargin(&r.EstimateA, r.Unit), formatEstimate(&r.EstimateB, r.Unit), formatErrorMargin(&r.EstimateB, r.Unit),
 			formatChangeWithVerdict(r), formatPairedDifferenceInterval(r), formatPValue(float64(r.AdjustedPValue)), formatSampleSizes(r),
 		}, style: comparisonRowStyle(r)})
@@ -322,17 +331,6 @@ func regressionCheckStyle(v compare.RegressionVerdict) style {
 	return styleWarning
 }
 
-// writeOmittedComparisonRows lists the metrics that appear in no comparison table, because they are equal,
-// duplicate another row or could not be compared.
-func (p *printer) writeOmittedComparisonRows(c *compare.Comparison) {
-	for i, list := range describeOmittedComparisonRows(c) {
-		if i == 0 {
-			p.writeLine("")
-		}
-		p.writeParagraph("= ", styleFaint, sanitizeLine(list))
-	}
-}
-
 // describeOmittedComparisonRows returns up to four labelled lists of the metrics that appear in no comparison
 // table:
 //   - metrics that are 0 in every run;
@@ -369,9 +367,9 @@ func describeOmittedComparisonRows(c *compare.Comparison) []string {
 		label string
 		names []string
 	}{
-		{"all zero", zero},
-		{"the same on both sides in each run", same},
-		{"the same number as another row", duplicates},
+		{"always 0", zero},
+		{"equal in A and B in every run", same},
+		{"equal to another row", duplicates},
 		{"not compared", absent},
 	} {
 		if len(list.names) > 0 {

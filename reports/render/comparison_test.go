@@ -100,7 +100,7 @@ func TestShortComparisonHidesNegligibleDifferences(t *testing.T) {
 	a.Warnings = []string{"a setting has no bearing"}
 	options := render.TerminalOptions{Width: 100, Footer: "--full shows all rows"}
 	same := renderComparison(t, mustCompare(t, a, a, compare.Options{}), options)
-	if !strings.Contains(same, "\nNothing surely differs by 2 % or more in 20 runs of each with the same random numbers.\n") || strings.Contains(same, "truncated") {
+	if !strings.Contains(same, "\nNo metric differs significantly by 2 % or more.\n") || !strings.Contains(same, "\n20 runs of each with the same random numbers") || strings.Contains(same, "truncated") {
 		t.Errorf("the same twice:\n%s", same)
 	}
 	if !strings.Contains(same, "! A and B: a setting has no bearing\n") || !strings.Contains(same, options.Footer) {
@@ -168,7 +168,7 @@ func TestComparisonCountsAcksZeroLossAsSilentLoss(t *testing.T) {
 		return compare.Row{Metric: metric, Statistic: "value", Unit: "records", Verdict: compare.Differs, EstimateA: compare.Estimate{Value: result.Figure(a)}, EstimateB: compare.Estimate{Value: result.Figure(b)}}
 	}
 	rows := []compare.Row{row("records.lost.acked", 600, 0), row("records.lost.unconfirmed", 0, 1117)}
-	text, want := renderComparison(t, &compare.Comparison{Rows: rows}, render.TerminalOptions{Width: 120}), "A loses 600 records a run in silence, B 1,117."
+	text, want := renderComparison(t, &compare.Comparison{Rows: rows}, render.TerminalOptions{Width: 120}), "A silently loses 600 records per run, and B loses 1,100."
 	if !strings.Contains(text, want) {
 		t.Errorf("want %s\n%s", want, text)
 	}

@@ -4,13 +4,16 @@
 // that a report shows (its text, its overrides and its scheduled faults), the histogram of every
 // distribution, and time series on a common grid.
 //
-// A report starts with a short summary. The function summarizers (summary.go) lists the functions
-// that contribute to the summary, and sectionBuilders (report.go) lists the sections below it. The
-// root cause of the worst outcome is stored in the result. It comes from a single run, which the
+// Every report is first built as a document (document.go): a verdict, key figures, a lead chart and
+// sections of blocks. terminal.go, markdown.go and html.go write any document, and contain no
+// knowledge of Kafka. A section's visibility selects the outputs that include it.
+//
+// The report of a result (report.go) derives its verdict, key figures and lead chart from a ranked
+// list of findings (findings.go, verdict.go). summary.go lists the functions that produce the lines
+// below the verdict. The root cause is stored in the result. It comes from a single run, which the
 // `run` and `merge` commands replay (reports/replay).
 //
-// A report is first built as a document of sections and then written as HTML or Markdown, so both
-// formats have the same content. An HTML report is a single file without scripts. Its figures are
+// An HTML report is a single file without scripts. Its figures are
 // SVG with CSS variables as colours, so that they follow the light or dark theme. Each text in a
 // figure keeps the width that it was laid out for, whichever font the browser picks, and tooltips
 // are the titles of transparent rectangles. Figures are 380 points wide: a phone shows one at full

@@ -18,9 +18,9 @@ func describeFaults(about *result.About) string {
 	}
 	for i := range about.Faults {
 		f := &about.Faults[i]
-		text := f.Describe() + " at " + result.FormatQuantity(f.At.Seconds(), "s")
+		text := f.Describe() + " at " + about.Clock().Format(f.At)
 		if f.Until != result.NoEndTime {
-			text += ", for " + result.FormatQuantity((f.Until-f.At).Seconds(), "s")
+			text += ", for " + formatRounded((f.Until-f.At).Seconds(), "s")
 		}
 		all = append(all, text)
 	}

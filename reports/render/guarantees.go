@@ -8,26 +8,21 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// writeGuarantees briefly lists the guarantees, such as no duplicates, that the Kafka configuration
-// gives to all clients, and then the guarantees that it does not give.
-func (p *printer) writeGuarantees() {
-	met, unmet := summarizeGuarantees(p.results.Guarantees)
-	if len(met)+len(unmet) == 0 {
-		return
-	}
-	p.writeLine("")
+// guaranteeSection briefly lists the guarantees, such as no duplicates, that the Kafka configuration
+// gives to all clients, and those that it does not give. Pages also list each guarantee in full.
+func guaranteeSection(set *result.Set) section {
+	met, unmet := summarizeGuarantees(set.Guarantees)
 	if len(met) > maxListedGuarantees {
 		met = append(met[:maxListedGuarantees], fmt.Sprintf("and %d more", len(met)-maxListedGuarantees))
 	}
-	if len(met) > 0 {
-		p.writeParagraph("guaranteed: ", styleSuccess, sanitizeLine(strings.Join(met, ", ")))
-	}
-	if len(unmet) > 0 {
-		p.writeParagraph("not guaranteed: ", styleWarning, sanitizeLine(strings.Join(unmet, "; ")))
-	}
+	return section{id: "guarantees", title: "Guarantees of the settings", visibility: inFullOutputAndPages, isCollapsed: true, blocks: []block{
+		paragraph{"guaranteed: ", styleSuccess, strings.Join(met, ", ")},
+		paragraph{"not guaranteed: ", styleWarning, strings.Join(unmet, "; ")},
+		section{visibility: inPagesOnly, blocks: guaranteeBlocks(set)},
+	}}
 }
 
-// maxListedGuarantees is the number of satisfied configuration guarantees that terminal output
+// maxListedGuarantees is the number of satisfied configuration guarantees that the summary
 // lists. Guarantees about broker and rack failures are listed first.
 const maxListedGuarantees = 4
 
@@ -69,25 +64,18 @@ func summarizeGuarantees(all []result.Guarantee) (met, unmet []string) {
 	return met, unmet
 }
 
-// guaranteeBlocks returns a paragraph for each guarantee of the Kafka configuration, with the
-// settings that determine it. Unmet guarantees come first.
-func (p *printer) guaranteeBlocks() []contentBlock {
-	if len(p.results.Guarantees) == 0 {
-		return nil
-	}
-	var met, unmet []contentBlock
-	for i := range p.results.Guarantees {
-		g := &p.results.Guarantees[i]
-		text := g.Words + " (" + g.DescribeSettings() + ")."
+// guaranteeBlocks lists each guarantee of the Kafka configuration with the settings that determine
+// it. Unmet guarantees come first.
+func guaranteeBlocks(set *result.Set) []block {
+	var met, unmet bulletList
+	for i := range set.Guarantees {
+		g := &set.Guarantees[i]
+		text := g.DescribeScope() + ": " + g.Words + " (" + g.DescribeSettings() + ")."
 		if _, holds := g.Summary(); holds {
-			met = append(met, labelledBlock(g.DescribeScope()+": ", styleNormal, text))
+			met = append(met, bullet{text: text})
 		} else {
-			unmet = append(unmet, labelledBlock(g.DescribeScope()+": ", styleWarning, text))
+			unmet = append(unmet, bullet{text, styleWarning})
 		}
 	}
-	text := "Settings, placement and racks promise this by themselves, whatever a run does."
-	if len(unmet) > 0 {
-		text += " What is marked they do not promise."
-	}
-	return slices.Concat([]contentBlock{paragraphBlock(text)}, unmet, met)
+	return []block{append(unmet, met...)}
 }

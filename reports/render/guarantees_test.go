@@ -29,7 +29,8 @@ func TestTerminalShowsWeakestGuaranteeOfEachKind(t *testing.T) {
 		guarantee("none_skipped", "group g", 2, "commit=after_each_poll"), guarantee("from_positions", "group g", 2, "auto.offset.reset=earliest"),
 		guarantee("of_a_later_version", "t", 1, "x=1"),
 	}}}
-	_, got, _ := strings.Cut(renderTerminal(t, set, render.TerminalOptions{Width: 80, ShowAllTables: true}), "\n\nguaranteed: ")
+	_, got, _ := strings.Cut(renderTerminal(t, set, render.TerminalOptions{Width: 80, ShowAllTables: true}), "\nguaranteed: ")
+	got, _, _ = strings.Cut(got, "\nbatch model")
 	want := `writes with 1 broker down, clean elections, nothing skipped when a
             consumer crashes, new partitions read from the beginning, and 1 more
 not guaranteed: 2 replicas of each acknowledged record (a → t: acks=1); writes

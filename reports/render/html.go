@@ -5,28 +5,20 @@ import (
 	"fmt"
 	"html"
 	"io"
+	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/plot"
-	"github.com/kafkasim/kafkasim/reports/verify"
 )
 
 //go:embed report.css
 var stylesheet string
 
-// WriteHTML writes the report of a result as a self-contained HTML page, without scripts, fonts or
-// other external files. Equal results produce identical bytes. It fails only if writing to w fails.
-func WriteHTML(w io.Writer, set *result.Set) error { return resultReport(set).writeHTML(w) }
-
-// WriteVerificationHTML writes a comparison of simulated predictions with measurements of real
-// Kafka as an HTML page. Its charts overlay the predicted and measured values.
-func WriteVerificationHTML(w io.Writer, v *verify.Verification) error {
-	return verificationReport(v).writeHTML(w)
-}
-
 // An htmlWriter builds an HTML page in memory.
-type htmlWriter struct{ strings.Builder }
+type htmlWriter struct {
+	strings.Builder
+	headingLevel int // level of the heading of the enclosing section
+}
 
 // writef appends formatted text. It sanitizes and HTML-escapes string arguments, and joins numbers
 // to their units with non-breaking spaces.
@@ -40,37 +32,62 @@ func (h *htmlWriter) writef(format string, args ...any) {
 	h.WriteString(fmt.Sprintf(format, args...))
 }
 
+// writeElement writes an element with a class and a text, unless the text is empty.
+func (h *htmlWriter) writeElement(tag, class, text string) {
+	if text != "" {
+		h.writef("<%s class=\"%s\">%s</%s>\n", tag, class, text, tag)
+	}
+}
+
+// writeHTML writes the document as a self-contained page. Its header is the first screen.
 func (d *document) writeHTML(w io.Writer) error {
-	h := &htmlWriter{}
+	h := &htmlWriter{headingLevel: 1}
 	h.writef("<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n")
 	h.writef("<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n<meta name=\"color-scheme\" content=\"light dark\">\n")
 	h.writef("<title>%s · kafkasim</title>\n<style>\n", d.title)
 	h.WriteString(colourVariablesCSS() + stylesheet)
-	h.writef("</style>\n</head>\n<body>\n<header>\n<h1>%s</h1>\n", d.title)
-	h.writef("<p class=\"parts\">")
-	for i, part := range d.subtitleItems {
-		if i > 0 {
-			h.writef(" · ")
-		}
-		h.writef("<span>%s</span>", part)
+	h.writef("</style>\n</head>\n<body>\n<header>\n")
+	d.writeFirstScreen(h)
+	h.writef("</header>\n<main>\n")
+	for _, s := range append([]section{d.caveatSection()}, d.sections...) {
+		s.writeHTML(h)
 	}
-	h.writef("</p>\n")
-	if d.description != "" {
-		h.writef("<p class=\"lead\">%s</p>\n", d.description)
-	}
-	h.writef("<nav>")
-	for i := range d.sections {
-		h.writef("<a href=\"#%s\">%s</a> ", d.sections[i].id, d.sections[i].title)
-	}
-	h.writef("</nav>\n</header>\n<main>\n")
-	for i := range d.sections {
-		d.sections[i].writeHTML(h, 2)
-	}
-	h.writef("</main>\n</body>\n</html>\n")
+	h.writef("</main>\n")
+	h.writeElement("footer", "faint", joinNonEmpty(d.metadata, " · "))
+	h.writef("</body>\n</html>\n")
 	if _, err := io.WriteString(w, h.String()); err != nil {
 		return fmt.Errorf("writing the page: %w", err)
 	}
 	return nil
+}
+
+func (d *document) writeFirstScreen(h *htmlWriter) {
+	h.writef("<p class=\"subject\"><b>%s</b> %s</p>\n", d.title, d.description)
+	if d.verdict.notice != "" {
+		h.writef("<p class=\"notice\"><a href=\"#caveats\">%s</a></p>\n", d.verdict.notice)
+	}
+	h.writef("<div class=\"verdict %s\">\n<h1>", d.verdict.style.cssClass())
+	if d.verdict.label != "" {
+		h.writef("<span>%s:</span> ", capitalize(d.verdict.label))
+	}
+	h.writef("%s</h1>\n", d.verdict.headline)
+	h.writeElement("p", "normal", d.verdict.details)
+	layout := "with-text"
+	if len(d.lead) == 0 { // A wide screen then has room for the key figures next to the chart.
+		layout = "chart-only"
+	}
+	h.writef("</div>\n<div class=\"lead %s\">\n<dl class=\"key-figures\">\n", layout)
+	for _, f := range d.keyFigures {
+		h.writef("<div class=\"%s\"><dt>%s</dt><dd><b>%s</b> %s</dd></div>\n", f.style.cssClass(), f.label, f.value, f.note)
+	}
+	h.writef("</dl>\n")
+	if d.chart != nil {
+		if f := d.chart(); f != nil {
+			h.writeFigure(f)
+		}
+	}
+	section{blocks: d.lead}.writeHTML(h)
+	h.writef("</div>\n")
 }
 
 // colourVariablesCSS returns the CSS rules that define the chart colours for the light and dark
@@ -82,54 +99,6 @@ func colourVariablesCSS() string {
 		fmt.Fprintf(&dark, "--%s:%s;", v.Name, v.DarkThemeColour)
 	}
 	return ":root{" + light.String() + "}\n@media screen and (prefers-color-scheme:dark){:root{" + dark.String() + "}}\n"
-}
-
-func (s *section) writeHTML(h *htmlWriter, headingLevel int) {
-	h.writef("<section id=\"%s\">\n<h%d>%s</h%d>\n", s.id, headingLevel, s.title, headingLevel)
-	for i := range s.blocks {
-		s.blocks[i].writeHTML(h, headingLevel)
-	}
-	h.writef("</section>\n")
-}
-
-func (c *contentBlock) writeHTML(h *htmlWriter, headingLevel int) {
-	switch {
-	case c.paragraph != nil:
-		h.writef("<p class=\"%s\">", c.paragraph.style.cssClass())
-		if c.paragraph.label != "" {
-			h.writef("<b>%s</b> ", c.paragraph.label)
-		}
-		h.writef("%s</p>\n", c.paragraph.text)
-	case len(c.summaryLines) > 0:
-		writeSummaryHTML(h, c.summaryLines)
-	case len(c.rackDiagram) > 0:
-		writeRacksHTML(h, c.rackDiagram)
-	case len(c.timeline) > 0:
-		writeTimelineHTML(h, c.timeline)
-	case c.table != nil:
-		c.table.writeHTML(h)
-	case len(c.verdicts) > 0:
-		writeVerdictsHTML(h, c.verdicts)
-	case len(c.recordLosses) > 0:
-		for i := range c.recordLosses {
-			c.recordLosses[i].writeHTML(h, headingLevel+1)
-		}
-	case len(c.figures) > 0:
-		writeFiguresHTML(h, c.figures, c.hasUnevenFigureHeights)
-	case c.preformattedText != "":
-		h.writef("<pre>")
-		h.WriteString(html.EscapeString(SanitizeLines(c.preformattedText)))
-		h.writef("</pre>\n")
-	case len(c.collapsedSections) > 0:
-		for i := range c.collapsedSections {
-			s := &c.collapsedSections[i]
-			h.writef("<details>\n<summary>%s</summary>\n", s.title)
-			for i := range s.blocks {
-				s.blocks[i].writeHTML(h, headingLevel+1)
-			}
-			h.writef("</details>\n")
-		}
-	}
 }
 
 // cssClass returns the name of the style's class in the style sheet.
@@ -150,37 +119,149 @@ func (s style) cssClass() string {
 	return "normal"
 }
 
-func writeVerdictsHTML(h *htmlWriter, verdicts []verdictEntry) {
-	h.writef("<ul class=\"verdicts\">\n")
-	for _, v := range verdicts {
-		h.writef("<li class=\"%s\"><b class=\"word\">%s</b><div>", v.style.cssClass(), v.verdictLabel)
-		if v.detailsSectionID != "" {
-			h.writef("<a href=\"#%s\"><code>%s</code></a>", v.detailsSectionID, v.objectiveOrScenarioName)
-		} else {
-			h.writef("<code>%s</code>", v.objectiveOrScenarioName)
+func (s section) writeHTML(h *htmlWriter) {
+	if s.visibility == inShortOutputOnly {
+		return
+	}
+	body := &htmlWriter{headingLevel: h.headingLevel}
+	if s.title != "" {
+		body.headingLevel++
+	}
+	for _, b := range s.blocks {
+		b.writeHTML(body)
+	}
+	if body.Len() == 0 {
+		return
+	}
+	tag, heading := "section", "<h%d>%s</h%d>\n"
+	if s.isCollapsed {
+		tag, heading = "details", "<summary><h%d>%s</h%d></summary>\n"
+	}
+	if s.id == "" {
+		h.writef("<%s>\n", tag)
+	} else {
+		h.writef("<%s id=\"%s\">\n", tag, s.id)
+	}
+	if s.title != "" {
+		h.writef(heading, body.headingLevel, s.title, body.headingLevel)
+	}
+	h.WriteString(body.String() + "</" + tag + ">\n")
+}
+
+func (p paragraph) writeHTML(h *htmlWriter) {
+	if p.label == "" || p.text == "" {
+		h.writeElement("p", p.style.cssClass(), p.text)
+		return
+	}
+	h.writef("<p class=\"%s\"><b>%s</b> %s</p>\n", p.style.cssClass(), p.label, p.text)
+}
+
+func (l bulletList) writeHTML(h *htmlWriter) {
+	if len(l) == 0 {
+		return
+	}
+	h.writef("<ul class=\"bullets\">\n")
+	for _, item := range l {
+		h.writeElement("li", item.style.cssClass(), item.text)
+	}
+	h.writef("</ul>\n")
+}
+
+func (l summaryList) writeHTML(h *htmlWriter) {
+	if len(l) == 0 {
+		return
+	}
+	h.writef("<dl class=\"summary\">\n")
+	for i, line := range l {
+		format := "<dt>%s</dt><dd class=\"%s\">%s</dd>\n"
+		if line.label == suggestedFlagLabel {
+			format = "<dt>%s</dt><dd class=\"%s\"><code>%s</code></dd>\n"
 		}
-		if v.evidenceText != "" {
-			h.writef("<p>%s</p>", v.evidenceText)
+		h.writef(format, l.labelAt(i), line.style.cssClass(), line.text)
+	}
+	h.writef("</dl>\n")
+}
+
+func (l outcomeList) writeHTML(h *htmlWriter) {
+	if len(l) == 0 {
+		return
+	}
+	h.writef("<ul class=\"outcomes\">\n")
+	for i := range l {
+		o := &l[i]
+		h.writef("<li class=\"%s\"><b class=\"word\">%s</b><div>", o.style.cssClass(), o.label)
+		switch {
+		case o.sectionID != "":
+			h.writef("<a href=\"#%s\">%s</a>", o.sectionID, o.name)
+		case o.isExpression:
+			h.writef("<code>%s</code>", o.name)
+		default:
+			h.writef("%s", o.name)
+		}
+		h.writeElement("p", "faint", o.evidence)
+		for _, note := range o.notes {
+			h.writeElement("p", "faint", note.fullText())
 		}
 		h.writef("</div></li>\n")
 	}
 	h.writef("</ul>\n")
 }
 
-func (l *recordLossEntry) writeHTML(h *htmlWriter, headingLevel int) {
-	h.writef("<article class=\"loss\">\n<h%d><code>%s</code></h%d>\n<dl>", headingLevel, l.metricName, headingLevel)
-	for _, f := range l.statistics {
-		if f.value != "" {
-			h.writef("<div><dt>%s</dt><dd>%s</dd></div>", f.name, f.value)
-		}
+func (l timeline) writeHTML(h *htmlWriter) {
+	if len(l) == 0 {
+		return
 	}
-	h.writef("</dl>\n<p>%s</p>\n</article>\n", l.explanation)
+	h.writef("<dl class=\"timeline\">\n")
+	for _, e := range l {
+		h.writef("<div><dt>%s</dt><dd>%s</dd></div>\n", e.timestamp, e.text)
+	}
+	h.writef("</dl>\n")
 }
 
+func (d rackDiagram) writeHTML(h *htmlWriter) {
+	if len(d) == 0 {
+		return
+	}
+	h.writef("<div class=\"racks\">\n")
+	for _, rack := range d {
+		h.writef("<div class=\"rack\"><b>%s</b>\n<ul>\n", rack.title)
+		for _, m := range rack.machines {
+			if m.Outcome == "" {
+				h.writef("<li>%s</li>\n", m.Name)
+				continue
+			}
+			h.writef("<li class=\"bad\">%s <span>%s</span></li>\n", m.Name, m.Outcome)
+		}
+		h.writef("</ul></div>\n")
+	}
+	h.writef("</div>\n")
+}
+
+func (s sourceText) writeHTML(h *htmlWriter) {
+	if s != "" {
+		h.WriteString("<pre>" + html.EscapeString(SanitizeLines(string(s))) + "</pre>\n")
+	}
+}
+
+// writeHTML writes the table. A phone shows each row of a wide table as a card, and a column with
+// long cells is left-aligned and wraps.
 func (t *table) writeHTML(h *htmlWriter) {
-	h.writef("<table>\n<thead><tr><th>%s</th>", t.title)
-	for _, head := range t.headers {
-		h.writef("<th>%s</th>", head.text)
+	const maxNumberWidth, maxPhoneWidth = 26, 42 // in characters
+	if len(t.rows) == 0 {
+		return
+	}
+	classes, total, layout := make([]string, len(t.headers)), t.rowNameColumnWidth(), "narrow"
+	for i := range t.headers {
+		if slices.ContainsFunc(t.rows, func(r tableRow) bool { return displayWidth(r.cells[i]) > maxNumberWidth }) {
+			classes[i] = ` class="text"`
+		}
+		if total += spacesBetweenColumns + t.columnWidths([]int{i})[0]; total > maxPhoneWidth {
+			layout = "wide"
+		}
+	}
+	h.writef("<div class=\"table %s\"><table>\n<thead><tr><th>%s</th>", layout, t.title)
+	for i, header := range t.headers {
+		h.writef("<th"+classes[i]+">%s</th>", header.text)
 	}
 	h.writef("</tr></thead>\n<tbody>\n")
 	for _, r := range t.rows {
@@ -189,32 +270,39 @@ func (t *table) writeHTML(h *htmlWriter) {
 			h.writef(" class=\"indent\"")
 		}
 		h.writef(">%s</th>", r.name)
-		for i, f := range r.cells {
-			h.writef("<td data-of=\"%s\">%s</td>", t.headers[i].text, f)
+		for i, cell := range r.cells {
+			h.writef("<td"+classes[i]+" data-of=\"%s\">%s</td>", t.headers[i].text, cell)
 		}
 		h.writef("</tr>\n")
 	}
-	h.writef("</tbody>\n</table>\n")
+	h.writef("</tbody>\n</table></div>\n")
 }
 
-// writeFiguresHTML lays out figures side by side where there is room: in rows, or in columns if
-// their heights are uneven.
-func writeFiguresHTML(h *htmlWriter, figures []*plot.Figure, unevenHeights bool) {
-	class := "figures"
-	if unevenHeights {
+// writeHTML lays out the charts side by side where there is room: in rows, or in columns if their
+// heights are uneven.
+func (g chartGrid) writeHTML(h *htmlWriter) {
+	figures, class := g.build(), "figures"
+	if len(figures) == 0 {
+		return
+	}
+	if g.hasUnevenHeights {
 		class = "uneven"
 	}
 	h.writef("<div class=\"%s\">\n", class)
 	for _, f := range figures {
-		h.writef("<figure id=\"%s\">\n<figcaption><b>%s</b>", "figure-"+f.Name, f.Title)
-		if f.HTMLCaption != "" {
-			h.writef(" <span>%s</span>", f.HTMLCaption)
-		}
-		h.writef("</figcaption>\n")
-		if err := f.WriteInlineSVG(h); err != nil {
-			panic(fmt.Sprintf("render: drawing into memory: %v", err))
-		}
-		h.writef("</figure>\n")
+		h.writeFigure(f)
 	}
 	h.writef("</div>\n")
+}
+
+func (h *htmlWriter) writeFigure(f *plot.Figure) {
+	h.writef("<figure id=\"%s\">\n<figcaption><b>%s</b>", "figure-"+f.Name, f.Title)
+	if f.HTMLCaption != "" {
+		h.writef(" <span>%s</span>", f.HTMLCaption)
+	}
+	h.writef("</figcaption>\n")
+	if err := f.WriteInlineSVG(h); err != nil {
+		panic(fmt.Sprintf("render: drawing into memory: %v", err))
+	}
+	h.writef("</figure>\n")
 }

@@ -64,7 +64,7 @@ func WriteJUnit(w io.Writer, r *gate.Report) error {
 	}
 	text, err := xml.MarshalIndent(&all, "", "  ")
 	if err != nil {
-		return fmt.Errorf("making the JUnit file: %w", err)
+		return fmt.Errorf("encoding the JUnit file: %w", err)
 	}
 	if _, err := fmt.Fprintf(w, "%s%s\n", xml.Header, text); err != nil {
 		return fmt.Errorf("writing the JUnit file: %w", err)
@@ -77,17 +77,10 @@ func newJUnitTestCase(c *gate.ScenarioReport) junitTestCase {
 	var first string
 	var lines []string
 	for _, f := range c.Findings {
-		line := f.Message
-		if f.Severity == gate.SeverityPreexisting {
-			line = "known: " + line
-		}
-		if f.Detail != "" {
-			line += " (" + f.Detail + ")"
-		}
 		if first == "" {
 			first = f.Message
 		}
-		lines = append(lines, line)
+		lines = append(lines, checkFindingNote(f).fullText())
 	}
 	msg := &junitMessage{Message: first, Text: strings.Join(lines, "\n")}
 	switch state := c.State(); state {

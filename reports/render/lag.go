@@ -16,9 +16,11 @@ func summarizeLag(set *result.Set) []summaryLine {
 		return nil
 	}
 	if lag < minNoticeableSeconds {
-		return []summaryLine{{label: "Consumers", text: "never a second behind" + lagShorterThanOutageNote(set, lag)}}
+		return []summaryLine{{label: "Consumers", text: "lag stayed below 1 s" + lagShorterThanOutageNote(set, lag)}}
 	}
-	text, label := "lagged by up to "+formatRounded(lag, "s"), mostLaggingGroupLabel(set)
+	label := mostLaggingGroupLabel(set)
+	group, _ := result.LabelValue(label, "group")
+	text := "lag" + prefixIfAny(" of ", group) + " reached " + formatRounded(lag, "s")
 	peak, known := timeOfPeakValue(set, "lag.time"+label)
 	if known {
 		text += " at " + formatPeakTime(set, peak)
@@ -30,7 +32,7 @@ func summarizeLag(set *result.Set) []summaryLine {
 		backlog, found := timeOfPeakValue(set, "lag.records"+label)
 		gap, slack := peak-backlog, 3*set.Grid.Step
 		if known && found && gap > max(slack, 10*time.Second) && (gap-slack).Seconds() <= lag { // Mention the backlog peak only if it is close enough to the lag peak to belong to the same period of lag.
-			text += "; the backlog peaked at " + formatPeakTime(set, backlog) + " and was gone " + formatRounded(drain, "s") + " later"
+			text += "; the backlog peaked at " + formatPeakTime(set, backlog) + " and was cleared " + formatRounded(drain, "s") + " later"
 		} else {
 			text += "; caught up within " + formatRounded(drain, "s")
 		}
@@ -64,12 +66,13 @@ func timeOfPeakValue(set *result.Set, name string) (at time.Duration, known bool
 	return at, true
 }
 
-// formatPeakTime formats a time with no more precision than the resolution of the time series.
+// formatPeakTime formats the time of a peak. It is approximate in a long run, whose time series have
+// a coarse resolution.
 func formatPeakTime(set *result.Set, at time.Duration) string {
 	if set.About.Duration < time.Hour {
-		return formatRounded(at.Seconds(), "s")
+		return set.About.Clock().Format(at)
 	}
-	return "about " + result.FormatTimeInRun(at, set.About.Duration)
+	return "about " + set.About.Clock().Format(at)
 }
 
 // lagShorterThanOutageNote returns a note that explains why consumer lag is much shorter than an

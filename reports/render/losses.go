@@ -3,155 +3,136 @@ package render
 import (
 	"fmt"
 	"math"
-	"strings"
+	"slices"
 
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// explainLossMetric explains how the kind of record loss that a metric counts can occur in Kafka.
-func explainLossMetric(name string) string {
-	switch strings.TrimPrefix(name, "records.lost.") {
-	case "acked":
-		return "The producer was told that these records are safe. Their leader had them and the next leader had not: " +
-			"with acks=1 a leader acknowledges before its followers have fetched, an unclean election puts a replica in charge that " +
-			"lacks them, a lost machine takes what was not yet on the disk."
-	case "buffer":
-		return "The producer's buffer was full, and a record that found no room in max.block.ms was dropped by its application: " +
-			"writes stalled, or were slower than the offered load, for longer than the buffer lasts."
-	case "expired":
-		return "The producer gave up: delivery.timeout.ms passed, or an error was final, before an acknowledgement came; the record is not in the log."
-	case "unconfirmed":
-		return "Sent with acks=0: nobody was asked whether the record arrived, and it is not in the log."
-	case "client_crash":
-		return "The process of the producer died with these records in its memory, or was down when they were offered."
-	case "retention":
-		return "The log was cut by retention before a group had read these records."
-	case "skipped":
-		return "A consumer committed its offsets before it had processed these records, and then died or lost the partition: the next owner begins behind them."
-	}
-	return ""
+// A recordLossKind is a metric of lost records and the ways to describe it.
+type recordLossKind struct {
+	metricName                             string
+	title                                  string // label of a key figure or table row
+	singularDescription, pluralDescription string
+	clauseFormat                           string // its arguments are the count, "record" or "records", and "is" or "are"
+	explanation                            string // how this kind of loss occurs in Kafka
 }
 
-// recordLossEntries returns a report entry for each kind of record loss that occurred in any run.
-func (p *printer) recordLossEntries() []recordLossEntry {
-	generated := math.NaN()
-	if m, found := p.results.Metric("records.generated"); found {
-		generated = m.Mean
+// recordLossKinds returns all kinds of record loss, most severe first.
+func recordLossKinds() []recordLossKind {
+	return []recordLossKind{
+		{
+			"records.lost.acked", "Acknowledged records lost", "acknowledged record", "acknowledged records", "%[1]s acknowledged %[2]s %[3]s lost",
+			"The producer received an acknowledgement, but the next leader did not have the records. With acks=1, a leader acknowledges records before " +
+				"its followers fetch them. An unclean election can choose a replica that lacks them, and a lost machine loses data that is not yet on disk.",
+		},
+		{
+			"records.lost.buffer", "Records dropped by full buffers", "record that a full producer buffer dropped", "records that a full producer buffer dropped",
+			"full producer buffers drop %[1]s %[2]s",
+			"Writes stalled or were too slow until the producer's buffer was full. The application dropped records that found no space within max.block.ms.",
+		},
+		{
+			"records.lost.expired", "Records expired or rejected", "record that its producer gave up on", "records that producers gave up on", "producers give up on %[1]s %[2]s",
+			"The producer reached delivery.timeout.ms or received a non-retriable error, and the records are not in the log.",
+		},
+		{
+			"records.lost.unconfirmed", "Records lost with acks=0", "record that was sent with acks=0", "records that were sent with acks=0", "%[1]s %[2]s sent with acks=0 %[3]s lost",
+			"The records did not reach the log. With acks=0, the producer cannot detect this.",
+		},
+		{
+			"records.lost.client_crash", "Records lost in producer crashes", "record that a crashed producer held or could not send", "records that crashed producers held or could not send",
+			"%[1]s %[2]s %[3]s lost in producer crashes",
+			"The producer crashed with these records in memory, or was down when the application generated them.",
+		},
+		{
+			"records.lost.retention", "Records deleted unread", "record that was deleted before it was read", "records that were deleted before they were read",
+			"retention deletes %[1]s unread %[2]s",
+			"Retention deleted these records before a consumer group had read them.",
+		},
+		{
+			"records.lost.skipped", "Records skipped by consumers", "record that a group never processed", "records that a group never processed", "consumers skip %[1]s %[2]s",
+			"A consumer committed its offsets before processing these records, and then crashed or lost the partition. The next consumer started after them.",
+		},
 	}
-	var all []recordLossEntry
-	for _, name := range result.LostRecordMetricNames() {
-		m, found := p.results.Metric(name)
+}
+
+// clause returns a clause such as "about 5 acknowledged records are lost". qualifier precedes any
+// count except 1.
+func (k *recordLossKind) clause(qualifier string, count float64) string {
+	text := formatApproximate(count, "records")
+	if text == "1" {
+		return fmt.Sprintf(k.clauseFormat, text, "record", "is")
+	}
+	return fmt.Sprintf(k.clauseFormat, qualifier+text, "records", "are")
+}
+
+func hasLostRecords(set *result.Set) bool {
+	return slices.ContainsFunc(result.LostRecordMetricNames(), func(name string) bool { return metricMean(set, name) > 0 })
+}
+
+// lossSection returns the section on lost records and on how certain those figures are. It is
+// collapsed if no records were lost.
+func lossSection(set *result.Set) section {
+	t := &table{title: "lost records", headers: []columnHeader{{"mean per run", 0}, {"95 % interval", 0}, {"worst run", 0}, {"share of all records", 0}, {"runs with a loss", 0}}}
+	var explanations []block
+	for _, kind := range recordLossKinds() {
+		m, found := set.Metric(kind.metricName)
 		if !found || !(m.Mean > 0) {
 			continue
 		}
-		n := 0
-		for _, v := range m.PerRunValues("value") {
-			if v > 0 {
-				n++
-			}
-		}
-		l := recordLossEntry{metricName: name, explanation: explainLossMetric(name), statistics: []namedValue{
-			{"mean a run", result.FormatNumber(m.Mean)},
-			{"95 % interval", result.FormatInterval(m.CI95, m.Unit)},
-			{"worst", result.FormatQuantity(worstRunValue(m, false), m.Unit)},
-			{"share of all records", formatPercentOfTotal(m.Mean, generated)},
-			{"lost something", fmt.Sprintf("%d of %s", n, result.FormatCount(p.results.Replications, "run"))},
-		}}
-		if name == "records.lost.acked" {
-			l.statistics = append(l.statistics, namedValue{"at most (bound)", p.formatAckedLossUpperBound()})
-		}
-		all = append(all, l)
+		t.rows = append(t.rows, tableRow{name: kind.metricName, cells: []string{
+			formatRounded(m.Mean, m.Unit), formatRoundedInterval(m.CI95, m.Unit), formatRounded(worstRunValue(m, false), m.Unit),
+			formatPercentOfTotal(m.Mean, metricMean(set, "records.generated")), fmt.Sprintf("%d of %d", countNonZeroRuns(m), set.Replications),
+		}})
+		explanations = append(explanations, paragraph{kind.title + ": ", styleNormal, kind.explanation})
 	}
-	return all
+	blocks := slices.Concat([]block{t}, explanations, paragraphs(plainParagraph, describeLossCertainty(set)...))
+	return section{id: "losses", title: "Data loss", visibility: inPagesOnly, isCollapsed: len(t.rows) == 0, blocks: blocks}
 }
 
-// formatAckedLossUpperBound formats the upper bound on the number of acknowledged records that the
-// injected faults of a run can lose. It shows the mean over all runs and, if it is higher, the
-// maximum.
-func (p *printer) formatAckedLossUpperBound() string {
-	m, found := p.results.Metric("loss.bound.acked")
-	if !found || math.IsNaN(m.Mean) {
-		return ""
+// describeLossCertainty returns sentences on whether acknowledged records were lost and how certain
+// that result is. Some may be empty.
+func describeLossCertainty(set *result.Set) (sentences []string) {
+	if set.Replications > 0 && metricMean(set, "records.lost.acked") == 0 {
+		sentences = append(sentences, "No acknowledged records were lost"+runCountSuffix(set)+set.DescribeTruncatedRecords()+".")
 	}
-	text, highest := result.FormatNumber(m.Mean), worstRunValue(m, false)
-	if highest > m.Mean {
-		text += ", worst " + result.FormatNumber(highest)
-	}
-	return text
-}
-
-// lossSummaryBlocks returns paragraphs on whether records were lost and how certain that result is.
-func (p *printer) lossSummaryBlocks(losses []recordLossEntry) []contentBlock {
-	var sentences []string
-	lostAcked := false
-	for i := range losses {
-		lostAcked = lostAcked || losses[i].metricName == "records.lost.acked"
-	}
-	if len(losses) == 0 {
-		sentences = append(sentences, fmt.Sprintf("Nothing was lost in %s%s.", result.FormatCount(p.results.Replications, "run"), p.results.DescribeTruncatedRecords()))
-	} else if !lostAcked {
-		sentences = append(sentences, "No acknowledged record was lost"+p.results.DescribeTruncatedRecords()+".")
-	}
-	if sentences = append(sentences, p.describeAckedLossUpperBound()); !p.isAckedLossImpossible() {
-		sentences = append(sentences, p.describeLossProbability(), p.describeDurabilityNines())
-	}
-	var out []contentBlock
-	for _, w := range sentences {
-		if w != "" {
-			out = append(out, paragraphBlock(w))
+	bound, found := set.Metric("loss.bound.acked")
+	switch {
+	case !found || math.IsNaN(bound.Mean):
+	case worstRunValue(bound, false) == 0: // Omit the statistical estimates, because they add nothing to a proof.
+		return append(sentences, "These faults cannot lose an acknowledged record: the proven upper bound, loss.bound.acked, is 0.")
+	default:
+		text := "The proven upper bound, loss.bound.acked, is " + result.FormatNumber(worstRunValue(bound, false)) + " acknowledged records"
+		if worstRunValue(bound, false) > bound.Mean {
+			text += " in the worst run and " + result.FormatNumber(bound.Mean) + " on average"
 		}
+		sentences = append(sentences, text+".")
 	}
-	return out
+	return append(sentences, describeLossProbability(set), describeDurabilityNines(set))
 }
 
 // describeLossProbability returns a sentence with the probability that a run loses an acknowledged
 // record.
-func (p *printer) describeLossProbability() string {
-	m, found := p.results.Metric("loss.probability")
-	if !found || !m.CI95.Known() {
+func describeLossProbability(set *result.Set) string {
+	const subject = "The probability that a run loses an acknowledged record is "
+	switch m, found := set.Metric("loss.probability"); {
+	case !found || !m.CI95.Known():
 		return ""
+	case m.Mean == 0:
+		return subject + "at most " + formatRounded(m.CI95.High, "ratio") + ", with 95 % confidence."
+	default:
+		return subject + formatRounded(m.Mean, "ratio") + " (95 % interval " + formatRoundedInterval(m.CI95, "ratio") + ")."
 	}
-	if m.Mean == 0 {
-		return fmt.Sprintf("The probability that a run loses an acknowledged record is at most %s (at 95 %%): none of %s did.",
-			result.FormatPercent(m.CI95.High), result.FormatCount(p.results.Replications, "run"))
-	}
-	return fmt.Sprintf("The probability that a run loses an acknowledged record is %s (95 %% interval %s).",
-		result.FormatPercent(m.Mean), result.FormatInterval(m.CI95, "ratio"))
-}
-
-// isAckedLossImpossible reports whether the upper bound on lost acknowledged records is 0 in every run.
-// In that case statistical estimates of loss add nothing.
-func (p *printer) isAckedLossImpossible() bool {
-	m, found := p.results.Metric("loss.bound.acked")
-	return found && worstRunValue(m, false) == 0
-}
-
-// describeAckedLossUpperBound returns a sentence with the proven upper bound on the number of
-// acknowledged records that the injected faults can lose.
-func (p *printer) describeAckedLossUpperBound() string {
-	m, found := p.results.Metric("loss.bound.acked")
-	if !found || math.IsNaN(m.Mean) {
-		return ""
-	}
-	highest := worstRunValue(m, false)
-	switch {
-	case p.isAckedLossImpossible():
-		return "The faults of a run cannot cost an acknowledged record: that is proven and not estimated (loss.bound.acked is 0)."
-	case highest > m.Mean:
-		return fmt.Sprintf("At the very most, proven and not estimated, the faults of a run can cost %s acknowledged records in the worst run, and %s in the mean over runs (loss.bound.acked).",
-			result.FormatNumber(highest), result.FormatNumber(m.Mean))
-	}
-	return fmt.Sprintf("At the very most, proven and not estimated, the faults of a run can cost %s acknowledged records (loss.bound.acked).", result.FormatNumber(highest))
 }
 
 // describeDurabilityNines returns a sentence with the durability of acknowledged records, in nines.
-func (p *printer) describeDurabilityNines() string {
-	m, found := p.results.Metric("durability.acked.nines")
-	switch {
+func describeDurabilityNines(set *result.Set) string {
+	const subject = "The durability of acknowledged records is "
+	switch m, found := set.Metric("durability.acked.nines"); {
 	case !found || math.IsNaN(m.Mean):
 		return ""
 	case m.Bound:
-		return "Durability of acknowledged records: at least " + result.FormatNumber(m.Mean) + " nines; more runs may prove more."
+		return subject + "at least " + formatRounded(m.Mean, "") + " nines. More runs may raise this bound."
+	default:
+		return subject + formatRounded(m.Mean, "") + " nines (95 % interval " + formatRoundedInterval(m.CI95, m.Unit) + ")."
 	}
-	return fmt.Sprintf("Durability of acknowledged records: %s nines (95 %% interval %s).", result.FormatNumber(m.Mean), result.FormatInterval(m.CI95, m.Unit))
 }

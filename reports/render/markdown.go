@@ -1,113 +1,197 @@
 package render
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"regexp"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/reports/verify"
 )
 
-// WriteMarkdown writes the report of a result as GitHub Flavored Markdown, without figures. It
-// fails only if writing to w fails.
-func WriteMarkdown(w io.Writer, set *result.Set) error { return resultReport(set).writeMarkdown(w) }
-
-// WriteVerificationMarkdown writes a comparison of simulated predictions with measurements of real
-// Kafka as Markdown.
-func WriteVerificationMarkdown(w io.Writer, v *verify.Verification) error {
-	return verificationReport(v).writeMarkdown(w)
+// A markdownWriter builds GitHub Flavored Markdown in memory.
+type markdownWriter struct {
+	strings.Builder
+	headingLevel int // level of the heading of the enclosing section
 }
 
+// writeParagraph writes Markdown source after a blank line, unless it is empty.
+func (m *markdownWriter) writeParagraph(source string) {
+	if source != "" {
+		m.WriteString("\n" + source + "\n")
+	}
+}
+
+// writeMarkdown writes the document without its charts.
 func (d *document) writeMarkdown(w io.Writer) error {
-	var b strings.Builder
-	b.WriteString("# " + escapeMarkdown(d.title) + "\n\n")
-	for i, part := range d.subtitleItems {
-		d.subtitleItems[i] = escapeMarkdown(part)
+	m := &markdownWriter{headingLevel: 1}
+	m.WriteString("# " + escapeMarkdown(d.title) + "\n")
+	m.writeParagraph(escapeMarkdown(d.description))
+	m.writeParagraph(prefixIfAny("> ", escapeMarkdown(d.verdict.notice)))
+	headline := d.verdict.headline
+	if d.verdict.label != "" {
+		headline = capitalize(d.verdict.label) + ": " + headline
 	}
-	b.WriteString(strings.Join(d.subtitleItems, " · ") + "\n")
-	if d.description != "" {
-		b.WriteString("\n" + escapeMarkdown(d.description) + "\n")
+	m.writeParagraph(strings.TrimSpace(markdownBold(headline) + " " + escapeMarkdown(d.verdict.details)))
+	m.writeKeyFigures(d.keyFigures)
+	for _, s := range append([]section{d.caveatSection(), {blocks: d.lead}}, d.sections...) {
+		s.writeMarkdown(m)
 	}
-	for i := range d.sections {
-		d.sections[i].writeMarkdown(&b, "## ")
-	}
-	if _, err := io.WriteString(w, b.String()); err != nil {
+	m.writeParagraph(escapeMarkdown(joinNonEmpty(d.metadata, " · ")))
+	if _, err := io.WriteString(w, m.String()); err != nil {
 		return fmt.Errorf("writing Markdown: %w", err)
 	}
 	return nil
 }
 
-func (s *section) writeMarkdown(b *strings.Builder, heading string) {
-	var body strings.Builder
-	for i := range s.blocks {
-		s.blocks[i].writeMarkdown(&body, heading)
+func (m *markdownWriter) writeKeyFigures(figures []keyFigure) {
+	if len(figures) == 0 {
+		return
 	}
-	if strings.TrimSpace(body.String()) == "" {
-		return // Skip the heading of a section that has only figures, because Markdown output omits figures.
+	labels, values := "|", "|"
+	for _, f := range figures {
+		labels += " " + escapeMarkdown(f.label) + " |"
+		values += " " + markdownBold(f.value) + prefixIfAny("<br>", escapeMarkdown(f.note)) + " |"
 	}
-	b.WriteString("\n" + heading + escapeMarkdown(s.title) + "\n" + body.String())
+	m.writeParagraph(labels + "\n|" + strings.Repeat("---|", len(figures)) + "\n" + values)
 }
 
-func (c *contentBlock) writeMarkdown(b *strings.Builder, heading string) {
-	switch {
-	case c.paragraph != nil:
-		label := escapeMarkdown(c.paragraph.label)
-		if trimmed := strings.TrimSpace(label); trimmed != "" {
-			label = "**" + trimmed + "** "
+func (s section) writeMarkdown(m *markdownWriter) {
+	if s.visibility == inShortOutputOnly {
+		return
+	}
+	body := &markdownWriter{headingLevel: m.headingLevel}
+	if s.title != "" {
+		body.headingLevel++
+	}
+	for _, b := range s.blocks {
+		b.writeMarkdown(body)
+	}
+	if body.Len() > 0 {
+		m.writeParagraph(prefixIfAny(strings.Repeat("#", body.headingLevel)+" ", escapeMarkdown(s.title)))
+		m.WriteString(body.String())
+	}
+}
+
+func (p paragraph) writeMarkdown(m *markdownWriter) {
+	if p.text != "" {
+		m.writeParagraph(strings.TrimSpace(markdownBold(p.label) + " " + escapeMarkdown(p.text)))
+	}
+}
+
+func (l bulletList) writeMarkdown(m *markdownWriter) {
+	var lines []string
+	for _, item := range l {
+		lines = append(lines, "- "+escapeMarkdown(item.text))
+	}
+	m.writeParagraph(strings.Join(lines, "\n"))
+}
+
+func (l summaryList) writeMarkdown(m *markdownWriter) {
+	var lines []string
+	for _, line := range l {
+		text := escapeMarkdown(line.text)
+		if line.label == suggestedFlagLabel {
+			text = markdownCodeSpan(line.text)
 		}
-		b.WriteString("\n" + label + escapeMarkdown(c.paragraph.text) + "\n")
-	case len(c.summaryLines) > 0:
-		writeSummaryMarkdown(b, c.summaryLines)
-	case len(c.rackDiagram) > 0:
-		writeRacksMarkdown(b, c.rackDiagram)
-	case len(c.timeline) > 0:
-		writeTimelineMarkdown(b, c.timeline)
-	case c.table != nil:
-		c.table.writeMarkdown(b)
-	case len(c.verdicts) > 0:
-		b.WriteString("\n| verdict | of | what it rests on |\n|---|---|---|\n")
-		for _, v := range c.verdicts {
-			fmt.Fprintf(b, "| **%s** | %s | %s |\n", escapeMarkdown(v.verdictLabel), markdownCodeSpan(v.objectiveOrScenarioName), escapeMarkdown(v.evidenceText))
+		lines = append(lines, "- "+markdownBold(line.label)+": "+text)
+	}
+	m.writeParagraph(strings.Join(lines, "\n"))
+}
+
+func (l outcomeList) writeMarkdown(m *markdownWriter) {
+	var lines []string
+	for i := range l {
+		lines = append(lines, l[i].markdown())
+	}
+	m.writeParagraph(strings.Join(lines, "\n"))
+}
+
+// markdown returns the outcome as a list item, with its minor notes and all details collapsed.
+func (o *outcome) markdown() string {
+	icon := cmp.Or(map[style]string{styleSuccess: "✅", styleError: "❌"}[o.style], "❔")
+	text := "- " + icon + " " + markdownBold(o.name) + " " + escapeMarkdown(o.label)
+	if o.isExpression {
+		text = "- " + icon + " " + markdownBold(o.label) + " " + markdownCodeSpan(o.name)
+	}
+	text += prefixIfAny(": ", escapeMarkdown(o.evidence))
+	var minor []string
+	for _, note := range o.notes {
+		if note.isMinor {
+			minor = append(minor, "    - "+escapeMarkdown(note.fullText())+"\n")
+			continue
 		}
-	case len(c.recordLosses) > 0:
-		for _, l := range c.recordLosses {
-			b.WriteString("\n- " + markdownCodeSpan(l.metricName) + ": ")
-			var parts []string
-			for _, f := range l.statistics {
-				if f.value != "" {
-					parts = append(parts, f.name+" "+f.value)
-				}
+		text += "\n  - " + escapeMarkdown(note.text)
+		if note.detail != "" {
+			text += "\n    <details><summary>Details</summary>" + escapeMarkdown(note.detail) + "</details>"
+		}
+	}
+	if len(minor) > 0 {
+		text += "\n  - <details><summary>" + result.FormatCount(len(minor), "more note") + "</summary>\n\n" + strings.Join(minor, "") + "    </details>"
+	}
+	return text
+}
+
+func (l timeline) writeMarkdown(m *markdownWriter) {
+	if len(l) == 0 {
+		return
+	}
+	m.writeParagraph("| time | event |\n|---:|---|")
+	for _, e := range l {
+		m.WriteString("| " + escapeMarkdown(e.timestamp) + " | " + escapeMarkdown(e.text) + " |\n")
+	}
+}
+
+func (d rackDiagram) writeMarkdown(m *markdownWriter) {
+	var lines []string
+	for _, rack := range d {
+		var machines []string
+		for _, machine := range rack.machines {
+			text := escapeMarkdown(machine.Name)
+			if machine.Outcome != "" {
+				text = markdownBold(machine.Name) + " (" + escapeMarkdown(machine.Outcome) + ")"
 			}
-			b.WriteString(escapeMarkdown(strings.Join(parts, "; ")) + ". " + escapeMarkdown(l.explanation) + "\n")
+			machines = append(machines, text)
 		}
-	case c.preformattedText != "":
-		fence := strings.Repeat("`", max(3, longestBacktickRun(c.preformattedText)+1))
-		b.WriteString("\n" + fence + "yaml\n" + strings.TrimRight(SanitizeLines(c.preformattedText), "\n") + "\n" + fence + "\n")
-	case len(c.collapsedSections) > 0:
-		for i := range c.collapsedSections {
-			c.collapsedSections[i].writeMarkdown(b, "#"+heading)
-		}
+		lines = append(lines, "- "+escapeMarkdown(rack.title)+": "+strings.Join(machines, ", "))
+	}
+	m.writeParagraph(strings.Join(lines, "\n"))
+}
+
+func (chartGrid) writeMarkdown(*markdownWriter) {}
+
+func (s sourceText) writeMarkdown(m *markdownWriter) {
+	if s != "" {
+		fence := strings.Repeat("`", max(3, longestBacktickRun(string(s))+1))
+		m.writeParagraph(fence + "yaml\n" + strings.TrimRight(SanitizeLines(string(s)), "\n") + "\n" + fence)
 	}
 }
 
-func (t *table) writeMarkdown(b *strings.Builder) {
+func (t *table) writeMarkdown(m *markdownWriter) {
 	if len(t.rows) == 0 {
 		return
 	}
-	b.WriteString("\n| " + escapeMarkdown(t.title) + " |")
+	m.WriteString("\n| " + escapeMarkdown(t.title) + " |")
 	for _, h := range t.headers {
-		b.WriteString(" " + escapeMarkdown(h.text) + " |")
+		m.WriteString(" " + escapeMarkdown(h.text) + " |")
 	}
-	b.WriteString("\n|---|" + strings.Repeat("---:|", len(t.headers)) + "\n")
+	m.WriteString("\n|---|" + strings.Repeat("---:|", len(t.headers)) + "\n")
 	for _, r := range t.rows {
-		b.WriteString("| " + strings.Repeat("&nbsp;", r.indentWidth) + escapeMarkdown(r.name) + " |")
+		m.WriteString("| " + strings.Repeat("&nbsp;", r.indentWidth) + escapeMarkdown(r.name) + " |")
 		for _, f := range r.cells {
-			b.WriteString(" " + escapeMarkdown(f) + " |")
+			m.WriteString(" " + escapeMarkdown(f) + " |")
 		}
-		b.WriteString("\n")
+		m.WriteString("\n")
 	}
+}
+
+// markdownBold escapes text and makes it bold. It returns "" if text is blank.
+func markdownBold(text string) string {
+	if text = strings.TrimSpace(text); text == "" {
+		return ""
+	}
+	return "**" + escapeMarkdown(text) + "**"
 }
 
 // escapeMarkdown escapes text so that Markdown displays it literally and does not start a heading
@@ -134,10 +218,13 @@ func escapeMarkdown(text string) string {
 	return text
 }
 
-// markdownCodeSpan formats text as inline code that is also safe in a table cell.
+// markdownCodeSpan formats text as inline code outside a table.
 func markdownCodeSpan(text string) string {
 	fence := strings.Repeat("`", longestBacktickRun(text)+1)
-	return fence + strings.ReplaceAll(sanitizeLine(text), "|", `\|`) + fence
+	if len(fence) > 1 { // Pad the text, because it may begin or end with a backtick.
+		text = " " + text + " "
+	}
+	return fence + sanitizeLine(text) + fence
 }
 
 // longestBacktickRun returns the length of the longest run of backticks in text.
@@ -152,14 +239,4 @@ func longestBacktickRun(text string) int {
 		longest = max(longest, n)
 	}
 	return longest
-}
-
-// SanitizeLines makes multi-line text safe to print on a terminal. It replaces unprintable
-// characters with question marks and each tab with two spaces.
-func SanitizeLines(text string) string {
-	lines := strings.Split(strings.ReplaceAll(strings.ReplaceAll(text, "\r\n", "\n"), "\t", "  "), "\n")
-	for i := range lines {
-		lines[i] = sanitizeLine(lines[i])
-	}
-	return strings.Join(lines, "\n")
 }

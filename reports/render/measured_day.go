@@ -1,6 +1,7 @@
 package render
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"strings"
@@ -13,27 +14,7 @@ import (
 // WriteMeasuredDayComparison writes a text comparison of a simulated day with a day that was
 // measured on a real cluster. No line exceeds options.Width. It fails only if writing to w fails.
 func WriteMeasuredDayComparison(w io.Writer, d *realday.Comparison, options TerminalOptions) error {
-	width := options.Width
-	if width == 0 {
-		width = defaultWidth
-	}
-	p := printer{terminalWidth: min(max(width, minWidth), maxWidth), useColour: options.UseColour}
-	p.writeParagraph("", styleFaint, strings.Join(measuredDayMetadata(d), " · "))
-	p.writeLine("")
-	for _, warning := range d.Warnings {
-		p.writeParagraph("Warning: ", styleWarning, sanitizeLine(warning))
-		p.writeLine("")
-	}
-	if summary := d.Summary(); summary != "" {
-		p.writeParagraph("", styleNormal, sanitizeLine(summary))
-	}
-	p.writeTable(measuredDayTable(d))
-	p.writeLine("")
-	p.writeParagraph("", styleFaint, sanitizeLine(strings.Join(measuredDayNotes(d), " ")))
-	if _, err := io.WriteString(w, p.out.String()); err != nil {
-		return fmt.Errorf("writing the table: %w", err)
-	}
-	return nil
+	return measuredDayReport(d).writeTerminal(w, options)
 }
 
 // WriteMeasuredDayHTML writes a comparison of a simulated day with a measured one as an HTML page
@@ -48,22 +29,40 @@ func WriteMeasuredDayMarkdown(w io.Writer, d *realday.Comparison) error {
 }
 
 func measuredDayReport(d *realday.Comparison) *document {
-	doc := &document{title: d.Scenario + " and a measured day", subtitleItems: measuredDayMetadata(d)}
-	var blocks []contentBlock
-	for _, warning := range d.Warnings {
-		blocks = append(blocks, labelledBlock("Warning: ", styleWarning, warning))
+	charts := func() []*plot.Figure { return plot.SimulatedVsMeasuredDayFigures(d) }
+	doc := &document{
+		title: d.Scenario + ": simulated vs. measured", metadata: measuredDayMetadata(d),
+		verdict: verdictFromText(cmp.Or(d.Summary(), "No measured series can be compared with the simulation."), styleNormal),
+		chart:   func() *plot.Figure { return firstChart(charts()) },
 	}
-	blocks = append(blocks, paragraphBlock(d.Summary()), contentBlock{table: measuredDayTable(d)})
-	blocks = append(blocks, paragraphBlock(strings.Join(measuredDayNotes(d), " ")))
-	doc.addSection(section{"differences", "By how much they differ", blocks})
-	doc.addSection(section{"time", "Over time", []contentBlock{
-		paragraphBlock("Point at a figure to read its values; a dashed line is a fault of the simulated day, tinted while it lasts."),
-		{figures: plot.SimulatedVsMeasuredDayFigures(d)},
-	}})
+	for i := range d.Series {
+		if l := &d.Series[i]; len(l.SummaryRows) > 0 && len(doc.keyFigures) < maxKeyFigures {
+			r := &l.SummaryRows[0]
+			doc.keyFigures = append(doc.keyFigures, keyFigure{
+				label: capitalize(l.RowLabel(r)), value: l.FormatRowValue(r, r.SimulatedValue), note: "simulated; " + l.FormatRowValue(r, r.MeasuredValue) + " measured",
+			})
+		}
+	}
+	doc.setCaveats(d.Warnings)
+	doc.sections = []section{
+		{id: "differences", title: "Differences", blocks: []block{measuredDayTable(d), section{blocks: []block{faintParagraph(strings.Join(measuredDayNotes(d), " "))}}}},
+		{id: "time", title: "Over time", blocks: []block{chartGrid{build: func() []*plot.Figure { return otherCharts(charts()) }}}},
+	}
 	return doc
 }
 
-// measuredDayMetadata returns the scenario, the measurement sources and the time range that were
+// firstChart returns the first of the charts, or nil if there are none.
+func firstChart(charts []*plot.Figure) *plot.Figure {
+	if len(charts) == 0 {
+		return nil
+	}
+	return charts[0]
+}
+
+// otherCharts returns all charts but the first.
+func otherCharts(charts []*plot.Figure) []*plot.Figure { return charts[min(len(charts), 1):] }
+
+// measuredDayMetadata returns the measurement sources and the time range that were
 // compared.
 func measuredDayMetadata(d *realday.Comparison) []string {
 	zone := ""
@@ -71,13 +70,13 @@ func measuredDayMetadata(d *realday.Comparison) []string {
 		zone = " UTC"
 	}
 	return []string{
-		d.Scenario, string(d.Origin), result.FormatCount(d.Replications, "run"),
+		string(d.Origin), result.FormatCount(d.Replications, "run"),
 		"measured: " + strings.Join(d.MeasurementFileNames, ", "), d.FormatTime(d.OverlapStart) + " to " + d.FormatTime(d.OverlapEnd) + zone,
 	}
 }
 
 func measuredDayTable(d *realday.Comparison) *table {
-	t := &table{title: "the day", headers: []columnHeader{{"simulated", 0}, {"when", 2}, {"measured", 0}, {"when", 2}, {"simulated is", 1}}}
+	t := &table{title: "metric", headers: []columnHeader{{"simulated", 0}, {"when", 2}, {"measured", 0}, {"when", 2}, {"simulated is", 1}}}
 	for i := range d.Series {
 		l := &d.Series[i]
 		for k := range l.SummaryRows {
@@ -100,7 +99,7 @@ func measuredDayNotes(d *realday.Comparison) []string {
 	var notes []string
 	for i := range d.Series {
 		if l := &d.Series[i]; len(l.SummaryRows) == 0 {
-			notes = append(notes, fmt.Sprintf("The run does not tell its %s over time.", l.Quantity))
+			notes = append(notes, fmt.Sprintf("The result has no time series of %s.", l.Quantity))
 		}
 	}
 	for _, note := range d.Notes {

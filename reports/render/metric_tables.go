@@ -9,37 +9,32 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// writeRecordCounts writes a table of how many records were generated, and how many were
-// acknowledged, delivered, lost and so on.
-func (p *printer) writeRecordCounts() {
-	t, zeroMetrics := p.recordCountsTable()
-	p.writeTable(t)
-	p.writeAlwaysZeroMetricNames(zeroMetrics)
-}
-
-// writeAlwaysZeroMetricNames lists on one line the metrics that are 0 in every run.
-func (p *printer) writeAlwaysZeroMetricNames(names []string) {
-	if len(names) > 0 {
-		p.writeParagraph(allZeroLabel, styleFaint, strings.Join(names, ", "))
+// metricTableBlocks returns the tables of all metrics. Metrics that are 0 in every run are listed on
+// one line below their table.
+func metricTableBlocks(set *result.Set) []block {
+	allZero := func(names []string) paragraph { return paragraph{"always 0: ", styleFaint, strings.Join(names, ", ")} }
+	counts, zeroCounts := recordCountsTable(set)
+	blocks := []block{counts, allZero(zeroCounts)}
+	for _, t := range percentileTables(set) {
+		blocks = append(blocks, t)
 	}
+	others, zeroOthers := otherMetricsTable(set)
+	return append(blocks, durabilityTable(set), section{blocks: []block{others, allZero(zeroOthers)}})
 }
-
-// allZeroLabel starts the line that lists the metrics that are 0 in every run.
-const allZeroLabel = "all zero: "
 
 // recordCountsTable returns the table of record counts by outcome. It also returns the names of the
 // counts that the table omits because they are 0 in every run.
-func (p *printer) recordCountsTable() (t *table, zeroMetrics []string) {
+func recordCountsTable(set *result.Set) (t *table, zeroMetrics []string) {
 	t = &table{
 		title:   "records",
 		headers: []columnHeader{{"mean", 0}, {"95 % interval", 1}, {"share", 2}, {"worst", 3}},
 	}
 	generated := math.NaN()
-	if m, found := p.results.Metric("records.generated"); found {
+	if m, found := set.Metric("records.generated"); found {
 		generated = m.Mean
 	}
 	for _, name := range append(result.RecordCountMetricNames(), result.ProcessingFailureMetricNames()...) {
-		m, found := p.results.Metric(name)
+		m, found := set.Metric(name)
 		shortName := strings.TrimPrefix(name, "records.")
 		switch {
 		case !found:
@@ -97,16 +92,9 @@ func worstRunValue(m *result.Metric, higherIsBetter bool) float64 {
 	return slices.Max(values)
 }
 
-// writePercentileTables writes the percentiles of latency, load and lag, pooled over all observations.
-func (p *printer) writePercentileTables() {
-	for _, t := range p.percentileTables() {
-		p.writeTable(t)
-	}
-}
-
 // percentileTables returns two percentile tables: one for distributions of durations and one for
 // all other distributions.
-func (p *printer) percentileTables() (tables []*table) {
+func percentileTables(set *result.Set) (tables []*table) {
 	for _, group := range []struct {
 		title string
 		unit  func(string) bool
@@ -118,8 +106,8 @@ func (p *printer) percentileTables() (tables []*table) {
 			title:   group.title,
 			headers: []columnHeader{{"p50", 1}, {"p99", 0}, {"p99.9", 2}, {"max", 0}, {"mean", 3}},
 		}
-		for _, baseName := range p.baseMetricNames() {
-			metrics := p.metricsToShow(baseName)
+		for _, baseName := range baseMetricNames(set) {
+			metrics := metricsToShow(set, baseName)
 			for _, m := range metrics {
 				if m.Kind != result.Distribution || !group.unit(m.Unit) || math.IsNaN(m.Mean) {
 					continue
@@ -136,38 +124,40 @@ func (p *printer) percentileTables() (tables []*table) {
 	return tables
 }
 
-func formatQuantile(m *result.Metric, q float64) string {
+// storedQuantile returns the q-quantile of a metric, or NaN if the result does not have it.
+func storedQuantile(m *result.Metric, q float64) float64 {
 	for _, l := range m.Quantiles {
 		if l.P == q {
-			return result.FormatQuantity(l.Value, m.Unit)
+			return l.Value
 		}
 	}
-	return missingValuePlaceholder
+	return math.NaN()
+}
+
+func formatQuantile(m *result.Metric, q float64) string {
+	return result.FormatQuantity(storedQuantile(m, q), m.Unit)
 }
 
 // baseMetricNames returns the distinct names of the result's metrics, without labels, in the order
 // in which scenario.Metrics lists them.
-func (p *printer) baseMetricNames() []string {
+func baseMetricNames(set *result.Set) []string {
 	var out []string
 	for _, known := range scenario.Metrics() {
-		if _, found := p.results.Metric(known.Name); found || len(p.results.LabelledMetrics(known.Name)) > 0 {
+		if _, found := set.Metric(known.Name); found || len(set.LabelledMetrics(known.Name)) > 0 {
 			out = append(out, known.Name)
 		}
 	}
 	return out
 }
 
-// writeDurabilityTable writes the fraction of records that are not lost, also expressed in nines.
-func (p *printer) writeDurabilityTable() { p.writeTable(p.durabilityTable()) }
-
-func (p *printer) durabilityTable() *table {
+func durabilityTable(set *result.Set) *table {
 	t := &table{
 		title:   "durability",
 		headers: []columnHeader{{"", 0}, {"95 % interval", 1}},
 	}
 	for _, baseName := range []string{"durability.acked", "durability.end_to_end", "loss.probability", "loss.bound.acked"} {
 		for _, name := range []string{baseName, baseName + ".nines"} {
-			metrics := p.metricsToShow(name)
+			metrics := metricsToShow(set, name)
 			for _, m := range metrics {
 				if math.IsNaN(m.Mean) {
 					continue
@@ -187,35 +177,24 @@ func durabilityCells(m *result.Metric) []string {
 	return []string{result.FormatQuantity(m.Mean, m.Unit), result.FormatInterval(m.CI95, m.Unit)}
 }
 
-// writeOtherMetrics writes the metrics that have one value per run, except record counts and
-// durability, which have their own tables. Metrics that are always 0 are listed on one line.
-func (p *printer) writeOtherMetrics() {
-	t, zeroMetrics := p.otherMetricsTable()
-	p.writeTable(t)
-	if len(t.rows) == 0 && len(zeroMetrics) > 0 {
-		p.writeLine("")
-	}
-	p.writeAlwaysZeroMetricNames(zeroMetrics)
-}
-
 // otherMetricsTable returns a table of the metrics that have one value per run, except record
 // counts and durability. It also returns the names of the metrics that the table omits because they
 // are always 0.
-func (p *printer) otherMetricsTable() (t *table, zeroMetrics []string) {
+func otherMetricsTable(set *result.Set) (t *table, zeroMetrics []string) {
 	t = &table{
-		title:   "a run",
+		title:   "per run",
 		headers: []columnHeader{{"mean", 0}, {"95 % interval", 1}, {"worst", 2}},
 	}
-	for _, baseName := range p.baseMetricNames() {
+	for _, baseName := range baseMetricNames(set) {
 		if !belongsInOtherMetricsTable(baseName) {
 			continue
 		}
-		metrics := p.metricsToShow(baseName)
+		metrics := metricsToShow(set, baseName)
 		for _, m := range metrics {
 			switch {
 			case m.Kind == result.Distribution || math.IsNaN(m.Mean):
 			case m.Mean == 0 && m == metrics[0]:
-				zeroMetrics = append(zeroMetrics, sanitizeLine(m.Name))
+				zeroMetrics = append(zeroMetrics, m.Name)
 			case m.Mean == 0:
 			default:
 				name, indent := metricRowLabel(m, metrics[0])
@@ -247,4 +226,54 @@ func isSummedOverPartitions(baseName string) bool {
 // nor the durability table.
 func belongsInOtherMetricsTable(baseName string) bool {
 	return !strings.HasPrefix(baseName, "records.") && !strings.HasPrefix(baseName, "durability.") && !strings.HasPrefix(baseName, "loss.")
+}
+
+// metricsToShow returns the overall metric with the given name, followed by its breakdowns by
+// label, such as one metric per topic. A breakdown is included only if it adds information and is
+// short enough to read.
+func metricsToShow(set *result.Set, base string) []*result.Metric {
+	const maxLabelValues = 8
+	var shown []*result.Metric
+	labelled := set.LabelledMetrics(base)
+	total, found := set.Metric(base)
+	if !found {
+		for i := range labelled[:min(len(labelled), maxLabelValues)] {
+			shown = append(shown, &labelled[i])
+		}
+		return shown
+	}
+	countByLabel := map[string]int{} // number of labelled metrics for each label name, such as "topic"
+	for i := range labelled {
+		countByLabel[firstLabelNameOfMetric(&labelled[i])]++
+	}
+	shown = append(shown, total)
+	for i := range labelled {
+		m := &labelled[i]
+		// Skip a label that has only one value, because that metric would repeat the total. Also
+		// skip per-broker metrics and labels with many values; they appear only in the JSON.
+		if key := firstLabelNameOfMetric(m); countByLabel[key] > 1 && countByLabel[key] <= maxLabelValues && key != "broker" {
+			shown = append(shown, m)
+		}
+	}
+	return shown
+}
+
+// firstLabelNameOfMetric returns the name of a metric's first label, such as "topic" for {topic=events}.
+func firstLabelNameOfMetric(m *result.Metric) string {
+	_, labels := result.SplitMetricName(m.Name)
+	key, _, _ := strings.Cut(strings.Trim(labels, "{}"), "=")
+	return key
+}
+
+// metricRowLabel returns the row name and indentation for a metric. A labelled metric that follows
+// another with the same base name is indented and shows only its labels.
+func metricRowLabel(m *result.Metric, first *result.Metric) (name string, indent int) {
+	base, labels := result.SplitMetricName(m.Name)
+	if m == first || labels == "" {
+		return m.Name, 0
+	}
+	if firstBase, _ := result.SplitMetricName(first.Name); firstBase != base {
+		return m.Name, 0
+	}
+	return strings.Trim(labels, "{}"), 2
 }

@@ -3,6 +3,7 @@ package render
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
@@ -12,7 +13,7 @@ import (
 // restarts, the actions of the simulated cluster operator, and disk usage.
 func summarizeOperations(set *result.Set) (lines []summaryLine) {
 	if text, ok := describeOperationDuration(set, "reassign.time"); ok {
-		lines = append(lines, summaryLine{label: "Move", text: text + describeReassignment(set)})
+		lines = append(lines, summaryLine{label: "Reassign", text: text + describeReassignment(set)})
 	}
 	if text, ok := describeOperationDuration(set, "restart.time"); ok {
 		lines = append(lines, summaryLine{label: "Restart", text: text})
@@ -21,9 +22,9 @@ func summarizeOperations(set *result.Set) (lines []summaryLine) {
 		lines = append(lines, summaryLine{label: "Operator", text: text})
 	}
 	if m, found := set.Metric("disk.full.after"); found && m.Mean == m.Mean {
-		lines = append(lines, summaryLine{"Disk", "the first one was full after " + formatRounded(m.Mean, "s") + observedRunsSuffix(set, m) + ", and its broker stopped", styleError})
+		lines = append(lines, summaryLine{"Disk", "the first disk filled up after " + formatRounded(m.Mean, "s") + observedRunsSuffix(set, m) + ", and its broker stopped", styleError})
 	} else if found {
-		lines = append(lines, summaryLine{label: "Disk", text: "the fullest was " + formatRounded(metricMax(set, "disk.used"), "ratio") + " full"})
+		lines = append(lines, summaryLine{label: "Disk", text: "usage peaked at " + formatRounded(metricMax(set, "disk.used"), "ratio")})
 	}
 	return lines
 }
@@ -35,12 +36,19 @@ func describeOperationDuration(set *result.Set, metric string) (string, bool) {
 	if found && m.Mean == m.Mean {
 		return "took " + formatRounded(m.Mean, "s") + observedRunsSuffix(set, m), true
 	}
-	for _, warning := range set.Warnings {
-		if strings.Contains(warning, metric+" has no value") {
-			return "had not finished when the load ended", true
-		}
+	if isOperationUnfinished(set, metric) {
+		return "had not finished when the load ended", true
 	}
 	return "", false
+}
+
+// isOperationUnfinished reports whether the operation that a duration metric measures was still in
+// progress at the end of a run.
+func isOperationUnfinished(set *result.Set, metric string) bool {
+	if m, found := set.Metric(metric); found && m.Unfinished.Runs > 0 {
+		return true
+	}
+	return slices.ContainsFunc(set.Warnings, func(w string) bool { return strings.Contains(w, metric+" has no value") })
 }
 
 // describeReassignment returns the progress of an unfinished reassignment and the limit of its speed,
@@ -74,52 +82,27 @@ func describeOperatorActions(set *result.Set) string {
 	var actions []string
 	for _, e := range set.Operator {
 		if broker, ok := e.ReplacedBroker(); ok && len(actions) < maxAutoscalersInSummary {
-			actions = append(actions, "replaced "+broker+" at "+formatRounded(e.At.Seconds(), "s"))
+			actions = append(actions, "replaced "+broker+" at "+set.About.Clock().Format(e.At))
 		}
 	}
 	if n := len(set.Operator); n > 0 && set.Operator[n-1].State != "all is well" && set.Operator[n-1].Step != "nothing" {
 		last := set.Operator[n-1]
-		actions = append(actions, fmt.Sprintf("saw %s at %s, and its last step was to %s", last.State, formatRounded(last.At.Seconds(), "s"), last.Step))
+		actions = append(actions, fmt.Sprintf("unfinished at %s (%s); its last step was to %s", set.About.Clock().Format(last.At), last.State, last.Step))
 	}
 	return strings.Join(actions, "; ")
 }
 
-// operatorLogTable returns the action log of the simulated cluster operator as a table, or nil if the
-// log is empty.
-func operatorLogTable(set *result.Set) *table {
-	if len(set.Operator) == 0 {
-		return nil
-	}
-	t := &table{title: "operator, first run", headers: []columnHeader{{"goal", 1}, {"state", 0}, {"next step", 0}}}
-	for _, e := range set.Operator {
-		t.rows = append(t.rows, tableRow{name: formatTimestamp(e.At, set.About.Duration), cells: []string{e.Goal, e.State, e.Step}})
-	}
-	return t
-}
-
+// operatorLogSection returns the action log of the simulated cluster operator, with a timeline for
+// each of its goals.
 func operatorLogSection(set *result.Set) section {
-	s := section{id: "operator", title: "What the operator did"}
-	const maxExpandedRows = 30
-	switch t := operatorLogTable(set); {
-	case t == nil:
-	case len(t.rows) > maxExpandedRows:
-		s.blocks = []contentBlock{{collapsedSections: []section{{title: fmt.Sprintf("Its %d steps", len(t.rows)), blocks: []contentBlock{{table: t}}}}}}
-	default:
-		s.blocks = []contentBlock{{table: t}}
+	const maxExpandedEntries = 30
+	s := section{id: "operator", title: "Operator actions in the first run", visibility: inFullOutputAndPages, isCollapsed: len(set.Operator) > maxExpandedEntries}
+	var steps timeline
+	for i, e := range set.Operator {
+		steps = append(steps, timelineEvent{formatTimestamp(e.At, set.About.Clock()), e.State + " → " + e.Step})
+		if i+1 == len(set.Operator) || set.Operator[i+1].Goal != e.Goal {
+			s.blocks, steps = append(s.blocks, paragraph{"Goal: ", styleBold, e.Goal}, steps), nil
+		}
 	}
 	return s
-}
-
-// writeOperatorLog writes the action log of the simulated cluster operator. It uses one paragraph
-// per entry, because a table with three columns of sentences does not fit in a terminal.
-func (p *printer) writeOperatorLog() {
-	goal := ""
-	for _, e := range p.results.Operator {
-		if e.Goal != goal {
-			goal = e.Goal
-			p.writeLine("")
-			p.writeParagraph("", styleBold, "The operator's goal in the first run: "+goal)
-		}
-		p.writeParagraph(fmt.Sprintf("%9s  ", formatTimestamp(e.At, p.results.About.Duration)), styleNormal, e.State+" → "+e.Step)
-	}
 }

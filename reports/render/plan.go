@@ -12,12 +12,18 @@ import (
 // A CapacityPlanPage is the content of a capacity plan's HTML report.
 type CapacityPlanPage struct {
 	Headline          string   // the recommendation in one sentence
-	SubtitleItems     []string // details shown below the title, such as the date of the prices and the kafkasim version
+	SubtitleItems     []string // details shown at the end of the page, such as the date of the prices and the kafkasim version
+	KeyFigures        []CapacityPlanFigure
+	Chart             *plot.BarChart // the chart on the first screen; may be nil
+	Caveats           []string       // warnings that the plan may not apply, such as unread settings
 	Sections          []CapacityPlanSection
 	SimulationResults *result.Set          // result of simulating the recommended cluster; nil if it was not simulated
 	BrokerLimits      []plot.ResourceLimit // network, disk and CPU limits of each broker in the recommended cluster
 	ScenarioYAML      string               // the planned cluster as scenario YAML
 }
+
+// A CapacityPlanFigure is a prominent number on the first screen of a capacity plan.
+type CapacityPlanFigure struct{ Label, Value, Note string }
 
 // A CapacityPlanSection is a section of a capacity plan with a table, sentences, or both. Each table row
 // holds a name followed by one cell per header.
@@ -26,27 +32,35 @@ type CapacityPlanSection struct {
 	TableHeaders []string
 	TableRows    [][]string // table rows; a row whose first cell starts with a space is indented under the row above
 	Paragraphs   []string
+	IsCollapsed  bool // whether the page shows only the title until the user expands it
 }
-
-// maxRowsBeforeCollapsing is the number of rows above which a table in a capacity plan is collapsed.
-const maxRowsBeforeCollapsing = 15
 
 // WriteCapacityPlanHTML writes a capacity plan as an HTML page.
 func WriteCapacityPlanHTML(w io.Writer, p *CapacityPlanPage) error { return p.document().writeHTML(w) }
 
 func (p *CapacityPlanPage) document() *document {
-	d := &document{title: "Capacity plan", subtitleItems: p.SubtitleItems, description: p.Headline}
+	d := &document{title: "Capacity plan", metadata: p.SubtitleItems, verdict: verdictFromText(p.Headline, styleNormal)}
+	for _, f := range p.KeyFigures {
+		d.keyFigures = append(d.keyFigures, keyFigure{label: f.Label, value: f.Value, note: f.Note})
+	}
+	if p.Chart != nil {
+		d.chart = p.Chart.Figure
+	}
+	d.setCaveats(p.Caveats)
 	for i := range p.Sections {
-		d.addSection(section{"part-" + strconv.Itoa(i+1), p.Sections[i].Title, p.Sections[i].blocks()})
+		s := &p.Sections[i]
+		d.sections = append(d.sections, section{id: "part-" + strconv.Itoa(i+1), title: s.Title, isCollapsed: s.IsCollapsed, blocks: s.blocks()})
 	}
 	if p.SimulationResults != nil {
-		d.addSection(section{"time", "The day, and what a broker sustains", []contentBlock{{figures: plot.ResourceLimitFigures(p.SimulationResults, p.BrokerLimits)}}})
+		d.sections = append(d.sections, section{id: "time", title: "Simulated load and capacity of a broker", blocks: []block{
+			chartGrid{build: func() []*plot.Figure { return plot.ResourceLimitFigures(p.SimulationResults, p.BrokerLimits) }},
+		}})
 	}
-	d.addSection(section{"scenario", "The planned cluster as a scenario", []contentBlock{{preformattedText: p.ScenarioYAML}}})
+	d.sections = append(d.sections, scenarioTextSection(sourceText(p.ScenarioYAML)))
 	return d
 }
 
-func (s *CapacityPlanSection) blocks() []contentBlock {
+func (s *CapacityPlanSection) blocks() []block {
 	t := &table{}
 	for _, text := range s.TableHeaders {
 		t.headers = append(t.headers, columnHeader{text, 0})
@@ -58,12 +72,5 @@ func (s *CapacityPlanSection) blocks() []contentBlock {
 		}
 		t.rows = append(t.rows, r)
 	}
-	blocks := []contentBlock{{table: t}}
-	if len(s.TableRows) > maxRowsBeforeCollapsing {
-		blocks = []contentBlock{{collapsedSections: []section{{title: strconv.Itoa(len(s.TableRows)) + " rows", blocks: blocks}}}}
-	}
-	for _, line := range s.Paragraphs {
-		blocks = append(blocks, paragraphBlock(line))
-	}
-	return blocks
+	return []block{t, bullets(styleNormal, s.Paragraphs...)}
 }

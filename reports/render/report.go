@@ -2,6 +2,7 @@ package render
 
 import (
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 
@@ -9,154 +10,184 @@ import (
 	"github.com/kafkasim/kafkasim/reports/plot"
 )
 
-// sectionBuilders returns the functions that build the sections of a result's report, in order:
-// summary, verdicts, root cause, losses, time series, distributions, metric tables and the
-// scenario. A section without content is omitted.
-func sectionBuilders() []func(*printer) section {
-	return []func(*printer) section{
-		func(p *printer) section {
-			return section{"words", "What happened", []contentBlock{{summaryLines: buildSummary(p.results)}}}
-		},
-		func(p *printer) section {
-			return section{"verdicts", "Verdicts", append(p.verdictBlocks(), p.warningBlocks()...)}
-		},
-		yearlyModelSection,
-		alertSection,
-		rootCauseSection,
-		func(p *printer) section {
-			losses := p.recordLossEntries()
-			return section{"losses", "What was lost, and why", append(p.lossSummaryBlocks(losses), contentBlock{recordLosses: losses})}
-		},
-		func(p *printer) section { return section{"time", "Over time", p.timeSeriesBlocks()} },
-		func(p *printer) section { return autoscalerSection(p.results) },
-		func(p *printer) section { return operatorLogSection(p.results) },
-		func(p *printer) section { return section{"distributions", "Distributions", p.distributionBlocks()} },
-		func(p *printer) section {
-			return section{"guarantees", "What the settings guarantee", p.guaranteeBlocks()}
-		},
-		func(p *printer) section { return section{"numbers", "In numbers", p.metricTableBlocks()} },
-		func(p *printer) section {
-			return section{"scenario", "The scenario", scenarioBlocks(&p.results.About, p.results.SpecSHA256)}
-		},
-	}
+// WriteTerminal writes a result as text: the verdict, the cause and the fix, the objectives, the
+// details and the warnings. With options.ShowAllTables it also writes the tables of all metrics.
+// Table columns that do not fit in options.Width are omitted, least important first, and row names
+// are shortened only as a last resort. It fails only if writing to w fails.
+func WriteTerminal(w io.Writer, set *result.Set, options TerminalOptions) error {
+	return resultReport(set).writeTerminal(w, options)
+}
+
+// WriteMarkdown writes the report of a result as GitHub Flavored Markdown, without charts. It fails
+// only if writing to w fails.
+func WriteMarkdown(w io.Writer, set *result.Set) error { return resultReport(set).writeMarkdown(w) }
+
+// WriteHTML writes the report of a result as a self-contained HTML page, without scripts, fonts or
+// other external files. Equal results produce identical bytes. It fails only if writing to w fails.
+func WriteHTML(w io.Writer, set *result.Set) error { return resultReport(set).writeHTML(w) }
+
+// ReportFigures returns the charts in a result's report.
+func ReportFigures(set *result.Set) []*plot.Figure {
+	return append(plot.ResultTimeCharts(set), plot.ResultDistributions(set)...)
 }
 
 // resultReport builds the report document for a result.
 func resultReport(set *result.Set) *document {
-	p := printer{results: set}
-	d := &document{title: set.Scenario, subtitleItems: runMetadata(set), description: set.About.Description}
-	for _, build := range sectionBuilders() {
-		d.addSection(build(&p))
+	findings := collectFindings(set)
+	d := &document{
+		title: set.Scenario, description: set.About.Description, metadata: runMetadata(set),
+		verdict: resultVerdict(set, findings), keyFigures: resultKeyFigures(set, findings),
+		chart: func() *plot.Figure { return leadChart(set, findings) },
+		lead:  []block{buildSummary(set, causeLineBuilders())},
 	}
+	d.setCaveats(set.About.Doubts)
+	if set.Partial {
+		d.verdict.notice = strings.TrimSpace("Partial result: stopped after " + result.FormatCount(set.Replications, "run") + ". " + d.verdict.notice)
+	}
+	d.sections = slices.Concat([]section{
+		{id: "objectives", title: "Objectives", blocks: objectiveBlocks(set)},
+		{id: "details", title: "Details", blocks: []block{buildSummary(set, detailLineBuilders(set))}},
+		yearlyModelSection(set),
+		warningSection(set.WarningsWithoutCaveats(), nil),
+		{id: "cause", title: "Root cause", visibility: inPagesOnly, blocks: rootCauseBlocks(set)},
+		lossSection(set),
+		alertSection(set),
+	}, timeChartSections(set), []section{
+		autoscalerSection(set),
+		operatorLogSection(set),
+		distributionSection(set),
+		{id: "metrics", title: "All metrics", visibility: inFullOutputAndPages, isCollapsed: true, blocks: metricTableBlocks(set)},
+		guaranteeSection(set),
+		approximationSection(set),
+		{id: "assumptions", blocks: assumptionBlocks(set)},
+		scenarioTextSection(scenarioBlocks(&set.About, set.SpecSHA256)...),
+	})
 	return d
 }
 
-// verdictBlocks returns a count of the objectives by verdict, followed by each verdict.
-func (p *printer) verdictBlocks() []contentBlock {
-	objectives := p.results.Objectives
-	if len(objectives) == 0 {
-		return []contentBlock{paragraphBlock("The scenario has no objectives, so there is nothing to judge.")}
+// runMetadata returns the origin (simulated or measured), model, run count, seed, scenario hash and
+// kafkasim version of a result. Unknown items are empty.
+func runMetadata(s *result.Set) []string {
+	return []string{
+		string(s.Origin), modelName(s.Plane), result.FormatCount(s.Replications, "run"), fmt.Sprintf("seed %d", s.Seed),
+		shortSpecHash(s.SpecSHA256), prefixIfAny("kafkasim ", s.Version),
 	}
-	counts := map[result.Verdict]int{}
-	var all []verdictEntry
-	// Objectives that did not pass are listed first.
+}
+
+// objectiveBlocks returns the verdict and evidence of each objective. Short terminal output omits the
+// confidence interval of an objective that has an explanation.
+func objectiveBlocks(set *result.Set) []block {
+	short := slices.Clone(set.Objectives)
+	for i := range short {
+		if short[i].Words != "" {
+			short[i].CI95 = result.UnknownInterval()
+		}
+	}
+	return []block{
+		section{visibility: inShortOutputOnly, blocks: []block{objectiveOutcomes(short)}},
+		section{visibility: inFullOutputAndPages, blocks: []block{objectiveOutcomes(set.Objectives)}},
+	}
+}
+
+// objectiveOutcomes lists objectives with their verdicts. Those that did not pass come first.
+func objectiveOutcomes(objectives []result.ObjectiveResult) (list outcomeList) {
 	for _, v := range []result.Verdict{result.Fail, result.Inconclusive, result.NoData, result.Pass} {
 		for i := range objectives {
-			o := &objectives[i]
-			if o.Verdict != v {
-				continue
+			if o := &objectives[i]; o.Verdict == v {
+				list = append(list, outcome{label: v.String(), style: verdictStyle(v), name: o.Expression, isExpression: true, evidence: describeEvidence(o)})
 			}
-			counts[v]++
-			all = append(all, verdictEntry{verdictLabel: v.String(), style: verdictStyle(v), objectiveOrScenarioName: o.Expression, evidenceText: describeEvidence(o)})
 		}
 	}
+	return list
+}
+
+func verdictStyle(v result.Verdict) style {
+	switch v {
+	case result.Pass:
+		return styleSuccess
+	case result.Fail:
+		return styleError
+	case result.NoData, result.Inconclusive:
+	}
+	return styleWarning
+}
+
+// describeEvidence returns the observed value, confidence interval and explanation of an
+// objective's verdict.
+func describeEvidence(o *result.ObjectiveResult) string {
 	var parts []string
-	for _, v := range []result.Verdict{result.Fail, result.Inconclusive, result.NoData, result.Pass} {
-		if n := counts[v]; n > 0 {
-			parts = append(parts, fmt.Sprintf("%d %s", n, v))
-		}
+	if text := formatObserved(o); text != missingValuePlaceholder {
+		parts = append(parts, "observed "+text)
 	}
-	text := fmt.Sprintf("Of %s: %s.", result.FormatCount(len(objectives), "objective"), strings.Join(parts, ", "))
-	switch n := len(p.warningBlocks()); {
-	case n == 1:
-		text += " Read the warning below."
-	case n > 1:
-		text += " Read the " + result.FormatCount(n, "warning") + " below."
+	if text := result.FormatInterval(o.CI95, o.Unit); text != "" {
+		parts = append(parts, "95 % interval "+text)
 	}
-	return []contentBlock{paragraphBlock(text), {verdicts: all}}
+	if o.Words != "" {
+		parts = append(parts, o.Words)
+	}
+	return strings.Join(parts, "; ")
 }
 
-// warningBlocks returns the result's warnings as paragraphs, starting with a note if the result is
-// partial.
-func (p *printer) warningBlocks() []contentBlock {
-	var out []contentBlock
-	if p.results.Partial {
-		out = append(out, labelledBlock("Partial: ", styleWarning, describePartialResult(p.results)))
+// timeChartSections returns a section with the time charts that show a problem, and a collapsed
+// section with the others.
+func timeChartSections(set *result.Set) []section {
+	grid := func(showsProblem bool) chartGrid {
+		return chartGrid{build: func() []*plot.Figure {
+			return slices.DeleteFunc(plot.ResultTimeCharts(set), func(f *plot.Figure) bool { return isProblemChart(set, f.Name) != showsProblem })
+		}}
 	}
-	for _, w := range p.results.WarningsWithoutCaveats() {
-		out = append(out, labelledBlock("Warning: ", styleWarning, w))
-	}
-	return out
-}
-
-func (p *printer) timeSeriesBlocks() []contentBlock {
-	figures := plot.ResultTimeCharts(p.results)
-	if len(figures) == 0 {
-		return nil
-	}
-	text := "Means over " + result.FormatCount(p.results.Replications, "run") + "."
-	if p.results.Replications == 1 {
-		text = "One run."
-	}
-	return []contentBlock{paragraphBlock(text + " Point at a figure to read its values; a dashed line is a fault, tinted while it lasts."), {figures: figures}}
-}
-
-func (p *printer) distributionBlocks() []contentBlock {
-	figures := plot.ResultDistributions(p.results)
-	if len(figures) == 0 {
-		return nil
-	}
-	return []contentBlock{
-		paragraphBlock("Above, the share of what was observed; below, the share that is at most as much. The lines are percentiles, what the objectives allow, and the proven bound."),
-		{figures: figures},
+	return []section{
+		{id: "time", title: "Over time", blocks: []block{grid(true)}},
+		{id: "more-time", title: "More charts over time", isCollapsed: true, blocks: []block{grid(false)}},
 	}
 }
 
-func (p *printer) metricTableBlocks() []contentBlock {
-	ledger, ledgerZeros := p.recordCountsTable()
-	values, valueZeros := p.otherMetricsTable()
-	blocks := []contentBlock{{table: ledger}, zeroMetricsBlock(ledgerZeros)}
-	for _, t := range p.percentileTables() {
-		blocks = append(blocks, contentBlock{table: t})
+// isProblemChart reports whether the time chart with the given name shows something that went wrong
+// or changed in a result.
+func isProblemChart(set *result.Set, name string) bool {
+	isLagging := metricMax(set, "lag.time") >= minNoticeableSeconds
+	switch name {
+	case "time-records":
+		return isLagging || metricMax(set, "produce.stall") >= minNoticeableSeconds || hasLostRecords(set)
+	case "time-requests", "time-service-busy":
+		return metricMean(set, "requests.answered") < metricMean(set, "requests.total")
+	case "time-lag-records", "time-lag-time":
+		return isLagging
+	case "time-members":
+		return len(set.Decisions) > 0 || metricMean(set, "rebalances") > 0
+	case "time-partitions":
+		return metricMean(set, "under_replicated.time")+metricMean(set, "leaderless.time") > 0
+	case "time-network-in", "time-network-out", "time-disk-write":
+		_, hasReassignment := set.Metric("reassign.time")
+		return hasReassignment || set.HasOverloadedBrokers()
 	}
-	blocks = append(blocks, contentBlock{table: p.durabilityTable()}, contentBlock{table: values}, zeroMetricsBlock(valueZeros))
-	for _, text := range p.results.Incidents {
-		blocks = append(blocks, labelledBlock("Simulated for this day: ", styleFaint, text))
+	return false
+}
+
+func distributionSection(set *result.Set) section {
+	return section{id: "distributions", title: "Distributions", isCollapsed: true, blocks: []block{
+		chartGrid{build: func() []*plot.Figure { return plot.ResultDistributions(set) }},
+	}}
+}
+
+// assumptionBlocks returns the footnotes on a result's approximations, compression and settings.
+func assumptionBlocks(set *result.Set) []block {
+	blocks := []block{
+		section{visibility: inShortOutputOnly, blocks: []block{faintParagraph(approximationFootnote(set))}},
+		faintParagraph(set.About.Compression),
 	}
-	for i := range p.results.Approximations {
-		blocks = append(blocks, labelledBlock("Approximation: ", styleFaint, p.results.Approximations[i].String()))
+	if set.About.Settings != "" {
+		blocks = append(blocks, faintParagraph("Settings: "+set.About.Settings+"."))
 	}
 	return blocks
 }
 
 // scenarioBlocks returns the overrides, hash and text of a scenario, so that the run can be
 // reproduced.
-func scenarioBlocks(about *result.About, hash string) []contentBlock {
-	var blocks []contentBlock
-	if len(about.Overrides) > 0 {
-		list := slices.Clone(about.Overrides)
-		blocks = append(blocks, labelledBlock("With other values: ", styleWarning, strings.Join(list, ", ")))
+func scenarioBlocks(about *result.About, hash string) []block {
+	return []block{
+		paragraph{"Overrides: ", styleNormal, strings.Join(about.Overrides, ", ")},
+		paragraph{"SHA-256: ", styleFaint, hash},
+		sourceText(about.Text),
 	}
-	if about.Compression != "" {
-		blocks = append(blocks, labelledBlock("", styleFaint, about.Compression))
-	}
-	if hash != "" {
-		blocks = append(blocks, labelledBlock("Spec: ", styleFaint, "SHA-256 "+hash))
-	}
-	return append(blocks, contentBlock{preformattedText: about.Text})
-}
-
-// ReportFigures returns the charts in a result's report.
-func ReportFigures(set *result.Set) []*plot.Figure {
-	return append(plot.ResultTimeCharts(set), plot.ResultDistributions(set)...)
 }

@@ -146,7 +146,7 @@ func TestVerificationReportShowsVerdictsAndFigures(t *testing.T) {
 	}
 	for _, want := range []string{
 		`<li class="bad"><b class="word">fail</b>`, `href="#scenario-2"`, `id="figure-overview"`, `id="figure-produce.latency"`,
-		"95 % interval for one repetition", "measured, pooled", "the load generator was 412 ms late", "Kafka 4.3.1", "more figures</summary>",
+		"95 % interval for one repetition", "measured, pooled", "the load generator was 412 ms late", "Kafka 4.3.1", "More charts</h3></summary>",
 	} {
 		if !strings.Contains(strings.ReplaceAll(b.String(), "\u00a0", " "), want) {
 			t.Errorf("the page has no %q", want)
@@ -176,7 +176,7 @@ func TestReportEscapesScenarioText(t *testing.T) {
 		t.Fatal(err)
 	}
 	before, after, found := strings.Cut(md.String(), "\n````yaml\n")
-	if !found || strings.Contains(before, "<img") || !strings.Contains(after, "<img") || !strings.HasSuffix(after, "\n````\n") {
+	if !found || strings.Contains(before, "<img") || !strings.Contains(after, "<img") || strings.Count(after, "\n````\n") != 1 || strings.Contains(after[strings.LastIndex(after, "\n````\n"):], "<img") {
 		t.Errorf("a file's text is part of the Markdown:\n%s", md.String())
 	}
 }
@@ -202,7 +202,7 @@ func TestReportsReturnWriteErrors(t *testing.T) {
 func TestEmptyAndPartialResultsRenderAsHTML(t *testing.T) {
 	t.Parallel()
 	for _, set := range []*result.Set{{Header: resulttest.NewExampleHeader(), Partial: true}, healthyResult(t)} {
-		if text := renderHTML(t, set); !strings.Contains(text, "Partial:") || !strings.Contains(text, "no objectives") {
+		if text := renderHTML(t, set); !strings.Contains(text, "Partial result:") || !strings.Contains(text, "<h1>") || strings.Contains(text, "Objectives") {
 			t.Errorf("the page of %s says:\n%s", set.Scenario, text)
 		}
 	}

@@ -10,47 +10,34 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// A summaryLine is one line of the summary at the top of a report: a label such as "Lost", and its
-// text.
-type summaryLine struct {
-	label string
-	text  string
-	style style
+// A summaryLineBuilder returns any number of summary lines about one aspect of a result.
+type summaryLineBuilder func(*result.Set) []summaryLine
+
+// causeLineBuilders returns the functions that produce the lines directly below the verdict.
+func causeLineBuilders() []summaryLineBuilder {
+	return []summaryLineBuilder{summarizeFaults, summarizeRootCause, summarizeOtherCauses}
 }
 
-// suggestedFlagLabel is the label of a summary line that shows a command-line flag for applying a
-// suggested fix.
-const suggestedFlagLabel = "Try"
-
-// summaryLineBuilders returns the functions that produce a report's summary lines, in output order. To add
-// a line to the summary, add a function here. A function may return no lines.
-func summaryLineBuilders() []func(*result.Set) []summaryLine {
-	return []func(*result.Set) []summaryLine{
-		summarizeFaults, summarizeZoneLossAssumption, summarizeAlerts, summarizeOperations, summarizeProduceRate, summarizeServiceRequests, summarizeLosses, summarizeDuplicates, summarizeProcessingFailures, summarizeWriteStalls, summarizeLeaderImbalance, summarizeLag, summarizeThrottling, summarizeAutoscalers, summarizeWaitsForNodes, summarizeConsumerCost, summarizeRootCause, summarizeOtherCauses,
+// detailLineBuilders returns the functions that produce the lines of the Details section, in output
+// order. To add a line to the summary, add a function here.
+func detailLineBuilders(set *result.Set) []summaryLineBuilder {
+	if set.Years != nil {
+		return []summaryLineBuilder{summarizeYearlyModelResult, summarizeZoneLossAssumption}
+	}
+	return []summaryLineBuilder{
+		summarizeOperations, summarizeProduceRate, summarizeServiceRequests, summarizeLosses, summarizeDuplicates, summarizeProcessingFailures,
+		summarizeWriteStalls, summarizeLeaderImbalance, summarizeLag, summarizeThrottling, summarizeAutoscalers, summarizeWaitsForNodes,
+		summarizeConsumerCost, summarizeAlerts, summarizeZoneLossAssumption,
 	}
 }
 
-// buildSummary returns the summary lines that open a report.
-func buildSummary(set *result.Set) []summaryLine {
+// buildSummary returns the lines of all builders, or nil if no run finished.
+func buildSummary(set *result.Set, builders []summaryLineBuilder) (lines summaryList) {
 	if set.Replications == 0 {
 		return nil
 	}
-	lines := summarizeInputWarnings(set)
-	if set.Years != nil {
-		return append(append(lines, summarizeYearlyModelResult(set)...), summarizeZoneLossAssumption(set)...)
-	}
-	for _, summarize := range summaryLineBuilders() {
+	for _, summarize := range builders {
 		lines = append(lines, summarize(set)...)
-	}
-	return lines
-}
-
-// summarizeInputWarnings returns summary lines warning that the simulated scenario may differ from
-// what the user's files intend.
-func summarizeInputWarnings(set *result.Set) []summaryLine {
-	var lines []summaryLine
-	for _, warning := range set.About.Doubts {
-		lines = append(lines, summaryLine{warningLabel, warning, styleWarning})
 	}
 	return lines
 }
@@ -76,7 +63,7 @@ func metricMean(set *result.Set, name string) float64 {
 }
 
 func summarizeFaults(set *result.Set) []summaryLine {
-	if text := describeFaults(&set.About); text != "" {
+	if text := describeFaults(&set.About); text != "" && set.Years == nil {
 		return []summaryLine{{label: "Fault", text: text}}
 	}
 	return nil
@@ -89,23 +76,7 @@ func summarizeProduceRate(set *result.Set) []summaryLine {
 	if !found || m.Mean != m.Mean {
 		return nil
 	}
-	return []summaryLine{{label: "Speed", text: formatRounded(m.Mean, "records") + " records/s, as producers wait for each acknowledgement"}}
-}
-
-// A recordLossKind is a metric of lost records, with its singular and plural description.
-type recordLossKind struct{ metricName, singularDescription, pluralDescription string }
-
-// recordLossKinds returns all kinds of record loss, most severe first.
-func recordLossKinds() []recordLossKind {
-	return []recordLossKind{
-		{"records.lost.acked", "acknowledged record", "acknowledged records"},
-		{"records.lost.buffer", "record that a full producer buffer dropped", "records that a full producer buffer dropped"},
-		{"records.lost.expired", "record that its producer gave up on", "records that producers gave up on"},
-		{"records.lost.unconfirmed", "record that was sent with acks=0", "records that were sent with acks=0"},
-		{"records.lost.client_crash", "record that a crashed producer held or could not send", "records that crashed producers held or could not send"},
-		{"records.lost.retention", "record that was deleted before it was read", "records that were deleted before they were read"},
-		{"records.lost.skipped", "record that a group never processed", "records that a group never processed"},
-	}
+	return []summaryLine{{label: "Throughput", text: formatRounded(m.Mean, "records") + " records/s from producers that wait for each acknowledgement"}}
 }
 
 // summarizeLosses returns a summary line with the number of lost records, their fraction of all
@@ -125,7 +96,7 @@ func summarizeLosses(set *result.Set) []summaryLine {
 		if m.Mean == 1 {
 			phrase = l.singularDescription
 		}
-		text := formatRounded(m.Mean, "records") + " " + insertPerRunSuffix(set, phrase) + " (" + formatRounded(m.Mean/generated.Mean, "ratio") + ")" + lossTopicsSuffix(set, l.metricName)
+		text := formatRounded(m.Mean, "records") + " " + insertPerRunSuffix(set, phrase) + " (" + formatShare(m.Mean/generated.Mean) + ")" + lossTopicsSuffix(set, l.metricName)
 		if set.Replications > 1 {
 			text += fmt.Sprintf(", in %s of %s", result.FormatNumber(float64(countNonZeroRuns(m))), result.FormatCount(set.Replications, "run"))
 		}
@@ -136,32 +107,23 @@ func summarizeLosses(set *result.Set) []summaryLine {
 		return []summaryLine{{"Lost", strings.Join(lost, "; ") + set.DescribeTruncatedRecords(), styleError}}
 	}
 	if set.HasUnsimulatedOverload() {
-		return []summaryLine{{"Lost", "not known, for the reason above", styleWarning}}
+		return []summaryLine{{"Lost", "unknown, because the effect of the overload on producers is not simulated", styleWarning}}
 	}
 	if truncated := set.DescribeTruncatedRecords(); truncated != "" {
 		return []summaryLine{{"Lost", "no unread records" + runCountSuffix(set) + truncated, styleWarning}}
 	}
-	return []summaryLine{{"Lost", "nothing" + runCountSuffix(set) + recordsAtRiskSuffix(set), styleSuccess}}
+	return []summaryLine{{label: "Lost", text: "nothing" + runCountSuffix(set) + recordsAtRiskSuffix(set)}}
 }
 
-// rootCauseStartTimeSuffix returns a phrase such as ", from 15 s on", which gives the time at which
+// rootCauseStartTimeSuffix returns a phrase such as ", starting at 15 s", which gives the time at which
 // the root cause began to affect a metric. It returns "" if the root cause concerns another metric.
 // It also returns "" if the root cause comes from a separately simulated incident, which has no
 // time within the run.
 func rootCauseStartTimeSuffix(set *result.Set, metric string) string {
 	if c := set.Cause; c != nil && c.Metric == metric && c.At > 0 && c.Where == "" {
-		return ", from " + formatRounded(c.At.Seconds(), "s") + " on"
+		return ", starting at " + set.About.Clock().Format(c.At)
 	}
 	return ""
-}
-
-// formatRounded formats a quantity with three significant digits, for use in a sentence. Record
-// counts of 1,000 or more keep all their digits.
-func formatRounded(value float64, unit string) string {
-	if unit == "records" && value >= 1000 {
-		return result.FormatQuantity(value, unit)
-	}
-	return result.FormatQuantity(result.RoundSignificant(value, 3), unit)
 }
 
 // perRunSuffix returns the suffix that marks a number as a mean per run, or "" if there is only one
@@ -170,11 +132,11 @@ func perRunSuffix(set *result.Set) string {
 	if set.Replications == 1 {
 		return ""
 	}
-	return " a run"
+	return " per run"
 }
 
-// insertPerRunSuffix inserts " a run" (meaning per run) into a phrase directly after its noun, as
-// in "records a run that were lost". It leaves the phrase unchanged if there is only one run.
+// insertPerRunSuffix inserts " per run" into a phrase directly after its noun, as
+// in "records per run that were lost". It leaves the phrase unchanged if there is only one run.
 func insertPerRunSuffix(set *result.Set, phrase string) string {
 	noun, rest, hasClause := strings.Cut(phrase, " that ")
 	if !hasClause {
@@ -202,7 +164,7 @@ func countNonZeroRuns(m *result.Metric) int {
 	return n
 }
 
-// recordsAtRiskSuffix returns a phrase such as "; up to 12 acknowledged records of a run were at
+// recordsAtRiskSuffix returns a phrase such as "; up to 12 acknowledged records were at
 // risk", or "" if none were. The number is the upper bound on the loss that the injected faults
 // could have caused in the worst run. Runs with other seeds may put more records at risk.
 func recordsAtRiskSuffix(set *result.Set) string {
@@ -211,19 +173,23 @@ func recordsAtRiskSuffix(set *result.Set) string {
 		return ""
 	}
 	if bound := worstRunValue(m, false); bound > 0 {
-		return "; up to " + result.FormatNumber(bound) + " acknowledged records of a run were at risk"
+		return "; up to " + result.FormatNumber(bound) + " acknowledged records were at risk"
 	}
 	return ""
+}
+
+// A duplicateKind is a metric of duplicated records, and the verb that describes them.
+type duplicateKind struct{ metric, verb string }
+
+func duplicateKinds() []duplicateKind {
+	return []duplicateKind{{"records.duplicated.produced", "written"}, {"records.duplicated.consumed", "processed"}}
 }
 
 // summarizeDuplicates returns a summary line with the number of records that were written or
 // processed more than once.
 func summarizeDuplicates(set *result.Set) []summaryLine {
 	var parts []string
-	for _, d := range []struct{ metric, verb string }{
-		{"records.duplicated.produced", "written"},
-		{"records.duplicated.consumed", "processed"},
-	} {
+	for _, d := range duplicateKinds() {
 		if n := metricMean(set, d.metric); n > 0 {
 			parts = append(parts, formatRounded(n, "records")+" records "+d.verb+" twice"+perRunSuffix(set))
 		}
@@ -239,8 +205,8 @@ func summarizeDuplicates(set *result.Set) []summaryLine {
 func summarizeProcessingFailures(set *result.Set) []summaryLine {
 	var all []string
 	for _, f := range []struct{ metric, outcomeText string }{
-		{"records.retried", " failed and were tried again"},
-		{"records.dead_lettered", " became dead letters"},
+		{"records.retried", " failed and were retried"},
+		{"records.dead_lettered", " were dead-lettered"},
 	} {
 		if n := metricMean(set, f.metric); n > 0 {
 			all = append(all, formatRounded(n, "records")+" records"+perRunSuffix(set)+f.outcomeText)
@@ -276,11 +242,11 @@ func describeLeaderlessTime(set *result.Set, totalSeconds float64) string {
 	failoverSeconds, elections := metricMean(set, "leader.failover"), metricMean(set, "elections.clean")+metricMean(set, "elections.unclean")
 	if n := math.Round(totalSeconds / failoverSeconds); failoverSeconds > 0 && n >= 1 && n < 1e9 && (elections == 0 || n <= math.Ceil(elections)) {
 		if _, hasRollingRestart := set.Metric("restart.time"); n > 1 && (hasRollingRestart || len(set.About.Faults) > 1 || len(set.About.Random) > 0) {
-			return result.FormatCount(int(n), "failover") + " of " + formatRounded(totalSeconds/n, "s") + " each" + perRunSuffix(set)
+			return result.FormatCount(int(n), "failover") + perRunSuffix(set) + " of " + formatRounded(totalSeconds/n, "s") + " each"
 		}
-		return result.FormatCount(int(n), "partition") + " had no leader for " + formatRounded(totalSeconds/n, "s") + perRunSuffix(set)
+		return result.FormatCount(int(n), "partition") + " had no leader for " + formatRounded(totalSeconds/n, "s")
 	}
-	return "partitions had no leader, for " + formatRounded(totalSeconds, "s") + " if their times are summed" + perRunSuffix(set)
+	return formatRounded(totalSeconds, "s") + " without a leader" + perRunSuffix(set) + ", summed over all partitions"
 }
 
 // summarizeThrottling returns a summary line with the clients that quotas throttled longest.
@@ -291,7 +257,7 @@ func summarizeThrottling(set *result.Set) []summaryLine {
 // summarizeWaitsForNodes returns a summary line with the consumer groups whose pods waited longest
 // for a Kubernetes node to run on.
 func summarizeWaitsForNodes(set *result.Set) []summaryLine {
-	return summarizeLongestDelays(set, "nodes.wait", "Nodes", "members of %s waited for up to %s")
+	return summarizeLongestDelays(set, "nodes.wait", "Nodes", "pods of %s waited up to %s for a node")
 }
 
 // summarizeLongestDelays returns a summary line with the three clients that have the highest values
@@ -321,13 +287,13 @@ func summarizeConsumerCost(set *result.Set) []summaryLine {
 	if consumerSeconds == 0 || set.Plane == "batch" {
 		return nil
 	}
-	unit := "consumers"
+	unit := "consumer"
 	if slices.ContainsFunc(set.Decisions, func(d result.Decision) bool { return d.Concurrency > 1 }) {
-		unit = "consumer pods"
+		unit = "pod"
 	}
-	text := fmt.Sprintf("%s hours of %s", result.FormatNumber(consumerSeconds/3600), unit)
+	text := formatRounded(consumerSeconds/3600, "") + " " + unit + "-hours"
 	if nodes := metricMean(set, "nodes.time"); nodes > 0 {
-		text += fmt.Sprintf(" on %s hours of nodes", result.FormatNumber(nodes/3600))
+		text += " and " + formatRounded(nodes/3600, "") + " node-hours"
 	}
 	if n := metricMean(set, "rebalances"); n > 0 {
 		text += ", with " + result.FormatCount(int(math.Round(n)), "rebalance")
@@ -340,8 +306,8 @@ func summarizeConsumerCost(set *result.Set) []summaryLine {
 // show.
 func summarizeRootCause(set *result.Set) []summaryLine {
 	if set.Cause == nil {
-		if slices.ContainsFunc(recordLossKinds(), func(l recordLossKind) bool { return metricMean(set, l.metricName) > 0 }) {
-			return []summaryLine{{label: "Why", text: "unknown: this result has no analysis of its cause"}}
+		if set.Years == nil && hasLostRecords(set) {
+			return []summaryLine{{label: "Why", text: "unknown, because this result has no root cause analysis"}}
 		}
 		return nil
 	}
@@ -367,11 +333,7 @@ func summarizeServiceRequests(set *result.Set) []summaryLine {
 		}
 	}
 	if open := metricMean(set, "requests.in_flight_at_end"); open > 0 {
-		unanswered = append(unanswered, formatRounded(open, "records")+" were still open at the end")
+		unanswered = append(unanswered, formatRounded(open, "records")+" still in flight at the end")
 	}
-	answeredPercent := formatRounded(answered/total, "ratio")
-	if answered > 0.99*total { // Show more digits near 100 %, because three significant digits would round 99.96 % to 100 %.
-		answeredPercent = result.FormatPercent(answered / total)
-	}
-	return []summaryLine{{"Requests", answeredPercent + " of " + formatRounded(total, "records") + perRunSuffix(set) + " were answered; " + result.JoinWithAnd(unanswered), styleError}}
+	return []summaryLine{{"Requests", formatRounded(answered/total, "ratio") + " of " + formatRounded(total, "records") + perRunSuffix(set) + " were answered; " + result.JoinWithAnd(unanswered), styleError}}
 }

@@ -1,6 +1,7 @@
 package render
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -12,7 +13,7 @@ import (
 // summaryAsOneLine returns the summary lines of a result, joined into one string.
 func summaryAsOneLine(set *result.Set) string {
 	var all []string
-	for _, s := range buildSummary(set) {
+	for _, s := range slices.Concat(buildSummary(set, detailLineBuilders(set)), buildSummary(set, causeLineBuilders())) {
 		all = append(all, s.label+": "+s.text)
 	}
 	return strings.Join(all, ". ")
@@ -26,10 +27,10 @@ func TestSummaryReportsLossLagAndCost(t *testing.T) {
 		lost  float64
 		want  string
 	}{
-		{"flow", 0, "Lost: nothing. Consumers: lagged by up to 240 s. Cost: 1,200 hours of consumers"},
-		{"flow", 12, "Lost: 12 acknowledged records (1.2 %). Consumers: lagged by up to 240 s. Cost: 1,200 hours of consumers. " +
-			"Why: unknown: this result has no analysis of its cause"},
-		{"batch", 0, "Lost: nothing. Consumers: lagged by up to 240 s"},
+		{"flow", 0, "Lost: nothing. Consumers: lag reached 240 s. Cost: 1,200 consumer-hours"},
+		{"flow", 12, "Lost: 12 acknowledged records (1.2 %). Consumers: lag reached 240 s. Cost: 1,200 consumer-hours. " +
+			"Why: unknown, because this result has no root cause analysis"},
+		{"batch", 0, "Lost: nothing. Consumers: lag reached 240 s"},
 	} {
 		b := result.NewBuilder(result.Header{Plane: c.model, Origin: result.Simulated, Guarantees: []result.Guarantee{
 			{Kind: "copies", Subjects: []string{"web → clicks", "web → views"}, Level: 1, Settings: []string{"acks=1"}},
@@ -54,8 +55,8 @@ func TestSummaryReportsLossLagAndCost(t *testing.T) {
 
 func TestPerRunSuffixIsInsertedBeforeRelativeClause(t *testing.T) {
 	for phrase, want := range map[string]string{
-		"acknowledged records":                 "acknowledged records a run",
-		"records that a group never processed": "records a run that a group never processed",
+		"acknowledged records":                 "acknowledged records per run",
+		"records that a group never processed": "records per run that a group never processed",
 	} {
 		if got := insertPerRunSuffix(&result.Set{Replications: 12}, phrase); got != want {
 			t.Errorf("%q, want %q", got, want)
@@ -63,9 +64,9 @@ func TestPerRunSuffixIsInsertedBeforeRelativeClause(t *testing.T) {
 	}
 }
 
-// A warning that the user's files may have been misinterpreted is the most important line of a
-// report, so it comes first and is not repeated.
-func TestInputWarningIsShownFirstAndOnce(t *testing.T) {
+// A warning that the user's files may have been misinterpreted is announced before the verdict,
+// follows it directly, and is not repeated.
+func TestInputWarningIsAnnouncedFirstAndShownOnce(t *testing.T) {
 	t.Parallel()
 	const inputWarning, otherWarning = "ack in producer.properties is no setting of Kafka", "one controller is no quorum"
 	b := result.NewBuilder(result.Header{Origin: result.Simulated, About: result.About{Duration: time.Minute, Doubts: []string{inputWarning}}})
@@ -78,15 +79,15 @@ func TestInputWarningIsShownFirstAndOnce(t *testing.T) {
 		t.Fatal(err)
 	}
 	set := b.Build()
-	if got := summaryAsOneLine(set); !strings.HasPrefix(got, "Warning: "+inputWarning) {
-		t.Errorf("it begins with %q", got)
-	}
 	var out strings.Builder
 	if err := WriteTerminal(&out, set, TerminalOptions{}); err != nil {
 		t.Fatal(err)
 	}
+	if want := "1 warning about the input may change this result. See below.\nNo records were produced.\n\nWarning: " + inputWarning; !strings.HasPrefix(out.String(), want) {
+		t.Errorf("want the output to begin with %q:\n%s", want, out.String())
+	}
 	if strings.Count(out.String(), inputWarning) != 1 || strings.Count(out.String(), otherWarning) != 1 {
-		t.Errorf("each stands there once:\n%s", out.String())
+		t.Errorf("want each warning once:\n%s", out.String())
 	}
 }
 
@@ -94,9 +95,11 @@ func TestSuggestedFlagIsNotSplitAcrossLines(t *testing.T) {
 	t.Parallel()
 	const setting = "consumers.billing.autoscaler.ensure_even_distribution_of_partitions=true"
 	set := &result.Set{Replications: 1, Cause: &result.Cause{Cures: []result.Fix{{Setting: "even distribution", Overrides: []string{setting}}}}}
-	p := printer{results: set, terminalWidth: 60}
-	p.writeSummary()
-	if got := p.out.String(); !strings.Contains(got, " --set "+setting+"\n") {
+	var out strings.Builder
+	if err := WriteTerminal(&out, set, TerminalOptions{Width: 60}); err != nil {
+		t.Fatal(err)
+	}
+	if got := out.String(); !strings.Contains(got, " --set "+setting+"\n") {
 		t.Errorf("the flag is split:\n%s", got)
 	}
 }

@@ -3,6 +3,8 @@ package render
 import (
 	"fmt"
 	"io"
+	"math"
+	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
@@ -10,34 +12,10 @@ import (
 	"github.com/kafkasim/kafkasim/reports/plot"
 )
 
-// WriteParameterSweep writes the result of a parameter sweep as text: a summary of which parameter
-// value meets the objectives, and a table with one row per value. No line exceeds options.Width. It
-// fails only if writing to w fails.
+// WriteParameterSweep writes the result of a parameter sweep as text: the recommendation, and a table
+// with one row per option. No line exceeds options.Width. It fails only if writing to w fails.
 func WriteParameterSweep(w io.Writer, t *vary.Table, options TerminalOptions) error {
-	width := options.Width
-	if width == 0 {
-		width = defaultWidth
-	}
-	p := printer{terminalWidth: min(max(width, minWidth), maxWidth), useColour: options.UseColour}
-	p.writeParagraph("", styleFaint, sanitizeLine(t.Scenario+" · "+strings.Join(sweepMetadata(t), " · ")))
-	p.writeInputWarnings(t.ScenarioWarnings)
-	p.writeLine("")
-	p.writeParagraph("", styleBold, sanitizeLine(t.Summary()))
-	p.writeTable(sweepTable(t))
-	if len(t.DescribeConstantColumns()) > 0 {
-		p.writeParagraph("= ", styleFaint, sanitizeLine(describeConstantColumns(t)))
-	}
-	for i, note := range append(t.Legend(), t.Notes...) {
-		if i == 0 {
-			p.writeLine("")
-		}
-		p.writeParagraph("", styleNormal, sanitizeLine(note))
-	}
-	p.writeWarnings(withoutInputWarnings(t.Warnings, t.ScenarioWarnings))
-	if _, err := io.WriteString(w, p.out.String()); err != nil {
-		return fmt.Errorf("writing the table: %w", err)
-	}
-	return nil
+	return sweepReport(t).writeTerminal(w, options)
 }
 
 // WriteSweepHTML writes the result of a parameter sweep as an HTML page with charts.
@@ -45,15 +23,6 @@ func WriteSweepHTML(w io.Writer, t *vary.Table) error { return sweepReport(t).wr
 
 // WriteSweepMarkdown writes the result of a parameter sweep as Markdown.
 func WriteSweepMarkdown(w io.Writer, t *vary.Table) error { return sweepReport(t).writeMarkdown(w) }
-
-// sweepMetadata returns the model, run count, seed and version of a parameter sweep.
-func sweepMetadata(t *vary.Table) []string {
-	return []string{"simulated", t.Model, result.FormatCount(t.Replications, "run") + " each", fmt.Sprintf("seed %d", t.Seed), "kafkasim " + t.Version}
-}
-
-func describeConstantColumns(t *vary.Table) string {
-	return "the same for all: " + strings.Join(t.DescribeConstantColumns(), ", ")
-}
 
 func sweepTable(t *vary.Table) *table {
 	out := &table{title: t.RowNameHeading(), hasTwoLineHeaders: true}
@@ -88,49 +57,150 @@ func sweepTable(t *vary.Table) *table {
 }
 
 func sweepReport(t *vary.Table) *document {
-	d := &document{title: t.Scenario + ", varied", subtitleItems: sweepMetadata(t), description: t.Summary()}
-	blocks := append(inputWarningBlocks(t.ScenarioWarnings), contentBlock{table: sweepTable(t)})
-	if len(t.DescribeConstantColumns()) > 0 {
-		blocks = append(blocks, paragraphBlock("Also "+describeConstantColumns(t)+"."))
+	var keys []string
+	for _, key := range t.VariedKeys {
+		keys = append(keys, shortKeyName(key))
 	}
-	for _, note := range append(t.Legend(), t.Notes...) {
-		blocks = append(blocks, paragraphBlock(note))
+	d := &document{
+		title: t.Scenario + ": comparing " + result.JoinWithAnd(keys), verdict: sweepVerdict(t),
+		keyFigures: sweepKeyFigures(t), chart: func() *plot.Figure { return sweepChart(t) },
+		metadata: variantMetadata(t.Model, t.Replications, t.Seed, t.Version),
 	}
-	for _, w := range withoutInputWarnings(t.Warnings, t.ScenarioWarnings) {
-		blocks = append(blocks, labelledBlock("Warning: ", styleWarning, w))
+	d.setCaveats(t.ScenarioWarnings)
+	d.sections = []section{
+		{id: "options", title: "Options", blocks: []block{
+			sweepTable(t), faintParagraph(prefixIfAny("Same for all options: ", strings.Join(t.DescribeConstantColumns(), ", "))),
+			section{blocks: paragraphs(faintParagraph, append(t.Legend(), t.Notes...)...)},
+		}},
+		warningSection(t.Warnings, t.ScenarioWarnings),
+		{id: "time", title: "Over time", blocks: []block{chartGrid{build: func() []*plot.Figure { return plot.VariantComparisonFigures(t) }}}},
+		{id: "objectives", title: "Objectives by option", visibility: inPagesOnly, isCollapsed: true, blocks: sweepObjectiveBlocks(t)},
+		scenarioTextSection(sourceText(t.Runs[0].Set.About.Text)),
 	}
-	d.addSection(section{"values", "Value by value", blocks})
-	if f := plot.DurabilityFigure(t); f != nil {
-		d.addSection(section{"durability", "Durability and cost", []contentBlock{
-			paragraphBlock("Latency is that of writes while nothing is broken. Writes wait where too few copies are there, or no leader: a year of an average partition."),
-			{figures: []*plot.Figure{f}},
-		}})
-	}
-	d.addSection(section{"verdicts", "Objectives", sweepVerdictBlocks(t)})
-	if figures := plot.VariantComparisonFigures(t); len(figures) > 0 {
-		d.addSection(section{"time", "Over time", []contentBlock{
-			paragraphBlock("A line is the mean over " + result.FormatCount(t.Replications, "run") + " with one value. Point at a figure to read them; a dashed line is a fault, tinted while it lasts."),
-			{figures: figures},
-		}})
-	}
-	set := t.Runs[0].Set
-	d.addSection(section{"scenario", "The scenario", []contentBlock{{preformattedText: set.About.Text}}})
 	return d
 }
 
-// sweepVerdictBlocks returns a collapsed list of objective verdicts for each value of a parameter
-// sweep.
-func sweepVerdictBlocks(t *vary.Table) []contentBlock {
-	var blocks []contentBlock
+// sweepVerdict returns the sweep's summary, and makes sure that it starts with the recommendation.
+func sweepVerdict(t *vary.Table) verdict {
+	const prefix = "Recommended: "
+	switch summary := t.Summary(); {
+	case t.Rows[0].Verdict == "":
+		return verdictFromText(summary, styleNormal)
+	case t.RecommendedRowIndex == nil:
+		return verdictFromText(summary, styleWarning)
+	case strings.HasPrefix(summary, prefix):
+		return verdictFromText(summary, styleSuccess)
+	default:
+		return verdict{headline: prefix + optionName(t, *t.RecommendedRowIndex) + ".", details: summary, style: styleSuccess}
+	}
+}
+
+// optionName returns the name of row i with its key, as in "members 3".
+func optionName(t *vary.Table, i int) string {
+	if len(t.VariedKeys) == 1 {
+		return t.RowNameHeading() + " " + t.RowName(i)
+	}
+	return t.RowName(i)
+}
+
+// shortKeyName returns the last part of a scenario key, such as "acks" for producers.p.config.acks.
+func shortKeyName(key string) string {
+	return (&vary.Table{VariedKeys: []string{key}}).RowNameHeading()
+}
+
+// variantMetadata returns the metadata of a report that compares several variants of a scenario.
+func variantMetadata(model string, runs int, seed uint64, version string) []string {
+	return []string{"simulated", modelName(model), result.FormatCount(runs, "run") + " each", fmt.Sprintf("seed %d", seed), prefixIfAny("kafkasim ", version)}
+}
+
+// tradeOffColumns returns the measures by which the options differ most visibly: those of the
+// objectives, then the costs, then the others.
+func tradeOffColumns(t *vary.Table) []plot.BarColumn {
+	var byRank [3][]plot.BarColumn
+	for k := range t.Columns {
+		c, column := &t.Columns[k], tradeOffColumn(t, k)
+		if !t.IsColumnShown(k) || !slices.ContainsFunc(column.Bars, func(b plot.Bar) bool { return b.Label != column.Bars[0].Label }) {
+			continue
+		}
+		switch isCost := c.Name == vary.PriceColumnName || strings.HasSuffix(c.Unit, "-seconds"); {
+		case c.IsUsedByObjective && len(byRank[0]) < 2: // Leave room for the costs.
+			byRank[0] = append(byRank[0], column)
+		case isCost:
+			byRank[1] = append(byRank[1], column)
+		default:
+			byRank[2] = append(byRank[2], column)
+		}
+	}
+	var columns []plot.BarColumn
+	for _, column := range slices.Concat(byRank[:]...) {
+		if i := slices.IndexFunc(columns, func(other plot.BarColumn) bool { return slices.Equal(other.Bars, column.Bars) }); i < 0 {
+			columns = append(columns, column)
+		} else if strings.Contains(columns[i].Title, ".") { // Show equal columns once, and prefer a plain title to a metric name.
+			columns[i].Title = column.Title
+		}
+	}
+	return columns
+}
+
+// tradeOffColumn returns the rounded values of column k. It shows the yearly model's availability as
+// downtime, because bars of ratios close to 1 all look the same.
+func tradeOffColumn(t *vary.Table, k int) plot.BarColumn {
+	c := &t.Columns[k]
+	column := plot.BarColumn{Title: c.Title}
+	for i := range t.Rows {
+		value, set := float64(t.Rows[i].ColumnValues[k]), t.Runs[i].Set
+		label := formatApproximate(value, c.Unit)
+		switch {
+		case math.IsNaN(value):
+		case c.Name == vary.PriceColumnName:
+			label = formatDollars(value)
+		case c.Metric == "produce.availability" && set.Years != nil:
+			value = unavailableSeconds(set, value)
+			column.Title, label = "write downtime "+describeYearlyPeriod(set), formatApproximate(value, "s")
+		case strings.HasPrefix(t.FormatCell(i, k), "≥"):
+			label = "≥ " + label
+		}
+		column.Bars = append(column.Bars, plot.Bar{Value: value, Label: label})
+	}
+	return column
+}
+
+// sweepKeyFigures returns the number of options that pass, and the values of the recommended one.
+func sweepKeyFigures(t *vary.Table) []keyFigure {
+	if t.Rows[0].Verdict == "" {
+		return nil
+	}
+	passing := slices.DeleteFunc(slices.Clone(t.Rows), func(r vary.Row) bool { return r.Verdict != result.Pass.String() })
+	figures := []keyFigure{{label: "Options that meet all objectives", value: fmt.Sprintf("%d of %d", len(passing), len(t.Rows))}}
+	if t.RecommendedRowIndex == nil {
+		return figures
+	}
+	for _, column := range tradeOffColumns(t) {
+		if bar := column.Bars[*t.RecommendedRowIndex]; !math.IsNaN(bar.Value) && len(figures) < maxKeyFigures {
+			figures = append(figures, keyFigure{label: capitalizeWords(column.Title), value: bar.Label, note: "with the recommended option"})
+		}
+	}
+	return figures
+}
+
+func sweepChart(t *vary.Table) *plot.Figure {
+	chart := plot.BarChart{Title: "Trade-off between the options", Columns: tradeOffColumns(t)}
+	for i := range t.Rows {
+		row := plot.BarRow{Name: optionName(t, i)}
+		if t.RecommendedRowIndex != nil && i == *t.RecommendedRowIndex {
+			row.Name, row.Emphasis = row.Name+" (recommended)", plot.EmphasisRecommended
+		} else if t.Rows[i].Verdict == result.Fail.String() {
+			row.Name, row.Emphasis = row.Name+" (fails)", plot.EmphasisRejected
+		}
+		chart.Rows = append(chart.Rows, row)
+	}
+	return chart.Figure()
+}
+
+// sweepObjectiveBlocks returns the objective verdicts of each option.
+func sweepObjectiveBlocks(t *vary.Table) (blocks []block) {
 	for i := range t.Runs {
-		var all []verdictEntry
-		for k := range t.Runs[i].Set.Objectives {
-			o := &t.Runs[i].Set.Objectives[k]
-			all = append(all, verdictEntry{verdictLabel: o.Verdict.String(), style: verdictStyle(o.Verdict), objectiveOrScenarioName: o.Expression, evidenceText: describeEvidence(o)})
-		}
-		if len(all) > 0 {
-			blocks = append(blocks, contentBlock{collapsedSections: []section{{title: t.RowName(i) + ": " + t.Rows[i].Verdict, blocks: []contentBlock{{verdicts: all}}}}})
-		}
+		blocks = append(blocks, section{title: t.RowName(i) + ": " + t.Rows[i].Verdict, blocks: []block{objectiveOutcomes(t.Runs[i].Set.Objectives)}})
 	}
 	return blocks
 }

@@ -1,17 +1,17 @@
 package render
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 )
 
-// A table has a column of row names on the left, followed by right-aligned value columns.
+// A table is a block with a column of row names on the left, followed by right-aligned value columns.
 type table struct {
 	title             string
 	headers           []columnHeader
 	rows              []tableRow
 	hasTwoLineHeaders bool // if true, terminal output splits multi-word column headers over two lines
+	isSplitToFit      bool // if true, terminal output continues columns that do not fit in a further table
 }
 
 // A columnHeader is the heading of a table column. If the table is too wide, the columns with the
@@ -37,51 +37,93 @@ type tableRow struct {
 
 const spacesBetweenColumns = 2
 
-// writeTable writes a blank line and the table. It writes nothing if the table has no rows.
-func (p *printer) writeTable(t *table) {
+func (t *table) writeTerminal(out *terminalWriter) {
+	clean := *t
+	clean.title, clean.headers, clean.rows = sanitizeLine(t.title), slices.Clone(t.headers), slices.Clone(t.rows)
+	for i := range clean.headers {
+		clean.headers[i].text = sanitizeLine(clean.headers[i].text)
+	}
+	for i, r := range t.rows {
+		clean.rows[i].name, clean.rows[i].cells = sanitizeLine(r.name), nil
+		for _, cell := range r.cells {
+			clean.rows[i].cells = append(clean.rows[i].cells, sanitizeLine(cell))
+		}
+	}
+	if t.isSplitToFit {
+		out.writeSplitTable(&clean)
+	} else {
+		out.writeTable(&clean)
+	}
+}
+
+// writeSplitTable writes a wide table as several narrower tables. Each narrower table has as many
+// columns as fit in the terminal, and only the rows that have a value in those columns.
+func (out *terminalWriter) writeSplitTable(wideTable *table) {
+	for from := 0; from < len(wideTable.headers); {
+		t := &table{title: wideTable.title, hasTwoLineHeaders: from == 0}
+		wideTable.hasTwoLineHeaders = t.hasTwoLineHeaders
+		to, width := from, min(wideTable.rowNameColumnWidth(), out.Width*9/20)
+		for ; to < len(wideTable.headers); to++ {
+			if width += spacesBetweenColumns + wideTable.columnWidths([]int{to})[0]; width > out.Width && to > from {
+				break
+			}
+		}
+		t.headers = wideTable.headers[from:to]
+		for _, r := range wideTable.rows {
+			if r.cells = r.cells[from:to]; slices.ContainsFunc(r.cells, func(text string) bool { return text != missingValuePlaceholder }) {
+				t.rows = append(t.rows, r)
+			}
+		}
+		out.writeTable(t)
+		from = to
+	}
+}
+
+// writeTable writes a sanitized table after a blank line. It writes nothing if the table has no rows.
+func (out *terminalWriter) writeTable(t *table) {
 	if len(t.rows) == 0 {
 		return
 	}
-	shown, omitted := p.fitColumns(t)
+	shown, omitted := out.fitColumns(t)
 	widths := t.columnWidths(shown)
 	cellsWidth := 0
-	for _, w := range widths {
-		cellsWidth += spacesBetweenColumns + w
+	for _, width := range widths {
+		cellsWidth += spacesBetweenColumns + width
 	}
-	nameWidth := min(t.rowNameColumnWidth(), p.terminalWidth-cellsWidth)
-	p.writeLine("")
+	nameWidth := min(t.rowNameColumnWidth(), out.Width-cellsWidth)
+	out.writeBlankLine()
 	var b strings.Builder
 	title := elideMiddle(t.title, nameWidth)
 	if t.hasTwoLineHeaders {
 		b.WriteString(spaces(nameWidth))
 		for i, column := range shown {
 			upper, _ := t.headers[column].splitLastWord()
-			b.WriteString(spaces(spacesBetweenColumns+widths[i]-displayWidth(upper)) + p.colourize(styleFaint, upper))
+			b.WriteString(spaces(spacesBetweenColumns+widths[i]-displayWidth(upper)) + out.colourize(styleFaint, upper))
 		}
-		p.writeLine(b.String())
+		out.writeLine(b.String())
 		b.Reset()
 	}
-	b.WriteString(p.colourize(styleBold, title) + spaces(nameWidth-displayWidth(title)))
+	b.WriteString(out.colourize(styleBold, title) + spaces(nameWidth-displayWidth(title)))
 	for i, column := range shown {
 		h := t.headers[column].text
 		if t.hasTwoLineHeaders {
 			_, h = t.headers[column].splitLastWord()
 		}
-		b.WriteString(spaces(spacesBetweenColumns+widths[i]-displayWidth(h)) + p.colourize(styleFaint, h))
+		b.WriteString(spaces(spacesBetweenColumns+widths[i]-displayWidth(h)) + out.colourize(styleFaint, h))
 	}
-	p.writeLine(b.String())
+	out.writeLine(b.String())
 	for _, r := range t.rows {
 		b.Reset()
 		name := spaces(r.indentWidth) + elideMiddle(r.name, nameWidth-r.indentWidth)
-		b.WriteString(p.colourize(r.style, name) + spaces(nameWidth-displayWidth(name)))
+		b.WriteString(out.colourize(r.style, name) + spaces(nameWidth-displayWidth(name)))
 		for i, column := range shown {
 			cell := r.cells[column]
-			b.WriteString(spaces(spacesBetweenColumns+widths[i]-displayWidth(cell)) + p.colourize(r.style, cell))
+			b.WriteString(spaces(spacesBetweenColumns+widths[i]-displayWidth(cell)) + out.colourize(r.style, cell))
 		}
-		p.writeLine(b.String())
+		out.writeLine(b.String())
 	}
 	if len(omitted) > 0 {
-		p.writeParagraph("", styleNormal, fmt.Sprintf("(left out in %d columns: %s)", p.terminalWidth, strings.Join(omitted, ", ")))
+		out.writeParagraph("", styleNormal, "(widen the terminal to see: "+strings.Join(omitted, ", ")+")")
 	}
 }
 
@@ -89,18 +131,18 @@ func (p *printer) writeTable(t *table) {
 // the headings of the omitted columns. Columns with identical headings are omitted together. Row
 // names get up to 45 % of the width; longer row names are shortened so that they do not displace a
 // column.
-func (p *printer) fitColumns(t *table) (shown []int, omitted []string) {
+func (out *terminalWriter) fitColumns(t *table) (shown []int, omitted []string) {
 	for i := range t.headers {
 		if slices.ContainsFunc(t.rows, func(r tableRow) bool { return r.cells[i] != "" }) || t.headers[i].dropPriority == 0 {
 			shown = append(shown, i)
 		}
 	}
 	for {
-		need := min(t.rowNameColumnWidth(), p.terminalWidth*9/20)
-		for _, w := range t.columnWidths(shown) {
-			need += spacesBetweenColumns + w
+		need := min(t.rowNameColumnWidth(), out.Width*9/20)
+		for _, width := range t.columnWidths(shown) {
+			need += spacesBetweenColumns + width
 		}
-		if need <= p.terminalWidth {
+		if need <= out.Width {
 			return shown, omitted
 		}
 		dropIndex := 0

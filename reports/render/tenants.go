@@ -1,7 +1,6 @@
 package render
 
 import (
-	"fmt"
 	"io"
 	"math"
 	"slices"
@@ -10,31 +9,14 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare/tenants"
+	"github.com/kafkasim/kafkasim/reports/plot"
 )
 
 // WriteTenantComparison writes a text comparison of each tenant's performance in three layouts: a
 // shared cluster, a shared cluster with quotas, and a dedicated cluster per tenant. It includes the
 // cost of each layout. No line exceeds options.Width. It fails only if writing to w fails.
 func WriteTenantComparison(w io.Writer, t *tenants.Table, options TerminalOptions) error {
-	width := options.Width
-	if width == 0 {
-		width = defaultWidth
-	}
-	p := printer{terminalWidth: min(max(width, minWidth), maxWidth), useColour: options.UseColour}
-	p.writeParagraph("", styleFaint, sanitizeLine(t.Scenario+" · "+strings.Join(tenantsMetadata(t), " · ")))
-	p.writeInputWarnings(t.ScenarioWarnings)
-	p.writeLine("")
-	p.writeParagraph("", styleBold, sanitizeLine(t.Summary()))
-	p.writeTable(tenantsTable(t))
-	p.writeLine("")
-	for _, note := range t.Notes {
-		p.writeParagraph("", styleNormal, sanitizeLine(note))
-	}
-	p.writeWarnings(withoutInputWarnings(t.Warnings, t.ScenarioWarnings))
-	if _, err := io.WriteString(w, p.out.String()); err != nil {
-		return fmt.Errorf("writing the table: %w", err)
-	}
-	return nil
+	return tenantsReport(t).writeTerminal(w, options)
 }
 
 // WriteTenantsHTML writes the tenant comparison as an HTML page.
@@ -45,14 +27,10 @@ func WriteTenantsMarkdown(w io.Writer, t *tenants.Table) error {
 	return tenantsReport(t).writeMarkdown(w)
 }
 
-func tenantsMetadata(t *tenants.Table) []string {
-	return []string{"simulated", t.Model, result.FormatCount(t.Replications, "run") + " each", fmt.Sprintf("seed %d", t.Seed), "kafkasim " + t.Version}
-}
-
 // tenantsTable returns a table of each tenant's metrics, with one column per cluster layout
 // (shared, shared with quotas, or dedicated). It omits rows without a positive value.
 func tenantsTable(t *tenants.Table) *table {
-	out := &table{title: "a run"}
+	out := &table{title: "per run"}
 	for i := range t.ClusterLayouts {
 		out.headers = append(out.headers, columnHeader{t.ClusterLayouts[i].Name, 0})
 	}
@@ -71,9 +49,9 @@ func tenantsTable(t *tenants.Table) *table {
 	}
 	for k := range t.ClusterLayouts[0].Tenants {
 		heading(t.ClusterLayouts[0].Tenants[k].Name)
-		add("writes, median", "s", func(w *tenants.ClusterLayoutResult) float64 { return float64(w.Tenants[k].ProduceLatencyP50) })
-		add("writes, 99th percentile", "s", func(w *tenants.ClusterLayoutResult) float64 { return float64(w.Tenants[k].ProduceLatencyP99) })
-		add("consumer lag, at most", "s", func(w *tenants.ClusterLayoutResult) float64 { return float64(w.Tenants[k].MaxLagSeconds) })
+		add("median produce latency", "s", func(w *tenants.ClusterLayoutResult) float64 { return float64(w.Tenants[k].ProduceLatencyP50) })
+		add("p99 produce latency", "s", func(w *tenants.ClusterLayoutResult) float64 { return float64(w.Tenants[k].ProduceLatencyP99) })
+		add("peak consumer lag", "s", func(w *tenants.ClusterLayoutResult) float64 { return float64(w.Tenants[k].MaxLagSeconds) })
 		add("throttled for", "s", func(w *tenants.ClusterLayoutResult) float64 { return float64(w.Tenants[k].ThrottledSeconds) })
 		add("records lost", "records", func(w *tenants.ClusterLayoutResult) float64 { return float64(w.Tenants[k].LostRecords) })
 	}
@@ -90,8 +68,8 @@ func tenantsTable(t *tenants.Table) *table {
 		brokers.cells = append(brokers.cells, strings.Join(brokerCounts, " + "))
 	}
 	out.rows = append(out.rows, brokers)
-	add("USD a month for them", "", func(w *tenants.ClusterLayoutResult) float64 { return math.Round(w.MonthlyPriceUSD) })
-	add("controllers beside them", "", func(w *tenants.ClusterLayoutResult) float64 { return float64(w.DedicatedControllerCount) })
+	add("brokers, USD per month", "", func(w *tenants.ClusterLayoutResult) float64 { return math.Round(w.MonthlyPriceUSD) })
+	add("dedicated controllers", "", func(w *tenants.ClusterLayoutResult) float64 { return float64(w.DedicatedControllerCount) })
 	return out
 }
 
@@ -100,15 +78,41 @@ func tenantsTable(t *tenants.Table) *table {
 const maxListedClusterSizes = 4
 
 func tenantsReport(t *tenants.Table) *document {
-	d := &document{title: t.Scenario + ", by tenant", subtitleItems: tenantsMetadata(t), description: t.Summary()}
-	blocks := append(inputWarningBlocks(t.ScenarioWarnings), contentBlock{table: tenantsTable(t)})
-	for _, note := range t.Notes {
-		blocks = append(blocks, paragraphBlock(note))
+	d := &document{
+		title: t.Scenario + ": comparing tenant isolation", verdict: verdictFromText(t.Summary(), styleNormal),
+		chart: func() *plot.Figure { return tenantsChart(t) }, metadata: variantMetadata(t.Model, t.Replications, t.Seed, t.Version),
 	}
-	for _, w := range withoutInputWarnings(t.Warnings, t.ScenarioWarnings) {
-		blocks = append(blocks, labelledBlock("Warning: ", styleWarning, w))
+	for i := range t.ClusterLayouts {
+		layout := &t.ClusterLayouts[i]
+		f := keyFigure{label: capitalize(layout.Name), value: result.FormatCount(layout.BrokerCount, "broker")}
+		if layout.MonthlyPriceUSD > 0 {
+			f.note = formatDollars(layout.MonthlyPriceUSD) + " per month"
+		}
+		d.keyFigures = append(d.keyFigures, f)
 	}
-	d.addSection(section{"tenants", "Tenant by tenant", blocks})
-	d.addSection(section{"scenario", "The scenario", []contentBlock{{preformattedText: t.ScenarioText}}})
+	d.setCaveats(t.ScenarioWarnings)
+	d.sections = []section{
+		{id: "tenants", title: "Tenants", blocks: []block{tenantsTable(t), section{blocks: paragraphs(plainParagraph, t.Notes...)}}},
+		warningSection(t.Warnings, t.ScenarioWarnings),
+		scenarioTextSection(sourceText(t.ScenarioText)),
+	}
 	return d
+}
+
+// tenantsChart plots the broker count and each tenant's p99 produce latency in each layout.
+func tenantsChart(t *tenants.Table) *plot.Figure {
+	chart := plot.BarChart{Title: "Cost and produce latency by layout", Columns: []plot.BarColumn{{Title: "brokers"}}}
+	for _, tenant := range t.ClusterLayouts[0].Tenants {
+		chart.Columns = append(chart.Columns, plot.BarColumn{Title: "p99 of " + tenant.Name})
+	}
+	for i := range t.ClusterLayouts {
+		layout := &t.ClusterLayouts[i]
+		chart.Rows = append(chart.Rows, plot.BarRow{Name: layout.Name})
+		chart.Columns[0].Bars = append(chart.Columns[0].Bars, plot.Bar{Value: float64(layout.BrokerCount), Label: strconv.Itoa(layout.BrokerCount)})
+		for k, tenant := range layout.Tenants {
+			p99 := float64(tenant.ProduceLatencyP99)
+			chart.Columns[k+1].Bars = append(chart.Columns[k+1].Bars, plot.Bar{Value: p99, Label: formatApproximate(p99, "s")})
+		}
+	}
+	return chart.Figure()
 }

@@ -1,10 +1,11 @@
 package render
 
 import (
+	"cmp"
 	"fmt"
 	"io"
-
-	"github.com/kafkasim/kafkasim/models/result"
+	"slices"
+	"strings"
 )
 
 // TerminalOptions configure the width, colours and level of detail of terminal output.
@@ -12,7 +13,7 @@ type TerminalOptions struct {
 	Width         int    // terminal width in columns; clamped to 40..200, and 0 means 80
 	UseColour     bool   // whether to colour the output with ANSI escape codes
 	ShowAllTables bool   // show all tables, not only the summary and the verdicts
-	Footer        string // text of the last output line, such as a hint on how to get more detail
+	Footer        string // hint on how to get more detail; printed last, if ShowAllTables would add tables
 }
 
 // The default terminal width and the range of supported widths, in columns.
@@ -22,51 +23,171 @@ const (
 	maxWidth     = 200
 )
 
-// WriteTerminal writes a result as text: the run's metadata, a short summary, the objective
-// verdicts and the warnings. With options.ShowAllTables it also writes record counts, latency and
-// lag, durability, other metrics and guarantees. No line exceeds options.Width. Table columns that
-// do not fit are omitted, least important first, and row names are shortened only as a last resort.
-// It fails only if writing to w fails.
-func WriteTerminal(w io.Writer, set *result.Set, options TerminalOptions) error {
-	width := options.Width
-	if width == 0 {
-		width = defaultWidth
+// A terminalWriter builds terminal output in memory. Its methods sanitize all text.
+type terminalWriter struct {
+	TerminalOptions
+	text strings.Builder
+}
+
+// writeTerminal writes the document as text. No line exceeds options.Width, except for suggested
+// flags.
+func (d *document) writeTerminal(w io.Writer, options TerminalOptions) error {
+	options.Width = min(max(cmp.Or(options.Width, defaultWidth), minWidth), maxWidth)
+	out := &terminalWriter{TerminalOptions: options}
+	out.writeStyled("", styleFaint, d.title)
+	out.writeStyled("", styleWarning, d.verdict.notice)
+	out.writeVerdict(&d.verdict)
+	for _, s := range append([]section{d.caveatSection(), {blocks: d.lead}}, d.sections...) {
+		s.writeTerminal(out)
 	}
-	p := printer{results: set, terminalWidth: min(max(width, minWidth), maxWidth), useColour: options.UseColour, showFullOutput: options.ShowAllTables}
-	p.writeHeader()
-	p.writeSummary()
-	p.writeYearlyModelTables()
-	p.writeObjectives()
-	if !options.ShowAllTables {
-		p.writeApproximationFootnote()
-	}
-	p.writeWarnings(set.WarningsWithoutCaveats())
-	if options.ShowAllTables {
-		p.writeAlerts()
-		p.writeRecordCounts()
-		p.writePercentileTables()
-		p.writeDurabilityTable()
-		p.writeOtherMetrics()
-		p.writeGuarantees()
-		p.writeSampledIncidents()
-		p.writeApproximations()
-		p.writeOperatorLog()
+	if options.ShowAllTables || !slices.ContainsFunc(d.sections, func(s section) bool { return s.visibility == inFullOutputAndPages }) {
 		options.Footer = ""
 	}
-	if set.About.Compression != "" || set.About.Settings != "" || options.Footer != "" {
-		p.writeLine("")
+	if len(d.metadata) > 0 || options.Footer != "" {
+		out.writeBlankLine()
 	}
-	if set.About.Compression != "" {
-		p.writeParagraph("", styleFaint, set.About.Compression)
+	for _, line := range joinAndWrap(d.metadata, " · ", out.Width) {
+		out.writeLine(out.colourize(styleFaint, line))
 	}
-	if set.About.Settings != "" {
-		p.writeParagraph("", styleFaint, "Settings: "+set.About.Settings+".")
-	}
-	if options.Footer != "" {
-		p.writeParagraph("", styleFaint, options.Footer)
-	}
-	if _, err := io.WriteString(w, p.out.String()); err != nil {
-		return fmt.Errorf("writing the table: %w", err)
+	out.writeStyled("", styleFaint, options.Footer)
+	if _, err := io.WriteString(w, out.text.String()); err != nil {
+		return fmt.Errorf("writing the report: %w", err)
 	}
 	return nil
 }
+
+func (out *terminalWriter) writeVerdict(v *verdict) {
+	label := ""
+	if v.label != "" {
+		label = v.label + spaces(spacesBetweenColumns)
+	}
+	out.writeStyled(label, cmp.Or(v.style, styleBold), v.headline)
+	out.writeParagraph(spaces(displayWidth(label)), styleNormal, v.details)
+}
+
+func (out *terminalWriter) writeLine(text string) {
+	out.text.WriteString(strings.TrimRight(text, " ") + "\n")
+}
+
+// writeBlankLine separates the next output from any previous output.
+func (out *terminalWriter) writeBlankLine() {
+	if out.text.Len() > 0 {
+		out.writeLine("")
+	}
+}
+
+// writeParagraph writes a label in the given style, followed by text, wrapped to the terminal width.
+// Continuation lines are indented by the width of the label. It writes nothing if text is empty.
+func (out *terminalWriter) writeParagraph(label string, labelStyle style, text string) {
+	out.writeWrapped(label, labelStyle, text, styleNormal)
+}
+
+// writeStyled is like writeParagraph, but applies the style to the text too.
+func (out *terminalWriter) writeStyled(label string, s style, text string) {
+	out.writeWrapped(label, s, text, s)
+}
+
+func (out *terminalWriter) writeWrapped(label string, labelStyle style, text string, textStyle style) {
+	if label = sanitizeLine(label); displayWidth(label) > out.Width/2 { // Let a long label flow into the text, because it would leave too little room.
+		label, text = "", label+text
+	}
+	indent := displayWidth(label)
+	for i, line := range wrapText(sanitizeLine(text), out.Width-indent) {
+		if i == 0 {
+			out.writeLine(out.colourize(labelStyle, label) + out.colourize(textStyle, line))
+		} else {
+			out.writeLine(spaces(indent) + out.colourize(textStyle, line))
+		}
+	}
+}
+
+// colourize wraps text in the ANSI codes of a style if colours are enabled. Measure the width of
+// text before calling colourize, because displayWidth would count the codes.
+func (out *terminalWriter) colourize(s style, text string) string {
+	if !out.UseColour || s == styleNormal || text == "" {
+		return text
+	}
+	return s.ansiCode() + text + "\x1b[0m"
+}
+
+func (s section) writeTerminal(out *terminalWriter) {
+	if s.visibility == inPagesOnly || s.visibility == inFullOutputAndPages && !out.ShowAllTables || s.visibility == inShortOutputOnly && out.ShowAllTables {
+		return
+	}
+	body := &terminalWriter{TerminalOptions: out.TerminalOptions}
+	for _, b := range s.blocks {
+		b.writeTerminal(body)
+	}
+	if body.text.Len() > 0 {
+		out.writeBlankLine()
+		out.writeStyled("", styleBold, s.title)
+		out.text.WriteString(body.text.String())
+	}
+}
+
+func (p paragraph) writeTerminal(out *terminalWriter) { out.writeParagraph(p.label, p.style, p.text) }
+
+func (l bulletList) writeTerminal(out *terminalWriter) {
+	for _, item := range l {
+		marker := "- "
+		if item.style == styleWarning {
+			marker = "! "
+		}
+		out.writeParagraph(marker, item.style, item.text)
+	}
+}
+
+func (l summaryList) writeTerminal(out *terminalWriter) {
+	widest := 0
+	for _, line := range l {
+		widest = max(widest, displayWidth(line.label))
+	}
+	for i, line := range l {
+		label := "  " + padRight(l.labelAt(i), widest+spacesBetweenColumns)
+		if line.label == suggestedFlagLabel { // Print a suggested flag without wrapping, because a line break would end the pasted shell command.
+			out.writeLine(out.colourize(line.style, label) + sanitizeLine(line.text))
+			continue
+		}
+		out.writeParagraph(label, line.style, line.text)
+	}
+}
+
+// minWidthForTwoColumns is the smallest terminal width at which an outcome's label and name share a
+// line.
+const minWidthForTwoColumns = 60
+
+func (l outcomeList) writeTerminal(out *terminalWriter) {
+	widest := 0
+	for i := range l {
+		widest = max(widest, displayWidth(l[i].label))
+	}
+	for i := range l {
+		o := &l[i]
+		label := padRight(o.label, widest+spacesBetweenColumns)
+		if out.Width < minWidthForTwoColumns {
+			out.writeStyled("", o.style, o.label)
+			label = "  "
+		}
+		indent := spaces(displayWidth(label))
+		if o.isExpression || o.evidence == "" {
+			out.writeParagraph(label, o.style, o.name)
+			out.writeParagraph(indent, styleNormal, o.evidence)
+		} else {
+			out.writeParagraph(label, o.style, o.name+": "+o.evidence)
+		}
+		for _, note := range o.notes {
+			out.writeParagraph(indent+"- ", styleNormal, note.fullText())
+		}
+	}
+}
+
+func (l timeline) writeTerminal(out *terminalWriter) {
+	for _, e := range l {
+		out.writeParagraph(fmt.Sprintf("%9s  ", e.timestamp), styleNormal, e.text)
+	}
+}
+
+// The terminal does not show diagrams, charts or source text.
+func (rackDiagram) writeTerminal(*terminalWriter) {}
+func (chartGrid) writeTerminal(*terminalWriter)   {}
+func (sourceText) writeTerminal(*terminalWriter)  {}

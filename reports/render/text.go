@@ -1,6 +1,7 @@
 package render
 
 import (
+	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -34,15 +35,6 @@ func (s style) ansiCode() string {
 	case styleNormal:
 	}
 	return ""
-}
-
-// colourize wraps text in the ANSI codes of a style if colours are enabled. Measure the width of
-// text before calling colourize, because displayWidth would count the codes.
-func (p *printer) colourize(s style, text string) string {
-	if !p.useColour || s == styleNormal || text == "" {
-		return text
-	}
-	return s.ansiCode() + text + "\x1b[0m"
 }
 
 // displayWidth returns the number of terminal columns that text occupies. Most runes take one
@@ -162,7 +154,7 @@ func splitKeepingUnits(text, separator string) []string {
 // punctuation.
 func isUnit(word string) bool {
 	switch strings.TrimRight(word, ";,.:)") {
-	case "%", "ns", "µs", "ms", "s", "min", "h", "days",
+	case "%", "ns", "µs", "ms", "s", "min", "h", "days", "million", "billion",
 		"B", "KiB", "MiB", "GiB", "TiB", "PiB", "B/s", "KB/s", "MB/s", "GB/s", "TB/s", "PB/s":
 		return true
 	}
@@ -181,3 +173,75 @@ func splitAtWidth(word string, width int) (head, rest string) {
 }
 
 func spaces(n int) string { return strings.Repeat(" ", max(n, 0)) }
+
+// joinAndWrap joins the strings in parts with separator, into as few lines of the given width as
+// possible. It splits one of the strings only if that string is longer than a line.
+func joinAndWrap(parts []string, separator string, width int) []string {
+	var lines []string
+	line := ""
+	for _, part := range parts {
+		if part = sanitizeLine(part); part == "" {
+			continue
+		}
+		if line != "" && displayWidth(line)+displayWidth(separator)+displayWidth(part) <= width {
+			line += separator + part
+			continue
+		}
+		if line != "" {
+			lines = append(lines, line)
+		}
+		pieces := wrapText(part, width)
+		if len(pieces) == 0 {
+			line = ""
+			continue
+		}
+		lines = append(lines, pieces[:len(pieces)-1]...)
+		line = pieces[len(pieces)-1]
+	}
+	if line != "" {
+		lines = append(lines, line)
+	}
+	return lines
+}
+
+// padRight appends spaces to text until it is width columns wide.
+func padRight(text string, width int) string { return text + spaces(width-displayWidth(text)) }
+
+// SanitizeLines makes multi-line text safe to print on a terminal. It replaces unprintable
+// characters with question marks and each tab with two spaces.
+func SanitizeLines(text string) string {
+	lines := strings.Split(strings.ReplaceAll(strings.ReplaceAll(text, "\r\n", "\n"), "\t", "  "), "\n")
+	for i := range lines {
+		lines[i] = sanitizeLine(lines[i])
+	}
+	return strings.Join(lines, "\n")
+}
+
+func capitalize(s string) string {
+	if s == "" {
+		return s
+	}
+	first, size := utf8.DecodeRuneInString(s)
+	return string(unicode.ToUpper(first)) + s[size:]
+}
+
+// capitalizeWords capitalizes a title, unless it starts with a metric or percentile such as p99.
+func capitalizeWords(title string) string {
+	if first, _, _ := strings.Cut(title, " "); strings.ContainsAny(first, "._(0123456789") {
+		return title
+	}
+	return capitalize(title)
+}
+
+// prefixIfAny returns prefix followed by text, or "" if text is empty.
+func prefixIfAny(prefix, text string) string {
+	if text == "" {
+		return ""
+	}
+	return prefix + text
+}
+
+// joinNonEmpty joins the parts that are not empty.
+func joinNonEmpty(parts []string, separator string) string {
+	return strings.Join(slices.DeleteFunc(slices.Clone(parts), func(part string) bool { return part == "" }), separator)
+}

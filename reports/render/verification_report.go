@@ -1,127 +1,188 @@
 package render
 
 import (
+	"cmp"
 	"fmt"
+	"io"
+	"math"
+	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/reports/verify"
 )
 
+// WriteVerification writes a text comparison of simulated predictions with measurements of real
+// Kafka. The verdict comes first. Each scenario then gets a table of the metrics that count towards
+// its verdict, and a list of mispredictions. No line exceeds options.Width. It fails only if writing
+// to w fails.
+func WriteVerification(w io.Writer, v *verify.Verification, options TerminalOptions) error {
+	return verificationReport(v).writeTerminal(w, options)
+}
+
+// WriteVerificationMarkdown writes a comparison of simulated predictions with measurements of real
+// Kafka as Markdown.
+func WriteVerificationMarkdown(w io.Writer, v *verify.Verification) error {
+	return verificationReport(v).writeMarkdown(w)
+}
+
+// WriteVerificationHTML writes a comparison of simulated predictions with measurements of real
+// Kafka as an HTML page. Its charts overlay the predicted and measured values.
+func WriteVerificationHTML(w io.Writer, v *verify.Verification) error {
+	return verificationReport(v).writeHTML(w)
+}
+
 // verificationReport builds the report that compares simulated predictions with measurements of
-// real Kafka. The verdicts come first, followed by each scenario with its predicted and measured
-// values overlaid.
+// real Kafka.
 func verificationReport(v *verify.Verification) *document {
-	title := "Verification"
+	d := &document{
+		title: "Verification", metadata: verificationMetadata(v), verdict: verificationVerdict(v), keyFigures: verificationKeyFigures(v),
+		chart: func() *plot.Figure { return verificationChart(v) },
+	}
 	if len(v.Scenarios) == 1 {
-		title += " of " + v.Scenarios[0].Name
+		d.title += " of " + v.Scenarios[0].Name
 	}
-	d := &document{title: title, subtitleItems: verificationMetadata(v), description: "What was predicted, and what real Kafka did."}
-	d.addSection(section{"verdicts", "Verdicts", verificationVerdictBlocks(v)})
-	if len(v.Scenarios) > 1 {
-		d.addSection(section{"metrics", "By metric, over all scenarios", []contentBlock{
-			{table: accuracyByMetricTable(v)}, labelledBlock("Together: ", styleBold, describeAccuracy(&v.OverallSummary)),
-		}})
-	}
+	var outcomes outcomeList
+	var scenarios []section
+	var caveats []string
 	for i := range v.Scenarios {
-		s := &v.Scenarios[i]
-		d.addSection(section{scenarioSectionID(i), s.Name, verifiedScenarioBlocks(s)})
+		s, id := &v.Scenarios[i], fmt.Sprintf("scenario-%d", i+1)
+		outcomes = append(outcomes, outcome{label: string(s.Verdict), style: verificationVerdictStyle(s.Verdict), name: s.Name, evidence: describeAccuracy(&s.Summary), sectionID: id})
+		scenarios = append(scenarios, section{id: id, title: s.Name + ": " + string(s.Verdict), isCollapsed: len(v.Scenarios) > 1 && s.Verdict == verify.Pass, blocks: verifiedScenarioBlocks(s)})
+		for _, text := range s.InputAmbiguities {
+			caveats = append(caveats, s.Name+": "+text)
+		}
 	}
-	if c := v.Calibration; c != nil && len(c.Provenance) > 0 {
-		d.addSection(section{"calibration", "The calibration", []contentBlock{
-			paragraphBlock("Where the profile of the machine comes from, that the prediction was made with:"),
-			{preformattedText: strings.Join(c.Provenance, "\n")},
+	if d.setCaveats(caveats); v.Partial {
+		d.verdict.notice = strings.TrimSpace(partialVerificationNotice + " " + d.verdict.notice)
+	}
+	d.lead = []block{accuracyGoalOutcomes(v)}
+	d.sections = []section{{id: "scenarios", title: "Scenarios", blocks: []block{outcomes}}, warningSection(v.Warnings, nil)}
+	if len(v.Scenarios) > 1 {
+		d.sections = append(d.sections, section{id: "metrics", title: "Accuracy by metric", blocks: []block{
+			accuracyByMetricTable(v), paragraph{"Total: ", styleBold, describeAccuracy(&v.OverallSummary)},
 		}})
+	}
+	d.sections = append(d.sections, scenarios...)
+	if c := v.Calibration; c != nil {
+		d.sections = append(d.sections, section{
+			id: "calibration", title: "Source of the hardware profile", visibility: inPagesOnly, isCollapsed: true, blocks: []block{sourceText(strings.Join(c.Provenance, "\n"))},
+		})
 	}
 	return d
 }
 
-func scenarioSectionID(i int) string { return fmt.Sprintf("scenario-%d", i+1) }
+const partialVerificationNotice = "Partial result: the verification was stopped early."
 
-func verificationVerdictBlocks(v *verify.Verification) []contentBlock {
-	all := []verdictEntry{{verdictLabel: string(v.Verdict), style: verificationVerdictStyle(v.Verdict), objectiveOrScenarioName: "all scenarios together", evidenceText: strings.Join(v.Explanation, " ")}}
+func verificationVerdict(v *verify.Verification) verdict {
+	headline := "There is no data to compare the predictions with."
+	switch v.Verdict {
+	case verify.Pass:
+		headline = "The predictions match real Kafka."
+	case verify.Fail:
+		headline = "The predictions do not match real Kafka."
+	case verify.Inconclusive:
+		headline = "It is not yet clear whether the predictions match real Kafka."
+	case verify.NoData:
+	}
+	return verdict{label: string(v.Verdict), headline: headline, details: strings.Join(v.Explanation, " "), style: verificationVerdictStyle(v.Verdict)}
+}
+
+func verificationKeyFigures(v *verify.Verification) []keyFigure {
+	s := &v.OverallSummary
+	if s.MeasuredValueCount == 0 {
+		return nil
+	}
+	passed := 0
 	for i := range v.Scenarios {
-		s := &v.Scenarios[i]
-		all = append(all, verdictEntry{
-			verdictLabel: string(s.Verdict), style: verificationVerdictStyle(s.Verdict), objectiveOrScenarioName: s.Name, evidenceText: describeAccuracy(&s.Summary), detailsSectionID: scenarioSectionID(i),
-		})
-	}
-	blocks := []contentBlock{{verdicts: all}}
-	if v.Partial {
-		blocks = append(blocks, labelledBlock("Partial: ", styleWarning, "it was cut; the verdict is of what was done"))
-	}
-	for _, w := range v.Warnings {
-		blocks = append(blocks, labelledBlock("Warning: ", styleWarning, w))
-	}
-	if v.OverallSummary.MeasuredValueCount > 0 {
-		var goals []verdictEntry
-		for i := range v.AccuracyGoals {
-			g := &v.AccuracyGoals[i]
-			out := verdictEntry{verdictLabel: "missed", style: styleWarning, objectiveOrScenarioName: formatAccuracyGoalLimit(g), evidenceText: "here " + formatAccuracyGoalObservedValue(g)}
-			if g.Met {
-				out.verdictLabel, out.style = "met", styleSuccess
-			}
-			goals = append(goals, out)
+		if v.Scenarios[i].Verdict == verify.Pass {
+			passed++
 		}
-		blocks = append(blocks, paragraphBlock("Accuracy goals:"), contentBlock{verdicts: goals})
+	}
+	return []keyFigure{
+		{
+			"Inside the 95 % interval", formatPercent(float64(s.IntervalCoverage)),
+			fmt.Sprintf("%d of %d measured values", s.ValuesInsideInterval, s.MeasuredValueCount), verificationVerdictStyle(v.Verdict),
+		},
+		{label: "Median error", value: formatPercent(float64(s.RelativeError)), note: "of the predicted medians"},
+		{label: "Scenarios that pass", value: fmt.Sprintf("%d of %d", passed, len(v.Scenarios))},
+	}
+}
+
+// verificationChart plots the accuracy of the least accurate scenarios or, if there is only one
+// scenario, of its least accurate metrics.
+func verificationChart(v *verify.Verification) *plot.Figure {
+	const maxRows = 8
+	type item struct {
+		name    string
+		summary *verify.Summary
+	}
+	var items []item
+	chart := plot.BarChart{Title: "Accuracy by scenario", Columns: []plot.BarColumn{{Title: "inside the interval", FullScale: 1}, {Title: "median error", FullScale: 0.1}}}
+	for i := range v.Scenarios {
+		items = append(items, item{v.Scenarios[i].Name, &v.Scenarios[i].Summary})
+	}
+	if len(items) == 1 {
+		items, chart.Title = nil, "Accuracy by metric"
+		for i := range v.Metrics {
+			items = append(items, item{v.Metrics[i].Name, &v.Metrics[i].Summary})
+		}
+	}
+	items = slices.DeleteFunc(items, func(x item) bool { return x.summary.MeasuredValueCount == 0 })
+	slices.SortStableFunc(items, func(a, b item) int { return cmp.Compare(a.summary.IntervalCoverage, b.summary.IntervalCoverage) })
+	if len(items) > maxRows {
+		items, chart.Caption = items[:maxRows], fmt.Sprintf("the %d least accurate of %d", maxRows, len(items))
+	}
+	for _, x := range items {
+		chart.Rows = append(chart.Rows, plot.BarRow{Name: x.name})
+		for k, value := range []float64{float64(x.summary.IntervalCoverage), float64(x.summary.RelativeError)} {
+			chart.Columns[k].Bars = append(chart.Columns[k].Bars, plot.Bar{Value: value, Label: formatPercent(value)})
+		}
+	}
+	return chart.Figure()
+}
+
+// accuracyGoalOutcomes lists each accuracy goal and whether it was met.
+func accuracyGoalOutcomes(v *verify.Verification) section {
+	var goals outcomeList
+	for _, g := range v.AccuracyGoals {
+		o := outcome{label: "missed", style: styleWarning, name: g.Name + " " + result.FormatNumber(float64(g.Limit)), evidence: "no value"}
+		if !math.IsNaN(float64(g.Observed)) {
+			o.evidence = "observed " + formatRounded(float64(g.Observed), "")
+		}
+		if g.Met {
+			o.label, o.style = "met", styleSuccess
+		}
+		if v.OverallSummary.MeasuredValueCount > 0 {
+			goals = append(goals, o)
+		}
+	}
+	return section{title: "Accuracy goals", blocks: []block{goals}}
+}
+
+// verifiedScenarioBlocks returns the content of one scenario's section in a verification report.
+func verifiedScenarioBlocks(s *verify.ScenarioResult) []block {
+	blocks := []block{faintParagraph(joinNonEmpty(verifiedScenarioMetadata(s), " · "))}
+	if s.Partial {
+		blocks = append(blocks, paragraph{style: styleWarning, text: partialVerificationNotice})
+	}
+	charts := func(isPrimary bool) chartGrid {
+		return chartGrid{hasUnevenHeights: true, build: func() []*plot.Figure {
+			return slices.DeleteFunc(plot.VerificationFigures(s), func(f *plot.Figure) bool { return isPrimaryVerificationChart(f.Name) != isPrimary })
+		}}
+	}
+	blocks = append(blocks,
+		predictedVsMeasuredTable(s), bullets(styleFaint, describeUnscoredMetrics(s)...), section{blocks: verificationFindings(s)},
+		charts(true), section{title: "More charts", isCollapsed: true, blocks: []block{charts(false)}})
+	if s.PlotData != nil && s.PlotData.ScenarioText != "" {
+		about := s.PlotData.About()
+		blocks = append(blocks, section{title: "Scenario", visibility: inPagesOnly, isCollapsed: true, blocks: scenarioBlocks(&about, s.SpecSHA256)})
 	}
 	return blocks
 }
 
-// verifiedScenarioBlocks returns the content of one scenario's section in a verification report.
-func verifiedScenarioBlocks(s *verify.ScenarioResult) []contentBlock {
-	blocks := []contentBlock{labelledBlock(string(s.Verdict)+": ", verificationVerdictStyle(s.Verdict), strings.Join(verifiedScenarioMetadata(s), " · "))}
-	for _, warning := range s.InputAmbiguities {
-		blocks = append(blocks, labelledBlock("Warning: ", styleWarning, warning))
-	}
-	if s.Partial {
-		blocks = append(blocks, labelledBlock("Partial: ", styleWarning, "it was cut; this is what was done"))
-	}
-	for _, text := range s.Explanation {
-		blocks = append(blocks, labelledBlock("", verificationFindingStyle(text), text))
-	}
-	for _, text := range s.Notes {
-		blocks = append(blocks, labelledBlock("", styleWarning, text))
-	}
-	for _, d := range s.DisturbedRepetitions {
-		blocks = append(blocks, labelledBlock("Warning: ", styleWarning, describeDisturbedMeasurement(d)))
-	}
-	for _, w := range s.Warnings {
-		if !strings.Contains(w, " was disturbed: ") {
-			blocks = append(blocks, labelledBlock("Warning: ", styleWarning, w))
-		}
-	}
-	figures := plot.VerificationFigures(s)
-	primary, secondary := splitPrimaryFigures(figures)
-	blocks = append(blocks, contentBlock{figures: primary, hasUnevenFigureHeights: true})
-	if t := predictedVsMeasuredTable(s); len(t.rows) > 0 {
-		blocks = append(blocks, contentBlock{table: t}, labelledBlock("Together: ", styleBold, describeAccuracy(&s.Summary)))
-	}
-	for _, line := range describeUnscoredMetrics(s) {
-		blocks = append(blocks, labelledBlock("", styleFaint, line))
-	}
-	var collapsed []section
-	if len(secondary) > 0 {
-		collapsed = append(collapsed, section{title: fmt.Sprintf("%d more figures", len(secondary)), blocks: []contentBlock{{figures: secondary, hasUnevenFigureHeights: true}}})
-	}
-	if s.PlotData != nil && s.PlotData.ScenarioText != "" {
-		about := s.PlotData.About()
-		collapsed = append(collapsed, section{title: "The scenario", blocks: scenarioBlocks(&about, s.SpecSHA256)})
-	}
-	return append(blocks, contentBlock{collapsedSections: collapsed})
-}
-
-// splitPrimaryFigures separates the figures that are visible by default from those in a collapsed
-// section.
-func splitPrimaryFigures(figures []*plot.Figure) (primary, secondary []*plot.Figure) {
-	for _, f := range figures {
-		isPrimary := f.Name == "overview" || f.Name == "time-records.acked" || f.Name == "time-leaderless" ||
-			strings.HasPrefix(f.Name, "time-lag.records") || f.Name == "produce.latency" || f.Name == "leader.failover"
-		if isPrimary {
-			primary = append(primary, f)
-		} else {
-			secondary = append(secondary, f)
-		}
-	}
-	return primary, secondary
+// isPrimaryVerificationChart reports whether the named chart is visible without expanding a section.
+func isPrimaryVerificationChart(name string) bool {
+	return slices.Contains([]string{"overview", "time-records.acked", "time-leaderless", "produce.latency", "leader.failover"}, name) || strings.HasPrefix(name, "time-lag.records")
 }

@@ -133,9 +133,9 @@ func TestInputWarningPrecedesVerificationTable(t *testing.T) {
 	t.Parallel()
 	v := exampleVerification(t)
 	v.Scenarios[0].InputAmbiguities = []string{"measured.csv: its column may be no traffic"}
-	lines := strings.Split(renderVerification(t, v, render.TerminalOptions{Width: 200}), "\n")
-	if len(lines) < 3 || lines[2] != "warning: measured.csv: its column may be no traffic" {
-		t.Errorf("it begins with\n%s", strings.Join(lines[:5], "\n"))
+	before, _, _ := strings.Cut(renderVerification(t, v, render.TerminalOptions{Width: 200}), "\nAccuracy goals")
+	if !strings.HasPrefix(before, "Verification\n1 warning about the input") || !strings.Contains(before, "\nWarning: leader-kill-acks-all: measured.csv: its column may be no traffic\n") {
+		t.Errorf("it begins with\n%s", before)
 	}
 }
 

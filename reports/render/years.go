@@ -3,43 +3,132 @@ package render
 import (
 	"fmt"
 	"math"
+	"slices"
+	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
+
+// acksZeroNote explains why the yearly model cannot give the durability of records sent with acks=0.
+const acksZeroNote = "the yearly model does not count records that are lost with acks=0"
+
+// describeYearlyPeriod returns "per year" or a phrase such as "in 10 years".
+func describeYearlyPeriod(set *result.Set) string {
+	years := set.Years.Span
+	if whole := math.Round(years); math.Abs(years-whole) < 0.01*whole { // Round to whole years, because a year may be given as 8,760 or 8,766 hours.
+		years = whole
+	}
+	if years == 1 {
+		return "per year"
+	}
+	return "in " + result.FormatNumber(years) + " years"
+}
+
+// unavailableSeconds converts the availability of writes to the downtime of an average partition in
+// the simulated period.
+func unavailableSeconds(set *result.Set, availability float64) float64 {
+	return (1 - availability) * set.Years.Span * scenario.Year.Seconds()
+}
+
+// yearlyFindings returns the findings of the yearly model: silent loss, records that producers fail
+// to send, and write downtime.
+func yearlyFindings(set *result.Set) []finding {
+	period := describeYearlyPeriod(set)
+	all := []finding{yearlyLossFinding(set)}
+	if failed := metricMean(set, "records.lost.buffer") + metricMean(set, "records.lost.expired"); failed >= 1.5 {
+		value := formatApproximate(failed, "records")
+		all = append(all, finding{
+			clause: "producers fail to send about " + value + " records " + period, metrics: []string{"records.lost.buffer", "records.lost.expired"},
+			figures: []keyFigure{{label: "Failed sends", value: value, note: "records " + period}},
+		})
+	}
+	if m, found := set.Metric("produce.availability"); found && m.Mean < 1 {
+		value := formatApproximate(unavailableSeconds(set, m.Mean), "s")
+		all = append(all, finding{
+			clause: "an average partition is unavailable for " + value + " " + period, metrics: []string{m.Name},
+			figures: []keyFigure{{label: "Write downtime", value: value, note: "per partition, " + period}},
+		})
+	}
+	return all
+}
+
+// yearlyLossFinding reports the loss of acknowledged records in the yearly model.
+func yearlyLossFinding(set *result.Set) finding {
+	hasAckedProducers, hasAcksZeroProducers := set.ProducerAckModes()
+	if hasAcksZeroProducers && !hasAckedProducers {
+		return finding{clause: "durability is unknown, because " + acksZeroNote, style: styleWarning}
+	}
+	period, mean, probability := describeYearlyPeriod(set), metricMean(set, "records.lost.acked"), metricMean(set, "loss.probability")
+	f := finding{
+		clause: "no simulated incident loses an acknowledged record", style: styleSuccess, chart: lossByCauseChart,
+		metrics: []string{"records.lost.acked", "durability.acked", "durability.acked.nines", "loss.probability"},
+		figures: []keyFigure{{label: "Acknowledged records lost", value: formatApproximate(mean, "records"), note: "on average, " + period}},
+	}
+	switch {
+	case probability >= 0.5:
+		f.clause, f.style = recordLossKinds()[0].clause("about ", mean)+" "+period, styleError
+	case probability > 0:
+		f.clause, f.style = "the chance of losing acknowledged records is "+formatProbability(probability)+" "+period, styleWarning
+		f.figures = append(f.figures, keyFigure{label: "Chance of any loss", value: formatProbability(probability), note: period})
+	case hasAcksZeroProducers:
+		f.clause, f.style = f.clause+", but "+acksZeroNote, styleWarning
+	}
+	if m, found := set.Metric("durability.acked.nines"); found && !math.IsNaN(m.Mean) {
+		nines := formatApproximate(m.Mean, "") + " nines"
+		if m.Bound {
+			nines = "≥ " + nines
+		} else {
+			f.clause += " (" + nines + " of durability)"
+		}
+		f.figures = slices.Insert(f.figures, 1, keyFigure{label: "Durability", value: nines, note: "of acknowledged records"})
+	}
+	return f
+}
+
+// lossByCauseChart plots the kinds of incident that lose the most records, with their frequency. It
+// returns nil if none loses any.
+func lossByCauseChart(set *result.Set) *plot.Figure {
+	const maxRows = 6
+	period := describeYearlyPeriod(set)
+	chart := plot.BarChart{Title: "Largest causes of loss", Columns: []plot.BarColumn{{Title: "records lost " + period}, {Title: "incidents " + period}}}
+	for _, p := range set.Years.Parts {
+		if p.Records <= 0 || len(chart.Rows) == maxRows {
+			continue
+		}
+		name := p.Cause
+		if p.Lost != "lost.acked" {
+			name += " (" + strings.TrimPrefix(p.Lost, "lost.") + ")"
+		}
+		chart.Rows = append(chart.Rows, plot.BarRow{Name: name})
+		chart.Columns[0].Bars = append(chart.Columns[0].Bars, plot.Bar{Value: p.Records, Label: formatApproximate(p.Records, "records")})
+		chart.Columns[1].Bars = append(chart.Columns[1].Bars, plot.Bar{Value: p.Often, Label: formatApproximate(p.Often, "")})
+	}
+	return chart.Figure()
+}
 
 // summarizeYearlyModelResult returns the summary lines for a result of the yearly model. They give the
 // durability in nines with its confidence interval, the expected record loss, and the time for
 // which writes are unavailable.
 func summarizeYearlyModelResult(set *result.Set) []summaryLine {
-	period := "a year"
-	if s := set.Years.Span; math.Abs(s-1) > 0.01 {
-		if whole := math.Round(s); math.Abs(s-whole) < 0.01*whole { // Round to whole years, because a year may be given as 8,760 or 8,766 hours.
-			s = whole
-		}
-		period = result.FormatQuantity(s, "") + " years"
-	}
 	hasAckedProducers, hasAcksZeroProducers := set.ProducerAckModes()
 	lines := []summaryLine{
-		{label: "Durable", text: describeNinesMetric(set, "durability.acked.nines", "acknowledged records") + "; " + describeNinesMetric(set, "durability.end_to_end.nines", "all that is offered")},
-		{label: "In " + period, text: describeTypicalYearlyLoss(set)},
-		{label: "Monitored", text: describeDurabilitySeenByProducers(set)},
+		{label: "Durability", text: describeNinesMetric(set, "durability.acked.nines", "acknowledged records") + "; " + describeNinesMetric(set, "durability.end_to_end.nines", "all records")},
+		{label: "Lost", text: describeTypicalYearlyLoss(set)},
+		{label: "Monitoring", text: describeDurabilitySeenByProducers(set)},
 	}
-	const acksZeroNote = "nobody is told what is lost with acks=0, and years do not count it"
 	switch {
 	case hasAcksZeroProducers && !hasAckedProducers:
-		lines = []summaryLine{{"Durable", "not known: " + acksZeroNote, styleWarning}}
+		lines = []summaryLine{{"Durability", "unknown: " + acksZeroNote, styleWarning}}
 	case hasAcksZeroProducers:
-		lines = append(lines, summaryLine{"Unheard", acksZeroNote, styleWarning})
+		lines = append(lines, summaryLine{"Not counted", acksZeroNote, styleWarning})
 	}
 	if m, found := set.Metric("produce.availability"); found && m.Mean < 1 {
-		unavailableSeconds := func(available float64) float64 { return (1 - available) * set.Years.Span * scenario.Year.Seconds() }
-		lines = append(lines, summaryLine{label: "Writes", text: fmt.Sprintf("an average partition accepts none for %s (%s)",
-			result.FormatQuantity(unavailableSeconds(m.Mean), "s"), result.FormatInterval(result.Interval{Low: unavailableSeconds(m.CI95.High), High: unavailableSeconds(m.CI95.Low)}, "s"))})
-	}
-	if set.Cause != nil {
-		lines = append(lines, summarizeRootCause(set)...)
+		interval := result.Interval{Low: unavailableSeconds(set, m.CI95.High), High: unavailableSeconds(set, m.CI95.Low)}
+		lines = append(lines, summaryLine{label: "Writes", text: fmt.Sprintf("an average partition is unavailable for %s %s (%s)",
+			formatRounded(unavailableSeconds(set, m.Mean), "s"), describeYearlyPeriod(set), formatRoundedInterval(interval, "s"))})
 	}
 	return lines
 }
@@ -48,11 +137,11 @@ func describeNinesMetric(set *result.Set, name, recordsDescription string) strin
 	m, found := set.Metric(name)
 	switch {
 	case !found || math.IsNaN(m.Mean):
-		return "nothing of " + recordsDescription + " is lost"
+		return "no loss of " + recordsDescription
 	case m.Bound:
-		return fmt.Sprintf("at least %s nines of %s", result.FormatQuantity(m.Mean, ""), recordsDescription)
+		return fmt.Sprintf("at least %s nines for %s", formatRounded(m.Mean, ""), recordsDescription)
 	}
-	return fmt.Sprintf("%s nines of %s (%s)", result.FormatQuantity(m.Mean, ""), recordsDescription, result.FormatInterval(m.CI95, ""))
+	return fmt.Sprintf("%s nines for %s (%s)", formatRounded(m.Mean, ""), recordsDescription, formatRoundedInterval(m.CI95, ""))
 }
 
 // describeTypicalYearlyLoss describes the probability of losing an acknowledged record in the
@@ -65,31 +154,29 @@ func describeTypicalYearlyLoss(set *result.Set) string {
 		return ""
 	}
 	if p.Mean == 0 {
-		text := "no acknowledged record is lost in any incident that was simulated" + set.DescribeTruncatedRecords()
+		text := "no acknowledged records in any simulated incident" + set.DescribeTruncatedRecords()
 		if p.CI95.High > 0 {
-			text += "; the probability of any loss is below " + formatProbability(p.CI95.High)
+			text += "; the probability of any loss is below " + formatProbability(p.CI95.High) + " " + describeYearlyPeriod(set)
 		}
 		return text
 	}
 	if p.Mean < 0.5 {
-		return fmt.Sprintf("an acknowledged record is lost with a probability of %s; on average %s are", formatProbability(p.Mean), formatAckedRecords(m.Mean))
+		return fmt.Sprintf("%s %s on average; the probability of any loss is %s", formatAckedRecords(m.Mean), describeYearlyPeriod(set), formatProbability(p.Mean))
 	}
 	values := result.DropNaN(m.PerRunValues("value"))
-	return fmt.Sprintf("usually %s are lost, and in one of 20 more than %s", formatAckedRecords(stats.Median(values)), formatAckedRecords(stats.Quantile(values, 0.95)))
+	return fmt.Sprintf("typically %s %s, with a 5 %% chance of more than %s",
+		formatAckedRecords(stats.Median(values)), describeYearlyPeriod(set), formatApproximate(stats.Quantile(values, 0.95), "records"))
 }
 
 func formatProbability(p float64) string {
 	if p < 1e-4 && p > 0 {
-		return fmt.Sprintf("%.2g", p)
+		return "1 in " + formatApproximate(1/p, "records")
 	}
-	return result.FormatPercent(p)
+	return formatApproximate(p, "ratio")
 }
 
 func formatAckedRecords(n float64) string {
-	if n < 1 && n > 0 {
-		return result.FormatNumber(n) + " acknowledged records"
-	}
-	return result.FormatNumber(math.Round(n)) + " acknowledged records"
+	return formatApproximate(n, "records") + " acknowledged records"
 }
 
 // describeDurabilitySeenByProducers describes the durability that producer-side monitoring would report,
@@ -101,12 +188,12 @@ func describeDurabilitySeenByProducers(set *result.Set) string {
 	if generated == 0 {
 		return ""
 	}
-	text := "producers that count what they could not send see no loss at all"
+	text := "producer error metrics would show no loss"
 	if failed > 0 {
-		text = fmt.Sprintf("producers that count what they could not send see %s nines", result.FormatNumber(math.Round(-100*math.Log10(failed/generated))/100))
+		text = fmt.Sprintf("producer error metrics would show %s nines", result.FormatNumber(math.Round(-100*math.Log10(failed/generated))/100))
 	}
 	if missed >= 1 {
-		text += fmt.Sprintf("; they miss %s", formatAckedRecords(missed))
+		text += fmt.Sprintf(", because they miss the loss of %s", formatAckedRecords(missed))
 	}
 	return text
 }
@@ -118,24 +205,24 @@ func yearlyModelTables(set *result.Set) []*table {
 	if hasAckedProducers, hasAcksZeroProducers := set.ProducerAckModes(); y == nil || hasAcksZeroProducers && !hasAckedProducers {
 		return nil
 	}
-	byCause := &table{title: "loss by cause", headers: []columnHeader{{"a run has", 1}, {"records lost", 0}, {"95 % interval", 2}, {"share", 0}}}
+	byCause := &table{title: "loss by cause", headers: []columnHeader{{"incidents", 1}, {"records lost", 0}, {"95 % interval", 2}, {"share", 0}}}
 	total := 0.0
 	for i := range y.Parts {
 		total += y.Parts[i].Records
 	}
 	for i := range y.Parts {
 		p := &y.Parts[i]
-		lost := result.FormatNumber(p.Records)
+		lost := formatRounded(p.Records, "records")
 		if p.Records == 0 {
 			lost = "< " + result.FormatNumber(p.CI95.High)
 		}
-		byCause.rows = append(byCause.rows, tableRow{name: p.Cause + " · " + p.Lost, cells: []string{result.FormatNumber(p.Often), lost, result.FormatInterval(p.CI95, "records"), formatPercentOfTotal(p.Records, total)}})
+		byCause.rows = append(byCause.rows, tableRow{name: p.Cause + " · " + p.Lost, cells: []string{formatRounded(p.Often, ""), lost, formatRoundedInterval(p.CI95, "records"), formatShareOfLoss(p.Records, total)}})
 	}
-	sensitivity := &table{title: "sensitivity", headers: []columnHeader{{"acknowledged", 0}, {"95 % interval", 1}, {"end to end", 0}, {"any loss", 2}}}
+	sensitivity := &table{title: "sensitivity", headers: []columnHeader{{"acked nines", 0}, {"95 % interval", 1}, {"end-to-end nines", 0}, {"any loss", 2}}, hasTwoLineHeaders: true}
 	for i := range y.Cases {
 		c := &y.Cases[i]
 		sensitivity.rows = append(sensitivity.rows, tableRow{name: c.Name, cells: []string{
-			formatNinesEstimate(&c.Acked), result.FormatInterval(c.Acked.CI95, ""), formatNinesEstimate(&c.EndToEnd), formatProbability(c.AnyLoss),
+			formatNinesEstimate(&c.Acked), formatRoundedInterval(c.Acked.CI95, ""), formatNinesEstimate(&c.EndToEnd), formatProbability(c.AnyLoss),
 		}})
 	}
 	return []*table{byCause, sensitivity}
@@ -143,22 +230,26 @@ func yearlyModelTables(set *result.Set) []*table {
 
 func formatNinesEstimate(n *result.NinesEstimate) string {
 	if math.IsNaN(n.Mean) {
-		return "≥ " + result.FormatQuantity(n.CI95.Low, "")
+		return "≥ " + formatRounded(n.CI95.Low, "")
 	}
-	return result.FormatQuantity(n.Mean, "")
+	return formatRounded(n.Mean, "")
 }
 
-// writeYearlyModelTables writes the loss-by-cause and sensitivity tables of the yearly model.
-func (p *printer) writeYearlyModelTables() {
-	for _, t := range yearlyModelTables(p.results) {
-		p.writeTable(t)
+// formatShareOfLoss formats part as a percentage of total, without the digits of a negligible share.
+func formatShareOfLoss(part, total float64) string {
+	switch {
+	case !(total > 0):
+		return ""
+	case part > 0 && part < 0.001*total:
+		return "< 0.1 %"
 	}
+	return formatApproximate(part/total, "ratio")
 }
 
-func yearlyModelSection(p *printer) section {
-	var blocks []contentBlock
-	for _, t := range yearlyModelTables(p.results) {
-		blocks = append(blocks, contentBlock{table: t})
+func yearlyModelSection(set *result.Set) section {
+	s := section{id: "years", title: "Causes and sensitivity"}
+	for _, t := range yearlyModelTables(set) {
+		s.blocks = append(s.blocks, t)
 	}
-	return section{"years", "What years are made of", blocks}
+	return s
 }

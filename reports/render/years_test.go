@@ -16,7 +16,7 @@ func TestYearlySummaryReportsPartitionDowntime(t *testing.T) {
 	available := result.Metric{Name: "produce.availability", Mean: 0.5, CI95: result.Interval{Low: 0.5, High: 0.5}}
 	lines := summarizeYearlyModelResult(&result.Set{Years: &result.YearlyResult{Span: 1}, Metrics: []result.Metric{available}})
 	i := slices.IndexFunc(lines, func(s summaryLine) bool { return s.label == "Writes" })
-	if want := "an average partition accepts none for 182.6 days (182.6 … 182.6 days)"; i < 0 || lines[i].text != want {
+	if want := "an average partition is unavailable for 183 days per year (183 … 183 days)"; i < 0 || lines[i].text != want {
 		t.Errorf("%+v, want %q", lines, want)
 	}
 }
@@ -42,9 +42,9 @@ func TestYearlyDurabilityIsUnknownWithAcksZero(t *testing.T) {
 		acks []string
 		want string
 	}{
-		{[]string{"acks=0"}, "Durable: not known"},
-		{[]string{"acks=0", "acks=1"}, "Unheard: nobody is told"},
-		{[]string{"acks=1"}, "Durable: at least 9 nines"},
+		{[]string{"acks=0"}, "Durability: unknown"},
+		{[]string{"acks=0", "acks=1"}, "Not counted: the yearly model does not count"},
+		{[]string{"acks=1"}, "Durability: at least 9 nines"},
 	} {
 		set := &result.Set{Years: &result.YearlyResult{Span: 1}, Metrics: []result.Metric{{Name: "durability.acked.nines", Mean: 9, Bound: true}}}
 		for _, acks := range c.acks {
@@ -68,7 +68,7 @@ func TestLeaderlessPartitionCountNeverExceedsElections(t *testing.T) {
 	set := &result.Set{Replications: 1, Metrics: []result.Metric{
 		{Name: "elections.clean", Mean: 28}, {Name: "elections.unclean", Mean: 0}, {Name: "leader.failover", Mean: 8},
 	}}
-	if got, want := describeLeaderlessTime(set, 3600), "partitions had no leader, for 60 min if their times are summed"; got != want {
+	if got, want := describeLeaderlessTime(set, 3600), "60 min without a leader, summed over all partitions"; got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
 	if got, want := describeLeaderlessTime(set, 32), "4 partitions had no leader for 8 s"; got != want {

@@ -1,0 +1,194 @@
+package plot
+
+import (
+	"image/color"
+	"math"
+	"strings"
+
+	"gonum.org/v1/plot/vg"
+	"gonum.org/v1/plot/vg/draw"
+)
+
+// A BarChart compares options, such as the variants of a scenario, by up to four measures. Each
+// option is a row, and each measure is a column of bars that start at zero and are labelled with
+// their values.
+type BarChart struct {
+	Title   string
+	Caption string // shown below the title on an HTML page; may be empty
+	Rows    []BarRow
+	Columns []BarColumn // most important first, because columns that do not fit are omitted
+}
+
+// A BarRow is one option in a BarChart.
+type BarRow struct {
+	Name     string
+	Emphasis Emphasis
+}
+
+// Emphasis determines the color of the bars in a row.
+type Emphasis uint8
+
+// The values of Emphasis.
+const (
+	EmphasisNone        Emphasis = iota
+	EmphasisRecommended          // green bars and a bold name
+	EmphasisRejected             // gray bars
+)
+
+// A BarColumn is one measure in a BarChart.
+type BarColumn struct {
+	Title     string
+	FullScale float64 // value of a bar of full length, unless a bar has a larger value
+	Bars      []Bar   // one per row
+}
+
+// A Bar is one value in a BarChart.
+type Bar struct {
+	Value float64 // NaN if unknown
+	Label string  // the formatted value
+}
+
+const (
+	maxBarColumns  = 4
+	barColumnInset = 4  // space on both sides of a column's content, in points
+	barRowHeight   = 17 // height of a line of bars, in points
+	barNameHeight  = 13 // height of a row's name if it is above the bars, in points
+	barHeadingLine = 11 // height of a line of a column heading, in points
+)
+
+// A barLayout is a BarChart with its horizontal layout. Short row names are placed to the left of
+// the bars, and long ones above them.
+type barLayout struct {
+	BarChart
+	nameWidth, columnWidth vg.Length  // nameWidth is 0 if the names are above the bars
+	headings               [][]string // lines of each column's heading
+	headingLineCount       int
+}
+
+// Figure returns the chart as a Figure, or nil if it has no rows or no columns.
+func (b *BarChart) Figure() *Figure {
+	if len(b.Rows) == 0 || len(b.Columns) == 0 {
+		return nil
+	}
+	l := &barLayout{BarChart: *b}
+	for n := min(len(b.Columns), maxBarColumns); n > 0; n-- {
+		if l.fitColumns(n) {
+			break
+		}
+	}
+	f := &Figure{Name: "bars", Title: b.Title, HTMLCaption: b.Caption, width: figureWidth, draw: l.draw, tooltips: l.tooltips}
+	f.height = f.titleHeight() + 2*marginPoints + 6 + l.rowOffset(len(b.Rows))
+	return f
+}
+
+func barHeadingStyle() draw.TextStyle { return textStyle(tickFontSize, mutedColour(), true) }
+
+func barNameStyle(row BarRow) draw.TextStyle {
+	return textStyle(labelFontSize, textColour(), row.Emphasis == EmphasisRecommended)
+}
+
+// fitColumns keeps the first n columns and lays them out. It reports whether every word of their
+// headings fits.
+func (l *barLayout) fitColumns(n int) bool {
+	const width, minColumnWidth = figureWidth - 2*marginPoints, 78
+	l.Columns, l.nameWidth, l.headings, l.headingLineCount = l.Columns[:n], 0, nil, 0
+	for _, row := range l.Rows {
+		l.nameWidth = max(l.nameWidth, barNameStyle(row).Width(row.Name)+2*barColumnInset)
+	}
+	if l.nameWidth > min(width/2, width-minColumnWidth*vg.Length(n)) {
+		l.nameWidth = 0
+	}
+	l.columnWidth = (width - l.nameWidth) / vg.Length(n)
+	fits := true
+	for _, column := range l.Columns {
+		lines := wrapWords(barHeadingStyle(), column.Title, l.columnWidth-2*barColumnInset)
+		for i, line := range lines {
+			lines[i] = ellipsize(barHeadingStyle(), line, l.columnWidth-2*barColumnInset)
+			fits = fits && lines[i] == line
+		}
+		l.headings, l.headingLineCount = append(l.headings, lines), max(l.headingLineCount, len(lines))
+	}
+	return fits
+}
+
+// wrapWords breaks text at spaces into lines of at most width. A longer word gets a line of its own.
+func wrapWords(style draw.TextStyle, text string, width vg.Length) (lines []string) {
+	for word := range strings.FieldsSeq(text) {
+		if last := len(lines) - 1; last >= 0 && style.Width(lines[last]+" "+word) <= width {
+			lines[last] += " " + word
+		} else {
+			lines = append(lines, word)
+		}
+	}
+	return lines
+}
+
+// rowOffset returns the distance from the top of the chart to the top of a row.
+func (l *barLayout) rowOffset(row int) vg.Length {
+	height := barRowHeight + 4
+	if l.nameWidth == 0 {
+		height += barNameHeight
+	}
+	return vg.Length(barHeadingLine*l.headingLineCount + 4 + height*row)
+}
+
+func (l *barLayout) draw(c draw.Canvas) {
+	for i, row := range l.Rows {
+		top, style := c.Max.Y-l.rowOffset(i), barNameStyle(row)
+		c.StrokeLine2(draw.LineStyle{Color: gridColour(), Width: 0.6}, c.Min.X, top, c.Max.X, top)
+		c.FillText(style, vg.Point{X: c.Min.X, Y: top - 4.5}, ellipsize(style, row.Name, c.Size().X))
+	}
+	for k := range l.Columns {
+		left := c.Min.X + l.nameWidth + l.columnWidth*vg.Length(k)
+		for i, line := range l.headings[k] {
+			lineOffset := vg.Length(barHeadingLine * (l.headingLineCount - len(l.headings[k]) + i))
+			c.FillText(barHeadingStyle(), vg.Point{X: left, Y: c.Max.Y - lineOffset}, line)
+		}
+		l.drawBars(c, &l.Columns[k], left)
+	}
+}
+
+// drawBars draws the bars of one column. Each has a baseline at zero and its value at its end.
+func (l *barLayout) drawBars(c draw.Canvas, column *BarColumn, left vg.Length) {
+	style, scale, labelWidth := textStyle(tickFontSize, textColour(), false), column.FullScale, vg.Length(0)
+	for _, bar := range column.Bars {
+		if labelWidth = max(labelWidth, style.Width(bar.Label)); bar.Value > scale && !math.IsInf(bar.Value, 1) {
+			scale = bar.Value
+		}
+	}
+	fullLength := max(l.columnWidth-labelWidth-3*barColumnInset, 0)
+	for i, bar := range column.Bars {
+		bottom, length := c.Max.Y-l.rowOffset(i+1)+2, vg.Length(0)
+		if bar.Value > 0 {
+			length = max(fullLength*vg.Length(min(bar.Value/scale, 1)), 1)
+			c.SetColor(l.Rows[i].Emphasis.colour())
+			c.Fill(vg.Rectangle{Min: vg.Point{X: left, Y: bottom + 3.5}, Max: vg.Point{X: left + length, Y: bottom + barRowHeight - 3.5}}.Path())
+		}
+		c.StrokeLine2(draw.LineStyle{Color: mutedColour(), Width: 0.6}, left, bottom+1, left, bottom+barRowHeight-1)
+		c.FillText(style, vg.Point{X: left + length + barColumnInset, Y: bottom + barRowHeight - 3}, ellipsize(style, bar.Label, l.columnWidth-2*barColumnInset))
+	}
+}
+
+func (e Emphasis) colour() color.NRGBA {
+	switch e {
+	case EmphasisRecommended:
+		return green()
+	case EmphasisRejected:
+		return mutedColour()
+	case EmphasisNone:
+	}
+	return blue()
+}
+
+// tooltips returns a tooltip for each row, with its full name and its values.
+func (l *barLayout) tooltips(c draw.Canvas) (all []tooltip) {
+	for i, row := range l.Rows {
+		lines := []string{row.Name}
+		for _, column := range l.Columns {
+			lines = append(lines, column.Title+": "+column.Bars[i].Label)
+		}
+		box := vg.Rectangle{Min: vg.Point{X: c.Min.X, Y: c.Max.Y - l.rowOffset(i+1)}, Max: vg.Point{X: c.Max.X, Y: c.Max.Y - l.rowOffset(i)}}
+		all = append(all, tooltip{box, strings.Join(lines, "\n")})
+	}
+	return all
+}

@@ -1,0 +1,128 @@
+package plot
+
+import (
+	"image/color"
+	"slices"
+
+	"gonum.org/v1/plot/vg"
+
+	"github.com/kafkasim/kafkasim/models/result"
+)
+
+// A lead chart is the chart on the first screen of a result's report. It shows only the series that
+// reveal the main problem, and marks the faults and the recovery.
+
+// WritesLeadChart plots produced against acknowledged records. It returns nil if the result has no
+// such series.
+func WritesLeadChart(set *result.Set) *Figure {
+	return shortfallChart(set, "Produced and acknowledged records", "records/s", "writes recover", (&timeChartBuilder{set: set}).writeLines())
+}
+
+// RequestsLeadChart plots sent against answered requests. It returns nil if the result has no such
+// series.
+func RequestsLeadChart(set *result.Set) *Figure {
+	return shortfallChart(set, "Sent and answered requests", "requests/s", "requests recover", (&timeChartBuilder{set: set}).requestLines())
+}
+
+// shortfallChart plots an offered rate and a served rate, in this order, and marks the time from
+// which the served rate keeps up again.
+func shortfallChart(set *result.Set, title, unit, recoveryLabel string, lines []chartLine) *Figure {
+	offered, served := lines[0].timeSeries, lines[1].timeSeries
+	ch := newLeadChart(set, unit, lines...)
+	if offered == nil || served == nil {
+		return ch.toLeadFigure(set, title)
+	}
+	if at, found := shortfallEnd(offered, served, set.About.Duration.Seconds()); found && len(set.About.Faults) > 0 {
+		ch.addEvent(at, recoveryLabel, green())
+	}
+	ch.yLimit = 1.6 * maxOrZero(offered.meanValues) // Cut off the spike after a stall, because it would flatten the shortfall.
+	f := ch.toLeadFigure(set, title)
+	if peak := maxOrZero(served.meanValues); f != nil && peak > ch.yLimit*yAxisHeadroomFactor {
+		f.HTMLCaption = "The catch-up spike of " + formatQuantity(result.RoundSignificant(peak, 2), unit) + " is cut off."
+	}
+	return f
+}
+
+// shortfallEnd returns the time of the first sample after the last substantial shortfall of served
+// against offered. It returns false if there is no shortfall, or if it lasts until the load ends.
+func shortfallEnd(offered, served *timeSeries, loadEndSeconds float64) (atSeconds float64, found bool) {
+	const (
+		minFractionOfOffered = 0.05 // a smaller shortfall is hard to see, and may be noise
+		minFractionOfDeepest = 0.25
+	)
+	var shortfalls []float64
+	for i := range min(len(offered.meanValues), len(served.meanValues)) {
+		if offered.timesSeconds[i] < loadEndSeconds {
+			shortfalls = append(shortfalls, offered.meanValues[i]-served.meanValues[i])
+		}
+	}
+	deepest := maxOrZero(shortfalls)
+	for i, s := range slices.Backward(shortfalls) {
+		if s > minFractionOfDeepest*deepest && s > minFractionOfOffered*offered.meanValues[i] {
+			return offered.timesSeconds[min(i+1, len(shortfalls)-1)], i+1 < len(shortfalls)
+		}
+	}
+	return 0, false
+}
+
+// LagLeadChart plots the lag of the group that label selects, as in "{group=billing}", with the limit
+// of its objective. It returns nil if the result has no such series.
+func LagLeadChart(set *result.Set, label string) *Figure {
+	name := "lag.time" + label
+	line := (&timeChartBuilder{set: set}).chartLineForSeries(name, lineLabel(name, "group"), blue())
+	if line.timeSeries == nil || !line.hasValues() {
+		return nil
+	}
+	if set.Replications > 1 {
+		line.bandColour, line.bandLegendNoun = translucentBlue(), runNoun(set)+"s"
+	}
+	ch := newLeadChart(set, "s", line)
+	peak := maxOrZero(line.meanValues)
+	for i := range set.Objectives {
+		// Omit a limit far above the lag, because it would flatten the curve.
+		if o := &set.Objectives[i]; (o.Metric == name || o.Metric == "lag.time") && o.Limit > 0 && o.Limit < 3*peak {
+			ch.lines = append(ch.lines, chartLine{timeSeries: line.constantLike(o.Limit), label: "objective", colour: orange(), dashPattern: []vg.Length{5, 2}})
+			break
+		}
+	}
+	if at, found := lagRecoveryTime(line.timeSeries); found && len(set.About.Random) == 0 {
+		if set.Plane == "flow" { // Each value of the flow model is the maximum over the preceding interval.
+			at -= set.Grid.Step.Seconds()
+		}
+		ch.addEvent(at, "caught up", green())
+	}
+	return ch.toLeadFigure(set, "Consumer lag (age of the oldest unprocessed record)")
+}
+
+// lagRecoveryTime returns the first time after its peak at which the mean lag is below 5 % of that
+// peak. It returns false if the lag never exceeds a second or never falls that far.
+func lagRecoveryTime(lag *timeSeries) (atSeconds float64, found bool) {
+	peak := maxOrZero(lag.meanValues)
+	if peak < 1 {
+		return 0, false
+	}
+	for i := slices.Index(lag.meanValues, peak); i < len(lag.meanValues); i++ {
+		if lag.meanValues[i] < 0.05*peak {
+			return lag.timesSeconds[i], true
+		}
+	}
+	return 0, false
+}
+
+// newLeadChart returns a time chart that also labels the end of a single fault.
+func newLeadChart(set *result.Set, unit string, lines ...chartLine) *timeChart {
+	ch := newTimeChart(&set.About, unit, lines...)
+	if faults := set.About.Faults; len(faults) == 1 && faults[0].Until > faults[0].At {
+		ch.markers = append(ch.markers, instantMarker(faults[0].Until.Seconds(), "fault ends", violet()))
+	}
+	return ch
+}
+
+// addEvent marks an event, and includes its time in the label.
+func (ch *timeChart) addEvent(atSeconds float64, label string, colour color.NRGBA) {
+	ch.markers = append(ch.markers, instantMarker(atSeconds, label+" at "+ch.xAxis.formatTime(atSeconds), colour))
+}
+
+func (ch *timeChart) toLeadFigure(set *result.Set, title string) *Figure {
+	return ch.toFigure("lead", title, subtitleOf(set), timeChartHeight)
+}

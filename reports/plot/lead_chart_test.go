@@ -1,0 +1,65 @@
+package plot_test
+
+import (
+	"math"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/resulttest"
+	"github.com/kafkasim/kafkasim/reports/plot"
+)
+
+// resultWithSeries returns a result of one run with samples every step, and a fault from the second
+// to the fifth sample.
+func resultWithSeries(t *testing.T, step time.Duration, run *resulttest.RunBuilder) *result.Set {
+	t.Helper()
+	h := resulttest.NewExampleHeader()
+	h.Grid = result.Grid{Step: step, Count: 7}
+	h.About = result.About{Duration: 6 * step, Faults: []result.Fault{{At: step, Until: 4 * step, Words: "rack loss: rack a"}}}
+	return resulttest.NewResultSet(t, h, run)
+}
+
+func checkContains(t *testing.T, svg string, wants ...string) {
+	t.Helper()
+	for _, want := range wants {
+		if !strings.Contains(svg, want) {
+			t.Errorf("the chart lacks %q", want)
+		}
+	}
+}
+
+func TestWritesLeadChartMarksFaultAndRecovery(t *testing.T) {
+	t.Parallel()
+	chart := func(acked ...float64) *plot.Figure {
+		run := resulttest.NewRunBuilder().WithSeries("records.generated", 90, 90, 90, 90, 90, 90, 90).WithSeries("records.acked", acked...)
+		return plot.WritesLeadChart(resultWithSeries(t, 10*time.Second, run))
+	}
+	recovered := chart(90, 0, 40, 230, 90, 90, 90)
+	checkContains(t, renderInline(t, recovered)+recovered.HTMLCaption, ">rack loss: rack a<", ">fault ends<", ">writes recover at 30 s<", "spike of 230/s is cut off")
+	if strings.Contains(renderInline(t, chart(90, 0, 0, 0, 0, 0, 0)), "recover") {
+		t.Error("the chart marks a recovery although writes never resume")
+	}
+}
+
+func TestLagLeadChartUsesTimeOfDay(t *testing.T) {
+	t.Parallel()
+	set := resultWithSeries(t, time.Hour, resulttest.NewRunBuilder().WithSeries("lag.time{group=g}", 0, 0, 900, 400, 1, 0, 0))
+	set.About.Begins = "2026-12-01T05:00:00"
+	set.Objectives = []result.ObjectiveResult{{Metric: "lag.time{group=g}", Limit: 120}}
+	checkContains(t, renderInline(t, plot.LagLeadChart(set, "{group=g}")), ">time of day<", ">07:00<", ">caught up at 09:00<", ">objective<")
+}
+
+func TestBarChartOmitsColumnsInsteadOfBreakingWords(t *testing.T) {
+	t.Parallel()
+	chart := plot.BarChart{Rows: []plot.BarRow{{Name: "acks 1"}, {Name: "acks all", Emphasis: plot.EmphasisRecommended}}}
+	for _, title := range []string{"durability.end_to_end.nines", "USD per month", "longest stall", "p99 latency"} {
+		chart.Columns = append(chart.Columns, plot.BarColumn{Title: title, Bars: []plot.Bar{{Value: 7, Label: "7 s"}, {Value: math.NaN(), Label: "–"}}})
+	}
+	svg := renderInline(t, chart.Figure())
+	checkContains(t, svg, ">durability.end_to_end.nines<", ">USD per month<", ">acks all<", ">7 s<")
+	if strings.Contains(svg, "p99 latency") || strings.Contains(svg, "NaN") || strings.Contains(svg, "…") {
+		t.Errorf("want only the columns whose headings fit:\n%s", svg)
+	}
+}

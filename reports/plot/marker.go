@@ -1,0 +1,202 @@
+package plot
+
+import (
+	"cmp"
+	"image/color"
+	"math"
+	"slices"
+	"strings"
+
+	"gonum.org/v1/plot"
+	"gonum.org/v1/plot/vg"
+	"gonum.org/v1/plot/vg/draw"
+
+	"github.com/kafkasim/kafkasim/models/result"
+)
+
+// A marker shows an event on a time chart, such as a fault or an alert: a vertical line, shading
+// while the event lasts, and a label above the chart.
+type marker struct {
+	startSeconds, endSeconds float64 // an event without a duration or without an end has an infinite end
+	label                    string
+	description              string // subject of the tooltip; "" for no tooltip
+	colour, shade            color.NRGBA
+}
+
+// instantMarker returns a marker for an event that has no duration.
+func instantMarker(atSeconds float64, label string, colour color.NRGBA) marker {
+	return marker{startSeconds: atSeconds, endSeconds: math.Inf(1), label: label, colour: colour}
+}
+
+// faultMarkers returns a marker for each fault. If there are several faults, their labels omit the
+// targets to save space.
+func faultMarkers(faults []result.Fault) []marker {
+	var markers []marker
+	for _, f := range faults {
+		m := instantMarker(f.At.Seconds(), f.Words, violet())
+		m.description, m.shade = f.Words, faultShade()
+		if len(faults) > 1 {
+			m.label, _, _ = strings.Cut(f.Words, ":")
+		}
+		if f.Until != result.NoEndTime {
+			m.endSeconds = f.Until.Seconds()
+		}
+		markers = append(markers, m)
+	}
+	return markers
+}
+
+// phaseMarkers marks the warm-up period, which latency, lag and stall metrics exclude, and the time
+// at which producers stop.
+func phaseMarkers(about *result.About) (markers []marker) {
+	if about.Warmup > 0 {
+		markers = append(markers, marker{endSeconds: about.Warmup.Seconds(), label: "warm-up", colour: mutedColour(), shade: warmupShade()})
+	}
+	if about.Duration > 0 {
+		markers = append(markers, instantMarker(about.Duration.Seconds(), "load ends", mutedColour()))
+	}
+	return markers
+}
+
+// maxAlertMarkers is the number of alerts that a chart marks.
+const maxAlertMarkers = 4
+
+// alertMarkers marks the first few alerts that an injected fault triggers, each at its median firing
+// time. It returns nil if the scenario has random faults, because they have no fixed time.
+func alertMarkers(set *result.Set) (markers []marker) {
+	faults := set.About.Faults
+	if len(faults) == 0 || len(set.About.Random) > 0 {
+		return nil
+	}
+	first := slices.MinFunc(faults, func(a, b result.Fault) int { return cmp.Compare(a.At, b.At) }).At.Seconds()
+	fired := slices.DeleteFunc(result.MergeAlertsByName(set.Alerts), func(a result.Alert) bool { return a.Blind || !a.After.P50.Known() })
+	slices.SortStableFunc(fired, func(a, b result.Alert) int { return cmp.Compare(a.After.P50, b.After.P50) })
+	for _, a := range fired[:min(len(fired), maxAlertMarkers)] {
+		m := instantMarker(first+float64(a.After.P50), "alert "+a.Rule, textColour())
+		m.description = "the alert " + a.Rule
+		markers = append(markers, m)
+	}
+	return markers
+}
+
+func (m *marker) lineStyle() draw.LineStyle {
+	return draw.LineStyle{Color: m.colour, Width: 0.8, Dashes: []vg.Length{3, 2}}
+}
+
+// isVisible reports whether the marker starts within the time axis of p. The end of the load is not
+// visible in a chart that ends with it.
+func (m *marker) isVisible(p *plot.Plot) bool {
+	return m.startSeconds < p.X.Max && (m.startSeconds >= p.X.Min || m.endSeconds > p.X.Min && !math.IsInf(m.endSeconds, 1))
+}
+
+// Plot implements plot.Plotter. The label is drawn by a labelLane.
+func (m *marker) Plot(c draw.Canvas, p *plot.Plot) {
+	if !m.isVisible(p) {
+		return
+	}
+	x, _ := p.Transforms(&c)
+	at := x(max(m.startSeconds, p.X.Min))
+	if !math.IsInf(m.endSeconds, 1) {
+		c.SetColor(m.shade)
+		c.Fill(vg.Rectangle{Min: vg.Point{X: at, Y: c.Min.Y}, Max: vg.Point{X: x(min(m.endSeconds, p.X.Max)), Y: c.Max.Y}}.Path())
+	}
+	c.StrokeLine2(m.lineStyle(), at, c.Min.Y, at, c.Max.Y)
+}
+
+// describeEventAt returns tooltip text if the event began or ended in the interval (at−step, at],
+// in seconds, and "" otherwise.
+func (m *marker) describeEventAt(at, step float64, formatTime func(float64) string) string {
+	switch {
+	case m.description == "":
+	case m.startSeconds > at-step && m.startSeconds <= at:
+		return m.description + " begins at " + formatTime(m.startSeconds)
+	case m.endSeconds > at-step && m.endSeconds <= at:
+		return m.description + " ends at " + formatTime(m.endSeconds)
+	}
+	return ""
+}
+
+// A labelLane holds the labels of a chart's markers. It lies above the plot area, so that no label
+// covers a curve, and stacks labels in rows, so that no label covers another.
+type labelLane struct {
+	labels   []placedLabel
+	rowCount int
+}
+
+// A placedLabel is a marker's label and its position. Horizontal positions are relative to the left
+// edge of the plot area.
+type placedLabel struct {
+	marker             *marker
+	text               string
+	lineX, left, right vg.Length
+	row                int // 0 is the row directly above the plot area
+}
+
+const (
+	maxLabelRows   = 5 // a label that fits in no row is omitted, and remains in the tooltip
+	labelRowHeight = 12
+	labelPadding   = 3
+)
+
+// newLabelLane places the labels of the markers of a panel that is as wide as a figure. It works
+// from right to left and prefers a row above all labels in the way, so that a marker's line does
+// not cross the labels below its own.
+func newLabelLane(p *plot.Plot, markers []marker) *labelLane {
+	area := p.DataCanvas(draw.Canvas{Rectangle: vg.Rectangle{Max: vg.Point{X: figureWidth - 2*marginPoints, Y: timeChartHeight}}})
+	width, style := area.Size().X, textStyle(tickFontSize, textColour(), false)
+	var labels []placedLabel
+	for i := range markers {
+		m := &markers[i]
+		if !m.isVisible(p) {
+			continue
+		}
+		l := placedLabel{marker: m, lineX: width * vg.Length(p.X.Norm(max(m.startSeconds, p.X.Min)))}
+		l.text = ellipsize(style, m.label, max(l.lineX, width-l.lineX)-2*labelPadding)
+		size := style.Width(l.text) + 2*labelPadding
+		if l.left = l.lineX; l.left+size > width {
+			l.left -= size
+		}
+		l.right = l.left + size
+		labels = append(labels, l)
+	}
+	slices.SortStableFunc(labels, func(a, b placedLabel) int { return cmp.Compare(b.left, a.left) })
+	lane := &labelLane{}
+	for _, l := range labels {
+		lane.add(l)
+	}
+	return lane
+}
+
+// add puts a label into the row above the labels that it would overlap, or else into any free row.
+func (lane *labelLane) add(l placedLabel) {
+	var isTaken [maxLabelRows]bool
+	for _, other := range lane.labels {
+		if other.left < l.right && l.left < other.right {
+			isTaken[other.row], l.row = true, max(l.row, other.row+1)
+		}
+	}
+	if l.row == maxLabelRows {
+		l.row = slices.Index(isTaken[:], false)
+	}
+	if l.row >= 0 {
+		lane.labels, lane.rowCount = append(lane.labels, l), max(lane.rowCount, l.row+1)
+	}
+}
+
+func (lane *labelLane) height() vg.Length { return labelRowHeight * vg.Length(lane.rowCount) }
+
+// draw draws the labels above the plot area, and extends each marker's line up to its label.
+func (lane *labelLane) draw(area draw.Canvas) {
+	top := func(l *placedLabel) vg.Length { return area.Max.Y + labelRowHeight*vg.Length(l.row+1) }
+	for i := range lane.labels {
+		l := &lane.labels[i]
+		area.StrokeLine2(l.marker.lineStyle(), area.Min.X+l.lineX, area.Max.Y, area.Min.X+l.lineX, top(l))
+	}
+	for i := range lane.labels {
+		l := &lane.labels[i]
+		left, right := area.Min.X+l.left+labelPadding, area.Min.X+l.right-labelPadding
+		area.SetColor(backgroundColour())
+		area.Fill(vg.Rectangle{Min: vg.Point{X: left - 1, Y: top(l) - labelRowHeight + 2}, Max: vg.Point{X: right + 1, Y: top(l)}}.Path())
+		area.FillText(textStyle(tickFontSize, l.marker.colour, false), vg.Point{X: left, Y: top(l)}, l.text)
+	}
+}

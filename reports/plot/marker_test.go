@@ -1,0 +1,30 @@
+package plot
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestMarkerLabelsDoNotOverlap(t *testing.T) {
+	t.Parallel()
+	p := newPanel()
+	p.X.Min, p.X.Max, p.Y.Min, p.Y.Max = 0, 100, 0, 1
+	var markers []marker
+	for _, at := range []float64{0, 10, 11, 12, 50, 51, 97, 98, 99} {
+		markers = append(markers, instantMarker(at, "broker crash", violet()))
+	}
+	lane := newLabelLane(p, append(markers, instantMarker(60, strings.Repeat("long ", 50), violet())))
+	if len(lane.labels) != len(markers)+1 {
+		t.Fatalf("%d labels are placed, want %d", len(lane.labels), len(markers)+1)
+	}
+	for i, a := range lane.labels {
+		if a.left < 0 || a.right > figureWidth-2*marginPoints {
+			t.Errorf("%q reaches from %v to %v", a.text, a.left, a.right)
+		}
+		for _, b := range lane.labels[:i] {
+			if a.row == b.row && a.left < b.right && b.left < a.right {
+				t.Errorf("the labels at %v s and %v s overlap", a.marker.startSeconds, b.marker.startSeconds)
+			}
+		}
+	}
+}

@@ -1,0 +1,317 @@
+package render
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/compare"
+	"github.com/kafkasim/kafkasim/reports/plot"
+)
+
+// A keyComparisonMetric is a metric and statistic, such as the p99 of produce.latency, that a
+// comparison shows under a plain-language title.
+type keyComparisonMetric struct{ metricName, statistic, title string }
+
+// keyComparisonMetrics returns the key metrics, most important first.
+func keyComparisonMetrics() []keyComparisonMetric {
+	var losses []keyComparisonMetric
+	for _, l := range recordLossKinds() {
+		losses = append(losses, keyComparisonMetric{l.metricName, "value", strings.ToLower(l.title)})
+	}
+	return slices.Concat([]keyComparisonMetric{
+		{"requests.dropped", "value", "dropped requests"},
+		{"requests.failed", "value", "failed requests"},
+	}, losses, []keyComparisonMetric{
+		{"requests.latency", "p50", "median request latency"},
+		{"requests.latency", "p99", "p99 request latency"},
+		{"view.age", "max", "peak data staleness"},
+		{"records.duplicated.produced", "value", "records written twice"},
+		{"records.duplicated.consumed", "value", "records processed twice"},
+		{"records.dead_lettered", "value", "dead letters"},
+		{"reassign.time", "value", "reassignment time"},
+		{"restart.time", "value", "rolling restart time"},
+		{"produce.stall", "value", "longest write stall"},
+		{"lag.time", "max", "peak consumer lag"},
+		{"produce.rate", "value", "synchronous throughput"},
+		{"produce.latency", "p50", "median produce latency"},
+		{"produce.latency", "p99", "p99 produce latency"},
+		{"consumers.time", "value", "consumer time"},
+		{"nodes.wait", "value", "longest wait for a node"},
+		{"nodes.time", "value", "node time"},
+	})
+}
+
+// minShownRelativeChange is the smallest relative difference that the summary of a comparison shows.
+const minShownRelativeChange = 0.02
+
+// A difference is a comparison row with a title for people.
+type difference struct {
+	title string
+	*compare.Row
+}
+
+// keyRows returns the rows of a comparison's key metrics, most important first.
+func keyRows(c *compare.Comparison) (rows []difference) {
+	for _, key := range keyComparisonMetrics() {
+		for i := range c.Rows {
+			if r := &c.Rows[i]; r.Metric == key.metricName && r.Statistic == key.statistic {
+				rows = append(rows, difference{key.title, r})
+			}
+		}
+	}
+	return rows
+}
+
+// notableDifferences returns the key metrics that differ notably. If there are none, it returns the
+// other metrics that do, and isKey is false.
+func notableDifferences(c *compare.Comparison) (all []difference, isKey bool) {
+	if all = slices.DeleteFunc(keyRows(c), func(d difference) bool { return !isNotableDifference(d.Row) }); len(all) > 0 {
+		return all, true
+	}
+	for i := range c.Rows {
+		if r := &c.Rows[i]; isComparisonRowShown(r) && isNotableDifference(r) {
+			all = append(all, difference{comparisonRowTitle(r), r})
+		}
+	}
+	return all, false
+}
+
+// isNotableDifference reports whether a comparison row is worth showing in short output. Its
+// difference must be statistically significant. It must also be at least minShownRelativeChange,
+// unless it is a regression that made the comparison fail.
+func isNotableDifference(r *compare.Row) bool {
+	significant := r.Verdict != compare.Equal && r.Verdict != compare.NoData && r.Verdict != compare.NotSignificant
+	base := float64(r.EstimateA.Value)
+	if r.Unit == "ratio" { // Measure a ratio from the nearer of 0 and 1, so that 99 % vs 99.9 % counts like 1 % vs 0.1 %.
+		base = min(base, 1-base)
+	}
+	negligible := math.Abs(float64(r.Difference)) < minShownRelativeChange*base // The threshold is relative to result A, so no difference is negligible if A's value is 0.
+	return significant && (r.IsRegression || !negligible)
+}
+
+// values formats the rounded values of A and B.
+func (d difference) values() (a, b string) {
+	for _, format := range []func(float64, string) string{formatApproximate, formatRounded, result.FormatQuantity} {
+		if a, b = format(float64(d.EstimateA.Value), d.Unit), format(float64(d.EstimateB.Value), d.Unit); a != b {
+			break
+		}
+	}
+	return a, b
+}
+
+func differencesTable(differences []difference) *table {
+	t := &table{title: "per run", headers: []columnHeader{{"A", 0}, {"B", 0}, {"change", 0}}}
+	for _, d := range differences {
+		t.rows = append(t.rows, tableRow{name: d.title, style: comparisonRowStyle(d.Row), cells: []string{
+			formatRounded(float64(d.EstimateA.Value), d.Unit), formatRounded(float64(d.EstimateB.Value), d.Unit), formatChangeWithVerdict(d.Row),
+		}})
+	}
+	return t
+}
+
+// comparisonVerdict returns the outcome of --fail-on-regression if it was requested, and otherwise
+// which result is better and its trade-off. The losses of both results follow.
+func comparisonVerdict(c *compare.Comparison) verdict {
+	losses := slices.Concat(describeAvailabilityComparison(c), describeSilentLossComparison(c))
+	if g := c.RegressionCheck; g != nil {
+		v := verdictFromText(g.Message, regressionCheckStyle(g.Verdict))
+		v.label, v.details = string(g.Verdict), joinNonEmpty(append([]string{v.details}, losses...), " ")
+		return v
+	}
+	sentences := append(describeBetterResult(c), losses...)
+	return verdict{headline: sentences[0], details: strings.Join(sentences[1:], " ")}
+}
+
+// describeBetterResult returns a recommendation, followed by its trade-off if there is one. A result
+// is recommended if it is no worse in any key metric, or if it alone loses fewer records or requests.
+func describeBetterResult(c *compare.Comparison) []string {
+	differences, isKey := notableDifferences(c)
+	winsOfA := slices.DeleteFunc(slices.Clone(differences), func(d difference) bool { return d.Verdict != compare.Worse })
+	winsOfB := slices.DeleteFunc(slices.Clone(differences), func(d difference) bool { return d.Verdict != compare.Better })
+	nameA, nameB := shortResultNames(c)
+	isLoss := func(d difference) bool {
+		return strings.HasPrefix(d.Metric, "records.lost.") || d.Metric == "requests.dropped" || d.Metric == "requests.failed"
+	}
+	aLosesLess, bLosesLess := slices.ContainsFunc(winsOfA, isLoss), slices.ContainsFunc(winsOfB, isLoss)
+	switch {
+	case len(differences) == 0:
+		return []string{describeLackOfDifferences(c)}
+	case !isKey || len(winsOfA)+len(winsOfB) == 0:
+		return []string{"Neither A nor B is significantly better in losses, stalls, lag or latency."}
+	case len(winsOfA) == 0 || bLosesLess && !aLosesLess:
+		return describeRecommendation(nameB, winsOfB, winsOfA, true)
+	case len(winsOfB) == 0 || aLosesLess && !bLosesLess:
+		return describeRecommendation(nameA, winsOfA, winsOfB, false)
+	}
+	return []string{
+		"Neither is better in every respect: " + nameB + " is better in " + winsOfB[0].title + ", and " + nameA + " in " + winsOfA[0].title + ".",
+		"With B, " + describeChanges([]difference{winsOfB[0], winsOfA[0]}, true) + ".",
+	}
+}
+
+// describeLackOfDifferences returns the headline of a comparison without notable differences. It
+// calls the comparison inconclusive if a key metric differs by a factor of two without significance.
+func describeLackOfDifferences(c *compare.Comparison) string {
+	for _, d := range keyRows(c) {
+		if a, b := d.EstimateA.Value, d.EstimateB.Value; d.Verdict == compare.NotSignificant && max(a, b) > 2*min(a, b) {
+			return "The comparison is inconclusive: the difference in " + d.title + " is not significant after " + result.FormatCount(d.SampleSize, "run") + "."
+		}
+	}
+	return fmt.Sprintf("No metric differs significantly by %g %% or more.", 100*minShownRelativeChange)
+}
+
+func describeRecommendation(name string, wins, drawbacks []difference, isB bool) []string {
+	sentences := []string{name + " is better: " + describeChanges(wins[:1], isB) + "."}
+	if len(drawbacks) > 0 {
+		sentences = append(sentences, "The trade-off: "+describeChanges(drawbacks[:min(len(drawbacks), 2)], isB)+".")
+	}
+	return sentences
+}
+
+// describeChanges describes differences from the point of view of A or B, as in "it reduces peak
+// consumer lag from 31 min to 2 s".
+func describeChanges(differences []difference, isB bool) string {
+	var parts []string
+	for _, d := range differences {
+		from, to := d.values()
+		verb := "increases "
+		if isHigherInB := d.EstimateB.Value > d.EstimateA.Value; isHigherInB != isB {
+			verb = "reduces "
+		}
+		if !isB {
+			from, to = to, from
+		}
+		parts = append(parts, verb+d.title+" from "+from+" to "+to)
+	}
+	return "it " + result.JoinWithAnd(parts)
+}
+
+// shortResultNames returns names such as "A" and "B (acks=all)" that tell the results apart.
+func shortResultNames(c *compare.Comparison) (a, b string) {
+	const maxLength = 40
+	name := func(letter string, s, other *compare.ResultDescription) string {
+		var parts []string
+		if s.Scenario != other.Scenario {
+			parts = append(parts, s.Scenario)
+		}
+		for _, override := range s.Overrides {
+			if key, value, _ := strings.Cut(override, "="); !slices.Contains(other.Overrides, override) {
+				parts = append(parts, shortKeyName(key)+"="+value)
+			}
+		}
+		if text := strings.Join(parts, ", "); text != "" && len(text) <= maxLength {
+			return letter + " (" + text + ")"
+		}
+		return letter
+	}
+	return name("A", &c.A, &c.B), name("B", &c.B, &c.A)
+}
+
+// leadingDifferences returns the differences for the first screen of a comparison. They include the
+// most important gain and the most important drawback. If there are few differences, other key
+// metrics fill the row.
+func leadingDifferences(c *compare.Comparison) []difference {
+	const minCount = 3
+	all, _ := notableDifferences(c)
+	var first []difference
+	for i, d := range all {
+		if !slices.ContainsFunc(all[:i], func(other difference) bool { return other.Verdict == d.Verdict }) {
+			first = append(first, d)
+		}
+	}
+	for i, d := range slices.Concat(all, keyRows(c)) {
+		isWanted := i < len(all) || len(first) < minCount && (d.EstimateA.Value > 0 || d.EstimateB.Value > 0)
+		if isWanted && !slices.Contains(first, d) && len(first) < maxKeyFigures {
+			first = append(first, d)
+		}
+	}
+	return first
+}
+
+func comparisonKeyFigures(differences []difference) (figures []keyFigure) {
+	for _, d := range differences {
+		a, b := d.values()
+		f := keyFigure{label: capitalizeWords(d.title), value: a + " → " + b, note: "A → B: not significant"}
+		if isNotableDifference(d.Row) {
+			f.note, f.style = "A → B: "+verdictLabel(d.Row), comparisonRowStyle(d.Row)
+		}
+		figures = append(figures, f)
+	}
+	return figures
+}
+
+func comparisonChart(c *compare.Comparison, differences []difference) *plot.Figure {
+	nameA, nameB := shortResultNames(c)
+	chart := plot.BarChart{Title: "A and B side by side", Rows: []plot.BarRow{{Name: nameA}, {Name: nameB}}}
+	for _, d := range differences {
+		a, b := d.values()
+		chart.Columns = append(chart.Columns, plot.BarColumn{Title: d.title, Bars: []plot.Bar{
+			{Value: float64(d.EstimateA.Value), Label: a}, {Value: float64(d.EstimateB.Value), Label: b},
+		}})
+	}
+	return chart.Figure()
+}
+
+// describeAvailabilityComparison returns a sentence with the fraction of requests that each compared result
+// answered.
+func describeAvailabilityComparison(c *compare.Comparison) []string {
+	for i := range c.Rows {
+		r := &c.Rows[i]
+		if r.Metric != "requests.availability" || r.Statistic != "value" {
+			continue
+		}
+		if r.EstimateA.Value == 1 && r.EstimateB.Value == 1 {
+			return []string{"Both answer all requests."}
+		}
+		return []string{fmt.Sprintf("A answers %s of requests, and B answers %s.", formatRounded(float64(r.EstimateA.Value), "ratio"), formatRounded(float64(r.EstimateB.Value), "ratio"))}
+	}
+	return nil
+}
+
+// describeSilentLossComparison returns a sentence about the records that each compared result loses without
+// the producer noticing: acknowledged records and records sent with acks=0.
+func describeSilentLossComparison(c *compare.Comparison) []string {
+	var a, b, unconfirmed float64
+	found := false
+	for i := range c.Rows {
+		switch r := &c.Rows[i]; r.Metric {
+		case "records.lost.unconfirmed":
+			unconfirmed = float64(r.EstimateA.Value + r.EstimateB.Value)
+			fallthrough
+		case "records.lost.acked":
+			a, b, found = a+float64(r.EstimateA.Value), b+float64(r.EstimateB.Value), true
+		}
+	}
+	verb, noun := " loses ", " acknowledged records per run"
+	if unconfirmed > 0 {
+		verb, noun = " silently loses ", " records per run"
+	}
+	lost := func(v float64) string { return verb + formatApproximate(v, "records") + noun }
+	switch {
+	case !found:
+		return nil
+	case a > 0 && b == 0:
+		return []string{"A" + lost(a) + ", and B loses none."}
+	case b > 0 && a == 0:
+		return []string{"B" + lost(b) + ", and A loses none."}
+	case a > 0:
+		return []string{"A" + lost(a) + ", and B loses " + formatApproximate(b, "records") + "."}
+	}
+	return []string{"Neither loses an acknowledged record."}
+}
+
+// describeComparedRunCounts describes the number of runs in each of the two compared results, and
+// whether both results used the same random numbers.
+func describeComparedRunCounts(c *compare.Comparison) string {
+	text := result.FormatCount(c.A.Replications, "run") + " of each"
+	if c.A.Replications != c.B.Replications {
+		text = fmt.Sprintf("%s of A and %s of B", result.FormatCount(c.A.Replications, "run"), result.FormatNumber(float64(c.B.Replications)))
+	}
+	if c.HasPairedReplications {
+		text += " with the same random numbers"
+	}
+	return text
+}

@@ -1,0 +1,293 @@
+package render
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/plot"
+)
+
+// A finding is one notable outcome of a result, such as lost records or a write stall. A report's
+// verdict, key figures and lead chart are all derived from its findings.
+type finding struct {
+	clause      string   // the outcome in the present tense, such as "writes stall for up to 30 s"
+	metrics     []string // unlabelled names of the metrics whose objectives the finding explains
+	labels      string   // labels of the metric that the clause reports, such as "{group=billing}"
+	style       style
+	isAboutLoss bool
+	isMinor     bool // whether the verdict omits the finding
+	figures     []keyFigure
+	chart       func(*result.Set) *plot.Figure // builds the chart that shows the outcome; may be nil
+}
+
+// explains reports whether the finding states why an objective fails.
+func (f *finding) explains(o result.ObjectiveResult) bool {
+	name, labels := result.SplitMetricName(o.Metric)
+	return slices.Contains(f.metrics, name) && (labels == "" || labels == f.labels)
+}
+
+// collectFindings returns a result's findings, most important first. Those that explain a failed
+// objective come before all others.
+func collectFindings(set *result.Set) []finding {
+	all := slices.Concat(lossFindings(set), requestFindings(set), operationFindings(set), delayFindings(set), riskFindings(set), duplicateFindings(set))
+	if set.Years != nil {
+		all = yearlyFindings(set)
+	}
+	failed := objectivesWithVerdict(set, result.Fail)
+	var first, rest []finding
+	for _, f := range all {
+		if slices.ContainsFunc(failed, f.explains) {
+			f.isMinor, f.style = false, styleError
+			first = append(first, f)
+		} else {
+			rest = append(rest, f)
+		}
+	}
+	return append(first, rest...)
+}
+
+// lossFindings returns a finding for each kind of record loss that occurred.
+func lossFindings(set *result.Set) (all []finding) {
+	for _, kind := range recordLossKinds() {
+		m, found := set.Metric(kind.metricName)
+		if !found || !(m.Mean > 0) {
+			continue
+		}
+		count, qualifier, runs := m.Mean, "about ", ""
+		if n := countNonZeroRuns(m); n > 0 && 2*n < set.Replications { // Report the worst run, because the mean of a rare loss is not typical of any run.
+			count, qualifier, runs = worstRunValue(m, false), "up to ", fmt.Sprintf(" in %d of %d runs", n, set.Replications)
+		}
+		topics := formatTopicNames(set, result.TopicsWithNonzeroMetric(kind.metricName, set))
+		f := finding{
+			clause: kind.clause(qualifier, count) + prefixIfAny(" on ", topics) + runs, style: styleError, isAboutLoss: true,
+			metrics: []string{kind.metricName, "durability.end_to_end", "durability.end_to_end.nines"},
+			figures: []keyFigure{{kind.title, formatApproximate(count, "records"), cmp.Or(strings.TrimSpace(runs), topics, strings.TrimSpace(perRunSuffix(set))), styleError}},
+			chart:   plot.WritesLeadChart,
+		}
+		switch kind.metricName {
+		case "records.lost.acked":
+			f.metrics = append(f.metrics, "durability.acked", "durability.acked.nines", "loss.probability")
+		case "records.lost.retention":
+			f.chart = lagChart(mostLaggingGroupLabel(set))
+		}
+		all = append(all, f)
+	}
+	if set.HasOverloadedBrokers() {
+		all = append(all, finding{clause: "the load exceeds the brokers' capacity", style: styleError, chart: plot.WritesLeadChart})
+	}
+	return all
+}
+
+// riskFindings reports acknowledged records that were not lost but could have been, or that were
+// truncated after consumers had read them.
+func riskFindings(set *result.Set) []finding {
+	if metricMean(set, "records.lost.acked") > 0 {
+		return nil
+	}
+	f := finding{style: styleWarning, isAboutLoss: true, chart: plot.WritesLeadChart}
+	atRisk := metricMax(set, "loss.bound.acked")
+	switch truncated := metricMean(set, "records.truncated"); {
+	case truncated > 0:
+		value := formatApproximate(truncated, "records")
+		f.clause = "about " + value + " acknowledged records are truncated from the log after consumers have read them"
+		f.metrics, f.figures = []string{"records.truncated"}, []keyFigure{{"Records truncated", value, "after they were read", styleWarning}}
+	case atRisk > 0:
+		value := formatApproximate(atRisk, "records")
+		f.clause = "up to " + value + " acknowledged records are at risk, although none were lost" + runCountSuffix(set)
+		f.metrics, f.figures = []string{"loss.bound.acked"}, []keyFigure{{"Records at risk", value, "none lost" + runCountSuffix(set), styleWarning}}
+	default:
+		return nil
+	}
+	return []finding{f}
+}
+
+func requestFindings(set *result.Set) []finding {
+	unanswered := metricMean(set, "requests.dropped") + metricMean(set, "requests.failed")
+	if unanswered == 0 {
+		return nil
+	}
+	share := formatApproximate(unanswered/metricMean(set, "requests.total"), "ratio")
+	return []finding{{
+		clause: share + " of requests fail or are dropped", style: styleError, chart: plot.RequestsLeadChart,
+		metrics: []string{"requests.availability", "requests.dropped", "requests.failed"},
+		figures: []keyFigure{{"Unanswered requests", share, "about " + formatApproximate(unanswered, "records") + perRunSuffix(set), styleError}},
+	}}
+}
+
+// operationFindings reports a full disk and the duration of reassignments and rolling restarts.
+func operationFindings(set *result.Set) (all []finding) {
+	if m, found := set.Metric("disk.full.after"); found && !math.IsNaN(m.Mean) {
+		after := formatApproximate(m.Mean, "s")
+		all = append(all, finding{
+			clause: "a full disk stops a broker after " + after + observedRunsSuffix(set, m), metrics: []string{m.Name, "disk.used"}, style: styleError,
+			figures: []keyFigure{{label: "First disk full after", value: after, style: styleError}}, chart: plot.WritesLeadChart,
+		})
+	}
+	for _, op := range []struct{ metric, name string }{{"reassign.time", "reassignment"}, {"restart.time", "rolling restart"}} {
+		f := finding{metrics: []string{op.metric}}
+		switch m, found := set.Metric(op.metric); {
+		case found && !math.IsNaN(m.Mean):
+			duration := formatApproximate(m.Mean, "s")
+			f.clause, f.figures = "the "+op.name+" takes "+duration+observedRunsSuffix(set, m), []keyFigure{{label: capitalize(op.name), value: duration}}
+		case isOperationUnfinished(set, op.metric):
+			f.clause, f.style = "the "+op.name+" does not finish within "+formatApproximate(set.About.Duration.Seconds(), "s"), styleWarning
+			f.figures = []keyFigure{{label: capitalize(op.name), value: "unfinished", style: styleWarning}}
+		default:
+			continue
+		}
+		all = append(all, f)
+	}
+	return all
+}
+
+// delayFindings reports write stalls and consumer lag. Lag that is no longer than a stall would
+// explain is minor, and lag that is much longer comes first.
+func delayFindings(set *result.Set) (all []finding) {
+	const dominantRatio = 3
+	stall := metricMax(set, "produce.stall")
+	if stall >= minNoticeableSeconds {
+		value, topics := formatApproximate(stall, "s"), formatTopicNames(set, stalledTopics(set, stall))
+		all = append(all, finding{
+			clause: "writes" + prefixIfAny(" to ", topics) + " stall for up to " + value, metrics: []string{"produce.stall"}, style: styleWarning,
+			figures: []keyFigure{{"Longest write stall", value, topics, styleWarning}}, chart: plot.WritesLeadChart,
+		})
+	}
+	label := reportedLagLabel(set)
+	lag := metricMax(set, "lag.time"+label)
+	if lag < minNoticeableSeconds {
+		return all
+	}
+	f := lagFinding(set, label)
+	if lag > dominantRatio*stall {
+		return slices.Insert(all, 0, f)
+	}
+	if lag < 1.5*stall {
+		f.isMinor, f.figures = true, f.figures[:1]
+	}
+	return append(all, f)
+}
+
+// stalledTopics returns the topics whose longest stall is at least half of the longest overall.
+func stalledTopics(set *result.Set, longest float64) (topics []string) {
+	all := set.LabelledMetrics("produce.stall")
+	for i := range all {
+		if topic, found := result.LabelValue(all[i].Name, "topic"); found && metricMax(set, all[i].Name) >= longest/2 {
+			topics = append(topics, topic)
+		}
+	}
+	return topics
+}
+
+// reportedLagLabel returns the label of the group whose lag fails an objective, or else of the group
+// with the highest lag.
+func reportedLagLabel(set *result.Set) string {
+	for _, o := range objectivesWithVerdict(set, result.Fail) {
+		if name, labels := result.SplitMetricName(o.Metric); name == "lag.time" && labels != "" {
+			return labels
+		}
+	}
+	return mostLaggingGroupLabel(set)
+}
+
+func lagFinding(set *result.Set, label string) finding {
+	value, when := formatApproximate(metricMax(set, "lag.time"+label), "s"), ""
+	peak, isPeakKnown := timeOfPeakValue(set, "lag.time"+label)
+	if clock := set.About.Clock(); isPeakKnown && (clock.HasTimeOfDay || clock.RunLength >= time.Hour) {
+		when = " at " + clock.Format(peak)
+	}
+	group, _ := result.LabelValue(label, "group")
+	f := finding{
+		clause: "consumer lag" + prefixIfAny(" of ", group) + " peaks at " + value + when, metrics: []string{"lag.time"}, labels: label, style: styleWarning,
+		figures: []keyFigure{{"Peak consumer lag", value, strings.TrimSpace(group + when), styleWarning}},
+	}
+	if drain := metricMax(set, "lag.drain"+label); drain >= minNoticeableSeconds {
+		f.figures = append(f.figures, keyFigure{label: "Time to catch up", value: formatApproximate(drain, "s"), note: "from the largest backlog"})
+	}
+	if backlog := metricMax(set, "lag.records"+label); backlog > 0 {
+		f.figures = append(f.figures, keyFigure{label: "Largest backlog", value: formatApproximate(backlog, "records"), note: "records"})
+	}
+	if isPeakKnown || len(set.About.Faults) == 0 { // If the samples miss the peak, a chart of the writes shows a fault better.
+		f.chart = lagChart(label)
+	}
+	return f
+}
+
+func lagChart(label string) func(*result.Set) *plot.Figure {
+	return func(set *result.Set) *plot.Figure { return plot.LagLeadChart(set, label) }
+}
+
+func duplicateFindings(set *result.Set) (all []finding) {
+	for _, d := range duplicateKinds() {
+		if n := metricMean(set, d.metric); n >= 1.5 { // Leave a single duplicate to the details.
+			value := formatApproximate(n, "records")
+			all = append(all, finding{
+				clause: "about " + value + " records are " + d.verb + " twice", metrics: []string{d.metric}, style: styleWarning,
+				figures: []keyFigure{{label: "Records " + d.verb + " twice", value: value, note: strings.TrimSpace(perRunSuffix(set))}},
+			})
+		}
+	}
+	return all
+}
+
+// leadChart returns the chart of the most important finding that has one, or else a chart of the
+// load. It returns nil if the result has no time series.
+func leadChart(set *result.Set, findings []finding) *plot.Figure {
+	for i := range findings {
+		if findings[i].chart == nil {
+			continue
+		}
+		if chart := findings[i].chart(set); chart != nil {
+			return chart
+		}
+	}
+	if chart := plot.RequestsLeadChart(set); chart != nil {
+		return chart
+	}
+	return plot.WritesLeadChart(set)
+}
+
+// resultKeyFigures returns the key figures of a result: a failed objective that no finding explains,
+// the main figure of each finding, their further figures, and general figures to fill the row.
+func resultKeyFigures(set *result.Set, findings []finding) []keyFigure {
+	var main, further []keyFigure
+	for _, o := range objectivesWithVerdict(set, result.Fail) {
+		isExplained := slices.ContainsFunc(findings, func(f finding) bool { return f.explains(o) })
+		if statistic, condition := splitObjective(o.Expression); !isExplained && !math.IsNaN(o.Observed) && len(main) < 2 {
+			main = append(main, keyFigure{statistic, formatObserved(&o), "objective: " + condition, styleError})
+		}
+	}
+	for i := range findings {
+		if f := &findings[i]; len(f.figures) > 0 {
+			first := f.figures[0]
+			first.style = f.style
+			main, further = append(main, first), append(further, f.figures[1:]...)
+		}
+	}
+	all := slices.Concat(main, further, generalKeyFigures(set, findings))
+	return all[:min(len(all), maxKeyFigures)]
+}
+
+// generalKeyFigures returns figures that are of interest in any result, unless a finding has them.
+func generalKeyFigures(set *result.Set, findings []finding) (all []keyFigure) {
+	if set.Years != nil {
+		return nil
+	}
+	hasLoss := slices.ContainsFunc(findings, func(f finding) bool { return f.isAboutLoss })
+	if generated := metricMean(set, "records.generated"); generated > 0 && !hasLoss && !set.HasUnsimulatedOverload() {
+		all = append(all, keyFigure{label: "Records lost", value: "0", note: "of " + formatApproximate(generated, "records") + perRunSuffix(set)})
+	}
+	for _, q := range []struct{ metric, label string }{{"requests.latency", "Request latency"}, {"produce.latency", "Produce latency"}, {"delivery.latency", "End-to-end latency"}} {
+		if m, found := set.Metric(q.metric); found && !math.IsNaN(storedQuantile(m, 0.99)) {
+			all = append(all, keyFigure{label: q.label, value: formatApproximate(storedQuantile(m, 0.99), "s"), note: "99th percentile"})
+		}
+	}
+	if lag := metricMax(set, "lag.time"); lag > 0 && lag < minNoticeableSeconds {
+		all = append(all, keyFigure{label: "Peak consumer lag", value: formatApproximate(lag, "s")})
+	}
+	return all
+}

@@ -1,0 +1,207 @@
+package render
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/result"
+)
+
+// resultVerdict returns the verdict on a result. If the scenario has objectives, the headline states
+// whether they are met. Otherwise it states the most important finding.
+func resultVerdict(set *result.Set, findings []finding) verdict {
+	if set.Replications == 0 {
+		return verdict{headline: "No run finished, so there is no result.", style: styleWarning}
+	}
+	var sentences []string
+	var s style
+	if failed := objectivesWithVerdict(set, result.Fail); len(failed) > 0 {
+		sentences, s = describeFailedObjectives(set, failed, findings), styleError
+	} else if sentences, s = describeFindings(set, findings); len(set.Objectives) > 0 {
+		headline, objectivesStyle := describeUnfailedObjectives(set)
+		sentences, s = slices.Insert(sentences, 0, headline), objectivesStyle
+	}
+	return verdict{headline: sentences[0], details: strings.Join(sentences[1:], " "), style: s}
+}
+
+func objectivesWithVerdict(set *result.Set, v result.Verdict) []result.ObjectiveResult {
+	return slices.DeleteFunc(slices.Clone(set.Objectives), func(o result.ObjectiveResult) bool { return o.Verdict != v })
+}
+
+// describeObjectiveCount returns the subject and verb of a sentence about n of the objectives, such
+// as "1 of 3 objectives is". The verb is given in the singular and plural.
+func describeObjectiveCount(n, total int, singular, plural string) string {
+	switch {
+	case total == 1:
+		return "The objective " + singular
+	case n == 1:
+		return fmt.Sprintf("1 of %d objectives %s", total, singular)
+	case n == 2 && total == 2:
+		return "Both objectives " + plural
+	case n == total:
+		return fmt.Sprintf("All %d objectives %s", total, plural)
+	}
+	return fmt.Sprintf("%d of %d objectives %s", n, total, plural)
+}
+
+// describeUnfailedObjectives returns the headline for a result in which no objective failed.
+func describeUnfailedObjectives(set *result.Set) (string, style) {
+	total := len(set.Objectives)
+	inconclusive, noData := len(objectivesWithVerdict(set, result.Inconclusive)), len(objectivesWithVerdict(set, result.NoData))
+	switch {
+	case inconclusive > 0 && noData > 0:
+		return describeObjectiveCount(inconclusive+noData, total, "", "are inconclusive or have no data."), styleWarning
+	case inconclusive > 0:
+		return describeObjectiveCount(inconclusive, total, "is", "are") + " inconclusive after " + result.FormatCount(set.Replications, "run") + ".", styleWarning
+	case noData > 0:
+		return describeObjectiveCount(noData, total, "has", "have") + " no data.", styleWarning
+	}
+	return describeObjectiveCount(total, total, "is", "are") + " met.", styleSuccess
+}
+
+// describeFailedObjectives returns a headline with the reason for the first failure, followed by
+// sentences on the other findings.
+func describeFailedObjectives(set *result.Set, failed []result.ObjectiveResult, findings []finding) []string {
+	headline := describeObjectiveCount(len(failed), len(set.Objectives), "fails", "fail") + ": "
+	if len(findings) > 0 && slices.ContainsFunc(failed, findings[0].explains) {
+		headline, findings = headline+findings[0].clause+faultClause(set, &findings[0]), findings[1:]
+	} else {
+		headline += describeObservedValue(&failed[0])
+	}
+	return append([]string{headline + "."}, findingSentences(findings)...)
+}
+
+// splitObjective splits an objective into its statistic and its condition, such as "max(lag.time)"
+// and "< 5 s". The condition is "" if the text has no comparison operator.
+func splitObjective(expression string) (statistic, condition string) {
+	end := strings.LastIndexAny(expression, "<>=")
+	if end < 0 {
+		return expression, ""
+	}
+	statistic = strings.TrimRight(expression[:end], "<>=!")
+	return strings.TrimSpace(statistic), expression[len(statistic):]
+}
+
+// describeObservedValue returns a clause such as "max(rebalances) is 44, but must be < 10".
+func describeObservedValue(o *result.ObjectiveResult) string {
+	statistic, condition := splitObjective(o.Expression)
+	if math.IsNaN(o.Observed) || condition == "" {
+		return o.Expression
+	}
+	return statistic + " is " + formatObserved(o) + ", but must be " + strings.TrimSpace(strings.TrimPrefix(condition, "=="))
+}
+
+// formatObserved formats an objective's observed value. It keeps more digits if rounding would make
+// the value look equal to the limit.
+func formatObserved(o *result.ObjectiveResult) string {
+	if text := formatRounded(o.Observed, o.Unit); text != formatRounded(o.Limit, o.Unit) {
+		return text
+	}
+	return result.FormatQuantity(o.Observed, o.Unit)
+}
+
+// describeFindings returns at least one sentence on what happens in a result, regardless of its
+// objectives, and the style of the first sentence.
+func describeFindings(set *result.Set, findings []finding) ([]string, style) {
+	findings = slices.DeleteFunc(slices.Clone(findings), func(f finding) bool { return f.isMinor })
+	survived := survivedFault(set)
+	switch {
+	case survived != "" && len(findings) > 0 && findings[0].isAboutLoss:
+		return append([]string{"The cluster survives " + survived + ", but " + findings[0].clause + "."}, findingSentences(findings[1:])...), findings[0].style
+	case survived != "" && slices.ContainsFunc(findings, func(f finding) bool { return f.isAboutLoss }):
+		return append([]string{"The cluster survives " + survived + "."}, findingSentences(findings)...), styleWarning
+	case survived != "":
+		return append([]string{"The cluster survives " + survived + ", and no records are lost."}, findingSentences(findings)...), styleSuccess
+	case len(findings) > 0:
+		first := &findings[0]
+		return append([]string{capitalize(first.clause) + faultClause(set, first) + "."}, findingSentences(findings[1:])...), first.style
+	case metricMean(set, "requests.total") > 0:
+		return []string{"All requests are answered."}, styleSuccess
+	case metricMean(set, "records.generated") == 0:
+		return []string{"No records were produced."}, styleWarning
+	case metricMax(set, "lag.time") > 0:
+		return []string{"No records are lost, and consumers keep up."}, styleSuccess
+	}
+	return []string{"No records are lost."}, styleSuccess
+}
+
+// findingSentences returns a sentence for each of the first two findings that are not minor.
+func findingSentences(findings []finding) (sentences []string) {
+	const maxSentences = 2
+	for i := range findings {
+		if f := &findings[i]; !f.isMinor && len(sentences) < maxSentences {
+			sentences = append(sentences, capitalize(f.clause)+".")
+		}
+	}
+	return sentences
+}
+
+// onlyFault returns a scenario's fault and the time at which it or the load ends. It returns nil
+// unless there is exactly one fault, at a fixed time.
+func onlyFault(about *result.About) (f *result.Fault, end time.Duration) {
+	if len(about.Faults) != 1 || len(about.Random) > 0 {
+		return nil, 0
+	}
+	if f = &about.Faults[0]; f.Until == result.NoEndTime {
+		return f, about.Duration
+	}
+	return f, min(f.Until, about.Duration)
+}
+
+// faultClause returns a clause such as " when broker 1 is killed". It returns "" unless the root
+// cause analysis explains the finding and dates it to the scenario's only fault.
+func faultClause(set *result.Set, f *finding) string {
+	fault, end := onlyFault(&set.About)
+	c := set.Cause
+	if fault == nil || c == nil || !slices.Contains(f.metrics, c.Metric) {
+		return ""
+	}
+	// A record that a fault loses may have been sent shortly before it. A cause with a Where comes
+	// from a separate simulation of the fault.
+	if c.Where == "" && (c.At < fault.At-time.Second || c.At > end) {
+		return ""
+	}
+	past := fault.Describe()
+	if present := strings.NewReplacer(" was ", " is ", " were ", " are ").Replace(past); present != past {
+		return " when " + present
+	}
+	return ""
+}
+
+// survivedFault returns a phrase such as "losing zone a" if the scenario's only fault is an outage
+// that the cluster survives, and "" otherwise. The cluster survives if writes and reads resume while
+// the fault lasts, and hardly any records or requests are lost.
+func survivedFault(set *result.Set) string {
+	const maxFractionOfOutage, maxLostFraction = 0.8, 0.001
+	fault, end := onlyFault(&set.About)
+	if _, hasStall := set.Metric("produce.stall"); fault == nil || !hasStall || set.HasOverloadedBrokers() || metricMean(set, "disk.full.after") > 0 {
+		return ""
+	}
+	if metricMean(set, "under_replicated.time")+metricMean(set, "leaderless.time") == 0 { // The fault may have been skipped, for example because its target did not exist.
+		return ""
+	}
+	lost := metricMean(set, "records.truncated")
+	for _, name := range result.LostRecordMetricNames() {
+		lost = max(lost, metricMean(set, name))
+	}
+	interruption := max(metricMax(set, "produce.stall"), metricMax(set, "lag.time"))
+	if interruption >= maxFractionOfOutage*(end-fault.At).Seconds() || lost >= maxLostFraction*metricMean(set, "records.generated") ||
+		metricMean(set, "requests.answered") < metricMean(set, "requests.total") {
+		return ""
+	}
+	kind, target, _ := strings.Cut(fault.Words, ": ")
+	if kind == "rack loss" {
+		return "losing " + strings.Replace(target, "rack ", "zone ", 1)
+	}
+	prefix := map[string]string{
+		"broker crash": "a crash of ", "broker pause": "a pause of ", "broker stop": "a shutdown of ", "machine loss": "losing ", "disk loss": "losing ",
+	}[kind]
+	subject, _, found := strings.Cut(strings.Replace(fault.Describe(), " were ", " was ", 1), " was ")
+	if prefix == "" || !found {
+		return ""
+	}
+	return prefix + subject
+}

@@ -1,0 +1,150 @@
+package render
+
+import (
+	"maps"
+	"math"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/compare"
+)
+
+// zoneLossResult returns a result of one run that loses zone a for two minutes. values holds further
+// metrics.
+func zoneLossResult(values map[string]float64) *result.Set {
+	all := map[string]float64{"under_replicated.time": 600, "records.generated": 1e6, "records.generated{topic=clickstream}": 9e5, "records.generated{topic=payments}": 1e5}
+	maps.Copy(all, values)
+	set := resultWithMetrics()
+	for _, name := range slices.Sorted(maps.Keys(all)) {
+		set.Metrics = append(set.Metrics, gaugeMetric(name, all[name]))
+	}
+	set.About = result.About{Duration: 5 * time.Minute, Faults: []result.Fault{{At: time.Minute, Until: 3 * time.Minute, Words: "rack loss: rack a"}}}
+	return set
+}
+
+func verdictText(set *result.Set) string {
+	v := resultReport(set).verdict
+	return strings.TrimSpace(v.headline + " " + v.details)
+}
+
+func TestVerdictWithoutObjectivesStatesWhetherClusterSurvives(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		values map[string]float64
+		want   string
+	}{
+		{
+			map[string]float64{"produce.stall": 30.2, "records.lost.acked": 5.2, "records.lost.acked{topic=clickstream}": 5.2},
+			"The cluster survives losing zone a, but about 5 acknowledged records are lost on topic clickstream. Writes stall for up to 30 s.",
+		},
+		{map[string]float64{"produce.stall": 9, "lag.time": 9.5}, "The cluster survives losing zone a, and no records are lost. Writes stall for up to 9 s."},
+		{
+			map[string]float64{"produce.stall": 9, "loss.bound.acked": 2044},
+			"The cluster survives losing zone a. Writes stall for up to 9 s. Up to 2,000 acknowledged records are at risk, although none were lost.",
+		},
+		// Writes or reads stop for the whole outage, or many records are lost.
+		{map[string]float64{"produce.stall": 121, "produce.stall{topic=payments}": 121}, "Writes to topic payments stall for up to 120 s."},
+		{map[string]float64{"produce.stall": 0, "lag.time": 121}, "Consumer lag peaks at 120 s."},
+		{map[string]float64{"produce.stall": 0, "records.lost.buffer": 123456}, "Full producer buffers drop about 120,000 records."},
+		// The fault had no effect on any partition.
+		{map[string]float64{"produce.stall": 0, "under_replicated.time": 0}, "No records are lost."},
+		{map[string]float64{"records.lost.acked": 1}, "1 acknowledged record is lost."},
+	} {
+		if got := verdictText(zoneLossResult(c.values)); got != c.want {
+			t.Errorf("got  %s\nwant %s", got, c.want)
+		}
+	}
+}
+
+func TestVerdictStartsWithObjectives(t *testing.T) {
+	t.Parallel()
+	objective := func(v result.Verdict, expression, metric string, observed float64) result.ObjectiveResult {
+		return result.ObjectiveResult{Verdict: v, Expression: expression, Metric: metric, Observed: observed}
+	}
+	passed := objective(result.Pass, "records.lost.buffer == 0", "records.lost.buffer", 0)
+	for want, objectives := range map[string][]result.ObjectiveResult{
+		"Both objectives are met. About 7 acknowledged records are lost.":                    {passed, passed},
+		"1 of 2 objectives is inconclusive after 1 run. About 7":                             {passed, {Verdict: result.Inconclusive}},
+		"The objective has no data. About 7":                                                 {{Verdict: result.NoData}},
+		"1 of 2 objectives fails: consumer lag of b peaks at 20 s. About 7":                  {passed, objective(result.Fail, "max(lag.time{group=b}) < 5 s", "lag.time{group=b}", 20)},
+		"The objective fails: max(rebalances) is 44, but must be <= 10. About 7":             {objective(result.Fail, "max(rebalances) <= 10", "rebalances", 44)},
+		"The objective fails: alert(Behind) < 1 min. About 7 acknowledged records are lost.": {objective(result.Fail, "alert(Behind) < 1 min", "", math.NaN())},
+	} {
+		set := zoneLossResult(map[string]float64{"records.lost.acked": 7, "lag.time": 90, "lag.time{group=a}": 90, "lag.time{group=b}": 20})
+		set.Objectives = objectives
+		if got := verdictText(set); !strings.HasPrefix(got, want) {
+			t.Errorf("got  %s\nwant %s", got, want)
+		}
+	}
+}
+
+func TestVerdictBlamesFaultOnlyIfCauseBeginsDuringIt(t *testing.T) {
+	t.Parallel()
+	for at, want := range map[time.Duration]bool{10 * time.Second: false, time.Minute: true, 4 * time.Minute: false} {
+		set := zoneLossResult(map[string]float64{"produce.stall": 200})
+		set.Cause = &result.Cause{Metric: "produce.stall", At: at}
+		if got := verdictText(set); strings.HasSuffix(got, " when rack a is lost.") != want {
+			t.Errorf("the cause begins at %v: %s", at, got)
+		}
+	}
+}
+
+func TestLagReportOpensWithLagAtTimeOfDay(t *testing.T) {
+	t.Parallel()
+	set := zoneLossResult(map[string]float64{"lag.time": 2030, "lag.time{group=billing}": 2030})
+	set.About, set.Grid = result.About{Duration: 4 * time.Hour, Begins: "2026-12-01T06:00:00"}, result.Grid{Step: time.Hour, Count: 4}
+	set.Series = []result.SeriesSummary{timeSeriesOf("lag.time{group=billing}", 0, 500, 2030, 0)}
+	d := resultReport(set)
+	if want := "Consumer lag of billing peaks at 34 min at 08:00."; d.verdict.headline != want || d.verdict.style == styleSuccess {
+		t.Errorf("the verdict is %+v, want %q", d.verdict, want)
+	}
+	if d.keyFigures[0].value != "34 min" || !strings.HasPrefix(d.chart().Title, "Consumer lag") {
+		t.Errorf("the first screen has %+v and the chart %q", d.keyFigures, d.chart().Title)
+	}
+}
+
+func TestComparisonOpensWithRecommendation(t *testing.T) {
+	t.Parallel()
+	row := func(metric, unit string, a, b result.Figure, v compare.Verdict) compare.Row {
+		return compare.Row{
+			Metric: metric, Statistic: "value", Unit: unit, Verdict: v, SampleSize: 3,
+			EstimateA: compare.Estimate{Value: a}, EstimateB: compare.Estimate{Value: b}, Difference: b - a,
+		}
+	}
+	longerStall := row("produce.stall", "s", 9, 12, compare.Worse)
+	for want, rows := range map[string][]compare.Row{
+		"B (acks=all) is better: it reduces acknowledged records lost from 610 to 0. The trade-off: it increases longest write stall from 9 s to 12 s.": {
+			row("records.lost.acked", "records", 614, 0, compare.Better), longerStall,
+		},
+		"A is better: it reduces longest write stall from 12 s to 9 s.": {longerStall},
+		"Neither is better in every respect: B (acks=all) is better in reassignment time, and A in longest write stall.": {
+			row("reassign.time", "s", 60, 30, compare.Better), longerStall,
+		},
+		"The comparison is inconclusive: the difference in acknowledged records lost is not significant after 3 runs.": {
+			row("records.lost.acked", "records", 614, 0, compare.NotSignificant),
+		},
+	} {
+		v := comparisonVerdict(&compare.Comparison{Rows: rows, B: compare.ResultDescription{Overrides: []string{"producers.p.config.acks=all"}}})
+		if got := v.headline + " " + v.details; !strings.HasPrefix(got, want) {
+			t.Errorf("got  %s\nwant %s", got, want)
+		}
+	}
+}
+
+func TestFormatApproximateRoundsInDisplayedUnit(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		value      float64
+		unit, want string
+	}{
+		{2030, "s", "34 min"}, {0.008022, "s", "8 ms"}, {5.2, "records", "5"}, {0.33, "records", "0.33"}, {1667633, "records", "1.7 million"},
+		{0.9996, "ratio", "99.960 %"}, {7200, "member-seconds", "2 h"}, {math.NaN(), "records", "–"},
+	} {
+		if got := formatApproximate(c.value, c.unit); got != c.want {
+			t.Errorf("%v %s is %q, want %q", c.value, c.unit, got, c.want)
+		}
+	}
+}
