@@ -248,7 +248,7 @@ func TestSIGHUPInterruptsRun(t *testing.T) {
 		<-ctx.Done()
 		return emptyPartialResult(spec, 2), ctx.Err()
 	}, "run", "leader-crash-acks-1")
-	if got.exitCode != exitInterrupted || !strings.Contains(got.stdout, "partial") {
+	if got.exitCode != exitInterrupted || !strings.Contains(got.stdout, "Partial result") {
 		t.Errorf("exit code %d, want %d; stdout:\n%s", got.exitCode, exitInterrupted, got.stdout)
 	}
 }

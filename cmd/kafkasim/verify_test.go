@@ -332,7 +332,7 @@ func TestVerifyReportsMeasurementsDisturbedByHostLoad(t *testing.T) {
 		return set, err
 	}
 	got, _ := executeVerify(t, p, "--replications", "60", "--repetitions", "3")
-	if !strings.Contains(got.stdout, "repetition 2 was disturbed, and counts all the same: the load generator was late\n") {
+	if !strings.Contains(got.stdout, "repetition 2 was disturbed but is still counted: the load generator was late\n") {
 		t.Errorf("the table does not say so:\n%s", got.stdout)
 	}
 	if !strings.Contains(got.stdout, "Without the disturbed repetitions") {
@@ -357,7 +357,7 @@ func TestVerifyReportsPartialResultAfterInterrupt(t *testing.T) {
 	if got.exitCode != exitInterrupted || !strings.Contains(got.stderr, "interrupted") {
 		t.Errorf("exit code %d, stderr:\n%s", got.exitCode, got.stderr)
 	}
-	if !strings.Contains(got.stdout, "partial") || !strings.Contains(got.stdout, "measured: 2 repetitions") {
+	if !strings.Contains(got.stdout, "Partial result") || !strings.Contains(got.stdout, "measured: 2 repetitions") {
 		t.Errorf("the table does not show what is done:\n%s", got.stdout)
 	}
 	if v := parseVerification(t, mustReadFile(t, filepath.Join(dir, "v.json"))); !v.Partial || !v.Scenarios[0].Partial {

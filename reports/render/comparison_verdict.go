@@ -118,6 +118,9 @@ func comparisonVerdict(c *compare.Comparison) verdict {
 	losses := slices.Concat(describeAvailabilityComparison(c), describeSilentLossComparison(c))
 	if g := c.RegressionCheck; g != nil {
 		v := verdictFromText(g.Message, regressionCheckStyle(g.Verdict))
+		if differences, _ := notableDifferences(c); len(differences) == 0 {
+			v.details = joinNonEmpty([]string{v.details, describeLackOfDifferences(c)}, " ")
+		}
 		v.label, v.details = string(g.Verdict), joinNonEmpty(append([]string{v.details}, losses...), " ")
 		return v
 	}

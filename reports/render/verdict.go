@@ -165,7 +165,11 @@ func faultClause(set *result.Set, f *finding) string {
 		return ""
 	}
 	past := fault.Describe()
-	if present := strings.NewReplacer(" was ", " is ", " were ", " are ").Replace(past); present != past {
+	down := " goes down"
+	if strings.Contains(past, "all brokers") {
+		down = " go down"
+	}
+	if present := strings.NewReplacer(" was ", " is ", " were ", " are ", " went down", down).Replace(past); present != past {
 		return " when " + present
 	}
 	return ""
@@ -199,7 +203,7 @@ func survivedFault(set *result.Set) string {
 	prefix := map[string]string{
 		"broker crash": "a crash of ", "broker pause": "a pause of ", "broker stop": "a shutdown of ", "machine loss": "losing ", "disk loss": "losing ",
 	}[kind]
-	subject, _, found := strings.Cut(strings.Replace(fault.Describe(), " were ", " was ", 1), " was ")
+	subject, _, found := strings.Cut(strings.NewReplacer(" were ", " was ", " went ", " was ").Replace(fault.Describe()), " was ")
 	if prefix == "" || !found {
 		return ""
 	}

@@ -59,6 +59,22 @@ func TestVerdictWithoutObjectivesStatesWhetherClusterSurvives(t *testing.T) {
 	}
 }
 
+func TestSurvivedFaultIsNamed(t *testing.T) {
+	t.Parallel()
+	for words, want := range map[string]string{
+		"broker crash: leader of events-0": "a crash of the leader of events-0",
+		"machine loss: broker 2":           "losing the machine of broker 2",
+		"disk loss: broker 2":              "losing the disks of broker 2",
+		"consumer crash: member 1 of g":    "",
+	} {
+		set := zoneLossResult(map[string]float64{"produce.stall": 9})
+		set.About.Faults[0].Words = words
+		if got := survivedFault(set); got != want {
+			t.Errorf("%s: got %q, want %q", words, got, want)
+		}
+	}
+}
+
 func TestVerdictStartsWithObjectives(t *testing.T) {
 	t.Parallel()
 	objective := func(v result.Verdict, expression, metric string, observed float64) result.ObjectiveResult {
