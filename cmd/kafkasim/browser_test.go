@@ -69,13 +69,13 @@ for (const svg of document.querySelectorAll("svg")) {
   }
 }
 for (const e of document.querySelectorAll("h1, h2, h3, th, dt, figcaption b")) {
-  const node = e.lastChild;
-  if (!node || node.nodeType !== Node.TEXT_NODE) continue;
-  for (const word of node.data.matchAll(/[A-Za-z]+/g)) {
-    const range = document.createRange();
-    range.setStart(node, word.index);
-    range.setEnd(node, word.index + word[0].length);
-    if (range.getClientRects().length > 1) found.push(name(e) + " breaks inside " + word[0]);
+  for (const node of e.childNodes) {
+    for (const word of (node.data || "").matchAll(/[A-Za-z]+/g)) {
+      const range = document.createRange();
+      range.setStart(node, word.index);
+      range.setEnd(node, word.index + word[0].length);
+      if (range.getClientRects().length > 1) found.push(name(e) + " breaks inside " + word[0]);
+    }
   }
 }
 const told = parent.document.getElementById("found");

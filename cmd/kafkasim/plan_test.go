@@ -91,7 +91,7 @@ func TestPlanReportRendersInBrowser(t *testing.T) {
 	}
 	savePageForReview(t, page)
 	for width, s := range inspectPage(t, chromium, page) {
-		if s.Figures != 4 || len(s.Found) > 0 {
+		if s.Figures != 5 || len(s.Found) > 0 {
 			t.Errorf("a window of %d shows %d figures; %v", width, s.Figures, s.Found)
 		}
 	}

@@ -47,7 +47,7 @@ func timeAxisOf(clock result.Clock) timeAxis {
 	case clock.RunLength >= time.Hour:
 		return timeAxis{"time since start [hh:mm]", timeOfDayTicks{}, format}
 	}
-	return timeAxis{"time since start [s]", linearTicks{}, func(at float64) string { return result.FormatQuantity(at, "s") }}
+	return timeAxis{"time since start [s]", linearTicks{}, func(at float64) string { return result.FormatTimeInRun(secondsToDuration(at), 0) }}
 }
 
 // A chartLine is one time series in a chart, with its label and style.

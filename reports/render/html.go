@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"html"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -30,6 +31,24 @@ func (h *htmlWriter) writef(format string, args ...any) {
 		}
 	}
 	h.WriteString(fmt.Sprintf(format, args...))
+}
+
+// headingHTML is escaped text that writef inserts as it is.
+type headingHTML string
+
+// breakableHeading escapes a heading and allows line breaks after the punctuation in its long words,
+// so that a narrow screen does not break a metric or key name between two letters.
+func breakableHeading(text string) headingHTML {
+	const minLength = 20
+	var escaped htmlWriter
+	escaped.writef("%s", text)
+	words := strings.Split(escaped.String(), " ")
+	for i, word := range words {
+		if displayWidth(word) >= minLength {
+			words[i] = regexp.MustCompile(`([.,={(_/])(\pL)`).ReplaceAllString(word, "$1<wbr>$2")
+		}
+	}
+	return headingHTML(strings.Join(words, " "))
 }
 
 // writeElement writes an element with a class and a text, unless the text is empty.
@@ -70,7 +89,7 @@ func (d *document) writeFirstScreen(h *htmlWriter) {
 	if d.verdict.label != "" {
 		h.writef("<span>%s:</span> ", capitalize(d.verdict.label))
 	}
-	h.writef("%s</h1>\n", d.verdict.headline)
+	h.writef("%s</h1>\n", breakableHeading(d.verdict.headline))
 	h.writeElement("p", "normal", d.verdict.details)
 	layout := "with-text"
 	if len(d.lead) == 0 { // A wide screen then has room for the key figures next to the chart.
@@ -78,7 +97,7 @@ func (d *document) writeFirstScreen(h *htmlWriter) {
 	}
 	h.writef("</div>\n<div class=\"lead %s\">\n<dl class=\"key-figures\">\n", layout)
 	for _, f := range d.keyFigures {
-		h.writef("<div class=\"%s\"><dt>%s</dt><dd><b>%s</b> %s</dd></div>\n", f.style.cssClass(), f.label, f.value, f.note)
+		h.writef("<div class=\"%s\"><dt>%s</dt><dd><b>%s</b> %s</dd></div>\n", f.style.cssClass(), breakableHeading(f.label), f.value, f.note)
 	}
 	h.writef("</dl>\n")
 	if d.chart != nil {
@@ -143,7 +162,7 @@ func (s section) writeHTML(h *htmlWriter) {
 		h.writef("<%s id=\"%s\">\n", tag, s.id)
 	}
 	if s.title != "" {
-		h.writef(heading, body.headingLevel, s.title, body.headingLevel)
+		h.writef(heading, body.headingLevel, breakableHeading(s.title), body.headingLevel)
 	}
 	h.WriteString(body.String() + "</" + tag + ">\n")
 }
@@ -296,7 +315,7 @@ func (g chartGrid) writeHTML(h *htmlWriter) {
 }
 
 func (h *htmlWriter) writeFigure(f *plot.Figure) {
-	h.writef("<figure id=\"%s\">\n<figcaption><b>%s</b>", "figure-"+f.Name, f.Title)
+	h.writef("<figure id=\"%s\">\n<figcaption><b>%s</b>", "figure-"+f.Name, breakableHeading(f.Title))
 	if f.HTMLCaption != "" {
 		h.writef(" <span>%s</span>", f.HTMLCaption)
 	}
