@@ -1,5 +1,5 @@
-# What held when this was committed, written by `kafkasim check --update-baseline`.
-# Guarantees and figures are for people who read the diff; `kafkasim check` works them out again.
+# Baseline of accepted results, written by `kafkasim check --update-baseline`.
+# Guarantees and figures are listed for reviewers; `kafkasim check` recomputes them.
 baseline: 1
 scenarios:
 

@@ -41,8 +41,8 @@ func TestOverloadedCapacityPlanGetsMoreBrokers(t *testing.T) {
 	written, jsonPath, page := filepath.Join(dir, "cluster.yaml"), filepath.Join(dir, "plan.json"), filepath.Join(dir, "plan.html")
 	args := []string{"plan", "--in", "20MB/s", "--retention", "1d", "--machines", "m7g.large", "--quiet", "--write", written, "--json", jsonPath, "--report", page}
 	got := executeCommand(simulatorOverloadedBelow(12), args...)
-	if got.exitCode != exitOK || !strings.Contains(got.stdout, "3 m7g.large: 3 brokers are overloaded (bottleneck: disk); so there are more") ||
-		!strings.Contains(got.stdout, "so it is 12 m7g.large") {
+	if got.exitCode != exitOK || !strings.Contains(got.stdout, "3 m7g.large: 3 brokers are overloaded (bottleneck: disk); brokers were added") ||
+		!strings.Contains(got.stdout, "the result is 12 m7g.large") {
 		t.Errorf("exit code %d, stdout:\n%s\nstderr: %s", got.exitCode, got.stdout, got.stderr)
 	}
 	var decoded capacity.RecommendationJSON
@@ -101,7 +101,7 @@ func TestPlanReportRendersInBrowser(t *testing.T) {
 // failed objective.
 func TestPlanCommandFailsIfEveryClusterIsOverloaded(t *testing.T) {
 	got := executeCommand(simulatorOverloadedBelow(1000), "plan", "--in", "20MB/s", "--retention", "1d", "--machines", "m7g.large", "--quiet")
-	if got.exitCode != exitObjectiveFailed || !strings.Contains(got.stdout, "so none of the plans above holds") {
+	if got.exitCode != exitObjectiveFailed || !strings.Contains(got.stdout, "none of the plans above passes the simulation") {
 		t.Errorf("exit code %d, stdout:\n%s", got.exitCode, got.stdout)
 	}
 }
@@ -279,7 +279,7 @@ func TestDurabilityObjectiveIsVerifiedByYearlyModel(t *testing.T) {
 	}{
 		{7, exitOK, "durability.acked.nines >= 5: holds; it is 7 (6.9 … 7.1)"},
 		{4, exitObjectiveFailed, "durability.acked.nines >= 5: fails; it is 4 (3.9 … 4.1)"},
-		{0, exitInterrupted, "`kafkasim run FILE --years 1` proves it"},
+		{0, exitInterrupted, "`kafkasim run FILE --years 1` to test it"},
 	} {
 		got := executeCommand(simulate(c.nines), args...)
 		if output := strings.Join(strings.Fields(got.stdout), " "); got.exitCode != c.code || !strings.Contains(output, c.wantOutput) || !strings.Contains(output, "the plan holds") {

@@ -104,7 +104,7 @@ func TestReplacedCoordinatorRejectsPendingJoins(t *testing.T) {
 	a.faultsYAML = "  - {at: 4 s, kind: consumer_crash, target: member 3 of g}\n  - {at: 5 s, kind: consumer_stop, target: member 2 of g}\n" +
 		fmt.Sprintf("  - {at: 10 s, kind: broker_pause, target: broker %d, duration: 15 s}\n", coordinator+1)
 	o := a.newRunner(t).run(0)
-	assertBetween(t, "records that wait at the end", o.metricValue("records.in_flight_at_end"), 0, 0)
+	assertBetween(t, "records still waiting when the stall ends", o.metricValue("records.in_flight_at_end"), 0, 0)
 }
 
 // TestDelayedCommitDoesNotOverwriteNewerOffset checks that a consumer's commits take effect in the
@@ -158,7 +158,7 @@ func TestAtMostOnceSurvivesCooperativeRebalance(t *testing.T) {
 				", processing: {time: 10 ms}, config: {max.poll.records: 50, session.timeout.ms: 6000, heartbeat.interval.ms: 1000}}\n",
 			faultsYAML: "  - {at: 8 s, kind: consumer_crash, target: member 2 of readers}\n", duration: "20 s",
 		}.newRunner(t).run(0)
-		assertBetween(t, client+": records that wait at the end", o.metricValue("records.in_flight_at_end"), 0, 0)
+		assertBetween(t, client+": records still waiting when the stall ends", o.metricValue("records.in_flight_at_end"), 0, 0)
 		assertBetween(t, client+": records processed twice", o.metricValue("records.duplicated.consumed"), 0, 0)
 	}
 }

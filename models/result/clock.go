@@ -14,7 +14,7 @@ import (
 // minutes of any run, it returns a rounded duration.
 func FormatTimeInRun(at, runLength time.Duration) string {
 	if runLength < time.Hour || at > 0 && at < 10*time.Minute {
-		return formatRoundedDuration(at)
+		return FormatRoundedDuration(at)
 	}
 	minutes := int(at.Round(time.Minute).Minutes())
 	return fmt.Sprintf("%02d:%02d", minutes/60, minutes%60)
@@ -60,8 +60,8 @@ func (c Clock) Format(at time.Duration) string {
 	return text
 }
 
-// formatRoundedDuration formats a duration with at most three significant digits, as in "28.7 min".
-func formatRoundedDuration(d time.Duration) string {
+// FormatRoundedDuration formats a duration with at most three significant digits, as in "28.7 min".
+func FormatRoundedDuration(d time.Duration) string {
 	exact := FormatQuantity(d.Seconds(), "s")
 	number, unit, _ := strings.Cut(exact, " ")
 	value, err := strconv.ParseFloat(number, 64)

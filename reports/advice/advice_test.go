@@ -177,7 +177,7 @@ producers: [{name: app, topic: events, rate: 200/s, record_size: 1 KiB}]
 consumers: [{group: sums, topics: [events], members: 3, processing: {time: 0.5 ms}, framework: streams}]
 faults: [{at: 20 s, kind: consumer_stop, target: member 1 of sums, duration: 5 s}]
 `,
-			"belonged to no member of sums", "consumers.sums.config.internal.leave.group.on.close=true", "",
+			"had no consumer in sums", "consumers.sums.config.internal.leave.group.on.close=true", "",
 		}, {
 			"six partitions for five members", `scenario: uneven
 duration: 40 s
@@ -197,7 +197,7 @@ topics: [{name: orders, partitions: 24, replication_factor: 3}]
 producers: [{name: shop, topic: orders, rate: {shape: steps, steps: [{at: 0 s, rate: 20k/s}, {at: 5 min, rate: 80k/s}, {at: 7 min, rate: 20k/s}]}, record_size: 1 KiB}]
 consumers: [{group: billing, topics: [orders], members: 4, startup: 10 s, processing: {time: 0.1 ms}, autoscaler: {kind: keda, lag_threshold: 20000, min: 3, max: 24}}]
 `,
-			"added others too late", "consumers.billing.autoscaler.min=6", "",
+			"scaled up too late", "consumers.billing.autoscaler.min=6", "",
 		}, {
 			"a machine lost at acks=all", `scenario: machine
 duration: 60 s

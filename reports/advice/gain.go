@@ -73,7 +73,7 @@ func metricNounAndOutcome(metric string) (noun, outcome string) {
 	}
 	outcome, ok := map[string]string{
 		"records.lost.buffer":            "dropped by full producer buffers",
-		"records.lost.expired":           "given up by producers",
+		"records.lost.expired":           "lost to producer timeouts or errors",
 		"records.lost.unconfirmed":       "lost with acks=0",
 		"records.lost.client_crash":      "lost in producer crashes",
 		"records.lost.retention":         "deleted before they are read",

@@ -270,9 +270,9 @@ func TestRuleFileErrorsIncludePosition(t *testing.T) {
 		"groups:\n- name: g\n  rules:\n  - alert: A\n    expr: sum(up\n":              "r:5:11: A: could not parse expression",
 		"groups:\n- name: g\n  rules:\n  - alert: A\n    expr: up\n    fro: 1m\n":     `r:6:5: there is no key "fro"`,
 		"groups:\n- name: g\n  rules:\n  - alert: A\n    expr: up\n    for: 1 min\n":  "r:4:5: ",
-		"groups:\n- name: g\n  rules:\n  - {alert: A, expr: 'up[5m]'}\n":              "r:4:22: A: the expression gives a range vector",
+		"groups:\n- name: g\n  rules:\n  - {alert: A, expr: 'up[5m]'}\n":              "r:4:22: A: the expression returns a range vector",
 		"groups:\n- name: g\n  rules:\n  - {alert: A, expr: up, labels: {a: '{{'}}\n": `r:4:5: A: label "a"`,
-		"kind: Secret\n---\n": "r: there is no rule in it",
+		"kind: Secret\n---\n": "r: the file has no rules",
 		"groups: [\n":         "r: line 1",
 	} {
 		if _, problems := Read([]scenario.RuleFile{{Name: "r", Text: text}}); len(problems) != 1 || !strings.HasPrefix(problems[0].Error(), want) {

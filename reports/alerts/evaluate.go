@@ -197,7 +197,7 @@ func (ev *ruleEvaluator) writeRecordedSeries(k int, m promql.Matrix, present []i
 	case found.ContainsSameLabelset():
 		return errDuplicateLabels
 	case ev.maxSeriesOrAlerts > 0 && len(found) > ev.maxSeriesOrAlerts:
-		return fmt.Errorf("%d series are more than the group's limit of %d", len(found), ev.maxSeriesOrAlerts)
+		return fmt.Errorf("%d series exceed the rule group's limit of %d", len(found), ev.maxSeriesOrAlerts)
 	}
 	for i := range found {
 		ev.outputWriter.write(found[i].Metric, k, found[i].F)

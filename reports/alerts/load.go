@@ -15,8 +15,7 @@ func CheckSupported(spec *scenario.Spec, requestedModel string) error {
 	if modelName, err := models.ChooseModel(spec, requestedModel); len(spec.Alerts) == 0 || err != nil || modelName != "years" {
 		return nil //nolint:nilerr // the simulation itself reports that no model supports the scenario
 	}
-	return fmt.Errorf("scenario %s: the yearly model cannot evaluate alert rules; leave them out, "+
-		"or see how often they fire without a cause with `kafkasim alerts --judge`", spec.Name)
+	return fmt.Errorf("scenario %s: the yearly model cannot evaluate alert rules; remove them, or measure their false alarms with `kafkasim alerts --judge`", spec.Name)
 }
 
 // Load parses a scenario's Prometheus rules and returns a function that evaluates them on a run. It
@@ -31,7 +30,7 @@ func Load(spec *scenario.Spec, modelName string) (models.AlertEvaluator, error) 
 	case len(problems) > 0:
 		return nil, problems[0]
 	case rules.AlertingRuleCount() == 0:
-		return nil, fmt.Errorf("scenario %s: its rules only record; name the file with those that alert too", spec.Name)
+		return nil, fmt.Errorf("scenario %s has only recording rules; add the file with the alerting rules", spec.Name)
 	}
 	return rules.Evaluate, nil
 }

@@ -44,7 +44,7 @@ const (
 func findProblems(run *scrape.Run) []clusterProblem {
 	all := findDiskProblems(run)
 	for g := range run.Groups {
-		limit, text := maxAcceptableLagSeconds(run, g), "the group "+run.Spec.Groups[g].Name+" fell behind"
+		limit, text := maxAcceptableLagSeconds(run, g), "group "+run.Spec.Groups[g].Name+" fell behind"
 		for k := 1; k < run.ScrapeCount; k++ {
 			from := k
 			for k < run.ScrapeCount && run.Groups[g].LagSeconds.At(k) > limit {

@@ -30,7 +30,7 @@ func newQuery(text string) (*query, error) {
 		return nil, err
 	}
 	if t := expr.Type(); t != parser.ValueTypeVector && t != parser.ValueTypeScalar {
-		return nil, fmt.Errorf("the expression gives a %s; a rule needs an instant vector", parser.DocumentedType(t))
+		return nil, fmt.Errorf("the expression returns a %s, but a rule needs an instant vector", parser.DocumentedType(t))
 	}
 	if err := checkSubquerySizes(expr, 0, unknownScrapeInterval); err != nil {
 		return nil, err

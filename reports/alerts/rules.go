@@ -92,7 +92,7 @@ func (r *ruleParser) parseFile(f scenario.RuleFile) {
 		r.parseDocument(document.Content[0])
 	}
 	if len(r.rules.orderedRules)+len(r.problems) == before {
-		r.addProblem(&yaml.Node{}, "there is no rule in it; a rule file begins with groups:, a manifest has kind: PrometheusRule")
+		r.addProblem(&yaml.Node{}, "the file has no rules; a rule file starts with groups:, and a manifest has kind: PrometheusRule")
 	}
 }
 
@@ -142,7 +142,7 @@ func (r *ruleParser) parseDocument(root *yaml.Node) {
 	names := map[string]bool{}
 	for _, g := range groups.Content {
 		if name := mappingValue(resolveAlias(g), "name").Value; name == "" || names[name] {
-			r.addProblem(g, "a group needs a name of its own")
+			r.addProblem(g, "each rule group needs a unique name")
 		} else {
 			names[name] = true
 		}
@@ -154,7 +154,7 @@ func (r *ruleParser) parseDocument(root *yaml.Node) {
 func (r *ruleParser) checkKeys(n *yaml.Node, known ...string) {
 	for i := 0; n.Kind == yaml.MappingNode && i < len(n.Content); i += 2 {
 		if key := n.Content[i]; key.Value != "<<" && !slices.Contains(known, key.Value) {
-			r.addProblem(key, "there is no key %q here; there are %s", key.Value, strings.Join(known, ", "))
+			r.addProblem(key, "unknown key %q; valid keys are %s", key.Value, strings.Join(known, ", "))
 		}
 	}
 }
@@ -172,7 +172,7 @@ func (r *ruleParser) parseGroup(n *yaml.Node) {
 		return
 	}
 	if g.Interval != 0 && time.Duration(g.Interval) < time.Second {
-		r.addProblem(mappingValue(n, "interval"), "interval: %s is less than the 1s that is simulated at least", g.Interval)
+		r.addProblem(mappingValue(n, "interval"), "interval: %s is too short; use 1s or more", g.Interval)
 	}
 	r.ruleGroupCount++
 	for i := range g.Rules {

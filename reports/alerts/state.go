@@ -20,7 +20,7 @@ import (
 // alertsMetricName is the metric that has the value 1 for each pending or firing alert.
 const alertsMetricName = "ALERTS"
 
-var errDuplicateLabels = errors.New("two series have the same labels once the rule has set its own")
+var errDuplicateLabels = errors.New("two series have the same labels after the rule's labels are applied")
 
 // An alertingRuleState holds the alerts of one Prometheus alerting rule.
 type alertingRuleState struct {
@@ -91,7 +91,7 @@ func (ev *ruleEvaluator) updateAlerts(ctx context.Context, k int, m promql.Matri
 			a.active, a.firing = false, false
 		}
 		ev.activeAlerts = nil
-		return fmt.Errorf("%d alerts are more than the group's limit of %d", n, ev.maxSeriesOrAlerts)
+		return fmt.Errorf("%d alerts exceed the rule group's limit of %d", n, ev.maxSeriesOrAlerts)
 	}
 	for _, a := range ev.activeAlerts {
 		ev.updateActiveAlert(a, k)

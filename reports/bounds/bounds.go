@@ -55,9 +55,9 @@ func (r *Report) Text(width int) []byte {
 			writeBound(&out, &bounds[i], width)
 		}
 	}
-	writeSection("IN ANY RUN, AT MOST", r.UpperBounds)
-	writeSection("MOVED AND KEPT BY A BROKER AT THE PEAK, ON AVERAGE", r.BrokerTrafficAndStorage)
-	out.WriteString("\nTHIS HOLDS AS LONG AS\n")
+	writeSection("WORST CASE IN ANY RUN", r.UpperBounds)
+	writeSection("AVERAGE TRAFFIC AND STORAGE PER BROKER AT PEAK LOAD", r.BrokerTrafficAndStorage)
+	out.WriteString("\nASSUMPTIONS\n")
 	for _, a := range r.Assumptions {
 		render.WriteHangingIndent(&out, "  - ", a, width)
 	}

@@ -69,45 +69,47 @@ func describeClusterCapacity(q *plan.SizingRequest, b *plan.BrokerCapacity, c *s
 	d, n, machine := &q.Demand, len(c.Brokers), c.Brokers[0].Hardware
 	usages := d.ResourceUsages(b, n)
 	bottleneck := plan.FirstToExceedMaxUtilization(usages)
-	rateAt := func(factor float64) string { return result.FormatQuantity(float64(d.PeakIngress)*factor, "bytes/s") }
-	headline = fmt.Sprintf("%d %s carry %s%s; the limit is %s. The load is %s: %s.", n, machine.Name, rateAt(bottleneck.SafeGrowthFactor()),
+	rateAt := func(factor float64) string {
+		return result.FormatQuantity(result.RoundSignificant(float64(d.PeakIngress)*factor, 3), "bytes/s")
+	}
+	headline = fmt.Sprintf("%d %s brokers can carry %s%s, limited by %s. The load is %s, so %s.", n, machine.Name, rateAt(bottleneck.SafeGrowthFactor()),
 		strings.TrimSuffix(toleratedFailureClause(d.ToleratedFailure), ","), describeBottleneck(&bottleneck), rateAt(1), describeMonthsUntilCapacity(bottleneck.SafeGrowthFactor(), q.MonthlyGrowth))
 	brokers := reportSection{title: "more brokers"}
 	disks := reportSection{title: "disks"}
 	switch {
 	case bottleneck.FractionOfAllowedLoad() > 1 && bottleneck.Resource == plan.DiskSpace:
-		disks.addLinef("they are too small: each broker needs %s and has %s; or keep %.2g %% of what is kept now", plan.FormatDiskSize(d.RequiredDiskSize(n)), plan.FormatDiskSize(bottleneck.Capacity), 100*bottleneck.SafeGrowthFactor())
+		disks.addLinef("the disks are too small: each broker needs %s but has %s; enlarge them, or cut retention to %.2g %% of its current size", plan.FormatDiskSize(d.RequiredDiskSize(n)), plan.FormatDiskSize(bottleneck.Capacity), 100*bottleneck.SafeGrowthFactor())
 	case bottleneck.FractionOfAllowedLoad() > 1:
-		brokers.addLinef("%d more are needed: %s is at %s, and may be at %s", plan.MissingBrokers(bottleneck.Load*float64(n), bottleneck.Capacity, bottleneck.MaxUtilization, n),
+		brokers.addLinef("add %d more: %s is at %s, above the limit of %s", plan.MissingBrokers(bottleneck.Load*float64(n), bottleneck.Capacity, bottleneck.MaxUtilization, n),
 			describeBottleneck(&bottleneck), formatWholePercent(bottleneck.Utilization()), formatWholePercent(bottleneck.MaxUtilization))
 	}
 	for _, added := range slices.Compact([]int{1, max(1, d.Zones)}) {
 		after := plan.FirstToExceedMaxUtilization(d.ResourceUsages(b, n+added))
-		rebalanceText := "the peak leaves nothing to copy their data with"
+		rebalanceText := "peak traffic leaves no bandwidth for the reassignment"
 		if reassignment := d.EstimateScaleOut(b, n, added); reassignment.Duration != scenario.Forever {
-			rebalanceText = "their data is there " + describeReassignment(reassignment)
+			rebalanceText = "the reassignment takes " + describeReassignment(reassignment)
 		}
 		gain := ""
 		if bottleneck.SafeGrowthFactor() > 0 { // Avoid dividing by 0: the growth factor is 0 if the disks cannot even hold the active log segments.
 			gain = fmt.Sprintf(", %+.0f %%", 100*(after.SafeGrowthFactor()/bottleneck.SafeGrowthFactor()-1))
 		}
-		brokers.addLinef("%d more: %s%s; %s; %s", added, rateAt(after.SafeGrowthFactor()), gain, describeMonthsUntilCapacity(after.SafeGrowthFactor(), q.MonthlyGrowth), rebalanceText)
+		brokers.addLinef("with %d more, the cluster carries %s%s, so %s; %s", added, rateAt(after.SafeGrowthFactor()), gain, describeMonthsUntilCapacity(after.SafeGrowthFactor(), q.MonthlyGrowth), rebalanceText)
 	}
 	saturated := plan.FirstToSaturate(usages)
-	brokers.addLinef("without them %s runs out at %s", describeBottleneck(&saturated), rateAt(saturated.LoadFactorAtSaturation()))
+	brokers.addLinef("without more brokers, %s is saturated at %s", describeBottleneck(&saturated), rateAt(saturated.LoadFactorAtSaturation()))
 	brokers.addBrokerReplacementTimeLine(d.EstimateBrokerReplacement(b, n), d)
 	bursts := reportSection{title: "bursts"}
 	for _, x := range d.BurstLimits(machine, n) {
 		if x.BurstDuration == 0 {
-			bursts.addLinef("%s gets more than it can do even for a while", x.Resource)
+			bursts.addLinef("%s is overloaded even at its burst rate", x.Resource)
 			continue
 		}
-		bursts.addLinef("%s lives on credit at the peak: after %s it drops to %s", x.Resource, result.FormatQuantity(x.BurstDuration.Seconds(), "s"), result.FormatQuantity(float64(x.SustainedRate), "bytes/s"))
+		bursts.addLinef("%s uses burst credits at peak load, and drops after %s to %s", x.Resource, result.FormatQuantity(x.BurstDuration.Seconds(), "s"), result.FormatQuantity(float64(x.SustainedRate), "bytes/s"))
 	}
-	disks.addLinef("each broker keeps %s, which takes %s if a fifth stays free and it takes over from a lost one",
+	disks.addLinef("each broker stores %s and needs %s, to keep 20 %% free and take over from a lost broker",
 		plan.FormatDiskSize(float64(d.RetainedBytes)*d.ReplicationFactor/float64(n)), plan.FormatDiskSize(d.RequiredDiskSize(n)))
 	if b.DiskSize == 0 {
-		disks.addLinef("how large they are is not known, so they are not counted; --disk says it%s", localDiskHint(machine.Name))
+		disks.addLinef("disk space was not checked, because the disk size is unknown; set it with --disk%s", localDiskHint(machine.Name))
 	}
 	if bottleneck.FractionOfAllowedLoad() > 1 && bottleneck.Resource == plan.DiskSpace { // Swap the sections to list disks first, because adding brokers is the most expensive way to get disk space.
 		brokers, disks = disks, brokers
@@ -128,7 +130,7 @@ func localDiskHint(name string) string {
 
 func describeMonthsUntilCapacity(factor, monthlyGrowth float64) string {
 	if factor <= 1 {
-		return "it is too small already"
+		return "it is too small"
 	}
-	return fmt.Sprintf("at %s a month it lasts %.0f months", result.FormatPercent(monthlyGrowth), plan.MonthsToGrowByFactor(factor, monthlyGrowth))
+	return fmt.Sprintf("it has room for %s monthly growth for %.0f months", result.FormatPercent(monthlyGrowth), plan.MonthsToGrowByFactor(factor, monthlyGrowth))
 }

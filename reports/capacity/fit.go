@@ -23,7 +23,7 @@ func (c *Cluster) ReportOnAddedLoad(name string, spec *scenario.Spec, after *pla
 	}
 	headline := addedLoadHeadline(&fit, fmt.Sprintf("%d %s", n, brokers[0].Hardware.Name), name)
 	without, with := utilizationSection(before.Demand.ResourceUsages(b, n)), utilizationSection(after.Demand.ResourceUsages(b, n))
-	without.title, with.title = "a broker without it", "a broker with it"
+	without.title, with.title = "broker utilization without the added load", "broker utilization with the added load"
 	sections := append(inputWarningSections(spec, c.LoadAssumption), compressionSection(spec), without, with, headroomSection(&fit, before, after, b, spec))
 	return c.newReport(headline, sections, &after.Demand, n, fitJSON), fit.Fits
 }
@@ -31,44 +31,44 @@ func (c *Cluster) ReportOnAddedLoad(name string, spec *scenario.Spec, after *pla
 // addedLoadHeadline returns one sentence on whether the added load fits and which resource is the
 // bottleneck.
 func addedLoadHeadline(fit *plan.WorkloadCapacityCheck, cluster, added string) string {
-	bottleneck := fmt.Sprintf("%s goes from %s to %s, and may be at %s", describeBottleneck(&fit.BottleneckAfter),
+	bottleneck := fmt.Sprintf("%s goes from %s to %s, and the limit is %s", describeBottleneck(&fit.BottleneckAfter),
 		formatWholePercent(fit.BottleneckBefore.Load/fit.BottleneckAfter.Capacity), formatWholePercent(fit.BottleneckAfter.Utilization()), formatWholePercent(fit.BottleneckAfter.MaxUtilization))
 	switch {
 	case fit.Fits:
-		return fmt.Sprintf("Yes: %s carry %s too. What gets tight first: %s.", cluster, added, bottleneck)
+		return fmt.Sprintf("Yes: %s brokers can also carry %s. The first bottleneck: %s.", cluster, added, bottleneck)
 	case fit.BottleneckBefore.Load > fit.BottleneckAfter.Capacity*fit.BottleneckAfter.MaxUtilization:
-		return fmt.Sprintf("No: %s are too small even without %s: %s.", cluster, added, bottleneck)
+		return fmt.Sprintf("No: %s brokers are too few even without %s: %s.", cluster, added, bottleneck)
 	}
-	return fmt.Sprintf("No: %s do not carry %s too: %s.", cluster, added, bottleneck)
+	return fmt.Sprintf("No: %s brokers cannot also carry %s: %s.", cluster, added, bottleneck)
 }
 
 // headroomSection returns the section on how much room the cluster has for the added load, and what
 // would make it fit.
 func headroomSection(fit *plan.WorkloadCapacityCheck, before, after *plan.SizingRequest, b *plan.BrokerCapacity, spec *scenario.Spec) reportSection {
-	section := reportSection{title: "room"}
-	section.addLinef("the peak goes from %s to %s, with all producers at theirs at once and no quota in their way",
+	section := reportSection{title: "headroom"}
+	section.addLinef("peak load rises from %s to %s, assuming that all producers peak together and no quota limits them",
 		result.FormatQuantity(float64(before.Demand.PeakIngress), "bytes/s"), result.FormatQuantity(float64(after.Demand.PeakIngress), "bytes/s"))
 	switch {
 	case math.IsInf(fit.MaxWorkloadMultiple, 1):
 	case fit.Fits:
-		section.addLinef("there is room for %s such streams, this one included", result.FormatNumber(math.Floor(10*fit.MaxWorkloadMultiple)/10))
+		section.addLinef("the cluster has room for %s times the added load", result.FormatNumber(math.Floor(10*fit.MaxWorkloadMultiple)/10))
 	case fit.MaxWorkloadMultiple > 0:
-		section.addLinef("there is room for %s of it", formatWholePercent(math.Floor(100*fit.MaxWorkloadMultiple)/100))
+		section.addLinef("the cluster has room for only %s of the added load", formatWholePercent(math.Floor(100*fit.MaxWorkloadMultiple)/100))
 	}
 	switch {
 	case fit.MissingBrokers > 0:
-		section.addLinef("it fits with %s more", result.FormatCount(fit.MissingBrokers, "broker"))
+		section.addLinef("it fits if you add %s", result.FormatCount(fit.MissingBrokers, "broker"))
 	case !fit.Fits:
-		section.addLinef("more brokers of this kind do not help; `kafkasim plan` finds other machines")
+		section.addLinef("more brokers of this type do not help; run `kafkasim plan` to find another instance type")
 	case fit.MaxWorkloadMultipleForRecovery < 1:
-		section.addLinef("%s would be at %s, so that takes longer than is asked for", describeBottleneck(&fit.RecoveryBottleneck), formatWholePercent(fit.RecoveryBottleneck.Utilization()))
+		section.addLinef("%s would be at %s, so recovery would take longer than the target", describeBottleneck(&fit.RecoveryBottleneck), formatWholePercent(fit.RecoveryBottleneck.Utilization()))
 	case fit.MaxWorkloadMultipleForRecovery < fit.MaxWorkloadMultiple:
-		section.addLinef("beyond %s of them %s runs out, so that takes longer than is asked for", result.FormatNumber(math.Floor(10*fit.MaxWorkloadMultipleForRecovery)/10), describeBottleneck(&fit.RecoveryBottleneck))
+		section.addLinef("beyond %s times the added load, %s is saturated, so recovery would take longer than the target", result.FormatNumber(math.Floor(10*fit.MaxWorkloadMultipleForRecovery)/10), describeBottleneck(&fit.RecoveryBottleneck))
 	}
 	section.sentences = slices.Concat(section.sentences, plan.QuotaWarnings(spec))
 	if b.DiskSize == 0 {
 		n := len(spec.Clusters[0].Brokers)
-		section.addLinef("each broker needs %s of disks instead of %s; how large they are is not known, so they are not counted: --disk says it",
+		section.addLinef("each broker needs %s of disk space instead of %s; this was not checked, so set the disk size with --disk",
 			plan.FormatDiskSize(after.Demand.RequiredDiskSize(n)), plan.FormatDiskSize(before.Demand.RequiredDiskSize(n)))
 	}
 	return section

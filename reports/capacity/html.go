@@ -76,8 +76,8 @@ func utilizationChart(usages []plan.ResourceUsage) *plot.BarChart {
 		if u.Resource > plan.CPU {
 			continue
 		}
-		if n := len(chart.Rows); n == 0 || chart.Rows[n-1].Name != u.State.String() {
-			chart.Rows, column = append(chart.Rows, plot.BarRow{Name: u.State.String()}), 0
+		if n := len(chart.Rows); n == 0 || chart.Rows[n-1].Name != clusterStateLabel(u.State) {
+			chart.Rows, column = append(chart.Rows, plot.BarRow{Name: clusterStateLabel(u.State)}), 0
 		}
 		if len(chart.Rows) == 1 {
 			chart.Columns = append(chart.Columns, plot.BarColumn{Title: u.Resource.String(), FullScale: 1})

@@ -24,7 +24,7 @@ const (
 
 // errEventBudgetExceeded stops the simulation of further planned clusters. The budget counts
 // simulation events instead of elapsed time, so the outcome is the same on every machine.
-var errEventBudgetExceeded = errors.New("the other plans take too long")
+var errEventBudgetExceeded = errors.New("the other plans would take too long to simulate")
 
 // ReasonCannotSimulate returns the reason why no simulation model can run the best planned cluster,
 // or "" if some model can.
@@ -52,7 +52,7 @@ func (p *Planner) SimulatePlans(evaluate ScenarioEvaluator) (outcomes []proof.Pl
 		outcome, err := proof.FindPassingPlan(p.Recommendation.Plans[i], enlargements, simulate, enlarge)
 		if outcome.Results != nil {
 			if err != nil {
-				outcome.FailureReason += "; no larger one was simulated"
+				outcome.FailureReason += "; no larger cluster was simulated"
 			}
 			outcomes = append(outcomes, outcome)
 		}

@@ -42,7 +42,7 @@ func (p *Planner) addSimulationTable(section *reportSection) {
 		name := proof.PlanName(&x.Plan)
 		section.tableRows[0] = append(section.tableRows[0], name)
 		for _, why := range x.EarlierFailures {
-			section.addLinef("%s; so there are more", why)
+			section.addLinef("%s; brokers were added", why)
 		}
 		if x.FailureReason != "" && (i == 0 || !p.SimulationOutcomes[0].ScalingDoesNotHelp) { // If adding brokers does not help, all plans fail for the same reason, so give it only for the first.
 			section.addLinef("%s: %s", name, x.FailureReason)
@@ -52,17 +52,17 @@ func (p *Planner) addSimulationTable(section *reportSection) {
 	p.addObjectiveRows(section, addRow)
 	addRow("the plan", func(x *proof.PlanVerification) string {
 		if x.FailureReason == "" {
-			return "holds"
+			return "passes"
 		}
 		return "fails"
 	})
 	switch best := &p.SimulationOutcomes[0]; {
 	case best.FailureReason == "" && best.Plan.Cost.Total() != p.monthlyPriceBeforeSimulation:
-		section.addLinef("so it is %s, for %s a month", describeCluster(&best.Plan), p.formatPrice(best.Plan.Cost.Total()))
+		section.addLinef("the result is %s, for %s per month", describeCluster(&best.Plan), p.formatPrice(best.Plan.Cost.Total()))
 	case best.FailureReason != "":
 		section.addRootCause(best.Results.Cause)
 		if p.NotSimulatedReason == "" {
-			section.addLinef("so none of the plans above holds") // Correct the report's headline, which claims that the best plan sustains the load.
+			section.addLinef("none of the plans above passes the simulation") // Correct the report's headline, which claims that the best plan sustains the load.
 		}
 	}
 }
@@ -73,14 +73,14 @@ func (p *Planner) addMetricRows(addRow func(string, func(*proof.PlanVerification
 	if p.Spec == nil && d.ToleratedFailure != plan.Healthy {
 		addRow("network out, "+d.ToleratedFailure.String(), func(x *proof.PlanVerification) string { return formatWholePercent(x.PlannedEgressUtilization(&d)) })
 		addRow("  simulated", func(x *proof.PlanVerification) string { return formatWholePercent(x.SimulatedEgressUtilization(&d)) })
-		addRow("replicas in sync again after", func(x *proof.PlanVerification) string {
+		addRow("time until replicas are in sync", func(x *proof.PlanVerification) string {
 			b := x.Plan.BrokerCapacity()
 			return result.FormatQuantity(d.ResyncTime(&b, x.Plan.Brokers, d.ToleratedFailure, plan.ZoneOutageDuration).Seconds(), "s")
 		})
 		addRow("  simulated", func(x *proof.PlanVerification) string { return result.FormatQuantity(x.ResyncSeconds(&d), "s") })
 	}
 	if p.Spec == nil && d.ConsumerGroupsPerByte > 0 {
-		addRow("consumers caught up within", func(*proof.PlanVerification) string { return result.FormatQuantity(d.MaxCatchUpTime.Seconds(), "s") })
+		addRow("consumer catch-up time", func(*proof.PlanVerification) string { return result.FormatQuantity(d.MaxCatchUpTime.Seconds(), "s") })
 		addRow("  simulated", func(x *proof.PlanVerification) string { return formatWorstValue(x, "lag.drain", "value") })
 	}
 	if d.ConsumerGroupsPerByte > 0 {
@@ -88,12 +88,12 @@ func (p *Planner) addMetricRows(addRow func(string, func(*proof.PlanVerification
 		if p.Spec != nil {
 			length = p.Spec.Duration
 		}
-		addRow("consumers, a month", func(x *proof.PlanVerification) string { return p.formatPrice(x.Plan.Cost.PriceOf(plan.CostConsumers)) })
+		addRow("consumer cost per month", func(x *proof.PlanVerification) string { return p.formatPrice(x.Plan.Cost.PriceOf(plan.CostConsumers)) })
 		addRow("  simulated", func(x *proof.PlanVerification) string {
 			return p.formatPrice(x.MonthlyConsumerCost(p.InstanceCatalogue.ConsumerHourlyPrice(), length))
 		})
 	}
-	addRow("writes stalled for", func(x *proof.PlanVerification) string { return formatWorstValue(x, "produce.stall", "value") })
+	addRow("longest write stall", func(x *proof.PlanVerification) string { return formatWorstValue(x, "produce.stall", "value") })
 	addRow("acknowledged records lost", func(x *proof.PlanVerification) string { return formatWorstValue(x, "records.lost.acked", "value") })
 }
 
@@ -104,7 +104,7 @@ func (section *reportSection) addRootCause(c *result.Cause) {
 		return
 	}
 	if c.Why != "" {
-		section.addLinef("why: %s", c.Why)
+		section.addLinef("cause: %s", c.Why)
 	}
 	if len(c.Cures) == 0 {
 		return
@@ -115,9 +115,9 @@ func (section *reportSection) addRootCause(c *result.Cause) {
 		text += ": " + fix.Improvement
 	}
 	if len(fix.Overrides) > 0 {
-		text += "; " + strings.Join(fix.OverrideFlags(), " ") + " plans with it"
+		text += "; " + strings.Join(fix.OverrideFlags(), " ") + " applies this fix to the plan"
 	}
-	section.addLinef("what helps: %s", text)
+	section.addLinef("fix: %s", text)
 }
 
 // addObjectiveRows adds a table row with the verdicts of each user-specified objective. Durability
@@ -135,7 +135,7 @@ func (p *Planner) addObjectiveRows(section *reportSection, addRow func(string, f
 		addRow(all[i].Expression, func(x *proof.PlanVerification) string {
 			switch x.Results.Objectives[i].Verdict {
 			case result.Pass:
-				return "holds"
+				return "passes"
 			case result.Fail:
 				return "fails"
 			case result.Inconclusive, result.NoData:
@@ -143,7 +143,7 @@ func (p *Planner) addObjectiveRows(section *reportSection, addRow func(string, f
 			return "not proven"
 		})
 		if all[i].Verdict == result.Inconclusive {
-			section.addLinef("%s: %s do not settle it; `kafkasim check %s` adds runs until they do", all[i].Expression, result.FormatCount(p.SimulationOutcomes[0].Results.Replications, "run"), result.ShellQuote(p.OutputPath))
+			section.addLinef("%s: inconclusive after %s; `kafkasim check %s` adds runs until there is a verdict", all[i].Expression, result.FormatCount(p.SimulationOutcomes[0].Results.Replications, "run"), result.ShellQuote(p.OutputPath))
 		}
 	}
 }
@@ -170,7 +170,7 @@ func (p *Planner) durabilitySection() reportSection {
 		verdict := "not proven"
 		switch o.Verdict {
 		case result.Pass:
-			verdict = "holds"
+			verdict = "passes"
 		case result.Fail:
 			verdict = "fails"
 		case result.Inconclusive, result.NoData:
@@ -179,16 +179,16 @@ func (p *Planner) durabilitySection() reportSection {
 		if !math.IsNaN(o.CI95.High) { // Show the observed value only if the confidence interval has an upper end.
 			estimate = result.FormatQuantity(o.Observed, o.Unit) + " (" + estimate + ")"
 		}
-		section.addLinef("%s: %s; it is %s", o.Expression, verdict, estimate)
+		section.addLinef("%s: %s, with an estimate of %s", o.Expression, verdict, estimate)
 	}
 	if len(p.DurabilityVerdicts) > 0 {
 		return section
 	}
 	for i := range p.DurabilityObjectives {
-		section.addLinef("%s: not proven; `kafkasim run %s --years 1` proves it, in some minutes", p.DurabilityObjectives[i].Expression, result.ShellQuote(p.OutputPath))
+		section.addLinef("%s: not proven; run `kafkasim run %s --years 1` to test it, which takes a few minutes", p.DurabilityObjectives[i].Expression, result.ShellQuote(p.OutputPath))
 	}
 	if len(p.DurabilityObjectives) > 0 && p.OutputPath == PlaceholderOutputPath {
-		section.addLinef("--write %s writes the plan as that file", PlaceholderOutputPath)
+		section.addLinef("create that file with --write %s", PlaceholderOutputPath)
 	}
 	return section
 }

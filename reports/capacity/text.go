@@ -55,7 +55,7 @@ func inputWarningSections(spec *scenario.Spec, loadAssumption string) []reportSe
 // compressionSection returns a report section with the compression ratios that were used to convert
 // a scenario's produce rates into broker load. The section is empty if nothing is compressed.
 func compressionSection(spec *scenario.Spec) reportSection {
-	section := reportSection{title: "assumed"}
+	section := reportSection{title: "assumptions"}
 	if note := spec.DescribeCompressionRatios(); note != "" {
 		section.addLinef("The load is counted after compression. %s", note)
 	}
@@ -93,14 +93,14 @@ func (p *Planner) headline() string {
 	a, d := &p.Recommendation, &p.Request.Demand
 	load := result.FormatQuantity(float64(d.PeakIngress)*p.Request.HighLoadFactor, "bytes/s")
 	if len(a.Plans) == 0 {
-		return fmt.Sprintf("No cluster of these machines carries %s%s.", load, strings.TrimSuffix(toleratedFailureClause(d.ToleratedFailure), ","))
+		return fmt.Sprintf("No cluster of these instance types can carry %s%s.", load, strings.TrimSuffix(toleratedFailureClause(d.ToleratedFailure), ","))
 	}
 	best := &a.Plans[0]
-	why := bottleneckDecidesPhrase(&best.BindingConstraint) + " how many it takes"
+	why := bottleneckDecidesPhrase(&best.BindingConstraint) + " the number of brokers"
 	if best.Brokers == d.MinBalancedBrokers() {
-		why = fmt.Sprintf("%d are the fewest for %s in %s", best.Brokers, result.FormatCount(d.MinBrokersForReplicas(), "replica"), result.FormatCount(d.Zones, "zone"))
+		why = fmt.Sprintf("%d brokers are the minimum for %s in %s", best.Brokers, result.FormatCount(d.MinBrokersForReplicas(), "replica"), result.FormatCount(d.Zones, "zone"))
 	}
-	return fmt.Sprintf("%s carry %s%s for %s a month; %s.", describeCluster(best), load, toleratedFailureClause(d.ToleratedFailure), p.formatPrice(best.Cost.Total()), why)
+	return fmt.Sprintf("%s can carry %s%s for %s per month; %s.", describeCluster(best), load, toleratedFailureClause(d.ToleratedFailure), p.formatPrice(best.Cost.Total()), why)
 }
 
 // describeCluster describes a planned cluster, as in "9 m7g.xlarge with 8 TB of gp3 each".
@@ -115,7 +115,16 @@ func toleratedFailureClause(s plan.ClusterState) string {
 	if s == plan.Healthy {
 		return ""
 	}
-	return ", also with " + s.String() + ","
+	return ", even with " + s.String() + ","
+}
+
+// clusterStateLabel returns the name of a cluster state for people. ClusterState.String is a JSON
+// value and cannot be reworded.
+func clusterStateLabel(s plan.ClusterState) string {
+	if s == plan.Healthy {
+		return "healthy"
+	}
+	return s.String()
 }
 
 // describeBottleneck names a resource and the cluster state in which it limits capacity.
@@ -133,13 +142,13 @@ func describeBottleneck(u *plan.ResourceUsage) string {
 }
 
 // bottleneckDecidesPhrase returns a phrase for the report's headline that names the resource which
-// determines the broker count. The resource name is followed by "decides", or by "decide" if it is
+// determines the broker count. The resource name is followed by "determines", or by "determine" if it is
 // plural.
 func bottleneckDecidesPhrase(u *plan.ResourceUsage) string {
 	if u.Resource == plan.PartitionCount {
-		return describeBottleneck(u) + " decide"
+		return describeBottleneck(u) + " determine"
 	}
-	return describeBottleneck(u) + " decides"
+	return describeBottleneck(u) + " determines"
 }
 
 func (p *Planner) formatPrice(price float64) string {
@@ -178,7 +187,7 @@ func writeTable(out *bytes.Buffer, rows [][]string) {
 
 // planComparisonSection returns a table that shows the best planned clusters side by side.
 func (p *Planner) planComparisonSection() reportSection {
-	names := []string{"", "brokers", "disk of each", "partitions", "  replicas a broker", "consumers a group", "a month"}
+	names := []string{"", "brokers", "disk per broker", "partitions", "  replicas per broker", "consumers per group", "cost per month"}
 	var costItems []string
 	for _, l := range p.Recommendation.Plans[0].Cost.Lines {
 		costItems = append(costItems, l.Item)
@@ -186,7 +195,7 @@ func (p *Planner) planComparisonSection() reportSection {
 	for _, item := range costItems {
 		names = append(names, "  "+item)
 	}
-	names = append(names, "breaks at", "  first")
+	names = append(names, "saturates at", "  bottleneck")
 	rows := make([][]string, len(names))
 	for i, name := range names {
 		rows[i] = []string{name}
@@ -221,20 +230,20 @@ func formatReplicasPerBroker(usages []plan.ResourceUsage) string {
 // and maximum load.
 func (p *Planner) describeTradeOff(best, other *plan.Plan) string {
 	peak := p.peakDemand()
-	price := fmt.Sprintf("%s more a month", p.formatPrice(other.Cost.Total()-best.Cost.Total()))
+	price := fmt.Sprintf("%s more per month", p.formatPrice(other.Cost.Total()-best.Cost.Total()))
 	if less := best.Cost.Total() - other.Cost.Total(); less > 0 {
-		price = p.formatPrice(less) + " less a month"
+		price = p.formatPrice(less) + " less per month"
 	}
 	text := other.Machine.Name + ": " + price
 	switch n := other.Brokers - best.Brokers; {
 	case n > 0:
-		text += fmt.Sprintf(", %d more to patch, restart and lose", n)
+		text += fmt.Sprintf(", %d more brokers to operate", n)
 	case n < 0:
-		text += fmt.Sprintf(", %d fewer to run, each with more to lose", -n)
+		text += fmt.Sprintf(", %d fewer brokers, so each failure has more impact", -n)
 	}
 	bestLimit, otherLimit := best.FirstToSaturate(&peak), other.FirstToSaturate(&peak)
 	if ratio := otherLimit.LoadFactorAtSaturation() / bestLimit.LoadFactorAtSaturation(); ratio > 1.1 || ratio < 0.9 {
-		text += fmt.Sprintf("; lasts up to %.2f times the load, not %.2f", otherLimit.LoadFactorAtSaturation(), bestLimit.LoadFactorAtSaturation())
+		text += fmt.Sprintf("; saturates at %.2f times the load instead of %.2f", otherLimit.LoadFactorAtSaturation(), bestLimit.LoadFactorAtSaturation())
 	}
 	return text
 }
@@ -242,7 +251,7 @@ func (p *Planner) describeTradeOff(best, other *plan.Plan) string {
 // utilizationSection returns a table of broker utilization at peak load. It has one row per cluster
 // state, such as healthy or with a zone lost, and one column per resource.
 func utilizationSection(usages []plan.ResourceUsage) reportSection {
-	headers, limits, targets := []string{""}, []string{"of"}, []string{"planned up to"}
+	headers, limits, targets := []string{""}, []string{"capacity"}, []string{"planned limit"}
 	var rows [][]string
 	last := plan.ClusterState(math.MaxUint8)
 	for _, u := range usages {
@@ -250,7 +259,7 @@ func utilizationSection(usages []plan.ResourceUsage) reportSection {
 			continue
 		}
 		if u.State != last {
-			rows, last = append(rows, []string{"  " + u.State.String()}), u.State
+			rows, last = append(rows, []string{"  " + clusterStateLabel(u.State)}), u.State
 		}
 		rows[len(rows)-1] = append(rows[len(rows)-1], formatWholePercent(u.Utilization()))
 		if len(rows) == 1 {
@@ -260,7 +269,7 @@ func utilizationSection(usages []plan.ResourceUsage) reportSection {
 		}
 	}
 	limits[len(limits)-1] += " cores"
-	return reportSection{title: "a broker at the peak", tableRows: slices.Concat([][]string{headers}, rows, [][]string{targets, limits})}
+	return reportSection{title: "broker utilization at peak load", tableRows: slices.Concat([][]string{headers}, rows, [][]string{targets, limits})}
 }
 
 func formatWholePercent(fraction float64) string {
@@ -271,27 +280,27 @@ func formatWholePercent(fraction float64) string {
 }
 
 func (p *Planner) loadRangeSection() reportSection {
-	rows := [][]string{{"", "", "a month", "holds up to"}}
+	rows := [][]string{{"", "", "cost per month", "safe capacity"}}
 	for _, h := range p.Recommendation.PlansByLoad {
 		rows = append(rows, []string{"  " + result.FormatQuantity(float64(p.Request.Demand.PeakIngress)*h.LoadFactor, "bytes/s"), describeCluster(&h.Plan), p.formatPrice(h.Plan.Cost.Total()), result.FormatQuantity(float64(p.Request.Demand.PeakIngress)*h.MaxLoadFactor, "bytes/s")})
 	}
-	section := reportSection{title: "what the range costs", tableRows: rows}
+	section := reportSection{title: "cost across the load range", tableRows: rows}
 	if p.Request.UsesDefaultLoadRange() {
-		section.title = "at another load"
+		section.title = "cost at other loads"
 	}
-	section.addLinef(`the capacity to quote is "holds up to", which keeps the planned headroom and recovery times; ` +
-		`"breaks at" is where live traffic alone saturates a broker; both assume larger volumes`)
+	section.addLinef(`quote the safe capacity, which keeps the planned headroom and recovery times; ` +
+		`"saturates at" is where live traffic alone saturates a broker; both assume that the volumes are enlarged`)
 	return section
 }
 
 func (p *Planner) savingsSection() reportSection {
 	section, cost := reportSection{title: "savings per month"}, &p.Recommendation.Plans[0].Cost
 	if cost.FollowerFetchSavings > 0 {
-		section.addLinef("with groups that read from the nearest replica (client.rack): %s less", p.formatPrice(cost.FollowerFetchSavings))
+		section.addLinef("fetch from the nearest replica (client.rack): %s less", p.formatPrice(cost.FollowerFetchSavings))
 	}
 	d := p.peakDemand()
 	if saved := cost.PriceOf(plan.CostConsumers) * (1 - d.MeanToPeakRatio); saved >= 1 && !d.Autoscaled {
-		section.addLinef("with as many consumers as the hour needs, by an autoscaler: %s less", p.formatPrice(saved))
+		section.addLinef("autoscale the consumers: %s less", p.formatPrice(saved))
 	}
 	for _, c := range p.Recommendation.Tradeoffs {
 		section.addLinef("%s: %s less (%s)", c.RelaxedRequirement, p.formatPrice(cost.Total()-c.Plan.Cost.Total()), describeCluster(&c.Plan))
@@ -304,8 +313,8 @@ func (p *Planner) autoscalerSection() reportSection {
 	section, d := reportSection{title: "autoscaler"}, p.peakDemand()
 	if d.Autoscaled {
 		x := p.Recommendation.Plans[0].KEDASettings(&d)
-		section.addLinef("KEDA, by lag: lagThreshold %d, minReplicaCount %d, maxReplicaCount %d, ensureEvenDistributionOfPartitions true", x.LagThreshold, x.MinConsumers, x.MaxConsumers)
-		section.addLinef("it sees what is processed and not committed yet, which automatic commits leave for 5 s: a lower threshold keeps all %d members busy with nothing", x.MaxConsumers)
+		section.addLinef("KEDA, scaling on lag: lagThreshold %d, minReplicaCount %d, maxReplicaCount %d, ensureEvenDistributionOfPartitions true", x.LagThreshold, x.MinConsumers, x.MaxConsumers)
+		section.addLinef("KEDA's lag includes up to 5 s of processed but uncommitted records, so a lower threshold would keep all %d consumers running for no benefit", x.MaxConsumers)
 	}
 	return section
 }
@@ -315,23 +324,23 @@ func (section *reportSection) addLinef(format string, args ...any) {
 }
 
 func (p *Planner) growthSection() reportSection {
-	a, section := &p.Recommendation, reportSection{title: "growing"}
-	section.addLinef("%s runs out at %.2f times the load: %s", describeBottleneck(&a.Bottleneck), a.LoadFactorAtSaturation, describeMonthsUntilCapacity(a.LoadFactorAtSaturation, p.Request.MonthlyGrowth))
+	a, section := &p.Recommendation, reportSection{title: "growth"}
+	section.addLinef("%s is saturated at %.2f times the load, so %s", describeBottleneck(&a.Bottleneck), a.LoadFactorAtSaturation, describeMonthsUntilCapacity(a.LoadFactorAtSaturation, p.Request.MonthlyGrowth))
 	if a.LoadFactorAtFullVolumes > 0 && a.LoadFactorAtFullVolumes < a.LoadFactorAtSaturation {
 		section.addLinef("the volumes are full at %.2f times the load, but can be enlarged while in use", a.LoadFactorAtFullVolumes)
 	}
 	if a.ScaleOut.Duration != scenario.Forever {
-		section.addLinef("a broker more in each zone has its data %s", describeReassignment(a.ScaleOut))
+		section.addLinef("after adding one broker per zone, the reassignment takes %s", describeReassignment(a.ScaleOut))
 	}
 	section.addBrokerReplacementTimeLine(a.BrokerReplacement, &p.Request.Demand)
 	if a.ResyncTime > 0 && a.ResyncTime != scenario.Forever {
-		section.addLinef("after an hour with %s the replicas are in sync again in %s", p.Request.Demand.ToleratedFailure, result.FormatQuantity(a.ResyncTime.Seconds(), "s"))
+		section.addLinef("after an hour with %s, the replicas need %s to catch up", p.Request.Demand.ToleratedFailure, result.FormatRoundedDuration(a.ResyncTime))
 	}
 	return section
 }
 
 func describeReassignment(m plan.ReassignmentEstimate) string {
-	return fmt.Sprintf("after %s of copying at the peak, with a throttle of %s", result.FormatQuantity(m.Duration.Seconds(), "s"), result.FormatQuantity(result.RoundSignificant(float64(m.ReplicationThrottle), 3), "bytes/s"))
+	return fmt.Sprintf("%s at peak load, with a throttle of %s", result.FormatRoundedDuration(m.Duration), result.FormatQuantity(result.RoundSignificant(float64(m.ReplicationThrottle), 3), "bytes/s"))
 }
 
 // addBrokerReplacementTimeLine adds a line with the time that a replacement broker needs to catch up. It adds
@@ -339,14 +348,14 @@ func describeReassignment(m plan.ReassignmentEstimate) string {
 // the data.
 func (section *reportSection) addBrokerReplacementTimeLine(m plan.ReassignmentEstimate, d *plan.Demand) {
 	if m.Duration != scenario.Forever && d.ReplicationFactor > 1 {
-		section.addLinef("a broker that is replaced is in sync %s", describeReassignment(m))
+		section.addLinef("re-replicating a replaced broker takes %s", describeReassignment(m))
 	}
 }
 
 // otherInstanceTypesSection explains why each of the other instance types was not chosen. For types
 // that would work but cost more, it gives only their number and the highest extra cost.
 func (p *Planner) otherInstanceTypesSection() reportSection {
-	a, section, extraCostPercents := &p.Recommendation, reportSection{title: "why not", tableRows: [][]string{{"", "brokers", "price", ""}}}, []float64(nil)
+	a, section, extraCostPercents := &p.Recommendation, reportSection{title: "other instance types", tableRows: [][]string{{"", "brokers", "price", ""}}}, []float64(nil)
 	for i := range a.Alternatives {
 		x, bottleneck := &a.Alternatives[i].Plan, &a.Alternatives[i].BottleneckAtBestPlanSize
 		extraPercent := 100 * (x.Cost.Total()/a.Plans[0].Cost.Total() - 1)
@@ -360,7 +369,7 @@ func (p *Planner) otherInstanceTypesSection() reportSection {
 		section.tableRows = append(section.tableRows, []string{r.Machine.Name, "none", "", fmt.Sprintf("with %d: %s", r.Brokers, describeOverload(&r.Bottleneck))})
 	}
 	if len(extraCostPercents) > 0 {
-		section.addLinef("%s would do as well, for up to %.0f %% more", result.FormatCount(len(extraCostPercents), "other machine"), slices.Max(extraCostPercents))
+		section.addLinef("%s would also work, for up to %.0f %% more", result.FormatCount(len(extraCostPercents), "other instance type"), slices.Max(extraCostPercents))
 	}
 	return section
 }
@@ -368,13 +377,13 @@ func (p *Planner) otherInstanceTypesSection() reportSection {
 // awsGuidanceSection returns the broker counts that AWS recommends for the same instance type, and
 // why they differ from the plan.
 func (p *Planner) awsGuidanceSection() reportSection {
-	a, section := &p.Recommendation, reportSection{title: "what AWS says of the same machines"}
-	section.addLinef("its guide (2022): %d brokers, which carry the peak while everything is there, with nothing to spare and without a look at the size of disks", a.AWSGuideBrokers)
+	a, section := &p.Recommendation, reportSection{title: "sizing by AWS for the same instance type"}
+	section.addLinef("the AWS sizing guide (2022) gives %d brokers, with no headroom, no allowance for failures and no check of disk space", a.AWSGuideBrokers)
 	if a.MSKScriptBrokers > 0 {
-		section.addLinef("its sizing script for MSK (2026): %d, at half of what carries the peak while a zone is lost, partitions are moved and a group lags, all at once", a.MSKScriptBrokers)
+		section.addLinef("the MSK sizing script (2026) gives %d, for 50 %% utilization during a simultaneous zone outage, reassignment and consumer catch-up", a.MSKScriptBrokers)
 	}
 	if a.MSKExpressBrokers > 0 {
-		section.addLinef("the same for MSK's Express brokers of this size: %d", a.MSKExpressBrokers)
+		section.addLinef("for MSK Express brokers of this size, it gives %d", a.MSKExpressBrokers)
 	}
 	return section
 }
@@ -382,7 +391,7 @@ func (p *Planner) awsGuidanceSection() reportSection {
 // assumptionsSection lists the values that were assumed because the user did not specify them, and
 // the source of the prices.
 func (p *Planner) assumptionsSection() reportSection {
-	d, c, section := &p.Request.Demand, p.InstanceCatalogue, reportSection{title: "assumed"}
+	d, c, section := &p.Request.Demand, p.InstanceCatalogue, reportSection{title: "assumptions"}
 	if p.Spec != nil {
 		section = compressionSection(p.Spec)
 	}
@@ -390,22 +399,22 @@ func (p *Planner) assumptionsSection() reportSection {
 		section.addLinef("%s (--copies)", p.ReplicationFactorReason)
 	}
 	if d.MeanToPeakRatio == 1 && p.Spec == nil {
-		section.addLinef("the load is as high all day (--swing)")
+		section.addLinef("the load is constant all day (--swing)")
 	}
 	if p.Request.UsesDefaultLoadRange() && p.Spec == nil {
-		section.addLinef("the load may turn out half or twice as high, which is a guess; --in 150..250MB/s plans for a range that you know")
+		section.addLinef("the real load may be between half and twice the given one; if you know the range, give it as in --in 150..250MB/s")
 	}
 	if d.ConsumerGroupsPerByte > 0 {
-		section.addLinef("a consumer processes %s (--member); all of them may be down for %s and have caught up %s later (--catch-up)",
+		section.addLinef("each consumer processes %s (--member); after an outage of %s, all consumers must catch up within %s (--catch-up)",
 			result.FormatQuantity(float64(d.ConsumerThroughput), "bytes/s"), result.FormatQuantity(d.ToleratedConsumerOutage.Seconds(), "s"), result.FormatQuantity(d.MaxCatchUpTime.Seconds(), "s"))
 	}
 	if d.ToleratedFailure != plan.Healthy && d.MaxRereplicationTime > 0 {
-		section.addLinef("a disk that is lost for good has its data back within %s (--refill)", result.FormatQuantity(d.MaxRereplicationTime.Seconds(), "s"))
+		section.addLinef("a lost disk must be re-replicated within %s (--refill)", result.FormatQuantity(d.MaxRereplicationTime.Seconds(), "s"))
 	}
 	if len(p.Recommendation.Plans) > 0 {
 		section.addLinef("%s", p.describeCPUUncertainty())
 	}
-	section.addLinef("prices of %s in %s, on demand, for 30 days; prices age: --catalogue FILE has yours", c.PriceDate, c.Region)
+	section.addLinef("prices are on-demand prices of %s in %s, for 30 days; use --catalogue FILE for current or negotiated prices", c.PriceDate, c.Region)
 	return section
 }
 
@@ -425,9 +434,9 @@ func (p *Planner) describeCPUUncertainty() string {
 	}
 	text := ""
 	if highest.Utilization() > 1 {
-		text = ", more than there is"
+		text = ", which exceeds the capacity"
 	}
-	return fmt.Sprintf("a broker's processors take %s for each MB that it moves; up to %s have been seen, which would take %s of %s%s",
+	return fmt.Sprintf("a broker uses %s of CPU time per MB transferred; the worst observed value, %s, would use %s of %s%s",
 		result.FormatQuantity(usual.Seconds(), "s"), result.FormatQuantity(b.CPUPerMB.Seconds(), "s"), formatWholePercent(highest.Utilization()), describeBottleneck(&highest), text)
 }
 

@@ -35,7 +35,7 @@ var ErrNoMetric = errors.New("no metric of A or B matches")
 // significance level is invalid or no metric matches the patterns.
 func Compare(a, b Input, o Options) (*Comparison, error) {
 	if !(o.SignificanceLevel > 0 && o.SignificanceLevel < 1) {
-		return nil, fmt.Errorf("the level of the tests is %v, not between 0 and 1", o.SignificanceLevel)
+		return nil, fmt.Errorf("the significance level is %v, but must be between 0 and 1", o.SignificanceLevel)
 	}
 	p := resultPair{a: a.Set, b: b.Set, hasPairedReplications: canPairReplications(a.Set, b.Set)}
 	chosen := p.selectMetrics(o.MetricPatterns)

@@ -111,7 +111,7 @@ func TestPairedTestDetectsSmallShiftThatUnpairedMisses(t *testing.T) {
 	if row := findRow(t, unpaired, "produce.stall"); unpaired.HasPairedReplications || row.Verdict != compare.NotSignificant || row.PairedDifference != nil {
 		t.Errorf("samples: paired %v, %s; want ~", unpaired.HasPairedReplications, row.Verdict)
 	}
-	if !strings.Contains(strings.Join(unpaired.Methodology, " "), "the seeds are 1 and 2") {
+	if !strings.Contains(strings.Join(unpaired.Methodology, " "), "the seeds differ (1 and 2)") {
 		t.Errorf("nothing says why they are no twins: %v", unpaired.Methodology)
 	}
 }
@@ -314,8 +314,8 @@ func TestComparisonWarnings(t *testing.T) {
 	}{
 		{"nothing is odd", func(_, b *result.Set) { b.Warnings = nil }, ""},
 		{"its own", func(_, _ *result.Set) {}, "B: the fault named nothing (in 1 of 20 runs)"},
-		{"planes", func(_, b *result.Set) { b.Plane = "flow" }, "A was simulated by the batch plane and B by the flow plane"},
-		{"versions", func(a, _ *result.Set) { a.Version = "0.0.9" }, "A was made by kafkasim 0.0.9 and B by 0.1.0"},
+		{"planes", func(_, b *result.Set) { b.Plane = "flow" }, "A used the batch model and B the flow plane"},
+		{"versions", func(a, _ *result.Set) { a.Version = "0.0.9" }, "A was created by kafkasim 0.0.9 and B by 0.1.0"},
 		{"origins", func(a, _ *result.Set) { a.Origin = result.Measured }, "A was measured and B was simulated"},
 		{"lengths", func(a, b *result.Set) {
 			a.About.Duration, b.About.Duration = time.Minute, 2*time.Minute
@@ -323,16 +323,16 @@ func TestComparisonWarnings(t *testing.T) {
 		{"load", func(_, b *result.Set) {
 			m, _ := b.Metric("records.generated")
 			m.Mean *= 2
-		}, "A was offered 10,000 records a run and B 20,000"},
-		{"twins by seed alone", func(_, b *result.Set) { b.Version = "0.0.9" }, "some of the difference may be the program's"},
-		{"partial", func(a, _ *result.Set) { a.Partial = true }, "A is partial"},
+		}, "A produced 10,000 records per run and B 20,000"},
+		{"twins by seed alone", func(_, b *result.Set) { b.Version = "0.0.9" }, "may account for some of the difference"},
+		{"partial", func(a, _ *result.Set) { a.Partial = true }, "A is incomplete"},
 		{"disturbed", func(_, b *result.Set) {
 			b.Warnings = []string{result.DisturbedMeasurementWarning(3, "the disk was full")}
-		}, "B: 1 of 20 were disturbed"},
+		}, "B: 1 of 20 runs were disturbed"},
 		{"disturbed in the same way", func(a, b *result.Set) {
 			b.Warnings = []string{result.DisturbedMeasurementWarning(3, "the disk was full")}
 			a.Warnings = append(b.Warnings, result.DisturbedMeasurementWarning(4, "the disk was full"))
-		}, "A: 2 of 20 were disturbed"},
+		}, "A: 2 of 20 runs were disturbed"},
 		{"never", func(_, b *result.Set) {
 			m, _ := b.Metric("produce.stall")
 			for i := range m.Samples[0].Values {
@@ -355,7 +355,7 @@ func TestComparisonWarnings(t *testing.T) {
 		}
 	}
 	few := mustCompare(t, buildResultSet(t, 4, 1, stall), buildResultSet(t, 4, 1, long(5))).Warnings
-	if !strings.Contains(strings.Join(few, "\n"), "4 runs can never show a difference at 5 %") {
+	if !strings.Contains(strings.Join(few, "\n"), "4 runs, no difference can be significant at 5 %") {
 		t.Errorf("four replications of one row: %q", few)
 	}
 }
@@ -374,7 +374,7 @@ func TestWarningSuggestsMinimumRunCount(t *testing.T) {
 			t.Errorf("seed of B %d, %d replications: %s, %v", seed, minRuns, c.Rows[0].Verdict, c.Warnings)
 		}
 		c := compareRuns(minRuns-1, seed)
-		if findRow(t, c, "produce.stall").Verdict != compare.NotSignificant || len(c.Warnings) != 1 || !strings.Contains(c.Warnings[0], string(rune('0'+minRuns))+" or more a side can") {
+		if findRow(t, c, "produce.stall").Verdict != compare.NotSignificant || len(c.Warnings) != 1 || !strings.Contains(c.Warnings[0], "at least "+string(rune('0'+minRuns))+" on each side") {
 			t.Errorf("seed of B %d, %d replications: %s, %v", seed, minRuns-1, c.Rows[0].Verdict, c.Warnings)
 		}
 	}

@@ -65,10 +65,10 @@ func (c *Comparison) checkRegressions(rows []*rowWithSamples, percent float64) {
 		g.Verdict = RegressionCheckFail
 		g.Message = fmt.Sprintf("B is worse than A%s in %s.", limit, strings.Join(g.Regressions, ", "))
 	case c.IsSameRun:
-		g.Verdict, g.Message = RegressionCheckPass, "A and B are one run."
+		g.Verdict, g.Message = RegressionCheckPass, "A and B are the same run."
 	case !hasEnoughRuns:
-		g.Message = "There are too few runs to see anything get worse."
+		g.Message = "There are too few runs to detect a regression."
 	default:
-		g.Verdict, g.Message = RegressionCheckPass, "Nothing is seen to be worse in B than in A"+limit+"."
+		g.Verdict, g.Message = RegressionCheckPass, "B is not significantly worse than A"+limit+"."
 	}
 }

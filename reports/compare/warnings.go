@@ -14,30 +14,30 @@ import (
 // used.
 func (c *Comparison) describeMethodology(p *resultPair) {
 	a, b := p.a, p.b
-	test := "Mann and Whitney's test"
+	test := "Mann-Whitney test"
 	switch {
 	case p.hasPairedReplications:
-		test = "Wilcoxon's signed-rank test"
-		draws := "draws the same random numbers"
+		test = "Wilcoxon signed-rank test"
+		draws := "use the same random numbers"
 		if a.Plane != b.Plane || a.Version != b.Version {
-			draws = "has the same seed"
+			draws = "have the same seed"
 		}
-		c.Methodology = append(c.Methodology, fmt.Sprintf("Paired: run r of A and of B %s (seed %d), and each is compared with its counterpart.", draws, a.Seed))
+		c.Methodology = append(c.Methodology, fmt.Sprintf("Paired: corresponding runs of A and B %s (seed %d) and are compared with each other.", draws, a.Seed))
 	case a.Origin != result.Simulated || b.Origin != result.Simulated:
-		c.Methodology = append(c.Methodology, "Not paired: what was measured shares no random numbers with anything.")
+		c.Methodology = append(c.Methodology, "Not paired: measured runs have no seed.")
 	case a.Seed != b.Seed:
-		c.Methodology = append(c.Methodology, fmt.Sprintf("Not paired: the seeds are %d and %d. With one seed and equally many runs each would be compared with its counterpart.", a.Seed, b.Seed))
+		c.Methodology = append(c.Methodology, fmt.Sprintf("Not paired: the seeds differ (%d and %d). Use the same seed and number of runs for a more sensitive comparison.", a.Seed, b.Seed))
 	default:
-		c.Methodology = append(c.Methodology, fmt.Sprintf("Not paired: there are %d and %d runs. With equally many each would be compared with its counterpart.", a.Replications, b.Replications))
+		c.Methodology = append(c.Methodology, fmt.Sprintf("Not paired: the numbers of runs differ (%d and %d). Use the same number for a more sensitive comparison.", a.Replications, b.Replications))
 	}
 	if c.IsSameRun {
-		c.Methodology = append(c.Methodology, "A and B are one run.")
+		c.Methodology = append(c.Methodology, "A and B are the same run.")
 	}
 	if c.TestedRowCount == 0 {
-		c.Methodology = append(c.Methodology, "No row can tell them apart, so nothing was tested.")
+		c.Methodology = append(c.Methodology, "No row differs, so no significance test was needed.")
 		return
 	}
-	c.Methodology = append(c.Methodology, fmt.Sprintf("%s; p is adjusted for %s (Holm); ~ means that nothing can be said at %s.",
+	c.Methodology = append(c.Methodology, fmt.Sprintf("%s; p is adjusted for %s (Holm); ~ marks a difference that is not significant at %s.",
 		test, result.FormatCount(c.TestedRowCount, "tested row"), result.FormatPercent(c.SignificanceLevel)))
 }
 
@@ -47,27 +47,27 @@ func (c *Comparison) addWarnings(p *resultPair, rows []*rowWithSamples) {
 	warnf := func(format string, args ...any) { c.Warnings = append(c.Warnings, fmt.Sprintf(format, args...)) }
 	a, b := p.a, p.b
 	if a.Origin != b.Origin {
-		warnf("A was %s and B was %s: how well the one predicts the other is what `kafkasim verify` says", a.Origin, b.Origin)
+		warnf("A was %s and B was %s; use `kafkasim verify` to check a prediction against a measurement", a.Origin, b.Origin)
 	}
 	if a.Plane != b.Plane && a.Origin == b.Origin {
-		warnf("A was simulated by the %s plane and B by the %s plane: some of the difference is theirs", a.Plane, b.Plane)
+		warnf("A used the %s model and B the %s model, which may account for some of the difference", a.Plane, b.Plane)
 	}
 	if a.Version != b.Version {
-		warnf("A was made by kafkasim %s and B by %s: some of the difference may be the program's", describeVersion(a.Version), describeVersion(b.Version))
+		warnf("A was created by kafkasim %s and B by %s, which may account for some of the difference", describeVersion(a.Version), describeVersion(b.Version))
 	}
 	if durationA, durationB := a.About.Duration, b.About.Duration; durationA > 0 && durationB > 0 && durationA != durationB {
-		warnf("A covers %s and B %s of load: counts and summed times grow with it",
+		warnf("A covers %s of load and B %s, so their counts and total times are not comparable",
 			result.FormatQuantity(durationA.Seconds(), "s"), result.FormatQuantity(durationB.Seconds(), "s"))
 	}
 	x, y := meanRecordsGenerated(a), meanRecordsGenerated(b)
 	onlyOneProduces := (x == 0) != (y == 0)
 	switch {
 	case x == 0 && onlyOneProduces:
-		warnf("A writes nothing to Kafka, so that only B has figures of it")
+		warnf("A writes nothing to Kafka, so only B has Kafka metrics")
 	case onlyOneProduces:
-		warnf("B writes nothing to Kafka, so that only A has figures of it")
+		warnf("B writes nothing to Kafka, so only A has Kafka metrics")
 	case math.Abs(x-y) > 0.01*max(x, y):
-		warnf("A was offered %s records a run and B %s: counts of records, and what follows from load, differ for that reason",
+		warnf("A produced %s records per run and B %s, which affects record counts and every metric that depends on the load",
 			result.FormatNumber(x), result.FormatNumber(y))
 	}
 	for _, side := range []struct {
@@ -75,7 +75,7 @@ func (c *Comparison) addWarnings(p *resultPair, rows []*rowWithSamples) {
 		set  *result.Set
 	}{{"A", a}, {"B", b}} {
 		if side.set.Partial {
-			warnf("%s is partial: it was cut, and is of %s", side.name, result.FormatCount(side.set.Replications, "run"))
+			warnf("%s is incomplete: it was stopped after %s", side.name, result.FormatCount(side.set.Replications, "run"))
 		}
 	}
 	c.warnIfTooFewRuns(p, rows, warnf)
@@ -102,7 +102,7 @@ func (c *Comparison) addWarnings(p *resultPair, rows []*rowWithSamples) {
 
 func describeVersion(version string) string {
 	if version == "" {
-		return "of no version"
+		return "(unknown version)"
 	}
 	return version
 }
@@ -135,7 +135,7 @@ func (c *Comparison) warnIfTooFewRuns(p *resultPair, rows []*rowWithSamples, war
 	for p.minPValueFor(runsNeeded)*float64(c.TestedRowCount) > c.SignificanceLevel {
 		runsNeeded++
 	}
-	warnf("%s can never show a difference at %s after the adjustment for %s: every row is ~; %d or more a side can (--runs %d)",
+	warnf("too few runs: with %s, no difference can be significant at %s across %s; use at least %d on each side (--runs %d)",
 		result.FormatCount(min(p.a.Replications, p.b.Replications), "run"), result.FormatPercent(c.SignificanceLevel), result.FormatCount(c.TestedRowCount, "row"), runsNeeded, runsNeeded)
 }
 
@@ -158,7 +158,7 @@ func warnOfMissingObservations(p *resultPair, rows []*rowWithSamples, warnf func
 			continue
 		}
 		seen[r.Metric] = true
-		warnf("%s had a value in %d of %d runs of A and in %d of %d of B; the others are in no row",
+		warnf("%s had a value in %d of %d runs of A and in %d of %d of B; the other runs are excluded",
 			r.Metric, a, p.a.Replications, b, p.b.Replications)
 	}
 }
@@ -179,9 +179,9 @@ func relayResultWarnings(warnf func(string, ...any), side string, warnings []str
 		}
 	}
 	if otherCount > maxShown {
-		warnf("%s: and %s more, in its result", side, result.FormatCount(otherCount-maxShown, "warning"))
+		warnf("%s: %s more in its result file", side, result.FormatCount(otherCount-maxShown, "warning"))
 	}
 	if disturbed > 0 {
-		warnf("%s: %s of %d were disturbed by something else, and count all the same", side, result.FormatNumber(float64(disturbed)), repetitions)
+		warnf("%s: %s of %d runs were disturbed by an outside cause, but are included", side, result.FormatNumber(float64(disturbed)), repetitions)
 	}
 }

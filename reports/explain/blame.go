@@ -54,7 +54,7 @@ func (ex *explainer) blameProduceStall(p int32, producer *scenario.Producer, fro
 	}
 	ex.markBlamedFaults(p, from, to)
 	if causes.timeWithoutController > 0 && failureMode != failureModeLoad && failureMode != "slow" {
-		ex.addKafkaRule("While no controller is active (here for "+formatDuration(causes.timeWithoutController)+" of that time) nobody is fenced, elected, unfenced or taken out of an ISR.",
+		ex.addKafkaRule("While no controller is active (here for "+formatRoundedDuration(causes.timeWithoutController)+"), brokers are not fenced or unfenced, leaders are not elected and ISRs cannot change.",
 			"raft/.../KafkaRaftClient.java; metadata/.../controller/QuorumController.java")
 		ex.addCommonFixes(nil, suggestMoreControllers)
 	}
@@ -311,8 +311,8 @@ func (ex *explainer) hasUnfencedReplicaOutsideISR(p int32, from, to time.Duratio
 }
 
 func (ex *explainer) blameRejoinedBroker() string {
-	ex.addKafkaRule("A broker that is back without a restart, unfenced and not yet fetching, still counts as caught up for replica.lag.time.max.ms ("+formatDuration(ex.brokerConfig().ReplicaLagTimeMax)+
-		"), and may join the ISR: so the high watermark waits for it, though it is not in the ISR.",
+	ex.addKafkaRule("A broker that rejoins without a restart counts as caught up for replica.lag.time.max.ms ("+formatDuration(ex.brokerConfig().ReplicaLagTimeMax)+
+		"), even before it fetches. The high watermark waits for it, although it is not yet in the ISR.",
 		"core/.../cluster/Partition.scala, maybeIncrementLeaderHW and isReplicaIsrEligible")
 	ex.suggestShorterReplicaLagTime()
 	return "rejoined broker"
@@ -320,19 +320,19 @@ func (ex *explainer) blameRejoinedBroker() string {
 
 func (ex *explainer) suggestShorterReplicaLagTime() {
 	current := ex.brokerConfig().ReplicaLagTimeMax
-	ex.addFix(fmt.Sprintf("a shorter replica.lag.time.max.ms than %s: a follower that sends heartbeats and does not fetch leaves the ISR sooner", formatDuration(current)),
-		"a slow follower leaves it too, and comes back: ISR changes, and fewer replicas meanwhile", ex.brokerConfigOverride("replica.lag.time.max.ms", current/2))
+	ex.addFix(fmt.Sprintf("lower replica.lag.time.max.ms from %s: a follower that stops fetching leaves the ISR sooner", formatDuration(current)),
+		"slow followers drop out of the ISR more often", ex.brokerConfigOverride("replica.lag.time.max.ms", current/2))
 }
 
 func (ex *explainer) blameLeaderlessPartition(p int32) string {
-	ex.addKafkaRule("Only a living member of the ISR (or of the ELR) may lead. Without one a partition has no leader, and nobody can write to it or read from it.",
+	ex.addKafkaRule("Only a live replica in the ISR or ELR can become the leader. Without one, the partition is offline for producers and consumers.",
 		"metadata/.../controller/PartitionChangeBuilder.java, electAnyLeader; KIP-966")
 	ex.addCommonFixes(nil, suggestRollingRestartPause)
 	topic := ex.topicOf(p)
-	ex.addFix("more replicas that do not fail together (replication_factor, racks)", "each further one is the inbound traffic once more, on the network and on a disk",
+	ex.addFix("raise replication_factor, with replicas in separate racks", "each extra replica adds a full copy of the topic's traffic and disk usage",
 		ex.replicationFactorOverrides(topic, topic.ReplicationFactor+1)...)
 	if !topic.Config.UncleanElection && topic.ReplicationFactor > 1 {
-		ex.addFix("unclean.leader.election.enable=true: any live replica may lead then", "what it lacks is lost, acknowledged or not",
+		ex.addFix("set unclean.leader.election.enable=true: any live replica can then become the leader", "records that the new leader lacks are lost, even if they were acknowledged",
 			topicConfigOverride(topic, "unclean.leader.election.enable", true))
 	}
 	if isUnreplicated(topic) {
@@ -348,7 +348,7 @@ func (ex *explainer) blameUnderMinISR(p int32) string {
 	topic := ex.topicOf(p)
 	ex.suggestExtraReplica(topic)
 	if minISR > 1 {
-		ex.addFix(fmt.Sprintf("min.insync.replicas=%d", minISR-1), "an acknowledged record may then be on so few brokers, and is lost with them",
+		ex.addFix(fmt.Sprintf("lower min.insync.replicas to %d", minISR-1), "acknowledged records may be on fewer brokers, so they are easier to lose",
 			topicConfigOverride(topic, "min.insync.replicas", minISR-1))
 	}
 	if topic.NeedsAllReplicasForMinISR() {
@@ -360,20 +360,20 @@ func (ex *explainer) blameUnderMinISR(p int32) string {
 // suggestExtraReplica suggests one more replica, so that enough replicas stay in sync while one is
 // down.
 func (ex *explainer) suggestExtraReplica(topic *scenario.Topic) {
-	ex.addFix(fmt.Sprintf("one replica more (replication_factor), with min.insync.replicas as it is (%d)", topic.Config.MinInsyncReplicas), "the inbound traffic once more, on the network and on a disk",
+	ex.addFix(fmt.Sprintf("raise replication_factor by 1 and keep min.insync.replicas at %d", topic.Config.MinInsyncReplicas), "each extra replica adds a full copy of the topic's traffic and disk usage",
 		ex.replicationFactorOverrides(topic, topic.ReplicationFactor+1)...)
 }
 
 func (ex *explainer) blamePausedLeader(producer *scenario.Producer, causes *stallCauseDurations) string {
 	c := &producer.Config
-	ex.addKafkaRule("A paused broker keeps its connections: the client has no error and does not look for another leader. It waits until the broker resumes, or its own request timeout is over.",
+	ex.addKafkaRule("A paused broker keeps its connections open, so clients get no error and do not look for a new leader. They wait until the broker resumes or the request times out.",
 		"clients/.../NetworkClient.java, handleTimedOutRequests; pkg/kgo/config.go of franz-go")
 	ex.addFencingRule()
 	timeout := c.RequestTimeout + c.RequestOverhead
 	shorter := min(timeout, causes.timeLeaderPaused)/2 - c.RequestOverhead
 	switch {
 	case !causes.leaderChanged && causes.timeLeaderPaused < ex.brokerConfig().SessionTimeout:
-		ex.addManualFix("finding what paused the broker: no timeout should be as short as this pause", "work on the machines")
+		ex.addManualFix("find out why the broker paused: the pause is too short for any safe timeout to detect", "time to investigate the broker's host")
 	case timeout < ex.brokerConfig().SessionTimeout:
 		ex.suggestFasterFencing()
 	case shorter > 0:
@@ -384,15 +384,15 @@ func (ex *explainer) blamePausedLeader(producer *scenario.Producer, causes *stal
 
 // suggestProducerRequestTimeout suggests lowering the producer's request timeout to shorter.
 func (ex *explainer) suggestProducerRequestTimeout(producer *scenario.Producer, shorter time.Duration) {
-	ex.addFix(fmt.Sprintf("a shorter request timeout of the client than %s (request.timeout.ms; produce_request_timeout of franz-go)", formatDuration(producer.Config.RequestTimeout+producer.Config.RequestOverhead)),
-		"a slow answer is taken for a lost one: the batch is sent again, which without idempotence may write it twice",
+	ex.addFix(fmt.Sprintf("lower the producer's request timeout from %s: set request.timeout.ms, or produce_request_timeout in franz-go", formatDuration(producer.Config.RequestTimeout+producer.Config.RequestOverhead)),
+		"slow requests time out and are retried, which can cause duplicates without idempotence",
 		requestTimeoutOverride(producer, shorter))
 }
 
 // blameLostMachine attributes a stall to a leader whose machine was lost without closing its
 // connections.
 func (ex *explainer) blameLostMachine(producer *scenario.Producer, causes *stallCauseDurations) string {
-	ex.addKafkaRule("A machine that is lost closes no connection: the client has no error, and waits until its own request timeout is over, though another leader may long be elected.",
+	ex.addKafkaRule("A host that fails does not close its connections. Clients get no error and wait for their request timeout, even if a new leader was elected long before.",
 		"clients/.../NetworkClient.java, handleTimedOutRequests")
 	ex.addFencingRule()
 	ex.suggestProducerRequestTimeout(producer, max(time.Second, min(producer.Config.RequestTimeout, causes.timeLeaderMachineLost)/4).Round(time.Second))
@@ -409,10 +409,10 @@ func (ex *explainer) blameDeadLeader(producer *scenario.Producer) string {
 }
 
 func (ex *explainer) blameStoppedLeader(producer *scenario.Producer) string {
-	ex.addKafkaRule("A broker that is asked to stop asks the controller to move its leaders first; clients learn of the new ones by an error and a refresh of their metadata.",
+	ex.addKafkaRule("In a controlled shutdown, the controller first moves leadership off the broker. Clients find the new leaders after an error and a metadata refresh.",
 		"metadata/.../controller/BrokerHeartbeatManager.java, calculateNextBrokerState")
 	ex.addMetadataRefreshRule(producer)
-	ex.addManualFix("brokers that are stopped one at a time, each when every ISR is whole again, with controlled.shutdown.enable=true", "maintenance takes longer")
+	ex.addManualFix("stop brokers one at a time with controlled.shutdown.enable=true, and wait for full ISRs in between", "maintenance takes longer")
 	ex.suggestFasterMetadataRefresh(producer)
 	return "stopped leader"
 }
@@ -421,18 +421,18 @@ func (ex *explainer) blameStoppedLeader(producer *scenario.Producer) string {
 // client discovers a new leader.
 func (ex *explainer) addMetadataRefreshRule(producer *scenario.Producer) {
 	if producer.Client == scenario.FranzGo {
-		ex.addKafkaRule("franz-go asks for new metadata when a produce request fails, but not more often than every metadata_min_age ("+formatDuration(producer.Config.MetadataMinAge)+").",
+		ex.addKafkaRule("franz-go refreshes its metadata when a produce request fails, but at most once per metadata_min_age ("+formatDuration(producer.Config.MetadataMinAge)+").",
 			"pkg/kgo/metadata.go of franz-go")
 		return
 	}
-	ex.addKafkaRule("A Java client asks for new metadata when a request fails, with a back-off of retry.backoff.ms ("+formatDuration(producer.Config.RetryBackoff)+") and more.",
+	ex.addKafkaRule("The Java client refreshes its metadata when a request fails, after a backoff of at least retry.backoff.ms ("+formatDuration(producer.Config.RetryBackoff)+").",
 		"clients/.../producer/internals/Sender.java")
 }
 
 func (ex *explainer) suggestFasterMetadataRefresh(producer *scenario.Producer) {
 	if producer.Client == scenario.FranzGo && producer.Config.MetadataMinAge > 250*time.Millisecond {
-		ex.addFix(fmt.Sprintf("a shorter client_options.metadata_min_age than %s", formatDuration(producer.Config.MetadataMinAge)),
-			"more metadata requests while something is broken; each is small",
+		ex.addFix(fmt.Sprintf("lower client_options.metadata_min_age from %s", formatDuration(producer.Config.MetadataMinAge)),
+			"more metadata requests during an outage",
 			franzGoOptionOverride(producer, "metadata_min_age", 250*time.Millisecond))
 	}
 }
@@ -445,7 +445,7 @@ func (ex *explainer) blameStalledFollower(producer *scenario.Producer, causes *s
 		ex.addFencingRule()
 		ex.suggestFasterFencing()
 	}
-	ex.addFix("acks=1: nobody waits for a follower", "what a leader has acknowledged and not replicated when it dies is lost", acks1Overrides(producer)...)
+	ex.addFix("use acks=1: writes no longer wait for followers", "acknowledged records are lost if the leader dies before they are replicated", acks1Overrides(producer)...)
 	return "silent follower"
 }
 
@@ -453,15 +453,15 @@ func (ex *explainer) blameUnreachableLeader(producer *scenario.Producer, causes 
 	if causes.isProducerCutOff {
 		ex.explanation.RootCause = "producer " + producer.Name + " was cut off from the partition's leader"
 	}
-	ex.addKafkaRule("Packets that are dropped are no error: a client waits for its own timeout, and then for the next attempt to connect that gets through.",
+	ex.addKafkaRule("Dropped packets cause no error. The client waits for its timeout, and then until a new connection succeeds.",
 		"clients/.../NetworkClient.java; the kernel's TCP retransmissions")
 	timeout := producer.Config.RequestTimeout + producer.Config.RequestOverhead
 	if shorter := producer.Config.RequestTimeout / 2; causes.timeLeaderUnreachable < timeout && ex.explanation.Metric != eventlog.LostExpired.MetricName() {
-		ex.addFix(fmt.Sprintf("a shorter request timeout of the client than %s, which is longer than the network was cut", formatDuration(timeout)),
-			"a slow answer is taken for a lost one, and the batch is sent again", requestTimeoutOverride(producer, shorter))
+		ex.addFix(fmt.Sprintf("lower the producer's request timeout from %s: it is longer than the network outage", formatDuration(timeout)),
+			"slow requests time out and are retried, which can cause duplicates without idempotence", requestTimeoutOverride(producer, shorter))
 	}
 	if ex.explanation.Metric != MetricStall && producer.Keys.Count == 0 && producer.Partitioner != scenario.AvoidUnavailable {
-		ex.addFix("partitioner avoid_unavailable: records without a key go to partitions that answer", "an uneven spread, and no order across partitions",
+		ex.addFix("use the avoid_unavailable partitioner: records without a key go to responsive partitions", "uneven partition load, and no ordering across partitions",
 			scenario.Override{Path: "producers." + producer.Name + ".partitioner", Value: "avoid_unavailable"})
 	}
 	return "network"
@@ -469,17 +469,17 @@ func (ex *explainer) blameUnreachableLeader(producer *scenario.Producer, causes 
 
 func (ex *explainer) blameLeaderChange(isAcksAll bool) {
 	if isAcksAll {
-		ex.addKafkaRule("A follower that asks a new leader before that one has heard of its election gets UNKNOWN_LEADER_EPOCH, and leaves the partition alone for replica.fetch.backoff.ms ("+
-			formatDuration(ex.brokerConfig().ReplicaFetchBackoff)+"); acks=all waits for it.", "core/.../server/AbstractFetcherThread.scala, delayPartitions")
-		ex.addFix(fmt.Sprintf("a shorter replica.fetch.backoff.ms than %s", formatDuration(ex.brokerConfig().ReplicaFetchBackoff)), "more requests of followers to leaders that cannot answer",
+		ex.addKafkaRule("A follower that fetches before the new leader has processed its election gets UNKNOWN_LEADER_EPOCH, and backs off for replica.fetch.backoff.ms ("+
+			formatDuration(ex.brokerConfig().ReplicaFetchBackoff)+"). Writes with acks=all wait for that follower.", "core/.../server/AbstractFetcherThread.scala, delayPartitions")
+		ex.addFix(fmt.Sprintf("lower replica.fetch.backoff.ms from %s", formatDuration(ex.brokerConfig().ReplicaFetchBackoff)), "followers retry failed fetches more often",
 			ex.brokerConfigOverride("replica.fetch.backoff.ms", ex.brokerConfig().ReplicaFetchBackoff/10))
 		return
 	}
-	ex.addKafkaRule("An election costs each client an error and a refresh of its metadata.", "clients/.../producer/internals/Sender.java")
+	ex.addKafkaRule("After a leader election, each client gets an error and has to refresh its metadata.", "clients/.../producer/internals/Sender.java")
 }
 
 func (ex *explainer) blameSlowdownFault(producer *scenario.Producer) string {
-	ex.addKafkaRule("Nothing was dead: a slow disk or network made each request late, and a connection's requests are processed one at a time.",
+	ex.addKafkaRule("A broker processes one request per connection at a time, so a slow disk or network delays every later request.",
 		"core/.../network/SocketServer.scala (a channel is muted while its request is processed)")
 	ex.suggestLargerBatches(producer)
 	return "slow"
@@ -490,11 +490,11 @@ func (ex *explainer) blameSlowdownFault(producer *scenario.Producer) string {
 const failureModeLoad = "load"
 
 func (ex *explainer) blameProducerQueueing(producer *scenario.Producer, waited time.Duration) string {
-	ex.addKafkaRule("No process, disk or link was broken: the partition got no batch, or its batches waited in the client, behind others or for its back-off.",
+	ex.addKafkaRule("Even in a healthy cluster, batches wait in the producer for linger.ms, for earlier batches or for a retry backoff.",
 		"clients/.../producer/internals/RecordAccumulator.java")
 	if linger := producer.Config.Linger; linger > waited/2 {
 		ex.explanation.RootCause = fmt.Sprintf("producer %s holds each batch for linger.ms (%s)", producer.Name, formatDuration(linger))
-		ex.addFix(fmt.Sprintf("a shorter linger.ms than %s", formatDuration(linger)), "smaller batches, and more requests", producerConfigOverride(producer, "linger.ms", linger/4))
+		ex.addFix(fmt.Sprintf("lower linger.ms from %s", formatDuration(linger)), "smaller batches and more requests", producerConfigOverride(producer, "linger.ms", linger/4))
 	} else {
 		ex.suggestLargerBatches(producer)
 	}
@@ -508,7 +508,7 @@ func (ex *explainer) suggestLargerBatches(producer *scenario.Producer) {
 		return
 	}
 	const growthFactor = 4
-	ex.addFix("larger batches (linger.ms, batch.size): as many requests carry more records", "a longer wait of each record for its batch, and more memory in the clients",
+	ex.addFix("raise linger.ms and batch.size: each request then carries more records", "higher latency, and more memory in the producers",
 		producerConfigOverride(producer, "linger.ms", max(100*time.Millisecond, growthFactor*producer.Config.Linger)),
 		producerConfigOverride(producer, "batch.size", growthFactor*int64(producer.Config.BatchSize)))
 }

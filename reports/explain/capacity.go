@@ -148,9 +148,9 @@ func (load *consumerGroupLoad) findBottleneck(consumers int, peak, lag time.Dura
 	busiest := load.worstOverload(perConsumer, peak, func(int) float64 { return float64(busiestPartitions) / float64(load.partitionCount) })
 	if o := load.worstOverload(float64(active)*perConsumer, peak, func(int) float64 { return 1 }); explains(o) {
 		failureMode, limit := load.describeGroupSizeLimit(consumers)
-		why = fmt.Sprintf("%s: %s, %s arrive and %s %s", limit, load.formatPeriod(o), formatRate(o.arrivalsPerSecond), formatConsumerCapacityPrefix(active), formatRate(o.capacityPerSecond))
+		why = fmt.Sprintf("%s: %s, records arrive at %s but %s only %s", limit, load.formatPeriod(o), formatRate(o.arrivalsPerSecond), formatConsumerCapacityPrefix(active), formatRate(o.capacityPerSecond))
 		if busiest.lag > o.lag+o.lag/10 {
-			why += fmt.Sprintf("; the %d partitions are also assigned unevenly, so a consumer with %d of them gets %s and handles %s",
+			why += fmt.Sprintf("; the %d partitions are also assigned unevenly, so a consumer with %d of them receives %s but handles only %s",
 				load.partitionCount, busiestPartitions, formatRate(busiest.arrivalsPerSecond), formatRate(perConsumer))
 		}
 		return failureMode, why
@@ -173,15 +173,15 @@ func (load *consumerGroupLoad) findBottleneck(consumers int, peak, lag time.Dura
 	if !explains(o) {
 		return "", ""
 	}
-	return failureModeHotPartition, fmt.Sprintf("%s: %s, its consumer gets %s and handles %s", load.describeHotPartition(hot), load.formatPeriod(o), formatRate(o.arrivalsPerSecond), formatRate(perConsumer))
+	return failureModeHotPartition, fmt.Sprintf("%s: %s, its consumer receives %s but handles only %s", load.describeHotPartition(hot), load.formatPeriod(o), formatRate(o.arrivalsPerSecond), formatRate(perConsumer))
 }
 
 // describeUnevenAssignment compares the overload of the consumer with the most partitions with the load of the whole group.
 func (load *consumerGroupLoad) describeUnevenAssignment(busiest overloadPeriod, consumers int) string {
-	text := fmt.Sprintf("%s, a consumer with %d of them gets %s and handles %s",
+	text := fmt.Sprintf("%s, a consumer with %d of them receives %s but handles only %s",
 		load.formatPeriod(busiest), load.maxPartitionsPerConsumer(consumers), formatRate(busiest.arrivalsPerSecond), formatRate(busiest.capacityPerSecond))
 	if rate, capacity := load.arrivalRate(busiest.from, busiest.to), float64(consumers)*busiest.capacityPerSecond; rate < capacity {
-		text += fmt.Sprintf(", although the whole group gets %s and could handle %s", formatRate(rate), formatRate(capacity))
+		text += fmt.Sprintf(", although the whole group receives %s and could handle %s", formatRate(rate), formatRate(capacity))
 	}
 	return text
 }
@@ -206,7 +206,7 @@ func (load *consumerGroupLoad) describeGroupSizeLimit(consumers int) (failureMod
 	case consumers >= g.MaxMembers():
 		return failureModeAutoscalerAtMax, fmt.Sprintf("the autoscaler of %s was at its maximum of %s", g.Name, g.FormatPodCount(g.Autoscaler.Max))
 	}
-	return failureModeScaledLate, fmt.Sprintf("%s had %s, and its autoscaler added others too late or not at all", g.Name, g.FormatPodCount(g.PodCountForConsumers(consumers)))
+	return failureModeScaledLate, fmt.Sprintf("%s had %s, and its autoscaler scaled up too late or not at all", g.Name, g.FormatPodCount(g.PodCountForConsumers(consumers)))
 }
 
 func (load *consumerGroupLoad) formatPeriod(o overloadPeriod) string {

@@ -95,7 +95,7 @@ func describeNodeFailures(s *eventlog.Log, node int32) string {
 				event = "disk full"
 			}
 		case eventlog.MachineLost:
-			event = "lost with its machine"
+			event = "host lost"
 		case eventlog.Stopping:
 			event = "stopped"
 		case eventlog.Paused:
@@ -145,47 +145,47 @@ func isNodeIsolatedByFault(s *eventlog.Log, f *eventlog.Fault, node int32) bool 
 func describeFailureMode(failureMode string) string {
 	switch failureMode {
 	case "crash tail":
-		return "the leader acknowledged records, and died before a follower had fetched them"
+		return "the leader acknowledged records and died before its followers had replicated them"
 	case "lagging follower":
-		return "the new leader was in the ISR and still far behind the old one"
+		return "the new leader was still in the ISR, but lagged far behind the old leader"
 	case "planned move":
-		return "the old leader went on acknowledging for a moment after its successor had taken over"
+		return "during a leadership change, the old leader briefly kept acknowledging records that the new leader never received"
 	case "zombie leader":
-		return "the old leader did not know that it had been replaced, and went on acknowledging; it had to drop what it took"
+		return "a replaced leader kept acknowledging records, and truncated them when it became a follower"
 	case "unclean election":
-		return "a replica that was not in sync became the leader, and the others cut their logs to its own"
+		return "an unclean leader election chose an out-of-sync replica, and the other replicas truncated their logs to match it"
 	case "last known leader":
-		return "no replica in sync was left, and the last known leader came back without all of its log"
+		return "the ISR was empty, and the last known leader came back with an incomplete log"
 	case "machine loss":
-		return "the machine was lost with what its page cache held: acknowledged, and not yet on the disk"
+		return "a broker's host failed while acknowledged records were only in its page cache"
 	case "no leader at the end":
-		return "the brokers that held the records were not back when the run ended"
+		return "the brokers that held the records were still down when the run ended"
 	case "taken for a duplicate":
-		return "the leader took the records for a batch that the client had given up earlier"
+		return "the leader discarded the records as duplicates of a batch that had expired earlier"
 	case failureModeNoMetadata:
 		return "a producer had just started, and max.block.ms expired before it received the topic's metadata"
 	case "too large":
 		return "records were larger than max.request.size or the topic's max.message.bytes"
 	case "refused":
-		return "the broker refused the batch for good"
+		return "the broker rejected the batch with a non-retriable error"
 	case "no process", "unsent", "unanswered", "waiting for room":
-		return "the producer died with the records in its memory"
+		return "the producer crashed with unacknowledged records in its buffer"
 	case failureModeTransactionTimeout:
 		return "the transaction was still open after transaction.timeout.ms, so the coordinator aborted it"
 	case "left open":
-		return "the producer died within a transaction, which was then aborted"
+		return "the producer crashed during a transaction, which was then aborted"
 	case "retention":
-		return "retention deleted the records before the group came to read them"
+		return "retention deleted the records before the group had read them"
 	case "committed before it was processed":
-		return "the consumer committed its offsets before it had processed the records, and died"
+		return "a consumer committed its offsets before processing the records, and then crashed"
 	case "failed":
-		return "its processing failed, and the consumer went on without it"
+		return "the consumer skipped records that it failed to process"
 	case "blocked service":
-		return "a service had no free thread, and whoever called it gave up"
+		return "a service ran out of threads, and its callers timed out"
 	case "position past it":
-		return "the group went on behind the records"
+		return "the group resumed at a later offset and skipped the records"
 	case "never arrived":
-		return "with acks=0 nobody hears that a leader is gone"
+		return "with acks=0, the producer kept sending to a leader that was gone"
 	}
 	return describeDuplicateFailureMode(failureMode)
 }
@@ -195,11 +195,11 @@ func describeFailureMode(failureMode string) string {
 func describeDuplicateFailureMode(failureMode string) string {
 	switch failureMode {
 	case "sent again", "written twice":
-		return "a producer had no answer, and sent again what had already been written"
+		return "a producer got no response and retried a batch that had already been written"
 	case "too long a poll":
-		return "a consumer worked on one poll for longer than max.poll.interval.ms, and its group gave the records to another"
+		return "a consumer exceeded max.poll.interval.ms, so its partitions were reassigned before it could commit"
 	case "switched":
-		return "the group went on at the offsets that it found in the other cluster"
+		return "the group failed over to another cluster and resumed at different offsets"
 	case "redelivered":
 		return "a rebalance gave a partition to a consumer which resumed at the last committed offset"
 	}
@@ -211,35 +211,35 @@ func describeDuplicateFailureMode(failureMode string) string {
 func describeStallFailureMode(failureMode string) string {
 	switch failureMode {
 	case "dead leader":
-		return "the leader died, and the controller notices that only when broker.session.timeout.ms is over"
+		return "the leader died, and a new one was elected only after broker.session.timeout.ms expired"
 	case "lost machine":
-		return "the leader's machine was lost without closing its connections, and clients waited for their request timeout"
+		return "the leader's host failed without closing its connections, so clients waited for their request timeout"
 	case "silent leader":
-		return "the leader was paused: its connections stayed open, and clients waited for an answer"
+		return "the leader froze with its connections open, so clients kept waiting for responses"
 	case "stopped leader":
-		return "the leader stopped, and clients had to hear of the new one"
+		return "the leader shut down, and clients had to discover the new leader"
 	case "silent follower":
-		return "acks=all waits for every replica in sync, and one of them did not respond"
+		return "acks=all waits for every replica in the ISR, and one of them stopped responding"
 	case "rejoined broker":
-		return "a broker came back, and acks=all waited for it though it had not caught up"
+		return "a broker rejoined, and writes with acks=all waited for it to catch up"
 	case "no leader":
-		return "no replica in sync was alive, so the partition had no leader"
+		return "all in-sync replicas were down, so the partition had no leader"
 	case failureModeUnderMinISR:
-		return "fewer replicas were in sync than min.insync.replicas asks for, so writes were refused"
+		return "the ISR shrank below min.insync.replicas, so writes with acks=all were rejected"
 	case "network":
-		return "the network was cut between the clients and the leader"
+		return "a network partition cut the clients off from the leader"
 	case "slow":
-		return "a slow disk, CPU or network made every request late"
+		return "a slow disk, CPU or network delayed every request"
 	case "no controller":
-		return "no controller was active: too few were left for a majority, and nobody else elects leaders"
+		return "the controllers lost their quorum, so no leader could be elected"
 	case "election":
-		return "the partition got a new leader, and followers and clients had to find it"
+		return "the partition's leader changed, and followers and clients had to discover the new one"
 	case failureModeReReplication:
 		return "live records waited behind re-replication traffic"
 	case failureModeLoad:
 		return formatUnknownCause("no fault, election or quota affected the partition, but batches queued in the producer")
 	case failureModeOutOfOrder:
-		return "a new leader took a later batch first, and refused all earlier ones (KAFKA-14359)"
+		return "a new leader accepted a later batch first, and rejected all earlier ones as out of order (KAFKA-14359)"
 	}
 	return ""
 }

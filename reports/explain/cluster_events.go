@@ -56,7 +56,7 @@ func (ex *explainer) addProcessEventSteps(p int32, w timeWindow) {
 func (ex *explainer) addControllerSteps(p int32, w timeWindow) {
 	for i := range ex.Fencings {
 		if f := &ex.Fencings[i]; w.contains(f.At) && ex.isReplicaOrController(p, f.Broker) {
-			ex.addBackgroundStep(f.At, "the controller fences broker %d: no heartbeat since %s, for longer than broker.session.timeout.ms (%s)",
+			ex.addBackgroundStep(f.At, "the controller fences broker %d: its last heartbeat was at %s, and broker.session.timeout.ms (%s) has expired",
 				f.Broker+1, formatSeconds(max(0, f.LastHeartbeat)), formatDuration(ex.brokerConfig().SessionTimeout))
 		}
 	}
@@ -67,7 +67,7 @@ func (ex *explainer) addControllerSteps(p int32, w timeWindow) {
 		case b.Kind == eventlog.InControlledShutdown:
 			ex.addBackgroundStep(b.At, "the controller begins the controlled shutdown of broker %d", b.Broker+1)
 		case b.Kind == eventlog.Unfenced:
-			ex.addBackgroundStep(b.At, "broker %d is unfenced: it may lead and be in an ISR again", b.Broker+1)
+			ex.addBackgroundStep(b.At, "broker %d is unfenced and can rejoin ISRs", b.Broker+1)
 		}
 	}
 	for i := range ex.ControllerChanges {
@@ -75,7 +75,7 @@ func (ex *explainer) addControllerSteps(p int32, w timeWindow) {
 		switch {
 		case !w.contains(c.At):
 		case c.Node == eventlog.NoIndex:
-			ex.addBackgroundStep(c.At, "no controller is active: nothing is fenced, elected or taken out of an ISR until one is")
+			ex.addBackgroundStep(c.At, "no controller is active: fencing, leader elections and ISR changes stop")
 		default:
 			ex.addBackgroundStep(c.At, "%s is the active controller", ex.NodeName(c.Node))
 		}
@@ -97,9 +97,9 @@ func (ex *explainer) addLeadershipSteps(p int32, w timeWindow) {
 		case r.IsLeader && ex.wasLeaderInSameEpoch(i):
 			ex.addBackgroundStep(r.At, "broker %d is back, and is still registered as the leader of %s (leader epoch %d); its log ends at offset %s", r.Broker+1, name, r.LeaderEpoch, formatCount(r.LogEndOffset))
 		case r.IsLeader:
-			ex.addBackgroundStep(r.At, "broker %d has heard of its election and leads %s; its log ends at offset %s", r.Broker+1, name, formatCount(r.LogEndOffset))
+			ex.addBackgroundStep(r.At, "broker %d takes over as the leader of %s; its log ends at offset %s", r.Broker+1, name, formatCount(r.LogEndOffset))
 		case led[r.Broker]:
-			ex.addBackgroundStep(r.At, "broker %d hears that it leads %s no more", r.Broker+1, name)
+			ex.addBackgroundStep(r.At, "broker %d steps down as the leader of %s", r.Broker+1, name)
 		}
 		led[r.Broker] = r.IsLeader
 	}
@@ -115,11 +115,11 @@ func (ex *explainer) addTruncationSteps(p int32, w timeWindow, offset int64) {
 		lost := ex.describeTruncation(c, offset)
 		switch c.Reason {
 		case eventlog.DivergedFromLeader:
-			ex.addBackgroundStep(c.At, "broker %d follows and cuts its log to what the leader has: it drops %s", c.Broker+1, lost)
+			ex.addBackgroundStep(c.At, "broker %d truncates its log to match the leader's, dropping %s", c.Broker+1, lost)
 		case eventlog.UnsyncedDataLost:
-			ex.addBackgroundStep(c.At, "with its machine broker %d loses what was in the page cache only: %s", c.Broker+1, lost)
+			ex.addBackgroundStep(c.At, "broker %d loses the unflushed data in its page cache: %s", c.Broker+1, lost)
 		case eventlog.DisksLost:
-			ex.addBackgroundStep(c.At, "with its disks broker %d loses %s", c.Broker+1, lost)
+			ex.addBackgroundStep(c.At, "broker %d loses its disks, and with them %s", c.Broker+1, lost)
 		}
 	}
 }
@@ -135,7 +135,7 @@ func (ex *explainer) describeTruncation(c *eventlog.Truncation, offset int64) st
 	case c.ToOffset-c.FromOffset == 1:
 		return fmt.Sprintf("the record at offset %s of %s", formatCount(c.FromOffset), name)
 	case includesRecord:
-		return fmt.Sprintf("%s of %s (offsets %s to %s), this one among them", pluralize(c.ToOffset-c.FromOffset, "record"), name, formatCount(c.FromOffset), formatCount(c.ToOffset-1))
+		return fmt.Sprintf("%s of %s (offsets %s to %s), including this one", pluralize(c.ToOffset-c.FromOffset, "record"), name, formatCount(c.FromOffset), formatCount(c.ToOffset-1))
 	}
 	return fmt.Sprintf("%s of %s (offsets %s to %s)", pluralize(c.ToOffset-c.FromOffset, "record"), name, formatCount(c.FromOffset), formatCount(c.ToOffset-1))
 }
@@ -233,17 +233,17 @@ func (ex *explainer) describeProcessEvent(event *eventlog.ProcessEvent) string {
 		}
 		return name + " is killed" + cause
 	case eventlog.MachineLost:
-		return name + " is lost with its machine" + cause
+		return name + " goes down with its host" + cause
 	case eventlog.Stopping:
-		return name + " is asked to stop" + cause
+		return name + " begins to shut down" + cause
 	case eventlog.Exited:
 		return name + " has stopped after a controlled shutdown" + cause
 	case eventlog.Started:
-		return name + " is started again" + cause
+		return name + " is restarted" + cause
 	case eventlog.Serving:
-		return name + " serves again"
+		return name + " is serving requests again"
 	case eventlog.Paused:
-		return name + " is paused: its connections stay open and nothing is answered" + cause
+		return name + " is paused: its connections stay open, but it does not respond" + cause
 	case eventlog.Resumed:
 		return name + " resumes" + cause
 	}
@@ -335,13 +335,13 @@ func (ex *explainer) describeFaultEvent(f *eventlog.Fault) string {
 	spec := &ex.Spec.Faults[f.ScenarioFaultIndex]
 	name := ex.faultName(f.ScenarioFaultIndex)
 	if !f.IsStart {
-		return name + ": ends"
+		return name + " ends"
 	}
 	switch spec.Kind { //nolint:exhaustive // only kinds that faultNeedsTimelineStep accepts reach this switch
 	case scenario.NetworkPartition:
-		return name + ": the network is cut between " + ex.describeFaultSides(spec)
+		return name + ": network partition between " + ex.describeFaultSides(spec)
 	case scenario.NetworkDelay:
-		return fmt.Sprintf("%s: messages between %s take %s more", name, ex.describeFaultSides(spec), formatDuration(spec.Delay))
+		return fmt.Sprintf("%s: messages between %s are delayed by %s", name, ex.describeFaultSides(spec), formatDuration(spec.Delay))
 	case scenario.NetworkLoss:
 		return fmt.Sprintf("%s: %g %% of the packets between %s are lost", name, 100*spec.Loss, ex.describeFaultSides(spec))
 	case scenario.SlowDisk:
@@ -351,9 +351,9 @@ func (ex *explainer) describeFaultEvent(f *eventlog.Fault) string {
 		for _, c := range spec.Change {
 			changes = append(changes, c.Name+"="+c.Value)
 		}
-		return fmt.Sprintf("%s: topic %s is given %s", name, ex.Spec.Topics[spec.Topic].Name, strings.Join(changes, ", "))
+		return fmt.Sprintf("%s: topic %s is changed to %s", name, ex.Spec.Topics[spec.Topic].Name, strings.Join(changes, ", "))
 	default:
-		return name + ": begins"
+		return name + " begins"
 	}
 }
 
@@ -361,7 +361,7 @@ func (ex *explainer) describeFaultEvent(f *eventlog.Fault) string {
 // names in the scenario.
 func (ex *explainer) describeFaultSides(f *scenario.Fault) string {
 	if len(f.Between[0]) == 0 {
-		return ex.describeFaultTarget(&f.Target) + " and everybody else"
+		return ex.describeFaultTarget(&f.Target) + " and all other nodes"
 	}
 	var sides [2]string
 	for s := range sides {
@@ -413,39 +413,39 @@ func (ex *explainer) describePartitionChange(e *eventlog.PartitionChange) string
 	winner := e.After.Leader
 	switch e.ElectionKind {
 	case eventlog.CleanElection:
-		return fmt.Sprintf("broker %d is elected as the leader of %s (leader epoch %d): %s; %s",
+		return fmt.Sprintf("broker %d is elected leader of %s (leader epoch %d) as %s; %s",
 			winner+1, p.Name, e.After.LeaderEpoch, ex.describeElectionReason(e), isr)
 	case eventlog.PreferredElection:
-		return fmt.Sprintf("broker %d, the first of the assignment %s, is made the leader of %s again (leader epoch %d, a preferred election); %s",
+		return fmt.Sprintf("broker %d, the preferred replica in %s, is elected leader of %s again (leader epoch %d); %s",
 			winner+1, p.FormatReplicaSet(^uint32(0)), p.Name, e.After.LeaderEpoch, isr)
 	case eventlog.UncleanElection:
-		return fmt.Sprintf("broker %d is elected uncleanly as the leader of %s (leader epoch %d): nobody of the ISR (%s) is there, "+
-			"unclean.leader.election.enable is true, and it is the first of the assignment %s that lives; %s",
+		return fmt.Sprintf("broker %d wins an unclean election for %s (leader epoch %d): the whole ISR (%s) is down, "+
+			"unclean.leader.election.enable is true, and it is the first live replica in %s; %s",
 			winner+1, p.Name, e.After.LeaderEpoch, p.FormatReplicaSet(e.Before.ISR), p.FormatReplicaSet(^uint32(0)), isr)
 	case eventlog.LastKnownLeaderElection:
-		return fmt.Sprintf("broker %d is elected as the leader of %s (leader epoch %d), for it was the last one known, and ISR and ELR are empty; %s",
+		return fmt.Sprintf("broker %d, the last known leader, is elected leader of %s (leader epoch %d) because the ISR and ELR are empty; %s",
 			winner+1, p.Name, e.After.LeaderEpoch, isr)
 	case eventlog.NoElection:
 	}
 	switch {
 	case e.After.Leader == eventlog.NoIndex && e.Before.Leader != eventlog.NoIndex:
-		return fmt.Sprintf("%s has no leader any more: nobody who may lead it is alive; %s", p.Name, isr)
+		return fmt.Sprintf("%s goes offline: no eligible replica is alive; %s", p.Name, isr)
 	case e.Before.ISR&^e.After.ISR != 0:
-		return fmt.Sprintf("the ISR of %s loses broker %s; %s", p.Name, p.FormatReplicaSet(e.Before.ISR&^e.After.ISR), isr)
+		return fmt.Sprintf("the ISR of %s shrinks, removing broker %s; %s", p.Name, p.FormatReplicaSet(e.Before.ISR&^e.After.ISR), isr)
 	case e.After.ISR&^e.Before.ISR != 0:
-		return fmt.Sprintf("the ISR of %s gets broker %s; %s", p.Name, p.FormatReplicaSet(e.After.ISR&^e.Before.ISR), isr)
+		return fmt.Sprintf("the ISR of %s expands, adding broker %s; %s", p.Name, p.FormatReplicaSet(e.After.ISR&^e.Before.ISR), isr)
 	}
 	if out := e.Before.ELR &^ e.After.ELR; out != 0 {
-		return fmt.Sprintf("the ELR of %s loses broker %s, which registers and cannot prove that it stopped in order; %s", p.Name, p.FormatReplicaSet(out), isr)
+		return fmt.Sprintf("the ELR of %s drops broker %s, which registered after an unclean shutdown; %s", p.Name, p.FormatReplicaSet(out), isr)
 	}
-	return fmt.Sprintf("the registration of %s changes: %s", p.Name, isr)
+	return fmt.Sprintf("the state of %s changes: %s", p.Name, isr)
 }
 
 // describeElectionReason describes why the winner of a clean election was chosen.
 func (ex *explainer) describeElectionReason(e *eventlog.PartitionChange) string {
 	p := &ex.Partitions[e.Partition]
 	if !p.ReplicaSetContains(e.Before.ISR, e.After.Leader) && p.ReplicaSetContains(e.Before.ELR, e.After.Leader) {
-		return fmt.Sprintf("the first of the assignment %s that is in the ELR and alive", p.FormatReplicaSet(^uint32(0)))
+		return fmt.Sprintf("the first live ELR member among replicas %s", p.FormatReplicaSet(^uint32(0)))
 	}
-	return fmt.Sprintf("the first of the assignment %s that is in the ISR and alive", p.FormatReplicaSet(^uint32(0)))
+	return fmt.Sprintf("the first live ISR member among replicas %s", p.FormatReplicaSet(^uint32(0)))
 }

@@ -110,8 +110,8 @@ func suggestMoreGroupMembers(fc *fixContext) []Fix {
 			each = fmt.Sprintf("at most %d partitions each", most)
 		}
 		fixes = append(fixes, Fix{
-			Description: fmt.Sprintf("%s of %s instead of %d, with %s", fc.group.FormatPodCount(pods), fc.group.Name, fc.group.InitialPodCount(), each),
-			TradeOff:    "those processes, and a rebalance when they join", Overrides: fc.groupOverrides("members", fc.group.MembersKeyValueForPods(pods)),
+			Description: fmt.Sprintf("run %s of %s instead of %d, with %s", fc.group.FormatPodCount(pods), fc.group.Name, fc.group.InitialPodCount(), each),
+			TradeOff:    "more consumers to run, and a rebalance when they join", Overrides: fc.groupOverrides("members", fc.group.MembersKeyValueForPods(pods)),
 		})
 	}
 	return fixes
@@ -127,21 +127,21 @@ func suggestAutoscalerChanges(fc *fixContext) []Fix {
 	var fixes []Fix
 	if even := "ensure_even_distribution_of_partitions"; a.Kind == "keda" && a.Metric == "lag" && !a.Flags[even] && !a.Flags["limit_to_partitions_with_lag"] {
 		fixes = append(fixes, Fix{
-			Description: "ensureEvenDistributionOfPartitions in KEDA's trigger for " + fc.group.Name + ", which does not stop a few members short of the partitions",
-			TradeOff:    "larger steps", Overrides: fc.groupOverrides("autoscaler."+even, true),
+			Description: "set ensureEvenDistributionOfPartitions in the KEDA trigger for " + fc.group.Name + ": the group can then scale up to its partition count",
+			TradeOff:    "larger scaling steps", Overrides: fc.groupOverrides("autoscaler."+even, true),
 		})
 		if tolerancePercent := 100 / max(1, d.partitionCount); tolerancePercent > 0 && tolerancePercent < 10 { // Suggest a tolerance only if it is below the Horizontal Pod Autoscaler's default of 10 percent.
 			fixes = append(fixes, Fix{
-				Description: fmt.Sprintf("a tolerance of %d %% in the scaleUp of KEDA's HPA for %s, which does not stop a few members short of the partitions", tolerancePercent, fc.group.Name),
-				TradeOff:    "more changes, with a rebalance each", Overrides: fc.groupOverrides("autoscaler.tolerance", float64(tolerancePercent)/100),
+				Description: fmt.Sprintf("set the HPA's scaleUp tolerance to %d %% for %s: KEDA can then scale up to the partition count", tolerancePercent, fc.group.Name),
+				TradeOff:    "more frequent scaling, with a rebalance each time", Overrides: fc.groupOverrides("autoscaler.tolerance", float64(tolerancePercent)/100),
 			})
 		}
 	}
 	sizes := d.largerPodCounts(a.Max)
 	for _, newMax := range sizes[:min(2, len(sizes))] { // Suggest the next two larger maximums; the second leaves headroom for late scaling.
 		fixes = append(fixes, Fix{
-			Description: fmt.Sprintf("up to %s of %s instead of %d", fc.group.FormatPodCount(newMax), fc.group.Name, a.Max),
-			TradeOff:    "those processes, while the load is high", Overrides: fc.groupOverrides("autoscaler.max", newMax),
+			Description: fmt.Sprintf("allow up to %s of %s instead of %d", fc.group.FormatPodCount(newMax), fc.group.Name, a.Max),
+			TradeOff:    "more consumers to run at peak load", Overrides: fc.groupOverrides("autoscaler.max", newMax),
 		})
 	}
 	if newMin := d.largerAutoscalerMinPods(); newMin > a.Min {
@@ -150,8 +150,8 @@ func suggestAutoscalerChanges(fc *fixContext) []Fix {
 			overrides = append(overrides, fc.groupOverrides("members", fc.group.MembersKeyValueForPods(newMin))...)
 		}
 		fixes = append(fixes, Fix{
-			Description: fmt.Sprintf("at least %s of %s instead of %d, so that fewer have to be started when the load rises", fc.group.FormatPodCount(newMin), fc.group.Name, a.Min),
-			TradeOff:    "those processes, also while the load is low", Overrides: overrides,
+			Description: fmt.Sprintf("keep at least %s of %s instead of %d, so that fewer have to start when the load rises", fc.group.FormatPodCount(newMin), fc.group.Name, a.Min),
+			TradeOff:    "more consumers to run, even at low load", Overrides: overrides,
 		})
 	}
 	return fixes
@@ -169,8 +169,8 @@ func suggestAcksAll(fc *fixContext) []Fix {
 			continue
 		}
 		fixes = append(fixes, Fix{
-			Description: "acks=all with min.insync.replicas of 2 for producer " + p.Name,
-			TradeOff:    "each acknowledgement waits for the slowest replica in sync", Overrides: ex.acksAllOverrides(p),
+			Description: "use acks=all with min.insync.replicas=2 for producer " + p.Name,
+			TradeOff:    "each acknowledgement waits for the slowest in-sync replica", Overrides: ex.acksAllOverrides(p),
 		})
 	}
 	return fixes
@@ -187,8 +187,8 @@ func suggestRollingRestartPause(fc *fixContext) []Fix {
 	for i := range fc.spec.Faults {
 		if f := &fc.spec.Faults[i]; f.Kind == scenario.RollingRestart && f.Pause < minPause {
 			fixes = append(fixes, Fix{
-				Description: "a pause of 30 s between restarts, so that each broker is in sync again before the next one stops",
-				TradeOff:    "the restart of the whole cluster takes longer",
+				Description: "pause for 30 s between restarts, so that each broker rejoins the ISR before the next one stops",
+				TradeOff:    "the rolling restart takes longer",
 				Overrides:   []scenario.Override{{Path: fmt.Sprintf("faults.%d.pause", i), Value: "30 s"}},
 			})
 		}
@@ -203,8 +203,8 @@ func suggestMoreControllers(fc *fixContext) []Fix {
 		return nil
 	}
 	return []Fix{{
-		Description: "three controllers on machines of their own: two are a majority when one is down",
-		TradeOff:    "those machines", Overrides: fc.clusterOverrides("controllers", safeReplicationFactor),
+		Description: "run three dedicated controllers: the quorum then survives the loss of one",
+		TradeOff:    "more instances to run", Overrides: fc.clusterOverrides("controllers", safeReplicationFactor),
 	}}
 }
 
@@ -215,8 +215,8 @@ func suggestReplicationFactorTwo(fc *fixContext) []Fix {
 	for i := range fc.spec.Topics {
 		if topic := &fc.spec.Topics[i]; topic.ReplicationFactor == 1 {
 			fixes = append(fixes, Fix{
-				Description: "a replication_factor of 2 for topic " + topic.Name + ": a follower takes over when the leader fails",
-				TradeOff:    "twice the disk space, and the replication traffic", Overrides: ex.replicationFactorOverrides(topic, 2),
+				Description: "set replication_factor to 2 for topic " + topic.Name + ": a follower takes over when the leader fails",
+				TradeOff:    "twice the disk space, plus replication traffic", Overrides: ex.replicationFactorOverrides(topic, 2),
 			})
 		}
 	}
@@ -231,8 +231,8 @@ func suggestReplicatedOffsetsTopic(fc *fixContext) []Fix {
 		return nil
 	}
 	return []Fix{{
-		Description: fmt.Sprintf("offsets.topic.replication.factor=3 instead of %d: another broker takes over the groups of a dead one", current),
-		TradeOff:    "a little disk; where __consumer_offsets exists already, its partitions have to be reassigned",
+		Description: fmt.Sprintf("raise offsets.topic.replication.factor from %d to 3: another broker can then take over as group coordinator", current),
+		TradeOff:    "a little disk space, and an existing __consumer_offsets topic has to be reassigned",
 		Overrides:   fc.clusterOverrides("config.offsets.topic.replication.factor", safeReplicationFactor),
 	}}
 }
@@ -250,8 +250,8 @@ func suggestShorterRequestTimeout(fc *fixContext) []Fix {
 			continue
 		}
 		fixes = append(fixes, Fix{
-			Description: fmt.Sprintf("a request timeout of %s of producer %s instead of %s: it gives up a broker that does not respond sooner", formatDuration(shorter), p.Name, formatDuration(current)),
-			TradeOff:    "a slow answer is taken for a lost one, and the batch is sent again: without idempotence it may be written twice",
+			Description: fmt.Sprintf("lower the request timeout from %[3]s to %[1]s for producer %[2]s: it stops waiting for an unresponsive broker sooner", formatDuration(shorter), p.Name, formatDuration(current)),
+			TradeOff:    "slow requests time out and are retried, which can cause duplicates without idempotence",
 			Overrides:   []scenario.Override{requestTimeoutOverride(p, shorter)},
 		})
 	}
@@ -269,8 +269,8 @@ func suggestLargerProducerBuffer(fc *fixContext) []Fix {
 			continue
 		}
 		fixes = append(fixes, Fix{
-			Description: fmt.Sprintf("%d times the buffer.memory of producer %s", growthFactor, p.Name),
-			TradeOff:    "so much memory in each instance, and records that arrive later",
+			Description: fmt.Sprintf("use %d times as much buffer.memory for producer %s", growthFactor, p.Name),
+			TradeOff:    "more memory per producer instance, and buffered records arrive late",
 			Overrides:   []scenario.Override{producerConfigOverride(p, "buffer.memory", growthFactor*p.Config.BufferMemory)},
 		})
 	}
@@ -302,8 +302,8 @@ func suggestShorterBrokerSession(fc *fixContext) []Fix {
 		return nil
 	}
 	return []Fix{{
-		Description: fmt.Sprintf("broker.session.timeout.ms of %s instead of %s: a dead broker is fenced sooner", formatDuration(shorter), formatDuration(current)),
-		TradeOff:    "a broker that pauses for so long (garbage collection, a slow disk) loses its leaders",
+		Description: fmt.Sprintf("lower broker.session.timeout.ms from %[2]s to %[1]s: a dead broker is fenced sooner", formatDuration(shorter), formatDuration(current)),
+		TradeOff:    "a broker that pauses this long (GC, a slow disk) is fenced and loses leadership",
 		Overrides:   fc.clusterOverrides("config.broker.session.timeout.ms", shorter),
 	}}
 }
@@ -315,8 +315,8 @@ func suggestLeaveGroupOnClose(fc *fixContext) []Fix {
 		return nil
 	}
 	return []Fix{{
-		Description: fmt.Sprintf("internal.leave.group.on.close=true for %s: others get the partitions of a member at once that closes", fc.group.Name),
-		TradeOff:    "partitions move at each restart, and with them the state that members keep",
+		Description: fmt.Sprintf("set internal.leave.group.on.close=true for %s: the partitions of a closing consumer are reassigned immediately", fc.group.Name),
+		TradeOff:    "partitions and their state move at every restart",
 		Overrides:   []scenario.Override{consumerConfigOverride(fc.group, "internal.leave.group.on.close", true)},
 	}}
 }
@@ -333,8 +333,8 @@ func suggestShorterConsumerSession(fc *fixContext) []Fix {
 		return nil
 	}
 	return []Fix{{
-		Description: fmt.Sprintf("session.timeout.ms of %s for %s instead of %s: others get the partitions of a dead member sooner", formatDuration(shorter), fc.group.Name, formatDuration(current)),
-		TradeOff:    "a member that pauses for so long loses its partitions, and records are processed again",
+		Description: fmt.Sprintf("lower session.timeout.ms from %[3]s to %[1]s for %[2]s: the partitions of a dead consumer are reassigned sooner", formatDuration(shorter), fc.group.Name, formatDuration(current)),
+		TradeOff:    "a consumer that pauses this long loses its partitions, and records are processed again",
 		Overrides:   []scenario.Override{consumerConfigOverride(fc.group, "session.timeout.ms", shorter)},
 	}}
 }
@@ -347,8 +347,8 @@ func suggestShorterMetadataAge(fc *fixContext) []Fix {
 		return nil
 	}
 	return []Fix{{
-		Description: fmt.Sprintf("client_options.metadata_min_age of %s for %s instead of %s: its members find a new leader sooner", formatDuration(shortMetadataAge), fc.group.Name, formatDuration(fc.group.Config.MetadataMinAge)),
-		TradeOff:    "more metadata requests while something is broken; each is small",
+		Description: fmt.Sprintf("lower client_options.metadata_min_age from %[3]s to %[1]s for %[2]s: its consumers find a new leader sooner", formatDuration(shortMetadataAge), fc.group.Name, formatDuration(fc.group.Config.MetadataMinAge)),
+		TradeOff:    "more metadata requests during an outage",
 		Overrides:   fc.groupOverrides("client_options.metadata_min_age", "250 ms"),
 	}}
 }
@@ -360,7 +360,7 @@ func suggestCooperativeRebalancing(fc *fixContext) []Fix {
 		return nil
 	}
 	return []Fix{{
-		Description: fmt.Sprintf("the cooperative-sticky assignor for %s: members go on while partitions move", fc.group.Name),
-		TradeOff:    "two rolling restarts of the group, to change over", Overrides: fc.groupOverrides("protocol", "cooperative"),
+		Description: fmt.Sprintf("use the cooperative-sticky assignor for %s: consumers keep processing during a rebalance", fc.group.Name),
+		TradeOff:    "switching takes two rolling restarts of the group", Overrides: fc.groupOverrides("protocol", "cooperative"),
 	}}
 }

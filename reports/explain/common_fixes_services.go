@@ -21,8 +21,8 @@ func suggestMoreServiceThreads(fc *fixContext) []Fix {
 	for i := range fc.spec.Services {
 		if service := &fc.spec.Services[i]; len(service.Calls) > 0 {
 			fixes = append(fixes, Fix{
-				Description: fmt.Sprintf("%d threads in each instance of %s instead of %d", growthFactor*service.Threads, service.Name, service.Threads),
-				TradeOff:    "their memory, and more calls at a time for the services that they wait for",
+				Description: fmt.Sprintf("run %d threads in each instance of %s instead of %d", growthFactor*service.Threads, service.Name, service.Threads),
+				TradeOff:    "more memory, and more concurrent calls to downstream services",
 				Overrides:   []scenario.Override{serviceOverride(service, "threads", growthFactor*service.Threads)},
 			})
 		}
@@ -53,8 +53,8 @@ func suggestShorterCallTimeout(fc *fixContext) []Fix {
 			overrides = append(overrides, serviceOverride(service, "retries", 1))
 		}
 		fixes = append(fixes, Fix{
-			Description: fmt.Sprintf("a timeout of %s for the calls of %s instead of %s: it tries the next instance sooner", formatDuration(shorter), service.Name, formatTimeout(service.Timeout)),
-			TradeOff:    "more calls while a service is slow, which can keep it down if all of it is", Overrides: overrides,
+			Description: fmt.Sprintf("set a timeout of %s for the calls of %s instead of %s: it tries the next instance sooner", formatDuration(shorter), service.Name, formatTimeout(service.Timeout)),
+			TradeOff:    "retries add load, which can keep an overloaded service from recovering", Overrides: overrides,
 		})
 	}
 	return fixes
@@ -101,8 +101,8 @@ func suggestDoubledInstances(fc *fixContext, include func(service int) bool) []F
 	for i := range fc.spec.Services {
 		if service := &fc.spec.Services[i]; len(service.Calls) == 0 && include(i) {
 			fixes = append(fixes, Fix{
-				Description: fmt.Sprintf("%d instances of %s instead of %d", 2*service.Instances, service.Name, service.Instances),
-				TradeOff:    "those machines", Overrides: []scenario.Override{serviceOverride(service, "instances", 2*service.Instances)},
+				Description: fmt.Sprintf("run %d instances of %s instead of %d", 2*service.Instances, service.Name, service.Instances),
+				TradeOff:    "more instances to run", Overrides: []scenario.Override{serviceOverride(service, "instances", 2*service.Instances)},
 			})
 		}
 	}
@@ -124,7 +124,7 @@ func suggestRequestRetries(fc *fixContext) (fixes []Fix) {
 	for i := range fc.spec.Requests {
 		if q := &fc.spec.Requests[i]; q.Retries == 0 {
 			fixes = append(fixes, Fix{
-				Description: "2 retries for the requests of " + q.Name, TradeOff: "up to three times the calls while a service is slow, which can keep it down",
+				Description: "allow 2 retries for the requests of " + q.Name, TradeOff: "up to three times as many calls to a slow service, which can keep it from recovering",
 				Overrides: []scenario.Override{{Path: "requests." + q.Name + ".retries", Value: "2"}},
 			})
 		}
@@ -140,8 +140,8 @@ func suggestLongerCallerTimeout(fc *fixContext) (fixes []Fix) {
 		q := &fc.spec.Requests[i]
 		if longer := (2 * p99[q.To]).Round(10 * time.Millisecond); longer > q.Timeout {
 			fixes = append(fixes, Fix{
-				Description: fmt.Sprintf("a timeout of %s for the requests of %s instead of %s", formatDuration(longer), q.Name, formatDuration(q.Timeout)),
-				TradeOff:    "callers wait longer for an answer that may not come",
+				Description: fmt.Sprintf("set a timeout of %s for the requests of %s instead of %s", formatDuration(longer), q.Name, formatDuration(q.Timeout)),
+				TradeOff:    "callers wait longer for a response that may never come",
 				Overrides:   []scenario.Override{{Path: "requests." + q.Name + ".timeout", Value: fmt.Sprintf("%dms", longer.Milliseconds())}},
 			})
 		}
@@ -156,8 +156,8 @@ func suggestRespondingBeforeAck(fc *fixContext) []Fix {
 	for i := range fc.spec.Services {
 		if service := &fc.spec.Services[i]; service.Acknowledged {
 			fixes = append(fixes, Fix{
-				Description: service.Name + " answers before Kafka has acknowledged the record",
-				TradeOff:    "what an instance has in its memory is lost if it dies", Overrides: []scenario.Override{serviceOverride(service, "answers", "buffered")},
+				Description: service.Name + " should respond without waiting for Kafka's acknowledgement",
+				TradeOff:    "buffered records are lost if an instance crashes", Overrides: []scenario.Override{serviceOverride(service, "answers", "buffered")},
 			})
 		}
 	}
@@ -174,8 +174,8 @@ func suggestLargerRetryBuffer(fc *fixContext) []Fix {
 		q := &requests[i]
 		size := growthFactor * max(1, q.Buffer)
 		fixes[i] = Fix{
-			Description: fmt.Sprintf("room for %s requests of %s that wait for a retry instead of %s", formatCount(size), q.Name, formatCount(q.Buffer)),
-			TradeOff:    "their memory, and more retries when the services are back",
+			Description: fmt.Sprintf("buffer %s requests of %s for retry instead of %s", formatCount(size), q.Name, formatCount(q.Buffer)),
+			TradeOff:    "more memory, and a burst of retries when the services recover",
 			Overrides:   []scenario.Override{{Path: "requests." + q.Name + ".buffer", Value: fmt.Sprint(size)}},
 		}
 	}

@@ -54,7 +54,7 @@ func (ex *explainer) addConsumerGroupSteps(group, p int32, from, to time.Duratio
 	}
 	for i := range ex.AssignmentChanges {
 		if o := &ex.AssignmentChanges[i]; w.contains(o.At) && o.Partition == p && ex.Members[o.Member].Group == group {
-			verb := "gives up"
+			verb := "releases"
 			if o.IsAssigned {
 				verb = "is assigned"
 			}
@@ -63,7 +63,7 @@ func (ex *explainer) addConsumerGroupSteps(group, p int32, from, to time.Duratio
 	}
 	for i := range ex.ConsumerPositionChanges {
 		if x := &ex.ConsumerPositionChanges[i]; w.contains(x.At) && x.Partition == p && ex.Members[x.Member].Group == group {
-			ex.addBackgroundStep(x.At, "%s begins to read %s at offset %s: %s", ex.MemberName(x.Member), ex.Partitions[p].Name, formatCount(x.Offset), describePositionSource(x.Source))
+			ex.addBackgroundStep(x.At, "%s starts reading %s at offset %s: %s", ex.MemberName(x.Member), ex.Partitions[p].Name, formatCount(x.Offset), describePositionSource(x.Source))
 		}
 	}
 }
@@ -83,9 +83,9 @@ func (ex *explainer) addGroupMemberSteps(group int32, w timeWindow) {
 		switch {
 		case !w.contains(f.At) || !isMember(f.Node) || spec.Kind != scenario.SlowDownstream:
 		case f.IsStart:
-			ex.addBackgroundStep(f.At, "%s: processing takes %s %g times as long", ex.faultName(f.ScenarioFaultIndex), ex.NodeName(f.Node), spec.Factor)
+			ex.addBackgroundStep(f.At, "%s: %s takes %g times as long to process a record", ex.faultName(f.ScenarioFaultIndex), ex.NodeName(f.Node), spec.Factor)
 		default:
-			ex.addBackgroundStep(f.At, "%s: %s works at its own pace again", ex.faultName(f.ScenarioFaultIndex), ex.NodeName(f.Node))
+			ex.addBackgroundStep(f.At, "%s: %s is back to normal speed", ex.faultName(f.ScenarioFaultIndex), ex.NodeName(f.Node))
 		}
 	}
 }
@@ -95,19 +95,19 @@ func describePositionSource(why eventlog.StartOffsetSource) string {
 	case eventlog.FromCommittedOffset:
 		return "the group's committed offset"
 	case eventlog.FromEarliest:
-		return "auto.offset.reset=earliest, there being no valid offset"
+		return "no valid offset, and auto.offset.reset=earliest"
 	case eventlog.FromLatest, eventlog.FromAutoOffsetReset:
-		return "auto.offset.reset=latest, there being no valid offset"
+		return "no valid offset, and auto.offset.reset=latest"
 	case eventlog.FromTruncationOffset:
-		return "the log has been cut there"
+		return "the log was truncated at that offset"
 	case eventlog.FromLogStart:
-		return "retention had overtaken it, and franz-go continues with what is left"
+		return "retention deleted its position, so franz-go resumes at the log start"
 	case eventlog.FromResetByDuration:
-		return "auto.offset.reset=by_duration, there being no valid offset"
+		return "no valid offset, and auto.offset.reset=by_duration"
 	case eventlog.FromOneMinuteRewind:
-		return "franz-go cannot tell what the log has lost, and goes back one minute"
+		return "franz-go cannot locate the truncation point, so it rewinds by one minute"
 	}
-	return "it was told so"
+	return "an explicit seek"
 }
 
 // addOffsetCommitSteps adds a group's last successful commit for a partition up to the given time, and up
@@ -121,7 +121,7 @@ func (ex *explainer) addOffsetCommitSteps(group, p int32, until time.Duration) (
 		}
 	}
 	if last != nil {
-		ex.addTimelineStep(last.At, "the group's offset of %s is committed as %s, by %s", ex.Partitions[p].Name, formatCount(last.Offset), ex.MemberName(last.Member))
+		ex.addTimelineStep(last.At, "%[3]s commits offset %[2]s of %[1]s", ex.Partitions[p].Name, formatCount(last.Offset), ex.MemberName(last.Member))
 		offset, found = last.Offset, true
 	}
 	failed := 0
@@ -168,14 +168,14 @@ func (ex *explainer) explainRetentionLoss(id int32) {
 	}
 	ex.addClusterSteps(p, r.At-ex.timelineLookbackDuration(p, r.At), at, -1)
 	ex.explanation.FailureMode = "retention"
-	ex.addKafkaRule("Retention deletes whole segments that are old or too much, read or not: it knows of no group. The leader deletes below its high watermark, and followers by themselves.",
+	ex.addKafkaRule("Retention deletes whole segments by age or size, whether or not any group has read them. Each replica deletes its own segments, and only below the high watermark.",
 		"storage/.../log/UnifiedLog.java, deleteOldSegments; core/.../log/LogManager.scala, cleanupLogs")
-	ex.addFix(fmt.Sprintf("a longer retention than %s: longer than the longest outage of a consumer and the time to catch up", retention),
-		"disk: the inbound bytes of that time, times the replication_factor", longerRetentionOverrides(topic)...)
+	ex.addFix(fmt.Sprintf("increase retention (now %s): it must cover the longest consumer outage plus the time to catch up", retention),
+		"more disk space on every replica", longerRetentionOverrides(topic)...)
 	if group, found := ex.findGroupThatMissedRecord(id); found {
 		spec := &ex.Spec.Groups[group]
 		if sizes := newConsumerGroupLoad(ex.Spec, spec).largerPodCounts(spec.InitialPodCount()); len(sizes) > 0 {
-			ex.addFix("more members, or faster processing, so that the group keeps up", "machines; and no more members than partitions are of use",
+			ex.addFix("add consumers or speed up processing, so that the group keeps up", "more consumers to run, and at most one per partition is useful",
 				newFixContext(ex.Spec, spec).groupOverrides("members", spec.MembersKeyValueForPods(sizes[0]))...)
 		}
 	}
@@ -239,7 +239,7 @@ func (ex *explainer) explainSkippedRecord(id int32) {
 	from := r.At
 	if delivery != nil {
 		from = delivery.At
-		ex.addTimelineStep(delivery.At, "handed to %s, which begins to work on it", ex.MemberName(delivery.Member))
+		ex.addTimelineStep(delivery.At, "%s polls the record and starts processing it", ex.MemberName(delivery.Member))
 	}
 	skip := ex.findPositionPastOffset(group, p, offset, from)
 	until := to
@@ -247,7 +247,7 @@ func (ex *explainer) explainSkippedRecord(id int32) {
 		until = max(until, skip.At)
 	}
 	if early := ex.findCommitPastOffset(group, p, offset, until); early != nil {
-		ex.addTimelineStep(early.At, "the group's offset of %s is committed as %s, past the record, by %s", ex.Partitions[p].Name, formatCount(early.Offset), ex.MemberName(early.Member))
+		ex.addTimelineStep(early.At, "%[3]s commits offset %[2]s of %[1]s, which is past the record", ex.Partitions[p].Name, formatCount(early.Offset), ex.MemberName(early.Member))
 	}
 	ex.addConsumerGroupSteps(group, p, from-time.Second, until)
 	if delivery == nil {
@@ -255,14 +255,14 @@ func (ex *explainer) explainSkippedRecord(id int32) {
 		return
 	}
 	ex.explanation.FailureMode = "committed before it was processed"
-	ex.addKafkaRule("The group resumes at the committed offset. What was committed when the records were handed out, and was not processed when the member stopped, nobody processes: the next owner begins behind it.",
+	ex.addKafkaRule("A group resumes at its committed offset. If a consumer commits records and stops before processing them, the partition's next owner skips them.",
 		"clients/.../consumer/internals/ConsumerCoordinator.java (positions are committed, not results)")
-	tradeOff := "records are processed again after a crash or a move of their partition, those since the last commit"
+	tradeOff := "after a crash or rebalance, records since the last commit are processed again"
 	if spec.Commit == scenario.CommitAfterProcessing || spec.Commit == scenario.CommitAfterEachPoll {
-		ex.addManualFix("an application that commits what it has processed: the offsets were past that", tradeOff)
+		ex.addManualFix("make the application commit only the offsets that it has processed", tradeOff)
 		return
 	}
-	ex.addFix("committing after processing or after each poll, not before: the application commits what is done", tradeOff,
+	ex.addFix("commit offsets after processing instead of before", tradeOff,
 		scenario.Override{Path: "consumers." + spec.Name + ".commit", Value: "after_processing"})
 }
 
@@ -320,19 +320,19 @@ func (ex *explainer) explainUndeliveredRecord(id, group int32, until time.Durati
 		return
 	}
 	if skip != nil && skip.Source != eventlog.FromCommittedOffset && skip.Source != eventlog.FromTruncationOffset && skip.Source != eventlog.FromLogStart {
-		ex.addKafkaRule("A member begins where the group's committed offset says, and where there is none, or it is out of range, where auto.offset.reset says: with latest all that is there is passed over.",
+		ex.addKafkaRule("If a group has no committed offset, or the offset is out of range, auto.offset.reset applies. With latest, the consumer skips all existing records.",
 			"clients/.../consumer/internals/SubscriptionState.java; ConsumerCoordinator.java, refreshCommittedOffsetsIfNeeded")
-		ex.addFix("auto.offset.reset=earliest", "records may be read again from the log's start; processing must bear it",
+		ex.addFix("set auto.offset.reset=earliest", "consumers may reread the log from the start, so processing must be idempotent",
 			consumerConfigOverride(spec, "auto.offset.reset", "earliest"))
 		return
 	}
-	ex.addKafkaRule("A group's committed offset is a number. When the log has been cut below it, and grown again, new records stand at offsets that the group has behind it; "+
-		"an offset that was committed without its leader epoch cannot be told from a good one.",
+	ex.addKafkaRule("If a log is truncated below a group's committed offset and then grows again, new records get offsets that the group "+
+		"has already passed. A consumer cannot detect this if the offset was committed without a leader epoch.",
 		"clients/.../consumer/internals/SubscriptionState.java, maybeCompleteValidation; KIP-320; KAFKA-20507")
-	ex.addFix("acks=all with min.insync.replicas of 2 or more, and unclean.leader.election.enable=false: they keep the log from being cut",
-		"acknowledgements wait for all of the ISR, and a partition without a member of its ISR waits for one",
+	ex.addFix("use acks=all, min.insync.replicas=2 or more and unclean.leader.election.enable=false: they prevent the truncation",
+		"writes wait for the whole ISR, and a partition stays offline while its ISR is down",
 		append(ex.acksAllOverrides(producer), topicConfigOverride(ex.topicOf(p), "unclean.leader.election.enable", false))...)
-	ex.addManualFix("a group that is set back by hand after a log was cut (kafka-consumer-groups --reset-offsets)", "records are read again; processing must bear it")
+	ex.addManualFix("rewind the group after a truncation (kafka-consumer-groups --reset-offsets)", "records are read again, so processing must be idempotent")
 }
 
 // explainDuplicateProcessing explains the first record that a group processed twice. It returns
@@ -365,14 +365,14 @@ func (ex *explainer) explainDuplicateProcessing() bool {
 		return false
 	}
 	ex.explanation.Title = fmt.Sprintf("%s was processed twice by group %s: %s processed again in this %s.", capitalize(ex.recordName(id)), spec.Name, formatRecordCountPhrase(n), ex.runNoun())
-	ex.addTimelineStep(ex.Records[id].At, "generated by the application: %s", ex.recordName(id))
+	ex.addTimelineStep(ex.Records[id].At, "the application produces %s", ex.recordName(id))
 	ex.addAppendSteps(ex.leaderAppendsOfBatch(ex.Records[id].Batch), ex.Records[id].IndexInBatch)
 	ex.addTimelineStep(firstRead.At, "processed by %s: offset %s of %s", ex.MemberName(firstRead.Member), formatCount(firstRead.Offset), ex.Partitions[p].Name)
 	from := firstRead.At - time.Second
 	if overduePoll := ex.findOverduePoll(firstRead, reread, &spec.Config); overduePoll != nil {
 		from = min(from, overduePoll.At-time.Second)
-		ex.addTimelineStep(overduePoll.At, "%s is handed %s in a poll", ex.MemberName(overduePoll.Member), pluralize(ex.polledRecordCount(overduePoll), "record"))
-		ex.addTimelineStep(overduePoll.At+spec.Config.MaxPollInterval, "max.poll.interval.ms (%s) is over without another poll: %s leaves the group",
+		ex.addTimelineStep(overduePoll.At, "%s polls %s", ex.MemberName(overduePoll.Member), pluralize(ex.polledRecordCount(overduePoll), "record"))
+		ex.addTimelineStep(overduePoll.At+spec.Config.MaxPollInterval, "max.poll.interval.ms (%s) expires before the next poll, so %s leaves the group",
 			formatDuration(spec.Config.MaxPollInterval), ex.MemberName(overduePoll.Member))
 	}
 	begin := ex.rereadStartTime(reread, firstRead.At)
@@ -400,7 +400,7 @@ func (ex *explainer) rereadStartTime(reread *eventlog.ProcessedRecord, after tim
 func (ex *explainer) blameDuplicateProcessing(reread, firstRead *eventlog.ProcessedRecord, spec *scenario.Group, committed int64, hasCommit bool) {
 	if reread.Offset != firstRead.Offset {
 		ex.explanation.FailureMode = "written twice"
-		ex.addKafkaRule("The record stands in the log twice, and each copy is delivered.", "--explain=duplicated.produced tells how it was")
+		ex.addKafkaRule("The record was written to the log twice, and consumers receive both copies.", "see --explain=duplicated.produced")
 		ex.suggestIdempotence(reread.Record)
 		return
 	}
@@ -414,21 +414,20 @@ func (ex *explainer) blameDuplicateProcessing(reread, firstRead *eventlog.Proces
 	}
 	ex.explanation.FailureMode = "redelivered"
 	ex.blameRedelivery(firstRead, reread, spec)
-	where := "no offset was committed yet"
+	where := "none had been committed yet"
 	if hasCommit {
-		where = "which was " + formatCount(committed)
+		where = "here " + formatCount(committed)
 	}
-	ex.addKafkaRule("A partition's new owner begins at the group's committed offset ("+where+"): all that was processed since that commit is delivered once more. "+
-		"Kafka promises at least once, and not once.", "clients/.../consumer/internals/ConsumerCoordinator.java; group-coordinator/.../OffsetMetadataManager.java")
+	ex.addKafkaRule("A partition's new owner resumes at the group's committed offset ("+where+"), so everything processed since that commit is delivered again. Kafka guarantees at-least-once delivery.", "clients/.../consumer/internals/ConsumerCoordinator.java; group-coordinator/.../OffsetMetadataManager.java")
 	switch spec.Commit {
 	case scenario.CommitAfterProcessing:
-		ex.addFix(fmt.Sprintf("committing after each poll, or a shorter auto.commit.interval.ms than %s", formatDuration(spec.Config.AutoCommitInterval)),
-			"more commits: each is a write at acks=all to __consumer_offsets, and after_each_poll waits for it",
+		ex.addFix(fmt.Sprintf("commit after each poll, or lower auto.commit.interval.ms from %s", formatDuration(spec.Config.AutoCommitInterval)),
+			"more writes to __consumer_offsets, and after_each_poll waits for each commit",
 			scenario.Override{Path: "consumers." + spec.Name + ".commit", Value: "after_each_poll"})
 	case scenario.CommitAfterEachPoll:
-		ex.addFix(fmt.Sprintf("a smaller max.poll.records than %s", formatLimit(spec.Config.MaxPollRecords)), "more polls and commits for as many records",
+		ex.addFix(fmt.Sprintf("lower max.poll.records from %s", formatLimit(spec.Config.MaxPollRecords)), "more polls and commits",
 			consumerConfigOverride(spec, "max.poll.records", max(1, min(spec.Config.MaxPollRecords, 500)/10)))
 	case scenario.CommitBeforeProcessing: // Suggest no setting, because this mode already commits as early as possible.
 	}
-	ex.addManualFix("processing that may be done twice (idempotent, or with the offset stored beside the result)", "work in the application, and nothing in Kafka")
+	ex.addManualFix("make processing idempotent, or store the offset together with the result", "changes to the application")
 }

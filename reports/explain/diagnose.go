@@ -118,7 +118,7 @@ func (rd *runDiagnoser) diagnoseBatchModel(metric string) *Explanation {
 	if rd.replayRun == nil {
 		return &Explanation{
 			Title: rd.titleForMetric(metric), FailureMode: failureModeUnknown,
-			RootCause: "not determined, because this run takes long to replay; add --explain to analyze it",
+			RootCause: "not determined, because this run is slow to replay; add --explain to analyze it",
 		}
 	}
 	explanation := rd.explainFromEvents(metric)
@@ -172,10 +172,10 @@ func (rd *runDiagnoser) attributeLagToProduceStall(explanation *Explanation) *Ex
 func (rd *runDiagnoser) explainLossBound() *Explanation {
 	explanation := &Explanation{
 		Title: "Acknowledged records could have been lost.", FailureMode: "at risk",
-		RootCause: "the faults can take away every replica that has a record, or let an out-of-sync replica lead",
+		RootCause: "the faults can destroy every replica of a record, or make an out-of-sync replica the leader",
 	}
 	if p := rd.producerWithLargestMetric(MetricLossBound); p == nil || p.Config.Acks != scenario.AcksAll {
-		explanation.RootCause = "a producer that does not wait for replicas has records on one broker alone"
+		explanation.RootCause = "without acks=all, a record can be acknowledged while only the leader has it"
 	}
 	return explanation
 }
@@ -211,7 +211,7 @@ func (rd *runDiagnoser) titleForMetric(metric string) string {
 		return records + " processed twice."
 	}
 	if !strings.HasPrefix(metric, "records.") {
-		return "Some requests got no answer."
+		return "Some requests got no response."
 	}
 	return records + " lost."
 }
@@ -291,7 +291,7 @@ func (rd *runDiagnoser) describeSaturatedBrokerResource() string {
 
 // formatRoundedDuration formats a duration with three significant digits, as the summary does.
 func formatRoundedDuration(d time.Duration) string {
-	return result.FormatQuantity(result.RoundSignificant(d.Seconds(), 3), "s")
+	return result.FormatRoundedDuration(d)
 }
 
 // formatRate formats a rate in records per second with at most three significant digits.

@@ -316,7 +316,7 @@ func (rd *runDiagnoser) explainReprocessedRecords() *Explanation {
 		explanation.RootCause = strings.Join(triggers, " and ") + ", and " + explanation.RootCause
 	}
 	explanation.Rules = []KafkaRule{{
-		"The new owner of a partition resumes at the group's committed offset, so it processes again everything since that commit.",
+		"The new owner of a partition resumes at the group's committed offset, so it reprocesses everything since that commit.",
 		"clients/.../consumer/internals/ConsumerCoordinator.java",
 	}}
 	if g.Protocol == scenario.Cooperative && !slices.ContainsFunc(rd.spec.Faults, func(f scenario.Fault) bool { return rd.killsConsumer(&f, g) }) {

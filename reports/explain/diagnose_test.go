@@ -100,7 +100,7 @@ func TestDiagnoseFindsRootCause(t *testing.T) {
 		{
 			"a spare replica", "no-spare-replica", batch,
 			[]string{"topics.orders.replication_factor=3"},
-			[]expectation{{explain.MetricStall, "one of them did not respond"}},
+			[]expectation{{explain.MetricStall, "one of them stopped responding"}},
 		},
 		{
 			"a single replica", "no-spare-replica", batch,

@@ -164,8 +164,8 @@ func (u *brokerDiskUsageEstimate) suggestLargerDisks() []Fix {
 	}
 	gib := int64(math.Ceil(max(2*u.smallestDiskBytes, u.totalBytes()/targetDiskUtilization) / float64(unit.GiB)))
 	return []Fix{{
-		Description: fmt.Sprintf("disks of %s instead of %s, which hold all that retention keeps", formatBytes(gib*int64(unit.GiB)), formatBytes(int64(u.smallestDiskBytes))),
-		TradeOff:    "the additional storage",
+		Description: fmt.Sprintf("use disks of %s instead of %s, so that all retained data fits", formatBytes(gib*int64(unit.GiB)), formatBytes(int64(u.smallestDiskBytes))),
+		TradeOff:    "more storage to pay for",
 		Overrides:   []scenario.Override{clusterOverride(u.cluster, "hardware.disk", fmt.Sprintf("%dGiB", gib))},
 	}}
 }
@@ -227,7 +227,7 @@ func describeRetentionFix(topics, broker []scenario.Override) string {
 	if len(broker) > 0 {
 		others = append(others, "a shorter log.retention.check.interval.ms on the brokers")
 	}
-	text := "a retention.bytes that fits the disks"
+	text := "lower retention.bytes to fit the disks"
 	if len(others) > 0 {
 		text += ", with " + strings.Join(others, " and ")
 	}

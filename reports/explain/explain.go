@@ -120,11 +120,11 @@ func Explain(log *eventlog.Log, metric string) (Explanation, bool) {
 		ex.attributeToFullDisk()
 	}
 	if log.Incomplete {
-		ex.addKafkaRule("The run was too long to be followed whole: what is told here may lack its end.", "this program")
+		ex.addKafkaRule("The run was too long to record completely, so this explanation may be missing its end.", "a limit of kafkasim")
 	}
 	if len(ex.explanation.Fixes) == 0 && metric != MetricLag && ex.explanation.FailureMode != failureModeUnknown {
-		ex.addManualFix("no setting that is known here; an application that has a second way out, such as a standby cluster, goes on",
-			"another cluster, and records whose order is kept in each of the two only")
+		ex.addManualFix("fail over to a standby cluster: no known setting prevents this",
+			"a second cluster to run, and no ordering across the two")
 	}
 	ex.sortAndTrimTimeline()
 	return ex.explanation, true
@@ -192,7 +192,7 @@ func (ex *explainer) sortAndTrimTimeline() {
 		}
 	}
 	if gap >= 0 {
-		kept[gap].Description = fmt.Sprintf("… and %d more changes in the cluster, which are left out here", omitted)
+		kept[gap].Description = fmt.Sprintf("… %d more cluster events are omitted", omitted)
 	}
 	ex.explanation.Steps = kept
 }

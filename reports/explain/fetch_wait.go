@@ -37,7 +37,7 @@ func (ex *explainer) blameFetchWait(w *recordWait, group int32) bool {
 		return false
 	}
 	ex.explanation.RootCause = why
-	ex.addKafkaRule("A broker answers a fetch when it has fetch.min.bytes, or else after fetch.max.wait.ms.", "core/.../server/DelayedFetch.scala, tryComplete")
+	ex.addKafkaRule("A broker responds to a fetch once it has fetch.min.bytes of data, or after fetch.max.wait.ms.", "core/.../server/DelayedFetch.scala, tryComplete")
 	return true
 }
 
@@ -49,7 +49,7 @@ func suggestShorterFetchWait(fc *fixContext) []Fix {
 		return nil
 	}
 	return []Fix{{
-		Description: fmt.Sprintf("fetch.max.wait.ms of %s for %s instead of %s", formatDuration(defaultFetchWait), fc.group.Name, formatDuration(fc.group.Config.FetchMaxWait)),
+		Description: fmt.Sprintf("lower fetch.max.wait.ms from %[3]s to %[1]s for %[2]s", formatDuration(defaultFetchWait), fc.group.Name, formatDuration(fc.group.Config.FetchMaxWait)),
 		TradeOff:    "more fetch requests, each with fewer records",
 		Overrides:   []scenario.Override{consumerConfigOverride(fc.group, "fetch.max.wait.ms", defaultFetchWait)},
 	}}

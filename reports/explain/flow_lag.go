@@ -168,8 +168,8 @@ func suggestCapacityFixes(fc *fixContext, failureMode string) []Fix {
 		return append(suggestMoreGroupMembers(fc), suggestAutoscalerChanges(fc)...)
 	}
 	return []Fix{{
-		Description: "more partitions with a member for each, or processing that takes less time",
-		TradeOff:    "partitions cannot be taken back, and records of a key may go to another one",
+		Description: "add partitions and a consumer for each, or speed up processing",
+		TradeOff:    "the partition count cannot be reduced later, and keys may move to other partitions",
 	}}
 }
 
@@ -300,10 +300,10 @@ func (p *lagPeak) blameAutoscalerDecision() *Explanation {
 		if a.Behavior != nil {
 			tolerance = a.Behavior.Up.Tolerance
 		}
-		return p.newLagExplanation(failureModeAutoscalerTolerance, fmt.Sprintf("KEDA kept %s at %s for %s: the HPA's tolerance of %s leaves out the last ones",
+		return p.newLagExplanation(failureModeAutoscalerTolerance, fmt.Sprintf("KEDA kept %s at %s for %s, because the HPA ignores changes within its tolerance of %s",
 			g.Name, g.FormatPodCount(g.PodCountForConsumers(p.maxConsumerCount)), pluralize(p.partitionCount, "partition"), result.FormatPercent(tolerance)))
 	case p.consumerCountBeforeLag < min(p.maxConsumerCount, p.partitionCount) && p.wasUnderprovisioned():
-		why := fmt.Sprintf("%s had %s when it fell behind at %s, and its autoscaler added others too late", g.Name, size, since)
+		why := fmt.Sprintf("%s had %s when it fell behind at %s, and its autoscaler scaled up too late", g.Name, size, since)
 		switch failureMode, limit := p.findBottleneck(p.maxConsumerCount, p.peakTime, p.peakLag/5); failureMode { // Check whether the group was overloaded even at its largest size.
 		case failureModeHotPartition: // Blame the hot partition and not the autoscaler, because more consumers would not help.
 			return p.newLagExplanation(failureMode, limit)
@@ -387,7 +387,7 @@ func (p *lagPeak) blameLowHeadroom() *Explanation {
 	from := max(0, p.startTime-p.results.Grid.Step)
 	rate, perConsumer := p.arrivalRate(from, max(from+p.results.Grid.Step, min(p.peakTime, p.runDiagnoser.spec.Duration))), consumerThroughput(g)
 	if capacity := float64(active) * perConsumer; rate >= busyThreshold*capacity && active > 0 {
-		return p.newLagExplanation(failureModeTooFewMembers, fmt.Sprintf("%s runs close to its capacity: %s arrive and %s %s", g.Name, formatRate(rate), formatConsumerCapacityPrefix(active), formatRate(capacity)))
+		return p.newLagExplanation(failureModeTooFewMembers, fmt.Sprintf("%s runs close to its capacity: records arrive at %s and %s %s", g.Name, formatRate(rate), formatConsumerCapacityPrefix(active), formatRate(capacity)))
 	}
 	// Check the busiest partition again, assuming this time that its consumer's other partitions
 	// are equally busy. findBottleneck assumed that they have average load.

@@ -33,11 +33,11 @@ func (ex *explainer) explainLag() bool {
 	}
 	group := ex.laggingGroupOf(&w)
 	g, name := &ex.Spec.Groups[group], ex.Partitions[w.partitionIndex].Name
-	ex.explanation.Title = fmt.Sprintf("Group %s lagged most at %s: the record of %s waited for %s.", g.Name, name, formatSeconds(ex.Records[w.recordID].At), formatDuration(w.to-w.from))
+	ex.explanation.Title = fmt.Sprintf("Group %s lagged most on %s: a record produced at %s waited for %s.", g.Name, name, formatSeconds(ex.Records[w.recordID].At), formatRoundedDuration(w.to-w.from))
 	ex.explanation.Group, ex.explanation.stallOrLagDuration = g.Name, w.to-w.from
-	ex.addTimelineStep(w.from, "%s stands in %s", ex.recordName(w.recordID), name)
+	ex.addTimelineStep(w.from, "%s is written to %s", ex.recordName(w.recordID), name)
 	if w.memberIndex >= 0 {
-		ex.addTimelineStep(w.to, "%s has processed it", ex.MemberName(w.memberIndex))
+		ex.addTimelineStep(w.to, "%s processes it", ex.MemberName(w.memberIndex))
 	} else {
 		ex.addTimelineStep(w.to, "the %s ends, and %s has not processed it", ex.runNoun(), g.Name)
 	}
@@ -150,7 +150,7 @@ func (ex *explainer) blameLag(w *recordWait, group int32) string {
 	}
 	switch {
 	case owner < 0 && len(ex.partitionsPerMember(group, w.to)) == 0:
-		ex.explanation.RootCause = fmt.Sprintf("%s had no member for %s", g.Name, formatDuration(unowned))
+		ex.explanation.RootCause = fmt.Sprintf("%s had no consumers for %s", g.Name, formatRoundedDuration(unowned))
 		return "no member"
 	case busy <= busyThreshold && longest < (w.to-w.from)/2 && ex.wasThrottled(&g.Config.Quota, w.from, w.to):
 		return ex.blameQuota("group "+g.Name, &g.Config.Quota)
@@ -161,17 +161,17 @@ func (ex *explainer) blameLag(w *recordWait, group int32) string {
 	case longest == causes.timeBelowMinISR:
 		return ex.blameStuckHighWatermark(w, &causes)
 	case longest == leaderOutage:
-		ex.explanation.RootCause = fmt.Sprintf("%s had no leader that answered for %s, and nobody could read it", ex.Partitions[w.partitionIndex].Name, formatDuration(leaderOutage))
+		ex.explanation.RootCause = fmt.Sprintf("%s had no responsive leader for %s, so consumers could not fetch from it", ex.Partitions[w.partitionIndex].Name, formatRoundedDuration(leaderOutage))
 		return "no leader to read from"
 	case longest == causes.timeFollowerStalled():
-		ex.explanation.RootCause = fmt.Sprintf("a replica of %s that counted as in sync did not respond for %s, and consumers read only what all of those have", ex.Partitions[w.partitionIndex].Name, formatDuration(causes.timeFollowerStalled()))
+		ex.explanation.RootCause = fmt.Sprintf("an in-sync replica of %s did not respond for %s, which held back the high watermark", ex.Partitions[w.partitionIndex].Name, formatRoundedDuration(causes.timeFollowerStalled()))
 		return "silent replica"
 	case longest == ownerDowntime:
-		ex.explanation.RootCause = fmt.Sprintf("%s was down or paused for %s, and others get its partitions only after session.timeout.ms (%s)",
-			ex.MemberName(downOwner), formatDuration(ownerDowntime), formatDuration(g.Config.SessionTimeout))
+		ex.explanation.RootCause = fmt.Sprintf("%s was down or paused for %s, and its partitions are reassigned only after session.timeout.ms (%s)",
+			ex.MemberName(downOwner), formatRoundedDuration(ownerDowntime), formatDuration(g.Config.SessionTimeout))
 		return "silent member"
 	}
-	ex.explanation.RootCause = fmt.Sprintf("%s belonged to no member of %s for %s, while the group rebalanced", ex.Partitions[w.partitionIndex].Name, g.Name, formatDuration(unowned))
+	ex.explanation.RootCause = fmt.Sprintf("%s had no consumer in %s for %s while the group rebalanced", ex.Partitions[w.partitionIndex].Name, g.Name, formatRoundedDuration(unowned))
 	return "rebalance"
 }
 
@@ -179,11 +179,11 @@ func (ex *explainer) blameLag(w *recordWait, group int32) string {
 // coordinator, and returns the failure mode.
 func (ex *explainer) blameCoordinatorOutage(w *recordWait, group int32) string {
 	g := &ex.Spec.Groups[group]
-	consequence := "the group had to form again with another one"
+	consequence := "the group had to rejoin at a new coordinator"
 	if ex.Spec.Clusters[g.Cluster].Config.OffsetsReplicationFactor == 1 {
 		consequence = "no other broker had a replica of its offsets"
 	}
-	ex.explanation.RootCause = fmt.Sprintf("the coordinator of %s was down for %s, and %s", g.Name, formatDuration(ex.coordinatorDowntime(w, group)), consequence)
+	ex.explanation.RootCause = fmt.Sprintf("the coordinator of %s was down for %s, and %s", g.Name, formatRoundedDuration(ex.coordinatorDowntime(w, group)), consequence)
 	return "no coordinator"
 }
 
@@ -194,7 +194,7 @@ func (ex *explainer) blameStuckHighWatermark(w *recordWait, causes *stallCauseDu
 		ex.explanation.RootCause = describeNoSpareReplica(topic, readsBlockedText)
 		return failureModeUnderMinISR
 	}
-	ex.explanation.RootCause = fmt.Sprintf("%s had fewer replicas in sync than min.insync.replicas for %s, and consumers read only what so many have", ex.Partitions[w.partitionIndex].Name, formatDuration(causes.timeBelowMinISR))
+	ex.explanation.RootCause = fmt.Sprintf("the ISR of %s was below min.insync.replicas for %s, which held back the high watermark", ex.Partitions[w.partitionIndex].Name, formatRoundedDuration(causes.timeBelowMinISR))
 	return failureModeUnderMinISR
 }
 
@@ -202,26 +202,26 @@ func (ex *explainer) blameStuckHighWatermark(w *recordWait, causes *stallCauseDu
 func (ex *explainer) addLagRule() {
 	switch ex.explanation.FailureMode {
 	case "no coordinator":
-		ex.addKafkaRule("A group's coordinator is the leader of its partition of __consumer_offsets. While that has none the group can neither commit nor share out partitions.",
+		ex.addKafkaRule("A group's coordinator is the leader of its __consumer_offsets partition. While that partition has no leader, the group cannot commit or rebalance.",
 			"group-coordinator/.../GroupCoordinatorService.java, partitionFor")
 	case "no leader to read from", "silent replica":
-		ex.addKafkaRule("Consumers read from a partition's leader, and only what all of the ISR have.", "core/.../server/ReplicaManager.scala, fetchMessages")
+		ex.addKafkaRule("Consumers fetch from the leader, and only up to the high watermark, which waits for the whole ISR.", "core/.../server/ReplicaManager.scala, fetchMessages")
 	case failureModeUnderMinISR:
-		ex.addKafkaRule("The high watermark does not move while the ISR is smaller than min.insync.replicas, whatever the producers' acks, and consumers read up to it.",
+		ex.addKafkaRule("Consumers read only up to the high watermark. It does not advance while the ISR is smaller than min.insync.replicas, regardless of acks.",
 			"core/.../cluster/Partition.scala, maybeIncrementLeaderHW; KAFKA-15583")
 	case "failing record":
-		ex.addKafkaRule("A group's position in a partition is one number. A member that does a record again seeks back to it, and reads nothing behind it before that is done.",
+		ex.addKafkaRule("A consumer has one position per partition. To retry a record, it seeks back to it, which blocks all later records in that partition.",
 			"clients/.../consumer/KafkaConsumer.java, seek")
 	case "silent member", "rebalance":
-		ex.addKafkaRule("A partition has no owner from the moment its member leaves, or is removed after session.timeout.ms, until all members have joined again and the new owner has its share.",
+		ex.addKafkaRule("When a consumer leaves or exceeds session.timeout.ms, its partitions have no owner until all members have rejoined and received their assignments.",
 			"clients/.../consumer/internals/AbstractCoordinator.java")
 	case "never written", "not written":
-		ex.addKafkaRule("Who copies records commits only what the other topic has, reads on only while its producer takes records, and fails at one that can never be written.",
+		ex.addKafkaRule("A consumer that forwards records commits them only after they are written. It stops reading while its producer is blocked, and fails on a record that can never be written.",
 			"connect/.../runtime/AbstractWorkerSourceTask.java, sendRecords")
 	case failureModeAutoscalerAtMax:
 		ex.addKafkaRule("An autoscaler never exceeds its maximum, however far the group lags.", "the autoscaler's max (maxReplicaCount, maxReplicas)")
 	case failureModeTooFewMembers, failureModeTooFewPartitions, failureModeUnevenAssignment, failureModeHotPartition:
-		ex.addKafkaRule("A partition belongs to one member of a group at a time: more members than partitions are of no use.", "clients/.../consumer/KafkaConsumer.java, Consumer Groups")
+		ex.addKafkaRule("Each partition is assigned to one consumer of a group, so consumers beyond the partition count stay idle.", "clients/.../consumer/KafkaConsumer.java, Consumer Groups")
 	}
 }
 
@@ -247,8 +247,8 @@ func (ex *explainer) suggestLagFixes(g *scenario.Group, p int32) {
 		suggesters = nil
 	case "never written":
 		suggesters = nil
-		ex.addManualFix("a larger max.request.size in producers: [{name: "+g.Name+", config: {…}}], and max.message.bytes of topic "+ex.Spec.Topics[*g.Forward].Name,
-			"readers of the copy need memory for such records")
+		ex.addManualFix("raise max.request.size in producers: [{name: "+g.Name+", config: {…}}], and max.message.bytes of topic "+ex.Spec.Topics[*g.Forward].Name,
+			"downstream consumers need memory for records of that size")
 	case "silent member":
 		suggesters = []func(*fixContext) []Fix{suggestShorterConsumerSession}
 	case "rebalance":
@@ -347,7 +347,7 @@ func (ex *explainer) blameSlowConsumer(w *recordWait, group, owner int32, busy f
 	g := &ex.Spec.Groups[group]
 	for i := range ex.Faults {
 		if f := &ex.Faults[i]; f.IsStart && f.At < w.to && slowsProcessing(&ex.Spec.Faults[f.ScenarioFaultIndex], group) && !ex.hasFaultEnded(i, w.from) {
-			ex.explanation.RootCause = fmt.Sprintf("from %s on %s took %s times as long to process a record", formatDuration(f.At), g.Name, result.FormatNumber(ex.Spec.Faults[f.ScenarioFaultIndex].Factor))
+			ex.explanation.RootCause = fmt.Sprintf("starting at %s, %s took %s times as long to process a record", formatDuration(f.At), g.Name, result.FormatNumber(ex.Spec.Faults[f.ScenarioFaultIndex].Factor))
 			return "slow processing"
 		}
 	}
@@ -381,10 +381,10 @@ func (ex *explainer) blameConsumerCapacity(w *recordWait, group, owner int32) st
 		ex.explanation.RootCause = why
 		return failureMode
 	case factor > 1.5 && factor-1 >= float64(owned-least), failureMode == failureModeHotPartition && factor > 1.1:
-		ex.explanation.RootCause = fmt.Sprintf("%s is a hot partition: it gets %.1f times as many records as the mean partition, too many for one member", ex.Partitions[hottest].Name, factor)
+		ex.explanation.RootCause = fmt.Sprintf("%s is a hot partition: it receives %.1f times the average traffic, which is too much for one consumer", ex.Partitions[hottest].Name, factor)
 		return failureModeHotPartition
 	case owned > least && owned > 1 && (g.Autoscaler == nil || failureMode == failureModeUnevenAssignment):
-		ex.explanation.RootCause = fmt.Sprintf("%s has %d of %d partitions, others have %d: it is too slow for so many", ex.MemberName(owner), owned, d.partitionCount, least)
+		ex.explanation.RootCause = fmt.Sprintf("%s cannot keep up with %d of the %d partitions, while other consumers have %d", ex.MemberName(owner), owned, d.partitionCount, least)
 		if _, rates, _ := strings.Cut(why, "unevenly: "); failureMode == failureModeUnevenAssignment {
 			ex.explanation.RootCause = fmt.Sprintf("%s has %d of %d partitions, others have %d: %s", ex.MemberName(owner), owned, d.partitionCount, least, rates)
 		}
@@ -392,7 +392,7 @@ func (ex *explainer) blameConsumerCapacity(w *recordWait, group, owner int32) st
 	}
 	before := len(ex.partitionsPerMember(group, w.from))
 	if g.Autoscaler != nil && before < min(g.MaxMembers(), d.partitionCount) {
-		ex.explanation.RootCause = fmt.Sprintf("%s had %s, too few for the records that arrived, and its autoscaler added others too late", g.Name, g.FormatPodCount(g.PodCountForConsumers(before)))
+		ex.explanation.RootCause = fmt.Sprintf("%s had %s, too few for the load, and its autoscaler scaled up too late", g.Name, g.FormatPodCount(g.PodCountForConsumers(before)))
 		return failureModeScaledLate
 	}
 	ex.explanation.RootCause = fmt.Sprintf("%s was busy with a backlog: a record takes %s, and %s %s", g.Name, formatDuration(g.Processing.TotalTimePerRecord()), formatConsumerCapacityPrefix(members), formatRate(float64(members)*consumerThroughput(g)))
@@ -440,7 +440,7 @@ func (ex *explainer) blameLagOfIdleConsumer(w *recordWait, g *scenario.Group) st
 	})
 	switch {
 	case moved:
-		ex.explanation.RootCause = ex.Partitions[w.partitionIndex].Name + " got a new leader, and its consumer had to find it"
+		ex.explanation.RootCause = ex.Partitions[w.partitionIndex].Name + " got a new leader, which its consumer had to discover"
 		return "new leader"
 	case ex.hasSlowdownFault(w.partitionIndex, w.from, w.to):
 		return "slow"

@@ -18,19 +18,19 @@ func TestLagDiagnosisNamesRootCause(t *testing.T) {
 	effort.SkipIfShort(t)
 	for name, want := range map[string]string{
 		"uneven-partitions":      "has 2 of 6 partitions, others have 1",
-		"hot-partition-keyed":    "times as many records as the mean partition, too many for one member",
+		"hot-partition-keyed":    "times the average traffic, which is too much for one consumer",
 		"consumer-stuck":         "on readers took 20,000 times as long to process a record",
-		"follower-kill-acks-1":   "that counted as in sync did not respond for 8",
+		"follower-kill-acks-1":   "did not respond for 8",
 		"netflix-incident-cured": "the replication factor of playback (2) equals min.insync.replicas",
-		"never-woken":            "readers had no member for 300 s",
-		"poison-record":          "fails each time it is processed",
+		"never-woken":            "readers had no consumers for 300 s",
+		"poison-record":          "keeps failing",
 		// The scenarios from here on run in the flow model instead of the batch model.
 		"emptied-at-once":            "readers had 0 members when it fell behind at 30.",
 		"one-hot-partition":          "of the records to one hot partition",
 		"stuck-below-the-partitions": "KEDA kept readers at 22 members for 24 partitions",
 		"consumers-away":             "ledger fell behind when the members of ledger were stopped at 60 min",
 		"more-members-less-work":     "readers fell behind when processing slowed down in all clients at 12 min",
-		"burst-at-the-trough":        "had 200 members, and its autoscaler added others too late",
+		"burst-at-the-trough":        "had 200 members, and its autoscaler scaled up too late",
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

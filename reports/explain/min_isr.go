@@ -37,8 +37,8 @@ const (
 
 func minISRRule() KafkaRule {
 	return KafkaRule{
-		"With fewer than min.insync.replicas members in the ISR a write at acks=all is refused (NOT_ENOUGH_REPLICAS), and no high watermark moves, whatever the acks: " +
-			"a request that waits already waits on, until its timeout.",
+		"While the ISR is smaller than min.insync.replicas, writes with acks=all are rejected " +
+			"(NOT_ENOUGH_REPLICAS) and the high watermark does not advance. Requests that are already waiting time out.",
 		"core/.../cluster/Partition.scala, appendRecordsToLeader and maybeIncrementLeaderHW; KAFKA-15583",
 	}
 }

@@ -16,7 +16,7 @@ func describeForwardingStop(spec *scenario.Spec, g *scenario.Group, sawOversized
 	record, _ := spec.UnforwardableRecordSize(g)
 	switch {
 	case record > 0:
-		return fmt.Sprintf("%s stopped at its first record, as it can never write %s to topic %s", g.Name, formatBytes(int64(record)), spec.Topics[*g.Forward].Name)
+		return fmt.Sprintf("%s stopped at its first record, because %s is too large to write to topic %s", g.Name, formatBytes(int64(record)), spec.Topics[*g.Forward].Name)
 	case sawOversizedRecord:
 		return fmt.Sprintf("%s stopped at a record that is too large for topic %s or its own producer", g.Name, spec.Topics[*g.Forward].Name)
 	}
@@ -55,7 +55,7 @@ func (ex *explainer) blameBlockedForwarding(w *recordWait, g *scenario.Group, lo
 		b := ex.measureStallCauses(int32(p), w.from, w.to)
 		if outage := max(b.timeLeaderless, b.timeLeaderCrashed, b.timeLeaderPaused, b.timeLeaderUnreachable, b.timeBelowMinISR, b.timeFollowerStalled()); outage > longestOtherCause {
 			longestOtherCause, failureMode, blockedPartition = outage, "not written", int32(p)
-			ex.explanation.RootCause = fmt.Sprintf("%s took no writes for %s, and %s reads nothing while the buffer of its producer is full", ex.Partitions[p].Name, formatDuration(outage), g.Name)
+			ex.explanation.RootCause = fmt.Sprintf("%s accepted no writes for %s, and %s stops reading while its producer's buffer is full", ex.Partitions[p].Name, formatRoundedDuration(outage), g.Name)
 		}
 	}
 	if failureMode != "" {

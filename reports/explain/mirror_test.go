@@ -25,8 +25,8 @@ producers: [{name: app, topic: source, rate: 100/s, record_size: 10 KiB, config:
 consumers: [{group: g, topics: [source], members: 1, processing: {time: 0.1 ms}, forward: copy}]
 `
 	for _, c := range []struct{ path, value, want string }{
-		{"faults", "[{at: 5 s, kind: broker_crash, target: broker 1, duration: 15 s}]", "copy-0 took no writes for"},
-		{"producers.app.record_size", "2 MiB", "g stopped at its first record, as it can never write 2 MiB to topic copy"},
+		{"faults", "[{at: 5 s, kind: broker_crash, target: broker 1, duration: 15 s}]", "copy-0 accepted no writes for"},
+		{"producers.app.record_size", "2 MiB", "g stopped at its first record, because 2 MiB is too large to write to topic copy"},
 		{"producers.app.record_size", "{mean: 100 KiB, p99: 900 KiB}", "g stopped at a record that is too large for topic copy"},
 	} {
 		spec, problems := scenarios.Parse("mirror.yaml", []byte(text), []scenario.Override{{Path: c.path, Value: c.value}, {Path: "producers.app.rate", Value: "20/s"}})

@@ -30,7 +30,7 @@ func (ex *explainer) wasThrottled(q *scenario.Quota, from, to time.Duration) boo
 // failure mode.
 func (ex *explainer) blameQuota(client string, q *scenario.Quota) string {
 	ex.explanation.RootCause = describeThrottling(client, q)
-	ex.addKafkaRule("A broker answers a client that is beyond its quota with a throttle time, and reads nothing of its connection for so long. It refuses nothing.",
+	ex.addKafkaRule("A broker does not reject a client that exceeds its quota. It returns a throttle time and stops reading from the connection for that long.",
 		"core/.../server/KafkaApis.scala, ClientQuotaManager; KIP-219")
 	ex.explanation.Fixes = append(ex.explanation.Fixes, suggestDoubledQuota(q)...)
 	return failureModeQuota
@@ -38,9 +38,9 @@ func (ex *explainer) blameQuota(client string, q *scenario.Quota) string {
 
 func describeThrottling(client string, q *scenario.Quota) string {
 	if q.Of == client {
-		return "brokers throttled " + client + ", which wanted more than its quota"
+		return "brokers throttled " + client + ", which exceeded its quota"
 	}
-	return "brokers throttled " + client + ", which wanted more than the quota of " + q.Of
+	return "brokers throttled " + client + ", which exceeded the quota of " + q.Of
 }
 
 // explainThrottledRecord attributes a lag to quota throttling that held a record in its producer,
@@ -65,9 +65,9 @@ func (ex *explainer) explainThrottledRecord(longestWait time.Duration) bool {
 	if !ex.wasThrottled(&producer.Config.Quota, r.At, r.At+longestWait) {
 		return false
 	}
-	ex.explanation.Title = fmt.Sprintf("Records were old when consumers got them: the one of %s waited in its producer for %s.", formatSeconds(r.At), formatDuration(longestWait))
+	ex.explanation.Title = fmt.Sprintf("Records reached consumers late: one produced at %s waited in its producer for %s.", formatSeconds(r.At), formatDuration(longestWait))
 	ex.addTimelineStep(r.At, "%s is generated", ex.recordName(oldest))
-	ex.addTimelineStep(r.At+longestWait, "it stands in %s", ex.Partitions[ex.Batches[r.Batch].Partition].Name)
+	ex.addTimelineStep(r.At+longestWait, "it is written to %s", ex.Partitions[ex.Batches[r.Batch].Partition].Name)
 	ex.explanation.stallOrLagDuration, ex.explanation.FailureMode = longestWait, ex.blameQuota("producer "+producer.Name, &producer.Config.Quota)
 	return true
 }
@@ -119,7 +119,7 @@ func suggestLargerQuotas(fc *fixContext) (all []Fix) {
 func suggestDoubledQuota(q *scenario.Quota) []Fix {
 	kind, name, _ := strings.Cut(q.Of, " ")
 	list := map[string]string{"user": "users.", "producer": "producers.", "group": "consumers."}[kind]
-	fix := Fix{Description: "twice the quota of " + q.Of, TradeOff: "its neighbours have less of the brokers when it takes that much"}
+	fix := Fix{Description: "double the quota of " + q.Of, TradeOff: "less broker capacity is left for other clients"}
 	for _, limit := range []struct {
 		name  string
 		value float64
@@ -146,13 +146,13 @@ func suggestSpareNodes(fc *fixContext) (all []Fix) {
 	}
 	if shares := fc.spec.SharesNodePool(slices.IndexFunc(fc.spec.Groups, func(x scenario.Group) bool { return x.Name == g.Name })); shares && n.Spare > 0 && !n.Reserved {
 		all = append(all, Fix{
-			Description: "the spare room of " + g.Name + " reserved for it", TradeOff: "other groups wait for nodes more often", Overrides: fc.groupOverrides("nodes.reserved", true),
+			Description: "reserve the spare node capacity of " + g.Name + " for that group", TradeOff: "other groups wait for nodes more often", Overrides: fc.groupOverrides("nodes.reserved", true),
 		})
 	}
 	for _, spare := range []int{n.Spare + 1, 4 * (n.Spare + 1)} {
 		all = append(all, Fix{
-			Description: fmt.Sprintf("%s for %s instead of %d", pluralize(spare, "spare node"), g.Name, n.Spare),
-			TradeOff:    "those nodes, around the clock", Overrides: fc.groupOverrides("nodes.spare", spare),
+			Description: fmt.Sprintf("keep %s for %s instead of %d", pluralize(spare, "spare node"), g.Name, n.Spare),
+			TradeOff:    "idle nodes to pay for around the clock", Overrides: fc.groupOverrides("nodes.spare", spare),
 		})
 	}
 	return all

@@ -25,6 +25,6 @@ func (ex *explainer) explainNoMetadata(drop *eventlog.DroppedRecord) {
 		"clients/.../producer/KafkaProducer.java, waitOnMetadata")
 	// Suggest a max.block.ms of twice the observed wait, because other runs may wait longer.
 	wait := max(time.Second, 2*(lastDrop-ex.Records[drop.Record].At))
-	ex.addFix(fmt.Sprintf("a longer max.block.ms than %s, so that send() waits for the first metadata", limit),
+	ex.addFix(fmt.Sprintf("raise max.block.ms from %s, so that send() waits for the first metadata", limit),
 		"the application blocks until a broker responds", producerConfigOverride(producer, "max.block.ms", wait))
 }

@@ -116,7 +116,7 @@ func suggestShorterTransactionTimeout(p *scenario.Producer) []Fix {
 		return nil
 	}
 	return []Fix{{
-		Description: fmt.Sprintf("transaction.timeout.ms of %s for %s instead of %s: an abandoned transaction is aborted sooner", formatDuration(shorter), p.Name, formatDuration(p.Config.TransactionTimeout)),
+		Description: fmt.Sprintf("lower transaction.timeout.ms from %[3]s to %[1]s for %[2]s: an abandoned transaction is aborted sooner", formatDuration(shorter), p.Name, formatDuration(p.Config.TransactionTimeout)),
 		TradeOff:    "a healthy transaction that takes this long is aborted too",
 		Overrides:   []scenario.Override{producerConfigOverride(p, "transaction.timeout.ms", shorter)},
 	}}
@@ -130,7 +130,7 @@ func (e *Explanation) blameCommitInterval(g *scenario.Group, p *scenario.Produce
 	e.Rules = append(e.Rules, lastStableOffsetRule())
 	shorter := max(time.Millisecond, p.CommitEvery/10)
 	e.Fixes = append(e.Fixes, Fix{
-		Description: fmt.Sprintf("transactions of %s for %s instead of %s", formatDuration(shorter), p.Name, formatDuration(p.CommitEvery)),
+		Description: fmt.Sprintf("commit transactions every %s for %s instead of every %s", formatDuration(shorter), p.Name, formatDuration(p.CommitEvery)),
 		TradeOff:    "more requests to the transaction coordinator",
 		Overrides:   []scenario.Override{{Path: "producers." + p.Name + ".transactions.every", Value: formatSettingValue(shorter) + " ms"}},
 	})

@@ -54,7 +54,7 @@ func (ex *explainer) catchingUpBroker(from, to time.Duration) int32 {
 
 func sharedReplicaFetcherRule() KafkaRule {
 	return KafkaRule{
-		"A broker has one fetcher for each leader, with one request under way. Records that acks=all waits for come with the same responses as the replicas that are copied, and over the same links.",
+		"A follower has one fetcher per leader, with one request in flight. New records share its responses and links with re-replication traffic, which delays writes with acks=all.",
 		"core/.../server/AbstractFetcherThread.scala; replica.fetch.response.max.bytes, num.replica.fetchers",
 	}
 }
@@ -71,10 +71,10 @@ func (ex *explainer) blameReplicationTraffic(from, to time.Duration) string {
 	}
 	if h := ex.Spec.Clusters[0].Brokers[0].Hardware; fault >= 0 && ex.Spec.Faults[fault].Move.Throttle == scenario.Unthrottled {
 		throttle := fmt.Sprintf("%.0fMB/s", max(1, float64(min(h.NetworkBase, h.DiskWrite))/10e6))
-		ex.addFix(fmt.Sprintf("a throttle of %s on the move", throttle), "the move takes longer", scenario.Override{Path: fmt.Sprintf("faults.%d.throttle", fault), Value: throttle})
+		ex.addFix(fmt.Sprintf("throttle the reassignment to %s", throttle), "the reassignment takes longer", scenario.Override{Path: fmt.Sprintf("faults.%d.throttle", fault), Value: throttle})
 	}
 	if ex.brokerConfig().ReplicaFetchResponseMax > unit.MiB {
-		ex.addFix("smaller responses to followers (replica.fetch.response.max.bytes)", "more requests, and a broker that returns catches up more slowly",
+		ex.addFix("lower replica.fetch.response.max.bytes", "more fetch requests, and a restarted broker catches up more slowly",
 			ex.brokerConfigOverride("replica.fetch.response.max.bytes", int(unit.MiB)))
 	}
 	return failureModeReReplication
@@ -89,12 +89,12 @@ func (ex *explainer) blameClusterFailover(group *scenario.Group, from, to time.D
 			continue
 		}
 		ex.explanation.FailureMode = "switched"
-		ex.addKafkaRule("Offsets of one cluster mean nothing in another. MirrorMaker 2 translates those that are committed at intervals, and writes them there at intervals; without it a group begins by auto.offset.reset.",
+		ex.addKafkaRule("Offsets are not valid across clusters. MirrorMaker 2 periodically translates committed offsets and writes them to the target cluster. Without them, a group starts according to auto.offset.reset.",
 			"connect/mirror/.../MirrorCheckpointTask.java, OffsetSyncStore.java")
 		overrides := []scenario.Override{
 			{Path: fmt.Sprintf("faults.%d.offsets", x.ScenarioFaultIndex), Value: "translated"}, {Path: fmt.Sprintf("faults.%d.duration", x.ScenarioFaultIndex), Value: fmt.Sprintf("%.0fs", 2*f.Switch.Every.Seconds())},
 		}
-		ex.addFix(fmt.Sprintf("translated offsets, and %s between the last commit here and the start there", formatDuration(2*f.Switch.Every)), "the group lags by as much", overrides...)
+		ex.addFix(fmt.Sprintf("use translated offsets, and wait %s between stopping the group and starting it on the other cluster", formatDuration(2*f.Switch.Every)), "the wait adds to the group's lag", overrides...)
 		return true
 	}
 	return false

@@ -49,12 +49,12 @@ func (ex *explainer) blameBatchDelay(batch int32, from, to time.Duration) string
 	if !found {
 		return ex.blameProduceStall(b.Partition, producer, from, to)
 	}
-	ex.addTimelineStep(gap.At, "broker %d appends a later batch of %s first: it knows none of that producer's in %s, and takes any sequence number",
+	ex.addTimelineStep(gap.At, "broker %d appends a later batch from %s first: it has no state for that producer in %s, so it accepts any sequence number",
 		gap.Broker+1, ex.ProducerName(b.Producer), ex.Partitions[b.Partition].Name)
-	ex.addKafkaRule("A leader that knows nothing of an idempotent producer takes any sequence number from it. When a later batch arrives first, every earlier one is out of order: "+
-		"it is refused at each attempt, until delivery.timeout.ms ends it (KAFKA-14359).", "storage/.../log/ProducerAppendInfo.java, checkSequence")
-	ex.addFix("max.in.flight.requests.per.connection=1: a partition's next batch waits for the answer to the one before",
-		"one request at a time to each broker: less throughput, the more so the longer a round trip takes",
+	ex.addKafkaRule("A leader with no state for an idempotent producer accepts any sequence number. If a later batch arrives first, "+
+		"all earlier batches are rejected as out of order until delivery.timeout.ms expires (KAFKA-14359).", "storage/.../log/ProducerAppendInfo.java, checkSequence")
+	ex.addFix("set max.in.flight.requests.per.connection=1: batches then cannot overtake each other",
+		"lower throughput, especially with long round trips",
 		producerConfigOverride(producer, "max.in.flight.requests.per.connection", 1))
 	return failureModeOutOfOrder
 }

@@ -27,19 +27,19 @@ func (ex *explainer) findOversizedBatch(batch int32, at time.Duration) *eventlog
 func (ex *explainer) explainOversizedBatch(at time.Duration, rejected *eventlog.Batch, producer *scenario.Producer) {
 	ex.explanation.FailureMode = "too large"
 	topic := &ex.Spec.Topics[producer.Topic]
-	size := fmt.Sprintf("%s bytes, and topic %s takes %s", formatCount(int64(rejected.Bytes)), topic.Name, formatCount(int64(topic.Config.MaxMessageBytes)))
+	size := fmt.Sprintf("%s bytes, but topic %s accepts at most %s", formatCount(int64(rejected.Bytes)), topic.Name, formatCount(int64(topic.Config.MaxMessageBytes)))
 	largest := producer.Config.BatchSize
 	if producer.Client == scenario.FranzGo {
-		ex.addTimelineStep(at, "given up: a batch for the partition has %s", size)
-		ex.addKafkaRule("A broker refuses a batch that is larger than max.message.bytes after compression. franz-go does not split it: it fails all that it has buffered for the partition.",
+		ex.addTimelineStep(at, "the send fails: a batch for the partition has %s", size)
+		ex.addKafkaRule("A broker rejects a batch that exceeds max.message.bytes after compression. franz-go does not split it, and fails all records buffered for the partition.",
 			"storage/.../log/UnifiedLog.java, analyzeAndValidateRecords; pkg/kgo/sink.go of franz-go, finishBatch")
 	} else {
 		largest = max(largest, producer.Config.MaxRequestSize)
-		ex.addTimelineStep(at, "given up: its batch has %s", size)
-		ex.addKafkaRule("A broker refuses a batch that is larger than max.message.bytes after compression. The client splits one of several records; one of a single record fails.",
+		ex.addTimelineStep(at, "the send fails: its batch has %s", size)
+		ex.addKafkaRule("A broker rejects a batch that exceeds max.message.bytes after compression. The Java client splits a batch of several records, but a single record fails.",
 			"storage/.../log/UnifiedLog.java, analyzeAndValidateRecords; clients/.../producer/internals/Sender.java, completeBatch")
 	}
-	ex.addFix(fmt.Sprintf("max.message.bytes of topic %s as large as what the client sends: %s", topic.Name, formatCount(int64(largest))),
-		"brokers, followers and readers hold batches of that size in memory, and others wait behind them",
+	ex.addFix(fmt.Sprintf("raise max.message.bytes of topic %s to match the producer: %s bytes", topic.Name, formatCount(int64(largest))),
+		"larger batches use more memory in brokers and consumers, and delay other requests",
 		scenario.Override{Path: "topics." + topic.Name + ".config.max.message.bytes", Value: formatSettingValue(int64(largest))})
 }

@@ -50,15 +50,14 @@ func (ex *explainer) blameOverduePoll(poll *eventlog.Poll, spec *scenario.Group)
 	took := ex.pollProcessingTime(poll)
 	n := ex.polledRecordCount(poll)
 	limit := spec.Config.MaxPollInterval
-	ex.addKafkaRule("A consumer that does not poll again within max.poll.interval.ms ("+formatDuration(limit)+") leaves its group, however regular its heartbeats are. "+
-		"Its partitions go to others, its commit is refused, and what it has processed is delivered once more.",
+	ex.addKafkaRule("A consumer that does not poll again within max.poll.interval.ms ("+formatDuration(limit)+") leaves its group, even if its heartbeats are on time. Its partitions are reassigned, its commit fails, and the records are delivered again.",
 		"clients/.../consumer/internals/AbstractCoordinator.java, HeartbeatThread")
 	const safetyFactor = 2 // margin for the suggested poll settings, because processing times vary
-	ex.addFix(fmt.Sprintf("a longer max.poll.interval.ms than %s: this poll of %s took %s", formatDuration(limit), pluralize(n, "record"), formatDuration(took)),
-		"a member that hangs keeps its partitions for as long, and a rebalance waits for a busy one for as long",
+	ex.addFix(fmt.Sprintf("raise max.poll.interval.ms from %s: this poll of %s took %s", formatDuration(limit), pluralize(n, "record"), formatRoundedDuration(took)),
+		"a hung consumer keeps its partitions longer, and rebalances wait longer for busy consumers",
 		consumerConfigOverride(spec, "max.poll.interval.ms", (safetyFactor*took).Round(time.Second)))
 	if fit := int64(float64(n) * limit.Seconds() / took.Seconds() / safetyFactor); fit > 0 {
-		ex.addFix(fmt.Sprintf("a smaller max.poll.records than %s: fewer are done in time", formatCount(n)), "more polls and commits for as many records",
+		ex.addFix(fmt.Sprintf("lower max.poll.records from %s: smaller polls finish in time", formatCount(n)), "more polls and commits",
 			consumerConfigOverride(spec, "max.poll.records", fit))
 	}
 }

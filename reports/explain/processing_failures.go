@@ -22,7 +22,7 @@ func (ex *explainer) findProcessingFailure(record, group int32) *eventlog.Proces
 func (ex *explainer) addProcessingFailureSteps(f *eventlog.ProcessingFailure) {
 	ex.addTimelineStep(f.FirstAttemptAt, "%s fails to process %s, offset %s of %s", ex.MemberName(f.Member), ex.recordName(f.Record), formatCount(f.Offset), ex.Partitions[f.Partition].Name)
 	if f.Attempts > 1 {
-		ex.addTimelineStep(f.LastAttemptAt, "it fails again, for the last of %s times", formatCount(f.Attempts))
+		ex.addTimelineStep(f.LastAttemptAt, "the last of %s attempts fails", formatCount(f.Attempts))
 	}
 }
 
@@ -58,11 +58,11 @@ func (ex *explainer) blameProcessingFailures(w *recordWait, group int32) string 
 	name, record := ex.Partitions[w.partitionIndex].Name, ex.recordName(longest.Record)
 	switch {
 	case w.memberIndex < 0 && ex.isFailingAtEnd(longest):
-		ex.explanation.RootCause = fmt.Sprintf("%s has not moved since %s: %s fails each time it is processed", name, formatDuration(longest.FirstAttemptAt), record)
+		ex.explanation.RootCause = fmt.Sprintf("%s has been blocked since %s, because processing of %s keeps failing", name, formatDuration(longest.FirstAttemptAt), record)
 	case maxOverlap > blocked*3/4:
-		ex.explanation.RootCause = fmt.Sprintf("%s did not move for %s: %s failed each time it was processed", name, formatDuration(longest.LastAttemptAt-longest.FirstAttemptAt), record)
+		ex.explanation.RootCause = fmt.Sprintf("%s was blocked for %s, because processing of %s kept failing", name, formatDuration(longest.LastAttemptAt-longest.FirstAttemptAt), record)
 	default:
-		ex.explanation.RootCause = fmt.Sprintf("%s waited for one record after the other whose processing failed, for %s in all", name, formatDuration(blocked))
+		ex.explanation.RootCause = fmt.Sprintf("%s was blocked by a series of failing records for %s in total", name, formatRoundedDuration(blocked))
 	}
 	return "failing record"
 }
@@ -85,7 +85,7 @@ func (ex *explainer) blameProcessingRetries(group int32) string {
 	if attempts < reads/maxProcessedRecordsPerFailure || attempts < 2*records {
 		return ""
 	}
-	ex.explanation.RootCause = fmt.Sprintf("%s failed %s times to process %s, and had no time left for others", ex.Spec.Groups[group].Name, formatCount(attempts), pluralize(records, "record"))
+	ex.explanation.RootCause = fmt.Sprintf("%s made %s failed attempts to process %s, which left no time for other records", ex.Spec.Groups[group].Name, formatCount(attempts), pluralize(records, "record"))
 	return "retries"
 }
 
@@ -100,8 +100,8 @@ func (ex *explainer) explainSkippedAfterFailure(f *eventlog.ProcessingFailure) {
 	g := &ex.Spec.Groups[ex.Members[f.Member].Group]
 	ex.addProcessingFailureSteps(f)
 	ex.explanation.FailureMode = "failed"
-	ex.explanation.RootCause = "group " + g.Name + " goes on without the records that it fails to process"
-	ex.addKafkaRule("A group's position is all that Kafka knows of its work: whoever goes on behind a record has done with it.", "clients/.../consumer/KafkaConsumer.java, Offsets and Consumer Position")
+	ex.explanation.RootCause = "group " + g.Name + " skips the records that it fails to process"
+	ex.addKafkaRule("Kafka tracks only a group's offsets. Once the group moves past a record, that record is not delivered again.", "clients/.../consumer/KafkaConsumer.java, Offsets and Consumer Position")
 	ex.addCommonFixes(g, suggestDeadLetterTopic, suggestRetryTopic)
 }
 
@@ -120,8 +120,8 @@ func suggestDeadLetterTopic(fc *fixContext) []Fix {
 		return nil
 	}
 	return []Fix{{
-		Description: fmt.Sprintf("dead letters for %s: it puts a record aside whose processing fails, and goes on", fc.group.Name),
-		TradeOff:    "somebody has to look at what was put aside, and later records are processed without it", Overrides: fc.groupOverrides("processing."+key, scenario.DeadLetter),
+		Description: fmt.Sprintf("use a dead-letter topic for %s: failed records are set aside, and processing continues", fc.group.Name),
+		TradeOff:    "someone has to handle the dead letters, and later records are processed without them", Overrides: fc.groupOverrides("processing."+key, scenario.DeadLetter),
 	}}
 }
 
@@ -133,8 +133,8 @@ func suggestRetryTopic(fc *fixContext) []Fix {
 		return nil
 	}
 	return []Fix{{
-		Description: fmt.Sprintf("a retry topic for %s: records whose processing fails wait there for the next try", fc.group.Name),
-		TradeOff:    "they are processed after later ones of their key",
+		Description: fmt.Sprintf("use a retry topic for %s: failed records wait there without blocking their partition", fc.group.Name),
+		TradeOff:    "retried records are processed out of order",
 		Overrides: append(append(fc.groupOverrides("processing.on_failure", scenario.RetryTopic),
 			fc.groupOverrides("processing.retries.after", "[10s,1min]")...), fc.groupOverrides("processing.retries.then", scenario.DeadLetter)...),
 	}}
@@ -148,8 +148,8 @@ func suggestFewerProcessingRetries(fc *fixContext) []Fix {
 		return nil
 	}
 	return []Fix{{
-		Description: fmt.Sprintf("one retry of %s after %s instead of %d: what they failed for is over by then", fc.group.Name, formatDuration(f.Lasts), len(f.Pauses)),
-		TradeOff:    "a record that would succeed sooner waits for as long",
+		Description: fmt.Sprintf("make %s retry once after %s instead of %d times: the failure has cleared by then", fc.group.Name, formatDuration(f.Lasts), len(f.Pauses)),
+		TradeOff:    "records that could succeed sooner wait for the full delay",
 		Overrides:   fc.groupOverrides("processing.retries.after", fmt.Sprintf("[%gs]", f.Lasts.Seconds())),
 	}}
 }

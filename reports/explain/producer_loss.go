@@ -53,21 +53,21 @@ func (ex *explainer) explainBufferLoss(id int32) {
 	producer := ex.producerOf(id)
 	c := &producer.Config
 	wait := drop.At - ex.Records[id].At
-	held := fmt.Sprintf("the client holds %s (%s)", pluralize(drop.BufferedRecords, "record"), result.FormatQuantity(float64(drop.BufferedBytes), "bytes"))
+	held := fmt.Sprintf("the producer has buffered %s (%s)", pluralize(drop.BufferedRecords, "record"), result.FormatQuantity(float64(drop.BufferedBytes), "bytes"))
 	switch {
 	case drop.Reason == eventlog.NoMetadata:
-		ex.addTimelineStep(drop.At, "dropped: no broker has told the client who leads within max.block.ms (%s)", formatTimeout(c.MaxBlock))
+		ex.addTimelineStep(drop.At, "dropped: the producer received no metadata within max.block.ms (%s)", formatTimeout(c.MaxBlock))
 		if _, isWaiting := ex.oldestPendingRecord(drop.Producer, drop.At); !isWaiting {
 			ex.explainNoMetadata(&drop)
 			return
 		}
 	case wait > 0:
-		ex.addTimelineStep(drop.At, "dropped: there was no room for %s (max.block.ms): %s", formatDuration(wait), held)
+		ex.addTimelineStep(drop.At, "dropped after the buffer stayed full for %s (max.block.ms); %s", formatDuration(wait), held)
 	default:
-		ex.addTimelineStep(drop.At, "dropped at once, for nobody waits for room: %s", held)
+		ex.addTimelineStep(drop.At, "dropped immediately, because the buffer is full and the application does not block; %s", held)
 	}
 	ex.addFullBufferRule(producer)
-	ex.explanation.FailureMode = ex.blameOldestPendingRecord(id, drop.At, "and fills the buffer")
+	ex.explanation.FailureMode = ex.blameOldestPendingRecord(id, drop.At, "while the buffer fills up")
 	ex.suggestBufferFixes(&drop)
 }
 
@@ -82,7 +82,7 @@ func (ex *explainer) blameOldestPendingRecord(id int32, at time.Duration, effect
 	r := &ex.Records[oldest]
 	p := ex.Batches[r.Batch].Partition
 	if oldest != id {
-		ex.addTimelineStep(r.At, "the oldest record that the client still has is generated, for %s: it waits for an answer %s", ex.Partitions[p].Name, effect)
+		ex.addTimelineStep(r.At, "the oldest record in the buffer is produced, for %s; it waits for a response %s", ex.Partitions[p].Name, effect)
 	}
 	ex.addClusterSteps(p, r.At-ex.timelineLookbackDuration(p, r.At), at, -1)
 	ex.addSendSteps(r.Batch, at)
@@ -99,11 +99,11 @@ func (ex *explainer) blameOldestPendingRecord(id int32, at time.Duration, effect
 // handles a full buffer.
 func (ex *explainer) addFullBufferRule(producer *scenario.Producer) {
 	if producer.Client == scenario.FranzGo {
-		ex.addKafkaRule("franz-go buffers max_buffered_records ("+formatLimit(producer.Config.BufferRecords)+"); what finds no room waits, or fails where the application does not wait.",
+		ex.addKafkaRule("franz-go buffers up to max_buffered_records ("+formatLimit(producer.Config.BufferRecords)+"). Further records block, or fail if the application does not wait.",
 			"pkg/kgo/config.go, pkg/kgo/producer.go of franz-go")
 		return
 	}
-	ex.addKafkaRule(fmt.Sprintf("A Java client buffers buffer.memory (%s); what finds no room blocks send() for max.block.ms (%s) at most, and then is refused: it never existed for Kafka.",
+	ex.addKafkaRule(fmt.Sprintf("The Java producer buffers up to buffer.memory (%s). When the buffer is full, send() blocks for up to max.block.ms (%s) and then fails, so the record never reaches Kafka.",
 		formatBytes(producer.Config.BufferMemory), formatTimeout(producer.Config.MaxBlock)), "clients/.../producer/ProducerConfig.java, KafkaProducer.java")
 }
 
@@ -132,12 +132,12 @@ func (ex *explainer) suggestBufferFixes(drop *eventlog.DroppedRecord) {
 		if producer.Client == scenario.FranzGo {
 			name, override = "max_buffered_records", franzGoOptionOverride(producer, "max_buffered_records", producer.Config.BufferRecords+2*n)
 		}
-		ex.addFix(fmt.Sprintf("a larger %s: this instance dropped %s, about %s", name, pluralize(n, "record"), result.FormatQuantity(float64(size), "bytes")),
-			"that much memory in each instance; and all of it is lost if the process dies", override)
+		ex.addFix(fmt.Sprintf("raise %s: this instance dropped %s, about %s", name, pluralize(n, "record"), result.FormatQuantity(float64(size), "bytes")),
+			"more memory per instance, and more records to lose if the producer crashes", override)
 	}
 	if found && producer.Config.MaxBlock != scenario.Forever {
-		ex.addFix(fmt.Sprintf("a longer max.block.ms than %s: the oldest record had waited for %s", formatTimeout(producer.Config.MaxBlock), formatDuration(at-ex.Records[oldest].At)),
-			"the application stalls for as long", producerConfigOverride(producer, "max.block.ms", (at-ex.Records[oldest].At)*2))
+		ex.addFix(fmt.Sprintf("raise max.block.ms from %s: the oldest record had waited for %s", formatTimeout(producer.Config.MaxBlock), formatDuration(at-ex.Records[oldest].At)),
+			"the application blocks for longer", producerConfigOverride(producer, "max.block.ms", (at-ex.Records[oldest].At)*2))
 	}
 }
 
@@ -160,17 +160,17 @@ func (ex *explainer) explainExpiredRecord(id int32) {
 	producer := ex.producerOf(id)
 	if drop, ok := ex.findRecordDrop(id); ok {
 		ex.explanation.FailureMode = "too large"
-		ex.addTimelineStep(drop.At, "refused: it is larger than max.request.size (%s), or than the whole buffer", formatBytes(int64(producer.Config.MaxRequestSize)))
+		ex.addTimelineStep(drop.At, "rejected: it is larger than max.request.size (%s) or the whole buffer", formatBytes(int64(producer.Config.MaxRequestSize)))
 		ex.addKafkaRule("A record that exceeds max.request.size, or the buffer, fails at once.", "clients/.../producer/KafkaProducer.java, ensureValidRecordSize")
 		topic, larger := &ex.Spec.Topics[producer.Topic], 4*producer.Config.MaxRequestSize
-		ex.addFix("a larger max.request.size, and max.message.bytes of the topic at least as large", "larger requests, which hold up those behind them",
+		ex.addFix("raise max.request.size and the topic's max.message.bytes", "larger requests delay those behind them",
 			producerConfigOverride(producer, "max.request.size", int64(larger)), topicConfigOverride(topic, "max.message.bytes", int64(max(larger, topic.Config.MaxMessageBytes))))
 		return
 	}
 	end, _ := ex.findBatchCompletion(r.Batch)
 	p := ex.Batches[r.Batch].Partition
 	if ex.addSendSteps(r.Batch, end.At) == 0 {
-		ex.addTimelineStep(r.At, "it waits in the client, and is never sent: there is no broker that the client could send it to, or others are before it")
+		ex.addTimelineStep(r.At, "it waits in the producer and is never sent, because no leader is reachable or earlier batches are stuck")
 	}
 	ex.addAppendSteps(ex.leaderAppendsOfBatch(r.Batch), r.IndexInBatch)
 	ex.addClusterSteps(p, r.At-ex.timelineLookbackDuration(p, r.At), end.At, -1)
@@ -181,29 +181,29 @@ func (ex *explainer) explainExpiredRecord(id int32) {
 	}
 	switch end.Outcome { //nolint:exhaustive // only outcomes of failed batches reach this switch
 	case eventlog.DeliveryTimeoutExpired:
-		ex.addTimelineStep(end.At, "given up, %s after it was generated: %s is %s", formatDuration(end.At-r.At), setting, formatTimeout(c.DeliveryTimeout))
+		ex.addTimelineStep(end.At, "it expires %s after it was produced (%s is %s)", formatDuration(end.At-r.At), setting, formatTimeout(c.DeliveryTimeout))
 		if producer.Client == scenario.FranzGo {
-			ex.addKafkaRule("franz-go gives a record up when "+setting+" has passed since it was produced and no request with it is under way: it looks when a request ends, and when it is about to send.",
+			ex.addKafkaRule("franz-go fails a record once "+setting+" has expired and the record is not in flight. It checks before and after each request.",
 				"pkg/kgo/sink.go of franz-go")
 		} else {
-			ex.addKafkaRule("A client gives a batch up when "+setting+" has passed since it was begun, queued or in flight; one in flight may be written all the same.",
+			ex.addKafkaRule("The producer fails a batch once "+setting+" has expired, whether it is queued or in flight. A batch in flight may still be written.",
 				"clients/.../producer/internals/RecordAccumulator.java, Sender.java (failExpiredBatches)")
 		}
 		ex.explanation.FailureMode = ex.blameBatchDelay(r.Batch, r.At, end.At)
 		if ex.explanation.FailureMode != failureModeOutOfOrder {
-			ex.addFix(fmt.Sprintf("a longer %s than %s", setting, formatTimeout(c.DeliveryTimeout)),
-				"a record's failure is known later, and the client's buffer must hold all that comes meanwhile, or drops it",
+			ex.addFix(fmt.Sprintf("raise %s from %s", setting, formatTimeout(c.DeliveryTimeout)),
+				"failures are reported later, and the producer's buffer can fill up in the meantime",
 				deliveryTimeoutOverride(producer, 2*max(c.DeliveryTimeout, ex.nextAckTime(p, end.At)-r.At)))
 		}
 	case eventlog.RetriesExhausted:
-		ex.addTimelineStep(end.At, "given up: retries (%s) are used up", formatLimit(c.Retries))
-		ex.addKafkaRule("A client sends a batch again so often as retries says.", "clients/.../producer/internals/Sender.java, canRetry")
+		ex.addTimelineStep(end.At, "the send fails: retries (%s) are exhausted", formatLimit(c.Retries))
+		ex.addKafkaRule("The retries setting limits how often the producer resends a batch.", "clients/.../producer/internals/Sender.java, canRetry")
 		if strings.HasPrefix(ex.lastResponseError(r.Batch), "NOT_ENOUGH_REPLICAS") {
 			ex.explanation.FailureMode = ex.blameUnderMinISR(p)
 		} else {
 			ex.explanation.FailureMode = ex.blameProduceStall(p, producer, r.At, end.At)
 		}
-		ex.addFix("retries as by default (2147483647), and delivery.timeout.ms as the limit", "as for a longer delivery.timeout.ms",
+		ex.addFix("leave retries at its default (2147483647), so that delivery.timeout.ms is the limit", "failures are reported later, and the producer's buffer can fill up in the meantime",
 			producerConfigOverride(producer, "retries", math.MaxInt32))
 	default:
 		if rejected := ex.findOversizedBatch(r.Batch, end.At); rejected != nil {
@@ -211,12 +211,12 @@ func (ex *explainer) explainExpiredRecord(id int32) {
 			return
 		}
 		ex.explanation.FailureMode = "refused"
-		ex.addTimelineStep(end.At, "given up: the error is one after which the client does not try again")
-		ex.addKafkaRule("An error that is not retriable ends a batch at once.", "clients/.../common/errors (RetriableException and the others)")
-		ex.addManualFix("an application that sends it again: no setting does", "a record may then be written twice")
+		ex.addTimelineStep(end.At, "the send fails with a non-retriable error")
+		ex.addKafkaRule("A non-retriable error fails a batch immediately.", "clients/.../common/errors (RetriableException and the others)")
+		ex.addManualFix("resend the record from the application: no producer setting retries this error", "a record may then be written twice")
 	}
 	if appends := ex.leaderAppendsOfBatch(r.Batch); len(appends) > 0 {
-		ex.addTimelineStep(end.At, "a leader had it in its log; that log did not survive")
+		ex.addTimelineStep(end.At, "a leader had appended it, but later lost that part of its log")
 		ex.addBatchLossSteps(r.Batch, p)
 	}
 }
@@ -246,7 +246,7 @@ func (ex *explainer) lastResponseError(batch int32) string {
 func (ex *explainer) addBatchLossSteps(batch, p int32) {
 	for _, h := range ex.trackBatchReplicas(batch) {
 		if !h.wasAppended {
-			ex.addTimelineStep(h.at, "broker %d's log of %s loses it", h.broker+1, ex.Partitions[p].Name)
+			ex.addTimelineStep(h.at, "broker %d loses it from its log of %s", h.broker+1, ex.Partitions[p].Name)
 		}
 	}
 }
@@ -288,15 +288,15 @@ func (ex *explainer) explainProducerCrashLoss(id int32) {
 	switch {
 	case down:
 		ex.explanation.FailureMode = "no process"
-		ex.addTimelineStep(r.At, "there is no process to take it: %s had died", ex.ProducerName(r.Producer))
+		ex.addTimelineStep(r.At, "it cannot be sent, because %s has crashed", ex.ProducerName(r.Producer))
 	case r.Batch < 0:
 		ex.explanation.FailureMode = "waiting for room"
-		ex.addTimelineStep(died, "the record waited for room in the buffer")
+		ex.addTimelineStep(died, "the record was waiting for buffer space")
 	default:
 		p := ex.Batches[r.Batch].Partition
 		ex.addSendSteps(r.Batch, died)
 		ex.explanation.FailureMode = "unsent"
-		ex.addTimelineStep(died, "its batch, for %s, was still in the client: not acknowledged", ex.Partitions[p].Name)
+		ex.addTimelineStep(died, "its batch for %s was still unacknowledged in the producer", ex.Partitions[p].Name)
 		ex.addAppendSteps(ex.leaderAppendsOfBatch(r.Batch), r.IndexInBatch)
 		if len(ex.leaderAppendsOfBatch(r.Batch)) > 0 {
 			ex.explanation.FailureMode = "unanswered"
@@ -312,13 +312,13 @@ func (ex *explainer) explainProducerCrashLoss(id int32) {
 // suggestUnsentRecordFixes adds the rule and the fixes for records that are lost when their
 // producer crashes.
 func (ex *explainer) suggestUnsentRecordFixes(producer *scenario.Producer) {
-	ex.addKafkaRule("A client keeps a record in its memory until it is acknowledged; what send() has returned for is not delivered yet. With the process its buffer is gone.",
+	ex.addKafkaRule("send() returns before a record is delivered. The record stays in the producer's memory until it is acknowledged, and is lost if the process dies.",
 		"clients/.../producer/internals/RecordAccumulator.java; KafkaProducer.send")
-	ex.addManualFix("an application that keeps a record (an outbox, a log, the request of its own caller) until it is acknowledged",
-		"a write and a sync before each record is sent, and records written twice after a restart")
+	ex.addManualFix("persist each record in the application (for example in an outbox) until it is acknowledged",
+		"an extra durable write per record, and duplicates after a restart")
 	if ex.explanation.FailureMode == "no process" {
 		return
 	}
-	ex.addFix(fmt.Sprintf("a shorter linger.ms than %s: less is under way when the process dies", formatDuration(producer.Config.Linger)), "smaller batches, and more requests",
+	ex.addFix(fmt.Sprintf("lower linger.ms from %s: fewer records are buffered when the producer crashes", formatDuration(producer.Config.Linger)), "smaller batches and more requests",
 		producerConfigOverride(producer, "linger.ms", 0))
 }

@@ -107,7 +107,7 @@ func (p *FixProposal) MergedFix() result.Fix {
 	}
 	if topics := topicsWithChangedReplicationFactor(fix.Overrides); len(topics) > 0 && !strings.Contains(headline, "replication_factor") && p.resourceKind == resourceKindProducer {
 		headline += ", with more replicas for " + result.FormatNames(resourceKindTopic, topics)
-		fix.TradeOff += "; each added replica takes the topic's disk space and inbound traffic once more"
+		fix.TradeOff += "; each extra replica adds a full copy of the topic's traffic and disk usage"
 	}
 	fix.Setting = headline + explanation
 	return fix

@@ -20,7 +20,7 @@ producers:
 		t.Fatal(problems)
 	}
 	proposals := ProposeFixes(spec, MetricStall, ToResultFixes(estimateDiskUsage(spec, 0).suggestSmallerRetention()), AffectedResources{Topics: []string{"orders"}})
-	const want = "a retention.bytes that fits the disks, with a smaller segment.bytes, for topics clicks and orders"
+	const want = "lower retention.bytes to fit the disks, with a smaller segment.bytes, for topics clicks and orders"
 	if got := proposals[0].MergedFix(); got.Setting != want {
 		t.Errorf("the flags %v are described as %q, want %q", got.Overrides, got.Setting, want)
 	}

@@ -24,10 +24,10 @@ func cooperativeRebalanceRule() KafkaRule {
 // move, or committing when partitions are revoked.
 func suggestEagerRebalancing(fc *fixContext) []Fix {
 	return []Fix{{
-		Description: "eager rebalancing for " + fc.group.Name + ": consumers commit and stop before their partitions move",
+		Description: "use eager rebalancing for " + fc.group.Name + ": consumers commit and stop before their partitions move",
 		TradeOff:    "all partitions pause during each rebalance", Overrides: fc.groupOverrides("protocol", "eager"),
 	}, {
-		Description: "an application that commits its offsets in onPartitionsRevoked",
+		Description: "commit offsets in onPartitionsRevoked",
 		TradeOff:    "a synchronous commit in each rebalance",
 	}}
 }

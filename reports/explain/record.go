@@ -38,7 +38,7 @@ func (ex *explainer) addSendSteps(batch int32, until time.Duration) int {
 			text = fmt.Sprintf("sent again, to broker %d", s.Broker+1)
 		}
 		if i == len(sends)-1 && i > maxListedSendAttempts {
-			text += fmt.Sprintf(", the attempt number %d", i+1)
+			text += fmt.Sprintf(" (attempt %d)", i+1)
 		}
 		ex.addTimelineStep(s.At, "%s", text)
 		if i < maxListedSendAttempts || i == len(sends)-1 {
@@ -59,7 +59,7 @@ func (ex *explainer) addSendFailureStep(s *eventlog.BatchSend, next time.Duratio
 		a := &ex.ProduceResponses[i]
 		if a.Batch == s.Batch && a.Broker == s.Broker && a.At > s.At && a.At <= next {
 			if a.Error != "" {
-				ex.addTimelineStep(a.At, "broker %d answers %s", a.Broker+1, a.Error)
+				ex.addTimelineStep(a.At, "broker %d responds with %s", a.Broker+1, a.Error)
 			}
 			return
 		}
@@ -71,9 +71,9 @@ func (ex *explainer) addSendFailureStep(s *eventlog.BatchSend, next time.Duratio
 		}
 		if d.TimedOut {
 			c := &ex.Spec.Producers[ex.Producers[s.Producer].ScenarioProducerIndex].Config
-			ex.addTimelineStep(d.At, "broker %d has not answered for %s, the client's request timeout: it closes the connection", d.Broker+1, formatDuration(c.RequestTimeout+c.RequestOverhead))
+			ex.addTimelineStep(d.At, "the request to broker %d times out after %s, and the producer closes the connection", d.Broker+1, formatDuration(c.RequestTimeout+c.RequestOverhead))
 		} else {
-			ex.addTimelineStep(d.At, "the connection to broker %d is closed from its side, without an answer", d.Broker+1)
+			ex.addTimelineStep(d.At, "broker %d closes the connection without responding", d.Broker+1)
 		}
 		return
 	}
@@ -121,11 +121,11 @@ func (ex *explainer) addAckStep(batch int32, acks scenario.Acks) {
 	}
 	switch acks {
 	case scenario.AcksNone:
-		ex.addTimelineStep(end.At, "counted as sent, for with acks=0 nobody is asked for an answer")
+		ex.addTimelineStep(end.At, "counted as sent, because acks=0 does not wait for a response")
 	case scenario.AcksLeader:
-		ex.addTimelineStep(end.At, "acknowledged to the producer: acks=1 asks for no more than the leader's own log")
+		ex.addTimelineStep(end.At, "acknowledged to the producer, because acks=1 waits only for the leader")
 	case scenario.AcksAll:
-		ex.addTimelineStep(end.At, "acknowledged to the producer: all of the ISR had it (acks=all)")
+		ex.addTimelineStep(end.At, "acknowledged to the producer, because the whole ISR has it (acks=all)")
 	}
 }
 

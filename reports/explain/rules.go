@@ -34,51 +34,50 @@ func (ex *explainer) addAcksOneRule(acks scenario.Acks) {
 	if acks != scenario.AcksLeader {
 		return
 	}
-	ex.addKafkaRule("With acks=1 the leader answers as soon as the batch is in its own log, that is in its page cache; no follower needs to have it.",
+	ex.addKafkaRule("With acks=1, the leader responds as soon as the batch is in its own page cache, without waiting for any follower.",
 		"core/.../cluster/Partition.scala, appendRecordsToLeader; server/.../purgatory/DelayedProduce.java")
 }
 
 // addElectionRule adds the rule by which the controller chooses a leader.
 func (ex *explainer) addElectionRule() {
-	ex.addKafkaRule("The controller elects the first broker of the assignment that is in the ISR (or, if that is empty, in the ELR), unfenced and not shutting down. "+
-		"It never asks whose log is the longest, and a member of the ISR may be replica.lag.time.max.ms behind ("+formatDuration(ex.brokerConfig().ReplicaLagTimeMax)+").",
+	ex.addKafkaRule("The controller elects the first replica in the assignment that is in the ISR (or in the ELR, if the ISR is empty), unfenced and "+
+		"not shutting down. It does not compare log lengths, and an ISR member can lag by up to replica.lag.time.max.ms ("+formatDuration(ex.brokerConfig().ReplicaLagTimeMax)+").",
 		"metadata/.../controller/PartitionChangeBuilder.java, electAnyLeader; core/.../cluster/Partition.scala, getOutOfSyncReplicas")
 }
 
 // addTruncationRule adds the rule that followers truncate the records that a new leader lacks.
 func (ex *explainer) addTruncationRule() {
-	ex.addKafkaRule("A follower cuts its own log to where the leader's differs, whatever had been acknowledged: what the elected leader lacks is gone, on the old leader's disk too.",
+	ex.addKafkaRule("A follower truncates its log where it diverges from the leader's. Records that the new leader lacks are deleted from every replica, even if they were acknowledged.",
 		"core/.../server/AbstractFetcherThread.scala, getOffsetTruncationState; KIP-101, KIP-279")
 }
 
 // addFencingRule adds the rule by which the controller detects a dead broker.
 func (ex *explainer) addFencingRule() {
-	ex.addKafkaRule("Nobody but the controller notices that a broker is gone, and only by its silence: it is fenced when no heartbeat has come for "+
-		"broker.session.timeout.ms, which is looked at eight times a session; that is "+ex.formatFencingDelay()+" after the loss.",
+	ex.addKafkaRule("The controller detects a dead broker only by its missing heartbeats. It fences the broker once broker.session.timeout.ms has expired, which is "+ex.formatFencingDelay()+" after the failure.",
 		"metadata/.../controller/QuorumController.java, maybeFenceStaleBroker; server/.../BrokerLifecycleManager.java")
 }
 
 // addAcksAllRule adds the rule that acks=all waits for the entire ISR.
 func (ex *explainer) addAcksAllRule() {
-	ex.addKafkaRule("acks=all waits for every member of the ISR, and not for min.insync.replicas of them: one that does not respond holds every commit up until it is fenced, "+
-		"or has been behind for replica.lag.time.max.ms.",
+	ex.addKafkaRule("acks=all waits for the whole ISR, not just for min.insync.replicas. An unresponsive replica "+
+		"blocks all writes until it is fenced or has lagged for replica.lag.time.max.ms.",
 		"core/.../cluster/Partition.scala, maybeIncrementLeaderHW and maybeShrinkIsr")
 }
 
 // suggestAcksAllWithLatency suggests acks=all, and quotes the replication delay measured in this
 // run as its trade-off.
 func (ex *explainer) suggestAcksAllWithLatency(producer *scenario.Producer) {
-	tradeOff := "each acknowledgement waits until the slowest of the ISR has fetched the batch"
+	tradeOff := "each acknowledgement waits for the slowest in-sync replica"
 	if median, p99, ok := ex.replicationDelay(); ok {
-		tradeOff += fmt.Sprintf(" (here %s more in the median, %s at the 99th percentile, before anything broke)", formatDuration(median), formatDuration(p99))
+		tradeOff += fmt.Sprintf(" (median +%s, p99 +%s)", formatRoundedDuration(median), formatRoundedDuration(p99))
 	}
-	tradeOff += "; while a member of the ISR does not respond nothing is acknowledged, for " + ex.formatFencingDelay()
+	tradeOff += ", and an unresponsive replica stalls writes for " + ex.formatFencingDelay()
 	if ex.Spec.Topics[producer.Topic].ReplicationFactor < safeReplicationFactor {
-		ex.addFix("acks=all with min.insync.replicas of 2, and a replication_factor of 3: then a record is acknowledged when all of the ISR have it, and one broker may be down",
+		ex.addFix("use acks=all with min.insync.replicas=2 and a replication_factor of 3: records are replicated before they are acknowledged, and one broker can be down",
 			tradeOff, ex.acksAllOverrides(producer)...)
 		return
 	}
-	ex.addFix("acks=all with min.insync.replicas of 2 or more: then a record is acknowledged when all of the ISR have it", tradeOff, ex.acksAllOverrides(producer)...)
+	ex.addFix("use acks=all with min.insync.replicas=2 or more: records are replicated before they are acknowledged", tradeOff, ex.acksAllOverrides(producer)...)
 }
 
 // suggestAckedLossFixes adds the fixes that prevent the loss of acknowledged records.
@@ -94,8 +93,8 @@ func (ex *explainer) suggestAckedLossFixes(producer *scenario.Producer) {
 // would not be safe.
 func (ex *explainer) suggestFasterFencing() {
 	if _, isWorthwhile := shorterBrokerSessionTimeout(ex.brokerConfig()); !isWorthwhile {
-		ex.addManualFix(fmt.Sprintf("no shorter broker.session.timeout.ms than %s: brokers send a heartbeat every %s, and one that is late would cost them their leaders",
-			formatDuration(ex.brokerConfig().SessionTimeout), formatDuration(ex.brokerConfig().HeartbeatInterval)), "nothing: no more is to be won there")
+		ex.addManualFix(fmt.Sprintf("keep broker.session.timeout.ms at %s: heartbeats are %s apart, so a shorter timeout would fence healthy brokers",
+			formatDuration(ex.brokerConfig().SessionTimeout), formatDuration(ex.brokerConfig().HeartbeatInterval)), "failover does not get any faster")
 	}
 	ex.addCommonFixes(nil, suggestShorterBrokerSession)
 }

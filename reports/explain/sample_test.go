@@ -37,11 +37,11 @@ func TestSampledIncidentIsNotPresentedAsTheRun(t *testing.T) {
 		},
 		{
 			"zone loss", explain.MetricStall, withFaults("{at: 1 min, kind: zone_loss, target: zone b}"),
-			[]string{"incident at 60 s (rack b was lost)", "is lost with its machine (a stand-in fault)"},
+			[]string{"incident at 60 s (rack b was lost)", "is host lost (a stand-in fault)"},
 		},
 		{
 			"network partition", explain.MetricStall, withFaults("{at: 1 min, kind: partition, between: [[rack a], [rack b, rack c]], duration: 20 s}"),
-			[]string{"(rack a was cut off from rack b and rack c)", "a stand-in fault: the network is cut"},
+			[]string{"(rack a was cut off from rack b and rack c)", "a stand-in fault: network partition"},
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {

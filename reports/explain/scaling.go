@@ -37,9 +37,9 @@ func AutoscalerDecisions(set *result.Set, lag *Explanation) (Explanation, bool) 
 	if m, found := set.Metric("lag.time{group=" + group + "}"); found { // Also use the metric's maximum, because the time series misses peaks between its sampling points.
 		lagSeconds = max(lagSeconds, set.EstimateMax(m).Value)
 	}
-	ex.explanation.Title = fmt.Sprintf("The group %s was up to %s behind, by its time line at %s. Its autoscaler, around that time:", group, result.FormatQuantity(lagSeconds, "s"), when)
+	ex.explanation.Title = fmt.Sprintf("The lag of group %s peaked at %s at %s. Its autoscaler made these decisions around that time:", group, result.FormatQuantity(lagSeconds, "s"), when)
 	if lagSeconds < MinReportedDelay.Seconds() {
-		ex.explanation.Title = fmt.Sprintf("The group %s was never a second behind. This is what its autoscaler did last.", group)
+		ex.explanation.Title = fmt.Sprintf("The lag of group %s stayed below 1 s. These are its autoscaler's last decisions:", group)
 	}
 	before, after := ex.autoscalerDecisionsAround(set, group, at)
 	for _, d := range slices.Concat(before, after) {
@@ -99,16 +99,16 @@ func (ex *explainer) autoscalerDecisionsAround(set *result.Set, group string, at
 func describeAutoscalerDecision(d *result.Decision) string {
 	text := "it "
 	if saw := d.DescribeMetric(); saw != "" {
-		text += "saw " + saw + ", "
+		text += "measured " + saw + ", "
 	}
-	text += "wanted " + d.DescribeGroupSize(d.Wanted, d.Wanted)
+	text += "recommended " + d.DescribeGroupSize(d.Wanted, d.Wanted)
 	switch {
 	case d.From != d.To:
-		text += fmt.Sprintf(" and went from %s to %s", formatCount(d.From), formatCount(d.To))
+		text += fmt.Sprintf(" and scaled from %s to %s", formatCount(d.From), formatCount(d.To))
 	case d.Wanted != d.To:
-		text += " and stayed at " + formatCount(d.To)
+		text += " but stayed at " + formatCount(d.To)
 	default:
-		text += " and had them"
+		text += " and kept that size"
 	}
 	if limitReason := d.DescribeScalingLimit(); limitReason != "" && d.Wanted != d.To {
 		text += ": " + limitReason
@@ -154,42 +154,41 @@ func mostFrequentScaleUpLimit(decisions []result.Decision) (limitReason string) 
 func (ex *explainer) addAutoscalerAdvice(group, limitReason string, before []result.Decision) {
 	key := "consumers." + group + ".autoscaler"
 	if (limitReason == "" || limitReason == "tolerance" || limitReason == "stabilization") && wasFlapping(before) {
-		ex.addKafkaRule("The autoscaler took members away and added some again soon after. Each change is a rebalance, in which partitions wait; what piles up meanwhile asks for the next change.", key)
-		ex.addManualFix("a longer cool-down or stabilization window for removing members, or a metric that a rebalance does not move, such as records_per_second",
-			"members that stay on for a while after a peak")
+		ex.addKafkaRule("The autoscaler is flapping: it scaled down and then up again soon after. Each change causes a rebalance, and the resulting lag triggers the next change.", key)
+		ex.addManualFix("lengthen the scale-down cooldown or stabilization window, or scale on a metric that rebalances do not affect, such as records_per_second",
+			"extra consumers keep running for a while after a peak")
 		return
 	}
 	switch limitReason {
 	case "maximum":
-		ex.addKafkaRule("The autoscaler wanted more members than it may have.", key+".max")
-		ex.addManualFix("a larger max", "more members at the peak")
+		ex.addKafkaRule("The autoscaler needed more consumers than its maximum allows.", key+".max")
+		ex.addManualFix("raise the autoscaler's max", "more consumers to run at peak load")
 	case "partitions":
-		ex.addKafkaRule("A partition has one owner in a group, so KEDA asks for no more members than there are partitions.", "pkg/scalers/kafka_scaler.go, getTotalLag")
-		ex.addManualFix("more partitions, or members that process faster", "partitions cannot be taken back")
+		ex.addKafkaRule("Each partition has one consumer in a group, so KEDA never scales beyond the partition count.", "pkg/scalers/kafka_scaler.go, getTotalLag")
+		ex.addManualFix("add partitions, or speed up processing", "the partition count cannot be reduced later, and keys may move to other partitions")
 	case "tolerance of KEDA's HPA":
-		ex.addKafkaRule("However much waits, KEDA asks for no more members than there are partitions. The HPA's tolerance, 10 % unless its behavior says otherwise, keeps the group a few members short of them, "+
-			"so that some members have a partition more than the others.", "pkg/scalers/kafka_scaler.go, getTotalLag")
-		ex.addManualFix("ensureEvenDistributionOfPartitions in KEDA's trigger, with which the group grows from half of the partitions to all at once, or a smaller tolerance in the behavior's scaleUp; a lower lagThreshold only brings it there sooner",
-			"larger steps")
+		ex.addKafkaRule("KEDA never scales beyond the partition count, and the HPA ignores changes within its tolerance (10 % by "+
+			"default). The group therefore stays a few consumers short, and some consumers get an extra partition.", "pkg/scalers/kafka_scaler.go, getTotalLag")
+		ex.addManualFix("set ensureEvenDistributionOfPartitions in the KEDA trigger, or lower the HPA's scaleUp tolerance: a lower lagThreshold only reaches the same limit sooner",
+			"larger scaling steps")
 	case "cool-down":
-		ex.addKafkaRule("After a change an autoscaler leaves the group alone for its cool-down, whatever happens.", key)
-		ex.addManualFix("a shorter cool-down for adding members", "more rebalances, in each of which partitions wait")
+		ex.addKafkaRule("After each change, the autoscaler does nothing until its cooldown has expired.", key)
+		ex.addManualFix("shorten the scale-up cooldown", "more rebalances, each of which pauses partitions")
 	case "waiting":
-		ex.addKafkaRule("An alarm wants several points in a row above the target, and members that start count as there.", key)
-		ex.addManualFix("fewer points, a shorter interval, or a faster start", "members that a short peak did not need")
+		ex.addKafkaRule("An alarm needs several consecutive data points above the target, and consumers that are still starting count as running.", key)
+		ex.addManualFix("require fewer data points, shorten the interval, or speed up startup", "short peaks start consumers that are not needed")
 	case "policy":
-		ex.addKafkaRule("A HorizontalPodAutoscaler adds only so many members at a time: without a behavior block it doubles them, to 4 at least.", "pkg/controller/podautoscaler/horizontal.go, calculateScaleUpLimit")
-		ex.addManualFix("a larger min, or a scaleUp policy that allows more", "members that a short peak did not need")
+		ex.addKafkaRule("A HorizontalPodAutoscaler limits each scale-up step. Without a behavior block, it scales to at most twice the current size, or to 4.", "pkg/controller/podautoscaler/horizontal.go, calculateScaleUpLimit")
+		ex.addManualFix("raise the autoscaler's min, or allow larger steps in the scaleUp policy", "short peaks start consumers that are not needed")
 	case "tolerance":
-		ex.addKafkaRule("An autoscaler changes nothing while its metric is near its target: a HorizontalPodAutoscaler, and KEDA with it, within a tolerance of 10 % unless its behavior says otherwise.", key)
-		ex.addManualFix("a lower target or lagThreshold, so that there is room above it", "more members all day")
+		ex.addKafkaRule("An autoscaler does nothing while its metric is close to the target. For a HorizontalPodAutoscaler and KEDA, the default tolerance is 10 %.", key)
+		ex.addManualFix("lower the target or lagThreshold to leave more headroom", "more consumers to run, even at low load")
 	case "stabilization":
-		ex.addKafkaRule("What an autoscaler wanted before counts for a while.", key)
-		ex.addManualFix("a shorter stabilization window for adding members", "members that a short peak did not need")
+		ex.addKafkaRule("Earlier recommendations limit scaling until they leave the stabilization window.", key)
+		ex.addManualFix("shorten the scale-up stabilization window", "short peaks start consumers that are not needed")
 	default:
-		ex.addKafkaRule("The autoscaler had the members that it wanted: the lag came of what its metric showed too late or not at all, "+
-			"of the time that members take to start, or of the pause of a rebalance.", "its decisions above")
-		ex.addManualFix("a lower target, or a larger min, so that there is room for what comes at once", "more members all day")
+		ex.addKafkaRule("No limit held the autoscaler back. The lag came from a metric that reacted late or not at all, from consumer startup time, or from a rebalance pause.", "its decisions above")
+		ex.addManualFix("lower the target or raise the autoscaler's min, to leave headroom for spikes", "more consumers to run, even at low load")
 	}
 }
 

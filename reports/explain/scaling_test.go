@@ -38,11 +38,11 @@ func TestExplainScalingListsDecisionsAroundPeakLag(t *testing.T) {
 		decisions []result.Decision
 		wantText  string
 	}{
-		{[]result.Decision{newScalingDecision(20, 4, 8, 8, ""), newScalingDecision(29, 8, 8, 20, "maximum"), newScalingDecision(40, 8, 6, 6, "")}, "more members than it may have"},
-		{[]result.Decision{newScalingDecision(20, 4, 8, 8, ""), newScalingDecision(29, 8, 8, 20, "cool-down"), newScalingDecision(40, 8, 6, 6, "")}, "leaves the group alone for its cool-down"},
+		{[]result.Decision{newScalingDecision(20, 4, 8, 8, ""), newScalingDecision(29, 8, 8, 20, "maximum"), newScalingDecision(40, 8, 6, 6, "")}, "more consumers than its maximum allows"},
+		{[]result.Decision{newScalingDecision(20, 4, 8, 8, ""), newScalingDecision(29, 8, 8, 20, "cool-down"), newScalingDecision(40, 8, 6, 6, "")}, "does nothing until its cooldown has expired"},
 		{[]result.Decision{newScalingDecision(20, 4, 23, 24, "policy"), newScalingDecision(25, 23, 23, 30, "tolerance of KEDA's HPA"), newScalingDecision(29, 23, 23, 40, "tolerance of KEDA's HPA"), newScalingDecision(40, 8, 6, 6, "")}, "The HPA's tolerance, 10 %"},
-		{[]result.Decision{newScalingDecision(20, 8, 4, 4, ""), newScalingDecision(29, 4, 8, 8, ""), newScalingDecision(40, 8, 6, 6, "")}, "took members away and added some again soon after"},
-		{[]result.Decision{newScalingDecision(5, 8, 4, 4, ""), newScalingDecision(29, 4, 8, 8, ""), newScalingDecision(40, 8, 6, 6, "")}, "had the members that it wanted"},
+		{[]result.Decision{newScalingDecision(20, 8, 4, 4, ""), newScalingDecision(29, 4, 8, 8, ""), newScalingDecision(40, 8, 6, 6, "")}, "scaled down and then up again soon after"},
+		{[]result.Decision{newScalingDecision(5, 8, 4, 4, ""), newScalingDecision(29, 4, 8, 8, ""), newScalingDecision(40, 8, 6, 6, "")}, "No limit held the autoscaler back"},
 	} {
 		explanation, found := explain.AutoscalerDecisions(newLaggingResult(c.decisions...), nil)
 		if !found {
@@ -53,8 +53,8 @@ func TestExplainScalingListsDecisionsAroundPeakLag(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, want := range []string{
-			"The group h was up to 90 s behind, by its time line at 00:30:00.", "  00:28:00  broker crash: broker 1 (fault 1)\n",
-			"  00:40:00  it saw a lag of 5,000 records, wanted 6 members and went from 8 to 6\n", c.wantText, "What may help\n",
+			"The lag of group h peaked at 90 s at 00:30:00.", "  00:28:00  broker crash: broker 1 (fault 1)\n",
+			"  00:40:00  it measured a lag of 5,000 records, recommended 6 members and scaled from 8 to 6\n", c.wantText, "What may help\n",
 		} {
 			if !strings.Contains(text.String(), want) {
 				t.Errorf("no %q in\n%s", want, text.String())
@@ -80,7 +80,7 @@ func TestFlowLagIsBlamedOnHPATolerance(t *testing.T) {
 		Topics: []scenario.Topic{{Name: "events", Partitions: 24}},
 		Groups: []scenario.Group{{Name: "h", Topics: []int{0}, Members: 23, Autoscaler: &autoscale.Config{Kind: "keda", Max: 24, Parameters: map[string]float64{"tolerance": 0.1}}}},
 	}
-	const want = "KEDA kept h at 23 members for 24 partitions: the HPA's tolerance of 10 % leaves out the last ones"
+	const want = "KEDA kept h at 23 members for 24 partitions, because the HPA ignores changes within its tolerance of 10 %"
 	if cause := diagnoseWithoutReplay(t, set, spec, explain.MetricLag); cause.RootCause != want {
 		t.Errorf("%q, want %q", cause.RootCause, want)
 	}

@@ -21,39 +21,39 @@ const MetricOpenRequests = "requests.in_flight_at_end"
 // explainUnansweredRequests explains why requests got no response: which service had no free
 // thread, and what its threads were waiting for.
 func (ex *explainer) explainUnansweredRequests() {
-	ex.addKafkaRule("A thread is busy until the service that it calls has answered, or until it gives up. Calls that find no free thread wait, and who gives up a call does not stop the work on it.",
+	ex.addKafkaRule("A thread is blocked until the downstream service responds or the call times out. Calls queue when no thread is free, and a timeout does not cancel the downstream work.",
 		"docs/services.md")
 	saturation := ex.longestServiceSaturation()
 	if saturation == nil {
-		ex.explanation.FailureMode, ex.explanation.Title = "no answer", "Requests had no answer in time, and no service was without a free thread."
+		ex.explanation.FailureMode, ex.explanation.Title = "no answer", "Requests got no response in time, although no service ran out of threads."
 		if ex.explanation.RootCause = ex.addServiceFaultSteps(0, ex.EndTime); ex.explanation.RootCause == "" {
-			ex.explanation.RootCause = "some answers took longer than callers wait"
+			ex.explanation.RootCause = "some responses took longer than the callers' timeout"
 		}
 		ex.addCommonFixes(nil, suggestRequestRetries, suggestLongerCallerTimeout)
 		return
 	}
 	ex.explanation.FailureMode = "blocked service"
-	ex.explanation.Title = fmt.Sprintf("No thread of %s was free from %s to %s.", ex.serviceName(saturation.Service), formatSeconds(saturation.From), formatSeconds(saturation.To))
-	ex.explanation.RootCause = fmt.Sprintf("%s had no free thread from %s on", ex.serviceName(saturation.Service), formatDuration(saturation.From.Round(time.Second/10)))
+	ex.explanation.Title = fmt.Sprintf("%s had no free thread from %s to %s.", ex.serviceName(saturation.Service), formatSeconds(saturation.From), formatSeconds(saturation.To))
+	ex.explanation.RootCause = fmt.Sprintf("%s ran out of threads at %s", ex.serviceName(saturation.Service), formatDuration(saturation.From.Round(time.Second/10)))
 	link := ": its threads waited for "
 	seen, last := map[int32]bool{}, saturation.Service
 	for current := saturation; current != nil && !seen[current.Service]; link = ", whose threads waited for " {
 		seen[current.Service], last = true, current.Service
 		if current.BlockedOnKafka {
-			ex.addTimelineStep(current.From, "%s has no free thread: most wait for Kafka", ex.serviceName(current.Service))
-			ex.explanation.RootCause += link + "Kafka to take their records"
+			ex.addTimelineStep(current.From, "%s runs out of threads: most are waiting for Kafka", ex.serviceName(current.Service))
+			ex.explanation.RootCause += link + "Kafka to accept their records"
 			break
 		}
 		if current.BlockedOnService < 0 {
-			ex.addTimelineStep(current.From, "%s has no free thread: all work", ex.serviceName(current.Service))
-			ex.explanation.RootCause += ", as more calls came than it can take"
+			ex.addTimelineStep(current.From, "%s runs out of threads: all are busy", ex.serviceName(current.Service))
+			ex.explanation.RootCause += ", because it received more calls than it can handle"
 			break
 		}
 		callee := ex.serviceName(current.BlockedOnService)
 		if current.BlockedOnInstance >= 0 {
 			callee = fmt.Sprintf("instance %d of %s", current.BlockedOnInstance+1, callee)
 		}
-		ex.addTimelineStep(current.From, "%s has no free thread: most wait for %s", ex.serviceName(current.Service), callee)
+		ex.addTimelineStep(current.From, "%s runs out of threads: most are waiting for %s", ex.serviceName(current.Service), callee)
 		ex.explanation.RootCause += link + callee
 		if current.BlockedOnInstance >= 0 {
 			break
@@ -84,8 +84,8 @@ func (ex *explainer) blameCalledServices(w *recordWait, g *scenario.Group) strin
 	}
 	for i := range ex.ServiceSaturations {
 		if j := &ex.ServiceSaturations[i]; calls[j.Service] > 0 && 2*(min(j.To, w.to)-max(j.From, w.from)) > w.to-w.from {
-			ex.addTimelineStep(j.From, "%s has no free thread", ex.serviceName(j.Service))
-			ex.explanation.RootCause = fmt.Sprintf("%s waited for %s, which had no free thread from %s on", g.Name, ex.serviceName(j.Service), formatDuration(j.From.Round(time.Second/10)))
+			ex.addTimelineStep(j.From, "%s runs out of threads", ex.serviceName(j.Service))
+			ex.explanation.RootCause = fmt.Sprintf("%s waited for %s, which ran out of threads at %s", g.Name, ex.serviceName(j.Service), formatDuration(j.From.Round(time.Second/10)))
 			return "blocked service"
 		}
 	}
@@ -161,7 +161,7 @@ func describeServiceFault(f *scenario.Fault) string {
 	case scenario.ServiceSlow:
 		return "takes " + formatCount(int64(f.Factor)) + " times as long"
 	case scenario.ServiceErrors:
-		return "answers " + result.FormatPercent(f.Share) + " of its calls with an error"
+		return "fails " + result.FormatPercent(f.Share) + " of its calls"
 	}
-	return "dies, with all that it works on"
+	return "crashes, losing the calls in progress"
 }

@@ -24,15 +24,15 @@ func (ex *explainer) explainStall() bool {
 	s := ex.LongestStallByPartition[p]
 	ex.explanation.stallOrLagDuration = longest
 	name := ex.Partitions[p].Name
-	ex.explanation.Title = fmt.Sprintf("%s acknowledged nothing for %s (from %s to %s) although records waited: the longest stall of this %s.",
+	ex.explanation.Title = fmt.Sprintf("Writes to %s stalled for %s (from %s to %s), the longest stall of this %s.",
 		name, formatDuration(longest), formatSeconds(s.From), formatSeconds(s.To), ex.runNoun())
 	id, waitingCount := ex.recordsWaitingAtStallEnd(p, s)
 	ex.addStallStartStep(p, s)
 	if id >= 0 {
 		r := &ex.Records[id]
-		which := "the oldest of the " + pluralize(waitingCount, "record") + " that wait at the end"
+		which := "the oldest of the " + pluralize(waitingCount, "record") + " still waiting when the stall ends"
 		if waitingCount == 1 {
-			which = "the one record that waits at the end"
+			which = "the only record still waiting when the stall ends"
 		}
 		ex.addTimelineStep(r.At, "%s is generated: %s", which, ex.recordName(id))
 		ex.addSendSteps(r.Batch, s.To)
@@ -108,7 +108,7 @@ func (ex *explainer) addStallStartStep(p int32, s eventlog.ProduceStall) {
 		ex.addTimelineStep(s.From, "the warm-up ends, and the stall begins to count")
 		return
 	}
-	ex.addTimelineStep(s.From, "a record waits for %s, and nothing is acknowledged from here on", ex.Partitions[p].Name)
+	ex.addTimelineStep(s.From, "a record is waiting for %s, and the stall begins", ex.Partitions[p].Name)
 }
 
 // addStallEndStep adds the event that ended a stall.
@@ -120,14 +120,14 @@ func (ex *explainer) addStallEndStep(p int32, s eventlog.ProduceStall) {
 			continue
 		}
 		if e.Outcome == eventlog.Acked {
-			ex.addTimelineStep(s.To, "%s is acknowledged again, and the stall is over", ex.Partitions[p].Name)
+			ex.addTimelineStep(s.To, "writes to %s are acknowledged again, and the stall ends", ex.Partitions[p].Name)
 			return
 		}
 		failed = true
 	}
 	if failed {
-		ex.addTimelineStep(s.To, "the last record that waited is given up: nobody waits any more")
+		ex.addTimelineStep(s.To, "the last waiting record fails, which ends the stall")
 		return
 	}
-	ex.addTimelineStep(s.To, "the %s ends, and nothing was acknowledged until then", ex.runNoun())
+	ex.addTimelineStep(s.To, "the %s ends while writes are still stalled", ex.runNoun())
 }

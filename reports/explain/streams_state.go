@@ -86,7 +86,7 @@ func suggestFasterStreamsWarmups(fc *fixContext) []Fix {
 	}
 	warmups = max(warmups, c.MaxWarmups)
 	return []Fix{{
-		Description: fmt.Sprintf("max.warmup.replicas=%d and probing.rebalance.interval.ms=%d for %s, so that tasks move to new instances sooner", warmups, minProbingInterval.Milliseconds(), fc.group.Name),
+		Description: fmt.Sprintf("set max.warmup.replicas=%d and probing.rebalance.interval.ms=%d for %s, so that tasks move to new instances sooner", warmups, minProbingInterval.Milliseconds(), fc.group.Name),
 		TradeOff:    "more restore traffic at once, and more rebalances",
 		Overrides: []scenario.Override{
 			consumerConfigOverride(fc.group, "max.warmup.replicas", warmups), consumerConfigOverride(fc.group, "probing.rebalance.interval.ms", minProbingInterval),
@@ -101,7 +101,7 @@ func suggestStandbyReplicas(fc *fixContext) []Fix {
 		return nil
 	}
 	return []Fix{{
-		Description: fmt.Sprintf("num.standby.replicas=1 for %s, so that another instance already has the state of each task", fc.group.Name),
+		Description: fmt.Sprintf("set num.standby.replicas=1 for %s, so that another instance already has the state of each task", fc.group.Name),
 		TradeOff:    "twice the disk space for state, and each changelog is read once more",
 		Overrides:   []scenario.Override{consumerConfigOverride(fc.group, "num.standby.replicas", 1)},
 	}}

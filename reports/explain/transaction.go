@@ -20,12 +20,12 @@ func (ex *explainer) explainAbandonedTransaction(r *eventlog.Record, died time.D
 	ex.explanation.FailureMode = "left open"
 	ex.addSendSteps(r.Batch, died)
 	ex.addAppendSteps(ex.leaderAppendsOfBatch(r.Batch), r.IndexInBatch)
-	ex.addTimelineStep(died, "its transaction is open, and there is nobody to commit it")
+	ex.addTimelineStep(died, "its transaction is left open")
 	config := &ex.Spec.Producers[ex.Producers[r.Producer].ScenarioProducerIndex].Config
-	ex.addKafkaRule("A coordinator aborts an open transaction when transaction.timeout.ms ("+formatDuration(config.TransactionTimeout)+
-		") is over, or when a new process begins with its transactional.id. Who reads with isolation.level=read_committed waits until then for all that stands behind its first record, and never gets its own.",
+	ex.addKafkaRule("The coordinator aborts an open transaction after transaction.timeout.ms ("+formatDuration(config.TransactionTimeout)+
+		"), or when a new producer starts with the same transactional.id. Until then, consumers with isolation.level=read_committed cannot read past its first record. They never receive the aborted records.",
 		"core/.../coordinator/transaction/TransactionCoordinator.scala; storage/.../log/UnifiedLog.java, lastStableOffset")
-	ex.addManualFix("an application that sends again what it had not committed", "it keeps its input until the commit")
+	ex.addManualFix("make the application resend uncommitted records after a restart", "the application has to keep its input until the commit")
 }
 
 // transactionTimeoutOf returns the index into TransactionTimeouts of a record's transaction, or -1.
@@ -59,7 +59,7 @@ func (ex *explainer) explainFailedTransaction(r *eventlog.Record) {
 	ex.addKafkaRule("A transaction cannot commit after one of its batches has failed. Consumers with isolation.level=read_committed skip all of its records.",
 		"clients/.../producer/internals/TransactionManager.java, maybeTransitionToErrorState")
 	ex.explanation.FailureMode = ex.blameProduceStall(batch.Partition, producer, min(from, failedAt), failedAt)
-	ex.addManualFix("an application that resends the records of an aborted transaction", "it keeps its input until the commit")
+	ex.addManualFix("make the application resend the records of an aborted transaction", "the application has to keep its input until the commit")
 }
 
 const failureModeTransactionTimeout = "transaction timeout"
@@ -86,10 +86,10 @@ func (ex *explainer) explainTransactionTimeout(r *eventlog.Record) {
 		ex.addClusterSteps(ex.Batches[r.Batch].Partition, aborted-timeout-ex.brokerConfig().TransactionCheckInterval, aborted, -1)
 	}
 	if longer := min(4*max(timeout, producer.CommitEvery), ex.brokerConfig().TransactionTimeoutMax); longer > max(timeout, producer.CommitEvery) {
-		ex.addFix(fmt.Sprintf("a longer transaction.timeout.ms than %s", formatDuration(timeout)), "read_committed consumers wait longer after a producer crashes",
+		ex.addFix(fmt.Sprintf("raise transaction.timeout.ms from %s", formatDuration(timeout)), "read_committed consumers wait longer after a producer crashes",
 			producerConfigOverride(producer, "transaction.timeout.ms", longer))
 	}
-	ex.addManualFix("an application that resends the records of an aborted transaction", "it keeps its input until the commit")
+	ex.addManualFix("make the application resend the records of an aborted transaction", "the application has to keep its input until the commit")
 }
 
 // describeInfrequentCommits explains why the transactions of a producer time out.

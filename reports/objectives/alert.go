@@ -16,13 +16,13 @@ func (ev *objectiveEvaluator) evaluateAlert() objectiveOutcome {
 	named := slices.DeleteFunc(slices.Clone(ev.results.Alerts), func(a result.Alert) bool { return a.Rule != o.Rule })
 	switch {
 	case ev.results.Origin == result.Measured || ev.results.Years != nil:
-		return objectiveOutcome{reason: "alert rules are evaluated in simulated seconds and days alone"}
+		return objectiveOutcome{reason: "alert rules are evaluated only by the batch and flow models"}
 	case len(ev.results.Alerts) == 0:
-		return objectiveOutcome{reason: "there are no alert rules; name their file with --alerts, or under alerts:"}
+		return objectiveOutcome{reason: "there are no alert rules; add a rule file with --alerts or under alerts:"}
 	case len(named) == 0 && o.Never:
-		return objectiveOutcome{reason: "no rule is called " + o.Rule}
+		return objectiveOutcome{reason: "no rule is named " + o.Rule}
 	case len(named) == 0:
-		return objectiveOutcome{verdict: result.Fail, reason: "no rule is called " + o.Rule}
+		return objectiveOutcome{verdict: result.Fail, reason: "no rule is named " + o.Rule}
 	}
 	rule := result.MergeAlertsByName(named)[0]
 	if rule.Blind {
@@ -50,7 +50,7 @@ func (ev *objectiveEvaluator) evaluateAlert() objectiveOutcome {
 // that has a fault.
 func (ev *objectiveEvaluator) evaluateAlertDelay(a *result.Alert) objectiveOutcome {
 	if a.Faulted == 0 {
-		return objectiveOutcome{reason: "no fault is injected, so there is no time to count from"}
+		return objectiveOutcome{reason: "the scenario has no fault to measure the alert's delay from"}
 	}
 	isInTime := func(after float64) bool { return satisfiesLimit(after, ev.objective.Op, ev.objective.Value) }
 	late, pending := a.Faulted, 0
@@ -68,7 +68,7 @@ func (ev *objectiveEvaluator) evaluateAlertDelay(a *result.Alert) objectiveOutco
 	runs := result.FormatCount(a.Faulted, "run")
 	switch missed := a.Faulted - a.RunsWithFaultDetected() - pending; {
 	case missed > 0 && (a.False > 0 || a.DescribeProblemsWithoutFault() != ""):
-		return objectiveOutcome{verdict: result.Fail, estimate: e, reason: fmt.Sprintf("the fault did not set it off in %d of %s; %s", missed, runs, describeUnrelatedAlertFiring(a))}
+		return objectiveOutcome{verdict: result.Fail, estimate: e, reason: fmt.Sprintf("the fault did not trigger it in %d of %s; %s", missed, runs, describeUnrelatedAlertFiring(a))}
 	case missed > 0 && a.Error != "":
 		return objectiveOutcome{verdict: result.Fail, estimate: e, reason: fmt.Sprintf("it did not fire in %d of %s; the rule cannot be evaluated: %s", missed, runs, a.Error)}
 	case missed > 0:

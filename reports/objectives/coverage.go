@@ -124,15 +124,15 @@ func (c *trafficCoverage) noDataReason(metric string) string {
 	}
 	switch {
 	case isIdleProducer:
-		return "producer " + scope.producer + " wrote no record"
+		return "producer " + scope.producer + " wrote no records"
 	case scope.group != "":
-		return "no record was written that group " + scope.group + " reads"
+		return "no records were written to the topics that group " + scope.group + " reads"
 	case s == needsConsumedRecords:
-		return "no record was written that a group reads"
+		return "no records were written to a topic that a group reads"
 	case scope.topic != "":
-		return "no record was written to topic " + scope.topic
+		return "no records were written to topic " + scope.topic
 	}
-	return "no record was written"
+	return "no records were written"
 }
 
 // acksZeroNoDataReason returns why a metric about lost acknowledged records has no data: all
@@ -151,7 +151,7 @@ func (c *trafficCoverage) acksZeroNoDataReason(metricName string, scope metricSc
 	if len(producers) == 0 { // Treat the metric as having data, because the records came from a forwarding consumer group.
 		return ""
 	}
-	return "with acks=0 no record is acknowledged, so that no such loss is seen; judge records.lost.unconfirmed"
+	return "with acks=0, no record is acknowledged; set the objective on records.lost.unconfirmed instead"
 }
 
 // isAffectedByBrokerOverload reports whether brokers were overloaded and the metric depends on an

@@ -70,19 +70,19 @@ func TestObjectiveHasNoDataWithoutRecords(t *testing.T) {
 		wantReason    string // expected reason why the metric has no data, or "" if it has data
 	}{
 		{"both write", 9, 9, objectiveWithoutAggregate("records.lost.acked", opEqual, 0), ""},
-		{"nobody writes", 0, 0, objectiveWithoutAggregate("records.lost.acked", opEqual, 0), "no record was written"},
-		{"nobody writes: a stall", 0, 0, aggregateObjective(greatest, "produce.stall", opLess, 9), "no record was written"},
+		{"nobody writes", 0, 0, objectiveWithoutAggregate("records.lost.acked", opEqual, 0), "no records were written"},
+		{"nobody writes: a stall", 0, 0, aggregateObjective(greatest, "produce.stall", opLess, 9), "no records were written"},
 		{"nobody writes, and that is what is asked", 0, 0, objectiveWithoutAggregate("records.generated", opEqual, 0), ""},
 		{"one of two writes", 9, 0, objectiveWithoutAggregate("records.lost.acked", opEqual, 0), ""},
 		{"a topic", 9, 0, objectiveWithoutAggregate("records.lost.acked{topic=orders}", opEqual, 0), ""},
-		{"the other one", 9, 0, objectiveWithoutAggregate("records.lost.acked{topic=views}", opEqual, 0), "no record was written to topic views"},
-		{"a topic without a producer", 9, 9, objectiveWithoutAggregate("produce.availability{topic=invoices}", opGreater, 0.9), "no record was written to topic invoices"},
-		{"a producer that writes nothing", 0, 9, objectiveWithoutAggregate("records.lost.acked{producer=checkout}", opEqual, 0), "producer checkout wrote no record"},
+		{"the other one", 9, 0, objectiveWithoutAggregate("records.lost.acked{topic=views}", opEqual, 0), "no records were written to topic views"},
+		{"a topic without a producer", 9, 9, objectiveWithoutAggregate("produce.availability{topic=invoices}", opGreater, 0.9), "no records were written to topic invoices"},
+		{"a producer that writes nothing", 0, 9, objectiveWithoutAggregate("records.lost.acked{producer=checkout}", opEqual, 0), "producer checkout wrote no records"},
 		{"a group", 9, 9, aggregateObjective(greatest, "lag.time{group=billing}", opLess, 1), ""},
-		{"a group of a topic without records", 9, 9, aggregateObjective(greatest, "lag.time{group=billing-2}", opLess, 1), "no record was written that group billing-2 reads"},
+		{"a group of a topic without records", 9, 9, aggregateObjective(greatest, "lag.time{group=billing-2}", opLess, 1), "no records were written to the topics that group billing-2 reads"},
 		{"all groups, of which one reads", 9, 0, aggregateObjective(greatest, "lag.time", opLess, 1), ""},
-		{"all groups, and none reads", 0, 9, aggregateObjective(greatest, "lag.time", opLess, 1), "no record was written that a group reads"},
-		{"what nobody reads is not deleted too early", 9, 9, objectiveWithoutAggregate("records.lost.retention{topic=views}", opEqual, 0), "no record was written that a group reads"},
+		{"all groups, and none reads", 0, 9, aggregateObjective(greatest, "lag.time", opLess, 1), "no records were written to a topic that a group reads"},
+		{"what nobody reads is not deleted too early", 9, 9, objectiveWithoutAggregate("records.lost.retention{topic=views}", opEqual, 0), "no records were written to a topic that a group reads"},
 	} {
 		got := evaluateOnRuns(t, result.Simulated, newThreeTopicSpec(scenario.AcksAll), losslessRuns(30, c.checkout, c.web, 5), c.objective)[0]
 		if (got.Verdict == result.NoData) != (c.wantReason != "") || !strings.Contains(got.Words, c.wantReason) {

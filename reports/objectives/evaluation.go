@@ -17,12 +17,12 @@ type objectiveEvaluator struct {
 	ignoreMinRunCount bool // if true, an objective that holds in every run passes, however few runs there are
 }
 
-const nothingObservedReason = "no run had anything to observe"
+const nothingObservedReason = "no run has a value for this metric"
 
 // evaluateWithoutAggregate evaluates an objective without an aggregate function.
 func (ev *objectiveEvaluator) evaluateWithoutAggregate() objectiveOutcome {
 	if ev.metric.Kind == result.Distribution {
-		return objectiveOutcome{reason: "a distribution has no single value: ask for mean(), median(), max(), p99() or another quantile"}
+		return objectiveOutcome{reason: "this metric is a distribution; use mean(), median(), max(), p99() or another quantile"}
 	}
 	e := ev.results.EstimateMean(ev.metric)
 	required, exact := ev.requiredExactCount()
@@ -98,7 +98,7 @@ func (ev *objectiveEvaluator) evaluateCountInEveryRun(e result.Estimate, require
 func (ev *objectiveEvaluator) outcomeIfHeldInEveryRun(e result.Estimate, minRuns int) objectiveOutcome {
 	out := objectiveOutcome{verdict: result.Pass, estimate: e, reason: fmt.Sprintf("held in %d of %s", e.RunCount, result.FormatCount(e.RunCount, "run"))}
 	if unobserved := ev.results.Replications - e.RunCount; unobserved > 0 {
-		out.reason += fmt.Sprintf("; %s had nothing to observe", result.FormatCount(unobserved, "other"))
+		out.reason += fmt.Sprintf("; %s had no value", result.FormatCount(unobserved, "other"))
 	}
 	if e.RunCount < minRuns && !ev.ignoreMinRunCount {
 		out.markNeedsExactRunCount(minRuns)
@@ -193,16 +193,16 @@ func (ev *objectiveEvaluator) evaluateQuantile(q float64) objectiveOutcome {
 	distribution := ev.metric.Kind == result.Distribution
 	switch {
 	case e.RunCount == 0 && distribution && len(result.DropNaN(ev.metric.PerRunValues("mean"))) > 0:
-		return objectiveOutcome{reason: "a result file does not hold this quantile; run the scenario to judge it"}
+		return objectiveOutcome{reason: "the result file does not store this quantile; run the scenario to evaluate it"}
 	case e.RunCount == 0:
 		return objectiveOutcome{reason: nothingObservedReason}
 	case !e.CI95.Known() && e.RunCount >= result.MinRunsForQuantileInterval && distribution:
-		return objectiveOutcome{verdict: result.Inconclusive, estimate: e, reason: "a result file does not hold the interval; run the scenario to judge it"}
+		return objectiveOutcome{verdict: result.Inconclusive, estimate: e, reason: "the result file does not store the confidence interval; run the scenario to evaluate it"}
 	case distribution:
 		return ev.evaluateByConfidenceInterval(e, result.MinRunsForQuantileInterval)
 	}
 	if minRuns := ev.minRunsForQuantile(e, q); minRuns > e.RunCount {
-		out := objectiveOutcome{estimate: e, reason: result.FormatCount(e.RunCount, "run") + " cannot tell what so rare a run is like"}
+		out := objectiveOutcome{estimate: e, reason: result.FormatCount(e.RunCount, "run") + " cannot estimate such an extreme quantile"}
 		out.markNeedsMinRunCount(minRuns)
 		return out
 	}
@@ -212,7 +212,7 @@ func (ev *objectiveEvaluator) evaluateQuantile(q float64) objectiveOutcome {
 // evaluateProbability evaluates an objective on P(metric op value).
 func (ev *objectiveEvaluator) evaluateProbability() objectiveOutcome {
 	if ev.metric.Kind == result.Distribution {
-		return objectiveOutcome{reason: "a distribution has no single value a run to compare"}
+		return objectiveOutcome{reason: "P() needs one value per run, but this metric is a distribution"}
 	}
 	o := ev.objective
 	e := ev.results.EstimateFractionOfRuns(ev.metric, func(v float64) bool { return satisfiesLimit(v, o.InnerOp, o.InnerValue) })
@@ -234,7 +234,7 @@ func (ev *objectiveEvaluator) evaluateProbability() objectiveOutcome {
 func (ev *objectiveEvaluator) evaluateByConfidenceInterval(e result.Estimate, minRuns int) objectiveOutcome {
 	out := objectiveOutcome{estimate: e}
 	if !e.CI95.Known() {
-		out.reason = result.FormatCount(e.RunCount, "run") + " cannot tell"
+		out.reason = result.FormatCount(e.RunCount, "run") + " cannot give a confidence interval"
 		out.markNeedsMinRunCount(minRuns)
 		return out
 	}
@@ -247,7 +247,7 @@ func (ev *objectiveEvaluator) evaluateByConfidenceInterval(e result.Estimate, mi
 		out.reason = fmt.Sprintf("the interval of %s includes %s", result.FormatCount(e.RunCount, "run"), ev.formatValue(ev.objective.Value))
 		out.markNeedsEstimatedRunCount(ev.estimateRunsNeeded(e))
 	case e.RunCount < ev.results.Replications:
-		out.reason = fmt.Sprintf("%d of %s had something to observe", e.RunCount, result.FormatCount(ev.results.Replications, "run"))
+		out.reason = fmt.Sprintf("%d of %s had a value", e.RunCount, result.FormatCount(ev.results.Replications, "run"))
 	}
 	return out
 }

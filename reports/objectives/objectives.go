@@ -125,7 +125,7 @@ func (ev *objectiveEvaluator) evaluateAggregate() objectiveOutcome {
 	case scenario.AggregateProbability:
 		return ev.evaluateProbability()
 	}
-	return objectiveOutcome{reason: "nobody knows how to judge this aggregate"}
+	return objectiveOutcome{reason: "this aggregate function is not supported"}
 }
 
 // An objectiveOutcome is the verdict on one objective, together with the estimate and the reason

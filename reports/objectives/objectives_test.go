@@ -118,14 +118,14 @@ func TestObjectivesWithoutAggregateFunction(t *testing.T) {
 		},
 		{
 			"the estimate is the limit", objectiveWithoutAggregate("produce.stall", opLess, 10), stalls, result.Inconclusive,
-			"no number of runs is sure to settle it",
+			"more runs may not settle it",
 		},
 		{"greater", objectiveWithoutAggregate("produce.stall", opGreater, 8.5), stalls, result.Pass, ""},
 		{"a gauge equal to a value inside", objectiveWithoutAggregate("produce.stall", opEqual, 10.5), stalls, result.Inconclusive, "includes"},
 		{"a gauge equal to a value outside", objectiveWithoutAggregate("produce.stall", opEqual, 12), stalls, result.Fail, ""},
 		{"a gauge unequal to a value outside", objectiveWithoutAggregate("produce.stall", opNotEqual, 12), stalls, result.Pass, ""},
-		{"gaps are told", objectiveWithoutAggregate("lag.drain", opLess, 5), runsWithValues("lag.drain", 1, nan, 2, 1.5, nan), result.Pass, "3 of 5 runs had something to observe"},
-		{"only gaps", objectiveWithoutAggregate("lag.drain", opLess, 5), runsWithValues("lag.drain", nan, nan, nan), result.NoData, "no run had anything to observe"},
+		{"gaps are told", objectiveWithoutAggregate("lag.drain", opLess, 5), runsWithValues("lag.drain", 1, nan, 2, 1.5, nan), result.Pass, "3 of 5 runs had a value"},
+		{"only gaps", objectiveWithoutAggregate("lag.drain", opLess, 5), runsWithValues("lag.drain", nan, nan, nan), result.NoData, "no run has a value for this metric"},
 		{"one run", objectiveWithoutAggregate("produce.stall", opLess, 1000), runsWithValues("produce.stall", 1), result.Inconclusive, "1 run cannot tell; at least 2 are needed"},
 		{"a metric that is not there", objectiveWithoutAggregate("rebalances", opLess, 1), stalls, result.NoData, "the result has no metric rebalances"},
 		{"a count by its mean", objectiveWithoutAggregate("fencings", opLess, 2), runsWithValues("fencings", 1, 2, 1, 1, 1, 1, 1, 1), result.Pass, ""},
@@ -143,7 +143,7 @@ func TestExactCountMustHoldInEveryRun(t *testing.T) {
 		{"one exception of many", objectiveWithoutAggregate("fencings", opEqual, 1), append(identicalRuns("fencings", 99, 1), runsWithValues("fencings", 3)...), result.Fail, "exceeded in 1 of 100 runs, first in run 100 with 3"},
 		{"one exception of few", objectiveWithoutAggregate("fencings", opEqual, 1), runsWithValues("fencings", 1, 0, 3, 1), result.Fail, "missed in 2 of 4 runs, first in run 2 with 0"},
 		{"no more than 0 is 0", objectiveWithoutAggregate("fencings", opLessEqual, 0), identicalRuns("fencings", 20, 0), result.Inconclusive, "held in 20 of 20 runs; 29 would settle it"},
-		{"a gap is not a pass", objectiveWithoutAggregate("fencings", opEqual, 1), runsWithValues("fencings", 1, math.NaN()), result.Inconclusive, "held in 1 of 1 run; 1 other had nothing to observe; 29"},
+		{"a gap is not a pass", objectiveWithoutAggregate("fencings", opEqual, 1), runsWithValues("fencings", 1, math.NaN()), result.Inconclusive, "held in 1 of 1 run; 1 other had no value; 29"},
 		{"a gap does not hide an exception", objectiveWithoutAggregate("fencings", opEqual, 1), runsWithValues("fencings", math.NaN(), 2), result.Fail, "exceeded in 1 of 1 run, first in run 2"},
 		{"no loss that is known to be possible", objectiveWithoutAggregate("records.lost.acked", opEqual, 0), runsWithLoss(20, 1000), result.Inconclusive, "29 would settle it"},
 		{"no loss in enough runs", objectiveWithoutAggregate("records.lost.acked", opEqual, 0), runsWithLoss(30, 1000), result.Pass, "held in 30 of 30 runs"},
@@ -222,7 +222,7 @@ func TestObjectivesOnQuantilesOverRuns(t *testing.T) {
 			// An upper confidence bound on the p99 over n runs needs 0.99^n ≤ 0.025, so n must be
 			// at least 368.
 			"a high quantile of few", quantileObjective(0.99, "produce.stall", opLess, 60), identicalRuns("produce.stall", 20, 12), result.Inconclusive,
-			"20 runs cannot tell what so rare a run is like; at least 368 are needed",
+			"20 runs cannot estimate such an extreme quantile; at least 368 are needed",
 		},
 		{"a high quantile that is too high anyway", quantileObjective(0.95, "produce.stall", opLess, 60), identicalRuns("produce.stall", 20, 70), result.Fail, ""},
 	})
@@ -236,13 +236,13 @@ func TestObjectivesOnDistributions(t *testing.T) {
 		runs = append(runs, resulttest.NewRunBuilder().WithDistribution("produce.latency", 10e6+d, 20e6+d, 100e6+d))
 	}
 	runVerdictCases(t, []verdictCase{
-		{"no aggregate", objectiveWithoutAggregate("produce.latency", opLess, 1), runs, result.NoData, "ask for mean(), median()"},
+		{"no aggregate", objectiveWithoutAggregate("produce.latency", opLess, 1), runs, result.NoData, "use mean(), median()"},
 		{"its mean", aggregateObjective(scenario.AggregateMean, "produce.latency", opLess, 0.06), runs, result.Pass, ""},
 		{"its median", aggregateObjective(scenario.AggregateMedian, "produce.latency", opLess, 0.05), runs, result.Pass, ""},
 		{"its p99", quantileObjective(0.99, "produce.latency", opLess, 0.1), runs, result.Fail, ""},
 		{"its maximum", aggregateObjective(scenario.AggregateMax, "produce.latency", opLess, 0.12), runs, result.Pass, "held in 20 of 20 runs"},
 		{"its minimum", aggregateObjective(scenario.AggregateMin, "produce.latency", opGreater, 0.02), runs, result.Fail, "missed in at least one run"},
-		{"no share of it", probabilityObjective("produce.latency", opLess, 1, opGreater, 0.5), runs, result.NoData, "no single value"},
+		{"no share of it", probabilityObjective("produce.latency", opLess, 1, opGreater, 0.5), runs, result.NoData, "needs one value per run"},
 		{"of few runs", quantileObjective(0.99, "produce.latency", opLess, 9), runs[:5], result.Inconclusive, "5 runs cannot tell; at least 6 are needed"},
 		{"of none", quantileObjective(0.5, "produce.latency", opLess, 9), []*resulttest.RunBuilder{resulttest.NewRunBuilder().WithDistribution("produce.latency")}, result.NoData, "no run"},
 	})
@@ -258,7 +258,7 @@ func TestProbabilityObjectives(t *testing.T) {
 			"a rare event", probabilityObjective("records.lost.acked", opGreater, 0, opLessEqual, 1e-6), runsWithLoss(20, 1000), result.Inconclusive,
 			"seen in 0 of 20 runs; about 3,700,000 runs would settle it",
 		},
-		{"never cannot be shown", probabilityObjective("records.lost.acked", opGreater, 0, opLessEqual, 0), runsWithLoss(20, 1000), result.Inconclusive, "no number of runs"},
+		{"never cannot be shown", probabilityObjective("records.lost.acked", opGreater, 0, opLessEqual, 0), runsWithLoss(20, 1000), result.Inconclusive, "may not settle it"},
 		// The 95 % interval for 19 of 20 runs is 75.13 … 99.87 %.
 		{"too often", probabilityObjective("fencings", opGreater, 0, opLess, 0.7), append(identicalRuns("fencings", 19, 1), identicalRuns("fencings", 1, 0)...), result.Fail, ""},
 		{"perhaps", probabilityObjective("fencings", opGreater, 0, opLess, 0.9), append(identicalRuns("fencings", 19, 1), identicalRuns("fencings", 1, 0)...), result.Inconclusive, "seen in 19 of 20 runs"},
@@ -309,7 +309,7 @@ func TestStoredResultIsEvaluatedWithoutQuantileSketches(t *testing.T) {
 			t.Errorf("objective %d: %v (%s), want %v", i, got[i].Verdict, got[i].Words, want[i])
 		}
 	}
-	if !strings.Contains(got[3].Words, "does not hold the interval") || !strings.Contains(got[4].Words, "does not hold this quantile") {
+	if !strings.Contains(got[3].Words, "does not store the confidence interval") || !strings.Contains(got[4].Words, "does not store this quantile") {
 		t.Errorf("words: %q, %q", got[3].Words, got[4].Words)
 	}
 }

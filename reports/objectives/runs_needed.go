@@ -130,7 +130,7 @@ func (out *objectiveOutcome) markNeedsMinRunCount(runs int) {
 func (out *objectiveOutcome) markNeedsEstimatedRunCount(runs int) {
 	out.verdict = result.Inconclusive
 	if runs == infiniteRunsNeeded {
-		out.reason += "; no number of runs is sure to settle it, as the estimate lies on the limit"
+		out.reason += "; the estimate equals the limit, so more runs may not settle it"
 		return
 	}
 	out.runsNeeded = max(runs, out.estimate.RunCount+1)

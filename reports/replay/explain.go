@@ -71,7 +71,7 @@ func (r *Replayer) writeScalingExplanation(ctx context.Context, text *bytes.Buff
 		return nil
 	case len(set.Decisions) == 0:
 		if requested {
-			fmt.Fprintf(text, "\nNo autoscaler of %s decided anything.\n", spec.Name)
+			fmt.Fprintf(text, "\nThe autoscalers of %s made no decisions.\n", spec.Name)
 		}
 		return nil
 	}
@@ -106,7 +106,7 @@ func (q ExplainRequest) writeUnexplainedMetricHints(text *bytes.Buffer, explaine
 		for _, group := range groups {
 			for k := slices.Index(group, x.metric) + 1; k > 0 && k < len(group); k++ {
 				if n := explain.SelectRun(set, group[k], q.RunNumber); n >= 0 && !slices.Contains(explained, metricOccurrence{group[k], n}) {
-					fmt.Fprintf(text, "\n%s happened too, first in run %d: --explain=%s tells of it.\n", group[k], n+1, strings.TrimPrefix(group[k], "records."))
+					fmt.Fprintf(text, "\n%s also occurred, first in run %d. Use --explain=%s to see why.\n", group[k], n+1, strings.TrimPrefix(group[k], "records."))
 				}
 			}
 		}
@@ -118,7 +118,7 @@ func (q ExplainRequest) writeUnexplainedMetricHints(text *bytes.Buffer, explaine
 func writeMetricsThatDidNotOccur(text *bytes.Buffer, missing [][]string, replication int, set *result.Set) {
 	where := fmt.Sprintf("any of the %d runs", set.Replications)
 	if set.Replications == 1 {
-		where = "the one run"
+		where = "the only run"
 	}
 	if replication != 0 {
 		where = fmt.Sprintf("run %d", replication)

@@ -67,7 +67,7 @@ func (q ExplainRequest) metricGroups() ([][]string, error) {
 			metric = "records." + name
 		}
 		if !slices.Contains(explain.ExplainableMetrics(), metric) {
-			return nil, fmt.Errorf("--explain=%s: there are all, loss, duplicate, stall, lag, requests, autoscaler, and %s", name, strings.Join(explain.ExplainableMetrics(), ", "))
+			return nil, fmt.Errorf("--explain=%s is not recognized; use all, loss, duplicate, stall, lag, requests, autoscaler or one of %s", name, strings.Join(explain.ExplainableMetrics(), ", "))
 		}
 		groups = append(groups, []string{metric})
 	}

@@ -66,10 +66,10 @@ func (q ExplainRequest) yearlyMetricGroups() ([][]string, error) {
 }
 
 func writeIncidentExplanation(text *bytes.Buffer, log *eventlog.Log, cause models.IncidentCause, metric string, width int) error {
-	fmt.Fprintf(text, "\n%s, most of it where %s:\none of %s such incidents a run\n", metric, cause.Description, result.FormatNumber(cause.ExpectedCountPerRun))
+	fmt.Fprintf(text, "\n%s, main cause: %s\nOne such incident (%s expected per run):\n", metric, cause.Description, result.FormatNumber(cause.ExpectedCountPerRun))
 	explanation, found := explain.Explain(log, metric)
 	if !found {
-		_, err := fmt.Fprintln(text, "Nothing of the kind happened in it: that takes more hours, or more luck.")
+		_, err := fmt.Fprintln(text, "It did not occur in this incident, because it is rare or takes longer to develop.")
 		return err
 	}
 	return explain.Write(text, &explanation, width)

@@ -121,7 +121,7 @@ func writeSettingRows(out *bytes.Buffer, rows []scenario.EffectiveSetting, width
 
 // describeOrigin describes where a setting's value comes from and whether it is modelled.
 func describeOrigin(e scenario.EffectiveSetting) string {
-	text := cmp.Or(e.SourceLocation, "follows from other settings")
+	text := cmp.Or(e.SourceLocation, "derived from other settings")
 	if e.DefaultSource != "" {
 		text = "default of " + e.DefaultSource
 	}

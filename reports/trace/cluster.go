@@ -15,7 +15,7 @@ func (t *tracer) traceServerEvents() {
 	}
 	for i := range t.Fencings {
 		f := &t.Fencings[i]
-		t.addInstantEvent(t.serverPID(f.Broker), lifecycleThreadID, f.At, "found silent", "fencing", eventArg{name: "last heartbeat", text: fmt.Sprintf("%.6f s", f.LastHeartbeat.Seconds())})
+		t.addInstantEvent(t.serverPID(f.Broker), lifecycleThreadID, f.At, "session expired", "fencing", eventArg{name: "last heartbeat", text: fmt.Sprintf("%.6f s", f.LastHeartbeat.Seconds())})
 	}
 	for i := range t.BrokerRegistrationChanges {
 		b := &t.BrokerRegistrationChanges[i]
@@ -156,10 +156,10 @@ func (t *tracer) tracePartitionChange(p int32, e *eventlog.PartitionChange) {
 	case eventlog.NoElection:
 	}
 	if out := e.Before.ISR &^ e.After.ISR; out != 0 {
-		mark("ISR loses "+t.Partitions[p].FormatReplicaSet(out), "isr")
+		mark("ISR shrinks, removing "+t.Partitions[p].FormatReplicaSet(out), "isr")
 	}
 	if in := e.After.ISR &^ e.Before.ISR; in != 0 {
-		mark("ISR gets "+t.Partitions[p].FormatReplicaSet(in), "isr")
+		mark("ISR expands, adding "+t.Partitions[p].FormatReplicaSet(in), "isr")
 	}
 }
 

@@ -28,7 +28,7 @@ type TooLargeError struct{ EventCount, Limit int }
 
 // Error describes the problem and suggests how to get a smaller trace.
 func (e *TooLargeError) Error() string {
-	return fmt.Sprintf("the trace would have %s events, and more than %s no browser loads; make the run smaller, as in --set duration=20s, or lower its rates",
+	return fmt.Sprintf("the trace would have %s events, but browsers cannot load more than %s; shorten the run, as in --set duration=20s, or lower its rates",
 		result.FormatNumber(float64(e.EventCount)), result.FormatNumber(float64(e.Limit)))
 }
 

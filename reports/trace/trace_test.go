@@ -234,7 +234,7 @@ func TestTraceShowsLeaderCrashAndRecovery(t *testing.T) {
 		{"i broker_crash", 1},
 		{"X down (killed)", 1},
 		{"X starting", 1},
-		{"i found silent", 1},
+		{"i session expired", 1},
 		{"i fenced", 1},
 		{"i unfenced", 1},
 		{"s produce", countProduceAppends(s)},

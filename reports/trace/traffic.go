@@ -40,7 +40,7 @@ func (t *tracer) traceProducers() {
 			t.add(event{at: e.At, phase: 'e', pid: t.firstPIDs.producer + b.Producer, tid: partitionThreadID(b.Partition), id: int64(e.Batch), name: "batch", category: "batch"})
 		}
 		if e.Outcome != eventlog.Acked {
-			t.addInstantEvent(t.firstPIDs.producer+b.Producer, partitionThreadID(b.Partition), e.At, "batch given up", "loss", eventArg{name: "batch", value: int64(e.Batch)}, eventArg{name: "records", value: int64(b.RecordCount)})
+			t.addInstantEvent(t.firstPIDs.producer+b.Producer, partitionThreadID(b.Partition), e.At, "batch failed", "loss", eventArg{name: "batch", value: int64(e.Batch)}, eventArg{name: "records", value: int64(b.RecordCount)})
 		}
 	}
 	for id, open := range begun {
@@ -115,7 +115,7 @@ func (t *tracer) traceLogAppends() {
 // the last leader append that the follower replicates.
 func (t *tracer) traceFollowerAppend(k *eventlog.FollowerAppend, logs [][]flowArrowEndpoint, baseOffsets [][]int64) {
 	here := flowArrowEndpoint{k.At, t.serverPID(k.Broker), partitionThreadID(k.Partition)}
-	t.addDurationEvent(here.pid, here.tid, k.At, k.At+minTraceEventDuration, fmt.Sprintf("copy from broker %d", k.Leader+1), "replicate",
+	t.addDurationEvent(here.pid, here.tid, k.At, k.At+minTraceEventDuration, fmt.Sprintf("replicate from broker %d", k.Leader+1), "replicate",
 		eventArg{name: "offset", value: k.BaseOffset}, eventArg{name: "records", value: k.EndOffset - k.BaseOffset})
 	if from, found := lastAppendBelowOffset(logs[k.Partition], baseOffsets[k.Partition], k.EndOffset, t.serverPID(k.Leader)); found {
 		t.addFlowArrow(from, here, "replicate")
@@ -171,7 +171,7 @@ func (t *tracer) traceConsumerGroups() {
 	for i := range t.AssignmentChanges {
 		o := &t.AssignmentChanges[i]
 		pid, tid := t.memberThreadIDs(o.Member, fetchThreadOffset)
-		name := "gives up "
+		name := "releases "
 		if o.IsAssigned {
 			name = "is assigned "
 		}
@@ -228,7 +228,7 @@ func (t *tracer) traceConsumerPolls() {
 			return
 		}
 		pid, tid := t.memberThreadIDs(i, pollThreadOffset)
-		t.addDurationEvent(pid, tid, t.Polls[firstPoll[i]-1].At, e.At, "at work", "process", eventArg{name: "records", value: records[i]})
+		t.addDurationEvent(pid, tid, t.Polls[firstPoll[i]-1].At, e.At, "processing", "process", eventArg{name: "records", value: records[i]})
 		firstPoll[i], records[i] = 0, 0
 	}
 	for i := range t.PollProcessingEnds {

@@ -29,7 +29,7 @@ func (r *metricRowState) describeValuesOutsideInterval() string {
 		}
 	}
 	if below+above == 0 {
-		return figures + "; further to one side than chance goes"
+		return figures + "; significantly biased to one side"
 	}
 	return fmt.Sprintf("%s; %s, by %s%s", figures, describeCountsOutsideInterval(below, above, len(values)), upToPrefix(below+above > 1), result.FormatQuantity(maxDistance, r.Unit))
 }
@@ -84,16 +84,16 @@ func (s *ScenarioResult) explain() []string {
 	switch {
 	case s.Verdict != NoData:
 	case s.MeasuredRuns < minRepetitions:
-		return append(out, fmt.Sprintf("No data: %s; at least %d are needed, because a single one cannot be told from a mishap.",
+		return append(out, fmt.Sprintf("No data: %s; at least %d are needed to rule out a one-off disturbance.",
 			result.FormatCount(s.MeasuredRuns, "repetition"), minRepetitions))
 	case s.SimulatedRuns < minSimulatedRuns:
-		return append(out, fmt.Sprintf("No data: %s; at least %d are needed for an interval of 95 %%.",
+		return append(out, fmt.Sprintf("No data: %s; at least %d are needed for a 95 %% interval.",
 			result.FormatCount(s.SimulatedRuns, "run"), minSimulatedRuns))
 	default:
-		return append(out, "No data: nothing was observed on both sides that could have come out otherwise.")
+		return append(out, "No data: no metric that can vary was both predicted and measured.")
 	}
 	if s.Verdict == Fail && s.AdjustedPValue <= scenarioSignificanceLevel {
-		out = append(out, fmt.Sprintf("%d of %d values are covered where at least %d should be.",
+		out = append(out, fmt.Sprintf("Only %d of %d values are inside their intervals; at least %d are required.",
 			s.Summary.ValuesInsideInterval, s.Summary.MeasuredValueCount, s.Summary.MinCoveredValues))
 	}
 	var missed []*MetricRow
@@ -113,7 +113,7 @@ func (s *ScenarioResult) explain() []string {
 
 // FailedPredictionPrefix starts the explanation for a metric whose measured values are so far from
 // the prediction that the verification fails.
-const FailedPredictionPrefix = "Grossly off: "
+const FailedPredictionPrefix = "Far off: "
 
 // severityPrefix returns the first words of the explanation for a metric. They state how seriously
 // the measurement differs from the prediction.
@@ -132,10 +132,10 @@ func (r *MetricRow) severityPrefix() string {
 // explain describes the overall verdict in sentences.
 func (v *Verification) explain() []string {
 	p := &v.OverallSummary
-	least, ending := p.MinCoveredValues, "A right model fails at most once in 20 such verifications."
+	least, ending := p.MinCoveredValues, "A correct model fails at most 1 in 20 verifications."
 	if v.CoverageGate != nil {
 		least = v.CoverageGate.MinCoveredValues
-		ending = fmt.Sprintf("Judged by everything together alone: a model whose intervals cover %s fails in %s of such verifications.",
+		ending = fmt.Sprintf("Only the overall coverage decides the verdict: a model whose intervals cover %s fails %s of verifications.",
 			result.FormatPercent(v.CoverageGate.MinCoverage), result.FormatPercent(pooledSignificanceLevel))
 	}
 	out := []string{}
@@ -154,10 +154,10 @@ func (v *Verification) explain() []string {
 		}
 	}
 	if n := v.countRows(func(r *MetricRow) bool { return r.Verdict == Fail }); n > 0 {
-		out = append(out, fmt.Sprintf("%s grossly off, which chance does to any row in at most 1 of 100 right models.", result.FormatCount(n, "row")+isOrAre(n)))
+		out = append(out, fmt.Sprintf("%s far off, which happens by chance in at most 1 of 100 verifications of a correct model.", result.FormatCount(n, "row")+isOrAre(n)))
 	}
 	if n := v.countRows(func(r *MetricRow) bool { return r.Verdict == Pass && r.AdjustedPValue <= metricSignificanceLevel }); n > 0 {
-		out = append(out, fmt.Sprintf("%s further off than chance goes, but by %s at most: too little to fail.",
+		out = append(out, fmt.Sprintf("%s significantly off, but by at most %s, which is within the tolerance.",
 			result.FormatCount(n, "row")+isOrAre(n), result.FormatPercent(relativeIntervalTolerance)))
 	}
 	if len(failed) > 0 && len(v.Scenarios) > 1 {
@@ -167,11 +167,11 @@ func (v *Verification) explain() []string {
 		out = append(out, "No data: "+strings.Join(lacking, ", ")+".")
 	}
 	if u := p.CoverageWithoutDisturbedRuns; u != nil && u.MeasuredValueCount > 0 {
-		out = append(out, fmt.Sprintf("Without the disturbed repetitions %s of %s (%s).",
+		out = append(out, fmt.Sprintf("Without the disturbed repetitions, %s of %s are inside (%s).",
 			result.FormatNumber(float64(u.ValuesInsideInterval)), result.FormatNumber(float64(u.MeasuredValueCount)), result.FormatPercent(float64(u.ValuesInsideInterval)/float64(u.MeasuredValueCount))))
 	}
 	if !math.IsNaN(float64(p.RelativeError)) {
-		out = append(out, fmt.Sprintf("Medians are off by %s in the median.", result.FormatPercent(float64(p.RelativeError))))
+		out = append(out, fmt.Sprintf("The typical error of a predicted median is %s.", result.FormatPercent(float64(p.RelativeError))))
 	}
 	return append(out, ending)
 }

@@ -49,7 +49,7 @@ func (in *ScenarioInput) validate() error {
 	}
 	for _, p := range in.Predicted {
 		if p.Scenario != in.Measured.Scenario || p.SpecSHA256 != in.Measured.SpecSHA256 {
-			return fmt.Errorf("the prediction is of %s (spec %.12s) and the measurement of %s (spec %.12s): they cannot be compared",
+			return fmt.Errorf("the prediction is for %s (spec %.12s) but the measurement is for %s (spec %.12s), so they cannot be compared",
 				p.Scenario, p.SpecSHA256, in.Measured.Scenario, in.Measured.SpecSHA256)
 		}
 	}

@@ -48,9 +48,9 @@ func TestValueSlightlyOutsidePredictionIntervalPasses(t *testing.T) {
 			if r.ValuesInsideInterval != 0 || r.AdjustedPValue > metricSignificanceLevel {
 				t.Errorf("%d covered with P %v, want none with less than %v", r.ValuesInsideInterval, r.AdjustedPValue, metricSignificanceLevel)
 			}
-			prefix, summary := "Grossly off: ", "1 row is grossly off"
+			prefix, summary := "Far off: ", "1 row is far off"
 			if c.want == Pass {
-				prefix, summary = "Missed by 1 % at most: ", "1 row is further off than chance goes, but by 1 % at most: too little to fail."
+				prefix, summary = "Missed by 1 % at most: ", "1 row is significantly off, but by at most 1 %, which is within the tolerance."
 			}
 			if explanation := strings.Join(v.Scenarios[0].Explanation, "\n"); !strings.Contains(explanation, prefix+c.metric) {
 				t.Errorf("the scenario's words are %q", explanation)

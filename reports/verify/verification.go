@@ -232,7 +232,7 @@ func Read(r io.Reader) (*Verification, error) {
 		return nil, fmt.Errorf("this is not a verification: %w", err)
 	}
 	if _, err := decoder.Token(); !errors.Is(err, io.EOF) {
-		return nil, errors.New("this is not a verification: something follows after its end")
+		return nil, errors.New("this is not a verification: there is extra data after the JSON value")
 	}
 	if v.Verdict == "" || v.TestParameters.Confidence == 0 {
 		return nil, errors.New("this is not a verification: verdict or method is missing")

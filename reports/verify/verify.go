@@ -58,7 +58,7 @@ func newComparison(inputs []ScenarioInput, resamples int) (*comparison, error) {
 			return nil, err
 		}
 		if slices.ContainsFunc(all, func(s *comparedScenario) bool { return s.input.Measured.Scenario == in.Measured.Scenario }) {
-			return nil, fmt.Errorf("the scenario %s is here twice", in.Measured.Scenario)
+			return nil, fmt.Errorf("scenario %s appears twice", in.Measured.Scenario)
 		}
 		all = append(all, newComparedScenario(in, resamples))
 	}

@@ -177,7 +177,7 @@ func TestExplanationNamesFailedScenario(t *testing.T) {
 		t.Errorf("the words do not name it: %s", explanation)
 	}
 	first := v.Scenarios[0].Explanation[0] + v.Scenarios[0].Explanation[1]
-	if !strings.Contains(first, "s predicted") || !strings.Contains(strings.Join(v.Scenarios[0].Explanation, " "), "Grossly off: leader.failover p50: ") {
+	if !strings.Contains(first, "s predicted") || !strings.Contains(strings.Join(v.Scenarios[0].Explanation, " "), "Far off: leader.failover p50: ") {
 		t.Errorf("the words do not say what is off: %q", v.Scenarios[0].Explanation)
 	}
 }
@@ -202,7 +202,7 @@ func TestCoverageGateUsesOnlyOverallCoverage(t *testing.T) {
 	}
 	v = c.verifyWithMinCoverage(t, 1, 0.95)
 	explanation := strings.Join(v.Explanation, " ")
-	if v.ExitCode() != 0 || !strings.Contains(explanation, "Judged by everything together alone") || !strings.Contains(explanation, "Failed: scenario-0.") {
+	if v.ExitCode() != 0 || !strings.Contains(explanation, "Only the overall coverage decides the verdict") || !strings.Contains(explanation, "Failed: scenario-0.") {
 		t.Errorf("exit code %d, want 0; the words are %q", v.ExitCode(), explanation)
 	}
 	c = syntheticVerification{scenarioCount: 6, mispredictedScenarioCount: 6, repetitions: 2, hardwareProfileCount: 1, predictionGenerator: failoverGenerator(6), measurementGenerator: failoverGenerator(9)}
@@ -401,8 +401,8 @@ func TestTooFewSamplesGiveNoDataVerdict(t *testing.T) {
 		replications, repetitions int
 		explanation               string
 	}{
-		{"one repetition", 400, 1, "No data: 1 repetition; at least 2 are needed, because a single one cannot be told from a mishap."},
-		{"38 runs", 38, 5, "No data: 38 runs; at least 39 are needed for an interval of 95 %."},
+		{"one repetition", 400, 1, "No data: 1 repetition; at least 2 are needed to rule out a one-off disturbance."},
+		{"38 runs", 38, 5, "No data: 38 runs; at least 39 are needed for a 95 % interval."},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
@@ -452,7 +452,7 @@ func TestDisturbedRepetitionsAreCountedAndReported(t *testing.T) {
 	if u := v.OverallSummary.CoverageWithoutDisturbedRuns; u == nil || *u != (CoverageCount{3, 3}) {
 		t.Errorf("undisturbed %v, want 3 of 3", u)
 	}
-	if explanation := strings.Join(v.Explanation, " "); !strings.Contains(explanation, "Without the disturbed repetitions 3 of 3 (100 %).") {
+	if explanation := strings.Join(v.Explanation, " "); !strings.Contains(explanation, "Without the disturbed repetitions, 3 of 3 (100 %).") {
 		t.Errorf("the words do not say so: %s", explanation)
 	}
 }

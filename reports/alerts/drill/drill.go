@@ -162,7 +162,7 @@ func (f *failure) describeImpact() string {
 		parts = append(parts, "loses "+result.FormatCount(int(math.Ceil(result.RoundSignificant(f.meanLostRecordsPerRun, 3))), "record"))
 	}
 	if len(f.violatedObjectives) > 0 {
-		parts = append(parts, "breaks "+strings.Join(f.violatedObjectives, ", "))
+		parts = append(parts, "violates "+strings.Join(f.violatedObjectives, ", "))
 	}
 	return strings.Join(parts, ", ")
 }

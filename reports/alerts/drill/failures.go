@@ -65,14 +65,14 @@ func (d *Drill) planFailures() {
 	add(failure{name: "a broker freezes", expectedAlertName: brokerDownAlert}, peak, leaderFaultBuilder(scenario.BrokerPause, forever))
 	add(failure{name: "two brokers die", expectedAlertName: underMinISRAlert}, peak, twoBrokerCrashFaults)
 	add(failure{name: "a rack is lost", expectedAlertName: underReplicatedAlert}, peak, rackLossFaults)
-	add(failure{name: "a leader is cut off from the other servers", expectedAlertName: underReplicatedAlert}, peak, leaderIsolationFaults)
-	add(failure{name: "most controllers die", expectedAlertName: noControllerAlert}, peak, quorumLossFaults)
+	add(failure{name: "a leader is cut off from the other brokers and controllers", expectedAlertName: underReplicatedAlert}, peak, leaderIsolationFaults)
+	add(failure{name: "the controllers lose their quorum", expectedAlertName: noControllerAlert}, peak, quorumLossFaults)
 	add(failure{name: "a broker crashes and is back in 30 s"}, peak, leaderFaultBuilder(scenario.BrokerCrash, 30*time.Second))
 	add(failure{name: "a leader pauses for 15 s"}, peak, leaderFaultBuilder(scenario.BrokerPause, 15*time.Second))
 	add(failure{name: "a broker loses its disks and is back in 2 min"}, peak, leaderFaultBuilder(scenario.DiskLoss, 2*time.Minute))
 	add(failure{name: "a consumer crashes and is back in 1 min"}, peak, consumerFaultBuilder(scenario.ConsumerCrash, 1, time.Minute, 0))
 	add(failure{name: "a consumer hangs", expectedAlertName: partitionLagAlert}, peak, consumerFaultBuilder(scenario.SlowDownstream, 1, forever, 0.01))
-	add(failure{name: "consumers manage 70 % of the load", expectedAlertName: lagHighAlert}, peak, consumerFaultBuilder(scenario.SlowDownstream, 0, forever, 0.7))
+	add(failure{name: "consumers handle only 70 % of the load", expectedAlertName: lagHighAlert}, peak, consumerFaultBuilder(scenario.SlowDownstream, 0, forever, 0.7))
 	add(failure{name: "all consumers die", expectedAlertName: lagHighAlert}, peak, consumerFaultBuilder(scenario.ConsumerCrash, 0, forever, 0))
 	if slices.ContainsFunc(allRateCurves(d.faultFreeSpec), func(c *scenario.RateCurve) bool { return trough(c) > 0 && peak(c) > 1.5*trough(c) }) {
 		add(failure{name: "all consumers die at the lowest load", expectedAlertName: lagHighAlert}, trough, consumerFaultBuilder(scenario.ConsumerCrash, 0, forever, 0))
@@ -99,7 +99,7 @@ func (d *Drill) planUserDefinedFailures() {
 			n++
 		}
 		spec.Faults, spec.Replications, spec.Duration = faults[:n:n], d.RunsPerFailure, max(spec.Duration, faults[0].At+d.DetectionDeadline+time.Second)
-		f := &failure{name: "the scenario's own (" + result.NewAbout(&spec).Faults[0].Describe(), spec: &spec, startsAt: faults[0].At, isUserDefined: true}
+		f := &failure{name: "the scenario's fault (" + result.NewAbout(&spec).Faults[0].Describe(), spec: &spec, startsAt: faults[0].At, isUserDefined: true}
 		if n > 1 {
 			f.name += fmt.Sprintf(", and %d more", n-1)
 		}
@@ -110,7 +110,7 @@ func (d *Drill) planUserDefinedFailures() {
 		d.failures, faults = append(d.failures, f), faults[n:]
 	}
 	if len(faults) > 0 {
-		d.skippedFailures = append(d.skippedFailures, fmt.Sprintf("%s of the scenario's own: the first %d failures of a week at most are taken", result.FormatCount(len(faults), "fault"), maxUserDefinedFailures))
+		d.skippedFailures = append(d.skippedFailures, fmt.Sprintf("%s from the scenario: only the first %d failures are tested, and only in scenarios of up to a week", result.FormatCount(len(faults), "fault"), maxUserDefinedFailures))
 	}
 }
 

@@ -176,11 +176,11 @@ func (d *Drill) consumerDeploymentFaults(group scenario.Target, at time.Duration
 
 func (d *Drill) describeHealthyDay() string {
 	seconds := func(t time.Duration) string { return result.FormatQuantity(t.Seconds(), "s") }
-	text := fmt.Sprintf("the load with %s of noise, a deploy of each group, garbage collection that stops a broker for %s and a member of each group %d times for %s; "+
-		"once a week a rolling restart that takes each broker away for %s",
+	text := fmt.Sprintf("traffic with %s noise, a deployment of each group, a GC pause of %s on one broker, and %d GC "+
+		"pauses of %s in each group; once a week, a rolling restart stops each broker for %s",
 		result.FormatPercent(relativeLoadStdDev), seconds(brokerGCPause), len(gcPauseWindowStarts()), seconds(consumerGCPause), seconds(d.rollingRestartFault(scenario.Target{}, 0).Duration))
 	if d.modelName == "batch" {
-		text += "; all in " + seconds(batchModelDayLength) + ", as the scenario cannot run as a day"
+		text += "; all of this is compressed into " + seconds(batchModelDayLength) + ", because the flow model cannot run this scenario"
 	}
 	return text
 }

@@ -94,22 +94,22 @@ func (d *Drill) clusterRuleTemplates(c int) []ruleTemplate {
 	all := []ruleTemplate{
 		{
 			name: offlinePartitionsAlert, scopeLabels: scope, expr: "max(" + jmx("kafka_controller_kafkacontroller_offlinepartitionscount") + ") > 0", severity: "critical",
-			summary:             "{{ $value }} partitions have no leader: nobody can write or read them.",
-			firstResponseAdvice: "Start the broker that led them last; kafka-topics.sh --describe --unavailable-partitions names them. An unclean election loses acknowledged records.",
+			summary:             "{{ $value }} partitions are offline: they have no leader and cannot be written or read.",
+			firstResponseAdvice: "List them with kafka-topics.sh --describe --unavailable-partitions, and restart their last leader. An unclean leader election would lose acknowledged records.",
 		}, {
 			name: uncleanElectionAlert, scopeLabels: scope, severity: "critical",
 			expr:                "max(increase(" + jmx("kafka_controller_controllerstats_uncleanleaderelections_total") + "[" + d.rateWindow() + "])) > 0",
-			summary:             "A replica that was not in sync became leader: acknowledged records may be gone.",
-			firstResponseAdvice: "Find the partitions in the controller's log, and tell their producers from when on to send again.",
+			summary:             "An out-of-sync replica was elected leader. Acknowledged records may have been lost.",
+			firstResponseAdvice: "Find the affected partitions and times in the controller log, and have their producers resend the records.",
 		}, {
 			name: noControllerAlert, scopeLabels: scope, minForDurationInScrapes: 1, severity: "critical",
 			expr:                "(sum(" + jmx("kafka_controller_kafkacontroller_activecontrollercount") + ") or vector(0)) != 1",
-			summary:             "The cluster has {{ $value }} active controllers: no leader is elected when a broker fails.",
-			firstResponseAdvice: "Bring back a majority of the controllers; kafka-metadata-quorum.sh describe --status shows who is missing. Restart no broker meanwhile.",
+			summary:             "The cluster has {{ $value }} active controllers instead of 1. Leaders cannot fail over.",
+			firstResponseAdvice: "Restore the controller quorum. kafka-metadata-quorum.sh describe --status shows which voters are missing. Do not restart any broker until then.",
 		}, {
 			name: brokerDownAlert, scopeLabels: scope, expr: jmx("up") + " == 0", severity: "critical",
-			summary:             "{{ $labels.instance }} has not answered for longer than a restart takes.",
-			firstResponseAdvice: "See whether its process runs and what its log ends with. Restart no other broker until it is back in sync.",
+			summary:             "{{ $labels.instance }} has been down for longer than a normal restart.",
+			firstResponseAdvice: "Check the broker's process and the end of its log. Do not restart another broker until this one is back in sync.",
 		},
 	}
 	if !slices.ContainsFunc(d.faultFreeSpec.Groups, func(g scenario.Group) bool { return g.Cluster == c }) {
@@ -138,22 +138,22 @@ func (d *Drill) topicRuleTemplates(t int) (all []ruleTemplate) {
 		all = append(all, ruleTemplate{
 			name: underMinISRAlert, scopeLabels: scope, expr: anyPartition("underminisr"), severity: "critical",
 			summary:             fmt.Sprintf("{{ $value }} partitions of %s have fewer than %d in-sync replicas: writes with acks=all are rejected, and consumers get no new records.", topic.Name, minISR),
-			firstResponseAdvice: "Bring back the brokers that kafka-topics.sh --describe --under-min-isr-partitions lacks in the ISR, before producers give up.",
+			firstResponseAdvice: "Run kafka-topics.sh --describe --under-min-isr-partitions, and restore the brokers that are missing from the ISR before producers time out.",
 		})
 	}
 	if topic.ReplicationFactor > 1 {
 		all = append(all, ruleTemplate{
 			name: underReplicatedAlert, scopeLabels: scope, expr: anyPartition("underreplicated"), severity: "warning",
-			summary:             "{{ $value }} partitions of " + topic.Name + " have lacked a replica for longer than a restart takes.",
-			firstResponseAdvice: "Find the broker that they have in common with kafka-topics.sh --describe --under-replicated-partitions, and look at its process, disk and network.",
+			summary:             "{{ $value }} partitions of " + topic.Name + " have been under-replicated for longer than a normal restart.",
+			firstResponseAdvice: "Run kafka-topics.sh --describe --under-replicated-partitions to find the broker that is missing from the ISR. Check its process, disk and network.",
 		})
 	}
 	if offeredRecordsPerSecond(d.faultFreeBaseline.spec, t) > 0 {
 		all = append(all, ruleTemplate{
 			name: topicSilentAlert, scopeLabels: scope, conditionKind: alertBelowThreshold, severity: "warning",
 			expr:                "sum(rate(" + d.metricSelector("kafka_server_brokertopicmetrics_messagesin_total", scenario.JobKafka, topic.Cluster, label) + "[" + d.rateWindow() + "]))",
-			summary:             topic.Name + " gets {{ $value | humanize }} records a second, far less than at any time of a healthy day.",
-			firstResponseAdvice: "If no alert about brokers fires, look at the producers: whether they run, and which errors they log.",
+			summary:             topic.Name + " receives only {{ $value | humanize }} records per second, far below its normal minimum.",
+			firstResponseAdvice: "If no broker alert is firing, check that the producers are running and look for errors in their logs.",
 		})
 	}
 	return all
@@ -175,13 +175,13 @@ func (d *Drill) consumerGroupRuleTemplates(g int) []ruleTemplate {
 		{
 			name: lagHighAlert, scopeLabels: scope, conditionKind: alertAboveThreshold, minThreshold: max(minLagRecords, uncommitted), severity: "critical",
 			expr:                "sum(" + d.metricSelector("kafka_consumergroup_lag_sum", scenario.JobKafkaExporter, group.Cluster, label) + ")",
-			summary:             group.Name + " is {{ $value | humanize }} records behind, more and for longer than in a deploy.",
-			firstResponseAdvice: "Run kafka-consumer-groups.sh --describe --group " + group.Name + ". Without members, start them; else look at what they call, or add members.",
+			summary:             group.Name + " is {{ $value | humanize }} records behind, which is more lag than a deployment causes.",
+			firstResponseAdvice: "Run kafka-consumer-groups.sh --describe --group " + group.Name + ". If the group has no members, start its consumers. Otherwise check their downstream services, or add consumers.",
 		}, {
 			name: partitionLagAlert, scopeLabels: scope, conditionKind: alertAboveThreshold, minThreshold: max(minLagRecords, uncommitted/float64(partitions)), severity: "warning",
 			expr:                "max(" + d.metricSelector("kafka_consumergroup_lag", scenario.JobKafkaExporter, group.Cluster, label) + ")",
 			summary:             group.Name + " is {{ $value | humanize }} records behind on one partition.",
-			firstResponseAdvice: "Find the member that has it with kafka-consumer-groups.sh --describe --group " + group.Name + ", and see what it waits for; restart it if it hangs.",
+			firstResponseAdvice: "Find the partition's consumer with kafka-consumer-groups.sh --describe --group " + group.Name + ". Check what it is waiting for, and restart it if it hangs.",
 		},
 	}
 }

@@ -35,14 +35,14 @@ func (d *Drill) GenerateRules(ctx context.Context) (string, *quality.Quality, er
 		return "", nil, err
 	}
 	q.Limitations = append(q.Limitations, d.describeLimitations(all, q)...)
-	head := []string{yamlComment("Alert rules for " + q.Scenario + ", with thresholds found by kafkasim. In the simulation " + render.SummarizeAlertQuality(q))}
+	head := []string{yamlComment("Alert rules for " + q.Scenario + ", with thresholds fitted by kafkasim. In the simulation, " + render.SummarizeAlertQuality(q))}
 	for _, sentence := range q.Limitations {
-		head = append(head, yamlComment("Limit: "+sentence+"."))
+		head = append(head, yamlComment("Limitation: "+sentence+"."))
 	}
 	for _, sentence := range q.SkippedFailures {
 		head = append(head, yamlComment("Not simulated: "+sentence+"."))
 	}
-	head = append(head, yamlComment("A healthy day has "+q.HealthyDayDescription+". Write the rules again when the load or the cluster changes."))
+	head = append(head, yamlComment("A healthy day has "+q.HealthyDayDescription+". Regenerate the rules when the load or the cluster changes."))
 	return strings.Join(head, "#\n") + text, q, nil
 }
 
@@ -135,13 +135,13 @@ func (d *Drill) describeLimitations(all []*fittedRule, q *quality.Quality) (sent
 		}
 	}
 	if len(omitted) > 0 {
-		sentences = append(sentences, "there is no "+strings.Join(omitted, ", no ")+": it would fire on healthy days whatever its threshold")
+		sentences = append(sentences, "no rule was generated for "+strings.Join(omitted, ", ")+", because any threshold would cause false alarms on healthy days")
 	}
 	if len(late) > 0 {
-		sentences = append(sentences, strings.Join(late, ", ")+" may take longer than "+within+": until then the lag of a failure is hardly above that of a healthy day")
+		sentences = append(sentences, strings.Join(late, ", ")+" may take longer than "+within+", because the lag of a failure takes that long to stand out from normal lag")
 	}
 	if n := q.FalseAlarmsPerMonth(); n > 1 {
-		sentences = append(sentences, fmt.Sprintf("%s a month come although none did on the days by which thresholds were found: healthy days differ much; try more --days",
+		sentences = append(sentences, fmt.Sprintf("expect %s per month, because healthy days vary more than those used to fit the thresholds; try a larger --days",
 			result.FormatCount(int(math.Ceil(n)), "false alarm")))
 	}
 	return sentences
@@ -162,7 +162,7 @@ func (d *Drill) failsToDetectExpectedFailure(x *fittedRule, q *quality.Quality) 
 // describeFalseAlarmsNeededToDetect describes how many false alarms it would take to detect a
 // failure in all of its runs. It reports on the rule that would have the fewest.
 func (d *Drill) describeFalseAlarmsNeededToDetect(all []*fittedRule, failure int) string {
-	fewest, sentence := d.HealthyDayCount+1, "it does not show in any series at every phase of scrapes that are "+result.FormatQuantity(d.faultFreeSpec.Scrape.EffectiveInterval().Seconds(), "s")+" apart"
+	fewest, sentence := d.HealthyDayCount+1, "it does not reliably show in any metric when scrapes are "+result.FormatQuantity(d.faultFreeSpec.Scrape.EffectiveInterval().Seconds(), "s")+" apart"
 	for _, x := range all {
 		for forScrapes := range x.peaksByHealthyDay[0] {
 			level, noisy := math.Inf(1), 0
@@ -175,7 +175,7 @@ func (d *Drill) describeFalseAlarmsNeededToDetect(all []*fittedRule, failure int
 				}
 			}
 			if level > x.minThreshold && noisy < fewest {
-				fewest, sentence = noisy, fmt.Sprintf("it looks like a restart, a deploy or a pause, and a %s that fires for it would fire, or all but fire, on %d of %s",
+				fewest, sentence = noisy, fmt.Sprintf("it looks like a restart, a deployment or a GC pause, so a %s rule that detects it would fire, or nearly fire, on %d of %s",
 					x.name, noisy, result.FormatCount(d.HealthyDayCount, "healthy day"))
 			}
 		}

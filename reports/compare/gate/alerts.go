@@ -38,7 +38,7 @@ func (c *ScenarioReport) checkAlerts(in *Input) {
 			result.FormatQuantity(result.RoundSignificant(float64(was.After.P50), 3), "s"), was.RunsWithFaultDetected(), result.FormatCount(was.Faulted, "run"))}
 		switch i, found := byRule[was.Rule]; {
 		case !found:
-			f.Severity, f.Message = SeverityFailure, "the alert "+was.Rule+" has no rule any more"
+			f.Severity, f.Message = SeverityFailure, "the alert "+was.Rule+" no longer has a rule"
 		case now[i].Blind && in.ComparisonScope == ScopePerTopic: // Do not fail the check, because the rule's time series may have moved to another scenario.
 			f.Message = "the alert " + was.Rule + " has no series in this scenario"
 		case now[i].Blind:
@@ -46,9 +46,9 @@ func (c *ScenarioReport) checkAlerts(in *Input) {
 		case now[i].RunsWithFaultDetected() > 0:
 			continue
 		case in.Baseline.Spec.EqualIgnoringAlerts(in.Current.Spec):
-			f.Severity, f.Message = SeverityFailure, "the alert "+was.Rule+" is silenced: the same fault does not set it off any more"
+			f.Severity, f.Message = SeverityFailure, "the alert "+was.Rule+" is silenced: the same fault no longer triggers it"
 		default:
-			f.Message = "the alert " + was.Rule + " does not fire any more"
+			f.Message = "the alert " + was.Rule + " no longer fires"
 		}
 		c.Findings = append(c.Findings, f)
 	}

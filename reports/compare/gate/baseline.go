@@ -81,27 +81,27 @@ func (b *Baseline) WithEntry(e BaselineEntry) *Baseline {
 func Read(source []byte) (*Baseline, error) {
 	source = bytes.TrimPrefix(source, []byte("\xef\xbb\xbf"))
 	if line := findConflictMarker(source); line > 0 {
-		return nil, fmt.Errorf("line %d is a conflict marker of a merge; keep one side, or delete the file and write it again with --update-baseline", line)
+		return nil, fmt.Errorf("line %d is a merge conflict marker; resolve the conflict, or delete the file and recreate it with --update-baseline", line)
 	}
 	if len(bytes.TrimSpace(source)) == 0 {
-		return nil, errors.New("the file is empty; delete it, and write it with --update-baseline")
+		return nil, errors.New("the file is empty; delete it and recreate it with --update-baseline")
 	}
 	var b Baseline
 	err := yaml.Unmarshal(source, &b)
 	switch {
 	case !hasTopLevelKey(source, "baseline:"):
-		return nil, errors.New("this is no baseline; write one with --update-baseline under another name")
+		return nil, errors.New("this is not a baseline file; create one under another name with --update-baseline")
 	case err == nil && b.FormatVersion != FormatVersion || b.FormatVersion > FormatVersion:
 		return nil, fmt.Errorf("the baseline has format %d, and this version reads format %d; use a newer kafkasim", b.FormatVersion, FormatVersion)
 	case err != nil && !hasTopLevelKey(source, "complete:"), err == nil && !b.IsComplete:
-		return nil, errors.New("the end of the file is missing; take it from version control, or delete it and write it again with --update-baseline")
+		return nil, errors.New("the file is truncated; restore it from version control, or delete it and recreate it with --update-baseline")
 	case err != nil:
 		first, _, _ := strings.Cut(err.Error(), "\n")
-		return nil, fmt.Errorf("%s; take the file from version control, or delete it and write it again with --update-baseline", first)
+		return nil, fmt.Errorf("%s; restore the file from version control, or delete it and recreate it with --update-baseline", first)
 	}
 	for i := range b.Scenarios {
 		if e := &b.Scenarios[i]; e.Name == "" || e.ScenarioText == "" {
-			return nil, fmt.Errorf("entry %d has no scenario or no text; take the file from version control, or delete it and write it again with --update-baseline", i+1)
+			return nil, fmt.Errorf("entry %d has no scenario or no text; restore the file from version control, or delete it and recreate it with --update-baseline", i+1)
 		}
 	}
 	return &b, nil
@@ -124,8 +124,8 @@ func hasTopLevelKey(source []byte, key string) bool {
 }
 
 // fileHeader is the explanatory comment at the top of a baseline file.
-const fileHeader = `# What held when this was committed, written by ` + "`kafkasim check --update-baseline`" + `.
-# Guarantees and figures are for people who read the diff; ` + "`kafkasim check`" + ` works them out again.
+const fileHeader = `# Baseline of accepted results, written by ` + "`kafkasim check --update-baseline`" + `.
+# Guarantees and figures are listed for reviewers; ` + "`kafkasim check`" + ` recomputes them.
 `
 
 // Write writes the baseline as YAML, sorted by scenario name. Equal baselines produce identical

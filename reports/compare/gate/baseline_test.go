@@ -60,8 +60,8 @@ func TestCorruptBaselineErrorsExplainTheFix(t *testing.T) {
 		{"cut before the last line", strings.TrimSuffix(whole, "complete: true\n"), "the end of the file is missing"},
 		{"a merge", strings.Replace(whole, "  source:", "<<<<<<< HEAD\n  source:", 1), "conflict marker"},
 		{"a newer format", strings.Replace(whole, "baseline: 1", "baseline: 2", 1), "use a newer kafkasim"},
-		{"a scenario", "scenario: x\nduration: 1 min\n", "this is no baseline"},
-		{"a result", `{"version":"1","metrics":{}}`, "this is no baseline"},
+		{"a scenario", "scenario: x\nduration: 1 min\n", "this is not a baseline file"},
+		{"a result", `{"version":"1","metrics":{}}`, "this is not a baseline file"},
 		{"nothing", "\n", "the file is empty"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -68,7 +68,7 @@ func Evaluate(in *Input) (ScenarioReport, error) {
 		}
 	}
 	if in.Current.Set.Partial {
-		c.Findings = append(c.Findings, Finding{Severity: SeverityInconclusive, Message: "time was up before all runs were done; give them longer with --max-time"})
+		c.Findings = append(c.Findings, Finding{Severity: SeverityInconclusive, Message: "the time limit expired before all runs had finished; raise --max-time"})
 	}
 	c.sortFindings()
 	return c, nil
@@ -99,7 +99,7 @@ func EvaluateWithoutRuns(in *Input) ScenarioReport {
 // within the time limit.
 func EvaluateTimedOut(in *Input) ScenarioReport {
 	c := EvaluateWithoutRuns(in)
-	c.Findings = append(c.Findings, Finding{Severity: SeverityInconclusive, Message: "time was up before its first run was done; give it longer with --max-time"})
+	c.Findings = append(c.Findings, Finding{Severity: SeverityInconclusive, Message: "the time limit expired before the first run had finished; raise --max-time"})
 	c.sortFindings()
 	return c
 }
@@ -164,7 +164,7 @@ func (c *ScenarioReport) checkKafkasimVersionDrift(in *Input) {
 		return
 	}
 	f := Finding{
-		Severity: SeverityInfo, Message: "the scenario is as it was, and this version of kafkasim finds other figures", Detail: strings.Join(differences, "; "),
+		Severity: SeverityInfo, Message: "the scenario is unchanged, but this version of kafkasim gives different figures", Detail: strings.Join(differences, "; "),
 	}
 	if in.FailOnVersionDrift {
 		f.Severity = SeverityFailure

@@ -72,7 +72,7 @@ func TestEvaluateClassifiesChanges(t *testing.T) {
 		{
 			"another version, for this repository",
 			Input{Current: ScenarioResult{spec, resultWithLosses(t, 9)}, Baseline: before(9), IsUnchanged: true, BaselineKeyMetrics: map[string]string{"records.lost.acked": "8"}, CurrentKeyMetrics: []KeyMetricValue{{"records.lost.acked", "9"}}, FailOnVersionDrift: true},
-			StateRegressed, "other figures",
+			StateRegressed, "different figures",
 		},
 		{"a refuted guarantee", Input{Current: ScenarioResult{spec, resultWithLosses(t, 9)}, ViolatedGuarantee: "records are lost"}, StateRegressed, "records are lost"},
 		{"a standard fault without a baseline", Input{Current: ScenarioResult{spec, resultWithLosses(t, 9, objectiveResult(none, result.Fail))}, ReportOnly: true}, StateNew, "does not hold"},

@@ -27,7 +27,7 @@ func (c *ScenarioReport) compareYearlyDurability(before, now *result.Set) {
 			c.Findings = append(c.Findings, Finding{Severity: SeverityInfo, Message: "better: " + message})
 			return
 		case is.Mean+ninesTolerance < was.Mean:
-			c.Findings = append(c.Findings, Finding{Severity: SeverityInfo, Message: "worse, but not for certain: " + message, Detail: describeLargestLossIncrease(before.Years, now.Years, x.lossPrefix)})
+			c.Findings = append(c.Findings, Finding{Severity: SeverityInfo, Message: "possibly worse: " + message, Detail: describeLargestLossIncrease(before.Years, now.Years, x.lossPrefix)})
 			return
 		}
 	}
@@ -64,7 +64,7 @@ func describeLargestLossIncrease(before, now *result.YearlyResult, lossPrefix st
 		}
 		if increase := p.Records - was; increase > largest {
 			largest = increase
-			message = fmt.Sprintf("%s: records.%s %s → %s a run", p.Cause, p.Lost, result.FormatQuantity(was, ""), result.FormatQuantity(p.Records, ""))
+			message = fmt.Sprintf("%s: records.%s %s → %s per run", p.Cause, p.Lost, result.FormatQuantity(was, ""), result.FormatQuantity(p.Records, ""))
 		}
 	}
 	return message

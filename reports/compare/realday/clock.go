@@ -140,11 +140,11 @@ func (c *runClock) inferUTCOffset(run *simulatedTraffic, all []Measurements) (wa
 	switch {
 	case isConfident && best != declaredOffset:
 		c.utcOffset = best
-		return fmt.Sprintf("The times of %s are taken to be at %s, as the traffic of both fits then. If they are not, say when the run begins, as in --starts %s+01:00.",
+		return fmt.Sprintf("The times of %s are assumed to be at %s, which fits the traffic best. If that is wrong, set the run's start time, as in --starts %s+01:00.",
 			joinNames(unzoned), formatUTCOffset(best), FormatTimeOfDay(c.startTimeOfDay()))
 	case !isConfident && declaredOffset == 0:
 		c.isOffsetAmbiguous = true
-		return fmt.Sprintf("The times of %s are in UTC, and those of %s may be hours ahead. Say when the run begins, and how far clocks are ahead of UTC then, as in --starts %s+02:00.",
+		return fmt.Sprintf("The times of %s are in UTC, but those of %s have no time zone. Set the run's start time and UTC offset, as in --starts %s+02:00.",
 			joinNames(zoned), joinNames(unzoned), FormatTimeOfDay(c.startTimeOfDay()))
 	}
 	return ""
@@ -179,7 +179,7 @@ func (c *runClock) suggestStartTime(run *simulatedTraffic, all []Measurements) (
 		return ""
 	}
 	begins := FormatTimeOfDay(later(best).startTimeOfDay())
-	return fmt.Sprintf("The traffic of the run fits what was measured much better if the run begins at %s and not at %s. If it does, say --starts %s.", begins, FormatTimeOfDay(c.startTimeOfDay()), begins)
+	return fmt.Sprintf("The simulated traffic fits the measurements much better if the run starts at %s instead of %s. If that is right, add --starts %s.", begins, FormatTimeOfDay(c.startTimeOfDay()), begins)
 }
 
 // dayMismatchWarning returns a warning if the measurements are from a different date than the run's
@@ -191,11 +191,11 @@ func (c *runClock) dayMismatchWarning(m *Measurements, end time.Duration) (warni
 	compared := c.localTime(t.ClockTime) - min(offset, 0)
 	switch left := t.At[len(t.At)-1] + offset - end; {
 	case t.Date != 0 && c.startTime.Date != 0 && date(compared) != date(c.localTime(c.startTime)):
-		return fmt.Sprintf("%s is of %s, and the traffic of the run of %s: the same times of day are compared.", m.fileName(), date(compared), date(c.localTime(c.startTime)))
+		return fmt.Sprintf("%s is from %s, but the run's traffic is from %s. They are compared by time of day.", m.fileName(), date(compared), date(c.localTime(c.startTime)))
 	case !t.IsWallClock && left >= day:
-		return fmt.Sprintf("%s has more than the run, of which the first %s are compared.", m.fileName(), result.FormatQuantity(end.Seconds(), "s"))
+		return fmt.Sprintf("%s is longer than the run, so only its first %s are compared.", m.fileName(), result.FormatQuantity(end.Seconds(), "s"))
 	case t.Date != 0 && c.startTime.Date == 0 && left >= day:
-		return fmt.Sprintf("%s has several days, of which the first is compared, %s. For another say when the run begins, as in --starts '%s %s'.",
+		return fmt.Sprintf("%s covers several days, and only the first (%s) is compared. To choose another, set the start time, as in --starts '%s %s'.",
 			m.fileName(), date(compared), date(compared+day), FormatTimeOfDay(c.startTimeOfDay()))
 	}
 	return ""

@@ -27,7 +27,7 @@ func (s *SeriesComparison) RowLabel(r *SummaryRow) string {
 	value := s.Quantity.names().valueNameInSentence
 	switch r.Statistic {
 	case StatisticTotal:
-		return s.Quantity.String() + groupSuffix + ", all together"
+		return s.Quantity.String() + groupSuffix + ", in total"
 	case StatisticPeak:
 		return "highest " + value + groupSuffix
 	case StatisticAverage:
@@ -73,7 +73,7 @@ func (r *SummaryRow) DescribeDifference() string {
 	case r.SimulatedValue == r.MeasuredValue:
 		return noDifferenceText
 	case r.MeasuredValue == 0:
-		return "more than none"
+		return "above the measured 0"
 	case change >= 1:
 		return result.FormatNumber(1+change) + " times as much"
 	case math.Abs(change) < 0.0005:

@@ -68,7 +68,7 @@ func (m *Measurements) readTable(t *timeseries.Table, declaredQuantity Quantity,
 			return err
 		}
 		if cols.quantity = cols.quantity.withUnit(meaning.Unit); cols.quantity == 0 {
-			return fmt.Errorf("the numbers of %s have a unit that it cannot have", cols.name)
+			return fmt.Errorf("the unit of %s does not fit its metric", cols.name)
 		}
 		if meaning.Warning != "" {
 			m.Warnings = append(m.Warnings, m.fileName()+": "+meaning.Warning)
@@ -80,7 +80,7 @@ func (m *Measurements) readTable(t *timeseries.Table, declaredQuantity Quantity,
 	}
 	description := m.describeInterpretation(sets)
 	if ignored = append(ignored, others...); len(ignored) > 0 {
-		description += "; left out: " + joinNames(ignored)
+		description += "; ignored: " + joinNames(ignored)
 	}
 	m.Notes = append(m.Notes, description)
 	for _, note := range t.Notes {
@@ -145,7 +145,7 @@ func CheckNoDuplicateQuantities(all []Measurements) error {
 				if slices.ContainsFunc(all[k].Columns, func(other MeasuredColumn) bool {
 					return other.Quantity == column.Quantity && other.ConsumerGroup == column.ConsumerGroup
 				}) {
-					return fmt.Errorf("both %s and %s have %s; leave one out, or add them up in one file", all[k].FilePath, all[i].FilePath, column.Quantity)
+					return fmt.Errorf("both %s and %s contain %s; omit one, or sum them in one file", all[k].FilePath, all[i].FilePath, column.Quantity)
 				}
 			}
 		}
@@ -175,7 +175,7 @@ func groupColumnsByQuantity(t *timeseries.Table) []quantityColumns {
 func (m *Measurements) selectComparableColumns(t *timeseries.Table, declaredQuantity Quantity, groups []string) (sets []quantityColumns, ignored []string, err error) {
 	all := groupColumnsByQuantity(t)
 	if len(all) == 0 {
-		return nil, nil, errors.New("there are no numbers beside the times")
+		return nil, nil, errors.New("the file has timestamps but no values")
 	}
 	if declaredQuantity != 0 {
 		return m.selectColumnsOfQuantity(t, all, declaredQuantity, groups)
@@ -200,11 +200,11 @@ func (m *Measurements) selectComparableColumns(t *timeseries.Table, declaredQuan
 	if len(sets) > 0 {
 		return sets, ignored, nil
 	}
-	problem := "it does not say what " + joinNames(ignored) + " is"
+	problem := "the metric in " + joinNames(ignored) + " is not recognized"
 	if t.HasLabeledSeries && all[0].name == "" {
-		problem = "an answer to sum(...) or rate(...) has no name"
+		problem = "the result of sum(...) or rate(...) has no metric name"
 	}
-	return nil, nil, fmt.Errorf("%s; say what it holds, as in --with lag=%s: %s", problem, m.FilePath, DescribeQuantityPrefixes())
+	return nil, nil, fmt.Errorf("%s; name the metric, as in --with lag=%s, using %s", problem, m.FilePath, DescribeQuantityPrefixes())
 }
 
 // selectColumnsOfQuantity returns the table columns that match the quantity declared by the user,
@@ -217,7 +217,7 @@ func (m *Measurements) selectColumnsOfQuantity(t *timeseries.Table, all []quanti
 		matches = func(cols quantityColumns) bool { return consumerGroupNamedIn(cols.name, groups) != "" }
 	}
 	if !slices.ContainsFunc(all, matches) {
-		return nil, nil, fmt.Errorf("none of its %d columns is called %s; call one so, or leave only that beside the times", len(all), declaredQuantity)
+		return nil, nil, fmt.Errorf("none of its %d columns is named %s; rename one, or remove the other value columns", len(all), declaredQuantity)
 	}
 	for _, cols := range all {
 		if !matches(cols) {
@@ -255,7 +255,7 @@ func (m *Measurements) splitAllByConsumerGroup(t *timeseries.Table, sets []quant
 			case index < 0:
 				all = append(all, next)
 			case all[index].consumerGroup == next.consumerGroup:
-				return nil, nil, fmt.Errorf("both %s and %s are %s; leave one", all[index].name, next.name, next.quantity)
+				return nil, nil, fmt.Errorf("both %s and %s contain %s; remove one", all[index].name, next.name, next.quantity)
 			case next.consumerGroup == "": // Ignore the column without a consumer group, because another column names one.
 				ignored = append(ignored, next.name)
 			default:
@@ -292,7 +292,7 @@ func (m *Measurements) splitByConsumerGroup(t *timeseries.Table, combined quanti
 	isSimulatedGroup := func(name string) bool { return slices.Contains(groups, name) }
 	if !slices.ContainsFunc(names, isSimulatedGroup) {
 		if len(names) > 1 && len(names) != len(groups) {
-			m.Warnings = append(m.Warnings, fmt.Sprintf("%s has the %s of %d groups, of which the run has none, and all are added up: %s. Give the run's group the name of the real one.",
+			m.Warnings = append(m.Warnings, fmt.Sprintf("%s has the %s of %d groups that are not in the scenario, so they are summed: %s. Give the scenario's group the name of the real one.",
 				m.fileName(), combined.quantity, len(names), joinNames(names)))
 		}
 		return []quantityColumns{combined}, nil

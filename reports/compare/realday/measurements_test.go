@@ -76,11 +76,11 @@ func TestReadRejectsAmbiguousFiles(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ text, declaredQuantity, want string }{
 		{"time,lag a,lag b\n0,1,1\n", "", `both "lag a" and "lag b" are lag; leave one`},
-		{prometheusResponse(""), "", "an answer to sum(...) or rate(...) has no name; say what it holds, as in --with lag=m: records=, bytes=, lag=, lag.time= or members="},
-		{"time,orders\n0,1\n", "", `it does not say what "orders" is; say what it holds, as in --with lag=m`},
-		{"time,orders,users\n0,1,1\n", "lag", "none of its 2 columns is called lag"},
-		{"time,note\n0,\n", "", "there are no numbers beside the times"},
-		{"time,lag\n0,5 MB\n", "", "have a unit that it cannot have"},
+		{prometheusResponse(""), "", "the result of sum(...) or rate(...) has no metric name; name the metric, as in --with lag=m: records=, bytes=, lag=, lag.time= or members="},
+		{"time,orders\n0,1\n", "", `the metric in "orders" is; name the metric, as in --with lag=m`},
+		{"time,orders,users\n0,1,1\n", "lag", "none of its 2 columns is named lag"},
+		{"time,note\n0,\n", "", "the file has timestamps but no values"},
+		{"time,lag\n0,5 MB\n", "", "does not fit its metric"},
 	} {
 		kind, path := CutQuantityPrefix(strings.TrimPrefix(c.declaredQuantity+"=m", "="))
 		if _, err := Read(path, []byte(c.text), kind, nil); err == nil || !strings.Contains(err.Error(), c.want) {

@@ -37,9 +37,9 @@ type quantityNames struct {
 func (q Quantity) names() quantityNames {
 	switch q {
 	case RecordRate:
-		return quantityNames{"records.generated", "records", "records in", "rate of records in", "Records in, a second", "records/s", "records/s"}
+		return quantityNames{"records.generated", "records", "records in", "rate of records in", "Records in per second", "records/s", "records/s"}
 	case ByteRate:
-		return quantityNames{"bytes", "bytes", "bytes in", "rate of bytes in", "Bytes in, a second", "bytes/s", "bytes/s"}
+		return quantityNames{"bytes", "bytes", "bytes in", "rate of bytes in", "Bytes in per second", "bytes/s", "bytes/s"}
 	case TotalLagRecords:
 		return quantityNames{"lag.records", "lag", "lag", "lag", "Lag, in records", "records", "lag"}
 	case MaxPartitionLag:

@@ -130,7 +130,7 @@ func (d *Comparison) alignMeasurementsWithRun(c *runClock, step time.Duration, m
 			}
 			if !column.Quantity.isPerConsumerGroup() && 2*column.sampleInterval <= step { // Average fine-grained rates over the simulation's step, or their peaks would be higher than the simulated ones.
 				column = column.downsample(step)
-				d.Notes = append(d.Notes, fmt.Sprintf("Rates are means of %s, as the run has them", result.FormatQuantity(step.Seconds(), "s")))
+				d.Notes = append(d.Notes, fmt.Sprintf("Rates are averaged over %s to match the simulation", result.FormatQuantity(step.Seconds(), "s")))
 			}
 			d.OverlapStart, d.OverlapEnd = max(d.OverlapStart, column.times[0]), min(d.OverlapEnd, column.times[len(column.times)-1])
 			columns = append(columns, column)
@@ -138,7 +138,7 @@ func (d *Comparison) alignMeasurementsWithRun(c *runClock, step time.Duration, m
 	}
 	switch {
 	case len(columns) == 0:
-		return nil, errors.New("nothing was measured that a run can be compared with")
+		return nil, errors.New("the files contain no metric that can be compared with a run")
 	case d.OverlapEnd-d.OverlapStart < 2*step:
 		return nil, d.noOverlapError(&measured[0], end)
 	}
@@ -148,13 +148,13 @@ func (d *Comparison) alignMeasurementsWithRun(c *runClock, step time.Duration, m
 // noOverlapError returns the error for a file whose measurements do not overlap the run in time.
 func (d *Comparison) noOverlapError(m *Measurements, end time.Duration) error {
 	if !m.Times.IsWallClock {
-		return fmt.Errorf("%s has less than two values within the %s of the run", m.FilePath, result.FormatQuantity(end.Seconds(), "s"))
+		return fmt.Errorf("%s has fewer than two values within the %s of the run", m.FilePath, result.FormatQuantity(end.Seconds(), "s"))
 	}
 	example := ""
 	if m.Times.HasZone {
-		example = fmt.Sprintf(", as in --starts %s+02:00 where clocks are 2 h ahead of UTC", FormatTimeOfDay(d.StartTimeOfDay))
+		example = fmt.Sprintf(", as in --starts %s+02:00 for a time zone 2 h ahead of UTC", FormatTimeOfDay(d.StartTimeOfDay))
 	}
-	return fmt.Errorf("%s begins at %s, and the run lasts from %s to %s: say with --starts at what time of day the run begins%s",
+	return fmt.Errorf("%s begins at %s, but the run lasts from %s to %s; set the run's start time with --starts%s",
 		m.FilePath, m.Times.ClockTime.FormatTimeOfDay(), FormatTimeOfDay(d.StartTimeOfDay), FormatTimeOfDay(d.StartTimeOfDay+end), example)
 }
 
@@ -183,7 +183,7 @@ func (d *Comparison) warnOfMeasurementGaps(columns []MeasuredColumn) {
 		if len(g.kinds) == len(columns) {
 			what = "Nothing"
 		}
-		d.addWarning(fmt.Sprintf("%s was measured %s. Both sides are compared without that time.", what, g.description))
+		d.addWarning(fmt.Sprintf("%s was measured %s. That time is excluded from the comparison.", what, g.description))
 	}
 }
 
@@ -201,7 +201,7 @@ func (d *Comparison) describeMeasurementGaps(spans []timeSpan) string {
 	}
 	message := "from " + d.FormatTime(longest.from) + " to " + d.FormatTime(longest.to)
 	if n := len(spans) - 1; n > 1 {
-		return fmt.Sprintf("at %d times, for %s together, the longest %s", n, result.FormatQuantity(total.Seconds(), "s"), message)
+		return fmt.Sprintf("in %d gaps totalling %s, the longest %s", n, result.FormatQuantity(total.Seconds(), "s"), message)
 	}
 	return message
 }

@@ -93,17 +93,17 @@ func TestCompareAlignsDatesAndTimeZones(t *testing.T) {
 		{"from one afternoon to the next", "", "", measuredCSV("15:04", march.Add(14*time.Hour+20*time.Minute), day, 0), ""},
 		{"a trace of the same file", "2026-03-31T00:00:00", "", measuredCSV(local, march, day, 0), ""},
 		{"the run's day out of a week", "2026-03-31T00:00:00", "", measuredCSV(local, march.Add(-3*day), 7*day, 0), ""},
-		{"the first day of a week", "", "", measuredCSV(local, march, 7*day, 0), "several days, of which the first is compared, 2026-03-31"},
+		{"the first day of a week", "", "", measuredCSV(local, march, 7*day, 0), "several days, and only the first (2026-03-31) is compared"},
 		{"the first whole day", "", "", measuredCSV(local, march.Add(-10*time.Hour), 3*day, 0), "the first is compared, 2026-03-31"},
-		{"another Tuesday", "2026-03-24T00:00:00", "", measuredCSV(local, march, day, 0), "is of 2026-03-31, and the traffic of the run of 2026-03-24"},
+		{"another Tuesday", "2026-03-24T00:00:00", "", measuredCSV(local, march, day, 0), "is of 2026-03-31, but the run's traffic is from 2026-03-24"},
 		{"a day that the user says", "", "2026-04-01 00:00", measuredCSV(local, march, 7*day, 0), ""},
 		{"both in UTC", "2026-03-31T00:00:00Z", "", measuredCSV(utc, march, day, 0), ""},
-		{"Prometheus in Berlin", "2026-03-31T00:00:00", "", measuredCSV(utc, march.Add(-2*time.Hour), day, -2*time.Hour), "taken to be at UTC+02:00"},
-		{"Prometheus in New York", "2026-03-31T00:00:00", "", measuredCSV(utc, march.Add(4*time.Hour), day, 4*time.Hour), "taken to be at UTC-04:00"},
+		{"Prometheus in Berlin", "2026-03-31T00:00:00", "", measuredCSV(utc, march.Add(-2*time.Hour), day, -2*time.Hour), "assumed to be at UTC+02:00"},
+		{"Prometheus in New York", "2026-03-31T00:00:00", "", measuredCSV(utc, march.Add(4*time.Hour), day, 4*time.Hour), "assumed to be at UTC-04:00"},
 		{"Prometheus in London", "2026-01-31T00:00:00", "", measuredCSV(utc, march.Add(-59*day), day, 0), ""},
-		{"a trace of Prometheus", "2026-03-30T22:00:00Z", "", measuredCSV(local, march, day, 0), "taken to be at UTC+02:00"},
+		{"a trace of Prometheus", "2026-03-30T22:00:00Z", "", measuredCSV(local, march, day, 0), "assumed to be at UTC+02:00"},
 		{"a zone that the user says", "2026-03-31T00:00:00", "00:00+02:00", measuredCSV(utc, march.Add(-2*time.Hour), day, -2*time.Hour), ""},
-		{"a file of a server in India", "2026-03-31T00:00:00", "", measuredCSV(time.RFC3339, march.Add(-2*time.Hour).In(time.FixedZone("", 5*60*60+30*60)), day, 3*time.Hour+30*time.Minute), "taken to be at UTC+02:00"},
+		{"a file of a server in India", "2026-03-31T00:00:00", "", measuredCSV(time.RFC3339, march.Add(-2*time.Hour).In(time.FixedZone("", 5*60*60+30*60)), day, 3*time.Hour+30*time.Minute), "assumed to be at UTC+02:00"},
 		{"a zone that the file says", "2026-03-30T22:00:00Z", "", measuredCSV(time.RFC3339, march.Add(-2*time.Hour).In(time.FixedZone("", 2*60*60)), day, 0), ""},
 	} {
 		d := mustCompare(t, simulatedDay(c.traceStartTime), c.file, c.userStartTime)
@@ -143,7 +143,7 @@ func TestAfternoonRunAlignsByTimeOfDay(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := Compare(set, []Measurements{*m}, ""); err == nil || !strings.Contains(err.Error(), "m.csv begins at 14:30, and the run lasts from 00:00 to 02:00: say with --starts") {
+	if _, err := Compare(set, []Measurements{*m}, ""); err == nil || !strings.Contains(err.Error(), "m.csv begins at 14:30, but the run lasts from 00:00 to 02:00; set the run's start time with --starts") {
 		t.Errorf("two times of day that do not meet: %v", err)
 	}
 	for traceStartTime, userStartTime := range map[string]string{"": "14:30", "2026-03-31T14:30:00": "", "2026-03-31T09:00:00": "14:30"} {
@@ -170,11 +170,11 @@ func TestAmbiguousMeasurementsProduceWarnings(t *testing.T) {
 		return text[:strings.Index(text, "\n"+from)] + text[strings.Index(text, "\n"+to):]
 	}
 	for _, c := range []struct{ name, traceStartTime, file, want string }{
-		{"lag alone, of Prometheus", "2026-03-31T00:00:00", lag(march, time.Hour/4, 97), "The times of measured.csv are in UTC, and those of the run may be hours ahead."},
-		{"a run that begins at another time", "", measuredCSV("15:04", march, day, 5*time.Hour), "fits what was measured much better if the run begins at 05:00 and not at 00:00. If it does, say --starts 05:00."},
-		{"a value each two hours", "", lag(march, 2*time.Hour, 13), "Values were measured 2 h apart"},
+		{"lag alone, of Prometheus", "2026-03-31T00:00:00", lag(march, time.Hour/4, 97), "The times of measured.csv are in UTC, but those of the run have no time zone."},
+		{"a run that begins at another time", "", measuredCSV("15:04", march, day, 5*time.Hour), "fits the measurements much better if the run starts at 05:00 instead of 00:00. If that is right, add --starts 05:00."},
+		{"a value each two hours", "", lag(march, 2*time.Hour, 13), "The measurements are 2 h apart"},
 		{"monitoring that was down", "", without("08:05", "18:00"), "Nothing was measured from 08:00 to 18:00."},
-		{"seconds of two days", "", "time,lag\n0,1\n43200,1\n86400,1\n172800,1\n", "measured.csv has more than the run, of which the first 24 h are compared."},
+		{"seconds of two days", "", "time,lag\n0,1\n43200,1\n86400,1\n172800,1\n", "measured.csv is longer than the run, so only its first 24 h are compared."},
 	} {
 		if message := strings.Join(mustCompare(t, simulatedDay(c.traceStartTime), c.file, "").Warnings, " "); !strings.Contains(message, c.want) {
 			t.Errorf("%s: %q; want %q", c.name, message, c.want)

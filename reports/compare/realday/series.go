@@ -46,7 +46,7 @@ func (d *Comparison) compareColumnWithSimulation(set *result.Set, c *MeasuredCol
 		simulated = sampled.summarize(spans)
 		simulated.integral = total
 		if len(c.times) < minSamplesForPeaks {
-			d.addWarning(fmt.Sprintf("Values were measured %s apart, which may miss a peak. The run is read at the same times.", result.FormatQuantity(c.sampleInterval.Seconds(), "s")))
+			d.addWarning(fmt.Sprintf("The measurements are %s apart and may miss a peak. The simulation is sampled at the same times.", result.FormatQuantity(c.sampleInterval.Seconds(), "s")))
 		}
 	}
 	series.SummaryRows = series.buildSummaryRows(simulated, measured)

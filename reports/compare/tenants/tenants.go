@@ -89,7 +89,7 @@ func NewTable(all []scenario.Tenant, runs []ClusterRun, notes []string) *Table {
 			}
 		}
 		if run.Layout == LayoutDedicatedClusters {
-			prefix = "island of " + all[run.TenantIndex].Name
+			prefix = "dedicated cluster of " + all[run.TenantIndex].Name
 		}
 		for _, w := range run.Set.Warnings {
 			t.Warnings = append(t.Warnings, prefix+": "+w)
@@ -151,14 +151,14 @@ const noisyNeighborFactor, negligibleSeconds = 1.5, 0.01
 // clusters help, and how many brokers the dedicated clusters need.
 func (t *Table) Summary() string {
 	shared, islands := &t.ClusterLayouts[0], &t.ClusterLayouts[len(t.ClusterLayouts)-1]
-	cost := fmt.Sprintf("Islands take %s instead of %d.", result.FormatCount(islands.BrokerCount, "broker"), shared.BrokerCount)
-	summary, worstRatio := "No tenant fares much worse on the shared cluster than alone. ", noisyNeighborFactor
+	cost := fmt.Sprintf("Dedicated clusters need %s instead of %d.", result.FormatCount(islands.BrokerCount, "broker"), shared.BrokerCount)
+	summary, worstRatio := "No tenant does much worse on the shared cluster than on a dedicated one. ", noisyNeighborFactor
 	for _, f := range []struct {
 		summary string
 		value   func(*TenantResult) result.Figure
 	}{
-		{"half of the writes of %s take longer than %s", func(x *TenantResult) result.Figure { return x.ProduceLatencyP50 }},
-		{"1 %% of the writes of %s take longer than %s", func(x *TenantResult) result.Figure { return x.ProduceLatencyP99 }},
+		{"the median produce latency of %s is %s", func(x *TenantResult) result.Figure { return x.ProduceLatencyP50 }},
+		{"the p99 produce latency of %s is %s", func(x *TenantResult) result.Figure { return x.ProduceLatencyP99 }},
 		{"the consumers of %s lag by up to %s", func(x *TenantResult) result.Figure { return x.MaxLagSeconds }},
 	} {
 		for k := range shared.Tenants {
@@ -169,11 +169,11 @@ func (t *Table) Summary() string {
 			if !(ratio > worstRatio) || islands.Tenants[k].ClusterBrokerCount > shared.BrokerCount { // Skip a tenant whose dedicated cluster is larger than the shared one, because its own load slows it down.
 				continue
 			}
-			worstRatio, summary = ratio, "On the shared cluster "+fmt.Sprintf(f.summary, shared.Tenants[k].Name, figure(shared))
+			worstRatio, summary = ratio, "On the shared cluster, "+fmt.Sprintf(f.summary, shared.Tenants[k].Name, figure(shared))
 			if t.ClusterLayouts[1].Name == LayoutQuotas {
 				summary += "; with quotas " + figure(&t.ClusterLayouts[1])
 			}
-			summary += "; alone " + figure(islands) + ". "
+			summary += "; on a dedicated cluster " + figure(islands) + ". "
 		}
 		if worstRatio > noisyNeighborFactor {
 			break

@@ -50,7 +50,7 @@ func AutoscalerOverrides(spec *scenario.Spec, key, kind string) (overrides []str
 			maxPods = g.InitialPodCount()
 		}
 		b.addSetting("min", strconv.Itoa(maxPods))
-		b.settingsExplanation = "as many members as there may be at the peak"
+		b.settingsExplanation = "the group stays at its maximum size"
 		overrides = append(overrides, fmt.Sprintf("%s.members=%d", group, g.MembersKeyValueForPods(maxPods)))
 	} else if kind != "schedule" { // Add limits and a target, except to a scheduled autoscaler, which has only a timetable.
 		b.addCommonSettings()
@@ -129,14 +129,14 @@ func (b *autoscalerBuilder) addScalingTarget() {
 	case b.newKind.DefaultMetric != "" && metric == b.newKind.DefaultMetric:
 		b.addSetting(b.newKind.TargetConfigKey, formatMetricValue(target, metric))
 	case b.newKind.DefaultMetric != "":
-		b.settingsExplanation = fmt.Sprintf("its own %s is %s", b.newKind.TargetConfigKey, b.newKind.ConfigKeys[key].Default)
+		b.settingsExplanation = fmt.Sprintf("its default %s is %s", b.newKind.TargetConfigKey, b.newKind.ConfigKeys[key].Default)
 	default:
 		if target == 0 {
 			metric, target = "records_per_second", defaultTargetUtilization*b.podRecordsPerSecond
 			if target == 0 {
 				return // Leave the target unset; the scenario parser will report that it is missing.
 			}
-			b.settingsExplanation = fmt.Sprintf("its target is %v %% of what a member can process", 100*defaultTargetUtilization)
+			b.settingsExplanation = fmt.Sprintf("its target is %v %% of one consumer's capacity", 100*defaultTargetUtilization)
 		}
 		b.addSetting("metric", metric)
 		b.addSetting(b.newKind.TargetConfigKey, formatMetricValue(target, metric))

@@ -90,9 +90,9 @@ func (t *Table) describePassingVariants() string {
 		subject = fmt.Sprintf("the %d combinations of %s", len(t.Rows), strings.Join(t.VariedKeys, " and "))
 	}
 	if t.Rows[0].Verdict == "" {
-		return "These are " + subject + ". The scenario has no objectives, so that none of them can be said to be enough."
+		return "These are " + subject + ". Add objectives to the scenario to get a recommendation."
 	}
-	text, until := "None of "+subject+" surely meets all objectives"+t.describeAlwaysFailingObjectives()+"."+t.describeClosestFailingVariant(), len(t.Rows)
+	text, until := "None of "+subject+" clearly meets all objectives"+t.describeAlwaysFailingObjectives()+"."+t.describeClosestFailingVariant(), len(t.Rows)
 	if t.FirstPassingRowIndex != nil {
 		until = *t.FirstPassingRowIndex
 		text = "Of " + subject + ", " + t.RowName(until) + " is the first that meets all objectives." + t.describeFewestConsumerHours()
@@ -110,12 +110,12 @@ func (t *Table) describePassingVariants() string {
 		}
 	}
 	if len(inconclusive) > 0 {
-		text += " Whether " + strings.Join(inconclusive, ", ") + " does cannot be said yet: more runs may tell."
+		text += " The result for " + strings.Join(inconclusive, ", ") + " is inconclusive; try more runs."
 	} else if len(acksZero) == 0 {
-		text = strings.Replace(text, " surely ", " ", 1)
+		text = strings.Replace(text, " clearly ", " ", 1)
 	}
 	if len(acksZero) > 0 {
-		text += " Whether " + strings.Join(acksZero, ", ") + " does cannot be said: with acks=0 nobody is told what is lost."
+		text += " The result for " + strings.Join(acksZero, ", ") + " is unknown, because acks=0 hides losses from the producer."
 	}
 	return text
 }
@@ -175,7 +175,7 @@ func (t *Table) describeFewestConsumerHours() string {
 	if !(hours(best) < hours(*t.RecommendedRowIndex)*(1-minReportedRelativeDifference)) {
 		return ""
 	}
-	return " Of those that do, " + t.RowName(best) + " takes the fewest member-hours."
+	return " Of the passing options, " + t.RowName(best) + " needs the fewest consumer hours."
 }
 
 // DescribeConstantColumns returns the title and value of each column that is equal in all runs and not used

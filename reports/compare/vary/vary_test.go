@@ -131,7 +131,7 @@ func TestSummaryNamesOptionWithFewestConsumerHours(t *testing.T) {
 		run.Set.Metrics = []result.Metric{{Name: "consumers.time", Unit: "member-seconds", Kind: result.Gauge, Mean: 3600 * hours}}
 		runs = append(runs, run)
 	}
-	want := "Of the 4 values of k, b is the first that meets all objectives. Of those that do, c takes the fewest member-hours."
+	want := "Of the 4 values of k, b is the first that meets all objectives. Of the passing options, c needs the fewest consumer hours."
 	if got := NewTable([]string{"k"}, runs, nil).Summary(); got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
@@ -152,15 +152,15 @@ func TestSummaryNamesFirstPassingOption(t *testing.T) {
 		{
 			[]VariantRun{runWithVerdicts("1", result.Inconclusive), runWithVerdicts("2", result.Pass)},
 			1,
-			"Of the 2 values of k, 2 is the first that meets all objectives. Whether 1 does cannot be said yet: more runs may tell.",
+			"Of the 2 values of k, 2 is the first that meets all objectives. Whether 1 is inconclusive; try more runs.",
 		},
 		{[]VariantRun{runWithVerdicts("1", result.Fail), runWithVerdicts("2", result.Fail)}, -1, "None of the 2 values of k meets all objectives: each fails x < 1."},
 		{
 			[]VariantRun{runWithVerdicts("1", result.NoData), runWithVerdicts("2", result.Fail)},
 			-1,
-			"None of the 2 values of k surely meets all objectives. Whether 1 does cannot be said yet: more runs may tell.",
+			"None of the 2 values of k clearly meets all objectives. Whether 1 is inconclusive; try more runs.",
 		},
-		{[]VariantRun{runWithVerdicts("1"), runWithVerdicts("2")}, -1, "These are the 2 values of k. The scenario has no objectives, so that none of them can be said to be enough."},
+		{[]VariantRun{runWithVerdicts("1"), runWithVerdicts("2")}, -1, "These are the 2 values of k. Add objectives to the scenario to get a recommendation."},
 	} {
 		table := NewTable([]string{"k"}, c.runs, nil)
 		first := -1
