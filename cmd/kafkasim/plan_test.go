@@ -282,7 +282,7 @@ func TestDurabilityObjectiveIsVerifiedByYearlyModel(t *testing.T) {
 		{0, exitInterrupted, "`kafkasim run FILE --years 1` to test it"},
 	} {
 		got := executeCommand(simulate(c.nines), args...)
-		if output := strings.Join(strings.Fields(got.stdout), " "); got.exitCode != c.code || !strings.Contains(output, c.wantOutput) || !strings.Contains(output, "the plan holds") {
+		if output := strings.Join(strings.Fields(got.stdout), " "); got.exitCode != c.code || !strings.Contains(output, c.wantOutput) || !strings.Contains(output, "the plan passes") {
 			t.Errorf("%g nines: exit code %d, stdout:\n%s\nstderr: %s", c.nines, got.exitCode, got.stdout, got.stderr)
 		}
 		var decoded capacity.RecommendationJSON

@@ -268,7 +268,7 @@ func TestRuleFileErrorsIncludePosition(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
 		"groups:\n- name: g\n  rules:\n  - alert: A\n    expr: sum(up\n":              "r:5:11: A: could not parse expression",
-		"groups:\n- name: g\n  rules:\n  - alert: A\n    expr: up\n    fro: 1m\n":     `r:6:5: there is no key "fro"`,
+		"groups:\n- name: g\n  rules:\n  - alert: A\n    expr: up\n    fro: 1m\n":     `r:6:5: unknown key "fro"`,
 		"groups:\n- name: g\n  rules:\n  - alert: A\n    expr: up\n    for: 1 min\n":  "r:4:5: ",
 		"groups:\n- name: g\n  rules:\n  - {alert: A, expr: 'up[5m]'}\n":              "r:4:22: A: the expression returns a range vector",
 		"groups:\n- name: g\n  rules:\n  - {alert: A, expr: up, labels: {a: '{{'}}\n": `r:4:5: A: label "a"`,

@@ -38,7 +38,7 @@ objectives: ["alert(Down) < 1 h", "alert(Disk) < 1 h", "alert(Lag) < 1 h"]
 		"full disk":        {fmt.Sprintf(scenario, "400 MB", week, "1 MB/s", "1 ms"), map[string]string{"Down": full, "Disk": full}},
 		"with a fault too": {fmt.Sprintf(scenario, "400 MB", week, "1 MB/s", "1 ms") + crash, map[string]string{"Down": full, "Disk": full}},
 		"filling disk":     {fmt.Sprintf(scenario, "900 MB", week, "1 MB/s", "1 ms"), map[string]string{"Disk": "a disk was filling up"}},
-		"slow consumer":    {fmt.Sprintf(scenario, "100 GB", 3600000, "1 MB/s", "200 ms"), map[string]string{"Lag": "the group g fell behind"}},
+		"slow consumer":    {fmt.Sprintf(scenario, "100 GB", 3600000, "1 MB/s", "200 ms"), map[string]string{"Lag": "group g fell behind"}},
 	} {
 		x := simulateWithRules(t, c.text, "flow", rules, nil)
 		got := map[string]string{}

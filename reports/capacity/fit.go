@@ -23,7 +23,7 @@ func (c *Cluster) ReportOnAddedLoad(name string, spec *scenario.Spec, after *pla
 	}
 	headline := addedLoadHeadline(&fit, fmt.Sprintf("%d %s", n, brokers[0].Hardware.Name), name)
 	without, with := utilizationSection(before.Demand.ResourceUsages(b, n)), utilizationSection(after.Demand.ResourceUsages(b, n))
-	without.title, with.title = "broker utilization without the added load", "broker utilization with the added load"
+	without.title, with.title = "utilization before", "utilization after"
 	sections := append(inputWarningSections(spec, c.LoadAssumption), compressionSection(spec), without, with, headroomSection(&fit, before, after, b, spec))
 	return c.newReport(headline, sections, &after.Demand, n, fitJSON), fit.Fits
 }

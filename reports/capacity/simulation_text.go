@@ -73,7 +73,7 @@ func (p *Planner) addMetricRows(addRow func(string, func(*proof.PlanVerification
 	if p.Spec == nil && d.ToleratedFailure != plan.Healthy {
 		addRow("network out, "+d.ToleratedFailure.String(), func(x *proof.PlanVerification) string { return formatWholePercent(x.PlannedEgressUtilization(&d)) })
 		addRow("  simulated", func(x *proof.PlanVerification) string { return formatWholePercent(x.SimulatedEgressUtilization(&d)) })
-		addRow("time until replicas are in sync", func(x *proof.PlanVerification) string {
+		addRow("replica catch-up time", func(x *proof.PlanVerification) string {
 			b := x.Plan.BrokerCapacity()
 			return result.FormatQuantity(d.ResyncTime(&b, x.Plan.Brokers, d.ToleratedFailure, plan.ZoneOutageDuration).Seconds(), "s")
 		})

@@ -269,7 +269,7 @@ func utilizationSection(usages []plan.ResourceUsage) reportSection {
 		}
 	}
 	limits[len(limits)-1] += " cores"
-	return reportSection{title: "broker utilization at peak load", tableRows: slices.Concat([][]string{headers}, rows, [][]string{targets, limits})}
+	return reportSection{title: "peak utilization", tableRows: slices.Concat([][]string{headers}, rows, [][]string{targets, limits})}
 }
 
 func formatWholePercent(fraction float64) string {
@@ -280,13 +280,13 @@ func formatWholePercent(fraction float64) string {
 }
 
 func (p *Planner) loadRangeSection() reportSection {
-	rows := [][]string{{"", "", "cost per month", "safe capacity"}}
+	rows := [][]string{{"", "", "per month", "safe capacity"}}
 	for _, h := range p.Recommendation.PlansByLoad {
 		rows = append(rows, []string{"  " + result.FormatQuantity(float64(p.Request.Demand.PeakIngress)*h.LoadFactor, "bytes/s"), describeCluster(&h.Plan), p.formatPrice(h.Plan.Cost.Total()), result.FormatQuantity(float64(p.Request.Demand.PeakIngress)*h.MaxLoadFactor, "bytes/s")})
 	}
-	section := reportSection{title: "cost across the load range", tableRows: rows}
+	section := reportSection{title: "load range", tableRows: rows}
 	if p.Request.UsesDefaultLoadRange() {
-		section.title = "cost at other loads"
+		section.title = "other loads"
 	}
 	section.addLinef(`quote the safe capacity, which keeps the planned headroom and recovery times; ` +
 		`"saturates at" is where live traffic alone saturates a broker; both assume that the volumes are enlarged`)

@@ -314,12 +314,12 @@ func TestComparisonWarnings(t *testing.T) {
 	}{
 		{"nothing is odd", func(_, b *result.Set) { b.Warnings = nil }, ""},
 		{"its own", func(_, _ *result.Set) {}, "B: the fault named nothing (in 1 of 20 runs)"},
-		{"planes", func(_, b *result.Set) { b.Plane = "flow" }, "A used the batch model and B the flow plane"},
+		{"planes", func(_, b *result.Set) { b.Plane = "flow" }, "A used the batch model and B the flow model"},
 		{"versions", func(a, _ *result.Set) { a.Version = "0.0.9" }, "A was created by kafkasim 0.0.9 and B by 0.1.0"},
 		{"origins", func(a, _ *result.Set) { a.Origin = result.Measured }, "A was measured and B was simulated"},
 		{"lengths", func(a, b *result.Set) {
 			a.About.Duration, b.About.Duration = time.Minute, 2*time.Minute
-		}, "A covers 60 s and B 120 s of load:"},
+		}, "A covers 60 s of load and B 120 s,"},
 		{"load", func(_, b *result.Set) {
 			m, _ := b.Metric("records.generated")
 			m.Mean *= 2

@@ -197,7 +197,7 @@ func conjunctionFor(f *scenario.Fault) string {
 
 // describeFaultWithTime describes a fault and its time.
 func describeFaultWithTime(spec *scenario.Spec, f *scenario.Fault) string {
-	return describeFault(spec, f) + " at " + formatDuration(f.At)
+	return describeFault(spec, f) + " at " + formatTimeInRun(spec, f.At)
 }
 
 // explainRejectedWrites explains records that fail without any outage: their transaction times out, or they are too large.
@@ -265,7 +265,7 @@ func (rd *runDiagnoser) describeReReplicationCause() string {
 func (rd *runDiagnoser) describeOperatorReplacement(after *scenario.Fault, until time.Duration) (text string) {
 	for _, e := range rd.results.Operator {
 		if broker, ok := e.ReplacedBroker(); ok && e.At <= until && (after == nil || e.At >= after.At) {
-			text = "the operator replaced " + broker + " at " + formatRoundedDuration(e.At)
+			text = "the operator replaced " + broker + " at " + formatTimeInRun(rd.spec, e.At)
 		}
 	}
 	return text

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/guarantee"
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -19,7 +18,7 @@ import (
 const failureModeFullDisk = "full disk"
 
 func describeFullDisk(spec *scenario.Spec, at time.Duration) string {
-	return fmt.Sprintf("a disk was full at %s, which stopped its broker", result.NewClock(spec.StartClockTime(), spec.Duration).Format(at))
+	return fmt.Sprintf("a disk was full at %s, which stopped its broker", formatTimeInRun(spec, at))
 }
 
 // blameFullDisk sets the explanation's root cause, Kafka rule and fixes for a disk in the given

@@ -13,6 +13,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // Names of the metrics that can be explained in addition to the loss metrics.
@@ -261,3 +262,9 @@ func (e *Explanation) formatTimestamp(at time.Duration) string {
 
 // formatSeconds formats a time for use in a sentence, in seconds with millisecond precision.
 func formatSeconds(at time.Duration) string { return fmt.Sprintf("%.3f s", at.Seconds()) }
+
+// formatTimeInRun formats a time within a run for use in a sentence, as a time of day if the
+// scenario's traffic has timestamps.
+func formatTimeInRun(spec *scenario.Spec, at time.Duration) string {
+	return result.NewClock(spec.StartClockTime(), spec.Duration).Format(at)
+}

@@ -21,7 +21,7 @@ func (rd *runDiagnoser) explainFlowProducerCrash(metric string) *Explanation {
 	}
 	explanation.RootCause = "producer " + p.Name + " crashed"
 	if i := slices.IndexFunc(rd.spec.Faults, func(f scenario.Fault) bool { return rd.crashedProducer(&f) == p }); i >= 0 {
-		explanation.RootCause += " at " + formatDuration(rd.spec.Faults[i].At)
+		explanation.RootCause += " at " + formatTimeInRun(rd.spec, rd.spec.Faults[i].At)
 	}
 	if explanation.RootCause += ", losing the records in its memory"; p.Arrivals.IsOpenLoop() {
 		explanation.RootCause += " and those offered while it was down"
@@ -79,7 +79,7 @@ func (rd *runDiagnoser) blameOffsetReset(metric string, topic *scenario.Topic) *
 
 // describeOffsetReset describes how a fault makes a group skip records, or returns "" if it cannot.
 func (rd *runDiagnoser) describeOffsetReset(f *scenario.Fault, g *scenario.Group) string {
-	switch at := formatDuration(f.At); {
+	switch at := formatTimeInRun(rd.spec, f.At); {
 	case !rd.targetsGroup(f, g):
 	case f.Switch != nil && f.Switch.Offsets == scenario.LatestOffsets:
 		return fmt.Sprintf("group %s switched clusters at %s and resumed at the latest offsets, skipping its backlog", g.Name, at)
@@ -106,7 +106,7 @@ func (rd *runDiagnoser) blameGroupSwitchForDuplicates(g *scenario.Group) *Explan
 		}
 		return &Explanation{
 			Title: rd.titleForMetric(MetricDuplicatedConsumed), FailureMode: "redelivered", Group: g.Name,
-			RootCause: fmt.Sprintf("group %s switched clusters at %s and resumed at %s", g.Name, formatDuration(f.At), where),
+			RootCause: fmt.Sprintf("group %s switched clusters at %s and resumed at %s", g.Name, formatTimeInRun(rd.spec, f.At), where),
 		}
 	}
 	return nil
@@ -126,11 +126,11 @@ func (p *lagPeak) blameClientOrTopicFault() *Explanation {
 		switch {
 		case f.Kind == scenario.AddPartitions && p.targetsGroup(f, g) && from-f.At <= g.Config.MetadataMaxAge && g.Protocol != scenario.ConsumerProtocol:
 			return p.newLagExplanation("fault", fmt.Sprintf("records waited in the partitions added at %s until %s refreshed its metadata (metadata.max.age.ms is %s)",
-				formatDuration(f.At), g.Name, formatDuration(g.Config.MetadataMaxAge)))
+				formatTimeInRun(spec, f.At), g.Name, formatDuration(g.Config.MetadataMaxAge)))
 		case producer != nil && f.At >= from && producer.Config.Transactional && g.Config.ReadCommitted &&
 			slices.ContainsFunc(producer.TopicIndexes(), func(t int) bool { return slices.Contains(g.Topics, t) }):
 			return p.newLagExplanation("fault", fmt.Sprintf("producer %s crashed at %s with an open transaction, which blocked %s (read_committed) until it was aborted",
-				producer.Name, formatDuration(f.At), g.Name))
+				producer.Name, formatTimeInRun(spec, f.At), g.Name))
 		}
 	}
 	return nil

@@ -289,12 +289,12 @@ func (p *lagPeak) blameAutoscalerDecision() *Explanation {
 		return nil
 	}
 	size, shrunk := g.FormatPodCount(g.PodCountForConsumers(p.consumerCountBeforeLag)), lastScaleDown(set, g.Name, p.startTime)
-	since := result.FormatTimeInRun(p.startTime, p.runDiagnoser.spec.Duration)
+	since := formatTimeInRun(p.runDiagnoser.spec, p.startTime)
 	switch {
 	case waitedForNodes(set, g):
 		return p.newLagExplanation("nodes", fmt.Sprintf("%s fell behind at %s, and new members waited for nodes, which take %s to start", g.Name, since, formatDuration(g.Nodes.Start)))
 	case shrunk != nil && p.consumerCountBeforeLag >= min(p.partitionCount, g.MaxMembers()):
-		return p.newLagExplanation(failureModeScaledLate, fmt.Sprintf("%s fell behind when its autoscaler scaled it down to %s at %s", g.Name, g.FormatPodCount(shrunk.To), formatDuration(shrunk.At)))
+		return p.newLagExplanation(failureModeScaledLate, fmt.Sprintf("%s fell behind when its autoscaler scaled it down to %s at %s", g.Name, g.FormatPodCount(shrunk.To), formatTimeInRun(p.runDiagnoser.spec, shrunk.At)))
 	case wasLimitedByTolerance(set, g.Name, p.peakTime):
 		tolerance := a.Parameters["tolerance"]
 		if a.Behavior != nil {
@@ -313,7 +313,7 @@ func (p *lagPeak) blameAutoscalerDecision() *Explanation {
 		return p.newLagExplanation(failureModeScaledLate, why)
 	}
 	if d := p.lastGroupResize(); d != nil {
-		return p.newLagExplanation(failureModeScaledLate, fmt.Sprintf("%s fell behind when its autoscaler resized it from %s to %s at %s", g.Name, g.FormatPodCount(d.From), g.FormatPodCount(d.To), formatDuration(d.At)))
+		return p.newLagExplanation(failureModeScaledLate, fmt.Sprintf("%s fell behind when its autoscaler resized it from %s to %s at %s", g.Name, g.FormatPodCount(d.From), g.FormatPodCount(d.To), formatTimeInRun(p.runDiagnoser.spec, d.At)))
 	}
 	return nil
 }

@@ -28,7 +28,7 @@ func TestLagDiagnosisNamesRootCause(t *testing.T) {
 		"emptied-at-once":            "readers had 0 members when it fell behind at 30.",
 		"one-hot-partition":          "of the records to one hot partition",
 		"stuck-below-the-partitions": "KEDA kept readers at 22 members for 24 partitions",
-		"consumers-away":             "ledger fell behind when the members of ledger were stopped at 60 min",
+		"consumers-away":             "ledger fell behind when the members of ledger were stopped at 01:00",
 		"more-members-less-work":     "readers fell behind when processing slowed down in all clients at 12 min",
 		"burst-at-the-trough":        "had 200 members, and its autoscaler scaled up too late",
 	} {

@@ -23,7 +23,7 @@ func (rd *runDiagnoser) introduceSample(e *Explanation, start time.Duration) {
 			triggers = append(triggers, describeFault(rd.spec, f))
 		}
 	}
-	when := result.FormatTimeInRun(start, rd.spec.Duration)
+	when := formatTimeInRun(rd.spec, start)
 	if len(triggers) > 0 {
 		when += " (" + result.JoinWithAnd(triggers) + ")"
 	}

@@ -40,7 +40,7 @@ func TestExplainScalingListsDecisionsAroundPeakLag(t *testing.T) {
 	}{
 		{[]result.Decision{newScalingDecision(20, 4, 8, 8, ""), newScalingDecision(29, 8, 8, 20, "maximum"), newScalingDecision(40, 8, 6, 6, "")}, "more consumers than its maximum allows"},
 		{[]result.Decision{newScalingDecision(20, 4, 8, 8, ""), newScalingDecision(29, 8, 8, 20, "cool-down"), newScalingDecision(40, 8, 6, 6, "")}, "does nothing until its cooldown has expired"},
-		{[]result.Decision{newScalingDecision(20, 4, 23, 24, "policy"), newScalingDecision(25, 23, 23, 30, "tolerance of KEDA's HPA"), newScalingDecision(29, 23, 23, 40, "tolerance of KEDA's HPA"), newScalingDecision(40, 8, 6, 6, "")}, "The HPA's tolerance, 10 %"},
+		{[]result.Decision{newScalingDecision(20, 4, 23, 24, "policy"), newScalingDecision(25, 23, 23, 30, "tolerance of KEDA's HPA"), newScalingDecision(29, 23, 23, 40, "tolerance of KEDA's HPA"), newScalingDecision(40, 8, 6, 6, "")}, "its tolerance (10 % by default)"},
 		{[]result.Decision{newScalingDecision(20, 8, 4, 4, ""), newScalingDecision(29, 4, 8, 8, ""), newScalingDecision(40, 8, 6, 6, "")}, "scaled down and then up again soon after"},
 		{[]result.Decision{newScalingDecision(5, 8, 4, 4, ""), newScalingDecision(29, 4, 8, 8, ""), newScalingDecision(40, 8, 6, 6, "")}, "No limit held the autoscaler back"},
 	} {

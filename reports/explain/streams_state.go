@@ -50,7 +50,7 @@ func describeWarmupLag(set *result.Set, spec *scenario.Spec, g *scenario.Group, 
 			break // Do not blame the warm-up, because the group would be too small even after all tasks have moved.
 		}
 		return fmt.Sprintf("%s was scaled to %s at %s, but Kafka Streams moves a task only after it has warmed up: %d at a time (max.warmup.replicas), checked every %s (probing.rebalance.interval.ms)",
-			g.Name, g.FormatPodCount(d.To), formatDuration(d.At), c.MaxWarmups, formatDuration(c.ProbingInterval))
+			g.Name, g.FormatPodCount(d.To), formatTimeInRun(spec, d.At), c.MaxWarmups, formatDuration(c.ProbingInterval))
 	}
 	return ""
 }

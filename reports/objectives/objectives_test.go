@@ -126,7 +126,7 @@ func TestObjectivesWithoutAggregateFunction(t *testing.T) {
 		{"a gauge unequal to a value outside", objectiveWithoutAggregate("produce.stall", opNotEqual, 12), stalls, result.Pass, ""},
 		{"gaps are told", objectiveWithoutAggregate("lag.drain", opLess, 5), runsWithValues("lag.drain", 1, nan, 2, 1.5, nan), result.Pass, "3 of 5 runs had a value"},
 		{"only gaps", objectiveWithoutAggregate("lag.drain", opLess, 5), runsWithValues("lag.drain", nan, nan, nan), result.NoData, "no run has a value for this metric"},
-		{"one run", objectiveWithoutAggregate("produce.stall", opLess, 1000), runsWithValues("produce.stall", 1), result.Inconclusive, "1 run cannot tell; at least 2 are needed"},
+		{"one run", objectiveWithoutAggregate("produce.stall", opLess, 1000), runsWithValues("produce.stall", 1), result.Inconclusive, "1 run cannot give a confidence interval; at least 2 are needed"},
 		{"a metric that is not there", objectiveWithoutAggregate("rebalances", opLess, 1), stalls, result.NoData, "the result has no metric rebalances"},
 		{"a count by its mean", objectiveWithoutAggregate("fencings", opLess, 2), runsWithValues("fencings", 1, 2, 1, 1, 1, 1, 1, 1), result.Pass, ""},
 	})
@@ -243,7 +243,7 @@ func TestObjectivesOnDistributions(t *testing.T) {
 		{"its maximum", aggregateObjective(scenario.AggregateMax, "produce.latency", opLess, 0.12), runs, result.Pass, "held in 20 of 20 runs"},
 		{"its minimum", aggregateObjective(scenario.AggregateMin, "produce.latency", opGreater, 0.02), runs, result.Fail, "missed in at least one run"},
 		{"no share of it", probabilityObjective("produce.latency", opLess, 1, opGreater, 0.5), runs, result.NoData, "needs one value per run"},
-		{"of few runs", quantileObjective(0.99, "produce.latency", opLess, 9), runs[:5], result.Inconclusive, "5 runs cannot tell; at least 6 are needed"},
+		{"of few runs", quantileObjective(0.99, "produce.latency", opLess, 9), runs[:5], result.Inconclusive, "5 runs cannot give a confidence interval; at least 6 are needed"},
 		{"of none", quantileObjective(0.5, "produce.latency", opLess, 9), []*resulttest.RunBuilder{resulttest.NewRunBuilder().WithDistribution("produce.latency")}, result.NoData, "no run"},
 	})
 }

@@ -452,7 +452,7 @@ func TestDisturbedRepetitionsAreCountedAndReported(t *testing.T) {
 	if u := v.OverallSummary.CoverageWithoutDisturbedRuns; u == nil || *u != (CoverageCount{3, 3}) {
 		t.Errorf("undisturbed %v, want 3 of 3", u)
 	}
-	if explanation := strings.Join(v.Explanation, " "); !strings.Contains(explanation, "Without the disturbed repetitions, 3 of 3 (100 %).") {
+	if explanation := strings.Join(v.Explanation, " "); !strings.Contains(explanation, "Without the disturbed repetitions, 3 of 3 are inside (100 %).") {
 		t.Errorf("the words do not say so: %s", explanation)
 	}
 }

@@ -56,8 +56,8 @@ func TestCorruptBaselineErrorsExplainTheFix(t *testing.T) {
 	t.Parallel()
 	whole := writeToString(t, exampleBaseline())
 	for _, c := range []struct{ name, text, wantError string }{
-		{"cut in the middle", whole[:len(whole)/2], "the end of the file is missing"},
-		{"cut before the last line", strings.TrimSuffix(whole, "complete: true\n"), "the end of the file is missing"},
+		{"cut in the middle", whole[:len(whole)/2], "the file is truncated"},
+		{"cut before the last line", strings.TrimSuffix(whole, "complete: true\n"), "the file is truncated"},
 		{"a merge", strings.Replace(whole, "  source:", "<<<<<<< HEAD\n  source:", 1), "conflict marker"},
 		{"a newer format", strings.Replace(whole, "baseline: 1", "baseline: 2", 1), "use a newer kafkasim"},
 		{"a scenario", "scenario: x\nduration: 1 min\n", "this is not a baseline file"},

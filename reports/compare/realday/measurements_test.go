@@ -75,9 +75,9 @@ func TestReadIdentifiesQuantityOfEachColumn(t *testing.T) {
 func TestReadRejectsAmbiguousFiles(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ text, declaredQuantity, want string }{
-		{"time,lag a,lag b\n0,1,1\n", "", `both "lag a" and "lag b" are lag; leave one`},
-		{prometheusResponse(""), "", "the result of sum(...) or rate(...) has no metric name; name the metric, as in --with lag=m: records=, bytes=, lag=, lag.time= or members="},
-		{"time,orders\n0,1\n", "", `the metric in "orders" is; name the metric, as in --with lag=m`},
+		{"time,lag a,lag b\n0,1,1\n", "", `both "lag a" and "lag b" contain lag; remove one`},
+		{prometheusResponse(""), "", "the result of sum(...) or rate(...) has no metric name; name the metric, as in --with lag=m, using records=, bytes=, lag=, lag.time= or members="},
+		{"time,orders\n0,1\n", "", `the metric in "orders" is not recognized; name the metric, as in --with lag=m`},
 		{"time,orders,users\n0,1,1\n", "lag", "none of its 2 columns is named lag"},
 		{"time,note\n0,\n", "", "the file has timestamps but no values"},
 		{"time,lag\n0,5 MB\n", "", "does not fit its metric"},

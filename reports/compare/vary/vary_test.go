@@ -152,13 +152,13 @@ func TestSummaryNamesFirstPassingOption(t *testing.T) {
 		{
 			[]VariantRun{runWithVerdicts("1", result.Inconclusive), runWithVerdicts("2", result.Pass)},
 			1,
-			"Of the 2 values of k, 2 is the first that meets all objectives. Whether 1 is inconclusive; try more runs.",
+			"Of the 2 values of k, 2 is the first that meets all objectives. The result for 1 is inconclusive; try more runs.",
 		},
 		{[]VariantRun{runWithVerdicts("1", result.Fail), runWithVerdicts("2", result.Fail)}, -1, "None of the 2 values of k meets all objectives: each fails x < 1."},
 		{
 			[]VariantRun{runWithVerdicts("1", result.NoData), runWithVerdicts("2", result.Fail)},
 			-1,
-			"None of the 2 values of k clearly meets all objectives. Whether 1 is inconclusive; try more runs.",
+			"None of the 2 values of k clearly meets all objectives. The result for 1 is inconclusive; try more runs.",
 		},
 		{[]VariantRun{runWithVerdicts("1"), runWithVerdicts("2")}, -1, "These are the 2 values of k. Add objectives to the scenario to get a recommendation."},
 	} {
