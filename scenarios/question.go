@@ -11,25 +11,25 @@ const questionCommentPrefix = "# Question: "
 
 // verifyFolderQuestion is the heading under which the scenario list shows all scenarios of the
 // verify folder, which compare the simulation with real Kafka.
-const verifyFolderQuestion = "Was the model right? (real Kafka)"
+const verifyFolderQuestion = "How do the predictions compare with real Kafka?"
 
 // Questions returns the user questions, such as "How long do writes stall?", that serve as headings
 // in the list of embedded scenarios. They are in listing order.
 func Questions() []string {
 	return []string{
-		"What does a good day look like?",
-		"What is lost when a broker dies or stops responding?",
+		"How does a healthy cluster behave?",
+		"What is lost when a broker crashes or stops responding?",
 		"How long do writes stall?",
 		"What do shutdowns and restarts cost?",
 		"How far do consumers lag, and what is processed twice?",
-		"What is lost though no broker fails?",
-		"What does a publish buffer or a partitioner buy?",
-		"Call a service, or put a queue between?",
-		"What does operating a cluster cost?",
-		"How does a whole day go?",
-		"What do autoscalers do?",
-		"What do neighbours do to each other?",
-		"How many nines does a year have?",
+		"How are records lost without a broker failure?",
+		"Does a publish buffer or another partitioner help?",
+		"Should a service call another directly or use a queue?",
+		"How do maintenance operations affect a cluster?",
+		"How does a cluster handle a full day of traffic?",
+		"How do autoscalers behave?",
+		"How do tenants affect each other?",
+		"How durable is a cluster over a year?",
 		verifyFolderQuestion,
 	}
 }

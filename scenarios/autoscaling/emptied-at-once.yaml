@@ -1,22 +1,23 @@
-# Question: What do autoscalers do?
+# Question: How do autoscalers behave?
 #
-# An HPA that may remove one member in 20 minutes, and a group that goes from twelve members to none
-# in a moment.
+# The HPA may remove only one consumer every 20 minutes, yet the group drops from 12 consumers to
+# zero at once.
 #
-# What happens
-#   * At night nobody writes. When nothing has waited for cooldown_period (300 s), KEDA's operator
-#     takes all members away by itself: the policies of the HPA are not asked.
-#   * When the first records come in the morning, the operator looks every 30 s, a member takes
-#     20 s to start, and the group needs 3 s to form. Until then everything waits.
+# What happens:
+# - There is no traffic at night. After cooldown_period (300 s) without lag, the KEDA operator
+#   scales the group to zero itself, bypassing the HPA's policies.
+# - The first records of the morning wait for KEDA's next poll (every 30 s), for a consumer to
+#   start (20 s) and for the group to form (3 s).
 #
-# Look at
-#   * lag.time: what the first records of the morning have waited.
+# Look at lag.time, which shows how long those records waited.
 #
-# Try
-#   * --set consumers.readers.autoscaler.min=1   (now the policy counts: 11 members after the night)
-#   * --set consumers.readers.autoscaler.polling_interval=5s   (found 12 s earlier on average)
+# Try:
+#   --set consumers.readers.autoscaler.min=1
+#       The HPA's policy now applies, and 11 consumers are left after the night.
+#   --set consumers.readers.autoscaler.polling_interval=5s
+#       KEDA detects the lag 12 s earlier on average.
 scenario: emptied-at-once
-description: A group that is left without members as soon as nothing waits, whatever the policies of its autoscaler say.
+description: KEDA scales an idle group to zero at once, regardless of the HPA's scale-down policies.
 duration: 40 min
 drain: 2 min
 warmup: 1 min
@@ -44,10 +45,10 @@ consumers:
       {kind: keda, lag_threshold: 2000, min: 0, max: 12, scale_down_pods: 1, scale_down_percent: 0 %, scale_down_period: 20 min, scale_down_stabilization_window: 40 min}
 
 objectives:
-  # Fails: the first records of the morning wait until somebody is there.
+  # Fails: the first records of the morning wait for a consumer to start.
   - max(lag.time) < 30 s
 
 expect:
   - min(consumers.members) == 0
-  # 30 s until the operator looks, 20 s to start, 3 s to form the group, and some to catch up.
+  # 30 s until KEDA polls, 20 s to start, 3 s to form the group, and some time to catch up.
   - max(lag.time) < 75 s

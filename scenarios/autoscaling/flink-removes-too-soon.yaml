@@ -1,21 +1,23 @@
-# Question: What do autoscalers do?
+# Question: How do autoscalers behave?
 #
-# A Flink job whose load comes and goes each hour. Flink's autoscaler keeps what it wants to remove
-# for an hour (job.autoscaler.scale-down.interval). Here somebody has set that to 0, to save members.
+# A Flink job has a load that rises and falls every hour. Flink's autoscaler normally delays a
+# scale-down by an hour (job.autoscaler.scale-down.interval). Here the delay is set to 0 to save
+# cost.
 #
-# What happens
-#   * As soon as the load falls half of the members go. Each change stops the whole job: it starts
-#     again from its last checkpoint and reads its state anew.
-#   * When the load comes back the autoscaler first has to see it for five minutes. Meanwhile the job
-#     falls behind, is stopped once more, and gets its members back.
+# What happens:
+# - As soon as the load falls, half of the consumers are removed. Each rescaling stops the whole
+#   job, which restores its state and restarts from the last checkpoint.
+# - When the load returns, the autoscaler needs five minutes of metrics before it reacts. The job
+#   falls behind, and then stops again to scale up.
 #
-# Look at
-#   * rebalances, lag.time, and duplicated.consumed: what came since a checkpoint is processed twice.
+# Look at rebalances, lag.time and records.duplicated.consumed. Records since the last checkpoint
+# are processed twice.
 #
-# Try
-#   * --set consumers.job.autoscaler.scale_down_interval=1h   (Flink's default: no restart and no lag, for a fifth more member-hours)
+# Try:
+#   --set consumers.job.autoscaler.scale_down_interval=1h
+#       Flink's default. There are no restarts and no lag, for 20 % more consumer-hours.
 scenario: flink-removes-too-soon
-description: Flink's autoscaler without its hour of patience, on a load that comes and goes each hour.
+description: Flink's autoscaler without its scale-down delay restarts the job every time the hourly load changes.
 duration: 4 h
 drain: 10 min
 warmup: 1 min
@@ -44,9 +46,9 @@ consumers:
     autoscaler: {kind: flink, min: 4, max: 96, metrics_window: 5 min, stabilization_interval: 2 min, scale_down_interval: 0 s}
 
 objectives:
-  # Fails: with the members that it had at the start the job never is a second behind.
+  # Fails. With its initial size, the job would never lag by as much as a second.
   - max(lag.time) < 1 min
 
 expect:
-  # Each of the four hours takes members away and brings them back.
+  # The job scales down and up again in each of the four hours.
   - rebalances >= 8

@@ -1,23 +1,24 @@
-# Question: What do autoscalers do?
+# Question: How do autoscalers behave?
 #
-# Lag says when a group needs more members. When it has enough of them, lag is gone, and says that
-# none are needed.
+# Lag shows when a group needs more consumers. Once it has enough, the lag disappears, and the
+# autoscaler concludes that the consumers are not needed.
 #
-# What happens
-#   * Readers that keep up show little lag: it asks for a quarter of the members that the load
-#     takes. Five minutes later, when the HPA has forgotten what it wanted before, most of them go.
-#   * Those that are left fall behind at once. Within a minute there are too many again, and so on,
-#     all day.
-#   * Each turn costs some rebalances, half a minute of lag, and records that are processed twice.
+# What happens:
+# - A group that keeps up has little lag, so the autoscaler recommends a quarter of the consumers
+#   that the load needs. When the five-minute stabilization window has passed, most are removed.
+# - The remaining consumers fall behind at once. Within a minute there are too many again, and the
+#   cycle repeats all day.
+# - Each cycle causes several rebalances, half a minute of lag and some duplicates.
 #
-# Look at
-#   * consumers.members over time.
+# Look at consumers.members over time.
 #
-# Try
-#   * --set consumers.readers.autoscaler="{kind: hpa, metric: cpu, target: 70 %, min: 4, max: 96}"   (a metric that follows the load finds the number and stays there)
-#   * --set consumers.readers.autoscaler.lag_threshold=4000   (a threshold may be made to fit one load, and fits no other)
+# Try:
+#   --set consumers.readers.autoscaler="{kind: hpa, metric: cpu, target: 70 %, min: 4, max: 96}"
+#       A metric that tracks the load converges on the right size.
+#   --set consumers.readers.autoscaler.lag_threshold=4000
+#       A threshold can be tuned to one load, but then fits no other.
 scenario: lag-comes-and-goes
-description: An autoscaler on lag that adds members, sees that nothing waits any more, and removes them, again and again.
+description: An autoscaler on lag oscillates under a steady load, because the lag disappears whenever the group is large enough.
 duration: 1 h
 drain: 2 min
 warmup: 1 min
@@ -37,9 +38,9 @@ consumers:
     autoscaler: {kind: keda, lag_threshold: 20000, min: 4, max: 96}
 
 objectives:
-  # Fails: a steady load needs none.
+  # Fails, although a steady load needs no rebalances.
   - max(rebalances) < 10
 
 expect:
-  # A turn takes some six minutes and changes the number of members at least three times.
+  # A cycle takes about six minutes and resizes the group at least three times.
   - rebalances > 20

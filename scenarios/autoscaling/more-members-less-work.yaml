@@ -1,23 +1,23 @@
-# Question: What do autoscalers do?
+# Question: How do autoscalers behave?
 #
-# Members that write what they read into a database. Sixteen of them do 40,000 records a second. So
-# many more get into each other's way there: forty-eight do 24,000.
+# Consumers write their records to a database. With 16 consumers, it handles 40,000 records per
+# second. With 48, contention lowers that to 24,000.
 #
-# What happens
-#   * In a burst readers fall behind, and the autoscaler adds members until there are as many as it
-#     may have.
-#   * The database does not get faster with them. How it suffers is nothing that a scenario can
-#     derive: a fault says that a record then takes five times as long.
-#   * The burst ends, and what is left is a load that sixteen members did with ease. Lag goes on
-#     growing, and as lag is all that the autoscaler sees it removes nobody.
+# What happens:
+# - The group falls behind during a burst, and the autoscaler scales it to its maximum.
+# - The database slows down. The simulation cannot derive contention, so a fault makes each record
+#   take five times as long.
+# - After the burst, the load returns to a level that 16 consumers handled easily. The lag keeps
+#   growing, and the autoscaler, which sees only lag, never scales down.
 #
-# Look at
-#   * lag.time: it is highest when the load ends, half an hour after the burst.
+# Look at lag.time. It peaks at the end of the run, half an hour after the burst.
 #
-# Try
-#   * --set consumers.readers.autoscaler.max=16 --set faults=[]   (as many as the database bears: at most some 3 minutes behind, and level again ten minutes after the burst)
+# Try:
+#   --set consumers.readers.autoscaler.max=16 --set faults=[]
+#       This limits the group to what the database can handle. Lag peaks at about 3 minutes, and the
+#       group catches up ten minutes after the burst.
 scenario: more-members-less-work
-description: An autoscaler that adds members until the database behind them is slower than before, and never recovers from a burst.
+description: An autoscaler adds consumers until they overload their database, and the group never recovers from a burst.
 duration: 50 min
 drain: 30 min
 warmup: 1 min
@@ -48,10 +48,10 @@ faults:
   - {at: 12 min, kind: slow_downstream, target: clients, factor: 5}
 
 objectives:
-  # Fails: 48 members never catch up.
+  # Fails: the 48 consumers never catch up.
   - max(lag.time) < 5 min
 
 expect:
-  # From 12 to 15 min there come 36,000/s more than 48 members do, then 6,000/s more for 35 min:
-  # 19 million records, which take them 13 min.
+  # The input exceeds the capacity of 48 consumers by 36,000/s from 12 to 15 min, and by 6,000/s
+  # for another 35 min. That is 19 million records, or 13 min of work.
   - max(lag.time) > 10 min

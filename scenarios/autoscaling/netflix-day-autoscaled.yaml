@@ -1,29 +1,33 @@
-# Question: How does a whole day go?
+# Question: How does a cluster handle a full day of traffic?
 #
-# The day of netflix-day, with a million records a second in the evening and a fifth of that in
-# the early morning. Its consumers are not provisioned for the peak: an autoscaler follows the
-# records that each of them processes.
+# This is the traffic of netflix-day: a million records per second in the evening, and a fifth of
+# that in the early morning. Instead of being provisioned for the peak, the group is autoscaled on
+# the records that each consumer processes.
 #
-# What happens
-#   * A member can do 2,400 records a second. Above 1,900 for each there are 25 members more,
-#     below 1,500 there are 10 fewer: up in large steps, down in small ones.
-#   * Each change is a rebalance or two. Members are cooperative ones: who keeps its partitions
-#     goes on reading them.
-#   * 1,000 partitions do not divide by 480 members: some have three, which bring 3,000 records a
-#     second at the peak, and fall behind until there are 500 members. That is what most of the
-#     lag of this day is, and no autoscaler sees it in an average.
-#   * At the peak a broker dies, as in netflix-day.
+# What happens:
+# - A consumer can process 2,400 records per second. Above 1,900, the autoscaler adds 25 consumers.
+#   Below 1,500, it removes 10.
+# - Each change causes one or two rebalances. They are cooperative, so consumers keep reading the
+#   partitions that do not move.
+# - 1,000 partitions cannot be divided evenly among 480 consumers. Those with three partitions
+#   receive 3,000 records per second at the peak, and fall behind until the group reaches 500. This
+#   causes most of the day's lag, and is invisible to an autoscaler that uses an average.
+# - A broker crashes at the peak, as in netflix-day.
 #
-# Look at
-#   * consumers.time: some 8,500 member-hours instead of 12,000; the records alone need 5,760.
-#   * rebalances, and what the autoscaler did.
+# Look at:
+# - consumers.time: about 8,500 consumer-hours instead of 12,000. The processing itself needs 5,760.
+# - rebalances, and the autoscaler's decisions.
 #
-# Try
-#   * --set consumers.viewing-history.autoscaler="{kind: keda, lag_threshold: 10000, min: 50, max: 1000}"   (lag says when to add members and not when to remove them: they come and go all day, and cost more than the peak's would)
-#   * --set consumers.viewing-history.autoscaler="{kind: hpa, metric: cpu, target: 70 %, min: 50, max: 1000}"   (the same hours, and fewer rebalances)
-#   * --set consumers.viewing-history.autoscaler="{kind: target_tracking, metric: records_per_second, target: 1700/s, min: 50, max: 1000}"   (more rebalances, and hardly any lag)
+# Try:
+#   --set consumers.viewing-history.autoscaler="{kind: keda, lag_threshold: 10000, min: 50, max: 1000}"
+#       Lag shows when to scale up but not when to scale down. The group oscillates all day, and
+#       costs more than provisioning for the peak.
+#   --set consumers.viewing-history.autoscaler="{kind: hpa, metric: cpu, target: 70 %, min: 50, max: 1000}"
+#       The cost is the same, with fewer rebalances.
+#   --set consumers.viewing-history.autoscaler="{kind: target_tracking, metric: records_per_second, target: 1700/s, min: 50, max: 1000}"
+#       There are more rebalances, but almost no lag.
 scenario: netflix-day-autoscaled
-description: A day with a million records a second at its peak, whose consumers come and go with the load. A broker dies at the peak.
+description: Autoscaled consumers follow a daily peak of a million records per second. A broker crashes at the peak.
 duration: 24 h
 drain: 10 min
 warmup: 1 min
@@ -68,15 +72,15 @@ faults:
   - {at: 12 h, kind: broker_crash, target: random, duration: 10 min}
 
 objectives:
-  # Fails: with acks=1 the broker that dies takes a few records with it.
+  # Fails: with acks=1, the broker crash loses a few records.
   - records.lost.acked == 0
   - max(lag.time) < 5 min
-  # Provisioned for the peak, 500 members take 12,000 hours.
+  # Provisioning 500 consumers for the peak would take 12,000 hours.
   - consumers.time < 10000 h
 
 expect:
-  # Members with three partitions are too slow for some ten minutes before the peak, by a
-  # quarter: that is 2 to 5 minutes behind.
+  # Consumers with three partitions are overloaded by 25 % for about ten minutes before the peak,
+  # which causes 2 to 5 minutes of lag.
   - max(lag.time) < 10 min
-  # Provisioned for the peak, 500 members take 12,000 hours.
+  # Provisioning 500 consumers for the peak would take 12,000 hours.
   - consumers.time < 10000 h

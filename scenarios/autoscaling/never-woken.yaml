@@ -1,21 +1,22 @@
-# Question: What do autoscalers do?
+# Question: How do autoscalers behave?
 #
-# A new group that an autoscaler is to start when records come, and that never starts.
+# KEDA should start a new group when records arrive, but the group never starts.
 #
-# What happens
-#   * A group without members commits nothing, and before its first commit it has no lag that
-#     KEDA could see.
-#   * With scale_to_zero_on_invalid_offset that counts as nothing to do. So no member starts, nobody
-#     commits, and so on.
+# What happens:
+# - A group without consumers commits no offsets, so KEDA cannot calculate its lag.
+# - With scale_to_zero_on_invalid_offset, a missing offset counts as no lag. No consumer starts, so
+#   no offset is ever committed.
 #
-# Look at
-#   * consumers.members: none, while records wait.
+# Look at consumers.members, which stays at 0 while records wait.
 #
-# Try
-#   * --set consumers.readers.autoscaler.scale_to_zero_on_invalid_offset=false   (a partition without an offset counts as one record: that starts the first member)
-#   * --set consumers.readers.autoscaler.min=1   (the first member commits, and from then on lag is seen)
+# Try:
+#   --set consumers.readers.autoscaler.scale_to_zero_on_invalid_offset=false
+#       A partition without an offset counts as a lag of one record, which starts the first
+#       consumer.
+#   --set consumers.readers.autoscaler.min=1
+#       The first consumer commits offsets, and KEDA sees the lag from then on.
 scenario: never-woken
-description: A group that starts without members and that its autoscaler never starts, since nobody has ever committed an offset.
+description: KEDA never scales a new group up from zero, because the group has no committed offsets.
 duration: 5 min
 drain: 0 s
 warmup: 10 s
@@ -38,7 +39,7 @@ consumers:
     autoscaler: {kind: keda, lag_threshold: 1000, min: 0, max: 12, scale_to_zero_on_invalid_offset: true}
 
 objectives:
-  # Fails: nobody ever reads.
+  # Fails: no consumer ever starts.
   - max(lag.time) < 1 min
 
 expect:

@@ -1,22 +1,24 @@
-# Question: What do autoscalers do?
+# Question: How do autoscalers behave?
 #
-# For ten minutes most records of a topic have few keys, so that one partition gets more than a member can do. An
-# autoscaler adds members that have nothing to do.
+# For ten minutes, most records have only a few keys, so one partition receives more than a consumer
+# can process. The autoscaler adds consumers that stay idle.
 #
-# What happens
-#   * A member reads a partition alone. The hottest one gets more records than a member can process,
-#     and its lag grows by the difference, whoever reads it.
-#   * The autoscaler sees the sum over all partitions and adds members until nearly each partition has
-#     its own. Most of them have next to nothing to do.
+# What happens:
+# - A partition is read by only one consumer, so the lag of the hot partition grows regardless of
+#   the group's size.
+# - The autoscaler sees the total lag and scales up until almost every partition has its own
+#   consumer. Most of them are nearly idle.
 #
-# Look at
-#   * lag.time: it grows for the ten minutes of the load, with any number of members.
+# Look at lag.time, which grows for the full ten minutes with any number of consumers.
 #
-# Try
-#   * --set consumers.readers.autoscaler.limit_to_partitions_with_lag=true   (no more members than partitions that lag; the hot one is as far behind, for a fraction of the price)
-#   * --set producers.apps.keys="{count: 100000}"   (what helps is another key)
+# Try:
+#   --set consumers.readers.autoscaler.limit_to_partitions_with_lag=true
+#       This limits the group to the number of lagging partitions. The lag is the same, at a
+#       fraction of the cost.
+#   --set producers.apps.keys="{count: 100000}"
+#       The real fix is a better key.
 scenario: one-hot-partition
-description: A partition that gets more than a member can do, and an autoscaler that adds members who cannot help.
+description: One partition receives more than a consumer can process, and the autoscaler adds consumers that cannot help.
 duration: 30 min
 drain: 5 min
 warmup: 1 min
@@ -35,9 +37,9 @@ consumers:
     autoscaler: {kind: keda, lag_threshold: 10000, min: 1, max: 60}
 
 objectives:
-  # Fails, with any number of members.
+  # Fails with any number of consumers.
   - max(lag.time) < 1 min
 
 expect:
-  # Ten members would do for the load.
+  # Ten consumers would be enough for the total load.
   - max(consumers.members) >= 45

@@ -1,22 +1,23 @@
-# Question: How does a whole day go?
+# Question: How does a cluster handle a full day of traffic?
 #
-# Two regions serve their own users, and their consumers come and go with the load. At the peak the
-# east is emptied, and the west gets twice as many records from one moment to the next.
+# Two regions serve their own users with autoscaled consumers. At the peak, the east is evacuated,
+# and the traffic in the west doubles instantly.
 #
-# What happens
-#   * The autoscaler of the west sees members that have all they can do: 2,400 records a second each,
-#     and not the 4,000 that come for each. So it asks for a fifth more, waits, and asks again: each
-#     step is small, and there is a rebalance in each.
-#   * Until there are enough members the backlog grows by a hundred thousand records a second.
+# What happens:
+# - The autoscaler in the west sees 2,400 records per second per consumer, which is their limit, and
+#   not the 4,000 that arrive. It adds 20 %, waits and adds more. Each step is small and causes a
+#   rebalance.
+# - Until the group is large enough, the backlog grows by 100,000 records per second.
 #
-# Look at
-#   * lag.time of views-west, and how long lag.drain takes.
+# Look at lag.time and lag.drain of views-west.
 #
-# Try
-#   * --set consumers.views-west.autoscaler="{kind: schedule, steps: [{at: 0 h, members: 30}, {at: 8 h, members: 120}, {at: 11.5 h, members: 240}, {at: 14.5 h, members: 120}]}"   (who evacuates a region knows it before: with the members there first, nobody waits)
-#   * --set consumers.views-west.autoscaler="{kind: keda, lag_threshold: 10000, min: 20, max: 400}"   (lag knows no such limit: it has its answer within two minutes)
+# Try:
+#   --set consumers.views-west.autoscaler="{kind: schedule, steps: [{at: 0 h, members: 30}, {at: 8 h, members: 120}, {at: 11.5 h, members: 240}, {at: 14.5 h, members: 120}]}"
+#       An evacuation is known in advance. Scaling up beforehand avoids the lag.
+#   --set consumers.views-west.autoscaler="{kind: keda, lag_threshold: 10000, min: 20, max: 400}"
+#       Lag does not saturate, so KEDA reaches the right size within two minutes.
 scenario: region-evacuated-autoscaled
-description: A region is emptied at the peak, and its users go to another one, whose consumers have been scaled for its own.
+description: A region is evacuated at the peak, and the autoscaler of the other region is too slow for the doubled traffic.
 duration: 24 h
 drain: 10 min
 warmup: 1 min
@@ -71,11 +72,11 @@ faults:
   - {at: 12 h, kind: evacuation, target: cluster east, to: cluster west, duration: 2 h}
 
 objectives:
-  # Fails; region-evacuated, whose members are there before, passes.
+  # Fails. region-evacuated has its consumers ready in advance, and passes.
   - max(lag.time) < 1 min
 
 expect:
-  # From 120 to 170 members takes two steps, eight minutes apart, in which up to 150,000 records a
-  # second are too many.
+  # Scaling from 120 to 170 consumers takes two steps, eight minutes apart. Meanwhile the input
+  # exceeds the capacity by up to 150,000 records per second.
   - max(lag.time) < 20 min
   - records.lost.buffer == 0

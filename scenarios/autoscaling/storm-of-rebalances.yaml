@@ -1,21 +1,22 @@
-# Question: What do autoscalers do?
+# Question: How do autoscalers behave?
 #
-# A burst, and members of the eager protocol: whenever one joins, all of them stop.
+# A burst hits a group that uses eager rebalancing, so all consumers stop whenever one joins.
 #
-# What happens
-#   * For five minutes there are four times as many records. The autoscaler adds members in several
-#     steps, and they start one after the other.
-#   * Each step is a rebalance, in which nobody reads. Lag rises, which asks for more members, which
-#     brings the next rebalance.
+# What happens:
+# - The traffic is four times as high for five minutes. The autoscaler adds consumers in several
+#   steps, and they start one after another.
+# - Each step causes a rebalance that stops all consumption. Lag rises, so the autoscaler adds more
+#   consumers, which causes the next rebalance.
 #
-# Look at
-#   * rebalance.pause and lag.time.
+# Look at rebalance.pause and lag.time.
 #
-# Try
-#   * --set consumers.readers.protocol=cooperative   (who keeps its partitions goes on reading them)
-#   * --set consumers.readers.autoscaler.scale_up_stabilization_window=1min   (fewer and larger steps)
+# Try:
+#   --set consumers.readers.protocol=cooperative
+#       Consumers keep reading the partitions that do not move.
+#   --set consumers.readers.autoscaler.scale_up_stabilization_window=1min
+#       The autoscaler takes fewer, larger steps.
 scenario: storm-of-rebalances
-description: A burst that an autoscaler answers step by step, and consumers that all stop at each step.
+description: An autoscaler reacts to a burst in several steps, and each step stops the whole group for an eager rebalance.
 duration: 40 min
 drain: 5 min
 warmup: 1 min
@@ -43,7 +44,7 @@ consumers:
     autoscaler: {kind: keda, lag_threshold: 5000, min: 12, max: 96}
 
 objectives:
-  # Fails: nobody reads while members join.
+  # Fails: consumption stops while consumers join.
   - max(lag.time) < 10 s
 
 expect:

@@ -1,22 +1,23 @@
-# Question: What do autoscalers do?
+# Question: How do autoscalers behave?
 #
-# A group that cannot keep up, and an autoscaler that stops two members short of the
-# partitions.
+# A group cannot keep up, but its autoscaler stops two consumers short of the partition count.
 #
-# What happens
-#   * KEDA reports at most lag_threshold records for each partition: for 24 of them it never asks
-#     for more than 24 members.
-#   * 22 members are within 10 % of that, which the HPA of Kubernetes takes for enough. So it stays
-#     at 22 for ever, and two members have two partitions each.
+# What happens:
+# - KEDA caps the reported lag at lag_threshold per partition, so it never requests more than 24
+#   consumers for 24 partitions.
+# - 22 is within the HPA's 10 % tolerance of 24. The group stays at 22, and two consumers keep two
+#   partitions each.
 #
-# Look at
-#   * what the autoscaler did: the last line says "tolerance".
+# Look at the autoscaler's decisions. The last one is limited by "tolerance".
 #
-# Try
-#   * --set consumers.readers.autoscaler.tolerance=0.05   (24 is more than 5 % away from 22)
-#   * --set consumers.readers.autoscaler="{kind: keda, lag_threshold: 1000, max: 100}"   (without a behavior block the HPA remembers for five minutes that it wanted 24, and goes there)
+# Try:
+#   --set consumers.readers.autoscaler.tolerance=0.05
+#       24 is more than 5 % above 22.
+#   --set consumers.readers.autoscaler="{kind: keda, lag_threshold: 1000, max: 100}"
+#       Without a behavior block, the HPA keeps its recommendation of 24 for five minutes and scales
+#       to it.
 scenario: stuck-below-the-partitions
-description: An autoscaler that stops at 22 members for 24 partitions, however far they are behind.
+description: An autoscaler stops at 22 consumers for 24 partitions, however large the lag becomes.
 duration: 12 min
 drain: 20 min
 warmup: 1 min
@@ -35,7 +36,7 @@ consumers:
     autoscaler: {kind: keda, lag_threshold: 1000, scale_up_stabilization_window: 0 s, max: 100}
 
 objectives:
-  # Fails: two members have more than they can process.
+  # Fails: two consumers receive more than they can process.
   - max(lag.time) < 5 min
 
 expect:

@@ -1,22 +1,24 @@
-# Question: What do autoscalers do?
+# Question: How do autoscalers behave?
 #
-# A group that keeps up with ease, and an autoscaler that runs it at its maximum around the clock.
+# A group keeps up easily, yet its autoscaler runs it at the maximum size around the clock.
 #
-# What happens
-#   * An autoscaler on lag sees the records since the last commit. With a commit every 5 s that is
-#     2.5 s of the load on average: 250,000 records, though hardly any of them wait.
-#   * KEDA's own lag_threshold of 10 makes 25,000 members of that, cut to one a partition.
-#   * A threshold is right if it is what a member handles between two commits, halved, and some
-#     more: 2,000/s x 2.5 s = 5,000 asks for 50 members.
+# What happens:
+# - An autoscaler on lag counts all records since the last commit. With a commit every 5 s, that is
+#   2.5 s of traffic on average: 250,000 records, almost all of them already processed.
+# - KEDA's default lag_threshold of 10 turns that into 25,000 consumers, capped at one per
+#   partition.
+# - A good threshold is a little more than half of what a consumer processes between two commits.
+#   Here, 2,000/s x 2.5 s = 5,000 gives 50 consumers.
 #
-# Look at
-#   * lag.committed beside lag.records: what an autoscaler sees, and what waits.
+# Compare lag.committed, which the autoscaler sees, with lag.records, which is the real backlog.
 #
-# Try
-#   * --set consumers.readers.autoscaler.lag_threshold=5000   (half as many members do)
-#   * --set consumers.readers.config.auto.commit.interval.ms=500   (it sees a tenth, which is still too much for a threshold of 10)
+# Try:
+#   --set consumers.readers.autoscaler.lag_threshold=5000
+#       Half as many consumers are enough.
+#   --set consumers.readers.config.auto.commit.interval.ms=500
+#       KEDA sees a tenth of the lag, which is still too much for a threshold of 10.
 scenario: threshold-too-small
-description: A healthy group that an autoscaler on lag keeps at its maximum, since offsets are committed every 5 s only.
+description: KEDA keeps a healthy group at its maximum size, because offsets are committed only every 5 s.
 duration: 30 min
 drain: 10 s
 warmup: 1 min
@@ -35,9 +37,9 @@ consumers:
     autoscaler: {kind: keda, max: 100}
 
 objectives:
-  # Fails: 50 members take 25 h for half an hour, and would do.
+  # Fails. 50 consumers would be enough, and would use 25 consumer-hours in this half hour.
   - consumers.time < 30 h
 
 expect:
-  # 100 members are reached within two minutes: 4 % of the time, and are kept.
+  # The group reaches 100 consumers within two minutes (4 % of the time) and stays there.
   - median(consumers.members) >= 100

@@ -1,26 +1,27 @@
-# Question: How does a whole day go?
+# Question: How does a cluster handle a full day of traffic?
 #
-# Consumers follow the clock: 200 of them at night, 500 by day. At four in the morning, when the
-# least is going on, something happens in the world: within a minute three times as many records
-# come, and for 20 minutes it stays so.
+# Consumers are scaled on a schedule: 200 at night and 500 by day. At 04:00, when traffic is lowest,
+# breaking news triples it within a minute, and it stays high for 20 minutes.
 #
-# What happens
-#   * At the trough 200,000 records come a second. The night's 200 members can process 2,500/s
-#     each, 500,000/s: more than twice that, and less than the burst's 600,000/s.
-#   * So they fall behind by what is above: 100,000/s for 20 minutes are 120 million records, four
-#     minutes of their work.
-#   * Afterwards they have 300,000/s to spare, and are level again within minutes.
-#   * Brokers do not notice. They are there for the peak, and the burst is below it.
+# What happens:
+# - The base load is 200,000 records per second. The 200 consumers can process 2,500/s each, or
+#   500,000/s in total, which is less than the burst's 600,000/s.
+# - The backlog grows by 100,000/s for 20 minutes, to 120 million records. That is four minutes of
+#   work.
+# - Afterwards the group has 300,000/s of spare capacity and catches up within minutes.
+# - The brokers are not affected, because they are sized for the higher daily peak.
 #
-# Look at
-#   * lag.time: how late the news are.
-#   * consumers.time: what the night shift saves, of 12,000 member-hours.
+# Look at:
+# - lag.time: how late the records are processed.
+# - consumers.time: how much of the 12,000 consumer-hours the schedule saves.
 #
-# Try
-#   * --set consumers.viewing-history.autoscaler.steps.0.members=125   (cheaper, and 20 min behind)
-#   * --set consumers.viewing-history.autoscaler.steps.1.at=3h   (who comes for the day is there in time)
+# Try:
+#   --set consumers.viewing-history.autoscaler.steps.0.members=125
+#       This is cheaper, but lag reaches 20 min.
+#   --set consumers.viewing-history.autoscaler.steps.1.at=3h
+#       The daytime consumers start before the burst.
 scenario: burst-at-the-trough
-description: Three times the load comes at the trough, when few consumers are there. They follow the clock and not the load.
+description: Traffic triples at night, when a schedule has scaled the consumers down.
 duration: 24 h
 drain: 10 min
 warmup: 1 min
@@ -61,7 +62,7 @@ objectives:
   - max(lag.time) < 10 min
 
 expect:
-  # Four minutes of work, and a little for the commits between it.
+  # Four minutes of work, plus a little for commits.
   - max(lag.time) < 6 min
-  # No client waits for a broker.
+  # No producer has to wait for a broker.
   - records.lost.buffer == 0

@@ -1,24 +1,27 @@
-# Question: How does a whole day go?
+# Question: How does a cluster handle a full day of traffic?
 #
-# All consumers of a group are away for ten minutes: a deploy that went wrong. How long until they
-# are level again, and what do the brokers' disks do meanwhile?
+# A failed deployment takes all consumers of a group down for ten minutes. How long do they need to
+# catch up, and how does that load the brokers' disks?
 #
-# What happens
-#   * 300,000 records come a second, and 160 members can process 2,500/s each: a third more. What
-#     waits after ten minutes is worked off by that third, in 30 minutes. With 120 members, who
-#     just keep up, it never would be.
-#   * Brokers answer from memory what was written lately. Each has 9 GiB for that and writes 77 MB/s,
-#     which is two minutes. Who is ten minutes behind reads from their disks: they did nothing but
-#     write before, and now give what is read as well.
+# What happens:
+# - 300,000 records arrive per second. The 160 consumers can process 2,500/s each, which is a third
+#   more. They clear a ten-minute backlog in 30 minutes. With 120 consumers, the group would never
+#   catch up.
+# - Brokers serve recent records from the page cache. Each has 9 GiB and writes 77 MB/s, so the
+#   cache holds two minutes. Consumers that are ten minutes behind read from disks that so far only
+#   had to write.
 #
-# Look at
-#   * lag.drain, and lag.time over time.
-#   * broker.utilization.peak, resource=disk: 59 % for writing, and the rest for those who are behind.
+# Look at:
+# - lag.drain, and lag.time over time.
+# - broker.utilization.peak for resource=disk: 59 % is for writes, and the rest is for the lagging
+#   consumers.
 #
-# Try
-#   * --set consumers.ledger.members=240   (twice what comes: level three times as soon, and disks at
-#     their limit)
-#   * --set cluster.hardware=i3en.2xlarge   (49 GiB of memory: no disk is read)
+# Try:
+#   --set consumers.ledger.members=240
+#       With twice the capacity of the input, the group catches up three times as fast, and the
+#       disks are at their limit.
+#   --set cluster.hardware=i3en.2xlarge
+#       With 49 GiB of page cache, nothing is read from disk.
 scenario: consumers-away
 description: All consumers are down for ten minutes. They need half an hour to catch up, and read from the brokers' disks.
 duration: 4 h
@@ -43,11 +46,12 @@ faults:
 
 objectives:
   - records.lost.acked == 0
-  # Five minutes on top of those that they are away.
+  # The ten-minute outage plus five minutes.
   - max(lag.time) < 15 min
 
 expect:
-  # Ten minutes away at a third to spare are 30 minutes; commits between polls take a little of it.
+  # A ten-minute backlog takes 30 minutes with a third of spare capacity. Commits between polls add
+  # a little.
   - max(lag.drain) < 40 min
-  # Nobody deletes within hours what waits for minutes.
+  # Retention is hours long, and records wait only for minutes.
   - records.lost.retention == 0

@@ -1,30 +1,31 @@
-# Question: How does a whole day go?
+# Question: How does a cluster handle a full day of traffic?
 #
-# Payments must not be lost. A wrong setting is rolled out to all brokers at once, and the
-# cluster is away for half an hour, at the peak. The application has a standby: after 30 s
-# without an acknowledgement it writes what is new to a small second cluster.
+# Payments must not be lost. A bad setting is rolled out to all brokers at once, and the cluster is
+# down for half an hour at the peak. After 30 s without an acknowledgement, the application writes
+# new records to a small standby cluster.
 #
-# What happens
-#   * acks=all and two copies at least: what was acknowledged is in the logs, and is there
-#     again when the brokers are.
-#   * For 30 s the clients keep what they are offered: 30 s x 5,000/s x 1 KiB are 150 MB, and
-#     20 instances with 32 MiB each carry that. delivery.timeout.ms is above the half hour, so
-#     that they send it when the cluster is back.
-#   * What comes later goes to the standby, until the first cluster has been well for 10 min.
+# What happens:
+# - With acks=all and at least two replicas, acknowledged records are in the logs, and are available
+#   again when the brokers return.
+# - The producers buffer the first 30 s of records: 30 s x 5,000/s x 1 KiB = 150 MB, which fits
+#   into 20 instances with 32 MiB each. delivery.timeout.ms is longer than the outage, so these
+#   records are sent when the cluster returns.
+# - Later records go to the standby until the primary cluster has been healthy for 10 min.
 #
-# Look at
-#   * records.lost.buffer, the same with and without the standby.
-#   * lag.time: who reads the first cluster gets the records of these 30 s half an hour late.
-#     The readers of the standby get theirs at once.
-#   * consumers.time and the brokers of the standby: what it costs, for 24 h a day.
+# Look at:
+# - records.lost.buffer, with and without the standby.
+# - lag.time: consumers of the primary cluster get the buffered records half an hour late. Consumers
+#   of the standby get theirs at once.
+# - consumers.time and the standby's brokers, which cost money 24 h a day.
 #
-# Try
-#   * --set producers.payments.standby.after=50min   (as if there were none: the buffers are full
-#     after two minutes, and what comes then is lost)
-#   * --set producers.payments.config.delivery.timeout.ms=120000   (Kafka's default: the clients
-#     give up what they hold)
+# Try:
+#   --set producers.payments.standby.after=50min
+#       This disables the standby. The buffers are full after two minutes, and later records are
+#       lost.
+#   --set producers.payments.config.delivery.timeout.ms=120000
+#       With Kafka's default, the buffered records expire.
 scenario: critical-data-with-a-standby
-description: All brokers of a cluster are down for half an hour, and payments go to a standby cluster. None is lost.
+description: All brokers of a cluster are down for half an hour. Payments fail over to a standby cluster, and none is lost.
 duration: 24 h
 drain: 10 min
 warmup: 1 min
@@ -58,15 +59,15 @@ faults:
   - {at: 12 h, kind: broker_crash, cluster: main, target: each, duration: 30 min}
 
 objectives:
-  # No payment is lost, wherever that might happen.
+  # No payment is lost at any stage.
   - records.lost.acked == 0
   - records.lost.buffer == 0
   - records.lost.expired == 0
 
 expect:
-  # The buffers hold four times what comes in 30 s.
+  # The buffers hold four times the records of 30 s.
   - records.lost.buffer == 0
-  # They keep it for an hour, twice as long as the cluster is away.
+  # Records stay buffered for up to an hour, twice the length of the outage.
   - records.lost.expired == 0
-  # Half an hour, and what it takes brokers to start and readers to find them.
+  # The half-hour outage, plus the time for brokers to start and consumers to reconnect.
   - max(lag.time) < 35 min

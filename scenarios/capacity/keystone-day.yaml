@@ -1,26 +1,27 @@
-# Question: How does a whole day go?
+# Question: How does a cluster handle a full day of traffic?
 #
-# A data pipeline of the size of Netflix' Keystone: 36 clusters with 4,000 brokers, some 800 topics
-# with 24,000 partitions. Applications write to 12 front clusters. Routers copy each topic into two
-# of 24 back clusters, where jobs read it. Each of 160 billion records is processed six times:
-# 1 trillion a day.
+# This pipeline has the size of Netflix's Keystone: 36 clusters with 4,000 brokers, and about 800
+# topics with 24,000 partitions. Applications write to 12 front clusters. Routers copy each topic to
+# two of 24 back clusters, where jobs consume it. Each of 160 billion records is processed six
+# times, which makes 1 trillion per day.
 #
-# What happens
-#   * A back cluster gets what its routers have read, as late as they are.
-#   * A cluster sends (consumers + copies - 1) times what is written to it: the front ones three
-#     times, with two routers and two copies of each record, the back ones three times too, with
-#     two jobs.
-#   * In the evening a broker of a front cluster dies. A few partitions of 24,000 have no leader
-#     for 9 s, and what is behind them waits as long.
+# What happens:
+# - A back cluster receives records only as fast as its routers read them.
+# - A cluster sends (consumer groups + replicas - 1) times its input. That is three times for the
+#   front clusters, with two routers and two replicas, and three times for the back clusters, with
+#   two jobs.
+# - In the evening, a broker of a front cluster crashes. A few of the 24,000 partitions have no
+#   leader for 9 s, and everything downstream waits as long.
 #
-# Look at
-#   * lag.time: the routers of that cluster, and nobody else, are behind.
-#   * consumers.time: 9,500 containers, around the clock.
+# Look at:
+# - lag.time: only the routers of that cluster fall behind.
+# - consumers.time: 9,500 containers run around the clock.
 #
-# Try
-#   * --set faults.0.kind=machine_loss   (its partitions wait as long: another broker leads them)
+# Try:
+#   --set faults.0.kind=machine_loss
+#       The partitions wait just as long for a new leader.
 scenario: keystone-day
-description: 36 clusters with 4,000 brokers process a trillion records in a day. Routers copy from 12 clusters into 24 others.
+description: 36 clusters with 4,000 brokers process a trillion records per day. Routers copy from 12 clusters to 24 others.
 duration: 24 h
 drain: 10 min
 warmup: 1 min
@@ -195,15 +196,15 @@ faults:
   - {at: 12 h, kind: broker_crash, cluster: front-1, target: random, duration: 10 min}
 
 objectives:
-  # Both fail for the broker that dies: writes to its partitions wait for the next leader, and
-  # with acks=1 a crash may take a record.
+  # Both fail because of the broker crash. Writes to its partitions wait for a new leader, and with
+  # acks=1 the crash can lose records.
   - max(produce.stall) < 5 s
   - records.lost.acked == 0
   - max(lag.time) < 1 min
 
 expect:
-  # 9 s until a silent broker is taken for dead, and some seconds to find its successor. Members
-  # can process twice what they get.
+  # 9 s until the broker is fenced, and a few seconds to find the new leader. Consumers can process
+  # twice their input.
   - max(lag.time) < 1 min
-  # Of 24,000 partitions at most 11 wait: 9 s x 11 of 86,400 s x 24,000 are 0.00000005.
+  # At most 11 of 24,000 partitions stall: (9 s x 11) / (86,400 s x 24,000) = 0.00000005.
   - produce.availability > 0.999999

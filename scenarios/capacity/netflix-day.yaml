@@ -1,29 +1,29 @@
-# Question: How does a whole day go?
+# Question: How does a cluster handle a full day of traffic?
 #
-# The day of a streaming service: a million records a second in the evening, a fifth of
-# that in the early morning. Everything is provisioned for the peak, and at the peak a
-# broker dies.
+# A streaming service handles a million records per second in the evening, and a fifth of that in
+# the early morning. Everything is provisioned for the peak, when a broker crashes.
 #
-# What happens
-#   * Its partitions have no leader for some 9 s: brokers beat every 2 s, and a silent one
-#     is taken for dead after broker.session.timeout.ms (9 s).
-#   * With acks=1 producers wait for these partitions only. They hold what they cannot send:
-#     9 s x 1,000/s x 1 KiB in 42 of 1,000 partitions, which a hundred clients with 32 MiB
-#     each carry easily.
-#   * What the dead leader had acknowledged and its followers had not copied is lost: a few
-#     records, in few of the runs.
-#   * Consumers fall behind by those seconds and catch up within a minute, as 500 members
-#     can do 1.25 million records a second.
+# What happens:
+# - The broker's partitions have no leader for about 9 s. Brokers send a heartbeat every 2 s, and
+#   are fenced after broker.session.timeout.ms (9 s) without one.
+# - With acks=1, only writes to these partitions stall. Producers buffer 9 s x 1,000/s x 1 KiB for
+#   each of 42 partitions out of 1,000, which fits easily into 100 instances with 32 MiB each.
+# - Records that the leader had acknowledged but not yet replicated are lost. This affects a few
+#   records in a few of the runs.
+# - Consumers fall behind by those seconds and catch up within a minute, because 500 consumers can
+#   process 1.25 million records per second.
 #
-# Look at
-#   * lag.time, and how soon lag.drain is over: that is what the fifth of spare members buys.
-#   * consumers.time: 12,000 member-hours a day, of which the records need 5,760.
+# Look at:
+# - lag.time and lag.drain, which show the benefit of 20 % spare consumers.
+# - consumers.time: 12,000 consumer-hours per day, of which the processing needs 5,760.
 #
-# Try
-#   * --set consumers.viewing-history.members=420   (who has hardly any to spare needs long)
-#   * --set producers.playback.config.acks=all   (nothing is lost, and all producers wait)
+# Try:
+#   --set consumers.viewing-history.members=420
+#       With little spare capacity, catching up takes much longer.
+#   --set producers.playback.config.acks=all
+#       Nothing is lost, but all producers stall.
 scenario: netflix-day
-description: A day with a million records a second at its peak, when a broker dies. Consumers are provisioned for the peak.
+description: A broker crashes at the daily peak of a million records per second. Consumers are provisioned for the peak.
 duration: 24 h
 drain: 10 min
 warmup: 1 min
@@ -51,14 +51,13 @@ faults:
   - {at: 12 h, kind: broker_crash, target: random, duration: 10 min}
 
 objectives:
-  # Fails: with acks=1 the broker that dies takes a few records with it.
+  # Fails: with acks=1, the broker crash loses a few records.
   - records.lost.acked == 0
   - max(lag.time) < 5 min
 
 expect:
-  # A member that reads a dead broker's partition waits 9 s for the next leader and some
-  # seconds to find it, and then has a fifth more capacity than it gets records: 5 minutes
-  # are twice as long as that takes.
+  # A consumer waits 9 s for the new leader and a few seconds to find it, and then catches up with
+  # 20 % spare capacity. 5 minutes is twice the time that this takes.
   - max(lag.time) < 5 min
-  # Records that only the dead leader had are few: at most what one replica fetch takes.
+  # Only a few records exist solely on the crashed leader: at most one replica fetch.
   - records.lost.buffer == 0

@@ -1,26 +1,28 @@
-# Question: How does a whole day go?
+# Question: How does a cluster handle a full day of traffic?
 #
-# Two regions serve their own users. In the evening, at the peak, the east is emptied: for two
-# hours its users go to the west. That is a drill, or the answer to a fault there; for the west
-# it is the same.
+# Two regions serve their own users. At the evening peak, the east is evacuated, and its users move
+# to the west for two hours. For the west, it makes no difference whether this is a drill or a real
+# outage.
 #
-# What happens
-#   * From one moment to the next the west gets twice as many records: 400,000/s. The topic of
-#     the same name takes those of the east.
-#   * Its readers have members for that: 200 of them process 2,400/s each, of which they get
-#     2,000/s. So nobody falls behind, and nothing is lost.
-#   * For the other 22 hours more than half of these members have nothing to do. The same holds
-#     for the brokers: that is what the possibility costs.
+# What happens:
+# - The traffic in the west doubles instantly to 400,000/s. Records from the east go to the topic
+#   with the same name.
+# - The west has enough consumers: 200 that can process 2,400/s each and receive 2,000/s. There is
+#   no lag and no loss.
+# - For the other 22 hours, more than half of the consumer and broker capacity is idle. That is the
+#   cost of being able to evacuate.
 #
-# Look at
-#   * consumers.time: members of both regions, around the clock.
-#   * network.in by broker: what the west has to carry, and the east does not.
+# Look at:
+# - consumers.time of both regions.
+# - network.in by broker, which shows the load moving from east to west.
 #
-# Try
-#   * --set consumers.views-west.members=134   (a third fewer: the west is 20 min behind when the east is back)
-#   * --set faults.0.at=0h   (in the early morning a fifth of the users moves)
+# Try:
+#   --set consumers.views-west.members=134
+#       With a third fewer consumers, the west is 20 min behind when the east returns.
+#   --set faults.0.at=0h
+#       In the early morning, only a fifth as much traffic moves.
 scenario: region-evacuated
-description: A region is emptied at the peak, and its users go to another one for two hours. That one has consumers for both.
+description: A region is evacuated for two hours at the peak. The other region has enough consumers for both.
 duration: 24 h
 drain: 10 min
 warmup: 1 min
@@ -62,12 +64,12 @@ faults:
 
 objectives:
   - records.lost.acked == 0
-  # region-evacuated-autoscaled fails this one.
+  # region-evacuated-autoscaled fails this objective.
   - max(lag.time) < 1 min
 
 expect:
-  # Who has a fifth to spare is never behind by more than what it works on: a poll of 500
-  # records takes 0.2 s, and it has two partitions.
+  # With 20 % spare capacity, a consumer lags only by the records in progress. A poll of 500
+  # records takes 0.2 s, and each consumer has two partitions.
   - max(lag.time) < 10 s
-  # Rates move; no broker fails, so that no client has to wait.
+  # Traffic moves, but no broker fails, so no producer has to wait.
   - records.lost.buffer == 0

@@ -1,30 +1,36 @@
-# Question: What does a publish buffer or a partitioner buy?
+# Question: Does a publish buffer or another partitioner help?
 #
-# A cluster becomes slow, an asynchronous buffer absorbs it, and then it overflows.
+# A cluster slows down. The producers' asynchronous buffers absorb the excess at first, and then
+# overflow.
 #
-# What happens: between 15 s and 60 s the links between the brokers take 150 ms each way.
-# acks=all waits for the followers' fetches, of which each follower has one under way, 0.3 s
-# long: what is appended meanwhile waits for the next one, so a request takes two, 0.6 s.
-# And a broker works on one request of a connection at a time, however many are in flight
-# (kafka.md A.2, D). So each instance gets, of each of 3 leaders, one request in 0.6 s with
-# one batch for each of its 2 partitions: 6 x 15 records of 1 KiB (batch.size is 16 KiB) in
-# 0.6 s = 150 records/s. It is offered 300/s.
+# What happens: from 15 s to 60 s, the links between brokers have a delay of 150 ms each way.
+# acks=all waits for the followers' fetches. Each follower has one fetch in flight, which takes
+# 0.3 s, and records appended meanwhile wait for the next one. A produce request therefore takes
+# 0.6 s. A broker handles one request per connection at a time, however many are in flight
+# (docs/kafka.md A.2, D). Each instance completes one request per 0.6 s with each of 3 leaders,
+# with one batch for each of the leader's 2 partitions. A 16 KiB batch holds 15 records of 1 KiB,
+# so the throughput is 6 x 15 / 0.6 s = 150 records/s. The application sends 300/s.
 #
-# max.block.ms=0 makes the buffer asynchronous: the application never waits. What has no
-# room is dropped at once (a counter, and no exception in the request's way: so did
-# Netflix's publishers, kafka.md F). 4 MiB are 256 batches of 15 records; the excess of
-# 150/s fills them in 26 s. For the other 19 s that excess is lost. More memory buys time, a
-# batch.size at a time, and not throughput.
+# With max.block.ms=0, the application never blocks. Records that do not fit are dropped and
+# counted, without failing the caller's request, as Netflix's publishers did (docs/kafka.md F).
+# 4 MiB hold 256 batches of 15 records, and the excess of 150/s fills them in 26 s. For the
+# remaining 19 s, the excess is lost. More memory postpones the overflow, but does not raise the
+# throughput.
 #
-# Look at: records.lost.buffer; produce.latency, which grows to buffer / throughput =
-# 3,840 / 150/s = 26 s before anything is lost: who watches it is warned.
+# Look at records.lost.buffer and produce.latency. Latency is an early warning: it grows to buffer /
+# throughput = 3,840 / 150/s = 26 s before anything is lost.
 #
-# Try: --set producers.playback.config.buffer.memory=33554432   (Java's default: no loss)
-#      --set producers.playback.config.batch.size=65536   (more in each request: no loss)
-#      --set producers.playback.config.acks=1    (waits for no follower; readers still do)
-#      --set producers.playback.config.max.block.ms=60000   (the application waits instead)
+# Try:
+#   --set producers.playback.config.buffer.memory=33554432
+#       With the Java default, nothing is lost.
+#   --set producers.playback.config.batch.size=65536
+#       Each request carries more records, and nothing is lost.
+#   --set producers.playback.config.acks=1
+#       Producers no longer wait for followers, but consumers still do.
+#   --set producers.playback.config.max.block.ms=60000
+#       The application blocks instead of dropping records.
 scenario: async-buffer-overflow
-description: A slow cluster fills the asynchronous buffers of its publishers; what does not fit is dropped.
+description: A slow cluster fills the producers' asynchronous buffers, and records that do not fit are dropped.
 duration: 80 s
 drain: 60 s
 warmup: 5 s
@@ -69,22 +75,22 @@ faults:
   - {at: 15 s, kind: network_delay, between: [[broker 2], [broker 3]], delay: 150 ms, duration: 45 s}
 
 objectives:
-  # Fails: what has no room in a buffer is dropped.
+  # Fails: records that do not fit into the buffer are dropped.
   - records.lost.buffer == 0
 
 expect:
-  # 2 x (150/s x 45 s - 3,840) = 5,820. Requests are a little slower than their fetches,
-  # and some batches leave with less than 15 records: 5/s less of throughput are 450 more.
-  # 140/s and 4 standard deviations of what is offered in 45 s (650) are 7,400.
+  # 2 x (150/s x 45 s - 3,840) = 5,820. Requests are slightly slower than the fetches, and some
+  # batches have fewer than 15 records. Each 5/s of lost throughput adds 450. With 140/s, and 4
+  # standard deviations of the arrivals in 45 s (650), the loss is 7,400.
   - min(records.lost.buffer) > 4800
   - max(records.lost.buffer) < 8200
-  # What has been taken is delivered, once and late: after buffer / throughput, 26 s, and
-  # so within delivery.timeout.ms.
+  # Buffered records are delivered exactly once, after buffer / throughput = 26 s, which is within
+  # delivery.timeout.ms.
   - records.lost.acked == 0
   - records.lost.expired == 0
   - records.duplicated.produced == 0
   - max(produce.latency) > 20 s
   - max(produce.latency) < 32 s
-  # Slow is not gone: followers' fetches come every 0.3 s, heartbeats as ever.
+  # The brokers are slow but not down: followers fetch every 0.3 s, and heartbeats are unaffected.
   - fencings == 0
   - isr.shrinks == 0

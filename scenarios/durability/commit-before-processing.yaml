@@ -1,29 +1,34 @@
-# Question: What is lost though no broker fails?
+# Question: How are records lost without a broker failure?
 #
-# A consumer commits first and processes afterwards, and dies in between.
+# A consumer commits its offsets before it processes the records, and crashes in between.
 #
-# What happens: a committed offset is where the next owner begins, whether the records before
-# it were processed or not (kafka.md C.3). Here the position is committed when poll() hands
-# the records out: so does an application that gives its records to a pool of threads and
-# polls again, with automatic commits. Member 1 dies with the rest of a poll in hand. Its heir
-# begins behind them, and nobody ever notices.
+# What happens: the next owner of a partition starts at the committed offset, whether or not the
+# earlier records were processed (docs/kafka.md C.3). Here, offsets are committed when poll()
+# returns. The same happens in an application that uses auto-commit, hands its records to a thread
+# pool and polls again. Consumer 1 crashes partway through a poll. The new owner starts after those
+# records, and they are silently skipped.
 #
-# How many: a fetch waits for 500 ms (fetch.min.bytes is more than comes in that time), so a
-# poll has 0.5 s x 133/s = 67 records, 0.27 s of work. The crash meets the work in half of
-# the cases, anywhere in it: between 0 and 67 records, 18 on average. With a commit after
-# the work they are processed twice instead, and not only they: at-most-once or
-# at-least-once, and Kafka's offsets know no third way.
+# How many: each fetch waits 500 ms, because fetch.min.bytes is not reached in that time. A poll
+# therefore has 0.5 s x 133/s = 67 records, or 0.27 s of work. Half of the crashes interrupt a
+# poll, and skip between 0 and 67 records. The mean over all crashes is 18. Committing after
+# processing would duplicate these records and more. Offsets alone give either at-most-once or
+# at-least-once delivery.
 #
-# Look at: records.lost.skipped, and duplicated.consumed (0 or next to it); durability.acked
-# is 100 %: Kafka has them all.
+# Look at records.lost.skipped, and records.duplicated.consumed, which is at or near 0.
+# durability.acked is 100 %, because Kafka still has every record.
 #
-# Try: --set consumers.recommendations.commit=after_each_poll    (a poll twice instead)
-#      --set consumers.recommendations.commit=after_processing   (up to 5 s twice)
-#      --set consumers.recommendations.config.fetch.min.bytes=1   (small polls: little in hand)
-#      --set faults.0.duration="15 s"   (it comes back: a commit in the middle of a rebalance
-#                                        is refused, so that some are processed twice too)
+# Try:
+#   --set consumers.recommendations.commit=after_each_poll
+#       One poll is processed twice instead.
+#   --set consumers.recommendations.commit=after_processing
+#       Up to 5 s of records are processed twice.
+#   --set consumers.recommendations.config.fetch.min.bytes=1
+#       Polls are small, so few records are skipped.
+#   --set faults.0.duration="15 s"
+#       The consumer returns. Commits during the rebalance are rejected, so some records are also
+#       duplicated.
 scenario: commit-before-processing
-description: A consumer that commits before it processes dies; what it had in hand is skipped for good.
+description: A consumer that commits before processing crashes, and the rest of its poll is skipped permanently.
 duration: 45 s
 drain: 30 s
 warmup: 5 s
@@ -65,19 +70,18 @@ faults:
   - {at: 15 s, kind: consumer_crash, target: member 1 of recommendations}
 
 objectives:
-  # Fails: what a dead member had committed and not processed is skipped.
+  # Fails: records that the crashed consumer had committed but not processed are skipped.
   - records.lost.skipped == 0
 
 expect:
-  # Kafka has everything.
+  # Kafka still has every record.
   - records.lost.acked == 0
   - records.in_flight_at_end == 0
-  # Half of the crashes meet a poll with work in hand ...
+  # Half of the crashes interrupt a poll.
   - P(records.lost.skipped > 0) > 0.2
-  # ... of 67 records, or 4 standard deviations more; twice that if one has waited for the
-  # other.
+  # A poll has 67 records, plus 4 standard deviations, or twice that if two fetches were combined.
   - max(records.lost.skipped) < 200
   - max(records.lost.skipped) > 20
-  # A crash within the few milliseconds in which the commit is on its way makes duplicates of
-  # what was done by then: a record or two of 4 ms.
+  # A crash during the few milliseconds of a commit duplicates the one or two records (4 ms each)
+  # that were processed by then.
   - max(records.duplicated.consumed) < 5

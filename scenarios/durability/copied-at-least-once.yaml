@@ -1,19 +1,24 @@
 # Question: How far do consumers lag, and what is processed twice?
 #
-# Orders become invoices, and a member that dies makes some of them twice.
+# Consumers turn orders into invoices. When one crashes, some invoices are written twice.
 #
-# What happens: each member reads orders, writes invoices, and commits every 5 s how far it has read.
-# Member 1 dies. Its heir begins behind the last commit: the orders since then become invoices
-# again, 50/s for up to 5 s, and nobody who reads invoices can tell them from the first ones.
+# What happens: each consumer reads orders, writes invoices and commits its offsets every 5 s.
+# Consumer 1 crashes, and the new owner starts at its last commit. Up to 5 s of orders at 50/s are
+# invoiced again, and downstream consumers cannot tell the duplicates from the originals.
 #
-# Look at: duplicated.consumed of billing. copied-exactly-once is the same in transactions:
-# `kafkasim compare copied-at-least-once copied-exactly-once`.
+# Look at records.duplicated.consumed of billing. copied-exactly-once is the same scenario with
+# transactions.
 #
-# Try: --set consumers.billing.delivery=exactly_once    (none twice, and readers wait for commits)
-#      --set consumers.billing.delivery=at_most_once    (none twice, and some orders never)
-#      --set consumers.billing.commit=after_each_poll   (hardly any twice)
+# Try:
+#   kafkasim compare copied-at-least-once copied-exactly-once
+#   --set consumers.billing.delivery=exactly_once
+#       There are no duplicates, but downstream consumers wait for commits.
+#   --set consumers.billing.delivery=at_most_once
+#       There are no duplicates, but some orders are never invoiced.
+#   --set consumers.billing.commit=after_each_poll
+#       There are very few duplicates.
 scenario: copied-at-least-once
-description: Orders become invoices, and a member that dies makes some of them twice.
+description: Consumers turn orders into invoices, and a consumer crash duplicates some of them.
 duration: 45 s
 drain: 60 s
 warmup: 5 s
@@ -38,13 +43,13 @@ faults:
   - {at: 32 s, kind: broker_crash, target: leader of invoices-0, duration: 10 s}
 
 objectives:
-  # Fails: what was processed since the last commit is processed again.
+  # Fails: records since the last commit are processed again.
   - "records.duplicated.consumed{group=billing} == 0"
 
 expect:
   - records.in_flight_at_end == 0
   - records.lost.skipped == 0
   - records.lost.acked == 0
-  # A third of the orders for the 5 s of auto.commit.interval.ms, and a quarter more as they come at random.
+  # A third of the orders during auto.commit.interval.ms (5 s), plus 25 % for random arrivals.
   - "max(records.duplicated.consumed{group=billing}) > 50"
   - "max(records.duplicated.consumed{group=billing}) < 350"

@@ -1,26 +1,32 @@
 # Question: How far do consumers lag, and what is processed twice?
 #
-# Orders become invoices, in transactions: a member that dies, and a broker, double none.
+# Consumers turn orders into invoices in transactions. Neither a consumer crash nor a broker crash
+# duplicates any.
 #
-# What happens: each member reads orders, writes invoices, and commits both at once every
-# 100 ms: its invoices, and how far it has read (KafkaProducer.sendOffsetsToTransaction). Whoever
-# reads invoices with isolation.level=read_committed sees them when that is done. Member 1 dies
-# in the middle of a transaction. Its heir begins behind the last commit and writes these invoices
-# again; the first ones are never seen.
+# What happens: every 100 ms, each consumer commits its invoices and its offsets in one transaction
+# (KafkaProducer.sendOffsetsToTransaction). Consumers with isolation.level=read_committed see the
+# invoices only after that commit. Consumer 1 crashes during a transaction. The new owner starts at
+# the last commit and writes those invoices again, and the originals never become visible.
 #
-# What it costs: an invoice waits for the commit, half of 100 ms on average and some round trips.
-# And what the dead member left open holds back all who read these partitions, also from what
-# others write there, until transaction.timeout.ms is over: 10 s here, as in Kafka Streams, where a
-# producer's default is a minute. A coordinator looks for such transactions every 10 s.
+# The cost: each invoice waits for its commit, on average 50 ms plus a few round trips. The crashed
+# consumer's open transaction also blocks all consumers of its partitions, even from other
+# producers' records, until transaction.timeout.ms expires. That is 10 s here, as in Kafka Streams,
+# and one minute by default for a plain producer. The coordinator checks for expired transactions
+# every 10 s.
 #
-# Look at: duplicated.consumed, which is 0 for billing; lag.time of mailer. copied-at-least-once is
-# the same without transactions: `kafkasim compare copied-at-least-once copied-exactly-once`.
+# Look at records.duplicated.consumed, which is 0 for billing, and lag.time of mailer.
+# copied-at-least-once is the same scenario without transactions.
 #
-# Try: --set producers.billing.transactions.every="1 s"     (fewer commits, later invoices)
-#      --set producers.billing.config.transaction.timeout.ms=60000   (the default: readers wait for a minute)
-#      --set consumers.billing.delivery=at_most_once        (nothing twice, and some orders never)
+# Try:
+#   kafkasim compare copied-at-least-once copied-exactly-once
+#   --set producers.billing.transactions.every="1 s"
+#       There are fewer commits, and invoices arrive later.
+#   --set producers.billing.config.transaction.timeout.ms=60000
+#       With the default, downstream consumers wait for a minute.
+#   --set consumers.billing.delivery=at_most_once
+#       There are no duplicates, but some orders are never invoiced.
 scenario: copied-exactly-once
-description: Orders become invoices in transactions; a member that dies doubles none, and readers wait for what it left open.
+description: With transactions, a consumer crash duplicates no invoices, but its open transaction blocks downstream consumers.
 duration: 45 s
 drain: 60 s
 warmup: 5 s
@@ -52,6 +58,7 @@ expect:
   - records.in_flight_at_end == 0
   - records.lost.skipped == 0
   - records.lost.acked == 0
-  # Readers of invoices wait for transaction.timeout.ms, and for the next look of the coordinator, 10 s at most.
+  # Consumers of invoices wait for transaction.timeout.ms, plus up to 10 s for the coordinator's
+  # next check.
   - max(lag.time{group=mailer}) > 10 s
   - max(lag.time{group=mailer}) < 25 s

@@ -1,27 +1,32 @@
-# Question: What is lost when a broker dies or stops responding?
+# Question: What is lost when a broker crashes or stops responding?
 #
-# Brokers crash when they like: each run has other times, and what meets by chance.
+# Brokers crash at random times, so each run has different failures and overlaps.
 #
-# What happens: each of three brokers crashes every 5 minutes on average and is back after half
-# a minute, so that 10 minutes have five or six crashes. A real broker takes months for one.
-# Here they are so frequent that 20 short runs show what a cluster meets in years: a broker that
-# dies alone, two that are away together, one that dies while another still copies.
+# What happens: each of three brokers crashes every 5 minutes on average and returns after 30 s,
+# which gives five or six crashes in 10 minutes. A real broker runs for months between crashes. The
+# high rate lets 20 short runs cover what a cluster sees in years: single crashes, two brokers down
+# together, and a crash while another broker is catching up.
 #
-#   acks=all   loses nothing: what is acknowledged is on two brokers at least, and a process
-#              that dies leaves its page cache behind. While two are away writes wait
-#   acks=1     loses what a leader had acknowledged and no follower had fetched
+# - acks=all loses nothing. Acknowledged records are on at least two brokers, and the page cache
+#   survives a process crash. Writes stall while two brokers are down.
+# - acks=1 loses records that a leader had acknowledged but no follower had fetched.
 #
-# Where all in the ISR have died, the last one to lead does so again when they are back. Kafka
-# counts that as an unclean election; nothing is lost by it, as its log is whole.
+# If the whole ISR has crashed, the last leader is elected again when the brokers return. Kafka
+# counts this as an unclean election, but nothing is lost, because its log is complete.
 #
-# Look at: produce.stall, whose worst run is far from its mean; records.lost.acked of both
-# producers; under_min_isr.time, which is there only while two brokers are away.
+# Look at:
+# - produce.stall, whose worst run is far above its mean.
+# - records.lost.acked of both producers.
+# - under_min_isr.time, which grows only while two brokers are down.
 #
-# Try: --set faults.0.kind=machine_loss           (the page cache is gone too)
-#      --set faults.0.mtbf="2 min"                (brokers are away together more often)
-#      --set topics.orders.config.min.insync.replicas=1
+# Try:
+#   --set faults.0.kind=machine_loss
+#       The page cache is lost too.
+#   --set faults.0.mtbf="2 min"
+#       Outages overlap more often.
+#   --set topics.orders.config.min.insync.replicas=1
 scenario: crashes-at-random
-description: Each of three brokers crashes every 5 minutes on average; acks=all loses nothing in any run, and waits while two are down.
+description: Each of three brokers crashes every 5 minutes on average. acks=all loses nothing, but stalls while two are down.
 duration: 10 min
 drain: 2 min
 replications: 20
@@ -46,13 +51,14 @@ faults:
   - {process: exponential, mtbf: 5 min, each: broker, kind: broker_crash, duration: 30 s}
 
 objectives:
-  - P(records.lost.acked{producer=orders} > 0) < 20 %   # what 20 runs can show
-  # Holds while one broker is away; fails where two are, for as long as both are.
+  - P(records.lost.acked{producer=orders} > 0) < 20 %   # the best that 20 runs can show
+  # Passes if one broker is down at a time. Fails if two are, because writes stall for the whole
+  # overlap.
   - max(produce.stall{topic=orders}) < 15 s
 
 expect:
   - P(records.lost.acked{producer=orders} > 0) < 20 %
-  # Half a minute is longer than a session: each crash is one fencing. Three brokers crash
-  # 3 × 10 / (5 + 0.5) = 5.5 times in a run on average.
+  # 30 s is longer than the broker session, so each crash causes one fencing. Three brokers crash 3
+  # × 10 / (5 + 0.5) = 5.5 times per run on average.
   - mean(fencings) > 3
   - mean(fencings) < 9

@@ -1,21 +1,21 @@
-# Question: How many nines does a year have?
+# Question: How durable is a cluster over a year?
 #
-# Hard disks that hold a week of an archive: one in ten dies each year, a new one is there after
-# hours, and then copies for a day or two.
+# Hard disks hold a week of archived records. One disk in ten fails each year. A replacement arrives
+# within hours, and then re-replicates for a day or two.
 #
-# What happens
-#   * The longer a copy is away, the likelier the other two die meanwhile. That is still one chance
-#     in some millions a year.
-#   * Nobody reads the archive: a partition that is lost is lost with all of its week.
+# What happens:
+# - The longer a replica is missing, the more likely it is that the other two fail meanwhile. The
+#   probability is still only one in several million per year.
+# - No group consumes the archive, so a lost partition loses its whole week of records.
 #
-# Look at
-#   * under_replicated.time: the days that copying takes.
-#   * loss.probability beside the records that are lost on average: rare, and then many.
+# Look at:
+# - under_replicated.time: the days that re-replication takes.
+# - loss.probability next to the mean loss: losses are rare but large.
 #
-# Try
-#   * --set topics.archive.replication_factor=2 --set topics.archive.config.min.insync.replicas=1
+# Try:
+#   --set topics.archive.replication_factor=2 --set topics.archive.config.min.insync.replicas=1
 scenario: disks-copied-slowly
-description: A year with hard disks that die and take days to fill again. All three copies are lost with a chance of one in millions.
+description: Failed hard disks take days to re-replicate. The yearly chance of losing all three replicas is one in millions.
 duration: 8760 h
 replications: 200
 seed: 1
@@ -36,7 +36,8 @@ objectives:
   - P(records.lost.acked > 0) <= 0.001 %
 
 expect:
-  # 90 partitions in at most 27 sets of one broker a rack. A set is lost 6 x rate^3 x away^2 times a year
-  # (chain of copies, each away for a day or two): 6 x 0.1^3 x (1.5 / 365)^2 x 27 = 3e-6 at most.
+  # The 90 partitions use at most 27 replica sets, each with one broker per rack. A set is lost 6 x
+  # rate^3 x downtime^2 times per year, with a downtime of a day or two per replica. That is at most
+  # 6 x 0.1^3 x (1.5 / 365)^2 x 27 = 3e-6.
   - loss.probability > 0.00000001
   - loss.probability < 0.00001

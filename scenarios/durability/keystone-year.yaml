@@ -1,20 +1,20 @@
-# Question: How many nines does a year have?
+# Question: How durable is a cluster over a year?
 #
-# A cluster as Netflix ran Keystone (A. Xu, QCon 2018; kafka.md F): two copies, producers that wait
-# for the leader only, and a broker that lacks records may lead when no other is left. Losing less
-# than one record in ten thousand a day was what they asked of it.
+# This cluster is configured like Netflix's Keystone (A. Xu, QCon 2018; docs/kafka.md F): two
+# replicas, acks=1 and unclean leader election. Netflix's goal was to lose less than one record in
+# ten thousand per day.
 #
-# What happens
-#   * That holds with room to spare: some seven nines.
-#   * Where the other copy is away, an old one leads, and records that were acknowledged are
-#     gone. That is rare, and costs less than frozen brokers do.
-#   * With two copies, both of some partition are away about once a year. Then its writers wait.
+# What happens:
+# - The goal is met easily, with about seven nines.
+# - If the in-sync replica is down, a stale one becomes leader, and acknowledged records are lost.
+#   This is rare, and loses less than paused brokers do.
+# - About once a year, both replicas of some partition are down, and its writes stall.
 #
-# Try
-#   * --set topics.events.config.unclean.leader.election.enable=false
-#   * --set topics.events.replication_factor=3
+# Try:
+#   --set topics.events.config.unclean.leader.election.enable=false
+#   --set topics.events.replication_factor=3
 scenario: keystone-year
-description: A year of a cluster with two replicas and unclean elections, as Keystone ran it. It loses less than 0.01 %.
+description: A cluster with two replicas and unclean elections, like Netflix's Keystone, loses less than 0.01 % in a year.
 duration: 8760 h
 replications: 200
 seed: 1
@@ -40,11 +40,11 @@ faults:
   - {fleet: aws_nvme, rates: likely}
 
 objectives:
-  # Less than 0.01 % a day.
+  # Less than 0.01 % per day.
   - durability.end_to_end.nines >= 4
 
 expect:
   - durability.end_to_end.nines >= 4
-  # Two copies are away at once: 240 pairs of brokers that share partitions, each away 0.5 % of
-  # the time at most, is seldom and not never.
+  # 240 pairs of brokers share partitions, and each broker is down at most 0.5 % of the time. Both
+  # replicas are therefore down together rarely, but it does happen.
   - elections.unclean > 0

@@ -1,18 +1,20 @@
-# Question: How many nines does a year have?
+# Question: How durable is a cluster over a year?
 #
-# Of machines that are lost, 37 % go within two minutes of another one (D. Ford et al., Availability
-# in globally distributed storage systems, OSDI 2010). Here those two stand in one rack.
+# 37 % of machine failures occur within two minutes of another one (D. Ford et al., Availability in
+# globally distributed storage systems, OSDI 2010). Here, both machines of a pair are in the same
+# rack.
 #
-# What happens
-#   * Copies stand in three racks, so that two machines of one rack never have the same partition.
-#     Pairs cost no more than two machines by themselves.
-#   * Writes of some partitions stop when a second rack loses a machine before the first one's is
-#     full again.
+# What happens:
+# - Replicas are spread over three racks, so two machines in one rack never share a partition. A
+#   pair does no more harm than two separate failures.
+# - Writes to some partitions stall if a machine fails in a second rack before the first rack has
+#   re-replicated.
 #
-# Try
-#   * --set cluster.racks=1   (two machines at once may have two copies of three)
+# Try:
+#   --set cluster.racks=1
+#       A pair of machines can now hold two of the three replicas.
 scenario: machines-fail-in-pairs
-description: A year in which machines are lost in pairs. Copies in three racks do not mind.
+description: Machines fail in pairs for a year. With replicas in three racks, this does no extra harm.
 duration: 8760 h
 replications: 200
 seed: 1
@@ -44,6 +46,7 @@ objectives:
 expect:
   - records.lost.acked == 0
   - durability.acked.nines >= 10
-  # 9 x 8,760 / 28,000 single ones and twice 9 x 8,760 / 47,000 in pairs are 6.2 brokers a year.
+  # 9 x 8,760 / 28,000 single failures plus 2 x 9 x 8,760 / 47,000 in pairs are 6.2 brokers per
+  # year.
   - mean(fencings) > 5
   - mean(fencings) < 7.5

@@ -1,39 +1,39 @@
-# Question: What does a publish buffer or a partitioner buy?
+# Question: Does a publish buffer or another partitioner help?
 #
-# The day of netflix-incident, with publishers that write around the broker that is gone.
+# This is netflix-incident with producers that route around the failed broker. Only these settings
+# differ:
 #
-# What is different, and nothing else is:
+# - acks: 1. The leader responds on its own, so a dead follower blocks nothing, and no request waits
+#   for another partition.
+# - partitioner: avoid_under_replicated. Records without a key go to responsive, fully replicated
+#   partitions, if there are any.
+# - metadata.max.age.ms: 1000. The partitioner relies on metadata. A partition with a dead follower
+#   returns no errors, so the client would otherwise refresh only after the default of 5 min.
+# - buffer.memory: 8 MiB and max.block.ms: 0. The buffer is bounded and never blocks. Records that
+#   do not fit are dropped and counted. It holds 2.5 s of records and never fills up here.
 #
-#   acks: 1           a leader answers alone, so a dead follower stops nothing, and no request
-#                     waits for another's partition
-#   partitioner       avoid_under_replicated: a record without a key goes to a partition that
-#                     answers and whose replicas are all in sync, while there is one
-#   metadata.max.age.ms: 1000   a partitioner knows no more than its metadata. A partition
-#                     whose follower is dead answers without an error, so nothing would
-#                     make the client look before the default of 5 min
-#   buffer.memory: 8 MiB, max.block.ms: 0   the buffer is bounded and asynchronous: nobody
-#                     waits for it, and what it cannot take is dropped and counted (8 MiB are
-#                     2.5 s of records here; it does not come to that)
+# The cost: an acknowledged record is lost if broker 1 crashes in the millisecond or two before its
+# follower has it. Consumers are not helped either. For up to 11 s, until the ISR and the metadata
+# change, records still go to the 5 partitions that lost their follower. They are acknowledged but
+# unreadable until broker 1 returns, because the high watermark does not advance below
+# min.insync.replicas, whatever the acks (KAFKA-15583). Ordering is lost too, since only records
+# without a key can be rerouted.
 #
-# What it costs: an acknowledged record may be lost, if broker 1 dies within the millisecond
-# or two before its follower has it. And it is no cure for the readers: what was written, for
-# up to 11 s, to the 5 partitions that had lost their follower, before the ISR and the
-# metadata said so, is acknowledged and unreadable until broker 1 is back: the high
-# watermark stands while the ISR is below min.insync.replicas, whatever acks (KAFKA-15583).
-# No order, either: keyed records cannot be written around.
+# Run `kafkasim compare netflix-incident netflix-incident-cured` and look at:
+# - records.lost.acked and records.lost.expired.
+# - The p99 of produce.latency, and produce.availability.
+# - produce.stall: requests in flight to broker 1 still wait for the election.
+# - delivery.latency, whose maximum does not improve.
 #
-# Look at, beside netflix-incident (kafkasim compare netflix-incident netflix-incident-cured):
-# lost.acked and lost.expired; p99 of produce.latency; produce.stall (what was under way to
-# broker 1 waits for the election); produce.availability; and delivery.latency, whose maximum
-# is no better than there.
-#
-# Try: --set producers.publishers.config.metadata.max.age.ms=300000   (the default: a sixth of
-#                                               all records goes where nobody can read it)
-#      --set producers.publishers.config.acks=all   (the partitioner alone does not help, and
-#                                               an asynchronous buffer drops instead)
-#      --set topics.playback.config.min.insync.replicas=1   (readable too)
+# Try:
+#   --set producers.publishers.config.metadata.max.age.ms=300000
+#       With the default, a sixth of all records go to unreadable partitions.
+#   --set producers.publishers.config.acks=all
+#       The partitioner alone does not help, and the non-blocking buffer drops records.
+#   --set topics.playback.config.min.insync.replicas=1
+#       The records are readable too.
 scenario: netflix-incident-cured
-description: One broker of six dies, and publishers with acks=1, a partitioner that avoids under-replicated partitions and a bounded asynchronous buffer go on.
+description: One of six brokers crashes, but producers with acks=1 and a non-blocking buffer write around the under-replicated partitions.
 duration: 190 s
 drain: 60 s
 warmup: 5 s
@@ -49,7 +49,7 @@ cluster:
 
 topics:
   - name: playback
-    partitions: 30                     # each pair of brokers, in both orders
+    partitions: 30                     # every pair of brokers, in both orders
     replication_factor: 2
     assignment: [
       [1, 2], [1, 3], [1, 4], [1, 5], [1, 6],
@@ -89,20 +89,20 @@ objectives:
   - max(produce.stall) < 15 s
 
 expect:
-  # What broker 1 acknowledged in its last millisecond or two: a sixth of 400/s, so a record
-  # or two, and of each publisher a request at the very most.
+  # Broker 1 receives a sixth of 400/s, so its last millisecond or two hold a record or two. The
+  # limit is one request per producer.
   - max(records.lost.acked) < 10
-  # Nothing waits long enough to be given up or to fill a buffer.
+  # No record waits long enough to expire or to fill a buffer.
   - records.lost.expired == 0
   - records.lost.buffer == 0
-  # linger.ms = 5 ms and a round trip; at the most one record in some thousand was under way
-  # to broker 1.
+  # linger.ms (5 ms) plus a round trip. At most one record in several thousand is in flight to
+  # broker 1.
   - p99(produce.latency) < 50 ms
-  # That one waits for the fencing (10.1 s at most) and the client's next look.
+  # Such a record waits for the fencing (at most 10.1 s) and the client's next metadata refresh.
   - max(produce.stall) < 12 s
-  # 5 of 30 partitions without a leader for 10.1 s at most, of 185 s: 0.9 %.
+  # 5 of 30 partitions have no leader for at most 10.1 s out of 185 s, which is 0.9 %.
   - produce.availability > 0.98
-  # The readers' price: a sixth of 400/s for 8 to 11 s, about 1 % of all records, is read when
-  # broker 1 is back after 150 s.
+  # A sixth of 400/s for 8 to 11 s, or about 1 % of all records, is consumed only when broker 1
+  # returns after 150 s.
   - p95(delivery.latency) < 1 s
   - max(delivery.latency) > 140 s

@@ -1,46 +1,43 @@
-# Question: What does a publish buffer or a partitioner buy?
+# Question: Does a publish buffer or another partitioner help?
 #
-# One broker of six is gone, and publishers that wait for all replicas back up, everywhere.
+# One of six brokers crashes, and producers with acks=all back up on every broker.
 #
-# After an incident that Netflix told of (S. Podila, QCon Plus 2021), in the terms of Kafka
-# 4.x: two copies (Keystone had two; kafka.md F), min.insync.replicas=2 so that acks=all
-# means both, records without keys, and the Java client as it comes. Each pair of brokers
-# shares two partitions, as in any large topic.
+# This is based on an incident at Netflix (S. Podila, QCon Plus 2021), translated to Kafka 4.x. It
+# has two replicas like Keystone (docs/kafka.md F), min.insync.replicas=2, records without keys, and
+# the Java client's defaults. Each pair of brokers shares two partitions, as in any large topic.
 #
-#   10 s  broker 1 dies. It leads 5 of 30 partitions and follows 5 others, one on each of the
-#         other brokers. acks=all waits for every member of the ISR (kafka.md A.6), so all
-#         10 stand still. And more: a request is answered when all its partitions are, and
-#         a broker works on one request of a connection at a time (D): a batch for the one
-#         stuck partition stops a publisher's whole connection. After some milliseconds
-#         that is so at all five brokers that live: nothing is published any more
-#   19 s  (17.0 to 20.1 s) broker 1 is fenced. Its successors lead with an ISR of one, less than
-#         min.insync.replicas. That helps nobody: a request that is waiting already is not
-#         answered before its time-out (J.7)
-#   20 s  the buffers are full: 32 MiB are 2,048 batches of 16 KiB, with one record of 8 KiB
-#         in each, at 200/s. From here on send() blocks the callers' threads
-#   40 s  request.timeout.ms = 30 s ends it. The clients repeat; now the stuck partitions
-#         refuse at once (NOT_ENOUGH_REPLICAS), and the other 20 go on. What the buffers hold
-#         for the 10 stays there, a third of everything ...
-#  130 s  ... until delivery.timeout.ms = 2 min is over: given up, lost
-#  160 s  broker 1 is back
+# - 10 s: Broker 1 crashes. It leads 5 of the 30 partitions and follows 5 more, one on each other
+#   broker. acks=all waits for the whole ISR (docs/kafka.md A.6), so all 10 stall. A request
+#   completes only when all of its partitions do, and a broker handles one request per connection at
+#   a time (D). One stalled partition therefore blocks a producer's whole connection. Within
+#   milliseconds, all five healthy brokers are blocked, and nothing is written.
+# - 19 s (17.0 to 20.1 s): Broker 1 is fenced. The affected partitions now have an ISR of one,
+#   below min.insync.replicas. Requests that are already waiting get no response until they time out
+#   (J.7).
+# - 20 s: The buffers are full. 32 MiB hold 2,048 batches of 16 KiB, each with one 8 KiB record,
+#   at 200/s. From now on, send() blocks the callers.
+# - 40 s: request.timeout.ms (30 s) expires, and the clients retry. The stalled partitions now
+#   fail at once with NOT_ENOUGH_REPLICAS, and the other 20 resume. A third of the buffered records
+#   belong to the 10 stalled partitions and stay in the buffers.
+# - 130 s: delivery.timeout.ms (2 min) expires, and those records are lost.
+# - 160 s: Broker 1 returns.
 #
-# Without a fault of acks=all: not one acknowledged record is lost. What was lost never got
-# that far. netflix-incident-cured is the same cluster on the same day with other publishers:
+# acks=all works as promised: no acknowledged record is lost. The lost records were never
+# acknowledged. netflix-incident-cured differs only in its producer settings. It uses the same names
+# and seed, so it has the same records and the same broker timing.
 #
+# Look at records.lost.expired, the p99 of produce.latency, produce.stall and produce.availability.
+#
+# Try:
 #   kafkasim compare netflix-incident netflix-incident-cured
-#
-# Both have the same names and the same seed, hence the same records at the same moments
-# and the same luck of the brokers: what differs is what the publishers do.
-#
-# Look at: records.lost.expired; p99 of produce.latency; produce.stall; produce.availability.
-#
-# Try: --set topics.playback.config.min.insync.replicas=1   (it ends with the fencing, and
-#                                               what is acknowledged then has one copy)
-#      --set producers.publishers.config.max.block.ms=5000   (callers have less patience: what
-#                                               does not get in from 20 s to 35 s is dropped)
-#      --set producers.publishers.partitioner=avoid_under_replicated   (alone it hardly helps)
+#   --set topics.playback.config.min.insync.replicas=1
+#       The stall ends with the fencing, but records are then acknowledged with one replica.
+#   --set producers.publishers.config.max.block.ms=5000
+#       Callers block for less time, and records that do not fit from 20 s to 35 s are dropped.
+#   --set producers.publishers.partitioner=avoid_under_replicated
+#       On its own, this helps very little.
 scenario: netflix-incident
-description: One broker of six dies, and publishers with acks=all back up on all of them; what their buffers hold for its partitions is lost in the end.
+description: One of six brokers crashes, and producers with acks=all back up on every broker. Records buffered for its partitions expire.
 duration: 190 s
 drain: 60 s
 warmup: 5 s
@@ -56,7 +53,7 @@ cluster:
 
 topics:
   - name: playback
-    partitions: 30                     # each pair of brokers, in both orders
+    partitions: 30                     # every pair of brokers, in both orders
     replication_factor: 2
     assignment: [
       [1, 2], [1, 3], [1, 4], [1, 5], [1, 6],
@@ -90,26 +87,27 @@ faults:
   - {at: 10 s, kind: broker_crash, target: broker 1, duration: 150 s}
 
 objectives:
-  # Both fail; netflix-incident-cured meets them.
+  # Both fail. netflix-incident-cured passes them.
   - max(records.lost.expired) < 10
   - max(produce.stall) < 15 s
 
 expect:
-  # acks=all keeps what it promises.
+  # acks=all loses no acknowledged records.
   - records.lost.acked == 0
-  # A third of two buffers: 2 x 2,048 / 3 = 1,365, less 4 standard deviations (30 each) ...
+  # A third of two buffers is 2 x 2,048 / 3 = 1,365, minus 4 standard deviations of 30 each.
   - min(records.lost.expired) > 1240
-  # ... and a third at most of what takes the place of the other two thirds when these go
-  # on: 910 more. After that the adaptive partitioner shuns the long queues (B.2).
+  # When the other two thirds drain, at most a third of the records that replace them also get
+  # stuck, which adds 910. After that, the adaptive partitioner avoids the long queues
+  # (docs/kafka.md B.2).
   - max(records.lost.expired) < 2500
-  # Callers wait outside from 20 s to 40 s: less than max.block.ms = 60 s.
+  # Callers block from 20 s to 40 s, which is less than max.block.ms (60 s).
   - records.lost.buffer == 0
-  # A sixth of all records is offered while nothing moves, and waits for up to 30 s.
+  # A sixth of all records are sent during the total stall, and wait for up to 30 s.
   - p99(produce.latency) > 20 s
-  # A record waits for 2 min on a partition that takes nothing before it is given up; the
-  # next one behind it until broker 1 is back, 150 s and the start of a process.
+  # A record for a stalled partition expires after 2 min. The next one waits until broker 1 is
+  # back, which takes 150 s plus its startup time.
   - min(produce.stall) > 120 s
   - max(produce.stall) < 170 s
-  # 10 of 30 partitions for 150 s and up to 10 s more, of 185 s.
+  # 10 of 30 partitions are unavailable for 150 to 160 s out of 185 s.
   - produce.availability < 0.75
   - produce.availability > 0.7

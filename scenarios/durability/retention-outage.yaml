@@ -1,26 +1,31 @@
-# Question: What is lost though no broker fails?
+# Question: How are records lost without a broker failure?
 #
-# The readers are away for longer than the log is kept: what was never read is deleted.
+# The consumers are down for longer than the retention time, so records are deleted before they are
+# read.
 #
-# What happens: both members of the group die at 15 s and are back at 60 s (a bad release, a
-# database that was down). Meanwhile the log goes on, and retention.ms is 20 s here (a week
-# by default; a day, or some GB of retention.bytes, where disks are dear). Kafka deletes
-# whole segments, the newest record of which is older than that, when the broker's task looks
-# (log.retention.check.interval.ms: 5 s here, 5 min by default). It does not ask whether
-# anybody has read them. The group's committed offset lies before the log's start then:
-# OFFSET_OUT_OF_RANGE, and auto.offset.reset decides: earliest skips to what is left, latest
-# skips that too, none stops the application (kafka.md A.4, C.3).
+# What happens: both consumers crash at 15 s and return at 60 s, as after a bad release or a
+# database outage. Producers keep writing. retention.ms is 20 s here; the default is a week, and
+# clusters with expensive disks often keep a day or a few GB. Kafka deletes a segment when its
+# newest record is older than that, whether or not it has been consumed. It checks every
+# log.retention.check.interval.ms (5 s here, 5 min by default). The committed offset is then
+# before the start of the log, so the fetch fails with OFFSET_OUT_OF_RANGE, and auto.offset.reset
+# applies. earliest skips to the oldest remaining record, latest skips everything, and none stops
+# the application (docs/kafka.md A.4, C.3).
 #
-# Look at: records.lost.retention. No error anywhere, no replica missing, durability.acked is
-# 100 %; durability.end_to_end has it. lag.time stops growing when the deleting begins, for
-# it is the age of the oldest record that is still there: a lag that is stable at
-# retention.ms and a little is the alarm. lag.records goes on and counts the deleted.
+# Look at records.lost.retention. There are no errors and no missing replicas, and durability.acked
+# is 100 %. Only durability.end_to_end shows the loss. lag.time is the age of the oldest remaining
+# record, so it stops growing when deletion starts. A lag that stays just above retention.ms is the
+# warning sign. lag.records keeps growing, because it includes the deleted records.
 #
-# Try: --set topics.events.config.retention.ms=60000    (longer than the outage: nothing lost)
-#      --set consumers.recommendations.config.auto.offset.reset=latest   (and loses the rest)
-#      --set topics.events.config.segment.ms=60000      (coarse segments live longer)
+# Try:
+#   --set topics.events.config.retention.ms=60000
+#       Retention is longer than the outage, so nothing is lost.
+#   --set consumers.recommendations.config.auto.offset.reset=latest
+#       The remaining records are skipped too.
+#   --set topics.events.config.segment.ms=60000
+#       Larger segments are kept for longer.
 scenario: retention-outage
-description: Consumers are down for longer than the retention time; records are deleted before anybody has read them.
+description: Consumers are down for longer than the retention time, so records are deleted before they are read.
 duration: 80 s
 drain: 30 s
 warmup: 5 s
@@ -63,21 +68,20 @@ faults:
   - {at: 15 s, kind: consumer_crash, target: member 2 of recommendations, duration: 45 s}
 
 objectives:
-  # Fails: records are deleted before anybody has read them.
+  # Fails: records are deleted before they are read.
   - records.lost.retention == 0
 
 expect:
-  # The readers ask at 63 s: back at 60 s, and 3 s for which the coordinator waits for others
-  # in an empty group (group.initial.rebalance.delay.ms). The oldest record left is then at
-  # least 20 s old, and at most 5 s of segment and 5 s until the next look older: it is from
-  # between 33 s and 43 s. Everything from 15 s on before that is gone: 18 s x 300/s at least,
-  # less 4 standard deviations.
+  # The consumers return at 60 s and fetch at 63 s, after group.initial.rebalance.delay.ms (3 s).
+  # The oldest remaining record is then 20 to 30 s old (5 s per segment and 5 s between checks),
+  # so it dates from 33 s to 43 s. Everything between 15 s and that time is lost: at least 18 s
+  # x 300/s, minus 4 standard deviations.
   - min(records.lost.retention) > 5100
-  # While they read what is left, 2.5 s long, the next look may come: 30.5 s x 300/s at most,
-  # and 4 standard deviations.
+  # Another retention check can occur in the 2.5 s that they need to catch up: at most 30.5 s x
+  # 300/s, plus 4 standard deviations.
   - max(records.lost.retention) < 9550
-  # The log did what it was told: nothing that was acknowledged has gone otherwise.
+  # No acknowledged record is lost for any other reason.
   - records.lost.acked == 0
   - records.lost.skipped == 0
-  # What is left is caught up with: 30 s of 150/s a member at 2,000/s.
+  # Each consumer clears the remaining 30 s of 150/s at 2,000/s.
   - records.in_flight_at_end == 0

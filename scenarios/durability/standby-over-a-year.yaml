@@ -1,17 +1,18 @@
-# Question: How many nines does a year have?
+# Question: How durable is a cluster over a year?
 #
-# The payments of critical-data-with-a-standby over a year: the first cluster fails as machines in a
-# cloud do, and after 30 s without an acknowledgement producers write to the second one.
+# This is critical-data-with-a-standby over a year. The primary cluster has typical cloud failure
+# rates, and producers fail over to the standby after 30 s without an acknowledgement.
 #
-# What happens
-#   * With acks=all no payment that was acknowledged is lost.
-#   * Some six nines of what is offered arrive. The rest is dropped when a bad roll-out stops two
-#     brokers: partitions that both of them have take no writes, and buffers fill.
+# What happens:
+# - With acks=all, no acknowledged payment is lost.
+# - End-to-end durability is about six nines. The rest is dropped when a bad rollout stops two
+#   brokers: the partitions that they share reject writes, and the buffers fill up.
 #
-# Try
-#   * --set producers.payments.standby.after=50min   (as if there were none)
+# Try:
+#   --set producers.payments.standby.after=50min
+#       This disables the standby.
 scenario: standby-over-a-year
-description: A year of payments with a standby cluster, with the usual failures of the first one.
+description: Payments use a standby cluster for a year, while the primary cluster has typical failures.
 duration: 8760 h
 replications: 200
 seed: 1
@@ -46,6 +47,7 @@ objectives:
   - durability.end_to_end.nines >= 5
 
 expect:
-  # Half a roll-out a year stops two of six brokers for half an hour. At most a fifth of the partitions
-  # are on both: 0.5 x 1,800 s x 3,000/s / 5 are 5e5 records of 1e11 a year, if all were dropped.
+  # Every other year, a bad rollout stops two of six brokers for half an hour. At most a fifth of
+  # the partitions are on both. If all of their records were dropped, that would be 0.5 x 1,800 s x
+  # 3,000/s / 5 = 5e5 of 1e11 records per year.
   - durability.end_to_end.nines >= 5.2

@@ -1,31 +1,32 @@
 # Question: How long do writes stall?
 #
-# Two of three brokers are gone, with min.insync.replicas=2: refused, or invisible.
+# Two of three brokers crash with min.insync.replicas=2. Writes are either rejected or unreadable.
 #
-# What happens: brokers 2 and 3 die together. For 7 to 10 s they are still in the ISR of
-# every partition; then they are fenced, broker 1 leads everything, and the ISR is {1},
-# less than min.insync.replicas. (The controller is a machine of its own. Were it one of
-# three combined nodes, two dead ones would be a lost quorum: no fencing, no ISR change,
-# time-outs instead of errors; kafka.md A.12.)
+# What happens: brokers 2 and 3 crash together, and stay in every ISR until they are fenced after 7
+# to 10 s. Broker 1 then leads all partitions with the ISR {1}, which is below min.insync.replicas.
+# The controller is a dedicated node. With three combined nodes, the quorum would be lost too, so
+# there would be no fencing and no ISR change, and clients would see timeouts instead of errors
+# (docs/kafka.md A.12).
 #
-#   acks=all   is refused with NOT_ENOUGH_REPLICAS, and nothing is appended. What was
-#              appended before the fencing waits for its own time-out (30 s in Java) or
-#              for a follower (J.7). The client repeats both, so they are late, not lost
-#   acks=1     is acknowledged, and nobody can read it: the high watermark does not move
-#              while the ISR is below min.insync.replicas, whatever acks (KAFKA-15583).
-#              The lag in records, which ends at the high watermark, looks fine
+# - acks=all is rejected with NOT_ENOUGH_REPLICAS. Records appended before the fencing wait for a
+#   follower or for the request timeout (30 s in Java; docs/kafka.md J.7). The client retries in
+#   both cases, so records are delayed but not lost.
+# - acks=1 is acknowledged but unreadable, because the high watermark does not advance below
+#   min.insync.replicas (KAFKA-15583). Lag in records is measured up to the high watermark, so it
+#   looks normal.
 #
-# What ends it: one follower that is back, has recovered its log after the crash, and has
-# caught up. min.insync.replicas=2 holds as long as that takes.
+# The outage ends when one follower has restarted, recovered its log and caught up.
 #
-# Look at: produce.stall and produce.availability of both topics; under_min_isr.time;
-# delivery.latency{topic=views}, which has what produce.latency{topic=views} hides.
+# Look at produce.stall and produce.availability of both topics, and under_min_isr.time.
+# delivery.latency{topic=views} shows the delay that produce.latency{topic=views} hides.
 #
-# Try: --set topics.orders.config.min.insync.replicas=1   (goes on after the fencing, with
-#                                                  one copy of what it promises)
-#      --set faults.1.duration="4 s"               (one that is back soon is enough)
+# Try:
+#   --set topics.orders.config.min.insync.replicas=1
+#       Writes resume after the fencing, with only one replica.
+#   --set faults.1.duration="4 s"
+#       One broker that returns quickly is enough.
 scenario: two-brokers-lost
-description: Two of three brokers die under min.insync.replicas=2; acks=all is refused until one is back, acks=1 goes on unread.
+description: Two of three brokers crash. With min.insync.replicas=2, acks=all is rejected, and acks=1 is accepted but unreadable.
 duration: 60 s
 drain: 40 s
 warmup: 5 s
@@ -81,26 +82,26 @@ faults:
 
 objectives:
   - records.lost.acked{producer=orders} == 0
-  # Fails: orders waits until one of the two brokers is back.
+  # Fails: orders stalls until one of the two brokers returns.
   - max(produce.stall) < 15 s
 
 expect:
-  # What acks=all has acknowledged is on all three, and one of them lives.
+  # Records acknowledged with acks=all are on all three brokers, and one survives.
   - records.lost.acked{producer=orders} == 0
   - records.duplicated.produced{producer=orders} == 0
-  # At acks=1 what broker 2 or 3 acknowledged in its last millisecond or two: a request of
-  # either instance for either broker, with some records each.
+  # acks=1 loses what broker 2 or 3 acknowledged in its last millisecond or two: one request of a
+  # few records per instance and broker.
   - max(records.lost.acked{producer=views}) < 30
-  # Patience is 2 min, and 32 MiB of buffer hold 200 times 150 records/s of 1 KiB: nothing
-  # is given up.
+  # delivery.timeout.ms is 2 min, and a 32 MiB buffer holds 200 s of 150 records/s at 1 KiB, so
+  # nothing expires.
   - records.lost.expired == 0
   - records.lost.buffer == 0
   - elections.unclean == 0
-  # acks=all waits for 20 s, for the start of a process and its way into the ISR.
+  # acks=all waits for the 20 s outage, the broker's startup and its return to the ISR.
   - min(produce.stall{topic=orders}) > 21 s
   - max(produce.stall{topic=orders}) < 34 s
-  # acks=1 only for the fencing (10.1 s at most) and the client's next look.
+  # acks=1 waits only for the fencing (at most 10.1 s) and the client's next metadata refresh.
   - min(produce.stall{topic=views}) > 6.8 s
   - max(produce.stall{topic=views}) < 12 s
-  # But its records are read as late as those of acks=all.
+  # Its records are still consumed as late as those of acks=all.
   - max(delivery.latency{topic=views}) > 21 s

@@ -1,28 +1,31 @@
-# Question: How many nines does a year have?
+# Question: How durable is a cluster over a year?
 #
-# viewing-history-year with producers that wait for all copies.
+# This is viewing-history-year with acks=all.
 #
-# What happens
-#   * No acknowledged record is lost, as long as nobody destroys all copies by mistake.
-#   * About eight nines of the offered records arrive. Every other year a roll-out goes wrong
-#     and stops two brokers for half an hour. The partitions that they share reject writes.
-#     The partitioner avoids them within seconds, and only the records already queued expire.
-#   * When a zone goes down, most writes wait until its brokers are fenced. The buffers fill
-#     and the rest is dropped, because the caller must not block (max.block.ms=0).
-#   * Producers see all of these losses as failed sends.
+# What happens:
+# - No acknowledged record is lost, unless a human error destroys all replicas.
+# - End-to-end durability is about eight nines. Every other year, a bad rollout stops two brokers
+#   for half an hour, and the partitions that they share reject writes. The partitioner avoids them
+#   within seconds, and only the records already queued expire.
+# - When a zone goes down, most writes stall until its brokers are fenced. The buffers fill up and
+#   further records are dropped, because the caller must not block (max.block.ms=0).
+# - Producers see all of these losses as failed sends.
 #
-# So acks=all replaces silent losses with visible ones. They stay small only because the records
-# have no key and can go to another partition.
+# acks=all therefore replaces silent losses with visible ones. They stay small only because the
+# records have no key and can go to another partition.
 #
-# Look at
-#   * durability.acked.nines beside durability.end_to_end.nines; what it is made of (--full).
+# Compare durability.acked.nines with durability.end_to_end.nines. --full shows the losses by cause.
 #
-# Try
-#   * kafkasim compare viewing-history-year viewing-history-year-acks-all
-#   * --set producers.playback.partitioner=default   (records also go to partitions that lack replicas)
-#   * --set topics.playback.config.min.insync.replicas=1   (writes go on with one copy)
+# Try:
+#   kafkasim compare viewing-history-year viewing-history-year-acks-all
+#   --set producers.playback.partitioner=default
+#       Records also go to under-replicated partitions.
+#   --set topics.playback.config.min.insync.replicas=1
+#       Writes continue with one replica.
 scenario: viewing-history-year-acks-all
-description: The same year with acks=all. Nothing acknowledged is lost, and producers write around partitions that lack replicas.
+description: >-
+  A year of a viewing-history service with acks=all. No acknowledged record is lost, and producers
+  avoid under-replicated partitions.
 duration: 8760 h
 replications: 200
 seed: 1
@@ -53,11 +56,12 @@ objectives:
   - durability.end_to_end.nines >= 4
 
 expect:
-  # What is acknowledged is on two copies at least; three are destroyed at once in one of 300 years.
+  # Acknowledged records are on at least two replicas. All three are destroyed at once every 300
+  # years.
   - durability.acked.nines >= 8
-  # Half a roll-out a year stops two brokers, which share a hundredth of the partitions on average.
-  # Until the partitioner avoids them, 10 s of 6,000 records/s expire: 3e4 a year, or half of that at
-  # night. At most 0.09 zone outages a year drop all records for 30 s at 1M/s: 3e6. Of 1.9e13 records
-  # that is 6.8 to 9.1 nines.
+  # Every other year, a bad rollout stops two brokers, which share 1 % of the partitions on
+  # average. Until the partitioner avoids them, 10 s of 6,000 records/s expire: 3e4 per year, or
+  # half of that at night. At most 0.09 zone outages per year drop all records for 30 s at 1M/s:
+  # 3e6. Out of 1.9e13 records, that gives 6.8 to 9.1 nines.
   - durability.end_to_end.nines >= 6.8
   - durability.end_to_end.nines <= 9.1

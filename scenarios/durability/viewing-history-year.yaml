@@ -1,29 +1,28 @@
-# Question: How many nines does a year have?
+# Question: How durable is a cluster over a year?
 #
-# A viewing-history service as Netflix told of it (S. Podila, QCon Plus 2021): a million records a
-# second in the evening, producers that wait for the leader only and write around partitions
-# that lack copies, a buffer that never blocks the caller. Its machines fail as machines in a
-# cloud do (docs/failure-rates.md).
+# This is the viewing-history service that Netflix described (S. Podila, QCon Plus 2021). It handles
+# a million records per second in the evening. Producers use acks=1, avoid under-replicated
+# partitions and never block the caller. The machines have typical cloud failure rates
+# (docs/failure-rates.md).
 #
-# What happens
-#   * Some 7 nines are kept. Two things lose nearly all that is lost: a broker that freezes,
-#     is replaced as leader and goes on to acknowledge when it wakes; and planned restarts,
-#     each of which loses what the old leader took last, 576 times a year.
-#   * Machines and disks that die hardly matter: that is some records each time.
-#   * Nobody notices. Producers count what they could not send, and that is next to nothing.
+# What happens:
+# - Durability is about seven nines. Almost all losses have one of two causes. A paused broker loses
+#   its leadership, but acknowledges more records when it resumes. And each of the 576 planned
+#   restarts per year loses the last records that the old leader accepted.
+# - Failed machines and disks matter little, because each loses only a few records.
+# - The losses are silent. Producers count only failed sends, and there are almost none.
 #
-# The talk asks for four to five nines. For this cluster to have only five, everything that fails
-# would have to fail some 300 times as often. What is left out here costs more: bugs of
-# applications, and settings that somebody gets wrong.
+# The talk asks for four to five nines. To fall to five, this cluster would need about 300 times as
+# many failures. Application bugs and misconfiguration are not simulated, and cause larger losses.
 #
-# Look at
-#   * what it is made of (--full), and the lines for low and high rates of failures.
+# Look at the losses by cause (--full), and at the results for low and high failure rates.
 #
-# Try
-#   * --set producers.playback.config.acks=all   (nothing acknowledged is lost, and some sends fail)
-#   * --set faults.0.rates=high
+# Try:
+#   --set producers.playback.config.acks=all
+#       No acknowledged record is lost, but some sends fail.
+#   --set faults.0.rates=high
 scenario: viewing-history-year
-description: A year of a viewing-history service as Netflix told of it, with acks=1. Frozen brokers and planned restarts lose what is lost.
+description: A year of Netflix's viewing-history service with acks=1. Paused brokers and planned restarts cause almost all losses.
 duration: 8760 h
 replications: 200
 seed: 1
@@ -50,12 +49,13 @@ faults:
   - {fleet: aws_nvme, rates: likely}
 
 objectives:
-  # What the talk asks for.
+  # The goal stated in the talk.
   - durability.acked.nines >= 4
   - durability.end_to_end.nines >= 4
 
 expect:
-  # A freeze or a restart loses what some partitions get in less than a second, of 24 brokers'
-  # 960: 1e3 to 1e5 records. 12 freezes and 576 restarts are 1e5 to 1e7 of 1.9e13 a year.
+  # A pause or a restart loses less than a second of traffic on one broker's share of 960 partitions
+  # (24 brokers): 1e3 to 1e5 records. 12 pauses and 576 restarts lose 1e5 to 1e7 of 1.9e13 records
+  # per year.
   - durability.acked.nines >= 6
   - durability.acked.nines <= 8.5

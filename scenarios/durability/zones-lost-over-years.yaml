@@ -1,21 +1,23 @@
-# Question: How many nines does a year have?
+# Question: How durable is a cluster over a year?
 #
-# Zones of a cloud go out once in 33 years, for hours, with half of their machines; some of these
-# never come back (docs/failure-rates.md). Ten years of that, and of nothing else.
+# A cloud availability zone has an outage once in 33 years. It lasts for hours and affects half of
+# the zone's machines, some of which never return (docs/failure-rates.md). This scenario simulates
+# ten years with only these failures.
 #
-# What happens
-#   * With a copy in each of three zones and min.insync.replicas=2 writes go on, after the seconds
-#     that the next leaders take.
-#   * All three zones would have to be out at the same time to lose a record.
+# What happens:
+# - With a replica in each of three zones and min.insync.replicas=2, writes resume within seconds,
+#   once new leaders are elected.
+# - Records are lost only if all three zones fail at the same time.
 #
-# Look at
-#   * produce.availability: what an average partition waits for in ten years.
+# Look at produce.availability, which shows the downtime of an average partition in ten years.
 #
-# Try
-#   * --set cluster.racks=1   (all copies may stand in the zone that is out)
-#   * --set topics.orders.config.min.insync.replicas=3   (writes wait for hours)
+# Try:
+#   --set cluster.racks=1
+#       All replicas can be in the failed zone.
+#   --set topics.orders.config.min.insync.replicas=3
+#       Writes stall for hours.
 scenario: zones-lost-over-years
-description: Ten years in which zones go out, some of their machines for good. Three zones keep every record.
+description: Over ten years of zone outages, some machines are lost permanently, but three zones keep every record.
 duration: 87600 h
 replications: 200
 seed: 1
@@ -47,5 +49,5 @@ objectives:
 expect:
   - records.lost.acked == 0
   - durability.acked.nines >= 11
-  # 3 zones x 87,600 h / 290,000 h: 0.9 outages, each of which leaves two of three copies.
+  # 3 zones x 87,600 h / 290,000 h = 0.9 outages, each of which leaves two of three replicas.
   - produce.availability >= 99.9999 %

@@ -1,33 +1,33 @@
-# AWS m5.large with an EBS volume of 500 GiB, type gp2. MB are 10^6 bytes.
+# AWS m5.large with a 500 GiB gp2 EBS volume. 1 MB is 10^6 bytes.
 cores: 2                  # karpenter-provider-aws 1d927085
 speed: 1                  # the reference: Netflix service-capacity-modeling dc693073
 network: 93.75 MB/s       # 0.75 Gb/s baseline each way: karpenter-provider-aws; the figure of AWS MSK's sizing example
 network_burst: 1250 MB/s  # 10 Gb/s: scylla-machine-image f25b2c5
-network_credit: 15 min    # bucket size is not published: 5 / 15 / 60 min, judgement
-rtt_same_rack: 0.2 ms     # 0.1 / 0.2 / 0.5, judgement for one zone today (0.45 read in 2014)
-rtt_same_rack_p99: 0.4 ms # no p99 is published: twice the median, judgement
-rtt_cross_rack: 0.9 ms    # between zones 0.5 / 0.9 / 2; mean 0.83 read in 2022
+network_credit: 15 min    # bucket size is not published: 5 / 15 / 60 min, estimate
+rtt_same_rack: 0.2 ms     # 0.1 / 0.2 / 0.5, estimate for one zone today (0.45 measured in 2014)
+rtt_same_rack_p99: 0.4 ms # no p99 is published: twice the median, estimate
+rtt_cross_rack: 0.9 ms    # between zones 0.5 / 0.9 / 2; mean 0.83 measured in 2022
 rtt_cross_rack_p99: 1.8 ms
 disk_write: 81.25 MB/s    # EBS baseline of the machine 650 Mb/s: EC2 user guide
-disk_burst: 262.144 MB/s  # the volume's 250 MiB/s from 334 GiB on: EC2 user guide
+disk_burst: 262.144 MB/s  # the volume's 250 MiB/s for 334 GiB or more: EC2 user guide
 disk_credit: 30 min       # full EBS rate for 30 min at least once in 24 h: EC2 user guide
 disk_read: 81.25 MB/s     # the same limit as writing; burst in proportion
 disk_seek: 1.06 ms        # gp2 read latency, mean sampled by Netflix under Cassandra
 fsync: 1.4 ms             # fdatasync of 2.3 KB on a gp2 of 300 GiB: mean 1.42, p99 2.67, max 10.3 ms
 fsync_p99: 2.7 ms
-cpu_per_mb: 6 ms          # 4 / 6 / 15, judgement from the larger machines
-cpu_per_request: 0.06 ms  # 0.03 / 0.06 / 0.15, judgement; nothing is published
+cpu_per_mb: 6 ms          # 4 / 6 / 15, estimate from the larger machines
+cpu_per_request: 0.06 ms  # 0.03 / 0.06 / 0.15, estimate; nothing is published
 cpu_idle: 0.25            # vCPU, derived from Netflix test data at their minima
-wakeup: 0.03 ms           # a waiting thread begins its work, judgement
-wakeup_p99: 0.3 ms        # judgement
-client_delay: 0.02 ms     # about what franz-go needs to build and write a request, judgement
+wakeup: 0.03 ms           # time to wake a waiting thread, estimate
+wakeup_p99: 0.3 ms        # estimate
+client_delay: 0.02 ms     # about what franz-go needs to build and write a request, estimate
 client_delay_p99: 0.02 ms
-replica_delay: 0 ms       # not told apart from wakeup and cpu_per_request
+replica_delay: 0 ms       # included in wakeup and cpu_per_request
 replica_delay_p99: 0 ms
-metadata_apply: 10 ms     # judgement: below a container's 25 ms measured; 20 ms read for 6,667 topics at once (Kafka pull request 13280)
-metadata_apply_p99: 40 ms # judgement
-page_cache: 4.5 GiB       # 7.6 GiB seen by the OS less 2 GiB heap and 1 reserved, judgement
-recovery_rate: 250 MB/s   # a thread: 100 / 250 / 500, judgement; reading from the disk bounds it too
-clean_load: 5 s           # judgement; clean segments load in 0.4 ms each (Kafka pull request 1215)
-clean_load_p99: 8 s       # judgement
-price_per_hour: 0.164     # 0.096 on demand and 500 GB at 0.10 a month: service-capacity-modeling
+metadata_apply: 10 ms     # estimate: below the 25 ms measured in containers; 20 ms reported for 6,667 topics at once (Kafka pull request 13280)
+metadata_apply_p99: 40 ms # estimate
+page_cache: 4.5 GiB       # 7.6 GiB seen by the OS minus 2 GiB heap and 1 reserved, estimate
+recovery_rate: 250 MB/s   # per thread: 100 / 250 / 500, estimate; reading from the disk also limits it
+clean_load: 5 s           # estimate; clean segments load in 0.4 ms each (Kafka pull request 1215)
+clean_load_p99: 8 s       # estimate
+price_per_hour: 0.164     # 0.096 on demand and 500 GB at 0.10 per month: service-capacity-modeling

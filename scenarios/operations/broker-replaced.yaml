@@ -1,15 +1,18 @@
-# Question: What does operating a cluster cost?
+# Question: How do maintenance operations affect a cluster?
 #
-# A machine is lost for good, and the operator replaces it after a minute.
+# A machine is lost permanently, and the operator replaces it after a minute.
 #
-# What happens: until then every partition has two replicas. The empty broker copies the 2 min of
-# 2 MB/s that logs hold by then, and gains 8 MB/s under its throttle. Then its leaders go back.
+# What happens: every partition has only two replicas until the replacement catches up. The empty
+# broker copies the logs, which hold 2 min of 2 MB/s by then. Under its throttle, it gains 8 MB/s
+# on the live traffic. Leadership then returns to it.
 #
-# Look at: under_replicated.time; reassign.time; the operator's log with --full.
+# Look at under_replicated.time, reassign.time, and the operator's log with --full.
 #
-# Try: --set cluster.operator.replace_after=10min   (under-replicated to the end)
+# Try:
+#   --set cluster.operator.replace_after=10min
+#       Partitions stay under-replicated until the end of the run.
 scenario: broker-replaced
-description: An operator replaces a broker that stays away, and the new one copies everything under a throttle.
+description: An operator replaces a broker that does not return, and the new broker re-replicates under a throttle.
 duration: 3 min
 drain: 30 s
 warmup: 5 s
@@ -37,6 +40,6 @@ objectives:
 
 expect:
   - records.lost.acked == 0
-  # A start of some seconds, and 250 MB at 8 MB/s.
+  # A few seconds to start, and 250 MB at 8 MB/s.
   - min(reassign.time) > 25 s
   - max(reassign.time) < 45 s

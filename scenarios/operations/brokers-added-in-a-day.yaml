@@ -1,15 +1,17 @@
-# Question: What does operating a cluster cost?
+# Question: How do maintenance operations affect a cluster?
 #
-# Three brokers are added to six that keep 12 h of 30 MB/s. Is it done in 4 h?
+# Three brokers are added to six that retain 12 h of 30 MB/s. Does the rebalancing finish in 4 h?
 #
-# What happens: each new broker gets a ninth of 3 x 1.3 TB, 430 GB, and meanwhile 10 MB/s of new
-# records, which count against its throttle. It gains 50 - 10 MB/s, and needs 3 h.
+# What happens: each new broker receives a ninth of 3 x 1.3 TB, or 430 GB. It also receives
+# 10 MB/s of new records, which count against its throttle. It therefore gains 50 - 10 MB/s and
+# needs 3 h.
 #
-# Look at: reassign.time; network.in of broker 7.
+# Look at reassign.time, and network.in of broker 7.
 #
-# Try: kafkasim compare brokers-added-in-a-day --vary faults.0.throttle=25MB/s,50MB/s,200MB/s
+# Try:
+#   kafkasim compare brokers-added-in-a-day --vary faults.0.throttle=25MB/s,50MB/s,200MB/s
 scenario: brokers-added-in-a-day
-description: A cluster grows by half while it carries its load. The throttle decides whether that is done in four hours.
+description: A cluster grows from six to nine brokers under load. The throttle determines whether this takes less than four hours.
 duration: 24 h
 drain: 10 min
 warmup: 1 min
@@ -33,6 +35,7 @@ objectives:
 
 expect:
   - records.lost.acked == 0
-  # 3 h, and half a segment of 1 GiB more in each of 40 logs; its leaders may not all have their share to send.
+  # 3 h, plus half a 1 GiB segment in each of 40 logs. The data may be spread unevenly over the
+  # leaders that send it.
   - min(reassign.time) > 2.9 h
   - max(reassign.time) < 4 h

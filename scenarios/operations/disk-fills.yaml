@@ -1,16 +1,19 @@
-# Question: What does operating a cluster cost?
+# Question: How do maintenance operations affect a cluster?
 #
-# Retention asks for more than the disks hold.
+# The retention needs more space than the disks have.
 #
-# What happens: each broker writes 15 MB/s and is to keep them for 12 h, 650 GB. Its 500 GB are
-# full after 9.3 h. A broker whose only log directory fails halts, and as all are alike, all do.
+# What happens: each broker writes 15 MB/s and should keep it for 12 h, which is 650 GB. Its
+# 500 GB disk is full after 9.3 h. A broker shuts down when its only log directory fails, and all
+# brokers reach that point together.
 #
-# Look at: disk.full.after; records.lost.buffer.
+# Look at disk.full.after and records.lost.buffer.
 #
-# Try: --set topics.events.config.retention.ms=28800000   (8 h fit)
-#      --set cluster.hardware.disk=800GB
+# Try:
+#   --set topics.events.config.retention.ms=28800000
+#       8 h of records fit.
+#   --set cluster.hardware.disk=800GB
 scenario: disk-fills
-description: Disks are too small for the retention. They fill within a day, and the brokers stop.
+description: The disks are too small for the retention. They fill up within a day, and the brokers stop.
 duration: 24 h
 drain: 10 min
 warmup: 1 min

@@ -1,16 +1,19 @@
-# Question: What does operating a cluster cost?
+# Question: How do maintenance operations affect a cluster?
 #
-# The same as move-unthrottled, with a throttle and smaller fetches.
+# This is move-unthrottled with a throttle and smaller fetches.
 #
-# What happens: a throttle holds the mean rate, and lets data pass in bursts at full speed
-# (kafka.md A.14). It makes waits rare; smaller responses make them short.
+# What happens: a throttle limits the mean rate, but data still moves in bursts at full speed
+# (docs/kafka.md A.14). The throttle makes delays of live writes rare, and smaller fetch responses
+# make them short.
 #
-# Look at: p99 of produce.latency; reassign.time.
+# Look at the p99 of produce.latency, and reassign.time.
 #
-# Try: --set faults.0.throttle=20MB/s
-#      --set cluster.config.replica.fetch.response.max.bytes=10485760   (Kafka's default)
+# Try:
+#   --set faults.0.throttle=20MB/s
+#   --set cluster.config.replica.fetch.response.max.bytes=10485760
+#       Kafka's default.
 scenario: move-throttled
-description: A topic moves with a throttle. The move takes longer, and live writes hardly notice it.
+description: A throttled reassignment takes longer, but barely affects live writes.
 duration: 2 min
 drain: 10 s
 warmup: 40 s
@@ -29,7 +32,7 @@ topics:
 
 producers:
   - {name: orders, topic: orders, rate: 100/s, record_size: 1 KiB}
-  # Writes the 800 MB that are there to be moved, before the figures begin.
+  # Writes the 800 MB to be moved, during the warm-up.
   - name: archive
     topic: archive
     rate: {shape: steps, steps: [{at: 0 s, rate: 20 MB/s}, {at: 40 s, rate: 0/s}]}
@@ -46,6 +49,7 @@ objectives:
 expect:
   - records.lost.acked == 0
   - p99(produce.latency{producer=orders}) < 50 ms
-  # 200 MB for each of three brokers at 5 MB/s are 40 s; a leader may have half as much again to send.
+  # Each of three brokers receives 200 MB at 5 MB/s, which takes 40 s. A leader may have 50 %
+  # more to send.
   - min(reassign.time) > 35 s
   - max(reassign.time) < 75 s

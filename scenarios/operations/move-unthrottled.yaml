@@ -1,16 +1,17 @@
-# Question: What does operating a cluster cost?
+# Question: How do maintenance operations affect a cluster?
 #
-# Broker 1 is relieved of an archive, without a throttle.
+# An archive topic is moved off broker 1 without a throttle.
 #
-# What happens: new replicas fetch up to 10 MiB a request (kafka.md A.14). Such a response keeps
-# a link busy for 100 ms, and live records wait behind it: on the link, and in the one fetcher
-# that a broker has for each leader.
+# What happens: new replicas fetch up to 10 MiB per request (docs/kafka.md A.14). Each response
+# occupies the network link for 100 ms. Live records queue behind it, both on the link and in the
+# single fetcher thread that a broker has for each leader.
 #
-# Look at: p99 of produce.latency; reassign.time; network.out.
+# Look at the p99 of produce.latency, reassign.time and network.out.
 #
-# Try: kafkasim compare move-unthrottled move-throttled
+# Try:
+#   kafkasim compare move-unthrottled move-throttled
 scenario: move-unthrottled
-description: A topic moves without a throttle. The move is short, and live writes wait behind it.
+description: An unthrottled reassignment finishes quickly, but delays live writes.
 duration: 2 min
 drain: 10 s
 warmup: 40 s
@@ -28,7 +29,7 @@ topics:
 
 producers:
   - {name: orders, topic: orders, rate: 100/s, record_size: 1 KiB}
-  # Writes the 800 MB that are there to be moved, before the figures begin.
+  # Writes the 800 MB to be moved, during the warm-up.
   - name: archive
     topic: archive
     rate: {shape: steps, steps: [{at: 0 s, rate: 20 MB/s}, {at: 40 s, rate: 0/s}]}
@@ -45,6 +46,6 @@ objectives:
 expect:
   - records.lost.acked == 0
   - p99(produce.latency{producer=orders}) > 100 ms
-  # 200 MB for each of three brokers, at 100 MB/s at most.
+  # Each of three brokers receives 200 MB at no more than 100 MB/s.
   - min(reassign.time) > 2 s
   - max(reassign.time) < 15 s

@@ -1,15 +1,18 @@
-# Question: What does operating a cluster cost?
+# Question: How do maintenance operations affect a cluster?
 #
-# A script restarts the next broker 5 s after the last one serves again.
+# A script restarts the next broker 5 s after the previous one is serving again.
 #
-# What happens: a broker that was away for 25 s lacks 500 MB, and its disk gains 20 MB/s on the
-# load. It serves long before it is in sync; then the next one stops, and one replica is left.
+# What happens: a broker that was down for 25 s is 500 MB behind, and its disk gains only 20 MB/s
+# on the live traffic. It serves requests long before it is in sync. When the next broker stops,
+# only one in-sync replica is left.
 #
-# Look at: under_min_isr.time; produce.stall; the operator's log with --full.
+# Look at under_min_isr.time, produce.stall, and the operator's log with --full.
 #
-# Try: --set cluster.operator.restart=in_sync   (restart-when-in-sync)
+# Try:
+#   --set cluster.operator.restart=in_sync
+#       This is restart-when-in-sync.
 scenario: restart-after-a-pause
-description: A rolling restart that goes on after a fixed pause, while replicas still lag. Writes stop.
+description: A rolling restart continues after a fixed pause while replicas still lag, and writes stall.
 duration: 4 min
 drain: 30 s
 warmup: 5 s

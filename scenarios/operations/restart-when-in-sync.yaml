@@ -1,16 +1,19 @@
-# Question: What does operating a cluster cost?
+# Question: How do maintenance operations affect a cluster?
 #
-# The same as restart-after-a-pause, by an operator that waits until all replicas are in sync.
+# This is restart-after-a-pause with an operator that waits until all replicas are in sync.
 #
-# What happens: it stops a broker when no partition is under-replicated, and moves leaders back
-# in between. Each takes 25 s away and about as long to catch up.
+# What happens: the operator stops a broker only when no partition is under-replicated, and restores
+# the preferred leaders in between. Each broker is down for 25 s and needs about as long to catch
+# up.
 #
-# Look at: restart.time; under_min_isr.time; the operator's log with --full.
+# Look at restart.time, under_min_isr.time, and the operator's log with --full.
 #
-# Try: --set faults.0.duration=5s
-#      --set cluster.operator.restart=strimzi   (Strimzi waits only for min.insync.replicas)
+# Try:
+#   --set faults.0.duration=5s
+#   --set cluster.operator.restart=strimzi
+#       Strimzi waits only for min.insync.replicas.
 scenario: restart-when-in-sync
-description: A rolling restart that waits for in-sync replicas. It takes longer, and writes go on.
+description: A rolling restart that waits for in-sync replicas takes longer, but writes continue.
 duration: 4 min
 drain: 30 s
 warmup: 5 s
@@ -38,6 +41,6 @@ objectives:
 expect:
   - max(under_min_isr.time) == 0
   - records.lost.acked == 0
-  # Three times 25 s, and up to as much again and more to catch up.
+  # Three downtimes of 25 s, plus about as long again or more to catch up.
   - min(restart.time) > 75 s
   - max(restart.time) < 220 s

@@ -1,16 +1,19 @@
-# Question: What does operating a cluster cost?
+# Question: How do maintenance operations affect a cluster?
 #
-# In place of an upgrade a new cluster is built. Producers move there, fall back after an hour, and
-# move again for good; the application reads both clusters all the while.
+# A new cluster replaces an in-place upgrade. Producers move to it, fall back after an hour, and
+# then move permanently. The application consumes from both clusters throughout.
 #
-# What happens: no record is copied and no offset translated, so none is read twice or skipped. It
-# costs two clusters and two groups, and records of one key may overtake each other at each move.
+# What happens: no records are copied and no offsets are translated, so nothing is duplicated or
+# skipped. The cost is two clusters and two groups, and records with the same key can be reordered
+# at each move.
 #
-# Look at: consumers.time; network.in by broker.
+# Look at consumers.time, and network.in by broker.
 #
-# Try: --set consumers.on-new.members=2   (too few for the load: the new cluster's lag grows)
+# Try:
+#   --set consumers.on-new.members=2
+#       Two consumers cannot keep up, so lag grows on the new cluster.
 scenario: swap-consumers-on-both
-description: Producers move to a new cluster, fall back and move again, while consumers read both. Nothing is read twice.
+description: Producers migrate to a new cluster while consumers read from both clusters. Nothing is processed twice.
 duration: 6 h
 drain: 10 min
 warmup: 1 min

@@ -1,17 +1,22 @@
-# Question: What does operating a cluster cost?
+# Question: How do maintenance operations affect a cluster?
 #
-# A group moves to a new cluster, into which MirrorMaker 2 copies its topic and its offsets.
+# A group moves to a new cluster, to which MirrorMaker 2 copies its topic and its offsets.
 #
-# What happens: offsets are translated every 60 s and written there every 60 s (kafka.md C.6). A
-# group that starts there at once finds those of up to 2 min ago, and reads all since then again.
+# What happens: offsets are translated every 60 s and written to the new cluster every 60 s
+# (docs/kafka.md C.6). A group that starts there immediately finds offsets that are up to 2 min
+# old, and reprocesses everything since then. swap-consumers-on-both avoids both duplicates and
+# skipped records.
 #
-# Look at: records.duplicated.consumed; records.lost.skipped; lag.time.
+# Look at records.duplicated.consumed, records.lost.skipped and lag.time.
 #
-# Try: --set faults.0.duration=2min        (it waits for its last commit: few twice, and more lag)
-#      --set faults.0.offsets=latest       (nothing twice; what came meanwhile is skipped)
-#      swap-consumers-on-both has neither.
+# Try:
+#   --set faults.0.duration=2min
+#       The group waits for its last commit to be mirrored, which gives fewer duplicates but more
+#       lag.
+#   --set faults.0.offsets=latest
+#       There are no duplicates, but records that arrived during the move are skipped.
 scenario: swap-translated-offsets
-description: Consumers move to a new cluster with offsets that MirrorMaker 2 has translated. They read a minute twice.
+description: Consumers move to a new cluster with offsets translated by MirrorMaker 2, and reprocess a minute of records.
 duration: 5 min
 drain: 30 s
 warmup: 5 s
@@ -37,6 +42,7 @@ objectives:
 
 expect:
   - records.lost.skipped == 0
-  # Two intervals and one between commits at 40/s, less the 10 s, and 101 in each partition.
+  # Two sync intervals and one commit interval at 40/s, minus the 10 s of downtime, plus 101
+  # records per partition.
   - max(records.duplicated.consumed) < 5000
   - mean(records.duplicated.consumed) > 500

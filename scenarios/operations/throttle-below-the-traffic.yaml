@@ -1,13 +1,14 @@
-# Question: What does operating a cluster cost?
+# Question: How do maintenance operations affect a cluster?
 #
-# brokers-added-in-a-day with a careful throttle.
+# This is brokers-added-in-a-day with an overly cautious throttle.
 #
-# What happens: a new broker gets 10 MB/s of new records for its replicas, and may fetch 8. It
-# never catches up, and a warning says so before anything runs.
+# What happens: a new broker's replicas receive 10 MB/s of new records, but it may fetch only
+# 8 MB/s. It never catches up. A warning reports this before the simulation starts.
 #
-# Try: --set faults.0.throttle=50MB/s
+# Try:
+#   --set faults.0.throttle=50MB/s
 scenario: throttle-below-the-traffic
-description: A move whose throttle is below the traffic never ends.
+description: A reassignment never finishes, because its throttle is below the incoming traffic.
 duration: 24 h
 drain: 10 min
 warmup: 1 min
@@ -26,10 +27,10 @@ faults:
   - {at: 13 h, kind: add_brokers, count: 3, throttle: 8 MB/s}
 
 objectives:
-  # Fails: the old brokers carry all of the load to the end.
+  # Fails: the old brokers carry the full load until the end.
   - max(network.in{broker=1}) < 12 MB/s
 
 expect:
   - records.lost.acked == 0
-  # A sixth of 3 x 30 MB/s, as before: it has handed nothing over.
+  # A sixth of 3 x 30 MB/s, as before, because no replica has left this broker.
   - p50(network.in{broker=1}) > 14 MB/s

@@ -1,16 +1,18 @@
-# Question: What does operating a cluster cost?
+# Question: How do maintenance operations affect a cluster?
 #
-# 51 brokers in three racks are upgraded one by one, and one of them crashes meanwhile.
+# 51 brokers in three racks are upgraded one at a time, and one crashes during the upgrade.
 #
-# What happens: the operator waits until the broker that has crashed is back, and for it to catch
-# up. A script with a pause goes on, and takes a second replica of partitions that have lost one.
-# A broker starts in 5 s here; give yours their own time, as in clean_load: 2 min.
+# What happens: the operator waits for the crashed broker to return and catch up. A script with a
+# fixed pause would continue, and take down a second replica of partitions that have already lost
+# one. A broker starts in 5 s here. Set your own startup time in the hardware, such as clean_load:
+# 2 min.
 #
-# Look at: restart.time; under_min_isr.time.
+# Look at restart.time and under_min_isr.time.
 #
-# Try: --set cluster.operator.restart="{pause: 1 s}"
+# Try:
+#   --set cluster.operator.restart="{pause: 1 s}"
 scenario: upgrade-51-brokers
-description: An upgrade of 51 brokers in place, during which one crashes. The operator waits for it.
+description: A broker crashes during a rolling upgrade of 51 brokers, and the operator waits for it.
 duration: 15 min
 drain: 30 s
 warmup: 5 s
@@ -39,6 +41,6 @@ objectives:
 
 expect:
   - records.lost.acked == 0
-  # 51 times the 9 s for which a broker's id stays taken, and the 3 min.
+  # 51 times the 9 s for which a broker's ID stays registered, plus the 3 min outage.
   - min(restart.time) > 10 min
   - max(restart.time) < 15 min

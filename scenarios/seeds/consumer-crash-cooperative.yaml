@@ -1,27 +1,30 @@
 # Question: How far do consumers lag, and what is processed twice?
 #
-# A consumer dies, in a group with the cooperative protocol: the others go on.
+# A consumer crashes in a group with cooperative rebalancing, and the others keep consuming.
 #
-# What happens: as in consumer-crash-eager the dead member's partitions wait for
-# session.timeout.ms (10 s here; 45 s by default) after its last heartbeat or commit.
-# In the rebalance that follows the others keep what they have and go on reading, and
-# share the dead member's partitions. When it comes back, two rebalances: one to
-# revoke what it shall have, one to give it that. Only what moves pauses.
+# What happens: as in consumer-crash-eager, the crashed consumer's partitions wait until
+# session.timeout.ms (10 s here, 45 s by default) after its last heartbeat or commit. In the
+# rebalance, the other consumers keep reading their own partitions and share out the orphaned ones.
+# The consumer's return takes two rebalances: one revokes the partitions that it will get, and one
+# assigns them. Only partitions that move are paused.
 #
-# What is read twice: the client commits every 5 s what it has processed. What the dead
-# member processed after its last commit is processed again by its heir. Nothing is
-# skipped, for positions are committed after processing.
+# Duplicates: the client commits every 5 s, so the new owner reprocesses the records since the last
+# commit. Nothing is skipped, because offsets are committed after processing.
 #
-# Look at: rebalance.pause (session + heartbeat + join, for the dead member's share);
-# duplicated.consumed; lag.time and lag.records; lag.drain; p99 of delivery.latency in
-# consumer-crash-eager, where the two protocols differ.
+# Look at:
+# - rebalance.pause: session timeout + heartbeat + join, for the crashed consumer's partitions.
+# - records.duplicated.consumed, lag.time, lag.records and lag.drain.
+# - The p99 of delivery.latency, which differs from consumer-crash-eager.
 #
-# Try: --set consumers.recommendations.config.session.timeout.ms=45000
-#      --set consumers.recommendations.protocol=eager
-#      --set consumers.recommendations.commit=after_each_poll    (hardly any duplicates)
-#      --set consumers.recommendations.commit=before_processing  (skips instead)
+# Try:
+#   --set consumers.recommendations.config.session.timeout.ms=45000
+#   --set consumers.recommendations.protocol=eager
+#   --set consumers.recommendations.commit=after_each_poll
+#       There are very few duplicates.
+#   --set consumers.recommendations.commit=before_processing
+#       Records are skipped instead of duplicated.
 scenario: consumer-crash-cooperative
-description: A consumer dies and comes back; the others keep reading what they have.
+description: A consumer crashes and returns. With cooperative rebalancing, the others keep consuming.
 duration: 60 s
 drain: 30 s
 warmup: 5 s
@@ -63,22 +66,21 @@ faults:
 
 objectives:
   - records.lost.acked == 0
-  # Nobody sees a record more than half a minute late.
+  # No record is processed more than 30 s late.
   - max(lag.time) < 30 s
 
 expect:
-  # A consumer's death loses nothing: what it had not committed is read again.
+  # A consumer crash loses nothing, because uncommitted records are read again.
   - records.lost.acked == 0
   - records.lost.skipped == 0
-  # Its 300/s for at most 5 s since the last commit (half of that on average), and the
-  # poll under way.
+  # 300/s for at most 5 s since the last commit (half of that on average), plus the current poll.
   - max(records.duplicated.consumed) < 1800
-  # 10 s of session since its last heartbeat, 3 s until the last of the others hears,
-  # and less than a second to join and to begin.
+  # The 10 s session timeout, up to 3 s until every consumer's next heartbeat, and less than a
+  # second to rejoin and start.
   - max(rebalance.pause) < 14 s
-  # The heir begins at the last commit, 5 s before the crash at most, and it takes time
-  # until it is through the backlog: less than a second of work for each that waited.
+  # The new owner starts at the last commit, at most 5 s before the crash. Each second of backlog
+  # takes it less than a second to process.
   - max(lag.time) < 20 s
-  # The sticky assignor gives each of the others one of the dead member's partitions: a
-  # backlog of 20 s at 100/s each, at 1,000/s less 400/s: 3.3 s, and the polls between.
+  # The sticky assignor gives each remaining consumer one orphaned partition. A backlog of 20 s x
+  # 100/s, cleared at 1,000/s - 400/s, takes 3.3 s plus the polls in between.
   - max(lag.drain) < 5 s

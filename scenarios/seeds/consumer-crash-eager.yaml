@@ -1,27 +1,30 @@
 # Question: How far do consumers lag, and what is processed twice?
 #
-# A consumer dies, in a group with the eager protocol: twice everybody stops.
+# A consumer crashes in a group with eager rebalancing, and the whole group stops twice.
 #
-# What happens: the dead member says nothing, so the coordinator waits for
-# session.timeout.ms (10 s here; 45 s by default) after its last heartbeat or commit.
-# Its partitions have no reader for that long. Then the group rebalances: the others
-# hear of it with their next heartbeat (3 s), give up ALL their partitions, join, and
-# get a new assignment. When the member comes back, the same again.
+# What happens: the crashed consumer does not leave the group, so the coordinator waits until
+# session.timeout.ms (10 s here, 45 s by default) after its last heartbeat or commit. Its
+# partitions are not consumed meanwhile. Then the group rebalances. The other consumers find out
+# with their next heartbeat (3 s), revoke all of their partitions, rejoin and get a new assignment.
+# The same happens when the consumer returns.
 #
-# What is read twice: the client commits every 5 s what it has processed. What the dead
-# member processed after its last commit is processed again by its heir. Nothing is
-# skipped, for positions are committed after processing.
+# Duplicates: the client commits every 5 s, so the new owner reprocesses the records since the last
+# commit. Nothing is skipped, because offsets are committed after processing.
 #
-# Look at: rebalance.pause (session + heartbeat + join, for the dead member's share);
-# duplicated.consumed; lag.time and lag.records; lag.drain; p99 of delivery.latency in
-# consumer-crash-cooperative, where the two protocols differ.
+# Look at:
+# - rebalance.pause: session timeout + heartbeat + join, for the crashed consumer's partitions.
+# - records.duplicated.consumed, lag.time, lag.records and lag.drain.
+# - The p99 of delivery.latency, which differs from consumer-crash-cooperative.
 #
-# Try: --set consumers.recommendations.config.session.timeout.ms=45000
-#      --set consumers.recommendations.protocol=cooperative
-#      --set consumers.recommendations.commit=after_each_poll    (hardly any duplicates)
-#      --set consumers.recommendations.commit=before_processing  (skips instead)
+# Try:
+#   --set consumers.recommendations.config.session.timeout.ms=45000
+#   --set consumers.recommendations.protocol=cooperative
+#   --set consumers.recommendations.commit=after_each_poll
+#       There are very few duplicates.
+#   --set consumers.recommendations.commit=before_processing
+#       Records are skipped instead of duplicated.
 scenario: consumer-crash-eager
-description: A consumer dies and comes back; each time the whole group stops to share its partitions anew.
+description: A consumer crashes and returns. With eager rebalancing, the whole group stops both times.
 duration: 60 s
 drain: 30 s
 warmup: 5 s
@@ -63,23 +66,22 @@ faults:
 
 objectives:
   - records.lost.acked == 0
-  # Nobody sees a record more than half a minute late.
+  # No record is processed more than 30 s late.
   - max(lag.time) < 30 s
 
 expect:
-  # A consumer's death loses nothing: what it had not committed is read again.
+  # A consumer crash loses nothing, because uncommitted records are read again.
   - records.lost.acked == 0
   - records.lost.skipped == 0
-  # Its 300/s for at most 5 s since the last commit (half of that on average), and the
-  # poll under way.
+  # 300/s for at most 5 s since the last commit (half of that on average), plus the current poll.
   - max(records.duplicated.consumed) < 1800
-  # 10 s of session since its last heartbeat, 3 s until the last of the others hears,
-  # and less than a second to join and to begin.
+  # The 10 s session timeout, up to 3 s until every consumer's next heartbeat, and less than a
+  # second to rejoin and start.
   - max(rebalance.pause) < 14 s
-  # The heir begins at the last commit, 5 s before the crash at most, and it takes time
-  # until it is through the backlog: partitions that wait for their turn grow older.
+  # The new owner starts at the last commit, at most 5 s before the crash. It clears one partition
+  # at a time, so the others keep ageing.
   - max(lag.time) < 24 s
-  # The range assignor gives neighbouring partitions to one member, so one heir has nearly
-  # all of the backlog: 14 s + 6 s at 300/s, at 1,000/s less its own 400/s: 10 s, and the
-  # polls between.
+  # The range assignor gives adjacent partitions to one consumer, which gets almost the whole
+  # backlog. (14 s + 6 s) x 300/s, cleared at 1,000/s - 400/s, takes 10 s plus the polls in
+  # between.
   - max(lag.drain) < 12 s

@@ -1,25 +1,32 @@
 # Question: What do shutdowns and restarts cost?
 #
-# A leader is shut down in the ordinary way (SIGTERM), under acks=all and under acks=1.
+# A leader performs a controlled shutdown (SIGTERM), with one producer on acks=all and one on
+# acks=1.
 #
-# What happens: the broker asks the controller for leave. The controller moves its
-# leaderships to other members of the ISR and takes it out of every ISR, in one batch of
-# the metadata log; the broker leaves when it leads nothing any more. Nobody waits for a
-# session to end: a crash of the same broker costs 7 to 10 s. (kafka.md A.10)
+# What happens: the broker asks the controller for permission to shut down. In one batch of the
+# metadata log, the controller moves its leaderships to other in-sync replicas and removes it from
+# every ISR. The broker exits once it leads nothing. No session has to expire, whereas a crash would
+# stall writes for 7 to 10 s (docs/kafka.md A.10).
 #
-# What is lost: nothing at acks=all. At acks=1 tens of milliseconds of traffic, often
-# more than a crash takes: each broker applies the change by itself, 30 to 100 ms later.
-# When the new leader stops fetching before the old one stops accepting, what the old
-# one takes in between is acknowledged and cut off when it follows (J.2; KAFKA-20554).
+# acks=all loses nothing. acks=1 loses tens of milliseconds of traffic, often more than in a crash.
+# Each broker applies the change independently, 30 to 100 ms later. If the new leader stops
+# fetching before the old one stops accepting writes, the records in between are acknowledged and
+# later truncated (docs/kafka.md J.2; KAFKA-20554).
 #
-# Look at: records.lost.acked{producer=views} beside {producer=orders}; leader.failover
-# in tenths of a second; fencings (0: nobody's session has ended); leaderless.time (0: one
-# leader follows the other in one record); under_replicated.time, the price of being away.
+# Look at:
+# - records.lost.acked of views and of orders.
+# - leader.failover, which takes tenths of a second.
+# - fencings and leaderless.time, which are 0, because no session expires and leadership moves in
+#   one step.
+# - under_replicated.time while the broker is down.
 #
-# Try: --set faults.0.kind=broker_crash     (what the good-bye is worth)
-#      --set cluster.config.controlled.shutdown.enable=false   (SIGTERM without it)
+# Try:
+#   --set faults.0.kind=broker_crash
+#       This shows what the controlled shutdown saves.
+#   --set cluster.config.controlled.shutdown.enable=false
+#       SIGTERM without a controlled shutdown.
 scenario: controlled-shutdown
-description: A controlled shutdown of a leader; acks=all pauses for a moment and loses nothing, acks=1 loses tens of milliseconds of traffic.
+description: A leader shuts down cleanly. acks=all pauses briefly and loses nothing, and acks=1 loses tens of milliseconds of traffic.
 duration: 30 s
 drain: 30 s
 warmup: 5 s
@@ -71,22 +78,22 @@ faults:
   - {at: 12 s, kind: broker_stop, target: leader of orders-0, duration: 10 s}
 
 objectives:
-  # Fails: views is written with acks=1. For orders alone it passes.
+  # Fails, because views uses acks=1. It passes for orders alone.
   - records.lost.acked == 0
   - records.lost.acked{producer=orders} == 0
 
 expect:
-  # Whoever is elected is in the ISR and has every acknowledged record.
+  # The new leader comes from the ISR, so it has every acknowledged record.
   - records.lost.acked{producer=orders} == 0
   - records.duplicated.produced{producer=orders} == 0
-  # The broker leads a third of 600/s. The brokers' skew is 100 ms at the most, and the
-  # tail of each partition another batch: 200/s x 0.1 s, doubled.
+  # The broker leads a third of 600/s. Brokers apply the change at most 100 ms apart, and each
+  # partition can lose one more batch: 200/s x 0.1 s, doubled.
   - max(records.lost.acked{producer=views}) < 60
-  # One round trip to the controller, which collects for 25 ms before it writes
+  # One round trip to the controller, which batches writes for 25 ms
   # (controller.quorum.append.linger.ms).
   - max(leader.failover) < 1 s
   - elections.unclean == 0
-  # The change of leaders, and 1 s of a follower that asks its new leader too early
-  # (replica.fetch.backoff.ms; J.3).
+  # The leader change, plus 1 s for a follower that fetches from the new leader too early
+  # (replica.fetch.backoff.ms; docs/kafka.md J.3).
   - max(produce.stall) < 3 s
   - records.lost.expired == 0

@@ -1,25 +1,28 @@
 # Question: How long do writes stall?
 #
-# Combined mode: the node that dies leads partitions, and it was the active controller.
+# In combined mode, the node that crashes is both a partition leader and the active controller.
 #
-# What happens: who would fence the dead broker is dead himself. First the other two
-# controllers miss his answers (controller.quorum.fetch.timeout.ms = 2 s) and elect one of
-# them: 2 to 3 s (kafka.md A.12). The new one knows nothing of when brokers were last heard
-# from and gives each a full session from its own activation (ClusterControlManager.activate):
-# 9 s more, where a controller that lives had counted from the last heartbeat. So the
-# partitions of the dead node have no leader for 11 to 13.5 s, not for 7 to 10.
+# What happens: the controller that would fence the broker has crashed too. The other two
+# controllers notice after controller.quorum.fetch.timeout.ms (2 s), and elect a new one within 2
+# to 3 s (docs/kafka.md A.12). The new controller does not know when the brokers last sent a
+# heartbeat, so it gives each a full 9 s session from its own activation
+# (ClusterControlManager.activate). The crashed node's partitions have no leader for 11 to 13.5 s
+# instead of 7 to 10 s.
 #
-# All other partitions stand too at acks=all, for the dead node is in their ISR and nobody
-# can take it out: the stall is the cluster's. Three dedicated controllers, or one, make two
-# separate accidents of it, of which the second (controller alone) nobody notices.
+# With acks=all, all other partitions stall too, because the crashed node cannot be removed from
+# their ISR. With dedicated controllers, these are two separate failures, and clients do not notice
+# the failure of a controller alone.
 #
-# Look at: leader.failover beside leader-crash-acks-all; produce.stall; produce.availability.
+# Compare leader.failover with leader-crash-acks-all, and look at produce.stall and
+# produce.availability.
 #
-# Try: --set cluster.controllers=3           (dedicated: target is the controller alone, and
-#                                            no producer notices)
-#      --set producers.orders.config.acks=1  (only the dead node's partitions wait)
+# Try:
+#   --set cluster.controllers=3
+#       The fault now affects only a dedicated controller, and no producer notices.
+#   --set producers.orders.config.acks=1
+#       Only the crashed node's partitions stall.
 scenario: controller-is-leader
-description: In a combined cluster the node that leads and controls dies; the election of a controller comes on top of the fencing.
+description: A combined node that is the active controller crashes, so a controller election delays the leader failover.
 duration: 45 s
 drain: 30 s
 warmup: 5 s
@@ -29,7 +32,7 @@ seed: 1
 cluster:
   kafka: "4.3"
   brokers: 3
-  controllers: 0                       # each broker is a controller too
+  controllers: 0                       # every broker is also a controller
   racks: 3
   hardware: container
 
@@ -61,23 +64,23 @@ faults:
 
 objectives:
   - records.lost.acked == 0
-  # No call waits for half a minute.
+  # No write stalls for 30 s.
   - max(produce.stall) < 30 s
 
 expect:
-  # The cluster is slow to notice, and loses nothing.
+  # The failover is slow, but nothing is lost.
   - records.lost.acked == 0
   - records.duplicated.produced == 0
   - records.lost.expired == 0
   - records.lost.buffer == 0
   - elections.unclean == 0
-  # A voter's last answer may be 500 ms old when the leader dies, so 1.5 s at the least until
-  # it is missed; then the full session of 9 s.
+  # A voter's last response can be 500 ms old at the crash, so detection takes at least 1.5 s. The
+  # full 9 s session follows.
   - min(leader.failover) > 10.4 s
-  # 2 s and an election of up to 1 s, one more round where both survivors stand at once, 9 s, a
-  # round of the check (1.125 s), and the metadata's way.
+  # 2 s for detection, up to 1 s for the election, another round if the vote is split, the 9 s
+  # session, one check interval (1.125 s), and metadata propagation.
   - max(leader.failover) < 15 s
-  # Then the client's next look (retry.backoff.max.ms = 1 s), and 1 s of a follower that asked
-  # its new leader too early.
+  # Add the client's next retry (retry.backoff.max.ms, 1 s), and 1 s for a follower that fetches
+  # from the new leader too early.
   - max(produce.stall) < 17.5 s
   - min(produce.stall) > 10.4 s

@@ -1,18 +1,18 @@
 # Question: How far do consumers lag, and what is processed twice?
 #
-# One record in a thousand fails for 10 s, as what it needs is not there yet.
+# One record in a thousand fails for 10 s, because data that it depends on is not available yet.
 #
-# What happens: the consumer processes the record again and again, and all that stand behind
-# it in its partition wait: head-of-line blocking. They are processed in order, and late. A
-# partition that has two such records waits twice.
+# What happens: the consumer keeps retrying the record, and all later records in its partition wait.
+# This is head-of-line blocking: records are processed in order, but late. A partition with two such
+# records is blocked twice.
 #
-# Look at: lag.time, which is a multiple of 10 s; records.out_of_order, which is 0.
+# Look at lag.time, which is a multiple of 10 s, and records.out_of_order, which is 0. In
+# failing-records-retry-topic, nothing is blocked, but the order is lost.
 #
-# Compare with failing-records-retry-topic, where nobody waits, and the order is gone.
-#
-# Try: --set consumers.billing.processing.retries="{after: [1 s, 1 s], then: dead_letter}"
+# Try:
+#   --set consumers.billing.processing.retries="{after: [1 s, 1 s], then: dead_letter}"
 scenario: failing-records-block
-description: Records that fail for a while hold up all that stand behind them, and the order is kept.
+description: Records that fail temporarily block their partitions, but the order is preserved.
 duration: 30 s
 drain: 1 min
 warmup: 2 s
@@ -31,7 +31,8 @@ consumers:
   - group: billing
     topics: [events]
     members: 3
-    # Of 9,000 records some 9. A pause, so that the member does not spend its time on them.
+    # About 9 of 9,000 records fail. The backoff keeps the consumer from spending all its time on
+    # retries.
     processing: {time: 0.5 ms, failures: {share: 0.1 %, lasts: 10 s}, on_failure: block, retries: {after: [1 s], then: block}}
     config: {auto.offset.reset: earliest}
 
@@ -40,7 +41,7 @@ objectives:
   - records.out_of_order == 0
 
 expect:
-  # Each of them holds its partition up for 10 s, and up to 1 s more until the next try.
+  # Each failing record blocks its partition for 10 s, plus up to 1 s until the next retry.
   - max(lag.time) > 10 s
   - records.out_of_order == 0
   - records.lost.skipped == 0

@@ -1,18 +1,19 @@
 # Question: How far do consumers lag, and what is processed twice?
 #
-# The day of failing-records-block, with a retry topic.
+# This is failing-records-block with a retry topic.
 #
-# What happens: whoever fails to process a record writes it to the group's retry topic and
-# goes on. The group reads it again when its pause is over: here after 5 s, when it fails
-# once more, and after 10 s more. Later records of the same key have been processed by then:
-# an address may be changed back to the one before.
+# What happens: a consumer writes a failed record to the group's retry topic and continues. The
+# record is retried after 5 s, fails again, and succeeds 10 s later. Later records with the same
+# key have been processed by then, so an old address could overwrite a new one.
 #
-# Look at: lag.time, which nobody notices; records.out_of_order; delivery.latency, whose
-# largest is the 15 s of a record that needed both retries.
+# Look at lag.time, which stays low, and records.out_of_order. The maximum of delivery.latency is
+# the 15 s of a record that needs both retries.
 #
-# Try: --set consumers.billing.processing.retries="{after: [1 s], then: dead_letter}"   (too soon)
+# Try:
+#   --set consumers.billing.processing.retries="{after: [1 s], then: dead_letter}"
+#       The only retry comes too early.
 scenario: failing-records-retry-topic
-description: Records that fail for a while wait in a retry topic, and later ones overtake them.
+description: Records that fail temporarily wait in a retry topic, and later records overtake them.
 duration: 30 s
 drain: 1 min
 warmup: 2 s
@@ -31,7 +32,7 @@ consumers:
   - group: billing
     topics: [events]
     members: 3
-    # Of 9,000 records some 9.
+    # About 9 of 9,000 records fail.
     processing: {time: 0.5 ms, failures: {share: 0.1 %, lasts: 10 s}, on_failure: retry_topic, retries: {after: [5 s, 10 s], then: dead_letter}}
     config: {auto.offset.reset: earliest}
 
@@ -41,9 +42,9 @@ objectives:
 
 expect:
   - max(lag.time) < 1 s
-  # 9 records on average. One that is the last of its partition overtakes nobody.
+  # 9 records fail on average. A record that is the last in its partition is not reordered.
   - mean(records.out_of_order) > 2
-  # The third try succeeds.
+  # The third attempt succeeds.
   - records.dead_lettered == 0
   - records.lost.skipped == 0
   - records.in_flight_at_end == 0

@@ -1,24 +1,26 @@
 # Question: How long do writes stall?
 #
-# A broker dies that leads nothing, and all writes stop.
+# A broker that leads no partitions crashes, and all writes stall.
 #
-# What happens: acks=all waits for every member of the ISR and not for
-# min.insync.replicas of them. A follower that dies stays in the ISR until the
-# controller fences it, 7.0 to 10.1 s after its death; until then the high watermark of
-# each partition that it follows stands still. Producers get no acknowledgement and no
-# error; consumers, who read below the high watermark, see nothing new either, and
-# this would also be so with acks=1.
+# What happens: acks=all waits for the whole ISR, not just for min.insync.replicas. A crashed
+# follower stays in the ISR until the controller fences it, 7.0 to 10.1 s later. Until then, the
+# high watermark of its partitions does not advance. Producers get neither an acknowledgement nor an
+# error. Consumers read only up to the high watermark, so they stall too, even with acks=1.
 #
-# Look at: produce.stall against leader.failover of leader-crash-acks-all: as long, and
-# nobody needed a new leader here (elections.clean{topic=events} is 0). Writes need no
-# metadata refresh, so the stall ends with the fencing and not with a client's timer.
+# Look at produce.stall. It is as long as leader.failover in leader-crash-acks-all, although no
+# election is needed (elections.clean{topic=events} is 0). Producers need no metadata refresh, so
+# the stall ends with the fencing.
 #
-# Try: --set producers.orders.config.acks=1               (no stall; lag stands all the same)
-#      --set cluster.config.broker.session.timeout.ms=3000
-#      --set faults.0.kind=broker_stop                    (a goodbye costs milliseconds)
-#      --set faults.0.duration=100ms                      (back before it is missed: J.12)
+# Try:
+#   --set producers.orders.config.acks=1
+#       Writes do not stall, but consumers still do.
+#   --set cluster.config.broker.session.timeout.ms=3000
+#   --set faults.0.kind=broker_stop
+#       A controlled shutdown stalls writes for only milliseconds.
+#   --set faults.0.duration=100ms
+#       The broker restarts before its session expires (docs/kafka.md J.12).
 scenario: follower-crash-acks-all
-description: A follower dies; with acks=all its partitions stall until it is fenced.
+description: A follower crashes, and writes with acks=all stall until it is fenced.
 duration: 40 s
 drain: 30 s
 warmup: 5 s
@@ -36,7 +38,7 @@ topics:
   - name: events
     partitions: 4
     replication_factor: 3
-    assignment: [[1, 2, 3], [2, 1, 3], [1, 3, 2], [2, 3, 1]]  # broker 3 leads none
+    assignment: [[1, 2, 3], [2, 1, 3], [1, 3, 2], [2, 3, 1]]  # broker 3 leads no partition
     config: {min.insync.replicas: 2}
 
 producers:
@@ -61,20 +63,20 @@ faults:
 
 objectives:
   - records.lost.acked == 0
-  # No call waits for half a minute.
+  # No write stalls for 30 s.
   - max(produce.stall) < 30 s
 
 expect:
-  # Every leader lives, so nothing can be lost or need a second copy.
+  # All leaders stay up, so nothing is lost or written twice.
   - records.lost.acked == 0
   - records.duplicated.produced == 0
   - elections.clean{topic=events} == 0
-  # 32 MiB of buffer are 40 times what an instance gets during the stall, and it ends
-  # before the 30 s of request.timeout.ms.
+  # The 32 MiB buffer is 40 times an instance's traffic during the stall, which ends before
+  # request.timeout.ms (30 s).
   - records.lost.buffer == 0
   - records.lost.expired == 0
-  # The stall is the fencing: 9 s - U(0, 2 s) + U(0, 1.125 s) after the crash, plus the
-  # way of the metadata. Never less than 7 s ...
+  # The stall lasts until the fencing, 9 s - U(0, 2 s) + U(0, 1.125 s) after the crash, plus
+  # metadata propagation. That is at least 7 s.
   - min(produce.stall) > 6.8 s
-  # ... and never more than 10.1 s and some tens of milliseconds.
+  # It is at most 10.1 s plus a few tens of milliseconds.
   - max(produce.stall) < 10.5 s

@@ -1,20 +1,22 @@
-# Question: What is lost when a broker dies or stops responding?
+# Question: What is lost when a broker crashes or stops responding?
 #
-# The first example, small enough to be compared in a second: a leader is paused for 12 s,
-# wakes up, and acknowledges what it can no longer keep.
+# A leader is paused for 12 s. When it resumes, it acknowledges records that it can no longer keep.
+# This example is small enough to compare in a second.
 #
-# What happens: a long garbage collection or a stalled virtual machine stops the leader of
-# partition 0. After about 8.6 s the controller gives the partition to another broker. The
-# producers do not hear of that, for their connections stay open. When the old leader
-# wakes up it takes their backlog and acknowledges it (acks=1 asks nobody); then it learns
-# that it leads no longer, and drops all of it. leader-pause-15s tells more.
+# What happens: a long GC pause or a stalled virtual machine stops the leader of partition 0. After
+# about 8.6 s, the controller elects another leader. The producers do not notice, because their
+# connections stay open. When the old leader resumes, it accepts their backlog and acknowledges it,
+# since acks=1 needs no follower. It then learns that it is no longer the leader, and truncates
+# those records. leader-pause-15s has more detail.
 #
-# Look at: Lost, and what acks=all changes and costs.
+# Look at the lost records, and at the effect and cost of acks=all.
 #
-# Try: --set producers.playback.config.acks=all
-#      --set faults.0.duration="6 s"                      (shorter than the session: nothing)
+# Try:
+#   --set producers.playback.config.acks=all
+#   --set faults.0.duration="6 s"
+#       This is shorter than the broker session, so nothing is lost.
 scenario: frozen-leader
-description: A leader is paused for 12 s, and loses what it acknowledges when it resumes.
+description: A leader is paused for 12 s, and loses the records that it acknowledges when it resumes.
 duration: 30 s
 drain: 30 s
 warmup: 2 s
@@ -39,7 +41,7 @@ producers:
     instances: 3
     rate: 150/s
     record_size: 1 KiB
-    keys: {count: 10000, skew: 0}   # as many for each partition: 50/s
+    keys: {count: 10000, skew: 0}   # uniform keys: 50/s per partition
     client: franz-go
     config: {acks: 1, linger.ms: 5}
 
@@ -55,16 +57,16 @@ faults:
   - {at: 8 s, kind: broker_pause, target: leader of events-0, duration: 12 s}
 
 objectives:
-  # Fails; with acks=all it passes.
+  # Fails. It passes with acks=all.
   - records.lost.acked == 0
 
 expect:
-  # 50/s x 12 s = 600, and what comes until the old leader hears of its successor: at most
-  # a second's. 4 standard deviations of the arrivals are 102 more.
+  # 50/s x 12 s = 600, plus at most a second of records until the old leader learns of the new one,
+  # plus 102 for 4 standard deviations of the arrivals.
   - max(records.lost.acked) < 752
-  # Every run loses the whole pause, for that is longer than any fencing takes (10.1 s). Less
-  # 4 standard deviations of the arrivals.
+  # Every run loses the records of the whole pause, because fencing takes at most 10.1 s. The bound
+  # allows for 4 standard deviations of the arrivals.
   - min(records.lost.acked) > 502
-  # The stall is the pause: the clients wait for the leader that they know.
+  # The stall lasts as long as the pause, because the clients keep waiting for the old leader.
   - max(produce.stall) < 14 s
   - min(produce.stall) > 11.5 s

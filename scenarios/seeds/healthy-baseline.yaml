@@ -1,24 +1,27 @@
-# Question: What does a good day look like?
+# Question: How does a healthy cluster behave?
 #
-# Nothing breaks. What a cluster does on a good day, to compare the bad ones with.
+# A healthy cluster without faults, as a baseline for the other scenarios.
 #
-# What happens: four producers with the Java client's defaults (acks=all, idempotent,
-# linger.ms=5), three replicas, one group that reads along.
+# What happens: four producers with the Java client's defaults (acks=all, idempotence, linger.ms=5)
+# write to a topic with three replicas, and one group consumes it.
 #
-# Look at: produce.latency: a record waits up to linger.ms in its batch, then for the
-# leader, the fetches of both followers, and the way back. delivery.latency: a record is
-# readable when the high watermark has passed it. lag.committed: what an autoscaler or
-# a dashboard sees is a saw of auto.commit.interval.ms x rate = 0 to 6,000 records, 3,000
-# on average, though lag.records is next to nothing. network.in of a broker is
-# (1 + (RF - 1)) / 3 of the produced bytes, network.out as much and once more for the
-# group.
+# Look at:
+# - produce.latency: a record waits up to linger.ms in its batch, and then for the leader, both
+#   followers' fetches and the response.
+# - delivery.latency: a record is readable once the high watermark has passed it.
+# - lag.committed: autoscalers and dashboards see a sawtooth from 0 to auto.commit.interval.ms x
+#   rate = 6,000 records, or 3,000 on average, although lag.records is nearly 0.
+# - network.in: each broker receives (1 + (RF - 1)) / 3 of the produced bytes. network.out covers
+#   replication and the consumer group.
 #
-# Try: --set producers.playback.config.acks=1             (the price of acks=all)
-#      --set producers.playback.config.linger.ms=0
-#      --set producers.playback.rate=20000/s
-#      --set cluster.hardware=m5.large-gp3
+# Try:
+#   --set producers.playback.config.acks=1
+#       This shows the latency cost of acks=all.
+#   --set producers.playback.config.linger.ms=0
+#   --set producers.playback.rate=20000/s
+#   --set cluster.hardware=m5.large-gp3
 scenario: healthy-baseline
-description: A healthy cluster under steady load; nothing lost, nothing late.
+description: A healthy cluster under steady load, with no loss and no lag.
 duration: 60 s
 drain: 30 s
 warmup: 5 s
@@ -61,7 +64,7 @@ objectives:
   - max(lag.time) < 1 s
 
 expect:
-  # Without a fault every record arrives, once and in order.
+  # Without a fault, every record arrives exactly once and in order.
   - records.lost.acked == 0
   - records.lost.buffer == 0
   - records.lost.expired == 0
@@ -69,13 +72,14 @@ expect:
   - records.duplicated.produced == 0
   - records.duplicated.consumed == 0
   - records.out_of_order == 0
-  # Nobody is missed, nobody is expelled: the timers have room for a healthy cluster.
+  # No broker is fenced and no consumer is evicted, because the timeouts are ample for a healthy
+  # cluster.
   - fencings == 0
   - isr.shrinks == 0
   - rebalances == 0
-  # linger.ms = 5 ms and some network round trips of well under 1 ms; ten times that
-  # would be a sign that something queues.
+  # linger.ms (5 ms) plus a few round trips of well under 1 ms. Ten times that would indicate
+  # queueing.
   - p99(produce.latency) < 50 ms
   - p99(delivery.latency) < 100 ms
-  # The members can do 2,000/s each against 400/s: they are never far behind.
+  # Each consumer can process 2,000/s and receives 400/s, so it is never far behind.
   - max(lag.time) < 1 s

@@ -1,25 +1,29 @@
 # Question: How far do consumers lag, and what is processed twice?
 #
-# One key is a quarter of all records, and its partition's reader cannot keep up.
+# One key accounts for a quarter of all records, and the consumer of its partition cannot keep up.
 #
-# What happens: records of a key go to one partition, for the order (murmur2 of the key, mod
-# partitions; kafka.md B.2), and a partition has one reader in a group. Of 10,000 keys under
-# Zipf's law with exponent 1.3 the first one has 1 / (1 + 2^-1.3 + 3^-1.3 + ...) = 27 % of
-# the 1,000/s, 269/s. A member manages 250/s. So its lag grows, while the group as a whole
-# is half idle: 6 members are 1,500/s.
+# What happens: to preserve order, all records with the same key go to one partition (murmur2 of the
+# key modulo the partition count; docs/kafka.md B.2), which has one consumer per group. With 10,000
+# keys and a Zipf exponent of 1.3, the top key gets 1 / (1 + 2^-1.3 + 3^-1.3 + ...) = 27 % of
+# 1,000/s, or 269/s. A consumer can process 250/s, so its lag grows. The group as a whole has spare
+# capacity: 6 consumers can process 1,500/s.
 #
-# More members do not help: the partition cannot be divided. Nor do more partitions: the
-# key stays in one. What helps is a faster reader (processing.threads), another key, or
-# none: hot-partition-spread is the same load without keys.
+# More consumers do not help, because a partition cannot be split. More partitions do not help,
+# because the key still maps to one. The fixes are a faster consumer (processing.threads), a
+# different key, or no key. hot-partition-spread has the same load without keys.
 #
-# Look at: lag.time and lag.records, which grow for as long as the load lasts; lag.drain;
-# p50 of delivery.latency beside its p99: most records are on time.
+# Look at lag.time and lag.records, which grow for as long as the load lasts, and at lag.drain. The
+# p50 and p99 of delivery.latency show that most records are on time.
 #
-# Try: --set consumers.profiles.members=12          (hardly anything gained)
-#      --set producers.updates.keys.skew=0.9        (the first key has 8 %: no hot spot)
-#      --set consumers.profiles.processing.threads=4   (order within the key is given up)
+# Try:
+#   --set consumers.profiles.members=12
+#       This helps very little.
+#   --set producers.updates.keys.skew=0.9
+#       The top key gets 8 %, so no partition is overloaded.
+#   --set consumers.profiles.processing.threads=4
+#       This gives up the order within a key.
 scenario: hot-partition-keyed
-description: A hot key overloads the consumer of its partition; the group lags though most of its members idle.
+description: A hot key overloads the consumer of its partition, so the group lags although most consumers are idle.
 duration: 40 s
 drain: 60 s
 warmup: 5 s
@@ -59,21 +63,21 @@ consumers:
 
 objectives:
   - records.lost.acked == 0
-  # Fails: one partition has more records than its reader can process.
+  # Fails: one partition receives more than its consumer can process.
   - max(lag.time) < 5 s
 
 expect:
-  # Every record is there, and late.
+  # Records are late, but none is lost.
   - records.lost.acked == 0
   - records.in_flight_at_end == 0
   - rebalances == 0
-  # The first key's 269/s and what its member has of the others, 2 of 12 shares of 731/s:
-  # 391/s against 250/s. The record that comes last, at 40 s, waits 40 s x (391/250 - 1) =
-  # 22.6 s. A third more or less for where the other heavy keys happen to go.
+  # The consumer receives the top key's 269/s and 2/12 of the other 731/s, which is 391/s against a
+  # capacity of 250/s. The last record, at 40 s, waits 40 s x (391/250 - 1) = 22.6 s. This varies
+  # by a third, depending on where the other frequent keys land.
   - max(lag.time) > 15 s
   - max(lag.time) < 30 s
-  # (391 - 250)/s x 40 s = 5,640, likewise.
+  # (391 - 250)/s x 40 s = 5,640, with the same variation.
   - max(lag.records) > 3760
   - max(lag.records) < 7520
-  # More than half of all records are other keys' and find an idle member.
+  # More than half of all records have other keys and go to a consumer with spare capacity.
   - median(delivery.latency) < 0.5 s

@@ -1,21 +1,22 @@
 # Question: How far do consumers lag, and what is processed twice?
 #
-# The load of hot-partition-keyed without keys: nobody lags.
+# This is the load of hot-partition-keyed without keys, and no consumer lags.
 #
-# What happens: records without a key stay with a partition for batch.size bytes and then go
-# to the next one, so that all partitions get the same (kafka.md B.2): 83/s each, 167/s for
-# a member that manages 250/s.
+# What happens: records without a key stick to one partition for batch.size bytes and then move to
+# another, so all partitions get the same load (docs/kafka.md B.2). That is 83/s per partition, or
+# 167/s for a consumer that can process 250/s.
 #
-# What it costs: order. Two records of the same profile may be processed in either order,
-# by two members at the same time. Where that matters only for some keys, spread the rest.
+# The cost is ordering. Two records for the same profile can be processed in either order, or
+# concurrently by two consumers. If order matters only for some keys, spread the others.
 #
-# Look at: lag.time and lag.records beside those of hot-partition-keyed
-# (kafkasim compare hot-partition-keyed hot-partition-spread).
+# Look at lag.time and lag.records in `kafkasim compare hot-partition-keyed hot-partition-spread`.
 #
-# Try: --set consumers.profiles.members=5          (200/s each, and 3 partitions for two of
-#                                                  them: 250/s, and the queue has no end)
+# Try:
+#   --set consumers.profiles.members=5
+#       The mean is 200/s, but two consumers get 3 partitions and 250/s, so their backlog keeps
+#       growing.
 scenario: hot-partition-spread
-description: Records without keys spread evenly over all partitions; no member falls behind.
+description: Records without keys spread evenly over all partitions, so no consumer falls behind.
 duration: 40 s
 drain: 60 s
 warmup: 5 s
@@ -61,8 +62,8 @@ expect:
   - records.lost.acked == 0
   - records.in_flight_at_end == 0
   - rebalances == 0
-  # Two thirds of what a member can do, in bursts of a batch: two producers' batches of 15
-  # records for each of its 2 partitions are 60 x 4 ms = 0.24 s of work. Ten times that
-  # would be a queue.
+  # A consumer runs at two thirds of its capacity, and records arrive in batches. Two producers'
+  # batches of 15 records for each of its 2 partitions are 60 x 4 ms = 0.24 s of work. Ten times
+  # that would indicate a backlog.
   - max(lag.time) < 2.4 s
   - p99(delivery.latency) < 1 s

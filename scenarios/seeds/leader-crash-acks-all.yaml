@@ -1,26 +1,29 @@
-# Question: What is lost when a broker dies or stops responding?
+# Question: What is lost when a broker crashes or stops responding?
 #
-# The same crash as leader-crash-acks-1, with acks=all and min.insync.replicas=2.
+# This is the crash of leader-crash-acks-1 with acks=all and min.insync.replicas=2.
 #
-# What happens: a record is acknowledged when the high watermark has passed it, that is
-# when every member of the ISR has it (all of them, not min.insync.replicas of them).
-# So whoever is elected from the ISR has it. What was appended and not acknowledged is
-# sent again; the broker keeps the last 5 batches of each idempotent producer and
-# drops what it already has, so that a retry is not a duplicate.
+# What happens: a record is acknowledged once the whole ISR has it, not just min.insync.replicas.
+# Any leader elected from the ISR therefore has it. Records that were appended but not acknowledged
+# are retried. The broker remembers the last 5 batches of each idempotent producer, so retries cause
+# no duplicates.
 #
-# What it costs: the acknowledgement waits for the followers' next fetch (compare
-# produce.latency with acks=1, in milliseconds), and every partition that the dead
-# broker followed stalls too, until it is fenced and leaves the ISR: three times as
-# many partitions as with acks=1 (see follower-crash-acks-all).
+# The cost: each acknowledgement waits for the followers' next fetch, which adds milliseconds to
+# produce.latency. Every partition that the crashed broker followed also stalls until it is fenced
+# and leaves the ISR. That is three times as many partitions as with acks=1 (see
+# follower-crash-acks-all).
 #
-# Look at: lost.acked (0 in every replication, not on average); duplicated.produced;
-# produce.stall and produce.availability beside those of leader-crash-acks-1.
+# Look at records.lost.acked, which is 0 in every run, and records.duplicated.produced. Compare
+# produce.stall and produce.availability with leader-crash-acks-1.
 #
-# Try: --set producers.playback.config.enable.idempotence=false   (retries may duplicate)
-#      --set topics.events.config.min.insync.replicas=3   (one broker away: no writes)
-#      --set faults.0.kind=machine_loss                  (the page cache dies too: still nothing)
+# Try:
+#   --set producers.playback.config.enable.idempotence=false
+#       Retries can cause duplicates.
+#   --set topics.events.config.min.insync.replicas=3
+#       Writes are rejected while any broker is down.
+#   --set faults.0.kind=machine_loss
+#       The page cache is lost too, but still no records are.
 scenario: leader-crash-acks-all
-description: A leader dies under steady load; what was acknowledged is on every replica in sync, and nothing is lost.
+description: A leader crashes with acks=all. Every in-sync replica has the acknowledged records, so nothing is lost.
 duration: 40 s
 drain: 30 s
 warmup: 5 s
@@ -61,25 +64,25 @@ faults:
   - {at: 15 s, kind: broker_crash, target: leader of events-0, duration: 15 s}
 
 objectives:
-  # No crash may be able to take an acknowledged record, however rarely.
+  # A crash must never be able to lose an acknowledged record.
   - loss.bound.acked == 0
-  # No call waits for half a minute.
+  # No write stalls for 30 s.
   - max(produce.stall) < 30 s
 
 expect:
-  # The promise of acks=all: no committed record is lost while a member of the ISR lives.
+  # acks=all guarantees that no committed record is lost while one in-sync replica survives.
   - records.lost.acked == 0
-  # Idempotent producers' retries are recognised, and their order is kept.
+  # Brokers deduplicate the retries of idempotent producers and preserve their order.
   - records.duplicated.produced == 0
-  # franz-go never gives a record up by itself, and 50,000 records a buffer are enough
-  # for all of an instance's load of 15 s (3,750).
+  # franz-go has no delivery timeout, and its buffer of 50,000 records easily holds an instance's
+  # 3,750 records of 15 s.
   - records.lost.buffer == 0
   - records.lost.expired == 0
-  # As with acks=1: the election, found by the client's next refresh 5, 10 or 15 s after
-  # the crash; and in about half of the failovers the second follower asks the new
-  # leader too early and sleeps replica.fetch.backoff.ms (1 s).
+  # As with acks=1, the client discovers the election with its refresh 5, 10 or 15 s after the
+  # crash. In about half of the failovers, the second follower fetches from the new leader too early
+  # and waits for replica.fetch.backoff.ms (1 s).
   - max(leader.failover) < 10.5 s
   - max(produce.stall) < 17 s
-  # The readers look 19.3 s after the crash at the latest, and have 3.2 s of work then (as
-  # with acks=1); the second that the follower slept may come on top.
+  # As with acks=1, consumers find the new leader within 19.3 s and then have 3.2 s of work. The
+  # follower's 1 s backoff can add to that.
   - max(lag.time) < 24 s

@@ -1,29 +1,34 @@
-# Question: What is lost when a broker dies or stops responding?
+# Question: What is lost when a broker crashes or stops responding?
 #
-# A leader freezes for 15 s and comes back as a zombie: acks=1 loses all that time.
+# A leader is paused for 15 s and resumes as a zombie. With acks=1, all records of that period are
+# lost.
 #
-# What happens: a long garbage collection, a stalled virtual machine, a stopped process:
-# the broker says nothing, but its connections stay open. After about 8.6 s the
-# controller fences it and elects others. The producers do not hear of that: no error,
-# no closed connection, a request that is still within its timeout (20 s). They keep
-# their records for the silent leader. When it wakes it takes the request under way
-# and the backlog, acknowledges them (acks=1 asks nobody), and only 0.1 to 0.7 s later
-# learns from its metadata that it leads no longer. Then it follows, truncates
-# its log to the new leader's, and everything that it had acknowledged is gone.
+# What happens: after a long GC pause, a stalled virtual machine or a stopped process, the broker is
+# unresponsive, but its connections stay open. After about 8.6 s, the controller fences it and
+# elects new leaders. The producers do not notice: there is no error, and their requests are still
+# within the 20 s timeout. They keep buffering records for the old leader. When it resumes, it
+# accepts and acknowledges the backlog, since acks=1 needs no follower. Only 0.1 to 0.7 s later
+# does it learn that it is no longer the leader. It then truncates its log to match the new leader,
+# and those records are lost.
 #
-# The rule of thumb: loss = rate of the frozen leader's partitions x (pause + 0.1 to
-# 0.7 s), as long as the pause is longer than the session (9 s) and shorter than the
-# client's patience. It holds for records that cannot go elsewhere: these are keyed.
+# Rule of thumb: loss = rate of the paused leader's partitions x (pause + 0.1 to 0.7 s). This
+# applies to keyed records, if the pause is longer than the broker session (9 s) and shorter than
+# the client's timeout.
 #
-# Look at: lost.acked and loss.bound.acked; produce.stall (the pause, not 8.6 s).
+# Look at records.lost.acked and loss.bound.acked. produce.stall is the length of the pause, not
+# 8.6 s.
 #
-# Try: --set producers.playback.config.acks=all           (nothing lost, the same stall)
-#      --set faults.0.duration="6 s"                      (shorter than the session: nothing)
-#      --set producers.playback.keys=none                 (the partitioner moves most away)
-#      --set producers.playback.client=java               (16 KiB batches: not all of the
-#                                                         backlog gets through in time)
+# Try:
+#   --set producers.playback.config.acks=all
+#       Nothing is lost, and the stall is the same.
+#   --set faults.0.duration="6 s"
+#       This is shorter than the broker session, so nothing is lost.
+#   --set producers.playback.keys=none
+#       The partitioner sends most records elsewhere.
+#   --set producers.playback.client=java
+#       With 16 KiB batches, only part of the backlog reaches the zombie in time.
 scenario: leader-pause-15s
-description: A paused leader is replaced, resumes, takes 15 s of backlog with acks=1 and loses it.
+description: A paused leader is replaced. When it resumes, it accepts 15 s of backlog with acks=1 and loses it.
 duration: 60 s
 drain: 30 s
 warmup: 5 s
@@ -50,7 +55,7 @@ producers:
     instances: 4
     rate: 600/s
     record_size: 1 KiB
-    keys: {count: 10000, skew: 0}   # as many for each partition: 200/s
+    keys: {count: 10000, skew: 0}   # uniform keys: 200/s per partition
     client: franz-go
     config: {acks: 1, linger.ms: 5}
 
@@ -67,20 +72,20 @@ faults:
   - {at: 20 s, kind: broker_pause, target: leader of events-0, duration: 15 s}
 
 objectives:
-  # Fails; with acks=all it passes, and so does leader-pause-5s.
+  # Fails. It passes with acks=all, and in leader-pause-5s.
   - records.lost.acked == 0
 
 expect:
-  # 200/s x 15 s = 3,000, and what comes until the zombie hears of its successor: at most
-  # a second's. 4 standard deviations of the arrivals are 230 more.
+  # 200/s x 15 s = 3,000, plus at most a second of records until the zombie learns of the new
+  # leader, plus 230 for 4 standard deviations of the arrivals.
   - max(records.lost.acked) < 3450
-  # It is no accident: every replication loses the whole pause, for that is longer than
-  # any fencing takes (10.1 s). Less 4 standard deviations of the arrivals.
+  # Every run loses the records of the whole pause, because fencing takes at most 10.1 s. The bound
+  # allows for 4 standard deviations of the arrivals.
   - min(records.lost.acked) > 2700
-  # Nobody gives up: 15 s is less than the 10 s + 10 s that franz-go waits for an answer,
-  # and the buffer of 50,000 records for an instance's 50/s.
+  # Nothing expires or overflows. franz-go waits 10 s + 10 s for a response, and buffers 50,000
+  # records for an instance's 50/s.
   - records.lost.expired == 0
   - records.lost.buffer == 0
-  # The stall is the pause: the clients wait for the leader that they know.
+  # The stall lasts as long as the pause, because the clients keep waiting for the old leader.
   - max(produce.stall) < 17 s
   - min(produce.stall) > 14.5 s

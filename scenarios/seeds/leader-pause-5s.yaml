@@ -1,26 +1,28 @@
 # Question: How long do writes stall?
 #
-# A leader is paused for 5 s, which is shorter than its session: everybody waits.
+# A leader is paused for 5 s, which is shorter than its session. Clients wait, and nothing is lost.
 #
-# What happens: a garbage collection, a stalled virtual machine, a stopped process. The
-# controller fences a broker when it has not heard from it for broker.session.timeout.ms
-# = 9 s; its heartbeats are 2 s apart, so no pause shorter than 7 s is ever seen
-# (kafka.md A.8). No election, no error: the connections stay open and the clients wait
-# for their answer. When the broker goes on, so does everything, in order.
+# What happens: a GC pause, a stalled virtual machine or a stopped process interrupts the broker.
+# The controller fences a broker after broker.session.timeout.ms (9 s) without a heartbeat.
+# Heartbeats are 2 s apart, so a pause shorter than 7 s is never detected (docs/kafka.md A.8).
+# There is no election and no error. Connections stay open, and everything resumes in order.
 #
-# Who waits: the producers of its partitions, with any acks; its consumers; and the
-# consumers of the partitions that it only follows, for the high watermark is the least
-# log end in the ISR and the frozen one is still a member (A.4).
+# The producers and consumers of the broker's partitions wait, whatever the acks. So do the
+# consumers of partitions that it only follows, because the high watermark is the lowest log end
+# offset in the ISR, which still includes the paused broker (A.4).
 #
-# Look at: produce.stall, which is the pause; lag.time, likewise; fencings (0).
-# leader-pause-15s is the same story with 10 s more: `kafkasim compare` shows both.
+# Look at produce.stall and lag.time, which equal the pause, and fencings, which is 0. Use `kafkasim
+# compare` with leader-pause-15s to see the effect of 10 s more.
 #
-# Try: --set faults.0.duration="8 s"        (fenced in some replications and not in others)
-#      --set cluster.config.broker.session.timeout.ms=4000   (a short session makes of each
-#                                           long pause a zombie, and of acks=1 a loss)
-#      --set producers.playback.config.acks=all   (then every partition waits)
+# Try:
+#   --set faults.0.duration="8 s"
+#       The broker is fenced in some runs.
+#   --set cluster.config.broker.session.timeout.ms=4000
+#       With a short session, this pause creates a zombie leader, and acks=1 loses records.
+#   --set producers.playback.config.acks=all
+#       Every partition stalls.
 scenario: leader-pause-5s
-description: A leader is paused for less than its session; everybody waits as long and nothing is lost.
+description: A leader is paused for less than its session timeout. Clients wait, and nothing is lost.
 duration: 35 s
 drain: 30 s
 warmup: 5 s
@@ -47,7 +49,7 @@ producers:
     instances: 4
     rate: 600/s
     record_size: 1 KiB
-    keys: {count: 10000, skew: 0}   # as many for each partition: 200/s
+    keys: {count: 10000, skew: 0}   # uniform keys: 200/s per partition
     client: franz-go
     config: {acks: 1, linger.ms: 5}
 
@@ -67,18 +69,18 @@ objectives:
   - records.lost.acked == 0
 
 expect:
-  # 5 s of pause and 2 s since the last heartbeat are less than the session of 9 s.
+  # The 5 s pause plus 2 s since the last heartbeat is less than the 9 s session.
   - fencings == 0
   - elections.clean{topic=events} == 0
-  # A follower is struck out of the ISR after 30 s (replica.lag.time.max.ms), not after 5.
+  # A follower is removed from the ISR only after 30 s (replica.lag.time.max.ms).
   - isr.shrinks == 0
-  # So nothing is lost, given up, or written twice.
+  # Nothing is lost, expired or duplicated.
   - records.lost.acked == 0
   - records.lost.buffer == 0
   - records.lost.expired == 0
-  # The stall is the pause: 200/s leave no gap of half a second at either end.
+  # The stall equals the pause. At 200/s, there is no gap of half a second at either end.
   - min(produce.stall) > 4.5 s
   - max(produce.stall) < 6 s
-  # The oldest record that waits was written when the pause began. Behind it are 5 s of
-  # 200/s at 0.5 ms each: half a second of work.
+  # The oldest waiting record dates from the start of the pause. The backlog of 5 s x 200/s takes
+  # half a second at 0.5 ms per record.
   - max(lag.time) < 7 s

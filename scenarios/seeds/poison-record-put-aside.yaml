@@ -1,15 +1,18 @@
 # Question: How far do consumers lag, and what is processed twice?
 #
-# The day of poison-record, with dead letters.
+# This is poison-record with a dead letter topic.
 #
-# What happens: whoever fails to process a record puts it aside, into a topic or a table
-# that people look at, and goes on. Each counts as delivered, and in records.dead_lettered.
+# What happens: a consumer moves a failed record to a topic or table for later inspection, and
+# continues. The record counts as delivered, and in records.dead_lettered.
 #
-# Look at: records.dead_lettered, which is what somebody has to look at; lag.time.
+# Look at lag.time, and records.dead_lettered, which is the number of records that need manual
+# attention.
 #
-# Try: --set consumers.billing.processing.on_failure=block   (poison-record)
+# Try:
+#   --set consumers.billing.processing.on_failure=block
+#       This is poison-record.
 scenario: poison-record-put-aside
-description: Records that nobody can process become dead letters, and their partitions go on.
+description: Records that can never be processed go to a dead letter topic, and their partitions continue.
 duration: 30 s
 drain: 5 s
 warmup: 2 s
@@ -28,7 +31,7 @@ consumers:
   - group: billing
     topics: [events]
     members: 3
-    # Of 9,000 records some 9.
+    # About 9 of 9,000 records fail.
     processing: {time: 0.5 ms, failures: {share: 0.1 %, lasts: forever}, on_failure: dead_letter}
     config: {auto.offset.reset: earliest}
 
@@ -36,9 +39,9 @@ objectives:
   - max(lag.time) < 10 s
 
 expect:
-  # Nobody waits for them.
+  # They do not block other records.
   - max(lag.time) < 1 s
   - records.lost.skipped == 0
   - records.in_flight_at_end == 0
-  # 9 on average: none in one run of 8,000.
+  # The mean is 9, and only one run in 8,000 has none.
   - mean(records.dead_lettered) > 2

@@ -1,21 +1,22 @@
 # Question: How far do consumers lag, and what is processed twice?
 #
-# Some records can never be processed: a field that the application does not expect, say.
+# Some records can never be processed, for example because of an unexpected field.
 #
-# What happens: the application throws, and the consumer seeks back to the record and polls
-# again. A group's position in a partition is one number, so nobody reads what stands behind
-# it: the partition does not move for as long as the record is there, whoever reads it. The
-# other partitions go on. No broker is broken, and no alert of Kafka's goes off.
+# What happens: the application throws an exception, and the consumer seeks back to the record and
+# polls again. A group has a single offset per partition, so no consumer can get past the record
+# while it exists. The other partitions continue. All brokers are healthy, so no broker alert fires.
 #
-# Look at: lag.time, which grows until the end; the first lines, which name the record.
+# Look at lag.time, which grows until the end, and at the summary, which names the record.
+# poison-record-put-aside sends the same records to a dead letter topic.
 #
-# Compare with poison-record-put-aside, where the same records are dead letters.
-#
-# Try: --set consumers.billing.processing.retries.then=skip   (nobody waits for long, and they are lost)
-#      --set consumers.billing.processing.retries.after="[0 s]"   (at once: each time the member fetches
-#                                 again what stands behind the record, and brokers have no time for others)
+# Try:
+#   --set consumers.billing.processing.retries.then=skip
+#       The partitions are blocked only briefly, but the records are lost.
+#   --set consumers.billing.processing.retries.after="[0 s]"
+#       Without a backoff, the consumer keeps refetching the records that follow, which overloads
+#       the brokers.
 scenario: poison-record
-description: A record that nobody can process stops its partition for ever.
+description: A record that can never be processed blocks its partition forever.
 duration: 30 s
 drain: 5 s
 warmup: 2 s
@@ -34,7 +35,7 @@ consumers:
   - group: billing
     topics: [events]
     members: 3
-    # Of 9,000 records some 9. They are tried again each second.
+    # About 9 of 9,000 records fail. They are retried every second.
     processing: {time: 0.5 ms, failures: {share: 0.1 %, lasts: forever}, on_failure: block, retries: {after: [1 s], then: block}}
     config: {auto.offset.reset: earliest}
 
@@ -42,8 +43,8 @@ objectives:
   - max(lag.time) < 10 s
 
 expect:
-  # With 9 records on average the first comes within 20 s of 30 in all but one run of 400.
+  # With a mean of 9, the first failure occurs within 20 s in all but one run out of 400.
   - max(lag.time) > 10 s
-  # What waits is not lost.
+  # Blocked records are not lost.
   - records.lost.skipped == 0
   - min(records.in_flight_at_end) > 0

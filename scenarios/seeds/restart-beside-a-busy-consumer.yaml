@@ -1,23 +1,25 @@
 # Question: How far do consumers lag, and what is processed twice?
 #
-# A member restarts while another one works on a long poll, in a group with the protocol that Kafka 4 recommends
-# (group.protocol=consumer, KIP-848).
+# One consumer restarts while another is busy with a long poll. The group uses the protocol that
+# Kafka 4 recommends (group.protocol=consumer, KIP-848).
 #
-# What happens: from 15 s to 45 s member 6 waits for a slow service, half a second for each of the 100 records that it
-# polls. Member 1 is closed at 20 s and is back at 40 s. The coordinator gives its partitions to the others at their next heartbeats, and
-# takes some from them when it returns. Nobody waits for anybody: only what member 6 is to get or to give up waits for
-# its poll. All the others are read as if nothing happened.
+# What happens: from 15 s to 45 s, consumer 6 waits half a second for a slow service for each of
+# the 100 records in a poll. Consumer 1 shuts down at 20 s and returns at 40 s. The coordinator
+# gives its partitions to the others with their next heartbeats, and takes some back when it
+# returns. There is no group-wide barrier. Only partitions that move to or from consumer 6 wait for
+# its poll.
 #
-# With protocol: eager a rebalance ends when the last member has joined, and nobody reads until then: one slow call
-# holds up the whole group. With cooperative the members go on with what they have, and the partitions of member 1
-# wait for member 6.
+# With protocol: eager, all consumption stops until the last consumer has rejoined, so one slow call
+# blocks the whole group. With cooperative, consumers keep their partitions, but those of consumer 1
+# wait for consumer 6.
 #
-# Look at: p90 of delivery.latency, which is what most records see; rebalance.pause; lag.time.
+# Look at rebalance.pause, lag.time, and the p90 of delivery.latency, which reflects most records.
 #
-# Try: --set consumers.history.protocol=eager
-#      --set consumers.history.protocol=cooperative
+# Try:
+#   --set consumers.history.protocol=eager
+#   --set consumers.history.protocol=cooperative
 scenario: restart-beside-a-busy-consumer
-description: A consumer restarts while another is busy; in the consumer protocol nobody waits for it.
+description: A consumer restarts while another is busy. With the consumer protocol (KIP-848), the rest of the group does not wait.
 duration: 90 s
 drain: 60 s
 warmup: 5 s
@@ -42,13 +44,13 @@ faults:
 
 objectives:
   - records.lost.acked == 0
-  # Nine of ten records are read at once. Fails for the other protocols.
+  # 90 % of the records are consumed immediately. This fails with the other protocols.
   - p90(delivery.latency) < 2 s
 
 expect:
-  # Members commit before they give partitions up.
+  # Consumers commit before they give up partitions.
   - records.lost.skipped == 0
-  # One when the member leaves, one when it has returned.
+  # One rebalance when the consumer leaves, and one when it returns.
   - max(rebalances) <= 2
-  # Member 6 is busy for 30 s at least, and gives up or takes nothing meanwhile.
+  # Consumer 6 is busy for at least 30 s, and neither revokes nor takes partitions meanwhile.
   - max(rebalance.pause) < 60 s

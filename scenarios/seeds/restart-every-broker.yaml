@@ -1,27 +1,30 @@
 # Question: What do shutdowns and restarts cost?
 #
-# A rolling restart: every broker is shut down in order and started again, one by one.
+# A rolling restart shuts down and restarts every broker, one at a time.
 #
-# What happens, three times: SIGTERM, the leaderships move in a moment (controlled-shutdown);
-# the process starts again at once, and is refused until 9 s after the last heartbeat of its
-# predecessor, who might still live as far as the controller knows (kafka.md A.10). Then it
-# fetches what it missed and joins the ISRs. 3 s later the next one. Leaderships do not go
-# back by themselves before the next round of auto.leader.rebalance (300 s): the broker that
-# was restarted last leads nothing until then.
+# What happens, three times: the broker receives SIGTERM, and its leaderships move at once (see
+# controlled-shutdown). The process restarts immediately, but the controller rejects its
+# registration until 9 s after the old process's last heartbeat, because that process might still
+# be alive (docs/kafka.md A.10). The broker then catches up and rejoins the ISRs. The next restart
+# begins 3 s later. Leadership returns only with the next automatic leader rebalance (300 s), so
+# the last broker leads nothing until then.
 #
-# What it costs: nothing that was acknowledged by all; at acks=1 the tail of what each broker
-# took at its farewell; gaps of up to 1 s, three times. And while one broker is away by
-# intention, one that dies takes the second copy: under_replicated.time is the risk.
+# The cost: acks=all loses nothing. acks=1 loses the last records that each broker accepted before
+# its shutdown. Writes stall three times for up to 1 s. While one broker is down, a crash of
+# another would leave only one replica. under_replicated.time measures that exposure.
 #
-# Look at: produce.stall; under_replicated.time, of 8 partitions together; under_min_isr.time
-# (0: who restarts waits until the broker serves again); elections.clean.
+# Look at produce.stall, elections.clean and under_replicated.time (summed over 8 partitions).
+# under_min_isr.time is 0, because each restart waits until the previous broker is serving again.
 #
-# Try: --set faults.0.pause="0 s"          (the next one leaves as soon as the last is
-#                                          registered, whether it has caught up or not)
-#      --set producers.orders.config.acks=1
-#      --set topics.orders.config.min.insync.replicas=3   (a restart is an outage)
+# Try:
+#   --set faults.0.pause="0 s"
+#       The next broker stops as soon as the previous one has registered, even if it has not caught
+#       up.
+#   --set producers.orders.config.acks=1
+#   --set topics.orders.config.min.insync.replicas=3
+#       Every restart is now an outage.
 scenario: restart-every-broker
-description: A rolling restart of all brokers; gaps of a second or less, no loss at acks=all.
+description: A rolling restart of all brokers stalls writes for up to a second, and loses nothing with acks=all.
 duration: 70 s
 drain: 30 s
 warmup: 5 s
@@ -73,20 +76,21 @@ faults:
   - {at: 10 s, kind: rolling_restart, target: each, pause: 3 s}
 
 objectives:
-  # Fails: views is written with acks=1. For orders alone it passes.
+  # Fails, because views uses acks=1. It passes for orders alone.
   - records.lost.acked == 0
   - records.lost.acked{producer=orders} == 0
 
 expect:
   - records.lost.acked{producer=orders} == 0
   - records.duplicated.produced{producer=orders} == 0
-  # Three farewells, each with a third or, as leaderships move on, two thirds of 400/s for
-  # the skew of 100 ms between brokers: 3 x 27.
+  # Each of three shutdowns affects one third of 400/s, or two thirds once leaderships have moved,
+  # during the 100 ms in which brokers disagree: 3 x 27.
   - max(records.lost.acked{producer=views}) < 80
   - elections.unclean == 0
-  # The one before is back in every ISR when the next one leaves: 3 s are enough to fetch
-  # what came in 12.
+  # Each broker is back in every ISR before the next one stops, because 3 s are enough to fetch
+  # 12 s of records.
   - under_min_isr.time == 0
-  # The change of leaders and 1 s of a follower that came too early, each time.
+  # The leader change, plus 1 s for a follower that fetches from the new leader too early
+  # (replica.fetch.backoff.ms; docs/kafka.md J.3).
   - max(produce.stall) < 3 s
   - records.lost.expired == 0

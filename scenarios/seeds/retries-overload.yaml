@@ -1,18 +1,18 @@
 # Question: How far do consumers lag, and what is processed twice?
 #
-# One record in ten fails for 10 s, and is tried again every second.
+# One record in ten fails for 10 s, and is retried every second.
 #
-# What happens: each try takes as long as a success. Members that are busy for 75 % of their
-# time have 10 % of their records ten times more: 1.5 times what they can do. So records
-# wait that nothing is wrong with: the retries are the outage.
+# What happens: a failed attempt takes as long as a successful one. The consumers are 75 % busy,
+# and 10 % of the records need ten extra attempts, which raises the load to 150 % of their
+# capacity. Healthy records are delayed too, so the retries themselves cause the outage.
 #
-# Look at: lag.time, which grows for as long as there is load.
+# Look at lag.time, which grows for as long as the load lasts. In retries-spaced, each record is
+# retried only after its dependency has recovered.
 #
-# Compare with retries-spaced, where each record is tried again when what it needs is back.
-#
-# Try: --set consumers.billing.processing.retries="{after: [12 s], then: dead_letter}"
+# Try:
+#   --set consumers.billing.processing.retries="{after: [12 s], then: dead_letter}"
 scenario: retries-overload
-description: Retries each second take more time than consumers have, and all records wait.
+description: Retrying every second overloads the consumers, and all records are delayed.
 duration: 40 s
 drain: 1 min
 warmup: 2 s
@@ -30,7 +30,7 @@ producers:
 consumers:
   - group: billing
     topics: [events]
-    members: 2                         # 200 records a second
+    members: 2                         # capacity of 200 records per second
     processing:
       time: 10 ms
       failures: {share: 10 %, lasts: 10 s}
@@ -42,7 +42,7 @@ objectives:
   - max(lag.time) < 5 s
 
 expect:
-  # From 10 s on 150/s × (1 + 10 % × 10) = 300/s are tried, and 200/s can be: in the 30 s that
-  # are left a third of that time piles up, in the topic and in the retry topic.
+  # From 10 s on, there are 150/s × (1 + 10 % × 10) = 300 attempts per second, against a capacity
+  # of 200. A third of the remaining 30 s piles up in the topic and the retry topic.
   - max(lag.time) > 5 s
   - records.lost.skipped == 0

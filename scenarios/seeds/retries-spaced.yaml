@@ -1,15 +1,16 @@
 # Question: How far do consumers lag, and what is processed twice?
 #
-# The day of retries-overload, with one retry instead of ten.
+# This is retries-overload with one retry instead of ten.
 #
-# What happens: a record that has failed is tried again after 12 s, when what it needs is
-# back. That is one try more for each: members are busy for 83 % of their time, not 150 %.
+# What happens: a failed record is retried after 12 s, when its dependency has recovered. With one
+# extra attempt per failure, the consumers are 83 % busy instead of 150 %.
 #
-# Look at: lag.time; records.retried, which are as many as there.
+# Look at lag.time, and records.retried, which is the same as in retries-overload.
 #
-# Try: --set consumers.billing.processing.retries="{after: [5 s, 10 s], then: dead_letter}"
+# Try:
+#   --set consumers.billing.processing.retries="{after: [5 s, 10 s], then: dead_letter}"
 scenario: retries-spaced
-description: One retry when the cause is over leaves consumers the time that they need.
+description: A single, well-timed retry leaves the consumers enough capacity.
 duration: 40 s
 drain: 1 min
 warmup: 2 s
@@ -27,7 +28,7 @@ producers:
 consumers:
   - group: billing
     topics: [events]
-    members: 2                         # 200 records a second
+    members: 2                         # capacity of 200 records per second
     processing:
       time: 10 ms
       failures: {share: 10 %, lasts: 10 s}
@@ -39,7 +40,7 @@ objectives:
   - max(lag.time) < 5 s
 
 expect:
-  # 165/s of 200/s are tried: a queue now and then.
+  # 165 attempts per second against a capacity of 200 cause only short queues.
   - max(lag.time) < 5 s
   - records.dead_lettered == 0
   - records.lost.skipped == 0

@@ -1,33 +1,37 @@
-# Question: What is lost when a broker dies or stops responding?
+# Question: What is lost when a broker crashes or stops responding?
 #
-# An unclean election without eligible leader replicas (ELR): committed records are lost.
+# An unclean election without eligible leader replicas (ELR) loses committed records.
 #
-# What happens, with replicas [1, 3, 2] (1 leads, 3 is next in the order of election):
-#   10 s  the link between 1 and 3 breaks: 3 lags and leaves the ISR -> {1, 2}
-#   25 s  the link between 1 and 2 breaks: 2 leaves -> {1}. That is less than
-#         min.insync.replicas = 2, so writes are refused from here on, and the high
-#         watermark stands: 2 still has every committed record
-#   35 s  broker 1 dies. It was the only member of the ISR
-#   44 s  fenced. Nobody in the ISR is alive; unclean.leader.election.enable is on, so
-#         the first live replica in the order of the assignment leads: 3, which has
-#         nothing since 10 s. The controller does not know that 2 has more: that is what
-#         ELR would remember (unclean-election-elr-on)
-#   then  2 follows 3 and truncates; 1, back at 55 s, does too
-# What was acknowledged with acks=all between 10 s and 25 s is gone, from every disk.
+# What happens, with replicas [1, 3, 2], where broker 1 leads and broker 3 is next in line:
+# - 10 s: The link between brokers 1 and 3 fails. Broker 3 falls behind, and the ISR shrinks to {1,
+#   2}.
+# - 25 s: The link between brokers 1 and 2 fails, and the ISR shrinks to {1}. That is below
+#   min.insync.replicas=2, so writes are rejected and the high watermark stops. Broker 2 still has
+#   every committed record.
+# - 35 s: Broker 1, the only in-sync replica, crashes.
+# - 44 s: Broker 1 is fenced. unclean.leader.election.enable is true, so the first live replica in
+#   the assignment becomes leader. That is broker 3, which has nothing after 10 s. Without ELR, the
+#   controller does not know that broker 2 has more (see unclean-election-elr-on).
+# - Broker 2 follows broker 3 and truncates its log. So does broker 1 when it returns at 55 s.
 #
-# One partition, for a reason: a replica that has all of a leader's log stays in the ISR
-# however long it is silent. With more partitions some get no append between the cut and
-# the crash, because the client waits for the others, and these elect 2 cleanly.
+# Everything that was acknowledged with acks=all between 10 s and 25 s is lost from every disk.
 #
-# Look at: lost.acked, elections.unclean and under_min_isr.time, here and there. Nobody
-# reads this topic, so a record counts as delivered if it is in the log at the end.
+# The topic has one partition on purpose. A replica that has the leader's whole log stays in the ISR
+# even if it stops fetching. With more partitions, some would receive no writes between the link
+# failure and the crash, because the client is blocked on the others. Those would elect broker 2
+# cleanly.
 #
-# Try: --set topics.ledger.config.unclean.leader.election.enable=false  (no loss; no leader
-#                                               until broker 1 is back)
-#      --set cluster.features.eligible_leader_replicas=true
-#      --set producers.postings.config.acks=1   (more acknowledged, more lost)
+# Look at records.lost.acked, elections.unclean and under_min_isr.time in both scenarios. The topic
+# has no consumers, so a record counts as delivered if it is in the log at the end.
+#
+# Try:
+#   --set topics.ledger.config.unclean.leader.election.enable=false
+#       Nothing is lost, but there is no leader until broker 1 returns.
+#   --set cluster.features.eligible_leader_replicas=true
+#   --set producers.postings.config.acks=1
+#       More records are acknowledged, and more are lost.
 scenario: unclean-election-elr-off
-description: Followers lose touch with their leader one by one, then it dies; the one that lags most is elected.
+description: Followers drop out of the ISR one by one, and then the leader crashes. An unclean election picks the most stale replica.
 duration: 70 s
 drain: 30 s
 warmup: 5 s
@@ -41,8 +45,8 @@ cluster:
   racks: 3
   hardware: container
   features: {eligible_leader_replicas: false}
-  # 5 s instead of 30 s, to keep the story short: a follower leaves the ISR 5 to 7.5 s
-  # after it was last caught up (the check runs every half of it).
+  # 5 s instead of 30 s keeps the scenario short. A follower leaves the ISR 5 to 7.5 s after it
+  # was last caught up, because the check runs every 2.5 s.
   config: {replica.lag.time.max.ms: 5000}
 
 topics:
@@ -66,16 +70,16 @@ faults:
   - {at: 35 s, kind: broker_crash, target: broker 1, duration: 20 s}
 
 objectives:
-  # Fails; unclean-election-elr-on passes.
+  # Fails. unclean-election-elr-on passes.
   - records.lost.acked == 0
 
 expect:
-  # All that was acknowledged from 10 s to 25 s, and no more: 400/s x 15 s = 6,000, give
-  # or take the batches under way at both ends and the chance of the arrivals.
+  # Exactly the records acknowledged from 10 s to 25 s: 400/s x 15 s = 6,000, give or take the
+  # batches in flight at both ends and random arrivals.
   - max(records.lost.acked) < 6600
   - min(records.lost.acked) > 5400
-  # One unclean election; broker 1 does not come back to the lead within the run but by
-  # the task for preferred leaders, which elects cleanly.
+  # There is one unclean election. Broker 1 can regain leadership only through a preferred leader
+  # election, which is clean.
   - elections.unclean == 1
-  # The client retries for delivery.timeout.ms = 2 min: nothing runs out of time.
+  # The client retries for delivery.timeout.ms (2 min), so nothing expires.
   - records.lost.expired == 0

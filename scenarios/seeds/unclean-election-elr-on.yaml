@@ -1,30 +1,31 @@
-# Question: What is lost when a broker dies or stops responding?
+# Question: What is lost when a broker crashes or stops responding?
 #
-# An election from the eligible leader replicas (ELR, KIP-966): nothing is lost.
+# An election from the eligible leader replicas (ELR, KIP-966) loses nothing.
 #
-# The same story as unclean-election-elr-off, replicas [1, 3, 2]:
-#   10 s  the link between 1 and 3 breaks: 3 lags and leaves the ISR -> {1, 2}
-#   25 s  the link between 1 and 2 breaks: 2 leaves -> {1}. The ISR is smaller than
-#         min.insync.replicas = 2 now, so the high watermark stands: 2 will have every
-#         committed record for as long as that lasts, and the controller notes it as
-#         eligible: ELR = {2}
-#   35 s  broker 1 dies
-#   44 s  fenced. ISR = {}, ELR = {1, 2}: of these 2 is alive and is elected, a clean
-#         election, though 3 stands before it in the assignment and though
-#         unclean.leader.election.enable is on
-#   then  3 follows 2, gets what it had missed, and joins the ISR: writes go on
-# ELR is on in new clusters from 4.1 on; a cluster that was upgraded has it off.
+# The events are the same as in unclean-election-elr-off, with replicas [1, 3, 2]:
+# - 10 s: The link between brokers 1 and 3 fails. Broker 3 falls behind, and the ISR shrinks to {1,
+#   2}.
+# - 25 s: The link between brokers 1 and 2 fails, and the ISR shrinks to {1}. That is below
+#   min.insync.replicas=2, so the high watermark stops. Broker 2 therefore keeps every committed
+#   record, and the controller marks it as eligible: ELR = {2}.
+# - 35 s: Broker 1 crashes.
+# - 44 s: Broker 1 is fenced, which leaves ISR = {} and ELR = {1, 2}. Broker 2 is elected cleanly,
+#   although broker 3 comes first in the assignment and unclean elections are enabled.
+# - Broker 3 catches up with broker 2 and joins the ISR, and writes resume.
 #
-# Look at: lost.acked, elections.unclean and under_min_isr.time, here and there. Nobody
-# reads this topic, so a record counts as delivered if it is in the log at the end.
+# ELR is enabled in new clusters from Kafka 4.1, but not in upgraded clusters.
 #
-# Try: --set topics.ledger.config.unclean.leader.election.enable=false  (the same:
-#                                               this election needed no permission)
-#      --set cluster.features.eligible_leader_replicas=false
-#      --set producers.postings.config.acks=1   (then even this election loses: what broker 1
-#                                               took alone is in nobody else's log)
+# Look at records.lost.acked, elections.unclean and under_min_isr.time in both scenarios. The topic
+# has no consumers, so a record counts as delivered if it is in the log at the end.
+#
+# Try:
+#   --set topics.ledger.config.unclean.leader.election.enable=false
+#       Nothing changes, because this election is clean.
+#   --set cluster.features.eligible_leader_replicas=false
+#   --set producers.postings.config.acks=1
+#       Records that only broker 1 had are lost even in this election.
 scenario: unclean-election-elr-on
-description: Followers lose touch with their leader one by one, then it dies; the one that has every committed record is elected.
+description: Followers drop out of the ISR one by one, and then the leader crashes. ELR elects the replica that has every committed record.
 duration: 70 s
 drain: 30 s
 warmup: 5 s
@@ -38,8 +39,8 @@ cluster:
   racks: 3
   hardware: container
   features: {eligible_leader_replicas: true}
-  # 5 s instead of 30 s, to keep the story short: a follower leaves the ISR 5 to 7.5 s
-  # after it was last caught up (the check runs every half of it).
+  # 5 s instead of 30 s keeps the scenario short. A follower leaves the ISR 5 to 7.5 s after it
+  # was last caught up, because the check runs every 2.5 s.
   config: {replica.lag.time.max.ms: 5000}
 
 topics:
@@ -66,14 +67,14 @@ objectives:
   - records.lost.acked == 0
 
 expect:
-  # Every acknowledged record was on 1 and 2, and 2 leads.
+  # Every acknowledged record was on brokers 1 and 2, and broker 2 becomes leader.
   - records.lost.acked == 0
-  # The elections are clean: the controller knew whom to ask.
+  # The elections are clean, because the controller knows which replica is eligible.
   - elections.unclean == 0
-  # Retries of idempotent producers stay single, though their leader changed.
+  # Retries of idempotent producers are deduplicated across the leader change.
   - records.duplicated.produced == 0
-  # The client retries for delivery.timeout.ms = 2 min: nothing runs out of time.
+  # The client retries for delivery.timeout.ms (2 min), so nothing expires.
   - records.lost.expired == 0
-  # From the second cut (25 s) to the fencing of broker 1 (45.2 s at most), to the
-  # client's next look and the first follower's fetch, which may sleep 1 s.
+  # The stall runs from the second link failure (25 s) until broker 1 is fenced (45.2 s at the
+  # latest). The client's next metadata refresh and a follower's 1 s fetch backoff add to it.
   - max(produce.stall) < 25 s

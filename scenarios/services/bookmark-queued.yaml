@@ -1,20 +1,21 @@
-# Question: Call a service, or put a queue between?
+# Question: Should a service call another directly or use a queue?
 #
-# Somebody pauses a film and goes on with it on another device, which must know where.
-# The API leaves the position in Kafka, and a consumer writes it to the database.
+# A user pauses a film and resumes it on another device, which needs the playback position. The API
+# writes the position to Kafka, and a consumer writes it to the database.
 #
-# What happens: on a good day that takes some milliseconds. Then the consumers get a new
-# version, one after the other. Whenever one leaves or joins, all stop and share the
-# partitions anew, and what was paused meanwhile is not where the next device looks.
-# No request fails, and the user sees an old position.
+# What happens: this normally takes a few milliseconds. Then the consumers are redeployed one at a
+# time. Each time one leaves or joins, an eager rebalance stops all of them, and new positions do
+# not reach the database. No request fails, but the user sees an old position.
 #
-# Look at: view.age, which is that. bookmark-synchronous has the same load, database and
-# deployment without a queue, and passes.
+# Look at view.age, which measures that staleness. bookmark-synchronous has the same load, database
+# and deployment without a queue, and passes.
 #
-# Try: kafkasim compare bookmark-queued bookmark-synchronous
-#      --set consumers.positions.protocol=cooperative    (members go on while partitions move)
+# Try:
+#   kafkasim compare bookmark-queued bookmark-synchronous
+#   --set consumers.positions.protocol=cooperative
+#       Consumers keep working while partitions move.
 scenario: bookmark-queued
-description: A queue where users look at once at what they have changed; a deployment shows them old data.
+description: Users read their own writes through a queue, and see stale data during a deployment.
 duration: 1 min
 drain: 30 s
 warmup: 5 s
@@ -38,12 +39,12 @@ faults:
 
 objectives:
   - requests.availability >= 99.9 %
-  # The other device asks after a second or two.
+  # The other device reads the position after a second or two.
   - max(view.age) < 1 s
 
 expect:
   - requests.availability == 100 %
-  # Members hear that the group shares its partitions anew with their next heartbeat, every
-  # 3 s, and nobody reads until the last of them has. Then it takes less than a second.
+  # Consumers learn of a rebalance from their next heartbeat (every 3 s), and consumption stops
+  # until the last one has. The rebalance itself takes less than a second.
   - max(view.age) < 4 s
   - max(view.age) > 1 s

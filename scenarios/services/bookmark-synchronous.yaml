@@ -1,17 +1,19 @@
-# Question: Call a service, or put a queue between?
+# Question: Should a service call another directly or use a queue?
 #
-# Somebody pauses a film and goes on with it on another device, which must know where.
-# The API writes the position to the database and answers when it is there.
+# A user pauses a film and resumes it on another device, which needs the playback position. The API
+# writes the position to the database before it responds.
 #
-# What happens: the service that writes gets a new version, one instance after the other.
-# Calls to one that is away are refused at once and go to the next. Who has an answer has
-# his position in the database.
+# What happens: the writing service is redeployed one instance at a time. Calls to an instance that
+# is down fail immediately and are retried on the next one. A successful response means that the
+# position is in the database.
 #
-# Look at: view.age, and the same in bookmark-queued, where a queue is in between.
+# Look at view.age, and compare it with bookmark-queued, which has a queue in between.
 #
-# Try: --set services.api.retries=0    (then refused calls reach the players)
+# Try:
+#   --set services.api.retries=0
+#       Failed calls now reach the players.
 scenario: bookmark-synchronous
-description: The same without a queue; an answer means that the next device sees the new position.
+description: Users read their own writes without a queue, so the data is always current, even during a deployment.
 duration: 1 min
 drain: 30 s
 warmup: 5 s
@@ -33,11 +35,11 @@ faults:
 
 objectives:
   - requests.availability >= 99.9 %
-  # The other device asks after a second or two.
+  # The other device reads the position after a second or two.
   - max(view.age) < 1 s
 
 expect:
-  # What an instance takes along when it dies, and what it refuses, goes to the next one at
-  # once, and two in a row are never away.
+  # Calls that an instance loses or rejects are retried at once on the next instance, and two
+  # neighbouring instances are never down together.
   - requests.availability == 100 %
   - max(view.age) < 1 s

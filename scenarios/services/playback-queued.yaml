@@ -1,20 +1,24 @@
-# Question: Call a service, or put a queue between?
+# Question: Should a service call another directly or use a queue?
 #
-# The same devices, stores and faults as in playback-synchronous. Here the API writes
-# what it is told to Kafka and answers at once; the processor reads it from there.
+# The devices, stores and faults are the same as in playback-synchronous. Here the API writes each
+# report to Kafka and responds at once, and the processor consumes it from there.
 #
-# What happens: while one Cassandra node is slow the processor's threads wait for it as
-# they did before, and now nobody waits for them. Records stay in the topic, and what the
-# stores show is some seconds old. When the node is well again the processor catches up
-# as fast as Cassandra lets it. A burst passes in the same way. When a broker dies its
-# partitions take no writes for some seconds, which the producers' buffers hide.
+# What happens: while one Cassandra node is slow, the processor's threads still wait for it, but
+# nothing waits for the processor. Records stay in the topic, and the stores are a few seconds out
+# of date. When the node recovers, the processor catches up as fast as Cassandra allows. A burst is
+# absorbed in the same way. When a broker crashes, its partitions stall for a few seconds, which the
+# producers' buffers hide.
 #
-# Look at: requests.availability; view.age, which is what users see instead; lag.time.
+# Look at requests.availability, lag.time, and view.age, which is the staleness that users see
+# instead of errors.
 #
-# Try: --set services.api.instances=2           (it hardly works any more: fewer will do)
-#      --set services.api.answers=acknowledged  (answers wait for Kafka; nothing is in memory alone)
+# Try:
+#   --set services.api.instances=2
+#       The API now does little work, so fewer instances are enough.
+#   --set services.api.answers=acknowledged
+#       Responses wait for Kafka, so no accepted report exists only in memory.
 scenario: playback-queued
-description: The same services with Kafka between the API and the processor; the slow node becomes a lag.
+description: With Kafka between the API and the processor, a slow Cassandra node causes lag instead of an outage.
 duration: 150 s
 drain: 1 min
 warmup: 5 s
@@ -49,8 +53,9 @@ objectives:
   - max(view.age) < 1 min
 
 expect:
-  # The API waits for nobody, and the producers' buffers (32 MiB an instance) hold far more than a broker's absence.
+  # The API makes no blocking calls, and the producers' buffers (32 MiB per instance) easily cover
+  # a broker failover.
   - requests.availability == 100 %
   - records.lost.acked == 0
-  # 30 s of a slow node, and half as long until the first record is done that came last.
+  # 30 s with a slow node, and half as long again to clear the backlog.
   - max(view.age) < 45 s

@@ -1,24 +1,26 @@
-# Question: Call a service, or put a queue between?
+# Question: Should a service call another directly or use a queue?
 #
-# Devices report what is played. The API that takes their reports calls a processor,
-# which writes to Cassandra and EVCache, and everybody waits for the answer.
+# Devices report playback events. The API calls a processor, which writes to Cassandra and EVCache.
+# Every caller waits for the response.
 #
-# What happens: at 20 s one of six Cassandra nodes becomes 50 times slower. Its few
-# answers are not what costs: each call to it keeps a thread of the processor for a
-# second, and soon all of them wait for that one node. Then the API's threads wait for
-# the processor, and devices get no answer. They try again, and what does not fit into
-# their small buffers is dropped. Five healthy nodes have hardly anything to do.
-# When the node is well again nobody has an answer for another half minute: the services
-# work through calls that were given up long ago.
+# What happens: at 20 s, one of six Cassandra nodes becomes 50 times slower. Each call to it blocks
+# a processor thread for a second, and soon all threads are waiting for that node. The API's threads
+# then wait for the processor, and devices get no response. They retry, and drop what does not fit
+# into their small buffers. The five healthy nodes are nearly idle. After the node recovers, the
+# outage continues for another half minute, while the services work through calls that have already
+# timed out.
 #
-# Look at: requests.dropped and requests.failed; service.busy; the first lines say which
-# service had no free thread, and for whom it waited.
+# Look at requests.dropped, requests.failed and service.busy. The summary names the service that ran
+# out of threads and what it was waiting for.
 #
-# Try: kafkasim compare playback-synchronous playback-queued
-#      --set services.processor.timeout="100 ms"     (gives up the slow node sooner)
-#      --set services.processor.threads=32           (four times as many can wait)
+# Try:
+#   kafkasim compare playback-synchronous playback-queued
+#   --set services.processor.timeout="100 ms"
+#       Calls to the slow node time out sooner.
+#   --set services.processor.threads=32
+#       Four times as many calls can wait.
 scenario: playback-synchronous
-description: Services that wait for each other; one slow Cassandra node takes the API down.
+description: Services call each other synchronously, and one slow Cassandra node takes the API down.
 duration: 150 s
 drain: 1 min
 warmup: 5 s
@@ -51,9 +53,9 @@ objectives:
   - max(view.age) < 1 min
 
 expect:
-  # 500/s for the 30 s in which the node is slow are 17 % of all, and as many again come
-  # while the queues empty at most.
+  # The 30 s with a slow node at 500/s are 17 % of all requests. At most as many again fail while
+  # the queues drain.
   - requests.availability > 66 %
-  # The processor's 80 threads are held for 0.2 s by each request on average, so that 400
-  # of 500 are done a second at best.
+  # Each request holds one of the processor's 80 threads for 0.2 s on average, so at most 400 of
+  # 500 requests per second complete.
   - requests.availability < 96 %

@@ -1,19 +1,19 @@
-# Question: What do neighbours do to each other?
+# Question: How do tenants affect each other?
 #
-# The backfill of backfill, with a quota of 15 MB/s on each broker.
+# This is the scenario backfill with a quota of 15 MB/s per broker.
 #
-# What happens
-#   * A fetch beyond the quota gets an empty answer with a throttle time, and touches no disk.
-#   * So the backfill pushes 15 MB/s out of each page cache, and not all that a disk gives: the
-#     records of the live group are still there when it returns.
+# What happens:
+# - A fetch over the quota gets an empty response with a throttle time, and reads nothing from disk.
+# - The backfill therefore evicts only 15 MB/s from each page cache. The live group's records are
+#   still cached when it returns.
 #
-# Look at
-#   * lag.drain{group=live} against that of the backfill, which takes longer now.
+# Compare lag.drain{group=live} with that of the backfill, which now takes longer.
 #
-# Try
-#   * --set cluster.config.quota.window.num=11   (Kafka's default: ten seconds' worth are read at once)
+# Try:
+#   --set cluster.config.quota.window.num=11
+#       With Kafka's default, ten seconds of quota can be used in one burst.
 scenario: backfill-quota
-description: A quota slows a backfill down, so that recent records stay in the page cache.
+description: A quota slows down a backfill, so recent records stay in the page cache.
 duration: 95 s
 drain: 90 s
 replications: 6
@@ -22,7 +22,8 @@ seed: 1
 cluster:
   brokers: 3
   controllers: 1
-  # Memory for 28 s of records stands for the hours that a real broker has; no burst credit is left.
+  # A page cache for 28 s of records represents the hours that a real broker holds. The burst
+  # credits are used up.
   hardware: {profile: m5.large-gp3, page_cache: 700 MB, disk_burst: 81.25 MB/s, disk_credit: 0 s}
   config: {quota.window.num: 2}
 
@@ -34,7 +35,7 @@ consumers:
   - {group: backfill, topics: [events], members: 6, processing: {time: 1 ms}, config: {consumer_byte_rate: 15 MB/s}}
 
 faults:
-  # A backfill is a group that comes to its topic late.
+  # The backfill is modelled as a group that starts late.
   - {at: 1 s, kind: consumer_stop, target: members of backfill, duration: 74 s}
   - {at: 65 s, kind: consumer_stop, target: members of live, duration: 15 s}
 
@@ -42,8 +43,9 @@ objectives:
   - max(lag.drain{group=live}) < 3 s
 
 expect:
-  # 500 MB from memory, over networks of 1,250 MB/s.
+  # 500 MB from the page cache, over 1,250 MB/s networks.
   - max(lag.drain{group=live}) < 3 s
-  # It reads all 2,375 MB at 45 MB/s: 53 s, of which the brokers' windows give a few.
+  # Reading all 2,375 MB at 45 MB/s takes 53 s, and the quota windows allow a few of those
+  # unthrottled.
   - min(throttled.time{group=backfill}) > 40 s
   - max(throttled.time{group=backfill}) < 65 s

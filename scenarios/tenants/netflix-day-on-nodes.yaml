@@ -1,22 +1,23 @@
-# Question: How does a whole day go?
+# Question: How does a cluster handle a full day of traffic?
 #
-# The day of netflix-day-autoscaled, whose members do not start at once: eight fit on a node, and a
-# new node takes 3 min.
+# This is netflix-day-autoscaled with consumers that must wait for nodes. Eight consumers fit on a
+# node, and a new node takes 3 min to start.
 #
-# What happens
-#   * Each step of 25 members needs three or four nodes. The few members that find room start at
-#     once, the others 3 min later: two rebalances where there was one.
-#   * Before the peak, members with three partitions are too slow until there are 500. That now
-#     lasts 3 min longer.
+# What happens:
+# - Each step of 25 consumers needs three or four nodes. The few consumers that fit on existing
+#   nodes start at once, and the others 3 min later, which causes two rebalances instead of one.
+# - Before the peak, consumers with three partitions fall behind until the group reaches 500. That
+#   now takes 3 min longer.
 #
-# Look at
-#   * `kafkasim compare netflix-day-autoscaled netflix-day-on-nodes`: lag.time and rebalances.
-#   * nodes.time: what is paid for is nodes, also while they start and for 10 min after they are empty.
+# Look at:
+# - lag.time and rebalances in `kafkasim compare netflix-day-autoscaled netflix-day-on-nodes`.
+# - nodes.time: nodes cost money while they start, and for 10 min after they become empty.
 #
-# Try
-#   * --set consumers.viewing-history.nodes.spare=4   (room for a whole step: nobody waits, for 7 % more node-hours)
+# Try:
+#   --set consumers.viewing-history.nodes.spare=4
+#       A whole step fits on the spare nodes, so no consumer waits. This costs 7 % more node-hours.
 scenario: netflix-day-on-nodes
-description: The autoscaled day with a million records a second, whose new members wait for nodes.
+description: Autoscaled consumers follow a daily peak of a million records per second, but must wait for new nodes.
 duration: 24 h
 drain: 10 min
 warmup: 1 min
@@ -62,11 +63,11 @@ faults:
   - {at: 12 h, kind: broker_crash, target: random, duration: 10 min}
 
 objectives:
-  # Fails: with acks=1 the broker that dies takes a few records with it.
+  # Fails: with acks=1, the broker crash loses a few records.
   - records.lost.acked == 0
   - max(lag.time) < 5 min
 
 expect:
   - min(nodes.wait) == 3 min
-  # As on the day without nodes, and a quarter of those 3 min more.
+  # The limit without nodes, plus a quarter of the extra 3 min.
   - max(lag.time) < 11 min

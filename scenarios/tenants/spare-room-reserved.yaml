@@ -1,15 +1,17 @@
-# Question: What do neighbours do to each other?
+# Question: How do tenants affect each other?
 #
-# The groups of spare-room-taken on as many nodes. The spare node of checkout is reserved for it.
+# The groups and nodes are the same as in spare-room-taken, but checkout's spare node is reserved
+# for it.
 #
-# What happens
-#   * At 10 min reporting gets its own spare node, and waits 4 min for room for 8 more members.
-#   * At 11 min checkout starts its members at once.
+# What happens:
+# - At 10 min, reporting uses its own spare node, and its other 8 new consumers wait 4 min for a
+#   node.
+# - At 11 min, checkout starts its new consumers at once.
 #
-# Look at
-#   * nodes.wait, by group: the wait has moved to who can afford it. nodes.time is the same.
+# Look at nodes.wait by group. The wait has moved to the less critical group, and nodes.time is
+# unchanged.
 scenario: spare-room-reserved
-description: A critical group has a spare node of its own, and another one waits instead.
+description: A critical group has a reserved spare node, so a less important group waits for nodes instead.
 duration: 30 min
 drain: 10 min
 warmup: 1 min
@@ -49,5 +51,5 @@ objectives:
 expect:
   - min(nodes.wait{group=reporting}) == 4 min
   - max(nodes.wait{group=checkout}) == 0 s
-  # A fifth of the 10 s until members have started, and their rebalance.
+  # A fifth of the 10 s startup time, plus the rebalance.
   - max(lag.time{group=checkout}) < 15 s

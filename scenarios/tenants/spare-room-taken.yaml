@@ -1,19 +1,21 @@
-# Question: What do neighbours do to each other?
+# Question: How do tenants affect each other?
 #
-# Two groups on one node pool, each with a spare node. The less important one grows first.
+# Two groups share a node pool with one spare node each. The less important group scales up first.
 #
-# What happens
-#   * At 10 min reporting starts 16 members at once, on both spare nodes. Two new ones are ordered.
-#   * At 11 min checkout wants 8 more, and waits for those: 3 min in which 2,500 records a second
-#     come to members that can do 2,000.
+# What happens:
+# - At 10 min, reporting starts 16 consumers at once on both spare nodes. Two new nodes are
+#   requested.
+# - At 11 min, checkout needs 8 more consumers and waits 3 min for those nodes. Meanwhile it
+#   receives 2,500 records per second and can process only 2,000.
 #
-# Look at
-#   * nodes.wait and lag.time, by group. spare-room-reserved is the same with room of its own for checkout.
+# Look at nodes.wait and lag.time by group. spare-room-reserved is the same scenario with a reserved
+# node for checkout.
 #
-# Try
-#   * --set consumers.reporting.nodes.spare=2   (nobody waits, for a node more around the clock)
+# Try:
+#   --set consumers.reporting.nodes.spare=2
+#       No group waits, at the cost of one more node around the clock.
 scenario: spare-room-taken
-description: One group takes the spare nodes of all, and a critical one waits minutes for new ones.
+description: One group takes all spare nodes, and a critical group waits minutes for new ones.
 duration: 30 min
 drain: 10 min
 warmup: 1 min
@@ -48,12 +50,12 @@ consumers:
     nodes: {members: 8, start: 4 min, spare: 1}
 
 objectives:
-  # Fails: spare-room-reserved passes.
+  # Fails. spare-room-reserved passes.
   - max(lag.time{group=checkout}) < 15 s
 
 expect:
   - max(nodes.wait{group=reporting}) == 0 s
   - min(nodes.wait{group=checkout}) == 3 min
-  # A fifth of the 190 s until members have started, and their rebalance.
+  # A fifth of the 190 s until the consumers have started, plus the rebalance.
   - max(lag.time{group=checkout}) > 35 s
   - max(lag.time{group=checkout}) < 60 s

@@ -1,23 +1,25 @@
-# Question: What do neighbours do to each other?
+# Question: How do tenants affect each other?
 #
-# The burst of tenant-bursts, with a quota of 15 MB/s on each broker for who causes it.
+# This is tenant-bursts with a quota of 15 MB/s per broker for the bursting tenant.
 #
-# What happens
-#   * Brokers refuse nothing. They answer with a throttle time and read nothing more from that
-#     connection meanwhile, so the burst waits in its own producers: 45 MB/s get through.
-#   * A broker takes the rate over quota.window.num windows of 1 s. A client that is behind sends
-#     all that these allow at full speed, and then nothing: with the default of 11 it fills the
-#     network for seconds at a time. With 2 these moments are short, but they are there.
+# What happens:
+# - Brokers reject nothing. They respond with a throttle time and stop reading from the connection
+#   for that long. The burst queues in the tenant's own producers, and 45 MB/s get through.
+# - A broker measures the rate over quota.window.num windows of 1 s. A backlogged client uses up
+#   the allowance of all windows at full speed and then pauses. With the default of 11, it saturates
+#   the network for seconds at a time. With 2, these spikes are short but still visible.
 #
-# Look at
-#   * produce.latency{producer=checkout}: the median is back, the 99th percentile is not.
-#   * produce.latency{producer=agents} and throttled.time: who bursts pays for it.
+# Look at:
+# - produce.latency{producer=checkout}: the median is back to normal, but the p99 is not.
+# - produce.latency{producer=agents} and throttled.time: the bursting tenant bears the delay.
 #
-# Try
-#   * --set cluster.config.quota.window.num=11   (Kafka's default)
-#   * --set producers.agents.config.max.block.ms=1000 --set producers.agents.config.buffer.memory=33554432   (what cannot wait is dropped)
+# Try:
+#   --set cluster.config.quota.window.num=11
+#       Kafka's default.
+#   --set producers.agents.config.max.block.ms=1000 --set producers.agents.config.buffer.memory=33554432
+#       Records that cannot be buffered are dropped.
 scenario: tenant-bursts-quota
-description: A quota makes a tenant's burst wait in its own producers, and not in front of its neighbour.
+description: A quota makes a tenant's burst queue in its own producers instead of delaying another tenant.
 duration: 40 s
 drain: 60 s
 warmup: 2 s
@@ -27,7 +29,7 @@ seed: 1
 cluster:
   brokers: 3
   controllers: 1
-  # Machines whose network has used up its burst credit.
+  # These instances have used up their network burst credits.
   hardware: {profile: m5.large-gp3, network_burst: 93.75 MB/s, network_credit: 0 s}
   config: {quota.window.num: 2}
 
@@ -53,7 +55,8 @@ objectives:
 
 expect:
   - p50(produce.latency{producer=checkout}) < 50 ms
-  # The last record of the burst has 15 s x (150 - 45) MB/s before it: 35 s at 45 MB/s.
+  # The last record of the burst waits behind 15 s x (150 - 45) MB/s, which takes 35 s at
+  # 45 MB/s.
   - max(produce.latency{producer=agents}) > 30 s
   - max(produce.latency{producer=agents}) < 40 s
   - records.lost.buffer == 0

@@ -1,21 +1,22 @@
-# Question: What do neighbours do to each other?
+# Question: How do tenants affect each other?
 #
-# Two tenants on three brokers. For 15 s one of them writes ten times its usual 15 MB/s.
+# Two tenants share three brokers. For 15 s, one of them writes ten times its usual 15 MB/s.
 #
-# What happens
-#   * With three replicas on three brokers each broker takes in all 150 MB/s, and its network
-#     carries 94. The rest queues there, and the small writes of payments queue behind it.
-#   * That lasts until the burst is written: 2,250 MB at 94 MB/s, and what comes meanwhile.
+# What happens:
+# - With three replicas on three brokers, each broker receives the full 150 MB/s, but its network
+#   carries only 94 MB/s. The excess queues up, and the small payment writes wait behind it.
+# - This lasts until the 2,250 MB of the burst, and the traffic that follows, have been written at
+#   94 MB/s.
 #
-# Look at
-#   * produce.latency{producer=checkout}: a tenant that has done nothing waits for its neighbour.
-#   * tenant-bursts-quota is the same with a quota; `kafkasim compare tenant-bursts-quota --tenants`
-#     shows both beside a cluster for each tenant.
+# Look at produce.latency{producer=checkout}, which shows the effect on the other tenant.
+# tenant-bursts-quota is the same scenario with a quota. `kafkasim compare tenant-bursts-quota
+# --tenants` compares both with a separate cluster for each tenant.
 #
-# Try
-#   * --set cluster.brokers=6   (each takes in half: 75 MB/s)
+# Try:
+#   --set cluster.brokers=6
+#       Each broker receives only half of the burst, 75 MB/s.
 scenario: tenant-bursts
-description: One tenant writes ten times as much for a while, and the writes of another one wait behind it.
+description: One tenant's traffic briefly rises tenfold, and delays the writes of another tenant.
 duration: 40 s
 drain: 60 s
 warmup: 2 s
@@ -25,7 +26,7 @@ seed: 1
 cluster:
   brokers: 3
   controllers: 1
-  # Machines whose network has used up its burst credit.
+  # These instances have used up their network burst credits.
   hardware: {profile: m5.large-gp3, network_burst: 93.75 MB/s, network_credit: 0 s}
 
 topics:
@@ -46,11 +47,11 @@ consumers:
   - {group: search, topics: [logs], members: 2, processing: {time: 2 ms}}
 
 objectives:
-  # Fails: tenant-bursts-quota passes.
+  # Fails. tenant-bursts-quota passes.
   - p50(produce.latency{producer=checkout}) < 50 ms
 
 expect:
-  # The networks are full for 2,250 MB / (94 - 15) MB/s = 28 s of 38, and ten requests of 1 MB
-  # that are under way to a broker take 0.1 s.
+  # The networks are saturated for 2,250 MB / (94 - 15) MB/s = 28 s out of 38, and ten 1 MB
+  # requests in flight to a broker take 0.1 s.
   - p50(produce.latency{producer=checkout}) > 100 ms
   - records.lost.buffer == 0

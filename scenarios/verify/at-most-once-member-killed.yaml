@@ -1,11 +1,11 @@
-# A member that processes only what its group has committed is killed.
+# A consumer with at-most-once delivery is killed.
 #
-# Broken: SIGKILL of one of two members; it does not come back. Each gets 110/s and manages about
-# 100/s, so that its polls have up to 50 records, half a second of work.
-# Kafka: the other one gets its partition after session.timeout.ms = 6 s, and begins behind the commit.
-# To be seen: nothing processed twice, and lost.skipped of up to 50: the rest of the poll in hand.
+# Fault: SIGKILL of one of two consumers, which does not return. Each receives 110/s and can process
+# about 100/s, so a poll has up to 50 records, or half a second of work.
+# Kafka: the other consumer takes over after session.timeout.ms (6 s), at the committed offset.
+# Expected: no duplicates, and lost.skipped of up to 50, which is the rest of the current poll.
 scenario: at-most-once-member-killed
-description: A member with delivery at_most_once is killed; the rest of its poll is lost, and nothing is processed twice.
+description: An at-most-once consumer is killed. The rest of its poll is lost, and nothing is processed twice.
 duration: 25 s
 drain: 60 s
 warmup: 5 s
@@ -37,6 +37,6 @@ faults:
   - {at: 18 s, kind: consumer_crash, target: member 1 of readers}
 objectives:
   - records.duplicated.consumed == 0
-  # The poll in hand has 50 records at most.
+  # The current poll has at most 50 records.
   - max(records.lost.skipped) <= 50
   - P(records.lost.skipped > 0) > 0.5

@@ -1,15 +1,15 @@
-# A node is killed that is a leader and the active controller.
+# A combined node that is both a leader and the active controller is killed.
 #
-# Broken: three combined nodes; SIGKILL of the active controller, which leads one
-# partition; it starts again after 20 s.
-# Kafka: first the quorum elects: 2 to 3 s. Only then the new controller's clock for the
-# dead broker begins: a full session of 9 s from its activation
-# (ClusterControlManager.activate), which the eighth check finds over, as its checks
-# begin a moment later.
-# To be seen: leader.failover and produce.stall of 10.5 to 12 s, where three brokers and
-# a controller of their own need 7 to 10; nothing lost.
+# Fault: SIGKILL of the active controller among three combined nodes. It leads one
+# partition, and restarts after 20 s.
+# Kafka: the quorum first elects a new controller, which takes 2 to 3 s. The dead
+# broker then gets a full 9 s session from that activation
+# (ClusterControlManager.activate). The checks start a moment later, so the eighth one
+# finds the session expired.
+# Expected: leader.failover and produce.stall of 10.5 to 12 s, compared with 7 to 10 s
+# with a dedicated controller. Nothing is lost.
 scenario: combined-leader-kill
-description: In a combined cluster the node that leads and controls is killed; the election of a controller comes on top.
+description: A combined node that is the active controller is killed, so a controller election delays the leader failover.
 duration: 45 s
 drain: 40 s
 warmup: 5 s
@@ -58,11 +58,11 @@ objectives:
   - records.lost.acked == 0
   - records.duplicated.produced == 0
   - elections.unclean == 0
-  # A fetch of the metadata log may be 500 ms old, so that 2 s are 1.5 s at the least; then
-  # 9 s.
+  # The last metadata fetch can be 500 ms old, so the 2 s timeout takes at least 1.5 s. The 9 s
+  # session follows.
   - min(leader.failover) > 10.4 s
-  # Up to 2.6 s for the quorum's election, another 2 s where both survivors stand for it at
-  # once (seen on real controllers), 9 s, and the way of the metadata.
+  # Up to 2.6 s for the controller election, another 2 s if the vote is split (observed on real
+  # controllers), the 9 s session, and metadata propagation.
   - max(leader.failover) < 14 s
-  # The client's look, and 1 s of a follower that came too early.
+  # Add the client's metadata refresh, and 1 s for a follower that fetches too early.
   - max(produce.stall) < 16.5 s

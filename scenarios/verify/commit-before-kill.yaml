@@ -1,14 +1,14 @@
-# A consumer commits before it processes, and is killed: what it had in hand is skipped.
+# A consumer that commits before processing is killed, and the rest of its poll is skipped.
 #
-# Broken: SIGKILL of the only member, started again after 12 s. It gets 300/s and
-# manages about 248/s, so that each poll has all of 200 records, 0.8 s of work.
-# Kafka: a committed position is where the next owner begins, whether the records before
-# it were processed or not (C.3).
-# To be seen: lost.skipped of anything between 0 and 200, evenly: where in its poll the
-# kill met it; nothing processed twice. rebalance.pause of 15 s: 12 s away, and the 3 s
-# for which the coordinator waits for others in an empty group.
+# Fault: SIGKILL of the only consumer, which restarts after 12 s. It receives 300/s and can process
+# about 248/s, so every poll has the full 200 records, or 0.8 s of work.
+# Kafka: the next owner starts at the committed offset, whether or not the earlier records were
+# processed (C.3).
+# Expected: lost.skipped is uniform between 0 and 200, depending on when the kill interrupts the
+# poll. There are no duplicates. rebalance.pause is 15 s: 12 s of downtime and the 3 s initial
+# rebalance delay of an empty group.
 scenario: commit-before-kill
-description: A consumer that commits first is killed; the rest of its poll is never processed.
+description: A consumer that commits before processing is killed, and the rest of its poll is never processed.
 duration: 32 s
 drain: 60 s
 warmup: 5 s
@@ -56,6 +56,6 @@ faults:
 objectives:
   - records.lost.acked == 0
   - records.duplicated.consumed == 0
-  # The poll in hand has 200 records at most.
+  # The current poll has at most 200 records.
   - max(records.lost.skipped) <= 200
   - P(records.lost.skipped > 0) > 0.5

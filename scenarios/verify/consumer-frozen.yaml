@@ -1,15 +1,15 @@
-# A consumer's process is frozen for longer than its session, and wakes up.
+# A consumer process is paused for longer than its session timeout, and then
+# resumes.
 #
-# Broken: SIGSTOP of member 1 of 3, SIGCONT 20 s later.
-# Kafka: no heartbeat, so its session ends after 10 s and the others take its
-# partitions. When it goes on, it processes what it has in hand, is told
-# UNKNOWN_MEMBER_ID, and joins again. Its commit is refused, and its heirs began at the
-# one before.
-# To be seen: rebalance.pause as for a kill; three rebalances, of its end and two of its
-# return, as partitions have to be given up first; what it had not committed is
-# processed twice.
+# Fault: SIGSTOP of consumer 1 of 3, and SIGCONT 20 s later.
+# Kafka: its session expires after 10 s, and the others take over its partitions
+# from its last commit. When it resumes, it finishes its poll, receives
+# UNKNOWN_MEMBER_ID and rejoins. Its commit is rejected.
+# Expected: the same rebalance.pause as after a kill. There are three rebalances:
+# one for its eviction and two for its return, because partitions are revoked first.
+# Its uncommitted records are processed twice.
 scenario: consumer-frozen
-description: A consumer is paused for longer than its session; its partitions move, and it joins again.
+description: A consumer is paused for longer than its session timeout. Its partitions move, and it rejoins later.
 duration: 45 s
 drain: 30 s
 warmup: 5 s

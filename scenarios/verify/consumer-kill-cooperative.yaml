@@ -1,15 +1,15 @@
-# A consumer is killed, in a group with the cooperative protocol.
+# A consumer is killed in a group with cooperative rebalancing.
 #
-# Broken: SIGKILL of member 1 of 3; it does not come back.
-# Kafka: it does not say good-bye, so the coordinator waits for session.timeout.ms = 10
-# s since its last activity, a heartbeat or a commit; its partitions have no reader so
-# long. In the rebalance that follows the cooperative members keep what they have and go
-# on reading; they share the dead one's partitions. What it had processed after its last
-# automatic commit (every 5 s) is processed again.
-# To be seen: rebalance.pause of 9 to 13 s; duplicated.consumed of up to 200/s x 5 s and
-# the poll in hand; lag.time up to 15 s and more; nothing skipped.
+# Fault: SIGKILL of consumer 1 of 3, which does not return.
+# Kafka: the consumer does not leave the group, so the coordinator waits until
+# session.timeout.ms (10 s) after its last heartbeat or commit. Its partitions are not
+# consumed meanwhile. In the rebalance, the others keep reading their own partitions and
+# share out the orphaned ones. Records since its last auto-commit (every 5 s) are processed
+# again.
+# Expected: rebalance.pause of 9 to 13 s, duplicated.consumed of up to 200/s x 5 s plus the
+# current poll, and lag.time of 15 s or more. Nothing is skipped.
 scenario: consumer-kill-cooperative
-description: A consumer is killed in a group of the cooperative protocol; its partitions wait for its session.
+description: A consumer is killed in a cooperative group, and its partitions wait for its session timeout.
 duration: 30 s
 drain: 30 s
 warmup: 5 s
@@ -57,12 +57,12 @@ faults:
 objectives:
   - records.lost.acked == 0
   - records.lost.skipped == 0
-  # 200/s for the 5 s since the last commit at most, and the poll in hand.
+  # 200/s for at most 5 s since the last commit, plus the current poll.
   - max(records.duplicated.consumed) < 1300
-  # 10 s since its last heartbeat end between the third and the fourth that the others send
-  # after it, 12 s; at most 3 s of that were before the kill.
+  # The 10 s session expires between the others' third and fourth heartbeat after its last one, so
+  # they find out after 12 s. At most 3 s of that passed before the kill.
   - min(rebalance.pause) > 8.8 s
-  # A commit later than that heartbeat moves all this to the next: 15 s.
+  # A commit after that heartbeat delays this by one heartbeat, to 15 s.
   - max(rebalance.pause) < 15 s
-  # The heir begins at the last commit, 5 s before the kill at most, and has to work.
+  # The new owner starts at the last commit, at most 5 s before the kill, and must catch up.
   - max(lag.time) < 25 s

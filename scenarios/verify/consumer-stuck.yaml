@@ -1,14 +1,14 @@
-# A consumer is stuck for 20 s, twice its session, and keeps its partitions.
+# A consumer hangs for 20 s, twice its session timeout, and keeps its partitions.
 #
-# Broken: the next record that member 1 of 3 takes after 10 s keeps it for 20 s (1 ms x
-# 20,000; a poll has one record). Its process lives and its client sends heartbeats.
-# Kafka: heartbeats are the client's, not the application's. What expels a stuck
-# application is max.poll.interval.ms, of which franz-go has none (Java: 300 s; B.3):
-# nobody ever takes over.
-# To be seen: no rebalance, though the session is 10 s; lag.time of 20 s; lag.records of
-# 200/s x 20 s; all of it processed afterwards, once.
+# Fault: the first record that consumer 1 of 3 takes after 10 s blocks it for 20 s (1 ms x
+# 20,000, with one record per poll). Its client keeps sending heartbeats.
+# Kafka: heartbeats come from the client library, not from the application. Only
+# max.poll.interval.ms evicts a hung application, and franz-go has no such limit (Java: 300 s;
+# B.3), so no other consumer takes over.
+# Expected: no rebalance despite the 10 s session, lag.time of 20 s, and lag.records of 200/s x
+# 20 s. Every record is then processed exactly once.
 scenario: consumer-stuck
-description: A consumer is stuck for twice its session; its heartbeats go on, so nobody takes its partitions.
+description: A consumer hangs for twice its session timeout. Its heartbeats continue, so it keeps its partitions.
 duration: 40 s
 drain: 30 s
 warmup: 5 s
@@ -57,9 +57,9 @@ objectives:
   - rebalances == 0
   - records.lost.acked == 0
   - records.duplicated.consumed == 0
-  # The one record, and what of its work began before ...
+  # The blocking record, less any work on it before the lag starts.
   - max(lag.time) > 19.5 s
-  # ... and the backlog, in turn for two partitions, at some 700/s less 200/s.
+  # Add the backlog of two partitions, cleared one at a time at about 700/s - 200/s.
   - max(lag.time) < 28 s
-  # 200/s x 20 s, and 4 standard deviations.
+  # 200/s x 20 s, plus 4 standard deviations.
   - max(lag.records) < 4400

@@ -1,13 +1,13 @@
-# The active one of three controllers is killed, and clients notice nothing.
+# The active one of three controllers is killed, and clients do not notice.
 #
-# Broken: SIGKILL of the active controller; it starts again after 10 s.
-# Kafka: the other voters miss it after controller.quorum.fetch.timeout.ms = 2 s and
-# elect one of them 2 to 3 s after the kill. Until then nothing can be fenced, elected,
-# or change in an ISR; the data plane goes on. The new controller gives each broker a
-# full session from its activation, and brokers find it by themselves.
-# To be seen: latencies as ever, no fencing, no election of a leader.
+# Fault: SIGKILL of the active controller, which restarts after 10 s.
+# Kafka: the other voters notice after controller.quorum.fetch.timeout.ms (2 s), and elect a new
+# controller 2 to 3 s after the kill. Until then, there is no fencing, leader election or ISR
+# change, but the data plane continues. Brokers discover the new controller, which gives each a full
+# session from its activation.
+# Expected: normal latencies, no fencing and no leader election.
 scenario: controller-kill
-description: The active controller of three is killed; nobody who writes or reads notices.
+description: The active controller is killed, and producers and consumers do not notice.
 duration: 30 s
 drain: 30 s
 warmup: 5 s
@@ -58,5 +58,5 @@ objectives:
   - fencings == 0
   - isr.shrinks == 0
   - elections.clean{topic=events} == 0
-  # 167/s a partition: a gap of a second would be a stall.
+  # At 167/s per partition, a gap of a second would be a stall.
   - max(produce.stall) < 1 s

@@ -1,13 +1,14 @@
-# A broker dies under a group that reads, processes and writes exactly once.
+# A broker is killed while a group consumes, processes and produces exactly once.
 #
-# Broken: SIGKILL of the leader of invoices-0, which also leads orders-0; it does not come back.
-# Kafka: the group reads orders, and commits every 100 ms in one transaction what it has written to invoices and how far
-# it has read. What was under way is answered by the new leaders after broker.session.timeout.ms = 9 s, or aborted and
-# done again behind the last commit. Whoever reads invoices with isolation.level=read_committed sees each of them once.
-# To be seen: nothing lost, nothing processed twice by `billing`; invoices wait for the end of their transaction, and for
-# a new leader.
+# Fault: SIGKILL of the leader of invoices-0, which also leads orders-0. It does not return.
+# Kafka: the group consumes orders, and commits its invoices and offsets in one transaction every
+# 100 ms. Requests in flight are completed by the new leaders after broker.session.timeout.ms
+# (9 s), or aborted and repeated from the last commit. Consumers with
+# isolation.level=read_committed see each invoice once.
+# Expected: nothing is lost, and `billing` processes nothing twice. Invoices wait for their
+# transaction and for the new leader.
 scenario: exactly-once-leader-kill
-description: A broker dies under a group that reads, processes and writes exactly once; its output has every record once.
+description: A broker is killed under an exactly-once group, whose output still has every record once.
 duration: 30 s
 drain: 40 s
 warmup: 5 s

@@ -1,18 +1,18 @@
-# A follower is far away for a while, and every write with it.
+# One follower has high latency for a while, which delays every write.
 #
-# Broken: from 7 s to 22 s each packet between broker 3, which leads nothing, and the
-# other two brokers takes 50 ms longer, in both directions.
-# Kafka: acks=all waits until the whole ISR has a record, and a leader knows that a
-# follower has it when the next fetch asks for what comes after it
-# (Partition.updateFollowerFetchState). With records to fetch such a fetch comes every
-# 100 ms, a round trip: one takes the record along, and the next one confirms it.
-# To be seen: produce.latency of 100 to 200 ms, and delivery.latency too, for nobody
-# reads what is not committed. The follower stays in the ISR: it keeps up.
-# A broker takes the next request of a connection when it has answered the last one
-# (SocketServer mutes it). So there are twenty producers, of which few must wait for
-# that; --set producers.playback.instances=2 shows what happens to two.
+# Fault: from 7 s to 22 s, packets between broker 3, which leads nothing, and the other two
+# brokers are delayed by 50 ms in each direction.
+# Kafka: acks=all waits for the whole ISR. The leader learns that a follower has a record when
+# the follower's next fetch asks for a later offset (Partition.updateFollowerFetchState).
+# Fetches arrive once per round trip of 100 ms: one carries the record, and the next confirms
+# it.
+# Expected: produce.latency of 100 to 200 ms, and the same delivery.latency, because only
+# committed records are readable. The follower keeps up and stays in the ISR. A broker handles
+# one request per connection at a time (SocketServer mutes it), so the scenario uses twenty
+# producers, which rarely have to wait for that. To see the effect with two, use
+# --set producers.playback.instances=2
 scenario: follower-delayed
-description: A follower is 50 ms away each way for 15 s; acks=all waits one to two round trips, and the ISR stays whole.
+description: A follower has a 50 ms delay each way for 15 s. acks=all waits one to two round trips, and the ISR stays complete.
 duration: 25 s
 drain: 30 s
 warmup: 5 s
@@ -30,7 +30,7 @@ topics:
   - name: events
     partitions: 2
     replication_factor: 3
-    assignment: [[1, 2, 3], [2, 1, 3]]  # broker 3 leads none
+    assignment: [[1, 2, 3], [2, 1, 3]]  # broker 3 leads no partition
     config: {min.insync.replicas: 2}
 
 producers:
@@ -63,8 +63,8 @@ objectives:
   - isr.shrinks == 0
   - fencings == 0
   - elections.clean{topic=events} == 0
-  # Three quarters of the records meet the delay, and none of these is faster than a
-  # round trip ...
+  # Three quarters of the records are affected, and each of those takes at least one round
+  # trip.
   - p50(produce.latency) > 100 ms
-  # ... nor slower than two, but for the few that wait for their connection.
+  # They take at most two round trips, except for the few that wait for their connection.
   - p50(produce.latency) < 200 ms

@@ -1,17 +1,17 @@
-# A follower is isolated for 20 s and stalls its partitions twice.
+# A follower is isolated for 20 s, which stalls its partitions twice.
 #
-# Broken: packets between broker 3, which leads nothing, and the other brokers and the
-# controller are dropped from 12 s to 32 s.
-# Kafka: the first stall is the usual one: the follower is in the ISR until it is
-# fenced. The second comes when it is back: from its unfencing until it fetches again it
-# counts as caught up (its last fetch is not 30 s old) and as eligible, so the high
-# watermark waits for it (Partition.maybeIncrementLeaderHW, isReplicaIsrEligible), and
-# its fetchers need their back-off and their connections (J.6). A broker that was
-# restarted does not do this: its epoch is new.
-# To be seen: produce.stall of 7.0 to 10.1 s by the first stall; p99 of produce.latency
-# and lag.time have the second one in them, of some seconds.
+# Fault: from 12 s to 32 s, packets are dropped between broker 3, which leads
+# nothing, and the other brokers and the controller.
+# Kafka: the first stall lasts until the follower is fenced and leaves the ISR. The
+# second starts when it is unfenced. It counts as eligible and caught up, because its
+# last fetch is less than 30 s old, so the high watermark waits for it
+# (Partition.maybeIncrementLeaderHW, isReplicaIsrEligible). Its fetchers must first
+# back off and reconnect (J.6). A restarted broker has a new epoch and does not cause
+# this.
+# Expected: produce.stall of 7.0 to 10.1 s from the first stall. The second one lasts
+# a few seconds and shows in lag.time and the p99 of produce.latency.
 scenario: follower-isolated-20s
-description: A follower is cut off for 20 s; acks=all stalls when it goes, and again when it comes back.
+description: A follower is isolated for 20 s. acks=all stalls when it drops out, and again when it returns.
 duration: 55 s
 drain: 40 s
 warmup: 5 s
@@ -29,7 +29,7 @@ topics:
   - name: events
     partitions: 2
     replication_factor: 3
-    assignment: [[1, 2, 3], [2, 1, 3]]  # broker 3 leads none
+    assignment: [[1, 2, 3], [2, 1, 3]]  # broker 3 leads no partition
     config: {min.insync.replicas: 2}
 
 producers:

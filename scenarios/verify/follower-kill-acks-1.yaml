@@ -1,14 +1,14 @@
-# A follower is killed under acks=1: producers notice nothing, consumers everything.
+# A follower is killed with acks=1. Producers do not notice, but consumers stall.
 #
-# Broken: SIGKILL of broker 3, a follower of both partitions; it starts again after 12
-# s.
-# Kafka: acks=1 is answered by the leader alone. But the high watermark is the least log
-# end of the ISR whatever the producers ask for, and consumers read below it: until the
-# dead follower is fenced (7.0 to 10.1 s) they get nothing new.
-# To be seen: produce.stall next to nothing; delivery.latency and lag.time of up to 7 to
-# 10 s; nothing lost.
+# Fault: SIGKILL of broker 3, a follower of both partitions, which restarts after
+# 12 s.
+# Kafka: acks=1 needs only the leader. But consumers read only up to the high
+# watermark, which is the lowest log end offset in the ISR. They get nothing new until
+# the dead follower is fenced (7.0 to 10.1 s).
+# Expected: almost no produce.stall, and delivery.latency and lag.time of up to 7 to
+# 10 s. Nothing is lost.
 scenario: follower-kill-acks-1
-description: A follower is killed; acks=1 producers go on, and consumers stall until it is fenced.
+description: A follower is killed. Producers with acks=1 continue, but consumers stall until it is fenced.
 duration: 30 s
 drain: 30 s
 warmup: 5 s
@@ -26,7 +26,7 @@ topics:
   - name: events
     partitions: 2
     replication_factor: 3
-    assignment: [[1, 2, 3], [2, 1, 3]]  # broker 3 leads none
+    assignment: [[1, 2, 3], [2, 1, 3]]  # broker 3 leads no partition
     config: {min.insync.replicas: 2}
 
 producers:
@@ -55,15 +55,15 @@ faults:
 
 objectives:
   - records.lost.acked == 0
-  # Only where the dead broker coordinated the group, in one of three, may the reader have to
-  # join anew, and reads again what it had not committed: franz-go gives its partitions up
-  # when two look-ups for the coordinator in a row meet dead brokers.
+  # Duplicates are possible only if the dead broker was the group's coordinator (one run in three).
+  # franz-go gives up its partitions if two coordinator lookups in a row reach dead brokers, and
+  # then rereads its uncommitted records.
   - P(records.duplicated.consumed > 0) < 0.5
   - elections.clean{topic=events} == 0
-  # The leaders answer as ever. At 250 records/s a partition a gap of a second would be
-  # a stall.
+  # The leaders respond normally. At 250 records/s per partition, a gap of a second would be a
+  # stall.
   - max(produce.stall) < 1 s
-  # The records of the beginning of the freeze waited for all of it.
+  # The first records after the kill wait until the fencing.
   - max(delivery.latency) > 7 s
   # A consumer that has to rejoin (see above; about 1 run in 40) exceeds this limit.
   - max(delivery.latency) < 11 s

@@ -1,16 +1,16 @@
-# A broker is killed that leads nothing, and every write stops.
+# A broker that leads no partitions is killed, and all writes stall.
 #
-# Broken: SIGKILL of broker 3, a follower of both partitions; it starts again after 12
-# s.
-# Kafka: acks=all waits for every member of the ISR, not for min.insync.replicas of
-# them. The dead one stays in the ISR until the controller fences it, 9 s - U(0, 2 s)
-# since its last heartbeat + U(0, 1.125 s) until the next check; until then the high
-# watermark stands (Partition.maybeIncrementLeaderHW).
-# To be seen: produce.stall of 7.0 to 10.1 s; no election, no error, nothing lost or
-# twice.
-# The request's timeout is 30 s, so that no REQUEST_TIMED_OUT mixes in.
+# Fault: SIGKILL of broker 3, a follower of both partitions, which restarts
+# after 12 s.
+# Kafka: acks=all waits for the whole ISR, not just for min.insync.replicas.
+# The dead broker stays in the ISR until it is fenced: 9 s - U(0, 2 s)
+# since its last heartbeat + U(0, 1.125 s) until the next check. The high
+# watermark stops until then (Partition.maybeIncrementLeaderHW).
+# Expected: produce.stall of 7.0 to 10.1 s, with no election, error, loss
+# or duplicate. The request timeout is 30 s, which avoids
+# REQUEST_TIMED_OUT.
 scenario: follower-kill-acks-all
-description: A follower is killed; at acks=all its partitions stall until it is fenced.
+description: A follower is killed, and writes with acks=all stall until it is fenced.
 duration: 30 s
 drain: 30 s
 warmup: 5 s
@@ -28,7 +28,7 @@ topics:
   - name: events
     partitions: 2
     replication_factor: 3
-    assignment: [[1, 2, 3], [2, 1, 3]]  # broker 3 leads none
+    assignment: [[1, 2, 3], [2, 1, 3]]  # broker 3 leads no partition
     config: {min.insync.replicas: 2}
 
 producers:
@@ -56,12 +56,12 @@ faults:
   - {at: 10 s, kind: broker_crash, target: broker 3, duration: 12 s}
 
 objectives:
-  # Every leader lives: nothing can be lost, and nothing needs to be sent again.
+  # All leaders stay up, so nothing is lost or retried.
   - records.lost.acked == 0
   - records.lost.expired == 0
   - records.duplicated.produced == 0
   - elections.clean{topic=events} == 0
-  # 9 s - 2 s of a heartbeat just sent, and never less ...
+  # The minimum is the 9 s session minus the 2 s heartbeat interval.
   - min(produce.stall) > 6.8 s
-  # ... 9 s + 1.125 s to the controller's next look, and the way of the metadata.
+  # The maximum is 9 s, plus 1.125 s until the controller's check, plus metadata propagation.
   - max(produce.stall) < 10.6 s

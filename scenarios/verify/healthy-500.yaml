@@ -1,13 +1,13 @@
-# Nothing breaks: what acks=1 and acks=all cost at 500 records/s.
+# Compares the latency of acks=1 and acks=all in a healthy cluster at 500 records/s.
 #
-# Kafka: a record waits up to linger.ms = 5 ms in its batch. acks=1 is answered after
-# the leader's append; acks=all when both followers have fetched past it: about a round
-# trip and a half, two appends and some wake-ups of threads more. Consumers read both
-# when the high watermark has passed, so their delivery is alike.
-# To be seen: produce.latency{producer=one} against {producer=all}; delivery.latency;
-# nothing lost, late or out of order.
+# Kafka: a record waits up to linger.ms (5 ms) in its batch. acks=1 is acknowledged after the
+# leader appends it. acks=all also waits until both followers have fetched past it, which adds about
+# 1.5 round trips, two appends and a few thread wake-ups. Consumers wait for the high watermark in
+# both cases, so their latency is the same.
+# Expected: compare produce.latency{producer=one} with {producer=all}, and see delivery.latency.
+# Nothing is lost, late or reordered.
 scenario: healthy-500
-description: A healthy cluster at 500 records/s, half at acks=1 and half at acks=all; their latencies side by side.
+description: Compares the latency of acks=1 and acks=all in a healthy cluster at 500 records/s.
 duration: 30 s
 drain: 30 s
 warmup: 5 s
@@ -72,7 +72,7 @@ objectives:
   - fencings == 0
   - isr.shrinks == 0
   - rebalances == 0
-  # linger.ms and some round trips and wake-ups of well under a millisecond each.
+  # linger.ms, plus a few round trips and thread wake-ups of well under a millisecond each.
   - p99(produce.latency{producer=one}) < 50 ms
   - p99(produce.latency{producer=all}) < 100 ms
   - p99(delivery.latency) < 150 ms

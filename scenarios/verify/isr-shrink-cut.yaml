@@ -1,18 +1,18 @@
-# A leader is cut from one follower, and the ISR takes its time to shrink.
+# A leader loses its link to one follower, and the ISR shrinks only slowly.
 #
-# Broken: packets between brokers 1 (the leader) and 2 are dropped from 10 s to 58 s.
-# Both still reach the controller, broker 3 and the clients: nobody is fenced.
-# Kafka: a follower leaves the ISR when it was last caught up more than
-# replica.lag.time.max.ms = 30 s ago, and the leader looks every 15 s (ReplicaManager,
-# isr-expiration). Until then acks=all waits for it and the high watermark stands. After
-# the cut it comes back by fetching.
-# One partition, for a follower that has all of a leader's log stays in the ISR however
-# long it is silent: of several, one without an append since the cut would shrink later.
-# To be seen: produce.stall of 30 to 45 s, spread evenly; one shrink, one expand; no
-# election, nothing lost. The requests' timeout is longer than the stall, on purpose:
-# with franz-go's 10 s it would see REQUEST_TIMED_OUT and send again.
+# Fault: from 10 s to 58 s, packets between brokers 1 (the leader) and 2 are dropped.
+# Both still reach the controller, broker 3 and the clients, so neither is fenced.
+# Kafka: a follower leaves the ISR when it has not caught up for
+# replica.lag.time.max.ms (30 s), which the leader checks every 15 s (ReplicaManager,
+# isr-expiration). Until then, acks=all and the high watermark wait for it. It rejoins
+# by fetching once the link is back. The topic has one partition, because a follower
+# that has the whole log stays in the ISR even without fetching, so an idle partition
+# would shrink later.
+# Expected: produce.stall is uniform between 30 and 45 s, with one ISR shrink and one
+# expansion, no election and no loss. The request timeout is deliberately longer than
+# the stall. With its default of 10 s, franz-go would get REQUEST_TIMED_OUT and retry.
 scenario: isr-shrink-cut
-description: A leader is cut from one follower; acks=all stalls until the ISR shrinks, 30 to 45 s later.
+description: A leader loses its link to one follower. acks=all stalls until the ISR shrinks, 30 to 45 s later.
 duration: 70 s
 drain: 30 s
 warmup: 5 s
@@ -61,8 +61,8 @@ objectives:
   - records.lost.expired == 0
   - fencings == 0
   - elections.clean{topic=events} == 0
-  # 30 s since the follower was last caught up, which is within its last fetch, ...
+  # 30 s since the follower was last caught up, which was during its last fetch.
   - min(produce.stall) > 29 s
-  # ... and up to 15 s until the leader's next look.
+  # Add up to 15 s until the leader's next check.
   - max(produce.stall) < 46.5 s
   - isr.shrinks == 1

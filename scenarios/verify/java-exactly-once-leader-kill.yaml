@@ -1,12 +1,13 @@
-# A broker dies under a group of Java that reads, processes and writes exactly once.
+# A broker is killed while a Java group consumes, processes and produces exactly once.
 #
-# Broken: SIGKILL of the leader of invoices-0, which also leads orders-0; it does not come back.
-# Kafka: each member commits every 100 ms what it has written and how far it has read, in one transaction
-# (KafkaProducer.sendOffsetsToTransaction). What waits for the dead broker is answered when the controller has
-# replaced it, after broker.session.timeout.ms = 9 s.
-# To be seen: nothing lost, nothing processed twice by `billing`; exactly-once-leader-kill is the same on franz-go.
+# Fault: SIGKILL of the leader of invoices-0, which also leads orders-0. It does not return.
+# Kafka: each consumer commits its output and offsets in one transaction every 100 ms
+# (KafkaProducer.sendOffsetsToTransaction). Requests for the dead broker complete once new leaders
+# are elected, after broker.session.timeout.ms (9 s).
+# Expected: nothing is lost, and `billing` processes nothing twice. exactly-once-leader-kill is the
+# same scenario with franz-go.
 scenario: java-exactly-once-leader-kill
-description: A broker dies under a group of Java that reads, processes and writes exactly once; its output has every record once.
+description: A broker is killed under an exactly-once Java group, whose output still has every record once.
 duration: 30 s
 drain: 40 s
 warmup: 5 s

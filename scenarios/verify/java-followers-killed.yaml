@@ -1,14 +1,14 @@
-# Both followers are killed under Java producers with acks=all.
+# Both followers are killed while Java producers use acks=all.
 #
-# Broken: SIGKILL of brokers 2 and 3, the followers of both partitions; they start again after
+# Fault: SIGKILL of brokers 2 and 3, the followers of both partitions. They restart after
 # 12 s.
-# Kafka: as in two-brokers-killed-acks-all. After 7.0 to 10.1 s the ISR is {1}, less than
-# min.insync.replicas = 2: what is under way waits (request.timeout.ms = 30 s is longer), what
-# comes is refused with NOT_ENOUGH_REPLICAS and tried again.
-# To be seen: produce.stall of the 12 s, the start of a process, and the way into the ISR; nothing
-# lost, nothing twice.
+# Kafka: as in two-brokers-killed-acks-all. After 7.0 to 10.1 s, the ISR is {1}, below
+# min.insync.replicas=2. Requests in flight keep waiting (request.timeout.ms is 30 s), and new
+# ones fail with NOT_ENOUGH_REPLICAS and are retried.
+# Expected: produce.stall of 12 s, plus the time to start and rejoin the ISR. There is no loss
+# and no duplicate.
 scenario: java-followers-killed
-description: With two of three brokers dead Java producers with acks=all wait until one is back, and lose nothing.
+description: Two of three brokers are killed. Java producers with acks=all wait until one returns, and lose nothing.
 duration: 28 s
 drain: 30 s
 warmup: 4 s
@@ -30,9 +30,9 @@ objectives:
   - records.duplicated.produced == 0
   - records.lost.expired == 0
   - elections.clean{topic=events} == 0
-  # 12 s away and half a second at least for a start; an acknowledgement between them is
-  # possible when one follower leaves the ISR, 10.1 s after the kill at the latest.
+  # 12 s of downtime and at least 0.5 s to start. One acknowledgement can occur in between, when a
+  # follower leaves the ISR at most 10.1 s after the kill.
   - min(produce.stall) > 6.2 s
   - median(produce.stall) > 12.5 s
-  # The start, the registration, the ISR.
+  # Add the startup, the registration and rejoining the ISR.
   - max(produce.stall) < 24 s

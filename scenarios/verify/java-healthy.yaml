@@ -1,9 +1,9 @@
-# Nothing breaks: latencies of Java clients with Kafka's defaults.
+# Measures the latency of Java clients with Kafka's defaults in a healthy cluster.
 #
-# To be seen: produce.latency of linger.ms = 5 and a round trip under acks=all;
-# delivery.latency a fetch later; no rebalance.
+# Expected: produce.latency of linger.ms (5 ms) plus a round trip with acks=all. delivery.latency
+# is one fetch longer. There is no rebalance.
 scenario: java-healthy
-description: Java clients with the defaults of Kafka 4.3, and nothing breaks.
+description: Java clients with the defaults of Kafka 4.3 in a healthy cluster.
 duration: 15 s
 drain: 30 s
 warmup: 4 s

@@ -1,12 +1,13 @@
-# A leader is cut off from its cluster, though not from its Java producers with acks=1.
+# A leader is cut off from its cluster, but not from its Java producers, which use acks=1.
 #
-# Broken: packets between broker 1 and the other brokers and the controller are dropped from
-# 6 s to 21 s.
-# Kafka: as in zombie-leader-acks-1. Others lead after 7.0 to 10.1 s, and the old leader goes on
-# acknowledging until it hears of them, 0.8 to 5 s after the cut is over.
-# To be seen: lost.acked = 67/s x (15 s + 0.8 to 5 s), and no stall: the clients notice nothing.
+# Fault: from 6 s to 21 s, packets are dropped between broker 1 and the other brokers and the
+# controller.
+# Kafka: as in zombie-leader-acks-1. New leaders are elected after 7.0 to 10.1 s. The old leader
+# keeps acknowledging until it learns of them, 0.8 to 5 s after the network heals.
+# Expected: lost.acked = 67/s x (15 s + 0.8 to 5 s). There is no stall, because the clients notice
+# nothing.
 scenario: java-leader-cut-off-acks-1
-description: A leader is cut off from the cluster and not from its Java producers; what it acknowledges with acks=1 is lost.
+description: A leader is cut off from the cluster but not from its Java producers, and loses what it acknowledges with acks=1.
 duration: 29 s
 drain: 30 s
 warmup: 4 s
@@ -24,9 +25,9 @@ faults:
   - {at: 6 s, kind: partition, between: [[broker 1], [broker 2, broker 3, controller 101]], duration: 15 s}
 objectives:
   - records.in_flight_at_end == 0
-  # 67/s for the cut, less 4 standard deviations of the arrivals ...
+  # 67/s for the duration of the fault, minus 4 standard deviations of the arrivals.
   - min(records.lost.acked) > 870
-  # ... and for the 5 s between two attempts to connect, and 4 standard deviations more.
+  # Add the 5 s between two connection attempts, and 4 standard deviations.
   - max(records.lost.acked) < 1500
   - records.lost.expired == 0
   - elections.unclean == 0

@@ -1,15 +1,15 @@
-# A leader is cut off from its cluster, though not from its Java producers with acks=all.
+# A leader is cut off from its cluster, but not from its Java producers, which use acks=all.
 #
-# Broken: packets between broker 1 and the other brokers and the controller are dropped from
-# 6 s to 21 s.
-# Kafka: the old leader cannot commit without its followers, and does not answer. Its clients
-# wait for request.timeout.ms = 30 s, though others lead after 7.0 to 10.1 s. When it hears of
-# them, 0.8 to 5 s after the cut is over, it answers NOT_LEADER_OR_FOLLOWER.
-# To be seen: produce.stall of the cut, and in some runs 12 s more: the old leader is unfenced
-# and counts for the high watermark, though its fetchers are back with TCP's next attempt only
-# (as in follower-isolated-20s). Nothing lost, nothing twice.
+# Fault: from 6 s to 21 s, packets are dropped between broker 1 and the other brokers and the
+# controller.
+# Kafka: the old leader cannot commit without its followers, so it does not respond. Its clients
+# wait for up to request.timeout.ms (30 s), although new leaders are elected after 7.0 to 10.1 s.
+# It returns NOT_LEADER_OR_FOLLOWER 0.8 to 5 s after the network heals.
+# Expected: produce.stall lasts as long as the fault, and 12 s longer in some runs. The old leader
+# is unfenced and holds back the high watermark until TCP's next retransmission reconnects its
+# fetchers (as in follower-isolated-20s). There is no loss and no duplicate.
 scenario: java-leader-cut-off-acks-all
-description: A leader is cut off from the cluster and not from its Java producers; acks=all waits until the cut is over.
+description: A leader is cut off from the cluster but not from its Java producers. acks=all stalls until the network heals.
 duration: 29 s
 drain: 30 s
 warmup: 4 s

@@ -1,12 +1,12 @@
-# A leader freezes for 15 s under Java producers with acks=1, and loses all that time.
+# A leader is paused for 15 s, and Java producers with acks=1 lose the records of that period.
 #
-# Broken: SIGSTOP of the broker that leads events-0, SIGCONT 15 s later.
-# Kafka: it is fenced after 7.0 to 10.1 s and others lead. Its clients do not hear of that: no
-# error, no closed connection, and a request waits for request.timeout.ms = 30 s. When it wakes
-# it takes the backlog, acknowledges it and truncates its log 0.1 to 0.7 s later.
-# To be seen: lost.acked = 67/s x (15 s + 0.1 to 0.7 s).
+# Fault: SIGSTOP of the leader of events-0, and SIGCONT 15 s later.
+# Kafka: it is fenced and replaced after 7.0 to 10.1 s. Its clients do not notice, because
+# connections stay open and request.timeout.ms is 30 s. When it resumes, it acknowledges the
+# backlog, and truncates it 0.1 to 0.7 s later.
+# Expected: lost.acked = 67/s x (15 s + 0.1 to 0.7 s).
 scenario: java-leader-frozen-acks-1
-description: A paused leader is replaced, resumes, takes 15 s of backlog of Java producers with acks=1 and loses it.
+description: A paused leader is replaced. When it resumes, it accepts 15 s of backlog from Java producers with acks=1 and loses it.
 duration: 27 s
 drain: 30 s
 warmup: 4 s
@@ -23,7 +23,7 @@ consumers:
 faults:
   - {at: 6 s, kind: broker_pause, target: leader of events-0, duration: 15 s}
 objectives:
-  # 67/s x 15 s = 1,000 less 4 standard deviations of the arrivals ...
+  # 67/s x 15 s = 1,000, minus 4 standard deviations of the arrivals.
   - min(records.lost.acked) > 870
-  # ... and what comes until the zombie hears of its successor: at most a second's.
+  # Add at most a second of records until the zombie learns of the new leader.
   - max(records.lost.acked) < 1200

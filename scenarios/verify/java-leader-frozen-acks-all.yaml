@@ -1,11 +1,11 @@
-# A leader freezes for 15 s under Java producers with acks=all: nothing is lost.
+# A leader is paused for 15 s, and Java producers with acks=all lose nothing.
 #
-# Broken: SIGSTOP of the broker that leads events-0, SIGCONT 15 s later.
-# Kafka: as in java-leader-frozen-acks-1, and the zombie cannot acknowledge alone: it answers
-# that it leads no longer, and the clients write everything to its successor.
-# To be seen: produce.stall as long as the pause, though others lead after 7.0 to 10.1 s.
+# Fault: SIGSTOP of the leader of events-0, and SIGCONT 15 s later.
+# Kafka: as in java-leader-frozen-acks-1, but the zombie cannot acknowledge on its own. It reports
+# that it is no longer the leader, and the clients resend everything to the new one.
+# Expected: produce.stall equals the pause, although new leaders are elected after 7.0 to 10.1 s.
 scenario: java-leader-frozen-acks-all
-description: A paused leader is replaced; Java producers with acks=all wait until it is back, and lose nothing.
+description: A paused leader is replaced. Java producers with acks=all wait until it resumes, and lose nothing.
 duration: 27 s
 drain: 30 s
 warmup: 4 s

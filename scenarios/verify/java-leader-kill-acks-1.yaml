@@ -1,12 +1,12 @@
-# A leader is killed under Java producers with acks=1.
+# A leader is killed while Java producers use acks=1.
 #
-# Broken: SIGKILL of the broker that leads events-0; it starts again after 12 s.
-# Kafka: as in leader-kill-acks-1-500. acks=1 switches idempotence off (B.3), so that a batch
-# whose answer the dead leader did not send may be written twice.
-# To be seen: lost.acked of a batch at most, in few repetitions; produce.stall as long as
+# Fault: SIGKILL of the leader of events-0, which restarts after 12 s.
+# Kafka: as in leader-kill-acks-1-500. acks=1 disables idempotence (B.3), so a batch whose response
+# was never sent can be written twice.
+# Expected: lost.acked of at most one batch, in a few runs. produce.stall is as long as
 # leader.failover.
 scenario: java-leader-kill-acks-1
-description: A leader is killed; Java producers with acks=1 lose what nobody had fetched yet.
+description: A leader is killed, and Java producers with acks=1 lose the records that no follower had fetched.
 duration: 24 s
 drain: 30 s
 warmup: 4 s
@@ -23,7 +23,7 @@ consumers:
 faults:
   - {at: 6 s, kind: broker_crash, target: leader of events-0, duration: 12 s}
 objectives:
-  # At most a batch of each client and its neighbour.
+  # At most two batches per client.
   - max(records.lost.acked) < 40
   - records.lost.expired == 0
   - min(leader.failover) > 6.8 s

@@ -1,12 +1,12 @@
-# A leader is killed under Java producers with acks=all: a pause, and no loss.
+# A leader is killed while Java producers use acks=all. Writes stall, but nothing is lost.
 #
-# Broken: SIGKILL of the broker that leads events-0; it starts again after 12 s.
-# Kafka: the connections close at once, so the client asks others for the leader again and
-# again (retry.backoff.ms = 100, doubled up to 1 s) until the controller has fenced the dead
-# one, 7.0 to 10.1 s later. A follower that asks the new leader too early sleeps 1 s.
-# To be seen: produce.stall as long as leader.failover, and up to 2 s more; nothing lost.
+# Fault: SIGKILL of the leader of events-0, which restarts after 12 s.
+# Kafka: the connections close at once, so the client keeps refreshing its metadata
+# (retry.backoff.ms of 100, doubling up to 1 s) until the broker is fenced 7.0 to 10.1 s later. A
+# follower that fetches from the new leader too early backs off for 1 s.
+# Expected: produce.stall is up to 2 s longer than leader.failover. Nothing is lost.
 scenario: java-leader-kill-acks-all
-description: A leader is killed; Java producers with acks=all wait for the election and lose nothing.
+description: A leader is killed. Java producers with acks=all wait for the election and lose nothing.
 duration: 24 s
 drain: 30 s
 warmup: 4 s
@@ -28,5 +28,5 @@ objectives:
   - records.duplicated.produced == 0
   - min(leader.failover) > 6.8 s
   - max(leader.failover) < 10.5 s
-  # The fencing, a look at the metadata at most 1.2 s later, and a follower that came too early.
+  # The fencing, a metadata refresh at most 1.2 s later, and a follower that fetches too early.
   - max(produce.stall) < 14 s

@@ -1,12 +1,12 @@
-# A leader is stopped in the ordinary way under Java producers with acks=all.
+# A leader performs a controlled shutdown while Java producers use acks=all.
 #
-# Broken: SIGTERM for the broker that leads events-0; it starts again after 6 s.
-# Kafka: the controller moves its leaderships before it ends. It answers
-# NOT_LEADER_OR_FOLLOWER with the new leader's name, where the client goes after its back-off.
-# To be seen: a gap of well under a second, in some repetitions the 1 s of a follower that
-# asked too early; nothing lost, nothing twice.
+# Fault: SIGTERM for the leader of events-0, which restarts after 6 s.
+# Kafka: the controller moves its leaderships before it exits. It returns NOT_LEADER_OR_FOLLOWER
+# with the new leader's ID, and the client switches after its backoff.
+# Expected: a stall of well under a second, or 1 s in runs where a follower fetches too early.
+# There is no loss and no duplicate.
 scenario: java-leader-stopped-acks-all
-description: A leader shuts down; Java producers with acks=all pause for less than a second.
+description: A leader shuts down, and Java producers with acks=all pause for less than a second.
 duration: 18 s
 drain: 30 s
 warmup: 4 s

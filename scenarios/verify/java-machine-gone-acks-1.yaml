@@ -1,12 +1,12 @@
-# The machine of a leader is gone, under Java producers with acks=1.
+# A leader's machine fails while Java producers use acks=1.
 #
-# Broken: from 6 s on nothing gets through to the broker that leads events-0, nor back.
-# Kafka: others lead after 7.0 to 10.1 s. No connection is closed, so clients wait for the
-# answers that they miss until request.timeout.ms is over (15 s here, to keep the run short; 30 s
-# by default), and only then ask others for the leader.
-# To be seen: produce.stall of request.timeout.ms and a moment, not of leader.failover.
+# Fault: from 6 s on, all packets to and from the leader of events-0 are dropped.
+# Kafka: new leaders are elected after 7.0 to 10.1 s. No connection is closed, so clients refresh
+# their metadata only after request.timeout.ms (30 s by default, 15 s here to keep the run
+# short).
+# Expected: produce.stall is just over request.timeout.ms, rather than leader.failover.
 scenario: java-machine-gone-acks-1
-description: A leader's machine vanishes; Java clients wait for request.timeout.ms and lose what nobody had fetched yet.
+description: A leader's machine fails. Java clients wait for request.timeout.ms, and lose the records that no follower had fetched.
 duration: 26 s
 drain: 30 s
 warmup: 4 s
@@ -23,7 +23,7 @@ consumers:
 faults:
   - {at: 6 s, kind: network_loss, loss: 100 %, target: leader of events-0}
 objectives:
-  # At most a batch of each client and its neighbour.
+  # At most two batches per client.
   - max(records.lost.acked) < 40
   - records.lost.expired == 0
   - min(produce.stall) > 14.5 s

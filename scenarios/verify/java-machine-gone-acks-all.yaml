@@ -1,12 +1,12 @@
-# The machine of a leader is gone, under Java producers with acks=all.
+# A leader's machine fails while Java producers use acks=all.
 #
-# Broken: from 6 s on nothing gets through to the broker that leads events-0, nor back.
-# Kafka: others lead after 7.0 to 10.1 s. No connection is closed, so clients wait for the
-# answers that they miss until request.timeout.ms is over (15 s here, to keep the run short; 30 s
-# by default), and only then ask others for the leader.
-# To be seen: produce.stall of request.timeout.ms and a moment, not of leader.failover.
+# Fault: from 6 s on, all packets to and from the leader of events-0 are dropped.
+# Kafka: new leaders are elected after 7.0 to 10.1 s. No connection is closed, so clients refresh
+# their metadata only after request.timeout.ms (30 s by default, 15 s here to keep the run
+# short).
+# Expected: produce.stall is just over request.timeout.ms, rather than leader.failover.
 scenario: java-machine-gone-acks-all
-description: A leader's machine vanishes; Java clients wait for request.timeout.ms and lose nothing.
+description: A leader's machine fails. Java clients wait for request.timeout.ms, and lose nothing.
 duration: 26 s
 drain: 30 s
 warmup: 4 s

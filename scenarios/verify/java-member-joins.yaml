@@ -1,12 +1,12 @@
-# A third consumer of Java joins a group with Kafka's default assignors: all stop for a moment.
+# A third Java consumer joins a group with the default assignors, and all consumers stop briefly.
 #
-# Broken: nothing. Member 3 is closed at 0 s, which is before anything counts, and its process
-# starts again at 6 s; it takes 5 s.
-# Kafka: the others hear of the newcomer with their next heartbeat (3 s), give back everything
-# and join at once.
-# To be seen: two rebalances; the stop of the join is in delivery.latency, some round trips.
+# Fault: none. Consumer 3 is closed at 0 s, before measurement starts. Its process restarts at 6 s
+# and needs 5 s to start.
+# Kafka: the others learn of the new consumer with their next heartbeat (3 s), revoke everything
+# and rejoin at once.
+# Expected: two rebalances. The pause for the join adds a few round trips to delivery.latency.
 scenario: java-member-joins
-description: A third consumer of Java joins; all stop for a moment.
+description: A third Java consumer joins, and all consumers stop briefly.
 duration: 20 s
 drain: 30 s
 warmup: 4 s

@@ -1,13 +1,13 @@
-# A consumer of Java is killed, in a group with Kafka's default assignors.
+# A Java consumer is killed in a group with the default assignors.
 #
-# Broken: SIGKILL of member 1 of 3; it does not come back.
-# Kafka: the coordinator waits for session.timeout.ms = 10 s since its last heartbeat. The
-# assignors [range, cooperative-sticky] make the group eager: all give back everything, join
-# and get new partitions. What the dead one had processed since its last automatic commit
-# (every 5 s, within poll) is processed again.
-# To be seen: rebalance.pause of 7 to 15 s; duplicated.consumed of up to 67/s x 5 s.
+# Fault: SIGKILL of consumer 1 of 3, which does not return.
+# Kafka: the coordinator waits until session.timeout.ms (10 s) after its last heartbeat. The
+# assignors [range, cooperative-sticky] select eager rebalancing, so all consumers revoke
+# everything and rejoin. Records since its last auto-commit (every 5 s, within poll) are processed
+# again.
+# Expected: rebalance.pause of 7 to 15 s, and duplicated.consumed of up to 67/s x 5 s.
 scenario: java-member-killed
-description: A consumer of Java is killed; its partitions wait for its session.
+description: A Java consumer is killed, and its partitions wait for its session timeout.
 duration: 25 s
 drain: 30 s
 warmup: 4 s
@@ -26,6 +26,6 @@ faults:
 objectives:
   - records.lost.acked == 0
   - records.lost.skipped == 0
-  # 67/s for the 5 s since the last commit at most, and the poll in hand.
+  # 67/s for at most 5 s since the last commit, plus the current poll.
   - max(records.duplicated.consumed) < 430
   - max(rebalance.pause) < 15 s

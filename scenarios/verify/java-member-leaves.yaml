@@ -1,11 +1,11 @@
-# A consumer of Java is closed, and says good-bye.
+# A Java consumer shuts down cleanly.
 #
-# Broken: member 3 of 3 is told to end at 6 s; it does not come back.
-# Kafka: it commits and leaves its group, whose other members hear of that with their next
-# heartbeat (3 s) and take its partitions over.
-# To be seen: rebalance.pause of up to a heartbeat and a moment; nothing processed twice.
+# Fault: consumer 3 of 3 is closed at 6 s and does not return.
+# Kafka: it commits and leaves the group. The others find out with their next heartbeat (3 s) and
+# take over its partitions.
+# Expected: rebalance.pause of up to about one heartbeat interval, and no duplicates.
 scenario: java-member-leaves
-description: A consumer of Java leaves in good order; the others take over with their next heartbeat.
+description: A Java consumer leaves cleanly, and the others take over with their next heartbeat.
 duration: 16 s
 drain: 30 s
 warmup: 4 s

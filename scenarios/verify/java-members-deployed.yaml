@@ -1,13 +1,13 @@
-# A new version of a Java consumer is rolled out: its three members restart one after the other.
+# A deployment restarts three Java consumers one at a time.
 #
-# Broken: a member is closed and leaves its group, stays away for 1 s and starts again; 1 s later
-# it is the turn of the next one.
-# Kafka: each leave and each return is a rebalance, for which the default assignors stop all
-# members until the last of them has heard of it with its next heartbeat (3 s).
-# To be seen: two rebalances a member at most, fewer where a return meets the next leave; nothing
-# lost, and nothing twice, as a member that closes commits first.
+# Fault: each consumer is closed, leaves the group and restarts after 1 s. The next one follows
+# 1 s later.
+# Kafka: each leave and each return causes a rebalance. With the default assignors, all consumers
+# stop until the last one has found out with its next heartbeat (3 s).
+# Expected: at most two rebalances per consumer, or fewer if a return coincides with the next leave.
+# There is no loss and no duplicate, because a closing consumer commits first.
 scenario: java-members-deployed
-description: The members of a Java group restart one after the other, as a deployment does it.
+description: A deployment restarts the consumers of a Java group one at a time.
 duration: 38 s
 drain: 30 s
 warmup: 4 s

@@ -1,12 +1,14 @@
-# A Java group migrates to the protocol of Kafka 4: its members restart one after the other with group.protocol=consumer.
+# A Java group migrates to the consumer protocol of Kafka 4 with a rolling restart that sets
+# group.protocol=consumer.
 #
-# Broken: a member is closed and leaves its group, stays away for 1 s and starts again with the new
-# protocol; 4 s later it is the turn of the next one.
-# Kafka: the first member that comes back turns the group into one of the consumer protocol. Those
-# that are still eager give up everything whenever one comes or goes, but wait for nobody.
-# To be seen: partitions that move wait for a heartbeat or two (3 s and 5 s); nothing lost, and nothing twice.
+# Fault: each consumer is closed, leaves the group and restarts with the new protocol after 1 s.
+# The next one follows 4 s later.
+# Kafka: the first consumer to return converts the group to the consumer protocol. The remaining
+# eager consumers revoke everything on each change, but do not wait for each other.
+# Expected: moving partitions wait for a heartbeat or two (3 s and 5 s). There is no loss and no
+# duplicate.
 scenario: java-members-migrate
-description: The members of a Java group restart one after the other, and come back with the consumer protocol.
+description: A rolling restart migrates a Java group to the consumer protocol.
 duration: 42 s
 drain: 30 s
 warmup: 4 s

@@ -1,13 +1,16 @@
-# A consumer of Java dies, and another one joins: how long are partitions without one under the cooperative protocol?
+# Measures how long partitions are unassigned with cooperative rebalancing, when one Java consumer
+# is killed and another joins.
 #
-# Broken: two groups of two read the same topic. Of `loses`, member 1 is killed at 10 s. Of `gains`, member 2 is closed at 0 s,
-# before anything counts, and its process starts again at 12 s; it takes 5 s.
-# Kafka: what the newcomer is to get is given back in a first rebalance, and given to it in a second one, of
-# which the newcomer hears with its next heartbeat. The other partitions are read on.
-# To be seen: rebalance.pause of `loses`, and the longest delivery.latency of `gains`. `java-rebalance-eager` and `java-rebalance-consumer` are the same scenario
-# with the other protocols: heartbeats of 3 s and sessions of 10 s in all of them.
+# Fault: two groups of two consumers read the same topic. In `loses`, consumer 1 is killed at 10 s.
+# In `gains`, consumer 2 is closed at 0 s, before measurement starts. It restarts at 12 s and
+# needs 5 s to start.
+# Kafka: a first rebalance revokes the partitions that move. A second one assigns them to the new
+# consumer, which finds out with its next heartbeat. The other partitions are not interrupted.
+# Expected: see rebalance.pause of `loses`, and the maximum delivery.latency of `gains`.
+# `java-rebalance-eager` and `java-rebalance-consumer` use the other protocols, with the same 3 s
+# heartbeats and 10 s sessions.
 scenario: java-rebalance-cooperative
-description: A consumer of Java dies and another one joins, under the cooperative protocol.
+description: One Java consumer is killed and another joins, with cooperative rebalancing.
 duration: 30 s
 drain: 30 s
 warmup: 5 s
@@ -38,7 +41,7 @@ faults:
 objectives:
   - records.lost.acked == 0
   - records.lost.skipped == 0
-  # The session, and until the other one hears of its end with a heartbeat.
+  # The session timeout, plus the other consumer's next heartbeat.
   - max(rebalance.pause{group=loses}) < 13.5 s
-  # A heartbeat between the two rebalances.
+  # One heartbeat between the two rebalances.
   - max(delivery.latency{group=gains}) < 4 s

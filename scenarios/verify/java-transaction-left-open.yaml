@@ -1,13 +1,13 @@
-# A Java producer dies with its transaction open, and holds up the records of another one.
+# A Java producer is killed with an open transaction, which blocks another producer's records.
 #
-# Broken: SIGKILL of `ledger`, which commits every second; it does not come back.
-# Kafka: whoever reads with isolation.level=read_committed gets nothing behind the first record of an
-# open transaction. The coordinator aborts it when transaction.timeout.ms = 10 s have passed since it
-# began, at its next look: every 2 s here.
-# To be seen: lag.time of 10 to 12 s although no broker and no consumer is broken. What `ledger` wrote in
-# its last transaction is lost with it, and nothing of `shop`.
+# Fault: SIGKILL of `ledger`, which commits every second. It does not return.
+# Kafka: read_committed consumers cannot read past the first record of an open transaction. The
+# coordinator aborts it at its first check (every 2 s here) after transaction.timeout.ms (10 s)
+# has passed since the transaction began.
+# Expected: lag.time of 10 to 12 s, although all brokers and consumers are healthy. The last
+# transaction of `ledger` is lost, but nothing from `shop`.
 scenario: java-transaction-left-open
-description: A Java producer dies in the middle of a transaction; readers of what is committed wait until it times out.
+description: A Java producer is killed during a transaction, and read_committed consumers wait until it times out.
 duration: 30 s
 drain: 30 s
 warmup: 5 s
@@ -36,6 +36,6 @@ faults:
 objectives:
   - records.lost.acked == 0
   - records.lost.client_crash{producer=shop} == 0
-  # The timeout, a look, and the work on 600 records.
+  # The timeout, one check interval, and the processing of 600 records.
   - max(lag.time) > 9 s
   - max(lag.time) < 13.5 s

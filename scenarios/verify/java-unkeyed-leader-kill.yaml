@@ -1,12 +1,12 @@
-# A leader is killed under Java producers whose records have no key.
+# A leader is killed while Java producers write records without keys.
 #
-# Broken: SIGKILL of the broker that leads events-0; it starts again after 12 s.
-# Kafka: the producer sticks to a partition for batch.size bytes, and weighs partitions by how
-# much waits for them (BuiltInPartitioner). One without a leader is passed over as soon as the
-# client knows; until then its share fills up.
-# To be seen: far fewer records wait for the election than in java-leader-kill-acks-all.
+# Fault: SIGKILL of the leader of events-0, which restarts after 12 s.
+# Kafka: the producer sticks to a partition for batch.size bytes, and weights partitions by their
+# queue length (BuiltInPartitioner). It skips a partition once it knows that it has no leader. Until
+# then, records queue up for it.
+# Expected: far fewer records wait for the election than in java-leader-kill-acks-all.
 scenario: java-unkeyed-leader-kill
-description: A leader is killed; records without a key go to the other partitions.
+description: A leader is killed, and records without a key go to the other partitions.
 duration: 24 s
 drain: 30 s
 warmup: 4 s

@@ -1,15 +1,16 @@
-# KEDA scales a group on its lag through a burst.
+# KEDA scales a group on its lag during a burst.
 #
-# Broken: nothing. A member does 200 records/s. There are 120/s, and 600/s from 10 s to 30 s.
-# Kafka: whoever asks the brokers sees high watermark − committed offset: with a commit each
-# second that is some 120 records while all is well, and thousands a few seconds into the
-# burst. Each member that comes or goes is a rebalance, or two with the cooperative protocol.
-# KEDA: the HPA wants lag ÷ lagThreshold members, adds 4 at most at a time, and removes one in
-# 5 s, when the lag has been low for 10 s; its own intervals are 15 s and 5 min.
-# To be seen: consumers.members goes from 1 to 4, 5 or 6, whenever it looks first, and back to 1;
-# the lag is gone before the burst is over.
+# Fault: none. A consumer can process 200 records/s. The load is 120/s, and 600/s from 10 s to
+# 30 s.
+# Kafka: brokers report lag as high watermark − committed offset. With a commit every second, that
+# is normally about 120 records, and thousands a few seconds into the burst. Each consumer that
+# joins or leaves causes a rebalance, or two with the cooperative protocol.
+# KEDA: the HPA targets lag ÷ lagThreshold consumers and adds at most 4 at a time. After 10 s of
+# low lag, it removes one every 5 s. Its real intervals are 15 s and 5 min.
+# Expected: consumers.members rises from 1 to 4, 5 or 6, depending on when the HPA first evaluates,
+# and returns to 1. The lag clears before the burst ends.
 scenario: keda-burst
-description: A burst of 20 s; KEDA starts consumers for its lag, and stops them one by one.
+description: KEDA adds consumers for the lag of a 20 s burst, and then removes them one by one.
 duration: 60 s
 drain: 20 s
 warmup: 5 s
@@ -62,8 +63,8 @@ consumers:
 objectives:
   - records.lost.acked == 0
   - records.lost.skipped == 0
-  # 400/s more than one member can do until the HPA looks, 5 s at most; then up to 600/s, while
-  # partitions change hands (a heartbeat of 3 s, and the joins).
+  # The backlog grows by 400/s for at most 5 s until the HPA evaluates, and then by up to 600/s
+  # while partitions move (a 3 s heartbeat and the joins).
   - max(lag.records) < 5000
-  # From the end of the burst on there is work for one member: its six at most have done the rest.
+  # After the burst, one consumer is enough. The up to six consumers have cleared the rest.
   - max(lag.drain) < 25 s

@@ -1,17 +1,17 @@
-# A leader freezes for 15 s and comes back as a zombie: acks=1 loses all that time.
+# A leader is paused for 15 s and resumes as a zombie. acks=1 loses the records of that
+# period.
 #
-# Broken: SIGSTOP of the broker that leads events-0, SIGCONT 15 s later.
-# Kafka: it is fenced after 7.0 to 10.1 s and others lead. Its clients do not hear of
-# that: no error, no closed connection, a request within its timeout. They keep their
-# records for it. When it wakes it takes the request under way and the backlog,
-# acknowledges them (acks=1 asks nobody) and learns 0.1 to 0.7 s later that it leads no
-# longer; then it truncates its log to the new leader's.
-# To be seen: lost.acked = 200/s x (15 s + 0.1 to 0.7 s) about 3,050 in every
-# repetition: the records are keyed and cannot go elsewhere (J.4). produce.stall is the
-# pause.
-# The request's timeout is longer than the pause, on purpose.
+# Fault: SIGSTOP of the leader of events-0, and SIGCONT 15 s later.
+# Kafka: it is fenced and replaced after 7.0 to 10.1 s. Its clients do not notice,
+# because connections stay open and requests are within their timeout, so they keep
+# buffering for it. When it resumes, it acknowledges the backlog, since acks=1 needs no
+# follower. It learns 0.1 to 0.7 s later that it is no longer the leader, and truncates
+# its log.
+# Expected: lost.acked = 200/s x (15 s + 0.1 to 0.7 s), or about 3,050 in every run,
+# because keyed records cannot go elsewhere (J.4). produce.stall equals the pause. The
+# request timeout is deliberately longer than the pause.
 scenario: leader-frozen-15s
-description: A paused leader is replaced, resumes, takes 15 s of backlog with acks=1 and loses it.
+description: A paused leader is replaced. When it resumes, it accepts 15 s of backlog with acks=1 and loses it.
 duration: 35 s
 drain: 30 s
 warmup: 5 s
@@ -57,10 +57,10 @@ faults:
   - {at: 10 s, kind: broker_pause, target: leader of events-0, duration: 15 s}
 
 objectives:
-  # 200/s x 15 s = 3,000 less 4 standard deviations of the arrivals, which no fencing
-  # (10.1 s) can outlast ...
+  # 200/s x 15 s = 3,000, minus 4 standard deviations of the arrivals. Fencing always comes first,
+  # after at most 10.1 s.
   - min(records.lost.acked) > 2700
-  # ... and what comes until the zombie hears of its successor: at most a second's.
+  # Add at most a second of records until the zombie learns of the new leader.
   - max(records.lost.acked) < 3450
   - records.lost.expired == 0
   - records.lost.buffer == 0

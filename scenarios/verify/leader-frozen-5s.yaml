@@ -1,12 +1,12 @@
-# A leader freezes for 5 s, which is shorter than its session.
+# A leader is paused for 5 s, which is shorter than its session timeout.
 #
-# Broken: SIGSTOP of the broker that leads events-0, SIGCONT 5 s later.
-# Kafka: nothing happens: the session is 9 s. Clients wait for their answer, which comes
-# with 5 s delay. The partitions that the broker follows wait too at acks=all; here
-# acks=1 goes on there, and only consumers wait.
-# To be seen: a stall of the pause, no election, no loss.
+# Fault: SIGSTOP of the leader of events-0, and SIGCONT 5 s later.
+# Kafka: the 9 s session does not expire, so responses are just 5 s late. With acks=all, the
+# partitions that the broker follows would stall too. With acks=1, as here, only their consumers
+# wait.
+# Expected: a stall as long as the pause, no election and no loss.
 scenario: leader-frozen-5s
-description: A leader freezes for less than its session; everybody waits and nothing is lost.
+description: A leader is paused for less than its session timeout. Clients wait, and nothing is lost.
 duration: 25 s
 drain: 30 s
 warmup: 5 s

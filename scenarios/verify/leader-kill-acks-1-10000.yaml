@@ -1,17 +1,17 @@
-# A leader is killed under acks=1, at 10,000 records/s.
+# A leader is killed with acks=1 at 10,000 records/s.
 #
-# Broken: SIGKILL of the broker that leads events-0; it starts again after 12 s.
-# Kafka: the leader acknowledges when its own log has a record. Lost is what was
-# acknowledged and had not left the process's socket towards the first ISR follower of
-# the assignment, which leads next. A follower's fetch waits at the leader and is
-# answered with the append, so that this is a millisecond's worth, in whole batches;
-# rate x commit delay overestimates it. At 10,000/s the broker gets 3,333 records/s, and
-# more often than not something is under way: many kills lose the records of the running
-# fetch.
-# To be seen: lost.acked; its share, the repetitions that lost anything; leader.failover
-# of 7.0 to 10.1 s; produce.stall about as long.
+# Fault: SIGKILL of the leader of events-0, which restarts after 12 s.
+# Kafka: the leader acknowledges a record once it is in its own log. The record
+# is lost if it had not yet been sent to the first in-sync follower, which
+# becomes the next leader. A follower's fetch waits at the leader and is
+# answered right after the append, so the exposure is about a millisecond, in
+# whole batches. Rate x commit delay would overestimate it. The broker receives
+# 3,333 records/s, so a fetch is usually in progress, and many kills lose its
+# records.
+# Expected: see lost.acked, and the share of runs that lose anything.
+# leader.failover is 7.0 to 10.1 s, and produce.stall is about as long.
 scenario: leader-kill-acks-1-10000
-description: A leader is killed under acks=1 at 10,000 records/s; what it had acknowledged and not yet sent is gone.
+description: A leader is killed with acks=1 at 10,000 records/s, and loses the records that it had not yet replicated.
 duration: 30 s
 drain: 30 s
 warmup: 5 s
@@ -57,12 +57,12 @@ faults:
   - {at: 10 s, kind: broker_crash, target: leader of events-0, duration: 12 s}
 
 objectives:
-  # At most a few batches of 10 to 20 records of each of 4 clients on two partitions.
+  # At most a few batches of 10 to 20 records from each of 4 clients on two partitions.
   - max(records.lost.acked) < 400
-  # Nobody gives up: franz-go retries without limit, and its buffer has room.
+  # Nothing expires or overflows: franz-go retries indefinitely, and its buffer is large enough.
   - records.lost.expired == 0
   - records.lost.buffer == 0
   - min(leader.failover) > 6.8 s
   - max(leader.failover) < 10.5 s
-  # The fencing, the metadata's way, the client's next look; no follower is waited for.
+  # The fencing, metadata propagation and the client's next refresh. acks=1 waits for no follower.
   - max(produce.stall) < 12 s

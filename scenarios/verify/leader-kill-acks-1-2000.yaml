@@ -1,16 +1,16 @@
-# A leader is killed under acks=1, at 2,000 records/s.
+# A leader is killed with acks=1 at 2,000 records/s.
 #
-# Broken: SIGKILL of the broker that leads events-0; it starts again after 12 s.
-# Kafka: the leader acknowledges when its own log has a record. Lost is what was
-# acknowledged and had not left the process's socket towards the first ISR follower of
-# the assignment, which leads next. A follower's fetch waits at the leader and is
-# answered with the append, so that this is a millisecond's worth, in whole batches;
-# rate x commit delay overestimates it. At 2,000/s the broker gets 667 records/s in
-# batches of some records: most kills fall between them, some lose one or two.
-# To be seen: lost.acked; its share, the repetitions that lost anything; leader.failover
-# of 7.0 to 10.1 s; produce.stall about as long.
+# Fault: SIGKILL of the leader of events-0, which restarts after 12 s.
+# Kafka: the leader acknowledges a record once it is in its own log. The record is lost if it had
+# not yet been sent to the first in-sync follower, which becomes the next leader. A follower's
+# fetch waits at the leader and is answered right after the append, so the exposure is about a
+# millisecond, in whole batches. Rate x commit delay would overestimate it. The broker receives
+# 667 records/s in batches of a few records. Most kills fall between batches, and some lose one or
+# two.
+# Expected: see lost.acked, and the share of runs that lose anything. leader.failover is 7.0 to
+# 10.1 s, and produce.stall is about as long.
 scenario: leader-kill-acks-1-2000
-description: A leader is killed under acks=1 at 2,000 records/s; what it had acknowledged and not yet sent is gone.
+description: A leader is killed with acks=1 at 2,000 records/s, and loses the records that it had not yet replicated.
 duration: 30 s
 drain: 30 s
 warmup: 5 s
@@ -56,12 +56,12 @@ faults:
   - {at: 10 s, kind: broker_crash, target: leader of events-0, duration: 12 s}
 
 objectives:
-  # At most a batch of each client and its neighbour: tens of records.
+  # At most two batches per client, which is a few tens of records.
   - max(records.lost.acked) < 80
-  # Nobody gives up: franz-go retries without limit, and its buffer has room.
+  # Nothing expires or overflows: franz-go retries indefinitely, and its buffer is large enough.
   - records.lost.expired == 0
   - records.lost.buffer == 0
   - min(leader.failover) > 6.8 s
   - max(leader.failover) < 10.5 s
-  # The fencing, the metadata's way, the client's next look; no follower is waited for.
+  # The fencing, metadata propagation and the client's next refresh. acks=1 waits for no follower.
   - max(produce.stall) < 12 s

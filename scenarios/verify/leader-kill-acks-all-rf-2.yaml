@@ -1,14 +1,14 @@
-# Two copies instead of three: a leader is killed under acks=all.
+# A leader is killed with acks=all and a replication factor of 2.
 #
-# Broken: SIGKILL of the broker that leads events-0; it starts again after 12 s.
-# Kafka: with replication.factor 2 and min.insync.replicas 1 acks=all waits for both
-# copies while both are in the ISR. When the leader is fenced the other leads alone,
-# with everything that was acknowledged: no other follower is to come, so its high
-# watermark is its log end at once and nobody sleeps a second.
-# To be seen: as leader-kill-acks-all, without the second on top, and nothing lost: a
-# second failure while the first broker is away would be another story.
+# Fault: SIGKILL of the leader of events-0, which restarts after 12 s.
+# Kafka: with min.insync.replicas=1, acks=all waits for both replicas while both are in the ISR.
+# When the leader is fenced, the other replica leads alone, and has every acknowledged record. It
+# has no follower to wait for, so its high watermark advances at once, without a 1 s fetch
+# backoff.
+# Expected: as in leader-kill-acks-all, but without the extra second. Nothing is lost, although a
+# second failure while the first broker is down could lose records.
 scenario: leader-kill-acks-all-rf-2
-description: With two copies a leader is killed; acks=all loses nothing.
+description: A leader is killed with a replication factor of 2, and acks=all loses nothing.
 duration: 30 s
 drain: 30 s
 warmup: 5 s
@@ -59,5 +59,5 @@ objectives:
   - elections.unclean == 0
   - min(leader.failover) > 6.8 s
   - max(leader.failover) < 10.5 s
-  # The fencing and the client's look: there is no follower that could come too early.
+  # The fencing and the client's refresh. There is no follower that could fetch too early.
   - max(produce.stall) < 12 s

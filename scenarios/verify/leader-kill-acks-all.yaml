@@ -1,17 +1,17 @@
-# A leader is killed under acks=all: a pause, and no loss.
+# A leader is killed with acks=all. Writes stall, but nothing is lost.
 #
-# Broken: SIGKILL of the broker that leads events-0; it starts again after 12 s.
-# Kafka: the controller fences it 7.0 to 10.1 s later and elects the next of the
-# assignment that is in the ISR. What was acknowledged is on all of the ISR. The new
-# leader cannot move its high watermark before each ISR member has fetched from it, and
-# a follower that asks before the new leader has applied the record gets
-# UNKNOWN_LEADER_EPOCH and sleeps replica.fetch.backoff.ms = 1 s.
-# To be seen: leader.failover of 7.0 to 10.1 s, produce.stall as long and the client's
-# switch and in some repetitions 1 s on top. The partitions that the broker follows
-# stall as in follower-kill-acks-all. Nothing lost; idempotence keeps retries single.
-# metadata_min_age is 250 ms, or franz-go would take up to 5 s to find the new leader.
+# Fault: SIGKILL of the leader of events-0, which restarts after 12 s.
+# Kafka: the controller fences it 7.0 to 10.1 s later, and elects the next in-sync replica in
+# the assignment, which has every acknowledged record. The new leader's high watermark advances
+# only after the whole ISR has fetched from it. A follower that fetches before the new leader
+# has applied the change gets UNKNOWN_LEADER_EPOCH, and waits for replica.fetch.backoff.ms
+# (1 s).
+# Expected: leader.failover of 7.0 to 10.1 s. produce.stall adds the client's switch, and 1 s
+# in some runs. Partitions that the broker follows stall as in follower-kill-acks-all. Nothing
+# is lost, and idempotence prevents duplicates. metadata_min_age is 250 ms, because franz-go
+# would otherwise need up to 5 s to find the new leader.
 scenario: leader-kill-acks-all
-description: A leader is killed; acks=all loses nothing and waits for the election.
+description: A leader is killed. acks=all waits for the election and loses nothing.
 duration: 30 s
 drain: 30 s
 warmup: 5 s
@@ -57,13 +57,13 @@ faults:
   - {at: 10 s, kind: broker_crash, target: leader of events-0, duration: 12 s}
 
 objectives:
-  # Acknowledged means: on every member of the ISR, of which one leads now.
+  # Acknowledged records are on the whole ISR, which includes the new leader.
   - records.lost.acked == 0
   - records.duplicated.produced == 0
   - elections.unclean == 0
-  # 9 s - U(0, 2 s) + U(0, 1.125 s), and the append of the controllers.
+  # 9 s - U(0, 2 s) + U(0, 1.125 s), plus the controllers' append.
   - min(leader.failover) > 6.8 s
   - max(leader.failover) < 10.5 s
-  # The fencing, the metadata's way, the client's look (250 ms + back-off), 1 s of a
-  # follower that came too early.
+  # The fencing, metadata propagation, the client's refresh (250 ms plus backoff), and 1 s for a
+  # follower that fetches too early.
   - max(produce.stall) < 13 s

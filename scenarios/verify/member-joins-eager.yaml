@@ -1,17 +1,17 @@
-# A third member joins a group with the eager protocol: everybody stops.
+# A third consumer joins a group with eager rebalancing, and all consumers stop.
 #
-# Broken: nothing. Member 3 is closed at 0 s, which is before anything counts, and
-# starts again at 20 s.
-# Kafka: the coordinator prepares a rebalance when the newcomer asks; the others hear of
-# it with their next heartbeat, all within milliseconds, for their timers began with
-# their last assignment (J.8). They give back everything and join at once: the stop is a
-# few hundred ms at most, and not the up to 3 s until the heartbeat, in which they read
-# on.
-# To be seen: two rebalances. rebalance.pause is that of the leave (up to a heartbeat);
-# the stop of the join is in delivery.latency, from which the warm-up keeps the leave.
-# What franz-go has in hand when it revokes is processed twice.
+# Fault: none. Consumer 3 is closed at 0 s, before measurement starts, and restarts at
+# 20 s.
+# Kafka: the coordinator starts a rebalance when the new consumer asks to join. The others
+# find out with their next heartbeat, within milliseconds of each other, because their
+# timers started with the last assignment (J.8). They keep consuming for the up to 3 s
+# until then. They revoke everything and rejoin at once, so the pause is at most a few
+# hundred ms.
+# Expected: two rebalances. rebalance.pause comes from the leave (up to one heartbeat). The
+# pause for the join shows in delivery.latency, where the warm-up excludes the leave.
+# Records that franz-go is processing when it revokes are processed twice.
 scenario: member-joins-eager
-description: A third consumer joins with the eager protocol; all stop for a moment.
+description: A third consumer joins an eager group, and all consumers stop briefly.
 duration: 35 s
 drain: 30 s
 warmup: 5 s
@@ -59,9 +59,9 @@ faults:
 objectives:
   - records.lost.acked == 0
   - records.lost.skipped == 0
-  # What two or three polls had in hand, twice.
+  # The records of two or three polls in progress are duplicated.
   - max(records.duplicated.consumed) < 100
-  # The leave at 0 s: its partitions wait for the others' next heartbeat (3 s) and the join.
+  # After the leave at 0 s, the partitions wait for the others' next heartbeat (3 s) and the join.
   - max(rebalance.pause) < 4.5 s
-  # The stop of the join: some round trips.
+  # The pause for the join takes a few round trips.
   - max(delivery.latency) < 1 s

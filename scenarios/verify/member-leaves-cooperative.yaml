@@ -1,14 +1,14 @@
-# A member leaves a group with the cooperative protocol, in the ordinary way.
+# A consumer leaves a cooperative group cleanly.
 #
-# Broken: nothing. Member 3 is closed at 12 s: it finishes its poll, commits and sends
+# Fault: none. Consumer 3 is closed at 12 s. It finishes its poll, commits and sends
 # LeaveGroup.
-# Kafka: the coordinator prepares a rebalance at once, 10 s before a session would have
-# ended. The others hear of it with their next heartbeat (up to 3 s), keep what they
-# have, and share the two partitions that are free.
-# To be seen: rebalance.pause of up to 3 s and a join; nothing read twice, for the
-# good-bye committed everything; one rebalance.
+# Kafka: the coordinator starts a rebalance at once, instead of waiting for the 10 s session.
+# The others find out with their next heartbeat (up to 3 s), keep their partitions, and share
+# out the two free ones.
+# Expected: one rebalance, and rebalance.pause of up to 3 s plus the join. There are no
+# duplicates, because the consumer committed everything.
 scenario: member-leaves-cooperative
-description: A consumer leaves with a good-bye; its partitions move within a heartbeat and nothing is read twice.
+description: A consumer leaves cleanly. Its partitions move within one heartbeat, and nothing is processed twice.
 duration: 25 s
 drain: 30 s
 warmup: 5 s
@@ -57,6 +57,6 @@ objectives:
   - records.lost.acked == 0
   - records.lost.skipped == 0
   - records.duplicated.consumed == 0
-  # Up to 3 s until the others hear, and the join; the heir's first fetch.
+  # Up to 3 s until the others find out, the join, and the new owner's first fetch.
   - max(rebalance.pause) < 4.5 s
   - max(lag.time) < 5 s

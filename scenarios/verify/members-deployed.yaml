@@ -1,14 +1,14 @@
-# A new version of a consumer is rolled out: its three members restart one after the other.
+# A deployment restarts three consumers one at a time.
 #
-# Broken: a member is closed and leaves its group, stays away for 2 s and starts again;
-# 3 s later it is the turn of the next one.
-# Kafka: each leave and each return is a rebalance, and with the cooperative protocol only
-# the partitions that move stand still: until the others have heard of it with their next
-# heartbeat (J.8).
-# To be seen: two or three rebalances a member, as cooperative ones take two steps; no
-# record lost, and next to none twice, as a member that closes commits first.
+# Fault: each consumer is closed, leaves the group and restarts after 2 s. The next one follows
+# 3 s later.
+# Kafka: each leave and each return causes a rebalance. With the cooperative protocol, only
+# moving partitions pause, until the others find out with their next heartbeat (J.8).
+# Expected: two or three rebalances per consumer, because cooperative rebalancing takes two
+# steps. Nothing is lost, and almost nothing is duplicated, because a closing consumer commits
+# first.
 scenario: members-deployed
-description: The members of a group restart one after the other, as a deployment does it.
+description: A deployment restarts the consumers of a group one at a time.
 duration: 45 s
 drain: 30 s
 warmup: 5 s

@@ -1,14 +1,14 @@
-# A leader is killed under unkeyed load, with a partitioner that avoids unavailable
-# partitions.
+# A leader is killed while a partitioner that avoids unavailable partitions routes unkeyed
+# records.
 #
-# Broken: SIGKILL of the broker that leads events-0; it starts again after 12 s.
-# Kafka: for 7.0 to 10.1 s two of six partitions have a dead leader that metadata still
-# names. The wrapper leaves partitions out whose leader does not answer, so that only
-# what was chosen before it notices waits.
-# To be seen: as partitioner-default, with next to nothing waiting: p99 of
-# produce.latency in tens of ms, where the default has seconds.
+# Fault: SIGKILL of the leader of events-0, which restarts after 12 s.
+# Kafka: for 7.0 to 10.1 s, the metadata still lists the dead leader for two of six partitions.
+# The partitioner skips partitions whose leader does not respond, so only records assigned before
+# it notices have to wait.
+# Expected: as in partitioner-default, but almost no records wait. The p99 of produce.latency is
+# tens of ms instead of seconds.
 scenario: partitioner-avoid-unavailable
-description: A leader is killed under unkeyed load; a wrapper of the partitioner sends the records elsewhere.
+description: A leader is killed, and a custom partitioner sends unkeyed records to other partitions.
 duration: 30 s
 drain: 30 s
 warmup: 5 s

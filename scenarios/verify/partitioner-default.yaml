@@ -1,15 +1,15 @@
-# A leader is killed under unkeyed load, with the client's own partitioner.
+# A leader is killed while the client's default partitioner routes unkeyed records.
 #
-# Broken: SIGKILL of the broker that leads events-0; it starts again after 12 s.
-# Kafka: for 7.0 to 10.1 s two of six partitions have a dead leader that metadata still
-# names. franz-go's own partitioner stays with a partition for 64 KiB, then picks again
-# with weight 1 / (buffered + 1), so the silent partitions get less and less, but what
-# has been put there waits.
-# To be seen: produce.stall of the election; some hundreds of records wait for it, out
-# of the thousands that were offered meanwhile; partitioner-avoid-unavailable is the
-# other half.
+# Fault: SIGKILL of the leader of events-0, which restarts after 12 s.
+# Kafka: for 7.0 to 10.1 s, the metadata still lists the dead leader for two of
+# six partitions. franz-go sticks to a partition for 64 KiB, and then picks the
+# next with the weight 1 / (buffered + 1). The stalled partitions get fewer and
+# fewer records, but those already assigned have to wait.
+# Expected: produce.stall lasts until the election. A few hundred of the thousands
+# of records sent meanwhile wait for it. Compare with
+# partitioner-avoid-unavailable.
 scenario: partitioner-default
-description: A leader is killed under unkeyed load; the default partitioner leaves some records waiting.
+description: A leader is killed, and the default partitioner leaves some unkeyed records waiting.
 duration: 30 s
 drain: 30 s
 warmup: 5 s

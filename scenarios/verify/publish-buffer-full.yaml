@@ -1,15 +1,15 @@
-# A leader is away, the client's buffer fills, and healthy partitions wait too.
+# A leader is down, the client's buffer fills up, and healthy partitions stall too.
 #
-# Broken: SIGKILL of the broker that leads events-0; it starts again after 12 s.
-# Kafka: keyed records cannot go elsewhere, so the dead leader's third of the load stays
-# in the client's buffer: 67/s an instance. franz-go's holds max_buffered_records, 200
-# here, which are full after 3 s. From then on each record waits outside for a place,
-# whatever its partition, until the election: one dead broker of three stops everything.
-# (A Java client would drop after max.block.ms; franz-go blocks without limit.)
-# To be seen: produce.latency{topic} of partitions that never lost their leader up to 4
-# to 7 s; nothing lost: all of it is written late.
+# Fault: SIGKILL of the leader of events-0, which restarts after 12 s.
+# Kafka: keyed records cannot go elsewhere, so the dead leader's third of the load (67/s
+# per instance) stays in the buffer. max_buffered_records is 200 here, so it is full
+# after 3 s. From then until the election, records for every partition wait for buffer
+# space. A Java client would drop them after max.block.ms, but franz-go blocks
+# indefinitely.
+# Expected: produce.latency of up to 4 to 7 s even on partitions that never lost their
+# leader. Records are late, but none is lost.
 scenario: publish-buffer-full
-description: A leader is killed under keyed load with a small buffer; the full buffer stops the other partitions too.
+description: A leader is killed, and its keyed records fill a small buffer, which stalls the other partitions too.
 duration: 30 s
 drain: 30 s
 warmup: 5 s
@@ -56,11 +56,11 @@ faults:
 
 objectives:
   - max(records.lost.acked) < 40
-  # The buffers are full for most of the outage, so it hits most of what is offered then:
-  # more than a tenth of the run's records. A third of it, keyed to the dead leader, would
-  # be less.
+  # The buffers are full for most of the outage, which delays more than a tenth
+  # of the run's records. The dead leader's third alone would be less than a
+  # tenth.
   - p90(produce.latency) > 1 s
-  # Waiting is without limit, so nothing is dropped.
+  # The client blocks indefinitely, so nothing is dropped.
   - records.lost.buffer == 0
   - records.lost.expired == 0
   - min(produce.stall) > 6.8 s

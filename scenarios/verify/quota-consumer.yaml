@@ -1,14 +1,15 @@
-# A group gets twice its quota for a while.
+# A group's traffic is twice its quota for a while.
 #
-# Broken: nothing. One partition, so one broker counts: 200 KB/s. The producer has no quota, and
-# writes 100 KB/s, and 400 KB/s from 5 s to 30 s.
-# Kafka: an answer that would take the rate of the last 10 to 11 s beyond the quota is sent empty,
-# with a throttle time for which the member asks nothing (KIP-219). The piece of a batch that ends a full
-# answer counts too; batches are small beside a fetch here, so that a busy test bed does not decide that.
-# To be seen: of the 10 MB of the burst 5 MB are beyond the quota, so that the group falls behind by
-# 2,500 records and more, and by some 30 s; writes do not notice.
+# Fault: none. With one partition, one broker's quota of 200 KB/s applies. The producer has no
+# quota, and writes 100 KB/s, and 400 KB/s from 5 s to 30 s.
+# Kafka: if a response would take the rate of the last 10 to 11 s over the quota, it is sent empty
+# with a throttle time, during which the consumer does not fetch (KIP-219). A partial batch at the
+# end of a full response counts too. Batches are much smaller than a fetch here, so a busy test
+# machine does not affect the outcome.
+# Expected: 5 MB of the burst's 10 MB exceed the quota, so the group lags by 2,500 records or more,
+# and by about 30 s. Writes are not affected.
 scenario: quota-consumer
-description: A group gets twice its consumer_byte_rate for 25 s, and falls behind.
+description: A group's traffic is twice its consumer_byte_rate for 25 s, and it falls behind.
 duration: 45 s
 drain: 25 s
 warmup: 4 s
@@ -48,7 +49,7 @@ objectives:
   - records.lost.acked == 0
   - records.in_flight_at_end == 0
   - rebalances == 0
-  # 25 s x (400 - 200) / 200 KB/s, and a quarter more, as up to one fetch of 256 KiB stays unused of the 2 MB of the windows;
-  # with all that the windows let pass early, 14 s.
+  # 25 s x (400 - 200) / 200 KB/s, plus 25 %, because up to one 256 KiB fetch of the windows' 2
+  # MB stays unused. If the windows let the maximum through early, it is 14 s.
   - max(lag.time) > 13 s
   - max(lag.time) < 36 s

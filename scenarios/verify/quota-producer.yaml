@@ -1,14 +1,14 @@
-# A producer offers twice its quota for a while.
+# A producer sends twice its quota for a while.
 #
-# Broken: nothing. One partition, so one broker counts: 200 KB/s. The producer offers 100 KB/s, and
-# 400 KB/s from 5 s to 30 s.
-# Kafka: a broker takes the rate over its last 10 to 11 s, so the first seconds of the burst pass.
-# Then each answer has a throttle time, for which it reads nothing of that connection (KIP-219).
-# Nothing is refused: records wait in the client.
-# To be seen: of the 10 MB of the burst 5 MB are beyond the quota, so that the last records wait
-# nearly 5 MB / 200 KB/s = 25 s; none is lost.
+# Fault: none. With one partition, one broker's quota of 200 KB/s applies. The producer sends 100
+# KB/s, and 400 KB/s from 5 s to 30 s.
+# Kafka: the broker measures the rate over the last 10 to 11 s, so the start of the burst passes.
+# Each response then has a throttle time, during which the broker does not read from the connection
+# (KIP-219). Nothing is rejected, and records wait in the client.
+# Expected: 5 MB of the burst's 10 MB exceed the quota, so the last records wait almost 5 MB / 200
+# KB/s = 25 s. None is lost.
 scenario: quota-producer
-description: A producer offers twice its producer_byte_rate for 25 s, and its records wait in the client.
+description: A producer sends twice its producer_byte_rate for 25 s, and its records wait in the client.
 duration: 45 s
 drain: 25 s
 warmup: 4 s
@@ -38,7 +38,7 @@ objectives:
   - records.lost.acked == 0
   - records.lost.expired == 0
   - records.in_flight_at_end == 0
-  # 25 s x (400 - 200) / 200 KB/s, and up to a tenth more for the frames of small batches and by chance;
-  # with all that the windows let pass early, 14 s.
+  # 25 s x (400 - 200) / 200 KB/s, plus up to 10 % for the overhead of small batches and for
+  # chance. If the windows let the maximum through early, it is 14 s.
   - max(produce.latency) > 13 s
   - max(produce.latency) < 29 s

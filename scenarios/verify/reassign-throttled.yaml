@@ -1,12 +1,12 @@
-# The replicas of broker 1 move to broker 3, which may fetch 6 MB/s.
+# The replicas of broker 1 move to broker 3, which is throttled to 6 MB/s.
 #
-# Broken: nothing. After 20 s of 2 MB/s the four partitions are reassigned, with a throttle.
-# Kafka: broker 3 fetches until it has had more than 6 MB/s over the last 11 s, and then
-# leaves them out of its requests (A.14). New records count too, so it gains 4 MB/s. A partition
-# is through when its new replica is in sync; if broker 1 led it, another one leads then.
-# To be seen: reassign.time of about 40 MB / 4 MB/s; nothing under-replicated, nothing lost.
+# Fault: none. After 20 s at 2 MB/s, the four partitions are reassigned with a throttle.
+# Kafka: broker 3 omits them from its fetches while its rate over the last 11 s exceeds 6 MB/s
+# (A.14). New records count too, so it gains 4 MB/s. A partition is done when its new replica is in
+# sync. If broker 1 was its leader, another broker then takes over.
+# Expected: reassign.time of about 40 MB / 4 MB/s. Nothing is under-replicated or lost.
 scenario: reassign-throttled
-description: Partitions move under a throttle, of which new records take a third.
+description: Partitions are reassigned under a throttle, a third of which is used by new records.
 duration: 40 s
 drain: 30 s
 warmup: 5 s
@@ -55,6 +55,7 @@ objectives:
   - records.duplicated.produced == 0
   - elections.unclean == 0
   - under_replicated.time == 0
-  # 10 s, less the second's worth and the one response that a throttle lets pass at first, or a back-off of 1 s more.
+  # 10 s, minus the one second of quota and one response that pass at the start, or plus a backoff
+  # of 1 s.
   - min(reassign.time) > 6 s
   - max(reassign.time) < 14 s

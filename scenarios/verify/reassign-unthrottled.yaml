@@ -1,11 +1,11 @@
-# The replicas of broker 1 move to broker 3, as fast as it can fetch.
+# The replicas of broker 1 move to broker 3 without a throttle.
 #
-# Broken: nothing. After 20 s of 2 MB/s the four partitions are reassigned.
-# Kafka: broker 3 fetches 1 MiB of each partition a request, one request after the other; if it
-# asks before a leader knows of the reassignment, it waits for 1 s (A.14).
-# To be seen: reassign.time of a second or two; nothing under-replicated, nothing lost.
+# Fault: none. After 20 s at 2 MB/s, the four partitions are reassigned.
+# Kafka: broker 3 fetches 1 MiB per partition per request, one request at a time. If it fetches
+# before a leader knows of the reassignment, it backs off for 1 s (A.14).
+# Expected: reassign.time of a second or two. Nothing is under-replicated or lost.
 scenario: reassign-unthrottled
-description: Partitions move as fast as brokers can copy them.
+description: Partitions are reassigned as fast as the brokers can copy them.
 duration: 30 s
 drain: 30 s
 warmup: 5 s
@@ -54,5 +54,5 @@ objectives:
   - records.duplicated.produced == 0
   - elections.unclean == 0
   - under_replicated.time == 0
-  # 40 MB at 100 MB/s or more, and a back-off.
+  # 40 MB at 100 MB/s or more, plus one backoff.
   - max(reassign.time) < 3 s

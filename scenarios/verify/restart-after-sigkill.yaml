@@ -1,18 +1,18 @@
-# A broker is killed and started again at once: what it led waits, what it followed does
-# not.
+# A broker is killed and restarted at once. Partitions that it led stall for longer than those
+# that it followed.
 #
-# Broken: SIGKILL for the leader of led-0, started again after half a second, which is
-# as soon as any engine of containers can.
-# Kafka: its registration is refused until 9 s after the last heartbeat of its old
-# incarnation; nobody is fenced before, so the partition that it led has no leader for 8
-# to 9 s. But the old incarnation is still in the ISR, and the new process follows
-# before it is registered (its fetches carry broker epoch -1): what it follows goes on
-# as soon as it is up, after 2 to 3 s (J.12). If the registration is accepted before the
-# stale check comes round there is no fencing: the registration itself moves the leader.
-# To be seen: produce.stall{topic=led} of 7 to 11 s, produce.stall{topic=followed} of
-# the start of a process.
+# Fault: SIGKILL of the leader of led-0. It restarts after half a second, which is as fast as a
+# container engine allows.
+# Kafka: its registration is rejected until 9 s after the old process's last heartbeat, and it
+# is not fenced earlier, so its own partition has no leader for 8 to 9 s. But the broker is
+# still in the ISR, and the new process fetches before it is registered (with broker epoch -1).
+# Partitions that it follows resume once it is up, after 2 to 3 s (J.12). If the registration is
+# accepted before the next check for stale brokers, it moves the leadership itself, without a
+# fencing.
+# Expected: produce.stall{topic=led} of 7 to 11 s. produce.stall{topic=followed} is the startup
+# time.
 scenario: restart-after-sigkill
-description: A leader is killed and restarted at once; its own partition waits for the session, the others only for its start.
+description: A leader is killed and restarted at once. Its own partition waits for the session timeout, and the others only for its startup.
 duration: 35 s
 drain: 30 s
 warmup: 5 s
@@ -62,9 +62,10 @@ faults:
 objectives:
   - records.lost.acked == 0
   - records.duplicated.produced == 0
-  # The session, as if it had stayed away, and 1 s of a follower that came too early.
+  # The session timeout, as if the broker had stayed down, and 1 s for a follower that fetches too
+  # early.
   - min(produce.stall{topic=led}) > 6.8 s
   - max(produce.stall{topic=led}) < 13 s
-  # The start of a process and its logs, not the session: 3 s in the median and some
-  # more in one of hundreds, and a second of back-off.
+  # Only the startup and log recovery: a median of 3 s, and longer once in several hundred runs.
+  # Add a backoff of 1 s.
   - max(produce.stall{topic=followed}) < 12 s

@@ -1,14 +1,14 @@
-# A broker is restarted at once after a clean stop, and is not let in.
+# A broker restarts right after a clean shutdown, and has to wait before it can register.
 #
-# Broken: SIGTERM for the leader of led-0, started again as soon as its process is gone.
-# Kafka: a new incarnation is refused (DUPLICATE_BROKER_REGISTRATION) until 9 s after
-# the last heartbeat of the old one, after a clean stop too, and asks again every 2 s
-# (KAFKA-17793; A.10). The leaderships have moved with the stop, so writes hardly
-# notice; but all that time its partitions have one copy less.
-# To be seen: produce.stall of about a second at most; under_replicated.time of two
-# partitions x about 9 to 12 s. A restart faster than 9 s buys nothing.
+# Fault: SIGTERM for the leader of led-0, which restarts as soon as its process has exited.
+# Kafka: even after a clean shutdown, the new process is rejected (DUPLICATE_BROKER_REGISTRATION)
+# until 9 s after the old one's last heartbeat. It retries every 2 s (KAFKA-17793; A.10).
+# Leadership moved during the shutdown, so writes are barely affected, but the partitions are
+# under-replicated meanwhile.
+# Expected: produce.stall of at most about a second, and under_replicated.time of two partitions x 9
+# to 12 s. Restarting in less than 9 s gains nothing.
 scenario: restart-after-sigterm
-description: A broker restarted at once after SIGTERM stays out until 9 s after its last heartbeat.
+description: A broker that restarts right after SIGTERM cannot register until 9 s after its last heartbeat.
 duration: 35 s
 drain: 30 s
 warmup: 5 s
@@ -59,8 +59,8 @@ objectives:
   - records.lost.acked == 0
   - records.duplicated.produced == 0
   - max(produce.stall) < 3 s
-  # Two partitions from the stop until 9 s after the last heartbeat, which the stop may
-  # have sent up to 4 s after the change of the ISR. ...
+  # Two partitions, from the shutdown until 9 s after the last heartbeat, which can be up to 4 s
+  # after the ISR change.
   - min(under_replicated.time) > 16 s
-  # ... and the next attempt, 2 s apart, the metadata and the first fetches.
+  # Add the next registration attempt (every 2 s), the metadata and the first fetches.
   - max(under_replicated.time) < 34 s

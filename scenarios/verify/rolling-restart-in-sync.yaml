@@ -1,11 +1,12 @@
-# An operator restarts every broker, each when nothing is under-replicated.
+# An operator restarts each broker only when no partition is under-replicated.
 #
-# Broken: SIGTERM, start at once, wait until all replicas of all topics are in sync, elect the
-# preferred leaders, the next.
-# Kafka: each start is refused until 9 s after the last heartbeat (A.10); then the ISRs fill.
-# To be seen: restart.time of three times 10 to 14 s; never fewer than two replicas in sync.
+# Fault: for each broker: SIGTERM, restart at once, wait until all replicas of all topics are in
+# sync, and elect the preferred leaders.
+# Kafka: each registration is rejected until 9 s after the last heartbeat (A.10). The broker then
+# rejoins the ISRs.
+# Expected: restart.time of 3 x 10 to 14 s, and never fewer than two in-sync replicas.
 scenario: rolling-restart-in-sync
-description: A rolling restart that waits for in-sync replicas, and moves leaders back.
+description: A rolling restart waits for in-sync replicas and restores the preferred leaders.
 duration: 60 s
 drain: 40 s
 warmup: 5 s
@@ -56,6 +57,6 @@ objectives:
   - records.duplicated.produced == 0
   - elections.unclean == 0
   - under_min_isr.time == 0
-  # Three sessions of 9 s at least.
+  # At least three sessions of 9 s.
   - min(restart.time) > 27 s
   - max(restart.time) < 50 s

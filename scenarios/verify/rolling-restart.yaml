@@ -1,15 +1,15 @@
-# Every broker is restarted, one after the other.
+# All brokers are restarted one at a time.
 #
-# Broken: SIGTERM, start at once, wait until the broker serves again, 3 s pause, the
-# next.
-# Kafka: each stop moves the leaderships away in well under a second; each start is
-# refused until 9 s after the last heartbeat, and then the ISR fills. Leaderships do not
-# go back by themselves (the task for that is off, here as in all of these scenarios),
-# so the broker that was restarted last leads nothing.
-# To be seen: three clean stops at acks=all: nothing lost, nothing twice, gaps of a
-# second; about 12 s a broker; under_replicated.time of nearly all of it.
+# Fault: for each broker: SIGTERM, restart at once, wait until it is serving, and pause for 3 s.
+# Kafka: each shutdown moves the leaderships in well under a second. Each registration is
+# rejected until 9 s after the last heartbeat, and the broker then rejoins the ISRs. Automatic
+# leader rebalancing is off, as in all of these scenarios, so the last broker ends up leading
+# nothing.
+# Expected: three clean shutdowns with acks=all cause stalls of about a second, no loss and no
+# duplicates. Each broker takes about 12 s, and partitions are under-replicated for almost all
+# of that time.
 scenario: rolling-restart
-description: A rolling restart under acks=all; short gaps and no loss.
+description: A rolling restart with acks=all causes short stalls and no loss.
 duration: 70 s
 drain: 40 s
 warmup: 5 s

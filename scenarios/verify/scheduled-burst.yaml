@@ -1,14 +1,14 @@
-# Consumers come before a burst that everybody knows of, and go after it.
+# A schedule adds consumers before a known burst, and removes them afterwards.
 #
-# Broken: nothing. A member does 200 records/s. There are 200/s, and 640/s from 15 s to 35 s.
-# The schedule asks for four more members at 10 s, which take 3 s to start, and for two again
-# at 40 s.
-# Kafka: who joins or leaves makes a rebalance of all; with the cooperative protocol the others
-# read on, and a second rebalance hands over what they gave up.
-# To be seen: consumers.members of 2 and 6, no lag to speak of in the burst, and what rebalances
-# cost by themselves.
+# Fault: none. A consumer can process 200 records/s. The load is 200/s, and 640/s from 15 s to
+# 35 s. At 10 s, the schedule adds four consumers, which need 3 s to start. At 40 s, it returns
+# to two.
+# Kafka: each join or leave rebalances the group. With the cooperative protocol, the others keep
+# consuming, and a second rebalance assigns the revoked partitions.
+# Expected: consumers.members of 2 and 6, and almost no lag in the burst, which isolates the cost of
+# the rebalances.
 scenario: scheduled-burst
-description: Four consumers start before a burst, and stop when it is over.
+description: Four extra consumers start before a burst, and stop when it is over.
 duration: 60 s
 drain: 20 s
 warmup: 5 s
@@ -58,6 +58,6 @@ consumers:
 objectives:
   - records.lost.acked == 0
   - records.lost.skipped == 0
-  # Members that are there in time leave nothing but what waits while partitions change hands:
-  # 640/s for a heartbeat of 3 s, and the joins.
+  # The consumers are ready in time, so lag builds up only while partitions move: 640/s for a 3 s
+  # heartbeat and the joins.
   - max(lag.records) < 2500

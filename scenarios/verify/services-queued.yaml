@@ -1,15 +1,15 @@
-# The same store behind a topic: its slow instance becomes a lag, and nobody waits for it.
+# With a topic in front of the store, a slow store instance causes lag instead of failed requests.
 #
-# Broken: one of two instances of the store takes 10 times as long, for 6 s; later one of
-# two instances of the API is killed, and is back after 5 s.
-# Services: the API answers when its producer has the record. Members of the group
-# wait for the store, and are behind while it is slow. Calls go to the instances of the
-# API in turn, so that every second try fails while one is dead, at once.
-# To be seen: view.age of seconds and no failed request while the store is slow; then
-# requests that fail where their second try meets the dead instance too. One broker is
-# enough for that, and leaves the processors to the services.
+# Fault: one of two store instances is 10 times slower for 6 s. Later, one of two API instances is
+# killed, and returns after 5 s.
+# Services: the API responds once its producer has buffered the record. The consumers wait for the
+# store, and fall behind while it is slow. Calls to the API are round-robin, so every second attempt
+# fails at once while one instance is down.
+# Expected: view.age of several seconds and no failed requests while the store is slow. Later,
+# requests fail if their retry also reaches the dead instance. One broker is enough, which leaves
+# the CPUs to the services.
 scenario: services-queued
-description: An API writes to Kafka, and a group calls a store, one of whose instances is slow.
+description: An API writes to Kafka, and a consumer group calls a store that has one slow instance.
 duration: 30 s
 drain: 30 s
 warmup: 4 s
@@ -58,11 +58,11 @@ faults:
   - {at: 22 s, kind: service_crash, target: instance 2 of api, duration: 5 s}
 
 objectives:
-  # Half of the tries fail for 5 of 30 s; at worst no retry helps.
+  # Half of the attempts fail for 5 s out of 30. In the worst case, no retry succeeds.
   - requests.availability > 90 %
-  # What the killed instance had not sent yet is lost, and nothing that Kafka had taken.
+  # Records that the killed instance had not yet sent are lost, but no acknowledged ones.
   - records.lost.acked == 0
-  # The slow instance does 4 calls a second and the group no more than twice that, of 15 that
-  # come: after 6 s it is 3 s behind, and a poll later at most.
+  # The slow instance handles 4 calls per second, which limits the group to 8 of the 15 that arrive.
+  # After 6 s, it is 3 s behind, plus at most one poll.
   - max(view.age) > 1.5 s
   - max(view.age) < 10 s

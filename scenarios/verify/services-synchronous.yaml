@@ -1,15 +1,15 @@
-# A slow store takes the threads of the service that calls it.
+# A slow store blocks the threads of the service that calls it.
 #
-# Broken: one of two instances of the store takes 10 times as long, for 6 s; later one of
-# two instances of the API answers half of its calls with an error, for 5 s.
-# Services: the slow instance gets 7.5 calls a second and can do 4 / 1 s. Its queue
-# grows, and the API's threads wait for it until they give up after 1 s; the store
-# still does what they gave up. A second try of a device mostly meets the other instance.
-# To be seen: requests.availability between 85 and 99 %, requests.latency of some
-# seconds. Nothing goes through Kafka: services-queued has the same with a topic between.
-# Calls take long beside what a busy machine adds to them.
+# Fault: one of two store instances is 10 times slower for 6 s. Later, one of two API instances
+# fails half of its calls for 5 s.
+# Services: the slow instance receives 7.5 calls per second and can handle 4. Its queue grows, and
+# the API's threads wait until they time out after 1 s. The store still executes those calls. A
+# device's retry usually reaches the other instance.
+# Expected: requests.availability between 85 and 99 %, and requests.latency of a few seconds. Kafka
+# is not involved; services-queued adds a topic. Calls are slow enough that the noise of a busy
+# machine does not matter.
 scenario: services-synchronous
-description: An API waits for a store, one of whose instances is slow.
+description: An API calls a store that has one slow instance.
 duration: 30 s
 drain: 30 s
 warmup: 4 s
@@ -30,9 +30,10 @@ faults:
   - {at: 22 s, kind: service_errors, target: instance 2 of api, share: 50 %, duration: 5 s}
 
 objectives:
-  # Half of the tries fail for 8 of 30 s, and a quarter for 5 s; at worst no retry helps.
+  # Half of the attempts fail for 8 s out of 30, and a quarter for 5 s. In the worst case, no
+  # retry succeeds.
   - requests.availability > 82 %
-  # The buffer holds 4, and 7 failed tries a second wait for 500 ms each.
+  # The retry buffer holds 4 requests, and 7 failed attempts per second each wait for 500 ms.
   - requests.availability < 99 %
-  # Two tries and the pause between them.
+  # Two attempts and the backoff between them.
   - max(requests.latency) < 5.5 s

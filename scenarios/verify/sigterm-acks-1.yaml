@@ -1,15 +1,15 @@
-# A leader is stopped in the ordinary way under acks=1, which may lose more than a kill.
+# A leader performs a controlled shutdown with acks=1, which can lose more than a kill.
 #
-# Broken: SIGTERM for the broker that leads events-0; it starts again after 10 s.
-# Kafka: a controlled shutdown changes all partitions of the broker at once, and every
-# broker takes these changes one after the other. The new leader has stopped fetching
-# before it begins; the old one goes on to lead events-0 until its turn comes among some
-# fifty partitions of __consumer_offsets. What it takes in between is acknowledged, and
-# cut when it follows.
-# To be seen: lost.acked of 0 to some tens of records at 667 records/s on that broker, and
-# some hundreds where brokers share busy processors; produce.stall of well under a second.
+# Fault: SIGTERM for the leader of events-0, which restarts after 10 s.
+# Kafka: a controlled shutdown changes all of the broker's partitions at once, and each
+# broker applies the changes one by one. The new leader stops fetching before it starts on
+# them. The old one keeps leading events-0 until it gets to it among about fifty partitions
+# of __consumer_offsets. Records that it accepts meanwhile are acknowledged and later
+# truncated.
+# Expected: lost.acked of 0 to a few tens of records at 667 records/s on that broker, or a
+# few hundred if the brokers share busy CPUs. produce.stall is well under a second.
 scenario: sigterm-acks-1
-description: A leader shuts down under acks=1; what it accepts after its successor stopped fetching is lost.
+description: A leader shuts down with acks=1, and loses what it accepts after the new leader has stopped fetching.
 duration: 25 s
 drain: 30 s
 warmup: 5 s
@@ -55,7 +55,7 @@ faults:
   - {at: 10 s, kind: broker_stop, target: leader of events-0, duration: 10 s}
 
 objectives:
-  # 667/s for 0.2 s, on processors that nobody else uses.
+  # 667/s for 0.2 s, on otherwise idle CPUs.
   - max(records.lost.acked) < 150
   - records.lost.expired == 0
   - elections.unclean == 0

@@ -1,15 +1,15 @@
-# A leader is stopped in the ordinary way under acks=all.
+# A leader performs a controlled shutdown with acks=all.
 #
-# Broken: SIGTERM for the broker that leads events-0; it starts again after 10 s.
-# Kafka: the broker asks the controller for leave; that moves its leaderships in one
-# batch and takes it out of every ISR (ControllerShutdown). The brokers apply the change
-# some tens of ms apart. The old leader answers NOT_LEADER_OR_FOLLOWER, with the new
-# leader's name, and franz-go goes there at once. A follower that asks too early sleeps
+# Fault: SIGTERM for the leader of events-0, which restarts after 10 s.
+# Kafka: the controller moves the broker's leaderships and removes it from every
+# ISR in one batch (ControllerShutdown). Brokers apply the change tens of ms
+# apart. The old leader returns NOT_LEADER_OR_FOLLOWER with the new leader's ID,
+# and franz-go switches at once. A follower that fetches too early backs off for
 # 1 s.
-# To be seen: a gap of well under a second, in some repetitions 1 s more; nothing lost,
-# nothing twice; a clean election, no fencing by the clock.
+# Expected: a stall of well under a second, or 1 s more in some runs. The
+# election is clean, no session expires, and there is no loss and no duplicate.
 scenario: sigterm-acks-all
-description: A leader shuts down; acks=all pauses for less than a second and loses nothing.
+description: A leader shuts down. acks=all pauses for less than a second and loses nothing.
 duration: 25 s
 drain: 30 s
 warmup: 5 s
@@ -58,7 +58,7 @@ objectives:
   - records.lost.acked == 0
   - records.duplicated.produced == 0
   - elections.unclean == 0
-  # Heartbeat, append, the metadata's way, and 1 s of a follower that came too early.
+  # A heartbeat, the append, metadata propagation, and 1 s for a follower that fetches too early.
   - max(produce.stall) < 3 s
-  # The controller learns of it from the broker itself.
+  # The broker notifies the controller itself.
   - max(leader.failover) < 1 s

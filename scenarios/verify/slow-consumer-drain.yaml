@@ -1,13 +1,14 @@
-# A consumer of fixed speed falls behind a burst and catches up: the fluid check.
+# A consumer with a fixed speed falls behind during a burst and catches up, as a fluid queue
+# predicts.
 #
-# Broken: nothing. One member takes 4 ms a record, about 248/s with the client's own
-# work. It gets 400/s from 5 s to 25 s, and 50/s before and after.
-# Kafka: nothing but a queue: the lag peaks at (400/s - 248/s) x 20 s and is gone after
-# peak / (248/s - 50/s) (J.15: within 2 % on real brokers).
-# To be seen: max(lag.records) of about 3,040; lag.drain, which ends at a tenth of the
-# peak, of 0.9 x 15.4 s = 13.8 s; no rebalance.
+# Fault: none. One consumer takes 4 ms per record, or about 248/s including the client's overhead.
+# It receives 400/s from 5 s to 25 s, and otherwise 50/s.
+# Kafka: the topic acts as a plain queue. Lag peaks at (400/s - 248/s) x 20 s, and clears after
+# peak / (248/s - 50/s). Real brokers match this within 2 % (J.15).
+# Expected: max(lag.records) of about 3,040, and no rebalance. lag.drain ends at a tenth of the
+# peak, so it is 0.9 x 15.4 s = 13.8 s.
 scenario: slow-consumer-drain
-description: A consumer of fixed speed falls behind for 20 s and drains its lag as arithmetic says.
+description: A consumer with a fixed speed falls behind for 20 s, and catches up as calculated.
 duration: 50 s
 drain: 10 s
 warmup: 5 s
@@ -53,7 +54,7 @@ objectives:
   - records.lost.acked == 0
   - records.duplicated.consumed == 0
   - rebalances == 0
-  # 250/s less what the client needs itself, at most a tenth of it.
+  # 250/s minus the client's overhead, which is at most 10 %.
   - max(lag.records) > 2950
   - max(lag.records) < 3500
   - min(lag.drain) > 12.5 s

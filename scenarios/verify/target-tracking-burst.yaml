@@ -1,14 +1,16 @@
-# A group follows what each of its members processes, as AWS' target tracking does.
+# AWS target tracking scales a group on the records that each consumer processes.
 #
-# Broken: nothing. A member does 200 records/s. There are 200/s, and 640/s from 10 s to 30 s.
-# AWS: two points above the target of 120/s add members, as many as the metric asks for; three
-# points below 90 % of it remove some. After each change nothing more happens for 10 s.
-# Points and pauses are minutes there, and 5 s here.
-# To be seen: two members in the burst do 200/s each, however much waits, so the metric asks for
-# four whether they are enough or not; here they are. lag.records grows for two points, and a few
-# seconds more until the new ones have partitions. When the backlog is gone two go again.
+# Fault: none. A consumer can process 200 records/s. The load is 200/s, and 640/s from 10 s to
+# 30 s.
+# AWS: two data points above the target of 120/s add as many consumers as the metric requires. Three
+# points below 90 % of it remove some. Each change is followed by a 10 s cooldown. Data points
+# cover 5 s here; on AWS, points and cooldowns take minutes.
+# Expected: during the burst, two consumers process 200/s each regardless of the backlog, so the
+# autoscaler requests four, which happens to be enough. lag.records grows for two data points, and a
+# few more seconds until the new consumers have partitions. Two are removed once the backlog is
+# cleared.
 scenario: target-tracking-burst
-description: A burst of 20 s; target tracking starts consumers for what each of them processes.
+description: Target tracking adds consumers during a 20 s burst, based on the records that each one processes.
 duration: 60 s
 drain: 20 s
 warmup: 5 s
@@ -65,6 +67,6 @@ consumers:
 objectives:
   - records.lost.acked == 0
   - records.lost.skipped == 0
-  # 240/s more than two members can do for three points, of which the first is partly from before
-  # the burst; and then up to 640/s while partitions change hands (a heartbeat of 3 s, and the joins).
+  # The backlog grows by 240/s for three data points, the first of which partly precedes the burst.
+  # It then grows by up to 640/s while partitions move (a 3 s heartbeat and the joins).
   - max(lag.records) < 7000

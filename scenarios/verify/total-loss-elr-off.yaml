@@ -1,17 +1,17 @@
-# All three brokers are killed one after the other, and come back; ELR is off.
+# All three brokers are killed in turn and return, with ELR disabled.
 #
-# Broken: SIGKILL of broker 1 (leader) at 8 s, 2 at 13 s, 3 at 18 s. 1 is back at 22 s,
-# 3 at 26 s, 2 at 36 s. The broker's session is 3 s instead of 9 s to keep it short:
-# each is fenced before the next dies.
-# Kafka, with the assignment [1, 2, 3]: 1 dies, ISR {2, 3}, 2 leads; 2 dies, ISR {3}, 3
-# leads, acks=all is refused and the high watermark stands. When 3 dies it stays the
-# only one in the ISR: no leader. When it is back it leads again, cleanly as far as the
-# controller knows, and 1, which is back too, follows it into the ISR (A.9).
-# total-loss-elr-on needs one broker more.
-# To be seen: produce.stall from 13 s until 3 is back at 26 s and up; no unclean
-# election, nothing lost.
+# Fault: SIGKILL of broker 1 (the leader) at 8 s, 2 at 13 s and 3 at 18 s. Broker 1 returns at
+# 22 s, 3 at 26 s and 2 at 36 s. The broker session is shortened from 9 s to 3 s, so each is
+# fenced before the next is killed.
+# Kafka: the assignment is [1, 2, 3]. After the first kill, 2 leads with the ISR {2, 3}. After the
+# second, 3 leads with the ISR {3}, acks=all is rejected and the high watermark stops. When 3 is
+# killed, it stays in the ISR as its only member, and there is no leader. When it returns, it is
+# elected cleanly, and broker 1 rejoins the ISR (A.9). total-loss-elr-on needs one more broker to
+# return.
+# Expected: produce.stall from 13 s until broker 3 has started, after 26 s. There is no unclean
+# election and no loss.
 scenario: total-loss-elr-off
-description: All three brokers are killed in turn and return; with ELR off the partition waits for the last leader.
+description: All three brokers are killed in turn and return. Without ELR, the partition waits for its last leader.
 duration: 50 s
 drain: 40 s
 warmup: 5 s
@@ -52,7 +52,7 @@ objectives:
   - records.lost.acked == 0
   - records.duplicated.produced == 0
   - elections.unclean == 0
-  # The last write commits before broker 2 dies at 13 s; nothing before 3 is back at 26 s.
+  # No write commits between the kill of broker 2 at 13 s and the return of broker 3 at 26 s.
   - min(produce.stall) > 13 s
-  # Its start, registration, the election, the followers' way into the ISR.
+  # Add its startup, its registration, the election, and the followers rejoining the ISR.
   - max(produce.stall) < 26 s

@@ -1,18 +1,18 @@
-# All three brokers are killed one after the other, and come back; ELR is on.
+# All three brokers are killed in turn and return, with ELR enabled.
 #
-# Broken: SIGKILL of broker 1 (leader) at 8 s, 2 at 13 s, 3 at 18 s. 1 is back at 22 s,
-# 3 at 26 s, 2 at 36 s. The broker's session is 3 s instead of 9 s to keep it short:
-# each is fenced before the next dies.
-# Kafka, with the assignment [1, 2, 3]: 1 dies, ISR {2, 3}, 2 leads; 2 dies, ISR {3}, 3
-# leads, acks=all is refused and the high watermark stands. When 3 dies ISR = {} and ELR
-# = {2, 3}. A broker that comes back after SIGKILL proves no clean shutdown and is
-# struck from both. So 3's return helps nothing: ELR = {2} may have all. Only when 2 is
-# back too, and struck, does the controller elect the last known leader, 3, "uncleanly"
-# though no page cache was lost (A.9). The price of ELR is the 10 s between the two.
-# To be seen: produce.stall from 13 s until 2 is back at 36 s and up; elections.unclean
-# = 1; nothing lost.
+# Fault: SIGKILL of broker 1 (the leader) at 8 s, 2 at 13 s and 3 at 18 s. Broker 1 returns at
+# 22 s, 3 at 26 s and 2 at 36 s. The broker session is shortened from 9 s to 3 s, so each is
+# fenced before the next is killed.
+# Kafka: the assignment is [1, 2, 3]. After the first kill, 2 leads with the ISR {2, 3}. After the
+# second, 3 leads with the ISR {3}, acks=all is rejected and the high watermark stops. When 3 is
+# killed, ISR = {} and ELR = {2, 3}. A broker that returns after an unclean shutdown is removed from
+# both, so the return of 3 does not help: ELR = {2} might have more. Only when 2 has also returned
+# and been removed does the controller elect the last known leader, 3. This counts as unclean,
+# although no page cache was lost (A.9). ELR therefore adds the 10 s between the two returns.
+# Expected: produce.stall from 13 s until broker 2 has started, after 36 s. elections.unclean is
+# 1, and nothing is lost.
 scenario: total-loss-elr-on
-description: All three brokers are killed in turn and return; with ELR on the partition waits for two of them.
+description: All three brokers are killed in turn and return. With ELR, the partition waits for two of them.
 duration: 50 s
 drain: 40 s
 warmup: 5 s
@@ -53,7 +53,7 @@ objectives:
   - records.lost.acked == 0
   - records.duplicated.produced == 0
   - elections.unclean == 1
-  # The last write commits before broker 2 dies at 13 s; nothing before 2 is back at 36 s.
+  # No write commits between the kill of broker 2 at 13 s and its return at 36 s.
   - min(produce.stall) > 23 s
-  # Its start, registration, the election, the followers' way into the ISR.
+  # Add its startup, its registration, the election, and the followers rejoining the ISR.
   - max(produce.stall) < 36 s

@@ -1,15 +1,15 @@
-# Two of three brokers are killed: acks=1 is acknowledged and invisible.
+# Two of three brokers are killed. Writes with acks=1 are acknowledged but unreadable.
 #
-# Broken: SIGKILL of brokers 2 and 3, the followers of both partitions; both start again
-# after 20 s.
-# Kafka: acks=1 asks for no ISR, so producers go on. But the high watermark stands as
-# long as the ISR is smaller than min.insync.replicas (KAFKA-15583, since 3.7), whatever
-# acks: first because the dead are still in the ISR, then because it is too small.
-# Consumers see nothing and their lag, which ends at the high watermark, looks fine.
-# To be seen: no produce.stall; delivery.latency of up to the 20 s and the way back into
-# the ISR; lag.time alike; nothing lost, for broker 1 lives.
+# Fault: SIGKILL of brokers 2 and 3, the followers of both partitions. They restart after
+# 20 s.
+# Kafka: acks=1 does not depend on the ISR, so producers continue. But the high watermark
+# stops, first because the dead brokers are still in the ISR, and then because the ISR is below
+# min.insync.replicas (KAFKA-15583, since 3.7). Consumers get nothing, yet their lag looks
+# normal, because it is measured up to the high watermark.
+# Expected: no produce.stall. delivery.latency and lag.time reach 20 s plus the time to rejoin
+# the ISR. Nothing is lost, because broker 1 survives.
 scenario: two-brokers-killed-acks-1
-description: With two of three brokers dead acks=1 goes on, and nobody can read what it writes.
+description: Two of three brokers are killed. Writes with acks=1 continue, but consumers cannot read them.
 duration: 50 s
 drain: 40 s
 warmup: 5 s
@@ -58,8 +58,8 @@ faults:
 objectives:
   - records.lost.acked == 0
   - elections.clean{topic=events} == 0
-  # 100/s a partition: a gap of a second would be a stall.
+  # At 100/s per partition, a gap of a second would be a stall.
   - max(produce.stall) < 1 s
-  # The first records after the kill wait until a follower is back.
+  # The first records after the kill wait until a follower returns.
   - max(delivery.latency) > 21 s
   - max(delivery.latency) < 32 s

@@ -1,18 +1,18 @@
-# Two of three brokers are killed: acks=all is refused, and waits.
+# Two of three brokers are killed. Writes with acks=all are rejected and retried.
 #
-# Broken: SIGKILL of brokers 2 and 3, the followers of both partitions; both start again
-# after 20 s. The controller runs on its own, or there would be no quorum left.
-# Kafka: first the usual wait for the fencing, 7.0 to 10.1 s for each. Then the ISR is
-# {1}, less than min.insync.replicas = 2. What waits for its acknowledgement is not
-# answered before its timeout (10 s here: REQUEST_TIMED_OUT; J.7); new attempts get
-# NOT_ENOUGH_REPLICAS. Both are retriable; franz-go tries again with each new look at
-# the metadata, here every 250 ms. When a follower is back in the ISR, writes go on;
-# records that were in the leader's log by then are recognised by their sequence and not
-# written twice.
-# To be seen: produce.stall of the 20 s, the start of a process, and the way into the
-# ISR; nothing lost, nothing twice.
+# Fault: SIGKILL of brokers 2 and 3, the followers of both partitions. They
+# restart after 20 s. The controller is a dedicated node, so the quorum
+# survives.
+# Kafka: each broker is fenced after 7.0 to 10.1 s. The ISR is then {1}, below
+# min.insync.replicas=2. Requests in flight get no response until they time out
+# (10 s here, REQUEST_TIMED_OUT; J.7), and new ones fail with
+# NOT_ENOUGH_REPLICAS. franz-go retries both after each metadata refresh, every
+# 250 ms here. Writes resume when a follower rejoins the ISR. Records already in
+# the leader's log are deduplicated by their sequence numbers.
+# Expected: produce.stall of 20 s, plus the time to start and rejoin the ISR.
+# There is no loss and no duplicate.
 scenario: two-brokers-killed-acks-all
-description: With two of three brokers dead acks=all is refused until one is back; nothing is lost.
+description: Two of three brokers are killed. acks=all is rejected until one returns, and nothing is lost.
 duration: 50 s
 drain: 40 s
 warmup: 5 s
@@ -63,11 +63,11 @@ objectives:
   - records.duplicated.produced == 0
   - records.lost.expired == 0
   - elections.clean{topic=events} == 0
-  # 20 s away, half a second at least for a start, and as a rule no acknowledgement
-  # meanwhile. Where one follower had copied a record more when both died, that record is
-  # committed as soon as the other one has left the ISR, 10.1 s after the kill at the
-  # latest, and the stall begins anew.
+  # 20 s of downtime and at least 0.5 s to start, usually without any acknowledgement. If
+  # one follower had replicated one more record than the other, that record commits when
+  # the other leaves the ISR, at most 10.1 s after the kill, which splits the stall in
+  # two.
   - min(produce.stall) > 10.4 s
   - median(produce.stall) > 20.5 s
-  # The start, the registration, the ISR.
+  # Add the startup, the registration and rejoining the ISR.
   - max(produce.stall) < 32 s

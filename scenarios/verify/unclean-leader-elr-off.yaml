@@ -1,21 +1,21 @@
-# An unclean election is allowed, and ELR is off.
+# Unclean leader election is enabled, and ELR is disabled.
 #
-# Broken: packets between 1 (leader) and 3 are dropped from 10 s on: ISR {1, 2} after 5
-# to 7.5 s. Between 1 and 2 from 20 s on: ISR {1}. At 30 s broker 1 is killed. The cuts
-# heal at 42 s, broker 1 starts again at 44 s. replica.lag.time.max.ms is 5 s to keep it
-# short.
-# Kafka, with the assignment [1, 3, 2]: After the second cut the ISR is {1} and writes
-# are refused. When 1 is fenced nobody in the ISR is alive, and
-# unclean.leader.election.enable is on: the first live replica of the assignment leads,
-# 3, which has nothing since 10 s. That 2 has all that is committed nobody knows: it is
-# what ELR would remember (unclean-leader-elr-on). 2 and 1 then truncate their logs to
-# that of 3.
-# To be seen: lost.acked = 400/s x the 10 s between the cuts, about 4,000, in every
-# repetition, acknowledged at acks=all; one unclean election.
-# One partition, for a follower that has all of a leader's log stays in the ISR however
-# long it is silent. Nobody reads it, so delivered means in the log at the end.
+# Fault: packets between brokers 1 (the leader) and 3 are dropped from 10 s, so the ISR
+# is {1, 2} 5 to 7.5 s later. Packets between 1 and 2 are dropped from 20 s, so the ISR
+# becomes {1}. Broker 1 is killed at 30 s. The links heal at 42 s, and broker 1 restarts
+# at 44 s. replica.lag.time.max.ms is 5 s to keep the run short.
+# Kafka, with the assignment [1, 3, 2]: after the second link fails, the ISR is {1} and
+# writes are rejected. When broker 1 is fenced, no in-sync replica is alive, so the first
+# live replica in the assignment is elected. That is broker 3, which has nothing after
+# 10 s. Without ELR, the controller does not know that broker 2 has every committed
+# record (see unclean-leader-elr-on). Brokers 2 and 1 truncate their logs to match broker
+# 3.
+# Expected: one unclean election. Despite acks=all, lost.acked = 400/s x the 10 s between
+# the link failures, or about 4,000, in every run. The topic has one partition, because a
+# follower that has the whole log stays in the ISR even without fetching. It has no
+# consumers, so a record counts as delivered if it is in the log at the end.
 scenario: unclean-leader-elr-off
-description: Followers lose touch with their leader one by one, then it dies; the one that lags most is elected.
+description: Followers drop out of the ISR one by one, and then the leader is killed. An unclean election picks the most stale replica.
 duration: 60 s
 drain: 40 s
 warmup: 5 s
@@ -53,8 +53,8 @@ faults:
   - {at: 30 s, kind: broker_crash, target: broker 1, duration: 14 s}
 
 objectives:
-  # All that was acknowledged from 10 s to 20 s, give or take the batches under way at both
-  # ends and 4 standard deviations of the arrivals.
+  # The records acknowledged from 10 s to 20 s, give or take the batches in flight at both ends
+  # and 4 standard deviations of the arrivals.
   - min(records.lost.acked) > 3600
   - max(records.lost.acked) < 4400
   - elections.unclean == 1

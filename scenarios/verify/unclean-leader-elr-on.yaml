@@ -1,19 +1,19 @@
-# An unclean election is allowed, and ELR is on.
+# Unclean leader election and ELR are both enabled.
 #
-# Broken: packets between 1 (leader) and 3 are dropped from 10 s on: ISR {1, 2} after 5
-# to 7.5 s. Between 1 and 2 from 20 s on: ISR {1}. At 30 s broker 1 is killed. The cuts
-# heal at 42 s, broker 1 starts again at 44 s. replica.lag.time.max.ms is 5 s to keep it
-# short.
-# Kafka, with the assignment [1, 3, 2]: After the second cut the ISR is smaller than
-# min.insync.replicas: the high watermark stands, 2 will have every committed record for
-# as long as that lasts, and the controller notes it: ELR = {2}. When 1 is fenced 2 is
-# elected, cleanly, though 3 stands before it and unclean.leader.election.enable is on.
-# To be seen: nothing lost, no unclean election; unclean-leader-elr-off is the other
-# half.
-# One partition, for a follower that has all of a leader's log stays in the ISR however
-# long it is silent. Nobody reads it, so delivered means in the log at the end.
+# Fault: packets between brokers 1 (the leader) and 3 are dropped from 10 s, so the ISR is {1,
+# 2} 5 to 7.5 s later. Packets between 1 and 2 are dropped from 20 s, so the ISR becomes {1}.
+# Broker 1 is killed at 30 s. The links heal at 42 s, and broker 1 restarts at 44 s.
+# replica.lag.time.max.ms is 5 s to keep the run short.
+# Kafka, with the assignment [1, 3, 2]: after the second link fails, the ISR is below
+# min.insync.replicas, so the high watermark stops. Broker 2 keeps every committed record, and
+# the controller records ELR = {2}. When broker 1 is fenced, broker 2 is elected cleanly,
+# although broker 3 comes first in the assignment.
+# Expected: no loss and no unclean election. Compare with unclean-leader-elr-off. The topic has
+# one partition, because a follower that has the whole log stays in the ISR even without
+# fetching. It has no consumers, so a record counts as delivered if it is in the log at the
+# end.
 scenario: unclean-leader-elr-on
-description: Followers lose touch with their leader one by one, then it dies; the one that has every committed record is elected.
+description: Followers drop out of the ISR one by one, and then the leader is killed. ELR elects the replica that has every committed record.
 duration: 60 s
 drain: 40 s
 warmup: 5 s
@@ -55,6 +55,6 @@ objectives:
   - elections.unclean == 0
   - records.duplicated.produced == 0
   - records.lost.expired == 0
-  # From the second cut (20 s) to the fencing of broker 1 (40.1 s at most), the client's
-  # look, and 1 s of a follower that came too early.
+  # From the second link failure (20 s) until broker 1 is fenced (40.1 s at the latest), plus the
+  # client's refresh, and 1 s for a follower that fetches too early.
   - max(produce.stall) < 25 s

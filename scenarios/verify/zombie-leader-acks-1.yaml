@@ -1,17 +1,17 @@
-# A leader that nobody follows any more goes on serving its clients, for 20 s.
+# An isolated leader keeps serving its clients for 20 s.
 #
-# Broken: packets between broker 1 and the other brokers and the controller are dropped
-# from 12 s to 32 s; clients reach everybody.
-# Kafka: broker 1 is fenced after 7.0 to 10.1 s and another leads. There is no
-# self-fencing: it goes on taking acks=1, and its clients see no error and have no
-# reason to look elsewhere. When the cut is over it hears of its successor, but not at
-# once: its metadata fetch comes through with the next retransmission or connection
-# attempt, 0.8 to 3.7 s later as seen (J.5), and at most 5. Then it follows and
-# truncates its log.
-# To be seen: lost.acked = 200/s x (20 s + 0.8 to 3.7 s), 4,150 to 4,750, in every
-# repetition; hardly any produce.stall: the clients never noticed.
+# Fault: from 12 s to 32 s, packets are dropped between broker 1 and the
+# other brokers and the controller. Clients can reach every broker.
+# Kafka: broker 1 is fenced and replaced after 7.0 to 10.1 s. Brokers do not
+# fence themselves, so it keeps accepting acks=1, and its clients see no
+# errors. After the network heals, it learns of the new leader with its next
+# retransmission or connection attempt: 0.8 to 3.7 s later in measurements
+# (J.5), and at most 5 s. It then truncates its log.
+# Expected: lost.acked = 200/s x (20 s + 0.8 to 3.7 s), or 4,150 to 4,750, in
+# every run. There is almost no produce.stall, because the clients never
+# notice.
 scenario: zombie-leader-acks-1
-description: A leader is cut from controller and peers, not from clients; what it acknowledges meanwhile is lost.
+description: A leader is cut off from the cluster but not from its clients, and loses what it acknowledges meanwhile.
 duration: 45 s
 drain: 40 s
 warmup: 5 s
@@ -57,10 +57,10 @@ faults:
   - {at: 12 s, kind: partition, between: [[broker 1], [broker 2, broker 3, controller 101]], duration: 20 s}
 
 objectives:
-  # 200/s for the cut, less 4 standard deviations of the arrivals ...
+  # 200/s for the duration of the fault, minus 4 standard deviations of the arrivals.
   - min(records.lost.acked) > 3750
-  # ... and for the time in which the broker still does not know: at most the 5 s between
-  # two attempts to connect.
+  # Add the time until the broker finds out: at most the 5 s between two connection
+  # attempts.
   - max(records.lost.acked) < 5500
   - records.lost.expired == 0
   - elections.unclean == 0

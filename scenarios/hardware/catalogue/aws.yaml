@@ -1,36 +1,38 @@
-# What `kafkasim plan` chooses from: machines and volumes of AWS with their prices. A file of
-# your own in this form takes its place (--catalogue FILE). MB are 10^6 bytes.
+# The AWS instance types and volumes that `kafkasim plan` chooses from, with their prices. To use
+# your own file in this format, pass --catalogue FILE. 1 MB is 10^6 bytes.
 currency: USD
 region: us-east-1
 priced: 2026-07-20         # on demand, without taxes and discounts
 
-# Between two zones, each way together: Netflix service-capacity-modeling dc693073, read 2026-12
-zone_transfer: 0.02        # a GiB
+# Cross-zone transfer, both directions together: Netflix service-capacity-modeling dc693073, read
+# 2026-12
+zone_transfer: 0.02        # per GiB
 
 # S3 Standard: service-capacity-modeling 07243f78, read 2026-12
-object_storage: 0.021      # a GiB and month
+object_storage: 0.021      # per GiB-month
 
-# Volumes. Limits: Amazon EC2 user guide, "EBS volume types" (2021), gp3's as reported in 2026. Prices a GiB and month:
-# service-capacity-modeling dc693073, of gp3's throughput 07243f78 (2026-09-24).
+# Volumes. Limits: Amazon EC2 user guide, "EBS volume types" (2021), and for gp3 as reported in
+# 2026. Prices per GiB-month: service-capacity-modeling dc693073, and for gp3 throughput 07243f78
+# (2026-09-24).
 volumes:
   - {name: gp3, price: 0.08, throughput: 125 MiB/s, most: 2000 MiB/s, price_per_mib: 0.04, largest: 64 TiB}
   - {name: gp2, price: 0.10, throughput: 250 MiB/s, iops_per_gib: 3, largest: 16 TiB}
 
-# Machines
-#   cores, price_per_hour   karpenter-provider-aws 1d927085, prices of 2026-07-20
-#   speed                   of a core, m5 = 1: service-capacity-modeling dc693073; of m7g, r6g, im4gn
-#                           and is4gen a judgement
-#   page_cache              95 % of the memory (service-capacity-modeling), less a heap of a quarter of it,
-#                           2 to 8 GiB, and 1 GiB for the rest, from 24 GiB on 4: a judgement
-#   network                 sustained, each way: karpenter-provider-aws 1d927085
-#   network_burst           scylla-machine-image f25b2c5
-#   volumes, volumes_burst  what the machine moves to and from its volumes, sustained, and for at least
-#                           30 min a day: Amazon EC2 user guide, "EBS-optimized instances" (2021);
-#                           of m6i, m7g and c5n not confirmed
-#   disk                    local disks together: karpenter-provider-aws 1d927085
-#   disk_write, disk_read   in sequence, all disks: scylla-machine-image f25b2c5
-#   msk                     what AWS's sizing script for MSK takes for the same machine:
-#                           aws/agent-toolkit-for-aws 4833eef, msk_sizing.py (2026)
+# Instance types. The sources of their keys are:
+# - cores, price_per_hour: karpenter-provider-aws 1d927085, prices of 2026-07-20.
+# - speed: per core, with m5 = 1, from service-capacity-modeling dc693073. Estimated for m7g, r6g,
+#   im4gn and is4gen.
+# - page_cache: 95 % of the memory (service-capacity-modeling), minus an estimated heap (a quarter,
+#   2 to 8 GiB) and 1 GiB for everything else (4 GiB from 24 GiB of memory).
+# - network: sustained, in each direction, from karpenter-provider-aws 1d927085.
+# - network_burst: scylla-machine-image f25b2c5.
+# - volumes, volumes_burst: the instance's EBS bandwidth, sustained and for at least 30 min per
+#   day, from the Amazon EC2 user guide, "EBS-optimized instances" (2021). Not confirmed for m6i,
+#   m7g and c5n.
+# - disk: total size of the local disks, from karpenter-provider-aws 1d927085.
+# - disk_write, disk_read: sequential, over all disks, from scylla-machine-image f25b2c5.
+# - msk: the figures in AWS's MSK sizing script for the same instance type
+#   (aws/agent-toolkit-for-aws 4833eef, msk_sizing.py, 2026).
 machines:
   - {name: m5.large, cores: 2, speed: 1, page_cache: 4.5 GiB, network: 93.75 MB/s, network_burst: 1250 MB/s, volumes: 81.25 MB/s, volumes_burst: 593.75 MB/s, price_per_hour: 0.096, msk: {volume: 81 MiB/s, network: 96 MiB/s}}
   - {name: m5.xlarge, cores: 4, speed: 1, page_cache: 10 GiB, network: 156.25 MB/s, network_burst: 1250 MB/s, volumes: 143.75 MB/s, volumes_burst: 593.75 MB/s, price_per_hour: 0.192, msk: {volume: 144 MiB/s, network: 160 MiB/s}}
