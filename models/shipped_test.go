@@ -184,7 +184,7 @@ func expectedWarnings(name string) []string {
 	case "stuck-below-the-partitions":
 		return []string{"stop growing", "KEDA kept group readers at 22 members"}
 	case "threshold-too-small":
-		return []string{"at its most members"}
+		return []string{"scales to its maximum even when it keeps up"}
 	case "poison-record":
 		return []string{"had not drained"}
 	case "throttle-below-the-traffic":
@@ -192,7 +192,7 @@ func expectedWarnings(name string) []string {
 	case "disk-fills":
 		return []string{"is full after about", "its disk was full"}
 	case "never-woken":
-		return []string{"it never starts", "had not drained"}
+		return []string{"the group never starts", "had not drained"}
 	}
 	return nil
 }

@@ -158,7 +158,7 @@ func TestCalibrateRejectsInvalidInput(t *testing.T) {
 		{[]string{"--plot", "f.pdf"}, exitUsage, "--plot f.pdf: the file name must end in .svg or .png"},
 		{[]string{"--from", file, "--json", "m.json"}, exitUsage, "--json cannot be combined with --from"},
 		{[]string{"--base", "nothing"}, exitUsage, "no file or built-in hardware profile is named nothing"},
-		{[]string{"--base", file}, exitInvalidInput, "a setting has a single value"},
+		{[]string{"--base", file}, exitInvalidInput, "a setting must have a single value"},
 		{[]string{"--from", "calibrate_test.go"}, exitRuntimeError, "calibrate_test.go: this file was not written by calibrate --json"},
 		{[]string{"--from", file}, exitRuntimeError, "is a simulated result of calibration, not a calibration measurement"},
 		{[]string{"--from", "../../scenarios/hardware/container.yaml"}, exitRuntimeError, "the profile does not contain the measurements that it was fitted to"},

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -29,17 +28,9 @@ import (
 
 const generatedScenarioFile = "generated.yaml"
 
-// meaninglessScenarios lists the only valid generated scenarios that may get no answer: a part of
-// the rejection message, and why there is nothing to simulate.
-func meaninglessScenarios() map[string]string {
-	return map[string]string{
-		"an autoscaler of kind pid": "the kind is a placeholder that defines no algorithm",
-	}
-}
-
 // TestGeneratedPairs generates scenarios that together cover every pair of features and faults. It
 // passes them to run, compare and check with each model, and to plan --cluster. The flow model and
-// the automatic choice must accept every valid scenario that meaninglessScenarios does not list.
+// the automatic choice must accept every valid scenario.
 // `make test` runs only the first scenarios, and `make long` runs all of them. To repeat one scenario:
 //
 //	KAFKASIM_LONG=1 go test ./cmd/kafkasim -run 'TestGeneratedPairs/flow/^17$' -v
@@ -120,14 +111,11 @@ func newScenarioTester(t *testing.T, name string) *scenarioTester {
 	return &scenarioTester{modelName: name, featureCatalog: catalog, generatorTarget: target}
 }
 
-// checkGetsAnswer checks that the flow model and the automatic choice accept a valid scenario,
-// unless it is meaningless.
+// checkGetsAnswer checks that the flow model and the automatic choice accept a valid scenario.
 func checkGetsAnswer(t *testing.T, spec *scenario.Spec) {
 	t.Helper()
 	for _, model := range []string{"flow", "auto"} {
-		_, err := models.ChooseModel(spec, model)
-		isListed := func(message string) bool { return strings.Contains(err.Error(), message) }
-		if err != nil && !slices.ContainsFunc(slices.Collect(maps.Keys(meaninglessScenarios())), isListed) {
+		if _, err := models.ChooseModel(spec, model); err != nil {
 			t.Errorf("--plane %s rejects a valid scenario: %v\n%s", model, err, spec.Text)
 		}
 	}

@@ -74,7 +74,7 @@ func TestReadRejectsInvalidProfiles(t *testing.T) {
 		{replace(`{"name":"wakeup"`, `{"name":"wakeups"`), "p.yaml: the calibration section is invalid: unknown parameter wakeups; calibrate again, or remove it"},
 		{replace(`"covariance": [`, `"covariance": [[1],`), "p.yaml: the calibration section is invalid: 11 parameters have 12 rows of covariance"},
 		{replace(`{"parameters"`, `"parameters"`), "p.yaml: the calibration section is malformed: "},
-		{"cores: many\nprofile: container\nspeed: fast\n", `p.yaml:1:8: cores: "many" is not a whole number; Kafka takes plain numbers without units here (and 1 more)`},
+		{"cores: many\nprofile: container\nspeed: fast\n", `p.yaml:1:8: cores: "many" is not a whole number; Kafka requires a plain number without a unit (and 1 more)`},
 	} {
 		if p, err := Read("p.yaml", []byte(c.source)); err == nil || !strings.HasPrefix(err.Error(), c.want) {
 			t.Errorf("%v, %v, want %s", p, err, c.want)

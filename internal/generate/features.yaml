@@ -283,7 +283,6 @@ enums:
                max_scale_up_factor: 2, metrics_window: 30 s, restart_time: 10 s, scale_down_interval: 10 s, stabilization_interval: 10 s,
                utilization_min: 0.3, utilization_target: 0.6, utilization_max: 0.9}
       managed_flink: {consumers: {readers: {autoscaler: {max: 8}}}}
-      pid: {consumers: {readers: {autoscaler: {max: 8, metric: cpu, target: 50 %, ki: 0.01, dead_band: 5 %}}}}
       hpa: {consumers: {readers: {autoscaler: {max: 8, metric: cpu, target: 50 %}}}}
       schedule: {consumers: {readers: {members: null, autoscaler: {steps: [{at: 0 s, members: 2}, {at: 20 s, members: 5}, {at: 2 h, members: 1}]}}}}
   consumers.autoscaler.metric:
@@ -348,6 +347,8 @@ enums:
       consumer_crash: {faults: {$value: &member {target: $member, duration: $outage}}}
       consumer_pause: {faults: {$value: *member}}
       consumer_stop: {faults: {$value: *member}}
+      consumer_hang: {faults: {$value: *member}}
+      consumer_stuck: {faults: {$value: *member}}
       slow_downstream: {faults: {$value: {target: $member, factor: 20, duration: $outage}}}
       producer_crash: {faults: {$value: {target: producer app, duration: $outage}}}
       config_change: {faults: {$value: {topic: events, config: {min.insync.replicas: 2, retention.ms: 10000}}}}

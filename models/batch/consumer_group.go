@@ -89,6 +89,7 @@ func (cl *clients) crashMember(now sim.Time, i memberID) {
 // terminateMemberProcess ends a consumer's process and discards all of its client state.
 func (cl *clients) terminateMemberProcess(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
+	m.downstreamDependency.hangsUntil = 0
 	exitKind := eventlog.Killed
 	if m.stopStage == leavingGroup {
 		exitKind = eventlog.Exited

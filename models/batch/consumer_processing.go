@@ -28,7 +28,10 @@ type polledRecord struct {
 
 // A downstreamDependency is the external system that a consumer's application waits for while it
 // processes a record. Each active slowdown fault multiplies the processing time by a factor.
-type downstreamDependency struct{ slowdownFactors []float64 }
+type downstreamDependency struct {
+	slowdownFactors []float64
+	hangsUntil      sim.Time // work on a new record cannot begin before this time (consumer_hang)
+}
 
 func (d *downstreamDependency) addSlowdown(factor float64) {
 	d.slowdownFactors = append(d.slowdownFactors, factor)
@@ -54,6 +57,11 @@ func (d *downstreamDependency) slowedDuration(work time.Duration) time.Duration 
 		slow *= f
 	}
 	return time.Duration(min(float64(work)*slow, float64(maxProcessingTime)))
+}
+
+// finishTime returns when work that a thread takes up at start is done.
+func (d *downstreamDependency) finishTime(start sim.Time, work time.Duration) sim.Time {
+	return max(start, d.hangsUntil).Add(d.slowedDuration(work))
 }
 
 // threadFreeTimes holds, for each thread of an application, the time at which it becomes free,
@@ -82,11 +90,12 @@ func (c threadFreeTimes) firstFreeThread() int {
 }
 
 // assignRecordsToThreads assigns each record, in order, to the thread that becomes free first.
-func (c threadFreeTimes) assignRecordsToThreads(records []polledRecord, d *downstreamDependency) {
+func (c threadFreeTimes) assignRecordsToThreads(records []polledRecord, d *downstreamDependency, processingStart sim.Time) {
+	hang := d.hangsUntil.Sub(processingStart)
 	for k := range records {
 		r, t := &records[k], c.firstFreeThread()
 		r.startDelay = c[t]
-		r.finishDelay = min(r.startDelay+d.slowedDuration(r.baseProcessingTime), maxProcessingTime)
+		r.finishDelay = min(max(r.startDelay, hang)+d.slowedDuration(r.baseProcessingTime), maxProcessingTime)
 		c[t] = r.finishDelay
 	}
 }
@@ -131,7 +140,7 @@ func (cl *clients) startProcessing(now sim.Time, i memberID) {
 		return
 	}
 	cl.processingThreadFreeTimes = cl.processingThreadFreeTimes.reset(p.Threads)
-	cl.processingThreadFreeTimes.assignRecordsToThreads(m.polledRecords, &m.downstreamDependency)
+	cl.processingThreadFreeTimes.assignRecordsToThreads(m.polledRecords, &m.downstreamDependency, m.processingStart)
 	cl.schedulePollDone(now, m)
 }
 
@@ -167,12 +176,12 @@ func (cl *clients) rescheduleProcessing(pausedAt, now sim.Time, i memberID) {
 	for t := range threads {
 		threads[t] = max(threads[t], resumeDelay)
 	}
-	threads.assignRecordsToThreads(m.polledRecords[begun:], &m.downstreamDependency)
+	threads.assignRecordsToThreads(m.polledRecords[begun:], &m.downstreamDependency, m.processingStart)
 	cl.processingThreadFreeTimes = threads
 	cl.schedulePollDone(now, m)
 }
 
-// updateDownstreamSlowdown starts or ends a slowdown of a consumer's downstream dependency.
+// updateDownstreamSlowdown starts a hang, or starts or ends a slowdown, of a consumer's downstream dependency.
 func (cl *clients) updateDownstreamSlowdown(now sim.Time, i memberID, change func(d *downstreamDependency)) {
 	m := &cl.cluster.consumers.members[i]
 	change(&m.downstreamDependency)

@@ -58,7 +58,7 @@ func (cl *clients) startNextRecordServiceCalls(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	r := &m.polledRecords[m.nextServiceCallIndex]
 	r.startDelay = now.Sub(m.processingStart)
-	cl.services.CallFromConsumer(now.Add(m.downstreamDependency.slowedDuration(r.baseProcessingTime)), m.groupIndex, int32(i), m.pollGeneration<<32|int64(m.nextServiceCallIndex))
+	cl.services.CallFromConsumer(m.downstreamDependency.finishTime(now, r.baseProcessingTime), m.groupIndex, int32(i), m.pollGeneration<<32|int64(m.nextServiceCallIndex))
 	m.nextServiceCallIndex++
 }
 
@@ -88,7 +88,7 @@ func (cl *clients) onServiceResponse(now sim.Time, i memberID, tag int64) {
 	r := &m.polledRecords[tag&(serviceCallFailedFlag-1)]
 	if tag&serviceCallFailedFlag != 0 {
 		if retryAt := cl.onServiceCallFailed(now, i, r); retryAt != sim.Never {
-			cl.services.CallFromConsumer(max(retryAt, now.Add(scenario.DefaultServiceCallBackoff)).Add(m.downstreamDependency.slowedDuration(r.baseProcessingTime)), m.groupIndex, int32(i), tag&^serviceCallFailedFlag)
+			cl.services.CallFromConsumer(m.downstreamDependency.finishTime(max(retryAt, now.Add(scenario.DefaultServiceCallBackoff)), r.baseProcessingTime), m.groupIndex, int32(i), tag&^serviceCallFailedFlag)
 			return
 		}
 	}

@@ -150,6 +150,9 @@ func (inj *injector) injectFault(now sim.Time, f *scenario.Fault, n nodeID) {
 		inj.clients.crashProducer(now, inj.producerOf(n))
 	case scenario.SlowDownstream:
 		inj.clients.updateDownstreamSlowdown(now, inj.memberOf(n), func(d *downstreamDependency) { d.addSlowdown(f.Factor) })
+	case scenario.ConsumerHang:
+		end := now.Add(min(f.Duration, maxProcessingTime))
+		inj.clients.updateDownstreamSlowdown(now, inj.memberOf(n), func(d *downstreamDependency) { d.hangsUntil = max(d.hangsUntil, end) })
 	case scenario.ConfigChange:
 		inj.changeTopicConfig(now, f)
 	case scenario.AddPartitions:
@@ -203,7 +206,7 @@ func (inj *injector) onFaultEnd(now sim.Time, i int32) {
 		case scenario.SlowDownstream:
 			inj.clients.updateDownstreamSlowdown(now, inj.memberOf(n), func(d *downstreamDependency) { d.removeSlowdown(f.Factor) })
 		case scenario.ConfigChange, scenario.AddPartitions, scenario.RollingRestart, scenario.NetworkPartition, scenario.NetworkDelay, scenario.NetworkLoss, scenario.ClusterEvacuation,
-			scenario.ServiceSlow, scenario.ServiceCrash, scenario.ServiceErrors,
+			scenario.ServiceSlow, scenario.ServiceCrash, scenario.ServiceErrors, scenario.ConsumerHang,
 			scenario.Reassign, scenario.AddBrokers, scenario.RemoveBroker, scenario.ReplaceBroker:
 		}
 	}

@@ -180,7 +180,7 @@ func (g *consumerGroup) endRetryStep(next sim.Time) {
 
 func (g *consumerGroup) isConsuming(member int32) bool {
 	c := &g.membership.Members[member]
-	return c.Up && !c.Paused
+	return c.Up && !c.Paused && !g.isHung(member)
 }
 
 // holdPartitionsThatWillFail moves the partitions that reach a failing record in this step, with

@@ -110,6 +110,7 @@ type consumer struct {
 	isLagging                bool
 	isDrainingWriteStall     bool // the member lags because producers flush their buffers after a write stall
 	pause                    pauseState
+	hangsUntil               sim.Time // the member starts no poll before this time (consumer_hang)
 	slowdownFactor           float64  // factor by which faults multiply the processing time
 	commitPhase              sim.Time // offset of automatic commits within the commit interval
 	uncommittedRecords       float64  // records processed since the last commit
@@ -496,7 +497,7 @@ func (g *consumerGroup) runStep(next sim.Time, slice time.Duration) {
 	g.unblockPartitions()
 	g.laggingMembers = slices.DeleteFunc(g.laggingMembers, func(i int32) bool {
 		m := &g.members[i]
-		if m.queuedRecords() > recordCountEpsilon || m.pollRecordCount > 0 || g.membership.Members[i].Paused {
+		if m.queuedRecords() > recordCountEpsilon || m.pollRecordCount > 0 || g.membership.Members[i].Paused || g.isHung(i) {
 			return false
 		}
 		m.isLagging, m.isDrainingWriteStall, g.identicalMemberSetsStale = false, false, true

@@ -5,6 +5,7 @@ import (
 	"sort"
 	"time"
 
+	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -17,7 +18,7 @@ type memberEvent struct {
 	kind           memberEventKind
 	slowdownFactor float64  // slowdown factor of a slow_downstream fault
 	faultIndex     int      // index into Spec.Faults, for faultOnAllMembers, nodeFails and zoneFails
-	outageEnd      sim.Time // end of the cluster outage; set only for a clusterGoesDown event
+	outageEnd      sim.Time // end of the outage; set only for clusterGoesDown and memberHangs events
 	action         func()   // if not nil, the event only calls this function
 }
 
@@ -38,6 +39,8 @@ const (
 	nodeFails
 	memberRescheduled // the member moves to another node
 	zoneFails
+	memberHangs
+	memberHangEnds
 )
 
 // scheduleFaults schedules the scenario's faults that affect members of the group. A fault on all
@@ -63,7 +66,7 @@ func (g *consumerGroup) scheduleFaults(spec *scenario.Spec, group int) {
 // time.
 func (g *consumerGroup) scheduleFault(f *scenario.Fault, member int32, at sim.Time) sim.Time {
 	begins, ends := memberEventKindsForFault(f.Kind)
-	g.scheduleEvent(memberEvent{at: at, member: member, kind: begins, slowdownFactor: f.Factor})
+	g.scheduleEvent(memberEvent{at: at, member: member, kind: begins, slowdownFactor: f.Factor, outageEnd: at.Add(min(f.Duration, quantity.MaxDuration))})
 	reassignsTasks := ends == memberStarts && g.spec.CanReassignConnectTasks()
 	if reassignsTasks {
 		g.connectTaskRestartTime = g.spec.ConnectTaskRestartTime(f, at.Sub(0), g.connectTaskRestartTime)
@@ -112,6 +115,8 @@ func memberEventKindsForFault(kind scenario.FaultKind) (begins, ends memberEvent
 		return memberPauses, memberResumes
 	case scenario.SlowDownstream:
 		return memberSlowdownStarts, memberSlowdownEnds
+	case scenario.ConsumerHang:
+		return memberHangs, memberHangEnds
 	}
 	return 0, 0
 }
@@ -159,6 +164,10 @@ func (g *consumerGroup) applyEvent(f *memberEvent) {
 		if c.Paused {
 			g.resumeMember(f.member)
 		}
+	case memberHangs:
+		g.hangMember(f.member, f.outageEnd)
+	case memberHangEnds:
+		g.identicalMemberSetsStale = true
 	case memberSlowdownStarts:
 		m.slowdownFactor *= f.slowdownFactor
 		g.slowedMemberCount++
@@ -174,6 +183,7 @@ func (g *consumerGroup) crashMember(member int32) {
 	m := &g.members[member]
 	g.leaveTransactionOpenUntilEvent(member, memberStarts)
 	g.markLagging(member)
+	m.hangsUntil = 0
 	// The flow model tracks the size of polls but not their start times, so the crash comes at
 	// a random point of the poll.
 	work := m.pollEnd.Sub(m.pollStart)
@@ -184,12 +194,12 @@ func (g *consumerGroup) crashMember(member int32) {
 	m.currentPollRecords, m.pollRecordCount, g.identicalMemberSetsStale = m.currentPollRecords[:0], 0, true
 }
 
-// remainingPollTime returns how long the member needs to finish its current poll.
+// remainingPollTime returns how long the member needs to finish its current poll or hang.
 func (m *consumer) remainingPollTime(now sim.Time) time.Duration {
 	if m.pollRecordCount == 0 {
-		return 0
+		return max(0, m.hangsUntil.Sub(now))
 	}
-	return max(0, m.pollEnd.Sub(now))
+	return max(0, max(m.pollEnd, m.hangsUntil).Sub(now))
 }
 
 // A groupTimeline holds a group's pending read outages and end times. The load stops at loadEnd,

@@ -71,7 +71,7 @@ func (g *consumerGroup) areIdentical(a, b int32) bool {
 	}
 	c, d := &g.membership.Members[a], &g.membership.Members[b]
 	return slices.EqualFunc(x.recordFractionByStream, y.recordFractionByStream, same) && x.slowdownFactor == y.slowdownFactor && x.diskSecondsPerRecord == y.diskSecondsPerRecord &&
-		same(x.throttleSecondsPerRecord, y.throttleSecondsPerRecord) && c.Up == d.Up && c.Paused == d.Paused && c.Leaving == d.Leaving
+		same(x.throttleSecondsPerRecord, y.throttleSecondsPerRecord) && c.Up == d.Up && c.Paused == d.Paused && c.Leaving == d.Leaving && g.isHung(a) == g.isHung(b)
 }
 
 // copyProgress copies the backlog and poll state from the simulated representative of a set of

@@ -55,6 +55,21 @@ func (g *consumerGroup) resumeMember(member int32) {
 	g.membership.ResumeMember(member, g.processStaleFetch(member))
 }
 
+// hangMember keeps a member from polling until the given time. Its heartbeats continue, so the group
+// removes it only after max.poll.interval.ms.
+func (g *consumerGroup) hangMember(member int32, until sim.Time) {
+	m, c := &g.members[member], &g.membership.Members[member]
+	if !c.Up || c.Paused || c.Leaving || until <= m.hangsUntil {
+		return
+	}
+	g.leaveTransactionOpenUntilEvent(member, memberHangEnds)
+	g.markLagging(member)
+	m.hangsUntil, g.identicalMemberSetsStale = until, true
+	g.membership.DelayNextPoll(member, until.Sub(g.now))
+}
+
+func (g *consumerGroup) isHung(member int32) bool { return g.now < g.members[member].hangsUntil }
+
 // processStaleFetch counts the duplicates that a resumed member processes from partitions that it
 // lost while paused, and returns their processing time. A member with a pending fetch receives the
 // response before it learns of its removal from the group. A Java client handles the removal only

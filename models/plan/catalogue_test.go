@@ -25,7 +25,7 @@ func TestParseCatalogueHandlesWindowsEncodings(t *testing.T) {
 		}
 	}
 	_, err := ParseCatalogue([]byte("currency: EUR\nregion: Z\xfcrich\n"))
-	if err == nil || err.Error() != "line 2, column 10: this is not UTF-8 text; save the file as UTF-8" {
+	if err == nil || err.Error() != "line 2, column 10: the file is not valid UTF-8; save it as UTF-8" {
 		t.Errorf("a legacy code page: %v", err)
 	}
 }

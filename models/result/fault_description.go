@@ -37,6 +37,8 @@ func (f *Fault) Describe() string {
 		return describeDegradation(kind, subject, strings.TrimSuffix(severity, ")"))
 	case "rolling restart":
 		return "a rolling restart of " + subject
+	case "consumer hang":
+		return subject + " hung"
 	case "slow downstream":
 		return "processing slowed down in " + subject
 	case "service errors":

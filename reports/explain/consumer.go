@@ -81,7 +81,9 @@ func (ex *explainer) addGroupMemberSteps(group int32, w timeWindow) {
 		f := &ex.Faults[i]
 		spec := &ex.Spec.Faults[f.ScenarioFaultIndex]
 		switch {
-		case !w.contains(f.At) || !isMember(f.Node) || spec.Kind != scenario.SlowDownstream:
+		case !w.contains(f.At) || !isMember(f.Node) || spec.Kind != scenario.SlowDownstream && spec.Kind != scenario.ConsumerHang:
+		case f.IsStart && spec.Kind == scenario.ConsumerHang:
+			ex.addBackgroundStep(f.At, "%s: %s hangs; its client keeps sending heartbeats", ex.faultName(f.ScenarioFaultIndex), ex.NodeName(f.Node))
 		case f.IsStart:
 			ex.addBackgroundStep(f.At, "%s: %s takes %g times as long to process a record", ex.faultName(f.ScenarioFaultIndex), ex.NodeName(f.Node), spec.Factor)
 		default:

@@ -230,7 +230,7 @@ func (p *lagPeak) describeCausingFault() string {
 		case f.Kind == scenario.ClusterEvacuation:
 			affects = f.At >= from || isOngoing && f.To == g.Cluster
 		default:
-			affects = (p.targetsGroup(f, g) || p.targetsUpstreamGroup(f)) && (f.At >= from || isOngoing && f.Kind == scenario.SlowDownstream)
+			affects = (p.targetsGroup(f, g) || p.targetsUpstreamGroup(f)) && (f.At >= from || isOngoing && (f.Kind == scenario.SlowDownstream || f.Kind == scenario.ConsumerHang))
 		}
 		if affects {
 			return fmt.Sprintf("%s fell behind %s %s", g.Name, conjunctionFor(f), describeFaultWithTime(spec, f))

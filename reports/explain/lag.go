@@ -134,6 +134,9 @@ func (ex *explainer) blameLag(w *recordWait, group int32) string {
 		}
 	}
 	const busyThreshold, negligibleDivisor = 0.8, 4
+	if ex.blameHungConsumer(w, owners, g) {
+		return failureModeHungConsumer
+	}
 	if failureMode := ex.blameProcessingFailures(w, group); failureMode != "" {
 		return failureMode
 	}
@@ -233,6 +236,8 @@ func (ex *explainer) suggestLagFixes(g *scenario.Group, p int32) {
 		suggesters = []func(*fixContext) []Fix{suggestReplicatedOffsetsTopic, suggestShorterBrokerSession, suggestShorterConsumerSession}
 	case "no leader to read from", "silent replica":
 		suggesters = []func(*fixContext) []Fix{suggestRollingRestartPause, suggestShorterBrokerSession}
+	case failureModeHungConsumer:
+		suggesters = []func(*fixContext) []Fix{suggestShorterPollInterval}
 	case failureModeFetchWait:
 		suggesters = []func(*fixContext) []Fix{suggestShorterFetchWait}
 	case "new leader":

@@ -11,13 +11,13 @@ func clutchAutoscalerKind() Kind {
 	return Kind{
 		Name: "clutch", SupportedMetrics: []string{"cpu"}, DefaultMetric: "cpu", TargetConfigKey: "set_point", UsesOffsets: true,
 		ConfigKeys: []ConfigKey{
-			newConfigKey("set_point", FractionValue, "of the resource used; 60 %", "60 %"),
-			newConfigKey("rope_low", FractionValue, "below the set point without error; 0 %", "0 %"),
-			newConfigKey("rope_high", FractionValue, "above the set point without error; 25 %", "25 %"),
-			newConfigKey("kp", NumberValue, "gain of the error in percent; 0.01", "0.01"),
-			newConfigKey("kd", NumberValue, "gain of its change; 0.01", "0.01"),
-			newConfigKey("max_adjustment", NumberValue, "limit of the correction for lag in members; 10", "10"),
-			newConfigKey("cooldown", DurationValue, "after any change; 300 s", "300 s"),
+			newConfigKey("set_point", FractionValue, "target CPU usage (default: 60 %)", "60 %"),
+			newConfigKey("rope_low", FractionValue, "tolerated deviation below the set point (default: 0 %)", "0 %"),
+			newConfigKey("rope_high", FractionValue, "tolerated deviation above the set point (default: 25 %)", "25 %"),
+			newConfigKey("kp", NumberValue, "proportional gain, applied to the error in percentage points (default: 0.01)", "0.01"),
+			newConfigKey("kd", NumberValue, "derivative gain (default: 0.01)", "0.01"),
+			newConfigKey("max_adjustment", NumberValue, "maximum number of consumers added per evaluation to clear lag (default: 10)", "10"),
+			newConfigKey("cooldown", DurationValue, "minimum time between two scaling actions (default: 300 s)", "300 s"),
 		},
 		newScaler: newClutchScaler,
 	}

@@ -48,13 +48,13 @@ type MetricInfo struct{ Name, Doc string }
 // SupportedMetrics returns all metrics that an autoscaler can track.
 func SupportedMetrics() []MetricInfo {
 	return []MetricInfo{
-		{"lag", "records of lag: of one member, for keda and hpa of the group"},
-		{"lag_time", "how long the oldest record waits"},
-		{"records_per_second", "what a member processes"},
-		{"cpu", "the part of the time in which a member works"},
-		{"total_lag", "records of lag of the whole group"},
-		{"max_lag", "those of the partition that is furthest behind"},
-		{"average_lag", "those of a partition, on average"},
+		{"lag", "lag in records, per consumer (for keda and hpa, of the whole group)"},
+		{"lag_time", "age of the oldest unprocessed record"},
+		{"records_per_second", "records that one consumer processes per second"},
+		{"cpu", "fraction of the time that a consumer is busy"},
+		{"total_lag", "lag of the whole group in records"},
+		{"max_lag", "lag of the worst partition in records"},
+		{"average_lag", "mean lag per partition in records"},
 	}
 }
 

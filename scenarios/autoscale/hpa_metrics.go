@@ -10,8 +10,8 @@ func hpaAutoscalerKind() Kind {
 	return Kind{
 		Name: "hpa", SupportedMetrics: SupportedMetricNames(), TargetConfigKey: "target", UsesHPA: true,
 		ConfigKeys: append([]ConfigKey{
-			newConfigKey("target", MetricUnitValue, "for one member, with the metric's unit", ""),
-			withOmitDefault(newConfigKey("metric_type", EnumValue, "value multiplies the members by metric/target, average_value divides the metric among them; average_value, but value for a metric that members do not share", "average_value", "average_value", "value")),
+			newConfigKey("target", MetricUnitValue, "target value per consumer, in the metric's unit", ""),
+			withOmitDefault(newConfigKey("metric_type", EnumValue, "average_value divides the metric among the pods; value multiplies the pod count by metric/target (default: average_value, or value for a metric that cannot be divided among pods)", "average_value", "average_value", "value")),
 		}, hpaConfigKeys()...),
 		newScaler: newPodAutoscaler,
 	}

@@ -5,7 +5,7 @@ func pidAutoscalerKind() Kind {
 	return Kind{
 		Name: "pid", SupportedMetrics: SupportedMetricNames(), TargetConfigKey: "target",
 		ConfigKeys: []ConfigKey{
-			newConfigKey("target", MetricUnitValue, "for one member, with the metric's unit", ""),
+			newConfigKey("target", MetricUnitValue, "target value per consumer, in the metric's unit", ""),
 			newConfigKey("kp", NumberValue, "gain of the relative error; 1", "1"),
 			newConfigKey("ki", NumberValue, "gain of its integral, in 1/s; 0", "0"),
 			newConfigKey("kd", NumberValue, "gain of its derivative, in s; 0", "0"),

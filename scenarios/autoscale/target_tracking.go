@@ -10,13 +10,13 @@ func targetTrackingAutoscalerKind() Kind {
 	return Kind{
 		Name: "target_tracking", SupportedMetrics: SupportedMetricNames(), TargetConfigKey: "target",
 		ConfigKeys: []ConfigKey{
-			newConfigKey("target", MetricUnitValue, "for one member, with the metric's unit", ""),
-			newConfigKey("scale_out_cooldown", DurationValue, "300 s", "300 s"),
-			newConfigKey("scale_in_cooldown", DurationValue, "300 s", "300 s"),
-			newConfigKey("high_points", PositiveIntValue, "points above the target before members are added; 3", "3"),
-			newConfigKey("low_points", PositiveIntValue, "points below low_at before members are removed; 15", "15"),
-			newConfigKey("low_at", FractionValue, "share of the target below which a point is low; 0.9", "0.9"),
-			withOmitDefault(newConfigKey("point", IntervalValue, "how long the metric is averaged for a point; 1 min", "1 min")),
+			newConfigKey("target", MetricUnitValue, "target value per consumer, in the metric's unit", ""),
+			newConfigKey("scale_out_cooldown", DurationValue, "cooldown after adding consumers (default: 300 s)", "300 s"),
+			newConfigKey("scale_in_cooldown", DurationValue, "cooldown after removing consumers (default: 300 s)", "300 s"),
+			newConfigKey("high_points", PositiveIntValue, "consecutive data points above the target that trigger a scale-out (default: 3)", "3"),
+			newConfigKey("low_points", PositiveIntValue, "consecutive data points below low_at that trigger a scale-in (default: 15)", "15"),
+			newConfigKey("low_at", FractionValue, "fraction of the target below which a data point counts as low (default: 0.9)", "0.9"),
+			withOmitDefault(newConfigKey("point", IntervalValue, "period over which each data point is averaged (default: 1 min)", "1 min")),
 		},
 		newScaler: newTargetTrackingScaler,
 	}

@@ -53,7 +53,7 @@ func Generate(path, target string, source []byte, read parse.ReadFile) ([]byte, 
 			for i := range spec.Topics {
 				f.topicNames = append(f.topicNames, spec.Topics[i].Name)
 			}
-		case f.rackCount == 0 && slices.ContainsFunc(spec.Warnings, func(p scenario.Problem) bool { return strings.Contains(p.Message, "write racks: 3") }):
+		case f.rackCount == 0 && slices.ContainsFunc(spec.Warnings, func(p scenario.Problem) bool { return strings.Contains(p.Message, "`racks: 3`") }):
 			f.rackCount = min(3, len(spec.Clusters[0].Brokers))
 		default:
 			return text, nil
@@ -70,15 +70,15 @@ func (f *clusterConfigFile) applySuggestedFixes(problems []scenario.Problem, tex
 		if f.hasTopics && p.Line >= topicsLine {
 			overrides = &f.topicConfigOverrides
 		}
-		suggestion := regexp.MustCompile(`; write (\S+: \S+) to go on without`).FindStringSubmatch(p.Message)
+		suggestion := regexp.MustCompile(`; write (\S+: \S+) to simulate without it`).FindStringSubmatch(p.Message)
 		switch {
 		case suggestion != nil && !slices.Contains(*overrides, suggestion[1]):
 			*overrides = append(*overrides, suggestion[1])
-		case f.brokerCount == 0 && strings.Contains(p.Message, "write brokers: 3"):
+		case f.brokerCount == 0 && strings.Contains(p.Message, "`brokers: 3`"):
 			f.brokerCount = 3 // Assume three brokers, because the manifest's node pools are defined in another file.
 		case f.replicationFactor > 1 && !f.hasTopics && strings.HasPrefix(p.Message, "replication_factor: "):
 			f.replicationFactor-- // Lower the replication factor, because the cluster has too few brokers for it.
-		case f.hasTopics && strings.HasPrefix(p.Message, "topics has no entry"):
+		case f.hasTopics && strings.HasPrefix(p.Message, "topics is empty"):
 			f.hasTopics = false // Use a placeholder topic instead, because the manifest defines only Kafka's internal topics.
 		default:
 			continue
@@ -137,9 +137,9 @@ func (f *clusterConfigFile) inferNodeCounts(settings string) {
 func (f *clusterConfigFile) renderScenario() []byte {
 	var out bytes.Buffer
 	line := func(format string, args ...any) { fmt.Fprintf(&out, format+"\n", args...) }
-	line("# What this cluster loses when a leader dies, and for how long it stalls.")
-	line("# %s says how it is set up; adapt the lines with # <.", f.path)
-	line("# `kafkasim init` has more that can be said.")
+	line("# Shows what this cluster loses when a leader crashes, and how long writes stall.")
+	line("# The cluster's configuration comes from %s. Adapt the lines marked with # <.", f.path)
+	line("# Run `kafkasim init` to see more options.")
 	line("scenario: my-cluster")
 	line("duration: 60 s")
 	line("warmup: 10 s")
@@ -148,15 +148,15 @@ func (f *clusterConfigFile) renderScenario() []byte {
 		line("  from: %s", strconv.Quote(f.path))
 	}
 	if f.brokerCount > 0 {
-		line("  brokers: %d        # < how many there are", f.brokerCount)
+		line("  brokers: %d        # < number of brokers", f.brokerCount)
 	}
 	if !f.isManifest {
-		line("  controllers: %d    # 0: brokers are controllers too", f.controllerCount)
+		line("  controllers: %d    # 0 means that brokers are also controllers", f.controllerCount)
 	}
 	if f.rackCount > 0 {
-		line("  racks: %d          # < zones that they are spread over", f.rackCount)
+		line("  racks: %d          # < number of availability zones", f.rackCount)
 	}
-	line("  logs: full        # as retention fills them; empty for a new cluster")
+	line("  logs: full        # logs start at their retention size; use empty for a new cluster")
 	if settings := f.brokerConfigOverrides; !f.isManifest {
 		line("  config: {%s}", strings.Join(append([]string{"file: " + strconv.Quote(f.path)}, settings...), ", "))
 	} else if len(settings) > 0 {

@@ -25,8 +25,8 @@ func settingAliases(scope SettingScope) []settingAlias {
 			{rd, "message.timeout.ms", "delivery.timeout.ms", ""},
 			{rd, "queue.buffering.max.ms", "linger.ms", ""},
 			{rd, "queue.buffering.max.kbytes", "buffer.memory", inBytes},
-			{rd, "queue.buffering.max.messages", "", "whose buffer is bounded by buffer.memory, in bytes"},
-			{rd, "batch.num.messages", "", "whose batches are bounded by batch.size, in bytes"},
+			{rd, "queue.buffering.max.messages", "", "which limits its buffer in bytes with buffer.memory"},
+			{rd, "batch.num.messages", "", "which limits its batches in bytes with batch.size"},
 			{rd, "compression.codec", "compression.type", ""},
 			{rd, "message.max.bytes", "max.request.size", ""},
 			{rd, "max.in.flight", "max.in.flight.requests.per.connection", ""},
@@ -51,9 +51,9 @@ func settingAliases(scope SettingScope) []settingAlias {
 			{rd, "auto.commit.enable", "enable.auto.commit", ""},
 			{rd, "socket.timeout.ms", "request.timeout.ms", ""},
 			{rd, "topic.metadata.refresh.interval.ms", "metadata.max.age.ms", ""},
-			{rd, "queued.min.messages", "", "which fetches no more than its next poll needs"},
-			{rd, "queued.max.messages.kbytes", "", "which fetches no more than its next poll needs"},
-			{rd, "enable.auto.offset.store", "", "which commits what it has returned from poll"},
+			{rd, "queued.min.messages", "", "which prefetches only what its next poll needs"},
+			{rd, "queued.max.messages.kbytes", "", "which prefetches only what its next poll needs"},
+			{rd, "enable.auto.offset.store", "", "which commits the offsets that poll has returned"},
 			{sarama, "Consumer.Group.Session.Timeout", "session.timeout.ms", inMillis},
 			{sarama, "Consumer.Group.Heartbeat.Interval", "heartbeat.interval.ms", inMillis},
 			{sarama, "Consumer.MaxWaitTime", "fetch.max.wait.ms", inMillis},
@@ -74,15 +74,15 @@ func ExplainAlias(scope SettingScope, name string) string {
 		switch {
 		case a.name != name:
 		case a.kafkaName == "":
-			return fmt.Sprintf("%s's %s has no equal in Kafka's own client, %s", a.clientLibrary, name, a.conversionNote)
+			return fmt.Sprintf("%s's %s has no equivalent in the Java client, %s", a.clientLibrary, name, a.conversionNote)
 		case a.conversionNote == "":
-			return fmt.Sprintf("%s's %s is Kafka's %s", a.clientLibrary, name, a.kafkaName)
+			return fmt.Sprintf("%s's %s is called %s in the Java client", a.clientLibrary, name, a.kafkaName)
 		default:
-			return fmt.Sprintf("%s's %s is Kafka's %s, %s", a.clientLibrary, name, a.kafkaName, a.conversionNote)
+			return fmt.Sprintf("%s's %s is called %s in the Java client, %s", a.clientLibrary, name, a.kafkaName, a.conversionNote)
 		}
 	}
 	if dotted := strings.ReplaceAll(name, "_", "."); dotted != name && scope.DefinesSetting(dotted) {
-		return fmt.Sprintf("kafka-python's %s is Kafka's %s", name, dotted)
+		return fmt.Sprintf("kafka-python's %s is called %s in the Java client", name, dotted)
 	}
 	return ""
 }

@@ -70,59 +70,59 @@ type BrokerConfig struct {
 // run continuously.
 func BrokerSettingRules(c *BrokerConfig) []SettingRule {
 	return []SettingRule{
-		{"auto.leader.rebalance.enable", "true", "preferred leaders get their partitions back", BindBool(&c.AutoLeaderRebalance)},
-		{"broker.heartbeat.interval.ms", "2000", "how often a broker tells the controller that it lives", bindMillis(intRangeAtLeast(1), &c.HeartbeatInterval)},
-		{"broker.session.timeout.ms", "9000", "for how long it may send no heartbeat before it is fenced", bindMillis(intRangeAtLeast(1), &c.SessionTimeout)},
-		{"controlled.shutdown.enable", "true", "a broker that is asked to stop hands its leaders over first", BindBool(&c.ControlledShutdown)},
-		{"controller.quorum.append.linger.ms", "25", "how long the controller collects changes before it writes them", bindMillis(intRangeAtLeast(0), &c.QuorumAppendLinger)},
-		{"controller.quorum.election.timeout.ms", "1000", "how long a controller waits for votes before it tries again", bindMillis(intRangeAtLeast(1), &c.QuorumElectionTimeout)},
-		{"controller.quorum.fetch.timeout.ms", "2000", "for how long the active controller may not respond before another one is elected", bindMillis(intRangeAtLeast(1), &c.QuorumFetchTimeout)},
-		{"group.consumer.assignment.interval.ms", "1000", "in the consumer protocol: how soon partitions are assigned again after the last time; releases before 4.3 do not wait", bindMillis(intRangeAtLeast(0), &c.ConsumerAssignment)},
-		{"group.consumer.heartbeat.interval.ms", "5000", "how often its members tell that they live, and hear of their partitions", bindMillis(intRangeAtLeast(1), &c.ConsumerHeartbeat)},
-		{"group.consumer.max.assignment.interval.ms", "15000", "the longest group.consumer.assignment.interval.ms", bindMillis(intRangeAtLeast(0), &c.ConsumerProtocolTimingBounds[2][1])},
-		{"group.consumer.max.heartbeat.interval.ms", "15000", "the longest group.consumer.heartbeat.interval.ms", bindMillis(intRangeAtLeast(1), &c.ConsumerProtocolTimingBounds[0][1])},
-		{"group.consumer.max.session.timeout.ms", "60000", "the longest group.consumer.session.timeout.ms", bindMillis(intRangeAtLeast(1), &c.ConsumerProtocolTimingBounds[1][1])},
-		{"group.consumer.min.assignment.interval.ms", "0", "the shortest group.consumer.assignment.interval.ms", bindMillis(intRangeAtLeast(0), &c.ConsumerProtocolTimingBounds[2][0])},
-		{"group.consumer.min.heartbeat.interval.ms", "5000", "the shortest group.consumer.heartbeat.interval.ms", bindMillis(intRangeAtLeast(1), &c.ConsumerProtocolTimingBounds[0][0])},
-		{"group.consumer.min.session.timeout.ms", "45000", "the shortest group.consumer.session.timeout.ms", bindMillis(intRangeAtLeast(1), &c.ConsumerProtocolTimingBounds[1][0])},
-		{"group.consumer.session.timeout.ms", "45000", "for how long such a member may send no heartbeat before its partitions go to others", bindMillis(intRangeAtLeast(1), &c.ConsumerSession)},
-		{"group.initial.rebalance.delay.ms", "3000", "how long a new group waits for more members", bindMillis(intRangeAtLeast(0), &c.GroupInitialRebalance)},
-		{"group.max.session.timeout.ms", "1800000", "the longest session.timeout.ms that a member may ask for", bindMillis(intRangeAtLeast(1), &c.GroupMaxSessionTimeout)},
-		{"group.min.session.timeout.ms", "6000", "the shortest", bindMillis(intRangeAtLeast(1), &c.GroupMinSessionTimeout)},
-		{"initial.broker.registration.timeout.ms", "60000", "for how long a broker that starts tries to register", bindMillis(intRangeAtLeast(1), &c.RegistrationTimeout)},
-		{"leader.imbalance.check.interval.seconds", "300", "how often leaders are brought back to preferred replicas", bindDuration(longRangeAtLeast(1), time.Second, &c.LeaderImbalanceInterval)},
-		{"log.flush.scheduler.interval.ms", JavaLongMaxText, "how often a broker looks for logs that flush.ms wants synced", bindMillis(longRangeAtLeast(1), &c.FlushCheckInterval)},
-		{"log.retention.check.interval.ms", "300000", "how often it looks for segments to delete", bindMillis(longRangeAtLeast(1), &c.RetentionCheckInterval)},
-		{"num.io.threads", "8", "threads that process requests", BindInt(intRangeAtLeast(1), &c.IOThreads)},
-		{"num.network.threads", "3", "threads that read requests and write answers", BindInt(intRangeAtLeast(1), &c.NetworkThreads)},
-		{"num.recovery.threads.per.data.dir", "2", "threads that check logs after an unclean stop", BindInt(intRangeAtLeast(1), &c.RecoveryThreads)},
+		{"auto.leader.rebalance.enable", "true", "whether leadership returns to the preferred replicas automatically", BindBool(&c.AutoLeaderRebalance)},
+		{"broker.heartbeat.interval.ms", "2000", "how often a broker sends a heartbeat to the controller", bindMillis(intRangeAtLeast(1), &c.HeartbeatInterval)},
+		{"broker.session.timeout.ms", "9000", "how long a broker can miss heartbeats before it is fenced", bindMillis(intRangeAtLeast(1), &c.SessionTimeout)},
+		{"controlled.shutdown.enable", "true", "whether a broker transfers its leadership before it shuts down", BindBool(&c.ControlledShutdown)},
+		{"controller.quorum.append.linger.ms", "25", "how long the controller batches metadata changes before it writes them", bindMillis(intRangeAtLeast(0), &c.QuorumAppendLinger)},
+		{"controller.quorum.election.timeout.ms", "1000", "how long a controller waits for votes before it starts a new election", bindMillis(intRangeAtLeast(1), &c.QuorumElectionTimeout)},
+		{"controller.quorum.fetch.timeout.ms", "2000", "how long the active controller can be unresponsive before another one is elected", bindMillis(intRangeAtLeast(1), &c.QuorumFetchTimeout)},
+		{"group.consumer.assignment.interval.ms", "1000", "consumer protocol: minimum time between two assignments; releases before 4.3 do not wait", bindMillis(intRangeAtLeast(0), &c.ConsumerAssignment)},
+		{"group.consumer.heartbeat.interval.ms", "5000", "consumer protocol: how often consumers send a heartbeat and receive their assignment", bindMillis(intRangeAtLeast(1), &c.ConsumerHeartbeat)},
+		{"group.consumer.max.assignment.interval.ms", "15000", "upper limit for group.consumer.assignment.interval.ms", bindMillis(intRangeAtLeast(0), &c.ConsumerProtocolTimingBounds[2][1])},
+		{"group.consumer.max.heartbeat.interval.ms", "15000", "upper limit for group.consumer.heartbeat.interval.ms", bindMillis(intRangeAtLeast(1), &c.ConsumerProtocolTimingBounds[0][1])},
+		{"group.consumer.max.session.timeout.ms", "60000", "upper limit for group.consumer.session.timeout.ms", bindMillis(intRangeAtLeast(1), &c.ConsumerProtocolTimingBounds[1][1])},
+		{"group.consumer.min.assignment.interval.ms", "0", "lower limit for group.consumer.assignment.interval.ms", bindMillis(intRangeAtLeast(0), &c.ConsumerProtocolTimingBounds[2][0])},
+		{"group.consumer.min.heartbeat.interval.ms", "5000", "lower limit for group.consumer.heartbeat.interval.ms", bindMillis(intRangeAtLeast(1), &c.ConsumerProtocolTimingBounds[0][0])},
+		{"group.consumer.min.session.timeout.ms", "45000", "lower limit for group.consumer.session.timeout.ms", bindMillis(intRangeAtLeast(1), &c.ConsumerProtocolTimingBounds[1][0])},
+		{"group.consumer.session.timeout.ms", "45000", "consumer protocol: how long a consumer can miss heartbeats before its partitions are reassigned", bindMillis(intRangeAtLeast(1), &c.ConsumerSession)},
+		{"group.initial.rebalance.delay.ms", "3000", "how long a new group waits for more consumers before its first rebalance", bindMillis(intRangeAtLeast(0), &c.GroupInitialRebalance)},
+		{"group.max.session.timeout.ms", "1800000", "upper limit for a consumer's session.timeout.ms", bindMillis(intRangeAtLeast(1), &c.GroupMaxSessionTimeout)},
+		{"group.min.session.timeout.ms", "6000", "lower limit for a consumer's session.timeout.ms", bindMillis(intRangeAtLeast(1), &c.GroupMinSessionTimeout)},
+		{"initial.broker.registration.timeout.ms", "60000", "how long a starting broker tries to register with the controller", bindMillis(intRangeAtLeast(1), &c.RegistrationTimeout)},
+		{"leader.imbalance.check.interval.seconds", "300", "how often leadership is moved back to the preferred replicas", bindDuration(longRangeAtLeast(1), time.Second, &c.LeaderImbalanceInterval)},
+		{"log.flush.scheduler.interval.ms", JavaLongMaxText, "how often a broker checks whether flush.ms requires a flush", bindMillis(longRangeAtLeast(1), &c.FlushCheckInterval)},
+		{"log.retention.check.interval.ms", "300000", "how often a broker checks for segments to delete", bindMillis(longRangeAtLeast(1), &c.RetentionCheckInterval)},
+		{"num.io.threads", "8", "number of threads that process requests", BindInt(intRangeAtLeast(1), &c.IOThreads)},
+		{"num.network.threads", "3", "number of threads that read requests and send responses", BindInt(intRangeAtLeast(1), &c.NetworkThreads)},
+		{"num.recovery.threads.per.data.dir", "2", "number of threads that recover logs after an unclean shutdown", BindInt(intRangeAtLeast(1), &c.RecoveryThreads)},
 		// kafkasim limits num.replica.fetchers to 1,000, because more fetcher threads per source
 		// broker are unrealistic. Kafka itself has no limit.
-		{"num.replica.fetchers", "1", "threads that replicate from each other broker", BindInt(IntRange{1, 1000}, &c.ReplicaFetchers)},
-		{"offsets.commit.timeout.ms", "5000", "how long a commit of offsets may wait for its replicas", bindMillis(intRangeAtLeast(1), &c.OffsetsCommitTimeout)},
-		{"offsets.retention.minutes", "10080", "for how long a group without members keeps its committed offsets", bindDuration(intRangeAtLeast(1), time.Minute, &c.OffsetsRetention)},
+		{"num.replica.fetchers", "1", "number of fetcher threads per source broker", BindInt(IntRange{1, 1000}, &c.ReplicaFetchers)},
+		{"offsets.commit.timeout.ms", "5000", "how long an offset commit waits for its replicas", bindMillis(intRangeAtLeast(1), &c.OffsetsCommitTimeout)},
+		{"offsets.retention.minutes", "10080", "how long the committed offsets of an empty group are kept", bindDuration(intRangeAtLeast(1), time.Minute, &c.OffsetsRetention)},
 		// kafkasim limits offsets.topic.num.partitions to 100,000, because more partitions would
 		// fully occupy a broker. Kafka itself has no limit.
-		{"offsets.topic.num.partitions", "50", "partitions of __consumer_offsets", BindInt(IntRange{1, 100_000}, &c.OffsetsPartitions)},
-		{"offsets.topic.replication.factor", "3", "its replicas; with fewer brokers no group starts", BindInt(IntRange{1, 32767}, &c.OffsetsReplicationFactor)},
+		{"offsets.topic.num.partitions", "50", "number of partitions of __consumer_offsets", BindInt(IntRange{1, 100_000}, &c.OffsetsPartitions)},
+		{"offsets.topic.replication.factor", "3", "replication factor of __consumer_offsets; with fewer brokers, no group can start", BindInt(IntRange{1, 32767}, &c.OffsetsReplicationFactor)},
 		// Kafka does not limit the quota window settings. The simulation needs limits because a
 		// broker keeps one counter per window for each client.
-		{"quota.window.num", "11", "over how many windows a broker takes the rate of a client with a quota", BindInt(IntRange{1, 10_000}, &c.QuotaWindows)},
-		{"quota.window.size.seconds", "1", "how long each is", bindDuration(IntRange{1, 86_400}, time.Second, &c.QuotaWindow)},
+		{"quota.window.num", "11", "number of windows over which a client's rate is measured for quotas", BindInt(IntRange{1, 10_000}, &c.QuotaWindows)},
+		{"quota.window.size.seconds", "1", "length of each quota window", bindDuration(IntRange{1, 86_400}, time.Second, &c.QuotaWindow)},
 		{"replica.fetch.backoff.ms", "1000", "how long a follower waits after a failed fetch", bindMillis(intRangeAtLeast(0), &c.ReplicaFetchBackoff)},
-		{"replica.fetch.max.bytes", "1048576", "how much it takes of a partition at once", BindInt(intRangeAtLeast(0), &c.ReplicaFetchMaxBytes)},
-		{"replica.fetch.min.bytes", "1", "how much there must be before a leader answers it", BindInt(intRangeAtLeast(0), &c.ReplicaFetchMinBytes)},
-		{"replica.fetch.response.max.bytes", "10485760", "how much it takes of all partitions at once", BindInt(intRangeAtLeast(0), &c.ReplicaFetchResponseMax)},
-		{"replica.fetch.wait.max.ms", "500", "how long a leader lets it wait for that", bindMillis(intRangeAtLeast(0), &c.ReplicaFetchWaitMax)},
-		{"replica.high.watermark.checkpoint.interval.ms", "5000", "how often high watermarks are saved", bindMillis(longRangeAtLeast(1), &c.HWCheckpointInterval)},
-		{"replica.lag.time.max.ms", "30000", "for how long a follower may not have caught up before it leaves the ISR", bindMillis(longRangeAtLeast(1), &c.ReplicaLagTimeMax)},
-		{"replica.socket.timeout.ms", "30000", "how long a follower waits for an answer", bindMillis(intRangeAtLeast(1), &c.ReplicaSocketTimeout)},
-		{"transaction.abort.timed.out.transaction.cleanup.interval.ms", "10000", "how often transactions that have timed out are looked for", bindMillis(intRangeAtLeast(1), &c.TransactionCheckInterval)},
-		{"transaction.max.timeout.ms", "900000", "the longest transaction.timeout.ms that a producer may ask for", bindMillis(intRangeAtLeast(1), &c.TransactionTimeoutMax)},
-		{"transaction.state.log.min.isr", "2", "replicas of __transaction_state that must be in sync before a transaction goes on", BindInt(intRangeAtLeast(1), &c.TransactionsMinISR)},
-		{"transaction.state.log.num.partitions", "50", "its partitions", BindInt(IntRange{1, 100_000}, &c.TransactionsPartitions)},
-		{"transaction.state.log.replication.factor", "3", "replicas of __transaction_state; with fewer brokers no transactional producer starts", BindInt(IntRange{1, 32767}, &c.TransactionsReplicated)},
-		{"unclean.leader.election.interval.ms", "300000", "how often an unclean election is tried where it is allowed", bindMillis(longRangeAtLeast(1), &c.UncleanElectionInterval)},
+		{"replica.fetch.max.bytes", "1048576", "maximum bytes per partition in a follower's fetch", BindInt(intRangeAtLeast(0), &c.ReplicaFetchMaxBytes)},
+		{"replica.fetch.min.bytes", "1", "minimum bytes that a leader collects before it responds to a follower's fetch", BindInt(intRangeAtLeast(0), &c.ReplicaFetchMinBytes)},
+		{"replica.fetch.response.max.bytes", "10485760", "maximum total bytes in a follower's fetch", BindInt(intRangeAtLeast(0), &c.ReplicaFetchResponseMax)},
+		{"replica.fetch.wait.max.ms", "500", "maximum time that a leader waits for replica.fetch.min.bytes", bindMillis(intRangeAtLeast(0), &c.ReplicaFetchWaitMax)},
+		{"replica.high.watermark.checkpoint.interval.ms", "5000", "how often high watermarks are written to disk", bindMillis(longRangeAtLeast(1), &c.HWCheckpointInterval)},
+		{"replica.lag.time.max.ms", "30000", "how long a follower can be behind before it is removed from the ISR", bindMillis(longRangeAtLeast(1), &c.ReplicaLagTimeMax)},
+		{"replica.socket.timeout.ms", "30000", "how long a follower waits for a response", bindMillis(intRangeAtLeast(1), &c.ReplicaSocketTimeout)},
+		{"transaction.abort.timed.out.transaction.cleanup.interval.ms", "10000", "how often the coordinator checks for timed-out transactions", bindMillis(intRangeAtLeast(1), &c.TransactionCheckInterval)},
+		{"transaction.max.timeout.ms", "900000", "upper limit for a producer's transaction.timeout.ms", bindMillis(intRangeAtLeast(1), &c.TransactionTimeoutMax)},
+		{"transaction.state.log.min.isr", "2", "min.insync.replicas of __transaction_state", BindInt(intRangeAtLeast(1), &c.TransactionsMinISR)},
+		{"transaction.state.log.num.partitions", "50", "number of partitions of __transaction_state", BindInt(IntRange{1, 100_000}, &c.TransactionsPartitions)},
+		{"transaction.state.log.replication.factor", "3", "replication factor of __transaction_state; with fewer brokers, no transactional producer can start", BindInt(IntRange{1, 32767}, &c.TransactionsReplicated)},
+		{"unclean.leader.election.interval.ms", "300000", "how often an unclean election is attempted, if it is enabled", bindMillis(longRangeAtLeast(1), &c.UncleanElectionInterval)},
 	}
 }
 
@@ -131,24 +131,24 @@ func BrokerSettingRules(c *BrokerConfig) []SettingRule {
 // BrokerSettingRules.
 func rejectedBrokerSettings() []RejectedSetting {
 	const (
-		connecting = "brokers take longer, or less long, to connect to each other after a fault"
-		quorum     = "another controller takes over sooner or later than the model says"
+		connecting = "it changes how long brokers take to reconnect to each other after a fault"
+		quorum     = "it changes how long a controller failover takes"
 	)
 	return []RejectedSetting{
-		{"client.quota.callback.class", "", "it gives clients quotas by rules of its own (producer_byte_rate and the like in a client's config are taken)"},
+		{"client.quota.callback.class", "", "a plugin assigns the quotas (quotas such as producer_byte_rate in a client's config are supported)"},
 		{"compression.type", "producer", recompressionEffectMessage},
 		{"controller.quorum.election.backoff.max.ms", "1000", quorum},
 		{"controller.quorum.request.timeout.ms", "2000", quorum},
 		{"controller.quorum.retry.backoff.ms", "20", quorum},
-		{"controller.socket.timeout.ms", "30000", "brokers wait longer, or less long, for a controller that is silent"},
-		{"fetch.max.bytes", "57671680", "brokers answer consumers with no more than that"},
-		{"group.consumer.assignors", "uniform,range", "brokers divide partitions in another way where members ask for none (group.remote.assignor is taken)"},
-		{"group.consumer.max.size", "2147483647", "a group takes in no more members than that"},
-		{"group.max.size", "2147483647", "a group takes in no more members than that"},
-		{"log.cleanup.policy", "delete", "topics are compacted unless they say otherwise (a topic's cleanup.policy is taken)"},
+		{"controller.socket.timeout.ms", "30000", "it changes how long brokers wait for an unresponsive controller"},
+		{"fetch.max.bytes", "57671680", "it limits the size of fetch responses to consumers"},
+		{"group.consumer.assignors", "uniform,range", "it changes the default server-side assignor (group.remote.assignor is supported)"},
+		{"group.consumer.max.size", "2147483647", "it limits the number of consumers in a group"},
+		{"group.max.size", "2147483647", "it limits the number of consumers in a group"},
+		{"log.cleanup.policy", "delete", "topics are compacted by default (cleanup.policy on a topic is supported)"},
 		{"metadata.max.idle.interval.ms", "500", quorum},
-		{"queued.max.requests", "500", "an overloaded broker takes in more requests, or fewer, before it stops reading"},
-		{"replica.selector.class", "", "consumers read from followers in their own rack"},
+		{"queued.max.requests", "500", "it changes how many requests an overloaded broker queues before it stops reading"},
+		{"replica.selector.class", "", "consumers fetch from followers in their own rack"},
 		{"socket.connection.setup.timeout.max.ms", "30000", connecting},
 		{"socket.connection.setup.timeout.ms", "10000", connecting},
 	}
@@ -191,7 +191,7 @@ func brokerSettingConflicts(c BrokerConfig, settings []Setting) []diag.Problem {
 	var problems []diag.Problem
 	if c.SessionTimeout < c.HeartbeatInterval {
 		problems = append(problems, conflictProblem(settings, []string{"broker.session.timeout.ms", "broker.heartbeat.interval.ms"},
-			"broker.session.timeout.ms (%g s) is shorter than the heartbeat interval (%g s): brokers are fenced all the time; let a session be several heartbeats long",
+			"broker.session.timeout.ms (%g s) is shorter than the heartbeat interval (%g s), so brokers would be fenced constantly; set it to several heartbeat intervals",
 			c.SessionTimeout.Seconds(), c.HeartbeatInterval.Seconds()))
 	}
 	if c.ReplicaFetchWaitMax > c.ReplicaSocketTimeout {
@@ -223,7 +223,7 @@ func consumerProtocolConflicts(c *BrokerConfig, settings []Setting) []diag.Probl
 		}
 		suffix := []string{"heartbeat.interval.ms", "session.timeout.ms", "assignment.interval.ms"}[i]
 		problems = append(problems, conflictProblem(settings, []string{"group.consumer." + suffix, "group.consumer.min." + suffix, "group.consumer.max." + suffix},
-			"group.consumer.%s (%v) is outside group.consumer.min.%s (%v) … group.consumer.max.%s (%v), and no broker starts with that", suffix, value, suffix, least, suffix, most))
+			"group.consumer.%s (%v) must be between group.consumer.min.%s (%v) and group.consumer.max.%s (%v), or the broker fails to start", suffix, value, suffix, least, suffix, most))
 	}
 	if c.ConsumerHeartbeat >= c.ConsumerSession {
 		problems = append(problems, conflictProblem(settings, []string{"group.consumer.heartbeat.interval.ms", "group.consumer.session.timeout.ms"},

@@ -55,33 +55,33 @@ type ConsumerConfig struct {
 func ConsumerSettingRules(protocol RebalanceProtocol, c *ConsumerConfig) []SettingRule {
 	return append([]SettingRule{
 		{"auto.commit.interval.ms", "5000", "how often offsets are committed", bindMillis(intRangeAtLeast(0), &c.AutoCommitInterval)},
-		{"auto.offset.reset", "latest", "where a group begins that has no committed offset", Binding{Set: func(text string) error { return setOffsetReset(c, text) }}},
-		{"fetch.max.bytes", "52428800", "how much a member takes at once", BindInt(intRangeAtLeast(0), &c.FetchMaxBytes)},
-		{"fetch.max.wait.ms", "500", "how long a broker lets it wait for fetch.min.bytes", bindMillis(intRangeAtLeast(0), &c.FetchMaxWait)},
-		{"fetch.min.bytes", "1", "how much there must be before it answers", BindInt(intRangeAtLeast(0), &c.FetchMinBytes)},
-		{"group.instance.id", "", "makes members static: one that returns in time causes no rebalance", bindNonEmptyStringToBool(&c.StaticMembership, "dynamic members")},
-		{"group.remote.assignor", "", "how brokers spread partitions in the consumer protocol: uniform or range", Binding{Set: func(text string) error {
+		{"auto.offset.reset", "latest", "where a group starts if it has no committed offset", Binding{Set: func(text string) error { return setOffsetReset(c, text) }}},
+		{"fetch.max.bytes", "52428800", "maximum total bytes in a fetch", BindInt(intRangeAtLeast(0), &c.FetchMaxBytes)},
+		{"fetch.max.wait.ms", "500", "maximum time that a broker waits for fetch.min.bytes", bindMillis(intRangeAtLeast(0), &c.FetchMaxWait)},
+		{"fetch.min.bytes", "1", "minimum bytes that a broker collects before it responds to a fetch", BindInt(intRangeAtLeast(0), &c.FetchMinBytes)},
+		{"group.instance.id", "", "enables static membership: a consumer that returns within the session timeout causes no rebalance", bindNonEmptyStringToBool(&c.StaticMembership, "dynamic membership")},
+		{"group.remote.assignor", "", "consumer protocol: the server-side assignor, uniform or range", Binding{Set: func(text string) error {
 			return setRemoteAssignor(&c.Assignor, protocol, text)
 		}}},
-		{"heartbeat.interval.ms", "3000", "how often a member tells its group that it lives", bindMillis(intRangeAtLeast(1), &c.HeartbeatInterval)},
-		{"internal.leave.group.on.close", "true", "whether a member that closes says so; Kafka Streams does not, and is waited for", bindEnum([]string{"true", "false"}, func(i int) { c.StaysOnClose = i == 1 })},
-		{"isolation.level", "read_uncommitted", "whether it reads open transactions", bindEnum([]string{"read_uncommitted", "read_committed"}, func(i int) { c.ReadCommitted = i == 1 })},
-		{"max.partition.fetch.bytes", "1048576", "how much it takes of a partition at once", BindInt(intRangeAtLeast(0), &c.PartitionFetchMax)},
-		{"max.poll.interval.ms", "300000", "how long it may work on a poll before it leaves the group", bindMillis(intRangeAtLeast(1), &c.MaxPollInterval)},
-		{"max.poll.records", "500", "how many records a poll hands out", BindInt(intRangeAtLeast(1), &c.MaxPollRecords)},
-		{"metadata.max.age.ms", "300000", "how often it asks for leaders and new partitions though nothing fails", bindMillis(longRangeAtLeast(0), &c.MetadataMaxAge)},
-		{"partition.assignment.strategy", "", "how partitions are spread; stands for protocol", Binding{Set: func(text string) error {
+		{"heartbeat.interval.ms", "3000", "how often a consumer sends a heartbeat to the group coordinator", bindMillis(intRangeAtLeast(1), &c.HeartbeatInterval)},
+		{"internal.leave.group.on.close", "true", "whether a closing consumer sends LeaveGroup; Kafka Streams does not, so the group waits for its session timeout", bindEnum([]string{"true", "false"}, func(i int) { c.StaysOnClose = i == 1 })},
+		{"isolation.level", "read_uncommitted", "whether the consumer reads records of open and aborted transactions", bindEnum([]string{"read_uncommitted", "read_committed"}, func(i int) { c.ReadCommitted = i == 1 })},
+		{"max.partition.fetch.bytes", "1048576", "maximum bytes per partition in a fetch", BindInt(intRangeAtLeast(0), &c.PartitionFetchMax)},
+		{"max.poll.interval.ms", "300000", "maximum time between two polls before the consumer leaves the group", bindMillis(intRangeAtLeast(1), &c.MaxPollInterval)},
+		{"max.poll.records", "500", "maximum number of records that a poll returns", BindInt(intRangeAtLeast(1), &c.MaxPollRecords)},
+		{"metadata.max.age.ms", "300000", "how often the client refreshes its metadata when there are no errors", bindMillis(longRangeAtLeast(0), &c.MetadataMaxAge)},
+		{"partition.assignment.strategy", "", "the partition assignors, which also select the eager or cooperative protocol", Binding{Set: func(text string) error {
 			return setAssignor(&c.Assignor, protocol, text)
 		}}},
-		{"reconnect.backoff.max.ms", "1000", "the longest wait before a broker is dialled again", bindMillis(longRangeAtLeast(0), &c.ReconnectBackoffMax)},
-		{"reconnect.backoff.ms", "50", "the first", bindMillis(longRangeAtLeast(0), &c.ReconnectBackoff)},
-		{"request.timeout.ms", "30000", "how long an answer is waited for", bindMillis(intRangeAtLeast(0), &c.RequestTimeout)},
-		{"retry.backoff.max.ms", "1000", "the longest wait before a failed request is sent again", bindMillis(longRangeAtLeast(0), &c.RetryBackoffMax)},
-		{"retry.backoff.ms", "100", "the first", bindMillis(longRangeAtLeast(0), &c.RetryBackoff)},
-		{"scheduled.rebalance.max.delay.ms", "", "for how long Kafka Connect waits before it starts a lost task again", bindMillis(intRangeAtLeast(0), &c.TaskDelay)},
-		{"session.timeout.ms", "45000", "for how long a member may send no heartbeat before its partitions go to others", bindMillis(intRangeAtLeast(1), &c.SessionTimeout)},
-		{"socket.connection.setup.timeout.max.ms", "30000", "the longest time that a connection may take", bindMillis(longRangeAtLeast(0), &c.ConnectTimeoutMax)},
-		{"socket.connection.setup.timeout.ms", "10000", "the first", bindMillis(longRangeAtLeast(0), &c.ConnectTimeout)},
+		{"reconnect.backoff.max.ms", "1000", "maximum wait before reconnecting to a broker", bindMillis(longRangeAtLeast(0), &c.ReconnectBackoffMax)},
+		{"reconnect.backoff.ms", "50", "initial wait before reconnecting to a broker", bindMillis(longRangeAtLeast(0), &c.ReconnectBackoff)},
+		{"request.timeout.ms", "30000", "how long the client waits for a response", bindMillis(intRangeAtLeast(0), &c.RequestTimeout)},
+		{"retry.backoff.max.ms", "1000", "maximum wait before retrying a failed request", bindMillis(longRangeAtLeast(0), &c.RetryBackoffMax)},
+		{"retry.backoff.ms", "100", "initial wait before retrying a failed request", bindMillis(longRangeAtLeast(0), &c.RetryBackoff)},
+		{"scheduled.rebalance.max.delay.ms", "", "how long Kafka Connect waits before it reassigns the tasks of a lost worker", bindMillis(intRangeAtLeast(0), &c.TaskDelay)},
+		{"session.timeout.ms", "45000", "how long a consumer can miss heartbeats before its partitions are reassigned", bindMillis(intRangeAtLeast(1), &c.SessionTimeout)},
+		{"socket.connection.setup.timeout.max.ms", "30000", "maximum timeout for establishing a connection", bindMillis(longRangeAtLeast(0), &c.ConnectTimeoutMax)},
+		{"socket.connection.setup.timeout.ms", "10000", "initial timeout for establishing a connection", bindMillis(longRangeAtLeast(0), &c.ConnectTimeout)},
 	}, append(StreamsSettingRules(&c.Streams), QuotaSettingRules(&c.Quota)...)...)
 }
 
@@ -139,9 +139,9 @@ func setOffsetReset(c *ConsumerConfig, text string) error {
 		c.ResetDuration = d
 		return err
 	case slices.Contains([]string{"earliest", "latest", "none"}, strings.ToLower(text)):
-		return fmt.Errorf("%q is not a value of it; Kafka takes it in lower case only, write %s", text, strings.ToLower(text))
+		return fmt.Errorf("%q is not a valid value, because Kafka requires lower case; write %s", text, strings.ToLower(text))
 	default:
-		return fmt.Errorf("%q is not a value of it; it must be one of earliest, latest, none, or by_duration: with a time, as in by_duration:PT1H", text)
+		return fmt.Errorf("%q is not a valid value; use earliest, latest, none, or a duration such as by_duration:PT1H", text)
 	}
 }
 
@@ -150,23 +150,23 @@ func setOffsetReset(c *ConsumerConfig, text string) error {
 func ParseISODuration(text string) (time.Duration, error) {
 	parts := regexp.MustCompile(`^(?i)P(?:(\d+)D)?(T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+(?:\.\d{0,9})?)S)?)?$`).FindStringSubmatch(text)
 	if parts == nil || strings.EqualFold(parts[2], "T") || len(text) < len("P1D") {
-		return 0, fmt.Errorf("%q is not a time of ISO 8601; write it as in by_duration:PT1H or by_duration:P7D", text)
+		return 0, fmt.Errorf("%q is not an ISO 8601 duration; write a value such as by_duration:PT1H or by_duration:P7D", text)
 	}
 	total := 0.0
 	for i, unit := range []time.Duration{24 * time.Hour, 0, time.Hour, time.Minute, time.Second} {
 		if digits := parts[i+1]; digits != "" && unit > 0 {
 			v, err := strconv.ParseFloat(digits, 64)
 			if err != nil {
-				return 0, fmt.Errorf("%q is longer than any log", text)
+				return 0, fmt.Errorf("%q is too long; use a shorter duration", text)
 			}
 			total += v * float64(unit)
 		}
 	}
 	switch {
 	case total <= 0:
-		return 0, errors.New("by_duration needs a time longer than 0")
+		return 0, errors.New("by_duration needs a duration above 0")
 	case total >= float64(quantity.Forever):
-		return 0, fmt.Errorf("%q is longer than any log", text)
+		return 0, fmt.Errorf("%q is too long; use a shorter duration", text)
 	}
 	return time.Duration(total), nil
 }
@@ -208,11 +208,9 @@ func setAssignor(field *Assignor, protocol RebalanceProtocol, text string) error
 	case err != nil:
 		return err
 	case eager && protocol == Cooperative:
-		return fmt.Errorf("%s makes the group eager, and its protocol is cooperative; "+
-			"write cooperative-sticky alone, or protocol: eager", text)
+		return fmt.Errorf("%s selects eager rebalancing, but the group has protocol: cooperative; use only cooperative-sticky, or set protocol: eager", text)
 	case !eager && protocol == Eager:
-		return fmt.Errorf("%s makes the group cooperative, and its protocol is eager; "+
-			"write range, roundrobin or sticky, or protocol: cooperative", text)
+		return fmt.Errorf("%s selects cooperative rebalancing, but the group has protocol: eager; use range, roundrobin or sticky, or set protocol: cooperative", text)
 	}
 	*field = first
 	return nil
@@ -224,13 +222,13 @@ func setRemoteAssignor(field *Assignor, protocol RebalanceProtocol, text string)
 	switch {
 	case text == "":
 	case protocol != ConsumerProtocol:
-		return errors.New("it belongs to the consumer protocol; write protocol: consumer, or partition.assignment.strategy")
+		return errors.New("it applies only to the consumer protocol; set protocol: consumer, or use partition.assignment.strategy")
 	case text == "uniform":
 		*field = StickyAssignor
 	case text == "range":
 		*field = RangeAssignor
 	default:
-		return fmt.Errorf("%q is not an assignor of brokers; use uniform or range", text)
+		return fmt.Errorf("%q is not a server-side assignor; use uniform or range", text)
 	}
 	return nil
 }
@@ -256,7 +254,7 @@ func CheckBrokerControlledSettings(settings []Setting) []diag.Problem {
 	for _, s := range settings {
 		if IsBrokerControlledSetting(s.Name) {
 			problems = append(problems, ProblemAtName(s,
-				"%s cannot be set in the consumer protocol, where the broker decides it; remove it", s.Name))
+				"%s cannot be set with the consumer protocol, because the broker controls it; remove it", s.Name))
 		}
 	}
 	return problems
@@ -291,8 +289,7 @@ func CheckSessionTimeout(broker BrokerConfig, protocol RebalanceProtocol, config
 	if protocol == ConsumerProtocol || config.SessionTimeout >= least && config.SessionTimeout <= most {
 		return nil
 	}
-	const bounds = "session.timeout.ms (%v) is outside the cluster's group.min.session.timeout.ms (%v) … " +
-		"group.max.session.timeout.ms (%v)"
+	const bounds = "session.timeout.ms (%v) must be between the cluster's group.min.session.timeout.ms (%v) and group.max.session.timeout.ms (%v)"
 	if !ok { // Report the problem without a file position, because session.timeout.ms is not set.
 		return []diag.Problem{{Message: fmt.Sprintf(bounds, config.SessionTimeout, least, most)}}
 	}

@@ -23,7 +23,7 @@ func pluginSettingGroups() []pluginSettingGroup {
 		{
 			`ssl. sasl. security. config.providers. authorizer. principal. basic.auth. bearer.auth. strimzi.authorization.
 			confluent.authorizer. confluent.security. confluent.metadata. confluent.license`,
-			NoEffectOnResults, "It configures authentication, authorization or a license, and simulated clients are always let in",
+			NoEffectOnResults, "It configures authentication, authorization or a license, and simulated clients are always authorized",
 		},
 		{
 			`cruise.control.metrics. strimzi.metrics. confluent.metrics. confluent.monitoring. confluent.support. confluent.telemetry.

@@ -95,28 +95,28 @@ func franzGoSettingRanges() map[string]IntRange {
 func (s SettingScope) FranzGoReplacementHint(name string) string {
 	switch name {
 	case "buffer.memory":
-		return "franz-go bounds its buffer by records first; use client_options: {max_buffered_records: ..., max_buffered_bytes: ...}"
+		return "franz-go limits its buffer mainly by record count; use client_options: {max_buffered_records: ..., max_buffered_bytes: ...}"
 	case "max.block.ms":
-		return "franz-go blocks without limit when its buffer is full; remove it, or use client_options: {record_delivery_timeout: ...}"
+		return "franz-go blocks indefinitely when its buffer is full; remove it, or use client_options: {record_delivery_timeout: ...}"
 	case "delivery.timeout.ms":
-		return "franz-go has another setting for it; write client_options: {record_delivery_timeout: ...}"
+		return "franz-go uses a different option; write client_options: {record_delivery_timeout: ...}"
 	case "request.timeout.ms":
 		if s == ConsumerScope {
-			return "franz-go waits 10 s beyond what a request grants the broker; remove it"
+			return "franz-go always waits 10 s longer than the timeout in the request; remove it"
 		}
-		return "franz-go has another setting for it; write client_options: {produce_request_timeout: ...}"
+		return "franz-go uses a different option; write client_options: {produce_request_timeout: ...}"
 	case "retry.backoff.ms", "retry.backoff.max.ms", "reconnect.backoff.ms", "reconnect.backoff.max.ms":
-		return "franz-go has one back-off for all; use client_options: {retry_backoff: ...}"
+		return "franz-go uses one backoff for retries and reconnects; use client_options: {retry_backoff: ...}"
 	case "max.request.size":
-		return "franz-go bounds batches (batch.size) and writes of 100 MiB; remove it"
+		return "franz-go limits batches with batch.size, and requests to 100 MiB; remove it"
 	case "socket.connection.setup.timeout.max.ms":
-		return "franz-go gives each try to connect the same time; write socket.connection.setup.timeout.ms alone"
+		return "franz-go uses the same timeout for every connection attempt; set only socket.connection.setup.timeout.ms"
 	case "partitioner.availability.timeout.ms":
-		return "franz-go's partitioner has no such rule; remove it"
+		return "franz-go's partitioner has no such option; remove it"
 	case "group.remote.assignor":
-		return "franz-go asks for the uniform one; remove it"
+		return "franz-go always requests the uniform assignor; remove it"
 	case "max.poll.interval.ms":
-		return "franz-go has no poll interval: its heartbeats go on however long processing takes; remove it"
+		return "franz-go has no poll interval, and keeps sending heartbeats however long processing takes; remove it"
 	}
 	return ""
 }
@@ -128,7 +128,7 @@ func applyClientOptions(client ClientLibrary, options []Setting, rules []Setting
 	for i, s := range options {
 		if client != FranzGo {
 			problems = append(problems, ProblemAtName(s,
-				"client_options are settings of franz-go, and the client is java; use config: with Kafka's names"))
+				"client_options applies only to franz-go, but the client is java; put Kafka settings in config instead"))
 			return problems
 		}
 		if first, isDuplicate := FindSetting(options[:i], s.Name); isDuplicate {
@@ -150,10 +150,10 @@ func applyClientOptions(client ClientLibrary, options []Setting, rules []Setting
 func unknownOptionMessage(name string, rules []SettingRule) string {
 	var ignored ProducerConfig
 	if _, ok := FindRule(FranzGoProducerOptionRules(&ignored), name); ok {
-		return name + " is an option of producers, not of consumers; remove it"
+		return name + " is a producer option and does not apply to consumers; remove it"
 	}
 	if ProducerScope.DefinesSetting(name) || ConsumerScope.DefinesSetting(name) {
-		return name + " is a Kafka setting; it belongs in config:"
+		return name + " is a Kafka setting; move it to config"
 	}
 	names := make([]string, len(rules))
 	for i, rule := range rules {
@@ -175,7 +175,7 @@ func FranzGoProducerOptionRules(c *ProducerConfig) []SettingRule {
 		{Name: "max_buffered_bytes", Binding: Binding{Get: func() string { return strconv.FormatInt(c.BufferMemory, 10) }, Set: func(text string) error {
 			v, err := quantity.ParseSize(text)
 			if err == nil && v < 1 {
-				err = errors.New("it must be at least 1 B; leave it out for no limit")
+				err = errors.New("it must be at least 1 B; omit it for no limit")
 			}
 			if err == nil {
 				c.BufferMemory = int64(v)

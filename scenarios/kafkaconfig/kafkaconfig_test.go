@@ -107,27 +107,27 @@ func TestUnmodelledAndUnknownSettingsHaveHelpfulErrors(t *testing.T) {
 		want    string
 	}{
 		{BrokerScope, "log.cleaner.threads: 2", "log.cleaner.threads is a Kafka setting that is not modelled; remove it"},
-		{BrokerScope, "num.replica.fetcher: 2", `unknown setting "num.replica.fetcher"; the nearest known is num.replica.fetchers`},
-		{BrokerScope, "linger.ms: 2", "linger.ms is a producer setting; it belongs in a producer's config"},
-		{BrokerScope, "retention.ms: 2", "retention.ms does not belong here; it is a topic setting, and the cluster's default for it is log.retention.ms"},
-		{BrokerScope, "leader.imbalance.per.broker.percentage: 10", `unknown setting "leader.imbalance.per.broker.percentage"; Kafka 4.3 has no broker setting of this name, remove it`},
+		{BrokerScope, "num.replica.fetcher: 2", `unknown setting "num.replica.fetcher"; did you mean num.replica.fetchers?`},
+		{BrokerScope, "linger.ms: 2", "linger.ms is a producer setting; move it to a producer's config"},
+		{BrokerScope, "retention.ms: 2", "retention.ms is not valid here; it is a topic setting; the cluster-wide default is called log.retention.ms"},
+		{BrokerScope, "leader.imbalance.per.broker.percentage: 10", `unknown setting "leader.imbalance.per.broker.percentage"; Kafka 4.3 has no broker setting with this name, so remove it`},
 		{BrokerScope, "log.flush.offset.checkpoint.interval.ms: 1000", "log.flush.offset.checkpoint.interval.ms is a Kafka setting that is not modelled; remove it"},
 		{BrokerScope, "producer.id.expiration.ms: 1000", "producer.id.expiration.ms is a Kafka setting that is not modelled; remove it"},
 		{BrokerScope, "group.streams.assignment.interval.ms: 5", "group.streams.assignment.interval.ms is a Kafka setting that is not modelled; remove it"},
 		{TopicScope, "cleanup.policy: compact", "cleanup.policy is a Kafka setting that is not modelled; remove it"},
-		{TopicScope, "linger.ms: 5", "linger.ms is a producer setting; it belongs in a producer's config"},
-		{TopicScope, "session.timeout.ms: 5", "session.timeout.ms is a consumer setting; it belongs in a consumer's config"},
-		{TopicScope, "num.io.threads: 5", "num.io.threads is a broker setting; it belongs in the cluster's config"},
-		{TopicScope, "log.retention.hours: 5", "log.retention.hours does not belong here; it is a broker setting, and a topic's own is retention.ms"},
-		{TopicScope, "min.insync.replica: 2", `unknown setting "min.insync.replica"; the nearest known is min.insync.replicas`},
+		{TopicScope, "linger.ms: 5", "linger.ms is a producer setting; move it to a producer's config"},
+		{TopicScope, "session.timeout.ms: 5", "session.timeout.ms is a consumer setting; move it to a consumer's config"},
+		{TopicScope, "num.io.threads: 5", "num.io.threads is a broker setting; move it to the cluster's config"},
+		{TopicScope, "log.retention.hours: 5", "log.retention.hours is not valid here; it is a broker setting; the topic setting is called retention.ms"},
+		{TopicScope, "min.insync.replica: 2", `unknown setting "min.insync.replica"; did you mean min.insync.replicas?`},
 		{ProducerScope, "key.serializer: X", "key.serializer is a Kafka setting that is not modelled; remove it"},
-		{ProducerScope, "ack: all", `unknown setting "ack"; the nearest known is acks`},
-		{ProducerScope, "min.insync.replicas: 2", "min.insync.replicas is a broker setting; it belongs in the cluster's config"},
-		{ProducerScope, "partitioner.class: X", `partitioner.class is not modelled: it chooses partitions by rules of its own (partitioner: has those that are); write partitioner.class: "" to go on without`},
-		{BrokerScope, "producer_byte_rate: 1048576", "producer_byte_rate is a quota that is not modelled here; producer_byte_rate, consumer_byte_rate and request_percentage are, in the config of a producer, a group or a user"},
-		{ProducerScope, "transaction.two.phase.commit.enable: true", "transaction.two.phase.commit.enable is not modelled: a transaction that its producer leaves open is never aborted; write transaction.two.phase.commit.enable: false to go on without"},
+		{ProducerScope, "ack: all", `unknown setting "ack"; did you mean acks?`},
+		{ProducerScope, "min.insync.replicas: 2", "min.insync.replicas is a broker setting; move it to the cluster's config"},
+		{ProducerScope, "partitioner.class: X", `partitioner.class is not modelled: a custom class chooses the partitions (the partitioner key lists the supported ones); write partitioner.class: "" to simulate without it`},
+		{BrokerScope, "producer_byte_rate: 1048576", "producer_byte_rate is not modelled here; the supported quotas are producer_byte_rate, consumer_byte_rate and request_percentage, in the config of a producer, a consumer group or a user"},
+		{ProducerScope, "transaction.two.phase.commit.enable: true", "transaction.two.phase.commit.enable is not modelled: a transaction that its producer leaves open is never aborted; write transaction.two.phase.commit.enable: false to simulate without it"},
 		{ConsumerScope, "check.crcs: false", "check.crcs is a Kafka setting that is not modelled; remove it"},
-		{ConsumerScope, "acks: all", "acks is a producer setting; it belongs in a producer's config"},
+		{ConsumerScope, "acks: all", "acks is a producer setting; move it to a producer's config"},
 	} {
 		problems := applySettings(c.scope, makeSettings(c.setting), c.scope.NamesAndRules().Rules())
 		checkOnlyProblem(t, problems, c.want)
@@ -136,7 +136,7 @@ func TestUnmodelledAndUnknownSettingsHaveHelpfulErrors(t *testing.T) {
 		}
 	}
 	checkOnlyProblem(t, applySettings(ProducerScope, makeSettings("linger.ms: 5", "acks: 1", "linger.ms: 6"), ProducerScope.NamesAndRules().Rules()),
-		"linger.ms is given twice, first in line 1; keep one")
+		"linger.ms appears twice, first on line 1; keep one")
 }
 
 func TestSettingValuesAreValidatedAsInKafka(t *testing.T) {
@@ -145,20 +145,20 @@ func TestSettingValuesAreValidatedAsInKafka(t *testing.T) {
 		setting string
 		want    string // expected error message; "" if the setting's value is valid
 	}{
-		{ProducerScope, "linger.ms: 5 ms", `linger.ms: "5 ms" is not a whole number; Kafka takes plain numbers without units here`},
-		{ProducerScope, "linger.ms: 0.5", `linger.ms: "0.5" is not a whole number; Kafka takes plain numbers without units here`},
-		{ProducerScope, "linger.ms: 1_000", `linger.ms: "1_000" has its digits in groups; write 1000`},
-		{ProducerScope, "linger.ms: ", `linger.ms: "" is not a whole number; Kafka takes plain numbers without units here`},
+		{ProducerScope, "linger.ms: 5 ms", `linger.ms: "5 ms" is not a whole number; Kafka requires a plain number without a unit`},
+		{ProducerScope, "linger.ms: 0.5", `linger.ms: "0.5" is not a whole number; Kafka requires a plain number without a unit`},
+		{ProducerScope, "linger.ms: 1_000", `linger.ms: "1_000" has thousands separators; write 1000`},
+		{ProducerScope, "linger.ms: ", `linger.ms: "" is not a whole number; Kafka requires a plain number without a unit`},
 		{ProducerScope, "linger.ms: -1", "linger.ms: -1 is out of range; it must be at least 0"},
 		{ProducerScope, "linger.ms: 9223372036854775807", ""},
 		{ProducerScope, "linger.ms: 9223372036854775808", "linger.ms: 9223372036854775808 is out of range; it must be at least 0"},
 		{ProducerScope, "batch.size: 2147483648", "batch.size: 2147483648 is out of range; it must be from 0 to 2147483647"},
 		{ProducerScope, "batch.size: 0", ""},
 		{ProducerScope, "max.in.flight.requests.per.connection: 0", "max.in.flight.requests.per.connection: 0 is out of range; it must be from 1 to 2147483647"},
-		{ProducerScope, "acks: 2", `acks: "2" is not a value of it; it must be one of 0, 1, all, -1`},
+		{ProducerScope, "acks: 2", `acks: "2" is not a valid value; use one of 0, 1, all, -1`},
 		{ProducerScope, "enable.idempotence: yes", `enable.idempotence: "yes" is not a boolean; write true or false`},
 		{ProducerScope, "enable.idempotence: TRUE", ""},
-		{ProducerScope, "compression.type: brotli", `compression.type: "brotli" is not a value of it; it must be one of none, gzip, snappy, lz4, zstd`},
+		{ProducerScope, "compression.type: brotli", `compression.type: "brotli" is not a valid value; use one of none, gzip, snappy, lz4, zstd`},
 		{BrokerScope, "num.replica.fetchers: 0", "num.replica.fetchers: 0 is out of range; it must be from 1 to 1000"},
 		{BrokerScope, "offsets.topic.replication.factor: 32768", "offsets.topic.replication.factor: 32768 is out of range; it must be from 1 to 32767"},
 		{BrokerScope, "log.segment.bytes: 1048575", "log.segment.bytes: 1048575 is out of range; it must be from 1048576 to 2147483647"},
@@ -171,12 +171,12 @@ func TestSettingValuesAreValidatedAsInKafka(t *testing.T) {
 		{ConsumerScope, "max.poll.records: 0", "max.poll.records: 0 is out of range; it must be from 1 to 2147483647"},
 		{ConsumerScope, "auto.offset.reset: by_duration:P7D", ""},
 		{ConsumerScope, "auto.offset.reset: by_duration:PT1H30M0.5S", ""},
-		{ConsumerScope, "auto.offset.reset: by_duration:1h", `auto.offset.reset: "1h" is not a time of ISO 8601; write it as in by_duration:PT1H or by_duration:P7D`},
-		{ConsumerScope, "auto.offset.reset: by_duration:PT", `auto.offset.reset: "PT" is not a time of ISO 8601; write it as in by_duration:PT1H or by_duration:P7D`},
-		{ConsumerScope, "auto.offset.reset: by_duration:PT0S", "auto.offset.reset: by_duration needs a time longer than 0"},
-		{ConsumerScope, "auto.offset.reset: Earliest", `auto.offset.reset: "Earliest" is not a value of it; Kafka takes it in lower case only, write earliest`},
-		{ConsumerScope, "auto.offset.reset: first", `auto.offset.reset: "first" is not a value of it; it must be one of earliest, latest, none, or by_duration: with a time, as in by_duration:PT1H`},
-		{ConsumerScope, "group.instance.id: ", "group.instance.id: it must not be empty; leave it out for dynamic members"},
+		{ConsumerScope, "auto.offset.reset: by_duration:1h", `auto.offset.reset: "1h" is not an ISO 8601 duration; write a value such as by_duration:PT1H or by_duration:P7D`},
+		{ConsumerScope, "auto.offset.reset: by_duration:PT", `auto.offset.reset: "PT" is not an ISO 8601 duration; write a value such as by_duration:PT1H or by_duration:P7D`},
+		{ConsumerScope, "auto.offset.reset: by_duration:PT0S", "auto.offset.reset: by_duration needs a duration above 0"},
+		{ConsumerScope, "auto.offset.reset: Earliest", `auto.offset.reset: "Earliest" is not a valid value, because Kafka requires lower case; write earliest`},
+		{ConsumerScope, "auto.offset.reset: first", `auto.offset.reset: "first" is not a valid value; use earliest, latest, none, or a duration such as by_duration:PT1H`},
+		{ConsumerScope, "group.instance.id: ", "group.instance.id: it must not be empty; omit it for dynamic membership"},
 	} {
 		problems := applySettings(c.scope, makeSettings(c.setting), c.scope.NamesAndRules().Rules())
 		checkOnlyProblem(t, problems, c.want)
@@ -258,11 +258,11 @@ func TestConflictingBrokerSettingsAreRejected(t *testing.T) {
 		{makeSettings("replica.socket.timeout.ms: 400"), "replica.socket.timeout.ms (400ms) must be at least replica.fetch.wait.max.ms (500ms)"},
 		{makeSettings("replica.lag.time.max.ms: 400"), "replica.lag.time.max.ms (400ms) must be at least replica.fetch.wait.max.ms (500ms)"},
 		{makeSettings("replica.lag.time.max.ms: 400", "replica.fetch.wait.max.ms: 300"), ""},
-		{makeSettings("group.consumer.session.timeout.ms: 10000"), "group.consumer.session.timeout.ms (10s) is outside group.consumer.min.session.timeout.ms (45s) … group.consumer.max.session.timeout.ms (1m0s), and no broker starts with that"},
+		{makeSettings("group.consumer.session.timeout.ms: 10000"), "group.consumer.session.timeout.ms (10s) must be between group.consumer.min.session.timeout.ms (45s) and group.consumer.max.session.timeout.ms (1m0s), or the broker fails to start"},
 		{makeSettings("group.consumer.min.session.timeout.ms: 4000", "group.consumer.session.timeout.ms: 5000"), "group.consumer.heartbeat.interval.ms (5s) must be less than group.consumer.session.timeout.ms (5s)"},
 		{makeSettings("group.min.session.timeout.ms: 2000000"), "group.max.session.timeout.ms (30m0s) must be at least group.min.session.timeout.ms (33m20s)"},
-		{makeSettings("broker.session.timeout.ms: 1500"), "broker.session.timeout.ms (1.5 s) is shorter than the heartbeat interval (2 s): brokers are fenced all the time; let a session be several heartbeats long"},
-		{makeSettings("broker.heartbeat.interval.ms: 10000"), "broker.session.timeout.ms (9 s) is shorter than the heartbeat interval (10 s): brokers are fenced all the time; let a session be several heartbeats long"},
+		{makeSettings("broker.session.timeout.ms: 1500"), "broker.session.timeout.ms (1.5 s) is shorter than the heartbeat interval (2 s), so brokers would be fenced constantly; set it to several heartbeat intervals"},
+		{makeSettings("broker.heartbeat.interval.ms: 10000"), "broker.session.timeout.ms (9 s) is shorter than the heartbeat interval (10 s), so brokers would be fenced constantly; set it to several heartbeat intervals"},
 		{makeSettings("broker.session.timeout.ms: 2000"), ""},
 	} {
 		_, problems := DecodeBrokerConfig(c.settings)
@@ -278,7 +278,7 @@ func TestConflictingJavaProducerSettingsAreRejected(t *testing.T) {
 		{makeSettings("acks: 1"), ""},
 		{makeSettings("acks: 1", "enable.idempotence: true"), "acks must be all when enable.idempotence is true"},
 		{makeSettings("transactional.id: a"), ""},
-		{makeSettings("transactional.id: a", "acks: 1"), "a producer with a transactional.id must be idempotent; leave acks at all and enable.idempotence at true"},
+		{makeSettings("transactional.id: a", "acks: 1"), "a producer with a transactional.id must be idempotent; set acks to all and enable.idempotence to true"},
 		{makeSettings("retries: 0"), ""},
 		{makeSettings("retries: 0", "enable.idempotence: true"), "retries must not be 0 when enable.idempotence is true"},
 		{makeSettings("max.in.flight.requests.per.connection: 6"), "max.in.flight.requests.per.connection must be at most 5 with an idempotent producer; lower it, or set enable.idempotence to false"},
@@ -289,7 +289,7 @@ func TestConflictingJavaProducerSettingsAreRejected(t *testing.T) {
 		{makeSettings("delivery.timeout.ms: 30004"), "delivery.timeout.ms (30.004s) must be at least linger.ms (5ms) + request.timeout.ms (30s)"},
 		{makeSettings("delivery.timeout.ms: 30005"), ""},
 		{makeSettings("request.timeout.ms: 200000"), ""},
-		{makeSettings("buffer.memory: 16000"), "buffer.memory (16000) must be at least batch.size (16384), or the producer could send nothing"},
+		{makeSettings("buffer.memory: 16000"), "buffer.memory (16000) must be at least batch.size (16384), or the producer cannot send anything"},
 	} {
 		_, problems := DecodeProducerConfig(Java, c.settings, nil)
 		checkOnlyProblem(t, problems, c.want)
@@ -303,7 +303,7 @@ func TestConflictingJavaProducerSettingsAreRejected(t *testing.T) {
 		t.Errorf("back-offs: %+v", c)
 	}
 	_, problems := DecodeProducerConfig(Java, nil, makeSettings("retry_backoff: 1 s", "metadata_min_age: 1 s"))
-	checkOnlyProblem(t, problems, "client_options are settings of franz-go, and the client is java; use config: with Kafka's names")
+	checkOnlyProblem(t, problems, "client_options applies only to franz-go, but the client is java; put Kafka settings in config instead")
 }
 
 func TestDecodeFranzGoProducerConfig(t *testing.T) {
@@ -313,11 +313,11 @@ func TestDecodeFranzGoProducerConfig(t *testing.T) {
 	}{
 		{makeSettings("acks: 1", "linger.ms: 1", "batch.size: 65536", "compression.type: none", "metadata.max.age.ms: 1000"), makeSettings("metadata_min_age: 100 ms"), ""},
 		{makeSettings("acks: 1", "enable.idempotence: true"), nil, "acks must be all when enable.idempotence is true"},
-		{makeSettings("buffer.memory: 1"), nil, "buffer.memory: franz-go bounds its buffer by records first; use client_options: {max_buffered_records: ..., max_buffered_bytes: ...}"},
-		{makeSettings("max.block.ms: 1"), nil, "max.block.ms: franz-go blocks without limit when its buffer is full; remove it, or use client_options: {record_delivery_timeout: ...}"},
-		{makeSettings("delivery.timeout.ms: 1"), nil, "delivery.timeout.ms: franz-go has another setting for it; write client_options: {record_delivery_timeout: ...}"},
-		{makeSettings("request.timeout.ms: 1"), nil, "request.timeout.ms: franz-go has another setting for it; write client_options: {produce_request_timeout: ...}"},
-		{makeSettings("retry.backoff.ms: 1"), nil, "retry.backoff.ms: franz-go has one back-off for all; use client_options: {retry_backoff: ...}"},
+		{makeSettings("buffer.memory: 1"), nil, "buffer.memory: franz-go limits its buffer mainly by record count; use client_options: {max_buffered_records: ..., max_buffered_bytes: ...}"},
+		{makeSettings("max.block.ms: 1"), nil, "max.block.ms: franz-go blocks indefinitely when its buffer is full; remove it, or use client_options: {record_delivery_timeout: ...}"},
+		{makeSettings("delivery.timeout.ms: 1"), nil, "delivery.timeout.ms: franz-go uses a different option; write client_options: {record_delivery_timeout: ...}"},
+		{makeSettings("request.timeout.ms: 1"), nil, "request.timeout.ms: franz-go uses a different option; write client_options: {produce_request_timeout: ...}"},
+		{makeSettings("retry.backoff.ms: 1"), nil, "retry.backoff.ms: franz-go uses one backoff for retries and reconnects; use client_options: {retry_backoff: ...}"},
 		{makeSettings("batch.size: 511"), nil, "batch.size: 511 is out of range; it must be from 512 to 1073741824 in franz-go"},
 		{makeSettings("linger.ms: 60001"), nil, "linger.ms: 60001 is out of range; it must be from 0 to 60000 in franz-go"},
 		{makeSettings("max.in.flight.requests.per.connection: 2"), nil, "max.in.flight.requests.per.connection is always 5 in an idempotent franz-go producer; remove it, or set enable.idempotence to false"},
@@ -325,9 +325,9 @@ func TestDecodeFranzGoProducerConfig(t *testing.T) {
 		{nil, makeSettings("metadata_min_age: 9 ms"), "metadata_min_age: 9ms is out of range; it must be from 10ms to 596h31m23.647s"},
 		{nil, makeSettings("metadata_min_age: 10 min"), "metadata.max.age.ms (5m0s) must be at least metadata_min_age (10m0s)"},
 		{nil, makeSettings("max_buffered_records: 0"), "max_buffered_records: 0 is out of range; it must be at least 1"},
-		{nil, makeSettings("max_buffered_byte: 1 MiB"), `unknown option "max_buffered_byte"; the nearest known is max_buffered_bytes`},
-		{nil, makeSettings("linger.ms: 1"), "linger.ms is a Kafka setting; it belongs in config:"},
-		{nil, makeSettings("retry_backoff: 1 s", "retry_backoff: 2 s"), "retry_backoff is given twice, first in line 1; keep one"},
+		{nil, makeSettings("max_buffered_byte: 1 MiB"), `unknown option "max_buffered_byte"; did you mean max_buffered_bytes?`},
+		{nil, makeSettings("linger.ms: 1"), "linger.ms is a Kafka setting; move it to config"},
+		{nil, makeSettings("retry_backoff: 1 s", "retry_backoff: 2 s"), "retry_backoff appears twice, first on line 1; keep one"},
 	} {
 		_, problems := DecodeProducerConfig(FranzGo, c.settings, c.options)
 		checkOnlyProblem(t, problems, c.want)
@@ -355,16 +355,16 @@ func TestDecodeConsumerConfig(t *testing.T) {
 		{Java, Eager, makeSettings("session.timeout.ms: 3000"), nil, "heartbeat.interval.ms (3s) must be less than session.timeout.ms (3s)"},
 		{FranzGo, Cooperative, makeSettings("session.timeout.ms: 3000"), nil, ""},
 		{FranzGo, Cooperative, makeSettings("heartbeat.interval.ms: 50000"), nil, "heartbeat.interval.ms (50s) must be at most session.timeout.ms (45s)"},
-		{Java, ConsumerProtocol, makeSettings("session.timeout.ms: 10000"), nil, "session.timeout.ms cannot be set in the consumer protocol, where the broker decides it; remove it"},
-		{Java, ConsumerProtocol, makeSettings("partition.assignment.strategy: x"), nil, "partition.assignment.strategy cannot be set in the consumer protocol, where the broker decides it; remove it"},
-		{Java, ConsumerProtocol, makeSettings("group.remote.assignor: sticky"), nil, `group.remote.assignor: "sticky" is not an assignor of brokers; use uniform or range`},
-		{Java, Cooperative, makeSettings("group.remote.assignor: range"), nil, "group.remote.assignor: it belongs to the consumer protocol; write protocol: consumer, or partition.assignment.strategy"},
-		{FranzGo, Eager, makeSettings("max.poll.interval.ms: 1"), nil, "max.poll.interval.ms: franz-go has no poll interval: its heartbeats go on however long processing takes; remove it"},
+		{Java, ConsumerProtocol, makeSettings("session.timeout.ms: 10000"), nil, "session.timeout.ms cannot be set with the consumer protocol, because the broker controls it; remove it"},
+		{Java, ConsumerProtocol, makeSettings("partition.assignment.strategy: x"), nil, "partition.assignment.strategy cannot be set with the consumer protocol, because the broker controls it; remove it"},
+		{Java, ConsumerProtocol, makeSettings("group.remote.assignor: sticky"), nil, `group.remote.assignor: "sticky" is not a server-side assignor; use uniform or range`},
+		{Java, Cooperative, makeSettings("group.remote.assignor: range"), nil, "group.remote.assignor: it applies only to the consumer protocol; set protocol: consumer, or use partition.assignment.strategy"},
+		{FranzGo, Eager, makeSettings("max.poll.interval.ms: 1"), nil, "max.poll.interval.ms: franz-go has no poll interval, and keeps sending heartbeats however long processing takes; remove it"},
 		{FranzGo, Eager, makeSettings("fetch.max.wait.ms: 9"), nil, "fetch.max.wait.ms: 9 is out of range; it must be from 10 to 2147483647 in franz-go"},
-		{FranzGo, Eager, nil, makeSettings("max_buffered_records: 5"), "max_buffered_records is an option of producers, not of consumers; remove it"},
+		{FranzGo, Eager, nil, makeSettings("max_buffered_records: 5"), "max_buffered_records is a producer option and does not apply to consumers; remove it"},
 		{FranzGo, Eager, nil, makeSettings("metadata_min_age: 10 min"), "metadata.max.age.ms (5m0s) must be at least metadata_min_age (10m0s)"},
-		{Java, Eager, makeSettings("partition.assignment.strategy: cooperative-sticky"), nil, "partition.assignment.strategy: cooperative-sticky makes the group cooperative, and its protocol is eager; write range, roundrobin or sticky, or protocol: cooperative"},
-		{Java, Cooperative, makeSettings("partition.assignment.strategy: range, cooperative-sticky"), nil, "partition.assignment.strategy: range, cooperative-sticky makes the group eager, and its protocol is cooperative; write cooperative-sticky alone, or protocol: eager"},
+		{Java, Eager, makeSettings("partition.assignment.strategy: cooperative-sticky"), nil, "partition.assignment.strategy: cooperative-sticky selects cooperative rebalancing, but the group has protocol: eager; use range, roundrobin or sticky, or set protocol: cooperative"},
+		{Java, Cooperative, makeSettings("partition.assignment.strategy: range, cooperative-sticky"), nil, "partition.assignment.strategy: range, cooperative-sticky selects eager rebalancing, but the group has protocol: cooperative; use only cooperative-sticky, or set protocol: eager"},
 		{Java, Eager, makeSettings("partition.assignment.strategy: roundrobin"), nil, ""},
 		{Java, Eager, makeSettings("partition.assignment.strategy: com.acme.Mine"), nil, `partition.assignment.strategy: "com.acme.Mine" is not an assignor; use range, roundrobin, sticky or cooperative-sticky`},
 	} {
@@ -398,8 +398,8 @@ func TestSessionTimeoutMustBeWithinBrokerLimits(t *testing.T) {
 		want           string
 	}{
 		{Eager, 6 * time.Second, makeSettings("session.timeout.ms: 6000"), ""},
-		{Eager, 5 * time.Second, makeSettings("session.timeout.ms: 5000"), "session.timeout.ms (5s) is outside the cluster's group.min.session.timeout.ms (6s) … group.max.session.timeout.ms (30m0s)"},
-		{Cooperative, 31 * time.Minute, nil, "session.timeout.ms (31m0s) is outside the cluster's group.min.session.timeout.ms (6s) … group.max.session.timeout.ms (30m0s)"},
+		{Eager, 5 * time.Second, makeSettings("session.timeout.ms: 5000"), "session.timeout.ms (5s) must be between the cluster's group.min.session.timeout.ms (6s) and group.max.session.timeout.ms (30m0s)"},
+		{Cooperative, 31 * time.Minute, nil, "session.timeout.ms (31m0s) must be between the cluster's group.min.session.timeout.ms (6s) and group.max.session.timeout.ms (30m0s)"},
 		{ConsumerProtocol, 5 * time.Second, nil, ""},
 	} {
 		checkOnlyProblem(t, CheckSessionTimeout(broker, c.protocol, ConsumerConfig{SessionTimeout: c.sessionTimeout}, c.settings), c.want)
@@ -415,7 +415,7 @@ func TestApplyTopicSetting(t *testing.T) {
 	for _, bad := range [][3]string{
 		{"min.insync.replicas", "0", "scenarios: min.insync.replicas: 0 is out of range; it must be from 1 to 2147483647"},
 		{"cleanup.policy", "compact", "scenarios: cleanup.policy is a Kafka setting that is not modelled; remove it"},
-		{"acks", "1", "scenarios: acks is a producer setting; it belongs in a producer's config"},
+		{"acks", "1", "scenarios: acks is a producer setting; move it to a producer's config"},
 	} {
 		if err := ApplyTopicSetting(&c, bad[0], bad[1]); err == nil || err.Error() != bad[2] || c != before {
 			t.Errorf("%s: %s: %v, want %s", bad[0], bad[1], err, bad[2])
@@ -453,11 +453,11 @@ func TestNonJavaClientSettingErrorsNameTheKafkaEquivalent(t *testing.T) {
 		scope      SettingScope
 		name, want string
 	}{
-		{ProducerScope, "request.required.acks", "librdkafka's request.required.acks is Kafka's acks"},
-		{ProducerScope, "queue.buffering.max.kbytes", "librdkafka's queue.buffering.max.kbytes is Kafka's buffer.memory, in bytes"},
-		{ProducerScope, "queue.buffering.max.messages", "librdkafka's queue.buffering.max.messages has no equal in Kafka's own client, whose buffer is bounded by buffer.memory, in bytes"},
-		{ProducerScope, "max_block_ms", "kafka-python's max_block_ms is Kafka's max.block.ms"},
-		{ConsumerScope, "Consumer.Fetch.Min", "Sarama's Consumer.Fetch.Min is Kafka's fetch.min.bytes"},
+		{ProducerScope, "request.required.acks", "librdkafka's request.required.acks is called acks in the Java client"},
+		{ProducerScope, "queue.buffering.max.kbytes", "librdkafka's queue.buffering.max.kbytes is called buffer.memory in the Java client, in bytes"},
+		{ProducerScope, "queue.buffering.max.messages", "librdkafka's queue.buffering.max.messages has no equivalent in the Java client, which limits its buffer in bytes with buffer.memory"},
+		{ProducerScope, "max_block_ms", "kafka-python's max_block_ms is called max.block.ms in the Java client"},
+		{ConsumerScope, "Consumer.Fetch.Min", "Sarama's Consumer.Fetch.Min is called fetch.min.bytes in the Java client"},
 	} {
 		checkOnlyProblem(t, applySettings(c.scope, makeSettings(c.name+": 1"), c.scope.NamesAndRules().Rules()), c.want)
 		for _, a := range settingAliases(c.scope) {

@@ -45,45 +45,45 @@ type ProducerConfig struct {
 // (ProducerConfig.java of 4.3; the defaults are unchanged since 4.0).
 func ProducerSettingRules(c *ProducerConfig) []SettingRule {
 	return append([]SettingRule{
-		{"acks", "all", "who has a record before it is acknowledged: 0 nobody, 1 the leader, all the ISR", bindEnum([]string{"0", "1", "all", "-1"}, func(i int) {
+		{"acks", "all", "which replicas must have a record before it is acknowledged: none (0), the leader (1) or the whole ISR (all)", bindEnum([]string{"0", "1", "all", "-1"}, func(i int) {
 			c.Acks = []Acks{AcksNone, AcksLeader, AcksAll, AcksAll}[i]
 		})},
-		{"batch.size", "16384", "how much a batch of a partition holds", BindInt(intRangeAtLeast(0), &c.BatchSize)},
-		{"buffer.memory", "33554432", "how much may wait in the client", BindInt(longRangeAtLeast(0), &c.BufferMemory)},
-		{"compression.type", "none", "how batches are compressed", bindEnum(compressionTypes(), func(i int) {
+		{"batch.size", "16384", "maximum size of a batch for one partition", BindInt(intRangeAtLeast(0), &c.BatchSize)},
+		{"buffer.memory", "33554432", "maximum bytes that the producer buffers", BindInt(longRangeAtLeast(0), &c.BufferMemory)},
+		{"compression.type", "none", "the compression codec for batches", bindEnum(compressionTypes(), func(i int) {
 			c.CompressionRatio = assumedCompressionRatio(compressionTypes()[i])
 		})},
-		{"delivery.timeout.ms", "120000", "for how long a record is tried before it is given up", bindMillis(intRangeAtLeast(0), &c.DeliveryTimeout)},
-		{"enable.idempotence", "true", "a batch that is sent again is not written twice", BindBool(&c.Idempotence)},
-		{"linger.ms", "5", "how long a record waits for others in its batch", bindMillis(longRangeAtLeast(0), &c.Linger)},
-		{"max.block.ms", "60000", "how long the application waits for room in the buffer before a record is dropped", bindMillis(longRangeAtLeast(0), &c.MaxBlock)},
-		{"max.in.flight.requests.per.connection", "5", "requests under way to a broker", BindInt(intRangeAtLeast(1), &c.MaxInFlight)},
-		{"max.request.size", "1048576", "the largest request, and record", BindInt(intRangeAtLeast(0), &c.MaxRequestSize)},
-		{"metadata.max.age.ms", "300000", "how often the client asks for leaders though nothing fails", bindMillis(longRangeAtLeast(0), &c.MetadataMaxAge)},
-		{"partitioner.adaptive.partitioning.enable", "true", "records without a key go more often to brokers that answer quickly", BindBool(&c.AdaptivePartitioner)},
-		{"partitioner.availability.timeout.ms", "0", "after how long without an answer they avoid a partition; 0 for never", bindIntFunc(longRangeAtLeast(0), func(v int64) {
+		{"delivery.timeout.ms", "120000", "how long the producer tries to deliver a record before it fails", bindMillis(intRangeAtLeast(0), &c.DeliveryTimeout)},
+		{"enable.idempotence", "true", "prevents duplicates when a batch is retried", BindBool(&c.Idempotence)},
+		{"linger.ms", "5", "how long the producer waits to fill a batch", bindMillis(longRangeAtLeast(0), &c.Linger)},
+		{"max.block.ms", "60000", "how long send blocks on a full buffer before the record is dropped", bindMillis(longRangeAtLeast(0), &c.MaxBlock)},
+		{"max.in.flight.requests.per.connection", "5", "maximum number of unacknowledged requests per broker", BindInt(intRangeAtLeast(1), &c.MaxInFlight)},
+		{"max.request.size", "1048576", "maximum size of a request, and therefore of a record", BindInt(intRangeAtLeast(0), &c.MaxRequestSize)},
+		{"metadata.max.age.ms", "300000", "how often the client refreshes its metadata when there are no errors", bindMillis(longRangeAtLeast(0), &c.MetadataMaxAge)},
+		{"partitioner.adaptive.partitioning.enable", "true", "sends more records without a key to brokers that respond quickly", BindBool(&c.AdaptivePartitioner)},
+		{"partitioner.availability.timeout.ms", "0", "how long a broker can be unresponsive before records without a key avoid its partitions; 0 disables this", bindIntFunc(longRangeAtLeast(0), func(v int64) {
 			c.AvailabilityTimeout = quantity.Forever // A value of 0 disables the timeout, as in Kafka's BuiltInPartitioner.
 			if v > 0 {
 				c.AvailabilityTimeout = ScaleDuration(v, time.Millisecond)
 			}
 		})},
-		{"reconnect.backoff.max.ms", "1000", "the longest wait before a broker is dialled again", bindMillis(longRangeAtLeast(0), &c.ReconnectBackoffMax)},
-		{"reconnect.backoff.ms", "50", "the first", bindMillis(longRangeAtLeast(0), &c.ReconnectBackoff)},
-		{"request.timeout.ms", "30000", "how long an answer is waited for", bindMillis(intRangeAtLeast(0), &c.RequestTimeout)},
-		{"retries", "2147483647", "how often a batch is sent again", BindInt(intRangeAtLeast(0), &c.Retries)},
-		{"retry.backoff.max.ms", "1000", "the longest wait before that", bindMillis(longRangeAtLeast(0), &c.RetryBackoffMax)},
-		{"retry.backoff.ms", "100", "the first", bindMillis(longRangeAtLeast(0), &c.RetryBackoff)},
-		{"socket.connection.setup.timeout.max.ms", "30000", "the longest time that a connection may take", bindMillis(longRangeAtLeast(0), &c.ConnectTimeoutMax)},
-		{"socket.connection.setup.timeout.ms", "10000", "the first", bindMillis(longRangeAtLeast(0), &c.ConnectTimeout)},
-		{"transaction.timeout.ms", "60000", "for how long a transaction may be open", bindMillis(intRangeAtLeast(0), &c.TransactionTimeout)},
-		{"transactional.id", "", "makes the producer write in transactions", bindNonEmptyStringToBool(&c.Transactional, "a producer without transactions")},
+		{"reconnect.backoff.max.ms", "1000", "maximum wait before reconnecting to a broker", bindMillis(longRangeAtLeast(0), &c.ReconnectBackoffMax)},
+		{"reconnect.backoff.ms", "50", "initial wait before reconnecting to a broker", bindMillis(longRangeAtLeast(0), &c.ReconnectBackoff)},
+		{"request.timeout.ms", "30000", "how long the client waits for a response", bindMillis(intRangeAtLeast(0), &c.RequestTimeout)},
+		{"retries", "2147483647", "how many times a failed batch is retried", BindInt(intRangeAtLeast(0), &c.Retries)},
+		{"retry.backoff.max.ms", "1000", "maximum wait before retrying a failed request", bindMillis(longRangeAtLeast(0), &c.RetryBackoffMax)},
+		{"retry.backoff.ms", "100", "initial wait before retrying a failed request", bindMillis(longRangeAtLeast(0), &c.RetryBackoff)},
+		{"socket.connection.setup.timeout.max.ms", "30000", "maximum timeout for establishing a connection", bindMillis(longRangeAtLeast(0), &c.ConnectTimeoutMax)},
+		{"socket.connection.setup.timeout.ms", "10000", "initial timeout for establishing a connection", bindMillis(longRangeAtLeast(0), &c.ConnectTimeout)},
+		{"transaction.timeout.ms", "60000", "how long a transaction can stay open", bindMillis(intRangeAtLeast(0), &c.TransactionTimeout)},
+		{"transactional.id", "", "makes the producer transactional", bindNonEmptyStringToBool(&c.Transactional, "a producer without transactions")},
 	}, QuotaSettingRules(&c.Quota)...)
 }
 
 func rejectedProducerSettings() []RejectedSetting {
 	return []RejectedSetting{
-		{"partitioner.class", "", "it chooses partitions by rules of its own (partitioner: has those that are)"},
-		{"partitioner.ignore.keys", "false", "records with a key are spread like those without one (keys: none does the same)"},
+		{"partitioner.class", "", "a custom class chooses the partitions (the partitioner key lists the supported ones)"},
+		{"partitioner.ignore.keys", "false", "records with a key are distributed like records without one (use keys: none for the same effect)"},
 		{"transaction.two.phase.commit.enable", "false", "a transaction that its producer leaves open is never aborted"},
 	}
 }
@@ -161,7 +161,7 @@ func finalizeJavaProducerConfig(c *ProducerConfig, settings []Setting) []diag.Pr
 	// bytes per batch, and fails any allocation that is larger than buffer.memory.
 	if c.BufferMemory < int64(c.BatchSize) {
 		problems = append(problems, conflictProblem(settings, []string{"buffer.memory", "batch.size"},
-			"buffer.memory (%d) must be at least batch.size (%d), or the producer could send nothing",
+			"buffer.memory (%d) must be at least batch.size (%d), or the producer cannot send anything",
 			c.BufferMemory, c.BatchSize))
 	}
 
@@ -189,7 +189,7 @@ func checkTransactionalIsIdempotent(c *ProducerConfig, settings []Setting) []dia
 		return nil
 	}
 	return []diag.Problem{conflictProblem(settings, []string{"enable.idempotence", "acks", "retries", "transactional.id"},
-		"a producer with a transactional.id must be idempotent; leave acks at all and enable.idempotence at true")}
+		"a producer with a transactional.id must be idempotent; set acks to all and enable.idempotence to true")}
 }
 
 // CheckTransactionTimeout returns a problem if the producer's cluster would reject its

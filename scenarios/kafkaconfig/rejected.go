@@ -10,7 +10,7 @@ import (
 )
 
 // recompressionEffectMessage describes the effect of setting compression.type on a broker or a topic.
-const recompressionEffectMessage = "brokers compress every batch again, which costs them time and changes the size of what they store"
+const recompressionEffectMessage = "brokers recompress every batch, which costs CPU time and changes the stored size"
 
 // Each Kafka setting is listed in exactly one of four tables:
 //   - Settings that the models use have a SettingRule.
@@ -58,7 +58,7 @@ func (s SettingScope) rejectionMessage(name string) string {
 			if defaultValue == "" {
 				defaultValue = `""`
 			}
-			return fmt.Sprintf("%s is not modelled: %s; write %s: %s to go on without", name, r.EffectOfOtherValue, name, defaultValue)
+			return fmt.Sprintf("%s is not modelled: %s; write %s: %s to simulate without it", name, r.EffectOfOtherValue, name, defaultValue)
 		}
 	}
 	return ""

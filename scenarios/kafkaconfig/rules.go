@@ -130,16 +130,16 @@ func applySettings(scope SettingScope, settings []Setting, rules []SettingRule) 
 // DuplicateSettingProblem returns the problem for a setting that is given twice.
 func DuplicateSettingProblem(first, second Setting) diag.Problem {
 	if first.Line > 0 {
-		return ProblemAtName(second, "%s is given twice, first in line %d; keep one", second.Name, first.Line)
+		return ProblemAtName(second, "%s appears twice, first on line %d; keep one", second.Name, first.Line)
 	}
-	return ProblemAtName(second, "%s is given twice; keep one", second.Name)
+	return ProblemAtName(second, "%s appears twice; keep one", second.Name)
 }
 
 // ExplainUnusedSetting returns a message that explains why the models do not use a setting in the
 // given scope.
 func ExplainUnusedSetting(scope SettingScope, name string, rules []SettingRule) string {
 	if instead := suggestReplacement(scope, name); instead != "" {
-		return fmt.Sprintf("%s does not belong here; %s", name, instead)
+		return fmt.Sprintf("%s is not valid here; %s", name, instead)
 	}
 	if explanation := ExplainAlias(scope, name); explanation != "" {
 		return explanation
@@ -151,22 +151,22 @@ func ExplainUnusedSetting(scope SettingScope, name string, rules []SettingRule) 
 		return fmt.Sprintf("%s is a Kafka setting that is not modelled; remove it", name)
 	}
 	if isQuotaSetting(name) {
-		return name + " is a quota that is not modelled here; producer_byte_rate, consumer_byte_rate and request_percentage are, in the config of a producer, a group or a user"
+		return name + " is not modelled here; the supported quotas are producer_byte_rate, consumer_byte_rate and request_percentage, in the config of a producer, a consumer group or a user"
 	}
 	if other := ScopeOfSetting(name); other != 0 {
-		return fmt.Sprintf("%s is a %s setting; it belongs in %s", name, other, other.ConfigSectionDescription())
+		return fmt.Sprintf("%s is a %s setting; move it to %s", name, other, other.ConfigSectionDescription())
 	}
 	known := strings.Fields(scope.NamesAndRules().SettingNames)
 	for _, rule := range rules {
 		known = append(known, rule.Name)
 	}
 	if nearest := diag.Suggest(strings.ReplaceAll(name, "isr", "insync.replicas"), known); nearest != "" {
-		return fmt.Sprintf("unknown setting %q; the nearest known is %s", name, nearest)
+		return fmt.Sprintf("unknown setting %q; did you mean %s?", name, nearest)
 	}
 	if strings.HasPrefix(name, "zookeeper.") {
-		return fmt.Sprintf("unknown setting %q; Kafka 4.x runs without ZooKeeper, remove it", name)
+		return fmt.Sprintf("unknown setting %q; Kafka 4.x does not use ZooKeeper, so remove it", name)
 	}
-	return fmt.Sprintf("unknown setting %q; Kafka 4.3 has no %s setting of this name, remove it", name, scope)
+	return fmt.Sprintf("unknown setting %q; Kafka 4.3 has no %s setting with this name, so remove it", name, scope)
 }
 
 // suggestReplacement returns advice for a setting that has another name in this scope or its own
@@ -175,14 +175,14 @@ func suggestReplacement(scope SettingScope, name string) string {
 	switch {
 	case scope == BrokerScope && !scope.DefinesSetting(name) && TopicScope.DefinesSetting(name):
 		if names := BrokerSynonyms(name); names != nil {
-			return "it is a topic setting, and the cluster's default for it is " + names[0]
+			return "it is a topic setting; the cluster-wide default is called " + names[0]
 		}
 	case scope == TopicScope && !scope.DefinesSetting(name) && BrokerScope.DefinesSetting(name):
 		if topicName := topicSynonym(name); topicName != "" {
-			return fmt.Sprintf("it is a broker setting, and a topic's own is %s", topicName)
+			return fmt.Sprintf("it is a broker setting; the topic setting is called %s", topicName)
 		}
 	case scope == TopicScope && name == "replication.factor":
-		return "write replication_factor beside config:"
+		return "write replication_factor next to config"
 	}
 	return ""
 }
@@ -247,7 +247,7 @@ func (s *Setting) locationPrefix() string {
 // key, or lists all of them. The parameter what describes the unknown key in the message.
 func UnknownKeyMessage(what, name string, known []string) string {
 	if nearest := diag.Suggest(name, known); nearest != "" {
-		return fmt.Sprintf("unknown %s; the nearest known is %s", what, nearest)
+		return fmt.Sprintf("unknown %s; did you mean %s?", what, nearest)
 	}
-	return fmt.Sprintf("unknown %s; known are %s", what, strings.Join(known, ", "))
+	return fmt.Sprintf("unknown %s; use one of %s", what, strings.Join(known, ", "))
 }

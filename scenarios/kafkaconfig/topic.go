@@ -37,25 +37,25 @@ type TopicConfig struct {
 func TopicSettingRules(c *TopicConfig) []SettingRule {
 	return []SettingRule{
 		{"file.delete.delay.ms", "60000", "how long a deleted segment still occupies the disk", bindMillis(longRangeAtLeast(0), &c.FileDeleteDelay)},
-		{"flush.messages", JavaLongMaxText, "after how many records a log is synced to the disk", BindInt(longRangeAtLeast(1), &c.FlushMessages)},
-		{"flush.ms", JavaLongMaxText, "after how long it is", bindMillis(longRangeAtLeast(0), &c.FlushTime)},
-		{"max.message.bytes", "1048588", "the largest batch that a broker takes, after compression", BindInt(intRangeAtLeast(0), &c.MaxMessageBytes)},
-		{"min.insync.replicas", "1", "how many replicas must be in sync for acks=all to be taken", BindInt(intRangeAtLeast(1), &c.MinInsyncReplicas)},
-		{"retention.bytes", "-1", "how much of a partition is kept; -1 for all", bindOptionalLimit(&c.RetentionBytes, BindInt(longRangeAtLeast(-1), &c.RetentionBytes))},
-		{"retention.ms", "604800000", "for how long records are kept", bindOptionalLimit(&c.RetentionTime, bindMillis(longRangeAtLeast(-1), &c.RetentionTime))},
-		{"segment.bytes", "1073741824", "the size of a segment, which is deleted whole", BindInt(intRangeAtLeast(minSegmentBytes), &c.SegmentBytes)},
-		{"segment.ms", "604800000", "after how long a new one begins", bindMillis(longRangeAtLeast(1), &c.SegmentTime)},
-		{"unclean.leader.election.enable", "false", "a replica that lacks committed records may lead if no other one is left", BindBool(&c.UncleanElection)},
+		{"flush.messages", JavaLongMaxText, "number of records after which the log is flushed to disk", BindInt(longRangeAtLeast(1), &c.FlushMessages)},
+		{"flush.ms", JavaLongMaxText, "time after which the log is flushed to disk", bindMillis(longRangeAtLeast(0), &c.FlushTime)},
+		{"max.message.bytes", "1048588", "maximum size of a batch after compression", BindInt(intRangeAtLeast(0), &c.MaxMessageBytes)},
+		{"min.insync.replicas", "1", "minimum ISR size at which writes with acks=all are accepted", BindInt(intRangeAtLeast(1), &c.MinInsyncReplicas)},
+		{"retention.bytes", "-1", "maximum size of a partition; -1 means no limit", bindOptionalLimit(&c.RetentionBytes, BindInt(longRangeAtLeast(-1), &c.RetentionBytes))},
+		{"retention.ms", "604800000", "how long records are kept", bindOptionalLimit(&c.RetentionTime, bindMillis(longRangeAtLeast(-1), &c.RetentionTime))},
+		{"segment.bytes", "1073741824", "size of a log segment; retention deletes whole segments", BindInt(intRangeAtLeast(minSegmentBytes), &c.SegmentBytes)},
+		{"segment.ms", "604800000", "time after which a new segment is rolled", bindMillis(longRangeAtLeast(1), &c.SegmentTime)},
+		{"unclean.leader.election.enable", "false", "allows an out-of-sync replica to become leader if no other is available, which loses committed records", BindBool(&c.UncleanElection)},
 	}
 }
 
 func rejectedTopicSettings() []RejectedSetting {
-	const throttled = "the replicas of these partitions are copied no faster than a quota allows"
+	const throttled = "replication of these partitions is throttled"
 	return []RejectedSetting{
 		{"compression.type", "producer", recompressionEffectMessage},
 		{"follower.replication.throttled.replicas", "", throttled},
 		{"leader.replication.throttled.replicas", "", throttled},
-		{"remote.storage.enable", "false", "readers that are far behind wait for the remote storage"},
+		{"remote.storage.enable", "false", "consumers that are far behind read from remote storage, which is slower"},
 	}
 }
 

@@ -26,10 +26,10 @@ func longRangeAtLeast(low int64) IntRange { return IntRange{low, math.MaxInt64} 
 func parseInteger(text string, r IntRange) (int64, error) {
 	v, err := strconv.ParseInt(text, 10, 64)
 	if plain := quantity.StripThousandsSeparators(text); plain != text {
-		return 0, fmt.Errorf("%q has its digits in groups; write %s", text, plain)
+		return 0, fmt.Errorf("%q has thousands separators; write %s", text, plain)
 	}
 	if errors.Is(err, strconv.ErrSyntax) {
-		return 0, fmt.Errorf("%q is not a whole number; Kafka takes plain numbers without units here", text)
+		return 0, fmt.Errorf("%q is not a whole number; Kafka requires a plain number without a unit", text)
 	}
 	if err == nil && v >= r.Min && v <= r.Max {
 		return v, nil
@@ -109,7 +109,7 @@ func bindEnum(words []string, store func(i int)) Binding {
 			store(i)
 			return nil
 		}
-		return fmt.Errorf("%q is not a value of it; it must be one of %s", text, strings.Join(words, ", "))
+		return fmt.Errorf("%q is not a valid value; use one of %s", text, strings.Join(words, ", "))
 	}}
 }
 
@@ -138,7 +138,7 @@ func bindOptionalLimit[T ~int64](field *T, limit Binding) Binding {
 func bindNonEmptyStringToBool(field *bool, whenOmitted string) Binding {
 	return Binding{Set: func(text string) error {
 		if text == "" {
-			return errors.New("it must not be empty; leave it out for " + whenOmitted)
+			return errors.New("it must not be empty; omit it for " + whenOmitted)
 		}
 		*field = true
 		return nil

@@ -130,7 +130,7 @@ func (o *Operator) RequestRollingRestart(r RollingRestart) {
 // if the operator's goal or current activity has changed.
 func (o *Operator) Reconcile(now time.Duration, s *ClusterState) Action {
 	action, step := o.decideNextAction(now, s)
-	goal := "all brokers serve, all replicas in sync"
+	goal := "keep all brokers up and all replicas in sync"
 	if len(o.rollingRestarts) > 0 {
 		goal = fmt.Sprintf("restart %d brokers", len(o.rollingRestarts[0].BrokerIDs))
 	}
@@ -153,11 +153,11 @@ func (o *Operator) decideNextAction(now time.Duration, s *ClusterState) (Action,
 	}
 	switch {
 	case unavailable > o.config.MostBroken:
-		return Action{}, fmt.Sprintf("hold: more brokers are gone than max_broken (%d)", o.config.MostBroken)
+		return Action{}, fmt.Sprintf("hold: more brokers are down than max_broken allows (%d)", o.config.MostBroken)
 	case overdue && s.OfflinePartitions > 0:
-		return Action{}, fmt.Sprintf("hold: broker %d may have the last copy of an offline partition", longestDown)
+		return Action{}, fmt.Sprintf("hold: broker %d may have the last replica of an offline partition", longestDown)
 	case overdue && s.IsReplacementCatchingUp:
-		return Action{}, "wait for the last new broker to catch up"
+		return Action{}, "wait for the previous replacement to catch up"
 	case overdue:
 		o.lastServingAtByBroker[longestDown-1] = now
 		return Action{ReplaceBroker, longestDown}, fmt.Sprintf("replace broker %d", longestDown)

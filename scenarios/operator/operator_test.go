@@ -62,8 +62,8 @@ func TestOperatorRestartAndReplacementSequences(t *testing.T) {
 		"waits for who is gone":   {runOperator(waitForSync, true, false, 3), []string{"wait for broker 3"}},
 		"a pause does not":        {runOperator(fixedPause, true, false, 3), []string{"0s stop 1", "16s stop 2", "wait for broker 3"}},
 		"replaces, then restarts": {runOperator(withReplacement, true, false, 3), []string{"15s replace 3", "45s stop 1", "1m16s stop 2", "1m47s stop 3", waitForReplicasMessage}},
-		"too much is broken":      {runOperator(withReplacement, false, false, 1, 2), []string{"hold: more brokers are gone than max_broken (1)"}},
-		"the last copy":           {runOperator(withReplacement, false, true, 2), []string{"hold: broker 2 may have the last copy of an offline partition"}},
+		"too much is broken":      {runOperator(withReplacement, false, false, 1, 2), []string{"hold: more brokers are down than max_broken allows (1)"}},
+		"the last copy":           {runOperator(withReplacement, false, true, 2), []string{"hold: broker 2 may have the last replica of an offline partition"}},
 	} {
 		if !slices.Equal(c.got, c.want) {
 			t.Errorf("%s: %q, want %q", name, c.got, c.want)

@@ -113,9 +113,12 @@ func documentedDefaults(text string) map[string]string {
 			}
 		}
 		for _, key := range current.propertyNames() {
+			if name := strings.ToLower(strings.ReplaceAll(key, "_", "")); strings.HasPrefix(name, "scaleup") || strings.HasPrefix(name, "scaledown") {
+				continue // See above.
+			}
 			doc := current.property(key).Description
-			if i := strings.LastIndex(doc, "; "); i >= 0 && n.get(key) == nil && key != "from" && all[path+key] == "" {
-				all[path+key] = doc[i+2:]
+			if _, value, found := strings.Cut(doc, " (default: "); found && n.get(key) == nil && key != "from" && all[path+key] == "" {
+				all[path+key] = strings.TrimSuffix(value, ")")
 			}
 		}
 	}

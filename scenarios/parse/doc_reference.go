@@ -26,9 +26,9 @@ func Reference(path string) (string, error) {
 		if next == nil {
 			known := current.propertyNames()
 			if len(known) == 0 {
-				return "", fmt.Errorf("%s has no keys below it", strings.TrimSuffix(walked, "."))
+				return "", fmt.Errorf("%s has no nested keys", strings.TrimSuffix(walked, "."))
 			}
-			return "", fmt.Errorf("there is no key %s%s; %s", walked, key, didYouMean(key, known, "known keys"))
+			return "", fmt.Errorf("unknown key %s%s; %s", walked, key, didYouMean(key, known, "known keys"))
 		}
 		current, doc = next, next.Description
 		walked += key + "."
@@ -81,7 +81,7 @@ func (s *jsonSchema) writeKeyTables(out *strings.Builder, path string) {
 		if path != "" {
 			fmt.Fprintf(out, "\n### `%s`\n", path)
 		}
-		out.WriteString("\n| key | value | meaning; default |\n|---|---|---|\n")
+		out.WriteString("\n| Key | Value | Description |\n|---|---|---|\n")
 		names := slices.Sorted(maps.Keys(f.Properties))
 		names = slices.DeleteFunc(names, f.isCamelCaseAlias)
 		for _, name := range names {
@@ -165,7 +165,7 @@ func referenceAppendix(path string) string {
 		writeFaultKindTable(&out)
 	}
 	if path == "" {
-		out.WriteString("\n### Units\n\n| value | units | example |\n|---|---|---|\n")
+		out.WriteString("\n### Units\n\n| Value | Units | Example |\n|---|---|---|\n")
 		for _, kind := range []quantity.Dimension{quantity.DurationDimension(), quantity.SizeDimension(), quantity.EventRateDimension(), quantity.ByteRateDimension()} {
 			fmt.Fprintf(&out, "| %s | %s | `%s` |\n", kind.DisplayName, kind.UnitListText, kind.ExampleValue)
 		}
@@ -183,7 +183,7 @@ func referenceAppendix(path string) string {
 		{"cluster.config", kafkaconfig.BrokerScope}, {"topics.config", kafkaconfig.TopicScope}, {"producers.config", kafkaconfig.ProducerScope}, {"consumers.config", kafkaconfig.ConsumerScope},
 	} {
 		if path == "" || path == p.path {
-			fmt.Fprintf(&out, "\n### Settings of Kafka in `%s`\n\n", p.path)
+			fmt.Fprintf(&out, "\n### Kafka settings in `%s`\n\n", p.path)
 			kafkaconfig.WriteSettingsReference(&out, p.scope)
 		}
 	}
@@ -191,13 +191,16 @@ func referenceAppendix(path string) string {
 }
 
 func writeFaultKindTable(out *strings.Builder) {
-	out.WriteString("\n### Kinds of faults\n\n| `kind` | what breaks | target | needs |\n|---|---|---|---|\n")
+	out.WriteString("\n### Kinds of faults\n\n| `kind` | Effect | Targets | Required keys |\n|---|---|---|---|\n")
 	for _, kind := range scenario.AllFaultKinds() {
 		traits := kind.Traits()
 		rule := traits.YAMLSyntax
 		var targets []string
 		for _, t := range rule.AllowedTargets {
 			targets = append(targets, "`"+t.String()+"`")
+			if t == scenario.TargetGroupMember {
+				targets = append(targets, "`members of GROUP`")
+			}
 		}
 		if rule.AllowsBetweenKey {
 			targets = append(targets, "or `between: [[…], […]]`")
@@ -208,7 +211,7 @@ func writeFaultKindTable(out *strings.Builder) {
 
 // writeMetricTable writes a Markdown table of the metrics that objectives can use.
 func writeMetricTable(out *strings.Builder) {
-	out.WriteString("\n### Metrics\n\n| metric | unit | kind | meaning |\n|---|---|---|---|\n")
+	out.WriteString("\n### Metrics\n\n| Metric | Unit | Kind | Description |\n|---|---|---|---|\n")
 	for _, m := range scenario.Metrics() {
 		fmt.Fprintf(out, "| `%s` | %s | %s | %s |\n", m.Name, m.Unit, m.Kind, m.Description)
 	}
@@ -217,7 +220,7 @@ func writeMetricTable(out *strings.Builder) {
 // writeHardwareTable writes a Markdown table of the hardware profiles, each with the first sentence
 // of its file.
 func writeHardwareTable(out *strings.Builder) {
-	out.WriteString("\n### Hardware profiles\n\n| `hardware` | the machine |\n|---|---|\n")
+	out.WriteString("\n### Hardware profiles\n\n| `hardware` | Description |\n|---|---|\n")
 	for _, name := range hardware.ProfileNames() {
 		text, err := hardware.ProfileYAML(name)
 		if err != nil {
@@ -227,6 +230,6 @@ func writeHardwareTable(out *strings.Builder) {
 		first, _, _ = strings.Cut(strings.TrimPrefix(first, "# "), ". ")
 		fmt.Fprintf(out, "| `%s` | %s |\n", name, first)
 	}
-	fmt.Fprintf(out, "\nThere is also each machine that `kafkasim plan` offers, with its own disks or with a gp3 volume of 1 TiB at its base rate: `%s`.\n",
+	fmt.Fprintf(out, "\nYou can also use any instance type that `kafkasim plan` offers. It has its local disks, or a 1 TiB gp3 volume with baseline throughput: `%s`.\n",
 		strings.Join(scenario.HardwareNames()[len(hardware.ProfileNames()):], "`, `"))
 }

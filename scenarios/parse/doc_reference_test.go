@@ -14,9 +14,10 @@ func TestReferenceDocIsUpToDate(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := "# Every key of a scenario\n\nGenerated from the tables that the parser reads files with (`GOLDEN=update go test ./scenarios/parse -run Reference`).\n" +
-		"`kafkasim schema PATH` prints a part of it, as in `kafkasim schema faults.kind`. [scenarios.md](scenarios.md) explains with examples.\n" +
-		"An autoscaler's keys may be in camelCase too, as KEDA and Kubernetes have them.\n\n" + text
+	want := "# Scenario reference\n\nThis page lists every scenario key, fault kind, metric and Kafka setting.\n" +
+		"`kafkasim schema PATH` prints one part of it, such as `kafkasim schema faults.kind`.\nFor examples, see [scenarios.md](scenarios.md).\n" +
+		"Autoscaler keys can also be written in camelCase, as in KEDA and Kubernetes.\n\n" +
+		"<!-- Generated from the parser's tables: GOLDEN=update go test ./scenarios/parse -run Reference -->\n\n" + text
 	const page = "../../docs/reference.md"
 	if os.Getenv("GOLDEN") == "update" {
 		if err := os.WriteFile(page, []byte(want), 0o644); err != nil {
@@ -33,13 +34,14 @@ func TestReferenceDocIsUpToDate(t *testing.T) {
 func TestReferenceLooksUpKeysByPath(t *testing.T) {
 	for path, want := range map[string]string{
 		"faults.kind":              "| `broker_pause` | the process is paused",
+		"faults":                   "`member N of GROUP`, `members of GROUP`",
 		"producers.rate":           "`producers.rate`",
 		"topics.partitions":        "Value: a whole number",
-		"consumers.config":         "`max.poll.interval.ms`",
+		"consumers.config":         "| `enable.auto.commit` | `true` |",
 		"cluster.brokers.rack":     "Value: text",
-		"producers.nosuch":         "there is no key producers.nosuch",
+		"producers.nosuch":         "unknown key producers.nosuch",
 		"fautls":                   "did you mean faults?",
-		"topics.partitions.number": "topics.partitions has no keys below it",
+		"topics.partitions.number": "topics.partitions has no nested keys",
 	} {
 		text, err := Reference(path)
 		if err != nil {

@@ -28,9 +28,14 @@ type rawAutoscaler struct {
 	yamlNode                                     *node
 }
 
+// implementedAutoscalerKinds returns the kinds that the schema, the reference and error messages list.
+func implementedAutoscalerKinds() []autoscale.Kind {
+	return slices.DeleteFunc(autoscale.Kinds(), func(k autoscale.Kind) bool { return !k.IsImplemented() })
+}
+
 func autoscalerKindNames() []string {
 	var names []string
-	for _, k := range autoscale.Kinds() {
+	for _, k := range implementedAutoscalerKinds() {
 		names = append(names, k.Name)
 	}
 	return names
@@ -42,18 +47,22 @@ func commonAutoscalerFields(f *rawAutoscaler) []mapField {
 	for _, name := range autoscalerKindNames() {
 		kinds = append(kinds, enumChoice[string]{name, name})
 	}
+	if name := f.kindInfo.Name; name != "" && !f.kindInfo.IsImplemented() { // Older files with such a kind must still parse.
+		kinds = append(kinds, enumChoice[string]{name, name})
+	}
 	return []mapField{
 		{
-			"from", "a file that says how to scale: a ScaledObject of KEDA, a HorizontalPodAutoscaler, a target tracking policy of AWS; keys beside it come before those of the file", false,
+			"from", "a file with a KEDA ScaledObject, a HorizontalPodAutoscaler or an AWS target tracking policy; keys next to from override the file", false,
 			stringDecoder(&f.manifestPath),
 		},
-		{"kind", "one of " + strings.Join(autoscalerKindNames(), ", "), !f.manifestPath.isSet(), enumDecoder(&f.kind, kinds...)},
-		{"min", "the fewest members, or pods if the group has a concurrency; 1, for keda 0", false, intDecoder(&f.minMembers, 0, maxClients)},
-		{"max", "the most members, or pods; for keda 100", false, intDecoder(&f.maxMembers, 1, maxClients)},
-		{"interval", "how often it decides; 15 s", false, durationDecoder(&f.evaluationInterval, time.Millisecond)},
-		{"metric", "what it follows: lag, of a member (for keda and hpa of the group), total_lag of the group, max_lag of its worst partition, average_lag of one, lag_time, or what a member does: records_per_second, cpu; keda: lag", false, autoscalerMetricDecoder(&f.metric)},
-		{"metric_delay", "how old the metric is when it is seen; 0 s", false, durationDecoder(&f.metricDelay, 0)},
-		{"startup", "until a new member joins; 0 s", false, durationDecoder(&f.startupTime, 0)},
+		{"kind", "the type of autoscaler, one of " + strings.Join(autoscalerKindNames(), ", "), !f.manifestPath.isSet(), enumDecoder(&f.kind, kinds...)},
+		{"min", "minimum number of consumers, or of pods if the group sets concurrency (default: 1, or 0 for keda)", false, intDecoder(&f.minMembers, 0, maxClients)},
+		{"max", "maximum number of consumers, or of pods if the group sets concurrency (default for keda: 100)", false, intDecoder(&f.maxMembers, 1, maxClients)},
+		{"interval", "time between two evaluations (default: 15 s)", false, durationDecoder(&f.evaluationInterval, time.Millisecond)},
+		{"metric", "the metric to scale on: lag (per consumer, or of the group for keda and hpa), total_lag (of the group), max_lag or " +
+			"average_lag (per partition), lag_time, or records_per_second or cpu (per consumer); keda defaults to lag", false, autoscalerMetricDecoder(&f.metric)},
+		{"metric_delay", "age of the metric when the autoscaler reads it (default: 0 s)", false, durationDecoder(&f.metricDelay, 0)},
+		{"startup", "time until a new consumer joins the group (default: 0 s)", false, durationDecoder(&f.startupTime, 0)},
 	}
 }
 
@@ -100,16 +109,16 @@ func autoscalerSchema(f *rawAutoscaler) mapSchema {
 func mapAndListAutoscalerFields(f *rawAutoscaler, hasBehavior, hasSteps bool) (fields []mapField) {
 	if hasBehavior {
 		fields = append(fields, mapField{
-			"behavior", "how fast members are added and removed, as a HorizontalPodAutoscaler has it; without one the rules are others than those of an empty one", false,
+			"behavior", "the scaling policies, as in a HorizontalPodAutoscaler; as in Kubernetes, an empty block behaves differently from a missing one", false,
 			mapDecoder(&f.behavior, hpaBehaviorSchema),
 		}, mapField{
-			"also", "further metrics, as in [{metric: cpu, target: 70 %}]: the one counts that asks for most members", false,
+			"also", "additional metrics, such as [{metric: cpu, target: 70 %}]; the metric that requires the most consumers wins", false,
 			listDecoder(&f.extraMetrics, maxListEntries, func(m *yamlValue[rawExtraMetric]) decoder { return mapDecoder(m, extraMetricSchema) }),
 		})
 	}
 	if hasSteps {
 		fields = append(fields, mapField{
-			"steps", "members by the time of the day, as in [{at: 6 h, members: 200}, {at: 22 h, members: 50}]", false,
+			"steps", "the group size by time of day, such as [{at: 6 h, members: 200}, {at: 22 h, members: 50}]", false,
 			listDecoder(&f.scheduleSteps, maxListEntries, func(m *yamlValue[rawScheduleStep]) decoder { return mapDecoder(m, scheduleStepSchema) }),
 		})
 	}
@@ -131,7 +140,7 @@ func autoscalerParamDecoder(dst *yamlValue[autoscalerParam], k *autoscale.Config
 func autoscalerJSONSchema() *jsonSchema {
 	var f rawAutoscaler
 	s := mapSchema{"an autoscaler", append(commonAutoscalerFields(&f), mapAndListAutoscalerFields(&f, true, true)...)}.toJSONSchema()
-	for _, kind := range autoscale.Kinds() {
+	for _, kind := range implementedAutoscalerKinds() {
 		for _, p := range kind.ConfigKeys {
 			doc := kind.Name + ": " + p.Description
 			if other := s.Properties[p.Name]; other != nil {
@@ -148,7 +157,7 @@ func autoscalerJSONSchema() *jsonSchema {
 }
 
 // mergeParamDoc appends one autoscaler kind's description of a parameter to the descriptions of
-// other kinds, as in "threshold, clutch: after any change; 300 s. pid: after any change; 0 s".
+// other kinds, as in "keda, hpa: …". Kinds with the same description share it.
 func mergeParamDoc(kind, doc, others string) string {
 	if before, same := strings.CutSuffix(others, ": "+doc); same {
 		return before + ", " + kind + ": " + doc
@@ -170,10 +179,10 @@ type rawExtraMetric struct {
 }
 
 func extraMetricSchema(f *rawExtraMetric) mapSchema {
-	return mapSchema{"a further metric", []mapField{
-		{"metric", "what it follows too", true, autoscalerMetricDecoder(&f.metric)},
-		{"target", "with the metric's unit", true, stringDecoder(&f.target)},
-		{"metric_type", "as that of the first metric", false, enumDecoder(&f.targetType, enumChoice[string]{"average_value", "average_value"}, enumChoice[string]{"value", "value"})},
+	return mapSchema{"an additional metric", []mapField{
+		{"metric", "the metric to scale on", true, autoscalerMetricDecoder(&f.metric)},
+		{"target", "the target value, in the metric's unit", true, stringDecoder(&f.target)},
+		{"metric_type", "same meaning as the autoscaler's own metric_type", false, enumDecoder(&f.targetType, enumChoice[string]{"average_value", "average_value"}, enumChoice[string]{"value", "value"})},
 	}}
 }
 
@@ -206,7 +215,7 @@ func parseAutoscalerParam(k *autoscale.ConfigKey, text, metric string) (autoscal
 	case autoscale.IntValue, autoscale.PositiveIntValue:
 		v, err = quantity.DecodeNumber(text)
 		if err == nil && (v != float64(int32(v))) {
-			err = errors.New("is not a whole number; write one such as 3")
+			err = errors.New("is not a whole number; write a number such as 3")
 		}
 	case autoscale.FractionValue:
 		v, err = quantity.DecodeRatio(text)
@@ -215,7 +224,7 @@ func parseAutoscalerParam(k *autoscale.ConfigKey, text, metric string) (autoscal
 		d, err = quantity.DecodeDuration(text)
 		v = d.Seconds()
 		if err == nil && k.Type == autoscale.IntervalValue && d < time.Millisecond {
-			err = errors.New("is too short; the least is 1 ms")
+			err = errors.New("is too short; the minimum is 1 ms")
 		}
 	case autoscale.MetricUnitValue, autoscale.PositiveMetricUnitValue:
 		v, err = parseMetricTarget(text, metric)
@@ -223,18 +232,18 @@ func parseAutoscalerParam(k *autoscale.ConfigKey, text, metric string) (autoscal
 		if text == "true" || text == "false" {
 			return autoscalerParam{enumValue: text}, nil
 		}
-		err = errors.New("is not a flag; write true or false")
+		err = errors.New("is not a boolean; write true or false")
 	case autoscale.EnumValue:
 		if slices.Contains(k.AllowedValues, text) {
 			return autoscalerParam{enumValue: text}, nil
 		}
-		err = fmt.Errorf("is not known; write one of %s", strings.Join(k.AllowedValues, ", "))
+		err = fmt.Errorf("is not a valid value; use one of %s", strings.Join(k.AllowedValues, ", "))
 	}
 	if err == nil && (v < 0 || v > 1e15) {
 		err = errors.New("is out of range; write a number from 0 to 10^15")
 	}
 	if err == nil && v == 0 && (k.Type == autoscale.PositiveMetricUnitValue || k.Type == autoscale.PositiveIntValue || k.Type == autoscale.KubernetesQuantityValue) {
-		err = errors.New("is nothing; write a number above 0")
+		err = errors.New("is not allowed; write a number above 0")
 	}
 	return autoscalerParam{number: v}, err
 }
@@ -261,8 +270,8 @@ type rawScheduleStep struct {
 }
 
 func scheduleStepSchema(f *rawScheduleStep) mapSchema {
-	return mapSchema{"a step of a schedule", []mapField{
-		{"at", "the time of the day, as in 6 h", true, durationDecoder(&f.at, 0)},
-		{"members", "how many members there are from then on", true, intDecoder(&f.members, 1, maxClients)},
+	return mapSchema{"a schedule step", []mapField{
+		{"at", "the time of day, such as 6 h", true, durationDecoder(&f.at, 0)},
+		{"members", "the number of consumers from that time on", true, intDecoder(&f.members, 1, maxClients)},
 	}}
 }

@@ -62,31 +62,31 @@ type rawProducer struct {
 
 func producerSchema(f *rawProducer) mapSchema {
 	return mapSchema{"a producer", []mapField{
-		{"name", "what faults and overrides call it", true, namePatternDecoder(&f.name)},
-		repeatCountField(&f.repeatInfo, "producers, each with this rate,"),
-		{"topic", "the topic that it writes to", f.needsTopic, referenceDecoder(&f.topic)},
-		{"topics", "several topics that share its rate evenly, instead of topic, as in [plays, searches]", false, listDecoder(&f.topics, maxTopics, referenceDecoder)},
-		{"cluster", "which of clusters the topic is in, if several have one of that name", false, nameDecoder(&f.cluster)},
-		{"standby", "where new records go while nothing is acknowledged, as in {topic: events, after: 30 s, back: 10 min}", false, mapDecoder(&f.standbyTarget, standbySchema)},
-		{"instances", "how many equal clients share the rate; 1", false, intDecoder(&f.instanceCount, 1, maxClients)},
+		{"name", "the producer's name, used in faults and --set", true, namePatternDecoder(&f.name)},
+		repeatCountField(&f.repeatInfo, "producers, each with the full rate"),
+		{"topic", "the topic to write to", f.needsTopic, referenceDecoder(&f.topic)},
+		{"topics", "several topics that share the rate evenly, such as [plays, searches] or [svc-*]; replaces topic", false, listDecoder(&f.topics, maxTopics, referenceDecoder)},
+		{"cluster", "the topic's cluster, if several clusters have a topic with this name", false, nameDecoder(&f.cluster)},
+		{"standby", "a topic to fail over to while no records are acknowledged, such as {topic: events, after: 30 s, back: 10 min}", false, mapDecoder(&f.standbyTarget, standbySchema)},
+		{"instances", "number of identical producer instances that share the rate (default: 1)", false, intDecoder(&f.instanceCount, 1, maxClients)},
 		f.zones.field("instances"),
-		{"rate", "of all instances together, as in 2000/s for records or 60 MB/s for their bytes, or a curve", f.needsRate, f.rateDecoder()},
-		{"record_size", "of a serialized record before compression, as in 1 KiB, or {mean: 1 KiB, p99: 8 KiB}; rates in bytes are also before compression", f.needsRecordSize, f.recordSizeDecoder()},
+		{"rate", "the total rate of all instances, such as 2000/s (records) or 60 MB/s (bytes), or a curve", f.needsRate, f.rateDecoder()},
+		{"record_size", "the size of a serialized record, such as 1 KiB or {mean: 1 KiB, p99: 8 KiB}; sizes and byte rates are before compression", f.needsRecordSize, f.recordSizeDecoder()},
 		{"compression_ratio", compressionRatioDoc, false, floatDecoder(&f.compressionRatio, 1, maxCompressionRatio)},
-		{"arrivals", "how records are spread over time; after_ack: each instance sends the next one when the last is acknowledged, at rate at most; poisson", false, enumDecoder(&f.arrivalProcess,
+		{"arrivals", "how records are spaced in time; with after_ack, each instance waits for an acknowledgement before it sends the next record, and rate is an upper limit (default: poisson)", false, enumDecoder(&f.arrivalProcess,
 			enumChoice[scenario.ArrivalProcess]{"poisson", scenario.PoissonArrivals}, enumChoice[scenario.ArrivalProcess]{"even", scenario.EvenlySpacedArrivals}, enumChoice[scenario.ArrivalProcess]{"after_ack", scenario.SendAfterAck})},
-		{"keys", "none, or as in {count: 10000, skew: 0.9}; none", false, unionDecoder{
+		{"keys", "the record keys, such as {count: 10000, skew: 0.9} (default: none)", false, unionDecoder{
 			scalar: enumDecoder(&f.hasNoRecordKeys, enumChoice[bool]{"none", true}), object: mapDecoder(&f.keys, recordKeysSchema),
 		}.toDecoder()},
-		{"transactions", "it writes in transactions, as in {every: 100 ms}; none, unless config has a transactional.id", false, mapDecoder(&f.transactions, transactionsSchema)},
-		{"client", "whose defaults and habits it has; java", false, clientLibraryDecoder(&f.clientLibrary)},
-		{"partitioner", "where records without a key go; default", false, enumDecoder(&f.partitioner,
+		{"transactions", "makes the producer transactional, such as {every: 100 ms} (default: off, unless config sets transactional.id)", false, mapDecoder(&f.transactions, transactionsSchema)},
+		{"client", "the client library, which determines defaults and behaviour (default: java)", false, clientLibraryDecoder(&f.clientLibrary)},
+		{"partitioner", "how records without a key are assigned to partitions (default: default)", false, enumDecoder(&f.partitioner,
 			enumChoice[scenario.Partitioner]{"default", scenario.DefaultPartitioner},
 			enumChoice[scenario.Partitioner]{"avoid_under_replicated", scenario.AvoidUnderReplicated},
 			enumChoice[scenario.Partitioner]{"avoid_unavailable", scenario.AvoidUnavailable})},
-		{"user", "which of users it logs in as, whose quotas it shares; none", false, nameDecoder(&f.user)},
-		{"config", "producer settings under Kafka's names, as in {acks: all, linger.ms: 5}", false, configDecoder(&f.config)},
-		{"client_options", "franz-go's own settings in snake_case", false, settingsDecoder(&f.clientOptions)},
+		{"user", "the entry of users whose quotas apply (default: none)", false, nameDecoder(&f.user)},
+		{"config", "Kafka producer settings, such as {acks: all, linger.ms: 5} or {file: producer.properties}", false, configDecoder(&f.config)},
+		{"client_options", "franz-go options, in snake_case", false, settingsDecoder(&f.clientOptions)},
 	}}
 }
 
@@ -116,8 +116,8 @@ type rawRecordSize struct{ mean, p99 yamlValue[unit.Bytes] }
 
 func recordSizeSchema(f *rawRecordSize) mapSchema {
 	return mapSchema{"record_size", []mapField{
-		{"mean", "the mean of a lognormal distribution, as in 1 KiB", true, sizeDecoder(&f.mean, maxRecordSize)},
-		{"p99", "its 99th percentile, as in 8 KiB", true, sizeDecoder(&f.p99, maxRecordSize)},
+		{"mean", "the mean of a lognormal distribution, such as 1 KiB", true, sizeDecoder(&f.mean, maxRecordSize)},
+		{"p99", "the 99th percentile, such as 8 KiB", true, sizeDecoder(&f.p99, maxRecordSize)},
 	}}
 }
 
@@ -128,8 +128,8 @@ type rawRecordKeys struct {
 
 func recordKeysSchema(f *rawRecordKeys) mapSchema {
 	return mapSchema{"keys", []mapField{
-		{"count", "how many different keys there are", true, intDecoder(&f.count, 1, maxRecordKeys)},
-		{"skew", "the exponent of Zipf's law: 0 means that all keys are equally frequent; 0", false, floatDecoder(&f.zipfExponent, 0, 10)},
+		{"count", "the number of distinct keys", true, intDecoder(&f.count, 1, maxRecordKeys)},
+		{"skew", "the Zipf exponent of the key frequencies; 0 makes all keys equally frequent (default: 0)", false, floatDecoder(&f.zipfExponent, 0, 10)},
 	}}
 }
 
@@ -162,33 +162,33 @@ type rawConsumerGroup struct {
 
 func consumerGroupSchema(f *rawConsumerGroup) mapSchema {
 	return mapSchema{"a consumer group", []mapField{
-		{"group", "its name", true, namePatternDecoder(&f.groupName)},
+		{"group", "the group's name", true, namePatternDecoder(&f.groupName)},
 		repeatCountField(&f.repeatInfo, "groups"),
-		{"cluster", "which of clusters the topics are in, if several have such topics", false, nameDecoder(&f.cluster)},
-		{"topics", "what it reads, as in [events]", true, listDecoder(&f.topics, maxTopics, referenceDecoder)},
-		{"members", "how many members it has; with an autoscaler, at the start; beside concurrency, how many pods", false, intDecoder(&f.memberCount, 1, maxClients)},
-		{"concurrency", "how many members each pod runs; members, the autoscaler and nodes then count pods; 1", false, intDecoder(&f.membersPerPod, 1, maxThreads)},
+		{"cluster", "the topics' cluster, if several clusters have topics with these names", false, nameDecoder(&f.cluster)},
+		{"topics", "the topics to consume, such as [events] or [svc-*]", true, listDecoder(&f.topics, maxTopics, referenceDecoder)},
+		{"members", "number of consumers, or of pods if concurrency is set; with an autoscaler, the initial number", false, intDecoder(&f.memberCount, 1, maxClients)},
+		{"concurrency", "consumers per pod; if it is set, members, autoscaler and nodes count pods (default: 1)", false, intDecoder(&f.membersPerPod, 1, maxThreads)},
 		f.zones.field("pods"),
-		{"protocol", "how it rebalances; cooperative for franz-go, eager for java", false, enumDecoder(&f.protocol,
+		{"protocol", "the rebalance protocol (default: eager for java, cooperative for franz-go)", false, enumDecoder(&f.protocol,
 			enumChoice[scenario.Protocol]{"eager", scenario.Eager}, enumChoice[scenario.Protocol]{"cooperative", scenario.Cooperative}, enumChoice[scenario.Protocol]{"consumer", scenario.ConsumerProtocol})},
-		{"processing", "the work on a record, as in {time: 0.5 ms, distribution: exponential, threads: 1}", true, mapDecoder(&f.processing, processingSchema)},
-		{"commit", "when offsets are committed; after_processing", false, enumDecoder(&f.commitMode,
+		{"processing", "the processing time per record, such as 12 ms or {time: 0.5 ms, distribution: exponential, threads: 1}", true, processingDecoder(&f.processing)},
+		{"commit", "when offsets are committed (default: after_processing)", false, enumDecoder(&f.commitMode,
 			enumChoice[scenario.CommitMode]{"after_processing", scenario.CommitAfterProcessing},
 			enumChoice[scenario.CommitMode]{"after_each_poll", scenario.CommitAfterEachPoll},
 			enumChoice[scenario.CommitMode]{"before_processing", scenario.CommitBeforeProcessing})},
-		{"delivery", "what becomes of records whose member dies; exactly_once needs forward; at_least_once, unless commit says otherwise", false, enumDecoder(&f.deliveryGuarantee,
+		{"delivery", "the delivery guarantee; exactly_once requires forward (default: at_least_once, unless commit implies otherwise)", false, enumDecoder(&f.deliveryGuarantee,
 			enumChoice[scenario.Delivery]{"at_most_once", scenario.AtMostOnce}, enumChoice[scenario.Delivery]{"at_least_once", scenario.AtLeastOnce}, enumChoice[scenario.Delivery]{"exactly_once", scenario.ExactlyOnce})},
-		{"client", "whose defaults and habits it has; java", false, clientLibraryDecoder(&f.clientLibrary)},
-		{"framework", "what its members are built with: its defaults, and what it does when they leave; none", false, enumDecoder(&f.hasFramework,
+		{"client", "the client library, which determines defaults and behaviour (default: java)", false, clientLibraryDecoder(&f.clientLibrary)},
+		{"framework", "the application framework, which determines defaults and what happens when a consumer leaves (default: none)", false, enumDecoder(&f.hasFramework,
 			enumChoice[bool]{"streams", true}, enumChoice[bool]{"connect", true}, enumChoice[bool]{"spring", true})},
-		{"user", "which of users its members log in as, whose quotas they share; none", false, nameDecoder(&f.user)},
-		{"config", "consumer settings under Kafka's names, as in {session.timeout.ms: 10000}", false, configDecoder(&f.config)},
-		{"client_options", "franz-go's own settings in snake_case", false, settingsDecoder(&f.clientOptions)},
-		{"autoscaler", "what changes the number of members", false, autoscalerDecoder(&f.autoscaler)},
-		{"startup", "how long a member takes from the start of its process until it joins, as in 20 s; 0 s", false, durationDecoder(&f.startupTime, 0)},
-		{"nodes", "the machines that its members run on and have to wait for, as in {members: 8, start: 3 min, spare: 1}; there is always room", false, mapDecoder(&f.nodePool, nodePoolSchema)},
-		{"forward", "the topic into which it copies what it reads, of another cluster too", false, forwardDecoder(&f.forwardTarget)},
-		{"state", "what it keeps and must load again, as in {size: 20 GB, checkpoint: 1 min}", false, mapDecoder(&f.stateStore, consumerStateSchema)},
+		{"user", "the entry of users whose quotas apply (default: none)", false, nameDecoder(&f.user)},
+		{"config", "Kafka consumer settings, such as {session.timeout.ms: 10000} or {file: application.yml}", false, configDecoder(&f.config)},
+		{"client_options", "franz-go options, in snake_case", false, settingsDecoder(&f.clientOptions)},
+		{"autoscaler", "an autoscaler that changes the number of consumers", false, autoscalerDecoder(&f.autoscaler)},
+		{"startup", "time from the start of a consumer's process until it joins the group, such as 20 s (default: 0 s)", false, durationDecoder(&f.startupTime, 0)},
+		{"nodes", "the node pool that the consumers run on, such as {members: 8, start: 3 min, spare: 1} (default: unlimited capacity)", false, mapDecoder(&f.nodePool, nodePoolSchema)},
+		{"forward", "a topic to which the group copies the records that it consumes; it may be in another cluster", false, forwardDecoder(&f.forwardTarget)},
+		{"state", "local state that a new owner must restore, such as {size: 20 GB, checkpoint: 1 min}", false, mapDecoder(&f.stateStore, consumerStateSchema)},
 	}}
 }
 
@@ -202,17 +202,30 @@ type rawProcessing struct {
 	retries           yamlValue[rawRetries]
 }
 
+// processingDecoder decodes the processing key: a map, or a duration as shorthand for {time: …}.
+func processingDecoder(dst *yamlValue[rawProcessing]) decoder {
+	full, shorthand := mapDecoder(dst, processingSchema), durationDecoder(&dst.val.meanTime, 0)
+	return decoder{schema: unionDecoder{scalar: shorthand, object: full}.toDecoder().schema, decode: func(r *parser, label string, n *node) {
+		if n.kind != scalarNode {
+			full.decode(r, label, n)
+			return
+		}
+		dst.node, dst.valid = n, true
+		shorthand.decode(r, label, n)
+	}}
+}
+
 func processingSchema(f *rawProcessing) mapSchema {
 	return mapSchema{"processing", []mapField{
-		{"time", "the mean time that a record takes a thread, as in 0.5 ms", true, durationDecoder(&f.meanTime, 0)},
-		{"distribution", "how it varies; fixed", false, enumDecoder(&f.distribution,
+		{"time", "the mean time that one thread spends on a record, such as 0.5 ms", true, durationDecoder(&f.meanTime, 0)},
+		{"distribution", "the distribution of the processing time (default: fixed)", false, enumDecoder(&f.distribution,
 			enumChoice[scenario.Distribution]{"fixed", scenario.FixedDistribution}, enumChoice[scenario.Distribution]{"exponential", scenario.ExponentialDistribution}, enumChoice[scenario.Distribution]{"lognormal", scenario.LognormalDistribution})},
-		{"p99", "its 99th percentile, if it is lognormal", false, durationDecoder(&f.p99Time, 1)},
-		{"threads", "how many records a member works on at a time; 1", false, intDecoder(&f.threads, 1, maxThreads)},
-		{"calls", "the services that each record waits for, one after the other, as in [cassandra, evcache]; none", false, serviceCallsDecoder(&f.calledServices)},
-		{"failures", "records whose processing fails, as in {share: 0.5 %, lasts: 20 s}; none", false, mapDecoder(&f.failures, processingFailuresSchema)},
-		{"on_failure", "what a member does with such a record, and with one for which a call fails: tries again while the partition waits, goes on without it, or puts it aside; block", false, enumDecoder(&f.onFailure, onFailureChoices()...)},
-		{"retries", "when it tries again, as in {after: [10 s, 1 min], then: dead_letter}; with block at once, until it succeeds", false, mapDecoder(&f.retries, retriesSchema)},
+		{"p99", "the 99th percentile of a lognormal processing time", false, durationDecoder(&f.p99Time, 1)},
+		{"threads", "number of records that a consumer processes in parallel (default: 1)", false, intDecoder(&f.threads, 1, maxThreads)},
+		{"calls", "services that are called in sequence for each record, such as [cassandra, evcache] (default: none)", false, serviceCallsDecoder(&f.calledServices)},
+		{"failures", "records that fail to process, such as {share: 0.5 %, lasts: 20 s} (default: none)", false, mapDecoder(&f.failures, processingFailuresSchema)},
+		{"on_failure", "what happens when a record or its service call fails: block the partition and retry, skip the record, or send it to a dead letter or retry topic (default: block)", false, enumDecoder(&f.onFailure, onFailureChoices()...)},
+		{"retries", "the retry policy, such as {after: [10 s, 1 min], then: dead_letter} (default with block: retry immediately until the record succeeds)", false, mapDecoder(&f.retries, retriesSchema)},
 	}}
 }
 
@@ -240,18 +253,18 @@ func rateCurveSchema(f *rawRateCurve) mapSchema {
 	return mapSchema{"a rate", []mapField{
 		{"shape", "one of constant, diurnal, steps, trace", true, enumDecoder(&f.shape,
 			enumChoice[scenario.RateShape]{"constant", scenario.ConstantRate}, enumChoice[scenario.RateShape]{"diurnal", scenario.DiurnalRate}, enumChoice[scenario.RateShape]{"steps", scenario.StepRate}, enumChoice[scenario.RateShape]{"trace", scenario.TraceRate})},
-		{"rate", "constant: the rate, as in 2000/s", false, recordRateDecoder(&f.rate, f.meanRecordSize)},
-		{"peak", "diurnal: the highest rate, as in 1M/s", false, recordRateDecoder(&f.peakRate, f.meanRecordSize)},
-		{"peak_to_trough", "diurnal: the highest rate over the lowest", false, floatDecoder(&f.peakToTroughRatio, 1, 1e6)},
-		{"period", "diurnal: from one peak to the next; 24 h", false, durationDecoder(&f.period, time.Second)},
-		{"phase", "diurnal: the peak is at period/2 + phase; 0 h", false, signedDurationDecoder(&f.phaseShift)},
-		{"weekend", "diurnal: what the rate is multiplied by on days 6 and 7 of a week; 1", false, ratioDecoder(&f.weekendFactor, 0, 100)},
-		{"steps", "steps: as in [{at: 0 s, rate: 100/s}, {at: 1 min, rate: 200/s}]", false, listDecoder(&f.rateSteps, maxTracePoints, point)},
-		{"points", "trace: as steps, with straight lines between the points", false, listDecoder(&f.tracePoints, maxTracePoints, point)},
-		{"file", "trace: a file with a time and a rate in each line, as spreadsheets save it, or what Prometheus answers to query_range", false, stringDecoder(&f.traceFile)},
-		{"column", "trace: which column of the file, by its heading; the only one with a rate", false, stringDecoder(&f.traceColumn)},
+		{"rate", "constant: the rate, such as 2000/s", false, recordRateDecoder(&f.rate, f.meanRecordSize)},
+		{"peak", "diurnal: the peak rate, such as 1M/s", false, recordRateDecoder(&f.peakRate, f.meanRecordSize)},
+		{"peak_to_trough", "diurnal: the peak rate divided by the lowest rate", false, floatDecoder(&f.peakToTroughRatio, 1, 1e6)},
+		{"period", "diurnal: the time between two peaks (default: 24 h)", false, durationDecoder(&f.period, time.Second)},
+		{"phase", "diurnal: shifts the peak, which is at period/2 + phase (default: 0 h)", false, signedDurationDecoder(&f.phaseShift)},
+		{"weekend", "diurnal: factor applied to the rate on days 6 and 7 of each week (default: 1)", false, ratioDecoder(&f.weekendFactor, 0, 100)},
+		{"steps", "steps: rates that apply until the next step, such as [{at: 0 s, rate: 100/s}, {at: 1 min, rate: 200/s}]", false, listDecoder(&f.rateSteps, maxTracePoints, point)},
+		{"points", "trace: points in the same form as steps, with linear interpolation between them", false, listDecoder(&f.tracePoints, maxTracePoints, point)},
+		{"file", "trace: a CSV file with a time and a rate on each line, or a Prometheus query_range response", false, stringDecoder(&f.traceFile)},
+		{"column", "trace: the heading of the column to read (default: the only column with a rate)", false, stringDecoder(&f.traceColumn)},
 		{
-			"bursts", "short peaks on top, as in [{at: 3 h, factor: 3, rise: 1 min, hold: 10 min, decay: 5 min}]", false,
+			"bursts", "short spikes on top of the curve, such as [{at: 3 h, factor: 3, rise: 1 min, hold: 10 min, decay: 5 min}]", false,
 			listDecoder(&f.bursts, maxListEntries, func(b *yamlValue[rawBurst]) decoder { return mapDecoder(b, burstSchema) }),
 		},
 	}}
@@ -263,9 +276,9 @@ type rawRatePoint struct {
 }
 
 func ratePointSchema(f *rawRatePoint, meanRecordSize unit.Bytes) mapSchema {
-	return mapSchema{"a point of a rate", []mapField{
-		{"at", "the time, as in 1 min", true, durationDecoder(&f.at, 0)},
-		{"rate", "the rate, as in 100/s or 5 MB/s", true, recordRateDecoder(&f.rate, meanRecordSize)},
+	return mapSchema{"a rate point", []mapField{
+		{"at", "the time, such as 1 min", true, durationDecoder(&f.at, 0)},
+		{"rate", "the rate, such as 100/s or 5 MB/s", true, recordRateDecoder(&f.rate, meanRecordSize)},
 	}}
 }
 
@@ -276,24 +289,24 @@ type rawBurst struct {
 
 func burstSchema(f *rawBurst) mapSchema {
 	return mapSchema{"a burst", []mapField{
-		{"at", "when it begins, as in 3 h", true, durationDecoder(&f.startTime, 0)},
-		{"factor", "what the rate is multiplied by at its height", true, floatDecoder(&f.rateMultiplier, 0, 1e6)},
-		{"rise", "how long it takes to reach that; 0 s", false, durationDecoder(&f.riseTime, 0)},
-		{"hold", "how long it stays there", true, durationDecoder(&f.holdTime, 0)},
-		{"decay", "how long it takes to end; 0 s", false, durationDecoder(&f.decayTime, 0)},
+		{"at", "the start time, such as 3 h", true, durationDecoder(&f.startTime, 0)},
+		{"factor", "the factor applied to the rate at the peak", true, floatDecoder(&f.rateMultiplier, 0, 1e6)},
+		{"rise", "time to reach the peak (default: 0 s)", false, durationDecoder(&f.riseTime, 0)},
+		{"hold", "how long the peak lasts", true, durationDecoder(&f.holdTime, 0)},
+		{"decay", "time to return to the normal rate (default: 0 s)", false, durationDecoder(&f.decayTime, 0)},
 	}}
 }
 
 const (
 	maxCompressionRatio = 1000
-	compressionRatioDoc = "uncompressed size divided by compressed size, as in 2.5; use 1 if rate and record_size were measured at the brokers, " +
-		"after compression; assumed to be 2.5 for gzip and zstd, and 1.67 for lz4 and snappy"
+	compressionRatioDoc = "uncompressed size divided by compressed size, such as 2.5; use 1 if rate and record_size were measured at the brokers, after " +
+		"compression (default: 2.5 for gzip and zstd, 1.67 for lz4 and snappy)"
 )
 
 type rawTransactions struct{ commitInterval yamlValue[time.Duration] }
 
 func transactionsSchema(f *rawTransactions) mapSchema {
 	return mapSchema{"transactions", []mapField{
-		{"every", "how often the application commits; 100 ms", false, durationDecoder(&f.commitInterval, time.Millisecond)},
+		{"every", "time between two commits (default: 100 ms)", false, durationDecoder(&f.commitInterval, time.Millisecond)},
 	}}
 }

@@ -19,8 +19,8 @@ type rawProcessingFailures struct {
 
 func processingFailuresSchema(f *rawProcessingFailures) mapSchema {
 	return mapSchema{"failures", []mapField{
-		{"share", "of the records, as in 0.5 %", true, ratioDecoder(&f.failingFraction, 0, 1)},
-		{"lasts", "for how long from the first try on each try fails, as in 20 s; forever: nobody can ever process them", true, durationOrForeverDecoder(&f.duration)},
+		{"share", "the fraction of records that fail, such as 0.5 %", true, ratioDecoder(&f.failingFraction, 0, 1)},
+		{"lasts", "how long a record keeps failing after its first attempt, such as 20 s, or forever for a poison record", true, durationOrForeverDecoder(&f.duration)},
 	}}
 }
 
@@ -54,8 +54,8 @@ const maxRetryBackoffs = 50
 
 func retriesSchema(f *rawRetries) mapSchema {
 	return mapSchema{"retries", []mapField{
-		{"after", "the pause before each further try, as in [10 s, 1 min]", true, listDecoder(&f.backoffs, maxRetryBackoffs, func(d *yamlValue[time.Duration]) decoder { return durationDecoder(d, 0) })},
-		{"then", "what becomes of a record that has failed at all of them", true, enumDecoder(&f.onExhausted, onFailureChoices()[:scenario.RetryTopic-1]...)},
+		{"after", "the backoff before each retry, such as [10 s, 1 min]", true, listDecoder(&f.backoffs, maxRetryBackoffs, func(d *yamlValue[time.Duration]) decoder { return durationDecoder(d, 0) })},
+		{"then", "what happens to a record after the last retry fails", true, enumDecoder(&f.onExhausted, onFailureChoices()[:scenario.RetryTopic-1]...)},
 	}}
 }
 
@@ -63,8 +63,8 @@ type rawForwardTarget struct{ topic, cluster yamlValue[string] }
 
 func forwardSchema(f *rawForwardTarget) mapSchema {
 	return mapSchema{"forward", []mapField{
-		{"topic", "the topic that the records are copied into", true, referenceDecoder(&f.topic)},
-		{"cluster", "which of clusters that is in, if several others have one of that name", false, nameDecoder(&f.cluster)},
+		{"topic", "the topic to copy the records to", true, referenceDecoder(&f.topic)},
+		{"cluster", "the topic's cluster, if several clusters have a topic with this name", false, nameDecoder(&f.cluster)},
 	}}
 }
 
@@ -82,13 +82,13 @@ type rawNodePool struct {
 
 func nodePoolSchema(f *rawNodePool) mapSchema {
 	return mapSchema{"nodes", []mapField{
-		{"members", "how many members a node has room for, or pods if the group has a concurrency", true, intDecoder(&f.membersPerNode, 1, maxClients)},
-		{"start", "how long a new node takes until members can start on it, as in 3 min", true, durationDecoder(&f.startupTime, 0)},
-		{"spare", "how many empty nodes are kept ready; a new one is ordered as soon as their room is used; 0", false, intDecoder(&f.spareNodes, 0, maxSpareNodes)},
-		{"reserved", "whether the spare room is for this group alone, and not for whichever group of the pool comes first; false", false, boolDecoder(&f.isSpareReserved)},
-		{"pool", "groups with the same name here share their nodes; without one, all groups of a cluster whose nodes are alike", false, nameDecoder(&f.poolName)},
-		{"idle", "after how long an empty node that nobody needs is removed; 10 min", false, durationDecoder(&f.idleTimeout, 0)},
-		{"evict_after", "from the loss of a node until its members are started elsewhere; 0 s", false, durationDecoder(&f.podEvictionDelay, 0)},
+		{"members", "number of consumers that fit on a node, or of pods if the group sets concurrency", true, intDecoder(&f.membersPerNode, 1, maxClients)},
+		{"start", "time until a new node is ready, such as 3 min", true, durationDecoder(&f.startupTime, 0)},
+		{"spare", "number of empty nodes kept ready; a replacement is requested as soon as one is used (default: 0)", false, intDecoder(&f.spareNodes, 0, maxSpareNodes)},
+		{"reserved", "whether the spare nodes are reserved for this group instead of shared by the pool (default: false)", false, boolDecoder(&f.isSpareReserved)},
+		{"pool", "groups with the same pool name share their nodes (default: groups of one cluster share nodes that have the same settings)", false, nameDecoder(&f.poolName)},
+		{"idle", "how long an unneeded empty node is kept (default: 10 min)", false, durationDecoder(&f.idleTimeout, 0)},
+		{"evict_after", "time from the loss of a node until its pods are rescheduled (default: 0 s)", false, durationDecoder(&f.podEvictionDelay, 0)},
 	}}
 }
 
@@ -106,10 +106,10 @@ type rawStandbyTarget struct {
 
 func standbySchema(f *rawStandbyTarget) mapSchema {
 	return mapSchema{"a standby", []mapField{
-		{"topic", "a topic of another cluster", true, referenceDecoder(&f.topic)},
-		{"cluster", "which of clusters that is in, if several others have one of that name", false, nameDecoder(&f.cluster)},
-		{"after", "for how long nothing must have been acknowledged before new records go there; 30 s", false, durationDecoder(&f.failoverAfter, 0)},
-		{"back", "for how long the first cluster must have been well again before they come back; 10 min", false, durationDecoder(&f.failbackAfter, 0)},
+		{"topic", "a topic in another cluster", true, referenceDecoder(&f.topic)},
+		{"cluster", "the topic's cluster, if several clusters have a topic with this name", false, nameDecoder(&f.cluster)},
+		{"after", "how long no record must be acknowledged before the producer fails over (default: 30 s)", false, durationDecoder(&f.failoverAfter, 0)},
+		{"back", "how long the primary cluster must be healthy before the producer fails back (default: 10 min)", false, durationDecoder(&f.failbackAfter, 0)},
 	}}
 }
 
@@ -121,8 +121,8 @@ type rawConsumerState struct {
 
 func consumerStateSchema(f *rawConsumerState) mapSchema {
 	return mapSchema{"state", []mapField{
-		{"size", "of all members together, as in 20 GB: who takes over loads its share first", true, sizeDecoder(&f.size, quantity.MaxSizeBytes)},
-		{"checkpoint", "how often it is saved, with the position up to which it counts; 1 min", false, durationDecoder(&f.checkpointInterval, time.Millisecond)},
-		{"restore", "how fast a member loads what it takes over: its disk and its store decide that; 200 MB/s", false, throughputDecoder(&f.restoreRate)},
+		{"size", "the total state of all consumers, such as 20 GB; a new owner restores its share before it processes records", true, sizeDecoder(&f.size, quantity.MaxSizeBytes)},
+		{"checkpoint", "time between two checkpoints of the state and its offsets (default: 1 min)", false, durationDecoder(&f.checkpointInterval, time.Millisecond)},
+		{"restore", "how fast a consumer restores state, which depends on its disk and state store (default: 200 MB/s)", false, throughputDecoder(&f.restoreRate)},
 	}}
 }

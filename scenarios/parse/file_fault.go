@@ -57,49 +57,54 @@ func faultDecoder(f *yamlValue[rawFault]) decoder {
 
 func faultSchema(f *rawFault) mapSchema {
 	return mapSchema{"a fault", []mapField{
-		{"at", "when it begins, as in 30 s", false, durationDecoder(&f.startTime, 0)},
-		{"kind", "what breaks, as in broker_crash", true, enumDecoder(&f.kind, append(faultKindChoices(), zoneLossAlias())...)},
-		{"target", "what it hits, as in leader of events-0", false, stringDecoder(&f.target)},
-		{"to", "evacuation: where producers go, as in cluster standby; reassign: the brokers that are to have the replicas, as in [4, 5, 6]", false, unionDecoder{
+		{"at", "the start time, such as 30 s", false, durationDecoder(&f.startTime, 0)},
+		{"kind", "the type of fault, such as broker_crash", true, enumDecoder(&f.kind, append(faultKindChoices(), faultKindAliases()...)...)},
+		{"target", "what the fault affects, such as broker 1, leader of events-0, member 1 of GROUP, or members of GROUP for the whole group", false, stringDecoder(&f.target)},
+		{"to", "evacuation: the destination of the producers, such as cluster standby; reassign: the destination brokers, such as [4, 5, 6]", false, unionDecoder{
 			scalar: stringDecoder(&f.evacuationTarget), list: listDecoder(&f.targetBrokers, maxBrokers, func(b *yamlValue[int]) decoder { return intDecoder(b, 1, maxBrokers) }),
 		}.toDecoder()},
-		{"topics", "reassign: the topics that move; all", false, listDecoder(&f.topics, maxTopics, referenceDecoder)},
-		{"offsets", "group_switch: translated by MirrorMaker 2, latest or earliest; translated", false, enumDecoder(&f.failoverOffsetMode, offsetModeChoices()...)},
-		{"every", "group_switch: how often MirrorMaker 2 translates offsets, and how often it writes them; 60 s", false, durationDecoder(&f.offsetSyncInterval, time.Second)},
-		{"count", "add_brokers: how many", false, intDecoder(&f.addedBrokerCount, 1, maxBrokers)},
-		{"throttle", "faults that move data: what each broker may send of it, and get, as in 50 MB/s; no limit", false, throughputDecoder(&f.throttle)},
-		{"moves_per_broker", "reassign, add_brokers, remove_broker: how many partitions move to or from one broker at once, as in 5 with Cruise Control; all", false, intDecoder(&f.movesPerBroker, 1, maxPartitions)},
-		{"topic", "config_change, add_partitions: the topic", false, referenceDecoder(&f.topic)},
-		{"partitions", "add_partitions: how many the topic has then", false, intDecoder(&f.newPartitionCount, 2, maxPartitions)},
-		{"cluster", "which of clusters the target is in", false, nameDecoder(&f.cluster)},
-		{"duration", "after which it heals, as in 20 s; never", false, unionDecoder{
+		{"topics", "reassign: the topics to move (default: all)", false, listDecoder(&f.topics, maxTopics, referenceDecoder)},
+		{"offsets", "group_switch: where the group resumes: at the offsets translated by MirrorMaker 2, at latest or at earliest (default: translated)", false, enumDecoder(&f.failoverOffsetMode, offsetModeChoices()...)},
+		{"every", "group_switch: how often MirrorMaker 2 translates offsets, and how often it writes them (default: 60 s)", false, durationDecoder(&f.offsetSyncInterval, time.Second)},
+		{"count", "add_brokers: the number of new brokers", false, intDecoder(&f.addedBrokerCount, 1, maxBrokers)},
+		{"throttle", "faults that move replicas: each broker's replication throttle in both directions, such as 50 MB/s (default: no limit)", false, throughputDecoder(&f.throttle)},
+		{"moves_per_broker", "reassign, add_brokers, remove_broker: concurrent partition moves to or from one broker, such as 5 with Cruise Control (default: no limit)", false, intDecoder(&f.movesPerBroker, 1, maxPartitions)},
+		{"topic", "config_change, add_partitions: the topic to change", false, referenceDecoder(&f.topic)},
+		{"partitions", "add_partitions: the new total number of partitions", false, intDecoder(&f.newPartitionCount, 2, maxPartitions)},
+		{"cluster", "the target's cluster, if there are several", false, nameDecoder(&f.cluster)},
+		{"duration", "how long the fault lasts, such as 20 s (default: until the end of the run)", false, unionDecoder{
 			scalar: durationDecoder(&f.duration, 1), object: mapDecoder(&f.randomDuration, randomDurationSchema),
 		}.toDecoder()},
 		{
-			"between", "partition, network_delay, network_loss: the two sides, as in [[broker 1], [broker 2, broker 3]]; a rack is its brokers and its controllers", false,
+			"between", "partition, network_delay, network_loss: the two sides, such as [[broker 1], [broker 2, broker 3]]; a rack includes its brokers and controllers", false,
 			listDecoder(&f.endpointsByNetworkSide, 2, func(side *yamlValue[[]yamlValue[string]]) decoder {
 				return listDecoder(side, maxBrokers, stringDecoder)
 			}),
 		},
-		{"delay", "network_delay: added to each message", false, durationDecoder(&f.networkDelay, 1)},
-		{"jitter", "network_delay: how much more or less that may be; 0 s", false, durationDecoder(&f.networkJitter, 0)},
-		{"loss", "network_loss: the share of packets, as in 5 %", false, ratioDecoder(&f.packetLossFraction, 0, 1)},
-		{"factor", "how many times slower", false, floatDecoder(&f.slowdownFactor, 1, 1e6)},
-		{"share", "service_errors: of its answers, as in 10 %", false, ratioDecoder(&f.errorFraction, 0, 1)},
+		{"delay", "network_delay: the delay added to each message", false, durationDecoder(&f.networkDelay, 1)},
+		{"jitter", "network_delay: the maximum random deviation from delay (default: 0 s)", false, durationDecoder(&f.networkJitter, 0)},
+		{"loss", "network_loss: the fraction of packets lost, such as 5 %", false, ratioDecoder(&f.packetLossFraction, 0, 1)},
+		{"factor", "slow_disk, slow_cpu, slow_downstream, service_slow: the slowdown factor, such as 10", false, floatDecoder(&f.slowdownFactor, 1, 1e6)},
+		{"share", "service_errors: the fraction of calls that fail, such as 10 %", false, ratioDecoder(&f.errorFraction, 0, 1)},
 		{"config", "config_change: the topic's new settings", false, settingsDecoder(&f.config)},
-		{"pause", "rolling_restart: from the return of one broker or member to the stop of the next one; 0 s", false, durationDecoder(&f.restartPause, 0)},
-		{"protocol", "rolling_restart of members: consumer, if they come back with that protocol", false, enumDecoder(&f.newGroupProtocol, enumChoice[scenario.Protocol]{"consumer", scenario.ConsumerProtocol})},
-		{"process", "random faults: by which law they come, one of exponential, weibull, lognormal, trace", false, enumDecoder(&f.failureDistribution, faultDistributionChoices()...)},
-		{"mtbf", "random faults, exponential and weibull: the mean time between failures of each unit, as in 4000 h", false, durationDecoder(&f.mtbf, time.Millisecond)},
-		{"shape", "random faults, weibull: below 1 failures come in bursts, above 1 with age; as in 0.7", false, floatDecoder(&f.weibullShape, 0.2, 20)},
-		{"median", "random faults, lognormal: the time between failures that half of them exceed, as in 3000 h", false, durationDecoder(&f.medianFailureInterval, time.Millisecond)},
-		{"p99", "random faults, lognormal: the time between failures that one in a hundred exceeds, as in 20000 h", false, durationDecoder(&f.p99FailureInterval, time.Millisecond)},
-		{"file", "random faults, trace: a CSV file with a time and a target a line, as in 3 h, broker 2", false, stringDecoder(&f.traceFile)},
-		{"each", "random faults: what fails on its own, one of " + failingComponentListText(), false, enumDecoder(&f.failingComponentKind, failingComponentChoices()...)},
-		{"together", "random faults: how many brokers a failure hits, as in 2, 50 %, or copies for all that hold one partition", false, correlatedFailuresDecoder(&f.correlatedFailures)},
-		{"within", "random faults, together: the time between the first and the last, as in 120 s; 0 s", false, durationDecoder(&f.correlatedFailureWindow, 0)},
-		{"emptied", "random faults, machine_loss: the share of the machines that come back without their data, as in 1 %; 0 %", false, ratioDecoder(&f.dataLossFraction, 0, 1)},
+		{"pause", "rolling_restart: the wait between one broker's or consumer's return and the next stop (default: 0 s)", false, durationDecoder(&f.restartPause, 0)},
+		{"protocol", "rolling_restart of consumers: the rebalance protocol that they restart with", false, enumDecoder(&f.newGroupProtocol, enumChoice[scenario.Protocol]{"consumer", scenario.ConsumerProtocol})},
+		{"process", "random faults: the distribution of the time between failures", false, enumDecoder(&f.failureDistribution, faultDistributionChoices()...)},
+		{"mtbf", "random faults (exponential, weibull): the mean time between failures of each component, such as 4000 h", false, durationDecoder(&f.mtbf, time.Millisecond)},
+		{"shape", "random faults (weibull): the shape parameter, such as 0.7; below 1, failures come in bursts; above 1, they become more likely with age", false, floatDecoder(&f.weibullShape, 0.2, 20)},
+		{"median", "random faults (lognormal): the median time between failures, such as 3000 h", false, durationDecoder(&f.medianFailureInterval, time.Millisecond)},
+		{"p99", "random faults (lognormal): the 99th percentile of the time between failures, such as 20000 h", false, durationDecoder(&f.p99FailureInterval, time.Millisecond)},
+		{"file", "random faults (trace): a CSV file with a time and a target on each line, such as 3 h, broker 2", false, stringDecoder(&f.traceFile)},
+		{"each", "random faults: the type of component that fails independently: " + failingComponentListText(), false, enumDecoder(&f.failingComponentKind, failingComponentChoices()...)},
+		{"together", "random faults: how many brokers fail at once, such as 2 or 50 %, or copies for all replicas of one partition", false, correlatedFailuresDecoder(&f.correlatedFailures)},
+		{"within", "random faults with together: the time between the first and the last failure, such as 120 s (default: 0 s)", false, durationDecoder(&f.correlatedFailureWindow, 0)},
+		{"emptied", "random machine_loss: the fraction of machines that come back without their data, such as 1 % (default: 0 %)", false, ratioDecoder(&f.dataLossFraction, 0, 1)},
 	}}
+}
+
+// faultKindAliases returns the alternative names of fault kinds.
+func faultKindAliases() []enumChoice[scenario.FaultKind] {
+	return []enumChoice[scenario.FaultKind]{{"zone_loss", scenario.RackLoss}, {"consumer_stuck", scenario.ConsumerHang}}
 }
 
 // correlatedFailuresDecoder decodes the together key: a number of brokers, a percentage of the
@@ -112,13 +117,13 @@ func correlatedFailuresDecoder(dst *yamlValue[scenario.CorrelatedFailure]) decod
 		if strings.HasSuffix(text, "%") {
 			share, err := quantity.DecodeRatio(text)
 			if err == nil && (share <= 0 || share > 1) {
-				err = errors.New("is out of range; write a share above 0 % and up to 100 %")
+				err = errors.New("is out of range; write a percentage above 0 % and up to 100 %")
 			}
 			return scenario.CorrelatedFailure{Share: share}, err
 		}
 		n, err := strconv.Atoi(text)
 		if err != nil || n < 2 || n > maxBrokers {
-			return scenario.CorrelatedFailure{}, fmt.Errorf("is not how many brokers fail together; write 2 to %s, a share such as 50 %%, or copies", quantity.FormatInt(maxBrokers))
+			return scenario.CorrelatedFailure{}, fmt.Errorf("is not a valid number of brokers; write 2 to %s, a percentage such as 50 %%, or copies", quantity.FormatInt(maxBrokers))
 		}
 		return scenario.CorrelatedFailure{Brokers: n}, nil
 	}, func() *jsonSchema {
@@ -139,9 +144,9 @@ type rawFleetFailures struct {
 
 func fleetSchema(f *rawFleetFailures) mapSchema {
 	return mapSchema{"a fleet", []mapField{
-		{"fleet", "all that fails at random of such machines (docs/failure-rates.md), as in aws_ebs", true, enumDecoder(&f.machineKind, machineKindChoices()...)},
-		{"rates", "how often: low, likely or high; likely", false, enumDecoder(&f.failureRateLevel, failureRateChoices()...)},
-		{"cluster", "which of clusters has it; all", false, nameDecoder(&f.cluster)},
+		{"fleet", "adds the typical random failures of a type of machine, such as aws_ebs (see docs/failure-rates.md)", true, enumDecoder(&f.machineKind, machineKindChoices()...)},
+		{"rates", "which estimate of the failure rates to use (default: likely)", false, enumDecoder(&f.failureRateLevel, failureRateChoices()...)},
+		{"cluster", "the affected cluster (default: all)", false, nameDecoder(&f.cluster)},
 	}}
 }
 
@@ -153,8 +158,8 @@ type rawRandomDuration struct {
 
 func randomDurationSchema(f *rawRandomDuration) mapSchema {
 	return mapSchema{"a random duration", []mapField{
-		{"exponential", "the mean of an exponential distribution, as in 10 min", false, durationDecoder(&f.exponentialMean, 1)},
-		{"lognormal", "as in {median: 10 min, p99: 2 h}", false, mapDecoder(&f.lognormal, lognormalSchema)},
+		{"exponential", "the mean of an exponential distribution, such as 10 min", false, durationDecoder(&f.exponentialMean, 1)},
+		{"lognormal", "a lognormal distribution, such as {median: 10 min, p99: 2 h}", false, mapDecoder(&f.lognormal, lognormalSchema)},
 	}}
 }
 
@@ -162,8 +167,8 @@ type rawLognormal struct{ median, p99 yamlValue[time.Duration] }
 
 func lognormalSchema(f *rawLognormal) mapSchema {
 	return mapSchema{"a lognormal duration", []mapField{
-		{"median", "which half of them exceed, as in 10 min", true, durationDecoder(&f.median, 1)},
-		{"p99", "which one in a hundred exceeds, as in 2 h", true, durationDecoder(&f.p99, 1)},
+		{"median", "the median, such as 10 min", true, durationDecoder(&f.median, 1)},
+		{"p99", "the 99th percentile, such as 2 h", true, durationDecoder(&f.p99, 1)},
 	}}
 }
 

@@ -2,6 +2,9 @@ package parse
 
 import (
 	"errors"
+	"fmt"
+	"path"
+	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
@@ -12,6 +15,9 @@ import (
 // bytes is divided by meanRecordSize. If meanRecordSize is 0, a rate in bytes returns
 // errAlreadyReported, because the invalid record size gets its own error.
 func parseRecordRate(text string, meanRecordSize unit.Bytes) (float64, error) {
+	if looksLikeFileName(text) {
+		return 0, fmt.Errorf("looks like a file name; to read the rate from a file, write {shape: trace, file: %s}", formatYAMLScalar(text, false))
+	}
 	if !isByteRate(text) {
 		return quantity.DecodeRate(text)
 	}
@@ -22,9 +28,14 @@ func parseRecordRate(text string, meanRecordSize unit.Bytes) (float64, error) {
 	case meanRecordSize == 0:
 		return 0, errAlreadyReported
 	case value/float64(meanRecordSize) > quantity.MaxRatePerSecond:
-		return 0, errors.New("is more than 1e9 records a second; write less, or larger records")
+		return 0, errors.New("is more than 1e9 records per second; lower the rate or raise record_size")
 	}
 	return value / float64(meanRecordSize), nil
+}
+
+// looksLikeFileName reports whether text ends with the extension of a traffic export.
+func looksLikeFileName(text string) bool {
+	return slices.Contains([]string{".csv", ".tsv", ".txt", ".json", ".xlsx"}, strings.ToLower(path.Ext(text)))
 }
 
 // isByteRate reports whether a rate is in bytes (60 MB/s) rather than in records (60M/s).

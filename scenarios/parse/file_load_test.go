@@ -46,9 +46,9 @@ func TestByteRatesEqualRecordRates(t *testing.T) {
 func TestWarnsAboutRecordRateMeantAsBytes(t *testing.T) {
 	t.Parallel()
 	for set, want := range map[string]string{
-		"producers.app.rate=60M/s": "for bytes write 60 MB/s",
+		"producers.app.rate=60M/s": "if you mean bytes, write 60 MB/s",
 		"producers.app.rate={shape: diurnal, peak: 5 G/h, peak_to_trough: 5}": "",
-		"producers.app.rate={shape: diurnal, peak: 1G/s, peak_to_trough: 5}":  "for bytes write 1 GB/s",
+		"producers.app.rate={shape: diurnal, peak: 1G/s, peak_to_trough: 5}":  "if you mean bytes, write 1 GB/s",
 		"producers.app.rate=60 MB/s":                                          "",
 		"producers.app.rate=9k/s":                                             "",
 	} {

@@ -10,9 +10,9 @@ type rawUser struct {
 func userDecoder(dst *yamlValue[rawUser]) decoder {
 	return mapDecoder(dst, func(f *rawUser) mapSchema {
 		return mapSchema{"a user", []mapField{
-			{"name", "what producers and consumers call it in user", false, nameDecoder(&f.name)},
-			{"config", "its quotas, which all its clients share, as in {producer_byte_rate: 10 MB/s}; none", false, settingsDecoder(&f.config)},
-			{"from", "a file with KafkaUsers of Strimzi, for each of which this stands; keys beside it come first", false, stringDecoder(&f.manifestPath)},
+			{"name", "the name that producers and consumers refer to with user", false, nameDecoder(&f.name)},
+			{"config", "the quotas that all of the user's clients share, such as {producer_byte_rate: 10 MB/s} (default: none)", false, settingsDecoder(&f.config)},
+			{"from", "a file with Strimzi KafkaUser resources, each of which becomes a user; keys next to from override the file", false, stringDecoder(&f.manifestPath)},
 		}}
 	})
 }

@@ -52,26 +52,26 @@ type rawScenario struct {
 func scenarioSchema(f *rawScenario) mapSchema {
 	return mapSchema{"the scenario", []mapField{
 		{"scenario", "the scenario's name", true, nameDecoder(&f.name)},
-		{"description", "what happens in it, in a sentence or two", false, stringDecoder(&f.description)},
-		{"duration", "how long there is load, as in 2 min", true, durationDecoder(&f.duration, 1)},
-		{"drain", "how long to wait after it for what is still under way; 60 s", false, durationDecoder(&f.drainTimeout, 0)},
-		{"warmup", "what latency, lag and stall figures leave out at the start; 0 s", false, durationDecoder(&f.warmup, 0)},
-		{"replications", "how many times to run it with other random numbers; 20", false, intDecoder(&f.runCount, 1, maxReplications)},
-		{"seed", "what all random numbers follow from; 1", false, seedDecoder(&f.seed)},
-		{"precision", "replicate until this is known well enough", false, mapDecoder(&f.precisionTarget, precisionSchema)},
+		{"description", "a sentence or two about the scenario", false, stringDecoder(&f.description)},
+		{"duration", "how long the load runs, such as 2 min", true, durationDecoder(&f.duration, 1)},
+		{"drain", "how long to wait for records in flight after the load stops (default: 60 s)", false, durationDecoder(&f.drainTimeout, 0)},
+		{"warmup", "initial period that is excluded from latency, lag and stall figures (default: 0 s)", false, durationDecoder(&f.warmup, 0)},
+		{"replications", "number of runs, each with different random numbers (default: 20)", false, intDecoder(&f.runCount, 1, maxReplications)},
+		{"seed", "the random seed (default: 1)", false, seedDecoder(&f.seed)},
+		{"precision", "adds runs until a metric is known precisely enough", false, mapDecoder(&f.precisionTarget, precisionSchema)},
 		{"cluster", "the Kafka cluster", false, mapDecoder(&f.cluster, clusterSchema)},
-		{"clusters", "several Kafka clusters by name, instead of cluster", false, namedMapDecoder(&f.clusters, maxClusters, clusterSchema)},
-		{"topics", "the topics, as in [{name: events, partitions: 12, replication_factor: 3}]; services may do without", f.needsTopics, topicListSchema().decoder(&f.topics)},
-		{"producers", "who writes", false, producerListSchema().decoder(&f.producers)},
+		{"clusters", "several Kafka clusters by name; replaces cluster", false, namedMapDecoder(&f.clusters, maxClusters, clusterSchema)},
+		{"topics", "the topics, such as [{name: events, partitions: 12, replication_factor: 3}] (optional if there are services)", f.needsTopics, topicListSchema().decoder(&f.topics)},
+		{"producers", "the producers", false, producerListSchema().decoder(&f.producers)},
 		{"consumers", "the consumer groups", false, consumerListSchema().decoder(&f.consumers)},
-		{"users", "who clients log in as, with the quotas that they share, as in [{name: analytics, config: {consumer_byte_rate: 10 MB/s}}] or [{from: users.yaml}]", false, listDecoder(&f.users, maxListEntries, userDecoder)},
-		{"services", "services and stores around Kafka by name, as in {cassandra: {instances: 12, threads: 128, time: 2 ms}}", false, namedMapDecoder(&f.services, maxServices, serviceSchema)},
-		{"requests", "who calls them from outside, as in [{name: devices, to: playback, rate: 4000/s, timeout: 5 s}]", false, listDecoder(&f.requestSources, maxListEntries, requestSourceDecoder)},
-		{"faults", "what breaks, and when", false, listDecoder(&f.faults, maxListEntries, faultDecoder)},
-		{"alerts", "files of Prometheus' rules that are evaluated in each run, as in [rules.yaml]", false, listDecoder(&f.alertRuleFiles, maxRuleFiles, stringDecoder)},
-		{"scrape", "how Prometheus scrapes the cluster for them", false, mapDecoder(&f.scrapeConfig, scrapeConfigSchema)},
-		{"objectives", "what must hold, as in durability.acked.nines >= 5", false, listDecoder(&f.objectives, maxListEntries, stringDecoder)},
-		{"expect", "what the model should show, for tests of the scenario: written as objectives, and no verdict", false, listDecoder(&f.expectations, maxListEntries, stringDecoder)},
+		{"users", "Kafka users and their quotas, such as [{name: analytics, config: {consumer_byte_rate: 10 MB/s}}] or [{from: users.yaml}]", false, listDecoder(&f.users, maxListEntries, userDecoder)},
+		{"services", "application services and data stores by name, such as {cassandra: {instances: 12, threads: 128, time: 2 ms}}", false, namedMapDecoder(&f.services, maxServices, serviceSchema)},
+		{"requests", "external traffic to the services, such as [{name: devices, to: playback, rate: 4000/s, timeout: 5 s}]", false, listDecoder(&f.requestSources, maxListEntries, requestSourceDecoder)},
+		{"faults", "the failures and operational events to simulate", false, listDecoder(&f.faults, maxListEntries, faultDecoder)},
+		{"alerts", "Prometheus rule files to evaluate in each run, such as [rules.yaml]", false, listDecoder(&f.alertRuleFiles, maxRuleFiles, stringDecoder)},
+		{"scrape", "how Prometheus scrapes the cluster for the alert rules", false, mapDecoder(&f.scrapeConfig, scrapeConfigSchema)},
+		{"objectives", "conditions that must hold, such as durability.acked.nines >= 5", false, listDecoder(&f.objectives, maxListEntries, stringDecoder)},
+		{"expect", "conditions for the scenario's own tests; they are written like objectives but do not affect the verdict", false, listDecoder(&f.expectations, maxListEntries, stringDecoder)},
 	}}
 }
 
@@ -83,9 +83,9 @@ type rawPrecisionTarget struct {
 
 func precisionSchema(f *rawPrecisionTarget) mapSchema {
 	return mapSchema{"precision", []mapField{
-		{"metric", "whose interval is to become narrow", true, stringDecoder(&f.metric)},
-		{"relative_error", "half the width of the interval over the estimate, as in 10 %", true, ratioDecoder(&f.relativeError, 0.0001, 1)},
-		{"max_time", "when to stop at the latest, by the clock on the wall; 60 s", false, durationDecoder(&f.maxWallClockTime, time.Millisecond)},
+		{"metric", "the metric whose confidence interval should narrow", true, stringDecoder(&f.metric)},
+		{"relative_error", "half the width of the confidence interval divided by the estimate, such as 10 %", true, ratioDecoder(&f.relativeError, 0.0001, 1)},
+		{"max_time", "the wall-clock time limit (default: 60 s)", false, durationDecoder(&f.maxWallClockTime, time.Millisecond)},
 	}}
 }
 
@@ -110,33 +110,33 @@ type rawCluster struct {
 
 func clusterSchema(f *rawCluster) mapSchema {
 	return mapSchema{"a cluster", []mapField{
-		{"kafka", "whose behaviour it has, as in \"4.3\"; 3.x has that of 4.0; 4.3", false, versionDecoder(&f.kafkaVersion)},
-		{"brokers", "how many brokers, or a list with rack and hardware of each", true, unionDecoder{
+		{"kafka", "the Kafka version; 3.x is simulated as 4.0 (default: \"4.3\")", false, versionDecoder(&f.kafkaVersion)},
+		{"brokers", "the number of brokers, or a list with each broker's rack and hardware", true, unionDecoder{
 			scalar: intDecoder(&f.brokerCount, 1, maxBrokers),
 			list: listDecoder(&f.brokerList, maxBrokers, func(b *yamlValue[rawBroker]) decoder {
 				return mapDecoder(b, brokerSchema)
 			}),
 		}.toDecoder()},
-		{"controllers", "how many dedicated controllers, or a list with the rack of each, or 0 for brokers that are controllers too; 1", false, unionDecoder{
+		{"controllers", "number of dedicated controllers, or a list with each controller's rack; 0 selects combined mode, in which brokers are also controllers (default: 1)", false, unionDecoder{
 			scalar: intDecoder(&f.controllerCount, 0, maxControllers),
 			list: listDecoder(&f.controllerList, maxControllers, func(c *yamlValue[rawController]) decoder {
 				return mapDecoder(c, controllerSchema)
 			}),
 		}.toDecoder()},
-		{"voters", "how many brokers are controllers too, where controllers is 0; 3, or 1 of fewer brokers", false, intDecoder(&f.voterCount, 1, maxBrokers)},
-		{"racks", "how many racks, or their names; brokers are spread over them in turn", false, unionDecoder{
+		{"voters", "with controllers: 0, the number of brokers that are also controllers (default: 3, or 1 with fewer than 3 brokers)", false, intDecoder(&f.voterCount, 1, maxBrokers)},
+		{"racks", "number of racks or availability zones, or their names; brokers are assigned to them round-robin", false, unionDecoder{
 			scalar: intDecoder(&f.rackCount, 1, maxBrokers),
 			list:   listDecoder(&f.rackNames, maxBrokers, nameDecoder),
 		}.toDecoder()},
-		{"leaders", "how replicas and preferred leaders are placed: kafka, as when a topic is created, or balanced, evenly over the brokers as Cruise Control leaves them; kafka", false, enumDecoder(&f.isBalanced,
+		{"leaders", "placement of replicas and preferred leaders: kafka is Kafka's assignment for a new topic; balanced spreads them evenly, as Cruise Control does (default: kafka)", false, enumDecoder(&f.isBalanced,
 			enumChoice[bool]{"kafka", false}, enumChoice[bool]{"balanced", true})},
-		{"logs", "what the logs hold at the start: empty, or full, which is what their retention keeps at the mean rate (7 days if it is unlimited); empty", false, enumDecoder(&f.hasFullLogs,
+		{"logs", "initial contents of the logs: empty, or full for the data that retention would keep at the mean rate, using 7 days if retention is unlimited (default: empty)", false, enumDecoder(&f.hasFullLogs,
 			enumChoice[bool]{"empty", false}, enumChoice[bool]{"full", true})},
-		{"hardware", "the machine that each broker runs on: a profile's name or file, or a map; container", false, hardwareDecoder(&f.hardware)},
+		{"hardware", "each broker's hardware: a profile name, a profile file or a map (default: container)", false, hardwareDecoder(&f.hardware)},
 		{"features", "Kafka's feature flags", false, mapDecoder(&f.features, featureFlagsSchema)},
-		{"config", "broker settings under Kafka's names, as in {num.replica.fetchers: 1}", false, configDecoder(&f.config)},
-		{"from", "a file that says the rest: Kafka and KafkaNodePools of Strimzi; keys beside it come first", false, stringDecoder(&f.manifestPath)},
-		{"operator", "who restarts and replaces its brokers, as in {restart: in_sync, replace_after: 10 min}; nobody", false, mapDecoder(&f.operator, operatorSchema)},
+		{"config", "Kafka broker settings, such as {num.replica.fetchers: 1} or {file: server.properties}", false, configDecoder(&f.config)},
+		{"from", "a file with Strimzi Kafka and KafkaNodePool resources; keys next to from override the file", false, stringDecoder(&f.manifestPath)},
+		{"operator", "an operator that restarts and replaces brokers, such as {restart: in_sync, replace_after: 10 min} (default: none)", false, mapDecoder(&f.operator, operatorSchema)},
 	}}
 }
 
@@ -147,8 +147,8 @@ type rawBroker struct {
 
 func brokerSchema(f *rawBroker) mapSchema {
 	return mapSchema{"a broker", []mapField{
-		{"rack", "the rack that it stands in", false, nameDecoder(&f.rack)},
-		{"hardware", "the machine that it runs on; the cluster's", false, hardwareDecoder(&f.hardware)},
+		{"rack", "the broker's rack", false, nameDecoder(&f.rack)},
+		{"hardware", "the broker's hardware (default: the cluster's)", false, hardwareDecoder(&f.hardware)},
 	}}
 }
 
@@ -156,7 +156,7 @@ type rawController struct{ rack yamlValue[string] }
 
 func controllerSchema(f *rawController) mapSchema {
 	return mapSchema{"a controller", []mapField{
-		{"rack", "the rack that it stands in; without one, the racks in turn", false, nameDecoder(&f.rack)},
+		{"rack", "the controller's rack (default: assigned round-robin)", false, nameDecoder(&f.rack)},
 	}}
 }
 
@@ -178,9 +178,9 @@ type rawFeatureFlags struct {
 
 func featureFlagsSchema(f *rawFeatureFlags) mapSchema {
 	return mapSchema{"features", []mapField{
-		{"eligible_leader_replicas", "KIP-966: on by default from 4.1", false, boolDecoder(&f.elrEnabled)},
-		{"eligible.leader.replicas.version", "the same as a level, as kafka-features tells it", false, intDecoder(&f.elrFeatureLevel, 0, 1)},
-		{"metadata.version", "the cluster's, as in 4.0-IV3, if it is older than its brokers", false, metadataVersionDecoder(&f.metadataHasELR)},
+		{"eligible_leader_replicas", "enables eligible leader replicas (KIP-966); on by default from Kafka 4.1", false, boolDecoder(&f.elrEnabled)},
+		{"eligible.leader.replicas.version", "eligible_leader_replicas as a feature level, as kafka-features reports it", false, intDecoder(&f.elrFeatureLevel, 0, 1)},
+		{"metadata.version", "the cluster's metadata version if it is older than the brokers, such as 4.0-IV3", false, metadataVersionDecoder(&f.metadataHasELR)},
 	}}
 }
 
@@ -203,19 +203,19 @@ type rawTopic struct {
 
 func topicSchema(f *rawTopic) mapSchema {
 	return mapSchema{"a topic", []mapField{
-		{"name", "what producers, consumers and faults call it", true, namePatternDecoder(&f.name)},
+		{"name", "the topic's name", true, namePatternDecoder(&f.name)},
 		repeatCountField(&f.repeatInfo, "topics"),
-		{"cluster", "which of clusters it is in", false, nameDecoder(&f.cluster)},
-		{"partitions", "how many partitions it has", false, intDecoder(&f.partitions, 1, maxPartitions)},
-		{"replication_factor", "on how many brokers each partition is", false, intDecoder(&f.replicationFactor, 1, maxReplicas)},
+		{"cluster", "the topic's cluster, if there are several", false, nameDecoder(&f.cluster)},
+		{"partitions", "the number of partitions", false, intDecoder(&f.partitions, 1, maxPartitions)},
+		{"replication_factor", "the number of replicas of each partition", false, intDecoder(&f.replicationFactor, 1, maxReplicas)},
 		{
-			"assignment", "the brokers of each partition, preferred leader first, as in [[1, 2, 3], [2, 3, 1]]; Kafka's own", false,
+			"assignment", "the brokers of each partition with the preferred leader first, such as [[1, 2, 3], [2, 3, 1]] (default: Kafka's assignment)", false,
 			listDecoder(&f.assignment, maxPartitions, func(p *yamlValue[[]yamlValue[int]]) decoder {
 				return listDecoder(p, maxReplicas, func(b *yamlValue[int]) decoder { return intDecoder(b, 1, maxBrokers) })
 			}),
 		},
-		{"config", "topic settings under Kafka's names, as in {min.insync.replicas: 2}", false, configDecoder(&f.config)},
-		{"from", "a file with KafkaTopics of Strimzi, for each of which this stands; keys beside it come first", false, stringDecoder(&f.manifestPath)},
+		{"config", "Kafka topic settings, such as {min.insync.replicas: 2}", false, configDecoder(&f.config)},
+		{"from", "a file with Strimzi KafkaTopic resources, each of which becomes a topic; keys next to from override the file", false, stringDecoder(&f.manifestPath)},
 	}}
 }
 
@@ -226,9 +226,9 @@ type rawScrapeConfig struct {
 
 func scrapeConfigSchema(f *rawScrapeConfig) mapSchema {
 	return mapSchema{"scrape", []mapField{
-		{"interval", "between two scrapes, and two evaluations of a group of rules without an interval of its own; 15 s", false, durationDecoder(&f.interval, time.Second)},
-		{"labels", "what your Prometheus adds to every series, as in {namespace: prod, env: eu}", false, settingsDecoder(&f.labels)},
-		{"jobs", "your names of the jobs, as in {kafka: brokers, kafka-exporter: lag}", false, settingsDecoder(&f.jobNames)},
+		{"interval", "the scrape interval, and the evaluation interval of rule groups that set none (default: 15 s)", false, durationDecoder(&f.interval, time.Second)},
+		{"labels", "labels that your Prometheus adds to every series, such as {namespace: prod, env: eu}", false, settingsDecoder(&f.labels)},
+		{"jobs", "your job names, such as {kafka: brokers, kafka-exporter: lag}", false, settingsDecoder(&f.jobNames)},
 	}}
 }
 
@@ -246,20 +246,21 @@ type rawOperator struct {
 
 type rawRestartPause struct{ pause yamlValue[time.Duration] }
 
-const restartKeyDescription = "when a rolling_restart stops the next broker: in_sync, once nothing is under-replicated; strimzi, as soon as " +
-	"its partitions keep min.insync.replicas without it; or {pause: 30 s} after the last one's return; in_sync"
+const restartKeyDescription = "when a rolling_restart stops the next broker: in_sync waits until no partition is under-replicated; strimzi waits until the " +
+	"broker's partitions keep min.insync.replicas without it; {pause: 30 s} waits a fixed time after the previous broker returns (default: in_sync)"
 
 func operatorSchema(f *rawOperator) mapSchema {
 	return mapSchema{"an operator", []mapField{
 		{"restart", restartKeyDescription, false, unionDecoder{
 			scalar: enumDecoder(&f.usesStrimziRestart, enumChoice[bool]{"in_sync", false}, enumChoice[bool]{"strimzi", true}),
 			object: mapDecoder(&f.restartPause, func(p *rawRestartPause) mapSchema {
-				return mapSchema{"a restart", []mapField{{"pause", "from the return of one broker to the stop of the next one, as in 30 s", true, durationDecoder(&p.pause, 0)}}}
+				return mapSchema{"a restart", []mapField{{"pause", "the wait between one broker's return and the next stop, such as 30 s", true, durationDecoder(&p.pause, 0)}}}
 			}),
 		}.toDecoder()},
-		{"replace_after", "for how long a broker may be gone before an empty machine takes its place, as in 10 min; never", false, durationDecoder(&f.brokerReplacementDelay, time.Second)},
-		{"throttle", "of what that one copies, as in 50 MB/s; none", false, throughputDecoder(&f.replicationThrottle)},
-		{"leaders_back", "whether it moves leaders back to brokers that are in sync again; true, but false with restart: strimzi", false, boolDecoder(&f.restoresPreferredLeaders)},
-		{"max_broken", "with more brokers gone it restarts and replaces none; one less than the highest replication factor, but no limit with restart: strimzi unless it replaces brokers", false, intDecoder(&f.maxBrokersDown, 1, maxBrokers)},
+		{"replace_after", "how long a broker may be down before an empty machine replaces it, such as 10 min (default: never)", false, durationDecoder(&f.brokerReplacementDelay, time.Second)},
+		{"throttle", "the replication throttle for a replacement broker, such as 50 MB/s (default: none)", false, throughputDecoder(&f.replicationThrottle)},
+		{"leaders_back", "whether leadership returns to the preferred brokers once they are in sync (default: true, or false with restart: strimzi)", false, boolDecoder(&f.restoresPreferredLeaders)},
+		{"max_broken", "the operator stops restarting and replacing brokers while more than this many are down (default: the highest replication " +
+			"factor minus 1; unlimited with restart: strimzi unless it replaces brokers)", false, intDecoder(&f.maxBrokersDown, 1, maxBrokers)},
 	}}
 }

@@ -20,18 +20,18 @@ type rawService struct {
 
 func serviceSchema(f *rawService) mapSchema {
 	return mapSchema{"a service", []mapField{
-		{"instances", "how many equal ones there are; 1", false, intDecoder(&f.instances, 1, maxClients)},
-		{"threads", "how many calls an instance works on at a time; the others wait", true, intDecoder(&f.threads, 1, maxThreads)},
-		{"time", "how long a call takes, without those that it makes itself, as in 2 ms, {median: 2 ms, p99: 20 ms} or {mean: 2 ms, distribution: exponential}", true, unionDecoder{
+		{"instances", "number of identical instances (default: 1)", false, intDecoder(&f.instances, 1, maxClients)},
+		{"threads", "the number of calls that an instance handles at once; further calls are queued", true, intDecoder(&f.threads, 1, maxThreads)},
+		{"time", "the service's own time per call, excluding downstream calls, such as 2 ms, {median: 2 ms, p99: 20 ms} or {mean: 2 ms, distribution: exponential}", true, unionDecoder{
 			scalar: durationDecoder(&f.serviceTime, 0), object: mapDecoder(&f.timeDistribution, serviceTimeSchema),
 		}.toDecoder()},
-		{"calls", "the services that each call waits for, one after the other, as in [cassandra, evcache]", false, serviceCallsDecoder(&f.calledServices)},
-		{"timeout", "after which it gives up a call that it makes; never", false, durationDecoder(&f.timeout, 1)},
-		{"retries", "how often it tries again; 0", false, intDecoder(&f.retries, 0, maxCallRetries)},
-		{"backoff", "how long it waits before that; 0 s", false, durationDecoder(&f.backoff, 0)},
-		{"network", "how long a call takes to get there, and an answer back; 0 s", false, durationDecoder(&f.networkDelay, 0)},
-		{"publishes", "the topic to which it writes a record for each call, with the producer of its own name", false, referenceDecoder(&f.publishTopic)},
-		{"answers", "when it does, if it publishes: buffered as soon as its producer has the record, or acknowledged; buffered", false, enumDecoder(&f.waitsForAck, enumChoice[bool]{"buffered", false}, enumChoice[bool]{"acknowledged", true})},
+		{"calls", "downstream services that are called in sequence for each call, such as [cassandra, evcache]", false, serviceCallsDecoder(&f.calledServices)},
+		{"timeout", "timeout for downstream calls (default: none)", false, durationDecoder(&f.timeout, 1)},
+		{"retries", "number of retries of a downstream call (default: 0)", false, intDecoder(&f.retries, 0, maxCallRetries)},
+		{"backoff", "wait before each retry (default: 0 s)", false, durationDecoder(&f.backoff, 0)},
+		{"network", "one-way network delay to this service (default: 0 s)", false, durationDecoder(&f.networkDelay, 0)},
+		{"publishes", "a topic to which the service writes one record per call, using the producer with the service's name", false, referenceDecoder(&f.publishTopic)},
+		{"answers", "when a publishing service responds: once the record is buffered by its producer, or once it is acknowledged (default: buffered)", false, enumDecoder(&f.waitsForAck, enumChoice[bool]{"buffered", false}, enumChoice[bool]{"acknowledged", true})},
 	}}
 }
 
@@ -46,10 +46,10 @@ type rawServiceTime struct {
 
 func serviceTimeSchema(f *rawServiceTime) mapSchema {
 	return mapSchema{"time", []mapField{
-		{"median", "which half of the calls exceed, as in 2 ms", false, durationDecoder(&f.median, 1)},
-		{"p99", "which one in a hundred exceeds, as in 20 ms", false, durationDecoder(&f.p99, 1)},
-		{"mean", "the mean, as in 2 ms", false, durationDecoder(&f.mean, 0)},
-		{"distribution", "how the time varies around its mean; fixed", false, enumDecoder(&f.distribution,
+		{"median", "the median, such as 2 ms", false, durationDecoder(&f.median, 1)},
+		{"p99", "the 99th percentile, such as 20 ms", false, durationDecoder(&f.p99, 1)},
+		{"mean", "the mean, such as 2 ms", false, durationDecoder(&f.mean, 0)},
+		{"distribution", "the distribution around the mean (default: fixed)", false, enumDecoder(&f.distribution,
 			enumChoice[scenario.Distribution]{"fixed", scenario.FixedDistribution}, enumChoice[scenario.Distribution]{"exponential", scenario.ExponentialDistribution})},
 	}}
 }
@@ -76,14 +76,14 @@ func requestSourceDecoder(dst *yamlValue[rawRequestSource]) decoder {
 
 func requestSourceSchema(f *rawRequestSource) mapSchema {
 	return mapSchema{"requests", []mapField{
-		{"name", "who makes them, as in devices", true, nameDecoder(&f.name)},
-		{"to", "the service that they call", true, referenceDecoder(&f.targetService)},
-		{"rate", "how many come, as in 4000/s, or a curve as of a producer", true, f.rateDecoder()},
-		{"record_size", "of what a service publishes for one, as of a producer; 1 KiB", false, f.recordSizeDecoder()},
-		{"arrivals", "how they are spread over time; poisson", false, enumDecoder(&f.arrivalProcess, enumChoice[scenario.ArrivalProcess]{"poisson", scenario.PoissonArrivals}, enumChoice[scenario.ArrivalProcess]{"even", scenario.EvenlySpacedArrivals})},
-		{"timeout", "after which a try is given up; never", false, durationDecoder(&f.timeout, 1)},
-		{"retries", "how often each is tried again; 0", false, intDecoder(&f.retries, 0, maxCallRetries)},
-		{"backoff", "how long it waits before that; 0 s", false, durationDecoder(&f.backoff, 0)},
-		{"buffer", "how many can wait for a retry, of all together: further ones are dropped; no limit", false, intDecoder(&f.retryBufferSize, 0, maxRecordKeys)},
+		{"name", "a name for the callers, such as devices", true, nameDecoder(&f.name)},
+		{"to", "the service to call", true, referenceDecoder(&f.targetService)},
+		{"rate", "the request rate, such as 4000/s, or a curve as for a producer", true, f.rateDecoder()},
+		{"record_size", "size of the record that a service publishes per request, written as for a producer (default: 1 KiB)", false, f.recordSizeDecoder()},
+		{"arrivals", "how requests are spaced in time (default: poisson)", false, enumDecoder(&f.arrivalProcess, enumChoice[scenario.ArrivalProcess]{"poisson", scenario.PoissonArrivals}, enumChoice[scenario.ArrivalProcess]{"even", scenario.EvenlySpacedArrivals})},
+		{"timeout", "timeout for each attempt (default: none)", false, durationDecoder(&f.timeout, 1)},
+		{"retries", "number of retries per request (default: 0)", false, intDecoder(&f.retries, 0, maxCallRetries)},
+		{"backoff", "wait before each retry (default: 0 s)", false, durationDecoder(&f.backoff, 0)},
+		{"buffer", "total number of requests that can wait for a retry; further ones are dropped (default: no limit)", false, intDecoder(&f.retryBufferSize, 0, maxRecordKeys)},
 	}}
 }

@@ -79,7 +79,7 @@ func TestCommonMistakesGetHints(t *testing.T) {
 	for _, w := range spec.Warnings {
 		hint += w.Message + "\n"
 	}
-	if !strings.Contains(hint, `"1.000/s" is 1/s, for a point stands before decimals; if thousands are meant, write 1000/s`) {
+	if !strings.Contains(hint, `"1.000/s" is read as 1/s, because the period is a decimal point; if you mean thousands, write 1000/s`) {
 		t.Errorf("nobody says that 1.000/s is 1/s: %s", hint)
 	}
 	for change, want := range map[string]string{
@@ -98,7 +98,7 @@ func TestCommonMistakesGetHints(t *testing.T) {
 		}
 	}
 	_, problems = Scenario("small.yaml", []byte(basicScenario+"runs: 3\n"), Options{})
-	if text := RenderProblems(nil, problems); !strings.Contains(text, "replications and runs are the same in the scenario; keep one") {
+	if text := RenderProblems(nil, problems); !strings.Contains(text, "replications and runs are two names for the same key in the scenario; keep one") {
 		t.Errorf("two names for one key: %q", text)
 	}
 }

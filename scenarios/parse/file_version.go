@@ -33,7 +33,7 @@ func parseVersion(text string) (scenario.Version, error) {
 	case major < "4":
 		return 0, fmt.Errorf(`is older than 3.%d, from which on clusters run without ZooKeeper; write kafka: "4.0" for the nearest rules`, oldestKRaftMinor)
 	}
-	return 0, errors.New("is not known; write one of 4.0, 4.1, 4.2, 4.3")
+	return 0, errors.New("is not a supported Kafka version; use one of 4.0, 4.1, 4.2, 4.3")
 }
 
 func versionDecoder(dst *yamlValue[scenario.Version]) decoder {

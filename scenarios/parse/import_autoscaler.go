@@ -47,7 +47,7 @@ func (m *manifestImport) setScalarKey(key, text string, pos position) {
 }
 
 // notModelledSuffix ends the warning about a manifest key that is ignored.
-const notModelledSuffix = " is not modelled, and left out"
+const notModelledSuffix = " is not modelled and is ignored"
 
 // A keyHandler translates the value of one manifest key. A nil keyHandler marks a key that does not
 // affect the results.
@@ -161,7 +161,7 @@ func (r *parser) findAutoscalerManifest(name string, pos position, source []byte
 		r.importedFileByName(name).addParsedManifest(0, root)
 		roots = []*node{root}
 	} else if len(roots) == 0 && strings.Contains(text, "StepAdjustments") {
-		otherKinds = append(otherKinds, "a step scaling policy, for which kind: threshold has the keys")
+		otherKinds = append(otherKinds, "a step scaling policy, which you can describe with kind: threshold")
 	}
 	var found []*node
 	for _, root := range roots {
@@ -172,11 +172,11 @@ func (r *parser) findAutoscalerManifest(name string, pos position, source []byte
 	case len(found) == 1:
 		return found[0]
 	case len(found) > 1:
-		r.errorf(found[1].pos, "from: the file has %d autoscalers, and a group has one; save the one of this group in a file of its own", len(found))
+		r.errorf(found[1].pos, "from: the file contains %d autoscalers, but a group can have only one; save this group's autoscaler in its own file", len(found))
 	case len(otherKinds) > 0:
-		r.errorf(pos, "from: %s has no ScaledObject, no HorizontalPodAutoscaler and no target tracking policy, but %s", name, strings.Join(otherKinds, ", "))
+		r.errorf(pos, "from: %s contains no ScaledObject, HorizontalPodAutoscaler or target tracking policy, only %s", name, strings.Join(otherKinds, ", "))
 	default:
-		r.errorf(pos, "from: %s has no ScaledObject of KEDA, no HorizontalPodAutoscaler and no target tracking policy of AWS", name)
+		r.errorf(pos, "from: %s contains no KEDA ScaledObject, HorizontalPodAutoscaler or AWS target tracking policy", name)
 	}
 	return nil
 }
@@ -200,7 +200,7 @@ func (r *parser) loadManifests(name string, pos position, source []byte, wanted 
 		if before, _, template := strings.Cut(document.text, "{{"); template {
 			line := document.lineOffset + strings.Count(before, "\n") + 1
 			kinds = append(kinds, "scaledobject")
-			r.errorf(pos, "from: %s:%d: this is a template; save what `helm template` makes of it, or what `kubectl get %s NAME -o yaml` prints", name, line, strings.ToLower(kinds[0]))
+			r.errorf(pos, "from: %s:%d: this is a Helm template; use the output of `helm template` or `kubectl get %s NAME -o yaml` instead", name, line, strings.ToLower(kinds[0]))
 			return nil, nil, false
 		}
 		inner := &parser{fileName: name}

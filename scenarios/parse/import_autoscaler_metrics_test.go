@@ -55,23 +55,23 @@ func TestImportsHPAMetrics(t *testing.T) {
 		{`{type: External, external: {metric: {name: kafka_consumergroup_group_sum_lag}, target: {type: Value, value: 20k}}}`, "{kind: hpa, metric: lag, metric_type: value, target: 20000, max: 4}", nil},
 		{`{type: External, external: {metric: {name: kafka_consumergroup_group_max_lag}, target: {type: AverageValue, averageValue: 20k}}}`, "{kind: hpa, metric: max_lag, metric_type: average_value, target: 20000, max: 4}", nil},
 		{`{type: External, external: {metric: {name: kafka_consumergroup_group_max_lag_seconds}, target: {type: Value, value: "30"}}}`, "{kind: hpa, metric: lag_time, target: 30 s, max: 4}", nil},
-		{`{type: External, external: {metric: {name: kafka.consumer_lag}, target: {type: Value, value: "500"}}}`, "{kind: hpa, metric: average_lag, target: 500, max: 4}", []string{"is averaged over the partitions, as Datadog's cluster agent does"}},
+		{`{type: External, external: {metric: {name: kafka.consumer_lag}, target: {type: Value, value: "500"}}}`, "{kind: hpa, metric: average_lag, target: 500, max: 4}", []string{"is averaged over the partitions, as the Datadog Cluster Agent does"}},
 		{`{type: External, external: {metric: {name: prometheus.googleapis.com|kafka_consumergroup_lag|gauge}, target: {averageValue: 20k}}}`, lag, nil},
 		{`{type: External, external: {metricName: s0-kafka-orders, targetAverageValue: 20k}}`, lag, nil},
 		{`{type: Pods, pods: {metric: {name: kafka_consumer_records_consumed_rate}, target: {averageValue: "850"}}}`, "{kind: hpa, metric: records_per_second, target: 850/s, max: 4}", nil},
-		{`{type: Pods, pods: {metric: {name: kafka_consumer_fetch_manager_records_lag_max}, target: {averageValue: "20000"}}}`, lag, []string{"as prometheus-adapter's own rules add them up"}},
-		{`{type: External, external: {metric: {name: kafka_consumergroup_group_lag_seconds}, target: {value: "30"}}}`, "{kind: hpa, metric: lag_time, target: 30 s, max: 4}", []string{"!has a time for each partition"}},
+		{`{type: Pods, pods: {metric: {name: kafka_consumer_fetch_manager_records_lag_max}, target: {averageValue: "20000"}}}`, lag, []string{"prometheus-adapter's default rules sum it over partitions"}},
+		{`{type: External, external: {metric: {name: kafka_consumergroup_group_lag_seconds}, target: {value: "30"}}}`, "{kind: hpa, metric: lag_time, target: 30 s, max: 4}", []string{"!is a time per partition"}},
 		// Regression test: the word "average" in a metric name contains "age", but the metric must
 		// not be read as a time.
-		{`{type: Pods, pods: {metric: {name: orders_lag_average}, target: {averageValue: 20k}}}`, lag, []string{`!"orders_lag_average" is no metric that is known here, and taken for records of lag`}},
-		{`{type: Pods, pods: {metric: {name: orders_lag_ms}, target: {averageValue: 20k}}}`, "{kind: hpa, metric: lag_time, target: 20 s, max: 4}", []string{"!taken for how long the oldest record waits"}},
+		{`{type: Pods, pods: {metric: {name: orders_lag_average}, target: {averageValue: 20k}}}`, lag, []string{`!"orders_lag_average" is not a recognized metric and is assumed to mean: lag in records`}},
+		{`{type: Pods, pods: {metric: {name: orders_lag_ms}, target: {averageValue: 20k}}}`, "{kind: hpa, metric: lag_time, target: 20 s, max: 4}", []string{"!assumed to mean: age of the oldest unprocessed record"}},
 	} {
 		checkImportedAutoscaler(t, hpaManifest(c.metric), "", c.equivalent, c.warnings...)
 	}
 	// The scenario's metric: key, written next to from:, defines what the manifest's unknown metric
 	// measures.
 	checkImportedAutoscaler(t, hpaManifest(`{type: Resource, resource: {name: memory, target: {type: Utilization, averageUtilization: 80}}}, {type: External, external: {metric: {name: behind}, target: {value: "90"}}}`),
-		", metric: max_lag", "{kind: hpa, metric: max_lag, target: 90, max: 4}", `!"memory" is not modelled. It is left out here`)
+		", metric: max_lag", "{kind: hpa, metric: max_lag, target: 90, max: 4}", `!"memory" is not modelled. It is ignored`)
 }
 
 // Importing an HPA keeps all its metrics, and its CPU utilization target is relative to the pod's
@@ -83,7 +83,7 @@ func TestImportsHPACPUTargets(t *testing.T) {
 		both  = `{type: External, external: {metric: {name: kafka_consumergroup_lag}, target: {averageValue: 5k}}}, ` + share
 		pods  = "---\nkind: Deployment\nmetadata: {name: billing}\nspec: {template: {spec: {containers: [{name: app, resources: {requests: {cpu: 250m}, limits: {cpu: 500m}}}]}}}\n"
 	)
-	checkImportedAutoscaler(t, hpaManifest(share), "", "{kind: hpa, metric: cpu, target: 70 %, max: 4}", "!the file does not say how much that is")
+	checkImportedAutoscaler(t, hpaManifest(share), "", "{kind: hpa, metric: cpu, target: 70 %, max: 4}", "!CPU request, which the file does not give")
 	checkImportedAutoscaler(t, hpaManifest(share), ", requests: 500m", "{kind: hpa, metric: cpu, target: 70 %, requests: 0.5, max: 4}")
 	checkImportedAutoscaler(t, hpaManifest(share)+pods, "", "{kind: hpa, metric: cpu, target: 70 %, requests: 250m, limits: 500m, max: 4}")
 	checkImportedAutoscaler(t, hpaManifest(both)+pods, "", "{kind: hpa, metric: lag, target: 5000, also: [{metric: cpu, target: 70 %}], requests: 250m, limits: 500m, max: 4}")
@@ -127,7 +127,7 @@ func TestImportsKEDATriggers(t *testing.T) {
 	checkImportedAutoscaler(t, object(`{type: datadog, metricType: Value, metadata: {query: "avg:kafka.consumer_lag{consumer_group:billing}", queryValue: "5000"}}`), "",
 		"{kind: keda, metric: average_lag, metric_type: value, lag_threshold: 5000, max: 4}")
 	checkImportedAutoscaler(t, prometheus(`sum(backlog) / 2`), ", metric: total_lag", lag)
-	if _, problems := parseWithAutoscalerFile("{from: x.yaml}", []byte(prometheus(`sum(kafka_consumergroup_lag) / 2`))); len(problems) != 1 || !strings.Contains(problems[0].Message, "say what it measures in the scenario, beside from, as in metric: total_lag") {
+	if _, problems := parseWithAutoscalerFile("{from: x.yaml}", []byte(prometheus(`sum(kafka_consumergroup_lag) / 2`))); len(problems) != 1 || !strings.Contains(problems[0].Message, "add what it measures next to from, such as `metric: total_lag`") {
 		t.Errorf("%v", problems)
 	}
 }

@@ -24,7 +24,7 @@ func (r *parser) canonicalizeAutoscalerKeys(n *node, parameters []autoscale.Conf
 		}
 		if name, unit := canonicalAutoscalerKey(e.key, parameters); name != e.key && e.value.kind == scalarNode {
 			if slices.ContainsFunc(n.entries, func(o mapEntry) bool { return o.key == name && !isAutoscalerKeyOverridden(o, n, parameters) }) {
-				r.errorf(e.pos, "%s is what %s is, which is there too; keep one", e.key, name)
+				r.errorf(e.pos, "%s and %s are two names for the same key; keep one", e.key, name)
 				continue
 			}
 			value := *e.value

@@ -30,8 +30,8 @@ func TestImportsRealisticAutoscalerManifests(t *testing.T) {
 				"scaledobject.yaml:16:5: the annotation paused-scale-in is not modelled",
 				"scaledobject.yaml:27:3: spec.fallback is not modelled",
 				"scaledobject.yaml:49:7: the trigger's partitionLimitation is not modelled",
-				"scaledobject.yaml:55:14: cpu: 60 % is a share of the processor that a pod requests",
-				"the file counts the lag of topic my-events alone",
+				"scaledobject.yaml:55:14: cpu: 60 % is relative to the pod's CPU request",
+				"the file scales on the lag of topic my-events only",
 			},
 		},
 		"hpa.yaml":                 {"", "{kind: hpa, metric: lag, target: 5000, min: 2, max: 4}", nil},
@@ -39,7 +39,7 @@ func TestImportsRealisticAutoscalerManifests(t *testing.T) {
 		"cloudformation.yaml":      {"", "{kind: target_tracking, metric: cpu, target: 60 %, min: 2, max: 4, scale_out_cooldown: 1 min}", nil},
 		"terraform.tf":             {"", "{kind: target_tracking, metric: lag, target: 5000, min: 2, max: 4, scale_out_cooldown: 1 min}", nil},
 		"scaling-policies.json": {", max: 4", "{kind: target_tracking, metric: total_lag, target: 100k, max: 4, scale_out_cooldown: 1 min}", []string{
-			"another policy of the file is left out", "this cannot settle: the lag of the whole group",
+			"another policy in the file is ignored", "the autoscaler will oscillate: the lag of the whole group",
 		}},
 		"target-tracking.json": {", min: 2, max: 4", "{kind: target_tracking, metric: cpu, target: 60 %, min: 2, max: 4, scale_out_cooldown: 1 min, scale_in_cooldown: 15 min}", nil},
 	} {
@@ -82,16 +82,16 @@ func TestReportsErrorsInAutoscalerManifests(t *testing.T) {
 	for source, want := range map[string][]string{
 		object: {
 			`x.yaml:5:30: lag_threshold: "ten" is not a number`, `x.yaml:6:20: polling_interval: "soon" is not a duration`,
-			"x.yaml:7:20: min: 5 is more than the max of 3",
+			"x.yaml:7:20: min: 5 is greater than max (3); lower min or raise max",
 		},
-		"kind: ScaledObject\nspec: {triggers: [{type: cron}]}\n":             {"x.yaml:2:19: the trigger of type cron is not modelled; one of type kafka is"},
-		"kind: ScaledObject\nspec: [\n":                                      {"x.yaml:2:7: this is not YAML"},
-		"kind: ScaledObject\nspec:\n  pollingInterval: {{ .Values.poll }}\n": {"x.yaml:3: this is a template"},
-		"kind: Deployment\nmetadata: {annotations: {by: ScaledObject}}\n":    {"has no ScaledObject, no HorizontalPodAutoscaler and no target tracking policy, but a Deployment"},
-		"kind: ScaledObject\n---\nkind: ScaledObject\n":                      {"x.yaml:3:1: from: the file has 2 autoscalers"},
-		"time,rate\n0,1\n": {"x.yaml has no ScaledObject of KEDA"},
-		`{"TargetValue": 5, "CustomizedMetricSpecification": {"MetricName": "Pending"}}`:   {`"Pending" is no metric that is known here; say what it measures in the scenario, beside from, as in metric: lag`},
-		"kind: HorizontalPodAutoscaler\nspec: {maxReplicas: 4, metrics: [{type: PODS}]}\n": {"Kubernetes has no metrics of type"},
+		"kind: ScaledObject\nspec: {triggers: [{type: cron}]}\n":             {"x.yaml:2:19: the trigger of type cron is not modelled; use a trigger of type kafka"},
+		"kind: ScaledObject\nspec: [\n":                                      {"x.yaml:2:7: invalid YAML"},
+		"kind: ScaledObject\nspec:\n  pollingInterval: {{ .Values.poll }}\n": {"x.yaml:3: this is a Helm template"},
+		"kind: Deployment\nmetadata: {annotations: {by: ScaledObject}}\n":    {"contains no ScaledObject, HorizontalPodAutoscaler or target tracking policy, only a Deployment"},
+		"kind: ScaledObject\n---\nkind: ScaledObject\n":                      {"x.yaml:3:1: from: the file contains 2 autoscalers"},
+		"time,rate\n0,1\n": {"x.yaml contains no KEDA ScaledObject"},
+		`{"TargetValue": 5, "CustomizedMetricSpecification": {"MetricName": "Pending"}}`:   {"\"Pending\" is not a recognized metric; add what it measures next to from, such as `metric: lag`"},
+		"kind: HorizontalPodAutoscaler\nspec: {maxReplicas: 4, metrics: [{type: PODS}]}\n": {"is not a Kubernetes metric type"},
 		"kind: HorizontalPodAutoscaler\nspec: {maxReplicas: 4, metrics: [{type: Pods}]}\n": {"the metric of type Pods has no target"},
 	} {
 		spec, problems := parseWithAutoscalerFile("{from: x.yaml}", []byte(source))
@@ -115,7 +115,7 @@ func TestReportsErrorsInAutoscalerManifests(t *testing.T) {
 func TestAutoscalerFileIsUnsupportedWithoutReadFile(t *testing.T) {
 	t.Parallel()
 	s := mustParse(t, smallScenario, "consumers.readers.autoscaler={from: x.yaml, lagThreshold: 5}")
-	if len(s.Unsupported) == 0 || !strings.Contains(s.Unsupported[0].Message, "where files cannot be read") {
+	if len(s.Unsupported) == 0 || !strings.Contains(s.Unsupported[0].Message, "without access to files") {
 		t.Errorf("%v", s.Unsupported)
 	}
 	validate := newSchemaValidator(t)

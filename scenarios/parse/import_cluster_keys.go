@@ -39,7 +39,7 @@ func (r *parser) deriveClusterKeys(cluster *node) {
 	case countCommaSeparatedItems(servers) >= 3:
 		cluster.setDefault("controllers", strconv.Itoa(countCommaSeparatedItems(servers)), servers.pos)
 	case servers != nil: // Only warn, because one DNS name may stand for any number of controllers.
-		r.caveats = append(r.caveats, positionedMessage{servers.pos, "controller.quorum.bootstrap.servers does not tell how many controllers there are, and one is simulated; write controllers: 3, say, beside config"})
+		r.caveats = append(r.caveats, positionedMessage{servers.pos, "controller.quorum.bootstrap.servers does not give the number of controllers, so 1 is simulated; add the number next to config, such as `controllers: 3`"})
 	}
 }
 
@@ -73,6 +73,6 @@ func (r *parser) convertZooKeeperToKRaft(cluster *node, pos position, servers in
 	cluster.setDefault("kafka", "4.0", pos)
 	cluster.setDefault("controllers", strconv.Itoa(min(max(1, servers), maxControllers)), pos)
 	config.setDefault("broker.session.timeout.ms", session, pos)
-	r.caveats = append(r.caveats, positionedMessage{pos, fmt.Sprintf("a cluster with ZooKeeper is simulated as one with controllers of its own (KRaft): "+
-		"a dead broker is fenced there after zookeeper.session.timeout.ms, and here after broker.session.timeout.ms (%s ms)", config.get("broker.session.timeout.ms").text)})
+	r.caveats = append(r.caveats, positionedMessage{pos, fmt.Sprintf("this ZooKeeper cluster is simulated as a KRaft cluster with dedicated controllers, so a dead broker is detected after "+
+		"broker.session.timeout.ms (%s ms) instead of zookeeper.session.timeout.ms", config.get("broker.session.timeout.ms").text)})
 }

@@ -67,11 +67,11 @@ func TestWarnsWhenClusterConfigIsOnlyApproximated(t *testing.T) {
 	}{
 		{
 			"{brokers: 3, config: {file: x}}", "process.roles=broker\ncontroller.quorum.bootstrap.servers=kafka-controllers:9093",
-			"x:2: controller.quorum.bootstrap.servers does not tell how many controllers there are, and one is simulated", 1, 9 * time.Second,
+			"x:2: controller.quorum.bootstrap.servers does not give the number of controllers, so 1 is simulated", 1, 9 * time.Second,
 		},
-		{"{brokers: 3, config: {file: x}}", "zookeeper.connect=a:2181,b:2181,c:2181/kafka", "x:1: a cluster with ZooKeeper is simulated as one with controllers of its own", 3, 18 * time.Second},
+		{"{brokers: 3, config: {file: x}}", "zookeeper.connect=a:2181,b:2181,c:2181/kafka", "x:1: this ZooKeeper cluster is simulated as a KRaft cluster with dedicated controllers", 3, 18 * time.Second},
 		{"{brokers: 3, config: {file: x}}", "zookeeper.connect=a:2181\nzookeeper.session.timeout.ms=6000", "broker.session.timeout.ms (6000 ms)", 1, 6 * time.Second},
-		{"{brokers: 3, kafka: 3.7}", "", "Kafka 3.7 is simulated by the rules of 4.0", 1, 9 * time.Second},
+		{"{brokers: 3, kafka: 3.7}", "", "Kafka 3.7 is simulated as 4.0", 1, 9 * time.Second},
 	} {
 		s, problems := parseWithFiles(scenarioWithCluster(c.cluster), map[string]string{"x": c.file})
 		if len(problems) > 0 || len(s.Warnings) != 1 || !s.Warnings[0].Doubt || !strings.Contains(s.Warnings[0].Message, c.want) {
@@ -93,7 +93,7 @@ func TestParseVersion(t *testing.T) {
 	}
 	for text, want := range map[string]string{
 		"2.8": "is older than 3.3", "3.2.0": "is older than 3.3", "3.10": "is not a version of Kafka", "4": "is not a version of Kafka",
-		"latest": "is not a version of Kafka", "4.4": "is not known; write one of 4.0", "5.0": "is not known", "4.99999999999999999999": "is not a version",
+		"latest": "is not a version of Kafka", "4.4": "is not a supported Kafka version; use one of 4.0", "5.0": "is not a supported Kafka version", "4.99999999999999999999": "is not a version",
 	} {
 		if _, err := parseVersion(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %s", text, err, want)
@@ -119,8 +119,8 @@ func TestScenarioKeysOverrideClusterManifest(t *testing.T) {
 func TestRejectsInvalidControllerVoterCount(t *testing.T) {
 	t.Parallel()
 	for cluster, want := range map[string]string{
-		"{brokers: 3, voters: 3}":                 "voters is how many brokers are controllers too; write controllers: 0 beside it",
-		"{brokers: 3, controllers: 0, voters: 5}": "voters: 5 are more than the 3 brokers",
+		"{brokers: 3, voters: 3}":                 "voters applies only if brokers are also controllers; set controllers: 0, or remove voters",
+		"{brokers: 3, controllers: 0, voters: 5}": "voters: 5 is more than the cluster's 3 brokers; lower it",
 	} {
 		_, problems := Scenario("test.yaml", []byte(scenarioWithCluster(cluster)), Options{})
 		checkSingleProblem(t, problems, want)

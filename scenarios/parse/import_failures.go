@@ -19,7 +19,7 @@ func (s *resolver) importFailureTrace(f *rawFault, rule scenario.FaultSyntax, cl
 		return nil
 	}
 	if s.readFile == nil {
-		s.markUnsupported(f.traceFile.node, "failures from a file where files cannot be read; give each a time with at")
+		s.markUnsupported(f.traceFile.node, "a failure trace without access to files; list each failure as a fault with at")
 		return nil
 	}
 	source, err := s.readFile(f.traceFile.val)
@@ -32,7 +32,7 @@ func (s *resolver) importFailureTrace(f *rawFault, rule scenario.FaultSyntax, cl
 		s.errorf(f.traceFile.node.pos, "file: %s, %v", f.traceFile.val, err)
 	}
 	if assumedStart != "" {
-		s.warnCaveat(f.traceFile.node.pos, "%s: its times are of a clock, and the run is taken to begin at %s; write what has passed since its start, as in 3 h, for another", f.traceFile.val, assumedStart)
+		s.warnCaveat(f.traceFile.node.pos, "%s contains clock times, so the run is assumed to start at %s; for a different start, use times since the start of the run, such as 3 h", f.traceFile.val, assumedStart)
 	}
 	return failures
 }
@@ -46,10 +46,10 @@ func (s *resolver) parseFailureTrace(source []byte, kind scenario.FaultKind, rul
 		return nil, "", err
 	}
 	if len(events) > maxRandomFaults {
-		return nil, "", fmt.Errorf("line %d: more than %s failures; leave some out", events[maxRandomFaults].LineNumber, quantity.FormatInt(maxRandomFaults))
+		return nil, "", fmt.Errorf("line %d: more than %s failures; remove some", events[maxRandomFaults].LineNumber, quantity.FormatInt(maxRandomFaults))
 	}
 	if len(events) == 0 {
-		return nil, "", errors.New("no failure in it; write a time and a target a line, as in 3 h, broker 2")
+		return nil, "", errors.New("it contains no failures; put a time and a target on each line, such as 3 h, broker 2")
 	}
 	start, assumedStart := s.traceStartTime(events)
 	for i := range events {
@@ -59,7 +59,7 @@ func (s *resolver) parseFailureTrace(source []byte, kind scenario.FaultKind, rul
 			at = elapsedBetween(start, *e.WallClock)
 		}
 		if at < 0 {
-			return nil, "", fmt.Errorf("line %d: the time %s is before the start; write the time since then, as in 3 h", e.LineNumber, quantity.Quote(e.TimeText))
+			return nil, "", fmt.Errorf("line %d: the time %s is before the start of the run; write the time since the start, such as 3 h", e.LineNumber, quantity.Quote(e.TimeText))
 		}
 		target, err := s.failureTargetFromRow(e.OtherCells, kind, rule, cluster)
 		if err != nil {
@@ -110,7 +110,7 @@ func (s *resolver) failureTargetFromRow(cells []string, kind scenario.FaultKind,
 	for _, cell := range cells {
 		target, err := s.resolveTarget(cell, cluster)
 		if err == nil && !slices.Contains(rule.AllowedTargets, target.Kind) {
-			err = fmt.Errorf("cannot be hit by %s; it hits one of %s", faultKindWithArticle(kind), formatTargetKinds(rule.AllowedTargets))
+			err = fmt.Errorf("is not valid for %s; use one of %s", faultKindWithArticle(kind), formatTargetKinds(rule.AllowedTargets))
 		}
 		if err == nil {
 			return target, nil
@@ -120,7 +120,7 @@ func (s *resolver) failureTargetFromRow(cells []string, kind scenario.FaultKind,
 		}
 	}
 	if firstErr == nil {
-		firstErr = errors.New("there is no target beside the time; write both, as in 3 h, broker 2")
+		firstErr = errors.New("the target is missing; write a time and a target, such as 3 h, broker 2")
 	}
 	return scenario.Target{}, firstErr
 }

@@ -155,9 +155,9 @@ topics: [{from: topics.yaml, config: {segment.ms: 1000}}]
 	}
 	want := []string{
 		"test.yaml: 1 setting does not affect the results: ssl.cipher.suites",
-		"test.yaml:3:17: kafka.yaml: not modelled, and left out: spec.kafka.quotas",
-		"test.yaml:3:17: kafka.yaml:26:13: if rack eu-1a is lost, 2 of 3 controllers go with it, and no leader is elected until it is back; " +
-			"let one stand in a third rack, as in controllers: [{rack: eu-1a}, {rack: eu-1b}, {rack: third}]",
+		"test.yaml:3:17: kafka.yaml: not modelled and ignored: spec.kafka.quotas",
+		"test.yaml:3:17: kafka.yaml:26:13: if rack eu-1a is lost, 2 of 3 controllers go down with it, and no leaders can be elected until it returns; " +
+			"put a controller in a third rack, such as controllers: [{rack: eu-1a}, {rack: eu-1b}, {rack: third}]",
 		"test.yaml:4:17: topics.yaml:18:63: log compaction is not modelled (cleanup.policy=compact), so topic customers_by_id keeps every version of each key. " +
 			"Disk usage, re-replication time and the backlog of a consumer that is far behind are overestimated",
 		"test.yaml:4:17: topics.yaml:18:72: min.cleanable.dirty.ratio=0.1 is not modelled. Compacted topics keep every record in the simulation. " +
@@ -178,14 +178,14 @@ func TestReportsErrorsInStrimziManifests(t *testing.T) {
 		t.Errorf("brokers that are spread over three zones: %v", problems)
 	}
 	for _, c := range []struct{ cluster, file, want string }{
-		{"{from: x.yaml}", "kind: Kafka\nspec: {kafka: {version: 4.1.0}}\n", "from: the file does not say how many brokers there are"},
-		{"{from: x.yaml}", "kind: Deployment\n", "from: x.yaml has no Kafka and no KafkaNodePool, but a Deployment"},
-		{"{from: x.yaml}", "kind: Kafka\nspec: {kafka: {version: {{ .Values.kafka }}}}\n", "x.yaml:2: this is a template"},
-		{"{from: x.yaml}", "kind: Kafka\n---\nkind: Kafka\n", "x.yaml:3:1: from: the file has a second Kafka"},
+		{"{from: x.yaml}", "kind: Kafka\nspec: {kafka: {version: 4.1.0}}\n", "from: the file does not give the number of brokers"},
+		{"{from: x.yaml}", "kind: Deployment\n", "from: x.yaml contains no Kafka or KafkaNodePool, only a Deployment"},
+		{"{from: x.yaml}", "kind: Kafka\nspec: {kafka: {version: {{ .Values.kafka }}}}\n", "x.yaml:2: this is a Helm template"},
+		{"{from: x.yaml}", "kind: Kafka\n---\nkind: Kafka\n", "x.yaml:3:1: from: the file contains more than one Kafka resource"},
 		{"{from: x.yaml}", "kind: Kafka\nspec: {kafka: {version: 3.1.0}}\n---\n" + pool, `x.yaml:2:25: kafka: "3.1.0" is older than 3.3`},
 		{"{from: x.yaml}", "kind: Kafka\nspec: {kafka: {config: {min.insync.replicas: two}}}\n---\n" + pool, "x.yaml:2:25: min.insync.replicas:"},
 		{"{from: x.yaml, kafka: 4.3}", "kind: Kafka\nspec: {kafka: {version: 3.1.0}}\n---\n" + pool, ""},
-		{"{from: x.yaml}", "kind: Kafka\nmetadata: {name: shop}\n---\nkind: KafkaNodePool\nmetadata: {labels: {strimzi.io/cluster: lab}}\nspec: {replicas: 3, roles: [broker]}\n", "no KafkaNodePool belongs to the Kafka shop by its label strimzi.io/cluster; they are of lab"},
+		{"{from: x.yaml}", "kind: Kafka\nmetadata: {name: shop}\n---\nkind: KafkaNodePool\nmetadata: {labels: {strimzi.io/cluster: lab}}\nspec: {replicas: 3, roles: [broker]}\n", "no KafkaNodePool has the label strimzi.io/cluster: shop; the pools belong to lab"},
 		{"{from: x.yaml}", "kind: KafkaNodePool\nspec: {replicas: 3.0, roles: [broker]}\n", "x.yaml:2:18: replicas: 3.0 is not a whole number"},
 		{"{from: x.yaml, brokers: 5}", "kind: Kafka\nspec: {kafka: {version: 4.1.0}}\n", ""},
 		{"{from: y.yaml}", "", "from: there is no y.yaml"},

@@ -69,7 +69,7 @@ func springBootFramework() clientFramework {
 }
 
 func springBootSettingMappings() []settingMapping {
-	const periodicCommit = notModelledPrefix + "listeners then commit by a time or a count of their own; a commit after each poll is simulated"
+	const periodicCommit = notModelledPrefix + "Spring would commit by time or by record count, but a commit after each poll is simulated"
 	mappings := []settingMapping{{"spring.kafka.*", 0, unknownNamePrefix}}
 	for name := range strings.FieldsSeq(`topic topic* bootstrap-servers client-id ssl.* security.* jaas.* admin.* template.* retry.* streams.* listener.type
 		listener.ack-mode listener.ack-count listener.ack-time listener.async-acks listener.auth-exception-retry-interval listener.auto-startup
@@ -83,7 +83,7 @@ func springBootSettingMappings() []settingMapping {
 		settingMapping{"spring.kafka.listener.ack-mode=time", kafkaconfig.ConsumerScope, periodicCommit},
 		settingMapping{"spring.kafka.listener.ack-mode=count", kafkaconfig.ConsumerScope, periodicCommit},
 		settingMapping{"spring.kafka.listener.ack-mode=count_time", kafkaconfig.ConsumerScope, periodicCommit},
-		settingMapping{"spring.kafka.listener.idle-between-polls", kafkaconfig.ConsumerScope, notModelledPrefix + "a listener rests between two polls"},
+		settingMapping{"spring.kafka.listener.idle-between-polls", kafkaconfig.ConsumerScope, notModelledPrefix + "the listener would sleep between polls"},
 		settingMapping{"spring.kafka.listener.concurrency", kafkaconfig.ConsumerScope, concurrencyKey},
 		settingMapping{"spring.kafka.security.protocol", 0, "security.protocol"},
 		settingMapping{"spring.kafka.properties.**", 0, ""},
@@ -163,8 +163,8 @@ func springCloudStreamFramework(markers ...string) clientFramework {
 	f := clientFramework{
 		name: "Spring Cloud Stream", settingMappings: mappings,
 		defaultSettings: []settingMapping{
-			{"Spring Cloud Stream takes 1 before its version 5.0.2, and all since then", kafkaconfig.ProducerScope, "acks=1"}, // This default comes from Spring's KafkaBinderConfigurationProperties.
-			{"", kafkaconfig.ProducerScope, "linger.ms=0"},                                                                    // This default comes from Spring's KafkaProducerProperties.
+			{"Spring Cloud Stream defaults to 1 before version 5.0.2 and to all since then", kafkaconfig.ProducerScope, "acks=1"}, // This default comes from Spring's KafkaBinderConfigurationProperties.
+			{"", kafkaconfig.ProducerScope, "linger.ms=0"}, // This default comes from Spring's KafkaProducerProperties.
 			{"", kafkaconfig.ConsumerScope, "enable.auto.commit=false"},
 			{"", kafkaconfig.ConsumerScope, "auto.offset.reset=earliest"},
 		},
@@ -212,10 +212,10 @@ func smallRyeFramework() clientFramework {
 			settingMapping{in + "partitions", kafkaconfig.ConsumerScope, concurrencyKey},
 			settingMapping{in + "concurrency", kafkaconfig.ConsumerScope, concurrencyKey},
 			settingMapping{in + "commit-strategy=latest", kafkaconfig.ConsumerScope, "enable.auto.commit=false"},
-			settingMapping{in + "commit-strategy=ignore", kafkaconfig.ConsumerScope, notModelledPrefix + "nothing is committed unless enable.auto.commit is true"},
-			settingMapping{in + "commit-strategy=checkpoint", kafkaconfig.ConsumerScope, notModelledPrefix + "positions are kept in a store of their own"},
-			settingMapping{out + "kafka-configuration", kafkaconfig.ProducerScope, notModelledPrefix + "it names settings that stand in the program"},
-			settingMapping{in + "kafka-configuration", kafkaconfig.ConsumerScope, notModelledPrefix + "it names settings that stand in the program"},
+			settingMapping{in + "commit-strategy=ignore", kafkaconfig.ConsumerScope, notModelledPrefix + "no offsets would be committed unless enable.auto.commit is true"},
+			settingMapping{in + "commit-strategy=checkpoint", kafkaconfig.ConsumerScope, notModelledPrefix + "offsets would be kept in a separate state store"},
+			settingMapping{out + "kafka-configuration", kafkaconfig.ProducerScope, notModelledPrefix + "it refers to settings that are defined in code"},
+			settingMapping{in + "kafka-configuration", kafkaconfig.ConsumerScope, notModelledPrefix + "it refers to settings that are defined in code"},
 		),
 		defaultSettings: []settingMapping{{"", kafkaconfig.ProducerScope, "acks=1"}, {"", kafkaconfig.ProducerScope, "reconnect.backoff.max.ms=10000"}},
 		ignoredNamePrefixes: `assign-seek auto-commit batch broadcast channel-name checkpoint. client-id-prefix close-timeout cloud-events commit-strategy
@@ -273,7 +273,7 @@ func kafkaConnectFramework() clientFramework {
 			settingMapping{prefix + "tasks.max", kafkaconfig.ConsumerScope, membersKey},
 			settingMapping{prefix + "offset.flush.interval.ms", kafkaconfig.ConsumerScope, "auto.commit.interval.ms"},
 			settingMapping{prefix + "scheduled.rebalance.max.delay.ms", kafkaconfig.ConsumerScope, "scheduled.rebalance.max.delay.ms"},
-			settingMapping{prefix + "exactly.once.source.support=enabled", kafkaconfig.ProducerScope, notModelledPrefix + "a source's records and positions are one transaction"},
+			settingMapping{prefix + "exactly.once.source.support=enabled", kafkaconfig.ProducerScope, notModelledPrefix + "a source connector would write its records and offsets in one transaction"},
 		)
 	}
 	f.identifyingPatterns = append(f.identifyingPatterns, settingMapping{"CONNECT_*", 0, ""}, settingMapping{"spec.tasksMax", 0, ""})
@@ -308,7 +308,7 @@ func kafkaStreamsWithPrefix(prefix string, markers ...string) clientFramework {
 			settingMapping{prefix + "max.warmup.replicas", kafkaconfig.ConsumerScope, "max.warmup.replicas"},
 			settingMapping{prefix + "num.standby.replicas", kafkaconfig.ConsumerScope, "num.standby.replicas"},
 			settingMapping{prefix + "probing.rebalance.interval.ms", kafkaconfig.ConsumerScope, "probing.rebalance.interval.ms"},
-			settingMapping{prefix + "task.assignor.class", kafkaconfig.ConsumerScope, notModelledPrefix + "it replaces the default task assignor, which is simulated"},
+			settingMapping{prefix + "task.assignor.class", kafkaconfig.ConsumerScope, notModelledPrefix + "the default task assignor is simulated instead"},
 			settingMapping{prefix + "processing.guarantee", kafkaconfig.ConsumerScope, "processing.guarantee"},
 		),
 		defaultSettings: []settingMapping{

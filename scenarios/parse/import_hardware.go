@@ -18,7 +18,7 @@ func HardwareProfile(name string, source []byte) (h *scenario.Hardware, calibrat
 		return nil, "", r.sortedProblems()
 	}
 	if root.kind != mapNode {
-		r.errorf(root.pos, "the profile is %s; it must be a map of a machine's figures, as in cores: 4", root.describe())
+		r.errorf(root.pos, "the profile is %s; it must be a map of hardware parameters, such as cores: 4", root.describe())
 		return nil, "", r.sortedProblems()
 	}
 	base := new(scenario.Hardware)
@@ -54,7 +54,7 @@ func HardwareProfile(name string, source []byte) (h *scenario.Hardware, calibrat
 func (r *parser) lookupBaseProfile(n *node) *scenario.Hardware {
 	h, found := scenario.HardwareByName(n.text)
 	if !found {
-		r.errorf(n.pos, "profile: there is no profile %s; %s", quantity.Quote(n.text), didYouMean(n.text, scenario.HardwareNames(), "profiles"))
+		r.errorf(n.pos, "profile: unknown profile %s; %s", quantity.Quote(n.text), didYouMean(n.text, scenario.HardwareNames(), "profiles"))
 		return new(scenario.Hardware)
 	}
 	return h
@@ -68,7 +68,7 @@ func (r *parser) checkProfileComplete(parameters *node) {
 		"cpu_per_request", "cpu_idle", "wakeup", "client_delay", "replica_delay", "metadata_apply", "page_cache", "recovery_rate", "clean_load",
 	} {
 		if parameters.get(name) == nil {
-			r.errorf(parameters.pos, "%s is missing in the profile; add it, or a shipped profile to take it from, as in profile: container", name)
+			r.errorf(parameters.pos, "%s is missing in the profile; add it, or inherit it from a built-in profile, such as profile: container", name)
 		}
 	}
 }

@@ -100,7 +100,7 @@ func TestScenarioLoadsHardwareProfileFile(t *testing.T) {
 			t.Errorf("%s: %v, want %q", machine, problems, want)
 		}
 	}
-	if _, problems := Scenario("test.yaml", withHardware("mine.yaml"), Options{}); len(problems) != 1 || !strings.Contains(problems[0].Message, "cannot be read") {
+	if _, problems := Scenario("test.yaml", withHardware("mine.yaml"), Options{}); len(problems) != 1 || !strings.Contains(problems[0].Message, "cannot read") {
 		t.Errorf("without files: %v", problems)
 	}
 }
@@ -137,15 +137,15 @@ func mustProfileSource(t *testing.T, name string) []byte {
 func TestReportsErrorsInProfileFiles(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ source, want string }{
-		{"profile: container\ncores: 4\nwakup: 1 ms\n", `p.yaml:3:1: unknown key "wakup" of a machine; the nearest known is wakeup`},
+		{"profile: container\ncores: 4\nwakup: 1 ms\n", `p.yaml:3:1: unknown hardware key "wakup"; did you mean wakeup?`},
 		{"profile: container\nspeed: fast\n", `p.yaml:2:8: speed: "fast" is not a number`},
-		{"profile: containr\n", `p.yaml:1:10: profile: there is no profile "containr"; did you mean container?`},
-		{"cores: [1]\n", "p.yaml:1:8: cores is a list; a setting has a single value"},
+		{"profile: containr\n", `p.yaml:1:10: profile: unknown profile "containr"; did you mean container?`},
+		{"cores: [1]\n", "p.yaml:1:8: cores is a list; a setting must have a single value"},
 		{
 			strings.Replace(string(mustProfileSource(t, "m7g.xlarge")), "\nspeed:", "\n# speed:", 1),
-			"p.yaml:3:1: speed is missing in the profile; add it, or a shipped profile to take it from, as in profile: container",
+			"p.yaml:2:1: speed is missing in the profile; add it, or inherit it from a built-in profile, such as profile: container",
 		},
-		{"- cores\n", "p.yaml:1:1: the profile is a list; it must be a map of a machine's figures, as in cores: 4"},
+		{"- cores\n", "p.yaml:1:1: the profile is a list; it must be a map of hardware parameters, such as cores: 4"},
 	} {
 		h, _, problems := HardwareProfile("p.yaml", []byte(c.source))
 		if h != nil || len(problems) != 1 || problems[0].Error() != c.want {

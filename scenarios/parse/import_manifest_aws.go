@@ -69,7 +69,7 @@ func (r *parser) translateAWSPolicy(m *manifestImport, n *node) {
 	case value == nil:
 		r.errorf(config.pos, "the policy has no TargetValue")
 	case name == nil:
-		r.errorf(config.pos, "the policy names no metric: PredefinedMetricSpecification or CustomizedMetricSpecification is missing")
+		r.errorf(config.pos, "the policy has no metric; add PredefinedMetricSpecification or CustomizedMetricSpecification")
 	default:
 		m.selectOverriddenMetric([]*node{name})
 		s, known := r.identifyMetric(m, name)
@@ -81,7 +81,7 @@ func (r *parser) translateAWSPolicy(m *manifestImport, n *node) {
 		case s.measuredQuantity == "cpu":
 			m.addMetric("cpu", value.text+" %", "", name.pos, value.pos)
 			if statistic != nil && statistic.text != "Average" {
-				m.warnings = append(m.warnings, positionedMessage{statistic.pos, "the statistic " + quantity.Quote(statistic.text) + " is not modelled: the average of all members counts"})
+				m.warnings = append(m.warnings, positionedMessage{statistic.pos, "the statistic " + quantity.Quote(statistic.text) + " is not modelled; the average over all consumers is used"})
 			}
 		default:
 			r.addMonitoringMetric(m, s, name, value, aggregateAverage, 0)

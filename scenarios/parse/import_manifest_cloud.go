@@ -33,7 +33,7 @@ func (r *parser) completeAWSPolicies(found, roots []*node) []*node {
 		return found
 	}
 	if modelled := slices.DeleteFunc(slices.Clone(found), (*node).usesUnmodelledMetric); len(modelled) == 1 && len(found) > 1 {
-		r.caveats = append(r.caveats, positionedMessage{found[0].pos, "another policy of the file is left out, as what it follows is not modelled: Application Auto Scaling removes members only if all policies would"})
+		r.caveats = append(r.caveats, positionedMessage{found[0].pos, "another policy in the file is ignored because its metric is not modelled; Application Auto Scaling scales in only if all policies agree"})
 		found = modelled
 	}
 	parameters := make(map[string]*node)

@@ -71,7 +71,7 @@ func TestManifestErrorsHaveFilePositions(t *testing.T) {
 		"# ours\n---\n" + yaml: "x:38:17: partitions:",
 		strings.ReplaceAll("items:\n\n  # the first\n  - kind: KafkaTopic\n    spec: {partitions: many}\n", "\n", "\r\n"): "x:5:24: partitions:",
 		"{\"items\": [{\"kind\": \"A\"},\n\t{\"kind\": \"KafkaTopic\",\n\t\t\"spec\": {\"partitions\": \"many\"}}]}":      "x:3:26: partitions:",
-		"items:\n- kind: KafkaUser\n- kind: KafkaTopic\n  spec: [\n":                                                      "x:4:9: this is not YAML",
+		"items:\n- kind: KafkaUser\n- kind: KafkaTopic\n  spec: [\n":                                                      "x:4:9: invalid YAML",
 	} {
 		_, problems := parseWithFiles(source, map[string]string{"x": file})
 		if text := RenderProblems(nil, problems); !strings.Contains(text, want) {

@@ -73,7 +73,7 @@ func (r *parser) parseHPAMetric(n *node) hpaMetric {
 	}
 	switch {
 	case !slices.Contains([]string{"Resource", "ContainerResource", "Pods", "Object", "External"}, kind.text):
-		r.errorf(kind.pos, "type: Kubernetes has no metrics of type %s; write Resource, ContainerResource, Pods, Object or External", kind.describe())
+		r.errorf(kind.pos, "type: %s is not a Kubernetes metric type; use Resource, ContainerResource, Pods, Object or External", kind.describe())
 	case x.target == nil:
 		r.errorf(n.pos, "the metric of type %s has no target", kind.text)
 	case x.name == nil:
@@ -112,7 +112,7 @@ func (r *parser) addHPAMetric(m *manifestImport, x hpaMetric) {
 		if x.sourceType == "External" && strings.HasPrefix(x.name.text, "kafka.") {
 			aggregation = aggregateAverage
 			if s.granularity == perPartition && m.overriddenMetric == nil { // Warn, because Datadog's averaging is only a default (external_metrics.aggregator).
-				m.warnings = append(m.warnings, positionedMessage{x.name.pos, quantity.Quote(x.name.text) + " is averaged over the partitions, as Datadog's cluster agent does by itself; if yours adds them up, write metric: lag beside from"})
+				m.warnings = append(m.warnings, positionedMessage{x.name.pos, quantity.Quote(x.name.text) + " is averaged over the partitions, as the Datadog Cluster Agent does by default; if yours sums them, add `metric: lag` next to from"})
 			}
 		}
 		if x.sourceType == "Pods" {
@@ -126,8 +126,8 @@ func (r *parser) addHPAMetric(m *manifestImport, x hpaMetric) {
 func (r *parser) addCPUUtilizationTarget(m *manifestImport, percent string, pos position) {
 	m.addMetric("cpu", percent+" %", "", pos, pos)
 	if !m.hasKey("requests") {
-		r.caveats = append(r.caveats, positionedMessage{pos, "cpu: " + percent + " % is a share of the processor that a pod requests, and the file does not say how much that is. " +
-			"Here it is a share of the time in which a member works. Write requests: 500m, say, beside from, or put the Deployment into the same file"})
+		r.caveats = append(r.caveats, positionedMessage{pos, "cpu: " + percent + " % is relative to the pod's CPU request, which the file does not give, so it is treated as the fraction of time that a " +
+			"consumer is busy. Add the request next to from, such as `requests: 500m`, or put the Deployment in the same file"})
 	}
 }
 
@@ -135,7 +135,7 @@ func (r *parser) addCPUUtilizationTarget(m *manifestImport, percent string, pos 
 func (r *parser) addCPUCoresTarget(m *manifestImport, target *node) {
 	amount, err := parseKubernetesQuantity(target.text)
 	if err != nil {
-		r.errorf(target.pos, "the target of cpu: %s %v", quantity.Quote(target.text), err)
+		r.errorf(target.pos, "the cpu target %s %v", quantity.Quote(target.text), err)
 		return
 	}
 	requests := 1.0 // Default to a CPU request of 1 core, so that utilization equals cores used.
@@ -175,7 +175,7 @@ func parseKubernetesQuantity(text string) (float64, error) {
 	}
 	v, err := quantity.DecodeNumber(text)
 	if err != nil {
-		return 0, errors.New("is not a number; write one such as 1000, 100k or 500m")
+		return 0, errors.New("is not a number; write a value such as 1000, 100k or 500m")
 	}
 	return v * factor, nil
 }

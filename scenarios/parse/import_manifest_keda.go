@@ -28,7 +28,7 @@ func (r *parser) translateScaledObject(m *manifestImport, n *node) {
 			m.handleKeys(advanced, "spec.advanced.", map[string]keyHandler{
 				"restoreToOriginalReplicaCount": nil, // Ignored, because it applies only when the ScaledObject is deleted.
 				"scalingModifiers": func(n *node) {
-					r.caveats = append(r.caveats, positionedMessage{n.pos, "a formula over triggers is not modelled: here each of them counts as it is"})
+					r.caveats = append(r.caveats, positionedMessage{n.pos, "a formula that combines triggers is not modelled; each trigger is evaluated separately"})
 				},
 				"horizontalPodAutoscalerConfig": func(config *node) {
 					m.handleKeys(config, "spec.advanced.horizontalPodAutoscalerConfig.", map[string]keyHandler{"name": nil, "behavior": m.copyToKeyHandler("behavior")})
@@ -40,7 +40,7 @@ func (r *parser) translateScaledObject(m *manifestImport, n *node) {
 		r.translateTriggers(m, triggers.items, spec.get("scaleTargetRef"))
 	}
 	if len(m.metrics)+len(m.skippedMetrics) == 0 && !m.hasKafkaTrigger {
-		r.errorf(n.pos, "the ScaledObject has no trigger that is modelled: write one of type kafka")
+		r.errorf(n.pos, "the ScaledObject has no supported trigger; add a trigger of type kafka")
 	}
 }
 
@@ -63,7 +63,7 @@ func (r *parser) translateTriggers(m *manifestImport, all []*node, target *node)
 		case kind == nil:
 			r.errorf(t.pos, "a trigger has no type")
 		case isKafkaTrigger(t):
-			r.caveats = append(r.caveats, positionedMessage{t.pos, "a second trigger of type kafka is not modelled, and left out: KEDA takes the largest answer of all triggers"})
+			r.caveats = append(r.caveats, positionedMessage{t.pos, "a second kafka trigger is not modelled and is ignored; KEDA would use the trigger that requires the most replicas"})
 		case kind.text == "cpu":
 			m.importPodResources(target)
 			if value := t.triggerMetadata("value"); value != nil && t.get("metricType") != nil && t.get("metricType").text == "AverageValue" {
@@ -83,7 +83,7 @@ func (r *parser) translateTriggers(m *manifestImport, all []*node, target *node)
 		m.metrics[i].convertToKEDATrigger()
 		return
 	}
-	r.errorf(all[0].pos, "KEDA with a trigger of type cpu alone is a HorizontalPodAutoscaler; write kind: hpa, metric: cpu and its target, min and max in the place of from")
+	r.errorf(all[0].pos, "KEDA with only a cpu trigger is a plain HorizontalPodAutoscaler; replace from with kind: hpa, metric: cpu, target, min and max")
 }
 
 // triggerMetadata returns the value of a key in a trigger's metadata, or nil.
@@ -103,12 +103,12 @@ func (r *parser) translateQueryTrigger(m *manifestImport, t *node, kind string) 
 		"datadog":        {"query", "queryValue", "activationQueryValue"},
 	}[kind]
 	if !known {
-		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{t.pos, "the trigger of type " + kind + " is not modelled; one of type kafka is"})
+		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{t.pos, "the trigger of type " + kind + " is not modelled; use a trigger of type kafka"})
 		return
 	}
 	query, threshold := t.triggerMetadata(keys.query), t.triggerMetadata(keys.threshold)
 	if query == nil || threshold == nil {
-		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{t.pos, "the trigger of type " + kind + " has no " + keys.query + " with a " + keys.threshold})
+		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{t.pos, "the trigger of type " + kind + " needs both a " + keys.query + " and a " + keys.threshold})
 		return
 	}
 	name := *query
@@ -121,7 +121,7 @@ func (r *parser) translateQueryTrigger(m *manifestImport, t *node, kind string) 
 	}
 	if _, found := lookupMonitoringMetric(name.text); !found && m.overriddenMetric != &name {
 		keda, _ := autoscale.FindKind("keda")
-		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{query.pos, "this query asks for no metric that is known here; say what it measures in the scenario, beside from, as in metric: total_lag (one of " + strings.Join(keda.SupportedMetrics, ", ") + ")"})
+		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{query.pos, "the metric in this query is not recognized; add what it measures next to from, such as `metric: total_lag` (one of " + strings.Join(keda.SupportedMetrics, ", ") + ")"})
 		return
 	}
 	s, found := r.identifyMetric(m, &name)
@@ -190,7 +190,7 @@ func (r *parser) warnAboutKEDAAnnotations(annotations *node) {
 	}
 	for _, e := range annotations.entries {
 		if name, keda := strings.CutPrefix(e.key, "autoscaling.keda.sh/"); keda && e.value.text != "false" {
-			r.caveats = append(r.caveats, positionedMessage{e.pos, "the annotation " + name + " is not modelled: the group is scaled all the same"})
+			r.caveats = append(r.caveats, positionedMessage{e.pos, "the annotation " + name + " is not modelled, so the group is scaled as if it were not set"})
 		}
 	}
 }

@@ -67,13 +67,13 @@ func (r *parser) identifyMetric(m *manifestImport, name *node) (s monitoringMetr
 	}
 	guess, guessed := guessMetricFromName(name.text)
 	if !guessed {
-		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{name.pos, quantity.Quote(name.text) + " is no metric that is known here; say what it measures in the scenario, beside from, as in metric: lag (one of " + strings.Join(autoscale.SupportedMetricNames(), ", ") + ")"})
+		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{name.pos, quantity.Quote(name.text) + " is not a recognized metric; add what it measures next to from, such as `metric: lag` (one of " + strings.Join(autoscale.SupportedMetricNames(), ", ") + ")"})
 		return s, false
 	}
 	for _, candidate := range autoscale.SupportedMetrics() {
 		if candidate.Name == guess.measuredQuantity {
-			r.caveats = append(r.caveats, positionedMessage{name.pos, quantity.Quote(name.text) + " is no metric that is known here, and taken for " + candidate.Doc +
-				". Write what it is beside from, as in metric: " + candidate.Name + " (one of " + strings.Join(autoscale.SupportedMetricNames(), ", ") + ")"})
+			r.caveats = append(r.caveats, positionedMessage{name.pos, quantity.Quote(name.text) + " is not a recognized metric and is assumed to mean: " + candidate.Doc +
+				". Add what it measures next to from, such as metric: " + candidate.Name + " (one of " + strings.Join(autoscale.SupportedMetricNames(), ", ") + ")"})
 		}
 	}
 	return guess, true
@@ -91,14 +91,14 @@ func (r *parser) addMonitoringMetric(m *manifestImport, s monitoringMetric, name
 	case "lag_time":
 		text += " " + cmp.Or(s.timeUnit, "s")
 		if s.granularity == perPartition && aggregation != aggregateMax {
-			r.caveats = append(r.caveats, positionedMessage{name.pos, quantity.Quote(name.text) + " has a time for each partition, and what is added up or averaged is none. " +
-				"Here it is the time of the partition that is furthest behind, which other metrics tell, such as kafka_consumergroup_group_max_lag_seconds"})
+			r.caveats = append(r.caveats, positionedMessage{name.pos, quantity.Quote(name.text) + " is a time per partition, so its sum or average is not meaningful. The time of the worst partition is used instead, as " +
+				"reported by metrics such as kafka_consumergroup_group_max_lag_seconds"})
 		}
 	case "records_per_second":
 		text += "/s"
 	case "total_lag":
 		if strings.HasSuffix(normalizeMetricName(name.text), "lagmax") && aggregation == aggregateSum && !m.hasKey("metric") {
-			m.warnings = append(m.warnings, positionedMessage{name.pos, quantity.Quote(name.text) + " is taken for the lag of all partitions, as prometheus-adapter's own rules add them up; if yours takes the largest, write metric: max_lag beside from"})
+			m.warnings = append(m.warnings, positionedMessage{name.pos, quantity.Quote(name.text) + " is treated as the total lag, because prometheus-adapter's default rules sum it over partitions; if yours takes the maximum, add `metric: max_lag` next to from"})
 		}
 	}
 	if metric == "total_lag" && valueType != 0 {
@@ -135,7 +135,7 @@ func (r *parser) emitMetricKeys(m *manifestImport) {
 			r.errorf(n.pos, "%s", n.text)
 			continue
 		}
-		r.caveats = append(r.caveats, positionedMessage{n.pos, n.text + ". It is left out here, and an HPA takes the largest answer of all metrics"})
+		r.caveats = append(r.caveats, positionedMessage{n.pos, n.text + ". It is ignored, although an HPA would use the metric that requires the most replicas"})
 	}
 	if len(m.metrics) == 0 {
 		return

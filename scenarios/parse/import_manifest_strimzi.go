@@ -26,7 +26,7 @@ func (r *parser) importStrimziCluster(cluster *node, name string) {
 	}
 	kafka, duplicate := selectKafkaResource(found, name)
 	if duplicate != nil {
-		r.errorf(duplicate.pos, "from: the file has a second Kafka, and a cluster is one; save each in a file of its own, or name the clusters as it does: clusters: {%s: {from: …}}", duplicate.resourceName())
+		r.errorf(duplicate.pos, "from: the file contains more than one Kafka resource; save each in its own file, or select them by name: clusters: {%s: {from: …}}", duplicate.resourceName())
 		r.importFailed = true
 		return
 	}
@@ -35,7 +35,7 @@ func (r *parser) importStrimziCluster(cluster *node, name string) {
 	case kafka != nil:
 		m.translateKafkaResource(kafka)
 	case cluster.get("kafka") == nil && cluster.get("config") == nil:
-		m.warnings = append(m.warnings, positionedMessage{found[0].pos, "there is no Kafka beside these node pools, so the cluster has the newest version with Kafka's own defaults"})
+		m.warnings = append(m.warnings, positionedMessage{found[0].pos, "the file contains node pools but no Kafka resource, so the newest Kafka version and its defaults are simulated"})
 	}
 	pools, otherClusters := selectNodePools(found, kafka)
 	r.checkReplicaCounts(append(pools, kafka.getPath("spec", "kafka")))
@@ -53,10 +53,10 @@ func (r *parser) importStrimziCluster(cluster *node, name string) {
 	switch {
 	case merged.get("brokers") != nil:
 	case len(otherClusters) > 0:
-		r.errorf(kafka.pos, "from: no KafkaNodePool belongs to the Kafka %s by its label strimzi.io/cluster; they are of %s", kafka.resourceName(), strings.Join(otherClusters, ", "))
+		r.errorf(kafka.pos, "from: no KafkaNodePool has the label strimzi.io/cluster: %s; the pools belong to %s", kafka.resourceName(), strings.Join(otherClusters, ", "))
 		r.importFailed = true
 	default:
-		r.errorf(from.pos, "from: the file does not say how many brokers there are; add its KafkaNodePools, as `kubectl get kafka,kafkanodepools -o yaml` prints them, or write brokers: 3, say, beside from")
+		r.errorf(from.pos, "from: the file does not give the number of brokers; add its KafkaNodePools (`kubectl get kafka,kafkanodepools -o yaml`), or add the number next to from, such as `brokers: 3`")
 		r.importFailed = true
 	}
 	*cluster = *merged
@@ -125,13 +125,13 @@ func (r *parser) loadStrimziResources(from *node, kinds ...string) (found []*nod
 	if ok && len(found) == 0 {
 		suffix := ""
 		if len(others) > 0 {
-			suffix = ", but " + strings.Join(slices.Compact(others), ", ")
+			suffix = ", only " + strings.Join(slices.Compact(others), ", ")
 		}
-		r.errorf(from.pos, "from: %s has no %s%s", name, strings.Join(kinds, " and no "), suffix)
+		r.errorf(from.pos, "from: %s contains no %s%s", name, strings.Join(kinds, " or "), suffix)
 	}
 	for _, other := range others {
 		if i := slices.IndexFunc(kinds, func(kind string) bool { return strings.EqualFold("a "+kind, other) }); i >= 0 {
-			r.caveats = append(r.caveats, positionedMessage{from.pos, fmt.Sprintf("%s: %s is left out, as Kubernetes has no such kind; it is written %s", name, other, kinds[i])})
+			r.caveats = append(r.caveats, positionedMessage{from.pos, fmt.Sprintf("%s: %s is ignored because Kubernetes has no such kind; did you mean %s?", name, other, kinds[i])})
 		}
 	}
 	r.importFailed = r.importFailed || len(found) == 0
@@ -259,7 +259,7 @@ func (n *node) zooKeeperReplicas() *node {
 // warnAboutEphemeralStorage warns, at most once, that a simulated broker keeps its logs across a
 // restart even if the manifest gives it ephemeral storage.
 func (m *manifestImport) warnAboutEphemeralStorage(n *node) {
-	const lost = "ephemeral storage is lost when Strimzi restarts a broker, which keeps its logs here; a fault of kind disk_loss takes them"
+	const lost = "ephemeral storage is lost when Strimzi restarts a broker, but simulated brokers keep their logs; use a disk_loss fault to simulate the loss"
 	if n != nil && n.isEphemeralStorage() && !slices.ContainsFunc(m.warnings, func(n positionedMessage) bool { return n.text == lost }) {
 		m.warnings = append(m.warnings, positionedMessage{n.pos, lost})
 	}
@@ -370,7 +370,7 @@ func (m *manifestImport) translateNodePools(manifests []*node, kafka *node) {
 	switch dedicated := slices.ContainsFunc(pools, func(p strimziNodePool) bool { return p.isController && !p.isBroker }); {
 	case dedicated:
 		if combinedCount > 0 {
-			m.warnings = append(m.warnings, positionedMessage{pools[0].pos, "some controllers are brokers too, and others are not; all are simulated as nodes of their own"})
+			m.warnings = append(m.warnings, positionedMessage{pools[0].pos, "only some controllers are also brokers; all of them are simulated as dedicated controllers"})
 		}
 		m.setNodesOfRole("controllers", pools, func(p strimziNodePool) bool { return p.isController })
 	case combinedCount > 0:
@@ -387,7 +387,7 @@ func (m *manifestImport) setRackCount(pools []strimziNodePool, rack *node) {
 	case i >= 0:
 		m.setKey("racks", pools[i].minZoneCount)
 	case rack != nil && m.scenarioNode.get("racks") == nil:
-		m.warnings = append(m.warnings, positionedMessage{rack.pos, "the brokers stand in several zones, and no pool says in which; write racks: 3, say, beside from"})
+		m.warnings = append(m.warnings, positionedMessage{rack.pos, "the manifest is rack-aware but does not list its zones; add their number next to from, such as `racks: 3`"})
 	}
 	for i := range pools {
 		pools[i].racks = nil
@@ -466,7 +466,7 @@ func (r *parser) reportUnmodelledKeys(m *manifestImport, from *node) {
 	}
 	pos := from.pos
 	pos.importedFrom = from.text
-	const prefix = "not modelled, and left out: "
+	const prefix = "not modelled and ignored: "
 	for _, name := range unknown {
 		i := slices.IndexFunc(r.caveats, func(n positionedMessage) bool { return n.pos == pos && strings.HasPrefix(n.text, prefix) })
 		if i < 0 {

@@ -86,7 +86,7 @@ func TestImportsSeveralKafkaResourcesFromOneFile(t *testing.T) {
 		t.Errorf("%+v", s)
 	}
 	_, problems = parseWithFiles(scenarioWithCluster("{from: x}"), files)
-	if len(problems) != 1 || !strings.Contains(problems[0].Message, "or name the clusters as it does: clusters: {lab: {from: …}}") {
+	if len(problems) != 1 || !strings.Contains(problems[0].Message, "or select them by name: clusters: {lab: {from: …}}") {
 		t.Errorf("%v", problems)
 	}
 }

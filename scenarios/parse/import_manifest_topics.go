@@ -27,6 +27,9 @@ func (r *parser) importResourceList(root *node, noun, kind string, translate fun
 			items = append(items, item)
 			continue
 		}
+		if noun == "topic" {
+			item.renameReplicasKey()
+		}
 		found, _ := r.loadStrimziResources(from, kind)
 		for _, resource := range r.filterByCluster(found, r.kafkaResourceOf(root, item), from, noun) {
 			m := &manifestImport{scenarioNode: item}
@@ -87,7 +90,7 @@ func (r *parser) filterByCluster(topics []*node, kafka, from *node, noun string)
 	pos.importedFrom = from.text
 	if kafka == nil || kafka.resourceName() == "" {
 		if len(clusters) > 1 {
-			r.caveats = append(r.caveats, positionedMessage{pos, fmt.Sprintf("the %ss are of several clusters (%s), and all are simulated in one; keep those of one, or write cluster: {from: …} with its Kafka", noun, strings.Join(clusters[:min(len(clusters), 5)], ", "))})
+			r.caveats = append(r.caveats, positionedMessage{pos, fmt.Sprintf("the %ss belong to several clusters (%s) but are all simulated in one; keep only one cluster's resources, or import its Kafka resource with cluster: {from: …}", noun, strings.Join(clusters[:min(len(clusters), 5)], ", "))})
 		}
 		return topics
 	}
@@ -104,13 +107,13 @@ func (r *parser) filterByCluster(topics []*node, kafka, from *node, noun string)
 	}
 	if !slices.ContainsFunc(topics, belongs) {
 		if len(topics) > 0 {
-			r.caveats = append(r.caveats, positionedMessage{pos, fmt.Sprintf("the %ss are of the cluster %s, and are simulated in %s", noun, strings.Join(clusters[:min(len(clusters), 5)], ", "), kafka.resourceName())})
+			r.caveats = append(r.caveats, positionedMessage{pos, fmt.Sprintf("the %ss belong to the cluster %s but are simulated in %s", noun, strings.Join(clusters[:min(len(clusters), 5)], ", "), kafka.resourceName())})
 		}
 		return topics
 	}
 	selected := slices.DeleteFunc(slices.Clone(topics), func(topic *node) bool { return !belongs(topic) })
 	if others := len(topics) - len(selected); others > 0 {
-		r.minorWarnings = append(r.minorWarnings, positionedMessage{pos, fmt.Sprintf("left out: %s of other clusters than %s", quantity.FormatCount(others, noun), kafka.resourceName())})
+		r.minorWarnings = append(r.minorWarnings, positionedMessage{pos, fmt.Sprintf("ignored %s outside the cluster %s", quantity.FormatCount(others, noun), kafka.resourceName())})
 	}
 	return selected
 }

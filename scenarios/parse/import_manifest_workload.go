@@ -53,7 +53,7 @@ func (r *parser) sumContainerCPU(m *manifestImport, workload *node) {
 			request = limit
 		}
 		if request == 0 {
-			r.caveats = append(r.caveats, positionedMessage{c.pos, "this container has no cpu request: Kubernetes does not scale by cpu until it has one, and here the group is scaled all the same"})
+			r.caveats = append(r.caveats, positionedMessage{c.pos, "this container has no CPU request, so Kubernetes cannot scale it on CPU; the simulation scales it anyway"})
 			return
 		}
 		requests, limits, bounded = requests+request, limits+limit, bounded && limit > 0

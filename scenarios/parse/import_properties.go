@@ -32,7 +32,7 @@ func EachProperty(source []byte, visit func(name, value string, line int)) error
 // appears twice, the last value wins.
 func readProperties(source []byte) ([]property, error) {
 	if len(source) > yamltree.MaxSourceBytes {
-		return nil, fmt.Errorf("%d bytes; a file of settings has at most 1 MiB", len(source))
+		return nil, fmt.Errorf("%d bytes; the maximum for a settings file is 1 MiB", len(source))
 	}
 	var all []property
 	lines := strings.Split(timeseries.DecodeText(source), "\n")
@@ -55,7 +55,7 @@ func readProperties(source []byte) ([]property, error) {
 		}
 		all = slices.DeleteFunc(all, func(before property) bool { return before.name == p.name })
 		if all = append(all, p); len(all) > maxSettings {
-			return nil, fmt.Errorf("line %d: more than %d settings; a broker of Kafka has fewer", line, maxSettings)
+			return nil, fmt.Errorf("line %d: too many settings; the maximum is %d", line, maxSettings)
 		}
 	}
 	return all, nil

@@ -21,7 +21,7 @@ const maxProperties = 2_000
 // problem and returns false.
 func (r *parser) loadProperties(name string, source []byte, pos position) (all []property, ok bool) {
 	if len(source) > yamltree.MaxSourceBytes {
-		r.errorf(pos, "file: %s, %d bytes; a file of settings has at most 1 MiB", name, len(source))
+		r.errorf(pos, "file: %s has %d bytes; the maximum for a settings file is 1 MiB", name, len(source))
 		return nil, false
 	}
 	text := timeseries.DecodeText(source)
@@ -39,7 +39,7 @@ func (r *parser) loadProperties(name string, source []byte, pos position) (all [
 			return slices.ContainsFunc(found, func(p property) bool { return p.name == before.name })
 		})
 		if all = append(all, found...); len(all) > maxProperties {
-			r.errorf(pos, "file: %s has more than %s settings; an application has fewer", name, quantity.FormatInt(maxProperties))
+			r.errorf(pos, "file: %s has too many settings; the maximum is %s", name, quantity.FormatInt(maxProperties))
 			return nil, false
 		}
 	}
@@ -49,7 +49,7 @@ func (r *parser) loadProperties(name string, source []byte, pos position) (all [
 	all, skippedProfiles := selectProductionProfile(all)
 	if len(skippedProfiles) > 0 {
 		pos.importedFrom = name
-		r.minorWarnings = append(r.minorWarnings, positionedMessage{pos, "what the file says for other profiles than production's is left out: " + strings.Join(skippedProfiles, ", ")})
+		r.minorWarnings = append(r.minorWarnings, positionedMessage{pos, "settings for profiles other than production are ignored: " + strings.Join(skippedProfiles, ", ")})
 	}
 	return all, true
 }

@@ -19,15 +19,29 @@ import (
 // configDecoder decodes a config: map of Kafka settings.
 func configDecoder(dst *yamlValue[[]scenario.Setting]) decoder {
 	f := settingsDecoder(dst)
-	baseSchema := f.schema
+	baseSchema, decode := f.schema, f.decode
+	f.decode = func(r *parser, label string, n *node) {
+		if n.kind == scalarNode && isSettingsFileName(n.text) {
+			dst.node = n
+			r.errorf(n.pos, "%s: %s looks like a file name; to read the settings from a file, write %s: {file: %s}", label, quantity.Quote(n.text), label, formatYAMLScalar(n.text, false))
+			return
+		}
+		decode(r, label, n)
+	}
 	f.schema = func() *jsonSchema {
 		s := baseSchema()
 		file := stringDecoder(new(yamlValue[string])).schema()
-		file.Description = "a file with the settings, as applications and brokers have them; those beside it come first"
+		file.Description = "an application or broker configuration file; settings next to file override it"
 		s.Properties = map[string]*jsonSchema{"file": file}
 		return s
 	}
 	return f
+}
+
+// isSettingsFileName reports whether text is more likely the name of a file than a setting, such as
+// linger.ms=5.
+func isSettingsFileName(text string) bool {
+	return strings.ContainsAny(text, "./") && !strings.ContainsAny(text, "=:")
 }
 
 // preprocessSettings imports and filters all config: maps of a scenario.
@@ -43,6 +57,7 @@ func (r *parser) preprocessSettings(root *node) {
 	}
 	r.importTopicsAndUsers(root)
 	forEachListEntry(root.get("topics"), func(topic *node, name string) {
+		topic.renameReplicasKey()
 		r.preprocessConfig(topics, topic, name)
 		r.applyCleanupPolicy(name, topic.get("config"))
 		if i := slices.IndexFunc(clusters, func(c mapEntry) bool { return c.key == "" || topic.get("cluster").hasText(c.key) }); i >= 0 {
@@ -175,7 +190,7 @@ func (r *parser) applyFrameworkDefaults(group *node) {
 	}
 	selected := frameworkByName(key.text)
 	if group.get("client").hasText("franz-go") {
-		r.errorf(key.pos, "framework: %s has clients of Java; remove client: franz-go", key.text)
+		r.errorf(key.pos, "framework: %s uses the Java client; remove client: franz-go", key.text)
 		return
 	}
 	config := group.get("config")
@@ -213,7 +228,7 @@ func (r *parser) readReferencedFile(key string, from *node) (name string, source
 	case !fileName.valid:
 		return "", nil, false
 	case r.readFile == nil:
-		r.errorf(from.pos, "%s: %s cannot be read where the scenario has no place of its own; write here what it says", key, quantity.Quote(fileName.val))
+		r.errorf(from.pos, "%s: cannot read %s, because the scenario was not loaded from a file; put its contents in the scenario", key, quantity.Quote(fileName.val))
 		return "", nil, false
 	}
 	source, err := r.readFile(fileName.val)
@@ -221,6 +236,14 @@ func (r *parser) readReferencedFile(key string, from *node) (name string, source
 		r.errorf(from.pos, "%s: %v", key, err)
 	}
 	return fileName.val, source, err == nil
+}
+
+// renameReplicasKey renames a topic's replicas key to replication_factor, so that a default or a
+// manifest does not add that key a second time.
+func (n *node) renameReplicasKey() {
+	if i := slices.IndexFunc(n.entries, func(e mapEntry) bool { return e.key == "replicas" }); i >= 0 && n.get("replication_factor") == nil {
+		n.entries[i].key = "replication_factor"
+	}
 }
 
 // applyPartitionAndReplicaDefaults fills in a topic's missing partition count and replication factor from the
@@ -258,7 +281,7 @@ func (r *parser) applyCleanupPolicy(name string, config *node) {
 		case "delete":
 			keepForever = false
 		default:
-			r.errorf(policy.pos, "cleanup.policy: %s is not a value of it; it must be delete, compact, or both with a comma", quantity.Quote(policy.text))
+			r.errorf(policy.pos, "cleanup.policy: %s is not a valid value; use delete, compact or compact,delete", quantity.Quote(policy.text))
 			return
 		}
 	}
@@ -289,7 +312,7 @@ func (r *parser) deriveConsumerGroupKeys(group *node) {
 	case strings.EqualFold(groupProtocol.text, "consumer") && protocol == nil:
 		add("protocol", "consumer", groupProtocol.pos)
 	case strings.EqualFold(groupProtocol.text, "consumer") != protocol.hasText("consumer"):
-		r.errorf(groupProtocol.pos, "group.protocol is %s, and protocol: says %s; write group.protocol: classic for eager and cooperative", quantity.Quote(groupProtocol.text), quantity.Quote(protocol.text))
+		r.errorf(groupProtocol.pos, "group.protocol is %s, but protocol is %s; use group.protocol: classic with eager and cooperative, or remove one of the two", quantity.Quote(groupProtocol.text), quantity.Quote(protocol.text))
 	}
 	if strategy := config.get("partition.assignment.strategy"); strategy != nil && group.get("protocol") == nil {
 		switch _, eager, err := kafkaconfig.ParseAssignors(strategy.text); {
@@ -303,7 +326,7 @@ func (r *parser) deriveConsumerGroupKeys(group *node) {
 	switch guarantee := config.get("processing.guarantee"); {
 	case guarantee == nil || group.get("delivery") != nil || strings.EqualFold(guarantee.text, "at_least_once"):
 	case group.get("forward") == nil:
-		r.addCaveat(guarantee.pos, "processing.guarantee: exactly once is a promise about what a group writes, and the scenario does not say where; add forward: TOPIC, else at_least_once is simulated")
+		r.addCaveat(guarantee.pos, "processing.guarantee: exactly-once processing needs an output topic, so at_least_once is simulated; add forward: TOPIC")
 	default:
 		add("delivery", "exactly_once", guarantee.pos)
 	}
@@ -314,7 +337,7 @@ func (r *parser) deriveConsumerGroupKeys(group *node) {
 	case commit == nil:
 		add("commit", "after_each_poll", autoCommit.pos)
 	case commit.hasText("after_processing") && autoCommit.pos.importedFrom == "": // Report the conflict only if enable.auto.commit is not from an imported file.
-		r.errorf(autoCommit.pos, "enable.auto.commit is false, and commit: after_processing is what members do where it is true; write commit: after_each_poll, or keep one")
+		r.errorf(autoCommit.pos, "enable.auto.commit is false, but commit: after_processing means auto-commit; use commit: after_each_poll, or remove one of the two")
 	}
 	config.deleteKeys("group.protocol", "enable.auto.commit", "processing.guarantee")
 }

@@ -49,7 +49,7 @@ func (s *settingsImporter) applyConcurrency(group *node, h settingMatch, stored 
 	case group.get(membersKey) != nil:
 		if perPod > 1 {
 			s.addCaveat(s.positionOf(h.property),
-				"%s does not multiply the members of group %s, which counts consumers; if members counts pods, add concurrency: %d beside it", h.name, name, perPod)
+				"%s is not applied to group %s, because members already counts consumers; if members counts pods, add concurrency: %d next to it", h.name, name, perPod)
 		}
 	case valid && replicas > 0 && replicas <= maxClients/perPod:
 		s.addConsumerGroupKey(group, h)
@@ -58,7 +58,7 @@ func (s *settingsImporter) applyConcurrency(group *node, h settingMatch, stored 
 	default:
 		s.applyMemberCount(group, h)
 		s.minorWarnings = append(s.minorWarnings, positionedMessage{s.positionOf(h.property), fmt.Sprintf(
-			"group %s has %s, as one process has by this file; write members: where there are several processes", name, quantity.FormatCount(perPod, "member"))})
+			"group %s is simulated with %s, which is one process according to this file; set members if you run several processes", name, quantity.FormatCount(perPod, "member"))})
 	}
 }
 

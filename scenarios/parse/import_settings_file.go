@@ -147,16 +147,16 @@ func (s *settingsImporter) reportFileIssues(file *classifiedProperties, unrecogn
 		s.addCaveat(s.positionOf(property{}), "the file is empty; Kafka's defaults are simulated")
 	case framework == "" && len(s.file.properties) > 0 && file.knownPropertyCount+file.kafkaLikeCustomCount == 0 && !hasOtherFindings:
 		if slices.ContainsFunc(unrecognized, mentionsKafka) {
-			s.addCaveat(s.positionOf(property{}), "nothing in the file is a setting of a %s; Kafka's defaults are simulated", s.owner.scope)
+			s.addCaveat(s.positionOf(property{}), "the file contains no %s settings; Kafka's defaults are simulated", s.owner.scope)
 			return
 		}
-		known := "those of Spring, Quarkus, Micronaut, Connect and Streams"
+		known := "the names used by Spring, Quarkus, Micronaut, Connect or Streams"
 		if s.owner.scope == kafkaconfig.BrokerScope {
-			known = "the variables of a broker's container"
+			known = "the environment variables of a broker container"
 		}
-		s.errorf(s.pos, "file: nothing in %s is a setting of a %s; it may have Kafka's own names, or %s", s.file.name, s.owner.scope, known)
+		s.errorf(s.pos, "file: %s contains no %s settings; use Kafka's setting names or %s", s.file.name, s.owner.scope, known)
 	case len(unrecognized) > 0 && (framework != "" || file.knownPropertyCount >= len(unrecognized)): // Report unknown names only if the file is mostly about Kafka or uses a framework.
-		s.addCaveat(s.positionOf(property{}), "left out, as %s does not know them: %s", cmp.Or(framework, "Kafka 4.3"), strings.Join(unrecognized, ", "))
+		s.addCaveat(s.positionOf(property{}), "ignored settings that %s does not recognize: %s", cmp.Or(framework, "Kafka 4.3"), strings.Join(unrecognized, ", "))
 	}
 }
 
@@ -172,14 +172,14 @@ func (s *settingsImporter) reportUnknownNames(file *classifiedProperties, unknow
 		switch {
 		case misplaced && !isModelled: // Do not warn, because the setting would have no effect even under its correct name.
 		case misplaced && h.kafkaName != "":
-			s.addCaveat(s.positionOf(h.property), "%s has no effect in %s; %s has", h.name, file.framework.name, suggestion)
+			s.addCaveat(s.positionOf(h.property), "%s has no effect in %s; use %s instead", h.name, file.framework.name, suggestion)
 		case isError && h.kafkaName == "" && (isModelled || file.knownPropertyCount >= len(unknown)):
 			h.kafkaName = h.wildcardText
 			misspelled = append(misspelled, h)
 		case isError && suggestion != "" && h.kafkaName != "":
-			s.errorf(s.positionOf(h.property), "%s is not known; the nearest known is %s", h.name, suggestion)
+			s.errorf(s.positionOf(h.property), "unknown setting %s; did you mean %s?", h.name, suggestion)
 		case suggestion != "" && isModelled:
-			s.addCaveat(s.positionOf(h.property), "%s is not known, and left out; the nearest known is %s", h.name, suggestion)
+			s.addCaveat(s.positionOf(h.property), "unknown setting %s is ignored; did you mean %s?", h.name, suggestion)
 		default:
 			unrecognized = append(unrecognized, h.name)
 		}
@@ -210,7 +210,7 @@ func (s *settingsImporter) validateSetting(h *settingMatch) bool {
 	}
 	if s.expandPlaceholders(h); s.shouldDowngradeErrorToWarning(*h) && h.kafkaName != membersKey && h.kafkaName != concurrencyKey {
 		if message := s.filter.validationError(h.kafkaName, h.value); message != "" {
-			s.addCaveat(s.positionOf(h.property), "left out: %s", message)
+			s.addCaveat(s.positionOf(h.property), "ignored: %s", message)
 			return false
 		}
 	}
@@ -232,7 +232,7 @@ func (s *settingsImporter) isOverriddenByProtocol(h settingMatch, protocol *node
 		return !unusable
 	case "session.timeout.ms", "heartbeat.interval.ms":
 		if protocol.hasText("consumer") {
-			s.addCaveat(s.positionOf(h.property), "%s is the broker's in the consumer protocol, and left out", h.kafkaName)
+			s.addCaveat(s.positionOf(h.property), "%s is ignored, because the broker controls it in the consumer protocol", h.kafkaName)
 			return true
 		}
 	}
@@ -261,7 +261,7 @@ func (s *settingsImporter) expandPlaceholders(h *settingMatch) {
 		h.value = strings.Replace(h.value, parts[0], strings.Trim(parts[2], "`"), 1)
 	}
 	if guessed && slices.Contains(s.filter.modelledSettings, h.kafkaName) {
-		s.addCaveat(s.positionOf(h.property), "%s is %s, and %s is simulated; write %s beside file if the environment says something else", h.kafkaName, written, h.value, h.kafkaName)
+		s.addCaveat(s.positionOf(h.property), "%s is %s, so %s is simulated; if your environment sets another value, add %s next to file", h.kafkaName, written, h.value, h.kafkaName)
 	}
 }
 
@@ -271,19 +271,19 @@ func (s *settingsImporter) warnAboutAmbiguities(extracted *clientSettings, setti
 	kind := s.owner.scope.String()
 	for _, h := range settings {
 		if h.line == 0 && h.name != "" {
-			s.addCaveat(s.positionOf(h.property), "the file does not say %s. %s; %s is simulated, and %s beside file comes first", h.kafkaName, h.name, h.value, h.kafkaName)
+			s.addCaveat(s.positionOf(h.property), "the file does not set %s. %s; %s is simulated. To override it, add %s next to file", h.kafkaName, h.name, h.value, h.kafkaName)
 		}
 	}
 	if len(extracted.ambiguousChannels) > 0 {
-		s.addCaveat(s.positionOf(property{}), "the file has settings of several %ss, which differ: %s. Those of %s are simulated; to choose, call the %s in the scenario like one of them, or like its topic",
+		s.addCaveat(s.positionOf(property{}), "the file configures several %ss differently: %s. The settings of %s are simulated; to choose another, name the %s in the scenario after it or its topic",
 			kind, strings.Join(extracted.ambiguousChannels, ", "), extracted.ambiguousChannels[0], kind)
 	}
 	for _, h := range extracted.conflictingProperties {
-		s.addCaveat(s.positionOf(h.property), "%s stands in the file with several values; %s is simulated, unless %s stands beside file", h.name, h.value, h.kafkaName)
+		s.addCaveat(s.positionOf(h.property), "%s has several values in the file, and %s is simulated; to choose another, add %s next to file", h.name, h.value, h.kafkaName)
 	}
 	for i, h := range extracted.ambiguousProperties {
 		if !slices.ContainsFunc(extracted.ambiguousProperties[:i], func(before settingMatch) bool { return before.kafkaName == h.kafkaName }) {
-			s.addCaveat(s.positionOf(h.property), "%s may be this %s's %s, and is left out; write %s: %s beside file if it is", h.name, kind, h.kafkaName, h.kafkaName, h.value)
+			s.addCaveat(s.positionOf(h.property), "%s is ignored, but it may be this %s's %s; if so, add %s: %s next to file", h.name, kind, h.kafkaName, h.kafkaName, h.value)
 		}
 	}
 }

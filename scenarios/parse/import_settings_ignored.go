@@ -59,7 +59,7 @@ func (f settingFilter) classifyUnusableValue(name, value string) (c kafkaconfig.
 		return c, false
 	}
 	if strings.Contains(value, "${") {
-		return kafkaconfig.SettingClassification{Status: kafkaconfig.NotModelled, Reason: "The value of the placeholder is not known, so the simulation ignores the setting"}, true
+		return kafkaconfig.SettingClassification{Status: kafkaconfig.NotModelled, Reason: "The placeholder's value is unknown, so the simulation ignores the setting"}, true
 	}
 	want := kafkaconfig.UnmetValueRequirement(valueType, value)
 	c = kafkaconfig.InvalidValueClassification(want)

@@ -140,7 +140,7 @@ func TestReadPropertiesHandlesEncodingsAndEscapes(t *testing.T) {
 	}
 	twice, err := readProperties([]byte("acks=0\nlinger.ms=1\nacks=all"))
 	if err != nil || !slices.Equal(twice, []property{{"linger.ms", "1", 2}, {"acks", "all", 3}}) {
-		t.Errorf("of a setting that is there twice Kafka takes the last: %+v, %v", twice, err)
+		t.Errorf("of a setting that appears twice Kafka takes the last: %+v, %v", twice, err)
 	}
 	if got := formatProperties(map[string]string{"b": `c:\d`, "a": "1\n2"}); got != "a=1\\n2\nb=c:\\\\d\n" {
 		t.Errorf("written as %q", got)
@@ -216,12 +216,12 @@ func scenarioWithClusterConfig(config string) string {
 func TestReportsErrorsInSettingsFiles(t *testing.T) {
 	t.Parallel()
 	for file, want := range map[string]string{
-		"\nmin.insync.replicas=two": `test.yaml:3:26: server.properties:2: min.insync.replicas: "two" is not a whole number; Kafka takes plain numbers without units here`,
-		"min.insync.replica=2":      `server.properties:1: unknown setting "min.insync.replica"; the nearest known is min.insync.replicas`,
-		"linger.ms=5":               "server.properties:1: linger.ms is a producer setting; it belongs in a producer's config",
-		"compression.type=zstd": "server.properties:1: compression.type is not modelled: brokers compress every batch again, " +
-			"which costs them time and changes the size of what they store; write compression.type: producer to go on without",
-		repeatLine(10_000, "a%d=1\n"): "file: server.properties, line 501: more than 500 settings",
+		"\nmin.insync.replicas=two": `test.yaml:3:26: server.properties:2: min.insync.replicas: "two" is not a whole number; Kafka requires a plain number without a unit`,
+		"min.insync.replica=2":      `server.properties:1: unknown setting "min.insync.replica"; did you mean min.insync.replicas?`,
+		"linger.ms=5":               "server.properties:1: linger.ms is a producer setting; move it to a producer's config",
+		"compression.type=zstd": "server.properties:1: compression.type is not modelled: brokers recompress every batch, " +
+			"which costs CPU time and changes the stored size; write compression.type: producer to simulate without it",
+		repeatLine(10_000, "a%d=1\n"): "file: server.properties, line 501: too many settings; the maximum is 500",
 	} {
 		_, problems := parseWithFiles(scenarioWithClusterConfig("file: server.properties"), map[string]string{"server.properties": file})
 		if len(problems) != 1 || !strings.Contains(problems[0].Error(), want) {
@@ -237,7 +237,7 @@ func TestReportsErrorsInSettingsFiles(t *testing.T) {
 	if _, problems := parseWithFiles(scenarioWithClusterConfig("file: other.properties"), nil); len(problems) != 1 || !strings.Contains(problems[0].Message, "file: there is no other.properties") {
 		t.Errorf("a file that is not there: %v", problems)
 	}
-	if _, problems := Scenario("stdin", []byte(scenarioWithClusterConfig("file: x")), Options{}); len(problems) != 1 || !strings.Contains(problems[0].Message, "cannot be read where the scenario has no place of its own") {
+	if _, problems := Scenario("stdin", []byte(scenarioWithClusterConfig("file: x")), Options{}); len(problems) != 1 || !strings.Contains(problems[0].Message, "because the scenario was not loaded from a file") {
 		t.Errorf("a scenario without a place: %v", problems)
 	}
 }
@@ -273,7 +273,7 @@ func TestLibrdkafkaSettingSuggestsKafkaName(t *testing.T) {
 	t.Parallel()
 	const pasted = "request.required.acks: all, socket.keepalive.enable: true, log.connection.close: false"
 	_, problems := Scenario("test.yaml", []byte(strings.Replace(smallScenario, "rate: 10/s,", "rate: 10/s, config: {"+pasted+"},", 1)), Options{})
-	checkSingleProblem(t, problems, "librdkafka's request.required.acks is Kafka's acks")
+	checkSingleProblem(t, problems, "librdkafka's request.required.acks is called acks in the Java client")
 }
 
 // A group's protocol and commit mode are derived from its settings, unless the scenario sets those
@@ -300,9 +300,9 @@ func TestGroupProtocolAndCommitModeFollowKafkaSettings(t *testing.T) {
 		t.Errorf("a group's own protocol does not come before that of a file: %v", problems)
 	}
 	for keys, want := range map[string]string{
-		"protocol: eager, config: {partition.assignment.strategy: cooperative-sticky}": "makes the group cooperative, and its protocol is eager",
-		"protocol: eager, config: {group.protocol: consumer}":                          `group.protocol is "consumer", and protocol: says "eager"; write group.protocol: classic`,
-		"commit: after_processing, config: {enable.auto.commit: false}":                "enable.auto.commit is false, and commit: after_processing is what members do where it is true",
+		"protocol: eager, config: {partition.assignment.strategy: cooperative-sticky}": "selects cooperative rebalancing, but the group has protocol: eager",
+		"protocol: eager, config: {group.protocol: consumer}":                          `group.protocol is "consumer", but protocol is "eager"; use group.protocol: classic`,
+		"commit: after_processing, config: {enable.auto.commit: false}":                "enable.auto.commit is false, but commit: after_processing means auto-commit",
 	} {
 		_, problems := Scenario("test.yaml", []byte(strings.Replace(smallScenario, "members: 2,", "members: 2, "+keys+",", 1)), Options{})
 		if len(problems) != 1 || !strings.Contains(problems[0].Message, want) {

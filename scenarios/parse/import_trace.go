@@ -29,7 +29,7 @@ type rateTrace struct {
 // earlier times. meanRecordSize converts rates in bytes.
 func parseTrace(source []byte, column string, meanRecordSize unit.Bytes) (*rateTrace, error) {
 	if len(source) > maxTraceFileBytes {
-		return nil, fmt.Errorf("%d bytes; a trace has at most %d", len(source), maxTraceFileBytes)
+		return nil, fmt.Errorf("%d bytes; the maximum for a trace is %d", len(source), maxTraceFileBytes)
 	}
 	t, err := timeseries.Read(source)
 	if err != nil {
@@ -37,7 +37,7 @@ func parseTrace(source []byte, column string, meanRecordSize unit.Bytes) (*rateT
 	}
 	times := t.Times()
 	if times.At[0] != 0 {
-		return nil, fmt.Errorf("%s: the first point is at %s; it must be at 0, so that there is a rate from the start", t.LocationInFile(0), quantity.FormatDuration(times.At[0]))
+		return nil, fmt.Errorf("%s: the first point is at %s; it must be at 0, so that the rate is defined from the start", t.LocationInFile(0), quantity.FormatDuration(times.At[0]))
 	}
 	m, rates, err := t.SumMatchingColumns(column)
 	if err != nil {
@@ -55,9 +55,9 @@ func parseTrace(source []byte, column string, meanRecordSize unit.Bytes) (*rateT
 		case math.IsNaN(rate):
 			continue
 		case !(rate >= 0 && rate <= quantity.MaxRatePerSecond):
-			err = fmt.Errorf("a rate of %g/s; write one from 0 to 1G/s", rate)
+			err = fmt.Errorf("the rate %g/s is out of range; it must be from 0 to 1G/s", rate)
 		case len(f.points) == maxTracePoints:
-			err = fmt.Errorf("more than %d points; leave some out", maxTracePoints)
+			err = fmt.Errorf("more than %d points; remove some", maxTracePoints)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", t.LocationInFile(i), err)
@@ -65,7 +65,7 @@ func parseTrace(source []byte, column string, meanRecordSize unit.Bytes) (*rateT
 		f.points = append(f.points, scenario.RatePoint{At: times.At[i], Rate: unit.Rate(rate)})
 	}
 	if len(f.points) == 0 {
-		return nil, errors.New("no rate in it; write a line for each time, as in 60,100 for 100 records a second after a minute")
+		return nil, errors.New("it contains no rates; put a time and a rate on each line, such as 60,100 for 100 records per second after one minute")
 	}
 	f.fillGaps(times.At)
 	return f, nil
@@ -76,7 +76,7 @@ func parseTrace(source []byte, column string, meanRecordSize unit.Bytes) (*rateT
 func (f *rateTrace) applyColumnUnit(m timeseries.HeadingInfo, rates []float64, meanRecordSize unit.Bytes) error {
 	switch {
 	case m.Unit == timeseries.Seconds:
-		return errors.New("a column of times and none of rates; say which one has the rate, as in column: messages/s")
+		return errors.New("the column contains times, not rates; select the rate column, such as column: messages/s")
 	case m.Unit == timeseries.Bytes && meanRecordSize == 0:
 		return errAlreadyReported
 	case m.Unit == timeseries.Bytes:
@@ -86,7 +86,7 @@ func (f *rateTrace) applyColumnUnit(m timeseries.HeadingInfo, rates []float64, m
 		}
 	}
 	if m.Quantity > timeseries.EgressTraffic {
-		f.caveats = append(f.caveats, "its only column is no traffic by its heading, and is taken as records a second")
+		f.caveats = append(f.caveats, "the heading of its only column does not look like traffic, but the values are read as records per second")
 	}
 	if m.Note != "" {
 		f.notes = append(f.notes, m.Note)
@@ -108,7 +108,7 @@ func (f *rateTrace) fillGaps(times []time.Duration) {
 		f.medianInterval = steps[(len(steps)-1)/2]
 	}
 	if first := f.points[0]; first.At > 0 {
-		f.notes = append(f.notes, fmt.Sprintf("no rate before %s; the first one, %.4g/s, holds until then", quantity.FormatDuration(first.At), float64(first.Rate)))
+		f.notes = append(f.notes, fmt.Sprintf("no data before %s; the first rate, %.4g/s, is used until then", quantity.FormatDuration(first.At), float64(first.Rate)))
 		f.points = slices.Insert(f.points, 0, scenario.RatePoint{Rate: first.Rate})
 	}
 	const (
@@ -118,7 +118,7 @@ func (f *rateTrace) fillGaps(times []time.Duration) {
 	for i := 2; i < len(f.points) && len(times) >= minRows; i++ {
 		from, to := f.points[i-1].At, f.points[i].At
 		if gap := to - from; gap > minGapRows*f.medianInterval && gap > times[len(times)-1]/20 {
-			f.notes = append(f.notes, fmt.Sprintf("no rate from %s to %s; a straight line takes its place", quantity.FormatDuration(from), quantity.FormatDuration(to)))
+			f.notes = append(f.notes, fmt.Sprintf("no data from %s to %s; the gap is interpolated linearly", quantity.FormatDuration(from), quantity.FormatDuration(to)))
 		}
 	}
 }
@@ -134,9 +134,9 @@ func (f *rateTrace) caveatsIfTraceEndsEarly(run time.Duration) []string {
 	if len(f.points) == 1 || last.At+2*f.medianInterval >= run || last.At > run*9/10 {
 		return nil
 	}
-	text := fmt.Sprintf("it ends after %s, and the run takes %s; its last rate, %.4g/s, holds from then on", quantity.FormatDuration(last.At), quantity.FormatDuration(run), float64(last.Rate))
+	text := fmt.Sprintf("the data ends after %s, but the run lasts %s; the last rate, %.4g/s, is used for the rest", quantity.FormatDuration(last.At), quantity.FormatDuration(run), float64(last.Rate))
 	if f.startTime == "" {
-		text += `. If its times are no seconds, write their unit into their heading, as in "minutes"`
+		text += `. If the times are not in seconds, put their unit in the column heading, such as "minutes"`
 	}
 	return []string{text}
 }

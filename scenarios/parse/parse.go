@@ -42,7 +42,7 @@ func Scenario(name string, source []byte, o Options) (*scenario.Spec, []scenario
 	}
 	if root.kind != mapNode {
 		if root.kind == emptyNode {
-			r.errorf(root.pos, "the file is empty; a scenario has at least scenario, duration, cluster and topics, and `kafkasim init` writes one to begin with")
+			r.errorf(root.pos, "the file is empty; a scenario needs at least the keys scenario, duration, cluster and topics. Run `kafkasim init` to create one")
 			return nil, r.sortedProblems()
 		}
 		r.errorf(root.pos, "the scenario is %s; it must be a map with the keys %s", root.describe(), scenarioSchema(&rawScenario{}).joinedKeyNames())

@@ -242,7 +242,7 @@ func TestProblemListIsTruncated(t *testing.T) {
 	t.Parallel()
 	source := smallScenario + "faults:\n" + strings.Repeat("  - {at: 1 s, kind: broker_crush}\n", 5_000)
 	text := mustReject(t, source)
-	if !strings.Contains(text, "4900 more problems are not listed") || strings.Count(text, "broker_crush\" is not known") != maxProblems {
+	if !strings.Contains(text, "4900 more problems are not listed") || strings.Count(text, "broker_crush\" is not a valid value") != maxProblems {
 		t.Errorf("the list ends with %s", text[len(text)-200:])
 	}
 }

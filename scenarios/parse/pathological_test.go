@@ -92,7 +92,7 @@ func pathologicalInputs() map[string]string {
 		"tabs":                     strings.Repeat("\t", mib),
 		"tabs before text":         repeatLine(mib, "\ta: 1\n"),
 		"zero bytes":               strings.Repeat("\x00", mib),
-		"not UTF-8":                strings.Repeat("\xff", mib),
+		"not valid UTF-8":          strings.Repeat("\xff", mib),
 		"documents":                repeatLine(mib, "---\n"),
 		"documents with text":      repeatLine(mib, "---\na: 1\n"),
 		"document ends":            repeatLine(mib, "...\n"),

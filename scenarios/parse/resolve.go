@@ -46,7 +46,7 @@ func (s *resolver) resolve() {
 	spec.Replications = f.runCount.orDefault(20)
 	spec.Seed = f.seed.orDefault(1)
 	if f.warmup.valid && f.duration.valid && spec.Warmup >= spec.Duration {
-		s.errorf(f.warmup.node.pos, "warmup: %s is not shorter than the duration of %s; nothing would be left to report",
+		s.errorf(f.warmup.node.pos, "warmup: %s must be shorter than the duration of %s, or there is nothing to report",
 			quantity.FormatDuration(spec.Warmup), quantity.FormatDuration(spec.Duration))
 	}
 	s.resolvePrecision()
@@ -129,12 +129,12 @@ func (s *resolver) lookupCluster(name *yamlValue[string]) (index int, ok bool) {
 	}
 	names := s.clusterNames()
 	if len(names) == 0 {
-		s.errorf(name.node.pos, "cluster: there is one cluster and it has no name; remove the key, or write clusters: {%s: {...}}", name.val)
+		s.errorf(name.node.pos, "cluster: the scenario has a single unnamed cluster; remove this key, or name the cluster with clusters: {%s: {...}}", name.val)
 		return -1, false
 	}
 	i := slices.Index(names, name.val)
 	if i < 0 {
-		s.errorf(name.node.pos, "cluster: there is no cluster %s; %s", name.val, didYouMean(name.val, names, "clusters"))
+		s.errorf(name.node.pos, "cluster: unknown cluster %s; %s", name.val, didYouMean(name.val, names, "clusters"))
 		return -1, false
 	}
 	return i, true
@@ -148,7 +148,7 @@ func (s *resolver) lookupTopic(name string, cluster int) (int, error) {
 		switch {
 		case cluster >= 0 && s.spec.Topics[i].Cluster != cluster:
 		case found >= 0 && s.spec.Topics[found].Cluster != s.spec.Topics[i].Cluster:
-			return 0, errors.New("is in several clusters; add cluster: NAME")
+			return 0, errors.New("exists in several clusters; add cluster: NAME")
 		case found < 0:
 			found = i
 		}

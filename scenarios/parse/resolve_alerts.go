@@ -24,17 +24,17 @@ func (s *resolver) resolveAlerts() {
 	}
 	f := &s.file.scrapeConfig.val
 	if s.spec.Scrape.Interval = f.interval.val; f.interval.val%time.Second != 0 {
-		s.errorf(f.interval.node.pos, "interval: %s is no whole number of seconds", quantity.FormatDuration(f.interval.val))
+		s.errorf(f.interval.node.pos, "interval: %s is not a whole number of seconds; round it", quantity.FormatDuration(f.interval.val))
 	}
 	for _, l := range f.labels.val {
 		if !regexp.MustCompile(`^[a-zA-Z][a-zA-Z0-9_]*$`).MatchString(l.Name) || slices.Contains([]string{"job", "instance", "pod"}, l.Name) {
-			s.errorf(position{line: l.Line, column: l.Column}, "labels: %s cannot be the label of all targets; write letters, digits and _, and name jobs under jobs", quantity.Quote(l.Name))
+			s.errorf(position{line: l.Line, column: l.Column}, "labels: %s is not a valid label name here; use letters, digits and _, and set job names under jobs", quantity.Quote(l.Name))
 		}
 		s.spec.Scrape.Labels = append(s.spec.Scrape.Labels, scenario.Label{Name: l.Name, Value: l.Value})
 	}
 	for _, l := range f.jobNames.val {
 		if jobs := []string{scenario.JobKafka, scenario.JobKafkaExporter, scenario.JobBurrow, scenario.JobKMinion, scenario.JobKubelet, scenario.JobClients}; !slices.Contains(jobs, l.Name) {
-			s.errorf(position{line: l.Line, column: l.Column}, "jobs: there is no job %s; %s", quantity.Quote(l.Name), didYouMean(l.Name, jobs, "the jobs"))
+			s.errorf(position{line: l.Line, column: l.Column}, "jobs: unknown job %s; %s", quantity.Quote(l.Name), didYouMean(l.Name, jobs, "jobs"))
 		}
 		s.spec.Scrape.Jobs = append(s.spec.Scrape.Jobs, scenario.Label{Name: l.Name, Value: l.Value})
 	}
@@ -45,7 +45,7 @@ func (s *resolver) loadRuleFile(name string, pos position) {
 		return
 	}
 	if s.readFile == nil {
-		s.errorf(pos, "alerts: %s cannot be read from here; name it with --alerts", name)
+		s.errorf(pos, "alerts: cannot read %s from here; pass it with --alerts", name)
 		return
 	}
 	if _, err := s.readFile(name); err != nil {

@@ -18,7 +18,7 @@ func (s *resolver) resolveAutoscaler(f *rawAutoscaler) *autoscale.Config {
 		Parameters: make(map[string]float64), Flags: make(map[string]bool), Words: make(map[string]string),
 	}
 	if f.manifestPath.valid && s.readFile == nil {
-		s.markUnsupported(f.manifestPath.node, "an autoscaler from a file where files cannot be read; write what it says")
+		s.markUnsupported(f.manifestPath.node, "an autoscaler manifest without access to files; put its settings in the scenario")
 		a.Kind, a.Min, a.Max = "fixed", 1, maxClients
 		return a
 	}
@@ -51,7 +51,7 @@ func (s *resolver) resolveAutoscalerParam(a *autoscale.Config, k *autoscale.Conf
 	case k.Name == "target":
 		a.Target = v.number
 		if given.valid && v.number <= 0 {
-			s.errorf(given.node.pos, "target: it is 0; write what one member is to have, above 0")
+			s.errorf(given.node.pos, "target must be above 0; set the target value per consumer")
 		}
 	case k.Type == autoscale.BoolValue:
 		a.Flags[k.Name] = v.enumValue == "true"
@@ -68,12 +68,12 @@ func (s *resolver) checkAutoscalerConflicts(a *autoscale.Config, f *rawAutoscale
 	if a.Flags["limit_to_partitions_with_lag"] {
 		for _, other := range []string{"allow_idle_consumers", "ensure_even_distribution_of_partitions"} {
 			if a.Flags[other] {
-				s.errorf(f.keyPosition(other), "%s: KEDA refuses it together with limit_to_partitions_with_lag; keep one", other)
+				s.errorf(f.keyPosition(other), "%s: KEDA rejects it in combination with limit_to_partitions_with_lag; keep one", other)
 			}
 		}
 	}
 	if idle, given := a.Parameters["idle_replica_count"]; given && int(idle) >= a.Min {
-		s.errorf(f.keyPosition("idle_replica_count"), "idle_replica_count: %v is not less than the min of %d, so that it would never count; write a larger min, or remove it", idle, a.Min)
+		s.errorf(f.keyPosition("idle_replica_count"), "idle_replica_count: %v must be less than min (%d); raise min, or remove idle_replica_count", idle, a.Min)
 	}
 }
 
@@ -87,14 +87,14 @@ func (s *resolver) resolveAutoscalerBounds(a *autoscale.Config, f *rawAutoscaler
 		a.Max = f.maxMembers.orDefault(a.Min)
 	}
 	if !f.maxMembers.isSet() && a.Max == 0 {
-		s.errorf(f.yamlNode.pos, "max is missing in an autoscaler of kind %s; add the most members that it may have, as in max: 12", a.Kind)
+		s.errorf(f.yamlNode.pos, "max is missing in an autoscaler of kind %s; add the maximum number of consumers, such as max: 12", a.Kind)
 		return
 	}
 	if f.minMembers.valid && a.Max > 0 && a.Min > a.Max {
-		s.errorf(f.minMembers.node.pos, "min: %d is more than the max of %d", a.Min, a.Max)
+		s.errorf(f.minMembers.node.pos, "min: %d is greater than max (%d); lower min or raise max", a.Min, a.Max)
 	}
 	if f.minMembers.valid && a.Min == 0 && !f.kindInfo.CanScaleToZero {
-		s.errorf(f.minMembers.node.pos, "min: 0 members would never grow; only keda starts from none, so write at least 1")
+		s.errorf(f.minMembers.node.pos, "min: only keda can scale up from 0 consumers; use at least 1")
 	}
 }
 
@@ -103,10 +103,10 @@ func (s *resolver) resolveAutoscalerMetric(a *autoscale.Config, f *rawAutoscaler
 	a.Metric = f.metric.val
 	switch {
 	case f.metric.valid && len(metrics) == 0:
-		s.errorf(f.metric.node.pos, "metric: an autoscaler of kind %s follows none; remove it", a.Kind)
+		s.errorf(f.metric.node.pos, "metric: an autoscaler of kind %s uses no metric; remove it", a.Kind)
 	case f.metric.valid:
 		if !slices.Contains(metrics, a.Metric) {
-			s.errorf(f.metric.node.pos, "metric: an autoscaler of kind %s follows %s; write that", a.Kind, strings.Join(metrics, ", "))
+			s.errorf(f.metric.node.pos, "metric: an autoscaler of kind %s supports only %s", a.Kind, strings.Join(metrics, ", "))
 		}
 	case f.metric.isSet():
 	case f.kindInfo.DefaultMetric != "":
@@ -128,7 +128,7 @@ func (s *resolver) resolveExtraMetrics(f *rawAutoscaler) (all []autoscale.Metric
 		case err != nil:
 			s.errorf(x.target.node.pos, "target: %s %v", quantity.Quote(x.target.val), err)
 		case target <= 0:
-			s.errorf(x.target.node.pos, "target: it is 0; write one above 0")
+			s.errorf(x.target.node.pos, "target must be above 0")
 		}
 		all = append(all, autoscale.MetricTarget{Metric: x.metric.val, Type: x.targetType.val, Target: target})
 	}
@@ -146,7 +146,7 @@ func (s *resolver) resolveHPABehavior(a *autoscale.Config, f *rawAutoscaler) *au
 	case !f.behavior.isSet() && param == nil:
 		return nil
 	case f.behavior.isSet() && param != nil:
-		s.errorf(param.pos, "behavior says how members are added and removed, and so does this; keep one of them")
+		s.errorf(param.pos, "this key and behavior both set the scaling policy; keep one")
 		return nil
 	}
 	b := autoscale.DefaultBehavior(a.Parameters["tolerance"])
@@ -213,11 +213,11 @@ func (f *rawAutoscaler) hasParam(name string) bool {
 func (s *resolver) resolveSchedule(a *autoscale.Config, f *rawAutoscaler) {
 	for _, bound := range []*yamlValue[int]{&f.minMembers, &f.maxMembers} {
 		if bound.isSet() {
-			s.errorf(bound.node.pos, "the steps of a schedule say how many members there are, and nothing else does; remove it")
+			s.errorf(bound.node.pos, "a schedule takes its size only from steps; remove this key")
 		}
 	}
 	if len(f.scheduleSteps.val) == 0 {
-		s.errorf(f.yamlNode.pos, "steps is missing in an autoscaler of kind schedule; add some, as in steps: [{at: 6 h, members: 200}, {at: 22 h, members: 50}]")
+		s.errorf(f.yamlNode.pos, "steps is missing in an autoscaler of kind schedule; add a list such as steps: [{at: 6 h, members: 200}, {at: 22 h, members: 50}]")
 		return
 	}
 	for i := range f.scheduleSteps.val {
@@ -226,10 +226,10 @@ func (s *resolver) resolveSchedule(a *autoscale.Config, f *rawAutoscaler) {
 			continue
 		}
 		if step.at.val >= scenario.Day {
-			s.errorf(step.at.node.pos, "at: %s is not a time of the day; write one below 24 h, as each day is like the other", quantity.FormatDuration(step.at.val))
+			s.errorf(step.at.node.pos, "at: %s is not a time of day; use a value below 24 h, because the schedule repeats daily", quantity.FormatDuration(step.at.val))
 		}
 		if n := len(a.Steps); n > 0 && step.at.val <= a.Steps[n-1].At {
-			s.errorf(step.at.node.pos, "at: %s is not after the %s of the step before it; put them in order", quantity.FormatDuration(step.at.val), quantity.FormatDuration(a.Steps[n-1].At))
+			s.errorf(step.at.node.pos, "at: %s is not later than the previous step at %s; sort the steps by time", quantity.FormatDuration(step.at.val), quantity.FormatDuration(a.Steps[n-1].At))
 		}
 		a.Steps = append(a.Steps, autoscale.ScheduleStep{At: step.at.val, Members: step.members.val})
 		if a.Min == 0 || step.members.val < a.Min {

@@ -47,13 +47,13 @@ func (s *resolver) resolveProducer(v *yamlValue[rawProducer]) scenario.Producer 
 	if f.keys.valid {
 		p.Keys = scenario.KeyDistribution{Count: f.keys.val.count.val, Skew: f.keys.val.zipfExponent.val}
 		if f.partitioner.valid && f.partitioner.val != scenario.DefaultPartitioner {
-			s.errorf(f.partitioner.node.pos, "partitioner: it chooses for records without a key, and all of these have one; remove it, or write keys: none")
+			s.errorf(f.partitioner.node.pos, "partitioner applies only to records without a key, but this producer has keys; remove it, or set keys: none")
 		}
 	}
 	if s.resolveProducerConfig(&p, v) {
 		s.checkRecordSizeLimit(&f.rawLoad, &p)
 		if p.Arrivals == scenario.SendAfterAck && p.Config.Acks == scenario.AcksNone {
-			s.errorf(f.arrivalProcess.node.pos, "arrivals: with acks=0 nothing is acknowledged, so there is nothing to wait for; write acks: 1 or all, or other arrivals")
+			s.errorf(f.arrivalProcess.node.pos, "arrivals: after_ack does not work with acks=0, because nothing is acknowledged; set acks to 1 or all, or change arrivals")
 		}
 	}
 	return p
@@ -92,7 +92,7 @@ func (s *resolver) checkRecordSizeLimit(f *rawLoad, p *scenario.Producer) {
 			n = f.recordSizeDistribution.val.mean.node
 		}
 		if n != nil {
-			s.errorf(n.pos, "record_size: a record of %s does not fit into %s (%s), so the client refuses it; make it smaller, or the limit larger", quantity.FormatBytes(size), name, quantity.FormatBytes(limit))
+			s.errorf(n.pos, "record_size: a record of %s exceeds %s (%s), so the producer would reject it; lower record_size or raise the limit", quantity.FormatBytes(size), name, quantity.FormatBytes(limit))
 		}
 	}
 }
@@ -122,9 +122,9 @@ func (s *resolver) resolveRecordSize(f *rawLoad) scenario.RecordSize {
 		const maxRatio = 14.9
 		switch ratio := float64(p99.val) / float64(mean.val); {
 		case ratio <= 1:
-			s.errorf(p99.node.pos, "p99: %s is not larger than the mean of %s; write record_size: %s for records of one size", quantity.FormatBytes(p99.val), quantity.FormatBytes(mean.val), quantity.FormatBytes(mean.val))
+			s.errorf(p99.node.pos, "p99: %s must be larger than the mean of %s; for a fixed size, write record_size: %s", quantity.FormatBytes(p99.val), quantity.FormatBytes(mean.val), quantity.FormatBytes(mean.val))
 		case ratio > maxRatio:
-			s.errorf(p99.node.pos, "p99: %s is more than %v times the mean of %s, which no lognormal distribution has; make it smaller", quantity.FormatBytes(p99.val), maxRatio, quantity.FormatBytes(mean.val))
+			s.errorf(p99.node.pos, "p99: %s is more than %v times the mean of %s, which is impossible for a lognormal distribution; lower p99", quantity.FormatBytes(p99.val), maxRatio, quantity.FormatBytes(mean.val))
 		}
 	}
 	return size
@@ -194,12 +194,12 @@ func (s *resolver) resolveProcessing(g *scenario.Group, f *rawConsumerGroup) {
 	switch {
 	case p.distribution.isSet() && !p.distribution.valid:
 	case lognormal && !p.p99Time.isSet():
-		s.errorf(p.distribution.node.pos, "distribution: lognormal needs a p99; add one, as in p99: 5 ms")
+		s.errorf(p.distribution.node.pos, "distribution: lognormal needs a p99; add one, such as p99: 5 ms")
 	case !lognormal && p.p99Time.isSet():
-		s.errorf(p.p99Time.node.pos, "p99 belongs to distribution: lognormal; remove it, or choose that")
+		s.errorf(p.p99Time.node.pos, "p99 applies only to distribution: lognormal; remove p99, or set that distribution")
 	case lognormal && p.p99Time.valid && p.meanTime.valid:
 		if ratio := float64(p.p99Time.val) / float64(p.meanTime.val); p.meanTime.val == 0 || ratio <= 1 || ratio > 14.9 {
-			s.errorf(p.p99Time.node.pos, "p99: %s does not go with a mean of %s; in a lognormal distribution it is between 1 and 14.9 times the mean", quantity.FormatDuration(p.p99Time.val), quantity.FormatDuration(p.meanTime.val))
+			s.errorf(p.p99Time.node.pos, "p99: %s is impossible with a mean of %s; for a lognormal distribution, it must be between 1 and 14.9 times the mean", quantity.FormatDuration(p.p99Time.val), quantity.FormatDuration(p.meanTime.val))
 		}
 	}
 }
@@ -230,7 +230,7 @@ func (s *resolver) resolveRateCurve(f *rawLoad) scenario.RateCurve {
 				quantity.FormatDuration(period), quantity.FormatDuration((out.Phase%period+period)%period))
 		}
 		if weeks := s.spec.Duration / (7 * max(1, out.Period)); out.Weekend != 1 && weeks > maxWeeksWithWeekendFactor {
-			s.errorf(c.weekendFactor.node.pos, "weekend: with a period of %s the run has %d weeks, and at most %d are simulated; choose a longer period, or leave weekend out", quantity.FormatDuration(out.Period), weeks, maxWeeksWithWeekendFactor)
+			s.errorf(c.weekendFactor.node.pos, "weekend: with a period of %s the run has %d weeks, but the maximum is %d; use a longer period, or remove weekend", quantity.FormatDuration(out.Period), weeks, maxWeeksWithWeekendFactor)
 		}
 	case scenario.StepRate:
 		out.Points = s.resolveRatePoints(&c.rateSteps, "steps")
@@ -281,7 +281,7 @@ func (s *resolver) checkRateCurveKeys(c *rawRateCurve, n *node) {
 			case selected && given == nil && slices.Contains(x.requiredKeys, key):
 				s.errorf(n.pos, "%s is missing in a rate of shape %s; add %s", key, x.name, rateKeyExample(key))
 			case !selected && given != nil:
-				s.errorf(given.pos, "%s belongs to shape: %s; remove it, or choose that", key, x.name)
+				s.errorf(given.pos, "%s applies only to shape: %s; remove it, or change the shape", key, x.name)
 			}
 		}
 	}

@@ -17,13 +17,13 @@ func (s *resolver) resolveClusters() {
 	}
 	switch {
 	case f.cluster.isSet() && f.clusters.isSet():
-		s.errorf(f.clusters.node.pos, "both cluster and clusters are given; keep one")
+		s.errorf(f.clusters.node.pos, "cluster and clusters are both set; keep one")
 	case !f.cluster.isSet() && !f.clusters.isSet():
 		if s.root.get("cluster") == nil && s.root.get("clusters") == nil {
-			s.errorf(s.root.pos, "cluster is missing in the scenario; add one, as in cluster: {brokers: 3}")
+			s.errorf(s.root.pos, "cluster is missing in the scenario; add one, such as cluster: {brokers: 3}")
 		}
 	case f.clusters.valid && len(f.clusters.val) == 0:
-		s.errorf(f.clusters.node.pos, "clusters has no entry; add one, as in clusters: {primary: {brokers: 3}}")
+		s.errorf(f.clusters.node.pos, "clusters is empty; add a cluster, such as clusters: {primary: {brokers: 3}}")
 	}
 	if f.cluster.isSet() {
 		s.spec.Clusters = append(s.spec.Clusters, s.resolveCluster("", &f.cluster))
@@ -37,7 +37,7 @@ func (s *resolver) resolveClusters() {
 		brokers += len(s.spec.Clusters[i].Brokers)
 	}
 	if brokers > maxBrokers {
-		s.errorf(s.root.pos, "the clusters have %s brokers together; at most %s are possible", quantity.FormatInt(int64(brokers)), quantity.FormatInt(maxBrokers))
+		s.errorf(s.root.pos, "the clusters have %s brokers in total; the maximum is %s", quantity.FormatInt(int64(brokers)), quantity.FormatInt(maxBrokers))
 	}
 	if len(s.spec.Clusters) == 0 { // Add a placeholder so that validation can go on after the missing-cluster error.
 		s.spec.Clusters = []scenario.Cluster{{}}
@@ -59,7 +59,7 @@ func (s *resolver) resolveCluster(name string, v *yamlValue[rawCluster]) scenari
 	hw := s.resolveHardware(&f.hardware, nil)
 	c.Brokers = make([]scenario.Broker, max(f.brokerCount.val, len(f.brokerList.val)))
 	if f.brokerList.valid && len(f.brokerList.val) == 0 {
-		s.errorf(f.brokerList.node.pos, "brokers has no entry; a cluster has at least one broker")
+		s.errorf(f.brokerList.node.pos, "brokers is empty; add at least one broker")
 	}
 	racks := s.resolveRacks(f, len(c.Brokers))
 	for i := range c.Brokers {
@@ -96,7 +96,7 @@ func (s *resolver) resolveRacks(f *rawCluster, brokers int) []string {
 		n = f.rackNames.node
 	}
 	if brokers > 0 && len(names) > max(brokers+len(f.controllerList.val), f.controllerCount.val) {
-		s.errorf(n.pos, "racks: %d racks for %s; each rack needs at least one", len(names), quantity.FormatCount(brokers, "broker"))
+		s.errorf(n.pos, "racks: %d racks are too many for %s; each rack needs at least one broker", len(names), quantity.FormatCount(brokers, "broker"))
 	}
 	return names
 }
@@ -140,7 +140,7 @@ func (s *resolver) lookupProfile(name string, pos position) *scenario.Hardware {
 			return nil
 		}
 	case !ok:
-		s.errorf(pos, "hardware: there is no profile %s; %s", quantity.Quote(name), s.suggestName(name, scenario.HardwareNames(), "profiles"))
+		s.errorf(pos, "hardware: unknown profile %s; %s", quantity.Quote(name), s.suggestName(name, scenario.HardwareNames(), "profiles"))
 		return nil
 	}
 	s.hardwareProfilesByName[name] = hw
@@ -151,7 +151,7 @@ func (s *resolver) lookupProfile(name string, pos position) *scenario.Hardware {
 // nil.
 func (s *resolver) loadProfileFile(name string, pos position) *scenario.Hardware {
 	if s.readFile == nil {
-		s.errorf(pos, "hardware: the file %s cannot be read where the scenario has no place of its own; write its figures as a map", quantity.Quote(name))
+		s.errorf(pos, "hardware: cannot read %s, because the scenario was not loaded from a file; write the parameters as a map", quantity.Quote(name))
 		return nil
 	}
 	source, err := s.readFile(name)
@@ -179,7 +179,7 @@ func (s *resolver) valuePosition(setting scenario.Setting) position {
 func (s *resolver) resolveTopics() {
 	f := s.file
 	if f.topics.valid && len(f.topics.val) == 0 {
-		s.errorf(f.topics.node.pos, "topics has no entry; add one, as in topics: [{name: events, partitions: 12, replication_factor: 3}]")
+		s.errorf(f.topics.node.pos, "topics is empty; add a topic, such as topics: [{name: events, partitions: 12, replication_factor: 3}]")
 	}
 	first := make(map[string]position)
 	total := 0
@@ -199,7 +199,7 @@ func (s *resolver) resolveTopics() {
 		before := total
 		total += t.Partitions
 		if total > maxPartitions && before <= maxPartitions {
-			s.errorf(v.node.pos, "the topics up to this one have %s partitions; at most %s are possible", quantity.FormatInt(int64(total)), quantity.FormatInt(maxPartitions))
+			s.errorf(v.node.pos, "with this topic, there are %s partitions in total; the maximum is %s", quantity.FormatInt(int64(total)), quantity.FormatInt(maxPartitions))
 		}
 		s.recordRepeatedTopics(&v.val.repeatInfo, len(s.spec.Topics), t.Cluster)
 		s.spec.Topics = append(s.spec.Topics, t)
@@ -214,7 +214,7 @@ func (s *resolver) resolveTopic(v *yamlValue[rawTopic]) scenario.Topic {
 	f := &v.val
 	cluster, ok := s.lookupCluster(&f.cluster)
 	if ok && cluster < 0 && len(s.spec.Clusters) > 1 {
-		s.errorf(v.node.pos, "cluster is missing in %s; with several clusters each topic names its own, as in cluster: %s", describeTopic(f), s.clusterNames()[0])
+		s.errorf(v.node.pos, "cluster is missing in %s; with several clusters, each topic needs one, such as cluster: %s", describeTopic(f), s.clusterNames()[0])
 	}
 	t := scenario.Topic{
 		Name: f.name.val, Cluster: max(0, cluster),
@@ -223,15 +223,15 @@ func (s *resolver) resolveTopic(v *yamlValue[rawTopic]) scenario.Topic {
 	s.resolveAssignment(&t, v)
 	if v.valid && !f.assignment.isSet() {
 		if !f.partitions.isSet() {
-			s.errorf(v.node.pos, "partitions is missing in %s; add partitions: 12, say, or an assignment", describeTopic(f))
+			s.errorf(v.node.pos, "partitions is missing in %s; add a value such as partitions: 12, or an assignment", describeTopic(f))
 		}
 		if !f.replicationFactor.isSet() {
-			s.errorf(v.node.pos, "replication_factor is missing in %s; add replication_factor: 3, say, or an assignment", describeTopic(f))
+			s.errorf(v.node.pos, "replication_factor is missing in %s; add a value such as replication_factor: 3, or an assignment", describeTopic(f))
 		}
 	}
 	c := &s.spec.Clusters[t.Cluster]
 	if f.replicationFactor.valid && len(c.Brokers) > 0 && t.ReplicationFactor > len(c.Brokers) {
-		s.errorf(f.replicationFactor.node.pos, "replication_factor: %d is more than the %s of the cluster", t.ReplicationFactor, quantity.FormatCount(len(c.Brokers), "broker"))
+		s.errorf(f.replicationFactor.node.pos, "replication_factor: %d is more than the cluster's %s; lower it, or add brokers", t.ReplicationFactor, quantity.FormatCount(len(c.Brokers), "broker"))
 	}
 	if !s.hasTooManyProblems() {
 		var problems []scenario.Problem
@@ -267,11 +267,11 @@ func (s *resolver) resolveAssignment(t *scenario.Topic, v *yamlValue[rawTopic]) 
 	pos := f.assignment.node.pos
 	lists := f.assignment.val
 	if len(lists) == 0 {
-		s.errorf(pos, "assignment has no entry; write a list of brokers for each partition, as in [[1, 2, 3], [2, 3, 1]]")
+		s.errorf(pos, "assignment is empty; list the brokers of each partition, such as [[1, 2, 3], [2, 3, 1]]")
 		return
 	}
 	if f.partitions.valid && f.partitions.val != len(lists) {
-		s.errorf(pos, "assignment has %s for %s; write one list of brokers for each", quantity.FormatCount(len(lists), "list"), quantity.FormatCount(f.partitions.val, "partition"))
+		s.errorf(pos, "assignment has %s for %s; write one list of brokers per partition", quantity.FormatCount(len(lists), "list"), quantity.FormatCount(f.partitions.val, "partition"))
 	}
 	t.Partitions = len(lists)
 	if !f.replicationFactor.isSet() {
@@ -296,13 +296,13 @@ func (s *resolver) resolveReplicas(t *scenario.Topic, v *yamlValue[[]yamlValue[i
 		case brokers > 0 && id.val > brokers:
 			s.errorf(id.node.pos, "assignment: there is no broker %d; %s", id.val, describeBrokerRange(brokers))
 		case seen[id.val]:
-			s.errorf(id.node.pos, "assignment: broker %d is given twice; a broker holds one replica of a partition", id.val)
+			s.errorf(id.node.pos, "assignment: broker %d appears twice; a broker can hold only one replica of a partition", id.val)
 		}
 		seen[id.val] = true
 		ids = append(ids, id.val)
 	}
 	if len(ids) != t.ReplicationFactor && t.ReplicationFactor > 0 || len(ids) == 0 {
-		s.errorf(v.node.pos, "assignment: %s where every partition has %s; list as many brokers", quantity.FormatCount(len(ids), "replica"), quantity.FormatCount(max(1, t.ReplicationFactor), "replica"))
+		s.errorf(v.node.pos, "assignment: this partition has %s, but every partition needs %s", quantity.FormatCount(len(ids), "replica"), quantity.FormatCount(max(1, t.ReplicationFactor), "replica"))
 	}
 	return ids
 }

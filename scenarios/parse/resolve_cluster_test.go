@@ -80,9 +80,9 @@ an evacuation`
 func TestWarnsAboutMultiClusterMistakes(t *testing.T) {
 	t.Parallel()
 	for set, want := range map[string]string{
-		"producers.app-*.standby.after=3 min":        "gives records up after 2 min and turns to its standby after 3 min",
-		"consumers.router-standby.topics=[events-1]": "no group reads events-2 in cluster standby",
-		"faults.0.pause=15 min":                      "100 members restart for 16 min each, one after the other, and the scenario ends after 23 h",
+		"producers.app-*.standby.after=3 min":        "expires records after 2 min but fails over to its standby only after 3 min",
+		"consumers.router-standby.topics=[events-1]": "no group consumes events-2 in cluster standby",
+		"faults.0.pause=15 min":                      "100 members restart one at a time and take 16 min each, but only 23 h",
 	} {
 		warnings := mustParse(t, twoClustersScenario(t), set).Warnings
 		if len(warnings) != 1 || !strings.Contains(warnings[0].Message, want) {
@@ -92,7 +92,7 @@ func TestWarnsAboutMultiClusterMistakes(t *testing.T) {
 	// Only one topic has a counterpart in the destination cluster; traffic to the other topics
 	// stays in the evacuated cluster.
 	partly := mustParse(t, twoClustersScenario(t), "producers.app-2.standby={topic: queries, cluster: search}", "faults.2.to=search").Warnings
-	if len(partly) != 1 || !strings.Contains(partly[0].Message, "what goes to events-1, events-3, events-4 stays in cluster primary") {
+	if len(partly) != 1 || !strings.Contains(partly[0].Message, "traffic to events-1, events-3, events-4 stays in cluster primary") {
 		t.Errorf("an evacuation that some cannot follow is warned of with %v", partly)
 	}
 }
@@ -130,9 +130,9 @@ func TestForwardingGroupUsesProducerEntrySettings(t *testing.T) {
 	}
 	for producer, want := range map[string]string{
 		", {name: h}":                    "producer h has no topic and no rate",
-		", {name: g, instances: 3}":      "instances: group g writes the records that it reads",
+		", {name: g, instances: 3}":      "instances: group g forwards the records that it consumes",
 		", {name: g}, {name: g}":         "the producer g is defined twice",
-		", {name: g, record_size: 1 KB}": "record_size: group g writes the records that it reads",
+		", {name: g, record_size: 1 KB}": "record_size: group g forwards the records that it consumes",
 	} {
 		if _, problems := Scenario("file.yaml", []byte(with(producer)), Options{}); len(problems) != 1 || !strings.Contains(problems[0].Message, want) {
 			t.Errorf("%s: %v, want one problem with %q", producer, problems, want)

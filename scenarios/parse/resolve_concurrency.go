@@ -47,7 +47,7 @@ func (s *resolver) resolveGroupSize(g *scenario.Group, v *yamlValue[rawConsumerG
 	case f.membersPerPod.isSet():
 		pods = 1
 	case v.valid && !f.autoscaler.isSet():
-		s.errorf(v.node.pos, "members is missing in a consumer group; add members: 3, say, or an autoscaler")
+		s.errorf(v.node.pos, "members is missing in a consumer group; add a value such as members: 3, or an autoscaler")
 	}
 	if a := g.Autoscaler; a != nil {
 		deriveBusyPodCPUUtilization(g)
@@ -55,12 +55,12 @@ func (s *resolver) resolveGroupSize(g *scenario.Group, v *yamlValue[rawConsumerG
 			pods = max(pods, a.Min)
 		}
 		if f.memberCount.valid && a.Max >= a.Min && (pods < a.Min || pods > a.Max) {
-			s.errorf(f.memberCount.node.pos, "members: the autoscaler starts with %d, but keeps them within %d to %d", f.memberCount.val, g.MembersKeyValueForPods(a.Min), g.MembersKeyValueForPods(a.Max))
+			s.errorf(f.memberCount.node.pos, "members: %d is outside the autoscaler's range of %d to %d; change members, min or max", f.memberCount.val, g.MembersKeyValueForPods(a.Min), g.MembersKeyValueForPods(a.Max))
 		}
 	}
 	g.Members = pods * g.ConsumersPerPod()
 	if g.MembersAreConsumers && f.memberCount.valid && g.Members != f.memberCount.val {
-		s.warn(f.memberCount.node.pos, "members counts consumers, and each pod runs %d, so the group starts with %s; if members counts pods, add concurrency: %d beside it",
+		s.warn(f.memberCount.node.pos, "members counts consumers and each pod runs %d, so the group starts with %s; if members counts pods, add concurrency: %d next to it",
 			g.Concurrency, g.FormatPodCount(pods), g.Concurrency)
 	}
 }
@@ -78,7 +78,7 @@ func (s *resolver) resolveConcurrency(g *scenario.Group, f *rawConsumerGroup) {
 	if a := g.Autoscaler; a != nil && f.autoscaler.val.kind.valid {
 		pods = a.Max
 	}
-	const tooMany = "%s are more than the limit of %s consumers in a group"
+	const tooMany = "%s exceed the limit of %s consumers in a group"
 	switch size := scenario.FormatGroupSize(pods, pods, f.membersPerPod.val); {
 	case pods*f.membersPerPod.val <= maxClients:
 		g.Concurrency, g.MembersAreConsumers = f.membersPerPod.val, imported

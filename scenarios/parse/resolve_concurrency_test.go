@@ -38,9 +38,9 @@ func TestConcurrencySetsConsumersPerPod(t *testing.T) {
 		{keda + "members: 6, config: {file: spring.properties}", 6, 6, 3, ""},
 		{keda + "members: 2, config: {file: spring.properties}", 3, 6, 3, "starts with 1 pod (3 consumers)"},
 		{"members: 2, config: {file: spring.properties}", 2, 2, 1, "add concurrency: 3"},
-		{"config: {file: spring.properties}", 3, 3, 1, "as one process has"},
+		{"config: {file: spring.properties}", 3, 3, 1, "which is one process according to this file"},
 		{"config: {file: deployment.yaml}", 6, 6, 3, ""},
-		{"concurrency: 3, autoscaler: {kind: keda, min: 1, max: 16}", 3, 48, 3, "write max: 4"},
+		{"concurrency: 3, autoscaler: {kind: keda, min: 1, max: 16}", 3, 48, 3, "set max: 4"},
 	} {
 		source := "scenario: pods\nduration: 1 min\ncluster: {brokers: 3}\ntopics: [{name: t, partitions: 12, replication_factor: 3}]\n" +
 			"producers: [{name: p, topic: t, rate: 1/s, record_size: 1 KB}]\n" +

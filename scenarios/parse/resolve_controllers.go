@@ -18,7 +18,7 @@ func (s *resolver) resolveControllers(c *scenario.Cluster, f *rawCluster, rackNa
 		c.Controllers = len(f.controllerList.val)
 	}
 	if f.controllerList.valid && c.Controllers == 0 {
-		s.errorf(f.controllerList.node.pos, "controllers has no entry; write controllers: 0 for brokers that are controllers too")
+		s.errorf(f.controllerList.node.pos, "controllers is empty; for brokers that are also controllers, write controllers: 0")
 	}
 	s.resolveCombinedVoters(c, &f.voterCount)
 	racks := c.Racks()
@@ -39,9 +39,9 @@ func (s *resolver) resolveControllers(c *scenario.Cluster, f *rawCluster, rackNa
 		switch {
 		case !rack.valid:
 		case len(c.AllRacks()) == 0:
-			s.errorf(rack.node.pos, "rack: the cluster has no racks; name them, as in racks: [%s, …]", rack.val)
+			s.errorf(rack.node.pos, "rack: the cluster has no racks; list them, such as racks: [%s, …]", rack.val)
 		case typo >= 0 && !slices.Contains(racks, rack.val):
-			s.errorf(rack.node.pos, "rack: there is no rack %s; did you mean %s?", rack.val, racks[typo])
+			s.errorf(rack.node.pos, "rack: unknown rack %s; did you mean %s?", rack.val, racks[typo])
 		default:
 			c.ControllerRacks[i] = rack.val
 		}
@@ -56,9 +56,9 @@ func (s *resolver) resolveCombinedVoters(c *scenario.Cluster, voters *yamlValue[
 	switch {
 	case !voters.valid || brokers == 0:
 	case inline && c.Controllers > 0:
-		s.errorf(voters.node.pos, "voters is how many brokers are controllers too; write controllers: 0 beside it")
+		s.errorf(voters.node.pos, "voters applies only if brokers are also controllers; set controllers: 0, or remove voters")
 	case inline && voters.val > brokers:
-		s.errorf(voters.node.pos, "voters: %d are more than the %s", voters.val, quantity.FormatCount(brokers, "broker"))
+		s.errorf(voters.node.pos, "voters: %d is more than the cluster's %s; lower it", voters.val, quantity.FormatCount(brokers, "broker"))
 	case c.Controllers == 0 && min(voters.val, brokers) != c.VoterCount():
 		c.Combined = min(voters.val, brokers)
 	}

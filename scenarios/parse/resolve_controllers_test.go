@@ -49,9 +49,9 @@ func TestControllersAreSpreadOverRacks(t *testing.T) {
 func TestRejectsInvalidControllerRacks(t *testing.T) {
 	t.Parallel()
 	for cluster, want := range map[string]string{
-		"{brokers: [{rack: Zone-A}, {rack: Zone-B}], controllers: [{rack: zone-a}]}": "rack: there is no rack zone-a; did you mean Zone-A?",
-		"{brokers: 3, controllers: [{rack: a}]}":                                     "rack: the cluster has no racks; name them, as in racks: [a, …]",
-		"{brokers: 2, racks: [a, b, c]}":                                             "racks: 3 racks for 2 brokers; each rack needs at least one",
+		"{brokers: [{rack: Zone-A}, {rack: Zone-B}], controllers: [{rack: zone-a}]}": "rack: unknown rack zone-a; did you mean Zone-A?",
+		"{brokers: 3, controllers: [{rack: a}]}":                                     "rack: the cluster has no racks; list them, such as racks: [a, …]",
+		"{brokers: 2, racks: [a, b, c]}":                                             "racks: 3 racks are too many for 2 brokers; each rack needs at least one broker",
 	} {
 		_, problems := Scenario("test.yaml", []byte(scenarioWithCluster(cluster)), Options{})
 		checkSingleProblem(t, problems, want)
@@ -87,12 +87,12 @@ func TestWarnsWhenRackLossBreaksQuorum(t *testing.T) {
 		{"{brokers: 3, racks: [a, b, c], controllers: 3}", lossOfA, "", ""},
 		{"{brokers: 3, racks: [a, b, c], controllers: 0}", lossOfA, "", ""},
 		{"{brokers: 3, racks: [a, b, c]}", "", "", ""},
-		{"{brokers: 3, racks: [a, b, c]}", lossOfA, "if rack a is lost, the only controller goes with it", "controllers=3"},
-		{"{brokers: 3, racks: [a, b, c], controllers: 2}", "", "if rack a is lost, 1 of 2 controllers go with it", "controllers=3"},
-		{"{brokers: 3, racks: [a, b, c], controllers: [{rack: b}, {rack: b}, {rack: a}]}", "", "if rack b is lost, 2 of 3 controllers go with it", "controllers=3"},
-		{"{brokers: 4, racks: [a, b], controllers: 3}", "", "if rack a is lost, 2 of 3 controllers go with it", ""},
-		{"{brokers: [{rack: a}, {rack: b}], controllers: 3}", "", "if rack a is lost, 2 of 3 controllers go with it", ""},
-		{"{brokers: 4, racks: [a, b], controllers: 0}", "", "if rack a is lost, 2 of 3 controllers go with it", ""},
+		{"{brokers: 3, racks: [a, b, c]}", lossOfA, "if rack a is lost, the only controller goes down with it", "controllers=3"},
+		{"{brokers: 3, racks: [a, b, c], controllers: 2}", "", "if rack a is lost, 1 of 2 controllers go down with it", "controllers=3"},
+		{"{brokers: 3, racks: [a, b, c], controllers: [{rack: b}, {rack: b}, {rack: a}]}", "", "if rack b is lost, 2 of 3 controllers go down with it", "controllers=3"},
+		{"{brokers: 4, racks: [a, b], controllers: 3}", "", "if rack a is lost, 2 of 3 controllers go down with it", ""},
+		{"{brokers: [{rack: a}, {rack: b}], controllers: 3}", "", "if rack a is lost, 2 of 3 controllers go down with it", ""},
+		{"{brokers: 4, racks: [a, b], controllers: 0}", "", "if rack a is lost, 2 of 3 controllers go down with it", ""},
 	} {
 		source := scenarioWithCluster(c.cluster) + c.extraYAML
 		warnings := mustParse(t, source).Warnings
@@ -102,13 +102,13 @@ func TestWarnsWhenRackLossBreaksQuorum(t *testing.T) {
 			}
 			continue
 		}
-		if len(warnings) != 1 || !strings.HasPrefix(warnings[0].Message, c.warning+", and no leader is elected until it is back; ") || warnings[0].Line != 3 {
+		if len(warnings) != 1 || !strings.HasPrefix(warnings[0].Message, c.warning+", and no leaders can be elected until it returns; ") || warnings[0].Line != 3 {
 			t.Errorf("%s: warnings %+v", c.cluster, warnings)
 			continue
 		}
 		set := []string{"cluster." + c.fix}
 		if c.fix == "" {
-			_, advised, _ := strings.Cut(warnings[0].Message, "as in controllers: ")
+			_, advised, _ := strings.Cut(warnings[0].Message, "such as controllers: ")
 			set = []string{"cluster.controllers=" + advised}
 		} else if !strings.Contains(warnings[0].Message, strings.Replace(c.fix, "=", ": ", 1)) {
 			t.Errorf("%s: the cure is %s", c.cluster, warnings[0].Message)

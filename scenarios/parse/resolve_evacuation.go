@@ -13,14 +13,14 @@ import (
 // destination.
 func (s *resolver) resolveEvacuation(out *scenario.Fault, f *rawFault) {
 	if f.targetBrokers.isSet() {
-		s.errorf(f.targetBrokers.node.pos, "to is a list, and an evacuation leads to one cluster; write to: cluster NAME")
+		s.errorf(f.targetBrokers.node.pos, "to: an evacuation needs one destination cluster, not a list; write to: cluster NAME")
 	}
 	if !f.evacuationTarget.valid {
 		return
 	}
 	words := s.qualifyClusterTarget(f.evacuationTarget.val)
 	if w, err := parseTarget(words); err != nil || w.kind != scenario.TargetCluster {
-		s.errorf(f.evacuationTarget.node.pos, "to: %s is no cluster; write to: cluster NAME", quantity.Quote(f.evacuationTarget.val))
+		s.errorf(f.evacuationTarget.node.pos, "to: %s is not a cluster; write to: cluster NAME", quantity.Quote(f.evacuationTarget.val))
 		return
 	}
 	target, err := s.resolveTarget(words, -1)
@@ -31,7 +31,7 @@ func (s *resolver) resolveEvacuation(out *scenario.Fault, f *rawFault) {
 	case out.Target.Kind != scenario.TargetCluster:
 		return
 	case target.Cluster == out.Target.Cluster:
-		s.errorf(f.evacuationTarget.node.pos, "to: this is the cluster that is evacuated; name another one")
+		s.errorf(f.evacuationTarget.node.pos, "to: this is the cluster that is being evacuated; choose another one")
 		return
 	}
 	out.To = target.Cluster
@@ -45,11 +45,11 @@ func (s *resolver) resolveEvacuation(out *scenario.Fault, f *rawFault) {
 	}
 	switch x := s.evacuationsByClusterPair[route]; {
 	case len(x.topicsWithoutDestination) == 0 && !x.movesTraffic:
-		s.errorf(f.target.node.pos, "target: no producer writes to cluster %s, so that there is nothing to evacuate; name another one", from)
+		s.errorf(f.target.node.pos, "target: no producer writes to cluster %s, so there is nothing to evacuate; choose another cluster", from)
 	case !x.movesTraffic:
-		s.errorf(f.evacuationTarget.node.pos, "to: no producer of cluster %s can go to %s, which has no topic of the same name and is nobody's standby; add topics to it", from, to)
+		s.errorf(f.evacuationTarget.node.pos, "to: no producer of cluster %s can move to %s, which has neither a topic with the same name nor a standby topic; add the topics there", from, to)
 	case len(x.topicsWithoutDestination) > 0:
-		s.warn(f.evacuationTarget.node.pos, "what goes to %s stays in cluster %s: %s has no topic of the same name, and is not the producers' standby; add topics to it",
+		s.warn(f.evacuationTarget.node.pos, "traffic to %s stays in cluster %s, because %s has neither a topic with the same name nor the producers' standby topic; add the topics there",
 			strings.Join(x.topicsWithoutDestination, ", "), from, to)
 	}
 }

@@ -38,7 +38,7 @@ func (s *resolver) resolveFault(v *yamlValue[rawFault]) scenario.Fault {
 	rule := f.kind.val.Traits().YAMLSyntax
 	s.checkFaultKeys(f, v.node, rule)
 	if f.networkDelay.valid && f.networkJitter.valid && f.networkJitter.val > f.networkDelay.val {
-		s.errorf(f.networkJitter.node.pos, "jitter: %s is more than the delay of %s; a delay cannot be negative", quantity.FormatDuration(f.networkJitter.val), quantity.FormatDuration(f.networkDelay.val))
+		s.errorf(f.networkJitter.node.pos, "jitter: %s is more than the delay of %s, which would make the delay negative; lower jitter", quantity.FormatDuration(f.networkJitter.val), quantity.FormatDuration(f.networkDelay.val))
 	}
 	if f.isRandom() {
 		out.Process = s.resolveFaultProcess(f, v.node, rule, cluster)
@@ -78,14 +78,14 @@ func (s *resolver) checkFaultTime(f *rawFault, n *node) {
 	random := f.isRandom()
 	switch {
 	case !f.startTime.isSet() && !random:
-		s.errorf(n.pos, "at is missing in a fault; add when it begins, as in at: 30 s, or a process that makes it random")
+		s.errorf(n.pos, "at is missing in a fault; add the start time, such as at: 30 s, or a process for a random fault")
 	case f.startTime.isSet() && random:
-		s.errorf(f.startTime.node.pos, "at does not go with process, mtbf and each; a fault begins at a time or at random")
+		s.errorf(f.startTime.node.pos, "at cannot be combined with process, mtbf or each; use either a start time or a random process")
 	case f.startTime.valid && s.file.duration.valid && f.startTime.val >= s.spec.Duration:
-		s.errorf(f.startTime.node.pos, "at: %s is not before the end of the scenario, whose duration is %s; the fault would never happen", quantity.FormatDuration(f.startTime.val), quantity.FormatDuration(s.spec.Duration))
+		s.errorf(f.startTime.node.pos, "at: %s is not within the scenario's duration of %s, so the fault would never happen; use an earlier time or a longer duration", quantity.FormatDuration(f.startTime.val), quantity.FormatDuration(s.spec.Duration))
 	}
 	if f.randomDuration.isSet() && !random {
-		s.errorf(f.randomDuration.node.pos, "duration: a random one belongs to a random fault (process: exponential); write one time, as in 20 s")
+		s.errorf(f.randomDuration.node.pos, "duration: a random duration requires a random fault (process: exponential); write a fixed duration, such as 20 s")
 	}
 }
 
@@ -105,13 +105,13 @@ func (s *resolver) checkFaultKeys(f *rawFault, n *node, rule scenario.FaultSynta
 		switch {
 		case given == nil && key == "between" && f.target.isSet(): // Leave it to resolveFaultTarget to report target: used in place of between:.
 		case given == nil && key == "to" && kind == scenario.Reassign:
-			s.errorf(n.pos, "to is missing in a reassign; add the brokers that are to have the replicas, as in to: [4, 5, 6]")
+			s.errorf(n.pos, "to is missing in a reassign; add the destination brokers, such as to: [4, 5, 6]")
 		case given == nil && slices.Contains(rule.RequiredKeys, key):
 			s.errorf(n.pos, "%s is missing in %s; add %s", key, faultKindWithArticle(kind), faultKeyExample(key))
 		case given == nil || slices.Contains(rule.RequiredKeys, key) || slices.Contains(rule.OptionalKeys, key):
 		case key == "between" && rule.AllowsBetweenKey:
 		default:
-			s.errorf(given.pos, "%s does not belong to %s; remove it (%s)", key, faultKindWithArticle(kind), describeKindsWithKey(key))
+			s.errorf(given.pos, "%s does not apply to %s; remove it (%s)", key, faultKindWithArticle(kind), describeKindsWithKey(key))
 		}
 	}
 }
@@ -131,7 +131,7 @@ func faultKeyExample(key string) string {
 	case "topic":
 		return "topic: NAME"
 	case "partitions":
-		return "partitions: 24, the number that the topic has then"
+		return "the new total, such as partitions: 24"
 	case "count":
 		return "count: 3"
 	case "to":
@@ -150,7 +150,7 @@ func describeKindsWithKey(key string) string {
 			kinds = append(kinds, w.text)
 		}
 	}
-	return "it belongs to " + strings.Join(kinds, ", ")
+	return "it applies to " + strings.Join(kinds, ", ")
 }
 
 // resolveFaultTarget resolves a fault's target and checks that the fault's kind supports it.
@@ -159,21 +159,21 @@ func (s *resolver) resolveFaultTarget(v *yamlValue[rawFault], rule scenario.Faul
 	kind := f.kind.val
 	switch {
 	case kind == scenario.NetworkPartition && f.target.isSet():
-		s.errorf(f.target.node.pos, "target: a partition is between two sides and has no target; write %s", faultKeyExample("between"))
+		s.errorf(f.target.node.pos, "target: a network partition has two sides instead of a target; write %s", faultKeyExample("between"))
 	case f.endpointsByNetworkSide.isSet() && f.target.isSet():
-		s.errorf(f.target.node.pos, "target and between are both given; keep one")
+		s.errorf(f.target.node.pos, "target and between are both set; keep one")
 	case f.target.valid:
 		return s.resolveExplicitTarget(f, rule, cluster)
 	case f.target.isSet() || f.endpointsByNetworkSide.isSet() || kind == scenario.NetworkPartition:
 	case rule.IsTargetOptional:
 		if cluster < 0 && len(s.spec.Clusters) > 1 {
-			s.errorf(v.node.pos, "target is missing in %s; with several clusters add cluster: NAME", faultKindWithArticle(kind))
+			s.errorf(v.node.pos, "target is missing in %s; with several clusters, add cluster: NAME", faultKindWithArticle(kind))
 		}
 		return scenario.Target{Kind: scenario.TargetEachBroker, Cluster: max(0, cluster)}
 	default:
 		sides := ""
 		if rule.AllowsBetweenKey {
-			sides = ", or two sides, as in " + faultKeyExample("between")
+			sides = ", or two sides such as " + faultKeyExample("between")
 		}
 		s.errorf(v.node.pos, "target is missing in %s; add one of %s%s", faultKindWithArticle(kind), formatTargetKinds(rule.AllowedTargets), sides)
 	}
@@ -198,9 +198,9 @@ func (s *resolver) resolveExplicitTarget(f *rawFault, rule scenario.FaultSyntax,
 		s.errorf(pos, "target: %s %v", quantity.Quote(f.target.val), err)
 		return scenario.Target{} // Discard the target, whose indexes are invalid after an error.
 	case !slices.Contains(rule.AllowedTargets, target.Kind):
-		s.errorf(pos, "target: %s cannot hit %s; it hits one of %s", faultKindWithArticle(f.kind.val), quantity.Quote(f.target.val), formatTargetKinds(rule.AllowedTargets))
+		s.errorf(pos, "target: %s cannot target %s; use one of %s", faultKindWithArticle(f.kind.val), quantity.Quote(f.target.val), formatTargetKinds(rule.AllowedTargets))
 	case cluster >= 0 && target.Kind != scenario.TargetClients && target.Cluster != cluster:
-		s.errorf(pos, "target: %s is not in the cluster that the fault names", quantity.Quote(f.target.val))
+		s.errorf(pos, "target: %s is not in the fault's cluster; change target or cluster", quantity.Quote(f.target.val))
 	}
 	return target
 }
@@ -222,13 +222,13 @@ func (s *resolver) resolveNetworkSides(f *rawFault, cluster int) (sides [2][]sce
 		return sides
 	}
 	if len(f.endpointsByNetworkSide.val) != 2 {
-		s.errorf(f.endpointsByNetworkSide.node.pos, "between has %s; it needs two sides, as in %s", quantity.FormatCount(len(f.endpointsByNetworkSide.val), "list"), faultKeyExample("between"))
+		s.errorf(f.endpointsByNetworkSide.node.pos, "between has %s; it needs two sides, such as %s", quantity.FormatCount(len(f.endpointsByNetworkSide.val), "list"), faultKeyExample("between"))
 		return sides
 	}
 	for i := range f.endpointsByNetworkSide.val {
 		side := &f.endpointsByNetworkSide.val[i]
 		if side.valid && len(side.val) == 0 {
-			s.errorf(side.node.pos, "between: one side is empty; name at least one target on each, as in %s", faultKeyExample("between"))
+			s.errorf(side.node.pos, "between: one side is empty; list at least one target on each side, such as %s", faultKeyExample("between"))
 		}
 		for j := range side.val {
 			text := &side.val[j]
@@ -240,9 +240,9 @@ func (s *resolver) resolveNetworkSides(f *rawFault, cluster int) (sides [2][]sce
 			case err != nil:
 				s.errorf(text.node.pos, "between: %s %v", quantity.Quote(text.val), err)
 			case target.Kind == scenario.TargetEachBroker || target.Kind == scenario.TargetRandomBroker:
-				s.errorf(text.node.pos, "between: %s does not say which; name the brokers", quantity.Quote(text.val))
+				s.errorf(text.node.pos, "between: %s is ambiguous; list specific brokers", quantity.Quote(text.val))
 			case slices.Contains(sides[0], target) || slices.Contains(sides[1], target):
-				s.errorf(text.node.pos, "between: %s is named twice; it can be on one side only", text.val)
+				s.errorf(text.node.pos, "between: %s appears twice; it can be on only one side", text.val)
 			default:
 				sides[i] = append(sides[i], target)
 			}
@@ -258,12 +258,12 @@ func (s *resolver) resolveConfigChange(out *scenario.Fault, v *yamlValue[rawFaul
 	name, n := f.topic.val, f.topic.node
 	switch {
 	case f.topic.isSet() && f.target.isSet():
-		s.errorf(f.target.node.pos, "target and topic are both given; keep one")
+		s.errorf(f.target.node.pos, "target and topic are both set; keep one")
 		return
 	case f.target.valid:
 		words := strings.Fields(f.target.val)
 		if len(words) != 2 || words[0] != "topic" {
-			s.errorf(f.target.node.pos, "target: a config_change cannot hit %s; it hits topic NAME", quantity.Quote(f.target.val))
+			s.errorf(f.target.node.pos, "target: a config_change cannot target %s; write topic: NAME", quantity.Quote(f.target.val))
 			return
 		}
 		name, n = words[1], f.target.node
@@ -287,7 +287,7 @@ func (s *resolver) resolveConfigChange(out *scenario.Fault, v *yamlValue[rawFaul
 		out.Change = append(out.Change, scenario.ConfigChangeValue{Name: setting.Name, Value: setting.Value})
 	}
 	if f.config.valid && len(f.config.val) == 0 {
-		s.errorf(f.config.node.pos, "config has no entry; add what changes, as in %s", faultKeyExample("config"))
+		s.errorf(f.config.node.pos, "config is empty; add the settings to change, such as %s", faultKeyExample("config"))
 	}
 }
 
@@ -296,10 +296,10 @@ func (s *resolver) resolveConfigChange(out *scenario.Fault, v *yamlValue[rawFaul
 func (s *resolver) resolveAddPartitions(out *scenario.Fault, v *yamlValue[rawFault], cluster int) {
 	f := &v.val
 	if f.target.isSet() {
-		s.errorf(f.target.node.pos, "target: add_partitions has none; write topic: NAME")
+		s.errorf(f.target.node.pos, "target does not apply to add_partitions; write topic: NAME")
 	}
 	if duration := v.node.get("duration"); duration != nil {
-		s.errorf(duration.pos, "duration: partitions cannot be taken away again; remove it")
+		s.errorf(duration.pos, "duration does not apply to add_partitions, because partitions cannot be removed; remove it")
 	}
 	if !f.topic.valid {
 		return
@@ -317,7 +317,7 @@ func (s *resolver) resolveAddPartitions(out *scenario.Fault, v *yamlValue[rawFau
 		}
 	}
 	if f.newPartitionCount.valid && f.newPartitionCount.val <= current {
-		s.errorf(f.newPartitionCount.node.pos, "partitions: %s has %d by then; it is the number afterwards, and must be larger", f.topic.val, current)
+		s.errorf(f.newPartitionCount.node.pos, "partitions: %s already has %d partitions at that time; write the new total, which must be larger", f.topic.val, current)
 	}
 }
 

@@ -40,7 +40,7 @@ func (s *resolver) expandFleetEntry(v *yamlValue[rawFault]) {
 			continue
 		}
 		if c.Fleet.MachineKind != 0 {
-			s.errorf(v.node.pos, "a second fleet for the same cluster; it has the one of line %d", c.Fleet.SourceLine)
+			s.errorf(v.node.pos, "this cluster already has a fleet on line %d; keep one", c.Fleet.SourceLine)
 			return
 		}
 		c.Fleet = scenario.FailurePreset{MachineKind: f.machineKind.val, FailureRateLevel: f.failureRateLevel.orDefault(scenario.LikelyFailureRates), SourceLine: max(0, v.node.pos.line)}

@@ -36,7 +36,7 @@ func (s *resolver) resolveGroupProducer(g *scenario.Group, f *rawConsumerGroup) 
 // and client.
 func (s *resolver) newGroupProducer(g *scenario.Group, f *rawConsumerGroup, topic int) *scenario.Producer {
 	p := &scenario.Producer{Name: g.Name, Topic: topic, Instances: g.Members, Client: g.Client, Arrivals: scenario.PoissonArrivals, Partitioner: scenario.DefaultPartitioner}
-	entry := s.takeSettingsOnlyProducer(g.Name, "group "+g.Name+" writes the records that it reads, so its producer has only a client, settings and transactions",
+	entry := s.takeSettingsOnlyProducer(g.Name, "group "+g.Name+" forwards the records that it consumes, so its producer can set only a client, settings and transactions",
 		"client", "config", "client_options", "transactions", "user", "compression_ratio")
 	p.Client = entry.val.clientLibrary.orDefault(g.Client)
 	merged := *entry
@@ -86,7 +86,7 @@ func (s *resolver) reportUnusedProducerSettings() {
 		if !v.val.name.valid {
 			continue
 		}
-		s.errorf(v.node.pos, "producer %s has no topic and no rate, as only those have with which a group forwards or a service publishes; add both, or forward: TOPIC to a group or publishes: TOPIC to a service of this name",
+		s.errorf(v.node.pos, "producer %s has no topic and no rate; add both, or add forward: TOPIC to a group or publishes: TOPIC to a service with the same name",
 			v.val.name.val)
 	}
 }
@@ -106,7 +106,7 @@ func (s *resolver) checkForwardingCycles() {
 	l := forwardCycleFinder{groups: s.spec.Groups, forwardingGroupsByTopic: forwarders, visitStateByGroup: make([]visitState, len(s.spec.Groups))}
 	for g := range s.spec.Groups {
 		if cycle := l.findCycle(g); cycle != nil {
-			s.errorf(s.file.consumers.val[cycle[0]].val.forwardTarget.val.topic.node.pos, "forward: records would go round for ever, through %s; let one of them forward elsewhere", strings.Join(l.groupNames(cycle), ", "))
+			s.errorf(s.file.consumers.val[cycle[0]].val.forwardTarget.val.topic.node.pos, "forward: records would loop forever through %s; forward to a different topic in one of these groups", strings.Join(l.groupNames(cycle), ", "))
 			return
 		}
 	}

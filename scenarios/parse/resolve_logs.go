@@ -76,8 +76,8 @@ func (s *resolver) warnAboutInitialLogs(cluster int, f *yamlValue[rawCluster]) {
 	}
 	for i, rate := range s.spec.PartitionWriteRatesByTopic(0) {
 		if t := &s.spec.Topics[i]; t.Cluster == cluster && t.Config.RetentionTime > at && float64(t.Config.RetentionBytes) > rate*at.Seconds() {
-			s.warnCaveat(f.node.pos, "the logs start empty, so for %s, brokers copy only the records of this run and finish too soon; "+
-				"add logs: full to the cluster to start with what retention keeps, or logs: empty if the cluster is new", cause)
+			s.warnCaveat(f.node.pos, "the logs start empty, so for %s, brokers copy only the records of this run and finish too soon; add logs: full to the "+
+				"cluster to start with the retained data, or logs: empty if the cluster is new", cause)
 			return
 		}
 	}

@@ -59,9 +59,9 @@ func splitAtComparison(text string) (left string, op scenario.ComparisonOp, righ
 		}
 	}
 	if strings.Contains(text, "=") && braces == 0 {
-		return text, 0, "", fmt.Errorf("%s has a single =; write == for equal", quantity.Quote(text))
+		return text, 0, "", fmt.Errorf("%s has a single =; write == to compare for equality", quantity.Quote(text))
 	}
-	return text, 0, "", fmt.Errorf("%s has no comparison; write one of <, <=, >, >=, ==, !=, as in durability.acked.nines >= 5", quantity.Quote(text))
+	return text, 0, "", fmt.Errorf("%s has no comparison; use one of <, <=, >, >=, ==, !=, as in durability.acked.nines >= 5", quantity.Quote(text))
 }
 
 // parseObjective parses an objective in one of these forms:
@@ -91,10 +91,10 @@ func (s *resolver) parseObjective(text string) (scenario.Objective, error) {
 	if isCall {
 		left, op, right, err = splitAtComparison(rest)
 		if m, insideOp, value, inside := splitAtComparison(inner); inside == nil && err != nil {
-			return o, fmt.Errorf("the comparison stands behind the parenthesis; write %s(%s) %v %s", function, m, insideOp, value)
+			return o, fmt.Errorf("the comparison must come after the closing parenthesis; write %s(%s) %v %s", function, m, insideOp, value)
 		}
 		if err == nil && left != "" {
-			err = fmt.Errorf("%s stands between the aggregate and the comparison; write %s(%s) %v %s", quantity.Quote(left), function, inner, op, right)
+			err = fmt.Errorf("unexpected %s between the aggregate and the comparison; write %s(%s) %v %s", quantity.Quote(left), function, inner, op, right)
 		}
 		left = inner
 	}
@@ -147,12 +147,12 @@ func splitFunctionCall(text string) (function, inner, rest string, isCall bool, 
 	}
 	end := strings.IndexByte(text, ')')
 	if end < open {
-		return "", "", "", false, errors.New("a parenthesis is not closed; write it as in p99(produce.latency) < 50 ms")
+		return "", "", "", false, errors.New("a closing parenthesis is missing; write an objective such as p99(produce.latency) < 50 ms")
 	}
 	function = strings.TrimSpace(text[:open])
 	inner = strings.TrimSpace(text[open+1 : end])
 	if strings.ContainsRune(inner, '(') {
-		return "", "", "", false, errors.New("aggregates do not nest; write one, as in p99(produce.latency) < 50 ms")
+		return "", "", "", false, errors.New("aggregates cannot be nested; use only one, as in p99(produce.latency) < 50 ms")
 	}
 	return function, inner, strings.TrimSpace(text[end+1:]), true, nil
 }
@@ -165,7 +165,7 @@ func (s *resolver) parseProbabilityObjective(o scenario.Objective, inner, rest s
 	}
 	left, op, right, err := splitAtComparison(rest)
 	if err != nil || left != "" {
-		return o, fmt.Errorf("P(...) is compared with a probability, as in P(%s) <= 1e-6", inner)
+		return o, fmt.Errorf("P(...) must be compared with a probability, as in P(%s) <= 1e-6", inner)
 	}
 	m, err := s.parseMetricRef(name)
 	if err != nil {
@@ -204,9 +204,9 @@ func parseAggregate(name string) (scenario.Aggregate, float64, error) {
 		}
 	}
 	if name == "avg" || name == "average" {
-		return 0, 0, errors.New("there is no aggregate avg; write mean")
+		return 0, 0, errors.New("unknown aggregate avg; write mean")
 	}
-	return 0, 0, fmt.Errorf("there is no aggregate %s; write mean, min, max, median, a percentile such as p99, or P(...)", quantity.Quote(name))
+	return 0, 0, fmt.Errorf("unknown aggregate %s; write mean, min, max, median, a percentile such as p99, or P(...)", quantity.Quote(name))
 }
 
 // checkAggregate returns an error if the aggregate cannot be applied to the metric.
@@ -218,7 +218,7 @@ func checkAggregate(m scenario.Metric, a scenario.Aggregate) error {
 	case scenario.AggregateNone:
 		return fmt.Errorf("%s is a distribution, so it needs an aggregate; write mean, min, max, median or a percentile, as in p99(%s)", m.Name, m.Name)
 	case scenario.AggregateProbability:
-		return fmt.Errorf("%s is a distribution and has no one value a run for P(...); write mean, min, max, median or a percentile, as in p99(%s)", m.Name, m.Name)
+		return fmt.Errorf("%s is a distribution, but P(...) needs one value per run; write mean, min, max, median or a percentile, as in p99(%s)", m.Name, m.Name)
 	case scenario.AggregateMean, scenario.AggregateMin, scenario.AggregateMax, scenario.AggregateMedian, scenario.AggregateQuantile:
 	}
 	return nil
@@ -227,7 +227,7 @@ func checkAggregate(m scenario.Metric, a scenario.Aggregate) error {
 // parseMetricValue parses the value that a metric is compared with, and returns it in base units.
 func parseMetricValue(m scenario.Metric, text string) (float64, error) {
 	if text == "" {
-		return 0, fmt.Errorf("%s is compared with nothing; write %s", m.Name, exampleMetricValue(m))
+		return 0, fmt.Errorf("%s has no value to compare with; add %s", m.Name, exampleMetricValue(m))
 	}
 	var v float64
 	var err error
@@ -240,7 +240,7 @@ func parseMetricValue(m scenario.Metric, text string) (float64, error) {
 		v, err = quantity.DecodeByteRate(text)
 	case "ratio":
 		if v, err = quantity.DecodeRatio(text); err == nil && v > 1 {
-			return 0, fmt.Errorf("%s is compared with %s, but is never above 1; write a value such as %s", m.Name, quantity.Quote(text), exampleMetricValue(m))
+			return 0, fmt.Errorf("%s is compared with %s, but is never above 1; write %s", m.Name, quantity.Quote(text), exampleMetricValue(m))
 		}
 	case "member-seconds", "node-seconds":
 		d, parseErr := quantity.DecodeDuration(text)
@@ -256,7 +256,7 @@ func parseMetricValue(m scenario.Metric, text string) (float64, error) {
 	}
 	switch {
 	case err != nil && digits != text:
-		return 0, fmt.Errorf("%s is compared with %s, but is never negative; write a value such as %s", m.Name, quantity.Quote(text), exampleMetricValue(m))
+		return 0, fmt.Errorf("%s is compared with %s, but is never negative; write %s", m.Name, quantity.Quote(text), exampleMetricValue(m))
 	case err != nil:
 		return 0, fmt.Errorf("%s is compared with a value that %w", m.Name, metricValueError{text, err, m})
 	}
@@ -311,12 +311,12 @@ func (s *resolver) parseMetricRef(text string) (metricRef, error) {
 			names = append(names, other.Name)
 		}
 		if name == "" {
-			return metricRef{}, errors.New("there is no metric; write one, as in durability.acked.nines >= 5")
+			return metricRef{}, errors.New("the metric is missing; write an objective such as durability.acked.nines >= 5")
 		}
 		if metric, column, spaced := strings.Cut(name, " "); spaced && slices.Contains(names, metric) {
-			return metricRef{}, fmt.Errorf("%s is a metric and a column; write %s(%s)", quantity.Quote(name), strings.TrimSpace(column), metric)
+			return metricRef{}, fmt.Errorf("%s is not a metric; put the aggregate first: %s(%s)", quantity.Quote(name), strings.TrimSpace(column), metric)
 		}
-		return metricRef{}, fmt.Errorf("there is no metric %s; %s", quantity.Quote(name), suggestMetrics(name, names))
+		return metricRef{}, fmt.Errorf("unknown metric %s; %s", quantity.Quote(name), suggestMetrics(name, names))
 	}
 	ref := metricRef{metric: m, canonicalText: m.Name}
 	if !braced {
@@ -324,7 +324,7 @@ func (s *resolver) parseMetricRef(text string) (metricRef, error) {
 	}
 	labels, closed := strings.CutSuffix(strings.TrimSpace(labels), "}")
 	if !closed {
-		return ref, fmt.Errorf("a brace is not closed; write %s{%s=NAME}", m.Name, m.AllowedLabels[0])
+		return ref, fmt.Errorf("a closing brace is missing; write %s{%s=NAME}", m.Name, m.AllowedLabels[0])
 	}
 	return s.parseMetricLabels(ref, labels)
 }
@@ -346,7 +346,7 @@ func suggestMetrics(name string, names []string) string {
 		return "did you mean one of " + strings.Join(containing, ", ") + "?"
 	}
 	slices.SortStableFunc(names, func(a, b string) int { return diag.EditDistance(name, a) - diag.EditDistance(name, b) })
-	return "the nearest are " + strings.Join(names[:3], ", ") + "; `kafkasim metrics` lists all"
+	return "the closest matches are " + strings.Join(names[:3], ", ") + "; `kafkasim metrics` lists them all"
 }
 
 func (s *resolver) parseMetricLabels(ref metricRef, text string) (metricRef, error) {
@@ -356,17 +356,17 @@ func (s *resolver) parseMetricLabels(ref metricRef, text string) (metricRef, err
 		label, name = strings.TrimSpace(label), strings.TrimSpace(name)
 		switch {
 		case !ok || name == "":
-			return ref, fmt.Errorf("%s is not a label; write it as in %s{%s=NAME}", quantity.Quote(strings.TrimSpace(pair)), ref.metric.Name, ref.metric.AllowedLabels[0])
+			return ref, fmt.Errorf("%s is not a valid label; write %s{%s=NAME}", quantity.Quote(strings.TrimSpace(pair)), ref.metric.Name, ref.metric.AllowedLabels[0])
 		case !slices.Contains(ref.metric.AllowedLabels, label):
-			return ref, fmt.Errorf("%s has no label %s; %s", ref.metric.Name, label, didYouMean(label, ref.metric.AllowedLabels, "its labels"))
+			return ref, fmt.Errorf("%s has no label %s; %s", ref.metric.Name, label, didYouMean(label, ref.metric.AllowedLabels, "labels"))
 		case values[label] != "":
-			return ref, fmt.Errorf("the label %s is given twice; keep one", label)
+			return ref, fmt.Errorf("the label %s appears twice; keep one", label)
 		}
 		if !s.hasLabelValue(label, name) && s.invalidNames[name] {
 			return ref, errAlreadyReported
 		}
 		if !s.hasLabelValue(label, name) {
-			return ref, fmt.Errorf("there is no %s %s; %s", label, quantity.Quote(name), s.suggestName(name, s.labelValues(label), label+"s"))
+			return ref, fmt.Errorf("unknown %s %s; %s", label, quantity.Quote(name), s.suggestName(name, s.labelValues(label), label+"s"))
 		}
 		values[label] = name
 	}
@@ -377,7 +377,7 @@ func (s *resolver) parseMetricLabels(ref metricRef, text string) (metricRef, err
 		}
 	}
 	if nonCluster := slices.DeleteFunc(slices.Clone(parts), func(p string) bool { return strings.HasPrefix(p, "cluster=") }); len(nonCluster) > 1 {
-		return ref, fmt.Errorf("%s is kept by one label at a time, beside cluster; keep one of %s", ref.metric.Name, strings.Join(nonCluster, " and "))
+		return ref, fmt.Errorf("%s accepts only one label besides cluster; keep one of %s", ref.metric.Name, strings.Join(nonCluster, " and "))
 	}
 	ref.canonicalText = ref.metric.Name + "{" + strings.Join(parts, ",") + "}"
 	return ref, nil
@@ -437,13 +437,13 @@ func parseAlertObjective(o scenario.Objective, inner, rest string) (scenario.Obj
 	name, labels, braced := strings.Cut(inner, "{")
 	a := &scenario.AlertObjective{Rule: strings.Trim(name, ` "'`)}
 	if a.Rule == "" {
-		return o, errors.New("alert() names no rule; write it as in alert(ConsumerLagHigh) < 5 min")
+		return o, errors.New("alert() needs the name of a rule, as in alert(ConsumerLagHigh) < 5 min")
 	}
 	if braced {
 		for pair := range strings.SplitSeq(strings.TrimSuffix(labels, "}"), ",") {
 			label, value, ok := strings.Cut(pair, "=")
 			if !ok || strings.HasPrefix(value, "~") || strings.HasSuffix(label, "!") {
-				return o, fmt.Errorf("%s is not a label; write it as in alert(%s{consumergroup=billing})", quantity.Quote(strings.TrimSpace(pair)), a.Rule)
+				return o, fmt.Errorf("%s is not a valid label; write a label as in alert(%s{consumergroup=billing})", quantity.Quote(strings.TrimSpace(pair)), a.Rule)
 			}
 			a.Labels = append(a.Labels, scenario.Label{Name: strings.TrimSpace(label), Value: strings.Trim(value, ` "'`)})
 		}
@@ -459,7 +459,7 @@ func parseAlertObjective(o scenario.Objective, inner, rest string) (scenario.Obj
 		o.Value, err = parseMetricValue(scenario.Metric{Name: o.Metric, Unit: "s"}, right)
 		return o, err
 	}
-	return o, fmt.Errorf("an alert fires in time or never; write %[1]s < 5 min, or %[1]s == none", o.Metric)
+	return o, fmt.Errorf("an alert objective needs a deadline or none; write %[1]s < 5 min, or %[1]s == none", o.Metric)
 }
 
 // resourceLabelValues returns the valid values of the resource label.

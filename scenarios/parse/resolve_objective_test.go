@@ -63,25 +63,25 @@ func TestRejectsInvalidObjectives(t *testing.T) {
 		"":                                     "no comparison",
 		"lag.tme < 5 s":                        "did you mean lag.time?",
 		"lag.time < 5 s":                       "needs an aggregate",
-		"P(lag.time > 5 s) < 0.1":              "no one value a run",
+		"P(lag.time > 5 s) < 0.1":              "P(...) needs one value per run",
 		"max(lag.time) < 5":                    "no unit",
 		"max(lag.records) < 5 s":               "is not a number",
 		"durability.acked.nines >= 5 %":        "is not a number",
 		"produce.stall < -5 s":                 "is never negative",
-		"sum(records.acked) > 5":               "there is no aggregate",
-		"p0(lag.time) < 5 s":                   "there is no aggregate",
-		"pp(lag.time) < 5 s":                   "there is no aggregate",
-		"max(lag.time) or 5 < 5 s":             "stands between",
-		"max lag.time) < 5 s":                  "there is no metric",
-		"max(lag.time < 5 s":                   "not closed",
-		"max(lag.time{group=}) < 5 s":          "is not a label",
-		"max(lag.time{group=g,group=g}) < 5 s": "is given twice",
-		"max(lag.time{group=h}) < 5 s":         "there is no group",
-		"max(network.in{broker=4}) < 5 MB/s":   "there is no broker 4",
-		"max(lag.time{group=g) < 5 s":          "not closed",
+		"sum(records.acked) > 5":               "unknown aggregate",
+		"p0(lag.time) < 5 s":                   "unknown aggregate",
+		"pp(lag.time) < 5 s":                   "unknown aggregate",
+		"max(lag.time) or 5 < 5 s":             "between the aggregate and the comparison",
+		"max lag.time) < 5 s":                  "unknown metric",
+		"max(lag.time < 5 s":                   "a closing parenthesis is missing",
+		"max(lag.time{group=}) < 5 s":          "is not a valid label",
+		"max(lag.time{group=g,group=g}) < 5 s": "appears twice",
+		"max(lag.time{group=h}) < 5 s":         "unknown group",
+		"max(network.in{broker=4}) < 5 MB/s":   "unknown broker 4",
+		"max(lag.time{group=g) < 5 s":          "a closing brace is missing",
 		"P(records.acked > 0) > 2":             "not a probability",
 		"P(records.acked > 0)":                 "compared with a probability",
-		"< 5":                                  "there is no metric",
+		"< 5":                                  "the metric is missing",
 	} {
 		if got, err := s.parseObjective(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s\n got %+v, %v\nwant an error with %q", text, got, err, want)
@@ -94,7 +94,7 @@ func TestMetricCatalogIsCompleteAndStable(t *testing.T) {
 	seen := make(map[string]bool)
 	for _, m := range scenario.Metrics() {
 		if seen[m.Name] {
-			t.Errorf("%s is there twice", m.Name)
+			t.Errorf("%s appears twice", m.Name)
 		}
 		seen[m.Name] = true
 		if m.Kind.String() == "unknown" || m.VerificationRole == 0 || m.Description == "" || len(m.AllowedLabels) == 0 {

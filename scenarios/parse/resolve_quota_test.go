@@ -79,16 +79,16 @@ func TestConsumerGroupsWithEqualNodeSettingsShareNodePool(t *testing.T) {
 func TestReportsQuotaAndNodePoolMistakes(t *testing.T) {
 	for _, c := range []struct{ sets, want string }{
 		{"producers.p.user=shob", "user: shob does not exist; did you mean shop?"},
-		{"producers.q.user=shop", "user: shop has quotas, and so has the config of producer q"},
-		{"producers.q.config.producer_byte_rate=0", "is not a rate of at least 1 byte a second"},
+		{"producers.q.user=shop", "user: both shop and the config of producer q set quotas"},
+		{"producers.q.config.producer_byte_rate=0", "is not a rate of at least 1 byte per second"},
 		{"producers.q.config.request_percentage=-5", "is not a percentage"},
-		{"users.shop.config.producer_bytes_rate=5", "the nearest known is producer_byte_rate"},
-		{"producers.q.config.consumer_byte_rate=5", "producer q fetches nothing"},
-		{"producers.p.user=admin; consumers.g.user=admin", "no producer and no group has a user with quotas"},
-		{"consumers.g.nodes.reserved=true", "there is no spare room to reserve"},
-		{"consumers.g.nodes={members: 4, start: 3 min, pool: x}; consumers.h.nodes.pool=x", "group g describes the nodes of x differently"},
-		{"consumers.0={group: g, topics: [c], members: 2, processing: {time: 1 ms}}; faults=[{at: 1 s, kind: node_loss, target: node of g}]", "names a group without nodes"},
-		{"consumers.g.forward=a", "does not work with a forwarding group that shares its nodes"},
+		{"users.shop.config.producer_bytes_rate=5", "did you mean producer_byte_rate?"},
+		{"producers.q.config.consumer_byte_rate=5", "consumer_byte_rate has no effect on producer q"},
+		{"producers.p.user=admin; consumers.g.user=admin", "no producer or group refers to a user that has one"},
+		{"consumers.g.nodes.reserved=true", "there are no spare nodes to reserve"},
+		{"consumers.g.nodes={members: 4, start: 3 min, pool: x}; consumers.h.nodes.pool=x", "group g has different settings for the pool x"},
+		{"consumers.0={group: g, topics: [c], members: 2, processing: {time: 1 ms}}; faults=[{at: 1 s, kind: node_loss, target: node of g}]", "refers to a group without nodes"},
+		{"consumers.g.forward=a", "cannot simulate a forwarding group that shares its nodes"},
 	} {
 		spec, problems := parseMultiTenant(t, strings.Split(c.sets, "; ")...)
 		if spec != nil {

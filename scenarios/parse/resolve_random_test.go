@@ -43,9 +43,9 @@ func TestRandomFaultTargetCountDependsOnFaultKind(t *testing.T) {
 func TestWarnsAboutRareRandomFaults(t *testing.T) {
 	t.Parallel()
 	for keys, want := range map[string]string{
-		"process: exponential, mtbf: 4000 h":                  "none of 200 runs will see a random fault, as on average one comes in 670 hours of load",
-		"process: weibull, mtbf: 400 h, shape: 0.7":           "about 3 of 200 runs will see a random fault, as on average one comes in 67 hours of load",
-		"process: lognormal, median: 100000 h, p99: 800000 h": "on average one comes in 2.8 years of load", // This lognormal's mean is exp(σ²/2) = 1.49 times its median.
+		"process: exponential, mtbf: 4000 h":                  "none of 200 runs will see a random fault, because one occurs every 670 hours on average",
+		"process: weibull, mtbf: 400 h, shape: 0.7":           "about 3 of 200 runs will see a random fault, because one occurs every 67 hours on average",
+		"process: lognormal, median: 100000 h, p99: 800000 h": "one occurs every 2.8 years on average", // This lognormal's mean is exp(σ²/2) = 1.49 times its median.
 		"process: exponential, mtbf: 1 h":                     "",
 	} {
 		spec := mustParse(t, randomFaultsScenario+"  - {"+keys+", each: broker, kind: broker_crash, duration: 10 min}\n")
@@ -108,18 +108,18 @@ func TestImportsFailureTrace(t *testing.T) {
 			t.Errorf("%s: %+v", name, got)
 		}
 		if clock := strings.Contains(file, ":"); clock != slices.ContainsFunc(spec.Warnings, func(w scenario.Problem) bool {
-			return w.Doubt && strings.Contains(w.Message, "the run is taken to begin at 2026-03-31T00:00")
+			return w.Doubt && strings.Contains(w.Message, "the run is assumed to start at 2026-03-31T00:00")
 		}) {
 			t.Errorf("%s: warnings %v", name, spec.Warnings)
 		}
 	}
 	for file, want := range map[string]string{
-		"":                      "no failure in it",
-		"5 min":                 "line 1: there is no target beside the time",
-		"soon, broker 2":        "\"soon\" stands where a time is needed",
-		"time,target\n1 h,rack": "line 2: the target \"rack\" is not a target",
+		"":                      "it contains no failures",
+		"5 min":                 "line 1: the target is missing",
+		"soon, broker 2":        "expected a time but found \"soon\"",
+		"time,target\n1 h,rack": "line 2: the target \"rack\" is not a valid target",
 		"1 h,broker 7":          "line 1: the target \"broker 7\" does not exist; brokers are 1 to 6",
-		"1 h,controller 101":    "cannot be hit by a broker_crash",
+		"1 h,controller 101":    "is not valid for a broker_crash",
 	} {
 		if _, problems := parse(file); len(problems) != 1 || !strings.Contains(problems[0].Message, want) {
 			t.Errorf("%q: %v, want %q", file, problems, want)

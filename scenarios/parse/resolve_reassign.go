@@ -22,7 +22,7 @@ func (s *resolver) registerAddedBrokers() map[*rawFault][]int {
 	for _, f := range adding {
 		c := &s.spec.Clusters[max(0, slices.Index(s.clusterNames(), f.cluster.val))]
 		if len(c.Brokers)+f.addedBrokerCount.val > maxBrokers {
-			s.errorf(f.addedBrokerCount.node.pos, "count: the cluster would have more than %s brokers", quantity.FormatInt(maxBrokers))
+			s.errorf(f.addedBrokerCount.node.pos, "count: the cluster would exceed the maximum of %s brokers", quantity.FormatInt(maxBrokers))
 			continue
 		}
 		for racks := c.Racks(); len(racks) > 0 && len(added[f]) < f.addedBrokerCount.val; {
@@ -46,14 +46,14 @@ func (s *resolver) resolveReassignment(out *scenario.Fault, v *yamlValue[rawFaul
 	if duration := v.node.get("duration"); out.Kind == scenario.ReplaceBroker {
 		out.Move.Away = f.duration.val
 	} else if duration != nil {
-		s.errorf(duration.pos, "duration: %s lasts until its replicas are copied, which reassign.time tells; remove it", faultKindWithArticle(out.Kind))
+		s.errorf(duration.pos, "duration: %s lasts until its replicas are copied (see the metric reassign.time); remove it", faultKindWithArticle(out.Kind))
 	}
 	if len(rule.AllowedTargets) > 0 {
 		out.Target = s.resolveFaultTarget(v, rule, cluster)
 		return
 	}
 	if f.target.isSet() {
-		s.errorf(f.target.node.pos, "target: %s has none; remove it", faultKindWithArticle(out.Kind))
+		s.errorf(f.target.node.pos, "target does not apply to %s; remove it", faultKindWithArticle(out.Kind))
 	}
 	for _, name := range f.topics.val {
 		if !name.valid {
@@ -70,13 +70,13 @@ func (s *resolver) resolveReassignment(out *scenario.Fault, v *yamlValue[rawFaul
 	out.Move.Topics = slices.Compact(out.Move.Topics)
 	switch {
 	case f.topics.valid && len(f.topics.val) == 0:
-		s.errorf(f.topics.node.pos, "topics has no entry; name those that move, or remove the key to move all")
+		s.errorf(f.topics.node.pos, "topics is empty; list the topics to move, or remove the key to move all of them")
 	case cluster < 0 && len(s.spec.Clusters) > 1 && !f.topics.isSet():
-		s.errorf(v.node.pos, "cluster is missing in %s; with several clusters add cluster: NAME", faultKindWithArticle(out.Kind))
+		s.errorf(v.node.pos, "cluster is missing in %s; with several clusters, add cluster: NAME", faultKindWithArticle(out.Kind))
 	}
 	out.Target.Cluster = max(0, cluster)
 	if f.evacuationTarget.valid && out.Kind == scenario.Reassign {
-		s.errorf(f.evacuationTarget.node.pos, "to: %s is no list of brokers; write them as in to: [4, 5, 6]", quantity.Quote(f.evacuationTarget.val))
+		s.errorf(f.evacuationTarget.node.pos, "to: %s is not a list of brokers; write a list such as to: [4, 5, 6]", quantity.Quote(f.evacuationTarget.val))
 	}
 }
 
@@ -101,7 +101,7 @@ func (s *resolver) assignReassignmentBrokers(raw []*rawFault) {
 func (s *resolver) applyReassignment(f *scenario.Fault, raw *rawFault, present []int) []int {
 	pos := raw.kind.node.pos
 	if f.Target.Kind == scenario.TargetBroker && f.Target.Node > 0 && !slices.Contains(present, f.Target.Node) {
-		s.errorf(raw.target.node.pos, "target: broker %d is not in the cluster at %s; name another one", f.Target.Node, quantity.FormatDuration(f.At))
+		s.errorf(raw.target.node.pos, "target: broker %d is not in the cluster at %s; choose another broker", f.Target.Node, quantity.FormatDuration(f.At))
 		return present
 	}
 	switch f.Kind { //nolint:exhaustive // a replaced broker keeps its replicas
@@ -122,7 +122,7 @@ func (s *resolver) applyReassignment(f *scenario.Fault, raw *rawFault, present [
 		return present
 	}
 	if name, replicas := s.mostReplicatedAffectedTopic(f); replicas > len(f.Move.Onto) && (f.Kind == scenario.RemoveBroker || len(f.Move.Onto) == len(raw.targetBrokers.val) && f.Kind == scenario.Reassign) {
-		s.errorf(pos, "%s has %s of each partition, and %s leaves them %s; each needs one of its own",
+		s.errorf(pos, "%s has %s per partition, but %s leaves only %s for them; each replica needs its own broker",
 			name, quantity.FormatCount(replicas, "replica"), faultKindWithArticle(f.Kind), quantity.FormatCount(len(f.Move.Onto), "broker"))
 	}
 	return present
@@ -134,9 +134,9 @@ func (s *resolver) resolveDestinationBrokers(f *scenario.Fault, raw *rawFault, p
 		switch {
 		case !id.valid:
 		case !slices.Contains(present, id.val):
-			s.errorf(id.node.pos, "to: the cluster has no broker %d at %s; give it more brokers, or add them with add_brokers", id.val, quantity.FormatDuration(f.At))
+			s.errorf(id.node.pos, "to: the cluster has no broker %d at %s; raise brokers, or add an earlier add_brokers fault", id.val, quantity.FormatDuration(f.At))
 		case slices.Contains(brokers, id.val):
-			s.errorf(id.node.pos, "to: broker %d is given twice; name each once", id.val)
+			s.errorf(id.node.pos, "to: broker %d appears twice; list each broker once", id.val)
 		default:
 			brokers = append(brokers, id.val)
 		}

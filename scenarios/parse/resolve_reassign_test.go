@@ -20,17 +20,17 @@ func TestRejectsInvalidReassignments(t *testing.T) {
 	t.Parallel()
 	for faults, want := range map[string]string{
 		"kind: reassign":                                         "to is missing in a reassign",
-		"kind: reassign, to: [4, 5]":                             "t has 3 replicas of each partition, and a reassign leaves them 2 brokers",
-		"kind: reassign, to: []":                                 "leaves them 0 brokers",
+		"kind: reassign, to: [4, 5]":                             "t has 3 replicas per partition, but a reassign leaves only 2 brokers",
+		"kind: reassign, to: []":                                 "leaves only 0 brokers",
 		"kind: reassign, to: [4, 5, 7]":                          "the cluster has no broker 7 at 1 min",
-		"kind: reassign, to: [4, 5, 5]":                          "broker 5 is given twice",
-		"kind: reassign, to: broker 4":                           "is no list of brokers",
+		"kind: reassign, to: [4, 5, 5]":                          "broker 5 appears twice",
+		"kind: reassign, to: broker 4":                           "is not a list of brokers",
 		"kind: reassign, to: [4, 5, 6], topics: [u]":             "u does not exist",
 		"kind: reassign, to: [4, 5, 6], duration: 1 s":           "lasts until its replicas are copied",
 		"kind: add_brokers":                                      "count is missing in an add_brokers",
-		"kind: add_brokers, count: 1, target: broker 1":          "an add_brokers has none",
-		"kind: remove_broker, target: random":                    "it hits one of broker N",
-		"kind: broker_crash, target: broker 1, throttle: 1 MB/s": "throttle does not belong to a broker_crash",
+		"kind: add_brokers, count: 1, target: broker 1":          "target does not apply to an add_brokers",
+		"kind: remove_broker, target: random":                    "use one of broker N",
+		"kind: broker_crash, target: broker 1, throttle: 1 MB/s": "throttle does not apply to a broker_crash",
 		"kind: remove_broker, target: broker 4}, {at: 2 min, kind: reassign, to: [4, 5, 6]": "the cluster has no broker 4 at 2 min",
 		"kind: replace_broker, target: broker 7}, {at: 2 min, kind: add_brokers, count: 1":  "broker 7 is not in the cluster at 1 min",
 	} {
@@ -49,7 +49,7 @@ func TestWarnsAboutThrottleBelowTraffic(t *testing.T) {
 		"reassign, to: [4, 5, 6], throttle: 4 MB/s":            "a leader sends 5 MB/s",
 		"reassign, to: [4, 5, 6], throttle: 6 MB/s":            "",
 		"reassign, to: [4, 5, 6]":                              "",
-		"replace_broker, target: broker 1, throttle: 2 MB/s":   "never ends",
+		"replace_broker, target: broker 1, throttle: 2 MB/s":   "never finishes",
 		"replace_broker, target: broker 1, throttle: 4.5 MB/s": "",
 	} {
 		got := strings.Join(mustParse(t, reassignScenario+"faults: [{at: 1 min, kind: "+fault+"}]\n").AmbiguityWarnings(), "")

@@ -18,7 +18,7 @@ func serviceName(v *scenario.Service) string { return v.Name }
 func (s *resolver) resolveServices() {
 	all := s.file.services.val
 	if s.file.services.valid && len(all) == 0 {
-		s.errorf(s.file.services.node.pos, "services has no entry; add one, as in services: {shop: {threads: 50, time: 1 ms}}")
+		s.errorf(s.file.services.node.pos, "services is empty; add a service, such as services: {shop: {threads: 50, time: 1 ms}}")
 	}
 	names := make([]string, len(all))
 	for i := range all {
@@ -41,11 +41,11 @@ func (s *resolver) resolveServices() {
 		v.Calls, v.Publishes, v.Acknowledged = s.resolveCalledServices(&f.calledServices), s.resolveServiceProducer(&v, &all[i].value), f.waitsForAck.val
 		for _, key := range []string{"timeout", "retries", "backoff"} {
 			if n := all[i].value.node.get(key); n != nil && !f.calledServices.isSet() {
-				s.errorf(n.pos, "%s is for the calls that a service makes, and %s makes none; remove it, or add calls: [NAME]", key, names[i])
+				s.errorf(n.pos, "%s applies to downstream calls, but %s makes none; remove it, or add calls: [NAME]", key, names[i])
 			}
 		}
 		if instances += v.Instances; instances > maxClients && instances-v.Instances <= maxClients {
-			s.errorf(all[i].pos, "the services have more than %s instances together; at most as many are possible", quantity.FormatInt(maxClients))
+			s.errorf(all[i].pos, "the services have too many instances; the maximum is %s in total", quantity.FormatInt(maxClients))
 		}
 		s.spec.Services = append(s.spec.Services, v)
 	}
@@ -71,22 +71,22 @@ func (s *resolver) resolveServiceProducer(v *scenario.Service, raw *yamlValue[ra
 	topic := &raw.val.publishTopic
 	if !topic.valid {
 		if raw.val.waitsForAck.isSet() && !topic.isSet() {
-			s.errorf(raw.val.waitsForAck.node.pos, "answers is for a service that publishes; remove it, or add publishes: TOPIC")
+			s.errorf(raw.val.waitsForAck.node.pos, "answers applies only to a service that publishes; remove it, or add publishes: TOPIC")
 		}
 		return nil
 	}
 	if _, taken := s.producerIndexByName[v.Name]; taken {
-		s.errorf(topic.node.pos, "publishes: producer %s has a topic and a rate of its own; leave them out there, as its records are those of the service", v.Name)
+		s.errorf(topic.node.pos, "publishes: producer %s sends the service's records, so it cannot have its own topic and rate; remove them from the producer", v.Name)
 		return nil
 	}
-	entry := *s.takeSettingsOnlyProducer(v.Name, "service "+v.Name+" gives its producer the records, so that has only a client, settings, transactions, keys and a partitioner",
+	entry := *s.takeSettingsOnlyProducer(v.Name, "service "+v.Name+" supplies this producer's records, so the producer can set only a client, settings, transactions, keys and a partitioner",
 		"client", "cluster", "config", "client_options", "transactions", "keys", "partitioner", "user", "compression_ratio")
 	cluster, ok := s.lookupCluster(&entry.val.cluster)
 	if !ok {
 		return nil
 	}
 	if cluster < 0 && len(s.clustersWithTopic(topic.val)) > 1 {
-		s.errorf(topic.node.pos, "publishes: %s is in several clusters; name one under producers, as in {name: %s, cluster: %s}",
+		s.errorf(topic.node.pos, "publishes: %s exists in several clusters; select one under producers, such as {name: %s, cluster: %s}",
 			quantity.QuoteName(topic.val), v.Name, s.exampleClusterName(s.clustersWithTopic(topic.val)))
 		return nil
 	}
@@ -123,7 +123,7 @@ func (s *resolver) propagateRequestLoad(q *scenario.RequestSource, f *rawLoad) {
 func (s *resolver) lookupService(key string, name *yamlValue[string]) (int, bool) {
 	i, found := s.serviceIndexByName[name.val]
 	if !found {
-		s.errorf(name.node.pos, "%s: there is no service %s; %s", key, quantity.QuoteName(name.val), s.suggestName(name.val, candidateNames(s.file.services.val, func(n *namedValue[rawService]) string { return n.name }), "services"))
+		s.errorf(name.node.pos, "%s: unknown service %s; %s", key, quantity.QuoteName(name.val), s.suggestName(name.val, candidateNames(s.file.services.val, func(n *namedValue[rawService]) string { return n.name }), "services"))
 	}
 	return i, found
 }
@@ -137,9 +137,9 @@ func (s *resolver) resolveServiceTime(f *rawService) scenario.ServiceTime {
 	byMedian, byMean := l.median.isSet() || l.p99.isSet(), l.mean.isSet() || l.distribution.isSet()
 	switch {
 	case byMedian == byMean || byMedian && !(l.median.isSet() && l.p99.isSet()) || byMean && !l.mean.isSet():
-		s.errorf(f.timeDistribution.node.pos, "time is {median: 2 ms, p99: 20 ms} or {mean: 2 ms, distribution: exponential}; write one of them")
+		s.errorf(f.timeDistribution.node.pos, "time must have the form {median: 2 ms, p99: 20 ms} or {mean: 2 ms, distribution: exponential}")
 	case byMedian && l.median.valid && l.p99.valid && l.p99.val <= l.median.val:
-		s.errorf(l.p99.node.pos, "p99: %s is not longer than the median of %s; write time: %s if all calls take as long", quantity.FormatDuration(l.p99.val), quantity.FormatDuration(l.median.val), quantity.FormatDuration(l.median.val))
+		s.errorf(l.p99.node.pos, "p99: %s must be longer than the median of %s; for a fixed time, write time: %s", quantity.FormatDuration(l.p99.val), quantity.FormatDuration(l.median.val), quantity.FormatDuration(l.median.val))
 	case byMedian:
 		return scenario.ServiceTime{Distribution: scenario.LognormalDistribution, Time: l.median.val, P99: l.p99.val}
 	}
@@ -174,7 +174,7 @@ func (s *resolver) checkServiceCycles() {
 			for _, k := range path {
 				names = append(names, all[k].Name)
 			}
-			s.errorf(s.file.services.val[path[0]].pos, "services call each other in a circle, through %s; leave one of these calls out", strings.Join(names, ", "))
+			s.errorf(s.file.services.val[path[0]].pos, "the services %s call each other in a cycle; remove one of these calls", strings.Join(names, ", "))
 			return
 		}
 	}
@@ -214,7 +214,7 @@ func (s *resolver) resolveRequestSources() {
 func (s *resolver) resolveServiceTarget(t scenario.Target, w parsedTarget) (scenario.Target, error) {
 	i, ok := s.serviceIndexByName[w.name]
 	if !ok {
-		return t, fmt.Errorf("names a service that does not exist; %s", s.suggestName(w.name, candidateNames(s.spec.Services, serviceName), "services"))
+		return t, fmt.Errorf("refers to a service that does not exist; %s", s.suggestName(w.name, candidateNames(s.spec.Services, serviceName), "services"))
 	}
 	if instances := s.spec.Services[i].Instances; w.idOrIndex > instances {
 		return t, fmt.Errorf("does not exist; the instances of %s are 1 to %d", w.name, instances)

@@ -31,7 +31,7 @@ func TestServicesDoNotRequireCluster(t *testing.T) {
 		t.Errorf("%+v", s)
 	}
 	for text, want := range map[string]string{
-		"{}\n": "services has no entry",
+		"{}\n": "services is empty",
 		"{shop: {threads: 5, time: 1 ms, publishes: orders}}\ntopics: [{name: orders, partitions: 1, replication_factor: 1}]\n": "cluster is missing",
 	} {
 		if _, problems := Scenario("a.yaml", []byte(servicesOnly+text), Options{}); !slices.ContainsFunc(problems, func(p scenario.Problem) bool { return strings.Contains(p.Message, want) }) {
@@ -67,8 +67,8 @@ func TestPublishingServiceGetsProducer(t *testing.T) {
 func TestWarnsAboutUnusedServiceSettings(t *testing.T) {
 	t.Parallel()
 	for want, change := range map[string][2]string{
-		"nobody calls the service store":  {", calls: [store, store]", ""},
-		"buffer of devices holds nothing": {"rate: 100/s", "rate: 100/s, retries: 2, buffer: 5"},
+		"the service store is never called": {", calls: [store, store]", ""},
+		"buffer of devices has no effect":   {"rate: 100/s", "rate: 100/s, retries: 2, buffer: 5"},
 	} {
 		s := mustParse(t, strings.Replace(servicesScenario, change[0], change[1], 1))
 		if len(s.Warnings) != 1 || !strings.Contains(s.Warnings[0].Message, want) {

@@ -18,7 +18,7 @@ func (s *resolver) resolveStandby(p *scenario.Producer, f *rawProducer) *scenari
 	homeCluster := s.spec.Topics[p.Topic].Cluster
 	topic, ok := s.lookupRemoteTopic("topic", &w.topic, &w.cluster, homeCluster, &f.repeatInfo)
 	if ok && s.spec.Topics[topic].Cluster == homeCluster {
-		s.errorf(w.topic.node.pos, "topic: %s is in the cluster that the producer writes to; a standby is in another one", s.spec.Topics[topic].Name)
+		s.errorf(w.topic.node.pos, "topic: %s is in the producer's own cluster; choose a standby topic in another cluster", s.spec.Topics[topic].Name)
 	}
 	out.Topic = topic
 	return out
@@ -32,23 +32,23 @@ func (s *resolver) lookupRemoteTopic(key string, name, clusterKey *yamlValue[str
 	if !ok || !name.valid {
 		return 0, false
 	}
-	var found topicRange
+	var found []int
 	others := slices.DeleteFunc(s.clustersWithTopic(name.val), func(c int) bool { return c == homeCluster })
-	err := fmt.Errorf("is in several other clusters; name one, as in {topic: %s, cluster: %s}", name.val, s.exampleClusterName(others))
+	err := fmt.Errorf("exists in several other clusters; select one, such as {topic: %s, cluster: %s}", name.val, s.exampleClusterName(others))
 	if cluster >= 0 || len(others) < 2 {
 		if cluster < 0 && len(others) == 1 {
 			cluster = others[0]
 		}
-		found, err = s.lookupTopicRange(name.val, cluster, repeat)
+		found, err = s.lookupTopics(name.val, cluster, repeat)
 	}
-	if err == nil && found.topicCount > 1 {
-		err = fmt.Errorf("are %d topics; name one of them", found.topicCount)
+	if err == nil && len(found) > 1 {
+		err = fmt.Errorf("matches %d topics; choose one of them", len(found))
 	}
 	if err != nil {
 		s.errorf(name.node.pos, "%s: %s %v", key, quotePattern(name.val), err)
 		return 0, false
 	}
-	return found.firstTopicIndex, true
+	return found[0], true
 }
 
 // exampleClusterName returns the name of the first of the clusters, or a placeholder, for error
@@ -80,9 +80,9 @@ func (s *resolver) resolveGroupFailover(out *scenario.Fault, f *rawFault) {
 	out.Switch = &scenario.MirrorSwitch{Offsets: f.failoverOffsetMode.orDefault(scenario.TranslatedOffsets), Every: f.offsetSyncInterval.orDefault(time.Minute)} // The sync interval defaults to 1 min, as in Kafka's MirrorCheckpointConfig.
 	out.Duration = f.duration.orDefault(time.Second)
 	if out.Target.Kind == scenario.TargetGroupMember && !targetsAllMembers(out.Target) {
-		s.errorf(f.target.node.pos, "target: a group moves with all its members; write members of %s", s.spec.Groups[out.Target.Group].Name)
+		s.errorf(f.target.node.pos, "target: a group_switch moves the whole group; write members of %s", s.spec.Groups[out.Target.Group].Name)
 	}
 	if f.offsetSyncInterval.isSet() && out.Switch.Offsets != scenario.TranslatedOffsets {
-		s.errorf(f.offsetSyncInterval.node.pos, "every is how often offsets are translated, and these are not; remove it")
+		s.errorf(f.offsetSyncInterval.node.pos, "every applies only to offsets: translated; remove it")
 	}
 }

@@ -11,7 +11,7 @@ func (s *resolver) resolveConsumerState(f *rawConsumerGroup) *scenario.GroupStat
 		return nil
 	}
 	if f.commitMode.isSet() {
-		s.errorf(f.commitMode.node.pos, "commit does not go with state: such a group begins again at its last checkpoint; remove it, and set state.checkpoint")
+		s.errorf(f.commitMode.node.pos, "commit cannot be combined with state, because a stateful group resumes from its last checkpoint; remove commit, and set state.checkpoint")
 	}
 	return &scenario.GroupState{Size: f.stateStore.val.size.val, Checkpoint: f.stateStore.val.checkpointInterval.orDefault(time.Minute), Restore: f.stateStore.val.restoreRate.orDefault(scenario.DefaultStateRestoreRate)}
 }
@@ -24,7 +24,7 @@ func (s *resolver) resolveStartupTime(g *scenario.Group, f *rawConsumerGroup) {
 	switch {
 	case g.Autoscaler == nil:
 	case autoscalerStartup.isSet() && f.startupTime.isSet():
-		s.errorf(f.startupTime.node.pos, "startup is also in the autoscaler; keep one, which counts for all members that start")
+		s.errorf(f.startupTime.node.pos, "startup is also set in the autoscaler; keep one, which then applies to every consumer that starts")
 	case autoscalerStartup.valid:
 		g.Startup = autoscalerStartup.val
 	case f.startupTime.valid:

@@ -49,19 +49,19 @@ func parseTarget(text string) (parsedTarget, error) {
 	case len(words) >= 4 && words[0] == "member" && words[2] == "of":
 		number, err := strconv.Atoi(words[1])
 		if err != nil || number < 1 {
-			return parsedTarget{}, fmt.Errorf("names no member; members count from 1, as in member 1 of GROUP")
+			return parsedTarget{}, fmt.Errorf("has no valid member number; members are numbered from 1, as in member 1 of GROUP")
 		}
 		return parsedTarget{kind: scenario.TargetGroupMember, idOrIndex: number, name: strings.Join(words[3:], " ")}, nil
 	case len(words) == 4 && words[0] == "instance" && words[2] == "of":
 		number, err := strconv.Atoi(words[1])
 		if err != nil || number < 1 {
-			return parsedTarget{}, fmt.Errorf("names no instance; instances count from 1, as in instance 1 of SERVICE")
+			return parsedTarget{}, fmt.Errorf("has no valid instance number; instances are numbered from 1, as in instance 1 of SERVICE")
 		}
 		return parsedTarget{kind: scenario.TargetService, idOrIndex: number, name: words[3]}, nil
 	case len(words) >= 2:
 		return parseNamedTarget(words[0], strings.Join(words[1:], " "))
 	}
-	return parsedTarget{}, fmt.Errorf("is not a target; write one of %s", targetSyntaxHelp())
+	return parsedTarget{}, fmt.Errorf("is not a valid target; use one of %s", targetSyntaxHelp())
 }
 
 func parseNamedTarget(kind, name string) (parsedTarget, error) {
@@ -69,12 +69,12 @@ func parseNamedTarget(kind, name string) (parsedTarget, error) {
 	switch kind {
 	case "broker":
 		if err != nil {
-			return parsedTarget{}, fmt.Errorf("names no broker; brokers are numbered from 1, as in broker 2")
+			return parsedTarget{}, fmt.Errorf("has no valid broker ID; brokers are numbered from 1, as in broker 2")
 		}
 		return parsedTarget{kind: scenario.TargetBroker, idOrIndex: number}, nil
 	case "controller":
 		if err != nil {
-			return parsedTarget{}, fmt.Errorf("names no controller; dedicated controllers are numbered from 101, as in controller 101")
+			return parsedTarget{}, fmt.Errorf("has no valid controller ID; dedicated controllers are numbered from 101, as in controller 101")
 		}
 		return parsedTarget{kind: scenario.TargetController, idOrIndex: number}, nil
 	case "producer":
@@ -86,7 +86,7 @@ func parseNamedTarget(kind, name string) (parsedTarget, error) {
 	case "cluster":
 		return parsedTarget{kind: scenario.TargetCluster, name: name}, nil
 	}
-	return parsedTarget{}, fmt.Errorf("is not a target; write one of %s", targetSyntaxHelp())
+	return parsedTarget{}, fmt.Errorf("is not a valid target; use one of %s", targetSyntaxHelp())
 }
 
 // parseReplicaTarget parses TOPIC-PARTITION. It splits at the last hyphen, because topic names may
@@ -98,11 +98,11 @@ func parseReplicaTarget(role, partition string) (parsedTarget, error) {
 	}
 	i := strings.LastIndexByte(partition, '-')
 	if i < 1 {
-		return parsedTarget{}, fmt.Errorf("names no partition; write the topic, a hyphen and the partition, as in %s of events-0", role)
+		return parsedTarget{}, fmt.Errorf("has no valid partition; write TOPIC-PARTITION, as in %s of events-0", role)
 	}
 	number, err := strconv.Atoi(partition[i+1:])
 	if err != nil || number < 0 {
-		return parsedTarget{}, fmt.Errorf("names no partition; write the topic, a hyphen and the partition, as in %s of events-0", role)
+		return parsedTarget{}, fmt.Errorf("has no valid partition; write TOPIC-PARTITION, as in %s of events-0", role)
 	}
 	return parsedTarget{kind: kind, idOrIndex: number, name: partition[:i]}, nil
 }
@@ -135,7 +135,7 @@ func (s *resolver) resolveTarget(text string, cluster int) (scenario.Target, err
 	case scenario.TargetBroker, scenario.TargetController, scenario.TargetActiveController, scenario.TargetRack, scenario.TargetRandomBroker, scenario.TargetEachBroker:
 	}
 	if cluster < 0 && len(s.spec.Clusters) > 1 {
-		return t, fmt.Errorf("leaves open which cluster it is in; add cluster: NAME to the fault")
+		return t, fmt.Errorf("is ambiguous because there are several clusters; add cluster: NAME to the fault")
 	}
 	return s.resolveTargetInCluster(t, w)
 }
@@ -185,7 +185,7 @@ func describeBrokerRange(n int) string {
 func (s *resolver) resolveReplicaTarget(t scenario.Target, w parsedTarget, cluster int) (scenario.Target, error) {
 	topic, err := s.lookupTopic(w.name, cluster)
 	if err != nil {
-		return t, fmt.Errorf("names a topic that %w", err)
+		return t, fmt.Errorf("refers to a topic that %w", err)
 	}
 	partitions := s.spec.Topics[topic].Partitions
 	if partitions > 0 && w.idOrIndex >= partitions {
@@ -201,7 +201,7 @@ func (s *resolver) resolveMemberTarget(t scenario.Target, w parsedTarget) (scena
 		return t, errAlreadyReported
 	}
 	if !ok {
-		return t, fmt.Errorf("names a group that does not exist; %s", s.suggestName(w.name, candidateNames(s.spec.Groups, groupName), "groups"))
+		return t, fmt.Errorf("refers to a group that does not exist; %s", s.suggestName(w.name, candidateNames(s.spec.Groups, groupName), "groups"))
 	}
 	g := &s.spec.Groups[i]
 	maxMembers := g.Members

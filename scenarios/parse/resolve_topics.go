@@ -3,6 +3,7 @@ package parse
 import (
 	"errors"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
@@ -14,8 +15,18 @@ import (
 // short pattern can expand to many topics.
 const maxTopicReferences = 2_000_000
 
+var errTooManyTopicReferences = errors.New("exceeds the limit of 2,000,000 topic references for all producers and groups together; list fewer topics")
+
 // A topicRange is a range of consecutive topics in Spec.Topics.
 type topicRange struct{ firstTopicIndex, topicCount, clusterIndex int }
+
+func (r topicRange) indexes() []int {
+	all := make([]int, r.topicCount)
+	for i := range all {
+		all[i] = r.firstTopicIndex + i
+	}
+	return all
+}
 
 // recordRepeatedTopics records the range of topics that a topic entry with count: expands to. It is
 // called for each copy of the entry, but acts only on the first.
@@ -29,14 +40,17 @@ func (s *resolver) recordRepeatedTopics(a *repeatInfo, topic, cluster int) {
 	s.topicRangesByPattern[a.namePattern] = append(s.topicRangesByPattern[a.namePattern], topicRange{topic, a.copyCount, cluster})
 }
 
-// lookupTopicRange returns the topics that a name refers to: one topic, or all topics of a pattern
-// such as events-*. If the referring producer or group is itself repeated with count:, its n-th
-// copy gets only the n-th topic. An error's text is a sentence fragment; the caller puts the name
-// in front of it.
-func (s *resolver) lookupTopicRange(name string, cluster int, repeat *repeatInfo) (topicRange, error) {
+// lookupTopics returns the indexes of the topics that a name refers to: one topic, or all topics of
+// a pattern such as events-*. If the pattern is the name of a topic entry with count:, and the
+// referring producer or group is repeated too, its n-th copy gets only the n-th topic. An error's
+// text is a sentence fragment; the caller puts the name in front of it.
+func (s *resolver) lookupTopics(name string, cluster int, repeat *repeatInfo) ([]int, error) {
 	if !strings.Contains(name, numberWildcard) {
 		topic, err := s.lookupTopic(name, cluster)
-		return topicRange{firstTopicIndex: topic, topicCount: 1}, err
+		return []int{topic}, err
+	}
+	if s.topicReferenceCount > maxTopicReferences {
+		return nil, errTooManyTopicReferences
 	}
 	var found []topicRange
 	for _, r := range s.topicRangesByPattern[name] {
@@ -46,18 +60,42 @@ func (s *resolver) lookupTopicRange(name string, cluster int, repeat *repeatInfo
 	}
 	switch {
 	case len(found) == 0 && (len(s.topicIndexesByName[name]) > 0 || s.invalidNames[name] || s.invalidNames[strings.TrimSuffix(name, "-"+numberWildcard)]):
-		return topicRange{}, errAlreadyReported
+		return nil, errAlreadyReported
 	case len(found) == 0:
-		return topicRange{}, fmt.Errorf("does not exist; %s", s.suggestName(name, s.topicPatterns(), "topics with a count"))
+		return s.matchTopics(name, cluster)
 	case len(found) > 1:
-		return topicRange{}, errors.New("is in several clusters; add cluster: NAME")
+		return nil, errors.New("exists in several clusters; add cluster: NAME")
 	case repeat.copyNumber == 0:
-		return found[0], nil
+		return found[0].indexes(), nil
 	case repeat.copyCount != found[0].topicCount:
-		return topicRange{}, fmt.Errorf("are %s, and %s are %d; where both have one count, each gets the topic of its number",
+		return nil, fmt.Errorf("matches %s, but %s has a count of %d; use the same count, so that each copy gets the topic with its number",
 			quantity.FormatCount(found[0].topicCount, "topic"), repeat.namePattern, repeat.copyCount)
 	}
-	return topicRange{firstTopicIndex: found[0].firstTopicIndex + repeat.copyNumber - 1, topicCount: 1}, nil
+	return []int{found[0].firstTopicIndex + repeat.copyNumber - 1}, nil
+}
+
+// matchTopics returns the topics whose names match a pattern in which * stands for any text.
+func (s *resolver) matchTopics(pattern string, cluster int) ([]int, error) {
+	// Count the search as references, which bounds the time that a file with many patterns takes.
+	if s.topicReferenceCount += len(s.spec.Topics) / 10; s.topicReferenceCount > maxTopicReferences {
+		return nil, errTooManyTopicReferences
+	}
+	var matches []int
+	for i := range s.spec.Topics {
+		t := &s.spec.Topics[i]
+		if isMatch, _ := path.Match(pattern, t.Name); !isMatch || cluster >= 0 && t.Cluster != cluster { // A malformed pattern matches nothing.
+			continue
+		}
+		if len(matches) > 0 && s.spec.Topics[matches[0]].Cluster != t.Cluster {
+			return nil, errors.New("matches topics in several clusters; add cluster: NAME")
+		}
+		matches = append(matches, i)
+	}
+	if len(matches) == 0 {
+		names := append(s.topicPatterns(), candidateNames(s.spec.Topics, func(t *scenario.Topic) string { return t.Name })...)
+		return nil, fmt.Errorf("matches no topic; %s", s.suggestName(pattern, names, "topics"))
+	}
+	return matches, nil
 }
 
 // topicPatterns returns the name patterns of the topics that have a count.
@@ -78,18 +116,20 @@ func (s *resolver) resolveProducerTopics(p *scenario.Producer, f *rawProducer) {
 	switch {
 	case !ok:
 	case f.topic.isSet() && f.topics.isSet():
-		s.errorf(f.topics.node.pos, "topic and topics are both given; keep one")
+		s.errorf(f.topics.node.pos, "topic and topics are both set; keep one")
 	case f.topic.valid:
-		topics, err := s.lookupTopicRange(f.topic.val, cluster, &f.repeatInfo)
-		if err == nil && topics.topicCount > 1 {
-			err = fmt.Errorf("are %d topics; write topics: [%s] to share the rate over them, or count: %d for a producer of each", topics.topicCount, f.topic.val, topics.topicCount)
+		topics, err := s.lookupTopics(f.topic.val, cluster, &f.repeatInfo)
+		if err == nil && len(topics) > 1 {
+			err = fmt.Errorf("matches %d topics; write topics: [%s] to spread the rate over them, or count: %d for one producer per topic", len(topics), f.topic.val, len(topics))
 		}
 		if err != nil {
 			s.errorf(f.topic.node.pos, "topic: %s %v", quotePattern(f.topic.val), err)
 		}
-		p.Topic = topics.firstTopicIndex
+		if len(topics) > 0 {
+			p.Topic = topics[0]
+		}
 	case f.topics.valid:
-		if topics := s.resolveTopicList(&f.topics, cluster, &f.repeatInfo, "a producer writes to"); len(topics) > 0 {
+		if topics := s.resolveTopicList(&f.topics, cluster, &f.repeatInfo, "a producer can write to only"); len(topics) > 0 {
 			p.Topic = topics[0]
 			if len(topics) > 1 {
 				p.Topics = topics
@@ -113,7 +153,7 @@ func (s *resolver) resolveGroupTopics(g *scenario.Group, f *rawConsumerGroup) {
 	if !ok || !f.topics.valid {
 		return
 	}
-	g.Topics = s.resolveTopicList(&f.topics, cluster, &f.repeatInfo, "a group reads from")
+	g.Topics = s.resolveTopicList(&f.topics, cluster, &f.repeatInfo, "a group can read from only")
 	if len(g.Topics) > 0 {
 		g.Cluster = s.spec.Topics[g.Topics[0]].Cluster
 	}
@@ -123,7 +163,7 @@ func (s *resolver) resolveGroupTopics(g *scenario.Group, f *rawConsumerGroup) {
 // cluster. subject is a phrase for error messages, such as "a group reads from".
 func (s *resolver) resolveTopicList(list *yamlValue[[]yamlValue[string]], cluster int, repeat *repeatInfo, subject string) []int {
 	if len(list.val) == 0 {
-		s.errorf(list.node.pos, "topics has no entry; name at least one, as in topics: [events]")
+		s.errorf(list.node.pos, "topics is empty; list at least one, such as topics: [events]")
 	}
 	var found []int
 	seen := make(map[int]bool, len(list.val))
@@ -132,20 +172,20 @@ func (s *resolver) resolveTopicList(list *yamlValue[[]yamlValue[string]], cluste
 		if !name.valid {
 			continue
 		}
-		topics, err := s.lookupTopicRange(name.val, cluster, repeat)
-		if s.topicReferenceCount += topics.topicCount; err == nil && s.topicReferenceCount > maxTopicReferences {
-			err = fmt.Errorf("makes more than %s topics that producers and groups name together; name fewer", quantity.FormatInt(maxTopicReferences))
+		topics, err := s.lookupTopics(name.val, cluster, repeat)
+		if s.topicReferenceCount += len(topics); err == nil && s.topicReferenceCount > maxTopicReferences {
+			err = errTooManyTopicReferences
 		}
 		if err != nil {
 			s.errorf(name.node.pos, "topics: %s %v", quotePattern(name.val), err)
 			continue
 		}
-		if len(found) > 0 && s.spec.Topics[topics.firstTopicIndex].Cluster != s.spec.Topics[found[0]].Cluster {
-			s.errorf(name.node.pos, "topics: %s is in another cluster than the topics before it; %s one cluster", name.val, subject)
+		if len(found) > 0 && s.spec.Topics[topics[0]].Cluster != s.spec.Topics[found[0]].Cluster {
+			s.errorf(name.node.pos, "topics: %s is in a different cluster from the previous topics; %s one cluster", name.val, subject)
 		}
-		for t := topics.firstTopicIndex; t < topics.firstTopicIndex+topics.topicCount; t++ {
+		for _, t := range topics {
 			if seen[t] {
-				s.errorf(name.node.pos, "topics: %s is given twice; keep one", s.spec.Topics[t].Name)
+				s.errorf(name.node.pos, "topics: %s appears twice; keep one", s.spec.Topics[t].Name)
 				break
 			}
 			seen[t] = true

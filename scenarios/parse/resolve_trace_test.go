@@ -14,17 +14,17 @@ func TestRejectsInvalidTraces(t *testing.T) {
 	for source, want := range map[string]string{
 		"":                                       "no rows",
 		"time,rate\n":                            "no rows",
-		"time,rate\n0,\n":                        "no column of numbers",
+		"time,rate\n0,\n":                        "no numeric column",
 		"5,1\n":                                  "line 1: the first point is at 5 s",
-		"0,1\n1,2\n1,3\n":                        "line 3: the time 1 is there twice",
-		"0,1,2\n":                                "2 columns of values",
+		"0,1\n1,2\n1,3\n":                        "line 3: the time 1 appears twice",
+		"0,1,2\n":                                "2 value columns",
 		"0,fast\n":                               `line 1: "fast" is not a number`,
-		"0,1\nsoon,1\n":                          `line 2: "soon" is not a time`,
-		"0,-1\n":                                 "a rate of -1/s",
+		"0,1\nsoon,1\n":                          `line 2: "soon" is not a recognized time`,
+		"0,-1\n":                                 "the rate -1/s is out of range",
 		"0,99999999999999\n":                     "from 0 to 1G/s",
 		"0,1\n1e400,1\n":                         "1e400",
-		"0,1\n,2\n":                              "line 2: there is no time",
-		strings.Repeat("x", maxTraceFileBytes+1): "a trace has at most",
+		"0,1\n,2\n":                              "line 2: the time in column 1 is missing",
+		strings.Repeat("x", maxTraceFileBytes+1): "the maximum for a trace is",
 	} {
 		if points, err := parseTrace([]byte(source), "", 100); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("parseTrace(%.20q) = %v, %v; want an error with %q", source, points, err, want)
@@ -64,10 +64,10 @@ func TestColumnKeySelectsTraceColumn(t *testing.T) {
 		}
 	}
 	for rate, want := range map[string]string{
-		"{shape: trace, file: day.csv}":                              `2 columns of values: "EU", "US"; say which one, as in column: "EU"`,
-		"{shape: trace, file: day.csv, column: ASIA}":                `no column is called "ASIA"; there are "EU", "US"`,
-		"{shape: trace, points: [{at: 0 s, rate: 1/s}], column: EU}": "column is one of a file, and there is none",
-		"{shape: constant, rate: 1/s, column: EU}":                   "column belongs to shape: trace",
+		"{shape: trace, file: day.csv}":                              `2 value columns: "EU", "US"; select one, such as column: "EU"`,
+		"{shape: trace, file: day.csv, column: ASIA}":                `no column is named "ASIA"; the columns are "EU", "US"`,
+		"{shape: trace, points: [{at: 0 s, rate: 1/s}], column: EU}": "column applies only together with file",
+		"{shape: constant, rate: 1/s, column: EU}":                   "column applies only to shape: trace",
 	} {
 		if _, problems := parse(rate); len(problems) != 1 || !strings.Contains(problems[0].Message, want) {
 			t.Errorf("%s: %v; want %q", rate, problems, want)

@@ -27,19 +27,19 @@ func (s *resolver) resolveDeliveryGuarantee(g *scenario.Group, f *rawConsumerGro
 	switch f.deliveryGuarantee.val {
 	case scenario.AtMostOnce:
 		if f.commitMode.valid && !commitsFirst {
-			s.errorf(f.commitMode.node.pos, "commit: with delivery: at_most_once offsets are committed before records are processed; remove it")
+			s.errorf(f.commitMode.node.pos, "commit conflicts with delivery: at_most_once, which commits offsets before processing; remove commit")
 		}
 		g.Commit, g.Delivery = scenario.CommitBeforeProcessing, scenario.AtMostOnce
 	case scenario.AtLeastOnce:
 		if commitsFirst {
-			s.errorf(f.commitMode.node.pos, "commit: before_processing skips records when a member dies, and delivery is at_least_once; remove one of them")
+			s.errorf(f.commitMode.node.pos, "commit: before_processing skips records when a consumer crashes, which conflicts with delivery: at_least_once; remove one of them")
 		}
 	case scenario.ExactlyOnce:
 		if f.commitMode.isSet() {
-			s.errorf(f.commitMode.node.pos, "commit: with delivery: exactly_once offsets are committed in the transactions of what the group writes; remove it")
+			s.errorf(f.commitMode.node.pos, "commit conflicts with delivery: exactly_once, which commits offsets in the group's transactions; remove commit")
 		}
 		if !f.forwardTarget.val.topic.isSet() {
-			s.errorf(f.deliveryGuarantee.node.pos, "delivery: exactly_once is a promise about what a group writes to Kafka; add forward: TOPIC, or write at_least_once")
+			s.errorf(f.deliveryGuarantee.node.pos, "delivery: exactly_once needs an output topic; add forward: TOPIC, or use at_least_once")
 		}
 		g.Commit, g.Delivery = scenario.CommitAfterEachPoll, scenario.ExactlyOnce
 	}

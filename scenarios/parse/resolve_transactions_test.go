@@ -65,15 +65,15 @@ func TestRejectsConflictingDeliverySettings(t *testing.T) {
 	t.Parallel()
 	for keys, want := range map[string]string{
 		"delivery: exactly_once": "add forward: TOPIC",
-		"forward: u, delivery: exactly_once, commit: after_each_poll": "offsets are committed in the transactions",
+		"forward: u, delivery: exactly_once, commit: after_each_poll": "commits offsets in the group's transactions",
 		"delivery: at_least_once, commit: before_processing":          "remove one of them",
-		"delivery: at_most_once, commit: after_processing":            "before records are processed",
+		"delivery: at_most_once, commit: after_processing":            "commits offsets before processing",
 	} {
 		if _, problems := Scenario("a.yaml", []byte(scenarioWithGroupKeys(keys)), Options{}); len(problems) != 1 || !strings.Contains(problems[0].Message, want) {
 			t.Errorf("%s: %v", keys, problems)
 		}
 	}
-	if yearlyUnsupported := mustParse(t, scenarioWithGroupKeys("forward: u, delivery: exactly_once")).UnsupportedBy(scenario.YearlyModel); len(yearlyUnsupported) != 1 || !strings.Contains(yearlyUnsupported[0].Message, "exactly once") {
+	if yearlyUnsupported := mustParse(t, scenarioWithGroupKeys("forward: u, delivery: exactly_once")).UnsupportedBy(scenario.YearlyModel); len(yearlyUnsupported) != 1 || !strings.Contains(yearlyUnsupported[0].Message, "exactly-once delivery") {
 		t.Errorf("the yearly model lacks %v", yearlyUnsupported)
 	}
 }

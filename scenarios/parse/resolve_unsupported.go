@@ -30,7 +30,7 @@ func (s *resolver) excludeYearlyModel(n *node, feature string) {
 
 // YearlyModelRejection returns the message for a feature or fault that the yearly model rejects.
 func YearlyModelRejection(feature string) string {
-	return "the yearly model adds up single incidents, which does not work with " + feature + "; remove that, or simulate less than 30 days"
+	return "the yearly model adds up independent incidents, so it cannot simulate " + feature + "; remove it, or simulate less than 30 days"
 }
 
 func (s *resolver) markUnsupportedByModels(models scenario.ModelSet, n *node, feature string) {
@@ -61,7 +61,7 @@ func (s *resolver) collectUnsupported() {
 	for i := range f.consumers.val {
 		s.checkGroupSupport(&s.spec.Groups[i], &f.consumers.val[i].val)
 		if s.spec.Groups[i].Forward != nil && s.spec.SharesNodePool(i) {
-			s.excludeYearlyModel(f.consumers.val[i].val.nodePool.node, "a forwarding group that shares its nodes (pool: NAME gives it its own)")
+			s.excludeYearlyModel(f.consumers.val[i].val.nodePool.node, "a forwarding group that shares its nodes (pool: NAME gives it a separate pool)")
 		}
 	}
 	for i := range s.spec.Clusters {
@@ -93,13 +93,13 @@ func (s *resolver) checkGroupSupport(g *scenario.Group, f *rawConsumerGroup) {
 		s.requireFlowModel(f.stateStore.node, "a group with state")
 	}
 	if p := &f.processing.val; p.failures.isSet() || !g.Processing.Failing.RetriesCallsForever() {
-		s.excludeYearlyModel(cmp.Or(p.failures.node, p.onFailure.node, p.retries.node), "records whose processing fails")
+		s.excludeYearlyModel(cmp.Or(p.failures.node, p.onFailure.node, p.retries.node), "processing failures")
 	}
 	if x := g.Processing.Failing; x != nil && x.Then == scenario.RetryTopic && g.Forward != nil { // The batch model's producers write to one topic each.
 		s.requireFlowModel(f.forwardTarget.val.topic.node, "a group that both forwards records and uses a retry topic")
 	}
 	if f.deliveryGuarantee.val == scenario.ExactlyOnce {
-		s.excludeYearlyModel(f.deliveryGuarantee.node, "a group that processes exactly once")
+		s.excludeYearlyModel(f.deliveryGuarantee.node, "a group with exactly-once delivery")
 	}
 }
 

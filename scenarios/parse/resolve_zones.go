@@ -7,11 +7,6 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// zoneLossAlias is the second name of rack_loss. In a cloud, Kafka's racks are availability zones.
-func zoneLossAlias() enumChoice[scenario.FaultKind] {
-	return enumChoice[scenario.FaultKind]{"zone_loss", scenario.RackLoss}
-}
-
 // rawZones is the zones key of a producer or a consumer group: "all" or a list of racks.
 type rawZones struct {
 	isAll yamlValue[bool]
@@ -21,7 +16,7 @@ type rawZones struct {
 // field returns the zones key. processes names what is spread over the zones, such as "pods".
 func (f *rawZones) field(processes string) mapField {
 	return mapField{
-		"zones", "the racks over which its " + processes + " are spread evenly, and with which they go down: all, or a list such as [a, b]; none, so they survive every rack_loss", false,
+		"zones", "the racks that the " + processes + " are spread over evenly and fail with: all, or a list such as [a, b] (default: none, so they survive every rack_loss)", false,
 		unionDecoder{scalar: enumDecoder(&f.isAll, enumChoice[bool]{"all", true}), list: listDecoder(&f.names, maxBrokers, nameDecoder)}.toDecoder(),
 	}
 }
@@ -45,16 +40,16 @@ func (s *resolver) resolveZones(f *rawZones, cluster int) []string {
 	case f.isAll.valid:
 		return slices.DeleteFunc(c.Racks(), func(rack string) bool { return rack == "" })
 	case len(f.names.val) == 0:
-		s.errorf(key.pos, "zones has no entry; write zones: all, or list the racks")
+		s.errorf(key.pos, "zones is empty; write zones: all, or list the racks")
 	}
 	var zones []string
 	for _, name := range f.names.val {
 		switch {
 		case !name.valid:
 		case !hasRack(c, name.val):
-			s.errorf(name.node.pos, "zones: there is no rack %s; %s", quantity.QuoteName(name.val), s.suggestName(name.val, c.AllRacks(), "racks"))
+			s.errorf(name.node.pos, "zones: unknown rack %s; %s", quantity.QuoteName(name.val), s.suggestName(name.val, c.AllRacks(), "racks"))
 		case slices.Contains(zones, name.val):
-			s.errorf(name.node.pos, "zones: %s is given twice; keep one", name.val)
+			s.errorf(name.node.pos, "zones: %s appears twice; keep one", name.val)
 		default:
 			zones = append(zones, name.val)
 		}

@@ -36,9 +36,9 @@ func TestRejectsInvalidZones(t *testing.T) {
 	const racks = "{brokers: 3, racks: [a, b, c]}"
 	for _, c := range []struct{ cluster, zones, want string }{
 		{"{brokers: 3}", "all", "the cluster has no racks"},
-		{racks, "[]", "zones has no entry"},
-		{racks, "[d]", "there is no rack d"},
-		{racks, "[a, a]", "a is given twice"},
+		{racks, "[]", "zones is empty"},
+		{racks, "[d]", "unknown rack d"},
+		{racks, "[a, a]", "a appears twice"},
 	} {
 		if got := mustReject(t, scenarioWithZones(c.cluster, c.zones)); !strings.Contains(got, c.want) {
 			t.Errorf("zones: %s: %s", c.zones, got)

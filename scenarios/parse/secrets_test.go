@@ -115,7 +115,7 @@ func TestPasswordsInInvalidProfilesAreRedacted(t *testing.T) {
 		for _, source := range []string{broken, encodeUTF16(broken, binary.LittleEndian), encodeUTF16(broken, binary.BigEndian)} {
 			_, _, problems := HardwareProfile("machine.yaml", []byte(source))
 			text := RenderProblems([]byte(source), problems)
-			if !strings.Contains(text, "not YAML") || strings.Contains(text, "trout") || strings.Contains(text, "'s'") {
+			if !strings.Contains(text, "invalid YAML") || strings.Contains(text, "trout") || strings.Contains(text, "'s'") {
 				t.Errorf("it must say that this is not YAML, and quote no password:\n%s", text)
 			}
 		}

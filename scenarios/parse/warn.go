@@ -94,11 +94,11 @@ func (s *resolver) warnAboutQuorumPlacement(c *scenario.Cluster, f *yamlValue[ra
 	}
 	for _, rack := range c.VoterRacks() {
 		if lost := c.VoterCountInRack(rack); 2*(voters-lost) <= voters && rack != "" {
-			gone := "the only controller goes"
+			gone := "the only controller goes down"
 			if voters > 1 {
-				gone = fmt.Sprintf("%d of %d controllers go", lost, voters)
+				gone = fmt.Sprintf("%d of %d controllers go down", lost, voters)
 			}
-			s.warn(pos, "if rack %s is lost, %s with it, and no leader is elected until it is back; %s", rack, gone, suggestQuorumFix(c, racks))
+			s.warn(pos, "if rack %s is lost, %s with it, and no leaders can be elected until it returns; %s", rack, gone, suggestQuorumFix(c, racks))
 			return
 		}
 	}
@@ -107,10 +107,10 @@ func (s *resolver) warnAboutQuorumPlacement(c *scenario.Cluster, f *yamlValue[ra
 // suggestQuorumFix suggests a controller placement that survives the loss of any rack.
 func suggestQuorumFix(c *scenario.Cluster, racks []string) string {
 	if len(c.Racks()) >= 3 {
-		return "write controllers: 3, which stand in three racks"
+		return "set controllers: 3 to spread them over three racks"
 	}
 	if len(racks) < 3 {
 		racks = append(racks, "third")
 	}
-	return fmt.Sprintf("let one stand in a third rack, as in controllers: [{rack: %s}]", strings.Join(racks[:3], "}, {rack: "))
+	return fmt.Sprintf("put a controller in a third rack, such as controllers: [{rack: %s}]", strings.Join(racks[:3], "}, {rack: "))
 }

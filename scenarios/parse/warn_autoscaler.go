@@ -23,10 +23,10 @@ func (s *resolver) warnAboutAutoscaler(g *scenario.Group, f *rawAutoscaler) {
 		if len(g.Topics) > 1 { // Use the more prominent warning, because the group reads other topics too.
 			report = s.warnCaveat
 		}
-		report(f.manifestPath.node.pos, "the file counts the lag of topic %s alone; here that of all topics counts that the group reads", topic)
+		report(f.manifestPath.node.pos, "the file scales on the lag of topic %s only, but the simulation uses the lag of all of the group's topics", topic)
 	}
 	if name := "scale_to_zero_on_invalid_offset"; g.Members == 0 && g.Autoscaler.Flags[name] {
-		s.warn(f.keyPosition(name), "%s: the group begins without members and without a committed offset, which counts as no lag, so that it never starts; write members: 1 in the group, or leave this out", name)
+		s.warn(f.keyPosition(name), "%s: the group never starts, because it has no consumers and no committed offsets, which counts as no lag; set members: 1 in the group, or remove this key", name)
 	}
 	s.warnAboutPartitionLimit(g, f)
 	s.warnAboutSteadyStateLagAboveThreshold(g, f)
@@ -40,13 +40,14 @@ func (s *resolver) warnAboutAutoscaler(g *scenario.Group, f *rawAutoscaler) {
 func (s *resolver) warnAboutOscillatingAutoscaler(a *autoscale.Config, f *rawAutoscaler) {
 	description := map[string]string{
 		"lag": "the lag of the whole group", "total_lag": "the lag of the whole group", "max_lag": "the lag of the worst partition",
-		"average_lag": "the lag of a partition", "lag_time": "the age of the oldest record",
+		"average_lag": "the mean lag per partition", "lag_time": "the age of the oldest record",
 	}[a.Metric]
 	multiplied := a.Kind == "target_tracking" && a.Metric != "lag" || a.Kind == "hpa" && (a.Words["metric_type"] == "value" || !a.DefaultsToAverageValue() && a.Words["metric_type"] == "")
 	if description == "" || !multiplied {
 		return
 	}
-	s.warn(f.keyPosition("target"), "this cannot settle: %s is no smaller for more members, so that some are added again and again while it is above its target, and removed when it has gone; follow what one member has, such as its lag, its records_per_second or its cpu", description)
+	s.warn(f.keyPosition("target"), "the autoscaler will oscillate: %s is not divided by the number of consumers, so consumers keep being added while it is above "+
+		"the target and are removed once it clears; scale on a per-consumer metric, such as lag, records_per_second or cpu", description)
 }
 
 // warnAboutPartitionLimit warns if the autoscaler can add members that get no partition, or if it
@@ -62,7 +63,7 @@ func (s *resolver) warnAboutPartitionLimit(g *scenario.Group, f *rawAutoscaler) 
 		maxMembers = min(maxMembers, all)
 	}
 	if useful := g.PodCountForConsumers(usable); maxMembers > useful {
-		s.warn(f.keyPosition("max"), "%s are more than the %s that the group can spread over them, so that %d of them would have nothing to do; write max: %d",
+		s.warn(f.keyPosition("max"), "the maximum of %s is more than the group's %s can keep busy, so %d would be idle; set max: %d",
 			g.FormatPodCount(maxMembers), quantity.FormatCount(usable, "partition"), maxMembers-useful, useful)
 	}
 	if !isCappedByPartitions(a) || a.Behavior == nil {
@@ -72,7 +73,7 @@ func (s *resolver) warnAboutPartitionLimit(g *scenario.Group, f *rawAutoscaler) 
 	// HPA sees a ratio of at most partitions/n.
 	tolerance := a.Behavior.Up.Tolerance
 	if stallSize := int(math.Ceil(float64(all) / (1 + tolerance))); stallSize < min(g.PodCountForConsumers(all), a.Max) {
-		s.warn(f.keyPosition("behavior"), "however much waits, the group may stop growing at %s for %s: with a behavior block a tolerance of %s %% is too coarse for the last ones; write tolerance: %.2g in its scaleUp, or leave the block out",
+		s.warn(f.keyPosition("behavior"), "the group may stop growing at %s for %s, however large the lag: with a behavior block, a tolerance of %s %% blocks the last steps; set tolerance: %.2g under scaleUp, or remove the block",
 			g.FormatPodCount(stallSize), quantity.FormatCount(all, "partition"), quantity.FormatNumber(tolerance*100), math.Floor(100/float64(all))/100)
 	}
 }
@@ -116,7 +117,7 @@ func (s *resolver) warnAboutSteadyStateLagAboveThreshold(g *scenario.Group, f *r
 		return
 	}
 	const load = 0.7 // Recommended utilization of one consumer, as a fraction of its capacity.
-	s.warn(f.keyPosition(name), "%s: a group that keeps up is at its most members all the same: it commits every %s, so that %s records seem to wait when none does; for a member that processes %s/s write %s or more",
+	s.warn(f.keyPosition(name), "%s is too low, so the group scales to its maximum even when it keeps up: it commits every %s, so %s processed records still count as lag; for a consumer that processes %s/s, use %s or more",
 		name, quantity.FormatDuration(commitInterval), quantity.FormatInt(int64(uncommitted)), quantity.FormatInt(int64(capacity)), quantity.FormatInt(int64(math.Ceil(load*capacity*commitInterval.Seconds()/2))))
 }
 
@@ -197,9 +198,10 @@ func (s *resolver) warnAboutMetricSaturation(g *scenario.Group, f *rawAutoscaler
 	switch {
 	case target == 0:
 	case capacity <= trigger:
-		s.warn(f.keyPosition(name), "%s: no member is ever added: one that has all it can do shows %s at most; write %s, or follow lag", name, format(capacity), format(recommendedLoad*capacity))
+		s.warn(f.keyPosition(name), "%s is too high, so the group never scales up: a fully loaded consumer reports at most %s; use %s, or scale on lag", name, format(capacity), format(recommendedLoad*capacity))
 	case a.Kind != "threshold" && capacity/target < minGrowthFactor:
-		s.warn(f.keyPosition(name), "%s: a member that has all it can do shows %s at most, however much waits: each change adds %.0f %% of the members at most, and a sudden load is met late; write %s or less, or follow lag",
+		s.warn(f.keyPosition(name), "%s is so high that the group scales up slowly: a fully loaded consumer reports at most %s, however large the lag, so each "+
+			"step adds at most %.0f %% more consumers; use %s or less, or scale on lag",
 			name, format(capacity), (capacity/target-1)*100, format(recommendedLoad*capacity))
 	}
 }

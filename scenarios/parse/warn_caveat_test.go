@@ -23,7 +23,7 @@ consumers: [{group: g, topics: [a], members: 3, processing: {time: 0.1 ms}, conf
 		t.Fatal(problems)
 	}
 	caveats := strings.Join(spec.AmbiguityWarnings(), "\n")
-	for _, want := range []string{"is full after", "does not multiply", "default socket buffers"} {
+	for _, want := range []string{"is full after", "is not applied to group", "default socket buffers"} {
 		if n := strings.Count(caveats, want); n != 1 {
 			t.Errorf("%q appears %d times, want once:\n%s", want, n, caveats)
 		}

@@ -17,14 +17,14 @@ func (s *resolver) warnAboutConsumer(g *scenario.Group, f *yamlValue[rawConsumer
 	s.warnAboutFetchWait(g, f.node.pos)
 	switch c := &g.Config; {
 	case c.ResetNone:
-		s.warn(f.node.pos, "group %s reads nothing: it begins without a committed offset, and auto.offset.reset: none gives it none; write earliest or latest", g.Name)
+		s.warn(f.node.pos, "group %s cannot consume: it starts without committed offsets, and auto.offset.reset is none; use earliest or latest", g.Name)
 	case g.Client == scenario.Java && c.FetchMinBytes > 1 && c.FetchMaxWait >= c.RequestTimeout: // Check only the Java client, because franz-go's timeout always exceeds fetch.max.wait.ms.
-		s.warn(f.node.pos, "group %s reads nothing until fetch.min.bytes have come within request.timeout.ms (%s), after which it gives up a fetch; make fetch.max.wait.ms (%s) shorter than that",
+		s.warn(f.node.pos, "group %s consumes nothing unless fetch.min.bytes arrive within request.timeout.ms (%s), because its fetches time out; set fetch.max.wait.ms (%s) below that timeout",
 			g.Name, quantity.FormatDuration(c.RequestTimeout), quantity.FormatDuration(c.FetchMaxWait))
 	default:
 		return
 	}
-	s.excludeYearlyModel(f.node, "a group whose settings keep it from reading ("+g.Name+")")
+	s.excludeYearlyModel(f.node, "a group whose settings prevent it from consuming ("+g.Name+")")
 }
 
 // warnAboutRetryBackoff warns about blocking retries that wait for max.poll.interval.ms or longer.
@@ -70,7 +70,7 @@ func (s *resolver) warnAboutSlowRollingRestart(f *scenario.Fault, pos position) 
 	g := &s.spec.Groups[f.Target.Group]
 	remaining := s.spec.Duration - f.At
 	if perPod := f.Duration + g.Startup + f.Pause; float64(g.InitialPodCount())*perPod.Seconds() > remaining.Seconds() {
-		s.warn(pos, "%s restart for %s each, one after the other, and the scenario ends after %s; begin earlier, or make pause or startup shorter",
+		s.warn(pos, "the rolling restart does not finish: %s restart one at a time and take %s each, but only %s of the scenario remain; start it earlier, or shorten pause or startup",
 			g.FormatPodCount(g.InitialPodCount()), quantity.FormatDuration(perPod.Round(time.Millisecond)), quantity.FormatDuration(remaining))
 	}
 }
@@ -91,7 +91,7 @@ func (s *resolver) warnAboutForwarding(g *scenario.Group, f *yamlValue[rawConsum
 		s.warnAboutTransactionTimeout("group "+g.Name, g.Writer, f.node)
 	}
 	if record, settings := s.spec.UnforwardableRecordSize(g); record > 0 {
-		s.warn(f.node.pos, "group %s stops at its first record, as it can never write %s to topic %s; set %s to %d or more",
+		s.warn(f.node.pos, "group %s stops at its first record, because it cannot write %s to topic %s; set %s to %d or more",
 			g.Name, quantity.FormatBytes(record), s.spec.Topics[*g.Forward].Name, strings.Join(settings, " and "), record+scenario.BatchOverheadBytes)
 	}
 }
@@ -109,7 +109,7 @@ func (s *resolver) warnAboutOffsetsTopic(cluster int, f *yamlValue[rawCluster]) 
 			pos = n.pos
 		}
 	}
-	s.warn(pos, "no group ever starts and nothing is read: __consumer_offsets needs %s and the cluster has %d; set offsets.topic.replication.factor: %d in the cluster's config",
+	s.warn(pos, "no consumer group can start: __consumer_offsets needs %s, but the cluster has %d; set offsets.topic.replication.factor: %d in the cluster's config",
 		quantity.FormatCount(c.Config.OffsetsReplicationFactor, "broker"), len(c.InitialBrokers()), len(c.InitialBrokers()))
 }
 
@@ -125,7 +125,8 @@ func (s *resolver) warnAboutExpiredOffsets(f *scenario.Fault, pos position) {
 	if f.Duration <= retention || g.Members > 1 && !targetsAllMembers(f.Target) {
 		return
 	}
-	s.warn(pos, "group %s is without members for %s, and Kafka deletes its committed offsets after %s (offsets.retention.minutes), so that it begins again by its auto.offset.reset; this run lets it resume where it was",
+	s.warn(pos, "group %s has no consumers for %s, so Kafka would delete its committed offsets after %s (offsets.retention.minutes) and apply "+
+		"auto.offset.reset; the simulation resumes from the committed offsets instead",
 		g.Name, quantity.FormatDuration(f.Duration), quantity.FormatDuration(retention))
 }
 
@@ -137,11 +138,11 @@ func (s *resolver) warnAboutStandby(p *scenario.Producer, f *rawProducer, consum
 	}
 	pos := f.standbyTarget.node.pos
 	if p.Standby.After > p.Config.DeliveryTimeout {
-		s.warn(pos, "producer %s gives records up after %s and turns to its standby after %s, so that it loses what it offers in between; let after be less",
+		s.warn(pos, "producer %s expires records after %s but fails over to its standby only after %s, so records are lost in between; lower standby.after",
 			p.Name, quantity.FormatDuration(p.Config.DeliveryTimeout), quantity.FormatDuration(p.Standby.After))
 	}
 	if consumed[p.Topic] && !consumed[p.Standby.Topic] {
-		s.warn(pos, "no group reads %s in cluster %s, so that what goes there is never processed; add a group of that topic",
+		s.warn(pos, "no group consumes %s in cluster %s, so records that fail over to it are never processed; add a group for that topic",
 			s.spec.Topics[p.Standby.Topic].Name, s.spec.Clusters[s.spec.Topics[p.Standby.Topic].Cluster].Name)
 	}
 }

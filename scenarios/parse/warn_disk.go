@@ -40,7 +40,8 @@ func (s *resolver) warnAboutSharedDisk(f *scenario.Fault, pos position) {
 		}
 	}
 	if sharers > 1 {
-		s.warnCaveat(pos, "the slow disk slows %d brokers, as their hardware (%s) has one disk for all of them; if each has its own, write disk_shared: false, as in hardware: {profile: container, disk_shared: false}",
+		s.warnCaveat(pos, "the slow disk affects %d brokers, because they share one disk on this hardware (%s); if each has its own disk, set "+
+			"disk_shared: false, as in hardware: {profile: container, disk_shared: false}",
 			sharers, s.spec.Clusters[f.Target.Cluster].Brokers[0].Hardware.Name)
 	}
 }

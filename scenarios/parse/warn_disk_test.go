@@ -11,7 +11,7 @@ func TestWarnsAboutSlowDiskOnSharedDisk(t *testing.T) {
 		"producers: [{name: p, topic: t, rate: 1/s, record_size: 1 KiB}]\nfaults: [{at: 90 s, kind: slow_disk, target: broker 4, factor: 9}]\n"
 	for hardware, warns := range map[string]bool{"container": true, "{profile: container, disk_shared: false}": false, "m7g.xlarge": false} {
 		caveats := mustParse(t, strings.Replace(source, "%", hardware, 1)).AmbiguityWarnings()
-		if len(caveats) > 0 != warns || warns && !strings.Contains(caveats[0], "slows 4 brokers") {
+		if len(caveats) > 0 != warns || warns && !strings.Contains(caveats[0], "affects 4 brokers") {
 			t.Errorf("%s: %q", hardware, caveats)
 		}
 	}

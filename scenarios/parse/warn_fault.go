@@ -90,9 +90,9 @@ func (s *resolver) warnAboutRareFaults() {
 		pos := s.file.faults.val[i].node.pos
 		switch {
 		case len(f.Process.Failures) > 0 && len(tracedFailuresBefore(f.Process, s.spec.Duration)) == 0:
-			s.warn(pos, "no failure of the trace comes before the end of the load, after %s", quantity.FormatDuration(s.spec.Duration))
+			s.warn(pos, "no failure in the trace occurs within the scenario's duration of %s", quantity.FormatDuration(s.spec.Duration))
 		case f.Process.Law != scenario.TraceFileFaults && len(s.spec.IndependentFailureTargets(f)) == 0:
-			s.warn(pos, "nothing can fail: there is no %s to which a %s happens", f.Process.Each, f.Kind)
+			s.warn(pos, "this fault never occurs, because the scenario has no %s that a %s can affect", f.Process.Each, f.Kind)
 		}
 		if f.Process.Law == scenario.TraceFileFaults {
 			expected += expectedFaultCount(s.spec, f)
@@ -108,8 +108,7 @@ func (s *resolver) warnAboutRareFaults() {
 	if n := math.Round(share * float64(s.spec.Replications)); n > 0 {
 		runs = fmt.Sprintf("about %.0f", n)
 	}
-	s.warn(s.file.faults.val[first].node.pos, "%s of %s will see a random fault, as on average one comes in %s of load; "+
-		"to see what it does give it a time with at; "+scenario.YearsFlagHint,
+	s.warn(s.file.faults.val[first].node.pos, "%s of %s will see a random fault, because one occurs every %s on average; to see its effect, give it a start time with at; "+scenario.YearsFlagHint,
 		runs, quantity.FormatCount(s.spec.Replications, "run"), formatRoughDuration(float64(s.spec.Duration)/expected))
 }
 

@@ -35,21 +35,21 @@ func TestWarnsAboutObjectivesThatPassTrivially(t *testing.T) {
 		want string // substring of the single expected warning; "" if none is expected
 	}{
 		{"seed=2", ""},
-		{"faults.0.at=9 s", "fault 1 (broker crash: broker 1) begins at 9 s, within the warm-up of 10 s"},
+		{"faults.0.at=9 s", "fault 1 (broker crash: broker 1) starts at 9 s, during the warm-up of 10 s"},
 		{"faults.0.at=10 s", ""},
-		{"faults.0.at=0 s", "within the warm-up"},
+		{"faults.0.at=0 s", "during the warm-up"},
 		{"faults.0={at: 0 s, kind: broker_stop, target: broker 1, duration: 30 s}", ""}, // No warning, because the broker is still down when the warm-up ends.
 		{"faults.0={at: 0 s, kind: slow_disk, target: broker 1, factor: 2}", ""},        // No warning, because the disk is still slow when the warm-up ends.
-		{"faults.0={at: 0 s, kind: slow_disk, target: broker 1, factor: 2, duration: 5 s}", "within the warm-up"},
-		{"producers.checkout.rate=0/s", "producer checkout writes nothing: its rate is 0"},
+		{"faults.0={at: 0 s, kind: slow_disk, target: broker 1, factor: 2, duration: 5 s}", "during the warm-up"},
+		{"producers.checkout.rate=0/s", "producer checkout writes nothing, because its rate is 0"},
 		{"producers.checkout.rate={shape: steps, steps: [{at: 0 s, rate: 0/s}, {at: 30 s, rate: 5/s}]}", ""},
-		{"producers.checkout.topic=invoices", "group billing reads orders, to which nobody writes"},
-		{"producers.checkout.config.acks=0", "records.lost.acked sees no loss of producer checkout"},
+		{"producers.checkout.topic=invoices", "group billing consumes orders, but no producer writes to it"},
+		{"producers.checkout.config.acks=0", "records.lost.acked does not count the losses of producer checkout"},
 		{"producers.office.config.acks=0", ""}, // No warning, because no objective covers this producer's topic.
 		// Three replicas of 120,000/s · 1 KiB on 3 brokers are 123 MB/s per broker, plus 1 MB/s
 		// from the producer office. The disk sustains 81.25 MB/s and has credit for 30 min at
 		// 131.07 MB/s, so the credit lasts 49.82 · 30 / (123.9 − 81.25) = 35 min.
-		{"producers.checkout.rate=120k/s", "it needs 124 MB/s of each broker's disk, which sustains 81 MB/s; that holds for about 35 min"},
+		{"producers.checkout.rate=120k/s", "it needs 124 MB/s of each broker's disk, whose baseline is 81 MB/s, so the credits run out after about 35 min"},
 		{"producers.checkout.rate=75k/s", ""},
 		{"producers.checkout.rate={shape: diurnal, peak: 120k/s, peak_to_trough: 5}", ""}, // No warning, because the load exceeds the disk's sustained rate only around its peak.
 	} {

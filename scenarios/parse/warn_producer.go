@@ -16,7 +16,7 @@ func (s *resolver) warnAboutProducer(p *scenario.Producer, f *yamlValue[rawProdu
 	for _, t := range p.TopicIndexes() {
 		topic := &s.spec.Topics[t]
 		if limit := topic.Config.MaxMessageBytes; size > int64(limit) {
-			s.warn(f.node.pos, "the brokers refuse a record of %s: topic %s takes batches of %s; set its max.message.bytes, or the cluster's message.max.bytes, to %d or more",
+			s.warn(f.node.pos, "the brokers reject records of %s, because topic %s accepts batches of at most %s; set its max.message.bytes, or the cluster's message.max.bytes, to %d or more",
 				quantity.FormatBytes(p.RecordSize.Mean), topic.Name, quantity.FormatBytes(limit), size)
 			s.excludeYearlyModel(f.node, "records that exceed the max.message.bytes of topic "+topic.Name)
 		}
@@ -24,13 +24,15 @@ func (s *resolver) warnAboutProducer(p *scenario.Producer, f *yamlValue[rawProdu
 	s.warnAboutTransactionTimeout("producer "+p.Name, p, f.node)
 	if p.Config.Transactional {
 		if !f.val.transactions.val.commitInterval.isSet() {
-			s.warn(f.node.pos, "producer %s is taken to commit its transaction every 100 ms; one that commits less often holds read_committed readers back for longer, and loses more when it dies; say how often, as in transactions: {every: 1 s}",
+			s.warn(f.node.pos, "producer %s is assumed to commit a transaction every 100 ms; longer transactions delay read_committed consumers more and "+
+				"lose more records in a crash; set the interval, such as transactions: {every: 1 s}",
 				p.Name)
 		}
 		// KafkaApis.getCoordinator creates __transaction_state like __consumer_offsets, and
 		// initTransactions blocks until it exists.
 		if c := &s.spec.Clusters[s.spec.Topics[p.TopicIndexes()[0]].Cluster]; c.Config.TransactionsReplicated > len(c.Brokers) {
-			s.warn(f.node.pos, "producer %s never gets to write on Kafka: __transaction_state needs %s and the cluster has %d; set transaction.state.log.replication.factor: %d in the cluster's config, as this run supposes",
+			s.warn(f.node.pos, "producer %s could not write to a real cluster: __transaction_state needs %s, but the cluster has %d; set "+
+				"transaction.state.log.replication.factor: %d in the cluster's config, which the simulation assumes",
 				p.Name, quantity.FormatCount(c.Config.TransactionsReplicated, "broker"), len(c.Brokers), len(c.Brokers))
 		}
 	}
@@ -52,7 +54,7 @@ func (s *resolver) warnAboutRateUnit(p *scenario.Producer, f *rawProducer) {
 	}
 	if offered := float64(p.Rate.Peak) * float64(p.RecordSize.Mean) * p.Config.CompressionRatio; offered > bandwidth {
 		i := strings.IndexAny(n.text, "MG")
-		s.warn(n.pos, "%s are records, whose %.3g GB/s are more than the links of all brokers carry together, %.3g GB/s; for bytes write %s %cB/s",
+		s.warn(n.pos, "%s is a number of records, which amounts to %.3g GB/s and exceeds the brokers' total network bandwidth of %.3g GB/s; if you mean bytes, write %s %cB/s",
 			n.text, offered/1e9, bandwidth/1e9, strings.TrimSpace(n.text[:i]), n.text[i])
 	}
 }
@@ -77,7 +79,7 @@ func (s *resolver) warnAboutTraceStartTimes() {
 			first, name = m, file.val
 		}
 		if offset := m.TimeOfDaySince(first); m.HasZone == first.HasZone && offset >= tolerance && offset <= scenario.Day-tolerance {
-			s.warnCaveat(file.node.pos, "%s begins at %s and %s at %s, and each begins with the run; let both begin at the same time of day", name, first.FormatTimeOfDay(), file.val, m.FormatTimeOfDay())
+			s.warnCaveat(file.node.pos, "%s starts at %s and %s at %s, but both are aligned with the start of the run; export both from the same time of day", name, first.FormatTimeOfDay(), file.val, m.FormatTimeOfDay())
 		}
 	}
 }

@@ -119,12 +119,12 @@ func (s *resolver) warnAboutThrottles(cluster int) {
 }
 
 func (s *resolver) warnIfThrottleTooLow(t *throttledTraffic, pos *position, throttle float64) {
-	needs, reason := slices.Max(t.receiveRateByBroker), "a broker gets %s of new records for the replicas that it is to copy"
+	needs, reason := slices.Max(t.receiveRateByBroker), "a broker receives %s of new records for the replicas that it must copy"
 	if sends := slices.Max(t.sendRateByBroker); sends > needs {
-		needs, reason = sends, "a leader sends %s of new records of the partitions that move, which the throttle counts for replicas in sync too"
+		needs, reason = sends, "a leader sends %s of new records for the moving partitions, and traffic to in-sync replicas counts against the throttle too"
 	}
 	if throttle <= needs {
-		s.warnCaveat(*pos, "the throttle of %s is below the traffic, so the move never ends: %s; raise it, to %s say",
+		s.warnCaveat(*pos, "the throttle of %s is below the traffic, so the reassignment never finishes: %s; raise it to about %s",
 			formatRoughByteRate(throttle), fmt.Sprintf(reason, formatRoughByteRate(needs)), formatRoughByteRate(2*needs))
 	}
 }
@@ -157,8 +157,8 @@ func (s *resolver) warnAboutFullDisks(cluster int, pos position) {
 			if s.spec.Clusters[cluster].FullLogs && max(from, full) < time.Millisecond {
 				when = "from the start"
 			}
-			s.warnCaveat(pos, "the disk of broker %d (%s) is full %s at this rate and retention%s, and the broker stops; "+
-				"keep less (retention.ms, retention.bytes), or add disk or brokers", b.ID, quantity.FormatBytes(b.Hardware.Disk), when, moved)
+			s.warnCaveat(pos, "the disk of broker %d (%s) is full %s at this rate and retention%s, and the broker stops; lower retention.ms or "+
+				"retention.bytes, or add disk space or brokers", b.ID, quantity.FormatBytes(b.Hardware.Disk), when, moved)
 			return
 		}
 		if i < 0 || s.spec.Faults[i].Kind == scenario.ReplaceBroker {
@@ -169,7 +169,7 @@ func (s *resolver) warnAboutFullDisks(cluster int, pos position) {
 				l.replicasByPartition[p] = to
 			}
 		}
-		from, moved = until, fmt.Sprintf(", with the %s of line %d", s.spec.Faults[i].Kind, s.spec.Faults[i].Line)
+		from, moved = until, fmt.Sprintf(", given the %s on line %d", s.spec.Faults[i].Kind, s.spec.Faults[i].Line)
 	}
 }
 

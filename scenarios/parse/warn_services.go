@@ -8,7 +8,7 @@ func (s *resolver) warnAboutServices() {
 		q := &s.spec.Requests[i]
 		called = append(called, q.To)
 		if f := &s.file.requestSources.val[i].val; f.retryBufferSize.isSet() && (q.Retries == 0 || q.Backoff == 0) {
-			s.warn(f.retryBufferSize.node.pos, "buffer of %s holds nothing: it is for requests that wait for a retry, and none does without both retries and backoff", q.Name)
+			s.warn(f.retryBufferSize.node.pos, "the buffer of %s has no effect: it holds requests that wait for a retry, which requires both retries and backoff", q.Name)
 		}
 	}
 	for g := range s.spec.Groups {
@@ -19,7 +19,7 @@ func (s *resolver) warnAboutServices() {
 	}
 	for i, calls := range s.spec.CallFanOut(called...) {
 		if calls == 0 {
-			s.warn(s.file.services.val[i].pos, "nobody calls the service %s; name it in the calls of a service or of a group, or add requests to it", s.spec.Services[i].Name)
+			s.warn(s.file.services.val[i].pos, "the service %s is never called; add it to the calls of a service or group, or send requests to it", s.spec.Services[i].Name)
 		}
 	}
 }

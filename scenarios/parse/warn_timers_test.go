@@ -8,10 +8,10 @@ import (
 func TestWarnsAboutConflictingTimeouts(t *testing.T) {
 	t.Parallel()
 	for config, want := range map[string]string{
-		"controllers: 3, config: {controller.quorum.fetch.timeout.ms: 300}":                                         "on Kafka another controller is elected all the time",
+		"controllers: 3, config: {controller.quorum.fetch.timeout.ms: 300}":                                         "real Kafka would hold controller elections constantly",
 		"controllers: 1, config: {controller.quorum.fetch.timeout.ms: 300}":                                         "",
 		"controllers: 3, config: {controller.quorum.fetch.timeout.ms: 1000}":                                        "",
-		"config: {replica.fetch.min.bytes: 1000, replica.fetch.wait.max.ms: 20000}":                                 "replicas leave the ISR while they wait",
+		"config: {replica.fetch.min.bytes: 1000, replica.fetch.wait.max.ms: 20000}":                                 "followers drop out of the ISR while they wait",
 		"config: {replica.fetch.wait.max.ms: 20000}":                                                                "",
 		"config: {replica.fetch.min.bytes: 1000, replica.fetch.wait.max.ms: 20000, replica.lag.time.max.ms: 60000}": "",
 	} {

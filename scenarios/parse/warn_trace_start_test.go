@@ -21,7 +21,7 @@ producers:
 		{"2026-03-31 14:30,1\n2026-03-31 14:45,1\n", "0,1\n", "2026-03-31T14:30:00", ""},
 		{"0,1\n", "14:30,1\n", "14:30:00", ""},
 		{"14:30,1\n", "14:31,1\n", "14:30:00", ""},
-		{"14:30,1\n", "0:00,1\n", "14:30:00", "a.csv begins at 14:30 and b.csv at 00:00, and each begins with the run"},
+		{"14:30,1\n", "0:00,1\n", "14:30:00", "a.csv starts at 14:30 and b.csv at 00:00, but both are aligned with the start of the run"},
 		{"1774967400,1\n", "2026-03-31T16:30:00+02:00,1\n", "2026-03-31T14:30:00Z", ""},
 		{"1774967400,1\n", "16:30,1\n", "2026-03-31T14:30:00Z", ""}, // No warning, because 16:30 without a time zone could be 14:30 UTC.
 	} {

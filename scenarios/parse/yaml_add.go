@@ -38,7 +38,7 @@ func (r *parser) mergeAddedFile(root *node, added *scenario.File) {
 		}
 	}
 	if !addedAny && len(r.problems) == 0 {
-		r.errorf(extra.pos, "there is nothing to add; write topics, producers or consumers as in a scenario")
+		r.errorf(extra.pos, "the file contains nothing to add; list topics, producers or consumers as in a scenario")
 	}
 }
 

@@ -89,7 +89,7 @@ func unquotedScalarDecoder[T any](dst *yamlValue[T], parse func(text string) (T,
 	f.decode = func(r *parser, label string, n *node) {
 		if n.kind == scalarNode && n.quoted {
 			dst.node = n
-			r.errorf(n.pos, "%s: %s is text, as it is in quotes; write it without them", label, strconv.Quote(n.text))
+			r.errorf(n.pos, "%s: %s is quoted, so YAML treats it as text; remove the quotes", label, strconv.Quote(n.text))
 			return
 		}
 		decode(r, label, n)
@@ -103,16 +103,16 @@ func intDecoder(dst *yamlValue[int], low, high int) decoder {
 	return unquotedScalarDecoder(dst, func(text string) (int, error) {
 		v, err := strconv.ParseInt(text, 10, 64)
 		if plain := quantity.StripThousandsSeparators(text); plain != text {
-			return 0, fmt.Errorf("has its digits in groups; write %s", plain)
+			return 0, fmt.Errorf("has thousands separators; write %s", plain)
 		}
 		if errors.Is(err, strconv.ErrRange) {
 			return 0, fmt.Errorf("is out of range; write a whole number from %s", bounds)
 		}
 		if err != nil && quantity.IsNumber(text) {
-			return 0, fmt.Errorf("is not a whole number; write one from %s", bounds)
+			return 0, fmt.Errorf("is not a whole number; write a whole number from %s", bounds)
 		}
 		if err != nil {
-			return 0, fmt.Errorf("is not a number; write a whole one from %s", bounds)
+			return 0, fmt.Errorf("is not a number; write a whole number from %s", bounds)
 		}
 		if v < int64(low) || v > int64(high) {
 			return 0, fmt.Errorf("is out of range; write a whole number from %s", bounds)
@@ -128,7 +128,7 @@ func seedDecoder(dst *yamlValue[uint64]) decoder {
 	return unquotedScalarDecoder(dst, func(text string) (uint64, error) {
 		v, err := strconv.ParseUint(text, 10, 64)
 		if err != nil {
-			return 0, fmt.Errorf("is not a seed; write a whole number from 0 to %d", uint64(math.MaxUint64))
+			return 0, fmt.Errorf("is not a valid seed; write a whole number from 0 to %d", uint64(math.MaxUint64))
 		}
 		return v, nil
 	}, func() *jsonSchema { return &jsonSchema{Type: "integer", Minimum: floatPtr(0)} })
@@ -172,7 +172,7 @@ func durationDecoder(dst *yamlValue[time.Duration], low time.Duration) decoder {
 			if low == 1 {
 				return 0, errors.New("must be longer than 0, such as 2 min")
 			}
-			err = fmt.Errorf("is too short; the least is %s", quantity.FormatDuration(low))
+			err = fmt.Errorf("is too short; the minimum is %s", quantity.FormatDuration(low))
 		}
 		return v, err
 	}, quantityJSONSchema(quantity.DurationDimension()))
@@ -222,7 +222,7 @@ func boolDecoder(dst *yamlValue[bool]) decoder {
 		case "false":
 			return false, nil
 		}
-		return false, errors.New("is not a flag; write true or false")
+		return false, errors.New("is not a boolean; write true or false")
 	}, func() *jsonSchema { return &jsonSchema{Type: "boolean"} })
 }
 
@@ -255,12 +255,12 @@ func enumDecoder[T any](dst *yamlValue[T], choices ...enumChoice[T]) decoder {
 		}
 		var none T
 		if len(texts) == 1 {
-			return none, fmt.Errorf("is not known; the only possible value is %s", texts[0])
+			return none, fmt.Errorf("is not a valid value; the only valid value is %s", texts[0])
 		}
 		if near := closeMatchHint(text, texts); near != "" {
-			return none, fmt.Errorf("is not known; %s Known are %s", near, strings.Join(texts, ", "))
+			return none, fmt.Errorf("is not a valid value; %s Valid values: %s", near, strings.Join(texts, ", "))
 		}
-		return none, fmt.Errorf("is not known; write one of %s", strings.Join(texts, ", "))
+		return none, fmt.Errorf("is not a valid value; use one of %s", strings.Join(texts, ", "))
 	}, func() *jsonSchema { return &jsonSchema{Type: "string", Enum: texts} })
 }
 
@@ -277,7 +277,7 @@ func closeMatchHint(text string, known []string) string {
 func stringDecoder(dst *yamlValue[string]) decoder {
 	return scalarDecoder(dst, func(text string) (string, error) {
 		if strings.TrimSpace(text) == "" {
-			return "", errors.New("is empty; write some text")
+			return "", errors.New("is empty; add a value")
 		}
 		return strings.TrimSpace(text), nil
 	}, func() *jsonSchema { return &jsonSchema{Types: []string{"string", "number", "boolean"}, MinLength: 1} })
@@ -305,7 +305,7 @@ func (r *parser) warnAboutThousandsSeparator(n *node) {
 	parts := regexp.MustCompile(`^([1-9]\d{0,2})\.(\d\d0)(\D.*)?$`).FindStringSubmatch(n.text)
 	if parts != nil && n.kind == scalarNode {
 		number := strings.TrimSuffix(strings.TrimRight(parts[1]+"."+parts[2], "0"), ".")
-		r.minorWarnings = append(r.minorWarnings, positionedMessage{n.pos, quantity.Quote(n.text) + " is " + number + strings.TrimSpace(parts[3]) + ", for a point stands before decimals; if thousands are meant, write " +
+		r.minorWarnings = append(r.minorWarnings, positionedMessage{n.pos, quantity.Quote(n.text) + " is read as " + number + strings.TrimSpace(parts[3]) + ", because the period is a decimal point; if you mean thousands, write " +
 			parts[1] + parts[2] + parts[3]})
 	}
 }

@@ -48,12 +48,12 @@ func (s mapSchema) decode(r *parser, label string, n *node) {
 	for _, e := range n.entries {
 		f, ok := s.lookupField(e.key)
 		if before, duplicate := seen[f.key]; ok && duplicate && e.pos.overridePath == "" {
-			r.errorf(e.pos, "%s and %s are the same in %s; keep one", before.key, e.key, s.displayName)
+			r.errorf(e.pos, "%s and %s are two names for the same key in %s; keep one", before.key, e.key, s.displayName)
 			continue
 		}
 		seen[f.key] = e
 		if !ok {
-			hint := didYouMean(e.key, known, "known keys")
+			hint := didYouMean(s.translateKubernetesKey(e.key), known, "known keys")
 			for _, key := range known {
 				suggested[key] = suggested[key] || hint == "did you mean "+key+"?"
 			}
@@ -61,7 +61,7 @@ func (s mapSchema) decode(r *parser, label string, n *node) {
 			continue
 		}
 		if e.value = f.emptyIfNull(e.value); e.value.kind == emptyNode {
-			r.errorf(e.value.pos, "%s has no value; write one, or remove the key", e.key)
+			r.errorf(e.value.pos, "%s has no value; add a value or remove the key", e.key)
 			continue
 		}
 		f.decoder.decode(r, e.key, e.value)
@@ -71,6 +71,15 @@ func (s mapSchema) decode(r *parser, label string, n *node) {
 			r.errorf(n.pos, "%s is missing in %s; add %s: %s", f.key, describeMap(s.displayName, label), f.key, f.description)
 		}
 	}
+}
+
+// translateKubernetesKey returns this map's own name for the Kubernetes key replicas. It returns
+// other keys unchanged.
+func (s mapSchema) translateKubernetesKey(key string) string {
+	if key != "replicas" {
+		return key
+	}
+	return cmp.Or(map[string]string{"a cluster": "brokers", "a producer": "instances", "a consumer group": "members", "a service": "instances"}[s.displayName], key)
 }
 
 // misplacedSettingHint returns a hint on where a Kafka setting belongs if it was written as a key of this
@@ -83,10 +92,10 @@ func (s mapSchema) misplacedSettingHint(name string) string {
 		return ""
 	}
 	if _, used := kafkaconfig.FindRule(scope.NamesAndRules().Rules(), name); used {
-		return "it is a setting of Kafka, which belongs in config: {" + name + ": …}"
+		return "it is a Kafka setting, so move it to config: {" + name + ": …}"
 	}
 	if other := kafkaconfig.ScopeOfSetting(name); other != 0 && !scope.DefinesSetting(name) {
-		return fmt.Sprintf("it is a %s setting of Kafka, which belongs in %s", other, other.ConfigSectionDescription())
+		return fmt.Sprintf("it is a Kafka %s setting, so move it to %s", other, other.ConfigSectionDescription())
 	}
 	return ""
 }
@@ -121,6 +130,7 @@ func keyAliases() [][3]string {
 	return [][3]string{
 		{"the scenario", "runs", "replications"},
 		{"a cluster", "zones", "racks"},
+		{"a topic", "replicas", "replication_factor"},
 		{"a broker", "zone", "rack"},
 		{"a broker", "az", "rack"},
 		{"a controller", "zone", "rack"},
@@ -157,7 +167,7 @@ func listDecoder[T any](dst *yamlValue[[]T], maxLen int, element func(*T) decode
 				return
 			}
 			if len(n.items) > maxLen {
-				r.errorf(n.pos, "%s has %d entries; at most %d are possible", label, len(n.items), maxLen)
+				r.errorf(n.pos, "%s has %d entries; the maximum is %d", label, len(n.items), maxLen)
 				return
 			}
 			dst.set(n, make([]T, len(n.items)))
@@ -185,11 +195,11 @@ func namedMapDecoder[T any](dst *yamlValue[[]namedValue[T]], maxLen int, schemaO
 		decode: func(r *parser, label string, n *node) {
 			dst.node = n
 			if n.kind != mapNode {
-				r.errorf(n.pos, "%s is %s; it must be a map from names to settings, as in %s: {primary: {...}}", label, n.describe(), label)
+				r.errorf(n.pos, "%s is %s; it must be a map from names to settings, such as %s: {primary: {...}}", label, n.describe(), label)
 				return
 			}
 			if len(n.entries) > maxLen {
-				r.errorf(n.pos, "%s has %d entries; at most %d are possible", label, len(n.entries), maxLen)
+				r.errorf(n.pos, "%s has %d entries; the maximum is %d", label, len(n.entries), maxLen)
 				return
 			}
 			dst.set(n, make([]namedValue[T], len(n.entries)))
@@ -245,17 +255,17 @@ func settingsDecoder(dst *yamlValue[[]scenario.Setting]) decoder {
 		decode: func(r *parser, label string, n *node) {
 			dst.node = n
 			if n.kind != mapNode {
-				r.errorf(n.pos, "%s is %s; it must be a map of settings, as in %s: {name: value}", label, n.describe(), label)
+				r.errorf(n.pos, "%s is %s; it must be a map of settings, such as %s: {name: value}", label, n.describe(), label)
 				return
 			}
 			if len(n.entries) > maxSettings {
-				r.errorf(n.pos, "%s has %d entries; at most %d are possible", label, len(n.entries), maxSettings)
+				r.errorf(n.pos, "%s has %d entries; the maximum is %d", label, len(n.entries), maxSettings)
 				return
 			}
 			var settings []scenario.Setting
 			for _, e := range n.entries {
 				if e.value.kind != scalarNode {
-					r.errorf(e.value.pos, "%s is %s; a setting has a single value", e.key, describeSettingValue(e.value))
+					r.errorf(e.value.pos, "%s is %s; a setting must have a single value", e.key, describeSettingValue(e.value))
 					continue
 				}
 				settings = append(settings, e.toSetting())
@@ -285,7 +295,7 @@ func (n *node) unmodelledSettings() []scenario.Setting {
 
 func describeSettingValue(n *node) string {
 	if n.kind == emptyNode {
-		return "without a value"
+		return "empty"
 	}
 	return n.describe()
 }

@@ -115,5 +115,5 @@ func (p position) describe() string {
 	if p.overridePath != "" {
 		return "in --set " + p.overridePath
 	}
-	return "in line " + strconv.Itoa(p.line)
+	return "on line " + strconv.Itoa(p.line)
 }

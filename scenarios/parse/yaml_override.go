@@ -21,11 +21,11 @@ func OverrideFlag(text string) (scenario.Override, error) {
 	path, v = strings.TrimSpace(path), strings.TrimSpace(v)
 	switch {
 	case !ok:
-		return scenario.Override{}, errors.New("there is no =; write PATH=VALUE, as in producers.playback.config.acks=all")
+		return scenario.Override{}, errors.New("the = is missing; write PATH=VALUE, such as producers.playback.config.acks=all")
 	case path == "":
-		return scenario.Override{}, errors.New("there is no path before =; write PATH=VALUE, as in producers.playback.config.acks=all")
+		return scenario.Override{}, errors.New("the path before = is missing; write PATH=VALUE, such as producers.playback.config.acks=all")
 	case v == "":
-		return scenario.Override{}, errors.New("there is no value after =; write PATH=VALUE, as in producers.playback.config.acks=all")
+		return scenario.Override{}, errors.New("the value after = is missing; write PATH=VALUE, such as producers.playback.config.acks=all")
 	}
 	return scenario.Override{Path: path, Value: v}, nil
 }
@@ -56,7 +56,7 @@ func (r *parser) applyOverride(root *node, i int, canChangeSingleCopy bool) bool
 		return false
 	}
 	if o.Path == "" || strings.HasPrefix(o.Path, ".") || strings.HasSuffix(o.Path, ".") || strings.Contains(o.Path, "..") {
-		r.errorf(pos, "the path has an empty part; write it as in producers.playback.config.acks")
+		r.errorf(pos, "the path has an empty segment; write a path such as producers.playback.config.acks")
 		return false
 	}
 	w := overrideWalker{parser: r, root: root, pos: pos, canChangeSingleCopy: canChangeSingleCopy}
@@ -106,7 +106,13 @@ func (w *overrideWalker) setAtPath(n *node, path string, v *node) {
 		n.kind, n.pos = mapNode, w.pos
 		w.setInMap(n, path, v)
 	case scalarNode:
-		w.parser.errorf(w.pos, "%s is %s, which has nothing below it; set %s itself", w.visitedPath, quantity.Quote(n.text), w.visitedPath)
+		if strings.HasSuffix(w.visitedPath, ".processing") { // Expand the shorthand processing: 12 ms.
+			duration := *n
+			*n = node{kind: mapNode, pos: n.pos, entries: []mapEntry{{"time", n.pos, &duration}}}
+			w.setInMap(n, path, v)
+			return
+		}
+		w.parser.errorf(w.pos, "%s is %s and has no nested keys; set %s itself", w.visitedPath, quantity.Quote(n.text), w.visitedPath)
 	}
 }
 
@@ -170,7 +176,7 @@ func (w *overrideWalker) setInList(n *node, path string, v *node) {
 			return
 		}
 		if count, err := strconv.Atoi(item.get("count").text); err != nil || f.copyNumber > count {
-			w.parser.errorf(w.pos, "%s has no entry %s; count: %s says how many there are", w.visitedPath, name, item.get("count").text)
+			w.parser.errorf(w.pos, "%s has no entry %s, because its count is %s", w.visitedPath, name, item.get("count").text)
 			return
 		}
 		item = item.cloneCopyForOverride(f.copyNumber)

@@ -129,7 +129,7 @@ func (r *parser) hasTooManyProblems() bool { return len(r.problems) > maxProblem
 
 // errAlreadyReported is returned for a reference to a value that is itself invalid and has its own
 // error message.
-var errAlreadyReported = errors.New("scenarios: it follows from another problem")
+var errAlreadyReported = errors.New("parse: caused by a problem that was already reported")
 
 // errorf records a problem at pos, unless one of args is errAlreadyReported.
 func (r *parser) errorf(pos position, format string, args ...any) {

@@ -30,7 +30,7 @@ const maxRepeatCount = 10_000
 // repeatCountField returns the count key, which expands one list entry into several.
 func repeatCountField(a *repeatInfo, nouns string) mapField {
 	return mapField{
-		"count", "how many " + nouns + " this stands for, which are alike: with 30, the name events-* gives events-1 to events-30", false,
+		"count", "repeats this entry to create several " + nouns + "; with count: 30, the name events-* becomes events-1 to events-30", false,
 		intDecoder(&a.count, 1, maxRepeatCount),
 	}
 }
@@ -66,7 +66,7 @@ func (s repeatableList[T]) decoder(dst *yamlValue[[]yamlValue[T]]) decoder {
 				continue
 			}
 			if total += c.count.val; total > maxRepeatCount {
-				r.errorf(c.count.node.pos, "count: the counts in %s make %s together; at most %s are possible", label, quantity.FormatInt(int64(total)), quantity.FormatInt(maxRepeatCount))
+				r.errorf(c.count.node.pos, "count: the counts in %s add up to %s; the maximum is %s", label, quantity.FormatInt(int64(total)), quantity.FormatInt(maxRepeatCount))
 				break
 			}
 			for k := range c.count.val {
@@ -89,7 +89,7 @@ func (s repeatableList[T]) expandCopy(r *parser, label string, template *yamlVal
 	}
 	a, name := s.repeatInfoAndNameOf(&result.val)
 	if overridden != nil && a.count.valid && a.count.val != shared.count.val {
-		r.errorf(a.count.node.pos, "count belongs to all entries that are alike; set it by the name that has a * in it")
+		r.errorf(a.count.node.pos, "count cannot be set for a single copy; use the name with the * in the path")
 	}
 	a.copyNumber, a.copyCount, a.namePattern = k, shared.count.val, pattern.val
 	name.val = nameOfCopy(name.val, k)
@@ -109,9 +109,9 @@ func checkCountPattern(r *parser, c *repeatInfo, name *yamlValue[string]) {
 	}
 	switch hasWildcard := strings.Contains(name.val, numberWildcard); {
 	case c.count.valid && !hasWildcard:
-		r.errorf(name.node.pos, "%s has no * for the numbers of a count; write %s-*, which gives %s-1 to %s-%d", name.val, name.val, name.val, name.val, c.count.val)
+		r.errorf(name.node.pos, "%s needs a * because the entry has a count; write %s-*, which expands to %s-1 to %s-%d", name.val, name.val, name.val, name.val, c.count.val)
 	case !c.count.isSet() && hasWildcard:
-		r.errorf(name.node.pos, "%s has a *, which stands for the numbers of a count; add count: 30, say, or remove it", name.val)
+		r.errorf(name.node.pos, "%s contains a *, but the entry has no count; add a count such as count: 30, or remove the *", name.val)
 	default:
 		return
 	}
@@ -125,7 +125,7 @@ func namePatternDecoder(dst *yamlValue[string]) decoder {
 		const longest = "100000" // Check the name with a number at least as long as any that can replace the *.
 		_, err := quantity.DecodeName(strings.Replace(text, numberWildcard, longest, 1))
 		if strings.Count(text, numberWildcard) > 1 {
-			return "", fmt.Errorf("has more than one *, which stands for a number; keep one")
+			return "", fmt.Errorf("contains more than one *; keep one, which is replaced by the number of each copy")
 		}
 		return text, err
 	}, func() *jsonSchema {

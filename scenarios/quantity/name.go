@@ -12,13 +12,13 @@ func DecodeName(text string) (string, error) {
 	const maxLength = 249
 	switch {
 	case text == "" || text == "." || text == "..":
-		return "", errors.New("is not a name; write letters, digits, '.', '_' and '-'")
+		return "", errors.New("is not a valid name; use letters, digits, '.', '_' and '-'")
 	case len(text) > maxLength:
-		return "", fmt.Errorf("has %d characters; a name has at most %d", len(text), maxLength)
+		return "", fmt.Errorf("has %d characters; the maximum for a name is %d", len(text), maxLength)
 	}
 	for _, c := range text {
 		if !IsNameRune(c) {
-			return "", fmt.Errorf("has %q in it; a name has only letters, digits, '.', '_' and '-'", string(c))
+			return "", fmt.Errorf("contains %q; a name may contain only letters, digits, '.', '_' and '-'", string(c))
 		}
 	}
 	return text, nil

@@ -33,7 +33,7 @@ const (
 // Fragments of the regular expressions in the JSON Schema.
 const (
 	numberPattern   = `(\d+(\.\d*)?|\.\d+)`
-	timeUnitPattern = `(ns|us|µs|μs|ms|s|min|h|d)`
+	timeUnitPattern = `(ns|us|µs|μs|ms|s|min|m|h|d)`
 )
 
 // A Unit is a unit of measurement, such as "ms" or "KiB". It has a name and a factor that converts
@@ -55,7 +55,7 @@ type Dimension struct {
 // DurationDimension describes durations and their units.
 func DurationDimension() Dimension {
 	return Dimension{
-		DisplayName: "a duration", ExampleValue: "2 min", UnitListText: "ns, us, ms, s, min, h, d",
+		DisplayName: "a duration", ExampleValue: "2 min", UnitListText: "ns, us, ms, s, min (or m), h, d",
 		SchemaRegexp: numberPattern + ` *` + timeUnitPattern + `( *` + numberPattern + ` *` + timeUnitPattern + `)*`,
 		units: []Unit{
 			{"ns", 1},
@@ -65,6 +65,7 @@ func DurationDimension() Dimension {
 			{"ms", 1e6},
 			{"s", 1e9},
 			{"min", 60e9},
+			{"m", 60e9},
 			{"h", 3600e9},
 			{"d", 86400e9},
 		},
@@ -74,7 +75,7 @@ func DurationDimension() Dimension {
 // SizeDimension describes amounts of data and their units.
 func SizeDimension() Dimension {
 	return Dimension{
-		DisplayName: "a size", ExampleValue: "1 KiB", UnitListText: "B; KB, MB, GB, TB of 1,000; KiB, MiB, GiB, TiB of 1,024",
+		DisplayName: "a size", ExampleValue: "1 KiB", UnitListText: "B, KB, MB, GB, TB (powers of 1,000); KiB, MiB, GiB, TiB (powers of 1,024)",
 		SchemaRegexp: numberPattern + ` *([KMGT]i?)?B`,
 		units: []Unit{
 			{"B", 1},
@@ -105,7 +106,7 @@ func ByteRateDimension() Dimension {
 // EventRateDimension describes frequencies and their units.
 func EventRateDimension() Dimension {
 	dimension := Dimension{
-		DisplayName: "a rate", ExampleValue: "2000/s", UnitListText: "/s, /min, /h, /d, with k, M or G before it",
+		DisplayName: "a rate", ExampleValue: "2000/s", UnitListText: "/s, /min, /h, /d, optionally prefixed with k, M or G",
 		SchemaRegexp: numberPattern + ` *[kMG]? */ *(s|min|h|d)`,
 	}
 	for _, prefix := range []Unit{{"", 1}, {"k", 1e3}, {"M", 1e6}, {"G", 1e9}} {
@@ -123,8 +124,6 @@ func suggestUnit(unitName string) string {
 		return suggestion
 	}
 	switch strings.ToLower(unitName) {
-	case "m":
-		return "min for minutes, ms for milliseconds"
 	case "mins", "minute", "minutes":
 		return "min"
 	case "sec", "secs", "second", "seconds":
@@ -134,9 +133,9 @@ func suggestUnit(unitName string) string {
 	case "day", "days":
 		return "d"
 	case "w", "week", "weeks":
-		return "d, of which a week has 7"
+		return "it in days (a week is 7 d)"
 	case "y", "yr", "year", "years":
-		return "h, of which a year has 8760"
+		return "it in hours (a year is 8760 h)"
 	case "msec", "msecs", "millisecond", "milliseconds":
 		return "ms"
 	case "microsecond", "microseconds":
@@ -172,11 +171,11 @@ func suggestUnit(unitName string) string {
 func suggestBandwidthUnit(unitName string) string {
 	switch unitName {
 	case "Kb/s", "Kbps", "kbps", "Kbit/s", "kbit/s":
-		return "KB/s, of which 1 is 8 kbit/s"
+		return "it in KB/s (1 KB/s is 8 kbit/s)"
 	case "Mb/s", "Mbps", "mbps", "Mbit/s", "mbit/s":
-		return "MB/s, of which 1 is 8 Mbit/s"
+		return "it in MB/s (1 MB/s is 8 Mbit/s)"
 	case "Gb/s", "Gbps", "gbps", "Gbit/s", "gbit/s":
-		return "GB/s, of which 1 is 8 Gbit/s"
+		return "it in GB/s (1 GB/s is 8 Gbit/s)"
 	case "KBps", "kBps", "MBps", "GBps":
 		return strings.ToUpper(unitName[:2]) + "/s"
 	}
@@ -192,7 +191,7 @@ func (d Dimension) parseToBaseUnits(text string) (float64, error) {
 		return 0, d.syntaxError("is not " + d.DisplayName)
 	}
 	if plain := StripThousandsSeparators(text); plain != text {
-		return 0, fmt.Errorf("has its digits in groups; write %s", plain)
+		return 0, fmt.Errorf("has thousands separators; write %s", plain)
 	}
 	value, err := strconv.ParseFloat(number, 64)
 	if err != nil {
@@ -278,7 +277,7 @@ func StripThousandsSeparators(text string) string {
 func DecodeDuration(text string) (time.Duration, error) {
 	if clock, err := time.Parse("15:04", strings.TrimSpace(text)); err == nil {
 		since := time.Duration(clock.Hour())*time.Hour + time.Duration(clock.Minute())*time.Minute
-		return 0, fmt.Errorf("is a time of day; write %s, counted from the beginning", FormatDuration(since))
+		return 0, fmt.Errorf("is a time of day; write the time since the start of the run, such as %s", FormatDuration(since))
 	}
 	dimension := DurationDimension()
 	// Sum the parts as integer nanoseconds, because a float64 is exact only up to 104 days.
@@ -298,13 +297,13 @@ func DecodeDuration(text string) (time.Duration, error) {
 		}
 		scale := baseUnitMultiplierOf(dimension, part)
 		if scale >= smallest {
-			return 0, errors.New("does not go from large units to small ones; write it as in 1 h 30 min")
+			return 0, errors.New("has its units in the wrong order; put the largest unit first, as in 1 h 30 min")
 		}
 		if value > float64(MaxDuration-total) {
-			return 0, errors.New("is longer than a century; the longest is 36500 d")
+			return 0, errors.New("is too long; the maximum is 36500 d (100 years)")
 		}
 		if value > 0 && value < 0.5 {
-			return 0, errors.New("is shorter than a nanosecond; the shortest is 1 ns")
+			return 0, errors.New("is too short; the minimum is 1 ns")
 		}
 		total, smallest = total+time.Duration(math.Round(value)), scale
 		if rest == "" {
@@ -332,7 +331,7 @@ func DecodeBytes(text string) (int64, error) {
 	case err != nil:
 		return 0, err
 	case value > MaxSizeBytes:
-		return 0, errors.New("is more than 1 PiB; the largest size is 1024 TiB")
+		return 0, errors.New("is too large; the maximum is 1024 TiB")
 	case value != math.Trunc(value):
 		return 0, errors.New("is not a whole number of bytes; write a size such as 1 KiB")
 	}
@@ -343,7 +342,7 @@ func DecodeBytes(text string) (int64, error) {
 func DecodeByteRate(text string) (float64, error) {
 	value, err := ByteRateDimension().parseToBaseUnits(strings.TrimSpace(text))
 	if err == nil && value > MaxSizeBytes {
-		return 0, errors.New("is more than 1 PiB/s; the largest throughput is 1024 TiB/s")
+		return 0, errors.New("is too high; the maximum is 1024 TiB/s")
 	}
 	return value, err
 }
@@ -352,7 +351,7 @@ func DecodeByteRate(text string) (float64, error) {
 func DecodeRate(text string) (float64, error) {
 	value, err := EventRateDimension().parseToBaseUnits(strings.TrimSpace(text))
 	if err == nil && value > MaxRatePerSecond {
-		return 0, errors.New("is more than 1e9 a second; the highest rate is 1G/s")
+		return 0, errors.New("is too high; the maximum is 1G/s")
 	}
 	return value, err
 }
@@ -361,7 +360,7 @@ func DecodeRate(text string) (float64, error) {
 func DecodeNumber(text string) (float64, error) {
 	value, err := strconv.ParseFloat(text, 64)
 	if err != nil || math.IsInf(value, 0) || math.IsNaN(value) || strings.ContainsAny(text, "xXpP_") {
-		return 0, errors.New("is not a number; write one such as 0.9 or 1e-6")
+		return 0, errors.New("is not a number; write a number such as 0.9 or 1e-6")
 	}
 	return value, nil
 }
@@ -371,7 +370,7 @@ func DecodeRatio(text string) (float64, error) {
 	number, percent := strings.CutSuffix(strings.TrimSpace(text), "%")
 	value, err := DecodeNumber(strings.TrimRight(number, " "))
 	if err != nil {
-		return 0, errors.New("is not a ratio; write one such as 5 % or 0.05")
+		return 0, errors.New("is not a ratio; write a ratio such as 5 % or 0.05")
 	}
 	if percent {
 		value /= 100

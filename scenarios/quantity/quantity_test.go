@@ -12,7 +12,7 @@ func TestDecodeDuration(t *testing.T) {
 		"0": 0, "0 s": 0, "1 ns": 1, "1 us": time.Microsecond, "1 µs": time.Microsecond, "1 μs": time.Microsecond,
 		"500 ms": 500 * time.Millisecond, "500ms": 500 * time.Millisecond, "0.5 ms": 500 * time.Microsecond,
 		".5 s": 500 * time.Millisecond, "2 min": 2 * time.Minute, "1.5 h": 90 * time.Minute, "24 h": 24 * time.Hour,
-		"10 d": 240 * time.Hour, "1 h 30 min": 90 * time.Minute, "1h30min": 90 * time.Minute,
+		"10 d": 240 * time.Hour, "1 h 30 min": 90 * time.Minute, "1h30min": 90 * time.Minute, "10m": 10 * time.Minute,
 		"1 d 1 h 1 min 1 s": 25*time.Hour + 61*time.Second, "36500 d": MaxDuration, " 5 s ": 5 * time.Second,
 	}
 	for text, want := range good {
@@ -22,10 +22,10 @@ func TestDecodeDuration(t *testing.T) {
 	}
 	bad := map[string]string{
 		"60": "has no unit", "": "is not a duration", "soon": "is not a duration", "-1 s": "is not a duration",
-		"5 m": "min for minutes", "10 sec": "write 10 s", "2 hours": "write 2 h", "1 min 2 h": "from large units to small",
-		"1 s 1 s": "from large units to small", "1 s 5": "has no unit", "40000 d": "century", "0.1 ns": "nanosecond",
-		"12:30": "is a time of day; write 12 h 30 min", "1..5 s": "is not a number", "1 m in": "unknown unit", "1e3 s": "unit", "00": "has no unit",
-		"9999999999999999999999 d": "century",
+		"5 M": "unknown unit", "10 sec": "write 10 s", "2 hours": "write 2 h", "1 min 2 h": "put the largest unit first",
+		"1 s 1 s": "put the largest unit first", "1 s 5": "has no unit", "40000 d": "the maximum is 36500 d", "0.1 ns": "the minimum is 1 ns",
+		"12:30": "is a time of day; write the time since the start of the run, such as 12 h 30 min", "1..5 s": "is not a number", "1 m in": "unknown unit", "1e3 s": "unit", "00": "has no unit",
+		"9999999999999999999999 d": "the maximum is 36500 d",
 	}
 	for text, want := range bad {
 		if got, err := DecodeDuration(text); err == nil || !strings.Contains(err.Error(), want) {
@@ -47,7 +47,7 @@ func TestDecodeBytesDistinguishesDecimalAndBinaryUnits(t *testing.T) {
 	}
 	for text, want := range map[string]string{
 		"1024": "has no unit", "1 kb": "KiB", "1 K": "KiB", "1 M": "unknown unit", "1 mb": "MiB", "1.5 B": "whole number",
-		"2000 TiB": "1 PiB", "1 KB/s": "unknown unit", "-1 B": "is not a size",
+		"2000 TiB": "the maximum is 1024 TiB", "1 KB/s": "unknown unit", "-1 B": "is not a size",
 	} {
 		if got, err := DecodeBytes(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("parseBytes(%q) = %d, %v; want an error with %q", text, got, err, want)
@@ -76,7 +76,7 @@ func TestDecodeRatesAndRatios(t *testing.T) {
 		}
 	}
 	for text, want := range map[string]string{
-		"2000": "has no unit", "2G/s": "highest rate is 1G/s", "2000 rps": "write 2000/s", "2000/sec": "write 2000/s",
+		"2000": "has no unit", "2G/s": "the maximum is 1G/s", "2000 rps": "write 2000/s", "2000/sec": "write 2000/s",
 		"1m/s": "write 1M/s", "fast": "is not a rate", "1 MB/s": "unknown unit",
 		"600k": "write 600k/s",
 	} {
@@ -85,7 +85,7 @@ func TestDecodeRatesAndRatios(t *testing.T) {
 		}
 	}
 	for text, want := range map[string]string{
-		"5 Mb/s": "write MB/s, of which 1 is 8 Mbit/s", "10 Gbps": "write GB/s, of which 1 is 8 Gbit/s", "40 MBps": "write 40 MB/s", "5 mb/s": "write 5 MB/s",
+		"5 Mb/s": "write it in MB/s (1 MB/s is 8 Mbit/s)", "10 Gbps": "write it in GB/s (1 GB/s is 8 Gbit/s)", "40 MBps": "write 40 MB/s", "5 mb/s": "write 5 MB/s",
 		"200MB": "write 200 MB/s",
 	} {
 		if got, err := DecodeByteRate(text); err == nil || !strings.Contains(err.Error(), want) {

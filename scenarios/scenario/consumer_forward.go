@@ -35,7 +35,7 @@ func (s *Spec) UnforwardableRecordSize(g *Group) (record unit.Bytes, settings []
 // record, because every attempt to write the record to the output or retry topic is rejected.
 func (s *Spec) RejectedRecordMessage(g *Group) string {
 	if g.Forward == nil {
-		return "a member of group " + g.Name + " stopped at a record that its retry topic or its own producer refuses"
+		return "a consumer of group " + g.Name + " stopped at a record that was rejected by its retry topic or its own producer"
 	}
-	return "a member of group " + g.Name + " stopped at a record that topic " + s.Topics[*g.Forward].Name + " or its own producer refuses"
+	return "a consumer of group " + g.Name + " stopped at a record that was rejected by topic " + s.Topics[*g.Forward].Name + " or its own producer"
 }

@@ -41,6 +41,7 @@ const (
 	RemoveBroker
 	ReplaceBroker
 	GroupSwitchToMirror
+	ConsumerHang // the application blocks, while its client keeps sending heartbeats
 )
 
 // A FaultScope is the part of the system that a kind of fault affects.
@@ -127,115 +128,121 @@ func AllFaultTraits() []FaultTraits { //nolint:funlen // the function is a singl
 	failureDomains := append(slices.Clip(machines), "rack", "cluster")
 	clients := []string{"client"}
 	anyBroker := FaultSyntax{AllowedTargets: brokers, AllowedFailureUnits: failureDomains}
-	const pageCacheSurvives = "the page cache of a container outlives it, so the unsynced bytes that a lost machine takes along stay here"
+	const pageCacheSurvives = "the page cache survives a container, so the unflushed data that a failed machine would lose is not lost"
 	member := FaultSyntax{AllowedTargets: []TargetKind{TargetGroupMember}, AllowedFailureUnits: clients}
 	service := func(requiredKeys ...string) FaultSyntax {
 		return FaultSyntax{AllowedTargets: []TargetKind{TargetService}, RequiredKeys: requiredKeys}
 	}
 	return []FaultTraits{
-		{Name: "broker_crash", Description: "the process dies; what it wrote stays in the page cache", Scope: AffectsBrokers, StopsTarget: true, YAMLSyntax: anyBroker},
-		{Name: "broker_stop", Description: "the process is asked to stop, and hands its leaders over first", Scope: AffectsBrokers, StopsTarget: true, YAMLSyntax: anyBroker},
-		{Name: "broker_pause", Description: "the process is paused: connections stay open, nothing is answered", Scope: AffectsBrokers, StopsTarget: true, YAMLSyntax: anyBroker},
+		{Name: "broker_crash", Description: "the broker process is killed; unflushed data survives in the page cache", Scope: AffectsBrokers, StopsTarget: true, YAMLSyntax: anyBroker},
+		{Name: "broker_stop", Description: "the broker performs a controlled shutdown, and transfers its leadership first", Scope: AffectsBrokers, StopsTarget: true, YAMLSyntax: anyBroker},
+		{Name: "broker_pause", Description: "the process is paused: connections stay open, but requests get no response", Scope: AffectsBrokers, StopsTarget: true, YAMLSyntax: anyBroker},
 		{
-			Name: "machine_loss", Description: "the machine dies, with all that was not yet on its disk", Scope: AffectsBrokers, StopsTarget: true, DestroysData: true,
+			Name: "machine_loss", Description: "the machine fails, and data that was not flushed to disk is lost", Scope: AffectsBrokers, StopsTarget: true, DestroysData: true,
 			RealKafkaUnsupportedReason: pageCacheSurvives,
 			YAMLSyntax:                 FaultSyntax{AllowedTargets: servers, AllowedFailureUnits: failureDomains},
 		},
 		{
-			Name: "disk_loss", Description: "all log directories are lost; the broker returns empty and replicates what it must",
+			Name: "disk_loss", Description: "all log directories are lost; the broker restarts empty and re-replicates its partitions",
 			Scope: AffectsBrokers, StopsTarget: true, DestroysData: true, YAMLSyntax: anyBroker,
 		},
 		{
-			Name: "partition", Description: "nothing gets through between two sets of nodes", Scope: AffectsNetwork,
+			Name: "partition", Description: "a network partition blocks all traffic between two sets of nodes", Scope: AffectsNetwork,
 			YAMLSyntax: FaultSyntax{RequiredKeys: []string{"between"}, AllowsBetweenKey: true},
 		},
 		{
-			Name: "network_delay", Description: "messages take longer", Scope: AffectsNetwork, IsOngoing: true,
+			Name: "network_delay", Description: "each message is delayed by `delay`", Scope: AffectsNetwork, IsOngoing: true,
 			YAMLSyntax: FaultSyntax{AllowedTargets: networkTargets, RequiredKeys: []string{"delay"}, OptionalKeys: []string{"jitter"}, AllowsBetweenKey: true, AllowedFailureUnits: machines},
 		},
 		{
-			Name: "network_loss", Description: "a share of the packets is lost", Scope: AffectsNetwork, IsOngoing: true,
+			Name: "network_loss", Description: "a fraction of the packets is lost", Scope: AffectsNetwork, IsOngoing: true,
 			YAMLSyntax: FaultSyntax{AllowedTargets: networkTargets, RequiredKeys: []string{"loss"}, AllowsBetweenKey: true, AllowedFailureUnits: machines},
 		},
 		{
-			Name: "slow_disk", Description: "the disk takes `factor` times as long", Scope: AffectsBrokers, IsOngoing: true,
-			RealKafkaUnsupportedReason: "all containers write to one disk through one page cache, so no broker's disk alone can be slowed down",
+			Name: "slow_disk", Description: "the disk is `factor` times slower", Scope: AffectsBrokers, IsOngoing: true,
+			RealKafkaUnsupportedReason: "all containers share one disk and one page cache, so a single broker's disk cannot be slowed down",
 			YAMLSyntax:                 FaultSyntax{AllowedTargets: brokers, RequiredKeys: []string{"factor"}, AllowedFailureUnits: machines},
 		},
 		{
-			Name: "rack_loss", Description: "all machines of a rack die at once", Scope: AffectsBrokers, StopsTarget: true, DestroysData: true,
+			Name: "rack_loss", Description: "all machines in a rack or availability zone fail at once (alias: `zone_loss`)", Scope: AffectsBrokers, StopsTarget: true, DestroysData: true,
 			RealKafkaUnsupportedReason: pageCacheSurvives, YAMLSyntax: FaultSyntax{AllowedTargets: []TargetKind{TargetRack}, AllowedFailureUnits: []string{"rack"}},
 		},
 		{
-			Name: "controller_crash", Description: "a controller's process dies", Scope: AffectsControllers, StopsTarget: true,
+			Name: "controller_crash", Description: "a controller process is killed", Scope: AffectsControllers, StopsTarget: true,
 			YAMLSyntax: FaultSyntax{AllowedTargets: controllers, AllowedFailureUnits: []string{"controller"}},
 		},
-		{Name: "consumer_crash", Description: "a member of a group dies without LeaveGroup", Scope: AffectsClients, StopsTarget: true, YAMLSyntax: member},
-		{Name: "consumer_pause", Description: "a member is paused", Scope: AffectsClients, StopsTarget: true, YAMLSyntax: member},
+		{Name: "consumer_crash", Description: "a consumer is killed without leaving its group", Scope: AffectsClients, StopsTarget: true, YAMLSyntax: member},
+		{Name: "consumer_pause", Description: "a consumer process is paused, which also stops its heartbeats", Scope: AffectsClients, StopsTarget: true, YAMLSyntax: member},
 		{
-			Name: "producer_crash", Description: "a producer dies with what is in its memory", Scope: AffectsClients, StopsTarget: true,
+			Name: "producer_crash", Description: "a producer is killed, and its buffered records are lost", Scope: AffectsClients, StopsTarget: true,
 			YAMLSyntax: FaultSyntax{AllowedTargets: []TargetKind{TargetProducer}, AllowedFailureUnits: clients},
 		},
 		{
-			Name: "slow_downstream", Description: "processing takes `factor` times as long", Scope: AffectsClients, IsOngoing: true,
+			Name: "slow_downstream", Description: "a consumer's processing is `factor` times slower", Scope: AffectsClients, IsOngoing: true,
 			YAMLSyntax: FaultSyntax{AllowedTargets: []TargetKind{TargetGroupMember, TargetClients}, RequiredKeys: []string{"factor"}, AllowedFailureUnits: clients},
 		},
 		{
-			Name: "config_change", Description: "settings of a topic change", Scope: AffectsTopics, IsOngoing: true,
+			Name: "config_change", Description: "a topic's settings change", Scope: AffectsTopics, IsOngoing: true,
 			YAMLSyntax: FaultSyntax{RequiredKeys: []string{"config"}, OptionalKeys: []string{"topic"}},
 		},
 		{
-			Name: "rolling_restart", Description: "brokers or members restart one after the other", Scope: AffectsBrokers, StopsTarget: true,
+			Name: "rolling_restart", Description: "brokers or consumers restart one at a time", Scope: AffectsBrokers, StopsTarget: true,
 			YAMLSyntax: FaultSyntax{AllowedTargets: []TargetKind{TargetEachBroker, TargetRack, TargetCluster, TargetGroupMember}, IsTargetOptional: true, OptionalKeys: []string{"pause", "protocol"}},
 		},
-		{Name: "consumer_stop", Description: "a member closes and leaves its group", Scope: AffectsClients, StopsTarget: true, YAMLSyntax: member},
+		{Name: "consumer_stop", Description: "a consumer shuts down cleanly and leaves its group", Scope: AffectsClients, StopsTarget: true, YAMLSyntax: member},
 		{
 			Name: "add_partitions", Description: "a topic gets more partitions", Scope: AffectsTopics, IsOngoing: true,
-			RealKafkaUnsupportedReason: "what a run records is accounted for by the partitions that its topics begin with",
+			RealKafkaUnsupportedReason: "records are tracked only for the partitions that exist at the start of a run",
 			YAMLSyntax:                 FaultSyntax{RequiredKeys: []string{"topic", "partitions"}},
 		},
 		{
-			Name: "evacuation", Description: "a cluster's load moves to another one", Scope: AffectsProducerRouting, IsOngoing: true,
+			Name: "evacuation", Description: "a cluster's producers move to another cluster", Scope: AffectsProducerRouting, IsOngoing: true,
 			YAMLSyntax: FaultSyntax{AllowedTargets: []TargetKind{TargetCluster}, RequiredKeys: []string{"to"}},
 		},
 		{
-			Name: "slow_cpu", Description: "the broker's processors take `factor` times as long, as on an overbooked host", Scope: AffectsBrokers, IsOngoing: true,
-			RealKafkaUnsupportedReason: "a container that is limited runs at full speed until its share of each 100 ms is used up",
+			Name: "slow_cpu", Description: "the broker's CPU is `factor` times slower, as on an oversubscribed host", Scope: AffectsBrokers, IsOngoing: true,
+			RealKafkaUnsupportedReason: "a CPU limit does not slow a container down evenly, but stops it once it has used its quota of each 100 ms",
 			YAMLSyntax:                 FaultSyntax{AllowedTargets: brokers, RequiredKeys: []string{"factor"}, AllowedFailureUnits: machines},
 		},
 		{
-			Name: "service_slow", Description: "an instance of a service takes `factor` times as long for its own work", Scope: AffectsServices, IsOngoing: true,
+			Name: "service_slow", Description: "a service instance is `factor` times slower at its own work", Scope: AffectsServices, IsOngoing: true,
 			YAMLSyntax: service("factor"),
 		},
-		{Name: "service_crash", Description: "an instance of a service dies, with all that it works on", Scope: AffectsServices, IsOngoing: true, YAMLSyntax: service()},
+		{Name: "service_crash", Description: "a service instance is killed, and its calls in progress are lost", Scope: AffectsServices, IsOngoing: true, YAMLSyntax: service()},
 		{
-			Name: "service_errors", Description: "an instance of a service answers a share of its calls with an error", Scope: AffectsServices, IsOngoing: true,
+			Name: "service_errors", Description: "a service instance fails a fraction of its calls", Scope: AffectsServices, IsOngoing: true,
 			YAMLSyntax: service("share"),
 		},
 		{
-			Name: "node_loss", Description: "the node of a group's first member dies with all members on it, which start again where there is room", Scope: AffectsClients, StopsTarget: true,
-			RealKafkaUnsupportedReason: "members run as processes of this machine, and on no nodes", YAMLSyntax: FaultSyntax{AllowedTargets: []TargetKind{TargetConsumerNode}},
+			Name: "node_loss", Description: "the node that runs a group's first consumer fails; all consumers on it are rescheduled to nodes with free capacity", Scope: AffectsClients, StopsTarget: true,
+			RealKafkaUnsupportedReason: "the test consumers run as local processes, not on Kubernetes nodes", YAMLSyntax: FaultSyntax{AllowedTargets: []TargetKind{TargetConsumerNode}},
 		},
 		{
 			Name: "reassign", Description: "the replicas of `topics` move to the brokers in `to`", Scope: AffectsBrokers,
 			YAMLSyntax: FaultSyntax{RequiredKeys: []string{"to"}, OptionalKeys: []string{"topics", "throttle", "moves_per_broker"}},
 		},
 		{
-			Name: "add_brokers", Description: "`count` empty brokers take their share of the replicas", Scope: AffectsBrokers,
+			Name: "add_brokers", Description: "`count` empty brokers join, and replicas are rebalanced onto them", Scope: AffectsBrokers,
 			YAMLSyntax: FaultSyntax{RequiredKeys: []string{"count"}, OptionalKeys: []string{"throttle", "moves_per_broker"}},
 		},
 		{
-			Name: "remove_broker", Description: "a broker's replicas move to the others; then it stops", Scope: AffectsBrokers,
+			Name: "remove_broker", Description: "a broker's replicas move to the other brokers, and then it shuts down", Scope: AffectsBrokers,
 			YAMLSyntax: FaultSyntax{AllowedTargets: []TargetKind{TargetBroker}, OptionalKeys: []string{"throttle", "moves_per_broker"}},
 		},
 		{
-			Name: "replace_broker", Description: "a broker stops, and after `duration` an empty machine with its id copies its replicas", Scope: AffectsBrokers, StopsTarget: true, DestroysData: true,
+			Name: "replace_broker", Description: "a broker stops; after `duration`, an empty machine with the same ID re-replicates its partitions", Scope: AffectsBrokers, StopsTarget: true, DestroysData: true,
 			YAMLSyntax: FaultSyntax{AllowedTargets: []TargetKind{TargetBroker, TargetLeaderOf, TargetFollowerOf, TargetRandomBroker}, OptionalKeys: []string{"throttle"}},
 		},
 		{
-			Name: "group_switch", Description: "a group stops, and after `duration` goes on in a mirror of its topics, at the `offsets` that it finds there", Scope: AffectsClients, StopsTarget: true,
-			RealKafkaUnsupportedReason: "neither a second cluster nor MirrorMaker 2 is started",
+			Name: "group_switch", Description: "a group stops; after `duration`, it resumes on a mirror of its topics at the given `offsets`", Scope: AffectsClients, StopsTarget: true,
+			RealKafkaUnsupportedReason: "the test setup has no second cluster and no MirrorMaker 2",
 			YAMLSyntax:                 FaultSyntax{AllowedTargets: []TargetKind{TargetGroupMember}, OptionalKeys: []string{"offsets", "every"}},
+		},
+		{
+			Name: "consumer_hang", Scope: AffectsClients, StopsTarget: true, YAMLSyntax: member,
+			Description: "the application hangs until the fault ends or its process is killed, but heartbeats continue; a Java consumer leaves the " +
+				"group after max.poll.interval.ms, and franz-go does not (alias: `consumer_stuck`)",
+			RealKafkaUnsupportedReason: "the test consumers cannot be made to hang; use slow_downstream with a large factor instead",
 		},
 	}
 }

@@ -29,7 +29,7 @@ func (l FaultDistribution) String() string {
 	case TraceFileFaults:
 		return "trace"
 	default:
-		return "unknown law"
+		return "unknown distribution"
 	}
 }
 
@@ -90,7 +90,7 @@ type RandomDuration struct {
 
 // SkippedRandomFaultsWarning is the warning for a run in which some random faults had no available
 // target.
-const SkippedRandomFaultsWarning = "random faults were skipped where their target was down already, or not there"
+const SkippedRandomFaultsWarning = "some random faults were skipped, because their target was already down or did not exist"
 
 // normalP99ZScore is the 99th percentile of the standard normal distribution.
 const normalP99ZScore = 2.3263478740408408
@@ -213,4 +213,4 @@ func (s *Spec) FailuresPerYear(f *Fault) float64 {
 
 // YearsFlagHint ends a warning by suggesting the --years flag. Warnings with this suffix do not
 // apply when the yearly model is already in use.
-const YearsFlagHint = "--years says what it costs in years"
+const YearsFlagHint = "use --years to estimate its long-term impact"

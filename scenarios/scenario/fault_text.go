@@ -37,7 +37,7 @@ func describeSeverity(f *Fault) string {
 func (s *Spec) describeFaultTarget(f *Fault) string {
 	switch {
 	case f.Process != nil && f.Process.Law == TraceFileFaults:
-		return "at the times of a file"
+		return "at the times in a trace file"
 	case f.Process != nil:
 		return "each " + f.Process.Each + ", at random"
 	case len(f.Between[0]) > 0:

@@ -48,7 +48,7 @@ func TestFailureRatesPageIsUpToDate(t *testing.T) {
 
 func failureModeMarkdownTable() string {
 	var b strings.Builder
-	b.WriteString("| what happens | where | how often a year: low, **likely**, high | what it does | away | rests on |\n|---|---|---|---|---|---|\n")
+	b.WriteString("| Failure | Fleet | Times per year: low, **likely**, high | Effect | Downtime | Evidence |\n|---|---|---|---|---|---|\n")
 	for _, r := range failureModes() {
 		where := "all"
 		if len(r.machineKinds) < len(AllMachineKinds()) {
@@ -76,7 +76,7 @@ func (m *failureMode) describeEffect() string {
 		effect += fmt.Sprintf(" of %d brokers", m.correlatedFailure.Brokers)
 	}
 	if m.correlatedFailure.Copies {
-		effect += " of all that hold one partition"
+		effect += " of all replicas of one partition"
 	}
 	if m.dataLossBrokerFraction != (lowLikelyHighEstimates{}) {
 		effect += "; " + formatEstimates(toPercent(m.dataLossBrokerFraction)) + " % of these come back empty"

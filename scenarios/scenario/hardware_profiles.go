@@ -102,7 +102,7 @@ func applyHardwareSettings(h *Hardware, settings []Setting) []Problem {
 			for j, r := range rules {
 				names[j] = r.Name
 			}
-			problems = append(problems, kafkaconfig.ProblemAtName(s, "%s", kafkaconfig.UnknownKeyMessage(fmt.Sprintf("key %q of a machine", s.Name), s.Name, names)))
+			problems = append(problems, kafkaconfig.ProblemAtName(s, "%s", kafkaconfig.UnknownKeyMessage(fmt.Sprintf("hardware key %q", s.Name), s.Name, names)))
 			continue
 		}
 		if err := rule.Set(strings.TrimSpace(s.Value)); err != nil {
@@ -164,10 +164,10 @@ func hardwareConflicts(h *Hardware, settings []Setting) []Problem {
 		names := []string{burst.name + "_burst", burst.name + "_credit", burst.base}
 		switch {
 		case burst.high < burst.low:
-			addConflict(names, "%s_burst (%.4g MB/s) is below %s (%.4g MB/s); leave it out for no burst",
+			addConflict(names, "%s_burst (%.4g MB/s) is below %s (%.4g MB/s); raise it, or omit it for no burst",
 				burst.name, float64(burst.high)/1e6, burst.base, float64(burst.low)/1e6)
 		case burst.high > burst.low != burst.credit:
-			addConflict(names, "%s_burst above %s and %s_credit (how long a full bucket lasts) go together; give both or none",
+			addConflict(names, "%s_burst (above %s) and %s_credit (how long the burst can last) depend on each other; set both or neither",
 				burst.name, burst.base, burst.name)
 		}
 	}
@@ -187,18 +187,18 @@ func hardwareConflicts(h *Hardware, settings []Setting) []Problem {
 		{"clean_load", h.CleanLoad},
 	} {
 		if latency.P99 < latency.Median {
-			addConflict([]string{latency.name + "_p99", latency.name}, "%s_p99 (%v) is below the median %s (%v)",
+			addConflict([]string{latency.name + "_p99", latency.name}, "%s_p99 (%v) must be at least the median, %s (%v)",
 				latency.name, latency.P99, latency.name, latency.Median)
 		}
 	}
 	if noGC := (h.GCEvery == Latency{} && h.GCPause == Latency{}); !noGC && (h.GCEvery.Median == 0 || h.GCPause.Median == 0) {
-		addConflict([]string{"gc_pause", "gc_every"}, "gc_every (%v) and gc_pause (%v) go together; give both, or neither for a broker that never collects garbage",
+		addConflict([]string{"gc_pause", "gc_every"}, "gc_every (%v) and gc_pause (%v) depend on each other; set both, or neither for a broker without GC pauses",
 			h.GCEvery.Median, h.GCPause.Median)
 	}
 	if h.CPUIdle >= float64(h.Cores) {
 		addConflict([]string{"cpu_idle", "cores"}, "cpu_idle (%g) must be less than cores (%d)", h.CPUIdle, h.Cores)
 	} else if h.CPUIdle+h.CPUOther >= float64(h.Cores) {
-		addConflict([]string{"cpu_other", "cpu_idle", "cores"}, "cpu_other (%g) and cpu_idle (%g) must be less than cores (%d) together",
+		addConflict([]string{"cpu_other", "cpu_idle", "cores"}, "the sum of cpu_other (%g) and cpu_idle (%g) must be less than cores (%d)",
 			h.CPUOther, h.CPUIdle, h.Cores)
 	}
 	return problems

@@ -17,7 +17,7 @@ func TestValidateRejectsInvalidHardwareProfiles(t *testing.T) {
 		t.Error(problems)
 	}
 	h.Wakeup.P99 = h.Wakeup.Median / 2
-	if problems := h.Validate(); len(problems) != 1 || !strings.Contains(problems[0].Message, "below the median wakeup") {
+	if problems := h.Validate(); len(problems) != 1 || !strings.Contains(problems[0].Message, "must be at least the median, wakeup") {
 		t.Error(problems)
 	}
 	h = *mustReadHardware("container")
@@ -92,20 +92,20 @@ func TestInvalidInlineHardwareIsRejected(t *testing.T) {
 		settings []Setting
 		want     string
 	}{
-		{makeSettings("core: 4"), `unknown key "core" of a machine; the nearest known is cores`},
-		{makeSettings("cores: 4", "cores: 5"), "cores is given twice, first in line 1; keep one"},
+		{makeSettings("core: 4"), `unknown hardware key "core"; did you mean cores?`},
+		{makeSettings("cores: 4", "cores: 5"), "cores appears twice, first on line 1; keep one"},
 		{makeSettings("cores: 0"), "cores: 0 is out of range; it must be from 1 to 128"},
 		{makeSettings("speed: fast"), `speed: "fast" is not a number`},
 		{makeSettings("disk_write: 0 B/s"), "disk_write: 0 B/s is out of range; it must be from 1 KB/s to 1 TB/s"},
 		{makeSettings("page_cache: 1 KiB"), "page_cache: 1 KiB is out of range; it must be from 1 MiB to 64 TiB"},
 		{makeSettings("rtt_same_rack: 2 min"), "rtt_same_rack: 2 min is out of range; it must be at most 1m0s"},
-		{makeSettings("disk_burst: 10 MB/s"), "disk_burst (10 MB/s) is below disk_write (800 MB/s); leave it out for no burst"},
-		{makeSettings("network_burst: 2 GB/s"), "network_burst above network and network_credit (how long a full bucket lasts) go together; give both or none"},
-		{makeSettings("fsync_p99: 0.1 ms"), "fsync_p99 (100µs) is below the median fsync (1ms)"},
-		{makeSettings("clean_load_p99: 2 s"), "clean_load_p99 (2s) is below the median clean_load (3s)"},
+		{makeSettings("disk_burst: 10 MB/s"), "disk_burst (10 MB/s) is below disk_write (800 MB/s); raise it, or omit it for no burst"},
+		{makeSettings("network_burst: 2 GB/s"), "network_burst (above network) and network_credit (how long the burst can last) depend on each other; set both or neither"},
+		{makeSettings("fsync_p99: 0.1 ms"), "fsync_p99 (100µs) must be at least the median, fsync (1ms)"},
+		{makeSettings("clean_load_p99: 2 s"), "clean_load_p99 (2s) must be at least the median, clean_load (3s)"},
 		{makeSettings("clean_load: 61 min"), "clean_load: 61 min is out of range; it must be at most 1h0m0s"},
 		{makeSettings("cpu_idle: 4"), "cpu_idle (4) must be less than cores (4)"},
-		{makeSettings("cpu_idle: 1", "cpu_other: 3"), "cpu_other (3) and cpu_idle (1) must be less than cores (4) together"},
+		{makeSettings("cpu_idle: 1", "cpu_other: 3"), "the sum of cpu_other (3) and cpu_idle (1) must be less than cores (4)"},
 	} {
 		_, problems := DecodeHardware(nil, c.settings)
 		checkOnlyProblem(t, problems, c.want)

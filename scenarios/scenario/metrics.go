@@ -132,45 +132,45 @@ func recordCountMetrics() []Metric {
 	producerLabels, consumerLabels := []string{"cluster", "topic", "producer"}, []string{"cluster", "topic", "group"}
 	const (
 		messagesIn = "kafka_server_brokertopicmetrics_messagesin"
-		help       = "Records that brokers have taken in and acknowledged. Kafka also counts those that it took in and never acknowledged."
+		help       = "Records that brokers have received and acknowledged. Kafka also counts records that it received but never acknowledged."
 	)
 	acked := []KafkaMetricName{
 		{Name: messagesIn, IsTimeSeries: true, Help: help},
 		{Name: messagesIn, Help: help},
 		{Name: messagesIn, RequiredLabel: "topic", Help: help},
-		{Name: "kafka_producer_producer_metrics_record_send", RequiredLabel: "producer", ExportedLabel: "client_id", Help: "Records that a producer has sent and had acknowledged."},
+		{Name: "kafka_producer_producer_metrics_record_send", RequiredLabel: "producer", ExportedLabel: "client_id", Help: "Records that a producer has sent and that were acknowledged."},
 	}
 	return []Metric{
-		{"records.generated", records, CountMetric, producerLabels, NoDirection, RoleDecidesVerdict, "offered by applications", nil},
-		{"records.acked", records, CountMetric, producerLabels, MoreIsBetter, RoleDecidesVerdict, "the producer reported success", acked},
-		{"records.delivered", records, CountMetric, producerLabels, MoreIsBetter, RoleDecidesVerdict, "distinct records processed by every group that should", nil},
-		{"records.lost.acked", records, CountMetric, producerLabels, LessIsBetter, RoleDecidesVerdict, "acknowledged, then gone from the log for good before every group read them", nil},
-		{"records.lost.buffer", records, CountMetric, producerLabels, LessIsBetter, RoleDecidesVerdict, "dropped because the client buffer was full", nil},
-		{"records.lost.expired", records, CountMetric, producerLabels, LessIsBetter, RoleDecidesVerdict, "the producer gave up and the record is not in the log, or its transaction timed out", nil},
-		{"records.lost.unconfirmed", records, CountMetric, producerLabels, LessIsBetter, RoleDecidesVerdict, "sent with acks=0 and not in the log at the end, unread", nil},
-		{"records.lost.client_crash", records, CountMetric, producerLabels, LessIsBetter, RoleDecidesVerdict, "in the memory or the open transaction of a producer that died, or offered while it was down", nil},
-		{"records.lost.retention", records, CountMetric, producerLabels, LessIsBetter, RoleDecidesVerdict, "deleted before a group read them", nil},
-		{"records.lost.skipped", records, CountMetric, producerLabels, LessIsBetter, RoleDecidesVerdict, "passed over by a group that never processes them: committed too early, or skipped by auto.offset.reset", nil},
-		{"records.in_flight_at_end", records, CountMetric, producerLabels, LessIsBetter, RoleDecidesVerdict, "in a buffer, or in the log and not yet processed, when the run ends", nil},
-		{"records.truncated", records, CountMetric, producerLabels, LessIsBetter, RoleDecidesVerdict, "acknowledged records removed from the log, read before or not", nil},
-		{"records.phantom", records, CountMetric, producerLabels, LessIsBetter, RoleDecidesVerdict, "reported failed, yet in the log", nil},
-		{"records.duplicated.produced", records, CountMetric, producerLabels, LessIsBetter, RoleDecidesVerdict, "written twice", nil},
-		{"records.duplicated.consumed", records, CountMetric, consumerLabels, LessIsBetter, RoleDecidesVerdict, "processed twice", nil},
-		{"records.out_of_order", records, CountMetric, consumerLabels, LessIsBetter, RoleDecidesVerdict, "delivered after a later one of the same partition or key", nil},
-		{"records.retried", records, CountMetric, consumerLabels, LessIsBetter, RoleNotCompared, "tried again, as their processing had failed (processing.failures)", nil},
-		{"records.dead_lettered", records, CountMetric, consumerLabels, LessIsBetter, RoleNotCompared, "put aside as their processing failed (on_failure: dead_letter); delivered has them too", nil},
+		{"records.generated", records, CountMetric, producerLabels, NoDirection, RoleDecidesVerdict, "records that applications passed to a producer", nil},
+		{"records.acked", records, CountMetric, producerLabels, MoreIsBetter, RoleDecidesVerdict, "records that the producer reported as successfully written", acked},
+		{"records.delivered", records, CountMetric, producerLabels, MoreIsBetter, RoleDecidesVerdict, "distinct records processed by every group that consumes their topic", nil},
+		{"records.lost.acked", records, CountMetric, producerLabels, LessIsBetter, RoleDecidesVerdict, "acknowledged records that were permanently lost before every group had read them", nil},
+		{"records.lost.buffer", records, CountMetric, producerLabels, LessIsBetter, RoleDecidesVerdict, "records dropped because the producer's buffer was full", nil},
+		{"records.lost.expired", records, CountMetric, producerLabels, LessIsBetter, RoleDecidesVerdict, "records that the producer gave up on and that are not in the log, or whose transaction timed out", nil},
+		{"records.lost.unconfirmed", records, CountMetric, producerLabels, LessIsBetter, RoleDecidesVerdict, "records sent with acks=0 that were never read and are not in the log at the end", nil},
+		{"records.lost.client_crash", records, CountMetric, producerLabels, LessIsBetter, RoleDecidesVerdict, "records in the buffer or open transaction of a crashed producer, or generated while it was down", nil},
+		{"records.lost.retention", records, CountMetric, producerLabels, LessIsBetter, RoleDecidesVerdict, "records deleted by retention before a group read them", nil},
+		{"records.lost.skipped", records, CountMetric, producerLabels, LessIsBetter, RoleDecidesVerdict, "records that a group skipped, because of an early commit or auto.offset.reset", nil},
+		{"records.in_flight_at_end", records, CountMetric, producerLabels, LessIsBetter, RoleDecidesVerdict, "records still buffered, or written but not yet processed, when the run ends", nil},
+		{"records.truncated", records, CountMetric, producerLabels, LessIsBetter, RoleDecidesVerdict, "acknowledged records that were truncated from the log, whether or not they had been read", nil},
+		{"records.phantom", records, CountMetric, producerLabels, LessIsBetter, RoleDecidesVerdict, "records that were reported as failed but are in the log", nil},
+		{"records.duplicated.produced", records, CountMetric, producerLabels, LessIsBetter, RoleDecidesVerdict, "records that were written more than once", nil},
+		{"records.duplicated.consumed", records, CountMetric, consumerLabels, LessIsBetter, RoleDecidesVerdict, "records that were processed more than once", nil},
+		{"records.out_of_order", records, CountMetric, consumerLabels, LessIsBetter, RoleDecidesVerdict, "records delivered after a later record of the same partition or key", nil},
+		{"records.retried", records, CountMetric, consumerLabels, LessIsBetter, RoleNotCompared, "records retried because their processing failed (processing.failures)", nil},
+		{"records.dead_lettered", records, CountMetric, consumerLabels, LessIsBetter, RoleNotCompared, "records sent to the dead letter topic (on_failure: dead_letter); they also count as delivered", nil},
 	}
 }
 
 func durabilityMetrics() []Metric {
 	producerLabels := []string{"cluster", "topic", "producer"}
 	return []Metric{
-		{"durability.acked", "ratio", RatioMetric, producerLabels, MoreIsBetter, RoleInformational, "1 − lost.acked / acked", nil},
-		{"durability.acked.nines", "nines", GaugeMetric, producerLabels, MoreIsBetter, RoleNotCompared, "−log10(lost.acked / acked)", nil},
-		{"durability.end_to_end", "ratio", RatioMetric, producerLabels, MoreIsBetter, RoleInformational, "1 − Σ lost.* / generated", nil},
-		{"durability.end_to_end.nines", "nines", GaugeMetric, producerLabels, MoreIsBetter, RoleNotCompared, "−log10(Σ lost.* / generated)", nil},
-		{"loss.probability", "ratio", RatioMetric, producerLabels, LessIsBetter, RoleNotCompared, "share of runs in which any acknowledged record was lost", nil},
-		{"loss.bound.acked", "records", GaugeMetric, producerLabels, LessIsBetter, RoleNotCompared, "the closed-form worst case for the run's faults: never exceeded", nil},
+		{"durability.acked", "ratio", RatioMetric, producerLabels, MoreIsBetter, RoleInformational, "fraction of acknowledged records that were not lost: 1 − lost.acked / acked", nil},
+		{"durability.acked.nines", "nines", GaugeMetric, producerLabels, MoreIsBetter, RoleNotCompared, "durability.acked in nines: −log10(lost.acked / acked)", nil},
+		{"durability.end_to_end", "ratio", RatioMetric, producerLabels, MoreIsBetter, RoleInformational, "fraction of generated records that were not lost for any reason: 1 − Σ lost.* / generated", nil},
+		{"durability.end_to_end.nines", "nines", GaugeMetric, producerLabels, MoreIsBetter, RoleNotCompared, "durability.end_to_end in nines: −log10(Σ lost.* / generated)", nil},
+		{"loss.probability", "ratio", RatioMetric, producerLabels, LessIsBetter, RoleNotCompared, "fraction of runs in which any acknowledged record was lost", nil},
+		{"loss.bound.acked", "records", GaugeMetric, producerLabels, LessIsBetter, RoleNotCompared, "calculated upper bound on the acknowledged records that the run's faults can lose", nil},
 	}
 }
 
@@ -180,40 +180,40 @@ func latencyAndClusterMetrics() []Metric {
 	kafkaNames := func(name string) []KafkaMetricName { return []KafkaMetricName{{Name: name, RequiredLabel: "*"}} }
 	// Brokers have no MBean for consumer lag, so its name and labels are those of the widely used
 	// danielqsj/kafka_exporter.
-	lag := []KafkaMetricName{{"kafka_consumergroup_lag", "group", true, "consumergroup", "High watermark minus committed offset of a group, of each partition. " +
-		"Where groups read more than 64 partitions it is that of each topic, and where they read more than 64 topics that of each group."}}
+	lag := []KafkaMetricName{{"kafka_consumergroup_lag", "group", true, "consumergroup", "High watermark minus a group's committed offset, per partition. It is reported per topic if the groups consume more than 64 " +
+		"partitions, and per group if they consume more than 64 topics."}}
 	return []Metric{
-		{"produce.latency", "s", DistributionMetric, producerLabels, LessIsBetter, RoleDecidesVerdict, "from generated to acknowledged, over records", nil},
-		{"delivery.latency", "s", DistributionMetric, consumerLabels, LessIsBetter, RoleDecidesVerdict, "from generated to processed, over records", nil},
-		{"produce.stall", "s", GaugeMetric, partition, LessIsBetter, RoleDecidesVerdict, "longest gap without an acknowledgement on a partition while an offered record waits for one", nil},
-		{"produce.availability", "ratio", RatioMetric, partition, MoreIsBetter, RoleDecidesVerdict, "share of partition-time in which a write at the producer's acks would be accepted", nil},
-		{"produce.success", "ratio", RatioMetric, producerLabels, MoreIsBetter, RoleNotCompared, "share of offered records whose sending did not fail: the success rate that applications see", nil},
-		{"produce.rate", "records/s", GaugeMetric, producerLabels, MoreIsBetter, RoleDecidesVerdict, "acknowledged a second, by producers that wait for each acknowledgement (arrivals: after_ack)", nil},
-		{"leaderless.time", "s", GaugeMetric, partition, LessIsBetter, RoleDecidesVerdict, "partition-time without a leader", nil},
-		{"under_replicated.time", "s", GaugeMetric, partition, LessIsBetter, RoleDecidesVerdict, "partition-time with fewer replicas in sync than assigned", nil},
-		{"under_min_isr.time", "s", GaugeMetric, partition, LessIsBetter, RoleDecidesVerdict, "partition-time with fewer replicas in sync than min.insync.replicas", nil},
-		{"elections.clean", "", CountMetric, partition, NoDirection, RoleDecidesVerdict, "a new leader from the ISR or the ELR", nil},
-		{"elections.unclean", "", CountMetric, partition, LessIsBetter, RoleDecidesVerdict, "a new leader from outside the ISR and the ELR", kafkaNames("kafka_controller_controllerstats_uncleanleaderelections")},
-		{"isr.shrinks", "", CountMetric, partition, NoDirection, RoleDecidesVerdict, "a replica left the ISR", kafkaNames(replicaManagerMetricPrefix + "isrshrinks")},
-		{"isr.expands", "", CountMetric, partition, NoDirection, RoleDecidesVerdict, "a replica joined the ISR", kafkaNames(replicaManagerMetricPrefix + "isrexpands")},
-		{"fencings", "", CountMetric, cluster, NoDirection, RoleDecidesVerdict, "a broker was fenced", nil},
-		{"leader.failover", "s", DistributionMetric, partition, LessIsBetter, RoleDecidesVerdict, "from the fault to the registration of a new leader, for each partition that needed one", nil},
-		{"lag.records", "records", DistributionMetric, group, LessIsBetter, RoleDecidesVerdict, "high watermark minus processed position, over time", nil},
-		{"lag.time", "s", DistributionMetric, group, LessIsBetter, RoleDecidesVerdict, "age of the oldest record not yet processed, over time", nil},
-		{"lag.committed", "records", DistributionMetric, group, LessIsBetter, RoleDecidesVerdict, "high watermark minus committed offset, over time: what autoscalers see", lag},
-		{"lag.drain", "s", GaugeMetric, group, LessIsBetter, RoleDecidesVerdict, "from the peak of the lag back to its steady level", nil},
-		{"rebalances", "", CountMetric, group, NoDirection, RoleDecidesVerdict, "rebalances of a group", nil},
-		{"rebalance.pause", "s", GaugeMetric, group, LessIsBetter, RoleDecidesVerdict, "longest time a partition had no owner that consumes", nil},
-		{"consumers.members", "members", DistributionMetric, group, NoDirection, RoleInformational, "members of a group, over time", nil},
-		{"consumers.time", "member-seconds", GaugeMetric, group, LessIsBetter, RoleInformational, "member-time used: the cost of consumers; with a concurrency, a pod counts once", nil},
-		{"throttled.time", "s", GaugeMetric, []string{"producer", "group"}, NoDirection, RoleNotCompared, "time in which some broker held a client back for its quota; without a label, of the client with most", nil},
-		{"nodes.wait", "s", GaugeMetric, group, LessIsBetter, RoleNotCompared, "longest time that a member waited for a node (consumers[].nodes)", nil},
-		{"nodes.time", "node-seconds", GaugeMetric, group, LessIsBetter, RoleNotCompared, "node-time paid for while there is load, spare and starting nodes included; of a group, that of its whole pool", nil},
-		{"network.in", "bytes/s", DistributionMetric, broker, NoDirection, RoleInformational, "received by a broker, over time", nil},
-		{"network.out", "bytes/s", DistributionMetric, broker, NoDirection, RoleInformational, "sent by a broker, over time", nil},
-		{"disk.write", "bytes/s", DistributionMetric, broker, NoDirection, RoleInformational, "written by a broker, over time", nil},
-		{"broker.utilization", "ratio", GaugeMetric, resource, LessIsBetter, RoleInformational, "of the busiest resource of a broker, while there is load", nil},
-		{"broker.utilization.peak", "ratio", GaugeMetric, resource, LessIsBetter, RoleInformational, "of it in its busiest second", nil},
+		{"produce.latency", "s", DistributionMetric, producerLabels, LessIsBetter, RoleDecidesVerdict, "time from a record's creation to its acknowledgement", nil},
+		{"delivery.latency", "s", DistributionMetric, consumerLabels, LessIsBetter, RoleDecidesVerdict, "time from a record's creation until it is processed", nil},
+		{"produce.stall", "s", GaugeMetric, partition, LessIsBetter, RoleDecidesVerdict, "longest time for which a partition acknowledged nothing while a record was waiting", nil},
+		{"produce.availability", "ratio", RatioMetric, partition, MoreIsBetter, RoleDecidesVerdict, "fraction of time, over all partitions, in which a write with the producer's acks would be accepted", nil},
+		{"produce.success", "ratio", RatioMetric, producerLabels, MoreIsBetter, RoleNotCompared, "fraction of generated records whose send did not fail: the success rate that applications see", nil},
+		{"produce.rate", "records/s", GaugeMetric, producerLabels, MoreIsBetter, RoleDecidesVerdict, "records acknowledged per second, for producers that wait for each acknowledgement (arrivals: after_ack)", nil},
+		{"leaderless.time", "s", GaugeMetric, partition, LessIsBetter, RoleDecidesVerdict, "time without a leader, summed over partitions", nil},
+		{"under_replicated.time", "s", GaugeMetric, partition, LessIsBetter, RoleDecidesVerdict, "time with fewer in-sync replicas than assigned replicas, summed over partitions", nil},
+		{"under_min_isr.time", "s", GaugeMetric, partition, LessIsBetter, RoleDecidesVerdict, "time with fewer in-sync replicas than min.insync.replicas, summed over partitions", nil},
+		{"elections.clean", "", CountMetric, partition, NoDirection, RoleDecidesVerdict, "elections of a leader from the ISR or the eligible leader replicas (ELR)", nil},
+		{"elections.unclean", "", CountMetric, partition, LessIsBetter, RoleDecidesVerdict, "elections of a leader from outside the ISR and the ELR", kafkaNames("kafka_controller_controllerstats_uncleanleaderelections")},
+		{"isr.shrinks", "", CountMetric, partition, NoDirection, RoleDecidesVerdict, "number of times that a replica left the ISR", kafkaNames(replicaManagerMetricPrefix + "isrshrinks")},
+		{"isr.expands", "", CountMetric, partition, NoDirection, RoleDecidesVerdict, "number of times that a replica joined the ISR", kafkaNames(replicaManagerMetricPrefix + "isrexpands")},
+		{"fencings", "", CountMetric, cluster, NoDirection, RoleDecidesVerdict, "number of times that a broker was fenced", nil},
+		{"leader.failover", "s", DistributionMetric, partition, LessIsBetter, RoleDecidesVerdict, "time from a fault until a new leader is registered, for each partition that needed one", nil},
+		{"lag.records", "records", DistributionMetric, group, LessIsBetter, RoleDecidesVerdict, "high watermark minus the consumer's processed position, sampled over time", nil},
+		{"lag.time", "s", DistributionMetric, group, LessIsBetter, RoleDecidesVerdict, "age of the oldest unprocessed record, sampled over time", nil},
+		{"lag.committed", "records", DistributionMetric, group, LessIsBetter, RoleDecidesVerdict, "high watermark minus the committed offset, sampled over time; this is the lag that autoscalers see", lag},
+		{"lag.drain", "s", GaugeMetric, group, LessIsBetter, RoleDecidesVerdict, "time from the peak of the lag until it is back to normal", nil},
+		{"rebalances", "", CountMetric, group, NoDirection, RoleDecidesVerdict, "number of consumer group rebalances", nil},
+		{"rebalance.pause", "s", GaugeMetric, group, LessIsBetter, RoleDecidesVerdict, "longest time for which a partition had no active consumer", nil},
+		{"consumers.members", "members", DistributionMetric, group, NoDirection, RoleInformational, "number of consumers in a group, sampled over time", nil},
+		{"consumers.time", "member-seconds", GaugeMetric, group, LessIsBetter, RoleInformational, "total running time of all consumers, as a measure of cost; with concurrency, each pod counts once", nil},
+		{"throttled.time", "s", GaugeMetric, []string{"producer", "group"}, NoDirection, RoleNotCompared, "time in which any broker throttled a client for exceeding its quota; without a label, the maximum over all clients", nil},
+		{"nodes.wait", "s", GaugeMetric, group, LessIsBetter, RoleNotCompared, "longest time that a consumer waited for a node (consumers[].nodes)", nil},
+		{"nodes.time", "node-seconds", GaugeMetric, group, LessIsBetter, RoleNotCompared, "total running time of nodes during the load, including spare and starting nodes; for a group, of its whole pool", nil},
+		{"network.in", "bytes/s", DistributionMetric, broker, NoDirection, RoleInformational, "bytes per second that a broker receives, sampled over time", nil},
+		{"network.out", "bytes/s", DistributionMetric, broker, NoDirection, RoleInformational, "bytes per second that a broker sends, sampled over time", nil},
+		{"disk.write", "bytes/s", DistributionMetric, broker, NoDirection, RoleInformational, "bytes per second that a broker writes to disk, sampled over time", nil},
+		{"broker.utilization", "ratio", GaugeMetric, resource, LessIsBetter, RoleInformational, "utilization of a broker's busiest resource during the load", nil},
+		{"broker.utilization.peak", "ratio", GaugeMetric, resource, LessIsBetter, RoleInformational, "utilization of a broker's busiest resource in its busiest second", nil},
 	}
 }
 
@@ -222,15 +222,15 @@ func serviceMetrics() []Metric {
 	const requests = "requests"
 	caller := []string{"caller"}
 	return []Metric{
-		{"requests.total", requests, CountMetric, caller, NoDirection, RoleDecidesVerdict, "made, each with all its retries once", nil},
-		{"requests.answered", requests, CountMetric, caller, MoreIsBetter, RoleDecidesVerdict, "answered in time, at the first try or a later one", nil},
-		{"requests.failed", requests, CountMetric, caller, LessIsBetter, RoleDecidesVerdict, "given up after the last try", nil},
-		{"requests.dropped", requests, CountMetric, caller, LessIsBetter, RoleDecidesVerdict, "dropped as too many others waited for a retry", nil},
-		{"requests.in_flight_at_end", requests, CountMetric, caller, LessIsBetter, RoleDecidesVerdict, "without an end when the run ends", nil},
+		{"requests.total", requests, CountMetric, caller, NoDirection, RoleDecidesVerdict, "requests made, not counting retries", nil},
+		{"requests.answered", requests, CountMetric, caller, MoreIsBetter, RoleDecidesVerdict, "requests that got a response in time, on the first attempt or a retry", nil},
+		{"requests.failed", requests, CountMetric, caller, LessIsBetter, RoleDecidesVerdict, "requests that failed on their last attempt", nil},
+		{"requests.dropped", requests, CountMetric, caller, LessIsBetter, RoleDecidesVerdict, "requests dropped because the retry buffer was full", nil},
+		{"requests.in_flight_at_end", requests, CountMetric, caller, LessIsBetter, RoleDecidesVerdict, "requests still in progress when the run ends", nil},
 		{"requests.availability", "ratio", RatioMetric, caller, MoreIsBetter, RoleDecidesVerdict, "answered / (answered + failed + dropped)", nil},
-		{"requests.latency", "s", DistributionMetric, caller, LessIsBetter, RoleDecidesVerdict, "from the first try to the answer, over requests that have one", nil},
-		{"view.age", "s", DistributionMetric, caller, LessIsBetter, RoleDecidesVerdict, "from a request to the end of its processing, by services and by the consumers of what they publish", nil},
-		{"service.busy", "ratio", RatioMetric, []string{"service"}, NoDirection, RoleInformational, "share of the threads of a service that are busy or wait for another one, while there is load", nil},
+		{"requests.latency", "s", DistributionMetric, caller, LessIsBetter, RoleDecidesVerdict, "time from the first attempt to the response, for answered requests", nil},
+		{"view.age", "s", DistributionMetric, caller, LessIsBetter, RoleDecidesVerdict, "time from a request until services and the consumers of their records have finished processing it", nil},
+		{"service.busy", "ratio", RatioMetric, []string{"service"}, NoDirection, RoleInformational, "fraction of a service's threads that are busy or waiting for another service during the load", nil},
 	}
 }
 
@@ -239,10 +239,10 @@ func serviceMetrics() []Metric {
 func clusterOperationMetrics() []Metric {
 	cluster := []string{"cluster"}
 	return []Metric{
-		{"reassign.time", "s", GaugeMetric, cluster, LessIsBetter, RoleDecidesVerdict, "from the start of a move of data until its last partition is through, of the longest; none if the load ends first", nil},
-		{"restart.time", "s", GaugeMetric, cluster, LessIsBetter, RoleDecidesVerdict, "from the start of an operator's rolling restart until all brokers are back and in sync; none if the load ends first", nil},
-		{"disk.used", "ratio", GaugeMetric, cluster, LessIsBetter, RoleInformational, "of the fullest disk at its fullest, where disks have a size", nil},
-		{"disk.full.after", "s", GaugeMetric, cluster, MoreIsBetter, RoleInformational, "from the start of the run until the first disk is full; none if none is", nil},
+		{"reassign.time", "s", GaugeMetric, cluster, LessIsBetter, RoleDecidesVerdict, "duration of the longest reassignment; no value if the load ends first", nil},
+		{"restart.time", "s", GaugeMetric, cluster, LessIsBetter, RoleDecidesVerdict, "time from the start of an operator's rolling restart until all brokers are back and in sync; no value if the load ends first", nil},
+		{"disk.used", "ratio", GaugeMetric, cluster, LessIsBetter, RoleInformational, "peak usage of the fullest disk, if disks have a size", nil},
+		{"disk.full.after", "s", GaugeMetric, cluster, MoreIsBetter, RoleInformational, "time from the start of the run until the first disk is full; no value if no disk fills up", nil},
 	}
 }
 
@@ -254,8 +254,8 @@ func timelineOnlyMetrics() []Metric {
 	}
 	return []Metric{
 		line("leaderless", "kafka_controller_kafkacontroller_offlinepartitionscount", "partitions without a leader"),
-		line("under_replicated", replicaManagerMetricPrefix+"underreplicatedpartitions", "partitions with fewer replicas in sync than assigned, of all brokers"),
-		line("under_min_isr", replicaManagerMetricPrefix+"underminisrpartitioncount", "partitions with fewer replicas in sync than min.insync.replicas, of all brokers"),
+		line("under_replicated", replicaManagerMetricPrefix+"underreplicatedpartitions", "under-replicated partitions on all brokers"),
+		line("under_min_isr", replicaManagerMetricPrefix+"underminisrpartitioncount", "partitions with fewer in-sync replicas than min.insync.replicas, on all brokers"),
 		line("leaders", replicaManagerMetricPrefix+"leadercount", "partitions that a broker leads"),
 	}
 }

@@ -141,7 +141,7 @@ func (s *Spec) ExtendedToYears(n int) *Spec {
 	yearly.Faults = slices.DeleteFunc(slices.Clone(s.Faults), func(f Fault) bool { return f.Process == nil })
 	yearly.Warnings = slices.DeleteFunc(slices.Clone(s.Warnings), func(p Problem) bool { return strings.HasSuffix(p.Message, YearsFlagHint) })
 	if dropped := len(s.Faults) - len(yearly.Faults); dropped > 0 {
-		yearly.Warnings = append(yearly.Warnings, Problem{Message: quantity.FormatCount(dropped, "fault") + " with a time left out: years are made of what comes at random"})
+		yearly.Warnings = append(yearly.Warnings, Problem{Message: quantity.FormatCount(dropped, "fault") + " with a fixed start time ignored, because a simulation over years uses only random faults"})
 	}
 	yearly.SHA256 = yearly.ComputeHash()
 	return yearly.WithDefaultFailurePreset()

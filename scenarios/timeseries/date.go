@@ -101,11 +101,11 @@ func (f *timeFormats) parseTimestamp(cell string, dayFirst bool) (ts timestamp, 
 	}
 	parts := splitTimeOfDay(pattern, clock)
 	if parts == nil {
-		return ts, errors.New("is not a time; write it as in 14:30 or 2026-03-31 14:30")
+		return ts, errors.New("is not a recognized time; use a format such as 14:30 or 2026-03-31 14:30")
 	}
 	hour, minute, second := parseDigits(parts[1]), parseDigits(parts[2]), parseDigits(parts[3])
 	if minute > 59 || second > 60 || date != nil && hour > 24 || parts[5] != "" && (hour < 1 || hour > 12) {
-		return ts, errors.New("is on no clock; write it as in 14:30")
+		return ts, errors.New("is not a valid time of day; use a format such as 14:30")
 	}
 	switch strings.ToLower(parts[5]) {
 	case "a":
@@ -138,7 +138,7 @@ func parseDate(first, second, third string, dayFirst bool) (time.Duration, error
 	}
 	date := time.Date(y, m, d, 0, 0, 0, 0, time.UTC)
 	if date.Month() != m || date.Day() != d || y < 1970 || y > 2200 {
-		return 0, errors.New("is no date; write it as in 2026-03-31")
+		return 0, errors.New("is not a valid date; use a format such as 2026-03-31")
 	}
 	return time.Duration(date.Unix()) * time.Second, nil
 }

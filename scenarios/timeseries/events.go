@@ -29,7 +29,7 @@ func ReadEvents(source []byte) ([]Event, error) {
 	}
 	for _, heading := range s.headings {
 		if strings.ContainsAny(heading, "0123456789") { // Reject a heading with digits, because it is a data row whose time was not recognized.
-			return nil, fmt.Errorf("%q stands where a time is needed, beside %q; write it as in 3 h", s.headings[s.timeColumnIndex], heading)
+			return nil, fmt.Errorf("expected a time but found %q, next to %q; write a time such as 3 h", s.headings[s.timeColumnIndex], heading)
 		}
 	}
 	if len(s.rows) == 0 {

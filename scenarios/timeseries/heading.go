@@ -66,7 +66,7 @@ func ParseHeading(heading string) HeadingInfo {
 	words := splitWords(name)
 	h := HeadingInfo{Quantity: quantityNamedBy(words), UnitMultiplier: 1}
 	if unrecognized := h.parseRatePeriod(words); unrecognized != "" {
-		h.Warning = fmt.Sprintf("%q has the time %q, which is not understood, and is taken as records a second; write it as in records/min", heading, unrecognized)
+		h.Warning = fmt.Sprintf("%q has the unknown time unit %q and is read as records per second; use a unit such as records/min", heading, unrecognized)
 	}
 	h.parseUnit(words)
 	switch {
@@ -140,7 +140,7 @@ func (h *HeadingInfo) parseRatePeriod(words []headingWord) (unrecognized string)
 			return ""
 		}
 		if unit == "m" {
-			h.Err = errors.New("has /m; write /min for minutes")
+			h.Err = errors.New("has the ambiguous unit /m; write /min for minutes")
 			return ""
 		}
 		if strength > 1 && unrecognized == "" && !isTopicOrBrokerLikeNoun(unit) && (w.normalized != "/" || i > 0 && isRecordNoun(words[i-1].normalized)) {
@@ -236,7 +236,7 @@ func (h *HeadingInfo) parseUnit(words []headingWord) {
 			h.Unit, h.UnitMultiplier = Bytes, h.UnitMultiplier*bytes
 			if isAmbiguous {
 				prefix := strings.ToUpper(w.original[:1])
-				h.Err = fmt.Errorf("has the unit %s, which may be of bits or of bytes; write %sB/s or %sbit/s", w.original, prefix, prefix)
+				h.Err = fmt.Errorf("has the unit %s, which could mean bits or bytes; write %sB/s or %sbit/s", w.original, prefix, prefix)
 			}
 		case isTime && h.Quantity == ConsumerLag && h.RatePeriod == 0 && (neighbors.inBrackets || neighbors.nextWord == ""):
 			h.Unit, h.UnitMultiplier = Seconds, d.Seconds()

@@ -64,10 +64,10 @@ func TestParseHeading(t *testing.T) {
 			t.Errorf("%s: %+v, want %+v", heading, got, want)
 		}
 	}
-	if got := ParseHeading("messages per shift"); !strings.Contains(got.Warning, `the time "per shift", which is not understood`) {
+	if got := ParseHeading("messages per shift"); !strings.Contains(got.Warning, `the unknown time unit "per shift"`) {
 		t.Errorf("an unknown time: %+v", got)
 	}
-	if got := ParseHeading("messages (5 min)"); !strings.Contains(got.Warning, `the time "5 min"`) {
+	if got := ParseHeading("messages (5 min)"); !strings.Contains(got.Warning, `the unknown time unit "5 min"`) {
 		t.Errorf("a time without a per: %+v", got)
 	}
 	for heading, want := range map[string]string{"msg/m": "write /min", "mb/s": "write MB/s or Mbit/s"} {

@@ -28,7 +28,7 @@ func detectDecimalSeparator(selected, others []column, separator rune) (byte, er
 				continue
 			}
 			if found != 0 {
-				return 0, fmt.Errorf("%s: %q has another sign before its fraction than a number above it; write all in one way, best without separators of thousands", "line "+strconv.Itoa(selected[i].lineNumbers[k]), cell)
+				return 0, fmt.Errorf("%s: %q has a different decimal separator from an earlier number; use one format, preferably without thousands separators", "line "+strconv.Itoa(selected[i].lineNumbers[k]), cell)
 			}
 			found = sep
 		}
@@ -201,13 +201,13 @@ func parseUnambiguousNumber(digits string, decimal byte) (float64, error) {
 		decimal = '.'
 		other, _ := parseNumber(digits, ',')
 		if value, ok := parseNumber(digits, '.'); ok && value != other {
-			return 0, fmt.Errorf("may be %s or %s; write it without separators of thousands", formatFloat(value), formatFloat(other))
+			return 0, fmt.Errorf("could mean %s or %s; write it without thousands separators", formatFloat(value), formatFloat(other))
 		}
 	}
 	if value, ok := parseNumber(digits, decimal); ok {
 		return value, nil
 	}
-	return 0, errors.New("is not a number; write one such as 1234.5")
+	return 0, errors.New("is not a number; write a number such as 1234.5")
 }
 
 func formatFloat(value float64) string { return strconv.FormatFloat(value, 'f', -1, 64) }
@@ -254,7 +254,7 @@ func parseUnitSuffix(unit string) (HeadingInfo, error) {
 	}
 	info := ParseHeading("(" + unit + ")")
 	if info.Err == nil && (info == HeadingInfo{UnitMultiplier: 1} || info.Quantity == OtherQuantity || info.Warning != "") {
-		info.Err = fmt.Errorf("has the unknown unit %q; write one such as records/min or MB/s", unit)
+		info.Err = fmt.Errorf("has the unknown unit %q; use a unit such as records/min or MB/s", unit)
 	}
 	return info, info.Err
 }
@@ -265,7 +265,7 @@ func parseElapsedTime(cell string, decimal byte) (value float64, hasUnit bool, e
 	for rest := cell; rest != ""; {
 		digits, suffix := cutLeadingNumber(rest)
 		if digits == "" {
-			return 0, false, errors.New("is not a time; write seconds, hh:mm, or a date and a time as in 2026-03-31 14:30")
+			return 0, false, errors.New("is not a recognized time; use seconds, hh:mm, or a date and time such as 2026-03-31 14:30")
 		}
 		term, err := parseUnambiguousNumber(digits, decimal)
 		if err != nil || suffix == "" && !hasUnit {
@@ -281,7 +281,7 @@ func parseElapsedTime(cell string, decimal byte) (value float64, hasUnit bool, e
 		}
 		unit, ok := parseTimeUnit(name)
 		if !ok {
-			return 0, false, fmt.Errorf("has the unknown unit %q; write one such as s, min or h", suffix[:end])
+			return 0, false, fmt.Errorf("has the unknown unit %q; use a unit such as s, min or h", suffix[:end])
 		}
 		value, hasUnit, rest = value+term*unit.Seconds(), true, strings.TrimSpace(suffix[end:])
 	}

@@ -86,14 +86,14 @@ func (s *csvSheet) orderRows(rows []int, times []timestamp, isWallClock bool) (n
 		}
 		if shift := daylightSavingShift(previous, *next, typicalStep); shift != 0 {
 			totalShift, next.at = totalShift+shift, next.at+shift
-			note = fmt.Sprintf("the clocks are changed on %s, which has %d hours", formatDate(next.wallClock), 24+int(shift/time.Hour))
+			note = fmt.Sprintf("daylight saving time changes on %s, so that day has %d hours", formatDate(next.wallClock), 24+int(shift/time.Hour))
 		}
 		r, previousRow := s.rows[rows[k]], s.rows[rows[k-1]]
 		switch {
 		case next.at == previous.at:
-			return "", fmt.Errorf("%s: the time %s is there twice, first in %s; leave one row for each time, or give each a topic in a column of its own", r.location(), r.cell(s.timeColumnIndex), previousRow.location())
+			return "", fmt.Errorf("%s: the time %s appears twice, first on %s; keep one row per time, or add a column with each row's topic", r.location(), r.cell(s.timeColumnIndex), previousRow.location())
 		case next.at < previous.at:
-			return "", fmt.Errorf("%s: the time %s is not after the %s of the row before it; sort the rows", r.location(), r.cell(s.timeColumnIndex), previousRow.cell(s.timeColumnIndex))
+			return "", fmt.Errorf("%s: the time %s is earlier than the previous row's %s; sort the rows by time", r.location(), r.cell(s.timeColumnIndex), previousRow.cell(s.timeColumnIndex))
 		}
 	}
 	return note, nil

@@ -75,23 +75,23 @@ func (r *queryResponse) warningMessages() (messages []string) {
 // ReadSeries parses a Prometheus query_range response, or the bare list of series that promtool
 // prints.
 func ReadSeries(text string) (series []Series, warnings []string, err error) {
-	const hint = "; save what /api/v1/query_range answers"
+	const hint = "; save the response of /api/v1/query_range"
 	result := json.RawMessage(text)
 	if strings.HasPrefix(strings.TrimSpace(text), "{") {
 		var response queryResponse
 		err := json.Unmarshal(result, &response)
 		switch {
 		case err != nil:
-			return nil, nil, fmt.Errorf("line %d: no answer of Prometheus: %w%s", jsonErrorLineNumber(text, err), err, hint)
+			return nil, nil, fmt.Errorf("line %d: not a Prometheus response: %w%s", jsonErrorLineNumber(text, err), err, hint)
 		case response.Error != "":
-			return nil, nil, fmt.Errorf("the answer of a query that Prometheus has refused: %s", response.Error)
+			return nil, nil, fmt.Errorf("Prometheus rejected the query: %s", response.Error)
 		case response.Data.ResultType != "matrix":
-			return nil, nil, fmt.Errorf("an answer of type %q, which has no values over time%s", response.Data.ResultType, hint)
+			return nil, nil, fmt.Errorf("the response has the type %q, which contains no time series%s", response.Data.ResultType, hint)
 		}
 		result, warnings = response.Data.Result, response.warningMessages()
 	}
 	if err := json.Unmarshal(result, &series); err != nil {
-		return nil, nil, fmt.Errorf("no series of Prometheus: %w%s", err, hint)
+		return nil, nil, fmt.Errorf("invalid Prometheus series: %w%s", err, hint)
 	}
 	return series, warnings, nil
 }
@@ -117,7 +117,7 @@ func tableFromSeries(series []Series) (*Table, error) {
 		}
 	}
 	if math.IsInf(first, 1) {
-		return nil, errors.New("no rows in it; the query found nothing, so try it in Prometheus")
+		return nil, errors.New("the response contains no data; check the query in Prometheus")
 	}
 	t.times = Times{IsWallClock: true, ClockTime: clockTimeFromNumber(first, 1)}
 	for i := range series {

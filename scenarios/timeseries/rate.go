@@ -60,7 +60,7 @@ func (t *Table) sumColumns(columns []int) (info HeadingInfo, sum []float64, err 
 			info, sum = columnInfo, t.resample(&t.columns[i], values)
 			continue
 		case columnInfo.Unit != info.Unit:
-			return info, nil, fmt.Errorf("%s cannot be added up, as some are of bytes; say which ones, as in column: %q", t.formatColumnNames(columns), t.Headings[i])
+			return info, nil, fmt.Errorf("%s cannot be summed, because only some are in bytes; select the columns, such as column: %q", t.formatColumnNames(columns), t.Headings[i])
 		}
 		for at, value := range t.resample(&t.columns[i], values) {
 			switch {
@@ -96,7 +96,7 @@ func (t *Table) parseColumn(column int, decimal byte) (HeadingInfo, []float64, e
 		case err != nil:
 			return info, nil, fmt.Errorf("%s: %q %w", t.cellLocation(c, i), cell, err)
 		case isUnitKnown && value != 0 && cellInfo.Unit != info.Unit:
-			return info, nil, fmt.Errorf("%s: %q is of another kind than what stands above it", t.cellLocation(c, i), cell)
+			return info, nil, fmt.Errorf("%s: %q has a different unit from the rows above it", t.cellLocation(c, i), cell)
 		}
 		values[i] = value * cellInfo.baseUnitFactor()
 		if value != 0 {
@@ -128,13 +128,13 @@ func (t *Table) chooseColumns(choice string) (columns []int, warning string, err
 			}
 		}
 		if len(exactMatches) > 1 {
-			warning = fmt.Sprintf("%d columns are called %q, and the first is taken; give each a heading of its own", len(exactMatches), choice)
+			warning = fmt.Sprintf("%d columns are named %q, and the first one is used; give each a unique heading", len(exactMatches), choice)
 		}
 		if len(exactMatches) > 0 {
 			return exactMatches[:1], warning, nil
 		}
 		if len(partialMatches) == 0 {
-			return nil, "", fmt.Errorf("no column is called %q; there are %s", choice, t.formatColumnNames(values))
+			return nil, "", fmt.Errorf("no column is named %q; the columns are %s", choice, t.formatColumnNames(values))
 		}
 		values = partialMatches
 	}
@@ -143,13 +143,13 @@ func (t *Table) chooseColumns(choice string) (columns []int, warning string, err
 	}
 	metrics := t.groupByMetric(values)
 	if columns = defaultMetricColumns(metrics, t.Headings); columns == nil {
-		return nil, "", fmt.Errorf("%d columns of values: %s; say which one, as in column: %s", len(metrics), t.formatColumnNames(values), t.formatColumnNames(values[:1]))
+		return nil, "", fmt.Errorf("there are %d value columns: %s; select one, such as column: %s", len(metrics), t.formatColumnNames(values), t.formatColumnNames(values[:1]))
 	}
 	return columns, "", nil
 }
 
 func errNoValues() error {
-	return errors.New("no column of numbers beside the times; write two columns, a time and a rate")
+	return errors.New("there is no numeric column besides the times; use two columns, a time and a rate")
 }
 
 // rejectSeriesThatMayBeTotal returns an error if one of the series may be the sum of the others.
@@ -165,9 +165,9 @@ func (t *Table) rejectSeriesThatMayBeTotal(series []int) error {
 	for _, i := range series {
 		switch heading := t.Headings[i]; {
 		case strings.Count(heading, `="`) < labels:
-			return fmt.Errorf("the series %s lacks a label that others have, and may be their total; ask Prometheus for sum(...) of those that count", heading)
+			return fmt.Errorf("the series %s lacks a label that the others have and may be their total; query sum(...) of the series that you need", heading)
 		case len(series) > 1 && totalPattern.MatchString(heading):
-			return fmt.Errorf("the series %s may be the total of the others; leave its rows out, or say which ones count, as in column: %s", heading, t.formatColumnNames(series[:1]))
+			return fmt.Errorf("the series %s may be the total of the others; remove its rows, or select the series, such as column: %s", heading, t.formatColumnNames(series[:1]))
 		}
 	}
 	return nil

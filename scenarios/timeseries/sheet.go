@@ -37,7 +37,7 @@ func readSheet(text string, separator rune) (*csvSheet, error) {
 		text, separator = spacesToTabs(text), '\t'
 	}
 	if at := regexp.MustCompile(`(?m)^"?#([\pL/0-9]+[!?]|N/[ADV]|NV|#+)"?[\t;,|]`).FindStringIndex(text); at != nil {
-		return nil, fmt.Errorf("line %d: a spreadsheet's error stands where a row begins; write its time", 1+strings.Count(text[:at[0]], "\n"))
+		return nil, fmt.Errorf("line %d: the row starts with a spreadsheet error; replace it with the time", 1+strings.Count(text[:at[0]], "\n"))
 	}
 	var err error
 	if s.rows, err = splitRows(text, separator); err != nil {
@@ -70,7 +70,7 @@ func splitRows(text string, separator rune) ([]row, error) {
 		var parseErr *csv.ParseError
 		switch {
 		case errors.As(err, &parseErr):
-			return nil, fmt.Errorf("line %d: a quotation mark is not closed, or stands inside a cell; write it twice there", parseErr.Line)
+			return nil, fmt.Errorf("line %d: a quotation mark is unclosed or inside a cell; close it, or double it inside a cell", parseErr.Line)
 		case err != nil:
 			return rows, nil //nolint:nilerr // the error is io.EOF, because all other errors are ParseErrors
 		}

@@ -110,27 +110,27 @@ func TestAmbiguousTimesAreResolvedFromAllRows(t *testing.T) {
 func TestAmbiguousOrInvalidInputIsRejected(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ source, want string }{
-		{"0:00;1.234\n0:15;1.250\n", `line 1: "1.234" may be 1.234 or 1234; write it without separators of thousands`},
-		{"0:00;1.5\n0:15;1,5\n", `line 2: "1,5" has another sign before its fraction`},
-		{"1/2/2026,1\n1/3/2026,1\n", `line 2: "1/3/2026" may be a day and a month`},
-		{"time,in,out\n0,1,2\n", `2 columns of values: "in", "out"`},
-		{"time,in/s,out/s\n0,1,2\n", `2 columns of values: "in/s", "out/s"`},
-		{"time,msg/m\n0,1\n", "has /m; write /min"},
-		{"time,rate\n0:00,1\nTotal,1\n", `line 3: the time "Total" is not a time`},
-		{"time,rate\n0:00,1\n0:75,1\n", `line 3: the time "0:75" is on no clock`},
-		{"time,rate\n2026-02-30 0:00,1\n", `line 2: the time "2026-02-30 0:00" is no date`},
-		{"time,rate\n0:30,1\n0:15,1\n", "line 3: the time 0:15 is not after the 0:30 of the row before it; sort the rows"},
-		{"time,rate\n0,\"1\n1,2\n", "a quotation mark is not closed"},
-		{"100\n200\n", "no column of numbers beside the times"},
-		{"Hour\n0\n1\n", "no column of numbers beside the times"},
-		{"Hour,rate\n#DIV/0!,1\n1,2\n", "line 2: a spreadsheet's error stands where a row begins"},
-		{`{"status":"error","errorType":"bad_data","error":"parse error"}`, "refused: parse error"},
-		{`{"status":"success","data":{"resultType":"vector","result":[]}}`, "save what /api/v1/query_range answers"},
-		{"{\n\"status\": success}", "line 2: no answer of Prometheus"},
-		{`[{"metric":{"__name__":"in_total"},"values":[[1774967400,"1"]]}]`, "one value of it tells no rate"},
-		{`[{"metric":{"topic":"a"},"values":[[1774967400,"1"]]},{"metric":{},"values":[[1774967400,"1"]]}]`, "the series {} lacks a label that others have"},
+		{"0:00;1.234\n0:15;1.250\n", `line 1: "1.234" could mean 1.234 or 1234; write it without thousands separators`},
+		{"0:00;1.5\n0:15;1,5\n", `line 2: "1,5" has a different decimal separator`},
+		{"1/2/2026,1\n1/3/2026,1\n", `line 2: "1/3/2026" could be day/month or month/day`},
+		{"time,in,out\n0,1,2\n", `2 value columns: "in", "out"`},
+		{"time,in/s,out/s\n0,1,2\n", `2 value columns: "in/s", "out/s"`},
+		{"time,msg/m\n0,1\n", "has the ambiguous unit /m; write /min"},
+		{"time,rate\n0:00,1\nTotal,1\n", `line 3: the time "Total" is not a recognized time`},
+		{"time,rate\n0:00,1\n0:75,1\n", `line 3: the time "0:75" is not a valid time of day`},
+		{"time,rate\n2026-02-30 0:00,1\n", `line 2: the time "2026-02-30 0:00" is not a valid date`},
+		{"time,rate\n0:30,1\n0:15,1\n", "line 3: the time 0:15 is earlier than the previous row's 0:30; sort the rows by time"},
+		{"time,rate\n0,\"1\n1,2\n", "a quotation mark is unclosed"},
+		{"100\n200\n", "no numeric column besides the times"},
+		{"Hour\n0\n1\n", "no numeric column besides the times"},
+		{"Hour,rate\n#DIV/0!,1\n1,2\n", "line 2: the row starts with a spreadsheet error"},
+		{`{"status":"error","errorType":"bad_data","error":"parse error"}`, "rejected the query: parse error"},
+		{`{"status":"success","data":{"resultType":"vector","result":[]}}`, "save the response of /api/v1/query_range"},
+		{"{\n\"status\": success}", "line 2: not a Prometheus response"},
+		{`[{"metric":{"__name__":"in_total"},"values":[[1774967400,"1"]]}]`, "a single value gives no rate"},
+		{`[{"metric":{"topic":"a"},"values":[[1774967400,"1"]]},{"metric":{},"values":[[1774967400,"1"]]}]`, "the series {} lacks a label that the others have"},
 		{`[{"metric":{},"values":[[1774967400,"fast"]]}]`, `at 2026-03-31 14:30:00 UTC: "fast" is not a number`},
-		{`[]`, "no rows"},
+		{`[]`, "contains no data"},
 	} {
 		table, err := Read([]byte(c.source))
 		if err == nil {
@@ -170,7 +170,7 @@ func TestColumnsAreChosenByTheirHeading(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, _, err := table.SumMatchingColumns("lag"); err == nil || !strings.Contains(err.Error(), `no column is called "lag"; there are "in", "out"`) {
+	if _, _, err := table.SumMatchingColumns("lag"); err == nil || !strings.Contains(err.Error(), `no column is named "lag"; the columns are "in", "out"`) {
 		t.Errorf("a column that is not there: %v", err)
 	}
 }

@@ -100,11 +100,11 @@ func headingTimeUnit(heading string) time.Duration {
 // durations such as 30 min, hh:mm, and dates with a time in RFC 3339 or spreadsheet formats.
 func (s *csvSheet) parseTimes() (times []timestamp, isWallClock bool, err error) {
 	if len(s.rows) == 0 {
-		return nil, false, errors.New("no rows in it; write a line for each time, as in 60,100 for 100 after a minute")
+		return nil, false, errors.New("it contains no rows; put a time and a value on each line, such as 60,100 for 100 after one minute")
 	}
 	for _, r := range s.rows {
 		if r.cell(s.timeColumnIndex) == "" {
-			return nil, false, fmt.Errorf("%s: there is no time in column %d", r.location(), s.timeColumnIndex+1)
+			return nil, false, fmt.Errorf("%s: the time in column %d is missing", r.location(), s.timeColumnIndex+1)
 		}
 	}
 	if !s.timeFormats.isTime(s.rows[0].cell(s.timeColumnIndex)) {
@@ -127,7 +127,7 @@ func (s *csvSheet) parseTimes() (times []timestamp, isWallClock bool, err error)
 	dayFirstScore, monthFirstScore := countOutOfOrderTimestamps(dayFirst), countOutOfOrderTimestamps(monthFirst)
 	if dayFirstScore == monthFirstScore {
 		if cell := lastRow.cell(s.timeColumnIndex); !strings.Contains(cell, ":") {
-			return nil, true, fmt.Errorf("%s: %q may be a day and a month or a month and a day; write it as in 2026-03-31", lastRow.location(), cell)
+			return nil, true, fmt.Errorf("%s: %q could be day/month or month/day; use a format such as 2026-03-31", lastRow.location(), cell)
 		}
 		// If rows have a time of day, they are minutes or hours apart rather than months, so choose
 		// the order of day and month that gives the shorter time range.
@@ -196,7 +196,7 @@ func (s *csvSheet) parseNumericTimes() (times []timestamp, isWallClock bool, err
 			seconds = value
 		}
 		if !(math.Abs(seconds) <= maxDuration.Seconds()) {
-			return nil, false, fmt.Errorf("%s: the time %s is more than a century away", s.rows[i].location(), s.rows[i].cell(s.timeColumnIndex))
+			return nil, false, fmt.Errorf("%s: the time %s is out of range (more than 100 years)", s.rows[i].location(), s.rows[i].cell(s.timeColumnIndex))
 		}
 		next := timestamp{at: time.Duration(math.Round(seconds * 1e9))}
 		if unit == day.Seconds() {

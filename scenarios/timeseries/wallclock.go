@@ -53,7 +53,7 @@ func ParseClockTime(text string) (ClockTime, error) {
 	f := newTimeFormats()
 	ts, err := f.parseTimestamp(text, true)
 	if err == nil && ts.wallClock.TimeOfDay > day {
-		err = errors.New("is on no clock; write it as in 14:30")
+		err = errors.New("is not a valid time of day; use a format such as 14:30")
 	}
 	return ts.wallClock, err
 }

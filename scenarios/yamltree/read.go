@@ -44,7 +44,7 @@ func Read(source []byte, hasSecrets bool) (*Node, []Problem) {
 func CheckSourceText(source []byte) []Problem {
 	var found problemList
 	if len(source) > MaxSourceBytes {
-		found.add(startOfFile(), "the file has %d bytes; a scenario has at most 1 MiB", len(source))
+		found.add(startOfFile(), "the file has %d bytes; the maximum for a scenario is 1 MiB", len(source))
 		return found
 	}
 	indicators := 0
@@ -62,7 +62,7 @@ func CheckSourceText(source []byte) []Problem {
 		}
 	}
 	if indicators > maxYAMLIndicatorChars {
-		found.add(startOfFile(), "the file has %d brackets, commas and other indicators; a scenario has at most %d", indicators, maxYAMLIndicatorChars)
+		found.add(startOfFile(), "the file has %d brackets, commas and other YAML indicators; the maximum is %d", indicators, maxYAMLIndicatorChars)
 	}
 	return found
 }
@@ -86,7 +86,7 @@ func (p *problemList) checkLineCharacters(line string, at Position) {
 	content := strings.TrimLeft(line, " \t")
 	if i := strings.IndexByte(line[:len(line)-len(content)], '\t'); i >= 0 && content != "" {
 		at.Column += i
-		p.add(at, "a tab in the indentation; use spaces, as YAML allows no tabs there")
+		p.add(at, "the indentation contains a tab, which YAML does not allow; use spaces")
 		return
 	}
 	column := 0
@@ -94,12 +94,12 @@ func (p *problemList) checkLineCharacters(line string, at Position) {
 		column++
 		if c == utf8.RuneError && !strings.HasPrefix(line[i:], "\uFFFD") {
 			at.Column = column
-			p.add(at, "this is not UTF-8 text; save the file as UTF-8")
+			p.add(at, "the file is not valid UTF-8; save it as UTF-8")
 			return
 		}
 		if c < ' ' && c != '\t' || c == 0x7f {
 			at.Column = column
-			p.add(at, "the control character U+%04X; remove it", c)
+			p.add(at, "unexpected control character U+%04X; remove it", c)
 			return
 		}
 	}
@@ -117,7 +117,7 @@ func (l *treeLoader) load(source string) (root *Node) {
 	defer func() {
 		if recovered := recover(); recovered != nil {
 			root = nil
-			l.add(startOfFile(), "the YAML parser cannot read this; it stopped with: %v", recovered)
+			l.add(startOfFile(), "the YAML parser failed: %v", recovered)
 		}
 	}()
 	tokens := lexer.Tokenize(source)
@@ -149,7 +149,7 @@ func tokenPosition(tk *token.Token) Position {
 func (l *treeLoader) reportSyntaxError(err error) {
 	var yamlErr yaml.Error
 	if !errors.As(err, &yamlErr) {
-		l.add(startOfFile(), "this is not YAML: %v", err)
+		l.add(startOfFile(), "invalid YAML: %v", err)
 		return
 	}
 	at, message := tokenPosition(yamlErr.GetToken()), yamlErr.GetMessage()
@@ -158,28 +158,28 @@ func (l *treeLoader) reportSyntaxError(err error) {
 		message, _, _ = strings.Cut(message, " character '") // Cut off the character that an "unknown escape" error quotes, because it may be part of a password.
 		message = strings.TrimRight(message, ": ")
 	}
-	l.add(at, "this is not YAML: %s; %s", message, syntaxHint(message))
+	l.add(at, "invalid YAML: %s; %s", message, syntaxHint(message))
 }
 
 // syntaxHint returns a likely fix for a syntax error message from the YAML library.
 func syntaxHint(message string) string {
 	for _, known := range []struct{ substring, hint string }{
-		{"mapping value is not allowed", "indent the keys of one map alike, and quote a text that has \": \" in it"},
-		{"',' or '}' must be specified", "a { before this is not closed, or a comma is missing"},
+		{"mapping value is not allowed", "indent all keys of a map equally, and quote any text that contains \": \""},
+		{"',' or '}' must be specified", "an earlier { is not closed, or a comma is missing"},
 		{"flow mapping end token", "close the { with }"},
-		{"',' or ']' must be specified", "a [ before this is not closed, or a comma is missing"},
+		{"',' or ']' must be specified", "an earlier [ is not closed, or a comma is missing"},
 		{"sequence end token", "close the [ with ]"},
-		{"double-quoted text", "end the text with \""},
-		{"single-quoted text", "end the text with '"},
-		{"non-map value is specified", "write key: value, indented as the keys before it"},
-		{"'`' is a reserved character", "remove the lines with ```, which belong to Markdown"},
-		{"is a reserved character", "quote a text that begins so"},
+		{"double-quoted text", "add the closing \""},
+		{"single-quoted text", "add the closing '"},
+		{"non-map value is specified", "write key: value, with the same indentation as the previous keys"},
+		{"'`' is a reserved character", "remove the Markdown fence lines (```)"},
+		{"is a reserved character", "quote text that starts with this character"},
 	} {
 		if strings.Contains(message, known.substring) {
 			return known.hint
 		}
 	}
-	return "look at the indentation, brackets and quotes here and in the line before"
+	return "check the indentation, brackets and quotes on this line and the previous one"
 }
 
 // checkTokens rejects YAML features that scenarios do not support, and input that would take too
@@ -189,7 +189,7 @@ func (l *treeLoader) checkTokens(tokens token.Tokens) bool {
 	c := tokenChecker{loader: l}
 	for i, tk := range tokens {
 		if i >= maxTokens {
-			l.add(tokenPosition(tk), "more than %d words and signs; a scenario has fewer", maxTokens)
+			l.add(tokenPosition(tk), "the file is too long: it has more than %d YAML tokens", maxTokens)
 			return false
 		}
 		c.checkToken(tk)
@@ -226,15 +226,15 @@ func (c *tokenChecker) checkToken(tk *token.Token) {
 	}
 	switch tk.Type { //nolint:exhaustive // other tokens need no check
 	case token.AnchorType, token.AliasType:
-		c.reject(tk, "anchors and aliases (& and *) are not part of the scenario language; write the value out, or quote a text that begins so")
+		c.reject(tk, "YAML anchors and aliases (& and *) are not supported; repeat the value, or quote text that starts with & or *")
 	case token.TagType:
-		c.reject(tk, "tags (!) are not part of the scenario language; quote a text that begins so")
+		c.reject(tk, "YAML tags (!) are not supported; quote text that starts with !")
 	case token.MergeKeyType:
-		c.reject(tk, "merge keys (<<) are not part of the scenario language; write the entries out")
+		c.reject(tk, "YAML merge keys (<<) are not supported; repeat the entries")
 	case token.MappingKeyType:
-		c.reject(tk, "complex keys (?) are not part of the scenario language; write key: value")
+		c.reject(tk, "complex YAML keys (?) are not supported; write key: value")
 	case token.DirectiveType:
-		c.reject(tk, "directives (%%) are not part of the scenario language; remove the line")
+		c.reject(tk, "YAML directives (%%) are not supported; remove the line")
 		c.directiveLine = tk.Position.Line
 	case token.DocumentHeaderType:
 		c.documentCount++
@@ -259,13 +259,13 @@ func (c *tokenChecker) checkToken(tk *token.Token) {
 	}
 	c.sawContent = c.sawContent || tk.Type != token.CommentType && tk.Type != token.DocumentHeaderType && tk.Position.Line != c.directiveLine
 	if len(c.openBrackets)+len(c.openBlocks) > maxNestingDepth && !c.aborted {
-		c.reject(tk, "more than %d levels of nesting; a scenario needs fewer than ten", maxNestingDepth)
+		c.reject(tk, "the file has more than %d levels of nesting; a scenario needs fewer than ten", maxNestingDepth)
 		c.aborted = true
 	}
 }
 
 func (c *tokenChecker) rejectSecondDocument(tk *token.Token) {
-	c.reject(tk, "a second document begins here; a file holds one scenario")
+	c.reject(tk, "a second YAML document starts here; put each scenario in its own file")
 	c.aborted = true
 }
 
@@ -280,7 +280,7 @@ func (c *tokenChecker) checkKey(colon *token.Token) {
 		return
 	}
 	if len(key.Value) > maxKeyLength {
-		c.reject(key, "a key of %d characters; the longest has %d", len(key.Value), maxKeyLength)
+		c.reject(key, "the key has %d characters; the maximum is %d", len(key.Value), maxKeyLength)
 		c.aborted = true
 	}
 	if len(c.openBrackets) == 0 {
@@ -317,7 +317,7 @@ func (c *tokenChecker) enterBlock(column int, tk *token.Token) {
 	top := &c.openBlocks[len(c.openBlocks)-1]
 	top.keyCount++
 	if top.keyCount > maxKeysPerBlockMap {
-		c.reject(tk, "a map with more than %d keys; no part of a scenario has so many", maxKeysPerBlockMap)
+		c.reject(tk, "the map has too many keys; the maximum is %d", maxKeysPerBlockMap)
 		c.aborted = true
 	}
 }
@@ -351,7 +351,7 @@ func (c *tokenChecker) checkForEmptyValue(tk *token.Token) {
 func (c *tokenChecker) countEmptyValue(tk *token.Token) {
 	c.emptyValueCount++
 	if c.emptyValueCount > maxEmptyValues {
-		c.reject(tk, "more than %d keys and entries without a value; a scenario has none", maxEmptyValues)
+		c.reject(tk, "more than %d keys and list entries have no value; add values or remove them", maxEmptyValues)
 		c.aborted = true
 	}
 }
@@ -390,7 +390,7 @@ func (l *treeLoader) convertNode(from ast.Node) *Node {
 		n.Kind, n.Text = Scalar, from.GetToken().Value
 	default:
 		n.Kind = Empty
-		l.add(n.Position, "%s is not part of the scenario language", strings.ToLower(from.Type().String()))
+		l.add(n.Position, "YAML %s is not supported in a scenario", strings.ToLower(from.Type().String()))
 	}
 	return n
 }
@@ -410,9 +410,9 @@ func (l *treeLoader) convertEntries(n *Node, values []*ast.MappingValueNode) {
 		if firstPosition, isDuplicate := first[e.Key]; isDuplicate {
 			where := ""
 			if firstPosition.Line != e.Line {
-				where = fmt.Sprintf(", first in line %d", firstPosition.Line)
+				where = fmt.Sprintf(", first on line %d", firstPosition.Line)
 			}
-			l.add(e.Position, "%s is given twice%s; keep one", e.Key, where)
+			l.add(e.Position, "%s appears twice%s; keep one", e.Key, where)
 			continue
 		}
 		first[e.Key] = e.Position

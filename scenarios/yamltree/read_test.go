@@ -27,7 +27,7 @@ func TestNestedValuesDoNotCountTowardEmptyValueLimit(t *testing.T) {
 		}
 		root, problems := Read([]byte(source.String()), false)
 		switch {
-		case wantRejected && (len(problems) != 1 || !strings.Contains(problems[0].Message, "more than 1000 keys and entries without a value")):
+		case wantRejected && (len(problems) != 1 || !strings.Contains(problems[0].Message, "more than 1000 keys and list entries have no value")):
 			t.Errorf("%q: %v", entry, problems)
 		case !wantRejected && (len(problems) > 0 || len(root.Items) != maxEmptyValues+1):
 			t.Errorf("%q: %v", entry, problems)

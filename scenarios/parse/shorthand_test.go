@@ -1,0 +1,50 @@
+package parse
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestShorthandsEqualTheirLongForms(t *testing.T) {
+	t.Parallel()
+	const fault = "faults=[{at: 1 s, target: members of readers, kind: "
+	for _, c := range []struct{ short, long []string }{
+		{[]string{"duration=1h30m"}, []string{"duration=90 min"}},
+		{[]string{"consumers.readers.processing=12ms"}, []string{"consumers.readers.processing.time=12 ms"}},
+		{[]string{"consumers.readers.processing=1ms", "consumers.readers.processing.threads=4"}, []string{"consumers.readers.processing.threads=4"}},
+		{[]string{"consumers.readers.topics=[my*]"}, nil},
+		{[]string{"consumers.readers.topics=[my-*]"}, []string{"consumers.readers.topics=[my-events]"}},
+		{[]string{"topics.1={name: my.log, partitions: 1, replicas: 1}", "cluster.config.default.replication.factor=3"}, nil},
+		{[]string{"topics.0.replicas=2"}, []string{"topics.0.replication_factor=2"}},
+		{[]string{fault + "consumer_stuck}]"}, []string{fault + "consumer_hang}]"}},
+	} {
+		if mustParse(t, smallScenario, c.short...).SHA256 != mustParse(t, smallScenario, c.long...).SHA256 {
+			t.Errorf("%q differs from %q", c.short, c.long)
+		}
+	}
+}
+
+func TestErrorsShowTheExactCorrection(t *testing.T) {
+	t.Parallel()
+	for override, want := range map[string]string{
+		"producers.app.rate=day.csv":               "write {shape: trace, file: day.csv}",
+		"consumers.readers.config=application.yml": "write config: {file: application.yml}",
+		"consumers.readers.topics=[svc-*]":         "svc-* matches no topic; topics: my-events, my.log",
+		"consumers.readers.replicas=3":             "did you mean members?",
+		"cluster.replicas=3":                       "did you mean brokers?",
+	} {
+		if got := mustReject(t, smallScenario, override); !strings.Contains(got, want) {
+			t.Errorf("%s: got %q, want %q", override, got, want)
+		}
+	}
+}
+
+func TestUnimplementedAutoscalerParsesButIsNotDocumented(t *testing.T) {
+	t.Parallel()
+	if spec := mustParse(t, smallScenario, "consumers.readers.autoscaler={kind: pid, metric: cpu, target: 50 %, max: 4}"); len(spec.BlockingProblems()) != 1 {
+		t.Errorf("got the blocking problems %v, want one", spec.BlockingProblems())
+	}
+	if text, err := Reference("consumers.autoscaler"); err != nil || strings.Contains(text, "pid") {
+		t.Errorf("the reference mentions pid, or failed: %v", err)
+	}
+}
