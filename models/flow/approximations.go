@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -47,6 +48,8 @@ type conditions struct {
 	hasThrottledProducer, hasGroupNearQuota                             bool
 
 	hasRebalances, hasSlowDownstream, hasFastConsumers, hasLongPolls, hasOverloadedGroup, commitsEachPoll bool // each flag is true if at least one consumer group has the named property
+
+	exceedsPollInterval bool // a slow_downstream fault makes a full poll take longer than max.poll.interval.ms
 }
 
 const (
@@ -93,7 +96,11 @@ func (c *conditions) addFault(spec *scenario.Spec, f *scenario.Fault) {
 	isCombinedController := isControllerFault(f) && spec.Clusters[f.Target.Cluster].Controllers == 0
 	if !isPartitionFault(f) && !isCombinedController && (!isBrokerFault(f.Kind) || f.Target.Kind == scenario.TargetGroupMember) {
 		c.hasRebalances = c.hasRebalances || f.Target.Kind == scenario.TargetGroupMember && f.Kind != scenario.SlowDownstream || f.Kind == scenario.NodeLoss
-		c.hasSlowDownstream = c.hasSlowDownstream || f.Kind == scenario.SlowDownstream
+		if f.Kind == scenario.SlowDownstream {
+			g := &spec.Groups[f.Target.Group]
+			pollSeconds := g.Processing.Time.Seconds() * f.Factor * math.Ceil(float64(g.Config.MaxPollRecords)/float64(max(1, g.Processing.Threads)))
+			c.hasSlowDownstream, c.exceedsPollInterval = true, c.exceedsPollInterval || pollSeconds >= g.Config.MaxPollInterval.Seconds()
+		}
 		return
 	}
 	c.hasBrokerFault = true
@@ -242,6 +249,10 @@ func (c *conditions) consumerApproximations() []approximation {
 		{
 			applies: c.hasSlowDownstream, bias: result.TooLow, metrics: []string{"delivery.latency"}, statistics: []string{"p99", "max"},
 			reason: "A slow consumer works through its backlog partition by partition, but the model takes the oldest records first.",
+		},
+		{
+			applies: c.exceedsPollInterval, metrics: []string{"rebalances", "rebalance.pause", "records.duplicated.consumed", "lag.drain", "lag.committed"},
+			reason: "Slowed consumers exceed max.poll.interval.ms. How often they leave and rejoin the group depends on the size of each poll, which is estimated.",
 		},
 		{
 			applies: c.hasKeylessProducer && c.hasRebalances, bias: result.TooLow, metrics: []string{"rebalance.pause"},

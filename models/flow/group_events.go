@@ -5,6 +5,7 @@ import (
 	"sort"
 	"time"
 
+	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -75,6 +76,9 @@ func (g *consumerGroup) scheduleFault(f *scenario.Fault, member int32, at sim.Ti
 	endsAt := at.Add(f.Duration)
 	if ends == memberStarts {
 		endsAt = endsAt.Add(g.spec.Startup)
+	}
+	if ends == memberSlowdownEnds { // A record that begins during the fault stays slow until it is done.
+		endsAt = max(endsAt, at.Add(scaleDuration(time.Second, min(g.spec.Processing.Time.Seconds()*f.Factor, quantity.MaxDuration.Seconds()))))
 	}
 	if !reassignsTasks {
 		g.scheduleEvent(memberEvent{at: endsAt, member: member, kind: ends, slowdownFactor: f.Factor})

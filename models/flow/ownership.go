@@ -15,7 +15,7 @@ func (g *consumerGroup) applyOwnershipChanges() {
 		v := &g.membership.OwnershipChanges[k]
 		x := &g.partitions[v.Partition]
 		g.rebalanceProgressAt = g.now
-		if v.IsAssignment && x.ownerIndex != noOwner && g.membership.IsUnresponsive(x.ownerIndex) { // Revoke the partition on behalf of a paused or sleeping owner, which cannot notice the loss.
+		if v.IsAssignment && x.ownerIndex != noOwner && (x.ownerIndex != v.Member || g.membership.IsUnresponsive(v.Member)) { // Revoke the partition on behalf of an owner that has not noticed its removal from the group.
 			g.revokePartition(&rebalance.OwnershipChange{At: v.At, Partition: v.Partition, Member: x.ownerIndex, CommitAt: sim.Never})
 		}
 		switch {

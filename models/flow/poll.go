@@ -4,6 +4,7 @@ import (
 	"math"
 	"time"
 
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -47,8 +48,8 @@ func (g *consumerGroup) advanceMember(i int32, next sim.Time, slice time.Duratio
 	throttle := m.throttleSecondsPerRecord
 	m.throttleSecondsPerRecord = 0 // Ignore the quota for the poll time: a throttled member waits inside poll and stays responsive.
 	work := time.Duration(min(g.maxPollRecords(), m.queuedRecords()) / g.maxThroughput(m) * float64(time.Second))
-	if len(g.processingCost.serviceLatencies) > 1 { // The service latency changes later, so compute the poll time with those changes.
-		work = g.processingTime(m, next, min(g.maxPollRecords(), m.queuedRecords()))
+	if len(g.processingCost.serviceLatencies) > 1 || m.slowdownFactor != 1 { // The member's speed changes later, so compute the poll time with those changes.
+		work = g.processingTime(m, max(next, m.pollEnd), min(g.maxPollRecords(), m.queuedRecords()))
 	}
 	m.throttleSecondsPerRecord = throttle
 	if work < shortestGroupStep {
@@ -132,10 +133,27 @@ func (g *consumerGroup) startPoll(member int32, at sim.Time, polls float64) bool
 	}
 	m.pollStart = at
 	m.pollEnd = at.Add(g.processingTime(m, at, m.pollRecordCount) + time.Duration(polls)*g.commitLatency())
-	if g.addRetriesToPoll(member, polls) {
+	if polls == 1 {
+		g.reportLongPoll(member)
+	}
+	if g.addRetriesToPoll(member) {
 		g.metrics.recordPoll(g, m, at)
 	}
 	return true
+}
+
+// reportLongPoll tells the group protocol if the poll that a member has just begun takes longer than
+// max.poll.interval.ms, so that its client leaves the group (kafka.md C.1).
+func (g *consumerGroup) reportLongPoll(member int32) {
+	m, policy := &g.members[member], g.failing.policy
+	if policy != nil && policy.Backoff == scenario.SleepBetweenPolls { // The consumer keeps polling while it retries.
+		return
+	}
+	unthrottled := consumer{slowdownFactor: m.slowdownFactor}
+	isWaitingInPoll := g.secondsPerRecord(&unthrottled) < g.secondsPerRecord(m) // A quota or the broker's disk delays the fetch, not the application.
+	if took := m.pollEnd.Sub(m.pollStart); took >= g.spec.Config.MaxPollInterval && !isWaitingInPoll {
+		g.membership.DelayNextPoll(member, took)
+	}
 }
 
 // maxSkippedFetches is the maximum number of fetches that omit a partition after it becomes

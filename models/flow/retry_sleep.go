@@ -107,14 +107,12 @@ func (g *consumerGroup) startsWithFailedRecord(l recordRange) bool {
 
 // addRetriesToPoll extends the poll that a member has just begun if its record fails. It reports
 // whether the poll finishes its records within the run.
-func (g *consumerGroup) addRetriesToPoll(member int32, polls float64) bool {
-	f, m, q := &g.failing, &g.members[member], g.sleepQueueOf(member)
+func (g *consumerGroup) addRetriesToPoll(member int32) bool {
+	f, m := &g.failing, &g.members[member]
 	if f.policy == nil {
 		return true
 	}
-	if took := m.pollEnd.Sub(m.pollStart); polls == 1 && took >= g.spec.Config.MaxPollInterval && f.policy.Backoff != scenario.SleepBetweenPolls {
-		g.membership.DelayNextPoll(member, took) // The threads retry failed service calls without a poll.
-	}
+	q := g.sleepQueueOf(member)
 	if q == nil {
 		return true
 	}
