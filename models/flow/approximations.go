@@ -191,14 +191,12 @@ func (c *conditions) producerApproximations() []approximation {
 			reason:  "The losses of a producer with acks=0 are counted only for the first seconds after a leader change.",
 		},
 		{
-			applies: c.hasTransactions && c.hasBrokerFault, bias: result.TooLow,
-			metrics: []string{"produce.latency", "delivery.latency", "lag.time", "lag.records", "lag.committed"},
-			reason:  "A transaction that waits for one partition holds up its producer's other partitions, which the model leaves out.",
+			applies: c.hasTransactions && c.hasWriteStall, metrics: []string{"records.lost.expired", "records.lost.buffer", "records.acked"},
+			reason: "The records of a failed transaction are estimated and all count as expired. Records that were held back during a commit are then written at once and never overflow the buffer.",
 		},
 		{
-			applies: c.hasTransactions && c.hasWriteStall,
-			metrics: []string{"produce.stall", "records.lost.expired", "records.lost.buffer", "records.in_flight_at_end", "records.delivered"},
-			reason:  "In a long outage, a transactional producer holds back its records for all partitions, and indefinitely without its coordinator. The model stalls only the unavailable partitions.",
+			applies: c.hasTransactions && c.hasWriteStall && c.hasConsumers, metrics: []string{"delivery.latency", "lag.time", "lag.records"},
+			reason: "If blocked transactions hold back only some of a topic's records, the model delays the same share of its partitions instead.",
 		},
 		{
 			applies: c.hasWriteStall && c.hasConsumers, bias: result.TooLow, metrics: []string{"records.out_of_order"},

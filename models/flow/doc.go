@@ -22,6 +22,8 @@
 // Stage 2 simulates producers. producer.go, route.go and standby.go compute which records are
 // buffered, dropped, expired or rerouted while partitions are unavailable. The remaining records
 // form streams: the records that one producer writes to one topic, by time and partition.
+// transactional_producer.go first turns the stalls of single partitions and coordinators
+// (transaction_outages.go) into stalls of whole producer instances (transactional_instance.go).
 //
 // Stage 3 simulates consumer groups (group.go). While all members keep up, a group jumps from one
 // event to the next. Otherwise it advances in steps that are short compared with the age of its

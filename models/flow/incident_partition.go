@@ -262,7 +262,7 @@ func (p *precomputedScenario) outageApproximations() []approximation {
 		}
 	}
 	hasKeylessProducer := slices.ContainsFunc(p.spec.Producers, func(x scenario.Producer) bool { return x.Keys.Count == 0 })
-	usesTransactions := slices.ContainsFunc(p.spec.Producers, func(x scenario.Producer) bool { return x.Config.Transactional }) ||
+	usesTransactions := slices.ContainsFunc(p.spec.Producers, func(x scenario.Producer) bool { return x.Config.Transactional && !impact.HoldsRecordsDuringCommits(&x) }) ||
 		p.hasGroup(func(g *scenario.Group) bool { return g.Delivery == scenario.ExactlyOnce })
 	lag := []string{"lag.time", "lag.records", "lag.committed", "lag.drain", "delivery.latency"}
 	return []approximation{
@@ -276,7 +276,7 @@ func (p *precomputedScenario) outageApproximations() []approximation {
 		},
 		{
 			applies: hasPartition && usesTransactions, bias: result.TooLow, metrics: append([]string{"produce.stall", "produce.latency"}, lag...),
-			reason: "A transactional producer that is cut off from one leader or from its transaction coordinator stalls on all partitions. " +
+			reason: "An exactly-once group, or a transactional producer with arrivals: after_ack, stalls on all partitions if it is cut off from one leader or its transaction coordinator. " +
 				"In the model, only the partitions whose leaders it cannot reach stall.",
 		},
 		{

@@ -49,7 +49,10 @@ func (sm *simulation) recordMarkerOutages(x *incident, classes []affectedPartiti
 	cutsOffProducers := x.context != nil && slices.ContainsFunc(x.context.partitions, func(p *networkPartition) bool { return p.clientSides|unionOfSides(p.producerSides) != 0 })
 	for i := range outcomes {
 		o := &outcomes[i]
-		if stall := o.ProduceStall; stall.To > stall.From && (!cutsOffProducers || o.UnderMinISRTime > 0 || o.LeaderlessTime > 0) {
+		if cutsOffProducers && o.UnderMinISRTime == 0 && o.LeaderlessTime == 0 {
+			continue
+		}
+		for _, stall := range o.ProduceStalls() {
 			sm.transactionOutages.markers = append(sm.transactionOutages.markers, markerOutage{
 				timeSpan: timeSpan{at.Add(stall.From), at.Add(stall.To)}, topicIndex: topic,
 				partitionFraction: float64(len(classes[i].partitions)) / float64(sm.spec.Topics[topic].Partitions),
@@ -74,7 +77,7 @@ func (sm *simulation) sampleCoordinatorOutages(x *incident, draw int) error {
 		state.indexHostedPartitions()
 		classes, replicaCounts := x.classifyPartitions(&state)
 		x.placeOnlyProducer(i)
-		request := impact.Incident{StartsWithFirstController: x.context != nil}
+		request := impact.Incident{TopicIndex: p.Topic, IsTransactionState: true, StartsWithFirstController: x.context != nil, ClientAge: at.Sub(0), Rack: x.firstFailedRack(&state)}
 		request.Faults, request.AffectedBrokerCount = x.batchModelFaults(replicaCounts, 0, 0)
 		if len(classes) == 0 || len(request.Faults) == 0 {
 			continue
@@ -82,19 +85,30 @@ func (sm *simulation) sampleCoordinatorOutages(x *incident, draw int) error {
 		for k := range classes {
 			request.PlacementClasses = append(request.PlacementClasses, classes[k].placement)
 		}
-		outcomes, err := sm.sampler.TransactionStateOutcomes(sm.ctx, clusterIndex, request, draw)
+		outcomes, err := sm.sampler.Outcomes(sm.ctx, request, draw)
 		if err != nil {
 			return err
 		}
 		for n := range simulatedInstanceCount(p) {
 			partition := int32(batch.CoordinatorPartitionFor(p.Name+"/"+strconv.Itoa(n), config.TransactionsPartitions))
 			if k := slices.IndexFunc(classes, func(c affectedPartitionSet) bool { return slices.Contains(c.partitions, partition) }); k >= 0 {
-				stall := outcomes[k].ProduceStall
-				sm.transactionOutages.coordinators = append(sm.transactionOutages.coordinators, coordinatorOutage{timeSpan{at.Add(stall.From), at.Add(stall.To)}, i, n})
+				for _, stall := range outcomes[k].ProduceStalls() {
+					sm.transactionOutages.coordinators = append(sm.transactionOutages.coordinators, coordinatorOutage{timeSpan{at.Add(stall.From), at.Add(stall.To)}, i, n})
+				}
+				sm.preferForReplay(&request, draw, outcomes[k].ProduceStall)
 			}
 		}
 	}
 	return nil
+}
+
+// preferForReplay makes the sample of __transaction_state explain the run's first incident if its stall
+// is much longer than that of the producer's topic.
+func (sm *simulation) preferForReplay(request *impact.Incident, draw int, stall impact.TimeInterval) {
+	isFirst := sm.firstIncident == nil || sm.firstIncident.Incident.ClientAge == request.ClientAge
+	if isFirst && (stall.To-stall.From)/2 > sm.topicResults[request.TopicIndex].LongestProduceStall {
+		sm.firstIncident = &SampledIncident{*request, draw}
+	}
 }
 
 // placeOnlyProducer puts the producers of the reduced scenario on the same sides of the incident's

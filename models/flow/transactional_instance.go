@@ -1,7 +1,6 @@
 package flow
 
 import (
-	"math"
 	"slices"
 	"time"
 
@@ -172,9 +171,8 @@ func (t *transactionalInstance) markersWrittenAt(x *delayedTransaction) sim.Time
 			at, choices = max(at, m.to), choices+t.meanStalledChoices(timeSpan{x.records.from, m.from}, m.partitionFraction)
 		}
 	}
-	// At least one record has stalled, so the chance is no less than the share of the stalled partitions
-	// that have a leader.
-	if t.random.Float64() < max(withLeader/t.stalledFractionAt(x.decidedAt), 1-math.Exp(-choices)) {
+	// One record is known to have stalled, and any of the others may have chosen such a partition too.
+	if t.random.Float64() < withLeader/t.stalledFractionAt(x.decidedAt) || t.random.Exp() < choices {
 		return at
 	}
 	return x.decidedAt

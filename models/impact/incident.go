@@ -17,6 +17,9 @@ import (
 // An Incident is a sequence of faults as it affects one topic of the full scenario.
 type Incident struct {
 	TopicIndex int // index into Spec.Topics of the full scenario
+	// IsTransactionState selects __transaction_state in the topic's cluster instead of the topic. The
+	// cluster must have a producer that holds records during commits. Only Outcomes and Replay support it.
+	IsTransactionState bool
 	// Faults are in chronological order, and their start times are relative to the first fault that
 	// affects a broker. Faults of controllers may precede it.
 	// Their brokers are numbered within the incident, from 1 to AffectedBrokerCount. When many

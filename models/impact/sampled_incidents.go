@@ -82,6 +82,9 @@ type Replay struct {
 // Replay returns the scenario and run index needed to rerun one simulation of an incident. The draw
 // argument selects the simulation, as in Outcomes.
 func (s *Sampler) Replay(ctx context.Context, incident Incident, draw int) (*Replay, error) {
+	if incident.IsTransactionState {
+		return s.transactionState.Replay(ctx, s.asTransactionStateIncident(incident), draw)
+	}
 	if err := s.checkSupported(&incident); err != nil {
 		return nil, err
 	}

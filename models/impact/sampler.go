@@ -102,6 +102,9 @@ func (s *Sampler) SampleCount() int { return s.sampleCount }
 // simulations, the same one for all topics and loads. The error is either that of ctx or a
 // user-facing explanation of why the incident cannot be simulated.
 func (s *Sampler) Outcomes(ctx context.Context, incident Incident, draw int) ([]Outcome, error) {
+	if incident.IsTransactionState {
+		return s.transactionState.Outcomes(ctx, s.asTransactionStateIncident(incident), draw)
+	}
 	if err := s.checkSupported(&incident); err != nil {
 		return nil, err
 	}

@@ -1,7 +1,6 @@
 package impact
 
 import (
-	"context"
 	"slices"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -24,11 +23,12 @@ func (c *topicClients) removeTransactions(reduced []scenario.Producer) {
 	}
 }
 
-// TransactionStateOutcomes is like Outcomes for the partitions of a cluster's __transaction_state. It
-// ignores incident.TopicIndex. The cluster must have a producer that holds records during commits.
-func (s *Sampler) TransactionStateOutcomes(ctx context.Context, cluster int, incident Incident, draw int) ([]Outcome, error) {
+// asTransactionStateIncident returns the incident in the terms of s.transactionState.
+func (s *Sampler) asTransactionStateIncident(incident Incident) Incident {
+	cluster := s.spec.Topics[incident.TopicIndex].Cluster
 	incident.TopicIndex = slices.IndexFunc(s.transactionState.spec.Topics, func(t scenario.Topic) bool { return t.Cluster == cluster })
-	return s.transactionState.Outcomes(ctx, incident, draw)
+	incident.IsTransactionState = false
+	return incident
 }
 
 // newTransactionStateSampler returns a sampler whose topics stand for __transaction_state, or nil if no
@@ -44,7 +44,7 @@ func (s *Sampler) newTransactionStateSampler(options Options) *Sampler {
 		topic := s.spec.Topics[p.Topic]
 		cluster := &spec.Clusters[topic.Cluster]
 		topic.ReplicationFactor, topic.Config.MinInsyncReplicas = min(cluster.Config.TransactionsReplicated, len(cluster.InitialBrokers())), cluster.Config.TransactionsMinISR
-		topic.Config.UncleanElection = false
+		topic.Name, topic.Config.UncleanElection = "__transaction_state", false
 		p.Topic, p.Topics, p.Standby, p.Instances, p.Arrivals = len(spec.Topics), nil, nil, 1, scenario.PoissonArrivals
 		p.Config.Transactional, p.CommitEvery = false, 0
 		spec.Topics, spec.Producers = append(spec.Topics, topic), append(spec.Producers, p)

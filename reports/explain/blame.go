@@ -445,7 +445,9 @@ func (ex *explainer) blameStalledFollower(producer *scenario.Producer, causes *s
 		ex.addFencingRule()
 		ex.suggestFasterFencing()
 	}
-	ex.addFix("acks=1: nobody waits for a follower", "what a leader has acknowledged and not replicated when it dies is lost", acks1Overrides(producer)...)
+	if !producer.Config.Transactional { // Transactions require acks=all.
+		ex.addFix("acks=1: nobody waits for a follower", "what a leader has acknowledged and not replicated when it dies is lost", acks1Overrides(producer)...)
+	}
 	return "silent follower"
 }
 

@@ -10,9 +10,10 @@ import (
 
 const failureModeTransactionCoordinator = "transaction coordinator"
 
-// isTransactionState reports whether a partition belongs to __transaction_state.
+// isTransactionState reports whether a partition belongs to __transaction_state. In a sampled incident,
+// an ordinary topic of that name stands for it.
 func (ex *explainer) isTransactionState(p int32) bool {
-	return ex.Partitions[p].IsInternalTopic && strings.HasPrefix(ex.Partitions[p].Name, "__transaction_state")
+	return strings.HasPrefix(ex.Partitions[p].Name, "__transaction_state")
 }
 
 // partitionBlockingCommit returns the partition that held up a producer's writes to p. For a

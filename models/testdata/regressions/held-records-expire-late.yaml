@@ -1,10 +1,10 @@
-# Writes stall for about 160 s. The transactional producer holds new records back until its blocked
-# commit fails after 120 s (delivery.timeout.ms), so their own timeout does not expire.
+# Writes stall for about 160 s. The transactional producer holds new records back while its commit
+# is blocked, so their delivery.timeout.ms (120 s) does not expire.
 # model: flow
 scenario: held-records-expire-late
 duration: 5 min
 drain: 1 min
-replications: 2
+replications: 4
 cluster: {brokers: 6, racks: 3, controllers: 3, hardware: m7g.xlarge}
 topics: [{name: events, partitions: 6, replication_factor: 3, config: {min.insync.replicas: 2}}]
 producers: [{name: app, topic: events, rate: 20/s, record_size: 1 KiB, keys: {count: 10000}, config: {transactional.id: app}}]
