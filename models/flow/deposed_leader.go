@@ -48,13 +48,12 @@ func (p *networkPartition) recordDeposedLeaders(t *topicSample) {
 }
 
 // scheduleMetadataRefresh schedules a group's first periodic metadata refresh after the given time.
-// The refreshes are counted from the mean start time of the consumers.
 func (sm *simulation) scheduleMetadataRefresh(p *networkPartition, group int, g *consumerGroup, after sim.Time) {
 	interval := max(g.spec.Config.MetadataMaxAge, time.Second)
 	if interval == scenario.Forever {
 		return
 	}
-	age := after.Sub(0) + batch.MeanConsumerAgeAtStart(g.spec.Config.HeartbeatInterval)
+	age := after.Sub(sm.lastMetadataRefreshBefore(p, g))
 	if at := after.Add(interval - age%interval); at < p.to {
 		g.scheduleEvent(memberEvent{at: at, action: func() {
 			if !sm.refreshMetadata(p, group, g) {
@@ -62,6 +61,25 @@ func (sm *simulation) scheduleMetadataRefresh(p *networkPartition, group int, g 
 			}
 		}})
 	}
+}
+
+// lastMetadataRefreshBefore returns the time from which a group's periodic metadata refreshes are
+// counted during a network partition. It is the mean start time of the consumers, unless an earlier
+// fault made their fetches fail: every refresh restarts the interval (Metadata.timeToNextUpdate). A
+// deposed leader returns its first error when its network partition heals.
+func (sm *simulation) lastMetadataRefreshBefore(p *networkPartition, g *consumerGroup) sim.Time {
+	last := sim.Time(-batch.MeanConsumerAgeAtStart(g.spec.Config.HeartbeatInterval))
+	for i := range sm.brokerFaults {
+		b := &sm.brokerFaults[i]
+		at := b.at
+		if b.partition != nil {
+			at = b.partition.to
+		}
+		if at <= p.from && sm.cluster.clusterOf(b.brokers[0]) == p.clusterIndex {
+			last = max(last, at)
+		}
+	}
+	return last
 }
 
 // refreshMetadata lets each member that fetches from a deposed leader request metadata, and resumes
@@ -113,8 +131,9 @@ func (sm *simulation) pickMetadataBroker(p *networkPartition, sides sideSet, g *
 // reports a later time if the record with the longest delay is not the first in the log.
 func showLagOnceWritten(o *impact.Outcome) {
 	for _, g := range o.ConsumerGroupOutcomes {
+		written := o.ProduceStallOf(&g).To
 		for i, delay := range g.DeliveryDelays {
-			g.VisibleLagIntervals[i].From = min(g.VisibleLagIntervals[i].From, max(delay.From, o.ProduceStall.To))
+			g.VisibleLagIntervals[i].From = min(g.VisibleLagIntervals[i].From, max(delay.From, written))
 		}
 	}
 }

@@ -10,7 +10,7 @@ import (
 )
 
 // clientAndTopicFaultApproximations lists the known limitations of producer_crash, config_change,
-// add_partitions, group_switch and of clients that go down with their zone.
+// add_partitions, group_switch, of clients that go down with their zone, and of overlapping outages.
 func (p *precomputedScenario) clientAndTopicFaultApproximations(c *conditions) []approximation {
 	has := func(kind scenario.FaultKind) bool {
 		return slices.ContainsFunc(p.spec.Faults, func(f scenario.Fault) bool { return f.Kind == kind })
@@ -19,7 +19,7 @@ func (p *precomputedScenario) clientAndTopicFaultApproximations(c *conditions) [
 		return slices.ContainsFunc(f.Change, func(v scenario.ConfigChangeValue) bool { return v.Name == impact.UncleanElectionSetting })
 	})
 	lag := []string{"delivery.latency", "lag.time", "lag.records", "lag.committed", "lag.drain"}
-	return []approximation{
+	return append([]approximation{
 		{
 			applies: c.hasWriteStall && impact.HasVeryLongTimeout(p.spec), bias: result.TooHigh,
 			metrics: append([]string{"produce.stall", "produce.latency", "records.lost.expired", "records.lost.buffer"}, lag...),
@@ -54,5 +54,5 @@ func (p *precomputedScenario) clientAndTopicFaultApproximations(c *conditions) [
 			applies: has(scenario.GroupSwitchToMirror), metrics: []string{"records.duplicated.consumed", "rebalance.pause"},
 			reason: "Offsets are translated from each partition's mean rate, so the distance to the last offset sync is an estimate.",
 		},
-	}
+	}, p.overlapApproximations(c)...)
 }

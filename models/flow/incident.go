@@ -189,7 +189,7 @@ func (x *incident) batchModelFaults(replicaCounts []int, first, end int32) (faul
 	for i := range x.brokerFaults {
 		add(i, replicaCounts[i])
 		for _, v := range x.brokerFaults[i].failedControllerIDs {
-			faults = append(faults, x.batchModelFault(i, scenario.ControllerCrash, scenario.Target{Kind: scenario.TargetController, Node: v}, 0, 0))
+			faults = append(faults, x.batchModelFault(i, x.controllerFaultKind(i), scenario.Target{Kind: scenario.TargetController, Node: v}, 0, 0))
 		}
 	}
 	// Add the failed brokers that host no replica of the simulated partitions. They matter to
@@ -209,6 +209,15 @@ func (x *incident) batchModelFaults(replicaCounts []int, first, end int32) (faul
 		}
 	}
 	return x.withContextFaults(faults, represented), brokers
+}
+
+// controllerFaultKind returns how the controllers of fault i fail. Brokers need longer to give up on a
+// lost machine than on a crashed process, which prolongs the stalls of successive faults.
+func (x *incident) controllerFaultKind(i int) scenario.FaultKind {
+	if x.isStaggered() && voterFaultKind(x.brokerFaults[i].kind) == scenario.MachineLoss {
+		return scenario.MachineLoss
+	}
+	return scenario.ControllerCrash
 }
 
 // firstFaultOnSameBrokers returns the index of the first fault that hits the same brokers as fault
@@ -325,7 +334,7 @@ func (x *incident) batchModelFault(i int, kind scenario.FaultKind, target scenar
 	f := *b.scenarioFault
 	f.IsSampled, f.Move = false, nil // Clear the fields that do not affect the fault's impact.
 	f.Kind, f.At, f.Duration, f.Pause, f.Target = kind, b.at.Sub(x.brokerFaults[0].at), b.outOfSyncTimeOfPartitions(first, end), 0, target
-	if kind == scenario.ControllerCrash { // A controller is down only until its restart, as it does not wait for its broker's logs.
+	if target.Kind == scenario.TargetController { // A controller is down only until its restart, as it does not wait for its broker's logs.
 		f.Duration = b.downtime
 	}
 	return f
