@@ -445,7 +445,9 @@ func (ex *explainer) blameStalledFollower(producer *scenario.Producer, causes *s
 		ex.addFencingRule()
 		ex.suggestFasterFencing()
 	}
-	ex.addFix("use acks=1: writes no longer wait for followers", "acknowledged records are lost if the leader dies before they are replicated", acks1Overrides(producer)...)
+	if !producer.Config.Transactional { // Transactions require acks=all.
+		ex.addFix("use acks=1: writes no longer wait for followers", "acknowledged records are lost if the leader dies before they are replicated", acks1Overrides(producer)...)
+	}
 	return "silent follower"
 }
 
