@@ -43,12 +43,13 @@ func shortfallChart(set *result.Set, title, unit, recoveryLabel string, lines []
 	return f
 }
 
-// shortfallEnd returns the time of the first sample after the last substantial shortfall of served
-// against offered. It returns false if there is no shortfall, or if it lasts until the load ends.
+// shortfallEnd returns the first time after the last substantial shortfall at which served keeps up
+// with offered. It returns false if there is no shortfall, or if it lasts until the load ends.
 func shortfallEnd(offered, served *timeSeries, loadEndSeconds float64) (atSeconds float64, found bool) {
 	const (
 		minFractionOfOffered = 0.05 // a smaller shortfall is hard to see, and may be noise
 		minFractionOfDeepest = 0.25
+		negligibleFraction   = 0.005 // of the offered rate
 	)
 	var shortfalls []float64
 	for i := range min(len(offered.meanValues), len(served.meanValues)) {
@@ -59,6 +60,9 @@ func shortfallEnd(offered, served *timeSeries, loadEndSeconds float64) (atSecond
 	deepest := maxOrZero(shortfalls)
 	for i, s := range slices.Backward(shortfalls) {
 		if s > minFractionOfDeepest*deepest && s > minFractionOfOffered*offered.meanValues[i] {
+			for i+1 < len(shortfalls) && shortfalls[i+1] > negligibleFraction*offered.meanValues[i+1] { // A partial recovery is not the end.
+				i++
+			}
 			return offered.timesSeconds[min(i+1, len(shortfalls)-1)], i+1 < len(shortfalls)
 		}
 	}

@@ -38,6 +38,7 @@ func TestWritesLeadChartMarksFaultAndRecovery(t *testing.T) {
 	}
 	recovered := chart(90, 0, 40, 230, 90, 90, 90)
 	checkContains(t, renderInline(t, recovered)+recovered.HTMLCaption, ">rack loss: rack a<", ">fault ends<", ">writes recover at 30 s<", "spike of 230/s is cut off")
+	checkContains(t, renderInline(t, chart(90, 0, 80, 80, 200, 90, 90)), ">writes recover at 40 s<") // Some partitions stall for longer.
 	if strings.Contains(renderInline(t, chart(90, 0, 0, 0, 0, 0, 0)), "recover") {
 		t.Error("the chart marks a recovery although writes never resume")
 	}
