@@ -235,7 +235,7 @@ func (p docPage) newWorkDir(t *testing.T) string {
 		t.Fatal(err)
 	}
 	for _, e := range entries {
-		if e.Name() != "bin" && e.Name() != ".git" {
+		if !slices.Contains([]string{"bin", "out", ".git"}, e.Name()) {
 			if err := os.Symlink(filepath.Join(clone, e.Name()), filepath.Join(dir, e.Name())); err != nil {
 				t.Fatal(err)
 			}
