@@ -6,6 +6,7 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -80,8 +81,8 @@ func TestCompareYearsShowsDurabilityTradeOffs(t *testing.T) {
 		t.Errorf("acks=1 takes %g s, acks=all %g s", one, all)
 	}
 	html := mustReadFile(t, page)
-	if !strings.Contains(html, "<title>acks all, RF 3\nnines ≥ 9.5\np99 latency 9 ms") {
-		t.Error("the figure does not tell what acks=all with three copies is like")
+	if !regexp.MustCompile(`<title>acks all, RF 3\n[^<]*≥ 9\.5[^<]*: 9 ms`).MatchString(html) {
+		t.Errorf("no tooltip gives the nines and latency of acks=all with three replicas: %q", regexp.MustCompile(`<title>[^<]*`).FindAllString(html, -1))
 	}
 	savePageForReview(t, page)
 	chromium := requireChromium(t)

@@ -22,7 +22,7 @@ func TestPlanReportsCapacityOfLiveCluster(t *testing.T) {
 		t.Fatalf("%+v", got)
 	}
 	got := executeCommand(nil, "plan", "--cluster", path, "--set", "producers.events.rate=20 MB/s", "--set", "cluster.hardware=m7g.xlarge", "--disk", "8TB")
-	if got.exitCode != exitOK || !strings.Contains(got.stdout, "3 m7g.xlarge brokers can carry ") || !strings.Contains(got.stdout, "The load is 20") {
+	if got.exitCode != exitOK || !strings.Contains(got.stdout, "3 m7g.xlarge brokers can carry ") || !strings.Contains(strings.Join(strings.Fields(got.stdout), " "), "The load is 20") {
 		t.Errorf("exit code %d, stdout:\n%s\nstderr: %s", got.exitCode, got.stdout, got.stderr)
 	}
 }

@@ -117,7 +117,7 @@ func TestPlanStopsAtMaxTime(t *testing.T) {
 			}
 			return nil, ctx.Err()
 		}, "plan", "--in", "10MB/s", "--quiet", "--max-time", "300ms")
-		if output := strings.Join(strings.Fields(got.stdout), " "); got.exitCode != c.code || !strings.Contains(output, "not simulated within 300ms: "+c.wantUnverified+"; --max-time 1m ") {
+		if output := strings.Join(strings.Fields(got.stdout), " "); got.exitCode != c.code || !strings.Contains(output, "not simulated within 300ms: "+c.wantUnverified+"; allow more time with --max-time 1m") {
 			t.Errorf("%s: exit code %d, stdout:\n%s\nstderr: %s", c.name, got.exitCode, got.stdout, got.stderr)
 		}
 	}

@@ -277,8 +277,8 @@ func TestDurabilityObjectiveIsVerifiedByYearlyModel(t *testing.T) {
 		code       int
 		wantOutput string
 	}{
-		{7, exitOK, "durability.acked.nines >= 5: holds; it is 7 (6.9 … 7.1)"},
-		{4, exitObjectiveFailed, "durability.acked.nines >= 5: fails; it is 4 (3.9 … 4.1)"},
+		{7, exitOK, "durability.acked.nines >= 5: passes, with an estimate of 7 (6.9 … 7.1)"},
+		{4, exitObjectiveFailed, "durability.acked.nines >= 5: fails, with an estimate of 4 (3.9 … 4.1)"},
 		{0, exitInterrupted, "`kafkasim run FILE --years 1` to test it"},
 	} {
 		got := executeCommand(simulate(c.nines), args...)

@@ -1,6 +1,6 @@
 # Snapshot of the Kafka cluster at kafka1:9093, id Zg1iImslHifgu_HfsADn8w, taken on 2026-12-22 at 21:56 UTC.
 # Some values cannot be read from a cluster. Check those marked as a guess, and replace
-# any fill-in placeholders. Then simulate the cluster with `kafkasim run`.
+# any placeholders. Then simulate the cluster with `kafkasim run`.
 scenario: found
 description: The cluster at kafka1:9093.
 duration: 60 s          # how long the producers write

@@ -76,7 +76,7 @@ func (w *scenarioWriter) writeHeader() {
 	}
 	w.writeLine("# Snapshot of the Kafka cluster at %s%s taken on %s.", c.BootstrapAddress, idText, c.FetchedAt.UTC().Format("2006-01-02 at 15:04 UTC"))
 	w.writeLine("# Some values cannot be read from a cluster. Check those marked as a guess, and replace")
-	w.writeLine("# any fill-in placeholders. Then simulate the cluster with `kafkasim run`.")
+	w.writeLine("# any placeholders. Then simulate the cluster with `kafkasim run`.")
 	for _, text := range c.FetchProblems {
 		w.writeLine("# Could not read %s.", sanitizeLine(text))
 	}

@@ -158,9 +158,6 @@ func (g *consumerGroup) applyEvent(f *memberEvent) {
 		g.membership.StartMember(f.member)
 	case memberPauses:
 		if c.Up && !c.Paused {
-			g.leaveTransactionOpenUntilEvent(f.member, memberResumes)
-			g.markLagging(f.member)
-			g.membership.PauseMember(f.member, g.now.Sub(m.lastCommitTime(g, g.now)))
 			g.pauseMember(f.member)
 		}
 	case memberResumes:

@@ -17,6 +17,9 @@ type pauseState struct {
 // pauseMember records that a member stops consuming its partitions now.
 func (g *consumerGroup) pauseMember(member int32) {
 	m := &g.members[member]
+	g.leaveTransactionOpenUntilEvent(member, memberResumes)
+	g.markLagging(member)
+	g.membership.PauseMember(member, g.now.Sub(m.lastCommitTime(g, g.now)))
 	m.pause, g.identicalMemberSetsStale = pauseState{since: g.now, wasWaitingForFetch: g.idleWhenPausedProbability > 0 && m.pollRecordCount == 0 && g.random.Float64() < g.idleWhenPausedProbability}, true
 	for p := range g.partitions {
 		if x := &g.partitions[p]; x.ownerIndex == member {

@@ -113,10 +113,7 @@ func (ps *producerState) computeStalledRecordOutcomes(warmupEnd, loadEnd, last s
 			unmeasured := float64(x.recordFraction * ps.offeredRecords(x.from, measuredFrom))
 			ps.delayedRecords += n - unmeasured
 			if endless {
-				if from, to := max(full.from, x.from), min(full.to, x.stallsNewRecordsUntil); from < to {
-					n -= x.recordFraction * ps.offeredRecords(from, to)
-				}
-				left += max(0, n-expired)
+				left += max(0, n-ps.droppedRecords(&x, full)-expired)
 				continue
 			}
 			if ps.crashEffects.hasCrashAt(x.to) { // The records are never acknowledged, so they have no latency.
@@ -133,6 +130,15 @@ func (ps *producerState) computeStalledRecordOutcomes(warmupEnd, loadEnd, last s
 			ps.dropPeriods = append(ps.dropPeriods, full)
 		}
 	}
+}
+
+// droppedRecords returns how many of a stall's records are offered while the buffer is full.
+func (ps *producerState) droppedRecords(x *writeStall, full timeSpan) float64 {
+	from, to := max(full.from, x.from), min(full.to, x.stallsNewRecordsUntil)
+	if from >= to {
+		return 0
+	}
+	return float64(x.recordFraction * ps.offeredRecords(from, to))
 }
 
 // clampTo returns the part of the stall before end.

@@ -103,7 +103,7 @@ topics: [{name: events, partitions: 4, replication_factor: 2}]
 producers: [{name: app, topic: events, rate: 200/s, record_size: 1 KiB}]
 faults: [{at: 15 s, kind: broker_crash, target: broker 1, duration: 80 s}]
 `,
-			"no controller was active", "cluster.controllers=3", "broker.session.timeout.ms",
+			"the controllers lost their quorum", "cluster.controllers=3", "broker.session.timeout.ms",
 		}, {
 			"a service that waits for a dead broker", `scenario: acknowledged
 duration: 20 s
@@ -144,7 +144,7 @@ runs: 2
 services: {db: {threads: 1, time: 20 ms}}
 requests: [{name: web, to: db, rate: 100/s}]
 `,
-			"db had no free thread", "services.db.instances=2", "retries",
+			"db ran out of threads", "services.db.instances=2", "retries",
 		}, {
 			"a group whose coordinator is on a dead broker alone", `scenario: coordinator
 duration: 80 s
@@ -217,7 +217,7 @@ topics: [{name: orders, partitions: 6, replication_factor: 3, config: {min.insyn
 producers: [{name: shop, topic: orders, rate: 300/s, record_size: 1 KiB}]
 faults: [{at: 10 s, kind: rack_loss, target: rack 1, duration: 50 s}]
 `,
-			"no controller was active", "cluster.controllers=3", "broker.session.timeout.ms",
+			"the controllers lost their quorum", "cluster.controllers=3", "broker.session.timeout.ms",
 		}, {
 			"one slow disk fills the buffer that all partitions share", `scenario: disk
 duration: 90 s
@@ -254,7 +254,7 @@ faults: [{at: 10 s, kind: machine_loss, target: leader of orders-0, duration: 40
 				t.Logf("%v: %s", cause.Cures[i].Overrides, cause.Cures[i].Improvement)
 			}
 			if !strings.Contains(cause.Why, c.wantCause) {
-				t.Errorf("it is told to come about because %s; want %q in it", cause.Why, c.wantCause)
+				t.Errorf("the cause is %q; want %q in it", cause.Why, c.wantCause)
 			}
 			if len(cause.Cures) == 0 || !strings.HasPrefix(cause.Cures[0].Overrides[0], c.wantFirstFlag) {
 				t.Fatalf("advised is %+v; want %s first", cause.Cures, c.wantFirstFlag)

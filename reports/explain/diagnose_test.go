@@ -110,13 +110,13 @@ func TestDiagnoseFindsRootCause(t *testing.T) {
 		{"a hot key", "hot-key", both, nil, []expectation{{explain.MetricLag, "hot partition"}, {explain.MetricLag, "orders-3"}}},
 		{
 			"an autoscaler at its maximum", "autoscaler-at-maximum-small", batch, nil,
-			[]expectation{{explain.MetricLag, "at its maximum of 2 members: from 20 s to 80 s, 100/s arrive and 2 consumers handle 40/s"}},
+			[]expectation{{explain.MetricLag, "at its maximum of 2 members: from 20 s to 80 s, records arrive at 100/s but 2 consumers handle only 40/s"}},
 		},
 		{
 			"a crash during an overload", "autoscaler-at-maximum", flow,
 			[]string{"faults=[{at: 70 min, kind: broker_crash, target: broker 1, duration: 1 min}]"},
 			[]expectation{
-				{explain.MetricLag, "at its maximum of 8 members: from 01:00 to 01:20, 1,600/s arrive and 8 consumers handle 667/s"},
+				{explain.MetricLag, "at its maximum of 8 members: from 01:00 to 01:20, records arrive at 1,600/s but 8 consumers handle only 667/s"},
 				{explain.MetricDuplicatedConsumed, "the autoscaler resized the group, and rebalances moved partitions"},
 				{explain.MetricDuplicatedConsumed, "cooperative consumers keep processing"},
 			},

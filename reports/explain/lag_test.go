@@ -19,7 +19,7 @@ func TestLagDiagnosisNamesRootCause(t *testing.T) {
 	for name, want := range map[string]string{
 		"uneven-partitions":      "has 2 of 6 partitions, others have 1",
 		"hot-partition-keyed":    "times the average traffic, which is too much for one consumer",
-		"consumer-stuck":         "on readers took 20,000 times as long to process a record",
+		"consumer-stuck":         "readers took 20,000 times as long to process a record",
 		"follower-kill-acks-1":   "did not respond for 8",
 		"netflix-incident-cured": "the replication factor of playback (2) equals min.insync.replicas",
 		"never-woken":            "readers had no consumers for 300 s",
@@ -48,7 +48,7 @@ func TestLagDiagnosisNamesRootCause(t *testing.T) {
 			}
 			cause := diagnose(t, set, spec, explain.MetricLag)
 			if !strings.Contains(cause.RootCause, want) {
-				t.Errorf("it is told to lag because %s; want %q in it", cause.RootCause, want)
+				t.Errorf("the cause of the lag is %q; want %q in it", cause.RootCause, want)
 			}
 		})
 	}

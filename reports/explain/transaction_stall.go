@@ -50,7 +50,7 @@ func (ex *explainer) unavailableTime(p int32, producer *scenario.Producer, from,
 // failure mode.
 func (ex *explainer) blameTransactionCoordinator(p int32, causes *stallCauseDurations, from, to time.Duration) string {
 	reason := "had a replica that did not respond"
-	switch causes.longest() {
+	switch causes.longest() { //nolint:exhaustive // compares durations, which are not an enum
 	case causes.timeBelowMinISR:
 		reason = fmt.Sprintf("had fewer in-sync replicas than transaction.state.log.min.isr (%d)", ex.minISR(p))
 	case causes.timeLeaderless:

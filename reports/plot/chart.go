@@ -67,7 +67,7 @@ const yAxisHeadroomFactor = 1.05
 const maxTooltips = 120
 
 // toFigure returns the chart as a Figure, or nil if none of its lines has a value.
-func (ch *timeChart) toFigure(name, title, subtitle string, height vg.Length) *Figure {
+func (ch *timeChart) toFigure(name, title, subtitle string) *Figure {
 	shown := ch.lines[:0]
 	for _, l := range ch.lines {
 		if l.timeSeries != nil && l.hasValues() {
@@ -77,7 +77,7 @@ func (ch *timeChart) toFigure(name, title, subtitle string, height vg.Length) *F
 	if ch.lines = shown; len(shown) == 0 {
 		return nil
 	}
-	f := &Figure{Name: name, Title: title, Subtitle: subtitle, width: figureWidth, height: height}
+	f := &Figure{Name: name, Title: title, Subtitle: subtitle, width: figureWidth, height: timeChartHeight}
 	for _, l := range shown {
 		f.legendEntries = append(f.legendEntries, lineLegend(l.label, l.colour, l.dashPattern...))
 		if l.bandColour.A > 0 {

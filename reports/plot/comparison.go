@@ -60,5 +60,5 @@ func seriesComparisonFigure(a, b *result.Set, name, title, unit string) *Figure 
 	ch := newTimeChart(&about, unit,
 		chartLine{timeSeries: seriesFromResult(a, inA), label: "A", colour: orange()},
 		chartLine{timeSeries: seriesFromResult(b, inB), label: "B", colour: blue()})
-	return ch.toFigure("comparison-"+name, title, "mean of all runs", timeChartHeight)
+	return ch.toFigure("comparison-"+name, title, "mean of all runs")
 }

@@ -128,5 +128,5 @@ func (ch *timeChart) addEvent(atSeconds float64, label string, colour color.NRGB
 }
 
 func (ch *timeChart) toLeadFigure(set *result.Set, title string) *Figure {
-	return ch.toFigure("lead", title, subtitleOf(set), timeChartHeight)
+	return ch.toFigure("lead", title, subtitleOf(set))
 }

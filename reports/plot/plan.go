@@ -32,7 +32,7 @@ func ResourceLimitFigures(set *result.Set, limits []ResourceLimit) []*Figure {
 		ch := newTimeChart(&set.About, limit.Unit,
 			chartLine{timeSeries: busiest, label: "busiest broker", colour: blue()},
 			chartLine{timeSeries: busiest.constantLike(limit.Capacity), label: "sustained capacity", colour: orange(), dashPattern: []vg.Length{3, 2}})
-		if f := ch.toFigure("plan-"+limit.Name, limit.Title, set.Scenario, timeChartHeight); f != nil {
+		if f := ch.toFigure("plan-"+limit.Name, limit.Title, set.Scenario); f != nil {
 			figures = append(figures, f)
 		}
 	}

@@ -30,7 +30,7 @@ func SimulatedVsMeasuredDayFigures(d *realday.Comparison) []*Figure {
 		}
 		ch.lines = append(ch.lines, chartLine{timeSeries: timeSeriesFromComparison(l, l.MeasuredValues), label: "measured", colour: orange()})
 		name := "day-" + strings.ReplaceAll(l.Quantity.String(), " ", "-")
-		if f := ch.toFigure(name, l.Title(), d.Scenario+"; simulated and measured", timeChartHeight); f != nil {
+		if f := ch.toFigure(name, l.Title(), d.Scenario+"; simulated and measured"); f != nil {
 			figures = append(figures, f)
 		}
 	}
@@ -57,13 +57,13 @@ const maxTimeOfDayTicks = 7
 // Ticks implements plot.Ticker. Ticks fall on round clock times.
 func (t timeOfDayTicks) Ticks(low, high float64) []plot.Tick {
 	from, to := secondsToDuration(low)+t.startTimeOfDay, secondsToDuration(high)+t.startTimeOfDay
-	minutes, maxTicks := 1, time.Duration(maxTimeOfDayTicks)
+	minutes, maxTicks := 1, maxTimeOfDayTicks
 	spansDays := to-from > 25*time.Hour // Allow an hour for the drain period after a run of one day.
 	if spansDays {
 		maxTicks = maxTimeOfDayTicks - 2 // Labels that include the day are twice as wide.
 	}
 	for _, next := range []int{2, 5, 10, 15, 30, 60, 120, 180, 240, 360, 720, 1440, 2880, 10080} {
-		if to-from > maxTicks*time.Duration(minutes)*time.Minute {
+		if to-from > time.Duration(maxTicks*minutes)*time.Minute {
 			minutes = next
 		}
 	}

@@ -69,7 +69,7 @@ func (b *timeChartBuilder) requestLines() []chartLine {
 func (b *timeChartBuilder) addChart(name, title, unit string, lines ...chartLine) *Figure {
 	ch := newTimeChart(&b.set.About, unit, lines...)
 	ch.markers = append(ch.markers, alertMarkers(b.set)...)
-	f := ch.toFigure(name, title, subtitleOf(b.set), timeChartHeight)
+	f := ch.toFigure(name, title, subtitleOf(b.set))
 	if f != nil {
 		b.figures = append(b.figures, f)
 	}

@@ -30,7 +30,7 @@ func VerificationTimeCharts(s *verify.ScenarioResult) []*Figure {
 		ch := newTimeChart(&about, seriesUnit(l.Name),
 			chartLine{timeSeries: seriesFromBand(s.PlotData, &l.Predicted), label: "predicted mean", colour: blue(), bandColour: translucentBlue(), bandLegendNoun: "runs"},
 			chartLine{timeSeries: seriesFromBand(s.PlotData, &l.Measured), label: "measured mean", colour: orange(), bandColour: translucentOrange(), bandLegendNoun: "repetitions"})
-		if f := ch.toFigure("time-"+l.Name, l.Name+" over time", s.Name, timeChartHeight); f != nil {
+		if f := ch.toFigure("time-"+l.Name, l.Name+" over time", s.Name); f != nil {
 			figures = append(figures, f)
 		}
 	}

@@ -51,5 +51,5 @@ func variantComparisonFigure(t *vary.Table, name, title, unit string) *Figure {
 	if !differ {
 		return nil
 	}
-	return ch.toFigure("varied-"+name, title, t.Scenario+"; mean of all runs", timeChartHeight)
+	return ch.toFigure("varied-"+name, title, t.Scenario+"; mean of all runs")
 }

@@ -1,6 +1,6 @@
 # Snapshot of the Kafka cluster at 10.0.0.1:9092 taken on 2026-11-21 at 12:30 UTC.
 # Some values cannot be read from a cluster. Check those marked as a guess, and replace
-# any fill-in placeholders. Then simulate the cluster with `kafkasim run`.
+# any placeholders. Then simulate the cluster with `kafkasim run`.
 # Could not read the controllers: CLUSTER_AUTHORIZATION_FAILED: no way.
 scenario: found
 description: The cluster at 10.0.0.1:9092.

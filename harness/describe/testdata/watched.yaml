@@ -1,6 +1,6 @@
 # Snapshot of the Kafka cluster at kafka.example:9092, id abc, taken on 2026-11-21 at 12:30 UTC.
 # Some values cannot be read from a cluster. Check those marked as a guess, and replace
-# any fill-in placeholders. Then simulate the cluster with `kafkasim run`.
+# any placeholders. Then simulate the cluster with `kafkasim run`.
 scenario: found
 description: The cluster at kafka.example:9092.
 duration: 24 h          # the period queried from Prometheus
