@@ -21,7 +21,7 @@ func TestCheckRejectsUnsupportedScenarios(t *testing.T) {
 		t.Errorf("a scenario that can be measured: %v", err)
 	}
 	for _, c := range []struct{ from, to, want string }{
-		{"producers:", "services: {api: {threads: 1, time: 1 ms, publishes: safe}}\nrequests: [{name: web, to: api, rate: 1/s}]\nproducers:", "service api publishes"},
+		{"producers:", "services: {api: {threads: 1, time: 1 ms, publishes: safe}}\nrequests: [{name: web, to: api, rate: 1/s}]\nproducers:", "service api can publish only with franz-go"},
 		{"producers:", "producers:\n  - {name: patient, topic: safe, arrivals: after_ack, record_size: 200 B}", "producer patient has arrivals: after_ack"},
 		{"kind: broker_crash", "kind: machine_loss", "page cache"},
 	} {
