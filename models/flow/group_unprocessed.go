@@ -38,19 +38,33 @@ func (g *consumerGroup) countRemainingBacklog() {
 	for _, i := range g.laggingMembers {
 		m := &g.members[i]
 		for _, ranges := range [][]recordRange{m.currentPollRecords, m.fetchBuffer.ranges[m.fetchBuffer.headIndex:], m.brokerBacklog.ranges[m.brokerBacklog.headIndex:]} {
-			for k := range ranges {
-				g.attributeRecordsToStreams(&ranges[k], m, anyTopic, countAsPending)
-			}
+			g.countPendingRanges(ranges, m)
 		}
 	}
 	for _, p := range g.blockedPartitions {
 		x := &g.partitions[p]
-		for k := range x.backlog {
-			g.attributeRecordsToStreams(&x.backlog[k], nil, anyTopic, countAsPending)
-		}
+		g.countPendingRanges(x.backlog, nil)
 		g.attributeRecordsToStreams(&recordRange{count: x.neverVisibleRecords, to: g.now, partition: p}, nil, anyTopic, countAsPending)
 		g.attributeRecordsToStreams(&recordRange{count: g.arrivedWhileBlocked(p, g.now), from: x.blockedSince, to: g.now, partition: p}, nil, anyTopic, countAsPending)
 	}
+}
+
+// countPendingRanges counts the ranges of a backlog as pending. A forwarding group calls it in most
+// steps, so the case of a single record stream has its own loop.
+func (g *consumerGroup) countPendingRanges(ranges []recordRange, m *consumer) {
+	if len(g.streams) != 1 {
+		for k := range ranges {
+			g.attributeRecordsToStreams(&ranges[k], m, anyTopic, countAsPending)
+		}
+		return
+	}
+	pending := g.unprocessedCountsByStream[0].pending
+	for k := range ranges {
+		if l := &ranges[k]; !l.redelivered && l.count > 0 {
+			pending += l.count
+		}
+	}
+	g.unprocessedCountsByStream[0].pending = pending
 }
 
 const anyTopic = -1

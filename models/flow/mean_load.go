@@ -86,8 +86,14 @@ func (l *meanBrokerLoad) bytesReadFromDisk(from, to sim.Time) (bytes float64) {
 // the result.
 func (l *meanBrokerLoad) pageCacheEvictionHorizon(since, now sim.Time) sim.Time {
 	precision := now.Sub(since) / lagAgeToStepRatio
+	isEvicted := func(at sim.Time) bool {
+		return l.bytesWritten(at, now)+l.bytesReadFromDisk(at, now) > float64(l.hardware.PageCache)
+	}
+	if !isEvicted(since.Add(precision)) { // Skip the search in the usual case, in which the horizon has hardly moved.
+		return since
+	}
 	for step := now.Sub(since) / 2; step > precision; step /= 2 {
-		if l.bytesWritten(since.Add(step), now)+l.bytesReadFromDisk(since.Add(step), now) > float64(l.hardware.PageCache) {
+		if isEvicted(since.Add(step)) {
 			since = since.Add(step)
 		}
 	}

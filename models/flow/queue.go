@@ -161,7 +161,12 @@ func (r recordRange) split(count float64) (first, rest recordRange) {
 // coversAllPartitions reports whether every range covers all partitions of the member rather than a single
 // partition.
 func coversAllPartitions(ranges []recordRange) bool {
-	return !slices.ContainsFunc(ranges, func(l recordRange) bool { return l.partition != allPartitions })
+	for i := range ranges { // Avoid slices.ContainsFunc, which copies every range.
+		if ranges[i].partition != allPartitions {
+			return false
+		}
+	}
+	return true
 }
 
 // setRanges replaces the contents of the queue.
@@ -245,7 +250,7 @@ func oldestTimestamp(ranges []recordRange, now sim.Time) sim.Time {
 // total weight of records.
 func addUniformDistribution(s *stats.Sketch, from, to time.Duration, records float64) {
 	points := 8.0
-	if near := from / 64; to-from < near && from-to < near { // Use a single value if the interval is narrower than the sketch's resolution.
+	if near := from / 64; from == to || to-from < near && from-to < near { // Use a single value if the interval is narrower than the sketch's resolution.
 		points = 1
 	}
 	for i := 0.0; i < points; i++ {

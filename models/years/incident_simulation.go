@@ -78,6 +78,7 @@ func (s *Study) measureImpact(ctx context.Context, x *incident) error {
 		return nil
 	}
 	s.extendRunForCatchUp(ctx, x)
+	s.extendRunToShareBaseline(x)
 	duration := x.simulationDuration()
 	c, values, err := s.simulateWithFaults(ctx, s.samplerFor(x), x.faults, duration, x.runIndex)
 	if err != nil {
@@ -86,13 +87,32 @@ func (s *Study) measureImpact(ctx context.Context, x *incident) error {
 	for i := range c.Outages {
 		c.Outages[i].To = min(c.Outages[i].To, sim.Time(duration))
 	}
-	_, baseline, err := s.simulateWithFaults(ctx, s.Sampler, nil, duration, x.runIndex)
+	baseline, err := s.faultFreeRun(ctx, duration, x.runIndex)
 	if err != nil {
 		return err
 	}
 	x.metricImpacts, x.outages = s.metrics.excessOverBaseline(values, baseline), c.Outages
 	x.leavesReplicaUnaffected, x.lossExposure = s.layout.leavesReplicaUnaffected(x), s.layout.lossExposureOf(x)
 	return nil
+}
+
+// faultFreeRun returns the metric values of a run without faults. Incidents of different classes
+// often have the same duration and run number, so the values are cached. Callers must not modify
+// them.
+func (s *Study) faultFreeRun(ctx context.Context, duration time.Duration, number int) (metricValues, error) {
+	key := struct {
+		duration time.Duration
+		number   int
+	}{duration, number}
+	cached, _ := s.faultFreeRuns.Load(key)
+	if values, ok := cached.(metricValues); ok {
+		return values, nil
+	}
+	_, values, err := s.simulateWithFaults(ctx, s.Sampler, nil, duration, number)
+	if err == nil {
+		s.faultFreeRuns.Store(key, values)
+	}
+	return values, err
 }
 
 // extendRunForCatchUp makes the simulation of an incident long enough for its brokers to recover
@@ -108,6 +128,18 @@ func (s *Study) extendRunForCatchUp(ctx context.Context, x *incident) {
 	if duration := x.simulationDuration(); inSyncAt(duration) > sim.Time(duration) {
 		x.extraRunTime = min(inSyncAt(duration+maxCatchUpTime).Sub(0)-duration, maxCatchUpTime-incidentCooldownTime) + incidentCooldownTime
 	}
+}
+
+// extendRunToShareBaseline extends the simulation of an incident if fault-free runs are expensive.
+// The n-th incident of every class starts in the n-th part of the load period. Extending each to
+// the end of its part gives most of them the same duration, so that they share one fault-free run.
+func (s *Study) extendRunToShareBaseline(x *incident) {
+	if !s.lagsWithoutFaults {
+		return
+	}
+	part := max(time.Hour, (s.layout.loadCyclePeriod / time.Duration(s.SamplesPerIncidentClass)).Round(time.Hour))
+	sinceFirstPart := x.simulationDuration() - (incidentWarmupTime + incidentCooldownTime).Round(time.Hour)
+	x.extraRunTime += (part - sinceFirstPart%part) % part
 }
 
 // progressCounter returns a function that reports one more finished incident. The function is safe

@@ -4,6 +4,7 @@ import (
 	"context"
 	"math"
 	"strings"
+	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -59,6 +60,9 @@ func (s *Study) simulateBaseline(ctx context.Context) error {
 	c, _, err := s.simulateWithFaults(ctx, s.Sampler, nil, s.layout.loadCyclePeriod, 0)
 	if err != nil {
 		return err
+	}
+	for i := range c.Counts.Groups { // A summary weights the lag by nanoseconds, and omits lag-free periods.
+		s.lagsWithoutFaults = s.lagsWithoutFaults || time.Duration(c.Counts.Groups[i].LagTime.Count()) > s.layout.loadCyclePeriod/2
 	}
 	observed := c.Counts.MetricObservations()
 	for i := range observed {

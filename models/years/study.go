@@ -3,6 +3,7 @@ package years
 import (
 	"context"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/impact"
@@ -40,6 +41,8 @@ type Study struct {
 	layout                  clusterLayout
 	metrics                 metricTable
 	produceLatency          *stats.Sketch // produce latency without faults, in nanoseconds; nil if not sampled
+	faultFreeRuns           *sync.Map     // cache of faultFreeRun
+	lagsWithoutFaults       bool          // a group lags most of the time, so the flow model cannot skip fault-free periods
 	incidentClasses         []incidentClass
 	singleFailureClassCount int // number of leading entries of incidentClasses that are single failures
 	replicaSetCount         int // number of distinct replica sets
@@ -66,13 +69,13 @@ type incident struct {
 	faults                   []scenario.Fault
 	runIndex                 int           // run number, which selects the partition placement
 	usesHighPrecisionSampler bool          // whether Options.HighPrecisionSampler simulates this incident
-	extraRunTime             time.Duration // extra simulated time for brokers that take long to catch up
+	extraRunTime             time.Duration // extra simulated time, for brokers to catch up or to share a fault-free run
 	incidentImpact
 }
 
 // New simulates the random faults of a scenario and returns the resulting Study.
 func New(ctx context.Context, spec *scenario.Spec, options Options) (*Study, error) {
-	s := &Study{Options: options, layout: clusterLayout{spec: spec, loadCyclePeriod: loadPeriod(spec), partitionShareCache: new(workload.PartitionFractionCache)}}
+	s := &Study{Options: options, faultFreeRuns: new(sync.Map), layout: clusterLayout{spec: spec, loadCyclePeriod: loadPeriod(spec), partitionShareCache: new(workload.PartitionFractionCache)}}
 	s.layout.computePeakRates()
 	for i := range spec.Faults {
 		s.layout.possibleTargetsByFault = append(s.layout.possibleTargetsByFault, spec.IndependentFailureTargets(&spec.Faults[i]))
