@@ -141,15 +141,15 @@ func checkExplanation(t *testing.T, seed uint64, eventLog *eventlog.Log, rep res
 		fail("a record that was acknowledged has no acknowledgement")
 	case x.FailureMode == "unclean election" && unclean == 0:
 		fail("it tells of an unclean election, and there was none")
-	case (x.FailureMode == "crash tail" || x.FailureMode == "zombie leader") && !mentions("is elected") && !mentions("is made the leader"):
+	case (x.FailureMode == "crash tail" || x.FailureMode == "zombie leader") && !mentions("is elected"):
 		fail("nobody is elected")
-	case (x.FailureMode == "machine loss") && !mentions("this one among them") && !mentions("this record"):
+	case (x.FailureMode == "machine loss") && !mentions("including this one") && !mentions("this record"):
 		fail("no log loses the record")
 	case x.FailureMode == "silent leader" && !mentions("is paused"):
 		fail("no broker is paused")
-	case x.FailureMode == "network" && !mentions("the network is cut") && !mentions("packets"):
+	case x.FailureMode == "network" && !mentions("network partition between") && !mentions("packets"):
 		fail("nothing is cut")
-	case x.FailureMode == "dead leader" && !mentions("is killed") && !mentions("is lost") && !mentions("has stopped"):
+	case x.FailureMode == "dead leader" && !mentions("is killed") && !mentions("goes down with its host") && !mentions("has stopped"):
 		fail("no broker is dead")
 	case x.Metric == explain.MetricDuplicatedConsumed && !mentions("processed again"):
 		fail("nothing is processed again")
