@@ -6,16 +6,16 @@ scenarios:
 - scenario: async-buffer-overflow
   source: scenarios/durability/async-buffer-overflow.yaml
   guarantees:
-  - "playback → events: at least 2 replicas when a record is acknowledged, so that 1 broker may be lost for good"
-  - "playback → events: 1 rack may be lost for good, and every acknowledged record is still there"
-  - "playback → events: writes go on while 1 broker is down"
-  - "playback → events: a rack may take the majority of controllers with it: nobody is elected then, and writes stop"
-  - "playback → events: no machine's memory has the only copy of an acknowledged record"
-  - "topic events: while one replica has not crashed, nobody is elected who lacks committed records"
-  - "producer playback: no retry writes a record twice"
-  - "producer playback: records keep their order in a partition, whatever is sent again"
-  - "group viewing-history: when a member dies what it has done since the last commit, up to 5 s, is done again, and nothing is skipped"
-  - "group viewing-history: a partition without a committed offset is read from its beginning"
+  - "playback → events: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker"
+  - "playback → events: acknowledged records survive the permanent loss of 1 rack"
+  - "playback → events: writes continue while 1 broker is down"
+  - "playback → events: losing a rack may break the controller quorum, which stops leader elections and writes"
+  - "playback → events: acknowledged records survive a power failure on one machine"
+  - "topic events: the elected leader has all committed records, unless every replica has crashed"
+  - "producer playback: retries never duplicate a record"
+  - "producer playback: retries never reorder the records of a partition"
+  - "group viewing-history: if a consumer crashes, its work since the last commit (up to 5 s) is repeated, and no record is skipped"
+  - "group viewing-history: a partition without a committed offset is read from the beginning"
   - "topic events: records are retained for 7 days"
   figures:
     records.generated: "48,103"
@@ -30,33 +30,39 @@ scenarios:
     lag.drain: "1.171 s"
     consumers.time: "240.3 member-s"
   text: |
-    # Question: What does a publish buffer or a partitioner buy?
+    # Question: Does a publish buffer or another partitioner help?
     #
-    # A cluster becomes slow, an asynchronous buffer absorbs it, and then it overflows.
+    # A cluster slows down. The producers' asynchronous buffers absorb the excess at first, and then
+    # overflow.
     #
-    # What happens: between 15 s and 60 s the links between the brokers take 150 ms each way.
-    # acks=all waits for the followers' fetches, of which each follower has one under way, 0.3 s
-    # long: what is appended meanwhile waits for the next one, so a request takes two, 0.6 s.
-    # And a broker works on one request of a connection at a time, however many are in flight
-    # (kafka.md A.2, D). So each instance gets, of each of 3 leaders, one request in 0.6 s with
-    # one batch for each of its 2 partitions: 6 x 15 records of 1 KiB (batch.size is 16 KiB) in
-    # 0.6 s = 150 records/s. It is offered 300/s.
+    # What happens: from 15 s to 60 s, the links between brokers have a delay of 150 ms each way.
+    # acks=all waits for the followers' fetches. Each follower has one fetch in flight, which takes
+    # 0.3 s, and records appended meanwhile wait for the next one. A produce request therefore takes
+    # 0.6 s. A broker handles one request per connection at a time, however many are in flight
+    # (docs/kafka.md A.2, D). Each instance completes one request per 0.6 s with each of 3 leaders,
+    # with one batch for each of the leader's 2 partitions. A 16 KiB batch holds 15 records of 1 KiB,
+    # so the throughput is 6 x 15 / 0.6 s = 150 records/s. The application sends 300/s.
     #
-    # max.block.ms=0 makes the buffer asynchronous: the application never waits. What has no
-    # room is dropped at once (a counter, and no exception in the request's way: so did
-    # Netflix's publishers, kafka.md F). 4 MiB are 256 batches of 15 records; the excess of
-    # 150/s fills them in 26 s. For the other 19 s that excess is lost. More memory buys time, a
-    # batch.size at a time, and not throughput.
+    # With max.block.ms=0, the application never blocks. Records that do not fit are dropped and
+    # counted, without failing the caller's request, as Netflix's publishers did (docs/kafka.md F).
+    # 4 MiB hold 256 batches of 15 records, and the excess of 150/s fills them in 26 s. For the
+    # remaining 19 s, the excess is lost. More memory postpones the overflow, but does not raise the
+    # throughput.
     #
-    # Look at: records.lost.buffer; produce.latency, which grows to buffer / throughput =
-    # 3,840 / 150/s = 26 s before anything is lost: who watches it is warned.
+    # Look at records.lost.buffer and produce.latency. Latency is an early warning: it grows to buffer /
+    # throughput = 3,840 / 150/s = 26 s before anything is lost.
     #
-    # Try: --set producers.playback.config.buffer.memory=33554432   (Java's default: no loss)
-    #      --set producers.playback.config.batch.size=65536   (more in each request: no loss)
-    #      --set producers.playback.config.acks=1    (waits for no follower; readers still do)
-    #      --set producers.playback.config.max.block.ms=60000   (the application waits instead)
+    # Try:
+    #   --set producers.playback.config.buffer.memory=33554432
+    #       With the Java default, nothing is lost.
+    #   --set producers.playback.config.batch.size=65536
+    #       Each request carries more records, and nothing is lost.
+    #   --set producers.playback.config.acks=1
+    #       Producers no longer wait for followers, but consumers still do.
+    #   --set producers.playback.config.max.block.ms=60000
+    #       The application blocks instead of dropping records.
     scenario: async-buffer-overflow
-    description: A slow cluster fills the asynchronous buffers of its publishers; what does not fit is dropped.
+    description: A slow cluster fills the producers' asynchronous buffers, and records that do not fit are dropped.
     duration: 80 s
     drain: 60 s
     warmup: 5 s
@@ -101,39 +107,39 @@ scenarios:
       - {at: 15 s, kind: network_delay, between: [[broker 2], [broker 3]], delay: 150 ms, duration: 45 s}
 
     objectives:
-      # Fails: what has no room in a buffer is dropped.
+      # Fails: records that do not fit into the buffer are dropped.
       - records.lost.buffer == 0
 
     expect:
-      # 2 x (150/s x 45 s - 3,840) = 5,820. Requests are a little slower than their fetches,
-      # and some batches leave with less than 15 records: 5/s less of throughput are 450 more.
-      # 140/s and 4 standard deviations of what is offered in 45 s (650) are 7,400.
+      # 2 x (150/s x 45 s - 3,840) = 5,820. Requests are slightly slower than the fetches, and some
+      # batches have fewer than 15 records. Each 5/s of lost throughput adds 450. With 140/s, and 4
+      # standard deviations of the arrivals in 45 s (650), the loss is 7,400.
       - min(records.lost.buffer) > 4800
       - max(records.lost.buffer) < 8200
-      # What has been taken is delivered, once and late: after buffer / throughput, 26 s, and
-      # so within delivery.timeout.ms.
+      # Buffered records are delivered exactly once, after buffer / throughput = 26 s, which is within
+      # delivery.timeout.ms.
       - records.lost.acked == 0
       - records.lost.expired == 0
       - records.duplicated.produced == 0
       - max(produce.latency) > 20 s
       - max(produce.latency) < 32 s
-      # Slow is not gone: followers' fetches come every 0.3 s, heartbeats as ever.
+      # The brokers are slow but not down: followers fetch every 0.3 s, and heartbeats are unaffected.
       - fencings == 0
       - isr.shrinks == 0
 
 - scenario: commit-before-processing
   source: scenarios/durability/commit-before-processing.yaml
   guarantees:
-  - "playback → events: at least 2 replicas when a record is acknowledged, so that 1 broker may be lost for good"
-  - "playback → events: 1 rack may be lost for good, and every acknowledged record is still there"
-  - "playback → events: writes go on while 1 broker is down"
-  - "playback → events: a rack may take the majority of controllers with it: nobody is elected then, and writes stop"
-  - "playback → events: no machine's memory has the only copy of an acknowledged record"
-  - "topic events: while one replica has not crashed, nobody is elected who lacks committed records"
-  - "producer playback: no retry writes a record twice"
-  - "producer playback: records keep their order in a partition, whatever is sent again"
-  - "group recommendations: when a member dies the records that it has taken and not processed are skipped"
-  - "group recommendations: a partition without a committed offset is read from its beginning"
+  - "playback → events: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker"
+  - "playback → events: acknowledged records survive the permanent loss of 1 rack"
+  - "playback → events: writes continue while 1 broker is down"
+  - "playback → events: losing a rack may break the controller quorum, which stops leader elections and writes"
+  - "playback → events: acknowledged records survive a power failure on one machine"
+  - "topic events: the elected leader has all committed records, unless every replica has crashed"
+  - "producer playback: retries never duplicate a record"
+  - "producer playback: retries never reorder the records of a partition"
+  - "group recommendations: if a consumer crashes, the records that it has fetched but not processed are skipped"
+  - "group recommendations: a partition without a committed offset is read from the beginning"
   - "topic events: records are retained for 7 days"
   figures:
     records.generated: "18,001"
@@ -148,32 +154,37 @@ scenarios:
     lag.drain: "12.98 s"
     consumers.time: "106.8 member-s"
   text: |
-    # Question: What is lost though no broker fails?
+    # Question: How are records lost without a broker failure?
     #
-    # A consumer commits first and processes afterwards, and dies in between.
+    # A consumer commits its offsets before it processes the records, and crashes in between.
     #
-    # What happens: a committed offset is where the next owner begins, whether the records before
-    # it were processed or not (kafka.md C.3). Here the position is committed when poll() hands
-    # the records out: so does an application that gives its records to a pool of threads and
-    # polls again, with automatic commits. Member 1 dies with the rest of a poll in hand. Its heir
-    # begins behind them, and nobody ever notices.
+    # What happens: the next owner of a partition starts at the committed offset, whether or not the
+    # earlier records were processed (docs/kafka.md C.3). Here, offsets are committed when poll()
+    # returns. The same happens in an application that uses auto-commit, hands its records to a thread
+    # pool and polls again. Consumer 1 crashes partway through a poll. The new owner starts after those
+    # records, and they are silently skipped.
     #
-    # How many: a fetch waits for 500 ms (fetch.min.bytes is more than comes in that time), so a
-    # poll has 0.5 s x 133/s = 67 records, 0.27 s of work. The crash meets the work in half of
-    # the cases, anywhere in it: between 0 and 67 records, 18 on average. With a commit after
-    # the work they are processed twice instead, and not only they: at-most-once or
-    # at-least-once, and Kafka's offsets know no third way.
+    # How many: each fetch waits 500 ms, because fetch.min.bytes is not reached in that time. A poll
+    # therefore has 0.5 s x 133/s = 67 records, or 0.27 s of work. Half of the crashes interrupt a
+    # poll, and skip between 0 and 67 records. The mean over all crashes is 18. Committing after
+    # processing would duplicate these records and more. Offsets alone give either at-most-once or
+    # at-least-once delivery.
     #
-    # Look at: records.lost.skipped, and duplicated.consumed (0 or next to it); durability.acked
-    # is 100 %: Kafka has them all.
+    # Look at records.lost.skipped, and records.duplicated.consumed, which is at or near 0.
+    # durability.acked is 100 %, because Kafka still has every record.
     #
-    # Try: --set consumers.recommendations.commit=after_each_poll    (a poll twice instead)
-    #      --set consumers.recommendations.commit=after_processing   (up to 5 s twice)
-    #      --set consumers.recommendations.config.fetch.min.bytes=1   (small polls: little in hand)
-    #      --set faults.0.duration="15 s"   (it comes back: a commit in the middle of a rebalance
-    #                                        is refused, so that some are processed twice too)
+    # Try:
+    #   --set consumers.recommendations.commit=after_each_poll
+    #       One poll is processed twice instead.
+    #   --set consumers.recommendations.commit=after_processing
+    #       Up to 5 s of records are processed twice.
+    #   --set consumers.recommendations.config.fetch.min.bytes=1
+    #       Polls are small, so few records are skipped.
+    #   --set faults.0.duration="15 s"
+    #       The consumer returns. Commits during the rebalance are rejected, so some records are also
+    #       duplicated.
     scenario: commit-before-processing
-    description: A consumer that commits before it processes dies; what it had in hand is skipped for good.
+    description: A consumer that commits before processing crashes, and the rest of its poll is skipped permanently.
     duration: 45 s
     drain: 30 s
     warmup: 5 s
@@ -215,36 +226,35 @@ scenarios:
       - {at: 15 s, kind: consumer_crash, target: member 1 of recommendations}
 
     objectives:
-      # Fails: what a dead member had committed and not processed is skipped.
+      # Fails: records that the crashed consumer had committed but not processed are skipped.
       - records.lost.skipped == 0
 
     expect:
-      # Kafka has everything.
+      # Kafka still has every record.
       - records.lost.acked == 0
       - records.in_flight_at_end == 0
-      # Half of the crashes meet a poll with work in hand ...
+      # Half of the crashes interrupt a poll.
       - P(records.lost.skipped > 0) > 0.2
-      # ... of 67 records, or 4 standard deviations more; twice that if one has waited for the
-      # other.
+      # A poll has 67 records, plus 4 standard deviations, or twice that if two fetches were combined.
       - max(records.lost.skipped) < 200
       - max(records.lost.skipped) > 20
-      # A crash within the few milliseconds in which the commit is on its way makes duplicates of
-      # what was done by then: a record or two of 4 ms.
+      # A crash during the few milliseconds of a commit duplicates the one or two records (4 ms each)
+      # that were processed by then.
       - max(records.duplicated.consumed) < 5
 
 - scenario: copied-at-least-once
   source: scenarios/durability/copied-at-least-once.yaml
   guarantees:
-  - "shop → orders: at least 2 replicas when a record is acknowledged, so that 1 broker may be lost for good"
-  - "shop → orders: 1 rack may be lost for good, and every acknowledged record is still there"
-  - "shop → orders: writes go on while 1 broker is down"
-  - "shop → orders: a rack may take the majority of controllers with it: nobody is elected then, and writes stop"
-  - "shop → orders: no machine's memory has the only copy of an acknowledged record"
-  - "topic orders, topic invoices: while one replica has not crashed, nobody is elected who lacks committed records"
-  - "producer shop: no retry writes a record twice"
-  - "producer shop: records keep their order in a partition, whatever is sent again"
-  - "group billing, group mailer: when a member dies what it has done since the last commit, up to 5 s, is done again, and nothing is skipped"
-  - "group billing, group mailer: a partition without a committed offset is read from its beginning"
+  - "shop → orders: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker"
+  - "shop → orders: acknowledged records survive the permanent loss of 1 rack"
+  - "shop → orders: writes continue while 1 broker is down"
+  - "shop → orders: losing a rack may break the controller quorum, which stops leader elections and writes"
+  - "shop → orders: acknowledged records survive a power failure on one machine"
+  - "topic orders, topic invoices: the elected leader has all committed records, unless every replica has crashed"
+  - "producer shop: retries never duplicate a record"
+  - "producer shop: retries never reorder the records of a partition"
+  - "group billing, group mailer: if a consumer crashes, its work since the last commit (up to 5 s) is repeated, and no record is skipped"
+  - "group billing, group mailer: a partition without a committed offset is read from the beginning"
   - "topic orders, topic invoices: records are retained for 7 days"
   figures:
     records.generated: "6,766"
@@ -261,20 +271,25 @@ scenarios:
   text: |
     # Question: How far do consumers lag, and what is processed twice?
     #
-    # Orders become invoices, and a member that dies makes some of them twice.
+    # Consumers turn orders into invoices. When one crashes, some invoices are written twice.
     #
-    # What happens: each member reads orders, writes invoices, and commits every 5 s how far it has read.
-    # Member 1 dies. Its heir begins behind the last commit: the orders since then become invoices
-    # again, 50/s for up to 5 s, and nobody who reads invoices can tell them from the first ones.
+    # What happens: each consumer reads orders, writes invoices and commits its offsets every 5 s.
+    # Consumer 1 crashes, and the new owner starts at its last commit. Up to 5 s of orders at 50/s are
+    # invoiced again, and downstream consumers cannot tell the duplicates from the originals.
     #
-    # Look at: duplicated.consumed of billing. copied-exactly-once is the same in transactions:
-    # `kafkasim compare copied-at-least-once copied-exactly-once`.
+    # Look at records.duplicated.consumed of billing. copied-exactly-once is the same scenario with
+    # transactions.
     #
-    # Try: --set consumers.billing.delivery=exactly_once    (none twice, and readers wait for commits)
-    #      --set consumers.billing.delivery=at_most_once    (none twice, and some orders never)
-    #      --set consumers.billing.commit=after_each_poll   (hardly any twice)
+    # Try:
+    #   kafkasim compare copied-at-least-once copied-exactly-once
+    #   --set consumers.billing.delivery=exactly_once
+    #       There are no duplicates, but downstream consumers wait for commits.
+    #   --set consumers.billing.delivery=at_most_once
+    #       There are no duplicates, but some orders are never invoiced.
+    #   --set consumers.billing.commit=after_each_poll
+    #       There are very few duplicates.
     scenario: copied-at-least-once
-    description: Orders become invoices, and a member that dies makes some of them twice.
+    description: Consumers turn orders into invoices, and a consumer crash duplicates some of them.
     duration: 45 s
     drain: 60 s
     warmup: 5 s
@@ -299,31 +314,31 @@ scenarios:
       - {at: 32 s, kind: broker_crash, target: leader of invoices-0, duration: 10 s}
 
     objectives:
-      # Fails: what was processed since the last commit is processed again.
+      # Fails: records since the last commit are processed again.
       - "records.duplicated.consumed{group=billing} == 0"
 
     expect:
       - records.in_flight_at_end == 0
       - records.lost.skipped == 0
       - records.lost.acked == 0
-      # A third of the orders for the 5 s of auto.commit.interval.ms, and a quarter more as they come at random.
+      # A third of the orders during auto.commit.interval.ms (5 s), plus 25 % for random arrivals.
       - "max(records.duplicated.consumed{group=billing}) > 50"
       - "max(records.duplicated.consumed{group=billing}) < 350"
 
 - scenario: copied-exactly-once
   source: scenarios/durability/copied-exactly-once.yaml
   guarantees:
-  - "shop → orders: at least 2 replicas when a record is acknowledged, so that 1 broker may be lost for good"
-  - "shop → orders: 1 rack may be lost for good, and every acknowledged record is still there"
-  - "shop → orders: writes go on while 1 broker is down"
-  - "shop → orders: a rack may take the majority of controllers with it: nobody is elected then, and writes stop"
-  - "shop → orders: no machine's memory has the only copy of an acknowledged record"
-  - "topic orders, topic invoices: while one replica has not crashed, nobody is elected who lacks committed records"
-  - "producer shop: no retry writes a record twice"
-  - "producer shop: records keep their order in a partition, whatever is sent again"
-  - "group mailer: when a member dies what it has done since the last commit, up to 5 s, is done again, and nothing is skipped"
-  - "group billing: when a member dies nobody sees what it had written since its last commit, and that is done again: nothing is skipped or there twice"
-  - "group billing, group mailer: a partition without a committed offset is read from its beginning"
+  - "shop → orders: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker"
+  - "shop → orders: acknowledged records survive the permanent loss of 1 rack"
+  - "shop → orders: writes continue while 1 broker is down"
+  - "shop → orders: losing a rack may break the controller quorum, which stops leader elections and writes"
+  - "shop → orders: acknowledged records survive a power failure on one machine"
+  - "topic orders, topic invoices: the elected leader has all committed records, unless every replica has crashed"
+  - "producer shop: retries never duplicate a record"
+  - "producer shop: retries never reorder the records of a partition"
+  - "group mailer: if a consumer crashes, its work since the last commit (up to 5 s) is repeated, and no record is skipped"
+  - "group billing: if a consumer crashes, its uncommitted output is discarded and the work is repeated, so no record is skipped or duplicated"
+  - "group billing, group mailer: a partition without a committed offset is read from the beginning"
   - "topic orders, topic invoices: records are retained for 7 days"
   figures:
     records.generated: "6,766"
@@ -339,27 +354,33 @@ scenarios:
   text: |
     # Question: How far do consumers lag, and what is processed twice?
     #
-    # Orders become invoices, in transactions: a member that dies, and a broker, double none.
+    # Consumers turn orders into invoices in transactions. Neither a consumer crash nor a broker crash
+    # duplicates any.
     #
-    # What happens: each member reads orders, writes invoices, and commits both at once every
-    # 100 ms: its invoices, and how far it has read (KafkaProducer.sendOffsetsToTransaction). Whoever
-    # reads invoices with isolation.level=read_committed sees them when that is done. Member 1 dies
-    # in the middle of a transaction. Its heir begins behind the last commit and writes these invoices
-    # again; the first ones are never seen.
+    # What happens: every 100 ms, each consumer commits its invoices and its offsets in one transaction
+    # (KafkaProducer.sendOffsetsToTransaction). Consumers with isolation.level=read_committed see the
+    # invoices only after that commit. Consumer 1 crashes during a transaction. The new owner starts at
+    # the last commit and writes those invoices again, and the originals never become visible.
     #
-    # What it costs: an invoice waits for the commit, half of 100 ms on average and some round trips.
-    # And what the dead member left open holds back all who read these partitions, also from what
-    # others write there, until transaction.timeout.ms is over: 10 s here, as in Kafka Streams, where a
-    # producer's default is a minute. A coordinator looks for such transactions every 10 s.
+    # The cost: each invoice waits for its commit, on average 50 ms plus a few round trips. The crashed
+    # consumer's open transaction also blocks all consumers of its partitions, even from other
+    # producers' records, until transaction.timeout.ms expires. That is 10 s here, as in Kafka Streams,
+    # and one minute by default for a plain producer. The coordinator checks for expired transactions
+    # every 10 s.
     #
-    # Look at: duplicated.consumed, which is 0 for billing; lag.time of mailer. copied-at-least-once is
-    # the same without transactions: `kafkasim compare copied-at-least-once copied-exactly-once`.
+    # Look at records.duplicated.consumed, which is 0 for billing, and lag.time of mailer.
+    # copied-at-least-once is the same scenario without transactions.
     #
-    # Try: --set producers.billing.transactions.every="1 s"     (fewer commits, later invoices)
-    #      --set producers.billing.config.transaction.timeout.ms=60000   (the default: readers wait for a minute)
-    #      --set consumers.billing.delivery=at_most_once        (nothing twice, and some orders never)
+    # Try:
+    #   kafkasim compare copied-at-least-once copied-exactly-once
+    #   --set producers.billing.transactions.every="1 s"
+    #       There are fewer commits, and invoices arrive later.
+    #   --set producers.billing.config.transaction.timeout.ms=60000
+    #       With the default, downstream consumers wait for a minute.
+    #   --set consumers.billing.delivery=at_most_once
+    #       There are no duplicates, but some orders are never invoiced.
     scenario: copied-exactly-once
-    description: Orders become invoices in transactions; a member that dies doubles none, and readers wait for what it left open.
+    description: With transactions, a consumer crash duplicates no invoices, but its open transaction blocks downstream consumers.
     duration: 45 s
     drain: 60 s
     warmup: 5 s
@@ -391,28 +412,29 @@ scenarios:
       - records.in_flight_at_end == 0
       - records.lost.skipped == 0
       - records.lost.acked == 0
-      # Readers of invoices wait for transaction.timeout.ms, and for the next look of the coordinator, 10 s at most.
+      # Consumers of invoices wait for transaction.timeout.ms, plus up to 10 s for the coordinator's
+      # next check.
       - max(lag.time{group=mailer}) > 10 s
       - max(lag.time{group=mailer}) < 25 s
 
 - scenario: crashes-at-random
   source: scenarios/durability/crashes-at-random.yaml
   guarantees:
-  - "views → views: a record may have 1 replica when it is acknowledged, and is lost with that broker"
-  - "orders → orders: at least 2 replicas when a record is acknowledged, so that 1 broker may be lost for good"
-  - "views → views: a rack that is lost may take acknowledged records with it"
-  - "orders → orders: 1 rack may be lost for good, and every acknowledged record is still there"
-  - "orders → orders: writes go on while 1 broker is down"
-  - "views → views: writes go on while 2 brokers are down"
-  - "orders → orders: writes go on while 1 rack is down"
-  - "views → views: writes go on while 1 rack is down"
-  - "views → views: a machine that loses its power may take acknowledged records: its memory may have the only copy"
-  - "orders → orders: no machine's memory has the only copy of an acknowledged record"
-  - "topic orders, topic views: while one replica has not crashed, nobody is elected who lacks committed records"
-  - "producer views: a record that is sent again may be duplicated"
-  - "producer orders: no retry writes a record twice"
-  - "producer views: a record that is sent again may come behind later ones"
-  - "producer orders: records keep their order in a partition, whatever is sent again"
+  - "views → views: an acknowledged record may have only 1 replica, and is lost if that broker fails"
+  - "orders → orders: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker"
+  - "views → views: losing a rack may lose acknowledged records"
+  - "orders → orders: acknowledged records survive the permanent loss of 1 rack"
+  - "orders → orders: writes continue while 1 broker is down"
+  - "views → views: writes continue while 2 brokers are down"
+  - "orders → orders: writes continue while 1 rack is down"
+  - "views → views: writes continue while 1 rack is down"
+  - "views → views: a power failure may lose acknowledged records whose only replica is not yet flushed to disk"
+  - "orders → orders: acknowledged records survive a power failure on one machine"
+  - "topic orders, topic views: the elected leader has all committed records, unless every replica has crashed"
+  - "producer views: a retry may duplicate a record"
+  - "producer orders: retries never duplicate a record"
+  - "producer views: a retry may reorder records"
+  - "producer orders: retries never reorder the records of a partition"
   - "topic orders, topic views: records are retained for 7 days"
   figures:
     records.generated: "23,970"
@@ -424,30 +446,35 @@ scenarios:
     produce.latency p99: "14.7 s"
     consumers.time: "0 member-s"
   text: |
-    # Question: What is lost when a broker dies or stops responding?
+    # Question: What is lost when a broker crashes or stops responding?
     #
-    # Brokers crash when they like: each run has other times, and what meets by chance.
+    # Brokers crash at random times, so each run has different failures and overlaps.
     #
-    # What happens: each of three brokers crashes every 5 minutes on average and is back after half
-    # a minute, so that 10 minutes have five or six crashes. A real broker takes months for one.
-    # Here they are so frequent that 20 short runs show what a cluster meets in years: a broker that
-    # dies alone, two that are away together, one that dies while another still copies.
+    # What happens: each of three brokers crashes every 5 minutes on average and returns after 30 s,
+    # which gives five or six crashes in 10 minutes. A real broker runs for months between crashes. The
+    # high rate lets 20 short runs cover what a cluster sees in years: single crashes, two brokers down
+    # together, and a crash while another broker is catching up.
     #
-    #   acks=all   loses nothing: what is acknowledged is on two brokers at least, and a process
-    #              that dies leaves its page cache behind. While two are away writes wait
-    #   acks=1     loses what a leader had acknowledged and no follower had fetched
+    # - acks=all loses nothing. Acknowledged records are on at least two brokers, and the page cache
+    #   survives a process crash. Writes stall while two brokers are down.
+    # - acks=1 loses records that a leader had acknowledged but no follower had fetched.
     #
-    # Where all in the ISR have died, the last one to lead does so again when they are back. Kafka
-    # counts that as an unclean election; nothing is lost by it, as its log is whole.
+    # If the whole ISR has crashed, the last leader is elected again when the brokers return. Kafka
+    # counts this as an unclean election, but nothing is lost, because its log is complete.
     #
-    # Look at: produce.stall, whose worst run is far from its mean; records.lost.acked of both
-    # producers; under_min_isr.time, which is there only while two brokers are away.
+    # Look at:
+    # - produce.stall, whose worst run is far above its mean.
+    # - records.lost.acked of both producers.
+    # - under_min_isr.time, which grows only while two brokers are down.
     #
-    # Try: --set faults.0.kind=machine_loss           (the page cache is gone too)
-    #      --set faults.0.mtbf="2 min"                (brokers are away together more often)
-    #      --set topics.orders.config.min.insync.replicas=1
+    # Try:
+    #   --set faults.0.kind=machine_loss
+    #       The page cache is lost too.
+    #   --set faults.0.mtbf="2 min"
+    #       Outages overlap more often.
+    #   --set topics.orders.config.min.insync.replicas=1
     scenario: crashes-at-random
-    description: Each of three brokers crashes every 5 minutes on average; acks=all loses nothing in any run, and waits while two are down.
+    description: Each of three brokers crashes every 5 minutes on average. acks=all loses nothing, but stalls while two are down.
     duration: 10 min
     drain: 2 min
     replications: 20
@@ -472,58 +499,59 @@ scenarios:
       - {process: exponential, mtbf: 5 min, each: broker, kind: broker_crash, duration: 30 s}
 
     objectives:
-      - P(records.lost.acked{producer=orders} > 0) < 20 %   # what 20 runs can show
-      # Holds while one broker is away; fails where two are, for as long as both are.
+      - P(records.lost.acked{producer=orders} > 0) < 20 %   # the best that 20 runs can show
+      # Passes if one broker is down at a time. Fails if two are, because writes stall for the whole
+      # overlap.
       - max(produce.stall{topic=orders}) < 15 s
 
     expect:
       - P(records.lost.acked{producer=orders} > 0) < 20 %
-      # Half a minute is longer than a session: each crash is one fencing. Three brokers crash
-      # 3 × 10 / (5 + 0.5) = 5.5 times in a run on average.
+      # 30 s is longer than the broker session, so each crash causes one fencing. Three brokers crash 3
+      # × 10 / (5 + 0.5) = 5.5 times per run on average.
       - mean(fencings) > 3
       - mean(fencings) < 9
 
 - scenario: disks-copied-slowly
   source: scenarios/durability/disks-copied-slowly.yaml
   guarantees:
-  - "archive → archive: at least 2 replicas when a record is acknowledged, so that 1 broker may be lost for good"
-  - "archive → archive: 1 rack may be lost for good, and every acknowledged record is still there"
-  - "archive → archive: writes go on while 1 broker is down"
-  - "archive → archive: writes go on while 1 rack is down"
-  - "archive → archive: no machine's memory has the only copy of an acknowledged record"
-  - "topic archive: while one replica has not crashed, nobody is elected who lacks committed records"
-  - "producer archive: no retry writes a record twice"
-  - "producer archive: records keep their order in a partition, whatever is sent again"
+  - "archive → archive: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker"
+  - "archive → archive: acknowledged records survive the permanent loss of 1 rack"
+  - "archive → archive: writes continue while 1 broker is down"
+  - "archive → archive: writes continue while 1 rack is down"
+  - "archive → archive: acknowledged records survive a power failure on one machine"
+  - "topic archive: the elected leader has all committed records, unless every replica has crashed"
+  - "producer archive: retries never duplicate a record"
+  - "producer archive: retries never reorder the records of a partition"
   - "topic archive: records are retained for 7 days"
   figures:
     records.generated: "630,720,000,000"
     records.lost.acked: "285.7"
-    records.lost.buffer: "745.6"
-    records.lost.expired: "0.1813"
+    records.lost.buffer: "745.7"
+    records.lost.expired: "0.1786"
     durability.acked: "99.999999955 %"
     durability.end_to_end: "99.99999984 %"
     produce.availability: "99.9999919 %"
     produce.stall: "4.924 s"
     consumers.time: "0 member-s"
   text: |
-    # Question: How many nines does a year have?
+    # Question: How durable is a cluster over a year?
     #
-    # Hard disks that hold a week of an archive: one in ten dies each year, a new one is there after
-    # hours, and then copies for a day or two.
+    # Hard disks hold a week of archived records. One disk in ten fails each year. A replacement arrives
+    # within hours, and then re-replicates for a day or two.
     #
-    # What happens
-    #   * The longer a copy is away, the likelier the other two die meanwhile. That is still one chance
-    #     in some millions a year.
-    #   * Nobody reads the archive: a partition that is lost is lost with all of its week.
+    # What happens:
+    # - The longer a replica is missing, the more likely it is that the other two fail meanwhile. The
+    #   probability is still only one in several million per year.
+    # - No group consumes the archive, so a lost partition loses its whole week of records.
     #
-    # Look at
-    #   * under_replicated.time: the days that copying takes.
-    #   * loss.probability beside the records that are lost on average: rare, and then many.
+    # Look at:
+    # - under_replicated.time: the days that re-replication takes.
+    # - loss.probability next to the mean loss: losses are rare but large.
     #
-    # Try
-    #   * --set topics.archive.replication_factor=2 --set topics.archive.config.min.insync.replicas=1
+    # Try:
+    #   --set topics.archive.replication_factor=2 --set topics.archive.config.min.insync.replicas=1
     scenario: disks-copied-slowly
-    description: A year with hard disks that die and take days to fill again. All three copies are lost with a chance of one in millions.
+    description: Failed hard disks take days to re-replicate. The yearly chance of losing all three replicas is one in millions.
     duration: 8760 h
     replications: 200
     seed: 1
@@ -544,24 +572,25 @@ scenarios:
       - P(records.lost.acked > 0) <= 0.001 %
 
     expect:
-      # 90 partitions in at most 27 sets of one broker a rack. A set is lost 6 x rate^3 x away^2 times a year
-      # (chain of copies, each away for a day or two): 6 x 0.1^3 x (1.5 / 365)^2 x 27 = 3e-6 at most.
+      # The 90 partitions use at most 27 replica sets, each with one broker per rack. A set is lost 6 x
+      # rate^3 x downtime^2 times per year, with a downtime of a day or two per replica. That is at most
+      # 6 x 0.1^3 x (1.5 / 365)^2 x 27 = 3e-6.
       - loss.probability > 0.00000001
       - loss.probability < 0.00001
 
 - scenario: keystone-year
   source: scenarios/durability/keystone-year.yaml
   guarantees:
-  - "apps → events: a record may have 1 replica when it is acknowledged, and is lost with that broker"
-  - "apps → events: a rack that is lost may take acknowledged records with it"
-  - "apps → events: writes go on while 1 broker is down"
-  - "apps → events: writes go on while 1 rack is down"
-  - "apps → events: a machine that loses its power may take acknowledged records: its memory may have the only copy"
-  - "topic events: where nobody in sync is left, a broker that lacks acknowledged records may lead, and they are gone"
-  - "producer apps: a record that is sent again may be duplicated"
-  - "producer apps: a record that is sent again may come behind later ones"
-  - "group router: when a member dies what it has done since the last commit, up to 5 s, is done again, and nothing is skipped"
-  - "group router: in a partition without a committed offset, such as a new one, it skips what is there"
+  - "apps → events: an acknowledged record may have only 1 replica, and is lost if that broker fails"
+  - "apps → events: losing a rack may lose acknowledged records"
+  - "apps → events: writes continue while 1 broker is down"
+  - "apps → events: writes continue while 1 rack is down"
+  - "apps → events: a power failure may lose acknowledged records whose only replica is not yet flushed to disk"
+  - "topic events: if no in-sync replica is left, an out-of-sync replica may become leader and lose acknowledged records"
+  - "producer apps: a retry may duplicate a record"
+  - "producer apps: a retry may reorder records"
+  - "group router: if a consumer crashes, its work since the last commit (up to 5 s) is repeated, and no record is skipped"
+  - "group router: in a partition without a committed offset, such as a new one, existing records are skipped"
   - "topic events: records are retained for 7 days"
   figures:
     records.generated: "6,307,200,000,000"
@@ -573,23 +602,23 @@ scenarios:
     produce.stall: "100.3 s"
     consumers.time: "3,027,456,000 member-s"
   text: |
-    # Question: How many nines does a year have?
+    # Question: How durable is a cluster over a year?
     #
-    # A cluster as Netflix ran Keystone (A. Xu, QCon 2018; kafka.md F): two copies, producers that wait
-    # for the leader only, and a broker that lacks records may lead when no other is left. Losing less
-    # than one record in ten thousand a day was what they asked of it.
+    # This cluster is configured like Netflix's Keystone (A. Xu, QCon 2018; docs/kafka.md F): two
+    # replicas, acks=1 and unclean leader election. Netflix's goal was to lose less than one record in
+    # ten thousand per day.
     #
-    # What happens
-    #   * That holds with room to spare: some seven nines.
-    #   * Where the other copy is away, an old one leads, and records that were acknowledged are
-    #     gone. That is rare, and costs less than frozen brokers do.
-    #   * With two copies, both of some partition are away about once a year. Then its writers wait.
+    # What happens:
+    # - The goal is met easily, with about seven nines.
+    # - If the in-sync replica is down, a stale one becomes leader, and acknowledged records are lost.
+    #   This is rare, and loses less than paused brokers do.
+    # - About once a year, both replicas of some partition are down, and its writes stall.
     #
-    # Try
-    #   * --set topics.events.config.unclean.leader.election.enable=false
-    #   * --set topics.events.replication_factor=3
+    # Try:
+    #   --set topics.events.config.unclean.leader.election.enable=false
+    #   --set topics.events.replication_factor=3
     scenario: keystone-year
-    description: A year of a cluster with two replicas and unclean elections, as Keystone ran it. It loses less than 0.01 %.
+    description: A cluster with two replicas and unclean elections, like Netflix's Keystone, loses less than 0.01 % in a year.
     duration: 8760 h
     replications: 200
     seed: 1
@@ -615,26 +644,26 @@ scenarios:
       - {fleet: aws_nvme, rates: likely}
 
     objectives:
-      # Less than 0.01 % a day.
+      # Less than 0.01 % per day.
       - durability.end_to_end.nines >= 4
 
     expect:
       - durability.end_to_end.nines >= 4
-      # Two copies are away at once: 240 pairs of brokers that share partitions, each away 0.5 % of
-      # the time at most, is seldom and not never.
+      # 240 pairs of brokers share partitions, and each broker is down at most 0.5 % of the time. Both
+      # replicas are therefore down together rarely, but it does happen.
       - elections.unclean > 0
 
 - scenario: last-replica-standing
   source: scenarios/durability/last-replica-standing.yaml
   guarantees:
-  - "postings → ledger: at least 2 replicas when a record is acknowledged, so that 1 broker may be lost for good"
-  - "postings → ledger: 1 rack may be lost for good, and every acknowledged record is still there"
-  - "postings → ledger: writes go on while 1 broker is down"
-  - "postings → ledger: a rack may take the majority of controllers with it: nobody is elected then, and writes stop"
-  - "postings → ledger: the last replica in sync may lose its power, come back without its newest records, and lead"
-  - "topic ledger: while one replica has not crashed, nobody is elected who lacks committed records"
-  - "producer postings: no retry writes a record twice"
-  - "producer postings: records keep their order in a partition, whatever is sent again"
+  - "postings → ledger: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker"
+  - "postings → ledger: acknowledged records survive the permanent loss of 1 rack"
+  - "postings → ledger: writes continue while 1 broker is down"
+  - "postings → ledger: losing a rack may break the controller quorum, which stops leader elections and writes"
+  - "postings → ledger: the last in-sync replica may lose its newest records in a power failure and still become leader"
+  - "topic ledger: the elected leader has all committed records, unless every replica has crashed"
+  - "producer postings: retries never duplicate a record"
+  - "producer postings: retries never reorder the records of a partition"
   - "topic ledger: records are retained for 7 days"
   figures:
     records.generated: "15,970"
@@ -646,42 +675,47 @@ scenarios:
     produce.latency p99: "40.5 s"
     consumers.time: "0 member-s"
   text: |
-    # Question: What is lost when a broker dies or stops responding?
+    # Question: What is lost when a broker crashes or stops responding?
     #
-    # The last replica standing loses its machine: committed records are gone, without an
-    # unclean election.
+    # The last replica in the ISR loses its machine, and committed records are lost without an unclean
+    # election.
     #
     # What happens, with replicas [1, 2, 3], acks=all and min.insync.replicas=2:
-    #   10 s  broker 1 dies. Fenced by 20.1 s; ISR {2, 3}, 2 leads
-    #   30 s  broker 2 is shut down in order, for maintenance: 3 leads, ISR {3}. That is less
-    #         than min.insync.replicas, so from here on writes are refused
-    #   40 s  broker 3's machine dies. Kafka does not fsync what it acknowledges (kafka.md
-    #         A.11): what the kernel has not yet written back, 30 s of pages looked at every
-    #         5 s, dies with it. The last member stays in the ISR, though it is gone
-    #   50 s  broker 2 is back, with every committed record on its disk. It may not lead: it is
-    #         not in the ISR, and unclean elections are forbidden
-    #   60 s  broker 3 is back, with a hole at the end of its log. It is in the ISR, so this is
-    #         a clean election. 2 follows and truncates what 3 does not have
+    # - 10 s: Broker 1 crashes and is fenced by 20.1 s. The ISR is {2, 3}, and broker 2 leads.
+    # - 30 s: Broker 2 is shut down for maintenance. Broker 3 leads with the ISR {3}, which is below
+    #   min.insync.replicas, so writes are rejected.
+    # - 40 s: Broker 3's machine fails. Kafka does not fsync before it acknowledges (docs/kafka.md
+    #   A.11). The kernel writes back pages that are 30 s old, checking every 5 s, so newer data is
+    #   lost. Broker 3 stays in the ISR as its last member.
+    # - 50 s: Broker 2 returns with every committed record. It cannot lead, because it is not in the
+    #   ISR and unclean elections are disabled.
+    # - 60 s: Broker 3 returns without the end of its log. It is in the ISR, so its election is clean.
+    #   Broker 2 follows it and truncates the records that broker 3 lacks.
     #
-    # What is lost: what was acknowledged in the last 30 to 35 s before 40 s. Nobody broke a
-    # rule: min.insync.replicas=2 promises two copies at the time of the acknowledgement, and
-    # the ISR may shrink to one afterwards (KIP-966, "last replica standing").
+    # The records acknowledged in the 30 to 35 s before the machine failed are lost. This violates no
+    # guarantee: min.insync.replicas=2 promises two replicas at the time of the acknowledgement, and the
+    # ISR may shrink to one afterwards (KIP-966, "last replica standing").
     #
-    # What cures it: eligible leader replicas (KIP-966; on in new clusters from 4.1 on, off in
-    # upgraded ones, as here). The controller remembers that 2 has all that is committed, and
-    # that it left in good order; it leads as soon as it is back, and nothing is lost.
+    # The fix is eligible leader replicas (KIP-966). They are enabled in new clusters from Kafka 4.1,
+    # but not in upgraded clusters such as this one. The controller then remembers that broker 2 has all
+    # committed records and shut down cleanly. Broker 2 leads as soon as it returns, and nothing is
+    # lost.
     #
-    # Look at: records.lost.acked beside elections.unclean (0); leaderless.time. produce.stall
-    # is the clients' own: a machine that has vanished closes no connection, so they notice
-    # with request.timeout.ms, 30 s after their last request before 40 s (B.1).
+    # Look at records.lost.acked, elections.unclean (0) and leaderless.time. produce.stall depends on
+    # the clients: a failed machine closes no connections, so they notice only after request.timeout.ms,
+    # 30 s after their last request (docs/kafka.md B.1).
     #
-    # Try: --set cluster.features.eligible_leader_replicas=true   (nothing lost; a leader 10 s
-    #                                                  sooner, though the clients do not see it)
-    #      --set producers.postings.config.request.timeout.ms=10000   (they notice sooner)
-    #      --set topics.ledger.config.flush.messages=1     (an fsync for each batch: nothing lost)
-    #      --set faults.2.kind=broker_crash           (the process only: the page cache survives)
+    # Try:
+    #   --set cluster.features.eligible_leader_replicas=true
+    #       Nothing is lost. A leader is elected 10 s sooner, although the clients do not notice.
+    #   --set producers.postings.config.request.timeout.ms=10000
+    #       The clients notice sooner.
+    #   --set topics.ledger.config.flush.messages=1
+    #       Every batch is flushed to disk, and nothing is lost.
+    #   --set faults.2.kind=broker_crash
+    #       Only the process fails, so the page cache survives.
     scenario: last-replica-standing
-    description: The last member of the ISR loses its machine and leads again; what its page cache held is lost, though it was committed.
+    description: The last replica in the ISR loses its page cache and becomes leader again, so committed records are lost.
     duration: 80 s
     drain: 40 s
     warmup: 5 s
@@ -717,45 +751,45 @@ scenarios:
       - {at: 40 s, kind: machine_loss, target: broker 3, duration: 20 s}
 
     objectives:
-      # Fails; with eligible leader replicas it passes.
+      # Fails. It passes with eligible leader replicas.
       - records.lost.acked == 0
 
     expect:
-      # Acknowledged after 5 to 10 s (older pages are written back by 40 s) and before 30 s,
-      # but for the 7.0 to 10.1 s that acks=all waited for broker 1's fencing; what came then
-      # was acknowledged afterwards. 20 to 25 s x 200/s, and 4 standard deviations.
+      # The lost records were acknowledged after 5 to 10 s (older pages are flushed by 40 s) and
+      # before 30 s. Records sent during the 7.0 to 10.1 s until broker 1 was fenced were acknowledged
+      # afterwards. That is 20 to 25 s x 200/s, with 4 standard deviations.
       - min(records.lost.acked) > 3700
       - max(records.lost.acked) < 5300
-      # Nobody broke the rules: every election was a clean one.
+      # Every election was clean.
       - elections.unclean == 0
-      # From broker 2's farewell at 30 s to the clients' time-out, 30 s after the last request
-      # before 40 s or the first one after it. Attempts are up to 1.2 s apart by then
-      # (retry.backoff.max.ms and its jitter), and so is the one that succeeds.
+      # The stall runs from broker 2's shutdown at 30 s until the clients time out, 30 s after their
+      # last request before 40 s or their first one after it. By then, attempts are up to 1.2 s apart
+      # (retry.backoff.max.ms plus jitter), including the successful one.
       - min(produce.stall) > 39 s
       - max(produce.stall) < 44 s
-      # Postings wait in their clients meanwhile: delivery.timeout.ms is 2 min.
+      # The records stay buffered meanwhile, because delivery.timeout.ms is 2 min.
       - records.lost.expired == 0
       - records.lost.buffer == 0
 
 - scenario: leader-cut-off
   source: scenarios/durability/leader-cut-off.yaml
   guarantees:
-  - "views → views: a record may have 1 replica when it is acknowledged, and is lost with that broker"
-  - "orders → orders: at least 2 replicas when a record is acknowledged, so that 1 broker may be lost for good"
-  - "views → views: a rack that is lost may take acknowledged records with it"
-  - "orders → orders: 1 rack may be lost for good, and every acknowledged record is still there"
-  - "orders → orders: writes go on while 1 broker is down"
-  - "views → views: writes go on while 2 brokers are down"
-  - "views → views, orders → orders: a rack may take the majority of controllers with it: nobody is elected then, and writes stop"
-  - "views → views: a machine that loses its power may take acknowledged records: its memory may have the only copy"
-  - "orders → orders: no machine's memory has the only copy of an acknowledged record"
-  - "topic views, topic orders: while one replica has not crashed, nobody is elected who lacks committed records"
-  - "producer views: a record that is sent again may be duplicated"
-  - "producer orders: no retry writes a record twice"
-  - "producer views: a record that is sent again may come behind later ones"
-  - "producer orders: records keep their order in a partition, whatever is sent again"
-  - "group readers: when a member dies what it has done since the last commit, up to 5 s, is done again, and nothing is skipped"
-  - "group readers: a partition without a committed offset is read from its beginning"
+  - "views → views: an acknowledged record may have only 1 replica, and is lost if that broker fails"
+  - "orders → orders: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker"
+  - "views → views: losing a rack may lose acknowledged records"
+  - "orders → orders: acknowledged records survive the permanent loss of 1 rack"
+  - "orders → orders: writes continue while 1 broker is down"
+  - "views → views: writes continue while 2 brokers are down"
+  - "views → views, orders → orders: losing a rack may break the controller quorum, which stops leader elections and writes"
+  - "views → views: a power failure may lose acknowledged records whose only replica is not yet flushed to disk"
+  - "orders → orders: acknowledged records survive a power failure on one machine"
+  - "topic views, topic orders: the elected leader has all committed records, unless every replica has crashed"
+  - "producer views: a retry may duplicate a record"
+  - "producer orders: retries never duplicate a record"
+  - "producer views: a retry may reorder records"
+  - "producer orders: retries never reorder the records of a partition"
+  - "group readers: if a consumer crashes, its work since the last commit (up to 5 s) is repeated, and no record is skipped"
+  - "group readers: a partition without a committed offset is read from the beginning"
   - "topic views, topic orders: records are retained for 7 days"
   figures:
     records.generated: "40,456"
@@ -770,39 +804,41 @@ scenarios:
     lag.drain: "1.458 s"
     consumers.time: "135.3 member-s"
   text: |
-    # Question: What is lost when a broker dies or stops responding?
+    # Question: What is lost when a broker crashes or stops responding?
     #
-    # A leader is cut off from the controller and its peers, not from its clients: a zombie.
+    # A leader is cut off from the controller and the other brokers, but not from its clients. It
+    # becomes a zombie leader.
     #
-    # What happens: a broken switch between zones, a wrong firewall rule. The controller
-    # misses broker 1's heartbeats, fences it after 7 to 10 s and elects others. But nothing
-    # tells broker 1: there is no self-fencing in Kafka (kafka.md A.8). It goes on serving
-    # the clients that know it as the leader, and they have no reason to look elsewhere.
+    # What happens: a broken switch or a wrong firewall rule isolates broker 1. The controller fences it
+    # after 7 to 10 s and elects new leaders. Broker 1 does not find out, because Kafka brokers do not
+    # fence themselves (docs/kafka.md A.8). It keeps serving its clients, which have no reason to
+    # refresh their metadata.
     #
-    #   acks=1     it acknowledges every record at once. Its successor has none of them, and
-    #              when the cut is over broker 1 follows and truncates: all of it is gone
-    #   acks=all   it waits for followers that never come, and cannot shrink its ISR without
-    #              the controller. No acknowledgement, so no promise and no loss; the client
-    #              waits until broker 1 says that it leads no more, and goes to the successor
+    # - With acks=1, it acknowledges every record at once. The new leader has none of them. When the
+    #   network heals, broker 1 becomes a follower and truncates them all.
+    # - With acks=all, it waits for followers that never fetch, and cannot shrink the ISR without the
+    #   controller. Nothing is acknowledged, so nothing is lost. The client moves to the new leader once
+    #   broker 1 reports that it no longer leads.
     #
-    # When the cut is over broker 1 does not know at once: its metadata fetch comes through
-    # with the next attempt to connect, 0.8 to 3.7 s later as seen on real brokers (J.5). And
-    # it is unfenced before it fetches again. As it was caught up less than 30 s ago, the high
-    # watermark waits for it once more (J.6), until TCP repeats what the cut has swallowed: it
-    # waits twice as long each time, 0.2 + 0.4 + ... + 6.4 = 12.6 s, and then 25.4 s after
-    # the cut began. So 15 s of cut cost acks=all 25 s.
+    # When the network heals, broker 1 gets new metadata only with its next connection attempt, 0.8 to
+    # 3.7 s later on real brokers (docs/kafka.md J.5). It is unfenced before it fetches again. It was
+    # caught up less than 30 s ago, so the high watermark waits for it again (J.6) until TCP
+    # retransmits the lost packets. TCP doubles its timeout each time, and retries after 0.2 + 0.4 + ...
+    # + 6.4 = 12.6 s and then after 25.4 s. A 15 s partition therefore stalls acks=all for 25 s.
     #
-    # The rule of thumb: loss = rate of its partitions x (cut + 1 to 4 s), at acks=1.
+    # Rule of thumb for acks=1: loss = rate of the leader's partitions x (duration + 1 to 4 s).
     #
-    # Look at: records.lost.acked{producer=views} and {producer=orders}; produce.stall{topic=
-    # orders} and {topic=views}: who stalls is safe, who does not notice anything loses.
+    # Look at records.lost.acked by producer and produce.stall by topic. The producer that stalls is
+    # safe, and the one that notices nothing loses records.
     #
-    # Try: --set faults.0.duration="5 s"           (shorter than the session: nothing is lost)
-    #      --set producers.views.config.acks=all
-    #      --set producers.views.keys=none         (records that can go elsewhere, and do not:
-    #                                              broker 1 answers faster than anybody)
+    # Try:
+    #   --set faults.0.duration="5 s"
+    #       This is shorter than the broker session, so nothing is lost.
+    #   --set producers.views.config.acks=all
+    #   --set producers.views.keys=none
+    #       The records could go to other partitions, but do not, because broker 1 responds fastest.
     scenario: leader-cut-off
-    description: A leader is cut off from controller and peers, not from its clients; what it acknowledges at acks=1 meanwhile is lost.
+    description: A leader is cut off from the cluster but not from its clients, and loses everything that it acknowledges with acks=1.
     duration: 45 s
     drain: 40 s
     warmup: 5 s
@@ -834,7 +870,7 @@ scenarios:
         instances: 2
         rate: 600/s
         record_size: 1 KiB
-        keys: {count: 10000, skew: 0}   # as many for each partition: 200/s
+        keys: {count: 10000, skew: 0}   # uniform keys: 200/s per partition
         client: java
         config: {acks: 1}
       - name: orders
@@ -858,70 +894,72 @@ scenarios:
       - {at: 12 s, kind: partition, between: [[broker 1], [broker 2, broker 3, controller 101]], duration: 15 s}
 
     objectives:
-      # Fails: views is written with acks=1. For orders alone it passes.
+      # Fails, because views uses acks=1. It passes for orders alone.
       - records.lost.acked == 0
       - records.lost.acked{producer=orders} == 0
 
     expect:
-      # 200/s x 15 s = 3,000, less 4 standard deviations of the arrivals: in every replication,
-      # for 15 s are longer than any fencing takes.
+      # 200/s x 15 s = 3,000, minus 4 standard deviations of the arrivals. This holds in every run,
+      # because fencing always takes less than 15 s.
       - min(records.lost.acked{producer=views}) > 2750
-      # And until broker 1 hears of it: at most 5 s between two attempts to connect. 4,000 and
-      # 4 standard deviations.
+      # The loss continues until broker 1 reconnects, at most 5 s later: 4,000 plus 4 standard
+      # deviations.
       - max(records.lost.acked{producer=views}) < 4300
-      # acks=all has promised nothing that it does not keep.
+      # acks=all loses no acknowledged records.
       - records.lost.acked{producer=orders} == 0
       - records.duplicated.produced{producer=orders} == 0
       - elections.unclean == 0
-      # Nobody's patience ends: delivery.timeout.ms is 2 min.
+      # No record expires, because delivery.timeout.ms is 2 min.
       - records.lost.expired == 0
       - records.lost.buffer == 0
-      # acks=all waits for the cut, and longer: for the last of TCP's repetitions, 25.4 s after
-      # its beginning, and at most 1 s of back-off of a fetcher and 1 s of the client's.
+      # acks=all stalls for the whole partition and until TCP's last retransmission, 25.4 s after its
+      # start. The fetcher and the client each add a backoff of up to 1 s.
       - min(produce.stall{topic=orders}) > 14.5 s
       - max(produce.stall{topic=orders}) < 28 s
-      # acks=1 is answered all the time.
+      # acks=1 gets responses throughout.
       - max(produce.stall{topic=views}) < 2 s
 
 - scenario: machines-fail-in-pairs
   source: scenarios/durability/machines-fail-in-pairs.yaml
   guarantees:
-  - "orders → orders: at least 2 replicas when a record is acknowledged, so that 1 broker may be lost for good"
-  - "orders → orders: 1 rack may be lost for good, and every acknowledged record is still there"
-  - "orders → orders: writes go on while 1 broker is down"
-  - "orders → orders: writes go on while 1 rack is down"
-  - "orders → orders: no machine's memory has the only copy of an acknowledged record"
-  - "topic orders: while one replica has not crashed, nobody is elected who lacks committed records"
-  - "producer orders: no retry writes a record twice"
-  - "producer orders: records keep their order in a partition, whatever is sent again"
-  - "group billing: when a member dies what it has done since the last commit, up to 5 s, is done again, and nothing is skipped"
-  - "group billing: in a partition without a committed offset, such as a new one, it skips what is there"
+  - "orders → orders: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker"
+  - "orders → orders: acknowledged records survive the permanent loss of 1 rack"
+  - "orders → orders: writes continue while 1 broker is down"
+  - "orders → orders: writes continue while 1 rack is down"
+  - "orders → orders: acknowledged records survive a power failure on one machine"
+  - "topic orders: the elected leader has all committed records, unless every replica has crashed"
+  - "producer orders: retries never duplicate a record"
+  - "producer orders: retries never reorder the records of a partition"
+  - "group billing: if a consumer crashes, its work since the last commit (up to 5 s) is repeated, and no record is skipped"
+  - "group billing: in a partition without a committed offset, such as a new one, existing records are skipped"
   - "topic orders: records are retained for 7 days"
   figures:
     records.generated: "378,432,000,000"
-    records.lost.buffer: "700.6"
-    records.lost.expired: "9.246"
+    records.lost.buffer: "730.1"
+    records.lost.expired: "7.431"
     durability.acked: "100 %"
     durability.end_to_end: "99.99999981 %"
     produce.availability: "99.999942 %"
     produce.stall: "10.26 s"
     consumers.time: "567,648,000 member-s"
   text: |
-    # Question: How many nines does a year have?
+    # Question: How durable is a cluster over a year?
     #
-    # Of machines that are lost, 37 % go within two minutes of another one (D. Ford et al., Availability
-    # in globally distributed storage systems, OSDI 2010). Here those two stand in one rack.
+    # 37 % of machine failures occur within two minutes of another one (D. Ford et al., Availability in
+    # globally distributed storage systems, OSDI 2010). Here, both machines of a pair are in the same
+    # rack.
     #
-    # What happens
-    #   * Copies stand in three racks, so that two machines of one rack never have the same partition.
-    #     Pairs cost no more than two machines by themselves.
-    #   * Writes of some partitions stop when a second rack loses a machine before the first one's is
-    #     full again.
+    # What happens:
+    # - Replicas are spread over three racks, so two machines in one rack never share a partition. A
+    #   pair does no more harm than two separate failures.
+    # - Writes to some partitions stall if a machine fails in a second rack before the first rack has
+    #   re-replicated.
     #
-    # Try
-    #   * --set cluster.racks=1   (two machines at once may have two copies of three)
+    # Try:
+    #   --set cluster.racks=1
+    #       A pair of machines can now hold two of the three replicas.
     scenario: machines-fail-in-pairs
-    description: A year in which machines are lost in pairs. Copies in three racks do not mind.
+    description: Machines fail in pairs for a year. With replicas in three racks, this does no extra harm.
     duration: 8760 h
     replications: 200
     seed: 1
@@ -953,23 +991,24 @@ scenarios:
     expect:
       - records.lost.acked == 0
       - durability.acked.nines >= 10
-      # 9 x 8,760 / 28,000 single ones and twice 9 x 8,760 / 47,000 in pairs are 6.2 brokers a year.
+      # 9 x 8,760 / 28,000 single failures plus 2 x 9 x 8,760 / 47,000 in pairs are 6.2 brokers per
+      # year.
       - mean(fencings) > 5
       - mean(fencings) < 7.5
 
 - scenario: netflix-incident
   source: scenarios/durability/netflix-incident.yaml
   guarantees:
-  - "publishers → playback: at least 2 replicas when a record is acknowledged, so that 1 broker may be lost for good"
-  - "publishers → playback: a rack that is lost may take acknowledged records with it"
-  - "publishers → playback: while a broker is down writes stop where it has a replica"
-  - "publishers → playback: while a rack is down writes stop where it has a replica"
-  - "publishers → playback: no machine's memory has the only copy of an acknowledged record"
-  - "topic playback: while one replica has not crashed, nobody is elected who lacks committed records"
-  - "producer publishers: no retry writes a record twice"
-  - "producer publishers: records keep their order in a partition, whatever is sent again"
-  - "group viewing-history: when a member dies what it has done since the last commit, up to 5 s, is done again, and nothing is skipped"
-  - "group viewing-history: a partition without a committed offset is read from its beginning"
+  - "publishers → playback: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker"
+  - "publishers → playback: losing a rack may lose acknowledged records"
+  - "publishers → playback: while a broker is down, writes stop on the partitions that have a replica there"
+  - "publishers → playback: while a rack is down, writes stop on the partitions that have a replica there"
+  - "publishers → playback: acknowledged records survive a power failure on one machine"
+  - "topic playback: the elected leader has all committed records, unless every replica has crashed"
+  - "producer publishers: retries never duplicate a record"
+  - "producer publishers: retries never reorder the records of a partition"
+  - "group viewing-history: if a consumer crashes, its work since the last commit (up to 5 s) is repeated, and no record is skipped"
+  - "group viewing-history: a partition without a committed offset is read from the beginning"
   - "topic playback: records are retained for 7 days"
   figures:
     records.generated: "75,894"
@@ -984,49 +1023,46 @@ scenarios:
     lag.drain: "1.006 s"
     consumers.time: "570.3 member-s"
   text: |
-    # Question: What does a publish buffer or a partitioner buy?
+    # Question: Does a publish buffer or another partitioner help?
     #
-    # One broker of six is gone, and publishers that wait for all replicas back up, everywhere.
+    # One of six brokers crashes, and producers with acks=all back up on every broker.
     #
-    # After an incident that Netflix told of (S. Podila, QCon Plus 2021), in the terms of Kafka
-    # 4.x: two copies (Keystone had two; kafka.md F), min.insync.replicas=2 so that acks=all
-    # means both, records without keys, and the Java client as it comes. Each pair of brokers
-    # shares two partitions, as in any large topic.
+    # This is based on an incident at Netflix (S. Podila, QCon Plus 2021), translated to Kafka 4.x. It
+    # has two replicas like Keystone (docs/kafka.md F), min.insync.replicas=2, records without keys, and
+    # the Java client's defaults. Each pair of brokers shares two partitions, as in any large topic.
     #
-    #   10 s  broker 1 dies. It leads 5 of 30 partitions and follows 5 others, one on each of the
-    #         other brokers. acks=all waits for every member of the ISR (kafka.md A.6), so all
-    #         10 stand still. And more: a request is answered when all its partitions are, and
-    #         a broker works on one request of a connection at a time (D): a batch for the one
-    #         stuck partition stops a publisher's whole connection. After some milliseconds
-    #         that is so at all five brokers that live: nothing is published any more
-    #   19 s  (17.0 to 20.1 s) broker 1 is fenced. Its successors lead with an ISR of one, less than
-    #         min.insync.replicas. That helps nobody: a request that is waiting already is not
-    #         answered before its time-out (J.7)
-    #   20 s  the buffers are full: 32 MiB are 2,048 batches of 16 KiB, with one record of 8 KiB
-    #         in each, at 200/s. From here on send() blocks the callers' threads
-    #   40 s  request.timeout.ms = 30 s ends it. The clients repeat; now the stuck partitions
-    #         refuse at once (NOT_ENOUGH_REPLICAS), and the other 20 go on. What the buffers hold
-    #         for the 10 stays there, a third of everything ...
-    #  130 s  ... until delivery.timeout.ms = 2 min is over: given up, lost
-    #  160 s  broker 1 is back
+    # - 10 s: Broker 1 crashes. It leads 5 of the 30 partitions and follows 5 more, one on each other
+    #   broker. acks=all waits for the whole ISR (docs/kafka.md A.6), so all 10 stall. A request
+    #   completes only when all of its partitions do, and a broker handles one request per connection at
+    #   a time (D). One stalled partition therefore blocks a producer's whole connection. Within
+    #   milliseconds, all five healthy brokers are blocked, and nothing is written.
+    # - 19 s (17.0 to 20.1 s): Broker 1 is fenced. The affected partitions now have an ISR of one,
+    #   below min.insync.replicas. Requests that are already waiting get no response until they time out
+    #   (J.7).
+    # - 20 s: The buffers are full. 32 MiB hold 2,048 batches of 16 KiB, each with one 8 KiB record,
+    #   at 200/s. From now on, send() blocks the callers.
+    # - 40 s: request.timeout.ms (30 s) expires, and the clients retry. The stalled partitions now
+    #   fail at once with NOT_ENOUGH_REPLICAS, and the other 20 resume. A third of the buffered records
+    #   belong to the 10 stalled partitions and stay in the buffers.
+    # - 130 s: delivery.timeout.ms (2 min) expires, and those records are lost.
+    # - 160 s: Broker 1 returns.
     #
-    # Without a fault of acks=all: not one acknowledged record is lost. What was lost never got
-    # that far. netflix-incident-cured is the same cluster on the same day with other publishers:
+    # acks=all works as promised: no acknowledged record is lost. The lost records were never
+    # acknowledged. netflix-incident-cured differs only in its producer settings. It uses the same names
+    # and seed, so it has the same records and the same broker timing.
     #
+    # Look at records.lost.expired, the p99 of produce.latency, produce.stall and produce.availability.
+    #
+    # Try:
     #   kafkasim compare netflix-incident netflix-incident-cured
-    #
-    # Both have the same names and the same seed, hence the same records at the same moments
-    # and the same luck of the brokers: what differs is what the publishers do.
-    #
-    # Look at: records.lost.expired; p99 of produce.latency; produce.stall; produce.availability.
-    #
-    # Try: --set topics.playback.config.min.insync.replicas=1   (it ends with the fencing, and
-    #                                               what is acknowledged then has one copy)
-    #      --set producers.publishers.config.max.block.ms=5000   (callers have less patience: what
-    #                                               does not get in from 20 s to 35 s is dropped)
-    #      --set producers.publishers.partitioner=avoid_under_replicated   (alone it hardly helps)
+    #   --set topics.playback.config.min.insync.replicas=1
+    #       The stall ends with the fencing, but records are then acknowledged with one replica.
+    #   --set producers.publishers.config.max.block.ms=5000
+    #       Callers block for less time, and records that do not fit from 20 s to 35 s are dropped.
+    #   --set producers.publishers.partitioner=avoid_under_replicated
+    #       On its own, this helps very little.
     scenario: netflix-incident
-    description: One broker of six dies, and publishers with acks=all back up on all of them; what their buffers hold for its partitions is lost in the end.
+    description: One of six brokers crashes, and producers with acks=all back up on every broker. Records buffered for its partitions expire.
     duration: 190 s
     drain: 60 s
     warmup: 5 s
@@ -1042,7 +1078,7 @@ scenarios:
 
     topics:
       - name: playback
-        partitions: 30                     # each pair of brokers, in both orders
+        partitions: 30                     # every pair of brokers, in both orders
         replication_factor: 2
         assignment: [
           [1, 2], [1, 3], [1, 4], [1, 5], [1, 6],
@@ -1076,43 +1112,44 @@ scenarios:
       - {at: 10 s, kind: broker_crash, target: broker 1, duration: 150 s}
 
     objectives:
-      # Both fail; netflix-incident-cured meets them.
+      # Both fail. netflix-incident-cured passes them.
       - max(records.lost.expired) < 10
       - max(produce.stall) < 15 s
 
     expect:
-      # acks=all keeps what it promises.
+      # acks=all loses no acknowledged records.
       - records.lost.acked == 0
-      # A third of two buffers: 2 x 2,048 / 3 = 1,365, less 4 standard deviations (30 each) ...
+      # A third of two buffers is 2 x 2,048 / 3 = 1,365, minus 4 standard deviations of 30 each.
       - min(records.lost.expired) > 1240
-      # ... and a third at most of what takes the place of the other two thirds when these go
-      # on: 910 more. After that the adaptive partitioner shuns the long queues (B.2).
+      # When the other two thirds drain, at most a third of the records that replace them also get
+      # stuck, which adds 910. After that, the adaptive partitioner avoids the long queues
+      # (docs/kafka.md B.2).
       - max(records.lost.expired) < 2500
-      # Callers wait outside from 20 s to 40 s: less than max.block.ms = 60 s.
+      # Callers block from 20 s to 40 s, which is less than max.block.ms (60 s).
       - records.lost.buffer == 0
-      # A sixth of all records is offered while nothing moves, and waits for up to 30 s.
+      # A sixth of all records are sent during the total stall, and wait for up to 30 s.
       - p99(produce.latency) > 20 s
-      # A record waits for 2 min on a partition that takes nothing before it is given up; the
-      # next one behind it until broker 1 is back, 150 s and the start of a process.
+      # A record for a stalled partition expires after 2 min. The next one waits until broker 1 is
+      # back, which takes 150 s plus its startup time.
       - min(produce.stall) > 120 s
       - max(produce.stall) < 170 s
-      # 10 of 30 partitions for 150 s and up to 10 s more, of 185 s.
+      # 10 of 30 partitions are unavailable for 150 to 160 s out of 185 s.
       - produce.availability < 0.75
       - produce.availability > 0.7
 
 - scenario: netflix-incident-cured
   source: scenarios/durability/netflix-incident-cured.yaml
   guarantees:
-  - "publishers → playback: a record may have 1 replica when it is acknowledged, and is lost with that broker"
-  - "publishers → playback: a rack that is lost may take acknowledged records with it"
-  - "publishers → playback: writes go on while 1 broker is down"
-  - "publishers → playback: while a rack is down writes stop where it has a replica"
-  - "publishers → playback: a machine that loses its power may take acknowledged records: its memory may have the only copy"
-  - "topic playback: while one replica has not crashed, nobody is elected who lacks committed records"
-  - "producer publishers: a record that is sent again may be duplicated"
-  - "producer publishers: a record that is sent again may come behind later ones"
-  - "group viewing-history: when a member dies what it has done since the last commit, up to 5 s, is done again, and nothing is skipped"
-  - "group viewing-history: a partition without a committed offset is read from its beginning"
+  - "publishers → playback: an acknowledged record may have only 1 replica, and is lost if that broker fails"
+  - "publishers → playback: losing a rack may lose acknowledged records"
+  - "publishers → playback: writes continue while 1 broker is down"
+  - "publishers → playback: while a rack is down, writes stop on the partitions that have a replica there"
+  - "publishers → playback: a power failure may lose acknowledged records whose only replica is not yet flushed to disk"
+  - "topic playback: the elected leader has all committed records, unless every replica has crashed"
+  - "producer publishers: a retry may duplicate a record"
+  - "producer publishers: a retry may reorder records"
+  - "group viewing-history: if a consumer crashes, its work since the last commit (up to 5 s) is repeated, and no record is skipped"
+  - "group viewing-history: a partition without a committed offset is read from the beginning"
   - "topic playback: records are retained for 7 days"
   figures:
     records.generated: "75,894"
@@ -1126,42 +1163,42 @@ scenarios:
     lag.drain: "112.5 ms"
     consumers.time: "570.3 member-s"
   text: |
-    # Question: What does a publish buffer or a partitioner buy?
+    # Question: Does a publish buffer or another partitioner help?
     #
-    # The day of netflix-incident, with publishers that write around the broker that is gone.
+    # This is netflix-incident with producers that route around the failed broker. Only these settings
+    # differ:
     #
-    # What is different, and nothing else is:
+    # - acks: 1. The leader responds on its own, so a dead follower blocks nothing, and no request waits
+    #   for another partition.
+    # - partitioner: avoid_under_replicated. Records without a key go to responsive, fully replicated
+    #   partitions, if there are any.
+    # - metadata.max.age.ms: 1000. The partitioner relies on metadata. A partition with a dead follower
+    #   returns no errors, so the client would otherwise refresh only after the default of 5 min.
+    # - buffer.memory: 8 MiB and max.block.ms: 0. The buffer is bounded and never blocks. Records that
+    #   do not fit are dropped and counted. It holds 2.5 s of records and never fills up here.
     #
-    #   acks: 1           a leader answers alone, so a dead follower stops nothing, and no request
-    #                     waits for another's partition
-    #   partitioner       avoid_under_replicated: a record without a key goes to a partition that
-    #                     answers and whose replicas are all in sync, while there is one
-    #   metadata.max.age.ms: 1000   a partitioner knows no more than its metadata. A partition
-    #                     whose follower is dead answers without an error, so nothing would
-    #                     make the client look before the default of 5 min
-    #   buffer.memory: 8 MiB, max.block.ms: 0   the buffer is bounded and asynchronous: nobody
-    #                     waits for it, and what it cannot take is dropped and counted (8 MiB are
-    #                     2.5 s of records here; it does not come to that)
+    # The cost: an acknowledged record is lost if broker 1 crashes in the millisecond or two before its
+    # follower has it. Consumers are not helped either. For up to 11 s, until the ISR and the metadata
+    # change, records still go to the 5 partitions that lost their follower. They are acknowledged but
+    # unreadable until broker 1 returns, because the high watermark does not advance below
+    # min.insync.replicas, whatever the acks (KAFKA-15583). Ordering is lost too, since only records
+    # without a key can be rerouted.
     #
-    # What it costs: an acknowledged record may be lost, if broker 1 dies within the millisecond
-    # or two before its follower has it. And it is no cure for the readers: what was written, for
-    # up to 11 s, to the 5 partitions that had lost their follower, before the ISR and the
-    # metadata said so, is acknowledged and unreadable until broker 1 is back: the high
-    # watermark stands while the ISR is below min.insync.replicas, whatever acks (KAFKA-15583).
-    # No order, either: keyed records cannot be written around.
+    # Run `kafkasim compare netflix-incident netflix-incident-cured` and look at:
+    # - records.lost.acked and records.lost.expired.
+    # - The p99 of produce.latency, and produce.availability.
+    # - produce.stall: requests in flight to broker 1 still wait for the election.
+    # - delivery.latency, whose maximum does not improve.
     #
-    # Look at, beside netflix-incident (kafkasim compare netflix-incident netflix-incident-cured):
-    # lost.acked and lost.expired; p99 of produce.latency; produce.stall (what was under way to
-    # broker 1 waits for the election); produce.availability; and delivery.latency, whose maximum
-    # is no better than there.
-    #
-    # Try: --set producers.publishers.config.metadata.max.age.ms=300000   (the default: a sixth of
-    #                                               all records goes where nobody can read it)
-    #      --set producers.publishers.config.acks=all   (the partitioner alone does not help, and
-    #                                               an asynchronous buffer drops instead)
-    #      --set topics.playback.config.min.insync.replicas=1   (readable too)
+    # Try:
+    #   --set producers.publishers.config.metadata.max.age.ms=300000
+    #       With the default, a sixth of all records go to unreadable partitions.
+    #   --set producers.publishers.config.acks=all
+    #       The partitioner alone does not help, and the non-blocking buffer drops records.
+    #   --set topics.playback.config.min.insync.replicas=1
+    #       The records are readable too.
     scenario: netflix-incident-cured
-    description: One broker of six dies, and publishers with acks=1, a partitioner that avoids under-replicated partitions and a bounded asynchronous buffer go on.
+    description: One of six brokers crashes, but producers with acks=1 and a non-blocking buffer write around the under-replicated partitions.
     duration: 190 s
     drain: 60 s
     warmup: 5 s
@@ -1177,7 +1214,7 @@ scenarios:
 
     topics:
       - name: playback
-        partitions: 30                     # each pair of brokers, in both orders
+        partitions: 30                     # every pair of brokers, in both orders
         replication_factor: 2
         assignment: [
           [1, 2], [1, 3], [1, 4], [1, 5], [1, 6],
@@ -1217,37 +1254,37 @@ scenarios:
       - max(produce.stall) < 15 s
 
     expect:
-      # What broker 1 acknowledged in its last millisecond or two: a sixth of 400/s, so a record
-      # or two, and of each publisher a request at the very most.
+      # Broker 1 receives a sixth of 400/s, so its last millisecond or two hold a record or two. The
+      # limit is one request per producer.
       - max(records.lost.acked) < 10
-      # Nothing waits long enough to be given up or to fill a buffer.
+      # No record waits long enough to expire or to fill a buffer.
       - records.lost.expired == 0
       - records.lost.buffer == 0
-      # linger.ms = 5 ms and a round trip; at the most one record in some thousand was under way
-      # to broker 1.
+      # linger.ms (5 ms) plus a round trip. At most one record in several thousand is in flight to
+      # broker 1.
       - p99(produce.latency) < 50 ms
-      # That one waits for the fencing (10.1 s at most) and the client's next look.
+      # Such a record waits for the fencing (at most 10.1 s) and the client's next metadata refresh.
       - max(produce.stall) < 12 s
-      # 5 of 30 partitions without a leader for 10.1 s at most, of 185 s: 0.9 %.
+      # 5 of 30 partitions have no leader for at most 10.1 s out of 185 s, which is 0.9 %.
       - produce.availability > 0.98
-      # The readers' price: a sixth of 400/s for 8 to 11 s, about 1 % of all records, is read when
-      # broker 1 is back after 150 s.
+      # A sixth of 400/s for 8 to 11 s, or about 1 % of all records, is consumed only when broker 1
+      # returns after 150 s.
       - p95(delivery.latency) < 1 s
       - max(delivery.latency) > 140 s
 
 - scenario: retention-outage
   source: scenarios/durability/retention-outage.yaml
   guarantees:
-  - "playback → events: at least 2 replicas when a record is acknowledged, so that 1 broker may be lost for good"
-  - "playback → events: 1 rack may be lost for good, and every acknowledged record is still there"
-  - "playback → events: writes go on while 1 broker is down"
-  - "playback → events: a rack may take the majority of controllers with it: nobody is elected then, and writes stop"
-  - "playback → events: no machine's memory has the only copy of an acknowledged record"
-  - "topic events: while one replica has not crashed, nobody is elected who lacks committed records"
-  - "producer playback: no retry writes a record twice"
-  - "producer playback: records keep their order in a partition, whatever is sent again"
-  - "group recommendations: when a member dies what it has done since the last commit, up to 5 s, is done again, and nothing is skipped"
-  - "group recommendations: a partition without a committed offset is read from its beginning"
+  - "playback → events: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker"
+  - "playback → events: acknowledged records survive the permanent loss of 1 rack"
+  - "playback → events: writes continue while 1 broker is down"
+  - "playback → events: losing a rack may break the controller quorum, which stops leader elections and writes"
+  - "playback → events: acknowledged records survive a power failure on one machine"
+  - "topic events: the elected leader has all committed records, unless every replica has crashed"
+  - "producer playback: retries never duplicate a record"
+  - "producer playback: retries never reorder the records of a partition"
+  - "group recommendations: if a consumer crashes, its work since the last commit (up to 5 s) is repeated, and no record is skipped"
+  - "group recommendations: a partition without a committed offset is read from the beginning"
   - "topic events: records are retained for 20 s"
   figures:
     records.generated: "24,084"
@@ -1262,29 +1299,34 @@ scenarios:
     lag.drain: "1.8 s"
     consumers.time: "70.18 member-s"
   text: |
-    # Question: What is lost though no broker fails?
+    # Question: How are records lost without a broker failure?
     #
-    # The readers are away for longer than the log is kept: what was never read is deleted.
+    # The consumers are down for longer than the retention time, so records are deleted before they are
+    # read.
     #
-    # What happens: both members of the group die at 15 s and are back at 60 s (a bad release, a
-    # database that was down). Meanwhile the log goes on, and retention.ms is 20 s here (a week
-    # by default; a day, or some GB of retention.bytes, where disks are dear). Kafka deletes
-    # whole segments, the newest record of which is older than that, when the broker's task looks
-    # (log.retention.check.interval.ms: 5 s here, 5 min by default). It does not ask whether
-    # anybody has read them. The group's committed offset lies before the log's start then:
-    # OFFSET_OUT_OF_RANGE, and auto.offset.reset decides: earliest skips to what is left, latest
-    # skips that too, none stops the application (kafka.md A.4, C.3).
+    # What happens: both consumers crash at 15 s and return at 60 s, as after a bad release or a
+    # database outage. Producers keep writing. retention.ms is 20 s here; the default is a week, and
+    # clusters with expensive disks often keep a day or a few GB. Kafka deletes a segment when its
+    # newest record is older than that, whether or not it has been consumed. It checks every
+    # log.retention.check.interval.ms (5 s here, 5 min by default). The committed offset is then
+    # before the start of the log, so the fetch fails with OFFSET_OUT_OF_RANGE, and auto.offset.reset
+    # applies. earliest skips to the oldest remaining record, latest skips everything, and none stops
+    # the application (docs/kafka.md A.4, C.3).
     #
-    # Look at: records.lost.retention. No error anywhere, no replica missing, durability.acked is
-    # 100 %; durability.end_to_end has it. lag.time stops growing when the deleting begins, for
-    # it is the age of the oldest record that is still there: a lag that is stable at
-    # retention.ms and a little is the alarm. lag.records goes on and counts the deleted.
+    # Look at records.lost.retention. There are no errors and no missing replicas, and durability.acked
+    # is 100 %. Only durability.end_to_end shows the loss. lag.time is the age of the oldest remaining
+    # record, so it stops growing when deletion starts. A lag that stays just above retention.ms is the
+    # warning sign. lag.records keeps growing, because it includes the deleted records.
     #
-    # Try: --set topics.events.config.retention.ms=60000    (longer than the outage: nothing lost)
-    #      --set consumers.recommendations.config.auto.offset.reset=latest   (and loses the rest)
-    #      --set topics.events.config.segment.ms=60000      (coarse segments live longer)
+    # Try:
+    #   --set topics.events.config.retention.ms=60000
+    #       Retention is longer than the outage, so nothing is lost.
+    #   --set consumers.recommendations.config.auto.offset.reset=latest
+    #       The remaining records are skipped too.
+    #   --set topics.events.config.segment.ms=60000
+    #       Larger segments are kept for longer.
     scenario: retention-outage
-    description: Consumers are down for longer than the retention time; records are deleted before anybody has read them.
+    description: Consumers are down for longer than the retention time, so records are deleted before they are read.
     duration: 80 s
     drain: 30 s
     warmup: 5 s
@@ -1327,63 +1369,63 @@ scenarios:
       - {at: 15 s, kind: consumer_crash, target: member 2 of recommendations, duration: 45 s}
 
     objectives:
-      # Fails: records are deleted before anybody has read them.
+      # Fails: records are deleted before they are read.
       - records.lost.retention == 0
 
     expect:
-      # The readers ask at 63 s: back at 60 s, and 3 s for which the coordinator waits for others
-      # in an empty group (group.initial.rebalance.delay.ms). The oldest record left is then at
-      # least 20 s old, and at most 5 s of segment and 5 s until the next look older: it is from
-      # between 33 s and 43 s. Everything from 15 s on before that is gone: 18 s x 300/s at least,
-      # less 4 standard deviations.
+      # The consumers return at 60 s and fetch at 63 s, after group.initial.rebalance.delay.ms (3 s).
+      # The oldest remaining record is then 20 to 30 s old (5 s per segment and 5 s between checks),
+      # so it dates from 33 s to 43 s. Everything between 15 s and that time is lost: at least 18 s
+      # x 300/s, minus 4 standard deviations.
       - min(records.lost.retention) > 5100
-      # While they read what is left, 2.5 s long, the next look may come: 30.5 s x 300/s at most,
-      # and 4 standard deviations.
+      # Another retention check can occur in the 2.5 s that they need to catch up: at most 30.5 s x
+      # 300/s, plus 4 standard deviations.
       - max(records.lost.retention) < 9550
-      # The log did what it was told: nothing that was acknowledged has gone otherwise.
+      # No acknowledged record is lost for any other reason.
       - records.lost.acked == 0
       - records.lost.skipped == 0
-      # What is left is caught up with: 30 s of 150/s a member at 2,000/s.
+      # Each consumer clears the remaining 30 s of 150/s at 2,000/s.
       - records.in_flight_at_end == 0
 
 - scenario: standby-over-a-year
   source: scenarios/durability/standby-over-a-year.yaml
   guarantees:
-  - "payments → main:payments, payments → standby:payments: at least 2 replicas when a record is acknowledged, so that 1 broker may be lost for good"
-  - "payments → main:payments, payments → standby:payments: 1 rack may be lost for good, and every acknowledged record is still there"
-  - "payments → main:payments, payments → standby:payments: writes go on while 1 broker is down"
-  - "payments → main:payments, payments → standby:payments: writes go on while 1 rack is down"
-  - "payments → main:payments, payments → standby:payments: no machine's memory has the only copy of an acknowledged record"
-  - "topic main:payments, topic standby:payments: while one replica has not crashed, nobody is elected who lacks committed records"
-  - "producer payments: no retry writes a record twice"
-  - "producer payments: records keep their order in a partition, whatever is sent again"
-  - "group ledger, group ledger-standby: when a member dies what it has done since the last commit, up to 5 s, is done again, and nothing is skipped"
-  - "group ledger, group ledger-standby: in a partition without a committed offset, such as a new one, it skips what is there"
+  - "payments → main:payments, payments → standby:payments: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker"
+  - "payments → main:payments, payments → standby:payments: acknowledged records survive the permanent loss of 1 rack"
+  - "payments → main:payments, payments → standby:payments: writes continue while 1 broker is down"
+  - "payments → main:payments, payments → standby:payments: writes continue while 1 rack is down"
+  - "payments → main:payments, payments → standby:payments: acknowledged records survive a power failure on one machine"
+  - "topic main:payments, topic standby:payments: the elected leader has all committed records, unless every replica has crashed"
+  - "producer payments: retries never duplicate a record"
+  - "producer payments: retries never reorder the records of a partition"
+  - "group ledger, group ledger-standby: if a consumer crashes, its work since the last commit (up to 5 s) is repeated, and no record is skipped"
+  - "group ledger, group ledger-standby: in a partition without a committed offset, such as a new one, existing records are skipped"
   - "topic main:payments, topic standby:payments: records are retained for 7 days"
   figures:
     records.generated: "94,608,000,000"
-    records.lost.buffer: "33,150"
-    records.lost.expired: "1,982"
+    records.lost.buffer: "33,151"
+    records.lost.expired: "1,981"
     durability.acked: "100 %"
     durability.end_to_end: "99.999963 %"
     produce.availability: "99.99958 %"
     produce.stall: "11.15 min"
     consumers.time: "756,864,000 member-s"
   text: |
-    # Question: How many nines does a year have?
+    # Question: How durable is a cluster over a year?
     #
-    # The payments of critical-data-with-a-standby over a year: the first cluster fails as machines in a
-    # cloud do, and after 30 s without an acknowledgement producers write to the second one.
+    # This is critical-data-with-a-standby over a year. The primary cluster has typical cloud failure
+    # rates, and producers fail over to the standby after 30 s without an acknowledgement.
     #
-    # What happens
-    #   * With acks=all no payment that was acknowledged is lost.
-    #   * Some six nines of what is offered arrive. The rest is dropped when a bad roll-out stops two
-    #     brokers: partitions that both of them have take no writes, and buffers fill.
+    # What happens:
+    # - With acks=all, no acknowledged payment is lost.
+    # - End-to-end durability is about six nines. The rest is dropped when a bad rollout stops two
+    #   brokers: the partitions that they share reject writes, and the buffers fill up.
     #
-    # Try
-    #   * --set producers.payments.standby.after=50min   (as if there were none)
+    # Try:
+    #   --set producers.payments.standby.after=50min
+    #       This disables the standby.
     scenario: standby-over-a-year
-    description: A year of payments with a standby cluster, with the usual failures of the first one.
+    description: Payments use a standby cluster for a year, while the primary cluster has typical failures.
     duration: 8760 h
     replications: 200
     seed: 1
@@ -1418,29 +1460,30 @@ scenarios:
       - durability.end_to_end.nines >= 5
 
     expect:
-      # Half a roll-out a year stops two of six brokers for half an hour. At most a fifth of the partitions
-      # are on both: 0.5 x 1,800 s x 3,000/s / 5 are 5e5 records of 1e11 a year, if all were dropped.
+      # Every other year, a bad rollout stops two of six brokers for half an hour. At most a fifth of
+      # the partitions are on both. If all of their records were dropped, that would be 0.5 x 1,800 s x
+      # 3,000/s / 5 = 5e5 of 1e11 records per year.
       - durability.end_to_end.nines >= 5.2
 
 - scenario: two-brokers-lost
   source: scenarios/durability/two-brokers-lost.yaml
   guarantees:
-  - "views → views: a record may have 1 replica when it is acknowledged, and is lost with that broker"
-  - "orders → orders: at least 2 replicas when a record is acknowledged, so that 1 broker may be lost for good"
-  - "views → views: a rack that is lost may take acknowledged records with it"
-  - "orders → orders: 1 rack may be lost for good, and every acknowledged record is still there"
-  - "orders → orders: writes go on while 1 broker is down"
-  - "views → views: writes go on while 2 brokers are down"
-  - "orders → orders, views → views: a rack may take the majority of controllers with it: nobody is elected then, and writes stop"
-  - "views → views: a machine that loses its power may take acknowledged records: its memory may have the only copy"
-  - "orders → orders: no machine's memory has the only copy of an acknowledged record"
-  - "topic orders, topic views: while one replica has not crashed, nobody is elected who lacks committed records"
-  - "producer views: a record that is sent again may be duplicated"
-  - "producer orders: no retry writes a record twice"
-  - "producer views: a record that is sent again may come behind later ones"
-  - "producer orders: records keep their order in a partition, whatever is sent again"
-  - "group readers: when a member dies what it has done since the last commit, up to 5 s, is done again, and nothing is skipped"
-  - "group readers: a partition without a committed offset is read from its beginning"
+  - "views → views: an acknowledged record may have only 1 replica, and is lost if that broker fails"
+  - "orders → orders: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker"
+  - "views → views: losing a rack may lose acknowledged records"
+  - "orders → orders: acknowledged records survive the permanent loss of 1 rack"
+  - "orders → orders: writes continue while 1 broker is down"
+  - "views → views: writes continue while 2 brokers are down"
+  - "orders → orders, views → views: losing a rack may break the controller quorum, which stops leader elections and writes"
+  - "views → views: a power failure may lose acknowledged records whose only replica is not yet flushed to disk"
+  - "orders → orders: acknowledged records survive a power failure on one machine"
+  - "topic orders, topic views: the elected leader has all committed records, unless every replica has crashed"
+  - "producer views: a retry may duplicate a record"
+  - "producer orders: retries never duplicate a record"
+  - "producer views: a retry may reorder records"
+  - "producer orders: retries never reorder the records of a partition"
+  - "group readers: if a consumer crashes, its work since the last commit (up to 5 s) is repeated, and no record is skipped"
+  - "group readers: a partition without a committed offset is read from the beginning"
   - "topic orders, topic views: records are retained for 7 days"
   figures:
     records.generated: "35,956"
@@ -1456,32 +1499,33 @@ scenarios:
   text: |
     # Question: How long do writes stall?
     #
-    # Two of three brokers are gone, with min.insync.replicas=2: refused, or invisible.
+    # Two of three brokers crash with min.insync.replicas=2. Writes are either rejected or unreadable.
     #
-    # What happens: brokers 2 and 3 die together. For 7 to 10 s they are still in the ISR of
-    # every partition; then they are fenced, broker 1 leads everything, and the ISR is {1},
-    # less than min.insync.replicas. (The controller is a machine of its own. Were it one of
-    # three combined nodes, two dead ones would be a lost quorum: no fencing, no ISR change,
-    # time-outs instead of errors; kafka.md A.12.)
+    # What happens: brokers 2 and 3 crash together, and stay in every ISR until they are fenced after 7
+    # to 10 s. Broker 1 then leads all partitions with the ISR {1}, which is below min.insync.replicas.
+    # The controller is a dedicated node. With three combined nodes, the quorum would be lost too, so
+    # there would be no fencing and no ISR change, and clients would see timeouts instead of errors
+    # (docs/kafka.md A.12).
     #
-    #   acks=all   is refused with NOT_ENOUGH_REPLICAS, and nothing is appended. What was
-    #              appended before the fencing waits for its own time-out (30 s in Java) or
-    #              for a follower (J.7). The client repeats both, so they are late, not lost
-    #   acks=1     is acknowledged, and nobody can read it: the high watermark does not move
-    #              while the ISR is below min.insync.replicas, whatever acks (KAFKA-15583).
-    #              The lag in records, which ends at the high watermark, looks fine
+    # - acks=all is rejected with NOT_ENOUGH_REPLICAS. Records appended before the fencing wait for a
+    #   follower or for the request timeout (30 s in Java; docs/kafka.md J.7). The client retries in
+    #   both cases, so records are delayed but not lost.
+    # - acks=1 is acknowledged but unreadable, because the high watermark does not advance below
+    #   min.insync.replicas (KAFKA-15583). Lag in records is measured up to the high watermark, so it
+    #   looks normal.
     #
-    # What ends it: one follower that is back, has recovered its log after the crash, and has
-    # caught up. min.insync.replicas=2 holds as long as that takes.
+    # The outage ends when one follower has restarted, recovered its log and caught up.
     #
-    # Look at: produce.stall and produce.availability of both topics; under_min_isr.time;
-    # delivery.latency{topic=views}, which has what produce.latency{topic=views} hides.
+    # Look at produce.stall and produce.availability of both topics, and under_min_isr.time.
+    # delivery.latency{topic=views} shows the delay that produce.latency{topic=views} hides.
     #
-    # Try: --set topics.orders.config.min.insync.replicas=1   (goes on after the fencing, with
-    #                                                  one copy of what it promises)
-    #      --set faults.1.duration="4 s"               (one that is back soon is enough)
+    # Try:
+    #   --set topics.orders.config.min.insync.replicas=1
+    #       Writes resume after the fencing, with only one replica.
+    #   --set faults.1.duration="4 s"
+    #       One broker that returns quickly is enough.
     scenario: two-brokers-lost
-    description: Two of three brokers die under min.insync.replicas=2; acks=all is refused until one is back, acks=1 goes on unread.
+    description: Two of three brokers crash. With min.insync.replicas=2, acks=all is rejected, and acks=1 is accepted but unreadable.
     duration: 60 s
     drain: 40 s
     warmup: 5 s
@@ -1537,43 +1581,43 @@ scenarios:
 
     objectives:
       - records.lost.acked{producer=orders} == 0
-      # Fails: orders waits until one of the two brokers is back.
+      # Fails: orders stalls until one of the two brokers returns.
       - max(produce.stall) < 15 s
 
     expect:
-      # What acks=all has acknowledged is on all three, and one of them lives.
+      # Records acknowledged with acks=all are on all three brokers, and one survives.
       - records.lost.acked{producer=orders} == 0
       - records.duplicated.produced{producer=orders} == 0
-      # At acks=1 what broker 2 or 3 acknowledged in its last millisecond or two: a request of
-      # either instance for either broker, with some records each.
+      # acks=1 loses what broker 2 or 3 acknowledged in its last millisecond or two: one request of a
+      # few records per instance and broker.
       - max(records.lost.acked{producer=views}) < 30
-      # Patience is 2 min, and 32 MiB of buffer hold 200 times 150 records/s of 1 KiB: nothing
-      # is given up.
+      # delivery.timeout.ms is 2 min, and a 32 MiB buffer holds 200 s of 150 records/s at 1 KiB, so
+      # nothing expires.
       - records.lost.expired == 0
       - records.lost.buffer == 0
       - elections.unclean == 0
-      # acks=all waits for 20 s, for the start of a process and its way into the ISR.
+      # acks=all waits for the 20 s outage, the broker's startup and its return to the ISR.
       - min(produce.stall{topic=orders}) > 21 s
       - max(produce.stall{topic=orders}) < 34 s
-      # acks=1 only for the fencing (10.1 s at most) and the client's next look.
+      # acks=1 waits only for the fencing (at most 10.1 s) and the client's next metadata refresh.
       - min(produce.stall{topic=views}) > 6.8 s
       - max(produce.stall{topic=views}) < 12 s
-      # But its records are read as late as those of acks=all.
+      # Its records are still consumed as late as those of acks=all.
       - max(delivery.latency{topic=views}) > 21 s
 
 - scenario: viewing-history-year
   source: scenarios/durability/viewing-history-year.yaml
   guarantees:
-  - "playback → playback: a record may have 1 replica when it is acknowledged, and is lost with that broker"
-  - "playback → playback: a rack that is lost may take acknowledged records with it"
-  - "playback → playback: writes go on while 2 brokers are down"
-  - "playback → playback: writes go on while 1 rack is down"
-  - "playback → playback: a machine that loses its power may take acknowledged records: its memory may have the only copy"
-  - "topic playback: while one replica has not crashed, nobody is elected who lacks committed records"
-  - "producer playback: a record that is sent again may be duplicated"
-  - "producer playback: a record that is sent again may come behind later ones"
-  - "group viewing-history: when a member dies what it has done since the last commit, up to 5 s, is done again, and nothing is skipped"
-  - "group viewing-history: in a partition without a committed offset, such as a new one, it skips what is there"
+  - "playback → playback: an acknowledged record may have only 1 replica, and is lost if that broker fails"
+  - "playback → playback: losing a rack may lose acknowledged records"
+  - "playback → playback: writes continue while 2 brokers are down"
+  - "playback → playback: writes continue while 1 rack is down"
+  - "playback → playback: a power failure may lose acknowledged records whose only replica is not yet flushed to disk"
+  - "topic playback: the elected leader has all committed records, unless every replica has crashed"
+  - "producer playback: a retry may duplicate a record"
+  - "producer playback: a retry may reorder records"
+  - "group viewing-history: if a consumer crashes, its work since the last commit (up to 5 s) is repeated, and no record is skipped"
+  - "group viewing-history: in a partition without a committed offset, such as a new one, existing records are skipped"
   - "topic playback: records are retained for 7 days"
   figures:
     records.generated: "18,921,600,000,000"
@@ -1585,32 +1629,31 @@ scenarios:
     produce.stall: "31.36 s"
     consumers.time: "15,137,280,453 member-s"
   text: |
-    # Question: How many nines does a year have?
+    # Question: How durable is a cluster over a year?
     #
-    # A viewing-history service as Netflix told of it (S. Podila, QCon Plus 2021): a million records a
-    # second in the evening, producers that wait for the leader only and write around partitions
-    # that lack copies, a buffer that never blocks the caller. Its machines fail as machines in a
-    # cloud do (docs/failure-rates.md).
+    # This is the viewing-history service that Netflix described (S. Podila, QCon Plus 2021). It handles
+    # a million records per second in the evening. Producers use acks=1, avoid under-replicated
+    # partitions and never block the caller. The machines have typical cloud failure rates
+    # (docs/failure-rates.md).
     #
-    # What happens
-    #   * Some 7 nines are kept. Two things lose nearly all that is lost: a broker that freezes,
-    #     is replaced as leader and goes on to acknowledge when it wakes; and planned restarts,
-    #     each of which loses what the old leader took last, 576 times a year.
-    #   * Machines and disks that die hardly matter: that is some records each time.
-    #   * Nobody notices. Producers count what they could not send, and that is next to nothing.
+    # What happens:
+    # - Durability is about seven nines. Almost all losses have one of two causes. A paused broker loses
+    #   its leadership, but acknowledges more records when it resumes. And each of the 576 planned
+    #   restarts per year loses the last records that the old leader accepted.
+    # - Failed machines and disks matter little, because each loses only a few records.
+    # - The losses are silent. Producers count only failed sends, and there are almost none.
     #
-    # The talk asks for four to five nines. For this cluster to have only five, everything that fails
-    # would have to fail some 300 times as often. What is left out here costs more: bugs of
-    # applications, and settings that somebody gets wrong.
+    # The talk asks for four to five nines. To fall to five, this cluster would need about 300 times as
+    # many failures. Application bugs and misconfiguration are not simulated, and cause larger losses.
     #
-    # Look at
-    #   * what it is made of (--full), and the lines for low and high rates of failures.
+    # Look at the losses by cause (--full), and at the results for low and high failure rates.
     #
-    # Try
-    #   * --set producers.playback.config.acks=all   (nothing acknowledged is lost, and some sends fail)
-    #   * --set faults.0.rates=high
+    # Try:
+    #   --set producers.playback.config.acks=all
+    #       No acknowledged record is lost, but some sends fail.
+    #   --set faults.0.rates=high
     scenario: viewing-history-year
-    description: A year of a viewing-history service as Netflix told of it, with acks=1. Frozen brokers and planned restarts lose what is lost.
+    description: A year of Netflix's viewing-history service with acks=1. Paused brokers and planned restarts cause almost all losses.
     duration: 8760 h
     replications: 200
     seed: 1
@@ -1637,65 +1680,69 @@ scenarios:
       - {fleet: aws_nvme, rates: likely}
 
     objectives:
-      # What the talk asks for.
+      # The goal stated in the talk.
       - durability.acked.nines >= 4
       - durability.end_to_end.nines >= 4
 
     expect:
-      # A freeze or a restart loses what some partitions get in less than a second, of 24 brokers'
-      # 960: 1e3 to 1e5 records. 12 freezes and 576 restarts are 1e5 to 1e7 of 1.9e13 a year.
+      # A pause or a restart loses less than a second of traffic on one broker's share of 960 partitions
+      # (24 brokers): 1e3 to 1e5 records. 12 pauses and 576 restarts lose 1e5 to 1e7 of 1.9e13 records
+      # per year.
       - durability.acked.nines >= 6
       - durability.acked.nines <= 8.5
 
 - scenario: viewing-history-year-acks-all
   source: scenarios/durability/viewing-history-year-acks-all.yaml
   guarantees:
-  - "playback → playback: at least 2 replicas when a record is acknowledged, so that 1 broker may be lost for good"
-  - "playback → playback: 1 rack may be lost for good, and every acknowledged record is still there"
-  - "playback → playback: writes go on while 1 broker is down"
-  - "playback → playback: writes go on while 1 rack is down"
-  - "playback → playback: no machine's memory has the only copy of an acknowledged record"
-  - "topic playback: while one replica has not crashed, nobody is elected who lacks committed records"
-  - "producer playback: no retry writes a record twice"
-  - "producer playback: records keep their order in a partition, whatever is sent again"
-  - "group viewing-history: when a member dies what it has done since the last commit, up to 5 s, is done again, and nothing is skipped"
-  - "group viewing-history: in a partition without a committed offset, such as a new one, it skips what is there"
+  - "playback → playback: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker"
+  - "playback → playback: acknowledged records survive the permanent loss of 1 rack"
+  - "playback → playback: writes continue while 1 broker is down"
+  - "playback → playback: writes continue while 1 rack is down"
+  - "playback → playback: acknowledged records survive a power failure on one machine"
+  - "topic playback: the elected leader has all committed records, unless every replica has crashed"
+  - "producer playback: retries never duplicate a record"
+  - "producer playback: retries never reorder the records of a partition"
+  - "group viewing-history: if a consumer crashes, its work since the last commit (up to 5 s) is repeated, and no record is skipped"
+  - "group viewing-history: in a partition without a committed offset, such as a new one, existing records are skipped"
   - "topic playback: records are retained for 7 days"
   figures:
     records.generated: "18,921,600,000,000"
-    records.lost.buffer: "75,279"
-    records.lost.expired: "27,821"
+    records.lost.buffer: "78,637"
+    records.lost.expired: "27,791"
     durability.acked: "100 %"
-    durability.end_to_end: "99.99999946 %"
+    durability.end_to_end: "99.99999944 %"
     produce.availability: "99.99928 %"
     produce.stall: "59.51 s"
     consumers.time: "15,137,280,000 member-s"
   text: |
-    # Question: How many nines does a year have?
+    # Question: How durable is a cluster over a year?
     #
-    # viewing-history-year with producers that wait for all copies.
+    # This is viewing-history-year with acks=all.
     #
-    # What happens
-    #   * No acknowledged record is lost, as long as nobody destroys all copies by mistake.
-    #   * About eight nines of the offered records arrive. Every other year a roll-out goes wrong
-    #     and stops two brokers for half an hour. The partitions that they share reject writes.
-    #     The partitioner avoids them within seconds, and only the records already queued expire.
-    #   * When a zone goes down, most writes wait until its brokers are fenced. The buffers fill
-    #     and the rest is dropped, because the caller must not block (max.block.ms=0).
-    #   * Producers see all of these losses as failed sends.
+    # What happens:
+    # - No acknowledged record is lost, unless a human error destroys all replicas.
+    # - End-to-end durability is about eight nines. Every other year, a bad rollout stops two brokers
+    #   for half an hour, and the partitions that they share reject writes. The partitioner avoids them
+    #   within seconds, and only the records already queued expire.
+    # - When a zone goes down, most writes stall until its brokers are fenced. The buffers fill up and
+    #   further records are dropped, because the caller must not block (max.block.ms=0).
+    # - Producers see all of these losses as failed sends.
     #
-    # So acks=all replaces silent losses with visible ones. They stay small only because the records
-    # have no key and can go to another partition.
+    # acks=all therefore replaces silent losses with visible ones. They stay small only because the
+    # records have no key and can go to another partition.
     #
-    # Look at
-    #   * durability.acked.nines beside durability.end_to_end.nines; what it is made of (--full).
+    # Compare durability.acked.nines with durability.end_to_end.nines. --full shows the losses by cause.
     #
-    # Try
-    #   * kafkasim compare viewing-history-year viewing-history-year-acks-all
-    #   * --set producers.playback.partitioner=default   (records also go to partitions that lack replicas)
-    #   * --set topics.playback.config.min.insync.replicas=1   (writes go on with one copy)
+    # Try:
+    #   kafkasim compare viewing-history-year viewing-history-year-acks-all
+    #   --set producers.playback.partitioner=default
+    #       Records also go to under-replicated partitions.
+    #   --set topics.playback.config.min.insync.replicas=1
+    #       Writes continue with one replica.
     scenario: viewing-history-year-acks-all
-    description: The same year with acks=all. Nothing acknowledged is lost, and producers write around partitions that lack replicas.
+    description: >-
+      A year of a viewing-history service with acks=all. No acknowledged record is lost, and producers
+      avoid under-replicated partitions.
     duration: 8760 h
     replications: 200
     seed: 1
@@ -1726,28 +1773,29 @@ scenarios:
       - durability.end_to_end.nines >= 4
 
     expect:
-      # What is acknowledged is on two copies at least; three are destroyed at once in one of 300 years.
+      # Acknowledged records are on at least two replicas. All three are destroyed at once every 300
+      # years.
       - durability.acked.nines >= 8
-      # Half a roll-out a year stops two brokers, which share a hundredth of the partitions on average.
-      # Until the partitioner avoids them, 10 s of 6,000 records/s expire: 3e4 a year, or half of that at
-      # night. At most 0.09 zone outages a year drop all records for 30 s at 1M/s: 3e6. Of 1.9e13 records
-      # that is 6.8 to 9.1 nines.
+      # Every other year, a bad rollout stops two brokers, which share 1 % of the partitions on
+      # average. Until the partitioner avoids them, 10 s of 6,000 records/s expire: 3e4 per year, or
+      # half of that at night. At most 0.09 zone outages per year drop all records for 30 s at 1M/s:
+      # 3e6. Out of 1.9e13 records, that gives 6.8 to 9.1 nines.
       - durability.end_to_end.nines >= 6.8
       - durability.end_to_end.nines <= 9.1
 
 - scenario: zones-lost-over-years
   source: scenarios/durability/zones-lost-over-years.yaml
   guarantees:
-  - "orders → orders: at least 2 replicas when a record is acknowledged, so that 1 broker may be lost for good"
-  - "orders → orders: 1 rack may be lost for good, and every acknowledged record is still there"
-  - "orders → orders: writes go on while 1 broker is down"
-  - "orders → orders: writes go on while 1 rack is down"
-  - "orders → orders: no machine's memory has the only copy of an acknowledged record"
-  - "topic orders: while one replica has not crashed, nobody is elected who lacks committed records"
-  - "producer orders: no retry writes a record twice"
-  - "producer orders: records keep their order in a partition, whatever is sent again"
-  - "group billing: when a member dies what it has done since the last commit, up to 5 s, is done again, and nothing is skipped"
-  - "group billing: in a partition without a committed offset, such as a new one, it skips what is there"
+  - "orders → orders: an acknowledged record has at least 2 replicas, so it survives the permanent loss of 1 broker"
+  - "orders → orders: acknowledged records survive the permanent loss of 1 rack"
+  - "orders → orders: writes continue while 1 broker is down"
+  - "orders → orders: writes continue while 1 rack is down"
+  - "orders → orders: acknowledged records survive a power failure on one machine"
+  - "topic orders: the elected leader has all committed records, unless every replica has crashed"
+  - "producer orders: retries never duplicate a record"
+  - "producer orders: retries never reorder the records of a partition"
+  - "group billing: if a consumer crashes, its work since the last commit (up to 5 s) is repeated, and no record is skipped"
+  - "group billing: in a partition without a committed offset, such as a new one, existing records are skipped"
   - "topic orders: records are retained for 7 days"
   figures:
     records.generated: "3,784,320,000,000"
@@ -1757,24 +1805,26 @@ scenarios:
     produce.stall: "13.5 s"
     consumers.time: "5,676,480,000 member-s"
   text: |
-    # Question: How many nines does a year have?
+    # Question: How durable is a cluster over a year?
     #
-    # Zones of a cloud go out once in 33 years, for hours, with half of their machines; some of these
-    # never come back (docs/failure-rates.md). Ten years of that, and of nothing else.
+    # A cloud availability zone has an outage once in 33 years. It lasts for hours and affects half of
+    # the zone's machines, some of which never return (docs/failure-rates.md). This scenario simulates
+    # ten years with only these failures.
     #
-    # What happens
-    #   * With a copy in each of three zones and min.insync.replicas=2 writes go on, after the seconds
-    #     that the next leaders take.
-    #   * All three zones would have to be out at the same time to lose a record.
+    # What happens:
+    # - With a replica in each of three zones and min.insync.replicas=2, writes resume within seconds,
+    #   once new leaders are elected.
+    # - Records are lost only if all three zones fail at the same time.
     #
-    # Look at
-    #   * produce.availability: what an average partition waits for in ten years.
+    # Look at produce.availability, which shows the downtime of an average partition in ten years.
     #
-    # Try
-    #   * --set cluster.racks=1   (all copies may stand in the zone that is out)
-    #   * --set topics.orders.config.min.insync.replicas=3   (writes wait for hours)
+    # Try:
+    #   --set cluster.racks=1
+    #       All replicas can be in the failed zone.
+    #   --set topics.orders.config.min.insync.replicas=3
+    #       Writes stall for hours.
     scenario: zones-lost-over-years
-    description: Ten years in which zones go out, some of their machines for good. Three zones keep every record.
+    description: Over ten years of zone outages, some machines are lost permanently, but three zones keep every record.
     duration: 87600 h
     replications: 200
     seed: 1
@@ -1806,6 +1856,6 @@ scenarios:
     expect:
       - records.lost.acked == 0
       - durability.acked.nines >= 11
-      # 3 zones x 87,600 h / 290,000 h: 0.9 outages, each of which leaves two of three copies.
+      # 3 zones x 87,600 h / 290,000 h = 0.9 outages, each of which leaves two of three replicas.
       - produce.availability >= 99.9999 %
 complete: true

@@ -96,8 +96,8 @@ faults: [{kind: broker_crash, each: broker, process: exponential, mtbf: 4000 h, 
 `
 	for _, c := range []struct{ path, value, want string }{
 		{"seed", "2", ""},
-		{"consumers.g.processing.failures", "{share: 1 %, lasts: 1 s}", "does not work with records whose processing fails"},
-		{"faults", "[{kind: controller_crash, each: controller, process: exponential, mtbf: 4000 h, duration: 5 min}]", "does not work with the fault controller_crash"},
+		{"consumers.g.processing.failures", "{share: 1 %, lasts: 1 s}", "cannot simulate processing failures"},
+		{"faults", "[{kind: controller_crash, each: controller, process: exponential, mtbf: 4000 h, duration: 5 min}]", "cannot simulate the fault controller_crash"},
 	} {
 		spec, problems := scenarios.Parse("long.yaml", []byte(text), []scenario.Override{{Path: c.path, Value: c.value}})
 		if len(problems) > 0 {

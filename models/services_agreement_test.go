@@ -140,7 +140,7 @@ func TestYearlyModelRejectsServices(t *testing.T) {
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	const want = "does not work with services"
+	const want = "cannot simulate services"
 	if _, err := ChooseModel(spec, "years"); err == nil || !strings.Contains(err.Error(), want) {
 		t.Errorf("got %v, want %q", err, want)
 	}

@@ -30,7 +30,7 @@ func (s *resolver) excludeYearlyModel(n *node, feature string) {
 
 // YearlyModelRejection returns the message for a feature or fault that the yearly model rejects.
 func YearlyModelRejection(feature string) string {
-	return "the yearly model adds up independent incidents, so it cannot simulate " + feature + "; remove it, or simulate less than 30 days"
+	return "the yearly model adds up independent incidents, so it cannot simulate " + feature + "; change the scenario, or simulate less than 30 days"
 }
 
 func (s *resolver) markUnsupportedByModels(models scenario.ModelSet, n *node, feature string) {

@@ -258,6 +258,10 @@ func enumDecoder[T any](dst *yamlValue[T], choices ...enumChoice[T]) decoder {
 			return none, fmt.Errorf("is not a valid value; the only valid value is %s", texts[0])
 		}
 		if near := closeMatchHint(text, texts); near != "" {
+			const maxListed = 20 // A longer list would bury the suggestion.
+			if len(texts) > maxListed {
+				return none, fmt.Errorf("is not a valid value; %s", near)
+			}
 			return none, fmt.Errorf("is not a valid value; %s Valid values: %s", near, strings.Join(texts, ", "))
 		}
 		return none, fmt.Errorf("is not a valid value; use one of %s", strings.Join(texts, ", "))
