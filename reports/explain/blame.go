@@ -54,7 +54,7 @@ func (ex *explainer) blameProduceStall(p int32, producer *scenario.Producer, fro
 	}
 	ex.markBlamedFaults(p, from, to)
 	if causes.timeWithoutController > 0 && failureMode != failureModeLoad && failureMode != "slow" {
-		ex.addKafkaRule("While no controller is active (here for "+formatRoundedDuration(causes.timeWithoutController)+"), brokers are not fenced or unfenced, leaders are not elected and ISRs cannot change.",
+		ex.addKafkaRule("While no controller is active (for "+formatRoundedDuration(causes.timeWithoutController)+" of the time that these writes waited), brokers are not fenced or unfenced, leaders are not elected and ISRs cannot change.",
 			"raft/.../KafkaRaftClient.java; metadata/.../controller/QuorumController.java")
 		ex.addCommonFixes(nil, suggestMoreControllers)
 	}

@@ -233,10 +233,28 @@ func (p *lagPeak) describeCausingFault() string {
 			affects = (p.targetsGroup(f, g) || p.targetsUpstreamGroup(f)) && (f.At >= from || isOngoing && (f.Kind == scenario.SlowDownstream || f.Kind == scenario.ConsumerHang))
 		}
 		if affects {
-			return fmt.Sprintf("%s fell behind %s %s", g.Name, conjunctionFor(f), describeFaultWithTime(spec, f))
+			return fmt.Sprintf("%s fell behind %s %s", g.Name, conjunctionFor(f), describeFaultWithTime(spec, f)) + p.slowedCapacitySuffix(f)
 		}
 	}
 	return ""
+}
+
+// slowedCapacitySuffix compares the group's arrival rate with its capacity during a fault that slows
+// down all of its consumers. It returns "" for other faults, if the capacity was sufficient, or if
+// the capacity also depends on an autoscaler or on calls to services.
+func (p *lagPeak) slowedCapacitySuffix(f *scenario.Fault) string {
+	g := p.group
+	slowsAll := f.Kind == scenario.SlowDownstream && p.targetsGroup(f, g) && (f.Target.Kind != scenario.TargetGroupMember || f.Target.Node == 0)
+	if !slowsAll || g.Autoscaler != nil || len(g.Processing.Calls) > 0 {
+		return ""
+	}
+	active := min(g.Members, p.partitionCount)
+	capacity := float64(active) * consumerThroughput(g) / f.Factor
+	arrivals := p.arrivalRate(f.At, f.At+min(f.Duration, p.peakTime-f.At))
+	if arrivals <= capacity {
+		return ""
+	}
+	return fmt.Sprintf(": records arrive at %s but %s only %s", formatRate(arrivals), formatConsumerCapacityPrefix(active), formatRate(capacity))
 }
 
 // targetsUpstreamGroup reports whether a fault targets a group that forwards records to the lagging

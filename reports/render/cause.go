@@ -29,6 +29,10 @@ func rootCauseBlocks(set *result.Set) []block {
 			steps[len(steps)-1].timestamp = formatTimestamp(m.At, clock)
 		}
 	}
+	intro := where + ": " + c.Title
+	if len(steps) == 0 && c.Why != "" { // There is no timeline that shows the cause.
+		intro += " Cause: " + c.Why + "."
+	}
 	var rules, fixes []block
 	for _, r := range c.Rules {
 		rules = append(rules, plainParagraph(r.Description+" ("+r.Source+")"))
@@ -48,7 +52,7 @@ func rootCauseBlocks(set *result.Set) []block {
 		fixes = append(fixes, plainParagraph(text))
 	}
 	return []block{
-		plainParagraph(where + ": " + c.Title), groupMachinesByRack(c.Machines), steps,
+		plainParagraph(intro), groupMachinesByRack(c.Machines), steps,
 		section{title: "Kafka behaviour behind it", isCollapsed: true, blocks: rules},
 		section{title: "Fixes and their trade-offs", isCollapsed: true, blocks: fixes},
 	}

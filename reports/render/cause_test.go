@@ -1,6 +1,7 @@
 package render
 
 import (
+	"reflect"
 	"strings"
 	"testing"
 
@@ -20,5 +21,14 @@ func TestSuggestedFlagsAreShellQuoted(t *testing.T) {
 	}
 	if want := `--set consumers.g.members=3 --set 'consumers.$(it'\''s).processing.time=250 ms'`; strings.Join(got, " ") != want {
 		t.Errorf("%q, want %s", got, want)
+	}
+}
+
+func TestRootCauseSectionWithoutTimelineStatesCause(t *testing.T) {
+	t.Parallel()
+	set := resultWithMetrics()
+	set.Cause = &result.Cause{Run: 1, Title: "9 records were lost.", Why: "a disk was slow"}
+	if got, want := rootCauseBlocks(set)[0], plainParagraph("In run 1 of 1: 9 records were lost. Cause: a disk was slow."); !reflect.DeepEqual(got, want) {
+		t.Errorf("%v, want %v", got, want)
 	}
 }

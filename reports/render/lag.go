@@ -25,7 +25,7 @@ func summarizeLag(set *result.Set) []summaryLine {
 	if known {
 		text += " at " + formatPeakTime(set, peak)
 	}
-	if drain := metricMax(set, "lag.drain"); drain >= minNoticeableSeconds/10. {
+	if drain := catchUpSeconds(set, label); drain >= minNoticeableSeconds/10. {
 		// Look up when the backlog in records peaked, because the drain time (lag.drain) is
 		// measured from that moment. The lag in seconds peaks later, when the last record of that
 		// backlog is processed.
@@ -38,6 +38,15 @@ func summarizeLag(set *result.Set) []summaryLine {
 		}
 	}
 	return []summaryLine{{label: "Consumers", text: text + lagShorterThanOutageNote(set, lag)}}
+}
+
+// catchUpSeconds returns the longest time that the consumer group with the given label took to catch
+// up. If the result has no such metric per group, it returns the longest time of any group.
+func catchUpSeconds(set *result.Set, label string) float64 {
+	if _, found := set.Metric("lag.drain" + label); !found {
+		label = ""
+	}
+	return metricMax(set, "lag.drain"+label)
 }
 
 // mostLaggingGroupLabel returns the label of the consumer group with the highest lag, as in

@@ -224,12 +224,25 @@ const minNoticeableSeconds = 1
 func summarizeWriteStalls(set *result.Set) []summaryLine {
 	var lines []summaryLine
 	if stall := metricMax(set, "produce.stall"); stall >= minNoticeableSeconds {
-		lines = append(lines, summaryLine{label: "Writes", text: "stalled for up to " + formatRounded(stall, "s") + " on a partition" + rootCauseStartTimeSuffix(set, "produce.stall")})
+		text := "stalled for up to " + formatRounded(stall, "s") + " on a partition" + rootCauseStartTimeSuffix(set, "produce.stall")
+		lines = append(lines, summaryLine{label: "Writes", text: text + slowWritesNote(set, stall)})
 	}
 	if leaderlessSeconds := metricMean(set, "leaderless.time"); leaderlessSeconds >= minNoticeableSeconds {
 		lines = append(lines, summaryLine{label: "Leaders", text: describeLeaderlessTime(set, leaderlessSeconds)})
 	}
 	return lines
+}
+
+// slowWritesNote returns a note that explains why the produce latency far exceeds the longest write
+// stall, or "" if it does not. Any acknowledgement ends a stall, so a slow partition has only short
+// stalls while records queue up in its producers.
+func slowWritesNote(set *result.Set, stallSeconds float64) string {
+	const minLatencyToStallRatio = 10
+	latency := metricMax(set, "produce.latency")
+	if latency < minLatencyToStallRatio*stallSeconds {
+		return ""
+	}
+	return "; otherwise they continued, but slowly, and took up to " + formatRounded(latency, "s")
 }
 
 // describeLeaderlessTime describes how many partitions had no leader and for how long. totalSeconds

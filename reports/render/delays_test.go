@@ -1,0 +1,26 @@
+package render
+
+import "testing"
+
+func TestSummaryReportsCatchUpTimeOfNamedGroup(t *testing.T) {
+	t.Parallel()
+	set := resultWithMetrics(
+		gaugeMetric("lag.drain", 116), gaugeMetric("lag.drain{group=a}", 19), gaugeMetric("lag.drain{group=b}", 116),
+		gaugeMetric("lag.time", 70), gaugeMetric("lag.time{group=a}", 70), gaugeMetric("lag.time{group=b}", 40))
+	if got, want := summaryText(summarizeLag(set)), "lag of a reached 70 s; caught up within 19 s"; got != want {
+		t.Errorf("%q, want %q", got, want)
+	}
+}
+
+func TestSummaryDistinguishesSlowWritesFromStalls(t *testing.T) {
+	t.Parallel()
+	for latency, want := range map[float64]string{
+		4:   "stalled for up to 3 s on a partition",
+		100: "stalled for up to 3 s on a partition; otherwise they continued, but slowly, and took up to 100 s",
+	} {
+		set := resultWithMetrics(gaugeMetric("produce.latency", latency), gaugeMetric("produce.stall", 3))
+		if got := summaryText(summarizeWriteStalls(set)); got != want {
+			t.Errorf("%q, want %q", got, want)
+		}
+	}
+}
