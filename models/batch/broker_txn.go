@@ -192,11 +192,12 @@ func (s *servers) txnCoordinator(now sim.Time, i producerID, from nodeID) (*repl
 }
 
 // hasUnresponsiveFollower reports whether a leader's writes wait for an in-sync follower that is down,
-// paused or cut off.
+// paused, cut off or still starting. A restarted broker fetches nothing until it has registered and
+// received its partitions (BrokerServer.startup).
 func (s *servers) hasUnresponsiveFollower(leader *replica) bool {
 	base := s.topology.partitions[leader.partition].firstReplica
 	for k := range leader.leaderState.Followers {
-		if other := &s.cluster.replicas[base+k]; other != leader && leader.leaderState.ISR.Committed.Has(other.indexInAssignment) && (!s.cluster.isUpAndNotPaused(other.broker) || !s.net.canReach(leader.broker, other.broker)) {
+		if other := &s.cluster.replicas[base+k]; other != leader && leader.leaderState.ISR.Committed.Has(other.indexInAssignment) && (!s.cluster.isUpAndNotPaused(other.broker) || !s.net.isServing(other.broker) || !s.net.canReach(leader.broker, other.broker)) {
 			return true
 		}
 	}
