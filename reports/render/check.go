@@ -45,7 +45,7 @@ func WriteCheckMarkdown(w io.Writer, r *gate.Report) error {
 }
 
 func checkReport(r *gate.Report, outcomes outcomeList) *document {
-	return &document{title: "kafkasim check", verdict: checkVerdict(r), lead: []block{outcomes}, sections: []section{
+	return &document{title: "Result of kafkasim check", verdict: checkVerdict(r), lead: []block{outcomes}, sections: []section{
 		{blocks: paragraphs(faintParagraph, r.Notes...)},
 		{visibility: inPagesOnly, blocks: []block{paragraph{"Baseline: ", styleFaint, r.BaselinePath}}},
 	}}
