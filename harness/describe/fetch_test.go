@@ -196,7 +196,7 @@ func TestFetchExplainsConnectionErrors(t *testing.T) {
 	closing := startTCPServer(t, func(conn net.Conn) { _ = conn.Close() }) // This server closes each connection at once, as a TLS listener does for a plaintext client.
 	silent := startTCPServer(t, func(conn net.Conn) { _, _ = io.Copy(io.Discard, conn) })
 	for _, c := range []struct{ name, address, want string }{
-		{"nobody listens", closed, "cannot reach a broker at " + closed + ": connection refused"},
+		{"closed port", closed, "cannot reach a broker at " + closed + ": connection refused"},
 		{"no such host", "no-such-host.invalid:9092", "cannot reach a broker at no-such-host.invalid:9092: unknown host"},
 		{"a web server", web, "is not a Kafka broker"},
 		{"closes at once", closing, "or does not use security.protocol PLAINTEXT"},

@@ -132,7 +132,7 @@ func TestInapplicableFaultsAreSkipped(t *testing.T) {
 			"two brokers crash at once: the cluster has only 1 broker", "a rack is lost: the brokers are not spread over racks", "a leader is cut off", "a consumer crashes: no consumer group starts with a consumer",
 		}},
 		{"too many brokers to restart", ordersScenario, []string{"cluster.brokers=60", "cluster.racks=[a]"}, []string{"a rack is lost", "a rolling restart of all brokers: restarting 60 brokers takes about"}},
-		{"nobody writes", "scenario: idle\nduration: 1 min\ncluster: {brokers: 3}\ntopics: [{name: t, partitions: 1, replication_factor: 1}]\n", nil, []string{"the scenario has no traffic"}},
+		{"no producer", "scenario: idle\nduration: 1 min\ncluster: {brokers: 3}\ntopics: [{name: t, partitions: 1, replication_factor: 1}]\n", nil, []string{"the scenario has no traffic"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()

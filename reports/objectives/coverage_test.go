@@ -70,9 +70,9 @@ func TestObjectiveHasNoDataWithoutRecords(t *testing.T) {
 		wantReason    string // expected reason why the metric has no data, or "" if it has data
 	}{
 		{"both write", 9, 9, objectiveWithoutAggregate("records.lost.acked", opEqual, 0), ""},
-		{"nobody writes", 0, 0, objectiveWithoutAggregate("records.lost.acked", opEqual, 0), "no records were written"},
-		{"nobody writes: a stall", 0, 0, aggregateObjective(greatest, "produce.stall", opLess, 9), "no records were written"},
-		{"nobody writes, and that is what is asked", 0, 0, objectiveWithoutAggregate("records.generated", opEqual, 0), ""},
+		{"no writes: loss objective", 0, 0, objectiveWithoutAggregate("records.lost.acked", opEqual, 0), "no records were written"},
+		{"no writes: stall objective", 0, 0, aggregateObjective(greatest, "produce.stall", opLess, 9), "no records were written"},
+		{"no writes: the objective expects none", 0, 0, objectiveWithoutAggregate("records.generated", opEqual, 0), ""},
 		{"one of two writes", 9, 0, objectiveWithoutAggregate("records.lost.acked", opEqual, 0), ""},
 		{"a topic", 9, 0, objectiveWithoutAggregate("records.lost.acked{topic=orders}", opEqual, 0), ""},
 		{"the other one", 9, 0, objectiveWithoutAggregate("records.lost.acked{topic=views}", opEqual, 0), "no records were written to topic views"},
@@ -82,7 +82,7 @@ func TestObjectiveHasNoDataWithoutRecords(t *testing.T) {
 		{"a group of a topic without records", 9, 9, aggregateObjective(greatest, "lag.time{group=billing-2}", opLess, 1), "no records were written to the topics that group billing-2 reads"},
 		{"all groups, of which one reads", 9, 0, aggregateObjective(greatest, "lag.time", opLess, 1), ""},
 		{"all groups, and none reads", 0, 9, aggregateObjective(greatest, "lag.time", opLess, 1), "no records were written to a topic that a group reads"},
-		{"what nobody reads is not deleted too early", 9, 9, objectiveWithoutAggregate("records.lost.retention{topic=views}", opEqual, 0), "no records were written to a topic that a group reads"},
+		{"retention objective for a topic without consumers", 9, 9, objectiveWithoutAggregate("records.lost.retention{topic=views}", opEqual, 0), "no records were written to a topic that a group reads"},
 	} {
 		got := evaluateOnRuns(t, result.Simulated, newThreeTopicSpec(scenario.AcksAll), losslessRuns(30, c.checkout, c.web, 5), c.objective)[0]
 		if (got.Verdict == result.NoData) != (c.wantReason != "") || !strings.Contains(got.Words, c.wantReason) {
@@ -135,7 +135,7 @@ func TestProvenLosslessScenarioNeedsFewRuns(t *testing.T) {
 		{"two machines are lost", newThreeTopicSpec(scenario.AcksAll, machine, machine), 0, false},
 		{"all brokers die", newThreeTopicSpec(scenario.AcksAll, allBrokersCrash), 0, false},
 		// These runs had no leader election, but another seed might, so losslessness is not proven.
-		{"acks=1, and nobody was elected", newThreeTopicSpec(scenario.AcksLeader, crash), 0, false},
+		{"acks=1 without a leader election", newThreeTopicSpec(scenario.AcksLeader, crash), 0, false},
 		{"a loss is possible", newThreeTopicSpec(scenario.AcksAll, crash), 1, false},
 	} {
 		got := evaluateOnRuns(t, result.Simulated, c.spec, losslessRuns(2, 9, 9, c.bound),
