@@ -21,7 +21,7 @@ import (
 
 // TestFlowModelAgreesWithBatchModel compares every metric of generated scenarios. The flow model
 // must be within the metric's tolerance, or its result must list the metric as an approximation.
-// docs/days.md has the tolerances and the approximations.
+// docs/accuracy.md has the tolerances, and docs/days.md the approximations.
 func TestFlowModelAgreesWithBatchModel(t *testing.T) {
 	kinds := faultKindsSupportedByBothModels()
 	features := slices.Concat(clusterScenarioFeatures(), producerScenarioFeatures(), consumerScenarioFeatures())
@@ -214,7 +214,7 @@ func isBetweenNeighbouringPercentiles(batch *result.Metric, statistic string, va
 type tolerance struct{ relative, absolute float64 }
 
 // toleranceOf returns the tolerance for one statistic of a metric, or false if the metric's unit
-// has none. Keep docs/days.md in sync with it.
+// has none. Keep docs/accuracy.md in sync with it.
 func toleranceOf(m *result.Metric, statistic string, batch *result.Set) (tolerance, bool) {
 	name := withoutLabels(m.Name)
 	// The flow model times the steps of an incident to about a second, so counts of records can be

@@ -11,7 +11,7 @@ import (
 )
 
 // Approximations lists the metrics that can differ from the batch model's in this scenario by more than
-// the tolerances of docs/days.md. TestFlowModelAgreesWithBatchModel (package models) fails for any
+// the tolerances in docs/accuracy.md. TestFlowModelAgreesWithBatchModel (package models) fails for any
 // difference that is not listed.
 func (m *Model) Approximations() []result.Approximation {
 	c := m.precomputed.conditions()
