@@ -28,7 +28,7 @@ func TestSeriesDocIsUpToDate(t *testing.T) {
 		if f.Job != job {
 			heading := "Job `" + f.Job + "`"
 			if job = f.Job; job == "" {
-				heading = "Of every target"
+				heading = "All jobs"
 			}
 			want += "\n## " + heading + "\n\n| series | labels | |\n|---|---|---|\n"
 		}
