@@ -2,8 +2,7 @@ package result
 
 import (
 	"fmt"
-	"strconv"
-	"strings"
+	"math"
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/timeseries"
@@ -11,10 +10,10 @@ import (
 
 // FormatTimeInRun formats a time within a run for use in a sentence. In a run of an hour or more, it
 // returns hours and minutes since the start, as in "07:20". In a shorter run, and in the first ten
-// minutes of any run, it returns a rounded duration.
+// minutes of any run, it returns a duration with three significant digits.
 func FormatTimeInRun(at, runLength time.Duration) string {
 	if runLength < time.Hour || at > 0 && at < 10*time.Minute {
-		return FormatRoundedDuration(at)
+		return FormatQuantity(roundInDisplayUnit(at.Seconds(), 3), "s")
 	}
 	minutes := int(at.Round(time.Minute).Minutes())
 	return fmt.Sprintf("%02d:%02d", minutes/60, minutes%60)
@@ -60,13 +59,22 @@ func (c Clock) Format(at time.Duration) string {
 	return text
 }
 
-// FormatRoundedDuration formats a duration with at most three significant digits, as in "28.7 min".
+// FormatRoundedDuration formats a duration for a sentence, as in "65 s", "188 s", "27 min" or "2.3 h".
 func FormatRoundedDuration(d time.Duration) string {
-	exact := FormatQuantity(d.Seconds(), "s")
-	number, unit, _ := strings.Cut(exact, " ")
-	value, err := strconv.ParseFloat(number, 64)
-	if err != nil {
-		return exact
+	return FormatQuantity(RoundSeconds(d.Seconds()), "s")
+}
+
+// RoundSeconds rounds a duration in the unit in which FormatQuantity shows it: to two significant
+// digits, or to a whole number from 100 up. All summaries use it, so that one quantity has one figure.
+func RoundSeconds(seconds float64) float64 { return roundInDisplayUnit(seconds, 2) }
+
+// roundInDisplayUnit rounds a duration to the given significant digits of the unit in which it is
+// shown, but keeps all digits before the decimal point.
+func roundInDisplayUnit(seconds float64, digits int) float64 {
+	unitSeconds, _ := durationUnit(seconds)
+	shown := seconds / unitSeconds
+	if math.Abs(shown) >= 100 {
+		return math.Round(shown) * unitSeconds
 	}
-	return FormatNumber(RoundSignificant(value, 3)) + " " + unit
+	return RoundSignificant(shown, digits) * unitSeconds
 }

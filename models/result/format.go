@@ -105,6 +105,12 @@ func addThousandsSeparators(digits string) string {
 
 // formatSeconds formats a duration in seconds using the unit that keeps the number readable.
 func formatSeconds(seconds float64) string {
+	unitSeconds, name := durationUnit(seconds)
+	return FormatNumber(seconds/unitSeconds) + " " + name
+}
+
+// durationUnit returns the length and the name of the unit in which a duration is shown.
+func durationUnit(seconds float64) (unitSeconds float64, name string) {
 	steps := []struct {
 		upperLimitSeconds float64 // the unit is used for durations below this many seconds
 		unitSeconds       float64
@@ -119,16 +125,16 @@ func formatSeconds(seconds float64) string {
 		{math.Inf(1), 86400, "days"},
 	}
 	if seconds == 0 {
-		return "0 s"
+		return 1, "s"
 	}
 	for _, s := range steps {
 		// A value that would round up to the limit uses the next unit: 999.97 ms is formatted as 1
 		// s.
 		if math.Abs(seconds) < s.upperLimitSeconds*(1-5e-5) {
-			return FormatNumber(seconds/s.unitSeconds) + " " + s.name
+			return s.unitSeconds, s.name
 		}
 	}
-	return FormatNumber(seconds) + " s" // This line is unreachable, because the last unit (days) has no upper limit.
+	return 1, "s" // The duration is infinite or NaN.
 }
 
 // formatWithUnitPrefix divides value by base until it is less than base, and formats it with the

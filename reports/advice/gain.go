@@ -8,7 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/explain"
 )
 
-// significantDigits is the precision of the numbers that describe a fix's effect. The run summary
+// significantDigits is the precision of the counts that describe a fix's effect. The run summary
 // uses the same precision.
 const significantDigits = 3
 
@@ -36,7 +36,7 @@ func describeFixEffect(e *result.FixEffect) string {
 }
 
 func describeDelayReduction(e *result.FixEffect) string {
-	before, after := result.FormatQuantity(roundForDisplay(e.ValueBeforeFix), "s"), "up to "+result.FormatQuantity(roundForDisplay(e.ValueAfterFix), "s")
+	before, after := result.FormatQuantity(result.RoundSeconds(float64(e.ValueBeforeFix)), "s"), "up to "+result.FormatQuantity(result.RoundSeconds(float64(e.ValueAfterFix)), "s")
 	if !isLargeEnoughToReport(e.Metric, float64(e.ValueAfterFix)) {
 		after = "less than " + result.FormatQuantity(explain.MinReportedDelay.Seconds(), "s")
 	}
@@ -54,6 +54,9 @@ func describeRunCountAndInterval(e *result.FixEffect, unit string) string {
 		return runs
 	}
 	interval := result.Interval{Low: roundForDisplay(e.PredictionInterval[0]), High: roundForDisplay(e.PredictionInterval[1])}
+	if unit == "s" {
+		interval = result.Interval{Low: result.RoundSeconds(float64(e.PredictionInterval[0])), High: result.RoundSeconds(float64(e.PredictionInterval[1]))}
+	}
 	return runs + "; 95 % interval " + result.FormatInterval(interval, unit)
 }
 

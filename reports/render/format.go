@@ -39,8 +39,12 @@ func formatApproximate(value float64, unit string) string {
 }
 
 // formatSignificant rounds a quantity in the unit in which it is shown, such as minutes. A ratio
-// close to 1 keeps the digits that distinguish it from 100 %.
+// close to 1 keeps the digits that distinguish it from 100 %. A duration is always rounded by
+// result.RoundSeconds, so that the verdict and the details show the same figure.
 func formatSignificant(value float64, unit string, digits int) string {
+	if unit == "s" {
+		return result.FormatQuantity(result.RoundSeconds(value), unit)
+	}
 	if unit == "member-seconds" || unit == "node-seconds" {
 		return result.FormatNumber(result.RoundSignificant(value/3600, digits)) + " h"
 	}
