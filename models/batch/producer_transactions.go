@@ -173,6 +173,7 @@ func (cl *clients) recoverFromTxnAbort(now sim.Time, i producerID) {
 		cl.abortConsumerTxn(now, i)
 		return
 	}
+	cl.cluster.producers[i].stateMachine.OnTransactionAborted()
 	s := &cl.cluster.producers[i].txnProgress
 	s.stage, s.producerEpoch = txnEnded, cl.cluster.transactions.byProducer[i].producerEpoch
 	cl.engine.Schedule(now, evTxnCommitted, cl.producerNode(i), s.generation)
@@ -230,6 +231,7 @@ func (cl *clients) discardTxnOnCrash(now sim.Time, i producerID) {
 func (cl *clients) abortConsumerTxn(now sim.Time, i producerID) {
 	p := &cl.cluster.producers[i]
 	cl.servers.abortTransaction(now, i)
+	p.stateMachine.OnTransactionAborted()
 	cl.endWaitOfHeldRecords(now, i, p.txnProgress.heldRecords)
 	p.txnProgress = txnProgress{generation: p.txnProgress.generation + 1, producerEpoch: cl.cluster.transactions.byProducer[i].producerEpoch, heldRecords: p.txnProgress.heldRecords[:0]}
 	cl.onConsumerTxnAborted(now, cl.servers.exactlyOnceMemberOf(i))

@@ -29,6 +29,7 @@ import (
 //	metadata [leaders=(B,..)] [lagging=(P,..)]: deliver a metadata response
 //	metadata-fails: fail the metadata request
 //	wait: only advance time
+//	abort: end the current transaction with an abort
 //	crash, restart
 //	buffer: print the buffer usage
 //
@@ -188,6 +189,8 @@ func (s *producerScript) run(t *testing.T, d *datadriven.TestData) {
 		s.deliverMetadata(t, d)
 	case "metadata-fails":
 		s.printEffects(s.producer.OnMetadataFailed(s.now, nil))
+	case "abort":
+		s.producer.OnTransactionAborted()
 	case "crash":
 		s.printEffects(s.producer.Crash(s.now, nil))
 	case "restart":

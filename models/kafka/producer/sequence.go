@@ -78,6 +78,14 @@ func (s *sequenceTracker) requestEpochBump(q *producerPartition) {
 	s.needsEpochBump = true
 }
 
+// OnTransactionAborted makes a Java producer start its next transaction in a new epoch, from
+// sequence 0 (TransactionManager.EndTxnHandler, resetSequenceNumbers). Otherwise, a batch that
+// expired without being appended would leave a gap, and brokers would reject all later batches.
+// Kafka does the same after a commit, where it has no visible effect.
+func (p *Producer) OnTransactionAborted() {
+	p.sequenceTracker.needsEpochBump = p.sequenceTracker.enabled
+}
+
 // markSequenceUnresolved records that a retried batch expired, so it is unknown whether the broker has its
 // sequence.
 func (s *sequenceTracker) markSequenceUnresolved(q *producerPartition, b *Batch) {
