@@ -76,7 +76,7 @@ func (ev *objectiveEvaluator) evaluateAlertDelay(a *result.Alert) objectiveOutco
 	case late > 0:
 		return objectiveOutcome{verdict: result.Fail, estimate: e, reason: fmt.Sprintf("too late in %d of %s", late, runs)}
 	case pending > 0:
-		return objectiveOutcome{verdict: result.Inconclusive, reason: fmt.Sprintf("it was still pending when the load ended in %d of %s; a longer duration would settle it", pending, runs)}
+		return objectiveOutcome{verdict: result.Inconclusive, reason: fmt.Sprintf("it was still pending when the load ended in %d of %s; increase the duration", pending, runs)}
 	}
 	return ev.outcomeIfHeldInEveryRun(e, result.MinRunsForQuantileInterval)
 }

@@ -241,10 +241,10 @@ func (ev *objectiveEvaluator) evaluateByConfidenceInterval(e result.Estimate, mi
 	out.verdict = intervalVerdict(e.CI95, ev.objective.Op, ev.objective.Value)
 	switch {
 	case out.verdict == result.Inconclusive && ev.usesZeroObservedLossBound():
-		out.reason = fmt.Sprintf("no loss in %s; up to %s of runs may still lose something", result.FormatCount(e.RunCount, "run"), formatZeroEventUpperBound(e.RunCount))
+		out.reason = fmt.Sprintf("no loss in %s, but a rare loss is not ruled out", result.FormatCount(e.RunCount, "run"))
 		out.markNeedsEstimatedRunCount(ev.estimateRunsNeeded(e))
 	case out.verdict == result.Inconclusive:
-		out.reason = fmt.Sprintf("the interval of %s includes %s", result.FormatCount(e.RunCount, "run"), ev.formatValue(ev.objective.Value))
+		out.reason = fmt.Sprintf("after %s, the true value may be above or below %s", result.FormatCount(e.RunCount, "run"), ev.formatValue(ev.objective.Value))
 		out.markNeedsEstimatedRunCount(ev.estimateRunsNeeded(e))
 	case e.RunCount < ev.results.Replications:
 		out.reason = fmt.Sprintf("%d of %s had a value", e.RunCount, result.FormatCount(ev.results.Replications, "run"))

@@ -114,19 +114,19 @@ func TestObjectivesWithoutAggregateFunction(t *testing.T) {
 		// takes 6 · 1.4841² = 13.2 runs.
 		{
 			"the interval straddles", objectiveWithoutAggregate("produce.stall", opLess, 11), stalls, result.Inconclusive,
-			"the interval of 6 runs includes 11 s; about 14 runs would settle it",
+			"after 6 runs, the true value may be above or below 11 s; it takes about 14 runs to be sure",
 		},
 		{
 			"the estimate is the limit", objectiveWithoutAggregate("produce.stall", opLess, 10), stalls, result.Inconclusive,
-			"more runs may not settle it",
+			"more runs may not help",
 		},
 		{"greater", objectiveWithoutAggregate("produce.stall", opGreater, 8.5), stalls, result.Pass, ""},
-		{"a gauge equal to a value inside", objectiveWithoutAggregate("produce.stall", opEqual, 10.5), stalls, result.Inconclusive, "includes"},
+		{"a gauge equal to a value inside", objectiveWithoutAggregate("produce.stall", opEqual, 10.5), stalls, result.Inconclusive, "above or below 10.5 s"},
 		{"a gauge equal to a value outside", objectiveWithoutAggregate("produce.stall", opEqual, 12), stalls, result.Fail, ""},
 		{"a gauge unequal to a value outside", objectiveWithoutAggregate("produce.stall", opNotEqual, 12), stalls, result.Pass, ""},
 		{"gaps are told", objectiveWithoutAggregate("lag.drain", opLess, 5), runsWithValues("lag.drain", 1, nan, 2, 1.5, nan), result.Pass, "3 of 5 runs had a value"},
 		{"only gaps", objectiveWithoutAggregate("lag.drain", opLess, 5), runsWithValues("lag.drain", nan, nan, nan), result.NoData, "no run has a value for this metric"},
-		{"one run", objectiveWithoutAggregate("produce.stall", opLess, 1000), runsWithValues("produce.stall", 1), result.Inconclusive, "1 run cannot give a confidence interval; at least 2 are needed"},
+		{"one run", objectiveWithoutAggregate("produce.stall", opLess, 1000), runsWithValues("produce.stall", 1), result.Inconclusive, "1 run cannot give a confidence interval; at least 2 runs are needed"},
 		{"a metric that is not there", objectiveWithoutAggregate("rebalances", opLess, 1), stalls, result.NoData, "the result has no metric rebalances"},
 		{"a count by its mean", objectiveWithoutAggregate("fencings", opLess, 2), runsWithValues("fencings", 1, 2, 1, 1, 1, 1, 1, 1), result.Pass, ""},
 	})
@@ -138,14 +138,14 @@ func TestExactCountMustHoldInEveryRun(t *testing.T) {
 	t.Parallel()
 	runVerdictCases(t, []verdictCase{
 		{"enough without an exception", objectiveWithoutAggregate("fencings", opEqual, 1), identicalRuns("fencings", 29, 1), result.Pass, "held in 29 of 29 runs"},
-		{"one too few", objectiveWithoutAggregate("fencings", opEqual, 1), identicalRuns("fencings", 28, 1), result.Inconclusive, "held in 28 of 28 runs; 29 would settle it"},
-		{"one run", objectiveWithoutAggregate("fencings", opEqual, 1), identicalRuns("fencings", 1, 1), result.Inconclusive, "held in 1 of 1 run; 29 would settle it"},
+		{"one too few", objectiveWithoutAggregate("fencings", opEqual, 1), identicalRuns("fencings", 28, 1), result.Inconclusive, "held in 28 of 28 runs, but it takes 29 runs to be sure"},
+		{"one run", objectiveWithoutAggregate("fencings", opEqual, 1), identicalRuns("fencings", 1, 1), result.Inconclusive, "held in 1 of 1 run, but it takes 29 runs to be sure"},
 		{"one exception of many", objectiveWithoutAggregate("fencings", opEqual, 1), append(identicalRuns("fencings", 99, 1), runsWithValues("fencings", 3)...), result.Fail, "exceeded in 1 of 100 runs, first in run 100 with 3"},
 		{"one exception of few", objectiveWithoutAggregate("fencings", opEqual, 1), runsWithValues("fencings", 1, 0, 3, 1), result.Fail, "missed in 2 of 4 runs, first in run 2 with 0"},
-		{"no more than 0 is 0", objectiveWithoutAggregate("fencings", opLessEqual, 0), identicalRuns("fencings", 20, 0), result.Inconclusive, "held in 20 of 20 runs; 29 would settle it"},
-		{"a gap is not a pass", objectiveWithoutAggregate("fencings", opEqual, 1), runsWithValues("fencings", 1, math.NaN()), result.Inconclusive, "held in 1 of 1 run; 1 other had no value; 29"},
+		{"no more than 0 is 0", objectiveWithoutAggregate("fencings", opLessEqual, 0), identicalRuns("fencings", 20, 0), result.Inconclusive, "held in 20 of 20 runs, but it takes 29 runs to be sure"},
+		{"a gap is not a pass", objectiveWithoutAggregate("fencings", opEqual, 1), runsWithValues("fencings", 1, math.NaN()), result.Inconclusive, "held in 1 of 1 run; 1 other had no value, but it takes 29"},
 		{"a gap does not hide an exception", objectiveWithoutAggregate("fencings", opEqual, 1), runsWithValues("fencings", math.NaN(), 2), result.Fail, "exceeded in 1 of 1 run, first in run 2"},
-		{"no loss that is known to be possible", objectiveWithoutAggregate("records.lost.acked", opEqual, 0), runsWithLoss(20, 1000), result.Inconclusive, "29 would settle it"},
+		{"no loss that is known to be possible", objectiveWithoutAggregate("records.lost.acked", opEqual, 0), runsWithLoss(20, 1000), result.Inconclusive, "it takes 29 runs to be sure"},
 		{"no loss in enough runs", objectiveWithoutAggregate("records.lost.acked", opEqual, 0), runsWithLoss(30, 1000), result.Pass, "held in 30 of 30 runs"},
 		{"a loss somewhere", objectiveWithoutAggregate("records.lost.acked", opEqual, 0), runsWithLoss(20, 1000, 0, 7), result.Fail, "exceeded in 1 of 20 runs, first in run 2 with 7"},
 	})
@@ -158,11 +158,11 @@ func TestMetricWithZeroVarianceNeedsMinimumRunCount(t *testing.T) {
 	runVerdictCases(t, []verdictCase{
 		{"a count within", objectiveWithoutAggregate("elections.clean", opLessEqual, 4), identicalRuns("elections.clean", 20, 4), result.Pass, "held in 20 of 20 runs"},
 		{"a count beyond", objectiveWithoutAggregate("elections.clean", opLess, 4), identicalRuns("elections.clean", 20, 4), result.Fail, "the same in 20 runs"},
-		{"a count of two runs", objectiveWithoutAggregate("rebalances", opLess, 1), identicalRuns("rebalances", 2, 0), result.Inconclusive, "held in 2 of 2 runs; 6 would settle it"},
-		{"a count of one run", objectiveWithoutAggregate("rebalances", opLess, 1), identicalRuns("rebalances", 1, 0), result.Inconclusive, "at least 2 are needed"},
-		{"a gauge of too few", objectiveWithoutAggregate("leaderless.time", opLess, 1), identicalRuns("leaderless.time", 5, 0), result.Inconclusive, "held in 5 of 5 runs; 6 would settle it"},
+		{"a count of two runs", objectiveWithoutAggregate("rebalances", opLess, 1), identicalRuns("rebalances", 2, 0), result.Inconclusive, "held in 2 of 2 runs, but it takes 6 runs to be sure"},
+		{"a count of one run", objectiveWithoutAggregate("rebalances", opLess, 1), identicalRuns("rebalances", 1, 0), result.Inconclusive, "at least 2 runs are needed"},
+		{"a gauge of too few", objectiveWithoutAggregate("leaderless.time", opLess, 1), identicalRuns("leaderless.time", 5, 0), result.Inconclusive, "held in 5 of 5 runs, but it takes 6 runs to be sure"},
 		{"a gauge of enough", objectiveWithoutAggregate("leaderless.time", opLess, 1), identicalRuns("leaderless.time", 6, 0), result.Pass, "held in 6 of 6 runs"},
-		{"beyond in too few", objectiveWithoutAggregate("leaderless.time", opLess, 1), identicalRuns("leaderless.time", 5, 2), result.Inconclusive, "the same in 5 runs; 6 would settle it"},
+		{"beyond in too few", objectiveWithoutAggregate("leaderless.time", opLess, 1), identicalRuns("leaderless.time", 5, 2), result.Inconclusive, "the same in 5 runs, but it takes 6 runs to be sure"},
 		{"its mean", aggregateObjective(scenario.AggregateMean, "leaderless.time", opLess, 1), identicalRuns("leaderless.time", 6, 0), result.Pass, "held"},
 	})
 }
@@ -179,13 +179,13 @@ func TestZeroObservedLossUsesLossBound(t *testing.T) {
 		// 4e-4) = 7487.8 runs.
 		{
 			"nines that it does not", objectiveWithoutAggregate("durability.acked.nines", opGreaterEqual, 5), none, result.Inconclusive,
-			"no loss in 20 runs; up to 13.91 % of runs may still lose something; about 7,500 runs would settle it",
+			"no loss in 20 runs, but a rare loss is not ruled out; it takes about 7,500 runs to be sure",
 		},
 		{"fewer nines than the bound", objectiveWithoutAggregate("durability.acked.nines", opLess, 2), none, result.Fail, ""},
 		{"the mean of nines", aggregateObjective(scenario.AggregateMean, "durability.acked.nines", opGreaterEqual, 5), none, result.Inconclusive, "7,500"},
 		{"the share kept", objectiveWithoutAggregate("durability.acked", opGreaterEqual, 0.99), none, result.Pass, ""},
 		{"a greater share kept", objectiveWithoutAggregate("durability.acked", opGreaterEqual, 0.99999), none, result.Inconclusive, "about 7,500"},
-		{"the mean loss is not 0", objectiveWithoutAggregate("records.lost.acked", opLess, 1), none, result.Inconclusive, "up to 13.91 % of runs"},
+		{"the mean loss is not 0", objectiveWithoutAggregate("records.lost.acked", opLess, 1), none, result.Inconclusive, "a rare loss is not ruled out; it takes about 3,000 runs"},
 		{"the mean loss is below", objectiveWithoutAggregate("records.lost.acked", opLess, 140), none, result.Pass, ""},
 		{"the worst run", aggregateObjective(scenario.AggregateMin, "durability.acked.nines", opGreaterEqual, 3), runsWithLoss(20, 1000, 400), result.Fail, "missed in 1 of 20 runs"},
 		{"a loss seen: an interval", objectiveWithoutAggregate("durability.acked.nines", opGreaterEqual, 1), runsWithLoss(20, 1000, 400, 300, 500), result.Pass, ""},
@@ -200,11 +200,11 @@ func TestMaxAndMinObjectives(t *testing.T) {
 		{"none beyond", aggregateObjective(greatest, "produce.stall", opLess, 60), identicalRuns("produce.stall", 20, 12), result.Pass, "held in 20 of 20 runs"},
 		{"one beyond is proof", aggregateObjective(greatest, "fencings", opLessEqual, 1), runsWithValues("fencings", 1, 1, 1, 1, 1, 1, 2), result.Fail, "exceeded in 1 of 7 runs"},
 		{"proof needs one run", aggregateObjective(greatest, "fencings", opLess, 1), runsWithValues("fencings", 2), result.Fail, "exceeded in 1 of 1 run, first in run 1 with 2"},
-		{"none at all, of few", aggregateObjective(greatest, "fencings", opLess, 1), identicalRuns("fencings", 20, 0), result.Inconclusive, "held in 20 of 20 runs; 29 would settle it"},
-		{"too few", aggregateObjective(greatest, "fencings", opLess, 9), runsWithValues("fencings", 1, 2, 3), result.Inconclusive, "held in 3 of 3 runs; 6 would settle it"},
+		{"none at all, of few", aggregateObjective(greatest, "fencings", opLess, 1), identicalRuns("fencings", 20, 0), result.Inconclusive, "held in 20 of 20 runs, but it takes 29 runs to be sure"},
+		{"too few", aggregateObjective(greatest, "fencings", opLess, 9), runsWithValues("fencings", 1, 2, 3), result.Inconclusive, "held in 3 of 3 runs, but it takes 6 runs to be sure"},
 		{"a maximum that shall be high, seen", aggregateObjective(greatest, "fencings", opGreater, 1), runsWithValues("fencings", 1, 2), result.Pass, "reached in 1 of 2 runs"},
 		{"not seen", aggregateObjective(greatest, "fencings", opGreater, 5), runsWithValues("fencings", 1, 2, 3, 1, 2, 3), result.Fail, "reached in none of 6 runs"},
-		{"not seen in few", aggregateObjective(greatest, "fencings", opGreater, 5), runsWithValues("fencings", 1, 2), result.Inconclusive, "reached in none of 2 runs; 6 would settle it"},
+		{"not seen in few", aggregateObjective(greatest, "fencings", opGreater, 5), runsWithValues("fencings", 1, 2), result.Inconclusive, "reached in none of 2 runs, but it takes 6 runs to be sure"},
 		{"a maximum that is one value", aggregateObjective(greatest, "fencings", opEqual, 2), identicalRuns("fencings", 6, 2), result.Pass, ""},
 		{"a maximum beyond it", aggregateObjective(greatest, "fencings", opEqual, 2), runsWithValues("fencings", 1, 2, 3), result.Fail, "exceeded in 1 of 3 runs"},
 		{"a minimum", aggregateObjective(least, "consumers.time", opGreaterEqual, 1), runsWithValues("consumers.time", 2, 3, 4, 5, 6, 7), result.Pass, "held in 6 of 6 runs"},
@@ -217,12 +217,12 @@ func TestObjectivesOnQuantilesOverRuns(t *testing.T) {
 	t.Parallel()
 	runVerdictCases(t, []verdictCase{
 		{"the median", aggregateObjective(scenario.AggregateMedian, "produce.stall", opLess, 10), runsWithValues("produce.stall", 1, 2, 3, 4, 5, 6, 7, 8), result.Pass, ""},
-		{"the median straddles", aggregateObjective(scenario.AggregateMedian, "produce.stall", opLess, 5), runsWithValues("produce.stall", 1, 2, 3, 4, 5, 6, 7, 8), result.Inconclusive, "includes 5 s"},
+		{"the median straddles", aggregateObjective(scenario.AggregateMedian, "produce.stall", opLess, 5), runsWithValues("produce.stall", 1, 2, 3, 4, 5, 6, 7, 8), result.Inconclusive, "above or below 5 s"},
 		{
 			// An upper confidence bound on the p99 over n runs needs 0.99^n ≤ 0.025, so n must be
 			// at least 368.
 			"a high quantile of few", quantileObjective(0.99, "produce.stall", opLess, 60), identicalRuns("produce.stall", 20, 12), result.Inconclusive,
-			"20 runs cannot estimate such an extreme quantile; at least 368 are needed",
+			"20 runs cannot estimate such an extreme quantile; at least 368 runs are needed",
 		},
 		{"a high quantile that is too high anyway", quantileObjective(0.95, "produce.stall", opLess, 60), identicalRuns("produce.stall", 20, 70), result.Fail, ""},
 	})
@@ -243,7 +243,7 @@ func TestObjectivesOnDistributions(t *testing.T) {
 		{"its maximum", aggregateObjective(scenario.AggregateMax, "produce.latency", opLess, 0.12), runs, result.Pass, "held in 20 of 20 runs"},
 		{"its minimum", aggregateObjective(scenario.AggregateMin, "produce.latency", opGreater, 0.02), runs, result.Fail, "missed in at least one run"},
 		{"no share of it", probabilityObjective("produce.latency", opLess, 1, opGreater, 0.5), runs, result.NoData, "needs one value per run"},
-		{"of few runs", quantileObjective(0.99, "produce.latency", opLess, 9), runs[:5], result.Inconclusive, "5 runs cannot give a confidence interval; at least 6 are needed"},
+		{"of few runs", quantileObjective(0.99, "produce.latency", opLess, 9), runs[:5], result.Inconclusive, "5 runs cannot give a confidence interval; at least 6 runs are needed"},
 		{"of none", quantileObjective(0.5, "produce.latency", opLess, 9), []*resulttest.RunBuilder{resulttest.NewRunBuilder().WithDistribution("produce.latency")}, result.NoData, "no run"},
 	})
 }
@@ -256,9 +256,9 @@ func TestProbabilityObjectives(t *testing.T) {
 		// runs.
 		{
 			"a rare event", probabilityObjective("records.lost.acked", opGreater, 0, opLessEqual, 1e-6), runsWithLoss(20, 1000), result.Inconclusive,
-			"seen in 0 of 20 runs; about 3,700,000 runs would settle it",
+			"seen in 0 of 20 runs; it takes about 3,700,000 runs to be sure",
 		},
-		{"never cannot be shown", probabilityObjective("records.lost.acked", opGreater, 0, opLessEqual, 0), runsWithLoss(20, 1000), result.Inconclusive, "may not settle it"},
+		{"never cannot be shown", probabilityObjective("records.lost.acked", opGreater, 0, opLessEqual, 0), runsWithLoss(20, 1000), result.Inconclusive, "may not help"},
 		// The 95 % interval for 19 of 20 runs is 75.13 … 99.87 %.
 		{"too often", probabilityObjective("fencings", opGreater, 0, opLess, 0.7), append(identicalRuns("fencings", 19, 1), identicalRuns("fencings", 1, 0)...), result.Fail, ""},
 		{"perhaps", probabilityObjective("fencings", opGreater, 0, opLess, 0.9), append(identicalRuns("fencings", 19, 1), identicalRuns("fencings", 1, 0)...), result.Inconclusive, "seen in 19 of 20 runs"},
@@ -278,7 +278,7 @@ func TestObjectivesOnRatios(t *testing.T) {
 		{"pooled", objectiveWithoutAggregate("produce.availability", opGreater, 0.9), varied, result.Pass, ""},
 		{"pooled, beyond", objectiveWithoutAggregate("produce.availability", opGreater, 0.95), varied, result.Fail, ""},
 		{"always available", objectiveWithoutAggregate("produce.availability", opGreaterEqual, 0.999), alwaysAvailable, result.Pass, "held in 6 of 6 runs"},
-		{"always available, of few", objectiveWithoutAggregate("produce.availability", opGreaterEqual, 0.999), alwaysAvailable[:3], result.Inconclusive, "6 would settle it"},
+		{"always available, of few", objectiveWithoutAggregate("produce.availability", opGreaterEqual, 0.999), alwaysAvailable[:3], result.Inconclusive, "it takes 6 runs to be sure"},
 	})
 }
 

@@ -115,14 +115,14 @@ const minRunsWithoutViolation = 29
 // it.
 func (out *objectiveOutcome) markNeedsExactRunCount(runs int) {
 	out.verdict, out.runsNeeded = result.Inconclusive, runs
-	out.reason += "; " + result.FormatNumber(float64(runs)) + " would settle it"
+	out.reason += ", but it takes " + result.FormatCount(runs, "run") + " to be sure"
 }
 
 // markNeedsMinRunCount marks an outcome as inconclusive and states the minimum number of runs that
 // could settle it.
 func (out *objectiveOutcome) markNeedsMinRunCount(runs int) {
 	out.verdict, out.runsNeeded = result.Inconclusive, runs
-	out.reason += "; at least " + result.FormatNumber(float64(runs)) + " are needed"
+	out.reason += "; at least " + result.FormatCount(runs, "run") + " are needed"
 }
 
 // markNeedsEstimatedRunCount marks an outcome as inconclusive and states the estimated number of runs that
@@ -130,11 +130,11 @@ func (out *objectiveOutcome) markNeedsMinRunCount(runs int) {
 func (out *objectiveOutcome) markNeedsEstimatedRunCount(runs int) {
 	out.verdict = result.Inconclusive
 	if runs == infiniteRunsNeeded {
-		out.reason += "; the estimate equals the limit, so more runs may not settle it"
+		out.reason += "; the estimate equals the limit, so more runs may not help"
 		return
 	}
 	out.runsNeeded = max(runs, out.estimate.RunCount+1)
-	out.reason += "; about " + result.FormatCount(roundUpToTwoDigits(out.runsNeeded), "run") + " would settle it"
+	out.reason += "; it takes about " + result.FormatCount(roundUpToTwoDigits(out.runsNeeded), "run") + " to be sure"
 }
 
 // totalRunsNeeded returns how many runs must be simulated in total to reach a verdict. Only some
@@ -173,10 +173,4 @@ func (ev *objectiveEvaluator) minRunsForQuantile(e result.Estimate, q float64) i
 		tail = 1 - q
 	}
 	return roundUpRunCount(math.Log(0.025) / math.Log(tail))
-}
-
-// formatZeroEventUpperBound formats 1 − 0.05^(1/n) as a percentage. This is the 95 % upper bound on the
-// probability of an event that occurred in none of n runs.
-func formatZeroEventUpperBound(n int) string {
-	return result.FormatPercent(-math.Expm1(math.Log(0.05) / float64(n)))
 }
