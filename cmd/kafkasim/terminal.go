@@ -131,7 +131,7 @@ func (s *session) newPlainTextProgress(name string, total int) progressDisplay {
 // total is known.
 func formatIncidentProgress(incidentName string, done, total int) string {
 	if total == 0 {
-		return "simulating " + incidentName
+		return "simulating in detail: " + incidentName
 	}
 	return fmt.Sprintf("simulating %s, %d of %d", incidentName, done, total)
 }

@@ -64,7 +64,7 @@ func (s *Sampler) sampleBaseline(ctx context.Context, topic int, rate unit.Rate,
 		description := "a healthy cluster"
 		if traffic.Rate > 0 {
 			addFillerTopicReassignment(spec, traffic)
-			description = "writes during a reassignment"
+			description = "writes while replicas catch up"
 		}
 		return s.baselines.get(ctx, fmt.Sprint(cacheKey(spec), traffic), func(ctx context.Context) (*Baseline, error) {
 			runs, err := runReplications(ctx, &s.pool, description, spec, runRecordingInFlight)

@@ -35,24 +35,22 @@ func runReplications[T any](ctx context.Context, p *runnerPool, description stri
 	close(numbers)
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	done := p.startProgress(description, total)
 	var wg bug.WaitGroup
 	for range min(total, cap(p.semaphore)) {
 		wg.Go(func() {
 			runner := p.getRunner(model)
 			defer p.idleRunners.Put(runner)
 			for i := range numbers {
-				p.semaphore <- struct{}{}
+				release := p.acquire(description)
 				errs[i] = bug.Catch(func() (err error) {
 					out[i], err = runOne(ctx, runner, i)
 					return err
 				})
-				<-p.semaphore
+				release()
 				if errs[i] != nil {
 					cancel()
 					return
 				}
-				done()
 			}
 		})
 	}
@@ -76,7 +74,7 @@ func FirstError(errs []error) error {
 // progress callback. The caller must call release when the simulation ends.
 func (p *runnerPool) acquire(description string) (release func()) {
 	p.semaphore <- struct{}{}
-	p.reportProgress(func() (string, int, int) { return description, 0, 0 })
+	p.reportProgress(description)
 	return func() { <-p.semaphore }
 }
 
@@ -90,26 +88,12 @@ func (p *runnerPool) getRunner(model *batch.Model) *batch.Runner {
 	return runner
 }
 
-// startProgress reports that 0 of total runs are done, and returns a function to call after each
-// run.
-func (p *runnerPool) startProgress(description string, total int) (done func()) {
-	n := -1
-	done = func() {
-		p.reportProgress(func() (string, int, int) {
-			n++
-			return description, n, total
-		})
-	}
-	done()
-	return done
-}
-
-// reportProgress calls status and passes its result to the progress callback, while holding
-// progressMutex.
-func (p *runnerPool) reportProgress(status func() (description string, done, total int)) {
+// reportProgress passes the description of a simulation that is starting to the progress callback. It
+// reports no count, because the total is unknown until the flow model has finished.
+func (p *runnerPool) reportProgress(description string) {
 	p.progressMutex.Lock()
 	defer p.progressMutex.Unlock()
-	if description, done, total := status(); p.onProgress != nil {
-		p.onProgress(description, done, total)
+	if p.onProgress != nil {
+		p.onProgress(description, 0, 0)
 	}
 }

@@ -15,8 +15,8 @@ import (
 type Options struct {
 	SamplesPerIncident int // simulations of each incident; 0 means 20; raised to 12 unless ExtrapolateHighRates is set
 	Workers            int // maximum number of concurrent simulations; at least 1
-	// Progress, if not nil, is called with a description of the current simulation and its
-	// progress. Calls are never concurrent.
+	// Progress, if not nil, is called with a description of each simulation that starts. done and
+	// total are 0, because the total is unknown. Calls are never concurrent.
 	Progress func(what string, done, total int)
 	// ExtrapolateHighRates saves time for callers that sample very many incidents. High record
 	// rates are then not simulated, but extrapolated from lower rates with a power law.
