@@ -5,6 +5,7 @@ package bounds
 import (
 	"bytes"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/guarantee"
@@ -56,6 +57,11 @@ func (r *Report) Text(width int) []byte {
 		}
 	}
 	writeSection("WORST CASE IN ANY RUN", r.UpperBounds)
+	if slices.ContainsFunc(r.UpperBounds, func(b guarantee.Bound) bool { return b.Metric == "records.lost.acked" && !b.Known }) {
+		out.WriteString("\n")
+		render.WriteHangingIndent(&out, "", "\"No bound\" means that no formula covers every possible run of this scenario. "+
+			"`kafkasim run` reports the worst-case loss in the runs that it simulates (loss.bound.acked).", width)
+	}
 	writeSection("AVERAGE TRAFFIC AND STORAGE PER BROKER AT PEAK LOAD", r.BrokerTrafficAndStorage)
 	out.WriteString("\nASSUMPTIONS\n")
 	for _, a := range r.Assumptions {
