@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -72,7 +73,11 @@ func (s *session) explainAndTrace(ctx context.Context, replayer *replay.Replayer
 		if err != nil {
 			return err
 		}
-		if err := s.print(text); err != nil {
+		useTerms, lines := replayer.Results.About.UseScenarioTerms(), strings.Split(string(text), "\n")
+		for i := range lines {
+			lines[i] = useTerms(lines[i])
+		}
+		if err := s.print([]byte(strings.Join(lines, "\n"))); err != nil {
 			return err
 		}
 	}

@@ -3,6 +3,7 @@ package plot
 import (
 	"image/color"
 	"math"
+	"slices"
 	"strings"
 	"time"
 
@@ -25,7 +26,11 @@ type timeChart struct {
 // newTimeChart returns a chart of a scenario's run that marks the warm-up, the faults and the end of
 // the load.
 func newTimeChart(about *result.About, unit string, lines ...chartLine) *timeChart {
-	return &timeChart{unit: unit, lines: lines, markers: append(faultMarkers(about.Faults), phaseMarkers(about)...), xAxis: timeAxisOf(about.Clock())}
+	faults, useTerms := slices.Clone(about.Faults), about.UseScenarioTerms()
+	for i := range faults {
+		faults[i].Words = useTerms(faults[i].Words)
+	}
+	return &timeChart{unit: unit, lines: lines, markers: append(faultMarkers(faults), phaseMarkers(about)...), xAxis: timeAxisOf(about.Clock())}
 }
 
 // A timeAxis defines how a chart labels time.

@@ -1,8 +1,10 @@
 package plot
 
 import (
+	"cmp"
 	"image/color"
 	"slices"
+	"time"
 
 	"gonum.org/v1/plot/vg"
 
@@ -15,25 +17,32 @@ import (
 // WritesLeadChart plots produced against acknowledged records. It returns nil if the result has no
 // such series.
 func WritesLeadChart(set *result.Set) *Figure {
-	return shortfallChart(set, "Produced and acknowledged records", "records/s", "writes recover", (&timeChartBuilder{set: set}).writeLines())
+	return shortfallChart(set, "Produced and acknowledged records", "records/s", "writes recover", earliestEndOfLongestStall(set), (&timeChartBuilder{set: set}).writeLines())
 }
 
 // RequestsLeadChart plots sent against answered requests. It returns nil if the result has no such
 // series.
 func RequestsLeadChart(set *result.Set) *Figure {
-	return shortfallChart(set, "Sent and answered requests", "requests/s", "requests recover", (&timeChartBuilder{set: set}).requestLines())
+	return shortfallChart(set, "Sent and answered requests", "requests/s", "requests recover", 0, (&timeChartBuilder{set: set}).requestLines())
 }
 
 // shortfallChart plots an offered rate and a served rate, in this order, and marks the time from
-// which the served rate keeps up again.
-func shortfallChart(set *result.Set, title, unit, recoveryLabel string, lines []chartLine) *Figure {
+// which the served rate keeps up again. A recovery before minFullRecoverySeconds is marked as partial.
+func shortfallChart(set *result.Set, title, unit, recoveryLabel string, minFullRecoverySeconds float64, lines []chartLine) *Figure {
 	offered, served := lines[0].timeSeries, lines[1].timeSeries
 	ch := newLeadChart(set, unit, lines...)
 	if offered == nil || served == nil {
 		return ch.toLeadFigure(set, title)
 	}
 	if at, found := shortfallEnd(offered, served, set.About.Duration.Seconds()); found && len(set.About.Faults) > 0 {
-		ch.addEvent(at, recoveryLabel, green())
+		if at < minFullRecoverySeconds {
+			ch.addEvent(at, "most "+recoveryLabel, green())
+			at, found = smallShortfallEnd(offered, served, minFullRecoverySeconds, set.About.Duration.Seconds())
+			recoveryLabel = "all " + recoveryLabel
+		}
+		if found {
+			ch.addEvent(at, recoveryLabel, green())
+		}
 	}
 	ch.yLimit = 1.6 * maxOrZero(offered.meanValues) // Cut off the spike after a stall, because it would flatten the shortfall.
 	f := ch.toLeadFigure(set, title)
@@ -43,13 +52,39 @@ func shortfallChart(set *result.Set, title, unit, recoveryLabel string, lines []
 	return f
 }
 
+// earliestEndOfLongestStall returns a time in seconds at which the longest write stall is certain to
+// be in progress or still to come. It leaves a margin for the resolution of the time series.
+func earliestEndOfLongestStall(set *result.Set) float64 {
+	const margin = 0.8
+	m, found := set.Metric("produce.stall")
+	if !found || len(set.About.Faults) == 0 || !(m.Mean > 0) {
+		return 0
+	}
+	first := slices.MinFunc(set.About.Faults, func(a, b result.Fault) int { return cmp.Compare(a.At, b.At) })
+	return first.At.Seconds() + margin*m.Mean - set.Grid.Step.Seconds()
+}
+
+// negligibleFraction is the largest shortfall, as a fraction of the offered rate, that counts as none.
+const negligibleFraction = 0.005
+
+// smallShortfallEnd returns the end of the shortfall that is in progress at fromSeconds, however small
+// it is. It returns false if there is none, or if it lasts until the load ends.
+func smallShortfallEnd(offered, served *timeSeries, fromSeconds, loadEndSeconds float64) (atSeconds float64, found bool) {
+	start, _ := slices.BinarySearch(offered.timesSeconds, fromSeconds)
+	for i := start; i < min(len(offered.meanValues), len(served.meanValues)) && offered.timesSeconds[i] < loadEndSeconds; i++ {
+		if offered.meanValues[i]-served.meanValues[i] <= negligibleFraction*offered.meanValues[i] {
+			return offered.timesSeconds[i], i > start
+		}
+	}
+	return 0, false
+}
+
 // shortfallEnd returns the first time after the last substantial shortfall at which served keeps up
 // with offered. It returns false if there is no shortfall, or if it lasts until the load ends.
 func shortfallEnd(offered, served *timeSeries, loadEndSeconds float64) (atSeconds float64, found bool) {
 	const (
 		minFractionOfOffered = 0.05 // a smaller shortfall is hard to see, and may be noise
 		minFractionOfDeepest = 0.25
-		negligibleFraction   = 0.005 // of the offered rate
 	)
 	var shortfalls []float64
 	for i := range min(len(offered.meanValues), len(served.meanValues)) {
@@ -89,26 +124,32 @@ func LagLeadChart(set *result.Set, label string) *Figure {
 			break
 		}
 	}
-	if at, found := lagRecoveryTime(line.timeSeries); found && len(set.About.Random) == 0 {
-		if set.Plane == "flow" { // Each value of the flow model is the maximum over the preceding interval.
-			at -= set.Grid.Step.Seconds()
-		}
-		ch.addEvent(at, "caught up", green())
+	if at, found := CatchUpTime(set, label); found {
+		ch.addEvent(at.Seconds(), "caught up", green())
 	}
 	return ch.toLeadFigure(set, "Consumer lag (age of the oldest unprocessed record)")
 }
 
-// lagRecoveryTime returns the first time after its peak at which the mean lag is below 5 % of that
-// peak. It returns false if the lag never exceeds a second or never falls that far.
-func lagRecoveryTime(lag *timeSeries) (atSeconds float64, found bool) {
-	peak := maxOrZero(lag.meanValues)
+// CatchUpTime returns the first time after its peak at which the mean lag of the group that label
+// selects is below 5 % of that peak. It returns false if the lag never exceeds a second or never falls
+// that far, or if faults occur at random times.
+func CatchUpTime(set *result.Set, label string) (at time.Duration, found bool) {
+	lag, found := set.SeriesByName("lag.time" + label)
+	if !found || len(set.About.Random) > 0 {
+		return 0, false
+	}
+	peak := maxOrZero(lag.Mean)
 	if peak < 1 {
 		return 0, false
 	}
-	for i := slices.Index(lag.meanValues, peak); i < len(lag.meanValues); i++ {
-		if lag.meanValues[i] < 0.05*peak {
-			return lag.timesSeconds[i], true
+	for i := slices.Index(lag.Mean, peak); i < len(lag.Mean); i++ {
+		if !(lag.Mean[i] < 0.05*peak) {
+			continue
 		}
+		if set.Plane == "flow" { // Each value of the flow model is the maximum over the preceding interval.
+			return set.Grid.At(i - 1), true
+		}
+		return set.Grid.At(i), true
 	}
 	return 0, false
 }

@@ -44,6 +44,14 @@ func TestWritesLeadChartMarksFaultAndRecovery(t *testing.T) {
 	}
 }
 
+func TestWritesLeadChartDoesNotMarkFullRecoveryDuringLongestStall(t *testing.T) {
+	t.Parallel()
+	run := resulttest.NewRunBuilder().WithSeries("records.generated", 90, 90, 90, 90, 90, 90, 90).WithSeries("records.acked", 90, 0, 170, 87, 87, 99, 90)
+	set := resultWithSeries(t, 10*time.Second, run)
+	set.Metrics, set.About.Text = []result.Metric{{Name: "produce.stall", Mean: 38}}, "cluster: {zones: 3}"
+	checkContains(t, renderInline(t, plot.WritesLeadChart(set)), ">most writes recover at 20 s<", ">all writes recover at 50 s<", ">zone loss: zone a<")
+}
+
 func TestLagLeadChartUsesTimeOfDay(t *testing.T) {
 	t.Parallel()
 	set := resultWithSeries(t, time.Hour, resulttest.NewRunBuilder().WithSeries("lag.time{group=g}", 0, 0, 900, 400, 1, 0, 0))

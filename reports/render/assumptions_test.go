@@ -65,8 +65,8 @@ func TestSummaryReportsTimeOfPeakLag(t *testing.T) {
 		lagRecords []float64
 		want       string
 	}{
-		{"flow", []float64{0, 0, 100, 0, 0, 0}, []float64{0, 0, 9, 0, 0, 0}, "lag of g reached 100 s at about 30 s; caught up within 60 s"},
-		{"flow", []float64{0, 9, 20, 50, 80, 100}, []float64{0, 9, 7, 5, 3, 1}, "lag of g reached 100 s at about 90 s; the backlog peaked at about 10 s and was cleared 60 s later"},
+		{"flow", []float64{0, 0, 100, 0, 0, 0}, []float64{0, 0, 9, 0, 0, 0}, "lag of g reached 100 s (about 30 s into the run); the group caught up at 40 s"},
+		{"flow", []float64{0, 9, 20, 50, 80, 100}, []float64{0, 9, 7, 5, 3, 1}, "lag of g reached 100 s (about 90 s into the run); caught up within 60 s"},
 		// The peak lag fell between two points of the time series, so the summary gives no time for
 		// it.
 		{"batch", []float64{0, 0, 0, 2, 0, 0}, []float64{0, 0, 0, 1, 0, 0}, "lag of g reached 100 s; caught up within 60 s"},

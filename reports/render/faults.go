@@ -20,7 +20,7 @@ func describeFaults(about *result.About) string {
 		f := &about.Faults[i]
 		text := f.Describe() + " at " + about.Clock().Format(f.At)
 		if f.Until != result.NoEndTime {
-			text += ", for " + formatRounded((f.Until-f.At).Seconds(), "s")
+			text += ", for " + result.FormatQuantity((f.Until-f.At).Seconds(), "s")
 		}
 		all = append(all, text)
 	}

@@ -15,14 +15,15 @@ import (
 // A finding is one notable outcome of a result, such as lost records or a write stall. A report's
 // verdict, key figures and lead chart are all derived from its findings.
 type finding struct {
-	clause      string   // the outcome in the present tense, such as "writes stall for up to 30 s"
-	metrics     []string // unlabelled names of the metrics whose objectives the finding explains
-	labels      string   // labels of the metric that the clause reports, such as "{group=billing}"
-	style       style
-	isAboutLoss bool
-	isMinor     bool // whether the verdict omits the finding
-	figures     []keyFigure
-	chart       func(*result.Set) *plot.Figure // builds the chart that shows the outcome; may be nil
+	clause       string   // the outcome in the present tense, such as "writes stall for up to 30 s"
+	nextSentence string   // a sentence that qualifies the clause; may be empty
+	metrics      []string // unlabelled names of the metrics whose objectives the finding explains
+	labels       string   // labels of the metric that the clause reports, such as "{group=billing}"
+	style        style
+	isAboutLoss  bool
+	isMinor      bool // whether the verdict omits the finding
+	figures      []keyFigure
+	chart        func(*result.Set) *plot.Figure // builds the chart that shows the outcome; may be nil
 }
 
 // explains reports whether the finding states why an objective fails.
@@ -98,7 +99,12 @@ func riskFindings(set *result.Set) []finding {
 		f.metrics, f.figures = []string{"records.truncated"}, []keyFigure{{"Records truncated", value, "after they were read", styleWarning}}
 	case atRisk > 0:
 		value := formatApproximate(atRisk, "records")
-		f.clause = "up to " + value + " acknowledged records are at risk, although none were lost" + runCountSuffix(set)
+		f.clause = "up to " + value + " acknowledged records are at risk"
+		if areRecordsAtRiskFromAcksOne(set) {
+			f.clause = "producers with acks=1 put up to " + value + " acknowledged records at risk"
+		}
+		f.clause += prefixIfAny(" on ", formatTopicNames(set, result.TopicsWithNonzeroMetric("loss.bound.acked", set)))
+		f.nextSentence = "None of these records were lost" + cmp.Or(runCountSuffix(set), " in this run") + "."
 		f.metrics, f.figures = []string{"loss.bound.acked"}, []keyFigure{{"Records at risk", value, "none lost" + runCountSuffix(set), styleWarning}}
 	default:
 		return nil
@@ -205,7 +211,9 @@ func lagFinding(set *result.Set, label string) finding {
 		clause: "consumer lag" + prefixIfAny(" of ", group) + " peaks at " + value + when, metrics: []string{"lag.time"}, labels: label, style: styleWarning,
 		figures: []keyFigure{{"Peak consumer lag", value, strings.TrimSpace(group + when), styleWarning}},
 	}
-	if drain := metricMax(set, "lag.drain"+label); drain >= minNoticeableSeconds {
+	if at, found := catchUpTime(set, label); found {
+		f.figures = append(f.figures, keyFigure{label: "Caught up at", value: set.About.Clock().Format(at), note: group})
+	} else if drain := metricMax(set, "lag.drain"+label); drain >= minNoticeableSeconds {
 		f.figures = append(f.figures, keyFigure{label: "Time to catch up", value: formatApproximate(drain, "s"), note: "from the largest backlog"})
 	}
 	if backlog := metricMax(set, "lag.records"+label); backlog > 0 {

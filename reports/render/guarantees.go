@@ -2,6 +2,7 @@ package render
 
 import (
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
@@ -15,11 +16,11 @@ func guaranteeSection(set *result.Set) section {
 	if len(met) > maxListedGuarantees {
 		met = append(met[:maxListedGuarantees], fmt.Sprintf("and %d more", len(met)-maxListedGuarantees))
 	}
-	return section{id: "guarantees", title: "Guarantees of the settings", visibility: inFullOutputAndPages, isCollapsed: true, blocks: []block{
+	return section{id: "guarantees", title: "Guarantees of the settings", visibility: inFullOutputAndPages, isCollapsed: true, blocks: replaceText(set.About.UseScenarioTerms(),
 		paragraph{"guaranteed: ", styleSuccess, strings.Join(met, ", ")},
 		paragraph{"not guaranteed: ", styleWarning, strings.Join(unmet, "; ")},
 		section{visibility: inPagesOnly, blocks: guaranteeBlocks(set)},
-	}}
+	)}
 }
 
 // maxListedGuarantees is the number of satisfied configuration guarantees that the summary
@@ -78,4 +79,34 @@ func guaranteeBlocks(set *result.Set) []block {
 		}
 	}
 	return []block{append(unmet, met...)}
+}
+
+// areRecordsAtRiskFromAcksOne reports whether every producer whose acknowledged records were at risk
+// uses acks=1.
+func areRecordsAtRiskFromAcksOne(set *result.Set) bool {
+	var patterns []string // A guarantee abbreviates similar names with *.
+	for i := range set.Guarantees {
+		if g := &set.Guarantees[i]; g.Kind == "copies" && slices.Contains(g.Settings, "acks=1") {
+			for _, subject := range g.Subjects {
+				producer, _, _ := strings.Cut(subject, " → ")
+				patterns = append(patterns, producer)
+			}
+		}
+	}
+	found := false
+	bounds := set.LabelledMetrics("loss.bound.acked")
+	for i := range bounds {
+		producer, isProducer := result.LabelValue(bounds[i].Name, "producer")
+		if !isProducer || !(bounds[i].Mean > 0) {
+			continue
+		}
+		found = slices.ContainsFunc(patterns, func(pattern string) bool {
+			matches, err := path.Match(pattern, producer)
+			return matches && err == nil
+		})
+		if !found {
+			return false
+		}
+	}
+	return found
 }

@@ -3,12 +3,14 @@ package render
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/plot"
 )
 
-// summarizeLag returns a summary line with the peak consumer lag, when it occurred, and how soon
+// summarizeLag returns a summary line with the peak consumer lag, when it occurred, and when
 // the consumers caught up.
 func summarizeLag(set *result.Set) []summaryLine {
 	lag := metricMax(set, "lag.time")
@@ -21,21 +23,13 @@ func summarizeLag(set *result.Set) []summaryLine {
 	label := mostLaggingGroupLabel(set)
 	group, _ := result.LabelValue(label, "group")
 	text := "lag" + prefixIfAny(" of ", group) + " reached " + formatRounded(lag, "s")
-	peak, known := timeOfPeakValue(set, "lag.time"+label)
-	if known {
-		text += " at " + formatPeakTime(set, peak)
+	if peak, known := timeOfPeakValue(set, "lag.time"+label); known {
+		text += describePeakTime(set, peak)
 	}
-	if drain := catchUpSeconds(set, label); drain >= minNoticeableSeconds/10. {
-		// Look up when the backlog in records peaked, because the drain time (lag.drain) is
-		// measured from that moment. The lag in seconds peaks later, when the last record of that
-		// backlog is processed.
-		backlog, found := timeOfPeakValue(set, "lag.records"+label)
-		gap, slack := peak-backlog, 3*set.Grid.Step
-		if known && found && gap > max(slack, 10*time.Second) && (gap-slack).Seconds() <= lag { // Mention the backlog peak only if it is close enough to the lag peak to belong to the same period of lag.
-			text += "; the backlog peaked at " + formatPeakTime(set, backlog) + " and was cleared " + formatRounded(drain, "s") + " later"
-		} else {
-			text += "; caught up within " + formatRounded(drain, "s")
-		}
+	if at, found := catchUpTime(set, label); found {
+		text += "; the group caught up at " + set.About.Clock().Format(at)
+	} else if drain := catchUpSeconds(set, label); drain >= minNoticeableSeconds/10. {
+		text += "; caught up within " + formatRounded(drain, "s")
 	}
 	return []summaryLine{{label: "Consumers", text: text + lagShorterThanOutageNote(set, lag)}}
 }
@@ -75,13 +69,26 @@ func timeOfPeakValue(set *result.Set, name string) (at time.Duration, known bool
 	return at, true
 }
 
-// formatPeakTime formats the time of a peak. It is approximate in a long run, whose time series have
-// a coarse resolution.
-func formatPeakTime(set *result.Set, at time.Duration) string {
-	if set.About.Duration < time.Hour {
-		return set.About.Clock().Format(at)
+// describePeakTime returns a suffix such as " at about 09:48" or " (211 s into the run)". The time is
+// approximate in a long run, whose time series have a coarse resolution.
+func describePeakTime(set *result.Set, at time.Duration) string {
+	clock := set.About.Clock()
+	text := clock.Format(at)
+	if clock.RunLength >= time.Hour {
+		text = "about " + text
 	}
-	return "about " + set.About.Clock().Format(at)
+	if strings.Contains(text, ":") {
+		return " at " + text
+	}
+	return " (" + text + " into the run)" // Without a clock time, "at 211 s" could be mistaken for a lag.
+}
+
+// catchUpTime returns the time at which the lag chart marks that a consumer group has caught up. It
+// returns false unless the samples show the peak lag before that time.
+func catchUpTime(set *result.Set, label string) (time.Duration, bool) {
+	peak, isPeakKnown := timeOfPeakValue(set, "lag.time"+label)
+	at, found := plot.CatchUpTime(set, label)
+	return at, isPeakKnown && found && at >= peak
 }
 
 // lagShorterThanOutageNote returns a note that explains why consumer lag is much shorter than an

@@ -98,14 +98,17 @@ func describeLossCertainty(set *result.Set) (sentences []string) {
 	bound, found := set.Metric("loss.bound.acked")
 	switch {
 	case !found || math.IsNaN(bound.Mean):
+	case worstRunValue(bound, false) == 0 && len(set.About.Faults)+len(set.About.Random) == 0:
+		return append(sentences, "The scenario has no faults, so it does not test whether a failure can lose them.")
 	case worstRunValue(bound, false) == 0: // Omit the statistical estimates, because they add nothing to a proof.
-		return append(sentences, "These faults cannot lose an acknowledged record: the proven upper bound, loss.bound.acked, is 0.")
+		return append(sentences, "The faults in these runs cannot lose an acknowledged record (loss.bound.acked is 0).")
 	default:
-		text := "The proven upper bound, loss.bound.acked, is " + result.FormatNumber(worstRunValue(bound, false)) + " acknowledged records"
-		if worstRunValue(bound, false) > bound.Mean {
-			text += " in the worst run and " + result.FormatNumber(bound.Mean) + " on average"
-		}
-		sentences = append(sentences, text+".")
+		sentences = append(sentences, "In the worst case, the faults in these runs could have lost "+formatRounded(worstRunValue(bound, false), "records")+
+			" acknowledged records (loss.bound.acked). This figure depends on the simulated timing, so it is not a limit for every possible run.")
+	}
+	const maxUsefulProbability = 0.2 // A higher upper limit reflects only the small number of runs.
+	if m, found := set.Metric("loss.probability"); found && m.Mean == 0 && m.CI95.High > maxUsefulProbability {
+		return append(sentences, "It takes more runs to estimate how likely such a loss is.")
 	}
 	return append(sentences, describeLossProbability(set), describeDurabilityNines(set))
 }

@@ -76,6 +76,9 @@ func observedRunsSuffix(set *result.Set, m *result.Metric) string {
 	return ""
 }
 
+// healthyClusterState is the state that a result's operator log stores for a cluster without problems.
+const healthyClusterState = "all is well"
+
 // describeOperatorActions lists the brokers that the simulated cluster operator replaced. If the
 // operator was still working when the first run ended, it adds the operator's last action.
 func describeOperatorActions(set *result.Set) string {
@@ -85,7 +88,7 @@ func describeOperatorActions(set *result.Set) string {
 			actions = append(actions, "replaced "+broker+" at "+set.About.Clock().Format(e.At))
 		}
 	}
-	if n := len(set.Operator); n > 0 && set.Operator[n-1].State != "all is well" && set.Operator[n-1].Step != "nothing" {
+	if n := len(set.Operator); n > 0 && set.Operator[n-1].State != healthyClusterState && set.Operator[n-1].Step != "nothing" {
 		last := set.Operator[n-1]
 		actions = append(actions, fmt.Sprintf("unfinished at %s (%s); its last step was to %s", set.About.Clock().Format(last.At), last.State, last.Step))
 	}
@@ -99,7 +102,11 @@ func operatorLogSection(set *result.Set) section {
 	s := section{id: "operator", title: "Operator actions in the first run", visibility: inFullOutputAndPages, isCollapsed: len(set.Operator) > maxExpandedEntries}
 	var steps timeline
 	for i, e := range set.Operator {
-		steps = append(steps, timelineEvent{formatTimestamp(e.At, set.About.Clock()), e.State + " → " + e.Step})
+		state := e.State
+		if state == healthyClusterState {
+			state = "the cluster is healthy"
+		}
+		steps = append(steps, timelineEvent{formatTimestamp(e.At, set.About.Clock()), state + " → " + e.Step})
 		if i+1 == len(set.Operator) || set.Operator[i+1].Goal != e.Goal {
 			s.blocks, steps = append(s.blocks, paragraph{"Goal: ", styleBold, e.Goal}, steps), nil
 		}

@@ -33,12 +33,12 @@ func ReportFigures(set *result.Set) []*plot.Figure {
 
 // resultReport builds the report document for a result.
 func resultReport(set *result.Set) *document {
-	findings := collectFindings(set)
+	findings, useTerms := collectFindings(set), set.About.UseScenarioTerms()
 	d := &document{
 		title: set.Scenario, description: set.About.Description, metadata: runMetadata(set),
 		verdict: resultVerdict(set, findings), keyFigures: resultKeyFigures(set, findings),
 		chart: func() *plot.Figure { return leadChart(set, findings) },
-		lead:  []block{buildSummary(set, causeLineBuilders())},
+		lead:  replaceText(useTerms, buildSummary(set, causeLineBuilders())),
 	}
 	d.setCaveats(set.About.Doubts)
 	if set.Partial {
@@ -46,10 +46,10 @@ func resultReport(set *result.Set) *document {
 	}
 	d.sections = slices.Concat([]section{
 		{id: "objectives", title: "Objectives", blocks: objectiveBlocks(set)},
-		{id: "details", title: "Details", blocks: []block{buildSummary(set, detailLineBuilders(set))}},
+		{id: "details", title: "Details", blocks: replaceText(useTerms, buildSummary(set, detailLineBuilders(set)))},
 		yearlyModelSection(set),
 		warningSection(set.WarningsWithoutCaveats(), nil),
-		{id: "cause", title: "Root cause", visibility: inPagesOnly, blocks: rootCauseBlocks(set)},
+		{id: "cause", title: "Root cause", visibility: inPagesOnly, blocks: replaceText(useTerms, rootCauseBlocks(set)...)},
 		lossSection(set),
 		alertSection(set),
 	}, timeChartSections(set), []section{
@@ -119,13 +119,23 @@ func describeEvidence(o *result.ObjectiveResult) string {
 	if text := formatObserved(o); text != missingValuePlaceholder {
 		parts = append(parts, "observed "+text)
 	}
-	if text := result.FormatInterval(o.CI95, o.Unit); text != "" {
+	// An objective that must hold in every run is not decided by the interval of the mean.
+	if text := formatEvidenceInterval(o); text != "" && !strings.HasPrefix(o.Words, "held in") {
 		parts = append(parts, "95 % interval "+text)
 	}
 	if o.Words != "" {
 		parts = append(parts, o.Words)
 	}
 	return strings.Join(parts, "; ")
+}
+
+// formatEvidenceInterval formats an objective's confidence interval. It keeps more digits if rounding
+// would make an end look equal to the limit.
+func formatEvidenceInterval(o *result.ObjectiveResult) string {
+	if limit := formatRounded(o.Limit, o.Unit); formatRounded(o.CI95.Low, o.Unit) == limit || formatRounded(o.CI95.High, o.Unit) == limit {
+		return result.FormatInterval(o.CI95, o.Unit)
+	}
+	return formatRoundedInterval(o.CI95, o.Unit)
 }
 
 // timeChartSections returns a section with the time charts that show a problem, and a collapsed

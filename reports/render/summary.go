@@ -79,14 +79,14 @@ func summarizeProduceRate(set *result.Set) []summaryLine {
 	return []summaryLine{{label: "Throughput", text: formatRounded(m.Mean, "records") + " records/s from producers that wait for each acknowledgement"}}
 }
 
-// summarizeLosses returns a summary line with the number of lost records, their fraction of all
-// records, and the number of runs in which records were lost.
+// summarizeLosses returns a summary line for each kind of loss, with the number of records, their
+// fraction of all records, and the number of runs in which records were lost.
 func summarizeLosses(set *result.Set) []summaryLine {
 	generated, known := set.Metric("records.generated")
 	if !known || generated.Mean == 0 {
 		return nil
 	}
-	var lost []string
+	var lost []summaryLine
 	for _, l := range recordLossKinds() {
 		m, found := set.Metric(l.metricName)
 		if !found || !(m.Mean > 0) {
@@ -101,10 +101,11 @@ func summarizeLosses(set *result.Set) []summaryLine {
 			text += fmt.Sprintf(", in %s of %s", result.FormatNumber(float64(countNonZeroRuns(m))), result.FormatCount(set.Replications, "run"))
 		}
 		text += rootCauseStartTimeSuffix(set, l.metricName)
-		lost = append(lost, text)
+		lost = append(lost, summaryLine{"Lost", text, styleError})
 	}
 	if len(lost) > 0 {
-		return []summaryLine{{"Lost", strings.Join(lost, "; ") + set.DescribeTruncatedRecords(), styleError}}
+		lost[len(lost)-1].text += set.DescribeTruncatedRecords()
+		return lost
 	}
 	if set.HasUnsimulatedOverload() {
 		return []summaryLine{{"Lost", "unknown, because the effect of the overload on producers is not simulated", styleWarning}}
@@ -310,6 +311,9 @@ func summarizeConsumerCost(set *result.Set) []summaryLine {
 	}
 	if n := metricMean(set, "rebalances"); n > 0 {
 		text += ", with " + result.FormatCount(int(math.Round(n)), "rebalance")
+	}
+	if set.Replications > 1 {
+		text += " (mean of " + result.FormatCount(set.Replications, "run") + ")"
 	}
 	return []summaryLine{{label: "Cost", text: text}}
 }

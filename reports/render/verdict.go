@@ -10,21 +10,44 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// resultVerdict returns the verdict on a result. If the scenario has objectives, the headline states
-// whether they are met. Otherwise it states the most important finding.
+// resultVerdict returns the verdict on a result. If the scenario tests one outage, the headline states
+// whether the cluster survives it. Otherwise it states whether the objectives are met or, without
+// objectives, the most important finding.
 func resultVerdict(set *result.Set, findings []finding) verdict {
 	if set.Replications == 0 {
 		return verdict{headline: "No run finished, so there is no result.", style: styleWarning}
 	}
 	var sentences []string
 	var s style
-	if failed := objectivesWithVerdict(set, result.Fail); len(failed) > 0 {
+	if stall := slices.IndexFunc(findings, func(f finding) bool { return slices.Contains(f.metrics, "produce.stall") }); stall >= 0 && unsurvivedFault(set) != "" {
+		sentences, s = describeUnsurvivedFault(set, findings, stall)
+	} else if failed := objectivesWithVerdict(set, result.Fail); len(failed) > 0 {
 		sentences, s = describeFailedObjectives(set, failed, findings), styleError
 	} else if sentences, s = describeFindings(set, findings); len(set.Objectives) > 0 {
-		headline, objectivesStyle := describeUnfailedObjectives(set)
-		sentences, s = slices.Insert(sentences, 0, headline), objectivesStyle
+		sentence, objectivesStyle := describeUnfailedObjectives(set)
+		if survivedFault(set) == "" {
+			sentences, s = slices.Insert(sentences, 0, sentence), objectivesStyle
+		} else if sentences = append(sentences, sentence); s == styleSuccess {
+			s = objectivesStyle
+		}
 	}
-	return verdict{headline: sentences[0], details: strings.Join(sentences[1:], " "), style: s}
+	useTerms := set.About.UseScenarioTerms()
+	return verdict{headline: useTerms(sentences[0]), details: useTerms(strings.Join(sentences[1:], " ")), style: s}
+}
+
+// describeUnsurvivedFault returns a headline with the write stall findings[stall], followed by
+// sentences on the other findings and on the objectives.
+func describeUnsurvivedFault(set *result.Set, findings []finding, stall int) ([]string, style) {
+	headline := "The cluster does not survive " + unsurvivedFault(set) + ": " + findings[stall].clause + "."
+	sentences := append([]string{headline}, findingSentences(slices.Delete(slices.Clone(findings), stall, stall+1))...)
+	if failed := objectivesWithVerdict(set, result.Fail); len(failed) > 0 {
+		return append(sentences, describeObjectiveCount(len(failed), len(set.Objectives), "fails.", "fail.")), styleError
+	}
+	if len(set.Objectives) > 0 {
+		sentence, _ := describeUnfailedObjectives(set)
+		sentences = append(sentences, sentence)
+	}
+	return sentences, styleWarning
 }
 
 func objectivesWithVerdict(set *result.Set, v result.Verdict) []result.ObjectiveResult {
@@ -47,7 +70,7 @@ func describeObjectiveCount(n, total int, singular, plural string) string {
 	return fmt.Sprintf("%d of %d objectives %s", n, total, plural)
 }
 
-// describeUnfailedObjectives returns the headline for a result in which no objective failed.
+// describeUnfailedObjectives returns the sentence on the objectives of a result in which no objective failed.
 func describeUnfailedObjectives(set *result.Set) (string, style) {
 	total := len(set.Objectives)
 	inconclusive, noData := len(objectivesWithVerdict(set, result.Inconclusive)), len(objectivesWithVerdict(set, result.NoData))
@@ -66,12 +89,27 @@ func describeUnfailedObjectives(set *result.Set) (string, style) {
 // sentences on the other findings.
 func describeFailedObjectives(set *result.Set, failed []result.ObjectiveResult, findings []finding) []string {
 	headline := describeObjectiveCount(len(failed), len(set.Objectives), "fails", "fail") + ": "
-	if len(findings) > 0 && slices.ContainsFunc(failed, findings[0].explains) {
-		headline, findings = headline+findings[0].clause+faultClause(set, &findings[0]), findings[1:]
-	} else {
-		headline += describeObservedValue(&failed[0])
+	survived := survivedFault(set)
+	if survived != "" {
+		headline = "The cluster survives " + survived + ", but " + strings.ToLower(headline)
 	}
-	return append([]string{headline + "."}, findingSentences(findings)...)
+	if len(findings) == 0 || !slices.ContainsFunc(failed, findings[0].explains) {
+		return append([]string{headline + describeObservedValue(&failed[0]) + "."}, findingSentences(findings)...)
+	}
+	if headline += findings[0].clause; survived == "" {
+		headline += faultClause(set, &findings[0])
+	}
+	return sentencesAfterHeadline(headline, findings)
+}
+
+// sentencesAfterHeadline returns a headline that reports findings[0], followed by sentences on the rest
+// of that finding and on the other findings.
+func sentencesAfterHeadline(headline string, findings []finding) []string {
+	sentences := []string{headline + "."}
+	if findings[0].nextSentence != "" {
+		sentences = append(sentences, findings[0].nextSentence)
+	}
+	return append(sentences, findingSentences(findings[1:])...)
 }
 
 // splitObjective splits an objective into its statistic and its condition, such as "max(lag.time)"
@@ -107,17 +145,16 @@ func formatObserved(o *result.ObjectiveResult) string {
 // objectives, and the style of the first sentence.
 func describeFindings(set *result.Set, findings []finding) ([]string, style) {
 	findings = slices.DeleteFunc(slices.Clone(findings), func(f finding) bool { return f.isMinor })
-	survived := survivedFault(set)
+	survived, loss := survivedFault(set), slices.IndexFunc(findings, func(f finding) bool { return f.isAboutLoss })
 	switch {
-	case survived != "" && len(findings) > 0 && findings[0].isAboutLoss:
-		return append([]string{"The cluster survives " + survived + ", but " + findings[0].clause + "."}, findingSentences(findings[1:])...), findings[0].style
-	case survived != "" && slices.ContainsFunc(findings, func(f finding) bool { return f.isAboutLoss }):
-		return append([]string{"The cluster survives " + survived + "."}, findingSentences(findings)...), styleWarning
+	case survived != "" && loss >= 0:
+		findings = slices.Concat(findings[loss:loss+1], findings[:loss], findings[loss+1:])
+		return sentencesAfterHeadline("The cluster survives "+survived+", but "+findings[0].clause, findings), findings[0].style
 	case survived != "":
 		return append([]string{"The cluster survives " + survived + ", and no records are lost."}, findingSentences(findings)...), styleSuccess
 	case len(findings) > 0:
 		first := &findings[0]
-		return append([]string{capitalize(first.clause) + faultClause(set, first) + "."}, findingSentences(findings[1:])...), first.style
+		return sentencesAfterHeadline(capitalize(first.clause)+faultClause(set, first), findings), first.style
 	case metricMean(set, "requests.total") > 0:
 		return []string{"All requests are answered."}, styleSuccess
 	case metricMean(set, "records.generated") == 0:
@@ -128,12 +165,13 @@ func describeFindings(set *result.Set, findings []finding) ([]string, style) {
 	return []string{"No records are lost."}, styleSuccess
 }
 
-// findingSentences returns a sentence for each of the first two findings that are not minor.
+// findingSentences returns a sentence for each of the first two findings that are not minor. A
+// risk of data loss is always reported.
 func findingSentences(findings []finding) (sentences []string) {
 	const maxSentences = 2
 	for i := range findings {
-		if f := &findings[i]; !f.isMinor && len(sentences) < maxSentences {
-			sentences = append(sentences, capitalize(f.clause)+".")
+		if f := &findings[i]; !f.isMinor && (len(sentences) < maxSentences || slices.Contains(f.metrics, "loss.bound.acked")) {
+			sentences = append(sentences, capitalize(f.clause)+"."+prefixIfAny(" ", f.nextSentence))
 		}
 	}
 	return sentences
@@ -160,11 +198,12 @@ func faultClause(set *result.Set, f *finding) string {
 		return ""
 	}
 	// A record that a fault loses may have been sent shortly before it. A cause with a Where comes
-	// from a separate simulation of the fault.
-	if c.Where == "" && (c.At < fault.At-time.Second || c.At > end) {
+	// from a separate simulation of the fault. The flow model gives no time, but names the fault.
+	past := fault.Describe()
+	namesFault := strings.Contains(c.Why, past) || slices.ContainsFunc(c.Steps, func(e result.TimelineEvent) bool { return e.Words == past })
+	if c.Where == "" && (c.At != 0 || !namesFault) && (c.At < fault.At-time.Second || c.At > end) {
 		return ""
 	}
-	past := fault.Describe()
 	down := " goes down"
 	if strings.Contains(past, "all brokers") {
 		down = " go down"
@@ -175,37 +214,57 @@ func faultClause(set *result.Set, f *finding) string {
 	return ""
 }
 
-// survivedFault returns a phrase such as "losing zone a" if the scenario's only fault is an outage
+// maxFractionOfOutage is the part of an outage within which writes and reads must resume for the
+// cluster to survive it.
+const maxFractionOfOutage = 0.8
+
+// survivedFault returns a phrase such as "losing rack a" if the scenario's only fault is an outage
 // that the cluster survives, and "" otherwise. The cluster survives if writes and reads resume while
 // the fault lasts, and hardly any records or requests are lost.
 func survivedFault(set *result.Set) string {
-	const maxFractionOfOutage, maxLostFraction = 0.8, 0.001
-	fault, end := onlyFault(&set.About)
-	if _, hasStall := set.Metric("produce.stall"); fault == nil || !hasStall || set.HasOverloadedBrokers() || metricMean(set, "disk.full.after") > 0 {
-		return ""
-	}
-	if metricMean(set, "under_replicated.time")+metricMean(set, "leaderless.time") == 0 { // The fault may have been skipped, for example because its target did not exist.
-		return ""
-	}
+	const maxLostFraction = 0.001
+	outage, seconds := describeOnlyOutage(set)
 	lost := metricMean(set, "records.truncated")
 	for _, name := range result.LostRecordMetricNames() {
 		lost = max(lost, metricMean(set, name))
 	}
 	interruption := max(metricMax(set, "produce.stall"), metricMax(set, "lag.time"))
-	if interruption >= maxFractionOfOutage*(end-fault.At).Seconds() || lost >= maxLostFraction*metricMean(set, "records.generated") ||
+	if interruption >= maxFractionOfOutage*seconds || lost >= maxLostFraction*metricMean(set, "records.generated") ||
 		metricMean(set, "requests.answered") < metricMean(set, "requests.total") {
 		return ""
 	}
-	kind, target, _ := strings.Cut(fault.Words, ": ")
-	if kind == "rack loss" {
-		return "losing " + strings.Replace(target, "rack ", "zone ", 1)
+	return outage
+}
+
+// unsurvivedFault returns a phrase such as "losing rack a" if the scenario's only fault is an outage
+// during which writes do not resume, and "" otherwise.
+func unsurvivedFault(set *result.Set) string {
+	const minOutageSeconds = 60 // A normal failover and a request timeout can take up most of a shorter outage.
+	outage, seconds := describeOnlyOutage(set)
+	if seconds < minOutageSeconds || metricMax(set, "produce.stall") < maxFractionOfOutage*seconds {
+		return ""
 	}
+	return outage
+}
+
+// describeOnlyOutage returns a phrase such as "losing rack a" and the length of the outage, if the
+// scenario's only fault takes down a broker, disk or rack. Otherwise the phrase is "".
+func describeOnlyOutage(set *result.Set) (phrase string, seconds float64) {
+	fault, end := onlyFault(&set.About)
+	if _, hasStall := set.Metric("produce.stall"); fault == nil || !hasStall || set.HasOverloadedBrokers() || metricMean(set, "disk.full.after") > 0 {
+		return "", 0
+	}
+	if metricMean(set, "under_replicated.time")+metricMean(set, "leaderless.time") == 0 { // The fault may have been skipped, for example because its target did not exist.
+		return "", 0
+	}
+	kind, _, _ := strings.Cut(fault.Words, ": ")
 	prefix := map[string]string{
-		"broker crash": "a crash of ", "broker pause": "a pause of ", "broker stop": "a shutdown of ", "machine loss": "losing ", "disk loss": "losing ",
+		"broker crash": "a crash of ", "broker pause": "a pause of ", "broker stop": "a shutdown of ",
+		"machine loss": "losing ", "disk loss": "losing ", "rack loss": "losing ",
 	}[kind]
 	subject, _, found := strings.Cut(strings.NewReplacer(" were ", " was ", " went ", " was ").Replace(fault.Describe()), " was ")
 	if prefix == "" || !found {
-		return ""
+		return "", 0
 	}
-	return prefix + subject
+	return prefix + subject, (end - fault.At).Seconds()
 }

@@ -21,7 +21,7 @@ func zoneLossResult(values map[string]float64) *result.Set {
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		set.Metrics = append(set.Metrics, gaugeMetric(name, all[name]))
 	}
-	set.About = result.About{Duration: 5 * time.Minute, Faults: []result.Fault{{At: time.Minute, Until: 3 * time.Minute, Words: "rack loss: rack a"}}}
+	set.About = result.About{Text: "cluster: {zones: 3}", Duration: 5 * time.Minute, Faults: []result.Fault{{At: time.Minute, Until: 3 * time.Minute, Words: "rack loss: rack a"}}}
 	return set
 }
 
@@ -43,11 +43,11 @@ func TestVerdictWithoutObjectivesStatesWhetherClusterSurvives(t *testing.T) {
 		{map[string]float64{"produce.stall": 9, "lag.time": 9.5}, "The cluster survives losing zone a, and no records are lost. Writes stall for up to 9 s."},
 		{
 			map[string]float64{"produce.stall": 9, "loss.bound.acked": 2044},
-			"The cluster survives losing zone a. Writes stall for up to 9 s. Up to 2,000 acknowledged records are at risk, although none were lost.",
+			"The cluster survives losing zone a, but up to 2,000 acknowledged records are at risk. None of these records were lost in this run. Writes stall for up to 9 s.",
 		},
 		// Writes or reads stop for the whole outage, or many records are lost.
-		{map[string]float64{"produce.stall": 121, "produce.stall{topic=payments}": 121}, "Writes to topic payments stall for up to 120 s."},
-		{map[string]float64{"produce.stall": 0, "lag.time": 121}, "Consumer lag peaks at 120 s."},
+		{map[string]float64{"produce.stall": 121, "produce.stall{topic=payments}": 121}, "The cluster does not survive losing zone a: writes to topic payments stall for up to 121 s."},
+		{map[string]float64{"produce.stall": 0, "lag.time": 121}, "Consumer lag peaks at 121 s."},
 		{map[string]float64{"produce.stall": 0, "records.lost.buffer": 123456}, "Full producer buffers drop about 120,000 records."},
 		// The fault had no effect on any partition.
 		{map[string]float64{"produce.stall": 0, "under_replicated.time": 0}, "No records are lost."},
@@ -100,10 +100,74 @@ func TestVerdictStartsWithObjectives(t *testing.T) {
 func TestVerdictBlamesFaultOnlyIfCauseBeginsDuringIt(t *testing.T) {
 	t.Parallel()
 	for at, want := range map[time.Duration]bool{10 * time.Second: false, time.Minute: true, 4 * time.Minute: false} {
-		set := zoneLossResult(map[string]float64{"produce.stall": 200})
+		set := zoneLossResult(map[string]float64{"produce.stall": 200, "under_replicated.time": 0})
 		set.Cause = &result.Cause{Metric: "produce.stall", At: at}
-		if got := verdictText(set); strings.HasSuffix(got, " when rack a is lost.") != want {
+		if got := verdictText(set); strings.HasSuffix(got, " when zone a is lost.") != want {
 			t.Errorf("the cause begins at %v: %s", at, got)
+		}
+	}
+}
+
+func TestVerdictOnOutageStatesSurvivalBeforeObjectives(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		stall   float64
+		verdict result.Verdict
+		want    string
+	}{
+		{128, result.Fail, "The cluster does not survive losing zone a: writes stall for up to 128 s. The objective fails."},
+		{30, result.Fail, "The cluster survives losing zone a, but the objective fails: writes stall for up to 30 s."},
+		{9, result.Pass, "The cluster survives losing zone a, and no records are lost. Writes stall for up to 9 s. The objective is met."},
+	} {
+		set := zoneLossResult(map[string]float64{"produce.stall": c.stall})
+		set.Objectives = []result.ObjectiveResult{{Verdict: c.verdict, Expression: "max(produce.stall) < 20 s", Metric: "produce.stall"}}
+		if got := verdictText(set); got != c.want {
+			t.Errorf("got  %s\nwant %s", got, c.want)
+		}
+	}
+}
+
+func TestVerdictNamesTopicsAtRiskAndAcksOne(t *testing.T) {
+	t.Parallel()
+	for subject, want := range map[string]string{
+		"web-* → clickstream": " Producers with acks=1 put up to 600 acknowledged records at risk on topic clickstream. None of",
+		"shop → payments":     " Up to 600 acknowledged records are at risk on topic clickstream. None of",
+	} {
+		set := zoneLossResult(map[string]float64{
+			"produce.stall": 128, "records.lost.buffer": 5000, "records.lost.expired": 5000,
+			"loss.bound.acked": 600, "loss.bound.acked{producer=web-1}": 600, "loss.bound.acked{topic=clickstream}": 600,
+		})
+		set.Guarantees = []result.Guarantee{{Kind: "copies", Subjects: []string{subject}, Level: 1, Settings: []string{"acks=1"}}}
+		if got := verdictText(set); !strings.Contains(got, want) {
+			t.Errorf("got  %s\nwant %s", got, want)
+		}
+	}
+}
+
+func TestReportUsesScenarioTermForRacks(t *testing.T) {
+	t.Parallel()
+	set := zoneLossResult(map[string]float64{"produce.stall": 9, "records.lost.acked": 5000})
+	set.Cause = &result.Cause{
+		Metric: "records.lost.acked", Why: "rack a was lost", Steps: []result.TimelineEvent{{At: time.Minute, Words: "rack a was lost"}},
+		Machines: []result.Machine{{Name: "broker 1", Rack: "a"}},
+	}
+	var out strings.Builder
+	if err := WriteMarkdown(&out, set); err != nil {
+		t.Fatal(err)
+	}
+	if got := out.String(); strings.Contains(got, "rack a") || !strings.Contains(got, "records are lost when zone a is lost.") {
+		t.Errorf("want only zone a, also in the headline:\n%s", got)
+	}
+}
+
+func TestLossProbabilityIsOmittedForFewRuns(t *testing.T) {
+	t.Parallel()
+	for high, want := range map[float64]bool{0.708: false, 0.04: true} {
+		set := zoneLossResult(map[string]float64{"loss.bound.acked": 600, "loss.probability": 0})
+		m, _ := set.Metric("loss.probability")
+		m.CI95 = result.Interval{High: high}
+		if got := strings.Join(describeLossCertainty(set), " "); strings.Contains(got, "is at most") != want {
+			t.Errorf("with an upper limit of %v: %s", high, got)
 		}
 	}
 }
