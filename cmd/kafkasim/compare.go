@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -21,13 +20,12 @@ import (
 
 // compareOptions holds the flags of `kafkasim compare`.
 type compareOptions struct {
+	formatPaths
 	overrides, overridesA, overridesB []string
 	seed                              *uint64 // random seed for both inputs (--seed); nil to use the seed of the first input
 	runCount                          int     // runs per input (--runs); 0 to use the larger count of the two inputs, at least minCompareRuns
 	modelName                         string
 	yearsToSimulate                   yearsFlag
-	jsonPath                          string // output file for --json; "-" for stdout, "" if not requested
-	markdownPath                      string // output file for --markdown; "-" for stdout, "" if not requested
 	varyFlagValues                    []string
 	metricGlobs                       []string
 	significanceLevel                 float64
@@ -122,8 +120,8 @@ func (o *compareOptions) validate(names []string) (percent float64, err error) {
 	switch {
 	case names[0] == "-" && names[1] == "-":
 		return 0, usageError(errors.New("only one of A and B can be read from stdin"))
-	case o.jsonPath == "-" && o.markdownPath == "-":
-		return 0, usageError(errors.New("--json and --markdown cannot both write to stdout; give one of them a file name"))
+	case o.sharesStdout():
+		return 0, usageError(errSharedStdout)
 	case !(o.significanceLevel > 0 && o.significanceLevel < 1):
 		return 0, usageError(fmt.Errorf("--alpha %v is out of range; use a value between 0 and 1, such as 0.05", o.significanceLevel))
 	case o.regressionThreshold == "":
@@ -148,7 +146,7 @@ func (s *session) compareResults(ctx context.Context, names []string, o *compare
 	if err != nil {
 		return err
 	}
-	out, err := s.createCompareOutputs(o)
+	out, err := s.createFormatOutputs(o.formatPaths)
 	if err = errors.Join(err, o.measuredDayOptions.report.createFile(s)); err != nil {
 		return err
 	}
@@ -168,7 +166,7 @@ func (s *session) compareResults(ctx context.Context, names []string, o *compare
 	}
 	if err := errors.Join(
 		o.measuredDayOptions.report.write(s, o.quiet, func(w io.Writer) error { return render.WriteComparisonHTML(w, c, sides[0].Set, sides[1].Set) }),
-		s.writeComparison(o, out, comparisonWriters{
+		s.writeFormats(o.formatPaths, out, formatWriters{
 			writeJSON:     c.WriteJSON,
 			writeMarkdown: func(w io.Writer) error { return render.WriteComparisonMarkdown(w, c) },
 			writeTable:    func(w io.Writer, t render.TerminalOptions) error { return render.WriteComparison(w, c, t) },
@@ -202,58 +200,6 @@ func (s *session) simulateComparisonInput(ctx context.Context, side *comparisonI
 	}
 	replayer.Results = set
 	return wrapIfInterrupted(ctx, replayer.FindRootCause(ctx)) // Find the root cause, because the HTML report shows it.
-}
-
-// createCompareOutputs creates the files for --json and --markdown and returns them keyed by path.
-func (s *session) createCompareOutputs(o *compareOptions) (out map[string]*outputFile, err error) {
-	out = map[string]*outputFile{}
-	for _, path := range []string{o.jsonPath, o.markdownPath} {
-		if out[path], err = s.files.createOutput(path); err != nil {
-			return out, err
-		}
-	}
-	return out, nil
-}
-
-// comparisonWriters holds one function for each output format of a comparison.
-type comparisonWriters struct {
-	writeJSON, writeMarkdown func(io.Writer) error
-	writeTable               func(io.Writer, render.TerminalOptions) error
-}
-
-// writeComparison writes the requested files and prints the table, unless another format was
-// directed to stdout. If one output fails, the remaining outputs are still written.
-func (s *session) writeComparison(o *compareOptions, out map[string]*outputFile, f comparisonWriters) error {
-	var writeErr error
-	printTable := true
-	for _, format := range []struct {
-		path  string
-		write func(io.Writer) error
-	}{{o.jsonPath, f.writeJSON}, {o.markdownPath, f.writeMarkdown}} {
-		if format.path == "" {
-			continue
-		}
-		var text bytes.Buffer
-		if err := format.write(&text); err != nil {
-			return err
-		}
-		if f := out[format.path]; f != nil {
-			writeErr = errors.Join(writeErr, f.commit(text.Bytes()))
-			continue
-		}
-		printTable = false
-		_, err := s.stdout.Write(text.Bytes())
-		writeErr = errors.Join(writeErr, err)
-	}
-	if !printTable {
-		return writeErr
-	}
-	var text bytes.Buffer
-	if err := f.writeTable(&text, s.terminalOptions()); err != nil {
-		return err
-	}
-	_, err := s.stdout.Write(text.Bytes())
-	return errors.Join(writeErr, err)
 }
 
 // checkModelSupport returns an error if the given model cannot simulate one of the specs.

@@ -73,7 +73,7 @@ func (s *session) compareWithMeasuredDay(ctx context.Context, name string, o *co
 	if err != nil {
 		return err
 	}
-	out, err := s.createCompareOutputs(o)
+	out, err := s.createFormatOutputs(o.formatPaths)
 	if err = errors.Join(err, o.measuredDayOptions.report.createFile(s)); err != nil {
 		return err
 	}
@@ -86,7 +86,7 @@ func (s *session) compareWithMeasuredDay(ctx context.Context, name string, o *co
 	}
 	return errors.Join(
 		o.measuredDayOptions.report.write(s, o.quiet, func(w io.Writer) error { return render.WriteMeasuredDayHTML(w, d) }),
-		s.writeComparison(o, out, comparisonWriters{
+		s.writeFormats(o.formatPaths, out, formatWriters{
 			writeMarkdown: func(w io.Writer) error { return render.WriteMeasuredDayMarkdown(w, d) },
 			writeTable:    func(w io.Writer, t render.TerminalOptions) error { return render.WriteMeasuredDayComparison(w, d, t) },
 		}),

@@ -37,7 +37,7 @@ func (s *session) compareTenants(ctx context.Context, names []string, o *compare
 	if model == "flow" {
 		notes = append(notes, "The flow model does not count queueing at an overloaded broker. Simulate the minutes around a burst with --plane batch.")
 	}
-	out, err := s.createCompareOutputs(o)
+	out, err := s.createFormatOutputs(o.formatPaths)
 	if err = errors.Join(err, o.measuredDayOptions.report.createFile(s)); err != nil {
 		return err
 	}
@@ -54,7 +54,7 @@ func (s *session) compareTenants(ctx context.Context, names []string, o *compare
 	t := tenants.NewTable(all, runs, notes)
 	return errors.Join(
 		o.measuredDayOptions.report.write(s, o.quiet, func(w io.Writer) error { return render.WriteTenantsHTML(w, t) }),
-		s.writeComparison(o, out, comparisonWriters{
+		s.writeFormats(o.formatPaths, out, formatWriters{
 			writeJSON:     t.WriteJSON,
 			writeMarkdown: func(w io.Writer) error { return render.WriteTenantsMarkdown(w, t) },
 			writeTable:    func(w io.Writer, o render.TerminalOptions) error { return render.WriteTenantComparison(w, t, o) },

@@ -48,8 +48,8 @@ func (o *compareOptions) validateVaryFlags(names []string) error {
 		return usageError(errors.New("--vary cannot be combined with --with or --starts"))
 	case o.regressionThreshold != "" || len(o.metricGlobs)+len(o.overridesA)+len(o.overridesB) > 0:
 		return usageError(errors.New("--vary cannot be combined with --metric, --fail-on-regression, --set-a or --set-b"))
-	case o.jsonPath == "-" && o.markdownPath == "-":
-		return usageError(errors.New("--json and --markdown cannot both write to stdout; give one of them a file name"))
+	case o.sharesStdout():
+		return usageError(errSharedStdout)
 	}
 	return (&runOptions{modelName: o.modelName, parallelism: o.parallelism}).validate(1)
 }
@@ -120,7 +120,7 @@ func (s *session) compareScenarioVariants(ctx context.Context, names []string, o
 	if err := s.parseScenarioVariants(input.text, commonOverrides, variants, o); err != nil {
 		return err
 	}
-	out, err := s.createCompareOutputs(o)
+	out, err := s.createFormatOutputs(o.formatPaths)
 	if err = errors.Join(err, o.measuredDayOptions.report.createFile(s)); err != nil {
 		return err
 	}
@@ -135,7 +135,7 @@ func (s *session) compareScenarioVariants(ctx context.Context, names []string, o
 	t := vary.NewTable(keys, runs, notes)
 	return errors.Join(
 		o.measuredDayOptions.report.write(s, o.quiet, func(w io.Writer) error { return render.WriteSweepHTML(w, t) }),
-		s.writeComparison(o, out, comparisonWriters{
+		s.writeFormats(o.formatPaths, out, formatWriters{
 			writeJSON:     t.WriteJSON,
 			writeMarkdown: func(w io.Writer) error { return render.WriteSweepMarkdown(w, t) },
 			writeTable:    func(w io.Writer, o render.TerminalOptions) error { return render.WriteParameterSweep(w, t, o) },

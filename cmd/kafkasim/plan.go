@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"path"
 	"path/filepath"
 	"slices"
@@ -15,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kafkasim/kafkasim/models/plan"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/capacity"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
@@ -24,6 +24,8 @@ import (
 
 // planOptions holds the flags of `kafkasim plan`.
 type planOptions struct {
+	formatPaths
+
 	ingressRate, retention, localRetention, failureToSurvive, recordSize, throughputPerConsumer, consumerDowntimeAndCatchUpTime, reReplicationTime string
 	consumerGroupCount, replicationFactor                                                                                                          int
 	peakToTroughRatio, monthlyGrowthPercent                                                                                                        float64
@@ -32,7 +34,7 @@ type planOptions struct {
 
 	cataloguePath, instanceTypeGlob, existingClusterScenario, diskSize string
 	addedWorkloadPath                                                  string
-	scenarioOutPath, jsonPath                                          string
+	scenarioOutPath                                                    string
 	overrides                                                          []string
 	skipSimulation, quiet                                              bool
 	maxTime                                                            time.Duration // time limit for simulating all candidate clusters
@@ -53,8 +55,8 @@ func (s *session) planCommand() *cobra.Command {
 		Use:   "plan [FILE|NAME]",
 		Short: "Find the cheapest cluster for a workload",
 		Long: "Size a cluster for a workload. The output shows the cheapest cluster, the next two alternatives, " +
-			"the resource that saturates first, and why other instance types were not chosen. Describe the " +
-			"workload with flags or with a scenario.\n\n" +
+			"ways to save money, and how far the load can grow. --full adds why other instance types were not chosen. " +
+			"Describe the workload with flags or with a scenario.\n\n" +
 			"With --cluster, report the capacity of an existing cluster instead.",
 		Example: "  kafkasim plan --in 200MB/s --groups 2 --retention 3d --survive zone\n" +
 			"  kafkasim plan --in 150..250MB/s --swing 5\n" +
@@ -91,6 +93,8 @@ func (s *session) planCommand() *cobra.Command {
 	f.DurationVar(&o.maxTime, "max-time", o.maxTime, "simulate plans for at most `TIME`, and list those that remain unverified")
 	f.BoolVar(&o.quiet, "quiet", false, "hide progress messages")
 	f.StringVar(&o.jsonPath, "json", "", "write the result as JSON to `FILE` (- for stdout)")
+	f.StringVar(&o.markdownPath, "markdown", "", "write the report as Markdown to `FILE` (- for stdout)")
+	s.addFullOutputFlag(cmd)
 	return cmd
 }
 
@@ -129,12 +133,12 @@ func (s *session) runPlan(ctx context.Context, isFlagSet func(flag string) bool,
 	if err != nil {
 		return err
 	}
-	p.Recommendation = p.InstanceCatalogue.Recommend(p.Request)
-	if err := s.printPlanText(o, p.TextReport(s.outputWidth())); err != nil {
+	scenarioFile, err := s.files.createOutput(o.scenarioOutPath)
+	if err != nil {
 		return err
 	}
-	if len(p.Recommendation.Plans) == 0 {
-		return errors.Join(s.writePlanJSON(o, out.jsonFile, p.JSON()), silentExitError(exitObjectiveFailed))
+	if p.Recommendation = p.InstanceCatalogue.Recommend(p.Request); len(p.Recommendation.Plans) == 0 {
+		return errors.Join(s.writeCapacityReport(o, out, p.Report(), p.JSON()), silentExitError(exitObjectiveFailed))
 	}
 	ctx, cancel := context.WithTimeout(ctx, o.maxTime)
 	defer cancel()
@@ -148,11 +152,7 @@ func (s *session) runPlan(ctx context.Context, isFlagSet func(flag string) bool,
 		return err
 	}
 	s.files.setResultPartial(exitCode(exitErr) == exitInterrupted)
-	if err := out.scenarioFile.commit([]byte(p.bestPlanScenario(o.scenarioOutPath))); err != nil {
-		return err
-	}
-	writePage := func(w io.Writer) error { return p.WriteHTML(w, version) }
-	return errors.Join(s.writePlanJSON(o, out.jsonFile, p.JSON()), o.report.write(s, o.quiet, writePage), exitErr)
+	return errors.Join(s.writeCapacityReport(o, out, p.Report(), p.JSON()), s.writePlannedScenario(scenarioFile, p), exitErr)
 }
 
 // validate returns a usage error if a flag is invalid for planning a new cluster, that is, without
@@ -174,19 +174,6 @@ func (o *planOptions) validate(args []string) error {
 		return usageError(fmt.Errorf("--max-time %v is out of range; use a positive duration such as 5m", o.maxTime))
 	}
 	return nil
-}
-
-// planOutputs holds the output files of `kafkasim plan`. A file is nil if it was not requested.
-type planOutputs struct{ jsonFile, scenarioFile *outputFile }
-
-func (s *session) createPlanOutputs(o *planOptions) (out planOutputs, err error) {
-	if out.jsonFile, err = s.files.createOutput(o.jsonPath); err != nil {
-		return out, err
-	}
-	if out.scenarioFile, err = s.files.createOutput(o.scenarioOutPath); err != nil {
-		return out, err
-	}
-	return out, o.report.createFile(s)
 }
 
 // fillPlanRequest sets the planning request in p from the scenario named in args, or from the flags
@@ -215,6 +202,21 @@ func (s *session) fillPlanRequest(p *capacityPlanningState, isFlagSet func(flag 
 	}
 	p.Request.LowLoadFactor, p.Request.HighLoadFactor = l.minLoadFactor, l.maxLoadFactor
 	return nil
+}
+
+// writePlannedScenario saves the recommended cluster as a scenario, unless file is nil. Overrides
+// that the file cannot hold are listed in a comment and in a warning.
+func (s *session) writePlannedScenario(file *outputFile, p *capacityPlanningState) error {
+	if file == nil {
+		return nil
+	}
+	text := p.bestPlanScenario(p.OutputPath)
+	if p.workloadScenario != nil && len(p.workloadScenario.overrides) > 0 {
+		flags := formatOverrideFlags(p.workloadScenario.overrides)
+		text = "# The plan also assumes " + strings.Join(strings.Fields(flags), " ") + "\n" + text
+		s.logf("kafkasim: settings of imported or repeated entries cannot be saved; run the plan with `kafkasim run %s %s`", result.ShellQuote(p.OutputPath), flags)
+	}
+	return file.commit([]byte(text))
 }
 
 // bestPlanScenario returns the recommended cluster as the text of a scenario to be saved at path.

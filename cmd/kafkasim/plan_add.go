@@ -10,7 +10,7 @@ import (
 
 // reportAddedWorkload reports whether the scenario's cluster can also handle the topics and clients
 // in the --add file. If it cannot, the returned error carries exitObjectiveFailed.
-func (s *session) reportAddedWorkload(base scenarioText, cluster *capacity.Cluster, jsonFile *outputFile, o *planOptions) error {
+func (s *session) reportAddedWorkload(base scenarioText, cluster *capacity.Cluster, out map[string]*outputFile, o *planOptions) error {
 	spec, err := s.parseWithAddedWorkload(base, o.addedWorkloadPath)
 	if err != nil {
 		return err
@@ -20,9 +20,9 @@ func (s *session) reportAddedWorkload(base scenarioText, cluster *capacity.Clust
 		return usageError(err)
 	}
 	after.Demand.SetZoneCountFromCluster(&spec.Clusters[0])
-	report, fits := cluster.ReportOnAddedLoad(o.addedWorkloadPath, spec, after)
-	err = s.writeClusterReport(report, jsonFile, o)
-	if err == nil && !fits {
+	report, fit := cluster.ReportOnAddedLoad(o.addedWorkloadPath, spec, after)
+	err = s.writeCapacityReport(o, out, report, fit)
+	if err == nil && !fit.Fits {
 		return silentExitError(exitObjectiveFailed)
 	}
 	return err

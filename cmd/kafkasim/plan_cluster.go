@@ -3,7 +3,6 @@ package main
 import (
 	"errors"
 	"fmt"
-	"io"
 
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/reports/capacity"
@@ -35,24 +34,15 @@ func (s *session) reportClusterCapacity(isFlagSet func(flag string) bool, o *pla
 	if err := checkSameHardware(c); err != nil {
 		return usageError(err)
 	}
-	jsonFile, err := s.files.createOutput(o.jsonPath)
+	out, err := s.createPlanOutputs(o)
 	if err != nil {
-		return err
-	}
-	if err := o.report.createFile(s); err != nil {
 		return err
 	}
 	cluster := &capacity.Cluster{Spec: spec, PlanningRequest: q, BrokerCapacity: &b, ScenarioSource: l.scenarioText.source, LoadAssumption: l.assumedLoadNote}
 	if o.addedWorkloadPath != "" {
-		return s.reportAddedWorkload(l.scenarioText, cluster, jsonFile, o)
+		return s.reportAddedWorkload(l.scenarioText, cluster, out, o)
 	}
-	return s.writeClusterReport(cluster.CapacityReport(), jsonFile, o)
-}
-
-// writeClusterReport writes a report in every format that the flags request.
-func (s *session) writeClusterReport(r *capacity.ClusterReport, jsonFile *outputFile, o *planOptions) error {
-	return errors.Join(s.printPlanText(o, r.Text(s.outputWidth())), s.writePlanJSON(o, jsonFile, r.JSON()),
-		o.report.write(s, o.quiet, func(w io.Writer) error { return r.WriteHTML(w, version) }))
+	return s.writeCapacityReport(o, out, cluster.Report(), cluster.JSON())
 }
 
 // checkSameHardware returns an error if the brokers of a cluster differ in their hardware.

@@ -47,7 +47,7 @@ func (s *session) readPlanWorkload(name string, isFlagSet func(flag string) bool
 	case len(blanks) > 0:
 		w.assumedLoadNote = "rates marked fill-in count as 0; set them with --set"
 	}
-	return w, w.writeOverridesIntoSource(o.overrides)
+	return w, w.writeOverridesIntoSource()
 }
 
 func (w *planWorkload) parse(s *session) error {
@@ -75,7 +75,7 @@ func (w *planWorkload) assignTopicRates(hasRateFlag bool, o *planOptions) error 
 		likely, w.minLoadFactor, w.maxLoadFactor = middle, float64(low/middle), float64(high/middle)
 	} else {
 		w.assumedLoadNote = fmt.Sprintf("the scenario has no produce rate, so %s is assumed for %s; set the actual rate with --in, as in --in 50MB/s",
-			result.FormatQuantity(float64(likely), "bytes/s"), result.FormatCount(topics, "topic"))
+			result.FormatQuantity(result.RoundSignificant(float64(likely), 3), "bytes/s"), result.FormatCount(topics, "topic"))
 	}
 	w.scenarioText.overrides = append(w.scenarioText.overrides, plan.RateOverrides(w.spec, likely, recordSize)...)
 	return nil
@@ -85,17 +85,29 @@ func (w *planWorkload) assignTopicRates(hasRateFlag bool, o *planOptions) error 
 // scenarios that `kafkasim init` writes.
 const defaultTopicRate = 1000 * unit.ByteRate(unit.KiB)
 
-// writeOverridesIntoSource writes all overrides into the scenario's source text, from which the planned
-// scenario is generated. It returns an error if the rewritten text yields a different spec.
-func (w *planWorkload) writeOverridesIntoSource(setFlagValues []string) error {
+// writeOverridesIntoSource writes the overrides into the scenario's source text, from which the
+// planned scenario is generated. Those whose target is not in the text, such as an imported topic,
+// remain overrides. It returns an error if the result yields a different spec.
+func (w *planWorkload) writeOverridesIntoSource() error {
 	if len(w.scenarioText.overrides) == 0 {
 		return nil
 	}
-	w.scenarioText.source, w.scenarioText.overrides = []byte(plan.ApplyOverrides(string(w.scenarioText.source), w.scenarioText.overrides)), nil
+	all := w.scenarioText.overrides
+	source, skipped := plan.ApplyOverrides(string(w.scenarioText.source), all)
+	w.scenarioText.source, w.scenarioText.overrides = []byte(source), skipped
 	spec, problems := w.scenarioText.parse()
 	if len(problems) > 0 || spec.SHA256 != w.spec.SHA256 {
-		return usageError(fmt.Errorf("--set %s cannot be applied to the planned scenario; make this change in %s", strings.Join(setFlagValues, " --set "), w.scenarioText.name))
+		return usageError(fmt.Errorf("%s cannot be applied to the planned scenario; make this change in %s", formatOverrideFlags(all), w.scenarioText.name))
 	}
 	w.spec = spec
 	return nil
+}
+
+// formatOverrideFlags formats overrides as --set flags, quoted for a shell.
+func formatOverrideFlags(overrides []scenario.Override) string {
+	flags := make([]string, len(overrides))
+	for i, o := range overrides {
+		flags[i] = "--set " + result.ShellQuote(o.String())
+	}
+	return strings.Join(flags, " ")
 }

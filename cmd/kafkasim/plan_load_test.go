@@ -43,7 +43,7 @@ func TestPlanReadsLoadFromScenario(t *testing.T) {
 		code            int
 		wantOutput      string
 	}{
-		{"a blank", blank, nil, exitOK, "2.048 MB/s is assumed for 2 topics"},
+		{"a blank", blank, nil, exitOK, "2.05 MB/s is assumed for 2 topics"},
 		{"a blank with a load", blank, []string{"--in", "1MB/s"}, exitOK, "carry 1 MB/s, "},
 		{"a blank with a range", blank, []string{"--in", "1..3MB/s"}, exitOK, "carry 3 MB/s, "},
 		{"a blank that is filled in", blank, []string{"--set", "producers.app.rate=500/s"}, exitOK, "carry 512 KB/s, "},
@@ -117,7 +117,7 @@ func TestPlanStopsAtMaxTime(t *testing.T) {
 			}
 			return nil, ctx.Err()
 		}, "plan", "--in", "10MB/s", "--quiet", "--max-time", "300ms")
-		if output := strings.Join(strings.Fields(got.stdout), " "); got.exitCode != c.code || !strings.Contains(output, "not simulated within 300ms: "+c.wantUnverified+"; allow more time with --max-time 1m") {
+		if output := strings.Join(strings.Fields(got.stdout), " "); got.exitCode != c.code || !strings.Contains(output, "Not simulated within 300ms: "+c.wantUnverified+"; allow more time with --max-time 1m") {
 			t.Errorf("%s: exit code %d, stdout:\n%s\nstderr: %s", c.name, got.exitCode, got.stdout, got.stderr)
 		}
 	}

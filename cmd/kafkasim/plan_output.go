@@ -1,30 +1,32 @@
 package main
 
 import (
-	"encoding/json"
+	"errors"
 	"io"
+
+	"github.com/kafkasim/kafkasim/reports/render"
 )
 
-// printPlanText prints text to stdout, unless --json - reserves stdout for JSON.
-func (s *session) printPlanText(o *planOptions, text []byte) error {
-	if o.jsonPath == "-" {
-		return nil
+// createPlanOutputs creates the files for --json, --markdown and --report. It returns the first two
+// keyed by path.
+func (s *session) createPlanOutputs(o *planOptions) (map[string]*outputFile, error) {
+	if o.sharesStdout() {
+		return nil, usageError(errSharedStdout)
 	}
-	return s.print(text)
+	out, err := s.createFormatOutputs(o.formatPaths)
+	if err != nil {
+		return nil, err
+	}
+	return out, o.report.createFile(s)
 }
 
-// writePlanJSON writes value as JSON to stdout or to the --json file. It does nothing if --json is
-// not set.
-func (s *session) writePlanJSON(o *planOptions, out *outputFile, value any) error {
-	if o.jsonPath == "-" {
-		return s.printJSON(value)
-	}
-	return out.commitWith(func(w io.Writer) error { return writeIndentedJSON(w, value) })
-}
-
-func writeIndentedJSON(w io.Writer, v any) error {
-	e := json.NewEncoder(w)
-	e.SetIndent("", "  ")
-	e.SetEscapeHTML(false)
-	return e.Encode(v)
+// writeCapacityReport writes a report in every format that the flags request.
+func (s *session) writeCapacityReport(o *planOptions, out map[string]*outputFile, r *render.CapacityReport, jsonValue any) error {
+	page := *r
+	page.Metadata = []string{"kafkasim " + version}
+	return errors.Join(s.writeFormats(o.formatPaths, out, formatWriters{
+		writeJSON:     func(w io.Writer) error { return writeIndentedJSON(w, jsonValue) },
+		writeMarkdown: page.WriteMarkdown,
+		writeTable:    r.WriteTerminal,
+	}), o.report.write(s, o.quiet, page.WriteHTML))
 }

@@ -41,8 +41,8 @@ func TestOverloadedCapacityPlanGetsMoreBrokers(t *testing.T) {
 	written, jsonPath, page := filepath.Join(dir, "cluster.yaml"), filepath.Join(dir, "plan.json"), filepath.Join(dir, "plan.html")
 	args := []string{"plan", "--in", "20MB/s", "--retention", "1d", "--machines", "m7g.large", "--quiet", "--write", written, "--json", jsonPath, "--report", page}
 	got := executeCommand(simulatorOverloadedBelow(12), args...)
-	if got.exitCode != exitOK || !strings.Contains(got.stdout, "3 m7g.large: 3 brokers are overloaded (bottleneck: disk); brokers were added") ||
-		!strings.Contains(got.stdout, "the result is 12 m7g.large") {
+	if got.exitCode != exitOK || !strings.Contains(got.stdout, "3 m7g.large: 3 brokers are overloaded (bottleneck: disk). Brokers were added.") ||
+		!strings.Contains(got.stdout, "\n12 m7g.large brokers can carry") {
 		t.Errorf("exit code %d, stdout:\n%s\nstderr: %s", got.exitCode, got.stdout, got.stderr)
 	}
 	var decoded capacity.RecommendationJSON
@@ -101,7 +101,7 @@ func TestPlanReportRendersInBrowser(t *testing.T) {
 // failed objective.
 func TestPlanCommandFailsIfEveryClusterIsOverloaded(t *testing.T) {
 	got := executeCommand(simulatorOverloadedBelow(1000), "plan", "--in", "20MB/s", "--retention", "1d", "--machines", "m7g.large", "--quiet")
-	if got.exitCode != exitObjectiveFailed || !strings.Contains(got.stdout, "none of the plans above passes the simulation") {
+	if got.exitCode != exitObjectiveFailed || !strings.Contains(got.stdout, "No plan passed the simulation.") {
 		t.Errorf("exit code %d, stdout:\n%s", got.exitCode, got.stdout)
 	}
 }
@@ -143,7 +143,7 @@ func TestInterruptLeavesRemainingPlansUnverified(t *testing.T) {
 		<-ctx.Done()
 		return nil, ctx.Err()
 	}, "plan", "--in", "20MB/s", "--quiet")
-	if got.exitCode != exitInterrupted || !strings.Contains(got.stdout, "are overloaded (bottleneck: disk)") || strings.Contains(got.stdout, "none of the plans") {
+	if got.exitCode != exitInterrupted || !strings.Contains(got.stdout, "are overloaded (bottleneck: disk)") || strings.Contains(got.stdout, "No plan passed") {
 		t.Errorf("exit code %d, stdout:\n%s\nstderr: %s", got.exitCode, got.stdout, got.stderr)
 	}
 }
@@ -282,7 +282,7 @@ func TestDurabilityObjectiveIsVerifiedByYearlyModel(t *testing.T) {
 		{0, exitInterrupted, "`kafkasim run FILE --years 1` to test it"},
 	} {
 		got := executeCommand(simulate(c.nines), args...)
-		if output := strings.Join(strings.Fields(got.stdout), " "); got.exitCode != c.code || !strings.Contains(output, c.wantOutput) || !strings.Contains(output, "the plan passes") {
+		if output := strings.Join(strings.Fields(got.stdout), " "); got.exitCode != c.code || !strings.Contains(output, c.wantOutput) || !strings.Contains(output, "result passes") {
 			t.Errorf("%g nines: exit code %d, stdout:\n%s\nstderr: %s", c.nines, got.exitCode, got.stdout, got.stderr)
 		}
 		var decoded capacity.RecommendationJSON

@@ -27,7 +27,7 @@ const simulatedIncidentsPerPlan = 12
 // are written.
 func (s *session) verifyPlans(ctx context.Context, p *capacityPlanningState, o *planOptions) (exitErr, err error) {
 	if p.NotSimulatedReason = p.ReasonCannotSimulate(); p.NotSimulatedReason != "" {
-		return silentExitError(exitInconclusive), s.printPlanText(o, p.SimulationText(s.outputWidth()))
+		return silentExitError(exitInconclusive), nil
 	}
 	verifications, err := p.SimulatePlans(func(spec *scenario.Spec) (*result.Set, error) { return s.simulatePlan(ctx, spec, o.quiet) })
 	if err != nil && ctx.Err() == nil {
@@ -48,7 +48,7 @@ func (s *session) verifyPlans(ctx context.Context, p *capacityPlanningState, o *
 			exitErr = cmp.Or(exitErr, silentExitError(exitObjectiveFailed))
 		}
 	}
-	return exitErr, s.printPlanText(o, p.SimulationText(s.outputWidth()))
+	return exitErr, nil
 }
 
 // rankVerifiedPlans moves the first passing plan to the front. If the best plan failed for a reason
@@ -116,7 +116,7 @@ func (s *session) simulatePlan(ctx context.Context, spec *scenario.Spec, quiet b
 func (p *capacityPlanningState) parsePlannedScenario(source []byte) (*scenario.Spec, error) {
 	planned := scenarioText{name: "the planned scenario", source: source}
 	if p.workloadScenario != nil {
-		planned.name, planned.readFile = p.workloadScenario.name, p.workloadScenario.readFile
+		planned.name, planned.readFile, planned.overrides = p.workloadScenario.name, p.workloadScenario.readFile, p.workloadScenario.overrides
 	}
 	spec, problems := planned.parse()
 	if len(problems) > 0 {

@@ -12,7 +12,7 @@ import (
 
 // verifyYearlyObjectives checks objectives about how often data is lost by running the yearly model
 // on the best capacity plan. If the plan has already failed, or the simulation is skipped or
-// interrupted, it prints how to verify these objectives instead. A failed objective results in
+// interrupted, the report shows how to verify these objectives instead. A failed objective results in
 // exitObjectiveFailed, as in `kafkasim run`.
 func (s *session) verifyYearlyObjectives(ctx context.Context, p *capacityPlanningState, o *planOptions, priorErr error) (exitErr, err error) {
 	spec, err := p.SpecForPlan(&p.Recommendation.Plans[0])
@@ -42,5 +42,5 @@ func (s *session) verifyYearlyObjectives(ctx context.Context, p *capacityPlannin
 		}
 	}
 	p.DurabilityObjectives = yearlyObjectives
-	return exitErr, s.printPlanText(o, p.DurabilityText(s.outputWidth()))
+	return exitErr, nil
 }

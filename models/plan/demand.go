@@ -80,7 +80,16 @@ const (
 	Rereplicating // a broker lost its disk and re-replicates it within MaxRereplicationTime
 )
 
-// String returns the state as a phrase, as in "with a zone lost".
+// IsRecovery reports whether the state is temporary catch-up or re-replication. Exceeding a limit in
+// such a state only makes the recovery slower.
+func (s ClusterState) IsRecovery() bool { return s == CatchingUp || s == Rereplicating }
+
+// Label returns the name of the state for people.
+func (s ClusterState) Label() string {
+	return [...]string{"healthy", "a broker down", "a zone down", "consumer catch-up", "re-replication"}[s]
+}
+
+// String returns the name of the state in JSON.
 func (s ClusterState) String() string {
 	switch s {
 	case Healthy:

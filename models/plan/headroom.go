@@ -10,10 +10,6 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// isHardLimit reports whether the usage must stay within its limit. Exceeding a limit during
-// consumer catch-up or re-replication only makes the recovery slower.
-func (u ResourceUsage) isHardLimit() bool { return u.State != CatchingUp && u.State != Rereplicating }
-
 // A WorkloadCapacityCheck describes whether a cluster has capacity for an additional workload.
 type WorkloadCapacityCheck struct {
 	Fits                              bool
@@ -42,7 +38,7 @@ func CheckAddedWorkload(before, after *Demand, b *BrokerCapacity, n int) Workloa
 		if !known || u.Load <= old.Load {
 			continue
 		}
-		if room := max(0, u.Capacity*u.MaxUtilization-old.Load) / (u.Load - old.Load); u.isHardLimit() {
+		if room := max(0, u.Capacity*u.MaxUtilization-old.Load) / (u.Load - old.Load); !u.State.IsRecovery() {
 			fit.MaxWorkloadMultiple = min(fit.MaxWorkloadMultiple, room)
 		} else if room < fit.MaxWorkloadMultipleForRecovery {
 			fit.RecoveryBottleneck, fit.MaxWorkloadMultipleForRecovery = u, room
@@ -57,7 +53,7 @@ func CheckAddedWorkload(before, after *Demand, b *BrokerCapacity, n int) Workloa
 func usageClosestToHardLimit(uses []ResourceUsage) ResourceUsage {
 	most := uses[0]
 	for _, u := range uses {
-		if u.isHardLimit() && u.FractionOfAllowedLoad() > most.FractionOfAllowedLoad() {
+		if !u.State.IsRecovery() && u.FractionOfAllowedLoad() > most.FractionOfAllowedLoad() {
 			most = u
 		}
 	}
@@ -88,7 +84,7 @@ func QuotaWarnings(spec *scenario.Spec) (warnings []string) {
 		}
 		if most := quota * unit.ByteRate(min(partitions, len(spec.Clusters[0].Brokers))); quota > 0 && peak > most {
 			warnings = append(warnings, fmt.Sprintf("%s is throttled at its peak of %s, because %s allows only %s", client,
-				result.FormatQuantity(float64(peak), "bytes/s"), name, result.FormatQuantity(float64(most), "bytes/s")))
+				result.FormatQuantity(result.RoundSignificant(float64(peak), 3), "bytes/s"), name, result.FormatQuantity(result.RoundSignificant(float64(most), 3), "bytes/s")))
 		}
 	}
 	for i := range spec.Producers {

@@ -10,18 +10,22 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
-// ApplyOverrides returns a scenario's source with --set overrides applied. One list entry may
-// define several topics or clients, and an override that targets only one of them is skipped.
-// Callers should therefore parse the result and compare it with the intended scenario.
-func ApplyOverrides(source string, changes []scenario.Override) string {
-	text := normalizeText(source)
-	for _, change := range changes {
+// ApplyOverrides returns a scenario's source with --set overrides applied. It skips and returns
+// the overrides whose target is not in the source, such as an imported topic, or one of several
+// clients that a single list entry defines.
+func ApplyOverrides(source string, changes []scenario.Override) (text string, skipped []scenario.Override) {
+	text = normalizeText(source)
+	for i, change := range changes {
 		root, problems := yamltree.Read([]byte(text), false)
 		if len(problems) > 0 {
-			return text
+			return text, append(skipped, changes[i:]...)
 		}
 		value := parseOverrideValue(change.Value)
-		old := setValueAtPath(root, change.Path, "", value)
+		old, found := setValueAtPath(root, change.Path, "", value)
+		if !found {
+			skipped = append(skipped, change)
+			continue
+		}
 		if old != nil && old.Kind == yamltree.Scalar && value.Kind == yamltree.Scalar {
 			text = applyEdits(text, []scalarEdit{{old, formatScalar(value)}})
 			continue
@@ -29,7 +33,7 @@ func ApplyOverrides(source string, changes []scenario.Override) string {
 		key, _, _ := strings.Cut(change.Path, ".")
 		text = setTopLevelSection(text, formatTopLevelSection(key, root.Get(key)))
 	}
-	return text
+	return text, skipped
 }
 
 // formatScalar formats a YAML scalar, with quotes only where they are needed.
@@ -52,22 +56,22 @@ func parseOverrideValue(text string) *yamltree.Node {
 	return &yamltree.Node{Kind: yamltree.Scalar, Text: plain, Quoted: plain != text}
 }
 
-// setValueAtPath sets the value at path below n and returns the previous value, or nil if there was none.
-// parentKey is the key under which n is stored.
-func setValueAtPath(n *yamltree.Node, path, parentKey string, value *yamltree.Node) (old *yamltree.Node) {
+// setValueAtPath sets the value at path below n and returns the previous value, or nil if there was
+// none. It reports whether the path could be followed. parentKey is the key under which n is stored.
+func setValueAtPath(n *yamltree.Node, path, parentKey string, value *yamltree.Node) (old *yamltree.Node, found bool) {
 	if n.Kind == yamltree.List {
 		i, rest := findListItem(n, path)
 		if i < 0 {
-			return nil
+			return nil, false
 		}
 		if rest != "" {
 			return setValueAtPath(n.Items[i], rest, "", value)
 		}
 		old, n.Items[i] = n.Items[i], value
-		return old
+		return old, true
 	}
 	if n.Kind == yamltree.Scalar {
-		return nil
+		return nil, false
 	}
 	n.Kind = yamltree.Map
 	key, rest, deeper := strings.Cut(path, ".")
@@ -82,7 +86,7 @@ func setValueAtPath(n *yamltree.Node, path, parentKey string, value *yamltree.No
 		return setValueAtPath(n.Entries[i].Value, rest, key, value)
 	}
 	old, n.Entries[i].Value = n.Entries[i].Value, value
-	return old
+	return old, true
 }
 
 // findListItem returns the index of the list item that path starts with, selected by name or by

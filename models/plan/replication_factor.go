@@ -24,7 +24,7 @@ func (d *Demand) ChooseReplicationFactor(objectives []scenario.Objective) (reaso
 	switch {
 	case d.ToleratedFailure != Healthy:
 		d.ReplicationFactor = defaultReplicationFactor
-		reason = fmt.Sprintf("replication factor 3, so that writes continue with %s and each acknowledged record is still on two brokers", d.ToleratedFailure)
+		reason = fmt.Sprintf("replication factor 3, so that writes continue with %s and each acknowledged record is still on two brokers", d.ToleratedFailure.Label())
 	case required == 0:
 		d.ReplicationFactor = defaultReplicationFactor
 		return "replication factor 3, the usual choice, because no failure or durability objective requires another"

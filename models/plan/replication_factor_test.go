@@ -22,8 +22,8 @@ func TestReplicationFactorMeetsDurabilityObjective(t *testing.T) {
 		want             float64
 		reason           string
 	}{
-		{ZoneLost, nil, 3, "with a zone lost"},
-		{ZoneLost, nines(4), 3, "with a zone lost"},
+		{ZoneLost, nil, 3, "with a zone down"},
+		{ZoneLost, nines(4), 3, "with a zone down"},
 		{Healthy, nil, 3, "the usual choice"},
 		{Healthy, nines(3), 1, "factor 1, which gives 3.0 nines"},
 		{Healthy, nines(5), 2, "1 would give 3.0"},

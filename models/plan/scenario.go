@@ -117,10 +117,7 @@ func (d *Demand) impliedObjectives() []string {
 // ClusterYAML returns the cluster section of a scenario for the plan. If was is not nil, the
 // settings of that cluster are kept.
 func (p *Plan) ClusterYAML(was *scenario.Cluster, zones int) string {
-	m, b, base := p.Machine, p.BrokerCapacity(), "i3en.2xlarge"
-	if p.Disk.Volume != nil {
-		base = "m7g.xlarge"
-	}
+	m, b := p.Machine, p.BrokerCapacity()
 	hourlyPrice := m.PricePerHour
 	for _, l := range p.Cost.Lines {
 		if l.Item == CostVolumes {
@@ -136,7 +133,7 @@ func (p *Plan) ClusterYAML(was *scenario.Cluster, zones int) string {
 	}
 	line("  brokers: %d\n  controllers: %d\n  racks: %s", p.Brokers, controllerCount, formatRacks(plannedRackNames(was, zones)))
 	line("  hardware:   # %s with %s, at sustained (not burst) rates", m.Name, p.Disk)
-	line("    profile: %s      # used only for latencies; the keys below set the capacity", base)
+	line("    profile: %s      # supplies the latencies; the keys below set the capacity", p.hardwareProfile())
 	line("    cores: %d\n    speed: %s", m.Cores, formatDecimal(m.RelativeCPUSpeed))
 	line("    network: %s MB/s\n    disk_write: %s MB/s\n    disk_read: %s MB/s", formatDecimal(float64(b.NetworkRate)/1e6), formatDecimal(float64(b.DiskWriteRate)/1e6), formatDecimal(float64(b.DiskReadRate)/1e6))
 	line("    cpu_per_mb: %s ms\n    page_cache: %s MiB", formatDecimal(b.CPUPerMB.Seconds()*1e3), formatDecimal(math.Floor(float64(b.PageCache)/float64(unit.MiB))))
@@ -148,6 +145,18 @@ func (p *Plan) ClusterYAML(was *scenario.Cluster, zones int) string {
 		}
 	}
 	return out.String()
+}
+
+// hardwareProfile returns the name of the plan's instance type if scenarios accept it as hardware.
+// For a type from the user's own catalogue, it returns a built-in profile with similar disks.
+func (p *Plan) hardwareProfile() string {
+	if _, found := scenario.HardwareByName(p.Machine.Name); found {
+		return p.Machine.Name
+	}
+	if p.Disk.Volume != nil {
+		return "m7g.xlarge"
+	}
+	return "i3en.2xlarge"
 }
 
 // formatDecimal formats a number with up to six decimal places and no exponent.

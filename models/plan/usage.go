@@ -1,7 +1,9 @@
 package plan
 
 import (
+	"cmp"
 	"math"
+	"slices"
 
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -19,7 +21,12 @@ const (
 	PartitionCount
 )
 
-// String returns the name of the resource.
+// Label returns the name of the resource for people.
+func (r Resource) Label() string {
+	return [...]string{"network in", "network out", "disk throughput", "CPU", "disk space", "replica count"}[r]
+}
+
+// String returns the name of the resource in JSON.
 func (r Resource) String() string {
 	return [...]string{"network in", "network out", "disk throughput", "cpu", "disk space", "partitions"}[r]
 }
@@ -36,7 +43,7 @@ func (r Resource) Unit() string {
 // re-replication are computed to finish in time, so they may use the full capacity.
 func (r Resource) maxUtilization(s ClusterState) float64 {
 	switch {
-	case s == CatchingUp || s == Rereplicating || r == PartitionCount:
+	case s.IsRecovery() || r == PartitionCount:
 		return 1
 	case r == CPU:
 		return 0.7
@@ -172,12 +179,18 @@ func FirstToSaturate(usages []ResourceUsage) ResourceUsage {
 
 // SafeGrowthFactor returns the highest multiple of the demand that the plan can handle if its
 // volumes are enlarged.
-func (p *Plan) SafeGrowthFactor(d *Demand) float64 {
-	b, least := p.capacityWithMaxVolume(), math.Inf(1)
-	for _, u := range d.ResourceUsages(&b, p.Brokers) {
-		least = min(least, u.SafeGrowthFactor())
-	}
-	return least
+func (p *Plan) SafeGrowthFactor(d *Demand) float64 { return p.FirstToReachLimit(d).SafeGrowthFactor() }
+
+// FirstToReachLimit returns the usage that first reaches its MaxUtilization as the demand and the
+// plan's volumes grow. It includes catch-up and re-replication, which must finish in time.
+func (p *Plan) FirstToReachLimit(d *Demand) ResourceUsage {
+	b := p.capacityWithMaxVolume()
+	return FirstToReachLimit(d.ResourceUsages(&b, p.Brokers))
+}
+
+// FirstToReachLimit is like FirstToExceedMaxUtilization, but includes catch-up and re-replication.
+func FirstToReachLimit(usages []ResourceUsage) ResourceUsage {
+	return slices.MinFunc(usages, func(u, v ResourceUsage) int { return cmp.Compare(u.SafeGrowthFactor(), v.SafeGrowthFactor()) })
 }
 
 // FirstToExceedMaxUtilization returns the usage that first reaches its MaxUtilization as the demand grows.
@@ -188,7 +201,7 @@ func FirstToExceedMaxUtilization(usages []ResourceUsage) ResourceUsage {
 func minUsageBy(usages []ResourceUsage, factor func(ResourceUsage) float64) ResourceUsage {
 	least := usages[0]
 	for _, u := range usages[1:] {
-		if u.isHardLimit() && factor(u) < factor(least) {
+		if !u.State.IsRecovery() && factor(u) < factor(least) {
 			least = u
 		}
 	}

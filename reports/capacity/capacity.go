@@ -1,6 +1,6 @@
-// Package capacity produces the reports of `kafkasim plan` as text, JSON and HTML: the cheapest
+// Package capacity produces the reports of `kafkasim plan` and their JSON: the cheapest
 // clusters for a load, with the simulations that verify them, and the capacity of an existing
-// cluster.
+// cluster. Package render writes the reports as text, Markdown and HTML.
 package capacity
 
 import (
@@ -36,8 +36,6 @@ type Planner struct {
 	NotSimulatedReason   string                   // which candidate clusters were not simulated, and why; empty if all were
 	DurabilityObjectives []scenario.Objective     // durability objectives, which need the yearly model
 	DurabilityVerdicts   []result.ObjectiveResult // yearly model's verdicts on DurabilityObjectives for the best cluster
-
-	monthlyPriceBeforeSimulation float64 // monthly price of the best plan before simulation
 }
 
 // PlaceholderOutputPath is the value of Planner.OutputPath if the plan is not written to a file.
@@ -57,19 +55,3 @@ func (p *Planner) ScenarioYAML(best *plan.Plan) string {
 // peakDemand returns the demand at the top of the requested load range. Every planned cluster must
 // sustain this demand.
 func (p *Planner) peakDemand() plan.Demand { return p.Request.Demand.Scaled(p.Request.HighLoadFactor) }
-
-// TextReport returns the recommended clusters as a text report, in lines of at most width columns.
-func (p *Planner) TextReport(width int) []byte {
-	return formatReport(p.headline(), p.sections(), width)
-}
-
-// SimulationText returns the report section that compares the calculated values of each planned
-// cluster with its simulation.
-func (p *Planner) SimulationText(width int) []byte {
-	return formatReport("", []reportSection{p.simulationSection()}, width)
-}
-
-// DurabilityText returns the section about the durability objectives.
-func (p *Planner) DurabilityText(width int) []byte {
-	return formatReport("", []reportSection{p.durabilitySection()}, width)
-}

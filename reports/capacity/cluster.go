@@ -2,9 +2,8 @@ package capacity
 
 import (
 	"fmt"
-	"io"
 	"slices"
-	"strings"
+	"strconv"
 
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -21,100 +20,123 @@ type Cluster struct {
 	LoadAssumption  string               // sentence on what was assumed when the load was derived from the scenario; may be empty
 }
 
-// A ClusterReport describes the capacity of a Cluster.
-type ClusterReport struct {
-	headline       string
-	sections       []reportSection
-	scenarioSource []byte
-	jsonValue      any
-	keyFigures     []render.CapacityPlanFigure
-	usages         []plan.ResourceUsage // resource usages of a broker, for the chart
+func (c *Cluster) brokerCount() int { return len(c.Spec.Clusters[0].Brokers) }
+
+func (c *Cluster) hardware() *scenario.Hardware { return c.Spec.Clusters[0].Brokers[0].Hardware }
+
+// JSON returns the capacity of the cluster in the form that is encoded as JSON.
+func (c *Cluster) JSON() ClusterJSON {
+	return newClusterJSON(c.Spec, c.PlanningRequest, c.BrokerCapacity)
 }
 
-// CapacityReport describes how much load the cluster can sustain, which resource runs out first, and how
+// Report describes how much load the cluster can sustain, which resource runs out first, and how
 // much additional brokers help.
-func (c *Cluster) CapacityReport() *ClusterReport {
-	headline, sections := describeClusterCapacity(c.PlanningRequest, c.BrokerCapacity, &c.Spec.Clusters[0])
-	sections = slices.Concat(inputWarningSections(c.Spec, c.LoadAssumption), []reportSection{compressionSection(c.Spec)}, sections)
-	return c.newReport(headline, sections, &c.PlanningRequest.Demand, len(c.Spec.Clusters[0].Brokers), newClusterJSON(c.Spec, c.PlanningRequest, c.BrokerCapacity))
-}
-
-// newReport returns a report on the given number of the cluster's brokers under the demand d.
-func (c *Cluster) newReport(headline string, sections []reportSection, d *plan.Demand, brokers int, jsonValue any) *ClusterReport {
-	usages := d.ResourceUsages(c.BrokerCapacity, brokers)
-	return &ClusterReport{
-		headline: headline, sections: sections, scenarioSource: c.ScenarioSource, jsonValue: jsonValue, keyFigures: clusterKeyFigures(d, brokers, usages), usages: usages,
+func (c *Cluster) Report() *render.CapacityReport {
+	d := &c.PlanningRequest.Demand
+	usages := d.ResourceUsages(c.BrokerCapacity, c.brokerCount())
+	r := c.newReport(c.Spec, d, usages)
+	c.setVerdict(r, usages)
+	r.Chart = utilizationChart(d.ToleratedFailure, chartColumn{"used", usages})
+	r.Sections = []render.CapacitySection{
+		utilizationSection("Utilization at peak load", usages), c.burstSection(), c.moreBrokersSection(usages), c.diskSection(), compressionSection(c.Spec),
 	}
+	return r
 }
 
-// Text returns the report in lines of at most width columns.
-func (r *ClusterReport) Text(width int) []byte { return formatReport(r.headline, r.sections, width) }
-
-// JSON returns the report as a [ClusterJSON] or, if the report is about added load, as an
-// [AddedLoadJSON].
-func (r *ClusterReport) JSON() any { return r.jsonValue }
-
-// WriteHTML writes the capacity report as a single HTML page.
-func (r *ClusterReport) WriteHTML(w io.Writer, version string) error {
-	page := render.CapacityPlanPage{
-		Headline: r.headline, SubtitleItems: []string{"kafkasim " + version}, ScenarioYAML: string(r.scenarioSource), KeyFigures: r.keyFigures, Chart: utilizationChart(r.usages),
-	}
-	page.Sections, page.Caveats = toHTMLSections(r.sections)
-	return render.WriteCapacityPlanHTML(w, &page)
-}
-
-// describeClusterCapacity returns a headline and sections on how much load a cluster can sustain,
-// which resource runs out first, and what would help.
-func describeClusterCapacity(q *plan.SizingRequest, b *plan.BrokerCapacity, c *scenario.Cluster) (headline string, sections []reportSection) {
-	d, n, machine := &q.Demand, len(c.Brokers), c.Brokers[0].Hardware
-	usages := d.ResourceUsages(b, n)
+// newReport returns a report without a verdict or sections on the cluster under the demand d, which
+// comes from spec and causes the usages.
+func (c *Cluster) newReport(spec *scenario.Spec, d *plan.Demand, usages []plan.ResourceUsage) *render.CapacityReport {
 	bottleneck := plan.FirstToExceedMaxUtilization(usages)
-	rateAt := func(factor float64) string {
-		return result.FormatQuantity(result.RoundSignificant(float64(d.PeakIngress)*factor, 3), "bytes/s")
+	return &render.CapacityReport{
+		Title: "Capacity of " + spec.Name, Caveats: inputWarnings(spec, c.LoadAssumption), ScenarioYAML: string(c.ScenarioSource),
+		KeyFigures: []render.CapacityFigure{
+			{Label: "Brokers", Value: strconv.Itoa(c.brokerCount()), Note: c.hardware().Name},
+			{Label: "Peak load", Value: formatLoad(d.PeakIngress, 1)},
+			{Label: "Capacity", Value: formatLoad(d.PeakIngress, bottleneck.SafeGrowthFactor()), Note: "with headroom"},
+			{Label: "Bottleneck", Value: bottleneck.Resource.Label(), Note: formatWholePercent(bottleneck.Utilization()) + " used, limit " + formatWholePercent(bottleneck.MaxUtilization)},
+		},
 	}
-	headline = fmt.Sprintf("%d %s brokers can carry %s%s, limited by %s. The load is %s, so %s.", n, machine.Name, rateAt(bottleneck.SafeGrowthFactor()),
-		strings.TrimSuffix(toleratedFailureClause(d.ToleratedFailure), ","), describeBottleneck(&bottleneck), rateAt(1), describeMonthsUntilCapacity(bottleneck.SafeGrowthFactor(), q.MonthlyGrowth))
-	brokers := reportSection{title: "more brokers"}
-	disks := reportSection{title: "disks"}
-	switch {
-	case bottleneck.FractionOfAllowedLoad() > 1 && bottleneck.Resource == plan.DiskSpace:
-		disks.addLinef("the disks are too small: each broker needs %s but has %s; enlarge them, or cut retention to %.2g %% of its current size", plan.FormatDiskSize(d.RequiredDiskSize(n)), plan.FormatDiskSize(bottleneck.Capacity), 100*bottleneck.SafeGrowthFactor())
-	case bottleneck.FractionOfAllowedLoad() > 1:
-		brokers.addLinef("add %d more: %s is at %s, above the limit of %s", plan.MissingBrokers(bottleneck.Load*float64(n), bottleneck.Capacity, bottleneck.MaxUtilization, n),
-			describeBottleneck(&bottleneck), formatWholePercent(bottleneck.Utilization()), formatWholePercent(bottleneck.MaxUtilization))
+}
+
+// setVerdict reports whether the cluster can carry its load, and otherwise what would help.
+func (c *Cluster) setVerdict(r *render.CapacityReport, usages []plan.ResourceUsage) {
+	d, n, growth := &c.PlanningRequest.Demand, c.brokerCount(), c.PlanningRequest.MonthlyGrowth
+	u := plan.FirstToExceedMaxUtilization(usages)
+	brokers, load, capacity := describeBrokers(n, c.hardware().Name), formatLoad(d.PeakIngress, 1), formatLoad(d.PeakIngress, u.SafeGrowthFactor())
+	if u.FractionOfAllowedLoad() <= 1 {
+		r.Verdict, r.Headline = result.Pass, fmt.Sprintf("%s can carry %s%s.", brokers, capacity, toleratedFailureClause(d.ToleratedFailure))
+		r.Details = fmt.Sprintf("The load is %s, so the capacity lasts %s at %s monthly growth. The bottleneck is %s.",
+			load, formatTimeToGrow(u.SafeGrowthFactor(), growth), result.FormatPercent(growth), describeBottleneck(&u))
+	} else {
+		r.Verdict, r.Headline = result.Fail, fmt.Sprintf("The cluster is too small: %s can carry only %s.", brokers, capacity)
+		r.Details = "The load is " + load + "."
+		r.Cause = asSentence(fmt.Sprintf("%s is at %s, and the limit is %s", describeBottleneck(&u), formatWholePercent(u.Utilization()), formatWholePercent(u.MaxUtilization)))
+		r.Fix = "Add " + result.FormatCount(plan.MissingBrokers(u.Load*float64(n), u.Capacity, u.MaxUtilization, n), "broker") + "."
+		if u.Resource == plan.DiskSpace { // Adding brokers is the most expensive way to get disk space.
+			r.Fix = fmt.Sprintf("Enlarge each broker's disk from %s to %s, or cut retention to %s of its current size.",
+				plan.FormatDiskSize(u.Capacity), plan.FormatDiskSize(d.RequiredDiskSize(n)), render.FormatEstimate(u.SafeGrowthFactor(), "ratio"))
+		}
 	}
+	if first := plan.FirstToReachLimit(usages); r.Verdict == result.Pass && first.State.IsRecovery() {
+		r.Details += fmt.Sprintf(" Above %s, %s takes longer than its target.", formatLoad(d.PeakIngress, first.SafeGrowthFactor()), first.State.Label())
+	}
+	if replicas := replicaUsage(usages); replicas.FractionOfAllowedLoad() > 1 {
+		r.Details += fmt.Sprintf(" Each broker has %.0f replicas, more than the recommended %.0f.", replicas.Load, replicas.Capacity)
+	}
+	if c.BrokerCapacity.DiskSize == 0 {
+		r.Details += " Disk space was not checked; set the disk size with --disk" + localDiskHint(c.hardware().Name) + "."
+	}
+}
+
+// moreBrokersSection returns the capacity with one more broker, and with one more per zone.
+func (c *Cluster) moreBrokersSection(usages []plan.ResourceUsage) render.CapacitySection {
+	d, b, n := &c.PlanningRequest.Demand, c.BrokerCapacity, c.brokerCount()
+	s := render.CapacitySection{Title: "With more brokers", Table: [][]string{{"", "capacity", "gain", "lasts", "reassignment", "throttle"}}}
+	current := plan.FirstToExceedMaxUtilization(usages).SafeGrowthFactor()
+	isStalled := false
 	for _, added := range slices.Compact([]int{1, max(1, d.Zones)}) {
-		after := plan.FirstToExceedMaxUtilization(d.ResourceUsages(b, n+added))
-		rebalanceText := "peak traffic leaves no bandwidth for the reassignment"
-		if reassignment := d.EstimateScaleOut(b, n, added); reassignment.Duration != scenario.Forever {
-			rebalanceText = "the reassignment takes " + describeReassignment(reassignment)
+		factor := plan.FirstToExceedMaxUtilization(d.ResourceUsages(b, n+added)).SafeGrowthFactor()
+		gain, lasts, duration, throttle := "–", "too small", "–", "–"
+		if current > 0 { // The factor is 0 if the disks cannot even hold the active log segments.
+			gain = fmt.Sprintf("%+.0f %%", 100*(factor/current-1))
 		}
-		gain := ""
-		if bottleneck.SafeGrowthFactor() > 0 { // Avoid dividing by 0: the growth factor is 0 if the disks cannot even hold the active log segments.
-			gain = fmt.Sprintf(", %+.0f %%", 100*(after.SafeGrowthFactor()/bottleneck.SafeGrowthFactor()-1))
+		if factor > 1 {
+			lasts = formatTimeToGrow(factor, c.PlanningRequest.MonthlyGrowth)
 		}
-		brokers.addLinef("with %d more, the cluster carries %s%s, so %s; %s", added, rateAt(after.SafeGrowthFactor()), gain, describeMonthsUntilCapacity(after.SafeGrowthFactor(), q.MonthlyGrowth), rebalanceText)
+		if m := d.EstimateScaleOut(b, n, added); m.Duration != scenario.Forever {
+			duration, throttle = result.FormatRoundedDuration(m.Duration), formatThrottle(m)
+		} else {
+			isStalled = true
+		}
+		s.Table = append(s.Table, []string{result.FormatCount(n+added, "broker"), formatLoad(d.PeakIngress, factor), gain, lasts, duration, throttle})
+	}
+	if isStalled {
+		addNotef(&s, "Peak traffic leaves no bandwidth for a reassignment.")
 	}
 	saturated := plan.FirstToSaturate(usages)
-	brokers.addLinef("without more brokers, %s is saturated at %s", describeBottleneck(&saturated), rateAt(saturated.LoadFactorAtSaturation()))
-	brokers.addBrokerReplacementTimeLine(d.EstimateBrokerReplacement(b, n), d)
-	bursts := reportSection{title: "bursts"}
-	for _, x := range d.BurstLimits(machine, n) {
+	addNotef(&s, "Without more brokers, %s reaches 100 %% at a load of %s.", describeBottleneck(&saturated), formatLoad(d.PeakIngress, saturated.LoadFactorAtSaturation()))
+	addBrokerReplacementNote(&s, d.EstimateBrokerReplacement(b, n), d)
+	return s
+}
+
+// burstSection lists the resources whose peak load exceeds their sustained rate.
+func (c *Cluster) burstSection() render.CapacitySection {
+	s := render.CapacitySection{Title: "Burst credits"}
+	for _, x := range c.PlanningRequest.Demand.BurstLimits(c.hardware(), c.brokerCount()) {
 		if x.BurstDuration == 0 {
-			bursts.addLinef("%s is overloaded even at its burst rate", x.Resource)
+			addNotef(&s, "At peak load, %s exceeds even its burst rate.", x.Resource.Label())
 			continue
 		}
-		bursts.addLinef("%s uses burst credits at peak load, and drops after %s to %s", x.Resource, result.FormatQuantity(x.BurstDuration.Seconds(), "s"), result.FormatQuantity(float64(x.SustainedRate), "bytes/s"))
+		addNotef(&s, "At peak load, %s runs out of burst credits after %s and drops to %s.", x.Resource.Label(), result.FormatRoundedDuration(x.BurstDuration), formatLoad(x.SustainedRate, 1))
 	}
-	disks.addLinef("each broker stores %s and needs %s, to keep 20 %% free and take over from a lost broker",
+	return s
+}
+
+func (c *Cluster) diskSection() render.CapacitySection {
+	d, n, s := &c.PlanningRequest.Demand, c.brokerCount(), render.CapacitySection{Title: "Disk space"}
+	addNotef(&s, "Each broker stores %s. It needs %s to keep 20 %% free and to take over from a lost broker.",
 		plan.FormatDiskSize(float64(d.RetainedBytes)*d.ReplicationFactor/float64(n)), plan.FormatDiskSize(d.RequiredDiskSize(n)))
-	if b.DiskSize == 0 {
-		disks.addLinef("disk space was not checked, because the disk size is unknown; set it with --disk%s", localDiskHint(machine.Name))
-	}
-	if bottleneck.FractionOfAllowedLoad() > 1 && bottleneck.Resource == plan.DiskSpace { // Swap the sections to list disks first, because adding brokers is the most expensive way to get disk space.
-		brokers, disks = disks, brokers
-	}
-	return headline, []reportSection{utilizationSection(usages), bursts, brokers, disks}
+	return s
 }
 
 // localDiskHint returns a remark with the local disk size of an instance type, or "" if the
@@ -126,11 +148,4 @@ func localDiskHint(name string) string {
 		return ""
 	}
 	return fmt.Sprintf(" (%s comes with %s)", name, plan.FormatDiskSize(float64(machines[i].LocalDiskSize)))
-}
-
-func describeMonthsUntilCapacity(factor, monthlyGrowth float64) string {
-	if factor <= 1 {
-		return "it is too small"
-	}
-	return fmt.Sprintf("it has room for %s monthly growth for %.0f months", result.FormatPercent(monthlyGrowth), plan.MonthsToGrowByFactor(factor, monthlyGrowth))
 }

@@ -2,6 +2,7 @@ package capacity
 
 import (
 	"math"
+	"strings"
 
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -103,8 +104,9 @@ func newClusterPlanJSON(p *plan.Plan) ClusterPlanJSON {
 // JSON returns the report in the form that is encoded as JSON.
 func (p *Planner) JSON() RecommendationJSON {
 	a, peak, c := &p.Recommendation, p.peakDemand(), p.InstanceCatalogue
+	verdict := p.verdict()
 	j := RecommendationJSON{
-		Headline: p.headline(), Currency: c.Currency, Region: c.Region, PriceDate: c.PriceDate, PeakBytesPerSecond: float64(peak.PeakIngress), RetainedBytes: float64(peak.RetainedBytes),
+		Headline: strings.TrimSpace(verdict.Headline + " " + verdict.Details), Currency: c.Currency, Region: c.Region, PriceDate: c.PriceDate, PeakBytesPerSecond: float64(peak.PeakIngress), RetainedBytes: float64(peak.RetainedBytes),
 		ReplicationFactor: peak.ReplicationFactor, ReplicationFactorReason: p.ReplicationFactorReason, NotSimulatedReason: p.NotSimulatedReason, DurabilityVerdicts: p.durabilityVerdictsJSON(),
 		BrokerCountFromAWSGuide: a.AWSGuideBrokers, BrokerCountFromMSKSizingScript: a.MSKScriptBrokers, MSKExpressBrokerCount: a.MSKExpressBrokers, Plans: []ClusterPlanJSON{}, PlansForOtherInstanceTypes: []ClusterPlanJSON{},
 	}

@@ -34,7 +34,7 @@ func (p *Planner) ReasonCannotSimulate() string {
 		_, err = models.ChooseModel(spec, "auto")
 	}
 	if err != nil {
-		return "cannot be simulated: " + err.Error()
+		return "the plan cannot be simulated: " + err.Error()
 	}
 	return ""
 }
@@ -94,7 +94,6 @@ func (p *Planner) newBudgetedSimulator(evaluate ScenarioEvaluator) func(*plan.Pl
 // best cluster to the front of the recommendation. There must be at least one outcome.
 func (p *Planner) ApplySimulationOutcomes(outcomes []proof.PlanVerification) {
 	plans := p.Recommendation.Plans
-	p.monthlyPriceBeforeSimulation = plans[0].Cost.Total()
 	best := proof.BestPassingPlanIndex(outcomes)
 	p.SimulationOutcomes = slices.Concat(outcomes[best:best+1], outcomes[:best], outcomes[best+1:])
 	for i := range p.SimulationOutcomes {

@@ -9,68 +9,111 @@ import (
 	"github.com/kafkasim/kafkasim/reports/plot"
 )
 
-// A CapacityPlanPage is the content of a capacity plan's HTML report.
-type CapacityPlanPage struct {
-	Headline          string   // the recommendation in one sentence
-	SubtitleItems     []string // details shown at the end of the page, such as the date of the prices and the kafkasim version
-	KeyFigures        []CapacityPlanFigure
-	Chart             *plot.BarChart // the chart on the first screen; may be nil
-	Caveats           []string       // warnings that the plan may not apply, such as unread settings
-	Sections          []CapacityPlanSection
-	SimulationResults *result.Set          // result of simulating the recommended cluster; nil if it was not simulated
-	BrokerLimits      []plot.ResourceLimit // network, disk and CPU limits of each broker in the recommended cluster
-	ScenarioYAML      string               // the planned cluster as scenario YAML
+// A CapacityReport is the content of a report on a planned or an existing cluster.
+type CapacityReport struct {
+	Title            string
+	Verdict          result.Verdict // selects the colour of the headline
+	Headline         string         // the answer in one sentence
+	Details          string         // further sentences; may be empty
+	Cause, Fix       string         // why the cluster is too small and what helps; each may be empty
+	FailedSimulation *result.Set    // supplies the cause and the fixes instead; may be nil
+	KeyFigures       []CapacityFigure
+	Chart            *plot.BarChart // the chart on the first screen; may be nil
+	Caveats          []string       // warnings that the report may not apply, such as unread settings
+	Sections         []CapacitySection
+	ScenarioYAML     string   // the cluster as a scenario; may be empty
+	Metadata         []string // details shown at the end, such as the kafkasim version
 }
 
-// A CapacityPlanFigure is a prominent number on the first screen of a capacity plan.
-type CapacityPlanFigure struct{ Label, Value, Note string }
+// A CapacityFigure is a prominent number on the first screen of a CapacityReport.
+type CapacityFigure struct{ Label, Value, Note string }
 
-// A CapacityPlanSection is a section of a capacity plan with a table, sentences, or both. Each table row
-// holds a name followed by one cell per header.
-type CapacityPlanSection struct {
-	Title        string
-	TableHeaders []string
-	TableRows    [][]string // table rows; a row whose first cell starts with a space is indented under the row above
-	Paragraphs   []string
-	IsCollapsed  bool // whether the page shows only the title until the user expands it
+// A CapacitySection is a section of a CapacityReport. It is omitted if it has no content.
+type CapacitySection struct {
+	Title string
+	// Table holds the column headers, followed by the rows. Each starts with the row's name, and a
+	// name that starts with a space is indented. A narrow terminal omits the last columns.
+	Table    [][]string
+	Steps    []CapacityStep
+	Notes    []string
+	Charts   func() []*plot.Figure // may be nil
+	IsDetail bool                  // whether an HTML page collapses the section, and the terminal shows it only with ShowAllTables
 }
 
-// WriteCapacityPlanHTML writes a capacity plan as an HTML page.
-func WriteCapacityPlanHTML(w io.Writer, p *CapacityPlanPage) error { return p.document().writeHTML(w) }
+// A CapacityStep describes what happens when the load reaches a level.
+type CapacityStep struct{ Load, Text string }
 
-func (p *CapacityPlanPage) document() *document {
-	d := &document{title: "Capacity plan", metadata: p.SubtitleItems, verdict: verdictFromText(p.Headline, styleNormal)}
-	for _, f := range p.KeyFigures {
+// WriteTerminal writes the report as text.
+func (r *CapacityReport) WriteTerminal(w io.Writer, options TerminalOptions) error {
+	return r.document().writeTerminal(w, options)
+}
+
+// WriteMarkdown writes the report as GitHub Flavored Markdown, without charts.
+func (r *CapacityReport) WriteMarkdown(w io.Writer) error { return r.document().writeMarkdown(w) }
+
+// WriteHTML writes the report as a self-contained HTML page.
+func (r *CapacityReport) WriteHTML(w io.Writer) error { return r.document().writeHTML(w) }
+
+// FormatEstimate formats a quantity with two significant digits, as the verdicts of all reports do.
+func FormatEstimate(value float64, unit string) string { return formatApproximate(value, unit) }
+
+func (r *CapacityReport) document() *document {
+	d := &document{title: r.Title, metadata: r.Metadata, verdict: verdict{headline: r.Headline, details: r.Details, style: verdictStyle(r.Verdict)}}
+	for _, f := range r.KeyFigures {
 		d.keyFigures = append(d.keyFigures, keyFigure{label: f.Label, value: f.Value, note: f.Note})
 	}
-	if p.Chart != nil {
-		d.chart = p.Chart.Figure
+	if r.Chart != nil {
+		d.chart = r.Chart.Figure
 	}
-	d.setCaveats(p.Caveats)
-	for i := range p.Sections {
-		s := &p.Sections[i]
-		d.sections = append(d.sections, section{id: "part-" + strconv.Itoa(i+1), title: s.Title, isCollapsed: s.IsCollapsed, blocks: s.blocks()})
+	var lead summaryList
+	if r.FailedSimulation != nil {
+		lead = buildSummary(r.FailedSimulation, []summaryLineBuilder{summarizeRootCause})
 	}
-	if p.SimulationResults != nil {
-		d.sections = append(d.sections, section{id: "time", title: "Simulated load and capacity of a broker", blocks: []block{
-			chartGrid{build: func() []*plot.Figure { return plot.ResourceLimitFigures(p.SimulationResults, p.BrokerLimits) }},
-		}})
+	for _, line := range []summaryLine{{label: "Why", text: r.Cause}, {label: "Fix", text: r.Fix}} {
+		if line.text != "" {
+			lead = append(lead, line)
+		}
 	}
-	d.sections = append(d.sections, scenarioTextSection(sourceText(p.ScenarioYAML)))
+	if len(lead) > 0 {
+		d.lead = []block{lead}
+	}
+	d.setCaveats(r.Caveats)
+	for i := range r.Sections {
+		d.sections = append(d.sections, r.Sections[i].section("part-"+strconv.Itoa(i+1)))
+	}
+	d.sections = append(d.sections, scenarioTextSection(sourceText(r.ScenarioYAML)))
 	return d
 }
 
-func (s *CapacityPlanSection) blocks() []block {
-	t := &table{}
-	for _, text := range s.TableHeaders {
-		t.headers = append(t.headers, columnHeader{text, 0})
+func (s *CapacitySection) section(id string) section {
+	var steps summaryList
+	for _, step := range s.Steps {
+		steps = append(steps, summaryLine{label: step.Load, text: step.Text})
 	}
-	for _, cells := range s.TableRows {
+	built := section{id: id, title: s.Title, isCollapsed: s.IsDetail, blocks: []block{s.table(), steps, bullets(styleNormal, s.Notes...)}}
+	if s.Charts != nil {
+		built.blocks = append(built.blocks, chartGrid{build: s.Charts})
+	}
+	if s.IsDetail {
+		built.visibility = inFullOutputAndPages
+	}
+	return built
+}
+
+func (s *CapacitySection) table() *table {
+	if len(s.Table) == 0 {
+		return &table{}
+	}
+	t := &table{title: s.Table[0][0]}
+	for i, text := range s.Table[0][1:] {
+		t.headers = append(t.headers, columnHeader{text, i})
+	}
+	for _, cells := range s.Table[1:] {
 		r := tableRow{name: strings.TrimLeft(cells[0], " "), cells: cells[1:]}
 		if r.name != cells[0] {
-			r.indentWidth = 1
+			r.indentWidth = 2
 		}
 		t.rows = append(t.rows, r)
 	}
-	return []block{t, bullets(styleNormal, s.Paragraphs...)}
+	return t
 }

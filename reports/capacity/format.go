@@ -1,0 +1,120 @@
+package capacity
+
+import (
+	"fmt"
+	"math"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/kafkasim/kafkasim/models/plan"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/render"
+	"github.com/kafkasim/kafkasim/sim/unit"
+)
+
+// formatLoad formats a multiple of a rate with three significant digits. Two would hide the
+// difference between a load and a capacity that is slightly higher.
+func formatLoad(rate unit.ByteRate, factor float64) string {
+	return result.FormatQuantity(result.RoundSignificant(float64(rate)*factor, 3), "bytes/s")
+}
+
+// formatMultiple formats how many times a load fits. It rounds down to two significant digits, or
+// to one decimal below 1, so that it never overstates the headroom.
+func formatMultiple(factor float64) string {
+	step := math.Pow(10, math.Floor(math.Log10(max(factor, 1)))-1)
+	return result.FormatNumber(math.Floor(factor/step+1e-9) * step)
+}
+
+func formatWholePercent(fraction float64) string {
+	if math.IsNaN(fraction) {
+		return "–"
+	}
+	return result.FormatNumber(math.Round(100*fraction)) + " %"
+}
+
+// formatTimeToGrow formats how long a load takes to grow by a factor above 1.
+func formatTimeToGrow(factor, monthlyGrowth float64) string {
+	switch months := plan.MonthsToGrowByFactor(factor, monthlyGrowth); {
+	case months < 0.95:
+		return "less than a month"
+	case months <= 24:
+		return result.FormatCount(int(math.Round(months)), "month")
+	case months <= 120:
+		return result.FormatCount(int(math.Round(months/12)), "year")
+	}
+	return "over 10 years"
+}
+
+func (p *Planner) formatPrice(price float64) string {
+	amount := result.FormatNumber(math.Round(price))
+	if p.InstanceCatalogue.Currency == "USD" {
+		return "$" + amount
+	}
+	return amount + " " + p.InstanceCatalogue.Currency
+}
+
+// asSentence capitalizes a non-empty message and ends it with a full stop.
+func asSentence(message string) string {
+	first, size := utf8.DecodeRuneInString(message)
+	return string(unicode.ToUpper(first)) + strings.TrimSuffix(message[size:], ".") + "."
+}
+
+func addNotef(s *render.CapacitySection, format string, args ...any) {
+	s.Notes = append(s.Notes, fmt.Sprintf(format, args...))
+}
+
+// describeBrokers describes a number of brokers, as in "9 m7g.xlarge brokers".
+func describeBrokers(n int, hardware string) string {
+	if profile, isModified := strings.CutSuffix(hardware, ", changed"); isModified {
+		hardware = "customized " + profile
+	}
+	return result.FormatCount(n, hardware+" broker")
+}
+
+// describeCluster describes a planned cluster, as in "9 m7g.xlarge with 8 TB of gp3 each".
+func describeCluster(p *plan.Plan) string {
+	if p.Disk.Volume == nil {
+		return fmt.Sprintf("%d %s", p.Brokers, p.Machine.Name)
+	}
+	return fmt.Sprintf("%d %s with %s each", p.Brokers, p.Machine.Name, describeDisk(p.Disk))
+}
+
+// describeDisk describes the storage of a broker, as in "8 TB of gp3".
+func describeDisk(d plan.Disk) string {
+	if d.Volume == nil {
+		return plan.FormatDiskSize(float64(d.Size)) + " local"
+	}
+	return plan.FormatDiskSize(float64(d.Size)) + " of " + d.Volume.Name
+}
+
+// toleratedFailureClause returns a clause such as ", even with a zone down", or "" if the cluster
+// need not survive a failure.
+func toleratedFailureClause(s plan.ClusterState) string {
+	if s == plan.Healthy {
+		return ""
+	}
+	return ", even with " + s.Label()
+}
+
+// describeBottleneck names a resource and the cluster state in which it limits capacity.
+func describeBottleneck(u *plan.ResourceUsage) string {
+	switch u.State {
+	case plan.Rereplicating:
+		return u.Resource.Label() + " during re-replication"
+	case plan.CatchingUp:
+		return u.Resource.Label() + " during consumer catch-up"
+	case plan.BrokerLost, plan.ZoneLost:
+		return u.Resource.Label() + " with " + u.State.Label()
+	case plan.Healthy:
+	}
+	return u.Resource.Label()
+}
+
+// describeReassignment describes the duration and the throttle of a reassignment.
+func describeReassignment(m plan.ReassignmentEstimate) string {
+	return fmt.Sprintf("%s at peak load, with a throttle of %s", result.FormatRoundedDuration(m.Duration), formatThrottle(m))
+}
+
+// formatThrottle keeps three digits, because users copy the throttle into their configuration.
+func formatThrottle(m plan.ReassignmentEstimate) string { return formatLoad(m.ReplicationThrottle, 1) }

@@ -1,0 +1,151 @@
+package capacity
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/models/plan"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/render"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// Report returns the report on the recommended clusters and on their simulations so far.
+func (p *Planner) Report() *render.CapacityReport {
+	r := p.verdict()
+	r.Title, r.Caveats = "Capacity plan", inputWarnings(p.Spec, p.LoadAssumption)
+	if len(p.Recommendation.Plans) == 0 {
+		r.Sections = []render.CapacitySection{p.otherInstanceTypesSection(), p.assumptionsSection()}
+		return r
+	}
+	best := &p.Recommendation.Plans[0]
+	r.KeyFigures, r.ScenarioYAML = p.keyFigures(), p.ScenarioYAML(best)
+	r.Chart = utilizationChart(p.Request.Demand.ToleratedFailure, chartColumn{"used", best.ResourceUsages})
+	r.Sections = []render.CapacitySection{
+		p.planComparisonSection(), p.simulationSection(), p.durabilitySection(), p.autoscalerSection(), p.savingsSection(), p.growthSection(),
+		utilizationSection("Utilization at peak load", best.ResourceUsages), p.loadRangeSection(), p.assumptionsSection(),
+		p.operationsSection(), p.otherInstanceTypesSection(), p.awsGuidanceSection(),
+	}
+	return r
+}
+
+// inputWarnings returns the warnings about possibly misread scenario files and about the assumed
+// load. The spec may be nil.
+func inputWarnings(spec *scenario.Spec, loadAssumption string) (warnings []string) {
+	if spec != nil {
+		warnings = spec.AmbiguityWarnings()
+	}
+	if loadAssumption != "" {
+		warnings = append(slices.Clip(warnings), asSentence(loadAssumption))
+	}
+	return warnings
+}
+
+// verdict returns a report that has only the verdict, with the cause and the fix of a failure.
+func (p *Planner) verdict() *render.CapacityReport {
+	peak := p.peakDemand()
+	load := formatLoad(peak.PeakIngress, 1) + toleratedFailureClause(peak.ToleratedFailure)
+	if len(p.Recommendation.Plans) == 0 {
+		return &render.CapacityReport{Verdict: result.Fail, Headline: "No cluster of these instance types can carry " + load + "."}
+	}
+	if p.hasFailedSimulation() {
+		return p.failedSimulationVerdict()
+	}
+	best := &p.Recommendation.Plans[0]
+	brokers := describeBrokers(best.Brokers, best.Machine.Name)
+	if failed := objectiveExpressions(p.DurabilityVerdicts, result.Fail); len(failed) > 0 {
+		return &render.CapacityReport{
+			Verdict: result.Fail, Headline: "The best plan is not durable enough: it fails " + strings.Join(failed, " and ") + ".",
+			Details: fmt.Sprintf("Its %s can carry %s.", brokers, load),
+		}
+	}
+	if peak.ToleratedFailure != plan.Healthy {
+		load += ","
+	}
+	verdict, evidence := p.describeEvidence()
+	return &render.CapacityReport{
+		Verdict: verdict, Headline: fmt.Sprintf("%s can carry %s for %s per month.", brokers, load, p.formatPrice(best.Cost.Total())),
+		Details: p.describeHeadroom() + " " + evidence,
+	}
+}
+
+func (p *Planner) hasFailedSimulation() bool {
+	return len(p.SimulationOutcomes) > 0 && p.SimulationOutcomes[0].FailureReason != ""
+}
+
+// failedSimulationVerdict returns the verdict if no simulated plan passed.
+func (p *Planner) failedSimulationVerdict() *render.CapacityReport {
+	best := &p.SimulationOutcomes[0]
+	r := &render.CapacityReport{
+		Verdict: result.Fail, Headline: "No plan passed the simulation.", FailedSimulation: best.Results,
+		Details: fmt.Sprintf("With %s, %s.", describeBrokers(best.Plan.Brokers, best.Plan.Machine.Name), strings.TrimSuffix(best.FailureReason, ".")),
+	}
+	if p.NotSimulatedReason != "" {
+		r.Headline = "The best plan failed the simulation, and not all alternatives were simulated."
+	}
+	if c := best.Results.Cause; c != nil && len(c.Cures) > 0 && p.Spec == nil { // Without a scenario, plan does not accept --set.
+		r.Details += fmt.Sprintf(" To try a fix, save the plan with --write %[1]s and add the fix's flag to `kafkasim run %[1]s`.", result.ShellQuote(p.OutputPath))
+	}
+	return r
+}
+
+// describeHeadroom gives the safe capacity of the best plan, and how long it lasts.
+func (p *Planner) describeHeadroom() string {
+	best, peak := &p.Recommendation.Plans[0], p.peakDemand()
+	factor := best.SafeGrowthFactor(&peak)
+	text := "The safe capacity is " + formatLoad(peak.PeakIngress, factor)
+	if best.Disk.Volume != nil {
+		text = fmt.Sprintf("Each broker needs %s. With upgraded volumes, the safe capacity is %s", describeDisk(best.Disk), formatLoad(peak.PeakIngress, factor))
+	}
+	return fmt.Sprintf("%s, which lasts %s at %s monthly growth.", text, formatTimeToGrow(factor, p.Request.MonthlyGrowth), result.FormatPercent(p.Request.MonthlyGrowth))
+}
+
+// describeEvidence reports how far simulations confirm a best plan that has not failed.
+func (p *Planner) describeEvidence() (result.Verdict, string) {
+	if len(p.SimulationOutcomes) == 0 {
+		if p.NotSimulatedReason != "" {
+			return result.Inconclusive, "The plan could not be verified by simulation."
+		}
+		return result.Pass, "The plan was calculated, not simulated."
+	}
+	unproven := objectiveExpressions(append(p.userObjectives(&p.SimulationOutcomes[0]), p.DurabilityVerdicts...), result.Inconclusive, result.NoData)
+	if len(p.DurabilityVerdicts) == 0 {
+		for i := range p.DurabilityObjectives {
+			unproven = append(unproven, p.DurabilityObjectives[i].Expression)
+		}
+	}
+	if len(unproven) > 0 {
+		return result.Inconclusive, "The simulation found no failure, but did not prove " + strings.Join(unproven, " or ") + "."
+	}
+	return result.Pass, "The plan passed the simulation."
+}
+
+// objectiveExpressions returns the objectives that have one of the verdicts.
+func objectiveExpressions(objectives []result.ObjectiveResult, verdicts ...result.Verdict) (expressions []string) {
+	for i := range objectives {
+		if slices.Contains(verdicts, objectives[i].Verdict) {
+			expressions = append(expressions, objectives[i].Expression)
+		}
+	}
+	return expressions
+}
+
+// keyFigures returns the size, price, load and capacity of the best cluster.
+func (p *Planner) keyFigures() []render.CapacityFigure {
+	best, peak := &p.Recommendation.Plans[0], p.peakDemand()
+	figures := []render.CapacityFigure{
+		{Label: "Brokers", Value: strconv.Itoa(best.Brokers), Note: best.Machine.Name + ", " + describeDisk(best.Disk)},
+		{Label: "Cost per month", Value: p.formatPrice(best.Cost.Total()), Note: p.InstanceCatalogue.Region},
+		{Label: "Peak load", Value: formatLoad(peak.PeakIngress, 1)},
+	}
+	if p.hasFailedSimulation() { // Omit the calculated capacity, which the simulation did not confirm.
+		return figures
+	}
+	capacity := render.CapacityFigure{Label: "Safe capacity", Value: formatLoad(peak.PeakIngress, best.SafeGrowthFactor(&peak))}
+	if best.Disk.Volume != nil {
+		capacity.Note = "with upgraded volumes"
+	}
+	return append(figures, capacity)
+}

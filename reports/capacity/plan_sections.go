@@ -1,0 +1,286 @@
+package capacity
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+
+	"github.com/kafkasim/kafkasim/models/plan"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/render"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// tableRow returns a row with a name and one cell for each item.
+func tableRow[T any](name string, items []T, cell func(*T) string) []string {
+	cells := []string{name}
+	for i := range items {
+		cells = append(cells, cell(&items[i]))
+	}
+	return cells
+}
+
+// planComparisonSection returns a table that shows the best planned clusters side by side.
+func (p *Planner) planComparisonSection() render.CapacitySection {
+	s, plans, peak := render.CapacitySection{Title: "Plans"}, p.Recommendation.Plans, p.peakDemand()
+	addRow := func(name string, cell func(*plan.Plan) string) {
+		s.Table = append(s.Table, tableRow(name, plans, cell))
+	}
+	addRow("", func(x *plan.Plan) string { return x.Machine.Name })
+	addRow("brokers", func(x *plan.Plan) string { return strconv.Itoa(x.Brokers) })
+	addRow("disk per broker", func(x *plan.Plan) string { return describeDisk(x.Disk) })
+	addRow("partitions", func(x *plan.Plan) string { return strconv.Itoa(x.Partitions) })
+	addRow("  replicas per broker", func(x *plan.Plan) string {
+		u := replicaUsage(x.ResourceUsages)
+		return fmt.Sprintf("%.0f of %.0f", math.Ceil(u.Load), u.Capacity)
+	})
+	addRow("consumers per group", func(x *plan.Plan) string { return strconv.Itoa(x.ConsumersPerGroup) })
+	addRow("cost per month", func(x *plan.Plan) string { return p.formatPrice(x.Cost.Total()) })
+	for _, line := range plans[0].Cost.Lines {
+		addRow("  "+line.Item, func(x *plan.Plan) string { return p.formatPrice(x.Cost.PriceOf(line.Item)) })
+	}
+	addRow("safe capacity", func(x *plan.Plan) string { return formatLoad(peak.PeakIngress, x.SafeGrowthFactor(&peak)) })
+	addRow("  limited by", func(x *plan.Plan) string { return x.FirstToReachLimit(&peak).Resource.Label() })
+	s.Notes = []string{p.explainBrokerCount()}
+	for i := 1; i < len(plans); i++ {
+		s.Notes = append(s.Notes, p.describeTradeOff(&plans[0], &plans[i]))
+	}
+	return s
+}
+
+// explainBrokerCount gives the reason why the best plan cannot have fewer brokers.
+func (p *Planner) explainBrokerCount() string {
+	best, d := &p.Recommendation.Plans[0], &p.Request.Demand
+	switch {
+	case len(p.SimulationOutcomes) > 0 && len(p.SimulationOutcomes[0].EarlierFailures) > 0:
+		return fmt.Sprintf("Smaller %s clusters failed the simulation.", best.Machine.Name)
+	case best.Brokers == d.MinBalancedBrokers():
+		return fmt.Sprintf("A cluster with %s in %s needs at least %s.", result.FormatCount(d.MinBrokersForReplicas(), "replica"), result.FormatCount(d.Zones, "zone"), result.FormatCount(best.Brokers, "broker"))
+	}
+	return fmt.Sprintf("With fewer %s brokers, %s would exceed its limit.", best.Machine.Name, describeBottleneck(&best.BindingConstraint))
+}
+
+// describeTradeOff compares an alternative plan with the best plan in price, broker count and
+// the load at which it is overloaded.
+func (p *Planner) describeTradeOff(best, other *plan.Plan) string {
+	extra, direction := other.Cost.Total()-best.Cost.Total(), "more"
+	if extra < 0 {
+		direction = "less"
+	}
+	text := fmt.Sprintf("%s costs %s %s per month", other.Machine.Name, p.formatPrice(math.Abs(extra)), direction)
+	switch {
+	case other.Brokers > best.Brokers:
+		text += ", and has more brokers to operate"
+	case other.Brokers < best.Brokers:
+		text += ". It has fewer brokers, so each failure has more impact"
+	}
+	peak := p.peakDemand()
+	bestFactor, otherFactor := best.FirstToSaturate(&peak).LoadFactorAtSaturation(), other.FirstToSaturate(&peak).LoadFactorAtSaturation()
+	if ratio := otherFactor / bestFactor; ratio > 1.1 || ratio < 0.9 {
+		text += fmt.Sprintf(". It is overloaded at %s instead of %s", formatLoad(peak.PeakIngress, otherFactor), formatLoad(peak.PeakIngress, bestFactor))
+	}
+	return text + "."
+}
+
+// loadRangeSection returns the cheapest cluster for a low, the expected and a high load.
+func (p *Planner) loadRangeSection() render.CapacitySection {
+	s := render.CapacitySection{
+		Title: "Plans for other loads", IsDetail: p.Request.UsesDefaultLoadRange(),
+		Table: [][]string{{"peak load", "brokers", "disk per broker", "cost per month", "safe capacity"}},
+	}
+	for _, h := range p.Recommendation.PlansByLoad {
+		rate := p.Request.Demand.PeakIngress
+		s.Table = append(s.Table, []string{
+			formatLoad(rate, h.LoadFactor), fmt.Sprintf("%d %s", h.Plan.Brokers, h.Plan.Machine.Name), describeDisk(h.Plan.Disk), p.formatPrice(h.Plan.Cost.Total()), formatLoad(rate, h.MaxLoadFactor),
+		})
+	}
+	if p.Request.UsesDefaultLoadRange() && p.Spec == nil {
+		addNotef(&s, "If you are unsure of the load, plan for a range, as in --in 150..250MB/s.")
+	}
+	return s
+}
+
+func (p *Planner) savingsSection() render.CapacitySection {
+	s, cost := render.CapacitySection{Title: "Savings per month"}, &p.Recommendation.Plans[0].Cost
+	if cost.FollowerFetchSavings > 0 {
+		addNotef(&s, "Save %s by fetching from the nearest replica (client.rack).", p.formatPrice(cost.FollowerFetchSavings))
+	}
+	d := p.peakDemand()
+	if saved := cost.PriceOf(plan.CostConsumers) * (1 - d.MeanToPeakRatio); saved >= 1 && !d.Autoscaled {
+		addNotef(&s, "Save %s by autoscaling the consumers.", p.formatPrice(saved))
+	}
+	for _, c := range p.Recommendation.Tradeoffs {
+		addNotef(&s, "Save %s %s (%s).", p.formatPrice(cost.Total()-c.Plan.Cost.Total()), c.RelaxedRequirement, describeCluster(&c.Plan))
+	}
+	return s
+}
+
+// autoscalerSection returns the recommended KEDA settings if the consumer groups are autoscaled.
+func (p *Planner) autoscalerSection() render.CapacitySection {
+	s, d := render.CapacitySection{Title: "Autoscaler"}, p.peakDemand()
+	if d.Autoscaled {
+		x := p.Recommendation.Plans[0].KEDASettings(&d)
+		addNotef(&s, "Scale on lag with KEDA: lagThreshold %d, minReplicaCount %d, maxReplicaCount %d, ensureEvenDistributionOfPartitions true.", x.LagThreshold, x.MinConsumers, x.MaxConsumers)
+		addNotef(&s, "KEDA's lag includes up to 5 s of processed but uncommitted records, so a lower threshold would keep all %d consumers running for no benefit.", x.MaxConsumers)
+	}
+	return s
+}
+
+// growthSection lists the limits that the best plan reaches as the load grows, lowest first.
+func (p *Planner) growthSection() render.CapacitySection {
+	a, peak := &p.Recommendation, p.peakDemand()
+	type limit struct {
+		factor float64
+		text   string
+	}
+	safe := a.Plans[0].FirstToReachLimit(&peak)
+	consequence := "has too little headroom"
+	if safe.State.IsRecovery() {
+		consequence = "is saturated, so recovery takes longer than its target"
+	}
+	limits := []limit{{safe.SafeGrowthFactor(), fmt.Sprintf("Safe capacity. Above it, %s %s.", describeBottleneck(&safe), consequence)}}
+	if a.LoadFactorAtFullVolumes > 0 && a.LoadFactorAtFullVolumes < a.LoadFactorAtSaturation {
+		limits = append(limits, limit{a.LoadFactorAtFullVolumes, "The planned volumes are full. They can be enlarged online."})
+	}
+	limits = append(limits, limit{a.LoadFactorAtSaturation, "Overload: " + describeBottleneck(&a.Bottleneck) + " is saturated."})
+	slices.SortStableFunc(limits, func(a, b limit) int { return cmp.Compare(a.factor, b.factor) })
+	s := render.CapacitySection{Title: "If the load grows by " + result.FormatPercent(p.Request.MonthlyGrowth) + " per month"}
+	for _, l := range limits {
+		s.Steps = append(s.Steps, render.CapacityStep{Load: formatLoad(peak.PeakIngress, l.factor) + " in " + formatTimeToGrow(l.factor, p.Request.MonthlyGrowth), Text: l.text})
+	}
+	if a.Plans[0].Disk.Volume != nil {
+		addNotef(&s, "The safe capacity and the overload assume that you upgrade the volumes' size and throughput as the load grows.")
+	}
+	return s
+}
+
+// operationsSection returns how long it takes to add, replace and restart brokers.
+func (p *Planner) operationsSection() render.CapacitySection {
+	a, s := &p.Recommendation, render.CapacitySection{Title: "Reassignment and recovery times", IsDetail: true}
+	if a.ScaleOut.Duration != scenario.Forever {
+		addNotef(&s, "After adding one broker per zone, the reassignment takes %s.", describeReassignment(a.ScaleOut))
+	}
+	addBrokerReplacementNote(&s, a.BrokerReplacement, &p.Request.Demand)
+	if a.ResyncTime > 0 && a.ResyncTime != scenario.Forever {
+		addNotef(&s, "After an hour with %s, the replicas need %s to catch up.", p.Request.Demand.ToleratedFailure.Label(), result.FormatRoundedDuration(a.ResyncTime))
+	}
+	return s
+}
+
+// addBrokerReplacementNote adds the time that a replacement broker needs to catch up. It adds
+// nothing if the replication factor is 1, or if the other brokers have no spare capacity to send
+// the data.
+func addBrokerReplacementNote(s *render.CapacitySection, m plan.ReassignmentEstimate, d *plan.Demand) {
+	if m.Duration != scenario.Forever && d.ReplicationFactor > 1 {
+		addNotef(s, "Re-replicating a replaced broker takes %s.", describeReassignment(m))
+	}
+}
+
+// otherInstanceTypesSection explains why each of the other instance types was not chosen. For types
+// that would work but cost more, it gives only their number and the highest extra cost.
+func (p *Planner) otherInstanceTypesSection() render.CapacitySection {
+	a, extraCosts := &p.Recommendation, []float64(nil)
+	s := render.CapacitySection{Title: "Other instance types", IsDetail: true, Table: [][]string{{"", "brokers", "cost", "bottleneck"}}}
+	if len(a.Plans) == 0 {
+		s.Title, s.IsDetail = "Instance types", false
+	}
+	for i := range a.Alternatives {
+		x, bottleneck := &a.Alternatives[i].Plan, &a.Alternatives[i].BottleneckAtBestPlanSize
+		extra := x.Cost.Total()/a.Plans[0].Cost.Total() - 1
+		if bottleneck.FractionOfAllowedLoad() <= 1 {
+			extraCosts = append(extraCosts, extra)
+			continue
+		}
+		s.Table = append(s.Table, []string{x.Machine.Name, strconv.Itoa(x.Brokers), fmt.Sprintf("%+.0f %%", 100*extra), describeOverload(a.Plans[0].Brokers, bottleneck)})
+	}
+	for _, r := range a.Rejected {
+		s.Table = append(s.Table, []string{r.Machine.Name, "over " + strconv.Itoa(r.Brokers), "", describeOverload(r.Brokers, &r.Bottleneck)})
+	}
+	if len(extraCosts) > 0 {
+		addNotef(&s, "%s would also work, for up to %s more.", result.FormatCount(len(extraCosts), "other instance type"), formatWholePercent(slices.Max(extraCosts)))
+	}
+	return s
+}
+
+// describeOverload describes by how much a resource exceeds its limit with the given brokers.
+func describeOverload(brokers int, u *plan.ResourceUsage) string {
+	if u.FractionOfAllowedLoad() < 1.995 {
+		return fmt.Sprintf("with %d: %s %.0f %% too high", brokers, u.Resource.Label(), max(1, 100*(u.FractionOfAllowedLoad()-1)))
+	}
+	return fmt.Sprintf("with %d: %s %s times too high", brokers, u.Resource.Label(), render.FormatEstimate(u.FractionOfAllowedLoad(), ""))
+}
+
+// awsGuidanceSection returns the broker counts that AWS recommends for the same instance type, and
+// why they differ from the plan. It is empty for a type that MSK does not offer.
+func (p *Planner) awsGuidanceSection() render.CapacitySection {
+	a, s := &p.Recommendation, render.CapacitySection{Title: "What AWS recommends for this instance type", IsDetail: true}
+	if a.Plans[0].Machine.MSK == nil {
+		return s
+	}
+	addNotef(&s, "The AWS sizing guide (2022) gives %s, with no headroom, no allowance for failures and no check of disk space.", result.FormatCount(a.AWSGuideBrokers, "broker"))
+	if a.MSKScriptBrokers > 0 {
+		addNotef(&s, "The MSK sizing script (2026) gives %d, for 50 %% utilization during a simultaneous zone outage, reassignment and consumer catch-up.", a.MSKScriptBrokers)
+	}
+	if a.MSKExpressBrokers > 0 {
+		addNotef(&s, "For MSK Express brokers of this size, the script gives %d.", a.MSKExpressBrokers)
+	}
+	return s
+}
+
+// compressionSection returns a section with the compression ratios that convert a scenario's
+// produce rates into broker load. It is empty if the spec is nil or nothing is compressed.
+func compressionSection(spec *scenario.Spec) render.CapacitySection {
+	s := render.CapacitySection{Title: "Assumptions"}
+	if spec != nil && spec.DescribeCompressionRatios() != "" {
+		addNotef(&s, "The load is counted after compression. %s", spec.DescribeCompressionRatios())
+	}
+	return s
+}
+
+// assumptionsSection lists the values that were assumed because the user did not specify them, and
+// the source of the prices.
+func (p *Planner) assumptionsSection() render.CapacitySection {
+	d, c, s := &p.Request.Demand, p.InstanceCatalogue, compressionSection(p.Spec)
+	if p.ReplicationFactorReason != "" {
+		addNotef(&s, "The plan uses %s (--copies).", p.ReplicationFactorReason)
+	}
+	if d.MeanToPeakRatio == 1 && p.Spec == nil {
+		addNotef(&s, "The load is constant all day (--swing).")
+	}
+	if d.ConsumerGroupsPerByte > 0 {
+		addNotef(&s, "Each consumer processes %s (--member). After an outage of %s, all consumers must catch up within %s (--catch-up).",
+			formatLoad(d.ConsumerThroughput, 1), result.FormatRoundedDuration(d.ToleratedConsumerOutage), result.FormatRoundedDuration(d.MaxCatchUpTime))
+	}
+	if d.ToleratedFailure != plan.Healthy && d.MaxRereplicationTime > 0 {
+		addNotef(&s, "A lost disk must be re-replicated within %s (--refill).", result.FormatRoundedDuration(d.MaxRereplicationTime))
+	}
+	if len(p.Recommendation.Plans) > 0 {
+		s.Notes = append(s.Notes, p.describeCPUUncertainty())
+	}
+	addNotef(&s, "Prices are on-demand prices in %s on %s, for 30 days. Use --catalogue FILE for current or negotiated prices.", c.Region, c.PriceDate)
+	return s
+}
+
+// describeCPUUncertainty describes the worst-case CPU utilization of the best planned cluster. The
+// least certain input of a plan is the CPU time per MB transferred, so the worst case uses the
+// highest value ever observed for it.
+func (p *Planner) describeCPUUncertainty() string {
+	peak, best := p.peakDemand(), &p.Recommendation.Plans[0]
+	b := best.BrokerCapacity()
+	usual := b.CPUPerMB
+	b.CPUPerMB = plan.WorstCaseCPUPerMB(usual)
+	highest := plan.ResourceUsage{Capacity: 1}
+	for _, u := range peak.ResourceUsages(&b, best.Brokers) {
+		if u.Resource == plan.CPU && u.Utilization() > highest.Utilization() {
+			highest = u
+		}
+	}
+	text := ""
+	if highest.Utilization() > 1 {
+		text = ", which exceeds the capacity"
+	}
+	return fmt.Sprintf("A broker uses %s of CPU time per MB transferred. At the worst observed value, %s, %s would be at %s%s.",
+		result.FormatRoundedDuration(usual), result.FormatRoundedDuration(b.CPUPerMB), describeBottleneck(&highest), formatWholePercent(highest.Utilization()), text)
+}

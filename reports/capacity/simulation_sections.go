@@ -1,0 +1,167 @@
+package capacity
+
+import (
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/plan"
+	"github.com/kafkasim/kafkasim/models/plan/proof"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/plot"
+	"github.com/kafkasim/kafkasim/reports/render"
+)
+
+// simulationSection returns the section that compares planned values with simulated ones.
+func (p *Planner) simulationSection() render.CapacitySection {
+	s := render.CapacitySection{Title: "Simulation"}
+	if len(p.SimulationOutcomes) > 0 {
+		p.addSimulationTable(&s)
+		p.addSimulationNotes(&s)
+		s.Charts = p.simulationCharts
+	}
+	if p.NotSimulatedReason != "" {
+		s.Notes = append(s.Notes, asSentence(p.NotSimulatedReason))
+	}
+	return s
+}
+
+// simulationCharts shows the simulated load on a broker of the best plan, and its capacity.
+func (p *Planner) simulationCharts() []*plot.Figure {
+	best := &p.SimulationOutcomes[0]
+	b := best.Plan.BrokerCapacity()
+	return plot.ResourceLimitFigures(best.Results, []plot.ResourceLimit{
+		{Name: "in", Title: "Network in per broker", SeriesNames: []string{"network.in"}, LoadPerBytePerSecond: 1, Capacity: float64(b.NetworkRate), Unit: "bytes/s"},
+		{Name: "out", Title: "Network out per broker", SeriesNames: []string{"network.out"}, LoadPerBytePerSecond: 1, Capacity: float64(b.NetworkRate), Unit: "bytes/s"},
+		{Name: "disk", Title: "Disk writes per broker", SeriesNames: []string{"disk.write"}, LoadPerBytePerSecond: 1, Capacity: float64(b.DiskWriteRate), Unit: "bytes/s"},
+		{
+			Name: "cpu", Title: "CPU per broker, estimated from its traffic", SeriesNames: []string{"network.in", "network.out"},
+			IdleLoad: b.BaselineCores, LoadPerBytePerSecond: b.CPUPerMB.Seconds() / 1e6, Capacity: float64(b.Cores), Unit: "cores",
+		},
+	})
+}
+
+// addSimulationTable adds a table with one column per simulated plan.
+func (p *Planner) addSimulationTable(s *render.CapacitySection) {
+	addRow := func(name string, cell func(*proof.PlanVerification) string) {
+		s.Table = append(s.Table, tableRow(name, p.SimulationOutcomes, cell))
+	}
+	addRow("", func(x *proof.PlanVerification) string { return proof.PlanName(&x.Plan) })
+	addRow("result", func(x *proof.PlanVerification) string {
+		if x.FailureReason == "" {
+			return "passes"
+		}
+		return "fails"
+	})
+	for i, o := range p.userObjectives(&p.SimulationOutcomes[0]) {
+		addRow(o.Expression, func(x *proof.PlanVerification) string { return verdictLabel(p.userObjectives(x)[i].Verdict) })
+	}
+	p.addMetricRows(addRow)
+}
+
+// addSimulationNotes explains why plans failed or were enlarged, and how to decide inconclusive
+// objectives.
+func (p *Planner) addSimulationNotes(s *render.CapacitySection) {
+	best := &p.SimulationOutcomes[0]
+	for i := range p.SimulationOutcomes {
+		x := &p.SimulationOutcomes[i]
+		for _, why := range x.EarlierFailures {
+			addNotef(s, "%s. Brokers were added.", strings.TrimSuffix(why, "."))
+		}
+		if x.FailureReason != "" && i > 0 && !best.ScalingDoesNotHelp { // The verdict explains the first plan. If adding brokers does not help, all plans fail for that reason.
+			addNotef(s, "%s: %s.", proof.PlanName(&x.Plan), strings.TrimSuffix(x.FailureReason, "."))
+		}
+	}
+	for _, expression := range objectiveExpressions(p.userObjectives(best), result.Inconclusive) {
+		addNotef(s, "%s is inconclusive after %s. `kafkasim check %s` adds runs until there is a verdict.", expression, result.FormatCount(best.Results.Replications, "run"), result.ShellQuote(p.OutputPath))
+	}
+}
+
+// addMetricRows adds table rows with the planned and simulated metrics of each plan.
+func (p *Planner) addMetricRows(addRow func(string, func(*proof.PlanVerification) string)) {
+	d := p.peakDemand()
+	addRow("acknowledged records lost", func(x *proof.PlanVerification) string { return formatWorstValue(x, "records.lost.acked") })
+	addRow("longest write stall", func(x *proof.PlanVerification) string { return formatWorstValue(x, "produce.stall") })
+	if p.Spec == nil && d.ToleratedFailure != plan.Healthy {
+		addRow("network out, "+d.ToleratedFailure.Label(), func(x *proof.PlanVerification) string { return formatWholePercent(x.SimulatedEgressUtilization(&d)) })
+		addRow("  planned", func(x *proof.PlanVerification) string { return formatWholePercent(x.PlannedEgressUtilization(&d)) })
+		addRow("replica catch-up time", func(x *proof.PlanVerification) string { return render.FormatEstimate(x.ResyncSeconds(&d), "s") })
+		addRow("  planned", func(x *proof.PlanVerification) string {
+			b := x.Plan.BrokerCapacity()
+			return result.FormatRoundedDuration(d.ResyncTime(&b, x.Plan.Brokers, d.ToleratedFailure, plan.ZoneOutageDuration))
+		})
+	}
+	if d.ConsumerGroupsPerByte == 0 {
+		return
+	}
+	length := 24 * time.Hour
+	if p.Spec != nil {
+		length = p.Spec.Duration
+	} else {
+		addRow("consumer catch-up time", func(x *proof.PlanVerification) string { return formatWorstValue(x, "lag.drain") })
+		addRow("  planned", func(*proof.PlanVerification) string { return result.FormatRoundedDuration(d.MaxCatchUpTime) })
+	}
+	addRow("consumer cost per month", func(x *proof.PlanVerification) string {
+		return p.formatPrice(x.MonthlyConsumerCost(p.InstanceCatalogue.ConsumerHourlyPrice(), length))
+	})
+	addRow("  planned", func(x *proof.PlanVerification) string { return p.formatPrice(x.Plan.Cost.PriceOf(plan.CostConsumers)) })
+}
+
+// userObjectives returns the results of the objectives that the user specified, except for
+// durability objectives, which the yearly model evaluates.
+func (p *Planner) userObjectives(x *proof.PlanVerification) []result.ObjectiveResult {
+	all := x.Results.Objectives
+	if p.Spec == nil {
+		all = all[max(0, len(all)-len(p.ObjectiveExpressions)):]
+	}
+	return slices.DeleteFunc(slices.Clone(all), func(o result.ObjectiveResult) bool { return plan.IsDurabilityMetric(o.Metric) })
+}
+
+func verdictLabel(v result.Verdict) string {
+	switch v {
+	case result.Pass:
+		return "passes"
+	case result.Fail:
+		return "fails"
+	case result.Inconclusive, result.NoData:
+	}
+	return "not proven"
+}
+
+// formatWorstValue formats the highest value of a metric over all simulated runs of a plan.
+func formatWorstValue(x *proof.PlanVerification, metric string) string {
+	m, found := x.Results.Metric(metric)
+	if !found {
+		return "–"
+	}
+	values := result.DropNaN(m.PerRunValues("value"))
+	if len(values) == 0 {
+		return "–"
+	}
+	return render.FormatEstimate(slices.Max(values), m.Unit)
+}
+
+// durabilitySection returns the section with the yearly model's verdicts or, if that model was not
+// run, the command that runs it.
+func (p *Planner) durabilitySection() render.CapacitySection {
+	s := render.CapacitySection{Title: "Durability over a year"}
+	for i := range p.DurabilityVerdicts {
+		o := &p.DurabilityVerdicts[i]
+		estimate := result.FormatInterval(o.CI95, o.Unit)
+		if !math.IsNaN(o.CI95.High) { // Show the observed value only if the confidence interval has an upper end.
+			estimate = result.FormatQuantity(o.Observed, o.Unit) + " (" + estimate + ")"
+		}
+		addNotef(&s, "%s: %s, with an estimate of %s.", o.Expression, verdictLabel(o.Verdict), estimate)
+	}
+	if len(p.DurabilityVerdicts) > 0 {
+		return s
+	}
+	for i := range p.DurabilityObjectives {
+		addNotef(&s, "%s: not proven. Run `kafkasim run %s --years 1` to test it, which takes a few minutes.", p.DurabilityObjectives[i].Expression, result.ShellQuote(p.OutputPath))
+	}
+	if len(p.DurabilityObjectives) > 0 && p.OutputPath == PlaceholderOutputPath {
+		addNotef(&s, "Create that file with --write %s.", PlaceholderOutputPath)
+	}
+	return s
+}

@@ -1,0 +1,112 @@
+package capacity
+
+import (
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/plan"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/plot"
+	"github.com/kafkasim/kafkasim/reports/render"
+)
+
+// utilizationSection returns a table of a broker's utilization at peak load, with one column per
+// resource and one row per cluster state. The limits differ between states, so each group of states
+// is followed by its own limits.
+func utilizationSection(title string, usages []plan.ResourceUsage) render.CapacitySection {
+	states := usagesByState(usages)
+	row := func(name string, state []plan.ResourceUsage, cell func(plan.ResourceUsage) string) []string {
+		cells := []string{name}
+		for _, u := range state {
+			cells = append(cells, cell(u))
+		}
+		return cells
+	}
+	s := render.CapacitySection{Title: title, Table: [][]string{
+		row("", states[0], func(u plan.ResourceUsage) string { return u.Resource.Label() }),
+		row("broker capacity", states[0], formatCapacity),
+	}}
+	for i, state := range states {
+		s.Table = append(s.Table, row(state[0].State.Label(), state, func(u plan.ResourceUsage) string { return formatWholePercent(u.Utilization()) }))
+		if i+1 == len(states) || !slices.EqualFunc(state, states[i+1], func(a, b plan.ResourceUsage) bool { return a.MaxUtilization == b.MaxUtilization }) {
+			name := "  limit"
+			if state[0].State.IsRecovery() {
+				name = "  limit during recovery"
+			}
+			s.Table = append(s.Table, row(name, state, func(u plan.ResourceUsage) string { return formatWholePercent(u.MaxUtilization) }))
+		}
+	}
+	recoveries := slices.DeleteFunc(slices.Clone(usages), func(u plan.ResourceUsage) bool { return !u.State.IsRecovery() })
+	if len(recoveries) == 0 {
+		return s
+	}
+	addNotef(&s, "Recovery may use a broker's full capacity, because it is temporary.")
+	if u := plan.UsageClosestToLimit(recoveries); u.FractionOfAllowedLoad() > 1 {
+		addNotef(&s, "Recovery takes longer than its target, because %s would be at %s.", describeBottleneck(&u), formatWholePercent(u.Utilization()))
+	}
+	return s
+}
+
+// usagesByState groups the network, disk throughput and CPU usages by cluster state, with the
+// recovery states last.
+func usagesByState(usages []plan.ResourceUsage) [][]plan.ResourceUsage {
+	var steady, recovery [][]plan.ResourceUsage
+	rates := slices.DeleteFunc(slices.Clone(usages), func(u plan.ResourceUsage) bool { return u.Resource > plan.CPU })
+	for state := range slices.Chunk(rates, int(plan.CPU)+1) {
+		if state[0].State.IsRecovery() {
+			recovery = append(recovery, state)
+		} else {
+			steady = append(steady, state)
+		}
+	}
+	return append(steady, recovery...)
+}
+
+func formatCapacity(u plan.ResourceUsage) string {
+	if u.Resource == plan.CPU {
+		return result.FormatCount(int(u.Capacity), "core")
+	}
+	return result.FormatQuantity(result.RoundSignificant(u.Capacity, 3), u.Resource.Unit())
+}
+
+// A chartColumn is one load in a utilizationChart.
+type chartColumn struct {
+	title  string
+	usages []plan.ResourceUsage
+}
+
+// utilizationChart shows the utilization of each resource, with the limit under the last load. All
+// columns must describe the same brokers.
+func utilizationChart(toleratedFailure plan.ClusterState, columns ...chartColumn) *plot.BarChart {
+	chart, scale := &plot.BarChart{Title: "Utilization of a broker at peak load"}, 1.0
+	if toleratedFailure != plan.Healthy {
+		chart.Caption = "The worst case, including " + toleratedFailure.Label() + "."
+	}
+	for _, u := range worstUsageByResource(columns[len(columns)-1].usages) {
+		chart.Rows = append(chart.Rows, plot.BarRow{Name: u.Resource.Label() + " (limit " + formatWholePercent(u.MaxUtilization) + ")"})
+		scale = max(scale, u.Utilization())
+	}
+	for _, column := range columns {
+		bars := plot.BarColumn{Title: column.title, FullScale: scale}
+		for _, u := range worstUsageByResource(column.usages) {
+			bars.Bars = append(bars.Bars, plot.Bar{Value: u.Utilization(), Label: formatWholePercent(u.Utilization())})
+		}
+		chart.Columns = append(chart.Columns, bars)
+	}
+	return chart
+}
+
+// worstUsageByResource returns, for each resource, the usage that is closest to its limit outside
+// of recovery.
+func worstUsageByResource(usages []plan.ResourceUsage) (worst []plan.ResourceUsage) {
+	for r := plan.NetworkIn; r <= plan.PartitionCount; r++ {
+		if all := slices.DeleteFunc(slices.Clone(usages), func(u plan.ResourceUsage) bool { return u.Resource != r || u.State.IsRecovery() }); len(all) > 0 {
+			worst = append(worst, plan.UsageClosestToLimit(all))
+		}
+	}
+	return worst
+}
+
+// replicaUsage returns the number of partition replicas on a broker, including followers.
+func replicaUsage(usages []plan.ResourceUsage) plan.ResourceUsage {
+	return usages[slices.IndexFunc(usages, func(u plan.ResourceUsage) bool { return u.Resource == plan.PartitionCount })]
+}
