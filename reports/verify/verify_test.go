@@ -401,8 +401,8 @@ func TestTooFewSamplesGiveNoDataVerdict(t *testing.T) {
 		replications, repetitions int
 		explanation               string
 	}{
-		{"one repetition", 400, 1, "No data: 1 repetition; at least 2 runs are needed to rule out a one-off disturbance."},
-		{"38 runs", 38, 5, "No data: 38 runs; at least 39 runs are needed for a 95 % interval."},
+		{"one repetition", 400, 1, "No data: 1 repetition; at least 2 are needed to rule out a one-off disturbance."},
+		{"38 runs", 38, 5, "No data: 38 runs; at least 39 are needed for a 95 % interval."},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
