@@ -119,8 +119,9 @@ func describeEvidence(o *result.ObjectiveResult) string {
 	if text := formatObserved(o); text != missingValuePlaceholder {
 		parts = append(parts, "observed "+text)
 	}
-	// An objective that must hold in every run is not decided by the interval of the mean.
-	if text := formatEvidenceInterval(o); text != "" && !strings.HasPrefix(o.Words, "held in") {
+	// Omit the interval if a proof or the single runs decide the objective.
+	isIntervalUsed := !slices.ContainsFunc([]string{"held in", "exceeded in", "missed in", "proven:"}, func(prefix string) bool { return strings.HasPrefix(o.Words, prefix) })
+	if text := formatEvidenceInterval(o); text != "" && isIntervalUsed {
 		parts = append(parts, "95 % interval "+text)
 	}
 	if o.Words != "" {

@@ -24,30 +24,38 @@ func resultVerdict(set *result.Set, findings []finding) verdict {
 	} else if failed := objectivesWithVerdict(set, result.Fail); len(failed) > 0 {
 		sentences, s = describeFailedObjectives(set, failed, findings), styleError
 	} else if sentences, s = describeFindings(set, findings); len(set.Objectives) > 0 {
-		sentence, objectivesStyle := describeUnfailedObjectives(set)
-		if survivedFault(set) == "" {
-			sentences, s = slices.Insert(sentences, 0, sentence), objectivesStyle
-		} else if sentences = append(sentences, sentence); s == styleSuccess {
-			s = objectivesStyle
-		}
+		sentences, s = addUnfailedObjectives(set, sentences, s)
 	}
 	useTerms := set.About.UseScenarioTerms()
 	return verdict{headline: useTerms(sentences[0]), details: useTerms(strings.Join(sentences[1:], " ")), style: s}
 }
 
+// addUnfailedObjectives adds the sentence on objectives of which none failed to a verdict. It comes
+// first, unless the verdict states that the cluster survives an outage, or describes an outage for
+// which the objectives give no answer.
+func addUnfailedObjectives(set *result.Set, sentences []string, s style) ([]string, style) {
+	sentence, objectivesStyle := describeUnfailedObjectives(set)
+	if outage, _ := describeOnlyOutage(set); survivedFault(set) == "" && (outage == "" || objectivesStyle == styleSuccess) {
+		return slices.Insert(sentences, 0, sentence), objectivesStyle
+	}
+	if s == styleSuccess {
+		s = objectivesStyle
+	}
+	return append(sentences, sentence), s
+}
+
 // describeUnsurvivedFault returns a headline with the write stall findings[stall], followed by
-// sentences on the other findings and on the objectives.
+// sentences on the objectives and on the other findings.
 func describeUnsurvivedFault(set *result.Set, findings []finding, stall int) ([]string, style) {
 	headline := "The cluster does not survive " + unsurvivedFault(set) + ": " + findings[stall].clause + "."
-	sentences := append([]string{headline}, findingSentences(slices.Delete(slices.Clone(findings), stall, stall+1))...)
+	sentences, s := []string{headline}, styleWarning
 	if failed := objectivesWithVerdict(set, result.Fail); len(failed) > 0 {
-		return append(sentences, describeObjectiveCount(len(failed), len(set.Objectives), "fails.", "fail.")), styleError
-	}
-	if len(set.Objectives) > 0 {
+		sentences, s = append(sentences, describeObjectiveCount(len(failed), len(set.Objectives), "fails.", "fail.")), styleError
+	} else if len(set.Objectives) > 0 {
 		sentence, _ := describeUnfailedObjectives(set)
 		sentences = append(sentences, sentence)
 	}
-	return sentences, styleWarning
+	return append(sentences, findingSentences(slices.Delete(slices.Clone(findings), stall, stall+1))...), s
 }
 
 func objectivesWithVerdict(set *result.Set, v result.Verdict) []result.ObjectiveResult {

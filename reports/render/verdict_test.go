@@ -117,6 +117,7 @@ func TestVerdictOnOutageStatesSurvivalBeforeObjectives(t *testing.T) {
 	}{
 		{128, result.Fail, "The cluster does not survive losing zone a: writes stall for up to 128 s. The objective fails."},
 		{30, result.Fail, "The cluster survives losing zone a, but the objective fails: writes stall for up to 30 s."},
+		{128, result.Pass, "The cluster does not survive losing zone a: writes stall for up to 128 s. The objective is met."},
 		{9, result.Pass, "The cluster survives losing zone a, and no records are lost. Writes stall for up to 9 s. The objective is met."},
 	} {
 		set := zoneLossResult(map[string]float64{"produce.stall": c.stall})
@@ -124,6 +125,15 @@ func TestVerdictOnOutageStatesSurvivalBeforeObjectives(t *testing.T) {
 		if got := verdictText(set); got != c.want {
 			t.Errorf("got  %s\nwant %s", got, c.want)
 		}
+	}
+}
+
+func TestInconclusiveObjectivesFollowOutcomeOfShortOutage(t *testing.T) {
+	t.Parallel()
+	set := zoneLossResult(map[string]float64{"produce.stall": 30})
+	set.About.Faults[0].Until, set.Objectives = 95*time.Second, []result.ObjectiveResult{{Verdict: result.Inconclusive}}
+	if got, want := verdictText(set), "Writes stall for up to 30 s. The objective is inconclusive after 1 run."; got != want {
+		t.Errorf("got  %s\nwant %s", got, want)
 	}
 }
 
