@@ -114,7 +114,8 @@ func (c *Cluster) moreBrokersSection(usages []plan.ResourceUsage) render.Capacit
 		addNotef(&s, "Peak traffic leaves no bandwidth for a reassignment.")
 	}
 	saturated := plan.FirstToSaturate(usages)
-	addNotef(&s, "Without more brokers, %s reaches 100 %% at a load of %s.", describeBottleneck(&saturated), formatLoad(d.PeakIngress, saturated.LoadFactorAtSaturation()))
+	addNotef(&s, "All capacities include headroom. Without any, today's %s would be full at %s, limited by %s.",
+		result.FormatCount(n, "broker"), formatLoad(d.PeakIngress, saturated.LoadFactorAtSaturation()), describeBottleneck(&saturated))
 	addBrokerReplacementNote(&s, d.EstimateBrokerReplacement(b, n), d)
 	return s
 }

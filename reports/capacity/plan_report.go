@@ -94,12 +94,15 @@ func (p *Planner) failedSimulationVerdict() *render.CapacityReport {
 // describeHeadroom gives the safe capacity of the best plan, and how long it lasts.
 func (p *Planner) describeHeadroom() string {
 	best, peak := &p.Recommendation.Plans[0], p.peakDemand()
-	factor := best.SafeGrowthFactor(&peak)
-	text := "The safe capacity is " + formatLoad(peak.PeakIngress, factor)
+	limit, growth := best.FirstToReachLimit(&peak), p.Request.MonthlyGrowth
+	factor, disk, subject, caveat := limit.SafeGrowthFactor(), "", "The", ""
 	if best.Disk.Volume != nil {
-		text = fmt.Sprintf("Each broker needs %s. With upgraded volumes, the safe capacity is %s", describeDisk(best.Disk), formatLoad(peak.PeakIngress, factor))
+		disk, subject, caveat = "Each broker needs "+describeDisk(best.Disk)+". ", "With upgraded volumes, the", ", even with upgraded volumes"
 	}
-	return fmt.Sprintf("%s, which lasts %s at %s monthly growth.", text, formatTimeToGrow(factor, p.Request.MonthlyGrowth), result.FormatPercent(p.Request.MonthlyGrowth))
+	if factor < 1.02 {
+		return fmt.Sprintf("%sThere is no room to grow%s, because %s is at its limit. To leave room, plan for a higher load.", disk, caveat, describeBottleneck(&limit))
+	}
+	return fmt.Sprintf("%s%s safe capacity is %s, which lasts %s at %s monthly growth.", disk, subject, formatLoad(peak.PeakIngress, factor), formatTimeToGrow(factor, growth), result.FormatPercent(growth))
 }
 
 // describeEvidence reports how far simulations confirm a best plan that has not failed.

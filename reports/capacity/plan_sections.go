@@ -182,9 +182,9 @@ func addBrokerReplacementNote(s *render.CapacitySection, m plan.ReassignmentEsti
 // that would work but cost more, it gives only their number and the highest extra cost.
 func (p *Planner) otherInstanceTypesSection() render.CapacitySection {
 	a, extraCosts := &p.Recommendation, []float64(nil)
-	s := render.CapacitySection{Title: "Other instance types", IsDetail: true, Table: [][]string{{"", "brokers", "cost", "bottleneck"}}}
-	if len(a.Plans) == 0 {
-		s.Title, s.IsDetail = "Instance types", false
+	s := render.CapacitySection{Title: "Instance types", Table: [][]string{{"", "brokers", "cost", "bottleneck"}}}
+	if len(a.Plans) > 0 {
+		s.Title, s.IsDetail, s.Table[0][3] = "Other instance types", true, "with only "+result.FormatCount(a.Plans[0].Brokers, "broker")
 	}
 	for i := range a.Alternatives {
 		x, bottleneck := &a.Alternatives[i].Plan, &a.Alternatives[i].BottleneckAtBestPlanSize
@@ -193,10 +193,10 @@ func (p *Planner) otherInstanceTypesSection() render.CapacitySection {
 			extraCosts = append(extraCosts, extra)
 			continue
 		}
-		s.Table = append(s.Table, []string{x.Machine.Name, strconv.Itoa(x.Brokers), fmt.Sprintf("%+.0f %%", 100*extra), describeOverload(a.Plans[0].Brokers, bottleneck)})
+		s.Table = append(s.Table, []string{x.Machine.Name, strconv.Itoa(x.Brokers), fmt.Sprintf("%+.0f %%", 100*extra), describeUtilization(bottleneck) + " (limit " + formatWholePercent(bottleneck.MaxUtilization) + ")"})
 	}
 	for _, r := range a.Rejected {
-		s.Table = append(s.Table, []string{r.Machine.Name, "over " + strconv.Itoa(r.Brokers), "", describeOverload(r.Brokers, &r.Bottleneck)})
+		s.Table = append(s.Table, []string{r.Machine.Name, "over " + strconv.Itoa(r.Brokers), "", describeUtilization(&r.Bottleneck) + " even with " + strconv.Itoa(r.Brokers)})
 	}
 	if len(extraCosts) > 0 {
 		addNotef(&s, "%s would also work, for up to %s more.", result.FormatCount(len(extraCosts), "other instance type"), formatWholePercent(slices.Max(extraCosts)))
@@ -204,12 +204,10 @@ func (p *Planner) otherInstanceTypesSection() render.CapacitySection {
 	return s
 }
 
-// describeOverload describes by how much a resource exceeds its limit with the given brokers.
-func describeOverload(brokers int, u *plan.ResourceUsage) string {
-	if u.FractionOfAllowedLoad() < 1.995 {
-		return fmt.Sprintf("with %d: %s %.0f %% too high", brokers, u.Resource.Label(), max(1, 100*(u.FractionOfAllowedLoad()-1)))
-	}
-	return fmt.Sprintf("with %d: %s %s times too high", brokers, u.Resource.Label(), render.FormatEstimate(u.FractionOfAllowedLoad(), ""))
+// describeUtilization describes a usage, as in "disk space at 130 %". It rounds up, so that a usage
+// above its limit never appears to equal it.
+func describeUtilization(u *plan.ResourceUsage) string {
+	return u.Resource.Label() + " at " + result.FormatNumber(math.Ceil(100*u.Utilization())) + " %"
 }
 
 // awsGuidanceSection returns the broker counts that AWS recommends for the same instance type, and

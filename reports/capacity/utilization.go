@@ -23,7 +23,7 @@ func utilizationSection(title string, usages []plan.ResourceUsage) render.Capaci
 	}
 	s := render.CapacitySection{Title: title, Table: [][]string{
 		row("", states[0], func(u plan.ResourceUsage) string { return u.Resource.Label() }),
-		row("broker capacity", states[0], formatCapacity),
+		row("sustained capacity", states[0], formatCapacity),
 	}}
 	for i, state := range states {
 		s.Table = append(s.Table, row(state[0].State.Label(), state, func(u plan.ResourceUsage) string { return formatWholePercent(u.Utilization()) }))
@@ -34,6 +34,9 @@ func utilizationSection(title string, usages []plan.ResourceUsage) render.Capaci
 			}
 			s.Table = append(s.Table, row(name, state, func(u plan.ResourceUsage) string { return formatWholePercent(u.MaxUtilization) }))
 		}
+	}
+	if slices.ContainsFunc(usages, func(u plan.ResourceUsage) bool { return u.State == plan.ZoneLost }) {
+		addNotef(&s, "In a zone outage, the other brokers serve more consumers, but write as much as before and replicate to fewer followers.")
 	}
 	recoveries := slices.DeleteFunc(slices.Clone(usages), func(u plan.ResourceUsage) bool { return !u.State.IsRecovery() })
 	if len(recoveries) == 0 {
