@@ -111,3 +111,10 @@ func groupSizeForEvenDistribution(partitions int, needed float64) int {
 	}
 	return partitions
 }
+
+// IsLagCapped reports whether KEDA capped a reported lag at the partition count. In that case the
+// desired size, which follows from the full lag, is larger than the reported lag calls for.
+func (c *Config) IsLagCapped(reportedLag float64, desiredMembers int) bool {
+	return c.Kind == "keda" && c.Metric == "lag" && c.Words["metric_type"] != "value" &&
+		reportedLag > 0 && float64(desiredMembers) > math.Ceil(reportedLag/c.Parameters["lag_threshold"])
+}

@@ -151,3 +151,29 @@ func FuzzAutoscalerManifest(f *testing.F) {
 		}
 	})
 }
+
+func TestScalingKeysOverrideTheBehaviorOfAManifest(t *testing.T) {
+	t.Parallel()
+	const manifest = `kind: HorizontalPodAutoscaler
+spec:
+  maxReplicas: 4
+  behavior:
+    scaleUp: {stabilizationWindowSeconds: 120, policies: [{type: Pods, value: 1, periodSeconds: 180}]}
+    scaleDown: {stabilizationWindowSeconds: 600}
+`
+	for keys, want := range map[string]string{
+		"scale_up_pods: 8":                               "{stabilizationWindowSeconds: 120, policies: [{type: Pods, value: 8, periodSeconds: 180}]}",
+		"scale_up_period: 30 s":                          "{stabilizationWindowSeconds: 120, policies: [{type: Pods, value: 1, periodSeconds: 30}]}",
+		"scale_up_percent: 100 %, scale_up_period: 15 s": "{stabilizationWindowSeconds: 120, policies: [{type: Percent, value: 100, periodSeconds: 15}]}",
+		"scale_up_stabilization_window: 0 s":             "{policies: [{type: Pods, value: 1, periodSeconds: 180}]}",
+	} {
+		got, problems := parseWithAutoscalerFile("{from: hpa.yaml, "+keys+"}", []byte(manifest))
+		if len(problems) > 0 {
+			t.Fatalf("%s: %v", keys, problems)
+		}
+		equivalent := mustParse(t, smallScenario, "consumers.readers.autoscaler={kind: hpa, metric: cpu, target: 80 %, max: 4, behavior: {scaleDown: {stabilizationWindowSeconds: 600}, scaleUp: "+want+"}}")
+		if a, b := got.Groups[0].Autoscaler.Behavior, equivalent.Groups[0].Autoscaler.Behavior; !reflect.DeepEqual(a, b) {
+			t.Errorf("%s gives %+v, want %+v", keys, a, b)
+		}
+	}
+}

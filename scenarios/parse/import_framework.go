@@ -53,6 +53,7 @@ type settingMatch struct {
 	channelName  string
 	kafkaName    string // name of the Kafka setting, or a marker such as noEffectMarker; "" if Kafka has no such setting
 	wildcardText string // the part of the property name that the pattern's ** or * matched
+	placeholder  string // the value as written, such as ${ACKS:1}, if a placeholder's default was used
 }
 
 // matchProperty looks up a property in the framework's mappings. The last matching mapping wins,

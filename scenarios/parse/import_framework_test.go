@@ -106,3 +106,25 @@ func describeImport(t *testing.T, config string, files map[string]string) string
 	}
 	return out.String()
 }
+
+func TestConcurrencyFromAPlaceholderDefaultIsReported(t *testing.T) {
+	t.Parallel()
+	files := map[string]string{"app.properties": "spring.kafka.listener.concurrency=${THREADS:2}\n"}
+	for keys, want := range map[string]bool{"": true, "concurrency: 2, ": false} {
+		got := describeImport(t, "cluster: {brokers: 3}\nconsumers: [{group: billing, topics: [orders], processing: {time: 1 ms}, "+keys+
+			"autoscaler: {kind: keda, max: 2}, config: {file: app.properties}}]\n", files)
+		if strings.Contains(got, "is ${THREADS:2}, so the default 2 is simulated. If production uses another value, write `concurrency: N` in group billing") != want {
+			t.Errorf("with %q, want a warning: %v; got\n%s", keys, want, got)
+		}
+	}
+}
+
+func TestZonesNextToFromReplaceTheWarningAboutRacks(t *testing.T) {
+	t.Parallel()
+	files := map[string]string{"kafka.yaml": "apiVersion: kafka.strimzi.io/v1beta2\nkind: Kafka\nmetadata: {name: c}\nspec: {kafka: {replicas: 3, rack: {topologyKey: zone}}}\n"}
+	for keys, want := range map[string]bool{"": true, ", zones: 3": false} {
+		if got := describeImport(t, "cluster: {from: kafka.yaml"+keys+"}\n", files); strings.Contains(got, "does not list its zones") != want {
+			t.Errorf("with %q, want a warning: %v; got\n%s", keys, want, got)
+		}
+	}
+}

@@ -384,6 +384,7 @@ func (m *manifestImport) translateNodePools(manifests []*node, kafka *node) {
 func (m *manifestImport) setRackCount(pools []strimziNodePool, rack *node) {
 	i := slices.IndexFunc(pools, func(p strimziNodePool) bool { return p.isBroker && p.minZoneCount != nil })
 	switch {
+	case m.scenarioNode.get("zones") != nil: // This alias of racks overrides the manifest.
 	case i >= 0:
 		m.setKey("racks", pools[i].minZoneCount)
 	case rack != nil && m.scenarioNode.get("racks") == nil:

@@ -53,7 +53,7 @@ func (s *settingsImporter) applyConcurrency(group *node, h settingMatch, stored 
 		}
 	case valid && replicas > 0 && replicas <= maxClients/perPod:
 		s.addConsumerGroupKey(group, h)
-		h.name, h.value = "spec.replicas", strconv.Itoa(replicas*perPod)
+		h.name, h.value, h.placeholder = "spec.replicas", strconv.Itoa(replicas*perPod), ""
 		s.applyMemberCount(group, h)
 	default:
 		s.applyMemberCount(group, h)
@@ -74,6 +74,7 @@ func (s *settingsImporter) workloadReplicas() int {
 
 // addConsumerGroupKey adds a setting of the imported file to the consumer group as a scenario key.
 func (s *settingsImporter) addConsumerGroupKey(group *node, h settingMatch) {
+	s.warnAboutPlaceholder(h, h.name, "`"+h.kafkaName+": N` in group "+s.owner.identifyingNames[0])
 	group.entries = append(group.entries, s.newConfigEntry(h))
 	s.file.recordUsedSetting(s.owner.storedSettingPrefix, h)
 }

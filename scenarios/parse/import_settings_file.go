@@ -260,9 +260,26 @@ func (s *settingsImporter) expandPlaceholders(h *settingMatch) {
 		}
 		h.value = strings.Replace(h.value, parts[0], strings.Trim(parts[2], "`"), 1)
 	}
-	if guessed && slices.Contains(s.filter.modelledSettings, h.kafkaName) {
-		s.addCaveat(s.positionOf(h.property), "%s is %s, so %s is simulated; if your environment sets another value, add %s next to file", h.kafkaName, written, h.value, h.kafkaName)
+	if !guessed {
+		return
 	}
+	h.placeholder = written
+	if slices.Contains(s.filter.modelledSettings, h.kafkaName) {
+		s.warnAboutPlaceholder(*h, h.kafkaName, s.overrideExample(h.kafkaName, "VALUE"))
+	}
+}
+
+// warnAboutPlaceholder adds a caveat if the value of a setting is the default of a placeholder.
+// correction is the scenario text that sets another value.
+func (s *settingsImporter) warnAboutPlaceholder(h settingMatch, name, correction string) {
+	if h.placeholder != "" {
+		s.addCaveat(s.positionOf(h.property), "%s is %s, so the default %s is simulated. If production uses another value, write %s", name, h.placeholder, h.value, correction)
+	}
+}
+
+// overrideExample returns the scenario text that overrides a setting of the imported file.
+func (s *settingsImporter) overrideExample(name, value string) string {
+	return "`config: {file: " + s.file.name + ", " + name + ": " + value + "}` in the scenario"
 }
 
 // warnAboutAmbiguities adds a caveat for each setting whose value the file does not determine
@@ -271,7 +288,7 @@ func (s *settingsImporter) warnAboutAmbiguities(extracted *clientSettings, setti
 	kind := s.owner.scope.String()
 	for _, h := range settings {
 		if h.line == 0 && h.name != "" {
-			s.addCaveat(s.positionOf(h.property), "the file does not set %s. %s; %s is simulated. To override it, add %s next to file", h.kafkaName, h.name, h.value, h.kafkaName)
+			s.addCaveat(s.positionOf(h.property), "the file does not set %s. %s; %s is simulated. To override it, write %s", h.kafkaName, h.name, h.value, s.overrideExample(h.kafkaName, "VALUE"))
 		}
 	}
 	if len(extracted.ambiguousChannels) > 0 {
@@ -279,11 +296,11 @@ func (s *settingsImporter) warnAboutAmbiguities(extracted *clientSettings, setti
 			kind, strings.Join(extracted.ambiguousChannels, ", "), extracted.ambiguousChannels[0], kind)
 	}
 	for _, h := range extracted.conflictingProperties {
-		s.addCaveat(s.positionOf(h.property), "%s has several values in the file, and %s is simulated; to choose another, add %s next to file", h.name, h.value, h.kafkaName)
+		s.addCaveat(s.positionOf(h.property), "%s has several values in the file, and %s is simulated. To choose another, write %s", h.name, h.value, s.overrideExample(h.kafkaName, "VALUE"))
 	}
 	for i, h := range extracted.ambiguousProperties {
 		if !slices.ContainsFunc(extracted.ambiguousProperties[:i], func(before settingMatch) bool { return before.kafkaName == h.kafkaName }) {
-			s.addCaveat(s.positionOf(h.property), "%s is ignored, but it may be this %s's %s; if so, add %s: %s next to file", h.name, kind, h.kafkaName, h.kafkaName, h.value)
+			s.addCaveat(s.positionOf(h.property), "%s is ignored, but it may be this %s's %s. If so, write %s", h.name, kind, h.kafkaName, s.overrideExample(h.kafkaName, h.value))
 		}
 	}
 }

@@ -135,27 +135,31 @@ func (s *resolver) resolveExtraMetrics(f *rawAutoscaler) (all []autoscale.Metric
 	return all
 }
 
-// resolveHPABehavior returns an autoscaler's scaling behavior, from either a Kubernetes behavior
-// block or the scale_up_* and scale_down_* parameters. It returns nil if neither is given.
+// resolveHPABehavior returns an autoscaler's scaling behavior, from a Kubernetes behavior block or
+// the scale_up_* and scale_down_* parameters. It returns nil if neither is given. The parameters
+// override a block from a manifest, and --set parameters override any block.
 func (s *resolver) resolveHPABehavior(a *autoscale.Config, f *rawAutoscaler) *autoscale.Behavior {
 	if !f.kindInfo.UsesHPA {
 		return nil
 	}
-	param := f.firstBehaviorParam()
-	switch {
-	case !f.behavior.isSet() && param == nil:
+	params := f.behaviorParams()
+	if !f.behavior.isSet() && len(params) == 0 {
 		return nil
-	case f.behavior.isSet() && param != nil:
-		s.errorf(param.pos, "this key and behavior both set the scaling policy; keep one")
+	}
+	inFile := slices.IndexFunc(params, func(n *node) bool { return n.pos.overridePath == "" })
+	if inFile >= 0 && f.behavior.isSet() && f.behavior.node.pos.importedFrom == "" {
+		s.errorf(params[inFile].pos, "this key and behavior both set the scaling policy; keep one")
 		return nil
 	}
 	b := autoscale.DefaultBehavior(a.Parameters["tolerance"])
-	if param != nil {
+	if !f.behavior.isSet() {
 		f.applyBehaviorParams(&b.Up, a, "scale_up_")
 		f.applyBehaviorParams(&b.Down, a, "scale_down_")
 	} else {
 		f.behavior.val.scaleUp.val.applyTo(&b.Up)
 		f.behavior.val.scaleDown.val.applyTo(&b.Down)
+		f.overrideScalingRules(&b.Up, a, "scale_up_")
+		f.overrideScalingRules(&b.Down, a, "scale_down_")
 	}
 	for _, p := range f.kindInfo.ConfigKeys { // Delete the scale_up_* and scale_down_* parameters, which b now holds.
 		if p.IsInHPABehaviorBlock() {
@@ -166,15 +170,14 @@ func (s *resolver) resolveHPABehavior(a *autoscale.Config, f *rawAutoscaler) *au
 	return &b
 }
 
-// firstBehaviorParam returns the first scale_up_* or scale_down_* behavior parameter that is set,
-// or nil.
-func (f *rawAutoscaler) firstBehaviorParam() *node {
+// behaviorParams returns the scale_up_* and scale_down_* parameters that are set.
+func (f *rawAutoscaler) behaviorParams() (params []*node) {
 	for i, p := range f.kindInfo.ConfigKeys {
 		if f.params[i].isSet() && p.IsInHPABehaviorBlock() {
-			return f.params[i].node
+			params = append(params, f.params[i].node)
 		}
 	}
-	return nil
+	return params
 }
 
 // applyBehaviorParams fills r from the autoscaler parameters that start with prefix. Scaling can be
@@ -182,7 +185,7 @@ func (f *rawAutoscaler) firstBehaviorParam() *node {
 // default of the other limit is dropped.
 func (f *rawAutoscaler) applyBehaviorParams(r *autoscale.ScalingRules, a *autoscale.Config, prefix string) {
 	r.Window = time.Duration(a.Parameters[prefix+"stabilization_window"] * float64(time.Second))
-	r.Select = map[string]autoscale.SelectPolicy{"max": autoscale.SelectMax, "min": autoscale.SelectMin, "disabled": autoscale.SelectDisabled}[a.Words[prefix+"select_policy"]]
+	r.Select = selectPolicyByName(a.Words[prefix+"select_policy"])
 	members, share := int(a.Parameters[prefix+"pods"]), a.Parameters[prefix+"percent"]
 	switch countsGiven, shareGiven := f.hasParam(prefix+"pods"), f.hasParam(prefix+"percent"); {
 	case countsGiven && !shareGiven && members > 0:
@@ -197,6 +200,41 @@ func (f *rawAutoscaler) applyBehaviorParams(r *autoscale.ScalingRules, a *autosc
 	}
 	if share > 0 {
 		r.Policies = append(r.Policies, autoscale.ScalingPolicy{Share: share, Period: period})
+	}
+	if len(r.Policies) == 0 {
+		r.Select = autoscale.SelectDisabled
+	}
+}
+
+func selectPolicyByName(name string) autoscale.SelectPolicy {
+	return map[string]autoscale.SelectPolicy{"max": autoscale.SelectMax, "min": autoscale.SelectMin, "disabled": autoscale.SelectDisabled}[name]
+}
+
+// overrideScalingRules applies the given parameters that start with prefix to the rules of a
+// behavior block, and keeps the rest of the block. A limit in pods or percent replaces the block's
+// policies, and keeps the period of the first one. A limit of 0 removes the policies of its type.
+func (f *rawAutoscaler) overrideScalingRules(r *autoscale.ScalingRules, a *autoscale.Config, prefix string) {
+	var given autoscale.ScalingRules
+	f.applyBehaviorParams(&given, a, prefix)
+	if f.hasParam(prefix + "stabilization_window") {
+		r.Window = given.Window
+	}
+	if f.hasParam(prefix + "select_policy") {
+		r.Select = selectPolicyByName(a.Words[prefix+"select_policy"])
+	}
+	hasPods, hasPercent := f.hasParam(prefix+"pods"), f.hasParam(prefix+"percent")
+	if hasPods && a.Parameters[prefix+"pods"] >= 1 || hasPercent && a.Parameters[prefix+"percent"] > 0 {
+		for i := range given.Policies {
+			given.Policies[i].Period = r.Policies[0].Period
+		}
+		r.Policies = given.Policies
+	} else {
+		r.Policies = slices.DeleteFunc(r.Policies, func(p autoscale.ScalingPolicy) bool { return hasPods && p.Share == 0 || hasPercent && p.Share > 0 })
+	}
+	if f.hasParam(prefix + "period") {
+		for i := range r.Policies {
+			r.Policies[i].Period = time.Duration(a.Parameters[prefix+"period"] * float64(time.Second))
+		}
 	}
 	if len(r.Policies) == 0 {
 		r.Select = autoscale.SelectDisabled

@@ -3,6 +3,7 @@ package parse
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -13,6 +14,7 @@ import (
 
 // OverrideFlag parses PATH=VALUE. The path starts at the top-level keys of the file. List entries
 // are selected by name or by 0-based index, as in producers.playback.instances or faults.0.at.
+// A * selects all entries.
 // Below config, client_options and hardware, the rest of the path is a single key, as in
 // topics.events.config.min.insync.replicas. A value that starts with [ or { is parsed as YAML; any
 // other value is taken literally.
@@ -153,6 +155,10 @@ func (w *overrideWalker) setInMap(n *node, path string, v *node) {
 // name, which may contain dots, or by its index.
 func (w *overrideWalker) setInList(n *node, path string, v *node) {
 	f := matchListItem(n, path)
+	if rest, found := strings.CutPrefix(path, "*."); found && f.index < 0 && len(n.items) > 0 {
+		w.setInAllEntries(n, rest, v)
+		return
+	}
 	if f.index < 0 {
 		number, _, _ := strings.Cut(path, ".")
 		index, err := strconv.Atoi(number)
@@ -189,6 +195,19 @@ func (w *overrideWalker) setInList(n *node, path string, v *node) {
 		*item = *v
 	default:
 		n.items[f.index] = v
+	}
+}
+
+// setInAllEntries stores a copy of v at path in every entry of the list n, including the entries
+// that it imports from manifests.
+func (w *overrideWalker) setInAllEntries(n *node, path string, v *node) {
+	if slices.ContainsFunc(n.items, func(item *node) bool { return item.get("from") != nil && item.entryName() == "" }) {
+		w.parser.importTopicsAndUsers(w.root)
+	}
+	list := w.visitedPath
+	for _, item := range n.items {
+		w.visitedPath = list + ".*"
+		w.setAtPath(item, path, v.clone())
 	}
 }
 

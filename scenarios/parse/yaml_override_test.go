@@ -56,18 +56,18 @@ func TestInvalidOverrideErrorsNameThePath(t *testing.T) {
 		"producers.ap.config.acks=1":              "--set producers.ap.config.acks: producers has no entry \"ap\"; did you mean app?",
 		"producers.app.cofnig.acks=1":             "--set producers.app.cofnig.acks: unknown key \"cofnig\" in a producer; did you mean config?",
 		"producers.app.config.ack=1":              "--set producers.app.config.ack: unknown setting \"ack\"; did you mean acks?",
-		"producers.app.config.acks=2":             "--set producers.app.config.acks: acks: ",
+		"producers.app.config.acks=2":             "--set producers.app.config.acks: \"2\" ",
 		"producers.3.rate=1/s":                    "--set producers.3.rate: producers has no entry 3; its entries are app",
 		"faults.0.at=1 s":                         "--set faults.0.at: faults is a map; it must be a list",
 		"topics.my.lgo.partitions=1":              "--set topics.my.lgo.partitions: topics has no entry \"my\"",
 		"cluster.brokers.1.rack=a":                "--set cluster.brokers.1.rack: cluster.brokers is 3 and has no nested keys; set cluster.brokers itself",
-		"duration=soon":                           "--set duration: duration: \"soon\" is not a duration",
-		"duration=\"1 min":                        "--set duration: duration: \"\\\"1 min\" is not a duration",
+		"duration=soon":                           "--set duration: \"soon\" is not a duration",
+		"duration=\"1 min":                        "--set duration: \"\\\"1 min\" is not a duration",
 		"cluster.racks=[a, b":                     "--set cluster.racks: invalid YAML",
 		"cluster.racks=[a, [&x b]]":               "--set cluster.racks: YAML anchors and aliases",
 		"producers.app.config={acks: 1, acks: 0}": "--set producers.app.config: acks appears twice; keep one",
 		"cluster..brokers=3":                      "--set cluster..brokers: the path has an empty segment",
-		"consumers.readers.topics=[my.log, x]":    "--set consumers.readers.topics: topics: x does not exist; topics: my-events, my.log",
+		"consumers.readers.topics=[my.log, x]":    "--set consumers.readers.topics: x does not exist; topics: my-events, my.log",
 		"cluster.hardware.croes=2":                "--set cluster.hardware.croes: unknown hardware key \"croes\"",
 		"cluster.hardware.profile=m7":             "--set cluster.hardware.profile: hardware: unknown profile \"m7\"; profiles: ci-runner, ",
 	} {
@@ -89,5 +89,14 @@ func TestParseOverrideRequiresPathAndValue(t *testing.T) {
 	}
 	if o, err := OverrideFlag(" a.b = c=d "); err != nil || o != (scenario.Override{Path: "a.b", Value: "c=d"}) {
 		t.Errorf("ParseOverride = %+v, %v", o, err)
+	}
+}
+
+func TestWildcardOverrideChangesEveryEntry(t *testing.T) {
+	t.Parallel()
+	for _, topic := range mustParse(t, smallScenario, "topics.*.partitions=17").Topics {
+		if topic.Partitions != 17 {
+			t.Errorf("topic %s has %d partitions, want 17", topic.Name, topic.Partitions)
+		}
 	}
 }

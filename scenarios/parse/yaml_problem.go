@@ -151,6 +151,9 @@ func (r *parser) errorf(pos position, format string, args ...any) {
 	}
 	p.Message = r.redactSecrets(p.Message)
 	if pos.overridePath != "" {
+		if key, rest, found := strings.Cut(p.Message, ": "); found && strings.HasSuffix("."+pos.overridePath, "."+key) {
+			p.Message = rest // The path already ends with the key.
+		}
 		p = scenario.Problem{File: "--set " + pos.overridePath, Message: p.Message}
 	}
 	if len(p.Message) > maxMessageBytes {

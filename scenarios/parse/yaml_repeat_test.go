@@ -85,9 +85,9 @@ func TestOverridesOfRepeatedEntries(t *testing.T) {
 	for set, want := range map[string]string{
 		"topics.events-31.partitions=1": "--set topics.events-31.partitions: topics has no entry events-31, because its count is 30",
 		"topics.events-07.partitions=1": "has no entry",
-		"topics.events-7.partitions=x":  `--set topics.events-7.partitions: partitions: "x" is not a number`,
+		"topics.events-7.partitions=x":  `--set topics.events-7.partitions: "x" is not a number`,
 		"topics.events-7.count=3":       "--set topics.events-7.count: count cannot be set for a single copy",
-		"topics.events-*.partitions=x":  `--set topics.events-*.partitions: partitions: "x" is not a number`,
+		"topics.events-*.partitions=x":  `--set topics.events-*.partitions: "x" is not a number`,
 	} {
 		if text := mustReject(t, source, set); !strings.Contains(text, want) || strings.Count(text, "\n") > 3 {
 			t.Errorf("--set %s says\n%s\nwant one problem with %q", set, text, want)

@@ -167,7 +167,7 @@ func (s *csvSheet) parseClockTimes(dayFirst bool) ([]timestamp, int, error) {
 	for i, r := range s.rows {
 		var err error
 		if times[i], err = s.timeFormats.parseTimestamp(r.cell(s.timeColumnIndex), dayFirst); err != nil {
-			return nil, i, fmt.Errorf("%s: the time %q %w", r.location(), r.cell(s.timeColumnIndex), err)
+			return nil, i, fmt.Errorf("%s: %q %w", r.location(), r.cell(s.timeColumnIndex), err)
 		}
 	}
 	return times, len(times), nil
