@@ -28,6 +28,7 @@ func CollectScalingDecisions(spec *scenario.Spec, histories []autoscale.History)
 			out = append(out, Decision{
 				At: e.At, Group: spec.Groups[g].Name, From: e.PreviousMembers, To: e.Members, Wanted: e.DesiredMembers,
 				Metric: metric, Saw: e.MetricValue, Each: perMember, Held: e.LimitedBy.String(), Concurrency: spec.Groups[g].Concurrency,
+				IsCapped: e.MetricIndex == 0 && config != nil && config.IsLagCapped(e.MetricValue, e.DesiredMembers),
 			})
 		}
 	}

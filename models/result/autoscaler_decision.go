@@ -20,6 +20,9 @@ type Decision struct {
 	Held     string  // name of the limit that blocked scaling to the desired size, such as "cool-down"; "" if none
 	// Concurrency is the number of consumers in each pod; 0 means 1.
 	Concurrency int
+	// IsCapped is true if KEDA capped the lag in Saw at partitions × lagThreshold. Wanted follows
+	// from the full lag.
+	IsCapped bool
 }
 
 // DescribeGroupSize formats a range of consumer group sizes in pods or members, as in "8 pods (24
@@ -47,11 +50,12 @@ type scalingDecisionJSON struct {
 	Metric            string `json:"metric"`
 	LimitReason       string `json:"held"`
 
-	ConsumersPerPod int `json:"concurrency,omitempty"`
+	ConsumersPerPod int  `json:"concurrency,omitempty"`
+	IsCapped        bool `json:"capped,omitempty"`
 }
 
 func (d *Decision) toJSON() scalingDecisionJSON {
-	return scalingDecisionJSON{Figure(d.At.Seconds()), d.Group, d.From, d.To, d.Wanted, Figure(d.Saw), d.Each, d.Metric, d.Held, d.Concurrency}
+	return scalingDecisionJSON{Figure(d.At.Seconds()), d.Group, d.From, d.To, d.Wanted, Figure(d.Saw), d.Each, d.Metric, d.Held, d.Concurrency, d.IsCapped}
 }
 
 func (f *resultJSON) decodeScalingDecisions(errs *decodeErrors) []Decision {
@@ -63,7 +67,7 @@ func (f *resultJSON) decodeScalingDecisions(errs *decodeErrors) []Decision {
 		}
 		out = append(out, Decision{
 			At: secondsToDuration(in.AtSeconds), Group: in.Group, From: in.PodsBefore, To: in.PodsAfter, Wanted: in.DesiredPods,
-			Saw: float64(in.MetricValue), Each: in.IsMetricPerMember, Metric: in.Metric, Held: in.LimitReason, Concurrency: in.ConsumersPerPod,
+			Saw: float64(in.MetricValue), Each: in.IsMetricPerMember, Metric: in.Metric, Held: in.LimitReason, Concurrency: in.ConsumersPerPod, IsCapped: in.IsCapped,
 		})
 	}
 	return out
@@ -82,6 +86,9 @@ func (d *Decision) DescribeMetric() string {
 	case "average_lag":
 		return "a lag of " + FormatNumber(math.Round(d.Saw)) + " records per partition on average"
 	case "lag", "total_lag":
+		if d.IsCapped {
+			return "a lag of more than " + FormatNumber(math.Round(d.Saw)) + " records"
+		}
 		text = "a lag of " + FormatNumber(math.Round(d.Saw)) + " records"
 	case "lag_time":
 		return "a lag of " + FormatQuantity(d.Saw, "s")

@@ -68,8 +68,9 @@ type fixSearch struct {
 // alternative.
 //
 // budget is a number of simulation runs. The first change is confirmed regardless of the budget,
-// and so is a second change that addresses a far larger loss. Further work starts only while the
-// search has simulated fewer than budget runs plus the runs of one confirmation.
+// and so are a second change that addresses a far larger loss and further autoscaler changes while
+// an objective fails. Other work starts only while the search has simulated fewer than budget runs
+// plus the runs of one confirmation.
 func (r *Rerunner) findFixes(ctx context.Context, spec *scenario.Spec, set *result.Set, target string, diagnosed []result.Fix, budget float64) ([]result.Fix, error) {
 	s := &fixSearch{Rerunner: r, originalSpec: spec, originalResult: set, screeningBudgetInRuns: budget, confirmationRunIndexes: selectConfirmationRuns(set, target, budget)}
 	unchanged := &scenarioWithFixes{fixSearch: s, spec: spec}
@@ -92,6 +93,9 @@ func (r *Rerunner) findFixes(ctx context.Context, spec *scenario.Spec, set *resu
 		fix.Effect.FailsObjective = best.fixedScenario.describeFailingObjectives(fixes...) != ""
 		previous, metric = best.fixedScenario, nextMetricToReduce(best.fixedScenario, metric)
 		isUrgent := len(fixes) == 1 && metric == largerLossMetric(set, target, dominantLossFactor)
+		if remaining := s.diagnoseRemainingLag(previous, metric); len(remaining) > 0 {
+			diagnosed, isUrgent = remaining, fix.Effect.FailsObjective
+		}
 		if metric == "" || !s.hasBudgetLeft() && !isUrgent {
 			break
 		}
@@ -104,7 +108,7 @@ func (r *Rerunner) findFixes(ctx context.Context, spec *scenario.Spec, set *resu
 		}
 	}
 	if n := len(fixes); n > 0 {
-		fixes[n-1].Improvement += previous.describeFailingObjectives(fixes...)
+		fixes[n-1].Improvement += previous.describeObjectiveOutcome(fixes...)
 	}
 	if metric != "" {
 		fixes = s.appendHardwareAlternative(ctx, fixes, unchanged, target, first)
@@ -127,9 +131,8 @@ func (s *fixSearch) appendHardwareAlternative(ctx context.Context, steps []resul
 		return steps
 	}
 	fix := best.toFix(unchanged, target, 1)
-	failing := best.fixedScenario.describeFailingObjectives(fix)
-	fix.Improvement += failing
-	fix.Effect.FailsObjective = failing != ""
+	fix.Improvement += best.fixedScenario.describeObjectiveOutcome(fix)
+	fix.Effect.FailsObjective = best.fixedScenario.describeFailingObjectives(fix) != ""
 	return append(steps, fix)
 }
 
@@ -189,6 +192,24 @@ func (s *fixSearch) diagnoseRemainingLoss(ctx context.Context, changed *scenario
 		return nil
 	}
 	return explanation.Cause()
+}
+
+// diagnoseRemainingLag returns the fixes for the lag that remains in the flow model after a change.
+// It returns nil unless one of them changes an autoscaler: several of its settings can limit a
+// group, and lifting one limit reveals the next. The diagnosis needs no further simulation.
+func (s *fixSearch) diagnoseRemainingLag(changed *scenarioWithFixes, metric string) []result.Fix {
+	if metric != explain.MetricLag || s.originalResult.Plane == "batch" || len(changed.spec.Services) > 0 {
+		return nil
+	}
+	explanation, err := explain.Diagnose(changed.resultsByRun[changed.worstRunPosition(metric)], changed.spec, metric, 0, nil)
+	if err != nil || !explanation.HasCause() {
+		return nil
+	}
+	fixes := explain.ToResultFixes(explanation.Fixes)
+	if !slices.ContainsFunc(fixes, func(f result.Fix) bool { return changesAutoscaler(f.Overrides) }) {
+		return nil
+	}
+	return fixes
 }
 
 // setRemainingLossCause stores a root cause in the entry of effect.RemainingLosses that has the

@@ -114,7 +114,7 @@ services: {api: {threads: 4, time: 1 ms, publishes: events, answers: acknowledge
 requests: [{name: web, to: api, rate: 50/s, timeout: 1 s}]
 faults: [{at: 5 s, kind: broker_crash, target: broker 1}]
 `,
-			"its threads waited for Kafka", "services.api.answers=buffered", "cluster.",
+			"Its threads waited for Kafka", "services.api.answers=buffered", "cluster.",
 		}, {
 			"a group that waits for a slow store", `scenario: store
 duration: 30 s

@@ -78,7 +78,7 @@ func (r *Rerunner) storeCauseAndFixes(ctx context.Context, spec *scenario.Spec, 
 		}
 	}
 	if larger.HasCause() && !strings.Contains(explanation.RootCause, larger.RootCause) {
-		cause.Why = "most records are lost because " + larger.RootCause + "; a smaller loss has another cause: " + explanation.RootCause
+		cause.Why = "most records are lost because " + larger.RootCause + ". A smaller loss has another cause: " + explanation.RootCause
 	}
 	if err := r.addOtherCauses(ctx, spec, set); err != nil {
 		return err
@@ -111,7 +111,7 @@ func (r *Rerunner) addOtherCauses(ctx context.Context, spec *scenario.Spec, set 
 			return err
 		}
 		if explanation.HasCause() && !strings.Contains(named, explanation.RootCause) {
-			cause.Others = append(cause.Others, result.OtherCause{Metric: metric, Why: explanation.RootCause})
+			cause.Others = append(cause.Others, result.OtherCause{Metric: metric, Why: explanation.DescribeRootCause()})
 			named += "\n" + explanation.RootCause
 		}
 	}

@@ -161,9 +161,12 @@ func (c *candidateFix) toFix(previous *scenarioWithFixes, metric string, step in
 		fix.Setting = "in addition, " + fix.Setting
 	}
 	fix.StepNumber, fix.NeedsHardware = step, addsMachines(c.fixedScenario.appliedFlags)
-	fix.Overrides = collapseNumberedFlags(c.fixedScenario.originalSpec, c.fixedScenario.spec, c.fixedScenario.appliedFlags)
+	fix.Overrides = collapseFlags(c.fixedScenario.originalSpec, c.fixedScenario.spec, c.fixedScenario.appliedFlags)
 	fix.Effect = measureFixEffect(previous, c.fixedScenario, metric)
-	fix.Improvement = describeFixEffect(fix.Effect)
+	fix.Improvement = describeFixEffect(fix.Effect) + describePreventedLoss(previous, c.fixedScenario, metric)
+	if changesAutoscaler(c.FlagsByResource[0].Flags) {
+		fix.TradeOff += describeConsumerHours(previous, c.fixedScenario)
+	}
 	return fix
 }
 

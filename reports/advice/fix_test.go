@@ -210,3 +210,63 @@ objectives: [max(lag.time) < 10 s]
 		})
 	}
 }
+
+// The maximum, the scale-up policy and the lag threshold each limit the group in turn.
+func TestChainOfAutoscalerFixesReachesTheObjective(t *testing.T) {
+	effort.SkipIfShort(t)
+	t.Parallel()
+	fixes, summary := findAndVerifyFixes(t, `scenario: keda
+duration: 3 h
+runs: 2
+cluster: {brokers: 3}
+topics: [{name: a, partitions: 24, replication_factor: 3}]
+producers: [{name: web, topic: a, record_size: 100 B, rate: {shape: steps, steps: [{at: 0 s, rate: 300/s}, {at: 30 min, rate: 2200/s}, {at: 150 min, rate: 300/s}]}}]
+consumers:
+  - group: g
+    topics: [a]
+    concurrency: 2
+    startup: 20 s
+    protocol: cooperative
+    processing: {time: 8 ms}
+    autoscaler: {kind: keda, min: 3, max: 10, lag_threshold: 10000, behavior: {scaleUp: {policies: [{type: Pods, value: 1, periodSeconds: 180}]}}}
+objectives: [max(lag.time) < 2 min]
+`, "flow")
+	checkSummaryContains(t, summary, "The scaleUp policy allows only 1 pod every 180 s", "raise maxReplicaCount of g from 10 to 12 pods",
+		"from 1 pod every 180 s to 100 % every 15 s", "pod-hours instead of", "This meets the objective max(lag.time) < 2 min")
+	if last := fixes[len(fixes)-1]; last.Effect.FailsObjective {
+		t.Errorf("the objective still fails with %v", last.Overrides)
+	}
+}
+
+func TestFixForEveryProducerUsesAWildcard(t *testing.T) {
+	effort.SkipIfShort(t)
+	t.Parallel()
+	text := `scenario: many
+duration: 20 s
+runs: 2
+cluster: {brokers: 3, config: {offsets.topic.num.partitions: 1}}
+topics: [{name: a, partitions: 3, replication_factor: 3, config: {min.insync.replicas: 2}}]
+faults: [{at: 2 s, kind: broker_pause, target: broker 2, duration: 14 s}]
+producers:
+`
+	for _, name := range []string{"web", "logs", "shop", "search"} {
+		text += "  - {name: " + name + ", topic: a, rate: 10/s, record_size: 1 KiB, keys: {count: 100}, config: {acks: 1}}\n"
+	}
+	fixes, _ := findAndVerifyFixes(t, text, "batch")
+	checkFixHasFlags(t, &fixes[0], "producers.*.config.acks=all")
+}
+
+func TestFixForAStallReportsTheLossThatItPrevents(t *testing.T) {
+	effort.SkipIfShort(t)
+	t.Parallel()
+	_, summary := findAndVerifyFixes(t, `scenario: stall
+duration: 60 s
+runs: 2
+cluster: {brokers: 3, config: {offsets.topic.num.partitions: 1}}
+topics: [{name: a, partitions: 3, replication_factor: 2, config: {min.insync.replicas: 2}}, {name: b, partitions: 1, replication_factor: 3}]
+producers: [{name: web, topic: a, rate: 10/s, record_size: 1 KiB, keys: {count: 100}, config: {delivery.timeout.ms: 35000}}]
+faults: [{at: 2 s, kind: broker_crash, target: broker 2, duration: 50 s}]
+objectives: [max(produce.stall) < 20 s]
+`, "batch")
+	checkSummaryContains(t, summary, "Effect writes stall for up to ", "No records were lost, instead of ")
+}

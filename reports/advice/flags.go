@@ -34,20 +34,31 @@ func addsMachines(flags []string) bool {
 	return slices.ContainsFunc(flags, func(flag string) bool {
 		path := explain.FlagPath(flag)
 		key := path[strings.LastIndexByte(path, '.')+1:]
-		return slices.Contains([]string{"brokers", "controllers", "replication_factor", "members", "instances", "max", "min", "disk"}, key)
+		return slices.Contains([]string{"brokers", "controllers", "replication_factor", "members", "instances", "max", "min", "lag_threshold", "scale_down_stabilization_window", "disk"}, key)
 	})
 }
 
-// collapseNumberedFlags shortens a list of --set flags. It replaces flags that differ only in a
-// number, such as those for producers.app-1 to producers.app-30, with one wildcard flag for
-// producers.app-*, provided that the resulting scenario is identical.
-func collapseNumberedFlags(original, changed *scenario.Spec, flags []string) []string {
-	lastNumber := regexp.MustCompile(`^([^=]*\D)\d+([^=\d]*=)`)
+// changesAutoscaler reports whether any of the --set flags changes a setting of an autoscaler.
+func changesAutoscaler(flags []string) bool {
+	return slices.ContainsFunc(flags, func(flag string) bool { return strings.Contains(explain.FlagPath(flag), ".autoscaler.") })
+}
+
+// collapseFlags shortens a list of --set flags with wildcards, provided that the resulting scenario
+// is identical. The flags for producers.app-1 to producers.app-30 become one for producers.app-*.
+// Four or more flags that differ only in the name become one for producers.*.
+func collapseFlags(original, changed *scenario.Spec, flags []string) []string {
+	flags = replaceWithWildcards(original, changed, flags, regexp.MustCompile(`^([^=]*\D)\d+([^=\d]*=)`), 2)
+	return replaceWithWildcards(original, changed, flags, regexp.MustCompile(`^(\w+\.)[^=]+?(\.(?:config|client_options|autoscaler|processing)\.[^=]+=|\.\w+=)`), 4)
+}
+
+// replaceWithWildcards replaces each set of at least minCount flags that differ only in the text
+// between the two groups of variablePart with a single flag that has a * there.
+func replaceWithWildcards(original, changed *scenario.Spec, flags []string, variablePart *regexp.Regexp, minCount int) []string {
 	var patterns []string
 	flagsByPattern := map[string][]string{}
 	for _, flag := range flags {
-		if pattern := lastNumber.ReplaceAllString(flag, "$1*$2"); pattern != flag {
-			if flagsByPattern[pattern] = append(flagsByPattern[pattern], flag); len(flagsByPattern[pattern]) == 2 {
+		if pattern := variablePart.ReplaceAllString(flag, "$1*$2"); pattern != flag {
+			if flagsByPattern[pattern] = append(flagsByPattern[pattern], flag); len(flagsByPattern[pattern]) == minCount {
 				patterns = append(patterns, pattern)
 			}
 		}

@@ -2,41 +2,41 @@ package advice
 
 import (
 	"fmt"
+	"slices"
 	"strings"
+	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/explain"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// significantDigits is the precision of the counts that describe a fix's effect. The run summary
-// uses the same precision.
-const significantDigits = 3
+// significantDigits is the precision of the counts that describe a fix's effect. The verdict uses
+// the same precision.
+const significantDigits = 2
 
 // describeFixEffect describes how a fix changes its metric, as in "writes stall for up to 2 s
-// instead of 9 s". The text is printed after the description of the fix.
+// instead of 9 s". The prediction interval is left to the details of a report.
 func describeFixEffect(e *result.FixEffect) string {
+	runs := result.FormatCount(e.Runs, "test run")
 	if isDurationMetric(e.Metric) {
-		return describeDelayReduction(e) + " (" + describeRunCountAndInterval(e, "s") + ")"
+		return describeDelayReduction(e) + " (" + runs + ")"
 	}
 	noun, outcome := metricNounAndOutcome(e.Metric)
-	before, after := result.FormatNumber(roundForDisplay(e.ValueBeforeFix)), roundForDisplay(e.ValueAfterFix)
+	before, after := formatCount(float64(e.ValueBeforeFix)), formatCount(float64(e.ValueAfterFix))
 	switch {
 	case e.IsProvenLossless:
 		return fmt.Sprintf("no %ss are %s, instead of %s per run (proven for these faults)", noun, outcome, before)
-	case after == 0:
-		text := fmt.Sprintf("no %ss were %s in %s, instead of %s per run", noun, outcome, result.FormatCount(e.Runs, "test run"), before)
-		if high := e.PredictionInterval[1]; high.Known() {
-			text += " (95 % interval 0 … " + result.FormatNumber(roundForDisplay(high)) + ")"
-		}
-		return text
-	case after == 1:
-		return fmt.Sprintf("1 %s is %s per run instead of %s (%s)", noun, outcome, before, describeRunCountAndInterval(e, ""))
+	case e.ValueAfterFix == 0:
+		return fmt.Sprintf("no %ss were %s in %s, instead of %s per run", noun, outcome, runs, before)
+	case after == "1":
+		return fmt.Sprintf("1 %s is %s per run instead of %s (%s)", noun, outcome, before, runs)
 	}
-	return fmt.Sprintf("%s %ss are %s per run instead of %s (%s)", result.FormatNumber(after), noun, outcome, before, describeRunCountAndInterval(e, ""))
+	return fmt.Sprintf("%s %ss are %s per run instead of %s (%s)", after, noun, outcome, before, runs)
 }
 
 func describeDelayReduction(e *result.FixEffect) string {
-	before, after := result.FormatQuantity(result.RoundSeconds(float64(e.ValueBeforeFix)), "s"), "up to "+result.FormatQuantity(result.RoundSeconds(float64(e.ValueAfterFix)), "s")
+	before, after := formatDelay(e.ValueBeforeFix), "up to "+formatDelay(e.ValueAfterFix)
 	if !isLargeEnoughToReport(e.Metric, float64(e.ValueAfterFix)) {
 		after = "less than " + result.FormatQuantity(explain.MinReportedDelay.Seconds(), "s")
 	}
@@ -46,22 +46,44 @@ func describeDelayReduction(e *result.FixEffect) string {
 	return "consumers lag by " + after + " instead of " + before
 }
 
-// describeRunCountAndInterval formats the number of test runs behind an effect and, if known, its 95 %
-// interval.
-func describeRunCountAndInterval(e *result.FixEffect, unit string) string {
-	runs := result.FormatCount(e.Runs, "test run")
-	if !e.PredictionInterval[1].Known() {
-		return runs
+// describePreventedLoss returns a sentence about the lost records that a fix for a lag, a stall or
+// duplicates also prevents. It returns "" unless the fix prevents at least half of the loss.
+func describePreventedLoss(previous, changed *scenarioWithFixes, metric string) string {
+	var before, after float64
+	for _, loss := range explain.LossMetrics() {
+		before, after = before+previous.estimateMetric(loss), after+changed.estimateMetric(loss)
 	}
-	interval := result.Interval{Low: roundForDisplay(e.PredictionInterval[0]), High: roundForDisplay(e.PredictionInterval[1])}
-	if unit == "s" {
-		interval = result.Interval{Low: result.RoundSeconds(float64(e.PredictionInterval[0])), High: result.RoundSeconds(float64(e.PredictionInterval[1]))}
+	switch {
+	case isLossMetric(metric) || metric == explain.MetricLossBound || before == 0 || after > before/2:
+		return ""
+	case after == 0:
+		return ". No records were lost, instead of " + formatCount(before) + " per run"
 	}
-	return runs + "; 95 % interval " + result.FormatInterval(interval, unit)
+	return ". The loss falls from " + formatCount(before) + " to " + formatCount(after) + " records per run"
 }
 
-func roundForDisplay(f result.Figure) float64 {
-	return result.RoundSignificant(float64(f), significantDigits)
+// describeConsumerHours returns the measured cost of an autoscaler change, to append to its
+// trade-off. It returns "" for less than an hour, or if the cost does not change.
+func describeConsumerHours(previous, changed *scenarioWithFixes) string {
+	hours := func(v *scenarioWithFixes) float64 {
+		return result.RoundSignificant(v.estimateMetric("consumers.time")/time.Hour.Seconds(), 3)
+	}
+	before, after, unit := hours(previous), hours(changed), "consumer"
+	if before < 1 || before == after {
+		return ""
+	}
+	if slices.ContainsFunc(changed.spec.Groups, func(g scenario.Group) bool { return g.Autoscaler != nil && g.Concurrency > 1 }) {
+		unit = "pod"
+	}
+	return fmt.Sprintf(" (%s %s-hours instead of %s)", result.FormatNumber(after), unit, result.FormatNumber(before))
+}
+
+func formatCount(n float64) string {
+	return result.FormatNumber(result.RoundSignificant(n, significantDigits))
+}
+
+func formatDelay(seconds result.Figure) string {
+	return result.FormatQuantity(result.RoundSeconds(float64(seconds)), "s")
 }
 
 // metricNounAndOutcome returns the noun for the things that a metric counts, such as "record", and

@@ -84,8 +84,25 @@ func (v *scenarioWithFixes) isWithinObjectives(metric string) bool {
 	return isLimited
 }
 
+// describeObjectiveOutcome returns a sentence to append to the effect of the last of the given
+// fixes. It names the objectives that still fail, or reports that a lag or stall now meets its
+// objective. It returns "" if neither applies.
+func (v *scenarioWithFixes) describeObjectiveOutcome(steps ...result.Fix) string {
+	metric := steps[len(steps)-1].Effect.Metric
+	if failing := v.describeFailingObjectives(steps...); failing != "" || !v.isWithinObjectives(metric) {
+		return failing
+	}
+	var met []string
+	for i := range v.spec.Objectives {
+		if name, _ := result.SplitMetricName(v.spec.Objectives[i].Metric); name == metric && !math.IsNaN(v.estimateObjectiveMetric(i)) {
+			met = append(met, v.spec.Objectives[i].Expression)
+		}
+	}
+	return ". This meets the " + result.FormatNames("objective", met)
+}
+
 // describeFailingObjectives names the objectives that still fail after the given fixes, considering
-// only the metrics that those fixes target. It returns a clause to append to the description of the
+// only the metrics that those fixes target. It returns a sentence to append to the description of the
 // last fix's effect, or "" if none fails.
 func (v *scenarioWithFixes) describeFailingObjectives(steps ...result.Fix) string {
 	var failing []string
@@ -100,7 +117,7 @@ func (v *scenarioWithFixes) describeFailingObjectives(steps ...result.Fix) strin
 	case 0:
 		return ""
 	case 1:
-		return "; the " + result.FormatNames("objective", failing) + " still fails"
+		return ". The " + result.FormatNames("objective", failing) + " still fails"
 	}
-	return "; the " + result.FormatNames("objective", failing) + " still fail"
+	return ". The " + result.FormatNames("objective", failing) + " still fail"
 }

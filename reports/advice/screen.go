@@ -27,8 +27,9 @@ type candidateFix struct {
 
 // screenCandidateFixes simulates each proposed fix once, in the run where the metric is worst. It
 // returns the fixes that reduce the metric there without losing more records, the best first. Fixes
-// that provably prevent the loss rank highest, then those that remove nearly all loss, then those
-// that need no more machines. Ties are ordered by the remaining value of the metric.
+// that provably prevent the loss rank highest, then those that remove nearly all loss, then further
+// autoscaler changes that meet the objectives, then those that need no more machines. Ties are
+// ordered by the remaining value of the metric.
 func (s *fixSearch) screenCandidateFixes(ctx context.Context, previous *scenarioWithFixes, metric string, diagnosed []result.Fix) []*candidateFix {
 	position := previous.worstRunPosition(metric)
 	var passed []*candidateFix
@@ -62,11 +63,15 @@ func (s *fixSearch) screenCandidateFixes(ctx context.Context, previous *scenario
 	removesLoss := func(c *candidateFix) bool {
 		return isLossMetric(metric) && !isCoveredByLossBound(metric) && totalLoss(c.screeningResult) <= previous.lossPerRun()[position]/dominantLossFactor
 	}
+	completesAutoscalerFix := func(c *candidateFix) bool {
+		return changesAutoscaler(previous.appliedFlags) && c.screenedScenario().isWithinObjectives(metric)
+	}
 	slices.SortStableFunc(passed, func(a, b *candidateFix) int {
 		return cmp.Or(
 			compareBools(isProvable(b), isProvable(a)),
 			compareBools(removesLoss(b), removesLoss(a)),
-			compareBools(a.addsMachines, b.addsMachines),
+			compareBools(completesAutoscalerFix(b), completesAutoscalerFix(a)),
+			compareBools(a.addsMachines && !completesAutoscalerFix(a), b.addsMachines && !completesAutoscalerFix(b)),
 			cmp.Compare(metricValueInRun(a.screeningResult, metric, 0), metricValueInRun(b.screeningResult, metric, 0)),
 			cmp.Compare(totalLoss(a.screeningResult), totalLoss(b.screeningResult)),
 		)
@@ -90,7 +95,7 @@ func preferSmallerConsumerGroups(ranked []*candidateFix, metric string) []*candi
 			if otherPath != path || otherSize >= size {
 				continue
 			}
-			screened := &scenarioWithFixes{fixSearch: c.fixedScenario.fixSearch, spec: c.fixedScenario.spec, resultsByRun: []*result.Set{c.screeningResult}}
+			screened := c.screenedScenario()
 			if extra := screened.estimateMetric(metric) - lag; extra < minRelativeImprovement*lag || !isLargeEnoughToReport(metric, extra) || screened.isWithinObjectives(metric) {
 				copy(ranked[i+1:j+1], ranked[i:j])
 				ranked[i], size = c, otherSize
@@ -98,6 +103,11 @@ func preferSmallerConsumerGroups(ranked []*candidateFix, metric string) []*candi
 		}
 	}
 	return ranked
+}
+
+// screenedScenario returns the changed scenario with only the result of the trial run.
+func (c *candidateFix) screenedScenario() *scenarioWithFixes {
+	return &scenarioWithFixes{fixSearch: c.fixedScenario.fixSearch, spec: c.fixedScenario.spec, resultsByRun: []*result.Set{c.screeningResult}}
 }
 
 // proposedGroupSize returns the path and value of the fix's first --set flag if that flag sets the

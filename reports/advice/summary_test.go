@@ -36,7 +36,7 @@ faults: [{at: 2 s, kind: broker_pause, target: broker 2, duration: 90 s}]
 			t.Parallel()
 			set := simulateAndExplain(t, mustParse(t, text), models.Options{Plane: model, Workers: 2, Cache: new(models.Cache)})
 			checkSummaryContains(t, renderSummary(t, set), "most records are lost because the replication factor of audit (2) equals min.insync.replicas",
-				"a smaller loss has another cause: ", "(topic clicks)")
+				"A smaller loss has another cause: ", "(topic clicks)")
 			if len(set.Cause.Cures) < 2 {
 				t.Fatalf("got %+v, want two steps", set.Cause.Cures)
 			}

@@ -32,9 +32,9 @@ func (ex *explainer) blameConsumerRetryBackoff(w *recordWait, group int32) bool 
 	}
 	ex.addProcessingFailureSteps(first)
 	longest := slices.Max(g.Processing.Failing.Pauses)
-	ex.explanation.RootCause = fmt.Sprintf("consumers of %s slept for up to %s before each retry of a failed record, and read none of their partitions meanwhile", g.Name, formatDuration(longest))
+	ex.explanation.RootCause = fmt.Sprintf("consumers of %s slept for up to %s before each retry of a failed record. Meanwhile they read none of their partitions", g.Name, formatDuration(longest))
 	if longest >= g.Config.MaxPollInterval {
-		ex.explanation.RootCause += fmt.Sprintf("; they left the group after max.poll.interval.ms (%s)", formatDuration(g.Config.MaxPollInterval))
+		ex.explanation.RootCause += fmt.Sprintf(". They left the group after max.poll.interval.ms (%s)", formatDuration(g.Config.MaxPollInterval))
 	}
 	return true
 }

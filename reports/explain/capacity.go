@@ -144,23 +144,23 @@ func (load *consumerGroupLoad) findBottleneck(consumers int, peak, lag time.Dura
 		return "", ""
 	}
 	explains := func(o overloadPeriod) bool { return o.lag > 0 && 2*o.lag >= lag }
-	size, busiestPartitions := g.FormatPodCount(g.PodCountForConsumers(consumers)), load.maxPartitionsPerConsumer(active)
+	busiestPartitions := load.maxPartitionsPerConsumer(active)
 	busiest := load.worstOverload(perConsumer, peak, func(int) float64 { return float64(busiestPartitions) / float64(load.partitionCount) })
 	if o := load.worstOverload(float64(active)*perConsumer, peak, func(int) float64 { return 1 }); explains(o) {
 		failureMode, limit := load.describeGroupSizeLimit(consumers)
-		why = fmt.Sprintf("%s: %s, records arrive at %s but %s only %s", limit, load.formatPeriod(o), formatRate(o.arrivalsPerSecond), formatConsumerCapacityPrefix(active), formatRate(o.capacityPerSecond))
+		why = fmt.Sprintf("%s. %s, records arrive at %s but %s only %s", limit, load.formatPeriod(o), formatRate(o.arrivalsPerSecond), formatConsumerCapacityPrefix(active), formatRate(o.capacityPerSecond))
 		if busiest.lag > o.lag+o.lag/10 {
-			why += fmt.Sprintf("; the %d partitions are also assigned unevenly, so a consumer with %d of them receives %s but handles only %s",
-				load.partitionCount, busiestPartitions, formatRate(busiest.arrivalsPerSecond), formatRate(perConsumer))
+			why += fmt.Sprintf(". The busiest consumers get %d of the %d partitions, so they fall further behind", busiestPartitions, load.partitionCount)
 		}
 		return failureMode, why
 	}
 	if explains(busiest) {
-		why = fmt.Sprintf("%s share the %d partitions of %s unevenly: %s", size, load.partitionCount, g.Name, load.describeUnevenAssignment(busiest, active))
+		uneven := fmt.Sprintf("get %d of the %d partitions", busiestPartitions, load.partitionCount)
+		rates := load.describeBusiestConsumer(busiest, busiestPartitions)
 		if failureMode, limit := load.describeGroupSizeLimit(consumers); failureMode == failureModeAutoscalerAtMax {
-			return failureMode, limit + ", and " + why
+			return failureMode, limit + ". Some consumers " + uneven + ". " + rates
 		}
-		return failureModeUnevenAssignment, why
+		return failureModeUnevenAssignment, fmt.Sprintf("%s has %s, and some of them %s. %s", g.Name, pluralize(active, "consumer"), uneven, rates)
 	}
 	hot := load.hottestPartition()
 	if hot == nil {
@@ -173,17 +173,14 @@ func (load *consumerGroupLoad) findBottleneck(consumers int, peak, lag time.Dura
 	if !explains(o) {
 		return "", ""
 	}
-	return failureModeHotPartition, fmt.Sprintf("%s: %s, its consumer receives %s but handles only %s", load.describeHotPartition(hot), load.formatPeriod(o), formatRate(o.arrivalsPerSecond), formatRate(perConsumer))
+	return failureModeHotPartition, fmt.Sprintf("%s. %s, its consumer receives %s but handles only %s", load.describeHotPartition(hot), load.formatPeriod(o), formatRate(o.arrivalsPerSecond), formatRate(perConsumer))
 }
 
-// describeUnevenAssignment compares the overload of the consumer with the most partitions with the load of the whole group.
-func (load *consumerGroupLoad) describeUnevenAssignment(busiest overloadPeriod, consumers int) string {
-	text := fmt.Sprintf("%s, a consumer with %d of them receives %s but handles only %s",
-		load.formatPeriod(busiest), load.maxPartitionsPerConsumer(consumers), formatRate(busiest.arrivalsPerSecond), formatRate(busiest.capacityPerSecond))
-	if rate, capacity := load.arrivalRate(busiest.from, busiest.to), float64(consumers)*busiest.capacityPerSecond; rate < capacity {
-		text += fmt.Sprintf(", although the whole group receives %s and could handle %s", formatRate(rate), formatRate(capacity))
-	}
-	return text
+// describeBusiestConsumer returns a sentence that compares the traffic of the given number of
+// partitions with the capacity of one consumer.
+func (load *consumerGroupLoad) describeBusiestConsumer(busiest overloadPeriod, partitions int) string {
+	return fmt.Sprintf("%s, %d partitions receive %s but a consumer handles only %s",
+		load.formatPeriod(busiest), partitions, formatRate(busiest.arrivalsPerSecond), formatRate(busiest.capacityPerSecond))
 }
 
 func (load *consumerGroupLoad) describeHotPartition(hot *hotPartition) string {
@@ -198,20 +195,21 @@ func (load *consumerGroupLoad) describeGroupSizeLimit(consumers int) (failureMod
 	g := load.group
 	switch {
 	case consumers >= load.partitionCount && g.Autoscaler != nil && consumers >= g.MaxMembers():
-		return failureModeTooFewPartitions, fmt.Sprintf("%s is at its autoscaler's maximum, and has a consumer for each of its %s", g.Name, pluralize(load.partitionCount, "partition"))
+		return failureModeTooFewPartitions, fmt.Sprintf("%s reached its autoscaler's maximum, and has a consumer for each of its %s", g.Name, pluralize(load.partitionCount, "partition"))
 	case consumers >= load.partitionCount:
 		return failureModeTooFewPartitions, fmt.Sprintf("%s cannot use more consumers than its %s", g.Name, pluralize(load.partitionCount, "partition"))
 	case g.Autoscaler == nil:
 		return failureModeTooFewMembers, g.Name + " has too few consumers"
 	case consumers >= g.MaxMembers():
-		return failureModeAutoscalerAtMax, fmt.Sprintf("the autoscaler of %s was at its maximum of %s", g.Name, g.FormatPodCount(g.Autoscaler.Max))
+		return failureModeAutoscalerAtMax, fmt.Sprintf("the autoscaler of %s reached its maximum of %s", g.Name, g.FormatPodCount(g.Autoscaler.Max))
 	}
 	return failureModeScaledLate, fmt.Sprintf("%s had %s, and its autoscaler scaled up too late or not at all", g.Name, g.FormatPodCount(g.PodCountForConsumers(consumers)))
 }
 
+// formatPeriod returns the start of a sentence about an overload, such as "From 07:10 to 08:30".
 func (load *consumerGroupLoad) formatPeriod(o overloadPeriod) string {
 	clock := result.NewClock(load.spec.StartClockTime(), load.spec.Duration)
-	return fmt.Sprintf("from %s to %s", clock.Format(o.from), clock.Format(o.to))
+	return fmt.Sprintf("From %s to %s", clock.Format(o.from), clock.Format(o.to))
 }
 
 // formatConsumerCapacityPrefix returns the start of a clause about capacity, such as "3 consumers handle".

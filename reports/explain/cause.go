@@ -22,7 +22,7 @@ func Cause(s *eventlog.Log, metric string) *result.Cause {
 // Cause converts the explanation to a result.Cause, the type that is stored with simulation
 // results.
 func (e *Explanation) Cause() *result.Cause {
-	c := &result.Cause{Metric: e.Metric, Run: e.Replication + 1, Title: e.Title, Why: e.RootCause, Cures: ToResultFixes(e.Fixes)}
+	c := &result.Cause{Metric: e.Metric, Run: e.Replication + 1, Title: e.Title, Why: e.DescribeRootCause(), Cures: ToResultFixes(e.Fixes)}
 	if e.eventLog != nil {
 		c.Machines, c.Topics = summarizeMachines(e.eventLog), lostRecordTopics(e.eventLog, e.Metric)
 	}
@@ -39,6 +39,39 @@ func (e *Explanation) Cause() *result.Cause {
 		c.Rules = append(c.Rules, result.KafkaBehavior(r))
 	}
 	return c
+}
+
+// DescribeRootCause returns the root cause, followed by the affected topic or consumer group if the
+// cause does not name it and the scenario has several.
+func (e *Explanation) DescribeRootCause() string {
+	if e.unnamedResource == "" {
+		return e.RootCause
+	}
+	return e.RootCause + " (" + e.unnamedResource + ")"
+}
+
+// findUnnamedResource returns the consumer group or topic that an explanation is about, as in
+// "group billing". It returns "" if the root cause already names one, or if there is only one. The
+// topics of a record loss are stored in result.Cause.Topics instead.
+func (rd *runDiagnoser) findUnnamedResource(e *Explanation) string {
+	words := strings.Fields(e.RootCause)
+	isNamed := func(name string) bool { // A topic may also appear in the name of a partition, such as orders-3.
+		return slices.ContainsFunc(words, func(w string) bool {
+			rest, found := strings.CutPrefix(w, name)
+			return found && strings.Trim(rest, "-0123456789.,:;") == ""
+		})
+	}
+	switch {
+	case !e.HasCause():
+	case e.Metric == MetricStall || e.Metric == MetricDuplicatedProduced:
+		topic := rd.topicWithLargestMetric(e.Metric)
+		if topic != nil && len(rd.spec.Topics) > 1 && !slices.ContainsFunc(rd.spec.Topics, func(t scenario.Topic) bool { return isNamed(t.Name) }) {
+			return "topic " + topic.Name
+		}
+	case e.Group != "" && len(rd.spec.Groups) > 1 && !isNamed(e.Group):
+		return "group " + e.Group
+	}
+	return ""
 }
 
 // ToResultFixes converts fixes to result.Fix, the type that is stored with simulation results.
@@ -201,7 +234,7 @@ func describeDuplicateFailureMode(failureMode string) string {
 	case "switched":
 		return "the group failed over to another cluster and resumed at different offsets"
 	case "redelivered":
-		return "a rebalance gave a partition to a consumer which resumed at the last committed offset"
+		return "a rebalance reassigned a partition, and its new consumer resumed at the last committed offset"
 	}
 	return describeStallFailureMode(failureMode)
 }

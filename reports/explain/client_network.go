@@ -115,7 +115,7 @@ func (ex *explainer) blameConsumerNetworkFault(w *recordWait, owners []partition
 func (ex *explainer) blameCutOffConsumer(w *recordWait, member, leader int32, owners []partitionOwnershipPeriod) string {
 	g := &ex.Spec.Groups[ex.Members[member].Group]
 	if owners[len(owners)-1].memberIndex != member {
-		ex.explanation.RootCause = fmt.Sprintf("%s was cut off from the brokers, and its partitions moved to other members only after session.timeout.ms (%s)",
+		ex.explanation.RootCause = fmt.Sprintf("%s was cut off from the brokers. Its partitions moved to other members only after session.timeout.ms (%s)",
 			ex.MemberName(member), formatDuration(g.Config.SessionTimeout))
 		return "silent member"
 	}

@@ -117,14 +117,14 @@ func suggestMoreGroupMembers(fc *fixContext) []Fix {
 	return fixes
 }
 
-// suggestAutoscalerChanges suggests a higher minimum or maximum for the group's autoscaler, and
-// KEDA settings that let it scale up to the partition count.
+// suggestAutoscalerChanges suggests a faster scale-up and a higher minimum or maximum for the
+// group's autoscaler, and KEDA settings that let it scale up to the partition count.
 func suggestAutoscalerChanges(fc *fixContext) []Fix {
 	if fc.group == nil || fc.group.Autoscaler == nil {
 		return nil
 	}
 	a, d := fc.group.Autoscaler, newConsumerGroupLoad(fc.spec, fc.group)
-	var fixes []Fix
+	fixes := suggestFasterScaleUp(fc)
 	if even := "ensure_even_distribution_of_partitions"; a.Kind == "keda" && a.Metric == "lag" && !a.Flags[even] && !a.Flags["limit_to_partitions_with_lag"] {
 		fixes = append(fixes, Fix{
 			Description: "set ensureEvenDistributionOfPartitions in the KEDA trigger for " + fc.group.Name + ": the group can then scale up to its partition count",
@@ -140,7 +140,7 @@ func suggestAutoscalerChanges(fc *fixContext) []Fix {
 	sizes := d.largerPodCounts(a.Max)
 	for _, newMax := range sizes[:min(2, len(sizes))] { // Suggest the next two larger maximums; the second leaves headroom for late scaling.
 		fixes = append(fixes, Fix{
-			Description: fmt.Sprintf("allow up to %s of %s instead of %d", fc.group.FormatPodCount(newMax), fc.group.Name, a.Max),
+			Description: fmt.Sprintf("raise %s of %s from %d to %s", autoscalerBoundName(a, "max"), fc.group.Name, a.Max, fc.group.FormatPodCount(newMax)),
 			TradeOff:    "more consumers to run at peak load", Overrides: fc.groupOverrides("autoscaler.max", newMax),
 		})
 	}
@@ -150,7 +150,7 @@ func suggestAutoscalerChanges(fc *fixContext) []Fix {
 			overrides = append(overrides, fc.groupOverrides("members", fc.group.MembersKeyValueForPods(newMin))...)
 		}
 		fixes = append(fixes, Fix{
-			Description: fmt.Sprintf("keep at least %s of %s instead of %d, so that fewer have to start when the load rises", fc.group.FormatPodCount(newMin), fc.group.Name, a.Min),
+			Description: fmt.Sprintf("raise %s of %s from %d to %s: fewer have to start when the load rises", autoscalerBoundName(a, "min"), fc.group.Name, a.Min, fc.group.FormatPodCount(newMin)),
 			TradeOff:    "more consumers to run, even at low load", Overrides: overrides,
 		})
 	}

@@ -31,6 +31,7 @@ func Diagnose(set *result.Set, spec *scenario.Spec, metric string, run int, repl
 		return nil, rd.replayErr
 	}
 	explanation.Metric, explanation.Replication = metric, run
+	explanation.unnamedResource = rd.findUnnamedResource(explanation)
 	if explanation.eventLog == nil {
 		explanation.UsesClockTime = spec.Duration >= time.Hour
 	}
@@ -99,7 +100,7 @@ func (rd *runDiagnoser) diagnose(metric string) *Explanation {
 	}
 	if explanation != nil && explanation.FailureMode == "retention" { // Records lost to retention are a result of consumer lag, so report the cause of the lag.
 		if lag := rd.diagnose(MetricLag); lag != nil && lag.FailureMode != failureModeUnknown && (lag.Group == explanation.Group || explanation.Group == "") {
-			explanation.RootCause = lag.RootCause + "; retention then deleted unread records"
+			explanation.RootCause = lag.RootCause + ". Retention then deleted unread records"
 			explanation.Fixes = append(explanation.Fixes, lag.Fixes...)
 		}
 	}

@@ -63,7 +63,7 @@ func (rd *runDiagnoser) explainFailoverLossOrDuplicates(metric string) *Explanat
 		explanation = rd.explainEstimatedLossOrDuplicates(metric)
 	}
 	if at, full := rd.diskFullAt(); full && explanation.HasCause() && (len(rd.brokerFaults()) == 0 || explanation.startsWithFullDisk()) {
-		explanation.RootCause = describeFullDisk(rd.spec, at) + "; " + explanation.RootCause
+		explanation.RootCause = describeFullDisk(rd.spec, at) + ". Then " + explanation.RootCause
 	}
 	return explanation
 }
@@ -313,14 +313,14 @@ func (rd *runDiagnoser) explainReprocessedRecords() *Explanation {
 		RootCause: "rebalances moved partitions of " + g.Name + " to consumers that resumed at the last committed offset",
 	}
 	if len(triggers) > 0 {
-		explanation.RootCause = strings.Join(triggers, " and ") + ", and " + explanation.RootCause
+		explanation.RootCause = strings.Join(triggers, " and ") + ". As a result, " + explanation.RootCause
 	}
 	explanation.Rules = []KafkaRule{{
 		"The new owner of a partition resumes at the group's committed offset, so it reprocesses everything since that commit.",
 		"clients/.../consumer/internals/ConsumerCoordinator.java",
 	}}
 	if g.Protocol == scenario.Cooperative && !slices.ContainsFunc(rd.spec.Faults, func(f scenario.Fault) bool { return rd.killsConsumer(&f, g) }) {
-		explanation.RootCause += "; " + cooperativeDuplicatesCause
+		explanation.RootCause += ". " + cooperativeDuplicatesCause
 		explanation.Rules, explanation.Fixes = append(explanation.Rules, cooperativeRebalanceRule()), suggestEagerRebalancing(newFixContext(rd.spec, g))
 	}
 	return explanation

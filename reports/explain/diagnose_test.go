@@ -110,21 +110,21 @@ func TestDiagnoseFindsRootCause(t *testing.T) {
 		{"a hot key", "hot-key", both, nil, []expectation{{explain.MetricLag, "hot partition"}, {explain.MetricLag, "orders-3"}}},
 		{
 			"an autoscaler at its maximum", "autoscaler-at-maximum-small", batch, nil,
-			[]expectation{{explain.MetricLag, "at its maximum of 2 members: from 20 s to 80 s, records arrive at 100/s but 2 consumers handle only 40/s"}},
+			[]expectation{{explain.MetricLag, "reached its maximum of 2 members. From 20 s to 80 s, records arrive at 100/s but 2 consumers handle only 40/s"}},
 		},
 		{
 			"a crash during an overload", "autoscaler-at-maximum", flow,
 			[]string{"faults=[{at: 70 min, kind: broker_crash, target: broker 1, duration: 1 min}]"},
 			[]expectation{
-				{explain.MetricLag, "at its maximum of 8 members: from 01:00 to 01:20, records arrive at 1,600/s but 8 consumers handle only 667/s"},
-				{explain.MetricDuplicatedConsumed, "the autoscaler resized the group, and rebalances moved partitions"},
-				{explain.MetricDuplicatedConsumed, "cooperative consumers keep processing"},
+				{explain.MetricLag, "reached its maximum of 8 members. From 01:00 to 01:20, records arrive at 1,600/s but 8 consumers handle only 667/s"},
+				{explain.MetricDuplicatedConsumed, "the autoscaler resized the group. As a result, rebalances moved partitions"},
+				{explain.MetricDuplicatedConsumed, "Cooperative consumers keep processing"},
 			},
 		},
 		{
 			"duplicates from a rebalance", "autoscaler-at-maximum-small", batch,
 			[]string{"consumers.g.autoscaler.maxReplicaCount=4", "consumers.g.config.max.poll.records=50"},
-			[]expectation{{explain.MetricDuplicatedConsumed, "cooperative consumers keep processing during a rebalance"}},
+			[]expectation{{explain.MetricDuplicatedConsumed, "Cooperative consumers keep processing during a rebalance"}},
 		},
 		{"a rebalance", "consumer-returns", both, nil, []expectation{{explain.MetricLag, "rebalanced"}}},
 		{"a replaced broker", "re-replication", flow, nil, []expectation{{explain.MetricStall, "behind re-replication traffic after broker 1 was replaced"}}},

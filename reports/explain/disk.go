@@ -52,7 +52,7 @@ func (ex *explainer) attributeToFullDisk() {
 			ex.explanation.blameFullDisk(ex.Spec, 0, full.At)
 			return
 		case slices.Contains(losses, ex.explanation.FailureMode) && full.At >= ex.clusterEventWindow.from:
-			ex.explanation.RootCause = describeFullDisk(ex.Spec, full.At) + "; " + ex.explanation.RootCause
+			ex.explanation.RootCause = describeFullDisk(ex.Spec, full.At) + ". Then " + ex.explanation.RootCause
 			return
 		}
 	}

@@ -69,7 +69,7 @@ func (ex *explainer) suggestIdempotence(id int32) {
 		tradeOff+"; each acknowledgement also waits for the whole ISR", append(ex.acksAllOverrides(producer), enable)...)
 	if wait := ex.timeUntilBrokerResumed(ex.Records[id].Batch); wait > 0 {
 		ex.addFix(fmt.Sprintf("raise the request timeout from %s, so that slow requests are not retried", formatDuration(producer.Config.RequestTimeout+producer.Config.RequestOverhead)),
-			"the producer takes longer to detect an unresponsive broker", requestTimeoutOverride(producer, (2*wait).Round(time.Millisecond)))
+			"the producer takes longer to detect an unresponsive broker", requestTimeoutOverride(producer, roundUpTimeout(2*wait)))
 	}
 }
 

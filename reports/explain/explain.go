@@ -65,6 +65,7 @@ type Explanation struct {
 	UsesClockTime     bool // true if times are printed as hh:mm:ss, as in runs of an hour or more
 	IsSampledIncident bool // true if the timeline comes from a separate simulation of one incident on a scaled-down cluster
 
+	unnamedResource    string        // the affected topic or group, such as "topic orders", if RootCause does not name it
 	timelineIntro      string        // what a sampled incident is and what happened in it; "" for other timelines
 	eventLog           *eventlog.Log // the log that the timeline was built from, or nil
 	stallOrLagDuration time.Duration // duration of the explained stall or consumer lag, as recorded in eventLog

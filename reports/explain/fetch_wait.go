@@ -25,7 +25,7 @@ func describeFetchWaitLag(spec *scenario.Spec, g *scenario.Group, members int, l
 	why := fmt.Sprintf("brokers hold each fetch of %s for up to %s (fetch.max.wait.ms) while they wait for %s bytes (fetch.min.bytes)",
 		g.Name, formatDuration(g.Config.FetchMaxWait), formatCount(int64(g.Config.FetchMinBytes)))
 	if w.LimitsThroughput {
-		why += ", and max.partition.fetch.bytes is less than arrives in that time"
+		why += ". More data arrives in that time than max.partition.fetch.bytes allows"
 	}
 	return why
 }

@@ -27,7 +27,7 @@ func (rd *runDiagnoser) explainFlowProducerCrash(metric string) *Explanation {
 		explanation.RootCause += " and those offered while it was down"
 	}
 	if p.Config.Transactional {
-		explanation.RootCause += "; its open transactions were aborted"
+		explanation.RootCause += ". Its open transactions were aborted"
 	}
 	return explanation
 }
@@ -85,9 +85,9 @@ func (rd *runDiagnoser) describeOffsetReset(f *scenario.Fault, g *scenario.Group
 		return fmt.Sprintf("group %s switched clusters at %s and resumed at the latest offsets, skipping its backlog", g.Name, at)
 	case g.Config.ResetEarliest:
 	case f.Switch != nil && f.Switch.Offsets == scenario.TranslatedOffsets && f.At+f.Duration < 2*f.Switch.Every+g.Config.AutoCommitInterval:
-		return fmt.Sprintf("group %s switched clusters at %s, before its offsets had been translated, and has auto.offset.reset=latest", g.Name, at)
+		return fmt.Sprintf("group %s switched clusters at %s, before its offsets had been translated. It has auto.offset.reset=latest", g.Name, at)
 	case f.Kind == scenario.AddPartitions:
-		return fmt.Sprintf("producers wrote to the partitions added at %s before group %s discovered them, and it has auto.offset.reset=latest", at, g.Name)
+		return fmt.Sprintf("producers wrote to the partitions added at %s before group %s discovered them. The group has auto.offset.reset=latest", at, g.Name)
 	}
 	return ""
 }

@@ -63,6 +63,7 @@ func (rd *runDiagnoser) explainFlowLag() *Explanation {
 		p.maxConsumerCount = g.Members
 	}
 	explanation := p.findCause()
+	p.blameAutoscalerSettings(explanation)
 	explanation.Title, explanation.Group = fmt.Sprintf("Group %s lagged by up to %s.", g.Name, formatRoundedDuration(p.peakLag)), g.Name
 	return explanation
 }
@@ -148,7 +149,7 @@ func (p *lagPeak) blameOverload() *Explanation {
 	case failureMode == failureModeScaledLate && waitedForNodes(p.results, g), failureMode == failureModeUnevenAssignment && g.Autoscaler != nil, failureMode == failureModeScaledLate && wasLimitedByTolerance(p.results, g.Name, p.peakTime):
 		if explanation := p.blameAutoscalerDecision(); explanation != nil {
 			if failureMode == failureModeUnevenAssignment {
-				explanation.RootCause += "; " + why
+				explanation.RootCause += ". In addition, " + why
 			}
 			return explanation
 		}
@@ -254,7 +255,7 @@ func (p *lagPeak) slowedCapacitySuffix(f *scenario.Fault) string {
 	if arrivals <= capacity {
 		return ""
 	}
-	return fmt.Sprintf(": records arrive at %s but %s only %s", formatRate(arrivals), formatConsumerCapacityPrefix(active), formatRate(capacity))
+	return fmt.Sprintf(". Records arrive at %s but %s only %s", formatRate(arrivals), formatConsumerCapacityPrefix(active), formatRate(capacity))
 }
 
 // targetsUpstreamGroup reports whether a fault targets a group that forwards records to the lagging
@@ -326,7 +327,7 @@ func (p *lagPeak) blameAutoscalerDecision() *Explanation {
 		case failureModeHotPartition: // Blame the hot partition and not the autoscaler, because more consumers would not help.
 			return p.newLagExplanation(failureMode, limit)
 		case failureModeAutoscalerAtMax:
-			why += "; then " + limit
+			why += ". Later, " + limit
 		}
 		return p.newLagExplanation(failureModeScaledLate, why)
 	}
@@ -386,7 +387,7 @@ func (p *lagPeak) blameRebalance() *Explanation {
 	}
 	why := fmt.Sprintf("partitions had no consumer for up to %s while %s rebalanced", formatRoundedDuration(pause), p.group.Name)
 	if triggers := p.rebalanceTriggers(p.group); len(triggers) > 0 {
-		why = strings.Join(triggers, " and ") + ", and " + why
+		why = strings.Join(triggers, " and ") + ". As a result, " + why
 	}
 	return p.newLagExplanation("rebalance", why)
 }

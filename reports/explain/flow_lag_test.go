@@ -12,7 +12,7 @@ import (
 func TestSlowProcessingCauseComparesArrivalsWithCapacity(t *testing.T) {
 	t.Parallel()
 	for target, want := range map[string]string{
-		"members of g":  " at 00:10: records arrive at 100/s but 2 consumers handle only 20/s",
+		"members of g":  " at 00:10. Records arrive at 100/s but 2 consumers handle only 20/s",
 		"member 1 of g": " at 00:10",
 	} {
 		spec, problems := scenarios.Parse("slow", []byte(`scenario: slow

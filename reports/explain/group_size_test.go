@@ -54,8 +54,8 @@ consumers: [{group: g, processing: {time: 1 ms}, %s}]
 func TestUnevenPartitionAssignmentExplanationIncludesRecordRates(t *testing.T) {
 	effort.SkipIfShort(t)
 	for members, want := range map[string]string{
-		"14": "the 36 partitions are also assigned unevenly, so a consumer with 3 of them receives 33.3/s but handles only 20/s",
-		"28": "a consumer with 2 of them receives 22.2/s but handles only 20/s, although the whole group receives 400/s and could handle 560/s",
+		"14": "14 consumers handle only 280/s. The busiest consumers get 3 of the 36 partitions",
+		"28": "2 partitions receive 22.2/s but a consumer handles only 20/s",
 	} {
 		for model, duration := range map[string]string{"batch": "2 min", "flow": "1 h"} {
 			t.Run(members+"/"+model, func(t *testing.T) {

@@ -170,7 +170,7 @@ func (ex *explainer) blameLag(w *recordWait, group int32) string {
 		ex.explanation.RootCause = fmt.Sprintf("an in-sync replica of %s did not respond for %s, which held back the high watermark", ex.Partitions[w.partitionIndex].Name, formatRoundedDuration(causes.timeFollowerStalled()))
 		return "silent replica"
 	case longest == ownerDowntime:
-		ex.explanation.RootCause = fmt.Sprintf("%s was down or paused for %s, and its partitions are reassigned only after session.timeout.ms (%s)",
+		ex.explanation.RootCause = fmt.Sprintf("%s was down or paused for %s. Its partitions are reassigned only after session.timeout.ms (%s)",
 			ex.MemberName(downOwner), formatRoundedDuration(ownerDowntime), formatDuration(g.Config.SessionTimeout))
 		return "silent member"
 	}
@@ -390,8 +390,8 @@ func (ex *explainer) blameConsumerCapacity(w *recordWait, group, owner int32) st
 		return failureModeHotPartition
 	case owned > least && owned > 1 && (g.Autoscaler == nil || failureMode == failureModeUnevenAssignment):
 		ex.explanation.RootCause = fmt.Sprintf("%s cannot keep up with %d of the %d partitions, while other consumers have %d", ex.MemberName(owner), owned, d.partitionCount, least)
-		if _, rates, _ := strings.Cut(why, "unevenly: "); failureMode == failureModeUnevenAssignment {
-			ex.explanation.RootCause = fmt.Sprintf("%s has %d of %d partitions, others have %d: %s", ex.MemberName(owner), owned, d.partitionCount, least, rates)
+		if _, rates, _ := strings.Cut(why, ". From "); failureMode == failureModeUnevenAssignment {
+			ex.explanation.RootCause = fmt.Sprintf("%s has %d of %d partitions, while others have %d. From %s", ex.MemberName(owner), owned, d.partitionCount, least, rates)
 		}
 		return failureModeUnevenAssignment
 	}
@@ -400,7 +400,7 @@ func (ex *explainer) blameConsumerCapacity(w *recordWait, group, owner int32) st
 		ex.explanation.RootCause = fmt.Sprintf("%s had %s, too few for the load, and its autoscaler scaled up too late", g.Name, g.FormatPodCount(g.PodCountForConsumers(before)))
 		return failureModeScaledLate
 	}
-	ex.explanation.RootCause = fmt.Sprintf("%s was busy with a backlog: a record takes %s, and %s %s", g.Name, formatDuration(g.Processing.TotalTimePerRecord()), formatConsumerCapacityPrefix(members), formatRate(float64(members)*consumerThroughput(g)))
+	ex.explanation.RootCause = fmt.Sprintf("%s was busy with a backlog. A record takes %s, and %s %s", g.Name, formatDuration(g.Processing.TotalTimePerRecord()), formatConsumerCapacityPrefix(members), formatRate(float64(members)*consumerThroughput(g)))
 	if members >= d.partitionCount {
 		return failureModeTooFewPartitions
 	}

@@ -17,12 +17,12 @@ import (
 func TestLagDiagnosisNamesRootCause(t *testing.T) {
 	effort.SkipIfShort(t)
 	for name, want := range map[string]string{
-		"uneven-partitions":      "has 2 of 6 partitions, others have 1",
+		"uneven-partitions":      "has 2 of 6 partitions, while others have 1",
 		"hot-partition-keyed":    "times the average traffic, which is too much for one consumer",
 		"consumer-stuck":         "readers took 20,000 times as long to process a record",
 		"follower-kill-acks-1":   "did not respond for 8",
 		"netflix-incident-cured": "the replication factor of playback (2) equals min.insync.replicas",
-		"never-woken":            "readers had no consumers for 300 s",
+		"never-woken":            "readers had no consumers for 5 min",
 		"poison-record":          "keeps failing",
 		// The scenarios from here on run in the flow model instead of the batch model.
 		"emptied-at-once":            "readers had 0 members when it fell behind at 30.",

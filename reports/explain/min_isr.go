@@ -87,7 +87,7 @@ func (rd *runDiagnoser) blameUnderMinISR(metric string, topic *scenario.Topic, e
 	if topic.NeedsAllReplicasForMinISR() {
 		ex.explanation.RootCause = describeNoSpareReplica(topic, effect)
 	} else {
-		ex.explanation.RootCause = fmt.Sprintf("several replicas of %s were %s at once, and %s with fewer than min.insync.replicas (%d) in sync", topic.Name, rd.describeMissingReplicas(topic), effect, topic.EffectiveMinISR())
+		ex.explanation.RootCause = fmt.Sprintf("several replicas of %s were %s at once. With fewer than min.insync.replicas (%d) in sync, %s", topic.Name, rd.describeMissingReplicas(topic), topic.EffectiveMinISR(), effect)
 	}
 	for _, f := range rd.brokerFaults() {
 		if f.Process == nil && f.Target.Cluster == topic.Cluster {

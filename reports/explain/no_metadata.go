@@ -26,5 +26,5 @@ func (ex *explainer) explainNoMetadata(drop *eventlog.DroppedRecord) {
 	// Suggest a max.block.ms of twice the observed wait, because other runs may wait longer.
 	wait := max(time.Second, 2*(lastDrop-ex.Records[drop.Record].At))
 	ex.addFix(fmt.Sprintf("raise max.block.ms from %s, so that send() waits for the first metadata", limit),
-		"the application blocks until a broker responds", producerConfigOverride(producer, "max.block.ms", wait))
+		"the application blocks until a broker responds", producerConfigOverride(producer, "max.block.ms", roundUpTimeout(wait)))
 }

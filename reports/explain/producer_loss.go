@@ -128,16 +128,16 @@ func (ex *explainer) suggestBufferFixes(drop *eventlog.DroppedRecord) {
 	oldest, found := ex.oldestPendingRecord(drop.Producer, at)
 	if n := int64(ex.countBufferDrops(drop.Producer)); drop.Reason == eventlog.BufferFull {
 		size := n * int64(producer.RecordSize.Mean)
-		name, override := "buffer.memory", producerConfigOverride(producer, "buffer.memory", producer.Config.BufferMemory+2*size)
+		name, override := "buffer.memory", producerConfigOverride(producer, "buffer.memory", roundUpSetting(int64(producer.Config.BufferMemory+2*size)))
 		if producer.Client == scenario.FranzGo {
-			name, override = "max_buffered_records", franzGoOptionOverride(producer, "max_buffered_records", producer.Config.BufferRecords+2*n)
+			name, override = "max_buffered_records", franzGoOptionOverride(producer, "max_buffered_records", roundUpSetting(int64(producer.Config.BufferRecords+2*n)))
 		}
 		ex.addFix(fmt.Sprintf("raise %s: this instance dropped %s, about %s", name, pluralize(n, "record"), result.FormatQuantity(float64(size), "bytes")),
 			"more memory per instance, and more records to lose if the producer crashes", override)
 	}
 	if found && producer.Config.MaxBlock != scenario.Forever {
 		ex.addFix(fmt.Sprintf("raise max.block.ms from %s: the oldest record had waited for %s", formatTimeout(producer.Config.MaxBlock), formatDuration(at-ex.Records[oldest].At)),
-			"the application blocks for longer", producerConfigOverride(producer, "max.block.ms", (at-ex.Records[oldest].At)*2))
+			"the application blocks for longer", producerConfigOverride(producer, "max.block.ms", roundUpTimeout((at-ex.Records[oldest].At)*2)))
 	}
 }
 
@@ -193,7 +193,7 @@ func (ex *explainer) explainExpiredRecord(id int32) {
 		if ex.explanation.FailureMode != failureModeOutOfOrder {
 			ex.addFix(fmt.Sprintf("raise %s from %s", setting, formatTimeout(c.DeliveryTimeout)),
 				"failures are reported later, and the producer's buffer can fill up in the meantime",
-				deliveryTimeoutOverride(producer, 2*max(c.DeliveryTimeout, ex.nextAckTime(p, end.At)-r.At)))
+				deliveryTimeoutOverride(producer, roundUpTimeout(2*max(c.DeliveryTimeout, ex.nextAckTime(p, end.At)-r.At))))
 		}
 	case eventlog.RetriesExhausted:
 		ex.addTimelineStep(end.At, "the send fails: retries (%s) are exhausted", formatLimit(c.Retries))

@@ -10,7 +10,7 @@ import (
 
 // cooperativeDuplicatesCause describes why a cooperative rebalance causes duplicates and an eager
 // one does not.
-const cooperativeDuplicatesCause = "cooperative consumers keep processing during a rebalance, after their last commit"
+const cooperativeDuplicatesCause = "Cooperative consumers keep processing during a rebalance, after their last commit"
 
 func cooperativeRebalanceRule() KafkaRule {
 	return KafkaRule{
@@ -40,14 +40,14 @@ func (ex *explainer) blameRedelivery(firstRead, reread *eventlog.ProcessedRecord
 	moved := slices.ContainsFunc(ex.AssignmentChanges, func(o eventlog.AssignmentChange) bool {
 		return o.IsAssigned && o.Member == reread.Member && o.Partition == reread.Partition && o.At > firstRead.At && o.At <= reread.At
 	})
-	const resumedClause = "which resumed at the last committed offset"
+	const resumedClause = "resumed at the last committed offset"
 	switch {
 	case ex.memberDowntime(firstRead.Member, firstRead.At, reread.At) > 0:
-		ex.explanation.RootCause = fmt.Sprintf("%s died or was paused before it had committed, and a rebalance gave %s to a consumer %s", ex.MemberName(firstRead.Member), name, resumedClause)
+		ex.explanation.RootCause = fmt.Sprintf("%s died or was paused before it had committed. The next consumer of %s %s", ex.MemberName(firstRead.Member), name, resumedClause)
 	case moved || firstRead.Member != reread.Member:
-		ex.explanation.RootCause = fmt.Sprintf("a rebalance of %s reassigned %s to a consumer %s", g.Name, name, resumedClause)
+		ex.explanation.RootCause = fmt.Sprintf("a rebalance of %s reassigned %s, and its new consumer %s", g.Name, name, resumedClause)
 		if g.Protocol == scenario.Cooperative && g.Client == scenario.Java && firstRead.Member != reread.Member && ex.isRebalancing(group, firstRead) {
-			ex.explanation.RootCause += "; " + cooperativeDuplicatesCause
+			ex.explanation.RootCause += ". " + cooperativeDuplicatesCause
 			ex.explanation.Rules = append(ex.explanation.Rules, cooperativeRebalanceRule())
 			ex.addCommonFixes(g, suggestEagerRebalancing)
 		}

@@ -33,7 +33,7 @@ func TestSampledIncidentIsNotPresentedAsTheRun(t *testing.T) {
 		{
 			"permanent stall", explain.MetricStall,
 			withFaults("{at: 1 min, kind: broker_crash, target: leader of bench-0}", "topics.bench.replication_factor=1", "producers.load.keys={count: 100}"),
-			[]string{"stalled for up to 9.08 min. Root cause", "the sample ends", "is killed (a stand-in fault)"},
+			[]string{"stalled for up to 9.1 min. Root cause", "the sample ends", "is killed (a stand-in fault)"},
 		},
 		{
 			"zone loss", explain.MetricStall, withFaults("{at: 1 min, kind: zone_loss, target: zone b}"),

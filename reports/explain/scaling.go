@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
@@ -37,13 +38,17 @@ func AutoscalerDecisions(set *result.Set, lag *Explanation) (Explanation, bool) 
 	if m, found := set.Metric("lag.time{group=" + group + "}"); found { // Also use the metric's maximum, because the time series misses peaks between its sampling points.
 		lagSeconds = max(lagSeconds, set.EstimateMax(m).Value)
 	}
-	ex.explanation.Title = fmt.Sprintf("The lag of group %s peaked at %s at %s. Its autoscaler made these decisions around that time:", group, result.FormatQuantity(lagSeconds, "s"), when)
+	ex.explanation.Title = fmt.Sprintf("The lag of group %s peaked at %s at %s. Its autoscaler made these decisions around that time:", group, result.FormatQuantity(result.RoundSeconds(lagSeconds), "s"), when)
 	if lagSeconds < MinReportedDelay.Seconds() {
 		ex.explanation.Title = fmt.Sprintf("The lag of group %s stayed below 1 s. These are its autoscaler's last decisions:", group)
 	}
 	before, after := ex.autoscalerDecisionsAround(set, group, at)
 	for _, d := range slices.Concat(before, after) {
 		ex.addTimelineStep(d.At, "%s", describeAutoscalerDecision(&d))
+	}
+	if slices.ContainsFunc(slices.Concat(before, after), func(d result.Decision) bool { return d.IsCapped }) {
+		ex.addKafkaRule("KEDA caps the lag that it reports at partitions × lagThreshold. Above this cap, the timeline shows \"more than\" and the size that the full lag calls for.",
+			"pkg/scalers/kafka_scaler.go, getTotalLag")
 	}
 	from, to := at, at
 	if n := len(ex.explanation.Steps); n > 0 {
@@ -95,25 +100,49 @@ func (ex *explainer) autoscalerDecisionsAround(set *result.Set, group string, at
 	return before[max(0, len(before)-maxDecisionsBeforePeak):], after[:min(len(after), maxDecisionsAfterPeak)]
 }
 
-// describeAutoscalerDecision describes what an autoscaler observed and decided.
+// describeAutoscalerDecision describes what an autoscaler did, and then why.
 func describeAutoscalerDecision(d *result.Decision) string {
-	text := "it "
-	if saw := d.DescribeMetric(); saw != "" {
-		text += "measured " + saw + ", "
+	size := func(n int) string { return pluralize(n, d.ScalingUnit()) }
+	action := "stayed at " + size(d.To)
+	if d.From != d.To {
+		action = fmt.Sprintf("scaled from %s to %s", formatCount(d.From), size(d.To))
 	}
-	text += "recommended " + d.DescribeGroupSize(d.Wanted, d.Wanted)
+	metric := d.DescribeMetric()
 	switch {
-	case d.From != d.To:
-		text += fmt.Sprintf(" and scaled from %s to %s", formatCount(d.From), formatCount(d.To))
-	case d.Wanted != d.To:
-		text += " but stayed at " + formatCount(d.To)
-	default:
-		text += " and kept that size"
+	case d.Wanted == d.To && metric == "":
+		return action
+	case d.Wanted == d.To:
+		return action + " for " + metric
 	}
-	if limitReason := d.DescribeScalingLimit(); limitReason != "" && d.Wanted != d.To {
-		text += ": " + limitReason
+	reason := "The desired size is " + size(d.Wanted)
+	if metric != "" {
+		reason = strings.ToUpper(metric[:1]) + metric[1:] + " calls for " + size(d.Wanted)
 	}
-	return text
+	if limit := describeScalingLimit(d); limit != "" {
+		reason += ", but " + limit
+	}
+	return action + ". " + reason
+}
+
+// describeScalingLimit returns a clause that explains why an autoscaler did not scale to the desired
+// size, or "" if nothing limited it.
+func describeScalingLimit(d *result.Decision) string {
+	direction := "scale-up"
+	if d.Wanted < d.To {
+		direction = "scale-down"
+	}
+	return map[string]string{
+		"tolerance":               "the metric is within the tolerance of its target",
+		"cool-down":               "the cooldown has not expired",
+		"stabilization":           "the " + direction + " stabilization window delays the change",
+		"policy":                  "the " + direction + " policy limits each step",
+		"minimum":                 formatCount(d.To) + " is the minimum",
+		"maximum":                 formatCount(d.To) + " is the maximum",
+		"partitions":              "KEDA stops at the partition count",
+		"tolerance of KEDA's HPA": "KEDA stops at the partition count, and the HPA ignores a change this small",
+		"waiting":                 "the autoscaler waits for more data points or for consumers to start",
+		"no metric":               "the metric is unavailable",
+	}[d.Held]
 }
 
 // blameAutoscaler adds the autoscaler rule and advice that match the diagnosed cause of the lag. It
@@ -178,7 +207,7 @@ func (ex *explainer) addAutoscalerAdvice(group, limitReason string, before []res
 		ex.addKafkaRule("An alarm needs several consecutive data points above the target, and consumers that are still starting count as running.", key)
 		ex.addManualFix("require fewer data points, shorten the interval, or speed up startup", "short peaks start consumers that are not needed")
 	case "policy":
-		ex.addKafkaRule("A HorizontalPodAutoscaler limits each scale-up step. Without a behavior block, it scales to at most twice the current size, or to 4.", "pkg/controller/podautoscaler/horizontal.go, calculateScaleUpLimit")
+		ex.addKafkaRule("The HPA's scaleUp policy limits each step. Without a behavior block, a step at most doubles the group or grows it to 4.", "pkg/controller/podautoscaler/horizontal.go, calculateScaleUpLimit")
 		ex.addManualFix("raise the autoscaler's min, or allow larger steps in the scaleUp policy", "short peaks start consumers that are not needed")
 	case "tolerance":
 		ex.addKafkaRule("An autoscaler does nothing while its metric is close to the target. For a HorizontalPodAutoscaler and KEDA, the default tolerance is 10 %.", key)

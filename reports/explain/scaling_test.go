@@ -54,7 +54,7 @@ func TestExplainScalingListsDecisionsAroundPeakLag(t *testing.T) {
 		}
 		for _, want := range []string{
 			"The lag of group h peaked at 90 s at 00:30:00.", "  00:28:00  broker crash: broker 1 (fault 1)\n",
-			"  00:40:00  it measured a lag of 5,000 records, recommended 6 members and scaled from 8 to 6\n", c.wantText, "What may help\n",
+			"  00:40:00  scaled from 8 to 6 members for a lag of 5,000 records\n", c.wantText, "What may help\n",
 		} {
 			if !strings.Contains(text.String(), want) {
 				t.Errorf("no %q in\n%s", want, text.String())
@@ -77,11 +77,32 @@ func TestFlowLagIsBlamedOnHPATolerance(t *testing.T) {
 	longest := []result.PerRunValues{{Name: "max", Values: []float64{90}}}
 	set.Metrics = []result.Metric{{Name: "lag.time", Samples: longest}, {Name: "lag.time{group=h}", Samples: longest}}
 	spec := &scenario.Spec{
-		Topics: []scenario.Topic{{Name: "events", Partitions: 24}},
-		Groups: []scenario.Group{{Name: "h", Topics: []int{0}, Members: 23, Autoscaler: &autoscale.Config{Kind: "keda", Max: 24, Parameters: map[string]float64{"tolerance": 0.1}}}},
+		Clusters: make([]scenario.Cluster, 1),
+		Topics:   []scenario.Topic{{Name: "events", Partitions: 24}},
+		Groups:   []scenario.Group{{Name: "h", Topics: []int{0}, Members: 23, Autoscaler: &autoscale.Config{Kind: "keda", Max: 24, Parameters: map[string]float64{"tolerance": 0.1}}}},
 	}
 	const want = "KEDA kept h at 23 members for 24 partitions, because the HPA ignores changes within its tolerance of 10 %"
 	if cause := diagnoseWithoutReplay(t, set, spec, explain.MetricLag); cause.RootCause != want {
 		t.Errorf("%q, want %q", cause.RootCause, want)
+	}
+}
+
+func TestExplainScalingStatesKEDAsCapAndTheLimit(t *testing.T) {
+	t.Parallel()
+	capped := newScalingDecision(29, 8, 8, 52, "maximum")
+	capped.IsCapped = true
+	explanation, _ := explain.AutoscalerDecisions(newLaggingResult(capped, newScalingDecision(40, 8, 6, 1, "stabilization")), nil)
+	var text strings.Builder
+	if err := explain.Write(&text, &explanation, 200); err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{
+		"stayed at 8 members. A lag of more than 5,000 records calls for 52 members, but 8 is the maximum\n",
+		"scaled from 8 to 6 members. A lag of 5,000 records calls for 1 member, but the scale-down stabilization window delays the change\n",
+		"KEDA caps the lag that it reports at partitions × lagThreshold",
+	} {
+		if !strings.Contains(text.String(), want) {
+			t.Errorf("no %q in\n%s", want, text.String())
+		}
 	}
 }

@@ -35,7 +35,7 @@ func (ex *explainer) explainUnansweredRequests() {
 	ex.explanation.FailureMode = "blocked service"
 	ex.explanation.Title = fmt.Sprintf("%s had no free thread from %s to %s.", ex.serviceName(saturation.Service), formatSeconds(saturation.From), formatSeconds(saturation.To))
 	ex.explanation.RootCause = fmt.Sprintf("%s ran out of threads at %s", ex.serviceName(saturation.Service), formatDuration(saturation.From.Round(time.Second/10)))
-	link := ": its threads waited for "
+	link := ". Its threads waited for "
 	seen, last := map[int32]bool{}, saturation.Service
 	for current := saturation; current != nil && !seen[current.Service]; link = ", whose threads waited for " {
 		seen[current.Service], last = true, current.Service
@@ -61,7 +61,7 @@ func (ex *explainer) explainUnansweredRequests() {
 		current = ex.firstSaturationOfService(current.BlockedOnService, current.To)
 	}
 	if faults := ex.addServiceFaultSteps(saturation.From, saturation.To); faults != "" {
-		ex.explanation.RootCause += "; " + faults
+		ex.explanation.RootCause += ". Fault: " + faults
 	}
 	fc := newFixContext(ex.Spec, nil)
 	for _, c := range slices.Concat(suggestShorterCallTimeout(fc), suggestMoreServiceThreads(fc), suggestMoreLeafServiceInstances(fc)) {

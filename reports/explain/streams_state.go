@@ -49,7 +49,7 @@ func describeWarmupLag(set *result.Set, spec *scenario.Spec, g *scenario.Group, 
 		if d.To == g.Autoscaler.Max && float64(min(g.MaxMembers(), partitions))*consumerThroughput(g) < produceRateAt(set, at) {
 			break // Do not blame the warm-up, because the group would be too small even after all tasks have moved.
 		}
-		return fmt.Sprintf("%s was scaled to %s at %s, but Kafka Streams moves a task only after it has warmed up: %d at a time (max.warmup.replicas), checked every %s (probing.rebalance.interval.ms)",
+		return fmt.Sprintf("%s was scaled to %s at %s, but Kafka Streams moves a task only after it has warmed up. It warms up %d at a time (max.warmup.replicas) and checks them every %s (probing.rebalance.interval.ms)",
 			g.Name, g.FormatPodCount(d.To), formatTimeInRun(spec, d.At), c.MaxWarmups, formatDuration(c.ProbingInterval))
 	}
 	return ""

@@ -16,7 +16,7 @@ func Write(to io.Writer, e *Explanation, width int) error {
 	w := &wrappingWriter{bufio.NewWriter(to), max(width, 60)}
 	w.writeParagraph("", "", e.Title)
 	if e.RootCause != "" {
-		w.writeParagraph("Root cause: ", "  ", e.RootCause)
+		w.writeParagraph("Root cause: ", "  ", e.DescribeRootCause())
 	}
 	if e.timelineIntro != "" {
 		w.writeLine("")

@@ -103,7 +103,11 @@ func scalingDecisionBlocks(set *result.Set, group string) []block {
 		}
 		t.rows = append(t.rows, r)
 	}
-	return []block{plainParagraph(describeListedDecisions(set, all, shown, changes)), t, plainParagraph(describeBlockedScalingReasons(all))}
+	caption := describeListedDecisions(set, all, shown, changes)
+	if slices.ContainsFunc(shown, func(d result.Decision) bool { return d.IsCapped }) {
+		caption += " KEDA caps the lag that it reports at partitions × lagThreshold. The desired size follows from the full lag."
+	}
+	return []block{plainParagraph(caption), t, plainParagraph(describeBlockedScalingReasons(all))}
 }
 
 // describeListedDecisions returns a caption that states which autoscaler decisions the table shows

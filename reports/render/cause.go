@@ -40,7 +40,7 @@ func rootCauseBlocks(set *result.Set) []block {
 	for _, fix := range reportableFixes(set) {
 		text := fix.Setting
 		if fix.Improvement != "" {
-			text += " (" + fix.Improvement + ")"
+			text += ". Effect: " + fix.Improvement + describePredictionInterval(fix.Effect)
 		}
 		if remaining := describeRemainingLoss(set, &fix); remaining != "" {
 			text += ". Still lost: " + remaining
@@ -56,6 +56,20 @@ func rootCauseBlocks(set *result.Set) []block {
 		section{title: "Kafka behaviour behind it", isCollapsed: true, blocks: rules},
 		section{title: "Fixes and their trade-offs", isCollapsed: true, blocks: fixes},
 	}
+}
+
+// describePredictionInterval returns a sentence with the range in which a fix's figure falls with
+// another seed, or "" if the range is unknown.
+func describePredictionInterval(e *result.FixEffect) string {
+	if e == nil || e.IsProvenLossless || !e.PredictionInterval[1].Known() {
+		return ""
+	}
+	unit := "records"
+	if e.Statistic == "max" {
+		unit = "s"
+	}
+	return fmt.Sprintf(". With another seed, expect %s to %s (95 %% interval)",
+		formatApproximate(float64(e.PredictionInterval[0]), unit), formatApproximate(float64(e.PredictionInterval[1]), unit))
 }
 
 // formatElapsedSeconds formats a time since the start of a run, to the millisecond.

@@ -1,6 +1,7 @@
 package render
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -23,21 +24,36 @@ func summarizeFixes(set *result.Set) []summaryLine {
 		if i > 0 && fix.StepNumber == 1 {
 			line.text = "alternatively, " + line.text
 		}
-		if fix.Improvement != "" {
-			line.text += ": " + fix.Improvement
-		}
 		remaining := describeRemainingLoss(set, fix)
 		if remaining != "" || fix.Effect != nil && fix.Effect.FailsObjective {
 			line = summaryLine{label: line.label, text: line.text} // Drop the success colour, because the fix still loses records or fails an objective.
 		}
 		lines = append(lines, line)
+		if fix.Improvement != "" {
+			lines = append(lines, summaryLine{"Effect", fix.Improvement, line.style})
+		}
 		if isLast := i == len(fixes)-1 || fixes[i+1].StepNumber <= fix.StepNumber; isLast && remaining != "" {
 			lines = append(lines, summaryLine{"Still lost", remaining, styleError})
 		}
 		lines = append(lines, summaryLine{label: "Trade-off", text: fix.TradeOff})
-		for _, flag := range fix.OverrideFlags() {
-			lines = append(lines, summaryLine{label: suggestedFlagLabel, text: flag})
+		flags := fix.OverrideFlags()
+		if i > 0 && fix.StepNumber > 1 { // The flags of the earlier steps are shown above.
+			earlier := fixes[i-1].OverrideFlags()
+			flags = slices.DeleteFunc(flags, func(flag string) bool { return slices.Contains(earlier, flag) })
 		}
+		lines = append(lines, summarizeFlags(flags)...)
+	}
+	return lines
+}
+
+// summarizeFlags returns a summary line for each --set flag. It shortens a long list.
+func summarizeFlags(flags []string) (lines []summaryLine) {
+	const maxListed, listedIfShortened = 8, 4
+	for i, flag := range flags {
+		if i == listedIfShortened && len(flags) > maxListed {
+			return append(lines, summaryLine{text: fmt.Sprintf("and %d more flags, which the HTML, Markdown and JSON reports list", len(flags)-i)})
+		}
+		lines = append(lines, summaryLine{label: suggestedFlagLabel, text: flag})
 	}
 	return lines
 }

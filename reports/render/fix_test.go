@@ -50,3 +50,21 @@ func TestFixThatFailsAnObjectiveIsNotHighlighted(t *testing.T) {
 		}
 	}
 }
+
+func TestFixListsOnlyItsOwnFlagsAndShortensLongLists(t *testing.T) {
+	t.Parallel()
+	set := &result.Set{Cause: &result.Cause{Cures: []result.Fix{
+		{StepNumber: 1, Overrides: []string{"a=1"}},
+		{StepNumber: 2, Overrides: strings.Fields("a=1 b=1 c=1 d=1 e=1 f=1 g=1 h=1 i=1 j=1")},
+	}}}
+	var lines []string
+	for _, s := range summarizeFixes(set) {
+		if s.text != "" {
+			lines = append(lines, s.text)
+		}
+	}
+	const want = "--set a=1 --set b=1 --set c=1 --set d=1 --set e=1 and 5 more flags, which the HTML, Markdown and JSON reports list"
+	if got := strings.Join(lines, " "); got != want {
+		t.Errorf("%q, want %q", got, want)
+	}
+}
