@@ -61,6 +61,7 @@ type Member struct {
 	inFlightJoinSeq      uint32           // sequence number of the JoinGroup in flight, or 0
 	inFlightSyncSeq      uint32           // sequence number of the SyncGroup in flight, or 0
 	inFlightHeartbeatSeq uint32           // sequence number of the last heartbeat in flight, or 0
+	unansweredHeartbeats int              // number of classic heartbeats in flight
 	needsResend          bool             // true if a franz-go client must send its in-flight JoinGroup or SyncGroup again
 	syncGroupAssignment  *GroupAssignment // assignment carried by the SyncGroup in flight
 

@@ -12,6 +12,11 @@ import (
 // (consumer_group.go heartbeat).
 const cooperativeEarlyHeartbeatDelay = 500 * time.Millisecond
 
+// maxUnansweredHeartbeats is the number of requests that a Java consumer can have in flight on one
+// connection (ConsumerUtils.CONSUMER_MAX_INFLIGHT_REQUESTS_PER_CONNECTION). Java queues further
+// heartbeats, and the model skips them.
+const maxUnansweredHeartbeats = 100
+
 // isHeartbeating reports whether the member sends heartbeats in its current state. Java's heartbeat
 // thread starts with the JoinGroup response, kgo's loop with the SyncGroup response.
 func (m *Member) isHeartbeating() bool {
@@ -29,7 +34,7 @@ func (m *Member) isHeartbeating() bool {
 // the same time, so their heartbeats stay in phase (kafka.md J.8).
 func (m *Member) startHeartbeats(now sim.Time) {
 	m.nextHeartbeatAt = now.Add(m.cfg.HeartbeatInterval)
-	m.inFlightHeartbeatSeq = 0
+	m.inFlightHeartbeatSeq, m.unansweredHeartbeats = 0, 0
 	if m.cfg.isFranzGo() {
 		m.earlyHeartbeatAt = sim.Never
 		if m.cfg.isCooperative() {
@@ -54,6 +59,10 @@ func (m *Member) maybeSendHeartbeat(now sim.Time, out []MemberEffect) []MemberEf
 	}
 	m.earlyHeartbeatAt = sim.Never
 	m.nextHeartbeatAt = now.Add(m.cfg.HeartbeatInterval)
+	if m.unansweredHeartbeats == maxUnansweredHeartbeats {
+		return out
+	}
+	m.unansweredHeartbeats++
 	if m.cfg.isFranzGo() {
 		m.nextHeartbeatAt = sim.Never
 		m.recordFirstSendTime(now)
@@ -86,6 +95,7 @@ func (m *Member) checkHeartbeatTimeouts(now sim.Time, out []MemberEffect) []Memb
 // onHeartbeatResponse handles a classic heartbeat response (Java's HeartbeatResponseHandler, kgo's
 // heartbeat loop).
 func (m *Member) onHeartbeatResponse(now sim.Time, r GroupResponse, out []MemberEffect) []MemberEffect {
+	m.unansweredHeartbeats = max(0, m.unansweredHeartbeats-1)
 	if r.Sequence == m.inFlightHeartbeatSeq {
 		m.inFlightHeartbeatSeq = 0
 		if m.cfg.isFranzGo() {
@@ -133,7 +143,7 @@ func (m *Member) resetRetriesAndSessionDeadline(now sim.Time) {
 // retryTimeout).
 func (m *Member) markCoordinatorUnknown(now sim.Time, out []MemberEffect) []MemberEffect {
 	m.hasCoordinator = false
-	m.lastAbandonedSeq = m.lastRequestSeq
+	m.lastAbandonedSeq, m.unansweredHeartbeats = m.lastRequestSeq, 0
 	if m.cfg.usesConsumerProtocol() {
 		if m.inFlightHeartbeatSeq != 0 {
 			m.inFlightHeartbeatSeq = 0
