@@ -1,5 +1,7 @@
 # Writes stall for about 160 s. The transactional producer holds new records back while its commit
-# is blocked, so their delivery.timeout.ms (120 s) does not expire.
+# is blocked, so their delivery.timeout.ms (120 s) does not expire. Only the few records of the
+# blocked transaction do. If held records expired too, 40 s of records for at least one of the six
+# partitions would be lost, which is 133 records.
 # model: flow
 scenario: held-records-expire-late
 duration: 5 min
@@ -14,4 +16,4 @@ faults:
   - {at: 120 s, kind: broker_crash, target: broker 2, duration: 150 s}
 expect:
   - max(produce.stall) > 120 s
-  - records.lost.expired < 10
+  - records.lost.expired < 60
