@@ -163,7 +163,8 @@ func voterFaultKind(kind scenario.FaultKind) scenario.FaultKind {
 func (sm *simulation) voterOutages(clusterIndex int, all []brokerFault) []voterOutage {
 	outages := slices.DeleteFunc(slices.Clone(sm.controllerOutages), func(x voterOutage) bool { return x.clusterIndex != clusterIndex })
 	for i := range all {
-		if b := &all[i]; b.partition == nil && sm.cluster.clusterOf(b.brokers[0]) == clusterIndex {
+		// A fault has no brokers left once an operator has replaced them.
+		if b := &all[i]; b.partition == nil && len(b.brokers) > 0 && sm.cluster.clusterOf(b.brokers[0]) == clusterIndex {
 			for _, id := range sm.cluster.colocatedControllers(sm.spec, b) {
 				outages = append(outages, voterOutage{timeSpan{b.at, b.restartAt()}, clusterIndex, id - firstControllerID, voterFaultKind(b.kind)})
 			}
