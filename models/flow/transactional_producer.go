@@ -106,9 +106,10 @@ func (sm *simulation) recordTransactionStalls(stream int, h instanceHistory, sha
 func (sm *simulation) holdBackReadsOfOpenTransactions(s *recordStream, instances []instanceHistory) {
 	spec := &sm.spec.Producers[s.producerIndex]
 	random := rng.New(sm.seed, "producer/"+spec.Name, "open transactions")
+	delayed := slices.Concat(instances...)
 	for partition := range s.partitionCount {
 		var open []timeSpan
-		for _, x := range slices.Concat(instances...) {
+		for _, x := range delayed {
 			appended := x.records
 			if x.stalledFraction >= allRecordsFractionThreshold { // Nothing is appended once the coordinator is down.
 				appended.to = x.stalledRecordsFrom
