@@ -93,7 +93,11 @@ func lossSection(set *result.Set) section {
 // that result is. Some may be empty.
 func describeLossCertainty(set *result.Set) (sentences []string) {
 	if set.Replications > 0 && metricMean(set, "records.lost.acked") == 0 {
-		sentences = append(sentences, "No acknowledged records were lost"+runCountSuffix(set)+set.DescribeTruncatedRecords()+".")
+		truncated := set.DescribeTruncatedRecords()
+		if set.Years != nil { // The summary explains them, because their mean may come from rare incidents.
+			truncated = ""
+		}
+		sentences = append(sentences, "No acknowledged records were lost"+runCountSuffix(set)+truncated+".")
 	}
 	bound, found := set.Metric("loss.bound.acked")
 	switch {

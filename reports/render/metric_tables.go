@@ -174,6 +174,9 @@ func durabilityCells(m *result.Metric) []string {
 	if m.Bound {
 		return []string{"≥ " + result.FormatQuantity(m.Mean, m.Unit) + " (bound)", ""}
 	}
+	if m.Unit == "ratio" && m.Mean == 1 && m.CI95.Low < 0.9 { // Without a loss, the interval reflects only the number of runs.
+		return []string{result.FormatQuantity(m.Mean, m.Unit), "too few runs"}
+	}
 	return []string{result.FormatQuantity(m.Mean, m.Unit), result.FormatInterval(m.CI95, m.Unit)}
 }
 

@@ -1,6 +1,7 @@
 package render
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -42,7 +43,7 @@ func yearlyFindings(set *result.Set) []finding {
 		value := formatApproximate(failed, "records")
 		all = append(all, finding{
 			clause: "producers fail to send about " + value + " records " + period, metrics: []string{"records.lost.buffer", "records.lost.expired"},
-			figures: []keyFigure{{label: "Failed sends", value: value, note: "records " + period}},
+			figures: []keyFigure{{label: "Rejected records", value: value, note: period}},
 		})
 	}
 	if m, found := set.Metric("produce.availability"); found && m.Mean < 1 {
@@ -98,15 +99,18 @@ func lossByCauseChart(set *result.Set) *plot.Figure {
 		if p.Records <= 0 || len(chart.Rows) == maxRows {
 			continue
 		}
-		name := p.Cause
-		if p.Lost != "lost.acked" {
-			name += " (" + strings.TrimPrefix(p.Lost, "lost.") + ")"
-		}
-		chart.Rows = append(chart.Rows, plot.BarRow{Name: name})
+		chart.Rows = append(chart.Rows, plot.BarRow{Name: describeLossCause(&p)})
 		chart.Columns[0].Bars = append(chart.Columns[0].Bars, plot.Bar{Value: p.Records, Label: formatApproximate(p.Records, "records")})
 		chart.Columns[1].Bars = append(chart.Columns[1].Bars, plot.Bar{Value: p.Often, Label: formatApproximate(p.Often, "")})
 	}
 	return chart.Figure()
+}
+
+// describeLossCause returns the cause of a loss and how the records are lost, as in "a bad roll-out
+// (buffer full)".
+func describeLossCause(p *result.LossByCause) string {
+	kinds := map[string]string{"lost.acked": "acknowledged", "lost.buffer": "buffer full", "lost.expired": "timed out"}
+	return p.Cause + " (" + cmp.Or(kinds[p.Lost], strings.TrimPrefix(p.Lost, "lost.")) + ")"
 }
 
 // summarizeYearlyModelResult returns the summary lines for a result of the yearly model. They give the
@@ -119,6 +123,9 @@ func summarizeYearlyModelResult(set *result.Set) []summaryLine {
 		{label: "Lost", text: describeTypicalYearlyLoss(set)},
 		{label: "Monitoring", text: describeDurabilitySeenByProducers(set)},
 	}
+	if text := describeYearlyTruncation(set); text != "" {
+		lines = slices.Insert(lines, 2, summaryLine{label: "Deleted", text: text})
+	}
 	switch {
 	case hasAcksZeroProducers && !hasAckedProducers:
 		lines = []summaryLine{{"Durability", "unknown: " + acksZeroNote, styleWarning}}
@@ -127,8 +134,11 @@ func summarizeYearlyModelResult(set *result.Set) []summaryLine {
 	}
 	if m, found := set.Metric("produce.availability"); found && m.Mean < 1 {
 		interval := result.Interval{Low: unavailableSeconds(set, m.CI95.High), High: unavailableSeconds(set, m.CI95.Low)}
-		lines = append(lines, summaryLine{label: "Writes", text: fmt.Sprintf("an average partition is unavailable for %s %s (%s)",
-			formatRounded(unavailableSeconds(set, m.Mean), "s"), describeYearlyPeriod(set), formatRoundedInterval(interval, "s"))})
+		text := "an average partition is unavailable for " + formatRounded(unavailableSeconds(set, m.Mean), "s") + " " + describeYearlyPeriod(set)
+		if formatRounded(interval.Low, "s") != formatRounded(interval.High, "s") {
+			text += " (" + formatRoundedInterval(interval, "s") + ")"
+		}
+		lines = append(lines, summaryLine{label: "Writes", text: text})
 	}
 	return lines
 }
@@ -154,18 +164,34 @@ func describeTypicalYearlyLoss(set *result.Set) string {
 		return ""
 	}
 	if p.Mean == 0 {
-		text := "no acknowledged records in any simulated incident" + set.DescribeTruncatedRecords()
+		text := "no acknowledged records in any simulated incident"
 		if p.CI95.High > 0 {
-			text += "; the probability of any loss is below " + formatProbability(p.CI95.High) + " " + describeYearlyPeriod(set)
+			text += "; the chance of any loss is below " + formatProbability(p.CI95.High) + " " + describeYearlyPeriod(set)
 		}
 		return text
 	}
 	if p.Mean < 0.5 {
-		return fmt.Sprintf("%s %s on average; the probability of any loss is %s", formatAckedRecords(m.Mean), describeYearlyPeriod(set), formatProbability(p.Mean))
+		return fmt.Sprintf("%s %s on average; the chance of any loss is %s", formatAckedRecords(m.Mean), describeYearlyPeriod(set), formatProbability(p.Mean))
 	}
 	values := result.DropNaN(m.PerRunValues("value"))
 	return fmt.Sprintf("typically %s %s, with a 5 %% chance of more than %s",
 		formatAckedRecords(stats.Median(values)), describeYearlyPeriod(set), formatApproximate(stats.Quantile(values, 0.95), "records"))
+}
+
+// describeYearlyTruncation describes the acknowledged records that are removed from the log after all
+// groups have read them. It states if their mean comes from rare incidents. It returns "" if there
+// are none.
+func describeYearlyTruncation(set *result.Set) string {
+	if set.DescribeTruncatedRecords() == "" {
+		return ""
+	}
+	truncated, _ := set.Metric("records.truncated")
+	mean := formatApproximate(truncated.Mean-metricMean(set, "records.lost.acked"), "records") + " records " + describeYearlyPeriod(set)
+	if stats.Median(result.DropNaN(truncated.PerRunValues("value"))) > 0 {
+		return "Incidents delete an average of " + mean + " that consumers have already read. These records do not count as lost."
+	}
+	return "Rare incidents delete records that consumers have already read. These records do not count as lost. " +
+		"A typical year has none, but the long-term average is " + mean + "."
 }
 
 func formatProbability(p float64) string {
@@ -216,7 +242,7 @@ func yearlyModelTables(set *result.Set) []*table {
 		if p.Records == 0 {
 			lost = "< " + result.FormatNumber(p.CI95.High)
 		}
-		byCause.rows = append(byCause.rows, tableRow{name: p.Cause + " · " + p.Lost, cells: []string{formatRounded(p.Often, ""), lost, formatRoundedInterval(p.CI95, "records"), formatShareOfLoss(p.Records, total)}})
+		byCause.rows = append(byCause.rows, tableRow{name: describeLossCause(p), cells: []string{formatRounded(p.Often, ""), lost, formatRoundedInterval(p.CI95, "records"), formatShareOfLoss(p.Records, total)}})
 	}
 	sensitivity := &table{title: "sensitivity", headers: []columnHeader{{"acked nines", 0}, {"95 % interval", 1}, {"end-to-end nines", 0}, {"any loss", 2}}, hasTwoLineHeaders: true}
 	for i := range y.Cases {

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/resulttest"
 )
 
 // TestYearlySummaryReportsPartitionDowntime checks that downtime is attributed to partitions and
@@ -13,10 +14,10 @@ import (
 // outage.
 func TestYearlySummaryReportsPartitionDowntime(t *testing.T) {
 	t.Parallel()
-	available := result.Metric{Name: "produce.availability", Mean: 0.5, CI95: result.Interval{Low: 0.5, High: 0.5}}
+	available := result.Metric{Name: "produce.availability", Mean: 0.5, CI95: result.Interval{Low: 0.4, High: 0.6}}
 	lines := summarizeYearlyModelResult(&result.Set{Years: &result.YearlyResult{Span: 1}, Metrics: []result.Metric{available}})
 	i := slices.IndexFunc(lines, func(s summaryLine) bool { return s.label == "Writes" })
-	if want := "an average partition is unavailable for 183 days per year (183 … 183 days)"; i < 0 || lines[i].text != want {
+	if want := "an average partition is unavailable for 183 days per year (146 … 219 days)"; i < 0 || lines[i].text != want {
 		t.Errorf("%+v, want %q", lines, want)
 	}
 }
@@ -77,5 +78,31 @@ func TestLeaderlessPartitionCountNeverExceedsElections(t *testing.T) {
 	set.About.Faults = make([]result.Fault, 2) // The same partitions may fail over twice.
 	if got, want := describeLeaderlessTime(set, 32), "4 failovers of 8 s each"; got != want {
 		t.Errorf("%q, want %q", got, want)
+	}
+}
+
+// The mean of an event that happens once in centuries must not read like a loss in every year.
+func TestYearlyTruncationIsCalledRareIfTypicalYearHasNone(t *testing.T) {
+	t.Parallel()
+	for want, counts := range map[string][]float64{
+		"A typical year has none, but the long-term average is 19 million records per year.": {0, 0, 57e6},
+		"Incidents delete an average of 200 records per year that":                           {100, 200, 300},
+	} {
+		var runs []*resulttest.RunBuilder
+		for _, n := range counts {
+			runs = append(runs, resulttest.NewRunBuilder().WithRecordCount("acked", 1e9).WithRecordCount("truncated", n))
+		}
+		set := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), runs...)
+		set.Years = &result.YearlyResult{Span: 1}
+		if got := describeYearlyTruncation(set); !strings.Contains(got, want) {
+			t.Errorf("%q lacks %q", got, want)
+		}
+	}
+}
+
+func TestDurabilityOfFewLosslessRunsHasNoInterval(t *testing.T) {
+	t.Parallel()
+	if got := durabilityCells(&result.Metric{Unit: "ratio", Mean: 1, CI95: result.Interval{Low: 0.05, High: 1}}); got[1] != "too few runs" {
+		t.Errorf("%q", got)
 	}
 }

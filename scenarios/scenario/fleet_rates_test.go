@@ -76,7 +76,7 @@ func (m *failureMode) describeEffect() string {
 		effect += fmt.Sprintf(" of %d brokers", m.correlatedFailure.Brokers)
 	}
 	if m.correlatedFailure.Copies {
-		effect += " of all replicas of one partition"
+		effect += " of every broker that has a replica of one partition"
 	}
 	if m.dataLossBrokerFraction != (lowLikelyHighEstimates{}) {
 		effect += "; " + formatEstimates(toPercent(m.dataLossBrokerFraction)) + " % of these come back empty"
