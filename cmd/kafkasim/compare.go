@@ -13,6 +13,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/reports/compare"
+	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/reports/replay"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -39,8 +40,8 @@ type compareOptions struct {
 const compareHelp = "Compare B with A. Each is a scenario (a file or a built-in name) or a result saved by `kafkasim run " +
 	"--json`. Scenarios are run with the same seed and the same number of runs, so each run of A is " +
 	"paired with a run of B that has the same random numbers.\n\n" +
-	"With --vary, run scenario A once for each value of a key. The table has one row per value and shows " +
-	"the first that meets all objectives.\n\n" +
+	"With --vary, run scenario A once for each value of a key. The output has one row per value and " +
+	"recommends one that meets all objectives.\n\n" +
 	"With --with, compare A with a day of production metrics: lag, consumer count and traffic at the " +
 	"same time of day.\n\n" +
 	"With --tenants, compare how each tenant of scenario A performs on a shared cluster, on a shared " +
@@ -150,9 +151,15 @@ func (s *session) compareResults(ctx context.Context, names []string, o *compare
 	if err = errors.Join(err, o.measuredDayOptions.report.createFile(s)); err != nil {
 		return err
 	}
+	s.warnOfFewRuns(sides, o)
 	for i := range sides {
-		if err := s.simulateComparisonInput(ctx, &sides[i], o); err != nil {
+		side := &sides[i]
+		if err := s.simulateComparisonInput(ctx, side, o); err != nil {
 			return err
+		}
+		if side.spec != nil {
+			side.Files = side.spec.Files
+			objectives.Evaluate(side.Set, side.spec)
 		}
 	}
 	c, err := compare.Compare(sides[0].Input, sides[1].Input, compare.Options{
@@ -177,6 +184,16 @@ func (s *session) compareResults(ctx context.Context, names []string, o *compare
 	return silentExitError(c.ExitCode())
 }
 
+// warnOfFewRuns warns, before the simulation, if --runs is probably too low to confirm a difference.
+// The exact minimum depends on how many metrics turn out to differ.
+func (s *session) warnOfFewRuns(sides []comparisonInput, o *compareOptions) {
+	const minUsefulRuns = 9 // enough for 12 differing metrics at the 5 % level
+	isPaired := sides[0].spec != nil && sides[1].spec != nil
+	if isPaired && !o.quiet && len(o.metricGlobs) == 0 && o.runCount > 0 && o.runCount < minUsefulRuns {
+		s.logf("warning: --runs %d is probably too low to confirm a difference; use %d", o.runCount, minCompareRuns)
+	}
+}
+
 // simulateComparisonInput simulates one of the inputs of a comparison and stores the result in
 // side. It does nothing if the input is a saved result.
 func (s *session) simulateComparisonInput(ctx context.Context, side *comparisonInput, o *compareOptions) error {
@@ -189,7 +206,7 @@ func (s *session) simulateComparisonInput(ctx context.Context, side *comparisonI
 	replayer := replay.Replayer{Spec: side.spec, ModelName: o.modelName, IncidentCache: &s.incidentCache}
 	options := s.modelOptions(&runOptions{modelName: o.modelName, parallelism: o.parallelism}, p)
 	options.OnYearlyStudy = replayer.SetYearlyIncidents
-	set, err := s.simulate.WithAlerts(loadAlerts)(ctx, side.spec, options) // Call the simulator directly, because a comparison does not evaluate objectives.
+	set, err := s.simulate.WithAlerts(loadAlerts)(ctx, side.spec, options)
 	p.finish()
 	if err != nil {
 		return wrapIfInterrupted(ctx, fmt.Errorf("%s: %w", side.spec.Name, err))

@@ -81,7 +81,7 @@ func TestCompareYearsShowsDurabilityTradeOffs(t *testing.T) {
 		t.Errorf("acks=1 takes %g s, acks=all %g s", one, all)
 	}
 	html := mustReadFile(t, page)
-	if !regexp.MustCompile(`<title>acks all, RF 3\n[^<]*≥ 9\.5[^<]*: 9 ms`).MatchString(html) {
+	if !regexp.MustCompile(`<title>acks=all with RF=3\n[^<]*≥ 9\.5[^<]*: 9 ms`).MatchString(html) {
 		t.Errorf("no tooltip gives the nines and latency of acks=all with three replicas: %q", regexp.MustCompile(`<title>[^<]*`).FindAllString(html, -1))
 	}
 	savePageForReview(t, page)
@@ -101,10 +101,11 @@ func TestThreeReplicasAreRecommendedOverTwo(t *testing.T) {
 		"--vary", "producers.checkout.config.acks=1,all", "--vary", "topics.orders.replication_factor=2,3")
 	text := strings.Join(strings.Fields(got.stdout), " ")
 	for _, want := range []string{
-		"Recommended: acks all, RF 3. It meets all objectives and costs about $",
-		"but its longest write stall is",
-		"The option acks all, RF 2 also passes and costs $",
-		"with acks all, RF 2: the replication factor of orders equals min.insync.replicas",
+		"Recommended: acks=all with RF=3.",
+		"per month, without consumers.",
+		"Its longest write stall is",
+		"acks=all with RF=2 also passes and costs $",
+		"acks=all with RF=2: the replication factor of orders equals min.insync.replicas",
 	} {
 		if !strings.Contains(text, want) {
 			t.Errorf("the output lacks %q:\n%s%s", want, got.stdout, got.stderr)

@@ -15,8 +15,9 @@ import (
 // An Input is one of the two results to compare, with a description of where it came from.
 type Input struct {
 	Set       *result.Set
-	Source    string   // file or scenario name by which the user selected this result
-	Overrides []string // --set overrides that were applied to this result's scenario
+	Source    string          // file or scenario name by which the user selected this result
+	Overrides []string        // --set overrides that were applied to this result's scenario
+	Files     []scenario.File // files that the scenario imports; nil for a saved result
 }
 
 // Options configures Compare.
@@ -44,7 +45,7 @@ func Compare(a, b Input, o Options) (*Comparison, error) {
 	}
 	c := &Comparison{
 		Version: o.KafkasimVersion, A: a.toResultDescription(), B: b.toResultDescription(), HasPairedReplications: p.hasPairedReplications, IsSameRun: isSameRun(a.Set, b.Set),
-		SignificanceLevel: o.SignificanceLevel, Rows: []Row{}, GeometricMeans: []GeometricMean{}, Warnings: []string{},
+		SignificanceLevel: o.SignificanceLevel, Rows: []Row{}, GeometricMeans: []GeometricMean{}, Warnings: []string{}, ChangedSettings: changedSettings(&a, &b),
 	}
 	var rows []*rowWithSamples
 	for _, m := range chosen {
@@ -78,8 +79,17 @@ func (in *Input) toResultDescription() ResultDescription {
 	return ResultDescription{
 		Scenario: s.Scenario, Source: in.Source, Overrides: in.Overrides, Origin: string(s.Origin), Model: s.Plane,
 		Replications: s.Replications, Partial: s.Partial, Seed: s.Seed, SpecSHA256: s.SpecSHA256, Version: s.Version,
-		About: &s.About, Alerts: s.Alerts,
+		About: &s.About, Alerts: s.Alerts, Objectives: s.Objectives, ConsumerHoursUnit: ConsumerHoursUnit(s),
 	}
+}
+
+// ConsumerHoursUnit returns the name under which all reports show consumers.time: "pod-hours" if a
+// pod runs several consumers, and otherwise "consumer-hours".
+func ConsumerHoursUnit(s *result.Set) string {
+	if slices.ContainsFunc(s.Decisions, func(d result.Decision) bool { return d.Concurrency > 1 }) {
+		return "pod-hours"
+	}
+	return "consumer-hours"
 }
 
 // canPairReplications reports whether each replication of a uses the same random numbers as the corresponding

@@ -355,7 +355,7 @@ func TestComparisonWarnings(t *testing.T) {
 		}
 	}
 	few := mustCompare(t, buildResultSet(t, 4, 1, stall), buildResultSet(t, 4, 1, long(5))).Warnings
-	if !strings.Contains(strings.Join(few, "\n"), "4 runs, no difference can be significant at 5 %") {
+	if !strings.Contains(strings.Join(few, "\n"), "no difference can be confirmed with only 4 runs") {
 		t.Errorf("four replications of one row: %q", few)
 	}
 }
@@ -374,7 +374,7 @@ func TestWarningSuggestsMinimumRunCount(t *testing.T) {
 			t.Errorf("seed of B %d, %d replications: %s, %v", seed, minRuns, c.Rows[0].Verdict, c.Warnings)
 		}
 		c := compareRuns(minRuns-1, seed)
-		if findRow(t, c, "produce.stall").Verdict != compare.NotSignificant || len(c.Warnings) != 1 || !strings.Contains(c.Warnings[0], "at least "+string(rune('0'+minRuns))+" on each side") {
+		if findRow(t, c, "produce.stall").Verdict != compare.NotSignificant || len(c.Warnings) != 1 || !strings.Contains(c.Warnings[0], "--runs "+string(rune('0'+minRuns))+" or more") {
 			t.Errorf("seed of B %d, %d replications: %s, %v", seed, minRuns-1, c.Rows[0].Verdict, c.Warnings)
 		}
 	}

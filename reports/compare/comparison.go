@@ -25,6 +25,9 @@ type Comparison struct {
 	RegressionCheck       *RegressionCheckResult `json:"gate,omitempty"` // outcome of --fail-on-regression; nil if the check was not requested
 	Warnings              []string               `json:"warnings"`
 	ScenarioWarnings      []string               `json:"doubts,omitempty"` // warnings about the scenario of either result
+
+	ChangedSettings []SettingChange `json:"-"`
+	RunsNeeded      int             `json:"-"` // runs per side from which a difference can be significant; 0 if there are enough
 }
 
 // A ResultDescription identifies one of the two compared results: its scenario, model, seed and
@@ -42,7 +45,9 @@ type ResultDescription struct {
 	Version      string         `json:"version"` // kafkasim version that produced the result
 	Alerts       []result.Alert `json:"alerts,omitempty"`
 
-	About *result.About `json:"-"` // summary of the scenario, which the text output prints
+	About             *result.About            `json:"-"` // summary of the scenario, which the text output prints
+	Objectives        []result.ObjectiveResult `json:"-"`
+	ConsumerHoursUnit string                   `json:"-"`
 }
 
 // Verdict states whether one metric statistic is better, worse or unchanged in result B compared

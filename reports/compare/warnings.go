@@ -135,8 +135,13 @@ func (c *Comparison) warnIfTooFewRuns(p *resultPair, rows []*rowWithSamples, war
 	for p.minPValueFor(runsNeeded)*float64(c.TestedRowCount) > c.SignificanceLevel {
 		runsNeeded++
 	}
-	warnf("too few runs: with %s, no difference can be significant at %s across %s; use at least %d on each side (--runs %d)",
-		result.FormatCount(min(p.a.Replications, p.b.Replications), "run"), result.FormatPercent(c.SignificanceLevel), result.FormatCount(c.TestedRowCount, "row"), runsNeeded, runsNeeded)
+	c.RunsNeeded = runsNeeded
+	warnf("%s", c.TooFewRunsWarning())
+}
+
+// TooFewRunsWarning returns the warning that the comparison has if RunsNeeded is not 0.
+func (c *Comparison) TooFewRunsWarning() string {
+	return fmt.Sprintf("no difference can be confirmed with only %s; use --runs %d or more", result.FormatCount(min(c.A.Replications, c.B.Replications), "run"), c.RunsNeeded)
 }
 
 // minPValueFor returns the smallest p-value attainable with n replications of each result.

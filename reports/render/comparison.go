@@ -47,14 +47,18 @@ func comparisonReport(c *compare.Comparison, resultSections ...section) *documen
 	d := &document{
 		title: c.A.Scenario + " vs. " + c.B.Scenario, verdict: comparisonVerdict(c), keyFigures: comparisonKeyFigures(leading),
 		chart:    func() *plot.Figure { return comparisonChart(c, leading) },
-		lead:     []block{summarizeComparedResults(c)},
+		lead:     []block{slices.Concat(summarizeComparedResults(c), summarizeComparedObjectives(c), summarizeChangedSettings(c))},
 		metadata: []string{describeComparedRunCounts(c), prefixIfAny("kafkasim ", c.Version)},
 	}
 	if c.A.Scenario == c.B.Scenario {
 		d.title = c.A.Scenario + ": A vs. B"
 	}
 	d.setCaveats(c.ScenarioWarnings)
-	differences, _ := notableDifferences(c)
+	differences := shownDifferences(c)
+	var inVerdict []string // warnings that the verdict already contains
+	if c.RunsNeeded > 0 && strings.Contains(d.verdict.details, describeRunsToConfirm(c)) {
+		inVerdict = []string{c.TooFewRunsWarning()}
+	}
 	all := []block{summaryList{
 		{label: "A", text: joinNonEmpty(comparedResultMetadata(&c.A), ", ")}, {label: "B", text: joinNonEmpty(comparedResultMetadata(&c.B), ", ")},
 	}, plainParagraph(strings.Join(c.Methodology, " "))}
@@ -63,9 +67,9 @@ func comparisonReport(c *compare.Comparison, resultSections ...section) *documen
 	}
 	all = append(all, section{blocks: []block{bullets(styleFaint, describeOmittedComparisonRows(c)...)}})
 	d.sections = slices.Concat([]section{
-		{id: "differences", title: "Significant differences", blocks: []block{differencesTable(differences)}},
+		{id: "differences", title: "Differences", blocks: []block{differencesTable(differences)}},
 		{id: "alerts", title: "Alerts", blocks: []block{alertComparisonTable(c.A.Alerts, c.B.Alerts)}},
-		warningSection(c.Warnings, nil),
+		warningSection(c.Warnings, inVerdict),
 	}, resultSections, []section{{id: "metrics", title: "All metrics", visibility: inFullOutputAndPages, isCollapsed: true, blocks: all}})
 	return d
 }
@@ -84,6 +88,19 @@ func summarizeComparedResults(c *compare.Comparison) summaryList {
 		return append(lines, summaryLine{label: "Fault in A", text: cmp.Or(faults[0], "none")}, summaryLine{label: "Fault in B", text: cmp.Or(faults[1], "none")})
 	case faults[0] != "":
 		return append(lines, summaryLine{label: "Fault", text: faults[0]})
+	}
+	return lines
+}
+
+// summarizeChangedSettings returns a line for each setting that differs between the files of A and B,
+// or only their number if the scenarios have little in common.
+func summarizeChangedSettings(c *compare.Comparison) (lines summaryList) {
+	const maxLines = 8
+	if n := len(c.ChangedSettings); n > maxLines {
+		return summaryList{{label: "Changes", text: result.FormatCount(n, "setting") + " differ"}}
+	}
+	for _, s := range c.ChangedSettings {
+		lines = append(lines, summaryLine{label: "Changes", text: s.Name + ": " + cmp.Or(s.A, "not set") + " → " + cmp.Or(s.B, "not set")})
 	}
 	return lines
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare"
+	"github.com/kafkasim/kafkasim/reports/compare/vary"
 	"github.com/kafkasim/kafkasim/reports/plot"
 )
 
@@ -15,8 +16,9 @@ import (
 // comparison shows under a plain-language title.
 type keyComparisonMetric struct{ metricName, statistic, title string }
 
-// keyComparisonMetrics returns the key metrics, most important first.
-func keyComparisonMetrics() []keyComparisonMetric {
+// keyComparisonMetrics returns the key metrics, most important first. consumerHours is the title of
+// consumers.time.
+func keyComparisonMetrics(consumerHours string) []keyComparisonMetric {
 	var losses []keyComparisonMetric
 	for _, l := range recordLossKinds() {
 		losses = append(losses, keyComparisonMetric{l.metricName, "value", strings.ToLower(l.title)})
@@ -38,9 +40,9 @@ func keyComparisonMetrics() []keyComparisonMetric {
 		{"produce.rate", "value", "synchronous throughput"},
 		{"produce.latency", "p50", "median produce latency"},
 		{"produce.latency", "p99", "p99 produce latency"},
-		{"consumers.time", "value", "consumer time"},
+		{"consumers.time", "value", consumerHours},
 		{"nodes.wait", "value", "longest wait for a node"},
-		{"nodes.time", "value", "node time"},
+		{"nodes.time", "value", "node-hours"},
 	})
 }
 
@@ -55,7 +57,7 @@ type difference struct {
 
 // keyRows returns the rows of a comparison's key metrics, most important first.
 func keyRows(c *compare.Comparison) (rows []difference) {
-	for _, key := range keyComparisonMetrics() {
+	for _, key := range keyComparisonMetrics(c.A.ConsumerHoursUnit) {
 		for i := range c.Rows {
 			if r := &c.Rows[i]; r.Metric == key.metricName && r.Statistic == key.statistic {
 				rows = append(rows, difference{key.title, r})
@@ -92,48 +94,95 @@ func isNotableDifference(r *compare.Row) bool {
 	return significant && (r.IsRegression || !negligible)
 }
 
-// values formats the rounded values of A and B.
-func (d difference) values() (a, b string) {
-	for _, format := range []func(float64, string) string{formatApproximate, formatRounded, result.FormatQuantity} {
-		if a, b = format(float64(d.EstimateA.Value), d.Unit), format(float64(d.EstimateB.Value), d.Unit); a != b {
-			break
+// isUnconfirmed reports whether A and B differ by 10 % or more, but possibly by chance.
+func (d difference) isUnconfirmed() bool {
+	return d.Verdict == compare.NotSignificant && d.differsByFactor(1.1)
+}
+
+func (d difference) differsByFactor(factor float64) bool {
+	a, b := float64(d.EstimateA.Value), float64(d.EstimateB.Value)
+	return max(a, b) > factor*min(a, b)
+}
+
+// shownDifferences returns the notable differences. If there are none, it returns the unconfirmed
+// differences in key metrics, provided that more runs are needed or a value doubles.
+func shownDifferences(c *compare.Comparison) []difference {
+	if notable, _ := notableDifferences(c); len(notable) > 0 {
+		return notable
+	}
+	return slices.DeleteFunc(keyRows(c), func(d difference) bool { return !d.isUnconfirmed() || c.RunsNeeded == 0 && !d.differsByFactor(2) })
+}
+
+// splitByWinner returns the differences in which A is better, and those in which B is.
+func splitByWinner(differences []difference) (winsOfA, winsOfB []difference) {
+	for _, d := range differences {
+		switch isImprovement := (d.Difference < 0) == (d.BetterDirection == "less"); {
+		case d.Verdict == compare.Better, d.isUnconfirmed() && isImprovement:
+			winsOfB = append(winsOfB, d)
+		case d.Verdict == compare.Worse, d.isUnconfirmed():
+			winsOfA = append(winsOfA, d)
 		}
 	}
-	return a, b
+	return winsOfA, winsOfB
 }
+
+// values formats the rounded values of A and B for the verdict, the key figures and the table.
+func (d difference) values() (a, b string) {
+	if d.isInHours() {
+		return formatRounded(float64(d.EstimateA.Value)/3600, ""), formatRounded(float64(d.EstimateB.Value)/3600, "")
+	}
+	for _, format := range []func(float64, string) string{formatApproximate, formatRounded, result.FormatQuantity} {
+		if a, b = format(float64(d.EstimateA.Value), d.Unit), format(float64(d.EstimateB.Value), d.Unit); a != b {
+			return a, b
+		}
+	}
+	return formatApproximate(float64(d.EstimateA.Value), d.Unit), formatApproximate(float64(d.EstimateB.Value), d.Unit)
+}
+
+// isInHours reports whether the title has the unit, as in "pod-hours".
+func (d difference) isInHours() bool { return strings.HasSuffix(d.title, "-hours") }
 
 func differencesTable(differences []difference) *table {
 	t := &table{title: "per run", headers: []columnHeader{{"A", 0}, {"B", 0}, {"change", 0}}}
 	for _, d := range differences {
-		t.rows = append(t.rows, tableRow{name: d.title, style: comparisonRowStyle(d.Row), cells: []string{
-			formatRounded(float64(d.EstimateA.Value), d.Unit), formatRounded(float64(d.EstimateB.Value), d.Unit), formatChangeWithVerdict(d.Row),
-		}})
+		a, b := d.values()
+		change := verdictLabel(d.Row)
+		if d.isUnconfirmed() {
+			change = "unconfirmed"
+		}
+		if relative := float64(d.RelativeChange); !math.IsNaN(relative) {
+			change = formatRelativeChange(relative) + " " + change
+		}
+		t.rows = append(t.rows, tableRow{name: d.title, style: comparisonRowStyle(d.Row), cells: []string{a, b, change}})
 	}
 	return t
 }
 
 // comparisonVerdict returns the outcome of --fail-on-regression if it was requested, and otherwise
-// which result is better and its trade-off. The losses of both results follow.
+// which result meets the objectives or is better, and its trade-off.
+// The losses of both results follow.
 func comparisonVerdict(c *compare.Comparison) verdict {
 	losses := slices.Concat(describeAvailabilityComparison(c), describeSilentLossComparison(c))
 	if g := c.RegressionCheck; g != nil {
 		v := verdictFromText(g.Message, regressionCheckStyle(g.Verdict))
 		if differences, _ := notableDifferences(c); len(differences) == 0 {
-			v.details = joinNonEmpty([]string{v.details, describeLackOfDifferences(c)}, " ")
+			v.details = joinNonEmpty(append([]string{v.details}, describeLackOfDifferences(c)...), " ")
 		}
 		v.label, v.details = string(g.Verdict), joinNonEmpty(append([]string{v.details}, losses...), " ")
 		return v
 	}
-	sentences := append(describeBetterResult(c), losses...)
-	return verdict{headline: sentences[0], details: strings.Join(sentences[1:], " ")}
+	sentences, s := describeObjectiveWinner(c), styleSuccess
+	if sentences == nil {
+		sentences, s = describeBetterResult(c), styleNormal
+	}
+	return verdict{headline: sentences[0], details: strings.Join(append(sentences[1:], losses...), " "), style: s}
 }
 
 // describeBetterResult returns a recommendation, followed by its trade-off if there is one. A result
 // is recommended if it is no worse in any key metric, or if it alone loses fewer records or requests.
 func describeBetterResult(c *compare.Comparison) []string {
 	differences, isKey := notableDifferences(c)
-	winsOfA := slices.DeleteFunc(slices.Clone(differences), func(d difference) bool { return d.Verdict != compare.Worse })
-	winsOfB := slices.DeleteFunc(slices.Clone(differences), func(d difference) bool { return d.Verdict != compare.Better })
+	winsOfA, winsOfB := splitByWinner(differences)
 	nameA, nameB := shortResultNames(c)
 	isLoss := func(d difference) bool {
 		return strings.HasPrefix(d.Metric, "records.lost.") || d.Metric == "requests.dropped" || d.Metric == "requests.failed"
@@ -141,7 +190,7 @@ func describeBetterResult(c *compare.Comparison) []string {
 	aLosesLess, bLosesLess := slices.ContainsFunc(winsOfA, isLoss), slices.ContainsFunc(winsOfB, isLoss)
 	switch {
 	case len(differences) == 0:
-		return []string{describeLackOfDifferences(c)}
+		return describeLackOfDifferences(c)
 	case !isKey || len(winsOfA)+len(winsOfB) == 0:
 		return []string{"Neither A nor B is significantly better in losses, stalls, lag or latency."}
 	case len(winsOfA) == 0 || bLosesLess && !aLosesLess:
@@ -149,47 +198,58 @@ func describeBetterResult(c *compare.Comparison) []string {
 	case len(winsOfB) == 0 || aLosesLess && !bLosesLess:
 		return describeRecommendation(nameA, winsOfA, winsOfB, false)
 	}
+	return append([]string{"Neither is better in every respect."}, describeGainAndDrawbacks(nameB, winsOfB, winsOfA, true)...)
+}
+
+// describeLackOfDifferences describes a comparison without significant differences. If there is an
+// unconfirmed difference, it gives the observed values and how to confirm them.
+func describeLackOfDifferences(c *compare.Comparison) []string {
+	unconfirmed := shownDifferences(c)
+	if len(unconfirmed) == 0 {
+		return []string{fmt.Sprintf("No metric differs significantly by %g %% or more.", 100*minShownRelativeChange)}
+	}
 	return []string{
-		"Neither is better in every respect: " + nameB + " is better in " + winsOfB[0].title + ", and " + nameA + " in " + winsOfA[0].title + ".",
-		"With B, " + describeChanges([]difference{winsOfB[0], winsOfA[0]}, true) + ".",
+		"The comparison is inconclusive after " + result.FormatCount(unconfirmed[0].SampleSize, "run") + ".",
+		"In these runs, B " + unconfirmed[0].describeChange(true) + ".", describeRunsToConfirm(c),
 	}
 }
 
-// describeLackOfDifferences returns the headline of a comparison without notable differences. It
-// calls the comparison inconclusive if a key metric differs by a factor of two without significance.
-func describeLackOfDifferences(c *compare.Comparison) string {
-	for _, d := range keyRows(c) {
-		if a, b := d.EstimateA.Value, d.EstimateB.Value; d.Verdict == compare.NotSignificant && max(a, b) > 2*min(a, b) {
-			return "The comparison is inconclusive: the difference in " + d.title + " is not significant after " + result.FormatCount(d.SampleSize, "run") + "."
-		}
+func describeRunsToConfirm(c *compare.Comparison) string {
+	if c.RunsNeeded == 0 {
+		return "Use more runs to rule out chance."
 	}
-	return fmt.Sprintf("No metric differs significantly by %g %% or more.", 100*minShownRelativeChange)
+	return fmt.Sprintf("Use --runs %d to rule out chance.", c.RunsNeeded)
 }
 
 func describeRecommendation(name string, wins, drawbacks []difference, isB bool) []string {
-	sentences := []string{name + " is better: " + describeChanges(wins[:1], isB) + "."}
-	if len(drawbacks) > 0 {
-		sentences = append(sentences, "The trade-off: "+describeChanges(drawbacks[:min(len(drawbacks), 2)], isB)+".")
+	return describeGainAndDrawbacks(name+" is better: it", wins, drawbacks, isB)
+}
+
+// describeGainAndDrawbacks returns a sentence on the first win of A or B, and one on each of its
+// first two drawbacks. subject starts the first sentence.
+func describeGainAndDrawbacks(subject string, wins, drawbacks []difference, isB bool) (sentences []string) {
+	leads := []string{subject, "It also"}
+	if len(wins) > 0 {
+		sentences, leads[0] = []string{subject + " " + wins[0].describeChange(isB) + "."}, "However, it"
+	}
+	for i, d := range drawbacks[:min(len(drawbacks), len(leads))] {
+		sentences = append(sentences, leads[i]+" "+d.describeChange(isB)+".")
 	}
 	return sentences
 }
 
-// describeChanges describes differences from the point of view of A or B, as in "it reduces peak
+// describeChange describes the difference from the point of view of A or B, as in "reduces peak
 // consumer lag from 31 min to 2 s".
-func describeChanges(differences []difference, isB bool) string {
-	var parts []string
-	for _, d := range differences {
-		from, to := d.values()
-		verb := "increases "
-		if isHigherInB := d.EstimateB.Value > d.EstimateA.Value; isHigherInB != isB {
-			verb = "reduces "
-		}
-		if !isB {
-			from, to = to, from
-		}
-		parts = append(parts, verb+d.title+" from "+from+" to "+to)
+func (d difference) describeChange(isB bool) string {
+	from, to := d.values()
+	verb := "increases "
+	if isHigherInB := d.EstimateB.Value > d.EstimateA.Value; isHigherInB != isB {
+		verb = "reduces "
 	}
-	return "it " + result.JoinWithAnd(parts)
+	if !isB {
+		from, to = to, from
+	}
+	return verb + d.title + " from " + from + " to " + to
 }
 
 // shortResultNames returns names such as "A" and "B (acks=all)" that tell the results apart.
@@ -202,7 +262,7 @@ func shortResultNames(c *compare.Comparison) (a, b string) {
 		}
 		for _, override := range s.Overrides {
 			if key, value, _ := strings.Cut(override, "="); !slices.Contains(other.Overrides, override) {
-				parts = append(parts, shortKeyName(key)+"="+value)
+				parts = append(parts, vary.ShortKeyName(key)+"="+value)
 			}
 		}
 		if text := strings.Join(parts, ", "); text != "" && len(text) <= maxLength {
@@ -214,20 +274,21 @@ func shortResultNames(c *compare.Comparison) (a, b string) {
 }
 
 // leadingDifferences returns the differences for the first screen of a comparison. They include the
-// most important gain and the most important drawback. If there are few differences, other key
-// metrics fill the row.
+// most important gain and the most important drawback. If nothing differs, it returns the key
+// metrics that are not 0.
 func leadingDifferences(c *compare.Comparison) []difference {
-	const minCount = 3
-	all, _ := notableDifferences(c)
+	all := shownDifferences(c)
+	if len(all) == 0 {
+		all = slices.DeleteFunc(keyRows(c), func(d difference) bool { return !(d.EstimateA.Value > 0 || d.EstimateB.Value > 0) })
+	}
 	var first []difference
 	for i, d := range all {
 		if !slices.ContainsFunc(all[:i], func(other difference) bool { return other.Verdict == d.Verdict }) {
 			first = append(first, d)
 		}
 	}
-	for i, d := range slices.Concat(all, keyRows(c)) {
-		isWanted := i < len(all) || len(first) < minCount && (d.EstimateA.Value > 0 || d.EstimateB.Value > 0)
-		if isWanted && !slices.Contains(first, d) && len(first) < maxKeyFigures {
+	for _, d := range all {
+		if !slices.Contains(first, d) && len(first) < maxKeyFigures {
 			first = append(first, d)
 		}
 	}
@@ -237,9 +298,11 @@ func leadingDifferences(c *compare.Comparison) []difference {
 func comparisonKeyFigures(differences []difference) (figures []keyFigure) {
 	for _, d := range differences {
 		a, b := d.values()
-		f := keyFigure{label: capitalizeWords(d.title), value: a + " → " + b, note: "A → B: not significant"}
+		f := keyFigure{label: capitalizeWords(d.title), value: a + " → " + b, note: "A → B: about the same"}
 		if isNotableDifference(d.Row) {
 			f.note, f.style = "A → B: "+verdictLabel(d.Row), comparisonRowStyle(d.Row)
+		} else if d.isUnconfirmed() {
+			f.note = "A → B: unconfirmed"
 		}
 		figures = append(figures, f)
 	}

@@ -197,8 +197,19 @@ func assumptionBlocks(set *result.Set) []block {
 // reproduced.
 func scenarioBlocks(about *result.About, hash string) []block {
 	return []block{
-		paragraph{"Overrides: ", styleNormal, strings.Join(about.Overrides, ", ")},
+		paragraph{"Overrides: ", styleNormal, describeOverrides(about.Overrides)},
 		paragraph{"SHA-256: ", styleFaint, hash},
 		sourceText(about.Text),
 	}
+}
+
+// describeOverrides lists overrides. It shows the one that --runs adds under the key "runs".
+func describeOverrides(overrides []string) string {
+	shown := slices.Clone(overrides)
+	for i, override := range shown {
+		if count, isRunCount := strings.CutPrefix(override, "replications="); isRunCount {
+			shown[i] = "runs=" + count
+		}
+	}
+	return strings.Join(shown, ", ")
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/compare"
 )
 
 // A summaryLineBuilder returns any number of summary lines about one aspect of a result.
@@ -301,11 +302,7 @@ func summarizeConsumerCost(set *result.Set) []summaryLine {
 	if consumerSeconds == 0 || set.Plane == "batch" {
 		return nil
 	}
-	unit := "consumer"
-	if slices.ContainsFunc(set.Decisions, func(d result.Decision) bool { return d.Concurrency > 1 }) {
-		unit = "pod"
-	}
-	text := formatRounded(consumerSeconds/3600, "") + " " + unit + "-hours"
+	text := formatRounded(consumerSeconds/3600, "") + " " + compare.ConsumerHoursUnit(set)
 	if nodes := metricMean(set, "nodes.time"); nodes > 0 {
 		text += " and " + formatRounded(nodes/3600, "") + " node-hours"
 	}

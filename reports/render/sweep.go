@@ -45,9 +45,7 @@ func sweepTable(t *vary.Table) *table {
 		if hasVerdicts {
 			verdict := t.Rows[i].Verdict
 			if t.RecommendedRowIndex != nil && i == *t.RecommendedRowIndex {
-				if verdict, r.style = "recommended", styleSuccess; i == *t.FirstPassingRowIndex {
-					verdict = "first pass"
-				}
+				verdict, r.style = "recommended", styleSuccess
 			}
 			r.cells = append(r.cells, verdict)
 		}
@@ -57,20 +55,24 @@ func sweepTable(t *vary.Table) *table {
 }
 
 func sweepReport(t *vary.Table) *document {
-	var keys []string
-	for _, key := range t.VariedKeys {
-		keys = append(keys, shortKeyName(key))
-	}
+	summary := t.Summary()
 	d := &document{
-		title: t.Scenario + ": comparing " + result.JoinWithAnd(keys), verdict: sweepVerdict(t),
+		title: t.Scenario + ": comparing " + result.JoinWithAnd(vary.ShortKeyNames(t.VariedKeys)), verdict: sweepVerdict(t, summary),
 		keyFigures: sweepKeyFigures(t), chart: func() *plot.Figure { return sweepChart(t) },
 		metadata: variantMetadata(t.Model, t.Replications, t.Seed, t.Version),
+	}
+	var lines summaryList
+	for _, l := range summary.Lines {
+		lines = append(lines, summaryLine{label: l.Label, text: l.Text})
+	}
+	if len(lines) > 0 {
+		d.lead = []block{lines}
 	}
 	d.setCaveats(t.ScenarioWarnings)
 	d.sections = []section{
 		{id: "options", title: "Options", blocks: []block{
 			sweepTable(t), faintParagraph(prefixIfAny("Same for all options: ", strings.Join(t.DescribeConstantColumns(), ", "))),
-			section{blocks: paragraphs(faintParagraph, append(t.Legend(), t.Notes...)...)},
+			section{blocks: paragraphs(faintParagraph, slices.Concat([]string{t.DescribeLossColumns()}, t.Legend(), t.Notes)...)},
 		}},
 		warningSection(t.Warnings, t.ScenarioWarnings),
 		{id: "time", title: "Over time", blocks: []block{chartGrid{build: func() []*plot.Figure { return plot.VariantComparisonFigures(t) }}}},
@@ -80,32 +82,14 @@ func sweepReport(t *vary.Table) *document {
 	return d
 }
 
-// sweepVerdict returns the sweep's summary, and makes sure that it starts with the recommendation.
-func sweepVerdict(t *vary.Table) verdict {
-	const prefix = "Recommended: "
-	switch summary := t.Summary(); {
-	case t.Rows[0].Verdict == "":
-		return verdictFromText(summary, styleNormal)
-	case t.RecommendedRowIndex == nil:
-		return verdictFromText(summary, styleWarning)
-	case strings.HasPrefix(summary, prefix):
-		return verdictFromText(summary, styleSuccess)
-	default:
-		return verdict{headline: prefix + optionName(t, *t.RecommendedRowIndex) + ".", details: summary, style: styleSuccess}
+func sweepVerdict(t *vary.Table, s vary.Summary) verdict {
+	v := verdict{headline: s.Headline, details: s.Reason}
+	if t.RecommendedRowIndex != nil {
+		v.style = styleSuccess
+	} else if t.Rows[0].Verdict != "" {
+		v.style = styleWarning
 	}
-}
-
-// optionName returns the name of row i with its key, as in "members 3".
-func optionName(t *vary.Table, i int) string {
-	if len(t.VariedKeys) == 1 {
-		return t.RowNameHeading() + " " + t.RowName(i)
-	}
-	return t.RowName(i)
-}
-
-// shortKeyName returns the last part of a scenario key, such as "acks" for producers.p.config.acks.
-func shortKeyName(key string) string {
-	return (&vary.Table{VariedKeys: []string{key}}).RowNameHeading()
+	return v
 }
 
 // variantMetadata returns the metadata of a report that compares several variants of a scenario.
@@ -147,37 +131,28 @@ func tradeOffColumns(t *vary.Table) []plot.BarColumn {
 func tradeOffColumn(t *vary.Table, k int) plot.BarColumn {
 	c := &t.Columns[k]
 	column := plot.BarColumn{Title: c.Title}
+	if c.IsLoss() {
+		column.Title = "records " + c.Title + " " + t.RecordCountPeriod()
+	}
 	for i := range t.Rows {
-		value, set := float64(t.Rows[i].ColumnValues[k]), t.Runs[i].Set
-		label := formatApproximate(value, c.Unit)
-		switch {
-		case math.IsNaN(value):
-		case c.Name == vary.PriceColumnName:
-			label = formatDollars(value)
-		case c.Metric == "produce.availability" && set.Years != nil:
+		value, label := float64(t.Rows[i].ColumnValues[k]), t.FormatCell(i, k)
+		if set := t.Runs[i].Set; c.Metric == "produce.availability" && set.Years != nil && !math.IsNaN(value) {
 			value = unavailableSeconds(set, value)
 			column.Title, label = "write downtime "+describeYearlyPeriod(set), formatApproximate(value, "s")
-		case strings.HasPrefix(t.FormatCell(i, k), "≥"):
-			label = "≥ " + label
 		}
 		column.Bars = append(column.Bars, plot.Bar{Value: value, Label: label})
 	}
 	return column
 }
 
-// sweepKeyFigures returns the number of options that pass, and the values of the recommended one.
-func sweepKeyFigures(t *vary.Table) []keyFigure {
-	if t.Rows[0].Verdict == "" {
-		return nil
-	}
-	passing := slices.DeleteFunc(slices.Clone(t.Rows), func(r vary.Row) bool { return r.Verdict != result.Pass.String() })
-	figures := []keyFigure{{label: "Options that meet all objectives", value: fmt.Sprintf("%d of %d", len(passing), len(t.Rows))}}
+// sweepKeyFigures returns the values of the recommended option, if there is one.
+func sweepKeyFigures(t *vary.Table) (figures []keyFigure) {
 	if t.RecommendedRowIndex == nil {
-		return figures
+		return nil
 	}
 	for _, column := range tradeOffColumns(t) {
 		if bar := column.Bars[*t.RecommendedRowIndex]; !math.IsNaN(bar.Value) && len(figures) < maxKeyFigures {
-			figures = append(figures, keyFigure{label: capitalizeWords(column.Title), value: bar.Label, note: "with the recommended option"})
+			figures = append(figures, keyFigure{label: capitalizeWords(column.Title), value: bar.Label, note: t.OptionName(*t.RecommendedRowIndex)})
 		}
 	}
 	return figures
@@ -186,11 +161,14 @@ func sweepKeyFigures(t *vary.Table) []keyFigure {
 func sweepChart(t *vary.Table) *plot.Figure {
 	chart := plot.BarChart{Title: "Trade-off between the options", Columns: tradeOffColumns(t)}
 	for i := range t.Rows {
-		row := plot.BarRow{Name: optionName(t, i)}
-		if t.RecommendedRowIndex != nil && i == *t.RecommendedRowIndex {
+		row := plot.BarRow{Name: t.OptionName(i)}
+		switch v := t.Rows[i].Verdict; {
+		case t.RecommendedRowIndex != nil && i == *t.RecommendedRowIndex:
 			row.Name, row.Emphasis = row.Name+" (recommended)", plot.EmphasisRecommended
-		} else if t.Rows[i].Verdict == result.Fail.String() {
+		case v == result.Fail.String():
 			row.Name, row.Emphasis = row.Name+" (fails)", plot.EmphasisRejected
+		case v != "" && v != result.Pass.String():
+			row.Name += " (" + v + ")"
 		}
 		chart.Rows = append(chart.Rows, row)
 	}
@@ -200,7 +178,7 @@ func sweepChart(t *vary.Table) *plot.Figure {
 // sweepObjectiveBlocks returns the objective verdicts of each option.
 func sweepObjectiveBlocks(t *vary.Table) (blocks []block) {
 	for i := range t.Runs {
-		blocks = append(blocks, section{title: t.RowName(i) + ": " + t.Rows[i].Verdict, blocks: []block{objectiveOutcomes(t.Runs[i].Set.Objectives)}})
+		blocks = append(blocks, section{title: t.OptionName(i) + ": " + t.Rows[i].Verdict, blocks: []block{objectiveOutcomes(t.Runs[i].Set.Objectives)}})
 	}
 	return blocks
 }

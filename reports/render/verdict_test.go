@@ -206,14 +206,14 @@ func TestComparisonOpensWithRecommendation(t *testing.T) {
 	}
 	longerStall := row("produce.stall", "s", 9, 12, compare.Worse)
 	for want, rows := range map[string][]compare.Row{
-		"B (acks=all) is better: it reduces acknowledged records lost from 610 to 0. The trade-off: it increases longest write stall from 9 s to 12 s.": {
+		"B (acks=all) is better: it reduces acknowledged records lost from 610 to 0. However, it increases longest write stall from 9 s to 12 s.": {
 			row("records.lost.acked", "records", 614, 0, compare.Better), longerStall,
 		},
 		"A is better: it reduces longest write stall from 12 s to 9 s.": {longerStall},
-		"Neither is better in every respect: B (acks=all) is better in reassignment time, and A in longest write stall.": {
+		"Neither is better in every respect. B (acks=all) reduces reassignment time from 60 s to 30 s. However, it increases longest write stall from 9 s to 12 s.": {
 			row("reassign.time", "s", 60, 30, compare.Better), longerStall,
 		},
-		"The comparison is inconclusive: the difference in acknowledged records lost is not significant after 3 runs.": {
+		"The comparison is inconclusive after 3 runs. In these runs, B reduces acknowledged records lost from 610 to 0. Use more runs to rule out chance.": {
 			row("records.lost.acked", "records", 614, 0, compare.NotSignificant),
 		},
 	} {
@@ -242,5 +242,12 @@ func TestFormatApproximateRoundsInDisplayedUnit(t *testing.T) {
 		if got := formatApproximate(c.value, c.unit); got != c.want {
 			t.Errorf("%v %s is %q, want %q", c.value, c.unit, got, c.want)
 		}
+	}
+}
+
+func TestOverrideOfRunCountIsCalledRuns(t *testing.T) {
+	t.Parallel()
+	if got, want := describeOverrides([]string{"seed=7", "replications=1"}), "seed=7, runs=1"; got != want {
+		t.Errorf("%q, want %q", got, want)
 	}
 }

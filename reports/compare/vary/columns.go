@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/compare"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -40,6 +41,7 @@ func selectColumns(runs []VariantRun) []Column {
 	}
 	for i := range columns {
 		columns[i].setUnitFromMetric(runs)
+		columns[i].Title = strings.Replace(columns[i].Title, consumerHoursTitle, compare.ConsumerHoursUnit(runs[0].Set), 1)
 	}
 	return columns
 }
@@ -77,14 +79,17 @@ func defaultColumns() []Column {
 		newMeanColumn("reassign.time", "reassignment"),
 		newMeanColumn("restart.time", "restart"),
 		newMaxColumn("produce.stall", "longest stall"),
-		newMaxColumn("lag.time", "longest lag"),
-		newMeanColumn("consumers.time", "member hours"),
-		newMaxColumn("nodes.wait", "wait for a node"),
-		newMeanColumn("nodes.time", "node hours"),
+		newMaxColumn("lag.time", "peak lag"),
+		newMeanColumn("consumers.time", consumerHoursTitle),
+		newMaxColumn("nodes.wait", "node wait"),
+		newMeanColumn("nodes.time", "node-hours"),
 		newMeanColumn("rebalances", "rebalances"),
 		newMeanColumn("records.duplicated.consumed", "processed twice"),
 	}
 }
+
+// consumerHoursTitle is the title of consumers.time, unless the result counts pods.
+const consumerHoursTitle = "consumer-hours"
 
 // totalLostColumnName names the column that sums silently lost and rejected records. It appears
 // only in the JSON output.
@@ -115,14 +120,14 @@ func yearlyModelColumns() []Column {
 	return []Column{
 		silentlyLostColumn(),
 		rejectedRecordsColumn(),
-		{Name: PriceColumnName, Title: "USD per month", Metric: PriceColumnName, Unit: "USD", valueOf: func(run *VariantRun) float64 { return nanIfZero(run.MonthlyPriceUSD) }},
+		{Name: PriceColumnName, Title: "monthly price", Metric: PriceColumnName, Unit: "USD", valueOf: func(run *VariantRun) float64 { return nanIfZero(run.MonthlyPriceUSD) }},
 		newMaxColumn("produce.stall", "longest stall"),
-		newMeanColumn("durability.acked.nines", "nines acked"),
+		newMeanColumn("durability.acked.nines", "durability (nines)"),
 		{Name: LatencyColumnName, Title: "p99 latency", Metric: "years.quiet_produce_latency", Unit: "s", valueOf: func(run *VariantRun) float64 {
 			return nanIfZero(run.Set.Years.Latency.P99)
 		}},
 		newMeanColumn("produce.availability", "write availability"),
-		newMeanColumn("durability.end_to_end.nines", "nines end to end"),
+		newMeanColumn("durability.end_to_end.nines", "end-to-end nines"),
 	}
 }
 
@@ -141,7 +146,7 @@ func candidateColumns(runs []VariantRun) (columns []Column, limit int) {
 	case runs[0].Set.Years != nil:
 		return slices.Concat(yearlyModelColumns(), defaultColumns()), maxYearlyColumns
 	case slices.ContainsFunc(runs, setsDeliverySemantics):
-		return append([]Column{newMedianColumn("delivery.latency", "delivery, median")}, defaultColumns()...), maxColumns
+		return append([]Column{newMedianColumn("delivery.latency", "median delivery")}, defaultColumns()...), maxColumns
 	}
 	return defaultColumns(), maxColumns
 }
@@ -230,7 +235,7 @@ func objectiveStatistic(o *scenario.Objective) string {
 
 // columnTitle returns the human-readable heading for a column name.
 func columnTitle(name string) string {
-	for _, c := range defaultColumns() {
+	for _, c := range slices.Concat(defaultColumns(), yearlyModelColumns()) {
 		if c.Name == name {
 			return c.Title
 		}
@@ -238,5 +243,11 @@ func columnTitle(name string) string {
 	if strings.HasPrefix(name, "P(") {
 		return name
 	}
-	return strings.NewReplacer("produce.availability", "write availability", "(", " ", ")", "", "records.", "", "consumers.time", "member hours", "nodes.time", "node hours").Replace(name)
+	return strings.NewReplacer(
+		"records.lost.acked", "acked records lost", "records.duplicated.consumed", "processed twice", "records.", "",
+		"produce.availability", "write availability", "requests.availability", "requests answered",
+		"produce.latency", "produce latency", "delivery.latency", "delivery latency", "requests.latency", "request latency",
+		"produce.stall", "stall", "lag.time", "lag", "view.age", "staleness", "reassign.time", "reassignment", "restart.time", "restart",
+		"consumers.time", consumerHoursTitle, "nodes.time", "node-hours", "(", " ", ")", "", "{", " {",
+	).Replace(name)
 }

@@ -1,12 +1,14 @@
 package vary
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/compare"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -22,10 +24,18 @@ const (
 	decisiveDrawbackRatio = 10
 )
 
+// notableRelativeDifference is the smallest relative difference between two options that is likely
+// to affect which one the user chooses.
+const notableRelativeDifference = 0.1
+
+// minRelativeCostDifference is the smallest relative difference in cost that is worth mentioning.
+const minRelativeCostDifference = 0.01
+
 // A rankingCriterion is a quantity, such as lost records, by which scenario variants are ranked.
 // Lower is better. It applies even if no objective refers to the quantity.
 type rankingCriterion struct {
-	drawbackFormat          string // format string that describes the value, such as "stalls writes for up to %s"
+	valueFormat             string // format string that describes the value, such as "stalls writes for up to %s"
+	farWorsePhrase          string // what options that are much worse do, such as "reject far more records"
 	unit                    string
 	minComparedValue        float64  // floor for the better of two compared values, so that tiny values do not inflate their ratio
 	penaltyWeight           int      // ranking penalty for a variant that is much worse on this criterion; 0 means report only
@@ -37,14 +47,14 @@ type rankingCriterion struct {
 // lost records weigh more than all other criteria together.
 func rankingCriteria() []rankingCriterion {
 	return []rankingCriterion{
-		{"silently loses %s", "records", 0.1, 4, []string{"records.lost.acked", "durability."}, silentlyLostColumn().valueOf},
-		{"rejects %s", "records", 1, 1, []string{"records.lost.buffer", "records.lost.expired", "produce.success"}, rejectedRecordsColumn().valueOf},
-		{"stalls writes for up to %s", "s", noticeableDelaySeconds, 1, []string{"produce.stall"}, newMaxColumn("produce.stall", "").valueOf},
-		{"lets consumers lag by up to %s", "s", noticeableDelaySeconds, 1, []string{"lag.", "delivery.latency"}, newMaxColumn("lag.time", "").valueOf},
-		{"duplicates %s", "records", 1, 0, nil, newMeanColumn("records.duplicated.consumed", "").valueOf},
-		{"has a p99 produce latency of %s", "s", 0.001, 0, nil, produceLatencyP99},
-		{"takes %s for the reassignment", "s", noticeableDelaySeconds, 0, nil, newMeanColumn("reassign.time", "").valueOf},
-		{"takes %s for the rolling restart", "s", noticeableDelaySeconds, 0, nil, newMeanColumn("restart.time", "").valueOf},
+		{"silently loses %s", "silently lose far more records", "records", 0.1, 4, []string{"records.lost.acked", "durability."}, silentlyLostColumn().valueOf},
+		{"rejects %s", "reject far more records", "records", 1, 1, []string{"records.lost.buffer", "records.lost.expired", "produce.success"}, rejectedRecordsColumn().valueOf},
+		{"stalls writes for up to %s", "stall writes far longer", "s", noticeableDelaySeconds, 1, []string{"produce.stall"}, newMaxColumn("produce.stall", "").valueOf},
+		{"has a peak lag of %s", "have far more lag", "s", noticeableDelaySeconds, 1, []string{"lag.", "delivery.latency"}, newMaxColumn("lag.time", "").valueOf},
+		{"duplicates %s", "", "records", 1, 0, nil, newMeanColumn("records.duplicated.consumed", "").valueOf},
+		{"has a p99 produce latency of %s", "", "s", 0.001, 0, nil, produceLatencyP99},
+		{"finishes the reassignment in %s", "", "s", noticeableDelaySeconds, 0, nil, newMeanColumn("reassign.time", "").valueOf},
+		{"finishes the rolling restart in %s", "", "s", noticeableDelaySeconds, 0, nil, newMeanColumn("restart.time", "").valueOf},
 	}
 }
 
@@ -68,149 +78,181 @@ func (c *rankingCriterion) hasObjective(spec *scenario.Spec) bool {
 	})
 }
 
-// passingRows returns the indexes of the rows that meet all objectives.
-func (t *Table) passingRows() (rows []int) {
-	for i := range t.Rows {
-		if t.Rows[i].Verdict == result.Pass.String() {
-			rows = append(rows, i)
-		}
+// decisiveDrawbacks returns the criteria that count against recommending a row. The row is far worse
+// on each than another passing row, and no objective limits it.
+func (t *Table) decisiveDrawbacks(row int) []rankingCriterion {
+	passing := t.rowsWithVerdict(result.Pass)
+	return slices.DeleteFunc(rankingCriteria(), func(c rankingCriterion) bool {
+		isFarBetter := func(other int) bool { return c.isWorseByFactor(&t.Runs[row], &t.Runs[other], decisiveDrawbackRatio) }
+		return c.penaltyWeight == 0 || c.hasObjective(t.Runs[row].Spec) || !slices.ContainsFunc(passing, isFarBetter)
+	})
+}
+
+func (t *Table) penalty(row int) (sum int) {
+	for _, c := range t.decisiveDrawbacks(row) {
+		sum += c.penaltyWeight
 	}
-	return rows
+	return sum
+}
+
+// isCheaper reports whether a row's cluster has a known price that is noticeably below another's.
+func (t *Table) isCheaper(row, other int) bool {
+	price := t.Runs[row].MonthlyPriceUSD
+	return price > 0 && price < t.Runs[other].MonthlyPriceUSD*(1-minRelativeCostDifference)
 }
 
 // chooseRecommendedRow returns the index of the best row that meets all objectives, or nil if no
-// row does. A row is penalized for each ranking criterion on which it is far worse than another
-// passing row. The row with the lowest penalty wins. Ties go to the cheaper row, and then to the
+// row does. The row with the lowest penalty wins. Ties go to the cheaper row, and then to the
 // earlier row.
 func (t *Table) chooseRecommendedRow() *int {
-	rows := t.passingRows()
+	rows := t.rowsWithVerdict(result.Pass)
 	if len(rows) == 0 {
 		return nil
 	}
-	penalty := func(row int) (sum int) {
-		for _, c := range rankingCriteria() {
-			worse := func(other int) bool { return c.isWorseByFactor(&t.Runs[row], &t.Runs[other], decisiveDrawbackRatio) }
-			if !c.hasObjective(t.Runs[row].Spec) && slices.ContainsFunc(rows, worse) {
-				sum += c.penaltyWeight
-			}
-		}
-		return sum
-	}
 	best := rows[0]
 	for _, row := range rows[1:] {
-		price := t.Runs[row].MonthlyPriceUSD
-		cheaper := price > 0 && price < t.Runs[best].MonthlyPriceUSD*(1-minReportedRelativeDifference)
-		if d := penalty(row) - penalty(best); d < 0 || d == 0 && cheaper {
+		if d := t.penalty(row) - t.penalty(best); d < 0 || d == 0 && t.isCheaper(row, best) {
 			best = row
 		}
 	}
 	return &best
 }
 
-// describeRecommendation returns a sentence that names the recommended scenario variant and its
-// price. It returns "" if no variant meets the objectives.
-//
-// It also returns "" if the recommended variant is the first passing one, which the summary names
-// anyway. This omission does not apply to the yearly model.
-func (t *Table) describeRecommendation() string {
-	if t.RecommendedRowIndex == nil {
-		return ""
-	}
-	run := &t.Runs[*t.RecommendedRowIndex]
-	if *t.RecommendedRowIndex == *t.FirstPassingRowIndex && run.Set.Years == nil {
-		return ""
-	}
-	sentence := "Recommended: " + t.variantLabel(*t.RecommendedRowIndex) + ". It meets all objectives"
-	if run.MonthlyPriceUSD > 0 {
-		sentence += " and costs about " + formatDollars(run.MonthlyPriceUSD) + " per month"
-	}
-	if stall := newMaxColumn("produce.stall", "").valueOf(run); stall >= longStallSeconds {
-		return sentence + ", but its longest write stall is " + result.FormatQuantity(stall, "s") + "."
-	}
-	return sentence + "."
-}
-
 // longStallSeconds is the write stall from which the recommendation always mentions the stall. It
 // is the default of delivery.timeout.ms, after which a Java producer expires its records.
 const longStallSeconds = 120
 
-// describeTradeOffs compares the recommended scenario variant with the other variants that meet the
-// objectives. It explains why an earlier or cheaper variant is not recommended. It also lists the
-// criteria on which the recommended variant is far worse than another.
-func (t *Table) describeTradeOffs() (sentences []string) {
+// describeRecommendationReason explains why the recommended row was chosen, and warns of a long stall.
+func (t *Table) describeRecommendationReason() string {
+	chosen := *t.RecommendedRowIndex
+	text := "It is the only option that meets " + t.objectivesPhrase() + "."
+	if passing := t.rowsWithVerdict(result.Pass); len(passing) > 1 {
+		others := slices.DeleteFunc(slices.Clone(passing), func(i int) bool { return i == chosen })
+		text = fmt.Sprintf("%d of %d options meet %s. %s", len(passing), len(t.Rows), t.objectivesPhrase(), t.describeChoice(chosen, others))
+	}
+	if stall := newMaxColumn("produce.stall", "").valueOf(&t.Runs[chosen]); stall >= longStallSeconds {
+		text += " Its longest write stall is " + formatRounded(stall, "s") + "."
+	}
+	return text
+}
+
+// describeChoice explains why the chosen row beats the other passing rows.
+func (t *Table) describeChoice(chosen int, others []int) string {
+	own, rank := t.decisiveDrawbacks(chosen), "the cheapest"
+	var drawbacks []string
+	for _, row := range others {
+		switch {
+		case t.isCheaper(chosen, row):
+		case t.penalty(row) == t.penalty(chosen):
+			rank = "listed first, and no other has a cheaper cluster"
+		default:
+			theirs := slices.DeleteFunc(t.decisiveDrawbacks(row), func(c rankingCriterion) bool {
+				return slices.ContainsFunc(own, func(o rankingCriterion) bool { return o.farWorsePhrase == c.farWorsePhrase })
+			})
+			if len(theirs) > 0 && !slices.Contains(drawbacks, theirs[0].farWorsePhrase) {
+				drawbacks = append(drawbacks, theirs[0].farWorsePhrase)
+			}
+		}
+	}
+	switch {
+	case len(drawbacks) == 0:
+		return "This one is " + rank + "."
+	case len(others) == 1:
+		return "The other one would " + drawbacks[0] + "."
+	}
+	return "Those that " + strings.Join(drawbacks, " or ") + " are ruled out. Of the rest, this one is " + rank + "."
+}
+
+// alternativeRows returns the other passing rows that the user may prefer. These are the best one on
+// each criterion on which the recommended row is much worse, the first one, the cheapest one, and
+// the one with the fewest consumer hours.
+func (t *Table) alternativeRows() (rows []int) {
 	if t.RecommendedRowIndex == nil {
 		return nil
 	}
-	chosen, rows := *t.RecommendedRowIndex, t.passingRows()
-	cheapest, _ := t.rowsWithMinAndMaxValue(rows, func(i int) float64 { return t.Runs[i].MonthlyPriceUSD })
-	for _, row := range slices.Compact([]int{*t.FirstPassingRowIndex, cheapest}) {
-		if worse := t.describeDrawbacks(row, chosen); len(worse) > 0 {
-			sentences = append(sentences, fmt.Sprintf("The option %s also passes and %s, but it %s.",
-				t.variantLabel(row), t.describeCostDifference(row, chosen), strings.Join(worse, ", and ")))
+	chosen, passing := *t.RecommendedRowIndex, t.rowsWithVerdict(result.Pass)
+	add := func(row int) {
+		if row != chosen && !slices.Contains(rows, row) {
+			rows = append(rows, row)
 		}
 	}
-	var best []int // indexes of the rows that a sentence has already named as the better alternative
 	for _, c := range rankingCriteria() {
-		better := slices.DeleteFunc(slices.Clone(rows), func(i int) bool { return !c.isWorseByFactor(&t.Runs[chosen], &t.Runs[i], reportedDrawbackRatio) })
-		if len(better) == 0 {
-			continue
-		}
-		if row, _ := t.rowsWithMinAndMaxValue(better, func(i int) float64 { return c.valueOf(&t.Runs[i]) }); !slices.Contains(best, row) {
-			best = append(best, row)
-			sentences = append(sentences, fmt.Sprintf("Compared with %s, which also passes and %s, %s %s.",
-				t.variantLabel(row), t.describeCostDifference(row, chosen), t.variantLabel(chosen), strings.Join(t.describeDrawbacks(chosen, row), ", and ")))
+		better := slices.DeleteFunc(slices.Clone(passing), func(i int) bool { return !c.isWorseByFactor(&t.Runs[chosen], &t.Runs[i], reportedDrawbackRatio) })
+		if len(better) > 0 {
+			add(t.bestRowBy(better, append([]rankingCriterion{c}, rankingCriteria()...)...))
 		}
 	}
-	return sentences
+	add(*t.FirstPassingRowIndex)
+	if cheapest, _ := t.rowsWithMinAndMaxValue(passing, func(i int) float64 { return t.Runs[i].MonthlyPriceUSD }); t.isCheaper(cheapest, chosen) {
+		add(cheapest)
+	}
+	if leanest, _ := t.rowsWithMinAndMaxValue(passing, t.consumerSeconds); t.consumerSeconds(leanest) < t.consumerSeconds(chosen)*(1-minRelativeCostDifference) {
+		add(leanest)
+	}
+	return rows
 }
 
-// describeDrawbacks lists the criteria by which a row is far worse than another, as in "rejects 130
-// million records per year instead of 0".
-func (t *Table) describeDrawbacks(row, other int) (list []string) {
-	for _, c := range rankingCriteria() {
-		if !c.isWorseByFactor(&t.Runs[row], &t.Runs[other], reportedDrawbackRatio) {
-			continue
+func (t *Table) consumerSeconds(row int) float64 {
+	return newMeanColumn("consumers.time", "").valueOf(&t.Runs[row])
+}
+
+// bestRowBy returns the row with the lowest value of the first criterion. Later criteria break ties.
+func (t *Table) bestRowBy(rows []int, criteria ...rankingCriterion) int {
+	return slices.MinFunc(rows, func(a, b int) (order int) {
+		for _, c := range criteria {
+			order = cmp.Or(order, cmp.Compare(c.valueOf(&t.Runs[a]), c.valueOf(&t.Runs[b])))
 		}
-		value, otherValue := c.valueOf(&t.Runs[row]), c.valueOf(&t.Runs[other])
-		figure, instead := result.FormatQuantity(value, c.unit), result.FormatQuantity(otherValue, c.unit)
+		return order
+	})
+}
+
+// rowsWithMinAndMaxValue returns the rows with the smallest and the largest value. Ties go to the earlier row.
+func (t *Table) rowsWithMinAndMaxValue(rows []int, valueOf func(int) float64) (minRow, maxRow int) {
+	minRow, maxRow = rows[0], rows[0]
+	for _, i := range rows {
+		if valueOf(i) < valueOf(minRow) {
+			minRow = i
+		}
+		if valueOf(i) > valueOf(maxRow) {
+			maxRow = i
+		}
+	}
+	return minRow, maxRow
+}
+
+// describeAlternative compares a passing row with the recommended one: its cost, its advantages and
+// then its worst drawback. That row is the subject of every sentence.
+func (t *Table) describeAlternative(row int) string {
+	chosen := *t.RecommendedRowIndex
+	text := t.OptionName(row) + " also passes" + t.describeCostDifference(row, chosen) + "."
+	var drawbacks []string
+	for _, c := range rankingCriteria() {
+		value := formatRounded(c.valueOf(&t.Runs[row]), c.unit)
 		if c.unit == "records" {
-			figure, instead = formatApproximate(value)+" records "+t.describeRecordCountPeriod(), formatApproximate(otherValue)
+			value += " records " + t.RecordCountPeriod()
 		}
-		list = append(list, fmt.Sprintf(c.drawbackFormat, figure)+" instead of "+instead)
+		phrase := fmt.Sprintf(c.valueFormat, value) + " instead of " + formatRounded(c.valueOf(&t.Runs[chosen]), c.unit) + "."
+		if c.isWorseByFactor(&t.Runs[chosen], &t.Runs[row], reportedDrawbackRatio) {
+			text += " It " + phrase
+		} else if c.isWorseByFactor(&t.Runs[row], &t.Runs[chosen], reportedDrawbackRatio) {
+			drawbacks = append(drawbacks, phrase)
+		}
 	}
-	return list
+	if len(drawbacks) > 0 {
+		text += " However, it " + drawbacks[0]
+	}
+	return text
 }
 
-// describeRecordCountPeriod returns the period to which record counts refer, such as "per run" or "per year".
-func (t *Table) describeRecordCountPeriod() string {
-	if t.Runs[0].Set.Years == nil {
-		return "per run"
-	}
-	return t.describeYearlyModelPeriod()
-}
-
-// describeCostDifference describes what a row costs compared with another, as in "costs $2,100 less
-// per month".
-func (t *Table) describeCostDifference(row, other int) string {
-	a, b := &t.Runs[row], &t.Runs[other]
+// describeCostDifference returns a clause such as " and costs $2,100 less per month", or "" if a
+// row costs as much as another.
+func (t *Table) describeCostDifference(row, other int) (clause string) {
 	direction := func(difference float64) string { return map[bool]string{true: "more", false: "less"}[difference > 0] }
-	var parts []string
-	if d := a.MonthlyPriceUSD - b.MonthlyPriceUSD; a.MonthlyPriceUSD > 0 && b.MonthlyPriceUSD > 0 && math.Abs(d) > minReportedRelativeDifference*b.MonthlyPriceUSD {
-		parts = append(parts, fmt.Sprintf("costs %s %s per month", formatDollars(math.Abs(d)), direction(d)))
+	if d := t.Runs[row].MonthlyPriceUSD - t.Runs[other].MonthlyPriceUSD; t.isCheaper(row, other) || t.isCheaper(other, row) {
+		clause = fmt.Sprintf(" and costs %s %s per month", formatRounded(math.Abs(d), "USD"), direction(d))
 	}
-	consumers := newMeanColumn("consumers.time", "").valueOf
-	if d := consumers(a) - consumers(b); math.Abs(d) > notableRelativeDifference*min(consumers(a), consumers(b)) {
-		parts = append(parts, fmt.Sprintf("needs %.0f %% %s consumer capacity", 100*math.Abs(d)/max(consumers(b), 1), direction(d)))
+	if own, reference := t.consumerSeconds(row), t.consumerSeconds(other); math.Abs(own-reference) > minRelativeCostDifference*min(own, reference) {
+		clause += fmt.Sprintf(", with %s %s instead of %s", formatRounded(own, "member-seconds"), compare.ConsumerHoursUnit(t.Runs[row].Set), formatRounded(reference, "member-seconds"))
 	}
-	switch {
-	case len(parts) > 0:
-		return strings.Join(parts, " and ")
-	case a.MonthlyPriceUSD > 0 && b.MonthlyPriceUSD > 0:
-		return "needs a cluster of the same price"
-	}
-	return "has no known price"
-}
-
-func formatDollars(amount float64) string {
-	return "$" + result.FormatNumber(math.Round(result.RoundSignificant(amount, 3)))
+	return clause
 }

@@ -29,12 +29,12 @@ func TestRecommendationWeighsDrawbacksAndObjectives(t *testing.T) {
 		wantPhrases []string
 	}{
 		"a far worse option is passed over, although it is cheaper": {"produce.availability", 2, []string{
-			"Recommended: rf=3. It meets all objectives and costs about $9,000 per month.",
-			"The option rf=2 also passes and costs $2,000 less per month, but it rejects 130 million records per year instead of 5.5 million.",
+			"Recommended: rf=3. 3 of 4 options meet the objective. Those that reject far more records are ruled out. Of the rest, this one is the cheapest.",
+			"rf=2 also passes and costs $2,000 less per month. However, it rejects 130 million records per year instead of 5.5 million.",
 		}},
 		"an objective decides what is good enough": {"records.lost.buffer", 1, []string{
-			"Recommended: rf=2.",
-			"Compared with rf=3, which also passes and costs $2,000 more per month, rf=2 rejects 130 million records per year instead of 5.5 million.",
+			"Recommended: rf=2. 3 of 4 options meet the objective. This one is the cheapest.",
+			"rf=3 also passes and costs $2,000 more per month. It rejects 5.5 million records per year instead of 130 million.",
 		}},
 	} {
 		table := NewTable([]string{"rf"}, []VariantRun{
@@ -47,7 +47,7 @@ func TestRecommendationWeighsDrawbacksAndObjectives(t *testing.T) {
 			t.Errorf("%s: first %d, recommended %d; want 1 and %d", name, *table.FirstPassingRowIndex, *table.RecommendedRowIndex, c.want)
 		}
 		for _, wantPhrases := range c.wantPhrases {
-			if !strings.Contains(table.Summary(), wantPhrases) {
+			if !strings.Contains(table.Summary().String(), wantPhrases) {
 				t.Errorf("%s: %q lacks %q", name, table.Summary(), wantPhrases)
 			}
 		}
@@ -76,10 +76,10 @@ func TestSummaryStatesEveryDrawbackOfRecommendation(t *testing.T) {
 		if chosen.Verdict != "pass" {
 			t.Fatalf("seed %d: the recommended row does not pass", seed)
 		}
-		stated := strings.Join(slices.DeleteFunc(table.describeTradeOffs(), func(s string) bool { return !strings.HasPrefix(s, "Compared with") }), " ")
+		stated := table.Summary().String()
 		for _, other := range table.Rows {
 			for phrase, far := range map[string]bool{
-				"silently loses": chosen.Losses.SilentlyLostRecords > 4*other.Losses.SilentlyLostRecords, "rejects": chosen.Losses.RejectedRecords > 4*other.Losses.RejectedRecords,
+				"It silently loses": chosen.Losses.SilentlyLostRecords > 4*other.Losses.SilentlyLostRecords, "It rejects": chosen.Losses.RejectedRecords > 4*other.Losses.RejectedRecords,
 			} {
 				if far && other.Verdict == "pass" && !strings.Contains(stated, phrase) {
 					t.Errorf("seed %d: %+v is recommended over %+v with %q", seed, chosen.Losses, other.Losses, table.Summary())
@@ -101,7 +101,7 @@ func TestWarnsWhenReplicationFactorEqualsMinISR(t *testing.T) {
 		}
 		runs = append(runs, VariantRun{VariedValues: []string{factor}, Spec: spec, Set: new(result.Set)})
 	}
-	if got := NewTable([]string{"rf"}, runs, nil).Warnings; len(got) != 1 || !strings.HasPrefix(got[0], "with 2: the replication factor of orders equals min.insync.replicas") {
+	if got := NewTable([]string{"rf"}, runs, nil).Warnings; len(got) != 1 || !strings.HasPrefix(got[0], "rf=2: the replication factor of orders equals min.insync.replicas") {
 		t.Errorf("warnings: %q", got)
 	}
 }
@@ -115,7 +115,32 @@ func TestClosestOptionIsNamedIfNonePasses(t *testing.T) {
 		run.Set.Objectives[0].Observed, run.Set.Objectives[0].Unit = lag, "s"
 		runs = append(runs, run)
 	}
-	if got, want := NewTable([]string{"max"}, runs, nil).Summary(), "The closest is max=2, with 31 s."; !strings.HasSuffix(got, want) {
+	if got, want := NewTable([]string{"consumers.g.autoscaler.max"}, runs, nil).Summary().String(), "The closest is autoscaler.max=2, at 31 s."; !strings.HasSuffix(got, want) {
 		t.Errorf("%q does not end with %q", got, want)
+	}
+}
+
+// A loose objective lets the least durable option win. The summary must state its loss, why it wins,
+// and which durable option is best.
+func TestSummaryOffersDurableAlternative(t *testing.T) {
+	t.Parallel()
+	var runs []VariantRun
+	for _, c := range []struct {
+		acks, factor            string
+		price, silent, rejected float64
+	}{{"1", "2", 6626, 302196, 42381}, {"1", "3", 7833, 26336, 65474}, {"all", "2", 6626, 0, 289e6}, {"all", "3", 7833, 0, 18.7e6}} {
+		run := yearlyRun("", "durability.acked.nines", result.Pass, c.price, c.silent, c.rejected)
+		run.VariedValues = []string{c.acks, c.factor}
+		run.Spec.Clusters = []scenario.Cluster{{Brokers: slices.Repeat([]scenario.Broker{{Hardware: &scenario.Hardware{Name: "m5.large"}}}, 3)}}
+		runs = append(runs, run)
+	}
+	want := "Recommended: acks=1 with RF=2. 4 of 4 options meet the objective. " +
+		"Those that reject far more records are ruled out. Of the rest, this one is the cheapest. " +
+		"Cluster: 3 brokers (m5.large) for $6,626 per month, without consumers. " +
+		"Silent loss: 300,000 acknowledged records per year. Rejected: 42,000 records per year. " +
+		"Alternative: acks=all with RF=3 also passes and costs $1,207 more per month. " +
+		"It silently loses 0 records per year instead of 300,000. However, it rejects 19 million records per year instead of 42,000."
+	if got := NewTable([]string{"producers.p.config.acks", "topics.t.replication_factor"}, runs, nil).Summary().String(); got != want {
+		t.Errorf("got  %s\nwant %s", got, want)
 	}
 }

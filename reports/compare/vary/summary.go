@@ -9,215 +9,175 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
-// VariantNames returns a short display name for each scenario variant, given its value for each
-// varied key. With one key, the name is the value. With several keys, the name lists each key and
-// value.
-func VariantNames(keys []string, values [][]string) []string {
-	names := make([]string, len(values))
-	for k, key := range keys {
-		all := make([]string, len(values))
-		for i := range values {
-			all[i] = values[i][k]
-		}
-		for i, name := range shortValueNames(all) {
-			label := strings.Replace(shortKeyName(key), "replication_factor", "RF", 1) // Abbreviate the key to leave room for the table's other columns.
-			switch {
-			case len(keys) == 1:
-				names[i] = name
-			case k == 0:
-				names[i] = label + " " + name
-			default:
-				names[i] += ", " + label + " " + name
-			}
-		}
-	}
-	return names
+// A Summary states the outcome of a comparison in sentences.
+type Summary struct {
+	Headline string // the recommendation, or that there is none
+	Reason   string // sentences that justify the headline; may be empty
+	Lines    []SummaryLine
 }
 
-// RowNameHeading returns the heading of the table column that holds the row names.
-func (t *Table) RowNameHeading() string {
-	if len(t.VariedKeys) == 1 {
-		return shortKeyName(t.VariedKeys[0])
+// A SummaryLine is a short paragraph about one subject, such as an alternative option.
+type SummaryLine struct{ Label, Text string }
+
+// Summary returns the recommendation, its alternatives, and the options that fail or are undecided.
+// For the yearly model, it also describes the losses of the recommended option.
+func (t *Table) Summary() Summary {
+	s := t.summarizeVerdict()
+	subject := t.RecommendedRowIndex
+	if subject == nil {
+		if subject = t.mostDurableRow(); subject != nil {
+			s.Reason = strings.TrimSpace(s.Reason + " The figures below are for the most durable option, " + t.OptionName(*subject) + ".")
+		}
 	}
-	return "values"
+	if subject != nil {
+		s.Lines = append(t.summarizeCluster(*subject), t.summarizeYear(*subject)...)
+	}
+	for _, row := range t.alternativeRows() {
+		s.Lines = append(s.Lines, SummaryLine{"Alternative", t.describeAlternative(row)})
+	}
+	s.Lines = slices.Concat(s.Lines, t.summarizeFailures(), t.summarizeUndecidedObjectives(), t.summarizeUncountedLosses())
+	return s
 }
 
-// shortKeyName returns the last component of a key path. A Kafka setting is kept whole, although its
-// name contains dots.
-func shortKeyName(key string) string {
-	for _, separator := range []string{".config.", ".client_options.", ".hardware."} {
-		if _, setting, found := strings.Cut(key, separator); found {
-			return setting
-		}
-	}
-	return key[strings.LastIndexByte(key, '.')+1:]
-}
-
-// Legend returns a "name: value" line for each value that the table shows under an abbreviated
-// name.
-func (t *Table) Legend() []string {
-	var out []string
-	for k := range t.VariedKeys {
-		var values []string
-		for i := range t.Rows {
-			values = append(values, t.Rows[i].VariedValues[k])
-		}
-		for i, name := range shortValueNames(values) {
-			if name != values[i] && !slices.Contains(values[:i], values[i]) {
-				out = append(out, name+": "+values[i])
-			}
-		}
-	}
-	return out
-}
-
-// Summary returns the recommendation and its trade-offs as text. For the yearly model, it also
-// describes the cost of durability.
-func (t *Table) Summary() string {
-	overview, tradeOffs := []string{t.describeDurabilityTradeOff(), t.describePassingVariants()}, t.describeTradeOffs()
-	sentences := slices.Concat(overview, tradeOffs)
-	if first := t.describeRecommendation(); first != "" {
-		sentences = slices.Concat([]string{first}, tradeOffs, overview)
-	}
-	return strings.Join(slices.DeleteFunc(sentences, func(s string) bool { return s == "" }), " ")
-}
-
-// describePassingVariants describes which scenario variants meet all objectives, and which have an
-// inconclusive verdict.
-func (t *Table) describePassingVariants() string {
-	subject := fmt.Sprintf("the %d values of %s", len(t.Rows), t.VariedKeys[0])
-	if len(t.VariedKeys) > 1 {
-		subject = fmt.Sprintf("the %d combinations of %s", len(t.Rows), strings.Join(t.VariedKeys, " and "))
-	}
-	if t.Rows[0].Verdict == "" {
-		return "These are " + subject + ". Add objectives to the scenario to get a recommendation."
-	}
-	text, until := "None of "+subject+" clearly meets all objectives"+t.describeAlwaysFailingObjectives()+"."+t.describeClosestFailingVariant(), len(t.Rows)
-	if t.FirstPassingRowIndex != nil {
-		until = *t.FirstPassingRowIndex
-		text = "Of " + subject + ", " + t.RowName(until) + " is the first that meets all objectives." + t.describeFewestConsumerHours()
-		if t.describeRecommendation() != "" {
-			text = fmt.Sprintf("Options that meet all objectives: %d of %d.", len(t.passingRows()), len(t.Rows)) + t.describeFewestConsumerHours()
-		}
-	}
-	var inconclusive, acksZero []string
-	for i := range t.Rows[:until] {
-		switch v := t.Rows[i].Verdict; {
-		case v == result.NoData.String() && usesAcksZero(&t.Runs[i]):
-			acksZero = append(acksZero, t.RowName(i))
-		case v == result.Inconclusive.String() || v == result.NoData.String():
-			inconclusive = append(inconclusive, t.RowName(i))
-		}
-	}
-	if len(inconclusive) > 0 {
-		text += " The result for " + strings.Join(inconclusive, ", ") + " is inconclusive; try more runs."
-	} else if len(acksZero) == 0 {
-		text = strings.Replace(text, " clearly ", " ", 1)
-	}
-	if len(acksZero) > 0 {
-		text += " The result for " + strings.Join(acksZero, ", ") + " is unknown, because acks=0 hides losses from the producer."
+// String returns the whole summary as one paragraph.
+func (s Summary) String() string {
+	text := strings.TrimSpace(s.Headline + " " + s.Reason)
+	for _, l := range s.Lines {
+		text += " " + l.Label + ": " + l.Text
 	}
 	return text
 }
 
-func (t *Table) isObjectiveFailedByAllRows(objective int) bool {
-	return !slices.ContainsFunc(t.Rows, func(r Row) bool { return r.Objectives[objective].Verdict != result.Fail.String() })
+// summarizeVerdict returns a summary without lines.
+func (t *Table) summarizeVerdict() Summary {
+	undecided := len(t.Rows) - len(t.rowsWithVerdict(result.Fail))
+	switch {
+	case t.Rows[0].Verdict == "":
+		return Summary{Headline: "There is no recommendation, because the scenario has no objectives."}
+	case t.RecommendedRowIndex != nil:
+		return Summary{Headline: "Recommended: " + t.OptionName(*t.RecommendedRowIndex) + ".", Reason: t.describeRecommendationReason()}
+	case undecided > 0:
+		return Summary{Headline: "No option can be recommended yet.", Reason: fmt.Sprintf("%d of %d options may meet %s, but the result is inconclusive.", undecided, len(t.Rows), t.objectivesPhrase())}
+	}
+	return Summary{Headline: "No option meets " + t.objectivesPhrase() + "."}
 }
 
-// describeAlwaysFailingObjectives returns a clause that names the objectives that every option fails, or ""
-// if there are none.
-func (t *Table) describeAlwaysFailingObjectives() string {
-	var all []string
+// objectivesPhrase returns "the objective" or "all objectives".
+func (t *Table) objectivesPhrase() string {
+	if len(t.Rows[0].Objectives) == 1 {
+		return "the objective"
+	}
+	return "all objectives"
+}
+
+// rowsWhere returns the indexes of the rows that satisfy a condition.
+func (t *Table) rowsWhere(condition func(row int) bool) (rows []int) {
+	for i := range t.Rows {
+		if condition(i) {
+			rows = append(rows, i)
+		}
+	}
+	return rows
+}
+
+func (t *Table) rowsWithVerdict(v result.Verdict) []int {
+	return t.rowsWhere(func(i int) bool { return t.Rows[i].Verdict == v.String() })
+}
+
+// hasObjectiveVerdict reports whether the row's objective k has the given expression and one of the
+// verdicts. Rows differ in their objectives if the user varies those.
+func (r *Row) hasObjectiveVerdict(k int, expression string, verdicts ...result.Verdict) bool {
+	return k < len(r.Objectives) && r.Objectives[k].Expression == expression &&
+		slices.ContainsFunc(verdicts, func(v result.Verdict) bool { return r.Objectives[k].Verdict == v.String() })
+}
+
+// summarizeCluster returns a line with the brokers and the price of a row. Outside the yearly model,
+// it returns nothing if all options cost the same.
+func (t *Table) summarizeCluster(row int) []SummaryLine {
+	run := &t.Runs[row]
+	hasOnePrice := len(t.rowsWhere(func(i int) bool { return t.isCheaper(i, row) || t.isCheaper(row, i) })) == 0
+	if len(run.Spec.Clusters) != 1 || run.MonthlyPriceUSD == 0 || run.Set.Years == nil && hasOnePrice {
+		return nil
+	}
+	brokers := run.Spec.Clusters[0].Brokers
+	return []SummaryLine{{"Cluster", fmt.Sprintf("%s (%s) for %s per month, without consumers.",
+		result.FormatCount(len(brokers), "broker"), brokers[0].Hardware.Name, formatRounded(run.MonthlyPriceUSD, "USD"))}}
+}
+
+// summarizeFailures returns a line for each objective that an option fails.
+func (t *Table) summarizeFailures() (lines []SummaryLine) {
 	for k, o := range t.Rows[0].Objectives {
-		if t.isObjectiveFailedByAllRows(k) {
-			all = append(all, o.Expression)
+		switch rows := t.rowsWhere(func(i int) bool { return t.Rows[i].hasObjectiveVerdict(k, o.Expression, result.Fail) }); len(rows) {
+		case 0:
+		case len(t.Rows):
+			lines = append(lines, SummaryLine{"Failed", "Every option fails " + o.Expression + "." + t.describeClosestOption(k)})
+		case 1:
+			lines = append(lines, SummaryLine{"Failed", t.listOptions(rows) + " fails " + o.Expression + "."})
+		default:
+			lines = append(lines, SummaryLine{"Failed", t.listOptions(rows) + " fail " + o.Expression + "."})
 		}
 	}
-	if len(all) == 0 {
-		return ""
-	}
-	return ": each fails " + strings.Join(all, " and ")
+	return lines
 }
 
-// describeClosestFailingVariant finds the first objective that every scenario variant fails, and
-// names the variant that comes closest to meeting it. If several variants are about equally close,
-// it names the first. It returns "" if all variants miss the objective by about the same amount.
-func (t *Table) describeClosestFailingVariant() string {
-	for k := range t.Runs[0].Spec.Objectives {
-		if !t.isObjectiveFailedByAllRows(k) {
-			continue
-		}
-		gaps := make([]float64, len(t.Rows))
-		for i := range t.Rows {
-			gaps[i] = math.Abs(float64(t.Rows[i].Objectives[k].Observed) - t.Runs[i].Spec.Objectives[k].Value)
-		}
-		threshold := slices.Min(gaps) * (1 + notableRelativeDifference)
-		if !(slices.Max(gaps) > threshold) { // Name no variant if all miss the objective by a similar amount, or if a value is NaN.
+// describeClosestOption names the option that comes closest to meeting objective k. If several are
+// about equally close, it names the first. It returns "" if all miss by about the same amount.
+func (t *Table) describeClosestOption(k int) string {
+	gaps := make([]float64, len(t.Rows))
+	for i := range t.Rows {
+		if k >= len(t.Runs[i].Spec.Objectives) {
 			return ""
 		}
-		row := slices.IndexFunc(gaps, func(gap float64) bool { return gap <= threshold })
-		o := t.Rows[row].Objectives[k]
-		return fmt.Sprintf(" The closest is %s, with %s.", t.variantLabel(row), result.FormatQuantity(float64(o.Observed), o.Unit))
+		gaps[i] = math.Abs(float64(t.Rows[i].Objectives[k].Observed) - t.Runs[i].Spec.Objectives[k].Value)
 	}
-	return ""
-}
-
-// describeFewestConsumerHours names the scenario variant that meets the objectives with the fewest
-// consumer hours. It returns "" if that variant saves hardly any hours over the recommended
-// variant.
-func (t *Table) describeFewestConsumerHours() string {
-	k := slices.IndexFunc(t.Columns, func(c Column) bool { return c.Unit == "member-seconds" })
-	if k < 0 {
+	threshold := slices.Min(gaps) * (1 + notableRelativeDifference)
+	if !(slices.Max(gaps) > threshold) { // The negation also covers a value that is NaN.
 		return ""
 	}
-	hours := func(i int) float64 { return float64(t.Rows[i].ColumnValues[k]) }
-	best, _ := t.rowsWithMinAndMaxValue(t.passingRows(), hours)
-	if !(hours(best) < hours(*t.RecommendedRowIndex)*(1-minReportedRelativeDifference)) {
-		return ""
-	}
-	return " Of the passing options, " + t.RowName(best) + " needs the fewest consumer hours."
+	row := slices.IndexFunc(gaps, func(gap float64) bool { return gap <= threshold })
+	o := t.Rows[row].Objectives[k]
+	return fmt.Sprintf(" The closest is %s, at %s.", t.OptionName(row), result.FormatQuantity(float64(o.Observed), o.Unit))
 }
 
-// DescribeConstantColumns returns the title and value of each column that is equal in all runs and not used
-// by an objective.
-func (t *Table) DescribeConstantColumns() []string {
-	var out []string
-	for k := range t.Columns {
-		if c := &t.Columns[k]; c.IsSameInAllVariants && c.Name != totalLostColumnName {
-			out = append(out, c.Title+" "+t.FormatCell(0, k))
+// summarizeUndecidedObjectives returns a line for each objective that is inconclusive or has no data
+// in an option that fails nothing. It ignores the options after the first one that passes.
+func (t *Table) summarizeUndecidedObjectives() (lines []SummaryLine) {
+	for k, o := range t.Rows[0].Objectives {
+		rows := t.rowsWhere(func(i int) bool {
+			isCandidate := t.Rows[i].Verdict != result.Fail.String() && (t.FirstPassingRowIndex == nil || i < *t.FirstPassingRowIndex)
+			return isCandidate && t.Rows[i].hasObjectiveVerdict(k, o.Expression, result.Inconclusive, result.NoData)
+		})
+		if len(rows) > 0 {
+			text := t.listOptions(rows) + " may or may not meet " + o.Expression + ". " + t.describeMissingEvidence(rows, k)
+			lines = append(lines, SummaryLine{"Inconclusive", text})
 		}
 	}
-	return out
+	return lines
 }
 
-// IsColumnShown reports whether a column appears in the human-readable table. A column is hidden if
-// it is equal in all rows, repeats another column, or is the sum of silently lost and rejected
-// records.
-func (t *Table) IsColumnShown(column int) bool {
-	c := &t.Columns[column]
-	repeats := c.Name == "records.lost.acked" &&
-		slices.ContainsFunc(t.Columns, func(c Column) bool { return c.Name == silentlyLostColumn().Name && !c.IsSameInAllVariants }) &&
-		!slices.ContainsFunc(t.Rows, func(r Row) bool {
-			return r.ColumnValues[column] != r.Losses.SilentlyLostRecords && !math.IsNaN(float64(r.Losses.SilentlyLostRecords))
-		})
-	return !c.IsSameInAllVariants && !repeats && c.Name != totalLostColumnName
-}
-
-// FormatCell formats the value in a row and column. A value that is only a lower bound, such as the
-// durability of a run that lost no records, is prefixed with "≥".
-func (t *Table) FormatCell(row, column int) string {
-	c, value := &t.Columns[column], float64(t.Rows[row].ColumnValues[column])
-	text := c.FormatValue(value)
-	if m, found := t.Runs[row].Set.Metric(c.Metric); found && m.Bound && !math.IsNaN(value) { // Do not prefix NaN, which is the value of an objective that was proved from the configuration.
-		return "≥ " + text
+// describeMissingEvidence explains what would decide objective k for the rows.
+func (t *Table) describeMissingEvidence(rows []int, k int) string {
+	set := t.Runs[rows[0]].Set
+	o, runsNeeded := &set.Objectives[k], 0
+	for _, i := range rows {
+		runsNeeded = max(runsNeeded, t.Runs[i].Set.Objectives[k].Needs)
 	}
-	return text
+	switch m, found := set.Metric(o.Metric); {
+	case set.Years != nil && found && m.Bound && o.Unit == "nines" && len(rows) == 1:
+		return "No loss was simulated, but that proves only " + formatRounded(o.Observed, o.Unit) + " nines."
+	case runsNeeded > 0:
+		return fmt.Sprintf("Use --runs %d to find out.", runsNeeded)
+	case o.Words != "":
+		return "Reason: " + o.Words + "."
+	}
+	return "Try more runs."
 }
 
-// FormatValue formats a value in the column's unit.
-func (c *Column) FormatValue(value float64) string {
-	if c.Unit == "member-seconds" || c.Unit == "node-seconds" { // Convert seconds to hours, the unit in the column heading.
-		return result.FormatNumber(value / 3600)
+// summarizeUncountedLosses returns a line about the options whose losses the model does not count.
+func (t *Table) summarizeUncountedLosses() []SummaryLine {
+	rows := t.rowsWhere(func(i int) bool { return !HasCompleteLossCounts(&t.Runs[i]) })
+	if len(rows) == 0 {
+		return nil
 	}
-	return result.FormatQuantity(value, c.Unit)
+	return []SummaryLine{{"Not counted", "The losses of " + t.listOptions(rows) + " are unknown, because acks=0 hides them from the producer."}}
 }

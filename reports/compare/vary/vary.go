@@ -109,15 +109,16 @@ func NewTable(keys []string, runs []VariantRun, notes []string) *Table {
 		t.Rows = append(t.Rows, row)
 	}
 	t.RecommendedRowIndex = t.chooseRecommendedRow()
-	if strings.Contains(t.Summary(), "$") || slices.ContainsFunc(t.Columns, func(c Column) bool { return c.Name == PriceColumnName }) {
+	if strings.Contains(t.Summary().String(), "$") || slices.ContainsFunc(t.Columns, func(c Column) bool { return c.Name == PriceColumnName }) {
 		t.Notes = append(t.Notes, priceNote)
 	}
 	t.collectWarnings()
 	return t
 }
 
-const priceNote = "Prices are AWS list prices for the scenario's brokers, their volumes, controllers and cross-zone traffic. " +
-	"Hardware that is not an AWS instance type is priced as the cheapest type that carries the load."
+const priceNote = "Prices are AWS list prices for brokers, volumes, controllers and cross-zone traffic. " +
+	"Unlike the prices of `kafkasim plan`, they exclude consumers. " +
+	"Hardware that AWS does not offer is priced as the cheapest instance type that carries the load."
 
 // combinedObjectiveVerdict returns the worst verdict of a run's objectives. If the run has an
 // objective on lost records but its model does not count all losses, a pass becomes NoData.
@@ -149,13 +150,10 @@ func worstVerdict(objectives []result.ObjectiveResult) result.Verdict {
 	return all
 }
 
-// RowName returns the short display name of row i.
-func (t *Table) RowName(i int) string { return t.rowNames[i] }
-
 // collectWarnings gathers the warnings of all runs without duplicates. A warning that applies to
 // only some runs is prefixed with their names.
 func (t *Table) collectWarnings() {
-	rowsByWarning := map[string][]string{}
+	rowsByWarning := map[string][]int{}
 	var order, scenarioWarnings []string
 	for i := range t.Runs {
 		scenarioWarnings = append(scenarioWarnings, t.Runs[i].Set.About.Doubts...)
@@ -163,13 +161,13 @@ func (t *Table) collectWarnings() {
 			if rowsByWarning[w] == nil {
 				order = append(order, w)
 			}
-			rowsByWarning[w] = append(rowsByWarning[w], t.RowName(i))
+			rowsByWarning[w] = append(rowsByWarning[w], i)
 		}
 	}
 	for _, w := range order {
 		isScenarioWarning := slices.Contains(scenarioWarnings, w)
 		if rows := rowsByWarning[w]; len(rows) < len(t.Runs) {
-			w = "with " + strings.Join(rows, "; ") + ": " + w
+			w = strings.Join(t.optionNames(rows), "; ") + ": " + w
 		}
 		t.Warnings = append(t.Warnings, w)
 		if isScenarioWarning {

@@ -52,6 +52,14 @@ func TestLongValuesGetShortNames(t *testing.T) {
 	}
 }
 
+func TestOptionNamesAreDistinctAndHaveNoCommas(t *testing.T) {
+	t.Parallel()
+	keys := []string{"topics.a.replication_factor", "topics.b.replication_factor", "consumers.g.autoscaler.max"}
+	if got, want := VariantNames(keys, [][]string{{"2", "3", "8"}})[0], "a.RF=2 with b.RF=3 and autoscaler.max=8"; got != want {
+		t.Errorf("%q, want %q", got, want)
+	}
+}
+
 // scenarioWithGroup returns a scenario with one consumer group, whose consumers each process 2,500
 // records per second.
 func scenarioWithGroup(t *testing.T, groupConfig string) *scenario.Spec {
@@ -111,9 +119,9 @@ func TestSwitchingAutoscalerKindKeepsSharedSettings(t *testing.T) {
 
 // runWithVerdicts returns a run whose objectives have the given verdicts.
 func runWithVerdicts(value string, verdicts ...result.Verdict) VariantRun {
-	set := &result.Set{Replications: 1}
+	set := &result.Set{Header: result.Header{Plane: "batch"}, Replications: 1}
 	for _, v := range verdicts {
-		set.Objectives = append(set.Objectives, result.ObjectiveResult{Expression: "x < 1", Verdict: v})
+		set.Objectives = append(set.Objectives, result.ObjectiveResult{Expression: "x < 1", Verdict: v, Needs: map[result.Verdict]int{result.Inconclusive: 29}[v]})
 	}
 	return VariantRun{VariedValues: []string{value}, Spec: &scenario.Spec{}, Set: set}
 }
@@ -131,8 +139,9 @@ func TestSummaryNamesOptionWithFewestConsumerHours(t *testing.T) {
 		run.Set.Metrics = []result.Metric{{Name: "consumers.time", Unit: "member-seconds", Kind: result.Gauge, Mean: 3600 * hours}}
 		runs = append(runs, run)
 	}
-	want := "Of the 4 values of k, b is the first that meets all objectives. Of the passing options, c needs the fewest consumer hours."
-	if got := NewTable([]string{"k"}, runs, nil).Summary(); got != want {
+	want := "Recommended: k=b. 3 of 4 options meet the objective. This one is listed first, and no other has a cheaper cluster. " +
+		"Alternative: k=c also passes, with 5 consumer-hours instead of 9. Failed: k=a fails x < 1."
+	if got := NewTable([]string{"k"}, runs, nil).Summary().String(); got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
 }
@@ -145,29 +154,30 @@ func TestSummaryNamesFirstPassingOption(t *testing.T) {
 		wantSummary string
 	}{
 		{
-			[]VariantRun{runWithVerdicts("1", result.Pass, result.Fail), runWithVerdicts("2", result.Pass, result.Pass), runWithVerdicts("3", result.Pass)},
+			[]VariantRun{runWithVerdicts("1", result.Pass, result.Fail), runWithVerdicts("2", result.Pass, result.Pass), runWithVerdicts("3", result.Pass, result.Pass)},
 			1,
-			"Of the 3 values of k, 2 is the first that meets all objectives.",
+			"Recommended: k=2. 2 of 3 options meet all objectives. This one is listed first, and no other has a cheaper cluster. Failed: k=1 fails x < 1.",
 		},
 		{
 			[]VariantRun{runWithVerdicts("1", result.Inconclusive), runWithVerdicts("2", result.Pass)},
 			1,
-			"Of the 2 values of k, 2 is the first that meets all objectives. The result for 1 is inconclusive; try more runs.",
+			"Recommended: k=2. It is the only option that meets the objective. Inconclusive: k=1 may or may not meet x < 1. Use --runs 29 to find out.",
 		},
-		{[]VariantRun{runWithVerdicts("1", result.Fail), runWithVerdicts("2", result.Fail)}, -1, "None of the 2 values of k meets all objectives: each fails x < 1."},
+		{[]VariantRun{runWithVerdicts("1", result.Fail), runWithVerdicts("2", result.Fail)}, -1, "No option meets the objective. Failed: Every option fails x < 1."},
 		{
 			[]VariantRun{runWithVerdicts("1", result.NoData), runWithVerdicts("2", result.Fail)},
 			-1,
-			"None of the 2 values of k clearly meets all objectives. The result for 1 is inconclusive; try more runs.",
+			"No option can be recommended yet. 1 of 2 options may meet the objective, but the result is inconclusive. " +
+				"Failed: k=2 fails x < 1. Inconclusive: k=1 may or may not meet x < 1. Try more runs.",
 		},
-		{[]VariantRun{runWithVerdicts("1"), runWithVerdicts("2")}, -1, "These are the 2 values of k. Add objectives to the scenario to get a recommendation."},
+		{[]VariantRun{runWithVerdicts("1"), runWithVerdicts("2")}, -1, "There is no recommendation, because the scenario has no objectives."},
 	} {
 		table := NewTable([]string{"k"}, c.runs, nil)
 		first := -1
 		if table.FirstPassingRowIndex != nil {
 			first = *table.FirstPassingRowIndex
 		}
-		if first != c.first || table.Summary() != c.wantSummary {
+		if first != c.first || table.Summary().String() != c.wantSummary {
 			t.Errorf("first is %d, want %d; %q, want %q", first, c.first, table.Summary(), c.wantSummary)
 		}
 	}
@@ -191,8 +201,8 @@ func TestDurabilityOfLosslessRunIsShownAsLowerBound(t *testing.T) {
 	}
 }
 
-// The summary must state the silently lost records, the cost of losing fewer, and the records that
-// every option rejects. The yearly model does not count losses with acks=0, so an acks=0 option
+// The summary must state the silently lost records, the cost of losing fewer, and the rejected
+// records. The yearly model does not count losses with acks=0, so an acks=0 option
 // must neither be rated best nor meet an objective on losses.
 func TestYearlySummaryDescribesDurabilityTradeOff(t *testing.T) {
 	t.Parallel()
@@ -205,19 +215,20 @@ func TestYearlySummaryDescribesDurabilityTradeOff(t *testing.T) {
 		set.Years.Parts = []result.LossByCause{{Cause: "the power", Lost: "lost.buffer", Records: 2e6}, {Cause: "a roll-out", Lost: "lost.buffer", Records: buffer - 2e6}}
 		return VariantRun{VariedValues: []string{value}, Spec: spec, Set: set}
 	}
-	none, one, all := run("0", scenario.AcksNone, 0, 10, 0.001), run("1", scenario.AcksLeader, 1313, 2e6, 0.005), run("all", scenario.AcksAll, 0, 2.05e6, 0.009)
+	none, one, all := run("0", scenario.AcksNone, 0, 10, 0.001), run("1", scenario.AcksLeader, 1313, 2e6, 0.005), run("all", scenario.AcksAll, 0, 2.08e6, 0.009)
 	for _, c := range []struct {
 		runs  []VariantRun
 		first int
 		want  string
 	}{
-		{[]VariantRun{one, all}, 0, "With acks=1, 1,300 of 32 billion acknowledged records are silently lost per year; with acks=all, none in any failure that was simulated. " +
-			"In exchange, a write takes 9 ms instead of 5 ms (p99), and 50,000 more records are rejected per year (mostly: a roll-out). " +
-			"With every option, at least 2 million records are rejected per year (mostly: the power)."},
-		{[]VariantRun{none, all, one}, 1, "Losses with acks=0 are not counted here"},
+		{[]VariantRun{one, all}, 0, "Silent loss: 1,300 of 32 billion acknowledged records per year. Rejected: 2 million records per year. Main cause: the power. " +
+			"Alternative: acks=all also passes. It silently loses 0 records per year instead of 1,300."},
+		{[]VariantRun{all, one}, 0, "Silent loss: None in any simulated failure. The worst option, acks=1, loses 1,300 of 32 billion acknowledged records per year. " +
+			"Rejected: 2.1 million records per year. Main cause: the power. Latency: A write takes 9 ms (p99). With the fastest option, it takes 5 ms."},
+		{[]VariantRun{none, all, one}, 1, "The losses of acks=0 are unknown"},
 	} {
 		table := NewTable([]string{"producers.p.config.acks"}, c.runs, nil)
-		if got := table.Summary(); !strings.Contains(got, c.want) || *table.FirstPassingRowIndex != c.first {
+		if got := table.Summary().String(); !strings.Contains(got, c.want) || *table.FirstPassingRowIndex != c.first {
 			t.Errorf("row %d is the first that is enough, want %d; %q, want %q", *table.FirstPassingRowIndex, c.first, got, c.want)
 		}
 	}

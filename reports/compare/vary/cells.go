@@ -1,0 +1,113 @@
+package vary
+
+import (
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/models/result"
+)
+
+// DescribeConstantColumns returns the title and value of each column that looks the same in all rows
+// and is not used by an objective. It omits zeros, unless they count lost records.
+func (t *Table) DescribeConstantColumns() []string {
+	var out []string
+	for k := range t.Columns {
+		if c := &t.Columns[k]; t.looksConstant(k) && c.Name != totalLostColumnName && (c.IsLoss() || t.Rows[0].ColumnValues[k] > 0) {
+			out = append(out, c.Title+" "+t.FormatCell(0, k))
+		}
+	}
+	return out
+}
+
+// looksConstant reports whether a column that no objective uses has the same text in all rows.
+func (t *Table) looksConstant(column int) bool {
+	return !t.Columns[column].IsUsedByObjective && len(t.rowsWhere(func(i int) bool { return t.FormatCell(i, column) != t.FormatCell(0, column) })) == 0
+}
+
+// IsColumnShown reports whether a column appears in the human-readable table. A column is hidden if
+// it is equal in all rows, repeats another column, or is the sum of silently lost and rejected
+// records.
+func (t *Table) IsColumnShown(column int) bool {
+	c := &t.Columns[column]
+	repeats := c.Name == "records.lost.acked" &&
+		slices.ContainsFunc(t.Columns, func(c Column) bool { return c.Name == silentlyLostColumn().Name && !c.IsSameInAllVariants }) &&
+		!slices.ContainsFunc(t.Rows, func(r Row) bool {
+			return r.ColumnValues[column] != r.Losses.SilentlyLostRecords && !math.IsNaN(float64(r.Losses.SilentlyLostRecords))
+		})
+	return !t.looksConstant(column) && !repeats && c.Name != totalLostColumnName
+}
+
+// IsLoss reports whether the column counts silently lost or rejected records.
+func (c *Column) IsLoss() bool {
+	return c.Name == silentlyLostColumn().Name || c.Name == rejectedRecordsColumn().Name
+}
+
+// DescribeLossColumns returns sentences that define the loss columns, or "" if the table shows none.
+func (t *Table) DescribeLossColumns() string {
+	var sentences []string
+	for k := range t.Columns {
+		switch c := &t.Columns[k]; {
+		case !t.IsColumnShown(k):
+		case c.Name == silentlyLostColumn().Name:
+			sentences = append(sentences, "Silently lost: records "+t.RecordCountPeriod()+" that were lost without an error.")
+		case c.Name == rejectedRecordsColumn().Name:
+			sentences = append(sentences, "Rejected: records "+t.RecordCountPeriod()+" that producers failed to send.")
+		}
+	}
+	return strings.Join(sentences, " ")
+}
+
+// RecordCountPeriod returns the period to which record counts refer: "per run", "per year" or a
+// phrase such as "in 10 years".
+func (t *Table) RecordCountPeriod() string {
+	y := t.Runs[0].Set.Years
+	switch {
+	case y == nil:
+		return "per run"
+	case math.Round(y.Span) > 1:
+		return "in " + result.FormatNumber(math.Round(y.Span)) + " years"
+	}
+	return "per year"
+}
+
+// FormatCell formats the rounded value in a row and column. A value that is only a lower bound, such
+// as the durability of a run that lost no records, is prefixed with "≥".
+func (t *Table) FormatCell(row, column int) string {
+	c, value := &t.Columns[column], float64(t.Rows[row].ColumnValues[column])
+	text := formatRounded(value, c.Unit)
+	if m, found := t.Runs[row].Set.Metric(c.Metric); found && m.Bound && !math.IsNaN(value) { // Do not prefix NaN, which is the value of an objective that was proved from the configuration.
+		return "≥ " + text
+	}
+	return text
+}
+
+// formatRounded formats a value in base units. Sentences, cells and charts all use it, so that one
+// quantity has one figure.
+func formatRounded(value float64, unit string) string {
+	switch {
+	case math.IsNaN(value) || math.IsInf(value, 0):
+	case unit == "s":
+		value = result.RoundSeconds(value)
+	case unit == "USD":
+		return "$" + result.FormatNumber(math.Round(value))
+	case unit == "member-seconds" || unit == "node-seconds": // The column heading has the unit, which is hours.
+		return result.FormatNumber(result.RoundSignificant(value/3600, 3))
+	case unit == "records":
+		return formatRecordCount(value)
+	case unit == "nines" || unit == "":
+		value = result.RoundSignificant(value, 3)
+	}
+	return result.FormatQuantity(value, unit)
+}
+
+// formatRecordCount formats n with two significant digits, such as "5.5 million".
+func formatRecordCount(n float64) string {
+	switch n = result.RoundSignificant(n, 2); {
+	case n >= 1e9:
+		return result.FormatNumber(n/1e9) + " billion"
+	case n >= 1e6:
+		return result.FormatNumber(n/1e6) + " million"
+	}
+	return result.FormatNumber(n)
+}

@@ -1,0 +1,63 @@
+package render
+
+import (
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/compare"
+)
+
+// A sharedObjective is an objective that both compared results have, with its two verdicts.
+type sharedObjective struct {
+	expression string
+	inA, inB   result.Verdict
+}
+
+func sharedObjectives(c *compare.Comparison) (all []sharedObjective) {
+	for _, a := range c.A.Objectives {
+		if i := slices.IndexFunc(c.B.Objectives, func(b result.ObjectiveResult) bool { return b.Expression == a.Expression }); i >= 0 {
+			all = append(all, sharedObjective{a.Expression, a.Verdict, c.B.Objectives[i].Verdict})
+		}
+	}
+	return all
+}
+
+// describeObjectiveWinner returns a verdict for two results of which one meets the shared objectives
+// and the other fails one. It returns nil in all other cases.
+func describeObjectiveWinner(c *compare.Comparison) []string {
+	var inA, inB []result.Verdict
+	for _, o := range sharedObjectives(c) {
+		inA, inB = append(inA, o.inA), append(inB, o.inB)
+	}
+	loser, winner := shortResultNames(c)
+	drawbacks, wins := splitByWinner(shownDifferences(c))
+	isB, letter, verdicts := slices.Contains(inA, result.Fail), "B", inB
+	if !isB {
+		loser, winner, drawbacks, wins, letter, verdicts = winner, loser, wins, drawbacks, "A", inA
+	}
+	if !isB && !slices.Contains(inB, result.Fail) || slices.ContainsFunc(verdicts, func(v result.Verdict) bool { return v != result.Pass }) {
+		return nil
+	}
+	object := "the objective"
+	if len(c.A.Objectives) != len(verdicts) || len(c.B.Objectives) != len(verdicts) {
+		object = "the objectives that both have"
+	} else if len(verdicts) > 1 {
+		object = "all objectives"
+	}
+	sentences := append([]string{winner + " meets " + object + ", but " + loser + " does not."}, describeGainAndDrawbacks(letter, wins, drawbacks, isB)...)
+	if slices.ContainsFunc(slices.Concat(wins, drawbacks), difference.isUnconfirmed) {
+		sentences = append(sentences, describeRunsToConfirm(c))
+	}
+	return sentences
+}
+
+// summarizeComparedObjectives returns a line for each shared objective that either result fails.
+func summarizeComparedObjectives(c *compare.Comparison) (lines summaryList) {
+	verbs := map[result.Verdict]string{result.Pass: "passes", result.Fail: "fails", result.Inconclusive: "is inconclusive", result.NoData: "has no data"}
+	for _, o := range sharedObjectives(c) {
+		if o.inA == result.Fail || o.inB == result.Fail {
+			lines = append(lines, summaryLine{label: "Objective", text: o.expression + " " + verbs[o.inA] + " in A and " + verbs[o.inB] + " in B"})
+		}
+	}
+	return lines
+}
