@@ -170,7 +170,7 @@ func (ex *explainer) blameLag(w *recordWait, group int32) string {
 		ex.explanation.RootCause = fmt.Sprintf("an in-sync replica of %s did not respond for %s, which held back the high watermark", ex.Partitions[w.partitionIndex].Name, formatRoundedDuration(causes.timeFollowerStalled()))
 		return "silent replica"
 	case longest == ownerDowntime:
-		ex.explanation.RootCause = fmt.Sprintf("%s was down or paused for %s. Its partitions are reassigned only after session.timeout.ms (%s)",
+		ex.explanation.RootCause = fmt.Sprintf("%s went down or was paused, and its records waited %s. Its partitions are reassigned only after session.timeout.ms (%s)",
 			ex.MemberName(downOwner), formatRoundedDuration(ownerDowntime), formatDuration(g.Config.SessionTimeout))
 		return "silent member"
 	}

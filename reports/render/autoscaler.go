@@ -46,14 +46,17 @@ const maxAutoscalersInSummary = 3
 // summarizeAutoscalers returns summary lines with the size range of each autoscaled group and the
 // number of times it was resized.
 func summarizeAutoscalers(set *result.Set) []summaryLine {
-	groups := autoscaledGroups(set)
+	groups, whichRun := autoscaledGroups(set), ""
+	if set.Replications > 1 { // Only the first run's decisions are stored.
+		whichRun = " in the first run"
+	}
 	if len(groups) > maxAutoscalersInSummary {
 		changes := 0
 		for _, group := range groups {
 			_, n := scalingDecisionsOfGroup(set, group)
 			changes += n
 		}
-		return []summaryLine{{label: "Scaling", text: fmt.Sprintf("%d groups were resized %s", len(groups), formatOccurrenceCount(changes))}}
+		return []summaryLine{{label: "Scaling", text: fmt.Sprintf("%d groups were resized %s", len(groups), formatOccurrenceCount(changes)+whichRun)}}
 	}
 	var all []summaryLine
 	for _, group := range groups {
@@ -67,7 +70,7 @@ func summarizeAutoscalers(set *result.Set) []summaryLine {
 			least, most = min(least, decisions[i].To), max(most, decisions[i].To)
 		}
 		all = append(all, summaryLine{label: "Scaling", text: fmt.Sprintf("%s had %s and was resized %s",
-			group, decisions[0].DescribeGroupSize(least, most), formatOccurrenceCount(changes))})
+			group, decisions[0].DescribeGroupSize(least, most), formatOccurrenceCount(changes)+whichRun)})
 	}
 	return all
 }

@@ -40,10 +40,10 @@ func TestSummaryReportsAutoscalerChanges(t *testing.T) {
 		manyGroups.Decisions = append(manyGroups.Decisions, result.Decision{Group: g, From: 4, To: 5, Wanted: 9})
 	}
 	for want, set := range map[string]*result.Set{
-		"Scaling: g had 2 to 74 members and was resized 23 times":                               hourlyScalingResult(23),
-		"Scaling: g had 2 to 5 members and was resized 3 times. Scaling: h stayed at 4 members": twoGroups,
-		"Scaling: 4 groups were resized 6 times":                                                manyGroups,
-		"":                                                                                      {Replications: 1},
+		"Scaling: g had 2 to 74 members and was resized 23 times in the first run":                               hourlyScalingResult(23),
+		"Scaling: g had 2 to 5 members and was resized 3 times in the first run. Scaling: h stayed at 4 members": twoGroups,
+		"Scaling: 4 groups were resized 6 times in the first run":                                                manyGroups,
+		"": {Replications: 1},
 	} {
 		if got := summaryAsOneLine(set); got != want {
 			t.Errorf("%q, want %q", got, want)
