@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/alerts"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -110,7 +112,7 @@ func (s *session) runValidate(names, overrides []string, asJSON bool) error {
 		}
 		output := s.wrapIfTerminal(parse.RenderProblems(t.source, slices.Concat(problems, asWarnings(warnings))))
 		if v.Valid {
-			output += name + ": valid\n" + formatPodCounts(spec)
+			output += name + ": valid\n" + formatTracePeaks(spec) + formatPodCounts(spec)
 		}
 		if err := s.print([]byte(output)); err != nil {
 			return err
@@ -186,6 +188,19 @@ func (s *session) printJSON(v any) error {
 	}
 	_, err = s.stdout.Write(append(text, '\n'))
 	return err
+}
+
+// formatTracePeaks returns one line with the peak rate of each producer that follows a trace, so that
+// a misread unit is easy to notice.
+func formatTracePeaks(spec *scenario.Spec) string {
+	var lines strings.Builder
+	for i := range spec.Producers {
+		if p := &spec.Producers[i]; p.Rate.Shape == scenario.TraceRate && len(p.Rate.Points) > 0 {
+			peak := slices.MaxFunc(p.Rate.Points, func(a, b scenario.RatePoint) int { return cmp.Compare(a.Rate, b.Rate) })
+			fmt.Fprintf(&lines, "  producer %s: its trace peaks at %s records/s\n", p.Name, result.FormatNumber(result.RoundSignificant(float64(peak.Rate), 3)))
+		}
+	}
+	return lines.String()
 }
 
 // formatPodCounts returns one line with the size of each consumer group whose pods run several

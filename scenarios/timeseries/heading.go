@@ -241,23 +241,25 @@ func (h *HeadingInfo) parseUnit(words []headingWord) {
 		case isTime && h.Quantity == ConsumerLag && h.RatePeriod == 0 && (neighbors.inBrackets || neighbors.nextWord == ""):
 			h.Unit, h.UnitMultiplier = Seconds, d.Seconds()
 		default:
-			h.UnitMultiplier *= multiplierOf(w, neighbors)
+			h.UnitMultiplier *= multiplierOf(w, neighbors, h.RatePeriod > 0)
 		}
 	}
 }
 
 // multiplierOf returns the multiplier that a word denotes, as in "k msgs", "kmsgs", "(x1000)" and
 // Grafana's "1.2B msg/s". It returns 1 for any other word.
-func multiplierOf(w headingWord, neighbors wordContext) float64 {
+func multiplierOf(w headingWord, neighbors wordContext, isRate bool) float64 {
 	factor := valueOfMagnitudeWord(w.normalized)
+	// A single letter is a prefix before a word for records, or at the start of a rate's unit, as in "(K c/s)".
+	isPrefix := isRecordNoun(neighbors.nextWord) || isRate && (neighbors.previousWord == "(" || neighbors.previousWord == "[")
 	switch {
-	case factor > 0 && likelihoodOfMeaningPer(neighbors.previousWord) == 0 && (len(w.normalized) > 1 || neighbors.inBrackets || likelihoodOfMeaningPer(neighbors.nextWord) > 1 || isRecordNoun(neighbors.nextWord) || neighbors.nextWord == "hz"):
+	case factor > 0 && likelihoodOfMeaningPer(neighbors.previousWord) == 0 && (len(w.normalized) > 1 || neighbors.inBrackets || likelihoodOfMeaningPer(neighbors.nextWord) > 1 || isPrefix || neighbors.nextWord == "hz"):
 		return factor
 	case strings.HasPrefix(w.normalized, "k") && isRecordNoun(w.normalized[1:]):
 		return 1e3
-	case w.original == "B" && isRecordNoun(neighbors.nextWord):
+	case w.original == "B" && isPrefix:
 		return 1e9
-	case w.original == "T" && isRecordNoun(neighbors.nextWord):
+	case w.original == "T" && isPrefix:
 		return 1e12
 	case (w.normalized == "1000" || w.normalized == "000" || w.normalized == "1000000") && (neighbors.inBrackets || slices.Contains([]string{"x", "×", "*", "in"}, neighbors.previousWord)):
 		return float64(max(1000, parseDigits(w.normalized)))
