@@ -41,7 +41,10 @@ func (rd *runDiagnoser) describeProducerLostWithZone(p *scenario.Producer) strin
 	if slices.ContainsFunc(rd.spec.Faults, crashes) || !slices.ContainsFunc(rd.spec.Faults, func(f scenario.Fault) bool { return zones.StopsProducer(rd.spec, &f, p) }) {
 		return ""
 	}
-	if min(len(p.Zones), p.Instances) == 1 {
+	if p.Instances == 1 {
+		return "the only instance of producer " + p.Name + " ran in zone " + p.Zones[0] + ", so its records were not sent while that zone was down"
+	}
+	if len(p.Zones) == 1 {
 		return "producer " + p.Name + " runs only in zone " + p.Zones[0] + ", so no instance could send its records while that zone was down"
 	}
 	return "instances of producer " + p.Name + " went down with their zone, losing the records that they had not yet sent or committed"

@@ -45,3 +45,17 @@ func TestRejectsInvalidZones(t *testing.T) {
 		}
 	}
 }
+
+func TestWarnsIfOneInstanceCannotCoverItsZones(t *testing.T) {
+	t.Parallel()
+	const fault = "faults: [{at: 1 s, kind: zone_loss, target: zone a}]\n"
+	for _, c := range []struct {
+		zones, faults string
+		wantsWarning  bool
+	}{{"all", fault, true}, {"all", "", false}, {"[a]", fault, false}} {
+		warnings := strings.Join(mustParse(t, scenarioWithZones("{brokers: 6, racks: [a, b, c]}", c.zones)+c.faults).AmbiguityWarnings(), "\n")
+		if strings.Contains(warnings, "has one instance, which runs in zone a; add instances: 3") != c.wantsWarning {
+			t.Errorf("zones: %s with %q warns: %s", c.zones, c.faults, warnings)
+		}
+	}
+}

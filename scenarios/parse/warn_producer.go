@@ -1,6 +1,7 @@
 package parse
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -22,6 +23,7 @@ func (s *resolver) warnAboutProducer(p *scenario.Producer, f *yamlValue[rawProdu
 		}
 	}
 	s.warnAboutTransactionTimeout("producer "+p.Name, p, f.node)
+	s.warnAboutSingleInstance(p, f.node.pos)
 	if p.Config.Transactional {
 		if !f.val.transactions.val.commitInterval.isSet() {
 			s.warn(f.node.pos, "producer %s is assumed to commit a transaction every 100 ms; longer transactions delay read_committed consumers more and "+
@@ -36,6 +38,17 @@ func (s *resolver) warnAboutProducer(p *scenario.Producer, f *yamlValue[rawProdu
 				p.Name, quantity.FormatCount(c.Config.TransactionsReplicated, "broker"), len(c.Brokers), len(c.Brokers))
 		}
 	}
+}
+
+// warnAboutSingleInstance warns if a zone is lost and producers list several zones but have only one
+// instance. It warns once, at the first such producer.
+func (s *resolver) warnAboutSingleInstance(p *scenario.Producer, pos position) {
+	i := slices.IndexFunc(s.spec.Producers, func(x scenario.Producer) bool { return x.Instances == 1 && len(x.Zones) > 1 })
+	if i < 0 || s.spec.Producers[i].Name != p.Name || !slices.ContainsFunc(s.spec.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.RackLoss }) {
+		return
+	}
+	s.warnCaveat(pos, "producer %s lists %d zones but has one instance, which runs in zone %s; add instances: %d to every producer that runs in all of them",
+		p.Name, len(p.Zones), p.Zones[0], len(p.Zones))
 }
 
 // warnAboutRateUnit warns about a rate such as 60M/s that exceeds the brokers' total bandwidth,
