@@ -3,6 +3,7 @@ package objectives
 import (
 	"fmt"
 	"math"
+	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -229,6 +230,14 @@ func (ev *objectiveEvaluator) evaluateProbability() objectiveOutcome {
 	return out
 }
 
+// isExpectedYearlyLoss reports whether the objective limits a mean loss in the yearly model. Its
+// interval comes from the simulated incidents, whose number does not depend on the number of runs.
+func (ev *objectiveEvaluator) isExpectedYearlyLoss() bool {
+	name, aggregate := ev.metric.Name, ev.objective.Aggregate
+	isLoss := strings.HasPrefix(name, "durability.") || strings.HasPrefix(name, "records.lost.") || strings.HasPrefix(name, "loss.probability")
+	return ev.results.Years != nil && isLoss && (aggregate == scenario.AggregateNone || aggregate == scenario.AggregateMean)
+}
+
 // evaluateByConfidenceInterval evaluates an objective by its confidence interval alone. minRuns is the number
 // of runs that an interval requires.
 func (ev *objectiveEvaluator) evaluateByConfidenceInterval(e result.Estimate, minRuns int) objectiveOutcome {
@@ -240,6 +249,8 @@ func (ev *objectiveEvaluator) evaluateByConfidenceInterval(e result.Estimate, mi
 	}
 	out.verdict = intervalVerdict(e.CI95, ev.objective.Op, ev.objective.Value)
 	switch {
+	case out.verdict == result.Inconclusive && ev.isExpectedYearlyLoss():
+		out.reason = "the simulated incidents do not show whether the true value is above or below " + ev.formatValue(ev.objective.Value) + ", and more runs do not change that"
 	case out.verdict == result.Inconclusive && ev.usesZeroObservedLossBound():
 		out.reason = fmt.Sprintf("no loss in %s, but a rare loss is not ruled out", result.FormatCount(e.RunCount, "run"))
 		out.markNeedsEstimatedRunCount(ev.estimateRunsNeeded(e))
