@@ -103,7 +103,7 @@ func TestThreeReplicasAreRecommendedOverTwo(t *testing.T) {
 	for _, want := range []string{
 		"Recommended: acks=all with RF=3.",
 		"per month, without consumers.",
-		"Its longest write stall is",
+		"the longest write stall is",
 		"acks=all with RF=2 also passes and costs $",
 		"acks=all with RF=2: the replication factor of orders equals min.insync.replicas",
 	} {

@@ -75,6 +75,9 @@ func describeConsumerHours(previous, changed *scenarioWithFixes) string {
 	if slices.ContainsFunc(changed.spec.Groups, func(g scenario.Group) bool { return g.Autoscaler != nil && g.Concurrency > 1 }) {
 		unit = "pod"
 	}
+	if after < before {
+		return fmt.Sprintf(". In total, %s-hours still fall from %s to %s", unit, result.FormatNumber(before), result.FormatNumber(after))
+	}
 	return fmt.Sprintf(" (%s %s-hours instead of %s)", result.FormatNumber(after), unit, result.FormatNumber(before))
 }
 
@@ -114,4 +117,14 @@ func metricNounAndOutcome(metric string) (noun, outcome string) {
 		outcome = "lost"
 	}
 	return noun, outcome
+}
+
+// describeExtraRebalances returns a sentence to append to the trade-off of an autoscaler change, if
+// it raises the number of rebalances by at least a quarter and by at least 10.
+func describeExtraRebalances(previous, changed *scenarioWithFixes) string {
+	before, after := previous.estimateMetric("rebalances"), changed.estimateMetric("rebalances")
+	if after >= max(before+10, 1.25*before) {
+		return fmt.Sprintf(". Rebalances rise from %.0f to %.0f", before, after)
+	}
+	return ""
 }

@@ -97,7 +97,7 @@ func (p *Planner) describeHeadroom() string {
 	limit, growth := best.FirstToReachLimit(&peak), p.Request.MonthlyGrowth
 	factor, disk, subject, caveat := limit.SafeGrowthFactor(), "", "The", ""
 	if best.Disk.Volume != nil {
-		disk, subject, caveat = "Each broker needs "+describeDisk(best.Disk)+". ", "With upgraded volumes, the", ", even with upgraded volumes"
+		disk, subject, caveat = "Each broker needs "+describeDisk(best.Disk)+". ", "If you upgrade the volumes as the load grows, the", ", even with upgraded volumes"
 	}
 	if factor < 1.02 {
 		return fmt.Sprintf("%sThere is no room to grow%s, because %s is at its limit. To leave room, plan for a higher load.", disk, caveat, describeBottleneck(&limit))

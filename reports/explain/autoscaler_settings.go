@@ -23,9 +23,10 @@ func (p *lagPeak) blameAutoscalerSettings(e *Explanation) {
 		return d.Group != p.group.Name || d.At < p.startTime-flappingWindow || d.At > p.peakTime
 	})
 	var fixes []Fix
-	if why := p.describeSlowScaleUp(decisions); why != "" {
+	// Rules that already let the group double every 15 s are not a cause.
+	if why, faster := p.describeSlowScaleUp(decisions), suggestFasterScaleUp(fc); why != "" && faster != nil {
 		e.RootCause += ". " + why
-		fixes = suggestFasterScaleUp(fc)
+		fixes = faster
 	}
 	if e.FailureMode != failureModeAutoscalerAtMax && e.FailureMode != failureModeTooFewPartitions {
 		fixes = append(fixes, suggestLowerLagThreshold(fc)...)

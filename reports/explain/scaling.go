@@ -134,7 +134,7 @@ func describeScalingLimit(d *result.Decision) string {
 	return map[string]string{
 		"tolerance":               "the metric is within the tolerance of its target",
 		"cool-down":               "the cooldown has not expired",
-		"stabilization":           "the " + direction + " stabilization window delays the change",
+		"stabilization":           "the " + direction + " stabilization window holds it at " + formatCount(d.To) + " for now",
 		"policy":                  "the " + direction + " policy limits each step",
 		"minimum":                 formatCount(d.To) + " is the minimum",
 		"maximum":                 formatCount(d.To) + " is the maximum",

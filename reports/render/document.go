@@ -95,8 +95,12 @@ const (
 	inAllOutputs         visibility = iota
 	inFullOutputAndPages            // the terminal shows the section only with --full
 	inPagesOnly
+	inTerminalOnly
 	inShortOutputOnly // the section stands in for details that only --full and pages show
 )
+
+// isInPages reports whether HTML and Markdown show a section.
+func (v visibility) isInPages() bool { return v != inTerminalOnly && v != inShortOutputOnly }
 
 // A paragraph is a text with an optional highlighted label, such as "Warning: ". The style applies
 // to the label.

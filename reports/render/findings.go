@@ -98,13 +98,14 @@ func riskFindings(set *result.Set) []finding {
 		f.clause = "about " + value + " acknowledged records are truncated from the log after consumers have read them"
 		f.metrics, f.figures = []string{"records.truncated"}, []keyFigure{{"Records truncated", value, "after they were read", styleWarning}}
 	case atRisk > 0:
-		value := formatApproximate(atRisk, "records")
-		f.clause = "up to " + value + " acknowledged records are at risk"
-		if areRecordsAtRiskFromAcksOne(set) {
-			f.clause = "producers with acks=1 put up to " + value + " acknowledged records at risk"
+		// The risk with acks=1 comes first. With acks=all, it usually means only that no proof applies.
+		format, topics := "up to %s acknowledged records are at risk", result.TopicsWithNonzeroMetric("loss.bound.acked", set)
+		if records, acksOneTopics := recordsAtRiskFromAcksOne(set); records > 0 {
+			format, atRisk, topics = "producers with acks=1 put up to %s acknowledged records at risk", min(atRisk, records), acksOneTopics
 		}
-		f.clause += prefixIfAny(" on ", formatTopicNames(set, result.TopicsWithNonzeroMetric("loss.bound.acked", set)))
-		f.nextSentence = "None of these records were lost" + cmp.Or(runCountSuffix(set), " in this run") + "."
+		value := formatApproximate(atRisk, "records")
+		f.clause = fmt.Sprintf(format, value) + prefixIfAny(" on ", formatTopicNames(set, topics))
+		f.nextSentence = "No acknowledged record was actually lost" + cmp.Or(runCountSuffix(set), " in this run") + "."
 		f.metrics, f.figures = []string{"loss.bound.acked"}, []keyFigure{{"Records at risk", value, "none lost" + runCountSuffix(set), styleWarning}}
 	default:
 		return nil

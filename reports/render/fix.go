@@ -8,6 +8,28 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 )
 
+const tradeOffLabel = "Trade-off"
+
+// causeAndFixBlocks returns the summary of the cause and its fixes. If a fix has several steps, pages
+// leave the trade-offs and flags to the root cause section, so that all steps fit on the first screen.
+func causeAndFixBlocks(set *result.Set) []block {
+	all := buildSummary(set, causeLineBuilders())
+	if set.Cause == nil || !slices.ContainsFunc(reportableFixes(set), func(f result.Fix) bool { return f.StepNumber > 1 }) {
+		return []block{all}
+	}
+	var brief summaryList
+	isDetail := false
+	for _, line := range all {
+		if line.label != "" { // A line without a label continues the previous one.
+			isDetail = line.label == tradeOffLabel || line.label == suggestedFlagLabel
+		}
+		if !isDetail {
+			brief = append(brief, line)
+		}
+	}
+	return []block{section{visibility: inTerminalOnly, blocks: []block{all}}, section{visibility: inPagesOnly, blocks: []block{brief}}}
+}
+
 // summarizeFixes returns summary lines for the configuration changes (fixes) that were tested
 // against the root cause. Each fix is shown with its benefit, its trade-off and the command-line
 // flags that apply it. If a fix consists of several successive changes, the records that are still
@@ -35,7 +57,7 @@ func summarizeFixes(set *result.Set) []summaryLine {
 		if isLast := i == len(fixes)-1 || fixes[i+1].StepNumber <= fix.StepNumber; isLast && remaining != "" {
 			lines = append(lines, summaryLine{"Still lost", remaining, styleError})
 		}
-		lines = append(lines, summaryLine{label: "Trade-off", text: fix.TradeOff})
+		lines = append(lines, summaryLine{label: tradeOffLabel, text: fix.TradeOff})
 		flags := fix.OverrideFlags()
 		if i > 0 && fix.StepNumber > 1 { // The flags of the earlier steps are shown above.
 			earlier := fixes[i-1].OverrideFlags()

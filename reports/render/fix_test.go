@@ -1,6 +1,7 @@
 package render
 
 import (
+	"errors"
 	"strings"
 	"testing"
 
@@ -66,5 +67,24 @@ func TestFixListsOnlyItsOwnFlagsAndShortensLongLists(t *testing.T) {
 	const want = "--set a=1 --set b=1 --set c=1 --set d=1 --set e=1 and 5 more flags, which the HTML, Markdown and JSON reports list"
 	if got := strings.Join(lines, " "); got != want {
 		t.Errorf("%q, want %q", got, want)
+	}
+}
+
+// All steps of a fix must fit on the first screen of a page, but the terminal has no other place for
+// their flags.
+func TestPagesOpenWithAllFixStepsAndTerminalKeepsTheirFlags(t *testing.T) {
+	t.Parallel()
+	set := &result.Set{Replications: 1, Cause: &result.Cause{Cures: []result.Fix{
+		{Setting: "first", StepNumber: 1, TradeOff: "costs more"}, {Setting: "in addition, second", StepNumber: 2, TradeOff: "costs even more"},
+	}}}
+	var terminal, page strings.Builder
+	if err := errors.Join(WriteTerminal(&terminal, set, TerminalOptions{}), WriteMarkdown(&page, set)); err != nil {
+		t.Fatal(err)
+	}
+	for name, text := range map[string]string{"terminal": terminal.String(), "page": page.String()} {
+		opening, _, found := strings.Cut(text, "in addition, second")
+		if !found || strings.Contains(opening, "costs more") != (name == "terminal") || !strings.Contains(text, "costs even more") {
+			t.Errorf("%s:\n%s", name, text)
+		}
 	}
 }

@@ -81,32 +81,30 @@ func guaranteeBlocks(set *result.Set) []block {
 	return []block{append(unmet, met...)}
 }
 
-// areRecordsAtRiskFromAcksOne reports whether every producer whose acknowledged records were at risk
-// uses acks=1.
-func areRecordsAtRiskFromAcksOne(set *result.Set) bool {
-	var patterns []string // A guarantee abbreviates similar names with *.
+// recordsAtRiskFromAcksOne returns how many acknowledged records of producers with acks=1 were at
+// risk in the worst run of each, and the topics of those records.
+func recordsAtRiskFromAcksOne(set *result.Set) (records float64, topics []string) {
+	var producerPatterns, topicPatterns []string // A guarantee abbreviates similar names with *.
 	for i := range set.Guarantees {
 		if g := &set.Guarantees[i]; g.Kind == "copies" && slices.Contains(g.Settings, "acks=1") {
 			for _, subject := range g.Subjects {
-				producer, _, _ := strings.Cut(subject, " → ")
-				patterns = append(patterns, producer)
+				producer, topic, _ := strings.Cut(subject, " → ")
+				producerPatterns, topicPatterns = append(producerPatterns, producer), append(topicPatterns, topic)
 			}
 		}
 	}
-	found := false
 	bounds := set.LabelledMetrics("loss.bound.acked")
 	for i := range bounds {
-		producer, isProducer := result.LabelValue(bounds[i].Name, "producer")
-		if !isProducer || !(bounds[i].Mean > 0) {
-			continue
-		}
-		found = slices.ContainsFunc(patterns, func(pattern string) bool {
-			matches, err := path.Match(pattern, producer)
-			return matches && err == nil
-		})
-		if !found {
-			return false
+		if producer, found := result.LabelValue(bounds[i].Name, "producer"); found && matchesAnyPattern(producerPatterns, producer) {
+			records += metricMax(set, bounds[i].Name)
 		}
 	}
-	return found
+	return records, slices.DeleteFunc(result.TopicsWithNonzeroMetric("loss.bound.acked", set), func(topic string) bool { return !matchesAnyPattern(topicPatterns, topic) })
+}
+
+func matchesAnyPattern(patterns []string, name string) bool {
+	return slices.ContainsFunc(patterns, func(pattern string) bool {
+		matches, err := path.Match(pattern, name)
+		return matches && err == nil
+	})
 }

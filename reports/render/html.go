@@ -139,7 +139,7 @@ func (s style) cssClass() string {
 }
 
 func (s section) writeHTML(h *htmlWriter) {
-	if s.visibility == inShortOutputOnly {
+	if !s.visibility.isInPages() {
 		return
 	}
 	body := &htmlWriter{headingLevel: h.headingLevel}

@@ -58,7 +58,7 @@ func (m *markdownWriter) writeKeyFigures(figures []keyFigure) {
 }
 
 func (s section) writeMarkdown(m *markdownWriter) {
-	if s.visibility == inShortOutputOnly {
+	if !s.visibility.isInPages() {
 		return
 	}
 	body := &markdownWriter{headingLevel: m.headingLevel}

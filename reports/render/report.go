@@ -38,7 +38,7 @@ func resultReport(set *result.Set) *document {
 		title: set.Scenario, description: set.About.Description, metadata: runMetadata(set),
 		verdict: resultVerdict(set, findings), keyFigures: resultKeyFigures(set, findings),
 		chart: func() *plot.Figure { return leadChart(set, findings) },
-		lead:  replaceText(useTerms, buildSummary(set, causeLineBuilders())),
+		lead:  replaceText(useTerms, causeAndFixBlocks(set)...),
 	}
 	d.setCaveats(set.About.Doubts)
 	if set.Partial {

@@ -244,7 +244,7 @@ func slowWritesNote(set *result.Set, stallSeconds float64) string {
 	if latency < minLatencyToStallRatio*stallSeconds {
 		return ""
 	}
-	return "; otherwise they continued, but slowly, and took up to " + formatRounded(latency, "s")
+	return "; the slowest records waited " + formatRounded(latency, "s") + " for their acknowledgement"
 }
 
 // describeLeaderlessTime describes how many partitions had no leader and for how long. totalSeconds

@@ -49,7 +49,7 @@ func (r *parser) loadProperties(name string, source []byte, pos position) (all [
 	all, skippedProfiles := selectProductionProfile(all)
 	if len(skippedProfiles) > 0 {
 		pos.importedFrom = name
-		r.minorWarnings = append(r.minorWarnings, positionedMessage{pos, "settings for profiles other than production are ignored: " + strings.Join(skippedProfiles, ", ")})
+		r.minorWarnings = append(r.minorWarnings, positionedMessage{pos, "these profiles are ignored, because their names do not suggest production: " + strings.Join(skippedProfiles, ", ")})
 	}
 	return all, true
 }

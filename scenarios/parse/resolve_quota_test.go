@@ -78,8 +78,8 @@ func TestConsumerGroupsWithEqualNodeSettingsShareNodePool(t *testing.T) {
 
 func TestReportsQuotaAndNodePoolMistakes(t *testing.T) {
 	for _, c := range []struct{ sets, want string }{
-		{"producers.p.user=shob", "user: shob does not exist; did you mean shop?"},
-		{"producers.q.user=shop", "user: both shop and the config of producer q set quotas"},
+		{"producers.p.user=shob", "shob does not exist; did you mean shop?"},
+		{"producers.q.user=shop", "both shop and the config of producer q set quotas"},
 		{"producers.q.config.producer_byte_rate=0", "is not a rate of at least 1 byte per second"},
 		{"producers.q.config.request_percentage=-5", "is not a percentage"},
 		{"users.shop.config.producer_bytes_rate=5", "did you mean producer_byte_rate?"},

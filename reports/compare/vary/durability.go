@@ -3,6 +3,8 @@ package vary
 import (
 	"fmt"
 	"slices"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // mostDurableRow returns the row that silently loses the fewest records, and among those the one that
@@ -59,6 +61,17 @@ func (t *Table) describeSilentLoss(row int, rows []int) string {
 	return text
 }
 
+// describeBrokersDown returns a clause with the number of brokers that a preset's cause takes down
+// together, or "" if it is not a fixed number above one.
+func describeBrokersDown(spec *scenario.Spec, cause string) string {
+	for i := range spec.Faults {
+		if p := spec.Faults[i].Process; p != nil && p.Cause == cause && p.Together.Brokers > 1 {
+			return fmt.Sprintf(", which takes %d brokers down at once", p.Together.Brokers)
+		}
+	}
+	return ""
+}
+
 // describeMainRejectionCause returns a sentence that names the cause of more than half of a row's
 // rejected records, or "" if there is no such cause.
 func (t *Table) describeMainRejectionCause(row int) string {
@@ -71,7 +84,7 @@ func (t *Table) describeMainRejectionCause(row int) string {
 	}
 	for _, p := range parts {
 		if byCause[p.Cause] > total/2 {
-			return " Main cause: " + p.Cause + "."
+			return " Main cause: " + p.Cause + describeBrokersDown(t.Runs[row].Spec, p.Cause) + "."
 		}
 	}
 	return ""

@@ -131,7 +131,7 @@ func (t *Table) describeRecommendationReason() string {
 		text = fmt.Sprintf("%d of %d options meet %s. %s", len(passing), len(t.Rows), t.objectivesPhrase(), t.describeChoice(chosen, others))
 	}
 	if stall := newMaxColumn("produce.stall", "").valueOf(&t.Runs[chosen]); stall >= longStallSeconds {
-		text += " Its longest write stall is " + formatRounded(stall, "s") + "."
+		text += " With the recommended option, the longest write stall is " + formatRounded(stall, "s") + "."
 	}
 	return text
 }
@@ -158,7 +158,7 @@ func (t *Table) describeChoice(chosen int, others []int) string {
 	case len(drawbacks) == 0:
 		return "This one is " + rank + "."
 	case len(others) == 1:
-		return "The other one would " + drawbacks[0] + "."
+		return "The second, " + t.OptionName(others[0]) + ", would " + drawbacks[0] + "."
 	}
 	return "Those that " + strings.Join(drawbacks, " or ") + " are ruled out. Of the rest, this one is " + rank + "."
 }
