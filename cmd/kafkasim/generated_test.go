@@ -221,7 +221,7 @@ func runInSubprocess(t *testing.T, files []scenario.File, text string, args ...s
 	// The limit on address space stops a runaway process before the machine runs out of memory.
 	cmd := exec.CommandContext(t.Context(), "sh", append([]string{"-c", `ulimit -v 4000000; ulimit -t 120; exec kafkasim-measured "$@"`, "sh"}, args...)...)
 	cmd.Dir = writeScenario(t, files, text)
-	cmd.Env = append(os.Environ(), "GOGC=100") // Restore Go's default GC setting, because the Makefile raises GOGC for the tests themselves.
+	cmd.Env = append(os.Environ(), "GOGC=") // Restore Go's default GC setting, because the Makefile raises GOGC for the tests themselves.
 	printed, _ := cmd.CombinedOutput()         // Ignore the error, because the exit code is checked below.
 	output = string(printed)
 	state := cmd.ProcessState

@@ -4,6 +4,7 @@ import (
 	"context"
 	"math"
 	"os"
+	"runtime/debug"
 	"strconv"
 	"strings"
 
@@ -36,6 +37,16 @@ func memoryLimitedWorkerCount(spec *scenario.Spec, options models.Options) int {
 		return options.Workers // Do not limit the flow and yearly models, which store no individual records and need little memory.
 	}
 	return workersThatFitInMemory(options.Workers, batch.EstimateMemory(spec), freeMemory(os.ReadFile))
+}
+
+// collectGarbageEagerly lowers the peak memory of replays, unless the user has set GOGC. An event log
+// can take hundreds of megabytes, which the heap would otherwise double. It has few pointers, so
+// collecting more often costs little.
+func collectGarbageEagerly() {
+	const gcPercent = 40
+	if os.Getenv("GOGC") == "" {
+		debug.SetGCPercent(gcPercent)
+	}
 }
 
 // workersThatFitInMemory returns how many replications fit in free memory at once, between 1 and

@@ -60,7 +60,8 @@ func (d *Demand) SetLoadFromScenario(spec *scenario.Spec) error {
 		deleted += float64(one.PendingDeleteBytes) * one.ReplicationFactor
 		replicas += float64(topic.Partitions) * one.ReplicationFactor
 		if one.PeakIngress > 0 && hasUnlimitedRetention(topic) {
-			return fmt.Errorf("topic %s has unlimited retention, so no disk is large enough; set a limit, as in --set topics.%s.config.retention.ms=604800000", topic.Name, topic.Name)
+			return fmt.Errorf("topic %[1]s has unlimited retention, so no disk is large enough; set a limit, as in --set topics.%[1]s.config.retention.ms=604800000. "+
+				"If the topic is compacted, also add --set topics.%[1]s.config.cleanup.policy=delete, because compaction is not modelled", topic.Name)
 		}
 	}
 	if in == 0 {

@@ -52,12 +52,13 @@ func (i *Incident) describe() string {
 	}
 	slices.SortFunc(i.Draws, func(a, b Draw) int { return cmp.Compare(a.Number, b.Number) })
 	draws := slices.CompactFunc(i.Draws, func(a, b Draw) bool { return a.Number == b.Number })
-	text := i.What
+	text := "Simulated faults: " + i.What
 	if i.Rate > 0 {
 		text += " at " + FormatNumber(math.Round(i.Rate)) + " records/s per partition"
 	}
-	return fmt.Sprintf("%s: on the affected partitions, writes stall %s and reads stall %s; %d incidents simulated", text,
-		describeMeanDuration(draws, func(d Draw) time.Duration { return d.Writes }), describeMeanDuration(draws, func(d Draw) time.Duration { return d.Reads }), len(draws))
+	return fmt.Sprintf("%s. On the affected partitions, writes stall %s and reads stall %s (mean of %s)", text,
+		describeMeanDuration(draws, func(d Draw) time.Duration { return d.Writes }), describeMeanDuration(draws, func(d Draw) time.Duration { return d.Reads }),
+		FormatCount(len(draws), "simulation"))
 }
 
 // describeMeanDuration describes the mean of an outage duration over all simulations of an
@@ -70,5 +71,5 @@ func describeMeanDuration(draws []Draw, durationOf func(Draw) time.Duration) str
 		}
 		sum += durationOf(d).Seconds()
 	}
-	return "for " + FormatQuantity(sum/float64(len(draws)), "s")
+	return "for " + FormatQuantity(RoundSeconds(sum/float64(len(draws))), "s")
 }

@@ -232,7 +232,7 @@ consumers:
 objectives: [max(lag.time) < 2 min]
 `, "flow")
 	checkSummaryContains(t, summary, "The scaleUp policy allows only 1 pod every 180 s", "raise maxReplicaCount of g from 10 to 12 pods",
-		"from 1 pod every 180 s to 100 % every 15 s", "pod-hours instead of", "This meets the objective max(lag.time) < 2 min")
+		"from 1 pod every 180 s to 100 % every 15 s", "pod-hours instead of", "That is within the objective max(lag.time) < 2 min")
 	if last := fixes[len(fixes)-1]; last.Effect.FailsObjective {
 		t.Errorf("the objective still fails with %v", last.Overrides)
 	}

@@ -76,7 +76,7 @@ func describeConsumerHours(previous, changed *scenarioWithFixes) string {
 		unit = "pod"
 	}
 	if after < before {
-		return fmt.Sprintf(". In total, %s-hours still fall from %s to %s", unit, result.FormatNumber(before), result.FormatNumber(after))
+		return ", but no extra " + unit + "-hours over the whole run"
 	}
 	return fmt.Sprintf(" (%s %s-hours instead of %s)", result.FormatNumber(after), unit, result.FormatNumber(before))
 }

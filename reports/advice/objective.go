@@ -85,20 +85,25 @@ func (v *scenarioWithFixes) isWithinObjectives(metric string) bool {
 }
 
 // describeObjectiveOutcome returns a sentence to append to the effect of the last of the given
-// fixes. It names the objectives that still fail, or reports that a lag or stall now meets its
-// objective. It returns "" if neither applies.
+// fixes. It names the objectives that still fail, or reports that a lag or stall is now within
+// its objective on average. It returns "" if neither applies.
 func (v *scenarioWithFixes) describeObjectiveOutcome(steps ...result.Fix) string {
 	metric := steps[len(steps)-1].Effect.Metric
 	if failing := v.describeFailingObjectives(steps...); failing != "" || !v.isWithinObjectives(metric) {
 		return failing
 	}
-	var met []string
+	var met, failing []string
 	for i := range v.spec.Objectives {
-		if name, _ := result.SplitMetricName(v.spec.Objectives[i].Metric); name == metric && !math.IsNaN(v.estimateObjectiveMetric(i)) {
-			met = append(met, v.spec.Objectives[i].Expression)
+		o, value := &v.spec.Objectives[i], v.estimateObjectiveMetric(i)
+		switch name, _ := result.SplitMetricName(o.Metric); {
+		case math.IsNaN(value):
+		case name == metric:
+			met = append(met, o.Expression)
+		case violatesObjective(o, value):
+			failing = append(failing, o.Expression)
 		}
 	}
-	return ". This meets the " + result.FormatNames("objective", met)
+	return ". That is within the " + result.FormatNames("objective", met) + describeStillFailing(failing)
 }
 
 // describeFailingObjectives names the objectives that still fail after the given fixes, considering
@@ -113,6 +118,11 @@ func (v *scenarioWithFixes) describeFailingObjectives(steps ...result.Fix) strin
 			failing = append(failing, o.Expression)
 		}
 	}
+	return describeStillFailing(failing)
+}
+
+// describeStillFailing returns a sentence that names the failing objectives, or "" if there are none.
+func describeStillFailing(failing []string) string {
 	switch len(failing) {
 	case 0:
 		return ""

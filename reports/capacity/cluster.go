@@ -135,7 +135,7 @@ func (c *Cluster) burstSection() render.CapacitySection {
 
 func (c *Cluster) diskSection() render.CapacitySection {
 	d, n, s := &c.PlanningRequest.Demand, c.brokerCount(), render.CapacitySection{Title: "Disk space"}
-	addNotef(&s, "Each broker stores %s. It needs %s to keep 20 %% free and to take over from a lost broker.",
+	addNotef(&s, "Each broker stores %s and needs a disk of %s. That size leaves room for the replicas of a lost broker, plus 20 %% free space.",
 		plan.FormatDiskSize(float64(d.RetainedBytes)*d.ReplicationFactor/float64(n)), plan.FormatDiskSize(d.RequiredDiskSize(n)))
 	return s
 }

@@ -179,7 +179,7 @@ func (load *consumerGroupLoad) findBottleneck(consumers int, peak, lag time.Dura
 // describeBusiestConsumer returns a sentence that compares the traffic of a consumer with the most
 // partitions with its capacity.
 func (load *consumerGroupLoad) describeBusiestConsumer(busiest overloadPeriod) string {
-	return fmt.Sprintf("%s, each of those consumers receives %s but handles only %s",
+	return fmt.Sprintf("%s, that many partitions together receive %s, but a consumer handles only %s",
 		load.formatPeriod(busiest), formatRate(busiest.arrivalsPerSecond), formatRate(busiest.capacityPerSecond))
 }
 

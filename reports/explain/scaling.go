@@ -118,6 +118,9 @@ func describeAutoscalerDecision(d *result.Decision) string {
 	if metric != "" {
 		reason = strings.ToUpper(metric[:1]) + metric[1:] + " calls for " + size(d.Wanted)
 	}
+	if d.IsCapped {
+		reason += " without KEDA's cap"
+	}
 	if limit := describeScalingLimit(d); limit != "" {
 		reason += ", but " + limit
 	}

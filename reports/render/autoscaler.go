@@ -108,7 +108,7 @@ func scalingDecisionBlocks(set *result.Set, group string) []block {
 	}
 	caption := describeListedDecisions(set, all, shown, changes)
 	if slices.ContainsFunc(shown, func(d result.Decision) bool { return d.IsCapped }) {
-		caption += " KEDA caps the lag that it reports at partitions × lagThreshold. The desired size follows from the full lag."
+		caption += " KEDA reports a lag of at most partitions × lagThreshold. Where the lag is higher, the table shows the size that would be desired without that cap."
 	}
 	return []block{plainParagraph(caption), t, plainParagraph(describeBlockedScalingReasons(all))}
 }

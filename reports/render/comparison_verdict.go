@@ -175,6 +175,9 @@ func comparisonVerdict(c *compare.Comparison) verdict {
 	if sentences == nil {
 		sentences, s = describeBetterResult(c), styleNormal
 	}
+	if slices.ContainsFunc(shownDifferences(c), func(d difference) bool { return d.Metric == "records.lost.acked" }) {
+		losses = describeAvailabilityComparison(c) // The sentences already give the acknowledged loss.
+	}
 	return verdict{headline: sentences[0], details: strings.Join(append(sentences[1:], losses...), " "), style: s}
 }
 

@@ -99,13 +99,13 @@ func riskFindings(set *result.Set) []finding {
 		f.metrics, f.figures = []string{"records.truncated"}, []keyFigure{{"Records truncated", value, "after they were read", styleWarning}}
 	case atRisk > 0:
 		// The risk with acks=1 comes first. With acks=all, it usually means only that no proof applies.
-		format, topics := "up to %s acknowledged records are at risk", result.TopicsWithNonzeroMetric("loss.bound.acked", set)
+		clause, topics := "acknowledged records might be lost", result.TopicsWithNonzeroMetric("loss.bound.acked", set)
 		if records, acksOneTopics := recordsAtRiskFromAcksOne(set); records > 0 {
-			format, atRisk, topics = "producers with acks=1 put up to %s acknowledged records at risk", min(atRisk, records), acksOneTopics
+			clause, atRisk, topics = "producers with acks=1 can lose acknowledged records", min(atRisk, records), acksOneTopics
 		}
 		value := formatApproximate(atRisk, "records")
-		f.clause = fmt.Sprintf(format, value) + prefixIfAny(" on ", formatTopicNames(set, topics))
-		f.nextSentence = "No acknowledged record was actually lost" + cmp.Or(runCountSuffix(set), " in this run") + "."
+		f.clause = clause + prefixIfAny(" on ", formatTopicNames(set, topics))
+		f.nextSentence = "That did not happen" + cmp.Or(runCountSuffix(set), " in this run") + ", but the theoretical worst case is " + value + " lost records."
 		f.metrics, f.figures = []string{"loss.bound.acked"}, []keyFigure{{"Records at risk", value, "none lost" + runCountSuffix(set), styleWarning}}
 	default:
 		return nil

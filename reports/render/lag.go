@@ -29,7 +29,7 @@ func summarizeLag(set *result.Set) []summaryLine {
 	if at, found := catchUpTime(set, label); found {
 		text += "; the group caught up at " + set.About.Clock().Format(at)
 	} else if drain := catchUpSeconds(set, label); drain >= minNoticeableSeconds/10. {
-		text += "; caught up within " + formatRounded(drain, "s")
+		text += "; clearing most of the backlog took " + formatRounded(drain, "s")
 	}
 	return []summaryLine{{label: "Consumers", text: text + lagShorterThanOutageNote(set, lag)}}
 }

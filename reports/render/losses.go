@@ -39,7 +39,7 @@ func recordLossKinds() []recordLossKind {
 			"The records did not reach the log. With acks=0, the producer cannot detect this.",
 		},
 		{
-			"records.lost.client_crash", "Records lost in producer crashes", "record that a crashed producer held or could not send", "records that crashed producers held or could not send",
+			"records.lost.client_crash", "Records lost in producer crashes", "record that was unsent when its producer went down", "records that were unsent when their producers went down",
 			"%[1]s %[2]s %[3]s lost in producer crashes",
 			"The producer crashed with these records in memory, or was down when the application generated them.",
 		},

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
@@ -29,7 +30,14 @@ func WriteMeasuredDayMarkdown(w io.Writer, d *realday.Comparison) error {
 }
 
 func measuredDayReport(d *realday.Comparison) *document {
-	charts := func() []*plot.Figure { return plot.SimulatedVsMeasuredDayFigures(d) }
+	charts := func() []*plot.Figure { // The series that differs most comes first.
+		all := plot.SimulatedVsMeasuredDayFigures(d)
+		worst, _ := d.WorstSeries()
+		if i := slices.IndexFunc(all, func(f *plot.Figure) bool { return worst >= 0 && f.Title == d.Series[worst].Title() }); i > 0 {
+			return slices.Concat(all[i:i+1], all[:i], all[i+1:])
+		}
+		return all
+	}
 	doc := &document{
 		title: d.Scenario + ": simulated vs. measured", metadata: measuredDayMetadata(d),
 		verdict: verdictFromText(cmp.Or(d.Summary(), "No measured series can be compared with the simulation."), styleNormal),

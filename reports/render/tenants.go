@@ -32,12 +32,15 @@ func WriteTenantsMarkdown(w io.Writer, t *tenants.Table) error {
 func tenantsTable(t *tenants.Table) *table {
 	out := &table{title: "per run"}
 	for i := range t.ClusterLayouts {
-		out.headers = append(out.headers, columnHeader{t.ClusterLayouts[i].Name, 0})
+		out.headers = append(out.headers, columnHeader{layoutTitle(&t.ClusterLayouts[i]), 0})
 	}
 	add := func(name, unit string, valueOf func(*tenants.ClusterLayoutResult) float64) {
 		r, values := tableRow{name: name, indentWidth: 1}, make([]float64, len(t.ClusterLayouts))
 		for i := range t.ClusterLayouts {
 			values[i] = valueOf(&t.ClusterLayouts[i])
+			if unit == "s" {
+				values[i] = result.RoundSignificant(values[i], 3)
+			}
 			r.cells = append(r.cells, result.FormatQuantity(values[i], unit))
 		}
 		if slices.ContainsFunc(values, func(v float64) bool { return v > 0 }) {
@@ -73,6 +76,14 @@ func tenantsTable(t *tenants.Table) *table {
 	return out
 }
 
+// layoutTitle returns the name of a layout for people. Layout.Name is fixed by the JSON format.
+func layoutTitle(layout *tenants.ClusterLayoutResult) string {
+	if layout.Name == tenants.LayoutDedicatedClusters {
+		return "dedicated"
+	}
+	return layout.Name
+}
+
 // maxListedClusterSizes is the largest number of dedicated clusters whose individual broker counts
 // fit in a table cell.
 const maxListedClusterSizes = 4
@@ -84,7 +95,7 @@ func tenantsReport(t *tenants.Table) *document {
 	}
 	for i := range t.ClusterLayouts {
 		layout := &t.ClusterLayouts[i]
-		f := keyFigure{label: capitalize(layout.Name), value: result.FormatCount(layout.BrokerCount, "broker")}
+		f := keyFigure{label: capitalize(layoutTitle(layout)), value: result.FormatCount(layout.BrokerCount, "broker")}
 		if layout.MonthlyPriceUSD > 0 {
 			f.note = formatDollars(layout.MonthlyPriceUSD) + " per month"
 		}
@@ -107,7 +118,7 @@ func tenantsChart(t *tenants.Table) *plot.Figure {
 	}
 	for i := range t.ClusterLayouts {
 		layout := &t.ClusterLayouts[i]
-		chart.Rows = append(chart.Rows, plot.BarRow{Name: layout.Name})
+		chart.Rows = append(chart.Rows, plot.BarRow{Name: layoutTitle(layout)})
 		chart.Columns[0].Bars = append(chart.Columns[0].Bars, plot.Bar{Value: float64(layout.BrokerCount), Label: strconv.Itoa(layout.BrokerCount)})
 		for k, tenant := range layout.Tenants {
 			p99 := float64(tenant.ProduceLatencyP99)

@@ -171,7 +171,7 @@ func (v *Verification) explain() []string {
 			result.FormatNumber(float64(u.ValuesInsideInterval)), result.FormatNumber(float64(u.MeasuredValueCount)), result.FormatPercent(float64(u.ValuesInsideInterval)/float64(u.MeasuredValueCount))))
 	}
 	if !math.IsNaN(float64(p.RelativeError)) {
-		out = append(out, fmt.Sprintf("The typical error of a predicted median is %s.", result.FormatPercent(float64(p.RelativeError))))
+		out = append(out, fmt.Sprintf("The typical error of a predicted median is %s.", result.FormatPercent(result.RoundSignificant(float64(p.RelativeError), 2))))
 	}
 	return append(out, ending)
 }

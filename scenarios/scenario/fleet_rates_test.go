@@ -79,10 +79,10 @@ func (m *failureMode) describeEffect() string {
 		effect += " of every broker that has a replica of one partition"
 	}
 	if m.dataLossBrokerFraction != (lowLikelyHighEstimates{}) {
-		effect += "; " + formatEstimates(toPercent(m.dataLossBrokerFraction)) + " % of these come back empty"
+		effect += ". Of those brokers, " + formatEstimates(toPercent(m.dataLossBrokerFraction)) + " % lose their data"
 	}
 	if m.totalDataLossProbability > 0 {
-		effect += fmt.Sprintf(", and all after %g %% of outages", 100*m.totalDataLossProbability)
+		effect += fmt.Sprintf(". In %g %% of these outages, all of them do", 100*m.totalDataLossProbability)
 	}
 	if m.hasCorrelatedBursts {
 		effect += fmt.Sprintf("; %g %% come in pairs", 100*correlatedFailureFraction)

@@ -3,7 +3,6 @@ package realday
 import (
 	"fmt"
 	"math"
-	"strings"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
@@ -27,11 +26,11 @@ func (s *SeriesComparison) RowLabel(r *SummaryRow) string {
 	value := s.Quantity.names().valueNameInSentence
 	switch r.Statistic {
 	case StatisticTotal:
-		return s.Quantity.String() + groupSuffix + ", in total"
+		return "total of " + s.Quantity.String() + groupSuffix
 	case StatisticPeak:
 		return "highest " + value + groupSuffix
 	case StatisticAverage:
-		return value + groupSuffix + " on average"
+		return "average " + value + groupSuffix
 	}
 	return ""
 }
@@ -109,25 +108,47 @@ func (r *SummaryRow) DescribePeakShift() string {
 	return result.FormatQuantity(shift.Seconds(), "s") + " later"
 }
 
-// Summary describes how the simulated day differs from the measured one, in one sentence per
-// series.
-func (d *Comparison) Summary() string {
-	var all []string
+// matchTolerance is the largest relative difference at which the summary calls two values a match.
+const matchTolerance = 0.1
+
+// WorstSeries returns the index of the series that differs most from its measurements, and that
+// difference relative to the measured value. The index is -1 if no series could be compared.
+func (d *Comparison) WorstSeries() (index int, difference float64) {
+	index = -1
 	for i := range d.Series {
-		series := &d.Series[i]
-		if len(series.SummaryRows) == 0 {
-			continue
+		if rows := d.Series[i].SummaryRows; len(rows) > 0 {
+			gap := math.Abs(rows[0].SimulatedValue - rows[0].MeasuredValue)
+			if gap > 0 {
+				gap /= rows[0].MeasuredValue
+			}
+			if index < 0 || gap > difference {
+				index, difference = i, gap
+			}
 		}
-		text := series.RowLabel(&series.SummaryRows[0]) + ": "
-		if difference := series.SummaryRows[0].DescribeDifference(); difference == noDifferenceText {
-			text += noDifferenceText
-		} else {
-			text += "simulated " + difference
-		}
-		if shift := series.SummaryRows[0].DescribePeakShift(); shift != "" {
-			text += ", " + shift
-		}
-		all = append(all, strings.ToUpper(text[:1])+text[1:]+".")
 	}
-	return strings.Join(all, " ")
+	return index, difference
+}
+
+// Summary states whether the simulated day matches the measured one, and then describes each series
+// in one sentence. It returns "" if no series could be compared.
+func (d *Comparison) Summary() string {
+	worst, difference := d.WorstSeries()
+	if worst < 0 {
+		return ""
+	}
+	text := "The simulation matches the measurements within " + formatPercent(matchTolerance) + "."
+	if series := &d.Series[worst]; difference > matchTolerance {
+		text = "The simulation differs from the measurements, most of all in the " + series.RowLabel(&series.SummaryRows[0]) + "."
+	}
+	for i := range d.Series {
+		if series := &d.Series[i]; len(series.SummaryRows) > 0 {
+			r := &series.SummaryRows[0]
+			text += " The simulated " + series.RowLabel(r) + " is " + r.DescribeDifference()
+			if shift := r.DescribePeakShift(); shift != "" {
+				text += " and occurs " + shift
+			}
+			text += "."
+		}
+	}
+	return text
 }

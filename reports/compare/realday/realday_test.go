@@ -126,8 +126,8 @@ func TestCompareAlignsDatesAndTimeZones(t *testing.T) {
 		if members.SimulatedValue != 10 || math.Abs(members.MeasuredValue-8) > 1e-9 {
 			t.Errorf("%s: the members are %+v", c.name, members)
 		}
-		want := "Highest lag: simulated 20 % less, 30 min earlier. Number of members on average: simulated 25 % more."
-		if message := d.Summary(); !strings.HasSuffix(message, want) {
+		want := "The simulated highest lag is 20 % less and occurs 30 min earlier. The simulated average number of members is 25 % more."
+		if message := d.Summary(); !strings.HasSuffix(message, want) || !strings.HasPrefix(message, "The simulation differs from the measurements, most of all in the average number of members.") {
 			t.Errorf("%s: %q; want %q at the end", c.name, message, want)
 		}
 	}

@@ -163,17 +163,17 @@ func (t *Table) Summary() string {
 	} {
 		for k := range shared.Tenants {
 			figure := func(w *ClusterLayoutResult) string {
-				return result.FormatQuantity(float64(f.value(&w.Tenants[k])), "s")
+				return result.FormatQuantity(result.RoundSeconds(float64(f.value(&w.Tenants[k]))), "s")
 			}
 			ratio := float64(f.value(&shared.Tenants[k])) / max(negligibleSeconds, float64(f.value(&islands.Tenants[k])))
 			if !(ratio > worstRatio) || islands.Tenants[k].ClusterBrokerCount > shared.BrokerCount { // Skip a tenant whose dedicated cluster is larger than the shared one, because its own load slows it down.
 				continue
 			}
-			worstRatio, summary = ratio, "On the shared cluster, "+fmt.Sprintf(f.summary, shared.Tenants[k].Name, figure(shared))
+			worstRatio, summary = ratio, "On the shared cluster, "+fmt.Sprintf(f.summary, shared.Tenants[k].Name, figure(shared))+". "
 			if t.ClusterLayouts[1].Name == LayoutQuotas {
-				summary += "; with quotas " + figure(&t.ClusterLayouts[1])
+				summary += "With quotas, that becomes " + figure(&t.ClusterLayouts[1]) + ". "
 			}
-			summary += "; on a dedicated cluster " + figure(islands) + ". "
+			summary += "On a dedicated cluster, it is " + figure(islands) + ". "
 		}
 		if worstRatio > noisyNeighborFactor {
 			break

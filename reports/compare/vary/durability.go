@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -62,10 +63,14 @@ func (t *Table) describeSilentLoss(row int, rows []int) string {
 }
 
 // describeBrokersDown returns a clause with the number of brokers that a preset's cause takes down
-// together, or "" if it is not a fixed number above one.
+// together, or "" if it takes down a single broker or a random number.
 func describeBrokersDown(spec *scenario.Spec, cause string) string {
 	for i := range spec.Faults {
-		if p := spec.Faults[i].Process; p != nil && p.Cause == cause && p.Together.Brokers > 1 {
+		switch p := spec.Faults[i].Process; {
+		case p == nil || p.Cause != cause:
+		case p.Together.Copies:
+			return " (a human error that wipes all brokers of one partition)"
+		case p.Together.Brokers > 1:
 			return fmt.Sprintf(", which takes %d brokers down at once", p.Together.Brokers)
 		}
 	}
@@ -75,6 +80,7 @@ func describeBrokersDown(spec *scenario.Spec, cause string) string {
 // describeMainRejectionCause returns a sentence that names the cause of more than half of a row's
 // rejected records, or "" if there is no such cause.
 func (t *Table) describeMainRejectionCause(row int) string {
+	const rareIncidentsPerRun = 0.1
 	byCause, total := map[string]float64{}, 0.0
 	parts := t.Runs[row].Set.Years.Parts
 	for _, p := range parts {
@@ -84,7 +90,11 @@ func (t *Table) describeMainRejectionCause(row int) string {
 	}
 	for _, p := range parts {
 		if byCause[p.Cause] > total/2 {
-			return " Main cause: " + p.Cause + describeBrokersDown(t.Runs[row].Spec, p.Cause) + "."
+			text := " Main cause: " + p.Cause + describeBrokersDown(t.Runs[row].Spec, p.Cause) + "."
+			if !slices.ContainsFunc(parts, func(x result.LossByCause) bool { return x.Cause == p.Cause && x.Often >= rareIncidentsPerRun }) {
+				text += " That is rare, so the figure is a long-term average."
+			}
+			return text
 		}
 	}
 	return ""

@@ -159,6 +159,8 @@ func (t *Table) describeChoice(chosen int, others []int) string {
 		return "This one is " + rank + "."
 	case len(others) == 1:
 		return "The second, " + t.OptionName(others[0]) + ", would " + drawbacks[0] + "."
+	case !slices.ContainsFunc(others, func(row int) bool { return t.penalty(row) == t.penalty(chosen) }):
+		return "The others would " + strings.Join(drawbacks, " or ") + "."
 	}
 	return "Those that " + strings.Join(drawbacks, " or ") + " are ruled out. Of the rest, this one is " + rank + "."
 }
