@@ -143,9 +143,9 @@ func TestExactCountMustHoldInEveryRun(t *testing.T) {
 		{"one exception of many", objectiveWithoutAggregate("fencings", opEqual, 1), append(identicalRuns("fencings", 99, 1), runsWithValues("fencings", 3)...), result.Fail, "exceeded in 1 of 100 runs, first in run 100 with 3"},
 		{"one exception of few", objectiveWithoutAggregate("fencings", opEqual, 1), runsWithValues("fencings", 1, 0, 3, 1), result.Fail, "missed in 2 of 4 runs, first in run 2 with 0"},
 		{"no more than 0 is 0", objectiveWithoutAggregate("fencings", opLessEqual, 0), identicalRuns("fencings", 20, 0), result.Inconclusive, "held in 20 of 20 runs; a verdict requires 29 runs"},
-		{"a gap is not a pass", objectiveWithoutAggregate("fencings", opEqual, 1), runsWithValues("fencings", 1, math.NaN()), result.Inconclusive, "held in 1 of 1 run; 1 other had no value, but it takes 29"},
+		{"a gap is not a pass", objectiveWithoutAggregate("fencings", opEqual, 1), runsWithValues("fencings", 1, math.NaN()), result.Inconclusive, "held in 1 of 1 run; 1 other had no value; a verdict requires 29"},
 		{"a gap does not hide an exception", objectiveWithoutAggregate("fencings", opEqual, 1), runsWithValues("fencings", math.NaN(), 2), result.Fail, "exceeded in 1 of 1 run, first in run 2"},
-		{"no loss that is known to be possible", objectiveWithoutAggregate("records.lost.acked", opEqual, 0), runsWithLoss(20, 1000), result.Inconclusive, "it takes 29 runs to be sure"},
+		{"no loss that is known to be possible", objectiveWithoutAggregate("records.lost.acked", opEqual, 0), runsWithLoss(20, 1000), result.Inconclusive, "a verdict requires 29 runs"},
 		{"no loss in enough runs", objectiveWithoutAggregate("records.lost.acked", opEqual, 0), runsWithLoss(30, 1000), result.Pass, "held in 30 of 30 runs"},
 		{"a loss somewhere", objectiveWithoutAggregate("records.lost.acked", opEqual, 0), runsWithLoss(20, 1000, 0, 7), result.Fail, "exceeded in 1 of 20 runs, first in run 2 with 7"},
 	})
@@ -278,7 +278,7 @@ func TestObjectivesOnRatios(t *testing.T) {
 		{"pooled", objectiveWithoutAggregate("produce.availability", opGreater, 0.9), varied, result.Pass, ""},
 		{"pooled, beyond", objectiveWithoutAggregate("produce.availability", opGreater, 0.95), varied, result.Fail, ""},
 		{"always available", objectiveWithoutAggregate("produce.availability", opGreaterEqual, 0.999), alwaysAvailable, result.Pass, "held in 6 of 6 runs"},
-		{"always available, of few", objectiveWithoutAggregate("produce.availability", opGreaterEqual, 0.999), alwaysAvailable[:3], result.Inconclusive, "it takes 6 runs to be sure"},
+		{"always available, of few", objectiveWithoutAggregate("produce.availability", opGreaterEqual, 0.999), alwaysAvailable[:3], result.Inconclusive, "a verdict requires 6 runs"},
 	})
 }
 
