@@ -222,7 +222,7 @@ func runInSubprocess(t *testing.T, files []scenario.File, text string, args ...s
 	cmd := exec.CommandContext(t.Context(), "sh", append([]string{"-c", `ulimit -v 4000000; ulimit -t 120; exec kafkasim-measured "$@"`, "sh"}, args...)...)
 	cmd.Dir = writeScenario(t, files, text)
 	cmd.Env = append(os.Environ(), "GOGC=") // Restore Go's default GC setting, because the Makefile raises GOGC for the tests themselves.
-	printed, _ := cmd.CombinedOutput()         // Ignore the error, because the exit code is checked below.
+	printed, _ := cmd.CombinedOutput()      // Ignore the error, because the exit code is checked below.
 	output = string(printed)
 	state := cmd.ProcessState
 	status, _ := os.ReadFile(filepath.Join(cmd.Dir, processStatusFile)) // Ignore the error, because the status file is missing after a crash or on a system without /proc.
