@@ -133,6 +133,7 @@ func (s *session) compareScenarioVariants(ctx context.Context, names []string, o
 		return err
 	}
 	t := vary.NewTable(keys, runs, notes)
+	t.SkippedOptionCount = len(variants) - len(runs)
 	return errors.Join(
 		o.measuredDayOptions.report.write(s, o.quiet, func(w io.Writer) error { return render.WriteSweepHTML(w, t) }),
 		s.writeFormats(o.formatPaths, out, formatWriters{

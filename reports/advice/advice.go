@@ -107,9 +107,7 @@ func (r *Rerunner) findFixes(ctx context.Context, spec *scenario.Spec, set *resu
 			candidates = s.screenCandidateFixes(ctx, previous, metric, diagnosed)
 		}
 	}
-	if n := len(fixes); n > 0 {
-		fixes[n-1].Improvement += previous.describeObjectiveOutcome(fixes...)
-	}
+	previous.addObjectiveOutcome(fixes)
 	if metric != "" {
 		fixes = s.appendHardwareAlternative(ctx, fixes, unchanged, target, first)
 	}

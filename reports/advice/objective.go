@@ -84,6 +84,13 @@ func (v *scenarioWithFixes) isWithinObjectives(metric string) bool {
 	return isLimited
 }
 
+// addObjectiveOutcome appends the outcome of the objectives to the effect of the last fix, if any.
+func (v *scenarioWithFixes) addObjectiveOutcome(fixes []result.Fix) {
+	if n := len(fixes); n > 0 {
+		fixes[n-1].Improvement += v.describeObjectiveOutcome(fixes...)
+	}
+}
+
 // describeObjectiveOutcome returns a sentence to append to the effect of the last of the given
 // fixes. It names the objectives that still fail, or reports that a lag or stall is now within
 // its objective on average. It returns "" if neither applies.

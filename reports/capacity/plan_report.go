@@ -99,6 +99,9 @@ func (p *Planner) describeHeadroom() string {
 	if best.Disk.Volume != nil {
 		disk, subject, caveat = "Each broker needs "+describeDisk(best.Disk)+". ", "If you upgrade the volumes as the load grows, the", ", even with upgraded volumes"
 	}
+	if d := &p.Request.Demand; disk != "" && d.ToleratedFailure != plan.Healthy && float64(best.Brokers) > d.ReplicationFactor {
+		disk = strings.TrimSuffix(disk, ". ") + ", with room for the replicas of a lost broker. "
+	}
 	if factor < 1.02 {
 		return fmt.Sprintf("%sThere is no room to grow%s, because %s is at its limit. To leave room, plan for a higher load.", disk, caveat, describeBottleneck(&limit))
 	}

@@ -156,7 +156,7 @@ func (load *consumerGroupLoad) findBottleneck(consumers int, peak, lag time.Dura
 	}
 	if explains(busiest) {
 		uneven := fmt.Sprintf("get %d of the %d partitions", busiestPartitions, load.partitionCount)
-		rates := load.describeBusiestConsumer(busiest)
+		rates := load.describeBusiestConsumer(busiest, busiestPartitions)
 		if failureMode, limit := load.describeGroupSizeLimit(consumers); failureMode == failureModeAutoscalerAtMax {
 			return failureMode, limit + ". Some consumers " + uneven + ". " + rates
 		}
@@ -176,11 +176,11 @@ func (load *consumerGroupLoad) findBottleneck(consumers int, peak, lag time.Dura
 	return failureModeHotPartition, fmt.Sprintf("%s. %s, its consumer receives %s but handles only %s", load.describeHotPartition(hot), load.formatPeriod(o), formatRate(o.arrivalsPerSecond), formatRate(perConsumer))
 }
 
-// describeBusiestConsumer returns a sentence that compares the traffic of a consumer with the most
-// partitions with its capacity.
-func (load *consumerGroupLoad) describeBusiestConsumer(busiest overloadPeriod) string {
-	return fmt.Sprintf("%s, that many partitions together receive %s, but a consumer handles only %s",
-		load.formatPeriod(busiest), formatRate(busiest.arrivalsPerSecond), formatRate(busiest.capacityPerSecond))
+// describeBusiestConsumer returns a sentence that compares the traffic of the given number of
+// partitions with the capacity of one consumer.
+func (load *consumerGroupLoad) describeBusiestConsumer(busiest overloadPeriod, partitions int) string {
+	return fmt.Sprintf("%s, a consumer with %d partitions receives %s but handles only %s",
+		load.formatPeriod(busiest), partitions, formatRate(busiest.arrivalsPerSecond), formatRate(busiest.capacityPerSecond))
 }
 
 func (load *consumerGroupLoad) describeHotPartition(hot *hotPartition) string {

@@ -105,7 +105,7 @@ func riskFindings(set *result.Set) []finding {
 		}
 		value := formatApproximate(atRisk, "records")
 		f.clause = clause + prefixIfAny(" on ", formatTopicNames(set, topics))
-		f.nextSentence = "That did not happen" + cmp.Or(runCountSuffix(set), " in this run") + ", but the theoretical worst case is " + value + " lost records."
+		f.nextSentence = "That did not happen" + cmp.Or(runCountSuffix(set), " in this run") + ", but up to " + value + " records were at risk."
 		f.metrics, f.figures = []string{"loss.bound.acked"}, []keyFigure{{"Records at risk", value, "none lost" + runCountSuffix(set), styleWarning}}
 	default:
 		return nil

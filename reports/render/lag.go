@@ -59,8 +59,11 @@ func mostLaggingGroupLabel(set *result.Set) string {
 // faults occur at random times, or if the metric's maximum fell between two samples.
 func timeOfPeakValue(set *result.Set, name string) (at time.Duration, known bool) {
 	series, found := set.SeriesByName(name)
-	if !found || len(set.About.Random) > 0 || series.PeakIndex() < 0 || series.Max[series.PeakIndex()] < metricMax(set, name)/2 {
+	if !found || len(set.About.Random) > 0 || series.PeakIndex() < 0 {
 		return 0, false
+	}
+	if series.Max[series.PeakIndex()]+set.Grid.Step.Seconds() < 0.9*metricMax(set, name) || series.Max[series.PeakIndex()] < metricMax(set, name)/2 {
+		return 0, false // The samples missed the peak.
 	}
 	at = set.Grid.At(series.PeakIndex())
 	if set.Plane == "flow" { // Use the middle of the preceding interval, because each flow model value is the maximum over that interval.

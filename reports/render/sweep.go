@@ -69,6 +69,10 @@ func sweepReport(t *vary.Table) *document {
 		d.lead = []block{lines}
 	}
 	d.setCaveats(t.ScenarioWarnings)
+	if n := t.SkippedOptionCount; n > 0 {
+		notice := fmt.Sprintf("Partial result: interrupted after %d of %d options. A better option may be missing. ", len(t.Rows), len(t.Rows)+n)
+		d.verdict.notice = strings.TrimSpace(notice + d.verdict.notice)
+	}
 	d.sections = []section{
 		{id: "options", title: "Options", blocks: []block{
 			sweepTable(t), faintParagraph(prefixIfAny("Same for all options: ", strings.Join(t.DescribeConstantColumns(), ", "))),

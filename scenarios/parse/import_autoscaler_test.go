@@ -84,7 +84,7 @@ func TestReportsErrorsInAutoscalerManifests(t *testing.T) {
 			`x.yaml:5:30: lag_threshold: "ten" is not a number`, `x.yaml:6:20: polling_interval: "soon" is not a duration`,
 			"x.yaml:7:20: min: 5 is greater than max (3); lower min or raise max",
 		},
-		"kind: ScaledObject\nspec: {triggers: [{type: cron}]}\n":             {"x.yaml:2:19: the trigger of type cron is not modelled; use a trigger of type kafka"},
+		"kind: ScaledObject\nspec: {triggers: [{type: cron}]}\n":             {"x.yaml:2:19: the trigger of type cron is not modelled; to simulate fixed times, use autoscaler: {kind: schedule}"},
 		"kind: ScaledObject\nspec: [\n":                                      {"x.yaml:2:7: invalid YAML"},
 		"kind: ScaledObject\nspec:\n  pollingInterval: {{ .Values.poll }}\n": {"x.yaml:3: this is a Helm template"},
 		"kind: Deployment\nmetadata: {annotations: {by: ScaledObject}}\n":    {"contains no ScaledObject, HorizontalPodAutoscaler or target tracking policy, only a Deployment"},

@@ -103,7 +103,11 @@ func (r *parser) translateQueryTrigger(m *manifestImport, t *node, kind string) 
 		"datadog":        {"query", "queryValue", "activationQueryValue"},
 	}[kind]
 	if !known {
-		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{t.pos, "the trigger of type " + kind + " is not modelled; use a trigger of type kafka"})
+		advice := "use a trigger of type kafka"
+		if kind == "cron" {
+			advice = "to simulate fixed times, use autoscaler: {kind: schedule}"
+		}
+		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{t.pos, "the trigger of type " + kind + " is not modelled; " + advice})
 		return
 	}
 	query, threshold := t.triggerMetadata(keys.query), t.triggerMetadata(keys.threshold)

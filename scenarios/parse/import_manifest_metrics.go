@@ -135,7 +135,7 @@ func (r *parser) emitMetricKeys(m *manifestImport) {
 			r.errorf(n.pos, "%s", n.text)
 			continue
 		}
-		r.caveats = append(r.caveats, positionedMessage{n.pos, n.text + ". It is ignored, although an HPA would use the metric that requires the most replicas"})
+		r.caveats = append(r.caveats, positionedMessage{n.pos, n.text + ". It is ignored, so the real group may have more pods than the simulated one"})
 	}
 	if len(m.metrics) == 0 {
 		return

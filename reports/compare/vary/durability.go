@@ -56,6 +56,9 @@ func (t *Table) describeSilentLoss(row int, rows []int) string {
 	if silent(row) > 0 {
 		text = describe(row)
 	}
+	if truncated, ok := t.Runs[row].Set.Metric("records.truncated"); ok && truncated.Mean >= 1 {
+		text += " This excludes records that failures delete after consumers have read them."
+	}
 	if _, worst := t.rowsWithMinAndMaxValue(rows, silent); silent(worst) > silent(row)*(1+notableRelativeDifference) {
 		text += " The worst option, " + t.OptionName(worst) + ", loses " + describe(worst)
 	}

@@ -158,7 +158,7 @@ func (t *Table) describeChoice(chosen int, others []int) string {
 	case len(drawbacks) == 0:
 		return "This one is " + rank + "."
 	case len(others) == 1:
-		return "The second, " + t.OptionName(others[0]) + ", would " + drawbacks[0] + "."
+		return "The alternative, " + t.OptionName(others[0]) + ", would " + drawbacks[0] + "."
 	case !slices.ContainsFunc(others, func(row int) bool { return t.penalty(row) == t.penalty(chosen) }):
 		return "The others would " + strings.Join(drawbacks, " or ") + "."
 	}
@@ -226,7 +226,7 @@ func (t *Table) rowsWithMinAndMaxValue(rows []int, valueOf func(int) float64) (m
 // then its worst drawback. That row is the subject of every sentence.
 func (t *Table) describeAlternative(row int) string {
 	chosen := *t.RecommendedRowIndex
-	text := t.OptionName(row) + " also passes" + t.describeCostDifference(row, chosen) + "."
+	sentences := []string{t.OptionName(row) + " also passes" + t.describeCostDifference(row, chosen) + "."}
 	var drawbacks []string
 	for _, c := range rankingCriteria() {
 		value := formatRounded(c.valueOf(&t.Runs[row]), c.unit)
@@ -235,11 +235,12 @@ func (t *Table) describeAlternative(row int) string {
 		}
 		phrase := fmt.Sprintf(c.valueFormat, value) + " instead of " + formatRounded(c.valueOf(&t.Runs[chosen]), c.unit) + "."
 		if c.isWorseByFactor(&t.Runs[chosen], &t.Runs[row], reportedDrawbackRatio) {
-			text += " It " + phrase
+			sentences = append(sentences, "It "+phrase)
 		} else if c.isWorseByFactor(&t.Runs[row], &t.Runs[chosen], reportedDrawbackRatio) {
 			drawbacks = append(drawbacks, phrase)
 		}
 	}
+	text := strings.Join(sentences, " ")
 	if len(drawbacks) > 0 {
 		text += " However, it " + drawbacks[0]
 	}

@@ -41,11 +41,11 @@ func (t *Table) Summary() Summary {
 
 // String returns the whole summary as one paragraph.
 func (s Summary) String() string {
-	text := strings.TrimSpace(s.Headline + " " + s.Reason)
+	parts := []string{strings.TrimSpace(s.Headline + " " + s.Reason)}
 	for _, l := range s.Lines {
-		text += " " + l.Label + ": " + l.Text
+		parts = append(parts, l.Label+": "+l.Text)
 	}
-	return text
+	return strings.Join(parts, " ")
 }
 
 // summarizeVerdict returns a summary without lines.

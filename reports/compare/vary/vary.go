@@ -38,7 +38,8 @@ type Table struct {
 	RecommendedRowIndex  *int     `json:"recommended"` // index of the best row that meets all objectives; nil if no row does
 	Notes                []string `json:"notes"`       // remarks for the user, such as which settings were derived from a varied value
 	Warnings             []string `json:"warnings"`
-	ScenarioWarnings     []string `json:"doubts,omitempty"` // warnings about the scenario itself, which are shown before the results
+	ScenarioWarnings     []string `json:"doubts,omitempty"`  // warnings about the scenario itself, which are shown before the results
+	SkippedOptionCount   int      `json:"skipped,omitempty"` // options that were not simulated because of an interrupt
 
 	Runs     []VariantRun `json:"-"`
 	rowNames []string
