@@ -68,9 +68,6 @@ func (o *replayOptions) replayRequest() replay.ExplainRequest {
 // explainAndTrace prints the explanation for --explain, and writes the trace for --trace if file is
 // not nil.
 func (s *session) explainAndTrace(ctx context.Context, replayer *replay.Replayer, o *runOptions, file *outputFile) error {
-	if o.replayFlags.metricsToExplain != "" || file != nil {
-		collectGarbageEagerly()
-	}
 	if o.replayFlags.metricsToExplain != "" {
 		text, err := replayer.Explain(ctx, o.replayFlags.replayRequest(), s.outputWidth())
 		if err != nil {

@@ -166,6 +166,9 @@ func (s *session) createRunOutputs(o *runOptions) (out runOutputs, err error) {
 // runScenario simulates one scenario, reports the result and returns the exit code for its
 // objectives. After an interrupt, it reports the finished runs and returns an error.
 func (s *session) runScenario(ctx context.Context, spec *scenario.Spec, o runOptions, out runOutputs) (int, error) {
+	if o.replayFlags.isRequested() {
+		collectGarbageEagerly()
+	}
 	var replayer replay.Replayer
 	options := kafkasim.Options{Plane: o.modelName, Workers: o.parallelism, Replayer: &replayer}
 	set, runError := s.simulateWithProgress(ctx, spec, options, s.newProgressDisplay(spec, o.quiet), nil)

@@ -10,3 +10,12 @@ func RoundSignificant(v float64, digits int) float64 {
 	scale := math.Pow(10, float64(digits)-math.Ceil(math.Log10(math.Abs(v))))
 	return math.Round(v*scale) / scale
 }
+
+// RoundUpToTwoDigits rounds an estimate or a suggested setting up to two significant digits.
+func RoundUpToTwoDigits[N int | int64](n N) N {
+	step := N(1)
+	for n/step >= 100 {
+		step *= 10
+	}
+	return (n + step - 1) / step * step
+}

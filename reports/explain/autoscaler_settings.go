@@ -149,7 +149,7 @@ func suggestLowerLagThreshold(fc *fixContext) []Fix {
 	const minThresholdTime = 2 * time.Second
 	g, a := fc.group, fc.group.Autoscaler
 	current := int64(a.Parameters["lag_threshold"])
-	lower := roundUpSetting(current / 5)
+	lower := result.RoundUpToTwoDigits(current / 5)
 	if a.Kind != "keda" || a.Metric != "lag" || float64(lower) < minThresholdTime.Seconds()*consumerThroughput(g)*float64(g.ConsumersPerPod()) {
 		return nil
 	}

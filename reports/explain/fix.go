@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -90,18 +91,9 @@ func formatSettingValue(value any) string {
 	return fmt.Sprint(value)
 }
 
-// roundUpSetting rounds a suggested value up to two significant digits.
-func roundUpSetting(value int64) int64 {
-	step := int64(1)
-	for value/step >= 100 {
-		step *= 10
-	}
-	return (value + step - 1) / step * step
-}
-
 // roundUpTimeout rounds a suggested timeout up to two significant digits of milliseconds.
 func roundUpTimeout(d time.Duration) time.Duration {
-	return min(maxKafkaTimeout, time.Duration(roundUpSetting(min(d, maxKafkaTimeout).Milliseconds()))*time.Millisecond)
+	return min(maxKafkaTimeout, time.Duration(result.RoundUpToTwoDigits(min(d, maxKafkaTimeout).Milliseconds()))*time.Millisecond)
 }
 
 // requestTimeoutOverride returns the override that sets a producer's request timeout in its client

@@ -128,9 +128,9 @@ func (ex *explainer) suggestBufferFixes(drop *eventlog.DroppedRecord) {
 	oldest, found := ex.oldestPendingRecord(drop.Producer, at)
 	if n := int64(ex.countBufferDrops(drop.Producer)); drop.Reason == eventlog.BufferFull {
 		size := n * int64(producer.RecordSize.Mean)
-		name, override := "buffer.memory", producerConfigOverride(producer, "buffer.memory", roundUpSetting(producer.Config.BufferMemory+2*size))
+		name, override := "buffer.memory", producerConfigOverride(producer, "buffer.memory", result.RoundUpToTwoDigits(producer.Config.BufferMemory+2*size))
 		if producer.Client == scenario.FranzGo {
-			name, override = "max_buffered_records", franzGoOptionOverride(producer, "max_buffered_records", roundUpSetting(producer.Config.BufferRecords+2*n))
+			name, override = "max_buffered_records", franzGoOptionOverride(producer, "max_buffered_records", result.RoundUpToTwoDigits(producer.Config.BufferRecords+2*n))
 		}
 		ex.addFix(fmt.Sprintf("raise %s: this instance dropped %s, about %s", name, pluralize(n, "record"), result.FormatQuantity(float64(size), "bytes")),
 			"more memory per instance, and more records to lose if the producer crashes", override)

@@ -134,7 +134,7 @@ func (out *objectiveOutcome) markNeedsEstimatedRunCount(runs int) {
 		return
 	}
 	out.runsNeeded = max(runs, out.estimate.RunCount+1)
-	out.reason += "; it takes about " + result.FormatCount(roundUpToTwoDigits(out.runsNeeded), "run") + " to be sure"
+	out.reason += "; it takes about " + result.FormatCount(result.RoundUpToTwoDigits(out.runsNeeded), "run") + " to be sure"
 }
 
 // totalRunsNeeded returns how many runs must be simulated in total to reach a verdict. Only some
@@ -145,15 +145,6 @@ func (out *objectiveOutcome) totalRunsNeeded(runs int) int {
 		return roundUpRunCount(float64(out.runsNeeded) * float64(runs) / float64(observed))
 	}
 	return out.runsNeeded
-}
-
-// roundUpToTwoDigits rounds an estimate up to two significant digits.
-func roundUpToTwoDigits(n int) int {
-	step := 1
-	for n/step >= 100 {
-		step *= 10
-	}
-	return (n + step - 1) / step * step
 }
 
 // minRunsForQuantile returns how many runs are needed before the confidence interval of the

@@ -175,8 +175,11 @@ func comparisonVerdict(c *compare.Comparison) verdict {
 	if sentences == nil {
 		sentences, s = describeBetterResult(c), styleNormal
 	}
-	if slices.ContainsFunc(shownDifferences(c), func(d difference) bool { return d.Metric == "records.lost.acked" }) {
-		losses = describeAvailabilityComparison(c) // The sentences already give the acknowledged loss.
+	hasAcksZeroLoss := slices.ContainsFunc(c.Rows, func(r compare.Row) bool {
+		return r.Metric == "records.lost.unconfirmed" && r.EstimateA.Value+r.EstimateB.Value > 0
+	})
+	if !hasAcksZeroLoss && slices.ContainsFunc(shownDifferences(c), func(d difference) bool { return d.Metric == "records.lost.acked" }) {
+		losses = describeAvailabilityComparison(c) // The sentences already give the whole silent loss.
 	}
 	return verdict{headline: sentences[0], details: strings.Join(append(sentences[1:], losses...), " "), style: s}
 }
