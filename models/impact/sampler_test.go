@@ -109,12 +109,10 @@ func TestIncidentOutcomesDoNotDependOnWorkerCount(t *testing.T) {
 	incidents := []Incident{crashIncident(0, 8, time.Hour), crashIncident(1, 8, 2*time.Hour), crashIncident(0, 12, time.Hour)}
 	sampleAll := func(workers int) (results [3][]Outcome, simulated int) {
 		var mutex sync.Mutex
-		sampler := NewSampler(spec, Options{SamplesPerIncident: 12, Workers: workers, Progress: func(_ string, done, total int) {
-			if done == total { // Count each simulation once. An incident simulation reports its progress only as 0 of 0.
-				mutex.Lock()
-				simulated++
-				mutex.Unlock()
-			}
+		sampler := NewSampler(spec, Options{SamplesPerIncident: 12, Workers: workers, Progress: func(string, int, int) {
+			mutex.Lock()
+			simulated++
+			mutex.Unlock()
 		}})
 		var all sync.WaitGroup
 		for first := range incidents {
@@ -139,8 +137,9 @@ func TestIncidentOutcomesDoNotDependOnWorkerCount(t *testing.T) {
 	if !reflect.DeepEqual(one, four) {
 		t.Errorf("one worker and four disagree:\n%+v\n%+v", one, four)
 	}
-	if simulated != 3 || again != 3 { // Expect one crash simulation and two fault-free simulations, at 8 and 16 records/s.
-		t.Errorf("%d and %d slices were simulated, want 3", simulated, again)
+	// Expect one run of the crash, and the runs of two fault-free baselines, at 8 and 16 records/s.
+	if want := 1 + 2*baselineRunCount; simulated != want || again != want {
+		t.Errorf("%d and %d runs were simulated, want %d", simulated, again, want)
 	}
 }
 
