@@ -33,6 +33,7 @@ func newAdmin(spec *scenario.Spec, seeds []string) (*admin, error) {
 		kgo.DialTimeout(time.Second), kgo.RequestTimeoutOverhead(2*time.Second), kgo.RetryTimeout(adminTimeout),
 		kgo.RetryBackoffFn(func(int) time.Duration { return 100 * time.Millisecond }),
 		kgo.MetadataMinAge(50*time.Millisecond),
+		kgo.AlwaysRetryEOF(), // The brokers use neither TLS nor SASL, so a closed connection is never a login error.
 	)
 	if err != nil {
 		return nil, err

@@ -6,9 +6,11 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/kafkasim/kafkasim/harness/fault"
 	"github.com/kafkasim/kafkasim/harness/ledger"
 	"github.com/kafkasim/kafkasim/harness/load"
 )
@@ -46,8 +48,8 @@ func (a *admin) readFinalLogState(ctx context.Context, seeds []string) (*finalLo
 		if !a.canHostGroups() {
 			continue
 		}
-		response, err := a.kadm.FetchOffsets(ctx, a.groupID(g))
-		if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
+		response, err := a.fetchCommittedOffsets(ctx, a.groupID(g))
+		if err != nil {
 			return nil, fmt.Errorf("read the committed offsets of group %s: %w", a.spec.Groups[g].Name, err)
 		}
 		for _, o := range response.Offsets().Sorted() {
@@ -57,6 +59,20 @@ func (a *admin) readFinalLogState(ctx context.Context, seeds []string) (*finalLo
 		}
 	}
 	return r, nil
+}
+
+// fetchCommittedOffsets returns a group's committed offsets, and none if the group does not exist. It
+// retries a broken connection until ctx is done, because the client gives up after about 2 s.
+func (a *admin) fetchCommittedOffsets(ctx context.Context, groupID string) (kadm.OffsetResponses, error) {
+	for {
+		response, err := a.kadm.FetchOffsets(ctx, groupID)
+		if err == nil || errors.Is(err, kerr.GroupIDNotFound) {
+			return response, nil
+		}
+		if !kgo.IsRetryableBrokerErr(err) || !fault.SleepUntil(ctx, time.Now().Add(warmupRetryBackoff)) {
+			return nil, err
+		}
+	}
 }
 
 // listLogOffsets stores the start and end offset of every partition in r.
