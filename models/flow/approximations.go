@@ -269,7 +269,7 @@ func (c *conditions) consumerApproximations() []approximation {
 		},
 		{
 			applies: c.hasKeylessProducer && c.hasRebalances, bias: result.TooLow, metrics: []string{"rebalance.pause"},
-			reason: "A pause ends with the partition's next record. Without keys, that record can come later than the model assumes.",
+			reason: "A pause is measured until the partition delivers a record again. Producers without keys fill one partition at a time, so the wait can be longer than modelled.",
 		},
 		{
 			applies: c.hasGroupNearQuota,

@@ -68,7 +68,7 @@ func describeConsumerHours(previous, changed *scenarioWithFixes) string {
 	}
 	text := fmt.Sprintf(". %s %s %s instead of %s", subject, result.FormatNumber(after), unit, result.FormatNumber(before))
 	if after < before {
-		text += ". That is less than today, because the group catches up and scales down sooner"
+		text += ". That is less than today. A group that catches up sooner can also scale down sooner"
 	}
 	return text
 }

@@ -68,11 +68,11 @@ func TestSummaryReportsTimeOfPeakLag(t *testing.T) {
 		lagRecords []float64
 		want       string
 	}{
-		{"flow", []float64{0, 0, 100, 0, 0, 0}, []float64{0, 0, 9, 0, 0, 0}, "lag of g reached 100 s (about 30 s into the run); the group caught up at 40 s"},
-		{"flow", []float64{0, 9, 20, 50, 80, 100}, []float64{0, 9, 7, 5, 3, 1}, "lag of g reached 100 s (about 90 s into the run); clearing most of the backlog took 60 s"},
+		{"flow", []float64{0, 0, 100, 0, 0, 0}, []float64{0, 0, 9, 0, 0, 0}, "lag of group g reached 100 s (about 30 s into the run); the group caught up at 40 s"},
+		{"flow", []float64{0, 9, 20, 50, 80, 100}, []float64{0, 9, 7, 5, 3, 1}, "lag of group g reached 100 s (about 90 s into the run); clearing most of the backlog took 60 s"},
 		// The peak lag fell between two points of the time series, so the summary gives no time for
 		// it.
-		{"batch", []float64{0, 0, 0, 2, 0, 0}, []float64{0, 0, 0, 1, 0, 0}, "lag of g reached 100 s; clearing most of the backlog took 60 s"},
+		{"batch", []float64{0, 0, 0, 2, 0, 0}, []float64{0, 0, 0, 1, 0, 0}, "lag of group g reached 100 s; clearing most of the backlog took 60 s"},
 	} {
 		set := resultWithMetrics(gaugeMetric("lag.drain", 60), gaugeMetric("lag.time", 100), gaugeMetric("lag.time{group=g}", 100))
 		set.Plane, set.Grid, set.About.Duration = c.model, result.Grid{Step: 20 * time.Second, Count: 6}, time.Hour

@@ -7,7 +7,7 @@ func TestSummaryReportsCatchUpTimeOfNamedGroup(t *testing.T) {
 	set := resultWithMetrics(
 		gaugeMetric("lag.drain", 116), gaugeMetric("lag.drain{group=a}", 19), gaugeMetric("lag.drain{group=b}", 116),
 		gaugeMetric("lag.time", 70), gaugeMetric("lag.time{group=a}", 70), gaugeMetric("lag.time{group=b}", 40))
-	if got, want := summaryText(summarizeLag(set)), "lag of a reached 70 s; clearing most of the backlog took 19 s"; got != want {
+	if got, want := summaryText(summarizeLag(set)), "lag of group a reached 70 s; clearing most of the backlog took 19 s"; got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
 }

@@ -228,11 +228,11 @@ func lagFinding(set *result.Set, label string) finding {
 	}
 	group, _ := result.LabelValue(label, "group")
 	f := finding{
-		clause: "consumer lag" + prefixIfAny(" of ", group) + " peaks at " + value + when, metrics: []string{"lag.time"}, labels: label, style: styleWarning,
-		figures: []keyFigure{{"Peak consumer lag", value, strings.TrimSpace(group + when), styleWarning}},
+		clause: "consumer lag" + prefixIfAny(" of group ", group) + " peaks at " + value + when, metrics: []string{"lag.time"}, labels: label, style: styleWarning,
+		figures: []keyFigure{{"Peak consumer lag", value, strings.TrimSpace(prefixIfAny("group ", group) + when), styleWarning}},
 	}
 	if at, found := catchUpTime(set, label); found {
-		f.figures = append(f.figures, keyFigure{label: "Caught up at", value: set.About.Clock().Format(at), note: group})
+		f.figures = append(f.figures, keyFigure{label: "Caught up at", value: set.About.Clock().Format(at), note: prefixIfAny("group ", group)})
 	} else if drain := set.MaxOrZero("lag.drain" + label); drain >= minNoticeableSeconds {
 		f.figures = append(f.figures, keyFigure{label: "Time to catch up", value: formatApproximate(drain, "s"), note: "from the largest backlog"})
 	}

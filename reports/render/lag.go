@@ -22,7 +22,7 @@ func summarizeLag(set *result.Set) []summaryLine {
 	}
 	label := mostLaggingGroupLabel(set)
 	group, _ := result.LabelValue(label, "group")
-	text := "lag" + prefixIfAny(" of ", group) + " reached " + formatRounded(lag, "s")
+	text := "lag" + prefixIfAny(" of group ", group) + " reached " + formatRounded(lag, "s")
 	if peak, known := timeOfPeakValue(set, "lag.time"+label); known {
 		text += describePeakTime(set, peak)
 	}

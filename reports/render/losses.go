@@ -22,8 +22,8 @@ func recordLossKinds() []recordLossKind {
 	return []recordLossKind{
 		{
 			"records.lost.acked", "Acknowledged records lost", "acknowledged record", "acknowledged records", "%[1]s acknowledged %[2]s %[3]s lost",
-			"The producer received an acknowledgement, but the next leader did not have the records. With acks=1, a leader acknowledges records before " +
-				"its followers fetch them. An unclean election can choose a replica that lacks them, and a lost machine loses data that is not yet on disk.",
+			"The producer received an acknowledgement, but the next leader did not have the records. In general, this can happen with acks=1, " +
+				"after an unclean leader election, or when a machine loses power before it has flushed the records to disk.",
 		},
 		{
 			"records.lost.buffer", "Records dropped by full buffers", "record that a full producer buffer dropped", "records that a full producer buffer dropped",
@@ -39,7 +39,7 @@ func recordLossKinds() []recordLossKind {
 			"The records did not reach the log. With acks=0, the producer cannot detect this.",
 		},
 		{
-			"records.lost.client_crash", "Unsent records lost", "record that was never sent because its producer was down", "records that were never sent because their producers were down",
+			"records.lost.client_crash", "Unsent records lost", "unsent record", "unsent records",
 			"some producer instances go down and lose %[1]s unsent %[2]s",
 			"The producer crashed with these records in memory, or was down when the application generated them.",
 		},
@@ -81,7 +81,7 @@ func lossSection(set *result.Set) section {
 		}
 		t.rows = append(t.rows, tableRow{name: kind.metricName, cells: []string{
 			formatRounded(m.Mean, m.Unit), formatRoundedInterval(m.CI95, m.Unit), formatRounded(worstRunValue(m, false), m.Unit),
-			formatPercentOfTotal(m.Mean, set.MeanOrZero("records.generated")), fmt.Sprintf("%d of %d", countNonZeroRuns(m), set.Replications),
+			formatShare(m.Mean / set.MeanOrZero("records.generated")), fmt.Sprintf("%d of %d", countNonZeroRuns(m), set.Replications),
 		}})
 		explanations = append(explanations, paragraph{kind.title + ": ", styleNormal, kind.explanation})
 	}

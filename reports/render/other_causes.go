@@ -10,28 +10,28 @@ import (
 
 const otherCauseLabel = "Also"
 
-// summarizeMainCauses returns the "Why" lines. A cause is preceded by its problem unless the verdict
-// makes the problem obvious. If no objective fails and another loss is larger than that of the root
+// summarizeMainCauses returns the lines on the root cause. A cause is preceded by its problem unless
+// the verdict makes the problem obvious. If no objective fails and another loss is larger than that of the root
 // cause, the cause of the larger loss comes first.
 func summarizeMainCauses(set *result.Set) []summaryLine {
 	c := set.Cause
 	why := cmp.Or(c.Why, "unknown")
 	if i := slices.IndexFunc(c.Others, func(other result.OtherCause) bool { return isLeadingLoss(set, other) }); i >= 0 {
 		return []summaryLine{
-			{label: "Why", text: describeProblemAndCause(set, c.Others[i].Metric, c.Others[i].Why)},
+			{label: "Problem", text: describeProblemAndCause(set, c.Others[i].Metric, c.Others[i].Why)},
 			{text: describeProblemAndCause(set, c.Metric, why)},
 		}
 	}
 	if why += causeTopicsSuffix(set); len(set.Objectives) > 0 && len(objectivesWithVerdict(set, result.Fail)) == 0 {
-		why = describeProblemAndCause(set, c.Metric, why)
 		if c.Metric == "lag.time" && hasObjectiveOnLag(set) {
-			return []summaryLine{{label: "Why", text: "some lag remains, within the objective. Cause: " + c.Why}}
+			return []summaryLine{{label: "Problem", text: "some lag remains, within the objective. Cause: " + c.Why}}
 		}
+		return []summaryLine{{label: "Problem", text: describeProblemAndCause(set, c.Metric, why)}}
 	}
 	return []summaryLine{{label: "Why", text: why}}
 }
 
-// summarizeOtherCauses returns a summary line for each problem whose cause is not in the "Why" lines.
+// summarizeOtherCauses returns a summary line for each problem that summarizeMainCauses leaves out.
 func summarizeOtherCauses(set *result.Set) (lines []summaryLine) {
 	if set.Cause == nil {
 		return nil
@@ -74,7 +74,7 @@ func describeProblemAndCause(set *result.Set, metric, cause string) string {
 		if i := slices.IndexFunc(losses, func(f finding) bool { return slices.Contains(f.metrics, metric) }); i >= 0 {
 			problem = losses[i].clause
 			if metric == "records.lost.client_crash" { // The verdict has the figure, and the cause names the producers.
-				problem = "some records are never sent"
+				problem = "unsent records are lost"
 			}
 		}
 	}

@@ -152,7 +152,7 @@ func countNonZeroRuns(m *result.Metric) int {
 	return n
 }
 
-const missingELRNote = "A loss is very unlikely. It cannot be ruled out, because this cluster does not use eligible leader replicas (the default since Kafka 4.1)"
+const missingELRNote = "A loss is still possible if replicas are already out of sync when the zone fails. To prevent it, enable eligible leader replicas"
 
 // recordsAtRiskSuffix returns a phrase such as "; up to 12 acknowledged records were at
 // risk", or "" if none were. The number is the upper bound on the loss that the injected faults
@@ -250,7 +250,7 @@ func describeLeaderlessTime(set *result.Set, totalSeconds float64) string {
 		if _, hasRollingRestart := set.Metric("restart.time"); n > 1 && (hasRollingRestart || len(set.About.Faults) > 1 || len(set.About.Random) > 0) {
 			return result.FormatCount(int(n), "failover") + perRunSuffix(set) + " of " + formatRounded(totalSeconds/n, "s") + " each"
 		}
-		return result.FormatCount(int(n), "partition") + " had no leader for " + formatRounded(totalSeconds/n, "s")
+		return result.FormatCount(int(n), "partition") + " had no leader for about " + formatRounded(totalSeconds/n, "s")
 	}
 	return formatRounded(totalSeconds, "s") + " without a leader" + perRunSuffix(set) + ", summed over all partitions"
 }
@@ -287,10 +287,10 @@ func summarizeLongestDelays(set *result.Set, metric, label, format string) []sum
 }
 
 // summarizeConsumerCost returns a summary line with the consumer hours and node hours used. It
-// returns nothing for the batch model.
+// returns nothing for the batch model, or if the scenario asks whether the cluster survives an outage.
 func summarizeConsumerCost(set *result.Set) []summaryLine {
 	consumerSeconds := set.MeanOrZero("consumers.time")
-	if consumerSeconds == 0 || set.Plane == "batch" {
+	if outage, _ := describeOnlyOutage(set); consumerSeconds == 0 || set.Plane == "batch" || outage != "" {
 		return nil
 	}
 	text := "the consumers used " + formatRounded(consumerSeconds/3600, "") + " " + set.ConsumerHoursUnit()

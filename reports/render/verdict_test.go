@@ -85,7 +85,7 @@ func TestVerdictStartsWithObjectives(t *testing.T) {
 		"Both objectives are met. About 7 acknowledged records are lost.":                    {passed, passed},
 		"1 of 2 objectives is inconclusive after 1 run. About 7":                             {passed, {Verdict: result.Inconclusive}},
 		"The objective has no data. About 7":                                                 {{Verdict: result.NoData}},
-		"1 of 2 objectives fails: consumer lag of b peaks at 20 s. About 7":                  {passed, objective(result.Fail, "max(lag.time{group=b}) < 5 s", "lag.time{group=b}", 20)},
+		"1 of 2 objectives fails: consumer lag of group b peaks at 20 s. About 7":            {passed, objective(result.Fail, "max(lag.time{group=b}) < 5 s", "lag.time{group=b}", 20)},
 		"The objective fails: max(rebalances) is 44, but must be <= 10. About 7":             {objective(result.Fail, "max(rebalances) <= 10", "rebalances", 44)},
 		"The objective fails: alert(Behind) < 1 min. About 7 acknowledged records are lost.": {objective(result.Fail, "alert(Behind) < 1 min", "", math.NaN())},
 	} {
@@ -201,7 +201,7 @@ func TestLagReportOpensWithLagAtTimeOfDay(t *testing.T) {
 	set.About, set.Grid = result.About{Duration: 4 * time.Hour, Begins: "2026-12-01T06:00:00"}, result.Grid{Step: time.Hour, Count: 4}
 	set.Series = []result.SeriesSummary{timeSeriesOf("lag.time{group=billing}", 0, 500, 2030, 0)}
 	d := resultReport(set)
-	if want := "Consumer lag of billing peaks at 34 min at 08:00."; d.verdict.headline != want || d.verdict.style == styleSuccess {
+	if want := "Consumer lag of group billing peaks at 34 min at 08:00."; d.verdict.headline != want || d.verdict.style == styleSuccess {
 		t.Errorf("the verdict is %+v, want %q", d.verdict, want)
 	}
 	if d.keyFigures[0].value != "34 min" || !strings.HasPrefix(d.chart().Title, "Consumer lag") {

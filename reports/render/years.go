@@ -206,8 +206,8 @@ func describeYearlyTruncation(set *result.Set) string {
 	if stats.Median(result.DropNaN(truncated.PerRunValues("value"))) > 0 {
 		return "Incidents delete an average of " + mean + " that consumers have already read. These records do not count as lost."
 	}
-	return "Rare incidents delete records that consumers have already read. These records do not count as lost. " +
-		"Most years have no such incident. Averaged over many years, they delete " + mean + "."
+	return "Rare incidents delete old records that consumers have already read. These records do not count as lost. " +
+		"The long-term average is " + mean + ", but most years have no such incident."
 }
 
 func formatProbability(p float64) string {

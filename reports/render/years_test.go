@@ -72,7 +72,7 @@ func TestLeaderlessPartitionCountNeverExceedsElections(t *testing.T) {
 	if got, want := describeLeaderlessTime(set, 3600), "60 min without a leader, summed over all partitions"; got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
-	if got, want := describeLeaderlessTime(set, 32), "4 partitions had no leader for 8 s"; got != want {
+	if got, want := describeLeaderlessTime(set, 32), "4 partitions had no leader for about 8 s"; got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
 	set.About.Faults = make([]result.Fault, 2) // The same partitions may fail over twice.
@@ -85,8 +85,8 @@ func TestLeaderlessPartitionCountNeverExceedsElections(t *testing.T) {
 func TestYearlyTruncationIsCalledRareIfTypicalYearHasNone(t *testing.T) {
 	t.Parallel()
 	for want, counts := range map[string][]float64{
-		"Most years have no such incident. Averaged over many years, they delete 19 million records per year.": {0, 0, 57e6},
-		"Incidents delete an average of 200 records per year that":                                             {100, 200, 300},
+		"The long-term average is 19 million records per year, but most years have no such incident.": {0, 0, 57e6},
+		"Incidents delete an average of 200 records per year that":                                    {100, 200, 300},
 	} {
 		var runs []*resulttest.RunBuilder
 		for _, n := range counts {

@@ -100,7 +100,7 @@ func (t *Table) describeMainRejectionCause(row int) string {
 		if byCause[p.Cause] > total/2 {
 			text := " Main cause: " + scenario.FailureCauseTitle(p.Cause) + describeBrokersDown(t.Runs[row].Spec, p.Cause) + "."
 			if !slices.ContainsFunc(parts, func(x result.LossByCause) bool { return x.Cause == p.Cause && x.Often >= rareIncidentsPerRun }) {
-				text += " That is rare, so the figure is a long-term average."
+				text += " Such incidents are rare, so far fewer records are rejected in a typical year."
 			} else if count := math.Round(p.Often); count > 1 {
 				text += " That happens about " + result.FormatRoundedCount(count) + " times " + t.RecordCountPeriod() + "."
 			}

@@ -134,7 +134,7 @@ func (t *Table) describeRecommendationReason() string {
 	if slices.ContainsFunc(t.rowsWithVerdict(result.Pass), func(row int) bool {
 		return silentLoss.isWorseByFactor(&t.Runs[chosen], &t.Runs[row], decisiveDrawbackRatio)
 	}) {
-		text += " The recommended option silently loses records, which your objectives allow."
+		text += " The recommended option does lose some acknowledged records, but few enough to meet your objectives."
 	}
 	if stall := newMaxColumn("produce.stall", "").valueOf(&t.Runs[chosen]); stall >= longStallSeconds {
 		format := " With the recommended option, the longest write stall is %s."

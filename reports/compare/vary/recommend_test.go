@@ -136,7 +136,7 @@ func TestSummaryOffersDurableAlternative(t *testing.T) {
 	}
 	want := "Recommended: acks=1 with RF=2. 4 of 4 options meet the objective. " +
 		"Of these, acks=all with RF=2 and acks=all with RF=3 would reject far more records. Among the other 2, this one is the cheapest. " +
-		"The recommended option silently loses records, which your objectives allow. " +
+		"The recommended option does lose some acknowledged records, but few enough to meet your objectives. " +
 		"Cluster: 3 brokers (m5.large). With storage, controllers and cross-zone traffic, the cluster costs $6,626 per month. " +
 		"Silent loss: 300,000 acknowledged records per year. Rejected: 42,000 records per year. " +
 		"Alternative: acks=all with RF=3 also passes and costs $1,207 more per month. " +

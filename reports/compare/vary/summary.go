@@ -105,28 +105,42 @@ func (t *Table) summarizeCluster(row int) []SummaryLine {
 	if isCustomized {
 		hardware = "based on " + hardware
 	}
-	var bytesPerSecond float64
-	for topic, rate := range run.Spec.PartitionWriteRatesByTopic(0) {
-		bytesPerSecond += rate * float64(run.Spec.Topics[topic].Partitions)
-	}
-	load := ""
-	if bytesPerSecond >= 1e6 {
-		load = " receive " + result.FormatNumber(result.RoundSignificant(bytesPerSecond/1e6, 2)) + " MB/s on average"
-	}
 	text := fmt.Sprintf("%s (%s)%s. With storage, controllers and cross-zone traffic, the cluster costs %s per month.",
-		result.FormatCount(len(brokers), "broker"), hardware, load, formatRounded(run.MonthlyPriceUSD, "USD"))
+		result.FormatCount(len(brokers), "broker"), hardware, describeLoad(run.Spec), formatRounded(run.MonthlyPriceUSD, "USD"))
 	if slices.ContainsFunc(run.Spec.Faults, func(f scenario.Fault) bool { return f.Process != nil && f.Process.Cause != "" }) {
 		text += " The simulation assumes typical failure rates, which are estimates."
 	}
 	return []SummaryLine{{"Cluster", text}}
 }
 
+// describeLoad returns a clause such as " receive 23 MB/s on average and 30 MB/s at peak", or "" for a
+// load below 1 MB/s. It gives the peak only for a single producer, because several may peak at
+// different times.
+func describeLoad(spec *scenario.Spec) string {
+	var bytesPerSecond float64
+	for topic, rate := range spec.PartitionWriteRatesByTopic(0) {
+		bytesPerSecond += rate * float64(spec.Topics[topic].Partitions)
+	}
+	if bytesPerSecond < 1e6 {
+		return ""
+	}
+	format := func(rate float64) string { return result.FormatNumber(result.RoundSignificant(rate/1e6, 2)) + " MB/s" }
+	text := " receive " + format(bytesPerSecond) + " on average"
+	if len(spec.Producers) == 1 {
+		rate := &spec.Producers[0].Rate
+		if ratio := rate.PeakWithoutBursts() / rate.MeanRate(0, spec.Duration); ratio > 1+notableRelativeDifference {
+			text += " and " + format(bytesPerSecond*ratio) + " at peak"
+		}
+	}
+	return text
+}
+
 // summarizeFailures returns a line for each objective that an option fails.
 func (t *Table) summarizeFailures() (lines []SummaryLine) {
 	for k, o := range t.Rows[0].Objectives {
 		rows := t.rowsWhere(func(i int) bool { return t.Rows[i].hasObjectiveVerdict(k, o.Expression, result.Fail) })
-		if len(rows) > 0 && len(rows) < len(t.Rows) && strings.HasPrefix(o.Expression, "durability.") && o.Unit == "nines" && k < len(t.Runs[0].Spec.Objectives) {
-			lines = append(lines, SummaryLine{"Failed", t.describeMissedDurability(rows, t.Runs[0].Spec.Objectives[k].Value)})
+		if nines, found := t.durabilityObjectiveNines(k); found && len(rows) > 0 && len(rows) < len(t.Rows) {
+			lines = append(lines, SummaryLine{"Failed", t.describeMissedDurability(rows, nines)})
 			continue
 		}
 		switch len(rows) {
@@ -144,6 +158,15 @@ func (t *Table) summarizeFailures() (lines []SummaryLine) {
 		}
 	}
 	return lines
+}
+
+// durabilityObjectiveNines returns the number of nines that objective k requires, if it is about durability.
+func (t *Table) durabilityObjectiveNines(k int) (nines float64, found bool) {
+	o, objectives := &t.Rows[0].Objectives[k], t.Runs[0].Spec.Objectives
+	if !strings.HasPrefix(o.Expression, "durability.") || o.Unit != "nines" || k >= len(objectives) {
+		return 0, false
+	}
+	return objectives[k].Value, true
 }
 
 // describeMissedDurability states in words that rows miss an objective of the given number of nines.
@@ -185,7 +208,11 @@ func (t *Table) summarizeUndecidedObjectives() (lines []SummaryLine) {
 			return isCandidate && t.Rows[i].hasObjectiveVerdict(k, o.Expression, result.Inconclusive, result.NoData)
 		})
 		if len(rows) > 0 {
-			text := t.listOptions(rows) + " may or may not meet " + o.Expression + ". " + t.describeMissingEvidence(rows, k)
+			verb, goal := map[bool]string{true: " meets ", false: " meet "}[len(rows) == 1], o.Expression
+			if nines, found := t.durabilityObjectiveNines(k); found {
+				goal = "your objective of " + result.FormatNumber(nines) + " nines"
+			}
+			text := "It is not yet clear whether " + t.listOptions(rows) + verb + goal + ". " + t.describeMissingEvidence(rows, k)
 			lines = append(lines, SummaryLine{"Inconclusive", text})
 		}
 	}
@@ -201,7 +228,7 @@ func (t *Table) describeMissingEvidence(rows []int, k int) string {
 	}
 	switch m, found := set.Metric(o.Metric); {
 	case set.Years != nil && found && m.Bound && o.Unit == "nines" && len(rows) == 1:
-		return "No records were lost, but too few incidents were simulated to confirm more than " + formatRounded(o.Observed, o.Unit) + " nines."
+		return "It lost no acknowledged records, but the simulated incidents are only enough to confirm " + formatRounded(o.Observed, o.Unit) + " nines."
 	case runsNeeded > 0:
 		return fmt.Sprintf("Use --runs %d to find out.", runsNeeded)
 	case o.Words != "":
