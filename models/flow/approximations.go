@@ -228,7 +228,7 @@ func (c *conditions) consumerApproximations() []approximation {
 	return []approximation{
 		{
 			applies: c.hasFastConsumers && c.hasBrokerFault, metrics: []string{"lag.records"}, statistics: []string{"max"},
-			reason: "The consumers are so fast that a backlog lasts only a moment, and its exact peak is hard to predict.",
+			reason: "When writes resume after a stall, the waiting records arrive in a burst. The size of that brief backlog is hard to predict.",
 		},
 		{
 			applies: c.hasConsumers && (c.hasBrokerFault || c.hasLongPolls || c.hasBursts), bias: result.TooLow,

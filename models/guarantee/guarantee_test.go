@@ -151,7 +151,7 @@ topics:
   - {name: events, cluster: spare, partitions: 1, replication_factor: 1}
 producers: [{name: app, topic: events, cluster: main, rate: 1/s, record_size: 1 KiB, client: java, standby: {topic: events}}]
 `))
-	if all[0].Level != 1 || all[0].DescribeScope() != "app → spare:events" || all[1].Level != 2 || all[1].DescribeScope() != "app → main:events" {
+	if all[0].Level != 1 || all[0].DescribeScope() != "writes from app to spare:events" || all[1].Level != 2 || all[1].DescribeScope() != "writes from app to main:events" {
 		t.Errorf("copies: %+v", all[:2])
 	}
 }

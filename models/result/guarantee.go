@@ -22,7 +22,15 @@ type Guarantee struct {
 
 // DescribeScope returns an abbreviated list of the clients and topics that the guarantee applies
 // to.
-func (g *Guarantee) DescribeScope() string { return abbreviateList(g.Subjects) }
+func (g *Guarantee) DescribeScope() string {
+	subjects := slices.Clone(g.Subjects)
+	for i, subject := range subjects {
+		if producer, topic, found := strings.Cut(subject, " → "); found {
+			subjects[i] = "writes from " + producer + " to " + topic
+		}
+	}
+	return abbreviateList(subjects)
+}
 
 // DescribeSettings returns the settings that the guarantee follows from, separated by commas.
 func (g *Guarantee) DescribeSettings() string { return strings.Join(g.Settings, ", ") }

@@ -288,5 +288,5 @@ faults: [{at: 5 s, kind: rack_loss, target: rack 1, duration: 90 s}]
 objectives: [max(produce.stall) < 1 min]
 `, "batch")
 	checkFixHasFlags(t, &fixes[0], "topics.clicks.replication_factor=3", "topics.payments.config.min.insync.replicas=2")
-	checkSummaryContains(t, summary, "clicks (2)", "payments (3)", "The same is true of topic ", "on one broker fewer")
+	checkSummaryContains(t, summary, "clicks (2)", "payments (3)", "The same is true of topic ", "acknowledged with fewer replicas")
 }

@@ -99,7 +99,7 @@ func (p *Planner) describeHeadroom() string {
 	factor, disk, condition, caveat := limit.SafeGrowthFactor(), "", "", ""
 	if best.Disk.Volume != nil {
 		disk = "Each broker needs " + describeDisk(best.Disk) + describeRoomForLostBroker(&p.Request.Demand, best.Brokers) + ". "
-		condition, caveat = " if their volumes grow with the load", ", even with upgraded volumes"
+		condition, caveat = " if you give them larger and faster volumes", ", even with upgraded volumes"
 	}
 	if factor < 1.02 {
 		return fmt.Sprintf("%sThere is no room to grow%s, because %s is at its limit. To leave room, plan for a higher load.", disk, caveat, describeBottleneck(&limit))

@@ -63,8 +63,8 @@ func (e *fixExtender) proposeSpareReplicas(diagnosed []result.Fix) []FixProposal
 	if len(lowered) == 0 {
 		return nil
 	}
-	steps := []string{"lower min.insync.replicas of " + result.FormatNames(resourceKindTopic, lowered) + " to one below the replication factor"}
-	tradeOff := "in " + result.FormatNames(resourceKindTopic, lowered) + ", an acknowledged record may be on one broker fewer"
+	steps := []string{"lower min.insync.replicas of " + result.FormatNames(resourceKindTopic, lowered) + " by 1"}
+	tradeOff := "writes to " + result.FormatNames(resourceKindTopic, lowered) + " can be acknowledged with fewer replicas, so they are less durable"
 	if len(raised) > 0 {
 		steps = slices.Insert(steps, 0, fmt.Sprintf("raise replication_factor of %s to %d", result.FormatNames(resourceKindTopic, raised), safeReplicationFactor))
 		tradeOff += "; each extra replica adds a full copy of the topic's traffic and disk usage"

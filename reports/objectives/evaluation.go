@@ -253,7 +253,7 @@ func (ev *objectiveEvaluator) evaluateByConfidenceInterval(e result.Estimate, mi
 	out.verdict = intervalVerdict(e.CI95, ev.objective.Op, ev.objective.Value)
 	switch {
 	case out.verdict == result.Inconclusive && ev.isExpectedYearlyLoss():
-		out.reason = "the estimate is too close to " + ev.formatValue(ev.objective.Value) + " to decide. For a more exact estimate, add a `precision` key to the scenario"
+		out.reason = "too few incidents were simulated to decide. To simulate more, add a `precision` key to the scenario"
 	case out.verdict == result.Inconclusive && ev.usesZeroObservedLossBound():
 		out.reason = fmt.Sprintf("no loss in %s, but a rare loss is not ruled out", result.FormatCount(e.RunCount, "run"))
 		out.markNeedsEstimatedRunCount(ev.estimateRunsNeeded(e))

@@ -115,7 +115,7 @@ const minRunsWithoutViolation = 29
 // it.
 func (out *objectiveOutcome) markNeedsExactRunCount(runs int) {
 	out.verdict, out.runsNeeded = result.Inconclusive, runs
-	out.reason += "; a verdict requires " + result.FormatCount(runs, "run")
+	out.reason += "; it takes " + result.FormatCount(runs, "run") + " to be sure"
 }
 
 // markNeedsMinRunCount marks an outcome as inconclusive and states the minimum number of runs that

@@ -107,7 +107,7 @@ func riskFindings(set *result.Set) []finding {
 		clause, remedy, topics := "acknowledged records might be lost", "", result.TopicsWithNonzeroMetric("loss.bound.acked", set)
 		if records, acksOneTopics := recordsAtRiskFromAcksOne(set); records > 0 {
 			clause, atRisk, topics = "producers with acks=1 can lose acknowledged records", min(atRisk, records), acksOneTopics
-			remedy = " Using acks=all with min.insync.replicas=2 protects them."
+			remedy = " To protect them, use acks=all with three replicas and min.insync.replicas=2."
 		}
 		value := formatApproximate(atRisk, "records")
 		f.clause = clause + prefixIfAny(" on ", formatTopicNames(set, topics))

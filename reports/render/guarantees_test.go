@@ -33,7 +33,7 @@ func TestTerminalShowsWeakestGuaranteeOfEachKind(t *testing.T) {
 	got, _, _ = strings.Cut(got, "\nbatch model")
 	want := "writes continue with 1 broker down. Leader elections are clean. A consumer crash skips no records. " +
 		"New partitions are read from the beginning. The HTML report (--report) lists 1 more. " +
-		"There is no guarantee that each acknowledged record has 2 replicas (acks=1). This applies to a → t. " +
+		"There is no guarantee that each acknowledged record has 2 replicas (acks=1). This applies to writes from a to t. " +
 		"There is no guarantee that writes continue with a rack down (controllers=1). " +
 		"There is no guarantee that retries create no duplicates, or that each partition stays in order (acks=1)."
 	if got = strings.Join(strings.Fields(got), " "); got != want {

@@ -257,7 +257,8 @@ func (m *manifestImport) translateKafkaResource(n *node) {
 				"version":         func(n *node) { version = n },
 				"metadataVersion": func(n *node) { metadata = n },
 				"config":          m.copyConfig,
-			}, "replicas storage rack template listeners authorization logging jmxOptions metricsConfig metrics image livenessProbe readinessProbe brokerRackInitImage"+ignoredHardwareKeys))
+				"listeners":       m.warnAboutTLSListener,
+			}, "replicas storage rack template authorization logging jmxOptions metricsConfig metrics image livenessProbe readinessProbe brokerRackInitImage"+ignoredHardwareKeys))
 		},
 	}, `clusterCa clientsCa entityOperator kafkaExporter maintenanceTimeWindows zookeeper cruiseControl jmxTrans`))
 	if version != nil {
@@ -284,6 +285,16 @@ func (m *manifestImport) warnAboutEphemeralStorage(n *node) {
 	const lost = "ephemeral storage is lost when Strimzi restarts a broker, but simulated brokers keep their logs; use a disk_loss fault to simulate the loss"
 	if n != nil && n.isEphemeralStorage() && !slices.ContainsFunc(m.warnings, func(n positionedMessage) bool { return n.text == lost }) {
 		m.warnings = append(m.warnings, positionedMessage{n.pos, lost})
+	}
+}
+
+// warnAboutTLSListener warns about the first of a Kafka resource's listeners that uses TLS.
+func (m *manifestImport) warnAboutTLSListener(listeners *node) {
+	for _, listener := range listeners.itemsOrNil() {
+		if tls := listener.get("tls"); tls.hasText("true") {
+			m.warnings = append(m.warnings, positionedMessage{tls.pos, "TLS is not modelled; it costs CPU time, so real brokers reach their limits at a lower throughput"})
+			return
+		}
 	}
 }
 

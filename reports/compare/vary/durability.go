@@ -32,7 +32,11 @@ func (t *Table) summarizeYear(row int) []SummaryLine {
 	rows := t.rowsWithCountedLosses()
 	lines := []SummaryLine{{"Silent loss", t.describeSilentLoss(row, rows)}}
 	if rejected := float64(t.Rows[row].Losses.RejectedRecords); rejected >= 1 {
-		lines = append(lines, SummaryLine{"Rejected", result.FormatRoundedCount(rejected) + " records " + t.RecordCountPeriod() + "." + t.describeMainRejectionCause(row)})
+		text := result.FormatRoundedCount(rejected) + " records " + t.RecordCountPeriod() + "." + t.describeMainRejectionCause(row)
+		if t.Runs[row].Set.MeanOrZero("records.lost.client_crash") < rejected/2 {
+			text += " The application gets an error and can send these records again."
+		}
+		lines = append(lines, SummaryLine{"Rejected", text})
 	}
 	latency := func(i int) float64 { return produceLatencyP99(&t.Runs[i]) }
 	if fastest, _ := t.rowsWithMinAndMaxValue(rows, latency); latency(row) > latency(fastest)*(1+notableRelativeDifference) {

@@ -126,6 +126,9 @@ const longStallSeconds = 120
 func (t *Table) describeRecommendationReason() string {
 	chosen := *t.RecommendedRowIndex
 	text := "It is the only option that meets " + t.objectivesPhrase() + "."
+	if len(t.rowsWithVerdict(result.Inconclusive)) > 0 {
+		text = "It is the only option that is known to meet " + t.objectivesPhrase() + "."
+	}
 	if passing := t.rowsWithVerdict(result.Pass); len(passing) > 1 {
 		others := slices.DeleteFunc(slices.Clone(passing), func(i int) bool { return i == chosen })
 		text = fmt.Sprintf("%d of %d options meet %s. %s", len(passing), len(t.Rows), t.objectivesPhrase(), t.describeChoice(chosen, others))

@@ -138,7 +138,7 @@ func TestSummaryOffersDurableAlternative(t *testing.T) {
 		"Of these, acks=all with RF=2 and acks=all with RF=3 would reject far more records. Among the other 2, this one is the cheapest. " +
 		"The recommended option does lose some acknowledged records, but few enough to meet your objectives. " +
 		"Cluster: 3 brokers (m5.large). With storage, controllers and cross-zone traffic, the cluster costs $6,626 per month. " +
-		"Silent loss: 300,000 acknowledged records per year. Rejected: 42,000 records per year. " +
+		"Silent loss: 300,000 acknowledged records per year. Rejected: 42,000 records per year. The application gets an error and can send these records again. " +
 		"Alternative: acks=all with RF=3 also passes and costs $1,207 more per month. " +
 		"It silently loses 0 records per year instead of 300,000. However, it rejects 19 million records per year instead of 42,000."
 	if got := NewTable([]string{"producers.p.config.acks", "topics.t.replication_factor"}, runs, nil).Summary().String(); got != want {

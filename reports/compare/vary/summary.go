@@ -228,7 +228,7 @@ func (t *Table) describeMissingEvidence(rows []int, k int) string {
 	}
 	switch m, found := set.Metric(o.Metric); {
 	case set.Years != nil && found && m.Bound && o.Unit == "nines" && len(rows) == 1:
-		return "It lost no acknowledged records, but the simulated incidents are only enough to confirm " + formatRounded(o.Observed, o.Unit) + " nines."
+		return "It lost no acknowledged records, but too few failures were simulated to be sure."
 	case runsNeeded > 0:
 		return fmt.Sprintf("Use --runs %d to find out.", runsNeeded)
 	case o.Words != "":

@@ -161,7 +161,7 @@ func TestSummaryNamesFirstPassingOption(t *testing.T) {
 		{
 			[]VariantRun{runWithVerdicts("1", result.Inconclusive), runWithVerdicts("2", result.Pass)},
 			1,
-			"Recommended: k=2. It is the only option that meets the objective. Inconclusive: It is not yet clear whether k=1 meets x < 1. Use --runs 29 to find out.",
+			"Recommended: k=2. It is the only option that is known to meet the objective. Inconclusive: It is not yet clear whether k=1 meets x < 1. Use --runs 29 to find out.",
 		},
 		{[]VariantRun{runWithVerdicts("1", result.Fail), runWithVerdicts("2", result.Fail)}, -1, "No option meets the objective. Failed: Every option fails x < 1."},
 		{
@@ -221,10 +221,10 @@ func TestYearlySummaryDescribesDurabilityTradeOff(t *testing.T) {
 		first int
 		want  string
 	}{
-		{[]VariantRun{one, all}, 0, "Silent loss: 1,300 of 32 billion acknowledged records per year. Rejected: 2 million records per year. Main cause: the power. Such incidents are rare, so far fewer records are rejected in a typical year. " +
+		{[]VariantRun{one, all}, 0, "Silent loss: 1,300 of 32 billion acknowledged records per year. Rejected: 2 million records per year. Main cause: the power. Such incidents are rare, so far fewer records are rejected in a typical year. The application gets an error and can send these records again. " +
 			"Alternative: acks=all also passes. It silently loses 0 records per year instead of 1,300."},
 		{[]VariantRun{all, one}, 0, "Silent loss: No acknowledged record was lost in any simulated failure. The worst option, acks=1, loses 1,300 of 32 billion acknowledged records per year. " +
-			"Rejected: 2.1 million records per year. Main cause: the power. Such incidents are rare, so far fewer records are rejected in a typical year. Latency: A write takes 9 ms (p99). With the fastest option, it takes 5 ms."},
+			"Rejected: 2.1 million records per year. Main cause: the power. Such incidents are rare, so far fewer records are rejected in a typical year. The application gets an error and can send these records again. Latency: A write takes 9 ms (p99). With the fastest option, it takes 5 ms."},
 		{[]VariantRun{none, all, one}, 1, "The losses of acks=0 are unknown"},
 	} {
 		table := NewTable([]string{"producers.p.config.acks"}, c.runs, nil)
