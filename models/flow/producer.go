@@ -147,7 +147,7 @@ func (x writeStall) clampTo(end sim.Time) writeStall {
 }
 
 // expiredRecords returns how many records expire during a stall. Records offered while the buffer
-// is full never enter it, so they do not expire.
+// is full are left to countExpiredRefills.
 func (ps *producerState) expiredRecords(x *writeStall, full timeSpan) float64 {
 	if x.kind == failsInTransaction {
 		return float64(x.recordFraction*ps.offeredRecords(x.from, x.stallsNewRecordsUntil)) - ps.droppedDuring(x)
@@ -165,6 +165,30 @@ func (ps *producerState) expiredRecords(x *writeStall, full timeSpan) float64 {
 		records += ps.offeredRecords(again, until)
 	}
 	return x.recordFraction * records
+}
+
+// countExpiredRefills counts the records that enter a full buffer and expire there as expired rather
+// than dropped. Each record that expires makes room for a new one, so the buffer fills again at the
+// same pace once per delivery.timeout.ms.
+func (ps *producerState) countExpiredRefills(loadEnd sim.Time) {
+	timeout := ps.spec.Config.DeliveryTimeout
+	if timeout == scenario.Forever || timeout <= 0 || ps.recordCounts.LostToFullBuffer == 0 {
+		return
+	}
+	records := 0.0
+	for _, stalls := range ps.overlappingStalls() {
+		full, start := ps.dropPeriod(stalls, loadEnd), earliestStallStart(stalls)
+		fillTime, lastEntry := min(full.from.Sub(start), timeout), min(full.to, ps.bufferDrainTime(stalls, loadEnd).Add(-timeout), loadEnd)
+		if full.to <= full.from || fillTime <= 0 || lastEntry.Sub(start) <= timeout {
+			continue
+		}
+		elapsed := lastEntry.Sub(start) - timeout
+		refills := float64(elapsed/timeout) + min(1, float64(elapsed%timeout)/float64(fillTime))
+		records += float64(refills * ps.bufferCount(start) * ps.bufferCapacityRecords())
+	}
+	expired := min(roundToInt(records), ps.recordCounts.LostToFullBuffer)
+	ps.recordCounts.LostToFullBuffer -= expired
+	ps.recordCounts.LostExpired += expired
 }
 
 // dropPeriod returns the period in which a producer drops records because stalled records fill its
