@@ -2,9 +2,11 @@ package advice_test
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/effort"
+	"github.com/kafkasim/kafkasim/models"
 )
 
 func TestFixesForLinksAndRollouts(t *testing.T) {
@@ -52,5 +54,28 @@ faults: [{at: 1 min, kind: partition, between: [[cluster us], [cluster eu]], dur
 				t.Errorf("the first fix has the flags %v, want %s among them", fixes[0].Overrides, c.wantFlag)
 			}
 		})
+	}
+}
+
+// In an outage of an hour, a larger buffer drops no records, but nearly all of them expire instead.
+func TestFixMustNotOnlyRenameALoss(t *testing.T) {
+	effort.SkipIfShort(t)
+	t.Parallel()
+	set := simulateAndExplain(t, mustParse(t, `scenario: outage
+duration: 70 min
+runs: 2
+cluster: {brokers: 3, controllers: 3}
+topics: [{name: t, partitions: 1, replication_factor: 3}]
+producers: [{name: p, topic: t, rate: 20/s, record_size: 4000 B, config: {buffer.memory: 2097152, max.block.ms: 0}}]
+faults: [{at: 1 min, kind: broker_crash, target: each, duration: 1 h}]
+objectives: [max(records.lost.buffer) == 0]
+`), models.Options{Plane: "flow", Workers: 2, Cache: new(models.Cache)})
+	if set.Cause == nil || set.Cause.Metric != "records.lost.buffer" {
+		t.Fatalf("the cause is %+v, want one of records.lost.buffer", set.Cause)
+	}
+	for _, fix := range set.Cause.Cures {
+		if strings.Contains(fix.Overrides[0], "buffer.memory") {
+			t.Errorf("%v is suggested", fix.Overrides)
+		}
 	}
 }
