@@ -67,6 +67,9 @@ func Compare(a, b Input, o Options) (*Comparison, error) {
 	}
 	c.computeGeometricMeans()
 	c.describeMethodology(&p)
+	if c.RunsNeeded = c.computeRunsNeeded(&p, rows); c.RunsNeeded > 0 && len(o.MetricPatterns) == 0 && !o.FailOnRegression {
+		c.testTotalLoss(rows)
+	}
 	c.addWarnings(&p, rows)
 	if o.FailOnRegression {
 		c.checkRegressions(rows, o.TolerancePercent)

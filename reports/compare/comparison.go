@@ -28,6 +28,7 @@ type Comparison struct {
 
 	ChangedSettings []SettingChange `json:"-"`
 	RunsNeeded      int             `json:"-"` // runs per side from which a difference can be significant; 0 if there are enough
+	TotalLoss       *Row            `json:"-"` // sum of all lost records, if it differs significantly although RunsNeeded is not 0
 }
 
 // A ResultDescription identifies one of the two compared results: its scenario, model, seed and

@@ -78,7 +78,9 @@ func (c *Comparison) addWarnings(p *resultPair, rows []*rowWithSamples) {
 			warnf("%s is incomplete: it was stopped after %s", side.name, result.FormatCount(side.set.Replications, "run"))
 		}
 	}
-	c.warnIfTooFewRuns(p, rows, warnf)
+	if c.RunsNeeded > 0 {
+		warnf("%s", c.TooFewRunsWarning())
+	}
 	for _, absent := range c.SkippedMetrics {
 		if _, labels := result.SplitMetricName(absent.Metric); !onlyOneProduces && labels == "" && strings.HasPrefix(absent.Reason, "observed in ") {
 			warnf("%s was %s", absent.Metric, absent.Reason)
@@ -116,11 +118,11 @@ func meanRecordsGenerated(s *result.Set) float64 {
 	return 0
 }
 
-// warnIfTooFewRuns warns if there are too few replications for any row to be significant. The
-// warning gives the number needed.
-func (c *Comparison) warnIfTooFewRuns(p *resultPair, rows []*rowWithSamples, warnf func(string, ...any)) {
+// computeRunsNeeded returns the number of replications from which a row can be significant, or 0 if
+// there are enough.
+func (c *Comparison) computeRunsNeeded(p *resultPair, rows []*rowWithSamples) int {
 	if c.TestedRowCount == 0 {
-		return
+		return 0
 	}
 	minP := 1.0
 	for _, r := range rows {
@@ -129,19 +131,22 @@ func (c *Comparison) warnIfTooFewRuns(p *resultPair, rows []*rowWithSamples, war
 		}
 	}
 	if minP*float64(c.TestedRowCount) <= c.SignificanceLevel {
-		return
+		return 0
 	}
 	runsNeeded := 1
 	for p.minPValueFor(runsNeeded)*float64(c.TestedRowCount) > c.SignificanceLevel {
 		runsNeeded++
 	}
-	c.RunsNeeded = runsNeeded
-	warnf("%s", c.TooFewRunsWarning())
+	return runsNeeded
 }
 
 // TooFewRunsWarning returns the warning that the comparison has if RunsNeeded is not 0.
 func (c *Comparison) TooFewRunsWarning() string {
-	return fmt.Sprintf("no difference can be confirmed with only %s; use --runs %d or more", result.FormatCount(min(c.A.Replications, c.B.Replications), "run"), c.RunsNeeded)
+	subject := "no difference"
+	if c.TotalLoss != nil {
+		subject = "no difference other than the total loss"
+	}
+	return fmt.Sprintf("%s can be confirmed with only %s; use --runs %d or more", subject, result.FormatCount(min(c.A.Replications, c.B.Replications), "run"), c.RunsNeeded)
 }
 
 // minPValueFor returns the smallest p-value attainable with n replications of each result.

@@ -122,12 +122,42 @@ func (d difference) differsByFactor(factor float64) bool {
 }
 
 // shownDifferences returns the notable differences. If there are none, it returns the unconfirmed
-// differences in key metrics, provided that more runs are needed or a value doubles.
+// differences in key metrics, provided that more runs are needed or a value doubles. A confirmed
+// difference in the total loss comes before them, and replaces those that only repeat it.
 func shownDifferences(c *compare.Comparison) []difference {
 	if notable, _ := notableDifferences(c); len(notable) > 0 {
 		return notable
 	}
-	return slices.DeleteFunc(keyRows(c), func(d difference) bool { return !d.isUnconfirmed() || c.RunsNeeded == 0 && !d.differsByFactor(2) })
+	unconfirmed := slices.DeleteFunc(keyRows(c), func(d difference) bool { return !d.isUnconfirmed() || c.RunsNeeded == 0 && !d.differsByFactor(2) })
+	if !hasNotableTotalLoss(c) {
+		return unconfirmed
+	}
+	total := difference{"records lost", c.TotalLoss}
+	repeatsTotal := func(d difference) bool {
+		return d.Unit == total.Unit && d.EstimateA.Value == total.EstimateA.Value && d.EstimateB.Value == total.EstimateB.Value
+	}
+	if i := slices.IndexFunc(unconfirmed, repeatsTotal); i >= 0 {
+		total.title = unconfirmed[i].title
+	}
+	return append([]difference{total}, slices.DeleteFunc(unconfirmed, repeatsTotal)...)
+}
+
+// hasNotableTotalLoss reports whether the total loss is a comparison's only significant difference,
+// and is large enough to show.
+func hasNotableTotalLoss(c *compare.Comparison) bool {
+	return c.TotalLoss != nil && isNotableDifference(c.TotalLoss)
+}
+
+// describeTotalLossEvidence returns a sentence on why a few runs suffice to confirm a difference in
+// the total loss, or nil if there is no such difference.
+func describeTotalLossEvidence(c *compare.Comparison) []string {
+	switch {
+	case !hasNotableTotalLoss(c):
+		return nil
+	case c.TotalLoss.Verdict == compare.Better:
+		return []string{"Every run of A loses more records than any run of B."}
+	}
+	return []string{"Every run of B loses more records than any run of A."}
 }
 
 // splitByWinner returns the differences in which A is better, and those in which B is.
@@ -201,17 +231,20 @@ func comparisonVerdict(c *compare.Comparison) verdict {
 	if regions := describeCrossRegionComparison(c); regions != nil {
 		sentences = append(sentences[:1], regions...)
 	}
-	return verdict{headline: sentences[0], details: strings.Join(append(sentences[1:], losses...), " "), style: s}
+	return verdict{headline: sentences[0], details: strings.Join(slices.Concat(sentences[1:], describeTotalLossEvidence(c), losses), " "), style: s}
 }
 
 // describeBetterResult returns a recommendation, followed by its trade-off if there is one. A result
 // is recommended if it is no worse in any key metric, or if it alone loses fewer records or requests.
 func describeBetterResult(c *compare.Comparison) []string {
 	differences, isKey := notableDifferences(c)
+	if hasNotableTotalLoss(c) {
+		differences, isKey = shownDifferences(c), true
+	}
 	winsOfA, winsOfB := splitByWinner(differences)
 	nameA, nameB := shortResultNames(c)
 	isLoss := func(d difference) bool {
-		return strings.HasPrefix(d.Metric, "records.lost.") || slices.Contains([]string{"requests.dropped", "requests.failed", "requests.wrong"}, d.Metric)
+		return strings.HasPrefix(d.Metric, "records.lost") || slices.Contains([]string{"requests.dropped", "requests.failed", "requests.wrong"}, d.Metric)
 	}
 	aLosesLess, bLosesLess := slices.ContainsFunc(winsOfA, isLoss), slices.ContainsFunc(winsOfB, isLoss)
 	switch {
@@ -243,6 +276,9 @@ func describeLackOfDifferences(c *compare.Comparison) []string {
 func describeRunsToConfirm(c *compare.Comparison) string {
 	if c.RunsNeeded == 0 {
 		return "There are too few runs to confirm the differences statistically."
+	}
+	if hasNotableTotalLoss(c) {
+		return fmt.Sprintf("To confirm differences other than the loss statistically, use --runs %d.", c.RunsNeeded)
 	}
 	return fmt.Sprintf("To confirm the differences statistically, use --runs %d.", c.RunsNeeded)
 }
