@@ -97,7 +97,7 @@ func (g *consumerGroup) applyFetchLimits(next sim.Time) {
 // limitPollToFetchRate returns how many of the given records a member's next poll can contain. Under
 // a fetch limit, a poll returns only what has arrived, which is taken to be one second's worth.
 func (g *consumerGroup) limitPollToFetchRate(member int32, records float64) float64 {
-	if _, isLimited := slices.BinarySearch(g.fetchLimitedMembers, member); isLimited || g.isCutOffFromSource() {
+	if _, isLimited := slices.BinarySearch(g.fetchLimitedMembers, member); isLimited {
 		return min(records, max(1, 1/g.members[member].throttleSecondsPerRecord))
 	}
 	return records

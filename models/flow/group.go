@@ -57,6 +57,7 @@ type consumerGroup struct {
 	commitTracker             commitTracker
 	forwardBacklog            forwardBacklog // records not yet written to the destination topic; used only if the group forwards records
 	connectivity              groupConnectivity
+	periodsWithoutFetches     []timeSpan // periods in which no broker of the group's cluster can serve its backlog
 	coldReads                 coldReadModel
 	nodes                     groupNodes
 	deployment                *zones.Deployment // zones of the group's pods; nil if no zone outage affects them

@@ -102,7 +102,7 @@ func (sm *simulation) linkLimitsOf(group int, g *consumerGroup) groupRateLimits 
 	}
 	var limits groupRateLimits
 	from := sim.Time(0)
-	for _, x := range sm.periodsWithoutSource(group) {
+	for _, x := range g.periodsWithoutFetches {
 		limits, from = append(limits, groupRateLimit{timeSpan{from, x.from}, max(minGroupRate, rate)}, groupRateLimit{x, cutOffRate(spec)}), x.to
 		for _, at := range []sim.Time{x.from, x.to} {
 			if at < sim.Time(sm.spec.Duration) {
@@ -113,18 +113,24 @@ func (sm *simulation) linkLimitsOf(group int, g *consumerGroup) groupRateLimits 
 	return append(limits, groupRateLimit{timeSpan{from, sim.Never}, max(minGroupRate, rate)})
 }
 
-// isReadAcrossLink reports whether a group that uses a link consumes the topic.
-func (sm *simulation) isReadAcrossLink(topic int) bool {
-	return sm.hasGroup(func(g *scenario.Group) bool { return slices.Contains(g.Topics, topic) && sm.spec.CrossesLink(g) })
+// isReadRemotely reports whether a topic is consumed by a group that uses a link, or by a mirror that
+// loses its source.
+func (sm *simulation) isReadRemotely(topic int) bool {
+	for g := range sm.groupsConsuming(topic, 0) {
+		if sm.spec.CrossesLink(&sm.spec.Groups[g]) || len(sm.periodsWithoutFetches(g)) > 0 {
+			return true
+		}
+	}
+	return false
 }
 
-// cutOffRate is the limit of a group that cannot fetch. It is one record per second and member rather
-// than 0, so that each poll ends.
+// cutOffRate is the limit of a group that cannot fetch, so that it saves up no throughput. It is not 0,
+// because the time per record must be finite.
 func cutOffRate(g *scenario.Group) float64 { return minGroupRate * float64(g.MaxMembers()) }
 
-// isCutOffFromSource reports whether the group's link limit is now at most its cutOffRate.
+// isCutOffFromSource reports whether the group cannot fetch now, so that its members start no poll.
 func (g *consumerGroup) isCutOffFromSource() bool {
-	return g.quota.linkLimits != nil && g.quota.linkLimits.minRate(g.now, g.now+1) <= cutOffRate(g.spec)
+	return slices.ContainsFunc(g.periodsWithoutFetches, func(x timeSpan) bool { return x.contains(g.now) })
 }
 
 // linkCreditRecords returns how much unused throughput a group keeps from one step to the next: one
@@ -134,6 +140,19 @@ func (g *consumerGroup) linkCreditRecords() float64 {
 		return 0
 	}
 	return g.maxPollRecords() * float64(len(g.laggingMembers))
+}
+
+// periodsWithoutFetches returns the periods in which a group's backlog waits for the cluster that it
+// reads. For a group that uses a link, these are all outages of that cluster. A mirror without a link
+// stops only if the cluster never returns.
+func (sm *simulation) periodsWithoutFetches(group int) []timeSpan {
+	switch g := &sm.spec.Groups[group]; {
+	case sm.spec.CrossesLink(g):
+		return sm.periodsWithoutSource(group)
+	case sm.spec.IsMirror(g):
+		return slices.DeleteFunc(sm.periodsWithoutSource(group), func(x timeSpan) bool { return x.to != sim.Never })
+	}
+	return nil
 }
 
 // periodsWithoutSource returns the periods in which a group reaches no broker of the cluster that it

@@ -31,7 +31,7 @@ func (g *consumerGroup) advanceMember(i int32, next sim.Time, slice time.Duratio
 			}
 			addArrivals(min(next, at.Add(slice-at.Sub(g.now)%slice)))
 		}
-		if m.pollRecordCount == 0 && (c.Leaving || g.isHung(i) || !g.startPoll(i, at, g.pollsToCombine(m, next.Sub(at)))) {
+		if m.pollRecordCount == 0 && (c.Leaving || g.isHung(i) || g.isCutOffFromSource() || !g.startPoll(i, at, g.pollsToCombine(m, next.Sub(at)))) {
 			at = arrivedUntil
 			continue
 		}

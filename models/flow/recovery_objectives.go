@@ -21,6 +21,7 @@ type primaryOutage struct {
 	// began, and readableAtByGroup the time from which a group could read new records.
 	unreadByGroup     []float64
 	readableAtByGroup []sim.Time
+	mirrorLag         float64 // acknowledged records that the slowest mirror had yet to copy when the outage began
 }
 
 // findPrimaryOutages returns the outages of the producers' primary clusters, before any failover.
@@ -135,7 +136,7 @@ func (g *consumerGroup) noteWhenReadable(since, until sim.Time, at *sim.Time) {
 }
 
 // recoveries returns the RPO and the RTO of each outage of a primary cluster.
-func (sm *simulation) recoveries() (all []tally.Recovery, err error) {
+func (sm *simulation) recoveries() (all []tally.Recovery) {
 	loadEnd, _ := sm.loadAndRunEnd()
 	for i := range sm.primaryOutages {
 		o := &sm.primaryOutages[i]
@@ -148,28 +149,23 @@ func (sm *simulation) recoveries() (all []tally.Recovery, err error) {
 			r.HasConsumers, r.ConsumersResumeAt = true, max(r.ConsumersResumeAt, o.readableAtByGroup[g].Sub(0))
 		}
 		if r.HasFailedOver {
-			if err := sm.fillRecoveryPoint(o, &r); err != nil {
-				return nil, err
-			}
+			sm.fillRecoveryPoint(o, &r)
 		}
 		all = append(all, r)
 	}
-	return all, nil
+	return all
 }
 
 // fillRecoveryPoint sets the records that the standby lacks: those that had not been mirrored, and
 // those that the producer sent to the primary cluster before it failed over.
-func (sm *simulation) fillRecoveryPoint(o *primaryOutage, r *tally.Recovery) (err error) {
+func (sm *simulation) fillRecoveryPoint(o *primaryOutage, r *tally.Recovery) {
 	s := &sm.streams[o.primaryStream]
-	if r.HasMirror = len(sm.mirrorsToStandby(o)) > 0; !r.HasMirror {
+	if r.HasMirror, r.MissingAckedRecords = len(sm.mirrorsToStandby(o)) > 0, o.mirrorLag; !r.HasMirror {
 		r.MissingAckedRecords = s.recordsBetween(sm.startOfUnmirroredHistory(o), o.from)
-	} else if r.MissingAckedRecords, err = sm.mirrorLagAtOutage(o); err != nil {
-		return err
 	}
 	oldest := firstTimeAbove(0, o.from, s.recordsBetween(0, o.from)-r.MissingAckedRecords, func(at sim.Time) float64 { return s.recordsBetween(0, at) })
 	r.MissingRecords = r.MissingAckedRecords + float64(s.fractionOfProducerRate*sm.producers[s.producerIndex].generatedRecords(o.from, o.switchedAt))
 	r.MissingPeriod = o.switchedAt.Sub(min(oldest, o.from))
-	return nil
 }
 
 // startOfUnmirroredHistory returns the time of the oldest record that a standby without a mirror lacks.
@@ -185,46 +181,53 @@ func (sm *simulation) startOfUnmirroredHistory(o *primaryOutage) sim.Time {
 	return start
 }
 
-// mirrorLagAtOutage returns how many acknowledged records the slowest mirror has yet to copy when an
-// outage begins.
-func (sm *simulation) mirrorLagAtOutage(o *primaryOutage) (lag float64, err error) {
-	for _, i := range sm.mirrorsToStandby(o) {
-		baselines, err := sm.sampleGroupBaselines(i, sm.groups[i])
-		if err != nil {
-			return 0, err
-		}
-		var healthy, records float64
-		for _, b := range baselines {
-			if b.baseline.DeliveryLatency.Count() > 0 {
-				healthy, records = healthy+float64(b.recordCount*b.baseline.DeliveryLatency.Mean()), records+b.recordCount
+// computeMirrorLags sets the mirrorLag of each outage, after the groups have been simulated.
+func (sm *simulation) computeMirrorLags() error {
+	for k := range sm.primaryOutages {
+		o := &sm.primaryOutages[k]
+		for _, i := range sm.mirrorsToStandby(o) {
+			// By Little's law, a group that keeps up is behind by the records of its mean latency.
+			behind, err := sm.meanHealthyLatency(i)
+			if err != nil {
+				return err
 			}
+			o.mirrorLag = max(o.mirrorLag, o.unreadByGroup[i]+sm.streams[o.primaryStream].recordsBetween(max(0, o.from.Add(-behind)), o.from))
 		}
-		// By Little's law, a group that keeps up is behind by the records of its mean latency.
-		behind := time.Duration(healthy/max(1, records)) + sm.groupLinkDelay(&sm.spec.Groups[i])
-		lag = max(lag, o.unreadByGroup[i]+sm.streams[o.primaryStream].recordsBetween(max(0, o.from.Add(-behind)), o.from))
 	}
-	return lag, nil
+	return nil
 }
 
-// countUnmirroredLosses counts records as lost if a primary cluster loses them before a mirror has
-// copied them across a link. The sampled incident misses this loss, because it has no link. A cluster
+// meanHealthyLatency returns a group's mean delivery latency while it keeps up, including its links.
+func (sm *simulation) meanHealthyLatency(group int) (time.Duration, error) {
+	baselines, err := sm.sampleGroupBaselines(group, sm.groups[group])
+	var sum, records float64
+	for _, b := range baselines {
+		if b.baseline.DeliveryLatency.Count() > 0 {
+			sum, records = sum+float64(b.recordCount*b.baseline.DeliveryLatency.Mean()), records+b.recordCount
+		}
+	}
+	return time.Duration(sum/max(1, records)) + sm.groupLinkDelay(&sm.spec.Groups[group]), err
+}
+
+// countUnmirroredLosses counts records as lost if a cluster loses them before a mirror has copied
+// them. The sampled incident misses this loss, because it has neither a link nor a backlog. A cluster
 // that is destroyed loses all of the mirror's lag, and one that returns only the truncated part.
-func (sm *simulation) countUnmirroredLosses(counts *tally.Counts) error {
+func (sm *simulation) countUnmirroredLosses(counts *tally.Counts) {
 	loadEnd, _ := sm.loadAndRunEnd()
 	destroyed, atRisk := make([]float64, len(counts.Producers)), make([]float64, len(counts.Producers))
+	destroyedByStream := sm.destroyedMirrorBacklogs()
 	for i := range sm.primaryOutages {
 		o := &sm.primaryOutages[i]
-		if o.from >= loadEnd || !slices.ContainsFunc(sm.mirrorsToStandby(o), func(g int) bool { return sm.spec.CrossesLink(&sm.spec.Groups[g]) }) {
+		if o.from >= loadEnd || !slices.ContainsFunc(sm.mirrorsToStandby(o), func(g int) bool { return sm.spec.CrossesLink(&sm.spec.Groups[g]) || o.unreadByGroup[g] >= 1 }) {
 			continue
 		}
-		lag, err := sm.mirrorLagAtOutage(o)
-		if err != nil {
-			return err
-		}
 		s := &sm.streams[o.primaryStream]
-		if atRisk[s.producerIndex] += lag; sm.isClusterDestroyed(sm.spec.Topics[s.topicIndex].Cluster, o.switchedAt) {
-			destroyed[s.producerIndex] += lag
+		if atRisk[s.producerIndex] += o.mirrorLag; sm.isClusterDestroyed(sm.spec.Topics[s.topicIndex].Cluster, o.switchedAt) {
+			destroyedByStream[s] = o.mirrorLag
 		}
+	}
+	for i := range sm.streams {
+		destroyed[sm.streams[i].producerIndex] += destroyedByStream[&sm.streams[i]]
 	}
 	for i := range counts.Producers {
 		p := &counts.Producers[i]
@@ -237,7 +240,26 @@ func (sm *simulation) countUnmirroredLosses(counts *tally.Counts) error {
 		p.LostAcked, p.InFlightAtEnd, p.Delivered = p.LostAcked+pending+delivered, p.InFlightAtEnd-pending, p.Delivered-delivered
 		p.Truncated, p.MaxPossibleAckedLoss = max(p.Truncated, p.LostAcked), max(p.MaxPossibleAckedLoss, p.LostAcked)
 	}
-	return nil
+}
+
+// destroyedMirrorBacklogs returns the records of each record stream that the slowest mirror never
+// copies because their cluster is destroyed: its backlog, and those that were waiting for a fetch
+// across a link. Unlike mirrorLag, it also covers producers without a standby.
+func (sm *simulation) destroyedMirrorBacklogs() map[*recordStream]float64 {
+	lost := map[*recordStream]float64{}
+	_, last := sm.loadAndRunEnd()
+	for _, g := range sm.groups {
+		n := len(g.periodsWithoutFetches)
+		if n == 0 || !sm.spec.IsMirror(g.spec) || !sm.isClusterDestroyed(g.spec.Cluster, last) {
+			continue
+		}
+		at := g.periodsWithoutFetches[n-1].from
+		for k := range g.streams {
+			s := g.streams[k].recordStream
+			lost[s] = max(lost[s], g.unprocessedCountsByStream[k].pending+s.recordsBetween(max(0, at.Add(-sm.groupLinkDelay(g.spec))), at))
+		}
+	}
+	return lost
 }
 
 // isClusterDestroyed reports whether every broker of a cluster has permanently lost its data by the

@@ -11,7 +11,7 @@ import (
 
 // buildCounts returns all counts of the run except the broker load. Every record is counted under
 // exactly one outcome.
-func (sm *simulation) buildCounts() (*tally.Counts, error) {
+func (sm *simulation) buildCounts() *tally.Counts {
 	s := &tally.Counts{Spec: sm.specAt(-1), HasMaxPossibleLoss: true, HasThrottledTimes: true, LoadPhaseDuration: sm.spec.Duration, BrokerFencingCount: roundToInt(sm.fencedBrokerCount), Topics: sm.topicResults, ClusterOperations: sm.clusterOperations}
 	sm.markRecoveringTopics()
 	unprocessed := sm.unprocessedByProducer()
@@ -26,7 +26,8 @@ func (sm *simulation) buildCounts() (*tally.Counts, error) {
 	sm.countMovedSessions(&s.Regions)
 	_, last := sm.loadAndRunEnd()
 	sm.nodePools.FillNodeMetrics(last, s)
-	return s, sm.countUnmirroredLosses(s)
+	sm.countUnmirroredLosses(s)
+	return s
 }
 
 // markRecoveringTopics marks the topics with a replica that is still on its way back into the ISR when the load ends.

@@ -40,14 +40,8 @@ func (r *Runner) Run(ctx context.Context, number int) (result.Replication, error
 	d.addLinkLatency()
 	intervals := d.steadyIntervals()
 	series := d.timeSeries(intervals)
-	counts, err := d.buildCounts()
-	if err != nil {
-		return result.Replication{}, err
-	}
-	counts.Regions.Delay = d.crossRegionDelay()
-	if counts.Regions.Recoveries, err = d.recoveries(); err != nil {
-		return result.Replication{}, err
-	}
+	counts := d.buildCounts()
+	counts.Regions.Delay, counts.Regions.Recoveries = d.crossRegionDelay(), d.recoveries()
 	d.fillBrokerLoad(counts, intervals)
 	d.scraper.finish(d, intervals)
 	out := result.Replication{Index: number, Observations: counts.MetricObservations(), Series: series, Warnings: append(d.warnings, counts.UnfinishedActivityWarnings()...), Decisions: d.scalingDecisions(), Operator: d.operatorLog()}
@@ -80,6 +74,9 @@ func (r *Runner) simulatePass(ctx context.Context, p *precomputedScenario, numbe
 	if err := d.simulateGroups(); err != nil {
 		return nil, err
 	}
+	if err := d.computeMirrorLags(); err != nil {
+		return nil, err
+	}
 	d.warnings = append(d.warnings, slices.Concat(d.quotaWarnings, d.crashWarnings, d.combinationWarnings())...)
 	return d, d.applyCacheEviction()
 }
@@ -95,7 +92,7 @@ func (sm *simulation) prepareGroup(i int) (err error) {
 	g.metrics.initialize(sm.precomputedScenario, i)
 	g.metrics.scraper = sm.scraper.newGroupScraper(sm, i, g)
 	g.coldReads, g.nodes = sm.newColdReadModel(spec.Groups[i].Cluster), groupNodes{sm.nodePools, i, sm}
-	g.fetchLimits = sm.fetchLimitsOf(i)
+	g.fetchLimits, g.periodsWithoutFetches = sm.fetchLimitsOf(i), sm.periodsWithoutFetches(i)
 	g.quota = consumerQuota{allowance: sm.groupQuotas[i], streams: sm.streams, linkLimits: sm.linkLimitsOf(i, g)}
 	sm.applyGroupRateLimits(i, g)
 	for k := range g.streams {

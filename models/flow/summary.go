@@ -30,8 +30,7 @@ func (r *Runner) Summarize(ctx context.Context, number int) (Summary, error) {
 	if err != nil {
 		return Summary{}, err
 	}
-	counts, err := d.buildCounts()
-	return Summary{Counts: counts, Outages: d.outages()}, err
+	return Summary{Counts: d.buildCounts(), Outages: d.outages()}, nil
 }
 
 // SimulateRecordCounts runs one replication and returns only its record counts and stall times, as
@@ -41,7 +40,7 @@ func (r *Runner) SimulateRecordCounts(ctx context.Context, number int) (*tally.C
 	if err != nil {
 		return nil, err
 	}
-	return d.buildCounts()
+	return d.buildCounts(), nil
 }
 
 // Outages returns the broker outages of a run. It samples no incident and simulates no client, so

@@ -39,7 +39,9 @@ func (rd *runDiagnoser) diagnoseFlowModel(metric string) *Explanation {
 			return explanation
 		}
 		return rd.explainFailoverLossOrDuplicates(metric)
-	case eventlog.LostAcked.MetricName(), MetricDuplicatedProduced:
+	case eventlog.LostAcked.MetricName():
+		return rd.explainLostAckedRecords()
+	case MetricDuplicatedProduced:
 		return rd.explainFailoverLossOrDuplicates(metric)
 	}
 	return rd.explainFailedWrites(metric)

@@ -96,6 +96,11 @@ func TestDiagnoseFindsRootCause(t *testing.T) {
 		{"a full disk", "full-disk-small", both, nil, []expectation{{bufferLossMetric, "a disk was full at "}, {explain.MetricStall, "a disk was full at "}}},
 		{"logs that never fit", "full-disk-small", flow, []string{"cluster.logs=full"}, []expectation{{bufferLossMetric, "a disk was full at "}}},
 		{"an overloaded standby", "../../../../models/testdata/regressions/standby-is-overloaded", flow, nil, []expectation{{bufferLossMetric, "disk capacity"}}},
+		{
+			"a destroyed primary", "../../../../models/testdata/regressions/destroyed-primary-loses-the-mirror-lag", flow,
+			[]string{"duration=10 min"},
+			[]expectation{{"records.lost.acked", "had not yet mirrored to cluster eu. It was behind: mirror can fetch only 80 KiB/s of 100 KiB/s"}},
+		},
 		{"no spare replica", "no-spare-replica", both, nil, []expectation{{bufferLossMetric, noSpareReplicaCause}, {explain.MetricStall, noSpareReplicaCause}, {explain.MetricLag, noSpareReplicaCause}}},
 		{
 			"a spare replica", "no-spare-replica", batch,

@@ -54,6 +54,11 @@ func (s *Spec) CrossesLink(g *Group) bool {
 	return s.RoundTripTime(g.Location, g.Cluster) > 0 || g.Forward != nil && s.RoundTripTime(g.Location, s.Topics[*g.Forward].Cluster) > 0
 }
 
+// IsMirror reports whether a group forwards its records to another cluster, as a mirror or a router does.
+func (s *Spec) IsMirror(g *Group) bool {
+	return g.Forward != nil && s.Topics[*g.Forward].Cluster != g.Cluster
+}
+
 // HasStandby reports whether producers can fail over to another cluster, either by themselves or
 // through an evacuation across a link.
 func (s *Spec) HasStandby() bool {

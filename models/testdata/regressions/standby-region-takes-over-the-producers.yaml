@@ -20,6 +20,8 @@ expect:
   - records.lost.expired == 0
   - min(rpo.records) >= 33000
   - max(rpo.records) < 33100
+  - min(rpo.no_mirror) >= 29900
+  - min(rpo.time) > 329 s
   - max(rto.producers) < 31 s
   - max(produce.latency) < 100 ms
   - max(produce.stall) < 31 s

@@ -1,0 +1,64 @@
+package explain
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// explainLostAckedRecords explains the loss of acknowledged records in the flow model. If a mirror's
+// source is destroyed, the mirror's lag is the cause. If the source returns without some of the records
+// that were not mirrored, the reason why it lost them comes first.
+func (rd *runDiagnoser) explainLostAckedRecords() *Explanation {
+	metric := eventlog.LostAcked.MetricName()
+	p := rd.producerWithLargestMetric(metric)
+	mirror := rd.slowestMirrorOf(p)
+	if mirror != nil && rd.isClusterDestroyed(mirror.Cluster) {
+		return rd.blameUnmirroredRecords(metric, p, mirror)
+	}
+	explanation := rd.explainFailoverLossOrDuplicates(metric)
+	if unmirrored := rd.metricValue("rpo.acked") - rd.metricValue("rpo.no_mirror"); mirror != nil && !explanation.HasCause() && 2*unmirrored >= rd.metricValue(metric) {
+		return rd.blameUnmirroredRecords(metric, p, mirror)
+	}
+	return explanation
+}
+
+// blameUnmirroredRecords attributes the loss of a producer's records to the lag of its mirror.
+func (rd *runDiagnoser) blameUnmirroredRecords(metric string, p *scenario.Producer, mirror *scenario.Group) *Explanation {
+	spec, label := rd.spec, "{producer="+p.Name+"}"
+	explanation := &Explanation{
+		Title: rd.titleForMetric(metric), FailureMode: "not mirrored", Group: mirror.Name,
+		RootCause: fmt.Sprintf("cluster %s lost records that %s had not yet mirrored to cluster %s",
+			spec.Clusters[mirror.Cluster].Name, mirror.Name, spec.Clusters[spec.Topics[*mirror.Forward].Cluster].Name),
+	}
+	lostSeconds := spec.Duration.Seconds() * rd.metricValue(metric+label) / cmp.Or(rd.metricValue("records.generated"+label), 1)
+	if lostSeconds < MinReportedDelay.Seconds() {
+		explanation.RootCause += ". Mirroring is asynchronous, so the latest records are missing even if the mirror keeps up"
+	} else if lag := rd.diagnose(MetricLag); lag.HasCause() && lag.Group == mirror.Name && lag.FailureMode != "fault" { // The failure itself does not explain an earlier backlog.
+		explanation.RootCause += ". It was behind: " + lag.RootCause
+		explanation.Fixes = append(suggestLargerFetchBuffers(newFixContext(spec, mirror)), lag.Fixes...)
+	}
+	return explanation
+}
+
+// slowestMirrorOf returns the group with the highest lag among those that forward a producer's records
+// to another cluster. It returns nil if there is none, or if p is nil.
+func (rd *runDiagnoser) slowestMirrorOf(p *scenario.Producer) *scenario.Group {
+	return largestBy(rd.spec.Groups, func(g *scenario.Group) float64 {
+		if p == nil || !rd.spec.IsMirror(g) || !slices.ContainsFunc(p.TopicIndexes(), func(t int) bool { return slices.Contains(g.Topics, t) }) {
+			return 0
+		}
+		return 1 + rd.metricValue(MetricLag+"{group="+g.Name+"}") // A mirror without lag counts too.
+	})
+}
+
+// isClusterDestroyed reports whether a fault permanently takes down all brokers of a cluster with their data.
+func (rd *runDiagnoser) isClusterDestroyed(cluster int) bool {
+	return slices.ContainsFunc(rd.brokerFaults(), func(f *scenario.Fault) bool {
+		hitsAllBrokers := f.Target.Cluster == cluster && (f.Target.Kind == scenario.TargetCluster || f.Target.Kind == scenario.TargetEachBroker)
+		return hitsAllBrokers && f.Process == nil && f.Duration == scenario.Forever && f.Kind.Traits().DestroysData
+	})
+}
