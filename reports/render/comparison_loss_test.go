@@ -29,6 +29,7 @@ func TestComparisonOfLossesWithFewRuns(t *testing.T) {
 	t.Parallel()
 	const expired, acked, inconclusive = "lost.expired", "lost.acked", "The comparison is inconclusive"
 	none, millions := resultWithLosses(t, expired, 0, 0, 0, 0), resultWithLosses(t, expired, 25e6, 24e6, 26e6, 25e6)
+	none.SpecSHA256 = "00" + none.SpecSHA256[2:]
 	for name, c := range map[string]struct {
 		a, b    *result.Set
 		options compare.Options
