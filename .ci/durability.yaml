@@ -526,8 +526,8 @@ scenarios:
   figures:
     records.generated: "630,720,000,000"
     records.lost.acked: "285.7"
-    records.lost.buffer: "745.7"
-    records.lost.expired: "0.1786"
+    records.lost.buffer: "725.5"
+    records.lost.expired: "20.35"
     durability.acked: "99.999999955 %"
     durability.end_to_end: "99.99999984 %"
     produce.availability: "99.9999919 %"
@@ -935,8 +935,8 @@ scenarios:
   - "topic orders: records are retained for 7 days"
   figures:
     records.generated: "378,432,000,000"
-    records.lost.buffer: "730.1"
-    records.lost.expired: "7.431"
+    records.lost.buffer: "699.5"
+    records.lost.expired: "38.05"
     durability.acked: "100 %"
     durability.end_to_end: "99.99999981 %"
     produce.availability: "99.999942 %"
