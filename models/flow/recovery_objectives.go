@@ -226,6 +226,12 @@ func (sm *simulation) countUnmirroredLosses(counts *tally.Counts) {
 			destroyedByStream[s] = o.mirrorLag
 		}
 	}
+	for i := range sm.primaryOutages {
+		o := &sm.primaryOutages[i]
+		if s := &sm.streams[o.primaryStream]; o.from < loadEnd && sm.destroysOnlyCopy(o) {
+			destroyedByStream[s] = s.recordsBetween(sm.startOfUnmirroredHistory(o), o.from)
+		}
+	}
 	for i := range sm.streams {
 		destroyed[sm.streams[i].producerIndex] += destroyedByStream[&sm.streams[i]]
 	}
@@ -240,6 +246,13 @@ func (sm *simulation) countUnmirroredLosses(counts *tally.Counts) {
 		p.LostAcked, p.InFlightAtEnd, p.Delivered = p.LostAcked+pending+delivered, p.InFlightAtEnd-pending, p.Delivered-delivered
 		p.Truncated, p.MaxPossibleAckedLoss = max(p.Truncated, p.LostAcked), max(p.MaxPossibleAckedLoss, p.LostAcked)
 	}
+}
+
+// destroysOnlyCopy reports whether a producer fails over from a destroyed cluster in which no mirror
+// or other group has read its records.
+func (sm *simulation) destroysOnlyCopy(o *primaryOutage) bool {
+	cluster := sm.spec.Topics[sm.streams[o.primaryStream].topicIndex].Cluster
+	return o.standbyStream != noIndex && len(sm.groupsOfStream(o.primaryStream)) == 0 && sm.isClusterDestroyed(cluster, o.switchedAt)
 }
 
 // destroyedMirrorBacklogs returns the records of each record stream that the slowest mirror never

@@ -101,6 +101,7 @@ func TestDiagnoseFindsRootCause(t *testing.T) {
 			[]string{"duration=10 min"},
 			[]expectation{{"records.lost.acked", "had not yet mirrored to cluster eu. It was behind: mirror can fetch only 80 KiB/s of 100 KiB/s"}},
 		},
+		{"no mirror", "../../../../models/testdata/regressions/standby-region-takes-over-the-producers", flow, nil, []expectation{{"records.lost.acked", "no mirror had copied"}}},
 		{"no spare replica", "no-spare-replica", both, nil, []expectation{{bufferLossMetric, noSpareReplicaCause}, {explain.MetricStall, noSpareReplicaCause}, {explain.MetricLag, noSpareReplicaCause}}},
 		{
 			"a spare replica", "no-spare-replica", batch,

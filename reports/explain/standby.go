@@ -9,6 +9,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
+const failureModeNotMirrored = "not mirrored"
+
 // explainLostAckedRecords explains the loss of acknowledged records in the flow model. If a mirror's
 // source is destroyed, the mirror's lag is the cause. If the source returns without some of the records
 // that were not mirrored, the reason why it lost them comes first.
@@ -18,6 +20,12 @@ func (rd *runDiagnoser) explainLostAckedRecords() *Explanation {
 	mirror := rd.slowestMirrorOf(p)
 	if mirror != nil && rd.isClusterDestroyed(mirror.Cluster) {
 		return rd.blameUnmirroredRecords(metric, p, mirror)
+	}
+	if n := rd.metricValue("rpo.no_mirror"); p != nil && n > 0 && rd.metricValue(metric) >= n-1 && rd.isClusterDestroyed(rd.spec.Topics[p.Topic].Cluster) { // The counts are rounded separately.
+		return &Explanation{
+			Title: rd.titleForMetric(metric), FailureMode: failureModeNotMirrored,
+			RootCause: "cluster " + rd.spec.Clusters[rd.spec.Topics[p.Topic].Cluster].Name + " was destroyed, and no mirror had copied its records to the standby",
+		}
 	}
 	explanation := rd.explainFailoverLossOrDuplicates(metric)
 	if unmirrored := rd.metricValue("rpo.acked") - rd.metricValue("rpo.no_mirror"); mirror != nil && !explanation.HasCause() && 2*unmirrored >= rd.metricValue(metric) {
@@ -30,7 +38,7 @@ func (rd *runDiagnoser) explainLostAckedRecords() *Explanation {
 func (rd *runDiagnoser) blameUnmirroredRecords(metric string, p *scenario.Producer, mirror *scenario.Group) *Explanation {
 	spec, label := rd.spec, "{producer="+p.Name+"}"
 	explanation := &Explanation{
-		Title: rd.titleForMetric(metric), FailureMode: "not mirrored", Group: mirror.Name,
+		Title: rd.titleForMetric(metric), FailureMode: failureModeNotMirrored, Group: mirror.Name,
 		RootCause: fmt.Sprintf("cluster %s lost records that %s had not yet mirrored to cluster %s",
 			spec.Clusters[mirror.Cluster].Name, mirror.Name, spec.Clusters[spec.Topics[*mirror.Forward].Cluster].Name),
 	}

@@ -43,7 +43,7 @@ func TestComparisonOfLossesWithFewRuns(t *testing.T) {
 		"the runs overlap":   {a: resultWithLosses(t, expired, 25e6, 24e6, 26e6, 0), b: none, want: []string{inconclusive}},
 		"three runs":         {a: resultWithLosses(t, expired, 25e6, 24e6, 26e6), b: resultWithLosses(t, expired, 0, 0, 0), want: []string{inconclusive}},
 		"regression check":   {a: none, b: millions, options: compare.Options{FailOnRegression: true}, want: []string{"too few runs to detect a regression"}},
-		"a more severe loss": {a: millions, b: resultWithLosses(t, acked, 3000, 3000, 3000, 3000), want: []string{"Neither is better in every respect.", "Within a region, acknowledged records are also lost: none in A and 3,000 in B."}},
+		"a more severe loss": {a: millions, b: resultWithLosses(t, acked, 3000, 3000, 3000, 3000), want: []string{"Neither is better in every respect.", "Within a region, acknowledged records are also lost: none in A and 3,000 in B.", "B loses 3,000 acknowledged records per run"}},
 	} {
 		text := strings.Join(strings.Fields(renderComparison(t, mustCompare(t, c.a, c.b, c.options), render.TerminalOptions{Width: 100})), " ")
 		for _, want := range c.want {

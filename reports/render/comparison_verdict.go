@@ -225,11 +225,10 @@ func comparisonVerdict(c *compare.Comparison) verdict {
 	hasAcksZeroLoss := slices.ContainsFunc(c.Rows, func(r compare.Row) bool {
 		return r.Metric == "records.lost.unconfirmed" && r.EstimateA.Value+r.EstimateB.Value > 0
 	})
-	if !hasAcksZeroLoss && slices.ContainsFunc(shownDifferences(c), func(d difference) bool { return d.Metric == "records.lost.acked" }) {
-		losses = describeAvailabilityComparison(c) // The sentences already give the whole silent loss.
-	}
 	if regions := describeCrossRegionComparison(c); regions != nil {
 		sentences = append(sentences[:1], regions...)
+	} else if !hasAcksZeroLoss && slices.ContainsFunc(shownDifferences(c), func(d difference) bool { return d.Metric == "records.lost.acked" }) {
+		losses = describeAvailabilityComparison(c) // The sentences already give the whole silent loss.
 	}
 	return verdict{headline: sentences[0], details: strings.Join(slices.Concat(sentences[1:], describeTotalLossEvidence(c), losses), " "), style: s}
 }

@@ -1,6 +1,7 @@
 # The producer goes down with us, and instances in eu take over 30 s later. The 3,000 records of that
 # time are lost, and the later ones are published locally, without the round trip of 100 ms.
 # Without a mirror, the standby also lacks the 100/s x 5 min = 30,000 records from before the failure.
+# No group has read them, so they are lost with us.
 # model: flow
 scenario: standby-region-takes-over-the-producers
 duration: 20 min
@@ -21,6 +22,8 @@ expect:
   - min(rpo.records) >= 33000
   - max(rpo.records) < 33100
   - min(rpo.no_mirror) >= 29900
+  - min(records.lost.acked) >= 29900
+  - max(records.lost.acked) <= 30000
   - min(rpo.time) > 329 s
   - max(rto.producers) < 31 s
   - max(produce.latency) < 100 ms
