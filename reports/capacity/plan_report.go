@@ -96,16 +96,16 @@ func (p *Planner) failedSimulationVerdict() *render.CapacityReport {
 func (p *Planner) describeHeadroom() string {
 	best, peak := &p.Recommendation.Plans[0], p.peakDemand()
 	limit, growth := best.FirstToReachLimit(&peak), p.Request.MonthlyGrowth
-	factor, disk, condition, caveat := limit.SafeGrowthFactor(), "", "", ""
+	factor, disk, caveat := limit.SafeGrowthFactor(), "", ""
 	if best.Disk.Volume != nil {
-		disk = "Each broker needs " + describeDisk(best.Disk) + describeRoomForLostBroker(&p.Request.Demand, best.Brokers) + ". "
-		condition, caveat = " if you give them larger and faster volumes", ", even with upgraded volumes"
+		disk = "At this load, each broker needs " + describeDisk(best.Disk) + describeRoomForLostBroker(&p.Request.Demand, best.Brokers) + ". "
+		caveat = ", even with upgraded volumes"
 	}
 	if factor < 1.02 {
 		return fmt.Sprintf("%sThere is no room to grow%s, because %s is at its limit. To leave room, plan for a higher load.", disk, caveat, describeBottleneck(&limit))
 	}
-	return fmt.Sprintf("%sThese brokers can safely carry up to %s%s. At %s monthly growth, the load reaches that in %s.",
-		disk, formatLoad(peak.PeakIngress, factor), condition, result.FormatPercent(growth), formatTimeToGrow(factor, growth))
+	return fmt.Sprintf("%sThese brokers can safely carry up to %s. At %s monthly growth, the load reaches that in %s.",
+		disk, formatLoad(peak.PeakIngress, factor), result.FormatPercent(growth), formatTimeToGrow(factor, growth))
 }
 
 // describeRoomForLostBroker returns a clause to append to a disk size, or "" if the size has no such room.

@@ -31,6 +31,9 @@ func (t *Table) summarizeYear(row int) []SummaryLine {
 	}
 	rows := t.rowsWithCountedLosses()
 	lines := []SummaryLine{{"Silent loss", t.describeSilentLoss(row, rows)}}
+	if t.hasRecordsDeletedAfterReading(row) {
+		lines = append(lines, SummaryLine{"Old records", "An incident can still destroy records that consumers have already read. These do not count as lost."})
+	}
 	if rejected := float64(t.Rows[row].Losses.RejectedRecords); rejected >= 1 {
 		text := result.FormatRoundedCount(rejected) + " records " + t.RecordCountPeriod() + "." + t.describeMainRejectionCause(row)
 		if t.Runs[row].Set.MeanOrZero("records.lost.client_crash") < rejected/2 {
@@ -63,15 +66,15 @@ func (t *Table) describeSilentLoss(row int, rows []int) string {
 		}
 		return text + " acknowledged records " + t.RecordCountPeriod() + "."
 	}
-	text := "No acknowledged record was lost in any simulated failure."
+	text := "With " + t.OptionName(row) + ", no simulated failure lost an acknowledged record."
 	switch {
 	case silent(row) > 0:
 		text = describe(row)
 	case t.hasRecordsDeletedAfterReading(row):
-		text = "None. Consumers received every acknowledged record."
+		text = "With " + t.OptionName(row) + ", consumers received every acknowledged record."
 	}
 	if _, worst := t.rowsWithMinAndMaxValue(rows, silent); silent(worst) > silent(row)*(1+notableRelativeDifference) {
-		text += " The worst option, " + t.OptionName(worst) + ", loses " + describe(worst)
+		text += " In contrast, " + t.OptionName(worst) + " loses " + describe(worst)
 	}
 	return text
 }

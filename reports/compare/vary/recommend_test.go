@@ -148,7 +148,7 @@ func TestSummaryOffersDurableAlternative(t *testing.T) {
 
 func TestSummaryDoesNotClaimThatDeletedRecordsSurvive(t *testing.T) {
 	t.Parallel()
-	for truncated, want := range map[float64]string{0: "No acknowledged record was lost", 2000: "Consumers received every acknowledged record"} {
+	for truncated, want := range map[float64]string{0: "no simulated failure lost an acknowledged record", 2000: "destroy records that consumers have already read"} {
 		run := yearlyRun("1", "durability.acked.nines", result.Fail, 0, 0, 0)
 		run.Spec.Groups = make([]scenario.Group, 1)
 		run.Set.Metrics = append(run.Set.Metrics, result.Metric{Name: "records.truncated", Mean: truncated})

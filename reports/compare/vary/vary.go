@@ -118,7 +118,7 @@ func NewTable(keys []string, runs []VariantRun, notes []string) *Table {
 }
 
 const priceNote = "Prices are AWS list prices for brokers, volumes, controllers and cross-zone traffic. " +
-	"Volumes have room for the replicas of a lost broker. The prices do not include the machines that run the consumers."
+	"They do not include the machines that run the consumers."
 
 // combinedObjectiveVerdict returns the worst verdict of a run's objectives. If the run has an
 // objective on lost records but its model does not count all losses, a pass becomes NoData.
