@@ -352,7 +352,7 @@ func (g *consumerGroup) processHeldRange(l *recordRange, q *retryQueue, at sim.T
 	switch topic := g.topicOf(&first); {
 	case first.redelivered:
 		g.metrics.duplicatesByTopic[topic] += records
-		g.metrics.replayedRecords.add(first.from, first.to, records)
+		g.noteReplay(&first, records, 0)
 	case hadToWait && first.from >= g.metrics.warmupEnd:
 		addUniformDistribution(&g.metrics.deliveryLatencyByTopic[topic], wait, end.Sub(first.to), records)
 	}

@@ -55,7 +55,8 @@ type consumerGroup struct {
 	connectTaskRestartTime    time.Duration    // when the tasks of lost Kafka Connect workers restart
 	autoscaler                *autoscalerState // nil if the group has no autoscaler
 	commitTracker             commitTracker
-	forwardBacklog            forwardBacklog // records not yet written to the destination topic; used only if the group forwards records
+	forwardBacklog            forwardBacklog   // records not yet written to the destination topic; used only if the group forwards records
+	merger                    *partitionMerger // nil unless the group merges partitions for a group with windows
 	connectivity              groupConnectivity
 	periodsWithoutFetches     []timeSpan // periods in which no broker of the group's cluster can serve its backlog
 	coldReads                 coldReadModel
@@ -90,6 +91,7 @@ type groupPartition struct {
 	consumableAt                sim.Time      // earliest time at which the owner can consume the partition
 	unownedSince                sim.Time      // when the partition lost its owner; Never if it has an owner
 	backlog                     []recordRange // unprocessed records left by the previous owner
+	laggingReplay               laggingReplay // event times of the backlog's redelivered records, if the previous owner lagged
 	aboveHighWatermark          recordRange   // records of crashed producers that become visible when the outage ends
 	baselineInFlightRecords     float64       // records of the backlog that would be in flight anyway and so do not count as lag
 	resetsToLatest              bool          // retention deleted the next record to read, so the consumer skips to the log end
@@ -485,6 +487,7 @@ func (g *consumerGroup) runStep(next sim.Time, slice time.Duration) {
 	g.coldReads.beginStep(g, next)
 	g.quota.beginStep(g, next)
 	g.applyFetchLimits(next)
+	g.merger.beginStep(g, next)
 	got := g.advanceLaggingMembers(next, slice)
 	g.endRetryStep(next)
 	g.quota.endStep(g, next)

@@ -199,7 +199,7 @@ func (gm *groupMetrics) recordPoll(g *consumerGroup, m *consumer, at sim.Time) {
 		topic := g.topicOf(l)
 		if l.redelivered {
 			gm.duplicatesByTopic[topic] += l.count * gm.identicalMemberCount
-			gm.replayedRecords.add(l.from, l.to, l.count*gm.identicalMemberCount)
+			g.noteReplay(l, l.count*gm.identicalMemberCount, g.merger.streamTime(g, l.partition, at))
 			continue
 		}
 		end := at.Add(time.Duration(float64(took) * l.count / m.pollRecordCount))

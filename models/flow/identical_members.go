@@ -20,7 +20,7 @@ type identicalMembers struct {
 // advanceLaggingMembers simulates all lagging members until next, and returns the number of records
 // that arrived for them.
 func (g *consumerGroup) advanceLaggingMembers(next sim.Time, slice time.Duration) (arrived float64) {
-	if g.identicalMemberSetsStale = next.Sub(g.now) <= slice; g.identicalMemberSetsStale {
+	if g.identicalMemberSetsStale = next.Sub(g.now) <= slice || g.merger != nil; g.identicalMemberSetsStale {
 		for _, i := range g.laggingMembers {
 			arrived += g.advanceMember(i, next, slice)
 		}

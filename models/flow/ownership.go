@@ -49,6 +49,9 @@ func (g *consumerGroup) revokePartition(v *rebalance.OwnershipChange) {
 		x.backlog = g.returnInFlightRecords(v, m, share, x.backlog)
 		x.backlog = m.fetchBuffer.removePartition(v.Partition, share, x.backlog)
 		x.backlog = m.brokerBacklog.removePartition(v.Partition, share, x.backlog)
+		if x.laggingReplay = (laggingReplay{}); m.isLagging {
+			g.noteLaggingReplay(x, timeSpan{max(0, since), v.At}, done*share)
+		}
 		g.adjustMemberShares(v.Partition, v.Member, -1)
 		x.blockedSince = g.now
 		g.blockedPartitions = append(g.blockedPartitions, v.Partition)

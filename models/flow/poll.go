@@ -138,6 +138,7 @@ func (g *consumerGroup) startPoll(member int32, at sim.Time, polls float64) bool
 	}
 	if g.addRetriesToPoll(member) {
 		g.metrics.recordPoll(g, m, at)
+		g.merger.forwardPoll(g, member)
 	}
 	return true
 }

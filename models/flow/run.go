@@ -90,6 +90,7 @@ func (sm *simulation) prepareGroup(i int) (err error) {
 	loadEnd, last := sm.loadAndRunEnd()
 	g := newConsumerGroup(spec, i, sm.streams, sm.networkDelayByCluster[spec.Groups[i].Cluster], sm.seed)
 	g.metrics.initialize(sm.precomputedScenario, i)
+	g.merger = sm.newPartitionMerger(g)
 	g.metrics.scraper = sm.scraper.newGroupScraper(sm, i, g)
 	g.coldReads, g.nodes = sm.newColdReadModel(spec.Groups[i].Cluster), groupNodes{sm.nodePools, i, sm}
 	g.fetchLimits, g.periodsWithoutFetches = sm.fetchLimitsOf(i), sm.periodsWithoutFetches(i)

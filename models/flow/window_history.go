@@ -14,9 +14,17 @@ import (
 // A recordHistogram counts records by the time at which they were written. A nil histogram ignores
 // all records, so scenarios without windows pay nothing for it.
 type recordHistogram struct {
-	binWidth     sim.Time
-	recordsByBin map[sim.Time]float64 // keyed by the start of the bin
-	total        float64
+	binWidth sim.Time
+	bins     map[sim.Time]recordBin // keyed by the start of the bin
+	total    float64
+}
+
+// A recordBin holds the records of one interval of a recordHistogram.
+type recordBin struct {
+	records float64
+	// streamTime is the highest event time that had been processed with these records. It is kept
+	// exactly, because rounding it to the end of the bin could close a window that is still open.
+	streamTime sim.Time
 }
 
 // newRecordHistogram returns an empty histogram, or nil if the scenario has no windows.
@@ -25,11 +33,14 @@ func newRecordHistogram(spec *scenario.Spec) *recordHistogram {
 	if !spec.HasWindows() {
 		return nil
 	}
-	return &recordHistogram{binWidth: sim.Time(max(minBinWidth, spec.Duration/maxBins)), recordsByBin: map[sim.Time]float64{}}
+	return &recordHistogram{binWidth: sim.Time(max(minBinWidth, spec.Duration/maxBins)), bins: map[sim.Time]recordBin{}}
 }
 
 // add counts records that were written evenly between two times.
-func (h *recordHistogram) add(from, to sim.Time, records float64) {
+func (h *recordHistogram) add(from, to sim.Time, records float64) { h.addBehind(from, to, records, 0) }
+
+// addBehind is like add for records that newer ones have overtaken, up to the given stream time.
+func (h *recordHistogram) addBehind(from, to sim.Time, records float64, streamTime sim.Time) {
 	if h == nil || records <= recordCountEpsilon {
 		return
 	}
@@ -37,7 +48,8 @@ func (h *recordHistogram) add(from, to sim.Time, records float64) {
 	to = max(to, from+1)
 	h.total += records
 	for bin := from - from%h.binWidth; bin < to; bin += h.binWidth {
-		h.recordsByBin[bin] += records * float64(min(to, bin+h.binWidth)-max(from, bin)) / float64(to-from)
+		b, end := h.bins[bin], min(to, bin+h.binWidth)
+		h.bins[bin] = recordBin{b.records + records*float64(end-max(from, bin))/float64(to-from), max(b.streamTime, streamTime, end-1)}
 	}
 }
 
@@ -47,27 +59,68 @@ func (h *recordHistogram) add(from, to sim.Time, records float64) {
 // was, which is at the end of the replayed records.
 func (h *recordHistogram) disturbances(kind windows.DisturbanceKind, scale float64, recordsBetween func(from, to sim.Time) float64) (all []windows.Disturbance) {
 	const similarShares = 1.1 // adjacent bins are merged if their shares differ by less than this factor
-	end := sim.Time(0)        // end of the adjacent bins that the current bin belongs to
-	for _, bin := range slices.Backward(slices.Sorted(maps.Keys(h.recordsByBin))) {
+	streamTime := sim.Time(0) // of the last of the adjacent bins that the current bin belongs to
+	for _, bin := range slices.Backward(slices.Sorted(maps.Keys(h.bins))) {
 		input := recordsBetween(bin, bin+h.binWidth)
 		if input <= recordCountEpsilon {
 			continue
 		}
-		share := min(1, scale*h.recordsByBin[bin]/input)
+		share := min(1, scale*h.bins[bin].records/input)
 		if n := len(all); n == 0 || all[n-1].From != bin+h.binWidth {
-			end = bin + h.binWidth
+			streamTime = h.bins[bin].streamTime
 		} else if d := &all[n-1]; max(share, d.SessionShare) < similarShares*min(share, d.SessionShare) {
 			d.From = bin
 			d.SessionShare += (share - d.SessionShare) * float64(h.binWidth) / float64(d.To-d.From)
 			continue
 		}
-		all = append(all, windows.Disturbance{Kind: kind, From: bin, To: bin + h.binWidth, SessionShare: share, RecordShare: 1, StreamTime: fixedStreamTime(end - 1)})
+		all = append(all, windows.Disturbance{Kind: kind, From: bin, To: bin + h.binWidth, SessionShare: share, RecordShare: 1, StreamTime: fixedStreamTime(streamTime)})
 	}
 	return all
 }
 
 func fixedStreamTime(at sim.Time) func(sim.Time, *rng.Stream) sim.Time {
 	return func(sim.Time, *rng.Stream) sim.Time { return at }
+}
+
+// A laggingReplay relates the records that a lagging member processed after its last commit to their
+// event times. A backlog holds these records with the times at which they were processed.
+type laggingReplay struct{ processed, written timeSpan }
+
+// noteLaggingReplay finds the event times of the records that a lagging member processed in a period
+// and did not commit. They directly precede the partition's oldest unprocessed record.
+func (g *consumerGroup) noteLaggingReplay(x *groupPartition, processed timeSpan, records float64) {
+	if g.metrics.replayedRecords == nil || processed.to <= processed.from {
+		return
+	}
+	to, rate := processed.to, 0.0
+	for _, l := range x.backlog {
+		if l.count > recordCountEpsilon && (l.from != processed.from || l.to != processed.to) {
+			to = min(to, l.from)
+		}
+	}
+	for k := range g.streams {
+		if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex {
+			rate += float64(s.recordFractionOfPartition(x.partitionNumber) * s.rateAt(max(0, to-1)))
+		}
+	}
+	if rate > 0 {
+		x.laggingReplay = laggingReplay{processed, timeSpan{to.Add(-scaleDuration(time.Second, min(records/rate, to.Sub(0).Seconds()))), to}}
+	}
+}
+
+// noteReplay notes the event times of records that the group processes again. streamTime is that of
+// their output partition if the group merges partitions, and otherwise 0.
+func (g *consumerGroup) noteReplay(l *recordRange, records float64, streamTime sim.Time) {
+	from, to := l.from, l.to
+	if l.partition != allPartitions {
+		if r := g.partitions[l.partition].laggingReplay; r.processed.from <= from && to <= r.processed.to && r.processed.from < r.processed.to {
+			convert := func(at sim.Time) sim.Time {
+				return r.written.from.Add(scaleDuration(r.written.to.Sub(r.written.from), float64(at-r.processed.from)/float64(r.processed.to-r.processed.from)))
+			}
+			from, to = convert(from), convert(to)
+		}
+	}
+	g.metrics.replayedRecords.addBehind(from, to, records, streamTime)
 }
 
 // dropRecords is attributeRecordsToStreams for records that the group skips or that retention

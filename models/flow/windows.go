@@ -113,7 +113,8 @@ func (sm *simulation) pathDisturbances(g *consumerGroup, path streamPath) []wind
 	for _, s := range path {
 		all = append(all, sm.brokerDisturbances(s)...)
 		if s.forwardingGroupIndex != noIndex {
-			all = slices.Concat(all, sm.groups[s.forwardingGroupIndex].dropsAndReplays(windows.Repeat), sm.forwardingDelays(path, s))
+			f := sm.groups[s.forwardingGroupIndex]
+			all = slices.Concat(all, f.dropsAndReplays(windows.Repeat), sm.forwardingDelays(path, s), f.merger.delays(f, &sm.streams[s.sourceStreamIndex], sim.Time(sm.spec.Duration)))
 		}
 	}
 	return slices.Concat(all, g.dropsAndReplays(windows.Replay), g.pendingAtEnd(sm.spec.Duration))
@@ -401,15 +402,6 @@ func (p *precomputedScenario) hasWindowsAfter(condition func(forwarder, g *scena
 	})
 }
 
-// mergesPartitions reports whether a forwarding group reads more partitions than it writes.
-func (p *precomputedScenario) mergesPartitions(g *scenario.Group) bool {
-	inputs := 0
-	for _, t := range g.Topics {
-		inputs += p.spec.Topics[t].Partitions
-	}
-	return inputs > p.spec.Topics[*g.Forward].Partitions
-}
-
 // windowApproximations lists the limitations of the estimate of window results.
 func (p *precomputedScenario) windowApproximations() []approximation {
 	wrong := []string{"windows.wrong", "windows.missing", "records.late"}
@@ -427,9 +419,9 @@ func (p *precomputedScenario) windowApproximations() []approximation {
 			reason: "Only write stalls and lagging forwarders make records late. Reordering by batching, quotas and processing retries is not simulated.",
 		},
 		{
-			applies: p.hasWindowsAfter(func(forwarder, _ *scenario.Group) bool { return p.mergesPartitions(forwarder) }), bias: result.TooLow, metrics: wrong,
-			reason: "A forwarding group writes several input partitions to one output partition. If only some of its members stop or lag, " +
-				"the others make their records late, which only the batch model simulates.",
+			applies: p.hasGroup(p.mergesPartitionsForWindows), metrics: wrong,
+			reason: "A forwarding group writes several input partitions to one output partition. Which records are late then depends on " +
+				"the order in which it reads its backlog, which the model only estimates.",
 		},
 		{
 			applies: p.hasWindowsAfter(func(forwarder, g *scenario.Group) bool {

@@ -73,9 +73,9 @@ func replayPeriod(g *scenario.Group) time.Duration {
 	return 0
 }
 
-// canReplayClosedWindows reports whether a window can close before its records are committed.
+// canReplayClosedWindows reports whether a window can leave the store before its records are committed.
 func canReplayClosedWindows(g *scenario.Group) bool {
-	return replayPeriod(g) > g.Windows.Gap+g.Windows.Grace
+	return replayPeriod(g) > g.Windows.Retention()
 }
 
 // suggestDeduplication returns the fix for duplicates, or nil if the group already has it. Record IDs

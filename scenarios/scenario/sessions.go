@@ -34,14 +34,24 @@ type Windows struct {
 	Deduplicate bool          `json:",omitempty"` // whether the group ignores records that it has already counted
 }
 
+// Retention returns the stream time for which a window stays in the state store after its end. A store
+// of tumbling windows measures time by the starts of its windows (observedStreamTime in Kafka Streams'
+// InMemoryWindowStore), so their grace period is rounded up to a multiple of the size.
+func (w *Windows) Retention() time.Duration {
+	if w.Size == 0 {
+		return w.Gap + w.Grace
+	}
+	return w.Grace + (w.Size-w.Grace%w.Size)%w.Size
+}
+
 // HasWindows reports whether any consumer group aggregates records in windows.
 func (s *Spec) HasWindows() bool {
 	return slices.ContainsFunc(s.Groups, func(g Group) bool { return g.Windows != nil })
 }
 
-// ProducersReaching returns the indexes of the producers whose records can reach a group: directly,
-// after a failover, or through groups that forward them.
-func (s *Spec) ProducersReaching(group *Group) (producers []int) {
+// TopicsReaching returns the indexes of the topics whose records can reach a group: directly, or
+// through groups that forward them.
+func (s *Spec) TopicsReaching(group *Group) []int {
 	topics := slices.Clone(group.Topics)
 	for next := 0; next < len(topics); next++ {
 		for i := range s.Groups {
@@ -50,6 +60,13 @@ func (s *Spec) ProducersReaching(group *Group) (producers []int) {
 			}
 		}
 	}
+	return topics
+}
+
+// ProducersReaching returns the indexes of the producers whose records can reach a group: directly,
+// after a failover, or through groups that forward them.
+func (s *Spec) ProducersReaching(group *Group) (producers []int) {
+	topics := s.TopicsReaching(group)
 	isRead := func(topic int) bool { return slices.Contains(topics, topic) }
 	for i := range s.Producers {
 		if p := &s.Producers[i]; slices.ContainsFunc(p.TopicIndexes(), isRead) || p.Standby != nil && isRead(p.Standby.Topic) {

@@ -1,0 +1,143 @@
+package flow
+
+import (
+	"slices"
+	"sort"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/windows"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/rng"
+)
+
+// A partitionMerger finds the records that a forwarding group writes out of order. A keyed record
+// keeps its partition number, modulo the number of output partitions, as in the batch model. If an
+// input partition is held up, the others that share its output partition advance stream time there.
+//
+// The methods of a nil partitionMerger do nothing.
+type partitionMerger struct {
+	newestByOutput   []sim.Time        // highest event time that each output partition has by the end of the current step
+	overtakenByInput [][]overtakenSpan // in time order
+	resolution       sim.Time          // delays that differ by less are not distinguished
+}
+
+// An overtakenSpan holds consecutive records of a partition that were forwarded behind newer ones.
+type overtakenSpan struct {
+	timeSpan            // event times
+	streamTime sim.Time // of the output partition when the records reached it
+}
+
+// newPartitionMerger returns nil unless a group merges partitions on the way to a group with windows.
+func (p *precomputedScenario) newPartitionMerger(g *consumerGroup) *partitionMerger {
+	const maxSpans, finestResolution = 1 << 14, 100 * time.Millisecond
+	if !p.mergesPartitionsForWindows(g.spec) {
+		return nil
+	}
+	return &partitionMerger{
+		newestByOutput: make([]sim.Time, p.spec.Topics[*g.spec.Forward].Partitions), resolution: sim.Time(max(finestResolution, p.spec.Duration/maxSpans)),
+	}
+}
+
+// mergesPartitionsForWindows reports whether a group forwards several input partitions to one output
+// partition, and its records reach a group with windows.
+func (p *precomputedScenario) mergesPartitionsForWindows(g *scenario.Group) bool {
+	return g.Forward != nil && (len(g.Topics) > 1 || p.spec.Topics[g.Topics[0]].Partitions > p.spec.Topics[*g.Forward].Partitions) &&
+		p.hasGroup(func(w *scenario.Group) bool {
+			return w.Windows != nil && slices.Contains(p.spec.TopicsReaching(w), *g.Forward)
+		})
+}
+
+func (pm *partitionMerger) newest(x *groupPartition) *sim.Time {
+	return &pm.newestByOutput[x.partitionNumber%len(pm.newestByOutput)]
+}
+
+// beginStep lets the partitions that are forwarded without lag advance stream time until next.
+func (pm *partitionMerger) beginStep(g *consumerGroup, next sim.Time) {
+	for p := 0; pm != nil && p < len(g.partitions); p++ {
+		if x := &g.partitions[p]; x.blockedSince == sim.Never && x.ownerIndex != noOwner && !g.members[x.ownerIndex].isLagging {
+			*pm.newest(x) = next
+		}
+	}
+}
+
+// streamTime returns the stream time of an input partition's output at a time in the current step.
+func (pm *partitionMerger) streamTime(g *consumerGroup, partition int32, at sim.Time) sim.Time {
+	if pm == nil || partition == allPartitions {
+		return 0
+	}
+	return min(at, *pm.newest(&g.partitions[partition]))
+}
+
+// forwardPoll writes the records of a lagging member's new poll to their output partitions.
+func (pm *partitionMerger) forwardPoll(g *consumerGroup, member int32) {
+	if pm == nil {
+		return
+	}
+	m := &g.members[member]
+	for _, l := range m.currentPollRecords {
+		switch {
+		case l.redelivered:
+		case l.partition != allPartitions:
+			pm.forward(g, l.partition, timeSpan{l.from, l.to}, m.pollStart)
+		default:
+			for _, p := range g.membership.OwnedPartitions(member) {
+				if g.partitions[p].blockedSince == sim.Never && !m.hasBacklogOf(p) {
+					pm.forward(g, p, timeSpan{l.from, l.to}, m.pollStart)
+				}
+			}
+		}
+	}
+}
+
+// hasBacklogOf reports whether a member has a separate backlog of one partition. That partition's new
+// records wait behind it, although the member's other partitions deliver theirs.
+func (m *consumer) hasBacklogOf(p int32) bool {
+	isOfPartition := func(l recordRange) bool { return l.partition == p }
+	return slices.ContainsFunc(m.currentPollRecords, isOfPartition) || slices.ContainsFunc(m.fetchBuffer.ranges[m.fetchBuffer.headIndex:], isOfPartition) ||
+		slices.ContainsFunc(m.brokerBacklog.ranges[m.brokerBacklog.headIndex:], isOfPartition)
+}
+
+// forward writes the records of an input partition with the given event times.
+func (pm *partitionMerger) forward(g *consumerGroup, p int32, events timeSpan, at sim.Time) {
+	streamTime := pm.streamTime(g, p, at)
+	newest := pm.newest(&g.partitions[p])
+	*newest = max(*newest, events.to)
+	if streamTime-events.from < pm.resolution || events.to <= events.from {
+		return
+	}
+	for int(p) >= len(pm.overtakenByInput) {
+		pm.overtakenByInput = append(pm.overtakenByInput, nil)
+	}
+	spans := pm.overtakenByInput[p]
+	if n := len(spans); n > 0 && spans[n-1].to == events.from && streamTime-spans[n-1].streamTime < pm.resolution {
+		spans[n-1].to = events.to
+		return
+	}
+	pm.overtakenByInput[p] = append(spans, overtakenSpan{events, streamTime})
+}
+
+// delays returns one disturbance for each series of overtaken records of a stream that g forwards.
+func (pm *partitionMerger) delays(g *consumerGroup, input *recordStream, loadEnd sim.Time) (all []windows.Disturbance) {
+	for p := 0; pm != nil && p < len(pm.overtakenByInput); p++ {
+		x := &g.partitions[p]
+		if g.spec.Topics[x.topicIndex] != input.topicIndex {
+			continue
+		}
+		spans := pm.overtakenByInput[p]
+		for len(spans) > 0 {
+			n := 1
+			for n < len(spans) && spans[n].from == spans[n-1].to {
+				n++
+			}
+			series, share := spans[:n], 1/float64(input.partitionCount)
+			all, spans = append(all, windows.Disturbance{
+				Kind: windows.Delay, From: series[0].from, To: series[n-1].to, FirstPosition: float64(x.partitionNumber) * share, SessionShare: share, RecordShare: 1,
+				StreamTime: func(at sim.Time, _ *rng.Stream) sim.Time {
+					return min(loadEnd-1, series[sort.Search(n-1, func(i int) bool { return series[i].to > at })].streamTime)
+				},
+			}), spans[n:]
+		}
+	}
+	return all
+}
