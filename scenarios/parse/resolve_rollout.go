@@ -3,6 +3,7 @@ package parse
 import (
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -62,6 +63,28 @@ func (s *resolver) rolloutStepNumbers() (numbers []string) {
 		}
 	}
 	return numbers
+}
+
+// warnAboutRollout warns about a validator that compares nothing, and about steps that lower the
+// share. A step to 0 % is a planned rollback.
+func (s *resolver) warnAboutRollout(f *rawRollout) {
+	switch sample := &f.validator.val.sample; {
+	case f.validator.valid && f.shadow.valid && f.shadow.val == 0:
+		s.warn(f.shadow.node.pos, "the validator can never raise its alarm, because there are no shadow requests to compare; raise shadow above 0 %%")
+	case sample.valid && sample.val == 0:
+		s.warn(sample.node.pos, "the validator can never raise its alarm, because it compares none of the shadow requests; raise sample above 0 %%")
+	}
+	for i := 1; i < len(f.steps.val); i++ {
+		switch before, after := &f.steps.val[i-1].val.share, &f.steps.val[i].val.share; {
+		case !before.valid || !after.valid || after.val >= before.val || after.val == 0:
+		case !strings.Contains(before.node.text, "%"):
+			s.warn(before.node.pos, "share: %[1]s means %[2]s %% of users, and the next step lowers that to %[3]s; if you meant a percentage, write %[1]s %%",
+				before.node.text, strconv.FormatFloat(100*before.val, 'g', 6, 64), after.node.text)
+		default:
+			s.warn(after.node.pos, "this step lowers the share of users on the new path from %s to %s; each share is the total, not an increase, so list them in ascending order",
+				before.node.text, after.node.text)
+		}
+	}
 }
 
 // warnAboutUnseenWrongResults warns about service_wrong faults that no request can reach.

@@ -42,6 +42,7 @@ func (s *resolver) collectWarnings() {
 		s.warnAboutConsumer(&s.spec.Groups[i], &s.file.consumers.val[i])
 		s.warnAboutForwarding(&s.spec.Groups[i], &s.file.consumers.val[i])
 		s.warnAboutStreamsSettings(&s.spec.Groups[i], s.file.consumers.val[i].node.pos)
+		s.warnAboutSessionGap(&s.spec.Groups[i], &s.file.consumers.val[i].val.windows.val)
 		s.warnAboutAutoscaler(&s.spec.Groups[i], &s.file.consumers.val[i].val.autoscaler.val)
 	}
 	for i := range s.spec.Faults {
@@ -49,6 +50,7 @@ func (s *resolver) collectWarnings() {
 		s.warnAboutExpiredOffsets(&s.spec.Faults[i], s.file.faults.val[i].node.pos)
 		s.warnAboutConfigChangeDuration(&s.spec.Faults[i], s.file.faults.val[i].node.pos)
 		s.warnAboutServiceNetworkFault(&s.spec.Faults[i], s.file.faults.val[i].node.pos)
+		s.warnAboutWindowBoundary(&s.spec.Faults[i], s.file.faults.val[i].node.pos)
 		s.warnAboutSharedDisk(&s.spec.Faults[i], s.file.faults.val[i].node.pos)
 	}
 	s.warnAboutUnusedQuotas()
