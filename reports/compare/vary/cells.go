@@ -43,7 +43,7 @@ func (c *Column) IsLoss() bool {
 	return c.Name == silentlyLostColumn().Name || c.Name == rejectedRecordsColumn().Name
 }
 
-// DescribeLossColumns returns sentences that define the loss columns, or "" if the table shows none.
+// DescribeLossColumns returns sentences that define the columns on losses and delays, or "" if the table shows none.
 func (t *Table) DescribeLossColumns() string {
 	var sentences []string
 	for k := range t.Columns {
@@ -53,6 +53,8 @@ func (t *Table) DescribeLossColumns() string {
 			sentences = append(sentences, "Silently lost: records "+t.RecordCountPeriod()+" that consumers never received, although producers saw no error.")
 		case c.Name == rejectedRecordsColumn().Name:
 			sentences = append(sentences, "Rejected: records "+t.RecordCountPeriod()+" that producers failed to send.")
+		case c.Name == windowDelayColumn().Name:
+			sentences = append(sentences, "Result delay: the median time from the end of a window until its result is final.")
 		case c.Metric == "durability.end_to_end.nines":
 			sentences = append(sentences, "End-to-end nines: durability if rejected records count as lost.")
 		case c.Metric == "produce.stall" && t.Runs[0].Set.Years != nil:
@@ -97,7 +99,9 @@ func formatRounded(value float64, unit string) string {
 		return "$" + result.FormatNumber(math.Round(value))
 	case unit == "member-seconds" || unit == "node-seconds": // The column heading has the unit, which is hours.
 		return result.FormatNumber(result.RoundSignificant(value/3600, 3))
-	case unit == "records":
+	case unit == "bytes":
+		return result.FormatRoundedBytes(value)
+	case unit == "records" || unit == "results" || unit == "requests":
 		return result.FormatRoundedCount(value)
 	case unit == "nines" || unit == "":
 		value = result.RoundSignificant(value, 3)

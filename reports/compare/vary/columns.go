@@ -67,10 +67,18 @@ func isConstantAcrossRuns(c *Column, runs []VariantRun) bool {
 	return !slices.ContainsFunc(runs, func(r VariantRun) bool { return c.valueOf(&r) != first })
 }
 
-// defaultColumns returns the columns that are useful for any scenario: lost records, producer
-// stalls, consumer lag and consumer cost.
+// defaultColumns returns the columns that are useful for any scenario that has their metrics: window
+// results and rollouts with their costs, lost records, producer stalls, consumer lag and consumer cost.
 func defaultColumns() []Column {
 	return []Column{
+		newMeanColumn("windows.wrong", "wrong window results"),
+		newMeanColumn("windows.missing", "missing window results"),
+		windowStateColumn(),
+		windowDelayColumn(),
+		newMeanColumn("requests.wrong", "wrong results"),
+		newMeanColumn("rollout.users_affected", "users affected"),
+		newMeanColumn("rollout.detection_time", "time to alarm"),
+		newMeanColumn("rollout.shadow.overhead", "cost of shadowing"),
 		withNaNForIncompleteLossCounts(Column{Name: totalLostColumnName, Title: "records lost", Metric: totalLostColumnName, Unit: "records", valueOf: totalLostRecords}),
 		silentlyLostColumn(),
 		rejectedRecordsColumn(),
@@ -86,6 +94,10 @@ func defaultColumns() []Column {
 		newMeanColumn("records.duplicated.consumed", "processed twice"),
 	}
 }
+
+func windowStateColumn() Column { return newMeanColumn("windows.state", "window state") }
+
+func windowDelayColumn() Column { return newMedianColumn("windows.delay", "result delay") }
 
 // consumerHoursTitle is the title of consumers.time, unless the result counts pods.
 const consumerHoursTitle = "consumer-hours"
@@ -246,6 +258,8 @@ func columnTitle(name string) string {
 		"records.lost.acked", "acked records lost", "records.duplicated.consumed", "processed twice", "records.", "",
 		"produce.availability", "write availability", "requests.availability", "requests answered",
 		"produce.latency", "produce latency", "delivery.latency", "delivery latency", "requests.latency", "request latency",
+		"windows.wrong)", "wrong window results", "windows.missing", "missing window results", "windows.state", "window state", "windows.delay", "result delay",
+		"rollout.users_affected", "users affected", "rollout.detection_time", "time to alarm", "requests.wrong", "wrong results",
 		"produce.stall", "stall", "lag.time", "lag", "view.age", "staleness", "reassign.time", "reassignment", "restart.time", "restart",
 		"consumers.time", consumerHoursTitle, "nodes.time", "node-hours", "(", " ", ")", "", "{", " {",
 	).Replace(name)

@@ -53,6 +53,8 @@ func rankingCriteria() []rankingCriterion {
 		{"has a peak lag of %s", "have far more lag", "s", noticeableDelaySeconds, 1, []string{"lag.", "delivery.latency"}, newMaxColumn("lag.time", "").valueOf},
 		{"duplicates %s", "", "records", 1, 0, nil, newMeanColumn("records.duplicated.consumed", "").valueOf},
 		{"has a p99 produce latency of %s", "", "s", 0.001, 0, nil, produceLatencyP99},
+		{"keeps %s of window state", "", "bytes", 1, 0, nil, windowStateColumn().valueOf},
+		{"delays window results by %s", "", "s", noticeableDelaySeconds, 0, nil, windowDelayColumn().valueOf},
 		{"finishes the reassignment in %s", "", "s", noticeableDelaySeconds, 0, nil, newMeanColumn("reassign.time", "").valueOf},
 		{"finishes the rolling restart in %s", "", "s", noticeableDelaySeconds, 0, nil, newMeanColumn("restart.time", "").valueOf},
 	}

@@ -5,8 +5,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/resulttest"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -155,5 +157,31 @@ func TestSummaryDoesNotClaimThatDeletedRecordsSurvive(t *testing.T) {
 		if got := NewTable([]string{"rf"}, []VariantRun{run}, nil).Summary().String(); !strings.Contains(got, want) {
 			t.Errorf("%v records truncated: %s", truncated, got)
 		}
+	}
+}
+
+func TestSweepShowsWhatWindowSettingsCost(t *testing.T) {
+	t.Parallel()
+	option := func(grace string, verdict result.Verdict, wrong, stateMiB float64, delay time.Duration) VariantRun {
+		run := runWithVerdicts(grace, verdict)
+		objectives := run.Set.Objectives
+		run.Set = resulttest.NewResultSet(t, resulttest.NewExampleHeader(),
+			resulttest.NewRunBuilder().WithValue("windows.wrong", wrong).WithValue("windows.state", stateMiB*(1<<20)).WithDistribution("windows.delay", int64(delay)))
+		run.Set.Objectives = objectives
+		return run
+	}
+	table := NewTable([]string{"grace"}, []VariantRun{option("2s", result.Fail, 900, 80, 2*time.Second), option("30s", result.Pass, 0, 120, 30*time.Second)}, nil)
+	var cells []string
+	for k := range table.Columns {
+		if table.IsColumnShown(k) {
+			cells = append(cells, table.Columns[k].Title+": "+table.FormatCell(1, k))
+		}
+	}
+	if want := []string{"wrong window results: 0", "window state: 120 MiB", "result delay: 30 s"}; !slices.Equal(cells, want) {
+		t.Errorf("the cells are %q, want %q", cells, want)
+	}
+	const want = "Trade-off: The window state takes up to 120 MiB, compared with 80 MiB for grace=2s. A result is final 30 s after its window ends, compared with 2 s for grace=2s."
+	if got := table.Summary().String(); !strings.Contains(got, want) {
+		t.Errorf("the summary %q lacks %q", got, want)
 	}
 }

@@ -31,7 +31,7 @@ func (t *Table) Summary() Summary {
 		}
 	}
 	if subject != nil {
-		s.Lines = append(t.summarizeCluster(*subject), t.summarizeYear(*subject)...)
+		s.Lines = slices.Concat(t.summarizeCluster(*subject), t.summarizeYear(*subject), t.summarizeWindowCosts(*subject))
 	}
 	for _, row := range t.alternativeRows() {
 		s.Lines = append(s.Lines, SummaryLine{"Alternative", t.describeAlternative(row)})
@@ -133,6 +133,29 @@ func describeLoad(spec *scenario.Spec) string {
 		}
 	}
 	return text
+}
+
+// summarizeWindowCosts returns a line on how much more window state and delay a row has than the
+// options with the least, or nothing if the differences are small.
+func (t *Table) summarizeWindowCosts(row int) []SummaryLine {
+	var sentences []string
+	for _, c := range []struct {
+		format, unit string
+		column       Column
+	}{
+		{"The window state takes up to %s, compared with %s for %s.", "bytes", windowStateColumn()},
+		{"A result is final %s after its window ends, compared with %s for %s.", "s", windowDelayColumn()},
+	} {
+		valueOf := func(i int) float64 { return c.column.valueOf(&t.Runs[i]) }
+		least, _ := t.rowsWithMinAndMaxValue(t.rowsWhere(func(int) bool { return true }), valueOf)
+		if valueOf(row) > (1+notableRelativeDifference)*valueOf(least) {
+			sentences = append(sentences, fmt.Sprintf(c.format, formatRounded(valueOf(row), c.unit), formatRounded(valueOf(least), c.unit), t.OptionName(least)))
+		}
+	}
+	if len(sentences) == 0 {
+		return nil
+	}
+	return []SummaryLine{{"Trade-off", strings.Join(sentences, " ")}}
 }
 
 // summarizeFailures returns a line for each objective that an option fails.
