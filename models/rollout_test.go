@@ -4,7 +4,9 @@ import (
 	"math"
 	"slices"
 	"testing"
+	"time"
 
+	"gonum.org/v1/gonum/floats"
 	"gonum.org/v1/gonum/stat"
 	"gonum.org/v1/gonum/stat/distuv"
 
@@ -128,6 +130,13 @@ func TestStepsShadowCostAndAffectedUsers(t *testing.T) {
 		checkMean(t, set, "requests.wrong{step=1}", 20, math.Sqrt(20))
 		checkMean(t, set, "requests.wrong{step=2}", 60, math.Sqrt(60))
 		checkMean(t, set, "rollout.shadow.requests", 600, math.Sqrt(600))
+		series, _ := set.SeriesByName("requests.wrong")
+		for at, want := range map[time.Duration]float64{0: 20, 10 * time.Second: 60} {
+			got := floats.Sum(series.Mean[1+at/set.Grid.Step:][:10*time.Second/set.Grid.Step]) * set.Grid.Step.Seconds()
+			if math.Abs(got-want) > 4*math.Sqrt(want/30)+6*set.Grid.Step.Seconds() { // Four standard errors, and one point at 6/s.
+				t.Errorf("the series has %.1f wrong results in the step at %v, want %g", got, at, want)
+			}
+		}
 		// Half of the requests that take 2 ms get a copy, which holds a thread of new for 1 ms and
 		// one of store for 0.5 ms. The flow model scales its simulated arrivals to the expected 600
 		// and 1,200, which adds their Poisson deviations.

@@ -44,7 +44,7 @@ type timeSeries struct {
 }
 
 // recordAndRequestTotals holds cumulative counts of records and service requests.
-type recordAndRequestTotals struct{ generatedRecords, ackedRecords, serviceRequests, answeredRequests int64 }
+type recordAndRequestTotals struct{ generatedRecords, ackedRecords, serviceRequests, answeredRequests, wrongResults int64 }
 
 // brokerTraffic holds the cumulative bytes that a broker has received, sent and written.
 type brokerTraffic struct{ bytesIn, bytesOut, bytesWritten int64 }
@@ -133,6 +133,9 @@ func (w *world) sampleThroughputRates() {
 		rate(s.layout.RequestRateSeriesIndex(), s.previousTotals.serviceRequests, n.serviceRequests)
 		rate(s.layout.RequestRateSeriesIndex()+1, s.previousTotals.answeredRequests, n.answeredRequests)
 	}
+	if i, found := s.layout.WrongResultsSeriesIndex(); found {
+		rate(i, s.previousTotals.wrongResults, n.wrongResults)
+	}
 	s.previousTotals, s.deliveredSinceLastPoint = n, 0
 	for b := range s.previousTraffic {
 		br := &w.net.brokers[b]
@@ -189,7 +192,7 @@ func (w *world) currentRecordAndRequestTotals() recordAndRequestTotals {
 		n.generatedRecords += w.cluster.metrics.producers[i].generated
 	}
 	if w.clients.services != nil {
-		n.serviceRequests, n.answeredRequests = w.clients.services.RequestTotals()
+		n.serviceRequests, n.answeredRequests, n.wrongResults = w.clients.services.RequestTotals()
 	}
 	return n
 }

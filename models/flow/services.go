@@ -209,6 +209,9 @@ func (sm *simulation) fillServiceSeries(series []result.Series) {
 			series[sm.seriesLayout.RequestRateSeriesIndex()].Values[k] += sm.serviceModel.RequestsBetween(caller, before, now) / seconds
 		}
 		series[sm.seriesLayout.RequestRateSeriesIndex()+1].Values[k] = sm.sumOverServiceIntervals(before, now, func(x *timelapse.IntervalResult) float64 { return x.AnsweredRequests }) / seconds
+		if i, found := sm.seriesLayout.WrongResultsSeriesIndex(); found {
+			series[i].Values[k] = sm.sumOverServiceIntervals(before, now, func(x *timelapse.IntervalResult) float64 { return x.WrongResults }) / seconds
+		}
 		for i := range sm.spec.Services {
 			threads := float64(sm.spec.Services[i].Instances * sm.spec.Services[i].Threads)
 			series[sm.seriesLayout.ServiceBusySeriesIndex(i)].Values[k] = sm.sumOverServiceIntervals(before, now, func(x *timelapse.IntervalResult) float64 { return x.BusyThreadSecondsByService[i] }) / seconds / threads
@@ -232,8 +235,32 @@ func (sm *simulation) serviceBacklogWarnings() []string {
 	if len(names) == 0 {
 		return nil
 	}
-	hour := time.Duration(first).Truncate(max(1, sm.spec.Duration/24)) // Round the time down so that most runs produce the same warning text.
-	return []string{fmt.Sprintf("calls pile up at %s, first about %s into the run", strings.Join(names, ", "), result.FormatQuantity(hour.Seconds(), "s"))}
+	return []string{fmt.Sprintf("calls pile up at %s, starting %s", strings.Join(names, ", "), describeOnset(sm.spec, first.Sub(0), sm.timeGrid.Step))}
+}
+
+// describeOnset describes when a problem began, in words that most runs share. It gives the start of
+// a fault or rollout step that precedes the problem by at most tolerance, and otherwise a period that
+// contains the onset.
+func describeOnset(spec *scenario.Spec, onset, tolerance time.Duration) string {
+	const periodsPerRun = 24
+	var starts []time.Duration
+	for i := range spec.Faults {
+		if f := &spec.Faults[i]; f.Process == nil && f.At <= onset {
+			starts = append(starts, f.At)
+		}
+	}
+	for i := range spec.Requests {
+		if r := spec.Requests[i].Rollout; r != nil && r.StepAt(onset) >= 0 {
+			starts = append(starts, r.Steps[r.StepAt(onset)].At)
+		}
+	}
+	clock, cause := result.NewClock(spec.StartClockTime(), spec.Duration), slices.Max(append(starts, 0))
+	if onset-cause <= tolerance {
+		return "at " + clock.Format(cause)
+	}
+	period := max(1, spec.Duration/periodsPerRun)
+	from := onset.Truncate(period)
+	return "between " + clock.Format(max(from, cause)) + " and " + clock.Format(from+period)
 }
 
 // attachServiceLatency makes a group's members wait for the services that they call.

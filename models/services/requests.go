@@ -129,12 +129,13 @@ func (r *Run) RequestCounts() []tally.RequestCounts {
 	return SumBySource(r.opts.Services, r.opts.RequestSources, all)
 }
 
-// RequestTotals returns how many requests have arrived and how many have been answered so far.
-func (r *Run) RequestTotals() (total, answered int64) {
+// RequestTotals returns how many requests have arrived so far, how many have been answered, and
+// how many of the answers were wrong.
+func (r *Run) RequestTotals() (total, answered, wrong int64) {
 	for i := range r.requestSources {
 		if src := &r.requestSources[i]; src.Path != ShadowPath {
-			total, answered = total+src.counts.Total, answered+src.counts.Answered
+			total, answered, wrong = total+src.counts.Total, answered+src.counts.Answered, wrong+src.counts.Wrong
 		}
 	}
-	return total, answered
+	return total, answered, wrong
 }

@@ -17,14 +17,18 @@ func describeFixEffect(e *result.FixEffect) string {
 		return describeDelayReduction(e) + " (" + runs + ")"
 	}
 	noun, outcome := metricNounAndOutcome(e.Metric)
+	counted, none := noun+"s "+outcome, "no "+noun+"s are "+outcome
+	if outcome == "" {
+		counted, none = noun+"s", "there are no "+noun+"s"
+	}
 	if e.IsProvenLossless {
-		return fmt.Sprintf("no %ss are %s (proven for these faults)", noun, outcome)
+		return none + " (proven for these faults)"
 	}
 	if e.ValueAfterFix == 0 && e.ValueBeforeFix < 1 { // A fraction of a record per run would only confuse.
-		return fmt.Sprintf("no %ss are %s in %s", noun, outcome, runs)
+		return none + " in " + runs
 	}
 	before, after := result.FormatRoundedCount(float64(e.ValueBeforeFix)), result.FormatRoundedCount(float64(e.ValueAfterFix))
-	return fmt.Sprintf("the number of %ss %s falls from %s to %s per run (%s)", noun, outcome, before, after, runs)
+	return fmt.Sprintf("the number of %s falls from %s to %s per run (%s)", counted, before, after, runs)
 }
 
 func describeDelayReduction(e *result.FixEffect) string {
@@ -78,12 +82,17 @@ func formatDelay(seconds result.Figure) string {
 }
 
 // metricNounAndOutcome returns the noun for the things that a metric counts, such as "record", and
-// the phrase for what happened to them, such as "written twice".
+// the phrase for what happened to them, such as "written twice". The phrase is empty if the noun
+// includes it.
 func metricNounAndOutcome(metric string) (noun, outcome string) {
 	noun = "record"
 	switch {
 	case isWindowMetric(metric):
-		return "window result", "that are " + strings.TrimPrefix(metric, "windows.")
+		return strings.TrimPrefix(metric, "windows.") + " window result", ""
+	case metric == explain.MetricWrongResults:
+		return "wrong result", ""
+	case metric == "requests.failed":
+		return "failed request", ""
 	case metric == metricLostAcked:
 		noun = "acknowledged record"
 	case strings.HasPrefix(metric, "requests."):
@@ -100,8 +109,6 @@ func metricNounAndOutcome(metric string) (noun, outcome string) {
 		explain.MetricDuplicatedConsumed: "processed twice",
 		explain.MetricLossBound:          "at risk",
 		"requests.dropped":               "dropped",
-		explain.MetricWrongResults:       "answered wrongly",
-		"requests.failed":                "given up",
 		explain.MetricOpenRequests:       "still open at the end",
 	}[metric]
 	if !ok {

@@ -245,3 +245,25 @@ consumers: [{group: h, topics: [t], processing: {time: 1 ms}, autoscaler: {kind:
 		t.Errorf("the autoscaler's section gives the cause %q and the rules %v", scaling.RootCause, scaling.Rules)
 	}
 }
+
+func TestOnlyAMajorityOfFailedRequestsIsCalledMost(t *testing.T) {
+	t.Parallel()
+	for share, want := range map[string]string{"2 %": "some requests failed after api", "90 %": "most requests failed after api"} {
+		spec, set := simulateTestdataScenario(t, "failing-service", "flow", "faults.0.share="+share)
+		if got := diagnoseWithoutReplay(t, set, spec, "requests.failed").RootCause; !strings.HasPrefix(got, want) {
+			t.Errorf("%s errors: %q, want %q", share, got, want)
+		}
+	}
+}
+
+// With any grace period, a window of 1 min stays in the store for longer than the 30 s between commits.
+func TestClosedWindowsAreBlamedOnlyIfTheyCanLeaveTheStore(t *testing.T) {
+	t.Parallel()
+	for grace, want := range map[string]bool{"0 s": true, "2 s": false} {
+		spec, set := simulateTestdataScenario(t, "replayed-windows", "flow", "consumers.history.windows.grace="+grace)
+		e := diagnoseWithoutReplay(t, set, spec, explain.MetricWrongWindows)
+		if raisesGrace := len(e.Fixes[0].Overrides) > 1; strings.Contains(e.RootCause, "closed windows") != want || raisesGrace != want {
+			t.Errorf("grace %s: the cause is %q, and the fix %q", grace, e.RootCause, e.Fixes[0].Description)
+		}
+	}
+}

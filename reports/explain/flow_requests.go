@@ -27,11 +27,16 @@ func explainUnansweredRequestsInFlowModel(set *result.Set, spec *scenario.Spec) 
 		first--
 	}
 	since := set.Grid.At(max(0, first-1))
-	title = fmt.Sprintf("Most requests got no response from about %s.", formatTimeInRun(spec, since))
+	const clearMajority = 0.6 // above one half, because the worst point of a series is high by chance
+	subject := "some requests"
+	if missing(worst) > clearMajority*total.Mean[worst] {
+		subject = "most requests"
+	}
+	title = fmt.Sprintf("%s failed from about %s.", result.Capitalize(subject), formatTimeInRun(spec, since))
 	for i := range spec.Faults {
-		if f := &spec.Faults[i]; f.Process == nil && f.At <= set.Grid.At(first) && f.Duration >= since-set.Grid.Step-f.At {
-			return title, fmt.Sprintf("most requests got no response after %s at %s", (&result.Fault{Words: spec.DescribeFault(f)}).Describe(), formatTimeInRun(spec, f.At))
+		if f := &spec.Faults[i]; f.Process == nil && f.Kind != scenario.ServiceWrong && f.At <= set.Grid.At(first) && f.Duration >= since-set.Grid.Step-f.At {
+			return title, fmt.Sprintf("%s failed after %s at %s", subject, (&result.Fault{Words: spec.DescribeFault(f)}).Describe(), formatTimeInRun(spec, f.At))
 		}
 	}
-	return title, fmt.Sprintf("most requests got no response from about %s, when the load was %s requests/s", formatTimeInRun(spec, since), result.FormatNumber(result.RoundSignificant(total.Mean[first], 2)))
+	return title, fmt.Sprintf("%s failed from about %s, when the load was %s requests/s", subject, formatTimeInRun(spec, since), result.FormatNumber(result.RoundSignificant(total.Mean[first], 2)))
 }

@@ -34,7 +34,7 @@ func (rd *runDiagnoser) explainWrongResults() *Explanation {
 		explanation.RootCause += ". The old path calls it, so a rollback does not help"
 	default:
 		explanation.RootCause += ". " + rd.describeValidator(q, f.At)
-		explanation.Fixes = suggestSaferRollout(q)
+		explanation.Fixes = rd.suggestSaferRollout(q)
 	}
 	return explanation
 }
@@ -46,7 +46,7 @@ func (rd *runDiagnoser) addRolloutFixes(explanation *Explanation) {
 		if f := rd.spec.FaultBehindAlarm(q, rd.spec.Duration); f != nil && explanation.RootCause != "" {
 			explanation.RootCause += ". " + rd.describeValidator(q, f.At)
 		}
-		explanation.Fixes = append(explanation.Fixes, suggestSaferRollout(q)...)
+		explanation.Fixes = append(explanation.Fixes, rd.suggestSaferRollout(q)...)
 	}
 }
 
@@ -82,27 +82,27 @@ func (rd *runDiagnoser) describeValidator(q *scenario.RequestSource, faultStart 
 }
 
 // suggestSaferRollout suggests ways to raise the alarm, and to act on it, sooner.
-func suggestSaferRollout(q *scenario.RequestSource) (fixes []Fix) {
+func (rd *runDiagnoser) suggestSaferRollout(q *scenario.RequestSource) (fixes []Fix) {
 	const automaticRollback = 10 * time.Second
-	r := q.Rollout
+	r, newPath := q.Rollout, rd.spec.Services[q.Rollout.To].Name
 	set := func(key, value string) scenario.Override {
 		return scenario.Override{Path: "requests." + q.Name + ".rollout." + key, Value: value}
 	}
 	if r.Validator == nil {
 		return []Fix{{
-			Description: "shadow the requests of " + q.Name + ", and roll back after 5 mismatches", TradeOff: "the new path must handle the full load from the start",
+			Description: "send shadow requests to " + newPath + ", and roll back after 5 mismatches", TradeOff: "the new path must handle the full load from the start",
 			Overrides: []scenario.Override{set("shadow", "100%"), set("validator", "{mismatches: 5}")},
 		}}
 	}
 	if r.Validator.Sample < 1 {
 		fixes = append(fixes, Fix{
-			Description: "compare all shadow results of " + q.Name + " instead of " + result.FormatPercent(r.Validator.Sample),
+			Description: "validate all shadow requests to " + newPath + " instead of " + result.FormatPercent(r.Validator.Sample),
 			TradeOff:    "more work for the validator", Overrides: []scenario.Override{set("validator.sample", "100%")},
 		})
 	}
 	if r.Shadow < 1 {
 		fixes = append(fixes, Fix{
-			Description: "shadow all requests of " + q.Name + " instead of " + result.FormatPercent(r.Shadow),
+			Description: "copy all requests to " + newPath + " as shadow traffic instead of " + result.FormatPercent(r.Shadow),
 			TradeOff:    "the new path must handle the full load from the start", Overrides: []scenario.Override{set("shadow", "100%")},
 		})
 	}

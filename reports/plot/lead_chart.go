@@ -26,6 +26,16 @@ func RequestsLeadChart(set *result.Set) *Figure {
 	return shortfallChart(set, "Sent and answered requests", "requests/s", "requests recover", 0, (&timeChartBuilder{set: set}).requestLines())
 }
 
+// WrongResultsLeadChart plots the rate of wrong results that reach users. It returns nil if the result
+// has no such series.
+func WrongResultsLeadChart(set *result.Set) *Figure {
+	line := (&timeChartBuilder{set: set}).wrongResultsLine()
+	if line.timeSeries == nil {
+		return nil
+	}
+	return newLeadChart(set, "requests/s", line).toLeadFigure(set, "Wrong results that reach users")
+}
+
 // shortfallChart plots an offered rate and a served rate, in this order, and marks the time from
 // which the served rate keeps up again. A recovery before minFullRecoverySeconds is marked as partial.
 func shortfallChart(set *result.Set, title, unit, recoveryLabel string, minFullRecoverySeconds float64, lines []chartLine) *Figure {

@@ -22,6 +22,9 @@ func ResultTimeCharts(set *result.Set) []*Figure {
 	builder.addChart("time-records", "Records per second", "records/s",
 		append(builder.writeLines(), builder.chartLineForSeries("records.delivered", "delivered", green(), 4, 2))...)
 	builder.addChart("time-requests", "Requests per second", "requests/s", builder.requestLines()...)
+	if set.MeanOrZero("requests.wrong") > 0 {
+		builder.addChart("time-wrong-results", "Wrong results per second", "requests/s", builder.wrongResultsLine())
+	}
 	builder.addChartByLabel("service.busy", "service", "time-service-busy", "Busy threads by service", "ratio")
 	builder.addChartByLabel("lag.records", "group", "time-lag-records", "Consumer lag in records", "records")
 	builder.addChartByLabel("lag.time", "group", "time-lag-time", "Consumer lag (age of the oldest unprocessed record)", "s")
@@ -64,6 +67,15 @@ func (b *timeChartBuilder) writeLines() []chartLine {
 // requestLines returns the rates of sent and of answered requests.
 func (b *timeChartBuilder) requestLines() []chartLine {
 	return []chartLine{b.chartLineForSeries("requests.total", "sent", orange()), b.chartLineForSeries("requests.answered", "answered", blue())}
+}
+
+// wrongResultsLine returns the rate of wrong results, with its range over the runs.
+func (b *timeChartBuilder) wrongResultsLine() chartLine {
+	line := b.chartLineForSeries("requests.wrong", "wrong results", orange())
+	if b.set.Replications > 1 {
+		line.bandColour, line.bandLegendNoun = translucentOrange(), runNoun(b.set)+"s"
+	}
+	return line
 }
 
 func (b *timeChartBuilder) addChart(name, title, unit string, lines ...chartLine) *Figure {

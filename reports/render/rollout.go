@@ -21,7 +21,7 @@ func rolloutFindings(set *result.Set) []finding {
 	}
 	switch {
 	case wrong > 0:
-		f.clause = "users get " + formatMeanCount(wrong, "wrong result")
+		f.clause, f.chart = "users get "+formatMeanCount(wrong, "wrong result"), plot.WrongResultsLeadChart
 		f.figures = []keyFigure{{"Wrong results", formatApproximate(wrong, "records"), "reached users", styleError}}
 	case users > 0:
 		f.clause = "the new path fails to answer " + formatMeanCount(users, "user")
@@ -85,7 +85,7 @@ func summarizeRollout(set *result.Set) []summaryLine {
 		}
 		line := summaryLine{label: fmt.Sprintf("Step %d", step), text: "not reached before the rollback"}
 		if !math.IsNaN(share.Mean) {
-			line.text = formatRounded(share.Mean, "ratio") + " of users" + observedRunsSuffix(set, share) + ": " + describeStepImpact(set, label)
+			line.text = formatRounded(share.Mean, "ratio") + " of users" + describeStepImpact(set, label, set.EstimateMax(share).RunCount)
 		}
 		lines = append(lines, line)
 	}
@@ -96,13 +96,19 @@ func summarizeRollout(set *result.Set) []summaryLine {
 	return lines
 }
 
-func describeStepImpact(set *result.Set, label string) string {
-	users, wrong := set.MeanOrZero("rollout.users_affected"+label), set.MeanOrZero("requests.wrong"+label)
+// describeStepImpact describes the mean impact of a step in the runs that reached it. The step's
+// metrics are 0 in the other runs.
+func describeStepImpact(set *result.Set, label string, reachedRuns int) string {
+	prefix, suffix, scale := ": ", perRunSuffix(set), float64(set.Replications)/float64(reachedRuns)
+	if reachedRuns < set.Replications {
+		prefix, suffix = fmt.Sprintf(", reached in %d of %d runs: ", reachedRuns, set.Replications), " per run that reached it"
+	}
+	users, wrong := scale*set.MeanOrZero("rollout.users_affected"+label), scale*set.MeanOrZero("requests.wrong"+label)
 	switch {
 	case users == 0:
-		return "none affected"
+		return prefix + "none affected"
 	case wrong == 0:
-		return formatMeanCount(users, "user") + " got an error or no response" + perRunSuffix(set)
+		return prefix + formatMeanCount(users, "user") + " got an error or no response" + suffix
 	}
-	return formatMeanCount(users, "user") + " affected and " + formatMeanCount(wrong, "wrong result") + perRunSuffix(set)
+	return prefix + formatMeanCount(users, "user") + " affected and " + formatMeanCount(wrong, "wrong result") + suffix
 }

@@ -145,7 +145,7 @@ func (c *Counts) rolloutWarnings() (warnings []string) {
 	for i := range c.RequestCountsByCaller {
 		q, r := &c.Spec.Requests[i], &c.RequestCountsByCaller[i].Rollout
 		if q.Rollout != nil && q.Rollout.Validator != nil && !r.HasAlarm && slices.ContainsFunc(r.Steps, func(s RolloutStepCounts) bool { return s.Wrong > 0 }) {
-			warnings = append(warnings, "the validator of "+q.Name+" raised no alarm although users got wrong results, so such runs have no value for rollout.detection_time")
+			warnings = append(warnings, "the validator of the rollout to "+c.Spec.Services[q.Rollout.To].Name+" raised no alarm although users got wrong results, so such runs have no value for rollout.detection_time")
 		}
 	}
 	return warnings

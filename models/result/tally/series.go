@@ -41,6 +41,7 @@ type TimeSeriesLayout struct {
 	firstBrokerSeriesIndex  int
 	committedLagSeries      lagSeriesLayout
 	firstServiceSeriesIndex int // index of the first series about requests and services
+	wrongResultsSeriesIndex int // 0 if there is no such series
 }
 
 // NewTimeSeriesLayout returns the layout of a scenario's time series.
@@ -71,6 +72,9 @@ func NewTimeSeriesLayout(spec *scenario.Spec) TimeSeriesLayout {
 	}
 	for i := range spec.Services {
 		l.Names = append(l.Names, "service.busy"+FormatLabel("service", spec.Services[i].Name))
+	}
+	if spec.CountsWrongResults() {
+		l.wrongResultsSeriesIndex, l.Names = len(l.Names), append(l.Names, "requests.wrong")
 	}
 	return l
 }
@@ -107,4 +111,10 @@ func (l *TimeSeriesLayout) RequestRateSeriesIndex() int { return l.firstServiceS
 // ServiceBusySeriesIndex returns the index of the series with the fraction of busy threads in service i.
 func (l *TimeSeriesLayout) ServiceBusySeriesIndex(i int) int {
 	return l.firstServiceSeriesIndex + 2 + i
+}
+
+// WrongResultsSeriesIndex returns the index of the series of wrong results per second that reach
+// users. It exists only if the scenario counts wrong results.
+func (l *TimeSeriesLayout) WrongResultsSeriesIndex() (index int, found bool) {
+	return l.wrongResultsSeriesIndex, l.wrongResultsSeriesIndex > 0
 }

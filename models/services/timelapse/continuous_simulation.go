@@ -22,6 +22,7 @@ type continuousSimulation struct {
 	startedCountByRequestSource []float64 // estimated requests started per request source: the simulated count times the speedup
 	arrivalsInCurrentStage      float64   // number of requests and records simulated since the speedup last changed
 	lastDisruptionAt            sim.Time  // testbed time of the last backlog, fault change or produce stall
+	wrongResultsCorrection      float64   // negative of the wrong results that requests without a response in this tick would have had
 	hasBacklog                  bool
 	backlogFarExceedsTimeouts   bool  // whether the oldest queued request has waited twice as long as any request takes to time out
 	speedupHalvingCount         int   // times the speedup has been halved since the backlog began
@@ -148,7 +149,7 @@ func (cs *continuousSimulation) simulateNextTick(last sim.Time) {
 		cs.outcome.threadSecondsByRoute[route] += float64(seconds * float64(speedup) * cs.scaleFactor)
 	}
 	cs.validateUntil(x.To, nil)
-	cs.countBadResults(x.From, x.To, nil)
+	x.WrongResults, cs.wrongResultsCorrection = max(0, cs.countBadResults(x.From, x.To, nil)+cs.wrongResultsCorrection), 0
 	cs.testbed.resetCounters()
 	cs.arrivalsInCurrentStage += sum(load) * took.Seconds() / cs.scaleFactor
 	cs.outcome.Intervals, cs.outcome.PublishRatesMayDifferFromBaseline, cs.now = append(cs.outcome.Intervals, x), true, x.To

@@ -44,6 +44,7 @@ type ProduceStall struct {
 type IntervalResult struct {
 	From, To                   sim.Time
 	AnsweredRequests           float64   // number of requests answered
+	WrongResults               float64   // expected number of wrong results that reached users
 	BusyThreadSecondsByService []float64 // thread time that each service used
 	PublishedRecordsByService  []float64 // number of records published, per service
 }
@@ -246,7 +247,7 @@ func (ds *daySimulation) currentSteadyState() (*SteadyState, error) {
 func (ds *daySimulation) extrapolateSteadyState(s *SteadyState) {
 	ds.validateUntil(firstAfter(ds.intervalBoundaryTimes, ds.now), s) // A rollback may end the interval early.
 	x := IntervalResult{From: ds.now, To: firstAfter(ds.intervalBoundaryTimes, ds.now)}
-	ds.countBadResults(x.From, x.To, s)
+	x.WrongResults = ds.countBadResults(x.From, x.To, s)
 	at := slices.IndexFunc(ds.requestCountsBySteadyState, func(r steadyStateRequestCounts) bool { return r.steadyState == s })
 	if at < 0 {
 		at, ds.requestCountsBySteadyState = len(ds.requestCountsBySteadyState), append(ds.requestCountsBySteadyState, steadyStateRequestCounts{s, make([]float64, len(ds.requestRateCurves))})

@@ -114,17 +114,20 @@ func (ds *daySimulation) scheduleRollback(v *services.Validator) {
 	}
 }
 
-// countBadResults adds the wrong and the unanswered requests of an interval.
-func (ds *daySimulation) countBadResults(from, to sim.Time, s *SteadyState) {
+// countBadResults adds the wrong and the unanswered requests of an interval. It returns the
+// expected number of wrong results that reach users.
+func (ds *daySimulation) countBadResults(from, to sim.Time, s *SteadyState) (wrong float64) {
 	for route := 0; ds.results != nil && route < len(ds.routes); route++ {
 		n := ds.routedBetween(route, from, to)
 		unanswered := float64(n * unansweredFraction(s, route))
-		ds.addBadResults(route, from, n-unanswered, unanswered)
+		wrong += ds.addBadResults(route, from, n-unanswered, unanswered)
 	}
+	return wrong
 }
 
-// addBadResults adds requests that started on a route at the given time.
-func (ds *daySimulation) addBadResults(route int, at sim.Time, answered, unanswered float64) {
+// addBadResults adds requests that started on a route at the given time. It returns the expected
+// number of wrong results that reach users.
+func (ds *daySimulation) addBadResults(route int, at sim.Time, answered, unanswered float64) float64 {
 	r := &ds.routes[route]
 	x, wrong := &ds.results[r.Source], float64(answered*ds.wrongFraction(route, at))
 	switch r.Path {
@@ -136,18 +139,20 @@ func (ds *daySimulation) addBadResults(route int, at sim.Time, answered, unanswe
 			x.unansweredByStep[step] += unanswered
 		}
 	case services.ShadowPath:
+		return 0
 	}
+	return wrong
 }
 
 // onUnansweredRequests handles n requests that got no response in a continuous simulation. They
 // started and ended at the given times of day. countBadResults counts them as answered, so that is
 // reversed here.
-func (ds *daySimulation) onUnansweredRequests(route int, started, ended sim.Time, n float64) {
-	ds.addBadResults(route, started, -n, n)
-	if r := &ds.routes[route]; r.Path == services.ShadowPath && ds.validators[r.Source].IsWatching() {
-		ds.validateUntil(ended, nil)
-		ds.validators[r.Source].SampleDifferences(ended.Sub(0), n)
-		ds.scheduleRollback(ds.validators[r.Source])
+func (cs *continuousSimulation) onUnansweredRequests(route int, started, ended sim.Time, n float64) {
+	cs.wrongResultsCorrection += cs.addBadResults(route, started, -n, n)
+	if r := &cs.routes[route]; r.Path == services.ShadowPath && cs.validators[r.Source].IsWatching() {
+		cs.validateUntil(ended, nil)
+		cs.validators[r.Source].SampleDifferences(ended.Sub(0), n)
+		cs.scheduleRollback(cs.validators[r.Source])
 	}
 }
 

@@ -1,0 +1,39 @@
+package render
+
+import (
+	"math"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/resulttest"
+)
+
+// rolloutResult returns four runs, of which only the first reaches the step.
+func rolloutResult(t *testing.T) *result.Set {
+	t.Helper()
+	run := func(share, wrong float64) *resulttest.RunBuilder {
+		return resulttest.NewRunBuilder().WithValue("rollout.alarms", 1).WithValue("requests.wrong", wrong).WithValue("rollout.share{step=1}", share).
+			WithValue("requests.wrong{step=1}", wrong).WithValue("rollout.users_affected{step=1}", wrong/2).WithSeries("requests.wrong", 0, wrong, 0)
+	}
+	h := resulttest.NewExampleHeader()
+	h.Grid, h.About.Duration = result.Grid{Step: time.Second, Count: 3}, 2*time.Second
+	return resulttest.NewResultSet(t, h, run(0.5, 800), run(math.NaN(), 0), run(math.NaN(), 0), run(math.NaN(), 0))
+}
+
+func TestStepImpactIgnoresRunsThatNeverReachedIt(t *testing.T) {
+	t.Parallel()
+	const want = "50 % of users, reached in 1 of 4 runs: about 400 users affected and about 800 wrong results per run that reached it"
+	if got := summarizeRollout(rolloutResult(t))[1].text; got != want {
+		t.Errorf("%q, want %q", got, want)
+	}
+}
+
+func TestLeadChartShowsWrongResults(t *testing.T) {
+	t.Parallel()
+	set := rolloutResult(t)
+	if chart := leadChart(set, rolloutFindings(set)); chart == nil || !strings.HasPrefix(chart.Title, "Wrong results") {
+		t.Errorf("the lead chart is %+v, want one of the wrong results", chart)
+	}
+}
