@@ -1,6 +1,7 @@
 package parse
 
 import (
+	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
@@ -43,10 +44,8 @@ func (s *resolver) warnAboutWindowBoundary(f *scenario.Fault, pos position) {
 // writeDelayOf returns roughly how long a fault holds up the records of a group, or 0 if it does not
 // stall writes. A failed broker stalls writes until it is fenced after broker.session.timeout.ms.
 func (s *resolver) writeDelayOf(f *scenario.Fault, g *scenario.Group) time.Duration {
-	switch f.Kind {
-	case scenario.BrokerCrash, scenario.BrokerPause, scenario.MachineLoss, scenario.RackLoss, scenario.NetworkPartition:
-		return s.spec.Clusters[s.spec.Topics[g.Topics[0]].Cluster].Config.SessionTimeout
-	default:
+	if !slices.Contains([]scenario.FaultKind{scenario.BrokerCrash, scenario.BrokerPause, scenario.MachineLoss, scenario.RackLoss, scenario.NetworkPartition}, f.Kind) {
 		return 0
 	}
+	return s.spec.Clusters[s.spec.Topics[g.Topics[0]].Cluster].Config.SessionTimeout
 }
