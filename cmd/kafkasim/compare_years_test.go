@@ -103,7 +103,7 @@ func TestThreeReplicasAreRecommendedOverTwo(t *testing.T) {
 	for _, want := range []string{
 		"Recommended: acks=all with RF=3.",
 		"With storage, controllers and cross-zone traffic, the cluster costs $",
-		"the worst incident can stall writes for",
+		"the worst simulated incident stalls writes for",
 		"acks=all with RF=2 also passes and costs $",
 		"acks=all with RF=2: the replication factor of orders equals min.insync.replicas",
 	} {

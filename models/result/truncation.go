@@ -26,5 +26,5 @@ func (s *Set) DescribeTruncatedRecords() string {
 	if alreadyRead < truncated.Mean {
 		lead = ". Another "
 	}
-	return lead + text + " were truncated from the log; they do not count as lost, because consumers had already read them"
+	return lead + text + " were truncated from the log, but only after consumers had read them"
 }

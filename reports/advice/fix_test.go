@@ -232,7 +232,7 @@ consumers:
 objectives: [max(lag.time) < 2 min]
 `, "flow")
 	checkSummaryContains(t, summary, "The scaleUp policy allows only 1 pod every 180 s", "raise maxReplicaCount of g from 10 to 12 pods",
-		"may double every 15 s (now 1 pod every 180 s)", "The consumers then use ", "That is within the objective max(lag.time) < 2 min")
+		"may double every 15 s (now 1 pod every 180 s)", "The consumers then use ", "The fix meets the objective max(lag.time) < 2 min")
 	if last := fixes[len(fixes)-1]; last.Effect.FailsObjective {
 		t.Errorf("the objective still fails with %v", last.Overrides)
 	}

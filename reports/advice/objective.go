@@ -113,7 +113,7 @@ func (v *scenarioWithFixes) describeObjectiveOutcome(steps ...result.Fix) string
 			failing = append(failing, o.Expression)
 		}
 	}
-	return ". That is within the " + result.FormatNames("objective", met) + describeStillFailing(failing)
+	return ". The fix meets the " + result.FormatNames("objective", met) + describeStillFailing(failing)
 }
 
 // meetsAllObjectives reports whether the fixed scenario has a value for each objective, and violates none,

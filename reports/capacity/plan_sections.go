@@ -152,7 +152,7 @@ func (p *Planner) growthSection() render.CapacitySection {
 		s.Steps = append(s.Steps, render.CapacityStep{Load: formatLoad(peak.PeakIngress, l.factor) + " in " + formatTimeToGrow(l.factor, p.Request.MonthlyGrowth), Text: l.text})
 	}
 	if a.Plans[0].Disk.Volume != nil {
-		addNotef(&s, "This forecast assumes that you add disk space and disk throughput as the load grows.")
+		addNotef(&s, "To reach the safe capacity, you may have to upgrade the volumes.")
 	}
 	return s
 }

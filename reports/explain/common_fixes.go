@@ -309,7 +309,7 @@ func suggestShorterBrokerSession(fc *fixContext) []Fix {
 	}
 	return []Fix{{
 		Description: fmt.Sprintf("lower broker.session.timeout.ms from %[2]s to %[1]s: a dead broker is fenced sooner", formatDuration(shorter), formatDuration(current)),
-		TradeOff:    "a broker that pauses this long (GC, a slow disk) is fenced and loses leadership",
+		TradeOff:    "a broker that pauses for " + formatDuration(shorter) + " (GC, a slow disk) is fenced and loses leadership",
 		Overrides:   fc.clusterOverrides("config.broker.session.timeout.ms", shorter),
 	}}
 }
@@ -340,7 +340,7 @@ func suggestShorterConsumerSession(fc *fixContext) []Fix {
 	}
 	return []Fix{{
 		Description: fmt.Sprintf("lower session.timeout.ms from %[3]s to %[1]s for %[2]s: the partitions of a dead consumer are reassigned sooner", formatDuration(shorter), fc.group.Name, formatDuration(current)),
-		TradeOff:    "a consumer that pauses this long loses its partitions, and records are processed again",
+		TradeOff:    "a consumer that pauses for " + formatDuration(shorter) + " loses its partitions, and records are processed again",
 		Overrides:   []scenario.Override{consumerConfigOverride(fc.group, "session.timeout.ms", shorter)},
 	}}
 }

@@ -117,7 +117,7 @@ func suggestShorterTransactionTimeout(p *scenario.Producer) []Fix {
 	}
 	return []Fix{{
 		Description: fmt.Sprintf("lower transaction.timeout.ms from %[3]s to %[1]s for %[2]s: an abandoned transaction is aborted sooner", formatDuration(shorter), p.Name, formatDuration(p.Config.TransactionTimeout)),
-		TradeOff:    "a healthy transaction that takes this long is aborted too",
+		TradeOff:    "a healthy transaction that takes longer than " + formatDuration(shorter) + " is aborted too",
 		Overrides:   []scenario.Override{producerConfigOverride(p, "transaction.timeout.ms", shorter)},
 	}}
 }

@@ -36,9 +36,9 @@ func TestSummaryReportsTruncatedRecords(t *testing.T) {
 		want            string
 	}{
 		{0, 0, "nothing"},
-		{0, 7, "no unread records. In addition, 7 acknowledged records were truncated from the log; they do not count as lost, because consumers had already read them"},
+		{0, 7, "no unread records. In addition, 7 acknowledged records were truncated from the log, but only after consumers had read them"},
 		{5, 5, "5 acknowledged records (5 %)"},
-		{5, 7, "5 acknowledged records (5 %). Another 2 acknowledged records were truncated from the log; they do not count as lost, because consumers had already read them"},
+		{5, 7, "5 acknowledged records (5 %). Another 2 acknowledged records were truncated from the log, but only after consumers had read them"},
 	} {
 		set := resultWithMetrics(gaugeMetric("records.generated", 100), gaugeMetric("records.lost.acked", c.lost), gaugeMetric("records.truncated", c.truncated))
 		if got := summaryText(summarizeLosses(set)); got != c.want {

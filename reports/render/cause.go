@@ -68,8 +68,9 @@ func describePredictionInterval(e *result.FixEffect) string {
 	if e.Statistic == "max" {
 		unit = "s"
 	}
-	return fmt.Sprintf(". If you apply the fix and run again, expect %s to %s (95 %% interval)",
-		formatApproximate(float64(e.PredictionInterval[0]), unit), formatApproximate(float64(e.PredictionInterval[1]), unit))
+	subject := cmp.Or(map[string]string{"produce.stall": "the longest stall", "lag.time": "the peak lag"}[e.Metric], e.Metric)
+	return fmt.Sprintf(". If you apply the fix and run again, %s should be between %s and %s (95 %% interval)",
+		subject, formatApproximate(float64(e.PredictionInterval[0]), unit), formatApproximate(float64(e.PredictionInterval[1]), unit))
 }
 
 // formatElapsedSeconds formats a time since the start of a run, to the millisecond.

@@ -1,6 +1,7 @@
 package render
 
 import (
+	"math"
 	"slices"
 	"strings"
 
@@ -78,6 +79,6 @@ func summarizeUncleanElections(set *result.Set) []summaryLine {
 	if count == 0 || !isKnown || isEnabled {
 		return nil
 	}
-	return []summaryLine{{label: "Elections", text: formatRounded(count, "") + " unclean" + perRunSuffix(set) + lossTopicsSuffix(set, "elections.unclean") +
+	return []summaryLine{{label: "Elections", text: "up to " + result.FormatCount(int(math.Ceil(set.MaxOrZero("elections.unclean"))), "unclean election") + lossTopicsSuffix(set, "elections.unclean") +
 		". If a partition's last in-sync replica crashes, Kafka may re-elect the last known leader and count that as unclean, even with unclean.leader.election.enable=false"}}
 }

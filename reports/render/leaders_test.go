@@ -23,7 +23,7 @@ func TestOfflineTopicWithoutClientsIsNamed(t *testing.T) {
 	details := summaryText(buildSummary(set, detailLineBuilders(set)))
 	for _, want := range []string{
 		"partitions of topic dlq had no leader for up to 110 s; in other topics, a failover took up to 12 s",
-		"1 unclean, in topic dlq. If a partition's last in-sync replica crashes, Kafka may re-elect the last known leader",
+		"up to 1 unclean election, in topic dlq. If a partition's last in-sync replica crashes, Kafka may re-elect the last known leader",
 	} {
 		if !strings.Contains(details, want) {
 			t.Errorf("%q lacks %q", details, want)

@@ -81,6 +81,9 @@ func describeProblemAndCause(set *result.Set, metric, cause string) string {
 	if metric == "produce.stall" && len(stalledTopics(set, set.MaxOrZero(metric))) > 1 { // The cause names one topic as an example.
 		cause = strings.Replace(cause, " (topic ", " (for example, on topic ", 1)
 	}
+	if set.Years != nil && problem != "" {
+		problem = "during some incidents, " + problem
+	}
 	if problem == "" && slices.Contains(result.LostRecordMetricNames(), metric) {
 		problem = map[bool]string{true: "some incidents lose acknowledged records", false: "during some incidents, producers fail to send records"}[metric == "records.lost.acked"]
 	}
@@ -89,6 +92,9 @@ func describeProblemAndCause(set *result.Set, metric, cause string) string {
 	}
 	if problem == "" || strings.Contains(cause, " fell behind") || strings.HasPrefix(cause, "writes stalled") {
 		return cause
+	}
+	if set.Years != nil {
+		return problem + ". In one simulated example, " + cause
 	}
 	return problem + ". Cause: " + cause
 }

@@ -144,7 +144,7 @@ func (t *Table) describeRecommendationReason() string {
 	if stall := newMaxColumn("produce.stall", "").valueOf(&t.Runs[chosen]); stall >= longStallSeconds {
 		format := " With the recommended option, the longest write stall is %s."
 		if t.Runs[chosen].Set.Years != nil {
-			format = " Even with the recommended option, the worst incident can stall writes for %s."
+			format = " Even with the recommended option, the worst simulated incident stalls writes for %s."
 		}
 		text += fmt.Sprintf(format, formatRounded(stall, "s"))
 	}
