@@ -113,8 +113,8 @@ func (sm *simulation) linkLimitsOf(group int, g *consumerGroup) groupRateLimits 
 	return append(limits, groupRateLimit{timeSpan{from, sim.Never}, max(minGroupRate, rate)})
 }
 
-// isReadRemotely reports whether a topic is consumed by a group that uses a link, or by a mirror that
-// loses its source.
+// isReadRemotely reports whether a topic is consumed by a group that uses a link, or by one that
+// permanently loses its cluster.
 func (sm *simulation) isReadRemotely(topic int) bool {
 	for g := range sm.groupsConsuming(topic, 0) {
 		if sm.spec.CrossesLink(&sm.spec.Groups[g]) || len(sm.periodsWithoutFetches(g)) > 0 {
@@ -128,9 +128,16 @@ func (sm *simulation) isReadRemotely(topic int) bool {
 // because the time per record must be finite.
 func cutOffRate(g *scenario.Group) float64 { return minGroupRate * float64(g.MaxMembers()) }
 
-// isCutOffFromSource reports whether the group cannot fetch now, so that its members start no poll.
+// isCutOffFromSource reports whether the group cannot fetch now.
 func (g *consumerGroup) isCutOffFromSource() bool {
 	return slices.ContainsFunc(g.periodsWithoutFetches, func(x timeSpan) bool { return x.contains(g.now) })
+}
+
+// canPoll reports whether a member can get records. While its group cannot fetch, it still processes
+// its fetch buffer, unless the group uses a link: the link's rate limit applies at the poll, so the
+// buffered records have yet to cross it.
+func (g *consumerGroup) canPoll(m *consumer) bool {
+	return !g.isCutOffFromSource() || g.quota.linkLimits == nil && m.fetchBuffer.recordCount > recordCountEpsilon
 }
 
 // linkCreditRecords returns how much unused throughput a group keeps from one step to the next: one
@@ -143,7 +150,7 @@ func (g *consumerGroup) linkCreditRecords() float64 {
 }
 
 // periodsWithoutFetches returns the periods in which a group's backlog waits for the cluster that it
-// reads. For a group that uses a link, these are all outages of that cluster. A mirror without a link
+// reads. For a group that uses a link, these are all outages of that cluster. A group without a link
 // stops only if the cluster never returns.
 func (sm *simulation) periodsWithoutFetches(group int) []timeSpan {
 	switch g := &sm.spec.Groups[group]; {
@@ -152,7 +159,24 @@ func (sm *simulation) periodsWithoutFetches(group int) []timeSpan {
 	case sm.spec.IsMirror(g):
 		return slices.DeleteFunc(sm.periodsWithoutSource(group), func(x timeSpan) bool { return x.to != sim.Never })
 	}
+	if at := sm.permanentOutageStart(sm.spec.Groups[group].Cluster); at != sim.Never {
+		return []timeSpan{{at, sim.Never}}
+	}
 	return nil
+}
+
+// permanentOutageStart returns when the last broker of a cluster goes down permanently, or Never.
+func (sm *simulation) permanentOutageStart(cluster int) (start sim.Time) {
+	for _, broker := range sm.cluster.brokersOf(cluster) {
+		downAt := sim.Never
+		for i := range sm.brokerFaults {
+			if b := &sm.brokerFaults[i]; b.partition == nil && b.downtime == scenario.Forever && slices.Contains(b.brokers, broker) {
+				downAt = min(downAt, b.at)
+			}
+		}
+		start = max(start, downAt)
+	}
+	return start
 }
 
 // periodsWithoutSource returns the periods in which a group reaches no broker of the cluster that it

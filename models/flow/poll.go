@@ -31,7 +31,7 @@ func (g *consumerGroup) advanceMember(i int32, next sim.Time, slice time.Duratio
 			}
 			addArrivals(min(next, at.Add(slice-at.Sub(g.now)%slice)))
 		}
-		if m.pollRecordCount == 0 && (c.Leaving || g.isHung(i) || g.isCutOffFromSource() || !g.startPoll(i, at, g.pollsToCombine(m, next.Sub(at)))) {
+		if m.pollRecordCount == 0 && (c.Leaving || g.isHung(i) || !g.canPoll(m) || !g.startPoll(i, at, g.pollsToCombine(m, next.Sub(at)))) {
 			at = arrivedUntil
 			continue
 		}
@@ -177,6 +177,9 @@ func (g *consumerGroup) includeInFetch(p int32) bool {
 // refillBuffer fetches up to max.partition.fetch.bytes from each partition, or more if that is
 // needed to get the given number of records.
 func (g *consumerGroup) refillBuffer(m *consumer, at sim.Time, records float64) {
+	if g.isCutOffFromSource() {
+		return
+	}
 	partitions := 0.0
 	for k := range g.streams {
 		partitions += m.recordFractionByStream[k] * float64(g.createdPartitionCountOf(&g.streams[k]))

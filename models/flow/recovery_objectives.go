@@ -209,13 +209,14 @@ func (sm *simulation) meanHealthyLatency(group int) (time.Duration, error) {
 	return time.Duration(sum/max(1, records)) + sm.groupLinkDelay(&sm.spec.Groups[group]), err
 }
 
-// countUnmirroredLosses counts records as lost if a cluster loses them before a mirror has copied
-// them. The sampled incident misses this loss, because it has neither a link nor a backlog. A cluster
-// that is destroyed loses all of the mirror's lag, and one that returns only the truncated part.
-func (sm *simulation) countUnmirroredLosses(counts *tally.Counts) {
+// countUnreadLosses counts records as lost if a cluster loses them before a mirror has copied them, or
+// is destroyed before a group has read them. The sampled incident misses this loss, because it has
+// neither a link nor a backlog. A cluster that is destroyed loses all of the mirror's lag, and one
+// that returns only the truncated part.
+func (sm *simulation) countUnreadLosses(counts *tally.Counts) {
 	loadEnd, _ := sm.loadAndRunEnd()
 	destroyed, atRisk := make([]float64, len(counts.Producers)), make([]float64, len(counts.Producers))
-	destroyedByStream := sm.destroyedMirrorBacklogs()
+	destroyedByStream := sm.destroyedBacklogs(true)
 	for i := range sm.primaryOutages {
 		o := &sm.primaryOutages[i]
 		if o.from >= loadEnd || !slices.ContainsFunc(sm.mirrorsToStandby(o), func(g int) bool { return sm.spec.CrossesLink(&sm.spec.Groups[g]) || o.unreadByGroup[g] >= 1 }) {
@@ -232,8 +233,17 @@ func (sm *simulation) countUnmirroredLosses(counts *tally.Counts) {
 			destroyedByStream[s] = s.recordsBetween(sm.startOfUnmirroredHistory(o), o.from)
 		}
 	}
+	unreadByStream := sm.destroyedBacklogs(false)
 	for i := range sm.streams {
-		destroyed[sm.streams[i].producerIndex] += destroyedByStream[&sm.streams[i]]
+		s := &sm.streams[i]
+		switch lost, isCounted := destroyedByStream[s]; {
+		case isCounted: // The records that a mirror has copied survive, even if another group has not read them.
+			destroyed[s.producerIndex] += lost
+		case s.isRerouted:
+			destroyed[s.producerIndex] += unreadByStream[s]
+		default: // As in the batch model, unread records that are still on a disk remain in flight.
+			atRisk[s.producerIndex] += unreadByStream[s]
+		}
 	}
 	for i := range counts.Producers {
 		p := &counts.Producers[i]
@@ -255,15 +265,16 @@ func (sm *simulation) destroysOnlyCopy(o *primaryOutage) bool {
 	return o.standbyStream != noIndex && len(sm.groupsOfStream(o.primaryStream)) == 0 && sm.isClusterDestroyed(cluster, o.switchedAt)
 }
 
-// destroyedMirrorBacklogs returns the records of each record stream that the slowest mirror never
-// copies because their cluster is destroyed: its backlog, and those that were waiting for a fetch
-// across a link. Unlike mirrorLag, it also covers producers without a standby.
-func (sm *simulation) destroyedMirrorBacklogs() map[*recordStream]float64 {
+// destroyedBacklogs returns the records of each record stream that the slowest group never reads
+// because their cluster is destroyed: its backlog, and those that were waiting for a fetch across a
+// link. It considers either the mirrors or all other groups. Unlike mirrorLag, it also covers
+// producers without a standby.
+func (sm *simulation) destroyedBacklogs(ofMirrors bool) map[*recordStream]float64 {
 	lost := map[*recordStream]float64{}
 	_, last := sm.loadAndRunEnd()
 	for _, g := range sm.groups {
 		n := len(g.periodsWithoutFetches)
-		if n == 0 || !sm.spec.IsMirror(g.spec) || !sm.isClusterDestroyed(g.spec.Cluster, last) {
+		if n == 0 || sm.spec.IsMirror(g.spec) != ofMirrors || !sm.isClusterDestroyed(g.spec.Cluster, last) {
 			continue
 		}
 		at := g.periodsWithoutFetches[n-1].from

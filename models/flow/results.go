@@ -26,7 +26,7 @@ func (sm *simulation) buildCounts() *tally.Counts {
 	sm.countMovedSessions(&s.Regions)
 	_, last := sm.loadAndRunEnd()
 	sm.nodePools.FillNodeMetrics(last, s)
-	sm.countUnmirroredLosses(s)
+	sm.countUnreadLosses(s)
 	return s
 }
 
