@@ -210,9 +210,9 @@ func (sm *simulation) meanHealthyLatency(group int) (time.Duration, error) {
 }
 
 // countUnreadLosses counts records as lost if a cluster loses them before a mirror has copied them, or
-// is destroyed before a group has read them. The sampled incident misses this loss, because it has
-// neither a link nor a backlog. A cluster that is destroyed loses all of the mirror's lag, and one
-// that returns only the truncated part.
+// before a group has read them. The sampled incident misses this loss, because it has neither a link
+// nor a backlog. A cluster that is destroyed loses all of the backlog, and one that returns only the
+// truncated part.
 func (sm *simulation) countUnreadLosses(counts *tally.Counts) {
 	loadEnd, _ := sm.loadAndRunEnd()
 	destroyed, atRisk := make([]float64, len(counts.Producers)), make([]float64, len(counts.Producers))
@@ -245,9 +245,9 @@ func (sm *simulation) countUnreadLosses(counts *tally.Counts) {
 			atRisk[s.producerIndex] += unreadByStream[s]
 		}
 	}
-	for i := range counts.Producers {
+	for i, lostInIncidents := range sm.lostWithUnfetchedTruncations() {
 		p := &counts.Producers[i]
-		lost := min(max(roundToInt(destroyed[i]), min(roundToInt(atRisk[i]), p.Truncated)), p.Acked)
+		lost := min(max(roundToInt(destroyed[i]), roundToInt(lostInIncidents), min(roundToInt(atRisk[i]), p.Truncated)), p.Acked)
 		if lost <= p.LostAcked {
 			continue
 		}

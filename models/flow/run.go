@@ -111,6 +111,7 @@ func (sm *simulation) prepareGroup(i int) (err error) {
 	sm.scheduleRetentionChanges(g)
 	sm.scheduleGroupSwitches(i, g)
 	sm.observeRecovery(i, g)
+	sm.observeTruncations(g)
 	sm.omitCrashedRecordsFromOutages(i, g)
 	sm.applyForwardingBackpressure(i)
 	sm.blockOnOpenTransactions(i)

@@ -43,6 +43,7 @@ type simulation struct {
 	transactionOutages                transactionOutages
 	fencedBrokerCount                 float64
 	partitionLosses                   []partitionLoss // when and where incidents lost or duplicated records; empty unless the scenario has windows
+	truncations                       []truncation    // acknowledged records that incidents removed from the logs
 	lossesByProducer                  []recordLosses  // records of each producer that incidents lost, truncated or duplicated
 	unhealthyPeriods                  []unhealthyPartitionPeriod
 	firstIncident                     *SampledIncident
@@ -419,6 +420,7 @@ func (sm *simulation) distributeLosses(p int32, safe []bool, at, last sim.Time, 
 		l.truncated += lossFraction * o.truncated
 		l.writtenButReportedFailed += part * o.writtenButReportedFailed
 		l.duplicated += part * o.duplicated
+		sm.noteTruncation(truncation{stream: s, at: at, recordFraction: s.recordFractionOfPartition(number), truncated: lossFraction * o.truncated, lost: lossFraction * o.lostAcked})
 		sm.notePartitionLoss(partitionLoss{s, number, at, lossFraction * o.lostAcked, part * o.duplicated})
 	}
 }

@@ -1,0 +1,85 @@
+package flow
+
+import (
+	"slices"
+
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// A truncation holds the acknowledged records of a record stream that one incident removes from the
+// end of the logs. The sampled incident has no backlog, so it counts most of them as already read.
+type truncation struct {
+	stream          *recordStream
+	at              sim.Time
+	recordFraction  float64 // share of the stream's records that go to the truncated partitions
+	truncated, lost float64 // lost is the part that the sampled incident counts as lost
+	unfetched       float64 // records of the stream that the slowest group had yet to fetch
+}
+
+// noteTruncation adds the truncation of one partition to that of its incident and record stream.
+func (sm *simulation) noteTruncation(t truncation) {
+	if t.truncated <= t.lost {
+		return
+	}
+	for i := len(sm.truncations) - 1; i >= 0 && sm.truncations[i].at == t.at; i-- {
+		if x := &sm.truncations[i]; x.stream == t.stream {
+			x.recordFraction, x.truncated, x.lost = x.recordFraction+t.recordFraction, x.truncated+t.truncated, x.lost+t.lost
+			return
+		}
+	}
+	sm.truncations = append(sm.truncations, t)
+}
+
+// observeTruncations schedules an observation of the group's backlog just before each truncation,
+// while the incident has not yet blocked any partition. If a mirror reads the topic, only mirrors
+// count, because the records that they have copied survive.
+func (sm *simulation) observeTruncations(g *consumerGroup) {
+	for i := range sm.truncations {
+		t := &sm.truncations[i]
+		k := slices.IndexFunc(g.streams, func(s consumedStream) bool { return s.recordStream == t.stream })
+		if k < 0 || !sm.spec.IsMirror(g.spec) && sm.isMirrored(t.stream.topicIndex) {
+			continue
+		}
+		g.scheduleAction(max(0, t.at-1), func() { t.unfetched = max(t.unfetched, g.unfetchedRecords(k)) })
+	}
+}
+
+func (sm *simulation) isMirrored(topic int) bool {
+	for g := range sm.groupsConsuming(topic, 0) {
+		if sm.spec.IsMirror(&sm.spec.Groups[g]) {
+			return true
+		}
+	}
+	return false
+}
+
+// unfetchedRecords returns the group's backlog in record stream k, without the records that its
+// members have already fetched. It divides the fetched records among the streams by their backlog.
+func (g *consumerGroup) unfetchedRecords(k int) float64 {
+	backlogs, total, fetched := g.unprocessedByStream(), 0.0, 0.0
+	for i, gone := range g.unprocessedCountsByStream {
+		backlogs[i] = max(0, backlogs[i]-gone.skipped-gone.deleted)
+		total += backlogs[i]
+	}
+	for _, i := range g.laggingMembers {
+		fetched += g.members[i].fetchBuffer.recordCount + g.members[i].pollRecordCount
+	}
+	if total <= fetched {
+		return 0
+	}
+	return backlogs[k] * (total - fetched) / total
+}
+
+// lostWithUnfetchedTruncations returns the acknowledged records that each producer loses in incidents,
+// including the truncated records that a lagging group had not fetched. Both the truncated and the
+// unfetched records are the newest of their partitions, so the smaller number is lost.
+func (sm *simulation) lostWithUnfetchedTruncations() []float64 {
+	lost := make([]float64, len(sm.lossesByProducer))
+	for i := range lost {
+		lost[i] = sm.lossesByProducer[i].lostAcked
+	}
+	for _, t := range sm.truncations {
+		lost[t.stream.producerIndex] += max(0, min(t.truncated, float64(t.recordFraction*t.unfetched))-t.lost)
+	}
+	return lost
+}
