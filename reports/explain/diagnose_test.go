@@ -102,6 +102,14 @@ func TestDiagnoseFindsRootCause(t *testing.T) {
 			[]expectation{{"records.lost.acked", "had not yet mirrored to cluster eu. It was behind: mirror can fetch only 80 KiB/s of 100 KiB/s"}},
 		},
 		{"no mirror", "../../../../models/testdata/regressions/standby-region-takes-over-the-producers", flow, nil, []expectation{{"records.lost.acked", "no mirror had copied"}}},
+		{
+			"a backlog in a destroyed cluster", "../../../../models/testdata/regressions/destroyed-cluster-loses-the-consumer-backlog", flow, nil,
+			[]expectation{{"records.lost.acked", "group g was behind when all brokers lost their data"}},
+		},
+		{
+			"a backlog in a destroyed primary", "../../../../models/testdata/regressions/destroyed-primary-loses-the-consumer-backlog", flow, nil,
+			[]expectation{{"records.lost.acked", "group slow was behind when all brokers lost their data"}},
+		},
 		{"no spare replica", "no-spare-replica", both, nil, []expectation{{bufferLossMetric, noSpareReplicaCause}, {explain.MetricStall, noSpareReplicaCause}, {explain.MetricLag, noSpareReplicaCause}}},
 		{
 			"a spare replica", "no-spare-replica", batch,

@@ -9,11 +9,15 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-const failureModeNotMirrored = "not mirrored"
+const (
+	failureModeNotMirrored = "not mirrored"
+	failureModeBacklogLost = "backlog lost"
+)
 
 // explainLostAckedRecords explains the loss of acknowledged records in the flow model. If a mirror's
 // source is destroyed, the mirror's lag is the cause. If the source returns without some of the records
-// that were not mirrored, the reason why it lost them comes first.
+// that were not mirrored, the reason why it lost them comes first. Without a mirror, a
+// destroyed cluster loses the backlog of a group, which the sampled incident does not show.
 func (rd *runDiagnoser) explainLostAckedRecords() *Explanation {
 	metric := eventlog.LostAcked.MetricName()
 	p := rd.producerWithLargestMetric(metric)
@@ -31,7 +35,38 @@ func (rd *runDiagnoser) explainLostAckedRecords() *Explanation {
 	if unmirrored := rd.metricValue("rpo.acked") - rd.metricValue("rpo.no_mirror"); mirror != nil && !explanation.HasCause() && 2*unmirrored >= rd.metricValue(metric) {
 		return rd.blameUnmirroredRecords(metric, p, mirror)
 	}
+	if group := rd.laggingGroupOf(p); group != nil && !explanation.HasCause() && rd.isClusterDestroyed(group.Cluster) {
+		return rd.blameLostBacklog(metric, group)
+	}
 	return explanation
+}
+
+// laggingGroupOf returns the group with the highest lag among those that read a producer's records.
+// It returns nil if none of them lagged, or if p is nil.
+func (rd *runDiagnoser) laggingGroupOf(p *scenario.Producer) *scenario.Group {
+	return largestBy(rd.spec.Groups, func(g *scenario.Group) float64 {
+		if lag := rd.metricDuration(MetricLag + "{group=" + g.Name + "}"); lag >= MinReportedDelay && consumesRecordsOf(g, p) {
+			return lag.Seconds()
+		}
+		return 0
+	})
+}
+
+// blameLostBacklog attributes lost records to the backlog of a group whose cluster was destroyed.
+func (rd *runDiagnoser) blameLostBacklog(metric string, group *scenario.Group) *Explanation {
+	explanation := &Explanation{
+		Title: rd.titleForMetric(metric), FailureMode: failureModeBacklogLost, Group: group.Name,
+		RootCause: "group " + group.Name + " was behind when all brokers lost their data",
+	}
+	if lag := rd.diagnose(MetricLag); lag.HasCause() && lag.Group == group.Name && lag.FailureMode != "fault" { // The failure itself does not explain an earlier backlog.
+		explanation.Fixes = lag.Fixes
+	}
+	return explanation
+}
+
+// consumesRecordsOf reports whether a group reads a topic that the producer writes. p may be nil.
+func consumesRecordsOf(g *scenario.Group, p *scenario.Producer) bool {
+	return p != nil && slices.ContainsFunc(p.TopicIndexes(), func(t int) bool { return slices.Contains(g.Topics, t) })
 }
 
 // blameUnmirroredRecords attributes the loss of a producer's records to the lag of its mirror.
@@ -56,7 +91,7 @@ func (rd *runDiagnoser) blameUnmirroredRecords(metric string, p *scenario.Produc
 // to another cluster. It returns nil if there is none, or if p is nil.
 func (rd *runDiagnoser) slowestMirrorOf(p *scenario.Producer) *scenario.Group {
 	return largestBy(rd.spec.Groups, func(g *scenario.Group) float64 {
-		if p == nil || !rd.spec.IsMirror(g) || !slices.ContainsFunc(p.TopicIndexes(), func(t int) bool { return slices.Contains(g.Topics, t) }) {
+		if !rd.spec.IsMirror(g) || !consumesRecordsOf(g, p) {
 			return 0
 		}
 		return 1 + rd.metricValue(MetricLag+"{group="+g.Name+"}") // A mirror without lag counts too.
