@@ -269,7 +269,7 @@ func (c *conditions) consumerApproximations() []approximation {
 		},
 		{
 			applies: c.hasKeylessProducer && c.hasRebalances, bias: result.TooLow, metrics: []string{"rebalance.pause"},
-			reason: "A pause is measured until the partition delivers a record again. Producers without keys fill one partition at a time, so the wait can be longer than modelled.",
+			reason: "After a rebalance, a partition can stay idle for longer than modelled, because producers without keys write to one partition at a time.",
 		},
 		{
 			applies: c.hasGroupNearQuota,

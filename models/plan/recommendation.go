@@ -180,7 +180,7 @@ func (c *Catalogue) findTradeoffs(d *Demand, best *Plan) []Tradeoff {
 	if d.ToleratedFailure == ZoneLost {
 		less = *d
 		less.Zones, less.ToleratedFailure = 1, BrokerLost
-		try("in a single zone, which does not survive a zone outage", less)
+		try("by running in a single zone, which does not survive a zone outage", less)
 	}
 	return all
 }

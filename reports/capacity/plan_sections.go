@@ -152,7 +152,7 @@ func (p *Planner) growthSection() render.CapacitySection {
 		s.Steps = append(s.Steps, render.CapacityStep{Load: formatLoad(peak.PeakIngress, l.factor) + " in " + formatTimeToGrow(l.factor, p.Request.MonthlyGrowth), Text: l.text})
 	}
 	if a.Plans[0].Disk.Volume != nil {
-		addNotef(&s, "To reach the safe capacity, you may have to upgrade the volumes.")
+		addNotef(&s, "The planned volumes are sized for today's load. Upgrade them as the load grows.")
 	}
 	return s
 }

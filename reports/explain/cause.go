@@ -186,7 +186,7 @@ func describeFailureMode(failureMode string) string {
 	case "zombie leader":
 		return "a replaced leader kept acknowledging records, and truncated them when it became a follower"
 	case "unclean election":
-		return "an unclean leader election chose an out-of-sync replica, and the other replicas truncated their logs to match it"
+		return "an unclean leader election chose a replica that did not have the newest records"
 	case "last known leader":
 		return "the ISR was empty, and the last known leader came back with an incomplete log"
 	case "machine loss":

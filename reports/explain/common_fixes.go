@@ -171,7 +171,10 @@ func suggestAcksAll(fc *fixContext) []Fix {
 			continue
 		}
 		description := "use acks=all for producer " + p.Name
-		if slices.ContainsFunc(p.TopicIndexes(), hasLowMinISR) {
+		switch {
+		case p.Config.Acks == scenario.AcksAll:
+			description = "set min.insync.replicas=2 on the topics of producer " + p.Name
+		case slices.ContainsFunc(p.TopicIndexes(), hasLowMinISR):
 			description = "use acks=all with min.insync.replicas=2 for producer " + p.Name
 		}
 		fixes = append(fixes, Fix{

@@ -109,7 +109,7 @@ func (p *FixProposal) MergedFix() result.Fix {
 		}
 	}
 	if topics := topicsWithChangedReplicationFactor(fix.Overrides); len(topics) > 0 && !strings.Contains(headline, "replication_factor") && p.resourceKind == resourceKindProducer {
-		headline = "raise the replication factor of " + result.FormatNames(resourceKindTopic, topics) + ", and then " + headline
+		headline = "raise the replication factor of " + result.FormatNames(resourceKindTopic, topics) + ", and " + headline
 		fix.TradeOff += "; each extra replica adds a full copy of the topic's traffic and disk usage"
 	}
 	fix.Setting = headline + explanation

@@ -235,7 +235,7 @@ func describeDurabilitySeenByProducers(set *result.Set) string {
 	}
 	text := "producer error metrics would show no loss"
 	if failed > 0 {
-		text = fmt.Sprintf("producer error metrics would show %s nines", result.FormatNumber(math.Round(-100*math.Log10(failed/generated))/100))
+		text = fmt.Sprintf("producer error metrics would suggest a durability of %s nines", result.FormatNumber(math.Round(-100*math.Log10(failed/generated))/100))
 	}
 	if missed >= 1 {
 		text += ". They count only failed sends, not acknowledged records that are lost later"

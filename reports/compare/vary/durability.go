@@ -107,7 +107,7 @@ func (t *Table) describeMainRejectionCause(row int) string {
 		if byCause[p.Cause] > total/2 {
 			text := " Main cause: " + scenario.FailureCauseTitle(p.Cause) + describeBrokersDown(t.Runs[row].Spec, p.Cause) + "."
 			if !slices.ContainsFunc(parts, func(x result.LossByCause) bool { return x.Cause == p.Cause && x.Often >= rareIncidentsPerRun }) {
-				text += " Such incidents are rare, so far fewer records are rejected in a typical year."
+				text += " Such incidents are rare. In a typical year, the number is much lower."
 			} else if count := math.Round(p.Often); count > 1 {
 				text += " That happens about " + result.FormatRoundedCount(count) + " times " + t.RecordCountPeriod() + "."
 			}

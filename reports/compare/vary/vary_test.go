@@ -221,10 +221,10 @@ func TestYearlySummaryDescribesDurabilityTradeOff(t *testing.T) {
 		first int
 		want  string
 	}{
-		{[]VariantRun{one, all}, 0, "Silent loss: 1,300 of 32 billion acknowledged records per year. Rejected: 2 million records per year. Main cause: the power. Such incidents are rare, so far fewer records are rejected in a typical year. The application gets an error and can send these records again. " +
+		{[]VariantRun{one, all}, 0, "Silent loss: 1,300 of 32 billion acknowledged records per year. Rejected: 2 million records per year. Main cause: the power. Such incidents are rare. In a typical year, the number is much lower. The application gets an error and can send these records again. " +
 			"Alternative: acks=all also passes. It silently loses 0 records per year instead of 1,300."},
 		{[]VariantRun{all, one}, 0, "Silent loss: None for acks=all: no simulated failure lost an acknowledged record. In contrast, acks=1 loses 1,300 of 32 billion acknowledged records per year. " +
-			"Rejected: 2.1 million records per year. Main cause: the power. Such incidents are rare, so far fewer records are rejected in a typical year. The application gets an error and can send these records again. Latency: A write takes 9 ms (p99). With the fastest option, it takes 5 ms."},
+			"Rejected: 2.1 million records per year. Main cause: the power. Such incidents are rare. In a typical year, the number is much lower. The application gets an error and can send these records again. Latency: A write takes 9 ms (p99). With the fastest option, it takes 5 ms."},
 		{[]VariantRun{none, all, one}, 1, "The losses of acks=0 are unknown"},
 	} {
 		table := NewTable([]string{"producers.p.config.acks"}, c.runs, nil)
