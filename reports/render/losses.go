@@ -39,7 +39,7 @@ func recordLossKinds() []recordLossKind {
 			"The records did not reach the log. With acks=0, the producer cannot detect this.",
 		},
 		{
-			"records.lost.client_crash", "Unsent records lost", "unsent record in a crashed producer", "unsent records in crashed producers",
+			"records.lost.client_crash", "Unsent records lost", "record that was still unsent when its producer crashed", "records that were still unsent when their producers crashed",
 			"some producer instances go down and lose %[1]s unsent %[2]s",
 			"The producer crashed with these records in memory, or was down when the application generated them.",
 		},

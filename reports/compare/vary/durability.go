@@ -32,7 +32,7 @@ func (t *Table) summarizeYear(row int) []SummaryLine {
 	rows := t.rowsWithCountedLosses()
 	lines := []SummaryLine{{"Silent loss", t.describeSilentLoss(row, rows)}}
 	if t.hasRecordsDeletedAfterReading(row) {
-		lines = append(lines, SummaryLine{"Old records", "An incident can still destroy records that consumers have already read. These do not count as lost."})
+		lines = append(lines, SummaryLine{"Old records", "Rare incidents can still destroy records that consumers have already read. These do not count as lost. To see how many, use `run --years 1`."})
 	}
 	if rejected := float64(t.Rows[row].Losses.RejectedRecords); rejected >= 1 {
 		text := result.FormatRoundedCount(rejected) + " records " + t.RecordCountPeriod() + "." + t.describeMainRejectionCause(row)
