@@ -42,7 +42,7 @@ func addLatencyCaveat(r *result.ObjectiveResult, o *scenario.Objective, set *res
 	if !isLatencyLimit || r.Verdict != result.Pass || set.Origin == result.Measured || !slices.ContainsFunc(spec.Clusters, hasUncalibratedBroker) {
 		return
 	}
-	isTypical := o.Aggregate == scenario.AggregateMin || o.Aggregate == scenario.AggregateMedian || o.Aggregate == scenario.AggregateQuantile && o.Quantile <= 0.5
+	isTypical := slices.Contains(closestStatistics(o, result.Distribution), "p50")
 	if highest := HighestRealLatency(set, r.Observed, !isTypical); highest > o.Value {
 		r.Caveat = "a real cluster may reach " + result.FormatQuantity(roundUp(highest), "s") + ". Measure yours with kafkasim calibrate --perf-test"
 	}

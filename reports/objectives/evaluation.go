@@ -15,7 +15,8 @@ type objectiveEvaluator struct {
 	trafficCoverage   *trafficCoverage
 	metric            *result.Metric
 	objective         *scenario.Objective
-	ignoreMinRunCount bool // if true, an objective that holds in every run passes, however few runs there are
+	approximations    []result.Approximation // those whose factor a verdict must allow for
+	ignoreMinRunCount bool                   // if true, an objective that holds in every run passes, however few runs there are
 }
 
 const nothingObservedReason = "no run has a value for this metric"

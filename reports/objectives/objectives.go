@@ -22,6 +22,8 @@
 //     zero-loss rule in package result. To require that no record is ever lost, write
 //     `records.lost.acked == 0`.
 //   - An upper limit on the lag without a label must hold for every consumer group (lag.go).
+//   - If the model can be off by a known factor, a verdict must also hold with the figure moved by
+//     that factor (margin.go).
 //
 // Real Kafka is measured in only a few runs. An objective that holds in every measured run passes,
 // and the verdict states the number of runs.
@@ -37,7 +39,8 @@ import (
 // Evaluate evaluates a scenario's objectives, in order, against a simulation or measurement result.
 // It stores the verdicts in the result's Objectives field and returns them.
 func Evaluate(set *result.Set, spec *scenario.Spec) []result.ObjectiveResult {
-	set.Objectives = evaluateObjectives(set, spec, spec.Objectives, set.Origin == result.Measured)
+	ev := objectiveEvaluator{results: set, ignoreMinRunCount: set.Origin == result.Measured, approximations: set.Approximations}
+	set.Objectives = ev.evaluateAll(spec, spec.Objectives)
 	guesses := spec.DecisiveGuesses()
 	for i := range set.Objectives {
 		withholdGuessedPass(&set.Objectives[i], guesses)
@@ -48,16 +51,20 @@ func Evaluate(set *result.Set, spec *scenario.Spec) []result.ObjectiveResult {
 
 // EvaluateExpectations evaluates a scenario's expectations: checks that its author wrote to verify
 // the simulator itself. Unlike objectives, their verdicts are not stored in the result. An
-// expectation passes if it holds in every run, however few runs there are.
+// expectation passes if it holds in every run, however few runs there are, and needs no margin for
+// approximations.
 func EvaluateExpectations(set *result.Set, spec *scenario.Spec) []result.ObjectiveResult {
-	return evaluateObjectives(set, spec, spec.Expectations, true)
+	ev := objectiveEvaluator{results: set, ignoreMinRunCount: true}
+	return ev.evaluateAll(spec, spec.Expectations)
 }
 
-func evaluateObjectives(set *result.Set, spec *scenario.Spec, objectives []scenario.Objective, acceptFewRuns bool) []result.ObjectiveResult {
+func (ev *objectiveEvaluator) evaluateAll(spec *scenario.Spec, objectives []scenario.Objective) []result.ObjectiveResult {
 	results := make([]result.ObjectiveResult, 0, len(objectives))
-	covered := newTrafficCoverage(set, spec)
+	covered := newTrafficCoverage(ev.results, spec)
 	for i := range objectives {
-		results = append(results, evaluateObjective(&objectiveEvaluator{results: set, trafficCoverage: &covered, objective: &objectives[i], ignoreMinRunCount: acceptFewRuns}))
+		own := *ev
+		own.trafficCoverage, own.objective = &covered, &objectives[i]
+		results = append(results, evaluateObjective(&own))
 	}
 	return results
 }
@@ -108,7 +115,7 @@ func evaluateObjective(ev *objectiveEvaluator) result.ObjectiveResult {
 	if out, proven := ev.evaluateByProof(); proven {
 		return out.toResult(o, unit)
 	}
-	out := ev.adjustForUnfinishedRuns(ev.evaluateAggregate())
+	out := ev.requireMargin(ev.adjustForUnfinishedRuns(ev.evaluateAggregate()))
 	if out.verdict != result.Fail && ev.isAffectedByBrokerOverload() { // Withhold any verdict but Fail, because the broker overload that was not simulated could only worsen the metric.
 		return objectiveOutcome{reason: "brokers are overloaded, and the effect on this metric is not simulated; run some minutes with --plane batch"}.toResult(o, unit)
 	}
