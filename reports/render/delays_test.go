@@ -21,7 +21,7 @@ func TestSummaryDistinguishesSlowWritesFromStalls(t *testing.T) {
 	t.Parallel()
 	for latency, want := range map[float64]string{
 		4:   "stalled for up to 3 s on a partition",
-		100: "stalled for up to 3 s on a partition; the slowest records waited 100 s for their acknowledgement",
+		100: "were slow, so records queued for up to 100 s before their acknowledgement. The longest complete stall of a partition was 3 s",
 	} {
 		set := resultWithMetrics(gaugeMetric("produce.latency", latency), gaugeMetric("produce.stall", 3))
 		if got := summaryText(summarizeWriteStalls(set)); got != want {

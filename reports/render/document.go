@@ -41,8 +41,14 @@ func verdictFromText(text string, s style) verdict {
 	return verdict{headline: text, style: s}
 }
 
-// setCaveats sets the document's caveats and announces them above the verdict.
+// setCaveats sets the document's caveats and announces them above the verdict. A single short caveat
+// is shown there in place of the announcement.
 func (d *document) setCaveats(caveats []string) {
+	const maxNoticeBytes = 90
+	if len(caveats) == 1 && len(caveats[0]) <= maxNoticeBytes {
+		d.verdict.notice = "Warning: " + caveats[0]
+		return
+	}
 	d.caveats, d.verdict.notice = caveats, caveatNotice(len(caveats))
 	if slices.ContainsFunc(caveats, result.IsUnsimulatedOverloadWarning) { // This is a limit of the model, not of the input.
 		d.verdict.notice = result.FormatCount(len(caveats), "warning") + " may change this result. See below."

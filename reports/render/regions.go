@@ -47,11 +47,10 @@ func describeMissingAckedRecords(set *result.Set) string {
 	if acked < 1 {
 		return "The standby has every acknowledged record."
 	}
-	text := "The standby lacks " + formatApproximate(acked, "records") + " acknowledged records"
-	if set.MaxOrZero("records.lost.acked") >= acked {
-		return text + "."
+	if set.MaxOrZero("records.lost.acked") >= acked { // The finding on lost records has the count, as a mean over the runs.
+		return "The mirror had not yet copied the latest acknowledged records."
 	}
-	return text + ", which are lost unless the primary cluster returns with its data."
+	return "The standby lacks " + formatApproximate(acked, "records") + " acknowledged records, which are lost unless the primary cluster returns with its data."
 }
 
 // formatRecoveryTime formats the worst value of an RTO metric. It returns "" if there was no outage.

@@ -217,8 +217,8 @@ const minNoticeableSeconds = 1
 func summarizeWriteStalls(set *result.Set) []summaryLine {
 	var lines []summaryLine
 	if stall := set.MaxOrZero("produce.stall"); stall >= minNoticeableSeconds {
-		text := "stalled for up to " + formatRounded(stall, "s") + " on a partition" + rootCauseStartTimeSuffix(set, "produce.stall")
-		lines = append(lines, summaryLine{label: "Writes", text: text + slowWritesNote(set, stall) + lateAcksNote(set, stall)})
+		text := cmp.Or(describeSlowWrites(set, stall), "stalled for up to "+formatRounded(stall, "s")+" on a partition")
+		lines = append(lines, summaryLine{label: "Writes", text: text + rootCauseStartTimeSuffix(set, "produce.stall") + lateAcksNote(set, stall)})
 	}
 	if leaderlessSeconds := set.MeanOrZero("leaderless.time"); leaderlessSeconds >= minNoticeableSeconds {
 		lines = append(lines, summaryLine{label: "Leaders", text: cmp.Or(describeOfflineTopics(set), describeLeaderlessTime(set, leaderlessSeconds))})
@@ -236,16 +236,17 @@ func lateAcksNote(set *result.Set, stallSeconds float64) string {
 	return ". That partition was online, but so slow that its records timed out before their acknowledgement"
 }
 
-// slowWritesNote returns a note that explains why the produce latency far exceeds the longest write
-// stall, or "" if it does not. Any acknowledgement ends a stall, so a slow partition has only short
+// describeSlowWrites describes the writes if the produce latency far exceeds the longest write stall.
+// Otherwise it returns "". Any acknowledgement ends a stall, so a slow partition has only short
 // stalls while records queue up in its producers.
-func slowWritesNote(set *result.Set, stallSeconds float64) string {
+func describeSlowWrites(set *result.Set, stallSeconds float64) string {
 	const minLatencyToStallRatio = 10
 	latency := set.MaxOrZero("produce.latency")
 	if latency < minLatencyToStallRatio*stallSeconds {
 		return ""
 	}
-	return "; the slowest records waited " + formatRounded(latency, "s") + " for their acknowledgement"
+	return "were slow, so records queued for up to " + formatRounded(latency, "s") + " before their acknowledgement. " +
+		"The longest complete stall of a partition was " + formatRounded(stallSeconds, "s")
 }
 
 // describeLeaderlessTime describes how many partitions had no leader and for how long. totalSeconds
@@ -262,7 +263,10 @@ func describeLeaderlessTime(set *result.Set, totalSeconds float64) string {
 		}
 		return result.FormatCount(int(n), "partition") + " had no leader for about " + formatRounded(totalSeconds/n, "s")
 	}
-	return formatRounded(totalSeconds, "s") + " without a leader" + perRunSuffix(set) + ", summed over all partitions"
+	if duration := set.About.Duration.Seconds(); duration > 0 && totalSeconds >= 2*duration { // A sum that exceeds the run is confusing.
+		return "on average, " + result.FormatCount(int(math.Round(totalSeconds/duration)), "partition") + " were without a leader at a time"
+	}
+	return "partitions had no leader for a combined " + formatRounded(totalSeconds, "s") + perRunSuffix(set)
 }
 
 // summarizeThrottling returns a summary line with the clients that quotas throttled longest.

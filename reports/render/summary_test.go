@@ -83,7 +83,7 @@ func TestInputWarningIsAnnouncedFirstAndShownOnce(t *testing.T) {
 	if err := WriteTerminal(&out, set, TerminalOptions{}); err != nil {
 		t.Fatal(err)
 	}
-	if want := "1 warning about the input may change this result. See below.\nNo records were produced.\n\nWarning: " + inputWarning; !strings.HasPrefix(out.String(), want) {
+	if want := "Warning: " + inputWarning + "\nNo records were produced.\n"; !strings.HasPrefix(out.String(), want) {
 		t.Errorf("want the output to begin with %q:\n%s", want, out.String())
 	}
 	if strings.Count(out.String(), inputWarning) != 1 || strings.Count(out.String(), otherWarning) != 1 {

@@ -134,7 +134,7 @@ func TestInputWarningPrecedesVerificationTable(t *testing.T) {
 	v := exampleVerification(t)
 	v.Scenarios[0].InputAmbiguities = []string{"measured.csv: its column may be no traffic"}
 	before, _, _ := strings.Cut(renderVerification(t, v, render.TerminalOptions{Width: 200}), "\nAccuracy goals")
-	if !strings.HasPrefix(before, "Verification\n1 warning about the input") || !strings.Contains(before, "\nWarning: leader-kill-acks-all: measured.csv: its column may be no traffic\n") {
+	if !strings.HasPrefix(before, "Verification\nWarning: leader-kill-acks-all: measured.csv: its column may be no traffic\n") {
 		t.Errorf("it begins with\n%s", before)
 	}
 }

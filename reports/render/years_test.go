@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
@@ -69,7 +70,11 @@ func TestLeaderlessPartitionCountNeverExceedsElections(t *testing.T) {
 	set := &result.Set{Replications: 1, Metrics: []result.Metric{
 		{Name: "elections.clean", Mean: 28}, {Name: "elections.unclean", Mean: 0}, {Name: "leader.failover", Mean: 8},
 	}}
-	if got, want := describeLeaderlessTime(set, 3600), "60 min without a leader, summed over all partitions"; got != want {
+	if got, want := describeLeaderlessTime(set, 3600), "partitions had no leader for a combined 60 min"; got != want {
+		t.Errorf("%q, want %q", got, want)
+	}
+	set.About.Duration = 5 * time.Minute
+	if got, want := describeLeaderlessTime(set, 3600), "on average, 12 partitions were without a leader at a time"; got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
 	if got, want := describeLeaderlessTime(set, 32), "4 partitions had no leader for about 8 s"; got != want {
