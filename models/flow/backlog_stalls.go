@@ -68,8 +68,8 @@ func (sm *simulation) stallProducers(cluster int, stalls []backlogStall) {
 		}
 		w.latency = sm.withStalls(&w.latency, stalls, brokers, w.offeredRecords)
 		for _, x := range stalls {
-			if r := &sm.topicResults[p.Topic]; x.from < w.rateCurve.End() {
-				r.LongestProduceStall = max(r.LongestProduceStall, x.length)
+			if x.from < w.rateCurve.End() {
+				sm.raiseProduceStalls(p, x.length)
 			}
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/stats"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -90,9 +91,16 @@ func (sm *simulation) addBaselineProduceLatency(producer int) error {
 		}
 		latency := q.ProduceLatencyByProducer[sm.producerIndexInTopic(producer)]
 		w.latency.MergeScaled(latency, 1, c.buckets[i].recordCount*max(0, 1-(w.delayedRecords+contended)/total))
-		sm.topicResults[topic].LongestProduceStall = max(sm.topicResults[topic].LongestProduceStall, time.Duration(latency.Max()))
+		sm.raiseProduceStalls(w.spec, time.Duration(latency.Max()))
 	}
 	return nil
+}
+
+// raiseProduceStalls records a stall in each topic of a producer.
+func (sm *simulation) raiseProduceStalls(p *scenario.Producer, stall time.Duration) {
+	for _, t := range p.TopicIndexes() {
+		sm.topicResults[t].LongestProduceStall = max(sm.topicResults[t].LongestProduceStall, stall)
+	}
 }
 
 // baselineSampleInterval is the time between load samples during healthy operation.

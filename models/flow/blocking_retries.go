@@ -349,7 +349,7 @@ func (g *consumerGroup) processHeldRange(l *recordRange, q *retryQueue, at sim.T
 	first, rest := l.split(records)
 	*l, end = rest, max(first.to, at.Add(time.Duration(records/speed*float64(time.Second))))
 	hadToWait = first.redelivered || max(wait, end.Sub(first.to)) > negligibleWait
-	switch topic := g.topicOf(&first); {
+	switch topic := g.partitions[first.partition].topicIndex; {
 	case first.redelivered:
 		g.metrics.duplicatesByTopic[topic] += records
 		g.noteReplay(&first, records, 0)

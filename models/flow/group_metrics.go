@@ -196,29 +196,34 @@ func (gm *groupMetrics) recordPoll(g *consumerGroup, m *consumer, at sim.Time) {
 	took := m.pollEnd.Sub(at)
 	for k := range m.currentPollRecords {
 		l := &m.currentPollRecords[k]
-		topic := g.topicOf(l)
 		if l.redelivered {
-			gm.duplicatesByTopic[topic] += l.count * gm.identicalMemberCount
+			g.divideAmongTopics(l, m, l.count*gm.identicalMemberCount, gm.addDuplicates)
 			g.noteReplay(l, l.count*gm.identicalMemberCount, g.merger.streamTime(g, l.partition, at))
 			continue
 		}
 		end := at.Add(time.Duration(float64(took) * l.count / m.pollRecordCount))
 		switch {
 		case l.from >= gm.warmupEnd:
-			addUniformDistribution(&gm.deliveryLatencyByTopic[topic], at.Sub(l.from), end.Sub(l.to), l.count*gm.identicalMemberCount)
+			gm.addDeliveryLatency(g, l, m, at.Sub(l.from), end.Sub(l.to), l.count*gm.identicalMemberCount)
 		case l.to > gm.warmupEnd: // Measure only the records that were created after the warm-up.
 			share := float64(l.to-gm.warmupEnd) / float64(l.to-l.from)
-			addUniformDistribution(&gm.deliveryLatencyByTopic[topic], end.Sub(gm.warmupEnd)-scaleDuration(end.Sub(at), share), end.Sub(l.to), share*l.count*gm.identicalMemberCount)
+			gm.addDeliveryLatency(g, l, m, end.Sub(gm.warmupEnd)-scaleDuration(end.Sub(at), share), end.Sub(l.to), share*l.count*gm.identicalMemberCount)
 		}
 		at = end
 	}
 }
 
-// topicOf returns the topic of a range of records. If the range covers all of a member's
-// partitions, it returns the group's first topic.
-func (g *consumerGroup) topicOf(l *recordRange) int {
-	if l.partition == allPartitions {
-		return 0
-	}
-	return g.partitions[l.partition].topicIndex
+func (gm *groupMetrics) addDuplicates(topic int, records float64) {
+	gm.duplicatesByTopic[topic] += records
+}
+
+// addDeliveryLatency adds records of a range whose latencies are spread evenly between two values.
+func (gm *groupMetrics) addDeliveryLatency(g *consumerGroup, l *recordRange, m *consumer, first, last time.Duration, records float64) {
+	sum := 0.0
+	g.divideAmongTopics(l, m, records, func(topic int, part float64) {
+		if part < records { // Round the running total, so that parts of less than one record still add up.
+			sum, part = sum+part, float64(roundToInt(sum+part)-roundToInt(sum))
+		}
+		addUniformDistribution(&gm.deliveryLatencyByTopic[topic], first, last, part)
+	})
 }

@@ -8,11 +8,11 @@ type unprocessedRecords struct{ pending, skipped, deleted, superseded float64 }
 // gone returns the number of records that the group will never process.
 func (e *unprocessedRecords) gone() float64 { return e.skipped + e.deleted + e.superseded }
 
-// unprocessedByProducer sums the unprocessed records of each producer. Pending and deleted records
-// are those of the slowest group. Skipped records are summed over the groups, because each group
-// skips different records.
-func (sm *simulation) unprocessedByProducer() []unprocessedRecords {
-	totals := make([]unprocessedRecords, len(sm.producers))
+// unprocessedByProducer sums the unprocessed records of each producer and topic. Pending and deleted
+// records are those of the slowest group. Skipped records are summed over the groups, because each
+// group skips different records.
+func (sm *simulation) unprocessedByProducer() byProducerTopic[unprocessedRecords] {
+	totals := newByProducerTopic[unprocessedRecords](sm.spec)
 	for i := range sm.streams {
 		var all unprocessedRecords
 		for _, g := range sm.groups {
@@ -25,7 +25,7 @@ func (sm *simulation) unprocessedByProducer() []unprocessedRecords {
 				all.skipped += e.skipped
 			}
 		}
-		e := &totals[sm.streams[i].producerIndex]
+		e := totals.of(sm.precomputedScenario, &sm.streams[i])
 		e.pending, e.deleted, e.skipped = e.pending+all.pending, e.deleted+all.deleted, e.skipped+all.skipped
 	}
 	return totals
@@ -93,6 +93,22 @@ func (g *consumerGroup) attributeRecordsToStreams(l *recordRange, m *consumer, t
 	for k := range g.streams {
 		if topic == anyTopic || g.streams[k].groupTopicIndex == topic {
 			add(&g.unprocessedCountsByStream[k], l.count*g.streamWeightInRange(l, m, k)/total)
+		}
+	}
+}
+
+// divideAmongTopics divides some of a range's records among the group's topics, and counts them with
+// add. If the range covers allPartitions, m is the member that owns them.
+func (g *consumerGroup) divideAmongTopics(l *recordRange, m *consumer, records float64, add func(topic int, records float64)) {
+	switch {
+	case l.partition != allPartitions:
+		add(g.partitions[l.partition].topicIndex, records)
+	case len(g.spec.Topics) == 1:
+		add(0, records)
+	default:
+		total := g.topicWeightInRange(l, m, anyTopic)
+		for k := range g.streams {
+			add(g.streams[k].groupTopicIndex, records*g.streamWeightInRange(l, m, k)/total)
 		}
 	}
 }

@@ -36,7 +36,7 @@ func (sm *simulation) addAckedLossBound(x *incident, class *affectedPartitionSet
 			for _, w := range h.LossRiskWindows(topic.ReplicationFactor, &cluster.Config) {
 				past := min(sm.priorUptime, max(0, -w.From)) // Part of the risk window may precede the run. Count it at the record rate of the fault's start.
 				if from, to := sim.Time(max(0, w.From)), min(load, sim.Time(w.To)); from < to {
-					sm.lossesByProducer[s.producerIndex].ackedLossBound += share * (s.recordsBetween(from, to) + s.rateAt(x.brokerFaults[0].at)*past.Seconds())
+					sm.lossesOf(s).ackedLossBound += share * (s.recordsBetween(from, to) + s.rateAt(x.brokerFaults[0].at)*past.Seconds())
 				}
 			}
 		}

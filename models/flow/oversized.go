@@ -90,7 +90,8 @@ func (sm *simulation) countOversizedRecords() {
 		}
 		w := &sm.producers[s.producerIndex]
 		w.oversizedStreams = append(w.oversizedStreams, s)
-		sm.lossesByProducer[s.producerIndex].lostUnconfirmed += total - reported
+		w.outcomesOfTopic(sm.producerTopicOf(s)).expired += reported
+		sm.lossesOf(s).lostUnconfirmed += total - reported
 	}
 	for i := range sm.producers {
 		w := &sm.producers[i]

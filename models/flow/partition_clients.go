@@ -144,7 +144,7 @@ func (sm *simulation) cutOffStream(x *incident, t *topicSample, stream int, shar
 // off.
 func (sm *simulation) applyCutOffOutcomes(x *incident, t *topicSample, stream int, cutShare float64, outcomes []impact.Outcome) {
 	s, c := &sm.streams[stream], x.context
-	at, losses := x.brokerFaults[0].at, &sm.lossesByProducer[s.producerIndex]
+	at, losses := x.brokerFaults[0].at, sm.lossesOf(s)
 	for i := range outcomes {
 		o, fraction := &outcomes[i], 0.0
 		limitStallsToRun(o, c.runEnd.Sub(at))

@@ -30,6 +30,7 @@ type producerState struct {
 	limitedClients   []*producerState // the merged clients for other clusters that had a backlog
 	writeStalls      []writeStall
 	recordCounts     tally.RecordCounts
+	outcomesByTopic  []clientOutcomes // indexed like spec.TopicIndexes; nil until a topic has an outcome
 	latency          stats.Sketch
 	delayedRecords   float64    // number of delayed records that the latency sketch already includes
 	dropPeriods      []timeSpan // periods in which the producer drops new records
@@ -41,6 +42,7 @@ type writeStall struct {
 	stallsNewRecordsUntil sim.Time // time until which newly produced records join the stall
 	recordFraction        float64  // fraction of the producer's records that stall
 	kind                  stallKind
+	shareByTopic          []float64 // share of the stalled records in each of the producer's topics; nil if it has only one
 }
 
 // A stallKind determines what happens to the records of a stall.
@@ -70,12 +72,17 @@ func (ps *producerState) addStall(x writeStall) {
 		return
 	}
 	for i := range ps.writeStalls {
-		if ps.writeStalls[i].timeSpan == x.timeSpan && ps.writeStalls[i].stallsNewRecordsUntil == x.stallsNewRecordsUntil && ps.writeStalls[i].kind == x.kind {
-			ps.writeStalls[i].recordFraction += x.recordFraction
+		if ps.writeStalls[i].hasSameTimesAs(&x) {
+			ps.writeStalls[i] = ps.writeStalls[i].mergedWith(&x)
 			return
 		}
 	}
 	ps.writeStalls = append(ps.writeStalls, x)
+}
+
+// hasSameTimesAs reports whether two stalls delay their records in the same way.
+func (x writeStall) hasSameTimesAs(other *writeStall) bool {
+	return x.timeSpan == other.timeSpan && x.stallsNewRecordsUntil == other.stallsNewRecordsUntil && x.kind == other.kind
 }
 
 // overlappingStalls groups the stalls that overlap in time and therefore fill the same buffer.
@@ -112,11 +119,14 @@ func (ps *producerState) computeStalledRecordOutcomes(warmupEnd, loadEnd, last s
 			}
 			n, expired := x.recordFraction*ps.offeredRecords(x.from, x.stallsNewRecordsUntil), ps.expiredRecords(&x, full)
 			lost += expired
+			ps.attributeToTopics(&x, clientOutcomes{expired: expired})
 			measuredFrom := max(x.from, min(warmupEnd, x.stallsNewRecordsUntil))
 			unmeasured := float64(x.recordFraction * ps.offeredRecords(x.from, measuredFrom))
 			ps.delayedRecords += n - unmeasured
 			if endless {
-				left += max(0, n-ps.droppedDuring(&x)-expired)
+				pending := max(0, n-ps.droppedDuring(&x)-expired)
+				left += pending
+				ps.attributeToTopics(&x, clientOutcomes{pending: pending})
 				continue
 			}
 			if ps.crashEffects.hasCrashAt(x.to) { // The records are never acknowledged, so they have no latency.
@@ -184,7 +194,14 @@ func (ps *producerState) countExpiredRefills(loadEnd sim.Time) {
 		}
 		elapsed := lastEntry.Sub(start) - timeout
 		refills := float64(elapsed/timeout) + min(1, float64(elapsed%timeout)/float64(fillTime))
-		records += float64(refills * ps.bufferCount(start) * ps.bufferCapacityRecords())
+		refilled, buffered := float64(refills*ps.bufferCount(start)*ps.bufferCapacityRecords()), recordCountEpsilon
+		records += refilled
+		for _, x := range stalls {
+			buffered += ps.bufferedRecords(x.clampTo(loadEnd))
+		}
+		for _, x := range stalls {
+			ps.attributeToTopics(&x, clientOutcomes{refilled: refilled * ps.bufferedRecords(x.clampTo(loadEnd)) / buffered})
+		}
 	}
 	expired := min(roundToInt(records), ps.recordCounts.LostToFullBuffer)
 	ps.recordCounts.LostToFullBuffer -= expired

@@ -38,7 +38,7 @@ type producerBacklog struct {
 
 // A backlogStream holds the part of a producerBacklog that belongs to one record stream.
 type backlogStream struct {
-	index               int          // index into simulation.streams
+	index               int          // index into simulation.streams; noIndex if it stands for all of the producer's streams
 	offered             recordStream // the record stream at the application's rate
 	lanes               []writeLane
 	isAdaptive          bool    // the partitioner prefers partitions with short queues
@@ -50,6 +50,7 @@ type backlogStream struct {
 	acceptedRate        stepCurve // scaled to the whole producer, like recordStream.rateCurve
 	delay               producerDelay
 	longestAckGap       time.Duration
+	outcomes            clientOutcomes
 }
 
 const (
@@ -278,8 +279,10 @@ func (b *producerBacklog) advanceLane(s *backlogStream, l *writeLane, step, crea
 	c := &b.spec.Config
 	accepted, expired := l.advance(step, created, c.DeliveryTimeout)
 	b.outcome.expiredRecords += expired
+	s.outcomes.expired += expired
 	if b.spec.Client == scenario.Java && c.Acks != scenario.AcksNone && s.expiresInFlight(l, step, expired) {
 		l.expiringFor, b.outcome.phantomRecords = l.expiringFor+step.to.Sub(step.from), b.outcome.phantomRecords+accepted
+		s.outcomes.phantom += accepted
 	} else {
 		l.expiringFor = 0
 	}

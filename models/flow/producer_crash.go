@@ -313,11 +313,11 @@ func (ps *producerState) splitStallsAtCrashes() (ended []writeStall) {
 				continue
 			}
 			part := x.recordFraction * c.runningFraction
-			lost := writeStall{timeSpan{x.from, c.from}, min(x.stallsNewRecordsUntil, c.from), part, x.kind}
+			lost := writeStall{timeSpan{x.from, c.from}, min(x.stallsNewRecordsUntil, c.from), part, x.kind, x.shareByTopic}
 			ended, ps.writeStalls[i].recordFraction = append(ended, lost), x.recordFraction-part
 			ps.writeStalls = append(ps.writeStalls, lost)
 			if resumesAt < x.stallsNewRecordsUntil {
-				ps.addStall(writeStall{timeSpan{resumesAt, x.to}, x.stallsNewRecordsUntil, part, x.kind})
+				ps.addStall(writeStall{timeSpan{resumesAt, x.to}, x.stallsNewRecordsUntil, part, x.kind, x.shareByTopic})
 			}
 		}
 		ps.writeStalls = slices.DeleteFunc(ps.writeStalls, func(x writeStall) bool { return x.recordFraction <= 0 })
@@ -343,6 +343,7 @@ func (ps *producerState) countStalledCrashLosses(ended []writeStall) {
 			records += float64(x.recordFraction * ps.offeredRecords(admitted.from, admitted.to))
 		}
 		ps.crashEffects.stalledLosses = append(ps.crashEffects.stalledLosses, stalledLoss{x.to, max(0, records)})
+		ps.attributeToTopics(&x, clientOutcomes{crashed: max(0, records)})
 	}
 }
 
@@ -379,6 +380,7 @@ func (b *producerBacklog) dropCrashedRecords() {
 		b.outcome.crashedRecords += float64(part * b.heldRecords())
 		b.blockedRecords *= 1 - part
 		for k := range b.streams {
+			b.streams[k].outcomes.crashed += float64(part * b.streams[k].queuedRecords())
 			for i := range b.streams[k].lanes {
 				b.streams[k].lanes[i].queued *= 1 - part
 			}

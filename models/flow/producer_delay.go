@@ -14,11 +14,12 @@ import (
 
 // A backlogOutcome holds the effect of a producerBacklog on its producer.
 type backlogOutcome struct {
-	offeredRate                                   *workload.Curve // the application's rate
-	queuedRecords, droppedRecords, expiredRecords float64         // numbers of records that still wait at the end, were dropped, and have expired
-	crashedRecords                                float64         // number of records that were waiting when their instance crashed
-	phantomRecords                                float64         // number of records that were written, but expired before their acknowledgement
-	delayedRecords                                float64         // number of records that the latency sketch includes
+	offeredRate                                   *workload.Curve  // the application's rate
+	queuedRecords, droppedRecords, expiredRecords float64          // numbers of records that still wait at the end, were dropped, and have expired
+	crashedRecords                                float64          // number of records that were waiting when their instance crashed
+	phantomRecords                                float64          // number of records that were written, but expired before their acknowledgement
+	delayedRecords                                float64          // number of records that the latency sketch includes
+	outcomesByTopic                               []clientOutcomes // indexed like the producer's topics; nil if the backlog does not distinguish them
 	latency                                       stats.Sketch
 	backlogTime, throttledTime                    time.Duration // how long records queued, and for how much of that time a quota was the cause
 }
@@ -87,9 +88,19 @@ func (s *recordStream) setAcceptedRate(curve *workload.Curve, delay *producerDel
 
 // setBacklog stores the outcome of a finished backlog, and replaces the producer's rate with the
 // accepted rate.
-func (ps *producerState) setBacklog(b *producerBacklog) {
+func (ps *producerState) setBacklog(p *precomputedScenario, b *producerBacklog) {
 	b.outcome.queuedRecords = b.heldRecords()
+	b.outcome.outcomesByTopic = make([]clientOutcomes, len(ps.spec.TopicIndexes()))
 	for k := range b.streams {
+		s := &b.streams[k]
+		s.outcomes.pending = s.queuedRecords() + float64(s.share*b.blockedRecords)
+		if topics := b.outcome.outcomesByTopic; s.index != noIndex {
+			topics[p.producerTopicOf(&s.offered)].addScaled(s.outcomes, 1)
+		} else {
+			for position := range topics {
+				topics[position].addScaled(s.outcomes, 1/float64(len(topics)))
+			}
+		}
 		b.outcome.latency.Merge(&b.streams[k].delay.latency)
 		b.outcome.delayedRecords += b.streams[k].delay.delayedRecords
 	}
@@ -118,6 +129,9 @@ func (ps *producerState) addBacklogEffects() {
 	ps.recordCounts.LostExpired += int64(h.expiredRecords)
 	ps.recordCounts.InFlightAtEnd += int64(h.queuedRecords)
 	ps.recordCounts.WrittenButReportedFailed += int64(h.phantomRecords)
+	for position, o := range h.outcomesByTopic {
+		ps.outcomesOfTopic(position).addScaled(o, 1)
+	}
 	ps.latency.Merge(&h.latency)
 	ps.delayedRecords += h.delayedRecords
 }

@@ -32,7 +32,7 @@ func (p *precomputedScenario) throttleProducer(producer int, a *quotaAllowance) 
 	if b.advanceTo(last, nil); b.outcome.backlogTime == 0 {
 		return
 	}
-	w.setBacklog(b)
+	w.setBacklog(p, b)
 	for i := range p.streams {
 		if s := &p.streams[i]; s.producerIndex == producer {
 			s.setAcceptedRate(w.rateCurve, b.streams[0].finishDelay())

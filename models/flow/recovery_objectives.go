@@ -95,7 +95,7 @@ func (sm *simulation) writesResumeAt(o *primaryOutage) sim.Time {
 	standby.spec, standby.rateCurve = &sm.spec.Producers[sm.streams[o.primaryStream].producerIndex], sm.streams[o.primaryStream].rateCurve
 	for _, x := range sm.writeStalls {
 		if x.streamIndex == o.standbyStream {
-			standby.addStall(writeStall{x.timeSpan, x.stallsNewRecordsUntil, x.recordFraction, x.kind})
+			standby.addStall(writeStall{x.timeSpan, x.stallsNewRecordsUntil, x.recordFraction, x.kind, nil})
 		}
 	}
 	loadEnd, _ := sm.loadAndRunEnd()
@@ -215,7 +215,7 @@ func (sm *simulation) meanHealthyLatency(group int) (time.Duration, error) {
 // truncated part.
 func (sm *simulation) countUnreadLosses(counts *tally.Counts) {
 	loadEnd, _ := sm.loadAndRunEnd()
-	destroyed, atRisk := make([]float64, len(counts.Producers)), make([]float64, len(counts.Producers))
+	p, destroyed, atRisk := sm.precomputedScenario, newByProducerTopic[float64](sm.spec), newByProducerTopic[float64](sm.spec)
 	destroyedByStream := sm.destroyedBacklogs(true)
 	for i := range sm.primaryOutages {
 		o := &sm.primaryOutages[i]
@@ -223,7 +223,7 @@ func (sm *simulation) countUnreadLosses(counts *tally.Counts) {
 			continue
 		}
 		s := &sm.streams[o.primaryStream]
-		if atRisk[s.producerIndex] += o.mirrorLag; sm.isClusterDestroyed(sm.spec.Topics[s.topicIndex].Cluster, o.switchedAt) {
+		if *atRisk.of(p, s) += o.mirrorLag; sm.isClusterDestroyed(sm.spec.Topics[s.topicIndex].Cluster, o.switchedAt) {
 			destroyedByStream[s] = o.mirrorLag
 		}
 	}
@@ -238,24 +238,33 @@ func (sm *simulation) countUnreadLosses(counts *tally.Counts) {
 		s := &sm.streams[i]
 		switch lost, isCounted := destroyedByStream[s]; {
 		case isCounted: // The records that a mirror has copied survive, even if another group has not read them.
-			destroyed[s.producerIndex] += lost
+			*destroyed.of(p, s) += lost
 		case s.isRerouted:
-			destroyed[s.producerIndex] += unreadByStream[s]
+			*destroyed.of(p, s) += unreadByStream[s]
 		default: // As in the batch model, unread records that are still on a disk remain in flight.
-			atRisk[s.producerIndex] += unreadByStream[s]
+			*atRisk.of(p, s) += unreadByStream[s]
 		}
 	}
+	round := func(topics []float64) []int64 { return roundKeepingSum(topics, func(n *float64) float64 { return *n }) }
 	for i, lostInIncidents := range sm.lostWithUnfetchedTruncations() {
-		p := &counts.Producers[i]
-		lost := min(max(roundToInt(destroyed[i]), roundToInt(lostInIncidents), min(roundToInt(atRisk[i]), p.Truncated)), p.Acked)
-		if lost <= p.LostAcked {
-			continue
+		destroyed, atRisk := round(destroyed[i]), round(atRisk[i])
+		for k, lost := range round(lostInIncidents) {
+			t := &counts.Producers[i].ByTopic[k]
+			raiseAckedLoss(t, min(max(destroyed[k], lost, min(atRisk[k], t.Truncated)), t.Acked))
 		}
-		pending := min(lost-p.LostAcked, p.InFlightAtEnd)
-		delivered := min(lost-p.LostAcked-pending, p.Delivered)
-		p.LostAcked, p.InFlightAtEnd, p.Delivered = p.LostAcked+pending+delivered, p.InFlightAtEnd-pending, p.Delivered-delivered
-		p.Truncated, p.MaxPossibleAckedLoss = max(p.Truncated, p.LostAcked), max(p.MaxPossibleAckedLoss, p.LostAcked)
+		counts.Producers[i].SumTopics()
 	}
+}
+
+// raiseAckedLoss counts pending and then delivered records as lost, until the given number are.
+func raiseAckedLoss(t *tally.TopicRecords, lost int64) {
+	if lost <= t.LostAcked {
+		return
+	}
+	pending := min(lost-t.LostAcked, t.InFlightAtEnd)
+	delivered := min(lost-t.LostAcked-pending, t.Delivered)
+	t.LostAcked, t.InFlightAtEnd, t.Delivered = t.LostAcked+pending+delivered, t.InFlightAtEnd-pending, t.Delivered-delivered
+	t.Truncated, t.MaxPossibleAckedLoss = max(t.Truncated, t.LostAcked), max(t.MaxPossibleAckedLoss, t.LostAcked)
 }
 
 // destroysOnlyCopy reports whether a producer fails over from a destroyed cluster in which no mirror

@@ -16,7 +16,7 @@ func (sm *simulation) buildCounts() *tally.Counts {
 	sm.markRecoveringTopics()
 	unprocessed := sm.unprocessedByProducer()
 	for i := range sm.producers {
-		s.Producers = append(s.Producers, sm.producerResults(i, &unprocessed[i]))
+		s.Producers = append(s.Producers, sm.producerResults(i, unprocessed[i]))
 	}
 	for _, g := range sm.groups {
 		s.Groups = append(s.Groups, g.groupResults())
@@ -59,44 +59,57 @@ func (sm *simulation) isPermanentlyDown(broker kafka.BrokerID, before sim.Time) 
 }
 
 // producerResults assigns each of a producer's records to one final outcome.
-func (sm *simulation) producerResults(i int, unprocessed *unprocessedRecords) tally.Producer {
-	w, lost := &sm.producers[i], &sm.lossesByProducer[i]
-	r := &w.recordCounts
-	r.Generated = roundToInt(w.generatedRecords(0, w.rateCurve.End()))
-	unassigned := r.Generated
-	for _, n := range []*int64{&r.InFlightAtEnd, &r.LostExpired, &r.LostToFullBuffer} { // They are rounded separately, so their sum can exceed the total if nothing is acknowledged.
-		*n = min(*n, unassigned)
-		unassigned -= *n
-	}
-	expiredInFlight := r.WrittenButReportedFailed
-	r.Truncated, r.WrittenButReportedFailed, r.DuplicatedWrites = roundToInt(lost.truncated), expiredInFlight+roundToInt(lost.writtenButReportedFailed), roundToInt(lost.duplicated)
-	unanswered := r.InFlightAtEnd
-	r.LostToClientCrash = min(roundToInt(w.recordsLostToCrashes()), unassigned)
-	r.Acked = unassigned - r.LostToClientCrash
-	bound := roundToInt(lost.ackedLossBound)
-	if r.LostAcked = roundToInt(lost.lostAcked); sm.priorUptime == 0 { // Cap losses at the acknowledged records, because two incidents may count the same ones.
-		r.LostAcked, bound = min(r.LostAcked, r.Acked), min(bound, r.Acked)
-	}
-	r.LostUnconfirmed = min(roundToInt(lost.lostUnconfirmed), max(0, r.Acked-r.LostAcked))
-	left := r.Acked - r.LostAcked - r.LostUnconfirmed
-	aborted := roundToInt(sm.fractionLostToAborts(i) * float64(left))
-	r.LostExpired, left = r.LostExpired+aborted, left-aborted
-	for _, x := range []struct {
-		to     *int64
-		amount float64
-	}{{&r.LostToRetention, unprocessed.deleted}, {&r.LostSkipped, unprocessed.skipped}, {&r.InFlightAtEnd, unprocessed.pending}} {
-		*x.to = min(roundToInt(x.amount), max(0, left))
-		left -= *x.to
-	}
-	r.InFlightAtEnd += unanswered
-	// A backlog counts its phantom records without regard to incidents, which may expire the same ones.
-	r.WrittenButReportedFailed = min(r.WrittenButReportedFailed, r.Generated-r.LostToFullBuffer-r.LostExpired)
-	r.Delivered, r.Acked = left, r.Acked-min(expiredInFlight, max(0, r.Acked-r.LostAcked))
-	out := tally.Producer{RecordCounts: *r, MaxPossibleAckedLoss: bound, Latency: &w.latency}
+func (sm *simulation) producerResults(i int, unprocessed []unprocessedRecords) tally.Producer {
+	w, losses := &sm.producers[i], sm.losses[i]
+	out := tally.Producer{ByTopic: w.clientCountsByTopic(), Latency: &w.latency}
 	if w.backlog != nil {
 		out.ThrottledTime = w.backlog.throttledTime
 	}
+	lostAcked := roundKeepingSum(losses, func(l *recordLosses) float64 { return l.lostAcked })
+	bound := roundKeepingSum(losses, func(l *recordLosses) float64 { return l.ackedLossBound })
+	unconfirmed := roundKeepingSum(losses, func(l *recordLosses) float64 { return l.lostUnconfirmed })
+	truncated := roundKeepingSum(losses, func(l *recordLosses) float64 { return l.truncated })
+	phantom := roundKeepingSum(losses, func(l *recordLosses) float64 { return l.writtenButReportedFailed })
+	duplicated := roundKeepingSum(losses, func(l *recordLosses) float64 { return l.duplicated })
+	deleted := roundKeepingSum(unprocessed, func(u *unprocessedRecords) float64 { return u.deleted })
+	skipped := roundKeepingSum(unprocessed, func(u *unprocessedRecords) float64 { return u.skipped })
+	pending := roundKeepingSum(unprocessed, func(u *unprocessedRecords) float64 { return u.pending })
+	for k, aborted := range sm.fractionsLostToAborts(i) {
+		sm.assignOutcomes(&out.ByTopic[k], aborted, &tally.TopicRecords{MaxPossibleAckedLoss: bound[k], RecordCounts: tally.RecordCounts{
+			LostAcked: lostAcked[k], LostUnconfirmed: unconfirmed[k], Truncated: truncated[k], WrittenButReportedFailed: phantom[k],
+			DuplicatedWrites: duplicated[k], LostToRetention: deleted[k], LostSkipped: skipped[k], InFlightAtEnd: pending[k],
+		}})
+	}
+	out.SumTopics()
 	return out
+}
+
+// assignOutcomes assigns each of a producer's records for one topic to one final outcome. r holds the
+// outcomes in the producer, and later those in the brokers and the consumers.
+func (sm *simulation) assignOutcomes(r *tally.TopicRecords, abortedFraction float64, later *tally.TopicRecords) {
+	left := r.Generated
+	take := func(records int64) int64 { // The outcomes are estimated separately, so their sum can exceed the total.
+		records = min(records, max(0, left))
+		left -= records
+		return records
+	}
+	r.InFlightAtEnd, r.LostExpired, r.LostToFullBuffer = take(r.InFlightAtEnd), take(r.LostExpired), take(r.LostToFullBuffer)
+	r.LostToClientCrash = take(r.LostToClientCrash)
+	r.Acked, r.Truncated, r.DuplicatedWrites = left, later.Truncated, later.DuplicatedWrites
+	r.LostAcked, r.MaxPossibleAckedLoss = later.LostAcked, later.MaxPossibleAckedLoss
+	if sm.priorUptime == 0 { // Cap losses at the acknowledged records, because two incidents may count the same ones.
+		r.LostAcked, r.MaxPossibleAckedLoss = min(r.LostAcked, r.Acked), min(r.MaxPossibleAckedLoss, r.Acked)
+	}
+	left -= r.LostAcked
+	r.LostUnconfirmed = take(later.LostUnconfirmed)
+	aborted := roundToInt(abortedFraction * float64(left))
+	r.LostExpired, left = r.LostExpired+aborted, left-aborted
+	r.LostToRetention, r.LostSkipped = take(later.LostToRetention), take(later.LostSkipped)
+	r.InFlightAtEnd += take(later.InFlightAtEnd)
+	expiredInFlight := r.WrittenButReportedFailed
+	// A backlog counts its phantom records without regard to incidents, which may expire the same ones.
+	r.WrittenButReportedFailed = min(expiredInFlight+later.WrittenButReportedFailed, r.Generated-r.LostToFullBuffer-r.LostExpired)
+	r.Delivered, r.Acked = left, r.Acked-min(expiredInFlight, max(0, r.Acked-r.LostAcked))
 }
 
 // groupResults returns the consumer group's rebalance, lag and delivery results for the run.

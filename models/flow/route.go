@@ -173,11 +173,11 @@ func (sm *simulation) assignStallsToProducers() {
 		s := &sm.streams[x.streamIndex]
 		w := &sm.producers[s.producerClientIndex]
 		if !s.isRerouted {
-			w.addStall(writeStall{x.timeSpan, x.stallsNewRecordsUntil, s.fractionOfProducerRate * x.recordFraction, x.kind})
+			w.addStall(writeStall{x.timeSpan, x.stallsNewRecordsUntil, s.fractionOfProducerRate * x.recordFraction, x.kind, sm.topicSharesOf(s)})
 			continue
 		}
 		for _, y := range intersectSpans([]timeSpan{{x.from, x.stallsNewRecordsUntil}}, s.activePeriods) { // Stall only the records sent while the producer was routed to this topic.
-			w.addStall(writeStall{timeSpan{y.from, x.to}, y.to, s.fractionOfProducerRate * x.recordFraction, x.kind})
+			w.addStall(writeStall{timeSpan{y.from, x.to}, y.to, s.fractionOfProducerRate * x.recordFraction, x.kind, sm.topicSharesOf(s)})
 		}
 	}
 }
@@ -206,6 +206,9 @@ func (ps *producerState) merge(other *producerState) {
 	ps.recordCounts.LostExpired += other.recordCounts.LostExpired
 	ps.recordCounts.InFlightAtEnd += other.recordCounts.InFlightAtEnd
 	ps.recordCounts.WrittenButReportedFailed += other.recordCounts.WrittenButReportedFailed
+	for position, o := range other.outcomesByTopic {
+		ps.outcomesOfTopic(position).addScaled(o, 1)
+	}
 	if ps.crashEffects != nil {
 		ps.crashEffects.stalledLosses = append(ps.crashEffects.stalledLosses, other.crashEffects.stalledLosses...)
 	}

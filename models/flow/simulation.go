@@ -44,9 +44,9 @@ type simulation struct {
 	openTransactions                  []openTransaction
 	transactionOutages                transactionOutages
 	fencedBrokerCount                 float64
-	partitionLosses                   []partitionLoss // when and where incidents lost or duplicated records; empty unless the scenario has windows
-	truncations                       []truncation    // acknowledged records that incidents removed from the logs
-	lossesByProducer                  []recordLosses  // records of each producer that incidents lost, truncated or duplicated
+	partitionLosses                   []partitionLoss               // when and where incidents lost or duplicated records; empty unless the scenario has windows
+	truncations                       []truncation                  // acknowledged records that incidents removed from the logs
+	losses                            byProducerTopic[recordLosses] // records that incidents lost, truncated or duplicated
 	unhealthyPeriods                  []unhealthyPartitionPeriod
 	firstIncident                     *SampledIncident
 	brokerFaults                      []brokerFault
@@ -73,8 +73,8 @@ type simulation struct {
 	leaderlessCountedUntil, underMinISRCountedUntil, unavailableCountedUntil countedUntilByPartition
 }
 
-// recordLosses counts the effects of incidents on a producer's records. ackedLossBound is the upper
-// bound on lost acknowledged records.
+// recordLosses counts the effects of incidents on a producer's records for one topic. ackedLossBound
+// is the upper bound on lost acknowledged records.
 type recordLosses struct{ lostAcked, truncated, writtenButReportedFailed, duplicated, lostUnconfirmed, ackedLossBound float64 }
 
 func (p *precomputedScenario) newSimulation(ctx context.Context, sampler *impact.Sampler, seed uint64) *simulation {
@@ -84,7 +84,7 @@ func (p *precomputedScenario) newSimulation(ctx context.Context, sampler *impact
 	d := &simulation{
 		precomputedScenario: p, streams: slices.Clone(p.streams), ctx: ctx, sampler: sampler, seed: seed, cluster: placeReplicas(p.spec, seed),
 		random:    rng.New(seed, "incidents", "draws"),
-		producers: slices.Clone(p.producers), lossesByProducer: make([]recordLosses, len(p.spec.Producers)),
+		producers: slices.Clone(p.producers), losses: newByProducerTopic[recordLosses](p.spec),
 		topicResults: make([]tally.Topic, len(p.spec.Topics)), readOutagesByGroup: make([][]readOutage, len(p.spec.Groups)), groups: make([]*consumerGroup, len(p.spec.Groups)),
 		forwardingStallsByGroup: make([][]streamStall, len(p.spec.Groups)), nodePools: nodes.New(p.spec, 0),
 	}
@@ -419,7 +419,7 @@ func (sm *simulation) distributeLosses(p int32, safe []bool, at, last sim.Time, 
 		if s.topicIndex != topic || sum == 0 {
 			continue
 		}
-		l, writes := &sm.lossesByProducer[s.producerIndex], s.recordFractionOfPartition(number)*s.rateAt(at)
+		l, writes := sm.lossesOf(s), s.recordFractionOfPartition(number)*s.rateAt(at)
 		part, lossFraction := writes/sum, writes/sum
 		if unsafeRate > 0 {
 			if lossFraction = writes / unsafeRate; safe[i] {
@@ -455,7 +455,7 @@ func (sm *simulation) distributeUnconfirmedLosses(p int32, at sim.Time, records 
 	}
 	for k, i := range sm.streamIndexesByTopic[topic] {
 		if rates[k] > 0 {
-			sm.lossesByProducer[sm.streams[i].producerIndex].lostUnconfirmed += records * rates[k] / total
+			sm.lossesOf(&sm.streams[i]).lostUnconfirmed += records * rates[k] / total
 			sm.notePartitionLoss(partitionLoss{stream: &sm.streams[i], partitionNumber: number, at: at, lost: records * rates[k] / total})
 		}
 	}

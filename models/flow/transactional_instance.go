@@ -117,14 +117,15 @@ func (t *transactionalInstance) meanStalledChoices(period timeSpan, fraction flo
 func (t *transactionalInstance) flush(x *delayedTransaction, trigger *writeStall) {
 	x.flushedAt = x.sentAt
 	for _, s := range t.stalls() {
-		if s.from > x.records.to || s.stallsNewRecordsUntil <= x.stalledAt && (trigger == nil || s != *trigger) {
+		isTrigger := trigger != nil && s.hasSameTimesAs(trigger) && s.recordFraction == trigger.recordFraction
+		if s.from > x.records.to || s.stallsNewRecordsUntil <= x.stalledAt && !isTrigger {
 			continue
 		}
 		exposed := x.records
 		if trigger != nil {
 			exposed.from = max(x.stalledAt, s.from)
 		}
-		if trigger != nil && s == *trigger || t.meanStalledChoices(exposed, s.recordFraction) > t.random.Exp() {
+		if isTrigger || t.meanStalledChoices(exposed, s.recordFraction) > t.random.Exp() {
 			x.stalledFraction, x.flushedAt = min(1, x.stalledFraction+s.recordFraction), max(x.flushedAt, s.to)
 		}
 	}

@@ -43,15 +43,16 @@ func (s consumedStream) peakRate(from, to sim.Time) float64 {
 	return (1 - s.abortedFraction) * s.recordStream.peakRate(from, to)
 }
 
-// fractionLostToAborts returns the share of a producer's records that are never delivered because a
-// transaction times out, either the producer's own or that of a group that forwards them.
-func (p *precomputedScenario) fractionLostToAborts(producer int) (share float64) {
+// fractionsLostToAborts returns the share of a producer's records for each of its topics that are
+// never delivered because a transaction times out, either the producer's own or that of a group that
+// forwards them.
+func (p *precomputedScenario) fractionsLostToAborts(producer int) (shares []float64) {
 	for i := range p.streams {
 		if s := &p.streams[i]; s.producerIndex == producer && s.sourceStreamIndex == i {
-			share += s.fractionOfProducerRate * (1 - p.fractionSurvivingAborts(i))
+			shares = append(shares, 1-p.fractionSurvivingAborts(i))
 		}
 	}
-	return min(share, 1)
+	return shares
 }
 
 // losesAbortedRecords reports whether a topic's aborted records count as lost. As in the batch

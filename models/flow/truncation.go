@@ -73,13 +73,13 @@ func (g *consumerGroup) unfetchedRecords(k int) float64 {
 // lostWithUnfetchedTruncations returns the acknowledged records that each producer loses in incidents,
 // including the truncated records that a lagging group had not fetched. Both the truncated and the
 // unfetched records are the newest of their partitions, so the smaller number is lost.
-func (sm *simulation) lostWithUnfetchedTruncations() []float64 {
-	lost := make([]float64, len(sm.lossesByProducer))
+func (sm *simulation) lostWithUnfetchedTruncations() byProducerTopic[float64] {
+	lost := make(byProducerTopic[float64], len(sm.losses))
 	for i := range lost {
-		lost[i] = sm.lossesByProducer[i].lostAcked
+		lost[i] = mapSlice(sm.losses[i], func(l *recordLosses) float64 { return l.lostAcked })
 	}
 	for _, t := range sm.truncations {
-		lost[t.stream.producerIndex] += max(0, min(t.truncated, float64(t.recordFraction*t.unfetched))-t.lost)
+		*lost.of(sm.precomputedScenario, t.stream) += max(0, min(t.truncated, float64(t.recordFraction*t.unfetched))-t.lost)
 	}
 	return lost
 }

@@ -75,7 +75,7 @@ func (sm *simulation) applyBacklog(client int, b *producerBacklog) {
 	if b.outcome.backlogTime == 0 && !slices.ContainsFunc(b.streams, func(s backlogStream) bool { return s.delay.delayedRecords > 0 }) {
 		return
 	}
-	sm.producers[client].setBacklog(b)
+	sm.producers[client].setBacklog(sm.precomputedScenario, b)
 	for k := range b.streams {
 		x := &b.streams[k]
 		s := &sm.streams[x.index]

@@ -84,34 +84,59 @@ func (c *Counts) UnfinishedActivityWarnings() (warnings []string) {
 
 // addWorstCaseLossMetrics adds loss.bound.acked, the worst-case loss of acknowledged records.
 func (c *Counts) addWorstCaseLossMetrics(l *metricValueList) {
-	c.forEachProducerGrouping(func(label string, producers []int) {
-		bound := int64(0)
-		for _, p := range producers {
-			bound += c.Producers[p].MaxPossibleAckedLoss
-		}
-		l.addOptionalValue("loss.bound.acked", label, float64(bound), c.HasMaxPossibleLoss)
+	c.forEachProducerGrouping(func(label string, sum *recordSum) {
+		l.addOptionalValue("loss.bound.acked", label, float64(sum.MaxPossibleAckedLoss), c.HasMaxPossibleLoss)
 	})
 }
 
-// forEachProducerGrouping calls visit with a label and a list of producer indices: once for all
-// producers, once for the producers of each topic, and once for each single producer.
-func (c *Counts) forEachProducerGrouping(visit func(label string, producers []int)) {
-	all, producersByTopic := c.producerIndices()
-	visit("", all)
-	for t, label := range topicLabels(c.Spec) {
-		visit(label, producersByTopic[t])
-	}
-	for p := range c.Spec.Producers {
-		visit(FormatLabel("producer", c.Spec.Producers[p].Name), all[p:p+1])
+// A recordSum adds up the records of several producers or topics.
+type recordSum struct {
+	TopicRecords
+	hasSynchronous     bool  // whether a producer waits for each acknowledgement before it sends the next record
+	ackedOfSynchronous int64 // acknowledged records of those producers
+}
+
+func (s *recordSum) addRecordsOf(p *scenario.Producer, records *TopicRecords) {
+	s.add(records)
+	if p.Arrivals == scenario.SendAfterAck {
+		s.hasSynchronous, s.ackedOfSynchronous = true, s.ackedOfSynchronous+records.Acked
 	}
 }
 
-// producerIndices returns the indices of all producers, and the same indices grouped by topic.
+// forEachProducerGrouping calls visit with a label and the sum of its records: once for all
+// producers, once for each topic, and once for each producer.
+func (c *Counts) forEachProducerGrouping(visit func(label string, sum *recordSum)) {
+	var all recordSum
+	byTopic, byProducer := make([]recordSum, len(c.Spec.Topics)), make([]recordSum, len(c.Producers))
+	for i := range c.Producers {
+		p, spec := &c.Producers[i], &c.Spec.Producers[i]
+		parts := p.ByTopic
+		if parts == nil {
+			parts = []TopicRecords{{p.RecordCounts, p.MaxPossibleAckedLoss}}
+		}
+		for k := range parts {
+			for _, sum := range []*recordSum{&all, &byTopic[spec.TopicIndexes()[k]], &byProducer[i]} {
+				sum.addRecordsOf(spec, &parts[k])
+			}
+		}
+	}
+	visit("", &all)
+	for t, label := range topicLabels(c.Spec) {
+		visit(label, &byTopic[t])
+	}
+	for i := range byProducer {
+		visit(FormatLabel("producer", c.Spec.Producers[i].Name), &byProducer[i])
+	}
+}
+
+// producerIndices returns the indices of all producers, and those of each topic's producers.
 func (c *Counts) producerIndices() (all []int, byTopic [][]int) {
 	byTopic = make([][]int, len(c.Spec.Topics))
 	for p := range c.Producers {
-		t := c.Spec.Producers[p].Topic
-		all, byTopic[t] = append(all, p), append(byTopic[t], p)
+		all = append(all, p)
+		for _, t := range c.Spec.Producers[p].TopicIndexes() {
+			byTopic[t] = append(byTopic[t], p)
+		}
 	}
 	return all, byTopic
 }
@@ -119,30 +144,13 @@ func (c *Counts) producerIndices() (all []int, byTopic [][]int) {
 // addRecordAndRebalanceCounts adds the record counts in total, per topic and per producer, and the rebalances of all
 // groups combined.
 func (c *Counts) addRecordAndRebalanceCounts(l *metricValueList) {
-	c.forEachProducerGrouping(func(label string, producers []int) {
-		var sum RecordCounts
-		for _, p := range producers {
-			sum.add(&c.Producers[p].RecordCounts)
-		}
-		l.addRecordCounts(label, &sum)
-		c.addProduceRate(l, label, producers)
+	c.forEachProducerGrouping(func(label string, sum *recordSum) {
+		l.addRecordCounts(label, &sum.RecordCounts)
+		l.addOptionalValue("produce.rate", label, float64(sum.ackedOfSynchronous)/c.LoadPhaseDuration.Seconds(), sum.hasSynchronous && c.LoadPhaseDuration > 0)
 		if label == "" {
 			l.addRebalanceMetrics("", c.Groups)
 		}
 	})
-}
-
-// addProduceRate adds the metric produce.rate, in acknowledged records per second. Of the given
-// producers, it counts only the synchronous ones. A synchronous producer waits for each
-// acknowledgement before it sends the next record.
-func (c *Counts) addProduceRate(l *metricValueList, label string, producers []int) {
-	acked, anySynchronous := int64(0), false
-	for _, p := range producers {
-		if c.Spec.Producers[p].Arrivals == scenario.SendAfterAck {
-			acked, anySynchronous = acked+c.Producers[p].Acked, true
-		}
-	}
-	l.addOptionalValue("produce.rate", label, float64(acked)/c.LoadPhaseDuration.Seconds(), anySynchronous && c.LoadPhaseDuration > 0)
 }
 
 func (l *metricValueList) addRecordCounts(label string, r *RecordCounts) {

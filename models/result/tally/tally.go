@@ -38,6 +38,17 @@ func (r *RecordCounts) add(o *RecordCounts) {
 	r.DuplicatedWrites += o.DuplicatedWrites
 }
 
+// TopicRecords counts the records that one producer has sent to one topic.
+type TopicRecords struct {
+	RecordCounts
+	MaxPossibleAckedLoss int64
+}
+
+func (t *TopicRecords) add(o *TopicRecords) {
+	t.RecordCounts.add(&o.RecordCounts)
+	t.MaxPossibleAckedLoss += o.MaxPossibleAckedLoss
+}
+
 // A Producer holds the counts of one producer, summed over its instances.
 type Producer struct {
 	RecordCounts
@@ -45,6 +56,19 @@ type Producer struct {
 	Latency              *stats.Sketch // distribution of the produce latency, in nanoseconds
 
 	ThrottledTime time.Duration // time for which the producer's quota throttled it
+
+	// ByTopic divides the counts among the producer's topics, in the order of TopicIndexes. It may be
+	// nil if the producer has only one topic.
+	ByTopic []TopicRecords
+}
+
+// SumTopics sets the producer's counts to the sum of ByTopic.
+func (p *Producer) SumTopics() {
+	var sum TopicRecords
+	for k := range p.ByTopic {
+		sum.add(&p.ByTopic[k])
+	}
+	p.RecordCounts, p.MaxPossibleAckedLoss = sum.RecordCounts, sum.MaxPossibleAckedLoss
 }
 
 // A Topic holds the counts of one topic, aggregated over its partitions.

@@ -1,0 +1,167 @@
+package flow
+
+import (
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/result/tally"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// A record is counted under the topic to which the application sent it, even if it is later forwarded
+// or goes to a standby cluster. Records are therefore conserved in each topic, as in the batch model.
+
+// producerTopicOf returns the position, among its producer's topics, of the topic under which the
+// records of a stream are counted.
+func (p *precomputedScenario) producerTopicOf(s *recordStream) int {
+	topics := p.spec.Producers[s.producerIndex].Topics
+	if len(topics) <= 1 {
+		return 0
+	}
+	for source := &p.streams[s.sourceStreamIndex]; source != s; source = &p.streams[s.sourceStreamIndex] {
+		s = source
+	}
+	position, _ := slices.BinarySearch(topics, s.topicIndex)
+	return position
+}
+
+// A byProducerTopic holds one value for each topic of each producer.
+type byProducerTopic[T any] [][]T
+
+func newByProducerTopic[T any](spec *scenario.Spec) byProducerTopic[T] {
+	all := make(byProducerTopic[T], len(spec.Producers))
+	for i := range all {
+		all[i] = make([]T, len(spec.Producers[i].TopicIndexes()))
+	}
+	return all
+}
+
+// of returns the value under which the records of a stream are counted.
+func (b byProducerTopic[T]) of(p *precomputedScenario, s *recordStream) *T {
+	return &b[s.producerIndex][p.producerTopicOf(s)]
+}
+
+// lossesOf returns the counts of the effects that incidents have on the records of a stream.
+func (sm *simulation) lossesOf(s *recordStream) *recordLosses {
+	return sm.losses.of(sm.precomputedScenario, s)
+}
+
+// clientOutcomes counts the records of one topic that a producer client does not get acknowledged.
+// All topics share the client's buffer, so it simulates them together, and these counts only divide
+// its totals among the topics.
+type clientOutcomes struct {
+	expired, pending, phantom float64
+	crashed                   float64 // records that were waiting when their instance crashed
+	refilled                  float64 // the expired records that entered a full buffer (countExpiredRefills)
+}
+
+func (o *clientOutcomes) addScaled(other clientOutcomes, factor float64) {
+	o.expired += float64(factor * other.expired)
+	o.pending += float64(factor * other.pending)
+	o.phantom += float64(factor * other.phantom)
+	o.crashed += float64(factor * other.crashed)
+	o.refilled += float64(factor * other.refilled)
+}
+
+// outcomesOfTopic returns the counts of the topic at a position among the producer's topics.
+func (ps *producerState) outcomesOfTopic(position int) *clientOutcomes {
+	if ps.outcomesByTopic == nil {
+		ps.outcomesByTopic = make([]clientOutcomes, len(ps.spec.TopicIndexes()))
+	}
+	return &ps.outcomesByTopic[position]
+}
+
+// attributeToTopics divides the outcomes of a stall's records among the stalled topics.
+func (ps *producerState) attributeToTopics(x *writeStall, o clientOutcomes) {
+	for position, share := range x.shareByTopic {
+		ps.outcomesOfTopic(position).addScaled(o, share)
+	}
+}
+
+// topicSharesOf returns the writeStall.shareByTopic of a stall of one record stream.
+func (p *precomputedScenario) topicSharesOf(s *recordStream) []float64 {
+	count := len(p.spec.Producers[s.producerIndex].Topics)
+	if count <= 1 {
+		return nil
+	}
+	shares := make([]float64, count)
+	shares[p.producerTopicOf(s)] = 1
+	return shares
+}
+
+// mergedWith returns a stall that also holds the records of another one with the same times.
+func (x writeStall) mergedWith(other *writeStall) writeStall {
+	total := x.recordFraction + other.recordFraction
+	x.shareByTopic = slices.Clone(x.shareByTopic) // The parts of a stall that a crash has split share the slice.
+	for k, share := range other.shareByTopic {
+		x.shareByTopic[k] = (float64(x.shareByTopic[k]*x.recordFraction) + float64(share*other.recordFraction)) / total
+	}
+	x.recordFraction = total
+	return x
+}
+
+// clientCountsByTopic divides the records that a producer generates, and those that its clients do not
+// get acknowledged, among its topics.
+func (ps *producerState) clientCountsByTopic() []tally.TopicRecords {
+	counts := make([]tally.TopicRecords, len(ps.spec.TopicIndexes()))
+	topics, total := float64(len(counts)), &ps.recordCounts
+	var sum clientOutcomes
+	for k := range counts {
+		sum.addScaled(*ps.outcomesOfTopic(k), 1)
+	}
+	divide := func(records int64, weightOf func(o *clientOutcomes) float64) []int64 {
+		return divideByWeight(records, mapSlice(ps.outcomesByTopic, weightOf))
+	}
+	// A full buffer and a dead instance affect all topics alike.
+	offeredWhileFull := (float64(total.LostToFullBuffer) + sum.refilled) / topics
+	lostToCrashes := ps.recordsLostToCrashes()
+	offeredWhileDown := max(0, lostToCrashes-sum.crashed) / topics
+
+	generated := divide(roundToInt(ps.generatedRecords(0, ps.rateCurve.End())), func(*clientOutcomes) float64 { return 1 })
+	dropped := divide(total.LostToFullBuffer, func(o *clientOutcomes) float64 { return max(0, offeredWhileFull-o.refilled) })
+	expired := divide(total.LostExpired, func(o *clientOutcomes) float64 { return o.expired + o.refilled })
+	pending := divide(total.InFlightAtEnd, func(o *clientOutcomes) float64 { return o.pending })
+	phantom := divide(total.WrittenButReportedFailed, func(o *clientOutcomes) float64 { return o.phantom })
+	crashed := divide(roundToInt(lostToCrashes), func(o *clientOutcomes) float64 { return offeredWhileDown + o.crashed })
+	for k := range counts {
+		counts[k].RecordCounts = tally.RecordCounts{
+			Generated: generated[k], LostToFullBuffer: dropped[k], LostExpired: expired[k], InFlightAtEnd: pending[k],
+			WrittenButReportedFailed: phantom[k], LostToClientCrash: crashed[k],
+		}
+	}
+	return counts
+}
+
+// divideByWeight divides records in proportion to weights, or evenly if all weights are 0.
+func divideByWeight(records int64, weights []float64) []int64 {
+	total := 0.0
+	for _, w := range weights {
+		total += w
+	}
+	parts := make([]float64, len(weights))
+	for k, w := range weights {
+		if parts[k] = float64(records) / float64(len(weights)); total > 0 {
+			parts[k] = float64(records) * (w / total)
+		}
+	}
+	return roundKeepingSum(parts, func(n *float64) float64 { return *n })
+}
+
+// roundKeepingSum rounds one count of each topic such that the results add up to the rounded sum.
+// Otherwise a loss of less than half a record in each of many topics would disappear.
+func roundKeepingSum[T any](topics []T, countOf func(*T) float64) []int64 {
+	rounded, sum := make([]int64, len(topics)), 0.0
+	for k := range topics {
+		before := roundToInt(sum)
+		sum += countOf(&topics[k])
+		rounded[k] = roundToInt(sum) - before
+	}
+	return rounded
+}
+
+func mapSlice[T any](values []T, f func(*T) float64) []float64 {
+	mapped := make([]float64, len(values))
+	for k := range values {
+		mapped[k] = f(&values[k])
+	}
+	return mapped
+}
