@@ -40,10 +40,10 @@ runs:
         BASELINE: ${{ inputs.baseline }}
         AUDIT: ${{ inputs.audit }}
         FLAGS: ${{ inputs.flags }}
-      # Exit code 98 (inconclusive) is only a warning.
+      # Exit code 98 (inconclusive) is only a warning, but a check that finishes no run fails.
       run: |
         if [ -n "$AUDIT" ]; then
           "$RUNNER_TEMP/kafkasim/kafkasim" audit $AUDIT --markdown "$GITHUB_STEP_SUMMARY" $FLAGS || [ $? = 98 ]
         else
-          "$RUNNER_TEMP/kafkasim/kafkasim" check $SCENARIOS --baseline "$BASELINE" --summary "$GITHUB_STEP_SUMMARY" $FLAGS || [ $? = 98 ]
+          "$RUNNER_TEMP/kafkasim/kafkasim" check $SCENARIOS --baseline "$BASELINE" --summary "$GITHUB_STEP_SUMMARY" --require-runs $FLAGS || [ $? = 98 ]
         fi

@@ -41,9 +41,9 @@ kafkasim:
         go build -C .kafkasim/source -o "$PWD/.kafkasim/bin/" ./cmd/kafkasim
         echo "$commit" > .kafkasim/bin/commit
       fi
-    - .kafkasim/bin/kafkasim check $[[ inputs.scenarios ]] --baseline "$[[ inputs.baseline ]]" --junit junit.xml $[[ inputs.flags ]]
+    - .kafkasim/bin/kafkasim check $[[ inputs.scenarios ]] --baseline "$[[ inputs.baseline ]]" --junit junit.xml --require-runs $[[ inputs.flags ]]
   allow_failure:
-    exit_codes: [98] # inconclusive
+    exit_codes: [98] # inconclusive; a check that finishes no run exits with 1
   artifacts:
     when: always
     reports:

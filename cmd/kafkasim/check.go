@@ -31,6 +31,7 @@ type checkOptions struct {
 	faultSetName       string
 	guaranteesOnly     bool // if true, only compare the configuration's guarantees with the baseline, without simulating
 	failOnVersionDrift bool
+	requiresRuns       bool
 	maxTime            time.Duration
 	modelName          string
 	quiet              bool
@@ -71,6 +72,7 @@ func (s *session) checkCommand() *cobra.Command {
 	flags.BoolVar(&o.guaranteesOnly, "guarantees", false, "compare only guarantees, without simulating")
 	flags.BoolVar(&o.failOnVersionDrift, "figures", false, "also fail if metrics changed only because of a different kafkasim version")
 	flags.DurationVar(&o.maxTime, "max-time", time.Minute, "add runs until all verdicts are conclusive, for at most `TIME` in total")
+	flags.BoolVar(&o.requiresRuns, "require-runs", false, "exit with 1 instead of 98 if no run at all finishes within --max-time")
 	flags.Uint64Var(&seed, "seed", 0, "use `N` as the random seed instead of each scenario's seed")
 	addSimulationFlags(cmd, &o.modelName, &o.quiet)
 	flags.IntVar(&o.parallelism, "parallel", runtime.GOMAXPROCS(0), "simulate up to `N` runs at a time, or fewer if memory is low")
@@ -123,7 +125,7 @@ func (s *session) runCheck(ctx context.Context, names []string, o *checkOptions)
 	if err != nil {
 		return err
 	}
-	report := &gate.Report{BaselinePath: o.baselinePath}
+	report := &gate.Report{BaselinePath: o.baselinePath, RequiresRuns: o.requiresRuns}
 	if skippedFiles > 0 {
 		report.Notes = append(report.Notes, result.FormatCount(skippedFiles, "other YAML file")+" skipped (no top-level scenario key)")
 	}

@@ -112,3 +112,29 @@ job main; job v1; job stable; job $first`)
 		t.Errorf("got %v:\n%s\nwant:\n%s", err, out, want)
 	}
 }
+
+// Both templates accept exit code 98, so they need --require-runs to fail a check that finished no run.
+// The stand-in for kafkasim exits like such a check.
+func TestTemplatesFailIfNoRunFinishes(t *testing.T) {
+	t.Parallel()
+	var action struct {
+		Runs struct{ Steps []struct{ Run string } }
+	}
+	if err := yaml.Unmarshal([]byte(readRepositoryFile(t, "action.yml")), &action); err != nil {
+		t.Fatal(err)
+	}
+	_, job := gitLabTemplate(t)
+	script, steps := job["script"].([]any), action.Runs.Steps
+	gitLab := regexp.MustCompile(`\$\[\[.*?]]`).ReplaceAllString(script[len(script)-1].(string), "")
+	for _, step := range []string{steps[len(steps)-1].Run, gitLab} {
+		shell := exec.CommandContext(t.Context(), "bash", "-ec", `
+mkdir -p kafkasim .kafkasim/bin
+printf '#!/bin/sh\ncase "$*" in *--require-runs*) echo no run; exit 1;; esac; exit 98' > program
+install program kafkasim/kafkasim; install program .kafkasim/bin/kafkasim
+`+step)
+		shell.Dir, shell.Env = t.TempDir(), []string{"PATH=" + os.Getenv("PATH"), "RUNNER_TEMP=."}
+		if out, err := shell.CombinedOutput(); shell.ProcessState.ExitCode() != 1 || string(out) != "no run\n" {
+			t.Errorf("%s\ngot %v: %s, want exit code 1", step, err, out)
+		}
+	}
+}

@@ -66,6 +66,8 @@ func checkVerdict(r *gate.Report) verdict {
 		v = verdict{headline: "The check fails: " + count(gate.StateInvalid, "is invalid", "are invalid"), style: styleError}
 	case r.CountScenariosInState(gate.StateRegressed) > 0:
 		v = verdict{headline: "The check fails: " + count(gate.StateRegressed, "has a new problem", "have new problems"), style: styleError}
+	case r.LacksRequiredRuns():
+		v = verdict{headline: "The check fails: no run finished within the time limit.", style: styleError}
 	case r.CountScenariosInState(gate.StateInconclusive) > 0:
 		v = verdict{headline: "The check is inconclusive: " + count(gate.StateInconclusive, "has no verdict yet", "have no verdict yet"), style: styleWarning}
 	}

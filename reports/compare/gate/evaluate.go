@@ -99,6 +99,7 @@ func EvaluateWithoutRuns(in *Input) ScenarioReport {
 // within the time limit.
 func EvaluateTimedOut(in *Input) ScenarioReport {
 	c := EvaluateWithoutRuns(in)
+	c.IsTimedOut = true
 	c.Findings = append(c.Findings, Finding{Severity: SeverityInconclusive, Message: "the time limit expired before the first run had finished; raise --max-time"})
 	c.sortFindings()
 	return c

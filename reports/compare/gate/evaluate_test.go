@@ -172,3 +172,20 @@ func TestReportExitCode(t *testing.T) {
 		}
 	}
 }
+
+func TestRequiredRunsFailOnlyACheckWithoutAnyRun(t *testing.T) {
+	t.Parallel()
+	timedOut := EvaluateTimedOut(&Input{Current: ScenarioResult{Spec: &scenario.Spec{}}})
+	for i, c := range []struct {
+		report Report
+		want   int
+	}{
+		{Report{Scenarios: []ScenarioReport{timedOut}}, 98},
+		{Report{Scenarios: []ScenarioReport{timedOut}, RequiresRuns: true}, 1},
+		{Report{Scenarios: []ScenarioReport{{RunCount: 1}, timedOut}, RequiresRuns: true}, 98},
+	} {
+		if got := c.report.ExitCode(); got != c.want {
+			t.Errorf("case %d: exit code %d, want %d", i, got, c.want)
+		}
+	}
+}

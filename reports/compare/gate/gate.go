@@ -76,6 +76,7 @@ type ScenarioReport struct {
 	IsNew                bool
 	IsUnchanged          bool // whether the scenario gives the same results as its baseline version
 	IsInvalid            bool
+	IsTimedOut           bool      // whether the time limit expired before there was any run to evaluate
 	Findings             []Finding // findings of the check, sorted by descending severity
 	ElapsedSeconds       float64   // wall-clock duration of the check
 }
@@ -117,6 +118,14 @@ type Report struct {
 	BaselinePath string // path of the baseline file; "" if there is none
 	Scenarios    []ScenarioReport
 	Notes        []string // remarks on the whole check rather than on one scenario
+	RequiresRuns bool     // whether the check fails if the time limit leaves it without any run
+}
+
+// LacksRequiredRuns reports whether runs are required, and the time limit expired before any scenario
+// had one.
+func (r *Report) LacksRequiredRuns() bool {
+	return r.RequiresRuns && slices.ContainsFunc(r.Scenarios, func(c ScenarioReport) bool { return c.IsTimedOut }) &&
+		!slices.ContainsFunc(r.Scenarios, func(c ScenarioReport) bool { return c.RunCount > 0 })
 }
 
 // CountScenariosInState returns the number of scenarios in the given state.
@@ -141,6 +150,7 @@ func (r *Report) ScenariosWorstFirst() []ScenarioReport {
 // Exit codes of `kafkasim check` (docs/contract.md).
 const (
 	exitOK           = 0
+	exitNoRuns       = 1
 	exitInconclusive = 98
 	exitRegressed    = 99
 	exitInvalid      = 104
@@ -158,6 +168,9 @@ func (r *Report) ExitCode() int {
 	case StateRegressed:
 		return exitRegressed
 	case StateInconclusive:
+		if r.LacksRequiredRuns() {
+			return exitNoRuns
+		}
 		return exitInconclusive
 	case StateOK, StateNew:
 	}
