@@ -1,0 +1,182 @@
+package agreement
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"testing"
+
+	"github.com/kafkasim/kafkasim/internal/effort"
+	"github.com/kafkasim/kafkasim/internal/ordinary"
+	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+var (
+	firstSeed    = flag.Int("ordinary.from", 0, "first seed of TestOrdinaryScenarios")
+	seedCount    = flag.Int("ordinary.count", 0, "number of scenarios in TestOrdinaryScenarios; 0 follows the test mode")
+	scenarioDir  = flag.String("ordinary.save", "", "folder in which TestOrdinaryScenarios saves the scenarios that it reports")
+	scenarioFile = flag.String("ordinary.file", "", "scenario that TestOrdinaryScenarios checks instead of generated ones")
+)
+
+// requiredAgreement is the share of scenarios in which the models must agree on every headline figure.
+const requiredAgreement = 0.95
+
+// TestOrdinaryScenarios checks the rules of rules_test.go on generated scenarios, in both models. No
+// scenario may break a rule, and 95 % must agree on every headline figure.
+func TestOrdinaryScenarios(t *testing.T) {
+	effort.SkipIfShort(t)
+	compared, differing := 0, 0
+	for _, x := range ordinaryScenarios(t) {
+		t.Run(x.name, func(t *testing.T) {
+			s := newStudy(t, x.Scenario)
+			differences := s.headlineDifferences()
+			broken := s.brokenRules()
+			for _, message := range broken {
+				t.Error(message)
+			}
+			if len(differences)+len(broken) > 0 {
+				t.Logf("%s\nin this scenario:\n%s", strings.Join(differences, "\n"), x.YAML)
+				x.save(t)
+			}
+			if compared++; len(differences) > 0 {
+				differing++
+			}
+		})
+	}
+	t.Logf("the models agree in %d of %d scenarios", compared-differing, compared)
+	if float64(compared-differing) < requiredAgreement*float64(compared) {
+		t.Errorf("the models differ in %d of %d scenarios; -v prints them", differing, compared)
+	}
+}
+
+type namedScenario struct {
+	name string
+	ordinary.Scenario
+}
+
+func (x *namedScenario) save(t *testing.T) {
+	t.Helper()
+	if *scenarioDir == "" {
+		return
+	}
+	if err := os.WriteFile(filepath.Join(*scenarioDir, x.name+".yaml"), []byte(x.BatchYAML), 0o600); err != nil {
+		t.Error(err)
+	}
+}
+
+func ordinaryScenarios(t *testing.T) (all []namedScenario) {
+	t.Helper()
+	if *scenarioFile != "" {
+		text, err := os.ReadFile(*scenarioFile)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return []namedScenario{{"file", ordinary.Scenario{YAML: string(text), BatchYAML: string(text)}}}
+	}
+	count := *seedCount
+	if count == 0 {
+		count = effort.ByTestMode(0, 0, 200)
+	}
+	for seed := *firstSeed; seed < *firstSeed+count; seed++ {
+		all = append(all, namedScenario{fmt.Sprint(seed), ordinary.Generate(seed)})
+	}
+	return all
+}
+
+// A study compares the two models on one scenario.
+type study struct {
+	ordinary.Scenario
+	t           *testing.T
+	cache       *models.Cache
+	batch, flow *result.Set // the batch model may have fewer runs
+}
+
+// newStudy simulates a scenario in both models. The batch model is slow, so it gets more than a few runs
+// only while a headline figure seems to differ.
+func newStudy(t *testing.T, x ordinary.Scenario) *study {
+	t.Helper()
+	s := &study{Scenario: x, t: t, cache: new(models.Cache)}
+	s.flow = s.simulate("flow", confirmingRuns, nil)
+	s.batch = s.simulate("batch", screeningRuns, func(done *result.Set) int {
+		if s.batch = done; len(s.headlineDifferences()) > 0 {
+			return min(2*done.Replications, confirmingRuns)
+		}
+		return done.Replications
+	})
+	return s
+}
+
+func (s *study) parse(model string, overrides ...scenario.Override) *scenario.Spec {
+	text := s.YAML
+	if model == "batch" {
+		text = s.BatchYAML
+	}
+	spec, problems := scenarios.Parse("ordinary.yaml", []byte(text), overrides)
+	if len(problems) > 0 {
+		s.t.Fatalf("invalid scenario: %v\n%s", problems, text)
+	}
+	return spec
+}
+
+func (s *study) simulate(model string, runs int, moreRuns func(*result.Set) int, overrides ...scenario.Override) *result.Set {
+	spec := s.parse(model, append(overrides, scenario.Override{Path: "replications", Value: fmt.Sprint(runs)})...)
+	options := models.Options{Plane: model, Workers: runtime.GOMAXPROCS(0), Cache: s.cache, DesiredRunCount: moreRuns}
+	set, err := models.Simulate(s.t.Context(), spec, options)
+	if err != nil {
+		s.t.Fatalf("%s model: %v\n%s", model, err, s.YAML)
+	}
+	return set
+}
+
+// pairedRuns returns perRun for the runs that both models have. Runs with the same number have the same
+// replica placement.
+func (s *study) pairedRuns(label string, metrics ...string) (batch, flow []float64) {
+	batch = s.perRun(s.batch, label, metrics...)
+	return batch, s.perRun(s.flow, label, metrics...)[:len(batch)]
+}
+
+func label(key, value string) string { return "{" + key + "=" + value + "}" }
+
+func topicLabels(spec *scenario.Spec) (labels []string) {
+	for i := range spec.Topics {
+		labels = append(labels, label("topic", spec.Topics[i].Name))
+	}
+	return labels
+}
+
+func groupLabels(spec *scenario.Spec) (labels []string) {
+	for i := range spec.Groups {
+		labels = append(labels, label("group", spec.Groups[i].Name))
+	}
+	return labels
+}
+
+// perRun returns, for each run, the sum of the named metrics under a label. It takes the maximum of a
+// distribution. A metric that the result lacks fails the test.
+func (s *study) perRun(set *result.Set, label string, metrics ...string) []float64 {
+	sums := make([]float64, set.Replications)
+	for _, name := range metrics {
+		m, ok := set.Metric(name + label)
+		if !ok {
+			s.t.Fatalf("the %s model does not report %s%s", set.Plane, name, label)
+		}
+		statistic := "value"
+		if m.Kind == result.Distribution {
+			statistic = "max"
+		}
+		values := m.PerRunValues(statistic)
+		if len(result.DropNaN(values)) < len(sums) {
+			s.t.Fatalf("the %s model has no value for %s%s in some runs\n%s", set.Plane, name, label, s.YAML)
+		}
+		for i, v := range values {
+			sums[i] += v
+		}
+	}
+	return sums
+}
