@@ -84,6 +84,7 @@ func Simulate(ctx context.Context, spec *scenario.Spec, options Options) (*resul
 
 // A simulation accumulates the replications of one scenario.
 type simulation struct {
+	spec              *scenario.Spec
 	model             preparedModel
 	options           Options
 	builder           *result.Builder
@@ -97,7 +98,7 @@ func newSimulation(spec *scenario.Spec, name string, options Options) (*simulati
 	}
 	builder := result.NewBuilder(model.resultHeader(spec, name, options))
 	builder.AddScenarioWarnings(spec)
-	return &simulation{model: model, options: options, builder: builder}, nil
+	return &simulation{spec: spec, model: model, options: options, builder: builder}, nil
 }
 
 func newHeader(spec *scenario.Spec, model string, options Options, grid result.Grid) result.Header {
@@ -115,6 +116,7 @@ func (s *simulation) runUntilCount(ctx context.Context, total int) (*result.Set,
 	s.completedRunCount = set.Replications
 	set.Partial = set.Replications < total
 	set.Incidents = result.DescribeIncidents(s.model.sampledIncidents())
+	MarkHardwareGuess(set, s.spec)
 	return set, err
 }
 

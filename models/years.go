@@ -97,6 +97,7 @@ func simulateYearlyModelWithSamples(ctx context.Context, spec *scenario.Spec, op
 	set := builder.BuildWith(ParallelFor)
 	study.SetExpectedValues(set)
 	set.Years = study.Report()
+	MarkHardwareGuess(set, spec)
 	set.Warnings = append(set.Warnings, study.Warnings()...)
 	set.Warnings = append(set.Warnings, unreportedYearlyMetricWarnings(spec)...)
 	return set, addSensitivityAnalysis(ctx, set.Years, study, spec, options, sampleCount)

@@ -63,6 +63,7 @@ func (s *session) runMerge(ctx context.Context, names []string, o *runOptions) e
 	if err != nil {
 		return err
 	}
+	models.MarkHardwareGuess(set, spec)
 	objectives.Evaluate(set, spec)
 	replayer := replay.Replayer{Spec: spec, Results: set, ModelName: set.Plane, IncidentCache: &s.incidentCache}
 	// A run from a partial result that an earlier kafkasim version wrote may not replay

@@ -22,6 +22,9 @@ func (s *session) reportAddedWorkload(base scenarioText, cluster *capacity.Clust
 	after.Demand.SetZoneCountFromCluster(&spec.Clusters[0])
 	report, fit := cluster.ReportOnAddedLoad(o.addedWorkloadPath, spec, after)
 	err = s.writeCapacityReport(o, out, report, fit)
+	if err == nil && report.HardwareGuess != nil {
+		return silentExitError(exitInconclusive)
+	}
 	if err == nil && !fit.Fits {
 		return silentExitError(exitObjectiveFailed)
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -13,8 +14,9 @@ import (
 // A Summary holds the records that a run lost and the time that its partitions and groups were
 // stalled.
 type Summary struct {
-	Counts  *tally.Counts // record counts and stall times of the run, without latencies and broker load
-	Outages []Outage      // broker outages of the run, sorted by time
+	Counts    *tally.Counts // record counts and stall times of the run, without latencies and broker load
+	Outages   []Outage      // broker outages of the run, sorted by time
+	Overloads []result.Overload
 }
 
 // An Outage is a period in which brokers were out of sync: first down, then catching up.
@@ -36,7 +38,7 @@ func (r *Runner) Summarize(ctx context.Context, number int) (Summary, error) {
 		counts.CrossZone = d.crossZoneTraffic(d.steadyIntervals())
 		d.fillCompaction(counts)
 	}
-	return Summary{Counts: counts, Outages: d.outages()}, nil
+	return Summary{Counts: counts, Outages: d.outages(), Overloads: d.overloads()}, nil
 }
 
 // SimulateRecordCounts runs one replication and returns only its record counts and stall times, as

@@ -20,6 +20,9 @@ type BrokerCapacity struct {
 	DiskSize                    unit.Bytes    // disk size per broker; 0 if unknown
 	PageCache                   unit.Bytes
 
+	// Whether all brokers share these resources of one machine, as containers do.
+	CPUShared, NetworkShared, DiskShared bool
+
 	// The limits that a managed service publishes; 0 if it publishes none.
 	MaxIngress, MaxEgress unit.ByteRate
 	MaxReplicas           int
@@ -53,7 +56,21 @@ func CapacityOf(h *scenario.Hardware) BrokerCapacity {
 		Cores: h.Cores, BaselineCores: h.CPUIdle, CPUPerMB: h.CPUPerMB, NetworkRate: h.NetworkBase,
 		DiskWriteRate: h.DiskWrite, DiskReadRate: h.DiskRead, PageCache: h.PageCache,
 		TLSCPUPerMB: scenario.TLSCPUPerMB(h.Speed), CPUPerPartition: h.CPUPerPartition,
+		CPUShared: h.CPUShared, NetworkShared: h.NetworkShared, DiskShared: h.DiskShared,
 	}
+}
+
+// IsShared reports whether all brokers share a resource, so that more brokers add no capacity.
+func (b *BrokerCapacity) IsShared(r Resource) bool {
+	return r == CPU && b.CPUShared || r == DiskThroughput && b.DiskShared || (r == NetworkIn || r == NetworkOut) && b.NetworkShared
+}
+
+// shareOf returns the fraction of a resource that each of the running brokers gets.
+func (b *BrokerCapacity) shareOf(r Resource, brokers float64) float64 {
+	if b.IsShared(r) {
+		return 1 / max(1, brokers)
+	}
+	return 1
 }
 
 // A Disk is the storage for a broker's logs: either the instance's local disks or a network volume.

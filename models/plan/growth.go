@@ -12,8 +12,10 @@ import (
 // to the peak load.
 func (d *Demand) spareBandwidth(b *BrokerCapacity, n int) (in, out float64) {
 	t := d.TrafficPerBroker(n, Healthy)
-	in = min(float64(b.NetworkRate-t.NetworkIn), float64(b.DiskWriteRate-t.DiskWrite))
-	return max(0, in), max(0, min(float64(b.NetworkRate-t.NetworkOut), float64(b.DiskReadRate)*(1-float64(t.DiskWrite/b.DiskWriteRate))))
+	network, disk := unit.ByteRate(b.shareOf(NetworkIn, float64(n))), unit.ByteRate(b.shareOf(DiskThroughput, float64(n)))
+	networkRate, writeRate := unit.ByteRate(b.NetworkRate*network), unit.ByteRate(b.DiskWriteRate*disk)
+	in = min(float64(networkRate-t.NetworkIn), float64(writeRate-t.DiskWrite))
+	return max(0, in), max(0, min(float64(networkRate-t.NetworkOut), float64(b.DiskReadRate*disk)*(1-float64(t.DiskWrite/writeRate))))
 }
 
 // A ReassignmentEstimate holds how long new brokers take to replicate their part of the retained

@@ -101,6 +101,10 @@ func (d *Demand) ResourceUsages(b *BrokerCapacity, n int) []ResourceUsage {
 		if s == Healthy && r <= CPU {
 			most = min(most, cmp.Or(d.MaxUtilization, 1), cmp.Or(b.MaxUtilization, 1))
 		}
+		if s == Rereplicating && b.IsShared(r) && r != NetworkOut { // Only one of the brokers on the machine has the extra load.
+			load = all[r].Load + (load-all[r].Load)/float64(n) // all starts with the healthy state, in the order of Resource.
+		}
+		limit *= b.shareOf(r, float64(n)*(1-d.fractionOfBrokersDown(n, s)))
 		all = append(all, ResourceUsage{r, s, load, fixed, limit, most})
 	}
 	cleanerDisk, cleanerCores := d.cleanerLoad(b, n)

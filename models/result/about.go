@@ -28,9 +28,11 @@ type About struct {
 }
 
 // WarningsWithoutCaveats returns the Set's warnings except those in About.Doubts, which are caveats
-// that the result may not apply. Reports show the caveats separately, at the top.
+// that the result may not apply, and that of HardwareGuess. Reports show these separately, at the top.
 func (s *Set) WarningsWithoutCaveats() []string {
-	return slices.DeleteFunc(slices.Clone(s.Warnings), func(w string) bool { return slices.Contains(s.About.Doubts, w) })
+	return slices.DeleteFunc(slices.Clone(s.Warnings), func(w string) bool {
+		return slices.Contains(s.About.Doubts, w) || s.HardwareGuess != nil && w == s.HardwareGuess.Words
+	})
 }
 
 // A Fault is a fault that the scenario injects at a fixed time. Reports use it to mark time series

@@ -24,6 +24,7 @@ type Builder struct {
 	seriesAccumulators    []seriesAccumulator
 	runFingerprints       []uint64
 	runWarnings           warningCollector
+	overloads             []Overload
 	scalingDecisions      []Decision // autoscaler decisions of the first run
 	operatorLog           []operator.Entry
 	reassignment          *ReassignmentDetails
@@ -108,6 +109,11 @@ func (b *Builder) Add(r Replication) error {
 	}
 	b.runFingerprints = append(b.runFingerprints, r.Fingerprint)
 	b.runWarnings.add(r.Warnings)
+	for _, o := range r.Overloads {
+		if !slices.Contains(b.overloads, o) {
+			b.overloads = append(b.overloads, o)
+		}
+	}
 	b.alerts.addRun(r.Alerts)
 	b.lastRunIndex = r.Index
 	b.runCount++
@@ -324,7 +330,7 @@ func (b *Builder) Build() *Set { return b.BuildWith(ForEachSequential) }
 func (b *Builder) BuildWith(forEach ForEachFunc) *Set {
 	s := &Set{Header: b.header, Replications: b.runCount, Warnings: slices.Concat(b.scenarioWarnings, b.runWarnings.formattedWarnings(b.runCount)), Decisions: b.scalingDecisions, Operator: b.operatorLog, Reassignment: b.reassignment}
 	s.About.Doubts = slices.Concat(s.About.Doubts, slices.DeleteFunc(slices.Clone(s.Warnings), func(w string) bool { return !IsUnsimulatedOverloadWarning(w) }))
-	s.Metrics = b.buildMetrics(forEach)
+	s.Metrics, s.Overloads = b.buildMetrics(forEach), slices.Clone(b.overloads)
 	s.Warnings = append(s.Warnings, s.tombstoneWarnings()...)
 	s.Ledger, s.Alerts = summarizeRecordCounts(s), b.alerts.aggregatedAlerts()
 	if len(b.seriesAccumulators) > 0 {

@@ -58,6 +58,7 @@ type (
 		Origin               Origin                             `json:"origin"`
 		SimulationModel      string                             `json:"plane"`
 		Scenario             string                             `json:"scenario"`
+		HardwareGuess        *HardwareGuess                     `json:"hardware_guess,omitempty"`
 		ScenarioInfo         *scenarioInfoJSON                  `json:"about,omitempty"`
 		SpecSHA256           string                             `json:"spec_sha256"`
 		Seed                 uint64                             `json:"seed"`
@@ -129,6 +130,7 @@ type (
 		Explanation   string  `json:"words"`
 		RunsNeeded    int     `json:"needs,omitempty"`
 		Caveat        string  `json:"caveat,omitempty"`
+		Withheld      string  `json:"withheld,omitempty"`
 	}
 	recordCountJSON struct {
 		MeanPerRun     Figure `json:"mean"`
@@ -159,11 +161,12 @@ func (f *resultJSON) decodeResult(errs *decodeErrors) *Set {
 			Origin: f.Origin, Plane: f.SimulationModel, Scenario: f.Scenario, SpecSHA256: f.SpecSHA256, Seed: f.Seed,
 			Approximations: f.Approximations,
 		},
-		Replications: f.Replications,
-		Partial:      f.IsIncomplete,
-		Warnings:     f.Warnings,
-		Incidents:    f.IncidentDescriptions,
-		Alerts:       f.Alerts,
+		Replications:  f.Replications,
+		Partial:       f.IsIncomplete,
+		Warnings:      f.Warnings,
+		Incidents:     f.IncidentDescriptions,
+		Alerts:        f.Alerts,
+		HardwareGuess: f.HardwareGuess,
 	}
 	if f.Version == nil || f.Metrics == nil {
 		errs.addf("version or metrics is missing; is this a kafkasim result?")
@@ -265,9 +268,11 @@ func (o *objectiveJSON) decode(errs *decodeErrors) ObjectiveResult {
 	if o.Threshold != nil {
 		limit = float64(*o.Threshold)
 	}
+	withheld, _ := parseVerdict(o.Withheld)
 	return ObjectiveResult{
 		Expression: o.Expression, Metric: o.Metric, Limit: limit, Verdict: v, Observed: float64(o.ObservedValue),
 		CI95: decodeInterval(o.CI95, location, errs), Unit: o.Unit, Words: o.Explanation, Needs: o.RunsNeeded, Caveat: o.Caveat,
+		Withheld: withheld,
 	}
 }
 

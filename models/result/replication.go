@@ -16,6 +16,7 @@ type Replication struct {
 	Observations []Observation
 	Series       []Series
 	Warnings     []string
+	Overloads    []Overload           // reported by the flow and yearly models
 	Decisions    []Decision           // decisions of all autoscalers in this run, in chronological order
 	Operator     []operator.Entry     // log of the cluster's Kubernetes operator
 	Reassignment *ReassignmentDetails // the longest reassignment; nil if there is none or the model reports no details

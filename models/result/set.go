@@ -17,22 +17,24 @@ import (
 // metrics it has only the quantiles listed in the file.
 type Set struct {
 	Header
-	Replications int               // number of runs that were aggregated
-	Partial      bool              // whether execution stopped before all requested replications finished
-	Metrics      []Metric          // statistics of all metrics, sorted by their unique names
-	Objectives   []ObjectiveResult // outcome of each objective, in scenario order; empty until the objectives are evaluated
-	Ledger       []RecordCountSummary
-	Series       []SeriesSummary // time series aggregated over all runs, sorted by name
-	Fingerprints []uint64        // hash of each run's simulated events; empty for measured results
-	Warnings     []string
-	Decisions    []Decision           // autoscaler decisions of the first run, in chronological order
-	Operator     []operator.Entry     // log of the Kubernetes operator's actions in the first run
-	Reassignment *ReassignmentDetails // the longest reassignment of the first run; nil if there are no details
-	Cause        *Cause               // root cause of the worst loss or stall; nil if there was none or it was not diagnosed
-	Years        *YearlyResult        // additional results of the yearly durability model; nil for other models
-	Alerts       []Alert              // outcome of each Prometheus alerting rule, in rule order; empty if there are no rules
-	Incidents    []string             // descriptions of the fault simulations that supplied outage durations to the flow model
-	Replay       *playback.Replay     // one run over time, for the player in the HTML report; nil if it was not recorded
+	Replications  int               // number of runs that were aggregated
+	Partial       bool              // whether execution stopped before all requested replications finished
+	Metrics       []Metric          // statistics of all metrics, sorted by their unique names
+	Objectives    []ObjectiveResult // outcome of each objective, in scenario order; empty until the objectives are evaluated
+	Ledger        []RecordCountSummary
+	Series        []SeriesSummary // time series aggregated over all runs, sorted by name
+	Fingerprints  []uint64        // hash of each run's simulated events; empty for measured results
+	Warnings      []string
+	Overloads     []Overload           // those of all runs, without duplicates; not stored in JSON
+	HardwareGuess *HardwareGuess       // nil unless the scenario omits its hardware and the default is the bottleneck
+	Decisions     []Decision           // autoscaler decisions of the first run, in chronological order
+	Operator      []operator.Entry     // log of the Kubernetes operator's actions in the first run
+	Reassignment  *ReassignmentDetails // the longest reassignment of the first run; nil if there are no details
+	Cause         *Cause               // root cause of the worst loss or stall; nil if there was none or it was not diagnosed
+	Years         *YearlyResult        // additional results of the yearly durability model; nil for other models
+	Alerts        []Alert              // outcome of each Prometheus alerting rule, in rule order; empty if there are no rules
+	Incidents     []string             // descriptions of the fault simulations that supplied outage durations to the flow model
+	Replay        *playback.Replay     // one run over time, for the player in the HTML report; nil if it was not recorded
 }
 
 // A Header describes which scenario was run and how. All its fields are known before the first run
@@ -191,7 +193,13 @@ type ObjectiveResult struct {
 	Words      string // explanation of the verdict; for an inconclusive one, also how to get a pass or fail
 	Needs      int    // total runs needed to turn an inconclusive verdict into pass or fail; 0 if no number is sure to suffice
 	Caveat     string // why a real cluster may miss an objective that passed; usually empty
+	// Withheld is the Pass or Fail that the figures gave before a guess or an approximation made the
+	// verdict Inconclusive. It is NoData otherwise.
+	Withheld Verdict
 }
+
+// IsMissed reports whether the figures miss the objective, even if that verdict is withheld.
+func (o *ObjectiveResult) IsMissed() bool { return o.Verdict == Fail || o.Withheld == Fail }
 
 // Verdict is the outcome of an objective at 95 % confidence.
 type Verdict uint8

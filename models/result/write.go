@@ -12,7 +12,7 @@ func (s *Set) toJSON() *resultJSON {
 		Seed: s.Seed, Replications: s.Replications, IsIncomplete: s.Partial, Metrics: make(map[string]metricJSON, len(s.Metrics)),
 		Objectives: []objectiveJSON{}, RunFingerprints: []string{}, Warnings: nonNilCopy(s.Warnings),
 		RootCause: s.Cause.toJSON(), Guarantees: nonNilCopy(s.Guarantees), YearlyResult: s.Years.toJSON(), IncidentDescriptions: s.Incidents, Alerts: s.Alerts,
-		Approximations: s.Approximations, Replay: s.Replay,
+		Approximations: s.Approximations, Replay: s.Replay, HardwareGuess: s.HardwareGuess,
 	}
 	for i := range s.Metrics {
 		f.Metrics[s.Metrics[i].Name] = s.Metrics[i].toJSON()
@@ -71,10 +71,14 @@ func (a *About) toJSON() *scenarioInfoJSON {
 }
 
 func (o *ObjectiveResult) toJSON() objectiveJSON {
-	limit := Figure(o.Limit)
+	limit, withheld := Figure(o.Limit), ""
+	if o.Withheld != NoData {
+		withheld = o.Withheld.String()
+	}
 	return objectiveJSON{
 		Expression: o.Expression, Metric: o.Metric, Threshold: &limit, Verdict: o.Verdict.String(), ObservedValue: Figure(o.Observed),
 		CI95: o.CI95.toJSON(), Unit: o.Unit, Explanation: o.Words, RunsNeeded: o.Needs, Caveat: o.Caveat,
+		Withheld: withheld,
 	}
 }
 

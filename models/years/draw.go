@@ -41,7 +41,7 @@ func (s *Study) SampleRunResult(number int) result.Replication {
 		o := &observed[s.metrics.indexOf("disk.full.after")]
 		o.Observed, o.Value = true, firstFullDisk.Seconds()
 	}
-	return result.Replication{Index: number, Observations: observed}
+	return result.Replication{Index: number, Observations: observed, Overloads: s.metrics.overloads}
 }
 
 // sampleIncidentCount draws how often incidents of kind k occur in one run, from a Poisson

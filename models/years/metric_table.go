@@ -77,6 +77,7 @@ func (s *Study) simulateBaseline(ctx context.Context) error {
 		s.lagsWithoutFaults = s.lagsWithoutFaults || time.Duration(c.Counts.Groups[i].LagTime.Count()) > s.layout.loadCyclePeriod/2
 	}
 	observed := c.Counts.MetricObservations()
+	s.metrics.overloads = c.Overloads
 	periods := float64(s.layout.spec.Duration) / float64(s.layout.loadCyclePeriod)
 	for i := range observed {
 		base, _ := result.SplitMetricName(observed[i].Name)
@@ -110,8 +111,9 @@ func (s *Study) simulateBaseline(ctx context.Context) error {
 // A metricTable lists the metrics that are counted for a run.
 type metricTable struct {
 	columns           []metricColumn
-	faultFreeValues   metricValues // metric values of a run without incidents
-	ratioDenominators metricValues // denominator of each ratio metric over a whole run
+	faultFreeValues   metricValues      // metric values of a run without incidents
+	ratioDenominators metricValues      // denominator of each ratio metric over a whole run
+	overloads         []result.Overload // those of a run without incidents
 }
 
 // valuesOf converts the observations of a run to column values.

@@ -30,7 +30,7 @@ func (s *Study) Report() *result.YearlyResult {
 			}
 			y.Parts = append(y.Parts, result.LossByCause{
 				Cause: k.name, Often: s.causeFrequency(k.name), Lost: strings.TrimPrefix(name, "records."),
-				Records: k.expectedCountPerRun * e.mean, CI95: result.Interval{Low: k.expectedCountPerRun * max(0, e.low), High: k.expectedCountPerRun * e.high},
+				Records: k.expectedCountPerRun * e.mean, CI95: result.Interval{Low: k.expectedCountPerRun * max(0, e.low), High: k.expectedCountPerRun * max(0, e.high)},
 			})
 		}
 	}

@@ -109,7 +109,7 @@ func (v *scenarioWithFixes) describeObjectiveOutcome(steps ...result.Fix) string
 		case math.IsNaN(value):
 		case name != metric && violatesObjective(o, value):
 			failing = append(failing, o.Expression)
-		case name == metric || i < len(v.originalResult.Objectives) && v.originalResult.Objectives[i].Verdict == result.Fail:
+		case name == metric || i < len(v.originalResult.Objectives) && v.originalResult.Objectives[i].IsMissed():
 			met = append(met, o.Expression)
 		}
 	}
@@ -124,7 +124,7 @@ func (v *scenarioWithFixes) meetsAllObjectives() bool {
 			return false
 		}
 	}
-	return slices.ContainsFunc(v.originalResult.Objectives, func(o result.ObjectiveResult) bool { return o.Verdict == result.Fail })
+	return slices.ContainsFunc(v.originalResult.Objectives, func(o result.ObjectiveResult) bool { return o.IsMissed() })
 }
 
 // describeFailingObjectives names the objectives that still fail after the given fixes, considering

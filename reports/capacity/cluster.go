@@ -47,6 +47,7 @@ func (c *Cluster) Report() *render.CapacityReport {
 	usages := d.ResourceUsages(c.BrokerCapacity, c.brokerCount())
 	r := c.newReport(c.Spec, d, usages)
 	c.setVerdict(r, usages)
+	c.explainSharedMachine(r, c.Spec, usages)
 	r.Chart = utilizationChart(d.ToleratedFailure, chartColumn{"used", usages})
 	r.Sections = []render.CapacitySection{
 		utilizationSection("Utilization at peak load", usages), c.burstSection(), c.moreBrokersSection(usages), c.diskSection(), compressionSection(c.Spec), c.recoverySection(usages),
@@ -117,6 +118,9 @@ func (c *Cluster) setVerdict(r *render.CapacityReport, usages []plan.ResourceUsa
 // new broker is no option, because rack awareness keeps the replicas of the other zones where they are.
 func (c *Cluster) moreBrokersSection(usages []plan.ResourceUsage) render.CapacitySection {
 	d, b, n := &c.PlanningRequest.Demand, c.BrokerCapacity, c.brokerCount()
+	if b.IsShared(plan.FirstToExceedMaxUtilization(usages).Resource) {
+		return render.CapacitySection{}
+	}
 	s := render.CapacitySection{Title: "With more brokers", Table: [][]string{{"", "capacity", "gain", "lasts", "reassignment", "throttle"}}}
 	current := plan.FirstToExceedMaxUtilization(usages).SafeGrowthFactor()
 	isStalled := false

@@ -23,6 +23,7 @@ func (c *Cluster) ReportOnAddedLoad(name string, spec *scenario.Spec, after *pla
 	without, with := before.ResourceUsages(b, n), after.Demand.ResourceUsages(b, n)
 	r := c.newReport(spec, &after.Demand, with)
 	setAddedLoadVerdict(r, &fit, describeBrokers(n, c.hardware().Name), name)
+	c.explainSharedMachine(r, spec, with)
 	addSocketLimit(r, spec, &after.Demand, with)
 	r.Chart = utilizationChart(after.Demand.ToleratedFailure, chartColumn{"before", without}, chartColumn{"after", with})
 	current := utilizationSection("Utilization without the added load", without)

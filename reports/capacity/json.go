@@ -169,18 +169,19 @@ func (p *Planner) plansJSON() (all []ClusterPlanJSON) {
 
 // A ClusterJSON is the capacity of an existing cluster in the --json output.
 type ClusterJSON struct {
-	BrokerCount            int               `json:"brokers"`
-	PeakBytesPerSecond     float64           `json:"load"`
-	MaxBytesPerSecond      float64           `json:"carries"`
-	MonthsUntilFull        *float64          `json:"months"` // months until load growth exhausts the capacity; null if it never does
-	Bottleneck             UtilizationJSON   `json:"binds"`
-	FirstSaturatedResource UtilizationJSON   `json:"breaks"`
-	Utilizations           []UtilizationJSON `json:"uses"`
-	DiskBytesNeeded        float64           `json:"disk_bytes_needed"`
-	CleanerUtilization     float64           `json:"cleaner_utilization,omitempty"` // above 1, the log cleaner cannot keep up
-	SocketUtilization      float64           `json:"socket_utilization,omitempty"`  // of the busiest connection, if it is slow
-	Bill                   *BillJSON         `json:"bill,omitempty"`
-	Ceiling                *CeilingJSON      `json:"ceiling,omitempty"`
+	HardwareGuess          *result.HardwareGuess `json:"hardware_guess,omitempty"`
+	BrokerCount            int                   `json:"brokers"`
+	PeakBytesPerSecond     float64               `json:"load"`
+	MaxBytesPerSecond      float64               `json:"carries"`
+	MonthsUntilFull        *float64              `json:"months"` // months until load growth exhausts the capacity; null if it never does
+	Bottleneck             UtilizationJSON       `json:"binds"`
+	FirstSaturatedResource UtilizationJSON       `json:"breaks"`
+	Utilizations           []UtilizationJSON     `json:"uses"`
+	DiskBytesNeeded        float64               `json:"disk_bytes_needed"`
+	CleanerUtilization     float64               `json:"cleaner_utilization,omitempty"` // above 1, the log cleaner cannot keep up
+	SocketUtilization      float64               `json:"socket_utilization,omitempty"`  // of the busiest connection, if it is slow
+	Bill                   *BillJSON             `json:"bill,omitempty"`
+	Ceiling                *CeilingJSON          `json:"ceiling,omitempty"`
 
 	CompressionNote string `json:"compression,omitempty"` // describes the compression ratios that were applied to the load
 }
@@ -191,7 +192,7 @@ func newClusterJSON(spec *scenario.Spec, q *plan.SizingRequest, b *plan.BrokerCa
 	bottleneck, firstSaturated := plan.FirstToExceedMaxUtilization(usages), plan.FirstToSaturate(usages)
 	j := ClusterJSON{
 		BrokerCount: n, PeakBytesPerSecond: float64(q.Demand.PeakIngress), MaxBytesPerSecond: float64(q.Demand.PeakIngress) * bottleneck.SafeGrowthFactor(), Bottleneck: newUtilizationJSON(&bottleneck), FirstSaturatedResource: newUtilizationJSON(&firstSaturated), DiskBytesNeeded: q.Demand.RequiredDiskSize(n),
-		CompressionNote: spec.DescribeCompressionRatios(),
+		CompressionNote: spec.DescribeCompressionRatios(), HardwareGuess: hardwareGuess(spec, &bottleneck),
 	}
 	if months := plan.MonthsToGrowByFactor(bottleneck.SafeGrowthFactor(), q.MonthlyGrowth); !math.IsInf(months, 1) {
 		j.MonthsUntilFull = &months

@@ -1,6 +1,7 @@
 package capacity
 
 import (
+	"math"
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/plan"
@@ -73,6 +74,9 @@ func usagesByState(usages []plan.ResourceUsage) [][]plan.ResourceUsage {
 
 func formatCapacity(u plan.ResourceUsage) string {
 	if u.Resource == plan.CPU {
+		if u.Capacity != math.Floor(u.Capacity) { // The brokers share the cores of one machine.
+			return result.FormatNumber(result.RoundSignificant(u.Capacity, 2)) + " cores"
+		}
 		return result.FormatCount(int(u.Capacity), "core")
 	}
 	return result.FormatQuantity(result.RoundSignificant(u.Capacity, 3), u.Resource.Unit())

@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -44,7 +45,8 @@ func Compare(a, b Input, o Options) (*Comparison, error) {
 		return nil, fmt.Errorf("%w %s; `kafkasim metrics` lists them", ErrNoMetric, strings.Join(o.MetricPatterns, ", "))
 	}
 	c := &Comparison{
-		Version: o.KafkasimVersion, A: a.toResultDescription(), B: b.toResultDescription(), HasPairedReplications: p.hasPairedReplications, IsSameRun: isSameRun(a.Set, b.Set),
+		HardwareGuess: cmp.Or(a.Set.HardwareGuess, b.Set.HardwareGuess),
+		Version:       o.KafkasimVersion, A: a.toResultDescription(), B: b.toResultDescription(), HasPairedReplications: p.hasPairedReplications, IsSameRun: isSameRun(a.Set, b.Set),
 		SignificanceLevel: o.SignificanceLevel, Rows: []Row{}, GeometricMeans: []GeometricMean{}, Warnings: []string{}, ChangedSettings: changedSettings(&a, &b),
 	}
 	var rows []*rowWithSamples

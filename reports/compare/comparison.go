@@ -11,7 +11,8 @@ import (
 // A Comparison is the outcome of comparing result B with result A. `kafkasim compare --json` writes
 // it as JSON.
 type Comparison struct {
-	Version               string                 `json:"version"` // kafkasim version that made the comparison
+	Version               string                 `json:"version"`                  // kafkasim version that made the comparison
+	HardwareGuess         *result.HardwareGuess  `json:"hardware_guess,omitempty"` // of the first result that has one
 	A                     ResultDescription      `json:"a"`
 	B                     ResultDescription      `json:"b"`
 	HasPairedReplications bool                   `json:"paired"`   // whether replication r of both results used the same random numbers

@@ -65,6 +65,8 @@ func (c *Comparison) checkRegressions(rows []*rowWithSamples, percent float64) {
 		limit = fmt.Sprintf(" by more than %s %%", result.FormatNumber(percent))
 	}
 	switch {
+	case c.HardwareGuess != nil:
+		g.Message = "The default hardware is the bottleneck, so a regression can be neither shown nor ruled out."
 	case len(g.Regressions) > 0:
 		g.Verdict = RegressionCheckFail
 		g.Message = fmt.Sprintf("B is worse than A%s in %s.", limit, strings.Join(g.Regressions, ", "))

@@ -17,7 +17,7 @@ const MetricProduceLatency = "produce.latency"
 func failedLatencyObjective(set *result.Set) *result.ObjectiveResult {
 	for i := range set.Objectives {
 		o := &set.Objectives[i]
-		if name, _ := result.SplitMetricName(o.Metric); name == MetricProduceLatency && o.Verdict == result.Fail && o.Observed >= o.Limit {
+		if name, _ := result.SplitMetricName(o.Metric); name == MetricProduceLatency && o.IsMissed() && o.Observed >= o.Limit {
 			return o
 		}
 	}

@@ -52,7 +52,7 @@ func SelectRunPreferring(set *result.Set, metric string, preferred int) int {
 func MetricsByPriority(set *result.Set) []string {
 	var metrics []string
 	for i := range set.Objectives {
-		if o := &set.Objectives[i]; o.Verdict == result.Fail {
+		if o := &set.Objectives[i]; o.IsMissed() {
 			metrics = append(metrics, underlyingMetrics(o.Metric)...)
 		}
 	}

@@ -17,8 +17,21 @@ func withholdGuessedPass(r *result.ObjectiveResult, guesses []scenario.Guess) {
 	}
 	for _, g := range guesses {
 		if r.Verdict == result.Pass && (isAboutLoss || g.Key() == "racks") {
-			r.Verdict, r.Needs = result.Inconclusive, 0
+			r.Verdict, r.Withheld, r.Needs = result.Inconclusive, result.Pass, 0
 			r.Words = fmt.Sprintf("met, but only with a guess for %s (%s). Supply the value with --set %s=VALUE", g.Key(), g.Reason, g.Path)
 		}
 	}
+}
+
+// withholdOnDefaultHardware makes a verdict inconclusive if the default hardware is the bottleneck,
+// because the result then does not describe the user's cluster. More runs do not change that.
+func withholdOnDefaultHardware(r *result.ObjectiveResult, guess *result.HardwareGuess) {
+	if guess == nil || r.Verdict == result.NoData {
+		return
+	}
+	if r.Verdict != result.Inconclusive {
+		r.Withheld = r.Verdict
+	}
+	state := map[result.Verdict]string{result.Pass: "met, but ", result.Fail: "missed, but "}[r.Withheld]
+	r.Verdict, r.Needs, r.Words = result.Inconclusive, 0, state+"the default hardware is the bottleneck"
 }

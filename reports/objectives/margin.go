@@ -30,7 +30,7 @@ func (ev *objectiveEvaluator) requireMargin(out objectiveOutcome) objectiveOutco
 			state = "missed"
 		}
 		return objectiveOutcome{
-			verdict: result.Inconclusive, estimate: out.estimate,
+			verdict: result.Inconclusive, withheld: out.verdict, estimate: out.estimate,
 			reason: fmt.Sprintf("%s, but this figure can be too %s by a factor of %g; %s", state, bias, factor, batchModelAdvice),
 		}
 	}

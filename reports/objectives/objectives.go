@@ -44,6 +44,7 @@ func Evaluate(set *result.Set, spec *scenario.Spec) []result.ObjectiveResult {
 	guesses := spec.DecisiveGuesses()
 	for i := range set.Objectives {
 		withholdGuessedPass(&set.Objectives[i], guesses)
+		withholdOnDefaultHardware(&set.Objectives[i], set.HardwareGuess)
 		addLatencyCaveat(&set.Objectives[i], &spec.Objectives[i], set, spec)
 	}
 	return set.Objectives
@@ -148,6 +149,7 @@ func (ev *objectiveEvaluator) evaluateAggregate() objectiveOutcome {
 // behind it.
 type objectiveOutcome struct {
 	verdict    result.Verdict
+	withheld   result.Verdict // see result.ObjectiveResult.Withheld
 	estimate   result.Estimate
 	reason     string
 	runsNeeded int // number of runs needed to turn an inconclusive verdict into pass or fail; 0 if unknown or not needed
@@ -159,6 +161,7 @@ func (out objectiveOutcome) toResult(o *scenario.Objective, unit string) result.
 		Metric:     o.Metric,
 		Limit:      objectiveLimit(o),
 		Verdict:    out.verdict,
+		Withheld:   out.withheld,
 		Observed:   out.estimate.Value,
 		CI95:       out.estimate.CI95,
 		Unit:       unit,

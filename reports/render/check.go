@@ -3,6 +3,7 @@ package render
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
@@ -68,6 +69,8 @@ func checkVerdict(r *gate.Report) verdict {
 		v = verdict{headline: "The check fails: " + count(gate.StateRegressed, "has a new problem", "have new problems"), style: styleError}
 	case r.LacksRequiredRuns():
 		v = verdict{headline: "The check fails: no run finished within the time limit.", style: styleError}
+	case r.CountScenariosInState(gate.StateInconclusive) > 0 && slices.ContainsFunc(r.Scenarios, hasHardwareGuess):
+		v = verdict{headline: "The default hardware is the bottleneck, so the check is inconclusive.", style: styleWarning}
 	case r.CountScenariosInState(gate.StateInconclusive) > 0:
 		v = verdict{headline: "The check is inconclusive: " + count(gate.StateInconclusive, "has no verdict yet", "have no verdict yet"), style: styleWarning}
 	}
@@ -85,6 +88,8 @@ func checkVerdict(r *gate.Report) verdict {
 	v.notice = caveatNotice(warnings)
 	return v
 }
+
+func hasHardwareGuess(c gate.ScenarioReport) bool { return c.HardwareGuess != nil }
 
 // checkOutcomes lists the checked scenarios, worst first. Unless showsAllFindings is set, it omits
 // the plain informational findings of a passing scenario, and the errors of an invalid scenario,

@@ -58,6 +58,7 @@ func comparisonReport(c *compare.Comparison, resultSections ...section) *documen
 		d.title = c.A.Scenario + ": A vs. B"
 	}
 	d.setCaveats(c.ScenarioWarnings)
+	d.leadWithHardwareGuess(c.HardwareGuess)
 	differences := shownDifferences(c)
 	var inVerdict []string // warnings that the verdict already contains
 	if c.RunsNeeded > 0 && strings.Contains(d.verdict.details, describeRunsToConfirm(c)) {

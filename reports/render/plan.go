@@ -11,6 +11,7 @@ import (
 
 // A CapacityReport is the content of a report on a planned or an existing cluster.
 type CapacityReport struct {
+	HardwareGuess    *result.HardwareGuess // nil unless the default hardware is too small for the load
 	Title            string
 	Verdict          result.Verdict // selects the colour of the headline
 	Headline         string         // the answer in one sentence
@@ -83,6 +84,7 @@ func (r *CapacityReport) document() *document {
 		d.lead = []block{lead}
 	}
 	d.setCaveats(r.Caveats)
+	d.leadWithHardwareGuess(r.HardwareGuess)
 	for i := range r.Sections {
 		d.sections = append(d.sections, r.Sections[i].section("part-"+strconv.Itoa(i+1)))
 	}

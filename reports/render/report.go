@@ -42,6 +42,7 @@ func resultReport(set *result.Set) *document {
 		lead:  replaceText(useTerms, causeAndFixBlocks(set)...),
 	}
 	d.setCaveats(set.About.Doubts)
+	d.leadWithHardwareGuess(set.HardwareGuess)
 	if set.Partial {
 		d.verdict.notice = strings.TrimSpace("Partial result: stopped after " + result.FormatCount(set.Replications, "run") + ". " + d.verdict.notice)
 	}

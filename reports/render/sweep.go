@@ -74,6 +74,7 @@ func sweepReport(t *vary.Table) *document {
 		d.lead = []block{lines}
 	}
 	d.setCaveats(t.ScenarioWarnings)
+	d.leadWithHardwareGuess(t.HardwareGuess)
 	if n := t.SkippedOptionCount; n > 0 {
 		notice := fmt.Sprintf("Partial result: interrupted after %d of %d options. A better option may be missing. ", len(t.Rows), len(t.Rows)+n)
 		d.verdict.notice = strings.TrimSpace(notice + d.verdict.notice)

@@ -25,7 +25,7 @@ func resultVerdict(set *result.Set, findings []finding) verdict {
 		sentences, s = describeFailedObjectives(set, failed, findings), styleError
 	} else if len(findings) > 0 && findings[0].isAboutWindows {
 		sentences, s = describeWindowVerdict(set, findings)
-	} else if sentences, s = describeFindings(set, findings); len(set.Objectives) > 0 {
+	} else if sentences, s = describeFindings(set, findings); len(set.Objectives) > 0 && set.HardwareGuess == nil {
 		sentences, s = addUnfailedObjectives(set, sentences, s)
 	}
 	useTerms := set.About.UseScenarioTerms()
@@ -91,6 +91,8 @@ func describeUnfailedObjectives(set *result.Set) (string, style) {
 	switch {
 	case inconclusive > 0 && noData > 0:
 		return describeObjectiveCount(inconclusive+noData, total, "", "are inconclusive or have no data."), styleWarning
+	case slices.ContainsFunc(set.Objectives, func(o result.ObjectiveResult) bool { return o.Withheld != result.NoData }):
+		return describeObjectiveCount(inconclusive, total, "is", "are") + " inconclusive.", styleWarning
 	case inconclusive > 0:
 		return describeObjectiveCount(inconclusive, total, "is", "are") + " inconclusive after " + result.FormatCount(set.Replications, "run") + ".", styleWarning
 	case noData > 0:

@@ -59,20 +59,21 @@ func (s *resolver) resolveCluster(name string, v *yamlValue[rawCluster]) scenari
 		s.addProblems(f.config.node, problems)
 	}
 	hw := s.resolveHardware(&f.hardware, nil)
+	omitted := f.hardware.omitted(scenario.OmittedHardware{CPU: true, Network: true, Disk: true})
 	c.Brokers = make([]scenario.Broker, max(f.brokerCount.val, len(f.brokerList.val)))
 	if f.brokerList.valid && len(f.brokerList.val) == 0 {
 		s.errorf(f.brokerList.node.pos, "brokers is empty; add at least one broker")
 	}
 	racks := s.resolveRacks(f, len(c.Brokers))
 	for i := range c.Brokers {
-		b := scenario.Broker{ID: i + 1, Hardware: hw}
+		b := scenario.Broker{ID: i + 1, Hardware: hw, Omitted: omitted}
 		if len(racks) > 0 {
 			b.Rack = racks[i%len(racks)]
 		}
 		if i < len(f.brokerList.val) {
 			broker := &f.brokerList.val[i].val
 			b.Rack = broker.rack.orDefault(b.Rack)
-			b.Hardware = s.resolveHardware(&broker.hardware, hw)
+			b.Hardware, b.Omitted = s.resolveHardware(&broker.hardware, hw), broker.hardware.omitted(omitted)
 		}
 		c.Brokers[i] = b
 	}
@@ -127,6 +128,14 @@ func (s *resolver) resolveHardware(f *rawHardware, fallback *scenario.Hardware) 
 		return fallback
 	}
 	return s.lookupProfile(defaultProfile, position{})
+}
+
+// omitted returns which of the inherited omissions f leaves open.
+func (f *rawHardware) omitted(inherited scenario.OmittedHardware) scenario.OmittedHardware {
+	if f.profileName.valid {
+		return scenario.OmittedHardware{}
+	}
+	return inherited.Without(f.inlineSettings.val)
 }
 
 // lookupProfile returns a shipped hardware profile by name. If name is a YAML file, such as the

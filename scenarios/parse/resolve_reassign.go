@@ -27,7 +27,9 @@ func (s *resolver) registerAddedBrokers() map[*rawFault][]int {
 		}
 		for racks := c.Racks(); len(racks) > 0 && len(added[f]) < f.addedBrokerCount.val; {
 			id := len(c.Brokers) + 1
-			c.Brokers = append(c.Brokers, scenario.Broker{ID: id, Rack: racks[(id-1)%len(racks)], Hardware: c.Brokers[id-2].Hardware})
+			b := c.Brokers[id-2]
+			b.ID, b.Rack = id, racks[(id-1)%len(racks)]
+			c.Brokers = append(c.Brokers, b)
 			c.Added++
 			added[f] = append(added[f], id)
 		}

@@ -63,6 +63,7 @@ type Broker struct {
 	ID       int // broker ID, starting at 1
 	Rack     string
 	Hardware *Hardware
+	Omitted  OmittedHardware `json:"-"`
 }
 
 // VoterCount returns the number of controllers in the cluster's KRaft quorum. These are the

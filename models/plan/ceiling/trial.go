@@ -170,7 +170,7 @@ func (s *Search) findMissedObjective(spec *scenario.Spec, set *result.Set, load 
 		if r.Verdict == result.NoData {
 			return outcome{limit: Limit{"the objective " + o.Expression, "The simulation has no data for it."}}
 		}
-		if r.Verdict == result.Fail || isTooHigh || isTooLow {
+		if r.IsMissed() || isTooHigh || isTooLow {
 			return outcome{limit: Limit{"the objective " + o.Expression, "At " + formatRate(load*float64(s.Demand.PeakIngress), "bytes/s") + ", the value was " + formatRate(r.Observed, r.Unit) + "."}}
 		}
 	}

@@ -108,10 +108,10 @@ func DescribeFailure(set *result.Set) string {
 	return ""
 }
 
-// firstFailedObjective returns the first objective that failed, or nil if none did.
+// firstFailedObjective returns the first objective that the figures miss, or nil if there is none.
 func firstFailedObjective(set *result.Set) *result.ObjectiveResult {
 	for i := range set.Objectives {
-		if set.Objectives[i].Verdict == result.Fail {
+		if set.Objectives[i].IsMissed() {
 			return &set.Objectives[i]
 		}
 	}

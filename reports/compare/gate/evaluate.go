@@ -56,10 +56,11 @@ func Evaluate(in *Input) (ScenarioReport, error) {
 	if in.ViolatedGuarantee != "" {
 		c.Findings = append(c.Findings, Finding{Severity: SeverityFailure, Message: in.ViolatedGuarantee})
 	}
+	c.checkHardwareGuess(in)
 	c.checkObjectives(in)
 	c.checkAlerts(in)
 	switch {
-	case in.Baseline == nil, in.ComparisonScope == ScopeNone:
+	case in.Baseline == nil, in.ComparisonScope == ScopeNone, c.HardwareGuess != nil && !in.IsUnchanged:
 	case in.IsUnchanged:
 		c.checkKafkasimVersionDrift(in)
 	default:
@@ -103,6 +104,16 @@ func EvaluateTimedOut(in *Input) ScenarioReport {
 	c.Findings = append(c.Findings, Finding{Severity: SeverityInconclusive, Message: "the time limit expired before the first run had finished; raise --max-time"})
 	c.sortFindings()
 	return c
+}
+
+// checkHardwareGuess makes the check inconclusive if the default hardware is the bottleneck. The figures
+// are then not compared with the baseline's.
+func (c *ScenarioReport) checkHardwareGuess(in *Input) {
+	if c.HardwareGuess = in.Current.Set.HardwareGuess; c.HardwareGuess != nil {
+		c.Findings = append(c.Findings, Finding{
+			Severity: SeverityInconclusive, Message: "the default hardware is the bottleneck", Detail: c.HardwareGuess.Words,
+		})
+	}
 }
 
 // checkObjectives adds a finding for each objective that does not pass. If the objective did no
@@ -220,7 +231,7 @@ func (c *ScenarioReport) compareKeyMetrics(in *Input) error {
 	if len(better) > 0 {
 		c.Findings = append(c.Findings, Finding{Severity: SeverityInfo, Message: "better: " + strings.Join(better, "; ")})
 	}
-	if comparison.RegressionCheck.Verdict == compare.RegressionCheckNoData {
+	if comparison.RegressionCheck.Verdict == compare.RegressionCheckNoData && comparison.HardwareGuess == nil {
 		c.Findings = append(c.Findings, Finding{Severity: SeverityInconclusive, Message: "too few runs to compare the figures with the baseline's"})
 	}
 	return nil

@@ -13,6 +13,8 @@ package gate
 import (
 	"cmp"
 	"slices"
+
+	"github.com/kafkasim/kafkasim/models/result"
 )
 
 // CheckState is the overall outcome of checking one scenario.
@@ -76,9 +78,10 @@ type ScenarioReport struct {
 	IsNew                bool
 	IsUnchanged          bool // whether the scenario gives the same results as its baseline version
 	IsInvalid            bool
-	IsTimedOut           bool      // whether the time limit expired before there was any run to evaluate
-	Findings             []Finding // findings of the check, sorted by descending severity
-	ElapsedSeconds       float64   // wall-clock duration of the check
+	IsTimedOut           bool                  // whether the time limit expired before there was any run to evaluate
+	HardwareGuess        *result.HardwareGuess // nil unless the default hardware is the bottleneck
+	Findings             []Finding             // findings of the check, sorted by descending severity
+	ElapsedSeconds       float64               // wall-clock duration of the check
 }
 
 // State returns the scenario's overall state, derived from its most severe finding.

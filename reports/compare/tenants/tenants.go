@@ -3,6 +3,7 @@
 package tenants
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -36,6 +37,7 @@ type ClusterRun struct {
 type Table struct {
 	Version          string                `json:"version"` // kafkasim version that produced the table
 	Scenario         string                `json:"scenario"`
+	HardwareGuess    *result.HardwareGuess `json:"hardware_guess,omitempty"` // of the first result that has one
 	Model            string                `json:"plane"`
 	Replications     int                   `json:"replications"`
 	Seed             uint64                `json:"seed"`
@@ -91,6 +93,7 @@ func NewTable(all []scenario.Tenant, runs []ClusterRun, notes []string) *Table {
 		if run.Layout == LayoutDedicatedClusters {
 			prefix = "dedicated cluster of " + all[run.TenantIndex].Name
 		}
+		t.HardwareGuess = cmp.Or(t.HardwareGuess, run.Set.HardwareGuess)
 		for _, w := range run.Set.Warnings {
 			t.Warnings = append(t.Warnings, prefix+": "+w)
 			if slices.Contains(run.Spec.AmbiguityWarnings(), w) && !slices.Contains(t.ScenarioWarnings, w) {

@@ -4,6 +4,7 @@
 package vary
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -26,20 +27,21 @@ type VariantRun struct {
 // A Table compares the results of several variants of a scenario, one per row. `kafkasim compare
 // --vary --json` writes it as JSON.
 type Table struct {
-	Version              string   `json:"version"` // kafkasim version that produced the table
-	Scenario             string   `json:"scenario"`
-	Model                string   `json:"plane"`
-	Replications         int      `json:"replications"`
-	Seed                 uint64   `json:"seed"`
-	VariedKeys           []string `json:"keys"`
-	Columns              []Column `json:"columns"`
-	Rows                 []Row    `json:"rows"`
-	FirstPassingRowIndex *int     `json:"first"`       // index of the first row that meets all objectives; nil if none
-	RecommendedRowIndex  *int     `json:"recommended"` // index of the best row that meets all objectives; nil if no row does
-	Notes                []string `json:"notes"`       // remarks for the user, such as which settings were derived from a varied value
-	Warnings             []string `json:"warnings"`
-	ScenarioWarnings     []string `json:"doubts,omitempty"`  // warnings about the scenario itself, which are shown before the results
-	SkippedOptionCount   int      `json:"skipped,omitempty"` // options that were not simulated because of an interrupt
+	Version              string                `json:"version"` // kafkasim version that produced the table
+	Scenario             string                `json:"scenario"`
+	HardwareGuess        *result.HardwareGuess `json:"hardware_guess,omitempty"` // of the first result that has one
+	Model                string                `json:"plane"`
+	Replications         int                   `json:"replications"`
+	Seed                 uint64                `json:"seed"`
+	VariedKeys           []string              `json:"keys"`
+	Columns              []Column              `json:"columns"`
+	Rows                 []Row                 `json:"rows"`
+	FirstPassingRowIndex *int                  `json:"first"`       // index of the first row that meets all objectives; nil if none
+	RecommendedRowIndex  *int                  `json:"recommended"` // index of the best row that meets all objectives; nil if no row does
+	Notes                []string              `json:"notes"`       // remarks for the user, such as which settings were derived from a varied value
+	Warnings             []string              `json:"warnings"`
+	ScenarioWarnings     []string              `json:"doubts,omitempty"`  // warnings about the scenario itself, which are shown before the results
+	SkippedOptionCount   int                   `json:"skipped,omitempty"` // options that were not simulated because of an interrupt
 
 	Runs     []VariantRun `json:"-"`
 	rowNames []string
@@ -158,6 +160,7 @@ func (t *Table) collectWarnings() {
 	rowsByWarning := map[string][]int{}
 	var order, scenarioWarnings []string
 	for i := range t.Runs {
+		t.HardwareGuess = cmp.Or(t.HardwareGuess, t.Runs[i].Set.HardwareGuess)
 		scenarioWarnings = append(scenarioWarnings, t.Runs[i].Set.About.Doubts...)
 		for _, w := range slices.Concat(noSpareReplicaWarnings(t.Runs[i].Spec), t.singleReplicaWarnings(t.Runs[i].Spec), t.Runs[i].Set.Warnings) {
 			if rowsByWarning[w] == nil {

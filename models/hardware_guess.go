@@ -1,0 +1,60 @@
+package models
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/plan"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+const (
+	// saturatedUtilization is the utilization from which a resource counts as saturated. An M/M/1 queue
+	// then waits 19 times as long as it is served.
+	saturatedUtilization = 0.95
+	// highRegularUtilization is the share of a resource from which the regular traffic, and not a
+	// fault, counts as the reason for its saturation. It is the lowest limit that a plan allows.
+	highRegularUtilization = 0.7
+)
+
+// MarkHardwareGuess sets set.HardwareGuess, and adds its sentences as the first warning, if the
+// scenario omits its hardware and the default is the bottleneck.
+func MarkHardwareGuess(set *result.Set, spec *scenario.Spec) {
+	for c := range spec.Clusters {
+		for _, resource := range []string{"cpu", "network", "disk"} {
+			for b, broker := range spec.Clusters[c].Brokers {
+				if broker.Omitted.Has(resource) && isBottleneck(set, spec, result.Overload{Cluster: c, Broker: b, Resource: resource}) {
+					set.HardwareGuess = plan.NewHardwareGuess(spec, c, resource)
+					set.Warnings = append([]string{set.HardwareGuess.Words}, set.Warnings...)
+					return
+				}
+			}
+		}
+	}
+}
+
+// isBottleneck reports whether the regular traffic saturates a resource of a broker. A high peak is
+// not enough if there are faults, because catch-up briefly saturates any hardware, and so does a fault
+// that slows a broker down.
+func isBottleneck(set *result.Set, spec *scenario.Spec, x result.Overload) bool {
+	if slices.Contains(set.Overloads, x) {
+		return true
+	}
+	cluster := &spec.Clusters[x.Cluster]
+	broker := fmt.Sprintf("{broker=%d}", cluster.Brokers[x.Broker].ID)
+	if len(spec.Clusters) > 1 {
+		broker = "{cluster=" + cluster.Name + "," + broker[1:]
+	}
+	isSaturated := func(metric string) bool {
+		return min(set.MeanOrZero(metric+broker), set.MeanOrZero(metric+"{resource="+x.Resource+"}")) >= saturatedUtilization
+	}
+	if !isSaturated("broker.utilization.peak") {
+		return false
+	}
+	isSlowed := slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool {
+		return f.Kind == scenario.SlowCPU || f.Kind == scenario.SlowDisk
+	})
+	return len(spec.Faults) == 0 || !isSlowed && isSaturated("broker.utilization") ||
+		plan.PeakUtilization(spec, x.Cluster, x.Broker, x.Resource) >= highRegularUtilization
+}

@@ -1,0 +1,97 @@
+package plan
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/unit"
+)
+
+// HardwareName returns the name of a resource in the label of broker.utilization, or "" if it has none.
+func (r Resource) HardwareName() string {
+	return map[Resource]string{NetworkIn: "network", NetworkOut: "network", DiskThroughput: "disk", CPU: "cpu"}[r]
+}
+
+// PeakUtilization returns the share of a resource of broker b's hardware that the peak traffic of a
+// healthy cluster needs. It leaves out the CPU time per request.
+func PeakUtilization(spec *scenario.Spec, cluster, b int, resource string) (highest float64) {
+	c, d := &spec.Clusters[cluster], peakTraffic(spec, cluster)
+	capacity := CapacityOf(c.Brokers[b].Hardware)
+	for _, u := range d.ResourceUsages(&capacity, len(c.Brokers)) {
+		if u.State == Healthy && u.Resource.HardwareName() == resource {
+			highest = max(highest, u.Utilization())
+		}
+	}
+	return highest
+}
+
+// peakTraffic returns the demand of one cluster without its stored data, which every scenario has.
+func peakTraffic(spec *scenario.Spec, cluster int) Demand {
+	var in, written, read, replicas float64
+	for t := range spec.Topics {
+		if topic := &spec.Topics[t]; topic.Cluster == cluster {
+			one := topicDemand(spec, t)
+			rate := max(1, float64(one.PeakIngress))
+			in, written = in+rate, written+float64(rate*one.ReplicationFactor)
+			read += float64(rate * one.ConsumerGroupsPerByte)
+			replicas += float64(topic.Partitions * topic.ReplicationFactor)
+		}
+	}
+	in, written = max(1, in), max(1, written)
+	d := Demand{
+		PeakIngress: unit.ByteRate(in), ReplicationFactor: written / in, ConsumerGroupsPerByte: read / in,
+		Partitions: max(1, int(math.Round(replicas*in/written))), ToleratedFailure: ZoneLost, TLSShare: spec.TLSShare(cluster),
+	}
+	if d.SetZoneCountFromCluster(&spec.Clusters[cluster]); d.ReplicationFactor < 2 {
+		d.ToleratedFailure = Healthy
+	}
+	return d
+}
+
+// NewHardwareGuess describes a cluster whose default hardware is saturated, and suggests the cheapest
+// instance type on which the same number of brokers carries the peak traffic.
+func NewHardwareGuess(spec *scenario.Spec, cluster int, resource string) *result.HardwareGuess {
+	c, g := &spec.Clusters[cluster], &result.HardwareGuess{Resource: resource}
+	var onDefault []scenario.Broker
+	for _, b := range c.Brokers {
+		if b.Omitted.Has(resource) {
+			onDefault = append(onDefault, b)
+		}
+	}
+	subject := fmt.Sprintf("%d brokers share", len(onDefault))
+	if len(onDefault) == 1 {
+		subject = "1 broker runs on"
+	}
+	if c.Name != "" {
+		subject = "in cluster " + c.Name + ", " + subject
+	}
+	g.Words = fmt.Sprintf("The scenario names no instance type, so %s one machine with %s, whose %s is too slow for this load. ",
+		subject, result.FormatCount(onDefault[0].Hardware.Cores, "core"), cmp.Or(map[string]string{"cpu": "CPU"}[resource], resource))
+	if name := cheapestSufficientType(peakTraffic(spec, cluster), len(c.Brokers)); name != "" {
+		g.Set = c.OverridePath() + ".hardware=" + name
+		g.Words += "Name your hardware, or try a type that fits the load: --set " + g.Set
+	} else {
+		g.Words += "Name your hardware in " + c.OverridePath() + ".hardware. No AWS instance type carries the load with " +
+			result.FormatCount(len(c.Brokers), "broker") + "; `kafkasim plan` finds a cluster that does."
+	}
+	return g
+}
+
+// cheapestSufficientType returns the cheapest AWS instance type whose hardware profile meets the demand
+// with n brokers, or "".
+func cheapestSufficientType(d Demand, n int) string {
+	types := AWSCatalogue().Machines
+	slices.SortStableFunc(types, func(a, b InstanceType) int { return cmp.Compare(a.PricePerHour, b.PricePerHour) })
+	for i := range types {
+		if h, found := scenario.HardwareByName(types[i].Name); found {
+			if b := CapacityOf(h); d.FewestSufficientBrokers(&b, n, n) == n {
+				return types[i].Name
+			}
+		}
+	}
+	return ""
+}

@@ -1,0 +1,36 @@
+package capacity
+
+import (
+	"github.com/kafkasim/kafkasim/models/plan"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/render"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// hardwareGuess returns nil unless the bottleneck is a resource that the scenario omits, and the load
+// exceeds its limit.
+func hardwareGuess(spec *scenario.Spec, bottleneck *plan.ResourceUsage) *result.HardwareGuess {
+	resource := bottleneck.Resource.HardwareName()
+	if bottleneck.FractionOfAllowedLoad() <= 1 || !spec.Clusters[0].Brokers[0].Omitted.Has(resource) {
+		return nil
+	}
+	return plan.NewHardwareGuess(spec, 0, resource)
+}
+
+// explainSharedMachine corrects a verdict whose bottleneck is a machine that all brokers share.
+func (c *Cluster) explainSharedMachine(r *render.CapacityReport, spec *scenario.Spec, usages []plan.ResourceUsage) {
+	u := plan.FirstToExceedMaxUtilization(usages)
+	if !c.BrokerCapacity.IsShared(u.Resource) {
+		return
+	}
+	switch r.HardwareGuess = hardwareGuess(spec, &u); {
+	case r.HardwareGuess != nil:
+		r.Verdict, r.Fix = result.Inconclusive, ""
+	case u.FractionOfAllowedLoad() > 1:
+		r.Fix = "All brokers share one machine, so more brokers do not help. Run `kafkasim plan` to find an instance type."
+	case spec.Clusters[0].Brokers[0].Omitted.Has(u.Resource.HardwareName()):
+		r.Details += " The scenario names no instance type, so all brokers share one machine; name yours in cluster.hardware."
+	default:
+		r.Details += " All brokers share one machine."
+	}
+}
