@@ -217,7 +217,7 @@ func (s *session) parseScenarioVariants(base scenarioText, commonOverrides []str
 	messages := make([]string, len(variants))
 	anyInvalid := false
 	for i := range variants {
-		changes, err := parseOverrides(slices.Concat(commonOverrides, vary.WithClientsLast(variants[i].overrides)))
+		changes, err := parseOverrides(slices.Concat(commonOverrides, vary.WithSwitchesLast(variants[i].overrides)))
 		if err != nil {
 			return err
 		}

@@ -11,6 +11,8 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
 // A Node is a YAML value. Its methods accept a nil Node, which stands for a missing or null value.
@@ -97,6 +99,7 @@ func ReadYAML(text string, start Location) (documents []*Node, err error) {
 	if isJSON {
 		text = stripJSONComments(text)
 	}
+	isJSON = isJSON || strings.HasSuffix(strings.ToLower(start.File), ".json")
 	text = regexp.MustCompile(`(?m)(:\s+)(@[\w.-]+@)[ \t]*$`).ReplaceAllString(text, `$1"$2"`) // Maven's placeholders are not valid YAML.
 	decoder, c := yaml.NewDecoder(strings.NewReader(text)), converter{start: start, remainingNodes: maxNodes}
 	for {
@@ -109,6 +112,9 @@ func ReadYAML(text string, start Location) (documents []*Node, err error) {
 		case syntaxErr != nil && err != nil:
 			return nil, err
 		case syntaxErr != nil:
+			if p, found := yamltree.FindJSONError(stripJSONComments(text)); found && isJSON {
+				return nil, fmt.Errorf("invalid JSON on line %d: %s", start.Line+p.Line-1, p.Message)
+			}
 			return nil, describeSyntaxError(syntaxErr, start)
 		}
 		if n := c.convert(document.Content[0], 0); n != nil {

@@ -174,6 +174,9 @@ func bindFractionalMillis(most float64, field *time.Duration) Binding {
 				*field = time.Duration(v*1000) * time.Microsecond
 				return nil
 			}
+			if err := quantity.CheckSeparators(text); err != nil {
+				return fmt.Errorf("%q %w", text, err)
+			}
 			return fmt.Errorf("%q is not valid; write a number from 0 to %.0f, without a unit", text, most)
 		},
 	}
@@ -243,7 +246,7 @@ func finalizeLibrdkafkaProducerConfig(c *ProducerConfig, settings, _ []Setting) 
 }
 
 func finalizeLibrdkafkaConsumerConfig(c *ConsumerConfig, protocol RebalanceProtocol, settings, _ []Setting) []diag.Problem {
-	const strategy, messageMaxBytes = "partition.assignment.strategy", 1_000_000
+	const strategy = "partition.assignment.strategy"
 	l := conflictList{settings: settings}
 	l.addIf(protocol != ConsumerProtocol && c.MaxPollInterval < c.SessionTimeout, "max.poll.interval.ms session.timeout.ms",
 		fmt.Sprintf("max.poll.interval.ms (%v) to be at least session.timeout.ms (%v)", c.MaxPollInterval, c.SessionTimeout))
@@ -258,7 +261,7 @@ func finalizeLibrdkafkaConsumerConfig(c *ConsumerConfig, protocol RebalanceProto
 		l.problems = append(l.problems, conflictProblem(settings, []string{"auto.commit.interval.ms"},
 			"auto.commit.interval.ms: 0 turns off librdkafka's periodic commits; if the application commits, replace it with commit: after_each_poll"))
 	}
-	setUnlessExplicit(settings, "fetch.max.bytes", &c.FetchMaxBytes, max(min(c.FetchMaxBytes, unit.Bytes(c.Librdkafka.QueueBytes/1000)*unit.KiB), messageMaxBytes))
+	setUnlessExplicit(settings, "fetch.max.bytes", &c.FetchMaxBytes, max(min(c.FetchMaxBytes, unit.Bytes(c.Librdkafka.QueueBytes/1000)*unit.KiB), defaultLibrdkafkaMessageMaxBytes))
 	c.RetryBackoff = min(c.RetryBackoff, c.RetryBackoffMax)
 	c.RebalanceTimeout, c.MetadataMinAge, c.ConnectTimeoutMax = c.MaxPollInterval, c.RetryBackoff, c.ConnectTimeout
 	return l.problems

@@ -6,8 +6,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-
-	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
 // librdkafkaSynonyms maps each second name that librdkafka accepts for a setting to the name under
@@ -74,8 +72,14 @@ func ignoredLibrdkafkaSettings() []UnusedSettingGroup {
 	}
 }
 
+// librdkafkaShareSettingTypes returns the types of the settings that librdkafka accepts for every client,
+// but reads only in a share consumer (CONFIGURATION.md of 2.15.0, rdkafka_fetcher.c).
+func librdkafkaShareSettingTypes() map[string]string {
+	return map[string]string{"max.poll.records": "int(1,)", ShareAcknowledgementMode: "anycase(implicit,explicit)"}
+}
+
 // LibrdkafkaSettingNames returns all names that librdkafka's producer and consumer accept, apart
-// from those of TLS and SASL.
+// from those of TLS, SASL and the share consumer.
 func LibrdkafkaSettingNames() []string {
 	names := append(slices.Sorted(maps.Keys(librdkafkaSynonyms())), "enable.auto.commit", "group.protocol")
 	for _, rule := range append(Librdkafka.Rules(ProducerScope), Librdkafka.Rules(ConsumerScope)...) {
@@ -101,6 +105,12 @@ func (s SettingScope) ClassifyUnusedLibrdkafkaSetting(name, value string) (c Set
 	if group, _ := findUnusedSetting(harmlessLibrdkafkaSettings(), s, name); group != nil {
 		return SettingClassification{Status: NoEffectOnResults, Reason: group.Explanation}, true
 	}
+	if valueType := librdkafkaShareSettingTypes()[name]; valueType != "" {
+		if want := UnmetValueRequirement(valueType, strings.TrimSpace(value)); want != "" {
+			return InvalidValueClassification(want), true
+		}
+		return SettingClassification{Status: NoEffectOnResults, Reason: "Only librdkafka's share consumer reads it"}, true
+	}
 	if IsPluginSetting(name) {
 		return s.ClassifyUnusedSetting(name, value), true
 	}
@@ -113,11 +123,10 @@ func (s SettingScope) ExplainUnknownLibrdkafkaSetting(name string) string {
 	hint := map[string]string{
 		"buffer.memory":        "use queue.buffering.max.kbytes and queue.buffering.max.messages",
 		"max.block.ms":         "it rejects records immediately when its queue is full, so remove it",
-		"max.poll.records":     "write the number of records per call as processing: {batch: 500}",
 		"receive.buffer.bytes": "use socket.receive.buffer.bytes",
 		"send.buffer.bytes":    "use socket.send.buffer.bytes",
 	}[name]
-	switch own, nearest := Librdkafka.SettingName(s, name), diag.Suggest(name, LibrdkafkaSettingNames()); {
+	switch own, nearest := Librdkafka.SettingName(s, name), suggestSettings(name, LibrdkafkaSettingNames(), Librdkafka.Rules(s)); {
 	case hint != "":
 	case own != name:
 		hint = "use " + own

@@ -25,8 +25,8 @@ func longRangeAtLeast(low int64) IntRange { return IntRange{low, math.MaxInt64} 
 // or separators. The value must be within r.
 func parseInteger(text string, r IntRange) (int64, error) {
 	v, err := strconv.ParseInt(text, 10, 64)
-	if plain := quantity.StripThousandsSeparators(text); plain != text {
-		return 0, fmt.Errorf("%q has thousands separators; write %s", text, plain)
+	if err := quantity.CheckSeparators(text); err != nil {
+		return 0, fmt.Errorf("%q %w", text, err)
 	}
 	if errors.Is(err, strconv.ErrSyntax) {
 		return 0, fmt.Errorf("%q is not a whole number; Kafka requires a plain number without a unit", text)

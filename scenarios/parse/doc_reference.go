@@ -112,6 +112,8 @@ func (s *jsonSchema) isCamelCaseAlias(name string) bool {
 // accepts.
 func (s *jsonSchema) describeType() string {
 	switch {
+	case s.typeName != "":
+		return s.typeName
 	case len(s.Enum) > 0:
 		return "`" + strings.Join(s.Enum, "`, `") + "`"
 	case s.Type == "array":

@@ -25,6 +25,11 @@ type jsonSchema struct {
 	MinProperties        int                    `json:"minProperties,omitempty"`
 	AdditionalProperties any                    `json:"additionalProperties,omitempty"` // a *jsonSchema for unlisted keys, or false to forbid them
 	OneOf                []*jsonSchema          `json:"anyOf,omitempty"`
+
+	// These fields are not part of JSON Schema. They serve error messages and the reference.
+	example       string   // a valid value, for keys whose description has none
+	typeName      string   // what the value is, if that cannot be derived from the other fields
+	essentialKeys []string // keys of the shortest example of a map: the required ones, or else the first
 }
 
 // MarshalJSON encodes the schema, with "type" as either a single string or a list.
@@ -51,6 +56,9 @@ func (s mapSchema) toJSONSchema() *jsonSchema {
 			out.Required = append(out.Required, f.key)
 		}
 	}
+	if out.essentialKeys = out.Required; len(out.Required) == 0 && len(s.fields) > 0 {
+		out.essentialKeys = []string{s.fields[0].key}
+	}
 	for _, alias := range keyAliases() {
 		if property := out.Properties[alias[2]]; property != nil && alias[0] == s.displayName {
 			aliased := *property
@@ -66,7 +74,7 @@ func (s mapSchema) toJSONSchema() *jsonSchema {
 
 func quantityJSONSchema(kind quantity.Dimension) func() *jsonSchema {
 	return func() *jsonSchema {
-		return &jsonSchema{OneOf: []*jsonSchema{
+		return &jsonSchema{example: kind.ExampleValue, OneOf: []*jsonSchema{
 			{Type: "string", Pattern: "^ *(0|" + kind.SchemaRegexp + ") *$"},
 			{Type: "integer", Minimum: floatPtr(0), Maximum: floatPtr(0)},
 		}}

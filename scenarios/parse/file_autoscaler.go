@@ -271,7 +271,7 @@ type rawScheduleStep struct {
 
 func scheduleStepSchema(f *rawScheduleStep) mapSchema {
 	return mapSchema{"a schedule step", []mapField{
-		{"at", "the time of day, such as 6 h", true, durationDecoder(&f.at, 0)},
+		{"at", "the time of day, such as 6 h; a duration counts from the start of the run", true, pointInTimeDecoder(&f.at, true)},
 		{"members", "the number of consumers from that time on", true, intDecoder(&f.members, 1, maxClients)},
 	}}
 }

@@ -31,7 +31,7 @@ func (f *rawLoad) rateDecoder() decoder {
 		object: mapDecoder(&f.rateCurve, func(c *rawRateCurve) mapSchema {
 			c.meanRecordSize = f.meanRecordSize
 			return rateCurveSchema(c)
-		}),
+		}).withExample("{shape: diurnal, peak: 2000/s, peak_to_trough: 5}"),
 	}.toDecoder()
 }
 
@@ -281,7 +281,7 @@ func rateCurveSchema(f *rawRateCurve) mapSchema {
 		{"peak", "diurnal: the peak rate, such as 1M/s", false, recordRateDecoder(&f.peakRate, f.meanRecordSize)},
 		{"peak_to_trough", "diurnal: the peak rate divided by the lowest rate", false, floatDecoder(&f.peakToTroughRatio, 1, 1e6)},
 		{"period", "diurnal: the time between two peaks (default: 24 h)", false, durationDecoder(&f.period, time.Second)},
-		{"phase", "diurnal: shifts the peak, which is at period/2 + phase (default: 0 h)", false, signedDurationDecoder(&f.phaseShift)},
+		{"phase", "diurnal: shifts the peak, which is at period/2 + phase (default: 0 h)", false, phaseDecoder(&f.phaseShift)},
 		{"weekend", "diurnal: factor applied to the rate on days 6 and 7 of each week (default: 1)", false, ratioDecoder(&f.weekendFactor, 0, 100)},
 		{"steps", "steps: rates that apply until the next step, such as [{at: 0 s, rate: 100/s}, {at: 1 min, rate: 200/s}]", false, listDecoder(&f.rateSteps, maxTracePoints, point)},
 		{"points", "trace: points in the same form as steps, with linear interpolation between them", false, listDecoder(&f.tracePoints, maxTracePoints, point)},
@@ -301,7 +301,7 @@ type rawRatePoint struct {
 
 func ratePointSchema(f *rawRatePoint, meanRecordSize unit.Bytes) mapSchema {
 	return mapSchema{"a rate point", []mapField{
-		{"at", "the time, such as 1 min", true, durationDecoder(&f.at, 0)},
+		{"at", "the time, such as 1 min", true, pointInTimeDecoder(&f.at, false)},
 		{"rate", "the rate, such as 100/s or 5 MB/s", true, recordRateDecoder(&f.rate, meanRecordSize)},
 	}}
 }
@@ -313,7 +313,7 @@ type rawBurst struct {
 
 func burstSchema(f *rawBurst) mapSchema {
 	return mapSchema{"a burst", []mapField{
-		{"at", "the start time, such as 3 h", true, durationDecoder(&f.startTime, 0)},
+		{"at", "the start time, such as 3 h", true, pointInTimeDecoder(&f.startTime, false)},
 		{"factor", "the factor applied to the rate at the peak", true, floatDecoder(&f.rateMultiplier, 0, 1e6)},
 		{"rise", "time to reach the peak (default: 0 s)", false, durationDecoder(&f.riseTime, 0)},
 		{"hold", "how long the peak lasts", true, durationDecoder(&f.holdTime, 0)},

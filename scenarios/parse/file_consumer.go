@@ -29,9 +29,7 @@ func durationOrForeverDecoder(dst *yamlValue[time.Duration]) decoder {
 	limited := durationDecoder(dst, 0)
 	return decoder{
 		schema: func() *jsonSchema {
-			s := limited.schema()
-			s.OneOf = append(s.OneOf, &jsonSchema{Enum: []string{"forever"}})
-			return s
+			return &jsonSchema{OneOf: []*jsonSchema{limited.schema(), {Enum: []string{"forever"}}}}
 		},
 		decode: func(r *parser, label string, n *node) {
 			if n.kind == scalarNode && n.text == "forever" {

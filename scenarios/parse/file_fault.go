@@ -57,7 +57,7 @@ func faultDecoder(f *yamlValue[rawFault]) decoder {
 
 func faultSchema(f *rawFault) mapSchema {
 	return mapSchema{"a fault", []mapField{
-		{"at", "the start time, such as 30 s", false, durationDecoder(&f.startTime, 0)},
+		{"at", "the start time, such as 30 s; a time of day needs a traffic file with timestamps", false, pointInTimeDecoder(&f.startTime, false)},
 		{"kind", "the type of fault, such as broker_crash", true, faultKindDecoder(&f.kind)},
 		{"target", "what the fault affects, such as broker 1, leader of events-0, member 1 of GROUP, or members of GROUP for the whole group", false, stringDecoder(&f.target)},
 		{"to", "evacuation: the destination of the producers, such as cluster standby; reassign: the destination brokers, such as [4, 5, 6]", false, unionDecoder{
@@ -144,7 +144,7 @@ func correlatedFailuresDecoder(dst *yamlValue[scenario.CorrelatedFailure]) decod
 		}
 		return scenario.CorrelatedFailure{Brokers: n}, nil
 	}, func() *jsonSchema {
-		return &jsonSchema{OneOf: []*jsonSchema{
+		return &jsonSchema{example: "2", OneOf: []*jsonSchema{
 			{Type: "integer", Minimum: floatPtr(2), Maximum: floatPtr(maxBrokers)},
 			{Type: "string", Pattern: `^ *(copies|[-+]?\d+|[-+]?(\d+(\.\d*)?|\.\d+)([eE][-+]?\d+)? *%) *$`},
 		}}

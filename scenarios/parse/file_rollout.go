@@ -37,7 +37,7 @@ type rawRolloutStep struct {
 
 func rolloutStepSchema(f *rawRolloutStep) mapSchema {
 	return mapSchema{"a rollout step", []mapField{
-		{"at", "when the step starts, such as 2 h", true, durationDecoder(&f.at, 0)},
+		{"at", "when the step starts, such as 2 h", true, pointInTimeDecoder(&f.at, false)},
 		{"share", "share of users on the new path, such as 5 %", true, ratioDecoder(&f.share, 0, 1)},
 	}}
 }

@@ -69,7 +69,7 @@ func scenarioSchema(f *rawScenario) mapSchema {
 		{"users", "Kafka users and their quotas, such as [{name: analytics, config: {consumer_byte_rate: 10 MB/s}}] or [{from: users.yaml}]", false, listDecoder(&f.users, maxListEntries, userDecoder)},
 		{"services", "application services and data stores by name, such as {cassandra: {instances: 12, threads: 128, time: 2 ms}}", false, namedMapDecoder(&f.services, maxServices, serviceSchema)},
 		{"requests", "external traffic to the services, such as [{name: devices, to: playback, rate: 4000/s, timeout: 5 s}]", false, listDecoder(&f.requestSources, maxListEntries, requestSourceDecoder)},
-		{"faults", "the failures and operational events to simulate", false, listDecoder(&f.faults, maxListEntries, faultDecoder)},
+		{"faults", "the failures and operational events to simulate", false, listDecoder(&f.faults, maxListEntries, faultDecoder).withExample("[{at: 30 s, kind: broker_crash, target: broker 1}]")},
 		{"alerts", "Prometheus rule files to evaluate in each run, such as [rules.yaml]", false, listDecoder(&f.alertRuleFiles, maxRuleFiles, stringDecoder)},
 		{"scrape", "how Prometheus scrapes the cluster for the alert rules", false, mapDecoder(&f.scrapeConfig, scrapeConfigSchema)},
 		{"objectives", "conditions that must hold, such as durability.acked.nines >= 5", false, listDecoder(&f.objectives, maxListEntries, stringDecoder)},
@@ -119,18 +119,18 @@ func clusterSchema(f *rawCluster) mapSchema {
 			scalar: intDecoder(&f.brokerCount, 1, maxBrokers),
 			list: listDecoder(&f.brokerList, maxBrokers, func(b *yamlValue[rawBroker]) decoder {
 				return mapDecoder(b, brokerSchema)
-			}),
+			}).withExample("[{rack: a}, {rack: b}, {rack: c}]"),
 		}.toDecoder()},
 		{"controllers", "number of dedicated controllers, or a list with each controller's rack; 0 selects combined mode, in which brokers are also controllers (default: 1)", false, unionDecoder{
 			scalar: intDecoder(&f.controllerCount, 0, maxControllers),
 			list: listDecoder(&f.controllerList, maxControllers, func(c *yamlValue[rawController]) decoder {
 				return mapDecoder(c, controllerSchema)
-			}),
+			}).withExample("[{rack: a}, {rack: b}, {rack: c}]"),
 		}.toDecoder()},
 		{"voters", "with controllers: 0, the number of brokers that are also controllers (default: 3, or 1 with fewer than 3 brokers)", false, intDecoder(&f.voterCount, 1, maxBrokers)},
 		{"racks", "number of racks or availability zones, or their names; brokers are assigned to them round-robin", false, unionDecoder{
 			scalar: intDecoder(&f.rackCount, 1, maxBrokers),
-			list:   listDecoder(&f.rackNames, maxBrokers, nameDecoder),
+			list:   listDecoder(&f.rackNames, maxBrokers, nameDecoder).withExample("[a, b, c]"),
 		}.toDecoder()},
 		{"leaders", "placement of replicas and preferred leaders: kafka is Kafka's assignment for a new topic; balanced spreads them evenly, as Cruise Control does (default: kafka)", false, enumDecoder(&f.isBalanced,
 			enumChoice[bool]{"kafka", false}, enumChoice[bool]{"balanced", true})},
@@ -141,7 +141,8 @@ func clusterSchema(f *rawCluster) mapSchema {
 		{"features", "Kafka's feature flags", false, mapDecoder(&f.features, featureFlagsSchema)},
 		{"config", "Kafka broker settings, such as {num.replica.fetchers: 1} or {file: server.properties}", false, configDecoder(&f.config)},
 		{"from", "a file with Strimzi Kafka and KafkaNodePool resources, or a list of such files; keys next to from override them", false, unionDecoder{
-			scalar: stringDecoder(&f.manifestPath), list: listDecoder(&f.manifestPaths, maxListEntries, stringDecoder),
+			scalar: stringDecoder(&f.manifestPath).withExample("kafka.yaml"),
+			list:   listDecoder(&f.manifestPaths, maxListEntries, stringDecoder).withExample("[kafka.yaml, pools.yaml]"),
 		}.toDecoder()},
 		{"operator", "an operator that restarts and replaces brokers, such as {restart: in_sync, replace_after: 10 min} (default: none)", false, mapDecoder(&f.operator, operatorSchema)},
 	}}
@@ -174,7 +175,9 @@ type rawHardware struct {
 }
 
 func hardwareDecoder(f *rawHardware) decoder {
-	return unionDecoder{scalar: stringDecoder(&f.profileName), object: settingsDecoder(&f.inlineSettings)}.toDecoder()
+	return unionDecoder{
+		scalar: stringDecoder(&f.profileName).withExample("m7g.xlarge"), object: settingsDecoder(&f.inlineSettings).withExample("{cores: 8}"),
+	}.toDecoder()
 }
 
 type rawFeatureFlags struct {

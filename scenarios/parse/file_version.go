@@ -38,7 +38,7 @@ func parseVersion(text string) (scenario.Version, error) {
 
 func versionDecoder(dst *yamlValue[scenario.Version]) decoder {
 	return scalarDecoder(dst, parseVersion, func() *jsonSchema {
-		return &jsonSchema{OneOf: []*jsonSchema{
+		return &jsonSchema{example: `"4.3"`, OneOf: []*jsonSchema{
 			{Type: "string", Enum: []string{"3.3", "3.4", "3.5", "3.6", "3.7", "3.8", "3.9", "4.0", "4.1", "4.2", "4.3"}},
 			{Type: "number", Minimum: floatPtr(3.3), Maximum: floatPtr(4.3)},
 		}}

@@ -73,8 +73,10 @@ func (r *parser) preprocessSettings(root *node) {
 		r.preprocessClientConfig(producers, producer, r.clientOfProducer(root, producer, name), name)
 	})
 	forEachListEntry(root.get("consumers"), func(group *node, name string) {
+		r.translateInlineFrameworkNames(consumers, group)
 		r.applyFrameworkDefaults(group)
 		r.preprocessClientConfig(consumers, group, r.selectClient(kafkaconfig.ConsumerScope, group, name), name)
+		r.adaptToOverriddenProtocol(group)
 		r.deriveConsumerGroupKeys(group)
 	})
 	r.attachIgnoredSettings()

@@ -9,6 +9,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 )
 
+const concurrencyNotAppliedFormat = "%s is not applied to group %s, because members already counts consumers; " +
+	"if members counts pods, add concurrency: %d next to it"
+
 // applyGroupSize applies the imported settings that determine the number of consumers in a group,
 // and returns the remaining settings. stored is true if the file was saved with a simulation
 // result.
@@ -48,8 +51,7 @@ func (s *settingsImporter) applyConcurrency(group *node, h settingMatch, stored 
 		s.addConsumerGroupKey(group, h)
 	case group.get(membersKey) != nil:
 		if perPod > 1 {
-			s.addCaveat(s.positionOf(h.property),
-				"%s is not applied to group %s, because members already counts consumers; if members counts pods, add concurrency: %d next to it", h.name, name, perPod)
+			s.addCaveat(s.positionOf(h.property), concurrencyNotAppliedFormat, h.name, name, perPod)
 		}
 	case valid && replicas > 0 && replicas <= maxClients/perPod:
 		s.addConsumerGroupKey(group, h)

@@ -27,7 +27,8 @@ func (r *parser) recordIgnoredSetting(scope kafkaconfig.SettingScope, config *no
 	s := e.toSetting()
 	// The names of plugin settings are arbitrary and do not reveal which values are secrets, so all
 	// their values are redacted.
-	if !scope.DefinesSetting(s.Name) && (c.Status == kafkaconfig.NoEffectOnResults || kafkaconfig.IsPluginSetting(s.Name)) || diag.ContainsSecretSettingName(s.Name) || strings.Contains(s.Value, "@") {
+	isKnown := scope.DefinesSetting(s.Name) || s.Name == "message.max.bytes" // librdkafka's consumer checks it against fetch.max.bytes.
+	if !isKnown && (c.Status == kafkaconfig.NoEffectOnResults || kafkaconfig.IsPluginSetting(s.Name)) || diag.ContainsSecretSettingName(s.Name) || strings.Contains(s.Value, "@") {
 		s.Value = diag.RedactedPlaceholder
 	}
 	r.ignoredSettings = append(r.ignoredSettings, ignoredSetting{c, scope, config, e.pos, s})

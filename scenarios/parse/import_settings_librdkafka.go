@@ -64,6 +64,10 @@ func mergeLibrdkafkaSynonyms(entries []mapEntry) (merged []mapEntry) {
 func (r *parser) reportUnusedLibrdkafkaSetting(scope kafkaconfig.SettingScope, config *node, e mapEntry) {
 	switch c, known := scope.ClassifyUnusedLibrdkafkaSetting(e.key, e.value.text); {
 	case known:
+		if e.key == "max.poll.records" && scope == kafkaconfig.ConsumerScope { // Users of the Java client expect an effect.
+			r.minorWarnings = append(r.minorWarnings, positionedMessage{e.pos, "max.poll.records has no effect, because librdkafka applies it only to " +
+				"share consumers; if the application takes several records per call, write processing: {batch: 500}"})
+		}
 		r.recordIgnoredSetting(scope, config, e, c)
 	case e.pos.importedFrom != "":
 		r.addCaveat(e.pos, "ignored: %s", scope.ExplainUnknownLibrdkafkaSetting(e.key))

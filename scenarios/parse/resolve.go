@@ -48,6 +48,7 @@ func (s *resolver) resolve() {
 		s.errorf(f.warmup.node.pos, "warmup: %s must be shorter than the duration of %s, or there is nothing to report",
 			quantity.FormatDuration(spec.Warmup), quantity.FormatDuration(spec.Duration))
 	}
+	s.resolveClockValues()
 	s.resolvePrecision()
 	s.resolveClusters()
 	s.resolveTopics()

@@ -1,6 +1,7 @@
 package parse
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -257,6 +258,14 @@ func (s *resolver) resolveSchedule(a *autoscale.Config, f *rawAutoscaler) {
 	if len(f.scheduleSteps.val) == 0 {
 		s.errorf(f.yamlNode.pos, "steps is missing in an autoscaler of kind schedule; add a list such as steps: [{at: 6 h, members: 200}, {at: 22 h, members: 50}]")
 		return
+	}
+	if steps := f.scheduleSteps.val; !slices.ContainsFunc(steps, func(step yamlValue[rawScheduleStep]) bool {
+		return !step.val.at.valid || !isClockTime(step.val.at.node)
+	}) {
+		// Times of day are now times since the start of the run, which may be in the middle of the list.
+		slices.SortStableFunc(steps, func(a, b yamlValue[rawScheduleStep]) int { return cmp.Compare(a.val.at.val, b.val.at.val) })
+	} else if steps[0].val.at.valid {
+		s.warnAboutScheduleOffset(&steps[0].val.at)
 	}
 	for i := range f.scheduleSteps.val {
 		step := &f.scheduleSteps.val[i].val

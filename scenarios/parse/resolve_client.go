@@ -70,6 +70,9 @@ func (s *resolver) resolveProducerConfig(p *scenario.Producer, v *yamlValue[rawP
 	settings := s.settingsWithTransactionalID(f)
 	p.Settings, p.Options, p.OtherSettings = settings, f.clientOptions.val, f.config.node.unmodelledSettings()
 	p.Config, problems = kafkaconfig.DecodeProducerConfig(p.Client, settings, f.clientOptions.val)
+	if p.Client == scenario.Librdkafka && len(problems) == 0 {
+		problems = kafkaconfig.CheckLibrdkafkaProducer(&p.Config, p.OtherSettings)
+	}
 	s.resolveCompression(p, f)
 	if p.Keys.Count > 0 {
 		p.Keys.Hash = p.Config.Librdkafka.KeyHash
@@ -187,6 +190,9 @@ func (s *resolver) resolveConsumerGroup(v *yamlValue[rawConsumerGroup]) scenario
 	g.Config, problems = kafkaconfig.DecodeConsumerConfig(g.Client, g.Protocol, g.Settings, f.clientOptions.val)
 	if len(problems) == 0 {
 		problems = kafkaconfig.CheckSessionTimeout(s.spec.Clusters[g.Cluster].Config, g.Protocol, g.Config, f.config.val)
+	}
+	if g.Client == scenario.Librdkafka && len(problems) == 0 {
+		problems = kafkaconfig.CheckLibrdkafkaConsumer(&g.Config, g.Protocol, slices.Concat(g.Settings, g.OtherSettings))
 	}
 	s.resolveQuota(&g.Config.Quota, "group "+g.Name, &f.user)
 	applyGroupQuotaToProducer(&g)

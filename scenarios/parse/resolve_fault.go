@@ -1,6 +1,7 @@
 package parse
 
 import (
+	"errors"
 	"slices"
 	"strings"
 
@@ -195,6 +196,13 @@ func (s *resolver) resolveExplicitTarget(f *rawFault, rule scenario.FaultSyntax,
 	}
 	target, err := s.resolveTarget(text, cluster)
 	switch {
+	case errors.Is(err, errNotATarget) && len(rule.AllowedTargets) > 0:
+		hint := "use one of " + formatTargetKinds(rule.AllowedTargets)
+		if meant := s.suggestTarget(text, cluster, rule.AllowedTargets, f.kind.node.hasText("zone_loss")); meant != "" {
+			hint = "write target: " + meant
+		}
+		s.errorf(pos, "target: %s is not a valid target; %s", quantity.Quote(f.target.val), hint)
+		return scenario.Target{}
 	case err != nil:
 		s.errorf(pos, "target: %s %v", quantity.Quote(f.target.val), err)
 		return scenario.Target{} // Discard the target, whose indexes are invalid after an error.
@@ -212,6 +220,9 @@ func formatTargetKinds(kinds []scenario.TargetKind) string {
 		words = append(words, k.String())
 		if k == scenario.TargetGroupMember {
 			words = append(words, "members of GROUP")
+		}
+		if k == scenario.TargetRack {
+			words = append(words, "zone NAME")
 		}
 	}
 	return strings.Join(words, ", ")
@@ -237,6 +248,11 @@ func (s *resolver) resolveNetworkSides(f *rawFault, cluster int) (sides [2][]sce
 				continue
 			}
 			target, err := s.resolveTarget(text.val, cluster)
+			if errors.Is(err, errNotATarget) {
+				if meant := s.suggestTarget(text.val, cluster, nil, false); meant != "" {
+					err = errors.New("is not a valid target; write " + meant)
+				}
+			}
 			switch {
 			case err != nil:
 				s.errorf(text.node.pos, "between: %s %v", quantity.Quote(text.val), err)

@@ -275,6 +275,9 @@ type metricValueError struct {
 }
 
 func (e metricValueError) Error() string {
+	if err := quantity.CheckSeparators(e.text); err != nil {
+		return err.Error()
+	}
 	message, _, _ := strings.Cut(e.err.Error(), ";")
 	return fmt.Sprintf("%s: %s; write %s", message, quantity.Quote(e.text), exampleMetricValue(e.metric))
 }

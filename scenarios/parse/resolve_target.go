@@ -1,7 +1,9 @@
 package parse
 
 import (
+	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,10 +16,28 @@ func hasRack(c *scenario.Cluster, name string) bool {
 	return name != "" && (slices.ContainsFunc(c.Brokers, func(b scenario.Broker) bool { return b.Rack == name }) || slices.Contains(c.ControllerRacks, name))
 }
 
-// targetSyntaxHelp lists the valid forms of a fault target, for error messages.
-func targetSyntaxHelp() string {
-	return "broker 2, controller 101, leader of TOPIC-P, follower of TOPIC-P, active controller, " +
-		"member 1 of GROUP, members of GROUP, node of GROUP, producer NAME, instance 1 of SERVICE, rack NAME, cluster NAME, clients, random or each"
+// errNotATarget is returned for a text that has none of the forms of a fault target.
+var errNotATarget = errors.New("is not a valid target; use one of broker 2, controller 101, leader of TOPIC-P, follower of TOPIC-P, " +
+	"active controller, member 1 of GROUP, members of GROUP, node of GROUP, producer NAME, instance 1 of SERVICE, " +
+	"rack NAME, zone NAME, cluster NAME, clients, random or each")
+
+// suggestTarget returns the valid target that a bare name or number most likely means, such as zone a for
+// a, or "" if there is none. If allowed is nil, every kind of target is valid.
+func (s *resolver) suggestTarget(text string, cluster int, allowed []scenario.TargetKind, prefersZone bool) string {
+	rack := "rack %s"
+	if prefersZone {
+		rack = "zone %s"
+	}
+	candidates := []string{regexp.MustCompile(`^([a-z]+)[-_:=]? *`).ReplaceAllString(strings.ToLower(text), "$1 ")} // As in broker-1.
+	for _, format := range []string{rack, "broker %s", "controller %s", "cluster %s", "members of %s", "node of %s", "producer %s", "service %s", "leader of %s", "leader of %s-0"} {
+		candidates = append(candidates, fmt.Sprintf(format, text))
+	}
+	for _, candidate := range candidates {
+		if t, err := s.resolveTarget(candidate, cluster); err == nil && (allowed == nil || slices.Contains(allowed, t.Kind)) {
+			return strings.TrimSpace(candidate)
+		}
+	}
+	return ""
 }
 
 // parsedTarget is a fault target whose text has been parsed but whose names are not yet resolved.
@@ -61,7 +81,7 @@ func parseTarget(text string) (parsedTarget, error) {
 	case len(words) >= 2:
 		return parseNamedTarget(words[0], strings.Join(words[1:], " "))
 	}
-	return parsedTarget{}, fmt.Errorf("is not a valid target; use one of %s", targetSyntaxHelp())
+	return parsedTarget{}, errNotATarget
 }
 
 func parseNamedTarget(kind, name string) (parsedTarget, error) {
@@ -88,7 +108,7 @@ func parseNamedTarget(kind, name string) (parsedTarget, error) {
 	case "cluster":
 		return parsedTarget{kind: scenario.TargetCluster, name: name}, nil
 	}
-	return parsedTarget{}, fmt.Errorf("is not a valid target; use one of %s", targetSyntaxHelp())
+	return parsedTarget{}, errNotATarget
 }
 
 // parseReplicaTarget parses TOPIC-PARTITION. It splits at the last hyphen, because topic names may

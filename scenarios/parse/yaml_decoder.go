@@ -71,6 +71,9 @@ func scalarDecoder[T any](dst *yamlValue[T], parse func(text string) (T, error),
 		}
 		v, err := parse(n.text)
 		if err != nil {
+			if separatorErr := quantity.CheckSeparators(n.text); separatorErr != nil {
+				err = separatorErr
+			}
 			r.errorf(n.pos, "%s: %s %v", label, quantity.Quote(n.text), err)
 			return
 		}
@@ -102,9 +105,6 @@ func intDecoder(dst *yamlValue[int], low, high int) decoder {
 	bounds := quantity.FormatInt(int64(low)) + " to " + quantity.FormatInt(int64(high))
 	return unquotedScalarDecoder(dst, func(text string) (int, error) {
 		v, err := strconv.ParseInt(text, 10, 64)
-		if plain := quantity.StripThousandsSeparators(text); plain != text {
-			return 0, fmt.Errorf("has thousands separators; write %s", plain)
-		}
 		if errors.Is(err, strconv.ErrRange) {
 			return 0, fmt.Errorf("is out of range; write a whole number from %s", bounds)
 		}
@@ -157,7 +157,7 @@ func ratioDecoder(dst *yamlValue[float64], low, high float64) decoder {
 		}
 		return v, err
 	}, func() *jsonSchema {
-		return &jsonSchema{OneOf: []*jsonSchema{
+		return &jsonSchema{example: "5 %", OneOf: []*jsonSchema{
 			{Type: "number", Minimum: floatPtr(low), Maximum: floatPtr(high)},
 			{Type: "string", Pattern: `^ *[-+]?(\d+(\.\d*)?|\.\d+)([eE][-+]?\d+)? *%? *$`},
 		}}
@@ -178,10 +178,15 @@ func durationDecoder(dst *yamlValue[time.Duration], low time.Duration) decoder {
 	}, quantityJSONSchema(quantity.DurationDimension()))
 }
 
-// signedDurationDecoder decodes a duration that may be negative, so that the caller can reject it
+// phaseDecoder decodes the phase of a diurnal rate. It may be negative, so that the caller can reject it
 // with a correction.
-func signedDurationDecoder(dst *yamlValue[time.Duration]) decoder {
+func phaseDecoder(dst *yamlValue[time.Duration]) decoder {
 	return scalarDecoder(dst, func(text string) (time.Duration, error) {
+		if clock, err := time.Parse("15:04", text); err == nil {
+			peak := time.Duration(clock.Hour())*time.Hour + time.Duration(clock.Minute())*time.Minute
+			return 0, fmt.Errorf("is a time of day, but the phase shifts the peak from the middle of the period; for a peak at %s in a day "+
+				"that starts at midnight, write %s", text, quantity.FormatDuration((peak+scenario.Day/2)%scenario.Day))
+		}
 		text, isNegative := strings.CutPrefix(text, "-")
 		v, err := quantity.DecodeDuration(text)
 		if isNegative {

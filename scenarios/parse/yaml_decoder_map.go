@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -57,14 +58,14 @@ func (s mapSchema) decode(r *parser, label string, n *node) {
 			for _, key := range known {
 				suggested[key] = suggested[key] || hint == "did you mean "+key+"?"
 			}
-			r.errorf(e.pos, "unknown key %s in %s; %s", quantity.Quote(e.key), s.displayName, cmp.Or(s.misplacedSettingHint(e.key), hint))
+			r.errorf(e.pos, "unknown key %s in %s; %s", quantity.Quote(e.key), s.displayName, cmp.Or(s.misplacedSettingHint(e.key), s.shortenedSettingHint(e.key, hint), hint))
 			continue
 		}
 		if e.value = f.emptyIfNull(e.value); e.value.kind == emptyNode {
 			r.errorf(e.value.pos, "%s has no value; add a value or remove the key", e.key)
 			continue
 		}
-		f.decoder.decode(r, e.key, e.value)
+		f.decodeValue(r, e.key, e.value)
 	}
 	for _, f := range s.fields {
 		if f.required && n.get(f.key) == nil && !suggested[f.key] {
@@ -82,12 +83,31 @@ func (s mapSchema) translateKubernetesKey(key string) string {
 	return cmp.Or(map[string]string{"a cluster": "brokers", "a producer": "instances", "a consumer group": "members", "a service": "instances"}[s.displayName], key)
 }
 
+// settingScope returns the scope of the Kafka settings in this map's config key, or 0 if it has none.
+func (s mapSchema) settingScope() kafkaconfig.SettingScope {
+	return map[string]kafkaconfig.SettingScope{
+		"a cluster": kafkaconfig.BrokerScope, "a topic": kafkaconfig.TopicScope, "a fault": kafkaconfig.TopicScope, "a producer": kafkaconfig.ProducerScope, "a consumer group": kafkaconfig.ConsumerScope,
+	}[s.displayName]
+}
+
+// shortenedSettingHint returns a hint if an unknown key is not a typo, but part of the name of a Kafka
+// setting, as compression is. keyHint is the hint about the map's own keys.
+func (s mapSchema) shortenedSettingHint(key, keyHint string) string {
+	nearest := diag.Suggest(s.translateKubernetesKey(key), s.keyNames())
+	if s.settingScope() == 0 || kafkaconfig.ScopeOfSetting(key) != 0 || nearest != "" && diag.EditDistance(strings.ToLower(s.translateKubernetesKey(key)), nearest) <= 2 {
+		return ""
+	}
+	names := s.settingScope().CompleteSettingName(key)
+	if len(names) == 0 {
+		return ""
+	}
+	return "for the Kafka setting, write config: {" + names[0] + ": …}. Otherwise, " + strings.Replace(keyHint, "known keys:", "use one of", 1)
+}
+
 // misplacedSettingHint returns a hint on where a Kafka setting belongs if it was written as a key of this
 // map. It returns "" if moving the setting would not help.
 func (s mapSchema) misplacedSettingHint(name string) string {
-	scope := map[string]kafkaconfig.SettingScope{
-		"a cluster": kafkaconfig.BrokerScope, "a topic": kafkaconfig.TopicScope, "a fault": kafkaconfig.TopicScope, "a producer": kafkaconfig.ProducerScope, "a consumer group": kafkaconfig.ConsumerScope,
-	}[s.displayName]
+	scope := s.settingScope()
 	if scope == 0 {
 		return ""
 	}

@@ -93,6 +93,8 @@ type parser struct {
 	caveats             []positionedMessage // warnings that the simulation may differ from what the files specify (Problem.Doubt)
 	importFailed        bool                // whether a referenced file could not be imported, which stops validation early
 
+	clockValues []clockValue // points in time that were written as wall-clock times
+
 	importingPath  string           // path of the cluster, topic or client whose file is being imported
 	unreadSettings []scenario.Guess // durability settings of imported files that could not be used
 

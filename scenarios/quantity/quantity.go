@@ -6,6 +6,7 @@
 package quantity
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -190,8 +191,8 @@ func (d Dimension) parseToBaseUnits(text string) (float64, error) {
 	if number == "" {
 		return 0, d.syntaxError("is not " + d.DisplayName)
 	}
-	if plain := StripThousandsSeparators(text); plain != text {
-		return 0, fmt.Errorf("has thousands separators; write %s", plain)
+	if err := CheckSeparators(text); err != nil {
+		return 0, err
 	}
 	value, err := strconv.ParseFloat(number, 64)
 	if err != nil {
@@ -259,7 +260,7 @@ func StripThousandsSeparators(text string) string {
 		return len(s)
 	}
 	head := digits(text)
-	if head < 1 || head > 3 {
+	if head < 1 || head > 3 || text[0] == '0' {
 		return text
 	}
 	plain, rest := text[:head], text[head:]
@@ -272,12 +273,34 @@ func StripThousandsSeparators(text string) string {
 	return plain + rest
 }
 
+// CheckSeparators returns an error with the correction if the number at the start of text has thousands
+// separators or a decimal comma.
+func CheckSeparators(text string) error {
+	if plain := StripThousandsSeparators(text); plain != text {
+		return fmt.Errorf("has thousands separators; write %s", plain)
+	}
+	whole, rest, found := strings.Cut(text, ",")
+	if fraction, _ := CutLeadingNumber(rest); found && whole != "" && strings.Trim(whole, "0123456789") == "" && fraction != "" && !strings.Contains(rest, ",") {
+		if len(fraction) == 3 && whole != "0" {
+			return fmt.Errorf("has thousands separators; write %s", whole+rest)
+		}
+		return fmt.Errorf("has a decimal comma; write %s.%s", whole, rest)
+	}
+	return nil
+}
+
 // DecodeDuration parses durations such as 2 min, 0.5 ms and 1 h 30 min. Units must be in descending
 // order. A bare 0 is also valid.
 func DecodeDuration(text string) (time.Duration, error) {
 	if clock, err := time.Parse("15:04", strings.TrimSpace(text)); err == nil {
 		since := time.Duration(clock.Hour())*time.Hour + time.Duration(clock.Minute())*time.Minute
-		return 0, fmt.Errorf("is a time of day; write the time since the start of the run, such as %s", FormatDuration(since))
+		return 0, fmt.Errorf("is a time of day; write a duration with units, such as %s", FormatDuration(since))
+	}
+	if err := CheckSeparators(text); err != nil {
+		return 0, err
+	}
+	if rate := peekRate(text); rate > 0 {
+		return 0, fmt.Errorf("is a rate, not a duration; write the time per record or event, which is %s", formatSeconds(1/rate))
 	}
 	dimension := DurationDimension()
 	// Sum the parts as integer nanoseconds, because a float64 is exact only up to 104 days.
@@ -311,6 +334,35 @@ func DecodeDuration(text string) (time.Duration, error) {
 		}
 	}
 	return total, nil
+}
+
+// peekRate returns the value per second of a rate such as 500/s or 500 msg/s, or 0 for any other text.
+func peekRate(text string) float64 {
+	number, unitName := CutLeadingNumber(strings.TrimSpace(text))
+	if !strings.Contains(unitName, "/") && unitName != "rps" {
+		return 0
+	}
+	rate, err := EventRateDimension().parseToBaseUnits(number + unitName)
+	if err != nil {
+		rate, _ = EventRateDimension().parseToBaseUnits(number + suggestUnit(unitName)) // The rate is 0 after an error.
+	}
+	return rate
+}
+
+// formatSeconds formats a time with three significant digits, in a unit that DecodeDuration accepts.
+func formatSeconds(seconds float64) string {
+	switch {
+	case seconds >= 1:
+		return formatThreeDigits(seconds) + " s"
+	case seconds >= 1e-4:
+		return formatThreeDigits(seconds*1e3) + " ms"
+	}
+	return formatThreeDigits(seconds*1e6) + " us"
+}
+
+func formatThreeDigits(v float64) string {
+	rounded, _ := strconv.ParseFloat(strconv.FormatFloat(v, 'g', 3, 64), 64) // The text is always a number.
+	return strconv.FormatFloat(rounded, 'f', -1, 64)
 }
 
 // baseUnitMultiplierOf returns the factor of the unit that part ends with, or 1 if it has no unit.
@@ -353,6 +405,11 @@ func DecodeRate(text string) (float64, error) {
 	if err == nil && value > MaxRatePerSecond {
 		return 0, errors.New("is too high; the maximum is 1G/s")
 	}
+	if err != nil {
+		if interval, durationErr := DurationDimension().parseToBaseUnits(strings.TrimSpace(text)); durationErr == nil && interval > 0 && !strings.HasSuffix(text, "m") {
+			return 0, fmt.Errorf("is a duration, not a rate; for one every %s, write %s/s", text, formatThreeDigits(1e9/interval))
+		}
+	}
 	return value, err
 }
 
@@ -360,7 +417,7 @@ func DecodeRate(text string) (float64, error) {
 func DecodeNumber(text string) (float64, error) {
 	value, err := strconv.ParseFloat(text, 64)
 	if err != nil || math.IsInf(value, 0) || math.IsNaN(value) || strings.ContainsAny(text, "xXpP_") {
-		return 0, errors.New("is not a number; write a number such as 0.9 or 1e-6")
+		return 0, cmp.Or(CheckSeparators(text), errors.New("is not a number; write a number such as 0.9 or 1e-6"))
 	}
 	return value, nil
 }

@@ -24,7 +24,7 @@ func TestDecodeDuration(t *testing.T) {
 		"60": "has no unit", "": "is not a duration", "soon": "is not a duration", "-1 s": "is not a duration",
 		"5 M": "unknown unit", "10 sec": "write 10 s", "2 hours": "write 2 h", "1 min 2 h": "put the largest unit first",
 		"1 s 1 s": "put the largest unit first", "1 s 5": "has no unit", "40000 d": "the maximum is 36500 d", "0.1 ns": "the minimum is 1 ns",
-		"12:30": "is a time of day; write the time since the start of the run, such as 12 h 30 min", "1..5 s": "is not a number", "1 m in": "unknown unit", "1e3 s": "unit", "00": "has no unit",
+		"12:30": "is a time of day; write a duration with units, such as 12 h 30 min", "1..5 s": "is not a number", "1 m in": "unknown unit", "1e3 s": "unit", "00": "has no unit",
 		"9999999999999999999999 d": "the maximum is 36500 d",
 	}
 	for text, want := range bad {

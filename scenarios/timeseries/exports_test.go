@@ -35,6 +35,7 @@ func TestReadExportsOfCommonTools(t *testing.T) {
 		"Excel, Spanish":             joinLines("Fecha;Mensajes por minuto", "31/03/2026 14:30;72000", "31/03/2026 14:45;", "31/03/2026 15:00;74070"),
 		"Excel, Portuguese":          joinLines("Horário;Mensagens por hora", "14:30;4320000", "14:45;", "15:00;4444200"),
 		"Excel, Italian":             joinLines("Data e ora;Messaggi al minuto", "31/03/2026 14.30;72000", "31/03/2026 14.45;", "31/03/2026 15.00;74070"),
+		"Grafana, units in cells":    joinLines("Time,orders,nodes", "14:30,1.2K msg/s,3", "14:45,,3", "15:00,1234.5 msg/s,3"),
 		"Excel, Dutch":               joinLines("Tijd;Berichten per minuut", "14:30;72000", "14:45;", "15:00;74070"),
 		"Excel, Polish":              joinLines("Godzina;Wiadomości na minutę", "14:30;72 000", "14:45;", "15:00;74 070"),
 		"Excel, a date and a time":   joinLines("Datum;Uhrzeit;Rate", "31.03.2026;14:30;1200", "31.03.2026;14:45;", "31.03.2026;15:00;1234,5"),

@@ -1,6 +1,7 @@
 package timeseries
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -86,6 +87,7 @@ func (t *Table) parseColumn(column int, decimal byte) (HeadingInfo, []float64, e
 		info.RatePeriod = t.periodCountedPerRow
 	}
 	values := make([]float64, len(c.cells))
+	hasRateCells := false
 	isUnitKnown := false // whether a nonzero cell has established the column's unit; cells may carry their own unit suffix
 	for i, cell := range c.cells {
 		if values[i] = math.NaN(); isMissingValue(cell) {
@@ -100,14 +102,32 @@ func (t *Table) parseColumn(column int, decimal byte) (HeadingInfo, []float64, e
 		}
 		values[i] = value * cellInfo.baseUnitFactor()
 		if value != 0 {
-			info.Unit, isUnitKnown = cellInfo.Unit, true
+			info.Unit, isUnitKnown, hasRateCells = cellInfo.Unit, true, cellInfo.RatePeriod > 0
 		}
 	}
-	if info.RatePeriod > 0 || info.Quantity > EgressTraffic {
+	if info.RatePeriod > 0 || hasRateCells && !info.IsCumulativeCounter || info.Quantity > EgressTraffic {
 		return info, values, nil
 	}
 	values, err := info.convertCounterToRates(heading, c.timestamps, values)
 	return info, values, err
+}
+
+// DescribeColumn is like ParseHeading, but also considers the unit in the cells. A column of rates, such
+// as Grafana's 12 MB/s, is incoming traffic unless its heading names something else.
+func (t *Table) DescribeColumn(column int) HeadingInfo {
+	info := ParseHeading(t.Headings[column])
+	for _, cell := range t.columns[column].cells {
+		digits, suffix := cutLeadingNumber(cell)
+		if digits == "" || suffix == "" {
+			continue
+		}
+		if unit, err := parseUnitSuffix(suffix); err == nil && unit.RatePeriod > 0 && info.RatePeriod == 0 {
+			info.RatePeriod, info.Unit = unit.RatePeriod, max(info.Unit, unit.Unit)
+			info.Quantity = cmp.Or(info.Quantity, IngressTraffic)
+		}
+		break
+	}
+	return info
 }
 
 // chooseColumns returns the indexes of the columns that SumMatchingColumns should add up, and a
@@ -142,7 +162,10 @@ func (t *Table) chooseColumns(choice string) (columns []int, warning string, err
 		return nil, "", err
 	}
 	metrics := t.groupByMetric(values)
-	if columns = defaultMetricColumns(metrics, t.Headings); columns == nil {
+	if columns = t.defaultMetricColumns(metrics, func(column int) HeadingInfo { return ParseHeading(t.Headings[column]) }); columns == nil {
+		columns = t.defaultMetricColumns(metrics, t.DescribeColumn)
+	}
+	if columns == nil {
 		return nil, "", fmt.Errorf("there are %d value columns: %s; select one, such as column: %s", len(metrics), t.formatColumnNames(values), t.formatColumnNames(values[:1]))
 	}
 	return columns, "", nil
@@ -195,10 +218,10 @@ func (t *Table) groupByMetric(columns []int) [][]int {
 }
 
 // defaultMetricColumns returns the columns of the metric to use if the user names none. Judging by
-// the headings, it prefers a record rate, then a byte rate, then a column named "value", and then
+// describe, it prefers a record rate, then a byte rate, then a column named "value", and then
 // any metric that may be traffic (not lag, member counts or errors). It returns nil if several
 // metrics match equally well. If there is only one metric, it is always chosen.
-func defaultMetricColumns(metrics [][]int, headings []string) []int {
+func (t *Table) defaultMetricColumns(metrics [][]int, describe func(column int) HeadingInfo) []int {
 	for _, matches := range []func(info HeadingInfo, heading string) bool{
 		func(info HeadingInfo, _ string) bool { return info.RatePeriod > 0 && info.Unit == Records },
 		func(info HeadingInfo, _ string) bool { return info.RatePeriod > 0 && info.Unit == Bytes },
@@ -207,7 +230,7 @@ func defaultMetricColumns(metrics [][]int, headings []string) []int {
 	} {
 		var found [][]int
 		for _, metric := range metrics {
-			if info := ParseHeading(headings[metric[0]]); info.Quantity <= EgressTraffic && matches(info, headings[metric[0]]) {
+			if info := describe(metric[0]); info.Quantity <= EgressTraffic && matches(info, t.Headings[metric[0]]) {
 				found = append(found, metric)
 			}
 		}

@@ -126,7 +126,7 @@ func (l *treeLoader) load(source string) (root *Node) {
 	}
 	file, err := parser.Parse(tokens, 0, parser.AllowDuplicateMapKey())
 	if err != nil {
-		l.reportSyntaxError(err)
+		l.reportSyntaxError(err, source)
 		return nil
 	}
 	for _, document := range file.Docs {
@@ -146,7 +146,11 @@ func tokenPosition(tk *token.Token) Position {
 	return Position{max(1, tk.Position.Line), max(1, tk.Position.Column)}
 }
 
-func (l *treeLoader) reportSyntaxError(err error) {
+func (l *treeLoader) reportSyntaxError(err error, source string) {
+	if p, found := FindJSONError(source); found && LooksLikeJSON(source) {
+		l.add(p.Position, "invalid JSON: %s", p.Message)
+		return
+	}
 	var yamlErr yaml.Error
 	if !errors.As(err, &yamlErr) {
 		l.add(startOfFile(), "invalid YAML: %v", err)
@@ -373,7 +377,9 @@ func (l *treeLoader) convertNode(from ast.Node) *Node {
 	case *ast.SequenceNode:
 		n.Kind, n.Position = List, tokenPosition(from.Start)
 		for _, item := range from.Values {
-			n.Items = append(n.Items, l.convertNode(item))
+			if next := l.convertNode(item); !n.joinSplitItem(next) {
+				n.Items = append(n.Items, next)
+			}
 		}
 	case *ast.NullNode:
 		n.Kind = Empty
@@ -406,6 +412,9 @@ func (l *treeLoader) convertEntries(n *Node, values []*ast.MappingValueNode) {
 		e := Entry{Key: tk.Value, Position: tokenPosition(tk), Value: l.convertNode(v.Value)}
 		if e.Value.Kind == Empty {
 			e.Value.Position = e.Position // Give an empty value the position of its key, because it has no text of its own.
+		}
+		if n.joinSplitEntry(e) {
+			continue
 		}
 		if firstPosition, isDuplicate := first[e.Key]; isDuplicate {
 			where := ""

@@ -170,6 +170,30 @@ func groupColumnsByQuantity(t *timeseries.Table) []quantityColumns {
 	return all
 }
 
+// inferTrafficFromCells marks the columns whose heading names no quantity, but whose cells have the unit
+// of a rate, as traffic. It does nothing if a heading names the traffic, or if there are several
+// candidates next to another quantity.
+func inferTrafficFromCells(t *timeseries.Table, all []quantityColumns) {
+	var candidates []*quantityColumns
+	hasOtherQuantity := false
+	for i := range all {
+		switch cols := &all[i]; {
+		case cols.quantity == RecordRate || cols.quantity == ByteRate:
+			return
+		case cols.quantity != 0:
+			hasOtherQuantity = true
+		case t.DescribeColumn(cols.columnIndexes[0]).Quantity == timeseries.IngressTraffic:
+			candidates = append(candidates, cols)
+		}
+	}
+	if len(candidates) > 1 && hasOtherQuantity {
+		return
+	}
+	for _, cols := range candidates {
+		cols.quantity = RecordRate.withUnit(t.DescribeColumn(cols.columnIndexes[0]).Unit)
+	}
+}
+
 // selectComparableColumns returns the table columns that can be compared with a run, grouped by quantity, and
 // the names of the ignored columns.
 func (m *Measurements) selectComparableColumns(t *timeseries.Table, declaredQuantity Quantity, groups []string) (sets []quantityColumns, ignored []string, err error) {
@@ -180,6 +204,7 @@ func (m *Measurements) selectComparableColumns(t *timeseries.Table, declaredQuan
 	if declaredQuantity != 0 {
 		return m.selectColumnsOfQuantity(t, all, declaredQuantity, groups)
 	}
+	inferTrafficFromCells(t, all)
 	hasHeadings := t.HasLabeledSeries || slices.ContainsFunc(all, func(cols quantityColumns) bool { return cols.name != "" })
 	for i, cols := range all {
 		if !hasHeadings { // Without headings, assume that the columns are record rate, lag and consumer count, in that order.

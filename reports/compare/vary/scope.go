@@ -8,18 +8,18 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// WithClientsLast moves the PATH=VALUE overrides that select a client to the end, because the parser
-// converts only the settings that precede such an override.
-func WithClientsLast(overrides []string) []string {
-	var clients, others []string
+// WithSwitchesLast moves the PATH=VALUE overrides that select a client or a group protocol to the end,
+// because the parser adapts only the settings that precede such an override.
+func WithSwitchesLast(overrides []string) []string {
+	var switches, others []string
 	for _, o := range overrides {
-		if path, _, _ := strings.Cut(o, "="); strings.HasSuffix(path, ".client") {
-			clients = append(clients, o)
+		if path, _, _ := strings.Cut(o, "="); strings.HasSuffix(path, ".client") || strings.HasSuffix(path, ".protocol") {
+			switches = append(switches, o)
 		} else {
 			others = append(others, o)
 		}
 	}
-	return append(others, clients...)
+	return append(others, switches...)
 }
 
 // A variedScope is the only group or producer whose keys are varied, in a scenario with several.
