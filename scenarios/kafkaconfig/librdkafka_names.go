@@ -126,7 +126,7 @@ func (s SettingScope) ExplainUnknownLibrdkafkaSetting(name string) string {
 		"receive.buffer.bytes": "use socket.receive.buffer.bytes",
 		"send.buffer.bytes":    "use socket.send.buffer.bytes",
 	}[name]
-	switch own, nearest := Librdkafka.SettingName(s, name), suggestSettings(name, LibrdkafkaSettingNames(), Librdkafka.Rules(s)); {
+	switch own, nearest := Librdkafka.SettingName(s, name), suggestSettings(name, LibrdkafkaSettingNames(), s.modelledNames(Librdkafka.Rules(s))); {
 	case hint != "":
 	case own != name:
 		hint = "use " + own

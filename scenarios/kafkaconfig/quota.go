@@ -57,6 +57,9 @@ func bindByteRateQuota(field *unit.ByteRate) Binding {
 	return Binding{
 		Get: func() string { return formatQuotaLimit(float64(*field)) },
 		Set: func(text string) error {
+			if err := quantity.CheckSeparators(text); err != nil {
+				return fmt.Errorf("%q %w", text, err)
+			}
 			v, err := strconv.ParseFloat(text, 64)
 			if err != nil {
 				v, err = quantity.DecodeByteRate(text)

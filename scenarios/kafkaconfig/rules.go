@@ -171,7 +171,7 @@ func ExplainUnusedSetting(scope SettingScope, name string, rules []SettingRule) 
 	for _, rule := range rules {
 		known = append(known, rule.Name)
 	}
-	if nearest := suggestSettings(name, known, rules); nearest != "" {
+	if nearest := suggestSettings(name, known, scope.modelledNames(rules)); nearest != "" {
 		return fmt.Sprintf("unknown setting %q; did you mean %s?", name, nearest)
 	}
 	if strings.HasPrefix(name, "zookeeper.") {

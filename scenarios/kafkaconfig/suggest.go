@@ -1,6 +1,7 @@
 package kafkaconfig
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -14,14 +15,13 @@ const maxSuggestions = 3
 // suggestSettings returns the settings that an unknown name most likely refers to, joined with "or".
 // It returns "" if there is none. It recognizes other spellings such as lingerMs, typos, and shortened
 // names such as compression.
-func suggestSettings(name string, known []string, modelled []SettingRule) string {
+func suggestSettings(name string, known []string, modelled []string) string {
 	dotted := strings.Join(splitSettingName(name), ".")
 	nearest := diag.Suggest(dotted, known)
 	if nearest != "" && diag.EditDistance(dotted, nearest) <= 1 {
 		return nearest
 	}
-	names := ruleNames(modelled)
-	if completed := completeSettingName(name, names); len(completed) > 0 {
+	if completed := completeSettingName(name, modelled); len(completed) > 0 {
 		return JoinWords(completed, "or")
 	}
 	if nearest != "" && diag.EditDistance(dotted, nearest) <= 2 {
@@ -35,41 +35,59 @@ func suggestSettings(name string, known []string, modelled []SettingRule) string
 
 // CompleteSettingName returns the modelled settings that a shortened name may refer to.
 func (s SettingScope) CompleteSettingName(name string) []string {
-	return completeSettingName(name, ruleNames(s.NamesAndRules().Rules()))
+	return completeSettingName(name, s.modelledNames(s.NamesAndRules().Rules()))
 }
 
-func ruleNames(rules []SettingRule) []string {
-	names := make([]string, len(rules))
+// modelledNames returns the names of the rules, and of the scope's settings that become scenario keys.
+func (s SettingScope) modelledNames(rules []SettingRule) []string {
+	names := strings.Fields(map[SettingScope]string{
+		BrokerScope: "default.replication.factor num.partitions", ConsumerScope: "enable.auto.commit group.protocol",
+	}[s])
 	for i := range rules {
-		names[i] = rules[i].Name
+		names = append(names, rules[i].Name)
 	}
 	return names
 }
 
-// completeSettingName returns the known names that contain every word of name and have the fewest other
-// words. Time units do not count, so that linger.seconds leads to linger.ms.
+// completeSettingName returns the known names that contain every word of name and differ least from it.
+// Time units do not count, so that linger.seconds leads to linger.ms.
 func completeSettingName(name string, known []string) (best []string) {
-	words := slices.DeleteFunc(splitSettingName(name), isTimeUnitWord)
-	if len(words) == 0 {
+	words := splitSettingName(name)
+	hasTimeUnit := slices.ContainsFunc(words, isTimeUnitWord)
+	if words = slices.DeleteFunc(words, isTimeUnitWord); len(words) == 0 {
 		return nil
 	}
-	fewest := 0
+	lowest := 0
 	for _, candidate := range known {
-		others := slices.DeleteFunc(strings.FieldsFunc(candidate, isSettingSeparator), isTimeUnitWord)
-		lacksWord := slices.ContainsFunc(words, func(word string) bool {
-			return !slices.ContainsFunc(others, func(other string) bool { return isSimilarWord(word, other) })
-		})
-		// The unit in retention.bytes is no more of an addition than the one in retention.ms.
-		count := len(slices.DeleteFunc(others, func(other string) bool { return other == "bytes" && !hasTimeUnit(name) }))
-		switch {
-		case lacksWord || slices.Contains(best, candidate):
-		case len(best) == 0 || count < fewest:
-			best, fewest = []string{candidate}, count
-		case count == fewest:
+		switch cost, ok := completionCost(words, strings.FieldsFunc(candidate, isSettingSeparator), hasTimeUnit); {
+		case !ok || slices.Contains(best, candidate):
+		case len(best) == 0 || cost < lowest:
+			best, lowest = []string{candidate}, cost
+		case cost == lowest:
 			best = append(best, candidate)
 		}
 	}
 	return best[:min(len(best), maxSuggestions)]
+}
+
+// completionCost counts 2 for each meaningful word of the candidate, and 1 for each of words that it
+// contains only approximately. ok is false if it lacks one of words.
+func completionCost(words, candidate []string, hasTimeUnit bool) (cost int, ok bool) {
+	for _, word := range words {
+		switch {
+		case slices.Contains(candidate, word):
+		case slices.ContainsFunc(candidate, func(other string) bool { return isSimilarWord(word, other) }):
+			cost++
+		default:
+			return 0, false
+		}
+	}
+	for _, word := range candidate {
+		if !isTimeUnitWord(word) && word != "enable" && (word != "bytes" || hasTimeUnit) {
+			cost += 2
+		}
+	}
+	return cost, true
 }
 
 // splitSettingName returns the lower-case words of a name in any style, such as linger_ms or LingerMs.
@@ -77,11 +95,8 @@ func splitSettingName(name string) []string {
 	name = strings.ToLower(regexp.MustCompile(`([a-z])([A-Z])`).ReplaceAllString(name, "$1.$2"))
 	var words []string
 	for _, word := range strings.FieldsFunc(name, isSettingSeparator) {
-		if word == "isr" {
-			words = append(words, "insync", "replicas")
-		} else {
-			words = append(words, word)
-		}
+		expanded := map[string]string{"isr": "insync replicas", "inflight": "in flight", "rf": "replication factor"}[word]
+		words = append(words, strings.Fields(cmp.Or(expanded, word))...)
 	}
 	return words
 }
@@ -93,16 +108,12 @@ func IsSameNameInAnotherStyle(a, b string) bool {
 
 func isSettingSeparator(c rune) bool { return strings.ContainsRune("._- ", c) }
 
-func hasTimeUnit(name string) bool {
-	return slices.ContainsFunc(splitSettingName(name), isTimeUnitWord)
-}
-
 func isTimeUnitWord(word string) bool {
 	return slices.Contains([]string{"ms", "millis", "s", "sec", "secs", "seconds", "minutes", "hours", "days"}, word)
 }
 
 // isSimilarWord reports whether word is other, its beginning, or a misspelling of it.
 func isSimilarWord(word, other string) bool {
-	return word == other || len(word) >= 4 && strings.HasPrefix(other, word) ||
+	return len(word) >= 4 && strings.HasPrefix(other, word) || word == "retry" && other == "retries" || word == "assignor" && other == "assignment" ||
 		min(len(word), len(other)) >= 5 && diag.EditDistance(word, other) <= 1+len(word)/10
 }

@@ -81,6 +81,11 @@ func TestOneMistakeGetsOneErrorWithItsCorrection(t *testing.T) {
 		{inProducer("config: {lingerMs: 5}"), "did you mean linger.ms?"},
 		{inProducer("config: {linger.seconds: 5}"), "did you mean linger.ms?"},
 		{inProducer("config: {max.in.flight.requests: 5}"), "did you mean max.in.flight.requests.per.connection?"},
+		{inProducer("config: {max.inflight: 5}"), "did you mean max.in.flight.requests.per.connection?"},
+		{inProducer("config: {retry: 5}"), "did you mean retries?"},
+		{inGroup("config: {auto.commit: true}"), "did you mean enable.auto.commit?"},
+		{[]string{"brokers: 3", "brokers: 3, config: {replication.factor: 3}"}, "did you mean default.replication.factor?"},
+		{[]string{"brokers: 3", "brokers: 3, config: {unclean.election: true}"}, "did you mean unclean.leader.election.enable?"},
 		{inGroup("config: {offset.reset: earliest}"), "did you mean auto.offset.reset?"},
 		{inGroup("config: {sesion.timeout: 10000}"), "did you mean session.timeout.ms?"},
 		{[]string{"factor: 3", "factor: 3, config: {retention: 5}"}, "did you mean retention.bytes or retention.ms?"},
@@ -98,6 +103,9 @@ func TestOneMistakeGetsOneErrorWithItsCorrection(t *testing.T) {
 
 		{[]string{"1 ms", "500/s"}, "time per record or event, which is 2 ms"},
 		{[]string{"1 ms", "{time: 3000 msg/s}"}, "which is 0.333 ms"},
+		{[]string{"1 ms", "5 MB/s"}, "write a duration such as"},
+		{inProducer("config: {producer_byte_rate: 1,000,000}"), "write 1000000"},
+		{[]string{"brokers: 3", "brokers: 3, hardware: 8"}, "hardware: {cores: 8}"},
 		{[]string{"100/s", "20 ms"}, "write 50/s"},
 
 		{withFault("at: 1 s, kind: zone_loss, target: a"), "write target: zone a"},

@@ -151,7 +151,8 @@ func (s *resolver) lookupProfile(name string, pos position) *scenario.Hardware {
 			return nil
 		}
 	case !ok:
-		s.errorf(pos, "hardware: unknown profile %s; %s", quantity.Quote(name), s.suggestName(name, scenario.HardwareNames(), "profiles"))
+		s.errorf(pos, "hardware: unknown profile %s; %s", quantity.Quote(name), appendSentence(s.suggestName(name, scenario.HardwareNames(), "profiles"),
+			"Valid forms: "+hardwareDecoder(&rawHardware{}).schema().describeForms("hardware", &node{kind: emptyNode})))
 		return nil
 	}
 	s.hardwareProfilesByName[name] = hw

@@ -101,7 +101,7 @@ func (s mapSchema) shortenedSettingHint(key, keyHint string) string {
 	if len(names) == 0 {
 		return ""
 	}
-	return "for the Kafka setting, write config: {" + names[0] + ": …}. Otherwise, " + strings.Replace(keyHint, "known keys:", "use one of", 1)
+	return "for the Kafka setting, write config: {" + strings.Join(names, ": …} or {") + ": …}. Otherwise, " + strings.Replace(keyHint, "known keys:", "use one of", 1)
 }
 
 // misplacedSettingHint returns a hint on where a Kafka setting belongs if it was written as a key of this

@@ -28,8 +28,8 @@ func (f *mapField) decodeValue(r *parser, label string, n *node) {
 	sameKind := slices.DeleteFunc(slices.Clone(forms), func(form *jsonSchema) bool { return form.nodeKind() != n.kind })
 	switch first := &r.problems[before]; {
 	case len(forms) == 1:
-		if examples := s.describeForms(label, n); len(sameKind) == 0 && forms[0].nodeKind() != scalarNode && examples != "" {
-			first.Message = appendSentence(first.Message, "For example: "+examples)
+		if len(sameKind) == 0 && (s.Type == "array" || len(s.essentialKeys) > 0) { // Other decoders have their own examples.
+			first.Message = appendSentence(first.Message, "For example: "+s.describeForms(label, n))
 		}
 	case len(sameKind) == 0 || len(sameKind) == 1 && len(sameKind[0].Enum) > 0:
 		r.replaceProblems(before, n.pos, "%s: %s is not a valid value; write %s", label, n.describe(), s.describeForms(label, n))
@@ -41,7 +41,7 @@ func (f *mapField) decodeValue(r *parser, label string, n *node) {
 }
 
 func appendSentence(message, sentence string) string {
-	if !strings.HasSuffix(message, "?") {
+	if !strings.HasSuffix(message, "?") && !strings.HasSuffix(message, "…") {
 		message += "."
 	}
 	return message + " " + sentence

@@ -222,7 +222,7 @@ func (d Dimension) parseToBaseUnits(text string) (float64, error) {
 			return 0, fmt.Errorf("has the unknown unit %s; write %s", Quote(name), number+strings.Repeat(" ", spacesBeforeUnit(suggestion))+suggestion)
 		}
 	}
-	if suggestion != "" {
+	if strings.Contains(suggestion, " ") { // A single word would be a unit of another dimension.
 		return 0, fmt.Errorf("has the unknown unit %s; write %s", Quote(name), suggestion)
 	}
 	return 0, d.syntaxError("has the unknown unit " + Quote(name))

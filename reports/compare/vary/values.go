@@ -3,6 +3,7 @@ package vary
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -38,7 +39,18 @@ func SplitValues(text string) ([]string, error) {
 	if slices.Contains(values, "") {
 		return nil, errors.New("a value is empty; write values between commas, as in 1,2,3")
 	}
+	for i := 1; i < len(values); i++ {
+		if number := values[i-1] + "," + values[i]; strings.Contains(text, number) && isSplitNumber(number) {
+			return nil, fmt.Errorf("the comma in %s separates two values; write numbers without thousands separators", number)
+		}
+	}
 	return values, nil
+}
+
+// isSplitNumber reports whether two values with a comma between them make sense only as one number, as
+// in 1,000 and 2,500/s.
+func isSplitNumber(text string) bool {
+	return regexp.MustCompile(`^[1-9]\d{0,2},(0\d\d(\D.*)?|\d{3}(/| [A-Za-z]).*)$`).MatchString(text)
 }
 
 // maxValueNameLength is the length, in characters, of the longest value that a table shows verbatim.
