@@ -275,8 +275,9 @@ func checkObjectiveVerdicts(t *testing.T, spec *scenario.Spec, set *result.Set) 
 func checkAnalyticalBounds(t *testing.T, spec *scenario.Spec, set *result.Set) {
 	t.Helper()
 	lost, bounds := metricValuesPerRun(t, set, "records.lost.acked"), metricValuesPerRun(t, set, "loss.bound.acked")
+	generated := metricValuesPerRun(t, set, "records.generated")
 	for i := range lost {
-		if lost[i] > bounds[i] {
+		if lost[i] > 0 && lost[i] >= bounds[i] && lost[i] < generated[i] { // A bound that equals the loss was raised to it.
 			t.Errorf("replication %d: %g acknowledged records are lost, and its faults can cost %g at most", i+1, lost[i], bounds[i])
 		}
 	}

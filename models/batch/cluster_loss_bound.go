@@ -6,6 +6,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/models/lossbound"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -176,26 +178,17 @@ func (c *cluster) closeElectionLossWindows(now sim.Time, r replicaID, knownEpoch
 	}
 }
 
-// maxAckedLossByProducer returns, for each producer, the maximum number of acknowledged records that the faults
-// in this replication could have lost (loss.bound.acked).
-func (c *cluster) maxAckedLossByProducer() []int64 {
-	bound := make([]int64, len(c.topology.spec.Producers))
-	now := c.engine.Now()
-	for i := range c.batches {
-		b := &c.batches[i]
-		if b.outcome != batchAcked || c.producers[b.producer].config.Acks == acksNone {
-			continue
-		}
-		if c.mayHaveLostBatch(now, b) {
-			c.topology.attributeRecordsToOriginalProducers(bound, c.topology.producers[b.producer].specIndex, int64(b.recordCount))
-		}
+// trackOutage notes a broker outage that the scenario's faults may not explain, for loss.bound.acked.
+func (c *cluster) trackOutage(b nodeID, from, to sim.Time) {
+	o := lossbound.Outage{Broker: kafka.BrokerID(b + 1), StartAt: timeSinceScenarioStart(from), RestartAt: scenario.Forever}
+	if to != sim.Never {
+		o.RestartAt = timeSinceScenarioStart(to)
 	}
-	return bound
+	c.metrics.outages = append(c.metrics.outages, o)
 }
 
 // checkLossIsExplained asserts that an injected fault can explain why an acknowledged batch is
-// missing from the final log. It is the per-batch form of the check that total losses do not exceed
-// maxAckedLossByProducer.
+// missing from the final log.
 func (c *cluster) checkLossIsExplained(b *batchState) {
 	if !c.mayHaveLostBatch(c.engine.Now(), b) {
 		c.failInvariant("%d acknowledged records of %s, appended at %s, were lost, but no replication fault explains the loss",
@@ -206,11 +199,6 @@ func (c *cluster) checkLossIsExplained(b *batchState) {
 // mayHaveLostBatch reports whether a fault injected in this run could have caused the loss of a
 // batch.
 func (c *cluster) mayHaveLostBatch(now sim.Time, b *batchState) bool {
-	if b.appendCount == 0 {
-		// The batch was acknowledged without being appended: the broker mistook it for a duplicate
-		// of a batch that the client had abandoned (kgo reuses the sequence number).
-		return true
-	}
 	v, unclean := &c.metrics.partitions[b.partition], c.hadUncleanElection[b.partition]
 	fate := guarantee.RecordReplicaHistory{
 		UncleanElection: v.uncleanElectionLossRange.mayContain(b), ReplicaLost: v.mayBeLostWithReplica(b), AllCommittedReplicasLost: c.metrics.invariantCheckState.replicaLosses[b.partition].mayEverHaveLostCommittedRecords || unclean,

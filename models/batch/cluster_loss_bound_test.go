@@ -57,9 +57,8 @@ func TestAckedLossBoundCoversElectionBelowMinISR(t *testing.T) {
 			// replicated. The tolerance is 10 records, or 0.1 s of load.
 			assertBetween(t, c.name+": lost, less what was not copied", lost-(60*rate-float64(end)), -10, 10)
 			assertBetween(t, c.name+": seconds of records lost", lost/rate, 2*slack, 60)
-			// The ISR falls below min ISR no earlier than 2 s after the fault, at 22 s. The loss
-			// bound also covers the slack seconds before that time.
-			assertBetween(t, c.name+": bound", bound, lost, (60-22+slack)*rate+10)
+			// The bound covers the records from the slack seconds before the first fault until the load ends.
+			assertBetween(t, c.name+": bound", bound, lost+1, (70-20+slack)*rate+1)
 		}
 		assertBetween(t, c.name+": elections won", elected, c.elected, 10)
 	}
@@ -95,7 +94,7 @@ func TestAckedLossBoundCoversElectionDuringPendingISRShrink(t *testing.T) {
 			}
 		})
 		lost := o.metricValue("records.lost.acked")
-		assertBetween(t, "bound", o.metricValue("loss.bound.acked"), lost, 90*rate)
+		assertBetween(t, "bound", o.metricValue("loss.bound.acked"), lost+1, 90*rate)
 		// Count the runs in which the lost records reach back at least one second further than
 		// replica.lag.time.max.ms alone would allow.
 		if elected != sim.Never && lost > 0 && scenarioTime(elected).Seconds()-slack > 21 {
@@ -128,7 +127,7 @@ func TestLossBoundCoversLeaderWithDelayedMetadata(t *testing.T) {
 			ledAfter = ledAfter || deposed && successor.role == roleLeader && successor.leaderEpoch == second
 		})
 		lost := o.metricValue("records.lost.acked")
-		assertBetween(t, "bound", o.metricValue("loss.bound.acked"), lost, 12_000)
+		assertBetween(t, "bound", o.metricValue("loss.bound.acked"), lost+1, 12_000)
 		if ledAfter && lost > 0 {
 			lateLosses++
 		}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
+	"github.com/kafkasim/kafkasim/models/lossbound"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -43,6 +44,7 @@ type runMetrics struct {
 	groups              []groupRebalanceMetrics
 	invariantCheckState invariantState
 	brokerFencingCount  int64
+	outages             []lossbound.Outage // brokers that were fenced while running, or whose disks filled up
 	samplingTickCount   int64
 }
 

@@ -345,6 +345,9 @@ func (s *servers) onStaleBrokerCheck(now sim.Time, term int64) {
 	if fenced != kafka.NoBroker {
 		s.cluster.metrics.brokerFencingCount++
 		s.logBrokerFencing(now, fenced)
+		if b := nodeID(fenced) - 1; s.cluster.isUpAndNotPaused(b) {
+			s.cluster.trackOutage(b, now, now)
+		}
 	}
 	s.appendToMetadataLog(now, noMessage)
 	next := controller.StaleBrokerCheckPeriod(s.topology.cluster.Config.SessionTimeout)

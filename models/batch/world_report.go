@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/models/lossbound"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/models/result/tally"
@@ -16,7 +17,7 @@ const acksNone = scenario.AcksNone
 // collectMetricValues returns the metrics of a finished simulation run, always in the same order.
 func (w *world) collectMetricValues() []result.Observation {
 	s := w.collectRunCounters()
-	w.checkAckedLossBounds(s)
+	w.fillLossBound(s)
 	for _, warning := range s.UnfinishedActivityWarnings() {
 		w.addWarning(warning)
 	}
@@ -28,7 +29,7 @@ func (w *world) collectRunCounters() *tally.Counts {
 	spec := *w.topology.spec
 	spec.Producers, spec.Topics, spec.Groups = spec.Producers[:w.topology.scenarioProducerCount], w.topology.originalSpec.Topics, w.topology.originalSpec.Groups
 	s := &tally.Counts{
-		Spec: &spec, HasMaxPossibleLoss: true, HasThrottledTimes: true, BrokerFencingCount: w.cluster.metrics.brokerFencingCount, ClusterOperations: w.injector.faults.operationStats,
+		Spec: &spec, HasThrottledTimes: true, BrokerFencingCount: w.cluster.metrics.brokerFencingCount, ClusterOperations: w.injector.faults.operationStats,
 		// Use the time with producer load as the duration, because availability is measured only
 		// then.
 		LoadPhaseDuration: min(w.engine.Now(), w.loadEndTime).Sub(0) - prologueDuration,
@@ -49,7 +50,6 @@ func (w *world) collectRunCounters() *tally.Counts {
 // addProducerCounts determines the final outcome of every record and adds each producer's counts to
 // s.
 func (w *world) addProducerCounts(s *tally.Counts) {
-	bounds := w.cluster.maxAckedLossByProducer()
 	for p, c := range w.determineRecordOutcomes()[:w.topology.scenarioProducerCount] {
 		o := &w.cluster.metrics.producers[p]
 		s.Producers = append(s.Producers, tally.Producer{
@@ -60,30 +60,15 @@ func (w *world) addProducerCounts(s *tally.Counts) {
 				LostToRetention: c.recordsByOutcome[eventlog.LostToRetention], LostSkipped: c.recordsByOutcome[eventlog.LostSkipped], InFlightAtEnd: c.recordsByOutcome[eventlog.InFlight],
 				Truncated: c.truncatedRecords, WrittenButReportedFailed: c.failedButWrittenRecords, DuplicatedWrites: c.duplicatedRecords,
 			},
-			MaxPossibleAckedLoss: bounds[p], Latency: &w.cluster.metrics.produceLatency[p], ThrottledTime: w.cluster.quotas.producers[p].ThrottledTime(w.engine.Now()),
+			Latency: &w.cluster.metrics.produceLatency[p], ThrottledTime: w.cluster.quotas.producers[p].ThrottledTime(w.engine.Now()),
 		})
 	}
 }
 
-// checkAckedLossBounds verifies that no more acknowledged records were lost than the run's injected
-// faults can account for. It checks the total, each topic and each producer.
-func (w *world) checkAckedLossBounds(s *tally.Counts) {
-	type cost struct{ bound, lost int64 }
-	sums := make([]cost, 1+len(s.Spec.Topics)) // lost records and their bound: index 0 for all topics together, then one entry per topic
-	parts := make([]cost, 0, len(s.Producers)+len(sums))
-	for p := range s.Producers {
-		x := &s.Producers[p]
-		parts = append(parts, cost{x.MaxPossibleAckedLoss, x.LostAcked})
-		for _, at := range []int{0, 1 + s.Spec.Producers[p].Topic} {
-			sums[at].bound += x.MaxPossibleAckedLoss
-			sums[at].lost += x.LostAcked
-		}
-	}
-	for _, c := range append(parts, sums...) {
-		if c.lost > c.bound {
-			w.failInvariant("%d acknowledged records were lost, but the replication faults explain at most %d", c.lost, c.bound)
-		}
-	}
+// fillLossBound adds the worst-case loss of acknowledged records to s.
+func (w *world) fillLossBound(s *tally.Counts) {
+	run := lossbound.Run{Seed: w.seed, Outages: w.cluster.metrics.outages, KeyShares: w.preparedScenario.keyShares}
+	run.Fill(s)
 }
 
 // addTopicCounts adds the counts of the scenario's topics to s. It omits internal topics.

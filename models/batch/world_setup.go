@@ -23,6 +23,7 @@ type preparedScenario struct {
 	producerRates               []*workload.Curve       // rate curve of each producer
 	serviceRequestRates         []*workload.Curve
 	keySamplers                 map[scenario.KeyDistribution]*workload.KeySampler // record key sampler for each key distribution; nil for records without keys
+	keyShares                   *workload.PartitionFractionCache
 	timeSeriesGrid              timeSeriesGrid
 }
 
@@ -40,6 +41,7 @@ func prepareScenario(spec *scenario.Spec) (*preparedScenario, error) {
 		topology: p, eventRules: eventDispatchRules(),
 		networkDelayTables: newOneWayDelayTables(p),
 		timeSeriesGrid:     newSeriesGrid(spec),
+		keyShares:          new(workload.PartitionFractionCache),
 		keySamplers:        map[scenario.KeyDistribution]*workload.KeySampler{{}: nil},
 	}
 	s.threadWakeupDelayByBroker = latencyTables(p, func(h *scenario.Hardware) scenario.Latency { return h.Wakeup })

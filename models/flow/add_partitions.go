@@ -6,43 +6,10 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/models/kafka/controller"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
-
-// placeAddedPartitions places the partitions that topics have in the final scenario but not in the
-// initial one. It continues each topic's random stream, as the batch model does.
-func (c *cluster) placeAddedPartitions(initial, final *scenario.Spec, seed uint64) {
-	var placed [][]kafka.BrokerID
-	for t := range initial.Topics {
-		topic, first := &initial.Topics[t], c.firstPartitionByTopic[t]
-		c.firstPartitionByTopic[t] = len(placed)
-		placed = append(placed, c.replicasByPartition[first:first+topic.Partitions]...)
-		added := final.Topics[t].Partitions - topic.Partitions
-		if added == 0 {
-			continue
-		}
-		var racks []string
-		for _, b := range initial.Clusters[topic.Cluster].InitialBrokers() {
-			racks = append(racks, b.Rack)
-		}
-		random := rng.New(seed, "topic/"+topic.Name, "placement")
-		if topic.Assignment == nil && !initial.Clusters[topic.Cluster].BalancedLeaders { // Skip the draws of the initial placement.
-			controller.PlaceReplicas(racks, topic.Partitions, topic.ReplicationFactor, random.IntN)
-		}
-		for _, replicas := range controller.PlaceReplicas(racks, added, topic.ReplicationFactor, random.IntN) {
-			for i := range replicas {
-				replicas[i] += kafka.BrokerID(c.brokerIDOffsets[topic.Cluster])
-			}
-			placed = append(placed, replicas)
-		}
-	}
-	c.replicasByPartition = placed
-	c.indexHostedPartitions()
-}
 
 // A partitioningHistory holds how a record stream's records are divided among the partitions of a
 // topic that gains partitions. Each producer instance starts to use the new partitions when it

@@ -170,10 +170,6 @@ func (c *conditions) brokerApproximations() []approximation {
 			reason: "A replication throttle works in bursts and can hold up a partition for several seconds. The model uses an even rate.",
 		},
 		{
-			applies: c.hasBrokerFault || c.hasReassignment, metrics: []string{"loss.bound.acked"},
-			reason: "The model only estimates when brokers stop and when they rejoin the ISR.",
-		},
-		{
 			applies: c.losesOnlyReplica, metrics: []string{"records.truncated", "records.lost.acked", "produce.latency", "lag.time"},
 			reason: "A partition loses its only replica. The amount of unflushed data and the time until clients reconnect are estimates.",
 		},

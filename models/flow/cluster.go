@@ -4,10 +4,8 @@ import (
 	"sort"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/models/kafka/controller"
 	"github.com/kafkasim/kafkasim/models/placement"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 // A cluster holds the replica placement of one simulation run. Brokers are numbered consecutively
@@ -25,52 +23,34 @@ type cluster struct {
 	topics                   *topicHistory      // nil unless a fault changes a topic
 }
 
-// placeReplicas assigns replicas to brokers exactly as the batch model does, using the same random
-// streams.
+// placeReplicas assigns the replicas of the partitions that exist at the start of a run to brokers.
 func placeReplicas(spec *scenario.Spec, seed uint64) cluster {
 	var c cluster
-	racks := make([][]string, len(spec.Clusters))
 	for i := range spec.Clusters {
 		c.brokerIDOffsets = append(c.brokerIDOffsets, len(c.brokers))
 		brokers := brokersWithTLSCost(spec, i)
 		for b := range brokers {
-			broker := &brokers[b]
-			c.brokers = append(c.brokers, broker)
-			racks[i] = append(racks[i], broker.Rack)
+			c.brokers = append(c.brokers, &brokers[b])
 		}
-		racks[i] = racks[i][:len(spec.Clusters[i].InitialBrokers())]
 	}
-	assignments := placement.Assignments(spec, seed)
-	for t := range spec.Topics {
-		topic := &spec.Topics[t]
+	c.placePartitions(spec, spec, seed)
+	return c
+}
+
+// placePartitions places as many partitions of each topic as it has in the final scenario, exactly as
+// the batch model does.
+func (c *cluster) placePartitions(initial, final *scenario.Spec, seed uint64) {
+	c.firstPartitionByTopic, c.replicasByPartition = nil, nil
+	for t, placed := range placement.Replicas(initial, seed) {
 		c.firstPartitionByTopic = append(c.firstPartitionByTopic, len(c.replicasByPartition))
-		offset := kafka.BrokerID(c.brokerIDOffsets[topic.Cluster])
-		if assignments[t] != nil {
-			c.replicasByPartition = append(c.replicasByPartition, explicitAssignment(assignments[t], offset)...)
-			continue
-		}
-		random := rng.New(seed, "topic/"+topic.Name, "placement")
-		for _, replicas := range controller.PlaceReplicas(racks[topic.Cluster], topic.Partitions, topic.ReplicationFactor, random.IntN) {
+		for _, replicas := range placed[:final.Topics[t].Partitions] {
 			for i := range replicas {
-				replicas[i] += offset
+				replicas[i] += kafka.BrokerID(c.brokerIDOffsets[initial.Topics[t].Cluster])
 			}
 			c.replicasByPartition = append(c.replicasByPartition, replicas)
 		}
 	}
 	c.indexHostedPartitions()
-	return c
-}
-
-// explicitAssignment converts a replica assignment from the scenario to global broker IDs by adding
-// offset.
-func explicitAssignment(assignment [][]int, offset kafka.BrokerID) [][]kafka.BrokerID {
-	placed := make([][]kafka.BrokerID, len(assignment))
-	for p, replicas := range assignment {
-		for _, b := range replicas {
-			placed[p] = append(placed[p], offset+kafka.BrokerID(b))
-		}
-	}
-	return placed
 }
 
 // topicOf returns the topic of global partition p and the partition's number within that topic.

@@ -5,41 +5,40 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/models/lossbound"
+	"github.com/kafkasim/kafkasim/models/result/tally"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// addAckedLossBound adds the maximum number of acknowledged records that an incident can lose in a
-// set of equally affected partitions. It also marks the record streams whose acknowledged records
-// are safe.
-func (sm *simulation) addAckedLossBound(x *incident, class *affectedPartitionSet) {
-	topic := &sm.spec.Topics[class.topicIndex]
-	cluster := &sm.spec.Clusters[topic.Cluster]
-	load, _ := sm.loadAndRunEnd()
-	class.ackedRecordsSafeByStream = make([]bool, len(sm.streams))
-	replicaFaults := x.replicaFaultsOf(&sm.cluster, class.partitions[0])
-	for i := range sm.streams {
-		s := &sm.streams[i]
-		if s.topicIndex != class.topicIndex {
+// fillLossBound adds the worst-case loss of acknowledged records to counts.
+func (sm *simulation) fillLossBound(counts *tally.Counts) {
+	run := lossbound.Run{Seed: sm.seed, PriorUptime: sm.priorUptime, KeyShares: sm.partitionShareCache}
+	for i := range sm.brokerFaults {
+		b := &sm.brokerFaults[i]
+		if b.scenarioFault.Kind == scenario.RollingRestart || b.isOperatorStop { // Package lossbound times these steps itself.
 			continue
 		}
-		class.ackedRecordsSafeByStream[i] = true
-		share := 0.0
-		for _, p := range class.partitions {
-			_, number := sm.cluster.topicOf(p)
-			share += s.recordFractionOfPartition(number)
+		for _, id := range b.brokers {
+			cluster := sm.cluster.clusterOf(id)
+			run.Outages = append(run.Outages, lossbound.Outage{
+				Cluster: cluster, Broker: id - kafka.BrokerID(sm.cluster.brokerIDOffsets[cluster]),
+				StartAt: b.at.Sub(0), RestartAt: b.restartAt().Sub(0), InSyncAt: b.inSyncAt().Sub(0),
+			})
 		}
-		for _, h := range replicaFaults {
-			if h.PreservesAcked(s.config.Acks, topic, cluster) {
-				continue
-			}
-			class.ackedRecordsSafeByStream[i] = false
-			for _, w := range h.LossRiskWindows(topic.ReplicationFactor, &cluster.Config) {
-				past := min(sm.priorUptime, max(0, -w.From)) // Part of the risk window may precede the run. Count it at the record rate of the fault's start.
-				if from, to := sim.Time(max(0, w.From)), min(load, sim.Time(w.To)); from < to {
-					sm.lossesOf(s).ackedLossBound += share * (s.recordsBetween(from, to) + s.rateAt(x.brokerFaults[0].at)*past.Seconds())
-				}
-			}
-		}
+	}
+	run.Fill(counts)
+}
+
+// markSafeStreams marks the record streams whose acknowledged records an incident cannot lose in a
+// set of equally affected partitions.
+func (sm *simulation) markSafeStreams(x *incident, class *affectedPartitionSet) {
+	topic := &sm.spec.Topics[class.topicIndex]
+	class.ackedRecordsSafeByStream = make([]bool, len(sm.streams))
+	replicaFaults := x.replicaFaultsOf(&sm.cluster, class.partitions[0])
+	for _, i := range sm.streamIndexesByTopic[class.topicIndex] {
+		class.ackedRecordsSafeByStream[i] = !slices.ContainsFunc(replicaFaults, func(h guarantee.ReplicaFault) bool {
+			return !h.PreservesAcked(sm.streams[i].config.Acks, topic, &sm.spec.Clusters[topic.Cluster])
+		})
 	}
 }
 

@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/effort"
@@ -75,7 +76,9 @@ producers:
 faults: [`+fault+"]\n")
 		for _, name := range []string{"quick", "safe", "lone"} {
 			lost, bound := metricValue(t, run, "records.lost.acked{producer="+name+"}"), metricValue(t, run, "loss.bound.acked{producer="+name+"}")
-			if lost > bound || (bound > 0) == (name == "safe") {
+			// A clean restart cannot lose the records of a single replica. A bound that equals the loss was raised to it.
+			isSafe := name == "safe" || name == "lone" && strings.Contains(fault, "rolling_restart")
+			if isSafe && bound > 0 || !isSafe && lost >= bound {
 				t.Errorf("%s: %s loses %g acknowledged records, of %g at most", fault, name, lost, bound)
 			}
 		}

@@ -105,7 +105,7 @@ func (sm *simulation) changeLeaders(at sim.Time, class *affectedPartitionSet) er
 	sm.cluster.setPlacementToTime(at - 1)
 	t := &sm.spec.Topics[class.topicIndex]
 	x := incident{brokerFaults: []brokerFault{{at: at, kind: scenario.BrokerStop, downtime: minRejoinTime, brokers: sm.cluster.replicasByPartition[class.partitions[0]][:1], scenarioFault: &scenario.Fault{Topic: -1}}}}
-	sm.addAckedLossBound(&x, class)
+	sm.markSafeStreams(&x, class)
 	o, draw := impact.Outcome{CleanElections: 1}, sm.pickIncidentSampleIndex()
 	if t.ReplicationFactor > t.EffectiveMinISR() {
 		request := impact.Incident{TopicIndex: class.topicIndex, RatePerPartition: sm.meanPartitionRate(class.topicIndex, at), PlacementClasses: []impact.PlacementClass{class.placement}}

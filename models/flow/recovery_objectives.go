@@ -264,7 +264,7 @@ func raiseAckedLoss(t *tally.TopicRecords, lost int64) {
 	pending := min(lost-t.LostAcked, t.InFlightAtEnd)
 	delivered := min(lost-t.LostAcked-pending, t.Delivered)
 	t.LostAcked, t.InFlightAtEnd, t.Delivered = t.LostAcked+pending+delivered, t.InFlightAtEnd-pending, t.Delivered-delivered
-	t.Truncated, t.MaxPossibleAckedLoss = max(t.Truncated, t.LostAcked), max(t.MaxPossibleAckedLoss, t.LostAcked)
+	t.Truncated = max(t.Truncated, t.LostAcked)
 }
 
 // destroysOnlyCopy reports whether a producer fails over from a destroyed cluster in which no mirror

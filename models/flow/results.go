@@ -12,7 +12,7 @@ import (
 // buildCounts returns all counts of the run except the broker load. Every record is counted under
 // exactly one outcome.
 func (sm *simulation) buildCounts() *tally.Counts {
-	s := &tally.Counts{Spec: sm.specAt(-1), HasMaxPossibleLoss: true, HasThrottledTimes: true, LoadPhaseDuration: sm.spec.Duration, BrokerFencingCount: roundToInt(sm.fencedBrokerCount), Topics: sm.topicResults, ClusterOperations: sm.clusterOperations}
+	s := &tally.Counts{Spec: sm.specAt(-1), HasThrottledTimes: true, LoadPhaseDuration: sm.spec.Duration, BrokerFencingCount: roundToInt(sm.fencedBrokerCount), Topics: sm.topicResults, ClusterOperations: sm.clusterOperations}
 	sm.markRecoveringTopics()
 	unprocessed := sm.unprocessedByProducer()
 	for i := range sm.producers {
@@ -28,6 +28,7 @@ func (sm *simulation) buildCounts() *tally.Counts {
 	_, last := sm.loadAndRunEnd()
 	sm.nodePools.FillNodeMetrics(last, s)
 	sm.countUnreadLosses(s)
+	sm.fillLossBound(s)
 	return s
 }
 
@@ -66,7 +67,6 @@ func (sm *simulation) producerResults(i int, unprocessed []unprocessedRecords) t
 		out.ThrottledTime = w.backlog.throttledTime
 	}
 	lostAcked := roundKeepingSum(losses, func(l *recordLosses) float64 { return l.lostAcked })
-	bound := roundKeepingSum(losses, func(l *recordLosses) float64 { return l.ackedLossBound })
 	unconfirmed := roundKeepingSum(losses, func(l *recordLosses) float64 { return l.lostUnconfirmed })
 	truncated := roundKeepingSum(losses, func(l *recordLosses) float64 { return l.truncated })
 	phantom := roundKeepingSum(losses, func(l *recordLosses) float64 { return l.writtenButReportedFailed })
@@ -75,7 +75,7 @@ func (sm *simulation) producerResults(i int, unprocessed []unprocessedRecords) t
 	skipped := roundKeepingSum(unprocessed, func(u *unprocessedRecords) float64 { return u.skipped })
 	pending := roundKeepingSum(unprocessed, func(u *unprocessedRecords) float64 { return u.pending })
 	for k, aborted := range sm.fractionsLostToAborts(i) {
-		sm.assignOutcomes(&out.ByTopic[k], aborted, &tally.TopicRecords{MaxPossibleAckedLoss: bound[k], RecordCounts: tally.RecordCounts{
+		sm.assignOutcomes(&out.ByTopic[k], aborted, &tally.TopicRecords{RecordCounts: tally.RecordCounts{
 			LostAcked: lostAcked[k], LostUnconfirmed: unconfirmed[k], Truncated: truncated[k], WrittenButReportedFailed: phantom[k],
 			DuplicatedWrites: duplicated[k], LostToRetention: deleted[k], LostSkipped: skipped[k], InFlightAtEnd: pending[k],
 		}})
@@ -96,9 +96,9 @@ func (sm *simulation) assignOutcomes(r *tally.TopicRecords, abortedFraction floa
 	r.InFlightAtEnd, r.LostExpired, r.LostToFullBuffer = take(r.InFlightAtEnd), take(r.LostExpired), take(r.LostToFullBuffer)
 	r.LostToClientCrash = take(r.LostToClientCrash)
 	r.Acked, r.Truncated, r.DuplicatedWrites = left, later.Truncated, later.DuplicatedWrites
-	r.LostAcked, r.MaxPossibleAckedLoss = later.LostAcked, later.MaxPossibleAckedLoss
+	r.LostAcked = later.LostAcked
 	if sm.priorUptime == 0 { // Cap losses at the acknowledged records, because two incidents may count the same ones.
-		r.LostAcked, r.MaxPossibleAckedLoss = min(r.LostAcked, r.Acked), min(r.MaxPossibleAckedLoss, r.Acked)
+		r.LostAcked = min(r.LostAcked, r.Acked)
 	}
 	left -= r.LostAcked
 	r.LostUnconfirmed = take(later.LostUnconfirmed)

@@ -73,9 +73,8 @@ type simulation struct {
 	leaderlessCountedUntil, underMinISRCountedUntil, unavailableCountedUntil countedUntilByPartition
 }
 
-// recordLosses counts the effects of incidents on a producer's records for one topic. ackedLossBound
-// is the upper bound on lost acknowledged records.
-type recordLosses struct{ lostAcked, truncated, writtenButReportedFailed, duplicated, lostUnconfirmed, ackedLossBound float64 }
+// recordLosses counts the effects of incidents on a producer's records for one topic.
+type recordLosses struct{ lostAcked, truncated, writtenButReportedFailed, duplicated, lostUnconfirmed float64 }
 
 func (p *precomputedScenario) newSimulation(ctx context.Context, sampler *impact.Sampler, seed uint64) *simulation {
 	clone := *p
@@ -224,7 +223,7 @@ func (sm *simulation) applyIncidentToTopic(x *incident, t *topicSample, countsFe
 		sm.fencedBrokerCount += float64(fencings) * float64(x.brokerCount()) / float64(max(1, request.AffectedBrokerCount))
 	}
 	for i := range outcomes {
-		sm.addAckedLossBound(x, &classes[i])
+		sm.markSafeStreams(x, &classes[i])
 		classes[i].timesInSyncBeforeSlowest = x.timesInSyncBeforeSlowest(&sm.cluster, classes[i].partitions, first, end)
 	}
 	if err := sm.resampleOfflinePartitions(x, &request, t.replicaCounts, classes, outcomes, draw); err != nil {

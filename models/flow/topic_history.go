@@ -55,7 +55,7 @@ func (sm *simulation) applyTopicFaults() {
 		h.periods = append(h.periods, topicPeriod{sim.Time(f.At), f, spec})
 	}
 	sm.cluster.topics = h
-	sm.cluster.placeAddedPartitions(sm.spec, h.runSpec, sm.seed)
+	sm.cluster.placePartitions(sm.spec, h.runSpec, sm.seed)
 	sm.spec = h.runSpec
 	sm.addPartitioningHistories()
 }

@@ -146,7 +146,7 @@ func (tp *topicProducer) ackedLossTerms(spec *scenario.Spec) (terms []Term) {
 			return []Term{unknownTerm(tp.Name)}
 		}
 		risk, from, to := time.Duration(0), spec.Duration, time.Duration(0)
-		for _, x := range rf.LossRiskWindows(t.ReplicationFactor, config) {
+		for _, x := range rf.LossRiskWindows(config) {
 			if a, b := max(0, x.From), min(x.To, spec.Duration); a < b {
 				risk, from, to = risk+b-a, min(from, a), max(to, b)
 			}

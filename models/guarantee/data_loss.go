@@ -29,8 +29,14 @@ func (rf *ReplicaFault) PreservesAcked(acks scenario.Acks, t *scenario.Topic, c 
 	}
 	// Treat a short pause as safe, because a leader that resumes within its session timeout is not
 	// fenced and keeps leading.
-	unnoticed := rf.Kind == scenario.BrokerPause && rf.RestartAt < rf.StartAt+c.Config.SessionTimeout-c.Config.HeartbeatInterval-maxProtocolStepTime
+	unnoticed := rf.Kind == scenario.BrokerPause && KeepsSession(&c.Config, rf.RestartAt-rf.StartAt)
 	return hasSurvivor && !rf.IsCompound && (!rf.MayAffectLeader || unnoticed)
+}
+
+// KeepsSession reports whether a broker that sends no heartbeats for the given time is certain not
+// to be fenced.
+func KeepsSession(c *scenario.BrokerConfig, silence time.Duration) bool {
+	return silence < c.SessionTimeout-c.HeartbeatInterval-maxProtocolStepTime
 }
 
 // PreservesAcked reports whether no fault of the scenario, in any run, can lose an acknowledged
@@ -43,6 +49,13 @@ func PreservesAcked(spec *scenario.Spec, p *scenario.Producer, topic int) bool {
 // preservesAckedInScenario is like PreservesAcked, but allows for faults that change the topic's settings
 // during the run.
 func (rf *ReplicaFault) preservesAckedInScenario(spec *scenario.Spec, topic int, acks scenario.Acks) bool {
+	t := LeastSafeTopic(spec, topic)
+	return rf.PreservesAcked(acks, &t, &spec.Clusters[t.Cluster])
+}
+
+// LeastSafeTopic returns a topic with the least safe settings that its config_change faults may
+// give it.
+func LeastSafeTopic(spec *scenario.Spec, topic int) scenario.Topic {
 	t := spec.Topics[topic]
 	for i := range spec.Faults {
 		for _, c := range spec.Faults[i].Change {
@@ -52,7 +65,7 @@ func (rf *ReplicaFault) preservesAckedInScenario(spec *scenario.Spec, topic int,
 			}
 		}
 	}
-	return rf.PreservesAcked(acks, &t, &spec.Clusters[t.Cluster])
+	return t
 }
 
 // mayReuseSequences reports whether a producer may reuse the sequence numbers of a batch that it
@@ -66,29 +79,26 @@ func mayReuseSequences(p *scenario.Producer) bool {
 // A TimeWindow is a time interval, measured from the start of the run.
 type TimeWindow struct{ From, To time.Duration }
 
+// PropagationTime is the time that a leader change takes: 1 s for the controllers to commit it, and
+// 1 s to reach every broker.
+const PropagationTime = 2 * maxProtocolStepTime
+
 // LossRiskWindows returns the time intervals in which a record may be acknowledged and later lost
-// to the fault. It applies only if PreservesAcked is false.
+// to a single fault that a replica survives. It applies only if PreservesAcked is false.
 //
-// For a single fault, the intervals cover the records that the next leader may lack, and the
-// records that a paused leader accepts until it learns of the election. A second interval covers
-// the return of leadership to the restarted broker (kafka.md A.10, KAFKA-20554). For overlapping
-// faults, the interval lasts until all replicas are back in sync. If every replica may have lost
-// its disk, it also covers all earlier records.
-func (rf *ReplicaFault) LossRiskWindows(replicas int, c *scenario.BrokerConfig) []TimeWindow {
-	const propagationTime = 2 * time.Second // propagation time of a leader change: 1 s for the controllers to commit it, 1 s to reach every broker
-	maxLag, paused := MaxFollowerLag(c), time.Duration(0)
+// The intervals cover the records that the next leader may lack, and the records that a paused
+// leader accepts until it learns of the election. A second interval covers the return of leadership
+// to the restarted broker (kafka.md A.10, KAFKA-20554).
+func (rf *ReplicaFault) LossRiskWindows(c *scenario.BrokerConfig) []TimeWindow {
+	maxLag, stopsAt := MaxFollowerLag(c), rf.StartAt
 	if rf.Kind == scenario.BrokerPause {
-		paused = rf.RestartAt - rf.StartAt
+		stopsAt = rf.RestartAt
 	}
-	switch {
-	case rf.StoppedReplicaCount >= replicas && (rf.Kind == scenario.DiskLoss || rf.DestroysData && rf.IsCompound):
-		return []TimeWindow{{-scenario.Forever, saturatingAdd(rf.InSyncAt, maxLag)}}
-	case rf.IsCompound || rf.StoppedReplicaCount >= replicas:
-		return []TimeWindow{{rf.StartAt - maxLag - maxDirtyPageAge, saturatingAdd(rf.InSyncAt, maxLag)}}
-	case rf.RestartAt == scenario.Forever || !c.AutoLeaderRebalance:
-		return []TimeWindow{{rf.StartAt - maxLag, saturatingAdd(rf.StartAt+paused, propagationTime)}}
+	windows := []TimeWindow{{rf.StartAt - maxLag, saturatingAdd(stopsAt, PropagationTime)}}
+	if rf.RestartAt == scenario.Forever || !c.AutoLeaderRebalance {
+		return windows
 	}
-	return []TimeWindow{{rf.StartAt - maxLag, rf.StartAt + paused + propagationTime}, {rf.RestartAt + propagationTime, rf.RestartAt + propagationTime + maxLag}}
+	return append(windows, TimeWindow{rf.RestartAt + PropagationTime, rf.RestartAt + PropagationTime + maxLag})
 }
 
 func saturatingAdd(at, by time.Duration) time.Duration {
@@ -97,11 +107,6 @@ func saturatingAdd(at, by time.Duration) time.Duration {
 	}
 	return at + by
 }
-
-// maxDirtyPageAge is the longest that a page stays dirty before Linux writes it back. Every 5 s the
-// kernel looks for pages that have been dirty for 30 s (vm.dirty_writeback_centisecs,
-// vm.dirty_expire_centisecs).
-const maxDirtyPageAge = 35 * time.Second
 
 // MaxFollowerLag returns how far a newly elected leader can be behind the old one, as the time from
 // when it was last caught up until the election. It assumes that the new leader stayed in an ISR of

@@ -1,0 +1,220 @@
+package lossbound
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/guarantee"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// An effect is what a fault does to the replicas on a broker.
+type effect uint8
+
+const (
+	slowsDown effect = iota // followers may fall behind, but the leader keeps leading
+	cutsOff                 // the broker may be fenced while it still accepts writes
+	stops
+)
+
+// A disruption is one effect of a fault on some nodes. A disruption of a dedicated controller
+// slows down all partitions, because it may delay changes of the ISR.
+type disruption struct {
+	guarantee.ReplicaFault // the kind, the times and DestroysData; the other fields depend on the partition
+	effect                 effect
+	nodes                  []node
+	wipesDisk              bool // the brokers return without any records
+}
+
+// rejoinTime is the assumed time in which a broker starts and rejoins the ISR, apart from replicating
+// the records that it missed. That is assumed to take no longer than it was down.
+const rejoinTime = time.Minute
+
+func newDisruption(kind scenario.FaultKind, e effect, nodes []node, at, duration time.Duration) disruption {
+	return disruption{effect: e, nodes: nodes, wipesDisk: kind == scenario.DiskLoss, ReplicaFault: guarantee.ReplicaFault{
+		Kind: kind, StartAt: at, RestartAt: addTimes(at, duration), InSyncAt: addTimes(at, duration, duration, rejoinTime), DestroysData: kind.Traits().DestroysData,
+	}}
+}
+
+// maxCaseCount limits the combinations of targets that are tried. Once it is reached, each further
+// fault gets only its first possible target.
+const maxCaseCount = 128
+
+// disruptionCases returns the disruptions of a cluster in time order, once for each combination of
+// targets that its faults may have.
+func (l *layout) disruptionCases(cluster int, outages []Outage) [][]disruption {
+	var faults []*scenario.Fault
+	for i := range l.spec.Faults {
+		if f := &l.spec.Faults[i]; f.Kind.AffectsServers() && f.Process == nil && f.At < l.spec.Duration+l.spec.Drain {
+			faults = append(faults, f)
+		}
+	}
+	slices.SortStableFunc(faults, func(a, b *scenario.Fault) int { return cmp.Compare(a.At, b.At) })
+	cases := [][]disruption{nil}
+	for _, f := range faults {
+		for i, earlier := range cases {
+			choices := l.disruptionsOf(f, cluster, earlier)
+			for _, other := range choices[1:] {
+				if len(cases) < maxCaseCount {
+					cases = append(cases, slices.Concat(earlier, other))
+				}
+			}
+			cases[i] = append(earlier, choices[0]...) //nolint:gocritic // earlier is cases[i]
+		}
+	}
+	addOutages(cases, cluster, outages)
+	for _, disruptions := range cases {
+		slices.SortStableFunc(disruptions, func(a, b disruption) int { return cmp.Compare(a.StartAt, b.StartAt) })
+	}
+	return cases
+}
+
+// addOutages adds the simulated outages that no fault explains to every case. An outage that a fault
+// explains can only prolong its catch-up.
+func addOutages(cases [][]disruption, cluster int, outages []Outage) {
+	for _, o := range outages {
+		if o.Cluster != cluster {
+			continue
+		}
+		isExplained := false
+		for _, disruptions := range cases {
+			for i := range disruptions {
+				if d := &disruptions[i]; d.explains(&o) {
+					isExplained, d.InSyncAt = true, max(d.InSyncAt, o.InSyncAt)
+				}
+			}
+		}
+		if isExplained {
+			continue
+		}
+		d := newDisruption(scenario.BrokerCrash, stops, []node{o.Broker}, o.StartAt, 0)
+		d.RestartAt, d.InSyncAt = o.RestartAt, max(o.InSyncAt, addTimes(o.RestartAt, rejoinTime))
+		for i := range cases {
+			cases[i] = append(cases[i], d)
+		}
+	}
+}
+
+// explains reports whether an outage may be a result of the disruption.
+func (d *disruption) explains(o *Outage) bool {
+	isOutage := d.effect != slowsDown || d.Kind == scenario.BrokerPause
+	return isOutage && d.StartAt <= o.StartAt && o.StartAt < addTimes(d.RestartAt, rejoinTime) && slices.Contains(d.nodes, o.Broker)
+}
+
+// disruptionsOf returns the disruptions that a fault causes in a cluster, once for each possible
+// target. The result has at least one entry.
+func (l *layout) disruptionsOf(f *scenario.Fault, cluster int, earlier []disruption) (choices [][]disruption) {
+	c := &l.spec.Clusters[cluster]
+	switch {
+	case f.Kind.Traits().Scope == scenario.AffectsNetwork:
+		return l.networkDisruptionsOf(f, cluster, earlier)
+	case f.Kind == scenario.RollingRestart:
+		return [][]disruption{l.rollingRestartSteps(f, cluster)}
+	case f.Kind == scenario.ConfigChange, f.Move != nil && f.Kind != scenario.ReplaceBroker: // The layout holds the reassignments.
+		return [][]disruption{nil}
+	}
+	for _, nodes := range l.targetChoices(f, &f.Target, cluster, earlier) {
+		d := newDisruption(f.Kind, stops, nodes, f.At, f.Duration)
+		switch {
+		case f.Kind == scenario.ReplaceBroker: // The broker leaves the ISR before it loses its records.
+			d = newDisruption(scenario.BrokerStop, stops, nodes, f.At, f.Move.Away)
+			d.wipesDisk = true
+		case !f.Kind.Traits().StopsTarget, f.Kind == scenario.BrokerPause && guarantee.KeepsSession(&c.Config, f.Duration):
+			d.effect = slowsDown
+		case c.HasAutomaticBrokerReplacement() && f.Duration >= c.Operator.ReplaceAfter:
+			d.wipesDisk = true
+		}
+		choices = append(choices, []disruption{d})
+	}
+	return choices
+}
+
+// rollingRestartSteps returns one disruption for each broker of a rolling restart. A step takes two
+// heartbeat intervals, to shut down and to be unfenced, in addition to the downtime and the startup.
+func (l *layout) rollingRestartSteps(f *scenario.Fault, cluster int) (steps []disruption) {
+	c, at := &l.spec.Clusters[cluster], f.At
+	for _, b := range l.targetChoices(f, &f.Target, cluster, nil)[0] {
+		downtime := addTimes(f.Duration, 2*c.Config.HeartbeatInterval, c.Brokers[b-1].Hardware.CleanLoad.Median)
+		step := newDisruption(f.Kind, stops, []node{b}, at, downtime)
+		step.InSyncAt = addTimes(step.RestartAt, f.Pause)
+		steps, at = append(steps, step), step.InSyncAt
+	}
+	return steps
+}
+
+// networkDisruptionsOf is disruptionsOf for a network fault.
+func (l *layout) networkDisruptionsOf(f *scenario.Fault, cluster int, earlier []disruption) (choices [][]disruption) {
+	c := &l.spec.Clusters[cluster]
+	sideChoices := func(targets []scenario.Target) [][]node {
+		sides := [][]node{nil}
+		for i := range targets {
+			var longer [][]node
+			for _, nodes := range l.targetChoices(f, &targets[i], cluster, earlier) {
+				for _, side := range sides[:min(len(sides), maxCaseCount)] {
+					longer = append(longer, slices.Concat(side, nodes))
+				}
+			}
+			sides = longer
+		}
+		return sides
+	}
+	if len(f.Between[0]) == 0 { // The fault affects the links between its target and all other nodes.
+		for _, side := range sideChoices([]scenario.Target{f.Target}) {
+			others := slices.DeleteFunc(slices.Concat(brokersOf(c, ""), votersOf(c)), func(n node) bool { return slices.Contains(side, n) })
+			choices = append(choices, linkDisruptions(c, f, side, others))
+		}
+		return choices
+	}
+	second := sideChoices(f.Between[1])
+	for _, a := range sideChoices(f.Between[0]) {
+		for _, b := range second {
+			choices = append(choices, linkDisruptions(c, f, a, b))
+		}
+	}
+	return choices
+}
+
+// linkDisruptions returns the effects of a network fault on the links between the nodes a and b.
+// The brokers on these links may fall behind. Those whose heartbeats may not reach the active
+// controller may also be fenced. A controller cannot be active if it is cut off from the majority.
+func linkDisruptions(c *scenario.Cluster, f *scenario.Fault, a, b []node) []disruption {
+	if len(a) == 0 || len(b) == 0 {
+		return nil
+	}
+	isAffected := func(x, y node) bool {
+		return x != y && (slices.Contains(a, x) && slices.Contains(b, y) || slices.Contains(b, x) && slices.Contains(a, y))
+	}
+	voters, isTotal := votersOf(c), f.Kind == scenario.NetworkPartition || f.Loss >= 1
+	mayBeActive := slices.DeleteFunc(slices.Clone(voters), func(v node) bool {
+		reached := slices.DeleteFunc(slices.Clone(voters), func(other node) bool { return isAffected(v, other) })
+		return isTotal && 2*len(reached) <= len(voters)
+	})
+	fenced := slices.DeleteFunc(brokersOf(c, ""), func(broker node) bool {
+		return !mayExpireSession(&c.Config, f) || !slices.ContainsFunc(mayBeActive, func(v node) bool { return isAffected(broker, v) })
+	})
+	slow := newDisruption(f.Kind, slowsDown, slices.Concat(a, b), f.At, f.Duration)
+	return []disruption{slow, newDisruption(f.Kind, cutsOff, fenced, f.At, f.Duration)}
+}
+
+const (
+	// minLossToFence is the packet loss from which a broker's session may expire. TCP doubles its
+	// retransmission timeout from 200 ms (RFC 6298; Linux, TCP_RTO_MIN), so five losses in a row
+	// delay a heartbeat by 6 s. Below 5 %, that happens to fewer than one packet in a million.
+	minLossToFence = 0.05
+	// heartbeatDelayCount is the number of one-way delays until a heartbeat arrives on a new
+	// connection: a round trip each for TCP, TLS and ApiVersions, and one for the heartbeat.
+	heartbeatDelayCount = 8
+)
+
+// mayExpireSession reports whether a network fault can hold up a broker's heartbeats until its
+// session expires.
+func mayExpireSession(c *scenario.BrokerConfig, f *scenario.Fault) bool {
+	switch {
+	case guarantee.KeepsSession(c, f.Duration):
+		return false
+	case f.Kind == scenario.NetworkDelay:
+		return !guarantee.KeepsSession(c, heartbeatDelayCount*(f.Delay+f.Jitter))
+	}
+	return f.Kind == scenario.NetworkPartition || f.Loss >= minLossToFence
+}
