@@ -2,6 +2,7 @@ package batch
 
 import (
 	"context"
+	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -28,6 +29,9 @@ func New(spec *scenario.Spec) (*Model, error) {
 func (m *Model) TimeSeriesGrid() result.Grid {
 	return result.Grid{Step: m.prepared.timeSeriesGrid.step, Count: m.prepared.timeSeriesGrid.maxPoints}
 }
+
+// TimeSeriesStep returns the time between the points of a scenario's time series.
+func TimeSeriesStep(spec *scenario.Spec) time.Duration { return newSeriesGrid(spec).step }
 
 // A Runner runs replications sequentially and reuses memory between them. It is not safe for
 // concurrent use, so each goroutine needs its own.

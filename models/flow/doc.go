@@ -38,6 +38,7 @@
 //   - ownership.go, retention.go and state.go: ownership changes, retention and state restoration.
 //   - failing_records.go, blocking_retries.go and retry_*.go: records whose processing fails.
 //   - share_*.go: share groups, whose members drain the backlog of a partition together.
+//     share_collapse.go adds the random backlogs from which a busy group does not recover.
 //   - exactly_once.go: commits that stall, and transactions that stay open.
 //   - forward.go and mirror.go: groups that forward records, and stop while they cannot write.
 //

@@ -24,7 +24,7 @@ func (sm *simulation) simulateGroups() error {
 		}
 	}
 	sm.runRemoteReaders(remoteReaders)
-	return nil
+	return sm.samplingError()
 }
 
 // finishGroups simulates the given groups together to the end of the run, and applies their results.

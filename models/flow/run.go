@@ -124,6 +124,7 @@ func (sm *simulation) prepareGroup(i int) (err error) {
 	sm.blockOnOpenTransactions(i)
 	sm.blockOnSilentCoordinator(i, g)
 	sm.blockOnShareState(i, g)
+	sm.attachCollapseTimer(i, g)
 	slices.SortStableFunc(sm.readOutagesByGroup[i], func(a, b readOutage) int { return int(a.from - b.from) })
 	g.scheduleFaults(spec, i)
 	sm.scheduleConnectivityChanges(i, g)

@@ -27,6 +27,7 @@ type shareGroup struct {
 	// Their size is known only from the baselines.
 	interruptedPolls []float64
 	latencies        latencyRun
+	collapse         collapseTimer
 }
 
 type sharedPartition struct {
@@ -103,7 +104,7 @@ func (s *shareGroup) applyAssignment(v *rebalance.OwnershipChange) {
 // advance simulates the group up to the given time.
 func (s *shareGroup) advance(end sim.Time) {
 	for s.now < end {
-		until := end
+		until := min(end, s.checkForCollapses())
 		if deadline := s.membership.NextDeadline(); deadline > s.now { // A session can expire without any lag.
 			until = min(until, deadline)
 		}
@@ -230,9 +231,10 @@ func (s *shareGroup) resumeIfDrained(p int32) bool {
 }
 
 // oldestAgeWithLocks extends the age of the backlog by the records that members hold. A record lags
-// until its poll ends, which is up to one poll after the fluid queue has served it.
+// until its poll ends, which is up to one poll after the fluid queue has served it, or until its lock
+// expires and another member takes it.
 func (s *shareGroup) oldestAgeWithLocks(backlogAge time.Duration) time.Duration {
-	age := backlogAge + min(backlogAge, s.pollTime)
+	age := min(backlogAge+min(backlogAge, s.pollTime, s.spec.Config.Share.LockDuration), max(backlogAge, s.now.Sub(0)))
 	for _, h := range s.heldLocks {
 		if s.now <= h.expiresAt {
 			age = max(age, s.now.Sub(h.createdAt))

@@ -85,7 +85,7 @@ func (p *precomputedScenario) shareGroupApproximations(c *conditions) []approxim
 		{
 			applies: has(func(g *scenario.Group) bool { return g.FullPollTime() >= g.Config.Share.LockDuration }),
 			bias:    result.TooLow, metrics: append([]string{"records.duplicated.consumed", "records.in_flight_at_end"}, lag...),
-			reason: "A random backlog can make a share group's locks expire, after which its lag keeps growing. The model samples at most 10 min of that.",
+			reason: "A random backlog can make a share group's locks expire, after which its lag keeps growing. The model misses this if it takes more than three full polls or 10 min.",
 		},
 		{
 			applies: has(func(g *scenario.Group) bool {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/batch"
@@ -25,6 +26,9 @@ type GroupBaseline struct {
 	// OutOfOrderFraction is the fraction of records that are processed after a later one.
 	OutOfOrderFraction float64
 	DuplicateFraction  float64 // repeated processings per record, as when the locks of a share group expire
+	// Collapse is empty unless a share group fell behind for good. The other fields then describe the
+	// time before that.
+	Collapse ShareCollapse
 }
 
 const (
@@ -38,9 +42,9 @@ const (
 	shareBaselineRecordBudget = 200_000   // limit on the records of a share group whose locks can expire
 	groupBaselineMemberCount  = 3         // usual limit on the number of simulated consumers in a group
 	maxPartitionsPerMember    = 4         // limit on the number of partitions that carry one simulated consumer's load
-	// autoscaledUtilization is the assumed fraction of time for which the members of an autoscaled
+	// AutoscaledUtilization is the assumed fraction of time for which the members of an autoscaled
 	// group are busy.
-	autoscaledUtilization = 0.8
+	AutoscaledUtilization = 0.8
 )
 
 // GroupBaseline returns the fault-free latency and lag of one consumer group of a topic. Rates are
@@ -51,6 +55,11 @@ func (s *Sampler) GroupBaseline(ctx context.Context, topic, group int, rate, max
 	if s.spec.Groups[group].IsShareGroup() && rate*rate*math.Sqrt2 >= maxRate*maxRate { // The peak is within half a step. A busy share group is sensitive to a few percent of load.
 		roundedRate = max(maxRate, 1)
 	}
+	return s.groupBaselineAt(ctx, topic, group, roundedRate, utilization)
+}
+
+// groupBaselineAt is GroupBaseline for a rate that is already rounded.
+func (s *Sampler) groupBaselineAt(ctx context.Context, topic, group int, roundedRate unit.Rate, utilization float64) (*GroupBaseline, error) {
 	return s.groupBaselinesByRequest.get(ctx, fmt.Sprint(topic, group, float64(roundedRate), roundUtilization(utilization)), func(ctx context.Context) (*GroupBaseline, error) {
 		spec, scale := s.groupBaselineSpec(topic, group, roundedRate, roundUtilization(utilization))
 		stratifyWriteStalls(spec)
@@ -76,10 +85,16 @@ func roundGroupRate(rate, maxRate unit.Rate) unit.Rate {
 // scaled-down scenario spec. The result is cached.
 func (s *Sampler) simulateGroupBaseline(ctx context.Context, spec *scenario.Spec) (*GroupBaseline, error) {
 	return s.groupBaselines.get(ctx, cacheKey(spec), func(ctx context.Context) (*GroupBaseline, error) {
-		runs, err := runReplications(ctx, &s.pool, "consumers without faults", spec, func(ctx context.Context, r *batch.Runner, i int) (baselineRun, error) {
-			out, err := r.Run(ctx, i)
-			return baselineRun{result: out}, err
-		})
+		runs, err := s.runGroupBaseline(ctx, spec)
+		var collapse ShareCollapse
+		if err == nil && spec.Groups[0].IsShareGroup() {
+			collapse = findShareCollapse(spec, runs, batch.TimeSeriesStep(spec))
+		}
+		if collapse.Onsets != nil {
+			healthy := *spec
+			healthy.Duration, healthy.Drain = max(spec.Warmup+time.Second, slices.Min(collapse.Onsets)), 0
+			runs, err = s.runGroupBaseline(ctx, &healthy)
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -89,7 +104,15 @@ func (s *Sampler) simulateGroupBaseline(ctx context.Context, spec *scenario.Spec
 			LagRecords: mergedDistribution(runs, "lag.records"+label), CommittedLag: mergedDistribution(runs, "lag.committed"+label),
 			MemberCount: float64(spec.Groups[0].Members), OutOfOrderFraction: totalCount(runs, "records.out_of_order") / max(1, totalCount(runs, "records.delivered")),
 			DuplicateFraction: totalCount(runs, "records.duplicated.consumed") / max(1, totalCount(runs, "records.generated")),
+			Collapse:          collapse,
 		}, nil
+	})
+}
+
+func (s *Sampler) runGroupBaseline(ctx context.Context, spec *scenario.Spec) ([]baselineRun, error) {
+	return runReplications(ctx, &s.pool, "consumers without faults", spec, func(ctx context.Context, r *batch.Runner, i int) (baselineRun, error) {
+		out, err := r.Run(ctx, i)
+		return baselineRun{result: out}, err
 	})
 }
 
@@ -118,7 +141,7 @@ func (s *Sampler) groupBaselineSpec(topic, group int, rate unit.Rate, utilizatio
 	if share < 1 { // Keep the number of members that share a partition.
 		partitions = min(t.Partitions, groupBaselineMemberCount)
 		if g.FullPollTime() >= g.Config.Share.LockDuration { // The partition with the worst assignment collapses first, so keep as many as possible.
-			partitions, maxRuns = min(t.Partitions, max(partitions, int(shareBaselineRecordBudget/(float64(rate)*duration.Seconds())))), 1
+			partitions, maxRuns = min(t.Partitions, tally.MaxLagSeries, max(partitions, int(shareBaselineRecordBudget/(float64(rate)*duration.Seconds())))), 1
 		}
 		members = int(math.Round(float64(partitions) / share))
 	}
@@ -204,7 +227,7 @@ func (s *Sampler) activeMemberCount(topic, group int, rate unit.Rate) float64 {
 	members := float64(g.Members)
 	if g.Autoscaler != nil {
 		work := g.Processing.Time.Seconds() / float64(max(1, g.Processing.Threads))
-		members = max(members, float64(rate)*partitions*work/autoscaledUtilization)
+		members = max(members, float64(rate)*partitions*work/AutoscaledUtilization)
 	}
 	if g.IsShareGroup() {
 		return max(1, min(members, float64(g.MaxMembers())))

@@ -1,0 +1,116 @@
+package flow
+
+import (
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/rng"
+)
+
+// A collapseTimer gives the partitions of a share group the random backlogs from which they do not
+// recover (impact.ShareCollapse). Average rates never produce them, so the batch model provides their
+// times. The fluid queue then shows whether and when the partition catches up.
+type collapseTimer struct {
+	sample      func(at sim.Time) (*impact.ShareCollapse, error)
+	err         error
+	random      rng.Stream
+	interval    time.Duration
+	nextCheckAt sim.Time
+	partitions  []collapseProgress
+}
+
+// A collapseProgress tracks how close a partition is to its next collapse, under a changing load.
+type collapseProgress struct {
+	elapsedFraction float64 // sum of the time at each load, divided by the time to the collapse at that load
+	sampleIndex     int     // which of the sampled partitions this one follows
+	extraTime       float64 // time beyond the end of the sample, in multiples of the mean time to a collapse
+}
+
+const (
+	// maxCollapseChecks limits how often a run looks up the load of a share group: once per minute in a day.
+	maxCollapseChecks = 24 * 60
+	// maxSampledUtilization is the load, relative to the members' capacity, above which the fluid queue
+	// builds a backlog so quickly that a sample adds nothing.
+	maxSampledUtilization = 1.1
+)
+
+// attachCollapseTimer makes a share group sample its collapses.
+func (sm *simulation) attachCollapseTimer(group int, g *consumerGroup) {
+	if g.share == nil {
+		return
+	}
+	topic, c := g.spec.Topics[0], &g.share.collapse
+	*c = collapseTimer{
+		random: rng.New(sm.seed, "group/"+g.spec.Name, "collapses"), interval: max(time.Second, sm.spec.Duration/maxCollapseChecks),
+		partitions: make([]collapseProgress, len(g.partitions)),
+	}
+	peak := sm.peakPartitionRate(topic)
+	c.sample = func(at sim.Time) (*impact.ShareCollapse, error) {
+		return sm.sampler.ShareCollapse(sm.ctx, topic, group, sm.meanPartitionRate(topic, at), peak)
+	}
+	first := c.random.IntN(len(g.partitions))
+	for p := range c.partitions {
+		c.partitions[p] = collapseProgress{sampleIndex: first + p, extraTime: c.random.Exp()}
+	}
+}
+
+// checkForCollapses advances the partitions towards their collapses if a check is due, and returns
+// the time of the next check.
+func (s *shareGroup) checkForCollapses() sim.Time {
+	c := &s.collapse
+	if c.sample == nil || c.err != nil || s.now >= s.timeline.loadEnd {
+		return sim.Never
+	}
+	if s.now < c.nextCheckAt {
+		return c.nextCheckAt
+	}
+	c.nextCheckAt = min(s.now.Add(c.interval), s.timeline.loadEnd)
+	rate := s.recordsBetween(s.now, c.nextCheckAt) / c.nextCheckAt.Sub(s.now).Seconds()
+	if !s.isSampleRelevant(rate) {
+		return c.nextCheckAt
+	}
+	var sample *impact.ShareCollapse
+	if sample, c.err = c.sample(s.now); c.err != nil || sample.Onsets == nil {
+		return c.nextCheckAt
+	}
+	stall := scaleDuration(time.Second, sample.BacklogRecords*float64(len(c.partitions))/rate)
+	for p := range c.partitions {
+		x := &c.partitions[p]
+		if s.shared[p].backlog >= sample.BacklogRecords/2 || !s.isServed(int32(p)) {
+			continue
+		}
+		if x.elapsedFraction += c.interval.Seconds() / max(x.timeToOnset(sample), 1).Seconds(); x.elapsedFraction >= 1 {
+			s.blockPartition(&readOutage{partition: int32(p), memberResumeTimes: []consumerResumeTime{{at: s.now.Add(stall)}}})
+			*x = collapseProgress{sampleIndex: x.sampleIndex + 1, extraTime: c.random.Exp()}
+		}
+	}
+	return c.nextCheckAt
+}
+
+// isSampleRelevant reports whether the batch model's sample describes the group at the given records per second.
+func (s *shareGroup) isSampleRelevant(rate float64) bool {
+	utilization := rate / s.maxThroughput(&consumer{slowdownFactor: 1}) / float64(max(1, s.metrics.runningMemberCount))
+	if s.autoscaler != nil && s.metrics.runningMemberCount > s.spec.Members && utilization < impact.AutoscaledUtilization {
+		return false // The sampled group has fewer members.
+	}
+	return rate > 0 && utilization <= maxSampledUtilization
+}
+
+func (x *collapseProgress) timeToOnset(c *impact.ShareCollapse) time.Duration {
+	if onset := c.Onsets[x.sampleIndex%len(c.Onsets)]; onset != scenario.Forever {
+		return onset
+	}
+	return c.SampleDuration + scaleDuration(c.MeanTimeToOnset(), x.extraTime)
+}
+
+// samplingError returns the error of a share group's sampling, if there was one.
+func (sm *simulation) samplingError() error {
+	for _, g := range sm.groups {
+		if g != nil && g.share != nil && g.share.collapse.err != nil {
+			return g.share.collapse.err
+		}
+	}
+	return nil
+}
