@@ -32,7 +32,8 @@ type groupScaler struct {
 // processingTotals holds the records processed and the time spent processing since the run began.
 type processingTotals struct {
 	recordCount int64
-	busyTime    time.Duration
+	busyTime    time.Duration // time spent in polls, including waits
+	cpuTime     time.Duration // time spent computing, summed over the threads
 }
 
 // newGroupScaler returns the scaling state of a group at its initial size.
@@ -104,7 +105,8 @@ func (s *groupScaler) reconcileMember(w *world, now sim.Time, i memberID) {
 // metrics that the members report.
 func (s *groupScaler) updateAutoscalerInput(w *world, now sim.Time) {
 	v, g := &s.autoscalerInput, &w.topology.spec.Groups[s.groupIndex]
-	v.RequestedMembers, v.ReadyMembers, v.ProcessedRecordsPerSecond, v.Utilization = g.PodCountForConsumers(s.desiredMemberCount), 0, 0, 0
+	v.RequestedMembers, v.ReadyMembers = g.PodCountForConsumers(s.desiredMemberCount), 0
+	v.ProcessedRecordsPerSecond, v.Utilization, v.CPUUtilization = 0, 0, 0
 	_, v.OldestRecordAge = w.cluster.currentLag(now, s.groupIndex)
 	s.collectOffsets(w)
 	var done processingTotals
@@ -124,6 +126,8 @@ func (s *groupScaler) updateAutoscalerInput(w *world, now sim.Time) {
 	}
 	if uptime > 0 {
 		v.Utilization = min(1, float64(done.busyTime-s.totalsAtLastEvaluation.busyTime)/float64(uptime))
+		computing := float64(done.cpuTime-s.totalsAtLastEvaluation.cpuTime) / float64(uptime) / float64(max(1, g.Processing.Threads))
+		v.CPUUtilization = g.Autoscaler.CPUUsage(v.Utilization, min(1, max(0, computing)))
 	}
 	s.lastEvaluationAt, s.totalsAtLastEvaluation = now, done
 }
@@ -158,6 +162,7 @@ func scalingDecisions(spec *scenario.Spec, groups []groupScaler) []result.Decisi
 func (t *processingTotals) add(o processingTotals) {
 	t.recordCount += o.recordCount
 	t.busyTime += o.busyTime
+	t.cpuTime += o.cpuTime
 }
 
 // processingTotalsAt returns a member's processing totals at now, including the poll that it is processing.
@@ -165,8 +170,13 @@ func (m *memberState) processingTotalsAt(now sim.Time) processingTotals {
 	totals := m.workBeforeCurrentPoll
 	if m.isProcessing && now > m.processingStart {
 		totals.busyTime += now.Sub(m.processingStart)
+		totals.cpuTime += m.clientTimeForPoll()
+		elapsed := now.Sub(m.processingStart)
 		for k := range m.polledRecords {
-			if m.processingStart.Add(m.polledRecords[k].finishDelay) <= now && m.polledRecords[k].result != attemptPostponed {
+			r := &m.polledRecords[k]
+			// A thread computes first. Whatever a slowdown, a hang or a service adds is a wait.
+			totals.cpuTime += min(r.baseProcessingTime, max(0, elapsed-r.startDelay))
+			if r.finishDelay <= elapsed && r.result != attemptPostponed {
 				totals.recordCount++
 			}
 		}

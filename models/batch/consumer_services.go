@@ -88,6 +88,7 @@ func (cl *clients) onServiceResponse(now sim.Time, i memberID, tag int64) {
 	r := &m.polledRecords[tag&(serviceCallFailedFlag-1)]
 	if tag&serviceCallFailedFlag != 0 {
 		if retryAt := cl.onServiceCallFailed(now, i, r); retryAt != sim.Never {
+			m.workBeforeCurrentPoll.cpuTime += r.baseProcessingTime
 			cl.services.CallFromConsumer(m.downstreamDependency.finishTime(max(retryAt, now.Add(scenario.DefaultServiceCallBackoff)), r.baseProcessingTime), m.groupIndex, int32(i), tag&^serviceCallFailedFlag)
 			return
 		}

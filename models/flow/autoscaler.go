@@ -87,10 +87,12 @@ func (g *consumerGroup) updateAutoscalerView() {
 	backlog, _ := g.totalLag(g.now)
 	seconds := g.now.Sub(s.lastObservedAt).Seconds()
 	v.RequestedMembers, v.ReadyMembers, v.OldestRecordAge = s.desiredPodCount, g.spec.PodCountForConsumers(g.metrics.runningMemberCount), g.oldestRecordAge()
-	v.ProcessedRecordsPerSecond, v.Utilization = 0, 0
+	v.ProcessedRecordsPerSecond, v.Utilization, v.CPUUtilization = 0, 0, 0
 	if seconds > 0 && v.ReadyMembers > 0 {
 		v.ProcessedRecordsPerSecond = max(0, arrived+s.previousBacklogRecords-backlog) / seconds
-		v.Utilization = min(1, v.ProcessedRecordsPerSecond/g.maxThroughput(&consumer{slowdownFactor: 1})/float64(g.metrics.runningMemberCount))
+		perMember := v.ProcessedRecordsPerSecond / float64(g.metrics.runningMemberCount)
+		v.Utilization = min(1, perMember/g.maxThroughput(&consumer{slowdownFactor: g.meanSlowdownFactor()}))
+		v.CPUUtilization = g.spec.Autoscaler.CPUUsage(v.Utilization, min(1, perMember*g.cpuSecondsPerRecordAndThread()))
 	}
 	s.lastObservedAt, s.previousBacklogRecords = g.now, backlog
 	switch {
@@ -100,6 +102,24 @@ func (g *consumerGroup) updateAutoscalerView() {
 	default:
 		g.observeTotalOffsets()
 	}
+}
+
+// cpuSecondsPerRecordAndThread returns the CPU time of a record, divided by a member's threads. Service
+// calls, slow_downstream faults, backoffs and commits are waits, so they add nothing.
+func (g *consumerGroup) cpuSecondsPerRecordAndThread() float64 {
+	c := &g.processingCost
+	return c.attemptsPerRecord * (c.workSecondsPerRecord + c.clientOverheadSecondsPerRecord) / float64(max(1, g.spec.Processing.Threads))
+}
+
+// meanSlowdownFactor returns the mean factor by which faults slow down the running members.
+func (g *consumerGroup) meanSlowdownFactor() float64 {
+	sum, count := 0.0, 0.0
+	for i := range g.members {
+		if g.membership.Members[i].Up {
+			sum, count = sum+g.members[i].slowdownFactor, count+1
+		}
+	}
+	return max(1, sum/max(1, count))
 }
 
 // observeOffsets computes the end offset and the committed offset of each partition. The lag is the

@@ -21,7 +21,7 @@ func CollectScalingDecisions(spec *scenario.Spec, histories []autoscale.History)
 			if config != nil {
 				metric = config.Metrics()[e.MetricIndex]
 				perMember = config.IsPerMemberMetric(metric)
-				if metric == "cpu" { // Convert CPU usage from a fraction of the pod's CPU request to the fraction of time spent busy.
+				if metric == "cpu" { // Convert CPU usage from a fraction of the pod's CPU request to a fraction of its cores.
 					e.MetricValue /= config.CPUWhenBusy()
 				}
 			}

@@ -24,6 +24,7 @@ type GroupState struct {
 	OldestRecordAge           time.Duration      // age of the oldest unprocessed record
 	ProcessedRecordsPerSecond float64            // records/s processed by the whole group since the last evaluation
 	Utilization               float64            // fraction of time that a ready member was busy since the last evaluation, 0 to 1
+	CPUUtilization            float64            // fraction of its cores that a ready member used, 0 to 1; unlike Utilization, it excludes waits
 }
 
 // PartitionOffsets holds a partition's log start and end offsets and the group's committed offset.

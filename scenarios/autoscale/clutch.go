@@ -64,7 +64,7 @@ func (c *clutchScaler) NextEvaluationAt() time.Duration { return c.nextDueAt }
 func (c *clutchScaler) Evaluate(state *GroupState) Decision {
 	now, n := c.nextDueAt, state.RequestedMembers
 	c.nextDueAt += c.interval
-	reading := clutchReading{cpuPercent: 100 * state.Utilization}
+	reading := clutchReading{cpuPercent: 100 * state.CPUUtilization}
 	if backlog := c.backlogEstimator.update(now, state); state.ProcessedRecordsPerSecond > 0 {
 		reading.backlogInMemberSeconds = backlog * float64(state.ReadyMembers) / state.ProcessedRecordsPerSecond
 	}

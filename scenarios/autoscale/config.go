@@ -18,6 +18,16 @@ type Config struct {
 	Behavior    *Behavior          `json:",omitempty"` // the HPA's behavior block (keda and hpa only); nil if there is none, which scales differently from a block of defaults
 	Also        []MetricTarget     `json:",omitempty"` // additional metrics (keda and hpa only); the largest desired group size wins
 	Steps       []ScheduleStep     `json:",omitempty"` // group sizes by time of day; used only by the "schedule" autoscaler
+
+	// ThreadsPerCore is a pod's number of processing threads divided by its CPU limit. It is 0 if the
+	// limit leaves a core for each thread.
+	ThreadsPerCore float64 `json:"-"`
+}
+
+// CPUUsage returns the fraction of its cores that a pod uses, if it is busy for one fraction of the time
+// and each of its threads computes for another.
+func (c *Config) CPUUsage(busy, computing float64) float64 {
+	return max(computing, min(busy, computing*c.ThreadsPerCore))
 }
 
 // A MetricTarget is one of the metrics of an HPA, together with its target value.
@@ -51,7 +61,7 @@ func SupportedMetrics() []MetricInfo {
 		{"lag", "lag in records, per consumer (for keda and hpa, of the whole group)"},
 		{"lag_time", "age of the oldest unprocessed record"},
 		{"records_per_second", "records that one consumer processes per second"},
-		{"cpu", "fraction of the time that a consumer is busy"},
+		{"cpu", "fraction of the time that a consumer computes, without its waits"},
 		{"total_lag", "lag of the whole group in records"},
 		{"max_lag", "lag of the worst partition in records"},
 		{"average_lag", "mean lag per partition in records"},

@@ -91,7 +91,7 @@ func TestClutchIntegratesErrorOutsideDeadBand(t *testing.T) {
 		s := New(&Config{Kind: "clutch", Min: 1, Max: 40, Interval: 30 * time.Second, Metric: "cpu", Parameters: map[string]float64{
 			"set_point": 0.6, "rope_high": 0.25, "kp": 0.01, "kd": 0.01, "max_adjustment": 10, "cooldown": 300,
 		}}, 0)
-		if after, d := evaluateUntilResize(s, GroupState{RequestedMembers: 10, ReadyMembers: 10, Utilization: c.utilization, ProcessedRecordsPerSecond: 1000}, 200); after != c.evaluations || d.Members != c.want {
+		if after, d := evaluateUntilResize(s, GroupState{RequestedMembers: 10, ReadyMembers: 10, CPUUtilization: c.utilization, ProcessedRecordsPerSecond: 1000}, 200); after != c.evaluations || d.Members != c.want {
 			t.Errorf("%v busy: %d members after %d looks, want %d after %d", c.utilization, d.Members, after, c.want, c.evaluations)
 		}
 	}

@@ -151,6 +151,6 @@ func (c *Config) DefaultsToAverageValue() bool {
 	return c.Kind != "hpa" || c.Metric == "lag" || c.Metric == "total_lag" || c.Metric == "records_per_second" || c.Metric == "cpu"
 }
 
-// CPUWhenBusy returns the value of the cpu metric for a fully busy member, relative to the CPU
+// CPUWhenBusy returns the value of the cpu metric for a member that uses all of its cores, relative to the CPU
 // request of its pod.
 func (c *Config) CPUWhenBusy() float64 { return paramOrDefault(c.Parameters, "busy_shows", 1) }

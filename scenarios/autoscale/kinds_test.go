@@ -158,7 +158,7 @@ func TestMetricDelayYieldsOlderValues(t *testing.T) {
 	}, 0)
 	var observed []float64
 	for i := range 6 {
-		d := s.Evaluate(&GroupState{RequestedMembers: 1, ReadyMembers: 1, Utilization: float64(i+1) / 10})
+		d := s.Evaluate(&GroupState{RequestedMembers: 1, ReadyMembers: 1, CPUUtilization: float64(i+1) / 10})
 		if (d.LimitedBy == MetricUnavailable) != (i < 3) {
 			t.Errorf("look %d: %+v", i, d)
 		}
@@ -207,9 +207,9 @@ func TestHPAScalesOnEachMetric(t *testing.T) {
 		want      int
 		limitedBy LimitReason
 	}{
-		"cpu within the tolerance: 71 % of 65 % (O7)": {"cpu", 0.65, GroupState{RequestedMembers: 10, ReadyMembers: 10, Utilization: 0.71}, 10, WithinTolerance},
-		"cpu above it (O7)":                           {"cpu", 0.65, GroupState{RequestedMembers: 10, ReadyMembers: 10, Utilization: 0.72}, 12, NotLimited},
-		"pods that start are taken to be idle":        {"cpu", 0.5, GroupState{RequestedMembers: 20, ReadyMembers: 10, Utilization: 0.99}, 20, WithinTolerance},
+		"cpu within the tolerance: 71 % of 65 % (O7)": {"cpu", 0.65, GroupState{RequestedMembers: 10, ReadyMembers: 10, CPUUtilization: 0.71}, 10, WithinTolerance},
+		"cpu above it (O7)":                           {"cpu", 0.65, GroupState{RequestedMembers: 10, ReadyMembers: 10, CPUUtilization: 0.72}, 12, NotLimited},
+		"pods that start are taken to be idle":        {"cpu", 0.5, GroupState{RequestedMembers: 20, ReadyMembers: 10, CPUUtilization: 0.99}, 20, WithinTolerance},
 		"a lag divided among them":                    {"lag", 1000, GroupState{RequestedMembers: 4, ReadyMembers: 4, Partitions: partitionsWithLag(3, 6000)}, 6, NotLimited},
 		"the age of a lag against its target":         {"lag_time", 60, GroupState{RequestedMembers: 4, ReadyMembers: 4, OldestRecordAge: 90 * time.Second}, 6, NotLimited},
 		"records a second, beyond the limit":          {"records_per_second", 100, GroupState{RequestedMembers: 5, ReadyMembers: 5, ProcessedRecordsPerSecond: 2000}, 10, LimitedByPolicy},
@@ -232,7 +232,7 @@ func TestHPAScalesOnEachMetric(t *testing.T) {
 // It does not scale down while a metric is unavailable.
 func TestHPAHonorsMetricTypesAndPicksLargestDesiredSize(t *testing.T) {
 	t.Parallel()
-	v := GroupState{RequestedMembers: 4, ReadyMembers: 4, Partitions: partitionsWithLag(3, 6000), OldestRecordAge: 90 * time.Second, ProcessedRecordsPerSecond: 4000, Utilization: 0.9}
+	v := GroupState{RequestedMembers: 4, ReadyMembers: 4, Partitions: partitionsWithLag(3, 6000), OldestRecordAge: 90 * time.Second, ProcessedRecordsPerSecond: 4000, CPUUtilization: 0.9}
 	idle := GroupState{RequestedMembers: 4, ReadyMembers: 4, Partitions: partitionsWithLag(3, 600)}
 	for name, c := range map[string]struct {
 		metrics     []MetricTarget
@@ -273,7 +273,7 @@ func TestManagedFlinkDoublesAndHalvesGroupSize(t *testing.T) {
 		if now >= time.Hour {
 			busy = 0.05
 		}
-		if d := s.Evaluate(&GroupState{RequestedMembers: n, ReadyMembers: n, Utilization: busy}); d.Members != n {
+		if d := s.Evaluate(&GroupState{RequestedMembers: n, ReadyMembers: n, CPUUtilization: busy}); d.Members != n {
 			n, groupSizes[now] = d.Members, d.Members
 		}
 	}

@@ -55,7 +55,7 @@ const (
 // are per member; all others refer to the whole group.
 type gauge struct {
 	metricName      string
-	cpuWhenBusy     float64 // value of the cpu metric for a fully busy member
+	cpuWhenBusy     float64 // value of the cpu metric for a member that uses all of its cores
 	delayedReadings delayBuffer[float64]
 }
 
@@ -84,7 +84,7 @@ func (g *gauge) read(now time.Duration, state *GroupState) (float64, bool) {
 	case metricTotalRate:
 		value = state.ProcessedRecordsPerSecond
 	case "cpu":
-		value = state.Utilization * g.cpuWhenBusy
+		value = state.CPUUtilization * g.cpuWhenBusy
 	}
 	return g.delayedReadings.pushAndReadDelayed(now, value)
 }

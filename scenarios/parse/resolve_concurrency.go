@@ -8,7 +8,7 @@ import (
 )
 
 // deriveBusyPodCPUUtilization replaces a pod's CPU requests and limits with one parameter: the CPU utilization
-// that Kubernetes reports for a fully busy pod. Each busy thread uses one core.
+// that Kubernetes reports for a pod whose threads all compute. Each of them uses one core.
 func deriveBusyPodCPUUtilization(g *scenario.Group) {
 	p := g.Autoscaler.Parameters
 	requests, limits := p["requests"], p["limits"]
@@ -21,8 +21,8 @@ func deriveBusyPodCPUUtilization(g *scenario.Group) {
 		return
 	}
 	cores := float64(max(1, g.Processing.Threads) * g.ConsumersPerPod())
-	if limits > 0 {
-		cores = min(cores, limits)
+	if limits > 0 && limits < cores {
+		cores, g.Autoscaler.ThreadsPerCore = limits, cores/limits
 	}
 	p["busy_shows"] = cores / requests
 }

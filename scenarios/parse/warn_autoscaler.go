@@ -169,6 +169,9 @@ func (s *resolver) warnAboutMetricSaturation(g *scenario.Group, f *rawAutoscaler
 	if busyUtilization, known := a.Parameters["busy_shows"]; known {
 		capacity = busyUtilization
 	}
+	if p := &g.Processing; p.ServiceWait > 0 { // A thread uses no CPU while it waits for a service.
+		capacity *= a.CPUUsage(1, float64(p.Time)/float64(p.TotalTimePerRecord()))
+	}
 	if a.Metric == "records_per_second" && g.Processing.TotalTimePerRecord() > 0 {
 		capacity, unit = float64(g.Processing.Threads*g.ConsumersPerPod())*float64(time.Second)/float64(g.Processing.TotalTimePerRecord()), "/s"
 	} else if a.Metric != "cpu" {
