@@ -3,7 +3,7 @@
 # and the remaining 59 % of each topic's records, about 887,000, are dropped or expire.
 scenario: losses-are-divided-among-topics
 duration: 7 d
-runs: 1
+runs: 2
 cluster: {brokers: 1, hardware: {profile: m5.xlarge, disk: 100 GB}}
 topics: [{name: ingest-*, count: 8, partitions: 1, replication_factor: 1}]
 producers: [{name: relay, topics: [ingest-*], rate: 20/s, record_size: 20 KB}]

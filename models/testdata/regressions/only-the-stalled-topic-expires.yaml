@@ -3,7 +3,7 @@
 # delivery.timeout.ms (2 min): 180 s * 50/s = 9,000. The buffer never fills, so topic a loses nothing.
 scenario: only-the-stalled-topic-expires
 duration: 10 min
-runs: 1
+runs: 2
 cluster: {brokers: 3}
 topics:
   - {name: a, partitions: 1, replication_factor: 1, assignment: [[1]]}

@@ -5,7 +5,7 @@
 scenario: share-backlog-is-not-delivered
 duration: 90 s
 drain: 1 s
-runs: 1
+runs: 2
 cluster: {brokers: 3}
 topics: [{name: q, partitions: 2, replication_factor: 3}]
 producers: [{name: app, topic: q, instances: 2, rate: 2000/s, record_size: 1 KB}]
