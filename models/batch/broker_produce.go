@@ -23,8 +23,8 @@ func (s *servers) onProduce(now sim.Time, id msgID) {
 	}
 	m = &s.net.messages[id]
 	if scenario.Acks(m.acks) == scenario.AcksNone {
-		hasQuota := s.cluster.throttleProduce(m, ready)
-		conn, failed, client, inc, throttle := m.conn, s.hasFailedPartition(m), m.from, m.fromIncarnation, m.throttleTime
+		s.cluster.throttleProduce(m, ready)
+		conn, failed, client, inc, bytes := m.conn, s.hasFailedPartition(m), m.from, m.fromIncarnation, m.bytes
 		s.net.freeMessage(id)
 		if failed && s.net.processes[client].incarnation == inc {
 			// With acks=0, the broker closes the connection on an error
@@ -32,8 +32,8 @@ func (s *servers) onProduce(now sim.Time, id msgID) {
 			s.notifier.closeClientConnection(now, client, b)
 			return
 		}
-		if i := s.producerOf(client); hasQuota && !s.net.connections.all[conn].closed {
-			s.notifier.applyProducerEffects(now, i, s.cluster.producers[i].stateMachine.OnRequestRead(now, kafka.BrokerID(b+1), throttle, nil))
+		if !s.net.connections.all[conn].closed {
+			s.notifier.onRequestRead(now, client, b, bytes)
 		}
 		s.net.unmuteConnection(conn, ready)
 		s.completeReplicaFetches(now)

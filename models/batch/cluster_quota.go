@@ -41,18 +41,16 @@ const (
 )
 
 // throttleProduce charges a produce request that completes at ready to its client's quota. If the
-// quota is exceeded, the connection is muted and the response carries the throttle time. It reports
-// whether the client has a quota.
-func (c *cluster) throttleProduce(m *message, ready sim.Time) bool {
+// quota is exceeded, the connection is muted and the response carries the throttle time.
+func (c *cluster) throttleProduce(m *message, ready sim.Time) {
 	client := c.quotas.producers[c.topology.producers[c.producerOf(m.from)].specIndex]
 	if client == nil {
-		return false
+		return
 	}
 	b, now := int(m.to), c.engine.Now()
 	m.throttleTime = client.RecordProduce(now, b, m.bytes+produceOverheadBytes+producePartitionOverheadBytes*int64(len(m.partitions)), c.net.machines.requestThreadTime(b, m.bytes), scenario.Acks(m.acks) != scenario.AcksNone)
 	c.logThrottling(now, client.QuotaEntity(), m.throttleTime)
 	c.net.connections.all[m.conn].throttledUntil = ready.Add(m.throttleTime)
-	return true
 }
 
 // throttleFetch charges a fetch response with the given bytes of batches to the client's quota. If

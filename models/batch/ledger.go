@@ -79,6 +79,9 @@ func (w *world) determineRecordOutcomes() []outcomeCounts {
 			w.determineOutcomesInLog(counts, kafka.PartitionID(p))
 		}
 	}
+	for _, id := range w.net.unreadAcksZeroBatches() {
+		w.cluster.batches[id].isInSocket = true
+	}
 	for id := range w.cluster.batches {
 		b := &w.cluster.batches[id]
 		if b.outcome != batchFromGroupCoordinator {
@@ -205,7 +208,7 @@ func (w *world) determineBatchOutcomes(c *outcomeCounts, b *batchState) {
 			w.setAbortedRecordOutcome(c, r, b)
 		case b.deletedByRetention:
 			w.setOutcome(c, r, eventlog.LostToRetention)
-		case b.outcome == batchPending:
+		case b.outcome == batchPending, b.isInSocket:
 			w.setOutcome(c, r, eventlog.InFlight)
 		case b.outcome == batchFailed:
 			w.setOutcome(c, r, eventlog.LostExpired)

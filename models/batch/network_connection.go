@@ -1,6 +1,9 @@
 package batch
 
-import "github.com/kafkasim/kafkasim/sim"
+import (
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
 
 // A connection is the TCP and broker-side state of one client connection to a broker, starting with
 // its first SYN. A reconnect starts with fresh state.
@@ -154,6 +157,23 @@ func (n *network) unmuteConnection(conn connID, at sim.Time) {
 	if next := n.popMessage(&c.queuedRequests); next != noMessage {
 		n.engine.Schedule(at, evTakeRequestFromSocket, n.messages[next].to, int64(next))
 	}
+}
+
+// unreadAcksZeroBatches returns the batches that producers with acks=0 consider sent, and that a
+// running broker is still going to read.
+func (n *network) unreadAcksZeroBatches() (batches []batchID) {
+	for i := range n.messages {
+		m := &n.messages[i]
+		if m.kind != msgProduce || scenario.Acks(m.acks) != scenario.AcksNone || m.blockedByNetworkFault {
+			continue
+		}
+		if to := &n.processes[m.to]; to.up && !to.paused && to.incarnation == m.toIncarnation {
+			for k := range m.partitions {
+				batches = append(batches, m.partitions[k].batch)
+			}
+		}
+	}
+	return batches
 }
 
 // dropQueuedRequests clears a connection's active request and drops the requests queued behind it.

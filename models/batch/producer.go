@@ -287,6 +287,13 @@ func (cl *clients) onProduceReply(now sim.Time, id msgID) {
 	cl.applyProducerEffects(now, i, p.stateMachine.OnProduceResponse(now, number, cl.batchResultBuffer, cl.producerEffectBuffer[:0]))
 }
 
+// onRequestRead makes room in the socket of a producer with acks=0.
+func (cl *clients) onRequestRead(now sim.Time, node nodeID, b int, bytes int64) {
+	i := cl.producerOf(node)
+	effects := cl.cluster.producers[i].stateMachine.OnRequestRead(now, kafka.BrokerID(b+1), unit.Bytes(bytes), cl.producerEffectBuffer[:0])
+	cl.applyProducerEffects(now, i, effects)
+}
+
 // onBatchDone handles the final success or failure of a producer's batch.
 func (cl *clients) onBatchDone(now sim.Time, i producerID, e *producer.Effect) {
 	g := cl.globalBatchID(i, e.Batch)

@@ -78,6 +78,7 @@ type batchState struct {
 	appendCount           uint8    // number of times a leader appended the batch, capped at 255
 	occurrencesInFinalLog uint8    // number of times the batch appears in the final log
 	deletedByRetention    bool     // whether retention deleted the batch from the log of at least one replica
+	isInSocket            bool     // the run ended before a broker read the batch, which was sent with acks=0
 	aborted               bool     // the batch's transaction was aborted
 	txnTimedOut           bool     // the transaction was aborted while the producer was still running
 	txnEpoch              int32    // producer epoch of the transaction in which the batch was sent

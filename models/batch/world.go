@@ -198,8 +198,8 @@ type clientNotifier interface {
 	// scheduleMemberConnResets notifies the consumers that fetch from broker b, or use it as their group
 	// coordinator, that its process has ended.
 	scheduleMemberConnResets(now sim.Time, b nodeID)
-	// applyProducerEffects applies the effects that the state machine of producer i has returned.
-	applyProducerEffects(now sim.Time, i producerID, effects []producer.Effect)
+	// onRequestRead notifies the producer at node that broker b has read an acks=0 request from its socket.
+	onRequestRead(now sim.Time, node nodeID, b int, bytes int64)
 }
 
 // clients implements the producers (producer*.go), the consumers (consumer*.go), and the

@@ -107,7 +107,7 @@ func (w *world) isDrained() bool {
 			}
 		}
 	}
-	return true
+	return len(w.net.unreadAcksZeroBatches()) == 0
 }
 
 // isFullyConsumed reports whether a partition has a leader and every group has processed its log to

@@ -91,7 +91,7 @@ func (sm *simulation) addBaselineProduceLatency(producer int) error {
 		}
 		latency := q.ProduceLatencyByProducer[sm.producerIndexInTopic(producer)]
 		w.latency.MergeScaled(latency, 1, c.buckets[i].recordCount*max(0, 1-(w.delayedRecords+contended)/total))
-		sm.raiseProduceStalls(w.spec, time.Duration(latency.Max()))
+		sm.raiseProduceStalls(w.spec, q.LongestProduceStall)
 	}
 	return nil
 }

@@ -39,12 +39,24 @@ func isLimitedByRequests(spec *scenario.Spec, p *scenario.Producer, fraction flo
 }
 
 // needsRequestSample reports whether a producer's requests queue up enough to sample its cluster. A
-// single instance is the default and often stands for a whole application, so it only gets a warning.
+// single instance is the default and often stands for a whole application, so it only gets a warning
+// unless its settings shrink its batches or turn off acknowledgements.
 func needsRequestSample(spec *scenario.Spec, p *scenario.Producer) bool {
 	if hasManyPartitions(spec, p) {
 		return isLimitedByRequests(spec, p, minPlacedUtilization)
 	}
-	return p.Instances > 1 && isLimitedByRequests(spec, p, 1)
+	const defaultBatchSize = 16 * unit.KiB // of the Java client, which has the smallest default
+	isTuned := p.Config.Acks == scenario.AcksNone || maxBatchBytes(p) < defaultBatchSize
+	return (p.Instances > 1 || isTuned) && isLimitedByRequests(spec, p, 1)
+}
+
+// maxBatchBytes returns the size of a producer's full batches.
+func maxBatchBytes(p *scenario.Producer) unit.Bytes {
+	bytes := max(1, p.Config.BatchSize, p.RecordSize.Mean)
+	if p.Client == scenario.Librdkafka { // batch.num.messages
+		bytes = min(bytes, unit.Bytes(p.Config.Librdkafka.BatchRecords)*compressedSize(p, &p.Config))
+	}
+	return bytes
 }
 
 func (p *precomputedScenario) findProducersLimitedByRequests() {
@@ -103,8 +115,11 @@ func maxProducerThroughput(spec *scenario.Spec, p *scenario.Producer) float64 {
 		partitions += spec.Topics[t].Partitions
 	}
 	leaders, leader, follower := min(partitions, len(cluster.Brokers)), &cluster.Brokers[0], &cluster.Brokers[min(1, len(cluster.Brokers)-1)]
-	h, batchBytes := leader.Hardware, max(1, p.Config.BatchSize, p.RecordSize.Mean)
+	h, batchBytes := leader.Hardware, maxBatchBytes(p)
 	bytes := max(1, min(p.Config.MaxRequestSize, batchBytes*unit.Bytes(partitions)/unit.Bytes(leaders)))
+	if p.Client == scenario.Librdkafka { // Its requests carry one partition.
+		bytes = min(bytes, batchBytes)
+	}
 	refills := float64((bytes - 1) / cluster.Windows().Produce(&p.Config))
 	seconds := float64(refills*h.RTTSameRack.Median.Seconds()) + (host.SenderDelay(spec, p, h, bytes) + host.RequestThreadTime(h, bytes) + 3*h.Wakeup.Median).Seconds()
 	if p.Config.Acks == scenario.AcksAll && topic.ReplicationFactor > 1 {

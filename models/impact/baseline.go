@@ -23,6 +23,7 @@ type Baseline struct {
 	LagTimeByGroup           []*stats.Sketch // time lag of each consumer group, in nanoseconds
 	MeanLagRecordsByGroup    []float64       // mean lag of each consumer group on one partition, in records
 	UnreplicatedRecords      PendingRecordsDistribution
+	LongestProduceStall      time.Duration // far below the longest latency if records queue in the producer
 
 	unconsumedRecordsByGroup []PendingRecordsDistribution // for each consumer group, how many of a partition's records are written but not yet consumed
 }
@@ -98,7 +99,7 @@ func stratifyWriteStalls(spec *scenario.Spec) {
 // c. In b itself, clients with the same configuration share an entry. The copy's mean lag and
 // probability of in-flight records are multiplied by factor.
 func (b *Baseline) withEntryPerClient(factor float64, c *topicClients) Baseline {
-	scaled := Baseline{UnreplicatedRecords: b.UnreplicatedRecords}
+	scaled := Baseline{UnreplicatedRecords: b.UnreplicatedRecords, LongestProduceStall: b.LongestProduceStall}
 	scaled.UnreplicatedRecords.probabilityScale = factor
 	for _, kind := range c.configIndexByProducer {
 		scaled.ProduceLatencyByProducer = append(scaled.ProduceLatencyByProducer, b.ProduceLatencyByProducer[kind])
@@ -130,6 +131,10 @@ func mergeBaselineRuns(spec *scenario.Spec, runs []baselineRun) *Baseline {
 		runs[i].inFlightRecordsByPartition = runs[i].inFlightRecordsByPartition[:spec.Topics[0].Partitions]
 	}
 	b := &Baseline{UnreplicatedRecords: pendingRecordsDistributionOf(runs, func(u *batch.InFlightRecords) []batch.InFlightInterval { return u.UnreplicatedIntervals })}
+	for i := range runs {
+		stall := totalCount(runs[i:i+1], "produce.stall"+tally.FormatLabel("topic", spec.Topics[0].Name))
+		b.LongestProduceStall = max(b.LongestProduceStall, time.Duration(stall*float64(time.Second)))
+	}
 	for i := range spec.Producers {
 		b.ProduceLatencyByProducer = append(b.ProduceLatencyByProducer, mergedDistribution(runs, "produce.latency"+tally.FormatLabel("producer", spec.Producers[i].Name)))
 	}

@@ -29,14 +29,14 @@ type brokerConnection struct {
 	needsBackoff         bool  // true if a batch in the response being handled must be retried after a backoff (franz-go only)
 	gotStaleLeaderHint   bool  // true if the response being handled named a leader whose epoch is not newer than the known one (franz-go only)
 	needsMetadata        bool  // true if a batch in the response being handled must wait for new metadata (franz-go only)
-	socketFull           bool  // true if, with acks=0, the socket buffer is full and takes a request only after the broker reads one
-	hasUnreadRequest     bool  // true if, with acks=0 and a full socket buffer, the broker has not yet read the last request
 	hasLatencyStats      bool  // true once lastReadyAt and lastDrainedAt have been set
 	consecutiveFailures  int32 // number of consecutive failed connections (Java) or failed requests (franz-go)
 	connectFailureCount  int32 // number of consecutive connection attempts that failed to open (Java only)
 	maxInFlight          int   // maximum number of requests in flight
 	inFlightRequestCount int
 	inFlightBytes        unit.Bytes
+	unreadBytes          unit.Bytes       // size of the acks=0 requests that the broker has not read yet
+	writeDeadline        sim.Time         // when the write to a full socket times out; sim.Never if the socket has room
 	reconnectBackoff     ReconnectBackoff // librdkafka only
 	oldestRequestIndex   int32            // index in connections.requests of the oldest request in flight, or noRequest
 	newestRequestIndex   int32
@@ -64,7 +64,7 @@ type connections struct {
 // reset closes all connections and drops their requests. Request serial numbers are not reset.
 func (c *connections) reset() {
 	for b := range c.brokers {
-		c.brokers[b] = brokerConnection{oldestRequestIndex: noRequest, newestRequestIndex: noRequest, backoffWakeAt: sim.Never, maxInFlight: c.config.MaxInFlight}
+		c.brokers[b] = brokerConnection{oldestRequestIndex: noRequest, newestRequestIndex: noRequest, backoffWakeAt: sim.Never, writeDeadline: sim.Never, maxInFlight: c.config.MaxInFlight}
 		if c.rules.StartsWithOneInFlight && c.config.Idempotence {
 			c.brokers[b].maxInFlight = 1
 		}
@@ -95,20 +95,6 @@ func (p *Producer) OnThrottle(now sim.Time, id kafka.BrokerID, throttle time.Dur
 	for r := b.oldestRequestIndex; r != noRequest; r = p.connections.requests[r].next {
 		p.connections.requests[r].deadline = p.connections.requests[r].deadline.Add(throttle)
 	}
-}
-
-// OnRequestRead notifies the producer that a broker with a quota has read an acks=0 request and
-// will read the next one after the throttle time. The client gets no response. Instead its socket
-// fills up and then accepts requests only as fast as the broker reads them.
-func (p *Producer) OnRequestRead(now sim.Time, id kafka.BrokerID, throttle time.Duration, out []Effect) []Effect {
-	b := &p.connections.brokers[id]
-	if p.crashed || b.state != connectionOpen || throttle == 0 && !b.socketFull {
-		return out
-	}
-	p.acc.recycleBatches()
-	b.socketFull, b.hasUnreadRequest, b.backoffUntil = true, false, now.Add(throttle)
-	p.acc.markBrokerForDrain(id)
-	return p.runDueActions(now, out)
 }
 
 // connect requests a connection to a broker. Java's setup timeout grows with the number of failed
@@ -196,12 +182,12 @@ func (p *Producer) OnDisconnected(now sim.Time, id kafka.BrokerID, out []Effect)
 	return p.runDueActions(now, out)
 }
 
-// timeOutRequests closes the connections whose oldest request has timed out
+// timeOutRequests closes the connections whose oldest request or blocked write has timed out
 // (NetworkClient.handleTimedOutRequests).
 func (p *Producer) timeOutRequests(now sim.Time, out []Effect) []Effect {
 	for id := range p.connections.brokers {
-		head := p.connections.brokers[id].oldestRequestIndex
-		if head == noRequest || p.connections.requests[head].deadline > now {
+		b := &p.connections.brokers[id]
+		if head := b.oldestRequestIndex; b.writeDeadline > now && (head == noRequest || p.connections.requests[head].deadline > now) {
 			continue
 		}
 		out = append(out, Effect{Kind: DisconnectFrom, Broker: kafka.BrokerID(id)})
@@ -214,7 +200,7 @@ func (p *Producer) timeOutRequests(now sim.Time, out []Effect) []Effect {
 func (p *Producer) dropConnection(now sim.Time, id kafka.BrokerID, code ProduceError, out []Effect) []Effect {
 	b := &p.connections.brokers[id]
 	b.state, b.unreachable = connectionNone, true
-	b.throttledUntil, b.socketFull, b.hasUnreadRequest = 0, false, false
+	b.throttledUntil, b.unreadBytes, b.writeDeadline = 0, 0, sim.Never
 	if p.connections.rules.Reconnect == clientrules.BackOffPerFailure {
 		b.connectFailureCount = 0
 		if p.metadata.inFlight && p.metadata.requestBroker == id {

@@ -14,13 +14,6 @@ import (
 // library would merge their records.
 
 const (
-	// autotunedSocketCapacity is how many bytes of unanswered requests fit into the socket buffers of the
-	// client and the broker. With max.in.flight at its default of a million, only a full socket
-	// makes librdkafka hold records back (rd_kafka_broker_outbufs_space). The value is an assumption:
-	// Linux grows a send buffer from 16 KiB to at most 4 MiB (tcp_wmem).
-	autotunedSocketCapacity = unit.MiB
-	// requestHeaderBytes approximates the size of a produce request without its batch.
-	requestHeaderBytes unit.Bytes = 60
 	// idempotentRecordsInFlight stops an idempotent producer from sending to a partition. The library
 	// compares this limit with the records in flight, not the requests (rd_kafka_toppar_producer_serve).
 	idempotentRecordsInFlight = 5
@@ -76,6 +69,7 @@ func (p *partitionPicker) stickyPartitionLibrdkafka() int32 {
 func (p *Producer) drainBatchesLibrdkafka(now sim.Time, id kafka.BrokerID, out []Effect) (drainedBatches, []Effect) {
 	b, led := &p.connections.brokers[id], p.acc.partitionsLedBy(id)
 	d := drainedBatches{first: NoBatch, last: NoBatch}
+	// With max.in.flight at its default of a million, only a full socket holds records back.
 	if b.inFlightBytes+requestHeaderBytes*unit.Bytes(b.inFlightRequestCount) >= p.socketCapacity() {
 		return d, out
 	}
@@ -221,13 +215,4 @@ func (p *Producer) scanLibrdkafka(now sim.Time, out []Effect) []Effect {
 		}
 	}
 	return out
-}
-
-// socketCapacity returns how many bytes of unanswered requests a connection holds. Linux doubles a
-// configured send buffer (socket(7)), and the broker is assumed to have its default receive buffer.
-func (p *Producer) socketCapacity() unit.Bytes {
-	if p.config.SendBuffer <= 0 {
-		return autotunedSocketCapacity
-	}
-	return 2*unit.Bytes(p.config.SendBuffer) + 100*unit.KiB
 }

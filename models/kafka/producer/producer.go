@@ -251,7 +251,7 @@ func (p *Producer) nextDeadline(now sim.Time) sim.Time {
 	}
 	for b := range p.connections.brokers {
 		broker := &p.connections.brokers[b]
-		at = min(at, broker.backoffWakeAt)
+		at = min(at, broker.backoffWakeAt, broker.writeDeadline)
 		if broker.oldestRequestIndex != noRequest {
 			at = min(at, p.connections.requests[broker.oldestRequestIndex].deadline)
 		}

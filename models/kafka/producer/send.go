@@ -38,7 +38,7 @@ func (p *Producer) sendToBroker(now sim.Time, id kafka.BrokerID, out []Effect) [
 			return out
 		case connectionOpen:
 		}
-		if b.inFlightRequestCount >= b.maxInFlight || b.hasUnreadRequest {
+		if b.inFlightRequestCount >= b.maxInFlight || p.isSocketFull(b) {
 			return out
 		}
 		b.lastDrainedAt = now
@@ -47,7 +47,6 @@ func (p *Producer) sendToBroker(now sim.Time, id kafka.BrokerID, out []Effect) [
 		if drained.count == 0 {
 			return out
 		}
-		b.hasUnreadRequest = b.socketFull
 		out = p.sendRequest(now, id, drained, out)
 	}
 	return out
@@ -88,6 +87,7 @@ func (p *Producer) sendRequest(now sim.Time, id kafka.BrokerID, d drainedBatches
 		RequestBytes: d.bytes, Timeout: p.config.RequestTimeout,
 	})
 	if p.config.Acks == scenario.AcksNone {
+		p.writeToSocket(now, &p.connections.brokers[id], d.bytes)
 		return p.acc.completeAcksZeroBatches(d.first, out)
 	}
 	if p.connections.rules.ScansForTimeouts {
