@@ -1,6 +1,7 @@
 package parse
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -11,29 +12,20 @@ import (
 // Datadog queries, as in avg:kafka.consumer_lag{consumer_group:billing}. ok is false for more
 // complex queries.
 func parseMetricQuery(query string) (name string, aggregation partitionAggregation, ok bool) {
-	text := query
-	for _, rewrite := range [][2]string{
-		{`"[^"]*"|'[^']*'`, ` `},                               // Remove quoted label values.
-		{`\{[^{}]*\}`, ` `},                                    // Remove label selectors in braces.
-		{`\[[^\]]*\]`, ` `},                                    // Remove range selectors such as [5m].
-		{`\b(by|without|on|ignoring)\s*\([^()]*\)`, ` `},       // Remove grouping clauses such as "by (topic)".
-		{`\bor(\s+on\s*\(\s*\))?\s+vector\s*\(\s*0\s*\)`, ` `}, // Remove the "or vector(0)" fallback for missing data.
-		{`(>=?|!=)\s*(bool\s+)?-?\d+(\.\d+)?`, ` `},            // Remove comparisons that filter out partitions without a committed offset.
-		{`\.(rollup|fill|as_count|as_rate)\([^()]*\)`, ` `},    // Remove Datadog modifiers such as .rollup().
-		{`\b(sum|avg|max):([\w.]+)`, `$1($2)`},
-	} {
-		text = regexp.MustCompile(rewrite[0]).ReplaceAllString(text, rewrite[1])
-	}
-	aggregation = aggregateSum
+	var open, closed []partitionAggregation // aggregation of each parenthesis, or 0; closed has the innermost first
 	isRate := false
-	for _, word := range regexp.MustCompile(`[A-Za-z_:][\w:.]*\s*\(?|[^\s()]`).FindAllString(text, -1) {
+	for _, word := range regexp.MustCompile(`[A-Za-z_:][\w:.]*\s*\(?|\S`).FindAllString(simplifyQuery(query), -1) {
 		function, isCall := strings.CutSuffix(word, "(")
 		function = strings.TrimSpace(function)
+		if isCall {
+			open = append(open, map[string]partitionAggregation{"sum": aggregateSum, "avg": aggregateAverage, "max": aggregateMax}[function])
+		}
 		switch {
-		case isCall && slices.Contains([]string{"sum", "avg", "max"}, function):
-			if name == "" && aggregation == aggregateSum { // Use the outermost avg or max; without one, the partitions are summed.
-				aggregation = map[string]partitionAggregation{"sum": aggregateSum, "avg": aggregateAverage, "max": aggregateMax}[function]
-			}
+		case word == ")" && len(open) > 0:
+			open, closed = open[:len(open)-1], append(closed, open[len(open)-1])
+		case word == keepsPartitionsMark && len(closed) > 0:
+			closed[len(closed)-1] = 0
+		case isCall && slices.Contains([]string{"", "sum", "avg", "max"}, function):
 		case isCall && slices.Contains([]string{"rate", "irate"}, function):
 			isRate = true
 		case isCall && slices.Contains([]string{
@@ -52,5 +44,31 @@ func parseMetricQuery(query string) (name string, aggregation partitionAggregati
 		}
 		name = counter + "_per_second"
 	}
-	return name, aggregation, name != ""
+	// The innermost aggregation that drops the partition label combines the partitions. Outer ones
+	// only see its result. Without an aggregation, the partitions are summed.
+	return name, cmp.Or(append(closed, aggregateSum)...), name != ""
+}
+
+// keepsPartitionsMark replaces a grouping clause that keeps one series for each partition.
+const keepsPartitionsMark = "\x00"
+
+// simplifyQuery reduces a query to its function calls and its metric name.
+func simplifyQuery(query string) string {
+	text := query
+	for _, rewrite := range [][2]string{
+		{`"[^"]*"|'[^']*'`, ` `}, // Remove quoted label values.
+		{`\{[^{}]*\}`, ` `},      // Remove label selectors in braces.
+		{`\[[^\]]*\]`, ` `},      // Remove range selectors such as [5m].
+		{`\bwithout\s*\([^()]*partition[^()]*\)`, ` `},
+		{`\b(by\s*\([^()]*partition|without\s*\()[^()]*\)`, keepsPartitionsMark},
+		{`\b(sum|avg|max)\s*` + keepsPartitionsMark, ` `},      // Remove aggregations such as "max by (partition)".
+		{`\b(by|on|ignoring)\s*\([^()]*\)`, ` `},               // Remove other grouping clauses such as "by (topic)".
+		{`\bor(\s+on\s*\(\s*\))?\s+vector\s*\(\s*0\s*\)`, ` `}, // Remove the "or vector(0)" fallback for missing data.
+		{`(>=?|!=)\s*(bool\s+)?-?\d+(\.\d+)?`, ` `},            // Remove comparisons that filter out partitions without a committed offset.
+		{`\.(rollup|fill|as_count|as_rate)\([^()]*\)`, ` `},    // Remove Datadog modifiers such as .rollup().
+		{`\b(sum|avg|max):([\w.]+)`, `$1($2)`},
+	} {
+		text = regexp.MustCompile(rewrite[0]).ReplaceAllString(text, rewrite[1])
+	}
+	return text
 }
