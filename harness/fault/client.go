@@ -45,8 +45,8 @@ func (e *Executor) injectClientFault(i int, f *scenario.Fault) (healFunc, error)
 	}, nil
 }
 
-// targetClients returns the client processes that a target selects. All instances of a producer
-// share one process.
+// targetClients returns the client processes that a target selects, including consumers that an
+// autoscaler may have started. All instances of a producer share one process.
 func (e *Executor) targetClients(t *scenario.Target) (refs []ClientRef) {
 	if t.Kind == scenario.TargetProducer {
 		return []ClientRef{{IsProducer: true, SpecIndex: t.Producer}}
@@ -56,7 +56,7 @@ func (e *Executor) targetClients(t *scenario.Target) (refs []ClientRef) {
 	}
 	oneGroup := t.Kind == scenario.TargetGroupMember
 	for g := range e.spec.Groups {
-		for m := range e.spec.Groups[g].Members {
+		for m := range e.spec.Groups[g].MaxMembers() {
 			if !oneGroup || g == t.Group && (t.Node == 0 || t.Node == m+1) {
 				refs = append(refs, ClientRef{SpecIndex: g, MemberNumber: m + 1})
 			}
@@ -69,7 +69,12 @@ func (e *Executor) targetClients(t *scenario.Target) (refs []ClientRef) {
 // number of consumer processes that are stopped and started together. After each restart, it waits
 // for the pod's consumers to rejoin the group, and then sleeps for the configured pause.
 func (e *Executor) rollingRestartConsumers(ctx context.Context, i int, f *scenario.Fault) error {
-	for k, refs := range slices.Collect(slices.Chunk(e.targetClients(&f.Target), e.spec.Groups[f.Target.Group].ConsumersPerPod())) {
+	group := &e.spec.Groups[f.Target.Group]
+	members := slices.DeleteFunc(e.targetClients(&f.Target), func(ref ClientRef) bool {
+		p, err := e.testbed.ClientProcess(ref)
+		return ref.MemberNumber > group.Members && err == nil && !p.Running() // The autoscaler has not started it.
+	})
+	for k, refs := range slices.Collect(slices.Chunk(members, group.ConsumersPerPod())) {
 		pod, at, err := e.stopPod(refs)
 		if err != nil {
 			return err

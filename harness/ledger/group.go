@@ -262,10 +262,10 @@ func (a *runAnalyzer) readConsumerPauses(b *groupLedger) {
 			continue
 		}
 		at, first := a.toScenarioTime(f.At), 0
-		for m := 1; m <= a.spec.Groups[b.groupIndex].Members; m++ {
+		for m := 1; m <= a.spec.Groups[b.groupIndex].MaxMembers(); m++ {
 			incarnations := len(a.journalsOf(journal.RoleConsumer, b.groupIndex, m))
 			for memberIndex := first; memberIndex < first+incarnations; memberIndex++ {
-				if m == s.Target.Node && b.members[memberIndex].isRunning(at) {
+				if (m == s.Target.Node || s.Target.Node == 0) && b.members[memberIndex].isRunning(at) {
 					b.events = append(b.events, groupEvent{at: at, kind: eventMemberPause, memberIndex: memberIndex})
 				}
 			}

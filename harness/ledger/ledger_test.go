@@ -164,6 +164,32 @@ func TestConsumerCrashAfterEarlyCommitSkipsRecords(t *testing.T) {
 	}
 }
 
+// A paused member stops consuming at 2 s, and another one takes over its partition at 7 s.
+func TestRebalancePauseStartsWhenConsumerIsPaused(t *testing.T) {
+	t.Parallel()
+	for _, target := range []string{"member 3 of g", "members of g"} {
+		s := newRunFromYAML(t, strings.NewReplacer(
+			"ACKS", "all", "members: 2,", "members: 2, autoscaler: {kind: keda, lag_threshold: 100, max: 3},",
+			"FAULTS", "[{at: 2 s, kind: consumer_pause, duration: 1 s, target: "+target+"}]",
+		).Replace(basicScenario))
+		s.observations.Faults = []ledger.AppliedFault{{At: runStartTime().Add(2 * time.Second)}}
+		p, successor := s.addProducer(0), s.addConsumer(1)
+		s.addConsumer(2).shutDown()
+		paused := s.addConsumer(3, 0)
+		paused.addEntry(-2*time.Second, journal.Entry{Kind: journal.FirstFetchAfterAssignment, Partition: 0})
+		id := p.send(millis(2500))
+		p.ackSend(millis(2510), id, 0, 0)
+		successor.addEntry(millis(7000), journal.Entry{Kind: journal.PartitionAssigned, Partition: 0, GroupGeneration: 2})
+		successor.addEntry(millis(7006), journal.Entry{Kind: journal.FirstFetchAfterAssignment, Partition: 0})
+		successor.consume(millis(7010), 0, 0, 1, id)
+		p.shutDown()
+		successor.shutDown()
+		paused.shutDown()
+		s.setFinalLog(0, id)
+		s.analyzeWithIdleClients().checkMetricValues(map[string]float64{"rebalance.pause{group=g}": 5.006})
+	}
+}
+
 func TestCountsDuplicateAndOutOfOrderRecords(t *testing.T) {
 	t.Parallel()
 	s := newBasicRun(t, "all", "[]")
