@@ -77,7 +77,7 @@ func (s *Search) calculateBounds() []Bound {
 	b, brokers := boundList{}, len(s.Spec.Clusters[0].Brokers)
 	for _, u := range s.Demand.ResourceUsages(s.Capacity, brokers) {
 		if u.State == plan.Healthy && u.Resource.Unit() == "bytes/s" {
-			b.add(u.LoadFactorAtSaturation(), u.Resource.Label(), describeBrokerLimit(u.Capacity))
+			b.add(u.LoadFactorAtSaturation(), u.Resource.Label(), describeBrokerLimit(u.Resource, u.Capacity))
 		}
 	}
 	cleaner := compaction.SteadyDemand(s.Spec, 0)
@@ -92,8 +92,13 @@ func (b boundList) sorted() []Bound {
 	return b
 }
 
-func describeBrokerLimit(bytesPerSecond float64) string {
-	return "Each broker sustains at most " + formatRate(bytesPerSecond, "bytes/s") + ", including replica traffic."
+// describeBrokerLimit gives the capacity of a resource. Quotas and uploads count no replica traffic.
+func describeBrokerLimit(r plan.Resource, bytesPerSecond float64) string {
+	text := "Each broker sustains at most " + formatRate(bytesPerSecond, "bytes/s")
+	if r == plan.NetworkIn || r == plan.NetworkOut || r == plan.DiskThroughput {
+		text += ", including replica traffic"
+	}
+	return text + "."
 }
 
 // ClientBounds returns the limits of quotas and consumers, lowest first. It needs only s.Spec.

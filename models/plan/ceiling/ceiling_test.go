@@ -85,3 +85,11 @@ func TestSearchConvergesDespiteWrongEstimates(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyHardwareLimitsIncludeReplicaTraffic(t *testing.T) {
+	for r, want := range map[plan.Resource]bool{plan.NetworkOut: true, plan.DiskThroughput: true, plan.IngressLimit: false, plan.Uploads: false} {
+		if text := describeBrokerLimit(r, 1e7); strings.Contains(text, "replica traffic") != want {
+			t.Errorf("%s: %s", r.Label(), text)
+		}
+	}
+}
