@@ -95,15 +95,6 @@ func (l *clusterLayout) leavesReplicaUnaffected(x *incident) bool {
 	return true
 }
 
-// partitionIndex returns the index of a target's partition among the partitions of all topics.
-func (l *clusterLayout) partitionIndex(t *scenario.Target) int {
-	offset := 0
-	for i := range t.Topic {
-		offset += l.spec.Topics[i].Partitions
-	}
-	return offset + t.Partition
-}
-
 // brokersOf returns the brokers that a target names, numbered consecutively across all clusters.
 func (l *clusterLayout) brokersOf(t *scenario.Target) []int {
 	offset := 0

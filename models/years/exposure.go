@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -18,7 +19,12 @@ type lossExposure struct {
 	recordsOnLostReplicaSets float64 // records at risk in partitions that lost all replicas
 }
 
-// lossExposureOf returns how much traffic and how many records a simulated incident put at risk.
+// records returns the records at risk, if a partition loses leaderLoss seconds of traffic with its leader.
+func (e lossExposure) records(leaderLoss float64) float64 {
+	return e.recordsOnLostReplicaSets + float64(e.recordRateOfLostLeaders*leaderLoss)
+}
+
+// lossExposureOf returns how much traffic and how many records an incident's outages put at risk.
 func (l *clusterLayout) lossExposureOf(x *incident) lossExposure {
 	affected := x.affectedBrokers()
 	first, last := sim.Never, sim.Time(0)
@@ -36,14 +42,27 @@ func (l *clusterLayout) lossExposureOf(x *incident) lossExposure {
 	return exposed
 }
 
-// maxRejectedRecordsOf returns how many records are produced while so many brokers are down or catching
-// up that a partition may reject writes. It counts all partitions, because they share a producer's buffer.
-func (l *clusterLayout) maxRejectedRecordsOf(ctx context.Context, x *incident) float64 {
+// lossBoundOf bounds the losses of an incident without simulating its clients. Both parts follow from
+// the incident's outages, which last until the brokers have re-replicated their logs. leaderLoss is
+// the traffic, in seconds, that a partition may lose with its leader.
+func (l *clusterLayout) lossBoundOf(ctx context.Context, x incident, leaderLoss float64) lossBound {
+	if len(x.faults) == 0 {
+		return lossBound{}
+	}
 	end := x.simulationDuration() + maxCatchUpTime
-	outages := l.flowModelWithFaults(x.faults, end).Outages(ctx, x.runIndex)
+	x.outages = l.flowModelWithFaults(x.faults, end).Outages(ctx, x.runIndex)
+	for i := range x.outages {
+		x.outages[i].To = min(x.outages[i].To, sim.Time(end))
+	}
+	return lossBound{acked: l.lossExposureOf(&x).records(leaderLoss), rejected: l.maxRejectedRecordsIn(x.outages)}
+}
+
+// maxRejectedRecordsIn returns how many records are produced while so many brokers are down or catching
+// up that a partition may reject writes. It counts all partitions, because they share a producer's buffer.
+func (l *clusterLayout) maxRejectedRecordsIn(outages []flow.Outage) float64 {
 	var changes []sim.Time
 	for _, o := range outages {
-		changes = append(changes, o.From, min(o.To, sim.Time(end)))
+		changes = append(changes, o.From, o.To)
 	}
 	slices.Sort(changes)
 	blocked, tolerated := time.Duration(0), l.toleratedMissingReplicas()

@@ -1,6 +1,7 @@
 package years
 
 import (
+	"math"
 	"testing"
 	"time"
 
@@ -67,15 +68,26 @@ duration: 365 d
 cluster: {brokers: 3, controllers: 3, hardware: m7g.xlarge}
 topics: [{name: t, partitions: 6, replication_factor: 3, config: {min.insync.replicas: 2}}]
 producers: [{name: p, topic: t, rate: 100/s, record_size: 100 KB}]
-faults: [{at: 1 h, kind: disk_loss, target: broker 1, duration: 1 min}, {at: 1 h, kind: disk_loss, target: broker 2, duration: 1 min}]
+faults:
+  - {at: 1 h, kind: disk_loss, target: broker 1, duration: 1 min}
+  - {at: 1 h, kind: disk_loss, target: broker 2, duration: 1 min}
+  - {at: 90 min, kind: disk_loss, target: broker 3, duration: 1 min}
 `), nil)
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
 	l := newClusterLayout(spec)
 	l.computePeakRates()
-	one, two := l.maxRejectedRecordsOf(t.Context(), &incident{faults: spec.Faults[:1]}), l.maxRejectedRecordsOf(t.Context(), &incident{faults: spec.Faults})
-	if one != 0 || two < 100*3600 {
-		t.Errorf("one lost disk blocks %.0f records and two block %.0f, want none and more than an hour of records", one, two)
+	l.replicaPlacementsByRun = [][][]int{l.replicaPlacementOfRun(0)}
+	boundOf := func(faults ...scenario.Fault) lossBound {
+		return l.lossBoundOf(t.Context(), incident{faults: faults}, 0)
+	}
+	if one, two := boundOf(spec.Faults[0]), boundOf(spec.Faults[:2]...); one != (lossBound{}) || two.acked != 0 || two.rejected < 100*3600 {
+		t.Errorf("one lost disk gives %+v and two give %+v, want nothing and more than an hour of rejected records", one, two)
+	}
+	// The third disk fails 30 min later. The topic has no consumer, so its 7 days of records are at risk too.
+	wantAcked := 100 * (30*time.Minute + maxUnflushedTime + 7*24*time.Hour).Seconds()
+	if all := boundOf(spec.Faults...); math.Abs(all.acked-wantAcked) > 1 || all.rejected < 100*1800 {
+		t.Errorf("three lost disks give %+v, want %.0f acknowledged records and at least 30 min of rejected ones", all, wantAcked)
 	}
 }

@@ -144,8 +144,9 @@ func (s *Study) sampleAndAddIncidentClass(ctx context.Context, k *incidentClass,
 	}
 	first := drawIncidents(initialSampleCount)
 	for i := range first {
-		k.lossBound.acked += s.maxLostRecordsOf(&first[i]) / float64(len(first))
-		k.lossBound.rejected += s.layout.maxRejectedRecordsOf(ctx, &first[i]) / float64(len(first))
+		bound := s.layout.lossBoundOf(ctx, first[i], s.maxSecondsLostPerLeaderFailure())
+		k.lossBound.acked += bound.acked / float64(len(first))
+		k.lossBound.rejected += bound.rejected / float64(len(first))
 	}
 	if s.incidentClasses[at] = *k; !s.isLossUncertaintyAbove(k, negligibleLossFraction) {
 		return nil
@@ -182,27 +183,4 @@ func (s *Study) isLossUncertaintyAbove(k *incidentClass, share float64) bool {
 		}
 	}
 	return false
-}
-
-// maxLostRecordsOf returns how many records are at risk in the partitions that lose all replicas in an
-// incident: those produced until the last replica returns, plus the retained records that no group
-// consumes.
-func (s *Study) maxLostRecordsOf(x *incident) float64 {
-	if len(x.faults) == 0 { // A failure that affected no broker cannot lose records.
-		return 0
-	}
-	affected, from, to := make(map[int]bool), x.faults[0].At, time.Duration(0)
-	for i := range x.faults {
-		f := &x.faults[i]
-		brokers := s.layout.brokersOf(&f.Target)
-		if f.Target.Kind == scenario.TargetLeaderOf || f.Target.Kind == scenario.TargetFollowerOf {
-			brokers = s.layout.replicaPlacementsByRun[x.runIndex][s.layout.partitionIndex(&f.Target)]
-		}
-		for _, b := range brokers {
-			affected[b] = true
-		}
-		to = max(to, f.At+f.Duration)
-	}
-	allAffected := func(replicas []int) bool { return countReplicasOn(replicas, affected) == len(replicas) }
-	return float64(s.layout.peakRateOf(x.runIndex, allAffected)*(to-from).Seconds()) + s.layout.unconsumedRecordsOf(x.runIndex, allAffected)
 }

@@ -158,7 +158,7 @@ func (s *Study) maxLostAckedRecordsPerIncident(k *incidentClass, labels string) 
 		if at >= 0 {
 			limit = x.metricImpacts[at]
 		}
-		sum += max(1, min(limit, x.recordsOnLostReplicaSets+x.recordRateOfLostLeaders*lossSeconds))
+		sum += max(1, min(limit, x.records(lossSeconds)))
 	}
 	return sum / float64(len(k.simulatedIncidents))
 }
