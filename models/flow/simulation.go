@@ -433,7 +433,7 @@ func (sm *simulation) distributeLosses(p int32, safe []bool, at, last sim.Time, 
 		l.truncated += lossFraction * o.truncated
 		l.writtenButReportedFailed += part * o.writtenButReportedFailed
 		l.duplicated += part * o.duplicated
-		sm.noteTruncation(truncation{stream: s, at: at, recordFraction: s.recordFractionOfPartition(number), truncated: lossFraction * o.truncated, lost: lossFraction * o.lostAcked})
+		sm.noteTruncation(number, truncation{stream: s, at: at, recordFraction: s.recordFractionOfPartition(number), truncated: lossFraction * o.truncated, lost: lossFraction * o.lostAcked})
 		sm.notePartitionLoss(partitionLoss{s, number, at, lossFraction * o.lostAcked, part * o.duplicated})
 	}
 }

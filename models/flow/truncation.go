@@ -11,22 +11,25 @@ import (
 type truncation struct {
 	stream          *recordStream
 	at              sim.Time
-	recordFraction  float64 // share of the stream's records that go to the truncated partitions
-	truncated, lost float64 // lost is the part that the sampled incident counts as lost
-	unfetched       float64 // records of the stream that the slowest group had yet to fetch
+	recordFraction  float64         // share of the stream's records that go to the truncated partitions
+	truncated, lost float64         // lost is the part that the sampled incident counts as lost
+	unfetched       float64         // records of the stream that the slowest group had yet to fetch
+	byPartition     map[int]float64 // truncated records by partition number
 }
 
 // noteTruncation adds the truncation of one partition to that of its incident and record stream.
-func (sm *simulation) noteTruncation(t truncation) {
+func (sm *simulation) noteTruncation(partition int, t truncation) {
 	if t.truncated <= t.lost {
 		return
 	}
 	for i := len(sm.truncations) - 1; i >= 0 && sm.truncations[i].at == t.at; i-- {
 		if x := &sm.truncations[i]; x.stream == t.stream {
 			x.recordFraction, x.truncated, x.lost = x.recordFraction+t.recordFraction, x.truncated+t.truncated, x.lost+t.lost
+			x.byPartition[partition] += t.truncated
 			return
 		}
 	}
+	t.byPartition = map[int]float64{partition: t.truncated}
 	sm.truncations = append(sm.truncations, t)
 }
 
@@ -41,6 +44,55 @@ func (sm *simulation) observeTruncations(g *consumerGroup) {
 			continue
 		}
 		g.scheduleAction(max(0, t.at-1), func() { t.unfetched = max(t.unfetched, g.unfetchedRecords(k)) })
+	}
+	// The backlog of a mirror, or of a group whose cluster is destroyed or replaced by a standby, is
+	// needed later to count what the group has missed (countUnreadLosses).
+	_, last := sm.loadAndRunEnd()
+	if len(sm.truncations) == 0 || sm.spec.IsMirror(g.spec) || sm.isClusterDestroyed(g.spec.Cluster, last) ||
+		slices.ContainsFunc(g.streams, func(s consumedStream) bool { return s.isRerouted }) {
+		return
+	}
+	for i := range sm.truncations {
+		if at := sm.truncations[i].at; i == 0 || at != sm.truncations[i-1].at {
+			g.scheduleAction(max(0, at-1), func() { g.truncateBacklogs(sm.truncations, at) })
+		}
+	}
+}
+
+// truncateBacklogs removes the records that the incident at the given time truncates from the
+// backlogs of the group's members. They keep the records that they have already fetched.
+func (g *consumerGroup) truncateBacklogs(all []truncation, at sim.Time) {
+	truncated := make([]float64, len(g.partitions))
+	for i := range all {
+		for p := range g.partitions {
+			if x := &g.partitions[p]; all[i].at == at && g.spec.Topics[x.topicIndex] == all[i].stream.topicIndex {
+				truncated[p] += all[i].byPartition[x.partitionNumber]
+			}
+		}
+	}
+	for _, i := range g.laggingMembers {
+		m, records, share := &g.members[i], 0.0, 0.0
+		for p := range g.partitions {
+			if x := &g.partitions[p]; x.ownerIndex == i && truncated[p] > 0 && x.blockedSince == sim.Never {
+				records, share = records+truncated[p], share+g.partitionFractionOfMember(int32(p), m)
+			}
+		}
+		if records == 0 {
+			continue
+		}
+		g.identicalMemberSetsStale = true
+		ranges := m.brokerBacklog.ranges[m.brokerBacklog.headIndex:]
+		for k := range slices.Backward(ranges) { // A truncation removes the newest records.
+			l, part := &ranges[k], 0.0
+			if l.partition == allPartitions {
+				part = min(1, share)
+			} else if truncated[l.partition] > 0 {
+				part = 1
+			}
+			removed := min(records, float64(part*l.count))
+			l.count, records = l.count-removed, records-removed
+		}
+		m.brokerBacklog.setRanges(slices.DeleteFunc(ranges, func(l recordRange) bool { return l.count <= recordCountEpsilon }))
 	}
 }
 
