@@ -96,6 +96,7 @@ func simulateYearlyModelWithSamples(ctx context.Context, spec *scenario.Spec, op
 	}
 	set := builder.BuildWith(ParallelFor)
 	study.SetExpectedValues(set)
+	set.SetOmissions(study.Omissions())
 	set.Years = study.Report()
 	MarkHardwareGuess(set, spec)
 	set.Warnings = append(set.Warnings, study.Warnings()...)

@@ -171,6 +171,9 @@ func (s *study) perRun(set *result.Set, label string, metrics ...string) []float
 			statistic = "max"
 		}
 		values := m.PerRunValues(statistic)
+		if len(result.DropNaN(values)) == 0 && set.FindOmission(name) != nil { // It was 0, and is compared as 0.
+			continue
+		}
 		if len(result.DropNaN(values)) < len(sums) {
 			s.t.Fatalf("the %s model has no value for %s%s in some runs\n%s", set.Plane, name, label, s.YAML)
 		}

@@ -349,6 +349,7 @@ func (sm *simulation) fillBrokerLoad(s *tally.Counts, intervals []steadyInterval
 		}
 	}
 	sm.warnings = append(sm.warnings, over.warnings(result.UnsimulatedOverloadSuffix+". Consumers are assumed to read their backlog evenly from all brokers")...)
+	sm.hasUnsimulatedOverload = over != overloadStats{}
 	fillUtilization(s, machines)
 }
 

@@ -1,10 +1,234 @@
 package flow
 
 import (
+	"slices"
+	"time"
+
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
+
+// An omission is a result.Omission together with whether it applies to the scenario.
+type omission struct {
+	applies bool
+	metrics []string
+	reason  string
+}
+
+// Omissions returns what the flow model does not compute for a scenario. An effect belongs here if it is
+// left out entirely, so that a metric can be 0 where the batch model shows harm. An effect that is only
+// estimated roughly belongs to Approximations.
+func Omissions(spec *scenario.Spec, isOverloaded bool) (list []result.Omission) {
+	s := scenarioQuery{spec}
+	for _, o := range slices.Concat(s.clusterOmissions(isOverloaded), s.producerOmissions(), s.consumerOmissions(), s.windowOmissions()) {
+		if o.applies {
+			list = append(list, result.Omission{Metrics: o.metrics, Reason: o.reason})
+		}
+	}
+	return list
+}
+
+// omissions returns what the flow model did not compute in this run.
+func (sm *simulation) omissions() []result.Omission {
+	list := Omissions(sm.spec, len(sm.overloads()) > 0)
+	if !sm.hasUnsimulatedOverload {
+		return list
+	}
+	metrics := result.MetricNamesWithPrefix("records.", "produce.", "delivery.", "lag.", "under_", "isr.", "windows.", "tombstones.",
+		"requests.failed", "requests.availability", "requests.latency", "view.age", "regions.")
+	return append(list, result.Omission{
+		Metrics: slices.DeleteFunc(metrics, func(name string) bool { return name == "records.generated" }),
+		Reason:  "catch-up traffic or reads from disk overload the brokers, and the effect on clients is not simulated",
+	})
+}
+
+// A scenarioQuery tests a scenario for features.
+type scenarioQuery struct{ *scenario.Spec }
+
+func (s scenarioQuery) hasFault(matches func(*scenario.Fault) bool) bool {
+	return slices.ContainsFunc(s.Faults, func(f scenario.Fault) bool { return matches(&f) })
+}
+
+func (s scenarioQuery) hasFaultOfKind(kinds ...scenario.FaultKind) bool {
+	return s.hasFault(func(f *scenario.Fault) bool { return slices.Contains(kinds, f.Kind) })
+}
+
+func (s scenarioQuery) hasProducer(matches func(*scenario.Producer) bool) bool {
+	return slices.ContainsFunc(s.Producers, func(p scenario.Producer) bool { return matches(&p) })
+}
+
+func (s scenarioQuery) hasGroup(matches func(*scenario.Group) bool) bool {
+	return slices.ContainsFunc(s.Groups, func(g scenario.Group) bool { return matches(&g) })
+}
+
+func affectsServers(f *scenario.Fault) bool {
+	return f.Kind.AffectsServers() && f.Target.Kind != scenario.TargetGroupMember
+}
+
+func canRetryWithoutIdempotence(p *scenario.Producer) bool {
+	return !p.Config.Idempotence && p.Config.Acks != scenario.AcksNone
+}
+
+// canCauseTimeouts reports whether a network fault that is not a partition can make a request or a
+// session time out. TCP doubles its wait of 200 ms after each loss (RFC 6298), so a request timeout of 30 s
+// takes 8 losses in a row. At a loss of 10 %, a million requests meet that with a chance of 1 %. A delay
+// counts once a round trip takes as long as the default broker.heartbeat.interval.ms.
+func canCauseTimeouts(f *scenario.Fault) bool {
+	return isDegradation(f) && f.Kind.Traits().Scope == scenario.AffectsNetwork && (f.Loss >= 0.1 || f.Delay >= time.Second)
+}
+
+func (s scenarioQuery) clusterOmissions(isOverloaded bool) []omission {
+	overlapsDegradation := func(outage *scenario.Fault) bool {
+		return stopsBrokers(outage) && s.hasFault(func(f *scenario.Fault) bool {
+			return isDegradation(f) && (f.Process != nil || outage.Process != nil || outage.At >= f.At && outage.At-f.At <= f.Duration)
+		})
+	}
+	return []omission{
+		{
+			isOverloaded, []string{"under_replicated.time", "under_min_isr.time", "isr.shrinks", "isr.expands"},
+			"brokers are overloaded, and the flow model assumes that their followers stay in the ISR",
+		},
+		{
+			s.hasFault(canCauseTimeouts),
+			[]string{
+				"rebalances", "rebalance.pause", "records.duplicated.consumed", "fencings", "elections.clean", "leaderless.time",
+				"isr.shrinks", "isr.expands", "under_replicated.time", "under_min_isr.time",
+			},
+			"the flow model does not simulate sessions that expire on a slow or lossy network",
+		},
+		{
+			s.hasFault(canCauseTimeouts) && s.hasProducer(func(p *scenario.Producer) bool { return p.Config.Acks == scenario.AcksLeader }),
+			[]string{"records.lost.acked", "records.truncated", "loss.bound.acked"},
+			"the flow model does not simulate leaders that are fenced on a slow or lossy network",
+		},
+		{
+			(isOverloaded || s.hasFault(canCauseTimeouts)) && s.hasProducer(canRetryWithoutIdempotence),
+			[]string{"records.duplicated.produced"},
+			"the flow model does not simulate requests that are retried because a broker or its network is slow",
+		},
+		{
+			s.hasFault(overlapsDegradation), []string{"records.lost.acked", "records.truncated"},
+			"the flow model does not simulate the failure of a broker whose followers are slowed by another fault",
+		},
+		{
+			len(s.Groups) > 0 && (isOverloaded || s.hasFault(affectsServers)), []string{"records.out_of_order"},
+			"the flow model does not count records that are reordered by the retries of a producer",
+		},
+	}
+}
+
+func (s scenarioQuery) producerOmissions() []omission {
+	changesMessageLimit := s.hasFault(func(f *scenario.Fault) bool {
+		return slices.ContainsFunc(f.Change, func(v scenario.ConfigChangeValue) bool { return v.Name == "max.message.bytes" })
+	})
+	return []omission{
+		{
+			s.hasProducer(func(p *scenario.Producer) bool { return p.Config.Acks == scenario.AcksNone }) &&
+				s.hasFault(func(f *scenario.Fault) bool { return affectsServers(f) && !isDegradation(f) }),
+			[]string{"records.lost.unconfirmed"},
+			"with acks=0, the flow model counts only the losses in the first seconds after a leader change",
+		},
+		{
+			changesMessageLimit && (len(s.Services) > 0 || s.hasGroup(func(g *scenario.Group) bool { return g.Forward != nil })),
+			[]string{"records.lost.expired", "requests.failed", "requests.availability"},
+			"the flow model does not apply a change of max.message.bytes to services and forwarding groups",
+		},
+	}
+}
+
+func (s scenarioQuery) consumerOmissions() []omission {
+	lag := []string{"lag.time", "lag.records", "lag.committed", "lag.drain", "delivery.latency", "records.in_flight_at_end"}
+	commitsEarly := func(g *scenario.Group) bool {
+		return g.Commit == scenario.CommitBeforeProcessing || g.StoresOffsetsBeforeProcessing()
+	}
+	stopsMember := func(f *scenario.Fault) bool {
+		return f.Target.Kind == scenario.TargetGroupMember && f.Kind != scenario.SlowDownstream || f.Kind == scenario.NodeLoss
+	}
+	return []omission{
+		{
+			s.hasGroup(commitsEarly) && s.hasFaultOfKind(scenario.ConsumerPause, scenario.ConsumerHang, scenario.SlowDownstream),
+			[]string{"records.out_of_order"},
+			"the flow model does not count committed records that a consumer processes after it has lost its partitions",
+		},
+		{
+			s.hasFaultOfKind(scenario.ConsumerPause) && s.hasGroup(func(g *scenario.Group) bool { return g.Commit == scenario.CommitBeforeProcessing }),
+			[]string{"records.duplicated.consumed"},
+			"the flow model does not count the duplicates of a paused consumer that commits before processing",
+		},
+		{
+			s.hasFault(stopsMember) && s.hasGroup(func(g *scenario.Group) bool {
+				return g.StoresOffsetsBeforeProcessing() &&
+					(g.Writer != nil || g.Processing.Failing != nil || s.hasFaultOfKind(scenario.ConsumerHang))
+			}),
+			[]string{"records.lost.skipped"},
+			"the flow model does not count the loss of records that librdkafka commits while a consumer is stuck on them",
+		},
+		{
+			s.hasFaultOfKind(scenario.BrokerPause, scenario.MachineLoss, scenario.RackLoss, scenario.NetworkPartition) &&
+				s.hasGroup(func(g *scenario.Group) bool { return clientrules.Of(g.Client).HasSessionTimer }),
+			[]string{"records.duplicated.consumed", "rebalances", "rebalance.pause"},
+			"the flow model does not simulate that librdkafka gives up its partitions if its coordinator is silent",
+		},
+		{
+			s.hasGroup(func(g *scenario.Group) bool { return g.IsShareGroup() && g.Config.Quota.LimitsConsumers() }),
+			[]string{"records.lost.skipped"},
+			"the flow model does not simulate the deliveries that a share group loses to its quota",
+		},
+		{
+			s.hasFaultOfKind(scenario.AddPartitions, scenario.GroupSwitchToMirror) &&
+				s.hasGroup(func(g *scenario.Group) bool { return g.Config.ResetDuration > 0 }),
+			[]string{"records.lost.skipped"}, "the flow model simulates auto.offset.reset=by_duration as earliest",
+		},
+		{
+			len(s.Faults) > 0 && s.hasGroup(hasPollsLongerThanTransactionTimeout), lag,
+			"the flow model does not simulate transactions that time out while an exactly-once group works off a backlog",
+		},
+		{
+			s.hasFault(s.cutsOffForwardingMember), append([]string{"rebalances", "rebalance.pause", "records.duplicated.consumed"}, lag...),
+			"the flow model does not simulate a network partition of a single member of a forwarding group",
+		},
+	}
+}
+
+func (s scenarioQuery) cutsOffForwardingMember(f *scenario.Fault) bool {
+	return isPartitionFault(f) && slices.ContainsFunc(slices.Concat([]scenario.Target{f.Target}, f.Between[0], f.Between[1]),
+		func(t scenario.Target) bool {
+			return t.Kind == scenario.TargetGroupMember && s.Groups[t.Group].Forward != nil
+		})
+}
+
+func (s scenarioQuery) windowOmissions() []omission {
+	readsAborted := func(g *scenario.Group) bool {
+		return g.Windows != nil && !g.Config.ReadCommitted && s.hasGroup(func(forwarder *scenario.Group) bool {
+			return forwarder.Forward != nil && forwarder.Writer.Config.Transactional &&
+				slices.ContainsFunc(s.TopicsReachedFrom(forwarder.Writer.TopicIndexes()...), func(t int) bool { return slices.Contains(g.Topics, t) })
+		})
+	}
+	// A single producer instance writes each partition in the order of its timestamps.
+	interleaves := len(s.Producers) > 1 || s.hasProducer(func(p *scenario.Producer) bool { return p.Instances > 1 }) ||
+		s.hasGroup(func(g *scenario.Group) bool { return g.Forward != nil || len(g.Topics) > 1 })
+	return []omission{
+		{
+			s.hasGroup(func(g *scenario.Group) bool {
+				return g.Windows != nil && (interleaves && g.Windows.Gap+g.Windows.Grace < time.Second || g.Processing.Failing != nil)
+			}),
+			[]string{"windows.wrong", "windows.wrong.late", "windows.missing", "records.late"},
+			"the flow model does not count records that batching or processing retries make late",
+		},
+		{
+			len(s.Faults) > 0 && s.hasGroup(readsAborted), []string{"windows.wrong", "windows.wrong.duplicated"},
+			"the flow model does not add the records of aborted transactions to windows",
+		},
+		{
+			s.HasWindows() && s.hasProducer(func(p *scenario.Producer) bool { return p.Sessions != nil && p.Sessions.RegionChange != nil }),
+			[]string{"windows.wrong", "windows.wrong.split"},
+			"the flow model computes window results as if no session changed its region",
+		},
+	}
+}
 
 // overloads returns the resources that the regular traffic of the run overloaded.
 func (sm *simulation) overloads() (all []result.Overload) {

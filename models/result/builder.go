@@ -25,6 +25,7 @@ type Builder struct {
 	runFingerprints       []uint64
 	runWarnings           warningCollector
 	overloads             []Overload
+	omissions             []Omission
 	scalingDecisions      []Decision // autoscaler decisions of the first run
 	operatorLog           []operator.Entry
 	reassignment          *ReassignmentDetails
@@ -114,6 +115,7 @@ func (b *Builder) Add(r Replication) error {
 			b.overloads = append(b.overloads, o)
 		}
 	}
+	b.omissions = AppendOmissions(b.omissions, r.Omissions...)
 	b.alerts.addRun(r.Alerts)
 	b.lastRunIndex = r.Index
 	b.runCount++
@@ -333,6 +335,7 @@ func (b *Builder) BuildWith(forEach ForEachFunc) *Set {
 	s.Metrics, s.Overloads = b.buildMetrics(forEach), slices.Clone(b.overloads)
 	s.Warnings = append(s.Warnings, s.tombstoneWarnings()...)
 	s.Ledger, s.Alerts = summarizeRecordCounts(s), b.alerts.aggregatedAlerts()
+	s.SetOmissions(slices.Clone(b.omissions))
 	if len(b.seriesAccumulators) > 0 {
 		s.Series = make([]SeriesSummary, len(b.seriesAccumulators))
 		s.Grid.Count = len(b.seriesAccumulators[0].runCountBySampleTime)

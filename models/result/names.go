@@ -32,13 +32,13 @@ const (
 )
 
 // LostRecordMetricNames returns the names of the metrics that count lost records, one for each kind of loss.
-func LostRecordMetricNames() []string { return metricNamesWithPrefix("records.lost.") }
+func LostRecordMetricNames() []string { return MetricNamesWithPrefix("records.lost.") }
 
 // RecordCountMetricNames returns the names of the record counts that every run reports, in display
 // order. Generated records and their outcomes come first. Counts that overlap with the outcomes,
 // such as duplicates, come last.
 func RecordCountMetricNames() []string {
-	return slices.DeleteFunc(metricNamesWithPrefix("records."), func(name string) bool {
+	return slices.DeleteFunc(MetricNamesWithPrefix("records."), func(name string) bool {
 		return name == "records.late" || slices.Contains(ProcessingFailureMetricNames(), name) // Only groups with windows drop late records.
 	})
 }
@@ -49,9 +49,10 @@ func ProcessingFailureMetricNames() []string {
 	return []string{"records.retried", "records.dead_lettered"}
 }
 
-func metricNamesWithPrefix(prefix string) (names []string) {
+// MetricNamesWithPrefix returns the names of the metrics in the catalogue that have one of the prefixes.
+func MetricNamesWithPrefix(prefixes ...string) (names []string) {
 	for _, m := range scenario.Metrics() {
-		if strings.HasPrefix(m.Name, prefix) {
+		if slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(m.Name, prefix) }) {
 			names = append(names, m.Name)
 		}
 	}

@@ -79,6 +79,7 @@ type (
 		IncidentDescriptions []string                           `json:"incidents,omitempty"`
 
 		Approximations []Approximation `json:"approximations,omitempty"`
+		Omissions      []Omission      `json:"not_computed,omitempty"`
 
 		Alerts []Alert `json:"alerts,omitempty"`
 
@@ -167,6 +168,7 @@ func (f *resultJSON) decodeResult(errs *decodeErrors) *Set {
 		Incidents:     f.IncidentDescriptions,
 		Alerts:        f.Alerts,
 		HardwareGuess: f.HardwareGuess,
+		Omissions:     f.Omissions,
 	}
 	if f.Version == nil || f.Metrics == nil {
 		errs.addf("version or metrics is missing; is this a kafkasim result?")

@@ -16,7 +16,8 @@ type Replication struct {
 	Observations []Observation
 	Series       []Series
 	Warnings     []string
-	Overloads    []Overload           // reported by the flow and yearly models
+	Overloads    []Overload // reported by the flow and yearly models
+	Omissions    []Omission
 	Decisions    []Decision           // decisions of all autoscalers in this run, in chronological order
 	Operator     []operator.Entry     // log of the cluster's Kubernetes operator
 	Reassignment *ReassignmentDetails // the longest reassignment; nil if there is none or the model reports no details

@@ -26,6 +26,7 @@ type Set struct {
 	Fingerprints  []uint64        // hash of each run's simulated events; empty for measured results
 	Warnings      []string
 	Overloads     []Overload           // those of all runs, without duplicates; not stored in JSON
+	Omissions     []Omission           // what the model did not compute, in any run
 	HardwareGuess *HardwareGuess       // nil unless the scenario omits its hardware and the default is the bottleneck
 	Decisions     []Decision           // autoscaler decisions of the first run, in chronological order
 	Operator      []operator.Entry     // log of the Kubernetes operator's actions in the first run

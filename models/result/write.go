@@ -12,7 +12,7 @@ func (s *Set) toJSON() *resultJSON {
 		Seed: s.Seed, Replications: s.Replications, IsIncomplete: s.Partial, Metrics: make(map[string]metricJSON, len(s.Metrics)),
 		Objectives: []objectiveJSON{}, RunFingerprints: []string{}, Warnings: nonNilCopy(s.Warnings),
 		RootCause: s.Cause.toJSON(), Guarantees: nonNilCopy(s.Guarantees), YearlyResult: s.Years.toJSON(), IncidentDescriptions: s.Incidents, Alerts: s.Alerts,
-		Approximations: s.Approximations, Replay: s.Replay, HardwareGuess: s.HardwareGuess,
+		Approximations: s.Approximations, Replay: s.Replay, HardwareGuess: s.HardwareGuess, Omissions: s.Omissions,
 	}
 	for i := range s.Metrics {
 		f.Metrics[s.Metrics[i].Name] = s.Metrics[i].toJSON()

@@ -84,7 +84,8 @@ func (s *Study) simulateBaseline(ctx context.Context) error {
 		metric, found := scenario.MetricByName(base)
 		col := metricColumn{name: observed[i].Name}
 		// A share group reorders records all the time, which only a baseline from the batch model shows.
-		if found && (base != "records.out_of_order" || !s.layout.spec.HasShareGroup()) {
+		// A count without a value belongs to a feature that the scenario does not have.
+		if found && (base != "records.out_of_order" || !s.layout.spec.HasShareGroup()) && (metric.Kind != result.Count || observed[i].Observed) {
 			col.aggregation = aggregationOf(&metric)
 		}
 		if col.fixedValue = observed[i].Value; strings.HasPrefix(base, "cleaner.") && metric.Unit != "ratio" { // The work accumulates over the run.

@@ -1,6 +1,7 @@
 package objectives
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
@@ -11,6 +12,7 @@ import (
 // metric that no record contributed to cannot be evaluated, because the absence of loss or delay
 // then proves nothing.
 type trafficCoverage struct {
+	results                  *result.Set
 	spec                     *scenario.Spec
 	producerGeneratedRecords []bool // whether each producer generated records, by index into Spec.Producers
 	topicReceivedRecords     []bool // whether records were written to each topic, by index into Spec.Topics
@@ -18,7 +20,7 @@ type trafficCoverage struct {
 }
 
 func newTrafficCoverage(set *result.Set, spec *scenario.Spec) trafficCoverage {
-	c := trafficCoverage{spec: spec, producerGeneratedRecords: make([]bool, len(spec.Producers)), topicHasConsumers: make([]bool, len(spec.Topics))}
+	c := trafficCoverage{results: set, spec: spec, producerGeneratedRecords: make([]bool, len(spec.Producers)), topicHasConsumers: make([]bool, len(spec.Topics))}
 	for i := range spec.Producers {
 		m, found := set.Metric("records.generated{producer=" + spec.Producers[i].Name + "}")
 		c.producerGeneratedRecords[i] = !found || m.Mean > 0
@@ -119,6 +121,9 @@ func (c *trafficCoverage) noDataReason(metric string) string {
 	isIdleProducer := scope.producer != "" && len(c.activeProducersInScope(scope)) == 0
 	for _, t := range topics {
 		if !isIdleProducer && c.topicReceivedRecords[t] && (c.topicHasConsumers[t] || s != needsConsumedRecords) {
+			if scope.topic != "" && c.isCountedUpstream(metricName, labels) {
+				return "forwarded records count under the topic that their producer wrote to; remove the label, or name that topic"
+			}
 			return c.acksZeroNoDataReason(metricName, scope)
 		}
 	}
@@ -154,14 +159,12 @@ func (c *trafficCoverage) acksZeroNoDataReason(metricName string, scope metricSc
 	return "with acks=0, no record is acknowledged; set the objective on records.lost.unconfirmed instead"
 }
 
-// isAffectedByBrokerOverload reports whether brokers were overloaded and the metric depends on an
-// effect that the flow model does not simulate. Followers that leave the ISR are one such effect.
-func (ev *objectiveEvaluator) isAffectedByBrokerOverload() bool {
-	metricName, _ := result.SplitMetricName(ev.metric.Name)
-	if strings.HasPrefix(metricName, "under_") {
-		return ev.results.HasOverloadedBrokers()
-	}
-	return trafficRequirementOf(metricName) != needsNoRecords && ev.results.HasUnsimulatedOverload()
+// isCountedUpstream reports whether a metric counts the records of producers, but its topic receives
+// records only from forwarding groups. All models count such records under their first topic.
+func (c *trafficCoverage) isCountedUpstream(metricName, labels string) bool {
+	metric, _ := scenario.MetricByName(metricName)
+	generated, found := c.results.Metric("records.generated" + labels)
+	return found && generated.Mean == 0 && slices.Contains(metric.AllowedLabels, "producer")
 }
 
 // A metricTrafficRequirement is the traffic that a metric needs in order to be meaningful.
@@ -180,7 +183,7 @@ func trafficRequirementOf(metricName string) metricTrafficRequirement {
 	case "records.duplicated.consumed", "records.out_of_order", "records.lost.retention", "records.lost.skipped", "delivery.latency",
 		"records.retried", "records.dead_lettered", "records.superseded":
 		return needsConsumedRecords
-	case "produce.latency", "produce.stall", "produce.availability":
+	case "produce.latency", "produce.stall", "produce.availability", "produce.success":
 		return needsProducedRecords
 	}
 	family, _, _ := strings.Cut(metricName, ".")

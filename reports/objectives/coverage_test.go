@@ -211,6 +211,10 @@ func TestObjectivesDoNotPassWhenBrokersAreOverloaded(t *testing.T) {
 		{objectiveWithoutAggregate("records.lost.buffer", opEqual, 0), result.NoData},
 		{objectiveWithoutAggregate("produce.stall", opLess, 10), result.NoData},
 		{objectiveWithoutAggregate("produce.stall", opLess, 1), result.Fail},
+		{objectiveWithoutAggregate("produce.stall", opGreater, 10), result.NoData},
+		{probabilityObjective("produce.stall", opGreater, 1, opLess, 0.1), result.Fail},
+		{probabilityObjective("produce.stall", opLess, 10, opLess, 0.1), result.NoData},
+		{objectiveWithoutAggregate("durability.end_to_end", opGreater, 0.5), result.NoData},
 		{objectiveWithoutAggregate("under_replicated.time", opLess, 10), result.NoData},
 		{objectiveWithoutAggregate("consumers.time", opLess, 10), result.Pass},
 		{objectiveWithoutAggregate("records.lost.acked", opEqual, 0), result.Pass}, // This objective passes despite the overload, because the computed upper bound on the loss is 0.
@@ -220,7 +224,7 @@ func TestObjectivesDoNotPassWhenBrokersAreOverloaded(t *testing.T) {
 			r.WithRecordCount("lost.buffer", 0).WithValue("produce.stall", 2).WithValue("under_replicated.time", 2).WithValue("consumers.time", 2)
 		}
 		set := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), runs...)
-		set.Warnings = []string{result.OverloadWarningPrefix(3, "disk") + result.UnsimulatedOverloadSuffix}
+		set.SetOmissions([]result.Omission{{Metrics: result.MetricNamesWithPrefix("records.lost.", "produce.", "under_"), Reason: "overload"}})
 		if got := objectives.Evaluate(set, &scenario.Spec{Objectives: []scenario.Objective{c.objective}})[0]; got.Verdict != c.want {
 			t.Errorf("%s: %v, want %v: %s", c.objective.Metric, got.Verdict, c.want, got.Words)
 		}

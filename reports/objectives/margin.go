@@ -31,13 +31,19 @@ func (ev *objectiveEvaluator) requireMargin(out objectiveOutcome) objectiveOutco
 		}
 		return objectiveOutcome{
 			verdict: result.Inconclusive, withheld: out.verdict, estimate: out.estimate,
-			reason: fmt.Sprintf("%s, but this figure can be too %s by a factor of %g; %s", state, bias, factor, batchModelAdvice),
+			reason: fmt.Sprintf("%s, but this figure can be too %s by a factor of %g%s", state, bias, factor, ev.batchModelAdvice()),
 		}
 	}
 	return out
 }
 
-const batchModelAdvice = "for an exact answer, simulate a few minutes with --plane batch"
+// batchModelAdvice returns a clause to append to a reason, or "" if the batch model cannot help.
+func (ev *objectiveEvaluator) batchModelAdvice() string {
+	if ev.results.Years != nil || len(ev.trafficCoverage.spec.UnsupportedBy(scenario.BatchModel)) > 0 {
+		return ""
+	}
+	return "; for an exact answer, simulate a few minutes with --plane batch"
+}
 
 // evaluateWithError evaluates the objective as if the figure were off by the factor. Moving the
 // limit in the direction of the bias has the same effect as correcting every observation.

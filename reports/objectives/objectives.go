@@ -22,6 +22,7 @@
 //     zero-loss rule in package result. To require that no record is ever lost, write
 //     `records.lost.acked == 0`.
 //   - An upper limit on the lag without a label must hold for every consumer group (lag.go).
+//   - A metric that the model does not compute for the scenario has no data (omissions.go).
 //   - If the model can be off by a known factor, a verdict must also hold with the figure moved by
 //     that factor (margin.go).
 //
@@ -116,10 +117,7 @@ func evaluateObjective(ev *objectiveEvaluator) result.ObjectiveResult {
 	if out, proven := ev.evaluateByProof(); proven {
 		return out.toResult(o, unit)
 	}
-	out := ev.requireMargin(ev.adjustForUnfinishedRuns(ev.evaluateAggregate()))
-	if out.verdict != result.Fail && ev.isAffectedByBrokerOverload() { // Withhold any verdict but Fail, because the broker overload that was not simulated could only worsen the metric.
-		return objectiveOutcome{reason: "brokers are overloaded, and the effect on this metric is not simulated; run some minutes with --plane batch"}.toResult(o, unit)
-	}
+	out := ev.requireMargin(ev.withholdOmitted(ev.adjustForUnfinishedRuns(ev.evaluateAggregate())))
 	out.runsNeeded = out.totalRunsNeeded(ev.results.Replications)
 	return out.toResult(o, unit)
 }

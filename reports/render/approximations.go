@@ -8,15 +8,19 @@ import (
 )
 
 // approximationSection lists the incidents that the batch model simulated on behalf of the flow
-// model, and the metrics that the flow model estimates only roughly.
+// model, and the metrics that the flow model estimates only roughly or not at all.
 func approximationSection(set *result.Set) section {
-	var approximations []string
+	var approximations, omissions []string
 	for i := range set.Approximations {
 		approximations = append(approximations, set.Approximations[i].String())
+	}
+	for i := range set.Omissions {
+		omissions = append(omissions, set.Omissions[i].String())
 	}
 	return section{visibility: inFullOutputAndPages, blocks: []block{
 		section{id: "incidents", title: "Incidents simulated in detail", isCollapsed: true, blocks: []block{bullets(styleNormal, set.Incidents...)}},
 		section{id: "approximations", title: "Approximations", isCollapsed: true, blocks: []block{bullets(styleNormal, approximations...)}},
+		section{id: "not-computed", title: "Not computed", isCollapsed: true, blocks: []block{bullets(styleNormal, omissions...)}},
 	}}
 }
 

@@ -97,6 +97,9 @@ func summarizeLosses(set *result.Set) []summaryLine {
 	if set.HasUnsimulatedOverload() {
 		return []summaryLine{{"Lost", "unknown, because the effect of the overload on producers is not simulated", styleWarning}}
 	}
+	if o := set.FindOmission(result.LostRecordMetricNames()...); o != nil {
+		return []summaryLine{{"Lost", "unknown, because " + o.Reason, styleWarning}}
+	}
 	if truncated := set.DescribeTruncatedRecords(); truncated != "" {
 		return []summaryLine{{"Lost", "no unread records" + runCountSuffix(set) + truncated, styleWarning}}
 	}

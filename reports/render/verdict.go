@@ -189,6 +189,9 @@ func describeFindings(set *result.Set, findings []finding) ([]string, style) {
 	if caveat < 0 {
 		caveat = slices.IndexFunc(findings, func(f finding) bool { return f.isAboutOfflineTopics })
 	}
+	if o := set.FindOmission(result.LostRecordMetricNames()...); o != nil && set.Years == nil && caveat < 0 && (survived != "" || len(findings) == 0) {
+		caveat, findings = len(findings), append(findings, finding{clause: "not all kinds of loss were computed", style: styleWarning})
+	}
 	switch {
 	case survived != "" && caveat >= 0:
 		findings = slices.Concat(findings[caveat:caveat+1], findings[:caveat], findings[caveat+1:])

@@ -33,6 +33,9 @@ func windowFindings(set *result.Set) []finding {
 	total, wrong, missing := set.MeanOrZero("windows.total"), set.MeanOrZero("windows.wrong"), set.MeanOrZero("windows.missing")
 	f := finding{clause: "all window results are correct", style: styleSuccess, isAboutWindows: true}
 	note := "of " + formatApproximate(total, "records") + perRunSuffix(set)
+	if wrong+missing == 0 && set.FindOmission("windows.wrong") != nil {
+		return []finding{{clause: "it is unknown whether the window results are correct", style: styleWarning, isAboutWindows: true}}
+	}
 	if wrong+missing == 0 {
 		f.figures = []keyFigure{{"Wrong results", "0", note, styleSuccess}}
 		return []finding{f}
@@ -66,6 +69,9 @@ func summarizeWindows(set *result.Set) []summaryLine {
 	}
 	count := func(metric string) string { return formatRounded(set.MeanOrZero(metric), "records") }
 	lines := []summaryLine{{label: "Windows", text: count("windows.total") + " results" + perRunSuffix(set) + ", none wrong"}}
+	if o := set.FindOmission("windows.wrong"); o != nil {
+		lines[0].text = count("windows.total") + " results" + perRunSuffix(set) + "; some may be wrong, because " + o.Reason
+	}
 	if set.MeanOrZero("windows.wrong") > 0 {
 		var causes []string
 		for _, c := range wrongResultCauses() {

@@ -197,7 +197,8 @@ func (c *ScenarioReport) compareKeyMetrics(in *Input) error {
 		c.compareYearlyDurability(in.Baseline.Set, in.Current.Set)
 		metrics = slices.DeleteFunc(metrics, isCoveredByYearlyDurability)
 	}
-	comparison, err := compare.Compare(compare.Input{Set: in.Baseline.Set}, compare.Input{Set: in.Current.Set}, compare.Options{
+	before, after := in.Baseline.Set.WithOmittedCountsAsZero(), in.Current.Set.WithOmittedCountsAsZero()
+	comparison, err := compare.Compare(compare.Input{Set: before}, compare.Input{Set: after}, compare.Options{
 		SignificanceLevel: in.SignificanceLevel, MetricPatterns: metrics, FailOnRegression: true, TolerancePercent: regressionTolerancePercent,
 	})
 	if in.ComparisonScope == ScopePerTopic && (errors.Is(err, compare.ErrNoMetric) || err == nil && len(comparison.Rows) == 0) {

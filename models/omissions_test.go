@@ -1,0 +1,149 @@
+package models_test
+
+import (
+	"math"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/kafkasim/kafkasim/internal/effort"
+	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+const omissionScenario = `scenario: omissions
+duration: 70 s
+replications: 3
+cluster: {brokers: 3, controllers: 3, hardware: m7g.xlarge}
+topics: [{name: events, partitions: 6, replication_factor: 3}, {name: copies, partitions: 3, replication_factor: 3}]
+producers: [{name: app, topic: events, rate: 200/s, record_size: 1 KB, keys: {count: 1000}}]
+consumers: [{group: g, topics: [events], members: 2, processing: {time: 1 ms}}]
+`
+
+func simulateOmissionScenario(t *testing.T, model string, overrides ...string) (*scenario.Spec, *result.Set) {
+	t.Helper()
+	spec := mustParse(t, "omissions.yaml", []byte(omissionScenario), overrides...)
+	set, err := models.Simulate(t.Context(), spec, models.Options{Plane: model, Workers: 1, SamplesPerIncident: 3})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return spec, set
+}
+
+// evaluateAtMost evaluates max(metric) <= limit, without a minimum number of runs.
+func evaluateAtMost(spec *scenario.Spec, set *result.Set, metric string, limit float64) result.ObjectiveResult {
+	own := *spec
+	own.Expectations = []scenario.Objective{{Aggregate: scenario.AggregateMax, Metric: metric, Op: scenario.OpLessEqual, Value: limit}}
+	return objectives.EvaluateExpectations(set, &own)[0]
+}
+
+// If a metric is above 0 in every run of the batch model, the flow model must not confirm that it is 0. The
+// test covers every metric and label, in scenarios with effects that the flow model leaves out.
+func TestFlowModelNeverPassesWhatItDidNotCompute(t *testing.T) {
+	effort.SkipIfShort(t)
+	t.Parallel()
+	const acksOne = "producers.app.config={acks: 1, enable.idempotence: false, request.timeout.ms: 2000}"
+	const shortSession = "consumers.g.config={session.timeout.ms: 6000, heartbeat.interval.ms: 2000}"
+	for _, c := range []struct {
+		name, harmed string // harmed is a metric that the scenario must raise above 0
+		overrides    []string
+	}{
+		{"paused leader", "records.out_of_order", []string{acksOne, "faults=[{at: 15 s, kind: broker_pause, target: leader of events-0, duration: 15 s}]"}},
+		{"slow network", "isr.shrinks", []string{
+			acksOne, shortSession, "faults=[{at: 15 s, kind: network_delay, target: broker 1, delay: 5 s, duration: 30 s}]",
+		}},
+		{"silent coordinator", "rebalances", []string{
+			"consumers.g.client=librdkafka", shortSession, "cluster.brokers=1", "topics.events.replication_factor=1",
+			"topics.copies.replication_factor=1", "cluster.config={offsets.topic.replication.factor: 1}",
+			"faults=[{at: 15 s, kind: broker_pause, target: broker 1, duration: 20 s}]",
+		}},
+		{"evicted after an early commit", "records.duplicated.consumed", []string{
+			"consumers.g.commit=before_processing", "consumers.g.processing.time=9 ms", shortSession,
+			"faults=[{at: 15 s, kind: consumer_pause, target: member 1 of g, duration: 20 s}]",
+		}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			_, batch := simulateOmissionScenario(t, "batch", c.overrides...)
+			spec, flow := simulateOmissionScenario(t, "flow", c.overrides...)
+			var harmed []string
+			for i := range batch.Metrics {
+				m := &batch.Metrics[i]
+				values := batch.Values(m)
+				if m.Kind == result.Distribution {
+					values = m.PerRunValues("max")
+				}
+				if !(slices.Min(values) > 0) {
+					continue
+				}
+				harmed = append(harmed, m.Name)
+				if evaluateAtMost(spec, flow, m.Name, 0).Verdict == result.Pass {
+					t.Errorf("%s passes as 0, but is %v in the batch model", m.Name, values)
+				}
+			}
+			if !slices.Contains(harmed, c.harmed) {
+				t.Errorf("%s is not above 0 in the batch model, so the scenario tests nothing", c.harmed)
+			}
+		})
+	}
+}
+
+func TestOmittedMetricHasNoValueAndNoData(t *testing.T) {
+	t.Parallel()
+	spec, set := simulateOmissionScenario(t, "flow", "replications=1", "faults=[{at: 15 s, kind: broker_stop, target: broker 1, duration: 5 s}]")
+	for _, name := range []string{"records.out_of_order", "records.out_of_order{group=g}"} {
+		m, _ := set.Metric(name)
+		got := evaluateAtMost(spec, set, name, 0)
+		if !math.IsNaN(m.Mean) || got.Verdict != result.NoData || !strings.Contains(got.Words, "reordered") {
+			t.Errorf("%s is %v, with the verdict %v (%s)", name, m.Mean, got.Verdict, got.Words)
+		}
+	}
+	if m, _ := set.WithOmittedCountsAsZero().Metric("records.out_of_order"); m.Mean != 0 {
+		t.Errorf("a comparison would use %v, want 0", m.Mean)
+	}
+}
+
+// Every metric of the catalogue that the flow model reports for one broker crash must either be reported
+// by the yearly model too, or have no data with a reason. A count that the scenario lacks must not pass.
+func TestYearlyModelNeverPassesWhatItDidNotCompute(t *testing.T) {
+	effort.SkipIfShort(t)
+	t.Parallel()
+	const acksOne = "producers.app.config={acks: 1}"
+	_, flow := simulateOmissionScenario(t, "flow", acksOne, "faults=[{at: 15 s, kind: broker_crash, target: broker 1, duration: 20 s}]")
+	spec, yearly := simulateOmissionScenario(t, "years", acksOne, "duration=365 d",
+		"faults=[{kind: broker_crash, each: broker, process: exponential, mtbf: 1000 h, duration: 20 s}]")
+	for _, metric := range scenario.Metrics() {
+		m, found := flow.Metric(metric.Name)
+		got := evaluateAtMost(spec, yearly, metric.Name, 0)
+		switch hasValue := found && !math.IsNaN(m.Mean); {
+		case got.Verdict == result.Pass && (!found || m.Mean > 0 || !hasValue && m.Kind == result.Count):
+			t.Errorf("%s passes as 0, but the flow model has %+v", metric.Name, m)
+		case got.Verdict == result.NoData && hasValue && !strings.Contains(got.Words, "the yearly model does not"):
+			t.Errorf("%s has no data, with the reason %q", metric.Name, got.Words)
+		}
+	}
+	if got := evaluateAtMost(spec, yearly, "records.in_flight_at_end", 0); got.Verdict != result.NoData {
+		t.Errorf("records.in_flight_at_end: %v, although the yearly model has no backlog", got.Verdict)
+	}
+}
+
+// Both models count forwarded records under their first topic, so the second topic has no counts.
+func TestProducerMetricsOfAForwardedTopicHaveNoData(t *testing.T) {
+	t.Parallel()
+	for _, model := range []string{"batch", "flow"} {
+		spec, set := simulateOmissionScenario(t, model, "replications=1", "duration=15 s", "consumers.g.forward={topic: copies}")
+		for _, metric := range scenario.Metrics() {
+			if !slices.Contains(metric.AllowedLabels, "producer") || metric.Name == "records.generated" {
+				continue
+			}
+			if got := evaluateAtMost(spec, set, metric.Name+"{topic=copies}", 1e9); got.Verdict != result.NoData {
+				t.Errorf("%s model, %s: %v (%s)", model, metric.Name, got.Verdict, got.Words)
+			}
+		}
+		if got := evaluateAtMost(spec, set, "records.lost.acked{topic=events}", 0); got.Verdict != result.Pass {
+			t.Errorf("%s model, first topic: %v (%s)", model, got.Verdict, got.Words)
+		}
+	}
+}

@@ -1,0 +1,30 @@
+package years
+
+import (
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/flow"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// Omissions returns what the yearly model does not compute for the scenario. That includes what the
+// flow model, which simulates its incidents, leaves out.
+func (s *Study) Omissions() []result.Omission {
+	names := append(result.MetricNamesWithPrefix("windows."), "records.late", metricInFlight)
+	for _, c := range s.metrics.columns {
+		name, labels := result.SplitMetricName(c.name)
+		if c.aggregation == aggregateNone && labels == "" && name != "disk.full.after" && !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	list := []result.Omission{{
+		Metrics: names, Reason: "the yearly model does not compute this metric; simulate one incident as a fault to get it",
+	}}
+	if slices.ContainsFunc(s.layout.spec.Producers, func(p scenario.Producer) bool { return p.Config.Acks == scenario.AcksNone }) {
+		list = append(list, result.Omission{
+			Metrics: []string{"records.lost.unconfirmed"}, Reason: "the yearly model does not count records that are lost with acks=0",
+		})
+	}
+	return result.AppendOmissions(list, flow.Omissions(s.layout.spec, len(s.metrics.overloads) > 0)...)
+}

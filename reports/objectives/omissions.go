@@ -1,0 +1,37 @@
+package objectives
+
+import (
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// withholdOmitted gives an objective no data if the model does not compute its metric, or a loss from
+// which the metric follows. A failure stands if what was left out could only make it worse.
+func (ev *objectiveEvaluator) withholdOmitted(out objectiveOutcome) objectiveOutcome {
+	name, _ := result.SplitMetricName(ev.metric.Name)
+	losses := slices.DeleteFunc(result.LostRecordMetricNames(), func(loss string) bool {
+		return !isReducedBy(name, loss) && name != "records.delivered" && name != "regions.lost" &&
+			(name != "loss.probability" || loss != "records.lost.acked")
+	})
+	omission := ev.results.FindOmission(append(losses, name)...)
+	if omission == nil || out.verdict == result.Fail && ev.isTooHarmful(out.estimate.Value) {
+		return out
+	}
+	return objectiveOutcome{reason: omission.Reason + ev.batchModelAdvice()}
+}
+
+// isTooHarmful reports whether a failed objective fails because its metric shows too much harm, and not
+// too little.
+func (ev *objectiveEvaluator) isTooHarmful(observed float64) bool {
+	name, _ := result.SplitMetricName(ev.metric.Name)
+	metric, _ := scenario.MetricByName(name)
+	o := ev.objective
+	isUpperLimit := func(op scenario.ComparisonOp) bool { return op == scenario.OpLess || op == scenario.OpLessEqual }
+	isTooHigh := isUpperLimit(o.Op) || o.Op == scenario.OpEqual && observed > o.Value
+	if o.Aggregate == scenario.AggregateProbability && (isUpperLimit(o.InnerOp) || o.InnerOp == scenario.OpEqual) {
+		isTooHigh = !isTooHigh
+	}
+	return isTooHigh != (metric.Direction == scenario.MoreIsBetter)
+}
