@@ -74,6 +74,7 @@ func (b *brokerFault) keepsRunning() bool {
 func (sm *simulation) resolveBrokerFaults(diskFull []brokerFault, random *rng.Stream) (all []brokerFault, warnings []string) {
 	spec, c := sm.spec, &sm.cluster
 	all, sm.controllerOutages, sm.networkPartitions = slices.Clone(diskFull), nil, nil
+	sm.pendingRestarts = nil
 	faults := make([]int, 0, len(spec.Faults))
 	for i := range spec.Faults {
 		if f := &spec.Faults[i]; isBrokerFault(f.Kind) && f.Target.Kind != scenario.TargetGroupMember || isControllerFault(f) || isPartitionFault(f) {
@@ -83,6 +84,7 @@ func (sm *simulation) resolveBrokerFaults(diskFull []brokerFault, random *rng.St
 	slices.SortStableFunc(faults, func(a, b int) int { return int(spec.Faults[a].At - spec.Faults[b].At) })
 	for _, group := range groupSimultaneousFaults(spec, faults) {
 		f := &spec.Faults[group[0]]
+		all = sm.appendRestartsUntil(all, sim.Time(f.At))
 		var skipReason string
 		c.setPlacementToTime(sim.Time(f.At))
 		switch {
@@ -100,6 +102,7 @@ func (sm *simulation) resolveBrokerFaults(diskFull []brokerFault, random *rng.St
 			warnings = append(warnings, text)
 		}
 	}
+	all = sm.appendRestartsUntil(all, sim.Never)
 	runEnd := sim.Time(spec.Duration + spec.Drain) // Drop faults after the end of the run, which a slow rolling restart can produce.
 	all = slices.DeleteFunc(all, func(b brokerFault) bool { return b.at >= runEnd })
 	slices.SortStableFunc(all, func(a, b brokerFault) int { return int(a.at - b.at) })
@@ -135,12 +138,50 @@ func (sm *simulation) appendBrokerFault(all []brokerFault, group []int, random *
 		interruptRecovery(all[:len(all)-1], &all[len(all)-1])
 		return all, ""
 	case f.Kind == scenario.RollingRestart:
-		return sm.appendRollingRestart(all, f, brokers), ""
+		sm.pendingRestarts = append(sm.pendingRestarts, sm.appendRollingRestart(nil, f, brokers))
+		return all, ""
 	}
 	if brokers = slices.DeleteFunc(brokers, func(b kafka.BrokerID) bool { return isDown(all, b, at) }); len(brokers) == 0 {
 		return all, skipReason
 	}
 	return sm.appendFaultWithLogRecovery(all, brokerFault{at: at, kind: f.Kind, downtime: f.Duration, brokers: brokers, failedControllerIDs: controllerIDs, scenarioFault: f}), ""
+}
+
+// appendRestartsUntil appends the steps of rolling restarts that begin by the given time. A rolling
+// restart waits for its next broker while that is paused or not running (advanceBrokerRollingRestart in
+// models/batch).
+func (sm *simulation) appendRestartsUntil(all []brokerFault, until sim.Time) []brokerFault {
+	for i, steps := range sm.pendingRestarts {
+		for ; len(steps) > 0; steps = steps[1:] {
+			at := sm.cluster.nextRunningTime(all, steps[0].brokers[0], steps[0].at)
+			if at > until || at == sim.Never {
+				break
+			}
+			delay := at.Sub(steps[0].at)
+			for k := 0; delay > 0 && k < len(steps); k++ {
+				steps[k].at = steps[k].at.Add(delay)
+			}
+			all = sm.appendFaultWithLogRecovery(all, steps[0])
+		}
+		sm.pendingRestarts[i] = steps
+	}
+	return all
+}
+
+// nextRunningTime returns the first time from at on at which a broker has started and is not paused.
+func (c *cluster) nextRunningTime(all []brokerFault, broker kafka.BrokerID, at sim.Time) sim.Time {
+	for i := range all {
+		b := &all[i]
+		if b.partition != nil || b.at > at || !slices.Contains(b.brokers, broker) {
+			continue
+		}
+		runsAt := b.logRecoveryEnd()
+		if !b.keepsRunning() {
+			runsAt = runsAt.Add(c.brokers[broker-1].Hardware.CleanLoad.Median + controllerHeartbeatWait)
+		}
+		at = max(at, runsAt)
+	}
+	return at
 }
 
 // minFaultsToMerge is the smallest number of identical, simultaneous broker faults that are merged

@@ -1,7 +1,6 @@
 package flow
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -19,14 +18,6 @@ type topicSample struct {
 	draw            int
 	firstWriteStall int // index into simulation.writeStalls of the first stall that the sample caused
 	releases        []recordRelease
-}
-
-// A recordRelease is the end of a stall in which a partition kept receiving the records of other
-// producers. Consumers then receive the stalled records at once.
-type recordRelease struct {
-	streamStall
-	stallIndex      int // index into simulation.writeStalls while the incident is applied
-	partitionNumber int
 }
 
 // sidesOfStream returns the sides that the writer of a record stream is on, and the fraction of its
@@ -69,7 +60,9 @@ func (sm *simulation) placeClientsOfTopic(x *incident, topic int) {
 // applyClientPartitions samples an incident again for each producer and consumer that network
 // partitions separate from more brokers than the topic's other clients.
 func (sm *simulation) applyClientPartitions(x *incident, t *topicSample) error {
+	sharedStallCount := len(sm.writeStalls) - t.firstWriteStall
 	if x.context == nil {
+		sm.avoidStalledPartitions(t.firstWriteStall, sharedStallCount)
 		return nil
 	}
 	for _, p := range x.context.partitions {
@@ -82,7 +75,7 @@ func (sm *simulation) applyClientPartitions(x *incident, t *topicSample) error {
 		}
 	}
 	copy(x.context.producerSides, shared)
-	sm.avoidStalledPartitions(t.firstWriteStall)
+	sm.avoidStalledPartitions(t.firstWriteStall, sharedStallCount)
 	for _, r := range t.releases {
 		r.streamStall = sm.writeStalls[r.stallIndex]
 		sm.recordReleases = append(sm.recordReleases, r)
@@ -158,9 +151,13 @@ func (sm *simulation) applyCutOffOutcomes(x *incident, t *topicSample, stream in
 					continue
 				}
 				if s.forwardingGroupIndex == noIndex && gap.to < c.runEnd && (t.outcomes == nil || t.outcomes[i].ProduceStall.To < stall.To/2) {
-					t.releases = append(t.releases, recordRelease{stallIndex: len(sm.writeStalls), partitionNumber: number})
+					schedule := flushSchedule{stallEnd: gap.to, delays: []time.Duration{0}}
+					if stall == o.ProduceStall {
+						schedule = sm.flushScheduleOf(at, o, []int{stream}).forLeader(sm.cluster.leaderAt(p, at))
+					}
+					t.releases = append(t.releases, recordRelease{stallIndex: len(sm.writeStalls), schedule: schedule})
 				}
-				sm.recordStall(streamStall{timeSpan: gap, stallsNewRecordsUntil: gap.to, streamIndex: stream, recordFraction: share})
+				sm.recordStall(streamStall{timeSpan: gap, stallsNewRecordsUntil: gap.to, streamIndex: stream, recordFraction: share, partitionNumber: number})
 			}
 		}
 		if rate := float64(t.request.RatePerPartition); rate > 0 && t.outcomes != nil && s.config.Acks == scenario.AcksLeader {
@@ -177,6 +174,7 @@ type memberCut struct {
 	isAffected  []bool       // indexed by member
 	fetchStalls [][]timeSpan // for each of the group's partitions, the sampled stalls of several consumers; nil if it stays reachable
 	draw        int
+	unconsumed  impact.PendingRecordsDistribution // records that a partition holds for a member when it is cut off
 }
 
 // stallOf returns the period in which a member cannot fetch a partition. It is empty if the member
@@ -217,6 +215,9 @@ func (sm *simulation) cutOffMembers(x *incident, t *topicSample, group, position
 			return err
 		}
 		cut := memberCut{draw: t.draw, fetchStalls: sm.fetchStallsByPartition(x.brokerFaults[0].at, spec, t, outcomes, position)}
+		if cut.unconsumed, err = sm.sampler.UnconsumedRecords(sm.ctx, &t.request, position); err != nil {
+			return err
+		}
 		for _, other := range sides {
 			cut.isAffected = append(cut.isAffected, isAlike(other))
 		}
@@ -257,8 +258,8 @@ func (sm *simulation) fetchStallsByPartition(at sim.Time, g *scenario.Group, t *
 // groupConnectivity holds the effects of network partitions on the members of a group.
 type groupConnectivity struct {
 	cuts               []memberCut
-	withoutCoordinator [][]timeSpan  // for each member, the periods in which it cannot reach the coordinator; nil if all can
-	releasedRecords    []recordRange // records that reach a partition at once at the end of their range, in that order
+	withoutCoordinator [][]timeSpan // for each member, the periods in which it cannot reach the coordinator; nil if all can
+	arrivals           unevenArrivals
 }
 
 // scheduleConnectivityChanges schedules an event wherever a member of a group loses or regains a
@@ -268,10 +269,8 @@ func (sm *simulation) scheduleConnectivityChanges(group int, g *consumerGroup) {
 		g.connectivity.cuts = sm.memberCutsByGroup[group]
 	}
 	var times []sim.Time
-	g.connectivity.releasedRecords = sm.releasedRecordsOf(g)
-	for _, r := range g.connectivity.releasedRecords {
-		times = append(times, r.to)
-	}
+	sm.scheduleReleases(group, g)
+	g.scheduleGains()
 	for i := range g.connectivity.cuts {
 		for _, s := range slices.Concat(g.connectivity.cuts[i].fetchStalls...) {
 			times = append(times, s.from, s.to)
@@ -311,23 +310,6 @@ func (sm *simulation) cutOffFromCoordinator(p *networkPartition, group int, g *c
 		}
 	}
 	return times
-}
-
-// releasedRecordsOf returns the stalled records that reach a group's partitions when their producers
-// reconnect. Older records have expired.
-func (sm *simulation) releasedRecordsOf(g *consumerGroup) (ranges []recordRange) {
-	for _, r := range sm.recordReleases {
-		s := &sm.streams[r.streamIndex]
-		p := slices.IndexFunc(g.partitions, func(x groupPartition) bool {
-			return x.partitionNumber == r.partitionNumber && x.topicIndex == slices.Index(g.spec.Topics, s.topicIndex)
-		})
-		from := r.to.Add(-min(s.config.DeliveryTimeout, r.to.Sub(r.from)))
-		if count := r.recordFraction * s.recordsBetween(from, r.to); p >= 0 && count >= 1 {
-			ranges = append(ranges, recordRange{count: count, from: from, to: r.to, partition: int32(p)})
-		}
-	}
-	slices.SortStableFunc(ranges, func(a, b recordRange) int { return cmp.Compare(a.to, b.to) })
-	return ranges
 }
 
 // reconnectTime returns when a member reaches a broker again after a network partition heals. The
@@ -370,17 +352,12 @@ func (c *groupConnectivity) coordinatorOutageAt(member int32, at sim.Time) (time
 	return timeSpan{}, false
 }
 
-// updateConnectivity delivers released records, blocks the partitions whose owners cannot reach their
+// updateConnectivity blocks the partitions whose owners cannot reach their
 // leaders, and suspends or resumes the heartbeats of members.
 func (g *consumerGroup) updateConnectivity() {
-	for c := &g.connectivity; len(c.releasedRecords) > 0 && c.releasedRecords[0].to <= g.now; c.releasedRecords = c.releasedRecords[1:] {
-		r := c.releasedRecords[0]
-		g.blockPartition(&readOutage{partition: r.partition})
-		g.partitions[r.partition].backlog = append(g.partitions[r.partition].backlog, r)
-	}
 	for i := range g.partitions {
 		if x := &g.partitions[i]; x.ownerIndex != noOwner && !g.connectivity.canFetch(x.ownerIndex, int32(i), g.now) {
-			g.blockPartition(&readOutage{partition: int32(i)})
+			g.blockPartition(&readOutage{partition: int32(i), recordsUnreadAtStart: g.drawUnconsumedRecords(int32(i))})
 		}
 	}
 	for i := range int32(len(g.members)) {
@@ -391,6 +368,18 @@ func (g *consumerGroup) updateConnectivity() {
 	if at := g.membership.NextDeadline(); g.now < at && at != sim.Never { // Wake the group when a session expires, because it may have no lag.
 		g.scheduleEvent(memberEvent{at: at, kind: connectivityChanges})
 	}
+}
+
+// drawUnconsumedRecords returns how many written records of a partition its owner has not received, if it
+// is cut off from the leader now. They wait for the owner even if later records expire in their producers.
+func (g *consumerGroup) drawUnconsumedRecords(p int32) float64 {
+	for i := range g.connectivity.cuts {
+		c := &g.connectivity.cuts[i]
+		if s := c.stallOf(g.partitions[p].ownerIndex, p); s.from == g.now && s.to > s.from && g.partitions[p].blockedSince >= g.now.Add(-time.Second) {
+			return float64(c.unconsumed.DrawRecordCount(g.random.Float64()))
+		}
+	}
+	return 0
 }
 
 // deferStartUntilReconnect postpones the start of a member that could not reach its coordinator, and

@@ -47,15 +47,17 @@ func (sm *simulation) addPermanentReadOutage(class *affectedPartitionSet, outage
 }
 
 // keepArrivals stores the records that have reached a blocked partition when its writes stall. If the
-// stall outlasts the run, they count as lag only if a consumer could have fetched them. That is not the
-// case above the high watermark. Nor is it after a short block, because a sampled fetch stall begins
-// at the last response, up to fetch.max.wait.ms before the fault.
+// stall outlasts the run, those above the high watermark never count as lag. The records of a short block
+// were consumed or have stalled too, because a sampled fetch stall begins at the last response, up to
+// fetch.max.wait.ms before the fault.
 func (g *consumerGroup) keepArrivals(t *readOutage, wasHidden bool) {
 	x := &g.partitions[t.partition]
+	isShort := g.now.Sub(x.blockedSince) <= max(2*g.spec.Config.FetchMaxWait, time.Second)
 	switch n := g.arrivedWhileBlocked(t.partition, g.now); {
 	case n <= recordCountEpsilon:
-	case t.producerExpiryCutoff > g.timeline.runEnd && (wasHidden || g.now.Sub(x.blockedSince) <= max(2*g.spec.Config.FetchMaxWait, time.Second)):
+	case t.producerExpiryCutoff > g.timeline.runEnd && (wasHidden || isShort):
 		x.neverVisibleRecords += n
+	case isShort:
 	case n >= 1: // A fraction of a record would count with its full age in lag.time.
 		x.backlog = append(x.backlog, recordRange{count: n, from: x.blockedSince, to: g.now, partition: t.partition})
 	}

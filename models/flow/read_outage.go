@@ -20,15 +20,25 @@ func (sm *simulation) addReadOutages(p int32, at sim.Time, o *impact.Outcome, dr
 			break
 		}
 		changesLeader := o.CleanElections+o.UncleanElections > 0
+		isGradual := sm.releasesGradually(g, topic, o)
+		if isGradual {
+			sm.partitionReleasesByGroup[g] = append(sm.partitionReleasesByGroup[g], partitionRelease{sm.flushScheduleOf(at, o, sm.streamIndexesByTopic[topic]).forLeader(sm.cluster.leaderAt(p, at)), index})
+		}
 		for _, delays := range o.ReadOutages(position) {
 			stall := o.ProduceStallOf(&delays)
+			if isGradual && stall == o.ProduceStall {
+				delays = o.WithoutLateFlushes(delays)
+			}
 			x, ok := sm.sampleReadOutage(at, &delays, stall.To)
-			if !ok {
+			if !ok || !sm.startAtFirstRecord(&x, topic, number) {
 				continue
 			}
 			x.partition, x.firstMemberResumeIndex, x.isForwarded = index, draw, sm.hasOnlyForwardedRecords(topic)
 			if x.recordsVisibleAt > at.Add(stall.From) { // Otherwise the write stall belongs to a later fault.
 				x.producerExpiryCutoff = max(x.producerExpiryCutoff, sm.recordExpiryCutoff(topic, at.Add(stall.To)))
+			}
+			if stall == o.ProduceStall && x.producerExpiryCutoff > x.from && x.from < at.Add(stall.From+metadataRefreshDelay) {
+				x.appendedRecords = o.Backlog.EarlyRecords
 			}
 			x.changesLeader, changesLeader = changesLeader, false
 			x.waitsForFollower = o.FailoverTime == 0 && o.LeaderlessTime == 0 && x.from.Add(metadataRefreshDelay) < at.Add(o.ISRShrinkDelay)
@@ -99,9 +109,9 @@ func (sm *simulation) sampleReadOutage(at sim.Time, r *impact.GroupOutcome, writ
 }
 
 // maxGapWithinReadOutage is how far apart the stalls of two consumers can be if they belong to one
-// failover. Stalls that are further apart have different causes, such as a broker's shutdown and its
-// return. They are moved together, so that the time between them does not count as an outage.
-const maxGapWithinReadOutage = 10 * time.Second
+// failover. Stalls that are further apart have different causes, such as a broker's shutdown and a
+// batch that lingers. They are moved together, so that the time between them does not count as an outage.
+const maxGapWithinReadOutage = time.Second
 
 // readOutageFromStalls builds a read outage from the sampled stalls of individual consumers. It
 // returns false if no consumer stalls.

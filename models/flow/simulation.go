@@ -51,11 +51,13 @@ type simulation struct {
 	unhealthyPeriods                  []unhealthyPartitionPeriod
 	firstIncident                     *SampledIncident
 	brokerFaults                      []brokerFault
+	pendingRestarts                   [][]brokerFault // remaining steps of each rolling restart, while faults are resolved
 	degradedPeriods                   []degradedPeriod
 	controllerOutages                 []voterOutage // outages of dedicated controllers
 	networkPartitions                 []*networkPartition
 	quorumByCluster                   []quorumHistory
 	hasQuorumFault                    bool // a fault depends on the active controller, or stops only controllers
+	partitionReleasesByGroup          map[int][]partitionRelease
 	recordReleases                    []recordRelease
 	memberCutsByGroup                 [][]memberCut // nil if no consumer is cut off from a broker
 	clusterOutages                    []clusterOutage
@@ -87,6 +89,7 @@ func (p *precomputedScenario) newSimulation(ctx context.Context, sampler *impact
 		producers: slices.Clone(p.producers), losses: newByProducerTopic[recordLosses](p.spec),
 		topicResults: make([]tally.Topic, len(p.spec.Topics)), readOutagesByGroup: make([][]readOutage, len(p.spec.Groups)), groups: make([]*consumerGroup, len(p.spec.Groups)),
 		forwardingStallsByGroup: make([][]streamStall, len(p.spec.Groups)), nodePools: nodes.New(p.spec, 0),
+		partitionReleasesByGroup: map[int][]partitionRelease{},
 	}
 	d.resolveProducerCrashes()
 	d.applyTopicFaults()
@@ -313,8 +316,9 @@ func (sm *simulation) applyIncidentOutcome(at sim.Time, class *affectedPartition
 	sm.recordUnhealthyPartitions(sm.seriesLayout.UnderMinISRSeriesIndex(), at.Add(o.ISRShrinkDelay), o.UnderMinISRTime, len(class.partitions))
 	for _, stall := range o.ProduceStalls() {
 		reroute := sm.rerouteTimesFor(at, class, o, stall, othersWritable)
+		reroute.leaderlessAt = sm.advanceForShutdown(class, at.Add(stall.From), reroute.leaderlessAt)
 		for _, p := range class.partitions {
-			t.LongestProduceStall = max(t.LongestProduceStall, sm.stallPartition(p, timeSpan{at.Add(stall.From), at.Add(stall.To)}, reroute, class.placement[0] == 0))
+			t.LongestProduceStall = max(t.LongestProduceStall, sm.stallPartition(p, timeSpan{at.Add(stall.From), at.Add(stall.To)}, reroute, causeOfStall(class, o, stall)))
 		}
 	}
 	for i, p := range class.partitions {
@@ -361,10 +365,45 @@ func roundToInt(v float64) int64 { return int64(v + 0.5) }
 // fails.
 const metadataRefreshDelay = time.Second
 
+// advanceForShutdown returns when producers learn that a class of partitions has no leader, given the
+// start of the stall and the time that applies if the leader's session must expire first. A broker that
+// shuts down gives up its partitions at once.
+func (sm *simulation) advanceForShutdown(class *affectedPartitionSet, stalledAt, afterSession sim.Time) sim.Time {
+	session := sm.spec.Clusters[sm.spec.Topics[class.topicIndex].Cluster].Config.SessionTimeout
+	isShutdown := func(b brokerFault) bool {
+		return b.kind == scenario.BrokerStop && b.at.Sub(stalledAt).Abs() <= controllerHeartbeatWait && b.affectsAnyBroker(sm.cluster.replicasByPartition[class.partitions[0]])
+	}
+	if afterSession > stalledAt.Add(session+metadataRefreshDelay+controllerHeartbeatWait) || !slices.ContainsFunc(sm.brokerFaults, isShutdown) {
+		return afterSession
+	}
+	return stalledAt.Add(metadataRefreshDelay)
+}
+
+// A stallCause is what the records of a stalled partition wait for.
+type stallCause uint8
+
+const (
+	waitsForLeader stallCause = iota
+	waitsForFollower
+	// waitsForTimeout means that the producer waits for a leader that was replaced. Its timeout starts with
+	// its first request, so the stall is no shorter if that comes later.
+	waitsForTimeout
+)
+
+func causeOfStall(class *affectedPartitionSet, o *impact.Outcome, stall impact.TimeInterval) stallCause {
+	switch {
+	case class.placement[0] == 0:
+		return waitsForFollower
+	case o.CleanElections > 0 && stall.To-stall.From-2*metadataRefreshDelay > o.UnavailableTime:
+		return waitsForTimeout
+	}
+	return waitsForLeader
+}
+
 // stallPartition records that writes to a partition were not acknowledged during the period gap,
 // and returns the longest wait of a record. others holds the times at which producers
 // without keys switch to other partitions.
-func (sm *simulation) stallPartition(p int32, gap timeSpan, others partitionRerouteTimes, keepsLeader bool) (longest time.Duration) {
+func (sm *simulation) stallPartition(p int32, gap timeSpan, others partitionRerouteTimes, cause stallCause) (longest time.Duration) {
 	topic, number := sm.cluster.topicOf(p)
 	for i := range sm.streams {
 		s := &sm.streams[i]
@@ -372,13 +411,16 @@ func (sm *simulation) stallPartition(p int32, gap timeSpan, others partitionRero
 			continue
 		}
 		until, waited := gap.to, sm.longestWaitBetweenCrashes(s, gap)
+		if waited > 0 && cause != waitsForTimeout {
+			waited = max(0, waited-sm.drawTimeToFirstRecord(s, number, gap.from))
+		}
 		if reroute := others.rerouteTimeFor(&sm.spec.Producers[s.producerIndex]); reroute < gap.to {
 			until = reroute
 			if limit := s.config.DeliveryTimeout; limit != scenario.Forever {
 				waited = min(waited, until.Sub(sm.measuredPartOf(gap).from)+limit)
 			}
 		}
-		sm.recordStall(streamStall{gap, until, i, s.recordFractionOfPartition(number), waitsInBuffer, keepsLeader})
+		sm.recordStall(streamStall{gap, until, i, s.recordFractionOfPartition(number), waitsInBuffer, cause == waitsForFollower, number})
 		if !s.isRerouted { // Skip records that may go to another cluster, which recordReroutedStalls handles later.
 			longest = max(longest, waited)
 		}
@@ -459,56 +501,6 @@ func (sm *simulation) distributeUnconfirmedLosses(p int32, at sim.Time, records 
 			sm.notePartitionLoss(partitionLoss{stream: &sm.streams[i], partitionNumber: number, at: at, lost: records * rates[k] / total})
 		}
 	}
-}
-
-// applyHeadOfLineBlocking stalls acks=all writes to healthy partitions that share a leader with a
-// stalled partition. A broker answers the requests of one connection in order, so one delayed
-// response delays everything that the client has sent to that leader.
-func (sm *simulation) applyHeadOfLineBlocking(at sim.Time, classes []affectedPartitionSet, outcomes []impact.Outcome) {
-	topic := classes[0].topicIndex
-	until := make([]impact.TimeInterval, len(sm.cluster.partitionsByBroker)) // longest write stall on each leader, indexed by broker ID - 1
-	affected := map[int32]bool{}
-	for i := range classes {
-		for _, p := range classes[i].partitions {
-			affected[p] = true
-			wait, leader := outcomes[i].ProduceStall, &until[sm.cluster.leaderAt(p, at)-1]
-			if outcomes[i].UnderMinISRTime > 0 { // Cap the wait at the request timeout, as the leader rejects new writes below min ISR at once.
-				wait.To = min(wait.To, wait.From+sm.maxRequestTimeout(topic))
-			}
-			if classes[i].placement[0] == 0 && wait.To > leader.To && (outcomes[i].UnderMinISRTime == 0 || sm.hasRequestInPurgatory(p, timeSpan{at, at.Add(wait.To)})) {
-				*leader = wait
-			}
-		}
-	}
-	sm.stallUnaffectedPartitions(topic, at, until, affected)
-}
-
-// stallUnaffectedPartitions stalls the acks=all writes to each unaffected partition of a topic for the
-// interval that until holds for its leader.
-func (sm *simulation) stallUnaffectedPartitions(topic int, at sim.Time, until []impact.TimeInterval, affected map[int32]bool) {
-	for i := range sm.streams {
-		s := &sm.streams[i]
-		if s.topicIndex != topic || s.config.Acks != scenario.AcksAll {
-			continue
-		}
-		for n := range s.partitionCount {
-			p := int32(sm.cluster.firstPartitionByTopic[topic] + n)
-			if wait := until[sm.cluster.leaderAt(p, at)-1]; wait.To > wait.From && !affected[p] {
-				sm.recordStall(streamStall{timeSpan{at.Add(wait.From), at.Add(wait.To)}, at.Add(wait.To), i, s.recordFractionOfPartition(n), waitsInBuffer, true})
-				sm.addReadOutages(p, at, &impact.Outcome{ProduceStall: wait, ConsumerGroupOutcomes: sm.readStallsForAllGroups(topic, wait)}, 0)
-			}
-		}
-	}
-}
-
-// maxRequestTimeout returns the longest time that any producer of a topic waits for a response.
-func (sm *simulation) maxRequestTimeout(topic int) time.Duration {
-	longest := time.Duration(0)
-	for _, i := range sm.streamIndexesByTopic[topic] {
-		config := sm.streams[i].config
-		longest = max(longest, config.RequestTimeout+config.RequestOverhead)
-	}
-	return longest
 }
 
 // readStallsForAllGroups returns one read stall with the given span for each group that consumes a

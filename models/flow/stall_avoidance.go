@@ -25,31 +25,68 @@ type stallAvoidance struct {
 	timeSpan                                 // period in which new records join the stall
 	expiredUntil                    sim.Time // records that are sent before this time expire
 	expiredMultiple, storedMultiple float64  // before and after expiredUntil
-	stalledFraction                 float64  // fraction of the partitions that producers avoid
+	leaderlessMultiple              float64  // from the end of the period until the end of the stall
 }
 
-// avoidStalledPartitions adjusts the records that join the write stalls of one incident, from index
-// first on, if their producers have no keys. In a network partition or without a controller quorum, a
-// stalled partition keeps its leader for a long time, so only the length of its queue steers records
-// away from it. The queue grows fastest at first, so the records that expire get a stall of their own.
-func (sm *simulation) avoidStalledPartitions(first int) {
+// minAvoidedStall is the shortest write stall that partitioners are taken to react to.
+const minAvoidedStall = time.Second
+
+// avoidStalledPartitions adjusts the records that join the write stalls of one incident and topic, from
+// index first on, if their producers have no keys. While a stalled partition has a leader, only the length
+// of its queue steers records away from it. The queue grows fastest at first, so the records that expire
+// get a stall of their own. The first sharedCount stalls also block the partition's consumers.
+func (sm *simulation) avoidStalledPartitions(first, sharedCount int) {
+	if first == len(sm.writeStalls) {
+		return
+	}
 	stalls := slices.Clone(sm.writeStalls[first:])
-	for i, x := range stalls {
-		s, joining := &sm.streams[x.streamIndex], timeSpan{x.from, x.stallsNewRecordsUntil}
-		if sm.spec.Producers[s.producerIndex].Keys.Count > 0 || sm.isHeldDuringCommits(s) || joining.to <= joining.from {
+	for _, stream := range sm.streamIndexesByTopic[sm.streams[stalls[0].streamIndex].topicIndex] {
+		s := &sm.streams[stream]
+		if p := &sm.spec.Producers[s.producerIndex]; p.Keys.Count > 0 || p.Arrivals == scenario.SendAfterAck || sm.isHeldDuringCommits(s) {
 			continue
 		}
-		k := slices.IndexFunc(s.stallAvoidances, func(a stallAvoidance) bool { return a.timeSpan == joining })
-		if k < 0 {
-			k, s.stallAvoidances = len(s.stallAvoidances), append(s.stallAvoidances, sm.avoidanceOf(x, stalls))
+		steered, avoidances := steering{stalled: map[int][]rateMultiple{}}, map[timeSpan]stallAvoidance{}
+		for i, x := range stalls {
+			joining := timeSpan{x.from, x.stallsNewRecordsUntil}
+			if x.streamIndex != stream || joining.to.Sub(joining.from) < minAvoidedStall {
+				continue
+			}
+			a, isKnown := avoidances[joining]
+			if !isKnown {
+				a = sm.avoidanceOf(x, stalls)
+				avoidances[joining] = a
+			}
+			multiples := sm.splitAvoidedStall(first+i, &a)
+			if i < sharedCount && x.recordFraction > 0 {
+				steered.stalled[x.partitionNumber] = append(steered.stalled[x.partitionNumber], multiples...)
+			}
 		}
-		a, expired, stored := &s.stallAvoidances[k], x, &sm.writeStalls[first+i]
-		stored.from, stored.recordFraction = a.expiredUntil, x.recordFraction*a.storedMultiple
-		if a.expiredUntil > x.from {
-			expired.stallsNewRecordsUntil, expired.recordFraction = a.expiredUntil, x.recordFraction*a.expiredMultiple
-			sm.writeStalls = append(sm.writeStalls, expired)
+		if len(steered.stalled) > 0 {
+			steered.addGains(s.partitionCount)
+			s.steerings = append(s.steerings, steered)
 		}
 	}
+}
+
+// splitAvoidedStall applies an avoidance to the write stall with the given index, and returns the
+// partition's share of records during the stall.
+func (sm *simulation) splitAvoidedStall(index int, a *stallAvoidance) []rateMultiple {
+	x := sm.writeStalls[index]
+	multiples := []rateMultiple{{timeSpan{a.expiredUntil, a.to}, a.storedMultiple}}
+	if a.expiredMultiple != a.storedMultiple && a.expiredUntil > x.from {
+		expired := x
+		expired.stallsNewRecordsUntil, expired.recordFraction = a.expiredUntil, x.recordFraction*a.expiredMultiple
+		sm.writeStalls, multiples = append(sm.writeStalls, expired), append(multiples, rateMultiple{timeSpan{x.from, a.expiredUntil}, a.expiredMultiple})
+		sm.writeStalls[index].from = a.expiredUntil
+	}
+	sm.writeStalls[index].recordFraction *= a.storedMultiple
+	if a.to < x.to { // The producer has learned that the partition has no leader.
+		multiples = append(multiples, rateMultiple{timeSpan{a.to, x.to}, a.leaderlessMultiple})
+		if x.from, x.stallsNewRecordsUntil, x.recordFraction = a.to, x.to, x.recordFraction*a.leaderlessMultiple; x.recordFraction > 0 {
+			sm.writeStalls = append(sm.writeStalls, x)
+		}
+	}
+	return multiples
 }
 
 // avoidanceOf returns how a producer without keys avoids the partition of stall x, which is one of the
@@ -64,11 +101,13 @@ func (sm *simulation) avoidanceOf(x streamStall, stalls []streamStall) stallAvoi
 			stalledFraction += other.recordFraction
 		}
 	}
+	if p.Client == scenario.Librdkafka && p.Partitioner == scenario.DefaultPartitioner { // It draws once more (stickyPartitionLibrdkafka).
+		a.leaderlessMultiple = min(1, stalledFraction)
+	}
 	rate := s.fractionOfProducerRate * s.offeredRecords(x.from, until) / seconds / float64(p.Instances)
 	if rate == 0 || stalledFraction == 0 || stalledFraction >= allRecordsFractionThreshold || p.Partitioner == scenario.DefaultPartitioner && p.Client != scenario.FranzGo && !s.config.AdaptivePartitioner {
 		return a
 	}
-	a.stalledFraction = stalledFraction
 	evenRate := rate / float64(s.partitionCount)
 	sentBy := func(seconds float64) float64 { return evenRate * min(seconds, customPartitionerReactionTime.Seconds()) }
 	if p.Partitioner == scenario.DefaultPartitioner {
@@ -108,8 +147,8 @@ func newStalledQueues(p *scenario.Producer, s *recordStream, recordsPerSecond, s
 	q := &stalledQueues{p.Client == scenario.Java, int(stalled), total - stalled, recordsPerSecond * total / float64(s.partitionCount), records, records, s.config.DeliveryTimeout.Seconds()}
 	if q.isJava { // After one batch, the client leaves a healthy partition as soon as its queue has drained.
 		batch := float64(s.config.BatchSize) / float64(s.meanRecordBytes)
-		q.stalledRecords = max(1, javaBatchesPerStalledChoice*batch)
-		q.otherRecords = min(q.stalledRecords, max(1, batch+float64(recordsPerSecond*s.config.Linger.Seconds())/2))
+		q.stalledRecords = max(1, javaBatchesPerStalledChoice*math.Floor(batch))
+		q.otherRecords = min(q.stalledRecords, max(1, math.Ceil(batch)+float64(recordsPerSecond*s.config.Linger.Seconds())/2))
 	}
 	return q
 }
@@ -174,29 +213,4 @@ func (q *stalledQueues) choiceTimes(horizon float64, random *rng.Stream) (times 
 		choices[partition]++
 		times, chosen, at = append(times, next), append(chosen, partition), next+q.stalledRecords/q.recordsPerSecond
 	}
-}
-
-// avoidedRecords returns how many of the stream's records so far were steered away from a blocked
-// partition. The caller scales the result by the partition's share. The partition's stall is the one
-// that ends closest to the time at which its records become visible. The result is negative for a
-// partition that accepts writes, because it receives the records that avoid other partitions.
-func (s consumedStream) avoidedRecords(x *groupPartition, now sim.Time) float64 {
-	blocked := timeSpan{x.blockedSince, min(now, x.recordsVisibleAt)}
-	var closest *stallAvoidance
-	for i := range s.stallAvoidances {
-		a := &s.stallAvoidances[i]
-		if blocked.from < blocked.to && a.overlaps(blocked) && (closest == nil || a.to.Sub(x.recordsVisibleAt).Abs() < closest.to.Sub(x.recordsVisibleAt).Abs()) {
-			closest = a
-		}
-	}
-	if closest == nil {
-		return 0
-	}
-	from, to := max(blocked.from, closest.from), min(blocked.to, closest.to)
-	if x.acceptsWrites {
-		middle := min(to, max(from, closest.expiredUntil))
-		steered := float64((1-closest.expiredMultiple)*s.recordsBetween(from, middle)) + float64((1-closest.storedMultiple)*s.recordsBetween(middle, to))
-		return -steered * closest.stalledFraction / (1 - closest.stalledFraction)
-	}
-	return (1 - closest.storedMultiple) * s.recordsBetween(from, to)
 }

@@ -25,7 +25,7 @@ type recordStream struct {
 	meanRecordBytes           unit.Bytes               // mean record size on the wire, after compression
 	producerDelay             *producerDelay           // how long the records wait in the producer's backlog; nil if they never do
 	dropPeriods               []timeSpan               // periods of this run in which the producer drops records
-	stallAvoidances           []stallAvoidance         // stalls of this run during which the partitioner steers records
+	steerings                 []steering               // stalls of this run during which the partitioner steers records
 	oversizedPeriods          []oversizedPeriod        // periods of this run in which some records are rejected as too large
 	isRerouted                bool                     // the producer writes to this topic only during activePeriods, due to failover or evacuation
 	activePeriods             []timeSpan               // periods in which the producer writes to this topic; used only if isRerouted is set

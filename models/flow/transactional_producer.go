@@ -97,9 +97,9 @@ func (sm *simulation) recordTransactionStalls(stream int, h instanceHistory, sha
 				from, stalled = x.records.from, 1
 			}
 		}
-		sm.recordStall(streamStall{timeSpan{from, x.flushedAt}, min(x.records.to, x.flushedAt), stream, share * stalled, kind, false})
+		sm.recordStall(streamStall{timeSpan{from, x.flushedAt}, min(x.records.to, x.flushedAt), stream, share * stalled, kind, false, noIndex})
 		if x.records.to <= x.sentAt { // The other records have waited for the previous transaction.
-			sm.recordStall(streamStall{timeSpan{x.records.from, x.sentAt}, x.records.to, stream, share * (1 - stalled), waitsForCommit, false})
+			sm.recordStall(streamStall{timeSpan{x.records.from, x.sentAt}, x.records.to, stream, share * (1 - stalled), waitsForCommit, false, noIndex})
 		}
 	}
 }

@@ -33,6 +33,16 @@ func (s *Sampler) addInFlightRecordRisk(ctx context.Context, incident *Incident,
 	return nil
 }
 
+// UnconsumedRecords returns the distribution of the number of records in a partition that are written
+// but not yet consumed when an incident begins. group is a position among the topic's groups.
+func (s *Sampler) UnconsumedRecords(ctx context.Context, incident *Incident, group int) (PendingRecordsDistribution, error) {
+	baseline, err := s.Baseline(ctx, incident.TopicIndex, incident.RatePerPartition, incident.Utilization)
+	if err != nil {
+		return PendingRecordsDistribution{}, err
+	}
+	return baseline.unconsumedRecordsByGroup[group], nil
+}
+
 // allBrokerFaultsMatchAndStartTogether reports whether there is at least one broker fault and all broker faults satisfy
 // matches and start at the same instant. Faults of controllers are ignored.
 func allBrokerFaultsMatchAndStartTogether(faults []scenario.Fault, matches func(scenario.Fault) bool) bool {

@@ -11,7 +11,7 @@ import (
 
 // outcomePerGroup returns the effect of one simulated incident on the partitions with the given
 // replica placement. The result has one GroupOutcome per consumer group of the topic.
-func (set *incidentSampleSet) outcomePerGroup(measured *batch.FaultImpact, class PlacementClass, t *compressedTimeline, kindByGroup []int) Outcome {
+func (set *incidentSampleSet) outcomePerGroup(measured *sample, class PlacementClass, t *compressedTimeline, kindByGroup []int) Outcome {
 	o := set.outcomePerGroupConfig(measured, class, t)
 	kinds := o.ConsumerGroupOutcomes
 	o.ConsumerGroupOutcomes = make([]GroupOutcome, len(kindByGroup))
@@ -26,7 +26,7 @@ func (set *incidentSampleSet) outcomePerGroup(measured *batch.FaultImpact, class
 // outcomePerGroupConfig returns the effect of one simulated incident on the partitions with the
 // given replica placement. The result has one GroupOutcome per distinct consumer group
 // configuration.
-func (set *incidentSampleSet) outcomePerGroupConfig(measured *batch.FaultImpact, class PlacementClass, t *compressedTimeline) Outcome {
+func (set *incidentSampleSet) outcomePerGroupConfig(measured *sample, class PlacementClass, t *compressedTimeline) Outcome {
 	first := 0
 	for _, c := range set.key.placementClasses {
 		if c == class {
@@ -34,8 +34,10 @@ func (set *incidentSampleSet) outcomePerGroupConfig(measured *batch.FaultImpact,
 		}
 		first += set.key.partitionCountForPlacement(c)
 	}
-	partitions := measured.Partitions[first : first+set.key.partitionCountForPlacement(class)]
-	return mergePartitionImpacts(partitions, t, float64(set.key.rate()))
+	end := first + set.key.partitionCountForPlacement(class)
+	o := mergePartitionImpacts(measured.Partitions[first:end], t, float64(set.key.rate()))
+	o.Backlog = mergeBacklogs(measured.Partitions[first:end], measured.backlogs[first:end], t)
+	return o
 }
 
 // mergePartitionImpacts combines partitions with the same replica placement into one Outcome.
@@ -69,7 +71,7 @@ func mergePartitionImpacts(partitions []batch.PartitionImpact, t *compressedTime
 		o.ISRShrinks += share * float64(p.ISRShrinks)
 		o.ISRExpands += share * float64(p.ISRExpands)
 		for g := range p.Groups {
-			o.ConsumerGroupOutcomes[g].DeliveryDelays = append(o.ConsumerGroupOutcomes[g].DeliveryDelays, t.toIncidentInterval(p.Groups[g].LongestDeliveryDelay))
+			o.ConsumerGroupOutcomes[g].DeliveryDelays = append(o.ConsumerGroupOutcomes[g].DeliveryDelays, t.toIncidentInterval(longestDeliveryDelay(p, &p.Groups[g])))
 			o.ConsumerGroupOutcomes[g].FetchStalls = append(o.ConsumerGroupOutcomes[g].FetchStalls, t.toIncidentInterval(p.Groups[g].LongestFetchGap))
 			o.ConsumerGroupOutcomes[g].VisibleLagIntervals = append(o.ConsumerGroupOutcomes[g].VisibleLagIntervals, t.visibleLagInterval(&p.Groups[g], p.LongestWriteStall))
 			o.ConsumerGroupOutcomes[g].OutOfOrderRecords += share * float64(p.Groups[g].OutOfOrderRecords)
@@ -77,6 +79,17 @@ func mergePartitionImpacts(partitions []batch.PartitionImpact, t *compressedTime
 	}
 	o.addOtherStalls(&partitions[0], t)
 	return o
+}
+
+// longestDeliveryDelay returns the longest delay of a partition's records for one group. After an unclean
+// election, a simulation can end before the stalled records are delivered, because the consumer's old
+// position is already beyond them. They are then taken to arrive with its next fetch response.
+func longestDeliveryDelay(p *batch.PartitionImpact, read *batch.GroupImpact) batch.Interval {
+	stall, delay := p.LongestWriteStall, read.LongestDeliveryDelay
+	if p.UncleanElections == 0 || stall.To == scenario.Forever || stall.To-stall.From <= delay.To-delay.From+maxHealthyResponseGap || delay.To >= stall.To {
+		return delay
+	}
+	return batch.Interval{From: stall.From, To: max(stall.To, read.LongestFetchGap.To)}
 }
 
 // minReportedWait is the shortest wait that an Outcome reports. Shorter waits are the normal time

@@ -272,6 +272,9 @@ func (s *Sampler) reducedProducers(k *sampleKey, rate unit.Rate) []scenario.Prod
 			}
 			p.Instances = 1 << bits.Len(uint(p.Instances-1))
 			size := unit.Bytes(1) << bits.Len64(uint64(p.RecordSize.Mean-1))
+			if p.Client == scenario.Librdkafka { // Fill the sockets as slowly as in the full scenario.
+				size = max(1, size>>-k.log2ConnectionLoad)
+			}
 			if !slices.ContainsFunc(k.faults, isPause) { // Cap the record size, except for pauses, where it determines how many records fit in socket buffers.
 				size = min(size, maxRecordSizeForStallTiming)
 			}

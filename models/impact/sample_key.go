@@ -21,8 +21,10 @@ type sampleKey struct {
 	placementClasses          []PlacementClass
 	affectedBrokersShareRack  bool          // whether the affected brokers are all in one rack
 	unaffectedPartitionCount  int           // number of partitions without a replica on an affected broker
+	sharingMemberCount        int           // consumers per group; 0 if each partition has its own
 	isRateSensitive           bool          // whether the record rate and the partitioner affect the outcome
 	log2Rate                  int           // base-2 logarithm of the rate in records/s per partition
+	log2ConnectionLoad        int           // base-2 logarithm of the real load on a connection over the simulated one
 	utilizationPercent        int           // percentage of broker capacity used by other load
 	warmup                    time.Duration // simulated time before the first fault
 	startsWithFirstController bool
@@ -81,6 +83,7 @@ func (s *Sampler) recordRateBracketFor(incident *Incident, t *compressedTimeline
 		low.log2Rate = minLog2Rate
 	}
 	if !s.isRateSensitive(incident) {
+		low.log2ConnectionLoad = s.log2ConnectionLoad(incident, &low)
 		return recordRateBracket{lowerRateKey: low, recordCountMultiplier: float64(incident.RatePerPartition / low.rate())}
 	}
 	even := low
@@ -94,6 +97,30 @@ func (s *Sampler) recordRateBracketFor(incident *Incident, t *compressedTimeline
 	high := low
 	high.log2Rate++
 	return recordRateBracket{low, high, even, exact - float64(low.log2Rate), float64(incident.RatePerPartition) / math.Exp2(exact)}
+}
+
+// log2ConnectionLoad returns the base-2 logarithm of the ratio between the records that a leader receives in
+// the full scenario and in the reduced one, or 0 if the ratio does not matter or exceeds 1.
+//
+// It matters to librdkafka if a machine is lost. The client sends until its socket is full, and notices
+// that the machine is back only if it is still sending.
+func (s *Sampler) log2ConnectionLoad(incident *Incident, k *sampleKey) int {
+	isLost := func(f scenario.Fault) bool { return f.Kind == scenario.MachineLoss && f.Duration != scenario.Forever }
+	usesLibrdkafka := func(p scenario.Producer) bool { return p.Client == scenario.Librdkafka }
+	clients, topic := &s.topicClientsByIndex[incident.TopicIndex], &s.spec.Topics[incident.TopicIndex]
+	if !slices.ContainsFunc(k.faults, isLost) || slices.ContainsFunc(k.faults, isPause) || !slices.ContainsFunc(clients.distinctProducerConfigs, usesLibrdkafka) {
+		return 0
+	}
+	simulated := 0
+	for _, c := range k.placementClasses {
+		if c[0] == 1 {
+			simulated += k.partitionCountForPlacement(c)
+		}
+	}
+	led := max(1, float64(topic.Partitions)/float64(len(s.spec.Clusters[topic.Cluster].Brokers)))
+	ratio := led * float64(incident.RatePerPartition) * clients.simulatedProducerFraction() / (float64(max(1, simulated)) * float64(k.rate()))
+	const minRatio = 1.0 / 1024 // A record of 1 MiB becomes one of 1 KiB.
+	return int(math.Round(math.Log2(min(1, max(minRatio, ratio)))))
 }
 
 // reducedPartitionsPerLeader scales Incident.PartitionsPerLeader like the producer instances.

@@ -10,7 +10,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -19,17 +18,17 @@ import (
 // ones that another Sampler simulated.
 type incidentSampleTracker struct {
 	mutex              sync.Mutex
-	impactsBySampleSet map[*incidentSampleSet]map[int]*batch.FaultImpact
+	impactsBySampleSet map[*incidentSampleSet]map[int]*sample
 }
 
-func (t *incidentSampleTracker) add(set *incidentSampleSet, number int, measured *batch.FaultImpact) {
+func (t *incidentSampleTracker) add(set *incidentSampleSet, number int, measured *sample) {
 	t.mutex.Lock()
 	defer t.mutex.Unlock()
 	if t.impactsBySampleSet == nil {
-		t.impactsBySampleSet = make(map[*incidentSampleSet]map[int]*batch.FaultImpact)
+		t.impactsBySampleSet = make(map[*incidentSampleSet]map[int]*sample)
 	}
 	if t.impactsBySampleSet[set] == nil {
-		t.impactsBySampleSet[set] = make(map[int]*batch.FaultImpact)
+		t.impactsBySampleSet[set] = make(map[int]*sample)
 	}
 	t.impactsBySampleSet[set][number] = measured
 }
@@ -50,7 +49,7 @@ func (s *Sampler) SampledIncidents() []result.Incident {
 
 // summarize returns, for each simulated run of the incident, how long records waited for an
 // acknowledgement and for a consumer in the partitions whose leader failed.
-func (set *incidentSampleSet) summarize(impactsByRun map[int]*batch.FaultImpact) result.Incident {
+func (set *incidentSampleSet) summarize(impactsByRun map[int]*sample) result.Incident {
 	sampled := result.Incident{What: DescribeFaults(set.key.faults), Key: cacheKey(set.spec)}
 	if set.key.isRateSensitive {
 		sampled.Rate = float64(set.key.rate())

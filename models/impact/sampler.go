@@ -67,7 +67,7 @@ type incidentSampleSet struct {
 	key          sampleKey // key of the first request for this set; later requests have the same partition layout
 	spec         *scenario.Spec
 	model        *batch.Model
-	impactsByRun memo[batch.FaultImpact] // result of each simulation, keyed by run number
+	impactsByRun memo[sample] // result of each simulation, keyed by run number
 }
 
 // NewSampler returns a Sampler for spec. It does not modify spec.
@@ -189,25 +189,34 @@ func (s *Sampler) FencedBrokerCount(ctx context.Context, incident Incident, draw
 
 // getOrSimulateIncident returns the simulations of the incident k, and the result of the one that
 // draw selects. It runs that simulation if the result is not cached.
-func (s *Sampler) getOrSimulateIncident(ctx context.Context, k *sampleKey, draw int) (*incidentSampleSet, *batch.FaultImpact, error) {
+func (s *Sampler) getOrSimulateIncident(ctx context.Context, k *sampleKey, draw int) (*incidentSampleSet, *sample, error) {
 	set, err := s.sampleSetsByRequest.get(ctx, k.encode(), func(ctx context.Context) (*incidentSampleSet, error) {
-		spec := s.reducedSpec(k)
+		k := *k
+		k.sharingMemberCount = s.sharingMemberCount(&k)
+		spec := s.reducedSpec(&k)
+		k.shareMembers(spec)
 		k.applyConfigChanges(spec)
 		s.topicClientsByIndex[k.topicIndex].removeTransactions(spec.Producers)
 		return s.sampleSets.get(ctx, cacheKey(spec), func(context.Context) (*incidentSampleSet, error) {
 			model, err := batch.New(spec)
-			return &incidentSampleSet{key: *k, spec: spec, model: model}, err
+			return &incidentSampleSet{key: k, spec: spec, model: model}, err
 		})
 	})
 	if err != nil {
 		return nil, nil, err
 	}
 	number := draw % s.sampleCount
-	measured, err := set.impactsByRun.get(ctx, strconv.Itoa(number), func(ctx context.Context) (batch.FaultImpact, error) {
+	measured, err := set.impactsByRun.get(ctx, strconv.Itoa(number), func(ctx context.Context) (sample, error) {
 		defer s.pool.acquire(DescribeFaults(set.spec.Faults))()
 		runner := s.pool.getRunner(set.model)
 		defer s.pool.idleRunners.Put(runner)
-		return runner.MeasureImpact(ctx, number)
+		measured, err := runner.MeasureImpact(ctx, number)
+		if err != nil {
+			return sample{}, err
+		}
+		backlogs := runner.StallBacklogs(measured.Partitions)
+		measured.Partitions = inPlacementOrder(&set.key, measured.Partitions)
+		return sample{measured, inPlacementOrder(&set.key, backlogs)}, nil
 	})
 	if err != nil {
 		return nil, nil, err

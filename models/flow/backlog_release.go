@@ -1,0 +1,255 @@
+package flow
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// The records that wait in a write stall do not reach the log at once. Each producer instance
+// reconnects at its own time and then sends one batch after another, while consumers already process
+// the first records. Both times are sampled (impact.Backlog).
+
+// A flushSchedule describes how producers send the records that waited for one partition.
+type flushSchedule struct {
+	stallEnd         sim.Time
+	delays           []time.Duration // from stallEnd until each equal part of the instances begins, in ascending order
+	secondsPerRecord float64         // duration of a part's flush, per record of the whole backlog
+}
+
+// A partitionRelease is the end of a write stall that blocks a partition for all consumers.
+type partitionRelease struct {
+	flushSchedule
+	partition int32 // index into the group's partitions
+}
+
+// A recordRelease is the end of a stall in which a partition kept receiving the records of other
+// producers.
+type recordRelease struct {
+	streamStall
+	stallIndex int // index into simulation.writeStalls while the incident is applied
+	schedule   flushSchedule
+}
+
+// A flush holds the records that some producer instances have not yet sent to a partition of a group.
+type flush struct {
+	records  recordRange
+	span     timeSpan // when the records reach the log
+	hasBegun bool
+	// withheldShare is the share of the partition's new records that join the flush until it begins.
+	withheldShare float64
+	withheldSince sim.Time
+}
+
+// flushScheduleOf returns how the given record streams send their records after an outcome's longest stall.
+func (sm *simulation) flushScheduleOf(at sim.Time, o *impact.Outcome, streams []int) flushSchedule {
+	f := flushSchedule{stallEnd: at.Add(o.ProduceStall.To), delays: o.Backlog.FlushDelays}
+	if len(f.delays) == 0 {
+		f.delays = []time.Duration{0}
+	}
+	recordsPerInterval := 0.0
+	for _, i := range streams {
+		p := &sm.spec.Producers[sm.streams[i].producerIndex]
+		recordsPerInterval += float64(float64(p.Instances) * recordsPerFullBatch(p))
+	}
+	f.secondsPerRecord = o.Backlog.BatchInterval.Seconds() / max(1, recordsPerInterval)
+	return f
+}
+
+// releasesGradually reports whether a group receives the backlog of an outcome's longest stall by its
+// flushSchedule. The others receive it when the last instance has flushed.
+func (sm *simulation) releasesGradually(group, topic int, o *impact.Outcome) bool {
+	return len(o.Backlog.FlushDelays) > 0 && !sm.spec.Groups[group].IsShareGroup() &&
+		!slices.ContainsFunc(sm.streamIndexesByTopic[topic], func(i int) bool {
+			s := &sm.streams[i]
+			return s.forwardingGroupIndex != noIndex || s.config.Transactional || sm.spec.Producers[s.producerIndex].Arrivals == scenario.SendAfterAck
+		})
+}
+
+// stallEndTolerance is how far apart the ends of one stall can be in the partitions of a sample.
+const stallEndTolerance = 4 * shortestGroupStep
+
+// forLeader returns the schedule of a partition with the given leader. The sampled delays are those of the
+// connections to one broker. Other connections recover independently, so their delays lie in between.
+func (f flushSchedule) forLeader(leader kafka.BrokerID) flushSchedule {
+	_, fraction := math.Modf(float64(leader) * math.Phi) // spreads any number of brokers evenly
+	sampled := f.delays
+	f.delays = slices.Clone(sampled)
+	for i := 1; i < len(sampled)-1; i++ {
+		f.delays[i] += scaleDuration(min(sampled[i+1]-sampled[i], sampled[i]-sampled[i-1]), fraction-0.5)
+	}
+	return f
+}
+
+// scheduleReleases schedules the arrival of the records that waited in the write stalls of a group's topics.
+func (sm *simulation) scheduleReleases(group int, g *consumerGroup) {
+	releases := sm.partitionReleasesByGroup[group]
+	for len(releases) > 0 { // Use one event for the partitions whose stalls end together.
+		n := 1
+		for n < len(releases) && releases[n].stallEnd == releases[0].stallEnd {
+			n++
+		}
+		together := releases[:n]
+		g.scheduleAction(together[0].stallEnd.Add(-stallEndTolerance), func() {
+			for i := range together {
+				sm.releasePartition(g, &together[i])
+			}
+			g.scheduleFlushes()
+		})
+		releases = releases[n:]
+	}
+	for _, r := range sm.recordReleases {
+		s := &sm.streams[r.streamIndex]
+		p := g.partitionIndexOf(s.topicIndex, r.partitionNumber)
+		from := r.to.Add(-min(s.config.DeliveryTimeout, r.to.Sub(r.from)))
+		if count := r.recordFraction * s.recordsBetween(from, r.to); p >= 0 && count >= 1 {
+			g.scheduleAction(r.to, func() {
+				g.addFlushes(recordRange{count: count, from: from, to: r.to, partition: p}, &r.schedule, s.config.DeliveryTimeout, false)
+				g.scheduleFlushes()
+			})
+		}
+	}
+}
+
+// partitionIndexOf returns the index of a topic's partition in g.partitions, or -1.
+func (g *consumerGroup) partitionIndexOf(topic, number int) int32 {
+	position := slices.Index(g.spec.Topics, topic)
+	return int32(slices.IndexFunc(g.partitions, func(x groupPartition) bool { return x.partitionNumber == number && x.topicIndex == position }))
+}
+
+// releasePartition turns the records that wait for a blocked partition into flushes, just before its
+// write stall ends.
+func (sm *simulation) releasePartition(g *consumerGroup, r *partitionRelease) {
+	x := &g.partitions[r.partition]
+	if x.blockedSince == sim.Never {
+		return
+	}
+	count := g.arrivedWhileBlocked(r.partition, g.now)
+	if count <= recordCountEpsilon { // The producers have avoided the partition, so its first records are new.
+		x.blockedSince = max(x.blockedSince, g.now)
+	}
+	if x.recordsVisibleAt <= g.now || x.recordsVisibleAt > r.stallEnd.Add(r.delays[0]+stallEndTolerance) {
+		return // The records are already in the log, or are hidden for another reason.
+	}
+	if count < 1 || r.delays[len(r.delays)-1].Seconds()+float64(count*r.secondsPerRecord) < shortestGroupStep.Seconds() {
+		return
+	}
+	timeout := time.Duration(0)
+	for _, i := range sm.streamIndexesByTopic[g.spec.Topics[x.topicIndex]] {
+		timeout = max(timeout, sm.streams[i].config.DeliveryTimeout)
+	}
+	g.addFlushes(recordRange{count: count, from: x.blockedSince, to: g.now, partition: r.partition}, &r.flushSchedule, timeout, true)
+	x.blockedSince = g.now
+}
+
+// addFlushes divides a backlog among the parts of a schedule. If withholds is set, the late parts also
+// hold back their new records.
+func (g *consumerGroup) addFlushes(backlog recordRange, f *flushSchedule, deliveryTimeout time.Duration, withholds bool) {
+	duration := scaleDuration(time.Second, backlog.count*f.secondsPerRecord)
+	for rest := f.delays; len(rest) > 0; {
+		n := 1 // Merge the parts that begin in the same step.
+		for n < len(rest) && rest[n]-rest[0] < shortestGroupStep {
+			n++
+		}
+		start, share := f.stallEnd.Add(rest[0]), float64(n)/float64(len(f.delays))
+		x := flush{records: backlog, span: timeSpan{start, start.Add(duration)}}
+		x.records.count *= share
+		x.records.from = min(backlog.to, max(backlog.from, start.Add(-deliveryTimeout)))
+		if withholds && len(rest) < len(f.delays) {
+			x.withheldShare, x.withheldSince = share, g.now
+			g.withhold(backlog.partition, share)
+		}
+		g.connectivity.arrivals.flushes, rest = append(g.connectivity.arrivals.flushes, x), rest[n:]
+	}
+}
+
+// scheduleFlushes schedules the next delivery of flushed records, unless one is scheduled by then.
+func (g *consumerGroup) scheduleFlushes() {
+	next := sim.Never
+	for i := range g.connectivity.arrivals.flushes {
+		next = min(next, max(g.connectivity.arrivals.flushes[i].span.from, g.now))
+	}
+	if next == sim.Never {
+		return
+	}
+	// Deliver at the end of a step, so that all partitions share their events.
+	next += sim.Time(shortestGroupStep) - next%sim.Time(shortestGroupStep)
+	if a := &g.connectivity.arrivals; a.nextDeliveryAt <= g.now || next < a.nextDeliveryAt {
+		a.nextDeliveryAt = next
+		g.scheduleAction(next, g.deliverFlushes)
+	}
+}
+
+// deliverFlushes passes the records that have reached the log by now to their consumers.
+func (g *consumerGroup) deliverFlushes() {
+	a, hasDelivered := &g.connectivity.arrivals, false
+	var spread []recordRange // records that arrive one batch at a time
+	for i := range a.flushes {
+		f := &a.flushes[i]
+		if f.span.from >= g.now {
+			continue
+		}
+		g.addWithheldRecords(f)
+		sent, isSpread := f.records, f.span.to.Sub(f.span.from) > shortestGroupStep || f.hasBegun
+		if f.records.count = 0; f.span.to > g.now {
+			f.records.count = sent.count
+			sent, f.records = f.records.split(sent.count * float64(g.now-f.span.from) / float64(f.span.to-f.span.from))
+			f.span.from, f.hasBegun = g.now, true
+		}
+		if isSpread && sent.count > minObservableBacklog {
+			first, rest := sent.split(minObservableBacklog)
+			sent, spread = first, append(spread, rest)
+		}
+		hasDelivered = g.deliver(sent) || hasDelivered
+	}
+	a.flushes = slices.DeleteFunc(a.flushes, func(f flush) bool { return f.records.count <= 0 })
+	if hasDelivered {
+		g.hasJustUnblockedPartition = true
+		g.metrics.recordLagAfterUnblock(g)
+	}
+	for _, records := range spread { // They count as lag only if consumers have not processed them by the end of the step.
+		g.deliver(records)
+	}
+	g.scheduleFlushes()
+}
+
+// addWithheldRecords adds to a flush that begins now the records that its instances have held back since the
+// end of the stall. A blocked partition counts them itself.
+func (g *consumerGroup) addWithheldRecords(f *flush) {
+	if f.withheldShare == 0 {
+		return
+	}
+	if x := &g.partitions[f.records.partition]; x.blockedSince == sim.Never {
+		from := min(max(f.withheldSince, x.consumableAt), g.now)
+		for k := range g.streams {
+			if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex && s.partitioning == nil {
+				f.records.count += float64(f.withheldShare * s.recordStream.recordFractionOfPartition(x.partitionNumber) * s.recordsBetween(from, g.now))
+			}
+		}
+		f.records.to = g.now
+	}
+	g.withhold(f.records.partition, -f.withheldShare)
+	f.withheldShare = 0
+}
+
+// deliver adds records to the backlog of their partition, and reports whether a member can fetch them now.
+func (g *consumerGroup) deliver(records recordRange) bool {
+	x := &g.partitions[records.partition]
+	if g.share != nil {
+		g.blockPartition(&readOutage{partition: records.partition})
+	}
+	if x.blockedSince != sim.Never {
+		x.backlog = append(x.backlog, records)
+		return false
+	}
+	g.markLagging(x.ownerIndex)
+	m := &g.members[x.ownerIndex]
+	m.brokerBacklog.add(records)
+	m.isDrainingWriteStall, g.identicalMemberSetsStale = true, true
+	return true
+}

@@ -1,0 +1,74 @@
+package impact
+
+import (
+	"slices"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/rng"
+)
+
+// If several brokers fail, it matters which other partitions a consumer owns. An error in one of them
+// refreshes the metadata of all, and a live connection spares it the search for a broker. The consumers
+// of such an incident therefore own about as many partitions as in the full scenario. With a single
+// fault, each partition has its own consumer, which gives more independent observations.
+
+// minSharingMembers is the fewest consumers that share the partitions of a reduced scenario, unless the
+// full scenario has fewer.
+const minSharingMembers = 3
+
+// sharingMemberCount returns the number of consumers per group in the reduced scenario for k, or 0 if each
+// partition has its own.
+func (s *Sampler) sharingMemberCount(k *sampleKey) int {
+	if k.affectedBrokerCount < 2 || slices.ContainsFunc(s.topicClientsByIndex[k.topicIndex].distinctConsumerGroups, fetchesFromFollowers) {
+		return 0
+	}
+	topic, members := &s.spec.Topics[k.topicIndex], 0
+	for i := range s.spec.Groups {
+		if g := &s.spec.Groups[i]; slices.Contains(g.Topics, k.topicIndex) {
+			members = max(members, g.MaxMembers())
+		}
+	}
+	partitions := len(k.replicaAssignment(topic.ReplicationFactor))
+	if n := max(min(members, minSharingMembers), (partitions*members+topic.Partitions-1)/topic.Partitions); n < partitions {
+		return n
+	}
+	return 0
+}
+
+// partitionNumbers returns the number that each entry of replicaAssignment has in the simulated topic. If
+// consumers share partitions, the numbers are shuffled, so that every assignor mixes the placements.
+func (k *sampleKey) partitionNumbers(count int) []int {
+	numbers, random := make([]int, count), rng.New(k.faultHash(), "topic", "partition numbers")
+	for i := range numbers {
+		other := i
+		if k.sharingMemberCount > 0 {
+			other = random.IntN(i + 1)
+		}
+		numbers[i] = numbers[other]
+		numbers[other] = i
+	}
+	return numbers
+}
+
+// shareMembers gives the consumers of a reduced scenario several partitions each, if k calls for it.
+func (k *sampleKey) shareMembers(spec *scenario.Spec) {
+	if k.sharingMemberCount == 0 {
+		return
+	}
+	placed := slices.Clone(spec.Topics[0].Assignment)
+	for i, number := range k.partitionNumbers(len(placed)) {
+		spec.Topics[0].Assignment[number] = placed[i]
+	}
+	for i := range spec.Groups {
+		spec.Groups[i].Members = k.sharingMemberCount
+	}
+}
+
+// inPlacementOrder returns the per-partition results of a simulation in the order of replicaAssignment.
+func inPlacementOrder[T any](k *sampleKey, byNumber []T) []T {
+	ordered := make([]T, len(byNumber))
+	for i, number := range k.partitionNumbers(len(byNumber)) {
+		ordered[i] = byNumber[number]
+	}
+	return ordered
+}
