@@ -51,6 +51,7 @@ func (s *resolver) collectWarnings() {
 		s.warnAboutExpiredOffsets(&s.spec.Faults[i], s.file.faults.val[i].node.pos)
 		s.warnAboutConfigChangeDuration(&s.spec.Faults[i], s.file.faults.val[i].node.pos)
 		s.warnAboutServiceNetworkFault(&s.spec.Faults[i], s.file.faults.val[i].node.pos)
+		s.warnAboutClientsInCutZone(&s.spec.Faults[i], s.file.faults.val[i].node.pos)
 		s.warnAboutWindowBoundary(&s.spec.Faults[i], s.file.faults.val[i].node.pos)
 		s.warnAboutSharedDisk(&s.spec.Faults[i], s.file.faults.val[i].node.pos)
 	}

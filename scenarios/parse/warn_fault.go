@@ -25,6 +25,22 @@ func (s *resolver) warnAboutServiceNetworkFault(f *scenario.Fault, pos position)
 	}
 }
 
+// warnAboutClientsInCutZone warns that a partition of a zone does not cut off the clients that run in
+// the zone, unless the fault names clients itself.
+func (s *resolver) warnAboutClientsInCutZone(f *scenario.Fault, pos position) {
+	targets := slices.Concat(f.Between[0], f.Between[1])
+	isClient := func(t scenario.Target) bool { return t.IsSpecificClient() || t.Kind == scenario.TargetClients }
+	hasClients := func(t scenario.Target) bool {
+		return t.Kind == scenario.TargetRack &&
+			(slices.ContainsFunc(s.spec.Producers, func(p scenario.Producer) bool { return slices.Contains(p.Zones, t.Rack) }) ||
+				slices.ContainsFunc(s.spec.Groups, func(g scenario.Group) bool { return slices.Contains(g.Zones, t.Rack) }))
+	}
+	if f.Kind == scenario.NetworkPartition && slices.ContainsFunc(targets, hasClients) && !slices.ContainsFunc(targets, isClient) {
+		s.warn(pos, "this partition cuts off only brokers and controllers, and the clients in its zones still reach both sides; "+
+			"add clients to a side, as in `member 1 of GROUP`, or use zone_loss")
+	}
+}
+
 // warnAboutConfigChangeDuration warns that the duration of a config_change is ignored.
 func (s *resolver) warnAboutConfigChangeDuration(f *scenario.Fault, pos position) {
 	if f.Kind == scenario.ConfigChange && f.Duration != scenario.Forever {

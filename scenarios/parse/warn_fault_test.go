@@ -1,6 +1,7 @@
 package parse
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 )
@@ -34,6 +35,28 @@ consumers:
 		}
 		if got := strings.Join(spec.AmbiguityWarnings(), "\n"); !strings.Contains(got, want) || want == "" && got != "" {
 			t.Errorf("%s: warnings %q, want %q", added, got, want)
+		}
+	}
+}
+
+func TestWarnsThatZonePartitionLeavesClientsConnected(t *testing.T) {
+	const source = `scenario: zones
+duration: 1 min
+cluster: {brokers: 3, racks: 3}
+topics: [{name: events, partitions: 3, replication_factor: 3}]
+producers: [{name: app, topic: events, instances: 3, %s rate: 10/s, record_size: 1 KB}]
+faults: [{at: 1 s, kind: partition, between: [[zone 1], [%s]]}]
+`
+	for _, c := range []struct {
+		zones, side string
+		want        bool
+	}{{"zones: all,", "zone 2, zone 3", true}, {"", "zone 2, zone 3", false}, {"zones: all,", "zone 2, producer app", false}} {
+		spec, problems := Scenario("zones.yaml", fmt.Appendf(nil, source, c.zones, c.side), Options{})
+		if len(problems) > 0 {
+			t.Fatal(problems)
+		}
+		if got := strings.Contains(fmt.Sprint(spec.Warnings), "still reach both sides"); got != c.want {
+			t.Errorf("%+v: warnings %v", c, spec.Warnings)
 		}
 	}
 }
