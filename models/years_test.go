@@ -54,6 +54,9 @@ func TestYearlyDiskLossMatchesMarkovChain(t *testing.T) {
 	if lost, _ := set.Metric("records.lost.acked"); math.Abs(lost.Mean/(exact*retainedRecords)-1) > 0.1 {
 		t.Errorf("%g records lost a year, want %g", lost.Mean, exact*retainedRecords)
 	}
+	if bound, lost := set.MeanOrZero("loss.bound.acked"), set.MeanOrZero("records.lost.acked"); bound < lost {
+		t.Errorf("the worst case is %g records a year, but %g are lost", bound, lost)
+	}
 	if len(set.Years.Parts) == 0 || set.Years.Sets != 1 {
 		t.Errorf("made of %+v", set.Years)
 	}

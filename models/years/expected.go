@@ -35,7 +35,7 @@ func (s *Study) SetExpectedValues(set *result.Set) {
 // setExpectedMetricValue sets the expected value of a metric that is summed over incidents.
 func (s *Study) setExpectedMetricValue(m *result.Metric) {
 	at := s.metrics.indexOf(m.Name)
-	if at < 0 || m.Name == metricAckedLossUpperBound {
+	if at < 0 {
 		return
 	}
 	e := s.expectedPerRun(s.metrics.measureOfColumn(at))
