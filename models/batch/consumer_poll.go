@@ -89,6 +89,7 @@ func (cl *clients) handleFetchedPartition(now sim.Time, id msgID, k int32, o *ow
 	case p.errorCode == fetchOK && p.toOffset == 1 && p.endEntryIndex == p.firstEntryIndex:
 		cl.onPositionResolved(now, i, o, p)
 	case p.errorCode == fetchOK:
+		cl.endRebalancePause(now, m, o, &cl.net.messages[id], p)
 		if p.endEntryIndex > p.firstEntryIndex {
 			cl.bufferFetchedData(now, i, o, id, k)
 			summary.hasData = true
@@ -128,11 +129,24 @@ func (cl *clients) bufferFetchedData(now sim.Time, i memberID, o *ownedPartition
 	if m.rules.Prefetches {
 		cl.trackPrefetchedSize(m, &cl.cluster.batches[msg.logEntries[p.firstEntryIndex].batch])
 	}
-	g := &cl.cluster.consumers.groups[m.groupIndex]
-	if since := g.consumptionStoppedAt[o.groupPartitionIndex]; since != sim.Never {
-		cl.cluster.trackRebalancePause(m.groupIndex, since, now)
-		g.consumptionStoppedAt[o.groupPartitionIndex] = sim.Never
+}
+
+// endRebalancePause ends the pause of a partition whose owner has fetched from it successfully. A fetch
+// that had to wait for a new record ends the pause when it was sent, because the partition was being
+// consumed from then on.
+func (cl *clients) endRebalancePause(now sim.Time, m *memberState, o *ownedPartition, reply *message, p *partitionData) {
+	since := &cl.cluster.consumers.groups[m.groupIndex].consumptionStoppedAt[o.groupPartitionIndex]
+	if *since == sim.Never || o.isConsumptionStopped {
+		return
 	}
+	end, sentAt := now, m.fetchStateByBroker[reply.from].sentAt
+	hadBacklog := p.endEntryIndex > p.firstEntryIndex &&
+		cl.cluster.batches[reply.logEntries[p.firstEntryIndex].batch].firstAppendAt <= sentAt
+	if !hadBacklog && sentAt >= *since {
+		end = sentAt
+	}
+	cl.cluster.trackRebalancePause(m.groupIndex, *since, end)
+	*since = sim.Never
 }
 
 // handleFetchError handles a partition error in a fetch response. After FENCED_LEADER_EPOCH,
