@@ -263,8 +263,8 @@ func mutations() []mutation {
 		{
 			description: "the flow model does not redeliver the uncommitted records of a paused consumer",
 			file:        "models/flow/ownership.go",
-			old:         "redelivered := done * share; redelivered > recordCountEpsilon {",
-			new:         "redelivered := done * share; redelivered > recordCountEpsilon && v.CommitAt != sim.Never {",
+			old:         "redelivered := earlier * share; redelivered > recordCountEpsilon {",
+			new:         "redelivered := earlier * share; redelivered > recordCountEpsilon && v.CommitAt != sim.Never {",
 			pkg:         flowTestPackage, testPattern: flowVsBatchTestPattern + "member-frozen$",
 		},
 		{

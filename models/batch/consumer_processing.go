@@ -1,15 +1,13 @@
 package batch
 
 import (
-	"math"
 	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/sim"
-	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 // A polledRecord is a record that poll has returned to the application. Its startDelay and
@@ -100,24 +98,6 @@ func (c threadFreeTimes) assignRecordsToThreads(records []polledRecord, d *downs
 	}
 }
 
-// drawProcessingTime returns a random processing time for one record.
-func drawProcessingTime(s *rng.Stream, p *scenario.Processing) time.Duration {
-	switch p.Distribution {
-	case scenario.ExponentialDistribution:
-		return s.ExpDuration(p.Time)
-	case scenario.LognormalDistribution:
-		return drawLognormal(s, p.Time, p.P99)
-	case scenario.FixedDistribution:
-	}
-	return p.Time
-}
-
-// drawLognormal returns a lognormally distributed duration with the given mean and 99th percentile.
-func drawLognormal(s *rng.Stream, mean, p99 time.Duration) time.Duration {
-	sigma := rng.LognormalSigma(float64(mean), float64(p99))
-	return time.Duration(float64(mean) * math.Exp(sigma*s.Norm()-sigma*sigma/2))
-}
-
 // clientTimeForPoll returns the time that the client library itself spends on the current poll.
 func (m *memberState) clientTimeForPoll() time.Duration {
 	cost := host.ClientCPUCostOf(m.config.Client)
@@ -129,7 +109,7 @@ func (cl *clients) startProcessing(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	p := &m.config.Processing
 	for k := range m.polledRecords {
-		m.polledRecords[k].baseProcessingTime = drawProcessingTime(&m.processingRandom, p)
+		m.polledRecords[k].baseProcessingTime = workload.DrawProcessingTime(&m.processingRandom, p)
 	}
 	if p.Failing != nil {
 		cl.decideAttemptResults(now, i)

@@ -75,6 +75,7 @@ type consumerGroup struct {
 	fetchLimitedMembers       []int32      // members that a fetch limit slows down in the current step
 	timeline                  groupTimeline
 	growth                    groupGrowth
+	drawn                     drawnArrivals
 	share                     *shareGroup // nil for a consumer group
 }
 
@@ -119,6 +120,10 @@ type consumer struct {
 	pollRecordCount          float64       // number of records in the current poll
 	pollStart                sim.Time      // when processing of the current poll began
 	pollEnd                  sim.Time
+	revokedRecordCount       float64     // records of the current poll whose partitions the member has lost
+	busy                     timeSpan    // period in which the application does not call poll; empty unless the group protocol notices it
+	uncommittedPolls         recordQueue // the latest of the uncommitted records, if they were processed in long polls
+	hasFailedCommit          bool        // the commit that was due after the last poll was not possible
 	isLagging                bool
 	isDrainingWriteStall     bool // the member lags because producers flush their buffers after a write stall
 	pause                    pauseState
@@ -252,11 +257,12 @@ func (g *consumerGroup) advanceTo(end sim.Time) {
 		return
 	}
 	for g.now < end && !g.remoteReads.mustYield() {
-		if at := g.lagFreeUntil(g.limitToNextFailure(end)); at > g.now {
+		even := g.evenArrivalsUntil(end)
+		if at := g.lagFreeUntil(g.limitToNextFailure(even)); at > g.now {
 			g.skipLagFreePeriod(at)
 			continue
 		}
-		if at := g.idleUntil(end); at > g.now {
+		if at := g.idleUntil(even); at > g.now {
 			for _, p := range g.blockedPartitions {
 				g.partitions[p].blockedSince = max(g.partitions[p].blockedSince, at)
 			}
@@ -264,7 +270,7 @@ func (g *consumerGroup) advanceTo(end sim.Time) {
 			continue
 		}
 		step, slice := g.nextStepLength()
-		g.runStep(min(end, g.now.Add(step)), slice)
+		g.runStep(min(end, g.now.Add(g.limitStepToPolls(step))), slice)
 	}
 }
 
@@ -306,12 +312,16 @@ func (g *consumerGroup) nextStepLength() (step, slice time.Duration) {
 	if g.hasJustUnblockedPartition { // Use short steps, because the backlog of an unblocked partition may clear quickly.
 		return 2 * shortestGroupStep, 2 * shortestGroupStep
 	}
-	if !g.membership.IsQuiescentFor(longestGroupStep) {
+	if !g.membership.IsQuiescentUntilPoll() {
 		slice = g.timeSliceUpTo(g.longestRebalanceStep())
 		return slice, slice
 	}
 	slice, g.rebalanceProgressAt = g.timeSliceUpTo(longestGroupStep), sim.Never
 	if step = g.retryStepLength(slice); step > 0 {
+		return step, step
+	}
+	if g.drawn.isActive {
+		step = g.drawnStepLength(slice)
 		return step, step
 	}
 	if step = g.stepLengthDuringOutage(); step > slice {
@@ -330,9 +340,9 @@ func (g *consumerGroup) timeSliceUpTo(limit time.Duration) time.Duration {
 }
 
 // longestRebalanceStep limits the step during a rebalance, because ownership changes take effect at
-// the end of a step. The limit grows while the rebalance waits for a member that retries a record.
+// the end of a step. The limit grows while the rebalance waits for a member's next poll.
 func (g *consumerGroup) longestRebalanceStep() time.Duration {
-	if g.rebalanceProgressAt == sim.Never || !g.membership.HasDelayedPoll() {
+	if g.rebalanceProgressAt == sim.Never || g.timeToAwaitedPoll() == scenario.Forever {
 		g.rebalanceProgressAt = g.now
 	}
 	return min(max(g.now.Sub(g.rebalanceProgressAt)/lagAgeToStepRatio, 4*shortestGroupStep), longestGroupStep)
@@ -501,6 +511,7 @@ func (g *consumerGroup) runStep(next sim.Time, slice time.Duration) {
 	for k := range g.streams {
 		g.arrivalsByStream[k] = g.streams[k].recordsBetween(g.now, next)
 	}
+	g.drawArrivals(next)
 	g.beginRetryStep(next)
 	seconds := next.Sub(g.now).Seconds()
 	if g.hasOverloadedMember(seconds) {
@@ -524,19 +535,21 @@ func (g *consumerGroup) runStep(next sim.Time, slice time.Duration) {
 	g.applyRetention(g.now, next)
 	g.now = next
 	g.mergeOldBacklog()
-	g.membership.RunUntil(next)
+	g.runMembershipUntil(next)
 	g.applyOwnershipChanges()
 	g.unblockPartitions()
 	g.laggingMembers = slices.DeleteFunc(g.laggingMembers, func(i int32) bool {
 		m := &g.members[i]
-		if m.queuedRecords() > recordCountEpsilon || m.pollRecordCount > 0 || g.membership.Members[i].Paused || g.isHung(i) {
+		if g.drawn.isActive && g.membership.Members[i].Up || m.queuedRecords() > recordCountEpsilon || m.pollRecordCount > 0 ||
+			m.busy.to != 0 || g.membership.Members[i].Paused || g.isHung(i) {
 			return false
 		}
 		m.isLagging, m.isDrainingWriteStall, g.identicalMemberSetsStale = false, false, true
 		for k, w := range m.recordFractionByStream {
 			g.maxMemberShareByStream[k] = max(g.maxMemberShareByStream[k], w)
 		}
-		g.membership.SetPollProcessingTime(i, 0)
+		m.uncommittedPolls.clear()
+		m.hasFailedCommit = false
 		return true
 	})
 }

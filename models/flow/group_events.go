@@ -56,6 +56,10 @@ func (g *consumerGroup) scheduleFaults(spec *scenario.Spec, group int) {
 			g.scheduleEvent(memberEvent{at: sim.Time(f.At), kind: nodeFails, faultIndex: i})
 		case begins == 0:
 		case f.Target.IncludesAllClientsOf(g.spec.Cluster), f.Target.Kind == scenario.TargetGroupMember && f.Target.Group == group && f.Target.Node == 0:
+			if f.Kind == scenario.SlowDownstream && g.autoscaler == nil { // Schedule it now, so that a poll that begins earlier allows for it.
+				g.scheduleFaultOnAllMembers(f)
+				break
+			}
 			g.scheduleEvent(memberEvent{at: sim.Time(f.At), kind: faultOnAllMembers, faultIndex: i})
 		case f.Target.Kind == scenario.TargetGroupMember && f.Target.Group == group:
 			g.scheduleFault(f, int32(f.Target.Node-1), sim.Time(f.At))
@@ -80,7 +84,7 @@ func (g *consumerGroup) scheduleFault(f *scenario.Fault, member int32, at sim.Ti
 	if ends == memberStarts {
 		endsAt = endsAt.Add(g.spec.Startup)
 	}
-	if ends == memberSlowdownEnds { // A record that begins during the fault stays slow until it is done.
+	if ends == memberSlowdownEnds && !g.drawn.isPerRecord { // A record that begins during the fault stays slow until it is done.
 		endsAt = max(endsAt, at.Add(scaleDuration(time.Second, min(g.spec.Processing.Time.Seconds()*f.Factor, quantity.MaxDuration.Seconds()))))
 	}
 	if !reassignsTasks {
@@ -89,15 +93,14 @@ func (g *consumerGroup) scheduleFault(f *scenario.Fault, member int32, at sim.Ti
 	return endsAt
 }
 
-// scheduleFaultOnAllMembers schedules a fault for all current members. A rolling restart affects
-// one pod at a time.
+// scheduleFaultOnAllMembers schedules a fault for all current members.
 func (g *consumerGroup) scheduleFaultOnAllMembers(f *scenario.Fault) {
-	at := g.now
-	for i := range g.desiredMemberCount() {
-		endsAt := g.scheduleFault(f, int32(i), at)
-		if f.Kind == scenario.RollingRestart && g.spec.PodOfConsumer(i+1) != g.spec.PodOfConsumer(i) {
-			at = endsAt.Add(f.Pause)
-		}
+	if f.Kind == scenario.RollingRestart {
+		g.restartPods(f, 0, g.desiredMemberCount())
+		return
+	}
+	for i := range int32(g.desiredMemberCount()) {
+		g.scheduleFault(f, i, max(g.now, sim.Time(f.At)))
 	}
 }
 
@@ -171,6 +174,9 @@ func (g *consumerGroup) applyEvent(f *memberEvent) {
 	case memberHangs:
 		g.hangMember(f.member, f.outageEnd)
 	case memberHangEnds:
+		if g.share != nil && !g.isHung(f.member) {
+			g.membership.Poll(f.member)
+		}
 		g.identicalMemberSetsStale = true
 	case memberSlowdownStarts:
 		m.slowdownFactor *= f.slowdownFactor
@@ -188,22 +194,23 @@ func (g *consumerGroup) crashMember(member int32) {
 	g.leaveTransactionOpenUntilEvent(member, memberStarts)
 	g.markLagging(member)
 	m.hangsUntil = 0
-	// The flow model tracks the size of polls but not their start times, so the crash comes at
-	// a random point of the poll.
-	work := m.pollEnd.Sub(m.pollStart)
-	m.pollStart = g.now.Add(-time.Duration(g.random.Float64() * float64(work)))
-	m.pollEnd = m.pollStart.Add(work)
+	if !g.drawn.isActive { // With an even flow, the start times of polls do not vary, so the crash comes at a random point of the poll.
+		work := m.pollEnd.Sub(m.pollStart)
+		m.pollStart = g.now.Add(-time.Duration(g.random.Float64() * float64(work)))
+		m.pollEnd = m.pollStart.Add(work)
+	}
 	g.membership.CrashMember(member, g.now.Sub(m.lastCommitTime(g, g.now)))
 	g.applyOwnershipChanges()
 	m.currentPollRecords, m.pollRecordCount, g.identicalMemberSetsStale = m.currentPollRecords[:0], 0, true
+	m.busy, m.revokedRecordCount = timeSpan{}, 0
 }
 
-// remainingPollTime returns how long the member needs to finish its current poll or hang.
+// remainingPollTime returns how long the member needs to finish its current poll.
 func (m *consumer) remainingPollTime(now sim.Time) time.Duration {
 	if m.pollRecordCount == 0 {
-		return max(0, m.hangsUntil.Sub(now))
+		return max(0, m.busy.to.Sub(now))
 	}
-	return max(0, max(m.pollEnd, m.hangsUntil).Sub(now))
+	return max(0, m.pollEnd.Sub(now))
 }
 
 // A groupTimeline holds a group's pending read outages and end times. The load stops at loadEnd,

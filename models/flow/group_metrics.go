@@ -148,9 +148,12 @@ func (gm *groupMetrics) recordStep(g *consumerGroup, next sim.Time, laggingArriv
 		usual += g.readableFractionByStream[k] * n
 		all += n
 	}
+	if usual <= recordCountEpsilon { // A rounding error must not cause a baseline to be sampled.
+		usual = 0
+	}
 	d := next.Sub(g.now)
-	gm.lagFreeLoadHistogram.add(all/d.Seconds(), 0, max(usual, 0))
-	part := min(1, max(usual, 0)/max(all, recordCountEpsilon))
+	gm.lagFreeLoadHistogram.add(all/d.Seconds(), 0, usual)
+	part := min(1, usual/max(all, recordCountEpsilon))
 	addUniformDistribution(&gm.backlogSizesByLagFreeFraction[int(part*float64(len(gm.backlogSizesByLagFreeFraction)-1)+0.5)], time.Duration(before.lagRecords+0.5), time.Duration(lag+0.5), float64(d))
 	addUniformDistribution(&gm.lagTime, before.oldestRecordAge, age, float64(d))
 }

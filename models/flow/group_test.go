@@ -49,6 +49,7 @@ func simulateGroupWithSeed(spec *scenario.Spec, seed uint64) *consumerGroup {
 	g.metrics.initialize(&p.precomputed, 0)
 	g.formGroup()
 	loadEnd, last := p.precomputed.loadAndRunEnd()
+	g.prepareDrawnArrivals(loadEnd, seed)
 	g.scheduleFaults(spec, 0)
 	g.timeline = groupTimeline{nil, loadEnd, last}
 	g.prepareFailingRecords(seed)
@@ -201,19 +202,11 @@ func TestRollingRestartStopsMembersSequentially(t *testing.T) {
 	if brokerFaults, _ := d.resolveBrokerFaults(nil, &random); len(brokerFaults) > 0 {
 		t.Errorf("brokers restart too: %+v", brokerFaults)
 	}
-	p := New(spec)
-	g := newConsumerGroup(spec, 0, p.precomputed.streams, p.precomputed.networkDelayByCluster[0], 1)
-	g.scheduleFaults(spec, 0)
-	g.now = sim.Time(10 * time.Minute)
-	g.applyEvent(&g.pendingEvents[0])
-	faults := g.pendingEvents[1:]
-	if len(faults) != 8 {
-		t.Fatalf("%d changes, want a stop and a start of four members", len(faults))
+	g := simulateGroup(spec)
+	if fewest := g.metrics.memberCountDistribution.Min(); fewest != 3 {
+		t.Errorf("at least %d of 4 members were running, want 3", fewest)
 	}
-	for i, f := range faults {
-		stop := sim.Time(10 * time.Minute).Add(time.Duration(i/2) * 29 * time.Second)
-		if want := stop.Add(time.Duration(i%2) * 24 * time.Second); f.at != want || f.member != int32(i/2) {
-			t.Errorf("change %d: member %d at %v, want %d at %v", i, f.member, f.at, i/2, want)
-		}
+	if downtime := 4*g.now.Sub(0) - g.metrics.totalMemberUptime; !isNear(downtime, 4*24*time.Second, time.Second) {
+		t.Errorf("members were down for %v in all, want four times 24 s", downtime)
 	}
 }

@@ -20,7 +20,7 @@ type identicalMembers struct {
 // advanceLaggingMembers simulates all lagging members until next, and returns the number of records
 // that arrived for them.
 func (g *consumerGroup) advanceLaggingMembers(next sim.Time, slice time.Duration) (arrived float64) {
-	if g.identicalMemberSetsStale = next.Sub(g.now) <= slice || g.merger != nil; g.identicalMemberSetsStale {
+	if g.identicalMemberSetsStale = next.Sub(g.now) <= slice || g.merger != nil || g.drawn.isActive; g.identicalMemberSetsStale {
 		for _, i := range g.laggingMembers {
 			arrived += g.advanceMember(i, next, slice)
 		}
@@ -71,7 +71,13 @@ func (g *consumerGroup) areIdentical(a, b int32) bool {
 	}
 	c, d := &g.membership.Members[a], &g.membership.Members[b]
 	return slices.EqualFunc(x.recordFractionByStream, y.recordFractionByStream, same) && x.slowdownFactor == y.slowdownFactor && x.diskSecondsPerRecord == y.diskSecondsPerRecord &&
-		same(x.throttleSecondsPerRecord, y.throttleSecondsPerRecord) && c.Up == d.Up && c.Paused == d.Paused && c.Leaving == d.Leaving && g.isHung(a) == g.isHung(b)
+		same(x.throttleSecondsPerRecord, y.throttleSecondsPerRecord) && c.Up == d.Up && c.Paused == d.Paused && c.Leaving == d.Leaving &&
+		x.busy == y.busy && x.revokedRecordCount == y.revokedRecordCount && !g.dependsOnOwnClient(a) && !g.dependsOnOwnClient(b)
+}
+
+// dependsOnOwnClient reports whether a member's progress depends on more than its backlog and speed.
+func (g *consumerGroup) dependsOnOwnClient(i int32) bool {
+	return g.isHung(i) || g.membership.AwaitsPoll(i) || !g.membership.CanCommit(i)
 }
 
 // copyProgress copies the backlog and poll state from the simulated representative of a set of
@@ -82,7 +88,8 @@ func (g *consumerGroup) copyProgress(i int32, t *identicalMembers) {
 	m.fetchBuffer.copyFrom(&x.fetchBuffer)
 	m.currentPollRecords = append(m.currentPollRecords[:0], x.currentPollRecords...)
 	m.pollRecordCount, m.pollStart, m.pollEnd = x.pollRecordCount, x.pollStart, x.pollEnd
-	g.membership.SetPollProcessingTime(i, g.membership.Members[t.representativeIndex].PollProcessingTime)
+	m.busy, m.revokedRecordCount, m.hasFailedCommit = x.busy, x.revokedRecordCount, x.hasFailedCommit
+	m.uncommittedPolls.copyFrom(&x.uncommittedPolls)
 	m.uncommittedRecords += t.recordsProcessedPerMember
 	ended := x.pollEnd // end of the last completed poll
 	if x.pollRecordCount > 0 {

@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"time"
@@ -36,17 +37,19 @@ func (g *consumerGroup) storedRecordsAt(m *consumer, at sim.Time) float64 {
 // committedPollFraction returns the part of its current poll that a member has committed in the
 // background when it crashes or exceeds max.poll.interval.ms.
 func (g *consumerGroup) committedPollFraction(m *consumer, v *rebalance.OwnershipChange) float64 {
-	if !g.commitsInBackground() || m.pollRecordCount == 0 || g.membership.Members[v.Member].Up && m.pollEnd.Sub(m.pollStart) < g.spec.Config.MaxPollInterval {
+	missed := g.missedPollTime(m)
+	if !g.commitsInBackground() || m.pollRecordCount == 0 || g.membership.Members[v.Member].Up && missed == 0 {
 		return 0
 	}
-	return g.storedRecordsAt(m, m.lastCommitTime(g, v.At)) / m.pollRecordCount
+	return g.storedRecordsAt(m, m.lastCommitTime(g, min(v.At, cmp.Or(missed, sim.Never)))) / m.pollRecordCount
 }
 
 // skipCallInProgress draws the records that the automatic offset store loses when a member without
 // a backlog crashes. The model has no polls for such a member. The rest of its call is lost if a
 // commit has fired since the call returned.
 func (g *consumerGroup) skipCallInProgress(m *consumer, v *rebalance.OwnershipChange) {
-	if !g.spec.StoresOffsetsBeforeProcessing() || g.membership.Members[v.Member].Up || v.CommitAt != sim.Never || m.pollRecordCount > 0 || m.crashedAt == v.At {
+	if !g.spec.StoresOffsetsBeforeProcessing() || g.membership.Members[v.Member].Up || v.CommitAt != sim.Never || m.pollRecordCount > 0 || m.crashedAt == v.At ||
+		g.drawn.isActive && g.drawn.isPerRecord {
 		return
 	}
 	m.crashedAt = v.At

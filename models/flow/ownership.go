@@ -48,10 +48,13 @@ func (g *consumerGroup) revokePartition(v *rebalance.OwnershipChange) {
 		g.skipCallInProgress(m, v)
 		done, since := g.processedSinceCommit(m, v)
 		g.redeliverUncommitted(v.Member, v.Partition, since)
-		if redelivered := done * share; redelivered > recordCountEpsilon {
+		m.uncommittedPolls.keepLast(done)
+		earlier := max(0, done-m.uncommittedPolls.recordCount)
+		if redelivered := earlier * share; redelivered > recordCountEpsilon {
 			x.backlog = append(x.backlog, recordRange{count: redelivered, from: max(0, since), to: v.At, partition: v.Partition, redelivered: true})
 		}
-		m.uncommittedRecords = done * (1 - share)
+		x.backlog = m.uncommittedPolls.removePartition(v.Partition, share, x.backlog)
+		m.uncommittedRecords = earlier*(1-share) + m.uncommittedPolls.recordCount
 		x.backlog = g.returnInFlightRecords(v, m, share, x.backlog)
 		x.backlog = m.fetchBuffer.removePartition(v.Partition, share, x.backlog)
 		x.backlog = m.brokerBacklog.removePartition(v.Partition, share, x.backlog)
@@ -93,6 +96,7 @@ func (g *consumerGroup) returnInFlightRecords(v *rebalance.OwnershipChange, m *c
 			continue
 		}
 		l.count -= part.count
+		m.revokedRecordCount += part.count
 		part.partition = v.Partition
 		if skipped := part; stored > done {
 			skipped.count *= stored - done
@@ -142,11 +146,14 @@ func (g *consumerGroup) processedSinceCommit(m *consumer, v *rebalance.Ownership
 	case g.stateTracker != nil:
 	case v.CommitAt != sim.Never && m.isLagging:
 		if m.rebalanceCommitAt != v.CommitAt {
-			m.rebalanceCommitAt, m.uncommittedRecords = v.CommitAt, v.At.Sub(v.CommitAt).Seconds()/g.secondsPerRecord(m)
+			available := max(m.uncommittedRecords, g.arrivalsBetween(m, v.CommitAt, v.At))
+			m.rebalanceCommitAt, m.uncommittedRecords = v.CommitAt, min(available, v.At.Sub(v.CommitAt).Seconds()/g.secondsPerRecord(m))
 		}
 		return m.uncommittedRecords, v.CommitAt
 	case v.CommitAt != sim.Never:
 		return g.arrivalsBetween(m, v.CommitAt, v.At), v.CommitAt
+	case g.spec.Commit == scenario.CommitAfterEachPoll && m.hasFailedCommit:
+		return m.uncommittedRecords, since
 	case g.spec.Commit != scenario.CommitAfterProcessing && g.spec.Delivery != scenario.ExactlyOnce:
 		return 0, since // No earlier poll is uncommitted, because the member commits each poll.
 	case g.committedPollFraction(m, v) > 0:
@@ -246,8 +253,9 @@ func (g *consumerGroup) unblockPartitions() {
 		for _, l := range x.backlog {
 			m.brokerBacklog.add(l)
 		}
-		arrived := g.arrivedWhileBlocked(p, g.now)
-		if len(x.backlog) == 0 && arrived <= recordCountEpsilon {
+		arrived := g.roundToDrawnRecords(g.arrivedWhileBlocked(p, g.now))
+		// A client fetches a new partition at once, unless it waits for the application to take its buffered records.
+		if g.rules.Prefetches || m.fetchBuffer.recordCount <= recordCountEpsilon || len(x.backlog) == 0 && arrived <= recordCountEpsilon {
 			g.metrics.endRebalancePause(x, g.now)
 		}
 		m.brokerBacklog.add(x.aboveHighWatermark)

@@ -35,6 +35,9 @@ func (g *consumerGroup) resumeMember(member int32) {
 	m := &g.members[member]
 	pausedFor := g.now.Sub(m.pause.since)
 	m.pollStart, m.pollEnd, g.identicalMemberSetsStale = m.pollStart.Add(pausedFor), m.pollEnd.Add(pausedFor), true
+	if m.busy.to != 0 {
+		m.busy.to = m.busy.to.Add(pausedFor)
+	}
 	var waiting []recordRange
 	for p := range g.partitions {
 		x := &g.partitions[p]
@@ -55,11 +58,18 @@ func (g *consumerGroup) resumeMember(member int32) {
 		waiting = append(waiting, slices.DeleteFunc(m.brokerBacklog.ranges[m.brokerBacklog.headIndex:], func(l recordRange) bool { return l.partition == allPartitions })...)
 		m.brokerBacklog.setRanges(waiting)
 	}
-	g.membership.ResumeMember(member, g.processStaleFetch(member))
+	work := g.processStaleFetch(member)
+	if work > 0 {
+		g.setBusy(m, timeSpan{g.now, g.now.Add(work)})
+	}
+	if m.busy.to > g.now {
+		g.membership.StartProcessing(member, g.missedPollTime(m))
+	}
+	g.membership.ResumeMember(member, max(work, m.remainingPollTime(g.now)))
 }
 
-// hangMember keeps a member from polling until the given time. Its heartbeats continue, so the group
-// removes it only after max.poll.interval.ms.
+// hangMember keeps a member from starting work on another record until the given time. Its heartbeats
+// continue, so the group removes it only max.poll.interval.ms after the poll that is stuck.
 func (g *consumerGroup) hangMember(member int32, until sim.Time) {
 	m, c := &g.members[member], &g.membership.Members[member]
 	if !c.Up || c.Paused || c.Leaving || until <= m.hangsUntil {
@@ -67,8 +77,17 @@ func (g *consumerGroup) hangMember(member int32, until sim.Time) {
 	}
 	g.leaveTransactionOpenUntilEvent(member, memberHangEnds)
 	g.markLagging(member)
+	from := max(g.now, m.hangsUntil)
 	m.hangsUntil, g.identicalMemberSetsStale = until, true
-	g.membership.DelayNextPoll(member, until.Sub(g.now))
+	recordEnd := from.Add(scaleDuration(time.Second, g.secondsPerRecord(m)*g.processingCost.threadCount))
+	switch {
+	case g.share != nil:
+		g.setBusy(m, timeSpan{g.now, until})
+		g.membership.StartProcessing(member, g.missedPollTime(m))
+	case m.pollRecordCount > 1 && m.pollEnd > from && (from > g.now || m.pollEnd > recordEnd): // The rest of the poll waits.
+		m.pollEnd = m.pollEnd.Add(until.Sub(from))
+		g.setBusy(m, timeSpan{m.pollStart, m.pollEnd})
+	}
 }
 
 func (g *consumerGroup) isHung(member int32) bool { return g.now < g.members[member].hangsUntil }

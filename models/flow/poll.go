@@ -4,7 +4,6 @@ import (
 	"math"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -14,6 +13,10 @@ import (
 // they arrive.
 func (g *consumerGroup) advanceMember(i int32, next sim.Time, slice time.Duration) (arrived float64) {
 	m, c := &g.members[i], &g.membership.Members[i]
+	if g.receivesDrawnArrivals(m) {
+		g.advanceMemberWithDrawnArrivals(i, next)
+		return g.recordsArrivingFor(m)
+	}
 	rate, arrivedUntil := g.recordsArrivingFor(m)/float64(next.Sub(g.now)), g.now
 	addArrivals := func(until sim.Time) {
 		amount := rate * float64(until.Sub(arrivedUntil))
@@ -31,32 +34,32 @@ func (g *consumerGroup) advanceMember(i int32, next sim.Time, slice time.Duratio
 			}
 			addArrivals(min(next, at.Add(slice-at.Sub(g.now)%slice)))
 		}
-		if m.pollRecordCount == 0 && (c.Leaving || g.isHung(i) || !g.canPoll(m) || !g.startPoll(i, at, g.pollsToCombine(m, next.Sub(at)))) {
+		if m.pollRecordCount == 0 && !g.tryPoll(i, at, next) {
 			at = arrivedUntil
 			continue
 		}
-		if m.pollEnd > next {
+		if at = m.pollEnd; at > next || !g.endPoll(i) {
 			break
 		}
-		at = m.pollEnd
-		g.seekToFailedRecord(i)
-		g.finishPoll(m)
 	}
 	if arrivedUntil < next {
 		addArrivals(next)
 	}
-	throttle := m.throttleSecondsPerRecord
-	m.throttleSecondsPerRecord = 0 // Ignore the quota for the poll time: a throttled member waits inside poll and stays responsive.
-	work := time.Duration(min(g.maxPollRecords(), m.queuedRecords()) / g.maxThroughput(m) * float64(time.Second))
-	if len(g.processingCost.serviceLatencies) > 1 || m.slowdownFactor != 1 { // The member's speed changes later, so compute the poll time with those changes.
-		work = g.processingTime(m, max(next, m.pollEnd), min(g.maxPollRecords(), m.queuedRecords()))
-	}
-	m.throttleSecondsPerRecord = throttle
-	if work < shortestGroupStep {
-		work = 0
-	}
-	g.membership.SetPollProcessingTime(i, work)
 	return arrived
+}
+
+// tryPoll starts a member's next poll in the step that ends at next, and reports whether it got records.
+func (g *consumerGroup) tryPoll(i int32, at, next sim.Time) bool {
+	m := &g.members[i]
+	return !g.membership.Members[i].Leaving && at >= m.busy.to && g.canPoll(m) && g.startPoll(i, at, g.pollsToCombine(i, next.Sub(at)))
+}
+
+// endPoll ends a member's poll, and reports whether the next one may start in the same step. It may not
+// if the client has a part of a rebalance to do first.
+func (g *consumerGroup) endPoll(i int32) bool {
+	g.seekToFailedRecord(i)
+	g.finishPoll(i)
+	return g.members[i].busy.to == 0 || !g.membership.AwaitsPoll(i)
 }
 
 // minPollsToCombine is the number of consecutive polls from which the flow model always simulates
@@ -67,7 +70,11 @@ const minPollsToCombine = 8
 // pollsToCombine returns how many consecutive polls to simulate as one large poll. If the polls are
 // similar or numerous, the result is about the number of polls that the member completes in the
 // time left. Otherwise it is 1.
-func (g *consumerGroup) pollsToCombine(m *consumer, left time.Duration) float64 {
+func (g *consumerGroup) pollsToCombine(member int32, left time.Duration) float64 {
+	m := &g.members[member]
+	if g.isHung(member) || g.drawn.isPerRecord && g.spec.Processing.Time >= minLongPoll {
+		return 1
+	}
 	n := math.Floor(min(g.maxThroughput(m)*left.Seconds(), m.queuedRecords()) / g.maxPollRecords())
 	switch {
 	case n >= 2 && m.hasUniformBacklog():
@@ -91,7 +98,9 @@ func (m *consumer) queuedRecords() float64 {
 
 // unprocessedRecords returns the number of records that wait for the member, including its current
 // poll.
-func (m *consumer) unprocessedRecords() float64 { return m.queuedRecords() + m.pollRecordCount }
+func (m *consumer) unprocessedRecords() float64 {
+	return m.queuedRecords() + max(0, m.pollRecordCount-m.revokedRecordCount)
+}
 
 // startPoll gives a member the records in its client's buffer and reports whether there were any.
 // It also refills the buffer, because both the Java and the franz-go client fetch again as soon as
@@ -121,7 +130,7 @@ func (g *consumerGroup) startPoll(member int32, at sim.Time, polls float64) bool
 		polls = 1
 		limit = min(limit, max(1, g.random.Float64()*min(g.maxPollRecords(), m.fetchBuffer.recordCount)))
 	}
-	if polls > 1 && m.fetchBuffer.recordCount < limit {
+	if (polls > 1 || g.rules.Prefetches && !wasEmpty) && m.fetchBuffer.recordCount < limit { // librdkafka fetches while the application works.
 		g.refillBuffer(m, at, limit-m.fetchBuffer.recordCount)
 	}
 	m.currentPollRecords = m.fetchBuffer.take(g.limitPollToFailedRecord(m, limit), m.currentPollRecords[:0])
@@ -131,30 +140,17 @@ func (g *consumerGroup) startPoll(member int32, at sim.Time, polls float64) bool
 	if m.fetchBuffer.recordCount <= recordCountEpsilon {
 		g.refillBuffer(m, at, 0)
 	}
-	m.pollStart = at
-	m.pollEnd = at.Add(g.processingTime(m, at, m.pollRecordCount) + time.Duration(polls)*g.commitLatency())
+	begin := max(at, m.hangsUntil)
+	m.pollStart, m.revokedRecordCount, m.busy = at, 0, timeSpan{}
+	m.pollEnd = begin.Add(g.pollTime(m, begin, m.pollRecordCount) + time.Duration(polls)*g.commitLatency())
 	if polls == 1 {
-		g.reportLongPoll(member)
+		g.noteTimeBetweenPolls(m)
 	}
 	if g.addRetriesToPoll(member) {
 		g.metrics.recordPoll(g, m, at)
 		g.merger.forwardPoll(g, member)
 	}
 	return true
-}
-
-// reportLongPoll tells the group protocol if the poll that a member has just begun takes longer than
-// max.poll.interval.ms, so that its client leaves the group (kafka.md C.1).
-func (g *consumerGroup) reportLongPoll(member int32) {
-	m, policy := &g.members[member], g.failing.policy
-	if policy != nil && policy.Backoff == scenario.SleepBetweenPolls { // The consumer keeps polling while it retries.
-		return
-	}
-	unthrottled := consumer{slowdownFactor: m.slowdownFactor}
-	isWaitingInPoll := g.secondsPerRecord(&unthrottled) < g.secondsPerRecord(m) // A quota or the broker's disk delays the fetch, not the application.
-	if took := m.pollEnd.Sub(m.pollStart); took >= g.spec.Config.MaxPollInterval && !isWaitingInPoll {
-		g.membership.DelayNextPoll(member, took)
-	}
 }
 
 // maxSkippedFetches is the maximum number of fetches that omit a partition after it becomes
@@ -198,19 +194,48 @@ func (g *consumerGroup) refillBuffer(m *consumer, at sim.Time, records float64) 
 	}
 }
 
-// finishPoll completes the member's current poll and commits if a commit is due.
-func (g *consumerGroup) finishPoll(m *consumer) {
-	m.uncommittedRecords += m.pollRecordCount
-	combined := m.pollRecordCount > g.maxPollRecords()
-	if m.pollEnd >= m.nextCommitAt {
-		m.uncommittedRecords = 0
-		interval := g.commitInterval()
-		m.nextCommitAt = m.nextCommitAt.Add((m.pollEnd.Sub(m.nextCommitAt)/interval + 1) * interval) //nolint:durationcheck // the quotient is a count, not a duration
+// finishPoll completes the member's current poll and commits if a commit is due. A member that has
+// exceeded max.poll.interval.ms has left the group, so only its earlier background commits count.
+func (g *consumerGroup) finishPoll(member int32) {
+	m := &g.members[member]
+	m.uncommittedRecords += max(0, m.pollRecordCount-m.revokedRecordCount)
+	commitBy, canCommit := m.pollEnd, g.membership.CanCommit(member)
+	if missed := g.missedPollTime(m); missed != 0 {
+		commitBy, canCommit = missed, g.commitsInBackground()
+	}
+	m.hasFailedCommit = !canCommit
+	if canCommit && commitBy >= m.nextCommitAt {
+		due := g.commit(m, commitBy)
 		if g.commitsInBackground() {
-			m.uncommittedRecords = m.pollRecordCount - g.storedRecordsAt(m, m.nextCommitAt.Add(-interval))
-		} else if combined { // Several polls were simulated as one, so count the records processed after the commit.
-			m.uncommittedRecords = m.pollEnd.Sub(m.nextCommitAt.Add(-interval)).Seconds() / g.secondsPerRecord(m)
+			m.uncommittedRecords = max(0, m.pollRecordCount-m.revokedRecordCount) * (1 - g.storedRecordsAt(m, due)/max(m.pollRecordCount, recordCountEpsilon))
+		} else if m.pollRecordCount > g.maxPollRecords() { // Several polls were simulated as one, so count the records processed after the commit.
+			m.uncommittedRecords = m.pollEnd.Sub(due).Seconds() / g.secondsPerRecord(m)
 		}
 	}
-	m.pollRecordCount, m.currentPollRecords = 0, m.currentPollRecords[:0]
+	g.rememberUncommittedPoll(m)
+	m.pollRecordCount, m.revokedRecordCount, m.currentPollRecords = 0, 0, m.currentPollRecords[:0]
+}
+
+// commit makes a lagging member's periodic commits up to the given time, and returns when the last
+// one was due.
+func (g *consumerGroup) commit(m *consumer, until sim.Time) (due sim.Time) {
+	interval := g.commitInterval()
+	due = m.nextCommitAt.Add(until.Sub(m.nextCommitAt).Truncate(interval))
+	m.uncommittedRecords, m.nextCommitAt = 0, due.Add(interval)
+	m.uncommittedPolls.clear()
+	return due
+}
+
+// rememberUncommittedPoll keeps the partitions and creation times of a long poll that is not committed.
+// They can be much older than the last commit, and count as lag again if the poll is redelivered.
+// Windows track the event times of replays themselves (laggingReplay).
+func (g *consumerGroup) rememberUncommittedPoll(m *consumer) {
+	if m.pollEnd.Sub(m.pollStart) < minLongPoll || m.uncommittedRecords <= 0 || g.stateTracker != nil || g.metrics.replayedRecords != nil {
+		return
+	}
+	for _, l := range m.currentPollRecords {
+		l.redelivered = true
+		m.uncommittedPolls.add(l)
+	}
+	m.uncommittedPolls.keepLast(m.uncommittedRecords)
 }

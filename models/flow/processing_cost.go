@@ -95,18 +95,26 @@ func (g *consumerGroup) processingTime(m *consumer, at sim.Time, records float64
 	took, worker := g.processingTimeAtCurrentSpeed(m, at, records), consumer{slowdownFactor: m.slowdownFactor, diskSecondsPerRecord: m.diskSecondsPerRecord, throttleSecondsPerRecord: m.throttleSecondsPerRecord}
 	for i := 0; i < len(g.pendingEvents) && g.pendingEvents[i].at < at.Add(took); i++ {
 		f := &g.pendingEvents[i]
-		if f.kind != memberSlowdownStarts && f.kind != memberSlowdownEnds || &g.members[f.member] != m {
-			continue
-		}
 		before, done := g.secondsPerRecord(&worker), max(0, f.at.Sub(at))
-		if f.kind == memberSlowdownStarts {
-			worker.slowdownFactor *= f.slowdownFactor
-		} else {
-			worker.slowdownFactor /= f.slowdownFactor
+		if g.applySpeedChange(f, m, &worker) {
+			took = done + scaleDuration(took-done, g.secondsPerRecord(&worker)/before)
 		}
-		took = done + scaleDuration(took-done, g.secondsPerRecord(&worker)/before)
 	}
 	return took
+}
+
+// applySpeedChange applies an event to worker if it starts or ends a slowdown of member m, and reports
+// whether it does.
+func (g *consumerGroup) applySpeedChange(f *memberEvent, m, worker *consumer) bool {
+	switch {
+	case f.kind != memberSlowdownStarts && f.kind != memberSlowdownEnds || &g.members[f.member] != m:
+		return false
+	case f.kind == memberSlowdownStarts:
+		worker.slowdownFactor *= f.slowdownFactor
+	default:
+		worker.slowdownFactor /= f.slowdownFactor
+	}
+	return true
 }
 
 // processingTimeAtCurrentSpeed is like processingTime but ignores future slow_downstream faults. It

@@ -180,6 +180,14 @@ func (q *recordQueue) setRanges(ranges []recordRange) {
 	}
 }
 
+func (q *recordQueue) clear() { q.setRanges(q.ranges[:0]) }
+
+// keepLast drops records from the front of the queue until at most count are left.
+func (q *recordQueue) keepLast(count float64) {
+	var few [4]recordRange
+	q.take(q.recordCount-count, few[:0])
+}
+
 // copyFrom replaces the contents of the queue with a copy of other.
 func (q *recordQueue) copyFrom(other *recordQueue) {
 	q.ranges, q.headIndex, q.recordCount = append(q.ranges[:0], other.ranges[other.headIndex:]...), 0, other.recordCount

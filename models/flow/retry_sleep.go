@@ -39,9 +39,9 @@ func (g *consumerGroup) sleepQueueOf(member int32) *retryQueue {
 func (g *consumerGroup) markMembersThatWillSleep() {
 	for i := range g.members {
 		m, q := &g.members[i], &g.failing.blocking.queues[i]
-		if q.sleep.missedPollAt <= g.now {
+		if missedPollAt := q.sleep.missedPollAt; missedPollAt <= g.now {
 			if q.sleep.missedPollAt = sim.Never; m.pollRecordCount > 0 {
-				g.membership.DelayNextPoll(int32(i), q.sleep.nextPollAt.Sub(g.now))
+				g.setBusy(m, timeSpan{missedPollAt, q.sleep.nextPollAt})
 			}
 		}
 		if m.isLagging {

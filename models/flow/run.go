@@ -126,6 +126,7 @@ func (sm *simulation) prepareGroup(i int) (err error) {
 	sm.blockOnShareState(i, g)
 	sm.attachCollapseTimer(i, g)
 	slices.SortStableFunc(sm.readOutagesByGroup[i], func(a, b readOutage) int { return int(a.from - b.from) })
+	g.prepareDrawnArrivals(loadEnd, sm.seed)
 	g.scheduleFaults(spec, i)
 	sm.scheduleConnectivityChanges(i, g)
 	sm.scheduleReplicaStalls(i, g)

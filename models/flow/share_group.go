@@ -126,7 +126,7 @@ func (s *shareGroup) holdsNoLocks() bool {
 // stepEnd returns the end of the next step, which is no later than the end of a stall.
 func (s *shareGroup) stepEnd() sim.Time {
 	end := s.now.Add(s.shortestStep)
-	if s.membership.IsQuiescentFor(longestGroupStep) {
+	if s.membership.IsQuiescentUntilPoll() {
 		end = max(end, s.now.Add(min(s.oldestRecordAge()/shareLagAgeToStepRatio, longestGroupStep)))
 	}
 	stopAt := func(at sim.Time) {

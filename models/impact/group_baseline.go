@@ -36,6 +36,8 @@ const (
 	baselineWarmup            = 2 * time.Second // simulated time before measuring starts, so that clients can reach all partitions
 	groupBaselineDuration     = 6 * time.Second
 	maxGroupBaselineDuration  = 10 * time.Minute
+	baselineJobCount          = 60        // number of processing times that a baseline covers, within maxGroupBaselineDuration
+	minBaselineJobCount       = 10        // number of processing times that it covers in any case
 	baselineFetchCount        = 4         // number of waits for fetch.min.bytes that a baseline covers
 	baselineFullPollCount     = 3         // number of full polls that the baseline of a share group covers
 	groupBaselineRecordBudget = 1_000_000 // limit on the records simulated over all runs; the number of runs is reduced to fit
@@ -51,7 +53,7 @@ const (
 // rounded to steps of a factor of √2 and capped at maxRate, because the members might not keep up
 // with more than the scenario's peak load.
 func (s *Sampler) GroupBaseline(ctx context.Context, topic, group int, rate, maxRate unit.Rate, utilization float64) (*GroupBaseline, error) {
-	roundedRate := roundGroupRate(rate, maxRate)
+	roundedRate := roundGroupRate(rate, maxRate, s.lowestGroupRate(topic, group))
 	if s.spec.Groups[group].IsShareGroup() && rate*rate*math.Sqrt2 >= maxRate*maxRate { // The peak is within half a step. A busy share group is sensitive to a few percent of load.
 		roundedRate = max(maxRate, 1)
 	}
@@ -75,10 +77,22 @@ func (s *Sampler) groupBaselineAt(ctx context.Context, topic, group int, rounded
 }
 
 // roundGroupRate returns the rate that is simulated in place of rate: the nearest power of √2,
-// capped at maxRate.
-func roundGroupRate(rate, maxRate unit.Rate) unit.Rate {
-	step := unit.Rate(math.Exp2(math.Round(2*math.Log2(max(float64(rate), 1))) / 2))
-	return min(step, max(maxRate, 1))
+// capped at maxRate but no less than lowest.
+func roundGroupRate(rate, maxRate, lowest unit.Rate) unit.Rate {
+	step := unit.Rate(math.Exp2(math.Round(2*math.Log2(float64(max(rate, lowest)))) / 2))
+	return min(step, max(maxRate, lowest))
+}
+
+// lowestGroupRate returns the lowest rate per partition that is simulated, so that a short baseline
+// contains records. It is one record per second, unless records would then wait for each other.
+func (s *Sampler) lowestGroupRate(topic, group int) unit.Rate {
+	const negligibleUtilization = 0.1
+	g := &s.spec.Groups[group]
+	if g.IsShareGroup() {
+		return 1
+	}
+	partitionsPerMember := float64(s.spec.Topics[topic].Partitions) / s.activeMemberCount(topic, group, 0)
+	return unit.Rate(min(1, negligibleUtilization/(partitionsPerMember*g.Processing.Time.Seconds())))
 }
 
 // simulateGroupBaseline measures a consumer group's fault-free latency and lag by running the
@@ -240,6 +254,10 @@ func (s *Sampler) groupBaselineDurationOf(topic int, g *scenario.Group) time.Dur
 	duration := max(groupBaselineDuration, s.longestTransaction(topic, g))
 	if c := &g.Config; g.Client == scenario.Java && c.FetchMinBytes > 1 && c.FetchMaxWait >= c.RequestTimeout { // Only fetch.min.bytes ends a fetch, so simulate several waits for it.
 		duration = max(duration, min(maxGroupBaselineDuration, baselineFetchCount*s.spec.EstimateFetchWait(g, g.Members).BrokerWaitTime))
+	}
+	if !g.IsShareGroup() {
+		job := min(g.Processing.Time, maxGroupBaselineDuration)
+		duration = max(duration, min(baselineJobCount*job, max(maxGroupBaselineDuration, minBaselineJobCount*job)))
 	}
 	if g.IsShareGroup() { // A consumer takes all waiting records, so a long poll makes the next one longer.
 		duration = max(duration, min(maxGroupBaselineDuration, s.spec.Duration, baselineFullPollCount*g.FullPollTime()))

@@ -15,7 +15,7 @@ func (g *Group) SetDisconnected(i int32, isDisconnected bool, sinceCommit time.D
 		m.Paused, m.isDisconnected = false, true
 	default:
 		m.Paused, m.isDisconnected = true, false
-		g.ResumeMember(i, m.PollProcessingTime)
+		g.ResumeMember(i, 0)
 	}
 }
 

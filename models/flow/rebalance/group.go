@@ -27,7 +27,7 @@ type Group struct {
 	partitionCounts              []groups.PartitionCount // partitions of each topic that exist now; nil if no topic gains any
 	lockstep                     lockstepMembers
 	migration                    *migration // nil if the group keeps its protocol
-	delayedPollsEnd              sim.Time   // latest Member.delayedPollAt; the clock keeps running until then
+	overdueMemberCount           int        // members that will miss their poll deadline; the clock keeps running for them
 	eventPayloads                []eventPayload
 	freePayloadIndexes           []int32  // entries of eventPayloads that are free for reuse
 	isClockSuspended             bool     // the event queue's clock is stopped
@@ -58,20 +58,19 @@ type unresponsiveMember struct {
 
 // A Member is the consumer client of one group member.
 type Member struct {
-	stateMachine       groups.Member
-	config             *scenario.Group // the group's settings, which change when the member migrates
-	delayedPollAt      sim.Time        // time of the poll that DelayNextPoll scheduled, by the event queue's clock
-	Incarnation        int64           // counter that is incremented whenever the member's process starts or ends
-	Up                 bool
-	Paused             bool
-	isDisconnected     bool          // the member cannot reach the coordinator
-	Leaving            bool          // the member is closing its client
-	deferredEvents     []sim.Event   // events that arrived while the member was paused
-	ClosesAt           sim.Time      // when a leaving member finishes its last poll
-	RestartPending     bool          // the member restarts as soon as it has left
-	PollProcessingTime time.Duration // processing time per poll; 0 if the member waits for records
-	pollNumber         int64         // sequence number of the current poll
-	rebalanceCommitAt  sim.Time      // time of the last offset commit triggered by a rebalance, in simulation time
+	stateMachine      groups.Member
+	config            *scenario.Group // the group's settings, which change when the member migrates
+	Incarnation       int64           // counter that is incremented whenever the member's process starts or ends
+	Up                bool
+	Paused            bool
+	isDisconnected    bool        // the member cannot reach the coordinator
+	Leaving           bool        // the member is closing its client
+	deferredEvents    []sim.Event // events that arrived while the member was paused
+	ClosesAt          sim.Time    // when a leaving member finishes its last poll
+	RestartPending    bool        // the member restarts as soon as it has left
+	isProcessing      bool        // the application is outside poll
+	missesPollAt      sim.Time    // when the application exceeds max.poll.interval.ms, in simulation time; 0 if it polls in time
+	rebalanceCommitAt sim.Time    // time of the last offset commit triggered by a rebalance, in simulation time
 
 	isRepresented      bool             // the member is not simulated itself, because another member behaves identically
 	assignedPartitions []int32          // the member's partitions; valid only while another member is simulated in its place
@@ -105,7 +104,6 @@ const (
 	evWakeMember
 	evPartitionsRevoked
 	evCloseMember
-	evPoll         // a member polls again; Arg is the poll's sequence number
 	eventKindCount // number of event kinds, used as an array size
 )
 
@@ -168,7 +166,7 @@ func (g *Group) advanceTo(until sim.Time) {
 			return
 		}
 		g.handleEvent(&e)
-		if g.isClockSuspended = g.membersHaveLatestGeneration && g.queue.now >= g.delayedPollsEnd && !g.queue.fifoByKind[evResponse].hasEvents() && g.IsQuiescent(); g.isClockSuspended {
+		if g.isClockSuspended = g.membersHaveLatestGeneration && g.overdueMemberCount == 0 && !g.queue.fifoByKind[evResponse].hasEvents() && g.IsQuiescent(); g.isClockSuspended {
 			g.mergeLockstepMembers()
 		}
 	}
@@ -222,8 +220,7 @@ func (g *Group) StartMember(i int32) {
 		m.RestartPending = m.Leaving
 		return
 	}
-	m.Up, m.Paused, m.Leaving, m.RestartPending, m.PollProcessingTime = true, false, false, false, 0
-	m.delayedPollAt = 0
+	m.Up, m.Paused, m.Leaving, m.RestartPending = true, false, false, false
 	m.Incarnation++
 	g.individuallySimulatedMembers = append(g.individuallySimulatedMembers, i)
 	g.migrateIfDue(i)
@@ -296,6 +293,7 @@ func (g *Group) onMemberLeft(i int32) {
 func (g *Group) endProcess(i int32) {
 	m := &g.Members[i]
 	m.Up, m.isDisconnected = false, false
+	g.setProcessing(m, false, 0)
 	m.Incarnation++
 	g.individuallySimulatedMembers = slices.DeleteFunc(g.individuallySimulatedMembers, func(k int32) bool { return k == i })
 }
@@ -326,8 +324,8 @@ func (g *Group) PauseMember(i int32, sinceCommit time.Duration) {
 // OwnedPartitions returns the partitions that a member's client believes it owns.
 func (g *Group) OwnedPartitions(i int32) []int32 { return g.Members[i].stateMachine.OwnedPartitions() }
 
-// ResumeMember continues a paused member and delivers its deferred events. Actions that need a poll by
-// the application are delayed by remainingPollTime.
+// ResumeMember continues a paused member and delivers its deferred events. A member that was closed in
+// the meantime leaves after remainingPollTime.
 func (g *Group) ResumeMember(i int32, remainingPollTime time.Duration) {
 	m := &g.Members[i]
 	if !m.Up || !m.Paused {
@@ -337,10 +335,8 @@ func (g *Group) ResumeMember(i int32, remainingPollTime time.Duration) {
 		return
 	}
 	g.unresponsiveMembers = slices.DeleteFunc(g.unresponsiveMembers, func(x unresponsiveMember) bool { return x.key == m.stateMachine.Key() })
-	if remainingPollTime > 0 {
-		m.pollNumber++
-		g.applyMemberEffects(i, m.stateMachine.OnProcessingStarted(g.queue.now, g.memberEffects[:0]))
-		g.queue.scheduleAfter(remainingPollTime, evPoll, sim.Entity(i), m.pollNumber)
+	if m.isProcessing {
+		g.notifyPollState(i)
 	}
 	deferred := m.deferredEvents
 	m.deferredEvents = nil
@@ -354,50 +350,9 @@ func (g *Group) ResumeMember(i int32, remainingPollTime time.Duration) {
 	if m.Up {
 		g.applyMemberEffects(i, m.stateMachine.OnWake(g.queue.now, g.memberEffects[:0]))
 	}
-}
-
-// SetPollProcessingTime sets how long a member spends processing each poll from now on.
-func (g *Group) SetPollProcessingTime(i int32, work time.Duration) {
-	m := &g.Members[i]
-	idle := m.PollProcessingTime == 0
-	if idle && work > 0 {
-		g.simulateIndividually(i)
+	if m.Up && !m.isProcessing && !m.stateMachine.IsInPoll() {
+		g.notifyPollState(i)
 	}
-	m.PollProcessingTime = work
-	if idle && work > 0 && m.Up && !m.isSilent() && g.queue.now >= m.delayedPollAt {
-		g.startProcessing(i)
-	}
-}
-
-// DelayNextPoll keeps a member from polling for the given time, so that its client may leave the
-// group after max.poll.interval.ms.
-func (g *Group) DelayNextPoll(i int32, delay time.Duration) {
-	m := &g.Members[i]
-	if !m.Up || m.isSilent() || delay <= 0 {
-		return
-	}
-	g.ResumeClock(0)
-	g.simulateIndividually(i)
-	m.pollNumber++
-	m.delayedPollAt = g.queue.now.Add(delay)
-	g.delayedPollsEnd = max(g.delayedPollsEnd, m.delayedPollAt+1)
-	g.applyMemberEffects(i, m.stateMachine.OnPoll(g.queue.now, g.memberEffects[:0]))
-	g.applyMemberEffects(i, m.stateMachine.OnProcessingStarted(g.queue.now, g.memberEffects[:0]))
-	g.queue.scheduleAfter(delay, evPoll, sim.Entity(i), m.pollNumber)
-}
-
-// IsUnresponsive reports whether a member cannot notice that it has lost partitions, because it is
-// paused or disconnected, or its next poll is delayed.
-func (g *Group) IsUnresponsive(i int32) bool {
-	return g.Members[i].isSilent() || g.queue.now < g.Members[i].delayedPollAt
-}
-
-// startProcessing makes a member start to process one poll.
-func (g *Group) startProcessing(i int32) {
-	m := &g.Members[i]
-	m.pollNumber++
-	g.applyMemberEffects(i, m.stateMachine.OnProcessingStarted(g.queue.now, g.memberEffects[:0]))
-	g.queue.scheduleAfter(m.PollProcessingTime, evPoll, sim.Entity(i), m.pollNumber)
 }
 
 func (g *Group) handleEvent(e *sim.Event) {
@@ -430,9 +385,6 @@ func (g *Group) deliverToMember(e *sim.Event) {
 	if e.Kind == evResponse {
 		incarnation = g.eventPayloads[e.Arg].incarnation
 	}
-	if e.Kind == evPoll {
-		incarnation = m.Incarnation // Skip the incarnation check, because pollNumber identifies stale poll events.
-	}
 	if !m.Up || m.isRepresented || incarnation != m.Incarnation {
 		if e.Kind == evResponse {
 			g.takePayload(e.Arg)
@@ -460,14 +412,6 @@ func (g *Group) deliverToMember(e *sim.Event) {
 		g.applyMemberEffects(i, m.stateMachine.OnRevoked(e.At, g.memberEffects[:0]))
 	case evCloseMember:
 		g.applyMemberEffects(i, m.stateMachine.OnClose(e.At, g.memberEffects[:0]))
-	case evPoll:
-		if e.Arg != m.pollNumber {
-			return
-		}
-		g.applyMemberEffects(i, m.stateMachine.OnPoll(e.At, g.memberEffects[:0]))
-		if m.PollProcessingTime > 0 && m.Up {
-			g.startProcessing(i)
-		}
 	}
 }
 

@@ -139,13 +139,12 @@ func TestEveryPartitionHasLiveOwnerAfterRandomFaults(t *testing.T) {
 					case 2:
 						c.StartMember(i)
 					case 3:
-						work := random.UniformDuration(0, 5*time.Second)
 						for k := range c.Members[i:] { // Slow down many members at once, as a backlog does.
-							c.SetPollProcessingTime(i+int32(k), work)
+							c.StartProcessing(i+int32(k), 0)
 						}
 					case 4:
 						for k := range c.Members {
-							c.SetPollProcessingTime(int32(k), 0)
+							c.Poll(int32(k))
 						}
 					}
 				}
@@ -153,6 +152,9 @@ func TestEveryPartitionHasLiveOwnerAfterRandomFaults(t *testing.T) {
 				c.RunUntil(now)
 			}
 			c.ResumeClock(0)
+			for k := range c.Members {
+				c.Poll(int32(k))
+			}
 			c.StartMember(0)
 			c.RunUntil(now.Add(20 * time.Minute)) // Run for longer than max.poll.interval.ms so that all timeouts expire.
 			live := 0

@@ -74,7 +74,7 @@ func (g *Group) mergeLockstepMembers() {
 // representative member instead.
 func (g *Group) canRunInLockstep(i int32) bool {
 	m := &g.Members[i]
-	return !m.isSilent() && !m.Leaving && m.PollProcessingTime == 0 && m.stateMachine.IsInPoll() && len(m.stateMachine.OwnedPartitions()) > 0
+	return !m.isSilent() && !m.Leaving && !m.isProcessing && m.stateMachine.IsInPoll() && len(m.stateMachine.OwnedPartitions()) > 0
 }
 
 // simulateIndividually detaches a member from the members that run in lockstep, so that it runs its
@@ -97,7 +97,6 @@ func (g *Group) simulateIndividually(i int32) {
 	of := representative.stateMachine.Key()
 	key := g.representedMemberKey(i, of)
 	m.stateMachine, m.rebalanceCommitAt = representative.stateMachine.CloneWithKey(key, m.assignedPartitions), representative.rebalanceCommitAt
-	m.pollNumber++
 	g.coordinator.CloneMember(of, key, m.assignedPartitions)
 	g.duplicatePendingEvents(g.lockstep.representative, i)
 	g.individuallySimulatedMembers = append(g.individuallySimulatedMembers, i)

@@ -115,10 +115,11 @@ func TestPromotedRepresentativeKeepsPolling(t *testing.T) {
 	c.startMembersInLockstep(13)
 	now := sim.Time(time.Minute)
 	c.RunUntil(now)
-	for _, work := range []time.Duration{2 * time.Second, 0} {
-		for i := range int32(13) {
-			c.SetPollProcessingTime(i, work)
-		}
+	for i := range int32(13) {
+		c.StartProcessing(i, 0)
+	}
+	for i := range int32(13) {
+		c.Poll(i)
 	}
 	c.ResumeClock(time.Second)
 	c.CrashMember(0, time.Hour)

@@ -1,20 +1,15 @@
 package rebalance
 
-import (
-	"time"
-
-	"github.com/kafkasim/kafkasim/models/kafka/groups"
-	"github.com/kafkasim/kafkasim/sim"
-)
+import "github.com/kafkasim/kafkasim/models/kafka/groups"
 
 // IsQuiescent reports whether the group is stable or empty and has no rebalance activity pending.
-func (g *Group) IsQuiescent() bool { return g.isQuiescentBefore(sim.Never) }
+func (g *Group) IsQuiescent() bool { return g.isQuiescent(false) }
 
-// IsQuiescentFor is like IsQuiescent, but ignores members that have left the group and will not
-// poll within the given time. Such a member rejoins only when it polls.
-func (g *Group) IsQuiescentFor(d time.Duration) bool { return g.isQuiescentBefore(g.queue.now.Add(d)) }
+// IsQuiescentUntilPoll is like IsQuiescent, but ignores members that have left the group while they
+// process records. Such a member rejoins only when it polls.
+func (g *Group) IsQuiescentUntilPoll() bool { return g.isQuiescent(true) }
 
-func (g *Group) isQuiescentBefore(end sim.Time) bool {
+func (g *Group) isQuiescent(ignoresEvicted bool) bool {
 	if g.isClockSuspended { // The clock is suspended only while the group is quiescent.
 		return true
 	}
@@ -24,7 +19,7 @@ func (g *Group) isQuiescentBefore(end sim.Time) bool {
 	live := 0
 	for _, i := range g.individuallySimulatedMembers {
 		m := &g.Members[i]
-		if m.isSilent() || m.delayedPollAt > end && !g.coordinator.HasMember(m.stateMachine.Key()) {
+		if m.isSilent() || ignoresEvicted && m.isProcessing && !g.coordinator.HasMember(m.stateMachine.Key()) {
 			continue
 		}
 		if live++; m.Leaving || !m.stateMachine.IsIdle() || m.stateMachine.Generation() != g.coordinator.Generation() {
@@ -38,6 +33,3 @@ func (g *Group) isQuiescentBefore(end sim.Time) bool {
 	}
 	return live == g.coordinator.MemberCount()
 }
-
-// HasDelayedPoll reports whether a poll that DelayNextPoll scheduled is still pending.
-func (g *Group) HasDelayedPoll() bool { return g.queue.now < g.delayedPollsEnd }

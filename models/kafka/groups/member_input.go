@@ -27,11 +27,17 @@ func (m *Member) OnPoll(now sim.Time, out []MemberEffect) []MemberEffect {
 // OnProcessingStarted notifies the member that poll has returned records and the application is processing
 // them. A Java client that does not poll again within max.poll.interval.ms leaves the group.
 func (m *Member) OnProcessingStarted(now sim.Time, out []MemberEffect) []MemberEffect {
+	return m.OnProcessingWithDeadline(now, now.Add(m.cfg.MaxPollInterval), out)
+}
+
+// OnProcessingWithDeadline is like OnProcessingStarted, for a caller that tracks when
+// max.poll.interval.ms expires.
+func (m *Member) OnProcessingWithDeadline(now, deadline sim.Time, out []MemberEffect) []MemberEffect {
 	if !m.isRunning() || m.cfg.rules.RunsInBackground {
 		return out
 	}
 	m.isInsidePoll = false
-	m.pollDeadline = now.Add(m.cfg.MaxPollInterval)
+	m.pollDeadline = deadline
 	return m.scheduleWake(now, out)
 }
 

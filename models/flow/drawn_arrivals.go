@@ -1,0 +1,327 @@
+package flow
+
+import (
+	"math"
+	"slices"
+	"sort"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/kafka/producer"
+	"github.com/kafkasim/kafkasim/models/workload"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/rng"
+)
+
+// drawnArrivals replaces a group's even flow of records with random arrivals where the difference
+// decides the lag. If records are rare or take long, a member is either idle or busy with a whole
+// record, and a rebalance waits for the busy ones. A producer without keys sends a long run of records
+// to one partition, and none to the others.
+//
+// Arrivals are drawn around the faults of members, and throughout the run if records take long.
+// Meanwhile every member counts as lagging, so that its polls are simulated.
+type drawnArrivals struct {
+	sources        []arrivalSource // one per consumed stream; nil if the group's arrivals are never drawn
+	isPerRecord    bool            // single records are drawn; otherwise only the partition of each run is
+	isPermanent    bool
+	isActive       bool
+	activeUntil    sim.Time
+	settlingTime   time.Duration // how long before and after a fault arrivals are drawn
+	shortestStep   time.Duration // outside a rebalance
+	remainingSteps int
+	rangesByMember [][]recordRange // arrivals of the current step, in time order
+	threadTimes    []time.Duration // scratch buffer of drawPollTime
+	random         rng.Stream
+}
+
+// An arrivalSource draws the arrivals of one record stream.
+type arrivalSource struct {
+	firstPartition   int32 // index of the topic's first partition in the group
+	isEvenlySpaced   bool
+	recordsUntilNext float64 // expected number of records until the next one arrives
+	runLength        float64 // records that an instance sends to one partition in a row
+	instances        []stickyRun
+}
+
+// A stickyRun is the partition that a producer instance currently writes to.
+type stickyRun struct {
+	partition        int32
+	remainingRecords float64
+}
+
+// These limits select the groups whose arrivals are drawn, and bound the cost.
+const (
+	longJob               = time.Second // processing time from which a record is long
+	maxRareRecordRate     = 2           // records/s per member; gaps of up to a few seconds are common below it
+	maxLongJobRate        = 20          // records/s per member, which several threads can reach
+	minNoticeableRun      = 250 * time.Millisecond
+	maxStickyInstances    = 16        // the runs of more instances add up to an even flow
+	maxDrawnMemberSteps   = 1_000_000 // steps multiplied by members, which take about 0.2 s
+	maxDrawnRanges        = 256       // chance hardly affects a longer backlog, which grows evenly instead
+	maxDrawnPollRecords   = 1000
+	settlingJobCount      = 30 // a queue at a utilization of 60 % forgets its start after about 25 records
+	minSettlingTime       = 10 * time.Second
+	stepsPerJob           = 10
+	shortestDrawnStepTime = 500 * time.Millisecond
+)
+
+// prepareDrawnArrivals decides whether and when the group's arrivals are drawn. Share groups and
+// blocking retries draw their own records.
+func (g *consumerGroup) prepareDrawnArrivals(loadEnd sim.Time, seed uint64) {
+	if g.share != nil || blocksOnFailingRecords(g.spec) || g.failedToForm || g.merger != nil || g.compacted != nil ||
+		len(g.spec.Processing.Calls) > 0 || len(g.streams) == 0 {
+		return
+	}
+	d, job, rate := &g.drawn, g.spec.Processing.Time, 0.0
+	for k := range g.streams {
+		rate += g.streams[k].peakRate(0, loadEnd) / float64(max(1, min(len(g.members), len(g.partitions))))
+	}
+	hasLongJobs := job >= longJob && rate <= maxLongJobRate
+	if d.isPerRecord = hasLongJobs || rate <= maxRareRecordRate; !hasLongJobs && g.autoscaler != nil {
+		d.isPerRecord = false
+		return
+	}
+	d.random = rng.New(seed, "group/"+g.spec.Name, "drawn arrivals")
+	sources := make([]arrivalSource, len(g.streams))
+	for k := range sources {
+		var hasRuns bool
+		if sources[k], hasRuns = g.newArrivalSource(&g.streams[k]); !hasRuns && !d.isPerRecord {
+			return
+		}
+	}
+	d.sources, d.rangesByMember = sources, make([][]recordRange, len(g.members))
+	d.settlingTime = max(minSettlingTime, settlingJobCount*min(job, time.Hour))
+	d.shortestStep = min(max(job/stepsPerJob, shortestDrawnStepTime), longestGroupStep)
+	d.remainingSteps = maxDrawnMemberSteps / max(1, len(g.members))
+	d.isPermanent = hasLongJobs && loadEnd.Sub(0)/d.shortestStep <= time.Duration(d.remainingSteps/2)
+}
+
+// newArrivalSource returns the source of a stream, and whether the stream has noticeable runs.
+func (g *consumerGroup) newArrivalSource(s *consumedStream) (source arrivalSource, hasRuns bool) {
+	p := &g.producerSpecs[s.producerIndex]
+	first := slices.IndexFunc(g.partitions, func(x groupPartition) bool { return x.topicIndex == s.groupTopicIndex })
+	source = arrivalSource{
+		firstPartition: int32(first), isEvenlySpaced: p.Arrivals == scenario.EvenlySpacedArrivals,
+		recordsUntilNext: g.drawn.random.Float64(), runLength: 1, instances: make([]stickyRun, 1),
+	}
+	instances := max(1, p.Instances)
+	if p.Keys.Count > 0 || s.forwardingGroupIndex != noIndex || instances > maxStickyInstances && !g.drawn.isPerRecord {
+		return source, false
+	}
+	rate := s.typicalRate / float64(instances)
+	source.runLength = producer.StickyRunAtRate(p.Client, s.config, s.meanRecordBytes, rate)
+	if p.Client == scenario.Java && rate*s.config.Linger.Seconds() < 1 { // Most records have a batch of their own.
+		source.runLength = producer.RecordsPerStickyPartition(p.Client, s.config, p.RecordSize.Mean)
+	}
+	source.instances = make([]stickyRun, instances)
+	return source, source.runLength >= rate*minNoticeableRun.Seconds()
+}
+
+// evenArrivalsUntil returns the time, at most end, from which arrivals must be drawn.
+func (g *consumerGroup) evenArrivalsUntil(end sim.Time) sim.Time {
+	d := &g.drawn
+	switch {
+	case d.sources == nil || d.remainingSteps <= 0 || g.now >= g.timeline.loadEnd:
+		return end
+	case d.isPermanent || g.now < d.activeUntil:
+		return g.now
+	}
+	for i := 0; i < len(g.pendingEvents) && g.pendingEvents[i].at < end.Add(d.settlingTime); i++ {
+		if e := &g.pendingEvents[i]; e.action == nil && e.kind != connectivityChanges && e.kind != clusterGoesDown {
+			return max(g.now, e.at.Add(-d.settlingTime))
+		}
+	}
+	return end
+}
+
+// isDisturbed reports whether the group rebalances, or has a member that is slow or unresponsive.
+func (g *consumerGroup) isDisturbed() bool {
+	return !g.membership.IsQuiescent() || g.membership.NextDeadline() != sim.Never || g.slowedMemberCount > 0 ||
+		slices.ContainsFunc(g.laggingMembers, func(i int32) bool { return g.isHung(i) || g.membership.Members[i].Paused })
+}
+
+// drawnStepLength returns the length of a step outside a rebalance while arrivals are drawn. Polls are
+// timed exactly within such a step, so it can be long unless a partition or a session is due.
+func (g *consumerGroup) drawnStepLength(slice time.Duration) time.Duration {
+	until := min(g.now.Add(max(slice, g.drawn.shortestStep)), g.membership.NextDeadline())
+	for _, p := range g.blockedPartitions {
+		if x := &g.partitions[p]; x.ownerIndex != noOwner && max(x.consumableAt, x.recordsVisibleAt) > g.now {
+			until = min(until, max(x.consumableAt, x.recordsVisibleAt))
+		}
+	}
+	return max(until.Sub(g.now), shortestGroupStep)
+}
+
+// drawArrivals draws the arrivals of the step that ends at next, if they are drawn at this time.
+func (g *consumerGroup) drawArrivals(next sim.Time) {
+	d := &g.drawn
+	if d.sources == nil {
+		return
+	}
+	if g.isDisturbed() {
+		d.activeUntil = next.Add(d.settlingTime)
+	}
+	if d.isActive = g.evenArrivalsUntil(next) < next; !d.isActive {
+		return
+	}
+	d.remainingSteps--
+	for i := range g.members {
+		if d.rangesByMember[i] = d.rangesByMember[i][:0]; g.membership.Members[i].Up || g.recordsArrivingFor(&g.members[i]) > 0 {
+			g.markLagging(int32(i))
+		}
+	}
+	for k := range d.sources {
+		if step := (timeSpan{g.now, next}); d.isPerRecord {
+			g.drawRecords(k, step)
+		} else {
+			g.drawRuns(k, step)
+		}
+	}
+	for _, ranges := range d.rangesByMember {
+		slices.SortStableFunc(ranges, func(a, b recordRange) int { return int(a.from - b.from) })
+	}
+	for _, p := range g.blockedPartitions {
+		if x := &g.partitions[p]; g.collectsDrawnArrivals(x) {
+			x.blockedSince = next
+		}
+	}
+}
+
+// drawRecords draws the single records of stream k.
+func (g *consumerGroup) drawRecords(k int, step timeSpan) {
+	d, s, expected := &g.drawn, &g.drawn.sources[k], g.arrivalsByStream[k]
+	for s.recordsUntilNext < expected {
+		at := step.from.Add(scaleDuration(step.to.Sub(step.from), s.recordsUntilNext/expected))
+		run := g.currentRun(k, d.random.IntN(len(s.instances)))
+		run.remainingRecords--
+		g.deliverDrawn(recordRange{count: 1, from: at, to: at, partition: run.partition})
+		if s.isEvenlySpaced {
+			s.recordsUntilNext++
+		} else {
+			s.recordsUntilNext += d.random.Exp()
+		}
+	}
+	s.recordsUntilNext -= expected
+}
+
+// drawRuns divides the records of stream k among the partitions that its instances write to.
+func (g *consumerGroup) drawRuns(k int, step timeSpan) {
+	instances := len(g.drawn.sources[k].instances)
+	for i := range instances {
+		rest := recordRange{count: g.arrivalsByStream[k] / float64(instances), from: step.from, to: step.to}
+		for rest.count > recordCountEpsilon {
+			run := g.currentRun(k, i)
+			var first recordRange
+			first, rest = rest.split(min(rest.count, run.remainingRecords))
+			first.partition, run.remainingRecords = run.partition, run.remainingRecords-first.count
+			g.deliverDrawn(first)
+		}
+	}
+}
+
+// currentRun returns the run of a producer instance, and starts a new one if the last has ended.
+func (g *consumerGroup) currentRun(k, instance int) *stickyRun {
+	s, stream := &g.drawn.sources[k], &g.streams[k]
+	run := &s.instances[instance]
+	if run.remainingRecords > recordCountEpsilon {
+		return run
+	}
+	draw, number := g.drawn.random.Float64(), 0
+	for ; number < g.createdPartitionCountOf(stream)-1; number++ {
+		if draw -= stream.recordFractionOfPartition(number); draw < 0 {
+			break
+		}
+	}
+	*run = stickyRun{s.firstPartition + int32(number), s.runLength}
+	return run
+}
+
+// deliverDrawn passes drawn records to the owner or the backlog of their partition. It drops them if
+// an even flow of records arrives there instead.
+func (g *consumerGroup) deliverDrawn(l recordRange) {
+	switch x := &g.partitions[l.partition]; {
+	case x.blockedSince == sim.Never:
+		g.drawn.rangesByMember[x.ownerIndex] = append(g.drawn.rangesByMember[x.ownerIndex], l)
+	case g.collectsDrawnArrivals(x):
+		waiting := recordQueue{ranges: x.backlog}
+		waiting.add(l)
+		x.backlog = waiting.ranges
+	}
+}
+
+// collectsDrawnArrivals reports whether the backlog of a blocked partition receives the drawn records of
+// this step. A partition that a broker outage blocks does not.
+func (g *consumerGroup) collectsDrawnArrivals(x *groupPartition) bool {
+	return x.blockedSince == g.now && max(x.recordsVisibleAt, x.earliestAppendTime) <= g.now && len(x.backlog) < maxDrawnRanges
+}
+
+// receivesDrawnArrivals reports whether a member gets the drawn records of this step.
+func (g *consumerGroup) receivesDrawnArrivals(m *consumer) bool {
+	return g.drawn.isActive &&
+		len(m.brokerBacklog.ranges)-m.brokerBacklog.headIndex+len(m.fetchBuffer.ranges)-m.fetchBuffer.headIndex < maxDrawnRanges
+}
+
+// roundToDrawnRecords rounds an expected number of records to a whole number with the same mean, if
+// single records are drawn.
+func (g *consumerGroup) roundToDrawnRecords(records float64) float64 {
+	if d := &g.drawn; d.isActive && d.isPerRecord && records > 0 {
+		return math.Floor(records + d.random.Float64())
+	}
+	return records
+}
+
+// advanceMemberWithDrawnArrivals is advanceMember for a member whose arrivals are drawn.
+func (g *consumerGroup) advanceMemberWithDrawnArrivals(i int32, next sim.Time) {
+	m, c, arrivals := &g.members[i], &g.membership.Members[i], g.drawn.rangesByMember[i]
+	receive := func(until sim.Time) {
+		n := sort.Search(len(arrivals), func(k int) bool { return arrivals[k].from > until })
+		for _, l := range arrivals[:n] {
+			m.brokerBacklog.add(l)
+		}
+		arrivals = arrivals[n:]
+	}
+	defer receive(next)
+	for at := g.now; c.Up && !c.Paused && at < next; {
+		if receive(at); m.pollRecordCount == 0 {
+			if at >= m.nextCommitAt && at >= m.busy.to && g.membership.CanCommit(i) {
+				g.commit(m, at)
+			}
+			if !g.tryPoll(i, at, next) {
+				if len(arrivals) == 0 {
+					return
+				}
+				at = arrivals[0].from
+				continue
+			}
+		}
+		if at = m.pollEnd; at > next || !g.endPoll(i) {
+			return
+		}
+	}
+}
+
+// drawPollTime returns how long a member's threads need for whole records with random processing
+// times. As in the batch model, a record takes the speed that the member has when it begins.
+func (g *consumerGroup) drawPollTime(m *consumer, at sim.Time, records float64) time.Duration {
+	d, c := &g.drawn, &g.processingCost
+	d.threadTimes = append(d.threadTimes[:0], make([]time.Duration, int(min(c.threadCount, math.Ceil(records))))...)
+	worker, events := consumer{slowdownFactor: m.slowdownFactor}, g.pendingEvents
+	for ; records > recordCountEpsilon; records-- {
+		free := &d.threadTimes[slices.Index(d.threadTimes, slices.Min(d.threadTimes))]
+		for ; len(events) > 0 && events[0].at <= at.Add(*free); events = events[1:] {
+			g.applySpeedChange(&events[0], m, &worker)
+		}
+		work := workload.DrawProcessingTime(&d.random, &g.spec.Processing).Seconds()*worker.slowdownFactor + c.clientOverheadSecondsPerRecord
+		*free += scaleDuration(time.Second, min(work*c.attemptsPerRecord*min(1, records), scenario.Year.Seconds()/10))
+	}
+	return slices.Max(d.threadTimes)
+}
+
+// pollTime returns how long a member needs for the records of a poll that it begins at the given time.
+func (g *consumerGroup) pollTime(m *consumer, at sim.Time, records float64) time.Duration {
+	isLimitedByFetches := m.diskSecondsPerRecord > 0 || m.throttleSecondsPerRecord > 0
+	if g.drawn.isPerRecord && records > recordCountEpsilon && records <= maxDrawnPollRecords && !isLimitedByFetches {
+		return g.drawPollTime(m, at, records)
+	}
+	return g.processingTime(m, at, records)
+}

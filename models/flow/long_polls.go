@@ -1,0 +1,93 @@
+package flow
+
+import (
+	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// A Java or librdkafka client takes part in a rebalance only inside poll, and leaves the group if
+// the application does not poll for max.poll.interval.ms (kafka.md C.1). This file passes the times
+// between the members' polls to the group protocol. While a client needs the next poll, a step ends
+// when that poll is due, so that the member revokes its partitions before it takes more records.
+
+// minLongPoll is the shortest time between two polls that the group protocol sees. A shorter one
+// delays a rebalance by less than a simulation step.
+const minLongPoll = 4 * shortestGroupStep
+
+// noteTimeBetweenPolls sets the busy period of a member that has just begun to process one poll.
+func (g *consumerGroup) noteTimeBetweenPolls(m *consumer) {
+	if policy := g.failing.policy; policy != nil && policy.Backoff == scenario.SleepBetweenPolls && m.pollStart >= m.hangsUntil {
+		return // The consumer keeps polling while it retries.
+	}
+	unthrottled := consumer{slowdownFactor: m.slowdownFactor}
+	period := timeSpan{m.pollStart, m.pollEnd}
+	if own, all := g.secondsPerRecord(&unthrottled), g.secondsPerRecord(m); own < all && m.pollStart >= m.hangsUntil {
+		// A quota or the broker's disk delays the fetch, so the member waits inside poll at first.
+		period.from = period.to.Add(-scaleDuration(period.to.Sub(period.from), own/all))
+	}
+	g.setBusy(m, period)
+}
+
+// setBusy sets the period in which a member does not call poll, unless its client does not notice it.
+func (g *consumerGroup) setBusy(m *consumer, period timeSpan) {
+	if m.busy = (timeSpan{}); !g.rules.RunsInBackground && period.to.Sub(period.from) >= minLongPoll {
+		m.busy = period
+	}
+}
+
+// missedPollTime returns when a member exceeds max.poll.interval.ms in its busy period, or 0 if it
+// polls in time.
+func (g *consumerGroup) missedPollTime(m *consumer) sim.Time {
+	if limit := g.spec.Config.MaxPollInterval; m.busy.to.Sub(m.busy.from) >= limit {
+		return m.busy.from.Add(limit)
+	}
+	return 0
+}
+
+// runMembershipUntil advances the group protocol to the end of a step for which the lagging members
+// have been simulated.
+func (g *consumerGroup) runMembershipUntil(next sim.Time) {
+	for _, i := range g.laggingMembers {
+		if m := &g.members[i]; m.busy.to > next && m.busy.from < next {
+			g.membership.StartProcessing(i, g.missedPollTime(m))
+		}
+	}
+	g.membership.RunUntil(next)
+	for _, i := range g.laggingMembers {
+		if m := &g.members[i]; (m.busy.to <= next || m.busy.from >= next) && !g.membership.Members[i].Paused {
+			if g.membership.AwaitsPoll(i) {
+				g.rebalanceProgressAt = next
+			}
+			if g.membership.Poll(i); m.busy.to <= next {
+				m.busy = timeSpan{}
+			}
+		}
+	}
+}
+
+// timeToAwaitedPoll returns the time until a client next exceeds max.poll.interval.ms or gets the poll
+// that it needs. It returns Forever if no client needs a poll.
+func (g *consumerGroup) timeToAwaitedPoll() time.Duration {
+	wait := scenario.Forever
+	for _, i := range g.laggingMembers {
+		if m := &g.members[i]; m.busy.to != 0 && g.membership.AwaitsPoll(i) {
+			at := m.busy.to
+			if missed := g.missedPollTime(m); missed > g.now {
+				at = missed
+			}
+			wait = min(wait, max(at.Sub(g.now), shortestGroupStep))
+		}
+	}
+	return wait
+}
+
+// limitStepToPolls shortens a step so that it ends with the next poll that a client needs. A poll that
+// exceeds max.poll.interval.ms must also span the end of a step, or the group protocol would miss it.
+func (g *consumerGroup) limitStepToPolls(step time.Duration) time.Duration {
+	if len(g.laggingMembers) == 0 {
+		return step
+	}
+	return min(step, g.timeToAwaitedPoll(), max(g.spec.Config.MaxPollInterval, shortestGroupStep))
+}
