@@ -26,6 +26,9 @@ type degradedPeriod struct {
 	streamSharesByWriter  []float64             // fraction of its record stream that each writer sends
 	atPeakLoad            *impact.DegradedState // determines the limits
 	atMeanLoad            *impact.DegradedState // determines the latency
+	// saturation is nil unless the period's writes queue up and a long sample was affordable. The periods
+	// before and after an ISR shrink share it.
+	saturation *impact.SaturationEffects
 }
 
 // simulateDegradations samples the throughput and the latency of each cluster while it is degraded,
@@ -52,6 +55,9 @@ func (sm *simulation) simulateDegradations() error {
 		}
 		for i := range periods {
 			sm.applyDegradedWrites(&periods[i])
+			if i == 0 || periods[i].saturation != periods[i-1].saturation {
+				sm.applySaturation(&periods[i])
+			}
 		}
 		sm.applyReplicationLag(periods)
 		sm.warnOfBrokerFaultsDuring(periods)
@@ -72,6 +78,9 @@ func (sm *simulation) sampleDegradedPeriods(clusterIndex int, faults []degrading
 		}
 		draw := random.IntN(sm.sampler.SampleCount())
 		if err := sm.sampleDegradedPeriod(&x, draw); err != nil {
+			return nil, err
+		}
+		if err := sm.sampleSaturation(&x, draw); err != nil {
 			return nil, err
 		}
 		if !x.atPeakLoad.HasLaggingFollower() {
@@ -220,6 +229,9 @@ func (sm *simulation) applyDegradedWrites(x *degradedPeriod) {
 			fraction := l.RecordFraction * x.streamSharesByWriter[w]
 			limit := writeLimit{timeSpan: x.timeSpan, streamIndex: i, recordFraction: fraction, maxRecordsPerSecond: l.RecordsPerSecond, fractionOffset: offset, slowsFetches: slowsFetches}
 			limit.hasSampledAckGap = l.RecordsPerSecond > 0 // Without any acknowledgement, the gap outlasts the sample.
+			if x.saturation != nil && x.saturation.IsComplete {
+				limit.hasSampledAckGap, limit.hasSampledStalls = true, true
+			}
 			sm.writeLimits = append(sm.writeLimits, limit)
 			limit.timeSpan, limit.maxRecordsPerSecond, limit.slowsFetches = timeSpan{x.to, x.to.Add(recoveryLimitDuration)}, l.RecoveryRecordsPerSecond, false
 			if limit.maxRecordsPerSecond > fraction*sm.streams[i].peakRate(limit.from, limit.to) { // A lower rate is noise, or an overload that simulateOverload covers.
@@ -229,7 +241,7 @@ func (sm *simulation) applyDegradedWrites(x *degradedPeriod) {
 		}
 		offsetByStream[i] += x.streamSharesByWriter[w]
 	}
-	if measured := sm.measuredPartOf(x.timeSpan); measured.from < measured.to {
+	if measured := sm.measuredPartOf(x.timeSpan); measured.from < measured.to && (x.saturation == nil || !x.saturation.IsComplete) {
 		for k, topic := range x.request.Topics {
 			t := &sm.topicResults[topic.TopicIndex]
 			t.LongestProduceStall = max(t.LongestProduceStall, x.atPeakLoad.Topics[k].LongestWriteStall)

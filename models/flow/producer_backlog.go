@@ -40,6 +40,7 @@ type producerBacklog struct {
 type backlogStream struct {
 	index               int          // index into simulation.streams; noIndex if it stands for all of the producer's streams
 	offered             recordStream // the record stream at the application's rate
+	producer            *scenario.Producer
 	lanes               []writeLane
 	isAdaptive          bool    // the partitioner prefers partitions with short queues
 	recordsPerRound     float64 // records in one batch per partition and producer instance
@@ -83,7 +84,7 @@ func (p *precomputedScenario) newProducerBacklog(w *producerState) *producerBack
 // addStream adds one of the client's record streams.
 func (b *producerBacklog) addStream(index int, s *recordStream) {
 	x := backlogStream{
-		index: index, offered: *s, lanes: []writeLane{{width: 1, maxRate: math.Inf(1)}},
+		index: index, producer: b.spec, offered: *s, lanes: []writeLane{{width: 1, maxRate: math.Inf(1)}},
 		isAdaptive:      b.spec.Keys.Count == 0 && (b.spec.Config.AdaptivePartitioner || b.spec.Client == scenario.FranzGo || b.spec.Partitioner != scenario.DefaultPartitioner),
 		recordsPerRound: recordsPerFullBatch(b.spec) * float64(s.partitionCount*b.spec.Instances),
 	}
@@ -237,7 +238,7 @@ func (b *producerBacklog) tryAdmit(step timeSpan, records float64) bool {
 	buffered := 0.0
 	for k := range b.streams {
 		s := &b.streams[k]
-		s.distribute(records * s.share)
+		s.distribute(step, records*s.share)
 		for i := range s.lanes {
 			remaining, _ := s.lanes[i].remainingAfter(step, b.spec.Config.DeliveryTimeout)
 			buffered += remaining
@@ -261,7 +262,9 @@ func (b *producerBacklog) acceptRecords(s *backlogStream, step, created timeSpan
 		if l.queued > 0 && !l.hasSampledAckGap {
 			s.longestAckGap = max(s.longestAckGap, s.ackGap(l, step))
 		}
-		s.longestAckGap = max(s.longestAckGap, s.expiryStall(l, step, b.isFull))
+		if !l.hasSampledStalls {
+			s.longestAckGap = max(s.longestAckGap, s.expiryStall(l, step, b.isFull))
+		}
 		if accepted > 0 && max(before, l.delay) > 0 {
 			s.delay.addRecords(before, l.delay, accepted)
 			sample.longest, sample.hasSlowFetches = max(sample.longest, before, l.delay), sample.hasSlowFetches || l.slowsFetches

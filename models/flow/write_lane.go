@@ -14,8 +14,10 @@ type writeLane struct {
 	maxRate          float64       // records/s that the brokers accept; +Inf without a limit
 	brokerDelay      time.Duration // least time until a record is accepted
 	hasSampledAckGap bool          // copied from the tightest writeLimit
+	hasSampledStalls bool          // copied from the tightest writeLimit
 	slowsFetches     bool          // set by any writeLimit
 	queued           float64       // number of records in the buffer
+	settled          float64       // number of queued records from which an adaptive partitioner diverts new ones
 	capacity, inflow float64       // records that can be accepted, and that enter the buffer, in the current step
 	laneTimes
 }
@@ -75,13 +77,14 @@ func (l *writeLane) advance(step, created timeSpan, timeout time.Duration) (acce
 }
 
 // distribute divides the records that enter the buffer in a step among the stream's lanes.
-func (s *backlogStream) distribute(records float64) {
+func (s *backlogStream) distribute(step timeSpan, records float64) {
 	for i := range s.lanes {
 		s.lanes[i].inflow = records * s.lanes[i].width
 	}
 	if !s.isAdaptive || len(s.lanes) == 1 {
 		return
 	}
+	s.setSettledQueues(step, records)
 	excess, spare := s.excessAndSpare(records, 0)
 	sharedQueue := 0.0
 	if excess > spare { // All lanes queue up, and the partitioner keeps their queues level.
@@ -97,7 +100,7 @@ func (s *backlogStream) distribute(records float64) {
 	}
 	for i := range s.lanes {
 		l := &s.lanes[i]
-		l.inflow = max(0, l.inflow+moved*(l.spareCapacity(records, sharedQueue)/spare-s.excessInflow(l, records, sharedQueue)/excess))
+		l.inflow = max(0, l.inflow+moved*(l.spareCapacity(records, sharedQueue)/spare-l.excessInflow(sharedQueue)/excess))
 	}
 }
 
@@ -106,7 +109,7 @@ func (s *backlogStream) distribute(records float64) {
 func (s *backlogStream) excessAndSpare(records, sharedQueue float64) (excess, spare float64) {
 	for i := range s.lanes {
 		l := &s.lanes[i]
-		excess, spare = excess+s.excessInflow(l, records, sharedQueue), spare+l.spareCapacity(records, sharedQueue)
+		excess, spare = excess+l.excessInflow(sharedQueue), spare+l.spareCapacity(records, sharedQueue)
 	}
 	return excess, spare
 }
@@ -118,17 +121,12 @@ func (l *writeLane) spareCapacity(limit, sharedQueue float64) float64 {
 }
 
 // excessInflow returns how many of a step's records an adaptive partitioner would rather send to
-// other lanes. It weights a partition by (longest queue + 1 − its own queue), in batches
-// (pickPartitionJava in models/kafka/producer). The queue of a slow partition therefore exceeds
-// the others by one batch less than the ratio of their rates and its own. The requests in flight
-// hold further batches.
-func (s *backlogStream) excessInflow(l *writeLane, records, sharedQueue float64) float64 {
+// other lanes.
+func (l *writeLane) excessInflow(sharedQueue float64) float64 {
 	if math.IsInf(l.capacity, 1) {
 		return 0
 	}
-	ratio := max(1, (records-l.capacity)/(1-l.width)/(max(l.capacity, recordCountEpsilon)/l.width))
-	settled := (ratio - 1 + float64(s.offered.config.MaxInFlight)) * l.width * s.recordsPerRound
-	return min(l.inflow, max(0, l.queued+l.inflow-l.capacity-settled-float64(l.width*sharedQueue)))
+	return min(l.inflow, max(0, l.queued+l.inflow-l.capacity-l.settled-float64(l.width*sharedQueue)))
 }
 
 // requestInterval returns the time in which a lane with a backlog completes one request of each

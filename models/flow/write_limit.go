@@ -21,6 +21,7 @@ type writeLimit struct {
 	fractionOffset   float64
 	brokerDelay      time.Duration // time that requests wait in the brokers even if the producer has no backlog
 	hasSampledAckGap bool          // the gaps between acknowledgements were sampled, so the backlog does not estimate them
+	hasSampledStalls bool          // the sample also covers the stalls in which batches expire in flight
 	slowsFetches     bool          // the cause of the limit also slows down the fetches of consumers
 }
 
@@ -149,7 +150,7 @@ func (s *backlogStream) rebuildLanes(limits []writeLimit) {
 		for i := range own {
 			if l, middle := &own[i], (start+end)/2; l.fractionOffset < middle && middle < l.fractionOffset+l.recordFraction {
 				if l.maxRecordsPerSecond*lane.width/l.recordFraction < lane.maxRate {
-					lane.hasSampledAckGap = l.hasSampledAckGap
+					lane.hasSampledAckGap, lane.hasSampledStalls = l.hasSampledAckGap, l.hasSampledStalls
 				}
 				lane.slowsFetches = lane.slowsFetches || l.slowsFetches
 				lane.maxRate, lane.brokerDelay = min(lane.maxRate, l.maxRecordsPerSecond*lane.width/l.recordFraction), max(lane.brokerDelay, l.brokerDelay)

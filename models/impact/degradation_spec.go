@@ -51,6 +51,7 @@ type reducedDegradation struct {
 	keptBrokerIDs      []int  // the real ID of each simulated broker
 	throttledBrokerIDs []int  // simulated IDs
 	groupIndexes       []int  // for each simulated group, its index in the full scenario
+	requestedSize      int    // number of brokers that build was asked for
 	hasRealPlacement   []bool // by topic: whether the simulated partitions are exactly the real ones
 }
 
@@ -138,6 +139,7 @@ func (r *reducedDegradation) longestUsefulTime() time.Duration {
 // build creates the scenario on about the given number of brokers.
 func (r *reducedDegradation) build(s *Sampler, size, variant int) {
 	cluster := s.reducedCluster(r.ClusterIndex, 1, 0)
+	r.requestedSize = size
 	r.selectBrokers(&cluster, size)
 	r.spec = &scenario.Spec{
 		Name: "slice", Source: "slice", Replications: 1, Seed: rng.DeriveSeed(s.spec.Seed, uint64(variant)), Clusters: []scenario.Cluster{cluster},

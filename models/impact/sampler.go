@@ -31,6 +31,7 @@ type Cache struct {
 	baselines         memo[*Baseline]
 	groupBaselines    memo[*GroupBaseline]
 	degradations      memo[*degradationSample]
+	saturations       memo[baselineRun]
 	idleProbabilities memo[float64]
 	steadyStates      memo[*timelapse.SteadyState]
 }

@@ -10,9 +10,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// kgoBytesPerStickyPartition is how much kgo writes to a partition before it picks again
+// KgoBytesPerStickyPartition is how much kgo writes to a partition before it picks again
 // (config.go defaultCfg: UniformBytesPartitioner(64<<10, true, true, nil)).
-const kgoBytesPerStickyPartition = 64 * unit.KiB
+const KgoBytesPerStickyPartition = 64 * unit.KiB
 
 // A stickyPartition is the current destination of records without a key.
 type stickyPartition struct {
@@ -135,7 +135,7 @@ func (p *partitionPicker) exceedsAvailabilityTimeout(partition int32) bool {
 func (p *partitionPicker) stickyPartitionKgo(size unit.Bytes) int32 {
 	s := p.stickyPartition
 	s.producedBytes += size
-	if s.producedBytes >= kgoBytesPerStickyPartition {
+	if s.producedBytes >= KgoBytesPerStickyPartition {
 		*s = stickyPartition{partition: AnyPartition, producedBytes: size}
 	}
 	if s.partition == AnyPartition || p.shouldLeaveStickyPartitionEarly(s.partition) {

@@ -16,7 +16,7 @@ func RecordsPerStickyPartition(client scenario.Client, c *scenario.ProducerConfi
 		return max(1, math.Ceil(float64(c.Librdkafka.StickyLinger)/float64(c.Linger+time.Millisecond)))
 	}
 	if client != scenario.Java {
-		return math.Ceil(float64(kgoBytesPerStickyPartition) / float64(size))
+		return math.Ceil(float64(KgoBytesPerStickyPartition) / float64(size))
 	}
 	return max(1, math.Ceil(float64(c.BatchSize)/(float64(javaBatchOverhead)+EstimatedCompressedSize(c, float64(size)))))
 }
@@ -29,7 +29,7 @@ func StickyRunAtRate(client scenario.Client, c *scenario.ProducerConfig, size un
 	case scenario.Librdkafka:
 		return 1 + float64(rate*c.Librdkafka.StickyLinger.Seconds())
 	case scenario.FranzGo:
-		bytes = kgoBytesPerStickyPartition
+		bytes = KgoBytesPerStickyPartition
 	case scenario.Java:
 	}
 	return math.Ceil(float64(bytes) / float64(max(1, size)))
