@@ -99,7 +99,7 @@ func (p *precomputedScenario) degradationApproximations() []approximation {
 		{
 			applies: has(func(f *scenario.Fault) bool { return f.Kind.Traits().Scope == scenario.AffectsNetwork }), bias: result.TooLow,
 			metrics: []string{"rebalances", "isr.shrinks", "under_replicated.time", "records.duplicated.produced", "records.duplicated.consumed"},
-			reason:  "Timeouts on a slow or lossy network cause no rebalances, elections or duplicates, and rare ISR changes are missed.",
+			reason:  "Timeouts on a slow or lossy network cause no rebalances or elections, and duplicates only if writes queue up. Rare ISR changes are missed.",
 		},
 		{
 			applies: isDegraded, metrics: []string{"network.in", "network.out", "disk.write", "broker.utilization", "broker.utilization.peak"},

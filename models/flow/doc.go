@@ -18,6 +18,7 @@
 // degradation.go samples the throughput and latency of a cluster with a slow network, disk or CPU.
 // The results become write limits, fetch limits (fetch_limit.go) and replication lag
 // (degradation_replication.go). degradation_disk.go finds when a page cache stops absorbing a slow disk.
+// degradation_saturation.go takes stalls and duplicates from a longer sample if writes queue up.
 //
 // Stage 2 simulates producers. producer.go, route.go and standby.go compute which records are
 // buffered, dropped, expired or rerouted while partitions are unavailable. The remaining records

@@ -125,6 +125,7 @@ func (sm *simulation) prepareGroup(i int) (err error) {
 	sm.blockOnSilentCoordinator(i, g)
 	sm.blockOnShareState(i, g)
 	sm.attachCollapseTimer(i, g)
+	sm.countResentRecords(g)
 	slices.SortStableFunc(sm.readOutagesByGroup[i], func(a, b readOutage) int { return int(a.from - b.from) })
 	g.prepareDrawnArrivals(loadEnd, sm.seed)
 	g.scheduleFaults(spec, i)
