@@ -28,8 +28,7 @@ type degradedPeriod struct {
 	atMeanLoad            *impact.DegradedState // determines the latency
 	// saturation is nil unless the period's writes queue up and a long sample was affordable. The periods
 	// before and after an ISR shrink share it.
-	saturation       *impact.SaturationEffects
-	startsSaturation bool // the first of the periods that share saturation, which counts its effects
+	saturation *impact.SaturationEffects
 }
 
 // simulateDegradations samples the throughput and the latency of each cluster while it is degraded,
@@ -56,8 +55,9 @@ func (sm *simulation) simulateDegradations() error {
 		}
 		for i := range periods {
 			sm.applyDegradedWrites(&periods[i])
-			periods[i].startsSaturation = periods[i].saturation != nil && (i == 0 || periods[i].saturation != periods[i-1].saturation)
-			sm.applySaturation(&periods[i])
+			if i == 0 || periods[i].saturation != periods[i-1].saturation {
+				sm.applySaturation(&periods[i])
+			}
 		}
 		sm.applyReplicationLag(periods)
 		sm.warnOfBrokerFaultsDuring(periods)

@@ -27,7 +27,7 @@ func (sm *simulation) sampleSaturation(x *degradedPeriod, draw int) (err error) 
 
 // applySaturation counts the stalls and duplicates of a period's long sample, if it has one.
 func (sm *simulation) applySaturation(x *degradedPeriod) {
-	if !x.startsSaturation {
+	if x.saturation == nil {
 		return
 	}
 	for k, topic := range x.request.Topics {
@@ -35,19 +35,6 @@ func (sm *simulation) applySaturation(x *degradedPeriod) {
 		t.LongestProduceStall = max(t.LongestProduceStall, x.saturation.LongestWriteStallByTopic[k])
 	}
 	for w, i := range x.streamIndexesByWriter {
-		sm.lossesOf(&sm.streams[i]).duplicated += x.saturation.DuplicatesByWriter[w]
-	}
-}
-
-// countResentRecords counts the records that producers wrote twice to a saturated cluster as
-// duplicates of a group that reads them.
-func (sm *simulation) countResentRecords(g *consumerGroup) {
-	for i := range sm.degradedPeriods {
-		x := &sm.degradedPeriods[i]
-		for w := 0; x.startsSaturation && w < len(x.streamIndexesByWriter); w++ {
-			if k := slices.Index(g.spec.Topics, sm.streams[x.streamIndexesByWriter[w]].topicIndex); k >= 0 {
-				g.metrics.duplicatesByTopic[k] += x.saturation.DuplicatesByWriter[w]
-			}
-		}
+		sm.countDuplicatedWrites(&sm.streams[i], x.saturation.DuplicatesByWriter[w])
 	}
 }

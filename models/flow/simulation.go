@@ -48,6 +48,7 @@ type simulation struct {
 	partitionLosses                   []partitionLoss               // when and where incidents lost or duplicated records; empty unless the scenario has windows
 	truncations                       []truncation                  // acknowledged records that incidents removed from the logs
 	losses                            byProducerTopic[recordLosses] // records that incidents lost, truncated or duplicated
+	duplicatedWritesByTopic           []float64                     // by the topic whose log holds the records
 	unhealthyPeriods                  []unhealthyPartitionPeriod
 	firstIncident                     *SampledIncident
 	brokerFaults                      []brokerFault
@@ -86,7 +87,7 @@ func (p *precomputedScenario) newSimulation(ctx context.Context, sampler *impact
 	d := &simulation{
 		precomputedScenario: p, streams: slices.Clone(p.streams), ctx: ctx, sampler: sampler, seed: seed, cluster: placeReplicas(p.spec, seed),
 		random:    rng.New(seed, "incidents", "draws"),
-		producers: slices.Clone(p.producers), losses: newByProducerTopic[recordLosses](p.spec),
+		producers: slices.Clone(p.producers), losses: newByProducerTopic[recordLosses](p.spec), duplicatedWritesByTopic: make([]float64, len(p.spec.Topics)),
 		topicResults: make([]tally.Topic, len(p.spec.Topics)), readOutagesByGroup: make([][]readOutage, len(p.spec.Groups)), groups: make([]*consumerGroup, len(p.spec.Groups)),
 		forwardingStallsByGroup: make([][]streamStall, len(p.spec.Groups)), nodePools: nodes.New(p.spec, 0),
 		partitionReleasesByGroup: map[int][]partitionRelease{},
@@ -475,7 +476,7 @@ func (sm *simulation) distributeLosses(p int32, safe []bool, at, last sim.Time, 
 		l.lostAcked += lossFraction * o.lostAcked
 		l.truncated += lossFraction * o.truncated
 		l.writtenButReportedFailed += part * o.writtenButReportedFailed
-		l.duplicated += part * o.duplicated
+		sm.countDuplicatedWrites(s, float64(part*o.duplicated))
 		sm.noteTruncation(number, truncation{stream: s, at: at, recordFraction: s.recordFractionOfPartition(number), truncated: lossFraction * o.truncated, lost: lossFraction * o.lostAcked})
 		sm.notePartitionLoss(partitionLoss{s, number, at, lossFraction * o.lostAcked, part * o.duplicated})
 	}

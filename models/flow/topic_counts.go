@@ -45,6 +45,12 @@ func (sm *simulation) lossesOf(s *recordStream) *recordLosses {
 	return sm.losses.of(sm.precomputedScenario, s)
 }
 
+// countDuplicatedWrites counts records of a stream that are in the log twice.
+func (sm *simulation) countDuplicatedWrites(s *recordStream, records float64) {
+	sm.lossesOf(s).duplicated += records
+	sm.duplicatedWritesByTopic[s.topicIndex] += records
+}
+
 // clientOutcomes counts the records of one topic that a producer client does not get acknowledged.
 // All topics share the client's buffer, so it simulates them together, and these counts only divide
 // its totals among the topics.
