@@ -19,7 +19,7 @@ func TestMaxLagMatchesDownstreamSlowdownDuration(t *testing.T) {
 	for _, records := range []string{"500", "1"} {
 		spec := loadTestdataScenario(t, "database-slow-for-10s", "replications=2", "consumers.workers.config.max.poll.records="+records)
 		for _, lag := range metricValuesPerRun(t, simulate(t, spec, 2), "lag.time") {
-			if lag < 9 || lag > 12 {
+			if !(lag >= 9 && lag <= 12) {
 				t.Errorf("polls of %s: the longest lag is %.1f s, want about 11", records, lag)
 			}
 		}
@@ -64,7 +64,7 @@ func TestAddedPartitionsSkipRecordsWithResetLatest(t *testing.T) {
 		}
 	}
 	// The tolerance is 10 %, the largest deviation from the expected number that has been observed.
-	if expected == 0 || skipped < 0.9*expected || skipped > 1.1*expected {
+	if expected == 0 || !(skipped >= 0.9*expected && skipped <= 1.1*expected) {
 		t.Errorf("%g records are never read, want %.0f", skipped, expected)
 	}
 }
@@ -83,7 +83,7 @@ func TestStateRestoreTimeIsIndependentOfBrokerHardware(t *testing.T) {
 		one, other := longest["m7g.xlarge"], longest["i3en.2xlarge"]
 		// The lag also includes the backlog that exists when the last partition starts restoring,
 		// and the records that arrive afterwards.
-		if one < restoreSeconds || one > 1.2*restoreSeconds+60 || math.Abs(one-other) > 0.02*one {
+		if !(one >= restoreSeconds && one <= 1.2*restoreSeconds+60) || !(math.Abs(one-other) <= 0.02*one) {
 			t.Errorf("%s: up to %.0f s behind, and with other brokers %.0f s; loading takes %.0f s", restore, one, other, restoreSeconds)
 		}
 	}
@@ -100,13 +100,13 @@ func TestColdReadsAreLimitedByDiskThroughput(t *testing.T) {
 		// producers stop.
 		set := simulateWithModel(t, loadTestdataScenario(t, "backlog-on-slow-disk"), model, nil)
 		for _, lag := range metricValuesPerRun(t, set, "lag.time") {
-			if lag < 140 || lag > 170 {
+			if !(lag >= 140 && lag <= 170) {
 				t.Errorf("%s: they are up to %.0f s behind, want about 155", model, lag)
 			}
 		}
 	}
 	for _, drain := range metricValuesPerRun(t, simulateWithModel(t, loadTestdataScenario(t, "backlog-in-a-quiet-night"), "flow", nil), "lag.drain") {
-		if drain < 600 || drain > 720 { // Expect the time to read 270 GB, less the cached part, from disk at 393 MB/s.
+		if !(drain >= 600 && drain <= 720) { // Expect the time to read 270 GB, less the cached part, from disk at 393 MB/s.
 			t.Errorf("it is level after %.0f s", drain)
 		}
 	}
@@ -125,10 +125,10 @@ func TestConsumerRestartLagDependsOnClientFramework(t *testing.T) {
 	}{{"streams", [2]float64{44, 50}, 5}, {"spring", [2]float64{0, 4}, 5}, {"connect", [2]float64{0, 4}, 300}} {
 		for _, model := range []string{"batch", "flow"} {
 			set := simulateWithModel(t, loadTestdataScenario(t, "member-of-a-framework", "replications=1", "consumers.sums.framework="+c.framework), model, nil)
-			if lag := metricValuesPerRun(t, set, "lag.time")[0]; lag < c.lag[0] || lag > c.lag[1] {
+			if lag := metricValuesPerRun(t, set, "lag.time")[0]; !(lag >= c.lag[0] && lag <= c.lag[1]) {
 				t.Errorf("%s, %s: up to %.1f s behind, want %v", c.framework, model, lag, c.lag)
 			}
-			if downtime := 4*12*60 - metricValuesPerRun(t, set, "consumers.time")[0]; math.Abs(downtime-c.downtime) > 1 {
+			if downtime := 4*12*60 - metricValuesPerRun(t, set, "consumers.time")[0]; !(math.Abs(downtime-c.downtime) <= 1) {
 				t.Errorf("%s, %s: the member is away for %.1f s, want %.0f", c.framework, model, downtime, c.downtime)
 			}
 		}
@@ -142,7 +142,7 @@ func TestSingleConsumerKeepsUpWithHighRate(t *testing.T) {
 	t.Parallel()
 	for _, model := range []string{"batch", "flow"} {
 		for _, lag := range metricValuesPerRun(t, simulateWithModel(t, loadTestdataScenario(t, "one-member-of-a-fast-topic", "duration=15 s", "replications=1"), model, nil), "lag.time") {
-			if lag <= 0 || lag > 0.05 {
+			if !(lag > 0 && lag <= 0.05) {
 				t.Errorf("%s: it is up to %v s behind", model, lag)
 			}
 		}
@@ -156,7 +156,7 @@ func TestRetentionDeletesBacklogOfOneTopicOnly(t *testing.T) {
 	t.Parallel()
 	set := simulateWithModel(t, loadTestdataScenario(t, "two-topics-one-overtaken"), "flow", nil)
 	generated, delivered, deleted := metricValuesPerRun(t, set, "records.generated")[0], metricValuesPerRun(t, set, "records.delivered")[0], metricValuesPerRun(t, set, "records.lost.retention")[0]
-	if deleted < 0.4*generated || deleted > 0.5*generated || delivered < 0.4*generated {
+	if !(deleted >= 0.4*generated && deleted <= 0.5*generated) || delivered < 0.4*generated {
 		t.Errorf("of %v records %v were read and %v deleted; half of them are kept", generated, delivered, deleted)
 	}
 }

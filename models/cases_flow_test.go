@@ -28,7 +28,7 @@ func TestFlowModelReportsCommittedLagSeries(t *testing.T) {
 		}
 		// Expect a peak of about 240,000 uncommitted records. Without the fault, expect at most the
 		// 1,000 records that arrive in the 5 s between two commits.
-		if peak, baseline := slices.Max(sum), sum[len(sum)/10]; peak < 234_000 || peak > 242_000 || baseline <= 0 || baseline > 1000 {
+		if peak, baseline := slices.Max(sum), sum[len(sum)/10]; !(peak >= 234_000 && peak <= 242_000) || !(baseline > 0 && baseline <= 1000) {
 			t.Errorf("%s partitions: %.0f records are not committed at most, want 240,000; %.0f while all is well", partitions, peak, baseline)
 		}
 	}
@@ -46,7 +46,7 @@ func TestFlowModelBaselineLatencyWithLargeRecords(t *testing.T) {
 	}
 	want := median("batch", "1/s")
 	for _, rate := range []string{"1/s", "1/min"} {
-		if got := median("flow", rate); got < 0.9*want || got > 1.1*want {
+		if got := median("flow", rate); !(got >= 0.9*want && got <= 1.1*want) {
 			t.Errorf("%s: half of the records are acknowledged within %g s, want %g", rate, got, want)
 		}
 	}
@@ -83,7 +83,7 @@ func TestPreferredLeadersReturnWithDelay(t *testing.T) {
 				peak = max(peak, slices.Max(s.Max))
 			}
 		}
-		if peak < 17 || peak > 28 {
+		if !(peak >= 17 && peak <= 28) {
 			t.Errorf("%s: a broker leads %.0f of 60 partitions at most, want some 20", model, peak)
 		}
 	}

@@ -59,7 +59,7 @@ func TestMirrorMakerLagsWhileTargetClusterIsDown(t *testing.T) {
 		spec := loadTestdataScenario(t, "mirror-of-a-dead-cluster", "producers.mirror.config.buffer.memory="+buffer)
 		set := simulateWithModel(t, spec, "flow", &cache)
 		for _, lag := range metricValuesPerRun(t, set, "lag.time{group=mirror}") {
-			if lag < minLag || lag > minLag+40 {
+			if !(lag >= minLag && lag <= minLag+40) {
 				t.Errorf("with a buffer of %s the mirror is up to %v s behind, want %v and half a minute at most", buffer, lag, minLag)
 			}
 		}
@@ -90,7 +90,7 @@ func TestMirrorMakerWaitsForOfflinePartition(t *testing.T) {
 		generated := metricValuesPerRun(t, set, "records.generated")
 		for i, delivered := range metricValuesPerRun(t, set, "records.delivered") {
 			lag, targetLag := metricValuesPerRun(t, set, "lag.time{group=mirror}")[i], metricValuesPerRun(t, set, "lag.time{group=readers}")[i]
-			if delivered != generated[i] || lag < c.minLag || lag > c.maxLag || targetLag > 2 {
+			if delivered != generated[i] || !(lag >= c.minLag && lag <= c.maxLag) || targetLag > 2 {
 				t.Errorf("%s, %s: %v of %v records are read; the mirror is up to %v s behind, want %v to %v, and readers of the copy %v s",
 					c.model, c.faults, delivered, generated[i], lag, c.minLag, c.maxLag, targetLag)
 			}

@@ -42,7 +42,7 @@ func TestConsumerLagWithUnresponsiveLeader(t *testing.T) {
 			t.Fatal(err)
 		}
 		for i, lag := range metricValuesPerRun(t, set, "lag.time") {
-			if lag < 27 || lag > 31 {
+			if !(lag >= 27 && lag <= 31) {
 				t.Errorf("%s, replication %d: readers were up to %.1f s behind, want 30", model, i+1, lag)
 			}
 		}

@@ -55,7 +55,7 @@ func TestOpenTransactionBlocksReadCommittedConsumers(t *testing.T) {
 		// The consumers stay blocked from the crash until the end: 4 minutes of load plus 1 minute
 		// after the producers stop, or 300 s. The open transaction began at most 100 ms before the
 		// crash.
-		if waits[i] < 299 || waits[i] > 301 {
+		if !(waits[i] >= 299 && waits[i] <= 301) {
 			t.Errorf("replication %d: the readers are %v s behind at the end, want 300", i+1, waits[i])
 		}
 		// The other producer writes 24,000 records to 3 partitions (100 records/s for 4 minutes).

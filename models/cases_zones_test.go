@@ -21,7 +21,7 @@ func TestControllerQuorumSurvivesZoneLoss(t *testing.T) {
 			t.Fatal(err)
 		}
 		for i, stall := range metricValuesPerRun(t, set, "produce.stall") {
-			if stall < 7 || stall > 13.5+5+1 {
+			if !(stall >= 7 && stall <= 13.5+5+1) {
 				t.Errorf("%s, replication %d: writes stood still for %.1f s, want 7 to 19.5 s", name, i+1, stall)
 			}
 		}
@@ -45,7 +45,7 @@ func TestLostQuorumStopsAllWrites(t *testing.T) {
 		}
 		const want = 50 * (6 - 2) * 60
 		for i, expired := range metricValuesPerRun(t, set, "records.lost.expired") {
-			if expired < 0.9*want || expired > 1.1*want { // Allow 10 %, because the brokers take up to 20 s to restart.
+			if !(expired >= 0.9*want && expired <= 1.1*want) { // Allow 10 %, because the brokers take up to 20 s to restart.
 				t.Errorf("%s, replication %d: %v records expired, want %v", model, i+1, expired, want)
 			}
 		}
@@ -59,7 +59,7 @@ func TestEarlyZoneLossLosesAllWrittenRecords(t *testing.T) {
 	t.Parallel()
 	for _, model := range []string{"batch", "flow"} {
 		for i, lost := range metricValuesPerRun(t, simulateWithModel(t, loadTestdataScenario(t, "zone-lost-soon"), model, nil), "records.lost.acked") {
-			if lost < 1800 || lost > 2200 {
+			if !(lost >= 1800 && lost <= 2200) {
 				t.Errorf("%s, run %d: %v records are lost, want about 2000", model, i+1, lost)
 			}
 		}

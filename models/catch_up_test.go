@@ -46,7 +46,7 @@ func TestOngoingUnderReplicationCountsUntilRunEnds(t *testing.T) {
 		"kind: replace_broker, duration: 7 h", "kind: machine_loss, duration: 359 min",
 	} {
 		got := meanMetricOfRegressionScenario(t, "unfinished-replacement", "under_replicated.time", "faults=[{at: 6 h, target: broker 1, "+fault+"}]")
-		if got > want || got < want-12*15 {
+		if !(got <= want && got >= want-12*15) {
 			t.Errorf("%s: under_replicated.time is %.0f s, want %d s", fault, got, want)
 		}
 	}
@@ -117,7 +117,7 @@ func TestLogRecoveryInTheFlowModel(t *testing.T) {
 			"faults=[{at: 24 h, kind: broker_crash, target: broker 1, duration: 1 min}, {at: 1445 min, kind: broker_stop, target: broker 1, duration: 1 min}]",
 		}},
 	} {
-		if got := meanMetricOfRegressionScenario(t, "log-recovery-of-full-segments", "under_replicated.time", c.overrides...) / 100; math.Abs(got-c.want) > 15 {
+		if got := meanMetricOfRegressionScenario(t, "log-recovery-of-full-segments", "under_replicated.time", c.overrides...) / 100; !(math.Abs(got-c.want) <= 15) {
 			t.Errorf("%s: each partition is under-replicated for %.0f s, want %.0f s", c.name, got, c.want)
 		}
 	}
@@ -194,7 +194,7 @@ func TestPartitionerAvoidsPartitionBelowMinISR(t *testing.T) {
 	t.Parallel()
 	got := meanMetricOfRegressionScenario(t, "buffer-drains-during-a-long-outage", "records.lost.expired",
 		"producers=[{name: app, topic: events, rate: 4000/s, record_size: 1 KiB, client: java, partitioner: avoid_under_replicated, config: {acks: all, max.block.ms: 0}}]")
-	if got < 500 || got > 4000 {
+	if !(got >= 500 && got <= 4000) {
 		t.Errorf("%.0f records expired, want 500 to 4,000", got)
 	}
 }
@@ -226,7 +226,7 @@ func TestReassignmentReportsItsLimitAndProgress(t *testing.T) {
 		{"faults.0.moves_per_broker=4", "num.replica.fetchers=1", 0.5 * 2 * 57.8 / 58.8},
 	} {
 		_, set := runRegressionScenario(t, "one-move-is-limited-by-its-fetcher", "duration=50.25 min", c.override)
-		if got := set.Reassignment; got == nil || !strings.HasPrefix(got.LimitedBy, c.limit) || math.Abs(got.CopiedFraction-c.copied) > 0.01 {
+		if got := set.Reassignment; got == nil || !strings.HasPrefix(got.LimitedBy, c.limit) || !(math.Abs(got.CopiedFraction-c.copied) <= 0.01) {
 			t.Errorf("%s: got %+v, want %.2f copied and the limit %q", c.override, got, c.copied, c.limit)
 		}
 	}

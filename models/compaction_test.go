@@ -61,8 +61,12 @@ func TestModelsAgreeOnCompaction(t *testing.T) {
 		{"faults=[{at: 30 s, kind: config_change, topic: t, config: {min.cleanable.dirty.ratio: 0.1}}]"},
 	} {
 		batch, flow := simulateCompacted(t, "batch", settings...), simulateCompacted(t, "flow", settings...)
-		for _, name := range []string{"records.superseded", "records.delivered", "records.lost.retention", "cleaner.passes", "cleaner.read", "cleaner.written", "lag.records", "delivery.latency", "disk.used"} {
-			if want, got := batch.MeanOrZero(name), flow.MeanOrZero(name); math.Abs(got-want) > 0.2*want || want == 0 && name == "records.superseded" {
+		names := []string{"records.superseded", "records.delivered", "records.lost.retention", "cleaner.passes", "cleaner.read", "cleaner.written", "lag.records", "delivery.latency"}
+		if strings.Contains(strings.Join(settings, " "), "disk: ") { // Disks are unlimited by default.
+			names = append(names, "disk.used")
+		}
+		for _, name := range names {
+			if want, got := meanOverRuns(t, batch, name), meanOverRuns(t, flow, name); !(math.Abs(got-want) <= 0.2*want) || want == 0 && name == "records.superseded" {
 				t.Errorf("%q: %s is %.4g in the flow model and %.4g in the batch model", settings, name, got, want)
 			}
 		}
@@ -77,11 +81,11 @@ func TestStoppedGroupMissesAllButTheLatestValues(t *testing.T) {
 	for _, model := range []string{"batch", "flow"} {
 		set := simulateCompacted(t, model, settings...)
 		superseded := set.MeanOrZero("records.superseded")
-		if math.Abs(superseded-(18_000-1500)) > 380 || math.Abs(set.MeanOrZero("records.delivered")-superseded) > 1 {
+		if !(math.Abs(superseded-(18_000-1500)) <= 380) || !(math.Abs(set.MeanOrZero("records.delivered")-superseded) <= 1) {
 			t.Errorf("%s: %g records are superseded and %g delivered, want 16,500", model, superseded, set.MeanOrZero("records.delivered"))
 		}
 		// Three replicas hold 1,500 live and 2,000 newer records. The count of the latter varies by 130, and headers add 1 %.
-		if size := set.MeanOrZero("compaction.size"); math.Abs(size/(3*3500*4000)-1) > 0.06 {
+		if size := set.MeanOrZero("compaction.size"); !(math.Abs(size/(3*3500*4000)-1) <= 0.06) {
 			t.Errorf("%s: the logs hold %g bytes, want 42 MB", model, size)
 		}
 		if set = simulateCompacted(t, model, append(settings, "cluster.config.log.cleaner.enable=false")...); set.MeanOrZero("records.superseded") > 0 {
@@ -96,10 +100,10 @@ func TestYearlyModelReportsCompaction(t *testing.T) {
 	t.Parallel()
 	effort.SkipIfShort(t)
 	set := simulateCompacted(t, "years", "duration=365 d", "consumers=[]", "faults=[{process: exponential, mtbf: 1000 d, each: broker, kind: broker_stop, duration: 10 s}]")
-	if got, want := set.MeanOrZero("cleaner.passes"), 3*800e3*365*86400/(2<<20); math.Abs(got/want-1) > 0.01 {
+	if got, want := set.MeanOrZero("cleaner.passes"), 3*800e3*365*86400/(2<<20); !(math.Abs(got/want-1) <= 0.01) {
 		t.Errorf("%g passes, want %g", got, want)
 	}
-	if got := set.MeanOrZero("cleaner.written") / set.MeanOrZero("cleaner.passes"); math.Abs(got/1.5e6-1) > 0.01 {
+	if got := set.MeanOrZero("cleaner.written") / set.MeanOrZero("cleaner.passes"); !(math.Abs(got/1.5e6-1) <= 0.01) {
 		t.Errorf("a pass writes %g bytes, want the 1.5 MB of a partition's keys", got)
 	}
 }
@@ -130,7 +134,7 @@ func TestSlowGroupCanMissDeletes(t *testing.T) {
 		for _, model := range c.models {
 			set := simulateCompacted(t, model, append(c.settings, "producers.p.rate=20/s", "consumers.g.processing=1 ms")...)
 			overrun, warns := set.MaxOrZero(result.MetricTombstoneOverrun), strings.Contains(strings.Join(set.Warnings, "\n"), "group g can miss deletes")
-			if overrun < c.least || overrun > c.most || warns != (c.most > 0) {
+			if !(overrun >= c.least && overrun <= c.most) || warns != (c.most > 0) {
 				t.Errorf("%s with %q: the overrun is %g s, want %g to %g s; warnings: %q", model, c.settings, overrun, c.least, c.most, set.Warnings)
 			}
 		}

@@ -163,7 +163,7 @@ func checkOtherClientsAreUnaffected(g generatedScenarioRunner, spec *scenario.Sp
 		case m.Kind == result.Distribution && m.Unit == "records":
 			allowed = 20 + 0.2*want
 		}
-		if math.Abs(got-want) > allowed {
+		if math.Abs(got-want) > allowed || math.IsNaN(got) != math.IsNaN(want) {
 			found = append(found, newViolation(m.Name, "%.4g with the fault of another client, %.4g without", got, want))
 		}
 	}
@@ -230,14 +230,14 @@ func checkOutageTimesNeverDecrease(g generatedScenarioRunner, spec *scenario.Spe
 			// The 5 % margin is needed because the flow model rounds the times in an incident. A
 			// run that ends during the incident can therefore report slightly more time than a run
 			// that covers all of it.
-			if shorter != nil && firstRunValue(longer, name) < 0.95*firstRunValue(shorter, name) {
+			if shorter != nil && !(firstRunValue(longer, name) >= 0.95*firstRunValue(shorter, name)) {
 				found = append(found, newViolation(name, "%.4g in a run of %v, but %.4g in a run of %v",
 					firstRunValue(shorter, name), shorter.About.Duration, firstRunValue(longer, name), duration))
 			}
 		}
 		// A run that ends 15 s or more after the fault includes the broker's fencing, which takes up
 		// to broker.session.timeout.ms and one check, about 10 s.
-		if duration-spec.Faults[0].At >= 15*time.Second && firstRunValue(longer, "under_replicated.time") == 0 {
+		if duration-spec.Faults[0].At >= 15*time.Second && !(firstRunValue(longer, "under_replicated.time") > 0) {
 			found = append(found, newViolation("under_replicated.time", "0 in a run of %v in which a broker was down", duration))
 		}
 		shorter = longer
@@ -297,7 +297,7 @@ func checkReplacementMatchesDiskLoss(g generatedScenarioRunner, spec *scenario.S
 	// A replaced broker stops cleanly and leaves the ISR at once, whereas one that loses its disk
 	// is fenced up to 10 s later. That is a sixth of the shortest outage here.
 	const name, tolerance = "under_replicated.time", 0.25
-	if a, b := firstRunValue(replaced, name), firstRunValue(lost, name); math.Abs(a-b) > tolerance*max(a, b) {
+	if a, b := firstRunValue(replaced, name), firstRunValue(lost, name); !(math.Abs(a-b) <= tolerance*max(a, b)) {
 		return []propertyViolation{newViolation(name, "%.4g s after replace_broker, %.4g s after disk_loss", a, b)}, nil
 	}
 	return nil, nil
@@ -340,7 +340,7 @@ func checkDeliveryIsWithinCapacity(g generatedScenarioRunner, spec *scenario.Spe
 	pollAllowance := float64(group.Members) * float64(group.Config.MaxPollRecords)
 	const name = "records.delivered"
 	total := firstRunValue(set, name)
-	if limit := perSecond*(spec.Duration+spec.Drain).Seconds() + pollAllowance; total > limit {
+	if limit := perSecond*(spec.Duration+spec.Drain).Seconds() + pollAllowance; !(total <= limit) {
 		found = append(found, newViolation(name, "%.0f records, but the consumers can process only %.0f", total, limit))
 	}
 	series, ok := set.SeriesByName(name)
@@ -364,7 +364,7 @@ func checkDeliveryIsWithinCapacity(g generatedScenarioRunner, spec *scenario.Spe
 	if g.modelName == "flow" {
 		lost = firstRunValue(set, "records.lost.acked")
 	}
-	if sum < total-slack || sum > total+lost+slack {
+	if !(sum >= total-slack && sum <= total+lost+slack) {
 		found = append(found, newViolation(name, "the time series adds up to %.0f records, and the total is %.0f", sum, total))
 	}
 	return found, nil

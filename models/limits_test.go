@@ -43,7 +43,7 @@ faults: [{at: 2 min, kind: broker_crash, target: broker 1}]
 				relativeTolerance float64 // allowed difference between the models, due to key distribution and fault timing
 			}{{"records.lost.expired", 0.1}, {"records.in_flight_at_end", 0.15}, {"produce.stall", 0.02}, {"records.delivered", 0.02}} {
 				want, got := valuesPerRun(batchSet, m.name)[0], valuesPerRun(flowSet, m.name)[0]
-				if math.Abs(got-want) > m.relativeTolerance*want+1 {
+				if !(math.Abs(got-want) <= m.relativeTolerance*want+1) {
 					t.Errorf("%s is %g in a day, and %g batch by batch", m.name, got, want)
 				}
 			}

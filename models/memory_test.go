@@ -32,7 +32,7 @@ func TestEstimateMemory(t *testing.T) {
 			t.Fatal(err)
 		}
 		retained := float64(heapInUse() - before)
-		if estimate := float64(batch.EstimateMemory(spec)); retained > 2*estimate || retained < estimate/2 {
+		if estimate := float64(batch.EstimateMemory(spec)); !(retained <= 2*estimate && retained >= estimate/2) {
 			t.Errorf("%s: a replication keeps %.1f MB, and the estimate is %.1f", name, retained/1e6, estimate/1e6)
 		}
 		runtime.KeepAlive(runner)

@@ -114,7 +114,7 @@ func TestQuotasAndSharedPodNodesMatchHandCalculations(t *testing.T) {
 					t.Fatal(err)
 				}
 				for _, r := range c.want {
-					if got := maxOverRuns(t, set, r.metric); math.Abs(got-r.want) > r.tolerance {
+					if got := maxOverRuns(t, set, r.metric); !(math.Abs(got-r.want) <= r.tolerance) {
 						t.Errorf("%s is %g, want %g ± %g", r.metric, got, r.want, r.tolerance)
 					}
 				}
@@ -166,8 +166,8 @@ func TestFlowModelWarnsAboutRequestPercentageQuota(t *testing.T) {
 func maxOverRuns(t *testing.T, set *result.Set, name string) float64 {
 	t.Helper()
 	m, found := set.Metric(name)
-	if !found {
-		t.Fatalf("there is no %s", name)
+	if !found || set.EstimateMax(m).RunCount == 0 {
+		t.Fatalf("%s was not observed", name)
 	}
 	return set.EstimateMax(m).Value
 }

@@ -65,7 +65,7 @@ func TestPodsWithSeveralConsumersInBatchAndFlowModels(t *testing.T) {
 				t.Parallel()
 				set := simulateTwoPodScenario(t, model, c.overrides...)
 				for _, w := range c.want {
-					if got := metricValuesPerRun(t, set, w.metric)[0]; math.Abs(got-w.want) > w.tolerance {
+					if got := metricValuesPerRun(t, set, w.metric)[0]; !(math.Abs(got-w.want) <= w.tolerance) {
 						t.Errorf("%s is %v, want %v ± %v", w.metric, got, w.want, w.tolerance)
 					}
 				}
@@ -121,7 +121,7 @@ func TestDeliveryRateSeriesFollowsConsumerProcessing(t *testing.T) {
 				}
 				// The time series omits the last partial step of the run, so its sum may be short
 				// by one step's records.
-				if want := metricValuesPerRun(t, set, "records.delivered{producer=p}")[0]; math.Abs(sum-want) > c.capacity*set.Grid.Step.Seconds() {
+				if want := metricValuesPerRun(t, set, "records.delivered{producer=p}")[0]; !(math.Abs(sum-want) <= c.capacity*set.Grid.Step.Seconds()) {
 					t.Errorf("the series adds up to %.0f records, want %v", sum, want)
 				}
 			})
@@ -169,7 +169,7 @@ func TestStreamsTaskAssignment(t *testing.T) {
 			for _, w := range c.want {
 				// The extra tolerance of want/40 is needed because the flow model's time step is
 				// 1/40 of the current lag.
-				if got := metricValuesPerRun(t, set, w.metric)[0]; math.Abs(got-w.want) > w.tolerance+w.want/40 {
+				if got := metricValuesPerRun(t, set, w.metric)[0]; !(math.Abs(got-w.want) <= w.tolerance+w.want/40) {
 					t.Errorf("%s is %v, want %.0f ± %v", w.metric, got, w.want, w.tolerance)
 				}
 			}

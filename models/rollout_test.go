@@ -47,7 +47,7 @@ func runRollout(t *testing.T, runs int, check func(t *testing.T, set *result.Set
 func checkMean(t *testing.T, set *result.Set, metric string, want, deviation float64) {
 	t.Helper()
 	tolerance := 4 * deviation / math.Sqrt(float64(set.Replications))
-	got := set.MeanOrZero(metric)
+	got := meanOverRuns(t, set, metric)
 	if t.Logf("%s = %.4g, want %.4g ± %.2g", metric, got, want, tolerance); !(math.Abs(got-want) <= tolerance) {
 		t.Errorf("%s is outside the tolerance", metric)
 	}
@@ -133,7 +133,7 @@ func TestStepsShadowCostAndAffectedUsers(t *testing.T) {
 		series, _ := set.SeriesByName("requests.wrong")
 		for at, want := range map[time.Duration]float64{0: 20, 10 * time.Second: 60} {
 			got := floats.Sum(series.Mean[1+at/set.Grid.Step:][:10*time.Second/set.Grid.Step]) * set.Grid.Step.Seconds()
-			if math.Abs(got-want) > 4*math.Sqrt(want/30)+6*set.Grid.Step.Seconds() { // Four standard errors, and one point at 6/s.
+			if !(math.Abs(got-want) <= 4*math.Sqrt(want/30)+6*set.Grid.Step.Seconds()) { // Four standard errors, and one point at 6/s.
 				t.Errorf("the series has %.1f wrong results in the step at %v, want %g", got, at, want)
 			}
 		}
@@ -150,4 +150,14 @@ func TestStepsShadowCostAndAffectedUsers(t *testing.T) {
 		}
 	}, "faults", "[{at: 0 s, kind: service_wrong, target: new, share: 10 %}]",
 		"requests.devices.rollout", "{to: new, users: 100, steps: [{at: 0 s, share: 20 %}, {at: 10 s, share: 60 %}], shadow: 50 %}")
+}
+
+// meanOverRuns returns the mean of a metric. Unlike Set.MeanOrZero, it fails the test if there is none.
+func meanOverRuns(t *testing.T, set *result.Set, name string) float64 {
+	t.Helper()
+	m, found := set.Metric(name)
+	if !found || math.IsNaN(m.Mean) {
+		t.Fatalf("%s was not observed", name)
+	}
+	return m.Mean
 }

@@ -23,10 +23,10 @@ func TestDestroyedClusterLosesWhatWasNotMirrored(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			_, set := runRegressionScenario(t, "destroyed-primary-loses-the-mirror-lag", append(c.overrides, "duration=20 min", "expect=[]")...)
-			if lost := set.MaxOrZero("records.lost.acked"); lost < c.lost-500 || lost > c.lost+700 {
+			if lost := set.MaxOrZero("records.lost.acked"); !(lost >= c.lost-500 && lost <= c.lost+700) {
 				t.Errorf("%g acknowledged records are lost, want about %g", lost, c.lost)
 			}
-			if rpo := set.MaxOrZero("rpo.time"); rpo < c.rpoSeconds || rpo > c.rpoSeconds+7 {
+			if rpo := set.MaxOrZero("rpo.time"); !(rpo >= c.rpoSeconds && rpo <= c.rpoSeconds+7) {
 				t.Errorf("the RPO is %g s, want %g s or up to 7 s more", rpo, c.rpoSeconds)
 			}
 			if lag := set.MaxOrZero("lag.time"); lag < 5*60 {

@@ -104,7 +104,7 @@ func TestUploadsReadEvictedSegmentsFromDisk(t *testing.T) {
 			return simulateTiered(t, model, "topics.t.config.remote.storage.enable="+isTiered, "topics.t.config.segment.bytes=20000000",
 				"cluster.hardware={profile: m7g.xlarge, page_cache: 30 MB, disk_write: 15 MB/s, disk_read: 15 MB/s}").MaxOrZero("broker.utilization{resource=disk}")
 		}
-		if added := utilization("true") - utilization("false"); added < 0.8*1.5/15 || added > 2*1.5/15 {
+		if added := utilization("true") - utilization("false"); !(added >= 0.8*1.5/15 && added <= 2*1.5/15) {
 			t.Errorf("%s: uploads use %.3f of the disk, want about 0.1", model, added)
 		}
 	}
@@ -121,7 +121,7 @@ func TestRemoteReadTraffic(t *testing.T) {
 func (r metricRanges) check(t *testing.T, set *result.Set) {
 	t.Helper()
 	for name, want := range r {
-		if _, found := set.Metric(name); !found || set.MaxOrZero(name) < want[0] || set.MaxOrZero(name) > want[1] {
+		if _, found := set.Metric(name); !found || !(set.MaxOrZero(name) >= want[0] && set.MaxOrZero(name) <= want[1]) {
 			t.Errorf("%s is %g, want %g to %g", name, set.MaxOrZero(name), want[0], want[1])
 		}
 	}
@@ -168,7 +168,7 @@ func TestGroupsShareRemoteReaders(t *testing.T) {
 		return simulateTiered(t, "flow", "consumers=["+strings.Join(groups, ",")+"]", "faults=["+strings.Join(faults, ",")+"]", "topics.t.config.segment.bytes=8000000",
 			"cluster.config.remote.fetch.max.wait.ms=5000", fmt.Sprint("cluster.config.remote.log.reader.threads=", len(names))).MaxOrZero("lag.drain{group=a}")
 	}
-	if alone, shared := drain("a"), drain("a", "b"); shared < 0.9*alone || shared > 1.1*alone {
+	if alone, shared := drain("a"), drain("a", "b"); !(shared >= 0.9*alone && shared <= 1.1*alone) {
 		t.Errorf("two groups take %.1f s, want about %.1f s", shared, alone)
 	}
 }
@@ -191,7 +191,7 @@ func TestYearlyObjectStoreOutagesMatchClosedForm(t *testing.T) {
 	t.Parallel()
 	set := simulateTiered(t, "years", "duration=365 d", "cluster.logs=full", "cluster.hardware.disk=108 GB",
 		"faults=[{process: exponential, mtbf: 999 h, each: cluster, kind: object_store_outage, duration: {exponential: 1 h}}]")
-	if lost := set.MeanOrZero("records.lost.buffer") + set.MeanOrZero("records.lost.expired"); math.Abs(lost/(60*212)-1) > 0.03 {
+	if lost := set.MeanOrZero("records.lost.buffer") + set.MeanOrZero("records.lost.expired"); !(math.Abs(lost/(60*212)-1) <= 0.03) {
 		t.Errorf("%.0f records are rejected per year, want %d", lost, 60*212)
 	}
 }

@@ -60,14 +60,14 @@ consumers:
 				}
 				// Allow an error of 2 in about 36 transactions, because the first and the last may
 				// either commit or abort.
-				if lost := value("records.lost.expired", "value") / value("records.generated", "value"); math.Abs(lost-x.lost) > 2.0/36 {
+				if lost := value("records.lost.expired", "value") / value("records.generated", "value"); !(math.Abs(lost-x.lost) <= 2.0/36) {
 					t.Errorf("%s: %.3f of the records are lost, want %.3f", model, lost, x.lost)
 				}
 				lags = append(lags, value("lag.time", "max"))
 			}
 			// A transaction is aborted 60 to 70 s after it began, depending on when the broker's
 			// periodic timeout check runs, so the lags may differ by 15 %.
-			if math.Abs(lags[0]-lags[1]) > 0.15*lags[0] && x.isolation == "read_committed" {
+			if !(math.Abs(lags[0]-lags[1]) <= 0.15*lags[0]) && x.isolation == "read_committed" {
 				t.Errorf("lag.time peaks at %.3g in the batch model and at %.3g in the flow model", lags[0], lags[1])
 			}
 		})

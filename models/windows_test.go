@@ -35,7 +35,7 @@ faults: [{at: 70 s, kind: consumer_crash, target: member 1 of history}]
 				want, got := max(0, replayed-500), values[1][run]
 				closed += want
 				// The 500 records of the open window are a Poisson count. Allow four standard deviations.
-				if math.Abs(got-spoiledShare*want) > spoiledShare*4*math.Sqrt(500) {
+				if !(math.Abs(got-spoiledShare*want) <= spoiledShare*4*math.Sqrt(500)) {
 					t.Errorf("%s model, grace %s: %g wrong results after %g replayed records, want %g", model, grace, got, replayed, spoiledShare*want)
 				}
 			}

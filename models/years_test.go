@@ -46,12 +46,12 @@ func TestYearlyDiskLossMatchesMarkovChain(t *testing.T) {
 	const exact, retainedRecords = 2.618337705e-5, 6_048_000
 	set := runYearlyModel(t, diskFailureScenario)
 	loss, _ := set.Metric("loss.probability")
-	if loss.CI95.Low > exact || loss.CI95.High < exact || math.Abs(loss.Mean/exact-1) > 0.02 {
+	if loss.CI95.Low > exact || loss.CI95.High < exact || !(math.Abs(loss.Mean/exact-1) <= 0.02) {
 		t.Errorf("any loss: %g (%g … %g), want %g", loss.Mean, loss.CI95.Low, loss.CI95.High, exact)
 	}
 	// Allow 10 %, because each of the four simulated incidents estimates the loss rate from about
 	// 30 records.
-	if lost, _ := set.Metric("records.lost.acked"); math.Abs(lost.Mean/(exact*retainedRecords)-1) > 0.1 {
+	if lost, _ := set.Metric("records.lost.acked"); !(math.Abs(lost.Mean/(exact*retainedRecords)-1) <= 0.1) {
 		t.Errorf("%g records lost a year, want %g", lost.Mean, exact*retainedRecords)
 	}
 	if bound, lost := set.MeanOrZero("loss.bound.acked"), set.MeanOrZero("records.lost.acked"); bound < lost {

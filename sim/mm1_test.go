@@ -106,7 +106,7 @@ func TestMM1QueueMatchesClosedForm(t *testing.T) {
 	}
 	mean := sum / batches
 	standardError := math.Sqrt((squares/batches - mean*mean) / (batches - 1))
-	if math.Abs(mean-10) > 4*standardError {
+	if !(math.Abs(mean-10) <= 4*standardError) {
 		t.Errorf("mean sojourn = %.3f ± %.3f service times, closed form 10", mean, standardError)
 	}
 	// The asymptotic variance of the mean waiting time is ρ(2+5ρ−4ρ²+ρ³)/(1−ρ)⁴ squared service
@@ -115,11 +115,11 @@ func TestMM1QueueMatchesClosedForm(t *testing.T) {
 	// that.
 	const load = 0.9
 	variance := load * (2 + 5*load - 4*load*load + load*load*load) / math.Pow(1-load, 4)
-	if want := math.Sqrt(variance / (batches * size)); math.Abs(standardError/want-1) > 0.4 {
+	if want := math.Sqrt(variance / (batches * size)); !(math.Abs(standardError/want-1) <= 0.4) {
 		t.Errorf("standard error = %.4f service times, theory %.4f", standardError, want)
 	}
 	meanCustomers := m.customerCountIntegral / float64(e.Now()-from)
-	if math.Abs(meanCustomers-9) > 4*0.9*standardError*1.2 { // The tolerance follows from Little's law, L = λW, with a factor of 1.2 for noise in the arrival rate λ.
+	if !(math.Abs(meanCustomers-9) <= 4*0.9*standardError*1.2) { // The tolerance follows from Little's law, L = λW, with a factor of 1.2 for noise in the arrival rate λ.
 		t.Errorf("mean number in the system = %.3f, closed form 9", meanCustomers)
 	}
 }

@@ -91,7 +91,7 @@ func TestCalibrateWritesFittedProfile(t *testing.T) {
 		t.Fatal(err)
 	}
 	// The fitted CPU time per request must be within 10% of 3 × 120 µs.
-	if relativeError := float64(p.Hardware.CPUPerRequest)/360e3 - 1; math.Abs(relativeError) > 0.1 {
+	if relativeError := float64(p.Hardware.CPUPerRequest)/360e3 - 1; !(math.Abs(relativeError) <= 0.1) {
 		t.Errorf("cpu_per_request %v", p.Hardware.CPUPerRequest)
 	}
 	if p.Provenance.KafkaVersion != "4.3.1" || p.Provenance.ProgramVersion != version || p.Provenance.Measurements[0].Repetitions != 1 || p.Hardware.Cores != calibrate.LocalMachine().Cores {
@@ -128,7 +128,7 @@ func TestCalibrateWritesFittedProfile(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if relativeError := float64(q.Hardware.CPUPerRequest)/float64(p.Hardware.CPUPerRequest) - 1; math.Abs(relativeError) > 0.05 || len(q.MetricComparisons) != len(p.MetricComparisons) {
+	if relativeError := float64(q.Hardware.CPUPerRequest)/float64(p.Hardware.CPUPerRequest) - 1; !(math.Abs(relativeError) <= 0.05) || len(q.MetricComparisons) != len(p.MetricComparisons) {
 		t.Errorf("from a profile: cpu_per_request %v with %d points, was %v with %d", q.Hardware.CPUPerRequest, len(q.MetricComparisons), p.Hardware.CPUPerRequest, len(p.MetricComparisons))
 	}
 }

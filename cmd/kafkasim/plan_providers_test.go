@@ -122,7 +122,7 @@ func TestBillUsesSimulatedConsumersAndBestPassingInstanceType(t *testing.T) {
 		t.Errorf("%s failed, and %s is recommended", first.InstanceType, best.InstanceType)
 	}
 	for _, p := range []capacity.ClusterPlanJSON{got.Plans[0], got.SafetyOptions[2].Cluster, got.AppliedSavings[len(got.AppliedSavings)-1]} {
-		if line := p.CostItems[len(p.CostItems)-1]; math.Abs(line.Price-consumers*720*0.0408) > 0.01 {
+		if line := p.CostItems[len(p.CostItems)-1]; !(math.Abs(line.Price-consumers*720*0.0408) <= 0.01) {
 			t.Errorf("the bill has %v", line)
 		}
 	}
@@ -140,7 +140,7 @@ func TestWrittenPlanHasSameBillAsExistingCluster(t *testing.T) {
 		}
 		for i, line := range existing.Bill.CostItems { // Only the last item, the consumers, is left out.
 			// The file has no disk size, so volumes of 400 GiB or more may differ by one step of 10 GiB.
-			if math.Abs(line.Price-best.CostItems[i].Price) > 0.03*line.Price {
+			if !(math.Abs(line.Price-best.CostItems[i].Price) <= 0.03*line.Price) {
 				t.Errorf("%s: planned %v, read back as %v", provider, best.CostItems[i], line)
 			}
 		}

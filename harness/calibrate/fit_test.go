@@ -88,12 +88,12 @@ func TestCoresInUseForMeasuredAndSimulatedResults(t *testing.T) {
 	header.Origin = result.Measured
 	run := resulttest.NewRunBuilder().WithValue("broker.utilization{broker=1}", 0.2).WithValue("broker.utilization{broker=2}", 0.25).
 		WithValue("broker.utilization{broker=3}", 0.3).WithValue("broker.utilization{resource=cpu}", 0.3)
-	if got := coresInUse(spec, resulttest.NewResultSet(t, header, run)); math.Abs(got-1.5) > 1e-9 {
+	if got := coresInUse(spec, resulttest.NewResultSet(t, header, run)); !(math.Abs(got-1.5) <= 1e-9) {
 		t.Errorf("measured: %g, want 2·(0.2+0.25+0.3)", got)
 	}
 	header.Origin = result.Simulated
 	run = resulttest.NewRunBuilder().WithValue("broker.utilization{broker=1}", 0.5).WithValue("broker.utilization{resource=cpu}", 0.5)
-	if got := coresInUse(spec, resulttest.NewResultSet(t, header, run)); math.Abs(got-1) > 1e-9 {
+	if got := coresInUse(spec, resulttest.NewResultSet(t, header, run)); !(math.Abs(got-1) <= 1e-9) {
 		t.Errorf("simulated: %g, want 2·0.5", got)
 	}
 	if got := coresInUse(spec, resulttest.NewResultSet(t, header, resulttest.NewRunBuilder())); !math.IsNaN(got) {
@@ -166,7 +166,7 @@ func checkFitMatchesGroundTruth(t *testing.T, p *Profile, truth scenario.Hardwar
 	for _, q := range p.Parameters {
 		c, _ := logScaleParameterByName(q.Name)
 		want := c.getLogValue(&truth)
-		if zScore := (math.Log(q.Value) - want) / q.LogStdError; math.Abs(zScore) > 4 {
+		if zScore := (math.Log(q.Value) - want) / q.LogStdError; !(math.Abs(zScore) <= 4) {
 			t.Errorf("%s is %s where it was %s: %.1f standard errors off", q.Name, formatParameter(q.Name, q.Value), formatParameter(q.Name, math.Exp(want)), zScore)
 		}
 	}
@@ -189,7 +189,7 @@ func TestFitRecoversSimulatedHardware(t *testing.T) {
 		// The initial and true values differ by a factor of 2. After the fit, the 95% uncertainty
 		// must be at most a factor of 1.5, and the estimate must be closer to the true value than
 		// to the initial one.
-		if !q.DeterminedByData || q.UncertaintyFactor() > 1.5 || math.Abs(math.Log(q.Value)-c.getLogValue(&truth)) > math.Ln2/2 {
+		if !q.DeterminedByData || q.UncertaintyFactor() > 1.5 || !(math.Abs(math.Log(q.Value)-c.getLogValue(&truth)) <= math.Ln2/2) {
 			t.Errorf("%s: %+v", name, q)
 		}
 	}
@@ -210,7 +210,7 @@ func TestFitRecoversSimulatedHardware(t *testing.T) {
 			// between runs.
 			limit += 0.15
 		}
-		if math.Abs(q.RelativeError()) > limit {
+		if !(math.Abs(q.RelativeError()) <= limit) {
 			t.Errorf("%s of %s: measured %.3g, fitted %.3g, more than %.2f off", q.Statistic, q.Metric, q.Measured, q.FittedPrediction, limit)
 		}
 	}
@@ -251,10 +251,10 @@ func TestFitIsDeterministicAndSampledHardwareMatchesStdErrors(t *testing.T) {
 		// The tolerances are five standard errors of the mean and of the standard deviation of 4000
 		// samples. Clamping the samples at three standard errors reduces the standard deviation by
 		// 1.4%.
-		if math.Abs(mean-math.Log(q.Value)) > 5*deviation/math.Sqrt(4000) || math.Abs(sd/deviation-0.986) > 5/math.Sqrt(8000) {
+		if !(math.Abs(mean-math.Log(q.Value)) <= 5*deviation/math.Sqrt(4000)) || !(math.Abs(sd/deviation-0.986) <= 5/math.Sqrt(8000)) {
 			t.Errorf("%s: draws have the mean %.3f and the deviation %.3f, the fit and the lives %.3f and %.3f", q.Name, mean, sd, math.Log(q.Value), deviation)
 		}
-		if got := math.Sqrt(one.Covariance[i][i]); math.Abs(got-q.LogStdError) > 1e-9 {
+		if got := math.Sqrt(one.Covariance[i][i]); !(math.Abs(got-q.LogStdError) <= 1e-9) {
 			t.Errorf("%s: deviation %g, covariance says %g", q.Name, q.LogStdError, got)
 		}
 	}
@@ -291,13 +291,13 @@ func TestFitCombinesRepeatedMeasurements(t *testing.T) {
 	if extra := simulated.Load() - int64(both.Provenance.SimulationCount); extra != 2 { // SimulationCount excludes two simulations: the variance estimate and the final prediction.
 		t.Errorf("%d simulations for %d places", simulated.Load(), both.Provenance.SimulationCount)
 	}
-	if off := float64(both.Hardware.CPUPerRequest)/float64(groundTruthHardware(t).CPUPerRequest) - 1; math.Abs(off) > 0.1 {
+	if off := float64(both.Hardware.CPUPerRequest)/float64(groundTruthHardware(t).CPUPerRequest) - 1; !(math.Abs(off) <= 0.1) {
 		t.Errorf("cpu_per_request is %.0f %% off the mean of both", 100*off)
 	}
 	// The expected value pools the prior variance with the variance of the two runs, which add one
 	// degree of freedom.
 	want := math.Sqrt((priorWeightInRuns*priorRunToRunLogStdDev*priorRunToRunLogStdDev + 2*logOffset*logOffset) / (priorWeightInRuns + 1))
-	if math.Abs(one.RunToRunLogStdDev-priorRunToRunLogStdDev) > 1e-9 || math.Abs(both.RunToRunLogStdDev/want-1) > 0.1 {
+	if !(math.Abs(one.RunToRunLogStdDev-priorRunToRunLogStdDev) <= 1e-9) || !(math.Abs(both.RunToRunLogStdDev/want-1) <= 0.1) {
 		t.Errorf("lives differ by %.3f after one and by %.3f after two, want %.3f and %.3f", one.RunToRunLogStdDev, both.RunToRunLogStdDev, priorRunToRunLogStdDev, want)
 	}
 	for i, q := range both.Parameters {
@@ -458,10 +458,10 @@ func TestDirectlyMeasuredParametersAreNotFitted(t *testing.T) {
 	if off := h.MetadataApply.Median - 20*time.Millisecond; off.Abs() > time.Microsecond || h.MetadataApply.P99.Round(time.Millisecond) != 75*time.Millisecond {
 		t.Errorf("metadata_apply %v", h.MetadataApply)
 	}
-	if math.Abs(h.CPUIdle-0.139) > 0.001 { // Expect the geometric mean of the readings, (0.12·0.14·0.14·0.16)^(1/4).
+	if !(math.Abs(h.CPUIdle-0.139) <= 0.001) { // Expect the geometric mean of the readings, (0.12·0.14·0.14·0.16)^(1/4).
 		t.Errorf("cpu_idle %v", h.CPUIdle)
 	}
-	if math.Abs(h.CPUOther-0.1) > 1e-9 { // Expect the arithmetic mean of the two background CPU readings.
+	if !(math.Abs(h.CPUOther-0.1) <= 1e-9) { // Expect the arithmetic mean of the two background CPU readings.
 		t.Errorf("cpu_other %v", h.CPUOther)
 	}
 	if h.Fsync != containerHardware(t).Fsync || h.RTTSameRack != h.RTTCrossRack || h.RTTSameRack.Median.Round(time.Microsecond) != 60*time.Microsecond {
@@ -469,12 +469,12 @@ func TestDirectlyMeasuredParametersAreNotFitted(t *testing.T) {
 	}
 	// The GC interval distribution keeps the arithmetic mean of the readings, so that the GC
 	// frequency is correct.
-	if sd := lognormalSigma(h.GCEvery); math.Abs(h.GCEvery.Median.Seconds()*math.Exp(sd*sd/2)-2) > 1e-6 || h.GCPause.Median.Round(time.Microsecond) != 20*time.Millisecond {
+	if sd := lognormalSigma(h.GCEvery); !(math.Abs(h.GCEvery.Median.Seconds()*math.Exp(sd*sd/2)-2) <= 1e-6) || h.GCPause.Median.Round(time.Microsecond) != 20*time.Millisecond {
 		t.Errorf("gc_every %v, gc_pause %v", h.GCEvery, h.GCPause)
 	}
 	// The mean of the logarithms of 3, 4 and 5 has a standard error of 0.256/√3.
 	for _, q := range p.Parameters {
-		if q.Name == "clean_load" && (math.Abs(q.LogStdError-0.148) > 0.001 || q.ReadingCount != 3 || !q.DeterminedByData) {
+		if q.Name == "clean_load" && (!(math.Abs(q.LogStdError-0.148) <= 0.001) || q.ReadingCount != 3 || !q.DeterminedByData) {
 			t.Errorf("clean_load: %+v", q)
 		}
 	}

@@ -35,7 +35,7 @@ func (s *syntheticRun) addFault(at, healed time.Duration, brokers ...int) {
 func (t analysisResultChecker) checkAvailability(name string, unavailable time.Duration, totalSeconds float64) {
 	t.Helper()
 	o := t.metricByName(name)
-	if got := o.Denominator - o.Numerator; math.Abs(got-float64(unavailable)) > 1 || o.Denominator != totalSeconds*float64(time.Second) {
+	if got := o.Denominator - o.Numerator; !(math.Abs(got-float64(unavailable)) <= 1) || o.Denominator != totalSeconds*float64(time.Second) {
 		t.Errorf("%s: %v of %v away, want %v of %v s", name, time.Duration(got), time.Duration(o.Denominator), unavailable, totalSeconds)
 	}
 }
@@ -368,7 +368,7 @@ func TestLagUsesSimultaneousWatermarkAndPosition(t *testing.T) {
 	// A record is visible but unprocessed for 6 ms out of every 10 ms, so the mean lag is 0.6
 	// records during the load, which lasts 8 of the 11 s. Sampling every 39 ms gives 205 samples.
 	// The tolerance is 3 standard errors.
-	if got, want, tolerance := lag.Mean(), 0.6*8/11, 3*0.49/math.Sqrt(205)*8/11; math.Abs(got-want) > tolerance {
+	if got, want, tolerance := lag.Mean(), 0.6*8/11, 3*0.49/math.Sqrt(205)*8/11; !(math.Abs(got-want) <= tolerance) {
 		t.Errorf("the mean lag is %.3f records, want %.3f ± %.3f", got, want, tolerance)
 	}
 }

@@ -257,7 +257,7 @@ func (t analysisResultChecker) checkMetricValues(values map[string]float64) {
 			}
 			continue
 		}
-		if !o.Observed || math.Abs(o.Value-want) > 1e-9 {
+		if !o.Observed || !(math.Abs(o.Value-want) <= 1e-9) {
 			t.Errorf("%s = %v (observed %v), want %v", name, o.Value, o.Observed, want)
 		}
 	}

@@ -314,7 +314,7 @@ func TestProcessingTimeSamplesHaveConfiguredMean(t *testing.T) {
 		for range n {
 			sum += w.sampleProcessingTime(2).Seconds() * 1000
 		}
-		if mean := sum / n; mean < 2-2*5*deviation/141.4-1e-9 || mean > 2+2*5*deviation/141.4+1e-9 {
+		if mean := sum / n; !(mean >= 2-2*5*deviation/141.4-1e-9 && mean <= 2+2*5*deviation/141.4+1e-9) {
 			t.Errorf("%s: twice as slow, the mean is %.4f ms, want 2", processing, mean)
 		}
 	}

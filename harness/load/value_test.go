@@ -77,7 +77,7 @@ func TestBatchCompressionRatioMatchesSimulator(t *testing.T) {
 					out, _ := compressor.Compress(&bytes.Buffer{}, batch)
 					ratio = float64(len(out)) / float64(len(batch))
 				}
-				if math.Abs(ratio-want) > 0.1*want {
+				if !(math.Abs(ratio-want) <= 0.1*want) {
 					t.Errorf("%s: %d records of %d bytes compress to %.3f, want %.1f within a tenth", codec, records, size, ratio, want)
 				}
 			}

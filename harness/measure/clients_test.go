@@ -43,7 +43,7 @@ func TestRealLibrdkafkaAndShareGroup(t *testing.T) {
 		t.Fatal(err)
 	}
 	poison := singleMetricValue(t, set, "records.retried")
-	if poison < 1 || poison > 45 { // The count is Poisson with a mean of 20 and a standard deviation of 4.5.
+	if !(poison >= 1 && poison <= 45) { // The count is Poisson with a mean of 20 and a standard deviation of 4.5.
 		t.Errorf("%v records failed, want about 20", poison)
 	}
 	for name, want := range map[string]float64{

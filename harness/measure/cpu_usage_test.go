@@ -48,7 +48,7 @@ func TestOverheadCPUExcludesBrokersAndClients(t *testing.T) {
 	client := journal.File{Entries: []journal.Entry{{Kind: journal.ClientReady, Offset: 7}, {Kind: journal.ResourceUsage, Offset: int64(2 * time.Second)}}}
 	r.observations.Journals = []journal.File{client, client}
 	r.recordOverheadCPU()
-	if got := r.hostMeasurements.OverheadCoresUsed; len(got) != 1 || math.Abs(got[0]-0.1) > 1e-9 {
+	if got := r.hostMeasurements.OverheadCoresUsed; len(got) != 1 || !(math.Abs(got[0]-0.1) <= 1e-9) {
 		t.Errorf("%v processors, want 0.1", got)
 	}
 	// No overhead is recorded if the host does not report its CPU time.

@@ -133,7 +133,7 @@ func TestRealLeaderCrash(t *testing.T) {
 		}
 	}
 	// Poisson arrivals at 300/s for 16 s give 4,800 records; allow 6 standard deviations.
-	if n := singleMetricValue(t, set, "records.generated"); n < 4380 || n > 5220 {
+	if n := singleMetricValue(t, set, "records.generated"); !(n >= 4380 && n <= 5220) {
 		t.Errorf("%v records were generated, want about 4,800", n)
 	}
 	// The leader is fenced 3 s after its last heartbeat, which was at most 0.5 s before the crash.
@@ -147,7 +147,7 @@ func TestRealLeaderCrash(t *testing.T) {
 	if got := singleMetricValue(t, set, "rebalances"); got < 1 {
 		t.Errorf("%v rebalances, want the one after the session of the dead member", got)
 	}
-	if got := singleMetricValue(t, set, "rebalance.pause"); got < 2.5 || got > 16 {
+	if got := singleMetricValue(t, set, "rebalance.pause"); !(got >= 2.5 && got <= 16) {
 		t.Errorf("the pause was %v s, want about the session of 6 s", got)
 	}
 	kept, err := os.ReadDir(o.RawDataDir + "/story/repetition-1")

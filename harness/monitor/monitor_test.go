@@ -115,7 +115,7 @@ func TestRealPrometheus(t *testing.T) {
 	for i := 2; i < history.Len(); i++ { // Skip the first two values, because computing a rate needs earlier samples.
 		// A five-minute rate equals the instantaneous rate at the middle of the window.
 		at := history.Start.Add(time.Duration(i)*history.Step - history.Step/2)
-		if got, want := history.RecordRateByTopic["events"][i], recordRateAt(at); math.Abs(got/want-1) > 0.01 {
+		if got, want := history.RecordRateByTopic["events"][i], recordRateAt(at); !(math.Abs(got/want-1) <= 0.01) {
 			t.Errorf("%v: %.0f records a second, want %.0f", at, got, want)
 		}
 	}
@@ -123,7 +123,7 @@ func TestRealPrometheus(t *testing.T) {
 		t.Errorf("every %v, %d topics, members %v", history.Step, len(history.RecordRateByTopic), history.MemberCountByGroup)
 	}
 	work, known := history.EstimateProcessingTime("billing", []string{"events"}, 9, 12)
-	if !known || math.Abs(work.Median.Seconds()/0.002-1) > 0.002 || work.P5 > work.Median || work.P95 < work.Median {
+	if !known || !(math.Abs(work.Median.Seconds()/0.002-1) <= 0.002) || work.P5 > work.Median || work.P95 < work.Median {
 		t.Errorf("a record takes %+v, want 2 ms", work)
 	}
 	q.LabelMatchers = ""

@@ -132,7 +132,7 @@ func TestCalibratedTailOfFlowModelMatchesLongBatchRunForAnySeed(t *testing.T) {
 	}
 	want := p99("batch")
 	for spec.Seed = 1; spec.Seed <= 6; spec.Seed++ {
-		if got := p99("flow"); got < 0.9*want || got > 1.1*want {
+		if got := p99("flow"); !(got >= 0.9*want && got <= 1.1*want) {
 			t.Errorf("seed %d: the p99 is %.3f s, want %.3f s", spec.Seed, got, want)
 		}
 	}

@@ -46,7 +46,7 @@ func TestAutoscalerScalesUpAndDownWithLoad(t *testing.T) {
 		if peak := slices.Max(got); peak < 5 || got[len(got)-1] >= peak {
 			t.Errorf("the group had %v members, want 5 or 6 in the burst and fewer later", got)
 		}
-		if peak, _ := o.maxOfDistribution("consumers.members"); int(peak) != slices.Max(got) {
+		if peak := o.mustMaxOfDistribution("consumers.members"); int(peak) != slices.Max(got) {
 			t.Errorf("at most %d members ran, and %v were asked for", peak, got)
 		}
 		if n := o.metricValue("records.in_flight_at_end") + o.metricValue("records.lost.skipped"); n != 0 {
@@ -137,8 +137,8 @@ func TestRemovedStaticMembersStallPartitionsUntilSessionTimeout(t *testing.T) {
 		{"session.timeout.ms: 45000, group.instance.id: worker", 42, 52},
 	} {
 		o, _ := autoscaledScenario(c.config, "min: 12").newRunner(t).runWithScriptedScaler(onEvent, 10, 9)
-		lag, _ := o.maxOfDistribution("lag.records")
-		oldest, _ := o.maxOfDistribution("lag.time")
+		lag := o.mustMaxOfDistribution("lag.records")
+		oldest := o.mustMaxOfDistribution("lag.time")
 		seconds := time.Duration(oldest).Seconds()
 		assertBetween(t, c.config+": seconds that a record waits", seconds, c.low, c.high)
 		// Lag grows by about 60 records/s. The exact rate depends on how many of the 2,400 keys map

@@ -47,7 +47,7 @@ func checkExplanationsForSeed(t *testing.T, seed uint64, counts map[string]int) 
 	}
 	for _, metric := range explain.ExplainableMetrics() {
 		explanation, found := explain.Explain(eventLog, metric)
-		value := runResult{t, rep}.metricValue(metric)
+		value := runResult{t, rep}.metricObservation(metric).Value
 		if counted := value > 0 && (metric != explain.MetricStall || value >= explain.MinReportedDelay.Seconds()); counted != found && metric != explain.MetricLag { // Require an explanation exactly when the metric shows a problem. Lag is exempt, because it is only sampled.
 			t.Errorf("seed %d: the ledger has %s = %g, explained: %v", seed, metric, value, found)
 		}

@@ -96,7 +96,7 @@ func TestSmallFetchesStarveNoPartition(t *testing.T) {
 			producersYAML: "  - {name: p, topic: events, rate: 110/s, record_size: 1 KB, keys: {count: 1000000}}\n",
 			consumersYAML: "  - {group: g, topics: [events], members: 1, client: " + client + ", processing: {time: 10 ms}, config: {fetch.max.bytes: 20000}}\n",
 		}.newRunner(t).run(0)
-		lag, _ := o.maxOfDistribution("lag.time")
+		lag := o.mustMaxOfDistribution("lag.time")
 		// Expect a lag near the 6 s of traffic that the backlog grows to. Each partition's lag
 		// varies with its arrivals and its turn in the fetch order, but a starved partition would
 		// wait for most of the 60 s.

@@ -142,7 +142,7 @@ func TestConsumerReconnectHonorsReconnectBackoff(t *testing.T) {
 			faultsYAML:    "  - {at: 3 s, kind: broker_crash, target: broker 1, duration: 2 s}\n",
 		}.newRunner(t)
 		for i := range runCountForTestMode(3) {
-			lag, _ := s.run(i).maxOfDistribution("lag.time")
+			lag := s.run(i).mustMaxOfDistribution("lag.time")
 			assertBetween(t, "longest lag with "+c.config, time.Duration(lag).Seconds(), c.low, c.high)
 		}
 	}

@@ -32,7 +32,7 @@ consumers: [{group: g, topics: [events], members: 20, processing: {time: 0 s}, c
 	before := w.net.brokers[0].bytesOut
 	for w.engine.Now() < simTime(6*time.Second) && w.dispatchNextEvent() {
 	}
-	if answers := float64(w.net.brokers[0].bytesOut-before) / 90; answers < 20*333 || answers > 20*1000 {
+	if answers := float64(w.net.brokers[0].bytesOut-before) / 90; !(answers >= 20*333 && answers <= 20*1000) {
 		t.Errorf("the broker sends as many bytes as %.0f answers have", answers)
 	}
 }
@@ -109,7 +109,7 @@ func TestKgoMovedPartitionWaitsForFullFetchMaxWait(t *testing.T) {
 				rejections++
 			}
 		})
-		most, _ := o.maxOfDistribution("lag.time")
+		most := o.mustMaxOfDistribution("lag.time")
 		assertBetween(t, "longest lag in seconds, without refusals of the old leader", time.Duration(most).Seconds()-float64(rejections), 4.9, 5.2)
 	}
 }

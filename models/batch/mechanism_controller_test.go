@@ -80,7 +80,7 @@ func TestBrokersFindNewControllerAfterHostLossOrCrash(t *testing.T) {
 			if fenced := o.metricValue("fencings"); fenced != 1 {
 				t.Errorf("%s: %g brokers were fenced, want the lost one", kind, fenced)
 			}
-			failover, _ := o.maxOfDistribution("leader.failover")
+			failover := o.mustMaxOfDistribution("leader.failover")
 			assertBetween(t, kind+": seconds until the next leader", time.Duration(failover).Seconds(), 10.5, 13.3)
 			if lost := o.metricValue("records.lost.acked"); lost != 0 {
 				t.Errorf("%s: %g records acknowledged with acks=all are lost", kind, lost)

@@ -2,6 +2,7 @@ package batch
 
 import (
 	"fmt"
+	"math"
 	"strings"
 	"testing"
 	"time"
@@ -150,10 +151,25 @@ func (r runResult) metricObservation(name string) *result.Observation {
 	return nil
 }
 
-// metricValue returns the value of the named counter or gauge.
+// metricValue returns the value of the named counter or gauge. It fails the test if the run has none,
+// because 0 would satisfy every upper limit.
 func (r runResult) metricValue(name string) float64 {
 	r.t.Helper()
-	return r.metricObservation(name).Value
+	o := r.metricObservation(name)
+	if !o.Observed || o.Distribution != nil || math.IsNaN(o.Value) {
+		r.t.Fatalf("%s has no single value", name)
+	}
+	return o.Value
+}
+
+// mustMaxOfDistribution is like maxOfDistribution, but fails the test if there are no samples.
+func (r runResult) mustMaxOfDistribution(name string) int64 {
+	r.t.Helper()
+	highest, ok := r.maxOfDistribution(name)
+	if !ok {
+		r.t.Fatalf("%s has no samples", name)
+	}
+	return highest
 }
 
 // maxOfDistribution returns the maximum of the named distribution, in its own unit, and whether it has any
@@ -192,7 +208,7 @@ func replicaAt(w *world, p, id int) *replica {
 // assertBetween fails the test unless low ≤ got ≤ high.
 func assertBetween(tb testing.TB, what string, got, low, high float64) {
 	tb.Helper()
-	if got < low || got > high {
+	if !(got >= low && got <= high) {
 		tb.Errorf("%s is %.4g, want %.4g to %.4g", what, got, low, high)
 	}
 }

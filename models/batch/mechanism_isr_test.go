@@ -33,7 +33,7 @@ func TestFollowerCrashStallsHighWatermarkUntilFenced(t *testing.T) {
 			} else {
 				assertBetween(t, "acks=1: produce.stall", stall, 0, 0.5)
 			}
-			waited, _ := o.maxOfDistribution("delivery.latency")
+			waited := o.mustMaxOfDistribution("delivery.latency")
 			assertBetween(t, "acks="+acks+": slowest delivery", time.Duration(waited).Seconds(), 6.9, 10.4)
 			stalls = append(stalls, time.Duration(waited).Seconds())
 		}

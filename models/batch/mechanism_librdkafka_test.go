@@ -15,7 +15,7 @@ func librdkafkaProducer(config string) string {
 }
 
 func (r runResult) maxSeconds(distribution string) float64 {
-	longest, _ := r.maxOfDistribution(distribution)
+	longest := r.mustMaxOfDistribution(distribution)
 	return time.Duration(longest).Seconds()
 }
 

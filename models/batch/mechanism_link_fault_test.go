@@ -114,7 +114,7 @@ func TestRestartedMemberStaysCutOff(t *testing.T) {
 			faultsYAML: "  - {at: 2 s, kind: consumer_stop, target: members of g, duration: 3 s}\n" +
 				"  - {at: 4 s, kind: partition, between: [[member 1 of g], [broker 1, broker 2, broker 3]], duration: 20 s}\n",
 		}.newRunner(t).run(0)
-		lag, _ := o.maxOfDistribution("lag.time")
+		lag := o.mustMaxOfDistribution("lag.time")
 		// The lag lasts from the stop until the partition heals, plus a connection attempt of up to
 		// 20 s and the rebalance.
 		assertBetween(t, client+": lag in seconds", float64(lag)/1e9, 22, 46)
@@ -133,7 +133,7 @@ func TestIsolatedProducerDoesNotBlockOtherTransactions(t *testing.T) {
 		consumersYAML: "  - {group: g, topics: [events], members: 1, processing: {time: 0.1 ms}, config: {isolation.level: read_committed}}\n",
 		faultsYAML:    "  - {at: 4 s, kind: network_loss, target: producer victim, loss: 100 %, duration: 20 s}\n",
 	}.newRunner(t).run(0)
-	lag, _ := o.maxOfDistribution("lag.time")
+	lag := o.mustMaxOfDistribution("lag.time")
 	assertBetween(t, "lag in seconds", float64(lag)/1e9, 0, 2)
 }
 

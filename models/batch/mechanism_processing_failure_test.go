@@ -42,7 +42,7 @@ func TestFailingRecordBlocksItsPartition(t *testing.T) {
 			// Expect the longest lag to be the sum of all failure delays, less up to 4 s, because
 			// the first failure occurs at some point during the 4 s load. Also allow 0.5 s per
 			// failure, because a retry needs a fetch, which may wait for fetch.max.wait.ms.
-			longest, _ := o.maxOfDistribution("lag.time")
+			longest := o.mustMaxOfDistribution("lag.time")
 			all := n * c.delayPerFailure.Seconds()
 			assertBetween(t, fmt.Sprintf("longest lag with %g failures%s", n, c.retries), float64(longest)/1e9, all-4, all+0.5*n+0.2)
 			assertBetween(t, "records skipped"+c.retries, o.metricValue("records.lost.skipped"), c.skippedShare*n, c.skippedShare*n)
@@ -63,7 +63,7 @@ func TestSkipAndDeadLetterDoNotBlockPartition(t *testing.T) {
 	assertBetween(t, "dead letters beside as many skipped", deadLetters.metricValue("records.dead_lettered")-skips.metricValue("records.lost.skipped"), 0, 0)
 	assertBetween(t, "delivered with dead letters", deadLetters.metricValue("records.delivered"), n, n)
 	for _, o := range []runResult{skips, deadLetters} {
-		longest, _ := o.maxOfDistribution("lag.time")
+		longest := o.mustMaxOfDistribution("lag.time")
 		assertBetween(t, "lag in seconds", float64(longest)/1e9, 0, 0.5)
 	}
 }
@@ -79,9 +79,9 @@ func TestRetryTopicReordersRecordsWithoutBlocking(t *testing.T) {
 		assertBetween(t, "records that fail", n, 8, 72) // Expect 2 % of 2,000 records to fail, which is 40 ± five standard deviations.
 		assertBetween(t, "records delivered", o.metricValue("records.delivered"), o.metricValue("records.generated"), o.metricValue("records.generated"))
 		assertBetween(t, "records out of order", o.metricValue("records.out_of_order"), n-1, n)
-		late, _ := o.maxOfDistribution("delivery.latency")
+		late := o.mustMaxOfDistribution("delivery.latency")
 		assertBetween(t, "the latest in seconds", float64(late)/1e9, 6, 6+3*0.5+0.2) // Allow 0.5 s for each of three attempts, because its fetch may wait for fetch.max.wait.ms.
-		longest, _ := o.maxOfDistribution("lag.time")
+		longest := o.mustMaxOfDistribution("lag.time")
 		assertBetween(t, "lag in seconds", float64(longest)/1e9, 0, 0.5)
 	}
 }

@@ -93,7 +93,7 @@ func (r runResult) countOrPeak(name string) float64 {
 	if name != "lag.time" && name != "lag.records" {
 		return r.metricValue(name)
 	}
-	peak, _ := r.maxOfDistribution(name)
+	peak := r.mustMaxOfDistribution(name)
 	if name == "lag.time" {
 		return time.Duration(peak).Seconds()
 	}

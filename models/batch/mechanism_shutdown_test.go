@@ -1,6 +1,7 @@
 package batch
 
 import (
+	"cmp"
 	"fmt"
 	"testing"
 	"time"
@@ -152,19 +153,23 @@ func TestGroupMetadataRecordReplicatesImmediately(t *testing.T) {
 		duration:      "5 s",
 		producersYAML: "  - {name: p, topic: events, rate: 1/s, record_size: 100 B, client: java, config: {acks: all}}\n",
 		consumersYAML: consumerGroupYAML("2", "eager", "franz-go", ""),
+		faultsYAML:    "  - {at: 1 s, kind: consumer_stop, target: member 1 of g}\n",
 	}.newRunner(t)
 	for i := range runCountForTestMode(5) {
 		var complete, stable sim.Time
 		s.runWithHook(i, func(w *world, e *sim.Event) {
 			switch w.cluster.consumers.groups[0].stateMachine.State() { //nolint:exhaustive // other group states occur earlier in the rebalance
 			case groups.GroupCompletingRebalance:
-				complete = e.At
+				complete = cmp.Or(complete, e.At)
 			case groups.GroupStable:
-				if stable == 0 {
-					stable = e.At
+				if complete != 0 {
+					stable = cmp.Or(stable, e.At)
 				}
 			}
 		})
+		if stable == 0 {
+			t.Fatal("the group did not complete a rebalance")
+		}
 		assertBetween(t, "seconds from the assignment to the stable group", stable.Sub(complete).Seconds(), 0, 0.02)
 	}
 }

@@ -97,7 +97,7 @@ func TestTransactionsStallWhileStateLogIsUnavailable(t *testing.T) {
 			producersYAML: "  - {name: p, topic: events, rate: 100/s, record_size: 100 B, " + x.transactions + "client: java}\n",
 			faultsYAML:    "  - {at: 5 s, kind: broker_crash, target: broker 3, duration: 20 s}\n",
 		}.newRunner(t).run(0)
-		latency, _ := o.maxOfDistribution("produce.latency")
+		latency := o.mustMaxOfDistribution("produce.latency")
 		assertBetween(t, x.name+": the longest wait of a record, in s,", float64(latency)/1e9, x.low, x.high)
 		if lost := o.metricValue("records.lost.expired"); lost > 0 {
 			t.Errorf("%s: %v records are lost", x.name, lost)

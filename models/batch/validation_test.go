@@ -57,7 +57,7 @@ func assertNearPublished(t *testing.T, what string, got, want, tolerance float64
 	t.Helper()
 	off := got/want - 1
 	t.Logf("%s: %.4g, published %.4g (%+.0f %%)", what, got, want, 100*off)
-	if math.Abs(off) > tolerance {
+	if !(math.Abs(off) <= tolerance) {
 		t.Errorf("%s: %.4g is more than %.0f %% off the published %.4g", what, got, 100*tolerance, want)
 	}
 }
@@ -185,7 +185,7 @@ func TestSingleConnectionThroughputLimit(t *testing.T) {
 	assertNearPublished(t, "records/s", five, 19_400, publishedBenchmarkTolerance)
 	// Expect the same throughput with ten requests in flight, because the extra requests only
 	// queue. The 3 % tolerance corresponds to a few of the roughly 600 requests in 4 s.
-	if ten := maxConnectionThroughput(t, "10"); math.Abs(ten/five-1) > 0.03 {
+	if ten := maxConnectionThroughput(t, "10"); !(math.Abs(ten/five-1) <= 0.03) {
 		t.Errorf("%.0f records/s with ten requests in flight, %.0f with five: a connection has more than one at a time", ten, five)
 	}
 	// With one request in flight, the next is sent only after the previous response arrives, which

@@ -124,7 +124,7 @@ func CheckTrafficVolumes(t *testing.T, perBroker func(ingress unit.ByteRate) (in
 			sum += n
 			// Allow 0.1 %, because the producers start at different times and the partitions'
 			// totals can differ by one batch.
-			if got := float64(n) / seconds; math.Abs(got/float64(f.rate)-1) > 1e-3 {
+			if got := float64(n) / seconds; !(math.Abs(got/float64(f.rate)-1) <= 1e-3) {
 				t.Errorf("broker %d: %s %.0f bytes/s, closed form %.0f", b+1, f.name, got, float64(f.rate))
 			}
 			for _, o := range seen {
@@ -134,7 +134,7 @@ func CheckTrafficVolumes(t *testing.T, perBroker func(ingress unit.ByteRate) (in
 				// Allow the metric to exceed the formula by 2 %, which covers the protocol overhead
 				// of 80 KiB batches. Allow it to be 0.5 % lower, because a sampled second may miss
 				// one of its roughly 100 batches.
-				if over := o.Distribution.Mean()/float64(f.rate) - 1; over < -0.005 || over > 0.02 {
+				if over := o.Distribution.Mean()/float64(f.rate) - 1; !(over >= -0.005 && over <= 0.02) {
 					t.Errorf("%s: %.0f bytes/s, %.2f %% over the closed form of the batches", o.Name, o.Distribution.Mean(), 100*over)
 				}
 			}

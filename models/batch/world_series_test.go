@@ -51,7 +51,7 @@ func TestTimeSeriesAgreeWithRecordTotals(t *testing.T) {
 		// The run ends in the middle of a time step, whose records are in no data point. Allow one
 		// step at 1,000 records/s, plus 50 % for random variation (9 standard deviations).
 		last := 1.5 * 1000 * step.Seconds()
-		if want := metricValue(t, r, name); total > want+0.5 || total < want-last {
+		if want := metricValue(t, r, name); !(total <= want+0.5 && total >= want-last) {
 			t.Errorf("the time line of %s sums up to %v, the ledger has %v", name, total, want)
 		}
 	}
@@ -79,11 +79,5 @@ func TestTimeSeriesAgreeWithRecordTotals(t *testing.T) {
 
 func metricValue(t *testing.T, r result.Replication, name string) float64 {
 	t.Helper()
-	for _, o := range r.Observations {
-		if o.Name == name {
-			return o.Value
-		}
-	}
-	t.Fatalf("there is no %s", name)
-	return 0
+	return runResult{t, r}.metricValue(name)
 }

@@ -63,7 +63,7 @@ func TestFailureRateMatchesMTBF(t *testing.T) {
 			}
 			mean := sum / runs
 			tolerance := 4 * math.Sqrt((squares/runs-mean*mean)/runs) // Allow four standard errors, so that only one test in 2,000 fails by chance.
-			if want := 20 * until.Hours() / 36; math.Abs(mean-want) > tolerance {
+			if want := 20 * until.Hours() / 36; !(math.Abs(mean-want) <= tolerance) {
 				t.Errorf("%s: %.2f failures in %v, want %.2f ± %.2f", distribution, mean, until, want, tolerance)
 			}
 		}
@@ -96,7 +96,7 @@ func TestDowntimesFollowDistribution(t *testing.T) {
 				sum, n = sum+f.Duration.Minutes(), n+1
 			}
 		}
-		if tolerance := 4*c.stdDev/math.Sqrt(n) + 1e-9; math.Abs(sum/n-c.mean) > tolerance {
+		if tolerance := 4*c.stdDev/math.Sqrt(n) + 1e-9; !(math.Abs(sum/n-c.mean) <= tolerance) {
 			t.Errorf("%s: %.2f min on average of %.0f, want %.2f ± %.2f", c.duration, sum/n, n, c.mean, tolerance)
 		}
 	}

@@ -64,7 +64,7 @@ func TestFleetFailureRatesMatchPublishedValues(t *testing.T) {
 			}
 			// The tolerance is four standard errors of a Poisson number of failures, each of which
 			// affects brokersPerFailure brokers.
-			if tolerance := 4 * math.Sqrt(want.perYear*years*want.brokersPerFailure); math.Abs(affected-want.perYear*years) > tolerance {
+			if tolerance := 4 * math.Sqrt(want.perYear*years*want.brokersPerFailure); !(math.Abs(affected-want.perYear*years) <= tolerance) {
 				t.Errorf("%s, %s: %.0f brokers in %.0f years, want %.0f ± %.0f", fleet, cause, affected, years, want.perYear*years, tolerance)
 			}
 		}
@@ -90,7 +90,7 @@ func TestMachinesFailInPairs(t *testing.T) {
 		}
 	}
 	// The tolerance is four standard errors, counting each pair as one random event.
-	if tolerance := 4 * math.Sqrt(2*0.37*0.63/all); math.Abs(pairs/all-0.37) > tolerance {
+	if tolerance := 4 * math.Sqrt(2*0.37*0.63/all); !(math.Abs(pairs/all-0.37) <= tolerance) {
 		t.Errorf("%.3f of %.0f failures come with another one, want 0.37 ± %.3f", pairs/all, all, tolerance)
 	}
 }

@@ -108,7 +108,7 @@ func TestAutoscalerSeesUncommittedRecordsAsLag(t *testing.T) {
 				seen, evaluations = seen+e.MetricValue, evaluations+1
 			}
 		}
-		if c.threshold == "10000" && evaluations > 0 && (seen/evaluations < 0.8*250_000 || seen/evaluations > 1.2*250_000) {
+		if c.threshold == "10000" && evaluations > 0 && (!(seen/evaluations >= 0.8*250_000 && seen/evaluations <= 1.2*250_000)) {
 			t.Errorf("it sees %g records, want 100,000/s × 5 s / 2", seen/evaluations)
 		}
 		if got := g.desiredMemberCount(); got < c.least || got > c.most {
@@ -184,7 +184,7 @@ func TestThroughputMetricUnderestimatesDemandWhenSaturated(t *testing.T) {
 	if got := groupSizeHistory(g); !strings.HasPrefix(got, "10 12 13 16 17 21 22 27 28 34") {
 		t.Errorf("members: %s", got)
 	}
-	if got := float64(g.metrics.lagRecords.Max()); got < 0.8*52e6 || got > 1.2*52e6 {
+	if got := float64(g.metrics.lagRecords.Max()); !(got >= 0.8*52e6 && got <= 1.2*52e6) {
 		t.Errorf("the backlog peaks at %g records, want 52 million", got)
 	}
 }

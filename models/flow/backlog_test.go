@@ -27,7 +27,7 @@ func TestNewOwnerRestoresStateBeforeConsuming(t *testing.T) {
 		if pause := g.metrics.longestRebalancePause - c.load; pause < session-3*time.Second || pause > session+4*time.Second {
 			t.Errorf("nobody read for %v; the session takes %v, the state %v", g.metrics.longestRebalancePause, session, c.load)
 		}
-		if most := 300 * c.checkpoint.Seconds(); g.metrics.duplicatesByTopic[0] <= 0 || g.metrics.duplicatesByTopic[0] > most {
+		if most := 300 * c.checkpoint.Seconds(); !(g.metrics.duplicatesByTopic[0] > 0 && g.metrics.duplicatesByTopic[0] <= most) {
 			t.Errorf("%.0f records were processed again; 300 a second came since a checkpoint at most %v ago", g.metrics.duplicatesByTopic[0], c.checkpoint)
 		}
 	}
@@ -59,7 +59,7 @@ func TestRetentionDeletesUnreadRecords(t *testing.T) {
 			}{{"deleted", e.deleted, c.deleted}, {"skipped", e.skipped, c.skipped}, {"still waiting", e.pending, 0}} {
 				// Allow one segment of error, which depends on the time of the last retention
 				// check.
-				if x.got < (x.want-1)*minute || x.got > (x.want+1)*minute || x.want == 0 && x.got > 1 {
+				if !(x.got >= (x.want-1)*minute && x.got <= (x.want+1)*minute) || x.want == 0 && x.got > 1 {
 					t.Errorf("%.1f minutes of records were %s, want %.1f", x.got/minute, x.what, x.want)
 				}
 			}
@@ -75,7 +75,7 @@ func TestActiveSegmentOfIdleTopicExpires(t *testing.T) {
 	const minute = 60 * 1200.0 // number of records produced per minute
 	g := parseAndSimulateGroup(t, oneHourScenario+"faults: [{at: 10 min, kind: consumer_stop, target: members of g, duration: 40 min}]\n",
 		"producers.p.rate", "{shape: steps, steps: [{at: 0 s, rate: 1200/s}, {at: 20 min, rate: 0/s}]}", "topics.t.config", "{retention.ms: 600000}")
-	if got := g.unprocessedCountsByStream[0].deleted; got < 9.9*minute || got > 10.1*minute {
+	if got := g.unprocessedCountsByStream[0].deleted; !(got >= 9.9*minute && got <= 10.1*minute) {
 		t.Errorf("%.1f minutes of records were deleted, want 10", got/minute)
 	}
 }
@@ -95,7 +95,7 @@ func TestRetentionChecksHaveRandomPhase(t *testing.T) {
 	}
 	// A run deletes 9 to 13 minutes of records, with a standard deviation of 1.4. The mean of 100
 	// runs therefore has a standard error of 0.14.
-	if mean := sum / runs; mean < 10.5 || mean > 11.5 {
+	if mean := sum / runs; !(mean >= 10.5 && mean <= 11.5) {
 		t.Errorf("%.2f minutes of records were deleted in the mean, want 11", mean)
 	}
 }

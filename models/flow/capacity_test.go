@@ -44,7 +44,7 @@ func TestDailyLoadCycleGivesExpectedRecordCountAndConsumerHours(t *testing.T) {
 	g := simulateGroup(parseSpec(t, large.NetflixDayScenario(1, 1000, 0)))
 	end := g.streams[0].rateCurve.End()
 	records := g.streams[0].recordsBetween(0, end)
-	if want := 0.6 * 1e6 * 86_400; records < 0.999*want || records > 1.001*want {
+	if want := 0.6 * 1e6 * 86_400; !(records >= 0.999*want && records <= 1.001*want) {
 		t.Errorf("%.4g records, want %.4g", records, want)
 	}
 	if least := 5760 * time.Hour; g.metrics.totalMemberUptime < least {

@@ -36,20 +36,20 @@ func runScenario(t *testing.T, text string, set ...scenario.Override) result.Rep
 func metricValue(t *testing.T, r result.Replication, name string) float64 {
 	t.Helper()
 	for i := range r.Observations {
-		if o := &r.Observations[i]; o.Name == name {
+		if o := &r.Observations[i]; o.Name == name && o.Observed {
 			if o.Distribution != nil {
 				return o.Distribution.Mean()
 			}
 			return o.Value
 		}
 	}
-	t.Fatalf("there is no %s", name)
+	t.Fatalf("%s was not observed", name)
 	return 0
 }
 
 func assertWithinRelativeTolerance(t *testing.T, what string, got, want, tolerance float64) {
 	t.Helper()
-	if math.Abs(got-want) > tolerance*math.Abs(want) {
+	if !(math.Abs(got-want) <= tolerance*math.Abs(want)) {
 		t.Errorf("%s is %g, want %g within %g %%", what, got, want, 100*tolerance)
 	}
 }
@@ -99,10 +99,10 @@ func TestBrokerCrashAffectsOnlyItsOwnCluster(t *testing.T) {
 func metricMax(t *testing.T, r result.Replication, name string) float64 {
 	t.Helper()
 	for i := range r.Observations {
-		if o := &r.Observations[i]; o.Name == name {
+		if o := &r.Observations[i]; o.Name == name && o.Observed {
 			return float64(o.Distribution.Max())
 		}
 	}
-	t.Fatalf("there is no %s", name)
+	t.Fatalf("%s was not observed", name)
 	return 0
 }

@@ -33,7 +33,7 @@ func TestBacklogMatchesClosedFormSolution(t *testing.T) {
 		{"drain", drain.Seconds(), 0.9 * peakLag / (throughput - 1200), 15},
 		{"records delivered", records, 1200*3000 + 6000*burstSeconds, 1000},
 	} {
-		if math.Abs(x.got-x.want) > x.tolerance {
+		if !(math.Abs(x.got-x.want) <= x.tolerance) {
 			t.Errorf("%s: %.6g, want %.6g ± %.3g", x.what, x.got, x.want, x.tolerance)
 		}
 	}

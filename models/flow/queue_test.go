@@ -17,7 +17,7 @@ func TestQueueIgnoresRoundingRemainder(t *testing.T) {
 	for range 3 {
 		q.take(10*(1-1e-9)/3, nil)
 	}
-	if q.recordCount <= 0 || q.recordCount > recordCountEpsilon {
+	if !(q.recordCount > 0 && q.recordCount <= recordCountEpsilon) {
 		t.Fatalf("%g records are left, and a rest was to be", q.recordCount)
 	}
 	if got := q.oldestTimestamp(at(time.Hour)); got != at(time.Hour) {

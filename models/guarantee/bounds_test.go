@@ -41,7 +41,7 @@ func TestAckedLossBoundByFaultPattern(t *testing.T) {
 	_, other := parseWithBounds(t, "acks: 1", crashAtNoon)
 	// Replicas may lag by 57 s both when the broker crashes and when it returns. With 12 brokers,
 	// the crashed one leads between 1/12 and 1/6 of the partitions.
-	if got := other["records.lost.acked"].Value; got < 200e3/12*2*57 || got > 200e3/6*2*61 {
+	if got := other["records.lost.acked"].Value; !(got >= 200e3/12*2*57 && got <= 200e3/6*2*61) {
 		t.Errorf("a crash at noon can take %g records", got)
 	}
 	for _, c := range []struct {
@@ -62,7 +62,7 @@ func TestAckedLossBoundByFaultPattern(t *testing.T) {
 	} {
 		spec, all := parseWithBounds(t, c.config, c.faults)
 		b := all["records.lost.acked"]
-		if b.Known != c.known || math.Abs(b.Value-c.lost) > 1e-6 || b.Known == strings.Contains(b.None, "run") {
+		if b.Known != c.known || !(math.Abs(b.Value-c.lost) <= 1e-6) || b.Known == strings.Contains(b.None, "run") {
 			t.Errorf("%s, %s: %+v, want %v and %g", c.config, c.faults, b, c.known, c.lost)
 		}
 		if spares := PreservesAcked(spec, &spec.Producers[0], 0); spares != (c.known && c.lost == 0) {

@@ -92,7 +92,7 @@ func TestWritersAreThrottledToDiskSpeed(t *testing.T) {
 	if want := 733 * time.Millisecond; (stalled.Sub(0) - want).Abs() > 10*time.Millisecond {
 		t.Errorf("first stall at %v, want %v", stalled.Sub(0), want)
 	}
-	if rate := float64(at60-at20) / 40; math.Abs(rate-100e6) > 1e6 {
+	if rate := float64(at60-at20) / 40; !(math.Abs(rate-100e6) <= 1e6) {
 		t.Errorf("writers go on at %.4g B/s, want the disk's 100e6 within 1 %%", rate)
 	}
 	if dirty := d.DirtyBytes(now, 0); dirty < 170*unit.MB || dirty > 180*unit.MB {

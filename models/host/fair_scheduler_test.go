@@ -45,11 +45,11 @@ func simulateContendedCore(greedy int, gap time.Duration) (cpuTime []time.Durati
 // longer than the rest of the running task.
 func TestBusyProcessesGetEqualCPUTime(t *testing.T) {
 	cpuTime, waited := simulateContendedCore(3, 2*time.Millisecond)
-	if used := cpuTime[0].Seconds() / 60; used < 0.09 || used > 0.11 {
+	if used := cpuTime[0].Seconds() / 60; !(used >= 0.09 && used <= 0.11) {
 		t.Errorf("the light process had %.3f of the processor, and wants a tenth", used)
 	}
 	for i, h := range cpuTime[1:] {
-		if off := h.Seconds()/(60-cpuTime[0].Seconds())*3 - 1; off < -0.001 || off > 0.001 {
+		if off := h.Seconds()/(60-cpuTime[0].Seconds())*3 - 1; !(off >= -0.001 && off <= 0.001) {
 			t.Errorf("greedy process %d had %+.2f %% more than its share", i+1, 100*off)
 		}
 	}

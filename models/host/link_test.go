@@ -16,18 +16,18 @@ import (
 func TestGP2BurstDurationMatchesAWSDocs(t *testing.T) {
 	for _, c := range []struct{ gib, want float64 }{{100, 2000}, {500, 3600}, {334, 5.4e6 / 1998}} {
 		bucket := NewTokenBucket(3*c.gib, 3000, 5.4e6)
-		if got := bucket.BurstSeconds(); math.Abs(got-c.want) > 1e-9*c.want {
+		if got := bucket.BurstSeconds(); !(math.Abs(got-c.want) <= 1e-9*c.want) {
 			t.Errorf("%g GiB: burst of %g s, want %g", c.gib, got, c.want)
 		}
 		// Once its credit is used up, the volume runs at its baseline rate.
 		operations := bucket.MaxAmountIn(c.want)
 		bucket.Advance(c.want, operations)
-		if got, want := bucket.SecondsToSpend(3*c.gib), 1.0; bucket.credit > 1e-3 || math.Abs(got-want) > 1e-6 {
+		if got, want := bucket.SecondsToSpend(3*c.gib), 1.0; bucket.credit > 1e-3 || !(math.Abs(got-want) <= 1e-6) {
 			t.Errorf("%g GiB, after the burst: level %g, a second's baseline takes %g s", c.gib, bucket.credit, got)
 		}
 		// An idle volume refills in capacity / baseline seconds.
 		bucket.Advance(5.4e6/(3*c.gib), 0)
-		if math.Abs(bucket.credit-5.4e6) > 1e-3 {
+		if !(math.Abs(bucket.credit-5.4e6) <= 1e-3) {
 			t.Errorf("%g GiB: level %g after a rest, want 5.4e6", c.gib, bucket.credit)
 		}
 	}
@@ -40,7 +40,7 @@ func TestTokenBucketMaxAmountInInvertsSecondsToSpend(t *testing.T) {
 		bucket := NewTokenBucket(base, base*(1+random.Float64()), 1000*random.Float64())
 		bucket.Advance(0, bucket.credit*random.Float64())
 		amount := 5000 * random.Float64()
-		if got := bucket.MaxAmountIn(bucket.SecondsToSpend(amount)); math.Abs(got-amount) > 1e-9*amount {
+		if got := bucket.MaxAmountIn(bucket.SecondsToSpend(amount)); !(math.Abs(got-amount) <= 1e-9*amount) {
 			t.Fatalf("%+v: %g takes a time that allows %g", bucket, amount, got)
 		}
 	}
@@ -214,7 +214,7 @@ func TestClusterThroughputMatchesPublishedSizing(t *testing.T) {
 		}
 		for i := range brokers {
 			// Redpanda's published table rounds 214.3 MB/s up to 215, hence the tolerance.
-			if got := float64(machines.BytesAppended(i)) / 1e6; math.Abs(got-c.written) > 0.75 {
+			if got := float64(machines.BytesAppended(i)) / 1e6; !(math.Abs(got-c.written) <= 0.75) {
 				t.Errorf("%d nodes: %g MB/s appended on node %d, table %g", c.nodes, got, i, c.written)
 			}
 		}

@@ -85,7 +85,7 @@ func TestRequestCPUTimeIncludesBackgroundLoad(t *testing.T) {
 	}
 	shared := colocatedBrokers()
 	shared[0].Hardware.CPUIdle = 0.5 // Each of the three brokers uses 0.5 cores when idle, so together they use 3/4 of the two cores.
-	if got := NewMachines(shared).brokers[2].baselineCPUFraction; math.Abs(got-0.75) > 1e-12 {
+	if got := NewMachines(shared).brokers[2].baselineCPUFraction; !(math.Abs(got-0.75) <= 1e-12) {
 		t.Errorf("%g of shared processors are always in use, want 0.75", got)
 	}
 	shared[0].Hardware.CPUOther = 0.25 // Other processes take another 1/8 of the CPU. Only 1/8 remains, so requests take 8 times as long.
@@ -99,12 +99,12 @@ func TestRequestCPUTimeIncludesBackgroundLoad(t *testing.T) {
 	}
 	// CPU utilization is 100 % when the machine is saturated and 25 % when it is idle.
 	idle := m.Usage(second, 0)
-	if got := idle.Utilization(CPU, Usage{}); math.Abs(got-0.25) > 1e-9 {
+	if got := idle.Utilization(CPU, Usage{}); !(math.Abs(got-0.25) <= 1e-9) {
 		t.Errorf("utilization of an idle machine: %g, want 0.25", got)
 	}
 	m.RunOnIOThread(second, 0, time.Second)
 	m.RunOnIOThread(second, 0, time.Second)
-	if got := m.Usage(2*second, 0).Utilization(CPU, idle); math.Abs(got-1) > 1e-9 {
+	if got := m.Usage(2*second, 0).Utilization(CPU, idle); !(math.Abs(got-1) <= 1e-9) {
 		t.Errorf("utilization of a saturated machine: %g, want 1", got)
 	}
 }
@@ -117,7 +117,7 @@ func TestCPUUsageCountsOnlyBrokerWork(t *testing.T) {
 	m := NewMachines([]scenario.Broker{{Hardware: h}})
 	m.RunOnIOThread(0, 0, time.Duration(float64(time.Second)*m.CPUSlowdown(0)))
 	m.RunColocatedClientWork(0, 0, time.Second)
-	if got := m.Usage(2*second, 0).Utilization(CPU, Usage{}); math.Abs(got-0.25) > 1e-9 {
+	if got := m.Usage(2*second, 0).Utilization(CPU, Usage{}); !(math.Abs(got-0.25) <= 1e-9) {
 		t.Errorf("utilization %g, want 0.25: a second's work in two seconds of two processors", got)
 	}
 }
@@ -172,7 +172,7 @@ func TestPowerLossLoses30To35SecondsOfAppends(t *testing.T) {
 		exposed := float64(d.BytesAppended(0)-d.SyncedUpTo(now, 0)) / 100e6
 		// The upper limit includes the 0.75 s that the flusher needs to write five seconds of
 		// appends (500 MB).
-		if exposed < 30 || exposed > 35.75 {
+		if !(exposed >= 30 && exposed <= 35.75) {
 			t.Errorf("phase %v: %.4g s of appends would be lost, want 30 to 35.75", phase, exposed)
 		}
 	}

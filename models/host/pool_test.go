@@ -91,7 +91,7 @@ func checkBatchMeans(t *testing.T, what string, batchMeans []float64, want, prec
 		square += (x - mean) * (x - mean) / (n - 1)
 	}
 	standardError := math.Sqrt(square / n)
-	if math.Abs(mean-want) > 4*standardError {
+	if !(math.Abs(mean-want) <= 4*standardError) {
 		t.Errorf("%s = %.5g, closed form %.10g: off by %.1f standard errors", what, mean, want, math.Abs(mean-want)/standardError)
 	}
 	if 4*standardError > precision*want {

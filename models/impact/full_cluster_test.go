@@ -125,7 +125,7 @@ func checkMeansAgree(t *testing.T, what string, reference, sampled []Outcome, me
 	}
 	want, wantError := sample(reference)
 	got, gotError := sample(sampled)
-	if allowed := 0.05*want + 4*math.Hypot(wantError, gotError) + 0.01; math.Abs(got-want) > allowed {
+	if allowed := 0.05*want + 4*math.Hypot(wantError, gotError) + 0.01; !(math.Abs(got-want) <= allowed) {
 		t.Errorf("%s: %.3g in a slice, %.3g in a whole cluster; %.2g is allowed", what, got, want, allowed)
 	} else {
 		t.Logf("%s: %.4g in a slice, %.4g in a whole cluster, within %.2g", what, got, want, allowed)

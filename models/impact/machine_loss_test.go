@@ -26,7 +26,7 @@ func TestSyncedRecordsSurviveMachineLoss(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if lost := outcomes[0].TruncatedRecords; lost < 20*rate || lost > 40*rate {
+		if lost := outcomes[0].TruncatedRecords; !(lost >= 20*rate && lost <= 40*rate) {
 			t.Errorf("%.0f records truncated, want those of some 30 s: 300", lost)
 		}
 	}

@@ -246,7 +246,7 @@ func TestReplayReproducesSampledProduceStall(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if stall := observedValue(t, &run, "produce.stall"); math.Abs(stall-(outcomes[0].ProduceStall.To-outcomes[0].ProduceStall.From).Seconds()) > 1e-6 {
+	if stall := observedValue(t, &run, "produce.stall"); !(math.Abs(stall-(outcomes[0].ProduceStall.To-outcomes[0].ProduceStall.From).Seconds()) <= 1e-6) {
 		t.Errorf("the replay has a stall of %v s, the outcome %+v", stall, outcomes[0].ProduceStall)
 	}
 	if sampled := sampler.SampledIncidents(); len(sampled) != 1 || sampled[0].What != "a broker dies" || len(sampled[0].Draws) != 1 {
@@ -257,8 +257,8 @@ func TestReplayReproducesSampledProduceStall(t *testing.T) {
 func observedValue(t *testing.T, r *result.Replication, name string) float64 {
 	t.Helper()
 	at := slices.IndexFunc(r.Observations, func(o result.Observation) bool { return o.Name == name })
-	if at < 0 {
-		t.Fatalf("no %s", name)
+	if at < 0 || !r.Observations[at].Observed || r.Observations[at].Distribution != nil {
+		t.Fatalf("%s has no single value", name)
 	}
 	return r.Observations[at].Value
 }

@@ -61,7 +61,7 @@ func knownLossRateCases() []knownLossRateCase {
 func TestSimulatedLossRateMatchesReference(t *testing.T) {
 	for _, k := range knownLossRateCases() {
 		e := k.replicaSet.simulateLossRate(20_000, 0, 1, nil)
-		if width := math.Log(e.Interval.High / e.Value); math.Abs(math.Log(e.Value/k.lossesPerYear)) > 2*width || width > 0.2 {
+		if width := math.Log(e.Interval.High / e.Value); !(math.Abs(math.Log(e.Value/k.lossesPerYear)) <= 2*width) || width > 0.2 {
 			t.Errorf("%s: %.4g a year, want %.4g; %+v", k.name, e.Value, k.lossesPerYear, e)
 		}
 		if e.Warning() != "" {
@@ -137,7 +137,7 @@ func TestLossPathsRecordOutageOrder(t *testing.T) {
 			last += p.LossesPerYear
 		}
 	}
-	if math.Abs(all/rate.Value-1) > 1e-9 || rate.RunCount != 0 {
+	if !(math.Abs(all/rate.Value-1) <= 1e-9) || rate.RunCount != 0 {
 		t.Errorf("paths have %g a year in all, want %g", all, rate.Value)
 	}
 	// Replica 1's outages last 6,000 times as long as replica 0's. In almost every loss, replica 0

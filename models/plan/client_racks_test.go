@@ -28,7 +28,7 @@ consumers:
 		t.Fatal(err)
 	}
 	// 2 MB/s come from the producers, 6 go to followers, and 2 to each group that fetches from leaders.
-	if got := float64(d.CrossZoneTraffic(false)); math.Abs(got-12e6) > 1 {
+	if got := float64(d.CrossZoneTraffic(false)); !(math.Abs(got-12e6) <= 1) {
 		t.Errorf("%g bytes/s cross zones, want 12 MB/s", got)
 	}
 	d.FetchesFromFollowers = true

@@ -45,7 +45,7 @@ func TestMSKBillsAgreeWithAWSSizingScript(t *testing.T) {
 	} {
 		got := priceOf(t, c.demand, c.instanceType, c.brokers, c.demand.RetainedBytes*3*2/unit.Bytes(c.brokers))
 		t.Logf("%d %s: %.0f", c.brokers, c.instanceType, got.Total())
-		if math.Abs(got.Total()/c.want-1) > 0.015 {
+		if !(math.Abs(got.Total()/c.want-1) <= 0.015) {
 			t.Errorf("%d %s cost %v, want %g in total", c.brokers, c.instanceType, got.Lines, c.want)
 		}
 	}
@@ -74,7 +74,7 @@ func TestLargeBillsReconcileWithPublishedTotals(t *testing.T) {
 		t.Logf("%s: %.0f %v", c.instanceType, bill.Total(), bill.Lines)
 		got := bill.PriceOf(CostBrokers)/c.brokerShare*730/720 + c.tieredReads + 50*2592*c.volumePrice + gbPerGiB*(bill.PriceOf(CostObjectStorage)*tieredShare*c.objectPrice/prices.ObjectStoragePrice+
 			bill.PriceOf(CostZoneTransfer)*c.transferPrice/max(prices.ZoneTransferPrice, 1e-9))
-		if math.Abs(got/c.want-1) > 1e-4 {
+		if !(math.Abs(got/c.want-1) <= 1e-4) {
 			t.Errorf("%s: got %.0f, want %.0f", c.instanceType, got, c.want)
 		}
 	}
@@ -101,7 +101,7 @@ func TestTransferAndStandbyCosts(t *testing.T) {
 			t.Errorf("%s: transfer costs %v, want %v", c.instanceType, got, want)
 		}
 		// The standby costs as much as the primary cluster, plus one core at 4 to 5 cents per hour.
-		if mirror := (standby.Total() - standby.PriceOf(CostRegionTransfer) - 2*nearest.Total()) / hoursPerMonth; mirror < 0.04 || mirror > 0.05 {
+		if mirror := (standby.Total() - standby.PriceOf(CostRegionTransfer) - 2*nearest.Total()) / hoursPerMonth; !(mirror >= 0.04 && mirror <= 0.05) {
 			t.Errorf("%s: the mirror costs %g per hour", c.instanceType, mirror)
 		}
 	}
@@ -118,7 +118,7 @@ func TestCommitmentAppliesOnlyToOwnInstances(t *testing.T) {
 			if slices.Contains(committed, l.Item) {
 				want /= 2
 			}
-			if math.Abs(l.Price-want) > 1e-6 {
+			if !(math.Abs(l.Price-want) <= 1e-6) {
 				t.Errorf("%s: %s cost %g, want %g", provider, l.Item, l.Price, want)
 			}
 		}
@@ -135,7 +135,7 @@ func TestSavingStepsReachCheapestCombination(t *testing.T) {
 		stated := c.BestPlan(&req.Demand)
 		price := stated.Cost.Total()
 		for _, step := range c.findSavings(req, stated) {
-			if price -= step.Saving; math.Abs(price-step.Plan.Cost.Total()) > 1e-6 {
+			if price -= step.Saving; !(math.Abs(price-step.Plan.Cost.Total()) <= 1e-6) {
 				t.Errorf("%s: the savings leave %g, but the plan costs %g", provider, price, step.Plan.Cost.Total())
 			}
 		}

@@ -28,7 +28,7 @@ producers: [{name: p, topic: t, rate: 50 MB/s, record_size: 10 KB}]
 		bytes, _ := d.diskUsage(3)
 		return bytes
 	}
-	if more := space("60000") - space("0"); math.Abs(more-3e9) > 10 { // The tolerance of 10 bytes allows for rounding to whole bytes.
+	if more := space("60000") - space("0"); !(math.Abs(more-3e9) <= 10) { // The tolerance of 10 bytes allows for rounding to whole bytes.
 		t.Errorf("the delay adds %g bytes, want 3e9", more)
 	}
 }

@@ -86,7 +86,7 @@ func TestResultsMatchPublishedFigures(t *testing.T) {
 		{"for 70.3 MB/s with two", float64(BrokerCountByAWSGuide(&m5, &Demand{PeakIngress: 70.3 * mbPerSecond, ReplicationFactor: 3, ConsumerGroupsPerByte: 2})), 3, 0},
 		{"for 70.4 MB/s with two", float64(BrokerCountByAWSGuide(&m5, &Demand{PeakIngress: 70.4 * mbPerSecond, ReplicationFactor: 3, ConsumerGroupsPerByte: 2})), 4, 0},
 	} {
-		if math.Abs(c.got-c.want) > c.relativeTolerance*c.want {
+		if !(math.Abs(c.got-c.want) <= c.relativeTolerance*c.want) {
 			t.Errorf("%s: %g, want %g", c.name, c.got, c.want)
 		}
 	}
@@ -110,7 +110,7 @@ producers:
 	if err := d.SetLoadFromScenario(spec); err != nil {
 		t.Fatal(err)
 	}
-	if d.PeakIngress != 30*mbPerSecond || math.Abs(d.MeanToPeakRatio-20./30) > 1e-9 || math.Abs(float64(d.RetainedBytes)/(20e6*86400)-1) > 1e-9 {
+	if d.PeakIngress != 30*mbPerSecond || !(math.Abs(d.MeanToPeakRatio-20./30) <= 1e-9) || !(math.Abs(float64(d.RetainedBytes)/(20e6*86400)-1) <= 1e-9) {
 		t.Errorf("%v at the peak, of which %.3f on average, and %v kept", d.PeakIngress/mbPerSecond, d.MeanToPeakRatio, d.RetainedBytes)
 	}
 }

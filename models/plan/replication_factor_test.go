@@ -39,7 +39,7 @@ func TestReplicationFactorMeetsDurabilityObjective(t *testing.T) {
 	d := typicalDemand()
 	d.ReplicationFactor = 2
 	lost := scenario.DataLossesPerYear(scenario.AWSNVMe)
-	if got, want := d.durabilityNines(), -math.Log10(2*lost*lost/365*3/365); math.Abs(got-want) > 1e-9 {
+	if got, want := d.durabilityNines(), -math.Log10(2*lost*lost/365*3/365); !(math.Abs(got-want) <= 1e-9) {
 		t.Errorf("two copies keep %g nines, want %g", got, want)
 	}
 }

@@ -19,7 +19,7 @@ func TestRetainedRecordsOfDiurnalLoadMatchClosedForm(t *testing.T) {
 		share     float64 // expected records as a fraction of peak rate × retention
 	}{{4 * time.Hour, 0.982}, {6 * time.Hour, 0.960}, {8 * time.Hour, 0.931}, {24 * time.Hour, 0.6}, {7 * 24 * time.Hour, 0.6}} {
 		got := maxRetainedRecords(day, c.retention) / (1e6 * c.retention.Seconds())
-		if math.Abs(got-c.share) > 0.0005 {
+		if !(math.Abs(got-c.share) <= 0.0005) {
 			t.Errorf("retention %v: %.4f of peak × time, want %.3f", c.retention, got, c.share)
 		}
 	}

@@ -191,7 +191,7 @@ func TestMergingSketchesPreservesQuantiles(t *testing.T) {
 	// Each run has one uniformly distributed value. The median of 1500 values has a standard error
 	// of 0.5/√1500 of the 1.5 s range, so the confidence interval is 76 ms wide. The bootstrap
 	// resamples 375 sketches of 4 runs each, which changes the width by less than 20 %.
-	if width := e.CI95.High - e.CI95.Low; width < 0.061 || width > 0.091 {
+	if width := e.CI95.High - e.CI95.Low; !(width >= 0.061 && width <= 0.091) {
 		t.Errorf("interval %v is %v s wide", e.CI95, width)
 	}
 }

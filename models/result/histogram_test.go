@@ -36,7 +36,7 @@ func TestHistogramCountsEachObservationOnce(t *testing.T) {
 				sum += share
 			}
 			// The tolerance only allows for rounding errors in the sum of the bin fractions.
-			if math.Abs(sum-1) > 1e-12 || len(h.Edges) != len(h.Shares)+1 || len(h.Shares) > c.maxBins || !slices.IsSorted(h.Edges) {
+			if !(math.Abs(sum-1) <= 1e-12) || len(h.Edges) != len(h.Shares)+1 || len(h.Shares) > c.maxBins || !slices.IsSorted(h.Edges) {
 				t.Errorf("%d bins that hold %v: %+v", len(h.Shares), sum, h)
 			}
 			if c.edges != nil && !slices.Equal(h.Edges, c.edges) {

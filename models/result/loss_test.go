@@ -66,7 +66,7 @@ func TestZeroLossGivesLowerBoundOnDurabilityNines(t *testing.T) {
 			t.Parallel()
 			s := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), runsWithLoss(c.n, c.bound)...)
 			nines := mustMetric(t, s, "durability.acked.nines")
-			if !nines.Bound || math.Abs(nines.Mean-c.wantNines) > 2e-4 || nines.CI95.Low != nines.Mean || !math.IsNaN(nines.CI95.High) {
+			if !nines.Bound || !(math.Abs(nines.Mean-c.wantNines) <= 2e-4) || nines.CI95.Low != nines.Mean || !math.IsNaN(nines.CI95.High) {
 				t.Errorf("nines = %v %v, bound %v; want the bound %v and no upper end", nines.Mean, nines.CI95, nines.Bound, c.wantNines)
 			}
 			for i, v := range nines.PerRunValues("value") {

@@ -75,12 +75,12 @@ func compareRequestCounts(t *testing.T, got, want *tally.RequestCounts) {
 	for what, n := range map[string][2]int64{
 		"answered": {got.Answered, want.Answered}, "failed": {got.Failed, want.Failed}, "dropped": {got.Dropped, want.Dropped}, "in flight": {got.InFlight, want.InFlight},
 	} {
-		if math.Abs(float64(n[0]-n[1])) > tolerance*float64(want.Total) {
+		if !(math.Abs(float64(n[0]-n[1])) <= tolerance*float64(want.Total)) {
 			t.Errorf("%d of %d requests are %s, and %d without merging", n[0], want.Total, what, n[1])
 		}
 	}
 	// The tolerance of 2 % equals two buckets of the latency histogram.
-	if a, b := float64(got.Latency.Quantile(0.99)), float64(want.Latency.Quantile(0.99)); math.Abs(a-b) > 0.02*b {
+	if a, b := float64(got.Latency.Quantile(0.99)), float64(want.Latency.Quantile(0.99)); !(math.Abs(a-b) <= 0.02*b) {
 		t.Errorf("the p99 latency is %v, and %v without merging", time.Duration(a), time.Duration(b))
 	}
 }

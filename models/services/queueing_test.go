@@ -60,7 +60,7 @@ func exponentialTime(d time.Duration) scenario.ServiceTime {
 
 func checkNear(t *testing.T, what string, got, want, tolerance float64) {
 	t.Helper()
-	if math.Abs(got/want-1) > tolerance {
+	if !(math.Abs(got/want-1) <= tolerance) {
 		t.Errorf("%s is %.5g, and by the formula %.5g", what, got, want)
 	}
 }

@@ -108,11 +108,11 @@ func TestAggregatorHoldsOnlyOpenSessions(t *testing.T) {
 	}
 	c := a.Finish()
 	// The 73 ended but open sessions have a standard deviation of 8.5, so 20 % of all is 6 of them.
-	if float64(most) > 1.2*open || math.Abs(float64(c.StateBytes)/(open*windowBytes)-1) > 0.2 {
+	if float64(most) > 1.2*open || !(math.Abs(float64(c.StateBytes)/(open*windowBytes)-1) <= 0.2) {
 		t.Errorf("held %d sessions with %d bytes of state, want about %.0f sessions", most, c.StateBytes, open)
 	}
 	// 18,000 sessions have a relative standard error of less than 1 %, and half of them of 1.1 %.
-	if ended := 200_000.0 / 11; math.Abs(float64(c.Total)/(ended+182)-1) > 0.04 || math.Abs(float64(c.NoStop)/(ended/2)-1) > 0.05 || c.Wrong != 0 {
+	if ended := 200_000.0 / 11; !(math.Abs(float64(c.Total)/(ended+182)-1) <= 0.04) || !(math.Abs(float64(c.NoStop)/(ended/2)-1) <= 0.05) || c.Wrong != 0 {
 		t.Errorf("%d results, %d without a stop event and %d wrong, want about %.0f, half of them and 0", c.Total, c.NoStop, c.Wrong, ended)
 	}
 	if delay := time.Duration(c.Delay.Max()); (delay - 8*time.Second).Abs() > 100*time.Millisecond { // The next event advances stream time within 10 ms.
@@ -149,7 +149,7 @@ func TestEstimateMatchesClosedForms(t *testing.T) {
 		}, &random)
 		// The weights of 925 sampled sessions have a coefficient of variation of about 1, so the
 		// standard error is 3.3 %. The tolerance is three standard errors.
-		if got := tally.Counts(); math.Abs(float64(got.Wrong)-c.wrong) > 0.1*c.wrong {
+		if got := tally.Counts(); !(math.Abs(float64(got.Wrong)-c.wrong) <= 0.1*c.wrong) {
 			t.Errorf("%s: %d wrong results, want %.0f", name, got.Wrong, c.wrong)
 		}
 	}

@@ -27,7 +27,7 @@ func simTime(d time.Duration) sim.Time { return sim.Time(d) }
 
 func checkNear(t *testing.T, what string, got, want, tolerance float64) {
 	t.Helper()
-	if math.Abs(got-want) > tolerance*max(1, math.Abs(want)) {
+	if !(math.Abs(got-want) <= tolerance*max(1, math.Abs(want))) {
 		t.Errorf("%s = %v, want %v", what, got, want)
 	}
 }
@@ -74,7 +74,7 @@ func TestRatesAndIntegralsOfStepsTracesAndBursts(t *testing.T) {
 	checkNear(t, "halfway down", float64(burst.Rate(simTime(19*time.Second))), 200, 1e-12)
 	checkNear(t, "extra records", burst.Integral(simTime(time.Minute))-6000, 100*2*(1+5+2), 1e-9)
 	checkNear(t, "after the end", float64(burst.Rate(simTime(time.Minute))), 0, 0)
-	if highest := burst.MaxRate(0, simTime(11*time.Second)); math.Abs(float64(highest)-200) > 1e-9 {
+	if highest := burst.MaxRate(0, simTime(11*time.Second)); !(math.Abs(float64(highest)-200) <= 1e-9) {
 		t.Errorf("highest rate of the first 11 s = %v, want 200", highest)
 	}
 }
@@ -204,7 +204,7 @@ func TestArrivalsFollowConfiguredRate(t *testing.T) {
 			checkNear(t, "even arrivals", total, want, 1/want) // Allow one record more or less, because the count is an integer.
 			for h, n := range buckets {
 				hour := u.Integral(simTime(time.Duration(h+1)*time.Hour)) - u.Integral(simTime(time.Duration(h)*time.Hour))
-				if math.Abs(n-hour) > 2 {
+				if !(math.Abs(n-hour) <= 2) {
 					t.Errorf("hour %d has %v even arrivals, want %v", h, n, hour)
 				}
 			}
@@ -217,10 +217,10 @@ func TestArrivalsFollowConfiguredRate(t *testing.T) {
 		}
 		// The χ² of 168 independent Poisson counts has mean 168 and standard deviation √336. Allow
 		// four standard deviations either way.
-		if math.Abs(chi-168) > 4*math.Sqrt(336) {
+		if !(math.Abs(chi-168) <= 4*math.Sqrt(336)) {
 			t.Errorf("χ² of hourly counts = %.1f, want 168 ± %.0f", chi, 4*math.Sqrt(336))
 		}
-		if math.Abs(total-want) > 4*math.Sqrt(want) { // Allow four standard deviations of the Poisson count.
+		if !(math.Abs(total-want) <= 4*math.Sqrt(want)) { // Allow four standard deviations of the Poisson count.
 			t.Errorf("%v Poisson arrivals, want %v", total, want)
 		}
 	}

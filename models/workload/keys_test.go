@@ -59,7 +59,7 @@ func TestKeysFollowZipf(t *testing.T) {
 			}
 			// Allow four standard deviations of χ², plus a margin because the last bin may have few
 			// draws.
-			if free := classes - 1; math.Abs(chi-free) > 4*math.Sqrt(2*free)+3 {
+			if free := classes - 1; !(math.Abs(chi-free) <= 4*math.Sqrt(2*free)+3) {
 				t.Errorf("skew %g, drawn like %s: χ² = %.1f, want %.0f ± %.0f", skew, name, chi, free, 4*math.Sqrt(2*free))
 			}
 		}
@@ -83,7 +83,7 @@ func TestBillionKeysFollowZipf(t *testing.T) {
 				frequent++
 			}
 		}
-		if want := draws * c.first1000; math.Abs(frequent-want) > 4*math.Sqrt(want*(1-c.first1000))+1 {
+		if want := draws * c.first1000; !(math.Abs(frequent-want) <= 4*math.Sqrt(want*(1-c.first1000))+1) {
 			t.Errorf("skew %g: %.0f of %d records have one of the first 1000 keys, want %.0f", c.skew, frequent, draws, want)
 		}
 	}
@@ -96,11 +96,11 @@ func TestPartitionFractionsIncludeRareKeys(t *testing.T) {
 	total, shares := 0.0, new(PartitionFractionCache).RecordFractionsByPartition(scenario.KeyDistribution{Count: 100_000_000}, 12)
 	for p, share := range shares {
 		total += share
-		if math.Abs(share-1.0/12) > 0.001 {
+		if !(math.Abs(share-1.0/12) <= 0.001) {
 			t.Errorf("partition %d has %v of the records, want a twelfth", p, share)
 		}
 	}
-	if math.Abs(total-1) > 1e-9 {
+	if !(math.Abs(total-1) <= 1e-9) {
 		t.Errorf("partitions have %v of the records, want all", total)
 	}
 }
@@ -135,13 +135,13 @@ func TestSizesMatchConfiguredMeanAndP99(t *testing.T) {
 		}
 		mean := sum / draws
 		spread := math.Sqrt((squares/draws - mean*mean) / draws)
-		if math.Abs(mean-1000) > 4*spread+0.5 { // Allow four standard errors, plus 0.5 for rounding sizes to whole bytes.
+		if !(math.Abs(mean-1000) <= 4*spread+0.5) { // Allow four standard errors, plus 0.5 for rounding sizes to whole bytes.
 			t.Errorf("p99 %d: mean = %.1f ± %.1f, want 1000", p99, mean, spread)
 		}
 		slices.Sort(all)
 		below, _ := slices.BinarySearch(all, p99)
 		// The number of draws above the 99th percentile has a standard deviation of √(n·0.01·0.99).
-		if got := float64(draws - below); math.Abs(got-0.01*draws) > 4*math.Sqrt(draws*0.01*0.99)+1 {
+		if got := float64(draws - below); !(math.Abs(got-0.01*draws) <= 4*math.Sqrt(draws*0.01*0.99)+1) {
 			t.Errorf("p99 %d: %v of %d sizes are above it", p99, got, draws)
 		}
 	}

@@ -44,7 +44,7 @@ faults: [{process: exponential, mtbf: 1000 h, each: broker, kind: machine_loss, 
 			}
 			continue
 		}
-		if got := float64(replay.Producers[0].Rate.Peak); note != c.note || got < 0.99*c.rate || got > 1.01*c.rate {
+		if got := float64(replay.Producers[0].Rate.Peak); note != c.note || !(got >= 0.99*c.rate && got <= 1.01*c.rate) {
 			t.Errorf("%+v: %.0f records/s, %q", c, got, note)
 		}
 		if len(replay.Clusters[0].Brokers) != 5 || replay.Topics[0].Name != "orders" || replay.Faults[0].Target.Node != 4 || replay.Duration > 5*time.Minute {

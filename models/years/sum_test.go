@@ -58,7 +58,7 @@ func TestSystematicSampleFollowsWeights(t *testing.T) {
 	for i, n := range taken {
 		// The weights add up to 6, so item i should get i/6 of the 2,500 picks. Each call of
 		// systematicSample can deviate by at most one pick.
-		if want := 2500 * i / 6; math.Abs(float64(n-want)) > 60 {
+		if want := 2500 * i / 6; !(math.Abs(float64(n-want)) <= 60) {
 			t.Errorf("thing %d was taken %d times, want about %d", i, n, want)
 		}
 	}
@@ -78,7 +78,7 @@ func TestDowntimeStrataPreserveMean(t *testing.T) {
 		for n := range downtimeStratumCount {
 			sum += meanDowntimeOfStratum(&d, n)
 		}
-		if got, want := float64(sum)/downtimeStratumCount, d.MeanDowntimeNanos(); math.Abs(got/want-1) > 0.05 {
+		if got, want := float64(sum)/downtimeStratumCount, d.MeanDowntimeNanos(); !(math.Abs(got/want-1) <= 0.05) {
 			t.Errorf("%+v: %v on average, want %v", d, time.Duration(got), time.Duration(want))
 		}
 	}

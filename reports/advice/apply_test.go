@@ -130,7 +130,7 @@ func (c *fixChecker) metricMean(t *testing.T, changes []string, metric string) f
 	}
 	m, found := set.Metric(metric)
 	if !found {
-		return 0
+		t.Fatalf("there is no metric %s", metric)
 	}
 	column := m.PerRunValues("value")
 	if column == nil {

@@ -60,7 +60,7 @@ func findAndVerifyFixes(t *testing.T, text, model string, flags ...string) ([]re
 				t.Fatal(err)
 			}
 			const tolerance = 1e-9
-			if got := observedEffectStatistic(t, changed, e); got < float64(e.ValueAfterFix)*(1-tolerance) || got > float64(e.ValueAfterFix)*(1+tolerance) {
+			if got := observedEffectStatistic(t, changed, e); !(got >= float64(e.ValueAfterFix)*(1-tolerance) && got <= float64(e.ValueAfterFix)*(1+tolerance)) {
 				t.Errorf("%v gives %s = %g, but the fix says %g", fix.Overrides, e.Metric, got, e.ValueAfterFix)
 			}
 		}

@@ -104,7 +104,7 @@ func TestPairedTestDetectsSmallShiftThatUnpairedMisses(t *testing.T) {
 	if !paired.HasPairedReplications || row.Verdict != compare.Worse || row.AdjustedPValue > 1e-5 {
 		t.Errorf("twins: paired %v, %s, p = %v; want worse", paired.HasPairedReplications, row.Verdict, row.AdjustedPValue)
 	}
-	if d := row.PairedDifference; d == nil || math.Abs(float64(d.Value)-0.1) > 0.01 || d.Low > 0.1 || d.High < 0.1 {
+	if d := row.PairedDifference; d == nil || !(math.Abs(float64(d.Value)-0.1) <= 0.01) || d.Low > 0.1 || d.High < 0.1 {
 		t.Errorf("the difference in a pair is %+v, want 0.1 s and an interval around it", d)
 	}
 	unpaired := mustCompare(t, buildResultSet(t, 20, 1, short), buildResultSet(t, 20, 2, long))
@@ -138,14 +138,14 @@ func TestRareLossesAreComparedByMean(t *testing.T) {
 	}
 	// Of the 60 pairs, 12 differ, all in the same direction. The signed-rank test's p-value
 	// therefore equals the sign test's p-value.
-	if want := math.Ldexp(1, -11); math.Abs(float64(row.PValue)-want) > 1e-12 {
+	if want := math.Ldexp(1, -11); !(math.Abs(float64(row.PValue)-want) <= 1e-12) {
 		t.Errorf("p = %v, want %v", row.PValue, want)
 	}
 	nines := findRow(t, c, "durability.acked.nines")
 	if nines.DuplicateOf != "durability.acked" || nines.Verdict != compare.Better || !nines.EstimateB.IsOneSidedBound || !math.IsNaN(float64(nines.Difference)) {
 		t.Errorf("nines: %+v; want the share's verdict, a bound, and no difference", nines)
 	}
-	if share := findRow(t, c, "durability.acked"); share.Estimator != "pooled" || math.Abs(float64(share.Difference)-0.002) > 1e-9 {
+	if share := findRow(t, c, "durability.acked"); share.Estimator != "pooled" || !(math.Abs(float64(share.Difference)-0.002) <= 1e-9) {
 		t.Errorf("durability: %s, +%v; want pooled, +0.002", share.Estimator, share.Difference)
 	}
 }
@@ -299,7 +299,7 @@ func TestGeometricMean(t *testing.T) {
 	}
 	c := mustCompare(t, buildResultSet(t, 8, 1, scenario(10, 9)), buildResultSet(t, 8, 1, scenario(20, 4)))
 	i := slices.IndexFunc(c.GeometricMeans, func(m compare.GeometricMean) bool { return m.Category == "times" })
-	if i < 0 || math.Abs(float64(c.GeometricMeans[i].Ratio)-math.Sqrt(8./9)) > 1e-12 || c.GeometricMeans[i].IncludedRowCount != 2 || c.GeometricMeans[i].TotalRowCount != 3 {
+	if i < 0 || !(math.Abs(float64(c.GeometricMeans[i].Ratio)-math.Sqrt(8./9)) <= 1e-12) || c.GeometricMeans[i].IncludedRowCount != 2 || c.GeometricMeans[i].TotalRowCount != 3 {
 		t.Errorf("geometric means: %+v, want √(8/9) of 2 of 3 rows", c.GeometricMeans)
 	}
 }

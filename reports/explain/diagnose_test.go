@@ -73,8 +73,8 @@ func simulateTestdataScenario(t *testing.T, name, model string, flags ...string)
 func maxMetricValue(t *testing.T, set *result.Set, metric string) float64 {
 	t.Helper()
 	m, found := set.Metric(metric)
-	if !found {
-		t.Fatalf("there is no metric %s", metric)
+	if !found || set.EstimateMax(m).RunCount == 0 {
+		t.Fatalf("%s was not observed", metric)
 	}
 	return set.EstimateMax(m).Value
 }
@@ -193,7 +193,7 @@ func TestLagFromOpenTransactionIsDiagnosedAndFixed(t *testing.T) {
 	spec, set := simulateTestdataScenario(t, "open-transaction", "batch", slower)
 	// The expected lag is the transaction timeout of 300 s, plus up to 10 s until the coordinator
 	// checks for timeouts, plus the time to deliver the records.
-	if lag := maxMetricValue(t, set, explain.MetricLag); lag < 290 || lag > 325 {
+	if lag := maxMetricValue(t, set, explain.MetricLag); !(lag >= 290 && lag <= 325) {
 		t.Errorf("the lag is %v s, want 290 to 325", lag)
 	}
 	explanation := diagnose(t, set, spec, explain.MetricLag)

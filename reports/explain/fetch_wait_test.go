@@ -39,7 +39,7 @@ consumers: [{group: readers, topics: [events], members: 2, processing: {time: %s
 		}
 		// The lag should equal fetch.max.wait.ms (15 s). The tolerance is 20 %, because lag is
 		// measured only at intervals and a fetch response takes time to process.
-		if lag, _ := set.Metric(explain.MetricLag); wantFetchWait && (lag.PerRunValues("max")[0] < 12 || lag.PerRunValues("max")[0] > 18) {
+		if lag, _ := set.Metric(explain.MetricLag); wantFetchWait && (!(lag.PerRunValues("max")[0] >= 12 && lag.PerRunValues("max")[0] <= 18)) {
 			t.Errorf("the flow model's lag is %v s, want about 15", lag.PerRunValues("max"))
 		}
 	}

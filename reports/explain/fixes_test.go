@@ -115,8 +115,8 @@ func simulateAndSumMetric(t *testing.T, x *fixTestCase, runs int, overrides []sc
 		t.Fatal(err)
 	}
 	m, found := set.Metric(x.metric)
-	if !found {
-		t.Fatalf("there is no metric %s", x.metric)
+	if !found || len(m.PerRunValues("value")) == 0 {
+		t.Fatalf("%s has no value per run", x.metric)
 	}
 	sum := 0.0
 	for _, v := range m.PerRunValues("value") {

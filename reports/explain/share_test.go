@@ -66,7 +66,7 @@ func TestAcksAllFixKeepsLibrdkafkaFromDroppingRecords(t *testing.T) {
 		"faults=[{at: 5 s, kind: broker_pause, target: leader of jobs-0, duration: 40 s}]",
 	}
 	spec, set := simulateTestdataScenario(t, "share-group", "batch", flags...)
-	if at := diagnose(t, set, spec, "records.lost.buffer").Cause().At.Seconds(); at < 8.5 || at > 11.5 { // 200 Poisson arrivals at 40/s take 5 ± 0.35 s.
+	if at := diagnose(t, set, spec, "records.lost.buffer").Cause().At.Seconds(); !(at >= 8.5 && at <= 11.5) { // 200 Poisson arrivals at 40/s take 5 ± 0.35 s.
 		t.Errorf("the loss starts at %v s, want about 10 s", at)
 	}
 	fix := setFlagsOfFix(explain.CommonFixes(spec, "records.lost.acked", nil)[0])

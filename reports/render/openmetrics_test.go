@@ -226,7 +226,7 @@ func TestOpenMetricsExportsExpectedSeries(t *testing.T) {
 			continue
 		}
 		for i := range want {
-			if at := values[i][0] - epochSeconds; math.Abs(at-want[i][0]) > 1e-6 || math.Abs(values[i][1]-want[i][1]) > 1e-9 {
+			if at := values[i][0] - epochSeconds; !(math.Abs(at-want[i][0]) <= 1e-6) || !(math.Abs(values[i][1]-want[i][1]) <= 1e-9) {
 				t.Errorf("%s: %v at %v s, want %v", series, values[i][1], at, want[i])
 			}
 		}

@@ -38,11 +38,11 @@ func TestPredictionIntervalsHaveNominalCoverage(t *testing.T) {
 				if v := dist(&stream); float64(r.IntervalLow) <= v && v <= float64(r.IntervalHigh) {
 					covered++
 				}
-				if math.Abs(float64(r.GuaranteedCoverage)-want) > 1e-12 {
+				if !(math.Abs(float64(r.GuaranteedCoverage)-want) <= 1e-12) {
 					t.Fatalf("%d replications promise %v, want %v", n, r.GuaranteedCoverage, want)
 				}
 			}
-			if got := float64(covered) / float64(trials); math.Abs(got-want) > 4*math.Sqrt(want*(1-want)/float64(trials)) {
+			if got := float64(covered) / float64(trials); !(math.Abs(got-want) <= 4*math.Sqrt(want*(1-want)/float64(trials))) {
 				t.Errorf("%s, %d replications: %.4f covered, want %.4f", name, n, got, want)
 			}
 		}
@@ -72,7 +72,7 @@ func TestPredictionIntervalsUseEffectiveSampleSize(t *testing.T) {
 		if v := stream.Norm(); float64(r.IntervalLow) <= v && v <= float64(r.IntervalHigh) {
 			covered++
 		}
-		if math.Abs(r.effectiveSampleSize()-draws) > 1e-6 {
+		if !(math.Abs(r.effectiveSampleSize()-draws) <= 1e-6) {
 			t.Fatalf("%d draws of %d are worth %v", draws, replicationsPerDraw, r.effectiveSampleSize())
 		}
 	}
@@ -96,7 +96,7 @@ func TestIntraclassCorrelation(t *testing.T) {
 	}
 	for _, c := range []struct{ between, within, want float64 }{{0, 1, 0}, {1, 1, 0.5}, {2, 1, 0.8}, {1, 0, 1}} {
 		// The standard error is about 0.03 for 200 groups of 20; allow four standard errors.
-		if got := intraclassCorrelation(makeGroups(c.between, c.within)); math.Abs(got-c.want) > 0.12 {
+		if got := intraclassCorrelation(makeGroups(c.between, c.within)); !(math.Abs(got-c.want) <= 0.12) {
 			t.Errorf("intraclass of %v between and %v within = %.3f, want %v", c.between, c.within, got, c.want)
 		}
 	}
@@ -140,10 +140,10 @@ func TestNullDistributionHasFivePercentOutsideInterval(t *testing.T) {
 	// Three metrics fall outside their intervals together and one is independent. With three
 	// repetitions, the variance of the number of values outside is 3 × (9 + 1) × 0.0475 = 1.4. The
 	// mean of 20,000 resamples has a variance of 7e-5, so four standard errors are 0.034.
-	if math.Abs(mean) > 0.034 {
+	if !(math.Abs(mean) <= 0.034) {
 		t.Errorf("the mean excess is %.4f, want 0", mean)
 	}
-	if want := 3 * (9 + 1) * 0.0475; math.Abs(squares-want) > 0.15*want {
+	if want := 3 * (9 + 1) * 0.0475; !(math.Abs(squares-want) <= 0.15*want) {
 		t.Errorf("the variance is %.3f, want %.3f", squares, want)
 	}
 }
@@ -191,7 +191,7 @@ func TestRelativeErrors(t *testing.T) {
 		{3, 0, "records", 3}, // The measured count is 0, so the error is the absolute difference.
 		{0, 4, "", 1},
 	} {
-		if got := relativeError(c.predicted, c.measured, c.unit); math.Abs(got-c.want) > 1e-12 {
+		if got := relativeError(c.predicted, c.measured, c.unit); !(math.Abs(got-c.want) <= 1e-12) {
 			t.Errorf("of %v predicted and %v %s measured: %v, want %v", c.predicted, c.measured, c.unit, got, c.want)
 		}
 	}
@@ -204,7 +204,7 @@ func TestIntervalScores(t *testing.T) {
 	for _, c := range []struct{ low, high, v, want float64 }{
 		{1, 3, 2, 2}, {1, 3, 3, 2}, {1, 3, 3.05, 4}, {1, 3, 0.95, 4}, {2, 2, 2, 0}, {2, 2, 3, 40},
 	} {
-		if got := intervalScore(c.low, c.high, c.v); math.Abs(got-c.want) > 1e-9 {
+		if got := intervalScore(c.low, c.high, c.v); !(math.Abs(got-c.want) <= 1e-9) {
 			t.Errorf("score of [%v, %v] at %v = %v, want %v", c.low, c.high, c.v, got, c.want)
 		}
 	}
@@ -227,11 +227,11 @@ func TestIntervalScoreRatioGrowsWithIntervalWidth(t *testing.T) {
 			scores = append(scores, float64(r.IntervalScore/r.ReferenceIntervalScore))
 			widths = append(widths, float64(r.IntervalWidthToSpreadRatio))
 		}
-		if got := sum(scores) / 500; math.Abs(got-map[float64]float64{1: 1.2, 3: 3}[widthFactor]) > 0.15*widthFactor {
+		if got := sum(scores) / 500; !(math.Abs(got-map[float64]float64{1: 1.2, 3: 3}[widthFactor]) <= 0.15*widthFactor) {
 			t.Errorf("%v times as wide scores %.3f", widthFactor, got)
 		}
 		slices.Sort(widths)
-		if got := stats.Median(widths); math.Abs(got-widthFactor) > 0.1*widthFactor {
+		if got := stats.Median(widths); !(math.Abs(got-widthFactor) <= 0.1*widthFactor) {
 			t.Errorf("%v times as wide has the width ratio %.3f", widthFactor, got)
 		}
 	}
@@ -251,7 +251,7 @@ func TestStdDevIsUnbiased(t *testing.T) {
 			}
 			mean += unbiasedStdDev(values) / 20_000
 		}
-		if math.Abs(mean-3) > 0.07 {
+		if !(math.Abs(mean-3) <= 0.07) {
 			t.Errorf("of %d values: %.3f, want 3", n, mean)
 		}
 	}

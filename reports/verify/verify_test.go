@@ -380,7 +380,7 @@ func TestInformationalAndUnobservedMetricsAreNotCounted(t *testing.T) {
 		t.Errorf("leaderless.time does not count because: %q", r.NotCountedReason)
 	}
 	// None of the 100 simulated runs lost records, but two of the three measured runs did.
-	if r := findRow(t, v, "loss.probability share"); r.PredictedMedian != 0 || math.Abs(float64(r.MeasuredMedian)-2./3) > 1e-12 || r.ValuesInsideInterval != 0 {
+	if r := findRow(t, v, "loss.probability share"); r.PredictedMedian != 0 || !(math.Abs(float64(r.MeasuredMedian)-2./3) <= 1e-12) || r.ValuesInsideInterval != 0 {
 		t.Errorf("loss.probability: %v predicted, %v measured, covered %d", r.PredictedMedian, r.MeasuredMedian, r.ValuesInsideInterval)
 	}
 	notes := strings.Join(s.Notes, " ")

@@ -70,7 +70,7 @@ func TestFlinkWaitsForMetricsWindowAndDelaysScaleDown(t *testing.T) {
 		if v.RequestedMembers != c.want || at != c.wantResizeAt {
 			t.Errorf("%v records/s: %d members after %v, want %d after %v", c.input, v.RequestedMembers, at, c.want, c.wantResizeAt)
 		}
-		if perMember := c.processed / 8; math.Abs(last.MetricValue-perMember) > 1 {
+		if perMember := c.processed / 8; !(math.Abs(last.MetricValue-perMember) <= 1) {
 			t.Errorf("it saw %v records/s a member, and there were %v", last.MetricValue, perMember)
 		}
 	}
@@ -101,7 +101,7 @@ func TestClutchDampsOscillation(t *testing.T) {
 	t.Parallel()
 	var c clutchScaler
 	for _, want := range []float64{1, 1, 0.125} { // These are the expected gains after no scaling, after a scale-up, and after a scale-up and a scale-down.
-		if got := c.dampedGain(0); math.Abs(got-want) > 1e-12 {
+		if got := c.dampedGain(0); !(math.Abs(got-want) <= 1e-12) {
 			t.Errorf("%d actions: %v, want %v", len(c.recentScaleDirections), got, want)
 		}
 		c.recentScaleDirections = append(c.recentScaleDirections, timestamped[int]{0, 1 - 2*len(c.recentScaleDirections)})

@@ -101,7 +101,7 @@ func checkSpecInvariants(t *testing.T, s *scenario.Spec) {
 		}
 	}
 	for _, fault := range s.Faults {
-		if fault.At < 0 || fault.At >= s.Duration || fault.Kind == 0 || fault.Duration < 0 || fault.Loss < 0 || fault.Loss > 1 || fault.Jitter > fault.Delay || fault.At+min(fault.Duration, quantity.MaxDuration) < 0 {
+		if fault.At < 0 || fault.At >= s.Duration || fault.Kind == 0 || fault.Duration < 0 || !(fault.Loss >= 0 && fault.Loss <= 1) || fault.Jitter > fault.Delay || fault.At+min(fault.Duration, quantity.MaxDuration) < 0 {
 			t.Errorf("fault %+v", fault)
 		}
 	}
@@ -187,7 +187,7 @@ func FuzzObjective(f *testing.F) {
 		if name, _, _ := strings.Cut(o.Metric, "{"); o.Op == 0 || name == "" {
 			t.Errorf("%q is read as %+v", text, o)
 		}
-		if o.Aggregate == scenario.AggregateQuantile && (o.Quantile <= 0 || o.Quantile >= 1) {
+		if o.Aggregate == scenario.AggregateQuantile && (!(o.Quantile > 0 && o.Quantile < 1)) {
 			t.Errorf("%q has the quantile %v", text, o.Quantile)
 		}
 	})

@@ -73,7 +73,7 @@ func TestParseTraceInterpretsUnitsAndGaps(t *testing.T) {
 			run = 24 * time.Hour
 		}
 		messages := strings.Join(append(append(f.notes, f.caveats...), f.caveatsIfTraceEndsEarly(run)...), "\n")
-		if got := f.rateAt(c.at); math.Abs(got-c.rate) > 1e-6 || !strings.Contains(messages, c.messages) || c.messages == "" && messages != "" {
+		if got := f.rateAt(c.at); !(math.Abs(got-c.rate) <= 1e-6) || !strings.Contains(messages, c.messages) || c.messages == "" && messages != "" {
 			t.Errorf("%s: %g/s at %v, want %g/s; said is %q, want %q", name, got, c.at, c.rate, messages, c.messages)
 		}
 	}

@@ -81,7 +81,7 @@ func TestTraceInBytesIsNotCompressedAgain(t *testing.T) {
 		read := func(string) ([]byte, error) { return []byte("time," + heading + "\n0,32000\n60,32000\n"), nil }
 		spec := mustParseFiles(t, compressionScenario, read, "producers.p.rate={shape: trace, file: day.csv}")
 		got := float64(spec.Producers[0].Rate.Points[0].Rate) * spec.TopicInflows(0)[0].MeanRecordBytes
-		if math.Abs(got-want) > 1e-9*want { // The tolerance allows for floating-point rounding.
+		if !(math.Abs(got-want) <= 1e-9*want) { // The tolerance allows for floating-point rounding.
 			t.Errorf("%s: brokers receive %g B/s, want %g", heading, got, want)
 		}
 	}

@@ -42,7 +42,7 @@ func TestDurationQuantilesMatchDistribution(t *testing.T) {
 		slices.Sort(drawn)
 		for q, want := range c.quantiles {
 			at, _ := slices.BinarySearch(drawn, want)
-			if got := float64(at) / n; math.Abs(got-q) > 5*math.Sqrt(q*(1-q)/n) {
+			if got := float64(at) / n; !(math.Abs(got-q) <= 5*math.Sqrt(q*(1-q)/n)) {
 				t.Errorf("%s: %v is the %.4f-quantile, want %g", c.name, want, got, q)
 			}
 		}
@@ -104,7 +104,7 @@ func BenchmarkRandomDraws(b *testing.B) {
 func TestLognormalSigma(t *testing.T) {
 	for _, p99 := range []float64{1, 1.5, 4, 14.9} {
 		sigma := LognormalSigma(1, p99)
-		if got := math.Exp(StdNormalP99*sigma - sigma*sigma/2); math.Abs(got/p99-1) > 1e-12 {
+		if got := math.Exp(StdNormalP99*sigma - sigma*sigma/2); !(math.Abs(got/p99-1) <= 1e-12) {
 			t.Errorf("p99 is %v, want %v", got, p99)
 		}
 		if sigma > StdNormalP99 {

@@ -102,7 +102,7 @@ func assertUniform(t *testing.T, label string, counts []int) {
 		sum += (float64(c) - expected) * (float64(c) - expected) / expected
 	}
 	degreesOfFreedom := float64(len(counts) - 1)
-	if math.Abs(sum-degreesOfFreedom) > 5*math.Sqrt(2*degreesOfFreedom) {
+	if !(math.Abs(sum-degreesOfFreedom) <= 5*math.Sqrt(2*degreesOfFreedom)) {
 		t.Errorf("%s: chi-square %.1f with %g degrees of freedom", label, sum, degreesOfFreedom)
 	}
 }
@@ -184,13 +184,13 @@ func TestFloatConversionsAtExtremeValues(t *testing.T) {
 		{"Exp of 0", word(0).Exp(), 53 * math.Ln2},
 		{"Exp of the largest word", word(math.MaxUint64).Exp(), 0x1p-53},
 	} {
-		if math.Abs(c.got-c.want) > 1e-15*c.want {
+		if !(math.Abs(c.got-c.want) <= 1e-15*c.want) {
 			t.Errorf("%s = %g, want %g", c.name, c.got, c.want)
 		}
 	}
 	// The normal draws must range from −8.2095 to 8.2095, because the smallest uniform input is
 	// 2⁻⁵³ = Φ(−8.2095).
-	if low, high := word(0).Norm(), word(math.MaxUint64).Norm(); math.Abs(low+8.2095) > 1e-4 || low != -high {
+	if low, high := word(0).Norm(), word(math.MaxUint64).Norm(); !(math.Abs(low+8.2095) <= 1e-4) || low != -high {
 		t.Errorf("Norm reaches from %g to %g", low, high)
 	}
 }
@@ -209,7 +209,7 @@ func TestBernoulli(t *testing.T) {
 	}
 	// The count has a standard deviation of √(n p (1−p)) ≈ 99.5, and the tolerance is five times
 	// that.
-	if math.Abs(float64(hits)-n*0.01) > 5*99.5 {
+	if !(math.Abs(float64(hits)-n*0.01) <= 5*99.5) {
 		t.Errorf("%d of %d with probability 0.01", hits, n)
 	}
 }
@@ -239,7 +239,7 @@ func TestSampleMomentsMatchTheoreticalMoments(t *testing.T) {
 		for k, sum := range sums {
 			want := c.moments[k]
 			standardError := math.Sqrt((c.moments[2*k+1] - want*want) / n)
-			if got := sum / n; math.Abs(got-want) > 5*standardError {
+			if got := sum / n; !(math.Abs(got-want) <= 5*standardError) {
 				t.Errorf("%s: moment %d = %.5f, want %.5f ± %.5f", c.name, k+1, got, want, standardError)
 			}
 		}

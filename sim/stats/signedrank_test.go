@@ -147,7 +147,7 @@ func TestSignedRankNormalApproximationAccuracy(t *testing.T) {
 			if got.P < 0.001 {
 				t.Fatalf("p = %g is too small to say anything", got.P)
 			}
-			if ratio := normal / got.P; ratio < 0.98 || ratio > 1.15 {
+			if ratio := normal / got.P; !(ratio >= 0.98 && ratio <= 1.15) {
 				t.Errorf("shift %g, grain %g: the normal law's p is %g, the exact one %g", shift, resolution, normal, got.P)
 			}
 		}
@@ -162,7 +162,7 @@ func TestSignedRankNormalApproximationAccuracy(t *testing.T) {
 		}
 	}
 	got := WilcoxonSignedRank(many)
-	if got.Exact || got.P <= 0 || got.P > 1e-20 { // With equal absolute values this is a sign test, whose exact p-value is 2 P(X <= 100) = 4.5e-24.
+	if got.Exact || !(got.P > 0 && got.P <= 1e-20) { // With equal absolute values this is a sign test, whose exact p-value is 2 P(X <= 100) = 4.5e-24.
 		t.Errorf("100 of 400 signs: %v", got)
 	}
 }

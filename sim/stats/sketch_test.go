@@ -84,15 +84,15 @@ func TestSketchMatchesSortedValues(t *testing.T) {
 				name, s.Count(), s.Min(), s.Max(), len(expanded), expanded[0], expanded[len(expanded)-1])
 		}
 		// The tolerance allows for two rounding errors of 2⁻⁵³ each.
-		if got := s.Sum(); math.Abs(got-exact) > 0x1p-52*exact {
+		if got := s.Sum(); !(math.Abs(got-exact) <= 0x1p-52*exact) {
 			t.Errorf("%s: sum %g, want %g", name, got, exact)
 		}
-		if got, want := s.Mean(), exact/float64(len(expanded)); math.Abs(got-want) > 0x1p-51*want {
+		if got, want := s.Mean(), exact/float64(len(expanded)); !(math.Abs(got-want) <= 0x1p-51*want) {
 			t.Errorf("%s: mean %g, want %g", name, got, want)
 		}
 		for _, q := range []float64{0, 0.001, 0.01, 0.07, 0.5, 0.9, 0.99, 0.999, 1} {
 			want := float64(expanded[max(int(math.Ceil(q*float64(len(expanded))-1e-9)), 1)-1])
-			if got := s.Quantile(q); math.Abs(got-want) > want/bucketsPerPowerOfTwo {
+			if got := s.Quantile(q); !(math.Abs(got-want) <= want/bucketsPerPowerOfTwo) {
 				t.Errorf("%s: Quantile(%g) = %g, want %g", name, q, got, want)
 			}
 		}
@@ -327,7 +327,7 @@ func TestMergeScaledSetsWeightAndPreservesShape(t *testing.T) {
 			t.Errorf("the weight is %d, not 1e9", to.Count())
 		}
 		for _, q := range []float64{0, 0.1, 0.5, 0.99, 1} { // Allow a relative error of 1/256, because each of the two sketches may be off by half a bucket (1/512).
-			if a, b := scale*from.Quantile(q), to.Quantile(q); math.Abs(a-b) > a/256 {
+			if a, b := scale*from.Quantile(q), to.Quantile(q); !(math.Abs(a-b) <= a/256) {
 				t.Errorf("quantile %v times %v: %v became %v", q, scale, a, b)
 			}
 		}

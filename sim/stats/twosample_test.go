@@ -119,7 +119,7 @@ func TestMannWhitneyHoldsSignificanceLevel(t *testing.T) {
 				detected++
 			}
 		}
-		if level := float64(rejected) / samples; math.Abs(level-0.05) > tolerance {
+		if level := float64(rejected) / samples; !(math.Abs(level-0.05) <= tolerance) {
 			t.Errorf("%s: rejects with probability %.4f at level 0.05", c.name, level)
 		}
 		// Samples of this size should reveal a shift of two standard deviations.

@@ -157,10 +157,10 @@ func TestThreeVoterFailoverTimeDistribution(t *testing.T) {
 	}
 	// The tolerances are three standard errors. For the fraction of split votes, the standard error
 	// is √(0.36 × 0.64 / n). For the mean failover time, it is 0.7 s / √n.
-	if share := float64(split) / n; math.Abs(share-0.36) > 0.005 {
+	if share := float64(split) / n; !(math.Abs(share-0.36) <= 0.005) {
 		t.Errorf("%.3f of the elections are split", share)
 	}
-	if mean := (sum / n).Seconds(); math.Abs(mean-2.343) > 0.007 {
+	if mean := (sum / n).Seconds(); !(math.Abs(mean-2.343) <= 0.007) {
 		t.Errorf("active after %.3f s in the mean", mean)
 	}
 }

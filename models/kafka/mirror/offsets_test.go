@@ -27,7 +27,7 @@ func TestMirrorMakerOffsetTranslationMatchesKafka(t *testing.T) {
 		// The reference figures come from a sample of log end offsets, so they may miss the maximum
 		// by a few records.
 		mean := float64(sum) / period
-		if math.Abs(mean-float64(want.mean)) > max(1, 0.002*float64(want.mean)) || maximum < want.maximum || maximum > want.maximum+5 {
+		if !(math.Abs(mean-float64(want.mean)) <= max(1, 0.002*float64(want.mean))) || maximum < want.maximum || maximum > want.maximum+5 {
 			t.Errorf("lag %d: %.1f records are read again on average and %d at most, want %d and %d", want.lag, mean, maximum, want.mean, want.maximum)
 		}
 	}

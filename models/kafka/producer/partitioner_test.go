@@ -47,7 +47,7 @@ func checkPickFrequencies(t *testing.T, pick func() int32, shares []float64) {
 	}
 	for part, share := range shares {
 		// The tolerance is four standard deviations of a binomial count.
-		if math.Abs(seen[part]-share*draws) > 4*math.Sqrt(draws*share*(1-share)) {
+		if !(math.Abs(seen[part]-share*draws) <= 4*math.Sqrt(draws*share*(1-share))) {
 			t.Errorf("partition %d was picked %v times of %d, want a share of %.3f", part, seen[part], draws, share)
 		}
 	}

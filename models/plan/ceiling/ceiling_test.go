@@ -63,7 +63,7 @@ func TestCeilingsMatchClosedForms(t *testing.T) {
 			t.Fatal(err)
 		}
 		// The search may stop 5 % short, and requests add idle round trips. It may overshoot by the tolerated shortfall and its noise.
-		if got, err := s.Run(); err != nil || got.Factor < 0.85*c.want || got.Factor > 1.05*c.want || !strings.Contains(got.Limit.Name, c.limit) {
+		if got, err := s.Run(); err != nil || !(got.Factor >= 0.85*c.want && got.Factor <= 1.05*c.want) || !strings.Contains(got.Limit.Name, c.limit) {
 			t.Errorf("%s: got %+v, %v; want %g MB/s, limited by %s", c.set, got, err, c.want, c.limit)
 		}
 	}

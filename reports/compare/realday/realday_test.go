@@ -117,13 +117,13 @@ func TestCompareAlignsDatesAndTimeZones(t *testing.T) {
 		total, peak, members := d.Series[0].SummaryRows[0], d.Series[1].SummaryRows[0], d.Series[2].SummaryRows[0]
 		// The simulated and the measured day both total 108 million records. At each of the two
 		// rate changes, interpolation is off by at most half of a 15-minute step.
-		if want := 108e6; math.Abs(total.SimulatedValue-want) > 1000*900 || math.Abs(total.MeasuredValue-want) > 1000*900 {
+		if want := 108e6; !(math.Abs(total.SimulatedValue-want) <= 1000*900) || !(math.Abs(total.MeasuredValue-want) <= 1000*900) {
 			t.Errorf("%s: %g records simulated, %g measured; want %g", c.name, total.SimulatedValue, total.MeasuredValue, want)
 		}
 		if peak.SimulatedValue != 6000 || peak.MeasuredValue != 7500 || peak.MeasuredPeakTime-peak.SimulatedPeakTime != 30*time.Minute {
 			t.Errorf("%s: the peaks are %+v", c.name, peak)
 		}
-		if members.SimulatedValue != 10 || math.Abs(members.MeasuredValue-8) > 1e-9 {
+		if members.SimulatedValue != 10 || !(math.Abs(members.MeasuredValue-8) <= 1e-9) {
 			t.Errorf("%s: the members are %+v", c.name, members)
 		}
 		want := "The simulated highest lag is 20 % less and occurs 30 min earlier. The simulated average number of members is 25 % more."

@@ -162,7 +162,7 @@ func (b *benchmark) explainMiss(t *testing.T, f *figure, predicted float64) stri
 		return "unexplained"
 	}
 	_, value, _ := f.predict(b.simulate(t, "batch", "cluster.hardware."+f.WhatIf))
-	if math.Abs(math.Log(value/f.Published)) >= math.Abs(math.Log(predicted/f.Published)) {
+	if !(math.Abs(math.Log(value/f.Published)) < math.Abs(math.Log(predicted/f.Published))) {
 		t.Errorf("%s is %.4g with %s, which is no closer to the published %g than %.4g", f.Statistic, value, f.WhatIf, f.Published, predicted)
 	}
 	return fmt.Sprintf("%s: %.2f with `%s`", f.Miss, value/f.Published, f.WhatIf)

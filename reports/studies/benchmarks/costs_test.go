@@ -40,7 +40,7 @@ func TestTLSCostsTheSameInEveryModel(t *testing.T) {
 			"consumers.g.config.security.protocol=sasl_ssl":     0.0333,
 			"cluster.config.security.inter.broker.protocol=SSL": 0.1333,
 		} {
-			if got := busyCores(t, model, setting) - plaintext; math.Abs(got/want-1) > 0.2 {
+			if got := busyCores(t, model, setting) - plaintext; !(math.Abs(got/want-1) <= 0.2) {
 				t.Errorf("%s: %s adds %.3f cores, want %.3f", model, setting, got, want)
 			}
 		}
@@ -54,7 +54,7 @@ func TestPartitionsCostCPUInEveryModel(t *testing.T) {
 	added := func(model string) float64 {
 		return busyCores(t, model, "topics.t.partitions=1200") - busyCores(t, model)
 	}
-	if batch, flow, planned := added("batch"), added("flow"), added("plan"); batch < planned || math.Abs(flow/batch-1) > 0.25 || math.Abs(planned-0.239) > 0.001 {
+	if batch, flow, planned := added("batch"), added("flow"), added("plan"); batch < planned || !(math.Abs(flow/batch-1) <= 0.25) || !(math.Abs(planned-0.239) <= 0.001) {
 		t.Errorf("the partitions add %.2f cores in the batch model, %.2f in the flow model and %.3f in a plan", batch, flow, planned)
 	}
 }
@@ -71,7 +71,7 @@ func TestBacklogReadsStallProducersInBothModels(t *testing.T) {
 				"cluster.hardware.disk_read=8 MB/s", "cluster.hardware.page_cache=" + cache, "consumers.g.processing.time=10 ms",
 				"faults=[{at: 10 s, kind: consumer_stop, target: members of g, duration: 50 s}]",
 			}}
-			if _, p99, _ := b.Figures[0].predict(b.simulate(t, model)); p99 < want[0] || p99 > want[1] {
+			if _, p99, _ := b.Figures[0].predict(b.simulate(t, model)); !(p99 >= want[0] && p99 <= want[1]) {
 				t.Errorf("%s model with a cache of %s: p99 of %.0f ms, want %v", model, cache, p99, want)
 			}
 		}
@@ -84,7 +84,7 @@ func TestAppendsWaitForSegmentRolls(t *testing.T) {
 		"producers.p.rate=20/s", "producers.p.record_size=100000 B", "producers.p.config.acks=1", "topics.t.partitions=1",
 		"topics.t.config.segment.bytes=1048576", "cluster.hardware.segment_roll=40 ms",
 	}}
-	if _, p99, _ := b.Figures[0].predict(b.simulate(t, "batch")); p99 < 40 || p99 > 45 {
+	if _, p99, _ := b.Figures[0].predict(b.simulate(t, "batch")); !(p99 >= 40 && p99 <= 45) {
 		t.Errorf("p99 of %.1f ms, want the roll's 40 ms and the usual few ms", p99)
 	}
 }
