@@ -53,9 +53,10 @@ const (
 // rounded to steps of a factor of √2 and capped at maxRate, because the members might not keep up
 // with more than the scenario's peak load.
 func (s *Sampler) GroupBaseline(ctx context.Context, topic, group int, rate, maxRate unit.Rate, utilization float64) (*GroupBaseline, error) {
-	roundedRate := roundGroupRate(rate, maxRate, s.lowestGroupRate(topic, group))
+	lowest := s.lowestGroupRate(topic, group)
+	roundedRate := roundGroupRate(rate, maxRate, lowest)
 	if s.spec.Groups[group].IsShareGroup() && rate*rate*math.Sqrt2 >= maxRate*maxRate { // The peak is within half a step. A busy share group is sensitive to a few percent of load.
-		roundedRate = max(maxRate, 1)
+		roundedRate = max(maxRate, lowest)
 	}
 	return s.groupBaselineAt(ctx, topic, group, roundedRate, utilization)
 }
@@ -88,9 +89,6 @@ func roundGroupRate(rate, maxRate, lowest unit.Rate) unit.Rate {
 func (s *Sampler) lowestGroupRate(topic, group int) unit.Rate {
 	const negligibleUtilization = 0.1
 	g := &s.spec.Groups[group]
-	if g.IsShareGroup() {
-		return 1
-	}
 	partitionsPerMember := float64(s.spec.Topics[topic].Partitions) / s.activeMemberCount(topic, group, 0)
 	return unit.Rate(min(1, negligibleUtilization/(partitionsPerMember*g.Processing.Time.Seconds())))
 }
@@ -255,10 +253,8 @@ func (s *Sampler) groupBaselineDurationOf(topic int, g *scenario.Group) time.Dur
 	if c := &g.Config; g.Client == scenario.Java && c.FetchMinBytes > 1 && c.FetchMaxWait >= c.RequestTimeout { // Only fetch.min.bytes ends a fetch, so simulate several waits for it.
 		duration = max(duration, min(maxGroupBaselineDuration, baselineFetchCount*s.spec.EstimateFetchWait(g, g.Members).BrokerWaitTime))
 	}
-	if !g.IsShareGroup() {
-		job := min(g.Processing.Time, maxGroupBaselineDuration)
-		duration = max(duration, min(baselineJobCount*job, max(maxGroupBaselineDuration, minBaselineJobCount*job)))
-	}
+	job := min(g.Processing.Time, maxGroupBaselineDuration)
+	duration = max(duration, min(baselineJobCount*job, max(maxGroupBaselineDuration, minBaselineJobCount*job)))
 	if g.IsShareGroup() { // A consumer takes all waiting records, so a long poll makes the next one longer.
 		duration = max(duration, min(maxGroupBaselineDuration, s.spec.Duration, baselineFullPollCount*g.FullPollTime()))
 	}

@@ -44,7 +44,7 @@ func (s *Sampler) ShareCollapse(ctx context.Context, topic, group int, rate, max
 	if rate >= maxRate*0.99 {
 		rate = maxRate
 	}
-	doublings := math.Log2(max(float64(rate), 1))
+	doublings := math.Log2(float64(max(rate, s.lowestGroupRate(topic, group))))
 	b, err := s.GroupBaseline(ctx, topic, group, unit.Rate(math.Exp2(math.Ceil(2*doublings)/2)), maxRate, 0)
 	if err == nil && b.Collapse.Onsets != nil && rate < maxRate {
 		b, err = s.groupBaselineAt(ctx, topic, group, min(maxRate, unit.Rate(math.Exp2(math.Round(collapseRateSteps*doublings)/collapseRateSteps))), 0)
@@ -91,9 +91,10 @@ func findShareCollapse(spec *scenario.Spec, runs []baselineRun, step time.Durati
 // collapsedBacklog returns the lag at which a partition's in-flight window is full, or each of its
 // members has a poll that outlasts its locks.
 func collapsedBacklog(g *scenario.Group, partitions int) float64 {
+	const minRecordsPerMember = 20 // A shorter queue of long jobs is an ordinary fluctuation.
 	config := &g.Config.Share
 	recordsPerLock := float64(g.Config.MaxPollRecords) * config.LockDuration.Seconds() / max(g.FullPollTime(), 1).Seconds()
-	return min(float64(config.MaxRecordLocks), recordsPerLock*math.Ceil(float64(g.Members)/float64(partitions)))
+	return min(float64(config.MaxRecordLocks), max(minRecordsPerMember, recordsPerLock)*math.Ceil(float64(g.Members)/float64(partitions)))
 }
 
 // meanOf returns the mean of a rate series over its first steps.
