@@ -19,6 +19,7 @@ import (
 type flushSchedule struct {
 	stallEnd         sim.Time
 	delays           []time.Duration // from stallEnd until each equal part of the instances begins, in ascending order
+	isReconnect      bool            // the stall ends when a retransmission gets through a network partition that has healed
 	secondsPerRecord float64         // duration of a part's flush, per record of the whole backlog
 }
 
@@ -52,6 +53,9 @@ func (sm *simulation) flushScheduleOf(at sim.Time, o *impact.Outcome, streams []
 	if len(f.delays) == 0 {
 		f.delays = []time.Duration{0}
 	}
+	f.isReconnect = slices.ContainsFunc(sm.networkPartitions, func(p *networkPartition) bool {
+		return p.anyClientSides() != 0 && at.Add(o.ProduceStall.From) < p.to && p.to <= f.stallEnd
+	})
 	recordsPerInterval := 0.0
 	for _, i := range streams {
 		p := &sm.spec.Producers[sm.streams[i].producerIndex]
@@ -62,7 +66,7 @@ func (sm *simulation) flushScheduleOf(at sim.Time, o *impact.Outcome, streams []
 }
 
 // releasesGradually reports whether a group receives the backlog of an outcome's longest stall by its
-// flushSchedule. The others receive it when the last instance has flushed.
+// flushSchedule. Otherwise it receives the backlog when the last instance has flushed.
 func (sm *simulation) releasesGradually(group, topic int, o *impact.Outcome) bool {
 	return len(o.Backlog.FlushDelays) > 0 && !sm.spec.Groups[group].IsShareGroup() &&
 		!slices.ContainsFunc(sm.streamIndexesByTopic[topic], func(i int) bool {
@@ -74,6 +78,10 @@ func (sm *simulation) releasesGradually(group, topic int, o *impact.Outcome) boo
 // stallEndTolerance is how far apart the ends of one stall can be in the partitions of a sample.
 const stallEndTolerance = 4 * shortestGroupStep
 
+// synRetransmitInterval is the shortest time between two attempts to open a connection (tcpSYNTimeout in
+// models/batch). Each connection has its own phase.
+const synRetransmitInterval = time.Second
+
 // forLeader returns the schedule of a partition with the given leader. The sampled delays are those of the
 // connections to one broker. Other connections recover independently, so their delays lie in between.
 func (f flushSchedule) forLeader(leader kafka.BrokerID) flushSchedule {
@@ -82,6 +90,9 @@ func (f flushSchedule) forLeader(leader kafka.BrokerID) flushSchedule {
 	f.delays = slices.Clone(sampled)
 	for i := 1; i < len(sampled)-1; i++ {
 		f.delays[i] += scaleDuration(min(sampled[i+1]-sampled[i], sampled[i]-sampled[i-1]), fraction-0.5)
+	}
+	for i := 0; i < len(sampled) && f.isReconnect; i++ {
+		f.delays[i] += scaleDuration(synRetransmitInterval, fraction)
 	}
 	return f
 }

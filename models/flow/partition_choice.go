@@ -5,6 +5,7 @@ import (
 	"math"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -42,6 +43,21 @@ func (sm *simulation) drawTimeToFirstRecord(s *recordStream, partition int, at s
 		mean = min(mean, perRecord)
 	}
 	return scaleDuration(time.Second, min(mean*random.Exp(), maxTimeToFirstRecord.Seconds()))
+}
+
+// timeoutSlack returns how much later a stall can begin without becoming shorter. A producer that waits for
+// a replaced leader starts its timeout with its first request, as long as that broker does not respond.
+func (sm *simulation) timeoutSlack(at sim.Time, class *affectedPartitionSet, o *impact.Outcome, stall impact.TimeInterval) (slack time.Duration) {
+	if class.placement[0] == 0 || o.CleanElections == 0 || stall.To-stall.From-2*metadataRefreshDelay <= o.UnavailableTime {
+		return 0
+	}
+	for i := range sm.brokerFaults {
+		b := &sm.brokerFaults[i]
+		if b.at <= at.Add(stall.From+metadataRefreshDelay) && b.affectsAnyBroker(sm.cluster.replicasByPartition[class.partitions[0]]) {
+			slack = max(slack, b.restartAt().Sub(at.Add(stall.To)))
+		}
+	}
+	return slack
 }
 
 // maxRecordsOfQuietTopic is the most records that a topic receives during an outage for it to count as

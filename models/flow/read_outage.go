@@ -2,6 +2,7 @@ package flow
 
 import (
 	"iter"
+	"math"
 	"slices"
 	"time"
 
@@ -38,7 +39,7 @@ func (sm *simulation) addReadOutages(p int32, at sim.Time, o *impact.Outcome, dr
 				x.producerExpiryCutoff = max(x.producerExpiryCutoff, sm.recordExpiryCutoff(topic, at.Add(stall.To)))
 			}
 			if stall == o.ProduceStall && x.producerExpiryCutoff > x.from && x.from < at.Add(stall.From+metadataRefreshDelay) {
-				x.appendedRecords = o.Backlog.EarlyRecords
+				x.appendedRecords = sm.drawObservedRecords(&sm.spec.Groups[g], &x, o.Backlog.EarlyRecords)
 			}
 			x.changesLeader, changesLeader = changesLeader, false
 			x.waitsForFollower = o.FailoverTime == 0 && o.LeaderlessTime == 0 && x.from.Add(metadataRefreshDelay) < at.Add(o.ISRShrinkDelay)
@@ -46,6 +47,20 @@ func (sm *simulation) addReadOutages(p int32, at sim.Time, o *impact.Outcome, dr
 		}
 		position++
 	}
+}
+
+// drawObservedRecords returns the given records, which become visible on their own at the end of an
+// outage, or 0 if a group fetches and processes them between two lag measurements.
+func (sm *simulation) drawObservedRecords(g *scenario.Group, x *readOutage, records float64) float64 {
+	wait := max(0, medianResumeTime(x.memberResumeTimes).at.Sub(x.recordsVisibleAt))
+	if records == 0 || wait > time.Second {
+		return records
+	}
+	seconds := (2 * sm.networkDelayByCluster[g.Cluster]).Seconds() + float64(math.Ceil(records)*g.Processing.Time.Seconds())
+	if seconds < sm.random.Float64()*shortestGroupStep.Seconds() {
+		return 0
+	}
+	return records
 }
 
 // groupsConsuming yields each group that consumes a partition of a topic, and the index of the

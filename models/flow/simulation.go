@@ -317,9 +317,10 @@ func (sm *simulation) applyIncidentOutcome(at sim.Time, class *affectedPartition
 	sm.recordUnhealthyPartitions(sm.seriesLayout.UnderMinISRSeriesIndex(), at.Add(o.ISRShrinkDelay), o.UnderMinISRTime, len(class.partitions))
 	for _, stall := range o.ProduceStalls() {
 		reroute := sm.rerouteTimesFor(at, class, o, stall, othersWritable)
+		slack := sm.timeoutSlack(at, class, o, stall)
 		reroute.leaderlessAt = sm.advanceForShutdown(class, at.Add(stall.From), reroute.leaderlessAt)
 		for _, p := range class.partitions {
-			t.LongestProduceStall = max(t.LongestProduceStall, sm.stallPartition(p, timeSpan{at.Add(stall.From), at.Add(stall.To)}, reroute, causeOfStall(class, o, stall)))
+			t.LongestProduceStall = max(t.LongestProduceStall, sm.stallPartition(p, timeSpan{at.Add(stall.From), at.Add(stall.To)}, reroute, class.placement[0] == 0, slack))
 		}
 	}
 	for i, p := range class.partitions {
@@ -380,31 +381,10 @@ func (sm *simulation) advanceForShutdown(class *affectedPartitionSet, stalledAt,
 	return stalledAt.Add(metadataRefreshDelay)
 }
 
-// A stallCause is what the records of a stalled partition wait for.
-type stallCause uint8
-
-const (
-	waitsForLeader stallCause = iota
-	waitsForFollower
-	// waitsForTimeout means that the producer waits for a leader that was replaced. Its timeout starts with
-	// its first request, so the stall is no shorter if that comes later.
-	waitsForTimeout
-)
-
-func causeOfStall(class *affectedPartitionSet, o *impact.Outcome, stall impact.TimeInterval) stallCause {
-	switch {
-	case class.placement[0] == 0:
-		return waitsForFollower
-	case o.CleanElections > 0 && stall.To-stall.From-2*metadataRefreshDelay > o.UnavailableTime:
-		return waitsForTimeout
-	}
-	return waitsForLeader
-}
-
 // stallPartition records that writes to a partition were not acknowledged during the period gap,
 // and returns the longest wait of a record. others holds the times at which producers
-// without keys switch to other partitions.
-func (sm *simulation) stallPartition(p int32, gap timeSpan, others partitionRerouteTimes, cause stallCause) (longest time.Duration) {
+// without keys switch to other partitions. slack is the result of timeoutSlack.
+func (sm *simulation) stallPartition(p int32, gap timeSpan, others partitionRerouteTimes, keepsLeader bool, slack time.Duration) (longest time.Duration) {
 	topic, number := sm.cluster.topicOf(p)
 	for i := range sm.streams {
 		s := &sm.streams[i]
@@ -412,8 +392,8 @@ func (sm *simulation) stallPartition(p int32, gap timeSpan, others partitionRero
 			continue
 		}
 		until, waited := gap.to, sm.longestWaitBetweenCrashes(s, gap)
-		if waited > 0 && cause != waitsForTimeout {
-			waited = max(0, waited-sm.drawTimeToFirstRecord(s, number, gap.from))
+		if waited > 0 {
+			waited = max(0, waited-max(0, sm.drawTimeToFirstRecord(s, number, gap.from)-min(slack, s.config.MetadataMaxAge)))
 		}
 		if reroute := others.rerouteTimeFor(&sm.spec.Producers[s.producerIndex]); reroute < gap.to {
 			until = reroute
@@ -421,7 +401,7 @@ func (sm *simulation) stallPartition(p int32, gap timeSpan, others partitionRero
 				waited = min(waited, until.Sub(sm.measuredPartOf(gap).from)+limit)
 			}
 		}
-		sm.recordStall(streamStall{gap, until, i, s.recordFractionOfPartition(number), waitsInBuffer, cause == waitsForFollower, number})
+		sm.recordStall(streamStall{gap, until, i, s.recordFractionOfPartition(number), waitsInBuffer, keepsLeader, number})
 		if !s.isRerouted { // Skip records that may go to another cluster, which recordReroutedStalls handles later.
 			longest = max(longest, waited)
 		}
