@@ -57,10 +57,10 @@ func compareModels(t *testing.T, file string, seed int) {
 	t.Log(text)
 	control := simulate(t, generate(t, file, seed, false), "batch", 2, nil)
 	runs := effort.ByTestMode(0, screeningRunCount, fullRunCount)
-	figures := collectFigures(control, simulate(t, text, "batch", runs, nil), simulate(t, text, "flow", runs, cache))
+	figures := collectFigures(text, control, simulate(t, text, "batch", runs, nil), simulate(t, text, "flow", runs, cache))
 	if runs < fullRunCount && slices.ContainsFunc(figures, func(f figure) bool { return !f.isClose() }) {
 		runs = fullRunCount
-		figures = collectFigures(control, simulate(t, text, "batch", runs, nil), simulate(t, text, "flow", runs, cache))
+		figures = collectFigures(text, control, simulate(t, text, "batch", runs, nil), simulate(t, text, "flow", runs, cache))
 	}
 	for _, f := range figures {
 		if f.isNegligible() {
@@ -103,22 +103,30 @@ func (f figure) isClose() bool {
 }
 
 // collectFigures returns the figures to compare. The flow model times incidents to about a second,
-// so a stall or lag that is below one second in both models counts as none.
-func collectFigures(control, batch, flow *result.Set) []figure {
+// so a stall or lag that is below one second in both models counts as none. A scenario adds a metric
+// with a line "# also compare: NAME".
+func collectFigures(scenarioText string, control, batch, flow *result.Set) []figure {
 	recordsPerSecond := stat.Mean(sumPerRun(batch, "value", "records.generated"), nil) / batch.About.Duration.Seconds()
 	var figures []figure
-	for _, q := range []struct {
+	type quantity struct {
 		name, statistic string
 		metrics         []string
 		negligibleBelow float64
-	}{
+	}
+	quantities := []quantity{
 		{"records lost after their acknowledgement", "value", []string{"records.lost.acked", "records.lost.retention", "records.lost.skipped"}, 1},
 		{"records lost before their acknowledgement", "value", []string{"records.lost.buffer", "records.lost.expired", "records.lost.client_crash", "records.lost.unconfirmed"}, 1},
 		{"wrong and missing window results", "value", []string{"windows.wrong", "windows.missing"}, 1},
 		{"produce.stall", "value", []string{"produce.stall"}, 1},
 		{"max(lag.time)", "max", []string{"lag.time"}, 1},
 		{"max(lag.records)", "max", []string{"lag.records"}, recordsPerSecond},
-	} {
+	}
+	for line := range strings.Lines(scenarioText) {
+		if name, found := strings.CutPrefix(strings.TrimSpace(line), "# also compare: "); found {
+			quantities = append(quantities, quantity{name, "value", []string{name}, 1})
+		}
+	}
+	for _, q := range quantities {
 		f, variance := figure{name: q.name, negligibleBelow: q.negligibleBelow}, 0.0
 		f.control = stat.Mean(sumPerRun(control, q.statistic, q.metrics...), nil)
 		for _, model := range []struct {

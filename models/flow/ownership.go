@@ -254,8 +254,7 @@ func (g *consumerGroup) unblockPartitions() {
 			m.brokerBacklog.add(l)
 		}
 		arrived := g.roundToDrawnRecords(g.arrivedWhileBlocked(p, g.now))
-		// A client fetches a new partition at once, unless it waits for the application to take its buffered records.
-		if g.rules.Prefetches || m.fetchBuffer.recordCount <= recordCountEpsilon || len(x.backlog) == 0 && arrived <= recordCountEpsilon {
+		if g.fetchesAtOnce(m) || len(x.backlog) == 0 && arrived <= recordCountEpsilon {
 			g.metrics.endRebalancePause(x, g.now)
 		}
 		m.brokerBacklog.add(x.aboveHighWatermark)
@@ -268,6 +267,13 @@ func (g *consumerGroup) unblockPartitions() {
 		g.adjustMemberShares(p, x.ownerIndex, 1)
 		return true
 	})
+}
+
+// fetchesAtOnce reports whether a member fetches from a new partition without waiting for the
+// application to take its buffered records or to poll again (maybeFetch in models/batch).
+func (g *consumerGroup) fetchesAtOnce(m *consumer) bool {
+	return g.rules.Prefetches ||
+		m.fetchBuffer.recordCount <= recordCountEpsilon && (m.pollRecordCount == 0 || !g.rules.FetchesOnlyInPoll)
 }
 
 // applyOffsetReset skips the whole backlog of a partition whose offset is reset to the end of the log.
