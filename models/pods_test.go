@@ -190,8 +190,8 @@ func TestLagDiagnosisAfterConsumerRescaling(t *testing.T) {
 		"slow warm-ups": {"streams-scale-out", []string{"producers.crm.rate={shape: steps, steps: [{at: 0 s, rate: 500/s}, {at: 1 h, rate: 5000/s}]}"}, "only after it has warmed up"},
 		"a restore":     {"streams-scale-out", []string{"consumers.view.protocol=consumer"}, "to restore the state"},
 		"too few pods":  {"listener-concurrency", []string{"consumers.g.autoscaler.maxReplicaCount=4"}, "maximum of 4 pods (12 consumers)"},
-		// The diagnosis merges all runs, and in some the first backlog lasts until the scale-in.
-		"a scale-in": {"listener-concurrency", []string{"replications=1"}, "scaled it down to"},
+		// With a higher threshold, the first scale-up may stop at 7 pods and cause as much lag as a scale-in.
+		"a scale-in": {"listener-concurrency", []string{"consumers.g.autoscaler.lagThreshold=4000"}, "scales it down"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

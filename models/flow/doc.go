@@ -31,6 +31,9 @@
 // lag. The related files are:
 //
 //   - poll.go and pause.go: members that process records or are paused.
+//   - long_polls.go: polls that delay a rebalance or exceed max.poll.interval.ms.
+//   - drawn_arrivals.go: random arrivals, for records that are rare, take long or have no key.
+//   - group_rolling_restart.go: deployments.
 //   - Package rebalance: the members and their coordinator, run by Kafka's state machines.
 //   - cluster_outage.go: the behavior of members while all brokers are down.
 //   - autoscaler.go: the inputs and decisions of a group's autoscaler.

@@ -18,7 +18,7 @@ import (
 // record, and a rebalance waits for the busy ones. A producer without keys sends a long run of records
 // to one partition, and none to the others.
 //
-// Arrivals are drawn around the faults of members, and throughout the run if records take long.
+// Arrivals are drawn around the faults of members, and throughout the run if records or runs take long.
 // Meanwhile every member counts as lagging, so that its polls are simulated.
 type drawnArrivals struct {
 	sources        []arrivalSource // one per consumed stream; nil if the group's arrivals are never drawn
@@ -40,6 +40,8 @@ type arrivalSource struct {
 	isEvenlySpaced   bool
 	recordsUntilNext float64 // expected number of records until the next one arrives
 	runLength        float64 // records that an instance sends to one partition in a row
+	hasLongRuns      bool
+	waitAfterRun     time.Duration // backlog that one run leaves at an idle member
 	instances        []stickyRun
 }
 
@@ -55,6 +57,7 @@ const (
 	maxRareRecordRate     = 2           // records/s per member; gaps of up to a few seconds are common below it
 	maxLongJobRate        = 20          // records/s per member, which several threads can reach
 	minNoticeableRun      = 250 * time.Millisecond
+	minNoticeableWait     = 3 * time.Second
 	maxStickyInstances    = 16        // the runs of more instances add up to an even flow
 	maxDrawnMemberSteps   = 1_000_000 // steps multiplied by members, which take about 0.2 s
 	maxDrawnRanges        = 256       // chance hardly affects a longer backlog, which grows evenly instead
@@ -82,31 +85,32 @@ func (g *consumerGroup) prepareDrawnArrivals(loadEnd sim.Time, seed uint64) {
 		return
 	}
 	d.random = rng.New(seed, "group/"+g.spec.Name, "drawn arrivals")
-	sources := make([]arrivalSource, len(g.streams))
+	sources, longestWait := make([]arrivalSource, len(g.streams)), time.Duration(0)
 	for k := range sources {
-		var hasRuns bool
-		if sources[k], hasRuns = g.newArrivalSource(&g.streams[k]); !hasRuns && !d.isPerRecord {
-			return
-		}
+		sources[k] = g.newArrivalSource(&g.streams[k])
+		longestWait = max(longestWait, sources[k].waitAfterRun)
+	}
+	if !d.isPerRecord && !slices.ContainsFunc(sources, func(s arrivalSource) bool { return s.hasLongRuns }) {
+		return
 	}
 	d.sources, d.rangesByMember = sources, make([][]recordRange, len(g.members))
-	d.settlingTime = max(minSettlingTime, settlingJobCount*min(job, time.Hour))
-	d.shortestStep = min(max(job/stepsPerJob, shortestDrawnStepTime), longestGroupStep)
+	d.settlingTime = max(minSettlingTime, settlingJobCount*min(job, time.Hour), longestWait)
+	d.shortestStep = min(max(job/stepsPerJob, longestWait/stepsPerJob/2, shortestDrawnStepTime), longestGroupStep)
 	d.remainingSteps = maxDrawnMemberSteps / max(1, len(g.members))
-	d.isPermanent = hasLongJobs && loadEnd.Sub(0)/d.shortestStep <= time.Duration(d.remainingSteps/2)
+	d.isPermanent = (hasLongJobs || longestWait >= minNoticeableWait) &&
+		loadEnd.Sub(0)/d.shortestStep <= time.Duration(d.remainingSteps/2)
 }
 
-// newArrivalSource returns the source of a stream, and whether the stream has noticeable runs.
-func (g *consumerGroup) newArrivalSource(s *consumedStream) (source arrivalSource, hasRuns bool) {
+func (g *consumerGroup) newArrivalSource(s *consumedStream) arrivalSource {
 	p := &g.producerSpecs[s.producerIndex]
 	first := slices.IndexFunc(g.partitions, func(x groupPartition) bool { return x.topicIndex == s.groupTopicIndex })
-	source = arrivalSource{
+	source := arrivalSource{
 		firstPartition: int32(first), isEvenlySpaced: p.Arrivals == scenario.EvenlySpacedArrivals,
 		recordsUntilNext: g.drawn.random.Float64(), runLength: 1, instances: make([]stickyRun, 1),
 	}
 	instances := max(1, p.Instances)
 	if p.Keys.Count > 0 || s.forwardingGroupIndex != noIndex || instances > maxStickyInstances && !g.drawn.isPerRecord {
-		return source, false
+		return source
 	}
 	rate := s.typicalRate / float64(instances)
 	source.runLength = producer.StickyRunAtRate(p.Client, s.config, s.meanRecordBytes, rate)
@@ -114,7 +118,11 @@ func (g *consumerGroup) newArrivalSource(s *consumedStream) (source arrivalSourc
 		source.runLength = producer.RecordsPerStickyPartition(p.Client, s.config, p.RecordSize.Mean)
 	}
 	source.instances = make([]stickyRun, instances)
-	return source, source.runLength >= rate*minNoticeableRun.Seconds()
+	source.hasLongRuns = source.runLength >= rate*minNoticeableRun.Seconds()
+	if wait := source.runLength * (g.secondsPerRecord(&consumer{slowdownFactor: 1}) - 1/rate); wait > 0 {
+		source.waitAfterRun = scaleDuration(time.Second, min(wait, time.Hour.Seconds()))
+	}
+	return source
 }
 
 // evenArrivalsUntil returns the time, at most end, from which arrivals must be drawn.
@@ -171,10 +179,13 @@ func (g *consumerGroup) drawArrivals(next sim.Time) {
 		}
 	}
 	for k := range d.sources {
-		if step := (timeSpan{g.now, next}); d.isPerRecord {
+		switch step := (timeSpan{g.now, next}); {
+		case d.isPerRecord:
 			g.drawRecords(k, step)
-		} else {
+		case d.sources[k].hasLongRuns:
 			g.drawRuns(k, step)
+		default:
+			g.spreadEvenly(k, step)
 		}
 	}
 	for _, ranges := range d.rangesByMember {
@@ -215,6 +226,20 @@ func (g *consumerGroup) drawRuns(k int, step timeSpan) {
 			first, rest = rest.split(min(rest.count, run.remainingRecords))
 			first.partition, run.remainingRecords = run.partition, run.remainingRecords-first.count
 			g.deliverDrawn(first)
+		}
+	}
+}
+
+// spreadEvenly delivers the records of stream k as an even flow, beside the runs of other streams.
+func (g *consumerGroup) spreadEvenly(k int, step timeSpan) {
+	s, records := &g.streams[k], g.arrivalsByStream[k]
+	for _, i := range g.laggingMembers {
+		l := recordRange{count: records * g.members[i].recordFractionByStream[k], from: step.from, to: step.to, partition: allPartitions}
+		g.drawn.rangesByMember[i] = append(g.drawn.rangesByMember[i], l)
+	}
+	for _, p := range g.blockedPartitions {
+		if x := &g.partitions[p]; x.topicIndex == s.groupTopicIndex {
+			g.deliverDrawn(recordRange{count: records * s.recordFractionOfPartition(x.partitionNumber), from: step.from, to: step.to, partition: p})
 		}
 	}
 }
