@@ -59,6 +59,11 @@ func TestFlowModelNeverPassesWhatItDidNotCompute(t *testing.T) {
 			"topics.copies.replication_factor=1", "cluster.config={offsets.topic.replication.factor: 1}",
 			"faults=[{at: 15 s, kind: broker_pause, target: broker 1, duration: 20 s}]",
 		}},
+		{"rebalance behind a failing record", "records.lost.skipped", []string{
+			"consumers.g.commit=before_processing", "faults=[{at: 15 s, kind: consumer_stop, target: member 1 of g, duration: 5 s}]",
+			"consumers.g.processing={time: 1 ms, failures: {share: 1 %, lasts: forever}, retries: {after: [200 ms], then: block}}",
+			"consumers.g.framework=streams", "duration=30 s", "producers.app.rate=50/s",
+		}},
 		{"evicted after an early commit", "records.duplicated.consumed", []string{
 			"consumers.g.commit=before_processing", "consumers.g.processing.time=9 ms", shortSession,
 			"faults=[{at: 15 s, kind: consumer_pause, target: member 1 of g, duration: 20 s}]",

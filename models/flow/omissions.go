@@ -23,7 +23,8 @@ type omission struct {
 // estimated roughly belongs to Approximations.
 func Omissions(spec *scenario.Spec, isOverloaded bool) (list []result.Omission) {
 	s := scenarioQuery{spec}
-	for _, o := range slices.Concat(s.clusterOmissions(isOverloaded), s.producerOmissions(), s.consumerOmissions(), s.windowOmissions()) {
+	for _, o := range slices.Concat(s.clusterOmissions(isOverloaded), s.producerOmissions(), s.consumerOmissions(),
+		s.failingRecordOmissions(), s.windowOmissions()) {
 		if o.applies {
 			list = append(list, result.Omission{Metrics: o.metrics, Reason: o.reason})
 		}
@@ -88,7 +89,8 @@ func (s scenarioQuery) clusterOmissions(isOverloaded bool) []omission {
 	}
 	return []omission{
 		{
-			isOverloaded, []string{"under_replicated.time", "under_min_isr.time", "isr.shrinks", "isr.expands"},
+			isOverloaded,
+			[]string{"under_replicated.time", "under_min_isr.time", "isr.shrinks", "isr.expands"},
 			"brokers are overloaded, and the flow model assumes that their followers stay in the ISR",
 		},
 		{
@@ -110,11 +112,13 @@ func (s scenarioQuery) clusterOmissions(isOverloaded bool) []omission {
 			"the flow model does not simulate requests that are retried because a broker or its network is slow",
 		},
 		{
-			s.hasFault(overlapsDegradation), []string{"records.lost.acked", "records.truncated"},
+			s.hasFault(overlapsDegradation),
+			[]string{"records.lost.acked", "records.truncated"},
 			"the flow model does not simulate the failure of a broker whose followers are slowed by another fault",
 		},
 		{
-			len(s.Groups) > 0 && (isOverloaded || s.hasFault(affectsServers)), []string{"records.out_of_order"},
+			len(s.Groups) > 0 && (isOverloaded || s.hasFault(affectsServers)),
+			[]string{"records.out_of_order"},
 			"the flow model does not count records that are reordered by the retries of a producer",
 		},
 	}
@@ -132,6 +136,13 @@ func (s scenarioQuery) producerOmissions() []omission {
 			"with acks=0, the flow model counts only the losses in the first seconds after a leader change",
 		},
 		{
+			s.hasProducer(func(p *scenario.Producer) bool {
+				return p.Config.Transactional && p.CommitEvery >= p.Config.TransactionTimeout
+			}),
+			[]string{"records.lost.expired"},
+			"the flow model does not simulate every transaction that times out before its commit is due",
+		},
+		{
 			changesMessageLimit && (len(s.Services) > 0 || s.hasGroup(func(g *scenario.Group) bool { return g.Forward != nil })),
 			[]string{"records.lost.expired", "requests.failed", "requests.availability"},
 			"the flow model does not apply a change of max.message.bytes to services and forwarding groups",
@@ -139,14 +150,34 @@ func (s scenarioQuery) producerOmissions() []omission {
 	}
 }
 
+func commitsEarly(g *scenario.Group) bool {
+	return g.Commit == scenario.CommitBeforeProcessing || g.StoresOffsetsBeforeProcessing()
+}
+
+func stopsMember(f *scenario.Fault) bool {
+	return f.Target.Kind == scenario.TargetGroupMember && f.Kind != scenario.SlowDownstream || f.Kind == scenario.NodeLoss
+}
+
+func (s scenarioQuery) failingRecordOmissions() []omission {
+	rebalancesWhileBlocked := func(g *scenario.Group) bool {
+		return blocksOnFailingRecords(g) && (g.Autoscaler != nil || s.hasFault(stopsMember))
+	}
+	return []omission{
+		{
+			s.hasGroup(rebalancesWhileBlocked),
+			[]string{"records.duplicated.consumed", "windows.wrong.duplicated"},
+			"the flow model does not count the duplicates of a rebalance while a failing record blocks its partition",
+		},
+		{
+			s.hasGroup(func(g *scenario.Group) bool { return rebalancesWhileBlocked(g) && commitsEarly(g) }),
+			[]string{"records.lost.skipped"},
+			"the flow model does not count the committed records that wait behind a failing record during a rebalance",
+		},
+	}
+}
+
 func (s scenarioQuery) consumerOmissions() []omission {
 	lag := []string{"lag.time", "lag.records", "lag.committed", "lag.drain", "delivery.latency", "records.in_flight_at_end"}
-	commitsEarly := func(g *scenario.Group) bool {
-		return g.Commit == scenario.CommitBeforeProcessing || g.StoresOffsetsBeforeProcessing()
-	}
-	stopsMember := func(f *scenario.Fault) bool {
-		return f.Target.Kind == scenario.TargetGroupMember && f.Kind != scenario.SlowDownstream || f.Kind == scenario.NodeLoss
-	}
 	return []omission{
 		{
 			s.hasGroup(commitsEarly) && s.hasFaultOfKind(scenario.ConsumerPause, scenario.ConsumerHang, scenario.SlowDownstream),
@@ -180,7 +211,8 @@ func (s scenarioQuery) consumerOmissions() []omission {
 		{
 			s.hasFaultOfKind(scenario.AddPartitions, scenario.GroupSwitchToMirror) &&
 				s.hasGroup(func(g *scenario.Group) bool { return g.Config.ResetDuration > 0 }),
-			[]string{"records.lost.skipped"}, "the flow model simulates auto.offset.reset=by_duration as earliest",
+			[]string{"records.lost.skipped"},
+			"the flow model simulates auto.offset.reset=by_duration as earliest",
 		},
 		{
 			len(s.Faults) > 0 && s.hasGroup(hasPollsLongerThanTransactionTimeout), lag,
@@ -219,7 +251,13 @@ func (s scenarioQuery) windowOmissions() []omission {
 			"the flow model does not count records that batching or processing retries make late",
 		},
 		{
-			len(s.Faults) > 0 && s.hasGroup(readsAborted), []string{"windows.wrong", "windows.wrong.duplicated"},
+			s.HasWindows() && s.hasFaultOfKind(scenario.GroupSwitchToMirror),
+			[]string{"records.late", "windows.wrong.late"},
+			"the flow model does not count replayed records as late after a group switch",
+		},
+		{
+			len(s.Faults) > 0 && s.hasGroup(readsAborted),
+			[]string{"windows.wrong", "windows.wrong.duplicated"},
 			"the flow model does not add the records of aborted transactions to windows",
 		},
 		{
