@@ -19,7 +19,7 @@ func (sm *simulation) buildCounts() *tally.Counts {
 		s.Producers = append(s.Producers, sm.producerResults(i, unprocessed[i]))
 	}
 	for _, g := range sm.groups {
-		s.Groups = append(s.Groups, g.groupResults())
+		s.Groups = append(s.Groups, g.groupResults(sm.duplicatedWritesByTopic))
 	}
 	sm.fillWindowResults(s)
 	s.Tiered = sm.tieredCounts()
@@ -112,8 +112,9 @@ func (sm *simulation) assignOutcomes(r *tally.TopicRecords, abortedFraction floa
 	r.Delivered, r.Acked = left, r.Acked-min(expiredInFlight, max(0, r.Acked-r.LostAcked))
 }
 
-// groupResults returns the consumer group's rebalance, lag and delivery results for the run.
-func (g *consumerGroup) groupResults() tally.Group {
+// groupResults returns the consumer group's rebalance, lag and delivery results for the run. Its
+// duplicates include the records that were written twice, because it reads both copies.
+func (g *consumerGroup) groupResults(duplicatedWritesByTopic []float64) tally.Group {
 	v := &g.metrics
 	for p := range g.partitions { // End any rebalance pause that is still open, so that it counts until the end of the run.
 		if x := &g.partitions[p]; x.ownerIndex == noOwner && x.unownedSince > 0 && x.unownedSince != sim.Never && g.arrivedWhileBlocked(int32(p), g.now) >= 1 {
@@ -130,8 +131,8 @@ func (g *consumerGroup) groupResults() tally.Group {
 			v.duplicatesByTopic[k] = min(v.duplicatesByTopic[k], rewound)
 		}
 	}
-	for k := range g.spec.Topics {
-		out.ConsumptionByTopic = append(out.ConsumptionByTopic, tally.TopicConsumption{DuplicatedRecords: roundToInt(v.duplicatesByTopic[k]), SupersededRecords: roundToInt(g.supersededRecords(k)), DeliveryLatency: &v.deliveryLatencyByTopic[k]})
+	for k, t := range g.spec.Topics {
+		out.ConsumptionByTopic = append(out.ConsumptionByTopic, tally.TopicConsumption{DuplicatedRecords: roundToInt(v.duplicatesByTopic[k] + duplicatedWritesByTopic[t]), SupersededRecords: roundToInt(g.supersededRecords(k)), DeliveryLatency: &v.deliveryLatencyByTopic[k]})
 	}
 	if g.share != nil {
 		g.share.addResults(&out)

@@ -123,11 +123,7 @@ func (sm *simulation) prepareGroup(i int) (err error) {
 	sm.applyForwardingBackpressure(i)
 	sm.blockOnOpenTransactions(i)
 	sm.blockOnSilentCoordinator(i, g)
-	sm.blockOnShareState(i, g)
-	sm.attachCollapseTimer(i, g)
-	for k, t := range g.spec.Topics { // The group reads both copies of a record that was written twice.
-		g.metrics.duplicatesByTopic[k] += sm.duplicatedWritesByTopic[t]
-	}
+	sm.prepareShareGroup(i, g)
 	slices.SortStableFunc(sm.readOutagesByGroup[i], func(a, b readOutage) int { return int(a.from - b.from) })
 	g.prepareDrawnArrivals(loadEnd, sm.seed)
 	g.scheduleFaults(spec, i)

@@ -38,9 +38,6 @@ const (
 
 // attachCollapseTimer makes a share group sample its collapses.
 func (sm *simulation) attachCollapseTimer(group int, g *consumerGroup) {
-	if g.share == nil {
-		return
-	}
 	topic, c := g.spec.Topics[0], &g.share.collapse
 	*c = collapseTimer{
 		random: rng.New(sm.seed, "group/"+g.spec.Name, "collapses"), interval: max(time.Second, sm.spec.Duration/maxCollapseChecks),

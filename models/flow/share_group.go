@@ -74,6 +74,14 @@ func newShareGroup(spec *scenario.Spec, g *consumerGroup) *shareGroup {
 	}
 }
 
+// prepareShareGroup adds the stalls and backlogs that only a share group has.
+func (sm *simulation) prepareShareGroup(group int, g *consumerGroup) {
+	if g.share != nil {
+		sm.blockOnShareState(group, g)
+		sm.attachCollapseTimer(group, g)
+	}
+}
+
 // trackAssignment updates the members of a partition and the partitions of a member.
 func (s *shareGroup) trackAssignment(v *rebalance.OwnershipChange) {
 	x, m := &s.shared[v.Partition], &s.sharers[v.Member]

@@ -14,7 +14,7 @@ import (
 // blockOnShareState stalls the partitions of a share group whose state is on a failed broker. The
 // sampled incidents cover only the partitions that have a replica of their own on that broker.
 func (sm *simulation) blockOnShareState(group int, g *consumerGroup) {
-	if g.share == nil || len(sm.brokerFaults) == 0 {
+	if len(sm.brokerFaults) == 0 {
 		return
 	}
 	config := &g.spec.Config.Share
