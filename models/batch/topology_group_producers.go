@@ -33,25 +33,6 @@ func (p *topology) forwardingTopic(group int32) int {
 	return p.spec.Producers[p.producers[producerIndex].specIndex].Topic
 }
 
-// attributeRecordsToOriginalProducers adds records to the entry in counts of the producer that
-// generated them. A producer that forwards records for a consumer group generates none itself. Its
-// records are instead added to every producer that writes to a topic that the group consumes.
-func (p *topology) attributeRecordsToOriginalProducers(counts []int64, producer int, records int64) {
-	if producer < p.scenarioProducerCount {
-		counts[producer] += records
-		return
-	}
-	for i := range p.spec.Groups {
-		if g := &p.spec.Groups[i]; producerSpecForGroup(g) != nil && g.Name == p.spec.Producers[producer].Name {
-			for k := range p.spec.Producers {
-				if k != producer && slices.Contains(g.Topics, p.spec.Producers[k].Topic) {
-					p.attributeRecordsToOriginalProducers(counts, k, records)
-				}
-			}
-		}
-	}
-}
-
 // withConsumerGroupProducers returns a copy of spec with one extra producer for each group that forwards or
 // retries records, and with the groups' retry topics. The extra producers generate no load of their
 // own.

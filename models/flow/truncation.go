@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"math"
 	"slices"
 
 	"github.com/kafkasim/kafkasim/sim"
@@ -81,19 +82,25 @@ func (g *consumerGroup) truncateBacklogs(all []truncation, at sim.Time) {
 			continue
 		}
 		g.identicalMemberSetsStale = true
-		ranges := m.brokerBacklog.ranges[m.brokerBacklog.headIndex:]
-		for k := range slices.Backward(ranges) { // A truncation removes the newest records.
-			l, part := &ranges[k], 0.0
-			if l.partition == allPartitions {
-				part = min(1, share)
-			} else if truncated[l.partition] > 0 {
-				part = 1
+		m.brokerBacklog.removeNewest(records, func(partition int32) float64 {
+			if partition == allPartitions {
+				return min(1, share)
 			}
-			removed := min(records, float64(part*l.count))
-			l.count, records = l.count-removed, records-removed
-		}
-		m.brokerBacklog.setRanges(slices.DeleteFunc(ranges, func(l recordRange) bool { return l.count <= recordCountEpsilon }))
+			return min(1, math.Ceil(truncated[partition]))
+		})
 	}
+}
+
+// removeNewest removes up to the given number of records from the back of the queue. share returns
+// the fraction of a range that may be removed, by the range's partition.
+func (q *recordQueue) removeNewest(records float64, share func(partition int32) float64) {
+	ranges := q.ranges[q.headIndex:]
+	for k := range slices.Backward(ranges) {
+		l := &ranges[k]
+		removed := min(records, float64(share(l.partition)*l.count))
+		l.count, records = l.count-removed, records-removed
+	}
+	q.setRanges(slices.DeleteFunc(ranges, func(l recordRange) bool { return l.count <= recordCountEpsilon }))
 }
 
 func (sm *simulation) isMirrored(topic int) bool {
