@@ -47,11 +47,19 @@ type flush struct {
 	withheldSince sim.Time
 }
 
+// flushesUnderLoad reports whether an outcome has flushes that all begin before the load ends. After
+// that, a group without lag is finished and would miss them.
+func (sm *simulation) flushesUnderLoad(at sim.Time, o *impact.Outcome) bool {
+	loadEnd, _ := sm.loadAndRunEnd()
+	delays := o.Backlog.FlushDelays
+	return len(delays) > 0 && at.Add(o.ProduceStall.To).Add(delays[len(delays)-1]+2*synRetransmitInterval) < loadEnd
+}
+
 // flushScheduleOf returns how the given record streams send their records after an outcome's longest stall.
 func (sm *simulation) flushScheduleOf(at sim.Time, o *impact.Outcome, streams []int) flushSchedule {
 	f := flushSchedule{stallEnd: at.Add(o.ProduceStall.To), delays: o.Backlog.FlushDelays}
-	if len(f.delays) == 0 {
-		f.delays = []time.Duration{0}
+	if !sm.flushesUnderLoad(at, o) {
+		return flushSchedule{stallEnd: f.stallEnd, delays: []time.Duration{0}}
 	}
 	f.isReconnect = slices.ContainsFunc(sm.networkPartitions, func(p *networkPartition) bool {
 		return p.anyClientSides() != 0 && at.Add(o.ProduceStall.From) < p.to && p.to <= f.stallEnd
@@ -65,10 +73,19 @@ func (sm *simulation) flushScheduleOf(at sim.Time, o *impact.Outcome, streams []
 	return f
 }
 
+// cutOffSchedule returns how a cut-off record stream sends its records after one of an outcome's stalls.
+// Only the longest stall has sampled flushes.
+func (sm *simulation) cutOffSchedule(at sim.Time, o *impact.Outcome, stall impact.TimeInterval, stream int) flushSchedule {
+	if stall != o.ProduceStall {
+		o = &impact.Outcome{ProduceStall: stall}
+	}
+	return sm.flushScheduleOf(at, o, []int{stream})
+}
+
 // releasesGradually reports whether a group receives the backlog of an outcome's longest stall by its
 // flushSchedule. Otherwise it receives the backlog when the last instance has flushed.
-func (sm *simulation) releasesGradually(group, topic int, o *impact.Outcome) bool {
-	return len(o.Backlog.FlushDelays) > 0 && !sm.spec.Groups[group].IsShareGroup() &&
+func (sm *simulation) releasesGradually(group, topic int, at sim.Time, o *impact.Outcome) bool {
+	return sm.flushesUnderLoad(at, o) && !sm.spec.Groups[group].IsShareGroup() &&
 		!slices.ContainsFunc(sm.streamIndexesByTopic[topic], func(i int) bool {
 			s := &sm.streams[i]
 			return s.forwardingGroupIndex != noIndex || s.config.Transactional || sm.spec.Producers[s.producerIndex].Arrivals == scenario.SendAfterAck

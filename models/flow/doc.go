@@ -14,6 +14,9 @@
 // partition_clients.go handles the clients that are cut off. permanent_outage.go blocks the
 // partitions whose high watermark never advances again. deposed_leader.go moves consumers away from an
 // isolated leader, and catchup_controller.go delays catch-up while no controller is reachable.
+// head_of_line.go stalls the healthy partitions of a blocked connection, and partition_choice.go finds when
+// a slow producer first meets a stall. stall_avoidance.go steers records without keys away from stalled
+// partitions. arrival_shares.go and backlog_release.go pass the remaining records on to consumers.
 //
 // degradation.go samples the throughput and latency of a cluster with a slow network, disk or CPU.
 // The results become write limits, fetch limits (fetch_limit.go) and replication lag

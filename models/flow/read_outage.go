@@ -20,32 +20,46 @@ func (sm *simulation) addReadOutages(p int32, at sim.Time, o *impact.Outcome, dr
 		if position == len(o.ConsumerGroupOutcomes) {
 			break
 		}
-		changesLeader := o.CleanElections+o.UncleanElections > 0
-		isGradual := sm.releasesGradually(g, topic, o)
-		if isGradual {
-			sm.partitionReleasesByGroup[g] = append(sm.partitionReleasesByGroup[g], partitionRelease{sm.flushScheduleOf(at, o, sm.streamIndexesByTopic[topic]).forLeader(sm.cluster.leaderAt(p, at)), index})
-		}
-		for _, delays := range o.ReadOutages(position) {
-			stall := o.ProduceStallOf(&delays)
-			if isGradual && stall == o.ProduceStall {
-				delays = o.WithoutLateFlushes(delays)
-			}
-			x, ok := sm.sampleReadOutage(at, &delays, stall.To)
-			if !ok || !sm.startAtFirstRecord(&x, topic, number) {
-				continue
-			}
-			x.partition, x.firstMemberResumeIndex, x.isForwarded = index, draw, sm.hasOnlyForwardedRecords(topic)
-			if x.recordsVisibleAt > at.Add(stall.From) { // Otherwise the write stall belongs to a later fault.
-				x.producerExpiryCutoff = max(x.producerExpiryCutoff, sm.recordExpiryCutoff(topic, at.Add(stall.To)))
-			}
-			if stall == o.ProduceStall && x.producerExpiryCutoff > x.from && x.from < at.Add(stall.From+metadataRefreshDelay) {
-				x.appendedRecords = sm.drawObservedRecords(&sm.spec.Groups[g], &x, o.Backlog.EarlyRecords)
-			}
-			x.changesLeader, changesLeader = changesLeader, false
-			x.waitsForFollower = o.FailoverTime == 0 && o.LeaderlessTime == 0 && x.from.Add(metadataRefreshDelay) < at.Add(o.ISRShrinkDelay)
-			sm.readOutagesByGroup[g] = append(sm.readOutagesByGroup[g], x)
-		}
+		sm.addReadOutagesOfGroup(groupReading{g, position, p, index}, at, o, draw)
 		position++
+	}
+}
+
+// A groupReading identifies a partition that a group consumes.
+type groupReading struct {
+	group, position  int   // index into Spec.Groups, and position among the topic's groups
+	partition, index int32 // global index, and index into the group's partitions
+}
+
+// addReadOutagesOfGroup records the read outages of a partition for one group.
+func (sm *simulation) addReadOutagesOfGroup(r groupReading, at sim.Time, o *impact.Outcome, draw int) {
+	g, p := r.group, r.partition
+	topic, number := sm.cluster.topicOf(p)
+	changesLeader := o.CleanElections+o.UncleanElections > 0
+	isGradual := sm.releasesGradually(g, topic, at, o)
+	if isGradual {
+		schedule := sm.flushScheduleOf(at, o, sm.streamIndexesByTopic[topic]).forLeader(sm.cluster.leaderAt(p, at))
+		sm.partitionReleasesByGroup[g] = append(sm.partitionReleasesByGroup[g], partitionRelease{schedule, r.index})
+	}
+	for _, delays := range o.ReadOutages(r.position) {
+		stall := o.ProduceStallOf(&delays)
+		if isGradual && stall == o.ProduceStall {
+			delays = o.WithoutLateFlushes(delays)
+		}
+		x, ok := sm.sampleReadOutage(at, &delays, stall.To)
+		if !ok || !sm.startAtFirstRecord(&x, topic, number) {
+			continue
+		}
+		x.partition, x.firstMemberResumeIndex, x.isForwarded = r.index, draw, sm.hasOnlyForwardedRecords(topic)
+		if x.recordsVisibleAt > at.Add(stall.From) { // Otherwise the write stall belongs to a later fault.
+			x.producerExpiryCutoff = max(x.producerExpiryCutoff, sm.recordExpiryCutoff(topic, at.Add(stall.To)))
+		}
+		if stall == o.ProduceStall && x.producerExpiryCutoff > x.from && x.from < at.Add(stall.From+metadataRefreshDelay) {
+			x.appendedRecords = sm.drawObservedRecords(&sm.spec.Groups[g], &x, o.Backlog.EarlyRecords)
+		}
+		x.changesLeader, changesLeader = changesLeader, false
+		x.waitsForFollower = o.FailoverTime == 0 && o.LeaderlessTime == 0 && x.from.Add(metadataRefreshDelay) < at.Add(o.ISRShrinkDelay)
+		sm.readOutagesByGroup[g] = append(sm.readOutagesByGroup[g], x)
 	}
 }
 
