@@ -247,12 +247,7 @@ func (s *resolver) resolveNetworkSides(f *rawFault, cluster int) (sides [2][]sce
 			if !text.valid {
 				continue
 			}
-			target, err := s.resolveTarget(text.val, cluster)
-			if errors.Is(err, errNotATarget) {
-				if meant := s.suggestTarget(text.val, cluster, nil, false); meant != "" {
-					err = errors.New("is not a valid target; write " + meant)
-				}
-			}
+			target, err := s.resolveEndpoint(text.val, cluster)
 			switch {
 			case err != nil:
 				s.errorf(text.node.pos, "between: %s %v", quantity.Quote(text.val), err)
@@ -266,6 +261,17 @@ func (s *resolver) resolveNetworkSides(f *rawFault, cluster int) (sides [2][]sce
 		}
 	}
 	return sides
+}
+
+// resolveEndpoint is resolveTarget for an entry of between. Its error shows the full form of a bare name.
+func (s *resolver) resolveEndpoint(text string, cluster int) (scenario.Target, error) {
+	target, err := s.resolveTarget(text, cluster)
+	if errors.Is(err, errNotATarget) {
+		if meant := s.suggestTarget(text, cluster, nil, false); meant != "" {
+			err = errors.New("is not a valid target; write " + meant)
+		}
+	}
+	return target, err
 }
 
 // resolveConfigChange resolves the topic of a config_change, given as topic: NAME or target: topic

@@ -76,7 +76,7 @@ func TestErrorShowsEachFormOfAKey(t *testing.T) {
 			}
 		}
 	}
-	for _, key := range strings.Fields("at brokers controllers duration forward from hardware keys lasts processing racks rate record_size restart time to zones") {
+	for key := range strings.FieldsSeq("at brokers controllers duration forward from hardware keys lasts processing racks rate record_size restart time to zones") {
 		if !slices.Contains(tested, key) {
 			t.Errorf("%s was not tested", key)
 		}

@@ -1,9 +1,9 @@
 package benchmarks
 
 import (
+	"bytes"
 	"compress/gzip"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"testing"
@@ -32,12 +32,7 @@ func latestMeasurements(t *testing.T) map[string]string {
 
 func readMeasurement(t *testing.T, path string) *result.Set {
 	t.Helper()
-	file, err := os.Open(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer file.Close()
-	text, err := gzip.NewReader(file)
+	text, err := gzip.NewReader(bytes.NewReader(readFile(t, path)))
 	if err != nil {
 		t.Fatal(err)
 	}
