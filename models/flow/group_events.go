@@ -174,10 +174,7 @@ func (g *consumerGroup) applyEvent(f *memberEvent) {
 	case memberHangs:
 		g.hangMember(f.member, f.outageEnd)
 	case memberHangEnds:
-		if g.share != nil && !g.isHung(f.member) {
-			g.membership.Poll(f.member)
-		}
-		g.identicalMemberSetsStale = true
+		g.endHang(f.member)
 	case memberSlowdownStarts:
 		m.slowdownFactor *= f.slowdownFactor
 		g.slowedMemberCount++

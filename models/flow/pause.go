@@ -90,6 +90,14 @@ func (g *consumerGroup) hangMember(member int32, until sim.Time) {
 	}
 }
 
+// endHang lets a member of a share group poll again. Other members poll when their stuck poll ends.
+func (g *consumerGroup) endHang(member int32) {
+	if g.share != nil && !g.isHung(member) {
+		g.membership.Poll(member)
+	}
+	g.identicalMemberSetsStale = true
+}
+
 func (g *consumerGroup) isHung(member int32) bool { return g.now < g.members[member].hangsUntil }
 
 // processStaleFetch counts the duplicates that a resumed member processes from partitions that it

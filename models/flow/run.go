@@ -130,11 +130,7 @@ func (sm *simulation) prepareGroup(i int) (err error) {
 	sm.scheduleConnectivityChanges(i, g)
 	sm.scheduleReplicaStalls(i, g)
 	sm.scheduleStaleMetadata(g)
-	for _, x := range sm.clusterOutages {
-		if x.clusterIndex == spec.Groups[i].Cluster {
-			g.scheduleEvent(memberEvent{at: x.from, kind: clusterGoesDown, outageEnd: x.to})
-		}
-	}
+	sm.scheduleClusterOutages(g)
 	g.timeline, sm.groups[i] = groupTimeline{sm.readOutagesByGroup[i], loadEnd, last}, g
 	sm.blockGroupThatCannotRead(i)
 	g.prepareFailingRecords(sm.seed)
@@ -159,4 +155,12 @@ func (gm *groupMetrics) initialize(p *precomputedScenario, group int) {
 	gm.droppedRecords, gm.replayedRecords = newRecordHistogram(p.spec), newRecordHistogram(p.spec)
 	gm.rewoundByTopic = make([]float64, topics)
 	gm.deliveryLatencyByTopic, gm.duplicatesByTopic = make([]stats.Sketch, topics), make([]float64, topics)
+}
+
+func (sm *simulation) scheduleClusterOutages(g *consumerGroup) {
+	for _, x := range sm.clusterOutages {
+		if x.clusterIndex == g.spec.Cluster {
+			g.scheduleEvent(memberEvent{at: x.from, kind: clusterGoesDown, outageEnd: x.to})
+		}
+	}
 }
