@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/share"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 // blockOnShareState stalls the partitions of a share group whose state is on a failed broker. The
@@ -19,15 +20,23 @@ func (sm *simulation) blockOnShareState(group int, g *consumerGroup) {
 	}
 	config := &g.spec.Config.Share
 	placed := sm.placeInternalTopic("__share_group_state", g.spec.Cluster, config.StatePartitions, config.StateReplicationFactor)
+	random := rng.New(sm.seed, "group/"+g.spec.Name, "share state")
 	for i := range sm.brokerFaults {
 		b := &sm.brokerFaults[i]
 		if b.kind == scenario.BrokerStop || b.partition != nil {
 			continue
 		}
+		isStopped := func(r kafka.BrokerID) bool { return slices.Contains(b.brokers, r) }
+		busyFraction := g.recordsBetween(max(0, b.at.Add(-time.Second)), b.at) / g.maxThroughput(&consumer{slowdownFactor: 1}) / float64(max(1, g.spec.Members))
 		for p := range g.partitions {
 			x := &g.partitions[p]
 			replicas := placed[batch.ShareStatePartitionFor(g.spec, sm.spec.Topics[g.spec.Topics[x.topicIndex]].Name, x.partitionNumber)]
-			if stall := sm.shareStateStall(g.spec, b, replicas); stall > 0 {
+			stall := sm.shareStateStall(g.spec, b, replicas)
+			// If the fault also stops the partition's high watermark, only a poll in progress is left to
+			// acknowledge until the broker is fenced. Later writes wait only below the state's min ISR.
+			own := sm.cluster.replicasByPartition[sm.cluster.firstPartitionByTopic[g.spec.Topics[x.topicIndex]]+x.partitionNumber]
+			isIdle := slices.ContainsFunc(own, isStopped) && stall != b.downtime && random.Float64() >= busyFraction
+			if stall > 0 && !isIdle {
 				sm.readOutagesByGroup[group] = append(sm.readOutagesByGroup[group], readOutage{from: b.at, partition: int32(p), memberResumeTimes: []consumerResumeTime{{at: b.at.Add(stall)}}})
 			}
 		}
