@@ -162,7 +162,7 @@ func (c *modelComparison) describeDifference(batch, flow *result.Metric, statist
 	if len(a)+len(b) == 0 { // The scenario lacks the feature that the metric measures, such as windows.
 		return ""
 	}
-	if len(b) == 0 && c.flowResult.FindOmission(name) != nil { // Objectives on it have no data.
+	if len(b) == 0 && c.flowResult.FindOmission(flow.Name) != nil { // Objectives on it have no data.
 		return ""
 	}
 	limit, ok := toleranceOf(batch, statistic, c.batchResult)

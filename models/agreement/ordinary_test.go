@@ -171,7 +171,7 @@ func (s *study) perRun(set *result.Set, label string, metrics ...string) []float
 			statistic = "max"
 		}
 		values := m.PerRunValues(statistic)
-		if len(result.DropNaN(values)) == 0 && set.FindOmission(name) != nil { // It was 0, and is compared as 0.
+		if len(result.DropNaN(values)) == 0 && set.FindOmission(name+label) != nil { // It was 0, and is compared as 0.
 			continue
 		}
 		if len(result.DropNaN(values)) < len(sums) {

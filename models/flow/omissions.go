@@ -22,14 +22,24 @@ type omission struct {
 // left out entirely, so that a metric can be 0 where the batch model shows harm. An effect that is only
 // estimated roughly belongs to Approximations.
 func Omissions(spec *scenario.Spec, isOverloaded bool) (list []result.Omission) {
-	s := scenarioQuery{spec}
-	for _, o := range slices.Concat(s.clusterOmissions(isOverloaded), s.producerOmissions(), s.consumerOmissions(),
-		s.failingRecordOmissions(), s.windowOmissions()) {
-		if o.applies {
+	otherFaults, affected := splitOffClientFaults(spec)
+	withoutClientFaults := scenarioQuery{otherFaults}.allOmissions(isOverloaded)
+	for i, o := range (scenarioQuery{spec}).allOmissions(isOverloaded) {
+		switch {
+		case !o.applies:
+		case withoutClientFaults[i].applies:
 			list = append(list, result.Omission{Metrics: o.metrics, Reason: o.reason})
+		default:
+			list = append(list, result.Omission{Metrics: o.metrics, Reason: o.reason, OnlyFor: affected})
 		}
 	}
 	return list
+}
+
+// allOmissions returns the same omissions for every scenario, each marked with whether it applies.
+func (s scenarioQuery) allOmissions(isOverloaded bool) []omission {
+	return slices.Concat(s.clusterOmissions(isOverloaded), s.producerOmissions(), s.consumerOmissions(),
+		s.failingRecordOmissions(), s.windowOmissions())
 }
 
 // omissions returns what the flow model did not compute in this run.

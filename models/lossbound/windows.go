@@ -182,7 +182,7 @@ func (r *topicRisk) riskWindows(e *episode, acks scenario.Acks) []guarantee.Time
 // offlinePartitionCount returns how many partitions may be offline during a window, before its last
 // fault.
 func (r *topicRisk) offlinePartitionCount(w window) (n int) {
-	for period, partitions := range r.offlinePartitions {
+	for period, partitions := range r.offlinePartitions { // order: integers add up to the same sum in any order
 		if period.From < w.faultAt && w.From < period.To {
 			n += partitions
 		}

@@ -12,18 +12,30 @@ import (
 type Omission struct {
 	Metrics []string `json:"metrics"` // names without labels
 	Reason  string   `json:"reason"`  // a clause on what is left out
+	// OnlyFor lists the producers and groups that are affected, as labels such as {group=billing}. It is
+	// empty if all are. Totals, the metrics of topics and the outcomes of records are always affected.
+	OnlyFor []string `json:"only_for,omitempty"`
+}
+
+func (o *Omission) covers(metric string) bool {
+	name, label := SplitMetricName(metric)
+	isClient := strings.HasPrefix(label, "{group=") || strings.HasPrefix(label, "{producer=")
+	return slices.Contains(o.Metrics, name) &&
+		(!isClient || len(o.OnlyFor) == 0 || slices.Contains(o.OnlyFor, label) || isRecordOutcome(name))
+}
+
+func isRecordOutcome(name string) bool {
+	return slices.Contains(append(LostRecordMetricNames(), recordsAckedMetric, recordsDeliveredMetric, recordsInFlightMetric), name)
 }
 
 // String describes the omission, as in "rebalances: the flow model does not…".
 func (o *Omission) String() string { return strings.Join(o.Metrics, ", ") + ": " + o.Reason + "." }
 
-// FindOmission returns the first omission that names one of the metrics, or nil. Labels are ignored.
+// FindOmission returns the first omission that covers one of the metrics, which may have labels, or nil.
 func (s *Set) FindOmission(metrics ...string) *Omission {
 	for i := range s.Omissions {
-		for _, metric := range metrics {
-			if name, _ := SplitMetricName(metric); slices.Contains(s.Omissions[i].Metrics, name) {
-				return &s.Omissions[i]
-			}
+		if o := &s.Omissions[i]; slices.ContainsFunc(metrics, o.covers) {
+			return o
 		}
 	}
 	return nil
@@ -33,11 +45,10 @@ func (s *Set) FindOmission(metrics ...string) *Omission {
 // The outcomes of records keep their values, because they must add up to the generated records.
 func (s *Set) SetOmissions(omissions []Omission) {
 	s.Omissions = omissions
-	outcomes := append(LostRecordMetricNames(), "records.acked", "records.delivered", "records.in_flight_at_end")
 	for i := range s.Metrics {
 		m := &s.Metrics[i]
 		name, _ := SplitMetricName(m.Name)
-		if m.Mean != 0 || !s.isOmittedTotal(m) || slices.Contains(outcomes, name) {
+		if m.Mean != 0 || !s.isOmittedTotal(m) || isRecordOutcome(name) {
 			continue
 		}
 		m.setConstant(math.NaN(), s.Replications)
@@ -70,10 +81,10 @@ func (m *Metric) setConstant(value float64, runs int) {
 	m.Samples, m.Quantiles, m.Mean, m.CI95 = f.perRunValues, f.quantiles, f.mean, f.ci95
 }
 
-// AppendOmissions appends the omissions whose reason is not in the list yet.
+// AppendOmissions appends the omissions that are not in the list yet.
 func AppendOmissions(list []Omission, more ...Omission) []Omission {
 	for _, o := range more {
-		if !slices.ContainsFunc(list, func(x Omission) bool { return x.Reason == o.Reason }) {
+		if !slices.ContainsFunc(list, func(x Omission) bool { return x.Reason == o.Reason && slices.Equal(x.OnlyFor, o.OnlyFor) }) {
 			list = append(list, o)
 		}
 	}

@@ -15,7 +15,7 @@ func (ev *objectiveEvaluator) withholdOmitted(out objectiveOutcome) objectiveOut
 		return !isReducedBy(name, loss) && name != "records.delivered" && name != "regions.lost" &&
 			(name != "loss.probability" || loss != "records.lost.acked")
 	})
-	omission := ev.results.FindOmission(append(losses, name)...)
+	omission := ev.results.FindOmission(append(losses, ev.metric.Name)...)
 	if omission == nil || out.verdict == result.Fail && ev.isTooHarmful(out.estimate.Value) {
 		return out
 	}
