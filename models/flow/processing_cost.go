@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/host"
-	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/services/timelapse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -31,9 +30,7 @@ func newProcessingCost(group *scenario.Group, oneWayDelay time.Duration) process
 		workSecondsPerRecord: group.Processing.Time.Seconds(), threadCount: float64(max(1, group.Processing.Threads)), attemptsPerRecord: 1,
 		clientOverheadSecondsPerRecord: host.ClientCPUCostOf(group.Client).PerConsumedRecord.Seconds(), maxPollRecords: float64(max(1, group.Config.MaxPollRecords)),
 	}
-	if clientrules.Of(group.Client).WaitsForFullBatch { // A call cannot keep more threads busy than it has records.
-		p.threadCount = min(p.threadCount, p.maxPollRecords)
-	}
+	p.threadCount = min(p.threadCount, p.maxPollRecords) // A poll cannot keep more threads busy than it has records.
 	if group.Delivery == scenario.ExactlyOnce {
 		p.commitLatency = transactionCommitLatency(group, p.maxPollRecords*(p.workSecondsPerRecord/p.threadCount+p.clientOverheadSecondsPerRecord), oneWayDelay)
 	} else if group.Commit == scenario.CommitAfterEachPoll {
