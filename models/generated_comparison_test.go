@@ -21,7 +21,8 @@ import (
 
 // TestFlowModelAgreesWithBatchModel compares every metric of generated scenarios. The flow model
 // must be within the metric's tolerance, or its result must list the metric as an approximation.
-// docs/accuracy.md has the tolerances, and docs/days.md the approximations.
+// A listed headline figure must still be within a factor of 1.5, or within the factor that objectives
+// on it must allow for. docs/accuracy.md has the tolerances, and docs/days.md the approximations.
 func TestFlowModelAgreesWithBatchModel(t *testing.T) {
 	kinds := faultKindsSupportedByBothModels()
 	features := slices.Concat(clusterScenarioFeatures(), producerScenarioFeatures(), consumerScenarioFeatures())
@@ -119,6 +120,7 @@ type reportedApproximation struct {
 	Metrics    []string `json:"metrics"`
 	Statistics []string `json:"statistics"`
 	Bias       string   `json:"bias"`
+	Factor     float64  `json:"factor"`
 }
 
 type modelComparison struct {
@@ -174,7 +176,7 @@ func (c *modelComparison) describeDifference(batch, flow *result.Metric, statist
 		// model never has a value, the other may still have one in only some of its runs, or a
 		// negligible one.
 		values := slices.Concat(a, b)
-		if len(values) < c.batchResult.Replications || stat.Mean(values, nil) <= limit.absolute || c.isReportedAsApproximate(name, statistic, "") {
+		if len(values) < c.batchResult.Replications || stat.Mean(values, nil) <= limit.absolute || c.reportedFactor(name, statistic, "") > 0 {
 			return ""
 		}
 		return fmt.Sprintf("exists in %d runs of the batch model and %d of the flow model, and is %.4g", len(a), len(b), stat.Mean(values, nil))
@@ -185,19 +187,44 @@ func (c *modelComparison) describeDifference(batch, flow *result.Metric, statist
 		bias = "high"
 	}
 	if len(a) < c.batchResult.Replications/2 || len(b) < c.flowResult.Replications/2 || !c.differsBeyondTolerance(a, b, allowed) ||
-		isBetweenNeighbouringPercentiles(batch, statistic, got, allowed) || c.isReportedAsApproximate(name, statistic, bias) {
+		isBetweenNeighbouringPercentiles(batch, statistic, got, allowed) {
 		return ""
+	}
+	if bias == "low" && c.flowResult.FindOmission(flow.Name) != nil { // No objective on it passes.
+		return ""
+	}
+	if factor := c.reportedFactor(name, statistic, bias); factor > 0 {
+		negligible, isHeadline := negligibleHeadlineDifference(batch, statistic)
+		if !isHeadline || !c.differsBeyondTolerance(a, b, max(negligible, (factor-1)*min(got, want))) {
+			return ""
+		}
 	}
 	return fmt.Sprintf("is too %s: %.4g in the flow model, %.4g in the batch model", bias, got, want)
 }
 
-// isReportedAsApproximate reports whether the flow model's result lists a statistic of the named
-// metric as approximate. The listed bias must be unspecified or equal to bias ("low" or "high").
-func (c *modelComparison) isReportedAsApproximate(name, statistic, bias string) bool {
-	return slices.ContainsFunc(c.approximations, func(a reportedApproximation) bool {
-		return slices.Contains(a.Metrics, name) && (a.Bias == "" || a.Bias == bias) &&
-			(len(a.Statistics) == 0 || slices.Contains(a.Statistics, statistic))
-	})
+// reportedFactor returns 0 unless the flow model's result lists a statistic of the named metric as
+// approximate, with no bias or the given one ("low" or "high"). It then returns the largest listed factor,
+// and at least 1.5.
+func (c *modelComparison) reportedFactor(name, statistic, bias string) (factor float64) {
+	for _, a := range c.approximations {
+		if slices.Contains(a.Metrics, name) && (a.Bias == "" || a.Bias == bias) &&
+			(len(a.Statistics) == 0 || slices.Contains(a.Statistics, statistic)) {
+			factor = max(factor, a.Factor, 1.5)
+		}
+	}
+	return factor
+}
+
+// negligibleHeadlineDifference reports whether a statistic is a headline figure: a loss, a duplicate, the
+// longest stall or the peak lag. It also returns a difference that would not change a decision.
+func negligibleHeadlineDifference(m *result.Metric, statistic string) (difference float64, isHeadline bool) {
+	name := withoutLabels(m.Name)
+	isHeadline = strings.HasPrefix(name, "records.lost.") || strings.HasPrefix(name, "records.duplicated.") || name == "produce.stall" ||
+		statistic == "max" && (name == "lag.time" || name == "lag.records")
+	if m.Unit == "s" {
+		return 5, isHeadline
+	}
+	return 200, isHeadline
 }
 
 // isBetweenNeighbouringPercentiles reports whether the flow model's percentile lies between the

@@ -12,13 +12,13 @@ import (
 
 // Approximations lists the metrics that can differ from the batch model's in this scenario by more than
 // the tolerances in docs/accuracy.md. TestFlowModelAgreesWithBatchModel (package models) fails for any
-// difference that is not listed.
+// difference that is not listed, and for a headline figure that differs by more than its factor.
 func (m *Model) Approximations() []result.Approximation {
 	c := m.precomputed.conditions()
 	var list []result.Approximation
 	for _, a := range slices.Concat(c.brokerApproximations(), c.producerApproximations(), m.precomputed.sourceApproximations(&c), c.consumerApproximations(), m.precomputed.tieredApproximations(), m.precomputed.groupFeatureApproximations(&c), m.precomputed.compactionApproximations(&c), m.precomputed.outageApproximations(), m.precomputed.clientAndTopicFaultApproximations(&c), m.precomputed.operatorApproximations(), m.precomputed.linkApproximations(&c), m.precomputed.rackApproximations(&c), m.precomputed.overloadApproximations(), m.precomputed.partitionCostApproximations(), m.precomputed.degradationApproximations()) {
 		if a.applies {
-			list = append(list, result.Approximation{Metrics: a.metrics, Statistics: a.statistics, Bias: a.bias, Reason: a.reason})
+			list = append(list, result.Approximation{Metrics: a.metrics, Statistics: a.statistics, Bias: a.bias, Factor: a.factor, Reason: a.reason})
 		}
 	}
 	return list
@@ -30,6 +30,7 @@ type approximation struct {
 	applies             bool
 	metrics, statistics []string
 	bias                result.Bias
+	factor              float64 // the largest measured ratio to the batch model's figure, rounded up, if it exceeds 2
 	reason              string
 }
 
@@ -180,16 +181,16 @@ func (c *conditions) producerApproximations() []approximation {
 	leaderChanges := c.hasBrokerFault || c.hasReassignment
 	return []approximation{
 		{
-			applies: c.hasKeylessProducer && c.hasWriteStall, bias: result.TooHigh,
+			applies: c.hasKeylessProducer && c.hasWriteStall,
 			metrics: []string{"produce.stall", "produce.latency", "delivery.latency", "lag.records", "lag.time", "lag.committed", "lag.drain"},
-			reason:  "Real producers send records without keys to other partitions while one is stalled. The model keeps sending to the stalled partition.",
+			reason:  "Producers without keys avoid a stalled partition. The records that still reach it are estimated from the partitioner's weights.",
 		},
 		{
-			applies: c.hasAcksZeroProducer && leaderChanges, bias: result.TooLow, metrics: []string{"records.lost.unconfirmed"},
-			reason: "With acks=0, a producer can keep sending to a former leader for minutes. The model counts only the first seconds.",
+			applies: c.hasAcksZeroProducer && leaderChanges, bias: result.TooHigh, metrics: []string{"records.lost.unconfirmed"}, factor: 3,
+			reason: "With acks=0, the number of records that are sent to a former leader is an estimate.",
 		},
 		{
-			applies: c.hasAcksZeroProducer && leaderChanges, bias: result.TooHigh,
+			applies: c.hasAcksZeroProducer && leaderChanges,
 			metrics: []string{"records.delivered", "durability.end_to_end", "durability.end_to_end.nines"},
 			reason:  "The losses of a producer with acks=0 are counted only for the first seconds after a leader change.",
 		},
@@ -200,10 +201,6 @@ func (c *conditions) producerApproximations() []approximation {
 		{
 			applies: c.hasTransactions && c.hasWriteStall && c.hasConsumers, metrics: []string{"delivery.latency", "lag.time", "lag.records"},
 			reason: "Blocked transactions delay a share of the records in every partition. The model delays that share of the partitions instead.",
-		},
-		{
-			applies: c.hasWriteStall && c.hasConsumers, bias: result.TooLow, metrics: []string{"records.out_of_order"},
-			reason: "Records that a producer retries after a broker failure are not counted as reordered.",
 		},
 		{
 			applies: c.stopsCombinedQuorum, bias: result.TooHigh, metrics: []string{"produce.stall", "produce.latency", "delivery.latency", "lag.time", "lag.records", "leaderless.time"},
@@ -223,7 +220,7 @@ func (c *conditions) producerApproximations() []approximation {
 func (c *conditions) consumerApproximations() []approximation {
 	return []approximation{
 		{
-			applies: c.hasFastConsumers && c.hasBrokerFault, metrics: []string{"lag.records"}, statistics: []string{"max"},
+			applies: c.hasConsumers && c.hasBrokerFault, metrics: []string{"lag.records"}, statistics: []string{"p99", "max"}, factor: 5,
 			reason: "When writes resume after a stall, the waiting records arrive in a burst. The size of that brief backlog is hard to predict.",
 		},
 		{
@@ -241,7 +238,7 @@ func (c *conditions) consumerApproximations() []approximation {
 		},
 		{
 			applies: c.hasLongPolls && c.hasRebalances, metrics: []string{"rebalance.pause"},
-			reason: "The pause depends on which partition a consumer reads first after a rebalance. The model picks one at random.",
+			reason: "A rebalance waits for the consumers that are processing a poll. The sizes of those polls are estimated.",
 		},
 		{
 			applies: c.hasOverloadedGroup, metrics: []string{"delivery.latency", "lag.time"}, statistics: []string{"p99", "max"},
@@ -260,12 +257,8 @@ func (c *conditions) consumerApproximations() []approximation {
 			reason: "A slow consumer works through its backlog partition by partition, but the model takes the oldest records first.",
 		},
 		{
-			applies: c.exceedsPollInterval, metrics: []string{"rebalances", "rebalance.pause", "records.duplicated.consumed", "lag.drain", "lag.committed"},
-			reason: "Slowed consumers exceed max.poll.interval.ms. How often they leave and rejoin the group depends on the size of each poll, which is estimated.",
-		},
-		{
-			applies: c.hasKeylessProducer && c.hasRebalances, bias: result.TooLow, metrics: []string{"rebalance.pause"},
-			reason: "After a rebalance, a partition can stay idle for longer than modelled, because producers without keys write to one partition at a time.",
+			applies: c.exceedsPollInterval, metrics: []string{"rebalance.pause", "lag.committed"},
+			reason: "Slowed consumers exceed max.poll.interval.ms. How long their partitions wait for a new owner depends on the order in which they rejoin.",
 		},
 		{
 			applies: c.hasGroupNearQuota,

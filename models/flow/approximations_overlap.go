@@ -1,15 +1,12 @@
 package flow
 
 import (
-	"slices"
-
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// overlapApproximations lists the limitations that concern overlapping outages, and producer instances
-// whose stalls end at different times.
+// overlapApproximations lists the limitations that concern overlapping faults.
 func (p *precomputedScenario) overlapApproximations(c *conditions) []approximation {
 	return []approximation{
 		{
@@ -21,12 +18,9 @@ func (p *precomputedScenario) overlapApproximations(c *conditions) []approximati
 			reason: "A network partition overlaps or closely follows another outage. The model only estimates when leaders move back and when clients refresh their metadata.",
 		},
 		{
-			applies: c.hasConsumers && p.hasFaultPair(p.outlastsDeliveryTimeout), bias: result.TooLow, metrics: []string{"lag.time"}, statistics: []string{"max"},
-			reason: "Some records time out in the producer although they are in the log. The model ignores how long these records wait for a consumer.",
-		},
-		{
-			applies: c.hasConsumers && slices.ContainsFunc(p.spec.Faults, p.cutsOffSeveralInstances), bias: result.TooHigh, metrics: []string{"lag.records"}, statistics: []string{"p99", "max"},
-			reason: "The instances of a producer reconnect at different times after a network partition, but the model delivers all their queued records at once.",
+			applies: c.hasConsumers && p.hasFaultPair(overlapsBrokerOutage), bias: result.TooHigh, factor: 3,
+			metrics: []string{"lag.time"}, statistics: []string{"max"},
+			reason: "A broker outage overlaps another fault. Consumers may find new leaders and coordinators sooner than in the model.",
 		},
 	}
 }
@@ -60,19 +54,7 @@ func (p *precomputedScenario) overlapsNetworkPartition(first, second *scenario.F
 	return sim.Time(second.At) < end && (stopsBrokers(other) || isControllerFault(other) || isPartitionFault(other))
 }
 
-// outlastsDeliveryTimeout reports whether two broker faults overlap for longer than a producer's
-// delivery timeout, and at least one of them ends.
-func (p *precomputedScenario) outlastsDeliveryTimeout(first, second *scenario.Fault) bool {
-	end := min(sim.Time(first.At).Add(first.Duration), sim.Time(second.At).Add(second.Duration))
-	return stopsBrokers(first) && stopsBrokers(second) && end != sim.Never &&
-		slices.ContainsFunc(p.spec.Producers, func(x scenario.Producer) bool { return end.Sub(sim.Time(second.At)) > x.Config.DeliveryTimeout })
-}
-
-// cutsOffSeveralInstances reports whether a fault is a network partition that names a producer with more
-// than one instance.
-func (p *precomputedScenario) cutsOffSeveralInstances(f scenario.Fault) bool {
-	hasSeveral := func(x scenario.Producer) bool { return x.Instances > 1 }
-	return isPartitionFault(&f) && slices.ContainsFunc(slices.Concat([]scenario.Target{f.Target}, f.Between[0], f.Between[1]), func(t scenario.Target) bool {
-		return t.Kind == scenario.TargetProducer && hasSeveral(p.spec.Producers[t.Producer]) || t.Kind == scenario.TargetClients && slices.ContainsFunc(p.spec.Producers, hasSeveral)
-	})
+// overlapsBrokerOutage reports whether one of two faults stops brokers, and the second begins during the first.
+func overlapsBrokerOutage(first, second *scenario.Fault) bool {
+	return (stopsBrokers(first) || stopsBrokers(second)) && second.At-first.At < first.Duration
 }

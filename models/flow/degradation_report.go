@@ -92,6 +92,10 @@ func (p *precomputedScenario) degradationApproximations() []approximation {
 			reason:  "A cluster that is degraded or has busy connections is sampled briefly. Queues are extrapolated from its throughput, and rare long delays are missed.",
 		},
 		{
+			applies: has(func(*scenario.Fault) bool { return true }), metrics: []string{"lag.records"}, statistics: []string{"max"}, factor: 4,
+			reason: "A slow broker releases records in bursts, whose size is only estimated.",
+		},
+		{
 			applies: isDegraded && losesProducers, bias: result.TooLow,
 			metrics: []string{"records.lost.buffer", "records.lost.expired"},
 			reason:  "The throughput of a degraded cluster is sampled with the connections of all producer instances, even while some are down.",

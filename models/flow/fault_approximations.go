@@ -34,10 +34,6 @@ func (p *precomputedScenario) clientAndTopicFaultApproximations(c *conditions) [
 			reason: "The age of a crashed producer's open transaction is drawn at random, and its records count as never written.",
 		},
 		{
-			applies: has(scenario.ConfigChange) && c.hasBrokerFault && c.hasConsumers, bias: result.TooHigh, metrics: []string{"lag.records"}, statistics: []string{"p99", "max"},
-			reason: "When writes resume, all waiting records reach the log at once, although producers retry them over about a second.",
-		},
-		{
 			applies: enablesUncleanElections && c.hasBrokerFault,
 			metrics: append([]string{"produce.stall", "produce.latency", "leaderless.time", "records.lost.expired", "records.lost.buffer"}, lag...),
 			reason:  "Once unclean elections are enabled, the wait for the controller's next periodic election is drawn at random.",

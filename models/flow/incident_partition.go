@@ -308,10 +308,6 @@ func (p *precomputedScenario) outageApproximations() []approximation {
 			reason: "The records that a producer without keys sends to a stalled partition are estimated from its partitioner's weights.",
 		},
 		{
-			applies: hasKeylessProducer && hasPartition && len(p.spec.Groups) > 0, bias: result.TooHigh, metrics: []string{"lag.records", "lag.time"},
-			reason: "After a long network partition, the queued records of a producer without keys reach the consumers at once in the model.",
-		},
-		{
 			applies: (namesProducer || namesMembers) && slices.ContainsFunc(p.spec.Producers, func(x scenario.Producer) bool { return !x.Config.Idempotence }),
 			bias:    result.TooLow, metrics: []string{"lag.time", "records.duplicated.produced"}, statistics: []string{"value", "max"},
 			reason: "Without idempotence, a request that TCP retransmits after a network partition is appended again. The model counts too few of them, and not their age.",

@@ -157,22 +157,9 @@ func (p *precomputedScenario) librdkafkaApproximations(c *conditions) []approxim
 			reason:  "librdkafka sends a request per partition, and at this rate they queue on each connection. The model samples fewer partitions per broker.",
 		},
 		{
-			applies: c.hasRebalances && p.hasGroup(func(g *scenario.Group) bool {
-				return g.StoresOffsetsBeforeProcessing() && (g.Writer != nil || g.Processing.Failing != nil || hasFault(scenario.ConsumerHang))
-			}),
-			bias: result.TooLow, metrics: []string{"records.lost.skipped"},
-			reason: "librdkafka also commits records that a consumer is stuck on, is retrying or has not forwarded yet. The model does not count their loss in a crash.",
-		},
-		{
 			applies: hasFault(scenario.ConsumerCrash) && p.hasGroup(func(g *scenario.Group) bool { return g.StoresOffsetsBeforeProcessing() && g.Config.MaxPollRecords > 1 }),
 			metrics: []string{"records.lost.skipped"},
 			reason:  "A consumer with a backlog crashes at a random point of its batch, whatever the time of the fault.",
-		},
-		{
-			applies: hasFault(scenario.BrokerPause, scenario.MachineLoss, scenario.RackLoss, scenario.NetworkPartition) &&
-				p.hasGroup(func(g *scenario.Group) bool { return clientrules.Of(g.Client).HasSessionTimer }),
-			bias: result.TooLow, metrics: []string{"records.duplicated.consumed", "rebalances", "rebalance.pause"},
-			reason: "librdkafka gives up its partitions if its coordinator is silent for session.timeout.ms. The model does not count this rebalance and its duplicates.",
 		},
 	}
 }

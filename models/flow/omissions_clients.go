@@ -42,7 +42,9 @@ func splitOffClientFaults(spec *scenario.Spec) (rest *scenario.Spec, affected []
 // clientTargetsOf returns the producers and group members that a fault hits, or nil if it can also hit
 // anything else. A network fault hits only one side if that side consists of such clients.
 func clientTargetsOf(f *scenario.Fault) []scenario.Target {
-	isOther := func(t scenario.Target) bool { return t.Kind != scenario.TargetProducer && t.Kind != scenario.TargetGroupMember }
+	isOther := func(t scenario.Target) bool {
+		return t.Kind != scenario.TargetProducer && t.Kind != scenario.TargetGroupMember
+	}
 	for _, side := range [][]scenario.Target{{f.Target}, f.Between[0], f.Between[1]} {
 		if len(side) > 0 && f.Process == nil && !slices.ContainsFunc(side, isOther) {
 			return side

@@ -101,6 +101,10 @@ func (p *precomputedScenario) overloadApproximations() []approximation {
 			reason:  "The load can exceed the brokers' sustained capacity. The model divides that capacity evenly and ignores request timeouts and retries.",
 		},
 		{
+			applies: applies, metrics: []string{"produce.stall"}, factor: 3,
+			reason: "The stalls of an overloaded broker depend on the order in which it serves its connections.",
+		},
+		{
 			applies: applies, bias: result.TooLow, metrics: []string{"records.lost.buffer", "records.lost.expired"},
 			reason: "The model uses saturated network links fully. In the batch model, a link that is saturated in both directions carries 10 to 25 % less.",
 		},
@@ -116,10 +120,6 @@ func (p *precomputedScenario) overloadApproximations() []approximation {
 		{
 			applies: applies && len(p.spec.Groups) > 0, bias: result.TooLow, metrics: []string{"records.lost.buffer", "records.lost.expired"},
 			reason: "Consumers that read old records from a saturated disk do not slow down its writes.",
-		},
-		{
-			applies: applies, bias: result.TooLow, metrics: []string{"under_replicated.time", "under_min_isr.time"},
-			reason: "The followers of an overloaded broker are assumed to stay in the ISR.",
 		},
 	}
 }

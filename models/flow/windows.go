@@ -412,22 +412,9 @@ func (p *precomputedScenario) windowApproximations() []approximation {
 				"which makes too many records late if sending a buffer takes seconds.",
 		},
 		{
-			applies: p.hasGroup(func(g *scenario.Group) bool {
-				return g.Windows != nil && (g.Windows.Gap+g.Windows.Grace < time.Second || g.Processing.Failing != nil)
-			}),
-			bias: result.TooLow, metrics: wrong,
-			reason: "Only write stalls and lagging forwarders make records late. Reordering by batching, quotas and processing retries is not simulated.",
-		},
-		{
 			applies: p.hasGroup(p.mergesPartitionsForWindows), metrics: wrong,
 			reason: "A forwarding group writes several input partitions to one output partition. Which records are late then depends on " +
 				"the order in which it reads its backlog, which the model only estimates.",
-		},
-		{
-			applies: p.hasWindowsAfter(func(forwarder, g *scenario.Group) bool {
-				return forwarder.Writer.Config.Transactional && !g.Config.ReadCommitted
-			}), bias: result.TooLow, metrics: wrong[:1],
-			reason: "Without isolation.level=read_committed, windows also count the records of aborted transactions, which only the batch model simulates.",
 		},
 		{
 			applies: p.spec.HasWindows() && slices.ContainsFunc(p.spec.Services, func(s scenario.Service) bool { return s.Acknowledged }),
