@@ -62,11 +62,8 @@ func (s *session) runBounds(names, overrides []string, jsonPath string) error {
 // those clusters.
 func (t scenarioText) parseForBounds() (*scenario.Spec, []scenario.Problem) {
 	spec, problems := t.parse()
-	switch {
-	case spec == nil || len(problems) > 0 && len(spec.Clusters) == 1:
-		return spec, problems
-	case len(spec.Clusters) > 1:
+	if spec != nil && len(spec.Clusters) > 1 {
 		return spec, nil
 	}
-	return spec, spec.UnsupportedBy(scenario.BatchModel) // Require the batch model to support the scenario, because the upper bounds are derived from that model.
+	return spec, problems
 }
