@@ -339,19 +339,19 @@ func (s *resolver) parseMetricRef(text string) (metricRef, error) {
 
 // suggestMetrics returns a hint with the metrics that an unknown name most likely refers to.
 func suggestMetrics(name string, names []string) string {
-	if hint := closeMatchHint(name, names); hint != "" {
-		return hint
-	}
-	// Matching a whole component of a name, such as latency, is a better hint than a small edit
-	// distance.
+	// Matching whole components of a name, such as latency or records.lost, is a better hint than a
+	// small edit distance.
 	var containing []string
 	for _, n := range names {
-		if slices.Contains(strings.Split(n, "."), name) {
+		if strings.Contains("."+n+".", "."+name+".") {
 			containing = append(containing, n)
 		}
 	}
 	if len(containing) > 0 {
 		return "did you mean one of " + strings.Join(containing, ", ") + "?"
+	}
+	if hint := closeMatchHint(name, names); hint != "" {
+		return hint
 	}
 	slices.SortStableFunc(names, func(a, b string) int { return diag.EditDistance(name, a) - diag.EditDistance(name, b) })
 	return "the closest matches are " + strings.Join(names[:3], ", ") + "; `kafkasim metrics` lists them all"

@@ -1,10 +1,12 @@
 package parse
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -262,7 +264,7 @@ func enumDecoder[T any](dst *yamlValue[T], choices ...enumChoice[T]) decoder {
 		if len(texts) == 1 {
 			return none, fmt.Errorf("is not a valid value; the only valid value is %s", texts[0])
 		}
-		if near := closeMatchHint(text, texts); near != "" {
+		if near := cmp.Or(closeMatchHint(text, texts), firstWordHint(text, texts)); near != "" {
 			const maxListed = 20 // A longer list would bury the suggestion.
 			if len(texts) > maxListed {
 				return none, fmt.Errorf("is not a valid value; %s", near)
@@ -280,6 +282,17 @@ func closeMatchHint(text string, known []string) string {
 		return hint
 	}
 	return ""
+}
+
+// firstWordHint suggests the known names that begin with the same word as text, such as zone_loss for
+// zone_outage. It returns "" if there is none.
+func firstWordHint(text string, known []string) string {
+	word, _, _ := strings.Cut(text, "_")
+	matches := slices.DeleteFunc(slices.Clone(known), func(k string) bool { return !strings.HasPrefix(k, word+"_") })
+	if len(matches) == 0 {
+		return ""
+	}
+	return "did you mean " + strings.Join(matches, " or ") + "?"
 }
 
 // stringDecoder decodes a non-empty string.

@@ -287,6 +287,10 @@ func settingsDecoder(dst *yamlValue[[]scenario.Setting]) decoder {
 			}
 			var settings []scenario.Setting
 			for _, e := range n.entries {
+				if name, _, isProperty := strings.Cut(e.key, "="); isProperty && e.value.kind == emptyNode {
+					r.errorf(e.value.pos, "the setting has no value; write %[1]s: VALUE instead of %[1]s=VALUE", strings.TrimSpace(name))
+					continue
+				}
 				if e.value.kind != scalarNode {
 					r.errorf(e.value.pos, "%s is %s; a setting must have a single value", e.key, describeSettingValue(e.value))
 					continue
