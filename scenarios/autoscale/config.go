@@ -21,7 +21,7 @@ type Config struct {
 
 	// ThreadsPerCore is a pod's number of processing threads divided by its CPU limit. It is 0 if the
 	// limit leaves a core for each thread.
-	ThreadsPerCore float64 `json:"-"`
+	ThreadsPerCore float64 `json:",omitempty"`
 }
 
 // CPUUsage returns the fraction of its cores that a pod uses, if it is busy for one fraction of the time

@@ -2,11 +2,13 @@ package parse
 
 import (
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // mustParseAutoscaler parses smallScenario with the given autoscaler and returns its config.
@@ -104,5 +106,36 @@ func TestAutoscaledScenariosKeepTheirHashes(t *testing.T) {
 		if got := mustParse(t, exampleScenario(t), "consumers.0.autoscaler="+autoscaler).SHA256[:16]; got != want {
 			t.Errorf("%s: %s, want %s", autoscaler, got, want)
 		}
+	}
+}
+
+// With 8 threads, all these pods report 200 % when they compute. They differ while threads wait.
+func TestCPULimitIsHashedIfThreadsShareCores(t *testing.T) {
+	specWith := func(resources string) *scenario.Spec {
+		spec, problems := Scenario("x", []byte(`scenario: x
+duration: 1 min
+cluster: {brokers: 3}
+topics: [{name: t, partitions: 6, replication_factor: 3}]
+producers: [{name: p, topic: t, rate: 100/s, record_size: 100 B}]
+consumers:
+  - group: g
+    topics: [t]
+    processing: {time: 1 ms, threads: 8}
+    autoscaler: {kind: hpa, metric: cpu, target: 70 %, min: 1, max: 4, `+resources+`}
+`), Options{})
+		if spec == nil {
+			t.Fatal(problems)
+		}
+		return spec
+	}
+	small, unlimited := specWith("requests: 1, limits: 2"), specWith("requests: 4")
+	if small.SHA256 == specWith("requests: 2, limits: 4").SHA256 {
+		t.Error("limits of 2 and 4 cores have the same hash")
+	}
+	if specWith("requests: 4, limits: 8").SHA256 != unlimited.SHA256 {
+		t.Error("a limit that leaves a core for each thread changes the hash")
+	}
+	if !slices.Contains(small.FormerHashes(), unlimited.SHA256) {
+		t.Error("a measurement with the hash of an earlier version no longer matches")
 	}
 }

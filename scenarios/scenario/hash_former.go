@@ -6,12 +6,25 @@ import (
 	"time"
 )
 
-// FormerHashes returns the hashes that the scenario had in earlier versions, with other figures in the
-// cloud profiles and before TLS was modelled. Measurements of real Kafka from that time carry these
-// hashes, and the changes do not affect a measurement.
+// FormerHashes returns the hashes that the scenario had in earlier versions: before a pod's threads per
+// core were hashed, with other figures in the cloud profiles, and before TLS was modelled. Measurements
+// of real Kafka from that time carry these hashes, and the changes do not affect a measurement.
 func (s *Spec) FormerHashes() []string {
-	estimated := s.withHardware(withEstimatedDelays)
-	return []string{estimated.ComputeHash(), estimated.hashWithoutCosts(), s.hashWithoutCosts()}
+	former := s.withoutThreadsPerCore()
+	estimated := former.withHardware(withEstimatedDelays)
+	return []string{estimated.ComputeHash(), estimated.hashWithoutCosts(), former.hashWithoutCosts(), former.ComputeHash()}
+}
+
+func (s *Spec) withoutThreadsPerCore() *Spec {
+	changed := *s
+	changed.Groups = slices.Clone(s.Groups)
+	for i := range changed.Groups {
+		if g := &changed.Groups[i]; g.Autoscaler != nil {
+			g.Autoscaler = new(*g.Autoscaler)
+			g.Autoscaler.ThreadsPerCore = 0
+		}
+	}
+	return &changed
 }
 
 // withHardware returns a copy of the scenario in which change was applied to each broker that uses a
