@@ -277,3 +277,12 @@ func TestFirstScreenStatesOriginAndApproximations(t *testing.T) {
 		}
 	}
 }
+
+func TestHardwareGuessKeepsTheOnlyCaveat(t *testing.T) {
+	var d document
+	d.setCaveats([]string{"linger.ms is not modelled"})
+	d.leadWithHardwareGuess(&result.HardwareGuess{Words: "Set the hardware."})
+	if v := d.verdict; !strings.Contains(v.notice, "linger.ms") || v.details != "Set the hardware." {
+		t.Errorf("the verdict is %+v", v)
+	}
+}
