@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
@@ -83,12 +84,24 @@ func canRetryWithoutIdempotence(p *scenario.Producer) bool {
 	return !p.Config.Idempotence && p.Config.Acks != scenario.AcksNone
 }
 
-// canCauseTimeouts reports whether a network fault that is not a partition can make a request or a
-// session time out. TCP doubles its wait of 200 ms after each loss (RFC 6298), so a request timeout of 30 s
-// takes 8 losses in a row. At a loss of 10 %, a million requests meet that with a chance of 1 %. A delay
-// counts once a round trip takes as long as the default broker.heartbeat.interval.ms.
-func canCauseTimeouts(f *scenario.Fault) bool {
-	return isDegradation(f) && f.Kind.Traits().Scope == scenario.AffectsNetwork && (f.Loss >= 0.1 || f.Delay >= time.Second)
+// slowsNetwork reports whether a fault delays or drops packets without cutting the link.
+func slowsNetwork(f *scenario.Fault) bool {
+	return isDegradation(f) && f.Kind.Traits().Scope == scenario.AffectsNetwork
+}
+
+// mayExpireSessions reports whether a slow or lossy network can expire the session of a broker or a consumer.
+func (s scenarioQuery) mayExpireSessions(f *scenario.Fault) bool {
+	expiresBroker := func(c scenario.Cluster) bool { return guarantee.MayExpireSession(&c.Config, f) }
+	expiresConsumer := func(g *scenario.Group) bool {
+		return guarantee.LongestRequestDelay(f) >= g.Config.SessionTimeout-g.Config.HeartbeatInterval
+	}
+	return slowsNetwork(f) && (slices.ContainsFunc(s.Clusters, expiresBroker) || s.hasGroup(expiresConsumer))
+}
+
+// mayCauseRetries reports whether a slow or lossy network can fence a leader or time out a produce request.
+func (s scenarioQuery) mayCauseRetries(f *scenario.Fault) bool {
+	timesOut := func(p *scenario.Producer) bool { return guarantee.LongestRequestDelay(f) >= p.Config.RequestTimeout }
+	return s.mayExpireSessions(f) || slowsNetwork(f) && s.hasProducer(timesOut)
 }
 
 func (s scenarioQuery) clusterOmissions(isOverloaded bool) []omission {
@@ -104,7 +117,7 @@ func (s scenarioQuery) clusterOmissions(isOverloaded bool) []omission {
 			"brokers are overloaded, and the flow model assumes that their followers stay in the ISR",
 		},
 		{
-			s.hasFault(canCauseTimeouts),
+			s.hasFault(s.mayExpireSessions),
 			[]string{
 				"rebalances", "rebalance.pause", "records.duplicated.consumed", "fencings", "elections.clean", "leaderless.time",
 				"isr.shrinks", "isr.expands", "under_replicated.time", "under_min_isr.time",
@@ -112,12 +125,12 @@ func (s scenarioQuery) clusterOmissions(isOverloaded bool) []omission {
 			"the flow model does not simulate sessions that expire on a slow or lossy network",
 		},
 		{
-			s.hasFault(canCauseTimeouts) && s.hasProducer(func(p *scenario.Producer) bool { return p.Config.Acks == scenario.AcksLeader }),
+			s.hasFault(s.mayExpireSessions) && s.hasProducer(func(p *scenario.Producer) bool { return p.Config.Acks == scenario.AcksLeader }),
 			[]string{"records.lost.acked", "records.truncated", "loss.bound.acked"},
 			"the flow model does not simulate leaders that are fenced on a slow or lossy network",
 		},
 		{
-			(isOverloaded || s.hasFault(canCauseTimeouts)) && s.hasProducer(canRetryWithoutIdempotence),
+			(isOverloaded || s.hasFault(s.mayCauseRetries)) && s.hasProducer(canRetryWithoutIdempotence),
 			[]string{"records.duplicated.produced"},
 			"the flow model does not simulate requests that are retried because a broker or its network is slow",
 		},

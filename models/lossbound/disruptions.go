@@ -25,6 +25,7 @@ type disruption struct {
 	effect                 effect
 	nodes                  []node
 	wipesDisk              bool // the brokers return without any records
+	unknownNodeCount       int  // if above 0, the fault affects only this many of the nodes, which may be any of them
 }
 
 // rejoinTime is the assumed time in which a broker starts and rejoins the ISR, apart from replicating
@@ -37,8 +38,8 @@ func newDisruption(kind scenario.FaultKind, e effect, nodes []node, at, duration
 	}}
 }
 
-// maxCaseCount limits the combinations of targets that are tried. Once it is reached, each further
-// fault gets only its first possible target.
+// maxCaseCount limits the combinations of targets that are tried. Beyond it, one case stands for
+// several targets (mergeChoices), which can only raise the bound.
 const maxCaseCount = 128
 
 // disruptionCases returns the disruptions of a cluster in time order, once for each combination of
@@ -54,11 +55,9 @@ func (l *layout) disruptionCases(cluster int, outages []Outage) [][]disruption {
 	cases := [][]disruption{nil}
 	for _, f := range faults {
 		for i, earlier := range cases {
-			choices := l.disruptionsOf(f, cluster, earlier)
+			choices := mergeChoices(l.disruptionsOf(f, cluster, earlier), maxCaseCount-len(cases)+1)
 			for _, other := range choices[1:] {
-				if len(cases) < maxCaseCount {
-					cases = append(cases, slices.Concat(earlier, other))
-				}
+				cases = append(cases, slices.Concat(earlier, other))
 			}
 			cases[i] = append(earlier, choices[0]...) //nolint:gocritic // earlier is cases[i]
 		}
@@ -68,6 +67,30 @@ func (l *layout) disruptionCases(cluster int, outages []Outage) [][]disruption {
 		slices.SortStableFunc(disruptions, func(a, b disruption) int { return cmp.Compare(a.StartAt, b.StartAt) })
 	}
 	return cases
+}
+
+// mergeChoices reduces the choices of one fault to at most limit. A merged disruption may affect the
+// nodes of each of its choices, but no more of them at once than the largest choice has.
+func mergeChoices(choices [][]disruption, limit int) (merged [][]disruption) {
+	if len(choices) <= limit {
+		return choices
+	}
+	for group := range slices.Chunk(choices, (len(choices)+limit-1)/limit) {
+		var union []disruption
+		for _, choice := range group {
+			for k, d := range choice { // The choices of a fault list the same effects in the same order.
+				if k == len(union) {
+					union = append(union, d)
+				}
+				u := &union[k]
+				u.nodes, u.unknownNodeCount = slices.Concat(u.nodes, d.nodes), max(u.unknownNodeCount, len(d.nodes))
+				slices.Sort(u.nodes)
+				u.nodes = slices.Compact(u.nodes)
+			}
+		}
+		merged = append(merged, union)
+	}
+	return merged
 }
 
 // addOutages adds the simulated outages that no fault explains to every case. An outage that a fault
@@ -149,9 +172,12 @@ func (l *layout) networkDisruptionsOf(f *scenario.Fault, cluster int, earlier []
 	sideChoices := func(targets []scenario.Target) [][]node {
 		sides := [][]node{nil}
 		for i := range targets {
+			if len(sides) > maxCaseCount {
+				return nil
+			}
 			var longer [][]node
 			for _, nodes := range l.targetChoices(f, &targets[i], cluster, earlier) {
-				for _, side := range sides[:min(len(sides), maxCaseCount)] {
+				for _, side := range sides {
 					longer = append(longer, slices.Concat(side, nodes))
 				}
 			}
@@ -166,8 +192,12 @@ func (l *layout) networkDisruptionsOf(f *scenario.Fault, cluster int, earlier []
 		}
 		return choices
 	}
-	second := sideChoices(f.Between[1])
-	for _, a := range sideChoices(f.Between[0]) {
+	first, second := sideChoices(f.Between[0]), sideChoices(f.Between[1])
+	if first == nil || second == nil { // There are too many combinations, so assume that every broker is cut off.
+		all := slices.Concat(brokersOf(c, ""), votersOf(c))
+		return [][]disruption{slowAndFenced(c, f, all, brokersOf(c, ""))}
+	}
+	for _, a := range first {
 		for _, b := range second {
 			choices = append(choices, linkDisruptions(c, f, a, b))
 		}
@@ -191,30 +221,16 @@ func linkDisruptions(c *scenario.Cluster, f *scenario.Fault, a, b []node) []disr
 		return isTotal && 2*len(reached) <= len(voters)
 	})
 	fenced := slices.DeleteFunc(brokersOf(c, ""), func(broker node) bool {
-		return !mayExpireSession(&c.Config, f) || !slices.ContainsFunc(mayBeActive, func(v node) bool { return isAffected(broker, v) })
+		return !slices.ContainsFunc(mayBeActive, func(v node) bool { return isAffected(broker, v) })
 	})
-	slow := newDisruption(f.Kind, slowsDown, slices.Concat(a, b), f.At, f.Duration)
-	return []disruption{slow, newDisruption(f.Kind, cutsOff, fenced, f.At, f.Duration)}
+	return slowAndFenced(c, f, slices.Concat(a, b), fenced)
 }
 
-const (
-	// minLossToFence is the packet loss from which a broker's session may expire. TCP doubles its
-	// retransmission timeout from 200 ms (RFC 6298; Linux, TCP_RTO_MIN), so five losses in a row
-	// delay a heartbeat by 6 s. Below 5 %, that happens to fewer than one packet in a million.
-	minLossToFence = 0.05
-	// heartbeatDelayCount is the number of one-way delays until a heartbeat arrives on a new
-	// connection: a round trip each for TCP, TLS and ApiVersions, and one for the heartbeat.
-	heartbeatDelayCount = 8
-)
-
-// mayExpireSession reports whether a network fault can hold up a broker's heartbeats until its
-// session expires.
-func mayExpireSession(c *scenario.BrokerConfig, f *scenario.Fault) bool {
-	switch {
-	case guarantee.KeepsSession(c, f.Duration):
-		return false
-	case f.Kind == scenario.NetworkDelay:
-		return !guarantee.KeepsSession(c, heartbeatDelayCount*(f.Delay+f.Jitter))
+// slowAndFenced returns the disruptions of a network fault that slows down some nodes, and cuts off
+// some brokers if it can expire their sessions.
+func slowAndFenced(c *scenario.Cluster, f *scenario.Fault, slow, fenced []node) []disruption {
+	if !guarantee.MayExpireSession(&c.Config, f) {
+		fenced = nil
 	}
-	return f.Kind == scenario.NetworkPartition || f.Loss >= minLossToFence
+	return []disruption{newDisruption(f.Kind, slowsDown, slow, f.At, f.Duration), newDisruption(f.Kind, cutsOff, fenced, f.At, f.Duration)}
 }

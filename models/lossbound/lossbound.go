@@ -89,7 +89,7 @@ func (r *Run) recordsAtRisk(spec *scenario.Spec, generated []int64) [][]float64 
 			continue
 		}
 		worst := make([]float64, len(writers))
-		for _, disruptions := range casesByCluster[spec.Topics[t].Cluster] {
+		for _, disruptions := range layout.casesAffecting(t, casesByCluster[spec.Topics[t].Cluster]) {
 			risk := layout.topicRiskOf(t, disruptions)
 			for i := range writers {
 				worst[i] = max(worst[i], r.recordsInWindows(&writers[i], risk))
@@ -175,7 +175,8 @@ func (r *Run) recordsInWindows(w *writer, risk *topicRisk) (records float64) {
 	for p := range risk.episodesByPartition {
 		countedUntil := -scenario.Forever
 		for _, x := range risk.windowsOf(p, w.acks) {
-			records += w.fraction * r.partitionShare(w, risk, p, x) * r.recordsBetween(w.rate, guarantee.TimeWindow{From: max(x.From, countedUntil), To: x.To}, x.faultAt)
+			written := r.recordsBetween(w.rate, guarantee.TimeWindow{From: max(x.From, countedUntil), To: x.To}, x.faultAt)
+			records += float64(w.fraction * r.partitionShare(w, risk, p, x) * written)
 			countedUntil = max(countedUntil, x.To)
 		}
 	}
@@ -199,7 +200,7 @@ func (r *Run) partitionShare(w *writer, risk *topicRisk, partition int, x window
 // at the rate of the time faultAt.
 func (r *Run) recordsBetween(rate *workload.Curve, x guarantee.TimeWindow, faultAt time.Duration) (records float64) {
 	if from, to := max(x.From, -r.PriorUptime), min(x.To, 0); from < to {
-		records = float64(rate.Rate(sim.Time(faultAt))) * (to - from).Seconds()
+		records = float64(float64(rate.Rate(sim.Time(faultAt))) * (to - from).Seconds())
 	}
 	if from, to := sim.Time(max(x.From, 0)), min(sim.Time(x.To), rate.End()); from < to {
 		records += rate.Integral(to) - rate.Integral(from)

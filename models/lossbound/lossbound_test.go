@@ -110,3 +110,23 @@ func TestBoundUsesWhatOnlyTheRunShows(t *testing.T) {
 		t.Errorf("the bound for 700 lost records is %d", got)
 	}
 }
+
+// Five crashes of any of four brokers make 1,024 combinations. They do not overlap, and the worst
+// combination crashes broker 2, which leads two partitions, each time.
+func TestBoundWithMoreTargetsThanCases(t *testing.T) {
+	crashes := func(target string) (faults string) {
+		for i := range 5 {
+			faults += fmt.Sprintf("{at: %d min, kind: broker_crash, duration: 10 s, target: %s},", 5+10*i, target)
+		}
+		return faults
+	}
+	bound := func(acks, target string) int64 {
+		return boundOf(testSpec(t, threeReplicas, acks, crashes(target)), Run{}, tally.RecordCounts{Generated: 10_800})
+	}
+	if got, worst := bound("1", "random"), bound("1", "broker 2"); got < worst || got > worst*3/2 {
+		t.Errorf("the bound is %d, want between %d for two partitions and %d for all three", got, worst, worst*3/2)
+	}
+	if got := bound("all", "random"); got != 0 {
+		t.Errorf("the bound with acks=all is %d, although only one broker is down at a time", got)
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/guarantee"
+	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -24,6 +25,27 @@ type topicRisk struct {
 	cluster             *scenario.Cluster
 	episodesByPartition [][]episode
 	offlinePartitions   map[guarantee.TimeWindow]int // number of partitions that are offline in each period
+}
+
+// casesAffecting returns the cases that stop or cut off a replica of a topic. One empty case replaces
+// all others, because only reassignments put records at risk in them.
+func (l *layout) casesAffecting(topic int, cases [][]disruption) [][]disruption {
+	hosts := map[node]bool{}
+	for _, p := range l.partitions[topic] {
+		for _, a := range p.assignments {
+			for _, b := range a.replicas {
+				hosts[b] = true
+			}
+		}
+	}
+	affectsTopic := func(d disruption) bool {
+		return d.effect != slowsDown && slices.ContainsFunc(d.nodes, func(n node) bool { return hosts[n] })
+	}
+	affecting := slices.DeleteFunc(slices.Clone(cases), func(c []disruption) bool { return !slices.ContainsFunc(c, affectsTopic) })
+	if len(affecting) < len(cases) {
+		affecting = append(affecting, nil)
+	}
+	return affecting
 }
 
 func (l *layout) topicRiskOf(topic int, disruptions []disruption) *topicRisk {
@@ -87,8 +109,11 @@ type replicaOutage struct {
 // earlier disruptions of the episode have affected, and add returns the updated list.
 func (e *episode) add(d *disruption, replicas []node, down []replicaOutage, replicationFactor int) []replicaOutage {
 	down = slices.DeleteFunc(down, func(o replicaOutage) bool { return o.inSyncAt <= d.StartAt })
+	for range min(d.unknownNodeCount, countIn(replicas, d.nodes)) { // Assume replicas that no other disruption affects.
+		down = append(down, replicaOutage{kafka.NoBroker, d.RestartAt, d.InSyncAt})
+	}
 	for _, b := range replicas {
-		if !slices.Contains(d.nodes, b) {
+		if d.unknownNodeCount > 0 || !slices.Contains(d.nodes, b) {
 			continue
 		}
 		if i := slices.IndexFunc(down, func(o replicaOutage) bool { return o.broker == b }); i >= 0 {
