@@ -1,12 +1,15 @@
 package flow
 
 import (
+	"cmp"
+	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
+	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
 // A collapseTimer gives the partitions of a share group the random backlogs from which they do not
@@ -36,16 +39,28 @@ const (
 	maxSampledUtilization = 1.1
 )
 
-// attachCollapseTimer makes a share group sample its collapses.
+// attachCollapseTimer makes a share group sample its collapses. A sample has one topic and all of the
+// group's members, so the busiest topic carries the load of all topics in it.
 func (sm *simulation) attachCollapseTimer(group int, g *consumerGroup) {
-	topic, c := g.spec.Topics[0], &g.share.collapse
+	c, topics := &g.share.collapse, sm.spec.Topics
+	load := func(t int) float64 { return float64(sm.peakPartitionRate(t)) * float64(topics[t].Partitions) }
+	busiest := slices.MaxFunc(g.spec.Topics, func(a, b int) int {
+		return cmp.Or(cmp.Compare(load(a), load(b)), cmp.Compare(topics[b].Name, topics[a].Name))
+	})
+	combined := func(rateOf func(topic int) unit.Rate) (sum unit.Rate) {
+		for _, t := range g.spec.Topics {
+			sum += unit.Rate(float64(rateOf(t)) * (float64(topics[t].Partitions) / float64(topics[busiest].Partitions)))
+		}
+		return sum
+	}
 	*c = collapseTimer{
 		random: rng.New(sm.seed, "group/"+g.spec.Name, "collapses"), interval: max(time.Second, sm.spec.Duration/maxCollapseChecks),
 		partitions: make([]collapseProgress, len(g.partitions)),
 	}
-	peak := sm.peakPartitionRate(topic)
+	peak := combined(sm.peakPartitionRate)
 	c.sample = func(at sim.Time) (*impact.ShareCollapse, error) {
-		return sm.sampler.ShareCollapse(sm.ctx, topic, group, sm.meanPartitionRate(topic, at), peak)
+		rate := combined(func(t int) unit.Rate { return sm.meanPartitionRate(t, at) })
+		return sm.sampler.ShareCollapse(sm.ctx, busiest, group, rate, peak)
 	}
 	first := c.random.IntN(len(g.partitions))
 	for p := range c.partitions {
