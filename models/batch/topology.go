@@ -1,14 +1,13 @@
 package batch
 
 import (
+	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/failures"
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/models/kafka/controller"
 	"github.com/kafkasim/kafkasim/models/placement"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 // A topology lists and numbers the nodes, topics, partitions and clients of a scenario. It is
@@ -137,7 +136,7 @@ func newTopology(spec *scenario.Spec) (*topology, error) {
 	}
 	for i := range p.spec.Topics {
 		t := &p.spec.Topics[i]
-		p.addTopic(topicInfo{name: t.Name, partitionCount: finalPartitionCount(p.spec, i), initialPartitionCount: t.Partitions, replicationFactor: t.ReplicationFactor, config: t.Config})
+		p.addTopic(topicInfo{name: t.Name, partitionCount: p.spec.FinalPartitionCount(i), initialPartitionCount: t.Partitions, replicationFactor: t.ReplicationFactor, config: t.Config})
 	}
 	for i := range spec.Faults {
 		for _, c := range spec.Faults[i].Change {
@@ -253,43 +252,14 @@ func CoordinatorPartitionFor(name string, partitions int) int {
 	return int(javaHash(name)&0x7fffffff) % partitions
 }
 
-// drawReplicaAssignments returns the replica assignment of every partition for one replication. Topics
-// without an explicit or balanced assignment use Kafka's placement algorithm, whose random draws
-// depend only on the seed and the topic's name.
+// drawReplicaAssignments returns the replica assignment of every partition for one replication.
 func (p *topology) drawReplicaAssignments(seed uint64) [][]kafka.BrokerID {
-	out := make([][]kafka.BrokerID, 0, len(p.partitions))
-	assignments := placement.Assignments(p.spec, seed)
-	for i := range p.topics {
-		t := &p.topics[i]
-		stream := rng.New(seed, "topic/"+t.name, "placement")
-		place := func(partitions int) [][]kafka.BrokerID {
-			return controller.PlaceReplicas(p.brokerRacks[:len(p.cluster.InitialBrokers())], partitions, t.replicationFactor, stream.IntN)
-		}
-		if t.usedInternalPartitions != nil {
-			placed := place(t.configuredPartitionCount)
-			for _, n := range t.usedInternalPartitions {
-				out = append(out, placed[n])
-			}
-			continue
-		}
-		if i < len(assignments) && assignments[i] != nil {
-			out = append(out, toBrokerIDs(assignments[i])...)
-		} else {
-			out = append(out, place(t.initialPartitionCount)...)
-		}
-		if added := t.partitionCount - t.initialPartitionCount; added > 0 {
-			out = append(out, place(added)...)
-		}
-	}
-	return out
-}
-
-// toBrokerIDs converts a replica assignment in the form of scenario.Topic.Assignment.
-func toBrokerIDs(assignment [][]int) [][]kafka.BrokerID {
-	out := make([][]kafka.BrokerID, len(assignment))
-	for i, replicas := range assignment {
-		for _, b := range replicas {
-			out[i] = append(out[i], kafka.BrokerID(b))
+	out := slices.Concat(placement.Replicas(p.spec, seed)...)
+	for i := len(p.spec.Topics); i < len(p.topics); i++ {
+		internal := &p.topics[i]
+		placed := placement.NewPlacer(p.cluster, internal.name, internal.replicationFactor, seed)(internal.configuredPartitionCount)
+		for _, n := range internal.usedInternalPartitions {
+			out = append(out, placed[n])
 		}
 	}
 	return out

@@ -1,5 +1,5 @@
-// Package placement decides where the replicas of a scenario's topics are when Kafka's own
-// placement does not apply. The models and the harness share it.
+// Package placement decides which brokers host the replicas of a scenario's topics: by an explicit
+// assignment, by balancing, or by Kafka's own placement. The models and the harness share it.
 package placement
 
 import (

@@ -10,18 +10,14 @@ import (
 // Replicas returns the brokers of each partition in the run with the given seed, indexed by topic
 // and partition, with the preferred leader first. Brokers are numbered from 1 in each cluster.
 // Kafka places the topics for which Assignments returns nil, and the partitions that add_partitions
-// faults create, which come last. Its random draws depend only on the seed and the topic's name.
+// faults create, which come last.
 func Replicas(spec *scenario.Spec, seed uint64) [][][]kafka.BrokerID {
 	all, assignments := make([][][]kafka.BrokerID, len(spec.Topics)), Assignments(spec, seed)
 	for t := range spec.Topics {
 		topic := &spec.Topics[t]
-		var racks []string
-		for _, b := range spec.Clusters[topic.Cluster].InitialBrokers() {
-			racks = append(racks, b.Rack)
-		}
-		random := rng.New(seed, "topic/"+topic.Name, "placement")
+		place := NewPlacer(&spec.Clusters[topic.Cluster], topic.Name, topic.ReplicationFactor, seed)
 		if assignments[t] == nil {
-			all[t] = controller.PlaceReplicas(racks, topic.Partitions, topic.ReplicationFactor, random.IntN)
+			all[t] = place(topic.Partitions)
 		}
 		for _, replicas := range assignments[t] {
 			ids := make([]kafka.BrokerID, len(replicas))
@@ -30,18 +26,22 @@ func Replicas(spec *scenario.Spec, seed uint64) [][][]kafka.BrokerID {
 			}
 			all[t] = append(all[t], ids)
 		}
-		if added := addedPartitionCount(spec, t); added > 0 {
-			all[t] = append(all[t], controller.PlaceReplicas(racks, added, topic.ReplicationFactor, random.IntN)...)
+		if added := spec.FinalPartitionCount(t) - topic.Partitions; added > 0 {
+			all[t] = append(all[t], place(added)...)
 		}
 	}
 	return all
 }
 
-func addedPartitionCount(spec *scenario.Spec, topic int) (added int) {
-	for i := range spec.Faults {
-		if f := &spec.Faults[i]; f.Kind == scenario.AddPartitions && f.Topic == topic {
-			added = max(added, f.Partitions-spec.Topics[topic].Partitions)
-		}
+// NewPlacer returns a function that places further partitions of a topic on a cluster's initial
+// brokers, as Kafka does. Its random draws depend only on the seed and the topic's name.
+func NewPlacer(c *scenario.Cluster, topic string, replicationFactor int, seed uint64) func(partitions int) [][]kafka.BrokerID {
+	var racks []string
+	for _, b := range c.InitialBrokers() {
+		racks = append(racks, b.Rack)
 	}
-	return added
+	random := rng.New(seed, "topic/"+topic, "placement")
+	return func(partitions int) [][]kafka.BrokerID {
+		return controller.PlaceReplicas(racks, partitions, replicationFactor, random.IntN)
+	}
 }

@@ -107,6 +107,17 @@ func (s *Spec) UnsupportedBy(model ModelSet) []Problem {
 // The flow model supports everything that another model supports.
 func (s *Spec) BlockingProblems() []Problem { return s.UnsupportedBy(FlowModel) }
 
+// FinalPartitionCount returns the number of partitions that a topic has after all add_partitions faults.
+func (s *Spec) FinalPartitionCount(topic int) int {
+	n := s.Topics[topic].Partitions
+	for i := range s.Faults {
+		if f := &s.Faults[i]; f.Kind == AddPartitions && f.Topic == topic {
+			n = max(n, f.Partitions)
+		}
+	}
+	return n
+}
+
 // StartClockTime returns the wall-clock time at which the run starts, taken from the first trace
 // with timestamps. It returns "" if no trace has timestamps.
 func (s *Spec) StartClockTime() string {
