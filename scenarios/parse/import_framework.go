@@ -17,6 +17,7 @@ type clientFramework struct {
 	settingMappings     []settingMapping // mappings from property names to Kafka settings; later ones take precedence
 	defaultSettings     []settingMapping // the framework's client defaults that differ from Kafka's; each pattern field holds an optional warning
 	ignoredNamePrefixes string           // space-separated prefixes of the framework's own properties that do not affect the results
+	optionalPrefixes    []string         // prefixes that a name may lack in a config: map
 }
 
 // A settingMapping maps a framework's property names to a Kafka setting. In the pattern, {} matches

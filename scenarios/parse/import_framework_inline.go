@@ -40,9 +40,9 @@ func (f settingFilter) isUndefinedInlineName(e mapEntry) bool {
 		!slices.Contains(f.modelledSettings, e.key) && f.affectsResults(e.key, e.value.text, false)
 }
 
-// matchInlineName looks up a name of the framework. Spring's names may lack their common prefix.
+// matchInlineName looks up a name of the framework, which may lack one of its optional prefixes.
 func (f *clientFramework) matchInlineName(e mapEntry) (settingMatch, bool) {
-	for _, prefix := range []string{"", "spring.kafka.", "spring.kafka.consumer.", "spring.kafka.listener."} {
+	for _, prefix := range append([]string{""}, f.optionalPrefixes...) {
 		p := property{name: prefix + e.key, value: e.value.text}
 		h, ok := f.matchProperty(p)
 		isCatchAll := h.kafkaName == noEffectMarker && h.wildcardText != "" && f.settingMappings[h.precedence].pattern == "*"
@@ -51,9 +51,6 @@ func (f *clientFramework) matchInlineName(e mapEntry) (settingMatch, bool) {
 		}
 		if ok && h.kafkaName != "" && !strings.HasPrefix(h.kafkaName, unknownNamePrefix) {
 			return h, true
-		}
-		if !strings.HasPrefix(f.name, "Spring") {
-			break
 		}
 	}
 	return settingMatch{}, false

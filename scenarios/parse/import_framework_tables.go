@@ -56,7 +56,8 @@ func brokerEnvVarFramework() clientFramework {
 // commit after each poll (KafkaMessageListenerContainer.determineAutoCommit, AckMode.BATCH).
 func springBootFramework() clientFramework {
 	return clientFramework{
-		name: "Spring Boot",
+		name:             "Spring Boot",
+		optionalPrefixes: []string{"spring.kafka.", "spring.kafka.consumer.", "spring.kafka.listener."},
 		identifyingPatterns: []settingMapping{
 			{"spring.kafka.producer.*", kafkaconfig.ProducerScope, ""},
 			{"spring.kafka.consumer.*", kafkaconfig.ConsumerScope, ""},

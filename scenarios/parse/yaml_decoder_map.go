@@ -55,10 +55,8 @@ func (s mapSchema) decode(r *parser, label string, n *node) {
 		seen[f.key] = e
 		if !ok {
 			hint := didYouMean(s.translateKubernetesKey(e.key), known, "known keys")
-			for _, key := range known {
-				suggested[key] = suggested[key] || hint == "did you mean "+key+"?"
-			}
-			r.errorf(e.pos, "unknown key %s in %s; %s", quantity.Quote(e.key), s.displayName, cmp.Or(s.misplacedSettingHint(e.key), s.shortenedSettingHint(e.key, hint), hint))
+			suggested[closestName(s.translateKubernetesKey(e.key), known)] = true
+			r.errorf(e.pos, "unknown key %s in %s; %s", quantity.Quote(e.key), s.displayName, cmp.Or(s.misplacedSettingHint(e.key), s.shortenedSettingHint(e.key), hint))
 			continue
 		}
 		if e.value = f.emptyIfNull(e.value); e.value.kind == emptyNode {
@@ -91,9 +89,9 @@ func (s mapSchema) settingScope() kafkaconfig.SettingScope {
 }
 
 // shortenedSettingHint returns a hint if an unknown key is not a typo, but part of the name of a Kafka
-// setting, as compression is. keyHint is the hint about the map's own keys.
-func (s mapSchema) shortenedSettingHint(key, keyHint string) string {
-	nearest := diag.Suggest(s.translateKubernetesKey(key), s.keyNames())
+// setting, as compression is.
+func (s mapSchema) shortenedSettingHint(key string) string {
+	nearest := closestName(s.translateKubernetesKey(key), s.keyNames())
 	if s.settingScope() == 0 || kafkaconfig.ScopeOfSetting(key) != 0 || nearest != "" && diag.EditDistance(strings.ToLower(s.translateKubernetesKey(key)), nearest) <= 2 {
 		return ""
 	}
@@ -101,7 +99,11 @@ func (s mapSchema) shortenedSettingHint(key, keyHint string) string {
 	if len(names) == 0 {
 		return ""
 	}
-	return "for the Kafka setting, write config: {" + strings.Join(names, ": …} or {") + ": …}. Otherwise, " + strings.Replace(keyHint, "known keys:", "use one of", 1)
+	otherwise := "use one of " + listFirstNames(s.keyNames())
+	if nearest != "" {
+		otherwise = "did you mean " + nearest + "?"
+	}
+	return "for the Kafka setting, write config: {" + strings.Join(names, ": …} or {") + ": …}. Otherwise, " + otherwise
 }
 
 // misplacedSettingHint returns a hint on where a Kafka setting belongs if it was written as a key of this

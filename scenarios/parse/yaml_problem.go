@@ -215,21 +215,31 @@ func didYouMean(name string, known []string, nouns string) string {
 	if len(known) == 0 {
 		return "there are no " + nouns
 	}
+	if closest := closestName(name, known); closest != "" {
+		return "did you mean " + closest + "?"
+	}
+	return nouns + ": " + listFirstNames(known)
+}
+
+// closestName returns the known name that the user most likely meant, or "" if none is close.
+func closestName(name string, known []string) string {
 	known = known[:min(len(known), maxSuggestionCandidates)]
 	folded := strings.ToLower(name)
 	for _, k := range known {
 		if strings.ToLower(k) == folded {
-			return "did you mean " + k + "?"
+			return k
 		}
 	}
-	if nearest := diag.Suggest(name, known); nearest != "" {
-		return "did you mean " + nearest + "?"
-	}
+	return diag.Suggest(name, known)
+}
+
+// listFirstNames joins as many names as fit into a hint.
+func listFirstNames(names []string) string {
 	const maxListed = 20
-	if len(known) > maxListed {
-		return nouns + ": " + strings.Join(known[:maxListed], ", ") + ", …"
+	if len(names) > maxListed {
+		return strings.Join(names[:maxListed], ", ") + ", …"
 	}
-	return nouns + ": " + strings.Join(known, ", ")
+	return strings.Join(names, ", ")
 }
 
 // redactSecrets hides the secrets in an error message. A file position such as

@@ -121,8 +121,8 @@ func EventRateDimension() Dimension {
 // suggestUnit returns the unit that the user most likely meant by an unknown unit, or "" if there
 // is no likely one.
 func suggestUnit(unitName string) string {
-	if suggestion := suggestBandwidthUnit(unitName); suggestion != "" {
-		return suggestion
+	if slices.Contains([]string{"KBps", "kBps", "MBps", "GBps"}, unitName) {
+		return strings.ToUpper(unitName[:2]) + "/s"
 	}
 	switch strings.ToLower(unitName) {
 	case "mins", "minute", "minutes":
@@ -133,20 +133,10 @@ func suggestUnit(unitName string) string {
 		return "h"
 	case "day", "days":
 		return "d"
-	case "w", "week", "weeks":
-		return "it in days (a week is 7 d)"
-	case "y", "yr", "year", "years":
-		return "it in hours (a year is 8760 h)"
 	case "msec", "msecs", "millisecond", "milliseconds":
 		return "ms"
 	case "microsecond", "microseconds":
 		return "us"
-	case "k", "kb", "ki":
-		return "KB for 1,000 bytes, KiB for 1,024"
-	case "mb", "mi":
-		return "MB for 1,000,000 bytes, MiB for 1,048,576"
-	case "g", "gb", "gi":
-		return "GB for 10^9 bytes, GiB for 2^30"
 	case "byte", "bytes":
 		return "B"
 	case "rps", "/sec", "/second", "records/s", "messages/s", "msg/s", "msgs/s":
@@ -167,9 +157,9 @@ func suggestUnit(unitName string) string {
 	return ""
 }
 
-// suggestBandwidthUnit returns advice on which unit to write instead of a network bandwidth unit
-// such as Mbps, or "" for any other unit. A lower-case b in such a unit means bits.
-func suggestBandwidthUnit(unitName string) string {
+// unitAdvice returns what to write instead of a unit that is ambiguous or needs a conversion, or ""
+// for any other unit. A lower-case b in a network bandwidth such as Mbps means bits.
+func unitAdvice(unitName string) string {
 	switch unitName {
 	case "Kb/s", "Kbps", "kbps", "Kbit/s", "kbit/s":
 		return "it in KB/s (1 KB/s is 8 kbit/s)"
@@ -177,8 +167,18 @@ func suggestBandwidthUnit(unitName string) string {
 		return "it in MB/s (1 MB/s is 8 Mbit/s)"
 	case "Gb/s", "Gbps", "gbps", "Gbit/s", "gbit/s":
 		return "it in GB/s (1 GB/s is 8 Gbit/s)"
-	case "KBps", "kBps", "MBps", "GBps":
-		return strings.ToUpper(unitName[:2]) + "/s"
+	}
+	switch strings.ToLower(unitName) {
+	case "w", "week", "weeks":
+		return "it in days (a week is 7 d)"
+	case "y", "yr", "year", "years":
+		return "it in hours (a year is 8760 h)"
+	case "k", "kb", "ki":
+		return "KB for 1,000 bytes, KiB for 1,024"
+	case "mb", "mi":
+		return "MB for 1,000,000 bytes, MiB for 1,048,576"
+	case "g", "gb", "gi":
+		return "GB for 10^9 bytes, GiB for 2^30"
 	}
 	return ""
 }
@@ -216,14 +216,13 @@ func (d Dimension) parseToBaseUnits(text string) (float64, error) {
 	suggestion := suggestUnit(name)
 	if slices.ContainsFunc(d.units, func(u Unit) bool { return u.Name == name+"/s" }) {
 		suggestion = name + "/s"
+	} else if advice := unitAdvice(name); advice != "" {
+		return 0, fmt.Errorf("has the unknown unit %s; write %s", Quote(name), advice)
 	}
 	for _, u := range d.units {
 		if u.Name == suggestion {
 			return 0, fmt.Errorf("has the unknown unit %s; write %s", Quote(name), number+strings.Repeat(" ", spacesBeforeUnit(suggestion))+suggestion)
 		}
-	}
-	if strings.Contains(suggestion, " ") { // A single word would be a unit of another dimension.
-		return 0, fmt.Errorf("has the unknown unit %s; write %s", Quote(name), suggestion)
 	}
 	return 0, d.syntaxError("has the unknown unit " + Quote(name))
 }
