@@ -64,11 +64,16 @@ func (s *backlogStream) healthyInflow(records float64) float64 {
 // healthy partition divided by that of the slowest. Until then its inflow falls with its length, so it
 // grows with the square root of the inflow so far. speed is the lane's rate relative to a healthy one.
 func (s *backlogStream) settledQueueJava(ratio, speed, slowWidth, inflowSoFar float64) float64 {
-	// Several slow partitions take turns as the longest queue, which raises their mean weight above 1.
-	// The formula is within 5 % of a simulation of these weights for up to 100 partitions.
-	weight := 1 + float64(0.63*math.Log(max(1, slowWidth*float64(s.offered.partitionCount))))
+	weight := meanSlowPartitionWeight(slowWidth * float64(s.offered.partitionCount))
 	longest := min(weight*ratio, math.Sqrt(2*weight*inflowSoFar/s.recordsPerRound))
 	return (float64(longest*(1-speed)) + float64(s.offered.config.MaxInFlight)) * s.recordsPerRound
+}
+
+// meanSlowPartitionWeight returns the mean weight of equally slow partitions in the Java client. They
+// take turns as the longest queue, which raises it above 1. The factor is fitted to the simulation in
+// TestMeanSlowPartitionWeight.
+func meanSlowPartitionWeight(partitions float64) float64 {
+	return 1 + float64(0.63*math.Log(max(1, partitions)))
 }
 
 // settledQueueKgo is settledQueueJava for franz-go, whose weight is 1 / (buffered records + 1)

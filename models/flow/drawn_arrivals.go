@@ -56,16 +56,24 @@ const (
 	longJob               = time.Second // processing time from which a record is long
 	maxRareRecordRate     = 2           // records/s per member; gaps of up to a few seconds are common below it
 	maxLongJobRate        = 20          // records/s per member, which several threads can reach
-	minNoticeableRun      = 250 * time.Millisecond
-	minNoticeableWait     = 3 * time.Second
-	maxStickyInstances    = 16        // the runs of more instances add up to an even flow
-	maxDrawnMemberSteps   = 1_000_000 // steps multiplied by members, which take about 0.2 s
-	maxDrawnRanges        = 256       // chance hardly affects a longer backlog, which grows evenly instead
+	maxStickyInstances    = 16          // the runs of more instances add up to an even flow
+	maxDrawnMemberSteps   = 1_000_000   // steps multiplied by members, which take about 0.2 s
+	maxDrawnRanges        = 256         // chance hardly affects a longer backlog, which grows evenly instead
 	maxDrawnPollRecords   = 1000
 	settlingJobCount      = 30 // a queue at a utilization of 60 % forgets its start after about 25 records
 	minSettlingTime       = 10 * time.Second
-	stepsPerJob           = 10
 	shortestDrawnStepTime = 500 * time.Millisecond
+
+	// minNoticeableRun is the duration from which the runs of a producer are drawn. With shorter runs,
+	// even the shortest step contains several of them.
+	minNoticeableRun = shortestDrawnStepTime / 2
+	// minNoticeableWait is the backlog of one run from which arrivals are drawn without a fault too. The
+	// sample of the fault-free lag (impact.GroupBaseline) lasts 6 s, so it contains a shorter backlog
+	// twice, but may cut off a longer one.
+	minNoticeableWait = 3 * time.Second
+	// stepsPerJob is the number of steps per processing time. Lag is observed once per step, so its error
+	// is at most a tenth of that time.
+	stepsPerJob = 10
 )
 
 // prepareDrawnArrivals decides whether and when the group's arrivals are drawn. Share groups and
@@ -336,7 +344,7 @@ func (g *consumerGroup) drawPollTime(m *consumer, at sim.Time, records float64) 
 		for ; len(events) > 0 && events[0].at <= at.Add(*free); events = events[1:] {
 			g.applySpeedChange(&events[0], m, &worker)
 		}
-		work := workload.DrawProcessingTime(&d.random, &g.spec.Processing).Seconds()*worker.slowdownFactor + c.clientOverheadSecondsPerRecord
+		work := float64(workload.DrawProcessingTime(&d.random, &g.spec.Processing).Seconds()*worker.slowdownFactor) + c.clientOverheadSecondsPerRecord
 		*free += scaleDuration(time.Second, min(work*c.attemptsPerRecord*min(1, records), scenario.Year.Seconds()/10))
 	}
 	return slices.Max(d.threadTimes)

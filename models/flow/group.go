@@ -95,7 +95,6 @@ type groupPartition struct {
 	blockedSince                sim.Time // when consumption of the partition stopped; Never while it is being consumed
 	recordsVisibleAt            sim.Time // time before which consumers cannot see new records
 	neverVisibleRecords         float64  // written records that consumers cannot see before the run ends
-	acceptsWrites               bool     // the high watermark has stopped permanently, but the leader acknowledges records
 	earliestAppendTime          sim.Time // earliest time at which the waiting records reached the log, even if produced before
 	replicaWait                 replicaWait
 	consumableAt                sim.Time      // earliest time at which the owner can consume the partition

@@ -290,7 +290,6 @@ type readOutage struct {
 	from                     sim.Time
 	partition                int32    // index into the group's partitions
 	recordsVisibleAt         sim.Time // time before which consumers cannot see new records
-	acceptsWrites            bool     // the high watermark has stopped permanently, but the leader acknowledges records
 	isForwarded              bool     // the records come from a forwarding group, so their age counts from when they reach the log
 	producerExpiryCutoff     sim.Time // records produced before this time expire in their producers
 	recordsUnreadAtStart     float64  // number of records that were unread when the outage began

@@ -188,7 +188,6 @@ func (g *consumerGroup) blockPartition(t *readOutage) {
 		g.share.onLeaderChange(t.partition)
 	}
 	hidden, wasHidden := t.recordsVisibleAt, x.recordsVisibleAt > g.now
-	x.acceptsWrites = x.acceptsWrites || t.acceptsWrites
 	if t.isForwarded {
 		x.earliestAppendTime = max(x.recordsVisibleAt, hidden)
 	}

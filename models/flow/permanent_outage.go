@@ -32,7 +32,7 @@ func (sm *simulation) blockReadsUntilRunEnds(x *incident, class *affectedPartiti
 		sm.addPermanentReadOutage(class, readOutage{from: writesStopAt, recordsVisibleAt: end, producerExpiryCutoff: end})
 	}
 	if acksEarly && stopsAt < writesStopAt {
-		sm.addPermanentReadOutage(class, readOutage{from: stopsAt, recordsVisibleAt: end, acceptsWrites: true, waitsForFollower: true})
+		sm.addPermanentReadOutage(class, readOutage{from: stopsAt, recordsVisibleAt: end, waitsForFollower: true})
 	}
 }
 

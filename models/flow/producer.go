@@ -42,7 +42,7 @@ type writeStall struct {
 	stallsNewRecordsUntil sim.Time // time until which newly produced records join the stall
 	recordFraction        float64  // fraction of the producer's records that stall
 	kind                  stallKind
-	shareByTopic          []float64 // share of the stalled records in each of the producer's topics; nil if it has only one
+	topics                topicMix
 }
 
 // A stallKind determines what happens to the records of a stall.
@@ -73,7 +73,7 @@ func (ps *producerState) addStall(x writeStall) {
 	}
 	for i := range ps.writeStalls {
 		if ps.writeStalls[i].hasSameTimesAs(&x) {
-			ps.writeStalls[i] = ps.writeStalls[i].mergedWith(&x)
+			ps.writeStalls[i].merge(&x)
 			return
 		}
 	}

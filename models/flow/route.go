@@ -174,11 +174,11 @@ func (sm *simulation) assignStallsToProducers() {
 		s := &sm.streams[x.streamIndex]
 		w := &sm.producers[s.producerClientIndex]
 		if !s.isRerouted {
-			w.addStall(writeStall{x.timeSpan, x.stallsNewRecordsUntil, s.fractionOfProducerRate * x.recordFraction, x.kind, sm.topicSharesOf(s)})
+			w.addStall(writeStall{x.timeSpan, x.stallsNewRecordsUntil, s.fractionOfProducerRate * x.recordFraction, x.kind, sm.topicMixOf(s)})
 			continue
 		}
 		for _, y := range intersectSpans([]timeSpan{{x.from, x.stallsNewRecordsUntil}}, s.activePeriods) { // Stall only the records sent while the producer was routed to this topic.
-			w.addStall(writeStall{timeSpan{y.from, x.to}, y.to, s.fractionOfProducerRate * x.recordFraction, x.kind, sm.topicSharesOf(s)})
+			w.addStall(writeStall{timeSpan{y.from, x.to}, y.to, s.fractionOfProducerRate * x.recordFraction, x.kind, sm.topicMixOf(s)})
 		}
 	}
 }
@@ -226,6 +226,9 @@ func (ps *producerState) merge(other *producerState) {
 	}
 	ps.latency.Merge(&other.latency)
 	ps.delayedRecords += other.delayedRecords
-	ps.writeStalls = append(ps.writeStalls, other.writeStalls...)
+	for _, x := range other.writeStalls {
+		x.topics = x.topics.clone()
+		ps.writeStalls = append(ps.writeStalls, x)
+	}
 	ps.dropPeriods = append(ps.dropPeriods, other.dropPeriods...)
 }

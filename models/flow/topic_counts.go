@@ -76,33 +76,52 @@ func (ps *producerState) outcomesOfTopic(position int) *clientOutcomes {
 	return &ps.outcomesByTopic[position]
 }
 
+// A topicMix divides the records of a stall among the producer's topics. It lists only the stalled
+// topics, because a producer can have thousands. It is empty if the producer has only one.
+type topicMix struct {
+	weights     []topicWeight // sorted by position
+	totalWeight float64
+}
+
+type topicWeight struct {
+	position int // among the producer's topics
+	weight   float64
+}
+
+func (m topicMix) clone() topicMix { return topicMix{slices.Clone(m.weights), m.totalWeight} }
+
 // attributeToTopics divides the outcomes of a stall's records among the stalled topics.
 func (ps *producerState) attributeToTopics(x *writeStall, o clientOutcomes) {
-	for position, share := range x.shareByTopic {
-		ps.outcomesOfTopic(position).addScaled(o, share)
+	for _, t := range x.topics.weights {
+		ps.outcomesOfTopic(t.position).addScaled(o, t.weight/x.topics.totalWeight)
 	}
 }
 
-// topicSharesOf returns the writeStall.shareByTopic of a stall of one record stream.
-func (p *precomputedScenario) topicSharesOf(s *recordStream) []float64 {
-	count := len(p.spec.Producers[s.producerIndex].Topics)
-	if count <= 1 {
-		return nil
+// topicMixOf returns the topics of a stall of one record stream.
+func (p *precomputedScenario) topicMixOf(s *recordStream) topicMix {
+	if len(p.spec.Producers[s.producerIndex].Topics) <= 1 {
+		return topicMix{}
 	}
-	shares := make([]float64, count)
-	shares[p.producerTopicOf(s)] = 1
-	return shares
+	return topicMix{[]topicWeight{{p.producerTopicOf(s), 1}}, 1}
 }
 
-// mergedWith returns a stall that also holds the records of another one with the same times.
-func (x writeStall) mergedWith(other *writeStall) writeStall {
-	total := x.recordFraction + other.recordFraction
-	x.shareByTopic = slices.Clone(x.shareByTopic) // The parts of a stall that a crash has split share the slice.
-	for k, share := range other.shareByTopic {
-		x.shareByTopic[k] = (float64(x.shareByTopic[k]*x.recordFraction) + float64(share*other.recordFraction)) / total
+// merge adds the records of another stall with the same times. It changes the weights in place, so
+// x must not share them with another stall.
+func (x *writeStall) merge(other *writeStall) {
+	if x.recordFraction <= 0 { // A crash has ended all of its records.
+		*x = *other
+		return
 	}
-	x.recordFraction = total
-	return x
+	m := &x.topics
+	added := m.totalWeight * other.recordFraction / x.recordFraction
+	for _, t := range other.topics.weights {
+		k, found := slices.BinarySearchFunc(m.weights, t.position, func(w topicWeight, position int) int { return w.position - position })
+		if !found {
+			m.weights = slices.Insert(m.weights, k, topicWeight{position: t.position})
+		}
+		m.weights[k].weight += added * t.weight / other.topics.totalWeight
+	}
+	m.totalWeight, x.recordFraction = m.totalWeight+added, x.recordFraction+other.recordFraction
 }
 
 // clientCountsByTopic divides the records that a producer generates, and those that its clients do not

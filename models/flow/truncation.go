@@ -65,8 +65,12 @@ func (sm *simulation) observeTruncations(g *consumerGroup) {
 func (g *consumerGroup) truncateBacklogs(all []truncation, at sim.Time) {
 	truncated := make([]float64, len(g.partitions))
 	for i := range all {
+		topic := slices.Index(g.spec.Topics, all[i].stream.topicIndex)
+		if all[i].at != at || topic < 0 {
+			continue
+		}
 		for p := range g.partitions {
-			if x := &g.partitions[p]; all[i].at == at && g.spec.Topics[x.topicIndex] == all[i].stream.topicIndex {
+			if x := &g.partitions[p]; x.topicIndex == topic {
 				truncated[p] += all[i].byPartition[x.partitionNumber]
 			}
 		}
