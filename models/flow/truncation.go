@@ -60,9 +60,9 @@ func (sm *simulation) observeTruncations(g *consumerGroup) {
 	}
 }
 
-// truncateBacklogs removes the records that the incident at the given time truncates from the
-// backlogs of the group's members. They keep the records that they have already fetched.
-func (g *consumerGroup) truncateBacklogs(all []truncation, at sim.Time) {
+// truncatedByPartition returns the records that the incident at the given time truncates in each of
+// the group's partitions.
+func (g *consumerGroup) truncatedByPartition(all []truncation, at sim.Time) []float64 {
 	truncated := make([]float64, len(g.partitions))
 	for i := range all {
 		topic := slices.Index(g.spec.Topics, all[i].stream.topicIndex)
@@ -75,6 +75,13 @@ func (g *consumerGroup) truncateBacklogs(all []truncation, at sim.Time) {
 			}
 		}
 	}
+	return truncated
+}
+
+// truncateBacklogs removes the records that the incident at the given time truncates from the
+// backlogs of the group's members. They keep the records that they have already fetched.
+func (g *consumerGroup) truncateBacklogs(all []truncation, at sim.Time) {
+	truncated := g.truncatedByPartition(all, at)
 	for _, i := range g.laggingMembers {
 		m, records, share := &g.members[i], 0.0, 0.0
 		for p := range g.partitions {
