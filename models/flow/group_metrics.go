@@ -41,6 +41,7 @@ type groupMetrics struct {
 	previousStepLag      lagPoint      // lag at the end of the previous step
 
 	deliveryProgress deliveryProgress
+	callActivity     callActivity
 
 	memberCountDistribution stats.Sketch
 	totalMemberUptime       time.Duration
@@ -129,6 +130,7 @@ func (gm *groupMetrics) recordLagFreePeriod(g *consumerGroup, until sim.Time) {
 		gm.lagFreeLoadHistogram.add(records/next.Sub(at).Seconds(), next.Sub(at), records)
 		at = next
 	}
+	gm.callActivity.record(g, 0, true)
 	gm.lagPeak.Observe(time.Duration(until), 0, until <= gm.warmupEnd)
 	gm.appendTimeSeriesPoints(g, until, 0, 0)
 }
@@ -138,6 +140,7 @@ func (gm *groupMetrics) recordLagFreePeriod(g *consumerGroup, until sim.Time) {
 func (gm *groupMetrics) recordStep(g *consumerGroup, next sim.Time, laggingArrivals float64, age time.Duration) {
 	_, lag := g.totalLag(next)
 	gm.lagPeak.Observe(time.Duration(next), int64(lag+0.5), next <= gm.warmupEnd)
+	gm.callActivity.record(g, lag, false)
 	before := gm.previousStepLag
 	gm.appendTimeSeriesPoints(g, next, lag, age)
 	if next <= gm.warmupEnd {

@@ -37,6 +37,7 @@ type precomputedScenario struct {
 	networkDelayByCluster  []time.Duration  // one-way latency between a client and each cluster, including request handling
 	serviceModel           *timelapse.Model // model of the services around Kafka; nil if the scenario has none
 	publishingGroups       publishingGroups
+	activityByGroup        [][]timelapse.GroupActivity // how the groups called services in the previous pass; nil in the first
 	racks                  rackLayout
 
 	busyConnectionsByCluster   []busyConnections

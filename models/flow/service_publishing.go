@@ -166,10 +166,27 @@ func addStepCurves(a, b *workload.Curve, weight float64) *workload.Curve {
 	return sum.curve()
 }
 
-// simulate runs one replication. The records that a service publishes for a group depend on the
-// group's lag, which is known only at the end. The run is then repeated with those records, once for
-// each such group in a chain.
+// simulate runs one replication. It is repeated if the groups loaded their services differently than the
+// service model assumed.
 func (r *Runner) simulate(ctx context.Context, number, forcedSample int) (*simulation, error) {
+	sm, err := r.simulateWithPublishedRecords(ctx, number, forcedSample)
+	if err != nil {
+		return nil, err
+	}
+	activity := sm.activityForSecondPass()
+	if activity == nil {
+		return sm, nil
+	}
+	p := &r.model.precomputed
+	p = p.withPublishRates(sm.publishingGroups.processedRateByGroup, p.serviceModel.BaselinePublishRate)
+	p.activityByGroup = activity
+	return r.simulatePass(ctx, p, number, forcedSample)
+}
+
+// simulateWithPublishedRecords simulates a run. The records that a service publishes for a group depend on
+// the group's lag, which is known only at the end. The run is then repeated with those records, once for
+// each such group in a chain.
+func (r *Runner) simulateWithPublishedRecords(ctx context.Context, number, forcedSample int) (*simulation, error) {
 	p := &r.model.precomputed
 	for repeats := p.publishingGroups.chainLength; ; repeats-- {
 		sm, err := r.simulatePass(ctx, p, number, forcedSample)

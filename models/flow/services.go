@@ -40,6 +40,7 @@ func (p *precomputedScenario) offeredRateCurveOf(producer int) *workload.Curve {
 func (sm *simulation) simulateServices(p *precomputedScenario, forcedSample int) (*simulation, error) {
 	services := &timelapse.DayInput{
 		Model: sm.serviceModel, Faults: sm.spec.Faults, Seed: sm.seed, AckLatenciesByService: make([][]time.Duration, len(sm.spec.Services)),
+		ActivityByGroup: p.activityByGroup,
 		RecordsForGroup: func(g int, from, to sim.Time) float64 {
 			return sm.sumGroupStreams(g, func(s *recordStream) float64 { return s.recordsBetween(from, to) })
 		},

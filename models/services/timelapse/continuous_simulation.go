@@ -96,6 +96,7 @@ func (cs *continuousSimulation) warmUp() {
 	cs.testbed.publishOutcome = cs.drawPublishOutcome
 	if cs.now > 0 {
 		cs.applyFaultsActiveAt(cs.now - 1)
+		cs.applyActivityAt(cs.now - 1)
 		cs.testbed.runAtLoad(cs.meanArrivalRates(max(0, cs.now.Add(-cs.tickInterval)), cs.now), warmupTicks*cs.tickInterval)
 		cs.testbed.resetCounters()
 	}
@@ -120,6 +121,13 @@ func (cs *continuousSimulation) applyFaultsActiveAt(at sim.Time) {
 	cs.testbed.setSlowdowns(cs.activeSlowdowns(at))
 }
 
+// applyActivityAt gives the testbed's groups their activity at the given time of day.
+func (cs *continuousSimulation) applyActivityAt(at sim.Time) {
+	for g := range cs.ActivityByGroup {
+		cs.testbed.setActivity(g, cs.activityAt(g, at))
+	}
+}
+
 // simulateNextTick simulates the services for one step (a tick) and appends the results to the
 // day's outcome. With a speedup of n, the step represents n ticks of the day.
 func (cs *continuousSimulation) simulateNextTick(last sim.Time) {
@@ -129,8 +137,10 @@ func (cs *continuousSimulation) simulateNextTick(last sim.Time) {
 		}
 	}
 	cs.applyFaultsActiveAt(cs.now)
+	cs.applyActivityAt(cs.now)
 	speedup := cs.speedupStages[len(cs.speedupStages)-1].speedupFactor
 	x := IntervalResult{From: cs.now, To: min(cs.now.Add(time.Duration(speedup)*cs.tickInterval), firstAfter(cs.sortedDisruptionTimes, cs.now), last)}
+	x.To = min(x.To, firstAfter(cs.sortedActivityChangeTimes, cs.now))
 	if loadEnds := sim.Time(cs.spec.Duration); cs.now < loadEnds {
 		x.To = min(x.To, loadEnds)
 	}
@@ -150,8 +160,8 @@ func (cs *continuousSimulation) simulateNextTick(last sim.Time) {
 	}
 	cs.validateUntil(x.To, nil)
 	x.WrongResults, cs.wrongResultsCorrection = max(0, cs.countBadResults(x.From, x.To, nil)+cs.wrongResultsCorrection), 0
+	cs.arrivalsInCurrentStage += sum(load)*took.Seconds()/cs.scaleFactor + cs.testbed.polledBacklogRecords
 	cs.testbed.resetCounters()
-	cs.arrivalsInCurrentStage += sum(load) * took.Seconds() / cs.scaleFactor
 	cs.outcome.Intervals, cs.outcome.PublishRatesMayDifferFromBaseline, cs.now = append(cs.outcome.Intervals, x), true, x.To
 	cs.recordBacklogs(&x)
 	cs.adjustSpeedup(speedup)

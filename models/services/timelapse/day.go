@@ -21,6 +21,7 @@ type DayInput struct {
 	AckLatenciesByService [][]time.Duration // sample of Kafka ack latencies per service; empty for a service that does not wait for acks
 	ProduceStalls         []ProduceStall
 	PublishSlowdowns      []PublishSlowdown
+	ActivityByGroup       [][]GroupActivity // each in time order; nil for groups that always run at their largest size
 	// RecordsForGroup returns the number of records that arrive for a consumer group between two
 	// times, and PeakGroupRate returns the group's highest rate per second.
 	RecordsForGroup func(group int, from, to sim.Time) float64
@@ -74,8 +75,9 @@ func (d *DayInput) Simulate(ctx context.Context) (*DayOutcome, error) {
 	out := &DayOutcome{requestStats: make([]requestOutcomeStats, len(d.requestRateCurves)), unfinishedCountByRequestSource: make([]float64, len(d.requestRateCurves)), totalSecondsToPublishByService: make([]float64, len(d.spec.Services))}
 	out.threadSecondsByRoute = make([]float64, len(d.routes))
 	ds := daySimulation{DayInput: d, outcome: out, sortedDisruptionTimes: d.disruptionTimes(), peakRequestAndRecordRates: d.peakArrivalRates()}
+	ds.sortedActivityChangeTimes = d.activityChangeTimes()
 	ds.startRollouts()
-	ds.intervalBoundaryTimes = slices.Compact(slices.Sorted(slices.Values(slices.Concat(d.intervalBoundaries, ds.sortedDisruptionTimes))))
+	ds.intervalBoundaryTimes = slices.Compact(slices.Sorted(slices.Values(slices.Concat(d.intervalBoundaries, ds.sortedDisruptionTimes, ds.sortedActivityChangeTimes))))
 	for ds.now < sim.Time(d.spec.Duration) {
 		steady, err := ds.currentSteadyState()
 		if err == nil && (!steady.keepsUpWithLoad || ds.isDisruptionNow()) {
@@ -142,7 +144,8 @@ func (d *DayInput) meanArrivalRates(from, to sim.Time) (all []float64) {
 	}
 	for g, members := range d.maxCallingConsumersByGroup {
 		if all = append(all, 0); members > 0 {
-			all[len(all)-1] = d.RecordsForGroup(g, from, to) / to.Sub(from).Seconds()
+			x := d.activityAt(g, from)
+			all[len(all)-1] = x.ArrivalFraction*d.RecordsForGroup(g, from, to)/to.Sub(from).Seconds() + x.BacklogRate
 		}
 	}
 	return all
@@ -152,6 +155,7 @@ func (d *DayInput) meanArrivalRates(from, to sim.Time) (all []float64) {
 // injected fault starts or ends.
 func (d *DayInput) loadAndFaultsBetween(from, to sim.Time, peaks []float64) *LoadState {
 	s := &LoadState{requestAndRecordRates: d.meanArrivalRates(from, to), faults: d.activeFaults(from), slowdowns: d.activeSlowdowns(from)}
+	s.consumersByGroup = d.pacedConsumersAt(from)
 	for i := range s.requestAndRecordRates {
 		if i < len(d.routes) { // Round the rate of the whole source, so that a small share stays exact.
 			s.requestAndRecordRates[i] = roundUpToLoadLevel(d.RequestsBetween(i, from, to)/to.Sub(from).Seconds(), peaks[i]) * d.routeFraction(i, from)
@@ -208,6 +212,7 @@ type daySimulation struct {
 	outcome                    *DayOutcome
 	now                        sim.Time
 	sortedDisruptionTimes      []sim.Time
+	sortedActivityChangeTimes  []sim.Time
 	intervalBoundaryTimes      []sim.Time // precomputed interval boundaries, plus fault and stall times
 	peakRequestAndRecordRates  []float64
 	requestCountsBySteadyState []steadyStateRequestCounts
@@ -237,8 +242,11 @@ func (ds *daySimulation) isDisruptionNow() bool {
 }
 
 // currentSteadyState returns how the services would perform from now to the end of the current
-// interval, ignoring any earlier backlog.
+// interval, ignoring any earlier backlog. There is no steady state while consumers work off a backlog.
 func (ds *daySimulation) currentSteadyState() (*SteadyState, error) {
+	if ds.hasBackloggedConsumersAt(ds.now) {
+		return &SteadyState{keepsUpWithLoad: false}, nil
+	}
 	return ds.CachedSteadyState(ds.loadAndFaultsBetween(ds.now, firstAfter(ds.intervalBoundaryTimes, ds.now), ds.peakRequestAndRecordRates))
 }
 
@@ -283,8 +291,10 @@ type ProcessingTime struct {
 }
 
 // ProcessingTimes returns the processing times of a group that calls services, in time order and
-// starting at time 0.
+// starting at time 0. They do not depend on ActivityByGroup, which is derived from them.
 func (d *DayInput) ProcessingTimes(group int) ([]ProcessingTime, error) {
+	withoutActivity := *d
+	withoutActivity.ActivityByGroup, d = nil, &withoutActivity
 	boundaries, peaks := append(d.disruptionTimes(), 0), d.peakArrivalRates()
 	if d.sharesServiceByGroup[group] {
 		boundaries = append(boundaries, d.intervalBoundaries...)

@@ -129,6 +129,9 @@ func hasSharedService(callers [][]float64, one int) bool {
 // MaxCallingConsumers returns the most consumers of a group that call services at the same time.
 func (m *Model) MaxCallingConsumers(group int) int { return m.maxCallingConsumersByGroup[group] }
 
+// SharesService reports whether a group calls a service that has other callers too.
+func (m *Model) SharesService(group int) bool { return m.sharesServiceByGroup[group] }
+
 // RequestsBetween returns the number of requests that the request source with index caller makes
 // between two times.
 func (m *Model) RequestsBetween(caller int, from, to sim.Time) float64 {

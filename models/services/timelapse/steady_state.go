@@ -18,6 +18,7 @@ type LoadState struct {
 	requestAndRecordRates []float64 // requests/s of each request source, followed by records/s of each consumer group
 	faults                []*scenario.Fault
 	slowdowns             []*PublishSlowdown
+	consumersByGroup      []int // nil if all groups have their largest size
 	// If backloggedConsumers is positive, the simulation measures how fast that many consumers of
 	// the consumer group process a backlog.
 	backloggedGroupIndex, backloggedConsumers int
@@ -37,6 +38,9 @@ func (s *LoadState) CacheKey(acks [][]time.Duration) string {
 	}
 	for _, x := range s.slowdowns {
 		parts = append(parts, x.ServiceIndex, x.AddedLatencies, x.Limit)
+	}
+	if s.consumersByGroup != nil {
+		parts = append(parts, s.consumersByGroup)
 	}
 	return fmt.Sprint(parts...)
 }
@@ -93,6 +97,7 @@ const (
 func (m *Model) SimulateSteadyState(s *LoadState, acks [][]time.Duration) *SteadyState {
 	out := &SteadyState{requestStats: make([]requestOutcomeStats, len(m.requestRateCurves))}
 	members := slices.Clone(m.maxCallingConsumersByGroup)
+	copy(members, s.consumersByGroup)
 	if s.backloggedConsumers > 0 {
 		members[s.backloggedGroupIndex] = s.backloggedConsumers
 	}
@@ -206,6 +211,7 @@ func (tb *serviceTestbed) routeThreadSeconds() []float64 {
 // resetCounters resets the testbed's request and publication counters.
 func (tb *serviceTestbed) resetCounters() {
 	tb.routeThreadSecondsAtReset = tb.serviceRun.ThreadSecondsByRoute()
+	tb.polledBacklogRecords = 0
 	clear(tb.startedCountByRequestSource)
 	clear(tb.publishedRecordsByService)
 	clear(tb.totalSecondsToPublishByService)

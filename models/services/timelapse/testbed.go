@@ -1,6 +1,7 @@
 package timelapse
 
 import (
+	"cmp"
 	"math"
 	"time"
 
@@ -26,6 +27,7 @@ type serviceTestbed struct {
 	speedup         float64        // seconds of the day that one simulated second represents
 
 	startedCountByRequestSource      []float64     // number of requests started per request source since the last resetCounters
+	polledBacklogRecords             float64       // records that backlogged consumers polled since the last resetCounters
 	publishedRecordsByService        []float64     // records that requests made each service publish since the last resetCounters
 	totalSecondsToPublishByService   []float64     // total seconds from request to published record, per service
 	routeThreadSecondsAtReset        []float64     // cumulative thread time per route at the last resetCounters
@@ -48,6 +50,7 @@ type arrivalSource struct {
 type consumerGroup struct {
 	firstConsumer, consumerCount, nextConsumer int     // the group's first index and count in serviceTestbed.consumers, and its round-robin position
 	threadCount                                int     // threads per consumer
+	backloggedConsumers                        []int   // indexes in serviceTestbed.consumers of the additional consumers that setActivity uses
 	processedRecords                           float64 // total records that the group has processed
 	failedRecords                              float64 // those of processedRecords whose service calls failed
 }
@@ -57,6 +60,7 @@ type consumerGroup struct {
 type consumer struct {
 	group                            int
 	lag                              int // number of records that the consumer has not polled yet
+	backloggedThreads                int // if positive, the consumer has this many threads, and every poll is full
 	polledRecords, recordsInProgress int // number of polled records that wait for a thread, and number being processed
 }
 
@@ -178,11 +182,17 @@ func recordsPerPoll(g *scenario.Group) int {
 func (tb *serviceTestbed) processRecords(now sim.Time, i int) {
 	c := &tb.consumers[i]
 	g := &tb.spec.Groups[c.group]
-	if c.polledRecords+c.recordsInProgress == 0 {
+	threads := cmp.Or(c.backloggedThreads, tb.groups[c.group].threadCount)
+	switch {
+	case c.polledRecords+c.recordsInProgress > 0:
+	case c.backloggedThreads > 0:
+		c.polledRecords = recordsPerPoll(g)
+		tb.polledBacklogRecords += float64(c.polledRecords)
+	default:
 		c.polledRecords = min(c.lag, recordsPerPoll(g))
 		c.lag -= c.polledRecords
 	}
-	for ; c.polledRecords > 0 && c.recordsInProgress < tb.groups[c.group].threadCount; c.polledRecords, c.recordsInProgress = c.polledRecords-1, c.recordsInProgress+1 {
+	for ; c.polledRecords > 0 && c.recordsInProgress < threads; c.polledRecords, c.recordsInProgress = c.polledRecords-1, c.recordsInProgress+1 {
 		tb.serviceRun.CallFromConsumer(now.Add(g.Processing.Time), c.group, int32(i), 0)
 	}
 }
