@@ -81,7 +81,7 @@ func (p *precomputedScenario) failingRecordApproximations() []approximation {
 // fetches that outlast their timeout.
 func (p *precomputedScenario) groupFeatureApproximations(c *conditions) []approximation {
 	exactlyOnce := p.hasGroup(func(g *scenario.Group) bool { return g.Delivery == scenario.ExactlyOnce })
-	return append(slices.Concat(p.failingRecordApproximations(), p.windowApproximations(), p.librdkafkaApproximations(c), p.shareGroupApproximations(c)), []approximation{
+	return append(slices.Concat(p.failingRecordApproximations(), p.windowApproximations(), p.librdkafkaApproximations(), p.shareGroupApproximations(c)), []approximation{
 		{
 			applies: exactlyOnce && (c.hasBrokerFault || c.hasRebalances), metrics: []string{"lag.time", "lag.records", "lag.committed", "lag.drain", "delivery.latency"},
 			reason: "The coordinators of exactly-once consumers are placed at random, and their delayed output is spread over all partitions.",

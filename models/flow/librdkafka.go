@@ -146,7 +146,7 @@ func (g *consumerGroup) starvedSecondsPerRecord() float64 {
 }
 
 // librdkafkaApproximations lists the limitations that concern librdkafka.
-func (p *precomputedScenario) librdkafkaApproximations(c *conditions) []approximation {
+func (p *precomputedScenario) librdkafkaApproximations() []approximation {
 	hasFault := func(kinds ...scenario.FaultKind) bool {
 		return slices.ContainsFunc(p.spec.Faults, func(f scenario.Fault) bool { return slices.Contains(kinds, f.Kind) })
 	}

@@ -392,16 +392,6 @@ func (sm *simulation) streamTimeClock(g *consumerGroup) func(sim.Time) sim.Time 
 	}
 }
 
-// hasWindowsAfter reports whether a group with windows reads the output of a forwarding group, and
-// the two meet a condition.
-func (p *precomputedScenario) hasWindowsAfter(condition func(forwarder, g *scenario.Group) bool) bool {
-	return p.hasGroup(func(g *scenario.Group) bool {
-		return g.Windows != nil && p.hasGroup(func(f *scenario.Group) bool {
-			return f.Forward != nil && slices.Contains(g.Topics, *f.Forward) && condition(f, g)
-		})
-	})
-}
-
 // windowApproximations lists the limitations of the estimate of window results.
 func (p *precomputedScenario) windowApproximations() []approximation {
 	wrong := []string{"windows.wrong", "windows.missing", "records.late"}

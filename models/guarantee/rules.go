@@ -195,7 +195,8 @@ func producerTraitsOf(p *scenario.Producer) producerTraits {
 // producers may resend a batch that is already in the log, and with several requests in flight a
 // later batch may overtake it. Any acks other than all turns idempotence off in the Java client;
 // franz-go requires it to be turned off and then keeps one request in flight. With acks=0 there is
-// no response that could trigger a retry.
+// no response that could trigger a retry, but a blocked write times out, and the broker may then read
+// the old connection and the new one at the same time.
 //
 // Source: kafka.md B.1, B.3 (ProducerConfig.java, postProcessAndValidateIdempotenceConfigs).
 func retryGuarantees(p *producerTraits) []Guarantee {
@@ -216,6 +217,9 @@ func retryGuarantees(p *producerTraits) []Guarantee {
 		}
 	}
 	order.Settings = noDuplicates.Settings
+	if p.acks == scenario.AcksNone {
+		order.Level, order.Words = 0, "a reconnect may reorder records"
+	}
 	if noDuplicates.Level == 0 {
 		order.Settings = append(slices.Clone(noDuplicates.Settings), fmt.Sprintf("max.in.flight.requests.per.connection=%d", p.maxInFlight))
 		if p.maxInFlight > 1 || p.resendsToNewLeader {
