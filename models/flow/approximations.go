@@ -37,6 +37,7 @@ type approximation struct {
 // conditions holds the properties of a scenario that determine which known inaccuracies of the flow
 // model apply to it.
 type conditions struct {
+	mayLoseQuorum              bool // whether one fault can stop a controller of a quorum that has none to spare
 	stopsCombinedQuorum        bool // whether a clean stop of one combined node can take the controller quorum down
 	hasProducers, hasConsumers bool // whether the scenario has any producer, and any consumer group
 
@@ -94,6 +95,11 @@ func (c *conditions) addFault(spec *scenario.Spec, f *scenario.Fault) {
 	c.hasRebalances = c.hasRebalances || slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool { return zones.StopsGroup(spec, f, &g) })
 	if f.Move != nil {
 		c.hasReassignment, c.hasReplicationThrottle = true, c.hasReplicationThrottle || f.Move.Throttle != scenario.Unthrottled
+	}
+	if stopsBrokers(f) || isControllerFault(f) {
+		cluster := &spec.Clusters[f.Target.Cluster]
+		stopsVoter := cluster.Controllers == 0 || f.Kind == scenario.RackLoss || isControllerFault(f)
+		c.mayLoseQuorum = c.mayLoseQuorum || stopsVoter && cluster.VoterCount() < 3
 	}
 	isCombinedController := isControllerFault(f) && spec.Clusters[f.Target.Cluster].Controllers == 0
 	if !isPartitionFault(f) && !isCombinedController && (!isBrokerFault(f.Kind) || f.Target.Kind == scenario.TargetGroupMember) {
@@ -201,6 +207,10 @@ func (c *conditions) producerApproximations() []approximation {
 		{
 			applies: c.hasTransactions && c.hasWriteStall && c.hasConsumers, metrics: []string{"delivery.latency", "lag.time", "lag.records"},
 			reason: "Blocked transactions delay a share of the records in every partition. The model delays that share of the partitions instead.",
+		},
+		{
+			applies: c.mayLoseQuorum && c.hasWriteStall, bias: result.TooHigh, metrics: []string{"records.lost.expired"}, factor: 3,
+			reason: "Without a controller, the ISR cannot shrink. Records that expire meanwhile count as lost, although many are in the log.",
 		},
 		{
 			applies: c.stopsCombinedQuorum, bias: result.TooHigh, metrics: []string{"produce.stall", "produce.latency", "delivery.latency", "lag.time", "lag.records", "leaderless.time"},
