@@ -66,6 +66,7 @@ func (b *batchState) survivingAppendTime() sim.Time {
 // that were in flight when the stall began are retried separately.
 func flushOf(appendTimes []time.Duration) Flush {
 	slices.Sort(appendTimes)
+	appendTimes = slices.Compact(appendTimes) // librdkafka retries many small batches in one request.
 	f := Flush{At: appendTimes[len(appendTimes)/2]}
 	var intervals []time.Duration
 	for i, at := range appendTimes[1:] {

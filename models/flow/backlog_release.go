@@ -82,10 +82,10 @@ func (sm *simulation) cutOffSchedule(at sim.Time, o *impact.Outcome, stall impac
 	return sm.flushScheduleOf(at, o, []int{stream})
 }
 
-// releasesGradually reports whether a group receives the backlog of an outcome's longest stall by its
-// flushSchedule. Otherwise it receives the backlog when the last instance has flushed.
-func (sm *simulation) releasesGradually(group, topic int, at sim.Time, o *impact.Outcome) bool {
-	return sm.flushesUnderLoad(at, o) && !sm.spec.Groups[group].IsShareGroup() &&
+// releasesGradually reports whether a topic's groups receive the backlog of an outcome's longest stall by its
+// flushSchedule. Otherwise they receive the backlog when the last instance has flushed.
+func (sm *simulation) releasesGradually(topic int, at sim.Time, o *impact.Outcome) bool {
+	return sm.flushesUnderLoad(at, o) &&
 		!slices.ContainsFunc(sm.streamIndexesByTopic[topic], func(i int) bool {
 			s := &sm.streams[i]
 			return s.forwardingGroupIndex != noIndex || s.config.Transactional || sm.spec.Producers[s.producerIndex].Arrivals == scenario.SendAfterAck
@@ -273,11 +273,12 @@ func (g *consumerGroup) deliver(records recordRange) bool {
 	}
 	if x.blockedSince != sim.Never {
 		x.backlog = append(x.backlog, records)
-		return false
+		return g.share != nil && g.share.isServed(records.partition)
 	}
 	g.markLagging(x.ownerIndex)
 	m := &g.members[x.ownerIndex]
 	m.brokerBacklog.add(records)
+	g.awaitFullBatch(m)
 	m.isDrainingWriteStall, g.identicalMemberSetsStale = true, true
 	return true
 }

@@ -127,6 +127,7 @@ type consumer struct {
 	isDrainingWriteStall     bool // the member lags because producers flush their buffers after a write stall
 	pause                    pauseState
 	hangsUntil               sim.Time // the member starts no poll before this time (consumer_hang)
+	batchCallEndsAt          sim.Time // the member processes no records before this time (awaitFullBatch)
 	slowdownFactor           float64  // factor by which faults multiply the processing time
 	commitPhase              sim.Time // offset of automatic commits within the commit interval
 	uncommittedRecords       float64  // records processed since the last commit

@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -164,23 +165,42 @@ func (gm *groupMetrics) recordStep(g *consumerGroup, next sim.Time, laggingArriv
 // minObservableBacklog is the smallest backlog, in records, that counts as lag after a partition
 // becomes readable again. Producers flush their buffers at about one record per millisecond. A
 // smaller backlog can therefore be written and consumed between two of the batch model's lag
-// measurements.
+// measurements. So can a backlog that fits in one producer batch.
 const minObservableBacklog = float64(shortestGroupStep / time.Millisecond)
+
+// smallestFullBatch returns the fewest records that fill a batch of one of the group's producers.
+func (g *consumerGroup) smallestFullBatch() float64 {
+	records := math.Inf(1)
+	for k := range g.streams {
+		records = min(records, recordsPerFullBatch(&g.producerSpecs[g.streams[k].producerIndex]))
+	}
+	return records
+}
 
 // recordLagAfterUnblock records the lag of members whose partitions have just been unblocked, as
 // the batch model's next periodic lag measurement would observe it. It allows for the round trip of
 // the fetch.
 func (gm *groupMetrics) recordLagAfterUnblock(g *consumerGroup) {
-	workSeconds := max(0, time.Duration(gm.random.Float64()*float64(shortestGroupStep))-2*g.oneWayNetworkDelay).Seconds()
-	backlog, lag := 0.0, 0.0
+	measuredAt := g.now.Add(scaleDuration(shortestGroupStep, gm.random.Float64()))
+	backlog, remaining := 0.0, 0.0
+	add := func(records, recordsPerSecond float64, readyAt sim.Time) {
+		work := max(0, measuredAt.Sub(max(g.now.Add(2*g.oneWayNetworkDelay), readyAt)))
+		backlog, remaining = backlog+records, remaining+max(0, records-float64(work.Seconds()*recordsPerSecond))
+	}
 	for _, i := range g.laggingMembers {
 		m := &g.members[i]
-		backlog += m.unprocessedRecords()
-		lag += max(0, m.unprocessedRecords()-workSeconds*g.maxThroughput(m))
+		add(m.unprocessedRecords(), g.maxThroughput(m), m.batchCallEndsAt)
 	}
-	if lag <= recordCountEpsilon && backlog < minObservableBacklog { // A record lags until it is fully processed.
+	for _, p := range g.blockedPartitions {
+		if g.share != nil && g.share.isServed(p) {
+			add(g.blockedBacklog(p, g.now)-g.arrivedWhileBlocked(p, g.now), g.share.evenThroughput(p), g.now)
+		}
+	}
+	if remaining <= recordCountEpsilon && backlog < max(minObservableBacklog, g.smallestFullBatch()) { // A record lags until it is fully processed.
 		return
 	}
+	_, lag := g.totalLag(g.now) // Include the partitions whose owners have not found their leaders yet.
+	lag -= backlog - remaining
 	gm.previousStepLag.lagRecords, gm.previousStepLag.oldestRecordAge = max(gm.previousStepLag.lagRecords, lag), max(gm.previousStepLag.oldestRecordAge, g.oldestRecordAge())
 	gm.lagPeak.Observe(time.Duration(g.now), int64(lag+0.5), g.now <= gm.warmupEnd)
 }

@@ -64,12 +64,12 @@ func (sm *simulation) stallUnaffectedPartitions(topic int, at sim.Time, leaders 
 	}
 }
 
-// maxRequestTimeout returns the longest time that any producer of a topic waits for a response.
+// maxRequestTimeout returns the longest time for which a leader keeps a produce request of a topic in
+// purgatory. The client's extra wait for an unresponsive broker does not apply.
 func (sm *simulation) maxRequestTimeout(topic int) time.Duration {
 	longest := time.Duration(0)
 	for _, i := range sm.streamIndexesByTopic[topic] {
-		config := sm.streams[i].config
-		longest = max(longest, config.RequestTimeout+config.RequestOverhead)
+		longest = max(longest, sm.streams[i].config.RequestTimeout)
 	}
 	return longest
 }

@@ -216,8 +216,27 @@ func (g *consumerGroup) blockPartition(t *readOutage) {
 	if t.producerExpiryCutoff > x.blockedSince {
 		g.keepArrivals(t, wasHidden)
 		g.recordExpired(x, timeSpan{max(x.blockedSince, g.now), max(t.producerExpiryCutoff, g.now)})
-		x.blockedSince = t.producerExpiryCutoff
+		x.blockedSince = max(t.producerExpiryCutoff, min(x.recordsVisibleAt, g.nextAdmissionTime(x, t.producerExpiryCutoff)))
 	}
+}
+
+// nextAdmissionTime returns the first time, from the given one on, at which a producer admits a record for a
+// partition whose write stall begins now. A full buffer has room again whenever its records expire, which is
+// once per delivery.timeout.ms.
+func (g *consumerGroup) nextAdmissionTime(x *groupPartition, from sim.Time) sim.Time {
+	first := sim.Never
+	for k := range g.streams {
+		s := &g.streams[k]
+		if s.groupTopicIndex != x.topicIndex {
+			continue
+		}
+		i, timeout := slices.IndexFunc(s.dropPeriods, func(full timeSpan) bool { return full.contains(from) }), s.config.DeliveryTimeout
+		if i < 0 || timeout <= 0 {
+			return from
+		}
+		first = min(first, s.dropPeriods[i].to, from.Add(timeout-from.Sub(g.now)%timeout))
+	}
+	return first
 }
 
 // blockAllPartitionsOfOwner extends a read outage to the other partitions of the same member.
@@ -259,6 +278,7 @@ func (g *consumerGroup) unblockPartitions() {
 		m.brokerBacklog.add(x.aboveHighWatermark)
 		x.backlog, x.baselineInFlightRecords, x.aboveHighWatermark = x.backlog[:0], 0, recordRange{}
 		m.brokerBacklog.add(recordRange{count: arrived, from: max(x.blockedSince, x.earliestAppendTime), to: g.now, partition: p})
+		g.awaitFullBatch(m)
 		x.blockedSince, x.fetchesToSkip = sim.Never, g.random.IntN(maxSkippedFetches+1)
 		if g.now.Sub(x.recordsVisibleAt) <= 2*shortestGroupStep { // The owner's fetch was waiting when writes resumed.
 			m.isDrainingWriteStall, x.fetchesToSkip = true, 0

@@ -4,6 +4,7 @@ import (
 	"math"
 	"time"
 
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -140,7 +141,7 @@ func (g *consumerGroup) startPoll(member int32, at sim.Time, polls float64) bool
 	if m.fetchBuffer.recordCount <= recordCountEpsilon {
 		g.refillBuffer(m, at, 0)
 	}
-	begin := max(at, m.hangsUntil)
+	begin := max(at, m.hangsUntil, m.batchCallEndsAt)
 	m.pollStart, m.revokedRecordCount, m.busy = at, 0, timeSpan{}
 	m.pollEnd = begin.Add(g.pollTime(m, begin, m.pollRecordCount) + time.Duration(polls)*g.commitLatency())
 	if polls == 1 {
@@ -151,6 +152,18 @@ func (g *consumerGroup) startPoll(member int32, at sim.Time, polls float64) bool
 		g.merger.forwardPoll(g, member)
 	}
 	return true
+}
+
+// awaitFullBatch delays the next poll of a waiting member that has just received a backlog. A batch call
+// of librdkafka returns only when it is full or times out (waitForFullBatch in models/batch).
+func (g *consumerGroup) awaitFullBatch(m *consumer) {
+	switch {
+	case !g.rules.WaitsForFullBatch || g.maxPollRecords() == 1 || m.pollRecordCount > 0:
+	case m.queuedRecords() >= g.maxPollRecords():
+		m.batchCallEndsAt = 0
+	case m.batchCallEndsAt <= g.now:
+		m.batchCallEndsAt = g.now.Add(scaleDuration(scenario.BatchCallTimeout, g.random.Float64()))
+	}
 }
 
 // maxSkippedFetches is the maximum number of fetches that omit a partition after it becomes

@@ -36,7 +36,7 @@ func (sm *simulation) addReadOutagesOfGroup(r groupReading, at sim.Time, o *impa
 	g, p := r.group, r.partition
 	topic, number := sm.cluster.topicOf(p)
 	changesLeader := o.CleanElections+o.UncleanElections > 0
-	isGradual := sm.releasesGradually(g, topic, at, o)
+	isGradual := sm.releasesGradually(topic, at, o)
 	if isGradual {
 		schedule := sm.flushScheduleOf(at, o, sm.streamIndexesByTopic[topic]).forLeader(sm.cluster.leaderAt(p, at))
 		sm.partitionReleasesByGroup[g] = append(sm.partitionReleasesByGroup[g], partitionRelease{schedule, r.index})

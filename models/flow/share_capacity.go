@@ -53,6 +53,17 @@ func (s *shareGroup) concurrentFetches() int {
 	return s.brokerCount
 }
 
+// evenThroughput returns the records per second that a partition gets if its members divide their time
+// evenly among their partitions.
+func (s *shareGroup) evenThroughput(p int32) (rate float64) {
+	for _, i := range s.shared[p].members {
+		if s.isWorking(i) {
+			rate += s.maxThroughput(&s.members[i]) / float64(len(s.sharers[i].partitions))
+		}
+	}
+	return rate
+}
+
 // isOverloaded reports whether some of g.arrivalsByStream cannot be processed in the given seconds.
 func (s *shareGroup) isOverloaded(seconds float64) bool {
 	s.allocateCapacity(seconds)

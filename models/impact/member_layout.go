@@ -16,11 +16,11 @@ import (
 // full scenario has fewer.
 const minSharingMembers = 3
 
-// sharingMemberCount returns the number of consumers per group in the reduced scenario for k, or 0 if each
-// partition has its own.
-func (s *Sampler) sharingMemberCount(k *sampleKey) int {
+// setMemberLayout sets the number of consumers that share the partitions of the reduced scenario for k, and
+// adds the unaffected partitions that they need.
+func (s *Sampler) setMemberLayout(k *sampleKey) {
 	if k.affectedBrokerCount < 2 || slices.ContainsFunc(s.topicClientsByIndex[k.topicIndex].distinctConsumerGroups, fetchesFromFollowers) {
-		return 0
+		return
 	}
 	topic, members := &s.spec.Topics[k.topicIndex], 0
 	for i := range s.spec.Groups {
@@ -28,11 +28,25 @@ func (s *Sampler) sharingMemberCount(k *sampleKey) int {
 			members = max(members, g.MaxMembers())
 		}
 	}
+	if members > 0 && members < topic.Partitions && k.affectedBrokersShareRack && !k.isRateSensitive {
+		k.unaffectedPartitionCount = k.partitionsForLeaderShare(min(len(s.spec.Clusters[topic.Cluster].Brokers), minReducedBrokers))
+	}
 	partitions := len(k.replicaAssignment(topic.ReplicationFactor))
 	if n := max(min(members, minSharingMembers), (partitions*members+topic.Partitions-1)/topic.Partitions); n < partitions {
-		return n
+		k.sharingMemberCount = n
 	}
-	return 0
+}
+
+// partitionsForLeaderShare returns how many unaffected partitions it takes for the failed brokers to lead
+// their usual share of all partitions. With fewer, too many consumers would be left without a live leader.
+func (k *sampleKey) partitionsForLeaderShare(brokerCount int) int {
+	led, affected := 0, 0
+	for _, c := range k.placementClasses {
+		if affected += k.partitionCountForPlacement(c); c[0] != 0 {
+			led += k.partitionCountForPlacement(c)
+		}
+	}
+	return min(defaultHealthyPartitions, max(0, led*brokerCount/k.affectedBrokerCount-affected))
 }
 
 // partitionNumbers returns the number that each entry of replicaAssignment has in the simulated topic. If

@@ -124,6 +124,11 @@ func (t *compressedTimeline) visibleLagInterval(read *batch.GroupImpact, stall b
 	}
 	from := read.LongestDeliveryDelay.To - read.DelayVisibleAsLag
 	if t.toIncidentInterval(stall) != (TimeInterval{}) && stall.From < read.LongestDeliveryDelay.To {
+		// The oldest record need not be the first in the log. If the consumer has just found the leader, the
+		// records of all instances have been waiting for it.
+		if gap := read.LongestFetchGap; gap.From < stall.From+maxHealthyResponseGap && (read.LongestDeliveryDelay.To-gap.To).Abs() < maxHealthyResponseGap {
+			from = min(from, stall.To)
+		}
 		from = max(from, min(stall.To, read.LongestDeliveryDelay.To))
 	}
 	return TimeInterval{t.toIncidentTime(max(0, from-t.warmup)), t.toIncidentTime(read.LongestDeliveryDelay.To - t.warmup)}

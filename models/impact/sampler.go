@@ -193,7 +193,7 @@ func (s *Sampler) FencedBrokerCount(ctx context.Context, incident Incident, draw
 func (s *Sampler) getOrSimulateIncident(ctx context.Context, k *sampleKey, draw int) (*incidentSampleSet, *sample, error) {
 	set, err := s.sampleSetsByRequest.get(ctx, k.encode(), func(ctx context.Context) (*incidentSampleSet, error) {
 		k := *k
-		k.sharingMemberCount = s.sharingMemberCount(&k)
+		s.setMemberLayout(&k)
 		spec := s.reducedSpec(&k)
 		k.shareMembers(spec)
 		k.applyConfigChanges(spec)
