@@ -127,7 +127,14 @@ func (g *consumerGroup) newArrivalSource(s *consumedStream) arrivalSource {
 	}
 	source.instances = make([]stickyRun, instances)
 	source.hasLongRuns = source.runLength >= rate*minNoticeableRun.Seconds()
-	if wait := source.runLength * (g.secondsPerRecord(&consumer{slowdownFactor: 1}) - 1/rate); wait > 0 {
+	job := g.secondsPerRecord(&consumer{slowdownFactor: 1})
+	wait := max(0, source.runLength*(job-1/rate))
+	// Random arrivals also queue at a member that only just keeps up. The mean wait is that of an M/D/1 queue
+	// (Pollaczek-Khinchine formula), but a run of n records deviates from its mean rate by only √n records.
+	if load := rate * job; load < 1 && !source.isEvenlySpaced {
+		wait = job * min(load/(2*(1-load)), math.Sqrt(source.runLength))
+	}
+	if wait > 0 {
 		source.waitAfterRun = scaleDuration(time.Second, min(wait, time.Hour.Seconds()))
 	}
 	return source
