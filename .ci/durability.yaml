@@ -526,10 +526,9 @@ scenarios:
   figures:
     records.generated: "630,720,000,000"
     records.lost.acked: "285.7"
-    records.lost.buffer: "998,529"
-    records.lost.expired: "27,993"
+    records.lost.expired: "10,297"
     durability.acked: "99.999999955 %"
-    durability.end_to_end: "99.99984 %"
+    durability.end_to_end: "99.9999983 %"
     produce.availability: "99.999974 %"
     produce.stall: "4.924 s"
     consumers.time: "0 member-s"
@@ -594,12 +593,12 @@ scenarios:
   - "topic events: records are retained for 7 days"
   figures:
     records.generated: "6,307,200,000,000"
-    records.lost.acked: "783,450"
-    records.lost.expired: "2,638"
+    records.lost.acked: "780,586"
+    records.lost.expired: "13,637"
     durability.acked: "99.999988 %"
-    durability.end_to_end: "99.999988 %"
-    produce.availability: "99.999904 %"
-    produce.stall: "100.4 s"
+    durability.end_to_end: "99.999987 %"
+    produce.availability: "99.99990 %"
+    produce.stall: "120.6 s"
     consumers.time: "3,027,456,000 member-s"
   text: |
     # Question: How durable is a cluster over a year?
@@ -935,10 +934,9 @@ scenarios:
   - "topic orders: records are retained for 7 days"
   figures:
     records.generated: "378,432,000,000"
-    records.lost.buffer: "150,710"
-    records.lost.expired: "6,860"
+    records.lost.expired: "3,675"
     durability.acked: "100 %"
-    durability.end_to_end: "99.999958 %"
+    durability.end_to_end: "99.99999903 %"
     produce.availability: "99.999934 %"
     produce.stall: "10.29 s"
     consumers.time: "567,648,000 member-s"
@@ -1403,12 +1401,11 @@ scenarios:
   - "topic main:payments, topic standby:payments: records are retained for 7 days"
   figures:
     records.generated: "94,608,000,000"
-    records.lost.buffer: "32,966"
-    records.lost.expired: "2,008"
+    records.lost.expired: "3,353"
     durability.acked: "100 %"
-    durability.end_to_end: "99.999963 %"
+    durability.end_to_end: "99.9999965 %"
     produce.availability: "99.99957 %"
-    produce.stall: "11.23 min"
+    produce.stall: "11.12 min"
     consumers.time: "756,864,000 member-s"
   text: |
     # Question: How durable is a cluster over a year?
@@ -1621,12 +1618,12 @@ scenarios:
   - "topic playback: records are retained for 7 days"
   figures:
     records.generated: "18,921,600,000,000"
-    records.lost.acked: "584,628"
-    records.lost.expired: "809.6"
+    records.lost.acked: "584,318"
+    records.lost.expired: "40.2"
     durability.acked: "99.9999969 %"
     durability.end_to_end: "99.9999969 %"
     produce.availability: "99.999916 %"
-    produce.stall: "31.86 s"
+    produce.stall: "31.77 s"
     consumers.time: "15,137,280,539 member-s"
   text: |
     # Question: How durable is a cluster over a year?
@@ -1707,10 +1704,10 @@ scenarios:
   - "topic playback: records are retained for 7 days"
   figures:
     records.generated: "18,921,600,000,000"
-    records.lost.buffer: "50,405"
-    records.lost.expired: "628,012"
+    records.lost.buffer: "1,907"
+    records.lost.expired: "31,519"
     durability.acked: "100 %"
-    durability.end_to_end: "99.9999964 %"
+    durability.end_to_end: "99.99999982 %"
     produce.availability: "99.99909 %"
     produce.stall: "130 s"
     consumers.time: "15,137,280,000 member-s"
@@ -1799,10 +1796,10 @@ scenarios:
   - "topic orders: records are retained for 7 days"
   figures:
     records.generated: "3,784,320,000,000"
-    records.lost.buffer: "5,088"
-    records.lost.expired: "227"
+    records.lost.buffer: "10.11"
+    records.lost.expired: "146.9"
     durability.acked: "100 %"
-    durability.end_to_end: "99.99999986 %"
+    durability.end_to_end: "99.9999999959 %"
     produce.availability: "99.9999986 %"
     produce.stall: "13.5 s"
     consumers.time: "5,676,480,000 member-s"
