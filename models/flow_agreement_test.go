@@ -9,7 +9,6 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
-	"slices"
 	"strings"
 	"testing"
 
@@ -83,17 +82,6 @@ func TestFlowModelAccuracy(t *testing.T) {
 			for _, m := range comparedMetrics() {
 				if caughtUp && strings.HasPrefix(m.name, "lag.") || m.name == "lag.drain" && lagDrainsWithinTwoPolls(batchResult) {
 					continue
-				}
-				if name == "follower-holds-up-all" && m.name == "lag.time" {
-					// The producer of this scenario has no keys and avoids stalled partitions. The
-					// flow model must report this as an approximation. The same cluster with keys
-					// is within the usual tolerance.
-					if !slices.ContainsFunc(flowResult.Approximations, func(a result.Approximation) bool {
-						return a.Bias == result.TooHigh && slices.Contains(a.Metrics, m.name)
-					}) {
-						t.Errorf("%s is not reported as an approximation", m.name)
-					}
-					m.tolerance *= 2
 				}
 				v := compareMeans(valuesPerRun(batchResult, m.name), valuesPerRun(flowResult, m.name), m.tolerance)
 				tails := compare90thPercentiles(valuesPerRun(batchResult, m.name), valuesPerRun(flowResult, m.name))

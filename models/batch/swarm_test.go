@@ -241,7 +241,7 @@ func checkGuaranteedBounds(spec *scenario.Spec, run result.Replication) error {
 
 // arrivalCountStdDev returns the standard deviation of the number of records that a set of
 // partitions receives in a time window, given the mean. It is needed because loss.bound.acked
-// counts the records that actually arrived, whereas the scenario's bound uses their mean. Keyed
+// allows for random arrivals, whereas the scenario's bound uses their mean. Keyed
 // records arrive independently. Without keys, a producer sends a series of records to the same
 // partition: batch.size in Java, and 64 KiB in franz-go.
 func arrivalCountStdDev(spec *scenario.Spec, mean float64) float64 {

@@ -37,7 +37,7 @@ type approximation struct {
 // conditions holds the properties of a scenario that determine which known inaccuracies of the flow
 // model apply to it.
 type conditions struct {
-	mayLoseQuorum              bool // whether one fault can stop a controller of a quorum that has none to spare
+	mayLoseQuorum              bool
 	stopsCombinedQuorum        bool // whether a clean stop of one combined node can take the controller quorum down
 	hasProducers, hasConsumers bool // whether the scenario has any producer, and any consumer group
 
@@ -69,6 +69,7 @@ func (p *precomputedScenario) conditions() conditions {
 	c := conditions{hasProducers: len(p.spec.Producers) > 0, hasConsumers: len(p.spec.Groups) > 0}
 	for i := range p.spec.Faults {
 		c.addFault(p.spec, &p.spec.Faults[i])
+		c.mayLoseQuorum = c.mayLoseQuorum || canLoseQuorum(p.spec, &p.spec.Faults[i])
 	}
 	for i := range p.spec.Producers {
 		x := &p.spec.Producers[i]
@@ -96,11 +97,6 @@ func (c *conditions) addFault(spec *scenario.Spec, f *scenario.Fault) {
 	if f.Move != nil {
 		c.hasReassignment, c.hasReplicationThrottle = true, c.hasReplicationThrottle || f.Move.Throttle != scenario.Unthrottled
 	}
-	if stopsBrokers(f) || isControllerFault(f) {
-		cluster := &spec.Clusters[f.Target.Cluster]
-		stopsVoter := cluster.Controllers == 0 || f.Kind == scenario.RackLoss || isControllerFault(f)
-		c.mayLoseQuorum = c.mayLoseQuorum || stopsVoter && cluster.VoterCount() < 3
-	}
 	isCombinedController := isControllerFault(f) && spec.Clusters[f.Target.Cluster].Controllers == 0
 	if !isPartitionFault(f) && !isCombinedController && (!isBrokerFault(f.Kind) || f.Target.Kind == scenario.TargetGroupMember) {
 		c.hasRebalances = c.hasRebalances || f.Target.Kind == scenario.TargetGroupMember && f.Kind != scenario.SlowDownstream || f.Kind == scenario.NodeLoss
@@ -119,6 +115,12 @@ func (c *conditions) addFault(spec *scenario.Spec, f *scenario.Fault) {
 		c.hasWriteStall = c.hasWriteStall || t.ReplicationFactor == t.EffectiveMinISR()
 		c.losesOnlyReplica = c.losesOnlyReplica || t.ReplicationFactor == 1 && f.Kind.Traits().DestroysData
 	}
+}
+
+// canLoseQuorum reports whether a fault can stop a controller of a quorum that has none to spare.
+func canLoseQuorum(spec *scenario.Spec, f *scenario.Fault) bool {
+	c := &spec.Clusters[f.Target.Cluster]
+	return c.VoterCount() < 3 && (isControllerFault(f) || stopsBrokers(f) && (c.Controllers == 0 || f.Kind == scenario.RackLoss))
 }
 
 // canStopCombinedQuorum reports whether a fault cleanly stops a broker that the quorum may depend on.
@@ -215,6 +217,11 @@ func (c *conditions) producerApproximations() []approximation {
 		{
 			applies: c.stopsCombinedQuorum, bias: result.TooHigh, metrics: []string{"produce.stall", "produce.latency", "delivery.latency", "lag.time", "lag.records", "leaderless.time"},
 			reason: "The stopped broker is also needed for the controller quorum. When it restarts, the model may make it wait for its old session to expire.",
+		},
+		{
+			applies: c.hasThrottledProducer && c.hasReassignment, bias: result.TooLow, factor: 3,
+			metrics: []string{"lag.time"}, statistics: []string{"max"},
+			reason: "A quota applies on each broker, and the model does not change it when partitions move.",
 		},
 		{
 			applies: c.hasThrottledProducer,

@@ -18,9 +18,19 @@ func (p *precomputedScenario) overlapApproximations(c *conditions) []approximati
 			reason: "A network partition overlaps or closely follows another outage. The model only estimates when leaders move back and when clients refresh their metadata.",
 		},
 		{
-			applies: c.hasConsumers && p.hasFaultPair(overlapsBrokerOutage), bias: result.TooHigh, factor: 3,
+			applies: c.hasConsumers && p.hasFaultPair(outageOverlaps(func(*scenario.Fault) bool { return true })), bias: result.TooHigh, factor: 3,
 			metrics: []string{"lag.time"}, statistics: []string{"max"},
 			reason: "A broker outage overlaps another fault. Consumers may find new leaders and coordinators sooner than in the model.",
+		},
+		{
+			applies: p.hasFaultPair(outageOverlaps(isDegradation)) || p.hasFaultPair(outageOverlaps(restartsConsumers)),
+			metrics: []string{"lag.time", "produce.stall"}, statistics: []string{"value", "max"}, bias: result.TooLow, factor: 6,
+			reason: "A broker outage is sampled separately from a degradation or a rolling restart of consumers that overlaps it.",
+		},
+		{
+			applies: c.hasConsumers && p.hasFaultPair(outageOverlaps(isDegradation)),
+			metrics: []string{"lag.records"}, statistics: []string{"max"}, bias: result.TooLow, factor: 15,
+			reason: "A slow broker can delay the consumers of partitions that it takes over from a failed one.",
 		},
 	}
 }
@@ -54,7 +64,15 @@ func (p *precomputedScenario) overlapsNetworkPartition(first, second *scenario.F
 	return sim.Time(second.At) < end && (stopsBrokers(other) || isControllerFault(other) || isPartitionFault(other))
 }
 
-// overlapsBrokerOutage reports whether one of two faults stops brokers, and the second begins during the first.
-func overlapsBrokerOutage(first, second *scenario.Fault) bool {
-	return (stopsBrokers(first) || stopsBrokers(second)) && second.At-first.At < first.Duration
+// outageOverlaps returns a test for hasFaultPair: one fault stops brokers, the other one matches, and the
+// second begins during the first.
+func outageOverlaps(matches func(*scenario.Fault) bool) func(first, second *scenario.Fault) bool {
+	return func(first, second *scenario.Fault) bool {
+		lasts := first.Kind == scenario.RollingRestart || second.At-first.At < first.Duration // Its duration is that of one step.
+		return lasts && (stopsBrokers(first) && matches(second) || matches(first) && stopsBrokers(second))
+	}
+}
+
+func restartsConsumers(f *scenario.Fault) bool {
+	return f.Kind == scenario.RollingRestart && f.Target.Kind == scenario.TargetGroupMember
 }

@@ -1,6 +1,8 @@
 package flow
 
 import (
+	"slices"
+
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
@@ -77,6 +79,16 @@ func (p *precomputedScenario) shareGroupApproximations(c *conditions) []approxim
 		{
 			applies: hasShareGroup, metrics: append([]string{"records.duplicated.consumed", "records.out_of_order"}, lag...),
 			reason: "A share group drains a backlog at an average rate, without single fetches or disk reads.",
+		},
+		{
+			applies: has(func(g *scenario.Group) bool { return g.Processing.Time >= longJob }),
+			metrics: []string{"lag.time"}, statistics: []string{"max"}, factor: 3,
+			reason: "The peak lag of a share group with long jobs comes from a short sample.",
+		},
+		{
+			applies: hasShareGroup && slices.ContainsFunc(p.spec.Faults, func(f scenario.Fault) bool { return isPartitionFault(&f) }),
+			metrics: []string{"records.duplicated.consumed"}, bias: result.TooHigh, factor: 30,
+			reason: "The records whose locks expire during a network partition are only estimated.",
 		},
 		{
 			applies: hasShareGroup && c.hasBrokerFault, metrics: append([]string{"records.duplicated.consumed"}, lag...),

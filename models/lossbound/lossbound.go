@@ -50,20 +50,27 @@ func (r *Run) Fill(counts *tally.Counts) {
 		generated[i] = counts.Producers[i].Generated
 	}
 	for i, byTopic := range r.recordsAtRisk(counts.Spec, generated) {
-		p := &counts.Producers[i]
+		p, arrivals := &counts.Producers[i], counts.Spec.Producers[i].Arrivals
 		if p.ByTopic == nil {
-			p.MaxPossibleAckedLoss = r.boundOf(byTopic[0], &p.RecordCounts)
+			p.MaxPossibleAckedLoss = r.boundOf(byTopic[0], arrivals, &p.RecordCounts)
 			continue
 		}
 		for k := range p.ByTopic {
-			p.ByTopic[k].MaxPossibleAckedLoss = r.boundOf(byTopic[k], &p.ByTopic[k].RecordCounts)
+			p.ByTopic[k].MaxPossibleAckedLoss = r.boundOf(byTopic[k], arrivals, &p.ByTopic[k].RecordCounts)
 		}
 		p.SumTopics()
 	}
 }
 
-func (r *Run) boundOf(atRisk float64, counts *tally.RecordCounts) int64 {
-	if r.PriorUptime == 0 {
+// chanceDeviations is the allowance for random arrivals, in standard deviations. The variance of a Poisson
+// count equals its mean, and a large count exceeds this allowance once in 30,000 cases.
+const chanceDeviations = 4
+
+func (r *Run) boundOf(atRisk float64, arrivals scenario.ArrivalProcess, counts *tally.RecordCounts) int64 {
+	if r.PriorUptime == 0 { // Otherwise the run is an incident of the yearly model, which needs the expected value.
+		if arrivals != scenario.EvenlySpacedArrivals {
+			atRisk = math.Ceil(atRisk + float64(chanceDeviations*math.Sqrt(atRisk)))
+		}
 		atRisk = min(atRisk, float64(counts.Generated))
 	}
 	return max(int64(math.Round(atRisk)), counts.LostAcked)

@@ -22,7 +22,7 @@ func testSpec(t *testing.T, topic, acks, faults string) *scenario.Spec {
 duration: 1 h
 cluster: {kafka: "4.3", brokers: 4, controllers: 3, hardware: m7g.xlarge}
 topics: [{name: events, partitions: 3, %s}]
-producers: [{name: app, topic: events, rate: 3/s, record_size: 1 KB, config: {acks: %s, enable.idempotence: false}}]
+producers: [{name: app, topic: events, rate: 3/s, arrivals: even, record_size: 1 KB, config: {acks: %s, enable.idempotence: false}}]
 faults: [%s]
 `, topic, acks, faults), parse.Options{})
 	if spec == nil {
@@ -108,6 +108,15 @@ func TestBoundUsesWhatOnlyTheRunShows(t *testing.T) {
 	}
 	if got := boundOf(lostDisk, Run{}, tally.RecordCounts{Generated: 10_800, LostAcked: 700}); got != 700 {
 		t.Errorf("the bound for 700 lost records is %d", got)
+	}
+}
+
+// A lost disk puts 659 records at risk on average. Random arrivals add four standard deviations of 25.7.
+func TestBoundAllowsForRandomArrivals(t *testing.T) {
+	spec := testSpec(t, oneReplica, "all", "{at: 10 min, kind: disk_loss, target: broker 1}")
+	spec.Producers[0].Arrivals = scenario.PoissonArrivals
+	if got := boundOf(spec, Run{}, tally.RecordCounts{Generated: 10_800}); got != 762 {
+		t.Errorf("the bound is %d, want 762", got)
 	}
 }
 
