@@ -17,6 +17,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
+//nolint:gochecknoglobals // flags must be registered before the tests run
 var (
 	firstSeed    = flag.Int("ordinary.from", 0, "first seed of TestOrdinaryScenarios")
 	seedCount    = flag.Int("ordinary.count", 0, "number of scenarios in TestOrdinaryScenarios; 0 follows the test mode")

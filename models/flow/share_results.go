@@ -2,7 +2,6 @@ package flow
 
 import (
 	"slices"
-
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
