@@ -20,13 +20,13 @@ func Of(client scenario.Client) Rules {
 		return Rules{
 			Connection{Metadata: MetadataAfterMinAge, Reconnect: BackOffPerRequest, DialsPerRequest: true, TimesOutPerResponse: true, StartsWithOneInFlight: true},
 			Consumer{AutoCommit: CommitPreviousPoll, AddsWaitToFetchTimeout: true, BacksOffFailedFetch: true, ValidatesPositions: true, KeepsFailedFollower: true},
-			Group{RunsInBackground: true, WaitsRebalanceTimeout: true, HeartbeatsAfterResponse: true, CommitsAfterSync: true},
+			Group{RunsInBackground: true, SyncsInBackground: true, WaitsRebalanceTimeout: true, HeartbeatsAfterResponse: true, CommitsAfterSync: true},
 		}
 	case scenario.Librdkafka:
 		return Rules{
 			Connection{Metadata: MetadataFromAnyResponsive, Reconnect: BackOffPerAttempt, ScansForTimeouts: true},
 			Consumer{AutoCommit: CommitStoredOffsets, Prefetches: true, WaitsForFullBatch: true, AddsWaitToFetchTimeout: true, SpacesReplicaChanges: true},
-			Group{HeartbeatsWhileSyncing: true, HasSessionTimer: true, CommitsOnlyOnRevoke: true, CommitsAfterSync: true},
+			Group{SyncsInBackground: true, HeartbeatsWhileSyncing: true, HasSessionTimer: true, CommitsOnlyOnRevoke: true, CommitsAfterSync: true},
 		}
 	case scenario.Java:
 	}
@@ -66,6 +66,7 @@ type Consumer struct {
 // Group holds the rules of group membership, for models/kafka/groups.
 type Group struct {
 	RunsInBackground        bool // A loop of its own joins, heartbeats and retries, so poll plays no part. An error ends its session.
+	SyncsInBackground       bool // It reads the JoinGroup response and sends SyncGroup while the application is busy.
 	WaitsRebalanceTimeout   bool // The timeouts of JoinGroup and SyncGroup derive from the rebalance timeout.
 	HeartbeatsAfterResponse bool // The heartbeat interval starts at the response instead of the request.
 	HeartbeatsWhileSyncing  bool // Heartbeats start after JoinGroup instead of SyncGroup.

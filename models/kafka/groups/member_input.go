@@ -135,7 +135,7 @@ func (m *Member) OnResponse(now sim.Time, r GroupResponse, out []MemberEffect) [
 	if !m.isRunning() || r.Sequence <= m.lastAbandonedSeq {
 		return out
 	}
-	if r.Kind == JoinGroup && !m.cfg.rules.RunsInBackground && !m.isInsidePoll {
+	if r.Kind == JoinGroup && !m.cfg.rules.SyncsInBackground && !m.isInsidePoll {
 		// Hold the JoinGroup response until the application polls again. Java's heartbeat thread is
 		// disabled during a join, so nothing reads the socket before then.
 		m.unreadJoinResponse, m.hasUnreadJoinResponse = r, true
