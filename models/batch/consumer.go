@@ -453,7 +453,7 @@ func (m *memberState) fetchTimeout() time.Duration {
 func (cl *clients) onConsumerFetchTimeout(now sim.Time, i memberID, b nodeID) {
 	m := &cl.cluster.consumers.members[i]
 	s := &m.fetchStateByBroker[b]
-	if now != s.timeoutAt {
+	if now < s.timeoutAt { // A pause of the process can make the event late.
 		return // Ignore this event, because the timeout has been rescheduled.
 	}
 	s.timeoutAt = sim.Never
