@@ -115,8 +115,10 @@ func (s *study) checkGroupConservation(r report, spec *scenario.Spec, set *resul
 		// The lag includes records that are processed again, and the group continues after the last sample.
 		lag, sampledAt := s.lastSample(set, "lag.records"+l, spec.Duration+spec.Drain)
 		processedSince := capacity * (1 - float64(sampledAt)/float64(spec.Duration+spec.Drain))
-		repeated := stat.Mean(s.perRun(set, l, "records.duplicated.consumed"), nil)
-		undelivered := sum("records.in_flight_at_end", "records.lost.skipped")
+		repeated, undelivered := slices.Max(s.perRun(set, l, "records.duplicated.consumed")), 0.0
+		for _, t := range g.Topics {
+			undelivered += slices.Max(s.perRun(set, topics[t], "records.in_flight_at_end", "records.lost.skipped"))
+		}
 		if lag > undelivered+processedSince+repeated+negligibleRecords {
 			r.addf("%s ends with a lag of %.0f records, but only %.0f are undelivered", l, lag, undelivered)
 		}
@@ -124,13 +126,14 @@ func (s *study) checkGroupConservation(r report, spec *scenario.Spec, set *resul
 	s.checkLabelsAddUp(r, set, groupLabels(spec), []string{"records.duplicated.consumed"})
 }
 
-// lastSample returns the mean over all runs of a time series' last sample up to the given time.
+// lastSample returns the last sample of a time series up to the given time, from the worst run that lasted
+// that long.
 func (s *study) lastSample(set *result.Set, name string, until time.Duration) (value float64, at time.Duration) {
 	i := slices.IndexFunc(set.Series, func(x result.SeriesSummary) bool { return x.Name == name })
 	if i < 0 {
 		s.t.Fatalf("the %s model has no time series %s", set.Plane, name)
 	}
-	for k, v := range slices.Backward(set.Series[i].Mean) {
+	for k, v := range slices.Backward(set.Series[i].Max) {
 		if set.Grid.At(k) <= until && !math.IsNaN(v) {
 			return v, set.Grid.At(k)
 		}
