@@ -237,7 +237,7 @@ func (c *conditions) producerApproximations() []approximation {
 func (c *conditions) consumerApproximations() []approximation {
 	return []approximation{
 		{
-			applies: c.hasConsumers && c.hasBrokerFault, metrics: []string{"lag.records"}, statistics: []string{"p99", "max"}, factor: 5,
+			applies: c.hasConsumers && c.hasBrokerFault, metrics: []string{"lag.records"}, statistics: []string{"p99", "max"}, factor: 8,
 			reason: "When writes resume after a stall, the waiting records arrive in a burst. The size of that brief backlog is hard to predict.",
 		},
 		{

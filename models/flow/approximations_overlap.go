@@ -18,14 +18,14 @@ func (p *precomputedScenario) overlapApproximations(c *conditions) []approximati
 			reason: "A network partition overlaps or closely follows another outage. The model only estimates when leaders move back and when clients refresh their metadata.",
 		},
 		{
-			applies: c.hasConsumers && p.hasFaultPair(outageOverlaps(func(*scenario.Fault) bool { return true })), bias: result.TooHigh, factor: 3,
+			applies: c.hasConsumers && p.hasFaultPair(outageOverlaps(func(*scenario.Fault) bool { return true })), bias: result.TooHigh, factor: 4,
 			metrics: []string{"lag.time"}, statistics: []string{"max"},
 			reason: "A broker outage overlaps another fault. Consumers may find new leaders and coordinators sooner than in the model.",
 		},
 		{
-			applies: p.hasFaultPair(outageOverlaps(isDegradation)) || p.hasFaultPair(outageOverlaps(restartsConsumers)),
+			applies: p.hasFaultPair(outageOverlaps(isDegradation)) || p.hasFaultPair(outageOverlaps(isRollingRestart)),
 			metrics: []string{"lag.time", "produce.stall"}, statistics: []string{"value", "max"}, bias: result.TooLow, factor: 6,
-			reason: "A broker outage is sampled separately from a degradation or a rolling restart of consumers that overlaps it.",
+			reason: "A broker outage is sampled separately from a degradation or a rolling restart that overlaps it.",
 		},
 		{
 			applies: c.hasConsumers && p.hasFaultPair(outageOverlaps(isDegradation)),
@@ -68,11 +68,9 @@ func (p *precomputedScenario) overlapsNetworkPartition(first, second *scenario.F
 // second begins during the first.
 func outageOverlaps(matches func(*scenario.Fault) bool) func(first, second *scenario.Fault) bool {
 	return func(first, second *scenario.Fault) bool {
-		lasts := first.Kind == scenario.RollingRestart || second.At-first.At < first.Duration // Its duration is that of one step.
+		lasts := isRollingRestart(first) || second.At-first.At < first.Duration // Its duration is that of one step.
 		return lasts && (stopsBrokers(first) && matches(second) || matches(first) && stopsBrokers(second))
 	}
 }
 
-func restartsConsumers(f *scenario.Fault) bool {
-	return f.Kind == scenario.RollingRestart && f.Target.Kind == scenario.TargetGroupMember
-}
+func isRollingRestart(f *scenario.Fault) bool { return f.Kind == scenario.RollingRestart }

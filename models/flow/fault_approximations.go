@@ -26,7 +26,8 @@ func (p *precomputedScenario) clientAndTopicFaultApproximations(c *conditions) [
 			reason:  "An incident is simulated for at most 30 minutes per step, so a longer timeout never ends a stall.",
 		},
 		{
-			applies: has(scenario.ProducerCrash) && c.hasWriteStall, bias: result.TooLow, metrics: []string{"lag.time"}, statistics: []string{"max"},
+			applies: has(scenario.ProducerCrash) && c.hasWriteStall, bias: result.TooLow, factor: 4,
+			metrics: []string{"lag.time"}, statistics: []string{"max"},
 			reason: "If a producer crashes during a stall, only a few old records reach the consumers, and their brief lag can be missed.",
 		},
 		{

@@ -242,17 +242,25 @@ func (s scenarioQuery) consumerOmissions() []omission {
 			"the flow model does not simulate transactions that time out while an exactly-once group works off a backlog",
 		},
 		{
-			s.hasFault(s.cutsOffForwardingMember), append([]string{"rebalances", "rebalance.pause", "records.duplicated.consumed"}, lag...),
+			s.hasFault(func(f *scenario.Fault) bool { return cutsOffMember(f, func(int) bool { return true }) }),
+			[]string{"records.duplicated.consumed"},
+			"the flow model does not count the records that a cut-off consumer fetches before it notices that it has lost its partitions",
+		},
+		{
+			s.hasFault(s.cutsOffForwardingMember), append([]string{"rebalances", "rebalance.pause"}, lag...),
 			"the flow model does not simulate a network partition of a single member of a forwarding group",
 		},
 	}
 }
 
 func (s scenarioQuery) cutsOffForwardingMember(f *scenario.Fault) bool {
+	return cutsOffMember(f, func(group int) bool { return s.Groups[group].Forward != nil })
+}
+
+// cutsOffMember reports whether a fault is a network partition that names a member of a matching group.
+func cutsOffMember(f *scenario.Fault, matches func(group int) bool) bool {
 	return isPartitionFault(f) && slices.ContainsFunc(slices.Concat([]scenario.Target{f.Target}, f.Between[0], f.Between[1]),
-		func(t scenario.Target) bool {
-			return t.Kind == scenario.TargetGroupMember && s.Groups[t.Group].Forward != nil
-		})
+		func(t scenario.Target) bool { return t.Kind == scenario.TargetGroupMember && matches(t.Group) })
 }
 
 func (s scenarioQuery) windowOmissions() []omission {
