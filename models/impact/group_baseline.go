@@ -26,7 +26,7 @@ type GroupBaseline struct {
 	// OutOfOrderFraction is the fraction of records that are processed after a later one.
 	OutOfOrderFraction float64
 	DuplicateFraction  float64 // repeated processings per record, as when the locks of a share group expire
-	// Collapse is empty unless a share group fell behind for good. The other fields then describe the
+	// Collapse is empty unless a share group fell behind permanently. The other fields then describe the
 	// time before that.
 	Collapse ShareCollapse
 }

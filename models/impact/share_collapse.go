@@ -12,7 +12,7 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// A ShareCollapse describes how soon a busy share group falls behind for good, although its members
+// A ShareCollapse describes how soon a busy share group falls behind permanently, although its members
 // could process the load. A consumer takes all waiting records, so a random backlog makes a long poll.
 // That poll fills the in-flight window or outlasts its locks, which makes the next backlog larger.
 type ShareCollapse struct {
