@@ -8,7 +8,7 @@ import (
 )
 
 func (p *precomputedScenario) hasGroup(matches func(g *scenario.Group) bool) bool {
-	return slices.ContainsFunc(p.spec.Groups, func(g scenario.Group) bool { return matches(&g) })
+	return scenarioQuery{p.spec}.hasGroup(matches)
 }
 
 // blocksOnFailingRecords reports whether processing.failures holds up a group's other records.

@@ -12,9 +12,7 @@ import (
 // clientAndTopicFaultApproximations lists the known limitations of producer_crash, config_change,
 // add_partitions, group_switch, of clients that go down with their zone, and of overlapping outages.
 func (p *precomputedScenario) clientAndTopicFaultApproximations(c *conditions) []approximation {
-	has := func(kind scenario.FaultKind) bool {
-		return slices.ContainsFunc(p.spec.Faults, func(f scenario.Fault) bool { return f.Kind == kind })
-	}
+	has := scenarioQuery{p.spec}.hasFaultOfKind
 	enablesUncleanElections := slices.ContainsFunc(p.spec.Faults, func(f scenario.Fault) bool {
 		return slices.ContainsFunc(f.Change, func(v scenario.ConfigChangeValue) bool { return v.Name == impact.UncleanElectionSetting })
 	})

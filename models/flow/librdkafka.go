@@ -147,9 +147,7 @@ func (g *consumerGroup) starvedSecondsPerRecord() float64 {
 
 // librdkafkaApproximations lists the limitations that concern librdkafka.
 func (p *precomputedScenario) librdkafkaApproximations() []approximation {
-	hasFault := func(kinds ...scenario.FaultKind) bool {
-		return slices.ContainsFunc(p.spec.Faults, func(f scenario.Fault) bool { return slices.Contains(kinds, f.Kind) })
-	}
+	hasFault := scenarioQuery{p.spec}.hasFaultOfKind
 	return []approximation{
 		{
 			applies: slices.ContainsFunc(p.spec.Producers, func(x scenario.Producer) bool { return p.spec.HasQueuingRequests(&x) }), bias: result.TooLow,
