@@ -158,17 +158,32 @@ func (s *study) checkNothingIsLost(r report, healthy *result.Set) {
 // checkRecovery doubles the length of the first run. No peak may grow by more than 20 %, and the lag must
 // end at its normal level. Random arrivals also cause peaks, and a longer run has more of them, so twice the
 // peak of a run without faults is allowed on top.
+//
+// The last step of a recovery is the election of the preferred leaders, which can come after the end of the
+// scenario. A peak that grows is therefore compared again, with a run that includes that election.
 func (s *study) checkRecovery(r report, spec *scenario.Spec, set, healthy *result.Set) {
-	longer := s.simulate(set.Plane, 1, nil, scenario.Override{Path: "duration", Value: fmt.Sprintf("%.0f s", 2*spec.Duration.Seconds())})
+	runFor := func(d time.Duration) *result.Set {
+		return s.simulate(set.Plane, 1, nil, scenario.Override{Path: "duration", Value: fmt.Sprintf("%.0f s", d.Seconds())})
+	}
 	normal := func(f *headlineFigure) float64 { return 2*s.perRun(healthy, f.label, f.metrics...)[0] + f.negligible }
-	for _, f := range headlineFigures(spec) {
-		if !f.isPeak {
-			continue
+	peaks := slices.DeleteFunc(headlineFigures(spec), func(f headlineFigure) bool { return !f.isPeak })
+	grownPeaks := func(short, long *result.Set) (messages []string) {
+		for _, f := range peaks {
+			before, after := slices.Max(s.perRun(short, f.label, f.metrics...)), s.perRun(long, f.label, f.metrics...)[0]
+			if after > 1.2*before+normal(&f) {
+				messages = append(messages, fmt.Sprintf("%s%s grows from %.4g to %.4g", f.name, f.label, before, after))
+			}
 		}
-		before, after := slices.Max(s.perRun(set, f.label, f.metrics...)), s.perRun(longer, f.label, f.metrics...)[0]
-		if after > 1.2*before+normal(&f) {
-			r.addf("%s%s grows from %.4g to %.4g in a run of twice the length", f.name, f.label, before, after)
+		return messages
+	}
+	longer := runFor(2 * spec.Duration)
+	if len(grownPeaks(set, longer)) > 0 {
+		recovered := spec.Duration + spec.Clusters[0].Config.LeaderImbalanceInterval
+		for _, message := range grownPeaks(runFor(recovered), runFor(2*recovered)) {
+			r.addf("%s in a run of twice the length", message)
 		}
+	}
+	for _, f := range peaks {
 		if f.metrics[0] == "produce.stall" {
 			continue
 		}
