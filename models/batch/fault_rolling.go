@@ -88,12 +88,26 @@ func (inj *injector) advanceBrokerRollingRestart(now sim.Time, f *scenario.Fault
 		s.isCurrentNodeDown = true
 		return f.Duration
 	case s.isCurrentNodeDown && !inj.net.processes[s.currentNode].up && !inj.net.brokers[s.currentNode].registrationFailed:
-		inj.servers.restartBroker(now, s.currentNode)
+		if !inj.isHeldDownByFault(s.currentNode) {
+			inj.servers.restartBroker(now, s.currentNode)
+		}
 	case s.isCurrentNodeDown && inj.net.brokers[s.currentNode].state == brokerRunning:
 		s.currentNode, s.isCurrentNodeDown = -1, false
 		return f.Pause
 	}
 	return pollInterval
+}
+
+// isHeldDownByFault reports whether a fault other than a rolling restart has stopped a node and has not
+// ended yet.
+func (inj *injector) isHeldDownByFault(n nodeID) bool {
+	for i := range inj.faults.progressByFault {
+		a, kind := &inj.faults.progressByFault[i], inj.topology.spec.Faults[i].Kind
+		if !a.ended && kind != scenario.RollingRestart && kind.Traits().StopsTarget && slices.Contains(a.affectedNodes, n) {
+			return true
+		}
+	}
+	return false
 }
 
 // advancePodRollingRestart advances a rolling restart of a group's pods and returns the delay until the next

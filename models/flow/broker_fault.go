@@ -29,6 +29,7 @@ type brokerFault struct {
 	replacementFault    *scenario.Fault   // fault that replaces the broker with an empty machine, or nil
 	isDiskFull          bool              // the brokers halt because their disks are full
 	isOperatorStop      bool              // the fault is a step of an operator's rolling restart
+	previousBroker      kafka.BrokerID    // in a rolling restart, the broker of the previous step; NoBroker for the first
 	plannedDowntime     time.Duration     // downtime without an operator, while targets are resolved; see assumeReplacement
 }
 
@@ -148,13 +149,16 @@ func (sm *simulation) appendBrokerFault(all []brokerFault, group []int, random *
 }
 
 // appendRestartsUntil appends the steps of rolling restarts that begin by the given time. A rolling
-// restart waits for its next broker while that is paused or not running (advanceBrokerRollingRestart in
-// models/batch).
+// restart waits until the previous broker is running again, pauses, and then waits while the next broker
+// is paused or not running (advanceBrokerRollingRestart in models/batch).
 func (sm *simulation) appendRestartsUntil(all []brokerFault, until sim.Time) []brokerFault {
 	for i, steps := range sm.pendingRestarts {
 		for ; len(steps) > 0; steps = steps[1:] {
-			at := sm.cluster.nextRunningTime(all, steps[0].brokers[0], steps[0].at)
-			if at > until || at == sim.Never {
+			at, pause := steps[0].at, steps[0].scenarioFault.Pause
+			if previous := steps[0].previousBroker; previous != kafka.NoBroker {
+				at = sm.cluster.nextRunningTime(all, previous, at.Add(-pause)).Add(pause)
+			}
+			if at = sm.cluster.nextRunningTime(all, steps[0].brokers[0], at); at > until || at == sim.Never {
 				break
 			}
 			delay := at.Sub(steps[0].at)

@@ -24,9 +24,10 @@ func (sm *simulation) appendRollingRestart(all []brokerFault, f *scenario.Fault,
 	if sm.spec.IsOperatorRestart(f) {
 		return all
 	}
-	c, at := &sm.cluster, sim.Time(f.At)
+	c, at, previous := &sm.cluster, sim.Time(f.At), kafka.NoBroker
 	for _, b := range brokers {
 		step := c.restartStep(f, b, at)
+		step.previousBroker, previous = previous, b
 		all = sm.appendFaultWithLogRecovery(all, step)
 		at = at.Add(step.downtime + c.brokers[b-1].Hardware.CleanLoad.Median + controllerHeartbeatWait + f.Pause)
 	}
