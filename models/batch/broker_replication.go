@@ -142,6 +142,7 @@ func (s *servers) releaseBlockedMessages(now sim.Time) {
 		case m.kind != msgControllerRequest || m.connectTimeout == 0:
 			timer := s.retransmitTimerFor(m)
 			resendAt = timer.firstRetransmitAfter(m.leftMachineAt, now)
+			m.exceedsOrphanTimeout = resendAt.Sub(m.leftMachineAt) >= tcpOrphanTimeout
 		case controllerChannelFor(m.requestSubtype) == alterPartitionChannel:
 			from := br.reconnectStartByChannel[alterPartitionChannel]
 			if from == sim.Never { // The channel has turned to another controller since it sent the request.

@@ -25,6 +25,10 @@ const (
 	tcpSYNTimeout              = time.Second
 	tcpSYNRetriesBeforeBackoff = 4
 	tcpMaxRTO                  = 120 * time.Second // upper limit of the retransmission timeout (TCP_RTO_MAX in Linux)
+	// tcpOrphanTimeout is how long the kernel retransmits the data of a socket that its process has closed:
+	// the sum of the first timeout and 8 doubled ones (net/ipv4/tcp_timer.c, tcp_orphan_retries and
+	// retransmits_timed_out). At its next timer, the kernel discards the socket instead.
+	tcpOrphanTimeout = (2<<8 - 1) * tcpMinRTO
 	// tcpDelayedAck is the longest time a receiver delays an ACK when it has no data to piggyback
 	// it on (TCP_DELACK_MIN).
 	tcpDelayedAck = 40 * time.Millisecond
@@ -299,7 +303,7 @@ func (m *message) isControlPlane() bool {
 // onMessageArrival handles a message that reaches the kernel of its receiver.
 func (n *network) onMessageArrival(now sim.Time, id msgID) {
 	m := &n.messages[id]
-	if n.isLostInSenderCrash(m) {
+	if n.isLostInSenderCrash(m) || n.isLostWithOrphanedSocket(m) {
 		n.handler.dropMessage(now, id)
 		return
 	}

@@ -11,6 +11,7 @@ type connection struct {
 	broker              nodeID
 	messageCount        int32       // number of the connection's messages that are in transit or queued at either end
 	closed              bool        // whether the client has closed the connection or died; if so, responses are dropped
+	isAborted           bool        // whether the client's kernel has discarded the closed socket with its unsent requests
 	responsesSinceClose int32       // responses that the broker has sent since the client closed
 	lastArrivalAt       [2]sim.Time // arrival times of the latest request at the broker [0] and the latest response at the client [1]
 	lastReceivedAt      sim.Time    // when the broker's NIC delivered the latest request
@@ -112,6 +113,17 @@ func (n *network) lastResponseArrival(conn connID) sim.Time {
 // client has closed.
 func (n *network) isResponseOnClosedConnection(m *message) bool {
 	return m.conn >= 0 && n.isClient(m.to) && n.connections.all[m.conn].closed
+}
+
+// isLostWithOrphanedSocket reports whether a request is never retransmitted, because the client has closed
+// its connection and the kernel has given up on it. The connection's later requests are lost too.
+func (n *network) isLostWithOrphanedSocket(m *message) bool {
+	if m.conn < 0 || !n.isClient(m.from) {
+		return false
+	}
+	c := &n.connections.all[m.conn]
+	c.isAborted = c.isAborted || c.closed && m.exceedsOrphanTimeout
+	return c.isAborted
 }
 
 // holdRequestIfMuted holds a request back while its connection is muted, and reports whether it did. A

@@ -49,6 +49,7 @@ type message struct {
 	errorCode             uint8 // error code of a response; the set of codes depends on the message kind
 	acks                  uint8
 	blockedByNetworkFault bool // whether the message is held back until a network partition heals
+	exceedsOrphanTimeout  bool // whether TCP retransmits the message only after tcpOrphanTimeout
 	wasGrantedCPUCore     bool // whether the message has just left the CPU run queue and may use a core
 	addedToTxn            bool // the coordinator has added the request's partitions to the transaction
 	from                  nodeID
