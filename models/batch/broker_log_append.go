@@ -17,6 +17,9 @@ func (s *servers) appendAsLeader(now sim.Time, r replicaID, id batchID) sim.Time
 		batch.firstAppendAt = now
 		s.resetTimestampsOfDelayedForwardedRecords(now, batch)
 	}
+	if batch.appendCount == 0 || rep.leaderEpoch > batch.newestLeaderEpoch {
+		batch.newestLeaderAppendAt, batch.newestLeaderEpoch = now, rep.leaderEpoch
+	}
 	batch.lastAppendAt = now
 	s.refreshCaughtUpFollowers(rep)
 	s.rollSegmentIfDue(now, rep, batch)

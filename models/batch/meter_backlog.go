@@ -54,12 +54,13 @@ func (r *Runner) StallBacklogs(partitions []PartitionImpact) []StallBacklog {
 }
 
 // survivingAppendTime returns when the first copy of a batch in the final log was appended. If any
-// copy was truncated, it is taken to be the last one.
+// copy was truncated, it is taken to be that of the newest leader. A deposed leader may append a copy
+// even later, when it resumes.
 func (b *batchState) survivingAppendTime() sim.Time {
 	if b.occurrencesInFinalLog == b.appendCount {
 		return b.firstAppendAt
 	}
-	return b.lastAppendAt
+	return b.newestLeaderAppendAt
 }
 
 // flushOf summarizes the append times of an instance's batches. It uses medians, because the batches

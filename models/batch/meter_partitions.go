@@ -214,12 +214,16 @@ func (m *partitionMeter) onDelivered(group int, groupPartition groupPartitionID,
 }
 
 // sampleLag adds one sampling interval to the lag duration of each partition in which a consumer
-// group is currently behind.
+// group is currently behind, and resets it where the group has caught up.
 func (m *partitionMeter) sampleLag(w *world) {
 	for g := range w.topology.groups {
 		for groupPartition, read := range w.topology.groups[g].partitions {
-			if rep, hasLeader := w.cluster.leaderOf(read.partition); hasLeader && rep.highWatermark > w.cluster.processedOffset(&w.cluster.consumers.groups[g], int32(groupPartition)) {
+			switch rep, hasLeader := w.cluster.leaderOf(read.partition); {
+			case !hasLeader:
+			case rep.highWatermark > w.cluster.processedOffset(&w.cluster.consumers.groups[g], int32(groupPartition)):
 				m.lagDurations[g][groupPartition] += metricSampleInterval
+			default:
+				m.lagDurations[g][groupPartition] = 0
 			}
 		}
 	}
