@@ -27,8 +27,8 @@ const (
 	lowestBucketExponent = 10 // the lowest bucket is 2^-lowestBucketExponent records/s
 )
 
-func (h *loadHistogram) add(rate float64, d time.Duration, records float64) {
-	at := 0
+// add records a period at the given rate, and returns the index of its bucket.
+func (h *loadHistogram) add(rate float64, d time.Duration, records float64) (at int) {
 	if rate > 0 {
 		at = max(0, int(math.Round(bucketsPerDoubling*(math.Log2(rate)+lowestBucketExponent))))
 	}
@@ -37,6 +37,7 @@ func (h *loadHistogram) add(rate float64, d time.Duration, records float64) {
 	}
 	h.buckets[at].duration += d
 	h.buckets[at].recordCount += records
+	return at
 }
 
 // bucketRate returns the records per second at the center of bucket i.
@@ -211,7 +212,7 @@ func (sm *simulation) sampleGroupBaselines(group int, g *consumerGroup) ([]weigh
 			return nil, err
 		}
 		times := float64(g.spec.ActiveMembers(g.spec.Members, len(g.partitions))) / r.MemberCount
-		baselines = append(baselines, weightedBaseline{r, times, float64(l.duration), l.recordCount})
+		baselines = append(baselines, g.queue.withDrawnLag(weightedBaseline{r, times, float64(l.duration), l.recordCount}, i))
 	}
 	return baselines, nil
 }

@@ -36,6 +36,7 @@
 //   - poll.go and pause.go: members that process records or are paused.
 //   - long_polls.go: polls that delay a rebalance or exceed max.poll.interval.ms.
 //   - drawn_arrivals.go: random arrivals, for records that are rare, take long or have no key.
+//   - random_queue.go: the lag that random arrivals cause while a group keeps up on average.
 //   - group_rolling_restart.go: deployments.
 //   - Package rebalance: the members and their coordinator, run by Kafka's state machines.
 //   - cluster_outage.go: the behavior of members while all brokers are down.

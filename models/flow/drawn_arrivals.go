@@ -67,7 +67,7 @@ const (
 	// minNoticeableRun is the duration from which the runs of a producer are drawn. With shorter runs,
 	// even the shortest step contains several of them.
 	minNoticeableRun = shortestDrawnStepTime / 2
-	// minNoticeableWait is the backlog of one run from which arrivals are drawn without a fault too. The
+	// minNoticeableWait is the peak wait from which arrivals are drawn without a fault too. The
 	// sample of the fault-free lag (impact.GroupBaseline) lasts 6 s, so it contains a shorter backlog
 	// twice, but may cut off a longer one.
 	minNoticeableWait = 3 * time.Second
@@ -76,20 +76,19 @@ const (
 	stepsPerJob = 10
 )
 
-// prepareDrawnArrivals decides whether and when the group's arrivals are drawn. Share groups and
-// blocking retries draw their own records.
+// prepareDrawnArrivals decides whether and when the group's arrivals are drawn. Blocking retries draw
+// their own records, and a share group draws them only for its randomQueue.
 func (g *consumerGroup) prepareDrawnArrivals(loadEnd sim.Time, seed uint64) {
-	if g.share != nil || blocksOnFailingRecords(g.spec) || g.failedToForm || g.merger != nil || g.compacted != nil ||
+	if blocksOnFailingRecords(g.spec) || g.failedToForm || g.merger != nil || g.compacted != nil ||
 		len(g.spec.Processing.Calls) > 0 || len(g.streams) == 0 {
 		return
 	}
 	d, job, rate := &g.drawn, g.spec.Processing.Time, 0.0
 	for k := range g.streams {
-		rate += g.streams[k].peakRate(0, loadEnd) / float64(max(1, min(len(g.members), len(g.partitions))))
+		rate += g.streams[k].peakRate(0, loadEnd) / g.activeMemberCount()
 	}
 	hasLongJobs := job >= longJob && rate <= maxLongJobRate
-	if d.isPerRecord = hasLongJobs || rate <= maxRareRecordRate; !hasLongJobs && g.autoscaler != nil {
-		d.isPerRecord = false
+	if !hasLongJobs && g.autoscaler != nil {
 		return
 	}
 	d.random = rng.New(seed, "group/"+g.spec.Name, "drawn arrivals")
@@ -98,6 +97,15 @@ func (g *consumerGroup) prepareDrawnArrivals(loadEnd sim.Time, seed uint64) {
 		sources[k] = g.newArrivalSource(&g.streams[k])
 		longestWait = max(longestWait, sources[k].waitAfterRun)
 	}
+	peakWait := max(longestWait, g.estimatePeakWait(sources, loadEnd))
+	hasQueues := hasLongJobs || peakWait >= minNoticeableWait
+	if hasQueues {
+		g.prepareRandomQueue(sources, peakWait)
+	}
+	if g.share != nil {
+		return
+	}
+	d.isPerRecord = hasLongJobs || rate <= maxRareRecordRate
 	if !d.isPerRecord && !slices.ContainsFunc(sources, func(s arrivalSource) bool { return s.hasLongRuns }) {
 		return
 	}
@@ -105,8 +113,35 @@ func (g *consumerGroup) prepareDrawnArrivals(loadEnd sim.Time, seed uint64) {
 	d.settlingTime = max(minSettlingTime, settlingJobCount*min(job, time.Hour), longestWait)
 	d.shortestStep = min(max(job/stepsPerJob, longestWait/stepsPerJob/2, shortestDrawnStepTime), longestGroupStep)
 	d.remainingSteps = maxDrawnMemberSteps / max(1, len(g.members))
-	d.isPermanent = (hasLongJobs || longestWait >= minNoticeableWait) &&
-		loadEnd.Sub(0)/d.shortestStep <= time.Duration(d.remainingSteps/2)
+	d.isPermanent = hasQueues && loadEnd.Sub(0)/d.shortestStep <= time.Duration(d.remainingSteps/2)
+}
+
+func (g *consumerGroup) activeMemberCount() float64 {
+	return float64(max(1, g.spec.ActiveMembers(len(g.members), len(g.partitions))))
+}
+
+// typicalRate returns the mean records per second that the scenario offers to the group.
+func (g *consumerGroup) typicalRate() (rate float64) {
+	for k := range g.streams {
+		rate += g.streams[k].typicalRate
+	}
+	return rate
+}
+
+// estimatePeakWait returns roughly the longest wait of a record behind the runs that meet at one member by
+// chance. Runs are the jobs of an M/D/1 queue. Its waits are about exponential (Kingman's heavy-traffic
+// approximation), so the longest of n waits is ln n times their mean.
+func (g *consumerGroup) estimatePeakWait(sources []arrivalSource, loadEnd sim.Time) time.Duration {
+	job, rate, runLength := g.secondsPerRecord(&consumer{slowdownFactor: 1}), g.typicalRate(), 0.0
+	load := rate * job / g.activeMemberCount()
+	if load <= 0 || load >= 1 { // The backlog of an overloaded group is not random.
+		return 0
+	}
+	for k := range sources {
+		runLength += sources[k].runLength * g.streams[k].typicalRate / rate
+	}
+	meanWait, runs := runLength*job*load/(2*(1-load)), rate*loadEnd.Sub(0).Seconds()/runLength
+	return scaleDuration(time.Second, min(meanWait*math.Log(max(1, runs)), time.Hour.Seconds()))
 }
 
 func (g *consumerGroup) newArrivalSource(s *consumedStream) arrivalSource {
@@ -117,7 +152,7 @@ func (g *consumerGroup) newArrivalSource(s *consumedStream) arrivalSource {
 		recordsUntilNext: g.drawn.random.Float64(), runLength: 1, instances: make([]stickyRun, 1),
 	}
 	instances := max(1, p.Instances)
-	if p.Keys.Count > 0 || s.forwardingGroupIndex != noIndex || instances > maxStickyInstances && !g.drawn.isPerRecord {
+	if p.Keys.Count > 0 || s.forwardingGroupIndex != noIndex {
 		return source
 	}
 	rate := s.typicalRate / float64(instances)
@@ -126,6 +161,9 @@ func (g *consumerGroup) newArrivalSource(s *consumedStream) arrivalSource {
 		source.runLength = producer.RecordsPerStickyPartition(p.Client, s.config, p.RecordSize.Mean)
 	}
 	source.instances = make([]stickyRun, instances)
+	if instances > maxStickyInstances {
+		return source
+	}
 	source.hasLongRuns = source.runLength >= rate*minNoticeableRun.Seconds()
 	job := g.secondsPerRecord(&consumer{slowdownFactor: 1})
 	wait := max(0, source.runLength*(job-1/rate))
@@ -196,7 +234,7 @@ func (g *consumerGroup) drawArrivals(next sim.Time) {
 	for k := range d.sources {
 		switch step := (timeSpan{g.now, next}); {
 		case d.isPerRecord:
-			g.drawRecords(k, step)
+			g.drawRecords(&d.sources[k], k, step, g.arrivalsByStream[k], g.deliverDrawn)
 		case d.sources[k].hasLongRuns:
 			g.drawRuns(k, step)
 		default:
@@ -213,14 +251,16 @@ func (g *consumerGroup) drawArrivals(next sim.Time) {
 	}
 }
 
-// drawRecords draws the single records of stream k.
-func (g *consumerGroup) drawRecords(k int, step timeSpan) {
-	d, s, expected := &g.drawn, &g.drawn.sources[k], g.arrivalsByStream[k]
+// drawRecords draws the single records of stream k, given their expected number in the step.
+func (g *consumerGroup) drawRecords(s *arrivalSource, k int, step timeSpan, expected float64, deliver func(recordRange)) {
+	d := &g.drawn
 	for s.recordsUntilNext < expected {
 		at := step.from.Add(scaleDuration(step.to.Sub(step.from), s.recordsUntilNext/expected))
-		run := g.currentRun(k, d.random.IntN(len(s.instances)))
-		run.remainingRecords--
-		g.deliverDrawn(recordRange{count: 1, from: at, to: at, partition: run.partition})
+		run := g.currentRun(s, k, d.random.IntN(len(s.instances)))
+		if run.remainingRecords--; run.remainingRecords > 0 && run.remainingRecords < 1 { // Keep the mean length of a run.
+			run.remainingRecords = math.Floor(run.remainingRecords + d.random.Float64())
+		}
+		deliver(recordRange{count: 1, from: at, to: at, partition: run.partition})
 		if s.isEvenlySpaced {
 			s.recordsUntilNext++
 		} else {
@@ -236,7 +276,7 @@ func (g *consumerGroup) drawRuns(k int, step timeSpan) {
 	for i := range instances {
 		rest := recordRange{count: g.arrivalsByStream[k] / float64(instances), from: step.from, to: step.to}
 		for rest.count > recordCountEpsilon {
-			run := g.currentRun(k, i)
+			run := g.currentRun(&g.drawn.sources[k], k, i)
 			var first recordRange
 			first, rest = rest.split(min(rest.count, run.remainingRecords))
 			first.partition, run.remainingRecords = run.partition, run.remainingRecords-first.count
@@ -260,9 +300,8 @@ func (g *consumerGroup) spreadEvenly(k int, step timeSpan) {
 }
 
 // currentRun returns the run of a producer instance, and starts a new one if the last has ended.
-func (g *consumerGroup) currentRun(k, instance int) *stickyRun {
-	s, stream := &g.drawn.sources[k], &g.streams[k]
-	run := &s.instances[instance]
+func (g *consumerGroup) currentRun(s *arrivalSource, k, instance int) *stickyRun {
+	stream, run := &g.streams[k], &s.instances[instance]
 	if run.remainingRecords > recordCountEpsilon {
 		return run
 	}

@@ -76,6 +76,7 @@ type consumerGroup struct {
 	timeline                  groupTimeline
 	growth                    groupGrowth
 	drawn                     drawnArrivals
+	queue                     randomQueue
 	share                     *shareGroup // nil for a consumer group
 }
 

@@ -128,7 +128,8 @@ func (gm *groupMetrics) recordLagFreePeriod(g *consumerGroup, until sim.Time) {
 		for k := range g.streams {
 			records += g.streams[k].recordsBetween(at, next)
 		}
-		gm.lagFreeLoadHistogram.add(records/next.Sub(at).Seconds(), next.Sub(at), records)
+		level := gm.lagFreeLoadHistogram.add(records/next.Sub(at).Seconds(), next.Sub(at), records)
+		g.drawRandomQueue(timeSpan{at, next}, level)
 		at = next
 	}
 	gm.callActivity.record(g, 0, true)
@@ -228,6 +229,9 @@ func (gm *groupMetrics) recordPoll(g *consumerGroup, m *consumer, at sim.Time) {
 			continue
 		}
 		end := at.Add(time.Duration(float64(took) * l.count / m.pollRecordCount))
+		if g.drawn.isPerRecord && l.count == 1 { // A whole record is delivered when its processing ends.
+			at = end
+		}
 		switch {
 		case l.from >= gm.warmupEnd:
 			gm.addDeliveryLatency(g, l, m, at.Sub(l.from), end.Sub(l.to), l.count*gm.identicalMemberCount)

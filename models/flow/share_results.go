@@ -80,9 +80,9 @@ func (p *precomputedScenario) shareGroupApproximations(c *conditions) []approxim
 			reason: "A share group drains a backlog at an average rate, without single fetches or disk reads.",
 		},
 		{
-			applies: has(func(g *scenario.Group) bool { return g.Processing.Time >= longJob }),
+			applies: has(func(g *scenario.Group) bool { return g.Processing.Time >= longJob && g.Autoscaler != nil }),
 			metrics: []string{"lag.time"}, statistics: []string{"max"}, factor: 3,
-			reason: "The peak lag of a share group with long jobs comes from a short sample.",
+			reason: "The peak lag of an autoscaled share group with long jobs comes from a short sample.",
 		},
 		{
 			applies: hasShareGroup && slices.ContainsFunc(p.spec.Faults, func(f scenario.Fault) bool { return isPartitionFault(&f) }),

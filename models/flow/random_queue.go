@@ -1,0 +1,197 @@
+package flow
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/stats"
+)
+
+// A randomQueue measures the lag that random arrivals cause while a group keeps up on average. The peak
+// of that lag differs between runs and grows with their length, so it cannot come from the short sample
+// that all runs share (impact.GroupBaseline). The queue covers the periods that the group skips as
+// lag-free, and does not affect the group. Each load level gets a limited number of records.
+type randomQueue struct {
+	sources         []arrivalSource // one per consumed stream; nil if the sample provides the lag
+	maxLevelRecords int
+	levels          []drawnLag // indexed like the buckets of a loadHistogram
+
+	now                sim.Time
+	waitingByPartition [][]sim.Time // creation times of the records that are not fetched yet
+	members            []queueMember
+	recordCount        int           // records that wait or are being processed
+	arrivals           []recordRange // scratch buffer of drawRandomQueue
+}
+
+// A drawnLag holds the lag at one load level, weighted by time.
+type drawnLag struct {
+	lagTime, lagRecords stats.Sketch
+	recordCount         int
+}
+
+type queueMember struct {
+	partitions    []int32
+	nextPartition int        // index into partitions at which the next fetch begins
+	fetched       []sim.Time // creation times of the current poll's records, followed by the fetch buffer
+	oldest        sim.Time   // minimum of fetched
+	polledCount   int        // 0 if the member is idle
+	pollEnd       sim.Time
+}
+
+const (
+	// maxQueueWork limits the records of a load level, multiplied by the members and partitions that each
+	// record inspects. It takes about 20 ms.
+	maxQueueWork = 1_000_000
+	// minQueueCoverage is the number of peak waits that a level's records must span. A shorter simulation
+	// says less than the sample, because it starts with an empty queue.
+	minQueueCoverage = 10
+)
+
+// prepareRandomQueue gives a group a randomQueue, unless it is autoscaled, its members also wait for
+// fetches or transactions, or it has too many records.
+func (g *consumerGroup) prepareRandomQueue(sources []arrivalSource, peakWait time.Duration) {
+	c, records := &g.spec.Config, maxQueueWork/(len(g.members)+len(g.partitions))
+	hasTransactions := g.spec.Delivery == scenario.ExactlyOnce ||
+		c.ReadCommitted && slices.ContainsFunc(g.streams, func(s consumedStream) bool { return s.config.Transactional })
+	if g.autoscaler != nil || c.FetchMinBytes > 1 || hasTransactions ||
+		g.typicalRate()*peakWait.Seconds()*minQueueCoverage > float64(records) {
+		return
+	}
+	g.queue = randomQueue{
+		sources: sources, maxLevelRecords: records,
+		waitingByPartition: make([][]sim.Time, len(g.partitions)), members: make([]queueMember, len(g.members)),
+	}
+}
+
+// drawRandomQueue simulates a lag-free period at the given load level.
+func (g *consumerGroup) drawRandomQueue(period timeSpan, level int) {
+	q := &g.queue
+	if q.sources == nil {
+		return
+	}
+	for len(q.levels) <= level {
+		q.levels = append(q.levels, drawnLag{})
+	}
+	lag := &q.levels[level]
+	left, expected := float64(q.maxLevelRecords-lag.recordCount), g.recordsBetween(period.from, period.to)
+	if left <= 0 {
+		return
+	}
+	if expected > left {
+		period.to = period.from.Add(scaleDuration(period.to.Sub(period.from), left/expected))
+	}
+	g.resumeRandomQueue(period.from)
+	q.arrivals = q.arrivals[:0]
+	for k := range q.sources {
+		records := g.streams[k].recordsBetween(period.from, period.to)
+		g.drawRecords(&q.sources[k], k, period, records, func(l recordRange) { q.arrivals = append(q.arrivals, l) })
+	}
+	slices.SortStableFunc(q.arrivals, func(a, b recordRange) int { return int(a.from - b.from) })
+	for _, l := range q.arrivals {
+		g.advanceRandomQueue(l.from, lag)
+		q.waitingByPartition[l.partition] = append(q.waitingByPartition[l.partition], l.from)
+		q.recordCount++
+	}
+	g.advanceRandomQueue(period.to, lag)
+	lag.recordCount += len(q.arrivals)
+}
+
+// resumeRandomQueue copies the group's assignment. It also empties the queue if the group has simulated
+// a backlog of its own in the meantime.
+func (g *consumerGroup) resumeRandomQueue(at sim.Time) {
+	q := &g.queue
+	if q.now != at {
+		clear(q.waitingByPartition)
+		clear(q.members)
+		q.now, q.recordCount = at, 0
+	}
+	for i := range q.members {
+		m := &q.members[i]
+		if m.partitions = m.partitions[:0]; g.share != nil && g.share.isWorking(int32(i)) {
+			m.partitions = append(m.partitions, g.share.sharers[i].partitions...)
+		}
+	}
+	for p := 0; g.share == nil && p < len(g.partitions); p++ {
+		if owner := g.partitions[p].ownerIndex; owner != noOwner {
+			q.members[owner].partitions = append(q.members[owner].partitions, int32(p))
+		}
+	}
+}
+
+// advanceRandomQueue runs the members' polls until the given time, and records the lag. As in the batch
+// model, a record lags until its poll ends.
+func (g *consumerGroup) advanceRandomQueue(until sim.Time, lag *drawnLag) {
+	q := &g.queue
+	for q.now < until {
+		next, oldest := until, sim.Never
+		for i := range q.members {
+			m := &q.members[i]
+			if m.polledCount == 0 || m.pollEnd <= q.now {
+				g.pollRandomQueue(i)
+			}
+			if m.polledCount > 0 {
+				next, oldest = min(next, m.pollEnd), min(oldest, m.oldest)
+			}
+		}
+		for _, waiting := range q.waitingByPartition {
+			if len(waiting) > 0 {
+				oldest = min(oldest, waiting[0])
+			}
+		}
+		weight := next.Sub(q.now)
+		lag.lagRecords.Add(int64(q.recordCount), uint64(weight))
+		addUniformDistribution(&lag.lagTime, q.now.Sub(min(oldest, q.now)), next.Sub(min(oldest, next)), float64(weight))
+		q.now = next
+	}
+}
+
+// pollRandomQueue ends a member's poll, and starts the next one if records are available.
+func (g *consumerGroup) pollRandomQueue(member int) {
+	q, m := &g.queue, &g.queue.members[member]
+	q.recordCount -= m.polledCount
+	m.fetched = m.fetched[m.polledCount:]
+	available := len(m.fetched)
+	if available == 0 && q.recordCount > 0 {
+		available = g.fetchFromRandomQueue(m)
+	}
+	if m.polledCount = min(available, int(g.maxPollRecords())); m.polledCount > 0 {
+		m.oldest = slices.Min(m.fetched)
+		m.pollEnd = q.now.Add(g.drawPollTime(&g.members[member], q.now, float64(m.polledCount)))
+	}
+}
+
+// fetchFromRandomQueue fills a member's buffer, and returns the number of records that its next poll can
+// get. A share consumer acquires up to max.poll.records from each broker, and starts with the first response.
+func (g *consumerGroup) fetchFromRandomQueue(m *queueMember) (available int) {
+	fetches, limit := len(m.partitions), math.MaxInt
+	if g.share != nil {
+		fetches, limit = g.share.concurrentFetches(), int(g.maxPollRecords())
+	}
+	for k := 0; k < len(m.partitions) && fetches > 0; k++ {
+		m.nextPartition = (m.nextPartition + 1) % len(m.partitions)
+		waiting := &g.queue.waitingByPartition[m.partitions[m.nextPartition]]
+		if n := min(len(*waiting), limit); n > 0 {
+			m.fetched, *waiting, fetches = append(m.fetched, (*waiting)[:n]...), (*waiting)[n:], fetches-1
+			if available == 0 || g.share == nil {
+				available += n
+			}
+		}
+	}
+	return available
+}
+
+// withDrawnLag returns the baseline of a load level with the lag of the group's randomQueue, if it has any.
+func (q *randomQueue) withDrawnLag(b weightedBaseline, level int) weightedBaseline {
+	if level >= len(q.levels) || q.levels[level].lagTime.Count() == 0 {
+		return b
+	}
+	drawn, committed := *b.baseline, new(stats.Sketch)
+	committed.MergeScaled(drawn.CommittedLag, b.memberCountRatio, float64(drawn.CommittedLag.Count()))
+	drawn.LagTime, drawn.LagRecords, drawn.CommittedLag = &q.levels[level].lagTime, &q.levels[level].lagRecords, committed
+	drawn.MemberCount *= b.memberCountRatio
+	b.baseline, b.memberCountRatio = &drawn, 1
+	return b
+}
