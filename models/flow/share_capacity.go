@@ -75,6 +75,9 @@ func (x sharedPartition) hasFallenBehind() bool {
 	return x.delivered < x.arrivals-recordCountEpsilon || x.arrivals > 0 && x.deliveriesPerRecord > 1
 }
 
+// isStalled reports whether records arrive in the step, but none is delivered.
+func (x sharedPartition) isStalled() bool { return x.arrivals > 0 && x.delivered == 0 }
+
 // allocateCapacity determines how many records each partition delivers in a step. Members with one
 // partition go first, because a member with several spends its time where records are waiting.
 func (s *shareGroup) allocateCapacity(seconds float64) {

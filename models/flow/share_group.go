@@ -28,6 +28,10 @@ type shareGroup struct {
 	interruptedPolls []float64
 	latencies        latencyRun
 	collapse         collapseTimer
+	expiryDurations  []time.Duration // how long each partition's polls have been too long for their locks
+	// firstRecordTime draws when a partition receives its next record. It is the current time unless
+	// records are rare.
+	firstRecordTime func(p int32) sim.Time
 }
 
 type sharedPartition struct {
@@ -68,8 +72,9 @@ func newShareGroup(spec *scenario.Spec, g *consumerGroup) *shareGroup {
 	}
 	return &shareGroup{
 		consumerGroup: g, shared: make([]sharedPartition, len(g.partitions)), sharers: make([]shareMember, len(g.members)),
-		interruptedPolls: make([]float64, len(g.spec.Topics)),
-		brokerCount:      len(spec.Clusters[g.spec.Cluster].Brokers), batchRecords: estimateBatchRecords(spec, g),
+		interruptedPolls: make([]float64, len(g.spec.Topics)), expiryDurations: make([]time.Duration, len(g.partitions)),
+		firstRecordTime: func(int32) sim.Time { return g.now },
+		brokerCount:     len(spec.Clusters[g.spec.Cluster].Brokers), batchRecords: estimateBatchRecords(spec, g),
 		shortestStep: min(max(2*shortestGroupStep, spec.Duration/maxShareSteps), longestGroupStep),
 	}
 }
@@ -79,6 +84,19 @@ func (sm *simulation) prepareShareGroup(group int, g *consumerGroup) {
 	if g.share != nil {
 		sm.blockOnShareState(group, g)
 		sm.attachCollapseTimer(group, g)
+		g.share.firstRecordTime = func(p int32) sim.Time {
+			x := readOutage{from: g.now, recordsVisibleAt: g.now.Add(g.spec.Config.Share.LockDuration)}
+			sm.startAtFirstRecord(&x, g.spec.Topics[g.partitions[p].topicIndex], g.partitions[p].partitionNumber)
+			return x.from
+		}
+	}
+}
+
+// stallPartition blocks a partition that no member serves. Its lag begins with its next record.
+func (s *shareGroup) stallPartition(p int32) {
+	if x := &s.partitions[p]; x.blockedSince == sim.Never {
+		s.blockPartition(&readOutage{partition: p})
+		x.blockedSince = s.firstRecordTime(p)
 	}
 }
 
@@ -97,7 +115,7 @@ func (s *shareGroup) applyAssignment(v *rebalance.OwnershipChange) {
 	s.trackAssignment(v)
 	x, members := &s.partitions[v.Partition], s.shared[v.Partition].members
 	if len(members) == 0 {
-		s.blockPartition(&readOutage{partition: v.Partition})
+		s.stallPartition(v.Partition)
 		x.ownerIndex = noOwner
 		return
 	}
@@ -162,7 +180,9 @@ func (s *shareGroup) runShareStep(next sim.Time) {
 	s.allocateCapacity(next.Sub(s.now).Seconds())
 	s.applyRateLimit(next)
 	for p := range int32(len(s.shared)) {
-		if x := &s.shared[p]; x.hasFallenBehind() {
+		if x := &s.shared[p]; x.isStalled() {
+			s.stallPartition(p)
+		} else if x.hasFallenBehind() {
 			s.blockPartition(&readOutage{partition: p})
 		}
 	}
@@ -197,10 +217,10 @@ func (s *shareGroup) isServed(p int32) bool {
 
 // drainBacklog adds a step's arrivals to a partition's backlog and removes the delivered records.
 func (s *shareGroup) drainBacklog(p int32, next sim.Time) {
-	if !s.isServed(p) {
+	x, step := &s.partitions[p], &s.shared[p]
+	if !s.isServed(p) || step.isStalled() && !s.isReadableAt(p, s.now) {
 		return
 	}
-	x, step := &s.partitions[p], &s.shared[p]
 	queue := recordQueue{ranges: x.backlog}
 	queue.add(x.aboveHighWatermark)
 	queue.add(recordRange{count: s.arrivedWhileBlocked(p, next), from: max(x.blockedSince, x.earliestAppendTime), to: next, partition: p})
@@ -223,26 +243,37 @@ func (s *shareGroup) drainBacklog(p int32, next sim.Time) {
 		at, left = end, left-done.count
 	}
 	x.backlog = append(queue.ranges[:0], ranges...)
-	s.metrics.duplicatesByTopic[x.topicIndex] += float64(step.delivered * (step.deliveriesPerRecord - 1))
+	s.countExpiredLocks(p, next.Sub(s.now))
 	// Only the member with the newest fetch is in order, apart from the last record of each fetch.
 	s.outOfOrder += float64(step.delivered * (1 - 1/max(1, step.workers)) * (1 - 1/step.pollRecords))
 }
 
 func (s *shareGroup) resumeIfDrained(p int32) bool {
 	x := &s.partitions[p]
-	if !s.isServed(p) || len(x.backlog) > 0 {
+	if !s.isServed(p) || len(x.backlog) > 0 || s.shared[p].isStalled() {
 		return false
 	}
-	x.blockedSince, s.shared[p].backlog = sim.Never, 0
+	x.blockedSince, s.shared[p].backlog, s.expiryDurations[p] = sim.Never, 0, 0
 	s.adjustMemberShares(p, x.ownerIndex, 1)
 	return true
+}
+
+// nextPollTime returns how long a poll that begins now takes. It speeds up when a slowdown ends.
+func (s *shareGroup) nextPollTime() time.Duration {
+	for i := 0; s.slowedMemberCount > 0 && i < len(s.pendingEvents) && s.pendingEvents[i].at < s.now.Add(s.pollTime); i++ {
+		if e := &s.pendingEvents[i]; e.kind == memberSlowdownEnds {
+			slow := max(0, e.at.Sub(s.now))
+			return slow + scaleDuration(s.pollTime-slow, 1/e.slowdownFactor)
+		}
+	}
+	return s.pollTime
 }
 
 // oldestAgeWithLocks extends the age of the backlog by the records that members hold. A record lags
 // until its poll ends, which is up to one poll after the fluid queue has served it, or until its lock
 // expires and another member takes it.
 func (s *shareGroup) oldestAgeWithLocks(backlogAge time.Duration) time.Duration {
-	age := min(backlogAge+min(backlogAge, s.pollTime, s.spec.Config.Share.LockDuration), max(backlogAge, s.now.Sub(0)))
+	age := min(backlogAge+min(backlogAge, s.nextPollTime(), s.spec.Config.Share.LockDuration), max(backlogAge, s.now.Sub(0)))
 	for _, h := range s.heldLocks {
 		if s.now <= h.expiresAt {
 			age = max(age, s.now.Sub(h.createdAt))
@@ -258,6 +289,10 @@ func (s *shareGroup) onMemberEvent(e *memberEvent) {
 	case memberPauses, memberHangs:
 		if isWorking {
 			s.holdLocks(e.member, e.member)
+		}
+	case memberSlowdownEnds:
+		if isWorking {
+			s.countRestOfExpiredPolls(e.member)
 		}
 	case memberResumes, memberHangEnds:
 		s.releaseLocks(e.member, true)

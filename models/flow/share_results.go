@@ -112,3 +112,29 @@ func (p *precomputedScenario) shareGroupApproximations(c *conditions) []approxim
 		},
 	}
 }
+
+// countExpiredLocks counts the duplicates of a step. No lock expires until polls have been too long for a
+// whole lock duration.
+func (s *shareGroup) countExpiredLocks(p int32, length time.Duration) {
+	step, duration := &s.shared[p], &s.expiryDurations[p]
+	if *duration += length; step.deliveriesPerRecord <= 1 {
+		*duration = 0
+	}
+	fraction := min(1, max(0, float64(*duration-s.spec.Config.Share.LockDuration)/float64(length)))
+	s.metrics.duplicatesByTopic[s.partitions[p].topicIndex] += float64(fraction * step.delivered * (step.deliveriesPerRecord - 1))
+}
+
+// countRestOfExpiredPolls counts the records with expired locks that a member still holds when it regains
+// its speed. If it needs c seconds for its fetches, it is at a random point of them, and holds
+// (c − lock duration)² / 2c seconds of such records on average.
+func (s *shareGroup) countRestOfExpiredPolls(member int32) {
+	m, lock, held := &s.sharers[member], s.spec.Config.Share.LockDuration, 0.0
+	for _, p := range m.partitions[:min(len(m.partitions), s.concurrentFetches())] {
+		if s.expiryDurations[p] >= lock {
+			held += s.shared[p].pollRecords
+		}
+	}
+	if late := held - float64(m.rate*lock.Seconds()); late > 0 {
+		s.metrics.duplicatesByTopic[s.partitions[m.partitions[0]].topicIndex] += late * late / (2 * held)
+	}
+}

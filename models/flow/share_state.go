@@ -36,8 +36,9 @@ func (sm *simulation) blockOnShareState(group int, g *consumerGroup) {
 			// acknowledge until the broker is fenced. Later writes wait only below the state's min ISR.
 			own := sm.cluster.replicasByPartition[sm.cluster.firstPartitionByTopic[g.spec.Topics[x.topicIndex]]+x.partitionNumber]
 			isIdle := slices.ContainsFunc(own, isStopped) && stall != b.downtime && random.Float64() >= busyFraction
-			if stall > 0 && !isIdle {
-				sm.readOutagesByGroup[group] = append(sm.readOutagesByGroup[group], readOutage{from: b.at, partition: int32(p), memberResumeTimes: []consumerResumeTime{{at: b.at.Add(stall)}}})
+			outage := readOutage{from: b.at, partition: int32(p), memberResumeTimes: []consumerResumeTime{{at: b.at.Add(stall)}}}
+			if stall > 0 && !isIdle && sm.startAtFirstRecord(&outage, g.spec.Topics[x.topicIndex], x.partitionNumber) {
+				sm.readOutagesByGroup[group] = append(sm.readOutagesByGroup[group], outage)
 			}
 		}
 	}
