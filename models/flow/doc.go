@@ -42,6 +42,7 @@
 //   - cluster_outage.go: the behavior of members while all brokers are down.
 //   - autoscaler.go: the inputs and decisions of a group's autoscaler.
 //   - nodes.go: members that wait for a node. Groups that share nodes are simulated together.
+//   - coordinator_outage.go: members that a network partition separates from their coordinator.
 //   - commits.go: the records that members have not committed.
 //   - ownership.go, retention.go and state.go: ownership changes, retention and state restoration.
 //   - failing_records.go, blocking_retries.go and retry_*.go: records whose processing fails.

@@ -129,6 +129,8 @@ type consumer struct {
 	pause                    pauseState
 	hangsUntil               sim.Time // the member starts no poll before this time (consumer_hang)
 	batchCallEndsAt          sim.Time // the member processes no records before this time (awaitFullBatch)
+	commitReturnsAt          sim.Time // the member starts no poll before this time (awaitCommit)
+	lostPartitionsAt         sim.Time // when the member last lost a partition because it could not reach the coordinator
 	slowdownFactor           float64  // factor by which faults multiply the processing time
 	commitPhase              sim.Time // offset of automatic commits within the commit interval
 	uncommittedRecords       float64  // records processed since the last commit
@@ -542,7 +544,7 @@ func (g *consumerGroup) runStep(next sim.Time, slice time.Duration) {
 	g.laggingMembers = slices.DeleteFunc(g.laggingMembers, func(i int32) bool {
 		m := &g.members[i]
 		if g.drawn.isActive && g.membership.Members[i].Up || m.queuedRecords() > recordCountEpsilon || m.pollRecordCount > 0 ||
-			m.busy.to != 0 || g.membership.Members[i].Paused || g.isHung(i) {
+			m.busy.to != 0 || g.membership.Members[i].Paused || g.isHung(i) || m.commitReturnsAt > g.now {
 			return false
 		}
 		m.isLagging, m.isDrainingWriteStall, g.identicalMemberSetsStale = false, false, true

@@ -190,7 +190,7 @@ func (g *consumerGroup) crashMember(member int32) {
 	m := &g.members[member]
 	g.leaveTransactionOpenUntilEvent(member, memberStarts)
 	g.markLagging(member)
-	m.hangsUntil = 0
+	m.hangsUntil, m.commitReturnsAt = 0, 0
 	if !g.drawn.isActive { // With an even flow, the start times of polls do not vary, so the crash comes at a random point of the poll.
 		work := m.pollEnd.Sub(m.pollStart)
 		m.pollStart = g.now.Add(-time.Duration(g.random.Float64() * float64(work)))

@@ -202,7 +202,7 @@ func (s scenarioQuery) consumerOmissions() []omission {
 			"the flow model does not count the loss of records that librdkafka commits while a consumer is stuck on them",
 		},
 		{
-			s.hasFaultOfKind(scenario.BrokerPause, scenario.MachineLoss, scenario.RackLoss, scenario.NetworkPartition) &&
+			s.hasFaultOfKind(scenario.BrokerPause, scenario.MachineLoss, scenario.RackLoss) &&
 				s.hasGroup(func(g *scenario.Group) bool { return clientrules.Of(g.Client).HasSessionTimer }),
 			[]string{"records.duplicated.consumed", "rebalances", "rebalance.pause"},
 			"the flow model does not simulate that librdkafka gives up its partitions if its coordinator is silent",
@@ -221,11 +221,6 @@ func (s scenarioQuery) consumerOmissions() []omission {
 		{
 			len(s.Faults) > 0 && s.hasGroup(hasPollsLongerThanTransactionTimeout), lag,
 			"the flow model does not simulate transactions that time out while an exactly-once group works off a backlog",
-		},
-		{
-			s.hasFault(func(f *scenario.Fault) bool { return cutsOffMember(f, func(int) bool { return true }) }),
-			[]string{"records.duplicated.consumed"},
-			"the flow model does not count the records that a cut-off consumer fetches before it notices that it has lost its partitions",
 		},
 		{
 			s.hasFault(s.cutsOffForwardingMember), append([]string{"rebalances", "rebalance.pause"}, lag...),

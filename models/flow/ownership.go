@@ -41,13 +41,13 @@ func (g *consumerGroup) applyOwnershipChanges() {
 // will be delivered again.
 func (g *consumerGroup) revokePartition(v *rebalance.OwnershipChange) {
 	x, m := &g.partitions[v.Partition], &g.members[v.Member]
+	processedUntil := min(x.blockedSince, v.At)
 	if x.blockedSince == sim.Never { // The partition was being consumed, so move its records from the member to its backlog.
 		g.identicalMemberSetsStale = true
 		share := g.partitionFractionOfMember(v.Partition, m)
 		g.passOnFailingRecord(v.Partition, v.Member)
 		g.skipCallInProgress(m, v)
 		done, since := g.processedSinceCommit(m, v)
-		g.redeliverUncommitted(v.Member, v.Partition, since)
 		m.uncommittedPolls.keepLast(done)
 		earlier := max(0, done-m.uncommittedPolls.recordCount)
 		if redelivered := earlier * share; redelivered > recordCountEpsilon {
@@ -65,6 +65,7 @@ func (g *consumerGroup) revokePartition(v *rebalance.OwnershipChange) {
 		x.blockedSince = g.now
 		g.blockedPartitions = append(g.blockedPartitions, v.Partition)
 	}
+	g.redeliverAfterCoordinatorOutage(v, processedUntil)
 	x.ownerIndex, x.unownedSince = noOwner, min(x.unownedSince, v.At)
 }
 

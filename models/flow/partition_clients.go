@@ -257,6 +257,7 @@ type groupConnectivity struct {
 	cuts               []memberCut
 	withoutCoordinator [][]timeSpan // for each member, the periods in which it cannot reach the coordinator; nil if all can
 	arrivals           unevenArrivals
+	brokerCount        int
 }
 
 // scheduleConnectivityChanges schedules an event wherever a member of a group loses or regains a
@@ -294,6 +295,7 @@ func (sm *simulation) scheduleConnectivityChanges(group int, g *consumerGroup) {
 // group from their coordinator, and returns the times at which they start and end.
 func (sm *simulation) cutOffFromCoordinator(p *networkPartition, group int, g *consumerGroup) (times []sim.Time) {
 	c := &g.connectivity
+	c.brokerCount = len(sm.spec.Clusters[g.spec.Cluster].Brokers)
 	for _, coordinator := range sm.coordinatorPeriods(g.spec) {
 		for m := range g.members {
 			if !coordinator.overlaps(p.timeSpan) || !p.sidesOfMember(group, m).isCutOffFrom(p.brokerSides[coordinator.broker]) {
@@ -358,8 +360,7 @@ func (g *consumerGroup) updateConnectivity() {
 		}
 	}
 	for i := range int32(len(g.members)) {
-		_, isCutOff := g.connectivity.coordinatorOutageAt(i, g.now)
-		g.membership.SetDisconnected(i, isCutOff, g.now.Sub(g.members[i].lastCommitTime(g, g.now)))
+		g.updateCoordinatorConnection(i)
 	}
 	g.applyOwnershipChanges()
 	if at := g.membership.NextDeadline(); g.now < at && at != sim.Never { // Wake the group when a session expires, because it may have no lag.
@@ -390,19 +391,4 @@ func (g *consumerGroup) deferStartUntilReconnect(f *memberEvent) bool {
 	later.at = s.to
 	g.scheduleEvent(later)
 	return true
-}
-
-// redeliverUncommitted adds to a revoked partition's backlog the records that its owner processed
-// while it could not reach the coordinator, up to the commit that it would have made at until. A
-// member that reconnects learns of its removal with its next heartbeat.
-func (g *consumerGroup) redeliverUncommitted(member, p int32, until sim.Time) {
-	s, ok := g.connectivity.coordinatorOutageAt(member, g.now)
-	if !ok {
-		s, ok = g.connectivity.coordinatorOutageAt(member, g.now.Add(-g.spec.Config.HeartbeatInterval))
-	}
-	if !ok || until <= s.from || !g.connectivity.canFetch(member, p, s.from+(min(s.to, until)-s.from)/2) {
-		return
-	}
-	m, x := &g.members[member], &g.partitions[p]
-	x.backlog = append(x.backlog, recordRange{count: g.partitionFractionOfMember(p, m) * g.arrivalsBetween(m, s.from, until), from: s.from, to: until, partition: p, redelivered: true})
 }

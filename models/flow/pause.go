@@ -110,15 +110,8 @@ func (g *consumerGroup) processStaleFetch(member int32) time.Duration {
 		return 0
 	}
 	x := &g.partitions[owned[0]]
-	records, size := 0.0, 1.0
-	for k := range g.streams {
-		if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex {
-			records, size = records+s.recordFractionOfPartition(x.partitionNumber)*s.recordsBetween(m.pause.since, g.now), max(size, float64(s.meanRecordBytes))
-		}
-	}
-	records = min(records, float64(g.spec.Config.PartitionFetchMax)/size, g.maxPollRecords())
-	g.metrics.duplicatesByTopic[x.topicIndex] += records
-	g.metrics.replayedRecords.add(m.pause.since, m.pause.since, records)
+	records := min(g.partitionArrivals(x, timeSpan{m.pause.since, g.now}), g.recordsPerStalePoll(1))
+	g.countStaleRecords(x, m.pause.since, records)
 	return time.Duration(records * g.secondsPerRecord(m) * float64(time.Second))
 }
 

@@ -52,7 +52,7 @@ func (g *consumerGroup) advanceMember(i int32, next sim.Time, slice time.Duratio
 // tryPoll starts a member's next poll in the step that ends at next, and reports whether it got records.
 func (g *consumerGroup) tryPoll(i int32, at, next sim.Time) bool {
 	m := &g.members[i]
-	return !g.membership.Members[i].Leaving && at >= m.busy.to && g.canPoll(m) && g.startPoll(i, at, g.pollsToCombine(i, next.Sub(at)))
+	return !g.membership.Members[i].Leaving && at >= max(m.busy.to, m.commitReturnsAt) && g.canPoll(m) && g.startPoll(i, at, g.pollsToCombine(i, next.Sub(at)))
 }
 
 // endPoll ends a member's poll, and reports whether the next one may start in the same step. It may not

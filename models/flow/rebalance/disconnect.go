@@ -19,5 +19,12 @@ func (g *Group) SetDisconnected(i int32, isDisconnected bool, sinceCommit time.D
 	}
 }
 
+// notifySessionTimeout lets the client of a disconnected member act on the expiry of its session.
+func (g *Group) notifySessionTimeout(i int32) {
+	if m := &g.Members[i]; m.isDisconnected && !m.Paused {
+		g.applyMemberEffects(i, m.stateMachine.OnSessionTimeout(g.queue.now, g.memberEffects[:0]))
+	}
+}
+
 // isSilent reports whether the member is paused or cannot reach the coordinator.
 func (m *Member) isSilent() bool { return m.Paused || m.isDisconnected }

@@ -152,6 +152,7 @@ func (g *Group) RunUntil(until sim.Time) {
 			// Simulate the session timeout as a LeaveGroup request, which has the same effect on
 			// the other members.
 			g.applyGroupEffects(g.coordinator.OnRequest(g.queue.now, groups.GroupRequest{Kind: groups.LeaveGroup, Key: x.key}, g.groupEffects[:0]))
+			g.notifySessionTimeout(int32(x.key.Member))
 		}
 	}
 	g.advanceTo(until)

@@ -79,6 +79,21 @@ func (m *Member) OnRequestFailed(now sim.Time, out []MemberEffect) []MemberEffec
 	return m.runDueActions(now, out)
 }
 
+// OnSessionTimeout notifies the member that its coordinator has been unreachable for a session timeout.
+// It is for a caller that does not simulate the failing requests. In the classic protocol, kgo and
+// librdkafka give up their partitions, while the Java client keeps consuming them.
+func (m *Member) OnSessionTimeout(now sim.Time, out []MemberEffect) []MemberEffect {
+	switch {
+	case !m.isRunning() || m.cfg.usesConsumerProtocol():
+	case m.cfg.rules.RunsInBackground:
+		out = m.OnRequestFailed(now, m.OnDisconnect(now, out))
+	case m.hasOwnSessionTimer():
+		out = m.losePartitions(m.markCoordinatorUnknown(now, out))
+		m.resetGeneration(true)
+	}
+	return out
+}
+
 // OnRevoked notifies the member that the caller has finished the offset commit requested by a
 // CommitBeforeRevoke effect.
 func (m *Member) OnRevoked(now sim.Time, out []MemberEffect) []MemberEffect {

@@ -1,0 +1,120 @@
+package flow
+
+import (
+	"math"
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/flow/rebalance"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// A member that cannot reach its coordinator keeps processing the partitions whose leaders it can reach,
+// but commits nothing. Its client decides when it gives them up (groups.Member.OnSessionTimeout).
+
+// updateCoordinatorConnection suspends or resumes the heartbeats and commits of a member.
+func (g *consumerGroup) updateCoordinatorConnection(member int32) {
+	previous, wasCutOff := g.connectivity.coordinatorOutageAt(member, g.now-1)
+	outage, isCutOff := g.connectivity.coordinatorOutageAt(member, g.now)
+	switch {
+	case isCutOff && !wasCutOff:
+		g.awaitCommit(member, outage)
+	case wasCutOff && !isCutOff:
+		g.processReassignedPartitions(member, previous)
+	}
+	g.membership.SetDisconnected(member, isCutOff, g.now.Sub(g.members[member].lastCommitTime(g, g.now)))
+}
+
+// awaitCommit stops a member that commits after each poll until its first commit in an outage times out.
+// Its later commits fail at once while it looks for the coordinator (commitPositions in models/batch).
+func (g *consumerGroup) awaitCommit(member int32, outage timeSpan) {
+	if g.spec.Commit == scenario.CommitAfterEachPoll && g.share == nil && g.membership.Members[member].Up {
+		g.markLagging(member)
+		g.members[member].commitReturnsAt = min(outage.from.Add(g.spec.Config.RequestTimeout), outage.to)
+		g.identicalMemberSetsStale = true
+	}
+}
+
+// redeliverAfterCoordinatorOutage adds to the backlog of a lost partition the records that its owner processed
+// but could not commit. processedUntil is when the owner stopped consuming the partition. A member that
+// reconnects learns of its removal with its next heartbeat.
+func (g *consumerGroup) redeliverAfterCoordinatorOutage(v *rebalance.OwnershipChange, processedUntil sim.Time) {
+	outage, ok := g.connectivity.coordinatorOutageAt(v.Member, g.now)
+	if !ok {
+		outage, ok = g.connectivity.coordinatorOutageAt(v.Member, g.now.Add(-g.spec.Config.HeartbeatInterval))
+	}
+	if !ok || v.CommitAt != sim.Never {
+		return
+	}
+	x, m := &g.partitions[v.Partition], &g.members[v.Member]
+	m.lostPartitionsAt = v.At
+	uncommitted := timeSpan{max(0, m.lastCommitTime(g, outage.from)), processedUntil}
+	if !g.connectivity.canFetchDuring(v.Member, v.Partition, timeSpan{outage.from, min(outage.to, v.At)}) {
+		uncommitted.to = min(uncommitted.to, outage.from)
+	}
+	arrived := g.partitionArrivals(x, uncommitted)
+	records := arrived
+	for _, l := range x.backlog { // These records are unprocessed, or already marked for redelivery.
+		if l.from < uncommitted.to && l.to > uncommitted.from {
+			records -= l.count
+		}
+	}
+	if records > recordCountEpsilon {
+		end := uncommitted.from.Add(scaleDuration(uncommitted.to.Sub(uncommitted.from), records/arrived))
+		x.backlog = slices.Insert(x.backlog, 0,
+			recordRange{count: records, from: uncommitted.from, to: end, partition: v.Partition, redelivered: true})
+	}
+}
+
+// canFetchDuring reports whether a member can reach the leader of a partition in the middle of a period.
+func (c *groupConnectivity) canFetchDuring(member, p int32, period timeSpan) bool {
+	return c.canFetch(member, p, period.from+(period.to-period.from)/2)
+}
+
+// processReassignedPartitions counts the duplicates of a Java member that reconnects after other members
+// have taken over its partitions. The first broker that it reaches serves its fetches at once. The member
+// finds the coordinator retry.backoff.ms later, and handles its removal after the poll that is then in
+// progress (AbstractCoordinator.ensureCoordinatorReady).
+func (g *consumerGroup) processReassignedPartitions(member int32, outage timeSpan) {
+	m, c := &g.members[member], &g.membership.Members[member]
+	if !g.rules.FetchesOnlyInPoll || g.share != nil || !c.Up || c.Paused || g.isHung(member) {
+		return
+	}
+	lost := slices.DeleteFunc(slices.Clone(g.membership.OwnedPartitions(member)), func(p int32) bool {
+		return g.partitions[p].ownerIndex == member
+	})
+	onFirstBroker := max(1, float64(len(lost))/float64(g.connectivity.brokerCount))
+	poll := g.recordsPerStalePoll(onFirstBroker)
+	limit := poll * max(1, math.Ceil(g.spec.Config.RetryBackoff.Seconds()/(poll*g.secondsPerRecord(m))))
+	for _, p := range lost {
+		x := &g.partitions[p]
+		if g.connectivity.canFetchDuring(member, p, outage) { // The member has consumed it along with the new owner.
+			reassigned := timeSpan{max(outage.from, m.lostPartitionsAt), g.now}
+			g.countStaleRecords(x, reassigned.from, g.partitionArrivals(x, reassigned))
+			continue
+		}
+		records := min(g.partitionArrivals(x, outage)*onFirstBroker, limit) / float64(len(lost))
+		g.countStaleRecords(x, outage.from, records)
+	}
+}
+
+// recordsPerStalePoll returns the size of a poll after one fetch from partitions with a long backlog.
+func (g *consumerGroup) recordsPerStalePoll(partitions float64) float64 {
+	return min(g.maxPollRecords(), partitions*max(1, float64(g.spec.Config.PartitionFetchMax)/g.meanRecordBytes))
+}
+
+// countStaleRecords counts the duplicates that a member processes from a partition that it no longer owns.
+func (g *consumerGroup) countStaleRecords(x *groupPartition, createdAt sim.Time, records float64) {
+	g.metrics.duplicatesByTopic[x.topicIndex] += records
+	g.metrics.replayedRecords.add(createdAt, createdAt, records)
+}
+
+// partitionArrivals returns the number of records that arrive in a partition during a period.
+func (g *consumerGroup) partitionArrivals(x *groupPartition, period timeSpan) (records float64) {
+	for k := 0; k < len(g.streams) && period.from < period.to; k++ {
+		if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex {
+			records += s.recordFractionOfPartition(x.partitionNumber) * s.recordsBetween(period.from, period.to)
+		}
+	}
+	return records
+}
