@@ -19,6 +19,7 @@ type StallBacklog struct {
 
 // A Flush describes how one producer instance sent its waiting records to a partition.
 type Flush struct {
+	Instance      int           // index among the instances of all producers
 	At            time.Duration // when it began, measured from the start of the scenario
 	BatchInterval time.Duration // median time between two appends; 0 if there was only one
 }
@@ -47,7 +48,7 @@ func (r *Runner) StallBacklogs(partitions []PartitionImpact) []StallBacklog {
 	for i, times := range appendTimes {
 		if len(times) > 0 {
 			p := &backlogs[i/len(w.topology.producers)]
-			p.Flushes = append(p.Flushes, flushOf(times))
+			p.Flushes = append(p.Flushes, flushOf(i%len(w.topology.producers), times))
 		}
 	}
 	return backlogs
@@ -65,10 +66,10 @@ func (b *batchState) survivingAppendTime() sim.Time {
 
 // flushOf summarizes the append times of an instance's batches. It uses medians, because the batches
 // that were in flight when the stall began are retried separately.
-func flushOf(appendTimes []time.Duration) Flush {
+func flushOf(instance int, appendTimes []time.Duration) Flush {
 	slices.Sort(appendTimes)
 	appendTimes = slices.Compact(appendTimes) // librdkafka retries many small batches in one request.
-	f := Flush{At: appendTimes[len(appendTimes)/2]}
+	f := Flush{Instance: instance, At: appendTimes[len(appendTimes)/2]}
 	var intervals []time.Duration
 	for i, at := range appendTimes[1:] {
 		intervals = append(intervals, at-appendTimes[i])

@@ -108,6 +108,7 @@ type partitionMeter struct {
 	statesAtFaultBoundaries  [][]PartitionState // state of every partition at each fault start or end so far, by faultBoundaryTimes index
 	recoveryTargetOffsets    []kafka.Offset     // by partition, the offset that consumers must reach for full recovery
 	hasRecoveryTargetOffsets bool
+	flushedBatchCount        int // number of leading batches that hasFlushedProducers need not check again
 }
 
 type partitionChangeStats struct {
@@ -255,7 +256,8 @@ const maxHealthyAckLatency = time.Second
 
 // sampleAndCheckRecovery samples the partitions and reports whether recovery from the injected
 // faults is complete. Recovery has two steps. First, all partitions must be healthy at the same
-// instant. Then, consumers must process all records that the logs contained at that instant.
+// instant, and producers must have sent their waiting records. Then, consumers must process all records
+// that the logs contained at that instant.
 func (m *partitionMeter) sampleAndCheckRecovery(w *world, now sim.Time) bool {
 	if m == nil {
 		return false
@@ -278,9 +280,27 @@ func (m *partitionMeter) sampleAndCheckRecovery(w *world, now sim.Time) bool {
 			}
 			m.recoveryTargetOffsets[p] = w.eventualHighWatermark(kafka.PartitionID(p))
 		}
+		if !m.hasFlushedProducers(w) {
+			return false
+		}
 		m.hasRecoveryTargetOffsets = true
 	}
 	return m.haveConsumersRecovered(w)
+}
+
+// hasFlushedProducers reports whether every batch that was created before the last fault boundary has
+// completed, except in partitions that stay unavailable. The first acknowledgement after a stall does not
+// show that, because each producer instance retries at its own time.
+func (m *partitionMeter) hasFlushedProducers(w *world) bool {
+	last := m.faultBoundaryTimes[len(m.faultBoundaryTimes)-1]
+	for ; m.flushedBatchCount < len(w.cluster.batches); m.flushedBatchCount++ {
+		b := &w.cluster.batches[m.flushedBatchCount]
+		if b.outcome == batchPending && b.firstRecord >= 0 && w.cluster.records[b.firstRecord].createdAt < last &&
+			!w.cluster.metrics.partitions[b.partition].Unavailable {
+			return false
+		}
+	}
+	return true
 }
 
 // haveConsumersRecovered reports whether all groups have reached their recovery target offsets.

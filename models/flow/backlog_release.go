@@ -19,7 +19,6 @@ import (
 type flushSchedule struct {
 	stallEnd         sim.Time
 	delays           []time.Duration // from stallEnd until each equal part of the instances begins, in ascending order
-	isReconnect      bool            // the stall ends when a retransmission gets through a network partition that has healed
 	secondsPerRecord float64         // duration of a part's flush, per record of the whole backlog
 }
 
@@ -51,19 +50,25 @@ type flush struct {
 // that, a group without lag is finished and would miss them.
 func (sm *simulation) flushesUnderLoad(at sim.Time, o *impact.Outcome) bool {
 	loadEnd, _ := sm.loadAndRunEnd()
-	delays := o.Backlog.FlushDelays
-	return len(delays) > 0 && at.Add(o.ProduceStall.To).Add(delays[len(delays)-1]+2*synRetransmitInterval) < loadEnd
+	return len(o.Backlog.FlushStarts) > 0 && at.Add(o.ProduceStall.To).Add(o.Backlog.FlushPeriod().To+2*synRetransmitInterval) < loadEnd
 }
 
-// flushScheduleOf returns how the given record streams send their records after an outcome's longest stall.
-func (sm *simulation) flushScheduleOf(at sim.Time, o *impact.Outcome, streams []int) flushSchedule {
-	f := flushSchedule{stallEnd: at.Add(o.ProduceStall.To), delays: o.Backlog.FlushDelays}
+// drawFlushSchedule returns how the given record streams send their records to a partition after an outcome's
+// longest stall.
+func (sm *simulation) drawFlushSchedule(partition int32, at sim.Time, o *impact.Outcome, streams []int) flushSchedule {
+	end := at.Add(o.ProduceStall.To)
 	if !sm.flushesUnderLoad(at, o) {
-		return flushSchedule{stallEnd: f.stallEnd, delays: []time.Duration{0}}
+		return flushSchedule{stallEnd: end, delays: []time.Duration{0}}
 	}
-	f.isReconnect = slices.ContainsFunc(sm.networkPartitions, func(p *networkPartition) bool {
-		return p.anyClientSides() != 0 && at.Add(o.ProduceStall.From) < p.to && p.to <= f.stallEnd
-	})
+	first := min(0, o.Backlog.FlushPeriod().From) // The outcome's stall is that of the partition that resumes last.
+	f := flushSchedule{stallEnd: end.Add(first)}
+	for _, s := range o.Backlog.FlushStarts {
+		f.delays = append(f.delays, s.From-first+scaleDuration(s.To-s.From, sm.flushRandom.Float64()))
+	}
+	slices.Sort(f.delays)
+	f.shiftForLeader(sm.cluster.leaderAt(partition, at), slices.ContainsFunc(sm.networkPartitions, func(p *networkPartition) bool {
+		return p.anyClientSides() != 0 && at.Add(o.ProduceStall.From) < p.to && p.to <= end
+	}))
 	recordsPerInterval := 0.0
 	for _, i := range streams {
 		p := &sm.spec.Producers[sm.streams[i].producerIndex]
@@ -73,13 +78,13 @@ func (sm *simulation) flushScheduleOf(at sim.Time, o *impact.Outcome, streams []
 	return f
 }
 
-// cutOffSchedule returns how a cut-off record stream sends its records after one of an outcome's stalls.
-// Only the longest stall has sampled flushes.
-func (sm *simulation) cutOffSchedule(at sim.Time, o *impact.Outcome, stall impact.TimeInterval, stream int) flushSchedule {
+// drawCutOffSchedule returns how a cut-off record stream sends its records to a partition after one of an
+// outcome's stalls. Only the longest stall has sampled flushes.
+func (sm *simulation) drawCutOffSchedule(partition int32, at sim.Time, o *impact.Outcome, stall impact.TimeInterval, stream int) flushSchedule {
 	if stall != o.ProduceStall {
 		o = &impact.Outcome{ProduceStall: stall}
 	}
-	return sm.flushScheduleOf(at, o, []int{stream})
+	return sm.drawFlushSchedule(partition, at, o, []int{stream})
 }
 
 // releasesGradually reports whether a topic's groups receive the backlog of an outcome's longest stall by its
@@ -99,19 +104,18 @@ const stallEndTolerance = 4 * shortestGroupStep
 // models/batch). Each connection has its own phase.
 const synRetransmitInterval = time.Second
 
-// forLeader returns the schedule of a partition with the given leader. The sampled delays are those of the
-// connections to one broker. Other connections recover independently, so their delays lie in between.
-func (f flushSchedule) forLeader(leader kafka.BrokerID) flushSchedule {
+// shiftForLeader adapts a schedule to a partition with the given leader. The sampled delays are those of the
+// connections to one broker. Other connections recover independently, so their delays lie in between. isReconnect
+// is true if the stall ends when a retransmission gets through a network partition that has healed.
+func (f *flushSchedule) shiftForLeader(leader kafka.BrokerID, isReconnect bool) {
 	_, fraction := math.Modf(float64(leader) * math.Phi) // spreads any number of brokers evenly
-	sampled := f.delays
-	f.delays = slices.Clone(sampled)
+	sampled := slices.Clone(f.delays)
 	for i := 1; i < len(sampled)-1; i++ {
 		f.delays[i] += scaleDuration(min(sampled[i+1]-sampled[i], sampled[i]-sampled[i-1]), fraction-0.5)
 	}
-	for i := 0; i < len(sampled) && f.isReconnect; i++ {
+	for i := 0; i < len(sampled) && isReconnect; i++ {
 		f.delays[i] += scaleDuration(synRetransmitInterval, fraction)
 	}
-	return f
 }
 
 // scheduleReleases schedules the arrival of the records that waited in the write stalls of a group's topics.

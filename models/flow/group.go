@@ -273,7 +273,7 @@ func (g *consumerGroup) advanceTo(end sim.Time) {
 			continue
 		}
 		step, slice := g.nextStepLength()
-		g.runStep(min(end, g.now.Add(g.limitStepToPolls(step))), slice)
+		g.runStep(min(end, g.now.Add(g.limitStepToPolls(step)), g.nextMeasurementAroundUnblock()), slice)
 	}
 }
 

@@ -251,6 +251,24 @@ func (g *consumerGroup) blockAllPartitionsOfOwner(t *readOutage) {
 	}
 }
 
+// nextMeasurementAroundUnblock returns the next lag measurement that comes just before or just after a blocked
+// partition becomes readable, or Never. A longer step would miss the peak of the partition's lag, and would
+// release the backlogs of several partitions together although they arrive one after another.
+func (g *consumerGroup) nextMeasurementAroundUnblock() sim.Time {
+	const interval = sim.Time(shortestGroupStep)
+	first := sim.Never
+	for _, p := range g.blockedPartitions {
+		x := &g.partitions[p]
+		if at := max(x.consumableAt, x.recordsVisibleAt); x.ownerIndex != noOwner && at > g.now {
+			first = min(first, at)
+		}
+	}
+	if first == sim.Never {
+		return first
+	}
+	return max(first-first%interval, g.now-g.now%interval+interval)
+}
+
 // unblockPartitions resumes the blocked partitions that have become readable. Their owners receive
 // the accumulated backlog at once.
 func (g *consumerGroup) unblockPartitions() {

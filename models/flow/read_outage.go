@@ -38,7 +38,7 @@ func (sm *simulation) addReadOutagesOfGroup(r groupReading, at sim.Time, o *impa
 	changesLeader := o.CleanElections+o.UncleanElections > 0
 	isGradual := sm.releasesGradually(topic, at, o)
 	if isGradual {
-		schedule := sm.flushScheduleOf(at, o, sm.streamIndexesByTopic[topic]).forLeader(sm.cluster.leaderAt(p, at))
+		schedule := sm.drawFlushSchedule(p, at, o, sm.streamIndexesByTopic[topic])
 		sm.partitionReleasesByGroup[g] = append(sm.partitionReleasesByGroup[g], partitionRelease{schedule, r.index})
 	}
 	for _, delays := range o.ReadOutages(r.position) {

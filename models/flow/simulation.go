@@ -26,6 +26,7 @@ type simulation struct {
 	seed                              uint64
 	cluster                           cluster
 	random                            rng.Stream        // random numbers for choosing among the batch model's runs of an incident
+	flushRandom                       rng.Stream        // random numbers for the times at which producers send their waiting records
 	forcedSampleNumberOfFirstIncident int               // which batch model run (from 1) the first incident uses; 0 picks one at random
 	producers                         []producerState   // copy of the scenario's producers, with their state in this run
 	crashesByProducer                 [][]producerCrash // nil if no producer crashes
@@ -86,7 +87,7 @@ func (p *precomputedScenario) newSimulation(ctx context.Context, sampler *impact
 	p = &clone
 	d := &simulation{
 		precomputedScenario: p, streams: slices.Clone(p.streams), ctx: ctx, sampler: sampler, seed: seed, cluster: placeReplicas(p.spec, seed),
-		random:    rng.New(seed, "incidents", "draws"),
+		random: rng.New(seed, "incidents", "draws"), flushRandom: rng.New(seed, "incidents", "flushes"),
 		producers: slices.Clone(p.producers), losses: newByProducerTopic[recordLosses](p.spec), duplicatedWritesByTopic: make([]float64, len(p.spec.Topics)),
 		topicResults: make([]tally.Topic, len(p.spec.Topics)), readOutagesByGroup: make([][]readOutage, len(p.spec.Groups)), groups: make([]*consumerGroup, len(p.spec.Groups)),
 		forwardingStallsByGroup: make([][]streamStall, len(p.spec.Groups)), nodePools: nodes.New(p.spec, 0),

@@ -1,6 +1,7 @@
 package impact
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -19,23 +20,35 @@ type Backlog struct {
 	// EarlyRecords is the mean number of records that the leader appends when the stall begins. Consumers
 	// receive them when it ends, even if they have expired in their producers.
 	EarlyRecords float64
-	// FlushDelays holds, for each simulated producer instance, the time from the end of the stall until
-	// the instance sends its waiting records. It is in ascending order.
-	FlushDelays   []time.Duration
+	// FlushStarts holds, for each simulated producer instance, the period in which it begins to send its
+	// waiting records to the partitions, relative to the end of their longest stall. The period is short if
+	// the instance waits for a connection or for metadata, and long if each partition has its own retry backoff.
+	FlushStarts   []TimeInterval
 	BatchInterval time.Duration // time between two batches of one instance while it does so
 }
 
+// FlushPeriod returns the period in which all flushes begin, relative to the end of the stall. FlushStarts
+// must not be empty.
+func (b *Backlog) FlushPeriod() TimeInterval {
+	all := b.FlushStarts[0]
+	for _, s := range b.FlushStarts {
+		all = TimeInterval{min(all.From, s.From), max(all.To, s.To)}
+	}
+	return all
+}
+
+// maxRetrySpread is how far apart one stall can end in partitions that retry independently: the default of
+// retry.backoff.max.ms, plus 20 % of jitter (KIP-580).
+const maxRetrySpread = 1200 * time.Millisecond
+
 // mergeBacklogs returns the Backlog of partitions with the same replica placement. The flushes are
-// those of the partition with the longest stall.
+// those that end the longest stall.
 func mergeBacklogs(partitions []batch.PartitionImpact, backlogs []batch.StallBacklog, t *compressedTimeline) (merged Backlog) {
 	var longest TimeInterval
-	var flushes []batch.Flush
 	var intervals []time.Duration
 	for i, b := range backlogs {
 		merged.EarlyRecords += float64(b.EarlyRecords) / float64(len(backlogs))
-		if stall := t.toIncidentInterval(partitions[i].LongestWriteStall); longerInterval(longest, stall) != longest {
-			longest, flushes = stall, b.Flushes
-		}
+		longest = longerInterval(longest, t.toIncidentInterval(partitions[i].LongestWriteStall))
 		for _, f := range b.Flushes {
 			if f.BatchInterval > 0 {
 				intervals = append(intervals, f.BatchInterval)
@@ -45,24 +58,39 @@ func mergeBacklogs(partitions []batch.PartitionImpact, backlogs []batch.StallBac
 	if longest.To == scenario.Forever {
 		return merged
 	}
-	for _, f := range flushes {
-		merged.FlushDelays = append(merged.FlushDelays, max(0, t.toIncidentTime(f.At-t.warmup)-longest.To))
+	startsByInstance := map[int][]time.Duration{}
+	for i, b := range backlogs {
+		end := t.toIncidentInterval(partitions[i].LongestWriteStall).To
+		for k := 0; k < len(b.Flushes) && (end-longest.To).Abs() <= maxRetrySpread; k++ {
+			f := &b.Flushes[k]
+			startsByInstance[f.Instance] = append(startsByInstance[f.Instance], max(end, t.toIncidentTime(f.At-t.warmup))-longest.To)
+		}
 	}
-	slices.Sort(merged.FlushDelays)
+	for _, instance := range slices.Sorted(maps.Keys(startsByInstance)) {
+		merged.FlushStarts = append(merged.FlushStarts, estimateRange(startsByInstance[instance]))
+	}
 	if slices.Sort(intervals); len(intervals) > 0 {
 		merged.BatchInterval = intervals[(len(intervals)-1)/2]
 	}
 	return merged
 }
 
+// estimateRange returns the range of the uniform distribution from which flush times were drawn. On average, n
+// draws divide it into n+1 equal gaps, so one gap is added at each end, up to a length of maxRetrySpread.
+func estimateRange(times []time.Duration) TimeInterval {
+	first, last := slices.Min(times), slices.Max(times)
+	gap := min((last-first)/time.Duration(max(1, len(times)-1)), max(0, maxRetrySpread-(last-first))/2)
+	return TimeInterval{first - gap, last + gap}
+}
+
 // WithoutLateFlushes returns a group's outcome without the time in which its consumers only wait for
 // the producer instances that flush late. The consumers then resume with the first flush.
 func (o *Outcome) WithoutLateFlushes(g GroupOutcome) GroupOutcome {
-	delays := o.Backlog.FlushDelays
-	if len(delays) == 0 || len(g.FetchStalls) != len(g.DeliveryDelays) {
+	if len(o.Backlog.FlushStarts) == 0 || len(g.FetchStalls) != len(g.DeliveryDelays) {
 		return g
 	}
-	first, last := o.ProduceStall.To+delays[0], o.ProduceStall.To+delays[len(delays)-1]
+	period := o.Backlog.FlushPeriod()
+	first, last := o.ProduceStall.To+period.From, o.ProduceStall.To+period.To
 	g.DeliveryDelays, g.VisibleLagIntervals = slices.Clone(g.DeliveryDelays), slices.Clone(g.VisibleLagIntervals)
 	for i, d := range g.DeliveryDelays {
 		if d.From >= first || d.To <= first || d.To > last+maxHealthyResponseGap {
