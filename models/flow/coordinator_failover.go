@@ -62,12 +62,18 @@ func (sm *simulation) coordinatorAt(g *scenario.Group, at sim.Time) kafka.Broker
 	return periods[slices.IndexFunc(periods, func(p coordinatorPeriod) bool { return at < p.to })].broker
 }
 
+// offsetsReplicasOf returns the replicas of a group's partition of __consumer_offsets.
+func (sm *simulation) offsetsReplicasOf(g *scenario.Group) []kafka.BrokerID {
+	c := &sm.spec.Clusters[g.Cluster].Config
+	return sm.placeInternalTopic("__consumer_offsets", g.Cluster, c.OffsetsPartitions, c.OffsetsReplicationFactor)[batch.CoordinatorPartitionFor(g.Name, c.OffsetsPartitions)]
+}
+
 // coordinatorPeriods returns the consecutive leaders of a group's partition of __consumer_offsets. As in
 // electLeader, the first in-sync replica takes over at the start of a fault, and leads until it fails
 // or the preferred leader is restored.
 func (sm *simulation) coordinatorPeriods(g *scenario.Group) []coordinatorPeriod {
 	c := &sm.spec.Clusters[g.Cluster].Config
-	replicas := sm.placeInternalTopic("__consumer_offsets", g.Cluster, c.OffsetsPartitions, c.OffsetsReplicationFactor)[batch.CoordinatorPartitionFor(g.Name, c.OffsetsPartitions)]
+	replicas := sm.offsetsReplicasOf(g)
 	periods, restoredAt := []coordinatorPeriod{{timeSpan{0, sim.Never}, replicas[0]}}, sim.Never
 	elect := func(at sim.Time, broker kafka.BrokerID) {
 		periods[len(periods)-1].to = at

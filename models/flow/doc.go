@@ -43,6 +43,7 @@
 //   - autoscaler.go: the inputs and decisions of a group's autoscaler.
 //   - nodes.go: members that wait for a node. Groups that share nodes are simulated together.
 //   - coordinator_outage.go: members that a network partition separates from their coordinator.
+//   - blocked_commits.go: members that wait for a synchronous commit during a broker fault.
 //   - commits.go: the records that members have not committed.
 //   - ownership.go, retention.go and state.go: ownership changes, retention and state restoration.
 //   - failing_records.go, blocking_retries.go and retry_*.go: records whose processing fails.

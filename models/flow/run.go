@@ -127,6 +127,7 @@ func (sm *simulation) prepareGroup(i int) (err error) {
 	slices.SortStableFunc(sm.readOutagesByGroup[i], func(a, b readOutage) int { return int(a.from - b.from) })
 	g.prepareDrawnArrivals(loadEnd, sm.seed)
 	g.scheduleFaults(spec, i)
+	sm.scheduleBlockedCommits(g)
 	sm.scheduleConnectivityChanges(i, g)
 	sm.scheduleReplicaStalls(i, g)
 	sm.scheduleStaleMetadata(g)

@@ -98,8 +98,12 @@ func (s *Sampler) reducedSpec(k *sampleKey) *scenario.Spec {
 		f.Between = [2][]scenario.Target{k.expandWildcardTargets(f.Between[0], spec), k.expandWildcardTargets(f.Between[1], spec)}
 		spec.Faults = append(spec.Faults, f)
 	}
-	for i := 0; i < len(spec.Groups) && slices.ContainsFunc(k.faults, isPartition); i++ {
-		spec.Groups[i].Config.MetadataMaxAge = scenario.Forever // The flow model simulates the refreshes that lead consumers away from a deposed leader.
+	for i := range spec.Groups {
+		if g := &spec.Groups[i]; slices.ContainsFunc(k.faults, isPartition) {
+			g.Config.MetadataMaxAge = scenario.Forever // The flow model simulates the refreshes that lead consumers away from a deposed leader.
+		} else if g.Commit == scenario.CommitAfterEachPoll {
+			g.Commit = scenario.CommitAfterProcessing // The flow model blocks commits, because it has the real coordinator.
+		}
 	}
 	if instants := batch.FaultBoundaryTimes(spec.Faults); len(instants) > 0 {
 		spec.Duration = instants[len(instants)-1] + min(maxRecoveryTime, s.spec.Duration+s.spec.Drain)

@@ -322,6 +322,11 @@ func (g *Group) PauseMember(i int32, sinceCommit time.Duration) {
 	}
 }
 
+// HeartbeatTimeout returns how long a member waits for the response to a heartbeat.
+func (g *Group) HeartbeatTimeout() time.Duration {
+	return g.Members[0].stateMachine.RequestTimeout(groups.GroupHeartbeat)
+}
+
 // OwnedPartitions returns the partitions that a member's client believes it owns.
 func (g *Group) OwnedPartitions(i int32) []int32 { return g.Members[i].stateMachine.OwnedPartitions() }
 

@@ -1,0 +1,65 @@
+package flow
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// scheduleBlockedCommits stalls a group that commits after each poll while a broker fault delays its commits.
+// A consumer does not poll during a synchronous commit, so its healthy partitions lag too.
+func (sm *simulation) scheduleBlockedCommits(g *consumerGroup) {
+	if g.spec.Commit != scenario.CommitAfterEachPoll || g.spec.Delivery == scenario.ExactlyOnce || g.share != nil || len(sm.brokerFaults) == 0 {
+		return
+	}
+	periods, replicas := sm.coordinatorPeriods(g.spec), sm.offsetsReplicasOf(g.spec)
+	for i := range sm.brokerFaults {
+		b := &sm.brokerFaults[i]
+		coordinator := periods[slices.IndexFunc(periods, func(p coordinatorPeriod) bool { return b.at <= p.to })].broker
+		wait := time.Duration(0)
+		switch {
+		case b.partition != nil || b.kind == scenario.BrokerStop:
+		case slices.Contains(b.brokers, coordinator):
+			wait = g.commitWaitForFailedCoordinator(b)
+		case b.affectsAnyBroker(replicas): // The commit times out before the controller removes the follower from the ISR.
+			config := &sm.spec.Clusters[g.spec.Cluster].Config
+			wait = min(config.OffsetsCommitTimeout, config.SessionTimeout, b.outOfSyncTime())
+		}
+		if wait > 0 {
+			g.scheduleAction(b.at, func() { g.blockNextCommits(b.at.Add(wait)) })
+		}
+	}
+}
+
+// commitWaitForFailedCoordinator returns how long after a fault of the coordinator a commit fails or completes.
+// It fails at once if the connection closes, and otherwise when the connection's first request times out
+// (onCoordinatorLost in models/batch). A machine that returns resets the connection at the next heartbeat,
+// but the consumer protocol sends none while one is unanswered.
+func (g *consumerGroup) commitWaitForFailedCoordinator(b *brokerFault) time.Duration {
+	timeout := g.membership.HeartbeatTimeout()
+	switch {
+	case !b.isSilent():
+		return 0
+	case !b.keepsRunning() && g.spec.Protocol == scenario.ConsumerProtocol:
+		return timeout
+	}
+	return min(timeout, b.downtime)
+}
+
+// blockNextCommits keeps each member from polling between its next commit and the given time. That commit
+// follows the member's next record.
+func (g *consumerGroup) blockNextCommits(until sim.Time) {
+	for i := range g.members {
+		m := &g.members[i]
+		records, wait := g.arrivalsBetween(m, g.now, until), until.Sub(g.now)
+		first := g.now.Add(scaleDuration(wait, 1/max(1, records)) + g.spec.Processing.Time)
+		if m.pollRecordCount > 0 {
+			first = max(g.now, m.pollEnd)
+		}
+		if first < until {
+			g.scheduleFault(&scenario.Fault{Kind: scenario.ConsumerHang, Duration: until.Sub(first)}, int32(i), first)
+		}
+	}
+}
