@@ -19,7 +19,6 @@ type collapseTimer struct {
 	sample      func(at sim.Time) (*impact.ShareCollapse, error)
 	err         error
 	random      rng.Stream
-	interval    time.Duration
 	nextCheckAt sim.Time
 	partitions  []collapseProgress
 }
@@ -32,8 +31,6 @@ type collapseProgress struct {
 }
 
 const (
-	// maxCollapseChecks limits how often a run looks up the load of a share group: once per minute in a day.
-	maxCollapseChecks = 24 * 60
 	// maxSampledUtilization is the load, relative to the members' capacity, above which the fluid queue
 	// builds a backlog so quickly that a sample adds nothing.
 	maxSampledUtilization = 1.1
@@ -54,7 +51,7 @@ func (sm *simulation) attachCollapseTimer(group int, g *consumerGroup) {
 		return sum
 	}
 	*c = collapseTimer{
-		random: rng.New(sm.seed, "group/"+g.spec.Name, "collapses"), interval: max(time.Second, sm.spec.Duration/maxCollapseChecks),
+		random:     rng.New(sm.seed, "group/"+g.spec.Name, "collapses"),
 		partitions: make([]collapseProgress, len(g.partitions)),
 	}
 	peak := combined(sm.peakPartitionRate)
@@ -68,6 +65,13 @@ func (sm *simulation) attachCollapseTimer(group int, g *consumerGroup) {
 	}
 }
 
+// collapseCheckInterval returns how often a run looks up the load of a share group: every second at first, every
+// minute from the fourth hour, and less often after a day. A check ends a step, so an interval that depended on the
+// length of the run would change its early results.
+func collapseCheckInterval(elapsed time.Duration) time.Duration {
+	return max(time.Second, min(elapsed/(4*60), time.Minute), elapsed/(24*60))
+}
+
 // checkForCollapses advances the partitions towards their collapses if a check is due, and returns
 // the time of the next check.
 func (s *shareGroup) checkForCollapses() sim.Time {
@@ -78,7 +82,8 @@ func (s *shareGroup) checkForCollapses() sim.Time {
 	if s.now < c.nextCheckAt {
 		return c.nextCheckAt
 	}
-	c.nextCheckAt = min(s.now.Add(c.interval), s.timeline.loadEnd)
+	interval := collapseCheckInterval(s.now.Sub(0))
+	c.nextCheckAt = min(s.now.Add(interval), s.timeline.loadEnd)
 	rate := s.recordsBetween(s.now, c.nextCheckAt) / c.nextCheckAt.Sub(s.now).Seconds()
 	if !s.isSampleRelevant(rate) {
 		return c.nextCheckAt
@@ -93,7 +98,7 @@ func (s *shareGroup) checkForCollapses() sim.Time {
 		if s.shared[p].backlog >= sample.BacklogRecords/2 || !s.isServed(int32(p)) {
 			continue
 		}
-		if x.elapsedFraction += c.interval.Seconds() / max(x.timeToOnset(sample), 1).Seconds(); x.elapsedFraction >= 1 {
+		if x.elapsedFraction += interval.Seconds() / max(x.timeToOnset(sample), 1).Seconds(); x.elapsedFraction >= 1 {
 			s.blockPartition(&readOutage{partition: int32(p), memberResumeTimes: []consumerResumeTime{{at: s.now.Add(stall)}}})
 			*x = collapseProgress{sampleIndex: x.sampleIndex + 1, extraTime: c.random.Exp()}
 		}
