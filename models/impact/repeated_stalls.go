@@ -46,19 +46,24 @@ func (o *Outcome) ProduceStalls() []TimeInterval {
 }
 
 // ProduceStallOf returns the write stall with which a group's delivery delays begin. That is the
-// longest one unless another stall matches.
+// longest one unless another stall matches. A stall that the longest one follows without a gap does not
+// match delays that last through both, because their records are still in the producers.
 func (o *Outcome) ProduceStallOf(g *GroupOutcome) TimeInterval {
 	if len(o.OtherProduceStalls) == 0 {
 		return o.ProduceStall
 	}
-	start := scenario.Forever - maxHealthyResponseGap
+	first := TimeInterval{From: scenario.Forever - maxHealthyResponseGap}
 	for _, d := range g.DeliveryDelays {
-		if d.From < d.To {
-			start = min(start, d.From)
+		if d.From < d.To && d.From < first.From {
+			first = d
 		}
 	}
 	stalls := o.ProduceStalls()
-	return stalls[max(0, slices.IndexFunc(stalls, TimeInterval{start, start + maxHealthyResponseGap}.overlaps))]
+	stall := stalls[max(0, slices.IndexFunc(stalls, TimeInterval{first.From, first.From + maxHealthyResponseGap}.overlaps))]
+	if (o.ProduceStall.From-stall.To).Abs() <= maxHealthyResponseGap && first.To >= o.ProduceStall.To-maxHealthyResponseGap {
+		return o.ProduceStall
+	}
+	return stall
 }
 
 // ReadOutages returns one GroupOutcome for each time that the group with the given position cannot
