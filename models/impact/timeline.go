@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
+	"github.com/kafkasim/kafkasim/models/kafka/share"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -127,6 +128,10 @@ func (s *Sampler) maxSimulatedWait(incident *Incident) time.Duration {
 	}
 	if search := s.brokerSearchTime(incident); search > 0 {
 		longest = max(longest, 2*session+leaderDiscoveryTime+search)
+	}
+	isShareGroup := func(g scenario.Group) bool { return g.IsShareGroup() }
+	if slices.ContainsFunc(s.topicClientsByIndex[incident.TopicIndex].distinctConsumerGroups, isShareGroup) {
+		longest = max(longest, controlledShutdownTime+share.StateBackoffMax) // A failed write of the share state may still be backing off.
 	}
 	return min(longest, simulatedWaitLimit)
 }
