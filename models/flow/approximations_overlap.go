@@ -1,7 +1,10 @@
 package flow
 
 import (
+	"time"
+
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -18,17 +21,17 @@ func (p *precomputedScenario) overlapApproximations(c *conditions) []approximati
 			reason: "A network partition overlaps or closely follows another outage. The model only estimates when leaders move back and when clients refresh their metadata.",
 		},
 		{
-			applies: c.hasConsumers && p.hasFaultPair(outageOverlaps(func(*scenario.Fault) bool { return true })), bias: result.TooHigh, factor: 4,
+			applies: c.hasConsumers && p.hasFaultPair(p.outageOverlaps(func(*scenario.Fault) bool { return true })), bias: result.TooHigh, factor: 4,
 			metrics: []string{"lag.time"}, statistics: []string{"max"},
 			reason: "A broker outage overlaps another fault. Consumers may find new leaders and coordinators sooner than in the model.",
 		},
 		{
-			applies: p.hasFaultPair(outageOverlaps(isDegradation)) || p.hasFaultPair(outageOverlaps(isRollingRestart)),
+			applies: p.hasFaultPair(p.outageOverlaps(isDegradation)) || p.hasFaultPair(p.outageOverlaps(isRollingRestart)),
 			metrics: []string{"lag.time", "produce.stall"}, statistics: []string{"value", "max"}, bias: result.TooLow, factor: 6,
 			reason: "A broker outage is sampled separately from a degradation or a rolling restart that overlaps it.",
 		},
 		{
-			applies: c.hasConsumers && p.hasFaultPair(outageOverlaps(isDegradation)),
+			applies: c.hasConsumers && p.hasFaultPair(p.outageOverlaps(isDegradation)),
 			metrics: []string{"lag.records"}, statistics: []string{"max"}, bias: result.TooLow, factor: 15,
 			reason: "A slow broker can delay the consumers of partitions that it takes over from a failed one.",
 		},
@@ -66,11 +69,34 @@ func (p *precomputedScenario) overlapsNetworkPartition(first, second *scenario.F
 
 // outageOverlaps returns a test for hasFaultPair: one fault stops brokers, the other one matches, and the
 // second begins during the first.
-func outageOverlaps(matches func(*scenario.Fault) bool) func(first, second *scenario.Fault) bool {
+func (p *precomputedScenario) outageOverlaps(matches func(*scenario.Fault) bool) func(first, second *scenario.Fault) bool {
 	return func(first, second *scenario.Fault) bool {
-		lasts := isRollingRestart(first) || second.At-first.At < first.Duration // Its duration is that of one step.
+		lasts := second.At-first.At < p.estimateFaultDuration(first)
 		return lasts && (stopsBrokers(first) && matches(second) || matches(first) && stopsBrokers(second))
 	}
+}
+
+// estimateFaultDuration returns how long a fault lasts. The duration of a rolling restart is that of one
+// step, so the result adds up its steps. An operator's restart has no known end, as it waits for replicas.
+func (p *precomputedScenario) estimateFaultDuration(f *scenario.Fault) time.Duration {
+	if !isRollingRestart(f) {
+		return f.Duration
+	}
+	if p.spec.IsOperatorRestart(f) || f.Duration == scenario.Forever {
+		return scenario.Forever
+	}
+	var steps int
+	var overhead float64                             // seconds per step
+	if f.Target.Kind == scenario.TargetGroupMember { // A pod finishes its poll, starts again and waits for two rebalances.
+		g := &p.spec.Groups[f.Target.Group]
+		poll := float64(g.Processing.Time.Seconds() * float64(g.Config.MaxPollRecords))
+		steps, overhead = g.MaxMembers()/g.ConsumersPerPod(), poll+(g.Startup+2*g.Config.HeartbeatInterval).Seconds()
+	} else {
+		brokers := p.spec.Clusters[f.Target.Cluster].Brokers
+		steps, overhead = len(brokers), (2*controllerHeartbeatWait + brokers[0].Hardware.CleanLoad.P99).Seconds()
+	}
+	seconds := float64(steps) * (f.Duration.Seconds() + f.Pause.Seconds() + overhead)
+	return scaleDuration(time.Second, min(seconds, quantity.MaxDuration.Seconds()))
 }
 
 func isRollingRestart(f *scenario.Fault) bool { return f.Kind == scenario.RollingRestart }
